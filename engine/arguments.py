@@ -15,13 +15,13 @@ from engine.errors import InvalidArgument
 
 C = TypeVar("C", bound=type)
 
-_PLAIN: Final = (str, int, Path, dt.timedelta, dt.datetime, Iterable, NoneType)
+_CHECKED_TYPES: Final = (str, int, Path, dt.timedelta, dt.datetime, Iterable, NoneType)
 # Arguments with these suffixes accept `str` and `int`.
-_TEXT_OR_NUMBER: Final = ("_id", "key", "after", "code")
-_ANYTHING: Final = frozenset({"error"})  # `error` is converted to a string, so it may be an exception.
+_STR_OR_INT_SUFFIXES: Final = ("_id", "key", "after", "code")
+_UNCHECKED_ARGUMENTS: Final = frozenset({"error"})  # `error` is converted to a string, so it may be an exception.
 
 
-def expect(name: str, value: object, allowed_types: tuple[type, ...]) -> None:
+def check_argument_type(name: str, value: object, allowed_types: tuple[type, ...]) -> None:
     """Check that an argument has one of the allowed types.
 
     Raises:
@@ -39,30 +39,33 @@ def checks_arguments(cls: C) -> C:
     """Decorate a class so that its public methods check their arguments against their annotations."""
     for name, method in list(vars(cls).items()):
         if inspect.isfunction(method) and not name.startswith("_"):
-            setattr(cls, name, _checked(method))
+            setattr(cls, name, _with_argument_checks(method))
     return cls
 
 
-def _checked(method: Callable[..., Any]) -> Callable[..., Any]:
+def _with_argument_checks(method: Callable[..., Any]) -> Callable[..., Any]:
     parameters = inspect.signature(method).parameters
 
     @cache
     def resolve_types() -> dict[str, tuple[type, ...]]:
         hints = get_type_hints(method)
-        return {name: _kinds(parameters[name], hints[name]) for name in parameters.keys() & hints.keys() - _ANYTHING}
+        return {
+            name: _allowed_types(parameters[name], hints[name])
+            for name in parameters.keys() & hints.keys() - _UNCHECKED_ARGUMENTS
+        }
 
     @wraps(method)
     def checked(*args: object, **kwargs: object) -> object:
         types_by_name = resolve_types()
         for name, value in (*zip(parameters, args, strict=False), *kwargs.items()):
             if (allowed_types := types_by_name.get(name)) and not isinstance(value, allowed_types):
-                expect(name, value, allowed_types)
+                check_argument_type(name, value, allowed_types)
         return method(*args, **kwargs)
 
     return checked
 
 
-def _kinds(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
+def _allowed_types(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
     """Return the types that an annotation allows.
 
     The result is empty if the method has to check the argument itself, as it does for process variables.
@@ -76,10 +79,10 @@ def _kinds(parameter: inspect.Parameter, hint: object) -> tuple[type, ...]:
             kind = str
         elif kind is Sequence:
             kind = Iterable
-        if kind not in _PLAIN and not is_dataclass(kind):
+        if kind not in _CHECKED_TYPES and not is_dataclass(kind):
             return ()
         allowed_types.append(kind)
-    if parameter.name.endswith(_TEXT_OR_NUMBER):
+    if parameter.name.endswith(_STR_OR_INT_SUFFIXES):
         allowed_types += [str, int]
     if isinstance(parameter.default, str):
         allowed_types.append(NoneType)

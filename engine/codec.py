@@ -26,12 +26,12 @@ from engine.errors import InvalidVariables
 _MAX_DEPTH: Final = 200
 _INT64: Final = 2**63
 _TEXT: Final = frozenset({str})
-_AS_THEY_ARE: Final = frozenset({str, bool, type(None)})
-_PLAIN: Final = _AS_THEY_ARE | {int}
+_UNCONVERTED_TYPES: Final = frozenset({str, bool, type(None)})
+_PLAIN: Final = _UNCONVERTED_TYPES | {int}
 _SCALARS: Final = _PLAIN | {float}
-_IN_BULK: Final = _SCALARS | {Decimal, dict, list}
-_LONG: Final = 64  # Lists and objects with at least this many items are checked in bulk.
-_DECLARED_PLAIN: Final = ("str", "str | None", "bool", "int", "tuple[str, ...]")
+_BULK_TYPES: Final = _SCALARS | {Decimal, dict, list}
+_MIN_BULK_ITEMS: Final = 64  # Lists and objects with at least this many items are checked in bulk.
+_PLAIN_ANNOTATIONS: Final = ("str", "str | None", "bool", "int", "tuple[str, ...]")
 _DECIMAL = "$decimal"
 _INT = "$int"
 _DATE = "$date"
@@ -100,15 +100,15 @@ def dumps_record(record: Any) -> bytes:
     """
     fields = fields_of(record)
     kind: Any = type(record)
-    for name in _open_fields(kind):
-        if type(fields[name]) not in _AS_THEY_ARE:
+    for name in _fields_needing_conversion(kind):
+        if type(fields[name]) not in _UNCONVERTED_TYPES:
             fields[name] = _to_json(fields[name], f".{name}", 1)
     return _pack(fields, 0)
 
 
 @cache
-def _open_fields(kind: Any) -> tuple[str, ...]:
-    return tuple(field.name for field in dataclasses.fields(kind) if field.type not in _DECLARED_PLAIN)
+def _fields_needing_conversion(kind: Any) -> tuple[str, ...]:
+    return tuple(field.name for field in dataclasses.fields(kind) if field.type not in _PLAIN_ANNOTATIONS)
 
 
 def fields_of(record: Any) -> dict[str, Any]:
@@ -137,7 +137,7 @@ def from_json(value: object) -> Any:
                 return _decode(key, value[key])
         return {key: item if type(item) in _SCALARS else from_json(item) for key, item in value.items()}
     if isinstance(value, list):
-        if len(value) >= _LONG:
+        if len(value) >= _MIN_BULK_ITEMS:
             with suppress(KeyError, TypeError):  # Raised if an item is not a decimal. Only a tag has this key.
                 return list(map(Decimal, map(itemgetter(_DECIMAL), value)))
         return [item if type(item) in _SCALARS else from_json(item) for item in value]
@@ -166,19 +166,19 @@ def _to_json(value: Any, path: str, depth: int, *, bulk: bool = True) -> object:
     if depth > _MAX_DEPTH:
         raise InvalidVariables(f"Expected at most {_MAX_DEPTH} levels of nesting, but {path!r} is deeper.", path=path)
     if kind is dict:
-        if bulk and len(value) >= _LONG:
-            return value if _needs_no_conversion([value], depth) else _object(value, path, depth, bulk=False)
-        return _object(value, path, depth, bulk=bulk)
+        if bulk and len(value) >= _MIN_BULK_ITEMS:
+            return value if _needs_no_conversion([value], depth) else _mapping_to_json(value, path, depth, bulk=False)
+        return _mapping_to_json(value, path, depth, bulk=bulk)
     if kind is list or kind is tuple:
-        if bulk and len(value) >= _LONG:
-            return value if _needs_no_conversion(value, depth + 1) else _list(value, path, depth, bulk=False)
-        return value if _is_plain(value) else _list(value, path, depth, bulk=bulk)
+        if bulk and len(value) >= _MIN_BULK_ITEMS:
+            return value if _needs_no_conversion(value, depth + 1) else _list_to_json(value, path, depth, bulk=False)
+        return value if _is_plain(value) else _list_to_json(value, path, depth, bulk=bulk)
     if kind is float:
-        return _finite(value)
+        return _require_finite(value)
     if kind in _ENCODERS:
         tag, encode = _ENCODERS[kind]
         return {tag: encode(value)}
-    return _rare(value, path, depth)
+    return _subclass_to_json(value, path, depth)
 
 
 def _is_plain(values: Sequence[Any]) -> bool:
@@ -202,10 +202,10 @@ def _needs_no_conversion(values: Sequence[Any], depth: int) -> bool:
     seen: set[int] = set()
     while values:
         kinds = set(map(type, values))
-        if depth > _MAX_DEPTH or not kinds <= _IN_BULK:
+        if depth > _MAX_DEPTH or not kinds <= _BULK_TYPES:
             return False
         integers, floats, decimals, objects, lists = (
-            _of_type(kind, values, kinds) for kind in (int, float, Decimal, dict, list)
+            _filter_by_type(kind, values, kinds) for kind in (int, float, Decimal, dict, list)
         )
         if integers and not -_INT64 <= min(integers) <= max(integers) < _INT64:
             return False
@@ -223,21 +223,21 @@ def _needs_no_conversion(values: Sequence[Any], depth: int) -> bool:
     return True
 
 
-def _of_type(kind: type, values: Sequence[Any], kinds: set[type]) -> Sequence[Any]:
+def _filter_by_type(kind: type, values: Sequence[Any], kinds: set[type]) -> Sequence[Any]:
     if kind not in kinds:
         return ()
     return values if len(kinds) == 1 else [value for value in values if type(value) is kind]
 
 
-def _list(values: Sequence[object], path: str, depth: int, *, bulk: bool) -> list[object]:
+def _list_to_json(values: Sequence[object], path: str, depth: int, *, bulk: bool) -> list[object]:
     packed = list(values)
     for index, item in enumerate(values):
-        if type(item) not in _AS_THEY_ARE:
+        if type(item) not in _UNCONVERTED_TYPES:
             packed[index] = _to_json(item, f"{path}[{index}]", depth + 1, bulk=bulk)
     return packed
 
 
-def _object(value: Mapping[str, object], path: str, depth: int, *, bulk: bool = True) -> object:
+def _mapping_to_json(value: Mapping[str, object], path: str, depth: int, *, bulk: bool = True) -> object:
     if not _TEXT.issuperset(map(type, value)):
         for key in value:
             if not isinstance(key, str):
@@ -245,22 +245,22 @@ def _object(value: Mapping[str, object], path: str, depth: int, *, bulk: bool = 
         value = {str(name): item for name, item in value.items()}
     packed = dict(value)
     for key, item in value.items():
-        if type(item) not in _AS_THEY_ARE:  # Most items need no conversion.
+        if type(item) not in _UNCONVERTED_TYPES:  # Most items need no conversion.
             packed[key] = _to_json(item, f"{path}.{key}", depth + 1, bulk=bulk)
     escape = "$" in "".join(packed) and any(key.startswith("$") for key in packed)
     return {_MAP: list(packed.items())} if escape else packed
 
 
-def _rare(value: object, path: str, depth: int) -> object:
+def _subclass_to_json(value: object, path: str, depth: int) -> object:
     """Convert a subclass (StrEnum, IntEnum, defaultdict, namedtuple) like its base type, and reject other values."""
     if isinstance(value, str):
         return str.__str__(value)
     if isinstance(value, int):
         return _to_json(int(value), path, depth)
     if isinstance(value, float):
-        return _finite(float(value))
+        return _require_finite(float(value))
     if isinstance(value, Mapping):
-        return _object(value, path, depth)
+        return _mapping_to_json(value, path, depth)
     if isinstance(value, list | tuple):
         return _to_json(list(value), path, depth)
     for registered_type, (tag, encode) in _ENCODERS.items():
@@ -288,13 +288,13 @@ def _encode_decimal(value: Decimal) -> str:
     return str(value)
 
 
-def _finite(value: float) -> float:
+def _require_finite(value: float) -> float:
     if not math.isfinite(value):
         raise InvalidVariables(f"Expected a finite number, but got {value}.")
     return value
 
 
-def _encode_moment(value: dt.datetime) -> object:
+def _encode_datetime(value: dt.datetime) -> object:
     zone = value.tzinfo
     if isinstance(zone, ZoneInfo) and zone.key != "UTC":
         # The zone decides what "one day later" means, so it is kept beside the offset of this moment.
@@ -302,7 +302,7 @@ def _encode_moment(value: dt.datetime) -> object:
     return value.isoformat()
 
 
-def _decode_moment(value: Any) -> dt.datetime:
+def _decode_datetime(value: Any) -> dt.datetime:
     if isinstance(value, str):
         return dt.datetime.fromisoformat(value)
     text, key, fold = value
@@ -334,7 +334,7 @@ def _decode_duration(value: Any) -> dt.timedelta:
 
 
 register(Decimal, _DECIMAL, _encode_decimal, Decimal)
-register(dt.datetime, _MOMENT, _encode_moment, _decode_moment)  # Must precede `date`, its base class.
+register(dt.datetime, _MOMENT, _encode_datetime, _decode_datetime)  # Must precede `date`, its base class.
 register(dt.date, _DATE, dt.date.isoformat, dt.date.fromisoformat)
 register(dt.time, _TIME, _encode_time, _decode_time)
 register(dt.timedelta, _DURATION, _encode_duration, _decode_duration)

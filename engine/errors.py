@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, ClassVar
 if TYPE_CHECKING:
     from engine.problems import Problem
 
-_LISTED = 10  # The limit for one error message.
+_MAX_LISTED_PROBLEMS = 10  # The limit for one error message.
 
 
 class EngineError(Exception):
@@ -294,9 +294,9 @@ class DeploymentRejected(EngineError):
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
         blocking = [problem for problem in problems if problem.severity == "error"] or problems
-        summaries = [problem.summary for problem in blocking[:_LISTED]]
-        if len(blocking) > _LISTED:
-            summaries.append(f"and {len(blocking) - _LISTED} more")
+        summaries = [problem.summary for problem in blocking[:_MAX_LISTED_PROBLEMS]]
+        if len(blocking) > _MAX_LISTED_PROBLEMS:
+            summaries.append(f"and {len(blocking) - _MAX_LISTED_PROBLEMS} more")
         super().__init__(
             f"Expected files that the engine executes exactly, but found {self.counted}: {'; '.join(summaries)}"
         )

@@ -65,7 +65,7 @@ class StuckProblem(Problem):
 
 
 STANDARD = "BPMN 2.0.2"
-_FACT_LENGTH = 200
+_MAX_FACT_LENGTH = 200
 NOTHING = "nothing"
 """The word that replaces an empty fact in a message."""
 
@@ -93,7 +93,7 @@ class Rule:
         **facts: object,
     ) -> Problem:
         """Create a `Problem` for this rule. Long facts are truncated so that a file cannot flood the report."""
-        fact_texts = {name: _shortened(str(value)) for name, value in facts.items()}
+        fact_texts = {name: _truncate(str(value)) for name, value in facts.items()}
         placeholders = {name: value if value.strip() else NOTHING for name, value in fact_texts.items()}
         return Problem(
             self.code,
@@ -108,5 +108,5 @@ class Rule:
         )
 
 
-def _shortened(text: str) -> str:
-    return text if len(text) <= _FACT_LENGTH else f"{text[:_FACT_LENGTH]}…"
+def _truncate(text: str) -> str:
+    return text if len(text) <= _MAX_FACT_LENGTH else f"{text[:_MAX_FACT_LENGTH]}…"

@@ -21,16 +21,16 @@ from engine.states import InstanceState, JobKind, JobState
 from engine.views import Deployment, Instance, Job, Task
 
 Variables = Mapping[str, object]
-Answer = Variables | BpmnError | Callable[[Variables], Variables]
+PreparedResult = Variables | BpmnError | Callable[[Variables], Variables]
 """The result of a task or job: variables, a function of the variables in scope, or (for jobs) a BPMN error."""
 
-_BEGIN: Final = dt.datetime(2026, 1, 5, 2, tzinfo=dt.UTC)
+_DEFAULT_START_TIME: Final = dt.datetime(2026, 1, 5, 2, tzinfo=dt.UTC)
 _WORKER: Final = "rehearsal"
-_MOST_ANSWERS: Final = 10_000  # Per action. A diagram that needs more is assumed to loop forever.
-_PAGE: Final = 1_000
+_MAX_ANSWERS: Final = 10_000  # Per action. A diagram that needs more is assumed to loop forever.
+_PAGE_SIZE: Final = 1_000
 
 
-class _Clock:
+class _SimulatedClock:
     """A clock that advances only when `moment` is set."""
 
     def __init__(self, moment: dt.datetime) -> None:
@@ -52,9 +52,9 @@ class Rehearsal:
         self,
         files: str | Path | Iterable[str | Path] | Mapping[str, bytes],
         *,
-        answers: Mapping[str, Answer] | None = None,
+        answers: Mapping[str, PreparedResult] | None = None,
         automatic: bool = False,
-        now: dt.datetime = _BEGIN,
+        now: dt.datetime = _DEFAULT_START_TIME,
         ports: Ports | None = None,
         config: EngineConfig | None = None,
         beside: Iterable[Mapping[str, bytes]] = (),
@@ -76,10 +76,10 @@ class Rehearsal:
         Raises:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
-        self._clock = _Clock(now)
+        self._clock = _SimulatedClock(now)
         self._answers = dict(answers or {})
         self._automatic = automatic
-        self._run: Instance | None = None
+        self._instance: Instance | None = None
         # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.
         config = replace(config or EngineConfig(), unserved_after=None, lapsed_leases=None)
         self.engine = self._engine_class.open(url, clock=self._clock, ports=ports, config=config)
@@ -98,8 +98,8 @@ class Rehearsal:
     ) -> Self:
         """Start an instance of `process_id`, which defaults to the first process in the files."""
         first_process_id = self.deployment.definitions[0].key
-        self._run = self.engine.start(process_id or first_process_id, variables, business_key)
-        return self._go_on()
+        self._instance = self.engine.start(process_id or first_process_id, variables, business_key)
+        return self._run_until_idle()
 
     def complete(self, element_id: str, variables: Variables | None = None) -> Self:
         """Complete the oldest open task or job at an element.
@@ -110,35 +110,35 @@ class Rehearsal:
         for task in self.tasks:
             if task.element_id == element_id:
                 self.engine.complete(task.id, variables)
-                return self._go_on()
+                return self._run_until_idle()
         for job in self.jobs:
             if job.element_id == element_id:
-                self._finish(job, variables or {})
-                return self._go_on()
+                self._finish_job(job, variables or {})
+                return self._run_until_idle()
         raise NotFound(f"Expected a task or job at {element_id!r}, but what waits is {self.waiting}.")
 
     def send(self, message: str, key: str = "", variables: Variables | None = None) -> Self:
         """Publish a message with a correlation key. The message can also start an instance."""
         self.engine.correlate(message, key, variables)
-        return self._go_on()
+        return self._run_until_idle()
 
     def signal(self, name: str, variables: Variables | None = None) -> Self:
         """Broadcast a signal."""
         self.engine.broadcast(name, variables)
-        return self._go_on()
+        return self._run_until_idle()
 
     def forward(self, **duration: float) -> Self:
         """Advance the clock by `timedelta` arguments, such as `days=3`, and then run the work that is due."""
         self._clock.moment += dt.timedelta(**duration)
-        return self._go_on()
+        return self._run_until_idle()
 
     def until(self, moment: dt.datetime) -> Self:
         """Advance the clock to `moment`, stopping at each due time on the way so that no timer fires late."""
         while (due := self.engine.earliest_due()) is not None and self.now < due < moment:
             self._clock.moment = due
-            self._go_on()
+            self._run_until_idle()
         self._clock.moment = max(self.now, moment)
-        return self._go_on()
+        return self._run_until_idle()
 
     def close(self) -> None:
         """Close the private engine, which discards an in-memory database."""
@@ -158,11 +158,11 @@ class Rehearsal:
         Raises:
             NotFound: No instance has started yet.
         """
-        if self._run is None:
-            self._run = next(iter(self.engine.instances(limit=1)), None)
-        if self._run is None:
+        if self._instance is None:
+            self._instance = next(iter(self.engine.instances(limit=1)), None)
+        if self._instance is None:
             raise NotFound("Expected a run, but none has begun.")
-        return self.engine.instance(self._run.id)
+        return self.engine.instance(self._instance.id)
 
     @property
     def state(self) -> InstanceState:
@@ -174,7 +174,7 @@ class Rehearsal:
         """The IDs of the elements that the instance has entered, in order."""
         element_ids: list[str] = []
         after = 0
-        while entries := self.engine.history(self.run.id, limit=_PAGE, after=after):
+        while entries := self.engine.history(self.run.id, limit=_PAGE_SIZE, after=after):
             element_ids += [str(entry.element_id) for entry in entries if entry.kind == "element_entered"]
             after = entries[-1].seq
         return element_ids
@@ -187,13 +187,13 @@ class Rehearsal:
     @property
     def tasks(self) -> list[Task]:
         """The open user tasks, including those of called processes."""
-        return self.engine.tasks(limit=_PAGE)
+        return self.engine.tasks(limit=_PAGE_SIZE)
 
     @property
     def jobs(self) -> list[Job]:
         """The external jobs that are waiting or leased."""
         with self.engine.reading() as read:
-            external_jobs = read.jobs.find(kind=JobKind.EXTERNAL, limit=_PAGE)
+            external_jobs = read.jobs.find(kind=JobKind.EXTERNAL, limit=_PAGE_SIZE)
         return [job for job in external_jobs if job.state in (JobState.WAITING, JobState.LOCKED)]
 
     @property
@@ -203,44 +203,44 @@ class Rehearsal:
 
     # -- answers ----------------------------------------------------------------------------------------------------
 
-    def _go_on(self) -> Self:
+    def _run_until_idle(self) -> Self:
         """Run due work and apply prepared results until nothing more can be done."""
-        for _ in range(_MOST_ANSWERS):
+        for _ in range(_MAX_ANSWERS):
             self.engine.run_due()
-            if not self._answer_one():
+            if not self._apply_next_answer():
                 return self
-        raise RecursionError(f"Expected an end, but {_MOST_ANSWERS} answers were not enough.")
+        raise RecursionError(f"Expected an end, but {_MAX_ANSWERS} answers were not enough.")
 
-    def _answer_one(self) -> bool:
+    def _apply_next_answer(self) -> bool:
         """Complete one task or job that has a prepared result. Return whether there was one."""
         for task in self.tasks:
-            answer = self._answer_to(task.element_id)
+            answer = self._find_answer(task.element_id)
             if answer is not None:
                 # Task lists omit the variables.
                 variables = self.engine.task(task.id).variables if callable(answer) else {}
-                self.engine.complete(task.id, _worked_out(answer, variables))
+                self.engine.complete(task.id, _resolve_answer(answer, variables))
                 return True
         for job in self.jobs:
-            answer = self._answer_to(job.element_id or "", job.type or "")
+            answer = self._find_answer(job.element_id or "", job.type or "")
             if answer is not None:
-                self._finish(job, answer)
+                self._finish_job(job, answer)
                 return True
         return False
 
-    def _answer_to(self, *names: str) -> Answer | None:
+    def _find_answer(self, *names: str) -> PreparedResult | None:
         answer = next((self._answers[name] for name in names if name in self._answers), None)
         return {} if answer is None and self._automatic else answer
 
-    def _finish(self, job: Job, answer: Answer) -> None:
+    def _finish_job(self, job: Job, answer: PreparedResult) -> None:
         """Lease the waiting jobs of this job's type, and then submit this job's result."""
-        self.engine.fetch_jobs(job.type or "", worker=_WORKER, limit=_PAGE)
+        self.engine.fetch_jobs(job.type or "", worker=_WORKER, limit=_PAGE_SIZE)
         if isinstance(answer, BpmnError):
             self.engine.throw_error(job.id, answer.code, answer.message, answer.variables, worker=_WORKER)
         else:
-            self.engine.finish_job(job.id, _worked_out(answer, job.variables), worker=_WORKER)
+            self.engine.finish_job(job.id, _resolve_answer(answer, job.variables), worker=_WORKER)
 
 
-def _worked_out(answer: Answer, variables: Variables) -> Variables:
+def _resolve_answer(answer: PreparedResult, variables: Variables) -> Variables:
     if isinstance(answer, BpmnError):
         raise answer  # A user task cannot end with a BPMN error.
     return answer(variables) if callable(answer) else answer

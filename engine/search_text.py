@@ -10,25 +10,27 @@ ESCAPE: Final = "\\"
 """The character that escapes a literal `%` or `_` in a LIKE pattern."""
 
 # Thai digits match the corresponding ASCII digits.
-_SAME: Final = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
+_THAI_TO_ASCII_DIGITS: Final = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
 _THAI_DIGIT: Final = re.compile("[๐-๙]")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]")
-_HALF: Final = re.compile("[\ud800-\udfff]")
+_SURROGATE: Final = re.compile("[\ud800-\udfff]")
 _SPLIT_AM: Final = re.compile("\u0e4d([\u0e48-\u0e4b]?)\u0e32")
 _LOST_AM: Final = re.compile("(?<=[ก-ฮ])([\u0e48-\u0e4b]?) ([\u0e48-\u0e4b]?)\u0e32")  # No word begins with า.
 _TONE_AFTER_NIKHAHIT: Final = re.compile("\u0e4d([\u0e48-\u0e4b]+)")
 # Fonts use private-use characters for shifted marks and for letters without their descenders. Text copied from a PDF
 # can contain them.
-_WINDOWS: Final = "ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู"  # from U+F700
-_MAC: Final = "ัิีึื็่่่้้้๊๊๊๋๋๋์์์ํญฺุู"  # from U+F884
-_AS_SEEN: Final = {
+_WINDOWS_GLYPHS: Final = "ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู"  # from U+F700
+_MAC_GLYPHS: Final = "ัิีึื็่่่้้้๊๊๊๋๋๋์์์ํญฺุู"  # from U+F884
+_CHARACTER_REPLACEMENTS: Final = {
     **dict.fromkeys(map(ord, "\u00ad\u200b\u200c\u200d\u200e\u200f\u2060\ufeff")),
-    **dict(enumerate(_WINDOWS, 0xF700)),
-    **dict(enumerate(_MAC, 0xF884)),
+    **dict(enumerate(_WINDOWS_GLYPHS, 0xF700)),
+    **dict(enumerate(_MAC_GLYPHS, 0xF884)),
     0xF89E: "ฐ",
 }
 # Two SARA E characters typed instead of one SARA AE look exactly like it.
-_ODD: Final = re.compile("เเ| [\u0e48-\u0e4b]?\u0e32|[\u0e4d\u00ad\u200b-\u200f\u2060\ufeff\uf700-\uf71a\uf884-\uf89e]")
+_NEEDS_FIXING: Final = re.compile(
+    "เเ| [\u0e48-\u0e4b]?\u0e32|[\u0e4d\u00ad\u200b-\u200f\u2060\ufeff\uf700-\uf71a\uf884-\uf89e]"
+)
 
 
 def mended(text: str) -> str:
@@ -38,8 +40,8 @@ def mended(text: str) -> str:
     (ำ) and sara ae (แ) where they were typed as two characters. It also restores a sara am that a PDF made by Word has
     turned into a space and another vowel.
     """
-    if _ODD.search(text):
-        text = _SPLIT_AM.sub("\\1\u0e33", text.translate(_AS_SEEN)).replace("เเ", "แ")
+    if _NEEDS_FIXING.search(text):
+        text = _SPLIT_AM.sub("\\1\u0e33", text.translate(_CHARACTER_REPLACEMENTS)).replace("เเ", "แ")
         text = _LOST_AM.sub("\\1\\2\u0e33", text)
     return unicodedata.normalize("NFC", text)
 
@@ -53,7 +55,7 @@ def fold(text: str) -> str:
     folded = mended(_CONTROLS.sub("", text)).replace("\u0e33", "\u0e4d\u0e32")
     folded = unicodedata.normalize("NFKC", folded).casefold()
     if _THAI_DIGIT.search(folded):
-        folded = folded.translate(_SAME)
+        folded = folded.translate(_THAI_TO_ASCII_DIGITS)
     return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", folded).split())
 
 
@@ -63,23 +65,23 @@ def sought_words(text: str) -> list[str]:
     return [term for term in terms if any(map(str.isalnum, term))] or terms
 
 
-def own_words(name: str | None, step_name: str | None) -> str | None:
+def task_search_text(name: str | None, step_name: str | None) -> str | None:
     """Return the normalised name of a task for searching, or None if it has no name other than its step's."""
     return fold(name) if name and name != step_name else None
 
 
 def storable(text: str) -> bool:
     """Return whether every supported database can store the text, which excludes NUL and surrogates."""
-    return "\0" not in text and not _HALF.search(text)
+    return "\0" not in text and not _SURROGATE.search(text)
 
 
-def pattern(text: str) -> str:
+def like_pattern(text: str) -> str:
     """Return a LIKE pattern that matches normalised text at any position. It is escaped with `ESCAPE`."""
     for character in (ESCAPE, "%", "_"):
         text = text.replace(character, f"{ESCAPE}{character}")
     return f"%{text}%"
 
 
-def phrase(text: str) -> str:
+def fts_phrase(text: str) -> str:
     """Quote normalised text as an SQLite FTS5 phrase, so that no character acts as an operator."""
     return '"' + text.replace('"', '""') + '"'

@@ -45,20 +45,20 @@ from engine.services.tasks import Tasks
 from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.store.database import begin, is_in_memory
 from engine.store.errors import translate
-from engine.store.forks import MindsForks, follow_forks
+from engine.store.forks import ForkListener, register_fork_listener
 from engine.store.open_connections import OpenConnections
 from engine.store.prepared import prepare_reads
 
 S = TypeVar("S")
 _MAX_FOLLOW_UP_ROUNDS: Final = 100
-_AT_ONCE: Final = nullcontext()
+_NO_LOCK: Final = nullcontext()
 _UNCONFIRMED: Final = (
     "Expected the database to confirm a change, but it does not answer: it may have been saved, so look before you"
     " repeat it."
 )
 
 
-class Database(MindsForks):
+class Database(ForkListener):
     """The engine's database, with the connections, settings, ports and cache that all units of work share."""
 
     def __init__(self, engine: Engine, config: EngineConfig, ports: Ports, models: ModelCache) -> None:
@@ -68,23 +68,23 @@ class Database(MindsForks):
         self.ports = ports
         self.models = models
         # An in-memory database has only one connection, so threads must take turns.
-        self._turn = threading.RLock() if is_in_memory(engine.url) else None
+        self._connection_lock = threading.RLock() if is_in_memory(engine.url) else None
         self._busy = False
-        follow_forks(self)
+        register_fork_listener(self)
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
         # A thread that was waiting for the fork may have held the lock.
-        if in_child and self._turn is not None:
-            self._turn = threading.RLock()
+        if in_child and self._connection_lock is not None:
+            self._connection_lock = threading.RLock()
             self._busy = False
 
-    def turn(self) -> AbstractContextManager[None]:
+    def lock_if_in_memory(self) -> AbstractContextManager[None]:
         """Return a context manager that locks an in-memory database's only connection, or else does nothing."""
-        return _AT_ONCE if self._turn is None else self._wait_for(self._turn)
+        return _NO_LOCK if self._connection_lock is None else self._hold_connection(self._connection_lock)
 
     @contextmanager
-    def _wait_for(self, lock: threading.RLock) -> Iterator[None]:
+    def _hold_connection(self, lock: threading.RLock) -> Iterator[None]:
         with lock:
             if self._busy:
                 raise InvalidArgument(
@@ -184,12 +184,12 @@ class UnitOfWork:
     @property
     def locked(self) -> tuple[int, ...]:
         """The IDs of the process instances that this transaction has locked, in locking order."""
-        return tuple(self._tx.runs)
+        return tuple(self._tx.locked_instances)
 
     @property
     def happened(self) -> Sequence[Event]:
         """The events that this transaction has produced so far, in order."""
-        return self._tx.happened
+        return self._tx.dispatched_events
 
     @property
     def woken(self) -> list[int]:
@@ -227,7 +227,7 @@ def open_unit(
             error has the fact `may_be_saved`.
         ConcurrentUpdate: The transaction conflicted with another one and must be retried.
     """
-    with database.turn():
+    with database.lock_if_in_memory():
         try:
             connection = database.connections.lend()
             try:
@@ -260,7 +260,7 @@ def open_unit(
                     if transaction.is_active:
                         transaction.rollback()
             finally:
-                database.connections.take_back(connection)
+                database.connections.release_connection(connection)
         except (DBAPIError, PoolTimeout) as error:
             translated = translate(error)
             if translated is None:

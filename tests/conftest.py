@@ -17,13 +17,13 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
-from tests.support.environment.no_installation import know_no_installation
-from tests.support.speedups.compiled_once import keep_templates_in, share_what_is_compiled
+from tests.support.environment.no_installation import hide_machine_settings
+from tests.support.speedups.compiled_once import install_compilation_caches, keep_templates_in
 from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_pages
 from tests.support.speedups.made_once import migrate_empty_files_once, servers
-from tests.support.speedups.quick_storage import UNSYNCED, OnOneLine, keep_temporary_files_in_memory
+from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.turns import IN_FULL
-from tests.support.speedups.warm_starts import Starter, starter
+from tests.support.speedups.warm_starts import ForkServerClient, starter
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from web.organization.accounts.credentials import password_hashing
 from workflows.plans.documents import print_data
@@ -31,7 +31,7 @@ from workflows.plans.documents import print_data
 if TYPE_CHECKING:
     from tests.support.engine.driver import Driver
     from tests.support.product import Product
-    from tests.support.servers.post_office import PostOffice
+    from tests.support.servers.post_office import SmtpProcess
 
 pytest_plugins = ["tests.support.suites"]
 
@@ -44,8 +44,8 @@ if not IN_FULL and "FUZZ_RUNS" not in os.environ:
 # Where no log is set up, an accident is written as Python does: drawn with all its variables it takes seconds.
 structlog.get_config()["processors"][-1].exception_formatter = structlog.dev.plain_traceback
 keep_temporary_files_in_memory()
-know_no_installation()
-share_what_is_compiled()
+hide_machine_settings()
+install_compilation_caches()
 migrate_empty_files_once()
 
 
@@ -100,7 +100,7 @@ def cheap_hashes() -> Iterator[None]:
     hasher = password_hashing.Hasher(passes=1, kibibytes=8)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(password_hashing, "_HASHER", hasher)
-        patch.setattr(password_hashing, "_NOBODY", hasher.hash("nobody has this password"))
+        patch.setattr(password_hashing, "_DECOY_HASH", hasher.hash("nobody has this password"))
         yield
 
 
@@ -115,7 +115,7 @@ def shared_folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempP
 
 
 @pytest.fixture(scope="session")
-def warm_starter(shared_folder: Path) -> Iterator[Starter]:
+def warm_starter(shared_folder: Path) -> Iterator[ForkServerClient]:
     """A process that has imported the product."""
     with starter(shared_folder) as waiting:
         yield waiting
@@ -134,7 +134,7 @@ def blank_papers() -> Iterator[None]:
     """For those who play a year and read no paper: tests/web/cli/server/test_demo.py prints those of the same plans."""
     with pytest.MonkeyPatch.context() as patch:
         if not IN_FULL:
-            patch.setattr(print_data, "printed", lambda *_given: b"paper")
+            patch.setattr(print_data, "render_forms", lambda *_given: b"paper")
         yield
 
 
@@ -231,16 +231,16 @@ def shared_product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFacto
 
 
 @pytest.fixture(scope="module")
-def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
+def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SmtpProcess]:
     """A mail server for all tests of a module; it is emptied before letters are sent."""
-    from tests.support.servers.post_office import post_office
+    from tests.support.servers.post_office import running_smtp_server
 
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
+    with running_smtp_server(tmp_path_factory.mktemp("mail")) as opened:
         yield opened
 
 
 def _prepared(url: str) -> Iterator[Postgres]:
-    server = OnOneLine(url)
+    server = SingleConnectionPostgres(url)
     _know_the_country(server.prepare())
     servers.append(server)
     yield server

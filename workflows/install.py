@@ -36,13 +36,13 @@ from workflows.core.search.indexing import Indexer
 from workflows.core.search.terms import Translate
 from workflows.data.area import AREA as DATA
 from workflows.deadlines.area import AREA as DEADLINES
-from workflows.deadlines.area import calendar_recount
+from workflows.deadlines.area import calendar_recalculation_job
 from workflows.deadlines.recalculation import Recounting
 from workflows.notifications.area import AREA as NOTIFICATIONS
 from workflows.organization.approvals.commands import register
 from workflows.organization.approvals.undo import UndoImport
 from workflows.organization.area import AREA as ORGANIZATION
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
@@ -68,7 +68,7 @@ from workflows.processes.bindings.upgrade import adopt_running_cases
 from workflows.processes.contracts import Contract
 from workflows.processes.definitions import bundle, messages
 from workflows.processes.deploy_rules.added_roles import added_roles
-from workflows.processes.deploy_rules.added_steps import steps_on_one_way
+from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.default_outcomes import default_outcomes
 from workflows.processes.deploy_rules.exempting_answers import exempting_answers
 from workflows.processes.deploy_rules.failed_actions import naming_missing_steps
@@ -81,7 +81,7 @@ from workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-AREAS: Final[tuple[Area, ...]] = (
+AREAS: Final[tuple[AreaDeclarations, ...]] = (
     ORGANIZATION,
     NOTIFICATIONS,
     PROCESSES,
@@ -96,9 +96,9 @@ AREAS: Final[tuple[Area, ...]] = (
 _PLANNING_AREAS: Final = tuple(area for area in AREAS if isinstance(area, PlanningArea))
 
 BINDINGS: Final = in_order(binding for area in _PLANNING_AREAS for binding in area.bindings)
-_UNBOUND: Final = in_order(contract for area in _PLANNING_AREAS for contract in area.contracts)
+_UNBOUND_CONTRACTS: Final = in_order(contract for area in _PLANNING_AREAS for contract in area.contracts)
 CONTRACTS: Final[Mapping[str, Contract]] = {
-    contract.process_id: contract for contract in (*(binding.contract for binding in BINDINGS), *_UNBOUND)
+    contract.process_id: contract for contract in (*(binding.contract for binding in BINDINGS), *_UNBOUND_CONTRACTS)
 }
 """The contract of each shipped process, by its ID."""
 UNDO_COMMANDS: Final = tuple(command for area in AREAS for command in area.commands if issubclass(command, UndoImport))
@@ -251,7 +251,7 @@ def open_with(
         handlers=handlers,
         inverses={job_type: inverse for area in _PLANNING_AREAS for job_type, inverse in area.inverses.items()},
         rules=definition_rules(roles=roles, handlers=handlers, contracts=CONTRACTS),
-        change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
+        change_rules=(known_offices, added_roles, required_steps, find_bypassed_steps),
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED | DECISION_MISTAKES,
@@ -307,7 +307,7 @@ def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> 
 
 def recounting() -> Recounting:
     """Return the scheduled job that recalculates open due dates after the holiday calendar changes."""
-    return calendar_recount()
+    return calendar_recalculation_job()
 
 
 def search_indexer(engine: ProcessEngine, translate: Translate | None = None) -> Indexer:

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Final, Self
 
-from engine.audit.anchors import FIRST_FOLLOWS, Anchor, SignedAnchor, moment_text
+from engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, SignedAnchor, format_audit_timestamp
 from engine.audit.keys import PublicKey
 from engine.audit.verification import Mark, Marks
 from engine.errors import InvalidArgument
@@ -22,13 +22,15 @@ GRACE: Final = dt.timedelta(days=1)
 The margin allows for long transactions and for corrections of the system clock.
 """
 
-_MADE: Final = (
+_CREATE_MARK_TABLE: Final = (
     "CREATE TABLE mark (instance_id INTEGER, lines INTEGER, head BLOB, anchor INTEGER,"
     " PRIMARY KEY (instance_id, lines, head)) WITHOUT ROWID"
 )
-_ADD: Final = "INSERT OR IGNORE INTO mark VALUES (?, ?, ?, ?)"
-_ALL: Final = "SELECT instance_id, lines, head, anchor FROM mark ORDER BY instance_id, lines, anchor"
-_COVERED: Final = "SELECT coalesce(sum(most), 0) FROM (SELECT max(lines) AS most FROM mark GROUP BY instance_id)"
+_INSERT_MARK: Final = "INSERT OR IGNORE INTO mark VALUES (?, ?, ?, ?)"
+_SELECT_MARKS: Final = "SELECT instance_id, lines, head, anchor FROM mark ORDER BY instance_id, lines, anchor"
+_COUNT_COVERED_ENTRIES: Final = (
+    "SELECT coalesce(sum(most), 0) FROM (SELECT max(lines) AS most FROM mark GROUP BY instance_id)"
+)
 
 
 class AnchorSeries:
@@ -42,7 +44,7 @@ class AnchorSeries:
         self._keys: Mapping[str, PublicKey] = {key.id: key for key in keys}
         self._folder = tempfile.TemporaryDirectory(prefix="saanphaen-anchors-")
         self._marks = sqlite3.connect(Path(self._folder.name) / "marks", isolation_level=None, check_same_thread=False)
-        for statement in ("PRAGMA journal_mode = OFF", "PRAGMA synchronous = OFF", _MADE):
+        for statement in ("PRAGMA journal_mode = OFF", "PRAGMA synchronous = OFF", _CREATE_MARK_TABLE):
             self._marks.execute(statement)
         self._since: dict[int | None, str] = {}
         self._last: SignedAnchor | None = None
@@ -72,9 +74,9 @@ class AnchorSeries:
             try:
                 anchor = signed.anchor
             except InvalidArgument as error:
-                self._note(0, error.message)
+                self._add_finding(0, error.message)
                 continue
-            self._take(signed, anchor)
+            self._add_anchor(signed, anchor)
         self._marks.execute("COMMIT")
 
     def compare(self, own: Iterable[SignedAnchor]) -> None:
@@ -82,15 +84,17 @@ class AnchorSeries:
         stored_hashes = {signed.anchor.sequence: signed.hash for signed in own}
         for sequence, anchor_hash in self._hashes.items():
             if stored_hashes.get(sequence) != anchor_hash:
-                self._note(sequence, f"Expected anchor {sequence} in the database as it was sent, but it is not there.")
+                self._add_finding(
+                    sequence, f"Expected anchor {sequence} in the database as it was sent, but it is not there."
+                )
 
     @property
     def anchored(self) -> Marks:
         """The chain lengths and hashes that the added anchors attest."""
         since = {**self._since}
         if self._complete_at is not None:
-            since[None] = moment_text(self._complete_at - GRACE)
-        return Marks(self._read(), since)
+            since[None] = format_audit_timestamp(self._complete_at - GRACE)
+        return Marks(self._read_marks(), since)
 
     @property
     def last_at(self) -> dt.datetime | None:
@@ -100,28 +104,30 @@ class AnchorSeries:
     @property
     def covered(self) -> int:
         """The total number of audit entries that the anchors cover."""
-        return int(self._marks.execute(_COVERED).fetchone()[0])
+        return int(self._marks.execute(_COUNT_COVERED_ENTRIES).fetchone()[0])
 
-    def _take(self, signed: SignedAnchor, anchor: Anchor) -> None:
+    def _add_anchor(self, signed: SignedAnchor, anchor: Anchor) -> None:
         number = anchor.sequence
-        if (reason := self._unsigned(signed, anchor)) is not None:
-            self._note(number, reason)
+        if (reason := self._find_signature_problem(signed, anchor)) is not None:
+            self._add_finding(number, reason)
             return  # An anchor without a valid signature proves nothing.
         if self._last is not None and signed.content == self._last.content:
             return  # The same file was added twice.
         self.count += 1
-        if (reason := self._out_of_series(anchor)) is not None:
-            self._note(number, reason)
+        if (reason := self._find_sequence_problem(anchor)) is not None:
+            self._add_finding(number, reason)
         self._last = signed
         self._sequence = number
         self._hashes[number] = signed.hash
         if self._complete_at is not None:
-            self._since[number] = moment_text(self._complete_at - GRACE)
+            self._since[number] = format_audit_timestamp(self._complete_at - GRACE)
         if anchor.complete:
             self._complete_at = anchor.at
-        self._marks.executemany(_ADD, ((chain.instance_id, chain.lines, chain.head, number) for chain in anchor.chains))
+        self._marks.executemany(
+            _INSERT_MARK, ((chain.instance_id, chain.lines, chain.head, number) for chain in anchor.chains)
+        )
 
-    def _unsigned(self, signed: SignedAnchor, anchor: Anchor) -> str | None:
+    def _find_signature_problem(self, signed: SignedAnchor, anchor: Anchor) -> str | None:
         if not self._keys:
             return None  # By passing no keys, the caller has chosen to skip this check.
         key = self._keys.get(anchor.key)
@@ -131,10 +137,10 @@ class AnchorSeries:
             return f"Expected anchor {anchor.sequence} with its signature, but the signature does not fit."
         return None
 
-    def _out_of_series(self, anchor: Anchor) -> str | None:
+    def _find_sequence_problem(self, anchor: Anchor) -> str | None:
         number = anchor.sequence
         if self._last is None:
-            if number == 1 and anchor.previous != FIRST_FOLLOWS:
+            if number == 1 and anchor.previous != NO_PREVIOUS_HASH:
                 return "Expected the first anchor to follow none, but it does."
             return None
         if number == self._sequence:
@@ -145,11 +151,11 @@ class AnchorSeries:
             return f"Expected anchor {number} to follow anchor {number - 1}, but it follows another one."
         return None
 
-    def _note(self, sequence: int, reason: str) -> None:
+    def _add_finding(self, sequence: int, reason: str) -> None:
         self.findings.append(AnchorFinding(sequence, reason))
 
-    def _read(self) -> Iterator[Mark]:
-        for row in self._marks.execute(_ALL):
+    def _read_marks(self) -> Iterator[Mark]:
+        for row in self._marks.execute(_SELECT_MARKS):
             yield Mark(*row)
 
 

@@ -21,13 +21,13 @@ from engine.audit.keys import PublicKey, SigningKey
 from engine.errors import InvalidArgument
 
 FORMAT: Final = "saanphaen-audit-anchor/1"
-FIRST_FOLLOWS: Final = "0" * 64
+NO_PREVIOUS_HASH: Final = "0" * 64
 """The value of `previous` in the first anchor."""
 
 _HASH: Final = re.compile(r"[0-9a-f]{64}\Z")
-_LARGEST: Final = 2**63 - 1
+_MAX_INT64: Final = 2**63 - 1
 _FIELDS: Final = frozenset({"at", "chains", "complete", "format", "key", "previous", "sequence"})
-_LINES: Final = 2
+_LINES_PER_FILE: Final = 2
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,7 @@ class Anchor:
     def encode(self) -> bytes:
         """Return the anchor as canonical JSON, which is the content that gets signed."""
         content = {
-            "at": moment_text(self.at),
+            "at": format_audit_timestamp(self.at),
             "chains": [[chain.instance_id, chain.lines, chain.head.hex()] for chain in self.chains],
             "complete": self.complete,
             "format": FORMAT,
@@ -78,12 +78,12 @@ class Anchor:
             if not isinstance(fields, dict) or fields.keys() != _FIELDS or fields["format"] != FORMAT:
                 raise InvalidArgument(f"Expected an anchor in the form {FORMAT}, but it is something else.")
             anchor = cls(
-                sequence=_number(fields["sequence"]),
+                sequence=_parse_positive_int(fields["sequence"]),
                 at=dt.datetime.fromisoformat(fields["at"]),
-                previous=_hash(fields["previous"]).hex(),
+                previous=_parse_hash(fields["previous"]).hex(),
                 key=str(fields["key"]),
                 chains=tuple(
-                    ChainHead(_number(instance_id), _number(entry_count), _hash(head))
+                    ChainHead(_parse_positive_int(instance_id), _parse_positive_int(entry_count), _parse_hash(head))
                     for instance_id, entry_count, head in fields["chains"]
                 ),
                 complete=bool(fields["complete"]),
@@ -116,9 +116,9 @@ class SignedAnchor:
             InvalidArgument: The text is not one line of content followed by one line with a Base64 signature.
         """
         lines = text.split(b"\n")
-        if len(lines) > _LINES and not any(lines[_LINES:]):
-            lines = lines[:_LINES]
-        if len(lines) != _LINES:
+        if len(lines) > _LINES_PER_FILE and not any(lines[_LINES_PER_FILE:]):
+            lines = lines[:_LINES_PER_FILE]
+        if len(lines) != _LINES_PER_FILE:
             raise InvalidArgument("Expected the two lines of an anchor, but found something else.")
         try:
             signature = base64.b64decode(lines[1].removesuffix(b"\r"), validate=True)
@@ -150,18 +150,18 @@ class SignedAnchor:
         return key.verifies(self.signature, self.content)
 
 
-def moment_text(moment: dt.datetime) -> str:
+def format_audit_timestamp(moment: dt.datetime) -> str:
     """Format a timestamp as it appears in audit chains and anchors."""
     return moment.astimezone(dt.UTC).isoformat(timespec="microseconds")
 
 
-def _number(value: Any) -> int:
-    if type(value) is not int or not 0 < value <= _LARGEST:
+def _parse_positive_int(value: Any) -> int:
+    if type(value) is not int or not 0 < value <= _MAX_INT64:
         raise ValueError("no number of an anchor")
     return value
 
 
-def _hash(value: Any) -> bytes:
+def _parse_hash(value: Any) -> bytes:
     if not isinstance(value, str) or not _HASH.match(value):
         raise ValueError("no hash")
     return bytes.fromhex(value)

@@ -9,27 +9,27 @@ from typing import Any, BinaryIO, Final
 import orjson
 from sqlalchemy import Connection, text
 
-from engine.audit.verification import Head, LineRow, Marks, Progress, Seen, verify_chains
+from engine.audit.verification import AuditEntryRow, Marks, Progress, Seen, StoredChainHead, verify_chains
 from engine.store.sqlite import sqlite3
 from engine.views import AuditFinding
 
-_AT_ONCE: Final = 2_000
-_COUNT: Final = text("SELECT count(*) FROM bpm_process_instance")
-_COUNT_LINES: Final = text("SELECT count(*) FROM bpm_history")
-_HEADS: Final = text("SELECT id, history_count, history_head FROM bpm_process_instance ORDER BY id")
+_BATCH_SIZE: Final = 2_000
+_COUNT_INSTANCES: Final = text("SELECT count(*) FROM bpm_process_instance")
+_COUNT_ENTRIES: Final = text("SELECT count(*) FROM bpm_history")
+_SELECT_HEADS: Final = text("SELECT id, history_count, history_head FROM bpm_process_instance ORDER BY id")
 # These expressions format the timestamp as it is hashed. In SQLite, a value in a format that the engine does not write
 # becomes NULL, which matches no hash.
-_SQLITE_MOMENT: Final = (
+_SQLITE_TIMESTAMP: Final = (
     "CASE WHEN typeof(at) = 'text' AND length(CAST(at AS BLOB)) = 26 AND substr(at, 11, 1) = ' '"
     " THEN substr(at, 1, 10) || 'T' || substr(at, 12) || '+00:00' END"
 )
-_POSTGRESQL_MOMENT: Final = """to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"+00:00"')"""
-_LINES: Final = {
+_POSTGRESQL_TIMESTAMP: Final = """to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"+00:00"')"""
+_SELECT_ENTRIES: Final = {
     dialect: text(
         f"SELECT instance_id, seq, {moment}, actor, capacity, kind, element_id, details, hash"  # noqa: S608 (constants)
         " FROM bpm_history ORDER BY instance_id, seq"
     ).columns()
-    for dialect, moment in (("sqlite", _SQLITE_MOMENT), ("postgresql", _POSTGRESQL_MOMENT.replace(":", "\\:")))
+    for dialect, moment in (("sqlite", _SQLITE_TIMESTAMP), ("postgresql", _POSTGRESQL_TIMESTAMP.replace(":", "\\:")))
 }
 
 
@@ -52,12 +52,12 @@ def verify_chains_of(
     """
     if connection.dialect.name == "postgresql":
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))
-    total = connection.execute(_COUNT).scalar_one()
-    with _any_text(connection):
+    total = connection.execute(_COUNT_INSTANCES).scalar_one()
+    with _tolerate_invalid_utf8(connection):
         return verify_chains(
-            _heads(connection),
-            _lines(connection),
-            found=found,
+            _read_heads(connection),
+            _read_entries(connection),
+            on_finding=found,
             anchored=anchored,
             total=total,
             progress=progress,
@@ -76,29 +76,29 @@ def write_history(connection: Connection, file: BinaryIO, progress: Progress | N
     """
     if connection.dialect.name == "postgresql":
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))
-    total = connection.execute(_COUNT_LINES).scalar_one()
+    total = connection.execute(_COUNT_ENTRIES).scalar_one()
     written_count = 0
-    for row in _lines(connection):
+    for row in _read_entries(connection):
         file.write(row[8].hex().encode() + b" " + orjson.dumps(row[:8]) + b"\n")
         written_count += 1
-        if progress is not None and written_count % _AT_ONCE == 0:
+        if progress is not None and written_count % _BATCH_SIZE == 0:
             progress(written_count, total)
     return written_count
 
 
-def _heads(connection: Connection) -> Iterator[Head]:
-    for row in connection.execution_options(yield_per=_AT_ONCE).execute(_HEADS):
-        yield Head(*row)
+def _read_heads(connection: Connection) -> Iterator[StoredChainHead]:
+    for row in connection.execution_options(yield_per=_BATCH_SIZE).execute(_SELECT_HEADS):
+        yield StoredChainHead(*row)
 
 
-def _lines(connection: Connection) -> Iterator[LineRow]:
-    result = connection.execution_options(yield_per=_AT_ONCE).execute(_LINES[connection.dialect.name])
+def _read_entries(connection: Connection) -> Iterator[AuditEntryRow]:
+    result = connection.execution_options(yield_per=_BATCH_SIZE).execute(_SELECT_ENTRIES[connection.dialect.name])
     for rows in result.partitions():
         yield from rows
 
 
 @contextmanager
-def _any_text(connection: Connection) -> Iterator[None]:
+def _tolerate_invalid_utf8(connection: Connection) -> Iterator[None]:
     """Let SQLite return text that is not valid UTF-8, so that such a forged entry is reported as altered."""
     dbapi_connection: Any = connection.connection.dbapi_connection
     if not isinstance(dbapi_connection, sqlite3.Connection):

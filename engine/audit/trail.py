@@ -13,7 +13,7 @@ GENESIS: Final = b"\0" * 32
 """The value that the first entry of a chain uses as its previous hash."""
 
 
-class Line(NamedTuple):
+class ChainEntry(NamedTuple):
     """The fields of an audit entry that are hashed. `details` is canonical JSON."""
 
     instance_id: int
@@ -26,12 +26,12 @@ class Line(NamedTuple):
     details: str
 
 
-def digest(previous_hash: bytes, entry: Line) -> bytes:
+def digest(previous_hash: bytes, entry: ChainEntry) -> bytes:
     """Hash an audit entry together with the hash of the previous entry."""
     instance_id, seq, at, *rest = entry
-    return hashlib.sha256(previous_hash + orjson.dumps([instance_id, seq, _spelled(at), *rest])).digest()
+    return hashlib.sha256(previous_hash + orjson.dumps([instance_id, seq, _format_timestamp(at), *rest])).digest()
 
 
 @lru_cache(maxsize=64)  # All audit entries of a command have the same timestamp.
-def _spelled(moment: dt.datetime) -> str:
+def _format_timestamp(moment: dt.datetime) -> str:
     return moment.astimezone(dt.UTC).isoformat(timespec="microseconds")

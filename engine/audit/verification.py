@@ -13,7 +13,7 @@ import orjson
 from engine.audit.trail import GENESIS
 from engine.views import AuditFinding
 
-LineRow = tuple[Any, ...]
+AuditEntryRow = tuple[Any, ...]
 """A raw audit entry, whose values can have any type if the row was forged.
 
 The columns are the instance ID, sequence number, timestamp as hashed, actor, capacity, kind, element ID, details and
@@ -23,12 +23,12 @@ hash.
 Progress = Callable[[int, int], None]
 """A callback that receives the number of verified chains and the total."""
 
-_TOLD_EVERY: Final = 500
+_PROGRESS_INTERVAL: Final = 500
 ERASED: Final = "values_erased"
 """The kind of audit entry that attests that a person's name was erased from earlier entries at their request."""
 
 
-class Head(NamedTuple):
+class StoredChainHead(NamedTuple):
     """The number of audit entries (`lines`) and the last hash (`head`) that are stored in an instance's row."""
 
     instance_id: int
@@ -67,10 +67,10 @@ class Marks(NamedTuple):
 
 
 def verify_chains(
-    heads: Iterable[Head],
-    entries: Iterable[LineRow],
+    heads: Iterable[StoredChainHead],
+    entries: Iterable[AuditEntryRow],
     *,
-    found: Callable[[AuditFinding], None],
+    on_finding: Callable[[AuditFinding], None],
     anchored: Marks | None = None,
     total: int = 0,
     progress: Progress | None = None,
@@ -86,24 +86,24 @@ def verify_chains(
         progress: Called periodically with the number of verified chains and the total.
     """
     anchor_marks = anchored or Marks()
-    verifier = _Check(_Merged(anchor_marks.marks), anchor_marks.since, found)
-    stored_heads = _Merged(heads)
+    verifier = _AuditVerifier(_MergeCursor(anchor_marks.marks), anchor_marks.since, on_finding)
+    stored_heads = _MergeCursor(heads)
     for instance_id, chain in groupby(entries, itemgetter(0)):
         if type(instance_id) is not int:
-            found(AuditFinding(str(instance_id), 1, "Expected lines of an instance, but these name none."))
+            on_finding(AuditFinding(str(instance_id), 1, "Expected lines of an instance, but these name none."))
             continue
         for head in stored_heads.before(instance_id):
-            verifier.chain(head, ())
+            verifier.verify_chain(head, ())
         instance_head = next(stored_heads.at(instance_id), None)
         if instance_head is not None:
-            verifier.chain(instance_head, chain)
+            verifier.verify_chain(instance_head, chain)
         else:
-            verifier.orphans(instance_id, chain)
-        if progress is not None and verifier.chains % _TOLD_EVERY == 0:
+            verifier.report_orphaned_entries(instance_id, chain)
+        if progress is not None and verifier.chains % _PROGRESS_INTERVAL == 0:
             progress(verifier.chains, max(total, verifier.chains))
     for head in stored_heads.rest():
-        verifier.chain(head, ())
-    verifier.lost(verifier.marks.rest())
+        verifier.verify_chain(head, ())
+    verifier.report_missing_instances(verifier.marks.rest())
     if progress is not None:
         progress(verifier.chains, verifier.chains)
     return Seen(verifier.chains, verifier.lines, verifier.erased, verifier.state.hexdigest())
@@ -112,7 +112,7 @@ def verify_chains(
 _Row = TypeVar("_Row", bound=tuple[Any, ...])
 
 
-class _Merged(Generic[_Row]):
+class _MergeCursor(Generic[_Row]):
     """A forward-only cursor over rows sorted by instance ID, for merging them with another sorted stream."""
 
     def __init__(self, rows: Iterable[_Row]) -> None:
@@ -138,49 +138,49 @@ class _Merged(Generic[_Row]):
             yield row
 
 
-class _Check:
+class _AuditVerifier:
     """Verifies one chain after another, reports the findings and keeps the totals."""
 
     def __init__(
-        self, marks: _Merged[Mark], since: Mapping[int | None, str], found: Callable[[AuditFinding], None]
+        self, marks: _MergeCursor[Mark], since: Mapping[int | None, str], on_finding: Callable[[AuditFinding], None]
     ) -> None:
         self.marks = marks
         self.chains = self.lines = self.erased = 0
         self.state = hashlib.sha256()
         self._since = since
-        self._found = found
+        self._on_finding = on_finding
 
-    def chain(self, head: Head, rows: Iterable[LineRow]) -> None:
-        self.lost(self.marks.before(head.instance_id))
+    def verify_chain(self, head: StoredChainHead, rows: Iterable[AuditEntryRow]) -> None:
+        self.report_missing_instances(self.marks.before(head.instance_id))
         self.chains += 1
         self.state.update(f"{head.instance_id}:{head.lines}:{_as_hex(head.head)}\n".encode())
-        walk = _Walk(list(self.marks.at(head.instance_id)), self._since)
-        reason = walk.along(rows) or walk.to_its_end(head)
+        walk = _ChainWalk(list(self.marks.at(head.instance_id)), self._since)
+        reason = walk.verify_entries(rows) or walk.verify_head(head)
         if reason is not None:
-            self._found(AuditFinding(str(head.instance_id), max(walk.at, 1), reason))
+            self._on_finding(AuditFinding(str(head.instance_id), max(walk.at, 1), reason))
         self.lines += walk.seen + sum(1 for _row in rows)
         self.erased += walk.erased
 
-    def orphans(self, instance_id: int, rows: Iterable[LineRow]) -> None:
+    def report_orphaned_entries(self, instance_id: int, rows: Iterable[AuditEntryRow]) -> None:
         """Report audit entries whose instance no longer exists."""
-        self.lost(self.marks.before(instance_id))
+        self.report_missing_instances(self.marks.before(instance_id))
         self.lines += sum(1 for _row in rows)
-        self._found(AuditFinding(str(instance_id), 1, "Expected the instance of these lines, but it was removed."))
+        self._on_finding(AuditFinding(str(instance_id), 1, "Expected the instance of these lines, but it was removed."))
         for _mark in self.marks.at(instance_id):
             pass  # Skip the instance's marks, which would only repeat the finding.
 
-    def lost(self, marks: Iterable[Mark]) -> None:
+    def report_missing_instances(self, marks: Iterable[Mark]) -> None:
         """Report instances that are listed in an anchor but missing from the audit log."""
         for instance_id, group in groupby(marks, itemgetter(0)):
             first = next(group)
-            self._found(
+            self._on_finding(
                 AuditFinding(
                     str(instance_id), 1, f"Expected the instance that anchor {first.anchor} holds, but it was removed."
                 )
             )
 
 
-class _Walk:
+class _ChainWalk:
     """Verifies one chain from its first entry to its head. `at` is the sequence number of the current entry."""
 
     def __init__(self, marks: list[Mark], since: Mapping[int | None, str]) -> None:
@@ -198,16 +198,16 @@ class _Walk:
         """The number of entries that differ from their stored hash but match the hash that a later entry attests."""
         return sum(self._attested.get(seq) == recomputed_hash for seq, recomputed_hash in self._changed.items())
 
-    def along(self, rows: Iterable[LineRow]) -> str | None:
+    def verify_entries(self, rows: Iterable[AuditEntryRow]) -> str | None:
         """Verify the chain's entries, and return the reason why one is invalid, or None."""
-        reason = self._along(rows)
+        reason = self._recompute_hashes(rows)
         for seq, recomputed_hash in self._changed.items():
             if self._attested.get(seq) != recomputed_hash:
                 self.at = seq
-                return _altered(seq)
+                return _altered_message(seq)
         return reason
 
-    def _along(self, rows: Iterable[LineRow]) -> str | None:  # noqa: C901 (one loop over millions of lines)
+    def _recompute_hashes(self, rows: Iterable[AuditEntryRow]) -> str | None:  # noqa: C901 (one loop over millions of lines)
         """Check each entry's number, hash and anchors, and return the reason for the first failure, or None.
 
         A hash mismatch is only recorded in `_changed`, because a later entry may attest it as an erasure.
@@ -230,11 +230,11 @@ class _Walk:
                 head = b""
             if head != row[8]:
                 if type(row[8]) is not bytes or not head:
-                    return _altered(seq)
+                    return _altered_message(seq)
                 self._changed[seq] = head.hex()
                 head = row[8]
             elif row[5] == ERASED:
-                self._attest(seq, row[7])
+                self._record_erasure(seq, row[7])
             if earliest_allowed:
                 if str(row[2]) < earliest_allowed:
                     return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
@@ -250,7 +250,7 @@ class _Walk:
             return f"Expected {mark.lines} lines as anchor {mark.anchor} holds them, but the chain has {seq}."
         return None
 
-    def _attest(self, erasure_seq: int, details: Any) -> None:
+    def _record_erasure(self, erasure_seq: int, details: Any) -> None:
         """Record the hashes that an erasure entry attests for earlier entries (see engine/services/erasure.py)."""
         try:
             hashes = orjson.loads(details)["lines"]
@@ -260,7 +260,7 @@ class _Walk:
         except (ValueError, TypeError, KeyError, AttributeError):
             return  # Malformed details are forged, so they attest nothing.
 
-    def to_its_end(self, head: Head) -> str | None:
+    def verify_head(self, head: StoredChainHead) -> str | None:
         """Compare the chain with the length and hash stored in its instance, and describe any mismatch."""
         if head.lines != self.at:
             reason = f"Expected {head.lines} lines, but the chain has {self.at}."
@@ -271,7 +271,7 @@ class _Walk:
         return None
 
 
-def _altered(seq: int) -> str:
+def _altered_message(seq: int) -> str:
     return f"Expected line {seq} as it was written, but it was altered or moved."
 
 

@@ -14,7 +14,7 @@ from engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, 
 
 _PARTICIPANT = bpmn("participant")
 # The kinds of element that cannot be the source or the target of a message flow (table 7.5).
-_NO_END: Final = {
+_FORBIDDEN_END_KINDS: Final = {
     "sourceRef": GATEWAYS | {ElementKind.START_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.BOUNDARY_EVENT},
     "targetRef": GATEWAYS | {ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT},
 }
@@ -38,7 +38,7 @@ def read_collaboration(xml: etree._Element, context: ParseContext) -> None:
             kinds[str(node.get("id"))] = str(node.tag)
     for part in xml.iterchildren("*"):
         if part.tag != KEY:
-            context.leave(part, part.get("id"))
+            context.record_unread(part, part.get("id"))
         if part.tag == MESSAGE_FLOW:
             _check_message_flow(part, pool_of, kinds, context)
 
@@ -51,13 +51,13 @@ def _check_message_flow(
     ids: set[str] | None = None
     for attribute, end in ends.items():
         kind = NODE_KINDS.get(kinds.get(end, ""))
-        if kind in _NO_END[attribute]:
+        if kind in _FORBIDDEN_END_KINDS[attribute]:
             context.report(rules.MESSAGE_FLOW_END, xml, element_id, reference=end, kind=kind)
         elif end not in pool_of:
             ids = _all_ids(xml) if ids is None else ids
             if end not in ids:
-                with context.describing():
-                    context.dangling(xml, element_id, attribute, end)
+                with context.descriptive_part():
+                    context.report_dangling(xml, element_id, attribute, end)
     pools = {pool_of.get(end) for end in ends.values()}
     if len(pools) == 1 and None not in pools:
         context.report(rules.MESSAGE_FLOW_INSIDE, xml, element_id, pool=pools.pop())

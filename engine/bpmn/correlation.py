@@ -29,14 +29,14 @@ _RETRIEVAL: Final = bpmn("correlationPropertyRetrievalExpression")
 _PROPERTY_REF: Final = bpmn("correlationPropertyRef")
 _BINDING: Final = bpmn("correlationPropertyBinding")
 _MESSAGE_PATH: Final = bpmn("messagePath")
-_OF_OPERATION: Final = (bpmn("inMessageRef"), bpmn("outMessageRef"))
+_OPERATION_MESSAGE_TAGS: Final = (bpmn("inMessageRef"), bpmn("outMessageRef"))
 _EXPRESSION: Final = re.compile(r"[/@$#=(\[{]")  # characters that distinguish an expression from prose
 _VARIABLE: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 
 
 @dataclass(frozen=True, slots=True)
-class _Key:
+class _CorrelationKey:
     """A correlation key, with its properties and the variable that stores its value."""
 
     id: str
@@ -50,11 +50,11 @@ class Correlation:
     def __init__(self, root: etree._Element, context: ParseContext) -> None:
         """Read the keys. Anything unsupported is recorded as unread, so that validation reports it."""
         self._context = context
-        self._keys: dict[str, _Key] = {}
-        self._of_message: dict[str, tuple[_Key, Expression]] = {}
-        self._exchanged: set[str] | None = None
-        self._used = {reference(text_of(property_ref)) for property_ref in root.iter(_PROPERTY_REF)}
-        paths = {str(xml.get("id")): self._paths(xml) for xml in root.iterchildren(PROPERTY)}
+        self._keys: dict[str, _CorrelationKey] = {}
+        self._keys_by_message: dict[str, tuple[_CorrelationKey, Expression]] = {}
+        self._exchanged_message_ids: set[str] | None = None
+        self._used_property_ids = {reference(text_of(property_ref)) for property_ref in root.iter(_PROPERTY_REF)}
+        paths = {str(xml.get("id")): self._read_property_paths(xml) for xml in root.iterchildren(PROPERTY)}
         for xml in root.iter(KEY):
             self._read_key(xml, paths)
 
@@ -63,7 +63,7 @@ class Correlation:
         expected: dict[str, Expression] = {}
         for xml in process.iterchildren(SUBSCRIPTION):
             expected |= self._read_subscription(xml)
-        if not self._of_message:
+        if not self._keys_by_message:
             return dict(elements)
         process_id = str(process.get("id"))
         return {key: self._with_keys(element, expected, process_id) for key, element in elements.items()}
@@ -74,16 +74,19 @@ class Correlation:
         starts_process = element.kind is ElementKind.START_EVENT and element.scope == process_id
 
         def with_key(message: Message | None) -> Message | None:
-            if message is None or message.id not in self._of_message:
+            if message is None or message.id not in self._keys_by_message:
                 return message
-            key, message_key = self._of_message[message.id]
+            key, message_key = self._keys_by_message[message.id]
             if key.id not in expected:
                 key_mappings[key.variable] = Mapping_(message_key, key.variable)
             if starts_process:
                 return message
             if element.kind in _THROWING:
                 return replace(
-                    message, correlation_key=message_key if key.id in expected else _first(message_key, key.variable)
+                    message,
+                    correlation_key=message_key
+                    if key.id in expected
+                    else _message_key_or_stored(message_key, key.variable),
                 )
             if key.id in expected:
                 return replace(message, correlation_key=expected[key.id])
@@ -94,11 +97,11 @@ class Correlation:
         message = with_key(element.message)
         return replace(element, events=events, message=message, keeps=tuple(key_mappings.values()))
 
-    def _paths(self, xml: etree._Element) -> dict[str, Expression] | None:
+    def _read_property_paths(self, xml: etree._Element) -> dict[str, Expression] | None:
         """Return the path of a property in each message, or None if the paths cannot be read."""
         paths: dict[str, Expression] = {}
         for retrieval in xml.iterchildren(_RETRIEVAL):
-            path = next((_path(child) for child in retrieval.iterchildren("*")), None)
+            path = next((_read_path(child) for child in retrieval.iterchildren("*")), None)
             if path is None:
                 paths.clear()
                 break
@@ -106,21 +109,23 @@ class Correlation:
         if paths:
             return paths
         texts = " ".join(text_of(message_path) for message_path in xml.iter(_MESSAGE_PATH))
-        if xml.get("id") in self._used and _EXPRESSION.search(texts) and self._is_exchanged(xml):
-            self._context.leave(xml, xml.get("id"))
+        if xml.get("id") in self._used_property_ids and _EXPRESSION.search(texts) and self._is_exchanged(xml):
+            self._context.record_unread(xml, xml.get("id"))
         else:  # the property is only described in prose, or nothing sends or awaits its message
             self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
         return None
 
     def _is_exchanged(self, xml: etree._Element) -> bool:
         """Return whether a step, message flow or operation uses a message that the property is read from."""
-        if self._exchanged is None:
+        if self._exchanged_message_ids is None:
             other_nodes = (node for node in xml.getroottree().iter("*") if node.tag != _RETRIEVAL)
-            self._exchanged = {
-                reference(node.text if node.tag in _OF_OPERATION else node.get("messageRef")) for node in other_nodes
+            self._exchanged_message_ids = {
+                reference(node.text if node.tag in _OPERATION_MESSAGE_TAGS else node.get("messageRef"))
+                for node in other_nodes
             }
         return any(
-            reference(retrieval.get("messageRef")) in self._exchanged for retrieval in xml.iterchildren(_RETRIEVAL)
+            reference(retrieval.get("messageRef")) in self._exchanged_message_ids
+            for retrieval in xml.iterchildren(_RETRIEVAL)
         )
 
     def _read_key(self, xml: etree._Element, paths: Mapping[str, dict[str, Expression] | None]) -> None:
@@ -128,23 +133,23 @@ class Correlation:
         properties = tuple(reference(text_of(property_ref)) for property_ref in xml.iterchildren(_PROPERTY_REF))
         for name in properties:
             if name not in paths:
-                with self._context.describing(only=not any(paths.values())):
-                    self._context.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
+                with self._context.descriptive_part(only=not any(paths.values())):
+                    self._context.report_dangling(xml, xml.get("id"), "correlationPropertyRef", name)
         property_paths = [paths.get(name) or {} for name in properties]
         messages = [
             message
             for message in (property_paths[0] if property_paths else {})
             if all(message in paths_by_message for paths_by_message in property_paths)
         ]
-        if any(message in self._of_message for message in messages) or key_id in self._keys:
-            self._context.leave(xml, xml.get("id"))  # the file does not specify which of the two keys applies
+        if any(message in self._keys_by_message for message in messages) or key_id in self._keys:
+            self._context.record_unread(xml, xml.get("id"))  # the file does not specify which of the two keys applies
             return
-        key = _Key(key_id, f"correlation_{variable_name(str(xml.get('name') or ''), key_id)}", properties)
+        key = _CorrelationKey(key_id, f"correlation_{variable_name(str(xml.get('name') or ''), key_id)}", properties)
         self._keys[key_id] = key
         for message in messages:
-            self._of_message[message] = (
+            self._keys_by_message[message] = (
                 key,
-                _joined([paths_by_message[message] for paths_by_message in property_paths]),
+                _join_paths([paths_by_message[message] for paths_by_message in property_paths]),
             )
         if not messages:
             self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
@@ -154,34 +159,34 @@ class Correlation:
         key_id = reference(xml.get("correlationKeyRef"))
         key = self._keys.get(key_id)
         if key is None:
-            self._context.dangling(xml, xml.get("id"), "correlationKeyRef", key_id)
+            self._context.report_dangling(xml, xml.get("id"), "correlationKeyRef", key_id)
             return {}
         bound_paths = {
             reference(binding.get("correlationPropertyRef")): next(
-                (_path(child) for child in binding.iterchildren("*")), None
+                (_read_path(child) for child in binding.iterchildren("*")), None
             )
             for binding in xml.iterchildren(_BINDING)
         }
         paths = [path for name in key.properties if (path := bound_paths.get(name)) is not None]
         if len(paths) < len(key.properties) or len(bound_paths) > len(paths):
-            self._context.leave(xml, xml.get("id"))
+            self._context.record_unread(xml, xml.get("id"))
             return {}
-        return {key.id: _joined(paths)}
+        return {key.id: _join_paths(paths)}
 
 
-def _first(message_key: Expression, key_variable: str) -> Expression:
+def _message_key_or_stored(message_key: Expression, key_variable: str) -> Expression:
     """Return an expression for the message's key that falls back to the key stored in the instance."""
     return Expression(f"if {message_key.text} = null then {key_variable} else {message_key.text}", is_feel=True)
 
 
-def _joined(paths: Iterable[Expression]) -> Expression:
+def _join_paths(paths: Iterable[Expression]) -> Expression:
     first, *others = paths
     if not others:
         return first
     return Expression(' + ", " + '.join(f"string({path.text})" for path in (first, *others)), is_feel=True)
 
 
-def _path(xml: etree._Element) -> Expression | None:
+def _read_path(xml: etree._Element) -> Expression | None:
     """Return a path into the data of a message or process: a variable, a part of one, or FEEL."""
     text = text_of(xml)
     language = str(xml.get("language") or "")

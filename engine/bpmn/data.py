@@ -12,7 +12,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
-from engine.bpmn.data_items import Association, Data, LoopData
+from engine.bpmn.data_items import Association, DataItems, LoopData
 from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
 from engine.bpmn.parse_context import ParseContext, expression, text_of
 from engine.bpmn.roots import read_data_expression
@@ -27,31 +27,31 @@ _REFERENCE = bpmn("dataObjectReference")
 _STORE = bpmn("dataStoreReference")
 _ITEMS = frozenset({_PROPERTY, _OBJECT, bpmn("dataInput"), bpmn("dataOutput")})
 _SETS = frozenset({bpmn("inputSet"), bpmn("outputSet")})
-_ALL = _ITEMS | _SETS | {_INPUT, _OUTPUT, _SPECIFICATION, _REFERENCE, _STORE}
+_DATA_TAGS = _ITEMS | _SETS | {_INPUT, _OUTPUT, _SPECIFICATION, _REFERENCE, _STORE}
 _STREAMED = frozenset({bpmn("whileExecutingInputRefs"), bpmn("whileExecutingOutputRefs")})
 
 
-def read_data(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> bool:
+def read_data(xml: etree._Element, owner: str, data: DataItems, context: ParseContext) -> bool:
     """Read a data-related child of a process, activity or event. Return False for any other child.
 
     A child that contains a flow node or a sequence flow is not treated as data, because that would hide part of the
     flow.
     """
-    if xml.tag not in _ALL or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
+    if xml.tag not in _DATA_TAGS or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
         return False
     data.keep(xml, owner)
     _read_item(xml, owner, data, context)
     return True
 
 
-def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> None:
+def _read_item(xml: etree._Element, owner: str, data: DataItems, context: ParseContext) -> None:
     """Read one data element, or all elements of an I/O specification.
 
     A data store has no variable, so an association with it is recorded as unread.
     """
     tag = str(xml.tag)
     for setting in xml.iterfind(f"{v.EXTENSION_ELEMENTS}/*"):
-        context.leave(setting, owner)
+        context.record_unread(setting, owner)
     if tag in _ITEMS:
         data.items[str(xml.get("id", ""))] = str(xml.get("name", ""))
         if tag == _OBJECT:
@@ -65,12 +65,12 @@ def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContex
     elif tag == _SPECIFICATION or tag in _SETS:
         for child in xml.iterchildren("*"):
             if child.tag in _STREAMED:
-                context.leave(child, owner)
+                context.record_unread(child, owner)
             else:
                 _read_item(child, owner, data, context)
 
 
-def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
+def _read_object(xml: etree._Element, owner: str, data: DataItems) -> None:
     """Read the scope and the initial value of a data object."""
     object_id = str(xml.get("id", ""))
     initial_value = xml.get(v.saanphaen("firstValue"))
@@ -79,7 +79,7 @@ def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
         data.first_values[object_id] = expression(initial_value)
 
 
-def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
+def apply_data(element: Element, data: DataItems, context: ParseContext) -> Element:
     """Return the element with its associations as mappings and its multi-instance items as variables."""
     if element.id not in data.associations and element.id not in data.loops and element.id not in data.written:
         return element
@@ -88,18 +88,20 @@ def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
     if multi_instance is not None and element.id in data.loops:
         loop = data.loops[element.id]
         data.name_items(loop)
-        if _goes_over_other(multi_instance, loop, associations, data):
+        if _has_conflicting_collection(multi_instance, loop, associations, data):
             facts = {"name": "loopDataInputRef", "setting": "loopCharacteristics"}
             context.problems.append(
-                rules.SAID_OTHERWISE.problem(element_id=element.id, file=context.file, line=element.line, **facts)
+                rules.CONFLICTING_VENDOR_SETTING.problem(
+                    element_id=element.id, file=context.file, line=element.line, **facts
+                )
             )
-        multi_instance, associations = _repeat(multi_instance, loop, associations, data)
+        multi_instance, associations = _apply_loop_data(multi_instance, loop, associations, data)
     inputs: list[Mapping_] = []
     outputs: list[Mapping_] = []
     for association in associations:
-        mappings = _moves(association, data)
+        mappings = _association_mappings(association, data)
         if mappings is None:
-            context.leave(association.xml, element.id)
+            context.record_unread(association.xml, element.id)
         elif association.is_input:
             inputs.extend(mappings)
         else:
@@ -117,7 +119,7 @@ def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
     )
 
 
-def objects_of(scopes: Mapping[str, object], data: Data) -> dict[str, dict[str, Expression | None]]:
+def objects_of(scopes: Mapping[str, object], data: DataItems) -> dict[str, dict[str, Expression | None]]:
     """Return, by scope, the variables of data objects that have an initial value or an association."""
     used_ids = {
         item_id
@@ -152,13 +154,13 @@ def _read_association(xml: etree._Element, owner: str, context: ParseContext) ->
                 source = read_data_expression(ends["from"], context, owner)
                 association.assignments.append((source, text_of(ends["to"]).removeprefix("=").strip()))
             else:
-                context.leave(child, owner)
+                context.record_unread(child, owner)
         elif child.tag != v.DOCUMENTATION:
-            context.leave(child, owner)
+            context.record_unread(child, owner)
     return association
 
 
-def _moves(association: Association, data: Data) -> list[Mapping_] | None:
+def _association_mappings(association: Association, data: DataItems) -> list[Mapping_] | None:
     """Return an association's mappings: empty if it is only drawn, None if the engine cannot execute it."""
     if association.assignments:
         return [Mapping_(source, data.variable(to) or to) for source, to in association.assignments]
@@ -171,15 +173,15 @@ def _moves(association: Association, data: Data) -> list[Mapping_] | None:
         return [Mapping_(association.transformation, target)]
     if len(association.sources) > 1:
         return None
-    return [Mapping_(_read(association.sources[0], data), target)]
+    return [Mapping_(_variable_expression(association.sources[0], data), target)]
 
 
-def _read(item_id: str, data: Data) -> Expression:
+def _variable_expression(item_id: str, data: DataItems) -> Expression:
     return Expression(data.variable(item_id) or "", is_feel=True)
 
 
-def _repeat(
-    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: Data
+def _apply_loop_data(
+    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: DataItems
 ) -> tuple[MultiInstance, list[Association]]:
     """Return the multi-instance settings with the loop's data resolved, and the remaining associations.
 
@@ -196,14 +198,14 @@ def _repeat(
         for association in associations
         if not association.is_input and loop.results and loop.results in association.sources
     ]
-    source = next(_sources(collection_inputs, data), None) or (
-        _read(loop.collection, data) if loop.collection else None
+    source = next(_source_expressions(collection_inputs, data), None) or (
+        _variable_expression(loop.collection, data) if loop.collection else None
     )
     target = result_outputs[0].target if result_outputs else loop.results
     collection = multi_instance.input_collection or source
     item = data.variable(loop.item) if loop.item and collection is not None else None
     results = multi_instance.output_collection or (data.variable(target) if target else None)
-    result = _read(loop.result, data) if loop.result and (results or target) else None
+    result = _variable_expression(loop.result, data) if loop.result and (results or target) else None
     resolved = replace(
         multi_instance,
         input_collection=collection,
@@ -218,13 +220,13 @@ def _repeat(
     ]
 
 
-def _goes_over_other(
-    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: Data
+def _has_conflicting_collection(
+    multi_instance: MultiInstance, loop: LoopData, associations: list[Association], data: DataItems
 ) -> bool:
     """Return whether the standard loop data and this engine's setting name different collections."""
     if multi_instance.input_collection is None or not loop.collection:
         return False
-    standard_collection = _repeat(replace(multi_instance, input_collection=None), loop, associations, data)[
+    standard_collection = _apply_loop_data(replace(multi_instance, input_collection=None), loop, associations, data)[
         0
     ].input_collection
     return (
@@ -233,7 +235,7 @@ def _goes_over_other(
     )
 
 
-def _sources(associations: list[Association], data: Data) -> Iterator[Expression]:
+def _source_expressions(associations: list[Association], data: DataItems) -> Iterator[Expression]:
     for association in associations:
-        for mapping in _moves(association, data) or ():
+        for mapping in _association_mappings(association, data) or ():
             yield mapping.source

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from lxml import etree
 
 from engine.bpmn.model import Expression
-from engine.bpmn.vocabulary import FEEL_WORDS
+from engine.bpmn.vocabulary import FEEL_KEYWORDS
 from engine.name_patterns import ONE_WORD
 
 _WORD = re.compile(ONE_WORD)
@@ -38,7 +38,7 @@ class LoopData:
 
 
 @dataclass(slots=True)
-class Data:
+class DataItems:
     """The items of one file by id, and the associations by the element they belong to."""
 
     items: dict[str, str] = field(default_factory=dict)  # name by id
@@ -79,7 +79,7 @@ class Data:
 
 def variable_name(name: str, item_id: str) -> str:
     """Return the item's name if it is a valid variable name, otherwise a name derived from its ID."""
-    if _WORD.fullmatch(name.strip()) and name.strip() not in FEEL_WORDS:
+    if _WORD.fullmatch(name.strip()) and name.strip() not in FEEL_KEYWORDS:
         return name.strip()
     word = re.sub(r"\W", "_", item_id)
     return word if _WORD.fullmatch(word) else f"_{word}"

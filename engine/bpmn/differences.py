@@ -12,7 +12,7 @@ from typing import Any, Final
 from engine.bpmn.model import Element, Expression, Mapping_, Process, SequenceFlow
 
 # These fields only locate an element in its file, or are derived from flows and keys, which are compared separately.
-_NO_FACTS: Final = frozenset(
+_IGNORED_FIELDS: Final = frozenset(
     {"broken_association", "id", "line", "incoming", "outgoing", "boundary", "written", "any_until"}
 )
 
@@ -45,48 +45,52 @@ class Change:
 
 def differences(old: Process, new: Process) -> tuple[Change, ...]:
     """Compare two process versions. Changes are returned in the order of the new version, followed by removals."""
-    changes = [*_changed_facts("process", new.id, _of_process(old), _of_process(new))]
+    changes = [*_compare_attributes("process", new.id, _process_attributes(old), _process_attributes(new))]
     for element_id, element in new.elements.items():
         before = old.elements.get(element_id)
         if before is None:
             changes.append(Change(ChangeKind.ADDED, element_id, str(element.kind)))
         else:
-            changes += _changed_facts(str(element.kind), element_id, _facts(before), _facts(element))
+            changes += _compare_attributes(
+                str(element.kind), element_id, _element_attributes(before), _element_attributes(element)
+            )
     changes += [
         Change(ChangeKind.REMOVED, element.id, str(element.kind))
         for element in old.elements.values()
         if element.id not in new.elements
     ]
-    return (*changes, *_flows(old, new))
+    return (*changes, *_compare_flows(old, new))
 
 
-def _flows(old: Process, new: Process) -> Iterator[Change]:
+def _compare_flows(old: Process, new: Process) -> Iterator[Change]:
     """Compare the flows between steps that exist in both versions.
 
     The flows of an added or removed step are covered by the change to that step.
     """
-    before = _by_ends(old)
-    after = _by_ends(new)
+    before = _flows_by_ends(old)
+    after = _flows_by_ends(new)
     common_ids = old.elements.keys() & new.elements.keys()
     for ends, flow in after.items():
         if not common_ids.issuperset(ends[:2]):
             continue
         earlier = before.get(ends)
         if earlier is None:
-            yield _of_flow(ChangeKind.ADDED, flow)
+            yield _flow_change(ChangeKind.ADDED, flow)
             continue
-        for change in _changed_facts("sequenceFlow", flow.id, _facts(earlier), _facts(flow)):
+        for change in _compare_attributes(
+            "sequenceFlow", flow.id, _element_attributes(earlier), _element_attributes(flow)
+        ):
             yield dataclasses.replace(change, source=flow.source, target=flow.target)
     for ends, flow in before.items():
         if ends not in after and common_ids.issuperset(ends[:2]):
-            yield _of_flow(ChangeKind.REMOVED, flow)
+            yield _flow_change(ChangeKind.REMOVED, flow)
 
 
-def _of_flow(kind: ChangeKind, flow: SequenceFlow) -> Change:
+def _flow_change(kind: ChangeKind, flow: SequenceFlow) -> Change:
     return Change(kind, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
 
 
-def _by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]:
+def _flows_by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]:
     """Index the flows by source, target and a number that separates flows between the same two steps."""
     flows: dict[tuple[str, str, int], SequenceFlow] = {}
     counts = Counter[tuple[str, str]]()
@@ -96,40 +100,42 @@ def _by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]:
     return flows
 
 
-def _changed_facts(kind: str, element_id: str, before: Mapping[str, str], after: Mapping[str, str]) -> Iterator[Change]:
+def _compare_attributes(
+    kind: str, element_id: str, before: Mapping[str, str], after: Mapping[str, str]
+) -> Iterator[Change]:
     for fact in dict.fromkeys((*after, *before)):
         if before.get(fact) != after.get(fact):
             yield Change(ChangeKind.CHANGED, element_id, kind, fact, before.get(fact), after.get(fact))
 
 
-def _of_process(process: Process) -> dict[str, str]:
+def _process_attributes(process: Process) -> dict[str, str]:
     field_names = ("name", "version_tag", "documentation", "data", "properties", "executable")
-    return {path: text for name in field_names for path, text in _flat(name, getattr(process, name))}
+    return {path: text for name in field_names for path, text in _flatten(name, getattr(process, name))}
 
 
-def _facts(element: Element | SequenceFlow) -> dict[str, str]:
-    return dict(_flat("", element))
+def _element_attributes(element: Element | SequenceFlow) -> dict[str, str]:
+    return dict(_flatten("", element))
 
 
-def _flat(path: str, value: Any) -> Iterator[tuple[str, str]]:
+def _flatten(path: str, value: Any) -> Iterator[tuple[str, str]]:
     """Yield the path and the text of every simple value nested in a value, skipping unset values."""
     if value is None or value is False or value in ("", ()):
         return
     if isinstance(value, Expression):
         yield path, f"={value.text}" if value.is_feel else value.text
         return
-    parts = _parts(value)
+    parts = _named_parts(value)
     if parts is None:
         yield path, str(value.value if isinstance(value, Enum) else value)
         return
     for name, part in parts:
-        yield from _flat(f"{path}.{name}".lstrip("."), part)
+        yield from _flatten(f"{path}.{name}".lstrip("."), part)
 
 
-def _parts(value: Any) -> list[tuple[str, Any]] | None:
+def _named_parts(value: Any) -> list[tuple[str, Any]] | None:
     """Return the named parts of a dataclass, mapping or tuple, or None for a simple value."""
     if dataclasses.is_dataclass(value):
-        names = [field.name for field in dataclasses.fields(value) if field.name not in _NO_FACTS]
+        names = [field.name for field in dataclasses.fields(value) if field.name not in _IGNORED_FIELDS]
         return [(name, getattr(value, name)) for name in names]
     if isinstance(value, Mapping):
         return list(value.items())

@@ -9,13 +9,13 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
 from engine.bpmn.model import Expression, SequenceFlow
-from engine.bpmn.nodes import Node
+from engine.bpmn.nodes import ParsedNode
 from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.roots import read_formal_expression
-from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
+from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
 
 
-def settle(processes: Sequence[etree._Element], context: ParseContext) -> None:
+def move_flows_to_their_process(processes: Sequence[etree._Element], context: ParseContext) -> None:
     """Move each flow into the process that contains its ends. Some tools put all flows in the first pool.
 
     A flow between two pools is reported and removed.
@@ -45,12 +45,12 @@ def settle(processes: Sequence[etree._Element], context: ParseContext) -> None:
             parent.remove(xml)
 
 
-class Flows:
+class FlowReader:
     """Reads sequence flows. `read` contains only flows whose source and target both exist."""
 
     def __init__(self, context: ParseContext) -> None:
         self._context = context
-        self._noted: list[tuple[etree._Element, str]] = []
+        self._pending: list[tuple[etree._Element, str]] = []
         self._next_number: dict[str, int] = {}
         self.read: dict[str, SequenceFlow] = {}
         self.incoming: dict[str, list[str]] = {}
@@ -58,12 +58,12 @@ class Flows:
 
     def note(self, xml: etree._Element, scope: str) -> None:
         """Queue a flow, to be read later by `connect`."""
-        self._noted.append((xml, scope))
+        self._pending.append((xml, scope))
 
-    def connect(self, nodes: Mapping[str, Node]) -> None:
+    def connect(self, nodes: Mapping[str, ParsedNode]) -> None:
         """Read all queued flows in document order."""
-        used_ids = {xml.get("id") for xml, _ in self._noted} | set(nodes)
-        for xml, scope in self._noted:
+        used_ids = {xml.get("id") for xml, _ in self._pending} | set(nodes)
+        for xml, scope in self._pending:
             flow = self._read(xml, scope, nodes, used_ids)
             if flow is None or flow.id in self.read:
                 continue
@@ -71,7 +71,7 @@ class Flows:
             self.outgoing.setdefault(flow.source, []).append(flow.id)
             self.incoming.setdefault(flow.target, []).append(flow.id)
 
-    def compare(self, node: Node, context: ParseContext) -> None:
+    def compare(self, node: ParsedNode, context: ParseContext) -> None:
         """Report where a node's incoming or outgoing list contradicts the flows. The flows take precedence."""
         element = node.element
         for direction, listed in (("incoming", node.incoming), ("outgoing", node.outgoing)):
@@ -86,19 +86,19 @@ class Flows:
                     facts = {"flow": flow.id, "direction": direction, "source": flow.source, "target": flow.target}
                     rule = rules.FLOW_MISMATCH
                 problem = rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
-                context.problems.append(rules.in_description(problem))
+                context.problems.append(rules.downgrade_if_formal(problem))
 
     def _read(
-        self, xml: etree._Element, scope: str, nodes: Mapping[str, Node], used_ids: set[str | None]
+        self, xml: etree._Element, scope: str, nodes: Mapping[str, ParsedNode], used_ids: set[str | None]
     ) -> SequenceFlow | None:
         attributes = Attributes(xml, self._context)
         source = (attributes.text("sourceRef") or "").strip()
         target = (attributes.text("targetRef") or "").strip()
-        flow_id = attributes.name("id") or self._made_id(source, target, used_ids)
+        flow_id = attributes.name("id") or self._generate_id(source, target, used_ids)
         attributes.element_id = flow_id
         name = attributes.name("name")
         settings = Settings()
-        read_own_attributes(attributes, settings.properties)
+        read_saanphaen_attributes(attributes, settings.properties)
         attributes.close()
         condition: Expression | None = None
         for child in xml.iterchildren("*"):
@@ -107,17 +107,17 @@ class Flows:
             elif child.tag == v.EXTENSION_ELEMENTS:
                 read_extensions(child, settings, None, flow_id, self._context)
             elif child.tag != v.DOCUMENTATION:
-                self._context.leave(child, flow_id)
+                self._context.record_unread(child, flow_id)
         for attribute, reference in (("sourceRef", source), ("targetRef", target)):
             if reference not in nodes:
-                self._context.dangling(xml, flow_id, attribute, reference)
+                self._context.report_dangling(xml, flow_id, attribute, reference)
         if source not in nodes or target not in nodes:
             return None
         return SequenceFlow(
             flow_id, source, target, condition, name, scope=scope, properties=settings.properties, line=xml.sourceline
         )
 
-    def _made_id(self, source: str, target: str, used_ids: set[str | None]) -> str:
+    def _generate_id(self, source: str, target: str, used_ids: set[str | None]) -> str:
         """Derive a flow ID from its ends, not from its position in the file, because saved state stores it."""
         stem = f"flow_{source}_{target}"
         number = self._next_number.get(stem, 1)

@@ -21,7 +21,7 @@ GLOBAL_TASKS: Final = {
     bpmn("globalScriptTask"): ElementKind.SCRIPT_TASK,
     bpmn("globalBusinessRuleTask"): ElementKind.BUSINESS_RULE_TASK,
 }
-_TASK: Final = ".task"  # appended to the process ID to name its only element
+_TASK_ID_SUFFIX: Final = ".task"  # appended to the process ID to name its only element
 
 
 def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -> Process:
@@ -29,7 +29,7 @@ def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -
     context.process = str(xml.get("id", ""))
     element = read_node(xml, GLOBAL_TASKS[str(xml.tag)], context.process, roots, context).element
     context.process = ""
-    task = replace(element, id=f"{element.id}{_TASK}")
+    task = replace(element, id=f"{element.id}{_TASK_ID_SUFFIX}")
     return Process(
         id=element.id,
         name=element.name,

@@ -15,7 +15,7 @@ from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.vocabulary import BPMN, BPMNDI, DEFINITIONS, NODE_KINDS, local
 from engine.problems import Problem, Rule
 
-_DECLARED = re.compile(r"""<\?xml\b[^>]*?\bencoding\s*=\s*["']([^"']*)["']""")
+_DECLARED_ENCODING = re.compile(r"""<\?xml\b[^>]*?\bencoding\s*=\s*["']([^"']*)["']""")
 _ANY_DECLARATION = re.compile(r"\A\s*(<\?xml(?=[\s?]).*?\?>)", re.DOTALL)
 _DECLARATION = re.compile(
     r"""<\?xml\s+version\s*=\s*("1\.\d+"|'1\.\d+')"""
@@ -26,19 +26,19 @@ _ALLOWED_ENCODINGS = frozenset({"utf-8", "utf8", "utf-16", "utf16", "utf-16le", 
 _ASCII_SUPERSETS = re.compile(
     r"iso-8859-\d+|tis-620|windows-(874|125\d)|(x-)?mac-?roman|macintosh|gbk|gb2312|gb18030|big5|euc-(jp|kr)|koi8-[ru]"
 )
-_OF_ONE_BYTE = re.compile(r"iso-8859-\d+|tis-620|windows-(874|125\d)")  # used by older tools
-NO_XML = frozenset(rule.code for rule in (rules.WRONG_ENCODING, rules.DOCTYPE, rules.MALFORMED))
-_NO_BPMN = NO_XML | {rules.NOT_BPMN.code}
-_HEAD = 100_000  # the root element declares its namespace within this range
-_SPELT = {"utf-8-sig": "UTF-8"}
-_PARSER_PLACE = re.compile(r"(, line \d+, column \d+)? \(<string>, line \d+\)$")
+_SINGLE_BYTE_ENCODINGS = re.compile(r"iso-8859-\d+|tis-620|windows-(874|125\d)")  # used by older tools
+NOT_XML_CODES = frozenset(rule.code for rule in (rules.WRONG_ENCODING, rules.DOCTYPE, rules.MALFORMED))
+_NOT_BPMN_CODES = NOT_XML_CODES | {rules.NOT_BPMN.code}
+_NAMESPACE_SEARCH_BYTES = 100_000  # the root element declares its namespace within this range
+_CODEC_DISPLAY_NAMES = {"utf-8-sig": "UTF-8"}
+_PARSER_POSITION = re.compile(r"(, line \d+, column \d+)? \(<string>, line \d+\)$")
 # The BPMN attributes whose type preserves whitespace. XML Schema collapses it in IDs, references and numbers.
-_TEXTS = frozenset(
+_TEXT_ATTRIBUTES = frozenset(
     {"name", "errorCode", "escalationCode", "exporter", "exporterVersion", "scriptFormat", "textFormat", "value"}
 )
 _WITH_BLANKS = etree.XPath("//bpmn:*[@*[normalize-space() != .]]", namespaces={"bpmn": BPMN})
 _DRAWN_WITH_BLANKS = etree.XPath("//di:*[@*[normalize-space() != .]]", namespaces={"di": BPMNDI})
-_BLANKS = tuple(mark.encode() for mark in (' "', '="\n', '=" ', '="\t', '\n"', '\t"', "'", "&#"))
+_WHITESPACE_HINTS = tuple(mark.encode() for mark in (' "', '="\n', '=" ', '="\t', '\n"', '\t"', "'", "&#"))
 _PROLOG_PART = re.compile(r"\s+|<\?.*?\?>|<!--.*?-->", re.DOTALL)
 
 
@@ -54,16 +54,16 @@ def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etr
     if root.tag != DEFINITIONS:
         lacks_namespace = root.tag == local(DEFINITIONS)
         raise _unreadable(rules.NOT_BPMN, file, tag='definitions xmlns=""' if lacks_namespace else str(root.tag))
-    if any(blank in data for blank in _BLANKS) or b"\0" in data:  # cheaper than checking every attribute
-        _drop_blanks(root)
+    if any(blank in data for blank in _WHITESPACE_HINTS) or b"\0" in data:  # cheaper than checking every attribute
+        _collapse_whitespace(root)
     return root
 
 
-def _drop_blanks(root: etree._Element) -> None:
+def _collapse_whitespace(root: etree._Element) -> None:
     """Collapse the whitespace in IDs, references and similar attributes, as a schema-aware parser does."""
     for xml in (*_WITH_BLANKS(root), *_DRAWN_WITH_BLANKS(root)):
         for name, value in xml.attrib.items():
-            if name not in _TEXTS and not name.startswith("{"):
+            if name not in _TEXT_ATTRIBUTES and not name.startswith("{"):
                 xml.set(name, " ".join(value.split()))
 
 
@@ -75,13 +75,13 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
     """
     if len(data) > limits.max_bytes:
         raise _unreadable(rules.TOO_LARGE, file, limit=limits.max_bytes, size=len(data))
-    text = decoded(data, file)
+    text = decode_xml(data, file)
     if text.count("<") > 2 * limits.max_xml_nodes:
         raise _unreadable(rules.TOO_MANY_ELEMENTS, file, limit=limits.max_xml_nodes, size=text.count("<") // 2)
     if _has_doctype(text):
         raise _unreadable(rules.DOCTYPE, file)
-    root = _tree(text, file, limits, whole=whole)
-    problems = _beyond_limits(root, file, limits)
+    root = _parse_tree(text, file, limits, whole=whole)
+    problems = _find_limit_violations(root, file, limits)
     if problems:
         raise UnreadableXml(problems)
     return root
@@ -89,8 +89,8 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
 
 def is_bpmn_beyond_limits(data: bytes, problems: Iterable[Problem]) -> bool:
     """Return whether bytes that `parse` rejected are BPMN that is only too large or too deeply nested."""
-    return BPMN.encode() in data[:_HEAD].replace(b"\0", b"") and not any(
-        problem.rule in _NO_BPMN for problem in problems
+    return BPMN.encode() in data[:_NAMESPACE_SEARCH_BYTES].replace(b"\0", b"") and not any(
+        problem.rule in _NOT_BPMN_CODES for problem in problems
     )
 
 
@@ -98,7 +98,7 @@ def _unreadable(rule: Rule, file: str, **facts: Any) -> UnreadableXml:
     return UnreadableXml([rule.problem(file=file, **facts)])
 
 
-def decoded(data: bytes, file: str) -> str:
+def decode_xml(data: bytes, file: str) -> str:
     """Decode a file that is in one of the supported encodings.
 
     Raises:
@@ -117,12 +117,12 @@ def decoded(data: bytes, file: str) -> str:
     try:
         text = data.decode(codec)
     except UnicodeDecodeError as error:
-        if codec == "utf-8-sig" and (legacy_text := _of_one_byte(data)) is not None:
+        if codec == "utf-8-sig" and (legacy_text := _decode_single_byte(data)) is not None:
             return legacy_text
         raise _unreadable(
-            rules.WRONG_ENCODING, file, encoding=f"bytes that are not {_SPELT.get(codec, codec.upper())}"
+            rules.WRONG_ENCODING, file, encoding=f"bytes that are not {_CODEC_DISPLAY_NAMES.get(codec, codec.upper())}"
         ) from error
-    declared = _DECLARED.match(text[:1000])
+    declared = _DECLARED_ENCODING.match(text[:1000])
     encoding = declared[1] if declared else "utf-8"
     is_ascii = data.isascii() and _ASCII_SUPERSETS.fullmatch(encoding.lower())
     if not is_ascii and encoding.lower() not in _ALLOWED_ENCODINGS:
@@ -130,11 +130,11 @@ def decoded(data: bytes, file: str) -> str:
     return text
 
 
-def _of_one_byte(data: bytes) -> str | None:
+def _decode_single_byte(data: bytes) -> str | None:
     """Decode a file that declares a single-byte encoding. Return None if it is not in such an encoding."""
-    declared = _DECLARED.match(data[:1000].decode("latin-1"))
+    declared = _DECLARED_ENCODING.match(data[:1000].decode("latin-1"))
     encoding = declared[1].lower() if declared else ""
-    if not _OF_ONE_BYTE.fullmatch(encoding):
+    if not _SINGLE_BYTE_ENCODINGS.fullmatch(encoding):
         return None
     try:
         return data.decode(encoding.replace("windows-", "cp"))
@@ -150,7 +150,7 @@ def _has_doctype(text: str) -> bool:
     return text.startswith("<!", position)
 
 
-def _tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Element:
+def _parse_tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Element:
     # The declaration is blanked out because lxml would apply its encoding to text that is already decoded.
     declared = _ANY_DECLARATION.match(text)
     if declared and not _DECLARATION.fullmatch(declared[1]):
@@ -176,7 +176,7 @@ def _tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Elemen
         line, column = error.position if isinstance(error, etree.XMLSyntaxError) else (1, 1)
         if "Excessive depth" in str(error):  # the parser's own limit is 256
             raise UnreadableXml([rules.TOO_DEEP.problem(file=file, line=line, limit=limits.max_depth)]) from error
-        reason = _PARSER_PLACE.sub("", str(error).splitlines()[0]) if str(error) else "it is empty"
+        reason = _PARSER_POSITION.sub("", str(error).splitlines()[0]) if str(error) else "it is empty"
         raise _malformed(file, reason, line, column) from error
     return root
 
@@ -190,7 +190,7 @@ def _as_blanks(declaration: re.Match[str]) -> str:
     return re.sub(r"[^\n]", " ", declaration[0])
 
 
-def _beyond_limits(root: etree._Element, file: str, limits: Limits) -> list[Problem]:
+def _find_limit_violations(root: etree._Element, file: str, limits: Limits) -> list[Problem]:
     problems: list[Problem] = []
     depth = nodes = elements = 0
     too_deep_line: int | None = None

@@ -9,22 +9,22 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import rules
-from engine.bpmn.flows import Flows
+from engine.bpmn.flows import FlowReader
 from engine.bpmn.model import Element, ElementKind, EventKind, Expression, Message, WorkSettings
-from engine.bpmn.nodes import Node
+from engine.bpmn.nodes import ParsedNode
 from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import bpmn
 
-_WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.BUSINESS_RULE_TASK})
+_WORK_TASK_KINDS: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.BUSINESS_RULE_TASK})
 
 
-def assume_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
+def assume_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, context: ParseContext) -> None:
     """Give a meaning to the flows that leave a gateway without a condition.
 
     An inclusive gateway always takes such flows. If an exclusive gateway has exactly one and no default, that flow
     becomes the default.
     """
-    if context.of_camunda_8:
+    if context.uses_camunda_8_rules:
         return
     for node in nodes.values():
         element = node.element
@@ -45,7 +45,7 @@ def assume_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseCon
             context.problems.append(problem)
 
 
-def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
+def ignore_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, context: ParseContext) -> None:
     """Ignore the condition of a default flow, as the standard requires (BPMN 2.0.2, 10.6.2)."""
     for default in filter(None, (node.element.default_flow for node in nodes.values())):
         flow = flows.read.get(default)
@@ -57,18 +57,18 @@ def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseCon
             context.problems.append(rule.problem(element_id=flow.id, file=context.file, line=flow.line, flow=flow.id))
 
 
-def assume_names(nodes: Mapping[str, Node], root: etree._Element, context: ParseContext) -> None:
+def assume_names(nodes: Mapping[str, ParsedNode], root: etree._Element, context: ParseContext) -> None:
     """Use an element's ID as its task type or message name if the file specifies none.
 
     A task that calls an operation uses the operation's name as its type. Elements that have another engine's
     implementation are left unchanged.
     """
-    if context.of_camunda_8:
+    if context.uses_camunda_8_rules:
         return
     operations = {str(xml.get("id")): str(xml.get("name") or xml.get("id")) for xml in root.iter(bpmn("operation"))}
     for node in nodes.values():
         element = node.element
-        named_element = _named(element, node.operation and operations.get(node.operation))
+        named_element = _with_default_name(element, node.operation and operations.get(node.operation))
         if named_element is element or node.is_foreign:
             continue
         node.element = named_element
@@ -80,10 +80,10 @@ def assume_names(nodes: Mapping[str, Node], root: etree._Element, context: Parse
             )
 
 
-def _named(element: Element, operation: str | None) -> Element:
+def _with_default_name(element: Element, operation: str | None) -> Element:
     if element.work is not None or element.decision is not None or element.message is not None:
         return element
-    if element.kind in _WORK:
+    if element.kind in _WORK_TASK_KINDS:
         return replace(element, work=WorkSettings(Expression(operation or element.id, is_feel=False)))
     message = Message(element.id, Expression(element.id, is_feel=False), by_name=True)
     if element.kind is ElementKind.RECEIVE_TASK:

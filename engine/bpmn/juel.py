@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from engine.bpmn.vocabulary import FEEL_WORDS
+from engine.bpmn.vocabulary import FEEL_KEYWORDS
 
 _OPENING: Final = re.compile(r"\\?[$#]\{")
 _TOKEN: Final = re.compile(
@@ -24,23 +24,25 @@ _TOKEN: Final = re.compile(
     re.DOTALL,
 )
 _VARIABLE: Final = re.compile(r"[^\W\d]\w*")
-_LONGEST: Final = 10_000  # characters
-_DEEPEST: Final = 50  # levels of nested brackets
+_MAX_LENGTH: Final = 10_000  # characters
+_MAX_DEPTH: Final = 50  # levels of nested brackets
 
-_NO_VALUE: Final = "it is not a simple value or condition"
-_CALL: Final = "it calls a method or function"
-_OBJECT: Final = "it uses an object of the other engine"
-_NAME: Final = "it uses a name that no variable can have"
+_REASON_NOT_SIMPLE: Final = "it is not a simple value or condition"
+_REASON_CALL: Final = "it calls a method or function"
+_REASON_ENGINE_OBJECT: Final = "it uses an object of the other engine"
+_REASON_RESERVED_NAME: Final = "it uses a name that no variable can have"
 
 # The objects that other engines offer to expressions in addition to the variables.
-_OBJECTS: Final = frozenset({"execution", "task", "authenticatedUserId", "delegateTask", "caseExecution", "connector"})
+_ENGINE_OBJECTS: Final = frozenset(
+    {"execution", "task", "authenticatedUserId", "delegateTask", "caseExecution", "connector"}
+)
 # The Java engines' names for the multi-instance counters. Their `loopCounter` also differs: it starts at zero.
 _COUNTERS: Final = {
     "nrOfInstances": "numberOfInstances",
     "nrOfActiveInstances": "numberOfActiveInstances",
     "nrOfCompletedInstances": "numberOfCompletedInstances",
 }
-_WORDS: Final = {
+_WORD_OPERATORS: Final = {
     "and": "&&",
     "or": "||",
     "not": "!",
@@ -57,7 +59,7 @@ _WORDS: Final = {
 }
 _ESCAPES: Final = {"\\": "\\\\", '"': '\\"', "\n": "\\n", "\r": "\\r", "\t": "\\t"}
 
-_IF, _OR, _AND, _COMPARISON, _SUM, _PRODUCT, _UNARY, _WHOLE = range(8)  # FEEL precedence, lowest first
+_IF, _OR, _AND, _COMPARISON, _SUM, _PRODUCT, _UNARY, _ATOM = range(8)  # FEEL precedence, lowest first
 _BINARY: Final[dict[str, tuple[int, str]]] = {
     "||": (_OR, "or"),
     "&&": (_AND, "and"),
@@ -93,9 +95,9 @@ def to_feel(text: str) -> str:
     Raises:
         Untranslatable: The text calls Java or is not a valid expression.
     """
-    if len(text) > _LONGEST:
-        raise Untranslatable(_NO_VALUE)
-    parts = _parts(text.strip())
+    if len(text) > _MAX_LENGTH:
+        raise Untranslatable(_REASON_NOT_SIMPLE)
+    parts = _split_template(text.strip())
     if len(parts) == 1 and parts[0].is_expression:
         return _translate(parts[0].text)
     return " + ".join(f"string({_translate(part.text)})" if part.is_expression else quoted(part.text) for part in parts)
@@ -104,11 +106,11 @@ def to_feel(text: str) -> str:
 @lru_cache(maxsize=1_024)
 def list_entries(text: str) -> tuple[tuple[str, ...], ...]:
     """Split a translatable text at the commas outside its expressions, and return the FEEL of each entry's parts."""
-    entries: list[list[_Part]] = [[]]
-    for part in _parts(text.strip()):
+    entries: list[list[_TemplatePart]] = [[]]
+    for part in _split_template(text.strip()):
         first, *others = [part.text] if part.is_expression else re.split(r"\s*,\s*", part.text)
-        entries[-1].append(_Part(first, part.is_expression))
-        entries += [[_Part(other, is_expression=False)] for other in others]
+        entries[-1].append(_TemplatePart(first, part.is_expression))
+        entries += [[_TemplatePart(other, is_expression=False)] for other in others]
     return tuple(
         tuple(_translate(part.text) if part.is_expression else quoted(part.text) for part in entry if part.text)
         for entry in entries
@@ -121,14 +123,14 @@ def quoted(text: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class _Part:
+class _TemplatePart:
     text: str
     is_expression: bool
 
 
-def _parts(text: str) -> list[_Part]:
+def _split_template(text: str) -> list[_TemplatePart]:
     """Split a text into literal parts and expressions."""
-    parts: list[_Part] = []
+    parts: list[_TemplatePart] = []
     literal = ""
     position = 0
     while opening := _OPENING.search(text, position):
@@ -137,19 +139,19 @@ def _parts(text: str) -> list[_Part]:
             literal += opening[0][1:]
             position = opening.end()
             continue
-        end = _closing(text, opening.end())
+        end = _find_closing_brace(text, opening.end())
         if literal:
-            parts.append(_Part(literal, is_expression=False))
+            parts.append(_TemplatePart(literal, is_expression=False))
             literal = ""
-        parts.append(_Part(text[opening.end() : end], is_expression=True))
+        parts.append(_TemplatePart(text[opening.end() : end], is_expression=True))
         position = end + 1
     literal += text[position:]
     if literal:
-        parts.append(_Part(literal, is_expression=False))
+        parts.append(_TemplatePart(literal, is_expression=False))
     return parts
 
 
-def _closing(text: str, position: int) -> int:
+def _find_closing_brace(text: str, position: int) -> int:
     """Return the position of the brace that ends an expression, ignoring braces in strings."""
     quote = ""
     while position < len(text):
@@ -164,14 +166,14 @@ def _closing(text: str, position: int) -> int:
         elif character == "}":
             return position
         position += 1
-    raise Untranslatable(_NO_VALUE)
+    raise Untranslatable(_REASON_NOT_SIMPLE)
 
 
 def _translate(text: str) -> str:
-    return _Reader(_tokens(text)).whole()
+    return _JuelParser(_tokenize(text)).parse()
 
 
-def _tokens(text: str) -> list[tuple[str, str]]:
+def _tokenize(text: str) -> list[tuple[str, str]]:
     """Split an expression into (kind, text) pairs. Operators and punctuation have the kind "sign"."""
     tokens: list[tuple[str, str]] = []
     position = 0
@@ -179,207 +181,211 @@ def _tokens(text: str) -> list[tuple[str, str]]:
     while position < end:
         match = _TOKEN.match(text, position)
         if match is None:
-            raise Untranslatable(_NO_VALUE)
+            raise Untranslatable(_REASON_NOT_SIMPLE)
         kind = str(match.lastgroup)
         word = match[kind]
         after_a_dot = bool(tokens) and tokens[-1] == ("sign", ".")
-        if kind == "name" and word in _WORDS and not after_a_dot:
+        if kind == "name" and word in _WORD_OPERATORS and not after_a_dot:
             kind = "sign"
-            word = _WORDS[word]
+            word = _WORD_OPERATORS[word]
         tokens.append((kind, word))
         position = match.end()
     return tokens
 
 
 @dataclass(frozen=True, slots=True)
-class _Feel:
+class _FeelFragment:
     """A piece of FEEL text, with the precedence of its outermost operator."""
 
     text: str
-    holds: int
+    precedence: int
 
     def within(self, level: int) -> str:
         """Return the text, in parentheses if its precedence is lower than `level`."""
-        return self.text if self.holds >= level else f"({self.text})"
+        return self.text if self.precedence >= level else f"({self.text})"
 
 
-class _Reader:
+class _JuelParser:
     """A recursive descent parser that produces FEEL from the tokens of one expression."""
 
     def __init__(self, tokens: list[tuple[str, str]]) -> None:
         self._tokens = tokens
-        self._place = 0
+        self._position = 0
         self._depth = 0
 
-    def whole(self) -> str:
+    def parse(self) -> str:
         """Return the FEEL of all tokens."""
-        fragment = self._choice()
-        if self._place < len(self._tokens):
-            raise Untranslatable(_NO_VALUE)
+        fragment = self._parse_ternary()
+        if self._position < len(self._tokens):
+            raise Untranslatable(_REASON_NOT_SIMPLE)
         return fragment.text
 
-    def _take(self, *operators: str) -> str | None:
+    def _accept(self, *operators: str) -> str | None:
         """Consume and return the next token if it is one of the operators."""
-        if self._place < len(self._tokens):
-            kind, word = self._tokens[self._place]
+        if self._position < len(self._tokens):
+            kind, word = self._tokens[self._position]
             if kind == "sign" and word in operators:
-                self._place += 1
+                self._position += 1
                 return word
         return None
 
-    def _must(self, operator: str) -> None:
-        if self._take(operator) is None:
-            raise Untranslatable(_NO_VALUE)
+    def _expect(self, operator: str) -> None:
+        if self._accept(operator) is None:
+            raise Untranslatable(_REASON_NOT_SIMPLE)
 
-    def _choice(self) -> _Feel:
+    def _parse_ternary(self) -> _FeelFragment:
         self._depth += 1
-        if self._depth > _DEEPEST:
-            raise Untranslatable(_NO_VALUE)
-        fragment = self._row(self._and, "||")
-        if self._take("?") is not None:
-            if_true = self._choice()
-            self._must(":")
-            if_false = self._choice()
-            fragment = _Feel(f"if {fragment.text} then {if_true.within(_OR)} else {if_false.within(_OR)}", _IF)
+        if self._depth > _MAX_DEPTH:
+            raise Untranslatable(_REASON_NOT_SIMPLE)
+        fragment = self._parse_binary(self._parse_and, "||")
+        if self._accept("?") is not None:
+            if_true = self._parse_ternary()
+            self._expect(":")
+            if_false = self._parse_ternary()
+            fragment = _FeelFragment(f"if {fragment.text} then {if_true.within(_OR)} else {if_false.within(_OR)}", _IF)
         self._depth -= 1
         return fragment
 
-    def _and(self) -> _Feel:
-        return self._row(self._equality, "&&")
+    def _parse_and(self) -> _FeelFragment:
+        return self._parse_binary(self._parse_equality, "&&")
 
-    def _equality(self) -> _Feel:
-        return self._row(self._order, "==", "!=")
+    def _parse_equality(self) -> _FeelFragment:
+        return self._parse_binary(self._parse_comparison, "==", "!=")
 
-    def _order(self) -> _Feel:
-        return self._row(self._sum, "<", ">", "<=", ">=")
+    def _parse_comparison(self) -> _FeelFragment:
+        return self._parse_binary(self._parse_sum, "<", ">", "<=", ">=")
 
-    def _sum(self) -> _Feel:
-        return self._row(self._product, "+", "-")
+    def _parse_sum(self) -> _FeelFragment:
+        return self._parse_binary(self._parse_product, "+", "-")
 
-    def _row(self, parse_operand: Callable[[], _Feel], *operators: str) -> _Feel:
+    def _parse_binary(self, parse_operand: Callable[[], _FeelFragment], *operators: str) -> _FeelFragment:
         left = parse_operand()
-        while (operator := self._take(*operators)) is not None:
+        while (operator := self._accept(*operators)) is not None:
             right = parse_operand()
             level, feel_operator = _BINARY[operator]
             left_level = level + 1 if level == _COMPARISON else level  # FEEL comparisons cannot be chained
-            left = _Feel(f"{left.within(left_level)} {feel_operator} {right.within(level + 1)}", level)
+            left = _FeelFragment(f"{left.within(left_level)} {feel_operator} {right.within(level + 1)}", level)
         return left
 
-    def _product(self) -> _Feel:
-        left = self._unary()
-        while (operator := self._take("*", "/", "%")) is not None:
-            right = self._unary()
+    def _parse_product(self) -> _FeelFragment:
+        left = self._parse_unary()
+        while (operator := self._accept("*", "/", "%")) is not None:
+            right = self._parse_unary()
             if operator == "%":
-                left = _Feel(f"modulo({left.text}, {right.text})", _WHOLE)
+                left = _FeelFragment(f"modulo({left.text}, {right.text})", _ATOM)
             else:
-                left = _Feel(f"{left.within(_PRODUCT)} {operator} {right.within(_UNARY)}", _PRODUCT)
+                left = _FeelFragment(f"{left.within(_PRODUCT)} {operator} {right.within(_UNARY)}", _PRODUCT)
         return left
 
-    def _unary(self) -> _Feel:
+    def _parse_unary(self) -> _FeelFragment:
         prefixes: list[str] = []
-        while (operator := self._take("-", "!", "empty")) is not None:
+        while (operator := self._accept("-", "!", "empty")) is not None:
             prefixes.append(operator)
-        fragment = self._value()
+        fragment = self._parse_postfix()
         for operator in reversed(prefixes):
             if operator == "-":
-                fragment = _Feel(f"-{fragment.within(_WHOLE)}", _UNARY)
+                fragment = _FeelFragment(f"-{fragment.within(_ATOM)}", _UNARY)
             elif operator == "!":
-                fragment = _Feel(f"not({fragment.text})", _WHOLE)
+                fragment = _FeelFragment(f"not({fragment.text})", _ATOM)
             else:
-                fragment = _emptiness(fragment)
+                fragment = _is_empty_fragment(fragment)
         return fragment
 
-    def _value(self) -> _Feel:
-        fragment = self._primary()
-        while (operator := self._take(".", "[", "(")) is not None:
+    def _parse_postfix(self) -> _FeelFragment:
+        fragment = self._parse_primary()
+        while (operator := self._accept(".", "[", "(")) is not None:
             if operator == "(":
-                raise Untranslatable(_CALL)
-            fragment = self._member(fragment) if operator == "." else self._item(fragment)
+                raise Untranslatable(_REASON_CALL)
+            fragment = self._parse_member(fragment) if operator == "." else self._parse_subscript(fragment)
         return fragment
 
-    def _member(self, owner: _Feel) -> _Feel:
-        kind, word = self._next()
+    def _parse_member(self, owner: _FeelFragment) -> _FeelFragment:
+        kind, word = self._next_token()
         if kind != "name":
-            raise Untranslatable(_NO_VALUE)
-        if self._take("(") is not None:
-            return self._method(owner, word)
-        return _Feel(f"{owner.within(_WHOLE)}.{_name(word)}", _WHOLE)
+            raise Untranslatable(_REASON_NOT_SIMPLE)
+        if self._accept("(") is not None:
+            return self._parse_method_call(owner, word)
+        return _FeelFragment(f"{owner.within(_ATOM)}.{_require_valid_name(word)}", _ATOM)
 
-    def _method(self, owner: _Feel, word: str) -> _Feel:
+    def _parse_method_call(self, owner: _FeelFragment, word: str) -> _FeelFragment:
         if word == "equals":
-            other = self._choice()
-            self._must(")")
-            return _Feel(f"{owner.within(_SUM)} = {other.within(_SUM)}", _COMPARISON)
-        if word in ("size", "isEmpty") and self._take(")") is not None:
-            return _Feel(f"count({owner.text})", _WHOLE) if word == "size" else _emptiness(owner)
-        raise Untranslatable(_CALL)
+            other = self._parse_ternary()
+            self._expect(")")
+            return _FeelFragment(f"{owner.within(_SUM)} = {other.within(_SUM)}", _COMPARISON)
+        if word in ("size", "isEmpty") and self._accept(")") is not None:
+            return _FeelFragment(f"count({owner.text})", _ATOM) if word == "size" else _is_empty_fragment(owner)
+        raise Untranslatable(_REASON_CALL)
 
-    def _item(self, owner: _Feel) -> _Feel:
-        kind, word = self._tokens[self._place] if self._place < len(self._tokens) else ("", "")
-        inner = self._choice()
-        self._must("]")
+    def _parse_subscript(self, owner: _FeelFragment) -> _FeelFragment:
+        kind, word = self._tokens[self._position] if self._position < len(self._tokens) else ("", "")
+        inner = self._parse_ternary()
+        self._expect("]")
         if kind == "string" and inner.text == quoted(_unquoted(word)):
-            return _Feel(f"get value({owner.text}, {inner.text})", _WHOLE)
+            return _FeelFragment(f"get value({owner.text}, {inner.text})", _ATOM)
         if kind == "number" and inner.text.isdigit():
-            return _Feel(f"{owner.within(_WHOLE)}[{int(inner.text) + 1}]", _WHOLE)  # FEEL counts from one
-        raise Untranslatable(_NO_VALUE)  # only the run-time value tells an index from a key
+            return _FeelFragment(f"{owner.within(_ATOM)}[{int(inner.text) + 1}]", _ATOM)  # FEEL counts from one
+        raise Untranslatable(_REASON_NOT_SIMPLE)  # only the run-time value tells an index from a key
 
-    def _primary(self) -> _Feel:
-        if self._take("(") is not None:
-            return self._bracketed()
-        kind, word = self._next()
+    def _parse_primary(self) -> _FeelFragment:
+        if self._accept("(") is not None:
+            return self._parse_parenthesized()
+        kind, word = self._next_token()
         if kind == "number":
-            return _Feel(word.rstrip(".") if word.endswith(".") else word, _WHOLE)
+            return _FeelFragment(word.rstrip(".") if word.endswith(".") else word, _ATOM)
         if kind == "string":
-            return _Feel(quoted(_unquoted(word)), _WHOLE)
+            return _FeelFragment(quoted(_unquoted(word)), _ATOM)
         if kind != "name":
-            raise Untranslatable(_NO_VALUE)
+            raise Untranslatable(_REASON_NOT_SIMPLE)
         if word in ("true", "false", "null"):
-            return _Feel(word, _WHOLE)
-        is_called = self._place < len(self._tokens) and self._tokens[self._place][1] in ("(", ":")
+            return _FeelFragment(word, _ATOM)
+        is_called = self._position < len(self._tokens) and self._tokens[self._position][1] in ("(", ":")
         if is_called and self._is_function():
-            raise Untranslatable(_CALL)
-        if word in _OBJECTS:
-            return self._variable_of_object()
+            raise Untranslatable(_REASON_CALL)
+        if word in _ENGINE_OBJECTS:
+            return self._parse_get_variable()
         is_loop_counter = word == "loopCounter"
-        return _Feel("loopCounter - 1", _SUM) if is_loop_counter else _Feel(_COUNTERS.get(word) or _name(word), _WHOLE)
+        return (
+            _FeelFragment("loopCounter - 1", _SUM)
+            if is_loop_counter
+            else _FeelFragment(_COUNTERS.get(word) or _require_valid_name(word), _ATOM)
+        )
 
-    def _variable_of_object(self) -> _Feel:
+    def _parse_get_variable(self) -> _FeelFragment:
         """Translate `execution.getVariable('name')` to the variable's name."""
-        call = self._tokens[self._place : self._place + 5]
+        call = self._tokens[self._position : self._position + 5]
         call_syntax = [word for kind, word in call if kind != "string"]
         name = _unquoted(call[3][1]) if call_syntax == [".", "getVariable", "(", ")"] and call[3][0] == "string" else ""
         if not _VARIABLE.fullmatch(name):
-            raise Untranslatable(_OBJECT)
-        self._place += len(call)
-        return _Feel(_name(name), _WHOLE)
+            raise Untranslatable(_REASON_ENGINE_OBJECT)
+        self._position += len(call)
+        return _FeelFragment(_require_valid_name(name), _ATOM)
 
-    def _bracketed(self) -> _Feel:
-        inner = self._choice()
-        self._must(")")
+    def _parse_parenthesized(self) -> _FeelFragment:
+        inner = self._parse_ternary()
+        self._expect(")")
         return inner
 
     def _is_function(self) -> bool:
         """Return whether a call `f(…)` or `p:f(…)` follows, rather than the colon of a ternary."""
-        rest = self._tokens[self._place : self._place + 3]
+        rest = self._tokens[self._position : self._position + 3]
         return rest[0] == ("sign", "(") or (
             len(rest) == 3 and rest[0] == ("sign", ":") and rest[1][0] == "name" and rest[2] == ("sign", "(")  # noqa: PLR2004
         )
 
-    def _next(self) -> tuple[str, str]:
-        if self._place >= len(self._tokens):
-            raise Untranslatable(_NO_VALUE)
-        self._place += 1
-        return self._tokens[self._place - 1]
+    def _next_token(self) -> tuple[str, str]:
+        if self._position >= len(self._tokens):
+            raise Untranslatable(_REASON_NOT_SIMPLE)
+        self._position += 1
+        return self._tokens[self._position - 1]
 
 
-def _emptiness(value: _Feel) -> _Feel:
-    return _Feel(f'list contains([null, "", [], {{}}], {value.text})', _WHOLE)
+def _is_empty_fragment(value: _FeelFragment) -> _FeelFragment:
+    return _FeelFragment(f'list contains([null, "", [], {{}}], {value.text})', _ATOM)
 
 
-def _name(word: str) -> str:
-    if word in FEEL_WORDS:
-        raise Untranslatable(_NAME)
+def _require_valid_name(word: str) -> str:
+    if word in FEEL_KEYWORDS:
+        raise Untranslatable(_REASON_RESERVED_NAME)
     return word
 
 

@@ -23,7 +23,7 @@ def read_lanes(
         assigned_ids: set[str] = set()  # elements that are already in a lane of this set
         for lane in lane_set.iterchildren("*"):
             if lane.tag != v.LANE:
-                _leave(lane, lane_set, context)
+                _record_unread_child(lane, lane_set, context)
                 continue
             child_lane_sets = _read_lane(lane, lane_of, nodes, assigned_ids, context)
             waiting.extend(child_lane_sets)
@@ -56,10 +56,10 @@ def _read_lane(
         elif child.tag == v.CHILD_LANE_SET:
             child_lane_sets.append(child)
         else:
-            _leave(child, lane, context)
+            _record_unread_child(child, lane, context)
     return child_lane_sets
 
 
-def _leave(xml: etree._Element, owner: etree._Element, context: ParseContext) -> None:
+def _record_unread_child(xml: etree._Element, owner: etree._Element, context: ParseContext) -> None:
     if xml.tag != v.DOCUMENTATION:
-        context.leave(xml, xml.get("id") or owner.get("id"))
+        context.record_unread(xml, xml.get("id") or owner.get("id"))

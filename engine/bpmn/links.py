@@ -9,12 +9,12 @@ from collections.abc import Mapping
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 
-_HALVES = frozenset({ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+_LINK_EVENT_KINDS = frozenset({ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 
 
 def link_of(element: Element) -> EventDefinition | None:
     """Return the link definition of an intermediate event, or None for any other element."""
-    if element.kind not in _HALVES:
+    if element.kind not in _LINK_EVENT_KINDS:
         return None
     return next((definition for definition in element.events if definition.kind is EventKind.LINK), None)
 
@@ -34,7 +34,7 @@ def link_ends(process: Process) -> Mapping[str, list[Element]]:
     contradicts the name, the link has no target.
     """
     intermediate_events = [
-        (element, link_of(element)) for element in process.elements.values() if element.kind in _HALVES
+        (element, link_of(element)) for element in process.elements.values() if element.kind in _LINK_EVENT_KINDS
     ]
     links = [(element, definition) for element, definition in intermediate_events if definition is not None]
     catches_by_name: dict[tuple[str, str], list[Element]] = {}

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from lxml import etree
 
 from engine.bpmn import vocabulary as v
-from engine.bpmn.data_items import Data, LoopData
+from engine.bpmn.data_items import DataItems, LoopData
 from engine.bpmn.model import EventDefinition, Expression, MultiInstance, StandardLoop
 from engine.bpmn.parse_context import Attributes, ParseContext, text_of
 from engine.bpmn.roots import Roots, find_event, read_event, read_formal_expression
@@ -30,7 +30,7 @@ def read_loop(xml: etree._Element, element_id: str, context: ParseContext) -> St
         if child.tag == v.LOOP_CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag != v.DOCUMENTATION:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
     return StandardLoop(test_before, maximum, condition)
 
 
@@ -41,7 +41,7 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     sequential = attributes.flag("isSequential", default=False)
     behavior = attributes.choice("behavior", "All", "None", "One", "Complex")
     none_event, one_event = (
-        _referred(attributes, f"{name}BehaviorEventRef", roots, context) for name in ("none", "one")
+        _read_event_reference(attributes, f"{name}BehaviorEventRef", roots, context) for name in ("none", "one")
     )
     attributes.close()
     cardinality: Expression | None = None
@@ -61,9 +61,9 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
                     loop = Attributes(setting, context, element_id)
                     context.text_in(setting, element_id)
                 else:
-                    context.leave(setting, element_id)
+                    context.record_unread(setting, element_id)
         elif child.tag != v.DOCUMENTATION and not _read_items(child, element_id, roots.data):
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
     multi_instance = MultiInstance(
         sequential=sequential,
         input_collection=loop.expression("inputCollection") if loop else None,
@@ -82,7 +82,7 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     return multi_instance
 
 
-def _read_items(xml: etree._Element, element_id: str, data: Data) -> bool:
+def _read_items(xml: etree._Element, element_id: str, data: DataItems) -> bool:
     """Read a standard data element of a multi-instance loop. Return False for any other element."""
     if xml.tag not in _ITEMS or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
         return False
@@ -102,7 +102,9 @@ def _read_items(xml: etree._Element, element_id: str, data: Data) -> bool:
     return True
 
 
-def _referred(attributes: Attributes, name: str, roots: Roots, context: ParseContext) -> EventDefinition | None:
+def _read_event_reference(
+    attributes: Attributes, name: str, roots: Roots, context: ParseContext
+) -> EventDefinition | None:
     event_id = attributes.reference(name)
     return (
         None
@@ -124,13 +126,13 @@ def _read_complex(
         if child.tag == v.CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == v.COMPLEX_BEHAVIOR_EVENT:
-            events += _read_thrown(child, element_id, roots, context)
+            events += _read_thrown_events(child, element_id, roots, context)
         elif child.tag != v.DOCUMENTATION:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
     return ((condition, event) for event in events)
 
 
-def _read_thrown(
+def _read_thrown_events(
     xml: etree._Element, element_id: str, roots: Roots, context: ParseContext
 ) -> Iterator[EventDefinition]:
     attributes = Attributes(xml, context, element_id)
@@ -147,4 +149,4 @@ def _read_thrown(
             if event is not None:
                 yield event
         elif tag != v.DOCUMENTATION:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)

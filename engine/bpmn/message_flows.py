@@ -30,12 +30,12 @@ def carried_messages(
     flows = list(root.iter(v.MESSAGE_FLOW))
     if not flows:
         return {}
-    message_refs = _named(root, {end for flow in flows for end in ends_of(flow)})
+    message_refs = _read_message_refs(root, {end for flow in flows for end in ends_of(flow)})
     name_counts = Counter(_name_of(flow) for flow in flows) + Counter(
         message.name.text for message in declared_messages.values()
     )
     messages: dict[str, Message] = {}
-    for elements, group_flows in _groups(flows, message_refs):
+    for elements, group_flows in _connected_groups(flows, message_refs):
         message_ids = {message_refs[element] for element in elements} | {
             reference(flow.get("messageRef")) for flow in group_flows
         }
@@ -43,7 +43,9 @@ def carried_messages(
         if len(message_ids) > 1 or not message_ids <= set(declared_messages):
             continue
         message = (
-            declared_messages[message_ids.pop()] if message_ids else _own(group_flows[0], name_counts, by_name=by_name)
+            declared_messages[message_ids.pop()]
+            if message_ids
+            else _message_for_flow(group_flows[0], name_counts, by_name=by_name)
         )
         messages |= {element: message for element in elements if not message_refs[element]}
     return messages
@@ -52,10 +54,10 @@ def carried_messages(
 def without_message(root: etree._Element) -> set[str]:
     """Return the elements that send or wait for whatever their message flow carries."""
     ends = {end for flow in root.iter(v.MESSAGE_FLOW) for end in ends_of(flow)}
-    return {element for element, message in _named(root, ends).items() if not message} if ends else set()
+    return {element for element, message in _read_message_refs(root, ends).items() if not message} if ends else set()
 
 
-def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
+def _read_message_refs(root: etree._Element, ids: set[str]) -> dict[str, str]:
     """Return the message ID of each given element that sends or receives one, or "" if it names none."""
     message_refs: dict[str, str] = {}
     for xml in root.iter(*v.NODE_KINDS):
@@ -67,7 +69,7 @@ def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
     return message_refs
 
 
-def _groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) -> list[_Group]:
+def _connected_groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) -> list[_Group]:
     groups: list[_Group] = []
     for flow in flows:
         elements = {end for end in ends_of(flow) if end in message_refs}
@@ -83,7 +85,7 @@ def _groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) ->
     return groups
 
 
-def _own(flow: etree._Element, name_counts: Mapping[str, int], *, by_name: bool) -> Message:
+def _message_for_flow(flow: etree._Element, name_counts: Mapping[str, int], *, by_name: bool) -> Message:
     key = str(flow.get("id", ""))
     name = _name_of(flow)
     return Message(key, Expression(name if name and name_counts[name] == 1 else key, is_feel=False), None, by_name)

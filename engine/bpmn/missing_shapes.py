@@ -15,10 +15,10 @@ from engine.bpmn.vocabulary import BPMNDI
 _DRAWN: Final = etree.XPath("//di:BPMNShape/@bpmnElement | //di:BPMNEdge/@bpmnElement", namespaces={"di": BPMNDI})
 _COLLAPSED: Final = etree.XPath("//di:BPMNShape[@isExpanded = 'false']/@bpmnElement", namespaces={"di": BPMNDI})
 _PLANES: Final = etree.XPath("//di:BPMNPlane/@bpmnElement", namespaces={"di": BPMNDI})
-_MOST: Final = 5  # element IDs in one problem
+_MAX_LISTED: Final = 5  # element IDs in one problem
 
 
-def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: ParseContext) -> None:
+def report_undrawn(root: etree._Element, processes: Iterable[Process], context: ParseContext) -> None:
     """Report the elements and flows that a partial drawing does not show.
 
     A file with no drawing gets an automatic layout instead. The content of a collapsed sub-process need not be drawn.
@@ -35,7 +35,7 @@ def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: Pa
         undrawn_flows = [flow for flow in process.flows.values() if flow.id not in drawn]
         undrawn_ids += [flow.id for flow in undrawn_flows if {flow.source, flow.target} <= drawn]
         if undrawn_ids:
-            listed_ids = ", ".join(undrawn_ids[:_MOST]) + (" …" if len(undrawn_ids) > _MOST else "")
+            listed_ids = ", ".join(undrawn_ids[:_MAX_LISTED]) + (" …" if len(undrawn_ids) > _MAX_LISTED else "")
             problem = rules.NOT_DRAWN.problem(
                 element_id=undrawn_ids[0], file=context.file, elements=listed_ids, count=len(undrawn_ids)
             )

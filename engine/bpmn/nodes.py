@@ -24,9 +24,9 @@ from engine.bpmn.model import (
     MultiInstance,
     StandardLoop,
 )
-from engine.bpmn.parse_context import Attributes, ParseContext, expression, is_marked
+from engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix
 from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
-from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
+from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
 from engine.bpmn.vocabulary import namespace
 
 _WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
@@ -41,7 +41,7 @@ _WITH_DEFAULT = v.ACTIVITIES | v.GATEWAYS
 
 
 @dataclass(slots=True)
-class Node:
+class ParsedNode:
     """A parsed flow node, with the flow IDs that it lists and the XML of its nested elements."""
 
     element: Element
@@ -53,7 +53,7 @@ class Node:
 
 
 @dataclass(slots=True)
-class _Parts:
+class _NodeChildren:
     """The child elements of a node, grouped by purpose."""
 
     kind: ElementKind
@@ -69,18 +69,18 @@ class _Parts:
     completion: Expression | None = None  # of an ad-hoc sub-process
 
 
-def _is_worked_out(name: str, context: ParseContext) -> bool:
+def _is_computed_name(name: str, context: ParseContext) -> bool:
     """Return whether a task's name is an expression.
 
     In a file that has only Zeebe settings, the name must be a translatable `${…}` expression. In a file that declares
     Camunda 8 as its platform, names are always literals.
     """
-    if context.of_camunda_8:
-        return not context.for_camunda_8 and bool(expression(name).written)
-    return is_juel(name) or is_marked(name)
+    if context.uses_camunda_8_rules:
+        return not context.declares_camunda_8 and bool(expression(name).written)
+    return is_juel(name) or has_feel_prefix(name)
 
 
-def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, context: ParseContext) -> Node:
+def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, context: ParseContext) -> ParsedNode:
     """Read one flow node. A missing ID is reported and left empty."""
     attributes = Attributes(xml, context)
     attributes.element_id = attributes.name("id") or None
@@ -89,17 +89,17 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         context.report(rules.MISSING_ID, xml, None, tag=v.local(str(xml.tag)))
     parts = _read_parts(xml, kind, element_id, roots, context)
     settings = parts.settings
-    read_own_attributes(attributes, settings.properties)
+    read_saanphaen_attributes(attributes, settings.properties)
     is_boundary = kind is ElementKind.BOUNDARY_EVENT
     is_start = kind is ElementKind.START_EVENT
     is_gateway = kind is ElementKind.EVENT_BASED_GATEWAY
     catches = is_boundary or is_start or kind is ElementKind.INTERMEDIATE_CATCH_EVENT
     reference = attributes.reference("messageRef") if kind in _WITH_MESSAGE else None
-    has_operation = kind in _WITH_OPERATION and not context.of_camunda_8
+    has_operation = kind in _WITH_OPERATION and not context.uses_camunda_8_rules
     operation = attributes.reference("operationRef") if has_operation else None
     interrupting_attribute = "cancelActivity" if is_boundary else "isInterrupting"
     name = attributes.name("name")
-    if name and _is_worked_out(name, context):
+    if name and _is_computed_name(name, context):
         settings.user_task["name"] = expression(name)
     if name_expression := settings.properties.get("saanphaen:taskName"):
         settings.user_task["name"] = expression(name_expression)
@@ -110,7 +110,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         name=name,
         documentation="\n".join(parts.documentation) or None,
         default_flow=attributes.reference("default") if kind in _WITH_DEFAULT else None,
-        events=tuple(_events(parts, "" if context.of_camunda_8 else element_id)),
+        events=tuple(_resolve_events(parts, "" if context.uses_camunda_8_rules else element_id)),
         attached_to=attributes.reference("attachedToRef") if is_boundary else None,
         interrupting=_interrupts(attributes, interrupting_attribute, parts, context)
         if is_boundary or is_start
@@ -120,7 +120,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         instantiate=(
             attributes.flag("instantiate", default=False) if is_gateway or kind is ElementKind.RECEIVE_TASK else False
         ),
-        for_compensation=attributes.flag("isForCompensation", default=False) and not _undoes_by_event(parts)
+        for_compensation=attributes.flag("isForCompensation", default=False) and not _starts_with_compensation(parts)
         if kind in v.ACTIVITIES
         else False,
         start_quantity=attributes.whole_number("startQuantity", default=1) if kind in v.ACTIVITIES else 1,
@@ -129,7 +129,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         if is_gateway
         else "Exclusive",
         activation=parts.activation,
-        ad_hoc=_ad_hoc(attributes, parts) if kind is ElementKind.AD_HOC_SUB_PROCESS else None,
+        ad_hoc=_read_ad_hoc(attributes, parts) if kind is ElementKind.AD_HOC_SUB_PROCESS else None,
         multi_instance=parts.multi_instance,
         standard_loop=parts.standard_loop,
         inputs=tuple(settings.inputs),
@@ -139,18 +139,20 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         work=settings.work_settings(),
         script=settings.script,
         decision=settings.decision,
-        call=_call(attributes, settings, context) if kind is ElementKind.CALL_ACTIVITY else None,
-        message=_message(reference, xml, parts, roots, context),
+        call=_read_call(attributes, settings, context) if kind is ElementKind.CALL_ACTIVITY else None,
+        message=_find_task_message(reference, xml, parts, roots, context),
         properties=settings.properties,
         line=xml.sourceline,
     )
     is_foreign = any(namespace(name) not in ("", v.SAANPHAEN) for name in attributes)
     attributes.close()
-    return Node(element, parts.incoming, parts.outgoing, parts.inside, operation, is_foreign)
+    return ParsedNode(element, parts.incoming, parts.outgoing, parts.inside, operation, is_foreign)
 
 
-def _read_parts(xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, context: ParseContext) -> _Parts:
-    parts = _Parts(kind)
+def _read_parts(
+    xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, context: ParseContext
+) -> _NodeChildren:
+    parts = _NodeChildren(kind)
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag == v.INCOMING:
@@ -158,21 +160,23 @@ def _read_parts(xml: etree._Element, kind: ElementKind, element_id: str, roots: 
         elif tag == v.OUTGOING:
             parts.outgoing.append(context.text_in(child, element_id))
         elif tag == v.DOCUMENTATION:
-            parts.documentation.append(context.words_in(child, element_id))
+            parts.documentation.append(context.documentation_text(child, element_id))
         elif tag == v.EXTENSION_ELEMENTS:
             read_extensions(child, parts.settings, kind, element_id, context)
         elif (kind in v.EVENTS and _read_event_part(child, parts, element_id, roots, context)) or (
             kind in v.ACTIVITIES and _read_repetition(child, parts, element_id, roots, context)
         ):
             continue
-        elif kind in v.CONTAINERS and tag in v.INSIDE:
+        elif kind in v.CONTAINERS and tag in v.SCOPE_CONTENT_TAGS:
             parts.inside.append(child)
-        elif not _read_rest(child, parts, element_id, roots, context):
-            context.leave(child, element_id)
+        elif not _read_condition_or_data(child, parts, element_id, roots, context):
+            context.record_unread(child, element_id)
     return parts
 
 
-def _read_rest(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
+def _read_condition_or_data(
+    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+) -> bool:
     """Read a condition of the element itself, or its data."""
     name = _CONDITIONS.get((parts.kind, str(xml.tag)))
     if name is not None:
@@ -181,7 +185,9 @@ def _read_rest(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots
     return parts.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, context)
 
 
-def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
+def _read_event_part(
+    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+) -> bool:
     if xml.tag == v.EVENT_DEFINITION_REF:
         event_id = v.reference(context.text_in(xml, element_id))
         if not event_id:
@@ -198,7 +204,9 @@ def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots:
     return True
 
 
-def _read_repetition(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
+def _read_repetition(
+    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+) -> bool:
     if xml.tag not in (v.STANDARD_LOOP, v.MULTI_INSTANCE):
         return False
     if parts.multi_instance is not None or parts.standard_loop is not None:
@@ -210,8 +218,8 @@ def _read_repetition(xml: etree._Element, parts: _Parts, element_id: str, roots:
     return True
 
 
-def _message(
-    reference: str | None, xml: etree._Element, parts: _Parts, roots: Roots, context: ParseContext
+def _find_task_message(
+    reference: str | None, xml: etree._Element, parts: _NodeChildren, roots: Roots, context: ParseContext
 ) -> Message | None:
     """Return the message of a send or receive task. A task with a worker ignores its message flow."""
     if parts.kind not in _WITH_MESSAGE or (reference is None and parts.settings.has_work):
@@ -219,7 +227,7 @@ def _message(
     return find_message(reference, xml, roots, context, xml.get("id"))
 
 
-def _events(parts: _Parts, fallback_code: str) -> Iterator[EventDefinition]:
+def _resolve_events(parts: _NodeChildren, fallback_code: str) -> Iterator[EventDefinition]:
     """Yield the event definitions. A message inferred from a flow is dropped if the event has a worker.
 
     A throw event that names no error or escalation gets `fallback_code`, so only catch-all events catch it.
@@ -234,7 +242,7 @@ def _events(parts: _Parts, fallback_code: str) -> Iterator[EventDefinition]:
             yield event
 
 
-def _interrupts(attributes: Attributes, name: str, parts: _Parts, context: ParseContext) -> bool:
+def _interrupts(attributes: Attributes, name: str, parts: _NodeChildren, context: ParseContext) -> bool:
     """Return whether an event interrupts. Error and cancel events always do, however they are drawn."""
     interrupts = attributes.flag(name, default=True)
     if (
@@ -247,13 +255,13 @@ def _interrupts(attributes: Attributes, name: str, parts: _Parts, context: Parse
     return True
 
 
-def _undoes_by_event(parts: _Parts) -> bool:
+def _starts_with_compensation(parts: _NodeChildren) -> bool:
     """Return whether a sub-process has a compensation start event, making `isForCompensation` redundant."""
     starts = (child for child in parts.inside if child.tag == v.START_EVENT)
     return any(start.find(v.COMPENSATION) is not None for start in starts)
 
 
-def _ad_hoc(attributes: Attributes, parts: _Parts) -> AdHoc:
+def _read_ad_hoc(attributes: Attributes, parts: _NodeChildren) -> AdHoc:
     return AdHoc(
         sequential=attributes.choice("ordering", "Parallel", "Sequential") == "Sequential",
         completion_condition=parts.completion,
@@ -264,7 +272,7 @@ def _ad_hoc(attributes: Attributes, parts: _Parts) -> AdHoc:
     )
 
 
-def _call(attributes: Attributes, settings: Settings, context: ParseContext) -> CallSettings | None:
+def _read_call(attributes: Attributes, settings: Settings, context: ParseContext) -> CallSettings | None:
     """Return the called process from the Zeebe setting, or else from the standard attribute."""
     standard = attributes.text("calledElement")
     if standard is not None and standard.partition(":")[0] in attributes.xml.nsmap:  # the standard writes a QName
@@ -277,5 +285,5 @@ def _call(attributes: Attributes, settings: Settings, context: ParseContext) -> 
         )
     if standard is not None and standard != settings.call.process_id.text:
         facts = {"name": "calledElement", "setting": "calledElement"}
-        context.report(rules.SAID_OTHERWISE, attributes.xml, attributes.element_id, **facts)
+        context.report(rules.CONFLICTING_VENDOR_SETTING, attributes.xml, attributes.element_id, **facts)
     return settings.call

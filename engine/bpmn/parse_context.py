@@ -34,16 +34,16 @@ class ParseContext:
         self.unread: list[Unread] = []
         self.problems: list[Problem] = []
         self.forms: dict[str, str] = {}  # embedded forms, by the IDs that their tasks refer to
-        self.made: set[etree._Element] = set()  # created by dialect translation
+        self.generated_settings: set[etree._Element] = set()  # created by dialect translation
         self.process = ""  # id of the process that is being read
         self.feel_everywhere = False  # the file declares FEEL as its expression language
         self.items_are_names = False  # the dialect's loops name variables instead of data items
-        self.of_camunda_8 = False  # the file uses only that dialect, which is stricter
-        self.for_camunda_8 = False  # the file names Camunda 8 as its platform
+        self.uses_camunda_8_rules = False  # the file uses only that dialect, which is stricter
+        self.declares_camunda_8 = False  # the file names Camunda 8 as its platform
         self.has_own_settings = False  # the file has zeebe: settings, possibly beside foreign ones
         self._ids: frozenset[str | None] | None = None
 
-    def ids_around(self, xml: etree._Element) -> frozenset[str | None]:
+    def ids_in_file(self, xml: etree._Element) -> frozenset[str | None]:
         """Return all IDs in the file that contains an element."""
         if self._ids is None:
             self._ids = frozenset(node.get("id") for node in xml.getroottree().iter("*"))
@@ -54,13 +54,13 @@ class ParseContext:
         problem = rule.problem(element_id=element_id, file=self.file, line=xml.sourceline, **facts)
         self.problems.append(problem)
 
-    def dangling(self, xml: etree._Element, element_id: str | None, attribute: str, reference: str) -> None:
+    def report_dangling(self, xml: etree._Element, element_id: str | None, attribute: str, reference: str) -> None:
         """Record a reference that is empty or points to a missing ID."""
         rule = rules.DANGLING_REFERENCE if reference else rules.EMPTY_REFERENCE
         self.report(rule, xml, element_id, attribute=attribute, reference=reference)
 
     @contextmanager
-    def describing(self, *, only: bool = True) -> Iterator[None]:
+    def descriptive_part(self, *, only: bool = True) -> Iterator[None]:
         """Downgrade the problems recorded in this block, because they concern a part that is not executed.
 
         If `only` is false, the part is more than a description, and its problems stay unchanged.
@@ -68,13 +68,13 @@ class ParseContext:
         first = len(self.problems)
         yield
         if only:
-            self.problems[first:] = map(rules.in_description, self.problems[first:])
+            self.problems[first:] = map(rules.downgrade_if_formal, self.problems[first:])
 
-    def leave(self, xml: etree._Element, element_id: str | None) -> None:
+    def record_unread(self, xml: etree._Element, element_id: str | None) -> None:
         """Record an XML element that the model cannot represent. Extensions are recorded one by one."""
         if xml.tag == EXTENSION_ELEMENTS:
             for child in xml.iterchildren("*"):
-                self.leave(child, element_id)
+                self.record_unread(child, element_id)
             return
         parent = xml.getparent()
         owner = "" if parent is None else str(parent.tag)
@@ -94,13 +94,13 @@ class ParseContext:
         """Return the text of a text-only element, recording any child elements as unread."""
         if len(xml):
             for child in xml.iterchildren("*"):
-                self.leave(child, element_id)
+                self.record_unread(child, element_id)
         return text_of(xml)
 
-    def words_in(self, xml: etree._Element, element_id: str | None) -> str:
+    def documentation_text(self, xml: etree._Element, element_id: str | None) -> str:
         """Return the text of a documentation element. Markup is allowed, but a nested flow node is recorded."""
         if len(xml) and next(xml.iterdescendants(*NODE_KINDS, SEQUENCE_FLOW), None) is not None:
-            self.leave(xml, element_id)
+            self.record_unread(xml, element_id)
         return text_of(xml)
 
 
@@ -221,7 +221,7 @@ def expression(text: str) -> Expression:
     return Expression(text, is_feel=False)
 
 
-def is_marked(text: str) -> bool:
+def has_feel_prefix(text: str) -> bool:
     """Return whether a text is marked as FEEL: it starts with `=` and is not decoration like `== a ==`."""
     stripped = text.strip()
     return stripped.startswith("=") and stripped[1:2] not in ("", "=")

@@ -18,21 +18,21 @@ from engine.bpmn.collaboration import read_collaboration
 from engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
 from engine.bpmn.data import apply_data, objects_of, read_data
 from engine.bpmn.dialects import translate
-from engine.bpmn.flows import Flows, settle
+from engine.bpmn.flows import FlowReader, move_flows_to_their_process
 from engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called, read_global_task
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.implicit_defaults import assume_conditions, assume_names, ignore_conditions
 from engine.bpmn.lanes import read_lanes
 from engine.bpmn.limits import Limits
 from engine.bpmn.message_flows import carried_messages
-from engine.bpmn.missing_shapes import tell_undrawn
+from engine.bpmn.missing_shapes import report_undrawn
 from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
-from engine.bpmn.nodes import Node, read_node
+from engine.bpmn.nodes import ParsedNode, read_node
 from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.references import check_references
 from engine.bpmn.roots import Roots, read_root
 from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
+from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
 from engine.bpmn.vocabulary import reference
 
 __all__ = ["Limits", "UnreadableXml", "read"]
@@ -75,18 +75,18 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
         elif child.tag == v.COLLABORATION:
             read_collaboration(child, context)
         elif child.tag != PROPERTY and not read_root(child, roots, context):
-            context.leave(child, child.get("id"))
-    roots.carried = carried_messages(root, roots.messages, by_name=not context.of_camunda_8)
+            context.record_unread(child, child.get("id"))
+    roots.carried = carried_messages(root, roots.messages, by_name=not context.uses_camunda_8_rules)
     associations = _read_associations(root)
-    settle(processes_xml, context)
-    has_executable_process = not all(map(_is_drawing, processes_xml))
+    move_flows_to_their_process(processes_xml, context)
+    has_executable_process = not all(map(_is_non_executable, processes_xml))
     processes = []
     for xml in processes_xml:
-        with context.describing(only=has_executable_process and _is_drawing(xml)):
+        with context.descriptive_part(only=has_executable_process and _is_non_executable(xml)):
             processes.append(_read_process(xml, roots, associations, correlation, context))
     processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
     if has_diagram:
-        tell_undrawn(root, processes, context)
+        report_undrawn(root, processes, context)
     return Definitions(
         file=file,
         processes=mark_called(processes),
@@ -98,7 +98,7 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     )
 
 
-def _is_drawing(process: etree._Element) -> bool:
+def _is_non_executable(process: etree._Element) -> bool:
     return process.get("isExecutable", "false").strip() in ("false", "0")
 
 
@@ -115,7 +115,7 @@ def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
                 duplicates[xml_id] = xml
     note_id_counts = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if duplicates else Counter()
     for xml_id, xml in duplicates.items():
-        with context.describing(only=note_id_counts[xml_id] == id_counts[xml_id]):
+        with context.descriptive_part(only=note_id_counts[xml_id] == id_counts[xml_id]):
             context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=id_counts[xml_id])
 
 
@@ -139,7 +139,7 @@ def _read_process(
         context.report(rules.MISSING_ID, xml, None, tag="process")
     context.process = process_id
     settings = Settings()
-    read_own_attributes(attributes, settings.properties)
+    read_saanphaen_attributes(attributes, settings.properties)
     name = attributes.name("name")
     executable = attributes.flag("isExecutable", default=False)
     attributes.close()
@@ -148,15 +148,15 @@ def _read_process(
     inside: list[etree._Element] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.DOCUMENTATION:
-            documentation.append(context.words_in(child, process_id))
+            documentation.append(context.documentation_text(child, process_id))
         elif child.tag == v.EXTENSION_ELEMENTS:
             read_extensions(child, settings, None, process_id, context)
-        elif child.tag in v.INSIDE:
+        elif child.tag in v.SCOPE_CONTENT_TAGS:
             inside.append(child)
         elif child.tag != SUBSCRIPTION and not read_data(child, process_id, roots.data, context):
-            context.leave(child, child.get("id") or process_id)
+            context.record_unread(child, child.get("id") or process_id)
 
-    nodes, flows, lanes, children = _read_inside(process_id, inside, roots, context)
+    nodes, flows, lanes, children = _read_contents(process_id, inside, roots, context)
     flows.connect(nodes)
     ignore_conditions(nodes, flows, context)
     assume_names(nodes, xml.getroottree().getroot(), context)
@@ -164,7 +164,7 @@ def _read_process(
     objects = objects_of(children, roots.data)
     elements = {
         element.id: apply_data(element, roots.data, context)
-        for element in _elements(nodes, flows, lanes, associations, context, xml=xml).values()
+        for element in _connect_elements(nodes, flows, lanes, associations, context, xml=xml).values()
     }
     for element_id in elements.keys() & objects.keys():
         elements[element_id] = replace(elements[element_id], data_objects=objects[element_id])
@@ -185,12 +185,12 @@ def _read_process(
     )
 
 
-def _read_inside(
+def _read_contents(
     process_id: str, inside: list[etree._Element], roots: Roots, context: ParseContext
-) -> tuple[dict[str, Node], Flows, list[etree._Element], dict[str, tuple[str, ...]]]:
+) -> tuple[dict[str, ParsedNode], FlowReader, list[etree._Element], dict[str, tuple[str, ...]]]:
     """Read the contents of a process in document order, with an explicit stack so that any depth is safe."""
-    nodes: dict[str, Node] = {}
-    flows = Flows(context)
+    nodes: dict[str, ParsedNode] = {}
+    flows = FlowReader(context)
     lanes: list[etree._Element] = []
     children: dict[str, list[str]] = {process_id: []}
     waiting = [(xml, process_id) for xml in reversed(inside)]
@@ -215,9 +215,9 @@ def _read_inside(
     return nodes, flows, lanes, {scope: tuple(ids) for scope, ids in children.items()}
 
 
-def _elements(
-    nodes: Mapping[str, Node],
-    flows: Flows,
+def _connect_elements(
+    nodes: Mapping[str, ParsedNode],
+    flows: FlowReader,
     lanes: list[etree._Element],
     associations: _Associations,
     context: ParseContext,
@@ -239,17 +239,19 @@ def _elements(
             element,
             incoming=tuple(flows.incoming.get(element_id, ())),
             outgoing=tuple(flows.outgoing.get(element_id, ())),
-            default_flow=_existing(element, "default", element.default_flow, flows.read, context),
-            attached_to=_existing(element, "attachedToRef", element.attached_to, nodes, context),
+            default_flow=_check_reference(element, "default", element.default_flow, flows.read, context),
+            attached_to=_check_reference(element, "attachedToRef", element.attached_to, nodes, context),
             boundary=tuple(boundary.get(element_id, ())),
-            handlers=_handlers(element, associations, nodes),
-            broken_association=any(other not in context.ids_around(xml) for other in associations.get(element_id, ())),
+            handlers=_compensation_handlers(element, associations, nodes),
+            broken_association=any(other not in context.ids_in_file(xml) for other in associations.get(element_id, ())),
             lane=lane_of.get(element_id),
         )
     return elements
 
 
-def _handlers(element: Element, associations: _Associations, nodes: Mapping[str, Node]) -> tuple[str, ...]:
+def _compensation_handlers(
+    element: Element, associations: _Associations, nodes: Mapping[str, ParsedNode]
+) -> tuple[str, ...]:
     """Return the activities associated with a compensation boundary event, ignoring associated notes."""
     if element.kind is not ElementKind.BOUNDARY_EVENT or element.event_kind is not EventKind.COMPENSATE:
         return ()
@@ -259,7 +261,7 @@ def _handlers(element: Element, associations: _Associations, nodes: Mapping[str,
     )
 
 
-def _existing(
+def _check_reference(
     element: Element, attribute: str, reference: str | None, targets: Mapping[str, object], context: ParseContext
 ) -> str | None:
     """Return the reference if its target exists. Otherwise report it and return None."""

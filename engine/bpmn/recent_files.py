@@ -10,7 +10,7 @@ from engine.bpmn.reader import read
 from engine.cache import Cache
 
 _RECENT: Final[Cache[tuple[bytes, str, Limits], Definitions]] = Cache(4)  # two files each for two proposals at once
-_LARGEST_KEPT: Final = 1_000_000
+_MAX_CACHED_BYTES: Final = 1_000_000
 
 
 def read_recent(data: bytes, file: str, limits: Limits) -> Definitions:
@@ -19,6 +19,6 @@ def read_recent(data: bytes, file: str, limits: Limits) -> Definitions:
     Raises:
         UnreadableXml: The bytes are not BPMN 2.0 XML, or exceed the limits.
     """
-    if len(data) > _LARGEST_KEPT:
+    if len(data) > _MAX_CACHED_BYTES:
         return read(data, file, limits)
     return _RECENT.get_or_load((bytes(data), file, limits), lambda: read(data, file, limits))

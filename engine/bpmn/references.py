@@ -35,7 +35,7 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
     referrers = list(root.iter(*_REFERENCES))
     if not referrers and not loop_refs:
         return
-    ids = context.ids_around(root)
+    ids = context.ids_in_file(root)
     target_namespace = root.get("targetNamespace")
     ids_without_message = without_message(root)
     for xml in referrers:
@@ -47,10 +47,10 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
                 or (prefix and xml.nsmap.get(prefix, target_namespace) != target_namespace)
             ):
                 continue
-            with context.describing(only=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(ends_of(xml))):
-                context.dangling(xml, xml.get("id"), attribute, referenced_id)
+            with context.descriptive_part(only=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(ends_of(xml))):
+                context.report_dangling(xml, xml.get("id"), attribute, referenced_id)
     for xml in loop_refs:
         referenced_id = reference(text_of(xml))
         if referenced_id not in ids:
             activity = next(xml.iterancestors(*NODE_KINDS), root).get("id")
-            context.dangling(xml, activity, local(str(xml.tag)), referenced_id)
+            context.report_dangling(xml, activity, local(str(xml.tag)), referenced_id)

@@ -8,17 +8,17 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
-from engine.bpmn.data_items import Data
+from engine.bpmn.data_items import DataItems
 from engine.bpmn.juel import is_juel
 from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
-from engine.bpmn.parse_context import Attributes, ParseContext, expression, is_marked, text_of
-from engine.bpmn.unmarked_conditions import is_comparison, is_wording, is_worked_out, unmarked_to_feel
+from engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix, text_of
+from engine.bpmn.unmarked_conditions import is_comparison, is_computed_time, is_prose, unmarked_to_feel
 from engine.bpmn.vocabulary import zeebe
 from engine.bpmn.xpath import xpath_to_feel
 
 # Substrings that identify FEEL and JUEL, including the URLs that Java tools write for JUEL.
 _KNOWN_LANGUAGES = ("feel", "juel", "java.sun.com/products/jsp", "java.com/products/jsp")
-_TOLD = (v.saanphaen("codeVariable"), v.saanphaen("messageVariable"))
+_CATCH_VARIABLES = (v.saanphaen("codeVariable"), v.saanphaen("messageVariable"))
 _TIMERS = {v.bpmn(kind.value): kind for kind in TimerKind}
 _UNTIL = v.saanphaen("until")  # when a cycle ends
 
@@ -32,7 +32,7 @@ class Roots:
     errors: dict[str, Expression | None] = field(default_factory=dict)
     escalations: dict[str, Expression | None] = field(default_factory=dict)
     events: dict[str, etree._Element] = field(default_factory=dict)
-    data: Data = field(default_factory=Data)
+    data: DataItems = field(default_factory=DataItems)
     carried: dict[str, Message] = field(default_factory=dict)  # inferred from message flows, by element ID
 
 
@@ -70,7 +70,7 @@ def read_event(
         name = attributes.expression("name")
         definition = EventDefinition(kind, event_id, name=name, reference=target, sources=sources)
     else:
-        definition = replace(_read_referring(attributes, kind, roots, context), id=event_id)
+        definition = replace(_read_event_with_reference(attributes, kind, roots, context), id=event_id)
     attributes.close()
     return definition
 
@@ -82,7 +82,7 @@ def find_event(
     attribute, reference = attribute_and_id
     definition = roots.events.get(reference)
     if definition is None:
-        context.dangling(xml, element_id, attribute, reference)
+        context.report_dangling(xml, element_id, attribute, reference)
         return None
     return read_event(definition, v.EVENT_DEFINITIONS[str(definition.tag)], roots, context, element_id)
 
@@ -94,15 +94,17 @@ def find_message(
     if reference is None:
         return roots.carried.get(element_id or "")
     if reference not in roots.messages:
-        context.dangling(xml, element_id, "messageRef", reference)
+        context.report_dangling(xml, element_id, "messageRef", reference)
     return roots.messages.get(reference)
 
 
-def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, context: ParseContext) -> EventDefinition:
+def _read_event_with_reference(
+    attributes: Attributes, kind: EventKind, roots: Roots, context: ParseContext
+) -> EventDefinition:
     xml = attributes.xml
     for child in xml.iterchildren("*"):
         if child.tag != v.DOCUMENTATION:
-            context.leave(child, attributes.element_id)
+            context.record_unread(child, attributes.element_id)
     if kind is EventKind.MESSAGE:
         reference = attributes.reference("messageRef")
         message = find_message(reference, xml, roots, context, attributes.element_id)
@@ -120,14 +122,14 @@ def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, conte
     attribute, table = tables[kind]
     reference = attributes.reference(attribute)
     if reference is not None and reference not in table:
-        context.dangling(xml, attributes.element_id, attribute, reference)
+        context.report_dangling(xml, attributes.element_id, attribute, reference)
     name_or_code = None if reference is None else table.get(reference)
-    by_id = name_or_code is None and reference in table and not context.of_camunda_8
+    by_id = name_or_code is None and reference in table and not context.uses_camunda_8_rules
     if by_id and reference is not None:
         name_or_code = Expression(reference, is_feel=False)
     if kind is EventKind.SIGNAL:
         return EventDefinition(kind, name=name_or_code, reference=reference)
-    code_variable, message_variable = (attributes.text(name) for name in _TOLD)
+    code_variable, message_variable = (attributes.text(name) for name in _CATCH_VARIABLES)
     return EventDefinition(
         kind,
         code=name_or_code,
@@ -150,17 +152,17 @@ def _read_link_ends(
         elif child.tag == v.LINK_SOURCE:
             sources.append(_link_end(child, context, element_id))
         elif child.tag != v.DOCUMENTATION:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
     return target, tuple(filter(None, sources))
 
 
 def _link_end(xml: etree._Element, context: ParseContext, element_id: str | None) -> str:
     """Return the ID of a link's other end, or "" if it does not exist, so that the name is matched instead."""
     end_id = v.reference(context.text_in(xml, element_id))
-    if not end_id or end_id in context.ids_around(xml):
+    if not end_id or end_id in context.ids_in_file(xml):
         return end_id
-    with context.describing():
-        context.dangling(xml, element_id, v.local(str(xml.tag)), end_id)
+    with context.descriptive_part():
+        context.report_dangling(xml, element_id, v.local(str(xml.tag)), end_id)
     return ""
 
 
@@ -170,13 +172,13 @@ def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | No
         kind = _TIMERS.get(str(child.tag))
         if kind is None:
             if child.tag != v.DOCUMENTATION:
-                context.leave(child, element_id)
+                context.record_unread(child, element_id)
             continue
         if timer is not None:
             context.report(rules.DOUBLED_SETTING, child, element_id, setting="timer")
         until = Attributes(child, context, element_id).expression(_UNTIL)
-        is_computed = is_worked_out(text_of(child))
-        time = read_formal_expression(child, context, element_id, is_condition=is_computed, known=_UNTIL)
+        is_computed = is_computed_time(text_of(child))
+        time = read_formal_expression(child, context, element_id, is_condition=is_computed, ignored_attribute=_UNTIL)
         timer = Timer(kind, time, until)
     return timer
 
@@ -187,7 +189,7 @@ def _read_condition(xml: etree._Element, context: ParseContext, element_id: str 
         if child.tag == v.CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag != v.DOCUMENTATION:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
     return condition
 
 
@@ -198,15 +200,15 @@ def read_formal_expression(
     *,
     is_condition: bool = False,
     is_data: bool = False,
-    known: str = "id",
+    ignored_attribute: str = "id",
 ) -> Expression:
     """Read an expression written as text; a condition may be a bare true or false, or name FEEL as its language.
 
     Outside Camunda 8 files, a condition or computed time without `=` or `${…}` is also translated, and a warning shows
-    the result. `known` names an attribute that the caller reads itself.
+    the result. `ignored_attribute` names an attribute that the caller reads itself.
     """
     attributes = Attributes(xml, context, element_id)
-    for name in ("id", known):
+    for name in ("id", ignored_attribute):
         attributes.text(name)
     language = attributes.text("language")
     attributes.close()
@@ -218,14 +220,20 @@ def read_formal_expression(
             translated = unmarked_to_feel(text)
         if translated is not None:
             return Expression(translated, is_feel=True, written=text)
-    if text and language is not None and _is_foreign(language) and not is_marked(text):
+    if text and language is not None and _is_unsupported_language(language) and not has_feel_prefix(text):
         return Expression(text, is_feel=False, language=language)
     if parsed.is_feel or not is_condition:
         return parsed
     declared = "feel" in language.lower() if language is not None else context.feel_everywhere
     if parsed.text in ("true", "false") or (declared and parsed.text):
         return Expression(parsed.text, is_feel=True)
-    if language is not None or context.of_camunda_8 or is_juel(text) or not text or (is_data and is_wording(text)):
+    if (
+        language is not None
+        or context.uses_camunda_8_rules
+        or is_juel(text)
+        or not text
+        or (is_data and is_prose(text))
+    ):
         return parsed
     return Expression(unmarked_to_feel(text), is_feel=True, written="" if text.isdigit() else text)
 
@@ -235,32 +243,32 @@ def read_data_expression(xml: etree._Element, context: ParseContext, element_id:
     return read_formal_expression(xml, context, element_id, is_condition=True, is_data=True)
 
 
-def _is_foreign(language: str) -> bool:
+def _is_unsupported_language(language: str) -> bool:
     return bool(language.strip()) and not any(marker in language.lower() for marker in _KNOWN_LANGUAGES)
 
 
 def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> None:
     attributes = Attributes(xml, context)
     message_id = attributes.element_id = attributes.name("id")
-    name = attributes.name("name") or (message_id if not context.of_camunda_8 and message_id else "")
+    name = attributes.name("name") or (message_id if not context.uses_camunda_8_rules and message_id else "")
     attributes.close()
     key: Expression | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.DOCUMENTATION:
             continue
         if child.tag != v.EXTENSION_ELEMENTS:
-            context.leave(child, message_id)
+            context.record_unread(child, message_id)
             continue
         for setting in child.iterchildren("*"):
             if setting.tag != zeebe("subscription"):
-                context.leave(setting, message_id)
+                context.record_unread(setting, message_id)
                 continue
             inner = Attributes(setting, context, message_id)
             key = inner.expression("correlationKey")
             inner.close()
             context.text_in(setting, message_id)
     if message_id is not None:
-        by_name = key is None and not context.of_camunda_8
+        by_name = key is None and not context.uses_camunda_8_rules
         roots.messages.setdefault(message_id, Message(message_id, expression(name), key, by_name))
 
 
@@ -274,6 +282,6 @@ def _read_coded(
     attributes.close()
     for child in xml.iterchildren("*"):
         if child.tag != v.DOCUMENTATION:
-            context.leave(child, root_id)
+            context.record_unread(child, root_id)
     if root_id is not None:
         table.setdefault(root_id, code)

@@ -175,7 +175,7 @@ WITHOUT_EFFECT = Rule(
     "Nothing to do, unless something was meant to happen by it.",
     Severity.WARNING,
 )
-SAID_OTHERWISE = Rule(
+CONFLICTING_VENDOR_SETTING = Rule(
     "said_otherwise",
     "`{name}` tells another engine something else; this engine uses `{setting}`.",
     "Nothing to do if each engine is to do its own; otherwise say the same to both.",
@@ -203,9 +203,9 @@ ASSUMED_EXECUTABLE = Rule(
 )
 
 
-def in_description(problem: Problem) -> Problem:
+def downgrade_if_formal(problem: Problem) -> Problem:
     """Downgrade a formal error to a warning, for a part of the file that is not executed."""
-    return replace(problem, severity=Severity.WARNING) if problem.rule in _OF_FORM else problem
+    return replace(problem, severity=Severity.WARNING) if problem.rule in _FORMAL_ERROR_CODES else problem
 
 
 READER_RULES = (
@@ -235,9 +235,9 @@ READER_RULES = (
     DEFAULT_WITH_CONDITION,
     NAMED_BY_ID,
     WITHOUT_EFFECT,
-    SAID_OTHERWISE,
+    CONFLICTING_VENDOR_SETTING,
     ASSUMED_EXECUTABLE,
     ERROR_NON_INTERRUPTING,
     NOT_DRAWN,
 )
-_OF_FORM = frozenset(rule.code for rule in READER_RULES if rule.only_warns == _DESCRIBING)
+_FORMAL_ERROR_CODES = frozenset(rule.code for rule in READER_RULES if rule.only_warns == _DESCRIBING)

@@ -21,7 +21,7 @@ from engine.bpmn.model import (
 from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, SAANPHAEN, local, namespace, saanphaen, zeebe
 
-_WORKING = frozenset(
+_KINDS_WITH_WORKER = frozenset(
     {
         ElementKind.SERVICE_TASK,
         ElementKind.BUSINESS_RULE_TASK,
@@ -33,7 +33,7 @@ _WORKING = frozenset(
 _USER_TASK = frozenset({ElementKind.USER_TASK})
 
 _NO_EXPRESSION = Expression("", is_feel=False)
-_NOTHING = Expression("null", is_feel=True)  # the value of an input without a source
+_NULL = Expression("null", is_feel=True)  # the value of an input without a source
 
 
 @dataclass(slots=True)
@@ -90,11 +90,11 @@ def read_extensions(
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if namespace(tag) == SAANPHAEN:
-            _read_own(child, settings, element_id, context)
+            _read_saanphaen_element(child, settings, element_id, context)
             continue
         reader, kinds = _READERS.get(tag, (None, None))
         if reader is None or (kinds is not None and kind not in kinds):
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
             continue
         if tag in seen:
             context.report(rules.DOUBLED_SETTING, child, element_id, setting=local(tag))
@@ -102,14 +102,16 @@ def read_extensions(
         reader(child, settings, element_id, context)
 
 
-def read_own_attributes(attributes: Attributes, properties: dict[str, str]) -> None:
+def read_saanphaen_attributes(attributes: Attributes, properties: dict[str, str]) -> None:
     """Take the `saanphaen:` attributes of any element into its properties."""
     for name in attributes:
         if namespace(name) == SAANPHAEN:
             properties[f"saanphaen:{local(name)}"] = attributes.text(name) or ""
 
 
-def _read_own(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+def _read_saanphaen_element(
+    xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext
+) -> None:
     key = f"saanphaen:{local(str(xml.tag))}"
     properties = settings.properties
     attributes = {f"{key}.{local(str(name))}": str(value) for name, value in xml.attrib.items()}
@@ -119,21 +121,21 @@ def _read_own(xml: etree._Element, settings: Settings, element_id: str | None, c
     properties.update(attributes)
     properties[key] = text
     for child in xml.iterchildren("*"):
-        context.leave(child, element_id)
+        context.record_unread(child, element_id)
 
 
-def _leave_children(xml: etree._Element, element_id: str | None, context: ParseContext) -> None:
+def _record_unread_children(xml: etree._Element, element_id: str | None, context: ParseContext) -> None:
     for child in xml.iterchildren("*"):
-        context.leave(child, element_id)
+        context.record_unread(child, element_id)
 
 
-def _user_task_part(*names: str) -> Callable[[etree._Element, Settings, str | None, ParseContext], None]:
+def _user_task_reader(*names: str) -> Callable[[etree._Element, Settings, str | None, ParseContext], None]:
     def read(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
         attributes = Attributes(xml, context, element_id)
         for name in names:
             settings.user_task[name] = attributes.expression(name)
         attributes.close()
-        _leave_children(xml, element_id, context)
+        _record_unread_children(xml, element_id, context)
 
     return read
 
@@ -146,7 +148,7 @@ def _read_form(xml: etree._Element, settings: Settings, element_id: str | None, 
         "bindingType": attributes.text("bindingType"),
     }
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -156,10 +158,10 @@ def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | No
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag not in (zeebe("input"), zeebe("output")):
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
             continue
         attributes = Attributes(child, context, element_id)
-        default_source = _NOTHING if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
+        default_source = _NULL if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
         source = attributes.expression("source") or default_source
         mapping = Mapping_(source, (attributes.text("target") or "").strip())
         if tag == zeebe("input"):
@@ -167,7 +169,7 @@ def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | No
         else:
             settings.outputs.append(mapping)
         attributes.close()
-        _leave_children(child, element_id, context)
+        _record_unread_children(child, element_id, context)
 
 
 def _read_work(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -176,7 +178,7 @@ def _read_work(xml: etree._Element, settings: Settings, element_id: str | None, 
     settings.work_type = attributes.expression("type")
     settings.retries = attributes.expression("retries")
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_headers(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -195,7 +197,7 @@ def _read_pairs(
     element_id = container.element_id
     for child in container.xml.iterchildren("*"):
         if child.tag != tag:
-            context.leave(child, element_id)
+            context.record_unread(child, element_id)
             continue
         attributes = Attributes(child, context, element_id)
         name = attributes.name(key) or ""
@@ -203,7 +205,7 @@ def _read_pairs(
             context.report(rules.DOUBLED_SETTING, child, element_id, setting=name)
         pairs[name] = attributes.text("value") or ""
         attributes.close()
-        _leave_children(child, element_id, context)
+        _record_unread_children(child, element_id, context)
 
 
 def _read_call(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -217,7 +219,7 @@ def _read_call(xml: etree._Element, settings: Settings, element_id: str | None, 
         propagate_all_child_variables=attributes.flag("propagateAllChildVariables", default=True),
     )
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_decision(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -230,7 +232,7 @@ def _read_decision(xml: etree._Element, settings: Settings, element_id: str | No
         version_tag=attributes.name("versionTag"),
     )
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_script(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -239,7 +241,7 @@ def _read_script(xml: etree._Element, settings: Settings, element_id: str | None
     result_as = attributes.text(saanphaen("resultAs")) or ""
     settings.script = ScriptSettings(source, attributes.name("resultVariable"), result_as)
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_ad_hoc(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
@@ -248,28 +250,28 @@ def _read_ad_hoc(xml: etree._Element, settings: Settings, element_id: str | None
     settings.output_collection = attributes.name("outputCollection")
     settings.output_element = attributes.expression("outputElement")
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 def _read_version_tag(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
     attributes = Attributes(xml, context, element_id)
     settings.version_tag = attributes.name("value")
     attributes.close()
-    _leave_children(xml, element_id, context)
+    _record_unread_children(xml, element_id, context)
 
 
 _Reader = Callable[[etree._Element, Settings, str | None, ParseContext], None]  # noqa: SLF001 - lxml's type name
 
 # The reader of each setting and the element kinds that it applies to. None means all kinds and the process.
 _READERS: dict[str, tuple[_Reader, frozenset[ElementKind | None] | frozenset[ElementKind] | None]] = {
-    zeebe("userTask"): (_user_task_part(), _USER_TASK),
-    zeebe("assignmentDefinition"): (_user_task_part("assignee", "candidateGroups", "candidateUsers"), _USER_TASK),
-    zeebe("taskSchedule"): (_user_task_part("dueDate", "followUpDate"), _USER_TASK),
-    zeebe("priorityDefinition"): (_user_task_part("priority"), _USER_TASK),
+    zeebe("userTask"): (_user_task_reader(), _USER_TASK),
+    zeebe("assignmentDefinition"): (_user_task_reader("assignee", "candidateGroups", "candidateUsers"), _USER_TASK),
+    zeebe("taskSchedule"): (_user_task_reader("dueDate", "followUpDate"), _USER_TASK),
+    zeebe("priorityDefinition"): (_user_task_reader("priority"), _USER_TASK),
     zeebe("formDefinition"): (_read_form, _USER_TASK),
     zeebe("ioMapping"): (_read_mappings, ACTIVITIES | EVENTS),
-    zeebe("taskDefinition"): (_read_work, _WORKING),
-    zeebe("taskHeaders"): (_read_headers, _WORKING | _USER_TASK),
+    zeebe("taskDefinition"): (_read_work, _KINDS_WITH_WORKER),
+    zeebe("taskHeaders"): (_read_headers, _KINDS_WITH_WORKER | _USER_TASK),
     zeebe("calledElement"): (_read_call, frozenset({ElementKind.CALL_ACTIVITY})),
     zeebe("calledDecision"): (_read_decision, frozenset({ElementKind.BUSINESS_RULE_TASK})),
     zeebe("script"): (_read_script, frozenset({ElementKind.SCRIPT_TASK})),

@@ -8,12 +8,12 @@ from engine.bpmn.links import link_of
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 
 
-def entries(process: Process) -> Iterator[Element]:
+def triggered_starts(process: Process) -> Iterator[Element]:
     """Yield the elements whose trigger starts an instance, in diagram order, omitting plain start events."""
     seen: set[str] = set()
     for element_id in process.children.get(process.id, ()):
         element = process.elements[element_id]
-        for start in _entries_at(element, process):
+        for start in _triggered_starts_at(element, process):
             if start.id not in seen:
                 seen.add(start.id)
                 yield start
@@ -47,7 +47,7 @@ def entry_gateway(element: Element, process: Process) -> Element | None:
     return None
 
 
-def _entries_at(element: Element, process: Process) -> Iterator[Element]:
+def _triggered_starts_at(element: Element, process: Process) -> Iterator[Element]:
     if element.kind is ElementKind.START_EVENT:
         if element.events:
             yield element

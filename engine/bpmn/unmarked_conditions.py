@@ -12,35 +12,35 @@ from typing import Final
 from engine.bpmn.juel import Untranslatable, quoted, to_feel
 
 # Operators and quotes that FEEL lacks, or would read as part of a name.
-_SIGNS: Final = re.compile(r"==|&&|\|\||!(?!=)|'|\b(?:eq|ne|lt|gt|le|ge)\b|\bnot\s+(?!\()")
+_NON_FEEL_SYNTAX: Final = re.compile(r"==|&&|\|\||!(?!=)|'|\b(?:eq|ne|lt|gt|le|ge)\b|\bnot\s+(?!\()")
 _COMPARISON: Final = re.compile(r"""(?:[^\W\d][\w-]*|\d+(?:\.\d+)?|"[^"]*"|'[^']*'|!=|<=|>=|[=<>()]|\s+)+""")
-_TEXT: Final = re.compile(r"(?<!\w)'([^']*)'(?!\w)")
+_SINGLE_QUOTED: Final = re.compile(r"(?<!\w)'([^']*)'(?!\w)")
 
-_WORKED_OUT: Final = re.compile(
+_COMPUTED_TIME: Final = re.compile(
     r"""(?!-?P[\dT]|R\d*/)[^\W\d]\w*(?:\.\w+)*|[^\W\d][\w ]*\(.*\)|"[^"]*"|'[^']*'""", re.DOTALL
 )
 
-_WORDING: Final = re.compile(r"\w+(?:[\s,;:]+\w+)+[.!?]?")
+_PROSE: Final = re.compile(r"\w+(?:[\s,;:]+\w+)+[.!?]?")
 
 
 def unmarked_to_feel(text: str) -> str:
     """Translate an unmarked condition to FEEL. Valid FEEL and unrecognised syntax stay unchanged."""
-    if _SIGNS.search(text) is None:
+    if _NON_FEEL_SYNTAX.search(text) is None:
         return text
     try:
         return to_feel(f"${{{text}}}")
     except Untranslatable:
-        return _TEXT.sub(lambda match: quoted(match[1]), text)
+        return _SINGLE_QUOTED.sub(lambda match: quoted(match[1]), text)
 
 
-def is_worked_out(time: str) -> bool:
+def is_computed_time(time: str) -> bool:
     """Return whether a timer value is a name, call or quoted text, not a literal date, duration or cycle."""
-    return _WORKED_OUT.fullmatch(time) is not None
+    return _COMPUTED_TIME.fullmatch(time) is not None
 
 
-def is_wording(text: str) -> bool:
+def is_prose(text: str) -> bool:
     """Return whether a text consists of several words with no operator between them."""
-    return _WORDING.fullmatch(text) is not None
+    return _PROSE.fullmatch(text) is not None
 
 
 def is_comparison(text: str) -> bool:

@@ -101,9 +101,9 @@ MESSAGE = bpmn("message")
 SIGNAL = bpmn("signal")
 ERROR = bpmn("error")
 ESCALATION = bpmn("escalation")
-INSIDE = frozenset(NODE_KINDS) | {SEQUENCE_FLOW, LANE_SET}  # of a process or sub-process
+SCOPE_CONTENT_TAGS = frozenset(NODE_KINDS) | {SEQUENCE_FLOW, LANE_SET}  # of a process or sub-process
 
-FEEL_WORDS = frozenset(
+FEEL_KEYWORDS = frozenset(
     {"and", "between", "else", "every", "false", "for", "function", "if", "in", "not", "null", "or", "return"}
     | {"satisfies", "some", "then", "true"}
 )

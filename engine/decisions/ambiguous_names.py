@@ -13,14 +13,14 @@ from typing import Any, Final
 from engine.feel.calls import Build
 from engine.feel.environment import Closure, Scope
 from engine.feel.errors import FeelSyntaxError
-from engine.feel.free_names import FORMS
-from engine.feel.names import SIGNS
+from engine.feel.free_names import SPECIAL_FORMS
+from engine.feel.names import NAME_SYMBOLS
 from engine.feel.parser import Vocabulary, parse
 from engine.feel.tokens import tokenize
-from engine.feel.tree import Call, Context, Filter, For, Foreign, FunctionOf, Name, Node, Path, Quantified, parts_of
+from engine.feel.tree import Call, Context, Filter, For, Foreign, FunctionOf, Name, Node, Path, Quantified, walk_nodes
 from engine.feel.values import Value
 
-_OPERATORS: Final = SIGNS - {"."}
+_OPERATORS: Final = NAME_SYMBOLS - {"."}
 _DECLARING: Final = (Context, Filter, For, FunctionOf, Quantified)
 _BASE: Final = Name("")
 
@@ -28,10 +28,10 @@ _BASE: Final = Name("")
 def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
     """Make each unquoted dotted name in the parsed `text` fall back to a path."""
     dotted = {name for spelling, name in vocabulary.names if "." in spelling and f"`{name}`" not in text}
-    if not dotted or not any(isinstance(part, Name | Path) and part.name in dotted for part in parts_of(node)):
+    if not dotted or not any(isinstance(part, Name | Path) and part.name in dotted for part in walk_nodes(node)):
         return node
     try:
-        rewritten: Node = _rewritten(node, dotted)
+        rewritten: Node = _add_path_fallbacks(node, dotted)
     except RecursionError:  # compiling the tree reports that it is too deep
         return node
     return rewritten
@@ -41,7 +41,7 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
     """Do what `with_paths` does, and parse an expression again if a name with operators is missing at evaluation."""
     node_with_paths = with_paths(node, text, vocabulary)
     declared = {name for spelling, name in vocabulary.names if not _OPERATORS.isdisjoint(spelling)}
-    parts = list(parts_of(node)) if declared else []
+    parts = list(walk_nodes(node)) if declared else []
     used = declared & {part.name for part in parts if isinstance(part, Name)}
     if not used or any(isinstance(part, _DECLARING) for part in parts):  # the expression may supply the name itself
         return node_with_paths
@@ -59,7 +59,7 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
                 return as_parsed
 
         def run(scope: Scope) -> Value:
-            missing = frozenset(name for name in used if not _has(scope, name) and paths[name](scope) is None)
+            missing = frozenset(name for name in used if not _is_in_scope(scope, name) and paths[name](scope) is None)
             return (compile_without(missing) if missing else as_parsed)(scope)
 
         return run
@@ -67,18 +67,18 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
     return Foreign((node,), make)
 
 
-def _rewritten(part: Any, dotted: set[str]) -> Any:
+def _add_path_fallbacks(part: Any, dotted: set[str]) -> Any:
     match part:
         case tuple():
-            return tuple(_rewritten(child, dotted) for child in part)
+            return tuple(_add_path_fallbacks(child, dotted) for child in part)
         case Name(name) if name in dotted:
             return _name_or_path(name)
         case Path(base, name) if name in dotted:
-            return _member_or_path(_rewritten(base, dotted), name)
+            return _member_or_path(_add_path_fallbacks(base, dotted), name)
         case Call(Name(name), arguments):
-            return part if name in FORMS else replace(part, arguments=_rewritten(arguments, dotted))
+            return part if name in SPECIAL_FORMS else replace(part, arguments=_add_path_fallbacks(arguments, dotted))
         case Node():
-            return type(part)(*(_rewritten(getattr(part, field.name), dotted) for field in fields(part)))
+            return type(part)(*(_add_path_fallbacks(getattr(part, field.name), dotted) for field in fields(part)))
     return part
 
 
@@ -92,7 +92,9 @@ def _name_or_path(name: str) -> Node:
             return build(_path(Name(".".join(steps[:length])), steps[length:]))
 
         def run(scope: Scope) -> Value:
-            prefix_lengths = (length for length in range(len(steps), 1, -1) if _has(scope, ".".join(steps[:length])))
+            prefix_lengths = (
+                length for length in range(len(steps), 1, -1) if _is_in_scope(scope, ".".join(steps[:length]))
+            )
             return compile_path(next(prefix_lengths, 1))(scope)
 
         return run
@@ -125,7 +127,7 @@ def _path(base: Node, steps: list[str]) -> Node:
     return reduce(Path, map(str.strip, steps), base)
 
 
-def _has(scope: Scope | None, name: str) -> bool:
+def _is_in_scope(scope: Scope | None, name: str) -> bool:
     while scope is not None and name not in scope.names:
         scope = scope.outer
     return scope is not None

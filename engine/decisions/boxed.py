@@ -9,26 +9,26 @@ from lxml import etree
 
 from engine.decisions import rules
 from engine.decisions.ambiguous_names import with_paths, with_paths_and_calculations
-from engine.decisions.hit_policies import LISTING
+from engine.decisions.hit_policies import MULTI_HIT_POLICIES
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.parse_context import ParseContext, identified
-from engine.decisions.references import UNKNOWN, Origin, Shape
+from engine.decisions.parse_context import ParseContext, nearest_element_id
+from engine.decisions.references import UNKNOWN, ValueShape, XmlOrigin
 from engine.decisions.tables import read_table
-from engine.decisions.trace import DecisionRun, shown
-from engine.decisions.vocabulary import BOXED, SILENT, child, children, local, text_of
+from engine.decisions.trace import DecisionEvaluationState, shown
+from engine.decisions.vocabulary import BOXED, IGNORED_TAGS, child, children, local, text_of
 from engine.feel import tree
 from engine.feel.environment import Closure, Scope
 from engine.feel.expression import vocabulary_of
 from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Node
-from engine.feel.values import FeelType, Kind, Value
+from engine.feel.values import FeelType, FeelValueKind, Value
 
 # The key of a context's unnamed result. No FEEL name looks like it.
 _RESULT: Final = "result of the boxed context"
 _FEEL: Final = "FEEL"
 
 
-class Boxed:
+class BoxedReader:
     """Reads the boxed expressions of one DMN element.
 
     `names` are the names in scope, which the parser must know if they contain operator characters or keywords.
@@ -40,18 +40,18 @@ class Boxed:
         self.parse_context = parse_context
         # The name and declared type of each variable that a table column reads.
         self.texts: list[tuple[str, FeelType]] = []
-        self.origins: dict[int, Origin] = {}
+        self.origins: dict[int, XmlOrigin] = {}
         self._vocabulary = vocabulary_of(names, types.feel_types())
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
         """Parse text as a FEEL expression."""
         node = self.parse_context.expression(text, xml, place, self._vocabulary)
-        return self._located(with_paths_and_calculations(node, text, self._vocabulary), xml, place)
+        return self._record_origin(with_paths_and_calculations(node, text, self._vocabulary), xml, place)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
         """Parse text as FEEL unary tests."""
         node = self.parse_context.tests(text, xml, place, self._vocabulary)
-        return self._located(with_paths(node, text, self._vocabulary), xml, place)
+        return self._record_origin(with_paths(node, text, self._vocabulary), xml, place)
 
     def within(self, xml: etree._Element | None, place: str) -> Node:
         """Read the expression inside an XML element, and report a problem if the element has none."""
@@ -64,8 +64,8 @@ class Boxed:
 
     def read(self, xml: etree._Element) -> Node:
         """Read an expression, and coerce its value to the type that it declares."""
-        self._check_known(xml)
-        return self._as_declared(_READERS[local(xml)](self, xml), xml)
+        self._report_unknown_children(xml)
+        return self._coerce_to_expression_type(_READERS[local(xml)](self, xml), xml)
 
     def function(self, xml: etree._Element) -> Node:
         """Read a function definition or a knowledge model's logic. A function not written in FEEL evaluates to null."""
@@ -99,7 +99,7 @@ class Boxed:
                 entries.append((_RESULT, value))
                 has_result = True
             else:
-                entries.append((variable.get("name", ""), self._typed(value, variable)))
+                entries.append((variable.get("name", ""), self._coerce_to_variable_type(value, variable)))
         node = tree.Context(tuple(entries))
         return tree.Path(node, _RESULT) if has_result else node
 
@@ -115,7 +115,10 @@ class Boxed:
                 facts = {"kind": "column", "expected": len(columns), "rule": row_number, "size": len(cells)}
                 self.parse_context.report(rules.DECISION_ENTRIES, row, **facts)
             pairs = zip(columns, cells, strict=False)
-            entries = tuple((column.get("name", ""), self._typed(self.read(cell), column)) for column, cell in pairs)
+            entries = tuple(
+                (column.get("name", ""), self._coerce_to_variable_type(self.read(cell), column))
+                for column, cell in pairs
+            )
             rows.append(tree.Context(entries))
         return tree.ListOf(tuple(rows))
 
@@ -130,12 +133,12 @@ class Boxed:
             values.append(
                 self.within(binding, "a binding") if child(binding, *BOXED) is not None else tree.Literal(None)
             )
-        return self._located(tree.Call(function, tuple(values), tuple(names) or None), xml, "an invocation")
+        return self._record_origin(tree.Call(function, tuple(values), tuple(names) or None), xml, "an invocation")
 
     def _table(self, xml: etree._Element) -> Node:
         names = [output.get("name", "") for output in children(xml, "output")]
-        shape = Shape(members=dict.fromkeys(names, UNKNOWN)) if len(names) > 1 else UNKNOWN
-        return self._located(read_table(xml, self), xml, "the boxed expression", shape)
+        shape = ValueShape(members=dict.fromkeys(names, UNKNOWN)) if len(names) > 1 else UNKNOWN
+        return self._record_origin(read_table(xml, self), xml, "the boxed expression", shape)
 
     def _conditional(self, xml: etree._Element) -> Node:
         branch = (self._part(xml, "if"), self._part(xml, "then"))
@@ -158,46 +161,50 @@ class Boxed:
         if part is None:
             self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=f"`{name}`")
         node = self.within(part, f"`{name}`")
-        return node if part is None else self._as_declared(node, part)
+        return node if part is None else self._coerce_to_expression_type(node, part)
 
-    def _typed(self, node: Node, variable: etree._Element) -> Node:
+    def _coerce_to_variable_type(self, node: Node, variable: etree._Element) -> Node:
         """Coerce a node's value to the type that its variable declares. A value of another type becomes null."""
         reference = variable.get("typeRef")
         if reference is None:
             return node
-        return self._fitted(node, self.types.type_of(reference, variable).feel, variable)
+        return self._coerce(node, self.types.type_of(reference, variable).feel, variable)
 
-    def _as_declared(self, node: Node, xml: etree._Element) -> Node:
+    def _coerce_to_expression_type(self, node: Node, xml: etree._Element) -> Node:
         """Coerce a node's value to the type that its expression declares (DMN 1.5, 7.3.1), if that type is known.
 
         Some modelling tools declare a function with the type of its result, and a table that returns a list with the
         type of one item. Both forms are accepted.
         """
         kind = self.types.type_of(xml.get("typeRef"), None).feel
-        if local(xml) == "functionDefinition" and kind.name != Kind.FUNCTION.value:
+        if local(xml) == "functionDefinition" and kind.name != FeelValueKind.FUNCTION.value:
             return node
-        if xml.get("hitPolicy") in LISTING and not xml.get("aggregation") and kind.name not in ("Any", Kind.LIST.value):
-            kind = FeelType(Kind.LIST.value, inner=(kind,))
-        return self._fitted(node, kind, xml)
+        if (
+            xml.get("hitPolicy") in MULTI_HIT_POLICIES
+            and not xml.get("aggregation")
+            and kind.name not in ("Any", FeelValueKind.LIST.value)
+        ):
+            kind = FeelType(FeelValueKind.LIST.value, inner=(kind,))
+        return self._coerce(node, kind, xml)
 
-    def _fitted(self, node: Node, kind: FeelType, xml: etree._Element) -> Node:
+    def _coerce(self, node: Node, kind: FeelType, xml: etree._Element) -> Node:
         if kind.name == "Any":
             return node
         place = repr(xml.get("name") or self.owner)
-        return tree.Foreign((node,), _coercing(node, kind, identified(xml) or "", place))
+        return tree.Foreign((node,), _make_coercion(node, kind, nearest_element_id(xml) or "", place))
 
-    def _located(self, node: Node, xml: etree._Element, place: str, shape: Shape = UNKNOWN) -> Node:
-        self.origins[id(node)] = Origin(node, xml, place, shape)
+    def _record_origin(self, node: Node, xml: etree._Element, place: str, shape: ValueShape = UNKNOWN) -> Node:
+        self.origins[id(node)] = XmlOrigin(node, xml, place, shape)
         return node
 
-    def _check_known(self, xml: etree._Element) -> None:
-        allowed_tags = _INSIDE[local(xml)] | SILENT
+    def _report_unknown_children(self, xml: etree._Element) -> None:
+        allowed_tags = _ALLOWED_CHILDREN[local(xml)] | IGNORED_TAGS
         for part in children(xml):
             if local(part) not in allowed_tags:
                 self.parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
 
 
-def _coercing(
+def _make_coercion(
     node: Node, kind: FeelType, element_id: str, place: str
 ) -> Callable[[Callable[[Node], Closure]], Closure]:
     """Return a builder for a closure that coerces a node's value, and records a failure if the type is wrong."""
@@ -210,7 +217,7 @@ def _coercing(
             fits, coerced = coerce_to_type(result, kind)
             if not fits:
                 message = f"Expected {kind.name} from an expression of {place}, but got {shown(result)}."
-                cast("DecisionRun", scope.run).fail("result_type", element_id, message)
+                cast("DecisionEvaluationState", scope.run).fail("result_type", element_id, message)
             return coerced
 
         return run
@@ -219,18 +226,18 @@ def _coercing(
 
 
 _READERS: Final[dict[str, Callable[[Any, etree._Element], Node]]] = {
-    "literalExpression": Boxed._literal,  # noqa: SLF001 - its own methods
-    "decisionTable": Boxed._table,  # noqa: SLF001
-    "context": Boxed._context,  # noqa: SLF001
-    "list": Boxed._list,  # noqa: SLF001
-    "relation": Boxed._relation,  # noqa: SLF001
-    "invocation": Boxed._invocation,  # noqa: SLF001
-    "functionDefinition": Boxed.function,
-    "conditional": Boxed._conditional,  # noqa: SLF001
-    "for": Boxed._for,  # noqa: SLF001
-    "every": Boxed._quantified,  # noqa: SLF001
-    "some": Boxed._quantified,  # noqa: SLF001
-    "filter": Boxed._filter,  # noqa: SLF001
+    "literalExpression": BoxedReader._literal,  # noqa: SLF001 - its own methods
+    "decisionTable": BoxedReader._table,  # noqa: SLF001
+    "context": BoxedReader._context,  # noqa: SLF001
+    "list": BoxedReader._list,  # noqa: SLF001
+    "relation": BoxedReader._relation,  # noqa: SLF001
+    "invocation": BoxedReader._invocation,  # noqa: SLF001
+    "functionDefinition": BoxedReader.function,
+    "conditional": BoxedReader._conditional,  # noqa: SLF001
+    "for": BoxedReader._for,  # noqa: SLF001
+    "every": BoxedReader._quantified,  # noqa: SLF001
+    "some": BoxedReader._quantified,  # noqa: SLF001
+    "filter": BoxedReader._filter,  # noqa: SLF001
 }
 
 
@@ -238,7 +245,7 @@ def _with_boxed(*names: str) -> frozenset[str]:
     return BOXED | frozenset(names)
 
 
-_INSIDE: Final[dict[str, frozenset[str]]] = {
+_ALLOWED_CHILDREN: Final[dict[str, frozenset[str]]] = {
     "literalExpression": frozenset({"text"}),
     "decisionTable": frozenset({"input", "output", "rule", "annotation"}),
     "context": frozenset({"contextEntry"}),
@@ -254,7 +261,7 @@ _INSIDE: Final[dict[str, frozenset[str]]] = {
 }
 
 
-def named_within(xml: etree._Element | Sequence[etree._Element]) -> frozenset[str]:
+def collect_declared_names(xml: etree._Element | Sequence[etree._Element]) -> frozenset[str]:
     """Return the names of all entries, parameters, iterators and columns that are declared inside the XML."""
     names = set()
     for root in xml if isinstance(xml, Sequence) and not isinstance(xml, etree._Element) else [xml]:  # noqa: SLF001

@@ -10,7 +10,7 @@ from lxml import etree
 from engine.bpmn.hardened_xml import parse_any
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
-from engine.decisions.reader import DEPTH
+from engine.decisions.reader import DMN_XML_DEPTH
 from engine.decisions.vocabulary import DECISION, KNOWLEDGE, child, children, text_of
 
 
@@ -52,35 +52,35 @@ class WrittenDecision:
 def written_decisions(data: bytes, limits: Limits) -> tuple[WrittenDecision, ...]:
     """Return a DMN file's decisions for display, in document order. An unreadable file gives an empty result."""
     try:
-        root = parse_any(data, "", replace(limits, max_depth=max(limits.max_depth, DEPTH)))
+        root = parse_any(data, "", replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
     except UnreadableXml:
         return ()
-    return tuple(_decision(xml) for xml in children(root, DECISION, KNOWLEDGE))
+    return tuple(_read_decision(xml) for xml in children(root, DECISION, KNOWLEDGE))
 
 
-def _decision(xml: etree._Element) -> WrittenDecision:
+def _read_decision(xml: etree._Element) -> WrittenDecision:
     logic = child(xml, "encapsulatedLogic")
     container = xml if logic is None else logic
     table = child(container, "decisionTable")
     return WrittenDecision(
         id=str(xml.get("id") or xml.get("name", "")),
         name=xml.get("name", ""),
-        table=None if table is None else _table(table),
+        table=None if table is None else _read_table(table),
         text=text_of(child(container, "literalExpression")),
     )
 
 
-def _table(xml: etree._Element) -> WrittenTable:
+def _read_table(xml: etree._Element) -> WrittenTable:
     return WrittenTable(
         hit_policy=(xml.get("hitPolicy") or "UNIQUE").strip(),
         aggregation=(xml.get("aggregation") or "").strip(),
-        inputs=tuple(_input(column) for column in children(xml, "input")),
+        inputs=tuple(_read_input_column(column) for column in children(xml, "input")),
         outputs=tuple(column.get("label") or column.get("name") or "" for column in children(xml, "output")),
         rules=tuple(
             WrittenRule(
                 inputs=tuple(text_of(cell) for cell in children(rule, "inputEntry")),
                 outputs=tuple(text_of(cell) for cell in children(rule, "outputEntry")),
-                annotations=tuple(_annotations(rule)),
+                annotations=tuple(_read_annotations(rule)),
             )
             for rule in children(xml, "rule")
         ),
@@ -89,13 +89,13 @@ def _table(xml: etree._Element) -> WrittenTable:
     )
 
 
-def _input(xml: etree._Element) -> tuple[str, str]:
+def _read_input_column(xml: etree._Element) -> tuple[str, str]:
     expression = text_of(child(xml, "inputExpression"))
     label = xml.get("label") or expression
     return label, "" if label == expression else expression
 
 
-def _annotations(rule: etree._Element) -> Iterator[str]:
+def _read_annotations(rule: etree._Element) -> Iterator[str]:
     """Yield a rule's annotations, including its description, which older DMN versions use for that purpose."""
     description = child(rule, "description")
     texts = ["".join(description.itertext()).strip()] if description is not None else []

@@ -7,15 +7,15 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import cast
 
-from engine.decisions.inputs import as_declared
+from engine.decisions.inputs import convert_to_declared_type
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, Knowledge, Service
-from engine.decisions.trace import DecisionRun, Failure, TableRecord, shown
+from engine.decisions.trace import DecisionEvaluationState, Failure, TableRecord, shown
 from engine.feel.builtins import BUILTINS
-from engine.feel.environment import HostFunctions, Run, Scope
+from engine.feel.environment import Evaluation, HostFunctions, Scope
 from engine.feel.errors import LimitReached
 from engine.feel.expression import check_size
 from engine.feel.signatures import coerce_to_type
-from engine.feel.types import SIMPLE
+from engine.feel.types import SIMPLE_TYPES
 from engine.feel.values import Function, Value
 
 
@@ -53,23 +53,23 @@ def decide(
     """
     defined = {part.variable for file in files for part in file.elements}
     undeclared_inputs = {name: value for name, value in inputs.items() if name not in defined}
-    run = DecisionRun(undeclared_inputs, now, zone, functions)
+    run = DecisionEvaluationState(undeclared_inputs, now, zone, functions)
     try:
         if isinstance(element, Service):
-            arguments = {id(part): _given(part, inputs, run) for part in element.parameters}
-            value = _served(element, arguments, run)
+            arguments = {id(part): _read_input(part, inputs, run) for part in element.parameters}
+            value = _evaluate_service(element, arguments, run)
         else:
             value = _Frame(run, inputs, {}).value_of(element)
     except RecursionError as error:
         raise LimitReached("Expected less nesting, but the decision goes too deep") from error
-    check_size([value, *run.told_values()])
+    check_size([value, *run.traced_values()])
     return Outcome(value, tuple(run.tables), tuple(run.failures))
 
 
 class _Frame:
     """Computes and caches the element values of one evaluation of the decision graph or of a decision service."""
 
-    def __init__(self, run: DecisionRun, inputs: Mapping[str, Value], values: dict[int, Value]) -> None:
+    def __init__(self, run: DecisionEvaluationState, inputs: Mapping[str, Value], values: dict[int, Value]) -> None:
         self._run = run
         self._inputs = inputs
         self._values = values
@@ -86,16 +86,16 @@ class _Frame:
             if missing and not isinstance(element, InputData | Service):
                 stack.extend(missing)
                 continue
-            self._values[id(element)] = self._make(element)
+            self._values[id(element)] = self._evaluate(element)
             stack.pop()
         return self._values[id(target)]
 
-    def _make(self, element: Element) -> Value:
+    def _evaluate(self, element: Element) -> Value:
         if isinstance(element, InputData):
-            return _given(element, self._inputs, self._run)
+            return _read_input(element, self._inputs, self._run)
         if isinstance(element, Service):
             return _as_function(element)
-        names = self._required(element)
+        names = self._requirement_values(element)
         scope = Scope(names, self._run if isinstance(element, Decision) else None, self._run)
         if isinstance(element, Knowledge):
             function = None if element.logic is None else _typed_function(element.logic(scope), element)
@@ -105,9 +105,9 @@ class _Frame:
         assert isinstance(element, Decision)
         if element.logic is None:
             return None
-        return _fitted(element.logic(_with_texts(element, scope)), element, self._run)
+        return _coerce_result(element.logic(_with_column_inputs(element, scope)), element, self._run)
 
-    def _required(self, element: Element) -> dict[str, Value]:
+    def _requirement_values(self, element: Element) -> dict[str, Value]:
         names: dict[str, Value] = {}
         for requirement in element.requires:
             value = self._values[id(requirement.element)]
@@ -118,37 +118,39 @@ class _Frame:
         for requirement in element.requires:
             if isinstance(requirement.element, Decision) and not requirement.prefix:
                 for alias in requirement.element.aliases:
-                    names.setdefault(alias, self._under(alias, requirement.element))
+                    names.setdefault(alias, self._alias_value(alias, requirement.element))
         return names
 
-    def _under(self, alias: str, decision: Decision) -> Value:
+    def _alias_value(self, alias: str, decision: Decision) -> Value:
         """Return the decision's output named `alias`, or its whole value if it has no such output."""
         value = self._values[id(decision)]
         return value[alias] if isinstance(value, dict) and alias in value else value
 
 
-def _with_texts(decision: Decision, scope: Scope) -> Scope:
+def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
     """Return a scope in which string inputs are converted to the types of the table columns that read them.
 
     These inputs have no input data element that could declare a type. A missing input is null, even if a built-in
     function has the same name.
     """
     inputs = scope.run.names
-    converted = {name: as_declared(inputs[name], kind) for name, kind in decision.texts if name in inputs}
+    converted = {name: convert_to_declared_type(inputs[name], kind) for name, kind in decision.texts if name in inputs}
     for name, _ in decision.texts:
         if name in BUILTINS and name not in inputs and name not in scope.names:
             converted[name] = None
     return scope.inner(converted) if converted else scope
 
 
-def _given(element: InputData | Decision, inputs: Mapping[str, Value], run: DecisionRun) -> Value:
+def _read_input(element: InputData | Decision, inputs: Mapping[str, Value], run: DecisionEvaluationState) -> Value:
     """Return an input converted to its declared type. If it is invalid, record a failure and return null."""
-    value = _looked_up(element, inputs)
-    converted = as_declared(value, element.type.feel)
-    return _as_typed(converted, element, run, code="input", place=f"for input {element.name!r}", told=shown(value))
+    value = _find_input(element, inputs)
+    converted = convert_to_declared_type(value, element.type.feel)
+    return _coerce_and_validate(
+        converted, element, run, code="input", place=f"for input {element.name!r}", actual=shown(value)
+    )
 
 
-def _looked_up(element: Element, inputs: Mapping[str, Value]) -> Value:
+def _find_input(element: Element, inputs: Mapping[str, Value]) -> Value:
     for name in (element.variable, element.name):
         if name in inputs:
             return inputs[name]
@@ -158,53 +160,55 @@ def _looked_up(element: Element, inputs: Mapping[str, Value]) -> Value:
     return None
 
 
-def _fitted(value: Value, element: Element, run: DecisionRun) -> Value:
+def _coerce_result(value: Value, element: Element, run: DecisionEvaluationState) -> Value:
     """Return a result coerced to the element's type. If it is invalid, record a failure and return null."""
-    return _as_typed(value, element, run, code="result", place=f"from {element.name!r}", told=shown(value))
+    return _coerce_and_validate(value, element, run, code="result", place=f"from {element.name!r}", actual=shown(value))
 
 
-def _as_typed(value: Value, element: Element, run: DecisionRun, *, code: str, place: str, told: str) -> Value:
+def _coerce_and_validate(
+    value: Value, element: Element, run: DecisionEvaluationState, *, code: str, place: str, actual: str
+) -> Value:
     fits, coerced = coerce_to_type(value, element.type.feel)
     if not fits:
-        run.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {told}.")
+        run.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {actual}.")
         return None
     if element.type.holds is not None and not element.type.holds(coerced, run):
-        run.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {told}.")
+        run.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {actual}.")
         return None
     return coerced
 
 
 def _typed_function(value: Value, element: Knowledge) -> Value:
     """Wrap a knowledge model's function so that its result is coerced to the declared type."""
-    if type(value) is not Function or element.type.feel is SIMPLE["Any"]:
+    if type(value) is not Function or element.type.feel is SIMPLE_TYPES["Any"]:
         return value
     inner = value
 
-    def call(run: Run, values: list[Value]) -> Value:
-        return _fitted(inner.call(run, values), element, cast("DecisionRun", run))
+    def call(run: Evaluation, values: list[Value]) -> Value:
+        return _coerce_result(inner.call(run, values), element, cast("DecisionEvaluationState", run))
 
     return Function(value.parameters, call)
 
 
 def _as_function(service: Service) -> Function:
-    def call(run: Run, values: list[Value]) -> Value:
+    def call(run: Evaluation, values: list[Value]) -> Value:
         arguments: dict[int, Value] = {}
         for part, value in zip(service.parameters, values, strict=True):
             fits, coerced = coerce_to_type(value, part.type.feel)
             if not fits:
                 expected = part.type.feel.name
                 message = f"Expected {expected} for {part.name!r} of {service.name!r}, but got {shown(value)}."
-                cast("DecisionRun", run).fail("input_type", service.id, message)
+                cast("DecisionEvaluationState", run).fail("input_type", service.id, message)
                 return None
             arguments[id(part)] = coerced
-        return _served(service, arguments, cast("DecisionRun", run))
+        return _evaluate_service(service, arguments, cast("DecisionEvaluationState", run))
 
     return Function([part.variable for part in service.parameters], call)
 
 
-def _served(service: Service, arguments: dict[int, Value], run: DecisionRun) -> Value:
+def _evaluate_service(service: Service, arguments: dict[int, Value], run: DecisionEvaluationState) -> Value:
     """Evaluate a decision service. A single output is returned directly, and several are returned as a context."""
     frame = _Frame(run, {}, arguments)
     outputs = {output.variable: frame.value_of(output) for output in service.outputs}
     value = next(iter(outputs.values())) if len(outputs) == 1 else outputs
-    return _fitted(value, service, run)
+    return _coerce_result(value, service, run)

@@ -15,18 +15,18 @@ from lxml import etree
 from engine.bpmn.hardened_xml import parse_any
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 from engine.decisions import rules
-from engine.decisions.reader import DEPTH
+from engine.decisions.reader import DMN_XML_DEPTH
 from engine.decisions.vocabulary import DECISION, DRG, VERSIONS, child, children, local, namespace, text_of
 
-NEWEST: Final = next(uri for uri, version in VERSIONS.items() if version == "1.5")
+DMN_NAMESPACE: Final = next(uri for uri, version in VERSIONS.items() if version == "1.5")
 _DEFAULT_LIMITS: Final = Limits()
-_FIRST: Final = ("description", "extensionElements")
-_TABLE: Final = (*_FIRST, "input", "output", "annotation", "rule")
-_RULE: Final = (*_FIRST, "inputEntry", "outputEntry", "annotationEntry")
+_LEADING_TAGS: Final = ("description", "extensionElements")
+_TABLE_CHILD_ORDER: Final = (*_LEADING_TAGS, "input", "output", "annotation", "rule")
+_RULE_CHILD_ORDER: Final = (*_LEADING_TAGS, "inputEntry", "outputEntry", "annotationEntry")
 """The child elements of a table and of a rule, in the order that the DMN standard requires."""
-_NAMED: Final = frozenset({"input", "output", "rule", "inputEntry", "outputEntry"})
+_TAGS_WITH_ID: Final = frozenset({"input", "output", "rule", "inputEntry", "outputEntry"})
 """The elements that are given an ID, so that edits and reported problems can refer to them."""
 
 
@@ -74,18 +74,18 @@ class DecisionGrids:
         Raises:
             DeploymentRejected: The data is not a DMN file.
         """
-        limits = replace(limits, max_depth=max(limits.max_depth, DEPTH))
+        limits = replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH))
         self._root = parse_any(data, file, limits, whole=True)
-        self._space = namespace(self._root)
-        if local(self._root) != "definitions" or self._space not in VERSIONS:
-            namespace_label = self._space or "no namespace"
+        self._namespace = namespace(self._root)
+        if local(self._root) != "definitions" or self._namespace not in VERSIONS:
+            namespace_label = self._namespace or "no namespace"
             raise UnreadableXml([rules.NOT_DMN.problem(file=file, tag=local(self._root), namespace=namespace_label)])
         self._seed = hashlib.sha256(data).hexdigest()[:8]
-        self._taken = {str(xml.get("id")) for xml in self._root.iter("*") if xml.get("id")}
+        self._used_ids = {str(xml.get("id")) for xml in self._root.iter("*") if xml.get("id")}
         for table in self._tables().values():
             for part in table.iter("*"):
-                if local(part) in _NAMED and not part.get("id"):
-                    part.set("id", self._fresh(local(part)))
+                if local(part) in _TAGS_WITH_ID and not part.get("id"):
+                    part.set("id", self._new_id(local(part)))
 
     def written(self) -> bytes:
         """Return the DMN file with all edits applied."""
@@ -108,7 +108,7 @@ class DecisionGrids:
     def place_of(self, element_id: str) -> tuple[str, str]:
         """Return the IDs of the rule and the column that contain an XML element. Either can be empty."""
         xml = next((element for element in self._root.iter("*") if element.get("id") == element_id), None)
-        if xml is None or local(xml) not in _NAMED:
+        if xml is None or local(xml) not in _TAGS_WITH_ID:
             return "", ""
         if local(xml) == "rule":
             return element_id, ""
@@ -127,10 +127,10 @@ class DecisionGrids:
             return
         decision = table.getparent()
         assert decision is not None
-        _set(decision, "name", grid.name)
+        _set_attribute(decision, "name", grid.name)
         if grid.hit_policy != (table.get("hitPolicy") or "UNIQUE"):
             table.set("hitPolicy", grid.hit_policy)
-        _set(table, "aggregation", grid.aggregation)
+        _set_attribute(table, "aggregation", grid.aggregation)
         before = self._grid(decision, table)
         for tag, new_columns, old_columns in (
             ("input", grid.inputs, before.inputs),
@@ -143,12 +143,12 @@ class DecisionGrids:
                 )
         rows_by_id = {str(xml.get("id")): xml for xml in children(table, "rule")}
         rows = [rows_by_id[rule.id] if rule.id in rows_by_id else self._new_rule(grid) for rule in grid.rules]
-        self._arrange(table, "rule", rows)
+        self._replace_children(table, "rule", rows)
         for row, rule in zip(rows, grid.rules, strict=True):
             for tag, cells in (("inputEntry", rule.inputs), ("outputEntry", rule.outputs)):
                 for cell, text in zip(children(row, tag), cells, strict=True):
-                    self._say(cell, text or ("-" if tag == "inputEntry" else ""))
-            self._remark(row, rule.remark)
+                    self._set_text(cell, text or ("-" if tag == "inputEntry" else ""))
+            self._set_annotation(row, rule.remark)
 
     # -- reading ------------------------------------------------------------------------------------------------------
 
@@ -156,17 +156,17 @@ class DecisionGrids:
         return ((decision, child(decision, "decisionTable")) for decision in children(self._root, DECISION))
 
     def _tables(self) -> dict[str, etree._Element]:
-        return {_key(decision): table for decision, table in self._decisions() if table is not None}
+        return {_decision_id(decision): table for decision, table in self._decisions() if table is not None}
 
     def _grid(self, decision: etree._Element, table: etree._Element) -> Grid:
         return Grid(
-            id=_key(decision),
+            id=_decision_id(decision),
             name=decision.get("name") or "",
             hit_policy=(table.get("hitPolicy") or "UNIQUE").strip(),
             aggregation=(table.get("aggregation") or "").strip(),
-            inputs=tuple(map(_input, children(table, "input"))),
-            outputs=tuple(map(_output, children(table, "output"))),
-            rules=tuple(map(_rule, children(table, "rule"))),
+            inputs=tuple(map(_read_input_column, children(table, "input"))),
+            outputs=tuple(map(_read_output_column, children(table, "output"))),
+            rules=tuple(map(_read_rule, children(table, "rule"))),
         )
 
     # -- writing ------------------------------------------------------------------------------------------------------
@@ -174,118 +174,128 @@ class DecisionGrids:
     def _write_columns(self, table: etree._Element, tag: str, columns: Sequence[GridColumn]) -> None:
         columns_by_id = {str(xml.get("id")): xml for xml in children(table, tag)}
         column_elements = [
-            columns_by_id[column.id] if column.id in columns_by_id else self._new(tag) for column in columns
+            columns_by_id[column.id] if column.id in columns_by_id else self._new_element(tag) for column in columns
         ]
-        self._arrange(table, tag, column_elements)
+        self._replace_children(table, tag, column_elements)
         for xml, column in zip(column_elements, columns, strict=True):
             typed = xml
             if tag == "input":
-                typed = self._inner(xml, "inputExpression", _FIRST)
-                self._say(typed, column.text)
+                typed = self._get_or_add_child(xml, "inputExpression", _LEADING_TAGS)
+                self._set_text(typed, column.text)
             else:
-                _set(xml, "name", column.text)
-            _set(xml, "label", column.label)
-            _set(typed, "typeRef", column.type)
-            self._say_or_take(xml, f"{tag}Values", column.values, (*_FIRST, "inputExpression"))
-            self._say_or_take(xml, "defaultOutputEntry", column.otherwise, (*_FIRST, "outputValues"))
+                _set_attribute(xml, "name", column.text)
+            _set_attribute(xml, "label", column.label)
+            _set_attribute(typed, "typeRef", column.type)
+            self._set_or_remove_child(xml, f"{tag}Values", column.values, (*_LEADING_TAGS, "inputExpression"))
+            self._set_or_remove_child(xml, "defaultOutputEntry", column.otherwise, (*_LEADING_TAGS, "outputValues"))
 
     def _sort_cells(
         self, row: etree._Element, tag: str, new_column_ids: Sequence[str], old_column_ids: Sequence[str]
     ) -> None:
         """Give a rule exactly one cell for each column, in column order."""
         cells = dict(zip(old_column_ids, children(row, tag), strict=False))
-        self._arrange(row, tag, [cells[column] if column in cells else self._cell(tag) for column in new_column_ids])
+        self._replace_children(
+            row, tag, [cells[column] if column in cells else self._new_cell(tag) for column in new_column_ids]
+        )
 
     def _new_rule(self, grid: Grid) -> etree._Element:
-        row = self._new("rule")
+        row = self._new_element("rule")
         for tag, columns in (("inputEntry", grid.inputs), ("outputEntry", grid.outputs)):
             for _column in columns:
-                row.append(self._cell(tag))
+                row.append(self._new_cell(tag))
         return row
 
-    def _cell(self, tag: str) -> etree._Element:
-        cell = self._new(tag)
-        etree.SubElement(cell, self._name("text")).text = "-" if tag == "inputEntry" else ""
+    def _new_cell(self, tag: str) -> etree._Element:
+        cell = self._new_element(tag)
+        etree.SubElement(cell, self._qualified_name("text")).text = "-" if tag == "inputEntry" else ""
         return cell
 
-    def _remark(self, row: etree._Element, text: str) -> None:
+    def _set_annotation(self, row: etree._Element, text: str) -> None:
         """Write a rule's annotation to its annotation entry, or else to its description, as most DMN editors do."""
         entry = child(row, "annotationEntry")
         if entry is not None:
-            self._say(entry, text)
+            self._set_text(entry, text)
             return
         description = child(row, "description")
         if text:
-            self._inner(row, "description", ()).text = text
+            self._get_or_add_child(row, "description", ()).text = text
         elif description is not None:
-            take(description)
+            remove_element(description)
 
-    def _say(self, xml: etree._Element, text: str) -> None:
+    def _set_text(self, xml: etree._Element, text: str) -> None:
         if text_of(xml) != text:
-            self._inner(xml, "text", _FIRST).text = text
+            self._get_or_add_child(xml, "text", _LEADING_TAGS).text = text
 
-    def _say_or_take(self, xml: etree._Element, tag: str, text: str, preceding_tags: tuple[str, ...]) -> None:
+    def _set_or_remove_child(self, xml: etree._Element, tag: str, text: str, preceding_tags: tuple[str, ...]) -> None:
         """Set the text of a child element, or remove the child if the text is empty."""
         if text:
-            self._say(self._inner(xml, tag, preceding_tags), text)
+            self._set_text(self._get_or_add_child(xml, tag, preceding_tags), text)
         elif (old := child(xml, tag)) is not None:
-            take(old)
+            remove_element(old)
 
-    def _inner(self, xml: etree._Element, tag: str, preceding_tags: tuple[str, ...]) -> etree._Element:
+    def _get_or_add_child(self, xml: etree._Element, tag: str, preceding_tags: tuple[str, ...]) -> etree._Element:
         """Return a child element. If it is missing, insert it after the children with `preceding_tags`."""
         existing = child(xml, tag)
-        return existing if existing is not None else put(xml, self._new(tag), _behind(xml, preceding_tags))
+        return (
+            existing
+            if existing is not None
+            else insert_element(xml, self._new_element(tag), _index_after(xml, preceding_tags))
+        )
 
-    def _arrange(self, parent: etree._Element, tag: str, new_children: Sequence[etree._Element]) -> None:
+    def _replace_children(self, parent: etree._Element, tag: str, new_children: Sequence[etree._Element]) -> None:
         """Replace the children that have the given tag. The XML is untouched if they are the same and in order."""
         old_children = list(children(parent, tag))
         if old_children == list(new_children):
             return
         for xml in old_children:
-            take(xml)
-        order = _TABLE if local(parent) == "decisionTable" else _RULE
-        start = _behind(parent, order[: order.index(tag)])
+            remove_element(xml)
+        order = _TABLE_CHILD_ORDER if local(parent) == "decisionTable" else _RULE_CHILD_ORDER
+        start = _index_after(parent, order[: order.index(tag)])
         for offset, xml in enumerate(new_children):
-            put(parent, xml, start + offset)
+            insert_element(parent, xml, start + offset)
 
-    def _new(self, tag: str) -> etree._Element:
-        element = etree.Element(self._name(tag))
-        if tag in _NAMED:
-            element.set("id", self._fresh(tag))
+    def _new_element(self, tag: str) -> etree._Element:
+        element = etree.Element(self._qualified_name(tag))
+        if tag in _TAGS_WITH_ID:
+            element.set("id", self._new_id(tag))
         return element
 
-    def _name(self, tag: str) -> str:
-        return f"{{{self._space}}}{tag}"
+    def _qualified_name(self, tag: str) -> str:
+        return f"{{{self._namespace}}}{tag}"
 
-    def _fresh(self, stem: str) -> str:
+    def _new_id(self, stem: str) -> str:
         number = 1
-        while f"{stem}_{self._seed}_{number}" in self._taken:
+        while f"{stem}_{self._seed}_{number}" in self._used_ids:
             number += 1
-        self._taken.add(f"{stem}_{self._seed}_{number}")
+        self._used_ids.add(f"{stem}_{self._seed}_{number}")
         return f"{stem}_{self._seed}_{number}"
 
 
 def new_decision(decision_id: str, name: str) -> bytes:
     """Return a DMN 1.5 file with one decision, whose table has no columns yet."""
-    file = etree.Element(f"{{{NEWEST}}}definitions", {"id": f"file_{decision_id}", "name": name}, {None: NEWEST})
+    file = etree.Element(
+        f"{{{DMN_NAMESPACE}}}definitions", {"id": f"file_{decision_id}", "name": name}, {None: DMN_NAMESPACE}
+    )
     file.set("namespace", f"urn:{decision_id}")
-    decision = etree.SubElement(file, f"{{{NEWEST}}}decision", {"id": decision_id, "name": name})
-    etree.SubElement(decision, f"{{{NEWEST}}}decisionTable", {"id": f"table_{decision_id}", "hitPolicy": "FIRST"})
+    decision = etree.SubElement(file, f"{{{DMN_NAMESPACE}}}decision", {"id": decision_id, "name": name})
+    etree.SubElement(
+        decision, f"{{{DMN_NAMESPACE}}}decisionTable", {"id": f"table_{decision_id}", "hitPolicy": "FIRST"}
+    )
     etree.indent(file)
     return etree.tostring(file, encoding="utf-8", xml_declaration=False) + b"\n"
 
 
-def _behind(parent: etree._Element, preceding_tags: tuple[str, ...]) -> int:
+def _index_after(parent: etree._Element, preceding_tags: tuple[str, ...]) -> int:
     """Return the index after the last child with one of the given tags, or 0 if there is none."""
     last = next((xml for xml in reversed(list(children(parent))) if local(xml) in preceding_tags), None)
     return 0 if last is None else parent.index(last) + 1
 
 
-def _key(decision: etree._Element) -> str:
+def _decision_id(decision: etree._Element) -> str:
     return str(decision.get("id") or decision.get("name", ""))
 
 
-def _input(xml: etree._Element) -> GridColumn:
+def _read_input_column(xml: etree._Element) -> GridColumn:
     expression = child(xml, "inputExpression")
     kind = "" if expression is None else expression.get("typeRef") or ""
     return GridColumn(
@@ -297,13 +307,13 @@ def _input(xml: etree._Element) -> GridColumn:
     )
 
 
-def _output(xml: etree._Element) -> GridColumn:
+def _read_output_column(xml: etree._Element) -> GridColumn:
     label, name, kind = (xml.get(attribute) or "" for attribute in ("label", "name", "typeRef"))
     values, otherwise = (text_of(child(xml, tag)) for tag in ("outputValues", "defaultOutputEntry"))
     return GridColumn(id=str(xml.get("id")), label=label, text=name, type=kind, values=values, otherwise=otherwise)
 
 
-def _rule(xml: etree._Element) -> GridRule:
+def _read_rule(xml: etree._Element) -> GridRule:
     entry = child(xml, "annotationEntry")
     description = child(xml, "description")
     if entry is not None:
@@ -316,7 +326,7 @@ def _rule(xml: etree._Element) -> GridRule:
     return GridRule(str(xml.get("id")), inputs, outputs, remark.strip())
 
 
-def _set(xml: etree._Element, name: str, value: str) -> None:
+def _set_attribute(xml: etree._Element, name: str, value: str) -> None:
     """Set an attribute, or remove it if the value is empty."""
     if value and xml.get(name) != value:
         xml.set(name, value)

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from engine.decisions.trace import DecisionRun, shown
+from engine.decisions.trace import DecisionEvaluationState, shown
 from engine.feel.builtins import BUILTINS
 from engine.feel.comparison import equal
-from engine.feel.environment import Closure, Run, Scope
+from engine.feel.environment import Closure, Evaluation, Scope
 from engine.feel.values import Value
 
 
@@ -27,11 +27,11 @@ class HitPolicy(StrEnum):
 
 
 # These sort by the order of the output values.
-ORDERED: Final = frozenset({HitPolicy.PRIORITY, HitPolicy.OUTPUT_ORDER})
-LISTING: Final = frozenset({HitPolicy.COLLECT, HitPolicy.RULE_ORDER, HitPolicy.OUTPUT_ORDER})
+RANKED_POLICIES: Final = frozenset({HitPolicy.PRIORITY, HitPolicy.OUTPUT_ORDER})
+MULTI_HIT_POLICIES: Final = frozenset({HitPolicy.COLLECT, HitPolicy.RULE_ORDER, HitPolicy.OUTPUT_ORDER})
 AGGREGATIONS: Final = {"SUM": "sum", "MIN": "min", "MAX": "max", "COUNT": "count"}
 
-Rank = Callable[[Value, Run], int]
+Rank = Callable[[Value, Evaluation], int]
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,16 +48,16 @@ class Policy:
         return self.hit is HitPolicy.FIRST
 
     def choose(
-        self, hits: Sequence[tuple[Value, ...]], results: Sequence[Value], run: DecisionRun, table: str
+        self, hits: Sequence[tuple[Value, ...]], results: Sequence[Value], run: DecisionEvaluationState, table: str
     ) -> Value:
         """Return the table's result for the matching rules.
 
         For each such rule, `hits` has the outputs by column, and `results` has them combined into one value.
         """
-        if self.hit in ORDERED:
+        if self.hit in RANKED_POLICIES:
             results = [results[index] for index in self._by_priority(hits, run)]
-        if self.hit in LISTING:
-            value = self._collected(list(results), run)
+        if self.hit in MULTI_HIT_POLICIES:
+            value = self._aggregate(list(results), run)
             if value is None:
                 message = f"Expected outputs with a {self.aggregation}, but got {shown(list(results))}."
                 run.fail("hit_policy", table, message)
@@ -74,16 +74,16 @@ class Policy:
                     return None
         return results[0]
 
-    def nothing(self, run: DecisionRun) -> Value:
+    def no_match_result(self, run: DecisionEvaluationState) -> Value:
         """Return the result when no rule matches and the table has no default output."""
-        return self._collected([], run) if self.hit in LISTING else None
+        return self._aggregate([], run) if self.hit in MULTI_HIT_POLICIES else None
 
-    def _collected(self, values: list[Value], run: Run) -> Value:
+    def _aggregate(self, values: list[Value], run: Evaluation) -> Value:
         if self.aggregation is None:
             return values
         return BUILTINS[AGGREGATIONS[self.aggregation]].call(run, [values])
 
-    def _by_priority(self, hits: Sequence[tuple[Value, ...]], run: Run) -> list[int]:
+    def _by_priority(self, hits: Sequence[tuple[Value, ...]], run: Evaluation) -> list[int]:
         """Return the indexes of the hits, highest priority first. Earlier output columns take precedence."""
 
         def order(index: int) -> tuple[int, ...]:
@@ -96,7 +96,7 @@ class Policy:
 def rank_by(tests: Sequence[Closure]) -> Rank:
     """Return a function that ranks a value by the first of `tests` that it passes. Other values rank last."""
 
-    def rank(value: Value, run: Run) -> int:
+    def rank(value: Value, run: Evaluation) -> int:
         scope = Scope({"?": value}, None, run)
         run.spend(len(tests))
         return next((index for index, test in enumerate(tests) if test(scope) is True), len(tests))

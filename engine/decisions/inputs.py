@@ -6,29 +6,29 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from engine.feel.moments import read_date, read_date_time, read_duration, read_time
-from engine.feel.values import FeelType, Kind, Value, YearsMonthsDuration
+from engine.feel.values import FeelType, FeelValueKind, Value, YearsMonthsDuration
 
 
-def _months(text: str) -> Value:
+def _read_years_months_duration(text: str) -> Value:
     duration = read_duration(text)
     return duration if isinstance(duration, YearsMonthsDuration) else None
 
 
-def _days(text: str) -> Value:
+def _read_days_time_duration(text: str) -> Value:
     duration = read_duration(text)
     return None if isinstance(duration, YearsMonthsDuration) else duration
 
 
 _READERS: Final[Mapping[str, Callable[[str], Value]]] = {
-    Kind.DATE.value: read_date,
-    Kind.TIME.value: read_time,
-    Kind.DATE_TIME.value: lambda text: read_date_time(text) or read_date(text),
-    Kind.DAYS.value: _days,
-    Kind.MONTHS.value: _months,
+    FeelValueKind.DATE.value: read_date,
+    FeelValueKind.TIME.value: read_time,
+    FeelValueKind.DATE_TIME.value: lambda text: read_date_time(text) or read_date(text),
+    FeelValueKind.DAYS.value: _read_days_time_duration,
+    FeelValueKind.MONTHS.value: _read_years_months_duration,
 }
 
 
-def as_declared(value: Value, kind: FeelType) -> Value:
+def convert_to_declared_type(value: Value, kind: FeelType) -> Value:
     """Convert the strings in a value to the dates, times and durations that its type declares.
 
     A string that cannot be parsed is left unchanged, so that the later type check can report it.
@@ -37,9 +37,12 @@ def as_declared(value: Value, kind: FeelType) -> Value:
         reader = _READERS.get(kind.name)
         parsed = None if reader is None else reader(value)
         return value if parsed is None else parsed
-    if isinstance(value, list) and kind.name == Kind.LIST.value and kind.inner:
-        return [as_declared(item, kind.inner[0]) for item in value]
-    if isinstance(value, Mapping) and kind.name == Kind.CONTEXT.value and kind.members:
+    if isinstance(value, list) and kind.name == FeelValueKind.LIST.value and kind.inner:
+        return [convert_to_declared_type(item, kind.inner[0]) for item in value]
+    if isinstance(value, Mapping) and kind.name == FeelValueKind.CONTEXT.value and kind.members:
         members = dict(kind.members)
-        return {name: as_declared(item, members[name]) if name in members else item for name, item in value.items()}
+        return {
+            name: convert_to_declared_type(item, members[name]) if name in members else item
+            for name, item in value.items()
+        }
     return value

@@ -8,20 +8,20 @@ from typing import Final
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.model import ANY, Holds, ItemType
+from engine.decisions.model import ANY, Constraint, ItemType
 from engine.decisions.parse_context import ParseContext
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Run, Scope
+from engine.feel.environment import Closure, Evaluation, Scope
 from engine.feel.errors import FeelError
 from engine.feel.expression import vocabulary_of
 from engine.feel.parser import parse_type
 from engine.feel.tree import Node
-from engine.feel.types import SIMPLE
-from engine.feel.values import FeelType, Kind, Value, kind_of
+from engine.feel.types import SIMPLE_TYPES
+from engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 
 # The type names that other modelling tools and older files use.
-_OTHER_NAMES: Final = {
+_TYPE_ALIASES: Final = {
     "integer": "number",
     "long": "number",
     "double": "number",
@@ -40,25 +40,25 @@ class ItemTypes:
 
     def __init__(self, root: etree._Element, parse_context: ParseContext) -> None:
         self._parse_context = parse_context
-        self._written = {xml.get("name", ""): xml for xml in children(root, "itemDefinition")}
-        self._known: dict[str, ItemType] = {name: ItemType(kind) for name, kind in SIMPLE.items()}
+        self._definitions = {xml.get("name", ""): xml for xml in children(root, "itemDefinition")}
+        self._resolved: dict[str, ItemType] = {name: ItemType(kind) for name, kind in SIMPLE_TYPES.items()}
         self._trees: dict[etree._Element, Node] = {}
         self.imported: dict[str, ItemTypes] = {}
         self.component_names = frozenset(
             component.get("name", "")
-            for item in self._written.values()
+            for item in self._definitions.values()
             for component in item.iter()
             if isinstance(component.tag, str) and str(component.tag).endswith("}itemComponent")
         )
 
     def define(self) -> None:
         """Read every item definition, whatever their order."""
-        for name in self._written:
+        for name in self._definitions:
             self._find(name)
 
     def feel_types(self) -> Mapping[str, FeelType]:
         """Return the types by the names that expressions of the file use."""
-        types_by_name = {name: kind.feel for name, kind in self._known.items()}
+        types_by_name = {name: kind.feel for name, kind in self._resolved.items()}
         for prefix, types in self.imported.items():
             types_by_name |= {
                 f"{prefix}.{name}" if prefix else name: types.type_of(name, None).feel for name in types.defined
@@ -68,7 +68,7 @@ class ItemTypes:
     @property
     def defined(self) -> Iterable[str]:
         """The names of the item definitions."""
-        return self._written
+        return self._definitions
 
     def type_of(self, reference: str | None, xml: etree._Element | None) -> ItemType:
         """Resolve a type reference. An unknown type accepts any value, and is reported at `xml` if that is given."""
@@ -77,7 +77,7 @@ class ItemTypes:
         name = reference.strip()
         item_type = self._find(name) or self._find(name.rpartition(":")[2])
         if item_type is None:
-            item_type = self._written_out(name)
+            item_type = self._parse_generic_type(name)
         if item_type is None:
             if xml is not None:
                 self._parse_context.report(rules.DECISION_TYPE, xml, type=name)
@@ -101,9 +101,9 @@ class ItemTypes:
         """Return a type's `allowedValues` element, with the types of the file that contains it."""
         seen: set[str] = set()
         name = (reference or "").strip().rpartition(":")[2]
-        while name in self._written and name not in seen:
+        while name in self._definitions and name not in seen:
             seen.add(name)
-            xml = self._written[name]
+            xml = self._definitions[name]
             values = child(xml, "allowedValues")
             if values is not None and text_of(values):
                 return self, values
@@ -115,14 +115,14 @@ class ItemTypes:
         return self.imported[prefix]._allowed_xml(rest)  # noqa: SLF001 - same class
 
     def _find(self, name: str) -> ItemType | None:
-        if name in self._known:
-            return self._known[name]
-        if name in self._written:
-            self._known[name] = ANY  # A placeholder during reading, because a type may contain itself.
-            self._known[name] = self._read(self._written[name])
-            return self._known[name]
-        if name in _OTHER_NAMES:
-            return self._known[_OTHER_NAMES[name]]
+        if name in self._resolved:
+            return self._resolved[name]
+        if name in self._definitions:
+            self._resolved[name] = ANY  # A placeholder during reading, because a type may contain itself.
+            self._resolved[name] = self._read(self._definitions[name])
+            return self._resolved[name]
+        if name in _TYPE_ALIASES:
+            return self._resolved[_TYPE_ALIASES[name]]
         prefix, dot, rest = name.rpartition(".")
         for import_prefix, types in self.imported.items():
             if import_prefix == prefix and (bool(dot) or import_prefix == ""):
@@ -131,7 +131,7 @@ class ItemTypes:
                     return item_type
         return None
 
-    def _written_out(self, name: str) -> ItemType | None:
+    def _parse_generic_type(self, name: str) -> ItemType | None:
         """Parse a type in FEEL syntax, such as `list<number>`, or return None."""
         if not name.startswith(_GENERIC):
             return None
@@ -147,37 +147,37 @@ class ItemTypes:
         if function is not None:
             parameters = [self.type_of(part.get("typeRef"), part).feel for part in children(function, "parameters")]
             result = self.type_of(function.get("outputTypeRef"), function).feel
-            base = ItemType(FeelType(Kind.FUNCTION.value, inner=(*parameters, result)))
+            base = ItemType(FeelType(FeelValueKind.FUNCTION.value, inner=(*parameters, result)))
         elif reference is not None:
             base = self.type_of("".join(reference.itertext()), reference)
         elif components:
-            base = self._context(components)
+            base = self._read_context_type(components)
         else:
             base = ANY
-        base = _narrowed(base, self._test(xml, "allowedValues"))
+        base = _add_constraint(base, self._read_constraint(xml, "allowedValues"))
         if xml.get("isCollection") in ("true", "1"):
-            base = ItemType(FeelType(Kind.LIST.value, inner=(base.feel,)), _each(base.holds))
-        return _narrowed(base, self._test(xml, "typeConstraint"))
+            base = ItemType(FeelType(FeelValueKind.LIST.value, inner=(base.feel,)), _constrain_items(base.holds))
+        return _add_constraint(base, self._read_constraint(xml, "typeConstraint"))
 
-    def _context(self, components: list[etree._Element]) -> ItemType:
+    def _read_context_type(self, components: list[etree._Element]) -> ItemType:
         members = [(part.get("name", ""), self._read(part)) for part in components]
-        kind = FeelType(Kind.CONTEXT.value, members=tuple((name, member.feel) for name, member in members))
+        kind = FeelType(FeelValueKind.CONTEXT.value, members=tuple((name, member.feel) for name, member in members))
         constraints = [(name, member.holds) for name, member in members if member.holds is not None]
         if not constraints:
             return ItemType(kind)
 
-        def holds(value: Value, run: Run) -> bool:
-            if kind_of(value) is not Kind.CONTEXT:
+        def holds(value: Value, run: Evaluation) -> bool:
+            if kind_of(value) is not FeelValueKind.CONTEXT:
                 return True
             return all(test(value[name], run) for name, test in constraints if name in value)
 
         return ItemType(kind, holds)
 
-    def _test(self, xml: etree._Element, tag: str) -> Holds | None:
+    def _read_constraint(self, xml: etree._Element, tag: str) -> Constraint | None:
         constraint_xml = child(xml, tag)
         if constraint_xml is None or not text_of(constraint_xml):
             return None
-        return allowed(compile_tree(self._tests_tree(constraint_xml)))
+        return make_constraint(compile_tree(self._tests_tree(constraint_xml)))
 
     def _tests_tree(self, xml: etree._Element) -> Node:
         if xml not in self._trees:
@@ -186,16 +186,16 @@ class ItemTypes:
         return self._trees[xml]
 
 
-def allowed(test: Closure) -> Holds:
+def make_constraint(test: Closure) -> Constraint:
     """Turn compiled unary tests into a check of one value. Null always passes."""
 
-    def holds(value: Value, run: Run) -> bool:
+    def holds(value: Value, run: Evaluation) -> bool:
         return value is None or test(Scope({"?": value}, None, run)) is True
 
     return holds
 
 
-def _narrowed(base: ItemType, test: Holds | None) -> ItemType:
+def _add_constraint(base: ItemType, test: Constraint | None) -> ItemType:
     if test is None:
         return base
     base_test = base.holds
@@ -204,11 +204,11 @@ def _narrowed(base: ItemType, test: Holds | None) -> ItemType:
     return ItemType(base.feel, lambda value, run: base_test(value, run) and test(value, run))
 
 
-def _each(test: Holds | None) -> Callable[[Value, Run], bool] | None:
+def _constrain_items(test: Constraint | None) -> Callable[[Value, Evaluation], bool] | None:
     if test is None:
         return None
 
-    def holds(value: Value, run: Run) -> bool:
-        return kind_of(value) is not Kind.LIST or all(test(item, run) for item in value)
+    def holds(value: Value, run: Evaluation) -> bool:
+        return kind_of(value) is not FeelValueKind.LIST or all(test(item, run) for item in value)
 
     return holds

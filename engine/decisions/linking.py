@@ -9,15 +9,15 @@ from typing import Final
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.boxed import Boxed, named_within
+from engine.decisions.boxed import BoxedReader, collect_declared_names
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
 from engine.decisions.parse_context import ParseContext
 from engine.decisions.references import (
     UNKNOWN,
     Logic,
-    Shape,
-    Surroundings,
+    ValueShape,
+    VisibleNames,
     check_references,
     function_shape,
     result_shape,
@@ -26,10 +26,10 @@ from engine.decisions.references import (
 from engine.decisions.vocabulary import (
     BOXED,
     DECISION,
+    IGNORED_TAGS,
     INPUT,
     KNOWLEDGE,
     SERVICE,
-    SILENT,
     child,
     children,
     local,
@@ -38,9 +38,9 @@ from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure
 from engine.feel.errors import FeelSyntaxError
 from engine.feel.tree import FunctionOf, Literal, Node
-from engine.feel.values import Kind
+from engine.feel.values import FeelValueKind
 
-_MAKERS: Final[dict[str, type[Element]]] = {
+_ELEMENT_CLASSES: Final[dict[str, type[Element]]] = {
     INPUT: InputData,
     DECISION: Decision,
     KNOWLEDGE: Knowledge,
@@ -52,7 +52,7 @@ _REQUIRED: Final[dict[str, tuple[type[Element], ...]]] = {
     "requiredDecision": (Decision,),
     "requiredKnowledge": (Knowledge, Service),
 }
-_KNOWN: Final[dict[str, frozenset[str]]] = {
+_ALLOWED_CHILDREN: Final[dict[str, frozenset[str]]] = {
     INPUT: frozenset({"variable"}),
     DECISION: BOXED | {"variable", *_REQUIREMENTS},
     KNOWLEDGE: BOXED | {"variable", "encapsulatedLogic", *_REQUIREMENTS},
@@ -61,16 +61,16 @@ _KNOWN: Final[dict[str, frozenset[str]]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class _Entry:
+class _ElementSource:
     """A DMN element with the XML and the file that it was read from."""
 
     element: Element
     xml: etree._Element
-    place: _Place
+    place: _FileContext
 
 
 @dataclass(frozen=True, slots=True)
-class _Place:
+class _FileContext:
     """A file, with its parse context and types."""
 
     file: DecisionFile
@@ -82,15 +82,15 @@ class Linker:
     """Collects the DMN files of a bundle, and then links their elements to what they require."""
 
     def __init__(self) -> None:
-        self._entries: list[_Entry] = []
+        self._entries: list[_ElementSource] = []
         self._by_id: dict[tuple[str, str], Element] = {}  # The key is the file name and the element ID.
         self._logic: dict[Element, Logic] = {}
 
     def add(self, file: DecisionFile, root: etree._Element, parse_context: ParseContext, types: ItemTypes) -> None:
         """Create the elements of a file, and report missing names, duplicates and unknown child elements."""
-        place = _Place(file, parse_context, types)
+        place = _FileContext(file, parse_context, types)
         names: set[str] = set()
-        for xml in children(root, *_MAKERS):
+        for xml in children(root, *_ELEMENT_CLASSES):
             name = xml.get("name", "").strip()
             if not name:
                 parse_context.report(rules.DECISION_NAME, xml, tag=local(xml))
@@ -99,17 +99,17 @@ class Linker:
                 parse_context.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else element_id)
             names.add(name)
             for part in children(xml):
-                if local(part) not in _KNOWN[local(xml)] | SILENT:
+                if local(part) not in _ALLOWED_CHILDREN[local(xml)] | IGNORED_TAGS:
                     parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
-            element = _MAKERS[local(xml)](
-                id=element_id, name=name, variable=_variable(xml), file=file.file, type=_type(xml, types)
+            element = _ELEMENT_CLASSES[local(xml)](
+                id=element_id, name=name, variable=_variable_name(xml), file=file.file, type=_element_type(xml, types)
             )
             element.version_tag = _version_tag(xml)
             if isinstance(element, Decision) and child(xml, "variable") is None:
                 element.aliases = tuple(_aliases(xml, element_id))
             file.elements.append(element)
             self._by_id[file.file, element_id] = element
-            self._entries.append(_Entry(element, xml, place))
+            self._entries.append(_ElementSource(element, xml, place))
 
     def link(self) -> None:
         """Resolve the requirements of all elements, compile their expressions and report cycles."""
@@ -121,19 +121,19 @@ class Linker:
             if isinstance(entry.element, Decision | Knowledge):
                 self._read_logic(entry, entry.element)
         self._check_references()
-        self._report_rings()
+        self._report_cycles()
 
     # -- requirements -------------------------------------------------------------------------------------------------
 
-    def _requirements(self, entry: _Entry) -> Iterator[Requirement]:
+    def _requirements(self, entry: _ElementSource) -> Iterator[Requirement]:
         for requirement_xml in children(entry.xml, *_REQUIREMENTS):
             for reference in children(requirement_xml, *_REQUIRED):
-                requirement = self._referred(reference, entry, _REQUIRED[local(reference)])
+                requirement = self._resolve_reference(reference, entry, _REQUIRED[local(reference)])
                 if requirement is not None:
                     yield requirement
 
-    def _referred(
-        self, reference: etree._Element, entry: _Entry, kinds: tuple[type[Element], ...]
+    def _resolve_reference(
+        self, reference: etree._Element, entry: _ElementSource, kinds: tuple[type[Element], ...]
     ) -> Requirement | None:
         file = entry.place.file
         href = (reference.get("href") or "").strip()
@@ -147,13 +147,15 @@ class Linker:
             element = self._by_id.get((other.file, target))
             if isinstance(element, kinds):
                 return Requirement(prefix, element)
-        expected = " or ".join(_TOLD[kind] for kind in kinds)
+        expected = " or ".join(_ELEMENT_LABELS[kind] for kind in kinds)
         entry.place.parse_context.report(rules.DECISION_REFERENCE, reference, reference=href, expected=expected)
         return None
 
-    def _link_service(self, entry: _Entry, service: Service) -> None:
+    def _link_service(self, entry: _ElementSource, service: Service) -> None:
         def resolve_all(tag: str, kind: type[Element]) -> list[Element]:
-            requirements = (self._referred(reference, entry, (kind,)) for reference in children(entry.xml, tag))
+            requirements = (
+                self._resolve_reference(reference, entry, (kind,)) for reference in children(entry.xml, tag)
+            )
             return [requirement.element for requirement in requirements if requirement is not None]
 
         outputs = resolve_all("outputDecision", Decision)
@@ -167,7 +169,7 @@ class Linker:
 
     # -- expressions --------------------------------------------------------------------------------------------------
 
-    def _read_logic(self, entry: _Entry, element: Decision | Knowledge) -> None:
+    def _read_logic(self, entry: _ElementSource, element: Decision | Knowledge) -> None:
         place = entry.place
         xml = entry.xml
         logic = child(xml, *BOXED) if isinstance(element, Decision) else child(xml, "encapsulatedLogic", *BOXED)
@@ -184,20 +186,25 @@ class Linker:
             if isinstance(requirement.element, Decision)
             for alias in requirement.element.aliases
         }
-        names |= place.types.component_names | named_within(logic)
+        names |= place.types.component_names | collect_declared_names(logic)
         for _, imported in place.file.imports:
-            names |= {component for part in self._entries if part.place.file is imported for component in _inner(part)}
-        boxed = Boxed(element.name, frozenset(names), place.types, place.parse_context)
+            names |= {
+                component
+                for part in self._entries
+                if part.place.file is imported
+                for component in _exported_names(part)
+            }
+        boxed = BoxedReader(element.name, frozenset(names), place.types, place.parse_context)
         node: Node
         if isinstance(element, Decision):
             node = boxed.read(logic)
-            element.logic = self._compiled(node, entry)
+            element.logic = self._compile(node, entry)
             required = {requirement.element.variable for requirement in element.requires}
             element.texts = tuple((name, kind) for name, kind in boxed.texts if name not in required)
         else:
             is_function = local(logic) in ("encapsulatedLogic", "functionDefinition")
             node = boxed.function(logic) if is_function else FunctionOf((), boxed.read(logic))
-            element.logic = self._compiled(node, entry)
+            element.logic = self._compile(node, entry)
         self._logic[element] = Logic(node, logic, boxed.origins)
 
     def _check_references(self) -> None:
@@ -212,7 +219,7 @@ class Linker:
             element = entry.element
             if element not in self._logic:
                 continue
-            visible_names = Surroundings(
+            visible_names = VisibleNames(
                 required=_required_shapes(element, shapes),
                 model_names=model_names,
                 reads_variables=isinstance(element, Decision),
@@ -220,14 +227,14 @@ class Linker:
             )
             check_references(self._logic[element], visible_names, entry.place.parse_context)
 
-    def _shape(self, element: Element) -> Shape:
+    def _shape(self, element: Element) -> ValueShape:
         if isinstance(element, Service):
             return function_shape(parameter.variable for parameter in element.parameters)
         if isinstance(element, InputData):
             return type_shape(element.type.feel)
         return result_shape(self._logic[element]) if element in self._logic else UNKNOWN
 
-    def _compiled(self, node: Node, entry: _Entry) -> Closure:
+    def _compile(self, node: Node, entry: _ElementSource) -> Closure:
         try:
             return compile_tree(node)
         except (FeelSyntaxError, RecursionError):
@@ -240,12 +247,14 @@ class Linker:
 
     # Cycles
 
-    def _report_rings(self) -> None:
+    def _report_cycles(self) -> None:
         elements = [entry.element for entry in self._entries]
-        cycle = _ring(elements, lambda element: [requirement.element for requirement in element.requires])
+        cycle = _find_cyclic_elements(
+            elements, lambda element: [requirement.element for requirement in element.requires]
+        )
         services = [element for element in elements if isinstance(element, Service)]
         if not cycle:
-            cycle = _ring(services, _services_within)
+            cycle = _find_cyclic_elements(services, _services_within)
         if not cycle:
             return
         entry = next(entry for entry in self._entries if entry.element is cycle[0])
@@ -253,13 +262,13 @@ class Linker:
         entry.place.parse_context.report(rules.DECISION_CYCLE, entry.xml, elements=names)
 
 
-def _required_shapes(element: Element, shapes: Mapping[Element, Shape]) -> dict[str, Shape]:
+def _required_shapes(element: Element, shapes: Mapping[Element, ValueShape]) -> dict[str, ValueShape]:
     """Return the names under which an element reads its requirements. A knowledge model can also call itself."""
-    by_prefix: dict[str, dict[str, Shape]] = {"": {}}
+    by_prefix: dict[str, dict[str, ValueShape]] = {"": {}}
     for requirement in element.requires:
         by_prefix.setdefault(requirement.prefix, {})[requirement.element.variable] = shapes[requirement.element]
     names = by_prefix.pop("")
-    names |= {prefix: Shape(members=members) for prefix, members in by_prefix.items()}
+    names |= {prefix: ValueShape(members=members) for prefix, members in by_prefix.items()}
     for requirement in element.requires:
         if isinstance(requirement.element, Decision) and not requirement.prefix:
             for alias in requirement.element.aliases:
@@ -288,7 +297,7 @@ def _services_within(service: Element) -> list[Element]:
     return [element for element in within_service(service) if isinstance(element, Service)]
 
 
-def _ring(elements: Iterable[Element], needs: Callable[[Element], list[Element]]) -> list[Element]:
+def _find_cyclic_elements(elements: Iterable[Element], needs: Callable[[Element], list[Element]]) -> list[Element]:
     """Return the elements that are in a cycle or depend on one.
 
     They are left over after repeatedly removing every element that has no remaining requirement.
@@ -314,7 +323,7 @@ def _ring(elements: Iterable[Element], needs: Callable[[Element], list[Element]]
     return list(remaining.values())
 
 
-_TOLD: Final = {
+_ELEMENT_LABELS: Final = {
     InputData: "an input",
     Decision: "a decision",
     Knowledge: "a business knowledge model",
@@ -337,20 +346,20 @@ def _aliases(xml: etree._Element, element_id: str) -> Iterator[str]:
         yield from (name for output in children(table, "output") if (name := output.get("name")))
 
 
-def _variable(xml: etree._Element) -> str:
+def _variable_name(xml: etree._Element) -> str:
     variable = child(xml, "variable")
     declared_name = None if variable is None else variable.get("name")
     return str(declared_name or xml.get("name", ""))
 
 
-def _type(xml: etree._Element, types: ItemTypes) -> ItemType:
+def _element_type(xml: etree._Element, types: ItemTypes) -> ItemType:
     """Return the type of an element's value. For a knowledge model or service, return the type of its result."""
     variable = child(xml, "variable")
     declared = types.type_of(None if variable is None else variable.get("typeRef"), variable)
-    if local(xml) in (KNOWLEDGE, SERVICE) and declared.feel.name == Kind.FUNCTION.value:
+    if local(xml) in (KNOWLEDGE, SERVICE) and declared.feel.name == FeelValueKind.FUNCTION.value:
         return ItemType(declared.feel.inner[-1]) if declared.feel.inner else types.type_of(None, None)
     return declared
 
 
-def _inner(entry: _Entry) -> set[str]:
+def _exported_names(entry: _ElementSource) -> set[str]:
     return {entry.element.variable} | set(entry.place.types.component_names)

@@ -6,11 +6,11 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine.feel.environment import Closure, Run
-from engine.feel.types import SIMPLE
+from engine.feel.environment import Closure, Evaluation
+from engine.feel.types import SIMPLE_TYPES
 from engine.feel.values import FeelType, Value
 
-Holds = Callable[[Value, Run], bool]
+Constraint = Callable[[Value, Evaluation], bool]
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,10 +18,10 @@ class ItemType:
     """A FEEL type with the constraints of its item definitions. `holds` is None if every value is allowed."""
 
     feel: FeelType
-    holds: Holds | None = None
+    holds: Constraint | None = None
 
 
-ANY: Final = ItemType(SIMPLE["Any"])
+ANY: Final = ItemType(SIMPLE_TYPES["Any"])
 
 
 @dataclass(eq=False, slots=True)

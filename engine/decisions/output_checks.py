@@ -9,12 +9,12 @@ from typing import Final
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.item_types import ItemTypes, allowed
+from engine.decisions.item_types import ItemTypes, make_constraint
 from engine.decisions.parse_context import ParseContext
 from engine.decisions.references import type_shape
 from engine.decisions.vocabulary import DECISION, child, children, local, text_of
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import FeelError
 from engine.feel.free_names import free_names
 from engine.feel.tree import If, Literal, Negation, Node, Tests
@@ -38,8 +38,8 @@ def check_output_values(
     if not isinstance(tests, Tests) or free_names(tests) - {"?"}:
         return
     allowed_text = allowed_text.replace('","', '", "')  # so that a long list can wrap
-    is_allowed = allowed(compile_tree(tests))
-    run = Run({}, _NO_TIME, dt.UTC, None)
+    is_allowed = make_constraint(compile_tree(tests))
+    run = Evaluation({}, _NO_TIME, dt.UTC, None)
     for node, xml, place in cells:
         try:
             refused = [value for value in _constants(node, run) if not is_allowed(value, run)]
@@ -75,7 +75,7 @@ def _single_result_type(column: etree._Element) -> str | None:
     return _result_type(table)
 
 
-def _constants(node: Node, run: Run) -> Iterator[Value]:
+def _constants(node: Node, run: Evaluation) -> Iterator[Value]:
     """Yield the constant results that an output cell can have, including the branches of conditionals."""
     stack = [node]
     while stack:

@@ -7,7 +7,7 @@ from typing import cast
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.trace import DecisionRun
+from engine.decisions.trace import DecisionEvaluationState
 from engine.decisions.vocabulary import DRG, is_feel, local
 from engine.feel.environment import Scope
 from engine.feel.errors import FeelSyntaxError
@@ -29,7 +29,9 @@ class ParseContext:
 
     def report(self, rule: Rule, xml: etree._Element, /, **facts: object) -> None:
         """Record a problem under the ID of an XML element, or of its nearest ancestor that has an ID."""
-        self.problems.append(rule.problem(element_id=identified(xml), file=self.file, line=xml.sourceline, **facts))
+        self.problems.append(
+            rule.problem(element_id=nearest_element_id(xml), file=self.file, line=xml.sourceline, **facts)
+        )
 
     def expression(self, text: str, xml: etree._Element, place: str, vocabulary: Vocabulary) -> Node:
         """Parse an expression. An invalid one is reported, and evaluates to null with a recorded failure."""
@@ -48,20 +50,20 @@ class ParseContext:
                 return parse_(text, tokenize(text), vocabulary)
             except FeelSyntaxError as error:
                 self.report(rules.DECISION_SYNTAX, xml, place=place, text=text, reason=error)
-        return _unreadable(identified(xml) or "", self.problems[-1].message)
+        return _unreadable(nearest_element_id(xml) or "", self.problems[-1].message)
 
 
 def _unreadable(element_id: str, message: str) -> Node:
     """Return a placeholder for an invalid expression, which records a failure and gives null when evaluated."""
 
     def run(scope: Scope) -> Value:
-        cast("DecisionRun", scope.run).fail("unreadable", element_id, message)
+        cast("DecisionEvaluationState", scope.run).fail("unreadable", element_id, message)
         return None
 
     return Foreign((), lambda _: run)
 
 
-def identified(xml: etree._Element) -> str | None:
+def nearest_element_id(xml: etree._Element) -> str | None:
     """Return the ID of an XML element or of its nearest ancestor with one, or else the enclosing decision's name."""
     ancestor: etree._Element | None = xml
     while ancestor is not None:

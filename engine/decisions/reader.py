@@ -16,11 +16,11 @@ from engine.decisions.item_types import ItemTypes
 from engine.decisions.linking import Linker
 from engine.decisions.model import DecisionFile
 from engine.decisions.parse_context import ParseContext
-from engine.decisions.vocabulary import DRG, SILENT, VERSIONS, children, is_feel, local, namespace
+from engine.decisions.vocabulary import DRG, IGNORED_TAGS, VERSIONS, children, is_feel, local, namespace
 from engine.problems import Problem
 
-_AT_TOP: Final = DRG | SILENT | {"import", "itemDefinition"}
-DEPTH: Final = 200  # The XML depth that is always allowed, because boxed expressions nest deeply.
+_TOP_LEVEL_TAGS: Final = DRG | IGNORED_TAGS | {"import", "itemDefinition"}
+DMN_XML_DEPTH: Final = 200  # The XML depth that is always allowed, because boxed expressions nest deeply.
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,11 +53,11 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
     sources: list[_Source] = []
     for name, data in files.items():
         try:
-            sources.append(_source(data, name, limits))
+            sources.append(_parse_file(data, name, limits))
         except UnreadableXml as error:
             problems += error.problems
     for source in sources:
-        _import(source, sources)
+        _resolve_imports(source, sources)
     for source in sources:
         source.types.define()
     linker = Linker()
@@ -69,21 +69,21 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
     return DecisionFiles({source.file.file: source.file for source in sources}, tuple(problems))
 
 
-def _source(data: bytes, name: str, limits: Limits) -> _Source:
-    root = parse_any(data, name, replace(limits, max_depth=max(limits.max_depth, DEPTH)))
+def _parse_file(data: bytes, name: str, limits: Limits) -> _Source:
+    root = parse_any(data, name, replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
     if local(root) != "definitions" or namespace(root) not in VERSIONS:
         root_namespace = namespace(root) or "no namespace"
         raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local(root), namespace=root_namespace)])
     language = root.get("expressionLanguage")
     parse_context = ParseContext(name, None if is_feel(language) else language)
     for part in children(root):
-        if local(part) not in _AT_TOP:
+        if local(part) not in _TOP_LEVEL_TAGS:
             parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place="`definitions`")
     file = DecisionFile(name, root.get("name", ""), root.get("namespace", ""), VERSIONS[namespace(root)])
     return _Source(root, parse_context, ItemTypes(root, parse_context), file)
 
 
-def _import(source: _Source, sources: list[_Source]) -> None:
+def _resolve_imports(source: _Source, sources: list[_Source]) -> None:
     for xml in children(source.root, "import"):
         kind = xml.get("importType", "")
         import_namespace = xml.get("namespace", "")

@@ -17,14 +17,14 @@ from engine.decisions.parse_context import ParseContext
 from engine.feel import tree
 from engine.feel.arguments import Mismatch, Parameters, call_patterns, mismatches, required_parameters
 from engine.feel.builtins import BUILTIN_PARAMETERS
-from engine.feel.free_names import FORMS
-from engine.feel.names import SIGNS
+from engine.feel.free_names import SPECIAL_FORMS
+from engine.feel.names import NAME_SYMBOLS
 from engine.feel.tree import Node
-from engine.feel.values import FeelType, Kind
+from engine.feel.values import FeelType, FeelValueKind
 from engine.problems import Rule
 
-_MOST_LISTED: Final = 100
-_MOST_UNKNOWN: Final = 200  # The limit per decision, which bounds the search for similar names.
+_MAX_LISTED_NAMES: Final = 100
+_MAX_UNKNOWN_NAMES: Final = 200  # The limit per decision, which bounds the search for similar names.
 _SIMILARITY: Final = 0.8
 _ARGUMENT_RULES: Final = {
     Mismatch.UNKNOWN: rules.DECISION_UNKNOWN_ARGUMENT,
@@ -34,25 +34,25 @@ _ARGUMENT_RULES: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class ValueShape:
     """The structure of a value as known before evaluation: a function's parameters or a context's members."""
 
     overloads: tuple[Parameters, ...] = ()
-    members: Mapping[str, Shape] = field(default_factory=dict)
+    members: Mapping[str, ValueShape] = field(default_factory=dict)
     may_have_more: bool = False  # a declared type permits further members
 
 
-UNKNOWN: Final = Shape()
+UNKNOWN: Final = ValueShape()
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class XmlOrigin:
     """The place in the XML that a node was read from. It keeps the node alive so that its `id` stays unique."""
 
     node: Node
     xml: etree._Element
     place: str
-    shape: Shape = UNKNOWN
+    shape: ValueShape = UNKNOWN
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,14 +61,14 @@ class Logic:
 
     node: Node
     xml: etree._Element
-    origins: Mapping[int, Origin]
+    origins: Mapping[int, XmlOrigin]
 
 
 @dataclass(frozen=True, slots=True)
-class Surroundings:
+class VisibleNames:
     """The names that a decision or knowledge model can read."""
 
-    required: Mapping[str, Shape]
+    required: Mapping[str, ValueShape]
     model_names: frozenset[str]  # The names of all elements. An element is readable only if it is required.
     reads_variables: bool  # a decision also sees its caller's variables, but a knowledge model does not
     declares_inputs: bool
@@ -76,39 +76,39 @@ class Surroundings:
 
 @dataclass(frozen=True, slots=True)
 class _Scope:
-    names: ChainMap[str, Shape]
-    origin: Origin
+    names: ChainMap[str, ValueShape]
+    origin: XmlOrigin
     is_in_filter: bool = False  # Inside a filter, any name may be a member of the item.
 
-    def inner(self, names: dict[str, Shape]) -> _Scope:
+    def inner(self, names: dict[str, ValueShape]) -> _Scope:
         return replace(self, names=self.names.new_child(names))
 
 
-def function_shape(parameters: Iterable[str]) -> Shape:
+def function_shape(parameters: Iterable[str]) -> ValueShape:
     """Return the shape of a function that needs all these parameters."""
-    return Shape((required_parameters(parameters),))
+    return ValueShape((required_parameters(parameters),))
 
 
-def type_shape(kind: FeelType) -> Shape:
+def type_shape(kind: FeelType) -> ValueShape:
     """Return the members that a declared type has directly, or that the items of a list type have."""
-    item = kind.inner[0] if kind.name == Kind.LIST.value and kind.inner else kind
-    return Shape(members={name: UNKNOWN for name, _ in item.members}, may_have_more=True)
+    item = kind.inner[0] if kind.name == FeelValueKind.LIST.value and kind.inner else kind
+    return ValueShape(members={name: UNKNOWN for name, _ in item.members}, may_have_more=True)
 
 
-def result_shape(logic: Logic) -> Shape:
+def result_shape(logic: Logic) -> ValueShape:
     """Return the shape of the value of a decision or knowledge model."""
     with suppress(RecursionError):
         return _shape(logic.node, {}, logic.origins)
     return UNKNOWN
 
 
-def check_references(logic: Logic, visible_names: Surroundings, parse_context: ParseContext) -> None:
+def check_references(logic: Logic, visible_names: VisibleNames, parse_context: ParseContext) -> None:
     """Report unknown names and functions, and calls whose arguments do not match the parameters."""
     with suppress(RecursionError):  # compiling the expression reports that it is too deep
         _Checker(logic, visible_names, parse_context).run()
 
 
-def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]) -> Shape:
+def _shape(node: Node, names: Mapping[str, ValueShape], origins: Mapping[int, XmlOrigin]) -> ValueShape:
     if (origin := origins.get(id(node))) is not None and origin.shape is not UNKNOWN:
         return origin.shape
     shape = UNKNOWN
@@ -116,10 +116,10 @@ def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]
         case tree.FunctionOf(parameters, body) if body is not None:
             shape = function_shape(name for name, _ in parameters)
         case tree.Context(entries):
-            members: dict[str, Shape] = {}
+            members: dict[str, ValueShape] = {}
             for name, value in entries:
                 members[name] = _shape(value, members, origins)
-            shape = Shape(members=members)
+            shape = ValueShape(members=members)
         case tree.Name(name):
             shape = names.get(name, UNKNOWN)
         case tree.Path(base, name):
@@ -132,17 +132,17 @@ def _shape(node: Node, names: Mapping[str, Shape], origins: Mapping[int, Origin]
 class _Checker:
     """Walks one expression, tracks the names in scope and reports invalid references."""
 
-    def __init__(self, logic: Logic, surroundings: Surroundings, parse_context: ParseContext) -> None:
+    def __init__(self, logic: Logic, visible_names: VisibleNames, parse_context: ParseContext) -> None:
         self._logic = logic
-        self._surroundings = surroundings
+        self._visible_names = visible_names
         self._parse_context = parse_context
         self._bodies: deque[tuple[Node | None, _Scope]] = deque()
         self._unknown: set[str] = set()
 
     def run(self) -> None:
         """Check function bodies last, because a body also sees the context entries that follow its function."""
-        origin = Origin(self._logic.node, self._logic.xml, "the boxed expression")
-        self._bodies.append((self._logic.node, _Scope(ChainMap(dict(self._surroundings.required)), origin)))
+        origin = XmlOrigin(self._logic.node, self._logic.xml, "the boxed expression")
+        self._bodies.append((self._logic.node, _Scope(ChainMap(dict(self._visible_names.required)), origin)))
         while self._bodies:
             self._visit(*self._bodies.popleft())
 
@@ -189,8 +189,8 @@ class _Checker:
     def _check_name(self, name: str, scope: _Scope) -> None:
         if name == "?" or name in BUILTIN_PARAMETERS or not self._is_new_unknown(name, scope):
             return
-        visible_names = self._surroundings
-        available = _listed(scope.names)
+        visible_names = self._visible_names
+        available = _limit_names(scope.names)
         if not visible_names.reads_variables or name in visible_names.model_names:
             self._report(rules.DECISION_UNKNOWN_NAME, scope, text=name, allowed=", ".join(available))
         elif visible_names.declares_inputs or _is_misspelling(name, available):
@@ -201,39 +201,39 @@ class _Checker:
         owner = self._shape(node.base, scope)
         if owner.members and node.name not in owner.members and not scope.is_in_filter and _is_plain(node.name):
             rule = rules.DECISION_UNDECLARED_NAME if owner.may_have_more else rules.DECISION_UNKNOWN_NAME
-            self._report(rule, scope, text=node.name, allowed=", ".join(_listed(owner.members)))
+            self._report(rule, scope, text=node.name, allowed=", ".join(_limit_names(owner.members)))
 
     def _check_call(self, node: tree.Call, scope: _Scope) -> None:
         callee = node.function
         overloads = self._shape(callee, scope).overloads
         if not isinstance(callee, tree.Name):
             self._visit(callee, scope)
-        elif callee.name in FORMS:
+        elif callee.name in SPECIAL_FORMS:
             return  # `is defined` asks about a name that may well be unknown
         elif callee.name not in scope.names:
             overloads = BUILTIN_PARAMETERS.get(callee.name, ())
             if not overloads and self._is_new_unknown(callee.name, scope):
                 self._report_function(callee.name, scope)
-        name = _written_name(callee)
+        name = _callee_name(callee)
         for mismatch, argument in mismatches(overloads, len(node.arguments), node.names) if overloads else ():
             allowed = call_patterns(name, overloads)
             self._report(_ARGUMENT_RULES[mismatch], scope, function=name, text=argument, allowed=allowed)
         self._visit(node.arguments, scope)
 
     def _report_function(self, name: str, scope: _Scope) -> None:
-        functions = _listed(function for function, shape in scope.names.items() if shape.overloads)
+        functions = _limit_names(function for function, shape in scope.names.items() if shape.overloads)
         allowed = ", ".join([*functions, *get_close_matches(name, BUILTIN_PARAMETERS)])
         self._report(rules.DECISION_UNKNOWN_FUNCTION, scope, function=name, allowed=allowed)
 
     def _is_new_unknown(self, name: str, scope: _Scope) -> bool:
         if name in scope.names or scope.is_in_filter or not _is_plain(name):
             return False
-        if name in self._unknown or len(self._unknown) >= _MOST_UNKNOWN:
+        if name in self._unknown or len(self._unknown) >= _MAX_UNKNOWN_NAMES:
             return False
         self._unknown.add(name)
         return True
 
-    def _shape(self, node: Node, scope: _Scope) -> Shape:
+    def _shape(self, node: Node, scope: _Scope) -> ValueShape:
         return _shape(node, scope.names, self._logic.origins)
 
     def _report(self, rule: Rule, scope: _Scope, **facts: str) -> None:
@@ -242,7 +242,7 @@ class _Checker:
 
 def _is_plain(name: str) -> bool:
     """Return whether a name has only one reading. `a.b` and `a-b` may also be a path or a calculation."""
-    return SIGNS.isdisjoint(name)
+    return NAME_SYMBOLS.isdisjoint(name)
 
 
 def _is_misspelling(name: str, available: list[str]) -> bool:
@@ -251,21 +251,21 @@ def _is_misspelling(name: str, available: list[str]) -> bool:
     Some modelling tools label an input `Season` and read the variable `season`, which is not a mistake.
     """
     similar = get_close_matches(name, available, cutoff=_SIMILARITY)
-    return bool(similar) and all(_letters(other) != _letters(name) for other in similar)
+    return bool(similar) and all(_normalize_name(other) != _normalize_name(name) for other in similar)
 
 
-def _letters(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return "".join(name.casefold().replace("_", "").split())
 
 
-def _listed(names: Iterable[str]) -> list[str]:
-    return list(islice(names, _MOST_LISTED))
+def _limit_names(names: Iterable[str]) -> list[str]:
+    return list(islice(names, _MAX_LISTED_NAMES))
 
 
-def _written_name(callee: Node) -> str:
+def _callee_name(callee: Node) -> str:
     match callee:
         case tree.Name(name) | tree.Path(_, name):
             return name
         case tree.Foreign((inner,)):
-            return _written_name(inner)
+            return _callee_name(inner)
     return "function"

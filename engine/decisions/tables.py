@@ -11,22 +11,32 @@ from typing import Final, Protocol, cast
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.hit_policies import AGGREGATIONS, LISTING, ORDERED, HitPolicy, Policy, Rank, rank_by
-from engine.decisions.item_types import ItemTypes, allowed
-from engine.decisions.model import Holds
+from engine.decisions.hit_policies import (
+    AGGREGATIONS,
+    MULTI_HIT_POLICIES,
+    RANKED_POLICIES,
+    HitPolicy,
+    Policy,
+    Rank,
+    rank_by,
+)
+from engine.decisions.item_types import ItemTypes, make_constraint
+from engine.decisions.model import Constraint
 from engine.decisions.output_checks import Cell, check_output_names, check_output_values
-from engine.decisions.parse_context import ParseContext, identified
-from engine.decisions.trace import DecisionRun, MatchedRule, TableRecord, shown
+from engine.decisions.parse_context import ParseContext, nearest_element_id
+from engine.decisions.trace import DecisionEvaluationState, MatchedRule, TableRecord, shown
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure, Scope
 from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Foreign, Literal, Name, Node, Tests
-from engine.feel.values import FeelType, Kind, Value
+from engine.feel.values import FeelType, FeelValueKind, Value
 
-_ANYTHING: Final = frozenset({"", "-"})
-_CAMUNDA_NAME: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
-_WITHOUT_TEXTS: Final = frozenset({Kind.NUMBER.value, Kind.BOOLEAN.value, Kind.DATE.value})
+_EMPTY_CELLS: Final = frozenset({"", "-"})
+_CAMUNDA_INPUT_VARIABLE: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
+_NON_STRING_TYPES: Final = frozenset(
+    {FeelValueKind.NUMBER.value, FeelValueKind.BOOLEAN.value, FeelValueKind.DATE.value}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +46,7 @@ class _Column:
     label: str
     node: Node
     type: FeelType
-    holds: Holds | None
+    holds: Constraint | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +56,7 @@ class _Output:
     name: str
     type: FeelType
     values: Node | None
-    holds: Holds | None
+    holds: Constraint | None
     rank: Rank | None
     default: Node | None
 
@@ -55,7 +65,7 @@ class _Output:
 class _Rule:
     id: str | None
     tests: tuple[Node | None, ...]  # None matches anything
-    written: tuple[str, ...]  # The source text of each test.
+    test_sources: tuple[str, ...]  # The source text of each test.
     outputs: tuple[Node, ...]
     annotations: tuple[str, ...]
 
@@ -94,28 +104,28 @@ class CellReader(Protocol):
 def read_table(xml: etree._Element, reader: CellReader) -> Node:
     """Read a `decisionTable`."""
     output_columns = list(children(xml, "output"))
-    input_variables = [column.get(_CAMUNDA_NAME) or "cellInput" for column in children(xml, "input")]
+    input_variables = [column.get(_CAMUNDA_INPUT_VARIABLE) or "cellInput" for column in children(xml, "input")]
     table = _Table(
-        element_id=identified(xml) or "",
+        element_id=nearest_element_id(xml) or "",
         name=reader.owner,
-        policy=_policy(xml, reader, output_columns),
-        columns=tuple(_column(column, reader) for column in children(xml, "input")),
-        outputs=(outputs := _outputs(xml, output_columns, reader)),
+        policy=_read_hit_policy(xml, reader, output_columns),
+        columns=tuple(_read_input_column(column, reader) for column in children(xml, "input")),
+        outputs=(outputs := _read_output_columns(xml, output_columns, reader)),
         rules=tuple(
-            _rule(rule, rule_number, reader, input_variables, len(outputs))
+            _read_rule(rule, rule_number, reader, input_variables, len(outputs))
             for rule_number, rule in enumerate(children(xml, "rule"), start=1)
         ),
     )
-    table = _ranked(table, xml, reader)
-    _check_texts(table, xml, reader)
+    table = _with_output_ranks(table, xml, reader)
+    _check_string_cells(table, xml, reader)
     _check_outputs(table, xml, reader)
-    return Foreign(table.parts(), lambda build: _closure(table, build))
+    return Foreign(table.parts(), lambda build: _compile_table(table, build))
 
 
 # -- reading ----------------------------------------------------------------------------------------------------------
 
 
-def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._Element]) -> Policy:
+def _read_hit_policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._Element]) -> Policy:
     policy_name = (xml.get("hitPolicy") or "UNIQUE").strip()
     aggregation = (xml.get("aggregation") or "").strip() or None
     is_known = policy_name in HitPolicy.__members__.values()
@@ -130,7 +140,7 @@ def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._El
     return Policy(hit, aggregation)
 
 
-def _column(xml: etree._Element, reader: CellReader) -> _Column:
+def _read_input_column(xml: etree._Element, reader: CellReader) -> _Column:
     expression_xml = child(xml, "inputExpression")
     text = text_of(expression_xml)
     if expression_xml is None or not text:
@@ -141,11 +151,15 @@ def _column(xml: etree._Element, reader: CellReader) -> _Column:
     match node:
         case Name(name) | Foreign((Name(name),)):  # the second is a name with dots or operators
             reader.texts.append((name, kind.feel))
-    test = _values(xml, "inputValues", reader)
-    return _Column(xml.get("label") or text, node, kind.feel, None if test is None else allowed(compile_tree(test)))
+    test = _read_allowed_values(xml, "inputValues", reader)
+    return _Column(
+        xml.get("label") or text, node, kind.feel, None if test is None else make_constraint(compile_tree(test))
+    )
 
 
-def _outputs(table: etree._Element, columns: Sequence[etree._Element], reader: CellReader) -> tuple[_Output, ...]:
+def _read_output_columns(
+    table: etree._Element, columns: Sequence[etree._Element], reader: CellReader
+) -> tuple[_Output, ...]:
     if not columns:
         reader.parse_context.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
     names = [xml.get("name") or "" for xml in columns]
@@ -153,15 +167,15 @@ def _outputs(table: etree._Element, columns: Sequence[etree._Element], reader: C
     for column_number, (xml, name) in enumerate(zip(columns, names, strict=True), start=1):
         if len(columns) > 1 and (not name or names.count(name) > 1):
             reader.parse_context.report(rules.DECISION_OUTPUT_NAME, xml, output=column_number, name=name)
-        test = _values(xml, "outputValues", reader)
+        test = _read_allowed_values(xml, "outputValues", reader)
         default = child(xml, "defaultOutputEntry")
         text = text_of(child(xml, "defaultOutputEntry"))
         outputs.append(
             _Output(
                 name=name,
-                type=_each(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
+                type=_rule_output_type(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
                 values=test,
-                holds=None if test is None else allowed(compile_tree(test)),
+                holds=None if test is None else make_constraint(compile_tree(test)),
                 rank=_rank(test),
                 default=reader.expression(text, default, "a default output") if default is not None and text else None,
             )
@@ -169,16 +183,18 @@ def _outputs(table: etree._Element, columns: Sequence[etree._Element], reader: C
     return tuple(outputs)
 
 
-def _each(kind: FeelType, table: etree._Element) -> FeelType:
+def _rule_output_type(kind: FeelType, table: etree._Element) -> FeelType:
     """Return the type of one rule's output. Some tools declare the type of the whole result list instead."""
-    describes_whole_list = kind.name == Kind.LIST.value and kind.inner and table.get("hitPolicy") in LISTING
+    describes_whole_list = (
+        kind.name == FeelValueKind.LIST.value and kind.inner and table.get("hitPolicy") in MULTI_HIT_POLICIES
+    )
     return kind.inner[0] if describes_whole_list else kind
 
 
-def _values(xml: etree._Element, tag: str, reader: CellReader) -> Node | None:
+def _read_allowed_values(xml: etree._Element, tag: str, reader: CellReader) -> Node | None:
     values_xml = child(xml, tag)
     text = text_of(values_xml)
-    if values_xml is None or text in _ANYTHING:
+    if values_xml is None or text in _EMPTY_CELLS:
         return None
     return reader.tests(text, values_xml, "the allowed values of a column")
 
@@ -189,12 +205,12 @@ def _rank(tests: Node | None) -> Rank | None:
     return rank_by([compile_tree(Tests((test,), negated=False)) for test in tests.tests])
 
 
-def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
+def _with_output_ranks(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
     """Add the output priorities that the hit policies PRIORITY and OUTPUT ORDER need.
 
     They follow the order of a column's output values, or else of its type's allowed values.
     """
-    if table.policy.hit not in ORDERED:
+    if table.policy.hit not in RANKED_POLICIES:
         return table
     variable = None if len(table.outputs) > 1 or (owner := xml.getparent()) is None else child(owner, "variable")
     result_type = None if variable is None else variable.get("typeRef")
@@ -215,32 +231,36 @@ def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
     )
 
 
-def _rule(xml: etree._Element, place: int, reader: CellReader, called: Sequence[str], outputs: int) -> _Rule:
+def _read_rule(
+    xml: etree._Element, rule_number: int, reader: CellReader, input_variables: Sequence[str], output_count: int
+) -> _Rule:
     conditions = list(children(xml, "inputEntry"))
     results = list(children(xml, "outputEntry"))
-    for kind, expected, entries in (("input", len(called), conditions), ("output", outputs, results)):
+    for kind, expected, entries in (("input", len(input_variables), conditions), ("output", output_count, results)):
         if len(entries) != expected:
-            facts = {"kind": kind, "expected": expected, "rule": place, "size": len(entries)}
+            facts = {"kind": kind, "expected": expected, "rule": rule_number, "size": len(entries)}
             reader.parse_context.report(rules.DECISION_ENTRIES, xml, **facts)
-    location = f"rule {place}"
+    location = f"rule {rule_number}"
     tests: list[Node | None] = []
-    for entry, name in zip(conditions, chain(called, repeat("")), strict=False):
+    for entry, name in zip(conditions, chain(input_variables, repeat("")), strict=False):
         text = text_of(entry)
-        tests.append(None if text in _ANYTHING else reader.tests(_asking(text, name), entry, location))
+        tests.append(
+            None if text in _EMPTY_CELLS else reader.tests(_replace_input_variable(text, name), entry, location)
+        )
     output_nodes: list[Node] = []
     for entry in results:
         text = text_of(entry)
-        output_nodes.append(Literal(None) if text in _ANYTHING else reader.expression(text, entry, location))
+        output_nodes.append(Literal(None) if text in _EMPTY_CELLS else reader.expression(text, entry, location))
     return _Rule(
         id=xml.get("id"),
         tests=tuple(tests),
-        written=tuple(text_of(entry) for entry in conditions),
+        test_sources=tuple(text_of(entry) for entry in conditions),
         outputs=tuple(output_nodes),
         annotations=tuple(text_of(entry) for entry in children(xml, "annotationEntry")),
     )
 
 
-def _asking(cell: str, name: str) -> str:
+def _replace_input_variable(cell: str, name: str) -> str:
     """Replace Camunda 7's input variable `name` with `?` in a cell's text, except inside string literals."""
     if not name or name not in cell:
         return cell
@@ -248,7 +268,7 @@ def _asking(cell: str, name: str) -> str:
     return re.sub(string_or_name, lambda match: match[1] or "?", cell)
 
 
-def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None:
+def _check_string_cells(table: _Table, xml: etree._Element, reader: CellReader) -> None:
     """Report strings in number, date or Boolean columns. Such a cell never matches, or its output is null."""
     types = [*(column.type for column in table.columns), *(output.type for output in table.outputs)]
     for rule_number, (rule, row) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
@@ -256,7 +276,7 @@ def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None
         for cell, kind, entry in zip((*rule.tests, *rule.outputs), types, entries, strict=False):
             values = cell.tests if isinstance(cell, Tests) else (cell,)
             texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
-            if texts and kind.name in _WITHOUT_TEXTS:
+            if texts and kind.name in _NON_STRING_TYPES:
                 reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=rule_number, text=texts[0])
 
 
@@ -275,7 +295,7 @@ def _check_outputs(table: _Table, xml: etree._Element, reader: CellReader) -> No
 # -- evaluation -------------------------------------------------------------------------------------------------------
 
 
-def _closure(table: _Table, build: Callable[[Node], Closure]) -> Closure:
+def _compile_table(table: _Table, build: Callable[[Node], Closure]) -> Closure:
     columns = [build(column.node) for column in table.columns]
     tests, tests_by_rule = _distinct_tests(table, build)
     results = [tuple(build(output) for output in rule.outputs) for rule in table.rules]
@@ -283,11 +303,11 @@ def _closure(table: _Table, build: Callable[[Node], Closure]) -> Closure:
     has_default = any(default is not None for default in defaults)
 
     def run(scope: Scope) -> Value:
-        evaluation = cast("DecisionRun", scope.run)
+        evaluation = cast("DecisionEvaluationState", scope.run)
         raw_inputs = [column(scope) for column in columns]
-        values = _accepted(table, raw_inputs, evaluation)
+        values = _coerce_inputs(table, raw_inputs, evaluation)
         if values is None:
-            return _told(table, raw_inputs, [], None, evaluation)
+            return _record_result(table, raw_inputs, [], None, evaluation)
         column_scopes = [scope.inner({"?": value}) for value in values]
         matched = []
         evaluation.spend(1 + len(tests_by_rule))
@@ -306,17 +326,18 @@ def _closure(table: _Table, build: Callable[[Node], Closure]) -> Closure:
                 if table.policy.stops_at_first:
                     break
         hits = [
-            _checked(table, [output(scope) for output in results[rule_index]], evaluation) for rule_index in matched
+            _coerce_outputs(table, [output(scope) for output in results[rule_index]], evaluation)
+            for rule_index in matched
         ]
         if hits:
-            rule_results = [_whole(table, hit) for hit in hits]
+            rule_results = [_combine_outputs(table, hit) for hit in hits]
             value = table.policy.choose(hits, rule_results, evaluation, table.element_id)
         elif has_default:
             default_values = [None if default is None else default(scope) for default in defaults]
-            value = _whole(table, _checked(table, default_values, evaluation))
+            value = _combine_outputs(table, _coerce_outputs(table, default_values, evaluation))
         else:
-            value = table.policy.nothing(evaluation)
-        return _told(table, values, list(zip(matched, hits, strict=True)), value, evaluation)
+            value = table.policy.no_match_result(evaluation)
+        return _record_result(table, values, list(zip(matched, hits, strict=True)), value, evaluation)
 
     return run
 
@@ -330,7 +351,7 @@ def _distinct_tests(
     tests_by_rule: list[tuple[int, ...]] = []
     for rule in table.rules:
         cells = []
-        for column, (test, text) in enumerate(zip(rule.tests, rule.written, strict=True)):
+        for column, (test, text) in enumerate(zip(rule.tests, rule.test_sources, strict=True)):
             if test is None:
                 continue
             if (column, text) not in numbers:
@@ -341,7 +362,9 @@ def _distinct_tests(
     return tests, tests_by_rule
 
 
-def _accepted(table: _Table, raw_inputs: Sequence[Value], evaluation: DecisionRun) -> list[Value] | None:
+def _coerce_inputs(
+    table: _Table, raw_inputs: Sequence[Value], evaluation: DecisionEvaluationState
+) -> list[Value] | None:
     """Coerce the inputs to their columns' types. Return None if one has the wrong type or is not allowed."""
     values = []
     for column, value in zip(table.columns, raw_inputs, strict=True):
@@ -358,7 +381,9 @@ def _accepted(table: _Table, raw_inputs: Sequence[Value], evaluation: DecisionRu
     return values
 
 
-def _checked(table: _Table, raw_outputs: Sequence[Value], evaluation: DecisionRun) -> tuple[Value, ...]:
+def _coerce_outputs(
+    table: _Table, raw_outputs: Sequence[Value], evaluation: DecisionEvaluationState
+) -> tuple[Value, ...]:
     """Coerce the outputs to their columns' types. An output of the wrong type or a disallowed one becomes null."""
     checked = []
     for output, value in zip(table.outputs, raw_outputs, strict=True):
@@ -373,18 +398,18 @@ def _checked(table: _Table, raw_outputs: Sequence[Value], evaluation: DecisionRu
     return tuple(checked)
 
 
-def _whole(table: _Table, outputs: Sequence[Value]) -> Value:
+def _combine_outputs(table: _Table, outputs: Sequence[Value]) -> Value:
     if len(table.outputs) == 1:
         return outputs[0]
     return {output.name: value for output, value in zip(table.outputs, outputs, strict=True)}
 
 
-def _told(
+def _record_result(
     table: _Table,
     values: Sequence[Value],
     hits: Sequence[tuple[int, tuple[Value, ...]]],
     value: Value,
-    evaluation: DecisionRun,
+    evaluation: DecisionEvaluationState,
 ) -> Value:
     """Add the table's inputs, matching rules and result to the trace, and return the result."""
     names = [output.name or table.name for output in table.outputs]

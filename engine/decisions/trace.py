@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine.feel.builtins.conversions import string
-from engine.feel.environment import HostFunctions, Run
+from engine.feel.environment import Evaluation, HostFunctions
 from engine.feel.errors import FeelError
 from engine.feel.values import Value, kind_of
 
 MAX_RECORDS: Final = 1_000  # The limit per evaluation, because a table may be inside a loop.
-_SHOWN: Final = 200
-_NEVER: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+_MAX_SHOWN_CHARACTERS: Final = 200
+_EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Failure:
     message: str
 
 
-class DecisionRun(Run):
+class DecisionEvaluationState(Evaluation):
     """The state of one decision evaluation, including its limits and its trace."""
 
     __slots__ = ("failures", "tables")
@@ -70,7 +70,7 @@ class DecisionRun(Run):
         if len(self.tables) < MAX_RECORDS:
             self.tables.append(table)
 
-    def told_values(self) -> list[Value]:
+    def traced_values(self) -> list[Value]:
         """Return the inputs and results of all recorded tables."""
         inputs = [value for table in self.tables for _, value in table.inputs]
         return [*inputs, *(table.result for table in self.tables)]
@@ -84,7 +84,7 @@ def shown(value: Value) -> str:
         text = f'"{value}"'
     else:
         try:
-            text = str(string(Run({}, _NEVER, dt.UTC, None), value))
+            text = str(string(Evaluation({}, _EPOCH, dt.UTC, None), value))
         except FeelError:
             return f"a large {kind_of(value)}"
-    return text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…"
+    return text if len(text) <= _MAX_SHOWN_CHARACTERS else f"{text[:_MAX_SHOWN_CHARACTERS]}…"

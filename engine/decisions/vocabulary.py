@@ -27,7 +27,7 @@ BOXED: Final = frozenset(
     | {"conditional", "for", "every", "some", "filter"}
 )
 # Elements for diagrams, documentation and business context, which are never evaluated.
-SILENT: Final = frozenset(
+IGNORED_TAGS: Final = frozenset(
     {"description", "extensionElements", "question", "allowedAnswers", "authorityRequirement", "DMNDI"}
     | {"knowledgeSource", "textAnnotation", "association", "group", "elementCollection"}
     | {"performanceIndicator", "organizationUnit", "organisationalUnit", "businessContextElement"}

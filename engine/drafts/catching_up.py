@@ -12,7 +12,7 @@ from typing import Final
 
 from engine.bpmn.merging import merge_diagrams, touched_parts
 from engine.drafts.form_merge import merge_forms
-from engine.drafts.rows import DraftRows, view
+from engine.drafts.rows import DraftRows, to_draft
 from engine.drafts.service import Drafts, diagrams_of
 from engine.drafts.updates import source_of, store_source
 from engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
@@ -24,12 +24,12 @@ from engine.states import DraftState
 from engine.views import Draft, Overtaken, ProcessDefinition
 
 Files = Mapping[str, bytes]
-_LOOKED_THROUGH: Final = 50
-_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
+_MAX_VERSIONS_SEARCHED: Final = 50
+_OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 
 
 @dataclass(frozen=True, slots=True)
-class _Together:
+class _MergeResult:
     """The merged files, with the diagram parts and the whole files that had conflicts."""
 
     files: Files
@@ -37,7 +37,7 @@ class _Together:
     whole_files: tuple[str, ...]
 
 
-class CatchingUp:
+class DraftMerger:
     """Finds the version that has overtaken a draft, and merges it into the draft."""
 
     def __init__(self, tx: Transaction, deployments: Deployments, drafts: Drafts) -> None:
@@ -49,10 +49,10 @@ class CatchingUp:
     def overtaken(self, draft_id: int) -> Overtaken | None:
         """Return the newer version and a merge preview for an open draft. A rollback is never overtaken."""
         draft = self._drafts.get(draft_id)
-        if draft.state not in _OPEN:
+        if draft.state not in _OPEN_STATES:
             return None
         if (base := self._base_of(draft)) is None:
-            return self._of_new_process(draft)
+            return self._overtaken_new_process(draft)
         source = source_of(self._tx, draft_id)
         ancestor = source.ancestor if source and not source.is_merged else None
         newer = self._deployments.latest(base.key)
@@ -67,7 +67,7 @@ class CatchingUp:
             return None
         before = self._files_of(base, file) if ancestor is None else ancestor
         newer_files = self._files_of(newer, file)
-        merged, own_first = (_together(before, draft_files, newer_files, own_wins=wins) for wins in (False, True))
+        merged, own_first = (_merge_files(before, draft_files, newer_files, own_wins=wins) for wins in (False, True))
         parts = tuple(dict.fromkeys((*merged.parts, *own_first.parts)))
         return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files, ancestor)
 
@@ -76,7 +76,7 @@ class CatchingUp:
         if len(diagrams := diagrams_of(release)) != 1:
             raise InvalidArgument(f"Expected one diagram, but there are {len(diagrams)}.", field="files")
         current = self._files_of(self._deployments.get(definition_id), diagrams[0])
-        if _are_equivalent(current, _together(ancestor, release, current, own_wins=True).files, diagrams[0]):
+        if _are_equivalent(current, _merge_files(ancestor, release, current, own_wins=True).files, diagrams[0]):
             return None
         draft = self._drafts.create(release, title=title, base_id=definition_id, authors=())
         store_source(self._tx, draft.id, ancestor=ancestor, release=release)
@@ -88,7 +88,7 @@ class CatchingUp:
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str, note: str) -> Draft:
         """Implement `Proposals.catch_up`."""
         check(self._tx, "draft")
-        row = self._rows.claim(draft_id, revision, *_OPEN)
+        row = self._rows.claim(draft_id, revision, *_OPEN_STATES)
         overtaken = self.overtaken(draft_id)
         if overtaken is None or overtaken.newer.id != newer_id:
             raise DraftChanged(revision=row.revision)
@@ -109,11 +109,11 @@ class CatchingUp:
         stays_proposed = row.state == str(DraftState.PROPOSED) and not undoes and not overtaken.clashes
         self._rows.change(row, base_id=newer_id, state=row.state if stays_proposed else str(DraftState.EDITING))
         if not stays_proposed and row.state != str(DraftState.EDITING):
-            self._rows.tell(draft_id, "withdrawn", row.revision + 1)
-        self._rows.tell(draft_id, "undoes_newer" if undoes else "merged", row.revision + 1, note)
-        return view(self._rows.read(draft_id))
+            self._rows.record_event(draft_id, "withdrawn", row.revision + 1)
+        self._rows.record_event(draft_id, "undoes_newer" if undoes else "merged", row.revision + 1, note)
+        return to_draft(self._rows.read(draft_id))
 
-    def _of_new_process(self, draft: Draft) -> Overtaken | None:
+    def _overtaken_new_process(self, draft: Draft) -> Overtaken | None:
         """Handle a draft of a new process whose ID has since been deployed. The two have no common ancestor."""
         versions = self._deployments.find(process_id=draft.process_id, limit=1) if draft.process_id else []
         file = self._diagram_of(draft.id, draft.process_id) if versions else None
@@ -121,7 +121,7 @@ class CatchingUp:
             return None
         draft_files = self._rows.files(draft.id)
         newer_files = self._files_of(versions[0], file)
-        merged, own_first = (_together({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
+        merged, own_first = (_merge_files({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
         return Overtaken(versions[0], versions[0], (), merged.whole_files, merged.files, own_first.files)
 
     def _diagram_of(self, draft_id: int, process_id: str | None) -> str | None:
@@ -131,7 +131,7 @@ class CatchingUp:
         """Return a draft's base version. For imported files, it is the version that was current at the import."""
         if draft.base_id is not None:
             return self._deployments.get(draft.base_id)
-        versions = self._deployments.find(process_id=draft.process_id, limit=_LOOKED_THROUGH)
+        versions = self._deployments.find(process_id=draft.process_id, limit=_MAX_VERSIONS_SEARCHED)
         return next(
             (version for version in versions if draft.process_id and version.deployed_at <= draft.created_at), None
         )
@@ -151,7 +151,7 @@ def _are_equivalent(before: Files, after: Files, diagram: str) -> bool:
     return all(part.only_moved for part in touched_parts(before[diagram], after[diagram], diagram))
 
 
-def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins: bool) -> _Together:
+def _merge_files(before: Files, draft_files: Files, newer_files: Files, *, own_wins: bool) -> _MergeResult:
     """Merge diagrams by step and forms by field. Any other file that both have changed is taken from one side."""
     files: dict[str, bytes] = {}
     conflicting_parts: list[str] = []
@@ -181,7 +181,7 @@ def _together(before: Files, draft_files: Files, newer_files: Files, *, own_wins
                 content = merged.content
         if content is not None:
             files[name] = content
-    return _Together(
+    return _MergeResult(
         files | _forms_still_used(files, {**draft_files, **newer_files}),
         tuple(conflicting_parts),
         tuple(conflicting_files),

@@ -20,52 +20,52 @@ def merge_forms(before: bytes, ours: bytes, theirs: bytes, *, own_wins: bool) ->
         return None
     if not all(isinstance(form, dict) for form in forms):
         return None
-    merge = _Merge(own_wins=own_wins)
+    merge = _JsonMerge(own_wins=own_wins)
     try:
         merged = merge.value(*forms)
         # If both sides put one field into different groups, the merged form would ask for it twice.
-        if Counter(_keys(merged)) - (Counter(_keys(forms[1])) | Counter(_keys(forms[2]))):
+        if Counter(_field_keys(merged)) - (Counter(_field_keys(forms[1])) | Counter(_field_keys(forms[2]))):
             return None
         return orjson.dumps(merged, option=orjson.OPT_INDENT_2 | orjson.OPT_APPEND_NEWLINE), merge.has_conflict
     except (RecursionError, orjson.JSONEncodeError):
         return None
 
 
-class _Merge:
+class _JsonMerge:
     """A three-way merge of form JSON that records whether there was a conflict."""
 
     def __init__(self, *, own_wins: bool) -> None:
         self._own_wins = own_wins
         self.has_conflict = False
 
-    def value(self, before: Any, own: Any, theirs: Any, name: str = "") -> Any:
-        if own in (before, theirs):
+    def value(self, before: Any, ours: Any, theirs: Any, name: str = "") -> Any:
+        if ours in (before, theirs):
             return theirs
         if theirs == before:
-            return own
-        sides = (before, own, theirs)
-        if all(isinstance(side, dict) for side in sides) and own.get("type") == theirs.get("type"):
-            return self._entries(*sides)
+            return ours
+        sides = (before, ours, theirs)
+        if all(isinstance(side, dict) for side in sides) and ours.get("type") == theirs.get("type"):
+            return self._merge_entries(*sides)
         if name == _FIELDS:
             base_fields, our_fields, their_fields = map(_by_key, sides)
             if base_fields is not None and our_fields is not None and their_fields is not None:
-                fields = self._entries(base_fields, our_fields, their_fields)
+                fields = self._merge_entries(base_fields, our_fields, their_fields)
                 return [
                     fields[key]
-                    for key in self._order(list(base_fields), list(our_fields), list(their_fields))
+                    for key in self._merge_order(list(base_fields), list(our_fields), list(their_fields))
                     if key in fields
                 ]
         self.has_conflict = True
-        return own if self._own_wins else theirs
+        return ours if self._own_wins else theirs
 
-    def _entries(self, before: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) -> dict[str, Any]:
+    def _merge_entries(self, before: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) -> dict[str, Any]:
         merged = {
             key: self.value(before.get(key, _ABSENT), ours.get(key, _ABSENT), theirs.get(key, _ABSENT), key)
             for key in theirs | ours
         }
         return {key: value for key, value in merged.items() if value is not _ABSENT}
 
-    def _order(self, before: list[str], ours: list[str], theirs: list[str]) -> list[str]:
+    def _merge_order(self, before: list[str], ours: list[str], theirs: list[str]) -> list[str]:
         """Use the order of the side that moved fields. A field of the other side follows its predecessor."""
         shared = set(before).intersection(ours, theirs)
         base_order, our_order, their_order = ([key for key in side if key in shared] for side in (before, ours, theirs))
@@ -88,10 +88,10 @@ def _by_key(fields: Any) -> dict[str, Any] | None:
     return fields_by_key if len(fields_by_key) == len(fields) else None
 
 
-def _keys(field: Any) -> Iterator[str]:
+def _field_keys(field: Any) -> Iterator[str]:
     if isinstance(field, dict):
         if "key" in field:
             yield str(field["key"])
         if isinstance(children := field.get(_FIELDS), list):
             for child in children:
-                yield from _keys(child)
+                yield from _field_keys(child)

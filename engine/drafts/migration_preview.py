@@ -11,13 +11,13 @@ from engine.bpmn.model import Element
 from engine.execution.transaction import Transaction
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle
 from engine.migration.service import Migrations
-from engine.migration.step_changes import Version
+from engine.migration.step_changes import VersionAnalysis
 from engine.services.bundles import Bundle
 from engine.services.starting import find_version
 from engine.services.stuck_versions import StuckVersions
 from engine.views import Instance, ProcessDefinition
 
-_DRAFTED: Final = 0
+_DRAFT_DEFINITION_ID: Final = 0
 """The placeholder ID of the draft's version, which no deployed version has."""
 
 
@@ -28,7 +28,7 @@ class DraftMigration:
         """Prepare the preview. `together` holds all processes of the draft, which are deployed together."""
         self.process = bundle.process
         drafted = ProcessDefinition(
-            id=_DRAFTED,
+            id=_DRAFT_DEFINITION_ID,
             key=self.process.id,
             version=0,
             version_tag=None,
@@ -40,7 +40,9 @@ class DraftMigration:
             note="",
             deployment_id=0,
         )
-        self._migrations = _ToDraft(tx.knowing(tx.models.beside(drafted, bundle.process)), self.process.id, together)
+        self._migrations = _MigrationsToDraft(
+            tx.with_models(tx.models.with_draft(drafted, bundle.process)), self.process.id, together
+        )
         self._plans: dict[int, MigrationPlan] = {}
 
     def try_out(self, instance: Instance) -> MigrationVerdict:
@@ -51,35 +53,39 @@ class DraftMigration:
         """
         plan = self._plans.get(instance.definition_id)
         if plan is None:
-            plan = self._migrations.propose(instance.definition_id, _DRAFTED)
+            plan = self._migrations.propose(instance.definition_id, _DRAFT_DEFINITION_ID)
         self._plans[instance.definition_id], verdict = self._migrations.try_with_default_times(plan, instance.id)
         return verdict
 
 
-class _ToDraft(Migrations):
+class _MigrationsToDraft(Migrations):
     """A migration service that treats the draft's processes as if they were deployed."""
 
     def __init__(self, tx: Transaction, process_id: str, together: Sequence[Bundle]) -> None:
         super().__init__(tx)
         self._process_id = process_id
         self._stuck = StuckVersions(tx, together)
-        self._together = {bundle.process.id: self._drafted(bundle) for bundle in together}
-        self._analysed[_DRAFTED] = self._together[process_id]
+        self._draft_versions = {bundle.process.id: self._draft_version(bundle) for bundle in together}
+        self._analysed[_DRAFT_DEFINITION_ID] = self._draft_versions[process_id]
 
-    def _drafted(self, bundle: Bundle) -> Version:
+    def _draft_version(self, bundle: Bundle) -> VersionAnalysis:
         forms = {file.form_id: file.content for file in bundle.files.values()}
-        return Version(bundle.process, forms.__getitem__, self._drafted_callee, self._tx.ports.reserved)
+        return VersionAnalysis(bundle.process, forms.__getitem__, self._drafted_callee, self._tx.ports.reserved)
 
-    def _drafted_callee(self, element: Element) -> Version | None:
+    def _drafted_callee(self, element: Element) -> VersionAnalysis | None:
         call = element.call
-        if call is not None and call.binding in ("latest", "deployment") and call.process_id.text in self._together:
-            return self._together[call.process_id.text]
-        return self._callee(_DRAFTED, element)
+        if (
+            call is not None
+            and call.binding in ("latest", "deployment")
+            and call.process_id.text in self._draft_versions
+        ):
+            return self._draft_versions[call.process_id.text]
+        return self._callee(_DRAFT_DEFINITION_ID, element)
 
     @override
-    def _stuck_in(self, version: int | str) -> tuple[Obstacle, ...]:
-        return super()._stuck_in(self._process_id if version == _DRAFTED else version)
+    def _stuck_path_obstacles(self, version: int | str) -> tuple[Obstacle, ...]:
+        return super()._stuck_path_obstacles(self._process_id if version == _DRAFT_DEFINITION_ID else version)
 
     @override
-    def _called_from(self, caller: int, process_id: str) -> int:
-        return _DRAFTED if process_id in self._together else find_version(self._tx, process_id)
+    def _deployment_bound_version(self, caller: int, process_id: str) -> int:
+        return _DRAFT_DEFINITION_ID if process_id in self._draft_versions else find_version(self._tx, process_id)

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
-from engine.drafts.catching_up import CatchingUp
-from engine.drafts.rows import ADOPTED, DraftRows, view
+from engine.drafts.catching_up import DraftMerger
+from engine.drafts.rows import ADOPTED, DraftRows, to_draft
 from engine.drafts.service import Drafts
 from engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
 from engine.execution.transaction import Transaction
@@ -19,7 +19,7 @@ from engine.problems import Problem, Severity
 from engine.services.authority import approves_alone, check
 from engine.services.deployments import Deployments
 from engine.services.idempotency import Commands
-from engine.services.version_lock import hold_versions
+from engine.services.version_lock import lock_versions
 from engine.states import DraftState
 from engine.store import DraftRow
 from engine.views import Draft, Overtaken, ProcessDefinition
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
     from sqlalchemy import Row
     from sqlalchemy.orm import Session
 
-_D: Final = DraftRow.__table__.c
-_APPROVED: Final = _D.state == str(DraftState.APPROVED)
+_DRAFT: Final = DraftRow.__table__.c
+_APPROVED: Final = _DRAFT.state == str(DraftState.APPROVED)
 GROUNDS_NAMED: Final = "grounds_named"
 GROUNDS_CONFIRMED: Final = "grounds_confirmed"
 
@@ -46,7 +46,7 @@ class Proposals:
         self._deployments = deployments
         self._drafts = drafts
         self._rows = DraftRows(tx)
-        self._catching_up = CatchingUp(tx, deployments, drafts)
+        self._catching_up = DraftMerger(tx, deployments, drafts)
 
     def propose(
         self,
@@ -72,8 +72,8 @@ class Proposals:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
             InvalidArgument: The note is empty.
         """
-        grounds = self._expect_proposable(self._rows.files(draft_id), grounds)
-        return self._hand_over(
+        grounds = self._require_proposable(self._rows.files(draft_id), grounds)
+        return self._mark_proposed(
             draft_id, revision, note, effective_at=effective_at, version_tag=version_tag, grounds=grounds
         )
 
@@ -96,9 +96,9 @@ class Proposals:
 
         def execute() -> Draft:
             # Validate first, because creating the draft would reject bad files with a different error.
-            justification = self._expect_proposable(files, grounds)
+            justification = self._require_proposable(files, grounds)
             draft = self._drafts.create(files)
-            return self._hand_over(
+            return self._mark_proposed(
                 draft.id,
                 draft.revision,
                 note,
@@ -130,9 +130,9 @@ class Proposals:
                     "Expected an earlier version, but this one is in force.", definition_id=definition_id
                 )
             files = self._deployments.files(definition_id)
-            self._expect_passing(self._deployments.check_proposed(files, goes_back=True), lambda _name: False)
+            self._require_justified(self._deployments.check_proposed(files, goes_back=True), lambda _name: False)
             draft = self._drafts.create(files, title=title, base_id=definition_id)
-            return self._hand_over(draft.id, draft.revision, note)
+            return self._mark_proposed(draft.id, draft.revision, note)
 
         arguments = {"definition": definition_id, "note": note}
         return self._commands.once(Draft, "roll_back", arguments, execute, idempotency_key)
@@ -149,7 +149,7 @@ class Proposals:
 
     def grounds(self, draft_id: int) -> str:
         """Return the justification given with the draft's latest proposal, or an empty string if none was needed."""
-        return next(iter(self._noted(draft_id, GROUNDS_NAMED, since="proposed")), "")
+        return next(iter(self._notes_since(draft_id, GROUNDS_NAMED, since="proposed")), "")
 
     def overtaken(self, draft_id: int) -> Overtaken | None:
         """Return the version deployed since the draft was created, with a merge preview, or None if there is none."""
@@ -202,9 +202,9 @@ class Proposals:
         row = self._rows.claim(draft_id, revision, DraftState.EDITING)
         actor = self._tx.actor.id
         self._rows.change(row, changed_by=actor, changed_at=self._tx.now)
-        self._rows.tell(draft_id, ADOPTED, row.revision + 1)
-        self._rows.edited(draft_id, row.revision + 1, [actor])
-        return view(self._rows.read(draft_id))
+        self._rows.record_event(draft_id, ADOPTED, row.revision + 1)
+        self._rows.record_editors(draft_id, row.revision + 1, [actor])
+        return to_draft(self._rows.read(draft_id))
 
     def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
         """Return a proposed draft, or an approved draft that is not yet deployed, to editing."""
@@ -242,20 +242,20 @@ class Proposals:
         check(tx, "deploy")
         row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
         alone = approves_alone(tx, *self._rows.authors(row), single=single)
-        hold_versions(tx)
+        lock_versions(tx)
         if self.overtaken(draft_id) is not None:
             raise DraftOvertaken(draft_id=draft_id)
         kind = "approved_alone" if alone else "approved"
-        for name in self._expect_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
-            self._rows.tell(draft_id, GROUNDS_CONFIRMED, revision, name)
+        for name in self._require_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
+            self._rows.record_event(draft_id, GROUNDS_CONFIRMED, revision, name)
         if row.effective_at is not None and row.effective_at > tx.now:
             tx.will_be_due(row.effective_at)
             return self._rows.move(
                 draft_id, revision, DraftState.APPROVED, kind, note=note, only_from=DraftState.PROPOSED
             )
-        self._rows.tell(draft_id, kind, revision, note)
+        self._rows.record_event(draft_id, kind, revision, note)
         self._deploy(row)
-        return view(self._rows.read(draft_id))
+        return to_draft(self._rows.read(draft_id))
 
     def deploy_due(self) -> int:
         """Deploy the approved draft that has been due longest, and return the number of drafts handled (0 or 1).
@@ -265,29 +265,29 @@ class Proposals:
         tx = self._tx
         statement = (
             select(DraftRow.__table__)
-            .where(_APPROVED, _D.effective_at <= tx.now)
-            .order_by(_D.effective_at, _D.id)
+            .where(_APPROVED, _DRAFT.effective_at <= tx.now)
+            .order_by(_DRAFT.effective_at, _DRAFT.id)
             .limit(1)
             .with_for_update(skip_locked=True)
         )
         row = tx.connection.execute(statement).first()
         if row is None:
             return 0
-        hold_versions(tx)
+        lock_versions(tx)
         if self.overtaken(row.id) is not None:
             self._rows.change(row, state=str(DraftState.EDITING))
-            self._rows.tell(row.id, "refused", row.revision)
+            self._rows.record_event(row.id, "refused", row.revision)
             return 1
         try:
             with tx.savepoint():
-                self._expect_confirmed(row.id, self._noted(row.id, GROUNDS_CONFIRMED, since="proposed"))
+                self._require_confirmed(row.id, self._notes_since(row.id, GROUNDS_CONFIRMED, since="proposed"))
                 self._deploy(row)
         except DeploymentRejected as rejected:
             self._rows.change(row, state=str(DraftState.EDITING))
-            self._rows.tell(row.id, "refused", row.revision, rejected.message)
+            self._rows.record_event(row.id, "refused", row.revision, rejected.message)
         return 1
 
-    def _hand_over(
+    def _mark_proposed(
         self,
         draft_id: int,
         revision: int,
@@ -310,30 +310,30 @@ class Proposals:
             version_tag=version_tag,
             proposed_by=self._tx.actor.id,
         )
-        self._rows.tell(draft_id, "proposed", row.revision + 1, note.strip())
+        self._rows.record_event(draft_id, "proposed", row.revision + 1, note.strip())
         if grounds:
-            self._rows.tell(draft_id, GROUNDS_NAMED, row.revision + 1, grounds)
-        return view(self._rows.read(draft_id))
+            self._rows.record_event(draft_id, GROUNDS_NAMED, row.revision + 1, grounds)
+        return to_draft(self._rows.read(draft_id))
 
     def _deploy(self, row: Row[Any]) -> None:
         deployment = self._deployments.deploy(
             self._rows.files(row.id), note=row.note, version_tag=row.version_tag, author=row.proposed_by
         )
         self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=deployment.id)
-        self._rows.tell(row.id, "deployed" if deployment.created else "unchanged", row.revision)
+        self._rows.record_event(row.id, "deployed" if deployment.created else "unchanged", row.revision)
 
-    def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
+    def _require_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
         """Validate the files, and return the justification if they need one, or else an empty string."""
         justification = grounds.strip()
         problems = self._deployments.check_proposed(files)
-        justified_names = self._expect_passing(problems, lambda _name: bool(justification))
+        justified_names = self._require_justified(problems, lambda _name: bool(justification))
         return justification if justified_names else ""
 
-    def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
+    def _require_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
         """Validate a draft, and return the names of its justified problems, which must all be confirmed."""
-        return self._expect_passing(self._drafts.problems(draft_id), lambda name: name in confirmed)
+        return self._require_justified(self._drafts.problems(draft_id), lambda name: name in confirmed)
 
-    def _expect_passing(self, problems: list[Problem], has_grounds: Callable[[str], bool]) -> list[str]:
+    def _require_justified(self, problems: list[Problem], has_grounds: Callable[[str], bool]) -> list[str]:
         """Raise `DeploymentRejected` unless every error allows and has a justification. Return their names."""
         errors = [problem for problem in problems if problem.severity is Severity.ERROR]
         names = [problem.facts["name"] for problem in errors if problem.rule in self._tx.ports.need_grounds]
@@ -341,7 +341,7 @@ class Proposals:
             raise DeploymentRejected(problems)
         return list(dict.fromkeys(names))
 
-    def _noted(self, draft_id: int, kind: str, *, since: str) -> list[str]:
+    def _notes_since(self, draft_id: int, kind: str, *, since: str) -> list[str]:
         """Return the notes of the history entries of `kind` that follow the latest entry of the kind `since`."""
         latest = takewhile(lambda event: event.kind != since, reversed(self._drafts.events(draft_id)))
         return [event.note for event in latest if event.kind == kind]
@@ -349,6 +349,6 @@ class Proposals:
 
 def earliest_approved(session: Session) -> dt.datetime | None:
     """Return when an approved draft is to be deployed next."""
-    statement = select(_D.effective_at).where(_APPROVED).order_by(_D.effective_at).limit(1)
+    statement = select(_DRAFT.effective_at).where(_APPROVED).order_by(_DRAFT.effective_at).limit(1)
     effective_at: dt.datetime | None = session.connection().execute(statement).scalar()
     return effective_at

@@ -18,9 +18,9 @@ from engine.views import Draft
 if TYPE_CHECKING:
     from sqlalchemy import Row
 
-_D: Final = DraftRow.__table__.c
-_E: Final = DraftEventRow.__table__.c
-_F: Final = DraftFileRow.__table__.c
+_DRAFT: Final = DraftRow.__table__.c
+_EVENT: Final = DraftEventRow.__table__.c
+_FILE: Final = DraftFileRow.__table__.c
 EDITED: Final = "edited"
 """The kind of event that makes its actor an author. The draft's history does not show it."""
 ADOPTED: Final = "adopted"
@@ -38,7 +38,7 @@ class DraftRows:
 
     def add(self, **values: Any) -> int:
         """Write a new draft and return its id."""
-        draft_id: int = self._tx.connection.execute(insert(DraftRow).returning(_D.id), values).scalar_one()
+        draft_id: int = self._tx.connection.execute(insert(DraftRow).returning(_DRAFT.id), values).scalar_one()
         return draft_id
 
     def read(self, draft_id: int) -> Row[Any]:
@@ -47,7 +47,7 @@ class DraftRows:
         Raises:
             DraftNotFound: The draft does not exist.
         """
-        row = self._tx.connection.execute(select(DraftRow.__table__).where(_D.id == draft_id)).first()
+        row = self._tx.connection.execute(select(DraftRow.__table__).where(_DRAFT.id == draft_id)).first()
         if row is None:
             raise DraftNotFound(draft_id=draft_id)
         return row
@@ -60,7 +60,7 @@ class DraftRows:
             DraftNotEditable: The draft is not in one of `states`.
             DraftChanged: Someone has changed the draft since `revision`.
         """
-        statement = select(DraftRow.__table__).where(_D.id == draft_id).with_for_update()
+        statement = select(DraftRow.__table__).where(_DRAFT.id == draft_id).with_for_update()
         row = self._tx.connection.execute(statement).first()
         if row is None:
             raise DraftNotFound(draft_id=draft_id)
@@ -68,7 +68,7 @@ class DraftRows:
             raise DraftNotEditable(
                 f"Expected a draft that is {' or '.join(states)}, but it is {row.state}.", state=row.state
             )
-        if row.revision != revision and not (files and self.are_since(draft_id, files, revision)):
+        if row.revision != revision and not (files and self.are_unchanged_since(draft_id, files, revision)):
             raise DraftChanged(revision=row.revision, by=row.changed_by, at=row.changed_at)
         return row
 
@@ -77,8 +77,8 @@ class DraftRows:
         if "changed_by" in values:
             # Older drafts have no edit events, so their previous editor is recorded too.
             previous_editors = [row.changed_by] if row.changed_at > row.created_at else []
-            self.edited(row.id, row.revision + 1, [*previous_editors, values["changed_by"]])
-        statement = update(DraftRow).where(_D.id == row.id).values(revision=row.revision + 1, **values)
+            self.record_editors(row.id, row.revision + 1, [*previous_editors, values["changed_by"]])
+        statement = update(DraftRow).where(_DRAFT.id == row.id).values(revision=row.revision + 1, **values)
         self._tx.connection.execute(statement)
 
     def move(
@@ -98,10 +98,10 @@ class DraftRows:
         }
         row = self.claim(draft_id, revision, *({only_from} if only_from else allowed_states))
         self.change(row, state=str(state))
-        self.tell(draft_id, kind, row.revision + 1, note)
-        return view(self.read(draft_id))
+        self.record_event(draft_id, kind, row.revision + 1, note)
+        return to_draft(self.read(draft_id))
 
-    def tell(self, draft_id: int, kind: str, revision: int, note: str = "") -> None:
+    def record_event(self, draft_id: int, kind: str, revision: int, note: str = "") -> None:
         """Add an entry to a draft's history and notify the host's listeners."""
         tx = self._tx
         draft = self.read(draft_id)
@@ -131,7 +131,7 @@ class DraftRows:
         proposer = [row.proposed_by] if row.proposed_by and row.state != str(DraftState.EDITING) else []
         return self.editors(row.id).union([row.changed_by], proposer)
 
-    def edited(self, draft_id: int, revision: int, people: Collection[str]) -> None:
+    def record_editors(self, draft_id: int, revision: int, people: Collection[str]) -> None:
         """Record people as editors of a draft, unless they are already recorded."""
         event = {"draft_id": draft_id, "at": self._tx.now, "kind": EDITED, "revision": revision, "note": ""}
         if new_editors := sorted(set(people) - self.editors(draft_id)):
@@ -141,27 +141,31 @@ class DraftRows:
 
     def editors(self, draft_id: int) -> frozenset[str]:
         """Return everyone who has edited a draft since it was last adopted."""
-        adopted = select(func.coalesce(func.max(_E.id), 0)).where(_E.draft_id == draft_id, _E.kind == ADOPTED)
-        since = _E.id > adopted.correlate(None).scalar_subquery()
-        statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED, since)
+        adopted = select(func.coalesce(func.max(_EVENT.id), 0)).where(
+            _EVENT.draft_id == draft_id, _EVENT.kind == ADOPTED
+        )
+        since = _EVENT.id > adopted.correlate(None).scalar_subquery()
+        statement = select(_EVENT.actor).where(_EVENT.draft_id == draft_id, _EVENT.kind == EDITED, since)
         return frozenset(self._tx.connection.execute(statement).scalars())
 
     def files(self, draft_id: int) -> dict[str, bytes]:
         """Return the files of a draft by name."""
-        statement = select(_F.name, _F.content).where(_F.draft_id == draft_id, ~_F.taken_out).order_by(_F.name)
+        statement = (
+            select(_FILE.name, _FILE.content).where(_FILE.draft_id == draft_id, ~_FILE.taken_out).order_by(_FILE.name)
+        )
         return {row.name: bytes(row.content) for row in self._tx.connection.execute(statement)}
 
-    def are_since(self, draft_id: int, files: Collection[str] | None, revision: int) -> bool:
+    def are_unchanged_since(self, draft_id: int, files: Collection[str] | None, revision: int) -> bool:
         """Return whether the files (None for all) are unchanged since a revision. Deletion counts as a change."""
-        changed = select(_F.name).where(_F.draft_id == draft_id, _F.revision > revision)
+        changed = select(_FILE.name).where(_FILE.draft_id == draft_id, _FILE.revision > revision)
         if files is not None:
-            changed = changed.where(_F.name.in_(files))
+            changed = changed.where(_FILE.name.in_(files))
         return self._tx.connection.execute(changed.limit(1)).first() is None
 
     def put_files(self, draft_id: int, changes: Changes, revision: int) -> None:
         """Write or delete files of a draft, marking them with the new revision."""
         connection = self._tx.connection
-        connection.execute(delete(DraftFileRow).where(_F.draft_id == draft_id, _F.name.in_(list(changes))))
+        connection.execute(delete(DraftFileRow).where(_FILE.draft_id == draft_id, _FILE.name.in_(list(changes))))
         rows = [
             {
                 "draft_id": draft_id,
@@ -176,7 +180,7 @@ class DraftRows:
             connection.execute(insert(DraftFileRow), rows)
 
 
-def view(row: Row[Any]) -> Draft:
+def to_draft(row: Row[Any]) -> Draft:
     """Convert a row to the public `Draft` view."""
     return Draft(
         id=row.id,

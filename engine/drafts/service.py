@@ -14,27 +14,27 @@ from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.vocabulary import PROCESS
 from engine.decisions import Outcome, decide, read_decisions
 from engine.drafts.migration_preview import DraftMigration
-from engine.drafts.rows import EDITED, Changes, DraftRows, view
+from engine.drafts.rows import EDITED, Changes, DraftRows, to_draft
 from engine.drafts.undo import DraftUndo
 from engine.drafts.updates import SOURCE, source_of
 from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
 from engine.execution.transaction import Transaction
-from engine.execution.working_days import lent_functions
+from engine.execution.working_days import working_day_functions
 from engine.feel import FeelError
 from engine.problems import Problem
 from engine.services.authority import check
 from engine.services.bundles import Bundle, bundle_of
 from engine.services.deployments import Deployments
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.states import DraftState
 from engine.store import DraftEventRow, DraftRow
 from engine.validation import executable_processes, forms_inside, is_decision, is_resource
 from engine.views import Approval, Draft, DraftEvent
 
-_D: Final = DraftRow.__table__.c
-_E: Final = DraftEventRow.__table__.c
-MOST_FILES: Final = 200
-LONGEST_TITLE: Final = 200
+_DRAFT: Final = DraftRow.__table__.c
+_EVENT: Final = DraftEventRow.__table__.c
+MAX_FILES: Final = 200
+MAX_TITLE_LENGTH: Final = 200
 _APPROVALS: Final = ("approved", "approved_alone")
 
 
@@ -45,7 +45,7 @@ class Drafts:
         self._tx = tx
         self._deployments = deployments
         self._rows = DraftRows(tx)
-        self._past = DraftUndo(tx)
+        self._undo_history = DraftUndo(tx)
 
     def get(self, draft_id: int) -> Draft:
         """Return the draft with this ID.
@@ -53,7 +53,7 @@ class Drafts:
         Raises:
             DraftNotFound: The draft does not exist.
         """
-        return view(self._rows.read(draft_id))
+        return to_draft(self._rows.read(draft_id))
 
     def files(self, draft_id: int) -> dict[str, bytes]:
         """Return the content of a draft's files by file name.
@@ -73,19 +73,19 @@ class Drafts:
         after: int | None = None,
     ) -> list[Draft]:
         """List drafts, newest first. `after` is the last ID of the previous page."""
-        statement = select(DraftRow.__table__).order_by(_D.id.desc()).limit(bounded(self._tx, limit))
+        statement = select(DraftRow.__table__).order_by(_DRAFT.id.desc()).limit(bounded_page_size(self._tx, limit))
         if process_id is not None:
-            statement = statement.where(_D.process_id == process_id)
+            statement = statement.where(_DRAFT.process_id == process_id)
         if states:
-            statement = statement.where(_D.state.in_([str(state) for state in states]))
+            statement = statement.where(_DRAFT.state.in_([str(state) for state in states]))
         if after is not None:
-            statement = statement.where(_D.id < after)
-        return [view(row) for row in self._tx.connection.execute(statement)]
+            statement = statement.where(_DRAFT.id < after)
+        return [to_draft(row) for row in self._tx.connection.execute(statement)]
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return the history of a draft, oldest entry first."""
-        is_visible = _E.kind.not_in((EDITED, SOURCE))
-        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, is_visible).order_by(_E.id)
+        is_visible = _EVENT.kind.not_in((EDITED, SOURCE))
+        statement = select(DraftEventRow.__table__).where(_EVENT.draft_id == draft_id, is_visible).order_by(_EVENT.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
             for row in self._tx.connection.execute(statement)
@@ -145,7 +145,7 @@ class Drafts:
         element = next((decision for file in files if (decision := file.decidable(decision_id))), None)
         if element is None:
             return None
-        host_functions = lent_functions(tx.ports, lambda: tx.session)
+        host_functions = working_day_functions(tx.ports, lambda: tx.session)
         try:
             return decide(element, files, variables, now=tx.now, zone=tx.config.zone, functions=host_functions)
         except FeelError as error:
@@ -158,10 +158,10 @@ class Drafts:
     def approvals(self, deployment_ids: Collection[int]) -> dict[int, Approval]:
         """Return the draft and approver by deployment ID. Deployments made without a draft are omitted."""
         statement = (
-            select(_D.deployment_id, _D.id, _E.actor, _E.kind)
-            .join(DraftEventRow.__table__, _E.draft_id == _D.id)
-            .where(_D.deployment_id.in_(deployment_ids), _E.kind.in_(_APPROVALS))
-            .order_by(_E.id)  # the last one wins, as an approval can be withdrawn before it takes effect
+            select(_DRAFT.deployment_id, _DRAFT.id, _EVENT.actor, _EVENT.kind)
+            .join(DraftEventRow.__table__, _EVENT.draft_id == _DRAFT.id)
+            .where(_DRAFT.deployment_id.in_(deployment_ids), _EVENT.kind.in_(_APPROVALS))
+            .order_by(_EVENT.id)  # the last one wins, as an approval can be withdrawn before it takes effect
         )
         return {
             row.deployment_id: Approval(row.id, row.actor, row.kind == "approved_alone")
@@ -188,8 +188,8 @@ class Drafts:
         self._check_files(files)
         process_id, name = self._process_of(files)
         draft_id = self._rows.add(
-            title=_title(
-                title if title is not None else (name.strip() or process_id or next(iter(files)))[:LONGEST_TITLE]
+            title=_clean_title(
+                title if title is not None else (name.strip() or process_id or next(iter(files)))[:MAX_TITLE_LENGTH]
             ),
             process_id=process_id,
             base_id=base_id,
@@ -202,8 +202,8 @@ class Drafts:
             note="",
         )
         self._rows.put_files(draft_id, files, 1)
-        self._rows.edited(draft_id, 1, [tx.actor.id] if authors is None else authors)
-        self._rows.tell(draft_id, "created", 1)
+        self._rows.record_editors(draft_id, 1, [tx.actor.id] if authors is None else authors)
+        self._rows.record_event(draft_id, "created", 1)
         return self.get(draft_id)
 
     def begin_from(self, definition_id: int, *, title: str) -> Draft:
@@ -245,13 +245,13 @@ class Drafts:
         before = self._rows.files(draft_id)
         files = {name: content for name, content in {**before, **changes}.items() if content is not None}
         self._check_files(files)
-        if undoable and not (goes_on and self._past.go_on(draft_id, changes, before, files)):
-            self._past.keep(draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files)
+        if undoable and not (goes_on and self._undo_history.extend_latest(draft_id, changes, before, files)):
+            self._undo_history.keep(draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files)
         self._rows.put_files(draft_id, changes, row.revision + 1)
         edit = {"changed_at": self._tx.now, "changed_by": self._tx.actor.id}
         self._rows.change(
             row,
-            title=_title(title) if title is not None else row.title,
+            title=_clean_title(title) if title is not None else row.title,
             process_id=self._process_of(files)[0] or row.process_id,
             **(edit if files != before else {}),  # saving unchanged files does not count as an edit
         )
@@ -259,11 +259,11 @@ class Drafts:
 
     def is_edited_since(self, draft_id: int, revision: int) -> bool:
         """Return whether any file has been saved since `revision`. A state change such as proposing does not count."""
-        return not self._rows.are_since(draft_id, None, revision)
+        return not self._rows.are_unchanged_since(draft_id, None, revision)
 
     def can_undo(self, draft_id: int) -> bool:
         """Return whether the latest change to a draft can be undone."""
-        return self._past.latest(draft_id, self._rows.files(draft_id)) is not None
+        return self._undo_history.latest(draft_id, self._rows.files(draft_id)) is not None
 
     def undo(self, draft_id: int, *, revision: int) -> Draft:
         """Revert the latest undoable change to a draft's files.
@@ -275,12 +275,12 @@ class Drafts:
         """
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, DraftState.EDITING)
-        latest_change = self._past.latest(draft_id, self._rows.files(draft_id))
+        latest_change = self._undo_history.latest(draft_id, self._rows.files(draft_id))
         if latest_change is None:
             raise StateConflict("Expected a change that can be undone, but there is none, or others came after it.")
         undone_revision, before = latest_change
         self._rows.put_files(draft_id, before, row.revision + 1)
-        self._past.forget(draft_id, undone_revision)
+        self._undo_history.forget(draft_id, undone_revision)
         process_id = self._process_of(self._rows.files(draft_id))[0] or row.process_id
         self._rows.change(row, process_id=process_id, changed_at=self._tx.now, changed_by=self._tx.actor.id)
         return self.get(draft_id)
@@ -288,7 +288,7 @@ class Drafts:
     def remark(self, draft_id: int, kind: str, note: str) -> None:
         """Add an application-defined entry to the history of a draft."""
         check(self._tx, "draft")
-        self._rows.tell(draft_id, kind, self._rows.read(draft_id).revision, note)
+        self._rows.record_event(draft_id, kind, self._rows.read(draft_id).revision, note)
 
     def discard(self, draft_id: int, *, revision: int) -> Draft:
         """Mark a draft as discarded. `restore` reverses this."""
@@ -300,8 +300,8 @@ class Drafts:
 
     def _check_files(self, files: Mapping[str, bytes]) -> None:
         max_bytes = self._tx.config.max_file_bytes
-        if len(files) > MOST_FILES:
-            raise LimitExceeded(f"Expected at most {MOST_FILES} files, but there are {len(files)}.")
+        if len(files) > MAX_FILES:
+            raise LimitExceeded(f"Expected at most {MAX_FILES} files, but there are {len(files)}.")
         if too_large := [name for name, content in files.items() if len(content) > max_bytes]:
             raise LimitExceeded(f"Expected files of at most {max_bytes} bytes, but {too_large[0]!r} is larger.")
         if not diagrams_of(files) and not any(is_decision(name) for name in files):
@@ -332,8 +332,10 @@ def diagrams_of(files: Mapping[str, bytes]) -> Sequence[str]:
     return [name for name in sorted(files) if not is_resource(name)]
 
 
-def _title(text: str) -> str:
+def _clean_title(text: str) -> str:
     title = " ".join(text.split())
-    if not title or len(title) > LONGEST_TITLE:
-        raise InvalidArgument(f"Expected a title of 1 to {LONGEST_TITLE} letters, but got {len(title)}.", field="title")
+    if not title or len(title) > MAX_TITLE_LENGTH:
+        raise InvalidArgument(
+            f"Expected a title of 1 to {MAX_TITLE_LENGTH} letters, but got {len(title)}.", field="title"
+        )
     return title

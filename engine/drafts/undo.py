@@ -13,8 +13,8 @@ from engine.execution.transaction import Transaction
 from engine.store import DraftPastRow
 
 Files = Mapping[str, bytes]
-_P: Final = DraftPastRow.__table__.c
-MOST_CHANGES: Final = 50
+_PAST: Final = DraftPastRow.__table__.c
+MAX_UNDO_STEPS: Final = 50
 """How many changes of one draft can be undone; older ones are forgotten."""
 
 
@@ -32,27 +32,27 @@ class DraftUndo:
             for name, content in before.items()
         ]
         self._tx.connection.execute(insert(DraftPastRow), rows)
-        revisions = select(_P.revision).where(_P.draft_id == draft_id).distinct().order_by(_P.revision.desc())
-        newest_expired = self._tx.connection.execute(revisions.offset(MOST_CHANGES).limit(1)).scalar()
+        revisions = select(_PAST.revision).where(_PAST.draft_id == draft_id).distinct().order_by(_PAST.revision.desc())
+        newest_expired = self._tx.connection.execute(revisions.offset(MAX_UNDO_STEPS).limit(1)).scalar()
         if newest_expired is not None:
             self._tx.connection.execute(
-                delete(DraftPastRow).where(_P.draft_id == draft_id, _P.revision <= newest_expired)
+                delete(DraftPastRow).where(_PAST.draft_id == draft_id, _PAST.revision <= newest_expired)
             )
 
-    def go_on(self, draft_id: int, changes: Changes, before: Files, after: Files) -> bool:
+    def extend_latest(self, draft_id: int, changes: Changes, before: Files, after: Files) -> bool:
         """Merge a change into the latest undo step if it affects the same files. Return whether it was merged."""
         latest = self.latest(draft_id, before)
         if latest is None or latest[1].keys() != changes.keys():
             return False
-        statement = update(DraftPastRow).where(_P.draft_id == draft_id, _P.revision == latest[0])
+        statement = update(DraftPastRow).where(_PAST.draft_id == draft_id, _PAST.revision == latest[0])
         self._tx.connection.execute(statement.values(digest=_digest(after)))
         return True
 
     def latest(self, draft_id: int, files: Files) -> tuple[int, Changes] | None:
         """Return the latest undo step's revision and old contents, or None if the files have changed since."""
-        latest = select(func.max(_P.revision)).where(_P.draft_id == draft_id).scalar_subquery()
-        statement = select(_P.revision, _P.name, _P.content, _P.digest).where(
-            _P.draft_id == draft_id, _P.revision == latest
+        latest = select(func.max(_PAST.revision)).where(_PAST.draft_id == draft_id).scalar_subquery()
+        statement = select(_PAST.revision, _PAST.name, _PAST.content, _PAST.digest).where(
+            _PAST.draft_id == draft_id, _PAST.revision == latest
         )
         rows = self._tx.connection.execute(statement).all()
         if not rows or rows[0].digest != _digest(files):
@@ -61,7 +61,7 @@ class DraftUndo:
 
     def forget(self, draft_id: int, revision: int) -> None:
         """Forget a change that was undone."""
-        self._tx.connection.execute(delete(DraftPastRow).where(_P.draft_id == draft_id, _P.revision == revision))
+        self._tx.connection.execute(delete(DraftPastRow).where(_PAST.draft_id == draft_id, _PAST.revision == revision))
 
 
 def _digest(files: Files) -> str:

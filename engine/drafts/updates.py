@@ -11,11 +11,11 @@ from sqlalchemy import insert, select
 
 from engine.execution.transaction import Transaction
 from engine.services.bundles import Files
-from engine.services.decision_versions import keep_content
+from engine.services.decision_versions import store_content
 from engine.store import DraftEventRow, ResourceRow
 
-_E: Final = DraftEventRow.__table__.c
-_R: Final = ResourceRow.__table__.c
+_EVENT: Final = DraftEventRow.__table__.c
+_RESOURCE: Final = ResourceRow.__table__.c
 SOURCE: Final = "update_source"
 """The kind of event that lists the hashes of an update's files. The draft's history does not show it."""
 
@@ -38,7 +38,9 @@ def store_source(tx: Transaction, draft_id: int, *, ancestor: Files, release: Fi
 
 def source_of(tx: Transaction, draft_id: int) -> UpdateSource | None:
     """Return the source of an update, or None for any other draft."""
-    events = select(_E.kind, _E.note).where(_E.draft_id == draft_id, _E.kind.in_((SOURCE, "merged", "undoes_newer")))
+    events = select(_EVENT.kind, _EVENT.note).where(
+        _EVENT.draft_id == draft_id, _EVENT.kind.in_((SOURCE, "merged", "undoes_newer"))
+    )
     notes = {row.kind: row.note for row in tx.connection.execute(events)}
     if SOURCE not in notes:
         return None
@@ -49,11 +51,13 @@ def source_of(tx: Transaction, draft_id: int) -> UpdateSource | None:
 def _store(tx: Transaction, files: Files) -> dict[str, str]:
     hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
     for name, sha256 in hashes.items():
-        keep_content(tx, sha256, files[name])
+        store_content(tx, sha256, files[name])
     return hashes
 
 
 def _load(tx: Transaction, hashes: dict[str, str]) -> Files:
-    rows = tx.connection.execute(select(_R.sha256, _R.content).where(_R.sha256.in_(list(hashes.values()))))
+    rows = tx.connection.execute(
+        select(_RESOURCE.sha256, _RESOURCE.content).where(_RESOURCE.sha256.in_(list(hashes.values())))
+    )
     contents = {row.sha256: bytes(row.content) for row in rows}
     return {name: contents[sha256] for name, sha256 in hashes.items()}

@@ -6,14 +6,14 @@ import datetime as dt
 from typing import TYPE_CHECKING, Final
 
 from engine.interpreter.intervals import read_moment
-from engine.interpreter.timers import Duration, duration
+from engine.interpreter.timers import Duration, parse_duration
 from engine.ports import Variables
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
 _END_OF_DAY: Final = dt.time(23, 59, 59)
-_A_DATE: Final = len("2026-01-01")
+_ISO_DATE_LENGTH: Final = len("2026-01-01")
 
 
 class IsoCalendar:
@@ -49,7 +49,7 @@ class IsoCalendar:
 
     def _read(self, text: str) -> dt.date | dt.datetime | Duration:
         if text.lstrip("+-").startswith("P"):
-            return duration(text)
-        if len(text) == _A_DATE:
+            return parse_duration(text)
+        if len(text) == _ISO_DATE_LENGTH:
             return dt.date.fromisoformat(text)
         return read_moment(text)

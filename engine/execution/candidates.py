@@ -17,18 +17,18 @@ from engine.execution.rows import Columns, read_names
 from engine.execution.transaction import Transaction
 from engine.store import TaskCandidateRow
 from engine.store.prepared import Prepared
-from engine.store.task import ANYBODY, NEVER, NOBODY
+from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
 
-_C: Final = TaskCandidateRow.__table__.c
-_ABOUT: Final = ("definition_id", "element_id", "business_key")  # Task lists can be filtered by these.
-_NAMED_IN: Final = itemgetter("candidate_groups", "candidate_users", "handed_by")
+_CANDIDATE: Final = TaskCandidateRow.__table__.c
+_FILTER_COLUMNS: Final = ("definition_id", "element_id", "business_key")  # Task lists can be filtered by these.
+_CANDIDATE_COLUMNS: Final = itemgetter("candidate_groups", "candidate_users", "handed_by")
 _ADD: Final = Prepared(insert(TaskCandidateRow))
 _DROP: Final = Prepared(
     delete(TaskCandidateRow).where(
-        _C.candidate == bindparam("candidate"),
-        _C.assignee == bindparam("assignee"),
-        _C.due_at == bindparam("due_at"),
-        _C.task_id == bindparam("task_id"),
+        _CANDIDATE.candidate == bindparam("candidate"),
+        _CANDIDATE.assignee == bindparam("assignee"),
+        _CANDIDATE.due_at == bindparam("due_at"),
+        _CANDIDATE.task_id == bindparam("task_id"),
     )
 )
 
@@ -41,40 +41,40 @@ def candidate_names(groups: Iterable[str], users: Iterable[str], handed_by: Iter
 
 def add_candidates(tx: Transaction, *tasks: Columns) -> None:
     """Insert the candidate rows of the given tasks."""
-    _ADD.put(tx.connection, *(row for task in tasks for row in _rows(task)))
+    _ADD.put(tx.connection, *(row for task in tasks for row in _candidate_rows(task)))
 
 
 def move_candidates(tx: Transaction, *tasks: tuple[Columns, Columns]) -> None:
     """Replace the candidate rows of tasks whose indexed values changed. Each task is an (old, new) pair of rows."""
-    moved = [(task, changed) for task, changed in tasks if _found_by(task) != _found_by(changed)]
+    moved = [(task, changed) for task, changed in tasks if _indexed_values(task) != _indexed_values(changed)]
     drop_candidates(tx, *(task for task, _changed in moved))
     add_candidates(tx, *(changed for _task, changed in moved))
 
 
 def drop_candidates(tx: Transaction, *tasks: Columns) -> None:
     """Delete the candidate rows of tasks. Each task must have the values that it had while it was open."""
-    _DROP.put(tx.connection, *(key for task in tasks for key in _keys(task)))
+    _DROP.put(tx.connection, *(key for task in tasks for key in _candidate_keys(task)))
 
 
-def _rows(task: Columns) -> list[dict[str, Any]]:
-    filter_values = {name: task[name] for name in _ABOUT}
-    return [key | filter_values for key in _keys(task)]
+def _candidate_rows(task: Columns) -> list[dict[str, Any]]:
+    filter_values = {name: task[name] for name in _FILTER_COLUMNS}
+    return [key | filter_values for key in _candidate_keys(task)]
 
 
-def _keys(task: Columns) -> list[dict[str, Any]]:
-    assignee, due_at = _place(task)
-    names = _names(*_NAMED_IN(task))
+def _candidate_keys(task: Columns) -> list[dict[str, Any]]:
+    assignee, due_at = _assignee_and_due_at(task)
+    names = _cached_candidate_names(*_CANDIDATE_COLUMNS(task))
     return [{"candidate": name, "assignee": assignee, "due_at": due_at, "task_id": task["id"]} for name in names]
 
 
-def _found_by(task: Columns) -> tuple[object, ...]:
-    return *_place(task), *_NAMED_IN(task), *(task[name] for name in _ABOUT)
+def _indexed_values(task: Columns) -> tuple[object, ...]:
+    return *_assignee_and_due_at(task), *_CANDIDATE_COLUMNS(task), *(task[name] for name in _FILTER_COLUMNS)
 
 
 @lru_cache(maxsize=2_048)
-def _names(groups: str | None, users: str | None, handed_by: str | None) -> tuple[str, ...]:
+def _cached_candidate_names(groups: str | None, users: str | None, handed_by: str | None) -> tuple[str, ...]:
     return tuple(candidate_names(read_names(groups), read_names(users), read_names(handed_by)))
 
 
-def _place(task: Columns) -> tuple[str, dt.datetime]:
-    return task["assignee"] or NOBODY, task["due_at"] or NEVER
+def _assignee_and_due_at(task: Columns) -> tuple[str, dt.datetime]:
+    return task["assignee"] or NO_ASSIGNEE, task["due_at"] or NEVER

@@ -10,10 +10,10 @@ from sqlalchemy import and_, bindparam, delete, or_, select, update
 from engine.events import InstanceEnded, TaskCancelled
 from engine.execution import correlation, element_instances
 from engine.execution.candidates import drop_candidates
-from engine.execution.event_fields import run_facts, task_facts
+from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.incidents import resolve_settled
 from engine.execution.jobs import close_jobs, insert_immediate
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
 from engine.states import InstanceState, JobKind, JobState, TaskState
 from engine.store import InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
@@ -21,44 +21,49 @@ from engine.store.job import OPEN as OPEN_JOB
 from engine.store.prepared import Prepared
 from engine.store.task import OPEN as OPEN_TASK
 
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_P: Final = StatePartRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_STATE_PART: Final = StatePartRow.__table__.c
 
-_TASKS: Final = select(TaskRow.__table__).where(_T.instance_id == bindparam("run"), OPEN_TASK).order_by(_T.id)
-_TASKS_OF_WAITS: Final = _TASKS.where(_T.wait_id.in_(bindparam("waits", expanding=True)))
+_OPEN_TASKS: Final = (
+    select(TaskRow.__table__).where(_TASK.instance_id == bindparam("run"), OPEN_TASK).order_by(_TASK.id)
+)
+_TASKS_OF_WAITS: Final = _OPEN_TASKS.where(_TASK.wait_id.in_(bindparam("waits", expanding=True)))
 _CANCEL_TASKS: Final = (
     update(TaskRow)
-    .where(_T.id.in_(bindparam("tasks", expanding=True)))
+    .where(_TASK.id.in_(bindparam("tasks", expanding=True)))
     .values(state=str(TaskState.CANCELLED), ended_at=bindparam("at"))
 )
 _RUNNING_CHILD: Final = and_(
-    _I.parent_id == bindparam("run"), or_(_I.state == InstanceState.ACTIVE, _I.state == InstanceState.SUSPENDED)
+    _INSTANCE.parent_id == bindparam("run"),
+    or_(_INSTANCE.state == InstanceState.ACTIVE, _INSTANCE.state == InstanceState.SUSPENDED),
 )
-_CHILDREN: Final = select(_I.id, _I.definition_id).where(_RUNNING_CHILD)
-_CHILDREN_OF_WAITS: Final = _CHILDREN.where(_I.parent_wait_id.in_(bindparam("waits", expanding=True)))
+_CHILDREN: Final = select(_INSTANCE.id, _INSTANCE.definition_id).where(_RUNNING_CHILD)
+_CHILDREN_OF_WAITS: Final = _CHILDREN.where(_INSTANCE.parent_wait_id.in_(bindparam("waits", expanding=True)))
 # If a job is cancelling this instance, the transaction that ends the instance also finishes that job.
 _CANCEL_ALL_JOBS: Final = Prepared(
     update(JobRow)
-    .where(_J.instance_id == bindparam("run"), OPEN_JOB)
+    .where(_JOB.instance_id == bindparam("run"), OPEN_JOB)
     .values(state=str(JobState.CANCELLED), lock_owner=None, lock_until=None)
 )
-_ALL_SUBSCRIBED: Final = select(_S.wait_id).where(_S.instance_id == bindparam("run"))
-_DROP_STATE: Final = Prepared(delete(StatePartRow).where(_P.instance_id == bindparam("run")))
+_ALL_SUBSCRIBED: Final = select(_SUBSCRIPTION.wait_id).where(_SUBSCRIPTION.instance_id == bindparam("run"))
+_DROP_STATE: Final = Prepared(delete(StatePartRow).where(_STATE_PART.instance_id == bindparam("run")))
 # Most instances end with nothing open, so one query checks all four tables.
-_LEFT: Final = Prepared(
+_OPEN_WORK: Final = Prepared(
     select(
-        select(_T.id).where(_T.instance_id == bindparam("run"), OPEN_TASK).exists().label("tasks"),
-        select(_S.id).where(_S.instance_id == bindparam("run")).exists().label("subscriptions"),
-        select(_J.id).where(_J.instance_id == bindparam("run"), OPEN_JOB).exists().label("jobs"),
-        select(_I.id).where(_RUNNING_CHILD).exists().label("children"),
+        select(_TASK.id).where(_TASK.instance_id == bindparam("run"), OPEN_TASK).exists().label("tasks"),
+        select(_SUBSCRIPTION.id).where(_SUBSCRIPTION.instance_id == bindparam("run")).exists().label("subscriptions"),
+        select(_JOB.id).where(_JOB.instance_id == bindparam("run"), OPEN_JOB).exists().label("jobs"),
+        select(_INSTANCE.id).where(_RUNNING_CHILD).exists().label("children"),
     )
 )
 
 
-def close_waits(tx: Transaction, instance: Run, closed: Iterable[WaitClosed], *, handled: frozenset[str]) -> None:
+def close_waits(
+    tx: Transaction, instance: LockedInstance, closed: Iterable[WaitClosed], *, handled: frozenset[str]
+) -> None:
     """Close the rows of finished waits. The command itself has already closed the tasks of the `handled` waits."""
     by_kind: dict[WaitKind, list[WaitClosed]] = {}
     for effect in closed:
@@ -68,7 +73,7 @@ def close_waits(tx: Transaction, instance: Run, closed: Iterable[WaitClosed], *,
         if kind is WaitKind.CONDITION:
             continue
         if kind is WaitKind.USER_TASK:
-            _cancel_tasks_of(tx, instance, [wait for wait in waits if wait not in handled])
+            _cancel_tasks_of_waits(tx, instance, [wait for wait in waits if wait not in handled])
         elif kind is WaitKind.CHILD:
             _close_children(tx, instance, effects)
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL):
@@ -81,8 +86,13 @@ def close_waits(tx: Transaction, instance: Run, closed: Iterable[WaitClosed], *,
                 close_jobs(tx, instance.id, [effect.wait_id for effect in effects if effect.reason is reason], state)
 
 
-def close_run(
-    tx: Transaction, instance: Run, state: InstanceState, reason: str | None, *, waits_for_nothing: bool = False
+def close_instance(
+    tx: Transaction,
+    instance: LockedInstance,
+    state: InstanceState,
+    reason: str | None,
+    *,
+    waits_for_nothing: bool = False,
 ) -> None:
     """End an instance by closing all of its waits and deleting its state. Its history is kept.
 
@@ -97,7 +107,7 @@ def close_run(
         # Only the engine's continuation jobs can remain.
         _CANCEL_ALL_JOBS.put(tx.connection, {"run": instance.id})
     else:
-        _close_what_is_left(tx, instance)
+        _close_open_work(tx, instance)
     _DROP_STATE.put(tx.connection, {"run": instance.id})
     element_instances.cancel_active(instance)
     instance.state = state
@@ -105,15 +115,15 @@ def close_run(
     instance.end_reason = reason
     resolve_settled(tx, instance)
     instance.record(f"instance_{state}", None, {"reason": reason} if reason else None, by=tx.actor)
-    tx.emit(InstanceEnded(**run_facts(tx, instance), state=str(state), reason=reason))
+    tx.emit(InstanceEnded(**instance_event_fields(tx, instance), state=str(state), reason=reason))
     if instance.message_name is not None and instance.message_key:
         correlation.start_next_by_message(tx, instance.message_name, instance.message_key, besides=instance.id)
 
 
-def _close_what_is_left(tx: Transaction, instance: Run) -> None:
-    open_work = _LEFT.row(tx.connection, {"run": instance.id}) or {}
+def _close_open_work(tx: Transaction, instance: LockedInstance) -> None:
+    open_work = _OPEN_WORK.row(tx.connection, {"run": instance.id}) or {}
     if open_work["tasks"]:
-        _cancel_tasks(tx, instance, tx.connection.execute(_TASKS, {"run": instance.id}).mappings().all())
+        _cancel_tasks(tx, instance, tx.connection.execute(_OPEN_TASKS, {"run": instance.id}).mappings().all())
     if open_work["subscriptions"]:
         waits = list(tx.connection.execute(_ALL_SUBSCRIBED, {"run": instance.id}).scalars())
         correlation.unsubscribe(tx, instance.id, waits)
@@ -125,13 +135,13 @@ def _close_what_is_left(tx: Transaction, instance: Run) -> None:
             insert_immediate(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)
 
 
-def _cancel_tasks_of(tx: Transaction, instance: Run, waits: list[str]) -> None:
+def _cancel_tasks_of_waits(tx: Transaction, instance: LockedInstance, waits: list[str]) -> None:
     if waits:
         rows = tx.connection.execute(_TASKS_OF_WAITS, {"run": instance.id, "waits": waits}).mappings().all()
         _cancel_tasks(tx, instance, rows)
 
 
-def _cancel_tasks(tx: Transaction, instance: Run, rows: Iterable[object]) -> None:
+def _cancel_tasks(tx: Transaction, instance: LockedInstance, rows: Iterable[object]) -> None:
     tasks = [dict(row) for row in rows]  # type: ignore[call-overload]
     if not tasks:
         return
@@ -144,11 +154,11 @@ def _cancel_tasks(tx: Transaction, instance: Run, rows: Iterable[object]) -> Non
         instance.record(
             "task_cancelled", row["element_id"], {"task": task_id, "reason": reason} if reason else {"task": task_id}
         )
-        facts = {**run_facts(tx, instance), **task_facts(row)}
+        facts = {**instance_event_fields(tx, instance), **task_event_fields(row)}
         tx.emit(TaskCancelled(**facts, reason=reason, handed_on=task_id in instance.handed_on))
 
 
-def _close_children(tx: Transaction, instance: Run, effects: list[WaitClosed]) -> None:
+def _close_children(tx: Transaction, instance: LockedInstance, effects: list[WaitClosed]) -> None:
     close_jobs(tx, instance.id, [effect.wait_id for effect in effects], JobState.CANCELLED)
     cancelled_waits = [effect.wait_id for effect in effects if effect.reason is CloseReason.CANCELLED]
     if not cancelled_waits:

@@ -9,27 +9,27 @@ from sqlalchemy import select
 
 from engine.bpmn.model import Element, EventKind
 from engine.execution.transaction import Transaction
-from engine.execution.working_days import lent_functions
+from engine.execution.working_days import working_day_functions
 from engine.interpreter.contract import StepContext
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.scopes import Scope
 from engine.store import SubscriptionRow
 
-_S: Final = SubscriptionRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
 _STARTS: Final = (
-    select(_S.definition_id, _S.element_id)
-    .where(_S.kind == str(EventKind.CONDITIONAL), _S.instance_id.is_(None))
-    .order_by(_S.id)
+    select(_SUBSCRIPTION.definition_id, _SUBSCRIPTION.element_id)
+    .where(_SUBSCRIPTION.kind == str(EventKind.CONDITIONAL), _SUBSCRIPTION.instance_id.is_(None))
+    .order_by(_SUBSCRIPTION.id)
 )
 
 
-def starts_that_hold(tx: Transaction, variables: Mapping[str, object]) -> list[tuple[int, Element]]:
+def find_triggered_starts(tx: Transaction, variables: Mapping[str, object]) -> list[tuple[int, Element]]:
     """Return the definition ID and start event for each condition that is true, in the newest process versions.
 
     Raises:
         StepFailed: A condition cannot be evaluated.
     """
-    functions = lent_functions(tx.ports, lambda: tx.session)
+    functions = working_day_functions(tx.ports, lambda: tx.session)
     context = StepContext(tx.now, lambda _type: False, lambda *_call: None, zone=tx.config.zone, functions=functions)
     starts = []
     for row in tx.connection.execute(_STARTS).all():

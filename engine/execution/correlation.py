@@ -21,102 +21,129 @@ from engine import codec
 from engine.events import MessagePublished
 from engine.execution.jobs import insert_immediate
 from engine.execution.rows import AnyRow, Columns
-from engine.execution.tenants import PROTECTED_VERSIONS, protected, receiving_tenant
+from engine.execution.tenants import PROTECTED_VERSIONS, protected_process_ids, receiving_tenant
 from engine.execution.transaction import Transaction
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow, MessageRow, SubscriptionRow
 from engine.store.message import BUFFERED
 
-_M: Final = MessageRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_I: Final = InstanceRow.__table__.c
+_MESSAGE: Final = MessageRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
 
-_ANY_TENANT: Final = bindparam("tenant", type_=_M.tenant.type) == ""
-_IN_TENANT: Final = or_(_ANY_TENANT, receiving_tenant(_S.instance_id) == bindparam("tenant"))
-_ONE_KEY: Final = text("SELECT pg_advisory_xact_lock_shared(:name), pg_advisory_xact_lock(:key)")
-_ANY_KEY: Final = text("SELECT pg_advisory_xact_lock(:name)")
-_PUBLISH: Final = insert(MessageRow).returning(_M.id)
-_SAME: Final = select(MessageRow.__table__).where(
-    _M.name == bindparam("name"),
-    _M.correlation_key == bindparam("key"),
-    _M.message_id == bindparam("message_id"),
-    _M.tenant == bindparam("tenant"),
+_ANY_TENANT: Final = bindparam("tenant", type_=_MESSAGE.tenant.type) == ""
+_IN_TENANT: Final = or_(_ANY_TENANT, receiving_tenant(_SUBSCRIPTION.instance_id) == bindparam("tenant"))
+_LOCK_KEY: Final = text("SELECT pg_advisory_xact_lock_shared(:name), pg_advisory_xact_lock(:key)")
+_LOCK_NAME: Final = text("SELECT pg_advisory_xact_lock(:name)")
+_PUBLISH: Final = insert(MessageRow).returning(_MESSAGE.id)
+_DUPLICATE_MESSAGE: Final = select(MessageRow.__table__).where(
+    _MESSAGE.name == bindparam("name"),
+    _MESSAGE.correlation_key == bindparam("key"),
+    _MESSAGE.message_id == bindparam("message_id"),
+    _MESSAGE.tenant == bindparam("tenant"),
 )
-_ONE: Final = select(MessageRow.__table__).where(_M.id == bindparam("message"))
-_RELEASE_ID: Final = update(MessageRow).where(_M.id == bindparam("message")).values(message_id=None, state="expired")
-_BUFFER_OF_NAME: Final = (
+_MESSAGE_BY_ID: Final = select(MessageRow.__table__).where(_MESSAGE.id == bindparam("message"))
+_RELEASE_ID: Final = (
+    update(MessageRow).where(_MESSAGE.id == bindparam("message")).values(message_id=None, state="expired")
+)
+_BUFFERED_BY_NAME: Final = (
     select(MessageRow.__table__)
-    .where(BUFFERED, _M.name == bindparam("name"), _M.expires_at > bindparam("now"))
-    .where(or_(_M.tenant == "", _M.tenant == receiving_tenant(bindparam("run"))))
-    .order_by(_M.id)
+    .where(BUFFERED, _MESSAGE.name == bindparam("name"), _MESSAGE.expires_at > bindparam("now"))
+    .where(or_(_MESSAGE.tenant == "", _MESSAGE.tenant == receiving_tenant(bindparam("run"))))
+    .order_by(_MESSAGE.id)
     .limit(1)
 )
-_BUFFER: Final = _BUFFER_OF_NAME.where(_M.correlation_key == bindparam("key"))
-_KEY_OF_RUN: Final = func.coalesce(func.nullif(_I.business_key, ""), func.nullif(_I.message_key, ""))
-_BUFFER_OF_RUN: Final = _BUFFER_OF_NAME.where(
-    _M.correlation_key.in_(
-        ["", func.coalesce(select(_KEY_OF_RUN).where(_I.id == bindparam("run")).scalar_subquery(), _M.correlation_key)]
+_BUFFERED_BY_KEY: Final = _BUFFERED_BY_NAME.where(_MESSAGE.correlation_key == bindparam("key"))
+_INSTANCE_KEY: Final = func.coalesce(func.nullif(_INSTANCE.business_key, ""), func.nullif(_INSTANCE.message_key, ""))
+_BUFFERED_FOR_INSTANCE: Final = _BUFFERED_BY_NAME.where(
+    _MESSAGE.correlation_key.in_(
+        [
+            "",
+            func.coalesce(
+                select(_INSTANCE_KEY).where(_INSTANCE.id == bindparam("run")).scalar_subquery(),
+                _MESSAGE.correlation_key,
+            ),
+        ]
     )
 )
 _WAITING_FOR_NAME: Final = (
     select(SubscriptionRow.__table__)
-    .where(_S.kind == "message", _S.name == bindparam("name"))
-    .where(_S.message_id.is_(None), _S.instance_id.is_not(None), _IN_TENANT)
-    .order_by(_S.id)
+    .where(_SUBSCRIPTION.kind == "message", _SUBSCRIPTION.name == bindparam("name"))
+    .where(_SUBSCRIPTION.message_id.is_(None), _SUBSCRIPTION.instance_id.is_not(None), _IN_TENANT)
+    .order_by(_SUBSCRIPTION.id)
     .limit(1)
 )
-_WAITING: Final = _WAITING_FOR_NAME.where(_S.correlation_key == bindparam("key"))
+_WAITING: Final = _WAITING_FOR_NAME.where(_SUBSCRIPTION.correlation_key == bindparam("key"))
 _WAITING_FOR_ANY: Final = (  # Also matches waits by name alone, if their instance has this key or no key.
-    _WAITING_FOR_NAME.join(InstanceRow.__table__, _I.id == _S.instance_id)
+    _WAITING_FOR_NAME.join(InstanceRow.__table__, _INSTANCE.id == _SUBSCRIPTION.instance_id)
     .where(
         or_(
-            _S.correlation_key.is_(None),
-            and_(_S.correlation_key == "", or_(_KEY_OF_RUN.is_(None), bindparam("key") == _KEY_OF_RUN)),
+            _SUBSCRIPTION.correlation_key.is_(None),
+            and_(_SUBSCRIPTION.correlation_key == "", or_(_INSTANCE_KEY.is_(None), bindparam("key") == _INSTANCE_KEY)),
         )
     )
     .order_by(None)
-    .order_by(_S.correlation_key.is_(None), _KEY_OF_RUN.is_(None), _S.id)
+    .order_by(_SUBSCRIPTION.correlation_key.is_(None), _INSTANCE_KEY.is_(None), _SUBSCRIPTION.id)
 )
 _STARTS: Final = (
     select(SubscriptionRow.__table__)
-    .where(_S.kind == bindparam("kind"), _S.name == bindparam("name"), _S.instance_id.is_(None))
-    .where(or_(_ANY_TENANT, _S.definition_id.not_in(PROTECTED_VERSIONS)))
-    .order_by(_S.id)
+    .where(
+        _SUBSCRIPTION.kind == bindparam("kind"),
+        _SUBSCRIPTION.name == bindparam("name"),
+        _SUBSCRIPTION.instance_id.is_(None),
+    )
+    .where(or_(_ANY_TENANT, _SUBSCRIPTION.definition_id.not_in(PROTECTED_VERSIONS)))
+    .order_by(_SUBSCRIPTION.id)
 )
 _RUNNING: Final = (
-    select(_I.id)
-    .where(_I.message_key == bindparam("key"), _I.message_name == bindparam("name"))
-    .where(_I.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED]), _I.id != bindparam("besides"))
-    .where(or_(_ANY_TENANT, _I.tenant == bindparam("tenant")))
+    select(_INSTANCE.id)
+    .where(_INSTANCE.message_key == bindparam("key"), _INSTANCE.message_name == bindparam("name"))
+    .where(_INSTANCE.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED]), _INSTANCE.id != bindparam("besides"))
+    .where(or_(_ANY_TENANT, _INSTANCE.tenant == bindparam("tenant")))
     .limit(1)
 )
-_TAKE: Final = update(SubscriptionRow).where(_S.id == bindparam("key_id")).values(message_id=bindparam("message"))
-_FREE: Final = (
+_RESERVE_SUBSCRIPTION: Final = (
+    update(SubscriptionRow).where(_SUBSCRIPTION.id == bindparam("key_id")).values(message_id=bindparam("message"))
+)
+_RELEASE_SUBSCRIPTION: Final = (
     update(SubscriptionRow)
-    .where(_S.id == bindparam("key_id"), _S.message_id == bindparam("message"))
+    .where(_SUBSCRIPTION.id == bindparam("key_id"), _SUBSCRIPTION.message_id == bindparam("message"))
     .values(message_id=None)
 )
-_MOVE: Final = (
+_SET_MESSAGE_STATE: Final = (
     update(MessageRow)
-    .where(_M.id == bindparam("message"))
+    .where(_MESSAGE.id == bindparam("message"))
     .values(state=bindparam("becomes"), instance_id=bindparam("receiver"))
 )
-_SUBSCRIBE: Final = insert(SubscriptionRow).returning(_S.id)
-_OF_WAITS: Final = select(SubscriptionRow.__table__).where(
-    _S.instance_id == bindparam("run"), _S.wait_id.in_(bindparam("waits", expanding=True))
+_SUBSCRIBE: Final = insert(SubscriptionRow).returning(_SUBSCRIPTION.id)
+_SUBSCRIPTIONS_OF_WAITS: Final = select(SubscriptionRow.__table__).where(
+    _SUBSCRIPTION.instance_id == bindparam("run"), _SUBSCRIPTION.wait_id.in_(bindparam("waits", expanding=True))
 )
 _UNSUBSCRIBE: Final = (
     delete(SubscriptionRow)
-    .where(_S.instance_id == bindparam("run"), _S.wait_id.in_(bindparam("waits", expanding=True)))
-    .returning(_S.message_id)
+    .where(_SUBSCRIPTION.instance_id == bindparam("run"), _SUBSCRIPTION.wait_id.in_(bindparam("waits", expanding=True)))
+    .returning(_SUBSCRIPTION.message_id)
 )
-_EXPECTS: Final = select(_S.id).where(
-    _S.instance_id == bindparam("run"), _S.wait_id == bindparam("wait"), _S.message_id == bindparam("message")
+_RESERVED_SUBSCRIPTION: Final = select(_SUBSCRIPTION.id).where(
+    _SUBSCRIPTION.instance_id == bindparam("run"),
+    _SUBSCRIPTION.wait_id == bindparam("wait"),
+    _SUBSCRIPTION.message_id == bindparam("message"),
 )
 _LISTENERS: Final = (
-    select(_S.instance_id, _S.wait_id, _S.part, _S.element_id, _S.definition_id)
-    .where(_S.kind == "signal", _S.name == bindparam("name"), _S.instance_id.is_not(None), _IN_TENANT)
-    .order_by(_S.instance_id, _S.id)
+    select(
+        _SUBSCRIPTION.instance_id,
+        _SUBSCRIPTION.wait_id,
+        _SUBSCRIPTION.part,
+        _SUBSCRIPTION.element_id,
+        _SUBSCRIPTION.definition_id,
+    )
+    .where(
+        _SUBSCRIPTION.kind == "signal",
+        _SUBSCRIPTION.name == bindparam("name"),
+        _SUBSCRIPTION.instance_id.is_not(None),
+        _IN_TENANT,
+    )
+    .order_by(_SUBSCRIPTION.instance_id, _SUBSCRIPTION.id)
 )
 
 
@@ -133,9 +160,9 @@ def lock_correlation(tx: Transaction, pairs: Iterable[tuple[str, str | None]]) -
             key_locks.add((_advisory_key(f"{len(name)}/{name}"), _advisory_key(f"{len(name)}:{name}{key}")))
     # Exclusive locks come first, because two holders of a shared lock cannot both upgrade it.
     for name_lock in sorted(name_locks):
-        tx.connection.execute(_ANY_KEY, {"name": name_lock})
+        tx.connection.execute(_LOCK_NAME, {"name": name_lock})
     for name_lock, key_lock in sorted(key_locks):
-        tx.connection.execute(_ONE_KEY, {"name": name_lock, "key": key_lock})
+        tx.connection.execute(_LOCK_KEY, {"name": name_lock, "key": key_lock})
 
 
 def publish(
@@ -156,7 +183,7 @@ def publish(
     lock_correlation(tx, [(name, key)])
     if message_id is not None:
         parameters = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
-        duplicate = tx.connection.execute(_SAME, parameters).first()
+        duplicate = tx.connection.execute(_DUPLICATE_MESSAGE, parameters).first()
         if duplicate is not None:
             if duplicate.state == "delivered" or (duplicate.state == "buffered" and duplicate.expires_at > tx.now):
                 return duplicate
@@ -176,9 +203,9 @@ def publish(
             "tenant": tenant,
         },
     ).scalar_one()
-    receiver = _match(tx, row_id, name, key, tenant)
+    receiver = _route_message(tx, row_id, name, key, tenant)
     if receiver is None and lifetime <= dt.timedelta(0):
-        _move(tx, row_id, "expired", None)
+        _set_message_state(tx, row_id, "expired", None)
     tx.emit(
         MessagePublished(
             at=tx.now,
@@ -190,7 +217,7 @@ def publish(
             receiver=receiver or None,
         )
     )
-    return tx.connection.execute(_ONE, {"message": row_id}).one()
+    return tx.connection.execute(_MESSAGE_BY_ID, {"message": row_id}).one()
 
 
 def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
@@ -200,18 +227,24 @@ def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
             _SUBSCRIBE, {"message_id": None, "created_at": tx.now, **row}
         ).scalar_one()
         if row["kind"] == "message":
-            hand_over_buffered(tx, row["name"], row["correlation_key"], subscription_id, row)
+            deliver_buffered(tx, row["name"], row["correlation_key"], subscription_id, row)
 
 
-def hand_over_buffered(tx: Transaction, name: str, key: str | None, subscription: int, wait: Columns) -> None:
+def deliver_buffered(tx: Transaction, name: str, key: str | None, subscription: int, wait: Columns) -> None:
     """Deliver the oldest matching buffered message to a subscription that has no pending message."""
-    parameters = {"name": name, "now": tx.now, "key": key, "run": wait["instance_id"], "protected": protected(tx)}
+    parameters = {
+        "name": name,
+        "now": tx.now,
+        "key": key,
+        "run": wait["instance_id"],
+        "protected": protected_process_ids(tx),
+    }
     if key is None:
-        query = _BUFFER_OF_NAME
+        query = _BUFFERED_BY_NAME
     elif key:
-        query = _BUFFER
+        query = _BUFFERED_BY_KEY
     else:
-        query = _BUFFER_OF_RUN
+        query = _BUFFERED_FOR_INSTANCE
     message = tx.connection.execute(query, parameters).first()
     if message is not None:
         _deliver(tx, message.id, subscription, wait)
@@ -226,27 +259,29 @@ def unsubscribe(tx: Transaction, instance_id: int, wait_ids: list[str]) -> None:
 
 def return_message(tx: Transaction, message: int) -> None:
     """Return a message to the buffer because its receiver is gone, and look for another receiver."""
-    row = tx.connection.execute(_ONE, {"message": message}).one()
-    _move(tx, message, "buffered", None)
+    row = tx.connection.execute(_MESSAGE_BY_ID, {"message": message}).one()
+    _set_message_state(tx, message, "buffered", None)
     lock_correlation(tx, [(row.name, row.correlation_key)])
-    _match(tx, message, row.name, row.correlation_key, row.tenant)
+    _route_message(tx, message, row.name, row.correlation_key, row.tenant)
 
 
 def release_subscription(tx: Transaction, instance_id: int, wait_id: str, message: int) -> None:
     """Free the subscription of a non-interrupting wait after a delivery, so that it can receive the next message."""
-    for row in tx.connection.execute(_OF_WAITS, {"run": instance_id, "waits": [wait_id]}).mappings().all():
+    for row in (
+        tx.connection.execute(_SUBSCRIPTIONS_OF_WAITS, {"run": instance_id, "waits": [wait_id]}).mappings().all()
+    ):
         lock_correlation(tx, [(row["name"], row["correlation_key"])])
-        tx.connection.execute(_FREE, {"key_id": row["id"], "message": message})
-        hand_over_buffered(tx, row["name"], row["correlation_key"], row["id"], row)
+        tx.connection.execute(_RELEASE_SUBSCRIPTION, {"key_id": row["id"], "message": message})
+        deliver_buffered(tx, row["name"], row["correlation_key"], row["id"], row)
 
 
 def start_next_by_message(tx: Transaction, name: str, key: str, *, besides: int) -> None:
     """Route the next buffered message with this name and key, after the instance that the last one started ends."""
     lock_correlation(tx, [(name, key)])
-    parameters = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected(tx)}
-    message = tx.connection.execute(_BUFFER, parameters).first()
+    parameters = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected_process_ids(tx)}
+    message = tx.connection.execute(_BUFFERED_BY_KEY, parameters).first()
     if message is not None:
-        _match(tx, message.id, name, key, message.tenant, besides=besides)
+        _route_message(tx, message.id, name, key, message.tenant, besides=besides)
 
 
 def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, tenant: str = "") -> bool:
@@ -264,7 +299,7 @@ def broadcast(
         The number of receivers.
     """
     payload = {"signal": name, "variables": dict(variables), **({"tenant": tenant} if tenant else {})}
-    parameters = {"name": name, "tenant": tenant, "protected": protected(tx)}
+    parameters = {"name": name, "tenant": tenant, "protected": protected_process_ids(tx)}
     waits: dict[int, list[AnyRow]] = {}
     for row in tx.connection.execute(_LISTENERS, parameters):
         if row.instance_id != besides:
@@ -285,12 +320,12 @@ def broadcast(
     return len(waits) + len(starts)
 
 
-def _match(tx: Transaction, message: int, name: str, key: str, tenant: str, *, besides: int = 0) -> str | None:
+def _route_message(tx: Transaction, message: int, name: str, key: str, tenant: str, *, besides: int = 0) -> str | None:
     """Find a receiver for a buffered message and schedule the delivery.
 
     The result is the receiving instance's ID, "" if a new instance will be started, or None if there is no receiver.
     """
-    parameters = {"name": name, "key": key, "tenant": tenant, "protected": protected(tx)}
+    parameters = {"name": name, "key": key, "tenant": tenant, "protected": protected_process_ids(tx)}
     for query in (_WAITING, _WAITING_FOR_ANY):
         while (wait := tx.connection.execute(query, parameters).mappings().first()) is not None:
             if _deliver(tx, message, wait["id"], wait):
@@ -298,7 +333,7 @@ def _match(tx: Transaction, message: int, name: str, key: str, tenant: str, *, b
     start = tx.connection.execute(_STARTS, {"kind": "message", **parameters}).first()
     if start is None or is_running_for(tx, name, key, besides=besides, tenant=tenant):
         return None
-    _move(tx, message, "delivered", None)
+    _set_message_state(tx, message, "delivered", None)
     insert_immediate(
         tx,
         JobKind.MESSAGE,
@@ -314,9 +349,9 @@ def _deliver(tx: Transaction, message: int, subscription: int, wait: Columns) ->
 
     The delivery job checks whether the receiver is suspended, because the receiver is not locked until then.
     """
-    if tx.connection.execute(_TAKE, {"key_id": subscription, "message": message}).rowcount != 1:
+    if tx.connection.execute(_RESERVE_SUBSCRIPTION, {"key_id": subscription, "message": message}).rowcount != 1:
         return False
-    _move(tx, message, "delivered", wait["instance_id"])
+    _set_message_state(tx, message, "delivered", wait["instance_id"])
     insert_immediate(
         tx,
         JobKind.MESSAGE,
@@ -330,30 +365,31 @@ def _deliver(tx: Transaction, message: int, subscription: int, wait: Columns) ->
     return True
 
 
-def expects(tx: Transaction, instance_id: int, wait_id: str, message: int) -> bool:
+def expects_message(tx: Transaction, instance_id: int, wait_id: str, message: int) -> bool:
     """Return whether the wait that a message was routed to still exists."""
     return (
-        tx.connection.execute(_EXPECTS, {"run": instance_id, "wait": wait_id, "message": message}).first() is not None
+        tx.connection.execute(_RESERVED_SUBSCRIPTION, {"run": instance_id, "wait": wait_id, "message": message}).first()
+        is not None
     )
 
 
 def read_message(tx: Transaction, message: int) -> AnyRow:
     """Read a message that is being delivered."""
-    return tx.connection.execute(_ONE, {"message": message}).one()
+    return tx.connection.execute(_MESSAGE_BY_ID, {"message": message}).one()
 
 
 def set_receiver(tx: Transaction, message: int, instance_id: int) -> None:
     """Record which instance received a message."""
-    _move(tx, message, "delivered", instance_id)
+    _set_message_state(tx, message, "delivered", instance_id)
 
 
-def put_back(tx: Transaction, message: int) -> None:
+def return_to_buffer(tx: Transaction, message: int) -> None:
     """Keep a message in the buffer until it can start an instance."""
-    _move(tx, message, "buffered", None)
+    _set_message_state(tx, message, "buffered", None)
 
 
-def _move(tx: Transaction, message: int, state: str, receiver: int | None) -> None:
-    tx.connection.execute(_MOVE, {"message": message, "becomes": state, "receiver": receiver})
+def _set_message_state(tx: Transaction, message: int, state: str, receiver: int | None) -> None:
+    tx.connection.execute(_SET_MESSAGE_STATE, {"message": message, "becomes": state, "receiver": receiver})
 
 
 def _advisory_key(lock_name: str) -> int:

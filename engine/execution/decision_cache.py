@@ -15,8 +15,10 @@ from engine.store import ResourceRow
 if TYPE_CHECKING:
     from sqlalchemy import Connection
 
-_R: Final = ResourceRow.__table__.c
-_CONTENT: Final = select(_R.sha256, _R.content).where(_R.sha256.in_(bindparam("hashes", expanding=True)))
+_RESOURCE: Final = ResourceRow.__table__.c
+_CONTENT: Final = select(_RESOURCE.sha256, _RESOURCE.content).where(
+    _RESOURCE.sha256.in_(bindparam("hashes", expanding=True))
+)
 
 Hashes = Mapping[str, str]
 """The SHA-256 hash of each file's content, by file name."""
@@ -27,16 +29,16 @@ class DecisionCache:
 
     def __init__(self, size: int, limits: Limits) -> None:
         self._limits = limits
-        self._known: Cache[tuple[tuple[str, str], ...], DecisionFiles] = Cache(size)
+        self._cache: Cache[tuple[tuple[str, str], ...], DecisionFiles] = Cache(size)
 
     def get(self, connection: Connection, hashes: Hashes) -> DecisionFiles:
         """Return the parsed files, and load them from the database if they are not cached."""
         key = tuple(sorted(hashes.items()))
-        if (cached := self._known.get(key)) is not None:
+        if (cached := self._cache.get(key)) is not None:
             return cached
         contents = {
             row.sha256: bytes(row.content) for row in connection.execute(_CONTENT, {"hashes": [*hashes.values()]})
         }
         files = read_decisions({name: contents[sha] for name, sha in key}, self._limits)
-        self._known.put(key, files)
+        self._cache.put(key, files)
         return files

@@ -12,14 +12,14 @@ ENTRIES: Final = "collectEntries"
 ENTRY: Final = "singleEntry"
 VARIABLES: Final = "variables"
 
-_LISTS: Final = ("COLLECT", "RULE ORDER", "OUTPUT ORDER")
+_MULTI_HIT_POLICIES: Final = ("COLLECT", "RULE ORDER", "OUTPUT ORDER")
 
 
 class TooManyRows(ValueError):
     """Expected one rule to match, or one output in each row, but there are more."""
 
 
-def in_rows(outcome: Outcome, name: str, shape: str) -> object:
+def reshape_result(outcome: Outcome, name: str, shape: str) -> object:
     """Return a decision's value in the requested shape.
 
     Args:
@@ -30,7 +30,7 @@ def in_rows(outcome: Outcome, name: str, shape: str) -> object:
     Raises:
         TooManyRows: The result has more rows or entries than the shape.
     """
-    rows = _rows(outcome, name)
+    rows = _result_rows(outcome, name)
     if shape == ROWS:
         return rows
     if shape == VARIABLES and isinstance(outcome.value, list):
@@ -47,7 +47,7 @@ def in_rows(outcome: Outcome, name: str, shape: str) -> object:
     return entries[0] if entries else None
 
 
-def _rows(outcome: Outcome, name: str) -> list[dict[str, object]]:
+def _result_rows(outcome: Outcome, name: str) -> list[dict[str, object]]:
     value = outcome.value
     table = outcome.tables[-1] if outcome.tables and outcome.tables[-1].result == value else None
     if table is None:
@@ -55,5 +55,5 @@ def _rows(outcome: Outcome, name: str) -> list[dict[str, object]]:
     if not table.matched and value in (None, []):
         return []
     names = list(table.matched[0].outputs) if table.matched else [name]
-    results = value if isinstance(value, list) and str(table.hit_policy) in _LISTS else [value]
+    results = value if isinstance(value, list) and str(table.hit_policy) in _MULTI_HIT_POLICIES else [value]
     return [row if len(names) > 1 and isinstance(row, dict) else {names[0]: row} for row in results]

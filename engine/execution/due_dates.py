@@ -23,8 +23,10 @@ def due_moments(tx: Transaction, wait: Wait, variables: Mapping[str, object], no
     """
     if wait.resumed is not None and wait.resumed.moments is not None:
         return wait.resumed.moments
-    now = _begun(wait, now)
-    return _moment(tx, wait, wait.due_date, variables, now), _moment(tx, wait, wait.follow_up_date, variables, now)
+    now = _period_start(wait, now)
+    return _resolve_date(tx, wait, wait.due_date, variables, now), _resolve_date(
+        tx, wait, wait.follow_up_date, variables, now
+    )
 
 
 def spelled_due_date(tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime) -> object:
@@ -32,15 +34,15 @@ def spelled_due_date(tx: Transaction, wait: Wait, variables: Mapping[str, object
     calendar = tx.ports.calendar
     if not isinstance(calendar, SpelledDueDates):
         return wait.due_date
-    return calendar.spell(tx.session, wait.due_date, now=_begun(wait, now), variables=variables)
+    return calendar.spell(tx.session, wait.due_date, now=_period_start(wait, now), variables=variables)
 
 
-def _begun(wait: Wait, now: dt.datetime) -> dt.datetime:
+def _period_start(wait: Wait, now: dt.datetime) -> dt.datetime:
     """Return the start of a task's due period, which is `now` unless the task resumes an earlier one."""
     return now if wait.resumed is None else wait.resumed.since
 
 
-def _moment(
+def _resolve_date(
     tx: Transaction, wait: Wait, value: object, variables: Mapping[str, object], now: dt.datetime
 ) -> dt.datetime | None:
     if value is None or value == "":

@@ -10,30 +10,32 @@ from typing import Final
 from engine import codec, events
 from engine.errors import InvalidVariables
 from engine.execution import correlation, element_instances
-from engine.execution.close_waits import close_run, close_waits
+from engine.execution.close_waits import close_instance, close_waits
 from engine.execution.due_dates import due_moments, spelled_due_date
-from engine.execution.event_fields import run_facts
+from engine.execution.event_fields import instance_event_fields
 from engine.execution.incidents import open_incident, resolve_settled
 from engine.execution.jobs import insert_immediate
 from engine.execution.open_waits import correlation_pair, open_waits
 from engine.execution.tenants import check_candidates
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter import contract
 from engine.states import InstanceState, JobKind
 
 VisibleVariables = Callable[[str, str], Mapping[str, object]]
-_PATH: Final = frozenset({contract.ElementEntered, contract.ElementLeft, contract.FlowTaken, contract.VariableChanged})
+_PATH_EFFECTS: Final = frozenset(
+    {contract.ElementEntered, contract.ElementLeft, contract.FlowTaken, contract.VariableChanged}
+)
 
 
-class Sync:
+class EffectWriter:
     """Stores the effects of one step. Call `prepare`, which can still reject the step, and then `write`."""
 
-    def __init__(self, tx: Transaction, run: Run, effects: Sequence[contract.Effect]) -> None:
+    def __init__(self, tx: Transaction, instance: LockedInstance, effects: Sequence[contract.Effect]) -> None:
         self._tx = tx
-        self._run = run
+        self._instance = instance
         self._effects = effects
         # Filtered once, because a step can have very many path effects but has few others.
-        self._acts = [effect for effect in effects if type(effect) not in _PATH]
+        self._actions = [effect for effect in effects if type(effect) not in _PATH_EFFECTS]
         self._opened: dict[str, contract.Wait] = {}
         self._closed: dict[str, contract.WaitClosed] = {}
         self._ended: contract.InstanceEnded | None = None
@@ -46,39 +48,39 @@ class Sync:
         Raises:
             StepFailed: A task's due date or candidates are refused, or a final variable cannot be stored exactly.
         """
-        for effect in self._acts:
+        for effect in self._actions:
             if isinstance(effect, contract.WaitOpened):
                 self._opened[effect.wait.id] = effect.wait
             elif isinstance(effect, contract.WaitClosed):
                 if self._opened.pop(effect.wait_id, None) is None:
                     self._closed[effect.wait_id] = effect
             elif isinstance(effect, contract.InstanceEnded):
-                self._result = self._as_text(effect.variables)
+                self._result = self._serialize_variables(effect.variables)
                 self._ended = effect
         for wait in list(self._opened.values()):
             if wait.kind is not contract.WaitKind.USER_TASK:
                 continue
-            check_candidates(self._run, wait)
+            check_candidates(self._instance, wait)
             if wait.resumed is not None and wait.resumed.moments is not None:
-                self._run.handed_on.add(wait.resumed.task)
+                self._instance.handed_on.add(wait.resumed.task)
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
                 variables = visible(wait.id, wait.part)
                 dated_wait = replace(wait, due_date=spelled_due_date(self._tx, wait, variables, self._tx.now))
                 self._due[wait.id] = due_moments(self._tx, dated_wait, variables, self._tx.now)
                 self._opened[wait.id] = dated_wait
 
-    def _as_text(self, variables: Mapping[str, object]) -> str:
+    def _serialize_variables(self, variables: Mapping[str, object]) -> str:
         try:
             return codec.dumps(variables).decode()
         except InvalidVariables as error:
-            raise contract.StepFailed(self._run.deployed.process.id, "invalid_variables", str(error)) from error
+            raise contract.StepFailed(self._instance.deployed.process.id, "invalid_variables", str(error)) from error
 
     @property
     def ended(self) -> bool:
         """Whether this step ends the instance."""
         return self._ended is not None
 
-    def write(self, *, submitted: Mapping[str, object], handled: frozenset[str], was_all: bool = False) -> None:
+    def write(self, *, submitted: Mapping[str, object], handled: frozenset[str], had_one_token: bool = False) -> None:
         """Write the rows and audit entries of all effects, and emit their events.
 
         Args:
@@ -87,27 +89,27 @@ class Sync:
             had_one_token: Whether the token that the command acted on was the instance's only token.
         """
         tx = self._tx
-        instance = self._run
-        thrown = [effect for effect in self._acts if isinstance(effect, contract.MessageThrown)]
+        instance = self._instance
+        thrown = [effect for effect in self._actions if isinstance(effect, contract.MessageThrown)]
         pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
         pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
         if pairs:
             correlation.lock_correlation(tx, pairs)  # Lock before writing any row, to keep one lock order.
-        self._record(submitted)
+        self._record_history(submitted)
         element_instances.record(instance, self._effects)
         close_waits(tx, instance, self._closed.values(), handled=handled)
         if self._opened:
             open_waits(tx, instance, self._opened.values(), self._due)
         self._throw(thrown)
         if self._ended is not None:
-            self._end(self._ended, waits_for_nothing=was_all and self._closed.keys() == handled)
+            self._end(self._ended, waits_for_nothing=had_one_token and self._closed.keys() == handled)
         else:
             resolve_settled(tx, instance)
         if instance.parent_id is not None:
-            self._tell_parent()
+            self._notify_parent()
 
-    def _record(self, submitted: Mapping[str, object]) -> None:
-        instance = self._run
+    def _record_history(self, submitted: Mapping[str, object]) -> None:
+        instance = self._instance
         emits_path_events = bool(self._tx.ports.listeners) and self._tx.config.path_events
         changed: list[list[object]] = []
         flows: list[str] = []
@@ -116,7 +118,7 @@ class Sync:
                 instance.record_entry(effect.element_id, flows)
                 flows = []
                 if emits_path_events:
-                    facts = run_facts(self._tx, instance)
+                    facts = instance_event_fields(self._tx, instance)
                     self._tx.emit(events.ElementEntered(**facts, element_id=effect.element_id))
             elif isinstance(effect, contract.FlowTaken):
                 flows.append(effect.flow_id)
@@ -127,12 +129,12 @@ class Sync:
                 if effect.cancelled:
                     instance.record("element_cancelled", effect.element_id)
             else:
-                self._record_rare(effect)
+                self._record_other_effect(effect)
         if changed:
             instance.record("variables_changed", None, {"changes": changed})
 
-    def _record_rare(self, effect: contract.Effect) -> None:
-        instance = self._run
+    def _record_other_effect(self, effect: contract.Effect) -> None:
+        instance = self._instance
         if isinstance(effect, contract.MessageThrown):
             instance.record("message_thrown", effect.element_id, {"name": effect.name, "key": effect.correlation_key})
         elif isinstance(effect, contract.SignalThrown):
@@ -153,35 +155,39 @@ class Sync:
                 message.correlation_key,
                 message.variables,
                 time_to_live=message.time_to_live,
-                tenant=self._run.isolated_in,
+                tenant=self._instance.isolated_in,
             )
-        for effect in self._acts:
+        for effect in self._actions:
             if isinstance(effect, contract.SignalThrown):
                 correlation.broadcast(
-                    self._tx, effect.name, effect.variables, besides=self._run.id, tenant=self._run.isolated_in
+                    self._tx,
+                    effect.name,
+                    effect.variables,
+                    besides=self._instance.id,
+                    tenant=self._instance.isolated_in,
                 )
             elif isinstance(effect, contract.ErrorUncaught):
-                self._mark(effect)
+                self._report_uncaught_error(effect)
 
-    def _mark(self, error: contract.ErrorUncaught) -> None:
+    def _report_uncaught_error(self, error: contract.ErrorUncaught) -> None:
         """Open an incident for administrators, because the instance continues or ends without the failed token."""
-        self._run.end_reason = f"error:{error.code}"
+        self._instance.end_reason = f"error:{error.code}"
         message = f"Expected an event that catches the error {error.code!r}, but there is none. {error.message}"
         open_incident(
             self._tx,
-            self._run,
+            self._instance,
             job_id=None,
             element_id=error.element_id,
             code="error_uncaught",
             message=message.strip(),
         )
 
-    def _tell_parent(self) -> None:
+    def _notify_parent(self) -> None:
         """Report escalations and the instance's end to its parent in one job. Out of order, one would be lost."""
-        instance = self._run
+        instance = self._instance
         reports: list[dict[str, object]] = [
             {"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables}
-            for effect in self._acts
+            for effect in self._actions
             if isinstance(effect, contract.EscalationUncaught)
         ]
         if (ended := self._ended) is not None:
@@ -205,10 +211,10 @@ class Sync:
         )
 
     def _end(self, ended: contract.InstanceEnded, *, waits_for_nothing: bool) -> None:
-        instance = self._run
+        instance = self._instance
         failed = ended.kind is contract.EndKind.ERROR
         reason = f"error:{ended.error_code}" if failed else instance.end_reason
         if reason is None and ended.kind is contract.EndKind.TERMINATED:
             reason = "terminated"
         instance.variables = self._result
-        close_run(self._tx, instance, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)
+        close_instance(self._tx, instance, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)

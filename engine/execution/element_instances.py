@@ -8,18 +8,18 @@ from typing import Final
 from sqlalchemy import bindparam, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine.execution.transaction import Run
+from engine.execution.transaction import LockedInstance
 from engine.interpreter.contract import Effect, ElementEntered, ElementLeft
 from engine.store import ElementInstanceRow
 from engine.store.element_ids import element_instance_id
 from engine.store.prepared import Prepared
 
-_E: Final = ElementInstanceRow.__table__.c
-_IS_ACTIVE: Final = _E.state == "active"
-_ACTIVE_TOKENS: Final = select(_E.token).where(_E.instance_id == bindparam("run"), _IS_ACTIVE)
+_VISIT: Final = ElementInstanceRow.__table__.c
+_IS_ACTIVE: Final = _VISIT.state == "active"
+_ACTIVE_TOKENS: Final = select(_VISIT.token).where(_VISIT.instance_id == bindparam("run"), _IS_ACTIVE)
 _END: Final = update(ElementInstanceRow).where(_IS_ACTIVE).values(state=bindparam("outcome"), ended_at=bindparam("at"))
-_END_ONE: Final = Prepared(_END.where(_E.instance_id == bindparam("run"), _E.token == bindparam("key")))
-_END_ALL: Final = Prepared(_END.where(_E.instance_id == bindparam("run")))
+_END_ONE: Final = Prepared(_END.where(_VISIT.instance_id == bindparam("run"), _VISIT.token == bindparam("key")))
+_END_ALL: Final = Prepared(_END.where(_VISIT.instance_id == bindparam("run")))
 
 
 def _upserts(*columns: str) -> dict[str, Prepared]:
@@ -38,26 +38,28 @@ _ENTER: Final = _upserts("element_id", "name", "kind", "state", "ended_at", "sta
 _RESUME: Final = _upserts("element_id", "name", "kind", "state", "ended_at")
 
 
-def record(run: Run, effects: Sequence[Effect]) -> None:
+def record(instance: LockedInstance, effects: Sequence[Effect]) -> None:
     """Write the visits that began or ended in one step."""
-    tx = run.tx
+    tx = instance.tx
     if not tx.config.element_instances:
         return
     entered: dict[str, dict[str, object]] = {}
     for effect in effects:
         if isinstance(effect, ElementEntered):
-            entered[effect.token] = _row(run, effect)
+            entered[effect.token] = _row(instance, effect)
         elif isinstance(effect, ElementLeft):
             state = "cancelled" if effect.cancelled else "completed"
             row = entered.get(effect.token)
             if row is None:
-                _end(run, effect.token, state)
+                _end(instance, effect.token, state)
             elif row["ended_at"] is None:
                 row.update(state=state, ended_at=tx.now)
     _ENTER[tx.connection.dialect.name].put(tx.connection, *entered.values())
 
 
-def replace_active(instance: Run, active: Sequence[ElementEntered], *, among: Collection[str] | None = None) -> None:
+def replace_active(
+    instance: LockedInstance, active: Sequence[ElementEntered], *, among: Collection[str] | None = None
+) -> None:
     """Make these visits active, and cancel the other active ones. `among` limits this to some tokens."""
     tx = instance.tx
     if not tx.config.element_instances:
@@ -69,17 +71,17 @@ def replace_active(instance: Run, active: Sequence[ElementEntered], *, among: Co
     _RESUME[tx.connection.dialect.name].put(tx.connection, *rows)
 
 
-def cancel_active(instance: Run) -> None:
+def cancel_active(instance: LockedInstance) -> None:
     """Cancel the visits that are still active when their instance ends."""
     if instance.tx.config.element_instances:
         _END_ALL.put(instance.tx.connection, {"run": instance.id, "outcome": "cancelled", "at": instance.tx.now})
 
 
-def _end(instance: Run, token: str, state: str) -> None:
+def _end(instance: LockedInstance, token: str, state: str) -> None:
     _END_ONE.put(instance.tx.connection, {"run": instance.id, "key": token, "outcome": state, "at": instance.tx.now})
 
 
-def _row(instance: Run, visit: ElementEntered) -> dict[str, object]:
+def _row(instance: LockedInstance, visit: ElementEntered) -> dict[str, object]:
     element = instance.deployed.process.elements[visit.element_id]
     kind = "eventSubProcess" if element.triggered_by_event else str(element.kind)
     return {

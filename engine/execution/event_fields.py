@@ -6,11 +6,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.execution.rows import read_names
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import Actor
 
 
-def run_facts(tx: Transaction, instance: Run, by: Actor | None = None) -> dict[str, Any]:
+def instance_event_fields(tx: Transaction, instance: LockedInstance, by: Actor | None = None) -> dict[str, Any]:
     """Return the common fields of an `InstanceEvent`."""
     definition = instance.deployed.definition
     actor = by or tx.actor
@@ -25,7 +25,7 @@ def run_facts(tx: Transaction, instance: Run, by: Actor | None = None) -> dict[s
     }
 
 
-def task_facts(row: Mapping[str, Any]) -> dict[str, Any]:
+def task_event_fields(row: Mapping[str, Any]) -> dict[str, Any]:
     """Return the common fields of a `TaskEvent` from the task's row."""
     return {
         "task_id": str(row["id"]),

@@ -15,13 +15,13 @@ from engine.states import JobKind, JobState
 from engine.views import Job
 
 
-def as_they_are(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
+def current_job_views(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
     """Convert job rows to views, giving open external jobs their current variables. Each instance is read once.
 
     Raises:
         ConcurrentUpdate: An instance changed while it was being read, which happens without a lock.
     """
-    load_instance = cache(lambda instance_id: stepper.handed_to_workers(tx, instance_id))
+    load_instance = cache(lambda instance_id: stepper.load_for_workers(tx, instance_id))
 
     def to_view(row: Columns) -> Job:
         if row["kind"] != JobKind.EXTERNAL or row["state"] in (JobState.DONE, JobState.CANCELLED):

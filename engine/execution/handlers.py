@@ -13,12 +13,12 @@ from sqlalchemy.exc import DBAPIError
 
 from engine import codec
 from engine.errors import InvalidVariables
-from engine.execution.signal_exits import comes_of_signal
+from engine.execution.signal_exits import raised_by_signal_handler
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
 from engine.logs import EventLog
 from engine.ports import BpmnError, HandlerContext
-from engine.store.errors import what_is_missing
+from engine.store.errors import describe_missing_object
 
 log = EventLog(__name__)
 
@@ -30,12 +30,12 @@ class HandlerCalls:
         self._refusal = refusal
         self._tx = tx
         self._facts = facts
-        self._guards = False
+        self._uses_savepoint = False
         self._savepoint: AbstractContextManager[None] | None = None
         self._called: list[tuple[str, HandlerContext]] = []
 
     def __enter__(self) -> None:
-        self._guards = True
+        self._uses_savepoint = True
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
@@ -43,7 +43,7 @@ class HandlerCalls:
         if self._savepoint is not None:
             self._savepoint.__exit__(kind, error, trace)
         if error is None:
-            self._tx.worked += self._called
+            self._tx.handler_calls += self._called
 
     def has(self, work_type: str) -> bool:
         """Return whether the application has a handler for a job type."""
@@ -63,7 +63,7 @@ class HandlerCalls:
             return None
         if self._refusal is not None and (refusal := self._refusal(work_type)):
             raise StepFailed(element_id, "job_type_reserved", refusal)
-        if self._guards and self._savepoint is None:
+        if self._uses_savepoint and self._savepoint is None:
             savepoint = self._tx.savepoint()
             savepoint.__enter__()
             self._savepoint = savepoint
@@ -94,17 +94,17 @@ class HandlerCalls:
         except DBAPIError as error:
             if error.connection_invalidated:
                 raise
-            raise _failed(element_id, work_type, error) from error
+            raise _handler_failure(element_id, work_type, error) from error
         except (Exception, CancelledError, SystemExit) as error:  # the host's code may fail in any way
-            if isinstance(error, SystemExit) and comes_of_signal(error):
+            if isinstance(error, SystemExit) and raised_by_signal_handler(error):
                 raise
-            raise _failed(element_id, work_type, error) from error
-        result_variables = _answer(element_id, work_type, result)
+            raise _handler_failure(element_id, work_type, error) from error
+        result_variables = _validate_result(element_id, work_type, result)
         self._called.append((work_type, replace(context, variables={**variables, **result_variables})))
         return result_variables
 
 
-def _answer(element_id: str, work_type: str, result: object) -> Variables:
+def _validate_result(element_id: str, work_type: str, result: object) -> Variables:
     """Return a handler's result as variables, or raise `StepFailed` if it is not a storable mapping or None."""
     if result is None:
         return {}
@@ -130,15 +130,15 @@ def _expect_storable(element_id: str, work_type: str, variables: Variables) -> N
         raise StepFailed(element_id, error.code, f"{error.message} The handler of {work_type!r} made it.") from error
 
 
-def _failed(element_id: str, work_type: str, error: BaseException) -> StepFailed:
+def _handler_failure(element_id: str, work_type: str, error: BaseException) -> StepFailed:
     log.warning("handler_failed", extra={"element_id": element_id, "work_type": work_type}, exc_info=error)
-    return StepFailed(element_id, "handler_error", failure_words(error))
+    return StepFailed(element_id, "handler_error", describe_failure(error))
 
 
-def failure_words(error: BaseException) -> str:
+def describe_failure(error: BaseException) -> str:
     """Describe an error for an incident.
 
     For a database error, the text says only what is missing, because the original message may quote stored values.
     """
-    detail = what_is_missing(error) if isinstance(error, DBAPIError) else str(error)
+    detail = describe_missing_object(error) if isinstance(error, DBAPIError) else str(error)
     return type(error).__name__ if detail is None else f"{type(error).__name__}: {detail}"

@@ -19,7 +19,7 @@ from engine.ports import Actor
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class StepLocation:
     """The instance and element for which a handler or listener is running."""
 
     instance_id: int
@@ -27,10 +27,10 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
-class _Attested:
+class _PendingAuditEntry:
     """An audit entry from the application that has not been appended to its chain yet."""
 
-    place: Place
+    place: StepLocation
     kind: str
     details: Mapping[str, object]
     by: Actor
@@ -46,9 +46,9 @@ def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Ac
         return
     place = session.place
     if isinstance(place, InstanceEvent):
-        place = Place(int(place.instance_id), place.element_id if isinstance(place, TaskEvent) else None)
-    if isinstance(place, Place):
-        session.attested += (_Attested(place, kind, details, by),)
+        place = StepLocation(int(place.instance_id), place.element_id if isinstance(place, TaskEvent) else None)
+    if isinstance(place, StepLocation):
+        session.attested += (_PendingAuditEntry(place, kind, details, by),)
 
 
 def process_of(session: Session, event: InstanceEvent) -> Process:
@@ -90,8 +90,8 @@ class HostSession(Session):
     """
 
     is_lent = False  # True inside a handler, whose rollback would also undo the action that triggered it.
-    place: Place | Event | None = None  # The running handler's location, or the listener's event.
-    attested: tuple[_Attested, ...] = ()
+    place: StepLocation | Event | None = None  # The running handler's location, or the listener's event.
+    attested: tuple[_PendingAuditEntry, ...] = ()
     follow_ups: Mapping[Hashable, Callable[[Any], None]] = MappingProxyType({})
 
     def __init__(
@@ -108,13 +108,13 @@ class HostSession(Session):
 
     def __getattr__(self, name: str) -> Any:
         """Initialise the session on the first access to an attribute that `Session.__init__` sets."""
-        if self.is_made or name.startswith("__"):
+        if self.is_initialised or name.startswith("__"):
             raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
         super().__init__(bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False)
         return getattr(self, name)
 
     @property
-    def is_made(self) -> bool:
+    def is_initialised(self) -> bool:
         """Whether the ORM session has been initialised, because more than its connection was used."""
         return "identity_map" in self.__dict__
 
@@ -124,7 +124,7 @@ class HostSession(Session):
 
     @override
     def flush(self, objects: Sequence[Any] | None = None) -> None:
-        if self.is_made:
+        if self.is_initialised:
             super().flush(objects)
 
     @override

@@ -7,28 +7,34 @@ from typing import Final
 from sqlalchemy import bindparam, insert, select, update
 
 from engine.events import IncidentCreated, IncidentResolved
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import IncidentState, JobState
 from engine.store import IncidentRow, JobRow
 from engine.store.incident import OPEN
 
-_N: Final = IncidentRow.__table__.c
-_J: Final = JobRow.__table__.c
-_INSERT: Final = insert(IncidentRow).returning(_N.id)
+_INCIDENT: Final = IncidentRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_INSERT: Final = insert(IncidentRow).returning(_INCIDENT.id)
 _RESOLVE: Final = (
     update(IncidentRow)
-    .where(_N.id == bindparam("key"), OPEN)
+    .where(_INCIDENT.id == bindparam("key"), OPEN)
     .values(state=str(IncidentState.RESOLVED), resolved_at=bindparam("at"), resolved_by=bindparam("by"))
 )
-_OPEN_OF_RUN: Final = (
-    select(_N.id, _N.element_id, _N.job_id, _J.state.label("job_state"))
-    .outerjoin(JobRow.__table__, _J.id == _N.job_id)
-    .where(_N.instance_id == bindparam("run"), _N.state == str(IncidentState.OPEN))
+_OPEN_INCIDENTS: Final = (
+    select(_INCIDENT.id, _INCIDENT.element_id, _INCIDENT.job_id, _JOB.state.label("job_state"))
+    .outerjoin(JobRow.__table__, _JOB.id == _INCIDENT.job_id)
+    .where(_INCIDENT.instance_id == bindparam("run"), _INCIDENT.state == str(IncidentState.OPEN))
 )
 
 
 def open_incident(
-    tx: Transaction, instance: Run | None, *, job_id: int | None, element_id: str | None, code: str, message: str
+    tx: Transaction,
+    instance: LockedInstance | None,
+    *,
+    job_id: int | None,
+    element_id: str | None,
+    code: str,
+    message: str,
 ) -> int:
     """Create an incident for an instance, or for a job that has no instance, and return its ID."""
     incident_id: int = tx.connection.execute(
@@ -63,7 +69,7 @@ def open_incident(
     return incident_id
 
 
-def resolve_incident(tx: Transaction, instance: Run | None, incident: int, element_id: str | None) -> bool:
+def resolve_incident(tx: Transaction, instance: LockedInstance | None, incident: int, element_id: str | None) -> bool:
     """Resolve an open incident. Return False if it was already resolved."""
     values = {"key": incident, "at": tx.now, "by": tx.actor.id}
     if tx.connection.execute(_RESOLVE, values).rowcount != 1:
@@ -84,19 +90,19 @@ def resolve_incident(tx: Transaction, instance: Run | None, incident: int, eleme
     return True
 
 
-def resolve_of_job(tx: Transaction, instance: Run, job_id: int) -> None:
+def resolve_job_incidents(tx: Transaction, instance: LockedInstance, job_id: int) -> None:
     """Close the incidents of one job."""
     if instance.incidents == 0:
         return
-    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": instance.id}).all():
+    for row in tx.connection.execute(_OPEN_INCIDENTS, {"run": instance.id}).all():
         if row.job_id == job_id:
             resolve_incident(tx, instance, row.id, row.element_id)
 
 
-def resolve_settled(tx: Transaction, instance: Run) -> None:
+def resolve_settled(tx: Transaction, instance: LockedInstance) -> None:
     """Resolve the incidents of an instance's jobs that are done or cancelled."""
     if instance.incidents == 0:
         return
-    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": instance.id}).all():
+    for row in tx.connection.execute(_OPEN_INCIDENTS, {"run": instance.id}).all():
         if row.job_id is not None and row.job_state in (JobState.DONE, JobState.CANCELLED):
             resolve_incident(tx, instance, row.id, row.element_id)

@@ -9,27 +9,29 @@ from typing import Any, Final
 from sqlalchemy import bindparam, insert, select, update
 
 from engine import codec
-from engine.execution.incidents import resolve_of_job, resolve_settled
-from engine.execution.transaction import Run, Transaction
+from engine.execution.incidents import resolve_job_incidents, resolve_settled
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 from engine.store.job import OPEN
 from engine.store.prepared import Prepared
 
-_J: Final = JobRow.__table__.c
-_INSERT: Final = Prepared(insert(JobRow).returning(_J.id))
+_JOB: Final = JobRow.__table__.c
+_INSERT: Final = Prepared(insert(JobRow).returning(_JOB.id))
 _INSERT_MANY: Final = Prepared(insert(JobRow))
 _CLOSE: Final = (
     update(JobRow)
-    .where(_J.instance_id == bindparam("run"), _J.wait_id.in_(bindparam("waits", expanding=True)), OPEN)
+    .where(_JOB.instance_id == bindparam("run"), _JOB.wait_id.in_(bindparam("waits", expanding=True)), OPEN)
     .values(state=bindparam("becomes"), lock_owner=None, lock_until=None)
 )
-_HOLD: Final = update(JobRow).where(_J.instance_id == bindparam("run"), OPEN).values(held=bindparam("hold"))
-_WORK_OF_RUN: Final = update(JobRow).where(_J.instance_id == bindparam("run"), OPEN, _J.kind == JobKind.EXTERNAL)
-_OFFERED_NOW: Final = _WORK_OF_RUN.where(_J.state == JobState.WAITING, _J.due_at < bindparam("at")).values(
-    due_at=bindparam("at")
+_HOLD: Final = update(JobRow).where(_JOB.instance_id == bindparam("run"), OPEN).values(held=bindparam("hold"))
+_UPDATE_EXTERNAL_JOBS: Final = update(JobRow).where(
+    _JOB.instance_id == bindparam("run"), OPEN, _JOB.kind == JobKind.EXTERNAL
 )
-ANOTHER_ROUND: Final = {
+_RESET_DUE_TIME: Final = _UPDATE_EXTERNAL_JOBS.where(
+    _JOB.state == JobState.WAITING, _JOB.due_at < bindparam("at")
+).values(due_at=bindparam("at"))
+RETRY_VALUES: Final = {
     "state": str(JobState.WAITING),
     "due_at": bindparam("at"),
     "retries": bindparam("left"),
@@ -39,24 +41,24 @@ ANOTHER_ROUND: Final = {
     "lock_until": None,
 }
 """The column values that reset a job so that it is retried after a repair."""
-_FAILED_WORK: Final = select(_J.id, _J.wait_id).where(
-    _J.instance_id == bindparam("run"), OPEN, _J.kind == JobKind.EXTERNAL, _J.state == JobState.FAILED
+_FAILED_WORK: Final = select(_JOB.id, _JOB.wait_id).where(
+    _JOB.instance_id == bindparam("run"), OPEN, _JOB.kind == JobKind.EXTERNAL, _JOB.state == JobState.FAILED
 )
-_OFFER_AGAIN: Final = update(JobRow).where(_J.id == bindparam("key")).values(ANOTHER_ROUND)
+_OFFER_AGAIN: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(RETRY_VALUES)
 _TAKE: Final = Prepared(
     update(JobRow)
-    .where(_J.id == bindparam("key"), _J.state == JobState.WAITING, ~_J.held)
+    .where(_JOB.id == bindparam("key"), _JOB.state == JobState.WAITING, ~_JOB.held)
     .values(state=str(JobState.DONE))
 )
-_SETTLE: Final = update(JobRow).where(_J.id == bindparam("key")).values(state=str(JobState.DONE))
+_SETTLE: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(state=str(JobState.DONE))
 _SETTLE_PARKED: Final = (
     update(JobRow)
-    .where(_J.instance_id == bindparam("run"), _J.wait_id.in_(bindparam("tokens", expanding=True)))
-    .where(_J.kind == JobKind.CONTINUE, OPEN)
+    .where(_JOB.instance_id == bindparam("run"), _JOB.wait_id.in_(bindparam("tokens", expanding=True)))
+    .where(_JOB.kind == JobKind.CONTINUE, OPEN)
     .values(state=str(JobState.DONE))
 )
-_CONTINUES: Final = select(_J.id, _J.state).where(
-    _J.instance_id == bindparam("run"), _J.wait_id.is_(None), _J.kind == JobKind.CONTINUE, OPEN
+_CONTINUATION_JOBS: Final = select(_JOB.id, _JOB.state).where(
+    _JOB.instance_id == bindparam("run"), _JOB.wait_id.is_(None), _JOB.kind == JobKind.CONTINUE, OPEN
 )
 
 
@@ -113,21 +115,21 @@ def hold_jobs(tx: Transaction, instance_id: int, *, hold: bool) -> None:
     """
     tx.connection.execute(_HOLD, {"run": instance_id, "hold": hold})
     if not hold:
-        tx.connection.execute(_OFFERED_NOW, {"run": instance_id, "at": tx.now})
+        tx.connection.execute(_RESET_DUE_TIME, {"run": instance_id, "at": tx.now})
 
 
-def offer_failed_work(instance: Run, attempts_at: Callable[[Run, str], int]) -> None:
+def offer_failed_work(instance: LockedInstance, attempts_at: Callable[[LockedInstance, str], int]) -> None:
     """Retry an instance's failed external jobs. Each job's incident is resolved when a worker fetches it."""
     tx = instance.tx
     for job in tx.connection.execute(_FAILED_WORK, {"run": instance.id}).all():
         tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(instance, job.wait_id)})
 
 
-def retry_job(instance: Run, job_id: int) -> None:
+def retry_job(instance: LockedInstance, job_id: int) -> None:
     """Close the incident of a failed job, and run the job again after the commit."""
     tx = instance.tx
     tx.connection.execute(_OFFER_AGAIN, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
-    resolve_of_job(tx, instance, job_id)
+    resolve_job_incidents(tx, instance, job_id)
     tx.will_be_due(tx.now)
     tx.woken.append(job_id)
 
@@ -137,9 +139,9 @@ def take_job(tx: Transaction, job_id: int) -> bool:
     return _TAKE.run(tx.connection, {"key": job_id}) == 1
 
 
-def continue_later(instance: Run, steps: int) -> None:
+def continue_later(instance: LockedInstance, steps: int) -> None:
     """Schedule a job to continue a step, unless one exists. An existing job that has failed awaits its repair."""
-    if instance.tx.connection.execute(_CONTINUES, {"run": instance.id}).first() is None:
+    if instance.tx.connection.execute(_CONTINUATION_JOBS, {"run": instance.id}).first() is None:
         insert_immediate(
             instance.tx,
             JobKind.CONTINUE,
@@ -149,7 +151,7 @@ def continue_later(instance: Run, steps: int) -> None:
         )
 
 
-def continue_parked(instance: Run, tokens: Mapping[str, int | None]) -> None:
+def continue_parked(instance: LockedInstance, tokens: Mapping[str, int | None]) -> None:
     """Schedule a separate retry job for each parked token, so that a failure affects only that token.
 
     Args:
@@ -162,16 +164,16 @@ def continue_parked(instance: Run, tokens: Mapping[str, int | None]) -> None:
         insert_immediate(instance.tx, JobKind.CONTINUE, **columns, **overrides)
 
 
-def settle_parked(instance: Run, tokens: Sequence[str]) -> None:
+def settle_parked(instance: LockedInstance, tokens: Sequence[str]) -> None:
     """Close the retry jobs and incidents of parked tokens that have moved on or been removed."""
     if tokens:
         instance.tx.connection.execute(_SETTLE_PARKED, {"run": instance.id, "tokens": list(tokens)})
         resolve_settled(instance.tx, instance)
 
 
-def settle_continuation(instance: Run) -> None:
+def settle_continuation(instance: LockedInstance) -> None:
     """Close the continuation job and its incident, after the instance reached its wait states without that job."""
-    for row in instance.tx.connection.execute(_CONTINUES, {"run": instance.id}).all():
+    for row in instance.tx.connection.execute(_CONTINUATION_JOBS, {"run": instance.id}).all():
         instance.tx.connection.execute(_SETTLE, {"key": row.id})
     resolve_settled(instance.tx, instance)
 

@@ -22,14 +22,14 @@ from engine.views import ProcessDefinition
 if TYPE_CHECKING:
     from sqlalchemy import Connection
 
-_D: Final = DefinitionRow.__table__.c
-_B: Final = BundleFileRow.__table__.c
-_R: Final = ResourceRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_BUNDLE_FILE: Final = BundleFileRow.__table__.c
+_RESOURCE: Final = ResourceRow.__table__.c
 _BY_ID: Final = (
-    select(DefinitionRow.__table__, _R.content)
-    .join(BundleFileRow.__table__, _B.definition_id == _D.id)
-    .join(ResourceRow.__table__, _R.sha256 == _B.sha256)
-    .where(_D.id == bindparam("key"), _B.kind == "diagram")
+    select(DefinitionRow.__table__, _RESOURCE.content)
+    .join(BundleFileRow.__table__, _BUNDLE_FILE.definition_id == _DEFINITION.id)
+    .join(ResourceRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
+    .where(_DEFINITION.id == bindparam("key"), _BUNDLE_FILE.kind == "diagram")
 )
 
 
@@ -52,7 +52,7 @@ class ModelCache:
     def __init__(self, size: int, limits: Limits) -> None:
         self._limits = limits
         self.decisions = DecisionCache(size, limits)
-        self._known: Cache[int, Deployed] = Cache(size)
+        self._cache: Cache[int, Deployed] = Cache(size)
         self.drafted: Mapping[int, Deployed] = {}
 
     def get(self, connection: Connection, definition_id: int) -> Deployed:
@@ -63,9 +63,9 @@ class ModelCache:
         """
         if definition_id in self.drafted:
             return self.drafted[definition_id]
-        return self._known.get_or_load(definition_id, lambda: self._load(connection, definition_id))
+        return self._cache.get_or_load(definition_id, lambda: self._load(connection, definition_id))
 
-    def beside(self, definition: ProcessDefinition, process: Process) -> ModelCache:
+    def with_draft(self, definition: ProcessDefinition, process: Process) -> ModelCache:
         """Return a copy of this cache in which an undeployed version can also be looked up by its ID."""
         extended = copy.copy(self)
         extended.drafted = {definition.id: Deployed(definition, process, build(process))}
@@ -74,7 +74,7 @@ class ModelCache:
     def drop(self, definition_ids: Iterable[int]) -> None:
         """Evict versions whose deployment was rolled back, because their IDs will be reused."""
         for definition_id in definition_ids:
-            self._known.discard(definition_id)
+            self._cache.discard(definition_id)
 
     def _load(self, connection: Connection, definition_id: int) -> Deployed:
         row = connection.execute(_BY_ID, {"key": definition_id}).first()

@@ -17,21 +17,28 @@ from engine.store.incident import OPEN as OPEN_INCIDENT
 from engine.store.job import OPEN as OPEN_JOB
 from engine.store.task import OPEN as OPEN_TASK
 
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_N: Final = IncidentRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_RUN: Final[BindParameter[int]] = bindparam("run")
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_INCIDENT: Final = IncidentRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_INSTANCE_ID: Final[BindParameter[int]] = bindparam("run")
 
-_TASKS: Final = select(TaskRow.__table__).where(_T.instance_id == _RUN, OPEN_TASK).order_by(_T.id)
-_JOBS: Final = select(JobRow.__table__).where(_J.instance_id == _RUN, OPEN_JOB).order_by(_J.id)
-_SUBSCRIPTIONS: Final = select(SubscriptionRow.__table__).where(_S.instance_id == _RUN).order_by(_S.id)
-_INCIDENTS: Final = select(IncidentRow.__table__).where(_N.instance_id == _RUN, OPEN_INCIDENT).order_by(_N.id)
-_CHILDREN: Final = select(InstanceRow.__table__).where(
-    and_(_I.parent_id == _RUN, or_(_I.state == InstanceState.ACTIVE, _I.state == InstanceState.SUSPENDED))
+_TASKS: Final = select(TaskRow.__table__).where(_TASK.instance_id == _INSTANCE_ID, OPEN_TASK).order_by(_TASK.id)
+_JOBS: Final = select(JobRow.__table__).where(_JOB.instance_id == _INSTANCE_ID, OPEN_JOB).order_by(_JOB.id)
+_SUBSCRIPTIONS: Final = (
+    select(SubscriptionRow.__table__).where(_SUBSCRIPTION.instance_id == _INSTANCE_ID).order_by(_SUBSCRIPTION.id)
 )
-_RESTING: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
+_INCIDENTS: Final = (
+    select(IncidentRow.__table__).where(_INCIDENT.instance_id == _INSTANCE_ID, OPEN_INCIDENT).order_by(_INCIDENT.id)
+)
+_CHILDREN: Final = select(InstanceRow.__table__).where(
+    and_(
+        _INSTANCE.parent_id == _INSTANCE_ID,
+        or_(_INSTANCE.state == InstanceState.ACTIVE, _INSTANCE.state == InstanceState.SUSPENDED),
+    )
+)
+_WAITING_JOB_KINDS: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,12 +52,12 @@ class OpenRows:
     children: Sequence[Columns]
 
     @classmethod
-    def read(cls, tx: Transaction, run_id: int) -> OpenRows:
+    def read(cls, tx: Transaction, instance_id: int) -> OpenRows:
         """Read the open rows of an instance."""
         statements = (_TASKS, _JOBS, _SUBSCRIPTIONS, _INCIDENTS, _CHILDREN)
         return cls(
             *(
-                [dict(row) for row in tx.connection.execute(statement, {"run": run_id}).mappings()]
+                [dict(row) for row in tx.connection.execute(statement, {"run": instance_id}).mappings()]
                 for statement in statements
             )
         )
@@ -59,7 +66,7 @@ class OpenRows:
     def at_rest(self) -> bool:
         """Whether no job is about to advance the instance. Timers, external jobs and parked tokens do not count."""
         return all(
-            job["kind"] in _RESTING or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
+            job["kind"] in _WAITING_JOB_KINDS or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
             for job in self.jobs
         )
 

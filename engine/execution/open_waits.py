@@ -10,28 +10,30 @@ from engine.bpmn.model import Element
 from engine.events import TaskCreated
 from engine.execution import correlation
 from engine.execution.candidates import add_candidates
-from engine.execution.event_fields import run_facts, task_facts
+from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.jobs import insert_immediate, insert_jobs, job_values
 from engine.execution.rows import write_names
 from engine.execution.task_ids import insert_tasks
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter.contract import Wait, WaitKind
-from engine.search_text import own_words
+from engine.search_text import task_search_text
 from engine.states import JobKind, TaskState
 
 DEFAULT_PRIORITY: Final = 50
 
-_AT: Final = "saanphaen:at"
+_TIMER_AT_PROPERTY: Final = "saanphaen:at"
 _DUE: Final = "due"
 
 DueMoments = Mapping[str, tuple[dt.datetime | None, dt.datetime | None]]
 
 
-def open_waits(tx: Transaction, instance: Run, waits: Iterable[Wait], due: DueMoments) -> None:
+def open_waits(tx: Transaction, instance: LockedInstance, waits: Iterable[Wait], due: DueMoments) -> None:
     """Write the rows of new waits. `due` has the due time and follow-up time of each task, by wait ID."""
     waits = list(waits)
     tasks = [
-        _task(tx, instance, wait, *due.get(wait.id, (None, None))) for wait in waits if wait.kind is WaitKind.USER_TASK
+        _task_row(tx, instance, wait, *due.get(wait.id, (None, None)))
+        for wait in waits
+        if wait.kind is WaitKind.USER_TASK
     ]
     insert_tasks(tx, tasks)
     add_candidates(tx, *tasks)
@@ -40,13 +42,13 @@ def open_waits(tx: Transaction, instance: Run, waits: Iterable[Wait], due: DueMo
     subscriptions: list[dict[str, Any]] = []
     for wait in waits:
         if wait.kind is WaitKind.USER_TASK:
-            _tell(tx, instance, wait, next(task_rows))
+            _record_task_created(tx, instance, wait, next(task_rows))
         elif wait.kind is WaitKind.JOB:
             jobs.append(_external_job(tx, instance, wait))
         elif wait.kind is WaitKind.TIMER:
             assert wait.due_at is not None
-            due_at = _due_of_host(instance, wait, waits, due) or wait.due_at
-            jobs.append(job_values(tx, JobKind.TIMER, due_at, **_of(instance, wait)))
+            due_at = _attached_task_due_at(instance, wait, waits, due) or wait.due_at
+            jobs.append(job_values(tx, JobKind.TIMER, due_at, **_wait_columns(instance, wait)))
         elif wait.kind is WaitKind.CHILD:
             _start_child(tx, instance, wait)
         # A condition needs no row, as only its own variables trigger it.
@@ -61,8 +63,8 @@ def correlation_pair(wait: Wait) -> tuple[str, str | None] | None:
     return (wait.message_name or "", wait.correlation_key) if wait.kind is WaitKind.MESSAGE else None
 
 
-def _task(
-    tx: Transaction, instance: Run, wait: Wait, due_at: dt.datetime | None, follow_up_at: dt.datetime | None
+def _task_row(
+    tx: Transaction, instance: LockedInstance, wait: Wait, due_at: dt.datetime | None, follow_up_at: dt.datetime | None
 ) -> dict[str, Any]:
     return {
         "instance_id": instance.id,
@@ -72,7 +74,7 @@ def _task(
         "part": wait.part,
         "element_id": wait.element_id,
         "name": wait.name or wait.element_id,
-        "words": own_words(wait.name, instance.deployed.process.elements[wait.element_id].name),
+        "words": task_search_text(wait.name, instance.deployed.process.elements[wait.element_id].name),
         "state": str(TaskState.ASSIGNED if wait.assignee else TaskState.CREATED),
         "assignee": wait.assignee or None,
         "candidate_groups": write_names(wait.candidate_groups),
@@ -89,57 +91,59 @@ def _task(
     }
 
 
-def _tell(tx: Transaction, run: Run, wait: Wait, row: dict[str, Any]) -> None:
+def _record_task_created(tx: Transaction, instance: LockedInstance, wait: Wait, row: dict[str, Any]) -> None:
     details: dict[str, object] = {"task": str(row["id"])}
     if row["due_at"] is not None:
         details["due_at"] = row["due_at"]
     if wait.assignee:
         details["assignee"] = wait.assignee
-    run.record("task_created", wait.element_id, details)
-    facts = {**run_facts(tx, run), **task_facts(row)}
-    properties = run.deployed.process.elements[wait.element_id].properties
+    instance.record("task_created", wait.element_id, details)
+    facts = {**instance_event_fields(tx, instance), **task_event_fields(row)}
+    properties = instance.deployed.process.elements[wait.element_id].properties
     if (resumed := wait.resumed) is not None:
         facts |= {"resumes": resumed.task} if resumed.moments is not None else {"counted_from": resumed.since}
     tx.emit(TaskCreated(**facts, due_date=wait.due_date, properties=properties))
 
 
-def _due_of_host(instance: Run, timer: Wait, waits: list[Wait], due: DueMoments) -> dt.datetime | None:
+def _attached_task_due_at(
+    instance: LockedInstance, timer: Wait, waits: list[Wait], due: DueMoments
+) -> dt.datetime | None:
     """Return the task's due time for a boundary timer that follows it, or None for any other timer."""
     element = instance.deployed.process.elements[timer.element_id]
-    if element.attached_to is None or not stands_for_due(element):
+    if element.attached_to is None or not fires_at_task_due_date(element):
         return None
     return next((due[wait.id][0] for wait in waits if wait.element_id == element.attached_to and wait.id in due), None)
 
 
-def stands_for_due(element: Element) -> bool:
+def fires_at_task_due_date(element: Element) -> bool:
     """Return whether a boundary timer fires at its task's due time, even if that time is changed later."""
-    return element.properties.get(_AT) == _DUE
+    return element.properties.get(_TIMER_AT_PROPERTY) == _DUE
 
 
-def _external_job(tx: Transaction, instance: Run, wait: Wait) -> dict[str, Any]:
+def _external_job(tx: Transaction, instance: LockedInstance, wait: Wait) -> dict[str, Any]:
     payload = {"variables": wait.variables, "headers": dict(wait.headers)}
-    values = job_values(tx, JobKind.EXTERNAL, tx.now, **_of(instance, wait), type=wait.type, payload=payload)
+    values = job_values(tx, JobKind.EXTERNAL, tx.now, **_wait_columns(instance, wait), type=wait.type, payload=payload)
     if wait.retries is not None:
         values["retries"] = max(1, wait.retries)
     return values
 
 
-def _subscription(instance: Run, wait: Wait) -> dict[str, Any]:
+def _subscription(instance: LockedInstance, wait: Wait) -> dict[str, Any]:
     return {
-        **_of(instance, wait),
+        **_wait_columns(instance, wait),
         "kind": str(wait.kind),
         "name": wait.message_name or "",
         "correlation_key": wait.correlation_key,
     }
 
 
-def _start_child(tx: Transaction, instance: Run, wait: Wait) -> None:
+def _start_child(tx: Transaction, instance: LockedInstance, wait: Wait) -> None:
     # An input mapping to `business_key` sets the child's business key. Otherwise the child inherits the parent's.
     mapped_key = wait.variables.get("business_key")
     insert_immediate(
         tx,
         JobKind.START_CHILD,
-        **_of(instance, wait),
+        **_wait_columns(instance, wait),
         payload={
             "process_id": wait.process_id,
             "binding": wait.binding,
@@ -151,7 +155,7 @@ def _start_child(tx: Transaction, instance: Run, wait: Wait) -> None:
     )
 
 
-def _of(instance: Run, wait: Wait) -> dict[str, Any]:
+def _wait_columns(instance: LockedInstance, wait: Wait) -> dict[str, Any]:
     return {
         "definition_id": instance.definition_id,
         "instance_id": instance.id,

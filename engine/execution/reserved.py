@@ -7,11 +7,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import Process
 from engine.errors import DecidedByOthers
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import Reserved
 
 
-def expect_free(tx: Transaction, process: Process, names: Mapping[str, object]) -> None:
+def expect_unprotected_variables(tx: Transaction, process: Process, names: Mapping[str, object]) -> None:
     """Reject a write to variables that hold a decision's result or identify its subject.
 
     Raises:
@@ -40,7 +40,7 @@ def expect_ordinary_task(tx: Transaction, definition_id: int, element_id: str) -
         raise DecidedByOthers(message, element_id=element_id)
 
 
-def protected_at(instance: Run, element_id: str) -> frozenset[str]:
+def protected_at(instance: LockedInstance, element_id: str) -> frozenset[str]:
     """Return the results of other steps' decisions that variables delivered to an element would overwrite."""
     if (reserved := instance.tx.ports.reserved) is None:
         return frozenset()
@@ -54,13 +54,15 @@ def protected_at(instance: Run, element_id: str) -> frozenset[str]:
     return protected_by_element[element_id]
 
 
-def expect_no_decision(instance: Run, element_id: str, variables: Mapping[str, object]) -> None:
+def expect_no_decision(instance: LockedInstance, element_id: str, variables: Mapping[str, object]) -> None:
     """Raise `DecidedByOthers` if a task's variables would overwrite the result of another step's decision."""
     if names := protected_at(instance, element_id).intersection(variables):
         raise DecidedByOthers(element_id=element_id, names=sorted(names))
 
 
-def without_decisions(instance: Run, elements: Collection[str], variables: Mapping[str, object]) -> dict[str, object]:
+def without_decisions(
+    instance: LockedInstance, elements: Collection[str], variables: Mapping[str, object]
+) -> dict[str, object]:
     """Remove decision results from a message or signal. It is delivered later, so its sender cannot get an error."""
     protected = {name for element_id in elements for name in protected_at(instance, element_id)}
     return {name: value for name, value in variables.items() if name not in protected}
@@ -71,26 +73,26 @@ def subjects_among(reserved: Reserved, process: Process, names: Mapping[str, obj
     return [name for name in names if name.partition(".")[0] in reserved.subjects(process)]
 
 
-def stops_of(reserved: Reserved, process: Process, calls: Sequence[str]) -> list[str]:
+def mandatory_steps(reserved: Reserved, process: Process, calls: Sequence[str]) -> list[str]:
     """Return the steps that a token must not be moved past: decision steps, required steps and `calls`."""
     return list(dict.fromkeys([*reserved.steps(process), *reserved.required(process), *calls]))
 
 
-def passed_on_the_way(
+def find_bypassed_step(
     reserved: Reserved, process: Process, calls: Sequence[str], move: tuple[str, str], visited: Collection[str]
 ) -> str | None:
     """Return a mandatory step that a token would bypass in a (source, target) move, or None."""
     bypasses = Bypasses(process)
     required = list(dict.fromkeys([*reserved.required(process), *calls]))
-    stops = stops_of(reserved, process, calls)
+    stops = mandatory_steps(reserved, process, calls)
     return bypasses.passed_by(*move, stops, visited) or bypasses.gone_around(*move, required, visited)
 
 
-def kept_anew(reserved: Reserved, process: Process, to: str) -> Iterator[str]:
+def find_decisions_recorded_without_step(reserved: Reserved, process: Process, to: str) -> Iterator[str]:
     """Yield the decision steps that a token placed at `to` could skip and still have their decision recorded."""
     bypasses = Bypasses(process)
     for recording_step, decision_steps in reserved.records(process).items():
-        if bypasses.comes_around(to, recording_step, decision_steps):
+        if bypasses.opens_path_without_stops(to, recording_step, decision_steps):
             yield next(iter(decision_steps))
 
 

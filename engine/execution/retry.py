@@ -10,7 +10,7 @@ from typing import Final
 from engine.config import EngineConfig
 
 # Retrying cannot fix these errors. They need a repair of the data or the diagram.
-HOPELESS: Final = frozenset(
+NON_RETRYABLE_CODES: Final = frozenset(
     {
         "expression_error",
         "no_flow",
@@ -33,8 +33,8 @@ HOPELESS: Final = frozenset(
         "invalid_variables",
     }
 )
-_GROWTH: Final = 4
-_STEPS: Final = 12  # A much larger exponent would overflow `timedelta`.
+_BACKOFF_FACTOR: Final = 4
+_MAX_BACKOFF_EXPONENT: Final = 12  # A much larger exponent would overflow `timedelta`.
 _jitter = random.SystemRandom()
 
 
@@ -52,9 +52,9 @@ def decide(config: EngineConfig, *, retries: int, code: str, now: dt.datetime, a
     `retries` is the number of attempts that were left before this failure, and `attempt` is the number of earlier
     failures.
     """
-    remaining = 0 if code in HOPELESS else max(0, retries - 1)
+    remaining = 0 if code in NON_RETRYABLE_CODES else max(0, retries - 1)
     if remaining == 0:
         return RetryDecision(0, None)
-    pause = min(config.retry_base * _GROWTH ** min(attempt, _STEPS), config.retry_longest)
+    pause = min(config.retry_base * _BACKOFF_FACTOR ** min(attempt, _MAX_BACKOFF_EXPONENT), config.retry_longest)
     # Add up to 25% of jitter, so that jobs that failed together are not retried together.
     return RetryDecision(remaining, now + pause * (1 + _jitter.random() / 4))

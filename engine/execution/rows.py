@@ -15,7 +15,7 @@ from engine.views import ElementInstance, Incident, Instance, Job, ProcessDefini
 
 Columns = Mapping[str, Any] | RowMapping
 AnyRow = Any  # A result row whose columns depend on the statement.
-_MOST_NAMES: Final = 2_048  # Candidate lists are cached because the tasks of one unit share them.
+_NAMES_CACHE_SIZE: Final = 2_048  # Candidate lists are cached because the tasks of one unit share them.
 _TASK_STATES: Final = {str(state): state for state in TaskState}  # Calling `TaskState` is ten times slower.
 
 
@@ -124,13 +124,13 @@ def incident_view(row: Columns) -> Incident:
     )
 
 
-@lru_cache(maxsize=_MOST_NAMES)
+@lru_cache(maxsize=_NAMES_CACHE_SIZE)
 def write_names(names: tuple[str, ...]) -> str | None:
     """Encode a list of candidates; None when it is empty."""
     return codec.dumps(list(names)).decode() if names else None
 
 
-@lru_cache(maxsize=_MOST_NAMES)
+@lru_cache(maxsize=_NAMES_CACHE_SIZE)
 def read_names(text: str | None) -> tuple[str, ...]:
     """Decode a list of candidates."""
     return tuple(codec.loads(text)) if text else ()

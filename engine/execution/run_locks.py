@@ -10,80 +10,82 @@ from sqlalchemy import ScalarSelect, Select, bindparam, insert, select
 from engine.audit.trail import GENESIS
 from engine.errors import InstanceNotFound
 from engine.execution.rows import Columns
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import InstanceState
 from engine.store import InstanceRow
-from engine.store.prepared import Prepared, Question, first_rows
+from engine.store.prepared import BoundQuery, Prepared, first_rows
 
-_I: Final = InstanceRow.__table__.c
-_BY_ID: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
+_INSTANCE: Final = InstanceRow.__table__.c
+_BY_ID: Final = select(InstanceRow.__table__).where(_INSTANCE.id == bindparam("key"))
 _SELECT: Final = Prepared(_BY_ID)
 # FOR NO KEY UPDATE still lets other transactions insert rows that reference the instance, such as a message delivery.
 _LOCK: Final = Prepared(_BY_ID.with_for_update(key_share=True))
 _LOCK_OR_SKIP: Final = Prepared(_BY_ID.with_for_update(key_share=True, skip_locked=True))
-_INSERT: Final = Prepared(insert(InstanceRow).returning(_I.id))
+_INSERT: Final = Prepared(insert(InstanceRow).returning(_INSTANCE.id))
 
 
-def lock_run(tx: Transaction, instance_id: int) -> Run:
+def lock_instance(tx: Transaction, instance_id: int) -> LockedInstance:
     """Lock an instance until the transaction ends. Locking it again returns the same object.
 
     Raises:
         InstanceNotFound: No instance has this ID.
     """
-    locked = tx.runs.get(instance_id)
+    locked = tx.locked_instances.get(instance_id)
     if locked is not None:
         return locked
     row = (_LOCK if tx.locks_rows else _SELECT).row(tx.connection, {"key": instance_id})
     if row is None:
         raise InstanceNotFound(instance_id=str(instance_id))
-    return adopt(tx, row)
+    return register_locked_row(tx, row)
 
 
-def lock_runs(tx: Transaction, id_query: Select[tuple[int]], values: Mapping[str, object]) -> dict[int, Run]:
+def lock_instances(
+    tx: Transaction, id_query: Select[tuple[int]], values: Mapping[str, object]
+) -> dict[int, LockedInstance]:
     """Lock the instances that a query selects, always in ID order, and return them by ID."""
-    query = select(InstanceRow.__table__).where(_I.id.in_(id_query)).order_by(_I.id)
+    query = select(InstanceRow.__table__).where(_INSTANCE.id.in_(id_query)).order_by(_INSTANCE.id)
     locking = query.with_for_update(key_share=True) if tx.locks_rows else query
     rows = tx.connection.execute(locking, values).mappings()
-    return {row["id"]: tx.runs.get(row["id"]) or adopt(tx, row) for row in rows}
+    return {row["id"]: tx.locked_instances.get(row["id"]) or register_locked_row(tx, row) for row in rows}
 
 
-class RunOf:
+class InstanceLookup:
     """Finds and locks, in one statement, the instance whose ID a subquery selects."""
 
-    def __init__(self, which: ScalarSelect[int]) -> None:
-        query = select(InstanceRow.__table__).where(_I.id == which)
+    def __init__(self, id_query: ScalarSelect[int]) -> None:
+        query = select(InstanceRow.__table__).where(_INSTANCE.id == id_query)
         self._plain = Prepared(query)
         self._locking = Prepared(query.with_for_update(key_share=True))
 
     def find(
-        self, tx: Transaction, values: Mapping[str, object], *extra_queries: Question
-    ) -> tuple[Run | None, list[dict[str, Any] | None]]:
+        self, tx: Transaction, values: Mapping[str, object], *extra_queries: BoundQuery
+    ) -> tuple[LockedInstance | None, list[dict[str, Any] | None]]:
         """Lock the instance, and return it with the first row of each extra query, which runs under that lock."""
         lock = self._locking if tx.locks_rows else self._plain
         row, *extra_rows = first_rows(tx.connection, (lock, values), *extra_queries)
         if row is None:
             return None, extra_rows
-        return tx.runs.get(row["id"]) or adopt(tx, row), extra_rows
+        return tx.locked_instances.get(row["id"]) or register_locked_row(tx, row), extra_rows
 
 
-def lock_run_or_skip(tx: Transaction, instance_id: int) -> Run | None:
+def lock_instance_or_skip(tx: Transaction, instance_id: int) -> LockedInstance | None:
     """Lock an instance, or return None if another transaction holds its lock."""
-    locked = tx.runs.get(instance_id)
+    locked = tx.locked_instances.get(instance_id)
     if locked is not None:
         return locked
     statement = _LOCK_OR_SKIP if tx.locks_rows else _SELECT
     row = statement.row(tx.connection, {"key": instance_id})
-    return adopt(tx, row) if row is not None else None
+    return register_locked_row(tx, row) if row is not None else None
 
 
-def adopt(tx: Transaction, row: Columns) -> Run:
+def register_locked_row(tx: Transaction, row: Columns) -> LockedInstance:
     """Wrap an instance row that is already locked, and register it with the transaction."""
-    instance = Run(tx, row)
-    tx.runs[instance.id] = instance
+    instance = LockedInstance(tx, row)
+    tx.locked_instances[instance.id] = instance
     return instance
 
 
-def insert_run(tx: Transaction, **values: object) -> Run:
+def insert_instance(tx: Transaction, **values: object) -> LockedInstance:
     """Insert a new instance. `values` override the default column values."""
     row: dict[str, Any] = {
         "business_key": None,
@@ -108,7 +110,7 @@ def insert_run(tx: Transaction, **values: object) -> Run:
         "isolated": False,
         **values,
     }
-    instance = adopt(tx, {**row, "id": _INSERT.scalar(tx.connection, row)})
+    instance = register_locked_row(tx, {**row, "id": _INSERT.scalar(tx.connection, row)})
     if instance.root_id is None:
         instance.root_id = instance.id
     return instance

@@ -10,33 +10,33 @@ from typing import Any, Final
 from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine.bpmn.model import Element, EventDefinition, EventKind, Expression, Process
-from engine.bpmn.starts import awaited_by, entries
+from engine.bpmn.starts import awaited_by, triggered_starts
 from engine.execution.jobs import insert_jobs, job_values
 from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
-from engine.execution.working_days import lent_functions
+from engine.execution.working_days import working_day_functions
 from engine.feel import FeelError, compile_expression
 from engine.interpreter.contract import StepFailed
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve
+from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
 from engine.states import JobKind, JobState
 from engine.store import DefinitionRow, JobRow, SubscriptionRow
 from engine.store.job import OPEN
 
-_J: Final = JobRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
-_VERSIONS: Final = select(_D.id).where(_D.key == bindparam("process"))
+_JOB: Final = JobRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_VERSIONS: Final = select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process"))
 _DROP_SUBSCRIPTIONS: Final = delete(SubscriptionRow).where(
-    _S.definition_id.in_(_VERSIONS.scalar_subquery()), _S.instance_id.is_(None)
+    _SUBSCRIPTION.definition_id.in_(_VERSIONS.scalar_subquery()), _SUBSCRIPTION.instance_id.is_(None)
 )
 _DROP_TIMERS: Final = (
     update(JobRow)
-    .where(_J.definition_id.in_(_VERSIONS.scalar_subquery()), _J.instance_id.is_(None))
-    .where((_J.kind == str(JobKind.TIMER)) | _J.held, OPEN)
+    .where(_JOB.definition_id.in_(_VERSIONS.scalar_subquery()), _JOB.instance_id.is_(None))
+    .where((_JOB.kind == str(JobKind.TIMER)) | _JOB.held, OPEN)
     .values(state=str(JobState.CANCELLED))
 )
 _SUBSCRIBE: Final = insert(SubscriptionRow)
-_STARTING: Final = frozenset({EventKind.TIMER, EventKind.MESSAGE, EventKind.SIGNAL, EventKind.CONDITIONAL})
+_START_EVENT_KINDS: Final = frozenset({EventKind.TIMER, EventKind.MESSAGE, EventKind.SIGNAL, EventKind.CONDITIONAL})
 
 
 def replace_start_events(tx: Transaction, definition_id: int, process: Process) -> None:
@@ -54,7 +54,7 @@ def replace_start_events(tx: Transaction, definition_id: int, process: Process) 
             name = event.message.name if event.message is not None else event.name
             row = {
                 "kind": str(event.kind),
-                "name": element.id if event.kind is EventKind.CONDITIONAL else _name(tx, element, name),
+                "name": element.id if event.kind is EventKind.CONDITIONAL else _evaluate_name(tx, element, name),
                 "correlation_key": None,
                 "definition_id": definition_id,
                 "instance_id": None,
@@ -73,48 +73,48 @@ def next_start_timer(tx: Transaction, job: Columns, payload: Mapping[str, Any]) 
         return
     cycle = Cycle(**payload).following(tx.now, tx.config.zone)
     if cycle is not None:
-        timer = _timer(tx, job["definition_id"], job["element_id"], cycle)
+        timer = _timer_job(tx, job["definition_id"], job["element_id"], cycle)
         insert_jobs(tx, [timer | {"wait_id": job["wait_id"]}])
 
 
 def _start_events(process: Process) -> Iterator[tuple[Element, EventDefinition]]:
-    for element in entries(process):
+    for element in triggered_starts(process):
         for event in awaited_by(element):
-            if event.kind in _STARTING:
+            if event.kind in _START_EVENT_KINDS:
                 yield element, event
 
 
 def _first_timer(tx: Transaction, definition_id: int, element: Element, event: EventDefinition) -> dict[str, Any]:
     assert event.timer is not None
-    value = _value(tx, element, event.timer.value)
-    until = None if event.timer.until is None else _value(tx, element, event.timer.until)
+    value = _evaluate(tx, element, event.timer.value)
+    until = None if event.timer.until is None else _evaluate(tx, element, event.timer.until)
     try:
-        due = resolve(event.timer, value, tx.now, tx.config.zone, until)
+        due = resolve_timer(event.timer, value, tx.now, tx.config.zone, until)
     except UnreadableTimer as error:
         raise StepFailed(element.id, "timer_error", str(error)) from error
-    return _timer(tx, definition_id, element.id, due)
+    return _timer_job(tx, definition_id, element.id, due)
 
 
-def _timer(tx: Transaction, definition_id: int, element_id: str, due: dt.datetime | Cycle) -> dict[str, Any]:
+def _timer_job(tx: Transaction, definition_id: int, element_id: str, due: dt.datetime | Cycle) -> dict[str, Any]:
     due_at, payload = (due.due(tx.config.zone), asdict(due)) if isinstance(due, Cycle) else (due, {})
     payload = {name: value for name, value in payload.items() if value is not None or name not in ("until", "zone")}
     return job_values(tx, JobKind.TIMER, due_at, definition_id=definition_id, element_id=element_id, payload=payload)
 
 
-def _name(tx: Transaction, element: Element, expression: Expression | None) -> str:
-    value = _value(tx, element, expression)
+def _evaluate_name(tx: Transaction, element: Element, expression: Expression | None) -> str:
+    value = _evaluate(tx, element, expression)
     if not isinstance(value, str) or not value:
         raise StepFailed(element.id, "expression_error", f"Expected a name, but got {value!r}.")
     return value
 
 
-def _value(tx: Transaction, element: Element, expression: Expression | None) -> object:
+def _evaluate(tx: Transaction, element: Element, expression: Expression | None) -> object:
     if expression is None:
         raise StepFailed(element.id, "expression_error", "Expected a value of the start event, but there is none.")
     if not expression.is_feel:
         return expression.text
     try:
-        functions = lent_functions(tx.ports, lambda: tx.session)
+        functions = working_day_functions(tx.ports, lambda: tx.session)
         return compile_expression(expression.text).evaluate(
             {}, now=tx.now, zone=tx.config.zone, functions=functions, names_are_variables=True
         )

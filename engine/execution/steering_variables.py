@@ -17,8 +17,8 @@ from engine import codec
 from engine.bpmn.hardened_xml import parse_any
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Process
-from engine.execution.tenants import calling_processes, protected
-from engine.execution.transaction import Run, Transaction
+from engine.execution.tenants import calling_processes, protected_process_ids
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.feel import compile_expression
 from engine.interpreter.expressions import names_in
 from engine.store import DecisionRow, DefinitionRow, ResourceRow
@@ -27,13 +27,18 @@ _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(?:\+|\Z)')
 _SENDERS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 
 
-def steering_variables(instance: Run, written: Collection[str]) -> set[str]:
+def steering_variables(instance: LockedInstance, written: Collection[str]) -> set[str]:
     """Return the names of an instance's steering variables. `written` are the names that a command wants to set."""
     processes = _related_processes(instance)
     elements = [element for process in processes for element in process.elements.values()]
-    names = {name for element in elements for choice in _choices(instance.tx, element) for name in names_in(choice)}
+    names = {
+        name
+        for element in elements
+        for choice in _assignee_expressions(instance.tx, element)
+        for name in names_in(choice)
+    }
     if names:
-        names |= {name for process in processes for control in _repetitions(process) for name in names_in(control)}
+        names |= {name for process in processes for control in _loop_expressions(process) for name in names_in(control)}
     assignments = [assignment for process in processes for assignment in _assignments(process)]
     decisions = {element.decision for element in elements if element.decision}
     candidates = {*written, *(_root(target) for target, _source in assignments if target)}
@@ -69,7 +74,7 @@ def unset_sources(element: Element, steering: set[str], variables: Mapping[str, 
     return missing
 
 
-def _repetitions(process: Process) -> Iterator[Expression | None]:
+def _loop_expressions(process: Process) -> Iterator[Expression | None]:
     """Yield the expressions that control how often a call activity or a task with computed assignees runs."""
     for element in process.elements.values():
         task = element.user_task
@@ -85,11 +90,11 @@ def _repetitions(process: Process) -> Iterator[Expression | None]:
             enclosing = process.elements.get(enclosing.scope)
 
 
-def _choices(tx: Transaction, element: Element) -> Iterator[Expression | None]:
+def _assignee_expressions(tx: Transaction, element: Element) -> Iterator[Expression | None]:
     """Yield the expressions that choose a task's people, or that could choose one of the application's handlers."""
     if task := element.user_task:
         yield from (task.assignee, task.candidate_groups, task.candidate_users)
-    if element.work and any(_may_be(element.work.type, job_type) for job_type in tx.ports.handlers):
+    if element.work and any(_may_evaluate_to(element.work.type, job_type) for job_type in tx.ports.handlers):
         yield element.work.type
 
 
@@ -108,7 +113,7 @@ def _assignments(process: Process) -> Iterator[tuple[str | None, Expression | No
                 yield collector.output_collection, collector.output_element
 
 
-def _related_processes(instance: Run) -> list[Process]:
+def _related_processes(instance: LockedInstance) -> list[Process]:
     """Return the instance's process, its callers, and every version to which these can pass variables."""
     tx = instance.tx
     related = [instance.deployed.process, *calling_processes(tx, instance.parent_id)]
@@ -116,18 +121,18 @@ def _related_processes(instance: Run) -> list[Process]:
     pending = [(process, False) for process in related]
     seen: set[tuple[int, bool]] = set()
     versions = cache(lambda: tx.connection.execute(select(DefinitionRow.id, DefinitionRow.key)).all())
-    protected_ids = set(protected(tx))
+    protected_ids = set(protected_process_ids(tx))
     while pending:
         process, has_unknown_callers = pending.pop()
         calls = _calls(process)
         sent = list(_event_names(process, sends=True))
         for definition_id, process_id in versions() if calls or sent or has_unknown_callers else ():
             is_reachable = process_id not in protected_ids or process.id in protected_ids
-            is_called = any(_may_be(call, process_id) for call in calls if is_reachable or not call.is_feel)
+            is_called = any(_may_evaluate_to(call, process_id) for call in calls if is_reachable or not call.is_feel)
             if not (is_called or (is_reachable and (sent or has_unknown_callers))):
                 continue
             other = tx.models.get(tx.connection, definition_id).process
-            is_caller = has_unknown_callers and any(_may_be(call, process.id) for call in _calls(other))
+            is_caller = has_unknown_callers and any(_may_evaluate_to(call, process.id) for call in _calls(other))
             is_separate = is_caller or _receives(other, sent)
             if (is_called or is_separate) and (definition_id, is_separate) not in seen:
                 seen.add((definition_id, is_separate))
@@ -156,7 +161,7 @@ def _event_names(process: Process, *, sends: bool) -> Iterator[Expression]:
 
 def _receives(process: Process, sent: Collection[Expression]) -> bool:
     return any(
-        _may_be(name, _known_start(awaited)) or _may_be(awaited, _known_start(name))
+        _may_evaluate_to(name, _constant_prefix(awaited)) or _may_evaluate_to(awaited, _constant_prefix(name))
         for awaited in _event_names(process, sends=False)
         for name in sent
     )
@@ -180,15 +185,15 @@ def _read_by_decision(tx: Transaction, decision_id: Expression, candidates: Coll
     return {name for name in candidates if name in text and re.search(rf"(?<!\w){re.escape(name)}(?!\w)", text)}
 
 
-def _known_start(expression: Expression) -> str:
+def _constant_prefix(expression: Expression) -> str:
     if not expression.is_feel:
         return expression.text.strip()
     leading = _LEADING_TEXT.match(expression.text)
     return leading[1] if leading else ""
 
 
-def _may_be(expression: Expression, value: str) -> bool:
-    start = _known_start(expression)
+def _may_evaluate_to(expression: Expression, value: str) -> bool:
+    start = _constant_prefix(expression)
     return value.startswith(start) if expression.is_feel else value == start
 
 

@@ -20,12 +20,12 @@ from sqlalchemy import bindparam, delete, insert, select, update
 from engine import codec
 from engine.execution import element_instances
 from engine.execution.decisions import DecisionCalls
-from engine.execution.effects import Sync
+from engine.execution.effects import EffectWriter
 from engine.execution.handlers import HandlerCalls
 from engine.execution.jobs import continue_later, continue_parked, settle_continuation, settle_parked
 from engine.execution.tenants import handler_refusal, jobs_see_scope
-from engine.execution.transaction import Run, Transaction
-from engine.execution.working_days import lent_functions
+from engine.execution.transaction import LockedInstance, Transaction
+from engine.execution.working_days import working_day_functions
 from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
 from engine.interpreter.process import LoadedProcess
 from engine.logs import EventLog
@@ -35,71 +35,81 @@ from engine.store.task import OPEN as OPEN_TASK
 from engine.views import Token
 
 __all__ = [
-    "Act",
     "LoadedProcess",
+    "StepAction",
     "StepFailed",
     "advance",
     "attempts_at",
     "begin",
     "choices",
     "context_of",
-    "handed_to_workers",
     "handler_facts",
     "is_waiting",
+    "load_for_workers",
     "load_state",
-    "note_loads",
     "read_variables",
     "refresh_element_instances",
     "save_state",
     "tokens",
+    "track_loaded_parts",
     "visible_variables",
 ]
 
 log = EventLog(__name__)
 
-_P: Final = StatePartRow.__table__.c
-_T: Final = TaskRow.__table__.c
+_STATE_PART: Final = StatePartRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
 # An instance's state is stored in named parts. This is the name of the head part, which is always loaded.
 _HEAD: Final = ""
-_MOST_PARKED: Final = 10  # The limit per step. Finding each failing token takes one more attempt.
-_LOAD: Final = select(_P.part, _P.data).where(
-    _P.instance_id == bindparam("run"), _P.part.in_(bindparam("parts", expanding=True))
+_MAX_PARKED_TOKENS: Final = 10  # The limit per step. Finding each failing token takes one more attempt.
+_LOAD: Final = select(_STATE_PART.part, _STATE_PART.data).where(
+    _STATE_PART.instance_id == bindparam("run"), _STATE_PART.part.in_(bindparam("parts", expanding=True))
 )
-_TASKS: Final = select(_T.id, _T.wait_id, _T.created_at).where(_T.instance_id == bindparam("run"), OPEN_TASK)
-_LOAD_ONE: Final = Prepared(select(_P.data).where(_P.instance_id == bindparam("run"), _P.part == bindparam("name")))
+_TASKS: Final = select(_TASK.id, _TASK.wait_id, _TASK.created_at).where(
+    _TASK.instance_id == bindparam("run"), OPEN_TASK
+)
+_LOAD_STATE_PART: Final = Prepared(
+    select(_STATE_PART.data).where(_STATE_PART.instance_id == bindparam("run"), _STATE_PART.part == bindparam("name"))
+)
 _DEFINITION: Final = Prepared(
     select(InstanceRow.__table__.c.definition_id).where(InstanceRow.__table__.c.id == bindparam("run"))
 )
-_I: Final = InstanceRow.__table__.c
-_FOR_WORKERS: Final = select(_I.definition_id, _I.business_key, _I.parent_id).where(_I.id == bindparam("run"))
+_INSTANCE: Final = InstanceRow.__table__.c
+_FOR_WORKERS: Final = select(_INSTANCE.definition_id, _INSTANCE.business_key, _INSTANCE.parent_id).where(
+    _INSTANCE.id == bindparam("run")
+)
 _ADD: Final = Prepared(insert(StatePartRow))
 _WRITE: Final = Prepared(
     update(StatePartRow)
-    .where(_P.instance_id == bindparam("run"), _P.part == bindparam("name"))
+    .where(_STATE_PART.instance_id == bindparam("run"), _STATE_PART.part == bindparam("name"))
     .values(data=bindparam("content"))
 )
-_REMOVE: Final = Prepared(delete(StatePartRow).where(_P.instance_id == bindparam("run"), _P.part == bindparam("name")))
+_REMOVE: Final = Prepared(
+    delete(StatePartRow).where(_STATE_PART.instance_id == bindparam("run"), _STATE_PART.part == bindparam("name"))
+)
 
-Act = Callable[[LoadedProcess], None]
+StepAction = Callable[[LoadedProcess], None]
 
 
-def begin(run: Run, variables: Mapping[str, object], *, start_element_id: str | None = None, keep: bool = True) -> None:
+def begin(
+    instance: LockedInstance, variables: Mapping[str, object], *, start_element_id: str | None = None, keep: bool = True
+) -> None:
     """Start a newly inserted instance, and run it to its first wait states.
 
     Raises:
         StepFailed: The instance cannot be started at all.
     """
-    model = run.deployed.model
+    model = instance.deployed.model
 
     def make(context: StepContext, _parts: ProcessState) -> LoadedProcess:
         return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
 
-    _step(_Step(run, make, submitted=variables), keep=keep)
+    _run_step(_Step(instance, make, submitted=variables), keep=keep)
 
 
 def advance(
-    run: Run,
-    act: Act,
+    instance: LockedInstance,
+    action: StepAction,
     *,
     part: str = _HEAD,
     submitted: Mapping[str, object] | None = None,
@@ -125,20 +135,26 @@ def advance(
     Raises:
         StepFailed: The step fails. With `keep`, this is raised only if the action alone also fails.
     """
-    model = run.deployed.model
+    model = instance.deployed.model
 
     def make(context: StepContext, state: ProcessState) -> LoadedProcess:
         process = kind.load(model, state, context)
-        act(process)
+        action(process)
         return process
 
     step = _Step(
-        run, make, part=part, submitted=submitted or {}, handled=handled, steps_before=steps_before, retried=retried
+        instance,
+        make,
+        part=part,
+        submitted=submitted or {},
+        handled=handled,
+        steps_before=steps_before,
+        retried=retried,
     )
-    _step(step, keep=keep)
+    _run_step(step, keep=keep)
 
 
-def is_waiting(instance: Run, wait_id: str, part: str) -> bool:
+def is_waiting(instance: LockedInstance, wait_id: str, part: str) -> bool:
     """Return whether the wait with this ID is still open. Nothing is written."""
     tx = instance.tx
     state = load_state(tx, instance.id, part)
@@ -165,29 +181,31 @@ def visible_variables(
         definition_id: The instance's process version. It is queried if omitted.
         head: The head part of the instance's state. It is queried if omitted.
     """
-    return dict(_look(tx, instance_id, part, definition_id, head).variables(wait_id, part))
+    return dict(_load_for_reading(tx, instance_id, part, definition_id, head).variables(wait_id, part))
 
 
-def handed_to_workers(tx: Transaction, instance_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
+def load_for_workers(tx: Transaction, instance_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
     """Return an instance's business key, and a function from a job's wait ID to its current variables."""
     row = tx.connection.execute(_FOR_WORKERS, {"run": instance_id}).one()
     whole_scope = jobs_see_scope(tx, row.definition_id, row.parent_id)
     return row.business_key, partial(
-        _look(tx, instance_id, _HEAD, row.definition_id).handed_at, whole_scope=whole_scope
+        _load_for_reading(tx, instance_id, _HEAD, row.definition_id).job_variables, whole_scope=whole_scope
     )
 
 
-def refresh_element_instances(instance: Run) -> None:
+def refresh_element_instances(instance: LockedInstance) -> None:
     """Make the active element instances match a state that a migration or an undo has replaced."""
     if instance.tx.config.element_instances:
         element_instances.replace_active(
-            instance, _look(instance.tx, instance.id, _HEAD, instance.definition_id).active_elements()
+            instance, _load_for_reading(instance.tx, instance.id, _HEAD, instance.definition_id).active_elements()
         )
 
 
-def attempts_at(instance: Run, wait_id: str) -> int:
+def attempts_at(instance: LockedInstance, wait_id: str) -> int:
     """Return the number of attempts for a wait or parked token, from its element or else the engine's default."""
-    attempts = _look(instance.tx, instance.id, _HEAD, instance.definition_id).attempts_of(wait_id.partition(":")[0])
+    attempts = _load_for_reading(instance.tx, instance.id, _HEAD, instance.definition_id).attempts_of(
+        wait_id.partition(":")[0]
+    )
     return instance.tx.config.job_retries if attempts is None else max(1, attempts)
 
 
@@ -199,11 +217,11 @@ def waiting_at(tx: Transaction, definition_id: int, parts: Mapping[str, bytes]) 
     return [element for token, element, kind in process.tokens() if kind != "child" and not process.is_whole(token)]
 
 
-def tokens(tx: Transaction, run_id: int, definition_id: int | None = None) -> list[Token]:
+def tokens(tx: Transaction, instance_id: int, definition_id: int | None = None) -> list[Token]:
     """Return the current tokens of an instance. Nothing is written."""
-    process = _look(tx, run_id, _HEAD, definition_id)
+    process = _load_for_reading(tx, instance_id, _HEAD, definition_id)
     positions = process.tokens()
-    tasks = {task.wait_id: task for task in tx.connection.execute(_TASKS, {"run": run_id})}
+    tasks = {task.wait_id: task for task in tx.connection.execute(_TASKS, {"run": instance_id})}
     return [
         Token(
             id=token,
@@ -220,7 +238,7 @@ def tokens(tx: Transaction, run_id: int, definition_id: int | None = None) -> li
 
 def choices(tx: Transaction, instance_id: int) -> list[tuple[str, str, tuple[str, ...], bool]]:
     """Return the active ad-hoc sub-processes, each with its startable elements and whether a user may end it."""
-    process = _look(tx, instance_id, _HEAD)
+    process = _load_for_reading(tx, instance_id, _HEAD)
     open_ended = process.may_conclude()
     return [(token, element, elements, token in open_ended) for token, element, elements in process.choices()]
 
@@ -231,7 +249,7 @@ def read_variables(text: str) -> dict[str, Any]:
     return variables
 
 
-def _look(
+def _load_for_reading(
     tx: Transaction, instance_id: int, part: str, definition_id: int | None = None, head: bytes | None = None
 ) -> LoadedProcess:
     if definition_id is None:
@@ -244,7 +262,7 @@ def _look(
 class _Step:
     """The arguments of one step (see `advance`). `make` creates the interpreter and applies the action."""
 
-    run: Run
+    run: LockedInstance
     make: Callable[[StepContext, ProcessState], LoadedProcess]
     part: str = _HEAD
     submitted: Mapping[str, object] = field(default_factory=dict)
@@ -253,7 +271,7 @@ class _Step:
     retried: str | None = None
 
 
-def _step(step: _Step, *, keep: bool) -> None:
+def _run_step(step: _Step, *, keep: bool) -> None:
     """Attempt a step repeatedly, parking one more failed token each time, as the module docstring describes."""
     config = step.run.tx.config
     if step.steps_before >= config.steps_without_wait:
@@ -268,7 +286,7 @@ def _step(step: _Step, *, keep: bool) -> None:
             _attempt(step, config.step_budget, frozenset(parked_tokens))
         except StepFailed as failure:
             facts = {"instance_id": step.run.id, "element_id": failure.element_id, "code": failure.code}
-            if failure.token not in {None, step.retried, *parked_tokens} and len(parked_tokens) < _MOST_PARKED:
+            if failure.token not in {None, step.retried, *parked_tokens} and len(parked_tokens) < _MAX_PARKED_TOKENS:
                 log.info("token_parked", extra=facts)
                 parked_tokens.add(str(failure.token))
                 continue
@@ -284,17 +302,17 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
     instance = step.run
     tx = step.run.tx
     state = load_state(tx, instance.id, step.part, instance.head)
-    loaded = note_loads(state)
+    loaded = track_loaded_parts(state)
     calls = HandlerCalls(tx, handler_facts(instance), partial(handler_refusal, instance))
     with calls:
         decisions = DecisionCalls(tx, instance.definition_id)
         process = step.make(context_of(tx, calls, decisions, called=instance.parent_id is not None), state)
         finished = process.run(budget, avoid)
-        writer = Sync(tx, instance, process.drain())
+        writer = EffectWriter(tx, instance, process.drain())
         writer.prepare(process.variables)
         change = None if writer.ended else process.change()  # An ended instance keeps no state.
     instance.head = None
-    writer.write(submitted=step.submitted, handled=step.handled, was_all=process.had_one_token)
+    writer.write(submitted=step.submitted, handled=step.handled, had_one_token=process.had_one_token)
     if change is not None:
         save_state(tx, instance.id, change, loaded)
         if not finished:
@@ -316,7 +334,7 @@ def load_state(tx: Transaction, instance_id: int, part: str, head: bytes | None 
     def load_parts(names: Sequence[str]) -> dict[str, bytes]:
         if len(names) == 1:
             (name,) = names
-            data = _LOAD_ONE.scalar(tx.connection, {"run": instance_id, "name": name})
+            data = _LOAD_STATE_PART.scalar(tx.connection, {"run": instance_id, "name": name})
             return {} if data is None else {name: bytes(data)}
         rows = tx.connection.execute(_LOAD, {"run": instance_id, "parts": list(names)})
         return {row.part: bytes(row.data) for row in rows}
@@ -328,7 +346,7 @@ def load_state(tx: Transaction, instance_id: int, part: str, head: bytes | None 
     return ProcessState(parts, lambda name: load_parts([name])[name], load_parts)
 
 
-def note_loads(state: ProcessState) -> dict[str, bytes]:
+def track_loaded_parts(state: ProcessState) -> dict[str, bytes]:
     """Return a dictionary that collects the stored content of every state part that the interpreter loads."""
     loaded = dict(state.parts)
     fetch = state.load_parts
@@ -367,14 +385,14 @@ def context_of(
         has_handler=calls.has,
         call_handler=calls.call,
         call_decision=None if decisions is None else decisions.call,
-        functions=lent_functions(tx.ports, lambda: tx.session),
+        functions=working_day_functions(tx.ports, lambda: tx.session),
         zone=config.zone,
         max_items=config.max_items,
         called=called,
     )
 
 
-def handler_facts(instance: Run) -> dict[str, Any]:
+def handler_facts(instance: LockedInstance) -> dict[str, Any]:
     """Return the details of an instance that its handlers receive."""
     deployed = instance.deployed
     return {

@@ -18,17 +18,17 @@ from engine.store import SubjectRow
 from engine.store.prepared import Prepared
 
 _NEW: Final[dict[str, Any]] = {"key": bindparam("new_key"), "words": bindparam("new_words")}
-_NOTE: Final = {
+_INSERT_IF_MISSING: Final = {
     "sqlite": Prepared(sqlite.insert(SubjectRow).values(_NEW).on_conflict_do_nothing(index_elements=["key"])),
     "postgresql": Prepared(postgresql.insert(SubjectRow).values(_NEW).on_conflict_do_nothing(index_elements=["key"])),
 }
 
 
-def note_subject(tx: Transaction, key: str | None) -> None:
+def index_subject(tx: Transaction, key: str | None) -> None:
     """Make a business key searchable, and keep any description that the application has already set."""
     if key:
         values = {"new_key": key, "new_words": fold(key)}
-        _NOTE[tx.connection.dialect.name].put(tx.connection, values)
+        _INSERT_IF_MISSING[tx.connection.dialect.name].put(tx.connection, values)
 
 
 def describe_subjects(session: Session, words: Mapping[str, str]) -> None:

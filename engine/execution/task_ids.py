@@ -8,18 +8,18 @@ from sqlalchemy import Integer, Label, Text, bindparam, func, insert, literal_co
 
 from engine.execution.transaction import Transaction
 from engine.store import TaskRow
-from engine.store.prepared import Prepared, Question
+from engine.store.prepared import BoundQuery, Prepared
 
-_NEXT: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label("id")
+_NEXTVAL: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label("id")
 # The name is a parameter because the connection prepares only statements that have parameters.
-_ONE: Final = Prepared(select(func.nextval(bindparam("sequence", "bpm_task_id_seq", Text())).label("id")))
-_MANY: Final = Prepared(select(_NEXT).select_from(func.generate_series(1, bindparam("count", type_=Integer()))))
+_NEXT_ID: Final = Prepared(select(func.nextval(bindparam("sequence", "bpm_task_id_seq", Text())).label("id")))
+_NEXT_IDS: Final = Prepared(select(_NEXTVAL).select_from(func.generate_series(1, bindparam("count", type_=Integer()))))
 _ADD: Final = Prepared(insert(TaskRow))
 
 
-def one_ahead(tx: Transaction) -> tuple[Question, ...]:
+def task_id_prefetch(tx: Transaction) -> tuple[BoundQuery, ...]:
     """Return a query for the next task ID, if one is needed. Sending it with other reads saves a round trip."""
-    return ((_ONE, {}),) if tx.locks_rows and not tx.task_ids else ()
+    return ((_NEXT_ID, {}),) if tx.locks_rows and not tx.task_ids else ()
 
 
 def insert_tasks(tx: Transaction, rows: list[dict[str, Any]]) -> None:
@@ -30,9 +30,9 @@ def insert_tasks(tx: Transaction, rows: list[dict[str, Any]]) -> None:
         return
     missing = len(rows) - len(tx.task_ids)
     if missing == 1:
-        tx.task_ids.append(_ONE.scalar(tx.connection, {}))
+        tx.task_ids.append(_NEXT_ID.scalar(tx.connection, {}))
     elif missing > 1:
-        tx.task_ids += _MANY.column(tx.connection, {"count": missing})
+        tx.task_ids += _NEXT_IDS.column(tx.connection, {"count": missing})
     for row in rows:
         row["id"] = tx.task_ids.pop(0)
     _ADD.put(tx.connection, *rows)

@@ -24,55 +24,61 @@ from engine.events import MessagePublished, SignalBroadcast, TaskReopened
 from engine.execution import correlation
 from engine.execution.candidates import add_candidates
 from engine.execution.close_waits import close_waits
-from engine.execution.event_fields import run_facts, task_facts
+from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.incidents import resolve_settled
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import refresh_element_instances, save_state
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
 from engine.ports import SYSTEM, HandlerContext
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import HistoryRow, InstanceRow, JobRow, StatePartRow, TaskRow
 
-_BEFORE: Final = "before"  # Migration snapshots have this prefix too.
-_STEP: Final = "before-step"
-_CALLED: Final = "before-step-called:"
-_P: Final = StatePartRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_H: Final = HistoryRow.__table__.c
-_PARTS: Final = select(_P.part, _P.data).where(_P.instance_id == bindparam("run")).order_by(_P.part)
-_STATE: Final = select(_I.state, _I.parent_id).where(_I.id == bindparam("run"))
-_TASKS: Final = select(_T.id, _T.element_id, _T.assignee, _T.claimed_at).where(
-    _T.id.in_(bindparam("tasks", expanding=True))
+_SNAPSHOT_PREFIX: Final = "before"  # Migration snapshots have this prefix too.
+_JOURNAL_PART: Final = "before-step"
+_CALLED_PREFIX: Final = "before-step-called:"
+_STATE_PART: Final = StatePartRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_HISTORY: Final = HistoryRow.__table__.c
+_PARTS: Final = (
+    select(_STATE_PART.part, _STATE_PART.data)
+    .where(_STATE_PART.instance_id == bindparam("run"))
+    .order_by(_STATE_PART.part)
 )
-_SINCE: Final = (
-    select(_H.kind, _H.element_id, _H.actor, _H.capacity, _H.at)
-    .where(_H.instance_id == bindparam("run"), _H.seq > bindparam("seq"))
-    .order_by(_H.actor == SYSTEM.id, _H.seq)  # Prefer a person's action to an automatic one.
+_STATE: Final = select(_INSTANCE.state, _INSTANCE.parent_id).where(_INSTANCE.id == bindparam("run"))
+_TASKS: Final = select(_TASK.id, _TASK.element_id, _TASK.assignee, _TASK.claimed_at).where(
+    _TASK.id.in_(bindparam("tasks", expanding=True))
+)
+_FIRST_LATER_ENTRY: Final = (
+    select(_HISTORY.kind, _HISTORY.element_id, _HISTORY.actor, _HISTORY.capacity, _HISTORY.at)
+    .where(_HISTORY.instance_id == bindparam("run"), _HISTORY.seq > bindparam("seq"))
+    .order_by(_HISTORY.actor == SYSTEM.id, _HISTORY.seq)  # Prefer a person's action to an automatic one.
     .limit(1)
 )
-_RETURNING: Final = ("state", "assignee", "claimed_at", "ended_at", "completed_by", "due_at", "handed_by")
-_BACK: Final = (
-    update(TaskRow).where(_T.id == bindparam("key")).values({name: bindparam(f"old_{name}") for name in _RETURNING})
+_RESTORED_COLUMNS: Final = ("state", "assignee", "claimed_at", "ended_at", "completed_by", "due_at", "handed_by")
+_RESTORE_TASK: Final = (
+    update(TaskRow)
+    .where(_TASK.id == bindparam("key"))
+    .values({name: bindparam(f"old_{name}") for name in _RESTORED_COLUMNS})
 )
 # The restored instance will issue the same wait IDs again, so a suffix frees the IDs of the withdrawn tasks.
-_APART: Final = (
+_FREE_WAIT_IDS: Final = (
     update(TaskRow)
-    .where(_T.id.in_(bindparam("tasks", expanding=True)))
-    .values(wait_id=_T.wait_id + bindparam("mark", type_=_T.wait_id.type))
+    .where(_TASK.id.in_(bindparam("tasks", expanding=True)))
+    .values(wait_id=_TASK.wait_id + bindparam("mark", type_=_TASK.wait_id.type))
 )
 _WAIT_AGAIN: Final = (
-    update(JobRow).where(_J.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.WAITING))
+    update(JobRow).where(_JOB.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.WAITING))
 )
 _JOB_WAITS: Final = {JobKind.TIMER: WaitKind.TIMER, JobKind.EXTERNAL: WaitKind.JOB}
 
 
 @dataclass(frozen=True, slots=True)
-class Followed:
+class ReopenObstacle:
     """The later action that prevents reopening a task. The fields are empty if none is known, as without a snapshot."""
 
     kind: str = ""  # The kind of the action's audit entry.
@@ -83,22 +89,29 @@ class Followed:
 
 
 @dataclass(frozen=True, slots=True)
-class _Stood:
+class _Snapshot:
     """An instance's rows and state before a step, with the transaction's counts of events and handler calls."""
 
     rows: OpenRows
     parts: Mapping[str, bytes]
-    heard: int
-    worked: int
+    event_count: int
+    handler_call_count: int
 
     @classmethod
-    def read(cls, run: Run) -> _Stood:
-        tx = run.tx
-        return cls(OpenRows.read(tx, run.id), _parts(tx, run.id), len(tx.happened), len(tx.worked))
+    def read(cls, instance: LockedInstance) -> _Snapshot:
+        tx = instance.tx
+        return cls(
+            OpenRows.read(tx, instance.id),
+            _load_parts(tx, instance.id),
+            len(tx.dispatched_events),
+            len(tx.handler_calls),
+        )
 
 
 @contextmanager
-def keeping(instance: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Iterator[None]:
+def snapshot_for_reopening(
+    instance: LockedInstance, task_id: int, *, run_pending_jobs: Callable[[LockedInstance], bool]
+) -> Iterator[None]:
     """Save a snapshot of an instance whose task is completed inside the block, if the step can be undone.
 
     Args:
@@ -107,26 +120,30 @@ def keeping(instance: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Ite
         run_pending_jobs: Runs, in this transaction, the jobs that the step queued for an instance. It returns False if
             that fails.
     """
-    snapshot = _Stood.read(instance)
+    snapshot = _Snapshot.read(instance)
     end_fields = {"end_reason": instance.end_reason, "variables": instance.variables}
     yield
-    changes = _done_since(instance, snapshot) if go_on(instance) else None
+    changes = _changes_since(instance, snapshot) if run_pending_jobs(instance) else None
     if changes is None:
         return
     if instance.state is InstanceState.ACTIVE:
-        _keep(instance, snapshot, {"task": task_id, **changes}, {})
+        _save_snapshot(instance, snapshot, {"task": task_id, **changes}, {})
     elif instance.state is InstanceState.COMPLETED and instance.parent_id is not None:
-        caller = lock_run(instance.tx, instance.parent_id)
-        caller_snapshot = _Stood.read(caller)
+        caller = lock_instance(instance.tx, instance.parent_id)
+        caller_snapshot = _Snapshot.read(caller)
         # Leave out the job that reports the called instance's end, because it must not be restored.
-        other_jobs = [job for job in caller_snapshot.rows.jobs if not _tells_of(instance, job)]
+        other_jobs = [job for job in caller_snapshot.rows.jobs if not _is_child_done_job(instance, job)]
         caller_snapshot = replace(caller_snapshot, rows=replace(caller_snapshot.rows, jobs=other_jobs))
         caller_changes = (
-            _done_since(caller, caller_snapshot) if caller_snapshot.rows.at_rest and go_on(caller) else None
+            _changes_since(caller, caller_snapshot)
+            if caller_snapshot.rows.at_rest and run_pending_jobs(caller)
+            else None
         )
         if caller_changes is not None and caller.state is InstanceState.ACTIVE:
-            called_parts = {_CALLED + name: data for name, data in snapshot.parts.items() if not _is_kept(name)}
-            _keep(
+            called_parts = {
+                _CALLED_PREFIX + name: data for name, data in snapshot.parts.items() if not _is_snapshot_part(name)
+            }
+            _save_snapshot(
                 caller,
                 caller_snapshot,
                 {"task": task_id, **caller_changes, "called": changes | end_fields},
@@ -134,23 +151,23 @@ def keeping(instance: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Ite
             )
 
 
-def _tells_of(called: Run, job: Columns) -> bool:
+def _is_child_done_job(called: LockedInstance, job: Columns) -> bool:
     return bool(job["kind"] == JobKind.CHILD_DONE and job["wait_id"] == called.parent_wait_id)
 
 
-def _done_since(instance: Run, snapshot: _Stood) -> dict[str, Any] | None:
+def _changes_since(instance: LockedInstance, snapshot: _Snapshot) -> dict[str, Any] | None:
     """Return a step's row changes and handler calls, or None if they cannot be undone."""
     before = snapshot.rows
     after = OpenRows.read(instance.tx, instance.id)
-    handler_calls = instance.tx.worked[snapshot.worked :]
-    if not _can_go_back(instance, before, after, snapshot.heard, [kind for kind, _ in handler_calls]):
+    handler_calls = instance.tx.handler_calls[snapshot.handler_call_count :]
+    if not _can_undo(instance, before, after, snapshot.event_count, [kind for kind, _ in handler_calls]):
         return None
     return {
-        "tasks": _gone(before.tasks, after.tasks),
-        "jobs": [job["id"] for job in _gone(before.jobs, after.jobs)],
-        "dropped": [{**row, "message_id": None} for row in _gone(before.subscriptions, after.subscriptions)],
-        "opened": [*_waits(before, after)],
-        "opened_tasks": [row["id"] for row in _gone(after.tasks, before.tasks)],
+        "tasks": _subtract_rows(before.tasks, after.tasks),
+        "jobs": [job["id"] for job in _subtract_rows(before.jobs, after.jobs)],
+        "dropped": [{**row, "message_id": None} for row in _subtract_rows(before.subscriptions, after.subscriptions)],
+        "opened": [*_opened_waits(before, after)],
+        "opened_tasks": [row["id"] for row in _subtract_rows(after.tasks, before.tasks)],
         "worked": [
             [kind, context.element_id, dict(context.variables), dict(context.headers)]
             for kind, context in handler_calls
@@ -158,48 +175,54 @@ def _done_since(instance: Run, snapshot: _Stood) -> dict[str, Any] | None:
     }
 
 
-def _keep(instance: Run, snapshot: _Stood, changes: Mapping[str, Any], called_parts: Mapping[str, bytes]) -> None:
+def _save_snapshot(
+    instance: LockedInstance, snapshot: _Snapshot, changes: Mapping[str, Any], called_parts: Mapping[str, bytes]
+) -> None:
     tx = instance.tx
     parts = snapshot.parts
-    after = _parts(instance.tx, instance.id)
-    written = [name for name in {**parts, **after} if not _is_kept(name) and parts.get(name) != after.get(name)]
+    after = _load_parts(instance.tx, instance.id)
+    written = [
+        name for name in {**parts, **after} if not _is_snapshot_part(name) and parts.get(name) != after.get(name)
+    ]
     journal = {**changes, "seq": instance.revision, "by": tx.actor.id, "state": _digest(after), "written": written}
-    snapshot_parts = {_STEP: codec.dumps(journal)} | {
-        f"{_STEP}:{name}": parts[name] for name in written if name in parts
+    snapshot_parts = {_JOURNAL_PART: codec.dumps(journal)} | {
+        f"{_JOURNAL_PART}:{name}": parts[name] for name in written if name in parts
     }
-    obsolete_parts = tuple(name for name in after if name.startswith(_STEP))
+    obsolete_parts = tuple(name for name in after if name.startswith(_JOURNAL_PART))
     save_state(tx, instance.id, StateChange({**snapshot_parts, **called_parts}, obsolete_parts), ())
 
 
-def in_the_way(tx: Transaction, run_id: int, task_id: int) -> Followed | None:
+def find_reopen_obstacle(tx: Transaction, instance_id: int, task_id: int) -> ReopenObstacle | None:
     """Return the reason why a completed task cannot be reopened, or None if it can."""
-    instance = tx.connection.execute(_STATE, {"run": run_id}).one()
+    instance = tx.connection.execute(_STATE, {"run": instance_id}).one()
     if instance.state == InstanceState.COMPLETED and instance.parent_id is not None:
-        run_id = instance.parent_id
-        instance = tx.connection.execute(_STATE, {"run": run_id}).one()
-    parts = _parts(tx, run_id)
-    journal = _read(parts, task_id)
+        instance_id = instance.parent_id
+        instance = tx.connection.execute(_STATE, {"run": instance_id}).one()
+    parts = _load_parts(tx, instance_id)
+    journal = _read_journal(parts, task_id)
     if journal is None or instance.state != InstanceState.ACTIVE:
-        return Followed()
+        return ReopenObstacle()
     for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
         if row.claimed_at is not None and row.assignee not in (None, journal["by"]):
-            return Followed(
+            return ReopenObstacle(
                 kind="task_claimed", element_id=row.element_id, by=row.assignee, capacity="", at=row.claimed_at
             )
     if _digest(parts) == journal["state"]:
         return None
-    entry = tx.connection.execute(_SINCE, {"run": run_id, "seq": journal["seq"]}).first()
+    entry = tx.connection.execute(_FIRST_LATER_ENTRY, {"run": instance_id, "seq": journal["seq"]}).first()
     if not entry:
-        return Followed()
-    return Followed(kind=entry.kind, element_id=entry.element_id, by=entry.actor, capacity=entry.capacity, at=entry.at)
+        return ReopenObstacle()
+    return ReopenObstacle(
+        kind=entry.kind, element_id=entry.element_id, by=entry.actor, capacity=entry.capacity, at=entry.at
+    )
 
 
-def error_of(task_id: int, obstacle: Followed) -> TaskFollowed:
+def make_reopen_error(task_id: int, obstacle: ReopenObstacle) -> TaskFollowed:
     """Return the error for a task that cannot be reopened."""
     return TaskFollowed(None, task_id=str(task_id), **codec.fields_of(obstacle))
 
 
-def reopen(instance: Run, task_id: int, *, reason: str) -> None:
+def reopen(instance: LockedInstance, task_id: int, *, reason: str) -> None:
     """Restore a completed task, and everything that its completion ended, to the previous state.
 
     Raises:
@@ -207,18 +230,20 @@ def reopen(instance: Run, task_id: int, *, reason: str) -> None:
     """
     tx = instance.tx
     snapshot_owner = (
-        lock_run(tx, instance.parent_id)
+        lock_instance(tx, instance.parent_id)
         if instance.state is InstanceState.COMPLETED and instance.parent_id
         else instance
     )
-    if (obstacle := in_the_way(tx, instance.id, task_id)) is not None:
-        raise error_of(task_id, obstacle)
-    parts = _parts(tx, snapshot_owner.id)
-    journal = _read(parts, task_id)
+    if (obstacle := find_reopen_obstacle(tx, instance.id, task_id)) is not None:
+        raise make_reopen_error(task_id, obstacle)
+    parts = _load_parts(tx, snapshot_owner.id)
+    journal = _read_journal(parts, task_id)
     assert journal is not None
-    old_parts = {name: parts[f"{_STEP}:{name}"] for name in journal["written"] if f"{_STEP}:{name}" in parts}
-    obsolete_parts = [name for name in parts if name.startswith(_STEP) or name in journal["written"]]
-    _bring_back(snapshot_owner, journal, StateChange(old_parts, tuple(obsolete_parts)), task_id, reason)
+    old_parts = {
+        name: parts[f"{_JOURNAL_PART}:{name}"] for name in journal["written"] if f"{_JOURNAL_PART}:{name}" in parts
+    }
+    obsolete_parts = [name for name in parts if name.startswith(_JOURNAL_PART) or name in journal["written"]]
+    _restore_instance(snapshot_owner, journal, StateChange(old_parts, tuple(obsolete_parts)), task_id, reason)
     if snapshot_owner is not instance:
         snapshot_owner.save()
         called = journal["called"]
@@ -226,11 +251,15 @@ def reopen(instance: Run, task_id: int, *, reason: str) -> None:
         instance.ended_at = None
         instance.end_reason = called["end_reason"]
         instance.variables = called["variables"]
-        old_parts = {name.removeprefix(_CALLED): data for name, data in parts.items() if name.startswith(_CALLED)}
-        _bring_back(instance, called, StateChange(old_parts, ()), task_id, reason)
+        old_parts = {
+            name.removeprefix(_CALLED_PREFIX): data for name, data in parts.items() if name.startswith(_CALLED_PREFIX)
+        }
+        _restore_instance(instance, called, StateChange(old_parts, ()), task_id, reason)
 
 
-def _bring_back(instance: Run, journal: Mapping[str, Any], state: StateChange, task_id: int, reason: str) -> None:
+def _restore_instance(
+    instance: LockedInstance, journal: Mapping[str, Any], state: StateChange, task_id: int, reason: str
+) -> None:
     tx = instance.tx
     pairs = [(row["name"], row["correlation_key"]) for row in journal["dropped"] if row["kind"] == WaitKind.MESSAGE]
     correlation.lock_correlation(tx, pairs)
@@ -238,7 +267,7 @@ def _bring_back(instance: Run, journal: Mapping[str, Any], state: StateChange, t
     opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in journal["opened"]]
     close_waits(tx, instance, opened, handled=frozenset())
     resolve_settled(tx, instance)
-    _take_work_back(instance, journal["worked"])
+    _undo_handler_calls(instance, journal["worked"])
     tx.connection.execute(_WAIT_AGAIN, {"jobs": journal["jobs"]})
     correlation.subscribe(tx, journal["dropped"])
     save_state(tx, instance.id, state, ())
@@ -246,13 +275,15 @@ def _bring_back(instance: Run, journal: Mapping[str, Any], state: StateChange, t
     restore_tasks(instance, journal["tasks"], instead_of=journal["opened_tasks"], reason=reason, task_id=task_id)
 
 
-def _can_go_back(instance: Run, before: OpenRows, after: OpenRows, event_count: int, job_types: Iterable[str]) -> bool:
+def _can_undo(
+    instance: LockedInstance, before: OpenRows, after: OpenRows, event_count: int, job_types: Iterable[str]
+) -> bool:
     """Return whether a step affected only this instance, and the application can undo all of its handler calls."""
     tx = instance.tx
     notified_others = any(
         isinstance(event, SignalBroadcast)
         or (isinstance(event, MessagePublished) and event.receiver != str(instance.id))
-        for event in tx.happened[event_count:]
+        for event in tx.dispatched_events[event_count:]
     )
     children_changed = {child["id"] for child in before.children} != {child["id"] for child in after.children}
     incidents_changed = {row["id"] for row in before.incidents} != {row["id"] for row in after.incidents}
@@ -263,23 +294,23 @@ def _can_go_back(instance: Run, before: OpenRows, after: OpenRows, event_count: 
     )
 
 
-def _gone(rows: Sequence[Columns], other_rows: Sequence[Columns]) -> list[dict[str, Any]]:
+def _subtract_rows(rows: Sequence[Columns], other_rows: Sequence[Columns]) -> list[dict[str, Any]]:
     other_ids = {row["id"] for row in other_rows}
     return [dict(row) for row in rows if row["id"] not in other_ids]
 
 
-def _waits(before: OpenRows, after: OpenRows) -> Iterator[tuple[str, str]]:
+def _opened_waits(before: OpenRows, after: OpenRows) -> Iterator[tuple[str, str]]:
     """Yield the ID and kind of each wait that the step opened."""
-    yield from ((row["wait_id"], str(WaitKind.USER_TASK)) for row in _gone(after.tasks, before.tasks))
-    yield from ((row["wait_id"], str(row["kind"])) for row in _gone(after.subscriptions, before.subscriptions))
+    yield from ((row["wait_id"], str(WaitKind.USER_TASK)) for row in _subtract_rows(after.tasks, before.tasks))
+    yield from ((row["wait_id"], str(row["kind"])) for row in _subtract_rows(after.subscriptions, before.subscriptions))
     yield from (
         (row["wait_id"], str(_JOB_WAITS[JobKind(row["kind"])]))
-        for row in _gone(after.jobs, before.jobs)
+        for row in _subtract_rows(after.jobs, before.jobs)
         if row["kind"] in _JOB_WAITS
     )
 
 
-def _take_work_back(instance: Run, handler_calls: Sequence[Sequence[Any]]) -> None:
+def _undo_handler_calls(instance: LockedInstance, handler_calls: Sequence[Sequence[Any]]) -> None:
     tx = instance.tx
     deployed = instance.deployed
     for kind, element_id, variables, headers in reversed(handler_calls):
@@ -302,38 +333,45 @@ def _take_work_back(instance: Run, handler_calls: Sequence[Sequence[Any]]) -> No
 
 
 def restore_tasks(
-    instance: Run, tasks: Iterable[dict[str, Any]], *, instead_of: list[int], reason: str, task_id: int | None = None
+    instance: LockedInstance,
+    tasks: Iterable[dict[str, Any]],
+    *,
+    instead_of: list[int],
+    reason: str,
+    task_id: int | None = None,
 ) -> None:
     """Reopen tasks as they were, instead of cancelled ones. `task_id` is the one that the actor asked to reopen."""
     tx = instance.tx
-    tx.connection.execute(_APART, {"tasks": instead_of, "mark": f"-{instance.revision}"})
+    tx.connection.execute(_FREE_WAIT_IDS, {"tasks": instead_of, "mark": f"-{instance.revision}"})
     for row in tasks:
-        tx.connection.execute(_BACK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RETURNING}})
+        tx.connection.execute(
+            _RESTORE_TASK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RESTORED_COLUMNS}}
+        )
         add_candidates(tx, row)
         by = {"by": tx.actor} if row["id"] == task_id else {}
         details = {"task": str(row["id"])} | ({"reason": reason} if reason else {})
         instance.record("task_reopened", row["element_id"], details, **by)
-        tx.emit(TaskReopened(**run_facts(tx, instance), **task_facts(row), reason=reason))
+        tx.emit(TaskReopened(**instance_event_fields(tx, instance), **task_event_fields(row), reason=reason))
 
 
-def _read(parts: Mapping[str, bytes], task_id: int) -> dict[str, Any] | None:
-    journal: dict[str, Any] | None = codec.loads(parts[_STEP]) if _STEP in parts else None
+def _read_journal(parts: Mapping[str, bytes], task_id: int) -> dict[str, Any] | None:
+    journal: dict[str, Any] | None = codec.loads(parts[_JOURNAL_PART]) if _JOURNAL_PART in parts else None
     return journal if journal is not None and journal["task"] == task_id else None
 
 
-def _parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
+def _load_parts(tx: Transaction, instance_id: int) -> dict[str, bytes]:
     connection: Connection = tx.connection
     return {row.part: bytes(row.data) for row in connection.execute(_PARTS, {"run": instance_id})}
 
 
-def _is_kept(name: str) -> bool:
-    return name.startswith(_BEFORE)
+def _is_snapshot_part(name: str) -> bool:
+    return name.startswith(_SNAPSHOT_PREFIX)
 
 
 def _digest(parts: Mapping[str, bytes]) -> str:
     """Hash an instance's state without its snapshots, to detect whether the instance has changed."""
     digest = hashlib.sha256()
     for name, data in parts.items():
-        if not _is_kept(name):
+        if not _is_snapshot_part(name):
             digest.update(f"{name}:{len(data)}:".encode() + data)
     return digest.hexdigest()

@@ -9,22 +9,22 @@ from sqlalchemy import ColumnElement, ScalarSelect, bindparam, select
 
 from engine.bpmn.model import Process
 from engine.errors import InvalidArgument
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter.contract import StepFailed, Wait
 from engine.search_text import storable
 from engine.store import DefinitionRow, InstanceRow
 
-_D: Final = DefinitionRow.__table__.c
-_OWN: Final = InstanceRow.__table__.alias("receiver")
+_DEFINITION: Final = DefinitionRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.alias("receiver")
 _ROOT: Final = InstanceRow.__table__.alias("receiver_root")
 _ISOLATED_STARTER: Final = select(_ROOT.c.started_by).where(_ROOT.c.id == bindparam("root"), _ROOT.c.isolated)
-_CALLER: Final = select(_OWN.c.definition_id, _OWN.c.parent_id).where(_OWN.c.id == bindparam("id"))
+_CALLER: Final = select(_INSTANCE.c.definition_id, _INSTANCE.c.parent_id).where(_INSTANCE.c.id == bindparam("id"))
 _MAX_LENGTH: Final = 255
 
-PROTECTED_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("protected", expanding=True)))
+PROTECTED_VERSIONS: Final = select(_DEFINITION.id).where(_DEFINITION.key.in_(bindparam("protected", expanding=True)))
 
 
-def protected(tx: Transaction) -> list[str]:
+def protected_process_ids(tx: Transaction) -> list[str]:
     """Return the IDs of the processes that no tenant can reach."""
     return list(tx.ports.tenancy.protected) if tx.ports.tenancy else []
 
@@ -38,12 +38,12 @@ def has_restricted_author(tx: Transaction, definition_id: int) -> bool:
 def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> str:
     """Return the reason why an isolated call may not start a version, or an empty string if it may."""
     process = tx.models.get(tx.connection, definition_id).process
-    if process.id in protected(tx):
+    if process.id in protected_process_ids(tx):
         return f"Expected a process that a tenant may call, but {process.id!r} is protected."
     return tx.ports.tenancy.call_refusal(process, new_key) if tx.ports.tenancy else ""
 
 
-def handler_refusal(instance: Run, job_type: str) -> str:
+def handler_refusal(instance: LockedInstance, job_type: str) -> str:
     """Return the reason why an instance may not use the application's handler of a job type, or an empty string."""
     tenancy = instance.tx.ports.tenancy
     if tenancy is None or not (instance.isolated_in or tenancy.restricts_author(instance.deployed.definition.author)):
@@ -61,13 +61,13 @@ def calling_processes(tx: Transaction, parent_id: int | None) -> Iterator[Proces
 def jobs_see_scope(tx: Transaction, definition_id: int, parent_id: int | None) -> bool:
     """Return whether an instance's jobs get all variables in scope even if their task has input mappings."""
     deployed = tx.models.get(tx.connection, definition_id)
-    process_ids = protected(tx)
+    process_ids = protected_process_ids(tx)
     if not deployed.jobs_see_scope or deployed.process.id in process_ids:
         return False
     return not process_ids or all(caller.id not in process_ids for caller in calling_processes(tx, parent_id))
 
 
-def isolated_starter(instance: Run) -> str | None:
+def isolated_starter(instance: LockedInstance) -> str | None:
     """Return who started the root of an instance, or None if the root is not isolated."""
     if not instance.isolated_in:
         return None
@@ -78,7 +78,7 @@ def isolated_starter(instance: Run) -> str | None:
     )
 
 
-def check_candidates(instance: Run, wait: Wait) -> None:
+def check_candidates(instance: LockedInstance, wait: Wait) -> None:
     """Raise `StepFailed` if an isolated instance may not offer a user task to its candidates."""
     tx = instance.tx
     if tx.ports.tenancy is None or (starter := isolated_starter(instance)) is None:
@@ -93,9 +93,11 @@ def check_candidates(instance: Run, wait: Wait) -> None:
 def receiving_tenant(instance_id: ColumnElement[int]) -> ScalarSelect[str]:
     """Select an instance's tenant, or NULL if the instance or its root belongs to a protected process."""
     return (
-        select(_OWN.c.tenant)
-        .where(_OWN.c.id == instance_id, _OWN.c.definition_id.not_in(PROTECTED_VERSIONS))
-        .where(~select(1).where(_ROOT.c.id == _OWN.c.root_id, _ROOT.c.definition_id.in_(PROTECTED_VERSIONS)).exists())
+        select(_INSTANCE.c.tenant)
+        .where(_INSTANCE.c.id == instance_id, _INSTANCE.c.definition_id.not_in(PROTECTED_VERSIONS))
+        .where(
+            ~select(1).where(_ROOT.c.id == _INSTANCE.c.root_id, _ROOT.c.definition_id.in_(PROTECTED_VERSIONS)).exists()
+        )
         .scalar_subquery()
     )
 

@@ -14,12 +14,12 @@ from sqlalchemy import Connection, bindparam, insert, select, update
 from sqlalchemy.orm import Session
 
 from engine import codec
-from engine.audit.trail import Line, digest
+from engine.audit.trail import ChainEntry, digest
 from engine.bpmn.model import Process
 from engine.config import EngineConfig
 from engine.errors import ConcurrentUpdate, InstanceNotActive
 from engine.events import Event
-from engine.execution.host_session import HostSession, Place
+from engine.execution.host_session import HostSession, StepLocation
 from engine.execution.model_cache import Deployed, ModelCache
 from engine.execution.rows import Columns
 from engine.ports import SYSTEM, Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
@@ -27,11 +27,11 @@ from engine.states import InstanceState
 from engine.store import HistoryRow, InstanceRow, OutboxRow
 from engine.store.prepared import Prepared
 
-_I: Final = InstanceRow.__table__.c
-_PUT: Final = Prepared(insert(OutboxRow))
-_HISTORY: Final = Prepared(insert(HistoryRow))
-_SAVED: Final = ("state", "ended_at", "end_reason", "incidents", "variables", "root_id")
-_ALWAYS: Final = ("lock_version", "history_count", "history_head")
+_INSTANCE: Final = InstanceRow.__table__.c
+_INSERT_OUTBOX: Final = Prepared(insert(OutboxRow))
+_INSERT_HISTORY: Final = Prepared(insert(HistoryRow))
+_SAVED_IF_CHANGED: Final = ("state", "ended_at", "end_reason", "incidents", "variables", "root_id")
+_ALWAYS_SAVED: Final = ("lock_version", "history_count", "history_head")
 
 
 class Transaction:
@@ -56,7 +56,7 @@ class Transaction:
         self.ports = ports
         self.models = models
         self.locks_rows = connection.dialect.name == "postgresql"
-        self.runs: dict[int, Run] = {}
+        self.locked_instances: dict[int, LockedInstance] = {}
         self.woken: list[int] = []  # The IDs of the immediate jobs that this command created.
         self.deployed: list[int] = []  # The IDs of the versions that this transaction deployed.
         self.task_ids: list[int] = []  # IDs allocated in advance for new tasks.
@@ -64,9 +64,9 @@ class Transaction:
         self.earliest_due: dt.datetime | None = None
         self.is_delegated = False  # inside `acting`: the application has authorised what follows
         self.approves = False  # Whether the actor is approving an action that another person requested.
-        self.happened: list[Event] = []  # All events that were passed to the listeners.
+        self.dispatched_events: list[Event] = []  # All events that were passed to the listeners.
         # Each call's job type and context, including its result.
-        self.worked: list[tuple[str, HandlerContext]] = []
+        self.handler_calls: list[tuple[str, HandlerContext]] = []
         self.finished: FinishedTask | None = None  # The completed task from which an instance is now advancing.
         self._events: list[Event] = []
         self._session: HostSession | None = None
@@ -82,9 +82,9 @@ class Transaction:
 
     def process_of(self, instance_id: int) -> Process:
         """Return the diagram that an instance runs."""
-        if (instance := self.runs.get(instance_id)) is not None:
+        if (instance := self.locked_instances.get(instance_id)) is not None:
             return instance.deployed.process
-        version = self.connection.execute(select(_I.definition_id).where(_I.id == instance_id))
+        version = self.connection.execute(select(_INSTANCE.definition_id).where(_INSTANCE.id == instance_id))
         return self.models.get(self.connection, version.scalar_one()).process
 
     def take_follow_ups(self) -> list[Callable[[Any], None]]:
@@ -99,21 +99,21 @@ class Transaction:
     def opened_session(self) -> Session | None:
         """The application's session if it has read or written ORM objects, and otherwise None."""
         session = self._session
-        return session if session is not None and session.is_made and session.in_transaction() else None
+        return session if session is not None and session.is_initialised and session.in_transaction() else None
 
     def work(self, handler: TaskHandler, context: HandlerContext) -> object:
         """Call a handler, and prevent it from rolling back this transaction."""
         session = self._session
         assert session is not None  # Building the context has created the session.
         session.is_lent = True
-        session.place = Place(int(context.instance_id), context.element_id)
+        session.place = StepLocation(int(context.instance_id), context.element_id)
         try:
             return handler(context)
         finally:
             session.is_lent = False
             session.place = None
 
-    def ask_ahead_of(self, task_id: int) -> None:
+    def prefetch_for_task(self, task_id: int) -> None:
         """On PostgreSQL, allow listeners to send their queries about an ending task together with the next read."""
         if self.locks_rows:
             for listener in self.ports.listeners:
@@ -132,7 +132,7 @@ class Transaction:
         finally:
             self.actor, self.is_delegated = before
 
-    def knowing(self, models: ModelCache) -> Transaction:
+    def with_models(self, models: ModelCache) -> Transaction:
         """Return a copy of this transaction that uses another model cache. The copy is only for reading."""
         # Create it now, so that the copy shares it and it ends with this transaction.
         assert self.session is not None
@@ -150,15 +150,15 @@ class Transaction:
         while self._events:
             events = self._events
             self._events = []
-            self.happened += events
+            self.dispatched_events += events
             for kind, batch in groupby(events, type):
-                self._tell(kind, list(batch))
+                self._notify_listeners(kind, list(batch))
             for event in events:
                 name = type(event).__name__
                 if name in self.config.outbox:
                     payload = codec.dumps_record(event).decode()
                     outbox_rows.append({"topic": name, "payload": payload, "at": self.now})
-        _PUT.put(self.connection, *outbox_rows)
+        _INSERT_OUTBOX.put(self.connection, *outbox_rows)
         self._chain_attested()
 
     def _chain_attested(self) -> None:
@@ -168,12 +168,12 @@ class Transaction:
         entries = self._session.attested
         self._session.attested = ()
         for instance_id, instance_entries in groupby(entries, lambda entry: entry.place.instance_id):
-            instance = self.runs[instance_id]
+            instance = self.locked_instances[instance_id]
             for entry in instance_entries:
                 instance.record(entry.kind, entry.place.element_id, entry.details, by=entry.by)
             instance.save()
 
-    def _tell(self, kind: type, events: Sequence[Event]) -> None:
+    def _notify_listeners(self, kind: type, events: Sequence[Event]) -> None:
         """Pass events of one type to each listener, as a batch if the listener accepts one, or else one by one."""
         session = self.session
         now = self.now
@@ -221,7 +221,7 @@ class Transaction:
             raise
 
 
-class Run:
+class LockedInstance:
     """A locked process instance. Its changes and new audit entries are collected, and `save` writes them together."""
 
     def __init__(self, tx: Transaction, row: Columns) -> None:
@@ -246,18 +246,18 @@ class Run:
         self.variables: str | None = row["variables"]
         self._stored: Columns = row
         self._lock_version: int = row["lock_version"]
-        self._count: int = row["history_count"]
-        self._head: bytes = row["history_head"]
+        self._history_count: int = row["history_count"]
+        self._history_head: bytes = row["history_head"]
         self.ends_because = ""  # The current command's reason for cancelling tasks, if it gives one.
         self.handed_on: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
         self.head: bytes | None = None  # The head part of the state, if the command has already read it.
-        self._lines: list[dict[str, object]] = []
+        self._pending_entries: list[dict[str, object]] = []
         self._deployed: Deployed | None = None
 
     @property
     def revision(self) -> int:
         """The sequence number of the latest audit entry, which grows whenever the instance advances."""
-        return self._count
+        return self._history_count
 
     @property
     def deployed(self) -> Deployed:
@@ -266,7 +266,7 @@ class Run:
             self._deployed = self.tx.models.get(self.tx.connection, self.definition_id)
         return self._deployed
 
-    def go_to(self, definition_id: int) -> None:
+    def switch_version(self, definition_id: int) -> None:
         """Continue this instance with another process version."""
         self.definition_id = definition_id
         self._deployed = None
@@ -295,17 +295,17 @@ class Run:
         """Append an entry to the instance's audit chain. `save` writes it to the database."""
         if details and (mask := self.tx.ports.mask_history) is not None:
             details = mask(self.deployed.process.id, details)
-        self._add(kind, element_id, codec.dumps_canonical(details).decode() if details else "{}", by)
+        self._append_to_chain(kind, element_id, codec.dumps_canonical(details).decode() if details else "{}", by)
 
     def record_entry(self, element_id: str, flows: Iterable[str]) -> None:
         """Add the audit entry for entering an element, with the sequence flows that led to it."""
-        self._add("element_entered", element_id, _way(tuple(flows)), SYSTEM)
+        self._append_to_chain("element_entered", element_id, _encode_flows(tuple(flows)), SYSTEM)
 
-    def _add(self, kind: str, element_id: str | None, text: str, by: Actor) -> None:
-        self._count += 1
-        entry = Line(
+    def _append_to_chain(self, kind: str, element_id: str | None, text: str, by: Actor) -> None:
+        self._history_count += 1
+        entry = ChainEntry(
             instance_id=self.id,
-            seq=self._count,
+            seq=self._history_count,
             at=self.tx.now,
             actor=by.id,
             capacity=by.capacity,
@@ -313,18 +313,18 @@ class Run:
             element_id=element_id,
             details=text,
         )
-        self._head = digest(self._head, entry)
-        self._lines.append(
+        self._history_head = digest(self._history_head, entry)
+        self._pending_entries.append(
             {
                 "instance_id": self.id,
-                "seq": self._count,
+                "seq": self._history_count,
                 "at": entry.at,
                 "actor": entry.actor,
                 "capacity": entry.capacity,
                 "kind": kind,
                 "element_id": element_id,
                 "details": text,
-                "hash": self._head,
+                "hash": self._history_head,
             }
         )
 
@@ -334,31 +334,31 @@ class Run:
         Raises:
             ConcurrentUpdate: Another command changed the instance since it was read.
         """
-        _HISTORY.put(self.tx.connection, *self.take_lines())
+        _INSERT_HISTORY.put(self.tx.connection, *self.take_audit_entries())
         self.save_row()
 
-    def take_lines(self) -> list[dict[str, object]]:
+    def take_audit_entries(self) -> list[dict[str, object]]:
         """Return and clear the new audit entries. The caller must write them."""
-        entries = self._lines
-        self._lines = []
+        entries = self._pending_entries
+        self._pending_entries = []
         return entries
 
     def save_row(self) -> None:
         """Update the instance's row. Unchanged columns are skipped, because each can cost an extra index page write."""
         stored = self._stored
-        changed = {name: value for name in _SAVED if (value := getattr(self, name)) != stored[name]}
+        changed = {name: value for name in _SAVED_IF_CHANGED if (value := getattr(self, name)) != stored[name]}
         if stored.get("anchored"):
             changed["anchored"] = False
         values = {
             "key": self.id,
             "seen": self._lock_version,
             "new_lock_version": self._lock_version + 1,
-            "new_history_count": self._count,
-            "new_history_head": self._head,
+            "new_history_count": self._history_count,
+            "new_history_head": self._history_head,
         }
         for name, value in changed.items():
             values[f"new_{name}"] = value
-        _update_of(tuple(changed)).put(
+        _update_statement(tuple(changed)).put(
             self.tx.connection, values, otherwise=lambda: ConcurrentUpdate(instance_id=str(self.id))
         )
         self._lock_version += 1
@@ -366,13 +366,13 @@ class Run:
             self._stored = {**stored, **changed}
 
 
-def save_runs(tx: Transaction, instances: Collection[Run]) -> None:
+def save_instances(tx: Transaction, instances: Collection[LockedInstance]) -> None:
     """Write the rows of several instances and their new audit entries.
 
     Raises:
         ConcurrentUpdate: Another command changed one of them since it was read.
     """
-    _HISTORY.put(tx.connection, *(entry for instance in instances for entry in instance.take_lines()))
+    _INSERT_HISTORY.put(tx.connection, *(entry for instance in instances for entry in instance.take_audit_entries()))
     for instance in instances:
         instance.save_row()
 
@@ -383,15 +383,15 @@ def _takes_batches(listener: object) -> TypeGuard[HearsMany]:
 
 
 @cache
-def _update_of(names: tuple[str, ...]) -> Prepared:
+def _update_statement(names: tuple[str, ...]) -> Prepared:
     """Return the statement that updates the given columns and those that every save writes."""
     return Prepared(
         update(InstanceRow)
-        .where(_I.id == bindparam("key"), _I.lock_version == bindparam("seen"))
-        .values({name: bindparam(f"new_{name}") for name in (*names, *_ALWAYS)})
+        .where(_INSTANCE.id == bindparam("key"), _INSTANCE.lock_version == bindparam("seen"))
+        .values({name: bindparam(f"new_{name}") for name in (*names, *_ALWAYS_SAVED)})
     )
 
 
 @lru_cache(maxsize=4096)  # Large enough for the paths through the diagrams in use.
-def _way(flows: tuple[str, ...]) -> str:
+def _encode_flows(flows: tuple[str, ...]) -> str:
     return codec.dumps_canonical({"flows": flows}).decode() if flows else "{}"

@@ -12,7 +12,7 @@ from engine.feel.environment import HostFunctions
 from engine.ports import Ports
 
 
-def lent_functions(ports: Ports, session: Callable[[], Session]) -> HostFunctions | None:
+def working_day_functions(ports: Ports, session: Callable[[], Session]) -> HostFunctions | None:
     """Return the working day functions, or None without a calendar. `session` is called only when one is used."""
     calendar = ports.working_days
     if calendar is None:

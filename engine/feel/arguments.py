@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from enum import Enum, auto
 
 from engine.feel.signatures import Parameter
-from engine.feel.values import Kind
+from engine.feel.values import FeelValueKind
 
 Parameters = tuple[Parameter, ...]
 
@@ -21,7 +21,7 @@ class Mismatch(Enum):
 
 def required_parameters(names: Iterable[str]) -> Parameters:
     """Return the parameters of a function that a model defines. A call must supply all of them."""
-    return tuple(Parameter(name, frozenset(Kind)) for name in names)
+    return tuple(Parameter(name, frozenset(FeelValueKind)) for name in names)
 
 
 def mismatches(overloads: Sequence[Parameters], count: int, names: Sequence[str] | None) -> list[tuple[Mismatch, str]]:

@@ -7,13 +7,13 @@ from typing import Any
 
 from engine.feel import tree
 from engine.feel.builtins import BUILTINS
-from engine.feel.environment import Closure, Run, Scope
-from engine.feel.free_names import FORMS
+from engine.feel.environment import Closure, Evaluation, Scope
+from engine.feel.free_names import SPECIAL_FORMS
 from engine.feel.invocation import invoke, invoke_by_name
 from engine.feel.signatures import coerce_to_type
 from engine.feel.static_types import type_of_function
-from engine.feel.tree import Node, weight
-from engine.feel.values import FeelType, Function, Kind, Value, kind_of
+from engine.feel.tree import Node, step_cost
+from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 
 Build = Callable[[Node], Closure]
 
@@ -38,17 +38,17 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
     if node.body is None:
         return lambda _: None
     body = build(node.body)
-    cost = weight(node.body)
+    cost = step_cost(node.body)
     names = tuple(parameter for parameter, _ in node.parameters)
     kinds = tuple(kind for _, kind in node.parameters)
     typed = any(kind is not None for kind in kinds)
     function_type = type_of_function(node)
 
     def run(scope: Scope) -> Function:
-        def call_body(evaluation: Run, values: list[Value]) -> Value:
+        def call_body(evaluation: Evaluation, values: list[Value]) -> Value:
             evaluation.spend(cost)
             if typed:
-                coerced = _fitted(values, kinds)
+                coerced = _coerce_arguments(values, kinds)
                 if coerced is None:
                     return None
                 values = coerced
@@ -59,7 +59,7 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
     return run
 
 
-def _fitted(values: Sequence[Value], kinds: Sequence[FeelType | None]) -> list[Value] | None:
+def _coerce_arguments(values: Sequence[Value], kinds: Sequence[FeelType | None]) -> list[Value] | None:
     arguments = []
     for value, kind in zip(values, kinds, strict=True):
         if kind is None:
@@ -75,7 +75,7 @@ def _fitted(values: Sequence[Value], kinds: Sequence[FeelType | None]) -> list[V
 def call(node: tree.Call, build: Build) -> Closure:
     """Compile a call, which gives null if the callee is not a function or the arguments do not match."""
     if isinstance(node.function, tree.Name):
-        if node.function.name in FORMS:
+        if node.function.name in SPECIAL_FORMS:
             return _is_defined(node, build)
         callee = _function_named(node.function.name)
     else:
@@ -84,7 +84,7 @@ def call(node: tree.Call, build: Build) -> Closure:
     if node.names is not None:
         return _call_by_name(callee, arguments, node.names)
     if len(arguments) == 1:
-        return _call_with_one(callee, arguments[0])
+        return _call_with_one_argument(callee, arguments[0])
 
     def run(scope: Scope) -> Value:
         function = callee(scope)
@@ -94,7 +94,7 @@ def call(node: tree.Call, build: Build) -> Closure:
     return run
 
 
-def _call_with_one(callee: Closure, argument: Closure) -> Closure:
+def _call_with_one_argument(callee: Closure, argument: Closure) -> Closure:
     def run(scope: Scope) -> Value:
         function = callee(scope)
         if type(function) is Function and function.variadic:
@@ -130,13 +130,13 @@ def _function_named(function_name: str) -> Closure:
             scope = scope.outer
         host_functions = None if start is None else start.run.functions
         if host_functions is not None and function_name in host_functions:
-            return _lent(host_functions[function_name])
+            return _wrap_host_function(host_functions[function_name])
         return builtin
 
     return run
 
 
-def _lent(function: Callable[..., Any]) -> Function:
+def _wrap_host_function(function: Callable[..., Any]) -> Function:
     """Wrap a Python function from the application as a FEEL function with positional arguments."""
     return Function((), lambda _, values: function(*values), variadic=True)
 
@@ -154,7 +154,7 @@ def _is_defined(node: tree.Call, build: Build) -> Closure:
 
         def has(scope: Scope) -> bool:
             value = base(scope)
-            return member in value if kind_of(value) is Kind.CONTEXT else evaluate_path(scope) is not None
+            return member in value if kind_of(value) is FeelValueKind.CONTEXT else evaluate_path(scope) is not None
 
         evaluate_path = build(argument)
         return has

@@ -13,26 +13,26 @@ from engine.feel.environment import Closure, Scope
 from engine.feel.tree import Node
 from engine.feel.values import Value
 
-_RULES: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Closure]]] = {
+_COMPILERS: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Closure]]] = {
     tree.Name: calls.name,
-    tree.Path: loops.path,
-    tree.Filter: loops.filtered,
-    tree.Negation: operators.negation,
-    tree.Chain: operators.chain,
-    tree.Comparison: operators.comparison,
-    tree.Conjunction: operators.conjunction,
-    tree.Disjunction: operators.disjunction,
-    tree.Between: operators.between,
-    tree.In: operators.within,
-    tree.Tests: operators.unary_tests,
-    tree.UnaryRange: operators.unary_range,
-    tree.InstanceOf: operators.instance_of,
-    tree.If: loops.condition,
-    tree.For: loops.for_each,
-    tree.Quantified: loops.quantified,
-    tree.Context: loops.context,
-    tree.ListOf: loops.list_of,
-    tree.RangeOf: loops.range_of,
+    tree.Path: loops.compile_path,
+    tree.Filter: loops.compile_filter,
+    tree.Negation: operators.compile_negation,
+    tree.Chain: operators.compile_chain,
+    tree.Comparison: operators.compile_comparison,
+    tree.Conjunction: operators.compile_and,
+    tree.Disjunction: operators.compile_or,
+    tree.Between: operators.compile_between,
+    tree.In: operators.compile_in,
+    tree.Tests: operators.compile_cell,
+    tree.UnaryRange: operators.compile_unary_range,
+    tree.InstanceOf: operators.compile_instance_of,
+    tree.If: loops.compile_if,
+    tree.For: loops.compile_for,
+    tree.Quantified: loops.compile_quantified,
+    tree.Context: loops.compile_context,
+    tree.ListOf: loops.compile_list,
+    tree.RangeOf: loops.compile_range,
     tree.FunctionOf: calls.function_of,
     tree.Call: calls.call,
 }
@@ -41,13 +41,13 @@ _RULES: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Closur
 def compile_tree(node: Node) -> Closure:
     """Return a closure that evaluates a tree in a scope."""
     if isinstance(node, tree.Literal):
-        return _constant(node.value)
+        return _compile_constant(node.value)
     if isinstance(node, tree.Foreign):
         return node.make(compile_tree)
-    return _RULES[type(node)](node, compile_tree)
+    return _COMPILERS[type(node)](node, compile_tree)
 
 
-def _constant(value: Value) -> Closure:
+def _compile_constant(value: Value) -> Closure:
     def evaluate(_: Scope) -> Value:
         return value
 

@@ -21,7 +21,7 @@ class Scope:
 
     __slots__ = ("names", "outer", "run")
 
-    def __init__(self, names: Mapping[str, Value], outer: Scope | None, run: Run) -> None:
+    def __init__(self, names: Mapping[str, Value], outer: Scope | None, run: Evaluation) -> None:
         self.names = names
         self.outer = outer
         self.run = run
@@ -31,7 +31,7 @@ class Scope:
         return Scope(names, self, self.run)
 
 
-class Run(Scope):
+class Evaluation(Scope):
     """The outermost scope of one evaluation, with its variables, current time and remaining steps."""
 
     __slots__ = ("functions", "now", "steps", "zone")

@@ -9,22 +9,22 @@ from typing import Any, Final
 
 from engine.feel.builtins import BUILTINS
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, HostFunctions, Run, Scope
+from engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
 from engine.feel.errors import FeelSyntaxError, LimitReached
-from engine.feel.free_names import FORMS, free_names, read_names
-from engine.feel.limits import CACHED, LONG_CACHED, LONG_TEXT, MAX_NESTING, MAX_RESULT, TEXT_A_STEP
-from engine.feel.names import Candidate, Spelling, candidates, is_special, known_among, spelling_of
-from engine.feel.parser import NOTHING, Vocabulary, parse, parse_tests
+from engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
+from engine.feel.limits import CACHE_SIZE, CHARACTERS_PER_STEP, LONG_TEXT, LONG_TEXT_CACHE_SIZE, MAX_NESTING, MAX_RESULT
+from engine.feel.names import NameCandidate, Spelling, find_candidates, is_special, resolve_candidates, spelling_of
+from engine.feel.parser import EMPTY_VOCABULARY, Vocabulary, parse, parse_tests
 from engine.feel.tokens import Token, tokenize
-from engine.feel.tree import Call, Context, For, ListOf, Name, Node, parts_of
+from engine.feel.tree import Call, Context, For, ListOf, Name, Node, walk_nodes
 from engine.feel.values import FeelType, Range, Value
 
-Known = frozenset[tuple[Spelling, str]]
+KnownNames = frozenset[tuple[Spelling, str]]
 Parse = Callable[[str, Sequence[Token], Vocabulary], Node]
 
-_MAKERS: Final = (Call, Context, For, ListOf)  # these can build values larger than the variables
-_HOLDING: Final = frozenset({list, dict, Range})  # values that can be nested to any depth
-_READINGS: Final = 64  # per text, which can parse differently depending on the names in scope
+_VALUE_BUILDING_NODES: Final = (Call, Context, For, ListOf)  # these can build values larger than the variables
+_CONTAINER_TYPES: Final = frozenset({list, dict, Range})  # values that can be nested to any depth
+_MAX_CACHED_READINGS: Final = 64  # per text, which can parse differently depending on the names in scope
 
 
 class CompiledExpression:
@@ -51,17 +51,17 @@ class CompiledExpression:
         self._parse = parse_
         self._tokens = tokenize(text)
         self._vocabulary = vocabulary
-        self.tree, self._closure = self._read(vocabulary)
-        self._makes = any(isinstance(node, _MAKERS) for node in parts_of(self.tree))
-        self._candidates: list[Candidate] = candidates(text, self._tokens)
-        self._readings: dict[Known, Closure] = {}
+        self.tree, self._closure = self._parse_and_compile(vocabulary)
+        self._makes = any(isinstance(node, _VALUE_BUILDING_NODES) for node in walk_nodes(self.tree))
+        self._candidates: list[NameCandidate] = find_candidates(text, self._tokens)
+        self._readings: dict[KnownNames, Closure] = {}
         try:
             external_names = free_names(self.tree)
             value_names = read_names(self.tree)
         except RecursionError as error:
             raise FeelSyntaxError("Expected less nesting", 1) from error
         #: The variables that the expression reads: names that neither the expression nor the language defines.
-        self.names: frozenset[str] = external_names - BUILTINS.keys() - FORMS
+        self.names: frozenset[str] = external_names - BUILTINS.keys() - SPECIAL_FORMS
         #: Names that are read as values but are also names of built-in functions, as in `count > 5`.
         self.like_functions: frozenset[str] = value_names & BUILTINS.keys()
         compound_names = (
@@ -69,7 +69,7 @@ class CompiledExpression:
         )
         #: Every variable that may be read in any scope. `a-b` is a variable if one has that name, else a subtraction.
         self.may_read: frozenset[str] = external_names.union(compound_names)
-        callees = (node.function for node in parts_of(self.tree) if isinstance(node, Call))
+        callees = (node.function for node in walk_nodes(self.tree) if isinstance(node, Call))
         #: Called functions that only a variable or the host could define. These are usually spelling mistakes.
         self.unknown_functions: frozenset[str] = self.names & {node.name for node in callees if isinstance(node, Name)}
 
@@ -90,15 +90,15 @@ class CompiledExpression:
         Raises:
             FeelError: A limit is exceeded, or an `assert` fails.
         """
-        closure = self._closure if not self._candidates else self._reading(variables)
-        scope: Scope = Run(variables, now, zone, functions)
+        closure = self._closure if not self._candidates else self._closure_for_variables(variables)
+        scope: Scope = Evaluation(variables, now, zone, functions)
         if names_are_variables and self.like_functions:
             scope = scope.inner(dict.fromkeys(name for name in self.like_functions if name not in variables))
         try:
             value = closure(scope)
         except RecursionError as error:
             raise LimitReached("Expected less nesting, but the expression goes too deep") from error
-        if self._makes and type(value) in _HOLDING:
+        if self._makes and type(value) in _CONTAINER_TYPES:
             check_size(value)
         return value
 
@@ -120,19 +120,19 @@ class CompiledExpression:
                     missing.append((name, self._tokens[first_index].start + 1))
         return sorted(missing, key=lambda occurrence: occurrence[1])
 
-    def _reading(self, variables: Mapping[str, object]) -> Closure:
+    def _closure_for_variables(self, variables: Mapping[str, object]) -> Closure:
         """Return the closure for the text as it parses with the names of these variables in scope."""
-        known_names = known_among(self._candidates, variables)
+        known_names = resolve_candidates(self._candidates, variables)
         if not known_names:
             return self._closure
         closure = self._readings.get(known_names)
         if closure is None:
-            closure = self._read(self._vocabulary.with_names(known_names))[1]
-            if len(self._readings) < _READINGS:
+            closure = self._parse_and_compile(self._vocabulary.with_names(known_names))[1]
+            if len(self._readings) < _MAX_CACHED_READINGS:
                 self._readings[known_names] = closure
         return closure
 
-    def _read(self, vocabulary: Vocabulary) -> tuple[Node, Closure]:
+    def _parse_and_compile(self, vocabulary: Vocabulary) -> tuple[Node, Closure]:
         tree = self._parse(self.text, self._tokens, vocabulary)
         try:
             return tree, compile_tree(tree)
@@ -155,7 +155,7 @@ def compile_expression(
     """
     if names or types:
         return CompiledExpression(text, vocabulary_of(names, types), parse)
-    return _expression(text) if len(text) <= LONG_TEXT else _long_expression(text)
+    return _cached_expression(text) if len(text) <= LONG_TEXT else _cached_long_expression(text)
 
 
 def compile_unary_tests(
@@ -168,21 +168,21 @@ def compile_unary_tests(
     """
     if names or types:
         return CompiledExpression(text, vocabulary_of(names, types), parse_tests)
-    return _tests(text) if len(text) <= LONG_TEXT else _long_tests(text)
+    return _cached_unary_tests(text) if len(text) <= LONG_TEXT else _cached_long_unary_tests(text)
 
 
-@lru_cache(maxsize=CACHED)
-def _expression(text: str) -> CompiledExpression:
-    return CompiledExpression(text, NOTHING, parse)
+@lru_cache(maxsize=CACHE_SIZE)
+def _cached_expression(text: str) -> CompiledExpression:
+    return CompiledExpression(text, EMPTY_VOCABULARY, parse)
 
 
-@lru_cache(maxsize=CACHED)
-def _tests(text: str) -> CompiledExpression:
-    return CompiledExpression(text, NOTHING, parse_tests)
+@lru_cache(maxsize=CACHE_SIZE)
+def _cached_unary_tests(text: str) -> CompiledExpression:
+    return CompiledExpression(text, EMPTY_VOCABULARY, parse_tests)
 
 
-_long_expression = lru_cache(maxsize=LONG_CACHED)(_expression.__wrapped__)
-_long_tests = lru_cache(maxsize=LONG_CACHED)(_tests.__wrapped__)
+_cached_long_expression = lru_cache(maxsize=LONG_TEXT_CACHE_SIZE)(_cached_expression.__wrapped__)
+_cached_long_unary_tests = lru_cache(maxsize=LONG_TEXT_CACHE_SIZE)(_cached_unary_tests.__wrapped__)
 
 
 def vocabulary_of(names: Iterable[str], types: Mapping[str, FeelType] | None) -> Vocabulary:
@@ -202,18 +202,20 @@ def check_size(value: Value) -> None:
     for _ in range(MAX_NESTING):
         next_level: list[Value] = []
         for container in level:
-            children = _within(container)
-            remaining -= len(children) + sum(len(child) // TEXT_A_STEP for child in children if type(child) is str)
+            children = _list_children(container)
+            remaining -= len(children) + sum(
+                len(child) // CHARACTERS_PER_STEP for child in children if type(child) is str
+            )
             if remaining < 0:
                 raise LimitReached(f"Expected at most {MAX_RESULT} values, but the expression makes more")
-            next_level.extend(child for child in children if type(child) in _HOLDING)
+            next_level.extend(child for child in children if type(child) in _CONTAINER_TYPES)
         if not next_level:
             return
         level = next_level
     raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other, but there are more")
 
 
-def _within(value: Value) -> list[Value]:
+def _list_children(value: Value) -> list[Value]:
     if type(value) is dict:
         return [*value.keys(), *value.values()]
     return [value.start, value.end] if type(value) is Range else value

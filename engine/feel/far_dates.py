@@ -13,11 +13,11 @@ from typing import Any, Final
 from typing_extensions import override
 
 LAST_YEAR: Final = 999_999_999
-_YEARS: Final = 400
-_DAYS: Final = 146_097
-_BASE: Final = 2_000
-_MICRO: Final = dt.timedelta(microseconds=1)
-_DAY_MICROS: Final = 86_400_000_000
+_CYCLE_YEARS: Final = 400
+_CYCLE_DAYS: Final = 146_097
+_BASE_YEAR: Final = 2_000
+_MICROSECOND: Final = dt.timedelta(microseconds=1)
+_MICROSECONDS_PER_DAY: Final = 86_400_000_000
 
 
 class FarDate:
@@ -39,11 +39,11 @@ class FarDate:
         self.year = year
         self.month = month
         self.day = day
-        self.near = dt.date(_BASE + year % _YEARS, month, day)
+        self.near = dt.date(_BASE_YEAR + year % _CYCLE_YEARS, month, day)
 
     def toordinal(self) -> int:
         """Return the day's number, where 1 January of year 1 is day 1."""
-        return self.near.toordinal() + (self.year - self.near.year) // _YEARS * _DAYS
+        return self.near.toordinal() + (self.year - self.near.year) // _CYCLE_YEARS * _CYCLE_DAYS
 
     def weekday(self) -> int:
         """Return the day of the week, where Monday is 0."""
@@ -150,7 +150,7 @@ def micros_of(moment: Any) -> int:
     seconds = (time_of_day.hour * 60 + time_of_day.minute) * 60 + time_of_day.second
     offset = moment.utcoffset() or dt.timedelta()
     microsecond = time_of_day.microsecond // 1000 * 1000
-    total: int = moment.toordinal() * _DAY_MICROS + seconds * 1_000_000 + microsecond - offset // _MICRO
+    total: int = moment.toordinal() * _MICROSECONDS_PER_DAY + seconds * 1_000_000 + microsecond - offset // _MICROSECOND
     return total
 
 
@@ -167,10 +167,10 @@ def day_at(ordinal: int) -> Any:
     """Return the date with this ordinal, in any year."""
     if 1 <= ordinal <= dt.date.max.toordinal():
         return dt.date.fromordinal(ordinal)
-    base = dt.date(_BASE, 1, 1).toordinal()
-    cycles, rest = divmod(ordinal - base, _DAYS)
+    base = dt.date(_BASE_YEAR, 1, 1).toordinal()
+    cycles, rest = divmod(ordinal - base, _CYCLE_DAYS)
     near = dt.date.fromordinal(base + rest)
-    return FarDate(near.year + cycles * _YEARS, near.month, near.day)
+    return FarDate(near.year + cycles * _CYCLE_YEARS, near.month, near.day)
 
 
 def moment_of(day: Any, clock: dt.time) -> Any:
@@ -184,6 +184,9 @@ def later(moment: Any, length: dt.timedelta) -> Any:
     micros_since_midnight = (
         (time_of_day.hour * 60 + time_of_day.minute) * 60 + time_of_day.second
     ) * 1_000_000 + time_of_day.microsecond
-    days, rest = divmod(moment.toordinal() * _DAY_MICROS + micros_since_midnight + length // _MICRO, _DAY_MICROS)
-    new_time = (dt.datetime.combine(dt.date(_BASE, 1, 1), dt.time()) + dt.timedelta(microseconds=rest)).time()
+    days, rest = divmod(
+        moment.toordinal() * _MICROSECONDS_PER_DAY + micros_since_midnight + length // _MICROSECOND,
+        _MICROSECONDS_PER_DAY,
+    )
+    new_time = (dt.datetime.combine(dt.date(_BASE_YEAR, 1, 1), dt.time()) + dt.timedelta(microseconds=rest)).time()
     return moment_of(day_at(days), new_time.replace(tzinfo=time_of_day.tzinfo))

@@ -8,66 +8,66 @@ from typing import Any, Final
 from engine.feel import tree
 from engine.feel.tree import Node
 
-Bound = frozenset[str]
+BoundNames = frozenset[str]
 # The children of a node, each with the names that the node defines for it.
-Parts = Iterator[tuple[object, Bound]]
-Rules = Mapping[type, Callable[[Any], Parts]]
-_NOTHING: Final[Bound] = frozenset()
+ScopedChildren = Iterator[tuple[object, BoundNames]]
+ScopingRules = Mapping[type, Callable[[Any], ScopedChildren]]
+_NO_NAMES: Final[BoundNames] = frozenset()
 
-FORMS: Final = frozenset({"is defined"})
+SPECIAL_FORMS: Final = frozenset({"is defined"})
 """Constructs that are written like functions but inspect their argument's name instead of its value."""
 
 
 def free_names(node: Node) -> frozenset[str]:
     """Return the names that the expression does not define, including fields of items in a filter."""
-    return frozenset(_free(node, frozenset(), _RULES))
+    return frozenset(_find_free_names(node, frozenset(), _FREE_NAME_RULES))
 
 
 def read_names(node: Node) -> frozenset[str]:
     """Return the free names whose values are read, without those that are only called."""
-    return frozenset(_free(node, frozenset(), _READING))
+    return frozenset(_find_free_names(node, frozenset(), _READ_NAME_RULES))
 
 
-def _free(node: object, bound: Bound, rules: Rules) -> Iterator[str]:
+def _find_free_names(node: object, bound: BoundNames, rules: ScopingRules) -> Iterator[str]:
     if isinstance(node, tree.Name):
         if node.name not in bound:
             yield node.name
     elif isinstance(node, tuple):
         for child in node:
-            yield from _free(child, bound, rules)
+            yield from _find_free_names(child, bound, rules)
     elif isinstance(node, Node):
-        for child, names in rules.get(type(node), _plain)(node):
-            yield from _free(child, bound | names, rules)
+        for child, names in rules.get(type(node), _default_children)(node):
+            yield from _find_free_names(child, bound | names, rules)
 
 
-def _plain(node: Any) -> Parts:
+def _default_children(node: Any) -> ScopedChildren:
     for field in type(node).__dataclass_fields__:
-        yield getattr(node, field), _NOTHING
+        yield getattr(node, field), _NO_NAMES
 
 
-def _context(node: tree.Context) -> Parts:
-    names: Bound = _NOTHING
+def _context_children(node: tree.Context) -> ScopedChildren:
+    names: BoundNames = _NO_NAMES
     for name, value in node.entries:
         yield value, names
         names |= {name}
 
 
-def _function(node: tree.FunctionOf) -> Parts:
+def _function_children(node: tree.FunctionOf) -> ScopedChildren:
     yield node.body, frozenset(name for name, _ in node.parameters)
 
 
-def _filter(node: tree.Filter) -> Parts:
-    yield node.base, _NOTHING
+def _filter_children(node: tree.Filter) -> ScopedChildren:
+    yield node.base, _NO_NAMES
     yield node.condition, frozenset({"item"})
 
 
-def _in(node: tree.In) -> Parts:
-    yield node.value, _NOTHING
+def _membership_children(node: tree.In) -> ScopedChildren:
+    yield node.value, _NO_NAMES
     yield node.tests, frozenset({"?"})
 
 
-def _loop(node: tree.For | tree.Quantified) -> Parts:
-    names: Bound = _NOTHING
+def _loop_children(node: tree.For | tree.Quantified) -> ScopedChildren:
+    names: BoundNames = _NO_NAMES
     for iterator in node.iterators:
         yield (iterator.source, iterator.last), names
         names |= {iterator.name}
@@ -77,20 +77,20 @@ def _loop(node: tree.For | tree.Quantified) -> Parts:
         yield node.condition, names
 
 
-def _call(node: tree.Call) -> Parts:
+def _call_children(node: tree.Call) -> ScopedChildren:
     if not isinstance(node.function, tree.Name):
-        yield node.function, _NOTHING
-    elif node.function.name in FORMS:
+        yield node.function, _NO_NAMES
+    elif node.function.name in SPECIAL_FORMS:
         return  # a special form does not read its argument's value
-    yield node.arguments, _NOTHING
+    yield node.arguments, _NO_NAMES
 
 
-_RULES: Final[Rules] = {
-    tree.Context: _context,
-    tree.FunctionOf: _function,
-    tree.Filter: _filter,
-    tree.In: _in,
-    tree.For: _loop,
-    tree.Quantified: _loop,
+_FREE_NAME_RULES: Final[ScopingRules] = {
+    tree.Context: _context_children,
+    tree.FunctionOf: _function_children,
+    tree.Filter: _filter_children,
+    tree.In: _membership_children,
+    tree.For: _loop_children,
+    tree.Quantified: _loop_children,
 }
-_READING: Final[Rules] = {**_RULES, tree.Call: _call}
+_READ_NAME_RULES: Final[ScopingRules] = {**_FREE_NAME_RULES, tree.Call: _call_children}

@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.values import Function, Value
 
 
-def invoke(function: Value, values: list[Value], run: Run) -> Value:
+def invoke(function: Value, arguments: list[Value], evaluation: Evaluation) -> Value:
     """Call a function with positional arguments.
 
     Return null if the value is not a function or the number of arguments is wrong.
     """
     if type(function) is not Function:
         return None
-    if not function.variadic and len(values) != len(function.parameters):
+    if not function.variadic and len(arguments) != len(function.parameters):
         return None
-    return function.call(run, values)
+    return function.call(evaluation, arguments)
 
 
-def invoke_by_name(function: Value, arguments: dict[str, Value], evaluation: Run) -> Value:
+def invoke_by_name(function: Value, arguments: dict[str, Value], evaluation: Evaluation) -> Value:
     """Call a function with named arguments.
 
     Return null if the value is not a function or the names do not match its parameters.

@@ -8,26 +8,26 @@ from typing import Any, Final
 from typing_extensions import override
 
 from engine.feel import tree
-from engine.feel.environment import Closure, Run, Scope
+from engine.feel.environment import Closure, Evaluation, Scope
 from engine.feel.far_dates import day_at
-from engine.feel.numeric import is_number, whole
-from engine.feel.static_types import is_truth
+from engine.feel.numeric import is_number, to_whole_number
+from engine.feel.static_types import is_boolean_expression
 from engine.feel.temporal import PROPERTIES
-from engine.feel.tree import Node, mentions, weight
-from engine.feel.values import Kind, Range, Value, kind_of
+from engine.feel.tree import Node, mentions, step_cost
+from engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 Build = Callable[[Node], Closure]
 PARTIAL: Final = "partial"
 _ITEM: Final = "item"
 
 
-def path(node: tree.Path, build: Build) -> Closure:
+def compile_path(node: tree.Path, build: Build) -> Closure:
     """Compile `a.b`, which is a member of a context or of each context in a list, or a property.
 
     A missing member is null.
     """
     if isinstance(node.base, tree.Path):
-        return _long_path(node, build)
+        return _compile_long_path(node, build)
     base = build(node.base)
     name = node.name
 
@@ -35,21 +35,21 @@ def path(node: tree.Path, build: Build) -> Closure:
         value = base(scope)
         if type(value) is dict:
             return value.get(name)
-        return member(value, name, scope.run)
+        return get_member(value, name, scope.run)
 
     return evaluate
 
 
-def _long_path(node: tree.Path, build: Build) -> Closure:
+def _compile_long_path(node: tree.Path, build: Build) -> Closure:
     names: tuple[str, ...] = (node.name,)
     while isinstance(node.base, tree.Path):
         node = node.base
         names = (node.name, *names)
     base = build(node.base)
-    return lambda scope: _along(base(scope), names, scope.run)
+    return lambda scope: _follow_path(base(scope), names, scope.run)
 
 
-def _along(value: Value, names: tuple[str, ...], evaluation: Run) -> Value:
+def _follow_path(value: Value, names: tuple[str, ...], evaluation: Evaluation) -> Value:
     """Follow a path of member names.
 
     A key can contain dots: if `row` has no member `a`, then `row.a.b` looks for the key `a.b`.
@@ -58,7 +58,7 @@ def _along(value: Value, names: tuple[str, ...], evaluation: Run) -> Value:
     while position < len(names) and value is not None:
         if type(value) is list:
             evaluation.spend(len(value) * (len(names) - position))
-            return [_along(element, names[position:], evaluation) for element in value]
+            return [_follow_path(element, names[position:], evaluation) for element in value]
         name = names[position]
         end = position + 1
         if type(value) is dict:
@@ -67,25 +67,25 @@ def _along(value: Value, names: tuple[str, ...], evaluation: Run) -> Value:
                 end += 1
             value = value.get(name)
         else:
-            value = member(value, name, evaluation)
+            value = get_member(value, name, evaluation)
         position = end
     return value
 
 
-def member(value: Value, name: str, run: Run) -> Value:
+def get_member(value: Value, name: str, evaluation: Evaluation) -> Value:
     """Return a member or property of a value, or null if there is none. A list maps over its elements."""
     kind = kind_of(value)
-    if kind is Kind.CONTEXT:
+    if kind is FeelValueKind.CONTEXT:
         return value.get(name)
-    if kind is Kind.LIST:
-        run.spend(len(value))
-        return [member(element, name, run) for element in value]
+    if kind is FeelValueKind.LIST:
+        evaluation.spend(len(value))
+        return [get_member(element, name, evaluation) for element in value]
     properties = PROPERTIES.get(kind)
     getter = None if properties is None else properties.get(name)
     return None if getter is None else getter(value)
 
 
-def filtered(node: tree.Filter, build: Build) -> Closure:
+def compile_filter(node: tree.Filter, build: Build) -> Closure:
     """Compile `items[…]`, which selects by condition or by position (from 1, or from -1 at the end).
 
     The result is null if the condition gives something other than a Boolean or null for an item, such as a string, a
@@ -93,19 +93,19 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
     """
     base = build(node.base)
     condition = build(node.condition)
-    cost = weight(node.condition)
+    cost = step_cost(node.condition)
     mentions_item = mentions(node.condition, _ITEM)
-    may_be_position = node.by_position and not is_truth(node.condition)
+    may_be_position = node.by_position and not is_boolean_expression(node.condition)
 
     if node.by_position and isinstance(node.condition, tree.Literal) and is_number(node.condition.value):
-        position = whole(node.condition.value)
-        return lambda scope: at(as_list(base(scope)), position)
+        position = to_whole_number(node.condition.value)
+        return lambda scope: item_at(as_list(base(scope)), position)
 
     def evaluate(scope: Scope) -> Value:
         items = as_list(base(scope))
         # A position is evaluated in the scope around the filter, not in the scope of an item.
         if may_be_position and is_number(position := condition(scope)):
-            return at(items, whole(position))
+            return item_at(items, to_whole_number(position))
         selected = []
         evaluation = scope.run
         for item in items:
@@ -113,7 +113,7 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
             if type(item) is dict and not mentions_item:  # fast path, as most lists hold contexts
                 matches = condition(Scope(item, scope, evaluation))
             else:
-                matches = condition(_item_scope(item, scope, names_item=mentions_item))
+                matches = condition(_item_scope(item, scope, mentions_item=mentions_item))
             if matches is True:
                 selected.append(item)
             elif matches is not False and matches is not None:
@@ -123,11 +123,11 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
     return evaluate
 
 
-def at(items: Any, place: int | None) -> Value:
+def item_at(items: Any, position: int | None) -> Value:
     """Return the item at a position counted from 1, or null. Negative positions count from the end."""
-    if place is None or place == 0 or abs(place) > len(items):
+    if position is None or position == 0 or abs(position) > len(items):
         return None
-    return items[place - 1 if place > 0 else place]
+    return items[position - 1 if position > 0 else position]
 
 
 def as_list(value: Value) -> Any:
@@ -136,16 +136,16 @@ def as_list(value: Value) -> Any:
         return value
     if value is None:
         return []
-    return value if kind_of(value) is Kind.LIST else [value]
+    return value if kind_of(value) is FeelValueKind.LIST else [value]
 
 
-def _item_scope(item: Value, scope: Scope, *, names_item: bool) -> Scope:
+def _item_scope(item: Value, scope: Scope, *, mentions_item: bool) -> Scope:
     """Return the scope of a filter's condition, with `item` and the item's own members."""
-    inner = scope.inner({_ITEM: item}) if names_item else scope
-    return inner.inner(item) if kind_of(item) is Kind.CONTEXT else inner
+    inner = scope.inner({_ITEM: item}) if mentions_item else scope
+    return inner.inner(item) if kind_of(item) is FeelValueKind.CONTEXT else inner
 
 
-def condition(node: tree.If, build: Build) -> Closure:
+def compile_if(node: tree.If, build: Build) -> Closure:
     """Compile `if`, which gives the value of the first branch whose condition is true.
 
     False and null continue with `else`. Any other condition value makes the result null.
@@ -165,7 +165,7 @@ def condition(node: tree.If, build: Build) -> Closure:
     return evaluate
 
 
-def context(node: tree.Context, build: Build) -> Closure:
+def compile_context(node: tree.Context, build: Build) -> Closure:
     """Compile a context, in which each entry can use earlier ones. Duplicate names make it null."""
     entries = [(name, build(value)) for name, value in node.entries]
     names = [name for name, _ in entries]
@@ -182,40 +182,42 @@ def context(node: tree.Context, build: Build) -> Closure:
     return evaluate
 
 
-def list_of(node: tree.ListOf, build: Build) -> Closure:
+def compile_list(node: tree.ListOf, build: Build) -> Closure:
     """Compile a list literal."""
     items = [build(item) for item in node.items]
     return lambda scope: [item(scope) for item in items]
 
 
-def range_of(node: tree.RangeOf, build: Build) -> Closure:
+def compile_range(node: tree.RangeOf, build: Build) -> Closure:
     """Compile a range literal, which is null if its endpoints have different types."""
     start = build(node.start)
     end = build(node.end)
     start_included = node.start_included
     end_included = node.end_included
     if isinstance(node.start, tree.Literal) and isinstance(node.end, tree.Literal):
-        constant = _range(node.start.value, node.end.value, start_included=start_included, end_included=end_included)
+        constant = _make_range(
+            node.start.value, node.end.value, start_included=start_included, end_included=end_included
+        )
         return lambda _: constant
-    return lambda scope: _range(start(scope), end(scope), start_included=start_included, end_included=end_included)
+    return lambda scope: _make_range(start(scope), end(scope), start_included=start_included, end_included=end_included)
 
 
-def _range(start: Value, end: Value, *, start_included: bool, end_included: bool) -> Range | None:
+def _make_range(start: Value, end: Value, *, start_included: bool, end_included: bool) -> Range | None:
     if start is not None and end is not None and kind_of(start) is not kind_of(end):
         return None
     return Range(start, end, start_included, end_included)
 
 
-def for_each(node: tree.For, build: Build) -> Closure:
+def compile_for(node: tree.For, build: Build) -> Closure:
     """Compile `for`, which evaluates its body for every combination of the iterators.
 
     In the body, `partial` is the list of results so far.
     """
     body = build(node.body)
-    cost = weight(node.body)
-    iterators = [_iterator(iterator, build) for iterator in node.iterators]
+    cost = step_cost(node.body)
+    iterators = [_compile_iterator(iterator, build) for iterator in node.iterators]
     uses_partial = mentions(node.body, PARTIAL)
-    min_steps = cost * _known_count(node)
+    min_steps = cost * _static_iteration_count(node)
 
     def evaluate(scope: Scope) -> Value:
         if min_steps > scope.run.steps:
@@ -231,7 +233,7 @@ def for_each(node: tree.For, build: Build) -> Closure:
     return evaluate
 
 
-def _known_count(node: tree.For) -> int:
+def _static_iteration_count(node: tree.For) -> int:
     """Return how often a loop over literal ranges runs its body, or 0 if that depends on data."""
     count = 1
     for iterator in node.iterators:
@@ -239,12 +241,12 @@ def _known_count(node: tree.For) -> int:
         last = iterator.last
         if not (isinstance(first, tree.Literal) and isinstance(last, tree.Literal)):
             return 0
-        ends = _places(first.value, last.value)
+        ends = _to_ordinals(first.value, last.value)
         count *= abs(ends[1] - ends[0]) + 1 if ends else 0
     return count
 
 
-def quantified(node: tree.Quantified, build: Build) -> Closure:
+def compile_quantified(node: tree.Quantified, build: Build) -> Closure:
     """Compile `some` or `every`.
 
     One true test makes `some` true, and one false test makes `every` false. Without such a test the result is the
@@ -254,11 +256,11 @@ def quantified(node: tree.Quantified, build: Build) -> Closure:
     early only if the test is known to give a Boolean or null.
     """
     test = build(node.condition)
-    cost = weight(node.condition)
-    iterators = [_iterator(iterator, build) for iterator in node.iterators]
+    cost = step_cost(node.condition)
+    iterators = [_compile_iterator(iterator, build) for iterator in node.iterators]
     deciding_value = not node.every
     default_result = node.every
-    may_stop = is_truth(node.condition)
+    may_stop = is_boolean_expression(node.condition)
 
     def evaluate(scope: Scope) -> Value:
         decided = False
@@ -287,14 +289,14 @@ def quantified(node: tree.Quantified, build: Build) -> Closure:
 class _Partial(Mapping[str, Value]):
     """Provides a loop's `partial` variable. Each read is a copy, so that no list can contain itself."""
 
-    def __init__(self, made: list[Value], run: Run) -> None:
-        self._made = made
-        self._run = run
+    def __init__(self, results: list[Value], evaluation: Evaluation) -> None:
+        self._results = results
+        self._evaluation = evaluation
 
     @override
     def __getitem__(self, name: str) -> Value:
-        self._run.spend(1 + len(self._made) // 8)
-        return list(self._made)
+        self._evaluation.spend(1 + len(self._results) // 8)
+        return list(self._results)
 
     @override
     def __contains__(self, name: object) -> bool:
@@ -309,10 +311,10 @@ class _Partial(Mapping[str, Value]):
         return 1
 
 
-Items = Callable[[Scope], "tuple[str, Any] | None"]
+CompiledIterator = Callable[[Scope], "tuple[str, Any] | None"]
 
 
-def _iterator(node: tree.Iterator, build: Build) -> Items:
+def _compile_iterator(node: tree.Iterator, build: Build) -> CompiledIterator:
     """Compile `name in source` into a closure that returns the name and its values, or None."""
     name = node.name
     source = build(node.source)
@@ -321,9 +323,9 @@ def _iterator(node: tree.Iterator, build: Build) -> Items:
     def evaluate(scope: Scope) -> tuple[str, Any] | None:
         first = source(scope)
         if last is not None:
-            values = counted(first, last(scope))
+            values = values_between(first, last(scope))
         elif isinstance(first, Range):
-            values = _within(first)
+            values = _values_in_range(first)
         else:
             values = None if first is None else as_list(first)
         return None if values is None else (name, values)
@@ -331,7 +333,7 @@ def _iterator(node: tree.Iterator, build: Build) -> Items:
     return evaluate
 
 
-def _combinations(iterators: list[Items], level: int, scope: Scope, cost: int) -> Iterator[Scope | None]:
+def _combinations(iterators: list[CompiledIterator], level: int, scope: Scope, cost: int) -> Iterator[Scope | None]:
     """Yield a scope for each combination, varying the last iterator fastest.
 
     Yield None if the source of an iterator cannot be iterated.
@@ -350,38 +352,38 @@ def _combinations(iterators: list[Items], level: int, scope: Scope, cost: int) -
             yield from _combinations(iterators, level + 1, inner, cost)
 
 
-def counted(first: Value, last: Value) -> Any:
+def values_between(first: Value, last: Value) -> Any:
     """Return the integers or dates of `first..last`, ascending or descending, or None for other types."""
-    ends = _places(first, last)
+    ends = _to_ordinals(first, last)
     if ends is None:
         return None
     low, high = ends
     ordinals = range(low, high + 1) if low <= high else range(low, high - 1, -1)
-    return _dated(ordinals, first)
+    return _from_ordinals(ordinals, first)
 
 
-def _within(range_: Range) -> Any:
+def _values_in_range(range_: Range) -> Any:
     """Return the integers or dates in a range, or None if it cannot be enumerated."""
-    ends = _places(range_.start, range_.end)
+    ends = _to_ordinals(range_.start, range_.end)
     if range_.sign is not None or ends is None or ends[0] > ends[1]:
         return None
     low, high = ends
     start = low if range_.start_included else low + 1
     stop = high + 1 if range_.end_included else high
-    return _dated(range(start, stop), range_.start)
+    return _from_ordinals(range(start, stop), range_.start)
 
 
-def _places(first: Value, last: Value) -> tuple[int, int] | None:
+def _to_ordinals(first: Value, last: Value) -> tuple[int, int] | None:
     """Convert two whole numbers or two dates to integers. Return None for other values."""
     if is_number(first) and is_number(last):
-        low = whole(first)
-        high = whole(last)
+        low = to_whole_number(first)
+        high = to_whole_number(last)
         return None if low is None or high is None else (low, high)
-    if kind_of(first) is Kind.DATE and kind_of(last) is Kind.DATE:
+    if kind_of(first) is FeelValueKind.DATE and kind_of(last) is FeelValueKind.DATE:
         return first.toordinal(), last.toordinal()
     return None
 
 
-def _dated(ordinals: range, first: Value) -> Any:
+def _from_ordinals(ordinals: range, first: Value) -> Any:
     """Convert the ordinals back to dates, unless `first` is a number."""
     return ordinals if is_number(first) else (day_at(ordinal) for ordinal in ordinals)

@@ -19,7 +19,7 @@ _TIME: Final = re.compile(
     r"(?:(?P<utc>[Zz])|(?P<sign>[+-])(?P<hours>[0-9]{2}):(?P<minutes>[0-9]{2})(?::(?P<seconds>[0-9]{2}))?"
     r"|@(?P<zone>[A-Za-z0-9_+\-]+(?:/[A-Za-z0-9_+\-]+)*))?"
 )
-_BOTH: Final = re.compile(r"([^@\[]*)\[([A-Za-z0-9_+\-/]+)\]")  # Java's format for zoned date-times
+_BRACKETED_ZONE: Final = re.compile(r"([^@\[]*)\[([A-Za-z0-9_+\-/]+)\]")  # Java's format for zoned date-times
 _MONTHS: Final = re.compile(r"(-?)P(?=[0-9])(?:([0-9]{1,12})Y)?(?:([0-9]{1,12})M)?")
 _DAYS: Final = re.compile(
     r"(-?)P(?=[0-9T])(?:([0-9]{1,12})D)?"
@@ -27,7 +27,7 @@ _DAYS: Final = re.compile(
 )
 _MAX_OFFSET: Final = dt.timedelta(hours=18)
 _MIDNIGHT: Final = re.compile(r"24:00:00(?:\.0+)?(?![0-9.])")  # how XML Schema may write the end of a day
-_ANY_DAY: Final = dt.date(2000, 1, 1)  # determines a zone's offset for a time without a date
+_REFERENCE_DATE: Final = dt.date(2000, 1, 1)  # determines a zone's offset for a time without a date
 
 
 def read_at_literal(text: str) -> Temporal | None:
@@ -63,7 +63,7 @@ def read_time(text: str) -> dt.time | None:
     if match["utc"]:
         zone = dt.UTC
     elif match["sign"]:
-        zone = _offset(match)
+        zone = _parse_offset(match)
     elif match["zone"]:
         zone = zone_of(match["zone"])
     # Reject a time whose offset or zone is present but invalid.
@@ -82,7 +82,7 @@ def read_date_time(text: str) -> dt.datetime | None:
     If both an offset and a zone are given, as in `2027-01-12T09:00:00+07:00[Asia/Bangkok]`, the offset determines the
     instant.
     """
-    if text.endswith("]") and (match := _BOTH.fullmatch(text)) is not None:
+    if text.endswith("]") and (match := _BRACKETED_ZONE.fullmatch(text)) is not None:
         moment = read_date_time(match[1])
         zone = zone_of(match[2])
         return None if moment is None or zone is None else _in_zone(moment, zone)
@@ -140,7 +140,7 @@ def zone_of(key: str) -> dt.tzinfo | None:
         return None
 
 
-def _offset(match: re.Match[str]) -> dt.timezone | None:
+def _parse_offset(match: re.Match[str]) -> dt.timezone | None:
     offset = dt.timedelta(hours=int(match["hours"]), minutes=int(match["minutes"]), seconds=int(match["seconds"] or 0))
     # last minute or second
     if offset > _MAX_OFFSET or int(match["minutes"]) > 59 or int(match["seconds"] or 0) > 59:  # noqa: PLR2004
@@ -151,32 +151,32 @@ def _offset(match: re.Match[str]) -> dt.timezone | None:
 def offset_of(value: dt.time | dt.datetime) -> dt.timedelta | None:
     """Return the UTC offset. A time in a named zone has no date, so 1 January 2000 is assumed."""
     if isinstance(value, dt.time) and isinstance(value.tzinfo, ZoneInfo):
-        return dt.datetime.combine(_ANY_DAY, value).utcoffset()
+        return dt.datetime.combine(_REFERENCE_DATE, value).utcoffset()
     return value.utcoffset()
 
 
-def show(value: Temporal) -> str:
+def format_temporal(value: Temporal) -> str:
     """Format a date, time or duration as text that FEEL can parse."""
     if isinstance(value, dt.datetime) and value.fold and value.utcoffset() != value.replace(fold=0).utcoffset():
         # An hour occurs twice when summer time ends, and the zone alone would mean its first occurrence.
-        return show_with_offset(value)
+        return format_with_offset(value)
     if isinstance(value, dt.datetime | far_dates.FarMoment):
-        return f"{value.date().isoformat()}T{show(value.timetz())}"
+        return f"{value.date().isoformat()}T{format_temporal(value.timetz())}"
     if isinstance(value, dt.time):
         fraction = f".{value.microsecond:06}".rstrip("0") if value.microsecond else ""
-        return f"{value.replace(microsecond=0, tzinfo=None).isoformat()}{fraction}{_zone_shown(value)}"
+        return f"{value.replace(microsecond=0, tzinfo=None).isoformat()}{fraction}{_format_zone(value)}"
     if isinstance(value, dt.timedelta):
-        return _days_shown(value)
+        return _format_timedelta(value)
     return value.isoformat() if isinstance(value, dt.date | far_dates.FarDate) else str(value)
 
 
-def show_with_offset(value: Any) -> str:
+def format_with_offset(value: Any) -> str:
     """Format a moment with both its offset and its zone name, as programs outside FEEL expect."""
     time_of_day = value.timetz().replace(tzinfo=dt.timezone(value.utcoffset()))
-    return f"{value.date().isoformat()}T{show(time_of_day)}[{value.tzinfo.key}]"
+    return f"{value.date().isoformat()}T{format_temporal(time_of_day)}[{value.tzinfo.key}]"
 
 
-def _zone_shown(value: dt.time) -> str:
+def _format_zone(value: dt.time) -> str:
     if isinstance(value.tzinfo, ZoneInfo):
         return f"@{value.tzinfo.key}"
     offset = value.utcoffset()
@@ -189,7 +189,7 @@ def _zone_shown(value: dt.time) -> str:
     return f"{text}:{seconds % 60:02}" if seconds % 60 else text
 
 
-def _days_shown(value: dt.timedelta) -> str:
+def _format_timedelta(value: dt.timedelta) -> str:
     length = abs(value)
     hours = length.seconds // 3600
     minutes = length.seconds // 60 % 60

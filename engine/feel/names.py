@@ -12,14 +12,14 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from engine.feel.limits import MAX_NAME_TOKENS
-from engine.feel.tokens import KEYWORDS, Kind, Token, squeeze, tokenize
+from engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace, tokenize
 
-SIGNS: Final = frozenset("+-*/.")
+NAME_SYMBOLS: Final = frozenset("+-*/.")
 Spelling = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
+class NameCandidate:
     """A sequence of words and operators that could be a single name.
 
     `bases` are the paths of the variables whose members are in scope at that position.
@@ -39,25 +39,29 @@ def spelling_of(name: str) -> Spelling:
 
 def is_special(spelling: Sequence[str]) -> bool:
     """Return whether a name contains an operator or keyword, so that the parser must be given it."""
-    return any(part in SIGNS or part in KEYWORDS for part in spelling)
+    return any(part in NAME_SYMBOLS or part in KEYWORDS for part in spelling)
 
 
-def candidates(text: str, tokens: Sequence[Token]) -> list[Candidate]:
+def find_candidates(text: str, tokens: Sequence[Token]) -> list[NameCandidate]:
     """Find the token sequences that could be single names, once for each spelling and set of bases."""
-    unique_candidates: dict[tuple[Spelling, tuple[tuple[str, ...], ...]], Candidate] = {}
+    unique_candidates: dict[tuple[Spelling, tuple[tuple[str, ...], ...]], NameCandidate] = {}
     for first, token in enumerate(tokens):
-        if token.kind is not Kind.WORD or token.text in KEYWORDS or _continues(tokens, first):
+        if token.kind is not TokenKind.WORD or token.text in KEYWORDS or _follows_name_word(tokens, first):
             continue
-        for last in _ends(tokens, first):
+        for last in _possible_name_ends(tokens, first):
             spelling = tuple(part.text for part in tokens[first : last + 1])
-            bases, is_member = _bases(tokens, first)
-            source_text = squeeze(text[token.start : tokens[last].end])
-            variants = tuple(dict.fromkeys((source_text, _tight(spelling), _loose(spelling))))
-            unique_candidates.setdefault((spelling, bases), Candidate(spelling, variants, bases, is_member))
+            bases, is_member = _find_base_paths(tokens, first)
+            source_text = normalize_whitespace(text[token.start : tokens[last].end])
+            variants = tuple(
+                dict.fromkeys((source_text, _join_without_operator_spaces(spelling), _join_with_spaces(spelling)))
+            )
+            unique_candidates.setdefault((spelling, bases), NameCandidate(spelling, variants, bases, is_member))
     return list(unique_candidates.values())
 
 
-def known_among(candidates_: Sequence[Candidate], variables: Mapping[str, Any]) -> frozenset[tuple[Spelling, str]]:
+def resolve_candidates(
+    candidates_: Sequence[NameCandidate], variables: Mapping[str, Any]
+) -> frozenset[tuple[Spelling, str]]:
     """Return the spellings of the candidates that exist in scope, each with its actual name."""
     known_names = set()
     for candidate in candidates_:
@@ -65,36 +69,38 @@ def known_among(candidates_: Sequence[Candidate], variables: Mapping[str, Any]) 
             if not candidate.is_member and variant in variables:
                 known_names.add((candidate.spelling, variant))
                 break
-            if candidate.bases and any(variant in members for members in _members(candidate.bases, variables)):
+            if candidate.bases and any(
+                variant in members for members in _contexts_at_paths(candidate.bases, variables)
+            ):
                 known_names.add((candidate.spelling, variant))
                 break
     return frozenset(known_names)
 
 
-def _continues(tokens: Sequence[Token], index: int) -> bool:
-    return index > 0 and tokens[index - 1].kind is Kind.WORD and tokens[index - 1].text not in KEYWORDS
+def _follows_name_word(tokens: Sequence[Token], index: int) -> bool:
+    return index > 0 and tokens[index - 1].kind is TokenKind.WORD and tokens[index - 1].text not in KEYWORDS
 
 
-def _ends(tokens: Sequence[Token], first: int) -> Iterator[int]:
+def _possible_name_ends(tokens: Sequence[Token], first: int) -> Iterator[int]:
     """Yield each index at which a name with an operator or keyword can end, if it starts at `first`."""
     special = False
     for index in range(first + 1, min(first + MAX_NAME_TOKENS, len(tokens))):
         token = tokens[index]
-        if token.kind is Kind.SIGN:
-            if token.text not in SIGNS:
+        if token.kind is TokenKind.SIGN:
+            if token.text not in NAME_SYMBOLS:
                 return
             special = True
-        elif token.kind in (Kind.WORD, Kind.NUMBER):
+        elif token.kind in (TokenKind.WORD, TokenKind.NUMBER):
             special = special or token.text in KEYWORDS
             next_token = tokens[index + 1]
-            at_boundary = next_token.kind is not Kind.WORD or next_token.text in KEYWORDS
+            at_boundary = next_token.kind is not TokenKind.WORD or next_token.text in KEYWORDS
             if special and at_boundary and token.text not in KEYWORDS:
                 yield index
         else:
             return
 
 
-def _bases(tokens: Sequence[Token], index: int) -> tuple[tuple[tuple[str, ...], ...], bool]:
+def _find_base_paths(tokens: Sequence[Token], index: int) -> tuple[tuple[tuple[str, ...], ...], bool]:
     """Return the paths whose members are in scope at a token, and whether the token follows a dot.
 
     After a dot, this is the path before the dot. Otherwise, these are the paths of the enclosing filters.
@@ -105,7 +111,7 @@ def _bases(tokens: Sequence[Token], index: int) -> tuple[tuple[tuple[str, ...], 
     filtered_paths = []
     depth = 0
     for earlier_index in range(index - 1, -1, -1):
-        text = tokens[earlier_index].text if tokens[earlier_index].kind is Kind.SIGN else ""
+        text = tokens[earlier_index].text if tokens[earlier_index].kind is TokenKind.SIGN else ""
         if text in ("]", ")", "}"):
             depth += 1
         elif text in ("[", "(", "{"):
@@ -119,9 +125,9 @@ def _path_before(tokens: Sequence[Token], end: int) -> tuple[str, ...]:
     """Return the path of plain names that ends before the token `end`, such as ("a", "b c") for `a.b c`."""
     path: list[str] = []
     index = end - 1
-    while index >= 0 and tokens[index].kind is Kind.WORD and tokens[index].text not in KEYWORDS:
+    while index >= 0 and tokens[index].kind is TokenKind.WORD and tokens[index].text not in KEYWORDS:
         words = [tokens[index].text]
-        while index > 0 and tokens[index - 1].kind is Kind.WORD and tokens[index - 1].text not in KEYWORDS:
+        while index > 0 and tokens[index - 1].kind is TokenKind.WORD and tokens[index - 1].text not in KEYWORDS:
             index -= 1
             words.insert(0, tokens[index].text)
         path.insert(0, " ".join(words))
@@ -131,7 +137,7 @@ def _path_before(tokens: Sequence[Token], end: int) -> tuple[str, ...]:
     return ()
 
 
-def _members(bases: Sequence[tuple[str, ...]], variables: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+def _contexts_at_paths(bases: Sequence[tuple[str, ...]], variables: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
     """Yield the context at each path. A list is represented by the first context in it."""
     for path in bases:
         value: Any = variables
@@ -143,13 +149,13 @@ def _members(bases: Sequence[tuple[str, ...]], variables: Mapping[str, Any]) -> 
             yield value
 
 
-def _tight(spelling: Spelling) -> str:
+def _join_without_operator_spaces(spelling: Spelling) -> str:
     name = ""
     for part in spelling:
-        needs_space = name and part not in SIGNS and name[-1] not in SIGNS
+        needs_space = name and part not in NAME_SYMBOLS and name[-1] not in NAME_SYMBOLS
         name += f" {part}" if needs_space else part
     return name
 
 
-def _loose(spelling: Spelling) -> str:
+def _join_with_spaces(spelling: Spelling) -> str:
     return " ".join(spelling)

@@ -26,9 +26,9 @@ CONTEXT: Final = Context(
     Emax=6144,
     traps=[InvalidOperation, DivisionByZero, Overflow],
 )
-EXACT: Final = 10**PRECISION  # ints below this are exact
-_SMALL_POWER: Final = 112  # an int of this many bits has at most 34 digits
-_NUMBERS: Final = (int, Decimal, float)
+EXACT_LIMIT: Final = 10**PRECISION  # ints below this are exact
+_MAX_EXACT_BITS: Final = 112  # an int of this many bits has at most 34 digits
+_NUMBER_TYPES: Final = (int, Decimal, float)
 
 
 def is_number(value: Value) -> bool:
@@ -36,7 +36,7 @@ def is_number(value: Value) -> bool:
     kind = type(value)
     if kind is int or kind is Decimal:
         return True
-    return kind is not bool and isinstance(value, _NUMBERS)
+    return kind is not bool and isinstance(value, _NUMBER_TYPES)
 
 
 def to_decimal(value: Number) -> Decimal:
@@ -48,7 +48,7 @@ def to_decimal(value: Number) -> Decimal:
     return Decimal(value)
 
 
-def whole(value: Number) -> int | None:
+def to_whole_number(value: Number) -> int | None:
     """Convert a whole number to int. Return None if it has a fraction or is too large to be useful."""
     if isinstance(value, int):
         return int(value)
@@ -60,12 +60,12 @@ def whole(value: Number) -> int | None:
 
 def truncated(value: Number) -> int | None:
     """Drop the fraction of a position or length. Return None if it is too large to be useful."""
-    return whole(value if isinstance(value, int) else to_decimal(value).to_integral_value(ROUND_DOWN))
+    return to_whole_number(value if isinstance(value, int) else to_decimal(value).to_integral_value(ROUND_DOWN))
 
 
 def rounded(value: int) -> int | Decimal:
     """Round an int to 34 significant digits if it has more."""
-    if -EXACT < value < EXACT:
+    if -EXACT_LIMIT < value < EXACT_LIMIT:
         return value
     return CONTEXT.plus(Decimal(value))
 
@@ -91,7 +91,7 @@ def subtract(a: Number, b: Number) -> int | Decimal | None:
 
 def multiply(a: Number, b: Number) -> int | Decimal | None:
     """Return a * b."""
-    if type(a) is int and type(b) is int and -EXACT < a < EXACT and -EXACT < b < EXACT:
+    if type(a) is int and type(b) is int and -EXACT_LIMIT < a < EXACT_LIMIT and -EXACT_LIMIT < b < EXACT_LIMIT:
         return rounded(a * b)
     return finite(CONTEXT.multiply(to_decimal(a), to_decimal(b)))
 
@@ -112,7 +112,7 @@ def power(a: Number, b: Number) -> int | Decimal | None:
 
     A result that is not real or that overflows raises one of `ERRORS`.
     """
-    if type(a) is int and type(b) is int and b >= 0 and a.bit_length() * b <= _SMALL_POWER:
+    if type(a) is int and type(b) is int and b >= 0 and a.bit_length() * b <= _MAX_EXACT_BITS:
         return int(a**b)
     if a == 0 and b == 0:
         return 1
@@ -126,10 +126,10 @@ def negate(a: Number) -> int | Decimal | None:
     return finite(to_decimal(a).copy_negate())
 
 
-def show(value: Number) -> str:
+def format_number(value: Number) -> str:
     """Write a number in full, without an exponent."""
     if isinstance(value, int):
-        return str(int(value)) if -EXACT < value < EXACT else format(Decimal(int(value)), "f")
+        return str(int(value)) if -EXACT_LIMIT < value < EXACT_LIMIT else format(Decimal(int(value)), "f")
     return format(CONTEXT.plus(to_decimal(value)), "f")
 
 

@@ -1,4 +1,4 @@
-"""Compiles operators into closures: arithmetic, comparison, logic, `between`, `in` and `instance of`."""
+"""Compiles operators into closures: arithmetic, comparison, logic, `compile_between`, `in` and `instance of`."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from engine.feel import numeric, temporal, types
-from engine.feel.comparison import ORDERS, both, compare, contains, equal
-from engine.feel.environment import Closure, Run, Scope
+from engine.feel.comparison import ORDER_OPERATORS, compare, contains, equal, logical_and
+from engine.feel.environment import Closure, Evaluation, Scope
 from engine.feel.errors import LimitReached
-from engine.feel.limits import MAX_STRING, TEXT_A_STEP
+from engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
 from engine.feel.numeric import is_number
 from engine.feel.tree import (
     Between,
@@ -28,13 +28,13 @@ from engine.feel.tree import (
     UnaryRange,
     mentions,
 )
-from engine.feel.values import Kind, Range, Value, kind_of
+from engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 Build = Callable[[Node], Closure]
-QUESTION: Final = "?"
+TEST_INPUT_NAME: Final = "?"
 
 
-def chain(node: Chain, build: Build) -> Closure:
+def compile_chain(node: Chain, build: Build) -> Closure:
     """Compile `a + b - c`, evaluated from left to right.
 
     The result is null if an operand is null or has a type that its operator does not support.
@@ -54,7 +54,7 @@ def chain(node: Chain, build: Build) -> Closure:
     return evaluate
 
 
-def negation(node: Negation, build: Build) -> Closure:
+def compile_negation(node: Negation, build: Build) -> Closure:
     """Compile the negation of a number or duration."""
     operand = build(node.operand)
 
@@ -68,14 +68,14 @@ def negation(node: Negation, build: Build) -> Closure:
     return evaluate
 
 
-def comparison(node: Comparison, build: Build) -> Closure:
+def compile_comparison(node: Comparison, build: Build) -> Closure:
     """Compile a comparison. `=` and `!=` apply to all values, the other operators to ordered ones."""
     if node.sign in ("=", "!="):
-        return _equality(node, build)
+        return _compile_equality(node, build)
     symbol = node.sign
     left = build(node.left)
     right = build(node.right)
-    order = ORDERS[symbol]
+    order = ORDER_OPERATORS[symbol]
 
     def evaluate(scope: Scope) -> bool | None:
         a = left(scope)
@@ -87,17 +87,17 @@ def comparison(node: Comparison, build: Build) -> Closure:
     return evaluate
 
 
-def conjunction(node: Conjunction, build: Build) -> Closure:
+def compile_and(node: Conjunction, build: Build) -> Closure:
     """Compile `and`: false if any operand is false, true if all are true, and otherwise null."""
-    return _logic([build(part) for part in node.parts], deciding=False)
+    return _combine_logical([build(part) for part in node.parts], deciding=False)
 
 
-def disjunction(node: Disjunction, build: Build) -> Closure:
+def compile_or(node: Disjunction, build: Build) -> Closure:
     """Compile `or`: true if any operand is true, false if all are false, and otherwise null."""
-    return _logic([build(part) for part in node.parts], deciding=True)
+    return _combine_logical([build(part) for part in node.parts], deciding=True)
 
 
-def between(node: Between, build: Build) -> Closure:
+def compile_between(node: Between, build: Build) -> Closure:
     """Compile `value between low and high`, which includes both bounds."""
     value = build(node.value)
     low = build(node.low)
@@ -105,29 +105,29 @@ def between(node: Between, build: Build) -> Closure:
 
     def evaluate(scope: Scope) -> Value:
         operand = value(scope)
-        return both(compare(">=", operand, low(scope)), compare("<=", operand, high(scope)))
+        return logical_and(compare(">=", operand, low(scope)), compare("<=", operand, high(scope)))
 
     return evaluate
 
 
-def instance_of(node: InstanceOf, build: Build) -> Closure:
+def compile_instance_of(node: InstanceOf, build: Build) -> Closure:
     """Compile `value instance of type`."""
     value = build(node.value)
     expected_type = node.type
     return lambda scope: types.is_instance(value(scope), expected_type)
 
 
-def unary_range(node: UnaryRange, build: Build) -> Closure:
+def compile_unary_range(node: UnaryRange, build: Build) -> Closure:
     """Compile a comparison such as `(< 5)` into a range value."""
     end = build(node.end)
     symbol = node.sign
     if isinstance(node.end, Literal):
-        constant = _from(symbol, node.end.value)
+        constant = _range_from_comparison(symbol, node.end.value)
         return lambda _: constant
-    return lambda scope: _from(symbol, end(scope))
+    return lambda scope: _range_from_comparison(symbol, end(scope))
 
 
-def _from(symbol: str, endpoint: Value) -> Range:
+def _range_from_comparison(symbol: str, endpoint: Value) -> Range:
     if symbol in ("<", "<="):
         return Range(None, endpoint, start_included=False, end_included=symbol == "<=", sign=symbol)
     if symbol in (">", ">="):
@@ -135,30 +135,30 @@ def _from(symbol: str, endpoint: Value) -> Range:
     return Range(endpoint, endpoint, start_included=symbol == "=", end_included=symbol == "=", sign=symbol)
 
 
-def within(node: In, build: Build) -> Closure:
+def compile_in(node: In, build: Build) -> Closure:
     """Compile `value in tests`, which is true if the value passes any of the tests."""
     value = build(node.value)
-    tests = [_test(test, build) for test in node.tests]
+    tests = [_compile_test(test, build) for test in node.tests]
 
     def evaluate(scope: Scope) -> Value:
         operand = value(scope)
-        return _any(tests, operand, scope.inner({QUESTION: operand}))
+        return _passes_any(tests, operand, scope.inner({TEST_INPUT_NAME: operand}))
 
     return evaluate
 
 
-def unary_tests(node: Tests, build: Build) -> Closure:
+def compile_cell(node: Tests, build: Build) -> Closure:
     """Compile the unary tests of a decision table cell. The scope provides the input as `?`."""
-    tests = [_cell_test(test, build) for test in node.tests]
+    tests = [_compile_cell_test(test, build) for test in node.tests]
     if not tests:
         return lambda _: True
-    get_input = build(Name(QUESTION))
+    get_input = build(Name(TEST_INPUT_NAME))
     if len(tests) == 1 and not node.negated:
         (only_test,) = tests
         return lambda scope: only_test(get_input(scope), scope)
     if node.negated:
-        return lambda scope: _opposite(_any(tests, get_input(scope), scope))
-    return lambda scope: _any(tests, get_input(scope), scope)
+        return lambda scope: _logical_not(_passes_any(tests, get_input(scope), scope))
+    return lambda scope: _passes_any(tests, get_input(scope), scope)
 
 
 # -- arithmetic -------------------------------------------------------------------------------------------------------
@@ -170,12 +170,12 @@ def _add(a: Value, b: Value, scope: Scope) -> Value:
     if isinstance(a, str) and isinstance(b, str):
         if len(a) + len(b) > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
-        scope.run.spend((len(a) + len(b)) // TEXT_A_STEP)
+        scope.run.spend((len(a) + len(b)) // CHARACTERS_PER_STEP)
         return a + b
-    return _arithmetic(numeric.add, temporal.add, a, b)
+    return _calculate(numeric.add, temporal.add, a, b)
 
 
-def _arithmetic(
+def _calculate(
     numeric_operation: Callable[..., Value], temporal_operation: Callable[..., Value], a: Value, b: Value
 ) -> Value:
     if a is None or b is None:
@@ -189,22 +189,22 @@ def _arithmetic(
 
 
 def _subtract(a: Value, b: Value, _: Scope) -> Value:
-    return _arithmetic(numeric.subtract, temporal.subtract, a, b)
+    return _calculate(numeric.subtract, temporal.subtract, a, b)
 
 
 def _multiply(a: Value, b: Value, _: Scope) -> Value:
-    return _arithmetic(numeric.multiply, temporal.multiply, a, b)
+    return _calculate(numeric.multiply, temporal.multiply, a, b)
 
 
 def _divide(a: Value, b: Value, _: Scope) -> Value:
-    return _arithmetic(numeric.divide, temporal.divide, a, b)
+    return _calculate(numeric.divide, temporal.divide, a, b)
 
 
 def _power(a: Value, b: Value, _: Scope) -> Value:
-    return _arithmetic(numeric.power, _nothing, a, b)
+    return _calculate(numeric.power, _undefined_operation, a, b)
 
 
-def _nothing(_: Value, __: Value) -> None:
+def _undefined_operation(_: Value, __: Value) -> None:
     return None
 
 
@@ -220,18 +220,18 @@ _OPERATIONS: Final[dict[str, Callable[[Value, Value, Scope], Value]]] = {
 # -- equality and logic -----------------------------------------------------------------------------------------------
 
 
-def _equality(node: Comparison, build: Build) -> Closure:
+def _compile_equality(node: Comparison, build: Build) -> Closure:
     left = build(node.left)
     right = build(node.right)
     if node.sign == "!=":
-        return lambda scope: _opposite(equal(left(scope), right(scope), scope.run))
+        return lambda scope: _logical_not(equal(left(scope), right(scope), scope.run))
     if isinstance(node.right, Literal) and type(node.right.value) in (str, int, bool):
-        return _equal_to(left, node.right.value)
+        return _compile_constant_equality(left, node.right.value)
 
     return lambda scope: equal(left(scope), right(scope), scope.run)
 
 
-def _equal_to(left: Closure, constant: Any) -> Closure:
+def _compile_constant_equality(left: Closure, constant: Any) -> Closure:
     """Compile a fast path for the commonest condition: equality with a string, integer or Boolean."""
     kind = type(constant)
 
@@ -244,11 +244,11 @@ def _equal_to(left: Closure, constant: Any) -> Closure:
     return evaluate
 
 
-def _opposite(value: bool | None) -> bool | None:  # noqa: FBT001 - an operand, not a flag
+def _logical_not(value: bool | None) -> bool | None:  # noqa: FBT001 - an operand, not a flag
     return None if value is None else not value
 
 
-def _logic(operands: list[Closure], *, deciding: bool) -> Closure:
+def _combine_logical(operands: list[Closure], *, deciding: bool) -> Closure:
     """Combine operands in three-valued logic, stopping at the first that equals `deciding`."""
     default_result = not deciding
 
@@ -270,28 +270,28 @@ def _logic(operands: list[Closure], *, deciding: bool) -> Closure:
 Test = Callable[[Value, Scope], bool | None]
 
 
-def _test(node: Node, build: Build) -> Test:
+def _compile_test(node: Node, build: Build) -> Test:
     closure = build(node)
-    if mentions(node, QUESTION):
+    if mentions(node, TEST_INPUT_NAME):
         return lambda _, scope: closure(scope) is True
     if isinstance(node, Literal) and type(node.value) in (str, int, bool):
-        return _is(node.value)
-    return lambda value, scope: passes(closure(scope), value, scope.run)
+        return _compile_constant_test(node.value)
+    return lambda value, scope: passes_test(closure(scope), value, scope.run)
 
 
-def _is(constant: Any) -> Test:
+def _compile_constant_test(constant: Any) -> Test:
     """Compile a fast path for the commonest test: equality with a string, integer or Boolean."""
     kind = type(constant)
 
     def evaluate(value: Value, scope: Scope) -> bool | None:
-        return value == constant if type(value) is kind else passes(constant, value, scope.run)
+        return value == constant if type(value) is kind else passes_test(constant, value, scope.run)
 
     return evaluate
 
 
-def _cell_test(node: Node, build: Build) -> Test:
+def _compile_cell_test(node: Node, build: Build) -> Test:
     """Compile a test in a cell, which can also be a condition that ignores the input and passes if true."""
-    test = _test(node, build)
+    test = _compile_test(node, build)
     closure = build(node)
     if isinstance(node, RangeOf | UnaryRange) or (isinstance(node, Literal) and node.value is not True):
         return test
@@ -304,22 +304,24 @@ def _cell_test(node: Node, build: Build) -> Test:
     return evaluate
 
 
-def passes(expected: Value, value: Value, evaluation: Run) -> bool | None:
+def passes_test(expected: Value, value: Value, evaluation: Evaluation) -> bool | None:
     """Return whether a value matches the result of a unary test: a range, a value or a list of these."""
     if isinstance(expected, Range):
         return contains(expected, value, evaluation)
-    if kind_of(expected) is Kind.LIST:
+    if kind_of(expected) is FeelValueKind.LIST:
         evaluation.spend(len(expected))
-        if kind_of(value) is Kind.LIST and equal(expected, value, evaluation):
+        if kind_of(value) is FeelValueKind.LIST and equal(expected, value, evaluation):
             return True
         return any(
-            passes(option, value, evaluation) if kind_of(option) is Kind.RANGE else equal(option, value, evaluation)
+            passes_test(option, value, evaluation)
+            if kind_of(option) is FeelValueKind.RANGE
+            else equal(option, value, evaluation)
             for option in expected
         )
     return equal(expected, value, evaluation)
 
 
-def _any(tests: list[Test], value: Value, scope: Scope) -> bool | None:
+def _passes_any(tests: list[Test], value: Value, scope: Scope) -> bool | None:
     all_known = True
     for test in tests:
         passed = test(value, scope)

@@ -10,8 +10,8 @@ from engine.feel.errors import FeelSyntaxError
 from engine.feel.limits import MAX_CHAIN
 from engine.feel.moments import read_at_literal
 from engine.feel.names import Spelling, spelling_of
-from engine.feel.parsing_types import Types
-from engine.feel.tokens import KEYWORDS, Kind, is_name
+from engine.feel.parsing_types import TypeParser
+from engine.feel.tokens import KEYWORDS, TokenKind, is_name
 from engine.feel.tree import (
     Call,
     Context,
@@ -34,13 +34,13 @@ from engine.feel.values import FeelType
 T = TypeVar("T")
 
 _CONSTANTS: Final = {"true": True, "false": False, "null": None}
-_OPENING_WORDS: Final = frozenset({"if", "for", "some", "every", "function", "true", "false", "null"})
+_OPENING_KEYWORDS: Final = frozenset({"if", "for", "some", "every", "function", "true", "false", "null"})
 
 
-class Operands(Types):
+class OperandParser(TypeParser):
     """The part of the parser that reads operands."""
 
-    _closing_open = False  # true while parsing the end of a range, which `[` can close, as in `[1..2[`
+    _in_range_end = False  # true while parsing the end of a range, which `[` can close, as in `[1..2[`
 
     @abstractmethod
     def expression(self) -> Node:
@@ -57,7 +57,7 @@ class Operands(Types):
     def unary(self) -> Node:
         """Parse an operand with any leading minus signs."""
         if not self.at_sign("-"):
-            return self._postfix(self._primary())
+            return self._parse_postfix(self._parse_primary())
         with self.deeper():
             self.advance()
             operand = self.unary()
@@ -67,80 +67,84 @@ class Operands(Types):
                 return Literal(-number)
         return Negation(operand)
 
-    def _postfix(self, base: Node) -> Node:
+    def _parse_postfix(self, base: Node) -> Node:
         """Parse the member accesses, filters and calls that follow an operand."""
         step_count = 0
         while self.at_sign(".", "[", "("):
             step_count += 1
             if step_count > MAX_CHAIN:
-                raise self.wrong(f"at most {MAX_CHAIN} steps of a path")
-            if self.at_sign("[") and self._closing_open and not self._opens(self.ahead().text, self.ahead().kind):
+                raise self.syntax_error(f"at most {MAX_CHAIN} steps of a path")
+            if (
+                self.at_sign("[")
+                and self._in_range_end
+                and not self._can_begin_operand(self.ahead().text, self.ahead().kind)
+            ):
                 break
             if self.accept("."):
-                with self.knowing(_names_within(base)):
-                    base = Path(base, self._member())
+                with self.with_known_names(_literal_context_keys(base)):
+                    base = Path(base, self._parse_member_name())
             elif self.accept("["):
-                with self.knowing(_names_within(base)):
-                    base = Filter(base, self._bracketed("]"))
+                with self.with_known_names(_literal_context_keys(base)):
+                    base = Filter(base, self._parse_bracketed("]"))
             else:
                 self.advance()
-                base = self._call(base)
+                base = self._parse_call(base)
         return base
 
-    def _opens(self, text: str, kind: Kind) -> bool:
+    def _can_begin_operand(self, text: str, kind: TokenKind) -> bool:
         """Return whether a token can begin an operand."""
-        if kind is Kind.SIGN:
+        if kind is TokenKind.SIGN:
             return text in ("(", "-", "@", "{")
-        if kind is Kind.WORD:
-            return text not in KEYWORDS or text in _OPENING_WORDS
-        return kind is not Kind.END
+        if kind is TokenKind.WORD:
+            return text not in KEYWORDS or text in _OPENING_KEYWORDS
+        return kind is not TokenKind.END
 
-    def _member(self) -> str:
+    def _parse_member_name(self) -> str:
         token = self.token
-        if token.kind is Kind.WORD and token.text in KEYWORDS:
+        if token.kind is TokenKind.WORD and token.text in KEYWORDS:
             return self.advance().text
         return self.name()
 
-    def _primary(self) -> Node:
+    def _parse_primary(self) -> Node:
         token = self.token
-        if token.kind in (Kind.NUMBER, Kind.STRING):
+        if token.kind in (TokenKind.NUMBER, TokenKind.STRING):
             return Literal(self.advance().value)
-        if token.kind is Kind.QUOTED:
+        if token.kind is TokenKind.QUOTED:
             return Name(self.name())
-        if token.kind is Kind.WORD:
-            return self._word(token.text)
+        if token.kind is TokenKind.WORD:
+            return self._parse_keyword_or_name(token.text)
         rule = {
-            "(": self._round,
-            "[": self._square,
-            "]": self._square,
-            "{": self._context,
-            "@": self._at_literal,
+            "(": self._parse_parentheses,
+            "[": self._parse_list_or_range,
+            "]": self._parse_list_or_range,
+            "{": self._parse_context,
+            "@": self._parse_temporal_literal,
         }.get(token.text)
         if rule is None:
-            raise self.wrong("a value")
+            raise self.syntax_error("a value")
         return rule()
 
-    def _word(self, word: str) -> Node:
+    def _parse_keyword_or_name(self, word: str) -> Node:
         if word in _CONSTANTS:
             self.advance()
             return Literal(_CONSTANTS[word])
         if word == "if":
-            return self._if()
+            return self._parse_if()
         if word == "for":
-            return self._for()
+            return self._parse_for()
         if word in ("some", "every") and self._is_quantified():
-            return self._quantified()
+            return self._parse_quantified()
         if word == "function" and self.ahead().text == "(":
-            return self._function()
+            return self._parse_function()
         if word in KEYWORDS:
-            raise self.wrong("a value")
+            raise self.syntax_error("a value")
         return Name(self.name())
 
-    def _at_literal(self) -> Node:
+    def _parse_temporal_literal(self) -> Node:
         self.advance()
         token = self.token
-        if token.kind is not Kind.STRING:
-            raise self.wrong('a date, time or duration between quotation marks after "@"')
+        if token.kind is not TokenKind.STRING:
+            raise self.syntax_error('a date, time or duration between quotation marks after "@"')
         value = read_at_literal(token.value)
         if value is None:
             raise FeelSyntaxError(
@@ -151,33 +155,33 @@ class Operands(Types):
 
     # -- brackets -----------------------------------------------------------------------------------------------------
 
-    def _bracketed(self, end: str) -> Node:
+    def _parse_bracketed(self, end: str) -> Node:
         """Parse an expression and its closing bracket."""
-        inner = self._inner()
+        inner = self._parse_nested()
         self.expect(end)
         return inner
 
-    def _round(self) -> Node:
+    def _parse_parentheses(self) -> Node:
         self.advance()
-        inner = self._inner()
+        inner = self._parse_nested()
         if self.accept(".."):
-            return self._range_end(inner, start_included=False)
+            return self._parse_range_end(inner, start_included=False)
         self.expect(")")
         return inner
 
-    def _square(self) -> Node:
+    def _parse_list_or_range(self) -> Node:
         closed = self.advance().text == "["
         if closed and self.at_sign("]") and not self._begins_range():
             self.advance()
             return ListOf(())
-        first = self._inner()
+        first = self._parse_nested()
         if self.accept(".."):
-            return self._range_end(first, start_included=closed)
+            return self._parse_range_end(first, start_included=closed)
         if not closed:
-            raise self.wrong("'..'")
+            raise self.syntax_error("'..'")
         items = [first]
         while self.accept(","):
-            items.append(self._inner())
+            items.append(self._parse_nested())
         self.expect("]")
         return ListOf(tuple(items))
 
@@ -187,71 +191,71 @@ class Operands(Types):
         If a literal follows the bracket, it cannot be the end of a list.
         """
         following = self.ahead()
-        return following.kind in (Kind.NUMBER, Kind.STRING) or following.text == "@"
+        return following.kind in (TokenKind.NUMBER, TokenKind.STRING) or following.text == "@"
 
-    def _inner(self) -> Node:
-        return self._enclosed(self.inner_expression)
+    def _parse_nested(self) -> Node:
+        return self._parse_enclosed(self.inner_expression)
 
-    def _enclosed(self, rule: Callable[[], T]) -> T:
+    def _parse_enclosed(self, rule: Callable[[], T]) -> T:
         """Apply a rule to text between brackets or keywords, where `[` never closes an outer range."""
-        was_in_range_end = self._closing_open
-        self._closing_open = False
+        was_in_range_end = self._in_range_end
+        self._in_range_end = False
         parsed = rule()
-        self._closing_open = was_in_range_end
+        self._in_range_end = was_in_range_end
         return parsed
 
-    def _range_end(self, start: Node, *, start_included: bool) -> Node:
-        was_in_range_end = self._closing_open
-        self._closing_open = True
+    def _parse_range_end(self, start: Node, *, start_included: bool) -> Node:
+        was_in_range_end = self._in_range_end
+        self._in_range_end = True
         with self.deeper():
             end = self.addition()
-        self._closing_open = was_in_range_end
+        self._in_range_end = was_in_range_end
         if not self.at_sign("]", ")", "["):
-            raise self.wrong("']', ')' or '[' at the end of the range")
+            raise self.syntax_error("']', ')' or '[' at the end of the range")
         return RangeOf(start, end, start_included, self.advance().text == "]")
 
-    def _context(self) -> Node:
+    def _parse_context(self) -> Node:
         self.advance()
         entries: list[tuple[str, Node]] = []
         names: dict[Spelling, str] = {}
         while not self.at_sign("}"):
             if entries:
                 self.expect(",")
-            spelling, name = self._key()
+            spelling, name = self._parse_key()
             self.expect(":")
-            with self.knowing(names):
-                entries.append((name, self._inner()))
+            with self.with_known_names(names):
+                entries.append((name, self._parse_nested()))
             names[spelling] = name
         self.advance()
         return Context(tuple(entries))
 
-    def _key(self) -> tuple[Spelling, str]:
-        if self.token.kind in (Kind.STRING, Kind.QUOTED):
+    def _parse_key(self) -> tuple[Spelling, str]:
+        if self.token.kind in (TokenKind.STRING, TokenKind.QUOTED):
             return (), str(self.advance().value)
-        key = self.spelled_until(":")
+        key = self.read_name_until(":")
         if key is None:
-            raise self.wrong("a name and ':'")
+            raise self.syntax_error("a name and ':'")
         return key
 
     # -- calls and functions ------------------------------------------------------------------------------------------
 
-    def _call(self, function: Node) -> Node:
+    def _parse_call(self, function: Node) -> Node:
         arguments: list[Node] = []
         names: list[str] = []
         while not self.at_sign(")"):
             if arguments:
                 self.expect(",")
-            named = self.spelled_until(":")
+            named = self.read_name_until(":")
             if named is not None:
                 self.advance()
                 names.append(named[1])
-            arguments.append(self._inner())
+            arguments.append(self._parse_nested())
             if names and len(names) != len(arguments):
-                raise self.wrong("arguments that are all named, or none")
+                raise self.syntax_error("arguments that are all named, or none")
         self.advance()
         return Call(function, tuple(arguments), tuple(names) if names else None)
 
-    def _function(self) -> Node:
+    def _parse_function(self) -> Node:
         self.advance()
         self.advance()
         parameters: list[tuple[str, FeelType | None]] = []
@@ -259,55 +263,55 @@ class Operands(Types):
         while not self.at_sign(")"):
             if parameters:
                 self.expect(",")
-            parameter = self.spelled_until(":", ",", ")")
+            parameter = self.read_name_until(":", ",", ")")
             if parameter is None:
-                raise self.wrong("the name of a parameter")
+                raise self.syntax_error("the name of a parameter")
             spelling, name = parameter
             names[spelling] = name
             parameters.append((name, self.type() if self.accept(":") else None))
         self.advance()
         external = self.at_word("external") and self.ahead().text == "{" and self.accept_word("external")
-        with self.knowing(names):
-            body = self._inner()
+        with self.with_known_names(names):
+            body = self._parse_nested()
         return FunctionOf(tuple(parameters), None if external else body)
 
     # -- conditions and loops -----------------------------------------------------------------------------------------
 
-    def _if(self) -> Node:
+    def _parse_if(self) -> Node:
         branches = []
         while self.accept_word("if"):
-            condition = self._inner()
+            condition = self._parse_nested()
             self.expect_word("then")
-            branches.append((condition, self._inner()))
+            branches.append((condition, self._parse_nested()))
             self.expect_word("else")
-        return If(tuple(branches), self._inner())
+        return If(tuple(branches), self._parse_nested())
 
-    def _for(self) -> Node:
+    def _parse_for(self) -> Node:
         self.advance()
-        iterators, names = self._iterators("return")
-        with self.knowing({**names, spelling_of("partial"): "partial"}):
-            return For(iterators, self._inner())
+        iterators, names = self._parse_iterators("return")
+        with self.with_known_names({**names, spelling_of("partial"): "partial"}):
+            return For(iterators, self._parse_nested())
 
     def _is_quantified(self) -> bool:
-        return self.ahead().kind is Kind.WORD and self.ahead().text not in KEYWORDS
+        return self.ahead().kind is TokenKind.WORD and self.ahead().text not in KEYWORDS
 
-    def _quantified(self) -> Node:
+    def _parse_quantified(self) -> Node:
         every = self.advance().text == "every"
-        iterators, names = self._iterators("satisfies")
-        with self.knowing(names):
-            return Quantified(every, iterators, self._inner())
+        iterators, names = self._parse_iterators("satisfies")
+        with self.with_known_names(names):
+            return Quantified(every, iterators, self._parse_nested())
 
-    def _iterators(self, end: str) -> tuple[tuple[Iterator, ...], dict[Spelling, str]]:
+    def _parse_iterators(self, end: str) -> tuple[tuple[Iterator, ...], dict[Spelling, str]]:
         iterators: list[Iterator] = []
         names: dict[Spelling, str] = {}
         while not iterators or self.accept(","):
-            variable = self.spelled_until("in")
+            variable = self.read_name_until("in")
             if variable is None:
-                raise self.wrong("a name and 'in'")
+                raise self.syntax_error("a name and 'in'")
             self.advance()
-            with self.knowing(names):
-                source = self._inner()
-                last = self._inner() if self.accept("..") else None
+            with self.with_known_names(names):
+                source = self._parse_nested()
+                last = self._parse_nested() if self.accept("..") else None
             spelling, name = variable
             iterators.append(Iterator(name, source, last))
             names[spelling] = name
@@ -315,7 +319,7 @@ class Operands(Types):
         return tuple(iterators), names
 
 
-def _names_within(base: Node) -> dict[Spelling, str]:
+def _literal_context_keys(base: Node) -> dict[Spelling, str]:
     """Return the keys of a context literal, or of the context literals in a list literal."""
     nodes = base.items if isinstance(base, ListOf) else (base,)
     contexts = [node for node in nodes if isinstance(node, Context)]

@@ -13,18 +13,18 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final, TypeVar
 
-from engine.feel.environment import Run
-from engine.feel.limits import TEXT_A_STEP
+from engine.feel.environment import Evaluation
+from engine.feel.limits import CHARACTERS_PER_STEP
 from engine.feel.numeric import ERRORS
 from engine.feel.temporal import as_date_time
 from engine.feel.types import conforms
-from engine.feel.values import FeelType, Function, Kind, Value, kind_of
+from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 
 F = TypeVar("F", bound=Callable[..., Value])
 
-_MISFIT: Final = object()
-_KINDS: Final = {kind.value: kind for kind in Kind}
-_ANY: Final = frozenset(Kind)
+_TYPE_MISMATCH: Final = object()
+_KINDS: Final = {kind.value: kind for kind in FeelValueKind}
+_ANY: Final = frozenset(FeelValueKind)
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,20 +32,20 @@ class Parameter:
     """A parameter and the kinds of value that it accepts. `rest` means any number of values."""
 
     name: str
-    kinds: frozenset[Kind]
+    kinds: frozenset[FeelValueKind]
     optional: bool = False
     rest: bool = False
 
-    def fit(self, value: Value) -> Value:
-        """Convert a value of another kind for this parameter, or return `_MISFIT` if that is impossible."""
+    def coerce(self, value: Value) -> Value:
+        """Convert a value of another kind for this parameter, or return `_TYPE_MISMATCH` if that is impossible."""
         kind = kind_of(value)
-        if kind is Kind.LIST and len(value) == 1 and kind_of(value[0]) in self.kinds:
+        if kind is FeelValueKind.LIST and len(value) == 1 and kind_of(value[0]) in self.kinds:
             return value[0]
-        if kind is Kind.DATE and Kind.DATE_TIME in self.kinds:
+        if kind is FeelValueKind.DATE and FeelValueKind.DATE_TIME in self.kinds:
             return as_date_time(value)
-        if Kind.LIST in self.kinds and value is not None:
+        if FeelValueKind.LIST in self.kinds and value is not None:
             return [value]
-        return _MISFIT
+        return _TYPE_MISMATCH
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Signature:
 
     parameters: tuple[Parameter, ...]
     function: Callable[..., Value]
-    wants_run: bool
+    takes_evaluation: bool
 
     def for_count(self, count: int) -> tuple[Parameter, ...] | None:
         """Return the parameters for `count` arguments, or None if the signature does not accept that many."""
@@ -76,12 +76,12 @@ class Signature:
         return [arguments.get(name) for name in names[: last + 1]]
 
 
-def fit(parameters: Sequence[Parameter], arguments: Sequence[Value]) -> list[Value] | None:
+def coerce_arguments(parameters: Sequence[Parameter], arguments: Sequence[Value]) -> list[Value] | None:
     """Convert the arguments to the types of their parameters. Return None if any cannot be converted."""
     coerced_arguments = []
     for parameter, argument in zip(parameters, arguments, strict=True):
-        coerced = argument if kind_of(argument) in parameter.kinds else parameter.fit(argument)
-        if coerced is _MISFIT:
+        coerced = argument if kind_of(argument) in parameter.kinds else parameter.coerce(argument)
+        if coerced is _TYPE_MISMATCH:
             return None
         coerced_arguments.append(coerced)
     return coerced_arguments
@@ -101,7 +101,7 @@ class Library:
 
         def register(function: F) -> F:
             takes_evaluation = next(iter(inspect.signature(function).parameters), "") == "run"
-            signature = Signature(tuple(_parameter(text) for text in parameters), function, takes_evaluation)
+            signature = Signature(tuple(_parse_parameter(text) for text in parameters), function, takes_evaluation)
             self._signatures.setdefault(name, []).append(signature)
             return function
 
@@ -116,7 +116,7 @@ class Library:
 
     def functions(self) -> dict[str, Function]:
         """Return the functions as FEEL values, by name."""
-        return {name: _function(signatures) for name, signatures in self._signatures.items()}
+        return {name: _build_dispatcher(signatures) for name, signatures in self._signatures.items()}
 
 
 def coerce_to_type(value: Value, kind: FeelType) -> tuple[bool, Value]:
@@ -124,16 +124,16 @@ def coerce_to_type(value: Value, kind: FeelType) -> tuple[bool, Value]:
     if conforms(value, kind):
         return True, value
     actual_kind = kind_of(value)
-    if kind.name == Kind.LIST.value and conforms([value], kind):
+    if kind.name == FeelValueKind.LIST.value and conforms([value], kind):
         return True, [value]
-    if actual_kind is Kind.LIST and len(value) == 1 and conforms(value[0], kind):
+    if actual_kind is FeelValueKind.LIST and len(value) == 1 and conforms(value[0], kind):
         return True, value[0]
-    if actual_kind is Kind.DATE and kind.name == Kind.DATE_TIME.value:
+    if actual_kind is FeelValueKind.DATE and kind.name == FeelValueKind.DATE_TIME.value:
         return True, as_date_time(value)
     return False, None
 
 
-def _function(signatures: Sequence[Signature]) -> Function:
+def _build_dispatcher(signatures: Sequence[Signature]) -> Function:
     """Build a FEEL function that calls the first signature that accepts the arguments."""
 
     @lru_cache(maxsize=16)
@@ -141,22 +141,26 @@ def _function(signatures: Sequence[Signature]) -> Function:
         overloads = ((signature, signature.for_count(count)) for signature in signatures)
         return tuple((signature, parameters) for signature, parameters in overloads if parameters is not None)
 
-    def call(run: Run, values: list[Value]) -> Value:
-        run.spend(_cost(values))
-        for signature, parameters in overloads_for(len(values)):
-            coerced = fit(parameters, values)
+    def call(evaluation: Evaluation, arguments: list[Value]) -> Value:
+        evaluation.spend(_count_steps(arguments))
+        for signature, parameters in overloads_for(len(arguments)):
+            coerced = coerce_arguments(parameters, arguments)
             if coerced is None:
                 continue
             try:
-                return signature.function(run, *coerced) if signature.wants_run else signature.function(*coerced)
+                return (
+                    signature.function(evaluation, *coerced)
+                    if signature.takes_evaluation
+                    else signature.function(*coerced)
+                )
             except ERRORS:
                 return None
         return None
 
-    def by_name(evaluation: Run, arguments: dict[str, Value]) -> Value:
+    def by_name(evaluation: Evaluation, arguments: dict[str, Value]) -> Value:
         for signature in signatures:
             ordered = signature.order(arguments)
-            if ordered is not None and fit(signature.parameters[: len(ordered)], ordered) is not None:
+            if ordered is not None and coerce_arguments(signature.parameters[: len(ordered)], ordered) is not None:
                 return call(evaluation, ordered)
         return None
 
@@ -164,20 +168,20 @@ def _function(signatures: Sequence[Signature]) -> Function:
     return Function(names, call, variadic=True, by_name=by_name)
 
 
-def _cost(arguments: Sequence[Value]) -> int:
+def _count_steps(arguments: Sequence[Value]) -> int:
     cost = 1
     for value in arguments:
         kind = type(value)
         if kind is list or kind is tuple:
             cost += len(value)
         elif kind is str:
-            cost += len(value) // TEXT_A_STEP
+            cost += len(value) // CHARACTERS_PER_STEP
     return cost
 
 
-def _parameter(text: str) -> Parameter:
+def _parse_parameter(text: str) -> Parameter:
     name, _, kinds = text.partition(": ")
-    accepted_kinds: frozenset[Kind] = frozenset()
+    accepted_kinds: frozenset[FeelValueKind] = frozenset()
     for kind in kinds.split(" | "):
         accepted_kinds |= _ANY if kind == "Any" else frozenset({_KINDS[kind]})
     optional = name.endswith("?")

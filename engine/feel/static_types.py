@@ -6,31 +6,33 @@ from typing import Final
 
 from engine.feel import tree
 from engine.feel.tree import Node
-from engine.feel.types import SIMPLE, UNKNOWN
-from engine.feel.values import FeelType, Kind, kind_of
+from engine.feel.types import SIMPLE_TYPES, UNKNOWN
+from engine.feel.values import FeelType, FeelValueKind, kind_of
 
-_TRUTHS: Final = (
+_BOOLEAN_NODES: Final = (
     tree.Comparison | tree.Conjunction | tree.Disjunction | tree.Between | tree.In | tree.InstanceOf | tree.Quantified
 )
 
 
 def type_of_function(node: tree.FunctionOf) -> FeelType:
     """Return a function's type, such as `function<number> -> string`. Untyped parameters are `Any`."""
-    parameter_types = tuple(declared_type or SIMPLE["Any"] for _, declared_type in node.parameters)
-    return FeelType(Kind.FUNCTION.value, (*parameter_types, UNKNOWN if node.body is None else _type_of(node.body)))
+    parameter_types = tuple(declared_type or SIMPLE_TYPES["Any"] for _, declared_type in node.parameters)
+    return FeelType(
+        FeelValueKind.FUNCTION.value, (*parameter_types, UNKNOWN if node.body is None else _infer_type(node.body))
+    )
 
 
-def _type_of(node: Node) -> FeelType:
+def _infer_type(node: Node) -> FeelType:
     if isinstance(node, tree.Literal) and node.value is not None:
         return FeelType(kind_of(node.value).value)
     if isinstance(node, tree.Context):
-        members = tuple((name, _type_of(entry)) for name, entry in node.entries)
-        return FeelType(Kind.CONTEXT.value, members=members)
+        members = tuple((name, _infer_type(entry)) for name, entry in node.entries)
+        return FeelType(FeelValueKind.CONTEXT.value, members=members)
     if isinstance(node, tree.FunctionOf):
         return type_of_function(node)
-    return SIMPLE[Kind.BOOLEAN.value] if isinstance(node, _TRUTHS) else UNKNOWN
+    return SIMPLE_TYPES[FeelValueKind.BOOLEAN.value] if isinstance(node, _BOOLEAN_NODES) else UNKNOWN
 
 
-def is_truth(node: Node) -> bool:
+def is_boolean_expression(node: Node) -> bool:
     """Return whether an expression always evaluates to true, false or null."""
-    return isinstance(node, _TRUTHS)
+    return isinstance(node, _BOOLEAN_NODES)

@@ -223,7 +223,7 @@ class Foreign(Node):
     make: abc.Callable[[abc.Callable[[Node], Closure]], Closure]
 
 
-def parts_of(node: Node) -> abc.Iterator[Node]:
+def walk_nodes(node: Node) -> abc.Iterator[Node]:
     """Yield a node and all its descendants."""
     stack: list[object] = [node]
     while stack:
@@ -235,11 +235,11 @@ def parts_of(node: Node) -> abc.Iterator[Node]:
             stack.extend(getattr(part, field) for field in type(part).__dataclass_fields__)
 
 
-def weight(node: Node) -> int:
+def step_cost(node: Node) -> int:
     """Return how many steps one evaluation of a tree counts as."""
-    return 1 + sum(1 for _ in parts_of(node)) // 8
+    return 1 + sum(1 for _ in walk_nodes(node)) // 8
 
 
 def mentions(node: Node, name: str) -> bool:
     """Return whether a name occurs anywhere in a tree."""
-    return any(isinstance(part, Name) and part.name == name for part in parts_of(node))
+    return any(isinstance(part, Name) and part.name == name for part in walk_nodes(node))

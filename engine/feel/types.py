@@ -5,25 +5,29 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine.feel.values import FeelType, Kind, Value, kind_of
+from engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 
 UNKNOWN: Final = FeelType("unknown")
 """The type of an expression whose type cannot be inferred without evaluating it."""
 
 # aliases used by older diagrams
-SIMPLE: Final[Mapping[str, FeelType]] = {
+SIMPLE_TYPES: Final[Mapping[str, FeelType]] = {
     name: FeelType(name)
-    for name in ("Any", "Null", *(kind.value for kind in Kind if kind not in (Kind.NULL, Kind.OTHER)))
+    for name in (
+        "Any",
+        "Null",
+        *(kind.value for kind in FeelValueKind if kind not in (FeelValueKind.NULL, FeelValueKind.OTHER)),
+    )
 } | {
-    "dateTime": FeelType(Kind.DATE_TIME.value),
-    "dayTimeDuration": FeelType(Kind.DAYS.value),
-    "yearMonthDuration": FeelType(Kind.MONTHS.value),
+    "dateTime": FeelType(FeelValueKind.DATE_TIME.value),
+    "dayTimeDuration": FeelType(FeelValueKind.DAYS.value),
+    "yearMonthDuration": FeelType(FeelValueKind.MONTHS.value),
 }
 
 
 def is_instance(value: Value, feel_type: FeelType) -> bool | None:
     """Return whether a value has a type, or None if the type is unknown. Null matches only `Null`."""
-    if feel_type.name not in SIMPLE:
+    if feel_type.name not in SIMPLE_TYPES:
         return None
     if value is None:
         return feel_type.name == "Null"
@@ -38,14 +42,14 @@ def conforms(value: Value, feel_type: FeelType) -> bool:
     value_kind = kind_of(value)
     if name != value_kind.value:
         return False
-    if value_kind is Kind.LIST and feel_type.inner:
+    if value_kind is FeelValueKind.LIST and feel_type.inner:
         return all(conforms(item, feel_type.inner[0]) for item in value)
-    if value_kind is Kind.CONTEXT:
+    if value_kind is FeelValueKind.CONTEXT:
         return all(member in value and conforms(value[member], inner) for member, inner in feel_type.members)
-    if value_kind is Kind.RANGE and feel_type.inner:
+    if value_kind is FeelValueKind.RANGE and feel_type.inner:
         ends = [end for end in (value.start, value.end) if end is not None]
         return all(conforms(end, feel_type.inner[0]) for end in ends)
-    return value_kind is not Kind.FUNCTION or value.type is None or is_subtype(value.type, feel_type)
+    return value_kind is not FeelValueKind.FUNCTION or value.type is None or is_subtype(value.type, feel_type)
 
 
 def is_subtype(narrow: FeelType, wide: FeelType) -> bool:
@@ -54,10 +58,10 @@ def is_subtype(narrow: FeelType, wide: FeelType) -> bool:
         return True
     if narrow.name != wide.name:
         return False
-    if wide.name == Kind.CONTEXT.value:
+    if wide.name == FeelValueKind.CONTEXT.value:
         members = dict(narrow.members)
         return all(name in members and is_subtype(members[name], inner) for name, inner in wide.members)
-    if wide.name != Kind.FUNCTION.value:
+    if wide.name != FeelValueKind.FUNCTION.value:
         return all(is_subtype(*pair) for pair in zip(narrow.inner, wide.inner, strict=False))
     if not wide.inner:
         return True

@@ -31,7 +31,7 @@ class FeelType:
     members: tuple[tuple[str, FeelType], ...] = ()
 
 
-class Kind(StrEnum):
+class FeelValueKind(StrEnum):
     """The types of FEEL. Any other Python value is `OTHER`, which an expression can only pass on."""
 
     NULL = "Null"
@@ -99,39 +99,39 @@ class Function:
         self.type = type
 
 
-_KINDS: Final[dict[type, Kind]] = {
-    type(None): Kind.NULL,
-    bool: Kind.BOOLEAN,
-    int: Kind.NUMBER,
-    Decimal: Kind.NUMBER,
-    float: Kind.NUMBER,
-    str: Kind.STRING,
-    dt.datetime: Kind.DATE_TIME,
-    dt.date: Kind.DATE,
-    FarDate: Kind.DATE,
-    FarMoment: Kind.DATE_TIME,
-    dt.time: Kind.TIME,
-    dt.timedelta: Kind.DAYS,
-    YearsMonthsDuration: Kind.MONTHS,
-    list: Kind.LIST,
-    tuple: Kind.LIST,
-    dict: Kind.CONTEXT,
-    Range: Kind.RANGE,
-    Function: Kind.FUNCTION,
+_KINDS: Final[dict[type, FeelValueKind]] = {
+    type(None): FeelValueKind.NULL,
+    bool: FeelValueKind.BOOLEAN,
+    int: FeelValueKind.NUMBER,
+    Decimal: FeelValueKind.NUMBER,
+    float: FeelValueKind.NUMBER,
+    str: FeelValueKind.STRING,
+    dt.datetime: FeelValueKind.DATE_TIME,
+    dt.date: FeelValueKind.DATE,
+    FarDate: FeelValueKind.DATE,
+    FarMoment: FeelValueKind.DATE_TIME,
+    dt.time: FeelValueKind.TIME,
+    dt.timedelta: FeelValueKind.DAYS,
+    YearsMonthsDuration: FeelValueKind.MONTHS,
+    list: FeelValueKind.LIST,
+    tuple: FeelValueKind.LIST,
+    dict: FeelValueKind.CONTEXT,
+    Range: FeelValueKind.RANGE,
+    Function: FeelValueKind.FUNCTION,
 }
 
 
-def kind_of(value: Value) -> Kind:
+def kind_of(value: Value) -> FeelValueKind:
     """Return the FEEL type of a value."""
     kind = _KINDS.get(type(value))
-    return _rare(value) if kind is None else kind
+    return _kind_of_subclass(value) if kind is None else kind
 
 
-def _rare(value: Value) -> Kind:
+def _kind_of_subclass(value: Value) -> FeelValueKind:
     """Return the kind of any mapping, or of a subclass such as StrEnum, IntEnum or a named tuple."""
     if isinstance(value, Mapping):
-        return Kind.CONTEXT
+        return FeelValueKind.CONTEXT
     for base_class, kind in _KINDS.items():
         if isinstance(value, base_class):
             return kind
-    return Kind.OTHER
+    return FeelValueKind.OTHER

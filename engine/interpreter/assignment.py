@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from engine.bpmn.juel import list_entries
 from engine.bpmn.model import Expression, UserTaskSettings
 from engine.interpreter.contract import StepContext, StepFailed, Wait
-from engine.interpreter.expressions import FAILED, as_whole, describe, evaluate
+from engine.interpreter.expressions import EXPRESSION_ERROR, as_whole, describe, evaluate
 from engine.interpreter.scopes import Scope
 from engine.search_text import storable
 
@@ -22,9 +22,9 @@ class Assignment:
 
     def assignee(self, expression: Expression | None) -> str | None:
         """Return the assignee, or None if the value is null or blank."""
-        if expression is None or (value := self._value(expression)) is None:
+        if expression is None or (value := self._evaluate(expression)) is None:
             return None
-        name = self._text(value, expression, "an assignee")
+        name = self._require_text(value, expression, "an assignee")
         return name if name.strip() else None
 
     def candidates(self, expression: Expression | None) -> tuple[str, ...]:
@@ -33,11 +33,11 @@ class Assignment:
             return ()
         entries = list_entries(expression.written) if expression.written else ()
         if sum(map(len, entries)) > 1:
-            values = [self._entry(parts) for parts in entries]
+            values = [self._evaluate_entry(parts) for parts in entries]
         else:
-            evaluated = self._value(expression)
+            evaluated = self._evaluate(expression)
             values = [] if evaluated is None else [evaluated]
-        names = (name.strip() for value in values for name in self._names(value, expression))
+        names = (name.strip() for value in values for name in self._flatten_names(value, expression))
         return tuple(dict.fromkeys(filter(None, names)))
 
     def ensure_restricted(self, settings: UserTaskSettings, wait: Wait) -> None:
@@ -51,19 +51,20 @@ class Assignment:
         if restriction is None and not wait.assignee:
             restriction = settings.assignee
         if restriction is not None:
-            raise self._failure("somebody who may do the task", restriction, self._value(restriction))
+            raise self._failure("somebody who may do the task", restriction, self._evaluate(restriction))
 
-    def _entry(self, parts: tuple[str, ...]) -> object:
+    def _evaluate_entry(self, parts: tuple[str, ...]) -> object:
         """Evaluate one entry of `${offices},head_${unit}`. Only an expression that is the whole entry may be a list."""
         expressions = [Expression(part, is_feel=True) for part in parts]
-        values = [self._value(expression) for expression in expressions]
+        values = [self._evaluate(expression) for expression in expressions]
         if len(values) == 1 and isinstance(values[0], list):
             return values[0]
         return "".join(
-            self._text(value, expression, "a name") for value, expression in zip(values, expressions, strict=True)
+            self._require_text(value, expression, "a name")
+            for value, expression in zip(values, expressions, strict=True)
         )
 
-    def _names(self, value: object, expression: Expression) -> Iterator[str]:
+    def _flatten_names(self, value: object, expression: Expression) -> Iterator[str]:
         pending: list[object] = [value.split(",") if isinstance(value, str) else value]
         while pending:
             entry = pending.pop()
@@ -74,16 +75,18 @@ class Assignment:
             else:
                 raise self._failure("a text or a list of texts", expression, value)
 
-    def _text(self, value: object, expression: Expression, expected: str) -> str:
+    def _require_text(self, value: object, expression: Expression, expected: str) -> str:
         if isinstance(value, str) and storable(value):
             return value
         if (number := as_whole(value)) is None:
             raise self._failure(expected, expression, value)
         return str(number)
 
-    def _value(self, expression: Expression) -> object:
+    def _evaluate(self, expression: Expression) -> object:
         return evaluate(expression, self._scope, self._context, self._element_id)
 
     def _failure(self, expected: str, expression: Expression, value: object) -> StepFailed:
         actual = describe(value, expression, self._scope)
-        return StepFailed(self._element_id, FAILED, f"Expected {expected} from {expression.text!r}, but got {actual}.")
+        return StepFailed(
+            self._element_id, EXPRESSION_ERROR, f"Expected {expected} from {expression.text!r}, but got {actual}."
+        )

@@ -20,7 +20,7 @@ from engine.interpreter.elements.event_sub_process import EventSubProcess, Scope
 from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
 from engine.interpreter.elements.loop import LoopActivity
 from engine.interpreter.elements.multi_instance import MultiInstanceActivity
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.elements.parallel_gateway import ParallelJoin
 from engine.interpreter.elements.script_task import ScriptTask
 from engine.interpreter.elements.send_task import SendTask
@@ -31,14 +31,14 @@ from engine.interpreter.elements.terminate_event import TerminateEvent
 from engine.interpreter.elements.throw_event import ThrowEvent, ThrowingEndEvent
 from engine.interpreter.elements.user_task import UserTask
 from engine.interpreter.model import ProcessModel
-from engine.interpreter.relations import relate_events, relate_links, relate_undoing, watched_by
-from engine.interpreter.spiffworkflow import Flow, ScopeSpec, quiet
+from engine.interpreter.relations import relate_compensation, relate_events, relate_links, watched_by
+from engine.interpreter.spiffworkflow import Flow, ScopeSpec, silence_library_logs
 
-quiet()
+silence_library_logs()
 
-_KINDS: Final[Mapping[ElementKind, type[Node]]] = {
-    ElementKind.TASK: Node,
-    ElementKind.MANUAL_TASK: Node,
+_NODE_CLASSES: Final[Mapping[ElementKind, type[RoutingNode]]] = {
+    ElementKind.TASK: RoutingNode,
+    ElementKind.MANUAL_TASK: RoutingNode,
     ElementKind.USER_TASK: UserTask,
     ElementKind.SERVICE_TASK: ServiceTask,
     ElementKind.SCRIPT_TASK: ScriptTask,
@@ -49,14 +49,14 @@ _KINDS: Final[Mapping[ElementKind, type[Node]]] = {
     ElementKind.SUB_PROCESS: SubProcess,
     ElementKind.TRANSACTION: SubProcess,
     ElementKind.AD_HOC_SUB_PROCESS: AdHocSubProcess,
-    ElementKind.EXCLUSIVE_GATEWAY: Node,
+    ElementKind.EXCLUSIVE_GATEWAY: RoutingNode,
     ElementKind.EVENT_BASED_GATEWAY: EventGateway,
-    ElementKind.START_EVENT: Node,
+    ElementKind.START_EVENT: RoutingNode,
     ElementKind.INTERMEDIATE_CATCH_EVENT: CatchEvent,
     ElementKind.BOUNDARY_EVENT: BoundaryEvent,
 }
-_ENDS: Final[Mapping[EventKind, type[Node]]] = {
-    EventKind.NONE: Node,
+_END_EVENT_CLASSES: Final[Mapping[EventKind, type[RoutingNode]]] = {
+    EventKind.NONE: RoutingNode,
     EventKind.MESSAGE: SendTask,
     EventKind.SIGNAL: ThrowingEndEvent,
     EventKind.ERROR: ThrowingEndEvent,
@@ -65,19 +65,19 @@ _ENDS: Final[Mapping[EventKind, type[Node]]] = {
     EventKind.CANCEL: CancelEvent,
     EventKind.TERMINATE: TerminateEvent,
 }
-_THROWS: Final[Mapping[EventKind, type[Node]]] = {
-    EventKind.NONE: Node,
+_THROW_EVENT_CLASSES: Final[Mapping[EventKind, type[RoutingNode]]] = {
+    EventKind.NONE: RoutingNode,
     EventKind.MESSAGE: SendTask,
     EventKind.SIGNAL: ThrowEvent,
     EventKind.ESCALATION: ThrowEvent,
     EventKind.COMPENSATE: CompensationEvent,
-    EventKind.LINK: Node,
+    EventKind.LINK: RoutingNode,
 }
-_JOINS: Final[Mapping[ElementKind, type[Node]]] = {
+_JOIN_CLASSES: Final[Mapping[ElementKind, type[RoutingNode]]] = {
     ElementKind.PARALLEL_GATEWAY: ParallelJoin,
     ElementKind.INCLUSIVE_GATEWAY: InclusiveJoin,
 }
-_INNER: Final = "#"  # appended to the ID to name the body of a repeated activity; not valid in an XML ID
+_INNER_SUFFIX: Final = "#"  # appended to the ID to name the body of a repeated activity; not valid in an XML ID
 
 
 class NotExecutable(ValueError):
@@ -91,56 +91,56 @@ def build(process: Process) -> ProcessModel:
         NotExecutable: The engine cannot execute an element of this kind.
     """
     scopes = {scope_id: ScopeSpec(scope_id) for scope_id in process.children}
-    specs: dict[str, Node] = {}
+    specs: dict[str, RoutingNode] = {}
     for element in process.elements.values():
-        specs[element.id] = _spec(scopes[element.scope], element)
+        specs[element.id] = _build_node(scopes[element.scope], element)
     for spec in specs.values():
         if spec.element.start_quantity > 1:
             spec.door = StartQuantity(spec)
     for spec in specs.values():
-        _connect(spec, specs, process)
+        _connect_node(spec, specs, process)
     for scope_id, scope in scopes.items():
         container = process.elements.get(scope_id)
         nodes = [specs[element_id] for element_id in process.children[scope_id]]
-        _find_starts(scope, nodes, triggered_by_event=container is not None and container.triggered_by_event)
-        _find_handlers(scope, nodes, process)
+        _register_starts(scope, nodes, triggered_by_event=container is not None and container.triggered_by_event)
+        _register_event_sub_processes(scope, nodes, process)
         for node in (spec.inner or spec for spec in nodes):
             if isinstance(node, AdHocSubProcess):
                 node.collect(scopes[node.element.id])
     relate_links(process, specs)
-    relate_undoing(process, scopes, specs)
+    relate_compensation(process, scopes, specs)
     relate_events(process, specs)
     watched = frozenset(name for element in process.elements.values() for name in watched_by(element))
     has_ad_hoc = any(element.ad_hoc for element in process.elements.values())
     return ProcessModel(process, scopes[process.id], scopes, specs, has_ad_hoc, watched)
 
 
-def _spec(scope: ScopeSpec, element: Element) -> Node:
+def _build_node(scope: ScopeSpec, element: Element) -> RoutingNode:
     if element.activation is not None and element.incoming:
         return ComplexJoin(scope, element, element.activation)
     multi_instance = element.multi_instance
     loop = element.standard_loop
     if (multi_instance is None and loop is None) or element.triggered_by_event:
-        return _class_of(element)(scope, element)
-    inner = _class_of(element)(scope, element, f"{element.id}{_INNER}")
+        return _choose_node_class(element)(scope, element)
+    inner = _choose_node_class(element)(scope, element, f"{element.id}{_INNER_SUFFIX}")
     if multi_instance is not None:
         return MultiInstanceActivity(scope, element, inner, multi_instance)
     assert loop is not None
     return LoopActivity(scope, element, inner, loop)
 
 
-def _class_of(element: Element) -> type[Node]:
-    node_class = _KINDS.get(element.kind)
-    if element.kind in _JOINS:
-        node_class = _JOINS[element.kind] if len(element.incoming) > 1 else Node
+def _choose_node_class(element: Element) -> type[RoutingNode]:
+    node_class = _NODE_CLASSES.get(element.kind)
+    if element.kind in _JOIN_CLASSES:
+        node_class = _JOIN_CLASSES[element.kind] if len(element.incoming) > 1 else RoutingNode
     elif element.kind is ElementKind.COMPLEX_GATEWAY and len(element.incoming) < 2:  # noqa: PLR2004 - it only splits
-        node_class = Node
+        node_class = RoutingNode
     elif element.kind is ElementKind.END_EVENT:
-        node_class = ThrowingEndEvent if len(element.events) > 1 else _ENDS.get(element.event_kind)
+        node_class = ThrowingEndEvent if len(element.events) > 1 else _END_EVENT_CLASSES.get(element.event_kind)
     elif element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and element.event_kind is EventKind.LINK:
-        node_class = Node
+        node_class = RoutingNode
     elif element.kind is ElementKind.INTERMEDIATE_THROW_EVENT:
-        node_class = ThrowEvent if len(element.events) > 1 else _THROWS.get(element.event_kind)
+        node_class = ThrowEvent if len(element.events) > 1 else _THROW_EVENT_CLASSES.get(element.event_kind)
     if node_class in (SendTask, BusinessRuleTask) and element.work is not None:
         node_class = ServiceTask
     if element.triggered_by_event:
@@ -153,7 +153,7 @@ def _class_of(element: Element) -> type[Node]:
     return node_class
 
 
-def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
+def _connect_node(spec: RoutingNode, specs: Mapping[str, RoutingNode], process: Process) -> None:
     """Link a node to the targets of its outgoing flows and to its boundary events."""
     element = spec.element
     flows = []
@@ -170,7 +170,7 @@ def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
     spec.boundary = tuple(boundary for boundary in attached_nodes if isinstance(boundary, BoundaryEvent))
 
 
-def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: bool) -> None:
+def _register_starts(scope: ScopeSpec, nodes: list[RoutingNode], *, triggered_by_event: bool) -> None:
     for spec in nodes:
         element = spec.element
         if element.kind is ElementKind.START_EVENT:
@@ -180,7 +180,7 @@ def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: boo
             scope.begins.append(spec.door or spec)
 
 
-def _find_handlers(scope: ScopeSpec, nodes: list[Node], process: Process) -> None:
+def _register_event_sub_processes(scope: ScopeSpec, nodes: list[RoutingNode], process: Process) -> None:
     """Register the start events of each event sub-process as listeners of the enclosing scope."""
     for spec in nodes:
         if isinstance(spec, EventSubProcess):

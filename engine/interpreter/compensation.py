@@ -15,18 +15,18 @@ from typing import Any
 from engine.bpmn.vocabulary import CONTAINERS
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope, copied
+from engine.interpreter.scopes import Scope, deep_copy
 from engine.interpreter.spiffworkflow import LIVE, FlowNode, Token
 
 
-def note_completed(token: Token) -> None:
+def record_completion(token: Token) -> None:
     """Record the completion of an activity that can be compensated."""
     spec = token.task_spec
     inner_records = token.records
     token.records = None
     if spec.undone_by is not None:
         if token.wrapper is not None and spec.element.kind not in CONTAINERS:
-            return  # its handler undoes all bodies at once: see `note_repeated`
+            return  # its handler undoes all bodies at once: see `record_repeated_completion`
         record = [spec.element.id, dict(token.scope.values) if token.wrapper is not None else None, None]
     elif inner_records or spec.opens_again:
         record = [spec.element.id, dict(token.scope.values), inner_records or []]
@@ -38,7 +38,7 @@ def note_completed(token: Token) -> None:
         token.workflow.records.add([record], token.id if token.has_place else None)
 
 
-def keep_place(token: Token) -> None:
+def reserve_record_position(token: Token) -> None:
     """Reserve an activity's position in the records when a non-interrupting boundary event fires.
 
     The work that the event starts must be undone before the activity itself.
@@ -48,7 +48,7 @@ def keep_place(token: Token) -> None:
         token.workflow.records.keep_place(token.id)
 
 
-def note_repeated(wrapper: Token) -> None:
+def record_repeated_completion(wrapper: Token) -> None:
     """Record the completion of a loop or multi-instance activity.
 
     The handler of a task or call activity runs once for all repetitions. The handler of a sub-process runs once for
@@ -79,7 +79,7 @@ def take_records(workflow: Any, activity: str | None, *, called_off: bool = Fals
         workflow = host.workflow
 
 
-def call_off(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
+def cancel_running_tokens(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
     """Cancel the tokens of a scope except `besides`, and return the records of work completed in them.
 
     A cancelled activity is not compensated itself, but its completed parts are (BPMN 2.0.2, 13.5.5).
@@ -95,22 +95,22 @@ def call_off(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
     records = [
         ["" if host is None else host.id, inner_record]
         for token in running
-        for inner_record in _parts_done(instance, token)
+        for inner_record in _take_inner_records(instance, token)
     ]
     instance.terminate_scope(workflow, besides)
     return records
 
 
-def _parts_done(instance: Instance, token: Token) -> list[list[Any]]:
+def _take_inner_records(instance: Instance, token: Token) -> list[list[Any]]:
     """Return the records of the work completed inside an activity that is still running."""
     if token.many is not None:
         bodies = token.task_spec.load_bodies(token)
-        return [*(token.records or ()), *(record for body in bodies for record in _parts_done(instance, body))]
+        return [*(token.records or ()), *(record for body in bodies for record in _take_inner_records(instance, body))]
     subprocess = instance.subprocesses.get(token.id)
     if subprocess is None:
         return []
     records = subprocess.records.take_of(None, called_off=True)
-    records += [record for running in subprocess.root_tokens() for record in _parts_done(instance, running)]
+    records += [record for running in subprocess.root_tokens() for record in _take_inner_records(instance, running)]
     return [[token.task_spec.element.id, dict(token.scope.values), records, True]] if records else []
 
 
@@ -121,7 +121,7 @@ def interrupt(workflow: Any) -> None:
     if activity_token is None or activity_token.task_spec.cancelled_by is None:
         workflow.top_workflow.terminate_scope(workflow)
     else:
-        workflow.records.add([record for _, record in call_off(workflow)])
+        workflow.records.add([record for _, record in cancel_running_tokens(workflow)])
 
 
 def transaction_of(workflow: Any) -> Token | None:
@@ -136,34 +136,34 @@ def compensate(instance: Instance, driver: Token, records: list[list[Any]]) -> N
     """Undo the recorded activities one at a time, starting with the last."""
     driver.mark(LIVE)
     driver.pending = records
-    _go_on(instance, driver)
+    _compensate_next(instance, driver)
 
 
-def is_opened_again(token: Token | None) -> bool:
+def is_reopened(token: Token | None) -> bool:
     """Return whether a sub-process was reopened for compensation, in which case it has no listeners."""
     return token is not None and token.driver is not None and not token.task_spec.element.for_compensation
 
 
-def handler_done(token: Token) -> None:
+def finish_handler(token: Token) -> None:
     """Remove the token of a finished handler or reopened sub-process, and resume its driver."""
     instance: Instance = token.workflow.top_workflow
     instance.close_listeners(token)
     if token.entered:
         instance.emit(ElementLeft(token.task_spec.element.id, token.id))
     instance.remove(token)
-    drive_on(instance, token)
+    resume_driver(instance, token)
 
 
-def drive_on(instance: Instance, handler: Token) -> None:
+def resume_driver(instance: Instance, handler: Token) -> None:
     """Resume the driver of a removed handler. If the driver is gone too, end the scope if it is empty."""
     driver = instance.find(handler.driver or "")
     if driver is not None:
-        _go_on(instance, driver)
+        _compensate_next(instance, driver)
     else:
         instance.end_if_empty(handler.workflow)
 
 
-def _go_on(instance: Instance, driver: Token) -> None:
+def _compensate_next(instance: Instance, driver: Token) -> None:
     """Start undoing the driver's next record, or notify the driver's node that none is left."""
     if not driver.pending:
         driver.pending = None
@@ -174,22 +174,22 @@ def _go_on(instance: Instance, driver: Token) -> None:
     workflow: Any = instance.subprocesses[host_id] if host_id else instance
     spec = instance.model.specs[element_id]
     if spec.undone_by is None or called_off:
-        _open_again(instance, driver, workflow, (spec, values, inner_records), in_parts=bool(called_off))
+        _reopen_sub_process(instance, driver, workflow, (spec, values, inner_records), was_cancelled=bool(called_off))
         return
     token = instance.new_token(spec.undone_by, workflow)
     token.driver = driver.id
     if values is not None:
-        _restore(token, values)
+        _restore_variables(token, values)
     instance.moving.append(token)
 
 
-def _open_again(
+def _reopen_sub_process(
     instance: Instance,
     driver: Token,
     workflow: Any,
     record: tuple[FlowNode, dict[str, Any], list[Any]],
     *,
-    in_parts: bool,
+    was_cancelled: bool,
 ) -> None:
     """Reopen a sub-process with its recorded variables in order to compensate it.
 
@@ -200,16 +200,16 @@ def _open_again(
     token.driver = driver.id
     token.brought = True
     token.mark(LIVE)
-    _restore(token, values)
+    _restore_variables(token, values)
     subprocess = instance.create_subprocess(token, spec.element.id)
     handler = subprocess.spec.compensation
-    if handler is None or in_parts:
+    if handler is None or was_cancelled:
         compensate(instance, token, [[token.id, record] for record in inner_records])
         return
     subprocess.records.add(inner_records)
     instance.moving.append(instance.new_token(handler, subprocess))
 
 
-def _restore(token: Token, values: dict[str, Any]) -> None:
-    token.scope = Scope(token.id, token.task_spec.element.id, copied(values), token.workflow.scope)
+def _restore_variables(token: Token, values: dict[str, Any]) -> None:
+    token.scope = Scope(token.id, token.task_spec.element.id, deep_copy(values), token.workflow.scope)
     token.own_scope = True

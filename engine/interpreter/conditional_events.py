@@ -8,13 +8,13 @@ is known. These checks run before any token moves, so that no change is missed.
 from __future__ import annotations
 
 from engine.interpreter.contract import StepFailed, WaitKind
-from engine.interpreter.elements.throwing import load_hearing_bodies
+from engine.interpreter.elements.throwing import load_listening_bodies
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import Token
 
 
-def look(instance: Instance) -> None:
+def check_conditional_events(instance: Instance) -> None:
     """Fire the events whose conditions have become true: scope listeners first, then by age.
 
     Raises:
@@ -24,7 +24,7 @@ def look(instance: Instance) -> None:
     instance.changed = set()
     instance.to_look = False
     if changed_names:
-        load_hearing_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
+        load_listening_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
     tokens = list(instance.index.values())
     message_tokens = [token for token in tokens if token.wait is WaitKind.MESSAGE and token.name in changed_names]
     condition_tokens = [token for token in tokens if token.wait is WaitKind.CONDITION]
@@ -36,13 +36,13 @@ def look(instance: Instance) -> None:
             if token.wait is WaitKind.MESSAGE:
                 token.task_spec.learn_key(token)
             else:
-                _look_at(instance, token, changed_names)
+                _check_condition(instance, token, changed_names)
         except StepFailed as failure:
             failure.blame(token.id)
             raise
 
 
-def look_again(instance: Instance, token: Token) -> None:
+def schedule_recheck(instance: Instance, token: Token) -> None:
     """Schedule another check for a token that was parked because its check failed."""
     token.held = None
     instance.to_look = True
@@ -50,7 +50,7 @@ def look_again(instance: Instance, token: Token) -> None:
         instance.changed.add(token.name)
 
 
-def _look_at(instance: Instance, token: Token, changed_names: set[str]) -> None:
+def _check_condition(instance: Instance, token: Token, changed_names: set[str]) -> None:
     spec = token.task_spec
     if token.held is not None and not changed_names & spec.names:
         return

@@ -25,15 +25,15 @@ _MACROS: Final = {
 }
 _MONTHS: Final = ("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC")
 _WEEKDAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
-_FIELDS: Final = 6
+_FIELD_COUNT: Final = 6
 _YEARS_AHEAD: Final = 28  # the cycle of leap days and weekdays; two are searched because 2100 is no leap year
 _SPAN: Final = re.compile(r"(\*|\d{1,2}(?:-\d{1,2})?)(?:/(\d{1,4}))?", re.ASCII)
-_LAST: Final = re.compile(r"L(?:-(\d{1,2}))?", re.ASCII)
-_NEAREST: Final = re.compile(r"(\d{1,2})W", re.ASCII)
+_LAST_DAY: Final = re.compile(r"L(?:-(\d{1,2}))?", re.ASCII)
+_NEAREST_WEEKDAY: Final = re.compile(r"(\d{1,2})W", re.ASCII)
 _LAST_WEEKDAY: Final = re.compile(r"([0-7])L", re.ASCII)
 _NTH_WEEKDAY: Final = re.compile(r"([0-7])#([1-5])", re.ASCII)
 
-Days = Callable[[int, int], frozenset[int]]  # (year, month) -> matching days
+DaySelector = Callable[[int, int], frozenset[int]]  # (year, month) -> matching days
 
 
 class UnreadableCron(ValueError):
@@ -47,9 +47,9 @@ class Cron:
     seconds: tuple[int, ...]
     minutes: tuple[int, ...]
     hours: tuple[int, ...]
-    days: Days
+    days: DaySelector
     months: frozenset[int]
-    weekdays: Days
+    weekdays: DaySelector
 
     def after(self, moment: dt.datetime, zone: dt.tzinfo) -> dt.datetime:
         """Return, in UTC, the next moment whose local time in the zone matches.
@@ -96,22 +96,22 @@ def read_cron(text: str) -> Cron:
         UnreadableCron: The text is not a valid cron expression.
     """
     fields = _MACROS.get(text.strip().lower(), text).upper().split()
-    if len(fields) != _FIELDS:
+    if len(fields) != _FIELD_COUNT:
         raise UnreadableCron(f"Expected six fields of a cron expression, but got {text!r}.")
     second, minute, hour, day, month, weekday = fields
     if month == "?" or "?" in (second, minute, hour):
         raise UnreadableCron(f"Expected ? for a day only, but got {text!r}.")
     return Cron(
-        seconds=_numbers(second, 0, 59),
-        minutes=_numbers(minute, 0, 59),
-        hours=_numbers(hour, 0, 23),
-        days=_days(day),
-        months=frozenset(_numbers(_named(month, _MONTHS, 1), 1, 12)),
-        weekdays=_weekdays(_named(weekday, _WEEKDAYS, 0)),
+        seconds=_parse_numbers(second, 0, 59),
+        minutes=_parse_numbers(minute, 0, 59),
+        hours=_parse_numbers(hour, 0, 23),
+        days=_parse_day_field(day),
+        months=frozenset(_parse_numbers(_replace_names_with_numbers(month, _MONTHS, 1), 1, 12)),
+        weekdays=_parse_weekday_field(_replace_names_with_numbers(weekday, _WEEKDAYS, 0)),
     )
 
 
-def _numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
+def _parse_numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
     """Expand a field such as `1,5-10,*/15` into a sorted tuple of numbers."""
     numbers: set[int] = set()
     for part in field.split(","):
@@ -133,52 +133,54 @@ def _numbers(field: str, lowest: int, highest: int) -> tuple[int, ...]:
     return tuple(sorted(numbers))
 
 
-def _named(field: str, names: tuple[str, ...], first: int) -> str:
+def _replace_names_with_numbers(field: str, names: tuple[str, ...], first: int) -> str:
     for number, name in enumerate(names, first):
         field = re.sub(rf"\b{name}(?=\b|L\b)", str(number), field)
     return field
 
 
-def _days(field: str) -> Days:
-    return _union([_day(part) for part in ("*" if field == "?" else field).split(",")])
+def _parse_day_field(field: str) -> DaySelector:
+    return _union([_parse_day(part) for part in ("*" if field == "?" else field).split(",")])
 
 
-def _day(part: str) -> Days:
+def _parse_day(part: str) -> DaySelector:
     if part == "LW":
-        return lambda year, month: frozenset({_nearest_weekday(year, month, _length(year, month))})
-    if (last := _LAST.fullmatch(part)) is not None:
+        return lambda year, month: frozenset({_nearest_weekday(year, month, _days_in_month(year, month))})
+    if (last := _LAST_DAY.fullmatch(part)) is not None:
         days_before_end = int(last[1] or 0)
-        return lambda year, month: frozenset({_length(year, month) - days_before_end}) & frozenset(range(1, 32))
-    if (nearest := _NEAREST.fullmatch(part)) is not None and 1 <= int(nearest[1]) <= 31:  # noqa: PLR2004 - days of a month
+        return lambda year, month: frozenset({_days_in_month(year, month) - days_before_end}) & frozenset(range(1, 32))
+    if (nearest := _NEAREST_WEEKDAY.fullmatch(part)) is not None and 1 <= int(nearest[1]) <= 31:  # noqa: PLR2004 - days of a month
         day = int(nearest[1])
         return lambda year, month: (
-            frozenset({_nearest_weekday(year, month, day)}) if day <= _length(year, month) else frozenset()
+            frozenset({_nearest_weekday(year, month, day)}) if day <= _days_in_month(year, month) else frozenset()
         )
-    numbers = frozenset(_numbers(part, 1, 31))
-    return lambda year, month: frozenset(day for day in numbers if day <= _length(year, month))
+    numbers = frozenset(_parse_numbers(part, 1, 31))
+    return lambda year, month: frozenset(day for day in numbers if day <= _days_in_month(year, month))
 
 
-def _weekdays(field: str) -> Days:
-    return _union([_weekday(part) for part in ("*" if field == "?" else field).split(",")])
+def _parse_weekday_field(field: str) -> DaySelector:
+    return _union([_parse_weekday(part) for part in ("*" if field == "?" else field).split(",")])
 
 
-def _weekday(part: str) -> Days:
+def _parse_weekday(part: str) -> DaySelector:
     if (last := _LAST_WEEKDAY.fullmatch(part)) is not None:
-        return lambda year, month: frozenset(_dates_of(year, month, int(last[1]) % 7)[-1:])
+        return lambda year, month: frozenset(_days_on_weekday(year, month, int(last[1]) % 7)[-1:])
     if (nth := _NTH_WEEKDAY.fullmatch(part)) is not None:
-        return lambda year, month: frozenset(_dates_of(year, month, int(nth[1]) % 7)[int(nth[2]) - 1 : int(nth[2])])
-    days = {number % 7 for number in _numbers(part, 0, 7 if "*" not in part else 6)}
-    return lambda year, month: frozenset(day for weekday in days for day in _dates_of(year, month, weekday))
+        return lambda year, month: frozenset(
+            _days_on_weekday(year, month, int(nth[1]) % 7)[int(nth[2]) - 1 : int(nth[2])]
+        )
+    days = {number % 7 for number in _parse_numbers(part, 0, 7 if "*" not in part else 6)}
+    return lambda year, month: frozenset(day for weekday in days for day in _days_on_weekday(year, month, weekday))
 
 
-def _union(parts: list[Days]) -> Days:
+def _union(parts: list[DaySelector]) -> DaySelector:
     return lambda year, month: frozenset().union(*(part(year, month) for part in parts))
 
 
-def _dates_of(year: int, month: int, weekday: int) -> list[int]:
+def _days_on_weekday(year: int, month: int, weekday: int) -> list[int]:
     """Return the days of a month that fall on this weekday, where Sunday is 0."""
     first = (weekday - 1 - calendar.weekday(year, month, 1)) % 7 + 1
-    return list(range(first, _length(year, month) + 1, 7))
+    return list(range(first, _days_in_month(year, month) + 1, 7))
 
 
 def _nearest_weekday(year: int, month: int, day: int) -> int:
@@ -187,9 +189,9 @@ def _nearest_weekday(year: int, month: int, day: int) -> int:
     if weekday == calendar.SATURDAY:
         return day - 1 if day > 1 else day + 2
     if weekday == calendar.SUNDAY:
-        return day + 1 if day < _length(year, month) else day - 2
+        return day + 1 if day < _days_in_month(year, month) else day - 2
     return day
 
 
-def _length(year: int, month: int) -> int:
+def _days_in_month(year: int, month: int) -> int:
     return calendar.monthrange(year, month)[1]

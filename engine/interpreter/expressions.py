@@ -12,14 +12,16 @@ from engine.interpreter.contract import StepContext, StepFailed
 from engine.interpreter.scopes import Scope
 from engine.search_text import storable
 
-FAILED = "expression_error"
-_LARGEST: Final = 2**31 - 1  # the largest value of an integer database column
-_MOST_NAMES: Final = 5  # missing variables listed in an error message
-_MOST_DIGITS: Final = 1_000  # of a whole number; Python converts at most 4,300 to and from text
-_WHOLE: Final = re.compile(r"\s*-?\d{1,18}\s*")
+EXPRESSION_ERROR = "expression_error"
+_MAX_SETTING: Final = 2**31 - 1  # the largest value of an integer database column
+_MAX_REPORTED_NAMES: Final = 5  # missing variables listed in an error message
+_MAX_DIGITS: Final = 1_000  # of a whole number; Python converts at most 4,300 to and from text
+_INTEGER_TEXT: Final = re.compile(r"\s*-?\d{1,18}\s*")
 
 
-def evaluate(expression: Expression, scope: Scope, context: StepContext, element_id: str, *, code: str = FAILED) -> Any:
+def evaluate(
+    expression: Expression, scope: Scope, context: StepContext, element_id: str, *, code: str = EXPRESSION_ERROR
+) -> Any:
     """Return the value of an expression.
 
     Raises:
@@ -35,7 +37,7 @@ def evaluate(expression: Expression, scope: Scope, context: StepContext, element
         raise StepFailed(element_id, code, f"{expression.text!r}: {error}") from error
 
 
-def condition(expression: Expression, scope: Scope, context: StepContext, element_id: str) -> bool:
+def evaluate_condition(expression: Expression, scope: Scope, context: StepContext, element_id: str) -> bool:
     """Return whether a condition holds.
 
     Raises:
@@ -48,7 +50,7 @@ def condition(expression: Expression, scope: Scope, context: StepContext, elemen
         return bool(value.strip() == "true")
     raise StepFailed(
         element_id,
-        FAILED,
+        EXPRESSION_ERROR,
         f"Expected true or false from the condition {expression.text!r}, but got {describe(value, expression, scope)}.",
     )
 
@@ -60,8 +62,8 @@ def names_in(condition: Expression | None) -> frozenset[str]:
     return compile_expression(condition.text).may_read
 
 
-def text(
-    expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, what: str = "a text"
+def optional_text(
+    expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, expected: str = "a text"
 ) -> str | None:
     """Evaluate an optional expression to a string, or None. `expected` names the value in error messages.
 
@@ -79,22 +81,26 @@ def text(
     if isinstance(value, Decimal):
         return str(value)
     raise StepFailed(
-        element_id, FAILED, f"Expected {what} from {expression.text!r}, but got {describe(value, expression, scope)}."
+        element_id,
+        EXPRESSION_ERROR,
+        f"Expected {expected} from {expression.text!r}, but got {describe(value, expression, scope)}.",
     )
 
 
 def required_text(
-    expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, what: str
+    expression: Expression | None, scope: Scope, context: StepContext, element_id: str, *, expected: str
 ) -> str:
     """Evaluate an expression to a non-empty string.
 
     Raises:
         StepFailed: The value is missing, empty or not usable as a string.
     """
-    evaluated = text(expression, scope, context, element_id, what=what)
+    evaluated = optional_text(expression, scope, context, element_id, expected=expected)
     if not evaluated:
         raise StepFailed(
-            element_id, FAILED, f"Expected {what}, but {expression.text if expression else 'nothing'!r} gives none."
+            element_id,
+            EXPRESSION_ERROR,
+            f"Expected {expected}, but {expression.text if expression else 'nothing'!r} gives none.",
         )
     return evaluated
 
@@ -111,12 +117,12 @@ def whole_number(expression: Expression | None, scope: Scope, context: StepConte
     if value is None:
         return None
     number = as_whole(value)
-    if number is None and isinstance(value, str) and _WHOLE.fullmatch(value):
+    if number is None and isinstance(value, str) and _INTEGER_TEXT.fullmatch(value):
         number = int(value)
-    if number is None or abs(number) > _LARGEST:
+    if number is None or abs(number) > _MAX_SETTING:
         raise StepFailed(
             element_id,
-            FAILED,
+            EXPRESSION_ERROR,
             f"Expected a whole number from {expression.text!r}, but got {describe(value, expression, scope)}.",
         )
     return number
@@ -130,25 +136,25 @@ def as_whole(value: object) -> int | None:
         return value
     if isinstance(value, float):
         return int(value) if value.is_integer() else None
-    if isinstance(value, Decimal) and value.is_finite() and value.adjusted() < _MOST_DIGITS:
+    if isinstance(value, Decimal) and value.is_finite() and value.adjusted() < _MAX_DIGITS:
         return int(value) if value == value.to_integral_value() else None
     return None
 
 
-def null_because(expression: Expression, scope: Scope) -> str:
+def explain_null(expression: Expression, scope: Scope) -> str:
     """Describe a null result for an error message, naming the variables that have no value."""
     if not expression.is_feel:
         return "null"
     missing = compile_expression(expression.text).without_value(scope.visible())
-    names = ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MOST_NAMES])
+    names = ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MAX_REPORTED_NAMES])
     return f"null; without a value: {names}" if names else "null"
 
 
 def describe(value: object, expression: Expression, scope: Scope) -> str:
     """Describe an unexpected value for an error message."""
-    return null_because(expression, scope) if value is None else _shown(value)
+    return explain_null(expression, scope) if value is None else _shortened_repr(value)
 
 
-def _shown(value: object) -> str:
+def _shortened_repr(value: object) -> str:
     preview = repr(value)
     return preview if len(preview) <= 200 else f"{preview[:200]}…"  # noqa: PLR2004 - keeps messages short

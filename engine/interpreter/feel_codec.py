@@ -7,7 +7,7 @@ from typing import Any
 from engine.codec import from_json, register, to_json
 from engine.feel import Range, YearsMonthsDuration
 from engine.feel.far_dates import FarDate, FarMoment
-from engine.feel.moments import read_date, read_date_time, show
+from engine.feel.moments import format_temporal, read_date, read_date_time
 
 
 def _encode_months(value: YearsMonthsDuration) -> int:
@@ -25,5 +25,5 @@ def _decode_range(stored: Any) -> Range:
 
 register(YearsMonthsDuration, "$months", _encode_months, YearsMonthsDuration)
 register(Range, "$range", _encode_range, _decode_range)
-register(FarDate, "$fardate", show, read_date)
-register(FarMoment, "$farmoment", show, read_date_time)
+register(FarDate, "$fardate", format_temporal, read_date)
+register(FarMoment, "$farmoment", format_temporal, read_date_time)

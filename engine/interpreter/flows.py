@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from engine.bpmn.model import ElementKind, Expression
 from engine.interpreter.contract import StepFailed
-from engine.interpreter.expressions import condition
+from engine.interpreter.expressions import evaluate_condition
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import Flow, Token
 
 
-def flows_out(instance: Instance, token: Token) -> tuple[Flow, ...]:
+def select_outgoing_flows(instance: Instance, token: Token) -> tuple[Flow, ...]:
     """Return the flows to take: all that have no condition and all whose condition holds, else the default flow.
 
     An exclusive gateway takes only the first, in the diagram's order. A parallel gateway ignores conditions.
@@ -25,7 +25,7 @@ def flows_out(instance: Instance, token: Token) -> tuple[Flow, ...]:
         return flows
     selected = []
     for flow in flows:
-        if not flow.is_default and (flow.condition is None or _holds(flow.condition, instance, token)):
+        if not flow.is_default and (flow.condition is None or _condition_holds(flow.condition, instance, token)):
             selected.append(flow)
             if kind is ElementKind.EXCLUSIVE_GATEWAY:
                 break
@@ -46,9 +46,11 @@ def flows_that_hold(instance: Instance, token: Token) -> tuple[Flow, ...]:
         StepFailed: A condition cannot be evaluated.
     """
     flows: tuple[Flow, ...] = token.task_spec.flows
-    selected = [flow for flow in flows if flow.condition is not None and _holds(flow.condition, instance, token)]
+    selected = [
+        flow for flow in flows if flow.condition is not None and _condition_holds(flow.condition, instance, token)
+    ]
     return tuple(selected or [flow for flow in flows if flow.is_default])
 
 
-def _holds(expression: Expression, instance: Instance, token: Token) -> bool:
-    return condition(expression, token.scope, instance.context, token.task_spec.element.id)
+def _condition_holds(expression: Expression, instance: Instance, token: Token) -> bool:
+    return evaluate_condition(expression, token.scope, instance.context, token.task_spec.element.id)

@@ -10,12 +10,12 @@ from engine.bpmn.vocabulary import CONTAINERS
 from engine.bpmn.walks import walk_from
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.join import Join
-from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, order_of
+from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, token_sort_key
 
-_ENDING: Final = frozenset(
+_SCOPE_ENDING_EVENTS: Final = frozenset(
     {EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR, EventKind.ESCALATION, EventKind.SIGNAL}
 )
-_THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+_THROWING_ELEMENTS: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 
 
 def ready_join(workflow: Any) -> Join | None:
@@ -29,16 +29,16 @@ def ready_join(workflow: Any) -> Join | None:
     ]
     if not waiting:
         return None
-    waiting.sort(key=_place)
+    waiting.sort(key=_diagram_position)
     tokens = workflow.root_tokens()
-    blockers = {spec: _blockers(spec, workflow, tokens) for spec in waiting}
+    blockers = {spec: _find_blocking_tokens(spec, workflow, tokens) for spec in waiting}
     for spec in waiting:
         if not blockers[spec]:
             return spec
     for spec in workflow.joining:
         if spec not in blockers:
-            blockers[spec] = _blockers(spec, workflow, tokens)
-    blocked = _held_from_outside(blockers, parked)
+            blockers[spec] = _find_blocking_tokens(spec, workflow, tokens)
+    blocked = _externally_blocked_joins(blockers, parked)
     return next((spec for spec in waiting if spec not in blocked), None)
 
 
@@ -52,15 +52,15 @@ def next_join(workflows: Iterable[Any]) -> tuple[Join, Any] | None:
 
 
 def _age_of_host(workflow: Any) -> tuple[int, ...]:
-    return () if workflow.host is None else order_of(workflow.host.id)
+    return () if workflow.host is None else token_sort_key(workflow.host.id)
 
 
 def dead_joins(workflow: Any) -> list[Join]:
     """Return the joins of a scope that can never continue, in the diagram's order."""
     tokens = (token for token in workflow.root_tokens() if not token.task_spec.beside_scope)
     active = {token.task_spec for token in tokens if token.state != AT_A_JOIN}
-    dead = [spec for spec in workflow.joining if active <= _independent(spec)]
-    return [] if dead and active and _catches_events(workflow) else sorted(dead, key=_place)
+    dead = [spec for spec in workflow.joining if active <= _independent_nodes(spec)]
+    return [] if dead and active and _catches_events(workflow) else sorted(dead, key=_diagram_position)
 
 
 def _catches_events(workflow: Any) -> bool:
@@ -71,7 +71,7 @@ def _catches_events(workflow: Any) -> bool:
     return host is not None and (bool(host.task_spec.element.boundary) or _catches_events(host.workflow))
 
 
-def _independent(join: Join) -> frozenset[FlowNode]:
+def _independent_nodes(join: Join) -> frozenset[FlowNode]:
     """Return the nodes from which a token can neither meet the path through a parallel join nor end the scope."""
     if join.independent is None:
         nodes = [spec for spec in join.scope_spec.task_specs.values() if isinstance(spec, FlowNode)]
@@ -91,8 +91,8 @@ def _independent(join: Join) -> frozenset[FlowNode]:
 
 def _may_end_scope(element: Element) -> bool:
     """Return whether an element or its contents may end the scope, directly or through a caller."""
-    if element.kind in _THROWING:
-        return any(event.kind in _ENDING for event in element.events)
+    if element.kind in _THROWING_ELEMENTS:
+        return any(event.kind in _SCOPE_ENDING_EVENTS for event in element.events)
     return element.kind in CONTAINERS or element.call is not None
 
 
@@ -109,7 +109,7 @@ def refuse_dead_joins(workflow: Any) -> None:
     instance = workflow.top_workflow
     for spec in sorted(dead_joins(workflow), key=lambda join: bool(awaited_tokens(join, workflow))):
         parked = {token.task_spec for token in workflow.root_tokens() if token.id in instance.parked}
-        if not parked <= _independent(spec) or instance.park(spec.first(workflow)):
+        if not parked <= _independent_nodes(spec) or instance.park(spec.first(workflow)):
             continue
         filled = spec.filled(workflow)
         missing = [flow for flow in spec.incoming if flow not in filled]
@@ -124,18 +124,20 @@ def refuse_dead_joins(workflow: Any) -> None:
 
 def awaited_tokens(join: Join, workflow: Any) -> list[Token]:
     """Return the tokens of a scope that could still reach a flow on which a join waits."""
-    return _blockers(join, workflow, workflow.root_tokens())
+    return _find_blocking_tokens(join, workflow, workflow.root_tokens())
 
 
-def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
+def _find_blocking_tokens(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
     """Return the tokens that can reach an empty incoming flow without passing through the join.
 
     An inclusive or resetting join ignores tokens that can also reach a filled flow. Paths through boundary events count
     for reaching an empty flow, but not for reaching a filled one.
     """
     filled_flows = join.filled(workflow)
-    empty_flow_sources = [reaching(join, flow, by_events=True) for flow in join.incoming if flow not in filled_flows]
-    filled_flow_sources = [reaching(join, flow, by_events=False) for flow in filled_flows]
+    empty_flow_sources = [
+        upstream_nodes(join, flow, by_events=True) for flow in join.incoming if flow not in filled_flows
+    ]
+    filled_flow_sources = [upstream_nodes(join, flow, by_events=False) for flow in filled_flows]
     blockers = []
     for token in tokens:
         spec = token.task_spec
@@ -147,7 +149,7 @@ def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
     return blockers
 
 
-def _held_from_outside(blockers: dict[Join, list[Token]], parked: Mapping[str, None]) -> set[Join]:
+def _externally_blocked_joins(blockers: dict[Join, list[Token]], parked: Mapping[str, None]) -> set[Join]:
     """Return the joins that wait, directly or through other joins, for an active or parked token."""
     blocked: set[Join] = set()
     changed = True
@@ -163,7 +165,7 @@ def _held_from_outside(blockers: dict[Join, list[Token]], parked: Mapping[str, N
     return blocked
 
 
-def reaching(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
+def upstream_nodes(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
     """Return the nodes from which a path leads to `flow` without passing through the join.
 
     With `by_events`, a path can lead from an activity to its boundary events. The result is cached.
@@ -189,5 +191,5 @@ def reaching(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
     return nodes
 
 
-def _place(spec: FlowNode) -> int:
+def _diagram_position(spec: FlowNode) -> int:
     return spec.place

@@ -28,17 +28,17 @@ from engine.interpreter.contract import (
     WaitOpened,
 )
 from engine.interpreter.model import ProcessModel
-from engine.interpreter.pending_ends import Endings
+from engine.interpreter.pending_ends import PendingEnds
 from engine.interpreter.process_variables import ProcessVariables
 from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import DONE, Flow, FlowNode, InstanceTree, Token, order_of
-from engine.interpreter.state_parts import Parts
+from engine.interpreter.spiffworkflow import DONE, Flow, FlowNode, InstanceTree, Token, token_sort_key
+from engine.interpreter.state_parts import StateParts
 
 
 class Instance(InstanceTree):
     """A process instance, with its tokens, their queues and the effects of the current step."""
 
-    def __init__(self, model: ProcessModel, context: StepContext, parts: Parts) -> None:
+    def __init__(self, model: ProcessModel, context: StepContext, parts: StateParts) -> None:
         super().__init__(model.root, model.scopes)
         self.model = model
         self.context = context
@@ -58,7 +58,7 @@ class Instance(InstanceTree):
         self.ended = False
         self.unfinished = False  # the step's budget ran out while tokens could still move
         self.parked: dict[str, None] = {}  # IDs of failed tokens that wait for a retry or repair
-        self.endings = Endings(self.moving, self.parked)
+        self.endings = PendingEnds(self.moving, self.parked)
         self.avoid: frozenset[str] = frozenset()  # IDs of the tokens that this step parks instead of moving
         self.changed: set[str] = set()  # changed variables that conditional events have not yet seen
         self.to_look = False  # whether conditional events need to be checked
@@ -275,7 +275,7 @@ class Instance(InstanceTree):
 
     def age(self, token: Token) -> tuple[int, ...]:
         """Return the key that sorts tokens from oldest to newest."""
-        return order_of(token.id)
+        return token_sort_key(token.id)
 
     # -- scopes ---------------------------------------------------------------------------------------------------
 

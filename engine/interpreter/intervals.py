@@ -8,15 +8,15 @@ from collections.abc import Iterator
 from typing import Final
 from zoneinfo import ZoneInfo
 
-_SOLIDUS: Final = re.compile(r"/(?![^\[\]]*\])")  # a slash outside a bracketed zone name
+_SEPARATOR: Final = re.compile(r"/(?![^\[\]]*\])")  # a slash outside a bracketed zone name
 _DATE: Final = re.compile(r"\d{4}(?P<dash>-?)(?:(\d\d)(?P=dash)(\d\d)|(W\d\d)(?P=dash)(\d))", re.ASCII)
-_CLOCK: Final = re.compile(r"\d\d(?:(?P<colon>:?)(\d\d)(?:(?P=colon)(\d\d)(?:[.,]\d+)?)?)?", re.ASCII)
+_TIME: Final = re.compile(r"\d\d(?:(?P<colon>:?)(\d\d)(?:(?P=colon)(\d\d)(?:[.,]\d+)?)?)?", re.ASCII)
 _ZONE: Final = re.compile(r"(?:(?:Z|[+-]\d\d(?::?\d\d)?)(?:\[[\w/+\-]{1,64}\])?|\[[\w/+\-]{1,64}\])\Z", re.ASCII)
 _AT_ZONE: Final = re.compile(
     r"@([\w+\-]{1,64}(?:/[\w+\-]{1,64})*?)(?=/(?:P[\dT]|\d)|\Z)", re.ASCII
 )  # as FEEL writes it
 _MONTH_AND_DAY: Final = re.compile(r"\d\d-\d\d", re.ASCII)  # must not be mistaken for an hour with an offset
-_HOUR: Final = 2
+_HOUR_DIGITS: Final = 2
 _MIDNIGHT: Final = re.compile(r"T24(?=(?::?00){0,2}(?:[.,]0+)?(?:Z|[+-]|\Z))", re.ASCII)
 
 
@@ -38,7 +38,7 @@ def read_moment(text: str) -> dt.datetime:
         OverflowError: The next day is beyond the calendar.
     """
     zone = zone_of(text)
-    text = _bracketed(text.strip())
+    text = _bracket_zone_names(text.strip())
     iso_text, next_days = _MIDNIGHT.subn("T00", text.partition("[")[0])
     moment = dt.datetime.fromisoformat(iso_text) + dt.timedelta(days=next_days)
     return moment if zone is None or moment.tzinfo is not None else moment.replace(tzinfo=zone)
@@ -50,14 +50,14 @@ def zone_of(text: str) -> ZoneInfo | None:
     Raises:
         UnknownZone: There is no such zone.
     """
-    name = _bracketed(text.strip()).partition("[")[2].removesuffix("]")
+    name = _bracket_zone_names(text.strip()).partition("[")[2].removesuffix("]")
     try:
         return ZoneInfo(name) if name else None
     except (KeyError, OSError, ValueError) as error:
         raise UnknownZone(name) from error
 
 
-def _bracketed(text: str) -> str:
+def _bracket_zone_names(text: str) -> str:
     """Rewrite FEEL's `@Europe/Berlin` as `[Europe/Berlin]`."""
     return _AT_ZONE.sub(r"[\1]", text) if "@" in text else text
 
@@ -67,55 +67,55 @@ def has_zone(text: str) -> bool:
     return _ZONE.search(text.partition("T")[2]) is not None
 
 
-def parts_of(text: str) -> list[str]:
+def split_interval(text: str) -> list[str]:
     """Split an interval at its slashes, and expand an abbreviated end to a full moment.
 
     An ambiguous end is left unchanged, so that parsing it later fails.
     """
-    parts = _SOLIDUS.split(_bracketed(text.strip()))
+    parts = _SEPARATOR.split(_bracket_zone_names(text.strip()))
     if len(parts) > 1 and not parts[-1].startswith("P"):
-        parts[-1] = _written_out(parts[-2], parts[-1])
+        parts[-1] = _expand_end(parts[-2], parts[-1])
     return parts
 
 
-def _written_out(start: str, end: str) -> str:
+def _expand_end(start: str, end: str) -> str:
     if _DATE.match(start) is None:
         return end
     zone = _ZONE.search(start.partition("T")[2])
     candidates = [
-        candidate if zone is None or has_zone(candidate) else _in_zone(candidate, zone[0])
-        for candidate in _meanings(start, end)
+        candidate if zone is None or has_zone(candidate) else _append_zone(candidate, zone[0])
+        for candidate in _possible_ends(start, end)
     ]
     if len(candidates) > 1:
         candidates = [candidate for candidate in candidates if _is_later(candidate, start)]
     return candidates[0] if len(candidates) == 1 else end
 
 
-def _in_zone(moment: str, zone: str) -> str:
+def _append_zone(moment: str, zone: str) -> str:
     return f"{moment}{zone}" if "T" in moment else f"{moment}T00{zone}"
 
 
-def _meanings(start: str, end: str) -> Iterator[str]:
+def _possible_ends(start: str, end: str) -> Iterator[str]:
     """Yield the moments that an end can mean, taking its omitted leading components from the start."""
     date, _, time = start.partition("T")
     if _DATE.match(end) is not None:
         yield end
     elif "T" in end or not time:
         day, separator, end_time = end.partition("T")
-        completed = date if end.startswith("T") else _completed(_DATE, date, day)
+        completed = date if end.startswith("T") else _replace_tail(_DATE, date, day)
         if completed is not None:
             yield f"{completed}{separator}{end_time}"
     elif _MONTH_AND_DAY.fullmatch(end) is None:
         zone = _ZONE.search(end)
         end_time, end_zone = (end, "") if zone is None else (end[: zone.start()], zone[0])
-        completed = _completed(_CLOCK, _ZONE.sub("", time), end_time)
+        completed = _replace_tail(_TIME, _ZONE.sub("", time), end_time)
         if completed is not None:
             yield f"{date}T{completed}{end_zone}"
-        if len(end_time) > _HOUR and _CLOCK.fullmatch(end_time) is not None and end_time != completed:
+        if len(end_time) > _HOUR_DIGITS and _TIME.fullmatch(end_time) is not None and end_time != completed:
             yield f"{date}T{end_time}{end_zone}"
 
 
-def _completed(pattern: re.Pattern[str], text: str, tail: str) -> str | None:
+def _replace_tail(pattern: re.Pattern[str], text: str, tail: str) -> str | None:
     """Replace the last components of a date or time. Return None if the tail does not fit."""
     match = pattern.fullmatch(text)
     offset = len(text) - len(tail)

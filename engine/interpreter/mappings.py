@@ -14,16 +14,16 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import Token
 
-_FAILED = "mapping_error"
+_MAPPING_ERROR = "mapping_error"
 
 
 def apply_inputs(instance: Instance, token: Token) -> None:
     """Evaluate the inputs in order, each into the element's own scope; a later one sees an earlier one."""
     element = token.task_spec.element
-    scope = own_scope(token)
+    scope = ensure_own_scope(token)
     for mapping in element.inputs:
-        value = evaluate(mapping.source, scope, instance.context, element.id, code=_FAILED)
-        name = _put(scope.values, mapping.target, value, scope.values, element.id)
+        value = evaluate(mapping.source, scope, instance.context, element.id, code=_MAPPING_ERROR)
+        name = _set_path(scope.values, mapping.target, value, scope.values, element.id)
         instance.note_variable(scope, name)
 
 
@@ -35,7 +35,7 @@ def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, nam
     element = token.task_spec.element
     scope = token.scope
     assert scope.parent is not None
-    target_names = [_first_of(mapping.target) for mapping in element.inputs]
+    target_names = [_root_name(mapping.target) for mapping in element.inputs]
     overridden = set(names) if corrected_scope is scope else set()
     changed = set(names)
     outer_variables = scope.parent.visible()
@@ -50,12 +50,12 @@ def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, nam
         }
         local_values = {variable: value for variable, value in scope.values.items() if variable not in shadowing}
         source_scope = Scope(scope.id, element.id, local_values, scope.parent)
-        value = evaluate(mapping.source, source_scope, instance.context, element.id, code=_FAILED)
-        instance.note_variable(scope, _put(scope.values, mapping.target, value, scope.values, element.id))
+        value = evaluate(mapping.source, source_scope, instance.context, element.id, code=_MAPPING_ERROR)
+        instance.note_variable(scope, _set_path(scope.values, mapping.target, value, scope.values, element.id))
         changed.add(name)
 
 
-def _first_of(path: str) -> str:
+def _root_name(path: str) -> str:
     return path.partition(".")[0].strip()
 
 
@@ -66,11 +66,11 @@ def apply_results(instance: Instance, token: Token) -> None:
     """
     element = token.task_spec.element
     if element.keeps:
-        _keep(instance, token)
+        _apply_keep_mappings(instance, token)
     if token.results and (element.brings_all or not element.outputs):
         # A called process or worker may echo the read-only multi-instance variables, which must not leak out.
         writable_results = {name: value for name, value in token.results.items() if not token.scope.is_lent(name)}
-        write(instance, token.scope, writable_results)
+        write_variables(instance, token.scope, writable_results)
     if element.outputs:
         mapped = _apply_outputs(instance, token, token.results or {})
         if token.results and token.wrapper is not None and token.wrapper.task_spec.collects:
@@ -80,18 +80,20 @@ def apply_results(instance: Instance, token: Token) -> None:
     token.results = None
 
 
-def _keep(instance: Instance, token: Token) -> None:
+def _apply_keep_mappings(instance: Instance, token: Token) -> None:
     """Set process variables from a message, unless they already have a value from an earlier one."""
     element = token.task_spec.element
     message_scope = Scope(token.id, element.id, dict(token.results or {}), token.scope)
     for mapping in element.keeps:
         if instance.scope.get(mapping.target) is None:
-            value = evaluate(mapping.source, message_scope, instance.context, element.id, code=_FAILED)
+            value = evaluate(mapping.source, message_scope, instance.context, element.id, code=_MAPPING_ERROR)
             if value is not None:
-                write(instance, instance.scope, {mapping.target: value})
+                write_variables(instance, instance.scope, {mapping.target: value})
 
 
-def write(instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()) -> None:
+def write_variables(
+    instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()
+) -> None:
     """Set each variable in the nearest scope that has it, or else in the outermost scope."""
     for name, value in values.items():
         holder = scope.holder(name, within=within)
@@ -99,15 +101,15 @@ def write(instance: Instance, scope: Scope, values: Mapping[str, Any], *, within
         instance.note_variable(holder, name)
 
 
-def named(token: Token, path: str, value: Any) -> Variables:
+def result_at_path(token: Token, path: str, value: Any) -> Variables:
     """Return `{variable: value}` for a result. For a path `a.b`, the other members of `a` are preserved."""
     variables: Variables = {}
     first, *rest = path.split(".")
-    _put(variables, path, value, {first: token.scope.get(first)} if rest else {}, token.task_spec.element.id)
+    _set_path(variables, path, value, {first: token.scope.get(first)} if rest else {}, token.task_spec.element.id)
     return variables
 
 
-def own_scope(token: Token) -> Scope:
+def ensure_own_scope(token: Token) -> Scope:
     """Return the element's own scope, creating it if necessary."""
     if not token.own_scope:
         token.scope = Scope(token.id, token.task_spec.element.id, {}, token.scope)
@@ -129,21 +131,21 @@ def _apply_outputs(instance: Instance, token: Token, results: Mapping[str, Any])
     outer = token.scope.parent if is_task and token.scope.parent is not None else token.scope
     mapped: dict[str, Any] = {}
     for mapping in element.outputs:
-        value = evaluate(mapping.source, inner, instance.context, element.id, code=_FAILED)
+        value = evaluate(mapping.source, inner, instance.context, element.id, code=_MAPPING_ERROR)
         name = mapping.target.partition(".")[0]
         if "." in mapping.target and name not in mapped:
             mapped[name] = outer.get(name)
-        _put(mapped, mapping.target, value, mapped, element.id)
+        _set_path(mapped, mapping.target, value, mapped, element.id)
         inner.values[name] = mapped[name]
-    write(instance, outer, mapped)
+    write_variables(instance, outer, mapped)
     return mapped.keys()
 
 
-def _put(variables: dict[str, Any], path: str, value: Any, existing: Mapping[str, Any], element_id: str) -> str:
+def _set_path(variables: dict[str, Any], path: str, value: Any, existing: Mapping[str, Any], element_id: str) -> str:
     """Set a path such as `a.b.c` and return its first name. Dicts along the path are created or copied."""
     first, *rest = (segment.strip() for segment in path.split("."))
     if not first or not all(rest):
-        raise StepFailed(element_id, _FAILED, f"Expected the name of a variable as target, but got {path!r}.")
+        raise StepFailed(element_id, _MAPPING_ERROR, f"Expected the name of a variable as target, but got {path!r}.")
     if not rest:
         variables[first] = value
         return first

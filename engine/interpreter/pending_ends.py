@@ -12,25 +12,27 @@ from collections.abc import Container
 from engine.interpreter.spiffworkflow import DUE, Token
 
 
-class Endings:
+class PendingEnds:
     """The queued end events, keyed by the scope that each will end, and the tokens held for them."""
 
     def __init__(self, moving: deque[Token], parked: Container[str]) -> None:
         self._moving = moving
         self._parked = parked
-        self._due: dict[str, Token] = {}
+        self._events_by_host: dict[str, Token] = {}
         self.held: list[Token] = []
 
     def expect(self, event: Token, host: Token | None) -> None:
         """Register that an event will end the scope of `host`, or the whole instance if that is None."""
-        self._due["" if host is None else host.id] = event
+        self._events_by_host["" if host is None else host.id] = event
 
     def holds(self, token: Token) -> bool:
         """Hold a moving token if one of its scopes is about to end, and return whether it was held."""
-        if not self._due:
+        if not self._events_by_host:
             return False
-        self._due = {key: event for key, event in self._due.items() if self._stands(event)}
-        if self._due.keys().isdisjoint(_around(token)):
+        self._events_by_host = {
+            key: event for key, event in self._events_by_host.items() if self._is_still_pending(event)
+        }
+        if self._events_by_host.keys().isdisjoint(_enclosing_ids(token)):
             return False
         self.held.append(token)
         return True
@@ -43,11 +45,11 @@ class Endings:
         self.held.clear()
         return True
 
-    def _stands(self, event: Token) -> bool:
+    def _is_still_pending(self, event: Token) -> bool:
         return event.alive and event.state == DUE and event.id not in self._parked
 
 
-def _around(token: Token) -> list[str]:
+def _enclosing_ids(token: Token) -> list[str]:
     """Return the IDs of all tokens that enclose this one, and the empty ID of the instance."""
     token_ids = [""]
     host = token.workflow.host

@@ -22,17 +22,17 @@ from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
 from engine.interpreter.elements.boundary_event import BoundaryEvent
 from engine.interpreter.elements.listening import EventPart, ListeningNode
 from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.elements.throwing import escalate, hear, throw_error
+from engine.interpreter.elements.throwing import deliver_signal, escalate, throw_error
 from engine.interpreter.expressions import whole_number
-from engine.interpreter.item_labels import items_of
-from engine.interpreter.mappings import correct_inputs, write
+from engine.interpreter.item_labels import list_item_labels
+from engine.interpreter.mappings import correct_inputs, write_variables
 from engine.interpreter.model import ProcessModel
 from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.scopes import Scope, copied
+from engine.interpreter.scopes import Scope, deep_copy
 from engine.interpreter.spiffworkflow import AT_A_JOIN, DUE, Token
-from engine.interpreter.start import begin
+from engine.interpreter.start import begin_instance
 from engine.interpreter.state_codec import load_head, write_parts
-from engine.interpreter.state_parts import Parts
+from engine.interpreter.state_parts import StateParts
 
 __all__ = ["LoadedProcess", "NotExecutable", "ProcessModel", "build"]
 
@@ -44,7 +44,7 @@ class LoadedProcess:
     tokens, so the action itself can be saved even if what follows it fails.
     """
 
-    runs_as: ClassVar[type[RunningInstance]] = RunningInstance
+    instance_class: ClassVar[type[RunningInstance]] = RunningInstance
 
     def __init__(self, instance: RunningInstance) -> None:
         self._instance = instance
@@ -66,14 +66,14 @@ class LoadedProcess:
         Raises:
             StepFailed: There is no such place to start.
         """
-        instance = RunningInstance(model, context, Parts())
-        begin(instance, variables, start_element_id)
+        instance = RunningInstance(model, context, StateParts())
+        begin_instance(instance, variables, start_element_id)
         return cls(instance)
 
     @classmethod
     def load(cls, model: ProcessModel, state: ProcessState, context: StepContext) -> Self:
         """Load an instance from its stored state."""
-        instance = cls.runs_as(model, context, Parts(state))
+        instance = cls.instance_class(model, context, StateParts(state))
         load_head(instance)
         return cls(instance)
 
@@ -85,8 +85,8 @@ class LoadedProcess:
         Raises:
             StateConflict: No open wait has this ID.
         """
-        token = self._waiting(wait_id, part)
-        self._instance.complete(token, copied(dict(variables or {})))
+        token = self._require_waiting_token(wait_id, part)
+        self._instance.complete(token, deep_copy(dict(variables or {})))
 
     def fire(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None, key: str = "") -> None:
         """Trigger a timer, message or signal wait. The first message can set the instance's correlation key.
@@ -94,16 +94,16 @@ class LoadedProcess:
         Raises:
             StateConflict: No open wait has this ID.
         """
-        token = self._waiting(wait_id, part)
+        token = self._require_waiting_token(wait_id, part)
         if key and token.wait is WaitKind.MESSAGE and token.name is not None:
             self._instance.take_up(token.id)  # the message supplies a key that could not be evaluated
-            write(self._instance, self._instance.scope, {token.name: key})
-        token.task_spec.triggered(token, copied(dict(variables or {})))
+            write_variables(self._instance, self._instance.scope, {token.name: key})
+        token.task_spec.triggered(token, deep_copy(dict(variables or {})))
 
     def signal(self, waits: Iterable[tuple[str, str]], variables: Mapping[str, Any] | None = None) -> None:
         """Deliver a signal to waits, given by ID and part. Waits that the signal itself ends are skipped."""
-        listeners = [self._find(wait_id) for wait_id, _part in waits]
-        hear(self._instance, [token for token in listeners if token is not None], variables or {})
+        listeners = [self._find_waiting_token(wait_id) for wait_id, _part in waits]
+        deliver_signal(self._instance, [token for token in listeners if token is not None], variables or {})
 
     def child_completed(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None) -> None:
         """Complete a call activity whose child instance has ended.
@@ -113,15 +113,15 @@ class LoadedProcess:
         """
         self.fire(wait_id, part, variables)
 
-    def child_told(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
+    def apply_child_variables(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
         """Apply a child instance's variables to its call activity, ahead of its error or escalation.
 
         Raises:
             StateConflict: No open wait has this ID.
             StepFailed: An output mapping cannot be evaluated.
         """
-        token = self._waiting(wait_id, part)
-        token.task_spec.receive_child_variables(token, copied(dict(variables)))
+        token = self._require_waiting_token(wait_id, part)
+        token.task_spec.receive_child_variables(token, deep_copy(dict(variables)))
 
     def escalate(self, wait_id: str, part: str, code: str, variables: Mapping[str, Any] | None = None) -> None:
         """Propagate an escalation from a user task, or from a call activity whose child did not catch it.
@@ -129,7 +129,7 @@ class LoadedProcess:
         Raises:
             StateConflict: No open wait has this ID.
         """
-        escalate(self._instance, self._waiting(wait_id, part), code, copied(dict(variables or {})))
+        escalate(self._instance, self._require_waiting_token(wait_id, part), code, deep_copy(dict(variables or {})))
 
     def throw_error(
         self, wait_id: str, part: str, code: str, message: str = "", variables: Mapping[str, Any] | None = None
@@ -140,7 +140,9 @@ class LoadedProcess:
             StateConflict: No open wait has this ID.
             StepFailed: Nothing catches the error.
         """
-        throw_error(self._instance, self._waiting(wait_id, part), code, message, copied(dict(variables or {})))
+        throw_error(
+            self._instance, self._require_waiting_token(wait_id, part), code, message, deep_copy(dict(variables or {}))
+        )
 
     def cancel(self) -> None:
         """Remove all tokens and close all waits."""
@@ -164,19 +166,19 @@ class LoadedProcess:
         if target is None:
             raise StateConflict(f"Expected a scope of variables {scope!r}, but there is none.")
         for name, value in variables.items():
-            target.values[name] = copied(value)
+            target.values[name] = deep_copy(value)
             instance.note_variable(target, name)
         for token in self._work_with_inputs():
             if token.scope.is_within(target):
                 correct_inputs(instance, token, target, variables.keys())
 
-    def work_anew(self, wait_id: str, part: str) -> None:
+    def redispatch_job(self, wait_id: str, part: str) -> None:
         """Withdraw a job and execute its element again, so that the handler is looked up again.
 
         Raises:
             StateConflict: No open wait has this ID.
         """
-        token = self._waiting(wait_id, part)
+        token = self._require_waiting_token(wait_id, part)
         self._instance.close_wait(token, CloseReason.CANCELLED)
         token.firing += 1
         token.mark(DUE)
@@ -188,7 +190,7 @@ class LoadedProcess:
         Raises:
             StateConflict: No open wait has this ID.
         """
-        write(self._instance, self._waiting(wait_id, part).scope, copied(dict(variables)))
+        write_variables(self._instance, self._require_waiting_token(wait_id, part).scope, deep_copy(dict(variables)))
 
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
         """Start elements in an ad-hoc sub-process, which is identified by its token ID or element ID.
@@ -197,7 +199,7 @@ class LoadedProcess:
             StateConflict: The ID does not match exactly one running sub-process, or nothing can start now.
             InvalidArgument: An element is not among the choices.
         """
-        workflow = self._one_ad_hoc(ad_hoc)
+        workflow = self._require_ad_hoc(ad_hoc)
         workflow.host.task_spec.activate(workflow, element_ids)
 
     def conclude(self, ad_hoc: str) -> None:
@@ -206,18 +208,20 @@ class LoadedProcess:
         Raises:
             StateConflict: The ID does not match exactly one running sub-process, or a condition ends it.
         """
-        workflow = self._one_ad_hoc(ad_hoc)
+        workflow = self._require_ad_hoc(ad_hoc)
         workflow.host.task_spec.conclude(workflow)
 
     def may_conclude(self) -> frozenset[str]:
         """Return the token IDs of the ad-hoc sub-processes that a user may end."""
         return frozenset(
-            workflow.host.id for workflow in self._ad_hoc() if workflow.host.task_spec.may_conclude(workflow)
+            workflow.host.id for workflow in self._ad_hoc_workflows() if workflow.host.task_spec.may_conclude(workflow)
         )
 
-    def _one_ad_hoc(self, ad_hoc: str) -> Any:
+    def _require_ad_hoc(self, ad_hoc: str) -> Any:
         matches = [
-            workflow for workflow in self._ad_hoc() if ad_hoc in (workflow.host.id, workflow.host.task_spec.element.id)
+            workflow
+            for workflow in self._ad_hoc_workflows()
+            if ad_hoc in (workflow.host.id, workflow.host.task_spec.element.id)
         ]
         if len(matches) != 1:
             raise StateConflict(
@@ -231,7 +235,7 @@ class LoadedProcess:
         This loads all multi-instance bodies.
         """
         sub_processes: list[tuple[str, str, tuple[str, ...]]] = []
-        for workflow in self._ad_hoc():
+        for workflow in self._ad_hoc_workflows():
             spec = workflow.host.task_spec
             startable_ids = tuple(node.element.id for node in spec.choices(workflow))
             sub_processes.append((workflow.host.id, spec.element.id, startable_ids))
@@ -299,7 +303,7 @@ class LoadedProcess:
 
     def is_waiting(self, wait_id: str) -> bool:
         """Return whether an open wait has this ID."""
-        return self._find(wait_id) is not None
+        return self._find_waiting_token(wait_id) is not None
 
     def variables(self, wait_id: str | None = None, part: str = "") -> Variables:
         """Return the variables visible from a wait, or from the process scope.
@@ -308,15 +312,15 @@ class LoadedProcess:
             StateConflict: No open wait has this ID.
         """
         if wait_id is None:
-            return copied(self._instance.scope.everything())
-        token = self._waiting(wait_id, part)
+            return deep_copy(self._instance.scope.everything())
+        token = self._require_waiting_token(wait_id, part)
         spec = token.task_spec
         scope = spec.scope_for(token) if isinstance(spec, ListeningNode) else token.scope
-        return copied(scope.everything())
+        return deep_copy(scope.everything())
 
-    def handed_at(self, wait_id: str, *, whole_scope: bool = False) -> Variables | None:
+    def job_variables(self, wait_id: str, *, whole_scope: bool = False) -> Variables | None:
         """Return a job's variables, or None if it has ended. With `whole_scope`, input mappings hide nothing."""
-        token = self._find(wait_id)
+        token = self._find_waiting_token(wait_id)
         if token is None or token.wait is not WaitKind.JOB:
             return None
         return self.variables(wait_id) if whole_scope else token.task_spec.input_variables(token)
@@ -343,7 +347,7 @@ class LoadedProcess:
             if token.task_spec.beside_scope:
                 continue
             if not token.task_spec.holds_choice:
-                positions.append((token.id, token.task_spec.element.id, _kind(token)))
+                positions.append((token.id, token.task_spec.element.id, _token_kind(token)))
             children = reversed(self._instance.below(token))
             stack.extend(child for child in children if not isinstance(child.task_spec, (BoundaryEvent, EventPart)))
         return positions
@@ -351,7 +355,7 @@ class LoadedProcess:
     def items_of(self, token_id: str) -> tuple[str, ...]:
         """Return the labels of the multi-instance items that a token works on, outermost first."""
         token = self._instance.find(token_id)
-        return items_of(token) if token is not None else ()
+        return list_item_labels(token) if token is not None else ()
 
     def is_whole(self, token_id: str) -> bool:
         """Return whether a token is the wrapper of a repeated activity, rather than one repetition."""
@@ -369,7 +373,7 @@ class LoadedProcess:
         )
         return [token for token in mapped if token.own_scope and (token.state == DUE or token.wait is WaitKind.JOB)]
 
-    def _ad_hoc(self) -> list[Any]:
+    def _ad_hoc_workflows(self) -> list[Any]:
         if not self._instance.model.has_ad_hoc:
             return []
         self.tokens()  # loads all bodies
@@ -377,12 +381,12 @@ class LoadedProcess:
         workflows = [workflow for workflow in subprocesses if isinstance(workflow.host.task_spec, AdHocSubProcess)]
         return sorted(workflows, key=lambda workflow: self._instance.age(workflow.host))
 
-    def _find(self, wait_id: str) -> Token | None:
+    def _find_waiting_token(self, wait_id: str) -> Token | None:
         token = self._instance.find(wait_id.partition(":")[0])
         return token if token is not None and token.wait is not None and token.wait_id == wait_id else None
 
-    def _waiting(self, wait_id: str, part: str) -> Token:
-        token = self._find(wait_id)
+    def _require_waiting_token(self, wait_id: str, part: str) -> Token:
+        token = self._find_waiting_token(wait_id)
         if token is None:
             raise StateConflict(
                 f"Expected something that waits under {wait_id!r}, but it is over.", wait=wait_id, part=part
@@ -390,7 +394,7 @@ class LoadedProcess:
         return token
 
 
-def _kind(token: Token) -> str:
+def _token_kind(token: Token) -> str:
     if token.wait is not None:
         return WaitKind(token.wait).value
     for part in token.children:

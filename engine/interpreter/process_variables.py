@@ -12,9 +12,9 @@ from typing import Any, Final
 from typing_extensions import override
 
 from engine import codec
-from engine.interpreter.state_parts import Parts
+from engine.interpreter.state_parts import StateParts
 
-LARGE: Final = 1_024
+MAX_INLINE_SIZE: Final = 1_024
 """The size in bytes, or characters for a string, above which a value gets its own part."""
 _UNREAD: Final = object()
 
@@ -22,19 +22,19 @@ _UNREAD: Final = object()
 class ProcessVariables(MutableMapping[str, Any]):
     """The process variables in order of creation. Large values are loaded on first access."""
 
-    def __init__(self, parts: Parts) -> None:
+    def __init__(self, parts: StateParts) -> None:
         self._parts = parts
         self._values: dict[str, Any] = {}
         self._small: dict[str, Any] = {}  # the values as stored in the head
-        self._apart: dict[str, Any] = {}  # the values as stored in their own parts
+        self._large: dict[str, Any] = {}  # the values as stored in their own parts
         self._unread: set[str] = set()  # large variables whose stored parts have not been fetched
 
-    def load(self, small: dict[str, Any], apart: Iterable[str]) -> None:
+    def load(self, small: dict[str, Any], large_names: Iterable[str]) -> None:
         """Restore the variables from the head, which has all names in order and lists the large ones."""
-        self._apart = dict.fromkeys(apart, _UNREAD)
-        self._unread = set(self._apart)
-        self._values = {**small, **self._apart}
-        self._small = {name: value for name, value in small.items() if name not in self._apart}
+        self._large = dict.fromkeys(large_names, _UNREAD)
+        self._unread = set(self._large)
+        self._values = {**small, **self._large}
+        self._small = {name: value for name, value in small.items() if name not in self._large}
 
     def store(self) -> tuple[dict[str, Any], list[str]]:
         """Write the large values that changed, and return the head's values and the names of large ones.
@@ -43,27 +43,27 @@ class ProcessVariables(MutableMapping[str, Any]):
             InvalidVariables: A value cannot be stored exactly.
         """
         for name, value in self._values.items():
-            if name in self._apart:
-                if value is not self._apart[name]:
+            if name in self._large:
+                if value is not self._large[name]:
                     self._replace(name, value)
             elif not (name in self._small and value is self._small[name]) and (data := _encoded_if_large(value)):
                 self._write(name, value, data)
-        self._small = {name: value for name, value in self._values.items() if name not in self._apart}
-        return {name: self._small.get(name) for name in self._values}, list(self._apart)
+        self._small = {name: value for name, value in self._values.items() if name not in self._large}
+        return {name: self._small.get(name) for name in self._values}, list(self._large)
 
     def everything(self) -> dict[str, Any]:
         """Return all variables, fetching the unread ones together."""
         unread = [name for name, value in self._values.items() if value is _UNREAD]
         if not unread:
             return dict(self._values)
-        self._parts.fetch(map(_part_of, unread))
+        self._parts.fetch(map(_part_name, unread))
         return {name: self[name] for name in self._values}
 
     @override
     def __getitem__(self, name: str) -> Any:
         value = self._values[name]
         if value is _UNREAD:
-            value = self._values[name] = self._apart[name] = self._parts.value(_part_of(name))
+            value = self._values[name] = self._large[name] = self._parts.value(_part_name(name))
             self._unread.discard(name)
         return value
 
@@ -74,8 +74,8 @@ class ProcessVariables(MutableMapping[str, Any]):
     @override
     def __delitem__(self, name: str) -> None:
         del self._values[name]
-        if self._apart.pop(name, None) is not None:
-            self._parts.remove(_part_of(name), stored=True)
+        if self._large.pop(name, None) is not None:
+            self._parts.remove(_part_name(name), stored=True)
 
     @override
     def __contains__(self, name: object) -> bool:
@@ -93,24 +93,24 @@ class ProcessVariables(MutableMapping[str, Any]):
         if data := _encoded_if_large(value):
             self._write(name, value, data)
         else:
-            self._parts.remove(_part_of(name), stored=True)
-            del self._apart[name]
+            self._parts.remove(_part_name(name), stored=True)
+            del self._large[name]
 
     def _write(self, name: str, value: Any, data: bytes) -> None:
         if name in self._unread:  # a stored part must be read before it is overwritten
-            self._parts.fetch([_part_of(name)])
+            self._parts.fetch([_part_name(name)])
             self._unread.discard(name)
-        self._parts.write_encoded(_part_of(name), data)
-        self._apart[name] = value
+        self._parts.write_encoded(_part_name(name), data)
+        self._large[name] = value
 
 
-def _part_of(name: str) -> str:
+def _part_name(name: str) -> str:
     return f"v:{name}"  # parts of tokens start with t
 
 
 def _encoded_if_large(value: Any) -> bytes | None:
     if isinstance(value, str):
-        return codec.dumps(value) if len(value) > LARGE else None
-    if isinstance(value, dict | list) and len(data := codec.dumps(value)) > LARGE:
+        return codec.dumps(value) if len(value) > MAX_INLINE_SIZE else None
+    if isinstance(value, dict | list) and len(data := codec.dumps(value)) > MAX_INLINE_SIZE:
         return data
     return None

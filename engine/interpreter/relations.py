@@ -12,7 +12,7 @@ from engine.interpreter.elements.repeated_activity import RepeatedActivity
 from engine.interpreter.expressions import names_in
 from engine.interpreter.spiffworkflow import Flow, FlowNode, ScopeSpec
 
-_HEARD: Final = frozenset(
+_LISTENING_KINDS: Final = frozenset(
     {
         ElementKind.INTERMEDIATE_CATCH_EVENT,
         ElementKind.BOUNDARY_EVENT,
@@ -30,7 +30,7 @@ def relate_links(process: Process, specs: Mapping[str, FlowNode]) -> None:
         specs[catch].linked_from.append(specs[throw])
 
 
-def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Mapping[str, FlowNode]) -> None:
+def relate_compensation(process: Process, scopes: Mapping[str, ScopeSpec], specs: Mapping[str, FlowNode]) -> None:
     """Link activities to their compensation handlers, and mark enclosing sub-processes as undoable."""
     pending_scope_ids: list[str] = []
     for host, event in _boundaries(process):
@@ -63,7 +63,7 @@ def relate_events(process: Process, specs: Mapping[str, FlowNode]) -> None:
     The bodies then have to be loaded only when a signal is thrown or such a variable changes.
     """
     for element in process.elements.values():
-        if element.kind not in _HEARD:
+        if element.kind not in _LISTENING_KINDS:
             continue
         awaits_signal = any(definition.kind is EventKind.SIGNAL for definition in element.events)
         names = watched_by(element)

@@ -7,13 +7,13 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.conditional_events import look, look_again
+from engine.interpreter.conditional_events import check_conditional_events, schedule_recheck
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.join import Join
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, DUE, ON_ITS_WAY, Token
+from engine.interpreter.spiffworkflow import DONE, DUE, IN_TRANSIT, Token
 from engine.interpreter.state_codec import load_body
 
 
@@ -39,9 +39,9 @@ class RunningInstance(Instance):
         self.avoid = avoid
         while not self.ended:
             if self.to_look and remaining > 0:
-                look(self)
+                check_conditional_events(self)
                 continue
-            queue = self._alive(self.moving) or self._alive(self.work)
+            queue = self._skip_removed_tokens(self.moving) or self._skip_removed_tokens(self.work)
             if queue is None and self.endings.release():
                 continue
             join = next_join(self.workflows()) if queue is None else None
@@ -53,9 +53,9 @@ class RunningInstance(Instance):
                 self.unfinished = True
                 return False
             if queue is not None:
-                remaining -= self._move(queue, remaining)
+                remaining -= self._advance_next_token(queue, remaining)
             elif join is not None:
-                remaining -= self._go_on(*join)
+                remaining -= self._fire_join(*join)
         return True
 
     def take_up(self, token_id: str) -> None:
@@ -64,17 +64,17 @@ class RunningInstance(Instance):
             return
         del self.parked[token_id]
         token = self.find(token_id)
-        if token is not None and token.state in (ON_ITS_WAY, DONE):
+        if token is not None and token.state in (IN_TRANSIT, DONE):
             self.moving.append(token)
         elif token is not None and token.state == DUE:
             self.work.append(token)
         elif token is not None and token.wait is not None:
-            look_again(self, token)
+            schedule_recheck(self, token)
 
-    def _move(self, queue: deque[Token], remaining: int) -> int:
+    def _advance_next_token(self, queue: deque[Token], remaining: int) -> int:
         """Advance the first token of a queue, and return the number of elements entered."""
         token = queue[0]
-        node: Node = token.task_spec
+        node: RoutingNode = token.task_spec
         if self.park(token):
             queue.popleft()
             self.endings.release()
@@ -84,7 +84,7 @@ class RunningInstance(Instance):
                 token.task_spec.spawn(token, remaining)
                 return 0
             queue.popleft()
-            if token.state == ON_ITS_WAY:
+            if token.state == IN_TRANSIT:
                 if self.endings.holds(token):
                     return 0
                 if node.arrive(token):
@@ -101,7 +101,7 @@ class RunningInstance(Instance):
             raise
         return 0
 
-    def _go_on(self, join: Join, workflow: Any) -> int:
+    def _fire_join(self, join: Join, workflow: Any) -> int:
         """Continue from a join. A failure is attributed to its oldest token, which represents the others."""
         token = join.first(workflow)
         if self.park(token):
@@ -113,7 +113,7 @@ class RunningInstance(Instance):
             raise
         return 1
 
-    def _alive(self, queue: deque[Token]) -> deque[Token] | None:
+    def _skip_removed_tokens(self, queue: deque[Token]) -> deque[Token] | None:
         """Drop removed tokens from the front of a queue, and return the queue unless it is then empty."""
         while queue and not queue[0].alive:
             queue.popleft()

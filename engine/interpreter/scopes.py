@@ -10,8 +10,8 @@ from typing_extensions import override
 from engine.interpreter.contract import Variables
 from engine.interpreter.process_variables import ProcessVariables
 
-_NESTED: Final = (dict, list)
-_LONG: Final = 64  # From this length, it pays to check the types of a list in bulk.
+_CONTAINER_TYPES: Final = (dict, list)
+_BULK_CHECK_LENGTH: Final = 64  # From this length, it pays to check the types of a list in bulk.
 
 
 class Scope:
@@ -72,7 +72,7 @@ class Scope:
 
     def visible(self) -> Mapping[str, Any]:
         """Return a lazy view of all variables visible in this scope."""
-        return self.values if self.parent is None else Visible(self)
+        return self.values if self.parent is None else VisibleVariables(self)
 
     def everything(self) -> Variables:
         """Return all variables visible in this scope as one dict."""
@@ -89,7 +89,7 @@ class Scope:
         return variables
 
 
-class Visible(Mapping[str, Any]):
+class VisibleVariables(Mapping[str, Any]):
     """A view of a scope and its ancestors as one mapping, without copying."""
 
     __slots__ = ("_scope",)
@@ -124,12 +124,14 @@ class Visible(Mapping[str, Any]):
         return len(self._scope.everything())
 
 
-def copied(value: Any) -> Any:
+def deep_copy(value: Any) -> Any:
     """Copy dicts and lists recursively, so that callers cannot change stored values."""
     if isinstance(value, dict):
-        return {key: copied(item) if isinstance(item, _NESTED) else item for key, item in value.items()}
+        return {key: deep_copy(item) if isinstance(item, _CONTAINER_TYPES) else item for key, item in value.items()}
     if isinstance(value, list):
-        if len(value) >= _LONG and not any(issubclass(kind, _NESTED) for kind in set(map(type, value))):
+        if len(value) >= _BULK_CHECK_LENGTH and not any(
+            issubclass(kind, _CONTAINER_TYPES) for kind in set(map(type, value))
+        ):
             return list(value)
-        return [copied(item) if isinstance(item, _NESTED) else item for item in value]
+        return [deep_copy(item) if isinstance(item, _CONTAINER_TYPES) else item for item in value]
     return value

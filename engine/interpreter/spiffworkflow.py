@@ -28,13 +28,13 @@ from engine.interpreter.scopes import Scope
 _ROOT_SPEC = "()"  # no XML id looks like this
 _ROOT_TOKEN = "root"  # noqa: S105 - not a password
 
-ON_ITS_WAY = TaskState.FUTURE  # has taken a flow, but has not yet arrived at the element
+IN_TRANSIT = TaskState.FUTURE  # has taken a flow, but has not yet arrived at the element
 AT_A_JOIN = TaskState.WAITING  # waits for tokens on other flows
 DUE = TaskState.READY  # has arrived, and the element is ready to execute
 LIVE = TaskState.STARTED  # waits for an external event or for nested tokens
 DONE = TaskState.COMPLETED  # has finished its work and is about to leave
 
-ITEMS_IN_A_PART = 100  # chunk size of a stored multi-instance collection; saved state depends on it
+ITEMS_PER_PART = 100  # chunk size of a stored multi-instance collection; saved state depends on it
 
 
 @dataclass(slots=True)
@@ -86,7 +86,7 @@ class Token(Task):
     own_scope: bool = False
     alive: bool = True
 
-    def __init__(self, workflow: Any, spec: Any, parent: Task | None, token_id: str, state: int = ON_ITS_WAY) -> None:
+    def __init__(self, workflow: Any, spec: Any, parent: Task | None, token_id: str, state: int = IN_TRANSIT) -> None:
         super().__init__(workflow, spec, parent, state=state, id=token_id)
         self.scope = workflow.scope
 
@@ -100,7 +100,7 @@ class Token(Task):
         self._state = state
 
 
-def order_of(token_id: str) -> tuple[int, ...]:
+def token_sort_key(token_id: str) -> tuple[int, ...]:
     """Return a key that sorts token IDs by age, regardless of the order in which they were loaded."""
     return tuple(int(number) for number in token_id[1:].split("."))
 
@@ -256,7 +256,7 @@ class ScopeWorkflow(ScopeTokens, BpmnSubWorkflow):
         self.top_workflow.forget(task)
 
 
-def quiet() -> None:
+def silence_library_logs() -> None:
     """Stop the library from building unused log records, which take a quarter of its time."""
     logging.getLogger("spiff").setLevel(logging.WARNING)
     for name in ("spiff.task", "spiff.workflow"):

@@ -6,16 +6,16 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.bpmn.model import ElementKind
-from engine.bpmn.starts import entries
+from engine.bpmn.starts import triggered_starts
 from engine.interpreter.contract import StepFailed, VariableChanged
 from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import copied
+from engine.interpreter.scopes import deep_copy
 
 
-def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:
+def begin_instance(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:
     """Set the initial variables and create the first tokens.
 
     Args:
@@ -27,18 +27,18 @@ def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | No
         StepFailed: There is no such place to begin.
     """
     root = instance.model.root
-    give(instance, first_values(instance, variables))
+    set_initial_variables(instance, evaluate_data_objects(instance, variables))
     if element_id is None:
-        give(instance, variables)
+        set_initial_variables(instance, variables)
         if not instance.begin(instance, [*root.starts, *root.begins]):
             if next(root.nodes(), None) is not None:
                 raise StepFailed(root.name, "no_start", "Expected a place to start without an event.")
             instance.end_if_empty(instance)
         return
     spec = root.task_specs.get(element_id)
-    if isinstance(spec, Node) and spec.element.kind is ElementKind.START_EVENT:
+    if isinstance(spec, RoutingNode) and spec.element.kind is ElementKind.START_EVENT:
         _begin_at_start(instance, spec, variables)
-    elif isinstance(spec, Node) and spec.element in entries(instance.model.process):
+    elif isinstance(spec, RoutingNode) and spec.element in triggered_starts(instance.model.process):
         _begin_at_event(instance, spec, variables)
     else:
         raise StepFailed(element_id, "no_start", "Expected a start event with this id, but there is none.")
@@ -46,17 +46,17 @@ def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | No
     instance.listen(instance)
 
 
-def _begin_at_start(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
+def _begin_at_start(instance: Instance, spec: RoutingNode, variables: Mapping[str, Any]) -> None:
     if not spec.element.outputs:
-        give(instance, variables)
+        set_initial_variables(instance, variables)
     (token,) = instance.set_out(instance, [spec])
     if spec.element.outputs:
-        token.results = copied(dict(variables))
+        token.results = deep_copy(dict(variables))
 
 
-def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
+def _begin_at_event(instance: Instance, spec: RoutingNode, variables: Mapping[str, Any]) -> None:
     """Start at a receive task, or at an event after an event-based gateway, that received a message."""
-    results = copied(dict(variables))
+    results = deep_copy(dict(variables))
     sources = [instance.model.root.sources[flow] for flow in spec.incoming]
     gateway = next((source for source in sources if isinstance(source, EventGateway)), None)
     if gateway is not None:
@@ -67,7 +67,7 @@ def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]
     instance.complete(token, results)
 
 
-def first_values(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
+def evaluate_data_objects(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the initial values of the process's data objects, except those that `variables` sets."""
     process = instance.model.process
     return {
@@ -77,9 +77,9 @@ def first_values(instance: Instance, variables: Mapping[str, Any]) -> dict[str, 
     }
 
 
-def give(instance: Instance, variables: Mapping[str, Any]) -> None:
+def set_initial_variables(instance: Instance, variables: Mapping[str, Any]) -> None:
     """Set the initial values of process variables."""
     scope = instance.scope
     for name, value in variables.items():
-        scope.values[name] = copied(value)
+        scope.values[name] = deep_copy(value)
         instance.emit(VariableChanged(scope.id, scope.element_id, name, scope.values[name]))

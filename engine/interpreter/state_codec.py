@@ -19,7 +19,7 @@ from engine.errors import StateUnreadable
 from engine.interpreter.contract import WaitKind
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import AT_A_JOIN, ITEMS_IN_A_PART, Token
+from engine.interpreter.spiffworkflow import AT_A_JOIN, ITEMS_PER_PART, Token
 from engine.interpreter.timers import Cycle
 
 FORMAT: Final = 1
@@ -34,9 +34,9 @@ FORMAT_WITH_CHOICES: Final = 4
 
 HEAD: Final = ""
 
-Row = list[Any]
+TokenRow = list[Any]
 # The token attributes that are stored unchanged if they are set, by their key in the row.
-_PLAIN: Final = {
+_TOKEN_FIELDS: Final = {
     "r": "results",
     "b": "brought",
     "f": "flow",
@@ -61,22 +61,22 @@ _PLAIN: Final = {
 def write_parts(instance: Instance) -> None:
     """Write the head and every part that is loaded; unchanged ones are left as they are."""
     scopes: dict[str, list[Any]] = {part: [] for part in instance.counters}
-    newest_format_parts = {token.part for token in instance.index.values() if _is_new(token)}
+    newest_format_parts = {token.part for token in instance.index.values() if _needs_newest_format(token)}
     for workflow in instance.workflows():
         host = "" if workflow.host is None else workflow.host.id
-        rows = _rows(workflow.root_tokens(), workflow.part)
+        rows = _encode_tokens(workflow.root_tokens(), workflow.part)
         scopes[workflow.part].append([host, rows, *workflow.records.store()])
     for part, counter in instance.counters.items():
         if part != HEAD:
-            body = _row(instance.index[part])
-            version = FORMAT_WITH_CHOICES if part in newest_format_parts else _format_of(scopes[part])
+            body = _encode_token(instance.index[part])
+            version = FORMAT_WITH_CHOICES if part in newest_format_parts else _required_format(scopes[part])
             instance.parts.write(part, {"v": version, "n": counter, "b": body, "s": scopes[part]})
     for token in list(instance.index.values()):
         if token.many is not None:
-            _write_many(instance, token)
+            _write_outputs_and_items(instance, token)
     inline_values, large_names = instance.data.store()
     head: dict[str, Any] = {
-        "v": _format_of(scopes[HEAD]),
+        "v": _required_format(scopes[HEAD]),
         "n": instance.counters[HEAD],
         "d": inline_values,
         "s": scopes[HEAD],
@@ -85,7 +85,7 @@ def write_parts(instance: Instance) -> None:
         head |= {"v": max(head["v"], FORMAT_WITH_VARIABLES_APART), "a": large_names}
     if HEAD in newest_format_parts:
         head["v"] = FORMAT_WITH_CHOICES
-    head |= _going_on(instance)
+    head |= _encode_pending_work(instance)
     if instance.error is not None:
         head["e"] = instance.error
     instance.parts.write(HEAD, head)
@@ -93,7 +93,7 @@ def write_parts(instance: Instance) -> None:
 
 def load_head(instance: Instance) -> None:
     """Fill an empty instance from its head."""
-    head = _checked(instance.parts.value(HEAD))
+    head = _require_known_format(instance.parts.value(HEAD))
     instance.data.load(head["d"], head.get("a", ()))
     instance.counters[HEAD] = head["n"]
     instance.error = head.get("e")
@@ -115,7 +115,7 @@ def load_head(instance: Instance) -> None:
 def load_body(instance: Instance, wrapper: Token, index: int) -> None:
     """Load a body from its part, or its output when it is finished."""
     name = wrapper.task_spec.part_of(wrapper, index)
-    part = _checked(instance.parts.value(name))
+    part = _require_known_format(instance.parts.value(name))
     assert wrapper.many is not None
     if "b" not in part:
         wrapper.many.outputs[index] = part.get("o")
@@ -125,30 +125,30 @@ def load_body(instance: Instance, wrapper: Token, index: int) -> None:
     _load_scopes(instance, part["s"])
 
 
-def _is_new(token: Token) -> bool:
+def _needs_newest_format(token: Token) -> bool:
     """Return whether a token uses a feature that earlier versions cannot read."""
     return token.task_spec.holds_choice or (token.cycle is not None and token.cycle.until is not None)
 
 
-def _format_of(scopes: list[Any]) -> int:
+def _required_format(scopes: list[Any]) -> int:
     # The length of a scope's entry shows which features it uses. Its fields are the host, the rows, the recent records,
     # the number of archived parts and the placeholder flag.
     return {4: FORMAT_WITH_RECORDS_APART, 5: FORMAT_WITH_CHOICES}.get(max(map(len, scopes), default=0), FORMAT)
 
 
-def _going_on(instance: Instance) -> dict[str, list[str]]:
+def _encode_pending_work(instance: Instance) -> dict[str, list[str]]:
     """Return the head fields for the work that the next step must resume."""
     fields = {
         "m": [token.id for token in (*instance.endings.held, *instance.moving) if token.alive],
         "w": [token.id for token in instance.work if token.alive],
-        "j": _parts_going_on(instance),
+        "j": _parts_to_recheck(instance),
         "p": list(instance.parked),
     }
     pending = {name: ids for name, ids in fields.items() if ids}
     return pending | {"c": sorted(instance.changed)} if instance.to_look else pending
 
 
-def _parts_going_on(instance: Instance) -> list[str]:
+def _parts_to_recheck(instance: Instance) -> list[str]:
     """Return the parts whose joins or conditional events must be checked after an unfinished step."""
     if not instance.unfinished:
         return []
@@ -159,20 +159,22 @@ def _parts_going_on(instance: Instance) -> list[str]:
     return sorted(part_names - {HEAD})
 
 
-def _rows(tokens: list[Any], part: str) -> list[Row]:
+def _encode_tokens(tokens: list[Any], part: str) -> list[TokenRow]:
     rows = []
     stack = list(reversed(tokens))
     while stack:
         token = stack.pop()
-        rows.append(_row(token))
+        rows.append(_encode_token(token))
         stack.extend(child for child in reversed(token.children) if child.part == part)
     return rows
 
 
-def _row(token: Token) -> Row:
+def _encode_token(token: Token) -> TokenRow:
     parent = token.parent
     attributes = vars(token)
-    fields: dict[str, Any] = {key: attributes[name] for key, name in _PLAIN.items() if attributes.get(name) is not None}
+    fields: dict[str, Any] = {
+        key: attributes[name] for key, name in _TOKEN_FIELDS.items() if attributes.get(name) is not None
+    }
     if token.own_scope:
         fields["l"] = token.scope.values
     if token.cycle is not None:
@@ -185,9 +187,9 @@ def _row(token: Token) -> Row:
             fields["g"] = cycle.zone
     if token.many is not None:
         progress = token.many
-        if _waits_for_items(token) and progress.chunks == 0:
+        if _has_unstarted_items(token) and progress.chunks == 0:
             # Round the division up.
-            progress.chunks = -(-progress.total // ITEMS_IN_A_PART)
+            progress.chunks = -(-progress.total // ITEMS_PER_PART)
         fields["m"] = [progress.total, progress.spawned, progress.done, progress.chunks]
     name = token.task_spec.name
     row = [token.id, name, token.state, "" if parent is token.workflow.task_tree else parent.id]
@@ -207,21 +209,21 @@ def _load_scopes(instance: Instance, scopes: list[Any]) -> None:
             _load_row(instance, workflow, row, workflow.part)
 
 
-def _load_row(instance: Instance, workflow: Any, row: Row, part: str) -> None:
+def _load_row(instance: Instance, workflow: Any, row: TokenRow, part: str) -> None:
     token_id, name, state, parent_id = row[:4]
     spec = workflow.spec.task_specs[name]
     parent = instance.index[parent_id] if parent_id else workflow.task_tree
     token = instance.adopt(Token(workflow, spec, parent, token_id, state), part)
     if len(row) > 4:  # noqa: PLR2004 - the row has optional fields
-        _load_rest(token, row[4])
+        _load_token_fields(token, row[4])
     if state == AT_A_JOIN:
         spec.line_up(token)
 
 
-def _load_rest(token: Token, fields: dict[str, Any]) -> None:
+def _load_token_fields(token: Token, fields: dict[str, Any]) -> None:
     spec = token.task_spec
-    for key in fields.keys() & _PLAIN.keys():
-        setattr(token, _PLAIN[key], fields[key])
+    for key in fields.keys() & _TOKEN_FIELDS.keys():
+        setattr(token, _TOKEN_FIELDS[key], fields[key])
     if "w" in fields:
         token.wait = WaitKind(fields["w"])
     if "c" in fields:
@@ -246,12 +248,12 @@ def _load_rest(token: Token, fields: dict[str, Any]) -> None:
         token.own_scope = True
 
 
-def _waits_for_items(token: Token) -> bool:
+def _has_unstarted_items(token: Token) -> bool:
     progress = token.many
     return progress is not None and progress.items is not None and progress.spawned < progress.total
 
 
-def _write_many(instance: Instance, token: Token) -> None:
+def _write_outputs_and_items(instance: Instance, token: Token) -> None:
     """Write the outputs of bodies that this step has finished, and the items that are still to come."""
     progress = token.many
     spec = token.task_spec
@@ -259,15 +261,15 @@ def _write_many(instance: Instance, token: Token) -> None:
     if spec.keeps_finished:
         for index, output in progress.outputs.items():
             instance.parts.write(spec.part_of(token, index), {"v": FORMAT, "o": output})
-    progress.kept = spec.kept_of(progress.spawned, progress.done)
-    if _waits_for_items(token):
+    progress.kept = spec.count_stored_bodies(progress.spawned, progress.done)
+    if _has_unstarted_items(token):
         assert progress.items is not None
         for chunk in range(progress.chunks):
-            items = progress.items[chunk * ITEMS_IN_A_PART : (chunk + 1) * ITEMS_IN_A_PART]
+            items = progress.items[chunk * ITEMS_PER_PART : (chunk + 1) * ITEMS_PER_PART]
             instance.parts.write(f"{token.id}.i{chunk}", items)
 
 
-def _checked(part: Any) -> Any:
+def _require_known_format(part: Any) -> Any:
     if part.get("v") not in range(FORMAT, FORMAT_WITH_CHOICES + 1):
         raise StateUnreadable(format=part.get("v"), known=FORMAT)
     return part

@@ -9,7 +9,7 @@ from engine import codec
 from engine.interpreter.contract import ProcessState, StateChange
 
 
-class Parts:
+class StateParts:
     """The encoded parts of the state by name. A part is fetched when it is first needed."""
 
     def __init__(self, state: ProcessState | None = None) -> None:

@@ -15,7 +15,7 @@ from zoneinfo import ZoneInfo
 
 from engine.bpmn.model import Timer, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import UnknownZone, parts_of, read_moment, zone_of
+from engine.interpreter.intervals import UnknownZone, read_moment, split_interval, zone_of
 
 _DURATION: Final = re.compile(
     r"(?P<sign>[-+]?)P(?=.)(?:(?P<years>\d+)Y)?(?:(?P<months>\d+)M)?(?:(?P<weeks>\d+)W)?(?:(?P<days>\d+)D)?"
@@ -23,8 +23,8 @@ _DURATION: Final = re.compile(
     re.ASCII,
 )
 _REPEAT: Final = re.compile(r"R(\d*)", re.ASCII)
-_MONTHS: Final = 12
-_MOST_PERIODS: Final = range(1, 10**18)  # covers the whole calendar, even with periods of one microsecond
+_MONTHS_PER_YEAR: Final = 12
+_PERIOD_COUNTS: Final = range(1, 10**18)  # covers the whole calendar, even with periods of one microsecond
 
 
 class UnreadableTimer(ValueError):
@@ -44,8 +44,8 @@ class Duration:
         moment = origin
         if self.months or self.days:
             local = origin.astimezone(zone)
-            month = local.year * _MONTHS + local.month - 1 + self.months * times
-            year, month = divmod(month, _MONTHS)
+            month = local.year * _MONTHS_PER_YEAR + local.month - 1 + self.months * times
+            year, month = divmod(month, _MONTHS_PER_YEAR)
             day = min(local.day, calendar.monthrange(year, month + 1)[1])
             local = local.replace(year=year, month=month + 1, day=day, fold=0) + dt.timedelta(days=self.days * times)
             moment = local.astimezone(dt.UTC)
@@ -72,7 +72,7 @@ class Cycle:
         """Return the due time of the current firing. Counting from the origin avoids drift at month ends."""
         times = self.count + self.shift
         zone = zone if self.zone is None else ZoneInfo(self.zone)
-        return duration(self.period).after(self.origin, zone, times) if times else self.origin
+        return parse_duration(self.period).after(self.origin, zone, times) if times else self.origin
 
     def following(self, now: dt.datetime, zone: dt.tzinfo) -> Cycle | None:
         """Return the cycle at its next firing, or None if it has ended.
@@ -92,7 +92,7 @@ class Cycle:
         next_cycle = self.later(1)
         if self.left is not None:
             return next_cycle
-        step = duration(self.period)
+        step = parse_duration(self.period)
         if next_cycle is not None and not step.months and not step.days and next_cycle.due(zone) <= now:
             next_cycle = next_cycle.later((now - next_cycle.due(zone)) // step.exact)
         while next_cycle is not None and next_cycle.due(zone) <= now:
@@ -108,7 +108,9 @@ class Cycle:
         return replace(self, left=self.left - firings, count=self.count + firings)
 
 
-def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: Any = None) -> dt.datetime | Cycle:
+def resolve_timer(
+    timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: Any = None
+) -> dt.datetime | Cycle:
     """Return a timer's due time, or its cycle if it repeats. `until` is the optional end of a cycle.
 
     Raises:
@@ -116,13 +118,13 @@ def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: 
     """
     try:
         if timer.kind is TimerKind.CYCLE:
-            cycle = _cycle(value, now, zone)
-            return cycle if until in (None, "") else replace(cycle, until=_moment(until, zone))
+            cycle = _parse_cycle(value, now, zone)
+            return cycle if until in (None, "") else replace(cycle, until=_to_utc_moment(until, zone))
         if timer.kind is TimerKind.DURATION:
             if isinstance(value, str) and "/" in value:
-                return _end_of(value, zone)
+                return _interval_end(value, zone)
             return _as_duration(value).after(now, zone)
-        return _moment(value, zone)
+        return _to_utc_moment(value, zone)
     except (OverflowError, ValueError, TypeError) as error:
         if isinstance(error, UnreadableTimer):
             raise
@@ -131,7 +133,7 @@ def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: 
         raise UnreadableTimer(f"Expected a moment that the calendar has, but {value!r} gives none: {error}.") from error
 
 
-def duration(text: str) -> Duration:
+def parse_duration(text: str) -> Duration:
     """Read an ISO 8601 duration.
 
     Raises:
@@ -151,25 +153,25 @@ def duration(text: str) -> Duration:
         microseconds=int(fraction[:6].ljust(6, "0")) if fraction else 0,
     )
     return Duration(
-        months=sign * (components["years"] * _MONTHS + components["months"]),
+        months=sign * (components["years"] * _MONTHS_PER_YEAR + components["months"]),
         days=sign * (components["weeks"] * 7 + components["days"]),
         exact=sign * exact,
     )
 
 
-def _end_of(text: str, zone: dt.tzinfo) -> dt.datetime:
+def _interval_end(text: str, zone: dt.tzinfo) -> dt.datetime:
     """Return the end of an interval written as start/duration, duration/end or start/end."""
-    match parts_of(text):
+    match split_interval(text):
         case [start, period] if _DURATION.fullmatch(period):
-            return duration(period).after(_moment(start, zone), zone_of(start) or zone)
-        case [start, end] if _DURATION.fullmatch(start) or _moment(start, zone) < _moment(end, zone):
-            return _moment(end, zone)
+            return parse_duration(period).after(_to_utc_moment(start, zone), zone_of(start) or zone)
+        case [start, end] if _DURATION.fullmatch(start) or _to_utc_moment(start, zone) < _to_utc_moment(end, zone):
+            return _to_utc_moment(end, zone)
     raise UnreadableTimer(f"Expected a duration, or an interval that ends after it begins, but got {text!r}.")
 
 
 def _as_duration(value: Any) -> Duration:
     if isinstance(value, str):
-        return duration(value)
+        return parse_duration(value)
     if isinstance(value, dt.timedelta):
         return Duration(exact=value)
     months = getattr(value, "months", None)
@@ -178,7 +180,7 @@ def _as_duration(value: Any) -> Duration:
     raise UnreadableTimer(f"Expected a duration, but got {value!r}.")
 
 
-def _moment(value: Any, zone: dt.tzinfo) -> dt.datetime:
+def _to_utc_moment(value: Any, zone: dt.tzinfo) -> dt.datetime:
     moment = value
     if isinstance(value, str):
         try:
@@ -196,13 +198,13 @@ def _moment(value: Any, zone: dt.tzinfo) -> dt.datetime:
     return moment.astimezone(dt.UTC)
 
 
-def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
+def _parse_cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
     if not isinstance(value, str):
         raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
     text = value.strip()
     if looks_like_cron(text):
         return Cycle(origin=read_cron(text).after(now, zone), period=text, shift=0, left=None)
-    repeats, *interval = parts_of(text)
+    repeats, *interval = split_interval(text)
     repeat_match = _REPEAT.fullmatch(repeats)
     # `R` alone repeats without limit, and a count of zero is invalid.
     if repeat_match is None or repeat_match[1] == "0" * max(1, len(repeat_match[1])):
@@ -214,7 +216,7 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
         case [period, end] if _DURATION.fullmatch(period):
             named_zone = zone_of(end)
             cycle = replace(
-                _ending(_moment(end, zone), period, now, named_zone or zone),
+                _cycle_ending_at(_to_utc_moment(end, zone), period, now, named_zone or zone),
                 zone=None if named_zone is None else named_zone.key,
             )
             if remaining is not None:  # a limited cycle, whose last firing is at the end
@@ -223,24 +225,26 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
         case [start, period] if _DURATION.fullmatch(period):
             named_zone = zone_of(start)
             cycle = Cycle(
-                origin=_moment(start, zone),
+                origin=_to_utc_moment(start, zone),
                 period=period,
                 shift=0,
                 left=remaining,
                 zone=None if named_zone is None else named_zone.key,
             )
         case [start, end]:
-            cycle = _from_to(_moment(start, zone), _moment(end, zone), zone_of(start), remaining)
+            cycle = _cycle_from_interval(
+                _to_utc_moment(start, zone), _to_utc_moment(end, zone), zone_of(start), remaining
+            )
         case _:
             raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
-    if duration(cycle.period).after(now, zone) <= now:
+    if parse_duration(cycle.period).after(now, zone) <= now:
         raise UnreadableTimer(f"Expected a period of more than nothing, but got {value!r}.")
     return cycle
 
 
-def _ending(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
+def _cycle_ending_at(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
     """Return the cycle whose last firing is at `end`. If that has passed, it fires once, like a past date."""
-    step = duration(period)
+    step = parse_duration(period)
 
     def is_past(periods: int) -> int:
         try:
@@ -248,11 +252,13 @@ def _ending(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) ->
         except (OverflowError, ValueError):
             return 1  # before the calendar began
 
-    earlier_firings = bisect.bisect_left(_MOST_PERIODS, 1, key=is_past)
+    earlier_firings = bisect.bisect_left(_PERIOD_COUNTS, 1, key=is_past)
     return Cycle(origin=end, period=period, shift=0, left=None, count=-earlier_firings, until=end)
 
 
-def _from_to(first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None, remaining: int | None) -> Cycle:
+def _cycle_from_interval(
+    first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None, remaining: int | None
+) -> Cycle:
     """Return a cycle whose period is the time between two moments.
 
     The period is in calendar days if both have the same time of day in the zone that the first names.
@@ -263,10 +269,10 @@ def _from_to(first: dt.datetime, last: dt.datetime, named_zone: ZoneInfo | None,
         )  # by the wall clock
         if days > 0 and not rest:
             return Cycle(origin=first, period=f"P{days}D", shift=0, left=remaining, zone=named_zone.key)
-    return Cycle(origin=first, period=_spelled(last - first), shift=0, left=remaining)
+    return Cycle(origin=first, period=_format_duration(last - first), shift=0, left=remaining)
 
 
-def _spelled(length: dt.timedelta) -> str:
+def _format_duration(length: dt.timedelta) -> str:
     """Format elapsed time as an ISO 8601 duration. A negative length becomes zero."""
     seconds, rest = divmod(length // dt.timedelta(microseconds=1), 1_000_000)
     return f"PT{seconds}.{rest:06}S" if seconds >= 0 else "PT0S"

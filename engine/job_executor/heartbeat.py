@@ -13,88 +13,88 @@ from apscheduler.triggers.interval import IntervalTrigger
 from typing_extensions import override
 
 from engine.logs import EventLog
-from engine.store.forks import MindsForks, follow_forks
+from engine.store.forks import ForkListener, register_fork_listener
 
 log = EventLog(__name__)
-# Waking the worker during a poll is normal, and `_once` handles it, but APScheduler would warn about a skipped run.
+# Waking the worker during a poll is normal, and `_poll_once` handles it, but APScheduler would warn about a skipped run.
 _scheduler_log = logging.getLogger("apscheduler.scheduler.heartbeat")
 _scheduler_log.addFilter(lambda record: "maximum number of running instances" not in record.getMessage())
 
-_JOB: Final = "heartbeat"
-_SHORTEST: Final = dt.timedelta(milliseconds=20)
+_JOB_ID: Final = "heartbeat"
+_MIN_DELAY: Final = dt.timedelta(milliseconds=20)
 
 
-class Heartbeat(MindsForks):
+class Heartbeat(ForkListener):
     """Calls a poll function repeatedly, never concurrently.
 
     The function returns the delay until the next poll, or None for the maximum interval.
     """
 
-    def __init__(self, beat: Callable[[], dt.timedelta | None], *, longest: dt.timedelta) -> None:
-        self._beat = beat
-        self._longest = longest
-        self._rest()
-        follow_forks(self)
+    def __init__(self, poll: Callable[[], dt.timedelta | None], *, max_interval: dt.timedelta) -> None:
+        self._poll = poll
+        self._max_interval = max_interval
+        self._reset()
+        register_fork_listener(self)
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
         if in_child:  # a child has none of the parent's threads, which may have held locks
-            self._rest()
+            self._reset()
 
-    def _rest(self) -> None:
+    def _reset(self) -> None:
         # Daemon threads, so that a process that dies does not hang on its heartbeat.
         self._scheduler = BackgroundScheduler(timezone=dt.UTC, daemon=True, logger=_scheduler_log)
         self._running = False
         self._woken = False
         self._ended = threading.Event()
-        self._steady = threading.Thread()
+        self._clock_watcher = threading.Thread()
 
     def start(self) -> None:
         """Poll immediately, and then at least once per maximum interval."""
         if self._ended.is_set():  # a scheduler that was shut down cannot run jobs again
-            self._rest()
+            self._reset()
         self._running = True
         self._scheduler.add_job(
-            self._once,
-            IntervalTrigger(seconds=self._longest.total_seconds(), timezone=dt.UTC),
-            id=_JOB,
+            self._poll_once,
+            IntervalTrigger(seconds=self._max_interval.total_seconds(), timezone=dt.UTC),
+            id=_JOB_ID,
             max_instances=1,
             coalesce=True,
             misfire_grace_time=None,
             next_run_time=self._machine_now(),
         )
         self._scheduler.start()
-        self._steady = threading.Thread(target=self._count_steadily, name="heartbeat-steady", daemon=True)
-        self._steady.start()
+        self._clock_watcher = threading.Thread(target=self._watch_system_clock, name="heartbeat-steady", daemon=True)
+        self._clock_watcher.start()
 
     def stop(self) -> None:
         """Wait for the current poll to finish, and stop polling."""
         if self._running:
             self._running = False
             self._ended.set()
-            self._steady.join()
+            self._clock_watcher.join()
             self._scheduler.shutdown(wait=True)
 
     def wake_at(self, _moment: dt.datetime) -> None:
         """Poll immediately because new work was scheduled. That poll determines the next delay."""
         self._woken = True
         if self._running:
-            self._scheduler.modify_job(_JOB, next_run_time=self._machine_now())
+            self._scheduler.modify_job(_JOB_ID, next_run_time=self._machine_now())
 
-    def _once(self) -> None:
+    def _poll_once(self) -> None:
         self._woken = False
-        delay = self._beat()
+        delay = self._poll()
         if self._woken:  # woken during this poll, when the scheduler could not start another
-            delay = _SHORTEST
-        if delay is not None and delay < self._longest and self._running:
-            pause = max(delay, _SHORTEST)
-            self._scheduler.modify_job(_JOB, next_run_time=self._machine_now() + pause)
+            delay = _MIN_DELAY
+        if delay is not None and delay < self._max_interval and self._running:
+            pause = max(delay, _MIN_DELAY)
+            self._scheduler.modify_job(_JOB_ID, next_run_time=self._machine_now() + pause)
 
-    def _count_steadily(self) -> None:
+    def _watch_system_clock(self) -> None:
         """Poll immediately if the next poll is too far away, which means the system clock was set back."""
-        while not self._ended.wait(self._longest.total_seconds() / 4):  # uses the monotonic clock
-            job = self._scheduler.get_job(_JOB)
-            if job is not None and job.next_run_time - self._machine_now() > self._longest:
+        while not self._ended.wait(self._max_interval.total_seconds() / 4):  # uses the monotonic clock
+            job = self._scheduler.get_job(_JOB_ID)
+            if job is not None and job.next_run_time - self._machine_now() > self._max_interval:
                 log.warning("clock_set_back")
                 self.wake_at(self._machine_now())
 

@@ -59,13 +59,13 @@ class Subscription:
         jobs = self.engine.fetch_jobs(self.job_type, worker=owner, lock=self.lock)
         for job in jobs:
             try:
-                with self._extending(job, owner):
-                    self._report(job, owner, self._outcome(job))
+                with self._keep_lease_alive(job, owner):
+                    self._report(job, owner, self._call_function(job))
             except _NOT_THE_JOBS_FAULT as error:
                 log.warning("job_result_not_recorded", extra={"job_id": job.id, "code": error.code})
         return bool(jobs)
 
-    def _outcome(self, job: Job) -> object:
+    def _call_function(self, job: Job) -> object:
         """Call the job's function, and return its result or the exception that it raised."""
         try:
             return self.function(job)
@@ -82,13 +82,13 @@ class Subscription:
 
     def _report(self, job: Job, owner: str, outcome: object) -> None:
         try:
-            self._send(job, owner, outcome)
+            self._record_outcome(job, owner, outcome)
         except _NOT_THE_JOBS_FAULT:
             raise
         except EngineError as error:  # the engine rejects the result, and would reject it again
             self.engine.fail_job(job.id, str(error), retries=0, worker=owner)
 
-    def _send(self, job: Job, owner: str, outcome: object) -> None:
+    def _record_outcome(self, job: Job, owner: str, outcome: object) -> None:
         if isinstance(outcome, BpmnError):
             self.engine.throw_error(job.id, outcome.code, outcome.message, outcome.variables, worker=owner)
         elif isinstance(outcome, BaseException):
@@ -99,7 +99,7 @@ class Subscription:
             raise InvalidArgument(f"Expected a mapping of variables or None, but got {type(outcome).__name__}.")
 
     @contextmanager
-    def _extending(self, job: Job, owner: str) -> Iterator[None]:
+    def _keep_lease_alive(self, job: Job, owner: str) -> Iterator[None]:
         done = threading.Event()
 
         def extend() -> None:

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Final, Self, TypeVar
 
-from engine.arguments import expect
+from engine.arguments import check_argument_type
 from engine.errors import DatabaseUnavailable, InvalidArgument, StateConflict
 from engine.job_executor.heartbeat import Heartbeat
 from engine.job_executor.subscription import JobFunction, Subscription
@@ -19,7 +19,7 @@ from engine.process_engine import ProcessEngine
 log = EventLog(__name__)
 
 F = TypeVar("F", bound=JobFunction)
-_TIDY_EVERY: Final = dt.timedelta(hours=1)
+_CLEANUP_INTERVAL: Final = dt.timedelta(hours=1)
 
 
 class Worker:
@@ -33,8 +33,8 @@ class Worker:
         self._engine = engine
         self._after_beat = after_beat  # for liveness reports only; scheduled work belongs in a `Duty`
         self._stopping = threading.Event()
-        self._heartbeat = Heartbeat(self._beat, longest=engine.config.heartbeat)
-        self._tidied: float | None = None  # monotonic time
+        self._heartbeat = Heartbeat(self._poll, max_interval=engine.config.heartbeat)
+        self._last_cleanup: float | None = None  # monotonic time
         self.last_beat: dt.datetime | None = None
         self._subscriptions: dict[str, Subscription] = {}
         self._threads: list[threading.Thread] | None = None  # None while the worker is not running
@@ -68,12 +68,12 @@ class Worker:
             StateConflict: The worker is already running.
         """
         lease = self._engine.config.lock_duration if lock is None else lock
-        expect("job_type", job_type, (str,))
-        expect("lock", lease, (dt.timedelta,))
-        expect("threads", threads, (int,))
+        check_argument_type("job_type", job_type, (str,))
+        check_argument_type("lock", lease, (dt.timedelta,))
+        check_argument_type("threads", threads, (int,))
         for error_class, code in (errors or {}).items():
-            expect("a key of errors", error_class, (type,))
-            expect("a value of errors", code, (str,))
+            check_argument_type("a key of errors", error_class, (type,))
+            check_argument_type("a value of errors", code, (str,))
         if not job_type or lease <= dt.timedelta(0) or threads < 1:
             raise InvalidArgument("Expected a job type, a positive lock and at least one thread.")
 
@@ -138,14 +138,14 @@ class Worker:
         """Ask `run_forever` to return. This is safe to call from a signal handler."""
         self._stopping.set()
 
-    def _beat(self) -> dt.timedelta | None:
+    def _poll(self) -> dt.timedelta | None:
         """Run the due work, and return the time until more is due, or None if that is unknown."""
         try:
             earliest = self._engine.work(stopping=self._stopping.is_set).next_at
             now = self._engine.clock.now()
-            if self._tidied is None or time.monotonic() - self._tidied >= _TIDY_EVERY.total_seconds():
+            if self._last_cleanup is None or time.monotonic() - self._last_cleanup >= _CLEANUP_INTERVAL.total_seconds():
                 self._engine.tidy()
-                self._tidied = time.monotonic()
+                self._last_cleanup = time.monotonic()
             if self._after_beat is not None:
                 self._after_beat(now)
             self.last_beat = now

@@ -5,30 +5,30 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-_PLACE: Final = "pick another place with `plan.edited(elements=…)`."
-_LATER: Final = "migrate when the run has left this step."
-_AGAIN: Final = "preview the migration again."
+_PICK_ANOTHER_ELEMENT: Final = "pick another place with `plan.edited(elements=…)`."
+_MIGRATE_LATER: Final = "migrate when the run has left this step."
+_PREVIEW_AGAIN: Final = "preview the migration again."
 
 ADVICE: Final[Mapping[str, str]] = {
-    "unknown_element": f"The plan names an element that its version does not have; {_PLACE}",
-    "kind_changed": f"The two elements are of different kinds; {_PLACE}",
-    "scope_changed": f"The two elements lie in different sub-processes; {_PLACE}",
-    "repetition_changed": f"The two elements repeat differently; {_PLACE}",
-    "events_changed": f"The two elements wait for different kinds of events; {_PLACE}",
-    "host_changed": f"The two boundary events belong to different steps; {_PLACE}",
-    "doubled": f"Two elements would go to one; {_PLACE}",
+    "unknown_element": f"The plan names an element that its version does not have; {_PICK_ANOTHER_ELEMENT}",
+    "kind_changed": f"The two elements are of different kinds; {_PICK_ANOTHER_ELEMENT}",
+    "scope_changed": f"The two elements lie in different sub-processes; {_PICK_ANOTHER_ELEMENT}",
+    "repetition_changed": f"The two elements repeat differently; {_PICK_ANOTHER_ELEMENT}",
+    "events_changed": f"The two elements wait for different kinds of events; {_PICK_ANOTHER_ELEMENT}",
+    "host_changed": f"The two boundary events belong to different steps; {_PICK_ANOTHER_ELEMENT}",
+    "doubled": f"Two elements would go to one; {_PICK_ANOTHER_ELEMENT}",
     "not_running": "The run has ended; leave it out.",
     "other_version": "The run is not on the version that the plan leaves; make a plan from its own.",
     "not_at_rest": "The run is in the middle of a step; call `run_due`, mend its incidents, and try again.",
     "no_place": "The plan has no place for this step; pick one with `plan.edited(elements=…)`.",
-    "no_such_state": f"No run of the diagram can stand so; pick other places, or {_LATER}",
+    "no_such_state": f"No run of the diagram can stand so; pick other places, or {_MIGRATE_LATER}",
     "cannot_tell": "Whether the run can stand there was not found out; try again when it has moved on.",
-    "join_changed": f"Tokens wait at a join on ways that the new version does not have; {_LATER}",
-    "inputs_changed": f"The step has begun with other inputs; {_LATER}",
-    "items_changed": f"The step would repeat over other items; {_LATER}",
-    "work_changed": f"The work that is offered to workers would be other work; {_LATER}",
-    "call_changed": f"Another process or version would be called; migrate the called run first, or {_LATER}",
-    "choices_changed": f"Other things can be chosen in the ad-hoc sub-process; {_LATER}",
+    "join_changed": f"Tokens wait at a join on ways that the new version does not have; {_MIGRATE_LATER}",
+    "inputs_changed": f"The step has begun with other inputs; {_MIGRATE_LATER}",
+    "items_changed": f"The step would repeat over other items; {_MIGRATE_LATER}",
+    "work_changed": f"The work that is offered to workers would be other work; {_MIGRATE_LATER}",
+    "call_changed": f"Another process or version would be called; migrate the called run first, or {_MIGRATE_LATER}",
+    "choices_changed": f"Other things can be chosen in the ad-hoc sub-process; {_MIGRATE_LATER}",
     "complex_gateway": "Tokens wait at a complex gateway; try again when they have left it.",
     "undoing": "Something is being undone; try again when that is over.",
     "undo_changed": "What is done would be undone otherwise; keep its undoing in the new version.",
@@ -43,12 +43,12 @@ ADVICE: Final[Mapping[str, str]] = {
     "has_fired": "This timer has fired before; choose `restart`, or in a migration `keep`.",
     "beginning_unknown": "When this time began is not known; choose `restart`.",
     "date_was_set": "Somebody has set or paused this due date; choose `keep`.",
-    "other_plan": f"The promise comes from the preview of another plan; {_AGAIN}",
-    "misses_step": f"The instance has advanced since the preview and could miss this step; {_AGAIN}",
-    "misses_variable": f"The instance has left this step without a variable that the new version needs; {_AGAIN}",
-    "gains_step": f"The instance would do or repeat this step, which the preview did not say; {_AGAIN}",
-    "cancels_step": f"The instance has reached this removed step, which would be cancelled; {_AGAIN}",
-    "becomes_overdue": f"The new due time has passed, which the preview did not say; {_AGAIN}",
+    "other_plan": f"The promise comes from the preview of another plan; {_PREVIEW_AGAIN}",
+    "misses_step": f"The instance has advanced since the preview and could miss this step; {_PREVIEW_AGAIN}",
+    "misses_variable": f"The instance has left this step without a variable that the new version needs; {_PREVIEW_AGAIN}",
+    "gains_step": f"The instance would do or repeat this step, which the preview did not say; {_PREVIEW_AGAIN}",
+    "cancels_step": f"The instance has reached this removed step, which would be cancelled; {_PREVIEW_AGAIN}",
+    "becomes_overdue": f"The new due time has passed, which the preview did not say; {_PREVIEW_AGAIN}",
     "moved_on": "The run is not where it was seen; read its tokens anew.",
     "suspended": "The run is suspended; `resume` it first.",
     "not_a_place": "No token can be set there; pick a step.",

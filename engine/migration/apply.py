@@ -19,108 +19,118 @@ from engine.events import InstanceMigrated, TaskMigrated
 from engine.execution import correlation
 from engine.execution.candidates import move_candidates
 from engine.execution.close_waits import close_waits
-from engine.execution.effects import Sync
-from engine.execution.event_fields import run_facts, task_facts
+from engine.execution.effects import EffectWriter
+from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.jobs import continue_later, hold_jobs, retry_job, settle_continuation
 from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
 from engine.execution.stepper import refresh_element_instances, save_state
 from engine.execution.task_reopening import restore_tasks
-from engine.execution.transaction import Run
+from engine.execution.transaction import LockedInstance
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.migration.assignees import release_if_ineligible
 from engine.migration.plan import MigrationPlan
-from engine.migration.preview import Preview, TaskChange
-from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, take_back
+from engine.migration.preview import MigrationPreview, TaskChange
+from engine.migration.rows import MIGRATED, UNDONE, Journal, rows_match_journal, undo_journal
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 
-_P: Final = StatePartRow.__table__.c
-_J: Final = JobRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_BEFORE: Final = "before"  # Cannot clash: other part names start with t (tokens), v (variables) or u (records).
-_OF_RUN: Final = _P.instance_id == bindparam("run")
-_PARTS: Final = select(_P.part, _P.data).where(_OF_RUN).order_by(_P.part)
-_GO: Final = update(InstanceRow).where(_I.id == bindparam("run")).values(definition_id=bindparam("version"))
-_BEGAN: Final = (
+_PART_COLUMNS: Final = StatePartRow.__table__.c
+_JOB_COLUMNS: Final = JobRow.__table__.c
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_SNAPSHOT_PART: Final = "before"  # Cannot clash: other part names start with t (tokens), v (variables) or u (records).
+_BELONGS_TO_INSTANCE: Final = _PART_COLUMNS.instance_id == bindparam("run")
+_SELECT_PARTS: Final = (
+    select(_PART_COLUMNS.part, _PART_COLUMNS.data).where(_BELONGS_TO_INSTANCE).order_by(_PART_COLUMNS.part)
+)
+_UPDATE_VERSION: Final = (
+    update(InstanceRow).where(_INSTANCE_COLUMNS.id == bindparam("run")).values(definition_id=bindparam("version"))
+)
+_UPDATE_TIMER_START: Final = (
     update(JobRow)
-    .where(_J.instance_id == bindparam("run"), _J.wait_id == bindparam("wait"), _J.state == str(JobState.WAITING))
+    .where(
+        _JOB_COLUMNS.instance_id == bindparam("run"),
+        _JOB_COLUMNS.wait_id == bindparam("wait"),
+        _JOB_COLUMNS.state == str(JobState.WAITING),
+    )
     .values(created_at=bindparam("since"))
 )
 
 
-def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> None:
+def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: MigrationPreview, *, reason: str) -> None:
     """Write the previewed changes to the database, with the snapshot needed to undo them."""
-    tx = run.tx
-    migrated = found.migrated
+    tx = instance.tx
+    migrated = preview.migrated
     assert migrated.process is not None
     assert migrated.change is not None
-    previous_version = run.deployed.definition.version
-    _go_to(run, plan.target)
+    previous_version = instance.deployed.definition.version
+    _switch_version(instance, plan.target)
     renamed = {old: new for old, new in migrated.places.items() if old != new}
-    run.record(MIGRATED, None, _details(run, found, previous_version, renamed, reason), by=tx.actor)
-    run.ends_because = reason
-    sync = Sync(tx, run, found.effects)
+    instance.record(MIGRATED, None, _audit_details(instance, preview, previous_version, renamed, reason), by=tx.actor)
+    instance.ends_because = reason
+    sync = EffectWriter(tx, instance, preview.effects)
     sync.prepare(migrated.process.variables)
     sync.write(submitted={}, handled=frozenset())
-    run.ends_because = ""
-    for wait_id, (_choice, since) in migrated.begun.items():
-        tx.connection.execute(_BEGAN, {"run": run.id, "wait": wait_id, "since": since})
+    instance.ends_because = ""
+    for wait_id, (_choice, since) in migrated.new_timers.items():
+        tx.connection.execute(_UPDATE_TIMER_START, {"run": instance.id, "wait": wait_id, "since": since})
     if tx.ports.release_on_migration:
-        found.tasks = [release_if_ineligible(run, change) for change in found.tasks]
-    journal, dropped_subscriptions = _relabel(run, plan, found)
-    save_state(tx, run.id, migrated.change, found.parts)
-    refresh_element_instances(run)
-    if migrated.has_to_look:
-        continue_later(run, 0)
-    hold_jobs(tx, run.id, hold=run.state is InstanceState.SUSPENDED)
-    remaining_task_ids = {change.before["id"] for change in found.tasks}
+        preview.tasks = [release_if_ineligible(instance, change) for change in preview.tasks]
+    journal, dropped_subscriptions = _migrate_rows(instance, plan, preview)
+    save_state(tx, instance.id, migrated.change, preview.parts)
+    refresh_element_instances(instance)
+    if migrated.needs_continuation:
+        continue_later(instance, 0)
+    hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
+    remaining_task_ids = {change.before["id"] for change in preview.tasks}
     undo_record = {
         "plan": plan.id,
         "source": plan.source,
         "renamed": {new: old for old, new in renamed.items()},
         "rows": journal.lines,
         "opened": [
-            [effect.wait.id, str(effect.wait.kind)] for effect in found.effects if isinstance(effect, WaitOpened)
+            [effect.wait.id, str(effect.wait.kind)] for effect in preview.effects if isinstance(effect, WaitOpened)
         ],
         "dropped": dropped_subscriptions,
-        "cancelled": [row for row in found.beside.tasks if row["id"] not in remaining_task_ids],
-        "counted": [[change.before["id"], *change.was_counted] for change in found.tasks if change.was_counted],
+        "cancelled": [row for row in preview.open_rows.tasks if row["id"] not in remaining_task_ids],
+        "counted": [
+            [change.before["id"], *change.previous_due_basis] for change in preview.tasks if change.previous_due_basis
+        ],
     }
-    _keep_before(run, migrated.change, found.parts, undo_record)
-    _tell(run, found.tasks, previous_version, plan.id, reason)
+    _save_snapshot(instance, migrated.change, preview.parts, undo_record)
+    _emit_migration_events(instance, preview.tasks, previous_version, plan.id, reason)
 
 
-def retry_stuck(instance: Run, preview: Preview) -> None:
+def retry_stuck(instance: LockedInstance, preview: MigrationPreview) -> None:
     """Retry the tokens that were stuck in the old version, even if their incident was closed."""
-    for job in preview.beside.jobs:
+    for job in preview.open_rows.jobs:
         is_failed_continuation = (job["kind"], job["state"]) == (JobKind.CONTINUE, JobState.FAILED)
         if is_failed_continuation and job["wait_id"] in preview.migrated.stuck:
             retry_job(instance, job["id"])
 
 
-def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None:
+def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int], None]) -> None:
     """Undo an instance's last migration, unless `check_version` rejects the previous version.
 
     Raises:
         StateConflict: The instance has never migrated, or has advanced since its last migration.
     """
-    tx = run.tx
-    parts = _parts(run)
-    undo_record = codec.loads(parts[_BEFORE]) if _BEFORE in parts else None
+    tx = instance.tx
+    parts = _load_state_parts(instance)
+    undo_record = codec.loads(parts[_SNAPSHOT_PART]) if _SNAPSHOT_PART in parts else None
     if (
         undo_record is None
         or undo_record["state"] != _digest(parts)
-        or not is_as_left(tx.connection, undo_record["rows"])
+        or not rows_match_journal(tx.connection, undo_record["rows"])
     ):
         raise StateConflict(
             "Expected a run that stands as its last migration has left it, but it has moved on or never migrated.",
-            instance_id=str(run.id),
+            instance_id=str(instance.id),
             reason="moved_on" if undo_record else "never_migrated",
         )
     check_version(undo_record["source"])
-    previous_version = run.deployed.definition.version
-    tasks_before = open_tasks(tx, run.id)
+    previous_version = instance.deployed.definition.version
+    tasks_before = open_tasks(tx, instance.id)
     message_keys = [
         (row["name"], row["correlation_key"]) for row in undo_record["dropped"] if row["kind"] == WaitKind.MESSAGE
     ]
@@ -128,42 +138,42 @@ def undo(run: Run, *, reason: str, check_version: Callable[[int], None]) -> None
     waits_to_close = [
         WaitClosed(wait_id, WaitKind(kind), CloseReason.CANCELLED) for wait_id, kind in undo_record["opened"]
     ]
-    run.ends_because = reason
-    close_waits(tx, run, waits_to_close, handled=frozenset())
-    settle_continuation(run)
-    take_back(tx.connection, undo_record["rows"])
-    _go_to(run, undo_record["source"])
+    instance.ends_because = reason
+    close_waits(tx, instance, waits_to_close, handled=frozenset())
+    settle_continuation(instance)
+    undo_journal(tx.connection, undo_record["rows"])
+    _switch_version(instance, undo_record["source"])
     correlation.subscribe(tx, undo_record["dropped"])
-    _restore(run, parts, undo_record["written"])
-    refresh_element_instances(run)
-    hold_jobs(tx, run.id, hold=run.state is InstanceState.SUSPENDED)
-    details = {"plan": undo_record["plan"], "from": previous_version, "to": run.deployed.definition.version}
+    _restore_snapshot(instance, parts, undo_record["written"])
+    refresh_element_instances(instance)
+    hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
+    details = {"plan": undo_record["plan"], "from": previous_version, "to": instance.deployed.definition.version}
     details |= {name: value for name, value in (("renamed", undo_record["renamed"]), ("reason", reason)) if value}
-    run.record(UNDONE, None, details, by=tx.actor)
+    instance.record(UNDONE, None, details, by=tx.actor)
     due_date_bases = {task_id: (due_date, since) for task_id, due_date, since in undo_record["counted"]}
-    tasks_after = open_tasks(tx, run.id)
+    tasks_after = open_tasks(tx, instance.id)
     changes = [
         TaskChange(row, tasks_after[task_id], due_date_bases.get(task_id))
         for task_id, row in tasks_before.items()
         if task_id in tasks_after
     ]
     restore_tasks(
-        run,
+        instance,
         undo_record.get("cancelled", ()),
         instead_of=sorted(tasks_before.keys() - tasks_after.keys()),
         reason=reason,
     )
     move_candidates(tx, *((change.before, change.after) for change in changes))
-    _tell(run, changes, previous_version, undo_record["plan"], reason)
+    _emit_migration_events(instance, changes, previous_version, undo_record["plan"], reason)
 
 
-def _go_to(instance: Run, definition_id: int) -> None:
-    instance.tx.connection.execute(_GO, {"run": instance.id, "version": definition_id})
-    instance.go_to(definition_id)
+def _switch_version(instance: LockedInstance, definition_id: int) -> None:
+    instance.tx.connection.execute(_UPDATE_VERSION, {"run": instance.id, "version": definition_id})
+    instance.switch_version(definition_id)
 
 
-def _details(
-    instance: Run, preview: Preview, previous_version: int, renamed: Mapping[str, str], reason: str
+def _audit_details(
+    instance: LockedInstance, preview: MigrationPreview, previous_version: int, renamed: Mapping[str, str], reason: str
 ) -> Mapping[str, object]:
     verdict = preview.verdict
     details: dict[str, object] = {
@@ -180,10 +190,12 @@ def _details(
 # -- rows -----------------------------------------------------------------------------------------------------------
 
 
-def _relabel(instance: Run, plan: MigrationPlan, preview: Preview) -> tuple[Journal, list[dict[str, Any]]]:
+def _migrate_rows(
+    instance: LockedInstance, plan: MigrationPlan, preview: MigrationPreview
+) -> tuple[Journal, list[dict[str, Any]]]:
     """Point the remaining rows at the new version. Return the journal and the dropped subscriptions."""
     tx = instance.tx
-    related_rows = preview.beside
+    related_rows = preview.open_rows
     journal = Journal(instance.tx.connection)
     closed_wait_ids = {effect.wait_id for effect in preview.effects if isinstance(effect, WaitClosed)}
     dropped = []
@@ -219,24 +231,26 @@ def _relabel(instance: Run, plan: MigrationPlan, preview: Preview) -> tuple[Jour
     return journal, dropped
 
 
-def _tell(run: Run, changes: Sequence[TaskChange], previous: int, plan_id: str, reason: str) -> None:
+def _emit_migration_events(
+    instance: LockedInstance, changes: Sequence[TaskChange], previous_version: int, plan_id: str, reason: str
+) -> None:
     """Emit the migration events, so that the host's listeners can update their own records."""
-    tx = run.tx
-    facts = run_facts(run.tx, run)
-    tx.emit(InstanceMigrated(**facts, previous_version=previous, plan_id=plan_id))
+    tx = instance.tx
+    facts = instance_event_fields(instance.tx, instance)
+    tx.emit(InstanceMigrated(**facts, previous_version=previous_version, plan_id=plan_id))
     for change in changes:
-        due_date, since = change.counted or (None, None)
+        due_date, since = change.due_basis or (None, None)
         old_groups, new_groups = (read_names(row["candidate_groups"]) for row in (change.before, change.after))
         tx.emit(
             TaskMigrated(
                 **facts,
-                **task_facts(dict(change.after)),
+                **task_event_fields(dict(change.after)),
                 previous_assignee=change.before["assignee"],
                 previous_due_at=change.before["due_at"],
                 reason=reason,
                 due_date=due_date,
                 counted_from=since,
-                properties=run.deployed.process.elements[change.after["element_id"]].properties,
+                properties=instance.deployed.process.elements[change.after["element_id"]].properties,
                 further_groups=tuple(group for group in new_groups if group not in old_groups),
             )
         )
@@ -245,33 +259,35 @@ def _tell(run: Run, changes: Sequence[TaskChange], previous: int, plan_id: str, 
 # -- the state ------------------------------------------------------------------------------------------------------
 
 
-def _parts(instance: Run) -> dict[str, bytes]:
-    return {row.part: bytes(row.data) for row in instance.tx.connection.execute(_PARTS, {"run": instance.id})}
+def _load_state_parts(instance: LockedInstance) -> dict[str, bytes]:
+    return {row.part: bytes(row.data) for row in instance.tx.connection.execute(_SELECT_PARTS, {"run": instance.id})}
 
 
 def _digest(parts: Mapping[str, bytes]) -> str:
     """Return a hash of an instance's state, excluding the undo snapshot."""
     digest = hashlib.sha256()
     for name, data in parts.items():
-        if not name.startswith(_BEFORE):
+        if not name.startswith(_SNAPSHOT_PART):
             digest.update(f"{name}:{len(data)}:".encode() + data)
     return digest.hexdigest()
 
 
-def _keep_before(
-    instance: Run, change: StateChange, previous_parts: Mapping[str, bytes], undo_record: dict[str, Any]
+def _save_snapshot(
+    instance: LockedInstance, change: StateChange, previous_parts: Mapping[str, bytes], undo_record: dict[str, Any]
 ) -> None:
     """Store the undo snapshot of this migration, replacing that of any earlier migration."""
-    parts = _parts(instance)
+    parts = _load_state_parts(instance)
     written = [*change.written, *change.removed]
-    old_snapshot_names = [name for name in parts if name.startswith(_BEFORE)]
-    snapshot = {_BEFORE: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
-    snapshot |= {f"{_BEFORE}:{name}": previous_parts[name] for name in written if name in previous_parts}
+    old_snapshot_names = [name for name in parts if name.startswith(_SNAPSHOT_PART)]
+    snapshot = {_SNAPSHOT_PART: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
+    snapshot |= {f"{_SNAPSHOT_PART}:{name}": previous_parts[name] for name in written if name in previous_parts}
     save_state(instance.tx, instance.id, StateChange(snapshot, tuple(old_snapshot_names)), ())
 
 
-def _restore(instance: Run, parts: Mapping[str, bytes], written: list[str]) -> None:
+def _restore_snapshot(instance: LockedInstance, parts: Mapping[str, bytes], written: list[str]) -> None:
     """Restore the state parts that the migration changed, and delete the snapshot."""
-    snapshot_names = [name for name in parts if name.startswith(_BEFORE)]
-    previous_parts = {name: parts[f"{_BEFORE}:{name}"] for name in written if f"{_BEFORE}:{name}" in parts}
+    snapshot_names = [name for name in parts if name.startswith(_SNAPSHOT_PART)]
+    previous_parts = {
+        name: parts[f"{_SNAPSHOT_PART}:{name}"] for name in written if f"{_SNAPSHOT_PART}:{name}" in parts
+    }
     save_state(instance.tx, instance.id, StateChange(previous_parts, (*snapshot_names, *written)), ())

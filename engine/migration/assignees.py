@@ -7,7 +7,7 @@ from typing import Final
 
 from engine.errors import NotAuthorized
 from engine.execution.rows import task_view
-from engine.execution.transaction import Run
+from engine.execution.transaction import LockedInstance
 from engine.migration.preview import TaskChange
 from engine.ports import Actor
 from engine.services.authority import check_task
@@ -16,7 +16,7 @@ from engine.states import TaskState
 _ELIGIBILITY: Final = ("element_id", "candidate_groups", "candidate_users")
 
 
-def release_if_ineligible(instance: Run, change: TaskChange) -> TaskChange:
+def release_if_ineligible(instance: LockedInstance, change: TaskChange) -> TaskChange:
     """Return the change, without the assignee if they could not claim the task in the instance's new version."""
     before = change.before
     after = change.after

@@ -18,8 +18,8 @@ from engine.migration.service import Migrations
 from engine.ports import Actor
 from engine.services.authority import check
 from engine.services.idempotency import Commands
-from engine.services.ids import number
-from engine.services.pagination import bounded
+from engine.services.ids import parse_id
+from engine.services.pagination import bounded_page_size
 from engine.states import InstanceState, MigrationState
 from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
 from engine.store.migration_batch import UNFINISHED, WAITING
@@ -30,11 +30,11 @@ if TYPE_CHECKING:
 
 log = EventLog(__name__)
 
-_B: Final = MigrationBatchRow.__table__.c
-_M: Final = MigrationItemRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_GOING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
-_NEXT: Final = select(MigrationBatchRow.__table__).where(UNFINISHED).order_by(_B.id).limit(1)
+_BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c
+_ITEM_COLUMNS: Final = MigrationItemRow.__table__.c
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_RUNNING_STATES: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+_SELECT_NEXT_BATCH: Final = select(MigrationBatchRow.__table__).where(UNFINISHED).order_by(_BATCH_COLUMNS.id).limit(1)
 
 
 class MigrationBatches:
@@ -74,19 +74,21 @@ class MigrationBatches:
         """
         check(self._tx, "migrate")
         self._migrations.check(plan)
-        instance_query = select(_I.id).where(_I.definition_id == plan.source, _I.state.in_(_GOING))
+        instance_query = select(_INSTANCE_COLUMNS.id).where(
+            _INSTANCE_COLUMNS.definition_id == plan.source, _INSTANCE_COLUMNS.state.in_(_RUNNING_STATES)
+        )
         if only is not None:
             instance_query = instance_query.where(
-                _I.id.in_([number(instance_id, InstanceNotFound) for instance_id in only])
+                _INSTANCE_COLUMNS.id.in_([parse_id(instance_id, InstanceNotFound) for instance_id in only])
             )
         if without:
             instance_query = instance_query.where(
-                _I.id.not_in([number(instance_id, InstanceNotFound) for instance_id in without])
+                _INSTANCE_COLUMNS.id.not_in([parse_id(instance_id, InstanceNotFound) for instance_id in without])
             )
         arguments = {"plan": plan.id, "only": only and sorted(only), "without": sorted(without), "reason": reason}
 
         def queue() -> MigrationBatch:
-            batch = self._begin(plan, instance_query, reason)
+            batch = self._create_batch(plan, instance_query, reason)
             self._store_promises(batch.id, promises or {})
             return batch
 
@@ -101,32 +103,40 @@ class MigrationBatches:
             NotAuthorized: The actor lacks permission.
         """
         check(self._tx, "migrate")
-        row = self._row(batch_id)
+        row = self._load_batch_row(batch_id)
         if row.undoes is not None:
             raise StateConflict("Expected a batch that moves instances on, but this one brings them back.")
-        moved = select(_M.instance_id).where(_M.batch_id == batch_id, _M.state == str(MigrationState.MOVED))
-        return self._begin(_plan(row), moved, reason, undoes=batch_id)
+        moved = select(_ITEM_COLUMNS.instance_id).where(
+            _ITEM_COLUMNS.batch_id == batch_id, _ITEM_COLUMNS.state == str(MigrationState.MOVED)
+        )
+        return self._create_batch(_parse_plan(row), moved, reason, undoes=batch_id)
 
     def run_next(self) -> int:
         """Process the next queued migration. Return the amount of work done, which is 0 if there was none."""
         tx = self._tx
-        batch = tx.connection.execute(_NEXT).first()
+        batch = tx.connection.execute(_SELECT_NEXT_BATCH).first()
         if batch is None:
             return 0
-        waiting_items = select(_M.instance_id, _M.promise).where(_M.batch_id == batch.id, WAITING)
-        next_item_query = waiting_items.order_by(_M.instance_id).limit(1)
+        waiting_items = select(_ITEM_COLUMNS.instance_id, _ITEM_COLUMNS.promise).where(
+            _ITEM_COLUMNS.batch_id == batch.id, WAITING
+        )
+        next_item_query = waiting_items.order_by(_ITEM_COLUMNS.instance_id).limit(1)
         item = tx.connection.execute(next_item_query.with_for_update(skip_locked=True)).first()
         if item is None:
             if tx.connection.execute(next_item_query).first() is not None:
                 return 0  # Other workers have locked the remaining items.
-            end_batch = update(MigrationBatchRow).where(_B.id == batch.id, UNFINISHED).values(ended_at=tx.now)
+            end_batch = (
+                update(MigrationBatchRow).where(_BATCH_COLUMNS.id == batch.id, UNFINISHED).values(ended_at=tx.now)
+            )
             return tx.connection.execute(end_batch).rowcount
         with tx.acting(Actor(batch.asked_by, batch.capacity)):
-            state, obstacles = self._carry_out(batch, str(item.instance_id), item.promise)
+            state, obstacles = self._process_instance(batch, str(item.instance_id), item.promise)
         obstacles_json = codec.dumps(
             [[str(obstacle.code), obstacle.element_id, obstacle.to, obstacle.message] for obstacle in obstacles]
         ).decode()
-        update_item = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == item.instance_id)
+        update_item = update(MigrationItemRow).where(
+            _ITEM_COLUMNS.batch_id == batch.id, _ITEM_COLUMNS.instance_id == item.instance_id
+        )
         tx.connection.execute(update_item.values(state=str(state), obstacles=obstacles_json if obstacles else None))
         return 1
 
@@ -138,35 +148,50 @@ class MigrationBatches:
         Raises:
             NotFound: The batch does not exist.
         """
-        return _view(self._row(batch_id))
+        return _batch_view(self._load_batch_row(batch_id))
 
     def find(self, definition_id: int, *, limit: int = 20) -> list[MigrationBatch]:
         """List the batches whose source is this process version, including undo batches, newest first."""
-        statement = select(MigrationBatchRow.__table__).where(_B.source_id == definition_id).order_by(_B.id.desc())
-        return [_view(row) for row in self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))]
+        statement = (
+            select(MigrationBatchRow.__table__)
+            .where(_BATCH_COLUMNS.source_id == definition_id)
+            .order_by(_BATCH_COLUMNS.id.desc())
+        )
+        return [
+            _batch_view(row) for row in self._tx.connection.execute(statement.limit(bounded_page_size(self._tx, limit)))
+        ]
 
     def count(self, batch_id: int) -> Mapping[MigrationState, int]:
         """Count the instances of a batch by migration state."""
-        statement = select(_M.state, func.count().label("items")).where(_M.batch_id == batch_id).group_by(_M.state)
+        statement = (
+            select(_ITEM_COLUMNS.state, func.count().label("items"))
+            .where(_ITEM_COLUMNS.batch_id == batch_id)
+            .group_by(_ITEM_COLUMNS.state)
+        )
         return {MigrationState(row.state): row.items for row in self._tx.connection.execute(statement)}
 
     def items(
         self, batch_id: int, *, state: MigrationState | None = None, limit: int = 100, after: str | None = None
     ) -> list[MigrationItem]:
         """List the result for each instance of a batch. `after` is the last instance ID of the previous page."""
-        statement = select(MigrationItemRow.__table__).where(_M.batch_id == batch_id).order_by(_M.instance_id)
+        statement = (
+            select(MigrationItemRow.__table__)
+            .where(_ITEM_COLUMNS.batch_id == batch_id)
+            .order_by(_ITEM_COLUMNS.instance_id)
+        )
         if state is not None:
-            statement = statement.where(_M.state == str(state))
+            statement = statement.where(_ITEM_COLUMNS.state == str(state))
         if after is not None:
-            statement = statement.where(_M.instance_id > number(after, InstanceNotFound))
-        rows = self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))
+            statement = statement.where(_ITEM_COLUMNS.instance_id > parse_id(after, InstanceNotFound))
+        rows = self._tx.connection.execute(statement.limit(bounded_page_size(self._tx, limit)))
         return [
-            MigrationItem(str(row.instance_id), MigrationState(row.state), _obstacles(row.obstacles)) for row in rows
+            MigrationItem(str(row.instance_id), MigrationState(row.state), _parse_obstacles(row.obstacles))
+            for row in rows
         ]
 
     # -- internal helpers --------------------------------------------------------------------------------------------
 
-    def _begin(
+    def _create_batch(
         self, plan: MigrationPlan, instance_query: Select[tuple[int]], reason: str, *, undoes: int | None = None
     ) -> MigrationBatch:
         tx = self._tx
@@ -180,7 +205,9 @@ class MigrationBatches:
             "capacity": tx.actor.capacity,
             "asked_at": tx.now,
         }
-        batch_id: int = tx.connection.execute(insert(MigrationBatchRow).returning(_B.id), values).scalar_one()
+        batch_id: int = tx.connection.execute(
+            insert(MigrationBatchRow).returning(_BATCH_COLUMNS.id), values
+        ).scalar_one()
         instance_id_column = instance_query.subquery().c[0]
         rows = select(literal(batch_id), instance_id_column, literal(str(MigrationState.WAITING)))
         tx.connection.execute(insert(MigrationItemRow).from_select(["batch_id", "instance_id", "state"], rows))
@@ -191,14 +218,16 @@ class MigrationBatches:
 
     def _store_promises(self, batch_id: int, promises: Mapping[str, MigrationPromise]) -> None:
         rows = [
-            {"run": number(instance_id, InstanceNotFound), "text": promise.to_text()}
+            {"run": parse_id(instance_id, InstanceNotFound), "text": promise.to_text()}
             for instance_id, promise in promises.items()
         ]
         if rows:
-            update_item = update(MigrationItemRow).where(_M.batch_id == batch_id, _M.instance_id == bindparam("run"))
+            update_item = update(MigrationItemRow).where(
+                _ITEM_COLUMNS.batch_id == batch_id, _ITEM_COLUMNS.instance_id == bindparam("run")
+            )
             self._tx.connection.execute(update_item.values(promise=bindparam("text")), rows)
 
-    def _carry_out(
+    def _process_instance(
         self, batch: Row[Any], instance_id: str, promise_text: str | None
     ) -> tuple[MigrationState, Sequence[Obstacle]]:
         """Migrate one instance or undo its migration. A failure does not affect the other instances."""
@@ -209,7 +238,7 @@ class MigrationBatches:
                     return MigrationState.BACK, ()
                 promise = MigrationPromise.from_text(promise_text) if promise_text else None
                 verdict = self._migrations.migrate(
-                    _plan(batch), instance_id, reason=batch.reason, resume=True, promise=promise
+                    _parse_plan(batch), instance_id, reason=batch.reason, resume=True, promise=promise
                 )
                 return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
         except (ConcurrentUpdate, DBAPIError):
@@ -225,24 +254,26 @@ class MigrationBatches:
             code = error.code if isinstance(error, EngineError) else type(error).__name__
             return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=f"It has failed: {code}."),)
 
-    def _row(self, batch_id: int) -> Row[Any]:
-        row = self._tx.connection.execute(select(MigrationBatchRow.__table__).where(_B.id == batch_id)).first()
+    def _load_batch_row(self, batch_id: int) -> Row[Any]:
+        row = self._tx.connection.execute(
+            select(MigrationBatchRow.__table__).where(_BATCH_COLUMNS.id == batch_id)
+        ).first()
         if row is None:
             raise NotFound(f"Expected a batch of migrations, but there is none with the id {batch_id}.")
         return row
 
 
-def _plan(row: Row[Any]) -> MigrationPlan:
+def _parse_plan(row: Row[Any]) -> MigrationPlan:
     stored_plan = codec.loads(row.plan)
     times = {name: TimeChoice(choice) for name, choice in stored_plan["times"].items()}
     return MigrationPlan(row.source_id, row.target_id, stored_plan["elements"], times)
 
 
-def _obstacles(text: str | None) -> tuple[Obstacle, ...]:
+def _parse_obstacles(text: str | None) -> tuple[Obstacle, ...]:
     return tuple(Obstacle(ObstacleCode(code), *rest) for code, *rest in codec.loads(text)) if text else ()
 
 
-def _view(row: Row[Any]) -> MigrationBatch:
+def _batch_view(row: Row[Any]) -> MigrationBatch:
     return MigrationBatch(
         id=row.id,
         source=row.source_id,
@@ -255,8 +286,8 @@ def _view(row: Row[Any]) -> MigrationBatch:
     )
 
 
-def earliest_asked(session: Session) -> dt.datetime | None:
+def oldest_pending_batch_time(session: Session) -> dt.datetime | None:
     """Return when the oldest unfinished batch was requested, or None if there is none."""
-    statement = select(_B.asked_at).where(UNFINISHED).order_by(_B.id).limit(1)
+    statement = select(_BATCH_COLUMNS.asked_at).where(UNFINISHED).order_by(_BATCH_COLUMNS.id).limit(1)
     requested_at: dt.datetime | None = session.connection().execute(statement).scalar()
     return requested_at

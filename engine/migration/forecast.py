@@ -13,7 +13,7 @@ from engine.bpmn.model import Element, ElementKind, EventKind
 from engine.bpmn.walks import walk_from
 from engine.migration.paths import Paths
 from engine.migration.plan import StepOutlook
-from engine.migration.positions import Position
+from engine.migration.positions import TokenPosition
 
 _ABORTING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR})
 
@@ -24,28 +24,28 @@ class Forecast:
     `all_paths` contains every path of the diagram, and `open_paths` only those that are still possible.
     """
 
-    def __init__(self, drawn: Paths, paths: Paths, positions: frozenset[Position]) -> None:
-        self.process = drawn.process
-        self.ahead = paths.ahead(positions)
-        self._drawn = drawn
-        self._paths = paths
+    def __init__(self, all_paths: Paths, open_paths: Paths, positions: frozenset[TokenPosition]) -> None:
+        self.process = all_paths.process
+        self.ahead = open_paths.ahead(positions)
+        self._all_paths = all_paths
+        self._paths = open_paths
         self._positions = positions
-        self._known: dict[str, StepOutlook] = {}
+        self._outlook_cache: dict[str, StepOutlook] = {}
 
     def outlook(self, step: str) -> StepOutlook | None:
         """Return how certainly the instance reaches a step, or None if it cannot."""
         if step not in self.ahead:
             return None
-        if step not in self._known:
+        if step not in self._outlook_cache:
             if self._can_end and not _Avoidance(self._paths, step).is_possible(self.process.id, self._positions):
-                self._known[step] = StepOutlook.WILL
+                self._outlook_cache[step] = StepOutlook.WILL
             else:
-                self._known[step] = StepOutlook.IF_RETURNED if step in self.behind else StepOutlook.MAY
-        return self._known[step]
+                self._outlook_cache[step] = StepOutlook.IF_RETURNED if step in self.behind else StepOutlook.MAY
+        return self._outlook_cache[step]
 
     def has_passed(self, step: str, visited: Collection[str]) -> bool:
         """Return whether an unreachable step leads to an element that the instance has visited or is at."""
-        all_paths = self._drawn
+        all_paths = self._all_paths
         elements = self.process.elements
         if step in all_paths.ahead(self._positions, all_paths.returns):
             return False
@@ -58,7 +58,7 @@ class Forecast:
     @cached_property
     def behind(self) -> set[str]:
         """The elements of the forward route that the instance can only reach by being sent back."""
-        all_paths = self._drawn
+        all_paths = self._all_paths
         forward = all_paths.after(all_paths.starts(self.process.id), all_paths.returns)
         return forward - self._paths.ahead(self._positions, all_paths.returns)
 
@@ -75,13 +75,13 @@ class _Avoidance:
         self._elements = paths.process.elements
         self._step = step
         # Maps each enclosing scope to its child that is, or contains, the step.
-        self._holders: dict[str, str] = {}
+        self._enclosing_scopes: dict[str, str] = {}
         while step in self._elements:
-            self._holders[self._elements[step].scope] = step
+            self._enclosing_scopes[self._elements[step].scope] = step
             step = self._elements[step].scope
         self._passable: dict[str, bool] = {}
 
-    def is_possible(self, scope: str, positions: Collection[Position]) -> bool:
+    def is_possible(self, scope: str, positions: Collection[TokenPosition]) -> bool:
         """Return whether all tokens of a scope can end without the step, or one can end the whole scope."""
         children = self._paths.inside(scope)
         if any(child.triggered_by_event and self._interrupts(child) for child in children):
@@ -90,17 +90,17 @@ class _Avoidance:
         tokens = {position: self._can_leave(position, positions) for position in scope_positions}
         if any(not position.started and position.element_id == self._step for position in scope_positions):
             return False
-        ending = self._ending(children)
-        if all(self._ends(position.element_id, ending, leaves=leaves) for position, leaves in tokens.items()):
+        ending = self._elements_that_can_end(children)
+        if all(self._can_reach_end(position.element_id, ending, leaves=leaves) for position, leaves in tokens.items()):
             return True
-        return any(self._aborts(self._elements[element_id]) for element_id in self._reached(tokens))
+        return any(self._aborts(self._elements[element_id]) for element_id in self._reachable_elements(tokens))
 
-    def _can_leave(self, position: Position, positions: Collection[Position]) -> bool:
+    def _can_leave(self, position: TokenPosition, positions: Collection[TokenPosition]) -> bool:
         """Return whether a token can leave its current element without entering the step."""
         element = self._elements[position.element_id]
         if not position.started:
             return self._can_pass(element.id)
-        if position.finished or element.id not in self._holders or element.ad_hoc is not None:
+        if position.finished or element.id not in self._enclosing_scopes or element.ad_hoc is not None:
             return True
         multi_instance = element.multi_instance
         if multi_instance is not None and multi_instance.completion_condition is not None:
@@ -111,7 +111,7 @@ class _Avoidance:
 
     def _can_pass(self, element_id: str) -> bool:
         """Return whether a token can enter an element and complete it without the step."""
-        if element_id not in self._holders:
+        if element_id not in self._enclosing_scopes:
             return element_id != self._step
         if element_id not in self._passable:
             element = self._elements[element_id]
@@ -121,9 +121,9 @@ class _Avoidance:
         return self._passable[element_id]
 
     def _is_possible_from_start(self, scope: str) -> bool:
-        return self.is_possible(scope, [Position(start_id) for start_id in self._paths.starts(scope)])
+        return self.is_possible(scope, [TokenPosition(start_id) for start_id in self._paths.starts(scope)])
 
-    def _ending(self, children: list[Element]) -> set[str]:
+    def _elements_that_can_end(self, children: list[Element]) -> set[str]:
         """Return the elements from which a token can reach an end without the step."""
         ending: set[str] = set()
         remaining_ids = [child.id for child in children if child.id != self._step]
@@ -131,12 +131,12 @@ class _Avoidance:
             previous_count = len(ending)
             remaining_ids = [element_id for element_id in reversed(remaining_ids) if element_id not in ending]
             for element_id in remaining_ids:
-                if self._ends(element_id, ending, leaves=self._can_pass(element_id)):
+                if self._can_reach_end(element_id, ending, leaves=self._can_pass(element_id)):
                     ending.add(element_id)
             if len(ending) == previous_count:
                 return ending
 
-    def _ends(self, element_id: str, ending: set[str], *, leaves: bool) -> bool:
+    def _can_reach_end(self, element_id: str, ending: set[str], *, leaves: bool) -> bool:
         """Return whether a token at an element can reach an end, given the `ending` elements that can.
 
         If `leaves` is false, only an interrupting boundary event can take the token out of the element.
@@ -152,7 +152,7 @@ class _Avoidance:
             return ending.issuperset(exits.certain)
         return not exits.possible or not ending.isdisjoint(exits.possible.values())
 
-    def _reached(self, tokens: dict[Position, bool]) -> Iterator[str]:
+    def _reachable_elements(self, tokens: dict[TokenPosition, bool]) -> Iterator[str]:
         """Yield the elements that tokens can reach without the step. A parallel join needs all its flows."""
         reached_flows = {position.flow for position in tokens}
 

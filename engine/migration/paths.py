@@ -10,7 +10,7 @@ from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.starts import begins_alone
 from engine.bpmn.walks import walk_from
-from engine.migration.positions import Position
+from engine.migration.positions import TokenPosition
 
 _COMPENSATING: Final = frozenset({EventKind.COMPENSATE, EventKind.CANCEL})
 _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
@@ -35,7 +35,7 @@ class Paths:
                 self.exits[element.id] = Exits(possible={"": links[element.id]}, certain=(links[element.id],))
             else:
                 self.exits[element.id] = _exits(process, element, settled)
-        self._after = {
+        self._successors_by_id = {
             element.id: list(self._successors(element, enters=True)) for element in process.elements.values()
         }
 
@@ -56,13 +56,14 @@ class Paths:
         """Return these elements and all that can follow them without using a closed pair of source and target."""
         return set(
             walk_from(
-                element_ids, lambda source: (target for target in self._after[source] if (source, target) not in closed)
+                element_ids,
+                lambda source: (target for target in self._successors_by_id[source] if (source, target) not in closed),
             )
         )
 
-    def ahead(self, positions: Iterable[Position], closed: Collection[tuple[str, str]] = ()) -> set[str]:
+    def ahead(self, positions: Iterable[TokenPosition], closed: Collection[tuple[str, str]] = ()) -> set[str]:
         """Return the elements that an instance can still enter."""
-        start_ids = self._handlers(self.process.id)
+        start_ids = self._event_subprocesses(self.process.id)
         for position in positions:
             element = self.process.elements[position.element_id]
             if not position.started:
@@ -130,13 +131,13 @@ class Paths:
         )
         return [*self.exits[element_id].possible.values(), *events]
 
-    def _handlers(self, scope: str) -> list[str]:
+    def _event_subprocesses(self, scope: str) -> list[str]:
         return [child.id for child in self.inside(scope) if child.triggered_by_event]
 
     def _successors(self, element: Element, *, enters: bool) -> Iterator[str]:
         """Yield the elements that can start after this one, including its inner starts if `enters` is true."""
         yield from self._alternatives(element.id)
-        yield from self._handlers(element.id)
+        yield from self._event_subprocesses(element.id)
         if enters:
             yield from self.starts(element.id)
         compensates = element.kind in _THROWING and any(event.kind in _COMPENSATING for event in element.events)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, ON_ITS_WAY, Token
+from engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, Token
 
 
-class Position(NamedTuple):
+class TokenPosition(NamedTuple):
     """The element at which a token is, and the token's progress there."""
 
     element_id: str
@@ -19,7 +19,7 @@ class Position(NamedTuple):
     fired: frozenset[str] = frozenset()  # The boundary events that cannot fire again.
 
 
-def positions_of(instance: Instance) -> frozenset[Position]:
+def positions_of(instance: Instance) -> frozenset[TokenPosition]:
     """Return the positions in all scopes of an instance whose parts are all loaded."""
     tokens = (token for workflow in instance.workflows() for token in workflow.root_tokens())
     return frozenset(
@@ -27,13 +27,13 @@ def positions_of(instance: Instance) -> frozenset[Position]:
     )
 
 
-def _position(token: Token) -> Position:
+def _position(token: Token) -> TokenPosition:
     spec = token.task_spec
     multi_instance = token.many
     listening = {child.task_spec for child in token.children}
-    return Position(
+    return TokenPosition(
         spec.element.id,
-        started=token.state != ON_ITS_WAY,
+        started=token.state != IN_TRANSIT,
         finished=token.state == DONE,
         flow=token.flow,
         repeats=spec.element.standard_loop is not None

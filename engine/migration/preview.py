@@ -11,16 +11,16 @@ from engine.bpmn.model import Element, Process, UserTaskSettings
 from engine.execution.due_dates import due_moments, spelled_due_date
 from engine.execution.handlers import HandlerCalls
 from engine.execution.open_rows import OpenRows
-from engine.execution.open_waits import DEFAULT_PRIORITY, stands_for_due
+from engine.execution.open_waits import DEFAULT_PRIORITY, fires_at_task_due_date
 from engine.execution.rows import Columns, write_names
-from engine.execution.stepper import context_of, load_state, note_loads
+from engine.execution.stepper import context_of, load_state, track_loaded_parts
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
-from engine.migration.redirects import split
-from engine.migration.rows import entered
-from engine.migration.state import Kept, Migrated, Route, migrate
-from engine.search_text import own_words
+from engine.migration.redirects import split_redirects
+from engine.migration.rows import load_entry_times
+from engine.migration.state import MigratedState, RetainedWait, Route, migrate
+from engine.search_text import task_search_text
 from engine.states import JobKind, TaskState
 from engine.store.task import NEVER
 
@@ -34,17 +34,17 @@ class TaskChange:
 
     before: Columns
     after: Columns
-    counted: tuple[object, dt.datetime] | None = None  # The new version's due date, and when its period starts.
-    was_counted: tuple[object, dt.datetime] | None = None  # The same pair for the old version.
+    due_basis: tuple[object, dt.datetime] | None = None  # The new version's due date, and when its period starts.
+    previous_due_basis: tuple[object, dt.datetime] | None = None  # The same pair for the old version.
 
 
 @dataclass(slots=True)
-class Preview:
+class MigrationPreview:
     """The changes that a migration would write. They are valid only if the verdict has no obstacles."""
 
     verdict: MigrationVerdict
-    beside: OpenRows
-    migrated: Migrated
+    open_rows: OpenRows
+    migrated: MigratedState
     parts: Mapping[str, bytes] = field(default_factory=dict)  # The state parts as they were loaded.
     effects: list[Effect] = field(default_factory=list)
     tasks: list[TaskChange] = field(default_factory=list)
@@ -54,61 +54,67 @@ class Preview:
     @property
     def calls(self) -> list[tuple[str, str, str]]:
         """The wait ID, old element ID and new element ID of each call activity that keeps running."""
-        return [(wait.id, wait.was, wait.now) for wait in self.migrated.kept if wait.kind is WaitKind.CHILD]
+        return [
+            (wait.id, wait.old_element_id, wait.now)
+            for wait in self.migrated.retained_waits
+            if wait.kind is WaitKind.CHILD
+        ]
 
 
-def preview(tx: Transaction, instance_row: Columns, plan: MigrationPlan) -> Preview:
+def preview_migration(tx: Transaction, instance_row: Columns, plan: MigrationPlan) -> MigrationPreview:
     """Calculate the migration of a running instance of the plan's source version. Nothing is written."""
     open_rows = OpenRows.read(tx, instance_row["id"])
     if not open_rows.at_rest:
-        return _refused(instance_row, plan, open_rows, Migrated([Obstacle(ObstacleCode.NOT_AT_REST)]))
+        return _blocked_preview(instance_row, plan, open_rows, MigratedState([Obstacle(ObstacleCode.NOT_AT_REST)]))
     state = load_state(tx, instance_row["id"], _HEAD)
-    parts = note_loads(state)
-    route = _route(tx, instance_row, plan, open_rows)
+    parts = track_loaded_parts(state)
+    route = _build_route(tx, instance_row, plan, open_rows)
     migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=instance_row["parent_id"] is not None))
     if migrated.obstacles:
-        return _refused(instance_row, plan, open_rows, migrated)
+        return _blocked_preview(instance_row, plan, open_rows, migrated)
     redirected = tuple(step for step in migrated.steps if step[0] in route.redirects)
-    migration_preview = Preview(
-        replace(_verdict(instance_row, plan, migrated), redirected=redirected), open_rows, migrated, parts
+    migration_preview = MigrationPreview(
+        replace(_build_verdict(instance_row, plan, migrated), redirected=redirected), open_rows, migrated, parts
     )
-    return _RowPreview(tx, plan, route, migration_preview).work_out()
+    return _RowPreview(tx, plan, route, migration_preview).calculate()
 
 
-def _route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows) -> Route:
+def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
     dated_task_ids = {task["element_id"] for task in open_rows.tasks if task["due_at"] is not None}
-    element_map, redirects = split(source.process, target.process, plan.elements)
+    element_map, redirects = split_redirects(source.process, target.process, plan.elements)
     return Route(
         source.model,
         target.model,
         element_map,
         plan.times,
         began={**open_rows.began(), "": instance_row["started_at"]},
-        entered=entered(tx, instance_row["id"]),
+        entered=load_entry_times(tx, instance_row["id"]),
         due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in open_rows.tasks},
         follows=frozenset(
-            _following(target.process, {element_map.get(element_id, "") for element_id in dated_task_ids})
+            _due_date_timers(target.process, {element_map.get(element_id, "") for element_id in dated_task_ids})
         ),
         redirects=redirects,
     )
 
 
-def _following(process: Process, dated_task_ids: set[str]) -> Iterator[str]:
+def _due_date_timers(process: Process, dated_task_ids: set[str]) -> Iterator[str]:
     """Yield the boundary timers that fire at their task's due date, if the task has a due date."""
     for element in process.elements.values():
         host = process.elements.get(element.attached_to or "")
-        if host is not None and stands_for_due(element):
+        if host is not None and fires_at_task_due_date(element):
             settings = host.user_task or _NO_SETTINGS
             if host.id in dated_task_ids or settings.due_date is not None:
                 yield element.id
 
 
-def _refused(instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows, migrated: Migrated) -> Preview:
-    return Preview(_verdict(instance_row, plan, migrated), open_rows, migrated)
+def _blocked_preview(
+    instance_row: Columns, plan: MigrationPlan, open_rows: OpenRows, migrated: MigratedState
+) -> MigrationPreview:
+    return MigrationPreview(_build_verdict(instance_row, plan, migrated), open_rows, migrated)
 
 
-def _verdict(instance_row: Columns, plan: MigrationPlan, migrated: Migrated) -> MigrationVerdict:
+def _build_verdict(instance_row: Columns, plan: MigrationPlan, migrated: MigratedState) -> MigrationVerdict:
     obstacles = tuple(dict.fromkeys(migrated.obstacles))
     return MigrationVerdict(
         instance_id=str(instance_row["id"]),
@@ -123,85 +129,87 @@ def _verdict(instance_row: Columns, plan: MigrationPlan, migrated: Migrated) -> 
 class _RowPreview:
     """Calculates how a migration changes the rows of tasks and timers."""
 
-    def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, found: Preview) -> None:
+    def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, migration_preview: MigrationPreview) -> None:
         self._tx = tx
         self._plan = plan
         self._old = route.source.process
         self._new = route.target.process
-        self._follows = route.follows
-        self._found = found
+        self._due_date_timer_ids = route.follows
+        self._preview = migration_preview
         self._obstacles: list[Obstacle] = []
         self._times: list[TimeMove] = []
 
-    def work_out(self) -> Preview:
+    def calculate(self) -> MigrationPreview:
         """Complete the preview with the task and timer changes, or with the obstacles that prevent them."""
-        migration_preview = self._found
-        retained_waits = self._found.migrated.kept
-        tasks = {task["wait_id"]: task for task in migration_preview.beside.tasks}
-        jobs = {job["wait_id"]: job for job in migration_preview.beside.jobs if job["kind"] == JobKind.TIMER}
+        migration_preview = self._preview
+        retained_waits = self._preview.migrated.retained_waits
+        tasks = {task["wait_id"]: task for task in migration_preview.open_rows.tasks}
+        jobs = {job["wait_id"]: job for job in migration_preview.open_rows.jobs if job["kind"] == JobKind.TIMER}
         for wait in (wait for wait in retained_waits if wait.kind is WaitKind.USER_TASK):
             try:
-                migration_preview.tasks.append(self._task(tasks[wait.id], wait))
+                migration_preview.tasks.append(self._preview_task(tasks[wait.id], wait))
             except StepFailed as failure:
-                self._refuse(ObstacleCode.EXPRESSION_FAILED, wait, failure.message)
+                self._add_obstacle(ObstacleCode.EXPRESSION_FAILED, wait, failure.message)
         for effect in migration_preview.migrated.effects:
             if isinstance(effect, WaitOpened) and effect.wait.kind is WaitKind.USER_TASK:
-                self._new_task(effect.wait)
-        due_times = self._due_of_hosts()
+                self._preview_new_task(effect.wait)
+        due_times = self._due_times_from_tasks()
         for wait in (wait for wait in retained_waits if wait.kind is WaitKind.TIMER):
-            self._timer(jobs[wait.id], wait, due_times)
-        migration_preview.effects = [self._begun(effect, due_times) for effect in migration_preview.migrated.effects]
+            self._preview_timer(jobs[wait.id], wait, due_times)
+        migration_preview.effects = [
+            self._preview_new_timer(effect, due_times) for effect in migration_preview.migrated.effects
+        ]
         migration_preview.verdict = replace(
             migration_preview.verdict, obstacles=tuple(dict.fromkeys(self._obstacles)), times=tuple(self._times)
         )
         return migration_preview
 
-    def _refuse(self, code: ObstacleCode, retained: Kept, message: str = "") -> None:
-        self._obstacles.append(Obstacle(code, retained.was, retained.now, message))
+    def _add_obstacle(self, code: ObstacleCode, retained: RetainedWait, message: str = "") -> None:
+        self._obstacles.append(Obstacle(code, retained.old_element_id, retained.now, message))
 
     # -- tasks ------------------------------------------------------------------------------------------------------
 
-    def _task(self, row: Columns, retained: Kept) -> TaskChange:
+    def _preview_task(self, row: Columns, retained: RetainedWait) -> TaskChange:
         """Calculate the row of a task in the new version.
 
         Raises:
             StepFailed: The task's due date is invalid.
         """
-        old_element = self._old.elements[retained.was]
+        old_element = self._old.elements[retained.old_element_id]
         new_element = self._new.elements[retained.now]
         after = {**row, "definition_id": self._plan.target, "element_id": retained.now}
         if retained.wait is not None:
-            after |= _said_otherwise(row, retained.wait, old_element, new_element)
+            after |= _changed_task_columns(row, retained.wait, old_element, new_element)
         if retained.choice in (None, TimeChoice.KEEP):
-            self._tell_time(retained.now, TimeChoice.KEEP, row["due_at"], row["due_at"])
+            self._report_time(retained.now, TimeChoice.KEEP, row["due_at"], row["due_at"])
             return TaskChange(row, after)
         assert retained.wait is not None
         assert retained.since is not None
-        assert self._found.migrated.process is not None
-        variables = self._found.migrated.process.variables(retained.id)
-        old_wait = self._found.migrated.counted[retained.id]
-        if not self._is_counted(row, old_wait, variables):
-            self._refuse(ObstacleCode.DATE_WAS_SET, retained)
+        assert self._preview.migrated.process is not None
+        variables = self._preview.migrated.process.variables(retained.id)
+        old_wait = self._preview.migrated.old_task_waits[retained.id]
+        if not self._is_due_as_modelled(row, old_wait, variables):
+            self._add_obstacle(ObstacleCode.DATE_WAS_SET, retained)
         after["due_at"], after["follow_up_at"] = due_moments(self._tx, retained.wait, variables, retained.since)
-        self._tell_time(retained.now, retained.choice or TimeChoice.KEEP, row["due_at"], after["due_at"])
+        self._report_time(retained.now, retained.choice or TimeChoice.KEEP, row["due_at"], after["due_at"])
         due_basis = spelled_due_date(self._tx, retained.wait, variables, retained.since), retained.since
         created_at = row["created_at"]
         return TaskChange(
             row, after, due_basis, (spelled_due_date(self._tx, old_wait, variables, created_at), created_at)
         )
 
-    def _new_task(self, wait: Wait) -> None:
+    def _preview_new_task(self, wait: Wait) -> None:
         """Report the due date of a task that replaces a removed step."""
-        assert self._found.migrated.process is not None
-        variables = self._found.migrated.process.variables(wait.id)
+        assert self._preview.migrated.process is not None
+        variables = self._preview.migrated.process.variables(wait.id)
         try:
             due_at, _follow_up = due_moments(self._tx, wait, variables, self._tx.now)
         except StepFailed as failure:
             self._obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, "", wait.element_id, failure.message))
         else:
-            self._tell_time(wait.element_id, TimeChoice.RESTART, None, due_at)
+            self._report_time(wait.element_id, TimeChoice.RESTART, None, due_at)
 
-    def _is_counted(self, row: Columns, old_wait: Wait, variables: Mapping[str, object]) -> bool:
+    def _is_due_as_modelled(self, row: Columns, old_wait: Wait, variables: Mapping[str, object]) -> bool:
         """Return whether a task's due date matches its diagram. A date that was set later takes precedence."""
         try:
             return bool(due_moments(self._tx, old_wait, variables, row["created_at"])[0] == row["due_at"])
@@ -210,27 +218,27 @@ class _RowPreview:
 
     # -- timers -----------------------------------------------------------------------------------------------------
 
-    def _due_of_hosts(self) -> dict[str, dt.datetime]:
+    def _due_times_from_tasks(self) -> dict[str, dt.datetime]:
         """Return the due time of each timer that follows its task's due date, or `NEVER` if there is none."""
         due_times = {}
-        for change in self._found.tasks:
+        for change in self._preview.tasks:
             for event in self._new.elements[change.after["element_id"]].boundary:
-                if event in self._follows:
+                if event in self._due_date_timer_ids:
                     due_times[event] = change.after["due_at"] or NEVER
         return due_times
 
-    def _timer(self, job: Columns, retained: Kept, due_times: Mapping[str, dt.datetime]) -> None:
+    def _preview_timer(self, job: Columns, retained: RetainedWait, due_times: Mapping[str, dt.datetime]) -> None:
         due_at = job["due_at"]
         if retained.now in due_times:
             due_at = due_times[retained.now]
         elif retained.wait is not None:
             assert retained.wait.due_at is not None
             due_at = retained.wait.due_at
-        self._found.timers[retained.id] = {"due_at": due_at, "created_at": retained.since or job["created_at"]}
+        self._preview.timers[retained.id] = {"due_at": due_at, "created_at": retained.since or job["created_at"]}
         if retained.now not in due_times:
-            self._tell_time(retained.now, retained.choice or TimeChoice.KEEP, job["due_at"], due_at)
+            self._report_time(retained.now, retained.choice or TimeChoice.KEEP, job["due_at"], due_at)
 
-    def _begun(self, effect: Effect, due_times: Mapping[str, dt.datetime]) -> Effect:
+    def _preview_new_timer(self, effect: Effect, due_times: Mapping[str, dt.datetime]) -> Effect:
         """Return the effect, with the task's due time if it starts a timer that follows a task's due date.
 
         Any other timer that starts by a time choice is added to the verdict's times.
@@ -240,25 +248,25 @@ class _RowPreview:
         wait = effect.wait
         if wait.element_id in due_times:
             return WaitOpened(replace(wait, due_at=due_times[wait.element_id]))
-        if wait.id in self._found.migrated.begun:
-            self._tell_time(wait.element_id, self._found.migrated.begun[wait.id][0], None, wait.due_at)
+        if wait.id in self._preview.migrated.new_timers:
+            self._report_time(wait.element_id, self._preview.migrated.new_timers[wait.id][0], None, wait.due_at)
         return effect
 
-    def _tell_time(
+    def _report_time(
         self, element_id: str, choice: TimeChoice, before: dt.datetime | None, after: dt.datetime | None
     ) -> None:
         if before is not None or after is not None:
             self._times.append(TimeMove.seen_at(self._tx.now, element_id, choice, before, after))
 
 
-def _said_otherwise(row: Columns, wait: Wait, old_element: Element, new_element: Element) -> dict[str, object]:
+def _changed_task_columns(row: Columns, wait: Wait, old_element: Element, new_element: Element) -> dict[str, object]:
     """Return the task columns whose settings differ in the new version. Other columns keep users' edits."""
     old = old_element.user_task or _NO_SETTINGS
     new = new_element.user_task or _NO_SETTINGS
     after: dict[str, object] = {}
     if (old.name, old_element.name) != (new.name, new_element.name):
         after["name"] = wait.name or new_element.id
-        after["words"] = own_words(wait.name, new_element.name)
+        after["words"] = task_search_text(wait.name, new_element.name)
     if old.candidate_groups != new.candidate_groups:
         after["candidate_groups"] = write_names(wait.candidate_groups)
     if old.candidate_users != new.candidate_users:

@@ -7,14 +7,14 @@ from typing import Final
 
 from engine.migration.forecast import Forecast
 from engine.migration.plan import MigrationPromise, MigrationVerdict, Obstacle, ObstacleCode, StepChange, StepOutlook
-from engine.migration.state import Migrated
+from engine.migration.state import MigratedState
 
 _AHEAD: Final = (StepOutlook.WILL, StepOutlook.MAY)
 _OUT_OF_REACH: Final = (StepOutlook.PASSED, StepOutlook.OFF_ROUTE)
 
 
 def broken_promises(
-    promise: MigrationPromise, verdict: MigrationVerdict, migrated: Migrated, forecast: Forecast
+    promise: MigrationPromise, verdict: MigrationVerdict, migrated: MigratedState, forecast: Forecast
 ) -> tuple[Obstacle, ...]:
     """Return the ways in which a migration now departs from its preview. `forecast` is that of the new version."""
     if promise.plan_id != verdict.plan_id:
@@ -30,7 +30,7 @@ def broken_promises(
 
 
 def _missed_steps(
-    promise: MigrationPromise, verdict: MigrationVerdict, migrated: Migrated, forecast: Forecast
+    promise: MigrationPromise, verdict: MigrationVerdict, migrated: MigratedState, forecast: Forecast
 ) -> Iterator[Obstacle]:
     """Yield an obstacle for each promised step that the instance has not done and is now less sure to do."""
     outlooks = {_path(change): change.outlook for change in verdict.changes if change.outlook is not StepOutlook.LOST}
@@ -44,11 +44,11 @@ def _missed_steps(
                 continue  # The instance has already reached the step in the old version.
             outlook = forecast.outlook(change.element_id)
         if outlook not in (change.outlook, StepOutlook.WILL):
-            yield _at_step(ObstacleCode.MISSES_STEP, change)
+            yield _obstacle_at_step(ObstacleCode.MISSES_STEP, change)
 
 
 def _missed_values(
-    promise: MigrationPromise, verdict: MigrationVerdict, migrated: Migrated, forecast: Forecast
+    promise: MigrationPromise, verdict: MigrationVerdict, migrated: MigratedState, forecast: Forecast
 ) -> Iterator[Obstacle]:
     """Yield an obstacle for each promised variable that is unset and that no remaining step supplies."""
     if not promise.variables:
@@ -74,9 +74,9 @@ def _unannounced_steps(promise: MigrationPromise, verdict: MigrationVerdict) -> 
         is_left_behind = change.outlook is StepOutlook.IF_RETURNED and path not in listed and not change.again
         is_additional = path not in listed and (change.again or change.is_new)
         if change.outlook is StepOutlook.LOST or is_left_behind:
-            yield _at_step(ObstacleCode.MISSES_STEP, change)
+            yield _obstacle_at_step(ObstacleCode.MISSES_STEP, change)
         elif change.outlook in _AHEAD and (path in ruled_out or is_additional):
-            yield _at_step(ObstacleCode.GAINS_STEP, change)
+            yield _obstacle_at_step(ObstacleCode.GAINS_STEP, change)
 
 
 def _unannounced_cancellations(promise: MigrationPromise, verdict: MigrationVerdict) -> Iterator[Obstacle]:
@@ -95,7 +95,7 @@ def _path(change: StepChange) -> tuple[str, ...]:
     return (*change.calls, change.element_id)
 
 
-def _at_step(code: ObstacleCode, change: StepChange) -> Obstacle:
+def _obstacle_at_step(code: ObstacleCode, change: StepChange) -> Obstacle:
     """Return an obstacle at a step, or at the call activity that leads to it."""
     if change.outlook is StepOutlook.LOST and not change.calls:
         return Obstacle(code, change.element_id)

@@ -17,15 +17,15 @@ from typing import Final, NamedTuple
 
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
-from engine.bpmn.starts import begins_alone, entries, entry_gateway
+from engine.bpmn.starts import begins_alone, entry_gateway, triggered_starts
 from engine.bpmn.walks import walk_from
 
-Spot = tuple[str, str]
+TokenLocation = tuple[str, str]
 """An element ID and, for a token that waits at a join, its incoming flow ID. Otherwise the flow ID is empty."""
 
-_HAPPENED: Final = "*"  # Used as a flow ID when the element's event has occurred. It is not a valid XML ID.
-_MOST_STATES: Final = 5_000
-_MOST_CONDITIONS: Final = 8
+_EVENT_OCCURRED: Final = "*"  # Used as a flow ID when the element's event has occurred. It is not a valid XML ID.
+_MAX_STATES: Final = 5_000
+_MAX_CONDITIONS: Final = 8
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _ENDING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR})
 
@@ -34,11 +34,11 @@ class TooManyWays(Exception):
     """Expected a scope whose states can be looked through, but there are too many, or of a kind that is not."""
 
 
-class _State(NamedTuple):
+class _SearchState(NamedTuple):
     # The tokens that the search has yet to advance.
-    moving: tuple[Spot, ...]
-    waiting: tuple[Spot, ...]  # The tokens that wait at joins.
-    wanted: tuple[Spot, ...]  # The goal locations at which no token has stopped yet.
+    moving: tuple[TokenLocation, ...]
+    waiting: tuple[TokenLocation, ...]  # The tokens that wait at joins.
+    remaining_goals: tuple[TokenLocation, ...]  # The goal locations at which no token has stopped yet.
     added: int  # The number of tokens created by non-interrupting boundary events.
 
 
@@ -90,18 +90,18 @@ class ReachableStates:
         self._process = process
         self._scope = scope
         self._links = link_targets(process)
-        self._inside = [process.elements[element_id] for element_id in process.children.get(scope, ())]
-        self._reaching: dict[tuple[str, bool], frozenset[str]] = {}
-        self._following: dict[str, frozenset[str]] = {}
+        self._children = [process.elements[element_id] for element_id in process.children.get(scope, ())]
+        self._upstream_cache: dict[tuple[str, bool], frozenset[str]] = {}
+        self._downstream_cache: dict[str, frozenset[str]] = {}
         scope_element = process.elements.get(scope)
-        quantities = (element.start_quantity * element.completion_quantity for element in self._inside)
-        counts_tokens = any(element.activation for element in self._inside) or any(
+        quantities = (element.start_quantity * element.completion_quantity for element in self._children)
+        counts_tokens = any(element.activation for element in self._children) or any(
             quantity > 1 for quantity in quantities
         )
         if counts_tokens or (scope_element is not None and scope_element.ad_hoc is not None):
             raise TooManyWays
 
-    def can_be(self, locations: Iterable[Spot], *, without: str = "") -> bool:
+    def is_reachable(self, locations: Iterable[TokenLocation], *, without: str = "") -> bool:
         """Return whether an instance can wait with exactly these tokens, never entering the element `without`.
 
         Raises:
@@ -114,41 +114,47 @@ class ReachableStates:
         goal = tuple(sorted(location for location in tokens if location not in handlers))
         if not goal and handlers:
             return True  # The scope's main flow has ended.
-        seen: set[_State] = set()
-        return any(self._search(_State(start, (), goal, 0), goal, without, seen) for start in self._beginnings())
+        seen: set[_SearchState] = set()
+        return any(
+            self._search(_SearchState(start, (), goal, 0), goal, without, seen) for start in self._initial_locations()
+        )
 
-    def _search(self, initial_state: _State, goal: tuple[Spot, ...], without: str, seen: set[_State]) -> bool:
+    def _search(
+        self, initial_state: _SearchState, goal: tuple[TokenLocation, ...], without: str, seen: set[_SearchState]
+    ) -> bool:
         """Return whether a depth-first search from the initial state reaches the goal."""
         stack = [initial_state]
         while stack:
             state = stack.pop()
-            if state in seen or not self._can_lead_there(state, without):
+            if state in seen or not self._can_reach_goal(state, without):
                 continue
             seen.add(state)
-            if len(seen) > _MOST_STATES:
+            if len(seen) > _MAX_STATES:
                 raise TooManyWays
             if state.moving:
-                stack.extend(self._after(state, len(goal)))
+                stack.extend(self._next_states(state, len(goal)))
                 continue
             ready_join = self._ready_join(state, goal)
             if ready_join is not None:
-                stack.extend(self._merged(state, ready_join))
-            elif state.waiting == state.wanted:
+                stack.extend(self._merge_tokens(state, ready_join))
+            elif state.waiting == state.remaining_goals:
                 return True
         return False
 
-    def _can_lead_there(self, state: _State, without: str) -> bool:
+    def _can_reach_goal(self, state: _SearchState, without: str) -> bool:
         """Return whether some token can still reach each remaining goal location."""
         if any(element_id == without for element_id, _flow in state.moving):
             return False
         current_ids = {element_id for element_id, _flow in (*state.moving, *state.waiting)}
-        goal_ids = {element_id for element_id, _flow in state.wanted}
-        return all(any(goal_id in self._behind(element_id) for element_id in current_ids) for goal_id in goal_ids)
+        goal_ids = {element_id for element_id, _flow in state.remaining_goals}
+        return all(
+            any(goal_id in self._downstream_elements(element_id) for element_id in current_ids) for goal_id in goal_ids
+        )
 
-    def _beginnings(self) -> Iterator[tuple[Spot, ...]]:
+    def _initial_locations(self) -> Iterator[tuple[TokenLocation, ...]]:
         """Yield the initial token locations for each way in which the scope can start."""
-        starts = [element for element in self._inside if element.kind is ElementKind.START_EVENT]
-        implicit_starts = tuple((element.id, "") for element in self._inside if begins_alone(element))
+        starts = [element for element in self._children if element.kind is ElementKind.START_EVENT]
+        implicit_starts = tuple((element.id, "") for element in self._children if begins_alone(element))
         plain_starts = tuple((start.id, "") for start in starts if not start.events)
         if plain_starts or not starts:
             yield tuple(sorted((*plain_starts, *implicit_starts)))
@@ -156,11 +162,13 @@ class ReachableStates:
         for start in alternative_starts:
             yield tuple(sorted(((start.id, ""), *implicit_starts)))
         if self._scope == self._process.id:
-            for entry in entries(self._process):
+            for entry in triggered_starts(self._process):
                 if entry.kind is not ElementKind.START_EVENT:
-                    yield tuple(sorted(((entry.id, _HAPPENED), *self._awaited_beside(entry), *implicit_starts)))
+                    yield tuple(
+                        sorted(((entry.id, _EVENT_OCCURRED), *self._other_awaited_events(entry), *implicit_starts))
+                    )
 
-    def _awaited_beside(self, entry: Element) -> Iterator[Spot]:
+    def _other_awaited_events(self, entry: Element) -> Iterator[TokenLocation]:
         """Yield the events still awaited after one starts an instance at a parallel event-based gateway."""
         gateway = entry_gateway(entry, self._process)
         if gateway is not None and gateway.event_gateway_type == "Parallel":
@@ -169,7 +177,7 @@ class ReachableStates:
 
     # -- one token --------------------------------------------------------------------------------------------------
 
-    def _after(self, state: _State, max_added: int) -> Iterator[_State]:
+    def _next_states(self, state: _SearchState, max_added: int) -> Iterator[_SearchState]:
         """Yield the states that can result from advancing the next token.
 
         The state in which the token stops at a goal location is yielded last, so the search tries it first.
@@ -177,50 +185,52 @@ class ReachableStates:
         *others, (element_id, flow) = state.moving
         element = self._process.elements[element_id]
         state = state._replace(moving=tuple(others))
-        if flow == _HAPPENED:
-            yield from self._left(state, element)
+        if flow == _EVENT_OCCURRED:
+            yield from self._leave_element(state, element)
         elif flow:
-            yield from self._at_join(state, element, flow)
+            yield from self._enter_join(state, element, flow)
         else:
-            yield from self._beside(state, element, max_added)
-            yield from self._left(state, element)
-            if (element_id, "") in state.wanted:
-                yield state._replace(wanted=_without(state.wanted, (element_id, "")))
+            yield from self._fire_boundary_events(state, element, max_added)
+            yield from self._leave_element(state, element)
+            if (element_id, "") in state.remaining_goals:
+                yield state._replace(remaining_goals=_remove_location(state.remaining_goals, (element_id, "")))
 
-    def _beside(self, state: _State, element: Element, max_added: int) -> Iterator[_State]:
+    def _fire_boundary_events(self, state: _SearchState, element: Element, max_added: int) -> Iterator[_SearchState]:
         """Yield the states that result when one of an element's boundary events fires."""
-        goal_ids = {element_id for element_id, _flow in state.wanted}
+        goal_ids = {element_id for element_id, _flow in state.remaining_goals}
         for boundary in (self._process.elements[boundary_id] for boundary_id in element.boundary):
             if boundary.event_kind is EventKind.COMPENSATE:
                 continue
             if boundary.interrupting:
-                yield _moved(state, ((boundary.id, ""),))
-            elif state.added < max_added and not goal_ids.isdisjoint(self._behind(boundary.id)):
-                yield _moved(state, ((boundary.id, ""), (element.id, "")))._replace(added=state.added + 1)
+                yield _with_moving_tokens(state, ((boundary.id, ""),))
+            elif state.added < max_added and not goal_ids.isdisjoint(self._downstream_elements(boundary.id)):
+                yield _with_moving_tokens(state, ((boundary.id, ""), (element.id, "")))._replace(added=state.added + 1)
 
-    def _at_join(self, state: _State, join: Element, flow: str) -> Iterator[_State]:
+    def _enter_join(self, state: _SearchState, join: Element, flow: str) -> Iterator[_SearchState]:
         waiting = tuple(sorted((*state.waiting, (join.id, flow))))
         state = state._replace(waiting=waiting)
         join_inputs = [(join.id, incoming) for incoming in join.incoming]
         if join.kind is ElementKind.PARALLEL_GATEWAY and all(join_input in waiting for join_input in join_inputs):
-            yield from self._merged(state, join)
+            yield from self._merge_tokens(state, join)
         else:
             yield state
 
-    def _merged(self, state: _State, join: Element) -> Iterator[_State]:
+    def _merge_tokens(self, state: _SearchState, join: Element) -> Iterator[_SearchState]:
         """Yield the states that result when a join merges one token from each incoming flow that has one."""
         waiting = state.waiting
         for flow in join.incoming:
             if (join.id, flow) in waiting:
-                waiting = _without(waiting, (join.id, flow))
-        yield from self._left(state._replace(waiting=waiting), join)
-        if (join.id, "") in state.wanted:  # The join was stuck, and the new version lets it continue.
-            yield state._replace(waiting=waiting, wanted=_without(state.wanted, (join.id, "")))
+                waiting = _remove_location(waiting, (join.id, flow))
+        yield from self._leave_element(state._replace(waiting=waiting), join)
+        if (join.id, "") in state.remaining_goals:  # The join was stuck, and the new version lets it continue.
+            yield state._replace(
+                waiting=waiting, remaining_goals=_remove_location(state.remaining_goals, (join.id, ""))
+            )
 
-    def _left(self, state: _State, element: Element) -> Iterator[_State]:
+    def _leave_element(self, state: _SearchState, element: Element) -> Iterator[_SearchState]:
         """Yield a state for each way in which a token can leave an element."""
         if element.id in self._links:
-            yield _moved(state, ((self._links[element.id], ""),))
+            yield _with_moving_tokens(state, ((self._links[element.id], ""),))
             return
         flows = [self._process.flows[flow_id] for flow_id in element.outgoing]
         if not flows:
@@ -230,12 +240,12 @@ class ReachableStates:
         # The token waits at the gateway, not at the following events.
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             for flow in flows:
-                yield _moved(state, ((flow.target, _HAPPENED),))
+                yield _with_moving_tokens(state, ((flow.target, _EVENT_OCCURRED),))
             return
-        for taken_flows in self._taken(element, flows):
-            yield _moved(state, tuple(self._arrival(flow) for flow in taken_flows))
+        for taken_flows in self._flow_combinations(element, flows):
+            yield _with_moving_tokens(state, tuple(self._target_location(flow) for flow in taken_flows))
 
-    def _taken(self, element: Element, flows: list[SequenceFlow]) -> Iterator[tuple[SequenceFlow, ...]]:
+    def _flow_combinations(self, element: Element, flows: list[SequenceFlow]) -> Iterator[tuple[SequenceFlow, ...]]:
         """Yield each combination of outgoing flows that an element can activate."""
         if element.kind is ElementKind.EXCLUSIVE_GATEWAY:
             yield from ((flow,) for flow in flows)
@@ -245,7 +255,7 @@ class ReachableStates:
             return
         unconditional = tuple(flow for flow in flows if flow.condition is None and flow.id != element.default_flow)
         conditional = [flow for flow in flows if flow.condition is not None]
-        if len(conditional) > _MOST_CONDITIONS:
+        if len(conditional) > _MAX_CONDITIONS:
             raise TooManyWays
         for subset in chain.from_iterable(combinations(conditional, count) for count in range(len(conditional) + 1)):
             if unconditional or subset:
@@ -253,30 +263,30 @@ class ReachableStates:
         if not unconditional and element.default_flow is not None:
             yield (self._process.flows[element.default_flow],)
 
-    def _arrival(self, flow: SequenceFlow) -> Spot:
+    def _target_location(self, flow: SequenceFlow) -> TokenLocation:
         target = self._process.elements[flow.target]
         return flow.target, flow.id if target.kind in _JOINS and len(target.incoming) > 1 else ""
 
     # -- inclusive joins ----------------------------------------------------------------------------------------------
 
-    def _ready_join(self, state: _State, goal: tuple[Spot, ...]) -> Element | None:
+    def _ready_join(self, state: _SearchState, goal: tuple[TokenLocation, ...]) -> Element | None:
         """Return an inclusive join that can fire now, because no token can still arrive on its empty flows."""
         for join_id in dict.fromkeys(element_id for element_id, _flow in state.waiting):
             join = self._process.elements[join_id]
             if join.kind is not ElementKind.INCLUSIVE_GATEWAY:
                 continue
-            resting = Counter(goal) - Counter(state.wanted)
+            resting = Counter(goal) - Counter(state.remaining_goals)
             occupied_ids = {element_id for element_id, _flow in (*resting, *state.waiting)} - {join_id}
             filled = [flow for flow in join.incoming if (join_id, flow) in state.waiting]
             empty = [flow for flow in join.incoming if flow not in filled]
-            awaited_ids = occupied_ids & self._before(join, empty, by_events=True)
-            if not awaited_ids - self._before(join, filled, by_events=False):
+            awaited_ids = occupied_ids & self._upstream_elements(join, empty, by_events=True)
+            if not awaited_ids - self._upstream_elements(join, filled, by_events=False):
                 return join
         return None
 
-    def _behind(self, element_id: str) -> frozenset[str]:
+    def _downstream_elements(self, element_id: str) -> frozenset[str]:
         """Return an element and all elements that a token can reach from it."""
-        cached = self._following.get(element_id)
+        cached = self._downstream_cache.get(element_id)
         if cached is None:
             reachable: set[str] = set()
             stack = [element_id]
@@ -288,20 +298,20 @@ class ReachableStates:
                     stack += element.boundary
                     if element.id in self._links:
                         stack.append(self._links[element.id])
-            cached = self._following[element_id] = frozenset(reachable)
+            cached = self._downstream_cache[element_id] = frozenset(reachable)
         return cached
 
-    def _before(self, join: Element, flows: list[str], *, by_events: bool) -> set[str]:
+    def _upstream_elements(self, join: Element, flows: list[str], *, by_events: bool) -> set[str]:
         """Return the elements from which a token can reach one of these flows without passing the join."""
         upstream: set[str] = set()
         for flow in flows:
-            cached = self._reaching.get((flow, by_events))
+            cached = self._upstream_cache.get((flow, by_events))
             if cached is None:
-                cached = self._reaching[flow, by_events] = self._leading_over(flow, join.id, by_events=by_events)
+                cached = self._upstream_cache[flow, by_events] = self._walk_upstream(flow, join.id, by_events=by_events)
             upstream |= cached
         return upstream
 
-    def _leading_over(self, flow: str, join_id: str, *, by_events: bool) -> frozenset[str]:
+    def _walk_upstream(self, flow: str, join_id: str, *, by_events: bool) -> frozenset[str]:
         def predecessors(element_id: str) -> Iterator[str]:
             element = self._process.elements[element_id]
             if element_id != join_id:
@@ -325,10 +335,10 @@ def _is_default(process: Process, flow: SequenceFlow) -> bool:
     return process.elements[flow.source].default_flow == flow.id
 
 
-def _moved(state: _State, arriving: tuple[Spot, ...]) -> _State:
+def _with_moving_tokens(state: _SearchState, arriving: tuple[TokenLocation, ...]) -> _SearchState:
     return state._replace(moving=tuple(sorted((*state.moving, *arriving))))
 
 
-def _without(locations: tuple[Spot, ...], location: Spot) -> tuple[Spot, ...]:
+def _remove_location(locations: tuple[TokenLocation, ...], location: TokenLocation) -> tuple[TokenLocation, ...]:
     index = locations.index(location)
     return (*locations[:index], *locations[index + 1 :])

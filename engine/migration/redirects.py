@@ -8,14 +8,14 @@ from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.bpmn.walks import walk_from
-from engine.migration.mapping import Places, propose
+from engine.migration.mapping import ElementMap, propose
 from engine.migration.paths import Paths
 
 # An undo can restore these waits. It could not restore a cancelled call or the work of another system.
 _CANCELLABLE: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK, ElementKind.INTERMEDIATE_CATCH_EVENT})
 
 
-def split(old: Process, new: Process, elements: Places) -> tuple[Places, Places]:
+def split_redirects(old: Process, new: Process, elements: ElementMap) -> tuple[ElementMap, ElementMap]:
     """Split a plan's mapping into the elements that are the same in both versions, and the redirected steps."""
     remapped = {
         source_id: target_id
@@ -42,7 +42,7 @@ def split(old: Process, new: Process, elements: Places) -> tuple[Places, Places]
     return {source_id: target_id for source_id, target_id in elements.items() if source_id not in redirects}, redirects
 
 
-def exits(old: Process, step: str, element_map: Places) -> dict[str, str]:
+def exits(old: Process, step: str, element_map: ElementMap) -> dict[str, str]:
     """Return the old flows that lead from a removed step to the first remaining elements, each with its new target."""
 
     def onward(flow: str) -> tuple[str, ...]:
@@ -84,7 +84,7 @@ def next_elements(old: Process, new: Process, step: str, stops: Collection[str])
     }
 
 
-def predecessors(old: Process, step: str, element_map: Places) -> set[str]:
+def predecessors(old: Process, step: str, element_map: ElementMap) -> set[str]:
     """Return the new IDs of the nearest remaining elements at or before a step of the old version."""
 
     def sources(one: str) -> list[str]:

@@ -6,15 +6,15 @@ from collections.abc import Callable, Iterator, Sequence
 
 from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import Process
-from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of
+from engine.execution.reserved import find_bypassed_step, find_decisions_recorded_without_step, mandatory_steps
 from engine.execution.transaction import Transaction
 from engine.migration import mapping
 from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
-from engine.migration.redirects import next_elements, split
-from engine.migration.rows import entered
+from engine.migration.redirects import next_elements, split_redirects
+from engine.migration.rows import load_entry_times
 
 
-def led_past(
+def find_bypassed_decisions(
     tx: Transaction,
     instance_id: int,
     plan: MigrationPlan,
@@ -33,10 +33,10 @@ def led_past(
     if reserved is None or not remapped_steps:
         return
     deciding_call_ids = calls(plan.target)
-    entered_ids = entered(tx, instance_id)
-    element_map, redirects = split(old, new, plan.elements)
+    entered_ids = load_entry_times(tx, instance_id)
+    element_map, redirects = split_redirects(old, new, plan.elements)
     visited = {element_map.get(element_id, element_id) for element_id in entered_ids}
-    stops = stops_of(reserved, new, deciding_call_ids)
+    stops = mandatory_steps(reserved, new, deciding_call_ids)
     proposed = mapping.propose(old, new)
     source_by_target = {after: before for before, after in proposed.items()}
     for before, after in remapped_steps:
@@ -44,16 +44,16 @@ def led_past(
         if proposed_target == after:
             continue
         if before in redirects and after in next_elements(
-            old, new, before, stops_of(reserved, old, calls(plan.source))
+            old, new, before, mandatory_steps(reserved, old, calls(plan.source))
         ):
             continue
         is_decision = before in {*reserved.steps(old), *calls(plan.source)}
         if proposed_target is not None:
-            bypassed_step = passed_on_the_way(reserved, new, deciding_call_ids, (proposed_target, after), visited)
+            bypassed_step = find_bypassed_step(reserved, new, deciding_call_ids, (proposed_target, after), visited)
         elif is_decision and after not in stops:
             bypassed_step = before
         elif after in source_by_target:  # The step was removed, so only the old version has a path from it.
-            bypassed_step = passed_on_the_way(
+            bypassed_step = find_bypassed_step(
                 reserved, old, calls(plan.source), (before, source_by_target[after]), entered_ids
             )
         else:
@@ -66,12 +66,12 @@ def led_past(
                 ],
             )
         if bypassed_step is None and (proposed_target is not None or after in source_by_target):
-            bypassed_step = next(kept_anew(reserved, new, after), None)
+            bypassed_step = next(find_decisions_recorded_without_step(reserved, new, after), None)
         if bypassed_step is not None:
             yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, after)
 
 
-def awaited_words(
+def find_awaited_decisions(
     tx: Transaction, instance_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
 ) -> Iterator[Obstacle]:
     """Yield an obstacle if an instance awaits a decision that the new version would handle differently."""

@@ -14,32 +14,32 @@ from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
 from engine.store import Base, HistoryRow
 
-_H: Final = HistoryRow.__table__.c
-_RUN: Final[BindParameter[int]] = bindparam("run")
+_HISTORY_COLUMNS: Final = HistoryRow.__table__.c
+_INSTANCE_ID: Final[BindParameter[int]] = bindparam("run")
 
 MIGRATED: Final = "instance_migrated"
 UNDONE: Final = "migration_undone"
-_ENTERED: Final = (
-    select(_H.element_id, func.max(_H.at).label("at"))
-    .where(_H.instance_id == _RUN, _H.kind == "element_entered")
-    .group_by(_H.element_id)
+_SELECT_ENTRY_TIMES: Final = (
+    select(_HISTORY_COLUMNS.element_id, func.max(_HISTORY_COLUMNS.at).label("at"))
+    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == "element_entered")
+    .group_by(_HISTORY_COLUMNS.element_id)
 )
-_MOVES: Final = (
-    select(_H.seq, _H.at, _H.kind, _H.details)
-    .where(_H.instance_id == _RUN, _H.kind.in_([MIGRATED, UNDONE]))
-    .order_by(_H.seq)
+_SELECT_MIGRATIONS: Final = (
+    select(_HISTORY_COLUMNS.seq, _HISTORY_COLUMNS.at, _HISTORY_COLUMNS.kind, _HISTORY_COLUMNS.details)
+    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind.in_([MIGRATED, UNDONE]))
+    .order_by(_HISTORY_COLUMNS.seq)
 )
 
 
-def entered(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
+def load_entry_times(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
     """Return when an instance last entered each element, by the element's ID in the current version."""
-    migration_entries = tx.connection.execute(_MOVES, {"run": instance_id}).all()
+    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
     not_undone = [
-        ~_H.seq.between(migration.seq, next_entry.seq)
+        ~_HISTORY_COLUMNS.seq.between(migration.seq, next_entry.seq)
         for migration, next_entry in pairwise(migration_entries)
         if next_entry.kind == UNDONE
     ]
-    rows = tx.connection.execute(_ENTERED.where(*not_undone), {"run": instance_id})
+    rows = tx.connection.execute(_SELECT_ENTRY_TIMES.where(*not_undone), {"run": instance_id})
     entry_times: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
     for migration in migration_entries:
         renamed = codec.loads(migration.details).get("renamed", {})
@@ -50,9 +50,9 @@ def entered(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
     return entry_times
 
 
-def last_move(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
+def load_last_migration(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:
     """Return the details of an instance's last migration, or None if there is none or it was undone."""
-    migration_entries = tx.connection.execute(_MOVES, {"run": instance_id}).all()
+    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
     if not migration_entries or migration_entries[-1].kind != MIGRATED:
         return None
     details: dict[str, Any] = codec.loads(migration_entries[-1].details)
@@ -66,21 +66,21 @@ class Journal:
         self._connection = connection
         self.lines: list[list[Any]] = []
 
-    def change(self, kind: type[Base], row: Columns, **values: object) -> bool:
+    def change(self, row_class: type[Base], row: Columns, **values: object) -> bool:
         """Update and record the columns of a row that differ from `values`. Return whether any did."""
-        table = Base.metadata.tables[kind.__tablename__]
+        table = Base.metadata.tables[row_class.__tablename__]
         changed = {name: value for name, value in values.items() if row[name] != value}
         if changed:
             self._connection.execute(update(table).where(table.c.id == row["id"]).values(changed))
-            self.note(kind, row["id"], {name: row[name] for name in changed}, changed)
+            self.note(row_class, row["id"], {name: row[name] for name in changed}, changed)
         return bool(changed)
 
-    def note(self, kind: type[Base], key: int, before: Mapping[str, object], after: Mapping[str, object]) -> None:
+    def note(self, row_class: type[Base], key: int, before: Mapping[str, object], after: Mapping[str, object]) -> None:
         """Record a change that has already been written."""
-        self.lines.append([kind.__tablename__, key, dict(before), dict(after)])
+        self.lines.append([row_class.__tablename__, key, dict(before), dict(after)])
 
 
-def is_as_left(connection: Connection, entries: Iterable[Sequence[Any]]) -> bool:
+def rows_match_journal(connection: Connection, entries: Iterable[Sequence[Any]]) -> bool:
     """Return whether all columns that a journal changed still have the values that it wrote."""
     for table_name, key, _before, after in entries:
         table = Base.metadata.tables[table_name]
@@ -91,7 +91,7 @@ def is_as_left(connection: Connection, entries: Iterable[Sequence[Any]]) -> bool
     return True
 
 
-def take_back(connection: Connection, entries: Sequence[Sequence[Any]]) -> None:
+def undo_journal(connection: Connection, entries: Sequence[Sequence[Any]]) -> None:
     """Restore the old values of all changes in a journal, in reverse order."""
     for table_name, key, before, _after in reversed(entries):
         table = Base.metadata.tables[table_name]

@@ -12,31 +12,31 @@ from sqlalchemy import bindparam, select, update
 from engine.bpmn.model import CallSettings, Element, Process
 from engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, VersionGetsStuck
 from engine.execution.rows import Columns, instance_view
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.transaction import Transaction
 from engine.migration import mapping, redirects
-from engine.migration.apply import carry_out, retry_stuck, undo
+from engine.migration.apply import apply_migration, retry_stuck, undo
 from engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
-from engine.migration.preview import Preview, preview
+from engine.migration.preview import MigrationPreview, preview_migration
 from engine.migration.promises import broken_promises
-from engine.migration.reserved import awaited_words, led_past
-from engine.migration.rows import last_move
-from engine.migration.step_changes import Version, step_changes
+from engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions
+from engine.migration.rows import load_last_migration
+from engine.migration.step_changes import VersionAnalysis, step_changes
 from engine.services.authority import check
 from engine.services.deciding_calls import deciding_calls
 from engine.services.deployments import Deployments
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.starting import find_called, find_version
 from engine.services.stuck_versions import StuckVersions
 from engine.states import InstanceState, MigrationState
 from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
 from engine.views import Instance
 
-_I: Final = InstanceRow.__table__.c
-_B: Final = MigrationBatchRow.__table__.c
-_M: Final = MigrationItemRow.__table__.c
-_FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
-_GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c
+_ITEM_COLUMNS: Final = MigrationItemRow.__table__.c
+_SELECT_INSTANCE: Final = select(InstanceRow.__table__).where(_INSTANCE_COLUMNS.id == bindparam("key"))
+_RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
 class Migrations:
@@ -45,8 +45,8 @@ class Migrations:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
         self._stuck = StuckVersions(tx)
-        self._analysed: dict[int, Version] = {}
-        self._callees: dict[tuple[int, CallSettings | None], Version | None] = {}
+        self._analysed: dict[int, VersionAnalysis] = {}
+        self._callees: dict[tuple[int, CallSettings | None], VersionAnalysis | None] = {}
 
     def propose(self, source: int, target: int) -> MigrationPlan:
         """Return a suggested migration plan between two definition IDs. The plan has no time choices yet.
@@ -95,7 +95,9 @@ class Migrations:
             InvalidArgument: The source and target are not two versions of the same process.
         """
         old, new = self._versions(plan.source, plan.target)
-        return self._stuck_in(plan.target) or mapping.check(old, new, redirects.split(old, new, plan.elements)[0])
+        return self._stuck_path_obstacles(plan.target) or mapping.check(
+            old, new, redirects.split_redirects(old, new, plan.elements)[0]
+        )
 
     def try_out(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
         """Preview the migration of an instance without changing anything.
@@ -103,7 +105,7 @@ class Migrations:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        return self._foresee(plan, self._row(number(instance_id, InstanceNotFound)))[0]
+        return self._check_and_preview(plan, self._load_instance_row(parse_id(instance_id, InstanceNotFound)))[0]
 
     def try_with_default_times(self, plan: MigrationPlan, instance_id: str) -> tuple[MigrationPlan, MigrationVerdict]:
         """Preview a migration like `try_out`, keeping undecided running times and starting new ones now.
@@ -146,10 +148,10 @@ class Migrations:
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor lacks permission.
         """
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        row = self._row(instance.id)
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
+        row = self._load_instance_row(instance.id)
         check(self._tx, "migrate", self._view(row))
-        verdict, migration_preview = self._foresee(plan, row)
+        verdict, migration_preview = self._check_and_preview(plan, row)
         if verdict.moves and migration_preview is not None:
             if promise is not None:
                 forecast = self._version(plan.target).forecast(
@@ -157,7 +159,7 @@ class Migrations:
                 )
                 if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
                     return replace(verdict, obstacles=obstacles)
-            carry_out(instance, plan, migration_preview, reason=reason)
+            apply_migration(instance, plan, migration_preview, reason=reason)
             if resume:
                 retry_stuck(instance, migration_preview)
             instance.save()
@@ -173,55 +175,63 @@ class Migrations:
             VersionGetsStuck: The earlier version has a stuck path, and `Ports.refuse_stuck` is set.
             NotAuthorized: The actor lacks permission.
         """
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        before = self._row(instance.id)
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
+        before = self._load_instance_row(instance.id)
         check(self._tx, "migrate", self._view(before))
         undo(instance, reason=reason, check_version=self._refuse_stuck)
         instance.save()
-        self._tell_batches(instance.id, left=before["definition_id"])
+        self._mark_undone_in_batches(instance.id, undone_version=before["definition_id"])
         self._tx.dispatch()
-        return self._view(self._row(instance.id))
+        return self._view(self._load_instance_row(instance.id))
 
-    def _stuck_in(self, version: int | str) -> tuple[Obstacle, ...]:
+    def _stuck_path_obstacles(self, version: int | str) -> tuple[Obstacle, ...]:
         """Return an obstacle at the first step of a version at which, or inside which, instances get stuck."""
         stuck_paths = self._stuck.find(version) if self._tx.ports.refuse_stuck else ()
         return tuple(Obstacle(ObstacleCode.TARGET_GETS_STUCK, to=stuck.outer_step) for stuck in stuck_paths[:1])
 
     def _refuse_stuck(self, definition_id: int) -> None:
-        if obstacles := self._stuck_in(definition_id):
+        if obstacles := self._stuck_path_obstacles(definition_id):
             raise VersionGetsStuck(definition_id=definition_id, element_id=obstacles[0].to)
 
-    def _tell_batches(self, instance_id: int, *, left: int) -> None:
+    def _mark_undone_in_batches(self, instance_id: int, *, undone_version: int) -> None:
         """Mark an instance as restored in the batches that had migrated it to `undone_version`."""
-        batch_ids = select(_B.id).where(
-            _B.source_id == self._row(instance_id)["definition_id"], _B.target_id == left, _B.undoes.is_(None)
+        batch_ids = select(_BATCH_COLUMNS.id).where(
+            _BATCH_COLUMNS.source_id == self._load_instance_row(instance_id)["definition_id"],
+            _BATCH_COLUMNS.target_id == undone_version,
+            _BATCH_COLUMNS.undoes.is_(None),
         )
-        conditions = (_M.batch_id.in_(batch_ids), _M.instance_id == instance_id, _M.state == str(MigrationState.MOVED))
+        conditions = (
+            _ITEM_COLUMNS.batch_id.in_(batch_ids),
+            _ITEM_COLUMNS.instance_id == instance_id,
+            _ITEM_COLUMNS.state == str(MigrationState.MOVED),
+        )
         self._tx.connection.execute(update(MigrationItemRow).where(*conditions).values(state=str(MigrationState.BACK)))
 
-    def _foresee(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, Preview | None]:
+    def _check_and_preview(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, MigrationPreview | None]:
         """Return the verdict and the preview. The preview is None if the plan is already applied or rejected."""
 
         def refused(*obstacles: Obstacle) -> tuple[MigrationVerdict, None]:
             return MigrationVerdict(str(row["id"]), plan.id, obstacles), None
 
-        if row["state"] not in _GOING:
+        if row["state"] not in _RUNNING_STATES:
             return refused(Obstacle(ObstacleCode.NOT_RUNNING))
         if row["definition_id"] != plan.source:
-            last_migration = last_move(self._tx, row["id"]) if row["definition_id"] == plan.target else None
+            last_migration = load_last_migration(self._tx, row["id"]) if row["definition_id"] == plan.target else None
             if last_migration is not None and last_migration["plan"] == plan.id:
                 steps = tuple((old, new) for old, new in last_migration["steps"])
                 return MigrationVerdict(str(row["id"]), plan.id, steps=steps), None
             return refused(Obstacle(ObstacleCode.OTHER_VERSION))
         if blockers := self.check(plan):
             return refused(*blockers)
-        migration_preview = preview(self._tx, row, plan)
+        migration_preview = preview_migration(self._tx, row, plan)
         if migration_preview.verdict.moves:
             versions = self._versions(plan.source, plan.target)
-            calls = partial(deciding_calls, self._tx, run_id=row["id"])
-            bypassed = led_past(self._tx, row["id"], plan, versions, migration_preview.verdict.steps, calls=calls)
-            awaited = awaited_words(self._tx, row["id"], versions, migration_preview.verdict.steps)
-            if blockers := (*bypassed, *awaited, *self._other_calls(plan, migration_preview)):
+            calls = partial(deciding_calls, self._tx, instance_id=row["id"])
+            bypassed = find_bypassed_decisions(
+                self._tx, row["id"], plan, versions, migration_preview.verdict.steps, calls=calls
+            )
+            awaited = find_awaited_decisions(self._tx, row["id"], versions, migration_preview.verdict.steps)
+            if blockers := (*bypassed, *awaited, *self._find_changed_calls(plan, migration_preview)):
                 return refused(*blockers)
             migration_preview.verdict = replace(
                 migration_preview.verdict,
@@ -235,17 +245,17 @@ class Migrations:
             )
         return migration_preview.verdict, migration_preview
 
-    def _version(self, definition_id: int) -> Version:
+    def _version(self, definition_id: int) -> VersionAnalysis:
         """Return a version for the step forecast. All previews of this transaction share it."""
         if definition_id not in self._analysed:
             tx = self._tx
             process = tx.models.get(tx.connection, definition_id).process
             form = partial(Deployments(tx).form, definition_id)
             called = partial(self._callee, definition_id)
-            self._analysed[definition_id] = Version(process, form, called, tx.ports.reserved)
+            self._analysed[definition_id] = VersionAnalysis(process, form, called, tx.ports.reserved)
         return self._analysed[definition_id]
 
-    def _callee(self, caller: int, element: Element) -> Version | None:
+    def _callee(self, caller: int, element: Element) -> VersionAnalysis | None:
         """Return the version that a call activity would start, or None if that is only known at run time."""
         call = element.call
         key = (caller, element.call)
@@ -259,11 +269,11 @@ class Migrations:
                 self._callees[key] = None
         return self._callees[key]
 
-    def _other_calls(self, plan: MigrationPlan, migration_preview: Preview) -> Collection[Obstacle]:
+    def _find_changed_calls(self, plan: MigrationPlan, migration_preview: MigrationPreview) -> Collection[Obstacle]:
         """Return an obstacle for each running deployment-bound call that would now call another version."""
         process = self._tx.models.get(self._tx.connection, plan.target).process
         child_versions = {
-            child["parent_wait_id"]: child["definition_id"] for child in migration_preview.beside.children
+            child["parent_wait_id"]: child["definition_id"] for child in migration_preview.open_rows.children
         }
         obstacles = []
         for wait_id, old_id, new_id in migration_preview.calls:
@@ -271,11 +281,11 @@ class Migrations:
             if call is None or call.binding != "deployment" or wait_id not in child_versions:
                 continue
             child = self._tx.models.get(self._tx.connection, child_versions[wait_id]).definition
-            if self._called_from(plan.target, child.key) != child.id:
+            if self._deployment_bound_version(plan.target, child.key) != child.id:
                 obstacles.append(Obstacle(ObstacleCode.CALL_CHANGED, old_id, new_id))
         return obstacles
 
-    def _called_from(self, caller: int, process_id: str) -> int:
+    def _deployment_bound_version(self, caller: int, process_id: str) -> int:
         """Return the definition ID that a call resolves to when it is bound to the caller's deployment."""
         return find_called(self._tx, caller, {"process_id": process_id, "binding": "deployment"})
 
@@ -290,8 +300,8 @@ class Migrations:
             )
         return old.process, new.process
 
-    def _row(self, key: int) -> Columns:
-        row: Any = self._tx.connection.execute(_FIND, {"key": key}).mappings().first()
+    def _load_instance_row(self, key: int) -> Columns:
+        row: Any = self._tx.connection.execute(_SELECT_INSTANCE, {"key": key}).mappings().first()
         if row is None:
             raise InstanceNotFound(instance_id=str(key))
         return dict(row)

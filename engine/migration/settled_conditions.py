@@ -15,15 +15,15 @@ from engine.errors import NotFound
 from engine.feel import compile_expression
 from engine.interpreter.expressions import names_in
 from engine.migration.paths import Paths
-from engine.migration.positions import Position
+from engine.migration.positions import TokenPosition
 from engine.ports import Reserved
 
 Evaluate = Callable[[Expression], bool | None]
 """Evaluates a condition over an instance's process variables. The result is None if it is neither true nor false."""
 
-_CLOCK: Final = frozenset({"now", "today"})
-_WITH_EVERY_FORM: Final = ("outcome", "comment")
-_CARRY_DATA: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ERROR, EventKind.ESCALATION})
+_TIME_FUNCTIONS: Final = frozenset({"now", "today"})
+_STANDARD_FORM_VARIABLES: Final = ("outcome", "comment")
+_EVENTS_WITH_DATA: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ERROR, EventKind.ESCALATION})
 _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 
 
@@ -36,21 +36,21 @@ class SettledConditions:
         self._form = form
         self._reserved = reserved
         self._written: dict[str, tuple[frozenset[str], bool]] = {}
-        self._stable: dict[frozenset[Position], dict[str, Expression]] = {}
+        self._stable: dict[frozenset[TokenPosition], dict[str, Expression]] = {}
 
-    def at(self, positions: frozenset[Position], evaluate: Evaluate) -> dict[str, bool]:
+    def at(self, positions: frozenset[TokenPosition], evaluate: Evaluate) -> dict[str, bool]:
         """Return the known results of the conditions ahead of an instance, by flow ID."""
         if positions not in self._stable:
-            self._stable[positions] = dict(self._unchanging(positions))
+            self._stable[positions] = dict(self._stable_conditions(positions))
         results = {flow: evaluate(condition) for flow, condition in self._stable[positions].items()}
         return {flow: result for flow, result in results.items() if result is not None}
 
-    def _unchanging(self, positions: frozenset[Position]) -> Iterator[tuple[str, Expression]]:
+    def _stable_conditions(self, positions: frozenset[TokenPosition]) -> Iterator[tuple[str, Expression]]:
         """Yield the flow ID and condition wherever no step can change the result before it is evaluated."""
         current_ids = {position.element_id for position in positions}
         live = self._paths.ahead(positions) | current_ids
         for flow in self._process.flows.values():
-            if flow.condition is None or flow.source not in live or _depends_on_more(flow.condition):
+            if flow.condition is None or flow.source not in live or _depends_on_environment(flow.condition):
                 continue
             names = {name.partition(".")[0] for name in names_in(flow.condition)}
             if self._is_local(flow.source, names):
@@ -60,7 +60,7 @@ class SettledConditions:
             if not any(self._writes(element_id, names) for element_id in sorted(earlier)):
                 yield flow.id, flow.condition
 
-    def _around(self, element_id: str) -> list[Element]:
+    def _element_and_scopes(self, element_id: str) -> list[Element]:
         """Return an element and the sub-processes that contain it."""
         elements = self._process.elements
         return [
@@ -70,7 +70,7 @@ class SettledConditions:
 
     def _repeats(self, element_id: str) -> bool:
         """Return whether an element may run more than once, so that the steps after it also come before it."""
-        return any(element.id in self._repeated for element in self._around(element_id))
+        return any(element.id in self._repeated for element in self._element_and_scopes(element_id))
 
     @cached_property
     def _repeated(self) -> set[str]:
@@ -91,10 +91,12 @@ class SettledConditions:
             if not element.interrupting or element.completion_quantity > 1 or (forks and element.id in repeated_ids):
                 repeated_ids |= paths.after([element.id])
             elif forks:
-                repeated_ids |= self._shared(paths.exits[element.id].possible.values())
-        return repeated_ids.union(*(self._shared(paths.starts(scope)) for scope in self._process.children))
+                repeated_ids |= self._elements_after_unjoined_merge(paths.exits[element.id].possible.values())
+        return repeated_ids.union(
+            *(self._elements_after_unjoined_merge(paths.starts(scope)) for scope in self._process.children)
+        )
 
-    def _shared(self, branches: Collection[str]) -> set[str]:
+    def _elements_after_unjoined_merge(self, branches: Collection[str]) -> set[str]:
         """Return the elements that concurrent branches share, unless the branches meet at a joining gateway."""
         elements = self._process.elements
         joining = (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
@@ -112,7 +114,7 @@ class SettledConditions:
 
     def _is_local(self, element_id: str, names: set[str]) -> bool:
         """Return whether a variable of an enclosing scope may hide the process variable."""
-        for element in self._around(element_id):
+        for element in self._element_and_scopes(element_id):
             local = {*element.data_objects, *(mapping.target.partition(".")[0] for mapping in element.inputs)}
             has_own_data = (
                 element.multi_instance or element.standard_loop or element.ad_hoc or element.triggered_by_event
@@ -126,7 +128,7 @@ class SettledConditions:
         element = self._process.elements[element_id]
         if element_id not in self._written:
             results = self._results(element) if element.brings_all or not element.outputs else ()
-            paths = (*_declared(element), *(results or ()))
+            paths = (*_declared_outputs(element), *(results or ()))
             self._written[element_id] = (
                 frozenset(path.partition(".")[0].strip() for path in paths if path),
                 results is None,
@@ -153,27 +155,30 @@ class SettledConditions:
         if element.kind is ElementKind.USER_TASK:
             if element.user_task is not None and element.user_task.form_id:
                 with suppress(NotFound, KeyError, ValueError, RecursionError):
-                    return [*_WITH_EVERY_FORM, *_fields(orjson.loads(self._form(element.user_task.form_id)))]
+                    return [
+                        *_STANDARD_FORM_VARIABLES,
+                        *_form_variables(orjson.loads(self._form(element.user_task.form_id))),
+                    ]
             return None
         if computed := element.script or element.decision:
             is_named = computed.result_as != "variables"
             return [computed.result_variable] if computed.result_variable and is_named else None
-        catches = element.kind not in _THROWING and any(event.kind in _CARRY_DATA for event in element.events)
+        catches = element.kind not in _THROWING and any(event.kind in _EVENTS_WITH_DATA for event in element.events)
         calls = element.call is not None and (element.call.propagate_all_child_variables or element.brings_all)
         return None if catches or calls or element.work or element.kind is ElementKind.RECEIVE_TASK else ()
 
 
-def _depends_on_more(condition: Expression) -> bool:
+def _depends_on_environment(condition: Expression) -> bool:
     """Return whether a condition reads the time or calls a function of the host, such as its calendar."""
     if not condition.is_feel:
         return False
     compiled = compile_expression(condition.text)
     return bool(compiled.unknown_functions) or any(
-        name in _CLOCK or "working day" in name for name in compiled.may_read
+        name in _TIME_FUNCTIONS or "working day" in name for name in compiled.may_read
     )
 
 
-def _declared(element: Element) -> Iterator[str | None]:
+def _declared_outputs(element: Element) -> Iterator[str | None]:
     yield from (mapping.target for mapping in (*element.outputs, *element.keeps))
     yield from (settings.output_collection for settings in (element.multi_instance, element.ad_hoc) if settings)
     yield from (name for event in element.events for name in (event.code_variable, event.message_variable))
@@ -182,8 +187,8 @@ def _declared(element: Element) -> Iterator[str | None]:
     )
 
 
-def _fields(form: object) -> Iterator[str]:
+def _form_variables(form: object) -> Iterator[str]:
     if isinstance(form, Mapping):
         yield from (str(form[name]) for name in ("key", "path") if form.get(name))
         if isinstance(components := form.get("components"), list):
-            yield from (name for component in components for name in _fields(component))
+            yield from (name for component in components for name in _form_variables(component))

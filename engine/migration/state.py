@@ -12,23 +12,23 @@ from functools import partial
 
 from engine.bpmn.model import Expression
 from engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, StepFailed, Wait
-from engine.interpreter.expressions import condition
+from engine.interpreter.expressions import evaluate_condition
 from engine.interpreter.process import LoadedProcess
 from engine.interpreter.scheduler import RunningInstance
 from engine.interpreter.state_codec import load_head, write_parts
-from engine.interpreter.state_parts import Parts
+from engine.interpreter.state_parts import StateParts
 from engine.migration.plan import Obstacle, TimeChoice
-from engine.migration.positions import Position, positions_of
+from engine.migration.positions import TokenPosition, positions_of
 from engine.migration.route import Route
 from engine.migration.settled_conditions import Evaluate
 from engine.migration.tokens import TokenPlacement
-from engine.migration.waits import Kept, WaitUpdate
+from engine.migration.waits import RetainedWait, WaitUpdate
 
-__all__ = ["Kept", "Migrated", "Route", "migrate"]
+__all__ = ["MigratedState", "RetainedWait", "Route", "migrate"]
 
 
 @dataclass(frozen=True, slots=True)
-class Migrated:
+class MigratedState:
     """The result of an in-memory migration. If there are obstacles, the other fields must not be applied."""
 
     obstacles: Sequence[Obstacle]
@@ -37,14 +37,14 @@ class Migrated:
     process: LoadedProcess | None = None  # The instance, loaded in its new version.
     effects: Sequence[Effect] = ()  # Waits that close or open, and variables that are initialised.
     change: StateChange | None = None
-    kept: Sequence[Kept] = ()
+    retained_waits: Sequence[RetainedWait] = ()
     # The time choice and start of each new timer, by wait ID.
-    begun: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)
+    new_timers: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)
     # Task waits with the old version's due dates, by wait ID.
-    counted: Mapping[str, Wait] = field(default_factory=dict)
-    has_to_look: bool = False  # The instance must resume, for example because a condition may already be true.
-    before: frozenset[Position] = frozenset()  # The token positions in the old version.
-    after: frozenset[Position] = frozenset()
+    old_task_waits: Mapping[str, Wait] = field(default_factory=dict)
+    needs_continuation: bool = False  # The instance must resume, for example because a condition may already be true.
+    before: frozenset[TokenPosition] = frozenset()  # The token positions in the old version.
+    after: frozenset[TokenPosition] = frozenset()
     entered: Collection[str] = ()  # The elements of the old version that the instance has visited.
     places: Mapping[str, str] = field(default_factory=dict)  # The element mapping without the redirected steps.
     evaluate: Evaluate | None = None
@@ -52,48 +52,48 @@ class Migrated:
     stuck: Mapping[str, str] = field(default_factory=dict)
 
 
-def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated:
+def migrate(state: ProcessState, route: Route, context: StepContext) -> MigratedState:
     """Migrate an instance's stored state to another version. This loads the state parts of all tokens."""
-    parts = Parts(state)
+    parts = StateParts(state)
     old = RunningInstance(route.source, context, parts)
     load_head(old)
     placement = TokenPlacement(old, route)
-    if not placement.look():
-        return Migrated(placement.obstacles, tuple(placement.steps))
+    if not placement.find_targets():
+        return MigratedState(placement.obstacles, tuple(placement.steps))
     before = positions_of(old)
     placement.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
     wait_update = WaitUpdate(new, route, placement.before)
-    waits_updated = wait_update.settle()
+    waits_updated = wait_update.update_waits()
     after = positions_of(new)  # The task that replaces a removed step still counts as ahead.
     if not (waits_updated and wait_update.open_tasks(placement.starting)):
-        return Migrated(wait_update.obstacles, tuple(placement.steps))
+        return MigratedState(wait_update.obstacles, tuple(placement.steps))
     process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
-    return Migrated(
+    return MigratedState(
         obstacles=(),
         steps=tuple(placement.steps),
         passed_over=tuple(placement.passed_over),
         process=process,
         effects=effects,
         change=process.change(),
-        kept=wait_update.kept,
-        begun=wait_update.begun,
-        counted=placement.counted,
-        has_to_look=new.to_look or bool(new.moving) or (bool(placement.stuck) and not new.parked),
+        retained_waits=wait_update.retained_waits,
+        new_timers=wait_update.new_timers,
+        old_task_waits=placement.old_task_waits,
+        needs_continuation=new.to_look or bool(new.moving) or (bool(placement.stuck) and not new.parked),
         before=before,
         after=after,
         places=route.places,
         entered=route.entered,
-        evaluate=partial(_holds, new),
+        evaluate=partial(_evaluate_condition, new),
         stuck=placement.stuck,
     )
 
 
-def _holds(instance: RunningInstance, expression: Expression) -> bool | None:
+def _evaluate_condition(instance: RunningInstance, expression: Expression) -> bool | None:
     try:
-        return condition(expression, instance.scope, instance.context, "")
+        return evaluate_condition(expression, instance.scope, instance.context, "")
     except StepFailed:
         return None

@@ -12,24 +12,24 @@ from engine.migration import mapping
 from engine.migration.forecast import Forecast
 from engine.migration.paths import Paths
 from engine.migration.plan import StepChange, StepOutlook
-from engine.migration.positions import Position
+from engine.migration.positions import TokenPosition
 from engine.migration.settled_conditions import Evaluate, SettledConditions
-from engine.migration.state import Migrated
+from engine.migration.state import MigratedState
 from engine.ports import Reserved
 
-_MOST_COMPARED: Final = 300  # Comparing the certainty of all existing steps takes quadratic time.
-_DEEPEST_CALL: Final = 5
+_MAX_COMPARED_ELEMENTS: Final = 300  # Comparing the certainty of all existing steps takes quadratic time.
+_MAX_CALL_DEPTH: Final = 5
 _BY_CERTAINTY: Final = (StepOutlook.WILL, StepOutlook.MAY, StepOutlook.IF_RETURNED, StepOutlook.OFF_ROUTE)
 
 
-class Version:
+class VersionAnalysis:
     """Creates and caches the forecasts of one process version. Instances at the same positions share one."""
 
     def __init__(
         self,
         process: Process,
         form: Callable[[str], bytes],
-        called: Callable[[Element], Version | None],
+        called: Callable[[Element], VersionAnalysis | None],
         reserved: Reserved | None = None,
     ) -> None:
         """Prepare the analysis of a process version.
@@ -38,43 +38,43 @@ class Version:
         """
         self.process = process
         self.called = called
-        self._drawn = Paths(process, {})
-        self._conditions = SettledConditions(self._drawn, form, reserved)
+        self._all_paths = Paths(process, {})
+        self._conditions = SettledConditions(self._all_paths, form, reserved)
         self._forecasts: dict[object, Forecast] = {}
 
-    def forecast(self, positions: frozenset[Position], evaluate: Evaluate | None = None) -> Forecast:
+    def forecast(self, positions: frozenset[TokenPosition], evaluate: Evaluate | None = None) -> Forecast:
         """Return the forecast for an instance. Without `evaluate`, every condition can be true or false."""
         settled = self._conditions.at(positions, evaluate) if evaluate else {}
         key = positions, tuple(settled.items())
         if key not in self._forecasts:
-            paths = Paths(self.process, settled) if settled else self._drawn
-            self._forecasts[key] = Forecast(self._drawn, paths, positions)
+            paths = Paths(self.process, settled) if settled else self._all_paths
+            self._forecasts[key] = Forecast(self._all_paths, paths, positions)
         return self._forecasts[key]
 
     def from_start(self) -> Forecast:
         """Return the forecast for an instance that a call activity starts."""
-        starts = [self.process.elements[start_id] for start_id in self._drawn.starts(self.process.id)]
+        starts = [self.process.elements[start_id] for start_id in self._all_paths.starts(self.process.id)]
         return self.forecast(
-            frozenset(Position(start.id) for start in starts if not (start.events or start.instantiate))
+            frozenset(TokenPosition(start.id) for start in starts if not (start.events or start.instantiate))
         )
 
 
 def step_changes(
-    old: Version, new: Version, element_map: Mapping[str, str], migrated: Migrated
+    old: VersionAnalysis, new: VersionAnalysis, element_map: Mapping[str, str], migrated: MigratedState
 ) -> tuple[StepChange, ...]:
     """Return how a migration changes the steps of one instance."""
     # The conditions of the old version may be what stops a stuck instance, so its whole diagram counts as ahead.
     before = old.forecast(migrated.before, None if migrated.stuck else migrated.evaluate)
     after = new.forecast(migrated.after, migrated.evaluate)
-    direct_changes = _compare(before, after, element_map, migrated.entered, by_certainty=not migrated.stuck)
-    return (*direct_changes, *_in_calls((old, new), (before, after), element_map, _DEEPEST_CALL))
+    direct_changes = _compare_forecasts(before, after, element_map, migrated.entered, by_certainty=not migrated.stuck)
+    return (*direct_changes, *_changes_in_calls((old, new), (before, after), element_map, _MAX_CALL_DEPTH))
 
 
-def _steps(process: Process) -> list[Element]:
+def _activities(process: Process) -> list[Element]:
     return [element for element in process.elements.values() if element.kind in ACTIVITIES]
 
 
-def _compare(
+def _compare_forecasts(
     before: Forecast,
     after: Forecast,
     element_map: Mapping[str, str],
@@ -88,8 +88,8 @@ def _compare(
     """
     origins = {new: old for old, new in element_map.items()}
     visited = {element_map[element_id] for element_id in entered_ids if element_id in element_map}
-    by_certainty = by_certainty and len(after.process.elements) <= _MOST_COMPARED
-    for step in _steps(after.process):
+    by_certainty = by_certainty and len(after.process.elements) <= _MAX_COMPARED_ELEMENTS
+    for step in _activities(after.process):
         origin = origins.get(step.id)
         name = step.name or step.id
         if origin is None:
@@ -97,14 +97,14 @@ def _compare(
                 StepOutlook.PASSED if after.has_passed(step.id, visited) else StepOutlook.OFF_ROUTE
             )
             yield StepChange(step.id, name, outlook, is_new=True)
-        elif by_certainty or _side(before, origin) != _side(after, step.id):
+        elif by_certainty or _relative_position(before, origin) != _relative_position(after, step.id):
             old_outlook = before.outlook(origin)
             new_outlook = after.outlook(step.id)
             # Sending an instance back always repeats finished steps, so that is not reported as a change.
             is_normal_repeat = origin in entered_ids and new_outlook is StepOutlook.IF_RETURNED and not old_outlook
             if new_outlook is not None and new_outlook != old_outlook and not is_normal_repeat:
                 yield StepChange(step.id, name, new_outlook, again=origin in entered_ids)
-    for step in _steps(before.process):
+    for step in _activities(before.process):
         # A step that keeps its ID but changes its type or sub-process cannot be mapped, and is listed as new above.
         target_id = element_map.get(step.id, None if step.id in origins else step.id)
         is_gone = step.id in before.ahead and target_id not in after.ahead
@@ -112,19 +112,22 @@ def _compare(
             yield StepChange(step.id, step.name or step.id, StepOutlook.LOST, again=step.id in entered_ids)
 
 
-def _side(forecast: Forecast, step: str) -> tuple[bool, bool]:
+def _relative_position(forecast: Forecast, step: str) -> tuple[bool, bool]:
     return step in forecast.ahead, step in forecast.behind
 
 
-def _in_calls(
-    versions: tuple[Version, Version], forecasts: tuple[Forecast, Forecast], element_map: Mapping[str, str], depth: int
+def _changes_in_calls(
+    versions: tuple[VersionAnalysis, VersionAnalysis],
+    forecasts: tuple[Forecast, Forecast],
+    element_map: Mapping[str, str],
+    depth: int,
 ) -> Iterator[StepChange]:
     """Yield the step changes inside upcoming call activities that will start a different process or version."""
     if not depth:
         return
     old, new = versions
     before, after = forecasts
-    for old_call in _steps(old.process):
+    for old_call in _activities(old.process):
         if old_call.call is None or old_call.id not in before.ahead or element_map.get(old_call.id) not in after.ahead:
             continue
         new_call = new.process.elements[element_map[old_call.id]]
@@ -140,8 +143,8 @@ def _in_calls(
         callee_map = mapping.propose(old_callee.process, new_callee.process)
         callee_forecasts = (old_callee.from_start(), new_callee.from_start())
         for change in (
-            *_compare(*callee_forecasts, callee_map, ()),
-            *_in_calls((old_callee, new_callee), callee_forecasts, callee_map, depth - 1),
+            *_compare_forecasts(*callee_forecasts, callee_map, ()),
+            *_changes_in_calls((old_callee, new_callee), callee_forecasts, callee_map, depth - 1),
         ):
             outlook = change.outlook
             if outlook in _BY_CERTAINTY:

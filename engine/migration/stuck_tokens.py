@@ -6,7 +6,7 @@ from typing import Final
 
 from engine.bpmn.model import ElementKind, SequenceFlow
 from engine.interpreter.inclusive_joins import awaited_tokens, dead_joins
-from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, ON_ITS_WAY, Flow, FlowNode, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.route import Route
 
 _GATEWAYS: Final = (ElementKind.EXCLUSIVE_GATEWAY, ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
@@ -16,13 +16,13 @@ def is_stuck(token: Token) -> bool:
     """Return whether the diagram stops a token between two steps. Failed work within a step does not count."""
     if token.state == AT_A_JOIN and token.task_spec in dead_joins(token.workflow):
         return True
-    return token.state in (ON_ITS_WAY, DONE, AT_A_JOIN) and token.id in token.workflow.top_workflow.parked
+    return token.state in (IN_TRANSIT, DONE, AT_A_JOIN) and token.id in token.workflow.top_workflow.parked
 
 
 def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     """Return the flow of the new version on which a stuck token arrives again, or None if that is not clear."""
     gateway = token.task_spec.element
-    if gateway.kind not in _GATEWAYS or not (is_stuck(token) or _waits_in_vain(token)):
+    if gateway.kind not in _GATEWAYS or not (is_stuck(token) or _awaits_only_stuck_tokens(token)):
         return None
     incoming_ids = [token.flow] if token.flow else gateway.incoming
     old_flows = [route.source.process.flows[flow_id] for flow_id in incoming_ids]
@@ -33,7 +33,7 @@ def corrected_flow(token: Token, route: Route, scope: ScopeSpec) -> Flow | None:
     return flows[0] if is_clear and None not in new_flow_ids else None
 
 
-def _waits_in_vain(token: Token) -> bool:
+def _awaits_only_stuck_tokens(token: Token) -> bool:
     """Return whether a token is at a join that only stuck tokens could reach.
 
     Such a token may have no incident of its own.

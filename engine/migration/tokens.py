@@ -13,7 +13,7 @@ from typing import Any, Final
 from engine.bpmn.model import Element, ElementKind, WorkSettings
 from engine.bpmn.vocabulary import ACTIVITIES
 from engine.interpreter.as_of import as_of
-from engine.interpreter.compensation_records import activities_in, renamed
+from engine.interpreter.compensation_records import activities_in, rename_activities
 from engine.interpreter.contract import StepFailed, Wait, WaitKind
 from engine.interpreter.elements.boundary_event import BoundaryEvent
 from engine.interpreter.elements.compensation_event import CompensationDriver
@@ -22,16 +22,16 @@ from engine.interpreter.elements.event_gateway import EventGateway
 from engine.interpreter.elements.event_sub_process import ScopeListener
 from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.start_quantity import StartQuantity
-from engine.interpreter.inclusive_joins import reaching
+from engine.interpreter.inclusive_joins import upstream_nodes
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, Flow, FlowNode, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import AT_A_JOIN, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
-from engine.migration.reachable_states import ReachableStates, Spot, TooManyWays, same_shape
+from engine.migration.reachable_states import ReachableStates, TokenLocation, TooManyWays, same_shape
 from engine.migration.redirects import exits, predecessors
 from engine.migration.route import Route
 from engine.migration.stuck_tokens import corrected_flow, is_stuck
 
-_MOST_NEW: Final = 50  # Limits the search for steps that an instance has passed over.
+_MAX_CHECKED_STEPS: Final = 50  # Limits the search for steps that an instance has passed over.
 
 
 class TokenPlacement:
@@ -44,7 +44,7 @@ class TokenPlacement:
         self.steps: dict[tuple[str, str], None] = {}
         self.before: dict[str, FlowNode] = {}  # The node in the old version, by token ID.
         # Task waits by wait ID, with the old version's due dates counted from each task's start.
-        self.counted: dict[str, Wait] = {}
+        self.old_task_waits: dict[str, Wait] = {}
         self.stuck: dict[str, str] = {}  # The element at which each stuck token retries, by token ID.
         self.starting: list[str] = []  # The new tokens that replace those at removed steps.
         # The node that starts instead of a removed step, by token ID.
@@ -56,30 +56,32 @@ class TokenPlacement:
         self._route = route
         self._specs: dict[str, FlowNode] = {}  # The target node, by token ID.
         self._flows: dict[str, str] = {}  # The new incoming flow of each token at a join, by token ID.
-        self._gone: list[Token] = []  # Tokens that await events which the new version no longer has there.
+        self._obsolete_listeners: list[
+            Token
+        ] = []  # Tokens that await events which the new version no longer has there.
 
-    def look(self) -> bool:
+    def find_targets(self) -> bool:
         """Find a target for every token. Record any obstacles, and return whether there were none."""
         instance = self._instance
         if instance.moving or instance.work or instance.to_look:
-            self._refuse(ObstacleCode.NOT_AT_REST)
+            self._add_obstacle(ObstacleCode.NOT_AT_REST)
         for token in (descendant for root in instance.root_tokens() for descendant in instance.subtree(root)):
-            self._place(token)
+            self._place_token(token)
         # Added last, so that the children and listeners of redirected tokens get no target.
         self._specs |= self._redirected
-        self._look_at_what_is_done()
+        self._check_compensation()
         if not self.obstacles:
-            self._label()
+            self._map_incoming_flows()
         if not self.obstacles:
             self._release_joins()
         if not self.obstacles:
-            self._look_at_states()
+            self._check_reachability()
         return not self.obstacles
 
     def move(self) -> None:
         """Move every token to its target, and terminate the listeners for events that were removed."""
         instance = self._instance
-        for token in self._gone:
+        for token in self._obsolete_listeners:
             if token.alive:
                 instance.terminate(token)
         for workflow in instance.workflows():
@@ -96,58 +98,58 @@ class TokenPlacement:
             token.flow = self._flows.get(token_id, token.flow)
             if token_id in self._arriving:
                 token.flow = self._flows.get(token_id)
-                token.mark(ON_ITS_WAY)
+                token.mark(IN_TRANSIT)
                 if token_id not in instance.parked:
                     instance.moving.append(token)
-            token.records = token.records and renamed(token.records, self._route.places)
+            token.records = token.records and rename_activities(token.records, self._route.places)
             token.queued = token.queued and [self._route.places[element_id] for element_id in token.queued]
 
     # -- one token ---------------------------------------------------------------------------------------------------
 
-    def _place(self, token: Token) -> None:
+    def _place_token(self, token: Token) -> None:
         element = token.task_spec.element
-        parent = _whole(token)
-        scope = self._scope_of(token.workflow)
+        parent = _parent_token(token)
+        scope = self._target_scope(token.workflow)
         if scope is None or (parent is not None and parent.id not in self._specs):
             return  # The enclosing scope or the parent token has no target, so this token needs none.
         if parent is None and element.id in self._route.redirects:
             self._redirect(token, scope.task_specs[self._route.redirects[element.id]])
         else:
-            self._keep(token, scope)
+            self._place_at_counterpart(token, scope)
 
-    def _keep(self, token: Token, scope: ScopeSpec) -> None:
+    def _place_at_counterpart(self, token: Token, scope: ScopeSpec) -> None:
         """Place a token at the counterpart of its element."""
         spec = token.task_spec
         element = token.task_spec.element
         target_id = self._route.places.get(element.id)
         target_spec = None if target_id is None else scope.task_specs.get(target_id + spec.name[len(element.id) :])
         is_same_type = isinstance(target_spec, FlowNode) and type(target_spec) is type(spec)
-        if self._is_beside(token) and not (is_same_type and self._is_still_beside(token, target_spec)):
+        if self._is_listener(token) and not (is_same_type and self._is_still_attached(token, target_spec)):
             if token.id in self._instance.parked:
-                self._refuse(ObstacleCode.NOT_AT_REST, element.id)
-            self._gone.append(token)
+                self._add_obstacle(ObstacleCode.NOT_AT_REST, element.id)
+            self._obsolete_listeners.append(token)
             return
         if not is_same_type and (flow := corrected_flow(token, self._route, scope)) is not None:
             self._reroute(token, flow)
             return
         if target_id is None or not isinstance(target_spec, FlowNode) or not is_same_type:
-            self._refuse(
+            self._add_obstacle(
                 ObstacleCode.NO_PLACE if target_id is None else ObstacleCode.KIND_CHANGED, element.id, target_id or ""
             )
             return
         self._specs[token.id] = target_spec
         self.before[token.id] = spec
-        if not self._is_beside(token):
+        if not self._is_listener(token):
             self.steps[element.id, target_id] = None
             if is_stuck(token):
                 self.stuck[token.id] = target_id
-        for code in self._changes(token, target_spec.element):
-            self._refuse(code, element.id, target_id)
+        for code in self._incompatibilities(token, target_spec.element):
+            self._add_obstacle(code, element.id, target_id)
         if (
             token.wait is WaitKind.USER_TASK
             and self._route.choices.get(target_id, TimeChoice.KEEP) is not TimeChoice.KEEP
         ):
-            self._count(token)
+            self._record_old_due_date(token)
 
     def _redirect(self, token: Token, target_spec: FlowNode) -> None:
         """Redirect a token from a removed step to another element."""
@@ -157,16 +159,20 @@ class TokenPlacement:
         if isinstance(target_spec, Join):
             exit_targets = exits(self._route.source.process, step, self._route.places)
             flow = next(
-                (self._way(flow_id, target_spec) for flow_id, target in exit_targets.items() if target == target_id),
+                (
+                    self._map_join_flow(flow_id, target_spec)
+                    for flow_id, target in exit_targets.items()
+                    if target == target_id
+                ),
                 None,
             )
         if target_spec.joins and flow is None:
-            self._refuse(ObstacleCode.JOIN_CHANGED, step, target_id)
+            self._add_obstacle(ObstacleCode.JOIN_CHANGED, step, target_id)
         # An incident kept the step from starting, so there is nothing to cancel.
-        elif token.state == ON_ITS_WAY:
+        elif token.state == IN_TRANSIT:
             self._reroute(token, Flow(flow or "", target_spec, None, is_default=False))
         elif any(descendant.id in self._instance.parked for descendant in self._instance.subtree(token)):
-            self._refuse(ObstacleCode.NOT_AT_REST, step)
+            self._add_obstacle(ObstacleCode.NOT_AT_REST, step)
         else:
             self._redirected[token.id] = target_spec
             self.steps[step, target_id] = None
@@ -185,7 +191,7 @@ class TokenPlacement:
         if not (target_spec.joins and token.state == AT_A_JOIN):
             self._arriving.add(token.id)
 
-    def _changes(self, token: Token, new_element: Element) -> Iterator[ObstacleCode]:
+    def _incompatibilities(self, token: Token, new_element: Element) -> Iterator[ObstacleCode]:
         """Yield a code for each reason why the token's state would be invalid at the new element."""
         spec = token.task_spec
         old_element = token.task_spec.element
@@ -198,32 +204,35 @@ class TokenPlacement:
             ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
             ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity)
             and old_element.start_quantity != new_element.start_quantity,
-            ObstacleCode.NOT_AT_REST: token.state == ON_ITS_WAY and token.flow is not None and not _is_at_join(token),
+            ObstacleCode.NOT_AT_REST: token.state == IN_TRANSIT and token.flow is not None and not _is_at_join(token),
             ObstacleCode.INPUTS_CHANGED: token.entered and old_element.inputs != new_element.inputs,
-            ObstacleCode.ITEMS_CHANGED: _repeated(old_element, token) != _repeated(new_element, token),
-            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB and _work(old_element) != _work(new_element),
-            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD and _called(old_element) != _called(new_element),
+            ObstacleCode.ITEMS_CHANGED: _repetition_settings(old_element, token)
+            != _repetition_settings(new_element, token),
+            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB
+            and _work_settings(old_element) != _work_settings(new_element),
+            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD
+            and _call_target(old_element) != _call_target(new_element),
             ObstacleCode.CHOICES_CHANGED: is_open
-            and (bool(unmapped_ids) or _choosing(old_element) != _choosing(new_element)),
+            and (bool(unmapped_ids) or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)),
         }
         yield from (code for code, applies in checks.items() if applies)
 
-    def _count(self, token: Token) -> None:
+    def _record_old_due_date(self, token: Token) -> None:
         """Record a task's due date in the old version, counted from the task's start."""
         try:
             with as_of(self._instance, self._route.began[token.wait_id]):
-                self.counted[token.wait_id] = token.task_spec.wait_of(token, assigns=False)
+                self.old_task_waits[token.wait_id] = token.task_spec.wait_of(token, assigns=False)
         except StepFailed as failure:
-            self._refuse(ObstacleCode.DATE_WAS_SET, token.task_spec.element.id, message=failure.message)
+            self._add_obstacle(ObstacleCode.DATE_WAS_SET, token.task_spec.element.id, message=failure.message)
 
-    def _is_beside(self, token: Token) -> bool:
+    def _is_listener(self, token: Token) -> bool:
         """Return whether a token only listens for an event of a step or scope, or for a competing event."""
-        return token.task_spec.beside_scope or (_whole(token) is not None and token.wrapper is None)
+        return token.task_spec.beside_scope or (_parent_token(token) is not None and token.wrapper is None)
 
-    def _is_still_beside(self, token: Token, target_spec: Any) -> bool:
+    def _is_still_attached(self, token: Token, target_spec: Any) -> bool:
         """Return whether a listener still belongs to the same step, gateway or event sub-process."""
         spec = token.task_spec
-        parent = _whole(token)
+        parent = _parent_token(token)
         if isinstance(spec, ScopeListener):
             return bool(target_spec.handler.element.id == self._route.places.get(spec.handler.element.id))
         if parent is None:
@@ -234,7 +243,7 @@ class TokenPlacement:
             return any(flow.target is target_spec for flow in self._specs[parent.id].flows)
         return True  # The token awaits one of an element's several events, and moves with the others.
 
-    def _scope_of(self, workflow: Any) -> ScopeSpec | None:
+    def _target_scope(self, workflow: Any) -> ScopeSpec | None:
         """Return the scope of the new version in which the tokens of a running scope continue."""
         if workflow.host is None:
             return self._route.target.root
@@ -243,25 +252,25 @@ class TokenPlacement:
 
     # -- joins -------------------------------------------------------------------------------------------------------
 
-    def _label(self) -> None:
+    def _map_incoming_flows(self) -> None:
         """Find the new incoming flow of each token at a join or after an event-based gateway."""
         used_flows: dict[tuple[int, FlowNode, str], str] = {}
         for token_id, target_spec in self._specs.items():
             token = self._instance.index[token_id]
-            parent = _whole(token)
+            parent = _parent_token(token)
             if parent is not None and isinstance(parent.task_spec, EventGateway):
                 self._flows[token_id] = next(
                     outgoing.id for outgoing in self._specs[parent.id].flows if outgoing.target is target_spec
                 )
             elif _is_at_join(token) and token.flow is not None and isinstance(target_spec, Join):
-                flow = self._flows.get(token_id) or self._way(token.flow, target_spec)
+                flow = self._flows.get(token_id) or self._map_join_flow(token.flow, target_spec)
                 if isinstance(target_spec, StartQuantity):
                     flow = flow or token.flow  # A start quantity counts tokens regardless of their flow.
                 elif (
                     flow is None
                     or used_flows.setdefault((id(token.workflow), target_spec, flow), token.flow) != token.flow
                 ):
-                    self._refuse(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, target_spec.element.id)
+                    self._add_obstacle(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, target_spec.element.id)
                     return
                 self._flows[token_id] = flow
 
@@ -283,14 +292,14 @@ class TokenPlacement:
             elif kind is ElementKind.INCLUSIVE_GATEWAY:
                 self._released.add((scope, join))
 
-    def _spots(self, workflow: Any, tokens: list[Token]) -> tuple[Spot, ...]:
+    def _target_locations(self, workflow: Any, tokens: list[Token]) -> tuple[TokenLocation, ...]:
         """Return the new locations of a scope's tokens. The tokens at a released join count as one."""
         released = {join for scope, join in self._released if scope == id(workflow)}
         other_ids = (token.id for token in tokens if self._specs[token.id] not in released)
         locations = [(self._specs[token_id].element.id, self._flows.get(token_id, "")) for token_id in other_ids]
         return tuple(sorted([*locations, *((join.element.id, "") for join in released)]))
 
-    def _way(self, flow: str, join: Join) -> str | None:
+    def _map_join_flow(self, flow: str, join: Join) -> str | None:
         """Return the flow into a join that corresponds to an old flow, or None if there is no unique match."""
         old = self._route.source.process
         new = self._route.target.process
@@ -310,25 +319,25 @@ class TokenPlacement:
         candidates = [
             incoming
             for incoming in join.incoming
-            if preceding_specs and preceding_specs <= reaching(join, incoming, by_events=True)
+            if preceding_specs and preceding_specs <= upstream_nodes(join, incoming, by_events=True)
         ]
         return candidates[0] if len(candidates) == 1 else None
 
     # -- checks of the whole instance --------------------------------------------------------------------------------
 
-    def _look_at_states(self) -> None:
+    def _check_reachability(self) -> None:
         """Check for each scope that the new version can reach the migrated token positions."""
         old = self._route.source.process
         new = self._route.target.process
         element_map = self._route.places
-        checked: set[tuple[str, tuple[Spot, ...]]] = set()
+        checked: set[tuple[str, tuple[TokenLocation, ...]]] = set()
         is_unchanged: dict[str, bool] = {}
         for workflow in self._instance.workflows():
             scope = workflow.spec.name
-            target_scope = self._scope_of(workflow)
+            target_scope = self._target_scope(workflow)
             assert target_scope is not None
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
-            locations = self._spots(workflow, tokens)
+            locations = self._target_locations(workflow, tokens)
             if scope not in is_unchanged:
                 is_unchanged[scope] = same_shape(old, new, scope, element_map)
             if is_unchanged[scope] or (scope, locations) in checked:
@@ -337,14 +346,16 @@ class TokenPlacement:
             first_id = tokens[0].task_spec.element.id if tokens else scope
             try:
                 states = ReachableStates(new, target_scope.name)
-                if states.can_be(locations):
-                    self.passed_over += self._never_done(states, target_scope.name, locations)
+                if states.is_reachable(locations):
+                    self.passed_over += self._passed_over_steps(states, target_scope.name, locations)
                 else:
-                    self._refuse(ObstacleCode.NO_SUCH_STATE, first_id, element_map.get(first_id, ""))
+                    self._add_obstacle(ObstacleCode.NO_SUCH_STATE, first_id, element_map.get(first_id, ""))
             except TooManyWays:
-                self._refuse(ObstacleCode.CANNOT_TELL, first_id, element_map.get(first_id, ""))
+                self._add_obstacle(ObstacleCode.CANNOT_TELL, first_id, element_map.get(first_id, ""))
 
-    def _never_done(self, states: ReachableStates, scope: str, locations: tuple[Spot, ...]) -> list[str]:
+    def _passed_over_steps(
+        self, states: ReachableStates, scope: str, locations: tuple[TokenLocation, ...]
+    ) -> list[str]:
         """Return the steps that the new version requires before these locations but the instance never entered."""
         process = self._route.target.process
         origins = self._route.origins
@@ -356,50 +367,54 @@ class TokenPlacement:
             if element.kind in ACTIVITIES and not (element.triggered_by_event or element.for_compensation)
         ]
         passed_over = []
-        for element_id in [step for step in steps if origins.get(step) not in entered][:_MOST_NEW]:
+        for element_id in [step for step in steps if origins.get(step) not in entered][:_MAX_CHECKED_STEPS]:
             try:
-                if not states.can_be(locations, without=element_id):
+                if not states.is_reachable(locations, without=element_id):
                     passed_over.append(element_id)
             except TooManyWays:
                 break  # The list is only informative, so it may be incomplete.
         return passed_over
 
-    def _look_at_what_is_done(self) -> None:
+    def _check_compensation(self) -> None:
         """Add an obstacle for each visited activity that the new version compensates differently."""
         for element_id in self._route.entered:
             before = self._route.source.specs.get(element_id)
             after = self._route.target.specs.get(self._route.places.get(element_id, ""))
-            if before is not None and after is not None and self._undone(before) != _undone_in(after):
-                self._refuse(ObstacleCode.UNDO_CHANGED, element_id, after.element.id)
+            if (
+                before is not None
+                and after is not None
+                and self._mapped_compensation_settings(before) != _compensation_settings(after)
+            ):
+                self._add_obstacle(ObstacleCode.UNDO_CHANGED, element_id, after.element.id)
         recorded = {name for workflow in self._instance.workflows() for name in workflow.records.named()}
         recorded |= activities_in([record for token in self._instance.index.values() for record in token.records or ()])
         for name in sorted(recorded - self._route.places.keys()):
-            self._refuse(ObstacleCode.UNDO_CHANGED, name)
+            self._add_obstacle(ObstacleCode.UNDO_CHANGED, name)
 
-    def _undone(self, spec: FlowNode) -> tuple[object, ...]:
+    def _mapped_compensation_settings(self, spec: FlowNode) -> tuple[object, ...]:
         handler = spec.undone_by
         return spec.undoable, spec.opens_again, handler and self._route.places.get(handler.element.id, "?")
 
-    def _refuse(self, code: ObstacleCode, element_id: str = "", to: str = "", message: str = "") -> None:
+    def _add_obstacle(self, code: ObstacleCode, element_id: str = "", to: str = "", message: str = "") -> None:
         self.obstacles.append(Obstacle(code, element_id, to, message))
 
 
 def _is_at_join(token: Token) -> bool:
     """Return whether a token waits at a join, or was stopped by an incident as it arrived there."""
-    return token.state == AT_A_JOIN or (token.state == ON_ITS_WAY and token.task_spec.joins and is_stuck(token))
+    return token.state == AT_A_JOIN or (token.state == IN_TRANSIT and token.task_spec.joins and is_stuck(token))
 
 
-def _whole(token: Token) -> Token | None:
+def _parent_token(token: Token) -> Token | None:
     """Return the token that this token is attached to or is a part of, if any."""
     parent = token.parent
     return parent if isinstance(parent, Token) and isinstance(parent.task_spec, FlowNode) else None
 
 
-def _undone_in(spec: FlowNode) -> tuple[object, ...]:
+def _compensation_settings(spec: FlowNode) -> tuple[object, ...]:
     return spec.undoable, spec.opens_again, spec.undone_by and spec.undone_by.element.id
 
 
-def _repeated(element: Element, token: Token) -> tuple[object, ...]:
+def _repetition_settings(element: Element, token: Token) -> tuple[object, ...]:
     """Return the repetition settings that must stay the same for a running repeated activity.
 
     The end condition is evaluated after each iteration, so it may change until the first iteration completes.
@@ -415,15 +430,15 @@ def _repeated(element: Element, token: Token) -> tuple[object, ...]:
     )
 
 
-def _work(element: Element) -> WorkSettings | None:
+def _work_settings(element: Element) -> WorkSettings | None:
     return element.work and replace(element.work, retries=None)
 
 
-def _called(element: Element) -> tuple[object, ...]:
+def _call_target(element: Element) -> tuple[object, ...]:
     call = element.call
     return () if call is None else (call.process_id, call.binding, call.version_tag, call.version)
 
 
-def _choosing(element: Element) -> tuple[object, ...]:
+def _ad_hoc_settings(element: Element) -> tuple[object, ...]:
     settings = element.ad_hoc
     return () if settings is None else (replace(settings, active_elements=None),)

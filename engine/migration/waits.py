@@ -23,7 +23,7 @@ from engine.interpreter.elements.sub_process import SubProcess
 from engine.interpreter.elements.user_task import UserTask
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import DONE, LIVE, FlowNode, Token
-from engine.interpreter.start import first_values, give
+from engine.interpreter.start import evaluate_data_objects, set_initial_variables
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.route import Route
 
@@ -31,12 +31,12 @@ _NO_SETTINGS: Final = UserTaskSettings()
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class RetainedWait:
     """A wait that continues in the new version with the same ID."""
 
     id: str
     kind: WaitKind
-    was: str
+    old_element_id: str
     now: str
     choice: TimeChoice | None = None  # How its timer or due date is treated, if it has one.
     wait: Wait | None = None  # The wait as the new version would open it, if that differs.
@@ -48,27 +48,27 @@ class WaitUpdate:
 
     def __init__(self, instance: Instance, route: Route, before: Mapping[str, FlowNode]) -> None:
         self.obstacles: list[Obstacle] = []
-        self.kept: list[Kept] = []
+        self.retained_waits: list[RetainedWait] = []
         # The time choice and start of each new timer, by wait ID.
-        self.begun: dict[str, tuple[TimeChoice, dt.datetime]] = {}
+        self.new_timers: dict[str, tuple[TimeChoice, dt.datetime]] = {}
         self._instance = instance
         self._route = route
         self._before = before
 
-    def settle(self) -> bool:
+    def update_waits(self) -> bool:
         """Update all waits for the new version. Record any obstacles, and return whether there were none."""
         instance = self._instance
         tokens = [token for root in instance.root_tokens() for token in instance.subtree(root)]
-        with self._noting(instance.model.process.id):
-            give(instance, first_values(instance, instance.data))
+        with self._recording_failures(instance.model.process.id):
+            set_initial_variables(instance, evaluate_data_objects(instance, instance.data))
         for token in tokens:
-            with self._noting(token.task_spec.element.id):
+            with self._recording_failures(token.task_spec.element.id):
                 if token.id in instance.subprocesses and isinstance(token.task_spec, SubProcess):
                     token.task_spec.make_scope(token)
                 if token.wait is not None:
-                    self._go_on_waiting(token, self._before[token.id])
+                    self._update_wait(token, self._before[token.id])
         for token in tokens:
-            self._open_beside(token)
+            self._open_new_listeners(token)
         for workflow in instance.workflows():
             self._open_handlers(workflow)
         return not self.obstacles
@@ -78,13 +78,13 @@ class WaitUpdate:
         for token in (self._instance.index[token_id] for token_id in token_ids):
             if isinstance(task := token.task_spec, UserTask):
                 self._instance.moving.remove(token)
-                with self._noting(task.element.id):
+                with self._recording_failures(task.element.id):
                     task.enter(token)
                     task.start(token)
         return not self.obstacles
 
     @contextmanager
-    def _noting(self, element_id: str) -> Iterator[None]:
+    def _recording_failures(self, element_id: str) -> Iterator[None]:
         """Record a failed expression of the new version as an obstacle instead of raising it."""
         try:
             yield
@@ -92,17 +92,17 @@ class WaitUpdate:
             origin = self._route.origins.get(element_id, "")
             self.obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, origin, element_id, failure.message))
 
-    def _refuse(self, code: ObstacleCode, element: Element) -> None:
+    def _add_obstacle(self, code: ObstacleCode, element: Element) -> None:
         self.obstacles.append(Obstacle(code, self._route.origins.get(element.id, ""), element.id))
 
     # -- existing waits ----------------------------------------------------------------------------------------------
 
-    def _go_on_waiting(self, token: Token, old_spec: Any) -> None:
+    def _update_wait(self, token: Token, old_spec: Any) -> None:
         """Keep a token's wait, or renew it if its condition, message or signal has changed."""
         spec = token.task_spec
         kind = token.wait
         assert kind is not None
-        retained = Kept(token.wait_id, kind, old_spec.element.id, spec.element.id)
+        retained = RetainedWait(token.wait_id, kind, old_spec.element.id, spec.element.id)
         if kind is WaitKind.USER_TASK:
             self._keep_task(token, old_spec.element, retained)
         elif kind is WaitKind.TIMER:
@@ -110,13 +110,15 @@ class WaitUpdate:
         elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
             token.held = None
             self._instance.to_look = True
-        elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _awaited(old_spec.definition) != _awaited(spec.definition):
+        elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _subscription_settings(
+            old_spec.definition
+        ) != _subscription_settings(spec.definition):
             self._instance.close_wait(token, CloseReason.CANCELLED)
             spec.open(token, spec.scope_for(token), token.id)
         else:
-            self.kept.append(retained)
+            self.retained_waits.append(retained)
 
-    def _keep_task(self, token: Token, old_element: Element, retained: Kept) -> None:
+    def _keep_task(self, token: Token, old_element: Element, retained: RetainedWait) -> None:
         new_element = token.task_spec.element
         instance = self._instance
         settings = [element.user_task or _NO_SETTINGS for element in (old_element, new_element)]
@@ -124,34 +126,34 @@ class WaitUpdate:
         has_time = self._route.due.get(token.wait_id) is not None or new_dates not in (old_dates, (None, None))
         choice = TimeChoice.KEEP
         if has_time:
-            planned_choice = self._choice(new_element)
+            planned_choice = self._time_choice(new_element)
             if planned_choice is None:
                 return
             choice = planned_choice
         differs = settings[0] != settings[1] or old_element.name != new_element.name
         if choice is TimeChoice.KEEP and not differs:
-            self.kept.append(replace(retained, choice=choice))
+            self.retained_waits.append(replace(retained, choice=choice))
             return
         since = self._route.began[token.wait_id] if choice is TimeChoice.REBASE else instance.context.now
         old_people, new_people = ((task.assignee, task.candidate_groups, task.candidate_users) for task in settings)
         with as_of(instance, since):
             wait = token.task_spec.wait_of(token, assigns=old_people != new_people)
-        self.kept.append(replace(retained, choice=choice, wait=wait, since=since))
+        self.retained_waits.append(replace(retained, choice=choice, wait=wait, since=since))
 
-    def _keep_timer(self, token: Token, old_definition: EventDefinition, retained: Kept) -> None:
+    def _keep_timer(self, token: Token, old_definition: EventDefinition, retained: RetainedWait) -> None:
         spec = token.task_spec
         instance = self._instance
         choice: TimeChoice | None = TimeChoice.KEEP
         if spec.element.id not in self._route.follows:
-            choice = self._choice(spec.element)
-        if choice is TimeChoice.REBASE and token.firing and self._is_as_before(spec.element):
+            choice = self._time_choice(spec.element)
+        if choice is TimeChoice.REBASE and token.firing and self._is_timing_unchanged(spec.element):
             choice = TimeChoice.KEEP  # Rebasing an unchanged timer would give the same due time.
         if choice is TimeChoice.KEEP:
             if _repeats(old_definition) != _repeats(spec.definition):
-                self._refuse(ObstacleCode.NOTHING_TO_KEEP, spec.element)
-            self.kept.append(replace(retained, choice=choice))
+                self._add_obstacle(ObstacleCode.NOTHING_TO_KEEP, spec.element)
+            self.retained_waits.append(replace(retained, choice=choice))
         elif choice is TimeChoice.REBASE and token.firing:
-            self._refuse(ObstacleCode.HAS_FIRED, spec.element)
+            self._add_obstacle(ObstacleCode.HAS_FIRED, spec.element)
         elif choice is not None:
             since = self._route.began[token.wait_id] if choice is TimeChoice.REBASE else instance.context.now
             token.cycle = None
@@ -159,22 +161,22 @@ class WaitUpdate:
                 spec.open(token, spec.scope_for(token), token.id)
             opened = instance.effects.pop()
             assert isinstance(opened, WaitOpened)
-            self.kept.append(replace(retained, choice=choice, wait=opened.wait, since=since))
+            self.retained_waits.append(replace(retained, choice=choice, wait=opened.wait, since=since))
 
     # -- new waits ---------------------------------------------------------------------------------------------------
 
-    def _open_beside(self, token: Token) -> None:
+    def _open_new_listeners(self, token: Token) -> None:
         """Listen for the boundary events and event-based gateway branches that only the new version has."""
         spec = token.task_spec
         active_specs = {child.task_spec for child in token.children}
         if isinstance(spec, EventGateway) and token.state == LIVE:
             for flow in (flow for flow in spec.flows if flow.target not in active_specs):
-                self._open(flow.target.element, token, partial(spec.let_race, token, flow))
+                self._open_wait(flow.target.element, token, partial(spec.let_race, token, flow))
         if not token.entered or token.state == DONE:
             return
         for boundary in spec.boundary:
             if self._is_new(boundary, active_specs):
-                self._open(boundary.element, token, partial(boundary.listen, token))
+                self._open_wait(boundary.element, token, partial(boundary.listen, token))
 
     def _open_handlers(self, workflow: Any) -> None:
         """Listen for the event sub-processes that only the new version has, if the scope can still start them."""
@@ -186,37 +188,37 @@ class WaitUpdate:
         active_specs = {token.task_spec for token in workflow.root_tokens()}
         for listener in workflow.spec.handlers:
             if self._is_new(listener, active_specs):
-                self._open(listener.element, host, partial(listener.begin_listening, workflow))
+                self._open_wait(listener.element, host, partial(listener.begin_listening, workflow))
 
     def _is_new(self, listener: Any, active_specs: set[Any]) -> bool:
         """Return whether an event is new. An old event that is no longer awaited has already fired."""
         return listener.listens and listener not in active_specs and listener.element.id not in self._route.origins
 
-    def _open(self, element: Element, host: Token | None, start_waiting: Callable[[], None]) -> None:
+    def _open_wait(self, element: Element, host: Token | None, start_waiting: Callable[[], None]) -> None:
         """Open a new wait. A timer starts counting at the time that its `TimeChoice` selects."""
         instance = self._instance
         since = instance.context.now
         choice = None
         if any(definition.timer is not None for definition in element.events) and element.id not in self._route.follows:
-            choice = self._choice(element)
+            choice = self._time_choice(element)
             if choice is None or choice is TimeChoice.KEEP:
                 if choice is TimeChoice.KEEP:
-                    self._refuse(ObstacleCode.NOTHING_TO_KEEP, element)
+                    self._add_obstacle(ObstacleCode.NOTHING_TO_KEEP, element)
                 return
             if choice is TimeChoice.REBASE:
-                started_at = self._beginning_of(host)
+                started_at = self._start_time(host)
                 if started_at is None:
-                    self._refuse(ObstacleCode.BEGINNING_UNKNOWN, element)
+                    self._add_obstacle(ObstacleCode.BEGINNING_UNKNOWN, element)
                     return
                 since = started_at
         effect_count = len(instance.effects)
-        with self._noting(element.id), as_of(instance, since):
+        with self._recording_failures(element.id), as_of(instance, since):
             start_waiting()
         for effect in instance.effects[effect_count:]:
             if isinstance(effect, WaitOpened) and effect.wait.kind is WaitKind.TIMER and choice is not None:
-                self.begun[effect.wait.id] = choice, since
+                self.new_timers[effect.wait.id] = choice, since
 
-    def _beginning_of(self, host: Token | None) -> dt.datetime | None:
+    def _start_time(self, host: Token | None) -> dt.datetime | None:
         """Return when a step started, or the instance if `host` is None. Return None if that is unknown."""
         if host is None:
             return self._route.began.get("")
@@ -230,24 +232,24 @@ class WaitUpdate:
 
     # -- times --------------------------------------------------------------------------------------------------------
 
-    def _choice(self, element: Element) -> TimeChoice | None:
+    def _time_choice(self, element: Element) -> TimeChoice | None:
         """Return the time choice for an element, or record an obstacle and return None if it is missing.
 
         An unchanged timer or due date is kept by default.
         """
         choice = self._route.choices.get(element.id)
-        if choice is None and self._is_as_before(element):
+        if choice is None and self._is_timing_unchanged(element):
             return TimeChoice.KEEP
         if choice is None:
-            self._refuse(ObstacleCode.TIME_UNDECIDED, element)
+            self._add_obstacle(ObstacleCode.TIME_UNDECIDED, element)
         return choice
 
-    def _is_as_before(self, element: Element) -> bool:
+    def _is_timing_unchanged(self, element: Element) -> bool:
         old_element = self._route.source.process.elements.get(self._route.origins.get(element.id, ""))
-        return old_element is not None and _time_of(old_element) == _time_of(element)
+        return old_element is not None and _timing_settings(old_element) == _timing_settings(element)
 
 
-def _time_of(step: Element) -> list[object]:
+def _timing_settings(step: Element) -> list[object]:
     """Return the settings that determine a step's due date or timer."""
     if step.user_task is not None:
         return [step.user_task.due_date, step.user_task.follow_up_date]
@@ -258,6 +260,6 @@ def _repeats(definition: EventDefinition) -> bool:
     return definition.timer is not None and definition.timer.kind is TimerKind.CYCLE
 
 
-def _awaited(definition: EventDefinition) -> tuple[object, ...]:
+def _subscription_settings(definition: EventDefinition) -> tuple[object, ...]:
     message = definition.message
     return definition.name, message and (message.name, message.correlation_key, message.any_until)

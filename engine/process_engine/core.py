@@ -18,11 +18,11 @@ from engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
 from engine.execution.model_cache import ModelCache
 from engine.logs import EventLog
 from engine.ports import SYSTEM, Actor, Clock, Ports
-from engine.process_engine.duties import Duties, Moments
+from engine.process_engine.duties import DueTimes, ScheduledJobRunner
 from engine.process_engine.verbs import Verbs, as_actor
-from engine.services.job_failures import Failure
+from engine.services.job_failures import JobFailure
 from engine.services.jobs import Outcome
-from engine.services.unclaimed_jobs import WatchOverWork
+from engine.services.unclaimed_jobs import UnclaimedJobMonitor
 from engine.store import schema
 from engine.store.database import open_database
 from engine.unit_of_work import Database, UnitOfWork, open_unit
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 log = EventLog(__name__)
 
 T = TypeVar("T")
-_BATCH: Final = 100
+_JOB_BATCH_SIZE: Final = 100
 
 
 class Worked(NamedTuple):
@@ -43,21 +43,21 @@ class Worked(NamedTuple):
     next_at: dt.datetime | None
 
 
-class _Look(NamedTuple):
+class _DueWork(NamedTuple):
     """The result of one poll: the jobs that are due, and when further work will be."""
 
     jobs: list[int]  # The IDs of the jobs that are due now, earliest first.
     next_job: dt.datetime | None
     # When each scheduled job is next due.
-    duties: Moments
+    scheduled_job_times: DueTimes
 
 
-def _facts(job_id: int, uow: UnitOfWork | None, error: Exception | None = None) -> dict[str, object]:
+def _job_log_fields(job_id: int, uow: UnitOfWork | None, error: Exception | None = None) -> dict[str, object]:
     """Return the log fields of a job: its ID, its instances and, if it failed, the error code and element."""
     fields: dict[str, object] = {"job_id": job_id, "instances": list(uow.locked) if uow is not None else []}
     if error is None:
         return fields
-    failure = Failure.of(error)
+    failure = JobFailure.of(error)
     element_id = failure.element_id
     if uow is not None and (job := uow.jobs.in_hand) is not None:
         element_id = element_id or job["element_id"]
@@ -66,9 +66,9 @@ def _facts(job_id: int, uow: UnitOfWork | None, error: Exception | None = None) 
     return {**fields, "code": failure.code, "element_id": element_id}
 
 
-def _unexpected(error: Exception) -> Exception | None:
+def _error_if_unexpected(error: Exception) -> Exception | None:
     """Return the error if its traceback should be logged. An incident fully describes an expected error."""
-    return None if Failure.of(error).is_expected else error
+    return None if JobFailure.of(error).is_expected else error
 
 
 def _never() -> bool:
@@ -91,9 +91,9 @@ class ProcessEngine(Verbs):
         unserved_timeout = database.config.unserved_after
         scheduled_jobs = list(database.ports.duties)
         if unserved_timeout is not None:
-            scheduled_jobs.append(WatchOverWork(unserved_timeout))
-        self._duties = Duties(
-            scheduled_jobs, read=self._read, do=lambda operation, now: self._do(SYSTEM, operation, now)
+            scheduled_jobs.append(UnclaimedJobMonitor(unserved_timeout))
+        self._scheduled_jobs = ScheduledJobRunner(
+            scheduled_jobs, read=self._read, do=lambda operation, now: self._run_command(SYSTEM, operation, now)
         )
         self.on_due: Callable[[dt.datetime], None] | None = None  # Wakes a worker that runs in this process.
 
@@ -131,7 +131,9 @@ class ProcessEngine(Verbs):
             patience=config.patience.total_seconds() if config.patience is not None else None,
         )
         try:
-            _prepare(engine, migrate=migrate, engine_only=cls._engine_only if engine_only is None else engine_only)
+            _prepare_schema(
+                engine, migrate=migrate, engine_only=cls._engine_only if engine_only is None else engine_only
+            )
         except BaseException:
             engine.dispose()
             raise
@@ -173,11 +175,11 @@ class ProcessEngine(Verbs):
         Raises:
             ExpressionError: The expression cannot be parsed or evaluated.
         """
-        from engine.execution.working_days import lent_functions
+        from engine.execution.working_days import working_day_functions
         from engine.feel import FeelError, compile_expression
 
         with ExitStack() as stack:
-            calendar_functions = lent_functions(
+            calendar_functions = working_day_functions(
                 self._database.ports, cache(lambda: stack.enter_context(self.reading()).session)
             )
             try:
@@ -214,7 +216,7 @@ class ProcessEngine(Verbs):
         moment = now or self._clock.now()
         with open_unit(self._database, as_actor(actor), moment, idempotency_key=idempotency_key) as uow:
             yield uow
-        self._afterwards(uow, now)
+        self._run_follow_up_jobs(uow, now)
 
     def reading(self, actor: Actor | str = SYSTEM) -> AbstractContextManager[UnitOfWork]:
         """Open a read-only unit of work, for use in a `with` block."""
@@ -228,19 +230,21 @@ class ProcessEngine(Verbs):
             yield uow
 
     @override
-    def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:
+    def _run_command(
+        self, actor: Actor | str, operation: Callable[[UnitOfWork], T], now: dt.datetime | None = None
+    ) -> T:
         """Run an operation in its own unit of work, and retry it if it conflicts with another transaction."""
         attempts = self.config.attempts
         while True:
             attempts -= 1
             try:
                 with open_unit(self._database, as_actor(actor), now or self._clock.now()) as uow:
-                    result = verb(uow)
+                    result = operation(uow)
             except ConcurrentUpdate:
                 if attempts <= 0:
                     raise
                 continue
-            self._afterwards(uow, now)
+            self._run_follow_up_jobs(uow, now)
             return result
 
     @override
@@ -260,12 +264,14 @@ class ProcessEngine(Verbs):
         """Run due work like `run_due`, and return the count (`done`) and the next due time (`next_at`)."""
         done = 0
         while True:
-            due_work = self._look(now)
+            due_work = self._poll_due_work(now)
             progressed = self._run_jobs(due_work.jobs, now, stopping)
-            progressed += self._duties.run(due_work.duties, now or self._clock.now(), now, stopping)
+            progressed += self._scheduled_jobs.run(
+                due_work.scheduled_job_times, now or self._clock.now(), now, stopping
+            )
             done += progressed
             if progressed == 0 or stopping():
-                return Worked(done, self._next(due_work))
+                return Worked(done, self._next_due_time(due_work))
 
     def _run_jobs(self, due: list[int], now: dt.datetime | None, stopping: Callable[[], bool]) -> int:
         """Run the due jobs and their follow-up jobs, until only jobs that are busy elsewhere remain."""
@@ -292,44 +298,44 @@ class ProcessEngine(Verbs):
             log.info("job_lost_a_race", extra={"job_id": job_id})
             return Outcome.BUSY
         except Exception as error:  # Any failure becomes a retry or an incident.
-            log.warning("job_failed", extra=_facts(job_id, uow, error), exc_info=_unexpected(error))
+            log.warning("job_failed", extra=_job_log_fields(job_id, uow, error), exc_info=_error_if_unexpected(error))
             return Outcome.DONE if self._record_failure(job_id, error, now) else Outcome.BUSY
         if outcome is Outcome.DONE:
             milliseconds = round((time.perf_counter() - started_at) * 1000, 1)
-            log.info("job_done", extra={**_facts(job_id, uow), "ms": milliseconds})
-        self._afterwards(uow, now)
+            log.info("job_done", extra={**_job_log_fields(job_id, uow), "ms": milliseconds})
+        self._run_follow_up_jobs(uow, now)
         return outcome
 
     def earliest_due(self) -> dt.datetime | None:
         """Return the next time at which an internal job or a `Duty` is due, or None if nothing is scheduled."""
-        return self._next(self._look(None))
+        return self._next_due_time(self._poll_due_work(None))
 
     def tidy(self) -> None:
         """Expire old buffered messages and delete old idempotency keys. A `Worker` calls this every hour."""
-        self._do(SYSTEM, lambda uow: uow.outbox.tidy())
+        self._run_command(SYSTEM, lambda uow: uow.outbox.tidy())
 
-    def _look(self, now: dt.datetime | None) -> _Look:
+    def _poll_due_work(self, now: dt.datetime | None) -> _DueWork:
         """Read the due jobs and the next due times. This uses one transaction because workers poll constantly."""
         with open_unit(self._database, SYSTEM, now or self._clock.now(), writes=False) as uow:
-            due = uow.jobs.due(_BATCH)
+            due = uow.jobs.due(_JOB_BATCH_SIZE)
             next_job = uow.jobs.earliest_due()
             with suppress(Exception):  # An error in the host's code must not stop the engine's jobs.
-                return _Look(due, next_job, self._duties.moments_in(uow))
-        return _Look(due, next_job, self._duties.moments_alone())
+                return _DueWork(due, next_job, self._scheduled_jobs.read_due_times(uow))
+        return _DueWork(due, next_job, self._scheduled_jobs.read_due_times_separately())
 
-    def _next(self, due_work: _Look) -> dt.datetime | None:
-        due_times = [due_work.next_job, self._duties.earliest(due_work.duties)]
+    def _next_due_time(self, due_work: _DueWork) -> dt.datetime | None:
+        due_times = [due_work.next_job, self._scheduled_jobs.earliest(due_work.scheduled_job_times)]
         return min((due_at for due_at in due_times if due_at is not None), default=None)
 
     def _due_ids(self, now: dt.datetime | None) -> list[int]:
         with open_unit(self._database, SYSTEM, now or self._clock.now(), writes=False) as uow:
-            return uow.jobs.due(_BATCH)
+            return uow.jobs.due(_JOB_BATCH_SIZE)
 
     # -- after the commit -------------------------------------------------------------------------------------------
 
-    def _afterwards(self, uow: UnitOfWork, now: dt.datetime | None) -> None:
+    def _run_follow_up_jobs(self, uow: UnitOfWork, now: dt.datetime | None) -> None:
         """Run the jobs that a command created, each in its own transaction. After a crash, the worker runs them."""
-        self._wake(uow)
+        self._wake_worker(uow)
         pending = uow.woken
         budget = self.config.inline_jobs
         while pending and budget > 0:
@@ -337,7 +343,7 @@ class ProcessEngine(Verbs):
             job_id = pending.pop(0)
             pending += self._run_inline(job_id, now)
 
-    def _wake(self, uow: UnitOfWork) -> None:
+    def _wake_worker(self, uow: UnitOfWork) -> None:
         if uow.earliest_due is not None and self.on_due is not None:
             self.on_due(uow.earliest_due)
 
@@ -351,7 +357,7 @@ class ProcessEngine(Verbs):
             return []  # The job is stored, so the worker will run it.
         # The command has already committed, so the failure is recorded as in `run_job`.
         except Exception as error:
-            log.warning("job_failed", extra=_facts(job_id, uow, error), exc_info=_unexpected(error))
+            log.warning("job_failed", extra=_job_log_fields(job_id, uow, error), exc_info=_error_if_unexpected(error))
             self._record_failure(job_id, error, now)
             return []
         return uow.woken
@@ -362,7 +368,7 @@ class ProcessEngine(Verbs):
         The command that created the job has committed. Its caller must not see an error, or it would repeat the
         command.
         """
-        failure = Failure.of(error)
+        failure = JobFailure.of(error)
         for _ in range(self.config.attempts):
             try:
                 with open_unit(self._database, SYSTEM, now or self._clock.now()) as uow:
@@ -371,13 +377,13 @@ class ProcessEngine(Verbs):
                 continue
             except DatabaseUnavailable:
                 break
-            self._wake(uow)
+            self._wake_worker(uow)
             return True
         log.warning("job_failure_not_recorded", extra={"job_id": job_id})
         return False
 
 
-def _prepare(engine: Engine, *, migrate: bool, engine_only: bool | None) -> None:
+def _prepare_schema(engine: Engine, *, migrate: bool, engine_only: bool | None) -> None:
     """Create the tables in an empty database, upgrade an old schema if asked, and reject an unusable one."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):

@@ -10,44 +10,44 @@ from sqlalchemy.orm import Session
 from engine.drafts.proposals import earliest_approved
 from engine.errors import DatabaseUnavailable
 from engine.logs import EventLog
-from engine.migration.batches import earliest_asked
+from engine.migration.batches import oldest_pending_batch_time
 from engine.ports import AsksWhen, Duty
 from engine.unit_of_work import UnitOfWork
 
 log = EventLog(__name__)
 
-Moments = list[dt.datetime | None]
-Moment = dt.datetime | None
-Read = Callable[[Callable[[UnitOfWork], Moment]], Moment]
-Do = Callable[[Callable[[UnitOfWork], int], dt.datetime | None], int]
+DueTimes = list[dt.datetime | None]
+DueTime = dt.datetime | None
+RunQuery = Callable[[Callable[[UnitOfWork], DueTime]], DueTime]
+RunCommand = Callable[[Callable[[UnitOfWork], int], dt.datetime | None], int]
 
 
-class Duties:
+class ScheduledJobRunner:
     """Runs the scheduled jobs of one engine, each batch in its own unit of work."""
 
-    def __init__(self, duties: Sequence[Duty], *, read: Read, do: Do) -> None:
-        self._duties = tuple(duties)
+    def __init__(self, scheduled_jobs: Sequence[Duty], *, read: RunQuery, do: RunCommand) -> None:
+        self._scheduled_jobs = tuple(scheduled_jobs)
         self._read = read
         self._do = do
         self._failed: set[int] = set()
 
-    def run(self, moments: Moments, now: dt.datetime, moment: dt.datetime | None, stopping: Callable[[], bool]) -> int:
+    def run(self, moments: DueTimes, now: dt.datetime, moment: dt.datetime | None, stopping: Callable[[], bool]) -> int:
         """Run the scheduled jobs until none is due, and return the number of items processed.
 
         Args:
-            moments: When each scheduled job is due, as returned by `moments_in` or `moments_alone`.
+            moments: When each scheduled job is due, as returned by `read_due_times` or `read_due_times_separately`.
             now: The time with which the due times are compared.
             moment: The time to use for every unit of work, or None to use the clock.
             stopping: Is called between batches, and returns True to stop early.
         """
         done = 0
         for index, earliest in enumerate(moments):
-            while not stopping() and (item_count := self._run_one(index, earliest, now, moment)):
+            while not stopping() and (item_count := self._run_batch(index, earliest, now, moment)):
                 done += item_count
-                earliest = self._when(index)  # noqa: PLW2901 (the job's remaining work may be due too)
+                earliest = self._read_due_time(index)  # noqa: PLW2901 (the job's remaining work may be due too)
         return done
 
-    def earliest(self, due_times: Moments) -> dt.datetime | None:
+    def earliest(self, due_times: DueTimes) -> dt.datetime | None:
         """Return the earliest time at which a scheduled job is due.
 
         A job whose last batch failed is ignored, so that it is retried at each poll and not in a busy loop.
@@ -55,50 +55,50 @@ class Duties:
         candidates = [due_at for index, due_at in enumerate(due_times) if index not in self._failed]
         return min((due_at for due_at in candidates if due_at is not None), default=None)
 
-    def moments_in(self, uow: UnitOfWork) -> Moments:
+    def read_due_times(self, uow: UnitOfWork) -> DueTimes:
         """Return when each scheduled job is due. This runs at every poll, so all share one transaction."""
-        for scheduled_job in self._duties:
+        for scheduled_job in self._scheduled_jobs:
             if isinstance(scheduled_job, AsksWhen):
                 scheduled_job.ask_when(uow.session)
-        return [scheduled_job.earliest(uow.session) for scheduled_job in self._duties]
+        return [scheduled_job.earliest(uow.session) for scheduled_job in self._scheduled_jobs]
 
-    def moments_alone(self) -> Moments:
+    def read_due_times_separately(self) -> DueTimes:
         """Return when each scheduled job is due, using one transaction each so that failures are isolated."""
-        return [self._when(index) for index in range(len(self._duties))]
+        return [self._read_due_time(index) for index in range(len(self._scheduled_jobs))]
 
-    def _run_one(
+    def _run_batch(
         self, index: int, earliest: dt.datetime | None, now: dt.datetime, fixed_now: dt.datetime | None
     ) -> int:
         if earliest is None or earliest > now:
             self._failed.discard(index)
             return 0
         try:
-            item_count = self._do(self._duties[index].run, fixed_now)
+            item_count = self._do(self._scheduled_jobs[index].run, fixed_now)
         except Exception as error:  # noqa: BLE001 - an error in the host's code must not stop the engine's jobs
             self._failed.add(index)
-            self._tell("duty_failed", index, error)
+            self._log_failure("duty_failed", index, error)
             return 0
         self._failed.discard(index)
         if item_count:
             log.info("duty_done", extra={"duty": self._name(index), "count": item_count})
         return item_count
 
-    def _when(self, index: int) -> dt.datetime | None:
+    def _read_due_time(self, index: int) -> dt.datetime | None:
         try:
-            return self._read(lambda uow: self._duties[index].earliest(uow.session))
+            return self._read(lambda uow: self._scheduled_jobs[index].earliest(uow.session))
         except Exception as error:  # noqa: BLE001 - the other due times must still be read
-            self._tell("duty_unreadable", index, error)
+            self._log_failure("duty_unreadable", index, error)
             return None
 
-    def _tell(self, event: str, number: int, error: Exception) -> None:
+    def _log_failure(self, event: str, index: int, error: Exception) -> None:
         """Log a failure with its traceback, unless the cause is an unavailable or busy database."""
         if isinstance(error, DatabaseUnavailable):
-            log.warning("duty_waits", extra={"duty": self._name(number), "reason": error.facts.get("reason", "")})
+            log.warning("duty_waits", extra={"duty": self._name(index), "reason": error.facts.get("reason", "")})
         else:
-            log.warning(event, extra={"duty": self._name(number)}, exc_info=error)
+            log.warning(event, extra={"duty": self._name(index)}, exc_info=error)
 
     def _name(self, index: int) -> str:
-        return type(self._duties[index]).__name__
+        return type(self._scheduled_jobs[index]).__name__
 
 
 class BatchedMigrations:
@@ -106,7 +106,7 @@ class BatchedMigrations:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the oldest unfinished batch was requested, or None if there is none."""
-        return earliest_asked(session)
+        return oldest_pending_batch_time(session)
 
     def run(self, uow: UnitOfWork) -> int:
         """Process the next queued migration."""

@@ -31,8 +31,10 @@ class MigrationVerbs(Units):
         promise: MigrationPromise | None = None,
     ) -> MigrationVerdict:
         """Migrate an instance, unless the returned verdict has obstacles. See :meth:`.Migrations.migrate`."""
-        return self._do(actor, lambda uow: uow.migrations.migrate(plan, instance_id, reason=reason, promise=promise))
+        return self._run_command(
+            actor, lambda uow: uow.migrations.migrate(plan, instance_id, reason=reason, promise=promise)
+        )
 
     def undo_migration(self, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM) -> Instance:
         """Undo an instance's last migration, if it has not advanced since. See :meth:`.Migrations.undo`."""
-        return self._do(actor, lambda uow: uow.migrations.undo(instance_id, reason=reason))
+        return self._run_command(actor, lambda uow: uow.migrations.undo(instance_id, reason=reason))

@@ -30,4 +30,4 @@ class RepairVerbs(Units):
 
     def repair(self, plan: RepairPlan, *, reason: str, actor: Actor | str = SYSTEM) -> RepairVerdict:
         """Apply a repair plan, or raise `RepairRefused`. See :meth:`.Repairs.carry_out`."""
-        return self._do(actor, lambda uow: uow.repairs.carry_out(plan, reason=reason))
+        return self._run_command(actor, lambda uow: uow.repairs.carry_out(plan, reason=reason))

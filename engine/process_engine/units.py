@@ -22,16 +22,18 @@ class Units(ABC):
     _database: Database
 
     @abstractmethod
-    def _do(self, actor: Actor | str, verb: Callable[[UnitOfWork], T], now: dt.datetime | None = None) -> T:
+    def _run_command(
+        self, actor: Actor | str, operation: Callable[[UnitOfWork], T], now: dt.datetime | None = None
+    ) -> T:
         """Run an operation in its own unit of work."""
 
     @abstractmethod
     def _read(self, query: Callable[[UnitOfWork], T]) -> T:
         """Run a query in its own read-only unit of work."""
 
-    def _move(self, actor: Actor | str, operation: Callable[[UnitOfWork], Instance]) -> Instance:
+    def _advance_instance(self, actor: Actor | str, operation: Callable[[UnitOfWork], Instance]) -> Instance:
         """Run an operation that advances an instance, and return the instance after its follow-up jobs."""
-        instance, has_follow_up_jobs = self._do(actor, lambda uow: (operation(uow), bool(uow.woken)))
+        instance, has_follow_up_jobs = self._run_command(actor, lambda uow: (operation(uow), bool(uow.woken)))
         if has_follow_up_jobs:
             # The operation has committed, so the caller must not repeat it.
             with suppress(DatabaseUnavailable):

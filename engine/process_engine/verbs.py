@@ -33,7 +33,7 @@ from engine.views import (
     Token,
 )
 
-_ANCHORS_AT_ONCE: Final = 20
+_ANCHOR_PAGE_SIZE: Final = 20
 _SUFFIXES: Final = (".bpmn", ".form", ".dmn", ".json")
 
 
@@ -59,7 +59,9 @@ class Verbs(MigrationVerbs, RepairVerbs):
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
         contents = _read_files(files, self._database.config.max_file_bytes)
-        return self._do(actor, lambda uow: uow.deployments.deploy(contents, note=note, version_tag=version_tag))
+        return self._run_command(
+            actor, lambda uow: uow.deployments.deploy(contents, note=note, version_tag=version_tag)
+        )
 
     # -- instances --------------------------------------------------------------------------------------------------
 
@@ -76,7 +78,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         idempotency_key: str | None = None,
     ) -> Instance:
         """Start a process instance and run it until it waits or ends. See :meth:`.Instances.start`."""
-        return self._move(
+        return self._advance_instance(
             actor,
             lambda uow: uow.instances.start(
                 process_id,
@@ -91,21 +93,23 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def cancel(self, instance_id: str, *, reason: str, actor: Actor | str = SYSTEM) -> Instance:
         """Cancel an instance and the instances that it called. See :meth:`.Instances.cancel`."""
-        return self._do(actor, lambda uow: uow.instances.cancel(instance_id, reason=reason))
+        return self._run_command(actor, lambda uow: uow.instances.cancel(instance_id, reason=reason))
 
     def suspend(self, instance_id: str, *, reason: str = "", actor: Actor | str = SYSTEM) -> Instance:
         """Suspend an instance and the instances that it called. See :meth:`.Instances.suspend`."""
-        return self._do(actor, lambda uow: uow.instances.suspend(instance_id, reason=reason))
+        return self._run_command(actor, lambda uow: uow.instances.suspend(instance_id, reason=reason))
 
     def resume(self, instance_id: str, *, actor: Actor | str = SYSTEM) -> Instance:
         """Resume a suspended instance. See :meth:`.Instances.resume`."""
-        return self._do(actor, lambda uow: uow.instances.resume(instance_id))
+        return self._run_command(actor, lambda uow: uow.instances.resume(instance_id))
 
     def set_variables(
         self, instance_id: str, variables: Mapping[str, object], *, reason: str = "", actor: Actor | str = SYSTEM
     ) -> Instance:
         """Correct an instance's variables and retry its failed steps. See :meth:`.Instances.set_variables`."""
-        return self._move(actor, lambda uow: uow.instances.set_variables(instance_id, variables, reason=reason))
+        return self._advance_instance(
+            actor, lambda uow: uow.instances.set_variables(instance_id, variables, reason=reason)
+        )
 
     def instance(self, instance_id: str) -> Instance:
         """Return a process instance with its process-level variables, or raise `InstanceNotFound`."""
@@ -141,11 +145,11 @@ class Verbs(MigrationVerbs, RepairVerbs):
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, actor: Actor | str = SYSTEM
     ) -> Instance:
         """Start activities in an ad-hoc sub-process. See :meth:`.OptionalWork.activate`."""
-        return self._move(actor, lambda uow: uow.optional_work.activate(instance_id, ad_hoc, elements))
+        return self._advance_instance(actor, lambda uow: uow.optional_work.activate(instance_id, ad_hoc, elements))
 
     def conclude(self, instance_id: str, ad_hoc: str, *, actor: Actor | str = SYSTEM) -> Instance:
         """Complete an ad-hoc sub-process manually. See :meth:`.OptionalWork.conclude`."""
-        return self._move(actor, lambda uow: uow.optional_work.conclude(instance_id, ad_hoc))
+        return self._advance_instance(actor, lambda uow: uow.optional_work.conclude(instance_id, ad_hoc))
 
     def choices(self, instance_id: str) -> list[AdHocChoice]:
         """Return an instance's active ad-hoc sub-processes and the activities that can be started in each."""
@@ -199,15 +203,15 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def claim(self, task_id: str, actor: Actor | str) -> Task:
         """Assign an unassigned task to the actor. See :meth:`.Tasks.claim`."""
-        return self._do(actor, lambda uow: uow.tasks.claim(task_id))
+        return self._run_command(actor, lambda uow: uow.tasks.claim(task_id))
 
     def release(self, task_id: str, actor: Actor | str) -> Task:
         """Remove a task's assignee so that its candidates can claim it. See :meth:`.Tasks.release`."""
-        return self._do(actor, lambda uow: uow.tasks.release(task_id))
+        return self._run_command(actor, lambda uow: uow.tasks.release(task_id))
 
     def assign(self, task_id: str, assignee: str, actor: Actor | str) -> Task:
         """Assign a task to a person. See :meth:`.Tasks.assign`."""
-        return self._do(actor, lambda uow: uow.tasks.assign(task_id, assignee))
+        return self._run_command(actor, lambda uow: uow.tasks.assign(task_id, assignee))
 
     def complete(
         self,
@@ -220,7 +224,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         idempotency_key: str | None = None,
     ) -> Task:
         """Complete a task and run its instance until it waits again or ends. See :meth:`.Tasks.complete`."""
-        return self._do(
+        return self._run_command(
             actor,
             lambda uow: uow.tasks.complete(
                 task_id, variables, outcome=outcome, comment=comment, idempotency_key=idempotency_key
@@ -241,7 +245,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         idempotency_key: str | None = None,
     ) -> Message:
         """Publish a message to one receiver, matched by name and correlation key. See :meth:`.Messages.correlate`."""
-        return self._do(
+        return self._run_command(
             actor,
             lambda uow: uow.messages.correlate(
                 name,
@@ -257,13 +261,15 @@ class Verbs(MigrationVerbs, RepairVerbs):
         self, signal: str, variables: Mapping[str, object] | None = None, *, actor: Actor | str = SYSTEM
     ) -> int:
         """Broadcast a signal and return the number of receivers. See :meth:`.Messages.broadcast`."""
-        return self._do(actor, lambda uow: uow.messages.broadcast(signal, variables))
+        return self._run_command(actor, lambda uow: uow.messages.broadcast(signal, variables))
 
     def evaluate_conditions(
         self, variables: Mapping[str, object], *, business_key: str | None = None, actor: Actor | str = SYSTEM
     ) -> list[str]:
         """Start each process whose conditional start event is true for `variables`, and return the instance IDs."""
-        return self._do(actor, lambda uow: uow.messages.evaluate_conditions(variables, business_key=business_key))
+        return self._run_command(
+            actor, lambda uow: uow.messages.evaluate_conditions(variables, business_key=business_key)
+        )
 
     # -- jobs -------------------------------------------------------------------------------------------------------
 
@@ -277,7 +283,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         actor: Actor | str = SYSTEM,
     ) -> list[Job]:
         """Lease external jobs of one type to a worker for the duration `lock`. See :meth:`.Jobs.fetch`."""
-        return self._do(actor, lambda uow: uow.jobs.fetch(type, worker=worker, limit=limit, lock=lock))
+        return self._run_command(actor, lambda uow: uow.jobs.fetch(type, worker=worker, limit=limit, lock=lock))
 
     def finish_job(
         self,
@@ -288,7 +294,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         actor: Actor | str = SYSTEM,
     ) -> Job:
         """Complete a leased external job with its result variables. See :meth:`.Jobs.finish`."""
-        return self._do(actor, lambda uow: uow.jobs.finish(job_id, variables, worker=worker))
+        return self._run_command(actor, lambda uow: uow.jobs.finish(job_id, variables, worker=worker))
 
     def fail_job(
         self,
@@ -301,7 +307,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         actor: Actor | str = SYSTEM,
     ) -> Job:
         """Report that an attempt at a leased external job failed. See :meth:`.Jobs.fail`."""
-        return self._do(
+        return self._run_command(
             actor, lambda uow: uow.jobs.fail(job_id, error, retries=retries, back_off=back_off, worker=worker)
         )
 
@@ -316,7 +322,9 @@ class Verbs(MigrationVerbs, RepairVerbs):
         actor: Actor | str = SYSTEM,
     ) -> Job:
         """End a leased external job with a BPMN error. See :meth:`.Jobs.throw_error`."""
-        return self._do(actor, lambda uow: uow.jobs.throw_error(job_id, code, message, variables, worker=worker))
+        return self._run_command(
+            actor, lambda uow: uow.jobs.throw_error(job_id, code, message, variables, worker=worker)
+        )
 
     # -- incidents, history -----------------------------------------------------------------------------------------
 
@@ -338,11 +346,11 @@ class Verbs(MigrationVerbs, RepairVerbs):
 
     def retry_incident(self, incident_id: int, actor: Actor | str = SYSTEM) -> Incident:
         """Retry the failed job of an incident after fixing its cause. See :meth:`.Incidents.retry`."""
-        return self._do(actor, lambda uow: uow.incidents.retry(incident_id))
+        return self._run_command(actor, lambda uow: uow.incidents.retry(incident_id))
 
     def resolve_incident(self, incident_id: int, actor: Actor | str = SYSTEM) -> Incident:
         """Close an incident without retrying its job. See :meth:`.Incidents.resolve`."""
-        return self._do(actor, lambda uow: uow.incidents.resolve(incident_id))
+        return self._run_command(actor, lambda uow: uow.incidents.resolve(incident_id))
 
     def history(self, instance_id: str, *, limit: int = 1_000, after: int = 0) -> list[HistoryEntry]:
         """List an instance's audit entries, oldest first. `after` is the last `seq` of the previous page."""
@@ -363,7 +371,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
     def take_anchors(self, key: SigningKey) -> list[SignedAnchor]:
         """Sign, store and return anchors (checkpoints) for the audit chains that changed since the last anchor."""
         new_anchors: list[SignedAnchor] = []
-        while (signed := self._do(SYSTEM, lambda uow: uow.anchors.take(key))) is not None:
+        while (signed := self._run_command(SYSTEM, lambda uow: uow.anchors.take(key))) is not None:
             new_anchors.append(signed)
             if signed.anchor.complete:
                 break
@@ -372,7 +380,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
     def anchors(self) -> Iterator[SignedAnchor]:
         """Iterate over all stored audit anchors in sequence order."""
         after = 0
-        while page := self._read(lambda uow: uow.anchors.find(after=after, limit=_ANCHORS_AT_ONCE)):  # noqa: B023
+        while page := self._read(lambda uow: uow.anchors.find(after=after, limit=_ANCHOR_PAGE_SIZE)):  # noqa: B023
             yield from page
             after = page[-1].anchor.sequence
 

@@ -11,51 +11,64 @@ from sqlalchemy import bindparam, func, select
 from engine.bpmn.model import Element, Process
 from engine.events import InstanceRepaired
 from engine.execution import stepper
-from engine.execution.event_fields import run_facts
+from engine.execution.event_fields import instance_event_fields
 from engine.execution.open_rows import OpenRows
-from engine.execution.open_waits import stands_for_due
+from engine.execution.open_waits import fires_at_task_due_date
 from engine.execution.rows import Columns, task_view
 from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.transaction import Run
+from engine.execution.transaction import LockedInstance
 from engine.interpreter.contract import WaitKind
 from engine.migration.plan import Obstacle, ObstacleCode, TimeMove
-from engine.migration.rows import entered
+from engine.migration.rows import load_entry_times
 from engine.repair.plan import RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
-from engine.repair.process import Earlier, Refused, RepairedProcess, Times
+from engine.repair.process import PreviousTiming, Refused, RepairedProcess, RepairTimings
 from engine.states import InstanceState, JobKind, TaskState
 from engine.store import HistoryRow, TaskRow
 from engine.views import Token
 
 REPAIRED: Final = "instance_repaired"
-_H: Final = HistoryRow.__table__.c
-_T: Final = TaskRow.__table__.c
-_MOST_TASKS: Final = 10_000
-_TASKS: Final = (
-    select(TaskRow.__table__).where(_T.instance_id == bindparam("run")).order_by(_T.id.desc()).limit(_MOST_TASKS)
+_HISTORY_COLUMNS: Final = HistoryRow.__table__.c
+_TASK_COLUMNS: Final = TaskRow.__table__.c
+_MAX_TASKS: Final = 10_000
+_SELECT_TASKS: Final = (
+    select(TaskRow.__table__)
+    .where(_TASK_COLUMNS.instance_id == bindparam("run"))
+    .order_by(_TASK_COLUMNS.id.desc())
+    .limit(_MAX_TASKS)
 )
-_FIRED: Final = (
-    select(_H.element_id, func.max(_H.at).label("at"))
-    .where(_H.instance_id == bindparam("run"), _H.kind == "timer_fired")
-    .group_by(_H.element_id)
+_SELECT_FIRED_TIMERS: Final = (
+    select(_HISTORY_COLUMNS.element_id, func.max(_HISTORY_COLUMNS.at).label("at"))
+    .where(_HISTORY_COLUMNS.instance_id == bindparam("run"), _HISTORY_COLUMNS.kind == "timer_fired")
+    .group_by(_HISTORY_COLUMNS.element_id)
 )
-_PATH: Final = (
-    select(_H.element_id)
-    .where(_H.instance_id == bindparam("run"), _H.seq > bindparam("since"), _H.kind == "element_entered")
-    .order_by(_H.seq)
+_SELECT_ENTERED_ELEMENTS: Final = (
+    select(_HISTORY_COLUMNS.element_id)
+    .where(
+        _HISTORY_COLUMNS.instance_id == bindparam("run"),
+        _HISTORY_COLUMNS.seq > bindparam("since"),
+        _HISTORY_COLUMNS.kind == "element_entered",
+    )
+    .order_by(_HISTORY_COLUMNS.seq)
     .limit(100)
 )
-_KINDS: Final[Mapping[str, WaitKind]] = {
+_WAIT_KIND_BY_JOB_KIND: Final[Mapping[str, WaitKind]] = {
     JobKind.TIMER: WaitKind.TIMER,
     JobKind.EXTERNAL: WaitKind.JOB,
     JobKind.START_CHILD: WaitKind.CHILD,
 }
 
-Items = Callable[[str], tuple[str, ...]]
+ItemLookup = Callable[[str], tuple[str, ...]]
 """A function that takes a token ID and returns the multi-instance items on which the token works."""
 
 
-def carry_out(
-    run: Run, plan: RepairPlan, steps: Sequence[RepairStep], reason: str, *, revision: int, **extra_details: object
+def apply_repair(
+    instance: LockedInstance,
+    plan: RepairPlan,
+    steps: Sequence[RepairStep],
+    reason: str,
+    *,
+    revision: int,
+    **extra_details: object,
 ) -> RepairVerdict:
     """Apply the repair steps that change tokens and variables.
 
@@ -64,11 +77,11 @@ def carry_out(
     Raises:
         RepairRefused: An obstacle blocks the repair. The caller must roll back what has been written.
     """
-    tx = run.tx
-    before = OpenRows.read(run.tx, run.id)
-    tokens = {token.id: token for token in stepper.tokens(tx, run.id)}
-    visited = entered(tx, run.id)
-    times = Times(tuple(_earlier(run, before, visited)), plan.times)
+    tx = instance.tx
+    before = OpenRows.read(instance.tx, instance.id)
+    tokens = {token.id: token for token in stepper.tokens(tx, instance.id)}
+    visited = load_entry_times(tx, instance.id)
+    times = RepairTimings(tuple(_previous_timings(instance, before, visited)), plan.times)
     submitted = {name: value for step in steps for name, value in step.variables.items()}
     repaired: list[RepairedProcess] = []
 
@@ -77,34 +90,41 @@ def carry_out(
         repaired.append(process)
         process.repair(steps, times, frozenset(visited))
 
-    run.ends_because = reason
+    instance.ends_because = reason
     try:
-        stepper.advance(run, repair, submitted=submitted, keep=False, kind=RepairedProcess)
+        stepper.advance(instance, repair, submitted=submitted, keep=False, kind=RepairedProcess)
     except Refused as refused:
-        raise RepairRefused(RepairVerdict(str(run.id), revision, (refused.obstacle,))) from refused
+        raise RepairRefused(RepairVerdict(str(instance.id), revision, (refused.obstacle,))) from refused
     except StepFailed as failure:
         obstacle = Obstacle(ObstacleCode.EXPRESSION_FAILED, failure.element_id, message=failure.message)
-        raise RepairRefused(RepairVerdict(str(run.id), revision, (obstacle,))) from failure
-    after = OpenRows.read(tx, run.id)
+        raise RepairRefused(RepairVerdict(str(instance.id), revision, (obstacle,))) from failure
+    after = OpenRows.read(tx, instance.id)
     repaired_process = repaired[-1]
     ended = [
-        *only_in(run, before, after, items_at(tokens)),
-        *_children_left(run, before, repaired_process, items_at(tokens)),
+        *waits_only_in(instance, before, after, make_item_lookup(tokens)),
+        *_abandoned_calls(instance, before, repaired_process, make_item_lookup(tokens)),
     ]
-    opened = list(only_in(run, after, before, repaired_process.items_of))
-    time_moves = tuple(_times(repaired_process, after))
-    run.record(
+    opened = list(waits_only_in(instance, after, before, repaired_process.items_of))
+    time_moves = tuple(_time_moves(repaired_process, after))
+    instance.record(
         REPAIRED,
         None,
-        _details(steps, tokens, ended, opened, time_moves) | {"reason": reason, **extra_details},
+        _audit_details(steps, tokens, ended, opened, time_moves) | {"reason": reason, **extra_details},
         by=tx.actor,
     )
-    tx.emit(InstanceRepaired(**run_facts(tx, run), reason=reason, variables=submitted))
-    run.save()
-    path = tx.connection.execute(_PATH, {"run": run.id, "since": revision}).scalars().all()
+    tx.emit(InstanceRepaired(**instance_event_fields(tx, instance), reason=reason, variables=submitted))
+    instance.save()
+    path = tx.connection.execute(_SELECT_ENTERED_ELEMENTS, {"run": instance.id, "since": revision}).scalars().all()
     obstacles = tuple(dict.fromkeys(repaired_process.instance.obstacles))
     verdict = RepairVerdict(
-        str(run.id), revision, obstacles, tuple(ended), tuple(opened), time_moves, tuple(map(str, path)), run.state
+        str(instance.id),
+        revision,
+        obstacles,
+        tuple(ended),
+        tuple(opened),
+        time_moves,
+        tuple(map(str, path)),
+        instance.state,
     )
     if obstacles:
         raise RepairRefused(verdict)
@@ -114,12 +134,14 @@ def carry_out(
 # -- earlier timers and due dates ------------------------------------------------------------------------------------
 
 
-def _earlier(instance: Run, open_rows: OpenRows, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
+def _previous_timings(
+    instance: LockedInstance, open_rows: OpenRows, visited: Mapping[str, dt.datetime]
+) -> Iterator[PreviousTiming]:
     """Yield the timings of an instance's tasks and running timers, newest first, and then of its past timers."""
     process = instance.deployed.process
-    tasks = instance.tx.connection.execute(_TASKS, {"run": instance.id}).mappings().all()
+    tasks = instance.tx.connection.execute(_SELECT_TASKS, {"run": instance.id}).mappings().all()
     for task in tasks:
-        yield Earlier(
+        yield PreviousTiming(
             task["element_id"],
             task["wait_id"],
             task["created_at"],
@@ -134,36 +156,42 @@ def _earlier(instance: Run, open_rows: OpenRows, visited: Mapping[str, dt.dateti
         element = process.elements[job["element_id"]]
         due_at = None if element.id in multi_timer_ids else job["due_at"]
         has_fired = ":" in job["wait_id"]
-        followed_task = _followed(element)
-        yield Earlier(
+        followed_task = _followed_task_id(element)
+        yield PreviousTiming(
             element.id,
             job["wait_id"],
             job["created_at"],
             due_at,
             is_open=True,
             has_fired=has_fired,
-            decided_at=followed_task,
+            followed_task_id=followed_task,
         )
-    yield from _over(instance, process, visited)
+    yield from _past_timers(instance, process, visited)
 
 
-def _over(instance: Run, process: Process, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
+def _past_timers(
+    instance: LockedInstance, process: Process, visited: Mapping[str, dt.datetime]
+) -> Iterator[PreviousTiming]:
     """Yield the timers of the elements that the instance has visited, each counted from the last visit."""
-    fired = {row.element_id: row.at for row in instance.tx.connection.execute(_FIRED, {"run": instance.id})}
+    fired = {
+        row.element_id: row.at for row in instance.tx.connection.execute(_SELECT_FIRED_TIMERS, {"run": instance.id})
+    }
     for element in process.elements.values():
         began = visited.get(element.attached_to or element.id)
         if began is not None and any(map(_is_timer, element.events)):
             has_fired = element.id in fired and fired[element.id] >= began
-            yield Earlier(element.id, "", began, has_fired=has_fired, decided_at=_followed(element))
+            yield PreviousTiming(
+                element.id, "", began, has_fired=has_fired, followed_task_id=_followed_task_id(element)
+            )
 
 
 def _is_timer(definition: Any) -> bool:
     return definition.timer is not None
 
 
-def _followed(element: Element) -> str:
+def _followed_task_id(element: Element) -> str:
     """Return the ID of the task whose due date a timer follows, or an empty string if there is none."""
-    if not stands_for_due(element):
+    if not fires_at_task_due_date(element):
         return ""
     return element.attached_to or ""
 
@@ -171,12 +199,14 @@ def _followed(element: Element) -> str:
 # -- before and after -------------------------------------------------------------------------------------------------
 
 
-def items_at(tokens: Mapping[str, Token]) -> Items:
+def make_item_lookup(tokens: Mapping[str, Token]) -> ItemLookup:
     """Return a function that looks up the multi-instance items of these tokens."""
     return lambda token_id: tokens[token_id].items if token_id in tokens else ()
 
 
-def only_in(instance: Run, rows: OpenRows, other_rows: OpenRows, item_lookup: Items) -> Iterator[Waiting]:
+def waits_only_in(
+    instance: LockedInstance, rows: OpenRows, other_rows: OpenRows, item_lookup: ItemLookup
+) -> Iterator[Waiting]:
     """Yield the waits that are in `rows` but not in `other_rows`. `item_lookup` covers the tokens of `rows`."""
 
     def missing(name: str) -> Iterator[Columns]:
@@ -185,20 +215,29 @@ def only_in(instance: Run, rows: OpenRows, other_rows: OpenRows, item_lookup: It
 
     for task in missing("tasks"):
         view = task_view(task, instance.deployed.definition)
-        yield Waiting(str(WaitKind.USER_TASK), task["element_id"], task["due_at"], view, _items(task, item_lookup))
+        yield Waiting(
+            str(WaitKind.USER_TASK), task["element_id"], task["due_at"], view, _items_of_row(task, item_lookup)
+        )
     for job in missing("jobs"):
-        if job["kind"] in _KINDS:
+        if job["kind"] in _WAIT_KIND_BY_JOB_KIND:
             due_at = job["due_at"] if job["kind"] == JobKind.TIMER else None
-            yield Waiting(str(_KINDS[job["kind"]]), job["element_id"], due_at, items=_items(job, item_lookup))
+            yield Waiting(
+                str(_WAIT_KIND_BY_JOB_KIND[job["kind"]]),
+                job["element_id"],
+                due_at,
+                items=_items_of_row(job, item_lookup),
+            )
     for row in missing("subscriptions"):
-        yield Waiting(row["kind"], row["element_id"], items=_items(row, item_lookup))
+        yield Waiting(row["kind"], row["element_id"], items=_items_of_row(row, item_lookup))
 
 
-def _items(row: Columns, item_lookup: Items) -> tuple[str, ...]:
+def _items_of_row(row: Columns, item_lookup: ItemLookup) -> tuple[str, ...]:
     return item_lookup((row["wait_id"] or "").partition(":")[0])
 
 
-def _children_left(instance: Run, before: OpenRows, process: RepairedProcess, item_lookup: Items) -> Iterator[Waiting]:
+def _abandoned_calls(
+    instance: LockedInstance, before: OpenRows, process: RepairedProcess, item_lookup: ItemLookup
+) -> Iterator[Waiting]:
     """Yield the called instances that no token awaits any more. They are cancelled after the commit."""
     for child in before.children:
         if instance.state is not InstanceState.ACTIVE or not process.is_waiting(child["parent_wait_id"]):
@@ -206,15 +245,15 @@ def _children_left(instance: Run, before: OpenRows, process: RepairedProcess, it
             yield Waiting(str(WaitKind.CHILD), child["parent_element_id"], items=child_items)
 
 
-def _times(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
+def _time_moves(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
     """Yield the old and new due time of each timer or task that the repair reopened."""
     due = {row["wait_id"]: row["due_at"] for row in (*after.jobs, *after.tasks) if row["wait_id"] is not None}
     for wait, choice, earlier in process.instance.decided:
-        if wait.id in due and not earlier.decided_at:
+        if wait.id in due and not earlier.followed_task_id:
             yield TimeMove.seen_at(process.instance.context.now, wait.element_id, choice, earlier.due_at, due[wait.id])
 
 
-def _details(
+def _audit_details(
     steps: Iterable[RepairStep],
     tokens: Mapping[str, Token],
     ended: Iterable[Waiting],

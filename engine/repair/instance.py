@@ -29,7 +29,7 @@ class Refused(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Earlier:
+class PreviousTiming:
     """The timing of a past or running task or timer, at an element to which a repair may return."""
 
     element_id: str
@@ -40,14 +40,14 @@ class Earlier:
     task: str = ""
     is_open: bool = False
     has_fired: bool = False
-    decided_at: str = ""  # For a timer that follows its task's due date, the element ID of that task.
+    followed_task_id: str = ""  # For a timer that follows its task's due date, the element ID of that task.
 
 
 @dataclass(frozen=True, slots=True)
-class Times:
+class RepairTimings:
     """The previous timings of an instance, newest first, and the choices for reopened tasks and timers."""
 
-    earlier: tuple[Earlier, ...] = ()
+    earlier: tuple[PreviousTiming, ...] = ()
     choices: Mapping[str, TimeChoice] = field(default_factory=dict)
 
 
@@ -57,25 +57,27 @@ class RepairedInstance(RunningInstance):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.obstacles: list[Obstacle] = []
-        self.decided: list[tuple[Wait, TimeChoice, Earlier]] = []
+        self.decided: list[tuple[Wait, TimeChoice, PreviousTiming]] = []
         self.withdrawn: set[str] = set()  # The IDs of the waits that the repair has ended.
-        self.begins_anew = False  # Whether the repair has placed a token. If not, waits open normally.
-        self.instead: dict[str, Earlier] = {}  # The previous timing of each moved token, by its target element.
-        self._times = Times()
-        self._earlier: dict[tuple[str, str], list[Earlier]] = {}
-        self._over: dict[str, tuple[Earlier]] = {}  # By element ID.
-        self._counts = False
+        self.has_placed_tokens = False  # Whether the repair has placed a token. If not, waits open normally.
+        self.moved_timings: dict[
+            str, PreviousTiming
+        ] = {}  # The previous timing of each moved token, by its target element.
+        self._times = RepairTimings()
+        self._earlier: dict[tuple[str, str], list[PreviousTiming]] = {}
+        self._ended_timers: dict[str, tuple[PreviousTiming]] = {}  # By element ID.
+        self._is_rebasing = False
         self._stuck: frozenset[str] = frozenset()
 
-    def take_times(self, times: Times) -> None:
+    def set_timings(self, times: RepairTimings) -> None:
         """Store the previous timings and the time choices, and note which tokens are already stuck."""
         self._times = times
         self._stuck = frozenset(self.parked)
         for timing in times.earlier:
             if timing.wait_id:
-                self._earlier.setdefault((timing.element_id, _place_of(timing.wait_id)), []).append(timing)
+                self._earlier.setdefault((timing.element_id, _iteration_of(timing.wait_id)), []).append(timing)
             else:
-                self._over[timing.element_id] = (timing,)
+                self._ended_timers[timing.element_id] = (timing,)
 
     @override
     def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
@@ -98,11 +100,11 @@ class RepairedInstance(RunningInstance):
     @override
     def open_wait(self, wait: Wait, token: Token) -> None:
         """Open a wait for a token, with the due time that the repair's time choice gives it."""
-        earlier = self._find_earlier(wait) if self.begins_anew and not self._counts else None
+        earlier = self._find_earlier(wait) if self.has_placed_tokens and not self._is_rebasing else None
         if earlier is None:
             super().open_wait(wait, token)
             return
-        element_id = earlier.decided_at or wait.element_id
+        element_id = earlier.followed_task_id or wait.element_id
         choice = self._times.choices.get(element_id)
         if choice is None:
             self.obstacles.append(Obstacle(ObstacleCode.TIME_UNDECIDED, element_id))
@@ -115,29 +117,29 @@ class RepairedInstance(RunningInstance):
         else:
             self._open_timer(wait, token, earlier, keeps=choice is TimeChoice.KEEP)
 
-    def _find_earlier(self, wait: Wait) -> Earlier | None:
+    def _find_earlier(self, wait: Wait) -> PreviousTiming | None:
         """Return the previous timing that a new wait can continue. A wait that is still open is never used."""
         if wait.kind is WaitKind.TIMER:
             timers = (
-                *self._earlier.get((wait.element_id, _place_of(wait.id)), ()),
-                *self._over.get(wait.element_id, ()),
+                *self._earlier.get((wait.element_id, _iteration_of(wait.id)), ()),
+                *self._ended_timers.get(wait.element_id, ()),
             )
             return next((timing for timing in timers if self._is_over(timing)), None)
         if wait.kind is not WaitKind.USER_TASK:
             return None
-        tasks = self._earlier.get((wait.element_id, _place_of(wait.id)), [])
+        tasks = self._earlier.get((wait.element_id, _iteration_of(wait.id)), [])
         previous = next((timing for timing in tasks if self._is_over(timing)), None)
         if previous is not None:
             tasks.remove(previous)  # Only one new task can continue a timing.
         else:
-            previous = self.instead.pop(wait.element_id, None)
+            previous = self.moved_timings.pop(wait.element_id, None)
         has_time = previous is not None and any((previous.due_at, wait.due_date, wait.follow_up_date))
         return previous if has_time else None
 
-    def _is_over(self, earlier: Earlier) -> bool:
+    def _is_over(self, earlier: PreviousTiming) -> bool:
         return not earlier.is_open or earlier.wait_id in self.withdrawn
 
-    def _open_task(self, wait: Wait, token: Token, earlier: Earlier, *, keeps: bool) -> None:
+    def _open_task(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keeps: bool) -> None:
         if keeps:
             resumed = Resumed(earlier.task, earlier.since, (earlier.due_at, earlier.follow_up_at))
         else:
@@ -146,26 +148,26 @@ class RepairedInstance(RunningInstance):
                 wait = token.task_spec.wait_of(token)
         super().open_wait(replace(wait, resumed=resumed), token)
 
-    def _open_timer(self, wait: Wait, token: Token, earlier: Earlier, *, keeps: bool) -> None:
+    def _open_timer(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keeps: bool) -> None:
         spec = token.task_spec
         is_listener = spec.beside_scope or isinstance(spec, BoundaryEvent)
         if earlier.has_fired and (is_listener or token.cycle is not None):
             if token.cycle is not None or spec.element.interrupting:
-                self.obstacles.append(Obstacle(ObstacleCode.HAS_FIRED, earlier.decided_at or wait.element_id))
+                self.obstacles.append(Obstacle(ObstacleCode.HAS_FIRED, earlier.followed_task_id or wait.element_id))
             else:
                 self.remove(token)  # The timer has already fired and must not fire again.
-        elif earlier.decided_at:  # The timer follows its task's due date.
+        elif earlier.followed_task_id:  # The timer follows its task's due date.
             super().open_wait(replace(wait, due_at=earlier.due_at or wait.due_at) if keeps else wait, token)
         elif keeps and earlier.due_at is not None and token.cycle is None:
             super().open_wait(replace(wait, due_at=earlier.due_at), token)
         else:
             token.cycle = None
-            self._counts = True
+            self._is_rebasing = True
             with as_of(self, earlier.since):
                 spec.open(token, spec.scope_for(token), wait.token)
-            self._counts = False
+            self._is_rebasing = False
 
 
-def _place_of(wait_id: str) -> str:
+def _iteration_of(wait_id: str) -> str:
     """Return the iteration of a repeated step to which a wait belongs, or an empty string for other steps."""
     return wait_id.partition(":")[0].partition(".")[2]

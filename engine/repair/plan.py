@@ -30,10 +30,10 @@ class RepairAct(StrEnum):
     @property
     def asked_as(self) -> str:
         """The operation name that `AuthorityPolicy.check` receives for this action; for most it is `repair`."""
-        return _ASKED_AS.get(self, "repair")
+        return _OPERATION_NAMES.get(self, "repair")
 
 
-_ASKED_AS: Final = {
+_OPERATION_NAMES: Final = {
     RepairAct.LEAVE_OUT: "leave_out",
     RepairAct.SET: "set_variables",
     RepairAct.RETRY: "retry_incident",

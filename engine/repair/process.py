@@ -21,20 +21,20 @@ from engine.interpreter.elements.repeated_activity import RepeatedActivity
 from engine.interpreter.elements.sub_process import SubProcess
 from engine.interpreter.process import LoadedProcess
 from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.scopes import copied
-from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, ON_ITS_WAY, FlowNode, Token
+from engine.interpreter.scopes import deep_copy
+from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, FlowNode, Token
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.migration.reachable_states import ReachableStates, TooManyWays
-from engine.repair.instance import Earlier, Refused, RepairedInstance, Times
+from engine.repair.instance import PreviousTiming, Refused, RepairedInstance, RepairTimings
 from engine.repair.plan import RepairAct, RepairStep
 
-__all__ = ["Earlier", "Refused", "RepairedProcess", "Times"]
+__all__ = ["PreviousTiming", "Refused", "RepairTimings", "RepairedProcess"]
 
 
 class RepairedProcess(LoadedProcess):
     """A loaded process instance to which repair steps can be applied."""
 
-    runs_as: ClassVar[type[RunningInstance]] = RepairedInstance
+    instance_class: ClassVar[type[RunningInstance]] = RepairedInstance
 
     @property
     def instance(self) -> RepairedInstance:
@@ -42,7 +42,7 @@ class RepairedProcess(LoadedProcess):
         assert isinstance(self._instance, RepairedInstance)
         return self._instance
 
-    def repair(self, steps: Iterable[RepairStep], times: Times, entered: frozenset[str]) -> None:
+    def repair(self, steps: Iterable[RepairStep], times: RepairTimings, entered: frozenset[str]) -> None:
         """Apply the steps of a repair. Call `run` afterwards to let the instance continue.
 
         Args:
@@ -54,28 +54,28 @@ class RepairedProcess(LoadedProcess):
             Refused: The repair would leave the instance in an invalid state.
             StepFailed: A starting element needs data that the instance does not have.
         """
-        self.instance.take_times(times)
+        self.instance.set_timings(times)
         repair_pass = _RepairPass(self, times, entered)
         steps_with_tokens = [(step, [repair_pass.find(token_id) for token_id in step.tokens]) for step in steps]
         for step, tokens in steps_with_tokens:
             repair_pass.do(step, tokens)
-        repair_pass.look_at_states()
+        repair_pass.check_reachability()
 
 
 class _RepairPass:
     """Applies the steps of one repair and checks the result."""
 
-    def __init__(self, process: RepairedProcess, times: Times, entered: frozenset[str]) -> None:
+    def __init__(self, process: RepairedProcess, times: RepairTimings, entered: frozenset[str]) -> None:
         self._process = process
         self._instance = process.instance
         self._tasks = {timing.wait_id: timing for timing in times.earlier if timing.task and timing.is_open}
         self._entered = entered
-        self._touched: dict[int, Any] = {}  # The scopes in which tokens were placed or dropped.
+        self._changed_scopes: dict[int, Any] = {}  # The scopes in which tokens were placed or dropped.
 
     def do(self, step: RepairStep, tokens: Sequence[Token]) -> None:
         """Apply one repair step to its tokens."""
         if step.act is RepairAct.SET:
-            self._set(step)
+            self._set_variables(step)
         elif step.act in (RepairAct.SKIP, RepairAct.LEAVE_OUT):
             for token in tokens:
                 self._expect_alive(token)
@@ -83,11 +83,11 @@ class _RepairPass:
         elif step.act is RepairAct.DROP:
             self._drop(tokens)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT):
-            self._put(tokens, step)
+            self._move_tokens(tokens, step)
 
-    def look_at_states(self) -> None:
+    def check_reachability(self) -> None:
         """Refuse the repair if this process version can never reach the resulting token positions."""
-        for workflow in self._touched.values():
+        for workflow in self._changed_scopes.values():
             tokens = [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
             if not tokens:  # A later repair step has ended the scope.
                 continue
@@ -96,18 +96,18 @@ class _RepairPass:
             ]
             element_id = tokens[-1].task_spec.element.id
             try:
-                if not ReachableStates(self._instance.model.process, workflow.spec.name).can_be(locations):
-                    raise _refused(ObstacleCode.NO_SUCH_STATE, element_id)
+                if not ReachableStates(self._instance.model.process, workflow.spec.name).is_reachable(locations):
+                    raise _make_refusal(ObstacleCode.NO_SUCH_STATE, element_id)
             except TooManyWays as error:
-                raise _refused(ObstacleCode.CANNOT_TELL, element_id) from error
+                raise _make_refusal(ObstacleCode.CANNOT_TELL, element_id) from error
 
     # -- data ---------------------------------------------------------------------------------------------------------
 
-    def _set(self, step: RepairStep) -> None:
+    def _set_variables(self, step: RepairStep) -> None:
         try:
             self._process.set_variables(step.scope, step.variables)
         except StateConflict as conflict:
-            raise _refused(ObstacleCode.NO_SCOPE, message=conflict.message) from conflict
+            raise _make_refusal(ObstacleCode.NO_SCOPE, message=conflict.message) from conflict
         self._process.take_up()
 
     # -- skipping a step ---------------------------------------------------------------------------------------------
@@ -115,13 +115,13 @@ class _RepairPass:
     def _skip(self, token: Token, step: RepairStep) -> None:
         instance = self._instance
         spec = token.task_spec
-        results = copied(dict(step.variables))
+        results = deep_copy(dict(step.variables))
         inner_scope = instance.subprocesses.get(token.id)
-        has_begun = token.state != ON_ITS_WAY or not isinstance(spec, RepeatedActivity)
+        has_begun = token.state != IN_TRANSIT or not isinstance(spec, RepeatedActivity)
         if token.state in (AT_A_JOIN, DONE) or isinstance(spec, EventGateway) or not has_begun:
-            raise _refused(ObstacleCode.CANNOT_SKIP, spec.element.id)
+            raise _make_refusal(ObstacleCode.CANNOT_SKIP, spec.element.id)
         self._refuse_transaction(token)
-        self._take_out(token)
+        self._unschedule(token)
         if token.many is not None:
             spec.end_early(token)
             return
@@ -139,21 +139,21 @@ class _RepairPass:
     def _drop(self, tokens: Sequence[Token]) -> None:
         for token in tokens:
             workflow = token.workflow
-            self._end(token)
+            self._terminate_token(token)
             if self._instance.is_empty(workflow):
-                raise _refused(ObstacleCode.LAST_ONE, token.task_spec.element.id)
-            self._touched[id(workflow)] = workflow
+                raise _make_refusal(ObstacleCode.LAST_ONE, token.task_spec.element.id)
+            self._changed_scopes[id(workflow)] = workflow
 
-    def _put(self, tokens: Sequence[Token], step: RepairStep) -> None:
+    def _move_tokens(self, tokens: Sequence[Token], step: RepairStep) -> None:
         if not tokens:
-            raise _refused(ObstacleCode.MOVED_ON)
+            raise _make_refusal(ObstacleCode.MOVED_ON)
         workflow = tokens[0].workflow
         if any(token.workflow is not workflow for token in tokens):
-            raise _refused(ObstacleCode.OTHER_SCOPE, tokens[0].task_spec.element.id, step.to)
-        path = self._way(workflow, step.to)
+            raise _make_refusal(ObstacleCode.OTHER_SCOPE, tokens[0].task_spec.element.id, step.to)
+        path = self._path_to_element(workflow, step.to)
         if step.act is RepairAct.REPEAT and step.to not in self._entered:
-            raise _refused(ObstacleCode.NEVER_THERE, step.to)
-        ended_wait_ids = [wait_id for token in tokens for wait_id in self._end(token)]
+            raise _make_refusal(ObstacleCode.NEVER_THERE, step.to)
+        ended_wait_ids = [wait_id for token in tokens for wait_id in self._terminate_token(token)]
         dated_tasks = [
             self._tasks[wait_id]
             for wait_id in ended_wait_ids
@@ -161,19 +161,21 @@ class _RepairPass:
         ]
         # The target can inherit a due date only if exactly one ended task had one.
         if len(dated_tasks) == 1:
-            self._instance.instead[step.to] = dated_tasks[0]
-        self._begin(workflow, path)
+            self._instance.moved_timings[step.to] = dated_tasks[0]
+        self._start_token(workflow, path)
 
-    def _end(self, token: Token) -> list[str]:
+    def _terminate_token(self, token: Token) -> list[str]:
         """Terminate a token with its children and listeners, and return the IDs of the waits that end."""
         self._expect_alive(token)
         spec = token.task_spec
         if token.parent is not token.workflow.task_tree:
-            raise _refused(ObstacleCode.IN_A_RACE if token.wrapper is None else ObstacleCode.IN_A_BODY, spec.element.id)
+            raise _make_refusal(
+                ObstacleCode.IN_A_RACE if token.wrapper is None else ObstacleCode.IN_A_BODY, spec.element.id
+            )
         if spec.handles_events:
-            raise _refused(ObstacleCode.EVENT_HANDLER, spec.element.id)
+            raise _make_refusal(ObstacleCode.EVENT_HANDLER, spec.element.id)
         if isinstance(spec, ComplexJoin):
-            raise _refused(ObstacleCode.COMPLEX_GATEWAY, spec.element.id)
+            raise _make_refusal(ObstacleCode.COMPLEX_GATEWAY, spec.element.id)
         self._refuse_transaction(token)
         waits = [descendant.wait_id for descendant in self._instance.subtree(token) if descendant.wait is not None]
         self._instance.withdrawn.update(waits)
@@ -182,20 +184,20 @@ class _RepairPass:
         self._instance.terminate(token)
         return waits
 
-    def _way(self, workflow: Any, element_id: str) -> list[FlowNode]:
+    def _path_to_element(self, workflow: Any, element_id: str) -> list[FlowNode]:
         """Return the sub-processes between a scope and an element, outermost first, followed by the element."""
         specs = self._instance.model.specs
         spec = specs.get(element_id)
         if spec is None:
-            raise _refused(ObstacleCode.UNKNOWN_ELEMENT, element_id)
+            raise _make_refusal(ObstacleCode.UNKNOWN_ELEMENT, element_id)
         is_event_driven = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
         if is_event_driven or spec.joins or spec.door is not None:
-            raise _refused(ObstacleCode.NOT_A_PLACE, element_id)
+            raise _make_refusal(ObstacleCode.NOT_A_PLACE, element_id)
         path = [spec]
         while path[0].scope_spec is not workflow.spec:
             enclosing = specs.get(path[0].scope_spec.name)
             if enclosing is None:
-                raise _refused(ObstacleCode.OTHER_SCOPE, element_id)
+                raise _make_refusal(ObstacleCode.OTHER_SCOPE, element_id)
             checks = {
                 ObstacleCode.IN_A_BODY: isinstance(enclosing, RepeatedActivity),
                 ObstacleCode.TRANSACTION: enclosing.element.kind is ElementKind.TRANSACTION,
@@ -204,14 +206,14 @@ class _RepairPass:
             }
             for code, applies in checks.items():
                 if applies:
-                    raise _refused(code, element_id)
+                    raise _make_refusal(code, element_id)
             path.insert(0, enclosing)
         return path
 
-    def _begin(self, workflow: Any, path: Sequence[FlowNode]) -> None:
+    def _start_token(self, workflow: Any, path: Sequence[FlowNode]) -> None:
         """Start a token at the end of a path, opening the enclosing sub-processes without starting their flow."""
-        self._instance.begins_anew = True
-        self._touched[id(workflow)] = workflow
+        self._instance.has_placed_tokens = True
+        self._changed_scopes[id(workflow)] = workflow
         *subprocesses, target = path
         for spec in subprocesses:
             assert isinstance(spec, SubProcess)
@@ -219,7 +221,7 @@ class _RepairPass:
             spec.enter(host)
             workflow = spec.open(host)
             self._instance.listen(workflow)
-            self._touched[id(workflow)] = workflow
+            self._changed_scopes[id(workflow)] = workflow
         self._instance.set_out(workflow, [target])
 
     # -- shared helpers ----------------------------------------------------------------------------------------------
@@ -229,26 +231,26 @@ class _RepairPass:
         token = self._instance.find(token_id)
         spec: Any = None if token is None else token.task_spec
         if token is None or spec.beside_scope or spec.holds_choice or isinstance(spec, (BoundaryEvent, EventPart)):
-            raise _refused(ObstacleCode.MOVED_ON)
+            raise _make_refusal(ObstacleCode.MOVED_ON)
         ancestor: Token | None = token
         while ancestor is not None:
             if ancestor.driver is not None or ancestor.pending is not None:
-                raise _refused(ObstacleCode.UNDOING, token.task_spec.element.id)
+                raise _make_refusal(ObstacleCode.UNDOING, token.task_spec.element.id)
             ancestor = ancestor.wrapper or ancestor.workflow.host
         return token
 
     def _expect_alive(self, token: Token) -> None:
         """Refuse the repair if the token has already ended with an earlier repair step or another token."""
         if not token.alive:
-            raise _refused(ObstacleCode.MOVED_ON, token.task_spec.element.id)
+            raise _make_refusal(ObstacleCode.MOVED_ON, token.task_spec.element.id)
 
     def _refuse_transaction(self, token: Token) -> None:
         """Refuse to end a transaction sub-process, because its work would not be compensated."""
         for descendant in self._instance.subtree(token):
             if descendant.task_spec.element.kind is ElementKind.TRANSACTION:
-                raise _refused(ObstacleCode.TRANSACTION, descendant.task_spec.element.id)
+                raise _make_refusal(ObstacleCode.TRANSACTION, descendant.task_spec.element.id)
 
-    def _take_out(self, token: Token) -> None:
+    def _unschedule(self, token: Token) -> None:
         """Remove a token from the scheduler's queues and from the stuck tokens."""
         self._instance.parked.pop(token.id, None)
         for queue in (self._instance.moving, self._instance.work):
@@ -256,5 +258,5 @@ class _RepairPass:
                 queue.remove(token)
 
 
-def _refused(code: ObstacleCode, element_id: str = "", to: str = "", *, message: str = "") -> Refused:
+def _make_refusal(code: ObstacleCode, element_id: str = "", to: str = "", *, message: str = "") -> Refused:
     return Refused(Obstacle(code, element_id, to, message))

@@ -8,31 +8,39 @@ from typing import Final
 from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import ElementKind
 from engine.execution import stepper
-from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of, subjects_among, writer_of
-from engine.execution.transaction import Run
+from engine.execution.reserved import (
+    find_bypassed_step,
+    find_decisions_recorded_without_step,
+    mandatory_steps,
+    subjects_among,
+    writer_of,
+)
+from engine.execution.transaction import LockedInstance
 from engine.migration.plan import Obstacle, ObstacleCode
-from engine.migration.rows import entered
+from engine.migration.rows import load_entry_times
 from engine.ports import SYSTEM
 from engine.repair.plan import RepairAct, RepairStep
 from engine.views import Token
 
-_LEFT_OUT: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
+_SKIPPABLE_DECISION_KINDS: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
 
 
-def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> Iterator[Obstacle]:
+def find_decision_obstacles(
+    instance: LockedInstance, steps: Sequence[RepairStep], calls: Sequence[str]
+) -> Iterator[Obstacle]:
     """Yield an obstacle for each repair step that would bypass a decision or set its result.
 
     `calls` are the call activities that lead to processes containing a decision.
     """
-    reserved = run.tx.ports.reserved
-    process = run.deployed.process
+    reserved = instance.tx.ports.reserved
+    process = instance.deployed.process
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops = stops_of(reserved, process, calls)
+    stops = mandatory_steps(reserved, process, calls)
     bypasses = Bypasses(process)
-    tokens = _tokens(run)
-    visited = entered(run.tx, run.id) if stops else {}
+    tokens = _tokens_by_id(instance)
+    visited = load_entry_times(instance.tx, instance.id) if stops else {}
     for step in steps:
         current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]
         if step.act is RepairAct.SET and (decision_step := writer_of(reserved, process, step.variables)):
@@ -49,7 +57,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
                 yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
             bypassed = (
-                passed_on_the_way(reserved, process, calls, (current_id, step.to), visited)
+                find_bypassed_step(reserved, process, calls, (current_id, step.to), visited)
                 for current_id in current_ids
             )
             yield from (
@@ -61,7 +69,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
             tasks = (
                 element_id
                 for element_id in current_ids
-                if element_id in stops and process.elements[element_id].kind in _LEFT_OUT
+                if element_id in stops and process.elements[element_id].kind in _SKIPPABLE_DECISION_KINDS
             )
             if len(current_ids) != 1 or not list(tasks):
                 has_missing_tokens = len(current_ids) < len(step.tokens)
@@ -72,8 +80,8 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
                 yield Obstacle(ObstacleCode.NO_BASIS, *current_ids)
 
 
-def forgeries(
-    instance: Run, steps: Sequence[RepairStep], current_variables: Mapping[str, object]
+def find_forged_decisions(
+    instance: LockedInstance, steps: Sequence[RepairStep], current_variables: Mapping[str, object]
 ) -> Iterator[Obstacle]:
     """Yield an obstacle for each step that would change a decision's subject or record a decision again."""
     if (reserved := instance.tx.ports.reserved) is None:
@@ -86,9 +94,9 @@ def forgeries(
         if any(step.scope or str(step.variables[name]) != str(current_variables.get(name)) for name in subject_names):
             yield Obstacle(ObstacleCode.DECIDED_ON)
         if step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in instance.deployed.process.elements:
-            decision_steps = kept_anew(reserved, instance.deployed.process, step.to)
+            decision_steps = find_decisions_recorded_without_step(reserved, instance.deployed.process, step.to)
             yield from (Obstacle(ObstacleCode.RECORDS_DECISION, element_id, step.to) for element_id in decision_steps)
 
 
-def _tokens(instance: Run) -> dict[str, Token]:
+def _tokens_by_id(instance: LockedInstance) -> dict[str, Token]:
     return {token.id: token for token in stepper.tokens(instance.tx, instance.id)}

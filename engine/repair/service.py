@@ -13,18 +13,18 @@ from engine.execution import stepper
 from engine.execution.jobs import offer_failed_work
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import instance_view
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import attempts_at
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
-from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
+from engine.repair.apply import REPAIRED, apply_repair, make_item_lookup, waits_only_in
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
-from engine.repair.reserved import forgeries, in_the_way
+from engine.repair.reserved import find_decision_obstacles, find_forged_decisions
 from engine.repair.skipped_steps import SkippedSteps
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables
 from engine.services.deciding_calls import deciding_calls
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.incidents import Incidents
 from engine.services.instances import Instances
 from engine.services.task_lists import TaskLists
@@ -32,8 +32,8 @@ from engine.states import InstanceState
 from engine.store import InstanceRow
 from engine.views import Instance
 
-_I: Final = InstanceRow.__table__.c
-_FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_SELECT_INSTANCE: Final = select(InstanceRow.__table__).where(_INSTANCE_COLUMNS.id == bindparam("key"))
 
 
 class Repairs:
@@ -84,7 +84,7 @@ class Repairs:
             approval: dict[str, object] = {"asked_by": asked_by}
             if alone:
                 approval["alone"] = True
-            return self._carry_out(plan, reason, approval)
+            return self._check_and_apply(plan, reason, approval)
         finally:
             self._tx.approves = False
 
@@ -99,12 +99,12 @@ class Repairs:
             InvalidVariables: A variable cannot be stored without loss.
             NotAuthorized: The actor lacks permission.
         """
-        return self._carry_out(plan, reason, {})
+        return self._check_and_apply(plan, reason, {})
 
-    def _carry_out(self, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
+    def _check_and_apply(self, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
         steps = tuple(replace(step, variables=checked_variables(self._tx, step.variables)) for step in plan.steps)
-        instance = lock_run(self._tx, number(plan.instance_id, InstanceNotFound))
-        row: Any = self._tx.connection.execute(_FIND, {"key": instance.id}).mappings().one()
+        instance = lock_instance(self._tx, parse_id(plan.instance_id, InstanceNotFound))
+        row: Any = self._tx.connection.execute(_SELECT_INSTANCE, {"key": instance.id}).mappings().one()
         for action in dict.fromkeys(step.act.asked_as for step in steps):
             check(self._tx, action, instance_view(row, instance.deployed.definition))
         self._expect_repairable(instance, plan)
@@ -112,60 +112,62 @@ class Repairs:
         current_variables = (
             self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
         )
-        obstacles = tuple(dict.fromkeys(in_the_way(instance, steps, calls)))
+        obstacles = tuple(dict.fromkeys(find_decision_obstacles(instance, steps, calls)))
         if not obstacles:
-            obstacles = tuple(dict.fromkeys(forgeries(instance, steps, current_variables)))
+            obstacles = tuple(dict.fromkeys(find_forged_decisions(instance, steps, current_variables)))
         if obstacles:
             raise RepairRefused(RepairVerdict(str(instance.id), instance.revision, obstacles, state=instance.state))
         if any(step.act is RepairAct.END for step in steps):
-            return self._end(instance, plan, reason, approval)
+            return self._cancel_instance(instance, plan, reason, approval)
         revision = instance.revision
         skipped_steps = SkippedSteps(instance, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
-        steps = tuple(map(skipped_steps.tell, steps))
+        steps = tuple(map(skipped_steps.notify_host, steps))
         for step in steps:
             if step.act is RepairAct.RETRY:
                 self._retry(instance, step)
         if any(step.act is RepairAct.SET for step in steps):
             offer_failed_work(instance, attempts_at)
-        verdict = carry_out(instance, plan, steps, reason, revision=revision, **approval)
+        verdict = apply_repair(instance, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict
 
-    def _expect_repairable(self, instance: Run, plan: RepairPlan) -> None:
+    def _expect_repairable(self, instance: LockedInstance, plan: RepairPlan) -> None:
         if instance.state is InstanceState.SUSPENDED:
-            raise _refused(instance, ObstacleCode.SUSPENDED)
+            raise _make_refusal(instance, ObstacleCode.SUSPENDED)
         if instance.state is not InstanceState.ACTIVE:
-            raise _refused(instance, ObstacleCode.NOT_RUNNING)
+            raise _make_refusal(instance, ObstacleCode.NOT_RUNNING)
         if plan.revision not in (None, instance.revision):
-            raise _refused(instance, ObstacleCode.MOVED_ON)
+            raise _make_refusal(instance, ObstacleCode.MOVED_ON)
 
-    def _end(self, instance: Run, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
+    def _cancel_instance(
+        self, instance: LockedInstance, plan: RepairPlan, reason: str, approval: Mapping[str, object]
+    ) -> RepairVerdict:
         if len(plan.steps) > 1:
-            raise _refused(instance, ObstacleCode.NOT_ALONE)
+            raise _make_refusal(instance, ObstacleCode.NOT_ALONE)
         if instance.parent_id is not None:
-            raise _refused(instance, ObstacleCode.IS_CALLED)
+            raise _make_refusal(instance, ObstacleCode.IS_CALLED)
         revision = instance.revision
         before = OpenRows.read(self._tx, instance.id)
-        item_lookup = items_at({token.id: token for token in stepper.tokens(self._tx, instance.id)})
+        item_lookup = make_item_lookup({token.id: token for token in stepper.tokens(self._tx, instance.id)})
         if approval:
             instance.record(
                 REPAIRED, None, {"steps": [{"act": "end"}], "reason": reason, **approval}, by=self._tx.actor
             )
         self._instances.cancel(plan.instance_id, reason=reason)
-        ended = tuple(only_in(instance, before, OpenRows.read(self._tx, instance.id), item_lookup))
+        ended = tuple(waits_only_in(instance, before, OpenRows.read(self._tx, instance.id), item_lookup))
         return RepairVerdict(plan.instance_id, revision, ended=ended, state=instance.state)
 
-    def _retry(self, instance: Run, step: RepairStep) -> None:
+    def _retry(self, instance: LockedInstance, step: RepairStep) -> None:
         try:
             if self._incidents.get(step.incident).instance_id == str(instance.id):
                 self._incidents.retry(step.incident)
                 return
         except (IncidentNotFound, StateConflict) as error:
-            raise _refused(instance, ObstacleCode.NOTHING_TO_RETRY, error.message) from error
-        raise _refused(instance, ObstacleCode.NOTHING_TO_RETRY)
+            raise _make_refusal(instance, ObstacleCode.NOTHING_TO_RETRY, error.message) from error
+        raise _make_refusal(instance, ObstacleCode.NOTHING_TO_RETRY)
 
 
-def _refused(instance: Run, code: ObstacleCode, message: str = "") -> RepairRefused:
+def _make_refusal(instance: LockedInstance, code: ObstacleCode, message: str = "") -> RepairRefused:
     return RepairRefused(
         RepairVerdict(str(instance.id), instance.revision, (Obstacle(code, message=message),), state=instance.state)
     )

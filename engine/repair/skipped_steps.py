@@ -10,8 +10,8 @@ from sqlalchemy import bindparam, select
 
 from engine.bpmn.bypassed_steps import Bypasses
 from engine.execution import stepper
-from engine.execution.transaction import Run
-from engine.migration.rows import entered
+from engine.execution.transaction import LockedInstance
+from engine.migration.rows import load_entry_times
 from engine.ports import SYSTEM, LeftOut
 from engine.repair.plan import RepairAct, RepairStep
 from engine.services.checked_variables import checked_variables
@@ -21,12 +21,15 @@ from engine.states import InstanceState
 from engine.store import InstanceRow
 from engine.views import Task, Token
 
-_MOST_TASKS: Final = 500
-_I: Final = InstanceRow.__table__.c
-_CALLED: Final = (
-    select(_I.id, _I.parent_element_id, _I.parent_wait_id)
-    .where(_I.parent_id == bindparam("run"), _I.state.in_([str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED)]))
-    .order_by(_I.id)
+_MAX_TASKS: Final = 500
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_SELECT_RUNNING_CHILDREN: Final = (
+    select(_INSTANCE_COLUMNS.id, _INSTANCE_COLUMNS.parent_element_id, _INSTANCE_COLUMNS.parent_wait_id)
+    .where(
+        _INSTANCE_COLUMNS.parent_id == bindparam("run"),
+        _INSTANCE_COLUMNS.state.in_([str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED)]),
+    )
+    .order_by(_INSTANCE_COLUMNS.id)
 )
 
 
@@ -37,13 +40,13 @@ class SkippedSteps:
     `asked_by` is the requester, or empty if the repair was not submitted for approval.
     """
 
-    run: Run
+    run: LockedInstance
     instances: Instances
     tasks: TaskLists
     reason: str
     asked_by: str
 
-    def tell(self, step: RepairStep) -> RepairStep:
+    def notify_host(self, step: RepairStep) -> RepairStep:
         """Have the host record what a repair step skips.
 
         The step is returned. For a skipped decision, it has the variables that the host supplies as the result.
@@ -52,36 +55,36 @@ class SkippedSteps:
         if (reserved := tx.ports.reserved) is None:
             return step
         if step.act is RepairAct.LEAVE_OUT:
-            for skipped in self._left_out(step):
+            for skipped in self._describe_skipped(step):
                 result_variables = checked_variables(tx, reserved.leave_out(tx.session, skipped, tx.now))
                 step = replace(step, variables=result_variables if skipped.instance.id == str(self.run.id) else {})
-        elif tx.actor.id != SYSTEM.id and self._leads_on(step):
-            for skipped in self._left_out(step):
+        elif tx.actor.id != SYSTEM.id and self._skips_work(step):
+            for skipped in self._describe_skipped(step):
                 reserved.note_skipped(tx.session, skipped, tx.now)
         return step
 
-    def _leads_on(self, step: RepairStep) -> bool:
+    def _skips_work(self, step: RepairStep) -> bool:
         """Return whether a repair step skips or drops a token, or moves it to an element not yet visited."""
         if step.act is RepairAct.MOVE:
-            return step.to not in entered(self.run.tx, self.run.id)
+            return step.to not in load_entry_times(self.run.tx, self.run.id)
         return step.act in (RepairAct.SKIP, RepairAct.DROP)
 
-    def _left_out(self, step: RepairStep) -> Iterator[LeftOut]:
+    def _describe_skipped(self, step: RepairStep) -> Iterator[LeftOut]:
         """Yield the details of each skipped element, once for each affected instance."""
         tx = self.run.tx
         process = self.run.deployed.process
         tokens = stepper.tokens(tx, self.run.id)
         for token in (candidate for candidate in tokens if candidate.id in step.tokens):
             element = process.elements[token.element_id]
-            ended = self._within(token, tokens)
+            ended = self._tokens_ending_with(token, tokens)
             direct_tasks = [self.tasks.get(ended_token.task) for ended_token in ended if ended_token.task is not None]
             ended_ids = {ended_token.id for ended_token in ended}
             child_ids = [
                 row.id
-                for row in tx.connection.execute(_CALLED, {"run": self.run.id})
+                for row in tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": self.run.id})
                 if row.parent_wait_id.partition(":")[0] in ended_ids
             ]
-            tasks_by_instance = {child_id: list(self._open_in(child_id)) for child_id in child_ids}
+            tasks_by_instance = {child_id: list(self._open_tasks(child_id)) for child_id in child_ids}
             if direct_tasks or not child_ids:
                 tasks_by_instance[self.run.id] = direct_tasks
             for instance_id, tasks in tasks_by_instance.items():
@@ -96,7 +99,7 @@ class SkippedSteps:
                     actor=tx.actor,
                 )
 
-    def _within(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
+    def _tokens_ending_with(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
         """Return a token and the tokens in its sub-process or multi-instance items, which end with it."""
         inner_ids = set(Bypasses(self.run.deployed.process).inside(token.element_id))
         if token.whole:
@@ -108,8 +111,8 @@ class SkippedSteps:
             if other is token or (other.element_id in inner_ids and other.items[:depth] == token.items)
         ]
 
-    def _open_in(self, instance_id: int) -> Iterator[Task]:
+    def _open_tasks(self, instance_id: int) -> Iterator[Task]:
         """Yield the open tasks of an instance and, recursively, of the instances that it called."""
-        yield from (self.tasks.get(task.id) for task in self.tasks.open_in(str(instance_id), limit=_MOST_TASKS))
-        for child in self.run.tx.connection.execute(_CALLED, {"run": instance_id}).all():
-            yield from self._open_in(child.id)
+        yield from (self.tasks.get(task.id) for task in self.tasks.open_in(str(instance_id), limit=_MAX_TASKS))
+        for child in self.run.tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": instance_id}).all():
+            yield from self._open_tasks(child.id)

@@ -10,13 +10,13 @@ from sqlalchemy import and_, or_, select
 from engine.bpmn.model import ElementKind
 from engine.errors import InstanceNotFound
 from engine.execution import stepper
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.transaction import Transaction
 from engine.services.authority import check_choice
 from engine.services.idempotency import Commands
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.instances import Instances
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.states import InstanceState
 from engine.store import DefinitionRow, HistoryRow, InstanceRow
 from engine.store.prepared import Prepared
@@ -25,11 +25,15 @@ from engine.views import AdHocChoice, Instance
 if TYPE_CHECKING:
     from engine.bpmn.model import Process
 
-_D: Final = DefinitionRow.__table__.c
-_H: Final = HistoryRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_ACTIVE: Final = _I.state == str(InstanceState.ACTIVE)
-_IN_USE: Final = Prepared(select(_D.id).where(select(_I.id).where(_I.definition_id == _D.id, _ACTIVE).exists()))
+_DEFINITION: Final = DefinitionRow.__table__.c
+_HISTORY: Final = HistoryRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_ACTIVE: Final = _INSTANCE.state == str(InstanceState.ACTIVE)
+_VERSIONS_IN_USE: Final = Prepared(
+    select(_DEFINITION.id).where(
+        select(_INSTANCE.id).where(_INSTANCE.definition_id == _DEFINITION.id, _ACTIVE).exists()
+    )
+)
 
 
 class OptionalWork:
@@ -75,21 +79,25 @@ class OptionalWork:
         """
         tx = self._tx
         version_conditions = []
-        for version in _IN_USE.rows(tx.connection, {}):
+        for version in _VERSIONS_IN_USE.rows(tx.connection, {}):
             process = tx.models.get(tx.connection, version["id"]).process
             kinds = {key: process.elements[key].kind for key in process.children if key in process.elements}
             ad_hoc_ids = [key for key in kinds if kinds[key] is ElementKind.AD_HOC_SUB_PROCESS and wanted(process, key)]
             if ad_hoc_ids:
-                entered = select(_H.seq).where(_H.instance_id == _I.id, _H.element_id.in_(ad_hoc_ids))
-                version_conditions.append(and_(_I.definition_id == version["id"], _ACTIVE, entered.exists()))
+                entered = select(_HISTORY.seq).where(
+                    _HISTORY.instance_id == _INSTANCE.id, _HISTORY.element_id.in_(ad_hoc_ids)
+                )
+                version_conditions.append(and_(_INSTANCE.definition_id == version["id"], _ACTIVE, entered.exists()))
         if not version_conditions:
             return []
-        statement = select(_I.id).where(or_(*version_conditions))
+        statement = select(_INSTANCE.id).where(or_(*version_conditions))
         if after is not None:
-            statement = statement.where(_I.id < after)
+            statement = statement.where(_INSTANCE.id < after)
         return [
             str(instance_id)
-            for instance_id in tx.connection.scalars(statement.order_by(_I.id.desc()).limit(bounded(tx, limit)))
+            for instance_id in tx.connection.scalars(
+                statement.order_by(_INSTANCE.id.desc()).limit(bounded_page_size(tx, limit))
+            )
         ]
 
     def activate(
@@ -107,7 +115,7 @@ class OptionalWork:
         """
         arguments = {"instance": instance_id, "ad_hoc": ad_hoc, "elements": list(elements)}
         chosen: dict[str, object] = {"elements": list(elements)}
-        return self._act(
+        return self._execute(
             ("activate", "elements_chosen"),
             arguments,
             chosen,
@@ -126,7 +134,7 @@ class OptionalWork:
             IdempotencyMismatch: The idempotency key was used for a different command.
         """
         arguments = {"instance": instance_id, "ad_hoc": ad_hoc}
-        return self._act(
+        return self._execute(
             ("conclude", "optional_work_done"),
             arguments,
             {},
@@ -134,24 +142,24 @@ class OptionalWork:
             idempotency_key,
         )
 
-    def _act(
+    def _execute(
         self,
         command_and_kind: tuple[str, str],
         arguments: Mapping[str, object],
         details: Mapping[str, object],
-        action: stepper.Act,
+        action: stepper.StepAction,
         idempotency_key: str | None,
     ) -> Instance:
         """Run a command in an ad-hoc sub-process, and record it as an audit entry of the given kind."""
         command, kind = command_and_kind
         instance_id = str(arguments["instance"])
         ad_hoc = str(arguments["ad_hoc"])
-        instance_number = number(instance_id, InstanceNotFound)
+        instance_number = parse_id(instance_id, InstanceNotFound)
         element_id = next((choice.element_id for choice in self.choices(instance_id) if choice.id == ad_hoc), ad_hoc)
         check_choice(self._tx, self._instances.get(instance_id), element_id)
 
         def advance() -> Instance:
-            instance = lock_run(self._tx, instance_number)
+            instance = lock_instance(self._tx, instance_number)
             instance.ensure_active()
             instance.record(kind, element_id, dict(details), by=self._tx.actor)
             stepper.advance(instance, action)

@@ -72,15 +72,15 @@ class DefaultPolicy:
             )
 
 
-def ask_ahead(tx: Transaction) -> None:
+def prefetch_groups(tx: Transaction) -> None:
     """Let the host fetch the actor's groups with the next query, to save a round trip to the database server."""
     identity: Any = tx.ports.identity
-    if tx.locks_rows and _asks_ahead(identity.__class__):
+    if tx.locks_rows and _supports_prefetch(identity.__class__):
         identity.ask_ahead(tx.session, tx.actor, tx.now)
 
 
 @cache
-def _asks_ahead(provider_class: type) -> bool:
+def _supports_prefetch(provider_class: type) -> bool:
     return hasattr(provider_class, AsksAhead.ask_ahead.__name__)
 
 
@@ -102,7 +102,7 @@ def check_task(
     DefaultPolicy(tx.ports.identity).check_task(session, action, task, actor, tx.now)
 
 
-def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: Any) -> None:
+def check(tx: Transaction, action: str, instance: Instance | None = None, **facts: Any) -> None:
     """Check any other action with the host's policy. Without a policy, the host must check before calling.
 
     An action that results from approving another person's request is checked as `approve`. `facts` describe the target
@@ -110,11 +110,11 @@ def check(tx: Transaction, act: str, instance: Instance | None = None, **facts: 
     """
     if tx.actor.id == SYSTEM.id:
         return
-    act = "approve" if tx.approves else act
+    action = "approve" if tx.approves else action
     if tx.ports.authority is not None:
-        tx.ports.authority.check(tx.session, act, tx.actor, tx.now, instance)
+        tx.ports.authority.check(tx.session, action, tx.actor, tx.now, instance)
         if instance is not None or facts:
-            check_target(tx, act, instance_id=instance.id if instance else None, **facts)
+            check_target(tx, action, instance_id=instance.id if instance else None, **facts)
 
 
 def check_start(

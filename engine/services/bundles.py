@@ -17,13 +17,13 @@ from engine.store import BundleFileRow, ResourceRow
 from engine.validation import is_resource
 
 Files = Mapping[str, bytes]
-_B: Final = BundleFileRow.__table__.c
-_R: Final = ResourceRow.__table__.c
+_BUNDLE_FILE: Final = BundleFileRow.__table__.c
+_RESOURCE: Final = ResourceRow.__table__.c
 _FILES: Final = (
-    select(_B.name, _B.kind, _B.form_id, _B.sha256, _R.content)
-    .join(ResourceRow.__table__, _R.sha256 == _B.sha256)
-    .where(_B.definition_id == bindparam("definition"))
-    .order_by(_B.name)
+    select(_BUNDLE_FILE.name, _BUNDLE_FILE.kind, _BUNDLE_FILE.form_id, _BUNDLE_FILE.sha256, _RESOURCE.content)
+    .join(ResourceRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
+    .where(_BUNDLE_FILE.definition_id == bindparam("definition"))
+    .order_by(_BUNDLE_FILE.name)
 )
 
 

@@ -18,13 +18,14 @@ from engine.services.starting import find_called
 from engine.states import InstanceState
 from engine.store import InstanceRow
 
-_I: Final = InstanceRow.__table__.c
-_CALLED: Final = select(_I.id, _I.definition_id, _I.parent_element_id).where(
-    _I.parent_id == bindparam("run"), _I.state.in_([str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED)])
+_INSTANCE: Final = InstanceRow.__table__.c
+_OPEN_CHILDREN: Final = select(_INSTANCE.id, _INSTANCE.definition_id, _INSTANCE.parent_element_id).where(
+    _INSTANCE.parent_id == bindparam("run"),
+    _INSTANCE.state.in_([str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED)]),
 )
 
 
-def deciding_calls(tx: Transaction, definition_id: int, run_id: int) -> list[str]:
+def deciding_calls(tx: Transaction, definition_id: int, instance_id: int) -> list[str]:
     """Return the IDs of a version's call activities that lead to a person's decision, at any depth.
 
     If an expression names the called process, that process is known only while the instance is waiting for it.
@@ -33,26 +34,33 @@ def deciding_calls(tx: Transaction, definition_id: int, run_id: int) -> list[str
         return []
     elements = tx.models.get(tx.connection, definition_id).process.elements.values()
     calls = {element.id: element.call for element in elements if element.call is not None}
-    deciding_ids = {step for step, call in calls.items() if _leads_to_one(tx, reserved, definition_id, call, set())}
-    for child in tx.connection.execute(_CALLED, {"run": run_id}).all() if calls.keys() - deciding_ids else ():
+    deciding_ids = {
+        step for step, call in calls.items() if _call_leads_to_decision(tx, reserved, definition_id, call, set())
+    }
+    for child in (
+        tx.connection.execute(_OPEN_CHILDREN, {"run": instance_id}).all() if calls.keys() - deciding_ids else ()
+    ):
         if child.parent_element_id not in deciding_ids and (
-            _has_one(tx, reserved, child.definition_id, set()) or deciding_calls(tx, child.definition_id, child.id)
+            _contains_decision(tx, reserved, child.definition_id, set())
+            or deciding_calls(tx, child.definition_id, child.id)
         ):
             deciding_ids.add(child.parent_element_id)
     return [step for step in calls if step in deciding_ids]
 
 
-def _leads_to_one(tx: Transaction, reserved: Reserved, caller: int, call: CallSettings, seen: set[int]) -> bool:
+def _call_leads_to_decision(
+    tx: Transaction, reserved: Reserved, caller: int, call: CallSettings, seen: set[int]
+) -> bool:
     binding = {"binding": call.binding, "version_tag": call.version_tag, "version": call.version}
     if not call.process_id.is_feel:
         with suppress(ProcessNotFound):
-            return _has_one(
+            return _contains_decision(
                 tx, reserved, find_called(tx, caller, {"process_id": call.process_id.text, **binding}), seen
             )
     return False
 
 
-def _has_one(tx: Transaction, reserved: Reserved, definition_id: int, seen: set[int]) -> bool:
+def _contains_decision(tx: Transaction, reserved: Reserved, definition_id: int, seen: set[int]) -> bool:
     if definition_id in seen:
         return False
     seen.add(definition_id)
@@ -60,4 +68,4 @@ def _has_one(tx: Transaction, reserved: Reserved, definition_id: int, seen: set[
     if reserved.steps(process) or reserved.required(process):
         return True
     calls = (element.call for element in process.elements.values() if element.call is not None)
-    return any(_leads_to_one(tx, reserved, definition_id, call, seen) for call in calls)
+    return any(_call_leads_to_decision(tx, reserved, definition_id, call, seen) for call in calls)

@@ -16,10 +16,12 @@ from engine.execution.transaction import Transaction
 from engine.store import DecisionRow, ResourceRow
 from engine.views import DecisionDefinition
 
-_D: Final = DecisionRow.__table__.c
-_NEWEST: Final = select(DecisionRow.__table__).where(_D.key == bindparam("key")).order_by(_D.version.desc()).limit(1)
-_DEFINE: Final = insert(DecisionRow).returning(DecisionRow.__table__)
-_KEEP: Final = {
+_DECISION: Final = DecisionRow.__table__.c
+_NEWEST: Final = (
+    select(DecisionRow.__table__).where(_DECISION.key == bindparam("key")).order_by(_DECISION.version.desc()).limit(1)
+)
+_INSERT_DECISION: Final = insert(DecisionRow).returning(DecisionRow.__table__)
+_INSERT_RESOURCE: Final = {
     "sqlite": sqlite.insert(ResourceRow).on_conflict_do_nothing(),
     "postgresql": postgresql.insert(ResourceRow).on_conflict_do_nothing(),
 }
@@ -38,7 +40,7 @@ def define_decisions(
         names = sorted({file.file, *(other.file for other in file.imported())})
         hashes = {name: hashlib.sha256(files[name]).hexdigest() for name in names}
         for name, sha256 in hashes.items():
-            keep_content(tx, sha256, files[name])
+            store_content(tx, sha256, files[name])
         hashes_json = codec.dumps_canonical(hashes).decode()
         for element in file.own():
             newest = tx.connection.execute(_NEWEST, {"key": element.id}).first()
@@ -56,13 +58,13 @@ def define_decisions(
                 "files": hashes_json,
                 "deployed_at": tx.now,
             }
-            versions.append((decision_view(tx.connection.execute(_DEFINE, row).one()), True))
+            versions.append((decision_view(tx.connection.execute(_INSERT_DECISION, row).one()), True))
     return versions
 
 
 def deployed_decisions(tx: Transaction) -> frozenset[str]:
     """Return the ids of all decisions that are deployed."""
-    return frozenset(tx.connection.execute(select(_D.key).distinct()).scalars())
+    return frozenset(tx.connection.execute(select(_DECISION.key).distinct()).scalars())
 
 
 def is_newest_in(tx: Transaction, decision_id: str, hashes: Collection[str]) -> bool:
@@ -71,9 +73,9 @@ def is_newest_in(tx: Transaction, decision_id: str, hashes: Collection[str]) -> 
     return newest is not None and all(sha256 in hashes for sha256 in codec.loads(newest.files).values())
 
 
-def keep_content(tx: Transaction, sha256: str, content: bytes) -> None:
+def store_content(tx: Transaction, sha256: str, content: bytes) -> None:
     """Store a file's content under its hash, unless it is already stored."""
-    tx.connection.execute(_KEEP[tx.connection.dialect.name], {"sha256": sha256, "content": content})
+    tx.connection.execute(_INSERT_RESOURCE[tx.connection.dialect.name], {"sha256": sha256, "content": content})
 
 
 def decision_view(row: AnyRow) -> DecisionDefinition:

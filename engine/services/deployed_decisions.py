@@ -12,14 +12,14 @@ from engine import codec
 from engine.decisions import Failure, Outcome, decide
 from engine.errors import NotFound
 from engine.execution.transaction import Transaction
-from engine.execution.working_days import lent_functions
+from engine.execution.working_days import working_day_functions
 from engine.feel import FeelError
 from engine.services.checked_variables import checked_variables
 from engine.services.decision_versions import decision_view
 from engine.store import DecisionRow
 from engine.views import DecisionDefinition
 
-_D: Final = DecisionRow.__table__
+_DECISIONS: Final = DecisionRow.__table__
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,20 +50,22 @@ class Decisions:
         """
         tx = self._tx
         inputs = checked_variables(self._tx, variables)
-        column = _D.c.key if isinstance(decision, str) else _D.c.id
-        row = tx.connection.execute(select(_D).where(column == decision).order_by(_D.c.version.desc()).limit(1)).first()
+        column = _DECISIONS.c.key if isinstance(decision, str) else _DECISIONS.c.id
+        row = tx.connection.execute(
+            select(_DECISIONS).where(column == decision).order_by(_DECISIONS.c.version.desc()).limit(1)
+        ).first()
         if row is None:
             raise NotFound("This decision is not deployed. Deploy its DMN file first.", decision=decision)
         files = tx.models.decisions.get(tx.connection, codec.loads(row.files)).files
         element = files[row.file].decidable(row.key)
         assert element is not None  # the row was made from this file
-        functions = lent_functions(tx.ports, lambda: tx.session)
+        functions = working_day_functions(tx.ports, lambda: tx.session)
         try:
             outcome = decide(element, files.values(), inputs, now=tx.now, zone=tx.config.zone, functions=functions)
         except FeelError as error:
             outcome = Outcome(None, failures=(Failure("expression", row.key, str(error)),))
         siblings = tx.connection.execute(
-            select(_D).where(_D.c.deployment_id == row.deployment_id, _D.c.file == row.file)
+            select(_DECISIONS).where(_DECISIONS.c.deployment_id == row.deployment_id, _DECISIONS.c.file == row.file)
         )
         return DecisionEvaluation(
             decision_view(row), outcome, {sibling.name: decision_view(sibling) for sibling in siblings}

@@ -24,12 +24,12 @@ from engine.problems import Problem, Severity
 from engine.search_text import fold
 from engine.services.authority import check
 from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
-from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
-from engine.services.pagination import bounded
+from engine.services.decision_versions import define_decisions, deployed_decisions, store_content
+from engine.services.pagination import bounded_page_size
 from engine.services.stuck_versions import proposal_problems
 from engine.services.targets import check_target
-from engine.services.version_lock import hold_versions
-from engine.services.version_rules import apply_proposal_rules, of_change
+from engine.services.version_lock import lock_versions
+from engine.services.version_rules import apply_proposal_rules, find_change_problems
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
 from engine.validation import (
@@ -43,42 +43,45 @@ from engine.validation import (
 )
 from engine.views import Deployment, ProcessDefinition
 
-_D: Final = DefinitionRow.__table__.c
-_B: Final = BundleFileRow.__table__.c
-_R: Final = ResourceRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_BUNDLE_FILE: Final = BundleFileRow.__table__.c
+_RESOURCE: Final = ResourceRow.__table__.c
 _LATEST: Final = (
-    select(DefinitionRow.__table__).where(_D.key == bindparam("process")).order_by(_D.version.desc()).limit(1)
-)
-_FIND: Final = select(DefinitionRow.__table__).where(_D.id == bindparam("key"))
-_AT_THAT_TIME: Final = (
     select(DefinitionRow.__table__)
-    .where(_D.key == bindparam("process"), _D.deployment_id <= bindparam("deployment"))
-    .order_by(_D.version.desc())
+    .where(_DEFINITION.key == bindparam("process"))
+    .order_by(_DEFINITION.version.desc())
+    .limit(1)
+)
+_FIND: Final = select(DefinitionRow.__table__).where(_DEFINITION.id == bindparam("key"))
+_LATEST_AT_DEPLOYMENT: Final = (
+    select(DefinitionRow.__table__)
+    .where(_DEFINITION.key == bindparam("process"), _DEFINITION.deployment_id <= bindparam("deployment"))
+    .order_by(_DEFINITION.version.desc())
     .limit(1)
 )
 _FILE: Final = (
-    select(_R.content)
-    .join(BundleFileRow.__table__, _B.sha256 == _R.sha256)
-    .where(_B.definition_id == bindparam("definition"), _B.name == bindparam("file"))
+    select(_RESOURCE.content)
+    .join(BundleFileRow.__table__, _BUNDLE_FILE.sha256 == _RESOURCE.sha256)
+    .where(_BUNDLE_FILE.definition_id == bindparam("definition"), _BUNDLE_FILE.name == bindparam("file"))
 )
 _FORM: Final = Prepared(
-    select(_R.content)
-    .join(BundleFileRow.__table__, _B.sha256 == _R.sha256)
-    .where(_B.definition_id == bindparam("definition"), _B.form_id == bindparam("form"))
+    select(_RESOURCE.content)
+    .join(BundleFileRow.__table__, _BUNDLE_FILE.sha256 == _RESOURCE.sha256)
+    .where(_BUNDLE_FILE.definition_id == bindparam("definition"), _BUNDLE_FILE.form_id == bindparam("form"))
 )
 _WARNINGS: Final = (
     select(DeploymentRow.__table__.c.warnings)
-    .join(DefinitionRow.__table__, _D.deployment_id == DeploymentRow.__table__.c.id)
-    .where(_D.id == bindparam("key"))
+    .join(DefinitionRow.__table__, _DEFINITION.deployment_id == DeploymentRow.__table__.c.id)
+    .where(_DEFINITION.id == bindparam("key"))
 )
-_DEPLOY: Final = insert(DeploymentRow).returning(DeploymentRow.__table__.c.id)
-_DEFINE: Final = insert(DefinitionRow).returning(_D.id)
-_BUNDLE: Final = insert(BundleFileRow)
-_NAME_TASKS: Final = insert(TaskNameRow)
+_INSERT_DEPLOYMENT: Final = insert(DeploymentRow).returning(DeploymentRow.__table__.c.id)
+_INSERT_DEFINITION: Final = insert(DefinitionRow).returning(_DEFINITION.id)
+_INSERT_BUNDLE_FILE: Final = insert(BundleFileRow)
+_INSERT_TASK_NAMES: Final = insert(TaskNameRow)
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
-class _Act:
+class _DeploymentContext:
     """The data that all process versions of one deployment share."""
 
     deployment_id: int
@@ -127,7 +130,7 @@ class Deployments:
         """
         tx = self._tx
         check(tx, "deploy")
-        hold_versions(tx)
+        lock_versions(tx)
         result = self._validate(files)
         processes = [process for file in result.definitions for process in executable_processes(file)]
         decisions = [decision.id for file in result.decisions.files.values() for decision in file.own()]
@@ -136,7 +139,7 @@ class Deployments:
             raise DeploymentRejected(result.problems)
         warnings = [dataclasses.asdict(problem) for problem in result.warnings]
         deployment_id: int = tx.connection.execute(
-            _DEPLOY,
+            _INSERT_DEPLOYMENT,
             {
                 "at": tx.now,
                 "author": tx.actor.id,
@@ -145,7 +148,7 @@ class Deployments:
                 "warnings": codec.dumps(warnings).decode(),
             },
         ).scalar_one()
-        context = _Act(
+        context = _DeploymentContext(
             deployment_id=deployment_id,
             files={**files, **forms_inside(result.definitions)},
             note=note,
@@ -153,7 +156,7 @@ class Deployments:
             author=author or tx.actor.id,
         )
         process_versions = [
-            self._define(context, definitions, process)
+            self._store_version(context, definitions, process)
             for definitions in result.definitions
             for process in executable_processes(definitions)
         ]
@@ -171,7 +174,7 @@ class Deployments:
 
     def lock(self) -> None:
         """Make other deployments and approvals wait until this transaction ends."""
-        hold_versions(self._tx)
+        lock_versions(self._tx)
 
     def get(self, definition_id: int) -> ProcessDefinition:
         """Return the process version with this definition ID.
@@ -205,16 +208,24 @@ class Deployments:
         after: int | None = None,
     ) -> list[ProcessDefinition]:
         """List process versions, newest first. `after` is the last ID of the previous page."""
-        statement = select(DefinitionRow.__table__).order_by(_D.id.desc()).limit(bounded(self._tx, limit))
+        statement = (
+            select(DefinitionRow.__table__).order_by(_DEFINITION.id.desc()).limit(bounded_page_size(self._tx, limit))
+        )
         if process_id is not None:
-            statement = statement.where(_D.key == process_id)
+            statement = statement.where(_DEFINITION.key == process_id)
         if deployment_id is not None:
-            statement = statement.where(_D.deployment_id == deployment_id)
+            statement = statement.where(_DEFINITION.deployment_id == deployment_id)
         if latest_only:
-            newest = select(_D.key, func.max(_D.version).label("version")).group_by(_D.key).subquery()
-            statement = statement.join(newest, (newest.c.key == _D.key) & (newest.c.version == _D.version))
+            newest = (
+                select(_DEFINITION.key, func.max(_DEFINITION.version).label("version"))
+                .group_by(_DEFINITION.key)
+                .subquery()
+            )
+            statement = statement.join(
+                newest, (newest.c.key == _DEFINITION.key) & (newest.c.version == _DEFINITION.version)
+            )
         if after is not None:
-            statement = statement.where(_D.id < after)
+            statement = statement.where(_DEFINITION.id < after)
         return [definition_view(row) for row in self._tx.connection.execute(statement)]
 
     def process(self, definition_id: int) -> Process:
@@ -240,7 +251,7 @@ class Deployments:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        return _drawn(self.xml(definition_id), self._limits())
+        return _displayable_xml(self.xml(definition_id), self._limits())
 
     def resource(self, definition_id: int, name: str) -> bytes:
         """Return the content of a file that was deployed with a version.
@@ -305,14 +316,16 @@ class Deployments:
             if process.id == definition.key:
                 continue
             parameters = {"process": process.id, "deployment": definition.deployment_id}
-            sibling = self._tx.connection.execute(_AT_THAT_TIME, parameters).one()
+            sibling = self._tx.connection.execute(_LATEST_AT_DEPLOYMENT, parameters).one()
             files = self.bundle(sibling.id).files
             sibling_files |= {name: file.content for name, file in files.items() if file.kind != "diagram"}
         return sibling_files | {name: file.content for name, file in bundle.files.items()}
 
     def resources(self, definition_id: int) -> list[str]:
         """List the names of the files that were deployed with a version."""
-        statement = select(_B.name).where(_B.definition_id == definition_id).order_by(_B.name)
+        statement = (
+            select(_BUNDLE_FILE.name).where(_BUNDLE_FILE.definition_id == definition_id).order_by(_BUNDLE_FILE.name)
+        )
         return list(self._tx.connection.execute(statement).scalars())
 
     def called_from(self, processes: Sequence[Process]) -> list[dict[str, bytes]]:
@@ -330,14 +343,16 @@ class Deployments:
                 file_sets.append(self.files(row.id))
 
     def _validate(self, files: Files) -> GateResult:
-        deployed = frozenset(self._tx.connection.execute(select(_D.key).distinct()).scalars())
+        deployed = frozenset(self._tx.connection.execute(select(_DEFINITION.key).distinct()).scalars())
         messages = frozenset(self._tx.ports.messages)
         known = Known(processes=deployed, decisions=deployed_decisions(self._tx), messages=messages)
         result = validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
-        change_problems = of_change(self._tx, self, result, deployed, files)
+        change_problems = find_change_problems(self._tx, self, result, deployed, files)
         return dataclasses.replace(result, problems=(*result.problems, *change_problems))
 
-    def _define(self, context: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
+    def _store_version(
+        self, context: _DeploymentContext, definitions: Definitions, process: Process
+    ) -> tuple[ProcessDefinition, bool]:
         """Store a new version of a process unless it is unchanged. Return the version and whether it is new."""
         tx = self._tx
         bundle = bundle_of(definitions.file, process, context.files)
@@ -358,23 +373,23 @@ class Deployments:
             "note": context.note,
             "jobs_see_scope": True,
         }
-        definition_id: int = tx.connection.execute(_DEFINE, row).scalar_one()
+        definition_id: int = tx.connection.execute(_INSERT_DEFINITION, row).scalar_one()
         tx.deployed.append(definition_id)
         for name, file in bundle.files.items():
-            keep_content(tx, file.sha256, file.content)
+            store_content(tx, file.sha256, file.content)
             file_row = {"name": name, "kind": file.kind, "form_id": file.form_id, "sha256": file.sha256}
-            tx.connection.execute(_BUNDLE, {"definition_id": definition_id, **file_row})
+            tx.connection.execute(_INSERT_BUNDLE_FILE, {"definition_id": definition_id, **file_row})
         task_names = [
             {"definition_id": definition_id, "element_id": element.id, "words": fold(element.name or element.id)}
             for element in process.elements.values()
             if element.user_task
         ]
         if task_names:
-            tx.connection.execute(_NAME_TASKS, task_names)
+            tx.connection.execute(_INSERT_TASK_NAMES, task_names)
         try:
             replace_start_events(tx, definition_id, process)
         except StepFailed as failure:
-            raise DeploymentRejected([_unstartable(definitions.file, failure)]) from failure
+            raise DeploymentRejected([_start_event_problem(definitions.file, failure)]) from failure
         actor = tx.actor
         tx.emit(
             DefinitionDeployed(
@@ -398,10 +413,10 @@ class Deployments:
         )
 
 
-def _unstartable(file: str, failure: StepFailed) -> Problem:
+def _start_event_problem(file: str, failure: StepFailed) -> Problem:
     return START_EVENT_VALUE.problem(element_id=failure.element_id, file=file, reason=failure.message)
 
 
 @lru_cache(maxsize=64)
-def _drawn(xml: bytes, limits: Limits) -> bytes:
+def _displayable_xml(xml: bytes, limits: Limits) -> bytes:
     return in_utf_8(with_layout(xml, limits=limits))

@@ -12,10 +12,10 @@ from sqlalchemy import bindparam, select, update
 from engine.errors import ConcurrentUpdate
 from engine.events import TaskDueChanged
 from engine.execution.candidates import move_candidates
-from engine.execution.event_fields import run_facts, task_facts
-from engine.execution.open_waits import stands_for_due
-from engine.execution.run_locks import lock_runs
-from engine.execution.transaction import Run, Transaction, save_runs
+from engine.execution.event_fields import instance_event_fields, task_event_fields
+from engine.execution.open_waits import fires_at_task_due_date
+from engine.execution.run_locks import lock_instances
+from engine.execution.transaction import LockedInstance, Transaction, save_instances
 from engine.states import JobKind, JobState
 from engine.store import JobRow, TaskRow
 from engine.store.job import OPEN as OPEN_JOB
@@ -23,28 +23,30 @@ from engine.store.prepared import Prepared
 from engine.store.task import NEVER
 from engine.store.task import OPEN as OPEN_TASK
 
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_TASKS: Final = select(TaskRow.__table__).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK).order_by(_T.id)
-_OWNERS: Final = select(_T.instance_id).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_TASKS: Final = (
+    select(TaskRow.__table__).where(_TASK.id.in_(bindparam("keys", expanding=True)), OPEN_TASK).order_by(_TASK.id)
+)
+_INSTANCES_OF_TASKS: Final = select(_TASK.instance_id).where(_TASK.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
 # The update checks the state and the assignee again, because on PostgreSQL the row may have been read before its
 # instance was locked.
 _CHANGE: Final = Prepared(
     update(TaskRow)
-    .where(_T.id == bindparam("key"), OPEN_TASK, _T.assignee.is_not_distinct_from(bindparam("seen_assignee")))
+    .where(_TASK.id == bindparam("key"), OPEN_TASK, _TASK.assignee.is_not_distinct_from(bindparam("seen_assignee")))
     .values(due_at=bindparam("new_due"))
 )
 _MOVE_TIMER: Final = Prepared(
     update(JobRow)
-    .where(OPEN_JOB, _J.instance_id == bindparam("run"), _J.element_id == bindparam("event"))
-    .where(_J.part == bindparam("of"), _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
-    .where(_J.due_at == bindparam("seen_due"))
+    .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
+    .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER), _JOB.state == str(JobState.WAITING))
+    .where(_JOB.due_at == bindparam("seen_due"))
     .values(due_at=bindparam("new_due"))
 )
-_MOVE_NAMED: Final = Prepared(
+_MOVE_DUE_TIMER: Final = Prepared(
     update(JobRow)
-    .where(OPEN_JOB, _J.instance_id == bindparam("run"), _J.element_id == bindparam("event"))
-    .where(_J.kind == str(JobKind.TIMER))
+    .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
+    .where(_JOB.kind == str(JobKind.TIMER))
     .values(due_at=bindparam("at"))
 )
 
@@ -53,15 +55,15 @@ _MOVE_NAMED: Final = Prepared(
 class DueMove:
     """An open task, read while its instance was locked, and its new due date."""
 
-    run: Run
+    run: LockedInstance
     row: Mapping[str, Any]
     due_at: dt.datetime | None
 
 
-def lock_tasks(tx: Transaction, keys: Iterable[int]) -> list[tuple[Run, dict[str, Any]]]:
+def lock_tasks(tx: Transaction, keys: Iterable[int]) -> list[tuple[LockedInstance, dict[str, Any]]]:
     """Lock the tasks' instances in ID order, and return each open task with its instance."""
     parameters = {"keys": list(keys)}
-    instances = lock_runs(tx, _OWNERS, parameters)
+    instances = lock_instances(tx, _INSTANCES_OF_TASKS, parameters)
     rows = tx.connection.execute(_TASKS, parameters).mappings()
     return [(instances[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in instances]
 
@@ -77,10 +79,10 @@ def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_re
         if order_ref:
             details["order_ref"] = order_ref
         move.run.record("task_due_changed", row["element_id"], details, by=tx.actor)
-        facts = {**run_facts(tx, move.run), **task_facts(row)}
+        facts = {**instance_event_fields(tx, move.run), **task_event_fields(row)}
         tx.emit(TaskDueChanged(**facts, previous_due_at=move.row["due_at"], reason=reason, order_ref=order_ref))
     move_candidates(tx, *((move.row, row) for move, row in zip(moves, changed, strict=True)))
-    save_runs(tx, {move.run.id: move.run for move in moves}.values())
+    save_instances(tx, {move.run.id: move.run for move in moves}.values())
     tx.dispatch()
     return changed
 
@@ -91,8 +93,8 @@ def _move_timers(tx: Transaction, move: DueMove) -> None:
     previous = move.row["due_at"]
     for event in elements[move.row["element_id"]].boundary:
         timer = {"run": move.run.id, "event": event}
-        if stands_for_due(elements[event]):  # without a due date, the timer never fires
-            _MOVE_NAMED.put(tx.connection, {**timer, "at": move.due_at or NEVER})
+        if fires_at_task_due_date(elements[event]):  # without a due date, the timer never fires
+            _MOVE_DUE_TIMER.put(tx.connection, {**timer, "at": move.due_at or NEVER})
         elif move.due_at is not None and previous is not None:
             task_parameters = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
             _MOVE_TIMER.put(tx.connection, {**timer, **task_parameters})

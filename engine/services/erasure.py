@@ -14,16 +14,16 @@ from typing import Any, Final
 import orjson
 from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, select, update
 
-from engine.audit.trail import GENESIS, Line, digest
+from engine.audit.trail import GENESIS, ChainEntry, digest
 from engine.audit.verification import ERASED
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.store import Base, HistoryRow
 
-_H: Final = HistoryRow.__table__.c
-_LINES_AT_ONCE: Final = 500
-_JSON: Final[Mapping[str, tuple[str, ...]]] = {
+_HISTORY: Final = HistoryRow.__table__.c
+_ENTRIES_PER_BATCH: Final = 500
+_JSON_COLUMNS: Final[Mapping[str, tuple[str, ...]]] = {
     "bpm_process_instance": ("variables",),
     "bpm_state_part": ("data",),
     "bpm_job": ("payload",),
@@ -31,7 +31,7 @@ _JSON: Final[Mapping[str, tuple[str, ...]]] = {
     "bpm_outbox": ("payload",),
     "bpm_command": ("answer",),
 }
-_TEXT: Final[Mapping[str, tuple[str, ...]]] = {
+_TEXT_COLUMNS: Final[Mapping[str, tuple[str, ...]]] = {
     "bpm_process_instance": ("end_reason",),
     "bpm_job": ("error",),
     "bpm_incident": ("message",),
@@ -46,7 +46,7 @@ Progress = Callable[[int, int], None]
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class TableMatches:
     """The number of rows in a table that contain a text."""
 
     table: str
@@ -59,14 +59,14 @@ class Erasure:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
-    def find(self, text: str) -> list[Found]:
+    def find(self, text: str) -> list[TableMatches]:
         """Count the rows that contain a text, by table, starting with the audit log. Omit tables without a match."""
         counted = [("bpm_history", self._count(_table("bpm_history"), ("details",), _as_json(text)))]
-        for name, columns in _JSON.items():
+        for name, columns in _JSON_COLUMNS.items():
             counted.append((name, self._count(_table(name), columns, _as_json(text))))
-        for name, columns in _TEXT.items():
+        for name, columns in _TEXT_COLUMNS.items():
             counted.append((name, self._count(_table(name), columns, text)))
-        return [Found(name, rows) for name, rows in counted if rows]
+        return [TableMatches(name, rows) for name, rows in counted if rows]
 
     def erase(self, text: str, instead: str, *, reason: str, progress: Progress | None = None) -> int:
         """Replace `text` with `instead` in the engine's data, and return the number of audit entries changed.
@@ -76,21 +76,21 @@ class Erasure:
             ValueError: The text has fewer than four characters, so it would match inside unrelated words.
         """
         check(self._tx, "erase")
-        if len(text.strip()) < SHORTEST:
-            raise ValueError(f"Expected at least {SHORTEST} signs to take out, but got {len(text.strip())}.")
+        if len(text.strip()) < MIN_ERASED_LENGTH:
+            raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} signs to take out, but got {len(text.strip())}.")
         changed_entries = self._erase_history(text, instead, reason, progress)
-        for name, columns in _JSON.items():
+        for name, columns in _JSON_COLUMNS.items():
             self._replace(_table(name), columns, _as_json(text), _as_json(instead))
-        for name, columns in _TEXT.items():
+        for name, columns in _TEXT_COLUMNS.items():
             self._replace(_table(name), columns, text, instead)
         return changed_entries
 
     def _erase_history(self, text: str, replacement: str, reason: str, progress: Progress | None) -> int:
         chains = self._tx.connection.scalars(
-            select(_H.instance_id)
-            .where(self._stands_in(_H.details, _as_json(text)))
+            select(_HISTORY.instance_id)
+            .where(self._contains(_HISTORY.details, _as_json(text)))
             .distinct()
-            .order_by(_H.instance_id)
+            .order_by(_HISTORY.instance_id)
         ).all()
         total = 0
         for done, instance_id in enumerate(chains, 1):
@@ -101,23 +101,25 @@ class Erasure:
 
     def _erase_chain(self, instance_id: int, text: str, replacement: str, reason: str) -> int:
         """Erase a text from one instance's audit entries, attest their new content, and return their number."""
-        instance = lock_run(self._tx, instance_id)
-        previous = func.lag(_H.hash).over(order_by=_H.seq).label("previous")
-        entries = select(HistoryRow.__table__, previous).where(_H.instance_id == instance_id).subquery()
-        matching = select(entries).where(self._stands_in(entries.c.details, _as_json(text))).order_by(entries.c.seq)
+        instance = lock_instance(self._tx, instance_id)
+        previous = func.lag(_HISTORY.hash).over(order_by=_HISTORY.seq).label("previous")
+        entries = select(HistoryRow.__table__, previous).where(_HISTORY.instance_id == instance_id).subquery()
+        matching = select(entries).where(self._contains(entries.c.details, _as_json(text))).order_by(entries.c.seq)
         changed: dict[int, str] = {}
         for rows in _batches(self._tx.connection.execute(matching).all()):
             attested = {}
             for row in rows:
                 details = _dumps(_replaced(orjson.loads(row.details), text, replacement))
-                entry = Line(instance_id, row.seq, row.at, row.actor, row.capacity, row.kind, row.element_id, details)
+                entry = ChainEntry(
+                    instance_id, row.seq, row.at, row.actor, row.capacity, row.kind, row.element_id, details
+                )
                 attested[str(row.seq)] = digest(bytes(row.previous or GENESIS), entry).hex()
                 changed[row.seq] = details
             instance.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
         instance.save()
         change = (
             update(HistoryRow)
-            .where(_H.instance_id == bindparam("run"), _H.seq == bindparam("line"))
+            .where(_HISTORY.instance_id == bindparam("run"), _HISTORY.seq == bindparam("line"))
             .values(details=bindparam("now"))
         )
         for seq, details in changed.items():
@@ -125,18 +127,20 @@ class Erasure:
         return len(changed)
 
     def _count(self, table: Table, columns: Iterable[str], text: str) -> int:
-        has_match = or_(*(self._stands_in(table.c[column], text) for column in columns))
+        has_match = or_(*(self._contains(table.c[column], text) for column in columns))
         statement = select(func.count()).select_from(table).where(has_match)
         return int(self._tx.connection.execute(statement).scalar_one())
 
-    def _replace(self, table: Table, columns: Iterable[str], text: str, instead: str) -> None:
+    def _replace(self, table: Table, columns: Iterable[str], text: str, replacement: str) -> None:
         for name in columns:
             column = table.c[name]
             if name == "data":
-                self._replace_bytes(table, text.encode(), instead.encode())
+                self._replace_bytes(table, text.encode(), replacement.encode())
                 continue
             statement = (
-                update(table).where(self._stands_in(column, text)).values({name: func.replace(column, text, instead)})
+                update(table)
+                .where(self._contains(column, text))
+                .values({name: func.replace(column, text, replacement)})
             )
             self._tx.connection.execute(statement)
 
@@ -145,17 +149,17 @@ class Erasure:
 
         Each instance is locked first, because a concurrent transaction would otherwise write the old state back.
         """
-        instance_ids = select(table.c.instance_id).where(self._stands_in(table.c.data, text)).distinct()
+        instance_ids = select(table.c.instance_id).where(self._contains(table.c.data, text)).distinct()
         for instance_id in self._tx.connection.scalars(instance_ids.order_by(table.c.instance_id)).all():
-            lock_run(self._tx, instance_id)
+            lock_instance(self._tx, instance_id)
         keys = list(table.primary_key.columns)
-        matching = select(*keys, table.c.data).where(self._stands_in(table.c.data, text))
+        matching = select(*keys, table.c.data).where(self._contains(table.c.data, text))
         for *key, data in self._tx.connection.execute(matching).all():
             key_conditions = [column == value for column, value in zip(keys, key, strict=True)]
             statement = update(table).where(*key_conditions).values(data=bytes(data).replace(text, replacement))
             self._tx.connection.execute(statement)
 
-    def _stands_in(self, column: ColumnElement[Any], text: str | bytes) -> ColumnElement[bool]:
+    def _contains(self, column: ColumnElement[Any], text: str | bytes) -> ColumnElement[bool]:
         if self._tx.connection.dialect.name == "sqlite":
             return func.instr(column, text) > 0
         if isinstance(text, bytes) or column.name == "data":
@@ -164,7 +168,7 @@ class Erasure:
         return func.strpos(column, text) > 0
 
 
-SHORTEST: Final = 4
+MIN_ERASED_LENGTH: Final = 4
 """The minimum number of characters in a text to erase."""
 
 
@@ -193,5 +197,5 @@ def _replaced(value: Any, text: str, replacement: str) -> Any:
 
 
 def _batches(rows: Sequence[Any]) -> Iterator[Sequence[Any]]:
-    for start in range(0, len(rows), _LINES_AT_ONCE):
-        yield rows[start : start + _LINES_AT_ONCE]
+    for start in range(0, len(rows), _ENTRIES_PER_BATCH):
+        yield rows[start : start + _ENTRIES_PER_BATCH]

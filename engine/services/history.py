@@ -14,35 +14,37 @@ from engine.audit.trail import GENESIS
 from engine.audit.verification import Marks, Progress
 from engine.errors import InstanceNotFound
 from engine.execution.rows import AnyRow
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.transaction import Transaction
-from engine.services.history_search import HistoryFilter, lines_wanted
-from engine.services.ids import number
-from engine.services.pagination import bounded
+from engine.services.history_search import HistoryFilter, select_entries
+from engine.services.ids import parse_id
+from engine.services.pagination import bounded_page_size
 from engine.store import HistoryRow, InstanceRow
 from engine.views import AuditFinding, AuditReport, HistoryEntry
 
-_H: Final = HistoryRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_EXISTS: Final = select(_I.id).where(_I.id == bindparam("run"))
+_HISTORY: Final = HistoryRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_EXISTS: Final = select(_INSTANCE.id).where(_INSTANCE.id == bindparam("run"))
 _ENTERED: Final = (
-    select(_H.element_id)
-    .where(_H.instance_id == bindparam("run"), _H.kind == "element_entered", _H.element_id.is_not(None))
+    select(_HISTORY.element_id)
+    .where(
+        _HISTORY.instance_id == bindparam("run"), _HISTORY.kind == "element_entered", _HISTORY.element_id.is_not(None)
+    )
     .distinct()
 )
 _EARLIER: Final = HistoryRow.__table__.alias("earlier").c
 # A window function would read the instance's whole history for every page.
 _PREVIOUS: Final = (
     select(_EARLIER.hash)
-    .where(_EARLIER.instance_id == _H.instance_id, _EARLIER.seq < _H.seq)
+    .where(_EARLIER.instance_id == _HISTORY.instance_id, _EARLIER.seq < _HISTORY.seq)
     .order_by(_EARLIER.seq.desc())
     .limit(1)
     .scalar_subquery()
 )
 _ENTRIES: Final = select(HistoryRow.__table__, _PREVIOUS.label("previous"))
-_PAGE: Final = _ENTRIES.where(_H.instance_id == bindparam("run")).limit(bindparam("most"))
-_FIRST: Final = _PAGE.where(_H.seq > bindparam("after")).order_by(_H.seq)
-_LAST: Final = _PAGE.order_by(_H.seq.desc())
+_PAGE: Final = _ENTRIES.where(_HISTORY.instance_id == bindparam("run")).limit(bindparam("most"))
+_OLDEST_FIRST: Final = _PAGE.where(_HISTORY.seq > bindparam("after")).order_by(_HISTORY.seq)
+_NEWEST_FIRST: Final = _PAGE.order_by(_HISTORY.seq.desc())
 
 
 class History:
@@ -57,7 +59,7 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         instance.record(kind, element_id, details, by=self._tx.actor)
         instance.save()
 
@@ -69,7 +71,7 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        return self._lines(_FIRST, instance_id, limit, after, kinds)
+        return self._read_entries(_OLDEST_FIRST, instance_id, limit, after, kinds)
 
     def latest(self, instance_id: str, *, limit: int = 100, kinds: tuple[str, ...] | None = None) -> list[HistoryEntry]:
         """List an instance's most recent audit entries, newest first.
@@ -77,23 +79,26 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        return self._lines(_LAST, instance_id, limit, 0, kinds)
+        return self._read_entries(_NEWEST_FIRST, instance_id, limit, 0, kinds)
 
     def search(self, wanted: HistoryFilter, *, limit: int = 100) -> list[HistoryEntry]:
         """Return one page of the audit entries of all instances that match a filter, newest first."""
-        return [_entry(row) for row in self._tx.connection.execute(lines_wanted(wanted, bounded(self._tx, limit)))]
+        return [
+            _to_entry(row)
+            for row in self._tx.connection.execute(select_entries(wanted, bounded_page_size(self._tx, limit)))
+        ]
 
     def latest_of(self, instance_ids: Collection[str], *, kinds: tuple[str, ...]) -> dict[str, HistoryEntry]:
         """Return each instance's latest audit entry of the given kinds. Instances without one are omitted."""
         instance_numbers = {int(instance_id) for instance_id in instance_ids}
         last = (
-            select(_H.instance_id, func.max(_H.seq).label("seq"))
-            .where(_H.instance_id.in_(instance_numbers), _H.kind.in_(kinds))
-            .group_by(_H.instance_id)
+            select(_HISTORY.instance_id, func.max(_HISTORY.seq).label("seq"))
+            .where(_HISTORY.instance_id.in_(instance_numbers), _HISTORY.kind.in_(kinds))
+            .group_by(_HISTORY.instance_id)
             .subquery()
         )
-        statement = _ENTRIES.join(last, (last.c.instance_id == _H.instance_id) & (last.c.seq == _H.seq))
-        return {str(row.instance_id): _entry(row) for row in self._tx.connection.execute(statement)}
+        statement = _ENTRIES.join(last, (last.c.instance_id == _HISTORY.instance_id) & (last.c.seq == _HISTORY.seq))
+        return {str(row.instance_id): _to_entry(row) for row in self._tx.connection.execute(statement)}
 
     def entered(self, instance_id: str) -> frozenset[str]:
         """Return the IDs of all elements that an instance has entered.
@@ -101,13 +106,13 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        instance_number = number(instance_id, InstanceNotFound)
+        instance_number = parse_id(instance_id, InstanceNotFound)
         entered = frozenset(self._tx.connection.execute(_ENTERED, {"run": instance_number}).scalars())
         if not entered:
-            self._existing(instance_id)
+            self._require_instance(instance_id)
         return entered
 
-    def _lines(
+    def _read_entries(
         self,
         statement: Select[*tuple[Any, ...]],
         instance_id: str,
@@ -115,19 +120,23 @@ class History:
         after: int,
         kinds: tuple[str, ...] | None,
     ) -> list[HistoryEntry]:
-        values = {"run": number(instance_id, InstanceNotFound), "after": after, "most": bounded(self._tx, limit)}
+        values = {
+            "run": parse_id(instance_id, InstanceNotFound),
+            "after": after,
+            "most": bounded_page_size(self._tx, limit),
+        }
         entries = [
-            _entry(row)
+            _to_entry(row)
             for row in self._tx.connection.execute(
                 _of_kinds(statement, None if kinds is None else tuple(kinds)), values
             )
         ]
         if not entries:
-            self._existing(instance_id)
+            self._require_instance(instance_id)
         return entries
 
-    def _existing(self, instance_id: str) -> int:
-        instance_number = number(instance_id, InstanceNotFound)
+    def _require_instance(self, instance_id: str) -> int:
+        instance_number = parse_id(instance_id, InstanceNotFound)
         if self._tx.connection.execute(_EXISTS, {"run": instance_number}).first() is None:
             raise InstanceNotFound(instance_id=instance_id)
         return instance_number
@@ -160,10 +169,10 @@ class History:
 @lru_cache(maxsize=64)
 def _of_kinds(statement: Select[*tuple[Any, ...]], kinds: tuple[str, ...] | None) -> Select[*tuple[Any, ...]]:
     """Add a filter by kind. The result is cached, because building a statement costs more than running it."""
-    return statement if kinds is None else statement.where(_H.kind.in_(kinds))
+    return statement if kinds is None else statement.where(_HISTORY.kind.in_(kinds))
 
 
-def _entry(row: AnyRow) -> HistoryEntry:
+def _to_entry(row: AnyRow) -> HistoryEntry:
     return HistoryEntry(
         instance_id=str(row.instance_id),
         seq=row.seq,

@@ -15,8 +15,8 @@ from engine.ports import SYSTEM
 from engine.store import HistoryRow, InstanceRow
 from engine.store.history import BY_PEOPLE, NO_ROUTINE, ROUTINE
 
-_H: Final = HistoryRow.__table__.c
-_I: Final = InstanceRow.__table__.c
+_HISTORY: Final = HistoryRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,28 +38,28 @@ class HistoryFilter:
     """The time, instance ID and `seq` of the last entry of the previous page."""
 
 
-def lines_wanted(criteria: HistoryFilter, limit: int) -> Select[Any]:
+def select_entries(criteria: HistoryFilter, limit: int) -> Select[Any]:
     """Build the query for one page of audit entries, each with the preceding hash as `previous`.
 
     Raises:
         InvalidArgument: The filter asks for routine entries without limiting the instances.
     """
     if criteria.with_asked and criteria.actor is not None and criteria.actor != SYSTEM.id:
-        of_kind = _H.kind.in_(criteria.kinds)
-        requested_repairs = _page(
-            replace(criteria, actor=None), and_(of_kind, BY_PEOPLE, _asked_for_by(criteria.actor)), limit
+        of_kind = _HISTORY.kind.in_(criteria.kinds)
+        requested_repairs = _select_page(
+            replace(criteria, actor=None), and_(of_kind, BY_PEOPLE, _requested_by(criteria.actor)), limit
         )
         entries = union_all(
-            *(select(page.subquery()) for page in (_page(criteria, of_kind, limit), requested_repairs))
+            *(select(page.subquery()) for page in (_select_page(criteria, of_kind, limit), requested_repairs))
         ).subquery()
     elif criteria.business_keys is not None or criteria.actor not in {None, SYSTEM.id} or not criteria.kinds:
-        entries = _page(criteria, _H.kind.in_(criteria.kinds), limit).subquery()
+        entries = _select_page(criteria, _HISTORY.kind.in_(criteria.kinds), limit).subquery()
     else:  # the index finds the latest entries of only one kind quickly, so each kind gets a query
         if routine := sorted(set(criteria.kinds).intersection(ROUTINE)):
             raise InvalidArgument(f"Expected business keys to look for {', '.join(routine)} in, but got none.")
-        kind_conditions = (and_(_H.kind == kind, NO_ROUTINE) for kind in sorted(set(criteria.kinds)))
+        kind_conditions = (and_(_HISTORY.kind == kind, NO_ROUTINE) for kind in sorted(set(criteria.kinds)))
         entries = union_all(
-            *(select(_page(criteria, of_kind, limit).subquery()) for of_kind in kind_conditions)
+            *(select(_select_page(criteria, of_kind, limit).subquery()) for of_kind in kind_conditions)
         ).subquery()
     before = HistoryRow.__table__.alias("before")
     previous = select(before.c.hash).where(
@@ -71,46 +71,48 @@ def lines_wanted(criteria: HistoryFilter, limit: int) -> Select[Any]:
     return latest.add_columns(previous.scalar_subquery().label("previous"))
 
 
-def _page(wanted: HistoryFilter, of_kind: ColumnElement[bool], limit: int) -> Select[Any]:
+def _select_page(criteria: HistoryFilter, of_kind: ColumnElement[bool], limit: int) -> Select[Any]:
     statement = select(HistoryRow.__table__).where(of_kind)
-    if wanted.actor is not None:
-        statement = statement.where(_H.actor == wanted.actor)
-    if wanted.actor not in {None, SYSTEM.id}:
+    if criteria.actor is not None:
+        statement = statement.where(_HISTORY.actor == criteria.actor)
+    if criteria.actor not in {None, SYSTEM.id}:
         statement = statement.where(BY_PEOPLE)
-    if wanted.since is not None:
-        statement = statement.where(_H.at >= wanted.since)
-    if wanted.until is not None:
-        statement = statement.where(_H.at < wanted.until)
-    if wanted.business_keys is not None:
-        statement = statement.where(*_of_keys(wanted.business_keys))
-    if wanted.before is not None:
-        at, instance, seq = wanted.before
-        statement = statement.where(_H.at <= at, or_(_H.at < at, tuple_(_H.instance_id, _H.seq) < (instance, seq)))
-    return statement.order_by(_H.at.desc(), _H.instance_id.desc(), _H.seq.desc()).limit(limit)
+    if criteria.since is not None:
+        statement = statement.where(_HISTORY.at >= criteria.since)
+    if criteria.until is not None:
+        statement = statement.where(_HISTORY.at < criteria.until)
+    if criteria.business_keys is not None:
+        statement = statement.where(*_business_key_conditions(criteria.business_keys))
+    if criteria.before is not None:
+        at, instance, seq = criteria.before
+        statement = statement.where(
+            _HISTORY.at <= at, or_(_HISTORY.at < at, tuple_(_HISTORY.instance_id, _HISTORY.seq) < (instance, seq))
+        )
+    return statement.order_by(_HISTORY.at.desc(), _HISTORY.instance_id.desc(), _HISTORY.seq.desc()).limit(limit)
 
 
-def _asked_for_by(person: str) -> ColumnElement[bool]:
+def _requested_by(person: str) -> ColumnElement[bool]:
     """Match the entries that someone else wrote when approving a repair that this person requested."""
-    names_requester = _H.details.contains(f'"asked_by":{json.dumps(person, ensure_ascii=False)}', autoescape=True)
-    repairs = select(_H.actor, _H.at).where(
-        _H.kind == "instance_repaired", NO_ROUTINE, _H.actor != person, names_requester
+    names_requester = _HISTORY.details.contains(f'"asked_by":{json.dumps(person, ensure_ascii=False)}', autoescape=True)
+    repairs = select(_HISTORY.actor, _HISTORY.at).where(
+        _HISTORY.kind == "instance_repaired", NO_ROUTINE, _HISTORY.actor != person, names_requester
     )
-    return tuple_(_H.actor, _H.at).in_(repairs.correlate(None))
+    return tuple_(_HISTORY.actor, _HISTORY.at).in_(repairs.correlate(None))
 
 
-def _of_keys(keys: Mapping[str, str]) -> tuple[ColumnElement[bool], ...]:
+def _business_key_conditions(keys: Mapping[str, str]) -> tuple[ColumnElement[bool], ...]:
     """Match the entries of these business keys. A key's text limits them to operations that mention it."""
 
     def select_instances(business_keys: Collection[str]) -> Select[Any]:
-        return select(_I.id).where(_I.business_key.in_(business_keys))
+        return select(_INSTANCE.id).where(_INSTANCE.business_key.in_(business_keys))
 
     def operation_mentions(key: str, text: str) -> ColumnElement[bool]:
         entry = HistoryRow.__table__.alias().c
         conditions = (entry.instance_id.in_(select_instances([key])), entry.details.contains(text, autoescape=True))
         operations = select(entry.instance_id, entry.at, entry.actor).where(*conditions)
-        return tuple_(_H.instance_id, _H.at, _H.actor).in_(operations)
+        return tuple_(_HISTORY.instance_id, _HISTORY.at, _HISTORY.actor).in_(operations)
 
-    has_unrestricted_key = _H.instance_id.in_(select_instances([key for key, text in keys.items() if not text]))
-    return _H.instance_id.in_(select_instances(list(keys))), or_(
+    has_unrestricted_key = _HISTORY.instance_id.in_(select_instances([key for key, text in keys.items() if not text]))
+    return _HISTORY.instance_id.in_(select_instances(list(keys))), or_(
         has_unrestricted_key, *(operation_mentions(key, text) for key, text in keys.items() if text)
     )

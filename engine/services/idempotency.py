@@ -19,13 +19,15 @@ from engine.store import CommandRow
 from engine.store.prepared import Prepared
 from engine.views import Draft, Instance, Message, MigrationBatch, Task
 
-_K: Final = CommandRow.__table__.c
-_FIND: Final = Prepared(select(_K.digest, _K.answer).where(_K.key == bindparam("key")))
+_COMMAND: Final = CommandRow.__table__.c
+_FIND: Final = Prepared(select(_COMMAND.digest, _COMMAND.answer).where(_COMMAND.key == bindparam("key")))
 _ADD: Final = {
     name: Prepared(insert(CommandRow).on_conflict_do_nothing().execution_options(preserve_rowcount=True))
     for name, insert in (("sqlite", sqlite.insert), ("postgresql", postgresql.insert))
 }
-_ANSWER: Final = Prepared(update(CommandRow).where(_K.key == bindparam("this")).values(answer=bindparam("text")))
+_STORE_RESULT: Final = Prepared(
+    update(CommandRow).where(_COMMAND.key == bindparam("this")).values(answer=bindparam("text"))
+)
 
 T = TypeVar("T", Task, Instance, Message, Draft, MigrationBatch)
 
@@ -37,8 +39,8 @@ class Commands:
 
     def __init__(self, tx: Transaction, key: str | None) -> None:
         self._tx = tx
-        self._key = _usable(key)
-        self._verbs = 0
+        self._key = _validate_key(key)
+        self._command_count = 0
         self.replayed = False
 
     def once(
@@ -55,17 +57,17 @@ class Commands:
             IdempotencyMismatch: The key was used for a different command.
             InvalidArgument: The key is empty or cannot be stored.
         """
-        if _usable(key) is None and self._key is not None:
-            self._verbs += 1
-            key = f"{self._key}#{self._verbs}"
+        if _validate_key(key) is None and self._key is not None:
+            self._command_count += 1
+            key = f"{self._key}#{self._command_count}"
         if key is None:
             return execute()
         content = codec.dumps_canonical({"verb": command_name, "actor": self._tx.actor.id, **arguments})
         digest = hashlib.sha256(content).hexdigest()
         if not self._reserve(key, digest):
-            return self._repeat(kind, key, digest)
+            return self._replay(kind, key, digest)
         result = execute()
-        _ANSWER.put(self._tx.connection, {"this": key, "text": _write(result)})
+        _STORE_RESULT.put(self._tx.connection, {"this": key, "text": _serialize_result(result)})
         return result
 
     def _reserve(self, key: str, digest: str) -> bool:
@@ -74,27 +76,27 @@ class Commands:
         statement = _ADD[self._tx.connection.dialect.name]
         return statement.run(self._tx.connection, row) == 1
 
-    def _repeat(self, kind: type[T], key: str, digest: str) -> T:
+    def _replay(self, kind: type[T], key: str, digest: str) -> T:
         row = _FIND.row(self._tx.connection, {"key": key})
         assert row is not None
         if row["digest"] != digest:
             raise IdempotencyMismatch(idempotency_key=key)
         self.replayed = True
-        return _read(kind, row["answer"])
+        return _deserialize_result(kind, row["answer"])
 
 
-def _usable(key: str | None) -> str | None:
+def _validate_key(key: str | None) -> str | None:
     """Return the key if it is valid. An empty key would make different commands count as the same."""
     if key is not None and not (key and storable(key)):
         raise InvalidArgument(f"Expected an idempotency key that can be stored, but got {key!r}.")
     return key
 
 
-def _write(answer: Any) -> str:
-    return codec.dumps_record(answer).decode()
+def _serialize_result(result: Any) -> str:
+    return codec.dumps_record(result).decode()
 
 
-def _read(kind: type[T], text: str) -> T:
+def _deserialize_result(kind: type[T], text: str) -> T:
     values = codec.loads(text)
     if kind in _STATES:
         values["state"] = _STATES[kind](values["state"])

@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.arguments import expect
+from engine.arguments import check_argument_type
 from engine.errors import NotFound
 
-_LARGEST = 2**63 - 1
-_MOST_DIGITS: Final = 100  # `int` refuses very long texts
+_MAX_ID = 2**63 - 1
+_MAX_DIGITS: Final = 100  # `int` refuses very long texts
 
 
-def number(text: str | int, missing: type[NotFound]) -> int:
+def parse_id(text: str | int, missing: type[NotFound]) -> int:
     """Parse an ID. A malformed ID is treated as one that does not exist.
 
     Raises:
         NotFound: The text is not a valid ID. The error has the class `missing`.
         InvalidArgument: The ID is neither a string nor an integer.
     """
-    expect("id", text, (str, int))
+    check_argument_type("id", text, (str, int))
     if isinstance(text, int):
         return text
-    if text.isascii() and text.isdigit() and len(text) <= _MOST_DIGITS and int(text) <= _LARGEST:
+    if text.isascii() and text.isdigit() and len(text) <= _MAX_DIGITS and int(text) <= _MAX_ID:
         return int(text)
     raise missing(id=text)

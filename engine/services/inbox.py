@@ -14,36 +14,36 @@ from sqlalchemy import Select
 from engine.errors import InvalidArgument, TaskNotFound
 from engine.execution.rows import task_view
 from engine.execution.transaction import Transaction
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.inbox_lists import (
     CameLate,
-    Shape,
+    QueryShape,
+    ScanStrategy,
     T,
-    Walk,
-    count_of,
+    count_statement,
     counts_by_due,
     page_and_counts,
-    page_of,
-    size_of,
+    page_statement,
+    waiting_size_statement,
 )
-from engine.services.inbox_questions import Cursor, Question
-from engine.services.search import Found, Named, Sought, seek
+from engine.services.inbox_questions import Cursor, InboxQuery
+from engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words
 from engine.store.prepared import first_rows, keep_plans
-from engine.store.task import ANYBODY, NEVER, NOBODY
+from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
 from engine.views import Task
 
-LONGEST_PAGE: Final = 200
+MAX_PAGE_SIZE: Final = 200
 COUNT_LIMIT: Final = 999
 """The largest exact count of an inbox list. Counting stops above it to keep the query fast."""
-_FEW: Final = 6_000  # up to this many open tasks are scanned by step, in the index alone
-_FEW_TASKS: Final = 3_000  # up to this many open tasks of a person's subjects are read and sorted
-_SOME_STEPS: Final = 5_000  # up to this many, collecting their subjects beats a lookup per task
+_MAX_TASKS_AT_STEPS: Final = 6_000  # up to this many open tasks are scanned by step, in the index alone
+_MAX_SORTED_TASKS: Final = 3_000  # up to this many open tasks of a person's subjects are read and sorted
+_MAX_COMPLETED_STEPS: Final = 5_000  # up to this many, collecting their subjects beats a lookup per task
 PART_LIMIT: Final = 99
 """The largest exact count of a section of an inbox list, such as the overdue tasks or the search results."""
-_AFTER: Final = "%Y-%m-%dT%H:%M:%S.%f%z"
+_CURSOR_TIME_FORMAT: Final = "%Y-%m-%dT%H:%M:%S.%f%z"
 
 
-_SORTED: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP})
+_SORTING_SCANS: Final = frozenset({ScanStrategy.WAITING_BY_SUBJECT, ScanStrategy.WAITING_BY_STEP})
 """The scans that read and sort a whole list."""
 
 
@@ -93,7 +93,7 @@ class TaskPage:
     next: str | None
 
 
-_Asked: TypeAlias = tuple[TaskList, InboxFilter, tuple[dt.datetime, ...]]
+_DueCountsKey: TypeAlias = tuple[TaskList, InboxFilter, tuple[dt.datetime, ...]]
 
 
 class Inbox:
@@ -102,17 +102,17 @@ class Inbox:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
         keep_plans(tx.connection)
-        self._sought: dict[tuple[str, tuple[Named, ...]], Found] = {}
-        self._sizes: dict[tuple[str, Withheld | None], _Size] = {}
+        self._search_cache: dict[tuple[str, tuple[Named, ...]], SearchMatches] = {}
+        self._sizes: dict[tuple[str, Withheld | None], _WaitingListSize] = {}
         self._few_at_steps: dict[tuple[str, str], bool] = {}
-        self._by_due: dict[_Asked, tuple[int, ...]] = {}
-        self._parts: dict[tuple[TaskList, InboxFilter], int] = {}
+        self._counts_by_due: dict[_DueCountsKey, tuple[int, ...]] = {}
+        self._section_counts: dict[tuple[TaskList, InboxFilter], int] = {}
 
     def prefetch_mine(self, wanted: InboxFilter, *, limit: int) -> None:
         """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""
-        if self._tx.locks_rows and (query := self._question(TaskList.MINE, wanted)) is not None:
-            first = query.up_to(min(limit, LONGEST_PAGE) + 1)
-            page_of(first.shape).ahead(self._tx.connection, first.values)
+        if self._tx.locks_rows and (query := self._build_query(TaskList.MINE, wanted)) is not None:
+            first = query.up_to(min(limit, MAX_PAGE_SIZE) + 1)
+            page_statement(first.shape).ahead(self._tx.connection, first.values)
 
     def page(
         self,
@@ -137,22 +137,22 @@ class Inbox:
         Raises:
             InvalidArgument: `after` is not a value from an earlier page.
         """
-        limit = min(limit, LONGEST_PAGE)
-        query = self._question(which, wanted)
-        cursor = _cursor(after)
+        limit = min(limit, MAX_PAGE_SIZE)
+        query = self._build_query(which, wanted)
+        cursor = _parse_cursor(after)
         rows: Sequence[Any] = []
         if query is not None:
             query = query.up_to(limit + 1)
-            if bounds and query.shape.walk in _SORTED:
+            if bounds and query.shape.walk in _SORTING_SCANS:
                 apart = apart if wanted.came_late is None else None
                 rows = self._page_and_counts((which, wanted, tuple(bounds)), query.after(cursor), apart)
             else:
                 rows = self._page(query, cursor)
             if which is TaskList.WAITING:
-                rows = sorted([*rows, *self._page(query.by(Walk.HANDED), cursor)], key=_urgency)
+                rows = sorted([*rows, *self._page(query.by(ScanStrategy.HANDED), cursor)], key=_urgency)
         page_rows = rows[:limit]
         column = T.ended_at.key if which is TaskList.DONE else T.due_at.key
-        next_token = _token(page_rows[-1], column) if len(rows) > limit else None
+        next_token = _format_cursor(page_rows[-1], column) if len(rows) > limit else None
         return TaskPage(tuple(self._view(row) for row in page_rows), next_token)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
@@ -165,14 +165,14 @@ class Inbox:
             wanted.task_id or wanted.text.strip() or wanted.process_id or wanted.due_from or wanted.due_before
         )
         # An unfiltered waiting list is always counted by subject, up to the limit.
-        build_query = self._list if is_unfiltered else self._question
+        build_query = self._build_base_query if is_unfiltered else self._build_query
         queries = {which: query for which in limits if (query := build_query(which, wanted)) is not None}
         totals = self._count((query, limits[which] + 1) for which, query in queries.items())
         return dict.fromkeys(limits, 0) | dict(zip(queries, totals, strict=True))
 
     def count_part(self, which: TaskList, wanted: InboxFilter) -> int:
         """Count the tasks in a filtered section of an inbox list, stopping at `PART_LIMIT + 1`."""
-        cached = self._parts.get((which, wanted))
+        cached = self._section_counts.get((which, wanted))
         return self.counts({which: PART_LIMIT}, wanted)[which] if cached is None else min(cached, PART_LIMIT + 1)
 
     def count_by_due(
@@ -183,57 +183,57 @@ class Inbox:
         Each count stops at `PART_LIMIT + 1`. `parts` selects intervals by index.
         """
         indexes = range(len(bounds) + 1) if parts is None else parts
-        cached = self._by_due.get((which, wanted, tuple(bounds)))
+        cached = self._counts_by_due.get((which, wanted, tuple(bounds)))
         if cached is not None:
             return tuple(cached[index] for index in indexes)
-        query = self._question(which, wanted)
+        query = self._build_query(which, wanted)
         if query is None:
             return (0,) * len(indexes)
-        if query.shape.walk in _SORTED:
-            scan_counts = [self._counted_by_due(scan, bounds) for scan in (query, query.by(Walk.HANDED))]
+        if query.shape.walk in _SORTING_SCANS:
+            scan_counts = [self._counted_by_due(scan, bounds) for scan in (query, query.by(ScanStrategy.HANDED))]
             return tuple(min(sum(counts[index] for counts in scan_counts), PART_LIMIT + 1) for index in indexes)
         ends = [None, *bounds, None]
         interval_queries = [query.within(ends[index], ends[index + 1]) for index in indexes]
         counted = iter(self._count((part, PART_LIMIT + 1) for part in interval_queries if part is not None))
         return tuple(0 if part is None else next(counted) for part in interval_queries)
 
-    def _page_and_counts(self, cache_key: _Asked, query: Question, apart: CameLate | None) -> Sequence[Any]:
+    def _page_and_counts(self, cache_key: _DueCountsKey, query: InboxQuery, apart: CameLate | None) -> Sequence[Any]:
         """Return the rows of a page, and cache the whole list's counts by due date."""
         which, criteria, bounds = cache_key
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
         rows = page_and_counts(query.shape, len(bounds), apart, PART_LIMIT + 1).rows(self._tx.connection, values)
         if rows:
             before = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
-            handed = self._counted_by_due(query.by(Walk.HANDED), bounds)
+            handed = self._counted_by_due(query.by(ScanStrategy.HANDED), bounds)
             counts = [end - start + more for (start, end), more in zip(pairwise(before), handed, strict=True)]
-            self._by_due[cache_key] = tuple(min(count, PART_LIMIT + 1) for count in counts)
+            self._counts_by_due[cache_key] = tuple(min(count, PART_LIMIT + 1) for count in counts)
             overdue = replace(criteria, due_before=min(bounds[0], criteria.due_before or NEVER))
-            self._parts[which, overdue] = counts[0]
+            self._section_counts[which, overdue] = counts[0]
             if apart is not None and not handed[0]:
-                self._parts[which, replace(overdue, came_late=apart)] = rows[0]["apart"]
+                self._section_counts[which, replace(overdue, came_late=apart)] = rows[0]["apart"]
                 if rows[0]["apart"] <= PART_LIMIT:  # a capped count would leave the remainder unknown
                     others = replace(overdue, came_late=replace(apart, wanted=not apart.wanted))
-                    self._parts[which, others] = counts[0] - rows[0]["apart"]
+                    self._section_counts[which, others] = counts[0] - rows[0]["apart"]
         return rows
 
-    def _counted_by_due(self, query: Question, bounds: Sequence[dt.datetime]) -> list[int]:
+    def _counted_by_due(self, query: InboxQuery, bounds: Sequence[dt.datetime]) -> list[int]:
         """Count the tasks of a short list by due date."""
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
         rows = counts_by_due(query.shape, len(bounds)).rows(self._tx.connection, values)
         counts = {row["within"]: row["found"] for row in rows}
         return [counts.get(index, 0) for index in range(len(bounds) + 1)]
 
-    def _page(self, question: Question, cursor: Cursor | None) -> Sequence[Any]:
-        segments = question.stretches
-        if question.shape.walk is Walk.WAITING_BY_URGENCY and cursor is not None and cursor.at is None:
+    def _page(self, query: InboxQuery, cursor: Cursor | None) -> Sequence[Any]:
+        segments = query.segments
+        if query.shape.walk is ScanStrategy.WAITING_BY_URGENCY and cursor is not None and cursor.at is None:
             segments = [segment for segment in segments if segment.shape.undated]  # the dated tasks are past
         rows: list[Any] = []
         for page_query in (segment.after(cursor) for segment in segments):
-            if len(rows) < question.shape.limit:
-                rows += page_of(page_query.shape).rows(self._tx.connection, page_query.values)
-        return rows[: question.shape.limit]
+            if len(rows) < query.shape.limit:
+                rows += page_statement(page_query.shape).rows(self._tx.connection, page_query.values)
+        return rows[: query.shape.limit]
 
-    def _count(self, queries: Iterable[tuple[Question, int]]) -> list[int]:
+    def _count(self, queries: Iterable[tuple[InboxQuery, int]]) -> list[int]:
         """Count each query up to its limit. Later segments are skipped if the first one reaches the limit."""
         segmented = [(query.up_to(limit).to_be_counted, limit) for query, limit in queries]
         first_counts = self._sums([segments[:1] for segments, _limit in segmented])
@@ -244,41 +244,45 @@ class Inbox:
         numbers = zip(first_counts, self._sums(rest), segmented, strict=True)
         return [min(count + more, limit) for count, more, (_segments, limit) in numbers]
 
-    def _sums(self, segment_lists: Sequence[Sequence[Question]]) -> list[int]:
+    def _sums(self, segment_lists: Sequence[Sequence[InboxQuery]]) -> list[int]:
         """Return the total count of each list's segments. All queries are sent together."""
-        statements = [(count_of(segment.shape), segment.values) for segments in segment_lists for segment in segments]
+        statements = [
+            (count_statement(segment.shape), segment.values) for segments in segment_lists for segment in segments
+        ]
         rows = iter(first_rows(self._tx.connection, *statements) if statements else [])
         return [
             sum(row["found"] for row in islice(rows, len(segments)) if row is not None) for segments in segment_lists
         ]
 
-    def _question(self, which: TaskList, criteria: InboxFilter) -> Question | None:
+    def _build_query(self, which: TaskList, criteria: InboxFilter) -> InboxQuery | None:
         """Build the query for a list, or return None if no task can match."""
-        query = self._list(which, criteria)
+        query = self._build_base_query(which, criteria)
         if query is not None and which is TaskList.WAITING:
-            query = self._waiting_question(criteria, query)
+            query = self._choose_waiting_scan(criteria, query)
         if query is None or (criteria.due_from is None and criteria.due_before is None):
             return query
         return query.within(criteria.due_from, criteria.due_before, undated=criteria.without_due)
 
-    def _list(self, which: TaskList, criteria: InboxFilter) -> Question | None:
+    def _build_base_query(self, which: TaskList, criteria: InboxFilter) -> InboxQuery | None:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
         names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
-        values: dict[str, Any] = {"person": criteria.person, "holder": NOBODY}
-        walk = Walk.HELD
+        values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE}
+        walk = ScanStrategy.HELD
         withheld = criteria.withheld
         unclaimed = len(names) if which is TaskList.TO_DO else 0
         if which in {TaskList.MINE, TaskList.TO_DO}:
             names.append(ANYBODY)
             values["holder"] = criteria.person
         elif which is not TaskList.TAKEABLE:
-            walk = Walk.DONE if which is TaskList.DONE else Walk.WAITING_BY_SUBJECT
-        if walk is Walk.HELD:
+            walk = ScanStrategy.DONE if which is TaskList.DONE else ScanStrategy.WAITING_BY_SUBJECT
+        if walk is ScanStrategy.HELD:
             withheld = None
-        search: Sought | None = None
+        search: SearchTerms | None = None
         if criteria.text.strip():
             own_names = Named("", frozenset({criteria.person}), criteria.groups)
-            search, search_values = self._seek(criteria).sought(None if which is TaskList.WAITING else own_names)
+            search, search_values = self._resolve_search(criteria).terms_for(
+                None if which is TaskList.WAITING else own_names
+            )
             values |= search_values
             if search is None:
                 return None
@@ -287,65 +291,73 @@ class Inbox:
             values.update(withheld.values)
         values["process"] = criteria.process_id
         if criteria.task_id is not None:
-            values["task"] = number(criteria.task_id, TaskNotFound)
-        shape = Shape(
+            values["task"] = parse_id(criteria.task_id, TaskNotFound)
+        shape = QueryShape(
             walk=walk,
             names=len(names),
             unclaimed=unclaimed,
             process=bool(criteria.process_id),
-            sought=search,
+            search_filter=search,
             withheld=withheld.keys if withheld is not None else None,
-            came_late=criteria.came_late,
+            already_overdue_filter=criteria.came_late,
             task=criteria.task_id is not None,
         )
-        return Question(shape, values)
+        return InboxQuery(shape, values)
 
-    def _seek(self, criteria: InboxFilter) -> Found:
+    def _resolve_search(self, criteria: InboxFilter) -> SearchMatches:
         cache_key = (criteria.text, criteria.named)
-        if cache_key not in self._sought:
-            self._sought[cache_key] = seek(self._tx.connection, *cache_key)
-        return self._sought[cache_key]
+        if cache_key not in self._search_cache:
+            self._search_cache[cache_key] = look_up_search_words(self._tx.connection, *cache_key)
+        return self._search_cache[cache_key]
 
-    def _waiting_question(self, criteria: InboxFilter, query: Question) -> Question:
+    def _choose_waiting_scan(self, criteria: InboxFilter, query: InboxQuery) -> InboxQuery:
         """Choose the fastest scan for the waiting list. Each scan is fast where the others are slow.
 
         If the person has completed steps for only a few subjects, the list is scanned by subject. Otherwise it is
         scanned by step if the requested steps have few open tasks. In all other cases it is scanned by due date, where
         matches are then frequent enough to fill a page quickly.
         """
-        search = query.shape.sought
+        search = query.shape.search_filter
         if criteria.task_id is not None:
-            return query.by(Walk.WAITING_BY_URGENCY)
+            return query.by(ScanStrategy.WAITING_BY_URGENCY)
         if search is not None and search.first.only_few_subjects:
-            return query.by(Walk.WAITING_BY_SUBJECT)
+            return query.by(ScanStrategy.WAITING_BY_SUBJECT)
         size = self._size_of(criteria)
         if size.is_small:
-            return query.by(Walk.WAITING_BY_SUBJECT)
-        query = Question(query.shape._replace(gathers_subjects=size.steps <= _SOME_STEPS), query.values)
+            return query.by(ScanStrategy.WAITING_BY_SUBJECT)
+        query = InboxQuery(query.shape._replace(gathers_subjects=size.steps <= _MAX_COMPLETED_STEPS), query.values)
         few = query.shape.is_at_steps and self._are_few_at_steps(criteria, query)
-        return query.by(Walk.WAITING_BY_STEP if few else Walk.WAITING_BY_URGENCY)
+        return query.by(ScanStrategy.WAITING_BY_STEP if few else ScanStrategy.WAITING_BY_URGENCY)
 
-    def _are_few_at_steps(self, criteria: InboxFilter, query: Question) -> bool:
+    def _are_few_at_steps(self, criteria: InboxFilter, query: InboxQuery) -> bool:
         """Return whether the requested steps have few open tasks, counting everyone's tasks."""
         cache_key = (criteria.text, criteria.process_id)
         if cache_key not in self._few_at_steps:
-            shape = query.shape._replace(walk=Walk.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
+            shape = query.shape._replace(walk=ScanStrategy.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
             shapes = [shape]
-            if shape.sought is not None and shape.sought.first.only_steps and shape.sought.without_first():
-                shapes.insert(0, shape._replace(sought=Sought((shape.sought.first,))))  # needs only the index
-            counted = (self._count([(Question(candidate, query.values), _FEW + 1)])[0] for candidate in shapes)
-            self._few_at_steps[cache_key] = any(count <= _FEW for count in counted)
+            if (
+                shape.search_filter is not None
+                and shape.search_filter.first.only_steps
+                and shape.search_filter.without_first()
+            ):
+                shapes.insert(
+                    0, shape._replace(search_filter=SearchTerms((shape.search_filter.first,)))
+                )  # needs only the index
+            counted = (
+                self._count([(InboxQuery(candidate, query.values), _MAX_TASKS_AT_STEPS + 1)])[0] for candidate in shapes
+            )
+            self._few_at_steps[cache_key] = any(count <= _MAX_TASKS_AT_STEPS for count in counted)
         return self._few_at_steps[cache_key]
 
-    def _size_of(self, criteria: InboxFilter) -> _Size:
+    def _size_of(self, criteria: InboxFilter) -> _WaitingListSize:
         """Estimate the size of a person's waiting list."""
         cache_key = (criteria.person, criteria.withheld)
         if cache_key not in self._sizes:
             keys, values = (criteria.withheld.keys, criteria.withheld.values) if criteria.withheld else (None, {})
-            statement = size_of(_SOME_STEPS + 1, _FEW_TASKS + 1, keys)
+            statement = waiting_size_statement(_MAX_COMPLETED_STEPS + 1, _MAX_SORTED_TASKS + 1, keys)
             row = statement.row(self._tx.connection, {"person": criteria.person, **values})
             assert row is not None
-            self._sizes[cache_key] = _Size(**row)
+            self._sizes[cache_key] = _WaitingListSize(**row)
         return self._sizes[cache_key]
 
     def _view(self, row: Any) -> Task:
@@ -353,7 +365,7 @@ class Inbox:
 
 
 @dataclass(frozen=True, slots=True)
-class _Size:
+class _WaitingListSize:
     """Capped counts of the steps that a person has completed and the open tasks of the same subjects."""
 
     steps: int
@@ -362,24 +374,24 @@ class _Size:
     @property
     def is_small(self) -> bool:
         """Whether the list is small enough to read and sort in full."""
-        return self.steps <= _SOME_STEPS and self.tasks <= _FEW_TASKS
+        return self.steps <= _MAX_COMPLETED_STEPS and self.tasks <= _MAX_SORTED_TASKS
 
 
 def _urgency(row: Any) -> tuple[bool, dt.datetime | None, int]:
     return row["due_at"] is None, row["due_at"] or NEVER, row["id"]
 
 
-def _cursor(after: str | None) -> Cursor | None:
+def _parse_cursor(after: str | None) -> Cursor | None:
     if not after:
         return None
     try:
         moment, last = after.rsplit("~", 1)
-        at = dt.datetime.strptime(moment, _AFTER).astimezone(dt.UTC) if moment else None
-        return Cursor(at, number(last, TaskNotFound))
+        at = dt.datetime.strptime(moment, _CURSOR_TIME_FORMAT).astimezone(dt.UTC) if moment else None
+        return Cursor(at, parse_id(last, TaskNotFound))
     except (ValueError, OverflowError, TaskNotFound) as error:
         raise InvalidArgument("Expected the continuation of an earlier page, but got something else.") from error
 
 
-def _token(row: Any, column: str) -> str:
+def _format_cursor(row: Any, column: str) -> str:
     moment: dt.datetime | None = row[column]
-    return f"{moment.strftime(_AFTER) if moment else ''}~{row['id']}"
+    return f"{moment.strftime(_CURSOR_TIME_FORMAT) if moment else ''}~{row['id']}"

@@ -33,23 +33,23 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.services.index_hints import among, as_it_comes, asked_for_each, beginning_at
-from engine.services.search import Sought
+from engine.services.index_hints import among, beginning_at, exists_per_row, hide_selectivity
+from engine.services.search import SearchTerms
 from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
 from engine.store.prepared import Prepared
-from engine.store.task import DONE, NEVER, NOBODY, OPEN
+from engine.store.task import DONE, NEVER, NO_ASSIGNEE, OPEN
 
 T: Final = TaskRow.__table__.c
 _C: Final = TaskCandidateRow.__table__.c
 _D: Final = DefinitionRow.__table__.c
-_MINE: Final = TaskRow.__table__.alias("mine")
-_CAME: Final = TaskRow.__table__.alias("came")
+_COMPLETED_TASK: Final = TaskRow.__table__.alias("mine")
+_LATE_TASK: Final = TaskRow.__table__.alias("came")
 # Repeats the condition of the partial index literally, for the alias of the task table.
-_I_DID: Final = text("mine.state = 'completed' AND mine.business_key IS NOT NULL")
-_OF_A_SUBJECT: Final = text("bpm_task.business_key IS NOT NULL")
+_COMPLETED_WITH_KEY: Final = text("mine.state = 'completed' AND mine.business_key IS NOT NULL")
+_HAS_BUSINESS_KEY: Final = text("bpm_task.business_key IS NOT NULL")
 
 
-class Walk(Enum):
+class ScanStrategy(Enum):
     """The index scan that finds the tasks of a list.
 
     The waiting list contains other people's open tasks on subjects for which the user has completed a task.
@@ -65,7 +65,7 @@ class Walk(Enum):
     OPEN_AT_STEPS = "open at steps"  # Anyone's open tasks. Used only for counting.
 
 
-class After(Enum):
+class CursorKind(Enum):
     """Whether a page is the first, or continues after a task with or without a date."""
 
     NOTHING = 0
@@ -85,24 +85,26 @@ class CameLate:
 
     def condition(self, task_id: Any) -> ColumnElement[bool]:
         """Return the SQL condition that applies this filter to a task ID column."""
-        task_columns = _CAME.c
+        task_columns = _LATE_TASK.c
         begun_task_id, begun_at = self.begun.subquery().c
         in_time = (
-            select(literal(1)).where(begun_task_id == task_columns.id, begun_at <= task_columns.due_at).correlate(_CAME)
+            select(literal(1))
+            .where(begun_task_id == task_columns.id, begun_at <= task_columns.due_at)
+            .correlate(_LATE_TASK)
         )
         late = select(task_columns.id).where(
-            task_columns.id == task_id, task_columns.created_at > task_columns.due_at, ~asked_for_each(in_time)
+            task_columns.id == task_id, task_columns.created_at > task_columns.due_at, ~exists_per_row(in_time)
         )
-        return as_it_comes(asked_for_each(late) if self.wanted else ~asked_for_each(late))
+        return hide_selectivity(exists_per_row(late) if self.wanted else ~exists_per_row(late))
 
 
-class Shape(NamedTuple):
+class QueryShape(NamedTuple):
     """Everything that affects the SQL text of a statement.
 
     This is a tuple because one page derives and looks up dozens of shapes.
     """
 
-    walk: Walk
+    walk: ScanStrategy
     limit: int = 0  # The row limit is an SQL literal, because PostgreSQL would otherwise replan every query.
     names: int = 0  # The number of candidate names.
     unclaimed: int = 0  # The unclaimed tasks of this many candidates, from the first, are included too.
@@ -111,156 +113,179 @@ class Shape(NamedTuple):
     dated: bool = True  # Include tasks with a due date.
     undated: bool = True  # Include tasks without a due date.
     process: bool = False
-    sought: Sought | None = None
+    search_filter: SearchTerms | None = None
     withheld: Select[tuple[str]] | None = None
-    came_late: CameLate | None = None
+    already_overdue_filter: CameLate | None = None
     task: bool = False
-    after: After = After.NOTHING
+    after: CursorKind = CursorKind.NOTHING
     ends_soon: bool = False  # More rows match than are requested, so the scan reads only a few.
     gathers_subjects: bool = False  # Collect the user's subjects once instead of checking each task's subject.
 
     @property
     def is_at_steps(self) -> bool:
         """Whether the list is limited to certain steps, by process or by a search word found only in step names."""
-        return self.process or (self.sought is not None and self.sought.first.only_steps)
+        return self.process or (self.search_filter is not None and self.search_filter.first.only_steps)
 
     @property
     def walks_steps(self) -> bool:
         """Whether the scan starts from steps."""
-        return self.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
+        return self.walk in {ScanStrategy.WAITING_BY_STEP, ScanStrategy.OPEN_AT_STEPS}
 
     @property
     def begins_at_names(self) -> bool:
         """Whether the scan starts from the steps whose names contain the search word."""
-        return self.walks_steps and self.sought is not None and self.sought.first.only_steps
+        return self.walks_steps and self.search_filter is not None and self.search_filter.first.only_steps
 
 
 @lru_cache(maxsize=2_000)
-def page_of(shape: Shape) -> Prepared:
+def page_statement(shape: QueryShape) -> Prepared:
     """Return the statement that selects one page of `bpm_task` rows."""
-    if shape.walk is Walk.DONE:
-        return Prepared(_ordered(shape, _tasks(shape)).limit(_limit(shape)))
-    if shape.walk is Walk.HELD:
-        page_keys = _held(shape).subquery()
+    if shape.walk is ScanStrategy.DONE:
+        return Prepared(_order_after_cursor(shape, _select_tasks(shape)).limit(_limit(shape)))
+    if shape.walk is ScanStrategy.HELD:
+        page_keys = _select_held(shape).subquery()
         rows = select(TaskRow.__table__).join(page_keys, page_keys.c.task_id == T.id)
         return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.task_id))
     # The scan reads many entries of a covering index. Only the rows on the page are read in full.
-    page_keys = _ordered(shape, _tasks(shape).with_only_columns(T.id, T.due_at)).limit(_limit(shape)).subquery()
+    page_keys = (
+        _order_after_cursor(shape, _select_tasks(shape).with_only_columns(T.id, T.due_at))
+        .limit(_limit(shape))
+        .subquery()
+    )
     rows = select(TaskRow.__table__).join(page_keys, page_keys.c.id == T.id)
-    if shape.walk is Walk.WAITING_BY_URGENCY:
+    if shape.walk is ScanStrategy.WAITING_BY_URGENCY:
         return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.id))
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
 
 
 @lru_cache(maxsize=2_000)
-def count_of(shape: Shape) -> Prepared:
+def count_statement(shape: QueryShape) -> Prepared:
     """Return the statement that counts a list's tasks up to the limit, in the column `found`."""
-    tasks = _held(shape) if shape.walk is Walk.HELD else _tasks(shape).with_only_columns(T.id).limit(_limit(shape))
+    tasks = (
+        _select_held(shape)
+        if shape.walk is ScanStrategy.HELD
+        else _select_tasks(shape).with_only_columns(T.id).limit(_limit(shape))
+    )
     return Prepared(select(func.count().label("found")).select_from(tasks.subquery()))
 
 
 @lru_cache(maxsize=500)
-def counts_by_due(shape: Shape, bounds: int) -> Prepared:
+def counts_by_due(shape: QueryShape, bounds: int) -> Prepared:
     """Return the statement that counts a short list by due date range.
 
     The column `within` numbers the ranges. Range 0 ends at `bound_0`, and the last range contains the tasks that are
     due after all bounds or have no due date.
     """
-    whens = [(T.due_at < _moment(f"bound_{position}"), position) for position in range(bounds)]
+    whens = [(T.due_at < _datetime_parameter(f"bound_{position}"), position) for position in range(bounds)]
     within = case(*whens, else_=bounds).label("within")
-    return Prepared(_tasks(shape).with_only_columns(within, func.count().label("found")).group_by(within))
+    return Prepared(_select_tasks(shape).with_only_columns(within, func.count().label("found")).group_by(within))
 
 
 @lru_cache(maxsize=500)
-def page_and_counts(shape: Shape, bounds: int, late_filter: CameLate | None, max_late_count: int) -> Prepared:
+def page_and_counts(shape: QueryShape, bounds: int, late_filter: CameLate | None, max_late_count: int) -> Prepared:
     """Return the statement that selects a page together with the counts for the whole list.
 
     If finding the page requires scanning the whole list, one scan serves both purposes. In every row, the columns
     `before_0`, `before_1` and so on count the tasks due before each bound, and `all` is the total. The column named
     "apart" counts the tasks due before the first bound that match `late_filter`, up to `max_late_count`.
     """
-    tasks = _tasks(shape).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
+    tasks = _select_tasks(shape).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
     count_columns = [
-        func.count(case((tasks.c.due_at < _moment(f"bound_{position}"), 1))).label(f"before_{position}")
+        func.count(case((tasks.c.due_at < _datetime_parameter(f"bound_{position}"), 1))).label(f"before_{position}")
         for position in range(bounds)
     ]
     if late_filter is not None:
-        overdue = select(tasks.c.id).where(tasks.c.due_at < _moment("bound_0"), late_filter.condition(tasks.c.id))
-        count_columns.append(_counted(overdue.correlate(None), max_late_count).label("apart"))
+        overdue = select(tasks.c.id).where(
+            tasks.c.due_at < _datetime_parameter("bound_0"), late_filter.condition(tasks.c.id)
+        )
+        count_columns.append(_count_up_to(overdue.correlate(None), max_late_count).label("apart"))
     counts = select(*count_columns, func.count().label("all")).select_from(tasks).subquery("numbers")
-    page_keys = _ordered(shape, select(tasks), tasks.c).limit(_limit(shape)).subquery("first")
+    page_keys = _order_after_cursor(shape, select(tasks), tasks.c).limit(_limit(shape)).subquery("first")
     rows = select(TaskRow.__table__, *counts.c).join(page_keys, page_keys.c.id == T.id).join(counts, true())
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
 
 
 @lru_cache
-def size_of(max_steps: int, max_tasks: int, withheld: Select[tuple[str]] | None) -> Prepared:
+def waiting_size_statement(max_steps: int, max_tasks: int, withheld: Select[tuple[str]] | None) -> Prepared:
     """Return the statement that estimates the size of a user's waiting list, with two capped counts.
 
     `steps` counts the tasks that the user has completed. `tasks` counts the open tasks of the same subjects, starting
     with the newest subjects.
     """
-    steps = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID)
-    newest = _newest(steps.distinct()).limit(literal_column(str(max_steps))).subquery()
-    visibility = [] if withheld is None else [_is_shown(withheld, newest.c.business_key)]
-    tasks = select(T.id).join(newest, newest.c.business_key == T.business_key).where(OPEN, _OF_A_SUBJECT, *visibility)
-    return Prepared(select(_counted(steps, max_steps).label("steps"), _counted(tasks, max_tasks).label("tasks")))
+    steps = select(_COMPLETED_TASK.c.business_key).where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
+    newest = _order_newest_first(steps.distinct()).limit(literal_column(str(max_steps))).subquery()
+    visibility = [] if withheld is None else [_is_visible(withheld, newest.c.business_key)]
+    tasks = (
+        select(T.id).join(newest, newest.c.business_key == T.business_key).where(OPEN, _HAS_BUSINESS_KEY, *visibility)
+    )
+    return Prepared(
+        select(_count_up_to(steps, max_steps).label("steps"), _count_up_to(tasks, max_tasks).label("tasks"))
+    )
 
 
-def _counted(query: Select[Any], limit: int) -> ColumnElement[int]:
+def _count_up_to(query: Select[Any], limit: int) -> ColumnElement[int]:
     return select(func.count()).select_from(query.limit(literal_column(str(limit))).subquery()).scalar_subquery()
 
 
-def _tasks(shape: Shape) -> Select[Any]:
+def _select_tasks(shape: QueryShape) -> Select[Any]:
     """Return an unordered query for the tasks of a list."""
-    if shape.walk is Walk.DONE:
+    if shape.walk is ScanStrategy.DONE:
         visibility = (
-            [] if shape.withheld is None else [or_(_is_shown(shape.withheld, T.business_key), _was_offered(shape))]
+            [] if shape.withheld is None else [or_(_is_visible(shape.withheld, T.business_key), _was_offered(shape))]
         )
-        conditions = [*visibility, *_narrow(shape._replace(withheld=None)), *_due(shape)]
+        conditions = [*visibility, *_filter_conditions(shape._replace(withheld=None)), *_due_date_conditions(shape)]
         query = select(TaskRow.__table__).where(DONE, T.completed_by == _PERSON, *conditions)
-    elif shape.walk is Walk.WAITING_BY_SUBJECT:
-        query = _through_subjects(shape)
-    elif shape.walk is Walk.HANDED:
+    elif shape.walk is ScanStrategy.WAITING_BY_SUBJECT:
+        query = _select_waiting_by_subject(shape)
+    elif shape.walk is ScanStrategy.HANDED:
         handed = select(_C.task_id).where(_C.candidate == literal("h:", Text()) + _PERSON)
-        steps = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID)
-        has_not_contributed = ~asked_for_each(steps.where(_MINE.c.business_key == T.business_key))
-        query = select(TaskRow.__table__).where(T.id.in_(handed), has_not_contributed, *_with_others(shape))
-    elif shape.walk is Walk.OPEN_AT_STEPS:
-        return _at_steps(shape).where(OPEN, _OF_A_SUBJECT, *_narrow(shape))
+        steps = select(_COMPLETED_TASK.c.business_key).where(
+            _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
+        )
+        has_not_contributed = ~exists_per_row(steps.where(_COMPLETED_TASK.c.business_key == T.business_key))
+        query = select(TaskRow.__table__).where(T.id.in_(handed), has_not_contributed, *_waiting_conditions(shape))
+    elif shape.walk is ScanStrategy.OPEN_AT_STEPS:
+        return _select_at_steps(shape).where(OPEN, _HAS_BUSINESS_KEY, *_filter_conditions(shape))
     else:
-        user_subjects = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID)
-        has_contributed = asked_for_each(user_subjects.where(_MINE.c.business_key == T.business_key))
+        user_subjects = select(_COMPLETED_TASK.c.business_key).where(
+            _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
+        )
+        has_contributed = exists_per_row(user_subjects.where(_COMPLETED_TASK.c.business_key == T.business_key))
         if shape.gathers_subjects:
             has_contributed = among(T.business_key, user_subjects)
-        query = _at_steps(shape).where(
-            *_of_process(shape), has_contributed, *_with_others(shape._replace(process=False))
+        query = _select_at_steps(shape).where(
+            *_process_conditions(shape), has_contributed, *_waiting_conditions(shape._replace(process=False))
         )
     return query.where(T.id == _TASK) if shape.task else query
 
 
-def _through_subjects(shape: Shape) -> Select[Any]:
+def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
     """Return a query for the waiting tasks of a user's subjects.
 
     Conditions that depend only on the subject are evaluated once per subject instead of once per task.
     """
-    user_subjects = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID).distinct()
-    search_words = shape.sought.words if shape.sought is not None else ()
+    user_subjects = (
+        select(_COMPLETED_TASK.c.business_key)
+        .where(_COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY)
+        .distinct()
+    )
+    search_words = shape.search_filter.words if shape.search_filter is not None else ()
     scans_whole_list = not shape.ends_soon
     if search_words and search_words[0].only_few_subjects:
-        user_subjects = user_subjects.where(_MINE.c.business_key.in_(search_words[0].keys()))
+        user_subjects = user_subjects.where(_COMPLETED_TASK.c.business_key.in_(search_words[0].keys()))
         scans_whole_list = False
         search_words = search_words if search_words[0].elsewhere else search_words[1:]
     if shape.ends_soon:
-        user_subjects = _newest(user_subjects)
+        user_subjects = _order_newest_first(user_subjects)
     # Without OFFSET, PostgreSQL would check a subject's visibility once for each of its completed tasks.
     subjects = user_subjects.offset(literal_column("0")).subquery("subjects")
     subject_conditions = [word.condition(subjects.c) for word in search_words if word.only_subjects]
     if shape.withheld is not None:
-        subject_conditions.append(_is_shown(shape.withheld, subjects.c.business_key))
+        subject_conditions.append(_is_visible(shape.withheld, subjects.c.business_key))
     task_words = tuple(word for word in search_words if not word.only_subjects)
-    task_conditions = _with_others(
-        shape._replace(withheld=None, sought=Sought(task_words) if task_words else None), whole=scans_whole_list
+    task_conditions = _waiting_conditions(
+        shape._replace(withheld=None, search_filter=SearchTerms(task_words) if task_words else None),
+        whole=scans_whole_list,
     )
     query = select(TaskRow.__table__)
     if shape.ends_soon:
@@ -272,47 +297,47 @@ def _through_subjects(shape: Shape) -> Select[Any]:
     )
 
 
-def _at_steps(shape: Shape) -> Select[Any]:
+def _select_at_steps(shape: QueryShape) -> Select[Any]:
     """Return a query for all tasks, joined to the matching steps if the scan starts from step names."""
     query = select(TaskRow.__table__)
-    if shape.sought is None or not shape.begins_at_names:
+    if shape.search_filter is None or not shape.begins_at_names:
         return query
-    steps = shape.sought.first.steps().subquery("steps")
+    steps = shape.search_filter.first.steps().subquery("steps")
     # Adding zero stops SQLite from looking up the steps for each task, so it starts from the few steps instead.
     of_version = T.definition_id == steps.c.definition_id + literal_column("0")
     return query.join(steps, and_(of_version, T.element_id == steps.c.element_id))
 
 
-def _ordered(shape: Shape, query: Select[Any], task: Any = T) -> Select[Any]:
+def _order_after_cursor(shape: QueryShape, query: Select[Any], task: Any = T) -> Select[Any]:
     """Sort a query in list order and skip the rows up to the cursor."""
-    cursor_time = _moment("after_at")
+    cursor_time = _datetime_parameter("after_at")
     cursor_id = bindparam("after_last", type_=BigInteger())
-    if shape.walk is Walk.DONE:
+    if shape.walk is ScanStrategy.DONE:
         query = query.order_by(task.ended_at.desc(), task.id.desc())
         after_cursor = [task.ended_at <= cursor_time, tuple_(task.ended_at, task.id) < tuple_(cursor_time, cursor_id)]
-        return query.where(*after_cursor) if shape.after is After.DATED else query
-    if shape.walk is Walk.WAITING_BY_URGENCY:
+        return query.where(*after_cursor) if shape.after is CursorKind.DATED else query
+    if shape.walk is ScanStrategy.WAITING_BY_URGENCY:
         query = query.order_by(task.due_at, task.id)
         if shape.dated:
             after_cursor = [task.due_at >= cursor_time, tuple_(task.due_at, task.id) > tuple_(cursor_time, cursor_id)]
-            return query.where(*after_cursor) if shape.after is After.DATED else query
-        return query.where(task.id > cursor_id) if shape.after is After.UNDATED else query
+            return query.where(*after_cursor) if shape.after is CursorKind.DATED else query
+        return query.where(task.id > cursor_id) if shape.after is CursorKind.UNDATED else query
     query = query.order_by(task.due_at.is_(None), task.due_at, task.id)
-    if shape.after is After.UNDATED:
+    if shape.after is CursorKind.UNDATED:
         return query.where(task.due_at.is_(None), task.id > cursor_id)
-    if shape.after is After.DATED:
+    if shape.after is CursorKind.DATED:
         return query.where(
             or_(task.due_at > cursor_time, and_(task.due_at == cursor_time, task.id > cursor_id), task.due_at.is_(None))
         )
     return query
 
 
-def _held(shape: Shape) -> Select[Any]:
+def _select_held(shape: QueryShape) -> Select[Any]:
     """Return a query for the due date and ID of the candidates' first tasks, claimed by one user or unclaimed."""
     names = [bindparam(f"name_{index}", type_=Text()) for index in range(shape.names)]
     holder = bindparam("holder", type_=Text())
-    queries = [_held_by(shape, name, holder).limit(_limit(shape)) for name in names]
-    queries += [_held_by(shape, name, NOBODY).limit(_limit(shape)) for name in names[: shape.unclaimed]]
+    queries = [_select_held_by(shape, name, holder).limit(_limit(shape)) for name in names]
+    queries += [_select_held_by(shape, name, NO_ASSIGNEE).limit(_limit(shape)) for name in names[: shape.unclaimed]]
     if len(queries) == 1:
         return queries[0]
     combined = union_all(*(select(query.subquery()) for query in queries)).subquery()
@@ -320,78 +345,86 @@ def _held(shape: Shape) -> Select[Any]:
     return select(due_at, task_id).distinct().order_by(due_at, task_id).limit(_limit(shape))
 
 
-def _held_by(shape: Shape, name: Any, holder: Any) -> Select[Any]:
+def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
     """Return an ordered query for one candidate's tasks that have the specified assignee."""
     query = select(_C.due_at, _C.task_id).where(_C.candidate == name, _C.assignee == holder)
     if shape.starts:
-        query = query.where(_C.due_at >= _moment("due_from"))
+        query = query.where(_C.due_at >= _datetime_parameter("due_from"))
     if shape.ends or not shape.undated:
-        query = query.where(_C.due_at < _moment("due_before"))
+        query = query.where(_C.due_at < _datetime_parameter("due_before"))
     if shape.task:
         query = query.where(_C.task_id == _TASK)
     if shape.process:
-        query = query.where(among(_C.definition_id, _versions()))
-    if shape.sought is not None:
-        query = query.where(shape.sought.condition(_C))
-    if shape.came_late is not None:
-        query = query.where(shape.came_late.condition(_C.task_id))
-    if shape.after is not After.NOTHING:
-        cursor_time = _moment("after_at")
+        query = query.where(among(_C.definition_id, _select_process_versions()))
+    if shape.search_filter is not None:
+        query = query.where(shape.search_filter.condition(_C))
+    if shape.already_overdue_filter is not None:
+        query = query.where(shape.already_overdue_filter.condition(_C.task_id))
+    if shape.after is not CursorKind.NOTHING:
+        cursor_time = _datetime_parameter("after_at")
         cursor_id = bindparam("after_last", type_=BigInteger())
         query = query.where(_C.due_at >= cursor_time, tuple_(_C.due_at, _C.task_id) > tuple_(cursor_time, cursor_id))
     return query.order_by(_C.due_at, _C.task_id)
 
 
-def _with_others(shape: Shape, *, whole: bool = False) -> list[Any]:
+def _waiting_conditions(shape: QueryShape, *, whole: bool = False) -> list[Any]:
     """Return the conditions for open tasks that someone else has claimed, or that only others can claim.
 
     SQLite evaluates the conditions in this order, so the least selective one comes last.
     """
     names = [bindparam(f"name_{index}", type_=Text()) for index in range(shape.names)]
-    claimable = select(_C.task_id).where(_C.candidate.in_(names), _C.assignee == NOBODY)
+    claimable = select(_C.task_id).where(_C.candidate.in_(names), _C.assignee == NO_ASSIGNEE)
     if whole:  # The whole list is scanned, so the tasks that the user can claim are collected once.
         can_claim = among(T.id, claimable)
     else:
-        can_claim = asked_for_each(claimable.where(_C.due_at == _due_or_never(), _C.task_id == T.id))
+        can_claim = exists_per_row(claimable.where(_C.due_at == _due_or_never(), _C.task_id == T.id))
     belongs_to_others = or_(T.assignee != _PERSON, and_(T.assignee.is_(None), ~can_claim))
-    return [OPEN, _OF_A_SUBJECT, *_due(shape), *_narrow(shape), belongs_to_others]
+    return [OPEN, _HAS_BUSINESS_KEY, *_due_date_conditions(shape), *_filter_conditions(shape), belongs_to_others]
 
 
-def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
+def _filter_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     """Return the conditions for the process, search, visibility and lateness filters."""
-    conditions = _of_process(shape)
+    conditions = _process_conditions(shape)
     by_step = shape.walks_steps
-    search = shape.sought.without_first() if shape.sought is not None and shape.begins_at_names else shape.sought
+    search = (
+        shape.search_filter.without_first()
+        if shape.search_filter is not None and shape.begins_at_names
+        else shape.search_filter
+    )
     if search is not None:
-        by_subject = shape.walk is not Walk.WAITING_BY_SUBJECT and not shape.begins_at_names
+        by_subject = shape.walk is not ScanStrategy.WAITING_BY_SUBJECT and not shape.begins_at_names
         conditions.append(search.condition(T, by_step=by_step and not shape.begins_at_names, by_subject=by_subject))
     if shape.withheld is not None:
-        conditions.append(_is_shown(shape.withheld, T.business_key))
-    if shape.came_late is not None and shape.walk is not Walk.OPEN_AT_STEPS:
-        conditions.append(shape.came_late.condition(T.id))
+        conditions.append(_is_visible(shape.withheld, T.business_key))
+    if shape.already_overdue_filter is not None and shape.walk is not ScanStrategy.OPEN_AT_STEPS:
+        conditions.append(shape.already_overdue_filter.condition(T.id))
     return conditions
 
 
-def _of_process(shape: Shape) -> list[ColumnElement[bool]]:
+def _process_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     if not shape.process:
         return []
-    return [T.definition_id.in_(_versions()) if shape.walks_steps else among(T.definition_id, _versions())]
+    return [
+        T.definition_id.in_(_select_process_versions())
+        if shape.walks_steps
+        else among(T.definition_id, _select_process_versions())
+    ]
 
 
-def _versions() -> Select[tuple[int]]:
+def _select_process_versions() -> Select[tuple[int]]:
     return select(_D.id).where(_D.key == bindparam("process", type_=Text()))
 
 
-def _is_shown(withheld: Select[tuple[str]], key: Any) -> ColumnElement[bool]:
+def _is_visible(withheld: Select[tuple[str]], key: Any) -> ColumnElement[bool]:
     """Return the condition that a business key is not withheld.
 
     Each key is looked up separately, because PostgreSQL would otherwise compute all withheld keys.
     """
     withheld_keys = withheld.subquery()
-    return as_it_comes(~asked_for_each(select(literal(1)).where(withheld_keys.c[0] == key)))
+    return hide_selectivity(~exists_per_row(select(literal(1)).where(withheld_keys.c[0] == key)))
 
 
-def _was_offered(shape: Shape) -> ColumnElement[bool]:
+def _was_offered(shape: QueryShape) -> ColumnElement[bool]:
     """Return the condition that a task was offered to one of the user's groups.
 
     Users can see a task that they completed for as long as they remain in its candidate group.
@@ -402,16 +435,16 @@ def _was_offered(shape: Shape) -> ColumnElement[bool]:
     return or_(false(), *(func.replace(groups, name, "") != groups for name in quoted))
 
 
-def _due(shape: Shape) -> list[ColumnElement[bool]]:
+def _due_date_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     if not shape.dated:
         return [T.due_at.is_(None)]
     conditions: list[ColumnElement[bool]] = (
         [] if shape.undated or shape.starts or shape.ends else [T.due_at.is_not(None)]
     )
     if shape.ends:
-        conditions.append(T.due_at < _moment("due_before"))
+        conditions.append(T.due_at < _datetime_parameter("due_before"))
     if shape.starts:
-        later = T.due_at >= _moment("due_from")
+        later = T.due_at >= _datetime_parameter("due_from")
         conditions.append(or_(later, T.due_at.is_(None)) if shape.undated and not shape.ends else later)
     return conditions
 
@@ -420,16 +453,16 @@ def _due_or_never() -> ColumnElement[dt.datetime]:
     return func.coalesce(T.due_at, literal(NEVER, UtcDateTime()))
 
 
-def _moment(name: str) -> Any:
+def _datetime_parameter(name: str) -> Any:
     return bindparam(name, type_=UtcDateTime())
 
 
-def _newest(subjects: Select[tuple[str | None]]) -> Select[tuple[str | None]]:
+def _order_newest_first(subjects: Select[tuple[str | None]]) -> Select[tuple[str | None]]:
     """Sort subjects in descending order. Keys contain years or numbers, so active subjects tend to come first."""
-    return subjects.order_by(_MINE.c.business_key.desc())
+    return subjects.order_by(_COMPLETED_TASK.c.business_key.desc())
 
 
-def _limit(shape: Shape) -> ColumnElement[int]:
+def _limit(shape: QueryShape) -> ColumnElement[int]:
     return literal_column(str(shape.limit), Integer())
 
 

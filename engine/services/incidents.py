@@ -8,14 +8,14 @@ from sqlalchemy import bindparam, func, or_, select, update
 
 from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
 from engine.execution.incidents import open_incident, resolve_incident
-from engine.execution.jobs import ANOTHER_ROUND, insert_immediate
+from engine.execution.jobs import RETRY_VALUES, insert_immediate
 from engine.execution.rows import AnyRow, incident_view, instance_view
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import attempts_at
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.services.authority import check
-from engine.services.ids import number
-from engine.services.pagination import bounded
+from engine.services.ids import parse_id
+from engine.services.pagination import bounded_page_size
 from engine.services.unclaimed_jobs import NO_WORKER
 from engine.states import IncidentState, JobKind, JobState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
@@ -26,14 +26,16 @@ _N: Final = IncidentRow.__table__.c
 _J: Final = JobRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
-_WORK_AT: Final = select(_J.wait_id).where(_J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE]))
+_SELECT_JOB_WAIT_ID: Final = select(_J.wait_id).where(
+    _J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE])
+)
 _RETRIES_SET: Final = select(_J.retries).where(_J.id == bindparam("key"), _J.state == JobState.FAILED)
 # An external job can have an incident while it is still available to workers, either because no worker has fetched it
 # or because a variable was corrected.
 _RETRY: Final = (
     update(JobRow)
     .where(_J.id == bindparam("key"), OPEN_JOB, or_(_J.state == JobState.FAILED, _J.kind == JobKind.EXTERNAL))
-    .values(ANOTHER_ROUND)
+    .values(RETRY_VALUES)
     .returning(_J.id, _J.kind, _J.type, _J.element_id, _J.wait_id, _J.part)
 )
 
@@ -50,7 +52,7 @@ class Incidents:
         Raises:
             IncidentNotFound: The incident does not exist.
         """
-        return incident_view(self._row(incident_id))
+        return incident_view(self._load_row(incident_id))
 
     def find(
         self,
@@ -62,11 +64,11 @@ class Incidents:
         after: int | None = None,
     ) -> list[Incident]:
         """List incidents, newest first. Pass `state=None` to include resolved incidents."""
-        statement = select(IncidentRow.__table__).order_by(_N.id.desc()).limit(bounded(self._tx, limit))
+        statement = select(IncidentRow.__table__).order_by(_N.id.desc()).limit(bounded_page_size(self._tx, limit))
         if state is not None:
             statement = statement.where(_N.state == str(state))
         if instance_id is not None:
-            statement = statement.where(_N.instance_id == number(instance_id, IncidentNotFound))
+            statement = statement.where(_N.instance_id == parse_id(instance_id, IncidentNotFound))
         if process_id is not None:
             definition = DefinitionRow.__table__.c
             of_process = select(_I.id).where(
@@ -90,7 +92,7 @@ class Incidents:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         incident_id = open_incident(self._tx, instance, job_id=None, element_id=element_id, code=code, message=message)
         instance.save()
         self._tx.dispatch()
@@ -108,7 +110,7 @@ class Incidents:
             NotAuthorized: The actor lacks permission.
         """
         instance, row = self._lock(incident_id, "retry_incident")
-        wait_id = self._tx.connection.execute(_WORK_AT, {"key": row["job_id"]}).scalar()
+        wait_id = self._tx.connection.execute(_SELECT_JOB_WAIT_ID, {"key": row["job_id"]}).scalar()
         attempts = (
             self._tx.config.job_retries if instance is None or wait_id is None else attempts_at(instance, wait_id)
         )
@@ -122,7 +124,7 @@ class Incidents:
             )
         if job.kind != JobKind.EXTERNAL:
             self._tx.woken.append(job.id)
-        elif instance is not None and self._begins_anew(instance, job, row["code"]):
+        elif instance is not None and self._should_restart_step(instance, job, row["code"]):
             position = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
             job_fields = {
                 "instance_id": instance.id,
@@ -134,7 +136,7 @@ class Incidents:
             return incident_view(row)
         return self._close(instance, row)
 
-    def _begins_anew(self, instance: Run, job: AnyRow, code: str) -> bool:
+    def _should_restart_step(self, instance: LockedInstance, job: AnyRow, code: str) -> bool:
         """Return whether to restart the step instead of only offering its job again.
 
         A restart helps if this engine has a handler for the job, or if no worker fetched a job whose type is a FEEL
@@ -154,11 +156,11 @@ class Incidents:
         instance, row = self._lock(incident_id, "resolve_incident")
         return self._close(instance, row)
 
-    def _lock(self, incident_id: int, action: str) -> tuple[Run | None, dict[str, Any]]:
+    def _lock(self, incident_id: int, action: str) -> tuple[LockedInstance | None, dict[str, Any]]:
         """Lock the incident's instance, check permission and that the incident is open, and return both."""
-        row = self._row(incident_id)
-        instance = lock_run(self._tx, row["instance_id"]) if row["instance_id"] is not None else None
-        row = self._row(incident_id)
+        row = self._load_row(incident_id)
+        instance = lock_instance(self._tx, row["instance_id"]) if row["instance_id"] is not None else None
+        row = self._load_row(incident_id)
         instance_snapshot = None
         if instance is not None:
             instance_row = (
@@ -172,15 +174,15 @@ class Incidents:
             )
         return instance, row
 
-    def _close(self, instance: Run | None, row: dict[str, Any]) -> Incident:
+    def _close(self, instance: LockedInstance | None, row: dict[str, Any]) -> Incident:
         resolve_incident(self._tx, instance, row["id"], row["element_id"])
         if instance is not None:
             instance.save()
         self._tx.dispatch()
         return self.get(row["id"])
 
-    def _row(self, incident_id: int) -> dict[str, Any]:
-        key = number(incident_id, IncidentNotFound)
+    def _load_row(self, incident_id: int) -> dict[str, Any]:
+        key = parse_id(incident_id, IncidentNotFound)
         row = self._tx.connection.execute(_FIND, {"key": key}).mappings().first()
         if row is None:
             raise IncidentNotFound(incident_id=incident_id)

@@ -11,7 +11,7 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import NullType
 
 
-def asked_for_each(subquery: Select[Any]) -> ColumnElement[bool]:
+def exists_per_row(subquery: Select[Any]) -> ColumnElement[bool]:
     """Return the condition that a correlated subquery has a result, evaluated for each scanned row.
 
     This is equivalent to EXISTS, which PostgreSQL would turn into a join that abandons the scan order.
@@ -25,7 +25,7 @@ def among(key: ColumnElement[Any], subquery: Select[Any]) -> ColumnElement[bool]
     This is equivalent to IN. It is wrapped in CASE because PostgreSQL would otherwise start from the subquery's rows
     and abandon the scan order.
     """
-    return as_it_comes(key.in_(subquery))
+    return hide_selectivity(key.in_(subquery))
 
 
 class beginning_at(FunctionElement[Any]):  # noqa: N801 - named like an SQL function
@@ -38,8 +38,8 @@ class beginning_at(FunctionElement[Any]):  # noqa: N801 - named like an SQL func
     type = NullType()  # Otherwise the SQLite statement would compare the result with 1 and use no index.
     inherit_cache = True
 
-    def __init__(self, key: ColumnElement[Any], found: Select[Any]) -> None:
-        super().__init__(key, found.scalar_subquery())
+    def __init__(self, key: ColumnElement[Any], subquery: Select[Any]) -> None:
+        super().__init__(key, subquery.scalar_subquery())
 
 
 @compiles(beginning_at)
@@ -54,7 +54,7 @@ def _any_of_array(element: beginning_at, compiler: SQLCompiler, **options: Any) 
     return f"{key} = ANY (ARRAY{subquery})"
 
 
-def as_it_comes(condition: ColumnElement[bool]) -> ColumnElement[bool]:
+def hide_selectivity(condition: ColumnElement[bool]) -> ColumnElement[bool]:
     """Wrap a condition so that PostgreSQL assumes that it is true for half of the rows.
 
     For a condition on other tables, PostgreSQL would expect almost no matches, and read all rows instead of scanning

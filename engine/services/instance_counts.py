@@ -22,9 +22,9 @@ from engine.bpmn.model import ElementKind
 from engine.errors import InstanceNotFound
 from engine.execution.rows import instance_view
 from engine.execution.transaction import Transaction
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.instance_overview import InstanceOverview
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.states import InstanceState
 from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
 from engine.store.incident import OPEN as OPEN_INCIDENT
@@ -33,13 +33,13 @@ from engine.store.task import OPEN as OPEN_TASK
 from engine.views import Instance, StepCount
 
 _I: Final = InstanceRow.__table__.c
-_BELOW: Final = InstanceRow.__table__.alias("below")
+_CHILD_INSTANCE: Final = InstanceRow.__table__.alias("below")
 _T: Final = TaskRow.__table__.c
 _J: Final = JobRow.__table__.c
 _S: Final = SubscriptionRow.__table__.c
 _N: Final = IncidentRow.__table__.c
-_GOING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
-_LISTEN: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
+_RUNNING_STATES: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+_LISTENER_KINDS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
 
 class InstanceCounts:
@@ -54,7 +54,7 @@ class InstanceCounts:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        positions = self._places(definition_id).subquery()
+        positions = self._select_positions(definition_id).subquery()
         instance_id = positions.c.run
         late = positions.c.late
         stuck = positions.c.stuck
@@ -67,7 +67,7 @@ class InstanceCounts:
         rows = self._tx.connection.execute(statement)
         return {row.element_id: StepCount(row.runs, row.late, row.stuck) for row in rows}
 
-    def runs(
+    def list_at_element(
         self,
         definition_id: int,
         element_id: str,
@@ -82,7 +82,7 @@ class InstanceCounts:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        positions = self._places(definition_id).subquery()
+        positions = self._select_positions(definition_id).subquery()
         instance_ids = select(positions.c.run).where(positions.c.element_id == element_id)
         if late:
             instance_ids = instance_ids.where(positions.c.late == 1)
@@ -90,8 +90,8 @@ class InstanceCounts:
             instance_ids = instance_ids.where(positions.c.stuck == 1)
         statement = select(InstanceRow.__table__).where(_I.id.in_(instance_ids))
         if after is not None:
-            statement = statement.where(_I.id < number(after, InstanceNotFound))
-        rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded(self._tx, limit)))
+            statement = statement.where(_I.id < parse_id(after, InstanceNotFound))
+        rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded_page_size(self._tx, limit)))
         definition = self._tx.models.get(self._tx.connection, definition_id).definition
         return [instance_view(row, definition) for row in rows.mappings()]
 
@@ -103,25 +103,25 @@ class InstanceCounts:
         """
         return InstanceOverview(self._tx, definition_id, inside)
 
-    def _places(self, definition_id: int) -> CompoundSelect[Any]:
+    def _select_positions(self, definition_id: int) -> CompoundSelect[Any]:
         """Return a query with a row for everything for which an instance is waiting.
 
         Jobs and subscriptions of boundary and start events are excluded, because those events only listen.
         """
         elements = self._tx.models.get(self._tx.connection, definition_id).process.elements.values()
-        listener_ids = [element.id for element in elements if element.kind in _LISTEN]
-        running_ids = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_GOING))
+        listener_ids = [element.id for element in elements if element.kind in _LISTENER_KINDS]
+        running_ids = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_RUNNING_STATES))
 
         def select_waits(run: Any, element: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
             flags = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
             return select(run.label("run"), element.label("element_id"), *flags).where(run.in_(running_ids))
 
         is_late = case((_T.due_at < bindparam("now", self._tx.now, type_=_T.due_at.type), 1), else_=0)
-        child = _BELOW.c
+        child = _CHILD_INSTANCE.c
         return union_all(
             select_waits(_T.instance_id, _T.element_id, late=is_late).where(OPEN_TASK),
             select_waits(_J.instance_id, _J.element_id).where(OPEN_JOB, _J.element_id.not_in(listener_ids)),
             select_waits(_S.instance_id, _S.element_id).where(_S.element_id.not_in(listener_ids)),
-            select_waits(child.parent_id, child.parent_element_id).where(child.state.in_(_GOING)),
+            select_waits(child.parent_id, child.parent_element_id).where(child.state.in_(_RUNNING_STATES)),
             select_waits(_N.instance_id, _N.element_id, stuck=1).where(OPEN_INCIDENT, _N.element_id.is_not(None)),
         )

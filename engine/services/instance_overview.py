@@ -10,7 +10,7 @@ from sqlalchemy import Select, Subquery, Text, case, cast, distinct, func, null,
 from engine.bpmn.model import ElementKind
 from engine.execution.rows import incident_view, instance_view
 from engine.execution.transaction import Transaction
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.states import InstanceState
 from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
 from engine.store.base import BIG
@@ -78,7 +78,7 @@ class InstanceOverview:
             select(InstanceRow.__table__, ranked.element, ranked.task, ranked.incident)
             .where(_I.id == ranked.run, ranked.rank == 1)
             .order_by(ranked.incident.nulls_last(), ranked.due_at.nulls_last(), _I.id.desc())
-            .limit(bounded(self._tx, limit))
+            .limit(bounded_page_size(self._tx, limit))
             .offset(offset)
         )
         rows = self._tx.connection.execute(statement).mappings().all()

@@ -12,21 +12,21 @@ from sqlalchemy import Select, bindparam, func, select
 from engine import events
 from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict, StateUnreadable
 from engine.execution import stepper
-from engine.execution.close_waits import close_run
-from engine.execution.event_fields import run_facts
+from engine.execution.close_waits import close_instance
+from engine.execution.event_fields import instance_event_fields
 from engine.execution.jobs import hold_jobs
-from engine.execution.reserved import expect_free
+from engine.execution.reserved import expect_unprotected_variables
 from engine.execution.rows import instance_view
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.tenants import checked_tenant
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
 from engine.services.idempotency import Commands
-from engine.services.ids import number
-from engine.services.pagination import bounded
-from engine.services.starting import find_version, plain_start, start_run
+from engine.services.ids import parse_id
+from engine.services.pagination import bounded_page_size
+from engine.services.starting import checked_start_event, find_version, start_instance
 from engine.services.steering import expect_no_steering
 from engine.states import INSTANCE_TRANSITIONS, InstanceState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
@@ -38,7 +38,7 @@ _I: Final = InstanceRow.__table__.c
 _N: Final = IncidentRow.__table__.c
 _D: Final = DefinitionRow.__table__.c
 _FIND: Final = Prepared(select(InstanceRow.__table__).where(_I.id == bindparam("key")))
-_BELOW: Final = select(_I.id).where(
+_SELECT_RUNNING_CHILDREN: Final = select(_I.id).where(
     _I.parent_id == bindparam("run"), _I.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED])
 )
 
@@ -112,8 +112,8 @@ class Instances:
             definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
             check_start(self._tx, definition_id, valid_variables, tenant, business_key)
             try:
-                start_element_id = start_event and plain_start(self._tx, definition_id, start_event)
-                instance = start_run(
+                start_element_id = start_event and checked_start_event(self._tx, definition_id, start_event)
+                instance = start_instance(
                     self._tx,
                     definition_id,
                     valid_variables,
@@ -127,7 +127,7 @@ class Instances:
                     element_id=failure.element_id,
                     reason=failure.code,
                 ) from failure
-            return self.get(str(instance.id)) if with_variables else self._plain(instance.id)
+            return self.get(str(instance.id)) if with_variables else self._load_summary(instance.id)
 
         return self._commands.once(Instance, "start", arguments, execute_start, idempotency_key)
 
@@ -147,8 +147,8 @@ class Instances:
                 instance_id=instance_id,
                 root_id=str(instance.root_id),
             )
-        close_run(self._tx, instance, InstanceState.CANCELLED, reason)
-        return self._saved(instance)
+        close_instance(self._tx, instance, InstanceState.CANCELLED, reason)
+        return self._save_and_reload(instance)
 
     def suspend(self, instance_id: str, *, reason: str = "") -> Instance:
         """Suspend an instance and all instances that it called. Their tasks cannot be completed and no jobs run.
@@ -159,8 +159,8 @@ class Instances:
             NotAuthorized: The actor lacks permission.
         """
         instance = self._lock(instance_id, "suspend", InstanceState.SUSPENDED)
-        self._hold_tree(instance, InstanceState.SUSPENDED, reason)
-        return self._saved(instance)
+        self._set_tree_state(instance, InstanceState.SUSPENDED, reason)
+        return self._save_and_reload(instance)
 
     def resume(self, instance_id: str) -> Instance:
         """Resume a suspended instance and all instances that it called. Work that became due meanwhile runs once.
@@ -171,8 +171,8 @@ class Instances:
             NotAuthorized: The actor lacks permission.
         """
         instance = self._lock(instance_id, "resume", InstanceState.ACTIVE)
-        self._hold_tree(instance, InstanceState.ACTIVE, "")
-        return self._saved(instance)
+        self._set_tree_state(instance, InstanceState.ACTIVE, "")
+        return self._save_and_reload(instance)
 
     def set_variables(
         self,
@@ -194,8 +194,8 @@ class Instances:
             IdempotencyMismatch: The idempotency key was used for a different command.
         """
         valid_variables = checked_variables(self._tx, variables)
-        numeric_id = number(instance_id, InstanceNotFound)
-        check(self._tx, "set_variables", self._plain(numeric_id), variables=valid_variables)
+        numeric_id = parse_id(instance_id, InstanceNotFound)
+        check(self._tx, "set_variables", self._load_summary(numeric_id), variables=valid_variables)
         arguments = {"instance": instance_id, "variables": valid_variables, "reason": reason}
         return self._commands.once(
             Instance,
@@ -206,9 +206,9 @@ class Instances:
         )
 
     def _set_variables(self, numeric_id: int, valid_variables: dict[str, object], reason: str) -> Instance:
-        instance = lock_run(self._tx, numeric_id)
+        instance = lock_instance(self._tx, numeric_id)
         instance.ensure_active()
-        expect_free(self._tx, instance.deployed.process, valid_variables)
+        expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
         expect_no_steering(instance, valid_variables)
         instance.record("variables_set", None, {"variables": valid_variables, "reason": reason}, by=self._tx.actor)
         process_id = instance.deployed.process.id
@@ -225,7 +225,7 @@ class Instances:
                 element_id=failure.element_id,
                 reason=failure.code,
             ) from failure
-        return self._saved(instance)
+        return self._save_and_reload(instance)
 
     def hold(self, instance_id: str) -> None:
         """Lock an instance until the transaction ends. To avoid deadlocks, call this before locking your own rows.
@@ -233,7 +233,7 @@ class Instances:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        lock_run(self._tx, number(instance_id, InstanceNotFound))
+        lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
 
     def get(self, instance_id: str) -> Instance:
         """Return a process instance with its process-level variables.
@@ -241,7 +241,7 @@ class Instances:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        instance = self._plain(number(instance_id, InstanceNotFound))
+        instance = self._load_summary(parse_id(instance_id, InstanceNotFound))
         if instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return replace(
                 instance,
@@ -266,7 +266,7 @@ class Instances:
         after: str | None = None,
     ) -> list[Instance]:
         """List instances, newest first, without the variables of running ones. `after` is the last ID already read."""
-        statement = select(InstanceRow.__table__).order_by(_I.id.desc()).limit(bounded(self._tx, limit))
+        statement = select(InstanceRow.__table__).order_by(_I.id.desc()).limit(bounded_page_size(self._tx, limit))
         if process_id is not None:
             versions = select(_D.id).where(_D.key == process_id)
             statement = statement.where(
@@ -277,7 +277,7 @@ class Instances:
                 statement = statement.where(column == value)
         for column, related_id in ((_I.parent_id, parent_id), (_I.root_id, root_id)):
             if related_id is not None:
-                statement = statement.where(column == number(related_id, InstanceNotFound))
+                statement = statement.where(column == parse_id(related_id, InstanceNotFound))
         if state is not None:
             statement = statement.where(_I.state == str(InstanceState(state)))
         statement = statement if tenants is None else statement.where(_I.tenant.in_(tenants))
@@ -286,17 +286,18 @@ class Instances:
         if with_incident:
             statement = statement.where(_I.incidents > 0)
         if after is not None:
-            statement = statement.where(_I.id < number(after, InstanceNotFound))
-        return self._views(statement)
+            statement = statement.where(_I.id < parse_id(after, InstanceNotFound))
+        return self._load_instances(statement)
 
     def get_many(self, instance_ids: Collection[str]) -> dict[str, Instance]:
         """Return instances by ID, without the variables of running ones. Unknown IDs are omitted."""
-        has_requested_id = _I.id.in_([number(instance_id, InstanceNotFound) for instance_id in instance_ids])
+        has_requested_id = _I.id.in_([parse_id(instance_id, InstanceNotFound) for instance_id in instance_ids])
         return {
-            instance.id: instance for instance in self._views(select(InstanceRow.__table__).where(has_requested_id))
+            instance.id: instance
+            for instance in self._load_instances(select(InstanceRow.__table__).where(has_requested_id))
         }
 
-    def _views(self, statement: Select[Any]) -> list[Instance]:
+    def _load_instances(self, statement: Select[Any]) -> list[Instance]:
         get_model = self._tx.models.get
         return [
             instance_view(row, get_model(self._tx.connection, row["definition_id"]).definition)
@@ -328,8 +329,8 @@ class Instances:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        key = number(instance_id, InstanceNotFound)
-        instance = self._plain(key)
+        key = parse_id(instance_id, InstanceNotFound)
+        instance = self._load_summary(key)
         if instance.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return []
         return stepper.tokens(self._tx, key, instance.definition_id)
@@ -341,7 +342,7 @@ class Instances:
         instance. An instance that does not exist, has ended or has an unreadable state has no entries.
         """
         states: dict[tuple[int, int], dict[str, bytes]] = {}
-        for row in _RUNNING_PARTS.rows(self._tx.connection, {"key": number(instance_id, InstanceNotFound)}):
+        for row in _RUNNING_PARTS.rows(self._tx.connection, {"key": parse_id(instance_id, InstanceNotFound)}):
             states.setdefault((row["id"], row["definition_id"]), {})[row["part"]] = bytes(row["data"])
         waits: list[tuple[str, str]] = []
         for (key, definition_id), parts in sorted(states.items()):
@@ -357,7 +358,7 @@ class Instances:
         """
         return self.get(instance_id).variables
 
-    def _hold_tree(self, instance: Run, state: InstanceState, reason: str) -> None:
+    def _set_tree_state(self, instance: LockedInstance, state: InstanceState, reason: str) -> None:
         """Suspend or resume an instance and its descendants. The caller saves the instance itself."""
         suspends = state is InstanceState.SUSPENDED
         pending = [instance]
@@ -369,16 +370,16 @@ class Instances:
                 kind = "instance_suspended" if suspends else "instance_resumed"
                 current.record(kind, None, {"reason": reason} if reason else None, by=self._tx.actor)
                 event = events.InstanceSuspended if suspends else events.InstanceResumed
-                self._tx.emit(event(**run_facts(self._tx, current)))
+                self._tx.emit(event(**instance_event_fields(self._tx, current)))
                 if current is not instance:
                     current.save()
-            child_ids = self._tx.connection.execute(_BELOW, {"run": current.id}).scalars().all()
-            pending += [lock_run(self._tx, child) for child in sorted(child_ids)]
+            child_ids = self._tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": current.id}).scalars().all()
+            pending += [lock_instance(self._tx, child) for child in sorted(child_ids)]
 
-    def _lock(self, instance_id: str, action: str, new_state: InstanceState) -> Run:
+    def _lock(self, instance_id: str, action: str, new_state: InstanceState) -> LockedInstance:
         """Lock an instance, and check that the actor has permission and that the state change is allowed."""
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
-        check(self._tx, action, self._plain(instance.id))
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
+        check(self._tx, action, self._load_summary(instance.id))
         if new_state not in INSTANCE_TRANSITIONS[instance.state]:
             raise InstanceNotActive(
                 f"Expected a run that can be {new_state}, but {instance_id} is {instance.state}.",
@@ -387,12 +388,12 @@ class Instances:
             )
         return instance
 
-    def _saved(self, instance: Run) -> Instance:
+    def _save_and_reload(self, instance: LockedInstance) -> Instance:
         instance.save()
         self._tx.dispatch()
         return self.get(str(instance.id))
 
-    def _plain(self, key: int) -> Instance:
+    def _load_summary(self, key: int) -> Instance:
         """Load an instance without reading the variables of a running one."""
         row = _FIND.row(self._tx.connection, {"key": key})
         if row is None:

@@ -11,16 +11,16 @@ from sqlalchemy import bindparam, update
 
 from engine.errors import EngineError
 from engine.events import JobFailed
-from engine.execution.handlers import failure_words
-from engine.execution.incidents import open_incident, resolve_of_job
+from engine.execution.handlers import describe_failure
+from engine.execution.incidents import open_incident, resolve_job_incidents
 from engine.execution.retry import decide
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 
 _J: Final = JobRow.__table__.c
-_PUT: Final = (
+_RECORD_FAILURE: Final = (
     update(JobRow)
     .where(_J.id == bindparam("key"), _J.state == bindparam("seen_state"), _J.retries == bindparam("seen_retries"))
     .values(
@@ -33,11 +33,11 @@ _PUT: Final = (
         lock_until=None,
     )
 )
-_LONGEST_ERROR: Final = 10_000
+_MAX_ERROR_LENGTH: Final = 10_000
 
 
 @dataclass(frozen=True, slots=True)
-class Failure:
+class JobFailure:
     """The cause of a job's failure: a stable code, a message and the element."""
 
     code: str
@@ -47,20 +47,20 @@ class Failure:
     is_expected: bool = False
 
     @classmethod
-    def of(cls, error: Exception) -> Failure:
+    def of(cls, error: Exception) -> JobFailure:
         """Create a failure from an exception."""
         if isinstance(error, StepFailed):
             return cls(error.code, error.message, error.element_id or None, is_expected=True)
         if isinstance(error, EngineError):
             return cls(error.code, error.message, is_expected=True)
-        return cls("internal_error", failure_words(error))
+        return cls("internal_error", describe_failure(error))
 
 
 def fail_job(
     tx: Transaction,
-    instance: Run | None,
+    instance: LockedInstance | None,
     job: Mapping[str, Any],
-    failure: Failure,
+    failure: JobFailure,
     *,
     retries: int | None = None,
     back_off: dt.timedelta | None = None,
@@ -75,7 +75,7 @@ def fail_job(
     )
     due_at = decision.due_at if back_off is None or decision.due_at is None else tx.now + back_off
     # Safe to store.
-    message = failure.message[:_LONGEST_ERROR].replace("\0", "?").encode(errors="replace").decode()
+    message = failure.message[:_MAX_ERROR_LENGTH].replace("\0", "?").encode(errors="replace").decode()
     values = {
         "key": job["id"],
         "seen_state": job["state"],
@@ -85,12 +85,12 @@ def fail_job(
         "at": due_at or job["due_at"],
         "why": message,
     }
-    if tx.connection.execute(_PUT, values).rowcount != 1:
+    if tx.connection.execute(_RECORD_FAILURE, values).rowcount != 1:
         return  # another worker has recorded its own failure of the same attempt
-    element = _element(instance, failure.element_id or job["element_id"])
+    element = _failed_element_id(instance, failure.element_id or job["element_id"])
     if instance is not None:
         if job["kind"] == JobKind.EXTERNAL:  # A worker whose lease has expired may still report a result.
-            resolve_of_job(tx, instance, job["id"])
+            resolve_job_incidents(tx, instance, job["id"])
         details = {"job": job["id"], "code": failure.code, "error": message, "retries": decision.retries}
         instance.record("job_failed", element, details)
     tx.emit(
@@ -114,7 +114,7 @@ def fail_job(
     tx.dispatch()
 
 
-def _element(instance: Run | None, failed_at: str | None) -> str | None:
+def _failed_element_id(instance: LockedInstance | None, failed_at: str | None) -> str | None:
     """Return the ID of the failed element. A failed flow condition is attributed to the flow's source."""
     if instance is None or failed_at is None:
         return failed_at

@@ -11,15 +11,15 @@ from sqlalchemy import bindparam, select
 from engine.bpmn.model import Element, EventKind
 from engine.bpmn.starts import awaited_by
 from engine.execution import correlation, stepper
-from engine.execution.close_waits import close_run
+from engine.execution.close_waits import close_instance
 from engine.execution.reserved import without_decisions
 from engine.execution.rows import AnyRow, Columns
 from engine.execution.start_events import next_start_timer
 from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.tenants import call_refusal, has_restricted_author
-from engine.execution.transaction import Run, Transaction
-from engine.services.parallel_starts import Arrival, gather, part_of
-from engine.services.starting import find_called, start_run
+from engine.execution.transaction import LockedInstance, Transaction
+from engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
+from engine.services.starting import find_called, start_instance
 from engine.services.steering import ignored_variables
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
@@ -32,44 +32,44 @@ _PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated, _I.bus
 Job = Columns
 
 
-def run_in_instance(tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+def run_in_instance(tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
     """Run a job in an instance that the caller has locked."""
-    _IN_INSTANCE[JobKind(job["kind"])](tx, instance, job, payload)
+    _INSTANCE_JOB_HANDLERS[JobKind(job["kind"])](tx, instance, job, payload)
     instance.save()
     tx.dispatch()
 
 
-def run_alone(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
+def run_start_job(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     """Run a job that starts an instance."""
-    _ALONE[JobKind(job["kind"])](tx, job, payload)
+    _START_JOB_HANDLERS[JobKind(job["kind"])](tx, job, payload)
     tx.dispatch()
 
 
-def _fire_timer(tx: Transaction, instance: Run, job: Job, _payload: Mapping[str, Any]) -> None:
+def _fire_timer(tx: Transaction, instance: LockedInstance, job: Job, _payload: Mapping[str, Any]) -> None:
     instance.record("timer_fired", job["element_id"], _lateness(tx, job))
     wait_id = job["wait_id"]
     part = job["part"]
     stepper.advance(instance, lambda process: process.fire(wait_id, part), part=part)
 
 
-def _continue(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+def _continue(_tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
     """Restart a step, retry a token or simply advance the instance, as the job specifies."""
     if payload.get("anew"):
         wait_id = job["wait_id"]
         part = job["part"]
-        stepper.advance(instance, lambda process: process.work_anew(wait_id, part), part=part)
+        stepper.advance(instance, lambda process: process.redispatch_job(wait_id, part), part=part)
         return
     if (token := job["wait_id"]) is not None:
         stepper.advance(instance, lambda process: process.take_up(token), keep=False, retried=token)
         return
-    stepper.advance(instance, _nothing, keep=False, steps_before=payload.get("steps", 0))
+    stepper.advance(instance, _no_action, keep=False, steps_before=payload.get("steps", 0))
 
 
-def _deliver_message(tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+def _deliver_message(tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
     message_id = payload["message"]
     wait_id = job["wait_id"]
     part = job["part"]
-    if not correlation.expects(tx, instance.id, wait_id, message_id):
+    if not correlation.expects_message(tx, instance.id, wait_id, message_id):
         return  # The operation that removed the wait has already forwarded the message.
     message = correlation.read_message(tx, message_id)
     variables = stepper.read_variables(message.variables)
@@ -89,7 +89,7 @@ def _deliver_message(tx: Transaction, instance: Run, job: Job, payload: Mapping[
     correlation.release_subscription(tx, instance.id, wait_id, message_id)
 
 
-def _deliver_signal(_tx: Transaction, instance: Run, _job: Job, payload: Mapping[str, Any]) -> None:
+def _deliver_signal(_tx: Transaction, instance: LockedInstance, _job: Job, payload: Mapping[str, Any]) -> None:
     elements = [element for *_wait, element in payload["waits"]]
     variables = without_decisions(instance, elements, payload["variables"])
     ignored = ignored_variables(instance, elements, variables) if payload.get("tenant") else set()
@@ -102,14 +102,16 @@ def _deliver_signal(_tx: Transaction, instance: Run, _job: Job, payload: Mapping
     stepper.advance(instance, lambda process: process.signal(waits, variables), part=waits[0][1], submitted=variables)
 
 
-def _child_is_done(_tx: Transaction, instance: Run, job: Job, payload: Mapping[str, Any]) -> None:
+def _deliver_child_reports(_tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
     for report in payload.get("told") or (payload,):
         if instance.state is not InstanceState.ACTIVE or not stepper.is_waiting(instance, job["wait_id"], job["part"]):
             return  # The parent left the call activity, either concurrently or because of an earlier report.
-        _hear_child(instance, job, {"child": str(payload["child"])}, report)
+        _apply_child_report(instance, job, {"child": str(payload["child"])}, report)
 
 
-def _hear_child(instance: Run, job: Job, child: Mapping[str, Any], report: Mapping[str, Any]) -> None:
+def _apply_child_report(
+    instance: LockedInstance, job: Job, child: Mapping[str, Any], report: Mapping[str, Any]
+) -> None:
     """Pass a child instance's completion, error or escalation to the parent's call activity."""
     wait_id = job["wait_id"]
     part = job["part"]
@@ -123,7 +125,7 @@ def _hear_child(instance: Run, job: Job, child: Mapping[str, Any], report: Mappi
     event_variables = dict(report.get("handed") or {})
 
     def throw(process: LoadedProcess) -> None:
-        process.child_told(wait_id, part, variables)
+        process.apply_child_variables(wait_id, part, variables)
         if error is not None:
             process.throw_error(wait_id, part, error, report.get("message") or "", event_variables)
         else:
@@ -134,8 +136,8 @@ def _hear_child(instance: Run, job: Job, child: Mapping[str, Any], report: Mappi
     stepper.advance(instance, throw, part=part)
 
 
-def _cancel_child(tx: Transaction, instance: Run, _job: Job, _payload: Mapping[str, Any]) -> None:
-    close_run(tx, instance, InstanceState.CANCELLED, "caller_left")
+def _cancel_child(tx: Transaction, instance: LockedInstance, _job: Job, _payload: Mapping[str, Any]) -> None:
+    close_instance(tx, instance, InstanceState.CANCELLED, "caller_left")
 
 
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
@@ -146,7 +148,7 @@ def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     isolated = caller.isolated or has_restricted_author(tx, job["definition_id"])
     if isolated and (refusal := call_refusal(tx, definition_id, None if key == caller.business_key else key)):
         raise StepFailed(job["element_id"], "process_not_found", refusal)
-    start_run(
+    start_instance(
         tx,
         definition_id,
         dict(payload["variables"]),
@@ -166,7 +168,7 @@ def _start_by_timer(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> No
     next_start_timer(tx, job, payload)
     cause = {"timer": job["element_id"], **_lateness(tx, job)}
     part = None if job["wait_id"] is None else int(job["wait_id"])
-    _begin(tx, job, part, Arrival(part or 0, {}, cause))
+    _trigger_start_event(tx, job, part, StartTrigger(part or 0, {}, cause))
 
 
 def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
@@ -174,16 +176,16 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
     message = correlation.read_message(tx, message_id)
     correlation.lock_correlation(tx, [(message.name, message.correlation_key)])
     if correlation.is_running_for(tx, message.name, message.correlation_key, tenant=message.tenant):
-        correlation.put_back(tx, message_id)
+        correlation.return_to_buffer(tx, message_id)
         return
-    start = _start_of(tx, job)
-    part = part_of(start, EventKind.MESSAGE, message.name)
+    start = _start_event_of(tx, job)
+    part = parallel_trigger_index(start, EventKind.MESSAGE, message.name)
     variables = stepper.read_variables(message.variables)
     # Keep the correlation key even if the variables omit it.
     if message.correlation_key and len(start.keeps) == 1:
         variables = {start.keeps[0].target: message.correlation_key, **variables}
     cause = {"message": message.name, "key": message.correlation_key}
-    trigger = Arrival(
+    trigger = StartTrigger(
         part=part or 0,
         variables=variables,
         cause=cause,
@@ -192,37 +194,43 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
         key=message.correlation_key,
         tenant=message.tenant,
     )
-    instance = _begin(tx, job, part, trigger, message_name=message.name, message_key=message.correlation_key or None)
+    instance = _trigger_start_event(
+        tx, job, part, trigger, message_name=message.name, message_key=message.correlation_key or None
+    )
     if instance is not None:
         correlation.set_receiver(tx, message_id, instance.id)
 
 
 def _start_by_signal(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    part = part_of(_start_of(tx, job), EventKind.SIGNAL, payload["signal"])
-    trigger = Arrival(
+    part = parallel_trigger_index(_start_event_of(tx, job), EventKind.SIGNAL, payload["signal"])
+    trigger = StartTrigger(
         part or 0, dict(payload["variables"]), {"signal": payload["signal"]}, tenant=payload.get("tenant", "")
     )
-    _begin(tx, job, part, trigger)
+    _trigger_start_event(tx, job, part, trigger)
 
 
-def _begin(tx: Transaction, job: Job, part: int | None, trigger: Arrival, **columns: Any) -> Run | None:
+def _trigger_start_event(
+    tx: Transaction, job: Job, part: int | None, trigger: StartTrigger, **columns: Any
+) -> LockedInstance | None:
     """Start an instance, or store the trigger if the start event is still waiting for other triggers."""
     if part is not None:
-        return gather(tx, job["definition_id"], job["element_id"], len(awaited_by(_start_of(tx, job))), trigger)
+        return collect_start_trigger(
+            tx, job["definition_id"], job["element_id"], len(awaited_by(_start_event_of(tx, job))), trigger
+        )
     start_options = {
         "start_element_id": job["element_id"],
         "cause": trigger.cause,
         "isolated_in": trigger.tenant,
         **columns,
     }
-    return start_run(tx, job["definition_id"], trigger.variables, **start_options)
+    return start_instance(tx, job["definition_id"], trigger.variables, **start_options)
 
 
-def _start_of(tx: Transaction, job: Job) -> Element:
+def _start_event_of(tx: Transaction, job: Job) -> Element:
     return tx.models.get(tx.connection, job["definition_id"]).process.elements[job["element_id"]]
 
 
-def _nothing(_process: LoadedProcess) -> None:
+def _no_action(_process: LoadedProcess) -> None:
     """Do nothing, because advancing an instance needs no prior action."""
 
 
@@ -251,15 +259,17 @@ def _caller_of(tx: Transaction, job: Job) -> AnyRow:
     return caller
 
 
-_IN_INSTANCE: Final[Mapping[JobKind, Callable[[Transaction, Run, Job, Mapping[str, Any]], None]]] = {
+_INSTANCE_JOB_HANDLERS: Final[
+    Mapping[JobKind, Callable[[Transaction, LockedInstance, Job, Mapping[str, Any]], None]]
+] = {
     JobKind.TIMER: _fire_timer,
     JobKind.CONTINUE: _continue,
     JobKind.MESSAGE: _deliver_message,
     JobKind.SIGNAL: _deliver_signal,
-    JobKind.CHILD_DONE: _child_is_done,
+    JobKind.CHILD_DONE: _deliver_child_reports,
     JobKind.CANCEL_CHILD: _cancel_child,
 }
-_ALONE: Final[Mapping[JobKind, Callable[[Transaction, Job, Mapping[str, Any]], None]]] = {
+_START_JOB_HANDLERS: Final[Mapping[JobKind, Callable[[Transaction, Job, Mapping[str, Any]], None]]] = {
     JobKind.START_CHILD: _start_child,
     JobKind.TIMER: _start_by_timer,
     JobKind.MESSAGE: _start_by_message,

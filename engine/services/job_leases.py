@@ -10,22 +10,22 @@ from typing import Any, Final
 from sqlalchemy import Select, and_, bindparam, func, or_, select, update
 
 from engine import codec
-from engine.arguments import expect
+from engine.arguments import check_argument_type
 from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
 from engine.execution import stepper
-from engine.execution.external_work import as_they_are
+from engine.execution.external_work import current_job_views
 from engine.execution.jobs import read_payload
-from engine.execution.reserved import expect_free
+from engine.execution.reserved import expect_unprotected_variables
 from engine.execution.rows import job_view
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.services.authority import check
 from engine.services.checked_variables import checked_variables
-from engine.services.ids import number
-from engine.services.job_failures import Failure, fail_job
-from engine.services.lapsed_leases import still_offered
-from engine.services.pagination import bounded
+from engine.services.ids import parse_id
+from engine.services.job_failures import JobFailure, fail_job
+from engine.services.lapsed_leases import record_lapsed_leases
+from engine.services.pagination import bounded_page_size
 from engine.services.steering import expect_no_steering, expect_no_steering_error
 from engine.services.targets import check_target
 from engine.services.unclaimed_jobs import UnclaimedJobs
@@ -54,7 +54,7 @@ _COUNTS: Final = (
     .where(_I.id == _OF_TYPES.c.instance_id, _D.id == _I.definition_id)
     .group_by(_OF_TYPES.c.type, _I.tenant, _D.key)
 )
-_FREE: Final = (
+_SELECT_AVAILABLE: Final = (
     select(JobRow.__table__)
     .where(_AVAILABLE, _J.type == bindparam("work"))
     .order_by(_J.due_at, _J.id)
@@ -65,9 +65,11 @@ _LEASE: Final = (
     .where(_J.id.in_(bindparam("jobs", expanding=True)))
     .values(state=str(JobState.LOCKED), lock_owner=bindparam("worker"), lock_until=bindparam("until"))
 )
-_MINE: Final = and_(_J.id == bindparam("key"), _J.state == str(JobState.LOCKED), _J.lock_owner == bindparam("worker"))
-_FINISH: Final = update(JobRow).where(_MINE).values(state=str(JobState.DONE), lock_until=None)
-_EXTEND: Final = update(JobRow).where(_MINE).values(lock_until=bindparam("until"))
+_LEASED_BY_WORKER: Final = and_(
+    _J.id == bindparam("key"), _J.state == str(JobState.LOCKED), _J.lock_owner == bindparam("worker")
+)
+_FINISH: Final = update(JobRow).where(_LEASED_BY_WORKER).values(state=str(JobState.DONE), lock_until=None)
+_EXTEND: Final = update(JobRow).where(_LEASED_BY_WORKER).values(lock_until=bindparam("until"))
 
 
 class JobLeases:
@@ -94,7 +96,9 @@ class JobLeases:
         Raises:
             NotAuthorized: The actor lacks permission.
         """
-        return as_they_are(self._tx, self._lease(work, worker, limit, lock, tenants=tenants, process_ids=process_ids))
+        return current_job_views(
+            self._tx, self._lease(work, worker, limit, lock, tenants=tenants, process_ids=process_ids)
+        )
 
     def lease(
         self,
@@ -128,13 +132,13 @@ class JobLeases:
         check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
-        until = self._until(lock)
-        count = bounded(self._tx, limit)
+        until = self._lease_end(lock)
+        count = bounded_page_size(self._tx, limit)
         parameters = {"work": work, "now": self._tx.now, "count": count}
-        statement = _free(tenants, process_ids).with_for_update(skip_locked=True)
+        statement = _select_available_jobs(tenants, process_ids).with_for_update(skip_locked=True)
         while True:  # Look past failed jobs, because an empty result tells the worker that no jobs are left.
             rows = self._tx.connection.execute(statement, parameters).mappings().all()
-            offered, failed_count = still_offered(self._tx, rows)
+            offered, failed_count = record_lapsed_leases(self._tx, rows)
             if offered or not failed_count:
                 break
         jobs = UnclaimedJobs(self._tx).taken(offered, leaves_more=len(rows) == count)
@@ -154,7 +158,7 @@ class JobLeases:
         """
         check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
         parameters = {"work": work, "now": self._tx.now, "count": 1}
-        return self._tx.connection.execute(_free(tenants, process_ids), parameters).first() is not None
+        return self._tx.connection.execute(_select_available_jobs(tenants, process_ids), parameters).first() is not None
 
     def count_available(self, types: Collection[str]) -> dict[tuple[str, str | None, str], int]:
         """Count the external jobs that can be fetched now, by job type, tenant and process ID."""
@@ -175,7 +179,7 @@ class JobLeases:
         if not self._tx.connection.execute(statement).rowcount:
             raise JobNotFound(job_id=job_id)
         instance.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
-        return self._saved(instance, job_id)
+        return self._save_and_reload(instance, job_id)
 
     def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
         """Renew a worker's lease on a job for the duration `lock`.
@@ -186,12 +190,12 @@ class JobLeases:
             NotAuthorized: The actor may not fetch jobs.
         """
         check(self._tx, "fetch_jobs")
-        until = self._until(lock)
-        job = self._row(job_id)
+        until = self._lease_end(lock)
+        job = self._load_row(job_id)
         self._check_job("fetch_jobs", job)
         if self._tx.connection.execute(_EXTEND, {"key": job_id, "worker": worker, "until": until}).rowcount != 1:
-            raise _not_locked(job)
-        return job_view(self._row(job_id))
+            raise _not_locked_error(job)
+        return job_view(self._load_row(job_id))
 
     def finish(
         self,
@@ -213,8 +217,8 @@ class JobLeases:
             DecidedByOthers: A variable belongs to a protected decision step.
         """
         result = checked_variables(self._tx, variables)
-        instance, job = self._lock_mine(job_id, worker, "finish_job", result)
-        expect_free(self._tx, instance.deployed.process, result)
+        instance, job = self._lock_leased_job(job_id, worker, "finish_job", result)
+        expect_unprotected_variables(self._tx, instance.deployed.process, result)
         expect_no_steering(instance, result, job)
         self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
         details = {"job": job_id, "worker": worker, "variables": result}
@@ -226,8 +230,8 @@ class JobLeases:
                 instance, lambda process: process.complete(wait_id, part, result), part=part, submitted=result
             )
         except StepFailed as failure:
-            fail_job(self._tx, instance, self._row(job_id), Failure.of(failure), retries=0)
-        return self._answered(instance, job, with_variables=with_variables)
+            fail_job(self._tx, instance, self._load_row(job_id), JobFailure.of(failure), retries=0)
+        return self._save_worker_response(instance, job, with_variables=with_variables)
 
     def fail(
         self,
@@ -250,15 +254,15 @@ class JobLeases:
         """
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
-        instance, job = self._lock_mine(job_id, worker, "fail_job")
+        instance, job = self._lock_leased_job(job_id, worker, "fail_job")
         if valid_variables := checked_variables(self._tx, variables):
-            expect_free(self._tx, instance.deployed.process, valid_variables)
+            expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
             payload = read_payload(job["payload"])
             job_variables = checked_variables(self._tx, {**payload.get("local", {}), **valid_variables})
             encoded_payload = codec.dumps({**payload, "local": job_variables}).decode()
             self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=encoded_payload))
-        fail_job(self._tx, instance, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
-        return self._answered(instance, job)
+        fail_job(self._tx, instance, job, JobFailure("job_failed", str(error)), retries=retries, back_off=back_off)
+        return self._save_worker_response(instance, job)
 
     def throw_error(
         self,
@@ -278,8 +282,8 @@ class JobLeases:
             DecidedByOthers: A variable belongs to a protected decision step.
         """
         valid_variables = checked_variables(self._tx, variables)
-        instance, job = self._lock_mine(job_id, worker, "throw_error", valid_variables)
-        expect_free(self._tx, instance.deployed.process, valid_variables)
+        instance, job = self._lock_leased_job(job_id, worker, "throw_error", valid_variables)
+        expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
         expect_no_steering_error(instance, valid_variables, job, code, message)
         details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": valid_variables}
         instance.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
@@ -293,11 +297,11 @@ class JobLeases:
                 submitted=valid_variables,
             )
         except StepFailed as failure:
-            fail_job(self._tx, instance, job, Failure.of(failure), retries=0)
-        return self._answered(instance, job)
+            fail_job(self._tx, instance, job, JobFailure.of(failure), retries=0)
+        return self._save_worker_response(instance, job)
 
-    def _until(self, lock: dt.timedelta | None) -> dt.datetime:
-        expect("lock", lock, (dt.timedelta, NoneType))
+    def _lease_end(self, lock: dt.timedelta | None) -> dt.datetime:
+        check_argument_type("lock", lock, (dt.timedelta, NoneType))
         if lock is not None and lock < dt.timedelta(0):
             raise InvalidArgument(f"Expected a lock that is not negative, but got {lock.total_seconds():g} seconds.")
         return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
@@ -308,51 +312,57 @@ class JobLeases:
 
     def _lock_external(
         self, job_id: int, action: str, variables: Mapping[str, object] | None = None
-    ) -> tuple[Run, dict[str, Any]]:
+    ) -> tuple[LockedInstance, dict[str, Any]]:
         """Check permission, lock the instance of an external job, and reload the job under that lock."""
         check(self._tx, action)
-        job = self._row(job_id)
+        job = self._load_row(job_id)
         if job["kind"] != JobKind.EXTERNAL:
             raise JobNotFound(job_id=job_id)
         self._check_job(action, job, variables)
-        instance = lock_run(self._tx, job["instance_id"])
-        job = self._row(job_id)
+        instance = lock_instance(self._tx, job["instance_id"])
+        job = self._load_row(job_id)
         return instance, job
 
-    def _lock_mine(
+    def _lock_leased_job(
         self, job_id: int, worker: str, action: str, variables: Mapping[str, object] | None = None
-    ) -> tuple[Run, dict[str, Any]]:
+    ) -> tuple[LockedInstance, dict[str, Any]]:
         instance, job = self._lock_external(job_id, action, variables)
         if job["state"] != JobState.LOCKED or job["lock_owner"] != worker:
-            raise _not_locked(job)
+            raise _not_locked_error(job)
         instance.ensure_active()
         return instance, job
 
-    def _answered(self, instance: Run, job: Mapping[str, Any], *, with_variables: bool = True) -> Job:
-        saved_job = self._saved(instance, job["id"], with_variables=with_variables)
+    def _save_worker_response(
+        self, instance: LockedInstance, job: Mapping[str, Any], *, with_variables: bool = True
+    ) -> Job:
+        saved_job = self._save_and_reload(instance, job["id"], with_variables=with_variables)
         UnclaimedJobs(self._tx).answered(job)
         return saved_job
 
-    def _saved(self, instance: Run, job_id: int, *, with_variables: bool = True) -> Job:
+    def _save_and_reload(self, instance: LockedInstance, job_id: int, *, with_variables: bool = True) -> Job:
         instance.save()
         self._tx.dispatch()
-        return job_view(self._row(job_id), with_variables=with_variables)
+        return job_view(self._load_row(job_id), with_variables=with_variables)
 
-    def _row(self, job_id: int) -> dict[str, Any]:
-        row = JOB_BY_ID.row(self._tx.connection, {"key": number(job_id, JobNotFound)})
+    def _load_row(self, job_id: int) -> dict[str, Any]:
+        row = JOB_BY_ID.row(self._tx.connection, {"key": parse_id(job_id, JobNotFound)})
         if row is None:
             raise JobNotFound(job_id=job_id)
         return dict(row)
 
 
-def _free(tenants: Collection[str] | None, process_ids: Collection[str] | None) -> Select[Any]:
+def _select_available_jobs(tenants: Collection[str] | None, process_ids: Collection[str] | None) -> Select[Any]:
     conditions = [] if tenants is None else [_I.tenant.in_(tenants)]
     if process_ids is not None:
         conditions.append(_I.definition_id.in_(select(_D.id).where(_D.key.in_(process_ids))))
-    return _FREE.where(select(_I.id).where(_I.id == _J.instance_id, *conditions).exists()) if conditions else _FREE
+    return (
+        _SELECT_AVAILABLE.where(select(_I.id).where(_I.id == _J.instance_id, *conditions).exists())
+        if conditions
+        else _SELECT_AVAILABLE
+    )
 
 
-def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:
+def _not_locked_error(job: Mapping[str, Any]) -> JobNotLocked:
     state = f"locked by `{job['lock_owner']}`" if job["state"] == JobState.LOCKED else job["state"]
     return JobNotLocked(
         f"Expected a job locked by this worker, but it is {state}.",

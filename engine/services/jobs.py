@@ -10,16 +10,16 @@ from typing import Final
 from sqlalchemy import and_, bindparam, func, select, update
 
 from engine.errors import InstanceNotFound, JobNotFound
-from engine.execution.external_work import as_they_are
+from engine.execution.external_work import current_job_views
 from engine.execution.jobs import read_payload, take_job
 from engine.execution.rows import Columns, job_view
-from engine.execution.run_locks import lock_run, lock_run_or_skip
+from engine.execution.run_locks import lock_instance, lock_instance_or_skip
 from engine.services.authority import check
-from engine.services.ids import number
-from engine.services.job_failures import Failure, fail_job
-from engine.services.job_kinds import run_alone, run_in_instance
+from engine.services.ids import parse_id
+from engine.services.job_failures import JobFailure, fail_job
+from engine.services.job_kinds import run_in_instance, run_start_job
 from engine.services.job_leases import JOB_BY_ID, JobLeases
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import JobRow
 from engine.store.job import DUE, OPEN, TROUBLED
@@ -56,16 +56,16 @@ class Jobs(JobLeases):
         Raises:
             JobNotFound: The job does not exist.
         """
-        row = self._row(job_id)
-        return as_they_are(self._tx, [row])[0] if with_variables else job_view(row, with_variables=False)
+        row = self._load_row(job_id)
+        return current_job_views(self._tx, [row])[0] if with_variables else job_view(row, with_variables=False)
 
     def get_many(self, job_ids: Sequence[int]) -> list[Job]:
         """Return jobs in the given order and with their current variables. Unknown IDs are omitted."""
-        condition = _J.id.in_([number(job_id, JobNotFound) for job_id in job_ids])
+        condition = _J.id.in_([parse_id(job_id, JobNotFound) for job_id in job_ids])
         rows = {
             row["id"]: row for row in self._tx.connection.execute(select(JobRow.__table__).where(condition)).mappings()
         }
-        return as_they_are(self._tx, [dict(rows[job_id]) for job_id in job_ids if job_id in rows])
+        return current_job_views(self._tx, [dict(rows[job_id]) for job_id in job_ids if job_id in rows])
 
     def find(
         self,
@@ -78,14 +78,14 @@ class Jobs(JobLeases):
     ) -> list[Job]:
         """List waiting, leased and failed jobs, oldest first. `troubled` selects those whose last attempt failed."""
         condition = TROUBLED if troubled else OPEN
-        statement = select(JobRow.__table__).where(condition).order_by(_J.id).limit(bounded(self._tx, limit))
+        statement = select(JobRow.__table__).where(condition).order_by(_J.id).limit(bounded_page_size(self._tx, limit))
         if instance_id is not None:
-            statement = statement.where(_J.instance_id == number(instance_id, InstanceNotFound))
+            statement = statement.where(_J.instance_id == parse_id(instance_id, InstanceNotFound))
         if kind is not None:
             statement = statement.where(_J.kind == str(kind))
         if after is not None:
             statement = statement.where(_J.id > after)
-        return as_they_are(self._tx, self._tx.connection.execute(statement).mappings().all())
+        return current_job_views(self._tx, self._tx.connection.execute(statement).mappings().all())
 
     def count_due(self) -> int:
         """Return the number of internal jobs that are due."""
@@ -109,7 +109,7 @@ class Jobs(JobLeases):
             NotAuthorized: The actor may not run jobs early.
         """
         check(self._tx, "run_job")
-        instance = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         timers = (OPEN, _J.instance_id == instance.id, _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
         self._tx.connection.execute(update(JobRow).where(*timers, _J.due_at == due_at).values(due_at=to))
         self._tx.will_be_due(to)
@@ -135,12 +135,12 @@ class Jobs(JobLeases):
             return self._run_in_instance(job, wait=wait)
         if not take_job(tx, job_id):
             return Outcome.GONE
-        run_alone(tx, job, read_payload(job["payload"]))
+        run_start_job(tx, job, read_payload(job["payload"]))
         return Outcome.DONE
 
     def _run_in_instance(self, job: Columns, *, wait: bool) -> Outcome:
         tx = self._tx
-        instance = lock_run(tx, job["instance_id"]) if wait else lock_run_or_skip(tx, job["instance_id"])
+        instance = lock_instance(tx, job["instance_id"]) if wait else lock_instance_or_skip(tx, job["instance_id"])
         if instance is None:
             return Outcome.BUSY
         if instance.state is InstanceState.SUSPENDED and job["kind"] != JobKind.CANCEL_CHILD:
@@ -152,11 +152,11 @@ class Jobs(JobLeases):
             return Outcome.DONE
         return Outcome.GONE
 
-    def record_failure(self, job_id: int, failure: Failure) -> None:
+    def record_failure(self, job_id: int, failure: JobFailure) -> None:
         """Record the failure of an internal job, and schedule a retry or create an incident."""
         check(self._tx, "run_job")
-        job = self._row(job_id)
-        instance = lock_run(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
-        job = self._row(job_id)
+        job = self._load_row(job_id)
+        instance = lock_instance(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
+        job = self._load_row(job_id)
         if job["state"] == JobState.WAITING:
             fail_job(self._tx, instance, job, failure)

@@ -11,19 +11,19 @@ from sqlalchemy import bindparam, update
 from engine import codec
 from engine.execution.jobs import read_payload
 from engine.execution.rows import Columns
-from engine.execution.run_locks import lock_run_or_skip
+from engine.execution.run_locks import lock_instance_or_skip
 from engine.execution.transaction import Transaction
-from engine.services.job_failures import Failure, fail_job
+from engine.services.job_failures import JobFailure, fail_job
 from engine.states import JobState
 from engine.store import JobRow
 
 LEASE_LAPSED: Final = "lease_lapsed"
 
 _J: Final = JobRow.__table__.c
-_COUNT: Final = update(JobRow).where(_J.id == bindparam("key")).values(payload=bindparam("counted"))
+_UPDATE_PAYLOAD: Final = update(JobRow).where(_J.id == bindparam("key")).values(payload=bindparam("counted"))
 
 
-def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Columns], int]:
+def record_lapsed_leases(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Columns], int]:
     """Record expired leases. Return the jobs that can be leased and the number that have failed for good.
 
     The job rows are already locked, so this function must not wait for an instance lock. A job whose instance is busy
@@ -36,7 +36,7 @@ def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Column
         if max_lapses is None or job["state"] != JobState.LOCKED:
             offered.append(job)
             continue
-        instance = lock_run_or_skip(tx, job["instance_id"])
+        instance = lock_instance_or_skip(tx, job["instance_id"])
         if instance is None:
             continue
         payload = read_payload(job["payload"])
@@ -44,8 +44,8 @@ def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Column
         is_last = lapse_count >= max_lapses
         # A retry starts from zero.
         encoded_payload = codec.dumps({**payload, "lapsed": 0 if is_last else lapse_count}).decode()
-        tx.connection.execute(_COUNT, {"key": job["id"], "counted": encoded_payload})
-        failure = Failure(LEASE_LAPSED, _words(job, lapse_count))
+        tx.connection.execute(_UPDATE_PAYLOAD, {"key": job["id"], "counted": encoded_payload})
+        failure = JobFailure(LEASE_LAPSED, _lapse_message(job, lapse_count))
         fail_job(tx, instance, dict(job), failure, retries=0 if is_last else job["retries"], back_off=dt.timedelta())
         if is_last:
             failed_count += 1
@@ -54,7 +54,7 @@ def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Column
     return offered, failed_count
 
 
-def _words(job: Columns, count: int) -> str:
+def _lapse_message(job: Columns, count: int) -> str:
     return (
         f"Expected an answer to work of the type {job['type']!r}, but its lease has run out {count} time(s), last with"
         f" the worker {job['lock_owner']!r}; mend the worker if it dies of this work, or give it a longer `lock`."

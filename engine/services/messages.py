@@ -12,17 +12,17 @@ from engine.bpmn.model import EventKind
 from engine.errors import DecidedByOthers, InvalidArgument
 from engine.events import SignalBroadcast
 from engine.execution import correlation
-from engine.execution.conditional_starts import starts_that_hold
+from engine.execution.conditional_starts import find_triggered_starts
 from engine.execution.tenants import checked_tenant
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import SYSTEM
 from engine.search_text import storable
 from engine.services.authority import check
 from engine.services.checked_variables import checked_variables
 from engine.services.idempotency import Commands
-from engine.services.pagination import bounded
-from engine.services.parallel_starts import Arrival, gather, part_of
-from engine.services.starting import start_run
+from engine.services.pagination import bounded_page_size
+from engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
+from engine.services.starting import start_instance
 from engine.store import SubscriptionRow
 from engine.views import Awaited, Message
 
@@ -139,7 +139,7 @@ class Messages:
                 element_id=row.element_id,
                 instance_id=str(row.instance_id) if row.instance_id is not None else None,
             )
-            for row in self._tx.connection.execute(_AWAITED, {"count": bounded(self._tx, limit)})
+            for row in self._tx.connection.execute(_AWAITED, {"count": bounded_page_size(self._tx, limit)})
         ]
 
     def evaluate_conditions(self, variables: Mapping[str, object], *, business_key: str | None = None) -> list[str]:
@@ -153,18 +153,18 @@ class Messages:
         check(self._tx, "evaluate_conditions")
         valid_variables = checked_variables(self._tx, variables)
         instance_ids = []
-        for definition_id, element in starts_that_hold(self._tx, valid_variables):
-            part = part_of(element, EventKind.CONDITIONAL)
+        for definition_id, element in find_triggered_starts(self._tx, valid_variables):
+            part = parallel_trigger_index(element, EventKind.CONDITIONAL)
             cause = {"condition": element.id}
             columns: dict[str, Any] = {"business_key": business_key}
-            instance: Run | None
+            instance: LockedInstance | None
             if part is not None:
                 parts = len(element.events)
-                instance = gather(
-                    self._tx, definition_id, element.id, parts, Arrival(part, valid_variables, cause), **columns
+                instance = collect_start_trigger(
+                    self._tx, definition_id, element.id, parts, StartTrigger(part, valid_variables, cause), **columns
                 )
             else:
-                instance = start_run(
+                instance = start_instance(
                     self._tx, definition_id, valid_variables, start_element_id=element.id, cause=cause, **columns
                 )
             if instance is not None:

@@ -11,7 +11,7 @@ from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
 from engine.execution.transaction import Transaction
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.store import CommandRow, MessageRow, OutboxRow
 from engine.store.message import BUFFERED
 
@@ -20,9 +20,9 @@ _M: Final = MessageRow.__table__.c
 _K: Final = CommandRow.__table__.c
 _PUT: Final = insert(OutboxRow)
 _TAKE: Final = select(OutboxRow.__table__).order_by(_O.id).limit(bindparam("count")).with_for_update(skip_locked=True)
-_SENT: Final = delete(OutboxRow).where(_O.id.in_(bindparam("ids", expanding=True)))
+_DELETE_SENT: Final = delete(OutboxRow).where(_O.id.in_(bindparam("ids", expanding=True)))
 _EXPIRE: Final = update(MessageRow).where(BUFFERED, _M.expires_at <= bindparam("now")).values(state="expired")
-_FORGET: Final = delete(CommandRow).where(_K.at < bindparam("before"))
+_DELETE_OLD_COMMANDS: Final = delete(CommandRow).where(_K.at < bindparam("before"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,15 +52,15 @@ class Outbox:
 
     def take(self, limit: int = 100) -> list[OutboxEntry]:
         """Lock and return the oldest entries. They become available again unless this transaction calls `sent`."""
-        rows = self._tx.connection.execute(_TAKE, {"count": bounded(self._tx, limit)})
+        rows = self._tx.connection.execute(_TAKE, {"count": bounded_page_size(self._tx, limit)})
         return [OutboxEntry(row.id, row.topic, codec.loads(row.payload), row.at) for row in rows]
 
     def sent(self, ids: Iterable[int]) -> None:
         """Delete outbox entries that have been sent."""
-        self._tx.connection.execute(_SENT, {"ids": list(ids)})
+        self._tx.connection.execute(_DELETE_SENT, {"ids": list(ids)})
 
     def tidy(self) -> None:
         """Mark expired buffered messages, and delete idempotency keys older than `EngineConfig.command_memory`."""
         self._tx.connection.execute(_EXPIRE, {"now": self._tx.now})
         before = self._tx.now - self._tx.config.command_memory
-        self._tx.connection.execute(_FORGET, {"before": before})
+        self._tx.connection.execute(_DELETE_OLD_COMMANDS, {"before": before})

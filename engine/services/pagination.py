@@ -6,7 +6,7 @@ from engine.errors import InvalidArgument
 from engine.execution.transaction import Transaction
 
 
-def bounded(tx: Transaction, limit: int) -> int:
+def bounded_page_size(tx: Transaction, limit: int) -> int:
     """Return the requested page size, reduced to the engine's limit if necessary.
 
     Raises:

@@ -15,23 +15,25 @@ from engine.bpmn.model import Element, EventDefinition, EventKind
 from engine.bpmn.starts import awaited_by
 from engine.execution import correlation
 from engine.execution.jobs import insert_jobs, job_values, read_payload
-from engine.execution.transaction import Run, Transaction
-from engine.services.starting import start_run
+from engine.execution.transaction import LockedInstance, Transaction
+from engine.services.starting import start_instance
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 
 _J: Final = JobRow.__table__.c
-_COME: Final = (
+_SELECT_STORED_TRIGGERS: Final = (
     select(_J.id, _J.payload)
     .where(_J.definition_id == bindparam("definition"), _J.element_id == bindparam("element"))
     .where(_J.instance_id.is_(None), _J.state == str(JobState.WAITING), _J.held)
     .order_by(_J.id)
 )
-_TAKE: Final = update(JobRow).where(_J.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.DONE))
+_CONSUME_TRIGGERS: Final = (
+    update(JobRow).where(_J.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.DONE))
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Arrival:
+class StartTrigger:
     """An event that a start event has received. `part` is its index among the awaited events."""
 
     part: int
@@ -43,18 +45,18 @@ class Arrival:
     tenant: str = ""
 
 
-def part_of(element: Element, kind: EventKind, name: str | None = None) -> int | None:
+def parallel_trigger_index(element: Element, kind: EventKind, name: str | None = None) -> int | None:
     """Return a trigger's index in a parallel multiple start event, or None if one trigger is enough."""
     events = awaited_by(element)
     if not element.parallel_multiple or len(events) < 2:  # noqa: PLR2004 - several
         return None
-    indexes = (index for index, event in enumerate(events) if event.kind is kind and name in (None, _name(event)))
+    indexes = (index for index, event in enumerate(events) if event.kind is kind and name in (None, _event_name(event)))
     return next(indexes, None)
 
 
-def gather(
-    tx: Transaction, definition_id: int, element_id: str, parts: int, arrival: Arrival, **columns: Any
-) -> Run | None:
+def collect_start_trigger(
+    tx: Transaction, definition_id: int, element_id: str, parts: int, new_trigger: StartTrigger, **columns: Any
+) -> LockedInstance | None:
     """Store a trigger, and start an instance once all `parts` triggers have been received.
 
     The oldest trigger for each awaited event is used, and the instance receives their combined variables.
@@ -63,25 +65,25 @@ def gather(
         StepFailed: The instance cannot be started.
     """
     correlation.lock_correlation(tx, [(f"start {definition_id}", element_id)])
-    payload = {name: value for name, value in asdict(arrival).items() if name != "tenant" or value}
+    payload = {name: value for name, value in asdict(new_trigger).items() if name != "tenant" or value}
     job_fields = {"definition_id": definition_id, "element_id": element_id, "held": True, "payload": payload}
     insert_jobs(tx, [job_values(tx, JobKind.SIGNAL, tx.now, **job_fields)])
-    rows = tx.connection.execute(_COME, {"definition": definition_id, "element": element_id}).all()
-    stored_triggers = [(row.id, Arrival(**read_payload(row.payload))) for row in rows]
+    rows = tx.connection.execute(_SELECT_STORED_TRIGGERS, {"definition": definition_id, "element": element_id}).all()
+    stored_triggers = [(row.id, StartTrigger(**read_payload(row.payload))) for row in rows]
     tenants = dict.fromkeys(trigger.tenant for _, trigger in stored_triggers)
     groups = (
         [(job_id, trigger) for job_id, trigger in stored_triggers if trigger.tenant in ("", tenant)]
         for tenant in tenants
     )
-    complete_set = next(filter(None, (_complete(group, parts) for group in groups)), None)
+    complete_set = next(filter(None, (_find_complete_set(group, parts) for group in groups)), None)
     if complete_set is None:
         return None
-    tx.connection.execute(_TAKE, {"jobs": [job_id for job_id, _ in complete_set]})
+    tx.connection.execute(_CONSUME_TRIGGERS, {"jobs": [job_id for job_id, _ in complete_set]})
     variables = {name: value for _, trigger in complete_set for name, value in trigger.variables.items()}
     message = next((trigger for _, trigger in complete_set if trigger.message is not None), None)
     if message is not None:
         columns |= {"message_name": message.message_name, "message_key": message.key or None}
-    instance = start_run(
+    instance = start_instance(
         tx,
         definition_id,
         variables,
@@ -96,10 +98,12 @@ def gather(
     return instance
 
 
-def _complete(stored_triggers: Sequence[tuple[int, Arrival]], parts: int) -> list[tuple[int, Arrival]] | None:
+def _find_complete_set(
+    stored_triggers: Sequence[tuple[int, StartTrigger]], parts: int
+) -> list[tuple[int, StartTrigger]] | None:
     """Find one trigger for each awaited event, in order of arrival. Messages must share a correlation key."""
     for key in dict.fromkeys(trigger.key for _, trigger in stored_triggers):
-        triggers_by_part: dict[int, tuple[int, Arrival]] = {}
+        triggers_by_part: dict[int, tuple[int, StartTrigger]] = {}
         for job_id, trigger in stored_triggers:
             if trigger.key in (None, key):
                 triggers_by_part.setdefault(trigger.part, (job_id, trigger))
@@ -108,6 +112,6 @@ def _complete(stored_triggers: Sequence[tuple[int, Arrival]], parts: int) -> lis
     return None
 
 
-def _name(event: EventDefinition) -> str | None:
+def _event_name(event: EventDefinition) -> str | None:
     name = event.message.name if event.message is not None else event.name
     return None if name is None else name.text

@@ -133,7 +133,9 @@ class Queries:
         fields["element_instance_id"] = _element_at(_I.c.parent_id, _I.c.parent_wait_id)
         columns = [column for column in _I.c if column.name != "variables"]
         source = select(*columns, _I.c.parent_wait_id.label("wait_id")).select_from(_I)
-        return self._search(source, fields, _narrowed(query, "parent_id"), partial(instance_view, variables={}))
+        return self._search(
+            source, fields, _with_implied_instances(query, "parent_id"), partial(instance_view, variables={})
+        )
 
     def tasks(self, query: Query) -> QueryResult[Task]:
         """Search open and ended user tasks.
@@ -149,7 +151,7 @@ class Queries:
             "candidate_user": partial(_contains, _T.c.candidate_users),
         }
         source = select(_T, _I.c.tenant, _I.c.root_id).join_from(_T, _I, _I.c.id == _T.c.instance_id)
-        return self._search(source, fields, _narrowed(query, "instance_id"), task_view)
+        return self._search(source, fields, _with_implied_instances(query, "instance_id"), task_view)
 
     def incidents(self, query: Query) -> QueryResult[Incident]:
         """Search the incidents of instances, also by `element_id`, `code`, `job_id` and `created_at`."""
@@ -160,7 +162,9 @@ class Queries:
         )
         fields = _fields(_N, "element_id", "code", "job_id", "created_at")
         fields["element_instance_id"] = _element_at(_N.c.instance_id, _J.c.wait_id)
-        return self._search(source, fields, _narrowed(query, "instance_id"), lambda row, _: incident_view(row))
+        return self._search(
+            source, fields, _with_implied_instances(query, "instance_id"), lambda row, _: incident_view(row)
+        )
 
     def receiver_of(self, message: int) -> str | None:
         """Return the ID of the instance that received a message or was started by it, if there is one yet."""
@@ -205,7 +209,7 @@ def _has_token(wait_id: Column) -> ColumnElement[bool]:
     return _E.c.token == case((wait_id.contains(":"), without_count), else_=wait_id)
 
 
-def _narrowed(query: Query, instance_field: str) -> Query:
+def _with_implied_instances(query: Query, instance_field: str) -> Query:
     """Add the instances that a filter by element instance implies, so that the database can use an index."""
     implied = [
         Condition(instance_field, [instance_id_in(value) for value in condition.values if isinstance(value, int)])

@@ -13,7 +13,7 @@ from sqlalchemy import ColumnElement, RowMapping, Select, and_, false, func, lit
 from engine.errors import InvalidArgument
 from engine.execution.transaction import Transaction
 from engine.search_text import storable
-from engine.services.pagination import bounded
+from engine.services.pagination import bounded_page_size
 from engine.store.base import BIG, UtcDateTime
 
 MAX_TOTAL: Final = 10_000
@@ -51,13 +51,15 @@ def read_page(
     """Return the rows of a page with their positions, and the number of matches up to `MAX_TOTAL` plus one."""
     if not 0 <= query.offset <= MAX_TOTAL:
         raise InvalidArgument(f"The offset must be from 0 to {MAX_TOTAL}. Use `after` to read further.")
-    matching = source.where(*(_test(fields, condition) for condition in query.conditions))
+    matching = source.where(*(_condition_to_sql(fields, condition) for condition in query.conditions))
     order = [(_column(fields, name.removeprefix("-")), name.startswith("-")) for name in (*query.order, "id")]
     labels = [column.label(f"position_{index}") for index, (column, _) in enumerate(order)]
-    page = matching.add_columns(*labels).order_by(*(_sorted(column, descends=descends) for column, descends in order))
+    page = matching.add_columns(*labels).order_by(
+        *(_order_term(column, descends=descends) for column, descends in order)
+    )
     if query.after is not None:
-        page = page.where(_after(order, query.after))
-    rows = tx.connection.execute(page.limit(bounded(tx, query.limit)).offset(query.offset)).mappings().all()
+        page = page.where(_after_position(order, query.after))
+    rows = tx.connection.execute(page.limit(bounded_page_size(tx, query.limit)).offset(query.offset)).mappings().all()
     counted = matching.with_only_columns(_column(fields, "id")).limit(MAX_TOTAL + 1).subquery()
     total = tx.connection.execute(select(func.count()).select_from(counted)).scalar_one()
     return [(row, tuple(row[label.name] for label in labels)) for row in rows], total
@@ -70,13 +72,13 @@ def _column(fields: Fields, name: str) -> Column:
     return column
 
 
-def _sorted(column: Column, *, descends: bool) -> Column:
+def _order_term(column: Column, *, descends: bool) -> Column:
     term = column.desc() if descends else column.asc()
     # An explicit NULLS LAST can prevent the database from using an index.
     return term.nulls_last() if getattr(column, "nullable", True) else term
 
 
-def _test(fields: Fields, condition: Condition) -> ColumnElement[bool]:
+def _condition_to_sql(fields: Fields, condition: Condition) -> ColumnElement[bool]:
     field = fields.get(condition.field)
     values = condition.values
     if callable(field) and condition.operator == "in" and None not in values:
@@ -91,7 +93,7 @@ def _test(fields: Fields, condition: Condition) -> ColumnElement[bool]:
     return matches if condition.operator == "in" else ~matches
 
 
-def _after(order: Sequence[tuple[Column, bool]], position: Sequence[object]) -> ColumnElement[bool]:
+def _after_position(order: Sequence[tuple[Column, bool]], position: Sequence[object]) -> ColumnElement[bool]:
     """Return the condition that a row sorts after `position`, with nulls last."""
     if len(position) != len(order):
         raise InvalidArgument("`after` belongs to another sort order. Start again from the first page.")

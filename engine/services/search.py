@@ -39,11 +39,11 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.search_text import ESCAPE, pattern, phrase, sought_words
-from engine.services.index_hints import among, asked_for_each, beginning_at
+from engine.search_text import ESCAPE, fts_phrase, like_pattern, sought_words
+from engine.services.index_hints import among, beginning_at, exists_per_row
 from engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.prepared import Prepared, first_rows
-from engine.store.subject import SHORTEST_PART, WORDS_INDEX, WORDS_TABLE
+from engine.store.subject import TRIGRAM_LENGTH, WORDS_INDEX, WORDS_TABLE
 from engine.store.task import TAKEN
 
 _S: Final = SubjectRow.__table__.c
@@ -52,10 +52,10 @@ _D: Final = DefinitionRow.__table__.c
 _T: Final = TaskRow.__table__.c
 _C: Final = TaskCandidateRow.__table__.c
 _NAMED: Final = TaskRow.__table__.alias("named")
-_MOST_DIGITS: Final = 18  # The longest number that fits an integer in both databases.
+_MAX_ID_DIGITS: Final = 18  # The longest number that fits an integer in both databases.
 _MANY_HOLDERS: Final = 500  # Above this many people and groups, their tasks are assumed to be numerous.
 _FTS: Final = table(WORDS_TABLE, column("rowid"))
-MANY: Final = 1_000
+MANY_SUBJECTS: Final = 1_000
 """Above this many matching subjects, a list checks each task's subject instead of collecting all matches."""
 
 MANY_TASKS: Final = 3_000
@@ -64,7 +64,7 @@ MANY_TASKS: Final = 3_000
 _indexed: WeakKeyDictionary[Engine, bool] = WeakKeyDictionary()
 
 
-class Hits(Enum):
+class SubjectMatches(Enum):
     """How many subjects match a search word."""
 
     NONE = 0
@@ -82,7 +82,7 @@ class Named:
     steps: frozenset[str] = frozenset()  #: The matching steps, each as `process_id/element_id`.
 
 
-class Word(NamedTuple):
+class SearchWord(NamedTuple):
     """Where a search word has matches, which determines how a list filters by it.
 
     `place` is the word's index in the search, and is part of the names of its SQL parameters.
@@ -91,7 +91,7 @@ class Word(NamedTuple):
     place: int
     on_sqlite: bool
     in_names: bool
-    subjects: Hits
+    subjects: SubjectMatches
     in_tasks: bool = False  # Matches a task's computed name or its ID.
     people: bool = False
     groups: bool = False
@@ -101,7 +101,7 @@ class Word(NamedTuple):
     @property
     def is_nowhere(self) -> bool:
         """Whether no task can match the word."""
-        return not self.in_names and self.subjects is Hits.NONE and not self.elsewhere
+        return not self.in_names and self.subjects is SubjectMatches.NONE and not self.elsewhere
 
     @property
     def elsewhere(self) -> bool:
@@ -111,7 +111,7 @@ class Word(NamedTuple):
     @property
     def only_few_subjects(self) -> bool:
         """Whether the fastest way to find the matching open tasks is through their subjects."""
-        return not self.in_names and self.subjects is not Hits.MANY and not self.scattered
+        return not self.in_names and self.subjects is not SubjectMatches.MANY and not self.scattered
 
     @property
     def only_subjects(self) -> bool:
@@ -121,18 +121,19 @@ class Word(NamedTuple):
     @property
     def only_steps(self) -> bool:
         """Whether tasks match only through their steps."""
-        return self.subjects is Hits.NONE and not self.elsewhere
+        return self.subjects is SubjectMatches.NONE and not self.elsewhere
 
     def keys(self) -> Select[tuple[str]]:
         """Return a query for the business keys whose open tasks may match, reusing the initial lookup's result."""
-        return self._each("reach")
+        return self._list_parameter("reach")
 
     def steps(self) -> Select[tuple[int, str]]:
         """Return a query for the steps (version and element) that match by name or that the application supplied."""
         if not self.names_steps:
-            return _names(self._value("like"))
+            return _select_matching_steps(self._parameter("like"))
         matches = or_(
-            _has_words(_N.words, self._value("like")), (_D.key + "/" + _N.element_id).in_(self._each("steps"))
+            _has_words(_N.words, self._parameter("like")),
+            (_D.key + "/" + _N.element_id).in_(self._list_parameter("steps")),
         )
         return select(_N.definition_id, _N.element_id).join(DefinitionRow, _D.id == _N.definition_id).where(matches)
 
@@ -146,53 +147,55 @@ class Word(NamedTuple):
         if self.in_names:
             step = tuple_(task.definition_id, task.element_id)
             conditions.append(step.in_(self.steps()) if by_step else among(step, self.steps()))
-        if self.subjects is Hits.FEW:
-            keys = self._each("keys")
+        if self.subjects is SubjectMatches.FEW:
+            keys = self._list_parameter("keys")
             conditions.append(task.business_key.in_(keys) if by_subject else among(task.business_key, keys))
-        elif self.subjects is Hits.MANY:
-            contains_word = _has_words(_S.words, self._value("like"))
-            conditions.append(asked_for_each(select(_S.id).where(_S.key == task.business_key, contains_word)))
+        elif self.subjects is SubjectMatches.MANY:
+            contains_word = _has_words(_S.words, self._parameter("like"))
+            conditions.append(exists_per_row(select(_S.id).where(_S.key == task.business_key, contains_word)))
         is_candidate = task is _C
         if self.in_tasks:
-            matching_tasks = _own(
-                self._value("like"), bindparam(f"word_{self.place}_number", type_=BigInteger())
+            matching_tasks = _select_matching_tasks(
+                self._parameter("like"), bindparam(f"word_{self.place}_number", type_=BigInteger())
             ).subquery()
             conditions.append(among(task.task_id if is_candidate else task.id, select(matching_tasks.c.id)))
         if self.people:
             person = task.assignee if is_candidate else func.coalesce(task.completed_by, task.assignee)
-            conditions.append(among(person, self._each("people")))
+            conditions.append(among(person, self._list_parameter("people")))
         if self.groups:
             conditions.append(
-                among(task.candidate, self._each("candidates")) if is_candidate else self._is_offered(task)
+                among(task.candidate, self._list_parameter("candidates")) if is_candidate else self._is_offered(task)
             )
         return or_(*conditions)
 
     def _is_offered(self, task: Any) -> ColumnElement[bool]:
-        candidate_groups = _each(task.candidate_groups, on_sqlite=self.on_sqlite)
-        return asked_for_each(
-            candidate_groups.where(candidate_groups.selected_columns[0].in_(self._each("groups"))).correlate(TaskRow)
+        candidate_groups = _select_json_elements(task.candidate_groups, on_sqlite=self.on_sqlite)
+        return exists_per_row(
+            candidate_groups.where(candidate_groups.selected_columns[0].in_(self._list_parameter("groups"))).correlate(
+                TaskRow
+            )
         )
 
-    def _value(self, name: str) -> Any:
+    def _parameter(self, name: str) -> Any:
         return bindparam(f"word_{self.place}_{name}", type_=Text())
 
-    def _each(self, name: str) -> Select[tuple[str]]:
-        return _each(self._value(name), on_sqlite=self.on_sqlite)
+    def _list_parameter(self, name: str) -> Select[tuple[str]]:
+        return _select_json_elements(self._parameter(name), on_sqlite=self.on_sqlite)
 
 
-class Sought(NamedTuple):
+class SearchTerms(NamedTuple):
     """The words of a search, all of which a task must match. The most selective word comes first."""
 
-    words: tuple[Word, ...]
+    words: tuple[SearchWord, ...]
 
     @property
-    def first(self) -> Word:
+    def first(self) -> SearchWord:
         """The word from whose matches a scan can start."""
         return self.words[0]
 
-    def without_first(self) -> Sought | None:
+    def without_first(self) -> SearchTerms | None:
         """Return the remaining words to check for tasks that match the first word, or None if there are none."""
-        return Sought(self.words[1:]) if self.words[1:] else None
+        return SearchTerms(self.words[1:]) if self.words[1:] else None
 
     def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = False) -> ColumnElement[bool]:
         """Return the condition that a task matches all words. The database may start from the first word's matches."""
@@ -201,12 +204,12 @@ class Sought(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class SearchMatches:
     """Where each word of a search has matches, with the parameter values for its condition."""
 
-    words: tuple[tuple[Word, Named, Mapping[str, object]], ...]
+    words: tuple[tuple[SearchWord, Named, Mapping[str, object]], ...]
 
-    def sought(self, owner: Named | None) -> tuple[Sought | None, Mapping[str, object]]:
+    def terms_for(self, owner: Named | None) -> tuple[SearchTerms | None, Mapping[str, object]]:
         """Return the search terms and SQL parameters for a list. The terms are None if a word has no match.
 
         `owner` is the person and groups to whom all tasks in the list belong. It is None for a list of other people's
@@ -223,47 +226,51 @@ class Found:
             effective_word = word._replace(people=bool(people and is_held), groups=bool(groups and is_held))
             if effective_word.is_nowhere:
                 return None, {}
-            terms.append((effective_word, values if owner is None else {**values, **_whose(people, groups)}))
+            terms.append(
+                (effective_word, values if owner is None else {**values, **_assignee_parameters(people, groups)})
+            )
         # Put the most selective word first: few subjects, then steps only, then the shortest list of keys.
         terms.sort(key=lambda term: (not term[0].only_few_subjects, not term[0].only_steps, len(str(term[1]["reach"]))))
         words = tuple(word._replace(place=index) for index, (word, _values) in enumerate(terms))
-        return Sought(words), {
+        return SearchTerms(words), {
             f"word_{index}_{name}": value
             for index, (_word, values) in enumerate(terms)
             for name, value in values.items()
         }
 
 
-def seek(connection: Connection, text: str, named: Iterable[Named] = ()) -> Found:
+def look_up_search_words(connection: Connection, text: str, named: Iterable[Named] = ()) -> SearchMatches:
     """Look up where each word of a search text has matches."""
     named_by_word = {match.word: match for match in named}
-    return Found(tuple(_seek(connection, named_by_word.get(word, Named(word))) for word in sought_words(text) or [""]))
+    return SearchMatches(
+        tuple(_look_up_word(connection, named_by_word.get(word, Named(word))) for word in sought_words(text) or [""])
+    )
 
 
-def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[str, object]]:
+def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Named, Mapping[str, object]]:
     """Look up one word in step names, subjects and tasks. Return the matches with their SQL parameters."""
     word = named.word
     on_sqlite = connection.dialect.name == "sqlite"
-    values: dict[str, object] = {"like": pattern(word), "phrase": phrase(word), "number": _number(word)}
-    values |= _whose(named.people, named.groups) | {"steps": _json(named.steps)}
+    values: dict[str, object] = {"like": like_pattern(word), "phrase": fts_phrase(word), "number": _parse_task_id(word)}
+    values |= _assignee_parameters(named.people, named.groups) | {"steps": _json(named.steps)}
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
         _IN_NAMES,
-        _some_subjects(on_sqlite=on_sqlite, by_phrase=_by_phrase(connection, word)),
-        _some_tasks(MANY_TASKS, on_sqlite=on_sqlite),
+        _subject_matches_statement(on_sqlite=on_sqlite, by_phrase=_can_use_full_text_index(connection, word)),
+        _task_matches_statement(MANY_TASKS, on_sqlite=on_sqlite),
     ]
     if (named.people or named.groups) and not is_common:
-        statements.append(_some_held(MANY_TASKS, on_sqlite=on_sqlite))
+        statements.append(_assignee_matches_statement(MANY_TASKS, on_sqlite=on_sqlite))
     in_names, subjects, *tasks = (
         row or {} for row in first_rows(connection, *((statement, values) for statement in statements))
     )
-    if subjects["found"] > MANY:
-        subject_matches = Hits.MANY
+    if subjects["found"] > MANY_SUBJECTS:
+        subject_matches = SubjectMatches.MANY
     elif subjects["found"]:
-        subject_matches = Hits.FEW
+        subject_matches = SubjectMatches.FEW
     else:
-        subject_matches = Hits.NONE
-    search_word = Word(
+        subject_matches = SubjectMatches.NONE
+    search_word = SearchWord(
         place=0,
         on_sqlite=on_sqlite,
         in_names=bool(in_names["found"] or named.steps),
@@ -279,13 +286,13 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
     return search_word, named, values | {"keys": subjects["keys"], "reach": _json(business_keys), "is_held": is_held}
 
 
-def _number(word: str) -> int:
+def _parse_task_id(word: str) -> int:
     """Return the task ID in a word such as `#12`, or 0 if the word is not an ID."""
     digits = word.removeprefix("#")
-    return int(digits) if digits.isascii() and digits.isdecimal() and len(digits) <= _MOST_DIGITS else 0
+    return int(digits) if digits.isascii() and digits.isdecimal() and len(digits) <= _MAX_ID_DIGITS else 0
 
 
-def _whose(people: Iterable[str], groups: Collection[str]) -> dict[str, str]:
+def _assignee_parameters(people: Iterable[str], groups: Collection[str]) -> dict[str, str]:
     return {"people": _json(people), "groups": _json(groups), "candidates": _json([f"g:{group}" for group in groups])}
 
 
@@ -296,14 +303,16 @@ def _json(texts: Iterable[str]) -> str:
 def find_subjects(connection: Connection, text: str) -> Select[tuple[str]]:
     """Return a SQL query for the business keys whose `describe_subjects` text contains every word of `text`."""
     conditions = [
-        _is_in_subject(literal(pattern(word)), literal(phrase(word)), by_phrase=_by_phrase(connection, word))
+        _is_in_subject(
+            literal(like_pattern(word)), literal(fts_phrase(word)), by_phrase=_can_use_full_text_index(connection, word)
+        )
         for word in sought_words(text)
     ]
     return select(_S.key).where(*conditions)
 
 
-def _by_phrase(connection: Connection, word: str) -> bool:
-    return connection.dialect.name == "sqlite" and len(word) >= SHORTEST_PART and words_are_indexed(connection)
+def _can_use_full_text_index(connection: Connection, word: str) -> bool:
+    return connection.dialect.name == "sqlite" and len(word) >= TRIGRAM_LENGTH and words_are_indexed(connection)
 
 
 def words_are_indexed(connection: Connection) -> bool:
@@ -324,17 +333,17 @@ def _has_words(words: Any, like: Any) -> ColumnElement[bool]:
     return condition
 
 
-def _each(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
+def _select_json_elements(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
     """Return a query for the strings in a JSON array."""
     elements = func.json_each(texts) if on_sqlite else func.json_array_elements_text(cast(texts, JSON))
     return select(elements.table_valued(column("value", Text())).c.value)
 
 
-def _names(like: Any) -> Select[tuple[int, str]]:
+def _select_matching_steps(like: Any) -> Select[tuple[int, str]]:
     return select(_N.definition_id, _N.element_id).where(_has_words(_N.words, like))
 
 
-def _own(like: Any, number: Any) -> CompoundSelect[Any]:
+def _select_matching_tasks(like: Any, number: Any) -> CompoundSelect[Any]:
     """Return a query for the tasks whose computed name or ID matches a word."""
     tasks = select(_NAMED.c.id, _NAMED.c.business_key)
     named = tasks.where(_NAMED.c.words.is_not(None), _has_words(_NAMED.c.words, like))
@@ -351,7 +360,7 @@ def _with_phrase(words: Any) -> Select[Any]:
     return select(_FTS.c.rowid).where(literal_column(WORDS_TABLE).op("MATCH")(words))
 
 
-def _some(keys: Select[Any], limit: int, *, on_sqlite: bool) -> Prepared:
+def _count_and_keys_statement(keys: Select[Any], limit: int, *, on_sqlite: bool) -> Prepared:
     """Return a statement that counts rows up to a limit, and lists their keys if the limit is not exceeded."""
     limited_keys = keys.limit(literal_column(str(limit + 1))).subquery()
     distinct_keys = limited_keys.c[0].distinct()
@@ -361,28 +370,30 @@ def _some(keys: Select[Any], limit: int, *, on_sqlite: bool) -> Prepared:
 
 
 @lru_cache
-def _some_subjects(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
-    first_matches = _with_phrase(bindparam("phrase", type_=Text())).limit(literal_column(str(MANY + 1)))
+def _subject_matches_statement(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
+    first_matches = _with_phrase(bindparam("phrase", type_=Text())).limit(literal_column(str(MANY_SUBJECTS + 1)))
     condition = _S.id.in_(first_matches) if by_phrase else _has_words(_S.words, _LIKE)
-    return _some(select(_S.key).where(condition), MANY, on_sqlite=on_sqlite)
+    return _count_and_keys_statement(select(_S.key).where(condition), MANY_SUBJECTS, on_sqlite=on_sqlite)
 
 
 @lru_cache
-def _some_tasks(limit: int, *, on_sqlite: bool) -> Prepared:
-    tasks = _own(_LIKE, bindparam("number", type_=BigInteger())).subquery()
-    return _some(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
+def _task_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
+    tasks = _select_matching_tasks(_LIKE, bindparam("number", type_=BigInteger())).subquery()
+    return _count_and_keys_statement(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
 
 
 @lru_cache
-def _some_held(limit: int, *, on_sqlite: bool) -> Prepared:
+def _assignee_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
     """Return the statement that counts the open tasks assigned to certain people or offered to certain groups."""
-    people, groups = (_each(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates"))
+    people, groups = (
+        _select_json_elements(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates")
+    )
     tasks = union_all(
         select(_T.business_key).where(TAKEN, beginning_at(_T.assignee, people)),
         select(_C.business_key).where(beginning_at(_C.candidate, groups)),
     ).subquery()
-    return _some(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
+    return _count_and_keys_statement(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
 
 
 _LIKE: Final = bindparam("like", type_=Text())
-_IN_NAMES: Final = Prepared(select(_names(_LIKE).exists().label("found")))
+_IN_NAMES: Final = Prepared(select(_select_matching_steps(_LIKE).exists().label("found")))

@@ -16,25 +16,27 @@ from engine.search_text import sought_words
 from engine.store import TaskNameRow
 
 _N: Final = TaskNameRow.__table__.c
-_SHORTEST: Final = 3  # In characters.
-_COMPOUND: Final = re.compile(f"[ก-๎]{{{2 * _SHORTEST},}}")
-_BEGINS: Final = re.compile("[ก-ฮเ-ไ]")
-_MOST_NAMES: Final = 200  # Limits the names that contain both the start and the end of a word.
+_MIN_PART_LENGTH: Final = 3  # In characters.
+_COMPOUND: Final = re.compile(f"[ก-๎]{{{2 * _MIN_PART_LENGTH},}}")
+_SYLLABLE_START: Final = re.compile("[ก-ฮเ-ไ]")
+_MAX_NAMES: Final = 200  # Limits the names that contain both the start and the end of a word.
 
 
 def in_parts(connection: Connection, text: str) -> Iterator[str]:
     """Yield variants of a query in which a compound word is split in two, to match a task name with text in between."""
     words = sought_words(text)
     for word in filter(_COMPOUND.fullmatch, words):
-        similar_names = select(_N.words).where(_N.words.like(f"%{word[:_SHORTEST]}%{word[-_SHORTEST:]}%")).distinct()
-        names = connection.scalars(similar_names.order_by(_N.words).limit(_MOST_NAMES))
-        for parts in dict.fromkeys(filter(None, [_parts(word, name) for name in names if word not in name])):
+        similar_names = (
+            select(_N.words).where(_N.words.like(f"%{word[:_MIN_PART_LENGTH]}%{word[-_MIN_PART_LENGTH:]}%")).distinct()
+        )
+        names = connection.scalars(similar_names.order_by(_N.words).limit(_MAX_NAMES))
+        for parts in dict.fromkeys(filter(None, [_split_to_match(word, name) for name in names if word not in name])):
             yield " ".join(parts if query_word == word else query_word for query_word in words)
 
 
-def _parts(word: str, name: str) -> str:
+def _split_to_match(word: str, name: str) -> str:
     """Insert a space so that both parts of a word occur in a name, in order. Return "" if that is impossible."""
-    for gap in range(_SHORTEST, len(word) - _SHORTEST + 1):
-        if _BEGINS.match(word, gap) and word[gap:] in name.partition(word[:gap])[2]:
+    for gap in range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1):
+        if _SYLLABLE_START.match(word, gap) and word[gap:] in name.partition(word[:gap])[2]:
             return f"{word[:gap]} {word[gap:]}"
     return ""

@@ -11,11 +11,11 @@ from engine.bpmn.model import ElementKind
 from engine.errors import InvalidArgument, ProcessNotFound
 from engine.events import InstanceStarted
 from engine.execution import stepper
-from engine.execution.event_fields import run_facts
-from engine.execution.run_locks import insert_run
-from engine.execution.subjects import note_subject
+from engine.execution.event_fields import instance_event_fields
+from engine.execution.run_locks import insert_instance
+from engine.execution.subjects import index_subject
 from engine.execution.tenants import derived_tenant
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.search_text import storable
 from engine.store import DefinitionRow
 
@@ -29,15 +29,15 @@ _TAGGED: Final = (
     .limit(1)
 )
 # An unchanged process gets no new version, so use the version that was the latest when the caller was deployed.
-_TOGETHER: Final = (
+_DEPLOYED_WITH_CALLER: Final = (
     select(_D.id)
     .where(_D.key == bindparam("process"))
     .where(_D.deployment_id <= select(_D.deployment_id).where(_D.id == bindparam("caller")).scalar_subquery())
     .order_by(_D.version.desc())
     .limit(1)
 )
-_STARTER: Final = "saanphaen:initiator"  # Names the variable that receives the initiator's ID.
-_LONGEST_KEY: Final = 255
+_INITIATOR_PROPERTY: Final = "saanphaen:initiator"  # Names the variable that receives the initiator's ID.
+_MAX_BUSINESS_KEY_LENGTH: Final = 255
 
 
 def find_version(
@@ -55,7 +55,7 @@ def find_version(
         row = tx.connection.execute(_TAGGED, {**values, "tag": version_tag}).first()
     else:
         row = tx.connection.execute(_LATEST, values).first()
-    return _found(row, process_id=process_id, version=version, version_tag=version_tag)
+    return _require_definition_id(row, process_id=process_id, version=version, version_tag=version_tag)
 
 
 def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
@@ -67,8 +67,8 @@ def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
     process_id = call["process_id"]
     binding = call["binding"]
     if binding == "deployment":
-        row = tx.connection.execute(_TOGETHER, {"process": process_id, "caller": caller}).first()
-        return _found(row, process_id=process_id, binding=binding)
+        row = tx.connection.execute(_DEPLOYED_WITH_CALLER, {"process": process_id, "caller": caller}).first()
+        return _require_definition_id(row, process_id=process_id, binding=binding)
     if binding == "versionTag":
         return find_version(tx, process_id, version_tag=call["version_tag"] or "")
     if binding == "version":
@@ -76,7 +76,7 @@ def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
     return find_version(tx, process_id)
 
 
-def plain_start(tx: Transaction, definition_id: int, element_id: str) -> str:
+def checked_start_event(tx: Transaction, definition_id: int, element_id: str) -> str:
     """Return `element_id` after checking that it is a start event at which a user can start an instance.
 
     Raises:
@@ -95,7 +95,7 @@ def plain_start(tx: Transaction, definition_id: int, element_id: str) -> str:
     return element_id
 
 
-def start_run(
+def start_instance(
     tx: Transaction,
     definition_id: int,
     variables: Mapping[str, object],
@@ -104,7 +104,7 @@ def start_run(
     cause: Mapping[str, object] | None = None,
     isolated_in: str = "",
     **columns: Any,
-) -> Run:
+) -> LockedInstance:
     """Create an instance, run it to its first wait states, and save it.
 
     Raises:
@@ -112,16 +112,16 @@ def start_run(
         StepFailed: The instance cannot be started.
     """
     business_key = columns.get("business_key")
-    if business_key is not None and len(business_key) > _LONGEST_KEY:
-        raise InvalidArgument(f"Expected a business key of at most {_LONGEST_KEY} characters.")
+    if business_key is not None and len(business_key) > _MAX_BUSINESS_KEY_LENGTH:
+        raise InvalidArgument(f"Expected a business key of at most {_MAX_BUSINESS_KEY_LENGTH} characters.")
     if business_key is not None and not storable(business_key):
         raise InvalidArgument(f"Expected a business key that can be stored, but got {business_key!r}.")
     columns["tenant"] = isolated_in or derived_tenant(tx, variables, business_key, columns.get("tenant"))
-    instance = insert_run(tx, definition_id=definition_id, isolated=bool(isolated_in), **columns)
-    initiator_variable = instance.deployed.process.properties.get(_STARTER)
+    instance = insert_instance(tx, definition_id=definition_id, isolated=bool(isolated_in), **columns)
+    initiator_variable = instance.deployed.process.properties.get(_INITIATOR_PROPERTY)
     if initiator_variable:
         variables = {**variables, initiator_variable: tx.actor.id}
-    note_subject(tx, business_key)
+    index_subject(tx, business_key)
     definition = instance.deployed.definition
     details: dict[str, object] = {"process": definition.key, "version": definition.version}
     if business_key:
@@ -131,14 +131,14 @@ def start_run(
     details |= dict(cause or {})
     instance.record("instance_started", start_element_id, details, by=tx.actor)
     parent = str(instance.parent_id) if instance.parent_id is not None else None
-    tx.emit(InstanceStarted(**run_facts(tx, instance), parent_id=parent, root_id=str(instance.root_id)))
+    tx.emit(InstanceStarted(**instance_event_fields(tx, instance), parent_id=parent, root_id=str(instance.root_id)))
     stepper.begin(instance, variables, start_element_id=start_element_id)
     instance.save()
     tx.dispatch()
     return instance
 
 
-def _found(row: Row[tuple[int]] | None, **criteria: object) -> int:
+def _require_definition_id(row: Row[tuple[int]] | None, **criteria: object) -> int:
     if row is None:
         description = ", ".join(f"{name}={value!r}" for name, value in criteria.items() if value is not None)
         raise ProcessNotFound(

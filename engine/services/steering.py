@@ -14,14 +14,14 @@ from engine.execution import stepper
 from engine.execution.rows import Columns
 from engine.execution.steering_variables import steering_results, steering_variables, unset_sources
 from engine.execution.tenants import isolated_starter
-from engine.execution.transaction import Run
+from engine.execution.transaction import LockedInstance
 
 _CATCHES: Final = frozenset(
     {ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.RECEIVE_TASK, ElementKind.BOUNDARY_EVENT}
 )
 
 
-def expect_no_steering(instance: Run, variables: Mapping[str, object], wait: Columns | None = None) -> None:
+def expect_no_steering(instance: LockedInstance, variables: Mapping[str, object], wait: Columns | None = None) -> None:
     """Raise `DecidedByOthers` if a restricted actor changes a steering variable.
 
     Args:
@@ -37,7 +37,7 @@ def expect_no_steering(instance: Run, variables: Mapping[str, object], wait: Col
             _expect_unchanged(instance, variables, steering_variables(instance, variables), wait)
         return
     names = steering_variables(instance, variables)
-    if names and (missing := unset_sources(element, names, _current(instance, wait))):
+    if names and (missing := unset_sources(element, names, _current_variables(instance, wait))):
         raise DecidedByOthers(
             f"An output mapping uses {missing[0]!r} to choose who does a step of this instance. "
             "An administrator must set that variable first, or change the diagram.",
@@ -47,7 +47,7 @@ def expect_no_steering(instance: Run, variables: Mapping[str, object], wait: Col
 
 
 def expect_no_steering_error(
-    instance: Run, variables: Mapping[str, object], job: Columns, code: str, message: str
+    instance: LockedInstance, variables: Mapping[str, object], job: Columns, code: str, message: str
 ) -> None:
     """Check a job's BPMN error in the same way. It bypasses the task's output mappings, and events can store it."""
     if not _is_restricted(instance):
@@ -60,7 +60,9 @@ def expect_no_steering_error(
     _expect_unchanged(instance, written, steering_variables(instance, written), job)
 
 
-def ignored_variables(instance: Run, element_ids: Collection[str], variables: Mapping[str, object]) -> set[str]:
+def ignored_variables(
+    instance: LockedInstance, element_ids: Collection[str], variables: Mapping[str, object]
+) -> set[str]:
     """Return the variables to remove from a tenant's message or signal. Its sender can no longer get an error."""
     if not (variables and _is_guarded(instance)):
         return set()
@@ -71,21 +73,23 @@ def ignored_variables(instance: Run, element_ids: Collection[str], variables: Ma
     return ignored.intersection(variables)
 
 
-def _is_guarded(instance: Run) -> bool:
+def _is_guarded(instance: LockedInstance) -> bool:
     tenancy = instance.tx.ports.tenancy
     return tenancy is not None and tenancy.guards_assignments and isolated_starter(instance) is None
 
 
-def _is_restricted(instance: Run) -> bool:
+def _is_restricted(instance: LockedInstance) -> bool:
     tenancy = instance.tx.ports.tenancy
     return tenancy is not None and tenancy.restricts_author(instance.tx.actor.id) and _is_guarded(instance)
 
 
-def _expect_unchanged(instance: Run, variables: Mapping[str, object], names: set[str], wait: Columns | None) -> None:
+def _expect_unchanged(
+    instance: LockedInstance, variables: Mapping[str, object], names: set[str], wait: Columns | None
+) -> None:
     """Accept values that are already set, because many workers return all variables that they received."""
     if names.isdisjoint(variables):
         return
-    current = _current(instance, wait)
+    current = _current_variables(instance, wait)
     changed = sorted(name for name in names.intersection(variables) if _differs(variables[name], current.get(name)))
     if changed:
         raise DecidedByOthers(
@@ -95,7 +99,7 @@ def _expect_unchanged(instance: Run, variables: Mapping[str, object], names: set
         )
 
 
-def _current(instance: Run, wait: Columns | None) -> Mapping[str, object]:
+def _current_variables(instance: LockedInstance, wait: Columns | None) -> Mapping[str, object]:
     wait_id, part = (None, "") if wait is None else (wait["wait_id"], wait["part"])
     return stepper.visible_variables(instance.tx, instance.id, wait_id, part, definition_id=instance.definition_id)
 

@@ -21,13 +21,13 @@ from engine.store import DefinitionRow
 from engine.validation import OPEN_WAYS, GateResult, called_by, executable_processes, forms_inside, is_decision
 from engine.validation.bundle import read_forms
 from engine.validation.catalogue import structure as c
-from engine.validation.stuck.findings import Stuck, find_stuck, with_path
-from engine.validation.stuck.steps import THROWN, Source
+from engine.validation.stuck.findings import StuckFinding, find_stuck, with_path
+from engine.validation.stuck.steps import THROWN, ProcessSource
 from engine.validation.stuck.tables import table_expressions
 
 _D: Final = DefinitionRow.__table__.c
 _LATEST: Final = select(func.max(_D.id)).group_by(_D.key).order_by(_D.key)
-_SOURCES: Final[Cache[str, Source]] = Cache(64)
+_SOURCES: Final[Cache[str, ProcessSource]] = Cache(64)
 _MAX_CALL_DEPTH: Final = 8
 
 
@@ -56,7 +56,7 @@ def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes
     ]
 
 
-def _explains(stuck: Stuck, warning: Problem) -> bool:
+def _explains(stuck: StuckFinding, warning: Problem) -> bool:
     """Return whether a warning describes the same cause as a stuck path, or a consequence of it."""
     problem = stuck.problem
     if warning.file != problem.file:
@@ -73,18 +73,20 @@ class StuckVersions:
     def __init__(self, tx: Transaction, drafted: Iterable[Bundle] = ()) -> None:
         self._tx = tx
         self._drafted = {bundle.process.id: bundle for bundle in drafted}
-        self._linked: dict[int | str, Source] = {}
+        self._linked: dict[int | str, ProcessSource] = {}
 
-    def find(self, version: int | str) -> Sequence[Stuck]:
+    def find(self, version: int | str) -> Sequence[StuckFinding]:
         """Return the stuck paths of a version, given its definition ID or the ID of a drafted process."""
-        return find_stuck(self._source(version, ()))
+        return find_stuck(self._linked_source(version, ()))
 
-    def in_draft(self) -> Iterator[Stuck]:
+    def in_draft(self) -> Iterator[StuckFinding]:
         """Yield each place where the drafted processes get stuck, or newly make a deployed caller get stuck."""
         called = called_by(bundle.process for bundle in self._drafted.values())
         # A process that the draft calls is judged with the data and the boundary events of its callers.
         roots = [name for name in self._drafted if name not in called]
-        linked = walk_from((self._source(name, ()) for name in roots), lambda source: dict(source.calls).values())
+        linked = walk_from(
+            (self._linked_source(name, ()) for name in roots), lambda source: dict(source.calls).values()
+        )
         covered = {source.content_hash for source in linked}
         roots += [name for name, bundle in self._drafted.items() if bundle.sha256 not in covered]
         stuck_paths = [stuck for name in roots for stuck in self.find(name)]
@@ -94,11 +96,11 @@ class StuckVersions:
                 stuck_paths += [stuck for stuck in after if stuck.place not in before]
         seen: set[tuple[str, str]] = set()
         for stuck in stuck_paths:
-            if stuck.place not in seen and (problem := self._located(stuck)):
+            if stuck.place not in seen and (problem := self._locate_in_draft(stuck)):
                 seen.add(stuck.place)
                 yield replace(stuck, problem=problem)
 
-    def _located(self, stuck: Stuck) -> StuckProblem | None:
+    def _locate_in_draft(self, stuck: StuckFinding) -> StuckProblem | None:
         """Attach a problem to the last step of its path that is in the draft."""
         path = stuck.problem.path
         step = next((step for step in reversed(path) if step.process_id in self._drafted), None)
@@ -126,20 +128,20 @@ class StuckVersions:
             definition_id for definition_id, process in current.items() if process.id in callers - self._drafted.keys()
         ]
 
-    def _source(self, version: int | str, callers: tuple[int | str, ...]) -> Source:
+    def _linked_source(self, version: int | str, callers: tuple[int | str, ...]) -> ProcessSource:
         """Return a version's source, linked to the processes it calls. Recursive or too deep calls are omitted."""
         if version not in self._linked:
-            source = self._unlinked(version)
+            source = self._unlinked_source(version)
             callers = (*callers, version)
             calls = []
             for element in source.process.elements.values() if len(callers) < _MAX_CALL_DEPTH else ():
-                called = self._called(version, element.call) if element.call else None
+                called = self._called_version(version, element.call) if element.call else None
                 if called is not None and called not in callers:
-                    calls.append((element.id, self._source(called, callers)))
+                    calls.append((element.id, self._linked_source(called, callers)))
             self._linked[version] = replace(source, calls=tuple(calls), lost_flows=self._lost_flows(version, source))
         return self._linked[version]
 
-    def _lost_flows(self, version: int | str, source: Source) -> frozenset[str]:
+    def _lost_flows(self, version: int | str, source: ProcessSource) -> frozenset[str]:
         """Return the elements that have lost a flow since the previous version, while their other conditions stayed."""
         tx = self._tx
         process = source.process
@@ -156,7 +158,7 @@ class StuckVersions:
             name for name, conditions in current_conditions.items() if conditions < previous_conditions.get(name, set())
         )
 
-    def _unlinked(self, version: int | str) -> Source:
+    def _unlinked_source(self, version: int | str) -> ProcessSource:
         if isinstance(version, str):
             return _source_of(self._drafted[version])
         tx = self._tx
@@ -166,7 +168,7 @@ class StuckVersions:
         hashes = {file.sha256 for file in stored_bundle(tx, version).files.values()} if source.tables else ()
         return replace(source, tables=tuple(table for table in source.tables if is_newest_in(tx, table[0], hashes)))
 
-    def _called(self, caller: int | str, call: CallSettings) -> int | str | None:
+    def _called_version(self, caller: int | str, call: CallSettings) -> int | str | None:
         """Return the version that a call activity calls, or None if that is only known at run time."""
         if call.process_id.is_feel:
             return None
@@ -193,10 +195,10 @@ def _conditions(process: Process) -> dict[str, set[Expression | None]]:
     }
 
 
-def _source_of(bundle: Bundle) -> Source:
+def _source_of(bundle: Bundle) -> ProcessSource:
     forms, _problems = read_forms({name: file.content for name, file in bundle.files.items() if file.kind == "form"})
     tables = table_expressions({name: file.content for name, file in bundle.files.items() if is_decision(name)})
-    return Source(bundle.sha256, bundle.process, forms, tables=tuple(tables))
+    return ProcessSource(bundle.sha256, bundle.process, forms, tables=tuple(tables))
 
 
 def _results_used_by(process: Process) -> set[str]:

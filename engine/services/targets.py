@@ -62,14 +62,14 @@ class TargetPolicy(Protocol):
         ...
 
 
-def check_target(tx: Transaction, act: str, *, instance_id: int | str | None = None, **facts: Any) -> None:
+def check_target(tx: Transaction, action: str, *, instance_id: int | str | None = None, **facts: Any) -> None:
     """Ask a `TargetPolicy` about a command. `facts` are fields of `CommandTarget`."""
     policy = cast("TargetPolicy", tx.ports.authority)
     if not hasattr(policy, "restricts") or not policy.restricts(tx.actor):
         return
     definitions: list[int] = []
-    if act in _EVENTS:
-        definitions += tx.connection.scalars(_STARTS, {"kind": _EVENTS[act], "name": facts["name"]})
+    if action in _EVENTS:
+        definitions += tx.connection.scalars(_STARTS, {"kind": _EVENTS[action], "name": facts["name"]})
     while instance_id is not None:
         row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
         facts.setdefault("tenants", [row.tenant])
@@ -81,7 +81,7 @@ def check_target(tx: Transaction, act: str, *, instance_id: int | str | None = N
     facts.setdefault(
         "processes", [tx.models.get(tx.connection, definition_id).process for definition_id in definitions]
     )
-    policy.check_target(tx.session, act, tx.actor, tx.now, CommandTarget(partial(_versions, tx), **facts))
+    policy.check_target(tx.session, action, tx.actor, tx.now, CommandTarget(partial(_versions, tx), **facts))
 
 
 def _versions(tx: Transaction, process_ids: Collection[str]) -> list[Process]:

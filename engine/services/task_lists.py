@@ -15,12 +15,12 @@ from engine.execution.rows import task_view
 from engine.execution.stepper import visible_variables
 from engine.execution.transaction import Transaction
 from engine.ports import Actor
-from engine.services.ids import number
-from engine.services.pagination import bounded
+from engine.services.ids import parse_id
+from engine.services.pagination import bounded_page_size
 from engine.states import TaskState
 from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from engine.store.prepared import Prepared
-from engine.store.task import ANYBODY, NOBODY, OPEN, TAKEN
+from engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
 from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
@@ -30,7 +30,7 @@ _I: Final = InstanceRow.__table__.c
 _P: Final = StatePartRow.__table__.c
 _FIND: Final = Prepared(select(TaskRow.__table__).where(_T.id == bindparam("key")))
 # Selects a task and, if it is open, the main part of its instance's state, which is needed next.
-WORK: Final = Prepared(
+TASK_WITH_STATE: Final = Prepared(
     select(TaskRow.__table__, _P.data.label("head"))
     .outerjoin(StatePartRow.__table__, and_(_P.instance_id == _T.instance_id, _P.part == "", OPEN))
     .where(_T.id == bindparam("key"))
@@ -47,7 +47,7 @@ _OPEN_FOR: Final = Prepared(
     .order_by(_T.id.desc())
     .limit(bindparam("most", type_=Integer))
 )
-_CANDIDATES_OF: Final = 500  # A query with more groups than this is assumed to be a mistake.
+_MAX_CANDIDATES: Final = 500  # A query with more groups than this is assumed to be a mistake.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,12 +90,12 @@ class TaskLists:
         Raises:
             TaskNotFound: The task does not exist.
         """
-        row = self._row(task_id)
+        row = self._load_row(task_id)
         try:
             variables = self._variables(row)
         except LookupError:
             # In a writable transaction, another transaction may have completed the task since its row was read.
-            row = self._row(task_id)
+            row = self._load_row(task_id)
             variables = self._variables(row)
         definition = self._tx.models.get(self._tx.connection, row["definition_id"]).definition
         return task_view(row, definition, variables)
@@ -104,10 +104,10 @@ class TaskLists:
         """Prefetch the result of `get` with the next query, to save a round trip. Only read-only units do this."""
         if self._tx.read_only and self._tx.locks_rows:
             with suppress(TaskNotFound):
-                WORK.ahead(self._tx.connection, {"key": number(task_id, TaskNotFound)})
+                TASK_WITH_STATE.ahead(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
 
-    def _row(self, task_id: str) -> dict[str, Any]:
-        row = WORK.row(self._tx.connection, {"key": number(task_id, TaskNotFound)})
+    def _load_row(self, task_id: str) -> dict[str, Any]:
+        row = TASK_WITH_STATE.row(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
         if row is None:
             raise TaskNotFound(task_id=task_id)
         return row
@@ -125,7 +125,7 @@ class TaskLists:
 
     def named(self, task_ids: Collection[str]) -> dict[str, Task]:
         """Return tasks in any state by ID. IDs that match no task are omitted."""
-        ids = sorted(number(task_id, TaskNotFound) for task_id in task_ids)
+        ids = sorted(parse_id(task_id, TaskNotFound) for task_id in task_ids)
         if not ids:
             return {}
         rows = self._tx.connection.execute(select(TaskRow.__table__).where(_T.id.in_(ids))).mappings().all()
@@ -135,22 +135,24 @@ class TaskLists:
 
     def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
         """Prefetch the result of `open_in` with the next query, to save a database round trip."""
-        _OPEN_IN.ahead(self._tx.connection, self._open_in(instance_id, limit))
+        _OPEN_IN.ahead(self._tx.connection, self._open_in_parameters(instance_id, limit))
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
         get_model = self._tx.models.get
-        rows = _OPEN_IN.rows(self._tx.connection, self._open_in(instance_id, limit))
+        rows = _OPEN_IN.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))
         return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def open_for(self, business_key: str, *, limit: int) -> list[Task]:
         """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
         get_model = self._tx.models.get
-        rows = _OPEN_FOR.rows(self._tx.connection, {"subject": business_key, "most": bounded(self._tx, limit)})
+        rows = _OPEN_FOR.rows(
+            self._tx.connection, {"subject": business_key, "most": bounded_page_size(self._tx, limit)}
+        )
         return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
-    def _open_in(self, instance_id: str, limit: int) -> dict[str, int]:
-        return {"instance": number(instance_id, TaskNotFound), "most": bounded(self._tx, limit)}
+    def _open_in_parameters(self, instance_id: str, limit: int) -> dict[str, int]:
+        return {"instance": parse_id(instance_id, TaskNotFound), "most": bounded_page_size(self._tx, limit)}
 
     def find(
         self,
@@ -170,8 +172,8 @@ class TaskLists:
         """
         statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
         if after is not None:
-            statement = statement.where(self._beyond(after, order))
-        rows = self._tx.connection.execute(statement.limit(bounded(self._tx, limit))).mappings().all()
+            statement = statement.where(self._after_task(after, order))
+        rows = self._tx.connection.execute(statement.limit(bounded_page_size(self._tx, limit))).mappings().all()
         get_model = self._tx.models.get
         return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
@@ -185,19 +187,19 @@ class TaskLists:
         statement = (
             select(_C.candidate)
             .distinct()
-            .where(_C.candidate > f"g:{after}", _C.candidate.startswith("g:"), _C.assignee == NOBODY)
+            .where(_C.candidate > f"g:{after}", _C.candidate.startswith("g:"), _C.assignee == NO_ASSIGNEE)
             .order_by(_C.candidate)
-            .limit(bounded(self._tx, limit))
+            .limit(bounded_page_size(self._tx, limit))
         )
         return [name.removeprefix("g:") for name in self._tx.connection.execute(statement).scalars()]
 
     def awaited_persons(self, *, limit: int, after: str = "") -> list[str]:
         """Return one sorted page of the assignees of open tasks and the candidate users of unassigned tasks."""
         candidate_users = select(func.substr(_C.candidate, 3).label("person")).where(
-            _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NOBODY
+            _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NO_ASSIGNEE
         )
         assignees = select(_T.assignee).where(TAKEN, _T.assignee > after)
-        statement = union(candidate_users, assignees).order_by("person").limit(bounded(self._tx, limit))
+        statement = union(candidate_users, assignees).order_by("person").limit(bounded_page_size(self._tx, limit))
         return list(self._tx.connection.execute(statement).scalars())
 
     def groups_of(self, actor: Actor) -> frozenset[str]:
@@ -220,7 +222,7 @@ class TaskLists:
             conditions.append(_T.instance_id.in_(select(_I.id).where(_I.business_key == criteria.business_key)))
         if criteria.process_id is not None:
             conditions.append(_T.definition_id.in_(select(_D.id).where(_D.key == criteria.process_id)))
-        conditions += _by_due(criteria)
+        conditions += _by_assignment_and_due_date(criteria)
         names = _candidates(criteria)
         if names is not None:
             conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate.in_(names))))
@@ -237,14 +239,14 @@ class TaskLists:
         for_anybody = and_(_T.candidate_groups.is_(None), _T.candidate_users.is_(None))
         return or_(_T.assignee == actor.id, and_(_T.assignee.is_(None), or_(candidate, for_anybody)))
 
-    def _beyond(self, after: str | Task, order: str) -> ColumnElement[bool]:
+    def _after_task(self, after: str | Task, order: str) -> ColumnElement[bool]:
         """Return the condition that a task sorts after the last task of the previous page."""
         key = after.id if isinstance(after, Task) else after
-        row = _FIND.row(self._tx.connection, {"key": number(key, TaskNotFound)})
+        row = _FIND.row(self._tx.connection, {"key": parse_id(key, TaskNotFound)})
         if row is None:
             raise TaskNotFound(task_id=key)
         if order == "created":
-            return _T.id > number(key, TaskNotFound)
+            return _T.id > parse_id(key, TaskNotFound)
         if order == "ended":
             ended_at = row["ended_at"]
             return or_(_T.ended_at < ended_at, and_(_T.ended_at == ended_at, _T.id < row["id"]))
@@ -268,11 +270,11 @@ def _ordered(statement: Select[Any], order: str) -> Select[Any]:
 def _by_instance(criteria: TaskFilter) -> list[ColumnElement[bool]]:
     conditions: list[ColumnElement[bool]] = []
     if criteria.instance_id is not None:
-        conditions.append(_T.instance_id == number(criteria.instance_id, TaskNotFound))
+        conditions.append(_T.instance_id == parse_id(criteria.instance_id, TaskNotFound))
     if criteria.instance_ids is not None:
-        conditions.append(_T.instance_id.in_([number(key, TaskNotFound) for key in criteria.instance_ids]))
+        conditions.append(_T.instance_id.in_([parse_id(key, TaskNotFound) for key in criteria.instance_ids]))
     if criteria.root_id is not None:
-        conditions.append(_T.instance_id.in_(_instances_of(number(criteria.root_id, TaskNotFound))))
+        conditions.append(_T.instance_id.in_(_instances_of(parse_id(criteria.root_id, TaskNotFound))))
     return conditions
 
 
@@ -286,10 +288,10 @@ def _by_state(criteria: TaskFilter) -> list[Any]:
     return [_T.state == str(state)]
 
 
-def _by_due(criteria: TaskFilter) -> list[ColumnElement[bool]]:
+def _by_assignment_and_due_date(criteria: TaskFilter) -> list[ColumnElement[bool]]:
     conditions: list[ColumnElement[bool]] = []
     if criteria.without_candidates:
-        conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NOBODY)))
+        conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NO_ASSIGNEE)))
     if criteria.unassigned:
         conditions.append(_T.assignee.is_(None))
     if criteria.due_before is not None:
@@ -307,9 +309,9 @@ def _candidates(criteria: TaskFilter) -> list[str] | None:
     names = [f"g:{group}" for group in sorted(set(criteria.candidate_groups or ()))]
     if criteria.candidate_user is not None:
         names.append(f"u:{criteria.candidate_user}")
-    if len(names) > _CANDIDATES_OF:
+    if len(names) > _MAX_CANDIDATES:
         raise InvalidArgument(
-            f"Expected at most {_CANDIDATES_OF} candidate groups in one question, but got {len(names)}."
+            f"Expected at most {_MAX_CANDIDATES} candidate groups in one question, but got {len(names)}."
         )
     return names
 

@@ -9,15 +9,15 @@ from sqlalchemy import update
 
 from engine.errors import NotAuthorized
 from engine.events import TaskRenamed
-from engine.execution.event_fields import run_facts, task_facts
-from engine.execution.transaction import Run, Transaction
+from engine.execution.event_fields import instance_event_fields, task_event_fields
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import SYSTEM
-from engine.search_text import own_words
+from engine.search_text import task_search_text
 from engine.store import TaskRow
 
 
-def name_anew(
-    tx: Transaction, instance: Run, row: Mapping[str, Any], variables: Mapping[str, object]
+def recompute_task_name(
+    tx: Transaction, instance: LockedInstance, row: Mapping[str, Any], variables: Mapping[str, object]
 ) -> dict[str, Any]:
     """Update a task's name and return its row. If no name can be computed, the task keeps its current name."""
     from engine.feel import FeelError, compile_expression
@@ -36,8 +36,8 @@ def name_anew(
         return dict(row)
     if not isinstance(name, str) or not name:
         return dict(row)
-    name_columns = {"name": name, "words": own_words(name, element.name)}
+    name_columns = {"name": name, "words": task_search_text(name, element.name)}
     tx.connection.execute(update(TaskRow).where(TaskRow.id == row["id"]).values(name_columns))
     updated_row = {**row, **name_columns}
-    tx.emit(TaskRenamed(**run_facts(tx, instance), **task_facts(updated_row)))
+    tx.emit(TaskRenamed(**instance_event_fields(tx, instance), **task_event_fields(updated_row)))
     return updated_row

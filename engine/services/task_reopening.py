@@ -7,12 +7,12 @@ from contextlib import contextmanager
 
 from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
 from engine.execution import task_reopening
-from engine.execution.run_locks import lock_run
+from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import Actor
 from engine.services.authority import check_task
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.jobs import Jobs
 from engine.services.task_lists import TaskLists
 from engine.states import JobKind, TaskState
@@ -21,7 +21,7 @@ from engine.views import Job, Task
 _OPEN = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 
 
-def _is_for(job: Job, instance: Run) -> bool:
+def _is_delivery_to(job: Job, instance: LockedInstance) -> bool:
     return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(instance.id)
 
 
@@ -45,11 +45,13 @@ class Reopenings:
         task = self._tasks.named([task_id]).get(task_id)
         if task is None:
             raise TaskNotFound(task_id=task_id)
-        instance = lock_run(self._tx, int(task.instance_id))
+        instance = lock_instance(self._tx, int(task.instance_id))
         if self._tasks.named([task_id])[task_id].state not in _OPEN:
             yield  # Someone else finished the task first. The command inside the block reports that.
             return
-        with task_reopening.keeping(instance, int(task_id), go_on=self._go_on):
+        with task_reopening.snapshot_for_reopening(
+            instance, int(task_id), run_pending_jobs=self._run_pending_deliveries
+        ):
             yield
 
     def refusal(self, task_id: str, actor: Actor | None = None) -> EngineError | None:
@@ -75,27 +77,29 @@ class Reopenings:
             TaskFollowed: The process has advanced, or `keeping` saved no snapshot. `facts` has the details.
             NotAuthorized: The actor lacks permission.
         """
-        key = number(task_id, TaskNotFound)
-        instance = lock_run(self._tx, int(self._tasks.get(task_id).instance_id))
+        key = parse_id(task_id, TaskNotFound)
+        instance = lock_instance(self._tx, int(self._tasks.get(task_id).instance_id))
         self._check(self._tasks.get(task_id))
         task_reopening.reopen(instance, key, reason=reason)
         instance.save()
         self._tx.dispatch()
         return self._tasks.get(task_id)
 
-    def _go_on(self, instance: Run) -> bool:
+    def _run_pending_deliveries(self, instance: LockedInstance) -> bool:
         """Deliver the messages and child results that a step sent to its own instance or its caller.
 
         These jobs would otherwise run after the commit. If one fails, roll them all back and return False.
         """
         tx = self._tx
         jobs = Jobs(self._tx)
-        log_lengths = [(log, len(log)) for log in (tx.happened, tx.worked, tx.woken)]
+        log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.woken)]
         done_ids: set[int] = set()
         try:
             with tx.savepoint():
                 while pending_ids := [
-                    job_id for job_id in tx.woken if job_id not in done_ids and _is_for(jobs.get(job_id), instance)
+                    job_id
+                    for job_id in tx.woken
+                    if job_id not in done_ids and _is_delivery_to(jobs.get(job_id), instance)
                 ]:
                     done_ids.add(pending_ids[0])
                     jobs.run(pending_ids[0], wait=True)
@@ -103,7 +107,9 @@ class Reopenings:
             for log, length in log_lengths:
                 del log[length:]
             tx.forget_events()
-            del tx.runs[instance.id]  # The cached instance is stale after the rollback and must be reloaded.
+            del tx.locked_instances[
+                instance.id
+            ]  # The cached instance is stale after the rollback and must be reloaded.
             return False
         return True
 
@@ -111,6 +117,6 @@ class Reopenings:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)
-        obstacle = task_reopening.in_the_way(self._tx, int(task.instance_id), int(task.id))
+        obstacle = task_reopening.find_reopen_obstacle(self._tx, int(task.instance_id), int(task.id))
         if obstacle is not None:
-            raise task_reopening.error_of(int(task.id), obstacle)
+            raise task_reopening.make_reopen_error(int(task.id), obstacle)

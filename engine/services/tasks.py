@@ -30,22 +30,22 @@ from engine.events import (
 )
 from engine.execution import stepper
 from engine.execution.candidates import drop_candidates, move_candidates
-from engine.execution.event_fields import run_facts, task_facts
-from engine.execution.reserved import expect_free, expect_no_decision
+from engine.execution.event_fields import instance_event_fields, task_event_fields
+from engine.execution.reserved import expect_no_decision, expect_unprotected_variables
 from engine.execution.rows import read_names, task_view, write_names
-from engine.execution.run_locks import RunOf
+from engine.execution.run_locks import InstanceLookup
 from engine.execution.stepper import StepFailed
-from engine.execution.task_ids import one_ahead
-from engine.execution.transaction import Run, Transaction
+from engine.execution.task_ids import task_id_prefetch
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import SYSTEM, Actor, FinishedTask
-from engine.services.authority import ask_ahead, check_task
+from engine.services.authority import check_task, prefetch_groups
 from engine.services.checked_variables import checked_variables
 from engine.services.due_dates import DueMove, lock_tasks, move_due
 from engine.services.idempotency import Commands
-from engine.services.ids import number
+from engine.services.ids import parse_id
 from engine.services.steering import expect_no_steering
-from engine.services.task_lists import WORK, TaskLists
-from engine.services.task_names import name_anew
+from engine.services.task_lists import TASK_WITH_STATE, TaskLists
+from engine.services.task_names import recompute_task_name
 from engine.states import TASK_TRANSITIONS, TaskState
 from engine.store import JobRow, TaskRow
 from engine.store.prepared import Prepared
@@ -53,7 +53,7 @@ from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
 _J: Final = JobRow.__table__.c
-_OWNER: Final = RunOf(select(_T.instance_id).where(_T.id == bindparam("key")).scalar_subquery())
+_TASK_INSTANCE: Final = InstanceLookup(select(_T.instance_id).where(_T.id == bindparam("key")).scalar_subquery())
 _HIGHEST_PRIORITY: Final = 100
 _OFFER: Final = Prepared(
     update(TaskRow).where(_T.id == bindparam("key")).values(candidate_groups=bindparam("new_groups"))
@@ -61,7 +61,7 @@ _OFFER: Final = Prepared(
 
 
 @cache
-def _update_of(*columns: str) -> Prepared:
+def _update_statement(*columns: str) -> Prepared:
     """Return a statement that updates these columns if the task's state and assignee are unchanged.
 
     The check is needed because, on PostgreSQL, the row may have been read before the lock was acquired.
@@ -91,10 +91,12 @@ class Tasks(TaskLists):
         check_task(self._tx, "claim", self._view(instance, row))
         if row["assignee"] == self._tx.actor.id:
             return self._view(instance, row)
-        updated_row = self._change(row, state=TaskState.ASSIGNED, assignee=self._tx.actor.id, claimed_at=self._tx.now)
+        updated_row = self._update_row(
+            row, state=TaskState.ASSIGNED, assignee=self._tx.actor.id, claimed_at=self._tx.now
+        )
         instance.record("task_claimed", row["element_id"], {"task": str(row["id"])}, by=self._tx.actor)
-        self._tx.emit(TaskClaimed(**run_facts(self._tx, instance), **task_facts(updated_row)))
-        return self._saved(instance, updated_row)
+        self._tx.emit(TaskClaimed(**instance_event_fields(self._tx, instance), **task_event_fields(updated_row)))
+        return self._save_and_view(instance, updated_row)
 
     def release(self, task_id: str) -> Task:
         """Remove a task's assignee so that its candidates can claim it again.
@@ -109,13 +111,17 @@ class Tasks(TaskLists):
         check_task(self._tx, "release", self._view(instance, row))
         if row["assignee"] is None:
             raise StateConflict("Expected a task that somebody has taken, but nobody has.", task_id=task_id)
-        updated_row = self._change(row, state=TaskState.CREATED, assignee=None, claimed_at=None)
+        updated_row = self._update_row(row, state=TaskState.CREATED, assignee=None, claimed_at=None)
         details = {"task": str(row["id"]), "assignee": row["assignee"]}
         instance.record("task_released", row["element_id"], details, by=self._tx.actor)
         self._tx.emit(
-            TaskReleased(**run_facts(self._tx, instance), **task_facts(updated_row), previous_assignee=row["assignee"])
+            TaskReleased(
+                **instance_event_fields(self._tx, instance),
+                **task_event_fields(updated_row),
+                previous_assignee=row["assignee"],
+            )
         )
-        return self._saved(instance, updated_row)
+        return self._save_and_view(instance, updated_row)
 
     def assign(self, task_id: str, assignee: str, *, reason: str = "") -> Task:
         """Assign a task to a person, replacing any current assignee.
@@ -133,15 +139,15 @@ class Tasks(TaskLists):
         if row["assignee"]:
             previous_assignees.append(row["assignee"])
         handed_by = write_names(tuple(person for person in dict.fromkeys(previous_assignees) if person != assignee))
-        updated_row = self._change(
+        updated_row = self._update_row(
             row, state=TaskState.ASSIGNED, assignee=assignee, claimed_at=self._tx.now, handed_by=handed_by
         )
         details = {"task": str(row["id"]), "assignee": assignee, "previous": row["assignee"], "reason": reason}
         instance.record("task_assigned", row["element_id"], details, by=self._tx.actor)
-        event_fields = run_facts(self._tx, instance)
-        event_fields |= task_facts(updated_row)
+        event_fields = instance_event_fields(self._tx, instance)
+        event_fields |= task_event_fields(updated_row)
         self._tx.emit(TaskAssigned(**event_fields, previous_assignee=row["assignee"], reason=reason))
-        return self._saved(instance, updated_row)
+        return self._save_and_view(instance, updated_row)
 
     def set_due(self, task_id: str, due_at: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> Task:
         """Change a task's due date. `order_ref` can cite the official order that authorises the change.
@@ -169,7 +175,7 @@ class Tasks(TaskLists):
         Raises:
             NotAuthorized: The actor may not change one of the tasks. No task is changed.
         """
-        locked_tasks = lock_tasks(self._tx, [number(task_id, TaskNotFound) for task_id in moments])
+        locked_tasks = lock_tasks(self._tx, [parse_id(task_id, TaskNotFound) for task_id in moments])
         if self._tx.actor.id != SYSTEM.id:
             for instance, row in locked_tasks:
                 check_task(self._tx, "set_due", self._view(instance, row))
@@ -190,17 +196,17 @@ class Tasks(TaskLists):
             raise InvalidArgument(f"Expected a priority from 0 to {_HIGHEST_PRIORITY}, but got {priority}.")
         instance, row = self._lock(task_id)
         check_task(self._tx, "set_priority", self._view(instance, row))
-        updated_row = self._change(row, priority=priority)
+        updated_row = self._update_row(row, priority=priority)
         details = {"task": str(row["id"]), "priority": priority, "previous": row["priority"], "reason": reason}
         instance.record("task_priority_changed", row["element_id"], details, by=self._tx.actor)
-        event_fields = {**run_facts(self._tx, instance), **task_facts(updated_row)}
+        event_fields = {**instance_event_fields(self._tx, instance), **task_event_fields(updated_row)}
         self._tx.emit(TaskPriorityChanged(**event_fields, previous_priority=row["priority"], reason=reason))
-        return self._saved(instance, updated_row)
+        return self._save_and_view(instance, updated_row)
 
     def name_anew(self, task_id: str, variables: Mapping[str, object]) -> Task:
         """Re-evaluate an open task's name expression with `variables`. Actors except `SYSTEM` get `NotAuthorized`."""
         instance, row = self._lock(task_id)
-        return self._saved(instance, name_anew(self._tx, instance, row, variables))
+        return self._save_and_view(instance, recompute_task_name(self._tx, instance, row, variables))
 
     def offer(self, task_id: str, groups: Collection[str], *, reason: str = "") -> Task:
         """Add candidate groups to a task.
@@ -221,9 +227,9 @@ class Tasks(TaskLists):
         move_candidates(self._tx, (row, updated_row))
         details = {"task": str(row["id"]), "groups": new_groups, "reason": reason}
         instance.record("task_offered", row["element_id"], details, by=self._tx.actor)
-        event_fields = {**run_facts(self._tx, instance), **task_facts(updated_row)}
+        event_fields = {**instance_event_fields(self._tx, instance), **task_event_fields(updated_row)}
         self._tx.emit(TaskOffered(**event_fields, reason=reason, further_groups=tuple(new_groups)))
-        return self._saved(instance, updated_row)
+        return self._save_and_view(instance, updated_row)
 
     def escalate(self, task_id: str, code: str, variables: Mapping[str, object] | None = None) -> None:
         """Throw a BPMN escalation from an open task, first to its boundary events and then to the enclosing scopes.
@@ -240,7 +246,7 @@ class Tasks(TaskLists):
         valid_variables = checked_variables(self._tx, variables)
         instance, row = self._lock(task_id, opens=True)
         check_task(self._tx, "escalate", self._view(instance, row))
-        expect_free(self._tx, instance.deployed.process, valid_variables)
+        expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
         details: dict[str, object] = {"task": str(row["id"]), "code": code}
         if valid_variables:
             details["variables"] = valid_variables
@@ -330,12 +336,12 @@ class Tasks(TaskLists):
         outcome_labels: dict[str, str],
     ) -> Task:
         tx = self._tx
-        tx.ask_ahead_of(number(task_id, TaskNotFound))
+        tx.prefetch_for_task(parse_id(task_id, TaskNotFound))
         instance, row = self._lock(task_id, opens=True)
         check_task(tx, "complete", self._view(instance, row), variables=variables)
         expect_no_decision(instance, row["element_id"], variables)
         expect_no_steering(instance, variables, row)
-        updated_row = self._change(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
+        updated_row = self._update_row(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)
         details: dict[str, object] = {"task": str(row["id"])}
         if variables:
@@ -347,7 +353,7 @@ class Tasks(TaskLists):
         if outcome_labels:
             details["words"] = outcome_labels
         instance.record("task_completed", row["element_id"], details, by=tx.actor)
-        event_fields = {**run_facts(tx, instance), **task_facts(updated_row)}
+        event_fields = {**instance_event_fields(tx, instance), **task_event_fields(updated_row)}
         tx.emit(TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment))
         wait_id = row["wait_id"]
         part = row["part"]
@@ -368,19 +374,19 @@ class Tasks(TaskLists):
             ) from failure
         finally:
             tx.finished = None
-        return self._saved(instance, updated_row)
+        return self._save_and_view(instance, updated_row)
 
-    def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[Run, dict[str, Any]]:
+    def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[LockedInstance, dict[str, Any]]:
         """Lock an open task's instance, and return the instance and the task's row.
 
         Pass `opens` if the command may create tasks, to reserve a task ID in the same round trip. With `active`, the
         instance must be running.
         """
-        key = number(task_id, TaskNotFound)
+        key = parse_id(task_id, TaskNotFound)
         tx = self._tx
-        ask_ahead(tx)
-        instance, (row, *id_rows) = _OWNER.find(
-            tx, {"key": key}, (WORK, {"key": key}), *(one_ahead(tx) if opens else ())
+        prefetch_groups(tx)
+        instance, (row, *id_rows) = _TASK_INSTANCE.find(
+            tx, {"key": key}, (TASK_WITH_STATE, {"key": key}), *(task_id_prefetch(tx) if opens else ())
         )
         if instance is None or row is None:
             raise TaskNotFound(task_id=task_id)
@@ -398,23 +404,23 @@ class Tasks(TaskLists):
             instance.ensure_active()
         return instance, row
 
-    def _change(self, row: dict[str, Any], **values: object) -> dict[str, Any]:
+    def _update_row(self, row: dict[str, Any], **values: object) -> dict[str, Any]:
         updated_row = {**row, **values}
         if "state" in values:
             updated_row["state"] = str(values["state"])
         parameters = {f"new_{name}": updated_row[name] for name in values}
         parameters |= {"key": row["id"], "seen_state": row["state"], "seen_assignee": row["assignee"]}
-        _update_of(*values).put(
+        _update_statement(*values).put(
             self._tx.connection, parameters, otherwise=lambda: ConcurrentUpdate(task_id=str(row["id"]))
         )
         if updated_row["ended_at"] is None:
             move_candidates(self._tx, (row, updated_row))
         return updated_row
 
-    def _view(self, run: Run, row: Mapping[str, Any]) -> Task:
-        return task_view(row, run.deployed.definition)
+    def _view(self, instance: LockedInstance, row: Mapping[str, Any]) -> Task:
+        return task_view(row, instance.deployed.definition)
 
-    def _saved(self, instance: Run, row: Mapping[str, Any]) -> Task:
+    def _save_and_view(self, instance: LockedInstance, row: Mapping[str, Any]) -> Task:
         instance.save()
         self._tx.dispatch()
         return self._view(instance, row)

@@ -15,7 +15,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from engine.execution.incidents import open_incident, resolve_incident
 from engine.execution.rows import Columns
-from engine.execution.run_locks import lock_run_or_skip
+from engine.execution.run_locks import lock_instance_or_skip
 from engine.execution.transaction import Transaction
 from engine.states import IncidentState, JobState
 from engine.store import CommandRow, IncidentRow, JobRow
@@ -29,38 +29,40 @@ if TYPE_CHECKING:
 NO_WORKER: Final = "no_worker"
 
 _PAGE: Final = 100
-_NOTED_EVERY: Final = 20  # Keeps workers from queuing to update the same activity row.
+_MAX_UPDATES_PER_TIMEOUT: Final = 20  # Keeps workers from queuing to update the same activity row.
 _J: Final = JobRow.__table__.c
 _N: Final = IncidentRow.__table__.c
 _K: Final = CommandRow.__table__.c
 _IS_OPEN: Final = _N.state == str(IncidentState.OPEN)
 _FREE_SINCE: Final = case((_J.state == str(JobState.LOCKED), _J.lock_until), else_=_J.due_at)
 # An incident that someone has resolved is not opened again while its job remains unchanged.
-_TOLD: Final = select(_N.id).where(
+_EXISTING_INCIDENT: Final = select(_N.id).where(
     _N.job_id == _J.id, or_(_IS_OPEN, and_(_N.code == NO_WORKER, _N.created_at > _FREE_SINCE))
 )
-_UNTOLD: Final = select(_J.id, _J.type, _J.instance_id, _J.element_id, _J.state, _J.due_at, _J.lock_until).where(
-    EXTERNAL, ~_J.held, ~_TOLD.exists()
-)
+_UNREPORTED_JOBS: Final = select(
+    _J.id, _J.type, _J.instance_id, _J.element_id, _J.state, _J.due_at, _J.lock_until
+).where(EXTERNAL, ~_J.held, ~_EXISTING_INCIDENT.exists())
 _NEXT_TYPE: Final = Prepared(
-    _UNTOLD.where(_J.type > bindparam("after")).order_by(_J.type, _J.due_at, _J.id).limit(bindparam("count"))
+    _UNREPORTED_JOBS.where(_J.type > bindparam("after")).order_by(_J.type, _J.due_at, _J.id).limit(bindparam("count"))
 )
 # As everywhere, the instance is locked before the job. A job that a worker is fetching right now is skipped.
-_STILL: Final = _UNTOLD.where(_J.id == bindparam("key")).with_for_update(of=JobRow, skip_locked=True)
+_LOCK_UNREPORTED_JOB: Final = _UNREPORTED_JOBS.where(_J.id == bindparam("key")).with_for_update(
+    of=JobRow, skip_locked=True
+)
 _INCIDENTS: Final = select(_N.id, _N.job_id, _N.element_id).where(
     _N.job_id.in_(bindparam("jobs", expanding=True)), _IS_OPEN
 )
 # The time of the last worker activity for a job type is stored in the command table, under a key that nobody would
 # type. It is purged together with old commands.
-_TAKEN_KEY: Final = "\x1ffetch_jobs:{}"
-_TAKEN: Final = Prepared(select(_K.at).where(_K.key == bindparam("key")))
-_SERVED: Final = Prepared(
+_ACTIVITY_KEY: Final = "\x1ffetch_jobs:{}"
+_LAST_ACTIVITY: Final = Prepared(select(_K.at).where(_K.key == bindparam("key")))
+_LAST_ACTIVITY_AND_LEASE: Final = Prepared(
     select(
         select(_K.at).where(_K.key == bindparam("key")).label("noted_at"),
         select(func.max(_J.lock_until)).where(LEASED, _J.type == bindparam("work")).label("leased_until"),
     )
 )
-_NOTE: Final = {
+_UPSERT_ACTIVITY: Final = {
     name: insert(CommandRow).on_conflict_do_update(index_elements=["key"], set_={"at": insert(CommandRow).excluded.at})
     for name, insert in (("sqlite", sqlite.insert), ("postgresql", postgresql.insert))
 }
@@ -76,11 +78,13 @@ class UnclaimedJobs:
         """Create incidents for a batch of jobs left unfetched for the duration `patience`, and return their number."""
         tx = self._tx
         incident_count = 0
-        overdue_jobs = (job for since, job in _lying(tx.connection) if since + patience <= tx.now)
+        overdue_jobs = (job for since, job in _waiting_jobs(tx.connection) if since + patience <= tx.now)
         for job in list(islice(overdue_jobs, _PAGE)):
-            instance = lock_run_or_skip(tx, job["instance_id"])
+            instance = lock_instance_or_skip(tx, job["instance_id"])
             locked_job = (
-                None if instance is None else tx.connection.execute(_STILL, {"key": job["id"]}).mappings().first()
+                None
+                if instance is None
+                else tx.connection.execute(_LOCK_UNREPORTED_JOB, {"key": job["id"]}).mappings().first()
             )
             if instance is None or locked_job is None or _free_since(locked_job) + patience > tx.now:
                 continue
@@ -109,7 +113,7 @@ class UnclaimedJobs:
         jobs_by_id = {job["id"]: job for job in jobs}
         for incident in tx.connection.execute(_INCIDENTS, {"jobs": list(jobs_by_id)}).all():
             instance = (
-                lock_run_or_skip(tx, jobs_by_id[incident.job_id]["instance_id"])
+                lock_instance_or_skip(tx, jobs_by_id[incident.job_id]["instance_id"])
                 if incident.job_id in jobs_by_id
                 else None
             )
@@ -118,49 +122,51 @@ class UnclaimedJobs:
             elif resolve_incident(tx, instance, incident.id, incident.element_id):
                 instance.save()
         if leaves_more:
-            self._note_worker(jobs[0]["type"])
+            self._record_worker_activity(jobs[0]["type"])
         return list(jobs_by_id.values())
 
     def answered(self, job: Columns) -> None:
         """Give a worker that has reported on a job time to fetch the next one. Call this after taking other locks."""
         timeout = self._tx.config.unserved_after
-        if timeout is not None and self._tx.now - job["due_at"] >= timeout / _NOTED_EVERY:
-            self._note_worker(job["type"])
+        if timeout is not None and self._tx.now - job["due_at"] >= timeout / _MAX_UPDATES_PER_TIMEOUT:
+            self._record_worker_activity(job["type"])
 
-    def _note_worker(self, job_type: str) -> None:
+    def _record_worker_activity(self, job_type: str) -> None:
         tx = self._tx
         if (timeout := tx.config.unserved_after) is None:
             return
-        key = _TAKEN_KEY.format(job_type)
-        last_activity = _TAKEN.scalar(tx.connection, {"key": key})
-        if last_activity is None or tx.now - last_activity >= timeout / _NOTED_EVERY:
+        key = _ACTIVITY_KEY.format(job_type)
+        last_activity = _LAST_ACTIVITY.scalar(tx.connection, {"key": key})
+        if last_activity is None or tx.now - last_activity >= timeout / _MAX_UPDATES_PER_TIMEOUT:
             activity_row = {"key": key, "digest": "", "answer": None, "at": tx.now}
-            tx.connection.execute(_NOTE[tx.connection.dialect.name], activity_row)
+            tx.connection.execute(_UPSERT_ACTIVITY[tx.connection.dialect.name], activity_row)
 
 
-class WatchOverWork:
+class UnclaimedJobMonitor:
     """A scheduled job, present in every engine, that looks for external jobs that no worker fetches."""
 
-    def __init__(self, patience: dt.timedelta) -> None:
-        self._patience = patience
+    def __init__(self, timeout: dt.timedelta) -> None:
+        self._timeout = timeout
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return the time at which the next job will have waited too long."""
-        return min((since + self._patience for since, _job in _lying(session.connection())), default=None)
+        return min((since + self._timeout for since, _job in _waiting_jobs(session.connection())), default=None)
 
     def run(self, uow: Any) -> int:
         """Open incidents for a batch of jobs that have waited too long."""
         unclaimed_jobs: UnclaimedJobs = uow.unserved_work
-        return unclaimed_jobs.report(self._patience)
+        return unclaimed_jobs.report(self._timeout)
 
 
-def _lying(connection: Connection) -> Iterator[tuple[dt.datetime, Columns]]:
+def _waiting_jobs(connection: Connection) -> Iterator[tuple[dt.datetime, Columns]]:
     """Yield the oldest jobs of each type that have no incident, each with the time since which it has had no worker."""
     page = _NEXT_TYPE.rows(connection, {"after": "", "count": _PAGE})
     while page:
         job_type = page[0]["type"]
         # A worker at full capacity stops polling, so a lease also shows that the type has a worker.
-        activity = _SERVED.row(connection, {"key": _TAKEN_KEY.format(job_type), "work": job_type}) or {}
+        activity = (
+            _LAST_ACTIVITY_AND_LEASE.row(connection, {"key": _ACTIVITY_KEY.format(job_type), "work": job_type}) or {}
+        )
         last_activity = max(filter(None, activity.values()), default=None)
         for job in takewhile(lambda job: job["type"] == job_type, page):  # noqa: B023 (used up at once)
             since = _free_since(job)

@@ -8,10 +8,10 @@ from sqlalchemy import text
 
 from engine.execution.transaction import Transaction
 
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170020)")  # The number is arbitrary.
+_ACQUIRE_VERSION_LOCK: Final = text("SELECT pg_advisory_xact_lock(5170020)")  # The number is arbitrary.
 
 
-def hold_versions(tx: Transaction) -> None:
+def lock_versions(tx: Transaction) -> None:
     """Block other deployments until the transaction ends. SQLite needs no lock, because it has one writer."""
     if tx.connection.dialect.name == "postgresql":
-        tx.connection.execute(_ONE_AT_A_TIME)
+        tx.connection.execute(_ACQUIRE_VERSION_LOCK)

@@ -28,7 +28,7 @@ class Versions(Protocol):
         """Return the files of a version."""
 
 
-def of_change(
+def find_change_problems(
     tx: Transaction, versions: Versions, result: GateResult, deployed: Collection[str], files: Files
 ) -> Iterator[Problem]:
     """Yield the problems that `Ports.change_rules` and `Ports.version_rules` find in validated files."""
@@ -55,11 +55,11 @@ def apply_proposal_rules(
         for process in executable_processes(definitions):
             for rule in tx.ports.proposal_rules:
                 new_version = process, {**files, **forms_inside([definitions])}
-                problems = rule(problems, definitions.file, new_version, _current(versions, process.id))
+                problems = rule(problems, definitions.file, new_version, _current_version(versions, process.id))
     return problems
 
 
-def _current(versions: Versions, process_id: str) -> WithFiles | None:
+def _current_version(versions: Versions, process_id: str) -> WithFiles | None:
     try:
         newest = versions.latest(process_id).id
     except ProcessNotFound:

@@ -24,14 +24,14 @@ _ENGINE: Final = _HERE.parent if _HERE.name == "standalone" else _HERE.with_name
 
 def load_engine(package: str) -> ModuleType:
     """Return the engine, importing it as a subpackage of `package` unless it is already imported."""
-    if _is_ours(getattr(sys.modules.get(_NAME), "__spec__", None)):
+    if _is_engine_module(getattr(sys.modules.get(_NAME), "__spec__", None)):
         return importlib.import_module(_NAME)
     if f"{package}.{_NAME}" not in sys.modules:
         sys.meta_path.insert(0, _Finder(f"{package}."))
     return importlib.import_module(f"{package}.{_NAME}")
 
 
-def _is_ours(spec: ModuleSpec | None) -> bool:
+def _is_engine_module(spec: ModuleSpec | None) -> bool:
     return spec is not None and spec.origin is not None and Path(spec.origin).resolve().is_relative_to(_ENGINE)
 
 
@@ -55,7 +55,7 @@ class _Finder:
             finder for finder in sys.meta_path if not isinstance(finder, _Finder) and hasattr(finder, "find_spec")
         )
         spec = next(filter(None, (finder.find_spec(name, path, target) for finder in other_finders)), None)
-        if spec is None or not _is_ours(spec):
+        if spec is None or not _is_engine_module(spec):
             return None
         spec.loader = _AliasLoader(self._prefix + name, str(spec.origin))
         return spec

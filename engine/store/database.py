@@ -28,8 +28,8 @@ if TYPE_CHECKING:
 
     from engine.store.write_queue import WriteQueue
 
-_COURTESY: Final = 1.0  # Seconds that a writer queues before it falls back to SQLite's own locking.
-_GREETING: Final = 5.0  # Seconds that the server has to answer a ping.
+_WRITE_QUEUE_TIMEOUT: Final = 1.0  # Seconds that a writer queues before it falls back to SQLite's own locking.
+_PING_TIMEOUT: Final = 5.0  # Seconds that the server has to answer a ping.
 
 
 class _Connection(sqlite3.Connection):
@@ -41,7 +41,7 @@ class _Connection(sqlite3.Connection):
     travels = False  # There are no network round trips, so nothing is prefetched.
     is_fresh = True  # An idle SQLite connection cannot go stale.
     will_write = False
-    turns: WriteQueue | None = None
+    write_queue: WriteQueue | None = None
     _has_turn = False
     ask = sqlite3.Connection.execute
 
@@ -50,7 +50,7 @@ class _Connection(sqlite3.Connection):
         if not self.will_write:
             self.execute("BEGIN")
             return
-        self._has_turn = self.turns is not None and self.turns.take()
+        self._has_turn = self.write_queue is not None and self.write_queue.acquire()
         try:
             self.execute("BEGIN IMMEDIATE")
         except BaseException:
@@ -59,9 +59,9 @@ class _Connection(sqlite3.Connection):
 
     def end_turn(self) -> None:
         """Release the write queue for the next writer."""
-        if self._has_turn and self.turns is not None:
+        if self._has_turn and self.write_queue is not None:
             self._has_turn = False
-            self.turns.give()
+            self.write_queue.release()
 
     @override
     def close(self) -> None:
@@ -180,12 +180,12 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
         # Unlimited, because connections that are kept open never return to the pool.
         options["max_overflow"] = -1
     engine = create_engine(url.set(drivername="sqlite+saanphaen"), **options)
-    write_queue = _turns_at(url, patience=min(_COURTESY, busy_timeout_ms / 1000))
+    write_queue = _open_write_queue(url, timeout=min(_WRITE_QUEUE_TIMEOUT, busy_timeout_ms / 1000))
 
     @event.listens_for(engine, "connect")
     def prepare(connection: DBAPIConnection, _entry: ConnectionPoolEntry) -> None:
         assert isinstance(connection, _Connection)
-        connection.turns = write_queue
+        connection.write_queue = write_queue
         connection.isolation_level = None
         for pragma in (
             "journal_mode = WAL",
@@ -202,13 +202,13 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
     return engine
 
 
-def _turns_at(url: URL, *, patience: float) -> WriteQueue | None:
+def _open_write_queue(url: URL, *, timeout: float) -> WriteQueue | None:
     if is_in_memory(url) or sys.platform == "win32":
         return None
     from engine.store.write_queue import WriteQueue  # It needs system calls that not every platform has.
 
     with suppress(OSError):  # SQLite reports a missing folder itself.
-        return WriteQueue(str(url.database), patience=patience)
+        return WriteQueue(str(url.database), timeout=timeout)
     return None
 
 
@@ -216,7 +216,7 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
     from engine.store.outages import Outage, ServerSilent
     from engine.store.postgresql import DRIVER
 
-    url, options = read_pooling(url, patience=timeout)
+    url, options = read_pooling(url, timeout=timeout)
     engine = create_engine(
         url.set(drivername=f"postgresql+{DRIVER}"),
         pool_size=pool_size,
@@ -254,7 +254,7 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
         if raw.is_fresh:
             return
         try:
-            with raw.hurried(_GREETING):
+            with raw.hurried(_PING_TIMEOUT):
                 engine.dialect.do_ping(connection)
         except driver.Error as error:
             if isinstance(error, ServerSilent):

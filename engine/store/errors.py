@@ -14,7 +14,7 @@ _FULL: Final = "Expected room on the database's disk, but it is full; nothing wa
 _BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
 _READ_ONLY: Final = "Expected a database that can be written, but it is read-only."
 # Each entry has a text fragment or SQLSTATE to match, a reason code and a message.
-_SAID: Final = (
+_KNOWN_FAILURES: Final = (
     ("disk is full", "disk_full", _FULL),
     ("No space left", "disk_full", _FULL),
     ("53100", "disk_full", _FULL),
@@ -30,7 +30,7 @@ _WRONG_STATEMENT: Final = "42"  # PostgreSQL's SQLSTATE class for the same error
 _MISSING: Final = re.compile(
     r'no such (?:table|column): [\w.]+|table \w+ has no column named \w+|(?:relation|column) [\w." ]+ does not exist'
 )
-_OURS: Final = re.compile(r'(?:table: |relation ")bpm_')
+_ENGINE_TABLE: Final = re.compile(r'(?:table: |relation ")bpm_')
 
 
 def translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
@@ -45,22 +45,26 @@ def translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
         # Prefer the table name to the message, because a host table may refer to an engine table.
         table = getattr(getattr(error.orig, "diag", None), "table_name", None)
         return ConcurrentUpdate(reason="unique") if "bpm_" in (table or text) else None
-    return _of_a_statement(error) if _is_wrong_statement(error) else _of_the_database(error, text, state)
+    return (
+        _translate_statement_error(error)
+        if _is_wrong_statement(error)
+        else _translate_database_error(error, text, state)
+    )
 
 
-def _of_a_statement(error: DBAPIError) -> EngineError | None:
+def _translate_statement_error(error: DBAPIError) -> EngineError | None:
     """Return an exception if a statement failed on a missing engine table. Other failures are the host's."""
-    missing = what_is_missing(error)
-    if missing is None or _OURS.search(missing) is None:
+    missing = describe_missing_object(error)
+    if missing is None or _ENGINE_TABLE.search(missing) is None:
         return None
     message = f"Expected the tables of the engine, but the database says: {missing}; restore it from a backup."
     return DatabaseUnavailable(message, reason="damaged")
 
 
-def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineError | None:
+def _translate_database_error(error: DBAPIError, text: str, state: str | None) -> EngineError | None:
     if state == _PROGRAM_LIMIT and "index row" in text:
         return LimitExceeded("A value that serves as a key, a group or an assignee is too long to index. Shorten it.")
-    for marker, reason, message in _SAID:
+    for marker, reason, message in _KNOWN_FAILURES:
         if marker in text or marker == state:
             return DatabaseUnavailable(message, reason=reason)
     if error.connection_invalidated or isinstance(error, OperationalError | InterfaceError):
@@ -68,7 +72,7 @@ def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineE
     return None
 
 
-def what_is_missing(error: DBAPIError) -> str | None:
+def describe_missing_object(error: DBAPIError) -> str | None:
     """Return the part of the error message that names a missing table or column. It contains no data."""
     match = _MISSING.match(str(error.orig)) if _is_wrong_statement(error) else None
     return None if match is None else match[0]

@@ -8,8 +8,8 @@ from typing import Final
 from weakref import WeakSet
 
 
-class MindsForks:
-    """An object with resources that a child process must not share. Register it with `follow_forks`."""
+class ForkListener:
+    """An object with resources that a child process must not share. Register it with `register_fork_listener`."""
 
     def before_fork(self) -> None:
         """Pause any activity before the fork."""
@@ -18,33 +18,35 @@ class MindsForks:
         """Resume after the fork. In the child, only the forking thread still exists."""
 
 
-_followers: Final[WeakSet[MindsForks]] = WeakSet()
-_resting: Final[list[MindsForks]] = []
-_one_fork: Final = threading.Lock()
+_listeners: Final[WeakSet[ForkListener]] = WeakSet()
+_paused_listeners: Final[list[ForkListener]] = []
+_fork_lock: Final = threading.Lock()
 
 
-def follow_forks(listener: MindsForks) -> None:
+def register_fork_listener(listener: ForkListener) -> None:
     """Notify the listener of every fork of this process, until the listener is garbage-collected."""
-    with _one_fork:
-        _followers.add(listener)
+    with _fork_lock:
+        _listeners.add(listener)
 
 
-def _before() -> None:
-    _one_fork.acquire()
-    for listener in list(_followers):
-        _resting.append(listener)
+def _before_fork() -> None:
+    _fork_lock.acquire()
+    for listener in list(_listeners):
+        _paused_listeners.append(listener)
         listener.before_fork()
 
 
-def _after(*, in_child: bool) -> None:
+def _after_fork(*, in_child: bool) -> None:
     try:
-        while _resting:
-            _resting.pop().after_fork(in_child=in_child)
+        while _paused_listeners:
+            _paused_listeners.pop().after_fork(in_child=in_child)
     finally:
-        _one_fork.release()
+        _fork_lock.release()
 
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(
-        before=_before, after_in_parent=lambda: _after(in_child=False), after_in_child=lambda: _after(in_child=True)
+        before=_before_fork,
+        after_in_parent=lambda: _after_fork(in_child=False),
+        after_in_child=lambda: _after_fork(in_child=True),
     )

@@ -13,20 +13,20 @@ from typing_extensions import override
 
 from engine.errors import DatabaseUnavailable
 from engine.store.database import is_in_memory
-from engine.store.forks import MindsForks, follow_forks
+from engine.store.forks import ForkListener, register_fork_listener
 
-_KEPT: Final = 8  # One per thread of a web process. Each caches database pages in memory.
-_FORK_WAITS: Final = 10.0  # Seconds that a fork waits for other threads' units of work.
-_LOOKS_AGAIN: Final = 0.001
-_FORKED: Final = (
+_MAX_IDLE_CONNECTIONS: Final = 8  # One per thread of a web process. Each caches database pages in memory.
+_FORK_TIMEOUT: Final = 10.0  # Seconds that a fork waits for other threads' units of work.
+_POLL_INTERVAL: Final = 0.001
+_FORKED_MESSAGE: Final = (
     "Expected a fork between units of work, but one was open, and SQLite cannot share that with a child; fork outside"
     " of units of work and handlers, or start the child by `spawn`."
 )
 # A child never closes or garbage-collects these, because that would roll back its parent's work.
-_of_the_parent: Final[list[object]] = []
+_inherited_connections: Final[list[object]] = []
 
 
-class OpenConnections(MindsForks):
+class OpenConnections(ForkListener):
     """Lends out the connections of a database, and keeps them open for reuse.
 
     An idle PostgreSQL connection first goes back to the pool, which checks that the server still responds.
@@ -43,39 +43,41 @@ class OpenConnections(MindsForks):
         self._free: deque[Connection] = deque()
         # The thread ID for each lent connection, and for the placeholder of each one being opened.
         self._lent: dict[object, int] = {}
-        self._door = threading.Lock()  # Held during a fork.
-        self._is_spoilt = False
-        follow_forks(self)
+        self._fork_lock = threading.Lock()  # Held during a fork.
+        self._forked_in_transaction = False
+        register_fork_listener(self)
 
     def lend(self) -> Connection:
-        """Return a connection without a transaction. The caller must return it with `take_back`.
+        """Return a connection without a transaction. The caller must return it with `release_connection`.
 
         Raises:
             DatabaseUnavailable: This process was forked during an SQLite transaction.
         """
-        if self._is_spoilt:
-            raise DatabaseUnavailable(_FORKED, reason="forked")
+        if self._forked_in_transaction:
+            raise DatabaseUnavailable(_FORKED_MESSAGE, reason="forked")
         thread = threading.get_ident()
         placeholder = object()
-        self._enter(placeholder, thread)
+        self._register_borrower(placeholder, thread)
         try:
-            connection = self._take()
+            connection = self._reuse_or_connect()
             self._lent[connection] = thread
         finally:
             del self._lent[placeholder]
         return connection
 
-    def _enter(self, placeholder: object, thread: int) -> None:
+    def _register_borrower(self, placeholder: object, thread: int) -> None:
         """Register a thread as a borrower, waiting for any fork to finish.
 
         A thread that already has a connection does not wait, because the fork is waiting for that thread.
         """
-        has_lock = self._door.acquire(blocking=False) or (thread not in self._threads() and self._door.acquire())
+        has_lock = self._fork_lock.acquire(blocking=False) or (
+            thread not in self._threads() and self._fork_lock.acquire()
+        )
         self._lent[placeholder] = thread
         if has_lock:
-            self._door.release()
+            self._fork_lock.release()
 
-    def _take(self) -> Connection:
+    def _reuse_or_connect(self) -> Connection:
         with suppress(IndexError):
             connection = self._free.pop()
             raw: Any = connection.connection.dbapi_connection
@@ -85,25 +87,25 @@ class OpenConnections(MindsForks):
             connection.close()
         return self._engine.connect()
 
-    def take_back(self, connection: Connection) -> None:
+    def release_connection(self, connection: Connection) -> None:
         """Keep a returned connection for reuse, or close it if it is not in a clean state."""
         try:
-            self._keep(connection)
+            self._keep_or_close(connection)
         finally:
             self._lent.pop(connection, None)
 
-    def _keep(self, connection: Connection) -> None:
+    def _keep_or_close(self, connection: Connection) -> None:
         has_ended = connection.get_transaction() is None  # A transaction that failed to end is still set.
         is_unusable = connection.invalidated or connection.closed or connection.get_execution_options()
-        if is_unusable or not has_ended or not self._wants_more():
+        if is_unusable or not has_ended or not self._can_keep_another():
             connection.close()
             return
         self._free.append(connection)
         if not self._stay_open:  # Another thread has just called `close`.
             self.close()
 
-    def _wants_more(self) -> bool:
-        if not self._stay_open or len(self._free) >= _KEPT:
+    def _can_keep_another(self) -> bool:
+        if not self._stay_open or len(self._free) >= _MAX_IDLE_CONNECTIONS:
             return False
         # A PostgreSQL pool is limited, so another thread may be waiting if it has overflowed.
         pool = self._engine.pool
@@ -120,24 +122,24 @@ class OpenConnections(MindsForks):
 
         If this thread has an open unit of work, it does not wait, because the others may be waiting for it.
         """
-        self._door.acquire()
-        deadline = time.monotonic() + _FORK_WAITS
+        self._fork_lock.acquire()
+        deadline = time.monotonic() + _FORK_TIMEOUT
         while (threads := self._threads()) and threading.get_ident() not in threads and time.monotonic() < deadline:
-            time.sleep(_LOOKS_AGAIN)
+            time.sleep(_POLL_INTERVAL)
         if not self._lent and not is_in_memory(self._engine.url):
             self._close_free()
             self._engine.dispose()
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
-        self._door.release()
+        self._fork_lock.release()
         if not in_child:
             return
-        _of_the_parent.extend(self._lent)
+        _inherited_connections.extend(self._lent)
         if self._is_sqlite:
-            self._is_spoilt = self._is_spoilt or bool(self._lent)
+            self._forked_in_transaction = self._forked_in_transaction or bool(self._lent)
         else:
-            _of_the_parent.extend(self._free)
+            _inherited_connections.extend(self._free)
             self._free.clear()
             self._engine.dispose(close=False)
         self._lent.clear()

@@ -8,7 +8,7 @@ from typing import Final
 
 from psycopg import OperationalError
 
-_LASTS: Final = 3.0  # Seconds until another caller may try the server.
+_RETRY_INTERVAL: Final = 3.0  # Seconds until another caller may try the server.
 
 
 class ServerSilent(OperationalError):
@@ -20,7 +20,7 @@ class Outage:
 
     def __init__(self) -> None:
         self.is_suspected = False
-        self._until = 0.0
+        self._blocked_until = 0.0
         self._lock = threading.Lock()
 
     def suspect(self) -> None:
@@ -31,7 +31,7 @@ class Outage:
         """Record that a ping or connection attempt timed out, and block callers until the next retry."""
         with self._lock:
             self.is_suspected = True
-            self._until = time.monotonic() + _LASTS
+            self._blocked_until = time.monotonic() + _RETRY_INTERVAL
 
     def ask(self) -> None:
         """Check that the caller may try the server now.
@@ -43,11 +43,11 @@ class Outage:
             return
         with self._lock:
             now = time.monotonic()
-            if now < self._until:
+            if now < self._blocked_until:
                 raise ServerSilent("Expected an answer of the database's server, but it has been silent.")
-            self._until = now + _LASTS
+            self._blocked_until = now + _RETRY_INTERVAL
 
     def end(self) -> None:
         """Record that the server responds again."""
         self.is_suspected = False
-        self._until = 0.0
+        self._blocked_until = 0.0

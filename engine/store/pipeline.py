@@ -22,13 +22,13 @@ from psycopg.pq.abc import PGresult
 
 from engine.store.outages import ServerSilent
 
-_MOST_PREPARED: Final = 400
-_GOOD: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
+_MAX_PREPARED: Final = 400
+_SUCCESS_STATUSES: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
 _AS_TEXT: Final = [PyFormat.TEXT]
-_NOT_ONE: Final = "22012"  # The SQLSTATE that `_of_one_row` causes on purpose.
+_DIVISION_BY_ZERO: Final = "22012"  # The SQLSTATE that `_of_one_row` causes on purpose.
 _OUTDATED: Final = b"0A000"  # A schema change has altered the result type of a prepared statement.
 
-Row = tuple[Any, ...]
+ResultRow = tuple[Any, ...]
 
 
 @dataclass(slots=True)
@@ -45,7 +45,7 @@ class Answer:
 
     __slots__ = ("_result", "_rows", "rowcount")
 
-    def __init__(self, rowcount: int, rows: list[Row], result: PGresult | None = None) -> None:
+    def __init__(self, rowcount: int, rows: list[ResultRow], result: PGresult | None = None) -> None:
         self.rowcount = rowcount
         self._rows = rows
         self._result = result
@@ -56,11 +56,11 @@ class Answer:
             return []
         return [((result.fname(index) or b"").decode(), result.ftype(index)) for index in range(result.nfields)]
 
-    def fetchone(self) -> Row | None:
+    def fetchone(self) -> ResultRow | None:
         """Return the first row."""
         return self._rows[0] if self._rows else None
 
-    def fetchall(self) -> list[Row]:
+    def fetchall(self) -> list[ResultRow]:
         """Return all rows."""
         return self._rows
 
@@ -70,13 +70,13 @@ class Pipeline:
 
     def __init__(self, connection: BaseConnection[Any]) -> None:
         self.prepares = False
-        self.patience: float | None = None  # The timeout in seconds for a response from the server.
+        self.timeout: float | None = None  # The timeout in seconds for a response from the server.
         self._pgconn = connection.pgconn
         self._transformer = Transformer(connection)
-        self._names: OrderedDict[str, bytes] = OrderedDict()
-        self._named = 0
+        self._prepared_names: OrderedDict[str, bytes] = OrderedDict()
+        self._name_counter = 0
 
-    def make(self, statements: Sequence[Statement], *, unread: int = 0) -> list[Answer]:
+    def execute_batch(self, statements: Sequence[Statement], *, unread: int = 0) -> list[Answer]:
         """Send statements and return their results, except the first `unread`.
 
         If a statement fails, the server skips those after it.
@@ -86,7 +86,7 @@ class Pipeline:
         """
         if self._pgconn.status != ConnStatus.OK:
             raise OperationalError("Expected an open connection, but it is closed.")
-        encoded_values = [self._written(statement.values) for statement in statements]
+        encoded_values = [self._encode_values(statement.values) for statement in statements]
         self._pgconn.enter_pipeline_mode()
         try:
             result_indexes, preparing = self._send(statements, encoded_values)
@@ -95,38 +95,40 @@ class Pipeline:
             self._pgconn.finish()  # Unread results may still arrive, so the connection cannot be reused.
             raise
         self._pgconn.exit_pipeline_mode()
-        failed_index = next((index for index, result in enumerate(results) if result.status not in _GOOD), len(results))
+        failed_index = next(
+            (index for index, result in enumerate(results) if result.status not in _SUCCESS_STATUSES), len(results)
+        )
         for index, sql in preparing:
             if index >= failed_index:
-                del self._names[sql]
+                del self._prepared_names[sql]
         if failed_index < len(results):
             failed_statement = next(
                 statement for statement, index in zip(statements, result_indexes, strict=True) if index >= failed_index
             )
             if results[failed_index].error_field(DiagnosticField.SQLSTATE) == _OUTDATED:
-                self._names.pop(failed_statement.sql, None)
-            _raise(results[failed_index], failed_statement)
+                self._prepared_names.pop(failed_statement.sql, None)
+            _raise_statement_error(results[failed_index], failed_statement)
         return [self._read(results[index]) for index in result_indexes[unread:]]
 
     def _send(
-        self, statements: Sequence[Statement], written: Sequence[list[bytes | None]]
+        self, statements: Sequence[Statement], encoded_values: Sequence[list[bytes | None]]
     ) -> tuple[list[int], list[tuple[int, str]]]:
         """Send all statements. Return the result index of each, and the index and SQL of each PREPARE."""
         pgconn = self._pgconn
-        names = self._names
+        names = self._prepared_names
         result_indexes: list[int] = []
         preparing: list[tuple[int, str]] = []
         count = 0
-        for statement, values in zip(statements, written, strict=True):
-            sql = statement.sql if statement.otherwise is None else _of_one_row(statement.sql)
+        for statement, values in zip(statements, encoded_values, strict=True):
+            sql = statement.sql if statement.otherwise is None else _require_changed_row(statement.sql)
             formats = _formats(*map(type, statement.values)) if bytes in map(type, statement.values) else None
             if not (self.prepares and values):
                 pgconn.send_query_params(sql.encode(), values, None, formats)
             else:
                 name = names.get(sql)
                 if name is None:
-                    self._named += 1
-                    name = names[sql] = b"journey_%d" % self._named
+                    self._name_counter += 1
+                    name = names[sql] = b"journey_%d" % self._name_counter
                     pgconn.send_prepare(name, sql.encode())
                     preparing.append((count, sql))
                     count += 1
@@ -135,7 +137,7 @@ class Pipeline:
                 pgconn.send_query_prepared(name, values, formats)
             result_indexes.append(count)
             count += 1
-        while len(names) > _MOST_PREPARED:
+        while len(names) > _MAX_PREPARED:
             _sql, name = names.popitem(last=False)
             pgconn.send_query_params(b"DEALLOCATE " + name, None)
         pgconn.pipeline_sync()
@@ -168,9 +170,9 @@ class Pipeline:
 
     def _poll(self, poller: select.poll) -> list[tuple[int, int]]:
         """Wait until something can be sent or read."""
-        ready = poller.poll(None if self.patience is None else self.patience * 1000)
+        ready = poller.poll(None if self.timeout is None else self.timeout * 1000)
         if not ready:
-            raise ServerSilent(f"Expected an answer within {self.patience} s, but there was none.")
+            raise ServerSilent(f"Expected an answer within {self.timeout} s, but there was none.")
         return ready
 
     def _read(self, result: PGresult) -> Answer:
@@ -179,7 +181,7 @@ class Pipeline:
         self._transformer.set_pgresult(result)
         return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple), result)
 
-    def _written(self, values: Sequence[Any]) -> list[bytes | None]:
+    def _encode_values(self, values: Sequence[Any]) -> list[bytes | None]:
         """Encode parameter values for sending."""
         encoded_values: list[bytes | None] = []
         for value in values:
@@ -197,19 +199,19 @@ class Pipeline:
         return encoded_values
 
 
-@lru_cache(maxsize=_MOST_PREPARED)
+@lru_cache(maxsize=_MAX_PREPARED)
 def _formats(*kinds: type) -> Sequence[Format]:
     return [Format.BINARY if kind is bytes else Format.TEXT for kind in kinds]
 
 
-@lru_cache(maxsize=_MOST_PREPARED)
-def _of_one_row(sql: str) -> str:
+@lru_cache(maxsize=_MAX_PREPARED)
+def _require_changed_row(sql: str) -> str:
     """Wrap a write so that it fails if it changes no row. A COMMIT later in the batch is then skipped too."""
     return f"WITH changed AS ({sql} RETURNING 1) SELECT 1 / count(*) FROM changed"  # noqa: S608 (compiled before)
 
 
-def _raise(result: PGresult, statement: Statement) -> NoReturn:
+def _raise_statement_error(result: PGresult, statement: Statement) -> NoReturn:
     error = error_from_result(result)
-    if statement.otherwise is not None and error.sqlstate == _NOT_ONE:
+    if statement.otherwise is not None and error.sqlstate == _DIVISION_BY_ZERO:
         raise statement.otherwise()
     raise error

@@ -10,9 +10,9 @@ from engine.errors import InvalidArgument
 
 _PARAMETER: Final = "pooler"
 _BY_TRANSACTION: Final = "transaction"
-_SOONER: Final = 900  # The server's statement timeout is 90% of the client's timeout.
+_STATEMENT_MS_PER_SECOND: Final = 900  # The server's statement timeout is 90% of the client's timeout.
 # JIT compilation can add hundreds of milliseconds to a one-millisecond query.
-_AT_START: Final = "-c timezone=UTC -c jit=off"
+_STARTUP_OPTIONS: Final = "-c timezone=UTC -c jit=off"
 
 
 _LIMITS: Final = {
@@ -24,7 +24,7 @@ _LIMITS: Final = {
 }
 
 
-def read_pooling(url: URL, *, patience: float | None = None) -> tuple[URL, dict[str, Any]]:
+def read_pooling(url: URL, *, timeout: float | None = None) -> tuple[URL, dict[str, Any]]:
     """Return the URL for the driver and the connection options. Options in the URL take precedence.
 
     With a timeout in seconds, the server cancels a statement shortly before the client would give up.
@@ -39,10 +39,10 @@ def read_pooling(url: URL, *, patience: float | None = None) -> tuple[URL, dict[
     pooler = url.query.get(_PARAMETER)
     limits = {name: value for name, value in _LIMITS.items() if name not in url.query}
     if pooler is None:
-        timeout_option = "" if patience is None else f" -c statement_timeout={round(patience * _SOONER)}"
+        timeout_option = "" if timeout is None else f" -c statement_timeout={round(timeout * _STATEMENT_MS_PER_SECOND)}"
         # Keep the host's own options, such as its schema.
         host_options = "".join(f" {option}" for option in url.normalized_query.get("options", ()))
-        return url, {"options": _AT_START + timeout_option + host_options, **limits}
+        return url, {"options": _STARTUP_OPTIONS + timeout_option + host_options, **limits}
     if pooler != _BY_TRANSACTION:
         raise InvalidArgument(f"Expected pooler=transaction in the url, but it says pooler={pooler}.")
     return url.difference_update_query([_PARAMETER]), {"prepare_threshold": None, **limits}

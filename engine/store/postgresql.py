@@ -33,8 +33,8 @@ _BEGIN: Final = {
     for level in (None, *psycopg.IsolationLevel)
 }
 _COMMIT: Final = Statement("COMMIT")
-_INTERRUPTED_WITHIN: Final = 0.1  # Seconds. This is the driver's default.
-_IDLE: Final = 1.0  # A connection that was idle for longer is pinged before use.
+_INTERRUPT_CHECK_INTERVAL: Final = 0.1  # Seconds. This is the driver's default.
+_MAX_IDLE_SECONDS: Final = 1.0  # A connection that was idle for longer is pinged before use.
 _KEEP_PLANS: Final = Statement("SET LOCAL plan_cache_mode = force_generic_plan")
 
 
@@ -46,13 +46,13 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
-        self._waiting: list[Statement] = []
+        self._queued: list[Statement] = []
         # Queries to prefetch, each with the tables that it reads.
-        self._ahead: list[tuple[Statement, frozenset[str]]] = []
+        self._prefetch_queue: list[tuple[Statement, frozenset[str]]] = []
         # The values, result and tables of each prefetched query, by SQL.
-        self._answered: dict[str, tuple[Any, Answer, frozenset[str]]] = {}
-        self._journeys = Pipeline(self)
-        self._patience: float | None = None
+        self._prefetched: dict[str, tuple[Any, Answer, frozenset[str]]] = {}
+        self._statement_pipeline = Pipeline(self)
+        self._response_timeout: float | None = None
         self._outage = Outage()  # `be_patient` replaces this with the shared one after connecting.
         self.prepares_reads = False
         self.used_at = time.monotonic()  # When the latest transaction began.
@@ -62,34 +62,37 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
 
         Otherwise the driver would deallocate the pipeline's statements together with its own.
         """
-        self._journeys.prepares = self.prepare_threshold is not None
+        self._statement_pipeline.prepares = self.prepare_threshold is not None
         self.prepare_threshold = None
 
     def be_patient(self, seconds: float | None, outage: Outage) -> None:
         """Set the response timeout (None for no timeout), and the `Outage` to which timeouts are reported."""
-        self._patience = self._journeys.patience = seconds
+        self._response_timeout = self._statement_pipeline.timeout = seconds
         self._outage = outage
 
     @property
     def is_fresh(self) -> bool:
         """Whether the connection needs no ping, because it was just used and no outage is suspected."""
-        return not self._outage.is_suspected and time.monotonic() - self.used_at < _IDLE
+        return not self._outage.is_suspected and time.monotonic() - self.used_at < _MAX_IDLE_SECONDS
 
     @contextmanager
     def hurried(self, seconds: float) -> Iterator[None]:
         """Use a different response timeout inside the `with` block."""
-        previous_timeout = self._patience
-        self._patience = seconds
+        previous_timeout = self._response_timeout
+        self._response_timeout = seconds
         try:
             yield
         finally:
-            self._patience = previous_timeout
+            self._response_timeout = previous_timeout
 
     @override
     def wait(
-        self, gen: Generator[Any, Any, Result], interval: float = _INTERRUPTED_WITHIN, timeout: float | None = None
+        self,
+        gen: Generator[Any, Any, Result],
+        interval: float = _INTERRUPT_CHECK_INTERVAL,
+        timeout: float | None = None,
     ) -> Result:
-        limit = self._patience if timeout is None else timeout
+        limit = self._response_timeout if timeout is None else timeout
         try:
             return super().wait(gen, interval, limit)
         except psycopg.OperationalError as error:
@@ -107,91 +110,91 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
 
     def ask(self, sql: str, parameters: Any) -> Answer:
         """Run a statement after all queued ones and return its result, or return its prefetched result."""
-        if self._answered:
-            values, answer, _tables = self._answered.get(sql, (None, None, None))
+        if self._prefetched:
+            values, answer, _tables = self._prefetched.get(sql, (None, None, None))
             if answer is not None and values == parameters:
                 return answer
             if not sql.startswith("SELECT"):
-                self._answered.clear()
+                self._prefetched.clear()
         return self.ask_all([(sql, parameters)])[0]
 
     def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[Answer]:
         """Run independent statements in one round trip with the queued ones, and return their results."""
-        queued = self._waiting
-        self._waiting = []
-        prefetches = self._ahead
-        self._ahead = []
+        queued = self._queued
+        self._queued = []
+        prefetches = self._prefetch_queue
+        self._prefetch_queue = []
         if not self.autocommit and self.pgconn.transaction_status == TransactionStatus.IDLE:
             queued.insert(0, _BEGIN[self.isolation_level])
         queries = [Statement(sql, parameters) for sql, parameters in statements]
         try:
-            answers = self._journeys.make(
+            answers = self._statement_pipeline.execute_batch(
                 [*queued, *queries, *(prefetch for prefetch, _ in prefetches)], unread=len(queued)
             )
         except ServerSilent:
             self._outage.suspect()
             raise
         for (prefetch, tables), answer in zip(prefetches, answers[len(queries) :], strict=True):
-            self._answered[prefetch.sql] = (prefetch.values, answer, tables)
+            self._prefetched[prefetch.sql] = (prefetch.values, answer, tables)
         return answers[: len(queries)]
 
     def ask_ahead(self, sql: str, parameters: Any, tables: frozenset[str]) -> None:
         """Prefetch a query with the next round trip. `ask` reuses the result until one of `tables` changes."""
-        self._ahead.append((Statement(sql, parameters), tables))
+        self._prefetch_queue.append((Statement(sql, parameters), tables))
 
     def keep_plans(self) -> None:
         """Make this transaction use cached generic query plans. The setting is sent with the next query."""
-        if self._journeys.prepares:
-            self._waiting.append(_KEEP_PLANS)
+        if self._statement_pipeline.prepares:
+            self._queued.append(_KEEP_PLANS)
 
     def prepare_reads(self) -> None:
         """Run SQLAlchemy's queries as prepared statements until the next transaction, unless a pooler forbids them."""
-        self.prepares_reads = self._journeys.prepares
+        self.prepares_reads = self._statement_pipeline.prepares
 
     def run_query(self, query: Statement) -> Answer:
         """Run one of SQLAlchemy's queries. Prefetches stay queued, because they may have to follow a lock."""
-        prefetches = self._ahead
-        self._ahead = []
+        prefetches = self._prefetch_queue
+        self._prefetch_queue = []
         try:
             return self.ask_all([(query.sql, query.values)])[0]
         finally:
-            self._ahead = prefetches
+            self._prefetch_queue = prefetches
 
     def later(
         self, sql: str, parameters: Any, tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
         """Queue a write until the next query or the commit, and discard prefetched results of its tables."""
-        if self._answered:
-            self._answered = {
+        if self._prefetched:
+            self._prefetched = {
                 query: (values, answer, query_tables)
-                for query, (values, answer, query_tables) in self._answered.items()
+                for query, (values, answer, query_tables) in self._prefetched.items()
                 if query_tables.isdisjoint(tables)
             }
-        self._waiting.append(Statement(sql, parameters, otherwise))
+        self._queued.append(Statement(sql, parameters, otherwise))
 
     def send_waiting(self, *, before: str = "") -> None:
         """Send the queued statements ahead of the SQL `before`, which bypasses the queue and may write."""
         if not before.startswith("SELECT"):
-            self._answered.clear()
-        if self._waiting:
+            self._prefetched.clear()
+        if self._queued:
             self.ask_all(())
 
     def commit_waiting(self) -> bool:
         """Send the queued statements and COMMIT in one round trip. Return False if no COMMIT was sent."""
-        self._ahead.clear()
-        self._answered.clear()
-        if not self._waiting or self.autocommit:
+        self._prefetch_queue.clear()
+        self._prefetched.clear()
+        if not self._queued or self.autocommit:
             self.send_waiting()
             return False
-        self._waiting.append(_COMMIT)
+        self._queued.append(_COMMIT)
         self.ask_all(())
         return True
 
     def forget_waiting(self) -> None:
         """Discard the queued statements and prefetches, because their transaction is being rolled back."""
-        self._waiting.clear()
-        self._ahead.clear()
-        self._answered.clear()
+        self._queued.clear()
+        self._prefetch_queue.clear()
+        self._prefetched.clear()
 
 
 class PostgresDialect(PGDialect_psycopg):

@@ -26,49 +26,49 @@ from engine.store.base import UtcDateTime, in_utc
 if TYPE_CHECKING:
     from sqlalchemy import BindParameter, Connection, Dialect, Executable
 
-_TOGETHER: Final = 16
-_MOMENTS: Final = 64
-_LENGTHS: Final = (4, 16, 50, 200)  # The list lengths for which `PreparedOfSome` compiles a query.
+_ROWS_PER_INSERT: Final = 16
+_TIMESTAMP_CACHE_SIZE: Final = 64
+_KEY_LIST_LENGTHS: Final = (4, 16, 50, 200)  # The list lengths for which `PreparedOfSome` compiles a query.
 Values = Mapping[str, Any]
 Converter = Callable[[Any], Any]
 
 
 @dataclass(frozen=True, slots=True)
-class _Form:
+class _CompiledStatement:
     """A statement compiled for one dialect, with its SQL, parameters and result columns."""
 
     sql: str
     names: tuple[str, ...]  # The parameter names, in order.
-    take: Callable[[Values], Sequence[Any]]  # Returns the values in parameter order.
-    converted: tuple[tuple[int, Converter], ...]  # By parameter index.
+    order_values: Callable[[Values], Sequence[Any]]  # Returns the values in parameter order.
+    parameter_converters: tuple[tuple[int, Converter], ...]  # By parameter index.
     defaults: Values  # The values that are bound in the statement itself.
     tables: frozenset[str]  # The tables that a query reads, or the table that a write changes.
     columns: tuple[str, ...]
-    read: tuple[tuple[str, Converter], ...]  # By column name.
+    column_converters: tuple[tuple[str, Converter], ...]  # By column name.
 
     def parameters(self, values: Values) -> Sequence[Any]:
         """Return the values, ordered and converted for the driver."""
-        parameters = self.take({**self.defaults, **values} if self.defaults else values)
-        if self.converted:
+        parameters = self.order_values({**self.defaults, **values} if self.defaults else values)
+        if self.parameter_converters:
             parameters = list(parameters)
-            for index, convert in self.converted:
+            for index, convert in self.parameter_converters:
                 if parameters[index] is not None:
                     parameters[index] = convert(parameters[index])
         return parameters
 
-    def row(self, found: Sequence[Any]) -> dict[str, Any]:
+    def row(self, raw_row: Sequence[Any]) -> dict[str, Any]:
         """Convert a row from the driver to a dictionary by column name."""
-        row = dict(zip(self.columns, found, strict=True))
-        for name, convert in self.read:
+        row = dict(zip(self.columns, raw_row, strict=True))
+        for name, convert in self.column_converters:
             if row[name] is not None:
                 row[name] = convert(row[name])
         return row
 
-    def first_of(self, raw_row: Sequence[Any]) -> Any:
+    def first_column(self, raw_row: Sequence[Any]) -> Any:
         """Return the first column of a row."""
         value = raw_row[0]
-        if value is not None and self.read and self.read[0][0] == self.columns[0]:
-            return self.read[0][1](value)
+        if value is not None and self.column_converters and self.column_converters[0][0] == self.columns[0]:
+            return self.column_converters[0][1](value)
         return value
 
 
@@ -79,21 +79,21 @@ class Prepared:
         self._statement: Final = statement
         self._inserts_values: Final = isinstance(statement, Insert) and statement.select is None
         # By dialect and, for an INSERT, also by row count and column names.
-        self._forms: dict[object, _Form] = {}
+        self._compiled_cache: dict[object, _CompiledStatement] = {}
 
     def run(self, connection: Connection, values: Values) -> int:
         """Execute the statement and return the number of changed rows."""
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             return int(connection.execute(self._statement, values).rowcount)
-        return int(_ask(connection, raw, self._form(connection, values), values).rowcount)
+        return int(_execute_raw(connection, raw, self._get_compiled(connection, values), values).rowcount)
 
     def add(self, connection: Connection, values: Values) -> int:
-        """Execute an insert on SQLite and return the new row ID. This is faster there than `RETURNING`."""
-        raw = _raw(connection)
+        """Execute an insert on SQLite and return the new row ID. This is faster there than `RETURN_DATA_STEP`."""
+        raw = _driver_connection(connection)
         if raw is None:
             return connection.execute(self._statement, values).lastrowid
-        return int(_ask(connection, raw, self._form(connection, values), values).lastrowid)
+        return int(_execute_raw(connection, raw, self._get_compiled(connection, values), values).lastrowid)
 
     def put(self, connection: Connection, *values: Values, otherwise: Callable[[], Exception] | None = None) -> None:
         """Queue the statement for each set of values. It runs before the transaction's next query or its commit.
@@ -105,7 +105,7 @@ class Prepared:
         """
         if not values:
             return
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             for parameters in values:
                 changed = connection.execute(self._statement, parameters).rowcount
@@ -115,82 +115,86 @@ class Prepared:
         if len(values) > 1:
             self._put_several(connection, raw, values, otherwise)
             return
-        compiled = self._form(connection, values[0])
+        compiled = self._get_compiled(connection, values[0])
         try:
             raw.later(compiled.sql, compiled.parameters(values[0]), compiled.tables, otherwise)
         except connection.dialect.loaded_dbapi.Error as error:
-            raise _wrapped(connection, compiled.sql, error) from error
+            raise _wrap_driver_error(connection, compiled.sql, error) from error
 
     def _put_several(
         self, connection: Connection, raw: Any, values: Sequence[Values], otherwise: Callable[[], Exception] | None
     ) -> None:
-        chunk_size = _TOGETHER if self._inserts_values else 1  # An INSERT can carry several rows.
+        chunk_size = _ROWS_PER_INSERT if self._inserts_values else 1  # An INSERT can carry several rows.
         for start in range(0, len(values), chunk_size):
             chunk = values[start : start + chunk_size]
-            compiled = self._form(connection, chunk[0], len(chunk))
+            compiled = self._get_compiled(connection, chunk[0], len(chunk))
             try:
                 raw.later(
                     compiled.sql, list(chain.from_iterable(map(compiled.parameters, chunk))), compiled.tables, otherwise
                 )
             except connection.dialect.loaded_dbapi.Error as error:
-                raise _wrapped(connection, compiled.sql, error) from error
+                raise _wrap_driver_error(connection, compiled.sql, error) from error
 
     def ahead(self, connection: Connection, values: Values) -> None:
         """Prefetch this query's result together with the next query on the connection.
 
         Running it later with the same values needs no round trip, unless its tables were written to in between.
         """
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is not None and raw.travels:
-            compiled = self._form(connection, values)
+            compiled = self._get_compiled(connection, values)
             raw.ask_ahead(compiled.sql, compiled.parameters(values), compiled.tables)
 
     def row(self, connection: Connection, values: Values) -> dict[str, Any] | None:
         """Run the query and return its first row as a dictionary, or None if there are no rows."""
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             row = connection.execute(self._statement, values).mappings().first()
             return None if row is None else dict(row)
-        compiled = self._form(connection, values)
-        raw_row = _ask(connection, raw, compiled, values).fetchone()
+        compiled = self._get_compiled(connection, values)
+        raw_row = _execute_raw(connection, raw, compiled, values).fetchone()
         return None if raw_row is None else compiled.row(raw_row)
 
     def rows(self, connection: Connection, values: Values) -> list[dict[str, Any]]:
         """Run the query and return all rows as dictionaries."""
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             return [dict(row) for row in connection.execute(self._statement, values).mappings()]
-        compiled = self._form(connection, values)
-        return [compiled.row(raw_row) for raw_row in _ask(connection, raw, compiled, values).fetchall()]
+        compiled = self._get_compiled(connection, values)
+        return [compiled.row(raw_row) for raw_row in _execute_raw(connection, raw, compiled, values).fetchall()]
 
     def column(self, connection: Connection, values: Values) -> list[Any]:
         """Run the query and return the first column of every row."""
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             return list(connection.execute(self._statement, values).scalars())
-        compiled = self._form(connection, values)
-        return [compiled.first_of(raw_row) for raw_row in _ask(connection, raw, compiled, values).fetchall()]
+        compiled = self._get_compiled(connection, values)
+        return [
+            compiled.first_column(raw_row) for raw_row in _execute_raw(connection, raw, compiled, values).fetchall()
+        ]
 
     def scalar(self, connection: Connection, values: Values) -> Any:
         """Run the query and return the first column of the first row, or None if there are no rows."""
-        raw = _raw(connection)
+        raw = _driver_connection(connection)
         if raw is None:
             return connection.execute(self._statement, values).scalar()
-        compiled = self._form(connection, values)
-        raw_row = _ask(connection, raw, compiled, values).fetchone()
-        return None if raw_row is None else compiled.first_of(raw_row)
+        compiled = self._get_compiled(connection, values)
+        raw_row = _execute_raw(connection, raw, compiled, values).fetchone()
+        return None if raw_row is None else compiled.first_column(raw_row)
 
-    def _form(self, connection: Connection, values: Values, rows: int = 1) -> _Form:
+    def _get_compiled(self, connection: Connection, values: Values, rows: int = 1) -> _CompiledStatement:
         dialect = connection.dialect
         cache_key = (dialect.name, rows, *values) if self._inserts_values else dialect.name
         try:
-            return self._forms[cache_key]
+            return self._compiled_cache[cache_key]
         except KeyError:
             single_row = _compile(self._statement, dialect, tuple(values) if self._inserts_values else ())
-        compiled = self._forms[cache_key] = single_row if rows == 1 else self._many(dialect, single_row, rows)
+        compiled = self._compiled_cache[cache_key] = (
+            single_row if rows == 1 else self._compile_multi_row(dialect, single_row, rows)
+        )
         return compiled
 
-    def _many(self, dialect: Dialect, single_row: _Form, rows: int) -> _Form:
+    def _compile_multi_row(self, dialect: Dialect, single_row: _CompiledStatement, rows: int) -> _CompiledStatement:
         """Compile an INSERT of several rows, whose parameters are ordered row by row."""
         assert isinstance(self._statement, Insert)
         # The types are explicit, because SQLAlchemy infers them only for the first row.
@@ -209,49 +213,49 @@ class PreparedOfSome:
     """A `Prepared` query over a list of keys. It is compiled for a few list lengths, and shorter lists are padded."""
 
     def __init__(self, make: Callable[[Sequence[BindParameter[str]]], Executable]) -> None:
-        self._make: Final = make
-        self._made: dict[int, Prepared] = {}
+        self._build_statement: Final = make
+        self._prepared_by_length: dict[int, Prepared] = {}
 
     def rows(self, connection: Connection, keys: Collection[str], values: Values | None = None) -> list[dict[str, Any]]:
         """Return the rows for all `keys`. Pass each key once, or a row may be returned twice."""
         all_keys = list(keys)
         rows = list[dict[str, Any]]()
-        for start in range(0, len(all_keys), _LENGTHS[-1]):
-            chunk = all_keys[start : start + _LENGTHS[-1]]
-            length = next(length for length in _LENGTHS if length >= len(chunk))
+        for start in range(0, len(all_keys), _KEY_LIST_LENGTHS[-1]):
+            chunk = all_keys[start : start + _KEY_LIST_LENGTHS[-1]]
+            length = next(length for length in _KEY_LIST_LENGTHS if length >= len(chunk))
             chunk += chunk[-1:] * (length - len(chunk))
             key_values = {f"key_{index}": key for index, key in enumerate(chunk)}
-            rows += self._of(length).rows(connection, {**key_values, **(values or {})})
+            rows += self._prepared_for_length(length).rows(connection, {**key_values, **(values or {})})
         return rows
 
-    def _of(self, length: int) -> Prepared:
-        prepared = self._made.get(length)
+    def _prepared_for_length(self, length: int) -> Prepared:
+        prepared = self._prepared_by_length.get(length)
         if prepared is None:
             keys = [bindparam(f"key_{index}", type_=Text()) for index in range(length)]
-            prepared = self._made[length] = Prepared(self._make(keys))
+            prepared = self._prepared_by_length[length] = Prepared(self._build_statement(keys))
         return prepared
 
 
-Question = tuple[Prepared, Values]
+BoundQuery = tuple[Prepared, Values]
 
 
-def first_rows(connection: Connection, *queries: Question) -> list[dict[str, Any] | None]:
+def first_rows(connection: Connection, *queries: BoundQuery) -> list[dict[str, Any] | None]:
     """Run several independent statements, and return the first row of each.
 
     They run in the given order. On PostgreSQL, they share one round trip.
     """
-    raw = _raw(connection)
+    raw = _driver_connection(connection)
     if raw is None:
         return [statement.row(connection, values) for statement, values in queries]
     compiled_queries = [
-        (statement._form(connection, values), values)  # noqa: SLF001 (same module)
+        (statement._get_compiled(connection, values), values)  # noqa: SLF001 (same module)
         for statement, values in queries
     ]
     try:
         cursors = raw.ask_all([(compiled.sql, compiled.parameters(values)) for compiled, values in compiled_queries])
         raw_rows = [cursor.fetchone() for cursor in cursors]
     except connection.dialect.loaded_dbapi.Error as error:
-        raise _wrapped(connection, compiled_queries[-1][0].sql, error) from error
+        raise _wrap_driver_error(connection, compiled_queries[-1][0].sql, error) from error
     return [
         None if row is None else compiled.row(row)
         for (compiled, _), row in zip(compiled_queries, raw_rows, strict=True)
@@ -263,26 +267,26 @@ def keep_plans(connection: Connection) -> None:
 
     Otherwise it replans each query whose values it considers relevant, which can take longer than running it.
     """
-    raw = _raw(connection)
+    raw = _driver_connection(connection)
     if raw is not None:
         raw.keep_plans()
 
 
 def prepare_reads(connection: Connection) -> None:
     """Let PostgreSQL reuse its parsing and planning of SQLAlchemy's queries for the rest of this transaction."""
-    raw = _raw(connection)
+    raw = _driver_connection(connection)
     if raw is not None:
         raw.prepare_reads()
 
 
-def _ask(connection: Connection, raw: Any, compiled: _Form, values: Values) -> Any:
+def _execute_raw(connection: Connection, raw: Any, compiled: _CompiledStatement, values: Values) -> Any:
     try:
         return raw.ask(compiled.sql, compiled.parameters(values))
     except connection.dialect.loaded_dbapi.Error as error:
-        raise _wrapped(connection, compiled.sql, error) from error
+        raise _wrap_driver_error(connection, compiled.sql, error) from error
 
 
-def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
+def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _CompiledStatement:
     dialect = getattr(dialect, "of_journeys", dialect)
     compiled = statement.compile(dialect=dialect, column_keys=list(names) or None)
     assert isinstance(compiled, SQLCompiler)
@@ -298,13 +302,13 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
     column_converters = {entry.keyname: entry.type._cached_result_processor(dialect, None) for entry in columns}  # noqa: SLF001
     if dialect.name == "sqlite":
         column_converters |= {entry.keyname: _parse_utc for entry in columns if isinstance(entry.type, UtcDateTime)}
-    format_timestamp = _without_zone if dialect.name == "sqlite" else _with_zone
-    return _Form(
+    format_timestamp = _format_without_zone if dialect.name == "sqlite" else _format_with_zone
+    return _CompiledStatement(
         sql=str(compiled),
         names=keys,
         # With a single key, `itemgetter` would return the bare value instead of a sequence.
-        take=itemgetter(*keys) if len(keys) > 1 else lambda values: [values[key] for key in keys],
-        converted=tuple(
+        order_values=itemgetter(*keys) if len(keys) > 1 else lambda values: [values[key] for key in keys],
+        parameter_converters=tuple(
             (index, format_timestamp if isinstance(binds[name].type, UtcDateTime) else convert)
             for index, name in enumerate(compiled.positiontup)
             # Both drivers take bytes as they are.
@@ -313,7 +317,7 @@ def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _Form:
         defaults={bind.key: compiled.params[name] for name, bind in binds.items() if not bind.required and not names},
         tables=frozenset(_tables_of(statement)),
         columns=tuple(entry.keyname for entry in columns),
-        read=tuple((name, convert) for name, convert in column_converters.items() if convert is not None),
+        column_converters=tuple((name, convert) for name, convert in column_converters.items() if convert is not None),
     )
 
 
@@ -324,15 +328,15 @@ def _tables_of(statement: Any) -> list[str]:
     return [part.name for part in visitors.iterate(statement) if isinstance(part, Table)]
 
 
-@lru_cache(_MOMENTS)  # A command writes the same few timestamps many times.
-def _with_zone(moment: dt.datetime) -> str:
+@lru_cache(_TIMESTAMP_CACHE_SIZE)  # A command writes the same few timestamps many times.
+def _format_with_zone(moment: dt.datetime) -> str:
     return in_utc(moment).isoformat(" ", "microseconds")
 
 
-@lru_cache(_MOMENTS)
-def _without_zone(moment: dt.datetime) -> str:
+@lru_cache(_TIMESTAMP_CACHE_SIZE)
+def _format_without_zone(moment: dt.datetime) -> str:
     """Return the text that `UtcDateTime` gives to SQLite."""
-    return _with_zone(moment).removesuffix("+00:00")
+    return _format_with_zone(moment).removesuffix("+00:00")
 
 
 def _parse_utc(stored: str) -> dt.datetime:
@@ -341,7 +345,7 @@ def _parse_utc(stored: str) -> dt.datetime:
     return moment.astimezone(dt.UTC) if moment.tzinfo else dt.datetime.combine(moment, moment.time(), dt.UTC)
 
 
-def _raw(connection: Connection) -> Any:
+def _driver_connection(connection: Connection) -> Any:
     """Return the driver's connection, or None if SQLAlchemy must see the statement or begin the transaction."""
     # This runs for every statement, so it reads private attributes instead of properties. SQLAlchemy is pinned to 2.1.
     if connection._has_events or connection.engine._has_events or connection._echo:  # noqa: SLF001
@@ -353,7 +357,7 @@ def _raw(connection: Connection) -> Any:
     return raw if hasattr(raw, "ask") else None
 
 
-def _wrapped(connection: Connection, sql: str, error: Exception) -> BaseException:
+def _wrap_driver_error(connection: Connection, sql: str, error: Exception) -> BaseException:
     """Return the exception that SQLAlchemy would raise, and invalidate the connection if it is broken."""
     dialect = connection.dialect
     raw: Any = connection.connection.dbapi_connection

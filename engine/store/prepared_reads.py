@@ -12,7 +12,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final
 
-from engine.store.pipeline import Answer, Row, Statement
+from engine.store.pipeline import Answer, ResultRow, Statement
 
 _MAX_VALUES: Final = 32  # Longer lists vary in length, so they would only displace reusable statements.
 # The pipeline sends values without types, so the SQL must cast each one to the type that it has in Python.
@@ -31,19 +31,19 @@ def as_statement(sql: str, parameters: object) -> Statement | None:
     """Return a query in the pipeline's form, or None if the driver has to run it."""
     if not (sql.startswith("SELECT") and isinstance(parameters, Mapping) and 0 < len(parameters) <= _MAX_VALUES):
         return None
-    numbered, placeholders = _numbered(sql)
-    if "%" in numbered or not all(_fits(parameters.get(name), cast) for name, cast in placeholders):
+    numbered, placeholders = _number_placeholders(sql)
+    if "%" in numbered or not all(_matches_cast(parameters.get(name), cast) for name, cast in placeholders):
         return None
     return Statement(numbered, [parameters[name] for name, _cast in placeholders])
 
 
-def _fits(value: object, cast: str) -> bool:
+def _matches_cast(value: object, cast: str) -> bool:
     """Return whether a value has a cast's type. A bool does not count as an integer, nor a datetime as a date."""
     return (str if isinstance(value, str) else type(value)) is _TYPES[cast]
 
 
 @lru_cache(maxsize=400)
-def _numbered(sql: str) -> tuple[str, list[tuple[str, str]]]:
+def _number_placeholders(sql: str) -> tuple[str, list[tuple[str, str]]]:
     """Return the SQL with `$1` placeholders, and the name and cast of each. GROUP BY needs repeated ones to match."""
     numbers: dict[tuple[str, str], int] = {}
 
@@ -64,15 +64,15 @@ class ResultCursor:
         self.rowcount = answer.rowcount
         self._rows = iter(answer.fetchall())
 
-    def fetchone(self) -> Row | None:
+    def fetchone(self) -> ResultRow | None:
         """Return the next row, if there is one."""
         return next(self._rows, None)
 
-    def fetchmany(self, size: int = 1) -> list[Row]:
+    def fetchmany(self, size: int = 1) -> list[ResultRow]:
         """Return the next rows."""
         return list(islice(self._rows, size))
 
-    def fetchall(self) -> list[Row]:
+    def fetchall(self) -> list[ResultRow]:
         """Return the remaining rows."""
         return list(self._rows)
 

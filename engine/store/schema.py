@@ -21,13 +21,13 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection, Engine
 
 _ADVISORY_LOCK: Final = 5_170_001  # An arbitrary lock key that allows one upgrade at a time on PostgreSQL.
-_VERSIONS: Final = "alembic_version"
-_VERSIONS_BESIDE: Final = "bpm_alembic_version"  # Used if the host's migrations own the usual table.
+_VERSION_TABLE: Final = "alembic_version"
+_FALLBACK_VERSION_TABLE: Final = "bpm_alembic_version"  # Used if the host's migrations own the usual table.
 _OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
-_LINKS: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
+_REVISION_ASSIGNMENT: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
 _FIRST_TABLE: Final = "bpm_process_instance"
-_INSTALLED: Final = "saanphaen_migrations"  # see setup.py
-_in_memory: Final[dict[bool, sqlite3.Connection]] = {}  # Empty databases, by whether they are engine-only.
+_INSTALLED_SCRIPTS_FOLDER: Final = "saanphaen_migrations"  # see setup.py
+_memory_templates: Final[dict[bool, sqlite3.Connection]] = {}  # Empty databases, by whether they are engine-only.
 
 
 @cache
@@ -36,7 +36,10 @@ def head_revision() -> str:
 
     This runs at every start, so it reads the migration scripts as text to avoid the memory cost of importing Alembic.
     """
-    scripts = [dict(_LINKS.findall(path.read_text("utf-8"))) for path in (_scripts() / "versions").glob("[!_.]*.py")]
+    scripts = [
+        dict(_REVISION_ASSIGNMENT.findall(path.read_text("utf-8")))
+        for path in (_scripts_folder() / "versions").glob("[!_.]*.py")
+    ]
     heads: set[str] = {script["revision"] for script in scripts} - {script.get("down_revision") for script in scripts}
     assert len(heads) == 1, f"Expected migrations in one line, but they end in {sorted(heads)}."
     return heads.pop()
@@ -72,7 +75,7 @@ def ensure_not_newer(revision: str | None) -> None:
 def current_revision(engine: Engine) -> str | None:
     """Return the database's schema revision, or None if it has no engine tables."""
     with engine.connect() as connection:
-        return _current(connection)
+        return _read_current_revision(connection)
 
 
 def is_empty(engine: Engine) -> bool:
@@ -102,7 +105,7 @@ def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None 
     uses_template = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
     if engine_only is None:
         engine_only = has_only_engine_tables(engine)
-    has_template = uses_template and engine_only in _in_memory
+    has_template = uses_template and engine_only in _memory_templates
     if not has_template:
         is_upgraded = engine_only and _upgrade_engine_only(engine, revision)
         if not is_upgraded:
@@ -127,12 +130,12 @@ def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
     pooled = engine.raw_connection()
     try:
         driver: Any = pooled.driver_connection
-        if engine_only in _in_memory:
-            _in_memory[engine_only].backup(driver)
+        if engine_only in _memory_templates:
+            _memory_templates[engine_only].backup(driver)
         else:
             template = sqlite3.connect(":memory:", check_same_thread=False)
             driver.backup(template)
-            _in_memory[engine_only] = template
+            _memory_templates[engine_only] = template
     finally:
         pooled.close()
 
@@ -143,14 +146,14 @@ def _changing_schema(engine: Engine) -> Iterator[Connection]:
     with engine.connect() as connection, begin(connection, writes=True):
         if connection.dialect.name == "postgresql":
             connection.execute(text("SELECT pg_advisory_xact_lock(:key)"), {"key": _ADVISORY_LOCK})
-        ensure_not_newer(_current(connection))
+        ensure_not_newer(_read_current_revision(connection))
         yield connection
 
 
 def _upgrade_engine_only(engine: Engine, revision: str) -> bool:
     """Create or upgrade an engine-only database. Return False, without a change, if the database is a full one."""
     with _changing_schema(engine) as connection:
-        if _current(connection) is not None and not is_engine_only(connection):
+        if _read_current_revision(connection) is not None and not is_engine_only(connection):
             return False
         upgrade_engine_tables(connection, _config(), revision)
         return True
@@ -162,8 +165,15 @@ def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
     with _changing_schema(engine) as connection:
         config = _config()
         if is_engine_only(connection):
-            shared = inspect(connection).has_table(_VERSIONS) or inspect(connection).has_table(_VERSIONS_BESIDE)
-            add_product_tables(connection, config, str(_current(connection)), _VERSIONS_BESIDE if shared else _VERSIONS)
+            shared = inspect(connection).has_table(_VERSION_TABLE) or inspect(connection).has_table(
+                _FALLBACK_VERSION_TABLE
+            )
+            add_product_tables(
+                connection,
+                config,
+                str(_read_current_revision(connection)),
+                _FALLBACK_VERSION_TABLE if shared else _VERSION_TABLE,
+            )
         config.attributes["connection"] = connection
         config.attributes["version_table"] = _version_table(connection)
         if up:
@@ -172,18 +182,18 @@ def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
             command.downgrade(config, revision)
 
 
-def _current(connection: Connection) -> str | None:
+def _read_current_revision(connection: Connection) -> str | None:
     return _revision_in(connection, _version_table(connection))
 
 
 def _version_table(connection: Connection) -> str:
     """Return the name of the table that stores this application's schema revision."""
     tables = inspect(connection)
-    for name in (ENGINE_VERSIONS, _VERSIONS_BESIDE):
+    for name in (ENGINE_VERSIONS, _FALLBACK_VERSION_TABLE):
         if tables.has_table(name):
             return name
-    revision = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSIONS)
-    return _VERSIONS if revision is None or _OUR_REVISION.fullmatch(revision) else _VERSIONS_BESIDE
+    revision = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSION_TABLE)
+    return _VERSION_TABLE if revision is None or _OUR_REVISION.fullmatch(revision) else _FALLBACK_VERSION_TABLE
 
 
 def _revision_in(connection: Connection, table_name: str) -> str | None:
@@ -193,17 +203,17 @@ def _revision_in(connection: Connection, table_name: str) -> str | None:
     return revision
 
 
-def _scripts() -> Path:
+def _scripts_folder() -> Path:
     """Return the folder of the migration scripts. It is not imported, as the host may use the same name."""
     root = Path(__file__).parents[2]
-    return root / _INSTALLED if (root / _INSTALLED).is_dir() else root / "migrations"
+    return root / _INSTALLED_SCRIPTS_FOLDER if (root / _INSTALLED_SCRIPTS_FOLDER).is_dir() else root / "migrations"
 
 
 def _config() -> Config:
     from alembic.config import Config
 
     config = Config()
-    config.set_main_option("script_location", str(_scripts()).replace("%", "%%"))
+    config.set_main_option("script_location", str(_scripts_folder()).replace("%", "%%"))
     # File names start with the date, as revision IDs do, so that they sort chronologically.
     config.set_main_option("file_template", "%%(year)d%%(month).2d%%(day).2d_%%(hour).2d%%(minute).2d_%%(slug)s")
     return config

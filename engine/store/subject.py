@@ -23,7 +23,7 @@ WORDS_TABLE: Final = "bpm_subject_words"
 WORDS_INDEX: Final = "ix_bpm_subject_words"
 """The trigram index on PostgreSQL, if the pg_trgm extension is available."""
 
-SHORTEST_PART: Final = 3
+TRIGRAM_LENGTH: Final = 3
 """A shorter search term has no trigram, so searching for it scans every row."""
 
 

@@ -14,11 +14,11 @@ from engine.store.base import BIG, Base, Json, Key, Moment, Txt
 OPEN = text("state IN ('created', 'assigned')")
 TAKEN = text("state IN ('created', 'assigned') AND assignee IS NOT NULL")
 DONE = text("state = 'completed'")
-OPEN_OF = text("state IN ('created', 'assigned') AND business_key IS NOT NULL")
-DONE_OF = text("state = 'completed' AND business_key IS NOT NULL")
+OPEN_WITH_SUBJECT = text("state IN ('created', 'assigned') AND business_key IS NOT NULL")
+DONE_WITH_SUBJECT = text("state = 'completed' AND business_key IS NOT NULL")
 NAMED = text("words IS NOT NULL")
 
-NOBODY: Final = ""
+NO_ASSIGNEE: Final = ""
 """The placeholder assignee of an unclaimed task."""
 
 ANYBODY: Final = "*"
@@ -51,18 +51,23 @@ class TaskRow(Base):
         Index(
             "ix_bpm_task_done_subject",
             *("completed_by", "business_key", "state"),
-            sqlite_where=DONE_OF,
-            postgresql_where=DONE_OF,
+            sqlite_where=DONE_WITH_SUBJECT,
+            postgresql_where=DONE_WITH_SUBJECT,
         ),
         Index(
-            "ix_bpm_task_open_subject", "business_key", "due_at", "id", sqlite_where=OPEN_OF, postgresql_where=OPEN_OF
+            "ix_bpm_task_open_subject",
+            "business_key",
+            "due_at",
+            "id",
+            sqlite_where=OPEN_WITH_SUBJECT,
+            postgresql_where=OPEN_WITH_SUBJECT,
         ),
         # A covering index for filtering a long "waiting for others" list by a few steps.
         Index(
             "ix_bpm_task_open_step",
             *("definition_id", "element_id", "due_at", "id", "business_key", "assignee", "state"),
-            sqlite_where=OPEN_OF,
-            postgresql_where=OPEN_OF,
+            sqlite_where=OPEN_WITH_SUBJECT,
+            postgresql_where=OPEN_WITH_SUBJECT,
         ),
         # For searching the few tasks whose name was calculated when they opened.
         Index("ix_bpm_task_named", "id", "words", "business_key", sqlite_where=NAMED, postgresql_where=NAMED),
@@ -106,7 +111,7 @@ class TaskCandidateRow(Base):
     __table_args__ = ({"sqlite_with_rowid": False},)
 
     candidate: Mapped[Txt] = mapped_column(primary_key=True)
-    assignee: Mapped[Txt] = mapped_column(primary_key=True)  # `NOBODY` while the task is unclaimed.
+    assignee: Mapped[Txt] = mapped_column(primary_key=True)  # `NO_ASSIGNEE` while the task is unclaimed.
     due_at: Mapped[Moment] = mapped_column(primary_key=True)  # `NEVER` if the task has no due date.
     task_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_task.id"), primary_key=True)
     definition_id: Mapped[int] = mapped_column(BIG)

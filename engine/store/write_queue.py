@@ -21,23 +21,23 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine.store.forks import MindsForks, follow_forks
+from engine.store.forks import ForkListener, register_fork_listener
 
-_LOOKS_AGAIN: Final = 0.0002
-_GROWS: Final = 1.2
-_AT_MOST: Final = 0.002
+_INITIAL_POLL_SECONDS: Final = 0.0002
+_BACKOFF_FACTOR: Final = 1.2
+_MAX_POLL_SECONDS: Final = 0.002
 
 
-class WriteQueue(MindsForks):
+class WriteQueue(ForkListener):
     """A write lock shared by this process's threads and all processes that write to a file in the same folder."""
 
-    def __init__(self, path: str, *, patience: float) -> None:
-        self._patience: Final = patience  # seconds
+    def __init__(self, path: str, *, timeout: float) -> None:
+        self._timeout: Final = timeout  # seconds
         self._queue: Final = threading.Lock()
         # Lock the folder, because closing a descriptor of the file itself would release SQLite's locks.
         self._folder: Final = os.open(Path(path).resolve().parent, os.O_RDONLY)
         weakref.finalize(self, os.close, self._folder)
-        follow_forks(self)
+        register_fork_listener(self)
 
     @override
     def after_fork(self, *, in_child: bool) -> None:
@@ -47,26 +47,26 @@ class WriteQueue(MindsForks):
                 os.dup2(descriptor, self._folder, inheritable=False)
                 os.close(descriptor)
 
-    def take(self) -> bool:
+    def acquire(self) -> bool:
         """Wait for the lock. Return False on a timeout, or if the file system does not support locking."""
-        deadline = time.monotonic() + self._patience
-        if not self._queue.acquire(timeout=self._patience):
+        deadline = time.monotonic() + self._timeout
+        if not self._queue.acquire(timeout=self._timeout):
             return False
         acquired = False
         try:
-            acquired = self._wait_for_others(deadline)
+            acquired = self._lock_folder(deadline)
         finally:
             if not acquired:
                 self._queue.release()
         return acquired
 
-    def give(self) -> None:
+    def release(self) -> None:
         """Release the lock."""
         fcntl.flock(self._folder, fcntl.LOCK_UN)
         self._queue.release()
 
-    def _wait_for_others(self, deadline: float) -> bool:
-        pause = _LOOKS_AGAIN
+    def _lock_folder(self, deadline: float) -> bool:
+        pause = _INITIAL_POLL_SECONDS
         while True:
             try:
                 fcntl.flock(self._folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -78,4 +78,4 @@ class WriteQueue(MindsForks):
             else:
                 return True
             time.sleep(pause)
-            pause = min(pause * _GROWS, _AT_MOST)
+            pause = min(pause * _BACKOFF_FACTOR, _MAX_POLL_SECONDS)

@@ -9,13 +9,13 @@ from engine.bpmn.limits import Limits
 from engine.validation.bundle import Known, called_by
 from engine.validation.catalogue import GATE_RULES
 from engine.validation.catalogue.settings import START_EVENT_VALUE
-from engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, WAY_STOPS
+from engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, PATH_WITHOUT_END
 from engine.validation.checked_file import executable_processes
 from engine.validation.expressions import is_variable_path
 from engine.validation.gate import GateResult, forms_inside, is_decision, is_resource, validate
 from engine.validation.unrelated_files import validate_each
 
-OPEN_WAYS = frozenset({WAY_STOPS.code, EVENT_WITHOUT_OUTGOING.code})
+OPEN_WAYS = frozenset({PATH_WITHOUT_END.code, EVENT_WITHOUT_OUTGOING.code})
 """The rule codes for paths that stop without an end event. The standard allows them, but they block approval."""
 
 __all__ = [

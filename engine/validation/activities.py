@@ -10,18 +10,18 @@ from engine.validation.catalogue import settings as c
 from engine.validation.catalogue.refused import MISPLACED_SETTING
 from engine.validation.loops import check_repetition
 from engine.validation.numbers import is_whole_number
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})
 _HIGHEST_PRIORITY: Final = 100
 _MESSAGE_THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
-_MAPS_IN: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
-_MAPS_OUT: Final = frozenset(
+_EVENTS_WITH_INPUTS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
+_EVENTS_WITH_OUTPUTS: Final = frozenset(
     {ElementKind.START_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.BOUNDARY_EVENT}
 )
 
 
-def check_activities(process: Process, report: Report) -> None:
+def check_activities(process: Process, report: ProblemCollector) -> None:
     """Report missing and wrong settings."""
     for element in process.elements.values():
         _check_work(element, report)
@@ -37,7 +37,7 @@ def check_activities(process: Process, report: Report) -> None:
         check_repetition(element, report)
 
 
-def _check_work(element: Element, report: Report) -> None:
+def _check_work(element: Element, report: ProblemCollector) -> None:
     work = element.work
     throws_message = element.kind in _MESSAGE_THROWS and element.event_kind is EventKind.MESSAGE
     if work is None:
@@ -57,22 +57,22 @@ def _check_work(element: Element, report: Report) -> None:
         report(MISPLACED_SETTING, element, name="taskDefinition")
 
 
-def _check_mappings(element: Element, report: Report) -> None:
+def _check_mappings(element: Element, report: ProblemCollector) -> None:
     if element.kind not in EVENTS:
         return
-    if element.inputs and element.kind not in _MAPS_IN:
+    if element.inputs and element.kind not in _EVENTS_WITH_INPUTS:
         report(c.MAPPING_NOT_APPLIED, element, kind=element.kind, direction="input")
-    if element.outputs and element.kind not in _MAPS_OUT:
+    if element.outputs and element.kind not in _EVENTS_WITH_OUTPUTS:
         report(c.MAPPING_NOT_APPLIED, element, kind=element.kind, direction="output")
 
 
-def _check_user_task(element: Element, report: Report) -> None:
+def _check_user_task(element: Element, report: ProblemCollector) -> None:
     priority = element.user_task.priority if element.user_task is not None else None
     if priority is not None and not is_whole_number(priority, 0, _HIGHEST_PRIORITY):
         report(c.PRIORITY, element, value=priority.text)
 
 
-def _check_script(element: Element, report: Report) -> None:
+def _check_script(element: Element, report: ProblemCollector) -> None:
     script = element.script
     if script is None or not script.expression.text.strip():
         report(c.SCRIPT_MISSING, element)
@@ -80,7 +80,7 @@ def _check_script(element: Element, report: Report) -> None:
         report(c.RESULT_VARIABLE_MISSING, element)
 
 
-def _check_decision(element: Element, report: Report) -> None:
+def _check_decision(element: Element, report: ProblemCollector) -> None:
     decision = element.decision
     if element.work is not None:
         if decision is not None:
@@ -94,14 +94,14 @@ def _check_decision(element: Element, report: Report) -> None:
     _check_binding(element, decision.binding, decision.version_tag, report)
 
 
-def _check_binding(element: Element, binding: str, version_tag: str | None, report: Report) -> None:
+def _check_binding(element: Element, binding: str, version_tag: str | None, report: ProblemCollector) -> None:
     if binding not in _BINDINGS:
         report(c.UNKNOWN_BINDING, element, value=binding)
     if binding == "versionTag" and not (version_tag or "").strip():
         report(c.VERSION_TAG_MISSING, element)
 
 
-def _check_call(element: Element, report: Report) -> None:
+def _check_call(element: Element, report: ProblemCollector) -> None:
     call = element.call
     if call is None or not call.process_id.text.strip():
         report(c.CALL_MISSING, element)

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 from typing import Any, Final
 
 from engine.bpmn.model import Definitions, Element, ElementKind, Process
-from engine.bpmn.starts import begins_alone, entries
+from engine.bpmn.starts import begins_alone, triggered_starts
 from engine.decisions import DecisionFiles
 from engine.problems import Problem
 from engine.validation.catalogue import bundle as c
@@ -51,7 +51,7 @@ def check_bundle(
                     element_id=element.id, file=definitions.file, line=element.line, process=called
                 )
             yield from _check_form(element, definitions.file, forms | known.forms)
-    yield from _check_rings([process for _, process in executed], files)
+    yield from _check_call_cycles([process for _, process in executed], files)
 
 
 def check_decisions(
@@ -122,7 +122,7 @@ def _can_be_called(process: Process) -> bool:
     children = [process.elements[element_id] for element_id in process.children[process.id]]
     starts = [element for element in children if element.kind is ElementKind.START_EVENT]
     has_plain_start = any(not start.events for start in starts) or any(begins_alone(element) for element in children)
-    return has_plain_start or not any(entries(process))
+    return has_plain_start or not any(triggered_starts(process))
 
 
 def _check_call(element: Element, file: str, files: Mapping[str, str], known: Known) -> Iterator[Problem]:
@@ -152,7 +152,7 @@ def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[
         yield c.UNKNOWN_FORM.problem(element_id=element.id, file=file, line=element.line, form=form)
 
 
-def _check_rings(processes: list[Process], files: Mapping[str, str]) -> Iterator[Problem]:
+def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> Iterator[Problem]:
     """Report processes that call each other in a cycle.
 
     Processes that call none of the remaining ones are removed repeatedly, which leaves only the cycles and their

@@ -16,12 +16,12 @@ from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
 from engine.problems import Problem, Severity, StuckProblem
-from engine.validation.gaps import Gap, Graph, deleted, guessed
+from engine.validation.gaps import Gap, Graph, find_deletion_gaps, guess_gaps
 from engine.validation.gate import is_resource
 
-_MOST_GAPS: Final = 6  # each one costs a validation
-_CUT_OFF: Final = frozenset({"implicit_start", "unreachable"})
-_DEAD_ENDS: Final = frozenset(
+_MAX_GAPS: Final = 6  # each one costs a validation
+_DISCONNECTED_RULES: Final = frozenset({"implicit_start", "unreachable"})
+_DEAD_END_RULES: Final = frozenset(
     {"way_stops", "event_without_outgoing", "gateway_idle", "case_missing", "default_missing", "event_gateway_one"}
 )
 
@@ -52,72 +52,78 @@ def group_by_cause(
         previous: Returns the BPMN file of a process before the change, given its id, or None for a new process.
     """
     names = sorted({problem.file for problem in problems} & files.keys()) if len(problems) > 1 else []
-    graphs = {name: graph for name in names if not is_resource(name) and (graph := _graph(name, files[name]))}
+    graphs = {name: graph for name in names if not is_resource(name) and (graph := _parse_graph(name, files[name]))}
 
     def after_closing(closed: Sequence[Gap]) -> Sequence[Problem]:
-        changed = {name: graph.closed(gap for gap in closed if gap.file == name) for name, graph in graphs.items()}
+        changed = {
+            name: graph.with_gaps_closed(gap for gap in closed if gap.file == name) for name, graph in graphs.items()
+        }
         return check({**files, **changed})
 
-    gaps = [gap for graph in graphs.values() for gap in _deleted(graph, previous)]
-    gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, problem) for problem in problems))[:_MOST_GAPS]
+    gaps = [gap for graph in graphs.values() for gap in _deletion_gaps(graph, previous)]
+    gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, problem) for problem in problems))[:_MAX_GAPS]
     remaining = after_closing(gaps) if gaps else problems
-    if guesses := list(islice(_guessed(graphs, remaining), _MOST_GAPS - len(gaps))):
+    if guesses := list(islice(_guessed_gaps(graphs, remaining), _MAX_GAPS - len(gaps))):
         gaps += guesses
         remaining = after_closing(gaps)
-    independent = set(map(_key, remaining))
+    independent = set(map(_problem_key, remaining))
     errors = (
         problem for problem in remaining if problem.severity is Severity.ERROR and not isinstance(problem, StuckProblem)
     )
-    if set(map(_key, errors)) - set(map(_key, problems)):
+    if set(map(_problem_key, errors)) - set(map(_problem_key, problems)):
         # Closing a gap brought a new error. Stuck paths are not searched for then, so their absence proves nothing.
         stuck = (problem for problem in problems if isinstance(problem, StuckProblem))
-        independent |= {_key(problem) for problem in stuck if not any(_touches(gap, problem) for gap in gaps)}
-    caused_by_gap = {gap: set(map(_key, problems)) - independent for gap in gaps}
+        independent |= {_problem_key(problem) for problem in stuck if not any(_touches(gap, problem) for gap in gaps)}
+    caused_by_gap = {gap: set(map(_problem_key, problems)) - independent for gap in gaps}
     if len(gaps) > 1 and any(caused_by_gap.values()):
         caused_by_gap = {
-            gap: set(map(_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps
+            gap: set(map(_problem_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps
         }
 
     problems_by_cause: dict[Gap | int, list[Problem]] = {}
     for number, problem in enumerate(problems):
-        cause = None if _key(problem) in independent else _cause(problem, caused_by_gap)
+        cause = None if _problem_key(problem) in independent else _choose_cause(problem, caused_by_gap)
         problems_by_cause.setdefault(cause or number, []).append(problem)
     return [
-        _group(key, grouped) if isinstance(key, Gap) else ProblemGroup(tuple(grouped))
+        _build_group(key, grouped) if isinstance(key, Gap) else ProblemGroup(tuple(grouped))
         for key, grouped in problems_by_cause.items()
     ]
 
 
-def _cause(problem: Problem, caused_by_gap: Mapping[Gap, set[tuple[object, ...]]]) -> Gap | None:
+def _choose_cause(problem: Problem, caused_by_gap: Mapping[Gap, set[tuple[object, ...]]]) -> Gap | None:
     """Prefer a gap that causes the problem by itself, and among those the one beside it."""
     return max(
-        caused_by_gap, key=lambda gap: (_key(problem) in caused_by_gap[gap], _touches(gap, problem)), default=None
+        caused_by_gap,
+        key=lambda gap: (_problem_key(problem) in caused_by_gap[gap], _touches(gap, problem)),
+        default=None,
     )
 
 
-def _graph(name: str, data: bytes) -> Graph | None:
+def _parse_graph(name: str, data: bytes) -> Graph | None:
     with suppress(UnreadableXml):
         return Graph(name, parse(data, name, Limits()))
     return None
 
 
-def _deleted(graph: Graph, previous: Callable[[str], bytes | None]) -> Iterator[Gap]:
+def _deletion_gaps(graph: Graph, previous: Callable[[str], bytes | None]) -> Iterator[Gap]:
     for process in graph.root.iterchildren("{*}process"):
-        if (data := previous(process.get("id", ""))) and (old := _graph(graph.file, data)):
+        if (data := previous(process.get("id", ""))) and (old := _parse_graph(graph.file, data)):
             scopes = {xml.get("id") for xml in process.iter("{*}*")}
-            yield from (gap for gap in deleted(old, graph) if gap.additions[0][0] in scopes)
+            yield from (gap for gap in find_deletion_gaps(old, graph) if gap.additions[0][0] in scopes)
 
 
-def _guessed(graphs: Mapping[str, Graph], problems: Sequence[Problem]) -> Iterator[Gap]:
+def _guessed_gaps(graphs: Mapping[str, Graph], problems: Sequence[Problem]) -> Iterator[Gap]:
     for name, graph in graphs.items():
         file_problems = [
             (problem.rule, problem.element_id) for problem in problems if problem.file == name and problem.element_id
         ]
-        dead_ends, cut_off = ([key for rule, key in file_problems if rule in rules] for rules in (_DEAD_ENDS, _CUT_OFF))
-        yield from guessed(graph, dead_ends, cut_off)
+        dead_ends, cut_off = (
+            [key for rule, key in file_problems if rule in rules] for rules in (_DEAD_END_RULES, _DISCONNECTED_RULES)
+        )
+        yield from guess_gaps(graph, dead_ends, cut_off)
 
 
-def _key(problem: Problem) -> tuple[object, ...]:
+def _problem_key(problem: Problem) -> tuple[object, ...]:
     """Identify a problem across validations, in which its line and the paths that it names can differ."""
     return problem.rule, problem.file, problem.element_id, problem.facts.get("name"), problem.facts.get("value")
 
@@ -126,7 +132,7 @@ def _touches(gap: Gap, problem: Problem) -> bool:
     return problem.file == gap.file and problem.element_id in (*gap.sources, *gap.targets)
 
 
-def _group(gap: Gap, problems: Sequence[Problem]) -> ProblemGroup:
+def _build_group(gap: Gap, problems: Sequence[Problem]) -> ProblemGroup:
     names = (" ".join(xml.get("name", "").split()) for _scope, xml in gap.additions if xml.get("id") in gap.removed)
     is_flow = len(gap.additions) == 1 and not (gap.is_guess or gap.removed)
     flow = (gap.sources[0], gap.targets[0]) if is_flow else None

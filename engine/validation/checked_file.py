@@ -30,7 +30,7 @@ from engine.validation.expressions import check_expressions
 from engine.validation.gateways import check_gateways
 from engine.validation.links import check_links
 from engine.validation.reachability import check_reachability
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 from engine.validation.structure import check_structure
 from engine.validation.unknown_elements import check_unread
 from engine.validation.whitelist import check_whitelist
@@ -63,7 +63,7 @@ def check_file(name: str, data: bytes, limits: Limits) -> CheckedFile:
         definitions = read_recent(data, name, limits)
     except UnreadableXml as error:
         return CheckedFile(name, tuple(error.problems), is_bpmn=is_bpmn_beyond_limits(data, error.problems))
-    problems = tuple(_without_consequences([*definitions.problems, *_check(definitions)]))
+    problems = tuple(_without_consequences([*definitions.problems, *_check_processes(definitions)]))
     return CheckedFile(name, problems, definitions, executable_processes(definitions))
 
 
@@ -77,9 +77,9 @@ def executed_in(files: Iterable[CheckedFile]) -> list[tuple[Definitions, Process
     return [(file.definitions, process) for file in files if file.definitions is not None for process in file.executed]
 
 
-def _check(definitions: Definitions) -> list[Problem]:
+def _check_processes(definitions: Definitions) -> list[Problem]:
     """Check the executable processes, or all processes if none is executable, to report everything at once."""
-    report = Report(definitions.file)
+    report = ProblemCollector(definitions.file)
     executable = executable_processes(definitions)
     checked = executable or definitions.processes
     drawings = frozenset(process.id for process in definitions.processes) - {process.id for process in checked}

@@ -19,9 +19,9 @@ from typing import Final
 
 from engine.feel import FeelError, YearsMonthsDuration, compile_expression
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Run
+from engine.feel.environment import Closure, Evaluation
 from engine.feel.free_names import free_names, read_names
-from engine.feel.json_values import spelled
+from engine.feel.json_values import format_literal
 from engine.feel.tree import (
     Between,
     Call,
@@ -38,86 +38,89 @@ from engine.feel.tree import (
     RangeOf,
     UnaryRange,
 )
-from engine.feel.values import Kind, Value, kind_of
+from engine.feel.values import FeelValueKind, Value, kind_of
 
 Choices = Mapping[str, frozenset[str]]
 """The possible text values of each variable for which they are known."""
 
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
-_MOST: Final = 500
+_MAX_COMBINATIONS: Final = 500
 OTHER_TEXT: Final = "something else"
-_ALIKE: Final = ("=", "!=")
+_EQUALITY_OPERATORS: Final = ("=", "!=")
 _TRUE: Final = Literal(value=True)
-_CONSTANT: Final = frozenset({"date", "time", "date and time", "duration", "years and months duration"})
+_TEMPORAL_CONSTRUCTORS: Final = frozenset({"date", "time", "date and time", "duration", "years and months duration"})
 _STEPS: Final = {
-    Kind.DATE: dt.timedelta(days=1),
-    Kind.DATE_TIME: dt.timedelta(seconds=1),
-    Kind.DAYS: dt.timedelta(seconds=1),
+    FeelValueKind.DATE: dt.timedelta(days=1),
+    FeelValueKind.DATE_TIME: dt.timedelta(seconds=1),
+    FeelValueKind.DAYS: dt.timedelta(seconds=1),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class CoverageVerdict:
     """Whether all cases are covered. If not, `missed` describes a missed case, or is empty if unknown."""
 
     covered: bool
     missed: str = ""
 
 
-_UNKNOWN: Final = Verdict(covered=False)
-_COVERED: Final = Verdict(covered=True)
+_UNKNOWN: Final = CoverageVerdict(covered=False)
+_COVERED: Final = CoverageVerdict(covered=True)
 
 
 class Undecided(Exception):
     """Values of these kinds cannot be gone through."""
 
 
-def missed_case(conditions: Sequence[str], choices: Choices) -> Verdict:
+def missed_case(conditions: Sequence[str], choices: Choices) -> CoverageVerdict:
     """Find a case in which none of the conditions holds."""
     return _missed_case(tuple(conditions), tuple(sorted(choices.items(), key=lambda entry: entry[0])))
 
 
 @lru_cache(maxsize=1_000)
-def _missed_case(conditions: tuple[str, ...], choices: tuple[tuple[str, frozenset[str]], ...]) -> Verdict:
+def _missed_case(conditions: tuple[str, ...], choices: tuple[tuple[str, frozenset[str]], ...]) -> CoverageVerdict:
     try:
-        terms = Terms(dict(choices))
-        closures = [compile_tree(terms.boolean(compile_expression(text).tree)) for text in conditions]
+        terms = ConditionOperands(dict(choices))
+        closures = [compile_tree(terms.replace_terms(compile_expression(text).tree)) for text in conditions]
         return _try_all(closures, terms)
     except (FeelError, Undecided, RecursionError):
         return _UNKNOWN
 
 
-def _try_all(closures: Sequence[Closure], terms: Terms) -> Verdict:
+def _try_all(closures: Sequence[Closure], terms: ConditionOperands) -> CoverageVerdict:
     values = terms.values()
-    if math.prod(map(len, values.values())) > _MOST:
+    if math.prod(map(len, values.values())) > _MAX_COMBINATIONS:
         return _UNKNOWN
     is_sure = True
     for case in combinations(values):
-        results = {closure(Run(case, _NOW, dt.UTC, None)) for closure in closures}
+        results = {closure(Evaluation(case, _NOW, dt.UTC, None)) for closure in closures}
         if True in results:
             continue
         if results == {False} and not terms.guessed:
-            return Verdict(covered=False, missed=_told(case, values, closures, terms))
+            return CoverageVerdict(covered=False, missed=_describe_case(case, values, closures, terms))
         is_sure = False
     return _COVERED if is_sure else _UNKNOWN
 
 
-def _told(
-    case: Mapping[str, Value], values: Mapping[str, Sequence[Value]], closures: Sequence[Closure], terms: Terms
+def _describe_case(
+    case: Mapping[str, Value],
+    values: Mapping[str, Sequence[Value]],
+    closures: Sequence[Closure],
+    terms: ConditionOperands,
 ) -> str:
     """Describe a missed case, naming only the variables that it depends on."""
     irrelevant: dict[str, Sequence[Value]] = {}
     for name in case:
         wider = {**irrelevant, name: values[name]}
         if all(
-            closure(Run({**case, **other}, _NOW, dt.UTC, None)) is False
+            closure(Evaluation({**case, **other}, _NOW, dt.UTC, None)) is False
             for other in combinations(wider)
             for closure in closures
         ):
             irrelevant = wider
     # if no variable matters, name them all
     relevant_names = [name for name in case if name not in irrelevant] or list(case)
-    return ", ".join(f"{terms.shown(name)} = {spelled(case[name])}" for name in relevant_names)
+    return ", ".join(f"{terms.source_text(name)} = {format_literal(case[name])}" for name in relevant_names)
 
 
 def combinations(values: Mapping[str, Sequence[Value]]) -> Iterator[dict[str, Value]]:
@@ -126,7 +129,7 @@ def combinations(values: Mapping[str, Sequence[Value]]) -> Iterator[dict[str, Va
 
 
 @dataclass(eq=False, slots=True)
-class _Group:
+class _TermGroup:
     """Terms that are compared with each other, and the constants they are compared with."""
 
     names: set[str] = field(default_factory=set)
@@ -134,59 +137,63 @@ class _Group:
     ordered: bool = False
 
 
-class Terms:
+class ConditionOperands:
     """Collects the operands (terms) that conditions compare, and replaces each with a generated name."""
 
     def __init__(self, choices: Choices) -> None:
         self.guessed = False  # whether some terms may depend on each other in a hidden way
         self._choices = choices
         self._names: dict[Node, str] = {}
-        self._groups: dict[str, _Group] = {}
+        self._groups: dict[str, _TermGroup] = {}
 
-    def boolean(self, node: Node) -> Node:
+    def replace_terms(self, node: Node) -> Node:
         """Replace the terms in a condition."""
         match node:
             case Conjunction(parts):
-                node = Conjunction(tuple(map(self.boolean, parts)))
+                node = Conjunction(tuple(map(self.replace_terms, parts)))
             case Disjunction(parts):
-                node = Disjunction(tuple(map(self.boolean, parts)))
+                node = Disjunction(tuple(map(self.replace_terms, parts)))
             case Call(Name("not") as function, (part,), None):
-                node = Call(function, (self.boolean(part),), None)
+                node = Call(function, (self.replace_terms(part),), None)
             case If(branches, otherwise):
-                new_branches = tuple((self.boolean(test), self.boolean(value)) for test, value in branches)
-                node = If(new_branches, self.boolean(otherwise))
+                new_branches = tuple((self.replace_terms(test), self.replace_terms(value)) for test, value in branches)
+                node = If(new_branches, self.replace_terms(otherwise))
             case Literal(bool()):
                 pass
             case Comparison(operator, left, right):
-                node = Comparison(operator, *self._related((left, right), ordered=operator not in _ALIKE))
+                node = Comparison(
+                    operator, *self._replace_compared((left, right), ordered=operator not in _EQUALITY_OPERATORS)
+                )
             case Between(value, low, high):
-                node = Between(*self._related((value, low, high), ordered=True))
+                node = Between(*self._replace_compared((value, low, high), ordered=True))
             case In(value, tests):
-                node = In(self._operand(value), tuple(self._test(value, test) for test in tests))
+                node = In(self._replace_operand(value), tuple(self._replace_in_test(value, test) for test in tests))
             case _:
-                node = self._related((node, _TRUE), ordered=False)[0]
+                node = self._replace_compared((node, _TRUE), ordered=False)[0]
         return node
 
-    def _test(self, value: Node, test: Node) -> Node:
+    def _replace_in_test(self, value: Node, test: Node) -> Node:
         match test:
             case UnaryRange(operator, end):
-                test = UnaryRange(operator, self._related((value, end), ordered=operator not in _ALIKE)[1])
+                test = UnaryRange(
+                    operator, self._replace_compared((value, end), ordered=operator not in _EQUALITY_OPERATORS)[1]
+                )
             case RangeOf(start, end):
-                _, start, end = self._related((value, start, end), ordered=True)
+                _, start, end = self._replace_compared((value, start, end), ordered=True)
                 test = replace(test, start=start, end=end)
             case ListOf(items):
-                test = ListOf(tuple(self._test(value, item) for item in items))
+                test = ListOf(tuple(self._replace_in_test(value, item) for item in items))
             case _:
                 if "?" in free_names(test):
                     raise Undecided
-                test = self._related((value, test), ordered=False)[1]
+                test = self._replace_compared((value, test), ordered=False)[1]
         return test
 
-    def _related(self, nodes: Sequence[Node], *, ordered: bool) -> list[Node]:
+    def _replace_compared(self, nodes: Sequence[Node], *, ordered: bool) -> list[Node]:
         """Replace operands that are compared with each other."""
-        operands = [self._operand(node) for node in nodes]
+        operands = [self._replace_operand(node) for node in nodes]
         groups = [self._groups[node.name] for node in operands if isinstance(node, Name)]
-        group = groups[0] if groups else _Group()
+        group = groups[0] if groups else _TermGroup()
         for other in groups[1:]:
             if other is not group:
                 group.names |= other.names
@@ -197,14 +204,14 @@ class Terms:
         group.ordered |= ordered
         return operands
 
-    def _operand(self, node: Node) -> Node:
+    def _replace_operand(self, node: Node) -> Node:
         if isinstance(node, Literal):
             return node
-        if free_names(node) <= _CONSTANT and not read_names(node):
-            return Literal(compile_tree(node)(Run({}, _NOW, dt.UTC, None)))
+        if free_names(node) <= _TEMPORAL_CONSTRUCTORS and not read_names(node):
+            return Literal(compile_tree(node)(Evaluation({}, _NOW, dt.UTC, None)))
         if node not in self._names:
             name = self._names[node] = f"{len(self._names)}"  # no variable begins with a digit
-            self._groups[name] = _Group({name})
+            self._groups[name] = _TermGroup({name})
             self.guessed |= not is_variable(node)
         return Name(self._names[node])
 
@@ -213,7 +220,7 @@ class Terms:
         for node, name in self._names.items():
             yield name, node, self._groups[name].constants, self._groups[name].ordered
 
-    def shown(self, name: str) -> str:
+    def source_text(self, name: str) -> str:
         """Return a term as it is written."""
         return next(path_of(node) for node, term_name in self._names.items() if term_name == name)
 
@@ -230,21 +237,21 @@ class Terms:
         return values_by_term
 
 
-def _representatives(group: _Group) -> list[Value]:
+def _representatives(group: _TermGroup) -> list[Value]:
     """Return the group's constants, and enough other values for all its terms to differ."""
     if not all(isinstance(value, Hashable) for value in group.constants):
         raise Undecided
     constants = list(dict.fromkeys(value for value in group.constants if value is not None))
-    kinds = {kind_of(value) for value in constants} or {Kind.NUMBER}
+    kinds = {kind_of(value) for value in constants} or {FeelValueKind.NUMBER}
     kind = kinds.pop()
     if kinds:
         raise Undecided
     distances = range(1, len(group.names) + 1)
-    if kind is Kind.BOOLEAN:
+    if kind is FeelValueKind.BOOLEAN:
         values: list[Value] = [False, True]
-    elif kind is Kind.STRING and not group.ordered:
+    elif kind is FeelValueKind.STRING and not group.ordered:
         values = [*(OTHER_TEXT if number == 1 else f"{OTHER_TEXT} {number}" for number in distances), *constants]
-    elif kind is Kind.NUMBER:
+    elif kind is FeelValueKind.NUMBER:
         numbers = constants or [0]
         finest = min(0, *(int(Decimal(number).as_tuple().exponent) for number in numbers))
         step = Decimal(1).scaleb(finest) if finest else 1
@@ -257,9 +264,9 @@ def _representatives(group: _Group) -> list[Value]:
     return list(dict.fromkeys([*values, None] if None in group.constants else values))
 
 
-def _neighbours(kind: Kind, constants: Sequence[Value], distances: range) -> Iterator[Value]:
+def _neighbours(kind: FeelValueKind, constants: Sequence[Value], distances: range) -> Iterator[Value]:
     for value, distance, sign in product(constants, distances, (1, -1)):
-        if kind is Kind.MONTHS:
+        if kind is FeelValueKind.MONTHS:
             yield YearsMonthsDuration(value.months + sign * distance)
             continue
         if kind not in _STEPS:

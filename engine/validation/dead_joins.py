@@ -6,10 +6,10 @@ from engine.bpmn.model import ElementKind, Process
 from engine.validation.catalogue import structure as c
 from engine.validation.dominators import Alternatives
 from engine.validation.reachability import entries_of, reached_elements
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 
-def check_dead_joins(process: Process, report: Report) -> None:
+def check_dead_joins(process: Process, report: ProblemCollector) -> None:
     """Warn about each join that can never fire, naming the flows that it would wait for forever."""
     joins = [
         element
@@ -18,8 +18,8 @@ def check_dead_joins(process: Process, report: Report) -> None:
     ]
     if not joins:
         return
-    reached = reached_elements(process, patient_joins=False)
-    reached_with_waiting = reached_elements(process, patient_joins=True)
+    reached = reached_elements(process, joins_wait=False)
+    reached_with_waiting = reached_elements(process, joins_wait=True)
     alternatives = Alternatives(process, entries_of(process, process.id))
     for element in joins:
         sources = [process.flows[flow_id].source for flow_id in element.incoming]
@@ -32,5 +32,5 @@ def check_dead_joins(process: Process, report: Report) -> None:
                 flow_id for flow_id in element.incoming if process.flows[flow_id].source not in reached_with_waiting
             ]
             report(c.JOIN_NEVER_FIRES, element, flows=", ".join(missing))
-        elif flows := alternatives.into(element):
+        elif flows := alternatives.exclusive_flows_into(element):
             report(c.JOIN_NEVER_FIRES, element, flows=", ".join(flows))

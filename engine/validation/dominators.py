@@ -20,14 +20,14 @@ class Alternatives:
 
     def __init__(self, process: Process, entries: Iterable[str]) -> None:
         self._process = process
-        self._after: dict[str, list[str]] = {_ROOT: list(entries)}
+        self._successors: dict[str, list[str]] = {_ROOT: list(entries)}
         for element in process.elements.values():
-            self._after[element.id] = self._following(element)
-        order = _postorder(self._after)
+            self._successors[element.id] = self._find_successors(element)
+        order = _postorder(self._successors)
         self._number = {node: number for number, node in enumerate(order)}
-        self._dominator = _dominators(order, self._after, self._number)
+        self._dominator = _immediate_dominators(order, self._successors, self._number)
 
-    def into(self, join: Element) -> list[str]:
+    def exclusive_flows_into(self, join: Element) -> list[str]:
         """Return flows into a join that cannot all bring a token, because one decision chooses between them."""
         join_dominator = self._dominator.get(join.id)
         chosen: dict[str, dict[str, str]] = {}  # by decision: an incoming flow for each flow out of it
@@ -42,24 +42,24 @@ class Alternatives:
                 return list(flows.values())
         return []
 
-    def _following(self, element: Element) -> list[str]:
-        following = [*element.boundary, *self._inside(element.id)]
+    def _find_successors(self, element: Element) -> list[str]:
+        following = [*element.boundary, *self._entry_elements(element.id)]
         for flow_id in element.outgoing:
             target = self._process.flows[flow_id].target
             if element.kind in _DECISIONS:
-                self._after[f"flow:{flow_id}"] = [target]
+                self._successors[f"flow:{flow_id}"] = [target]
                 following.append(f"flow:{flow_id}")
             else:
                 following.append(target)
         return following
 
-    def _inside(self, scope: str) -> list[str]:
+    def _entry_elements(self, scope: str) -> list[str]:
         inside = (self._process.elements[element_id] for element_id in self._process.children.get(scope, ()))
         return [element.id for element in inside if not element.incoming and element.attached_to is None]
 
     def _node_of(self, flow_id: str) -> str:
         node = f"flow:{flow_id}"
-        return node if node in self._after else self._process.flows[flow_id].source
+        return node if node in self._successors else self._process.flows[flow_id].source
 
 
 def _postorder(successors: Mapping[str, Sequence[str]]) -> list[str]:
@@ -78,7 +78,7 @@ def _postorder(successors: Mapping[str, Sequence[str]]) -> list[str]:
     return order
 
 
-def _dominators(
+def _immediate_dominators(
     order: Sequence[str], successors: Mapping[str, Sequence[str]], post_order: Mapping[str, int]
 ) -> dict[str, str | None]:
     predecessors: dict[str, list[str]] = {}
@@ -93,14 +93,14 @@ def _dominators(
             ready = [predecessor for predecessor in predecessors.get(node, ()) if predecessor in dominators]
             dominator = ready[0]
             for predecessor in ready[1:]:
-                dominator = _meeting(dominator, predecessor, dominators, post_order)
+                dominator = _common_dominator(dominator, predecessor, dominators, post_order)
             if dominators.get(node) != dominator:
                 dominators[node] = dominator
                 changed = True
     return {node: None if node == _ROOT else dominator for node, dominator in dominators.items()}
 
 
-def _meeting(left: str, right: str, dominators: Mapping[str, str], post_order: Mapping[str, int]) -> str:
+def _common_dominator(left: str, right: str, dominators: Mapping[str, str], post_order: Mapping[str, int]) -> str:
     while left != right:
         while post_order[left] < post_order[right]:
             left = dominators[left]

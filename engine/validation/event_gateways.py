@@ -8,7 +8,7 @@ from typing import Final
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.starts import awaited_by
 from engine.validation.catalogue import structure as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _AWAITED: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
 # For each gateway type, the events that can start an instance, and how the problem message names them.
@@ -18,9 +18,9 @@ _STARTING: Final = {
 }
 
 
-def check_instantiating(element: Element, process: Process, report: Report) -> None:
+def check_instantiating(element: Element, process: Process, report: ProblemCollector) -> None:
     """Report anything that prevents a receive task or event-based gateway from starting an instance."""
-    for obstacle in _in_its_way(element, process):
+    for obstacle in _instantiation_obstacles(element, process):
         report(c.INSTANTIATE, element, kind=element.kind, what=obstacle)
     if element.kind is not ElementKind.EVENT_BASED_GATEWAY:
         return
@@ -31,7 +31,7 @@ def check_instantiating(element: Element, process: Process, report: Report) -> N
             report(c.INSTANTIATE_EVENT, element, **facts)
 
 
-def check_event_gateway(gateway: Element, process: Process, report: Report) -> None:
+def check_event_gateway(gateway: Element, process: Process, report: ProblemCollector) -> None:
     """Report an event-based gateway whose type or successors are invalid."""
     targets = _targets(gateway, process)
     if gateway.event_gateway_type == "Parallel" and not gateway.instantiate:
@@ -39,7 +39,7 @@ def check_event_gateway(gateway: Element, process: Process, report: Report) -> N
     if not targets:
         report(c.EVENT_GATEWAY_FEW, gateway, count=0)
     elif len(targets) == 1:
-        report(c.EVENT_GATEWAY_ONE, gateway)
+        report(c.EVENT_GATEWAY_SINGLE_EVENT, gateway)
     receives = any(target.kind is ElementKind.RECEIVE_TASK for target in targets)
     if receives and any(target.event_kind is EventKind.MESSAGE for target in targets):
         report(c.EVENT_GATEWAY_MIXED, gateway)
@@ -47,7 +47,7 @@ def check_event_gateway(gateway: Element, process: Process, report: Report) -> N
         _check_target(gateway, target, report)
 
 
-def _check_target(gateway: Element, target: Element, report: Report) -> None:
+def _check_target(gateway: Element, target: Element, report: ProblemCollector) -> None:
     awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITED
     if not awaited and target.kind is not ElementKind.RECEIVE_TASK:
         report(c.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
@@ -67,7 +67,7 @@ def _targets(gateway: Element, process: Process) -> list[Element]:
     return [process.elements[process.flows[flow_id].target] for flow_id in gateway.outgoing]
 
 
-def _in_its_way(element: Element, process: Process) -> Iterator[str]:
+def _instantiation_obstacles(element: Element, process: Process) -> Iterator[str]:
     if element.scope != process.id:
         yield "a sub-process around it"
     sources = [process.elements[process.flows[flow_id].source] for flow_id in element.incoming]

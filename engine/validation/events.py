@@ -6,15 +6,15 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Message, Process
-from engine.bpmn.starts import awaited_by, entries, entry_gateway
+from engine.bpmn.starts import awaited_by, entry_gateway, triggered_starts
 from engine.bpmn.vocabulary import EVENTS
 from engine.validation.catalogue import refused, scopes
 from engine.validation.catalogue import settings as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 from engine.validation.timers import check_same_day, check_timers
-from engine.validation.whitelist import Position, position_of
+from engine.validation.whitelist import EventPosition, position_of
 
-_THROWING: Final = frozenset({Position.THROW, Position.END})
+_THROWING: Final = frozenset({EventPosition.THROW, EventPosition.END})
 # The kinds of event definition that one event can have several of.
 _COMBINABLE_CATCHES: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
 _COMBINABLE_THROWS: Final = frozenset(
@@ -24,36 +24,36 @@ _COMBINABLE_THROWS: Final = frozenset(
 _CODED: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalation"}
 
 
-def check_events(process: Process, report: Report) -> None:
+def check_events(process: Process, report: ProblemCollector) -> None:
     """Report events and message tasks whose trigger is missing or can never be matched."""
     starts: dict[tuple[EventKind, str], str] = {}
     for scope, ids in process.children.items():
         _check_handlers(scope, list(_starts_of_handlers(ids, process)), report)
-    start_ids = frozenset(element.id for element in entries(process))
+    start_ids = frozenset(element.id for element in triggered_starts(process))
     _check_conversations(process, report)
     for element in process.elements.values():
         if element.id in start_ids:
             _check_entry(element, process, starts, report)
         if element.kind is ElementKind.RECEIVE_TASK:
-            position = Position.CATCH if waits_too(element, process) else Position.START
+            position = EventPosition.CATCH if is_awaited_by_instance(element, process) else EventPosition.START
             _check_message(element, element.message, position, report)
         elif element.kind is ElementKind.SEND_TASK and element.message is not None:
-            _check_message(element, element.message, Position.THROW, report)
+            _check_message(element, element.message, EventPosition.THROW, report)
         if element.kind not in EVENTS:
-            _check_handlers(element.id, _rivals(element, process), report)
+            _check_handlers(element.id, _competing_events(element, process), report)
             continue
         position = position_of(element, process)
         check_timers(element, report)
         check_same_day(element, process, report)
         if len(element.events) > 1:
-            _check_several(element, position, report)
-        if element.id in start_ids and not waits_too(element, process):
-            position = Position.START
+            _check_multiple_event(element, position, report)
+        if element.id in start_ids and not is_awaited_by_instance(element, process):
+            position = EventPosition.START
         for definition in element.events:
             _check_definition(element, definition, position, report)
 
 
-def waits_too(element: Element, process: Process) -> bool:
+def is_awaited_by_instance(element: Element, process: Process) -> bool:
     """Return whether a running instance can wait for the element's event, which then needs a key."""
     if element.kind is ElementKind.START_EVENT:
         return False
@@ -63,32 +63,34 @@ def waits_too(element: Element, process: Process) -> bool:
     return bool(element.incoming) or not element.instantiate
 
 
-def _check_entry(element: Element, process: Process, starts: dict[tuple[EventKind, str], str], report: Report) -> None:
+def _check_entry(
+    element: Element, process: Process, starts: dict[tuple[EventKind, str], str], report: ProblemCollector
+) -> None:
     """Report duplicate start triggers, and start names that only a running instance could compute."""
     for definition in awaited_by(element):
-        name = _name(definition)
+        name = _trigger_name(definition)
         if not name:
             continue
         if (definition.kind, name) in starts and definition.kind is not EventKind.SIGNAL:
             report(c.DUPLICATE_START, element, name=name)
         starts[definition.kind, name] = element.id
         expression = definition.message.name if definition.message is not None else definition.name
-        if waits_too(element, process) and expression is not None and expression.is_feel:
+        if is_awaited_by_instance(element, process) and expression is not None and expression.is_feel:
             report(c.START_NAME_NOT_LITERAL, element, event=definition.kind)
 
 
-def _check_conversations(process: Process, report: Report) -> None:
+def _check_conversations(process: Process, report: ProblemCollector) -> None:
     """Report starts whose messages share a correlation key; only the first would start an instance (13.2)."""
     start_by_key: dict[str, str] = {}
-    for element in entries(process):
+    for element in triggered_starts(process):
         start_id = (entry_gateway(element, process) or element).id
         for key in (mapping.target for mapping in element.keeps):
             other = start_by_key.setdefault(key, start_id)
             if other != start_id:
-                report(c.STARTS_OF_ONE_RUN, element, element=start_id, other=other)
+                report(c.STARTS_SHARE_INSTANCE, element, element=start_id, other=other)
 
 
-def _check_several(element: Element, position: Position, report: Report) -> None:
+def _check_multiple_event(element: Element, position: EventPosition, report: ProblemCollector) -> None:
     """Report event definitions that cannot be combined with others in one event."""
     combinable = _COMBINABLE_THROWS if position in _THROWING else _COMBINABLE_CATCHES
     if not (position in _THROWING or element.parallel_multiple):
@@ -99,7 +101,7 @@ def _check_several(element: Element, position: Position, report: Report) -> None
         report(refused.MISPLACED_SETTING, element, name="taskDefinition")
 
 
-def check_uncaught(process: Process, report: Report) -> None:
+def check_uncaught(process: Process, report: ProblemCollector) -> None:
     """Warn about errors that no enclosing scope catches, in a process that nothing calls."""
     for element in process.elements.values():
         thrown = element.events if element.kind is ElementKind.END_EVENT else ()
@@ -128,7 +130,9 @@ def _is_caught(element: Element, code: str, process: Process) -> bool:
         inner = parent.id
 
 
-def _check_definition(element: Element, definition: EventDefinition, position: Position, report: Report) -> None:
+def _check_definition(
+    element: Element, definition: EventDefinition, position: EventPosition, report: ProblemCollector
+) -> None:
     if definition.kind is EventKind.MESSAGE and not (position in _THROWING and element.work is not None):
         _check_message(element, definition.message, position, report)
     elif definition.kind is EventKind.CONDITIONAL and definition.condition is None:
@@ -139,31 +143,37 @@ def _check_definition(element: Element, definition: EventDefinition, position: P
         _check_code(element, definition, position, report)
 
 
-def _check_message(element: Element, message: Message | None, position: Position, report: Report) -> None:
+def _check_message(
+    element: Element, message: Message | None, position: EventPosition, report: ProblemCollector
+) -> None:
     if message is None:
         report(c.MESSAGE_MISSING, element)
         return
     if not message.name.text.strip():
         report(c.MESSAGE_NAME_MISSING, element, message=message.id)
         return
-    if position is Position.START:
+    if position is EventPosition.START:
         if message.name.is_feel:
             report(c.START_NAME_NOT_LITERAL, element, event="message")
         if message.correlation_key is not None:
             report(c.START_KEY_UNUSED, element, message=message.name.text)
     elif message.correlation_key is None and position not in _THROWING:
-        rule = c.FOUND_BY_NAME if message.by_name else c.CORRELATION_KEY_MISSING
+        rule = c.MESSAGE_MATCHED_BY_NAME if message.by_name else c.CORRELATION_KEY_MISSING
         report(rule, element, message=message.name.text)
 
 
-def _check_signal(element: Element, definition: EventDefinition, position: Position, report: Report) -> None:
+def _check_signal(
+    element: Element, definition: EventDefinition, position: EventPosition, report: ProblemCollector
+) -> None:
     if definition.name is None:
         report(c.SIGNAL_MISSING, element)
-    elif position is Position.START and definition.name.is_feel:
+    elif position is EventPosition.START and definition.name.is_feel:
         report(c.START_NAME_NOT_LITERAL, element, event="signal")
 
 
-def _check_code(element: Element, definition: EventDefinition, position: Position, report: Report) -> None:
+def _check_code(
+    element: Element, definition: EventDefinition, position: EventPosition, report: ProblemCollector
+) -> None:
     event = _CODED[definition.kind]
     if definition.code is None:
         if position in _THROWING or definition.reference is not None:
@@ -172,14 +182,14 @@ def _check_code(element: Element, definition: EventDefinition, position: Positio
         report(c.CODE_NOT_LITERAL, element, event=event)
 
 
-def _check_handlers(host: str, handlers: Sequence[Element], report: Report) -> None:
+def _check_handlers(host: str, handlers: Sequence[Element], report: ProblemCollector) -> None:
     """Report two events of one activity, scope or gateway with the same trigger, as the winner is arbitrary.
 
     A signal reaches all its handlers, but among interrupting handlers only the first in the file receives it.
     """
     caught: set[tuple[EventKind, str, Expression | None]] = set()
     for handler, definition in ((event, definition) for event in handlers for definition in awaited_by(event)):
-        name = _name(definition)
+        name = _trigger_name(definition)
         if definition.kind is EventKind.TIMER or name is None:
             continue
         if definition.kind is EventKind.SIGNAL and not handler.interrupting:
@@ -195,7 +205,7 @@ def _check_handlers(host: str, handlers: Sequence[Element], report: Report) -> N
         caught.add(trigger)
 
 
-def _rivals(element: Element, process: Process) -> list[Element]:
+def _competing_events(element: Element, process: Process) -> list[Element]:
     """Return the events that compete for a trigger: boundary events, or an event gateway's successors."""
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
         return [process.elements[process.flows[flow_id].target] for flow_id in element.outgoing]
@@ -210,7 +220,7 @@ def _starts_of_handlers(ids: Sequence[str], process: Process) -> Iterator[Elemen
             yield from (start for start in inside if start.kind is ElementKind.START_EVENT)
 
 
-def _name(definition: EventDefinition) -> str | None:
+def _trigger_name(definition: EventDefinition) -> str | None:
     """Return the name or code that an event matches: "" for a catch-all event, None if it has neither."""
     if definition.message is not None:
         return definition.message.name.text

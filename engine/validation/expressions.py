@@ -8,15 +8,15 @@ from dataclasses import dataclass
 
 from engine.bpmn.juel import Untranslatable, is_juel, to_feel
 from engine.bpmn.model import Element, EventKind, Expression, Process, SequenceFlow
-from engine.bpmn.vocabulary import FEEL_WORDS
+from engine.bpmn.vocabulary import FEEL_KEYWORDS
 from engine.feel import FeelSyntaxError, compile_expression
 from engine.feel.tree import UnaryRange
 from engine.validation.catalogue import settings as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class ExpressionSetting:
     """An expression with the name of its setting. `must_be_feel` is set if a literal is not allowed there."""
 
     name: str
@@ -25,24 +25,26 @@ class Place:
     required: bool = False
 
 
-def check_expressions(process: Process, report: Report) -> None:
+def check_expressions(process: Process, report: ProblemCollector) -> None:
     """Report expressions that are not FEEL, and names that no variable can have."""
     for flow in process.flows.values():
-        _check(Place("condition", flow.condition, must_be_feel=True, required=True), flow, report)
+        _check_expression(
+            ExpressionSetting("condition", flow.condition, must_be_feel=True, required=True), flow, report
+        )
     for element in process.elements.values():
-        for setting in _places(element):
-            _check(setting, element, report)
-        for name, target in _targets(element):
+        for setting in _expression_settings(element):
+            _check_expression(setting, element, report)
+        for name, target in _target_variables(element):
             if not is_variable_path(target):
                 report(c.MAPPING_TARGET, element, place=name, text=target)
 
 
 def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, str, str]]:
     """Yield `(element or flow, setting name, text)` for every FEEL expression in a process."""
-    settings: list[tuple[Element | SequenceFlow, Place]] = [
-        (element, setting) for element in process.elements.values() for setting in _places(element)
+    settings: list[tuple[Element | SequenceFlow, ExpressionSetting]] = [
+        (element, setting) for element in process.elements.values() for setting in _expression_settings(element)
     ]
-    settings += [(flow, Place("condition", flow.condition)) for flow in process.flows.values()]
+    settings += [(flow, ExpressionSetting("condition", flow.condition)) for flow in process.flows.values()]
     for owner, setting in settings:
         if setting.expression is not None and setting.expression.is_feel:
             yield owner, setting.name, setting.expression.text
@@ -54,7 +56,7 @@ def is_variable_path(text: str) -> bool:
 
 
 def _is_name(text: str) -> bool:
-    if not text or text in FEEL_WORDS or text != text.strip():
+    if not text or text in FEEL_KEYWORDS or text != text.strip():
         return False
     if not (text[0].isalpha() or text[0] in "_?"):
         return False
@@ -64,7 +66,7 @@ def _is_name(text: str) -> bool:
     )
 
 
-def _check(setting: Place, owner: Element | SequenceFlow, report: Report) -> None:
+def _check_expression(setting: ExpressionSetting, owner: Element | SequenceFlow, report: ProblemCollector) -> None:
     expression = setting.expression
     if expression is None:
         return
@@ -78,12 +80,12 @@ def _check(setting: Place, owner: Element | SequenceFlow, report: Report) -> Non
         if _check_feel(text, setting, owner, report) and expression.written:
             report(c.EXPRESSION_TRANSLATED, owner, place=setting.name, text=expression.written, feel=text)
     elif is_juel(text):
-        report(c.VENDOR_EXPRESSION, owner, place=setting.name, text=text, reason=_why_not(text))
+        report(c.VENDOR_EXPRESSION, owner, place=setting.name, text=text, reason=_untranslatable_reason(text))
     elif setting.must_be_feel and _check_feel(text, setting, owner, report):
         report(c.EXPRESSION_EXPECTED, owner, place=setting.name, text=text)
 
 
-def _check_feel(text: str, setting: Place, owner: Element | SequenceFlow, report: Report) -> bool:
+def _check_feel(text: str, setting: ExpressionSetting, owner: Element | SequenceFlow, report: ProblemCollector) -> bool:
     """Return whether a text is valid FEEL, and report the reason if it is not."""
     try:
         compiled = compile_expression(text)
@@ -100,7 +102,7 @@ def _check_feel(text: str, setting: Place, owner: Element | SequenceFlow, report
     return not compiled.unknown_functions
 
 
-def _why_not(text: str) -> str:
+def _untranslatable_reason(text: str) -> str:
     try:
         to_feel(text)
     except Untranslatable as error:
@@ -108,72 +110,74 @@ def _why_not(text: str) -> str:
     return ""
 
 
-def _places(element: Element) -> Iterator[Place]:
+def _expression_settings(element: Element) -> Iterator[ExpressionSetting]:
     for mapping in element.inputs:
-        yield Place(f"input mapping to {mapping.target}", mapping.source, required=True)
+        yield ExpressionSetting(f"input mapping to {mapping.target}", mapping.source, required=True)
     for mapping in element.outputs:
-        yield Place(f"output mapping to {mapping.target}", mapping.source, required=True)
+        yield ExpressionSetting(f"output mapping to {mapping.target}", mapping.source, required=True)
     for mapping in element.keeps:
-        yield Place("correlation key", mapping.source)
-    yield from _event_places(element)
+        yield ExpressionSetting("correlation key", mapping.source)
+    yield from _event_settings(element)
     if element.user_task is not None:
         settings = element.user_task
-        yield Place("task name", settings.name)
-        yield Place("assignee", settings.assignee)
-        yield Place("candidate groups", settings.candidate_groups)
-        yield Place("candidate users", settings.candidate_users)
-        yield Place("due date", settings.due_date)
-        yield Place("follow-up date", settings.follow_up_date)
-        yield Place("priority", settings.priority)
-    yield from _work_places(element)
-    yield from _repetition_places(element)
+        yield ExpressionSetting("task name", settings.name)
+        yield ExpressionSetting("assignee", settings.assignee)
+        yield ExpressionSetting("candidate groups", settings.candidate_groups)
+        yield ExpressionSetting("candidate users", settings.candidate_users)
+        yield ExpressionSetting("due date", settings.due_date)
+        yield ExpressionSetting("follow-up date", settings.follow_up_date)
+        yield ExpressionSetting("priority", settings.priority)
+    yield from _work_settings(element)
+    yield from _repetition_settings(element)
 
 
-def _repetition_places(element: Element) -> Iterator[Place]:
+def _repetition_settings(element: Element) -> Iterator[ExpressionSetting]:
     if element.multi_instance is not None:
         loop = element.multi_instance
-        yield Place("input collection", loop.input_collection, must_be_feel=True)
-        yield Place("output element", loop.output_element, must_be_feel=True)
-        yield Place("completion condition", loop.completion_condition, must_be_feel=True, required=True)
-        yield Place("cardinality", loop.cardinality)
+        yield ExpressionSetting("input collection", loop.input_collection, must_be_feel=True)
+        yield ExpressionSetting("output element", loop.output_element, must_be_feel=True)
+        yield ExpressionSetting("completion condition", loop.completion_condition, must_be_feel=True, required=True)
+        yield ExpressionSetting("cardinality", loop.cardinality)
         for test, _ in loop.complex_events:
-            yield Place("condition of the behavior", test, must_be_feel=True, required=True)
+            yield ExpressionSetting("condition of the behavior", test, must_be_feel=True, required=True)
     if element.ad_hoc is not None:
-        yield Place("completion condition", element.ad_hoc.completion_condition, must_be_feel=True, required=True)
-        yield Place("active elements", element.ad_hoc.active_elements, must_be_feel=True)
-        yield Place("output element", element.ad_hoc.output_element, must_be_feel=True)
-    yield Place("activation condition", element.activation, must_be_feel=True, required=True)
+        yield ExpressionSetting(
+            "completion condition", element.ad_hoc.completion_condition, must_be_feel=True, required=True
+        )
+        yield ExpressionSetting("active elements", element.ad_hoc.active_elements, must_be_feel=True)
+        yield ExpressionSetting("output element", element.ad_hoc.output_element, must_be_feel=True)
+    yield ExpressionSetting("activation condition", element.activation, must_be_feel=True, required=True)
     if element.standard_loop is not None:
-        yield Place("loop condition", element.standard_loop.condition, must_be_feel=True, required=True)
+        yield ExpressionSetting("loop condition", element.standard_loop.condition, must_be_feel=True, required=True)
 
 
-def _work_places(element: Element) -> Iterator[Place]:
+def _work_settings(element: Element) -> Iterator[ExpressionSetting]:
     if element.work is not None:
-        yield Place("work type", element.work.type)
-        yield Place("retries", element.work.retries)
+        yield ExpressionSetting("work type", element.work.type)
+        yield ExpressionSetting("retries", element.work.retries)
     if element.script is not None:
-        yield Place("script", element.script.expression, must_be_feel=True)
+        yield ExpressionSetting("script", element.script.expression, must_be_feel=True)
     if element.decision is not None:
-        yield Place("called decision", element.decision.decision_id)
+        yield ExpressionSetting("called decision", element.decision.decision_id)
     if element.call is not None:
-        yield Place("called process", element.call.process_id)
+        yield ExpressionSetting("called process", element.call.process_id)
 
 
-def _event_places(element: Element) -> Iterator[Place]:
+def _event_settings(element: Element) -> Iterator[ExpressionSetting]:
     for definition in element.events:
         if definition.kind is EventKind.TIMER and definition.timer is not None:
-            yield Place("timer", definition.timer.value)
-            yield Place("end of the timer", definition.timer.until)
-        yield Place("signal name", definition.name)
-        yield Place("code", definition.code)
-        yield Place("condition", definition.condition, must_be_feel=True)
+            yield ExpressionSetting("timer", definition.timer.value)
+            yield ExpressionSetting("end of the timer", definition.timer.until)
+        yield ExpressionSetting("signal name", definition.name)
+        yield ExpressionSetting("code", definition.code)
+        yield ExpressionSetting("condition", definition.condition, must_be_feel=True)
     for message in (element.message, *(definition.message for definition in element.events)):
         if message is not None:
-            yield Place("message name", message.name)
-            yield Place("correlation key", message.correlation_key)
+            yield ExpressionSetting("message name", message.name)
+            yield ExpressionSetting("correlation key", message.correlation_key)
 
 
-def _targets(element: Element) -> Iterator[tuple[str, str]]:
+def _target_variables(element: Element) -> Iterator[tuple[str, str]]:
     for mapping in element.inputs:
         yield "input mapping", mapping.target
     for mapping in element.outputs:

@@ -57,7 +57,7 @@ class Graph:
         """Return a node and all nodes that follow it in its scope."""
         return set(walk_from([key], lambda node_id: self.after[node_id]))
 
-    def closed(self, gaps: Iterable[Gap]) -> bytes:
+    def with_gaps_closed(self, gaps: Iterable[Gap]) -> bytes:
         """Return the file with these gaps closed. It has no shapes for them, so it serves only for validation."""
         root = copy.deepcopy(self.root)
         elements = Graph(self.file, root).elements
@@ -73,7 +73,7 @@ class Graph:
         return etree.tostring(root, encoding="utf-8")
 
 
-def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
+def find_deletion_gaps(old: Graph, new: Graph) -> Iterator[Gap]:
     """Yield one gap for each connected set of deleted nodes, and for each flow that was deleted and not replaced."""
     old_pairs = set(old.flows.values())
     new_pairs = set(new.flows.values())
@@ -112,7 +112,7 @@ def deleted(old: Graph, new: Graph) -> Iterator[Gap]:
             yield build_gap([], [key])
 
 
-def guessed(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
+def guess_gaps(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
     """Yield a flow into each part that is cut off, from the nearest dead end, or else from the nearest other node."""
     tails = set(dead_ends) & graph.elements.keys()
     heads = set(cut_off) & graph.elements.keys()

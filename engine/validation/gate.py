@@ -19,7 +19,7 @@ from engine.validation.checked_file import CheckedFile, check_file, executed_in
 from engine.validation.coverage import Forms, check_coverage
 from engine.validation.events import check_uncaught
 from engine.validation.messages import check_messages
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _RESOURCE_SUFFIXES: Final = frozenset({".form", ".json", ".dmn", ".txt", ".md", ".html", ".csv", ".po"})
 _NOTHING_KNOWN: Final = Known()
@@ -73,7 +73,7 @@ def validate(
 
     `files` maps file names to content, and the extension determines each file's type. `rules` adds your own checks.
     """
-    count_problems = _too_many_files(files, limits)
+    count_problems = _check_file_count(files, limits)
     if count_problems:
         return GateResult((), tuple(count_problems))
     resources = read_resources(files, limits)
@@ -87,7 +87,7 @@ def validate(
     problems += bundle_problems
     return GateResult(
         definitions=tuple(file.definitions for file in checked if file.definitions is not None),
-        problems=tuple(_cut(problems, limits)),
+        problems=tuple(_truncate_problems(problems, limits)),
         unreadable=frozenset(file.name for file in checked if file.definitions is None),
         not_bpmn=frozenset(file.name for file in checked if not file.is_bpmn),
         decisions=resources.decisions,
@@ -125,7 +125,7 @@ def check_together(
     problems += check_messages(executed, known.messages)
     called = called_by(process for _, process in executed) | known.called
     for definitions, process in executed:
-        report = Report(definitions.file)
+        report = ProblemCollector(definitions.file)
         check_coverage(process, forms, report)
         if process.id not in called:
             check_uncaught(process, report)
@@ -151,7 +151,7 @@ def is_decision(name: str) -> bool:
     return PurePosixPath(name).suffix.lower() == ".dmn"
 
 
-def _cut(problems: list[Problem], limits: Limits) -> list[Problem]:
+def _truncate_problems(problems: list[Problem], limits: Limits) -> list[Problem]:
     """Limit the number of problems, keeping errors first, and add one problem that states the total."""
     if len(problems) <= limits.max_problems:
         return problems
@@ -162,7 +162,7 @@ def _cut(problems: list[Problem], limits: Limits) -> list[Problem]:
     return [*first_problems, summary_rule.problem(limit=limits.max_problems, size=len(problems))]
 
 
-def _too_many_files(files: Mapping[str, bytes], limits: Limits) -> list[Problem]:
+def _check_file_count(files: Mapping[str, bytes], limits: Limits) -> list[Problem]:
     if not any(is_decision(name) or not is_resource(name) for name in files):
         return [c.NO_PROCESS_FILE.problem()]
     if len(files) > limits.max_files:

@@ -11,12 +11,12 @@ from typing import Final
 from engine.bpmn.model import Element, Process, Unread
 from engine.bpmn.vocabulary import GATEWAYS
 from engine.validation.catalogue import structure as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _DIRECTION: Final = "gatewayDirection"
 
 
-def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -> None:
+def check_gateways(process: Process, unread: Iterable[Unread], report: ProblemCollector) -> None:
     """Warn of gateways with one flow in and one out, and of directions that the flows contradict."""
     directions = {item.element_id: item.value for item in unread if item.attribute == _DIRECTION}
     for element in process.elements.values():
@@ -24,12 +24,12 @@ def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -
             continue
         if len(element.incoming) == len(element.outgoing) == 1:
             report(c.GATEWAY_IDLE, element)
-        elif not _fits(directions.get(element.id, ""), element):
+        elif not _matches_direction(directions.get(element.id, ""), element):
             counts = {"incoming": len(element.incoming), "outgoing": len(element.outgoing)}
             report(c.GATEWAY_DIRECTION, element, direction=directions[element.id], **counts)
 
 
-def _fits(direction: str, element: Element) -> bool:
+def _matches_direction(direction: str, element: Element) -> bool:
     merges = len(element.incoming) > 1
     splits = len(element.outgoing) > 1
     match direction:

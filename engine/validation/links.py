@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.bpmn.links import link_ends, link_name, link_of
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.validation.catalogue import scopes as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 
-def check_links(process: Process, report: Report) -> None:
+def check_links(process: Process, report: ProblemCollector) -> None:
     """Report links that are unnamed, unmatched or duplicated, or that have a flow in place of the jump."""
     ends = link_ends(process)
     unmatched_throws = [process.elements[throw] for throw, targets in ends.items() if not targets]
@@ -25,12 +25,12 @@ def check_links(process: Process, report: Report) -> None:
         if is_catch and catch_ids and element.id != catch_ids[0]:
             report(c.LINK_DOUBLED, element, name=link_name(element), count=len(catch_ids))
         elif not catch_ids and not (is_catch and (element.scope, link_name(element)) in reported_at_throw):
-            _report_alone(element, report)
+            _report_unmatched(element, report)
         for flow in element.incoming if is_catch else element.outgoing:
             report(c.LINK_FLOW, element, flow=flow)
 
 
-def _report_alone(element: Element, report: Report) -> None:
+def _report_unmatched(element: Element, report: ProblemCollector) -> None:
     """Report a link event without a counterpart, using the name or references that it has."""
     definition = link_of(element)
     name = link_name(element)

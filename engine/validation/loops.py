@@ -9,12 +9,12 @@ from engine.bpmn.model import AdHoc, Element, EventDefinition, EventKind, MultiI
 from engine.bpmn.rules import WITHOUT_EFFECT
 from engine.validation.catalogue import settings as c
 from engine.validation.numbers import is_whole_number
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _THROWN: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR})
 
 
-def check_repetition(element: Element, report: Report) -> None:
+def check_repetition(element: Element, report: ProblemCollector) -> None:
     """Report missing or invalid loop, multi-instance and ad-hoc output settings."""
     loop = element.standard_loop
     if loop is not None and loop.condition is None and loop.maximum is None:
@@ -27,7 +27,7 @@ def check_repetition(element: Element, report: Report) -> None:
         _check_results(element, element.ad_hoc, report)
 
 
-def _check_multi_instance(element: Element, report: Report) -> None:
+def _check_multi_instance(element: Element, report: ProblemCollector) -> None:
     loop = element.multi_instance
     if loop is None:
         return
@@ -41,15 +41,15 @@ def _check_multi_instance(element: Element, report: Report) -> None:
         report(WITHOUT_EFFECT, element, name="inputElement")
 
 
-def _check_results(element: Element, settings: MultiInstance | AdHoc, report: Report) -> None:
+def _check_results(element: Element, settings: MultiInstance | AdHoc, report: ProblemCollector) -> None:
     if settings.output_element is None and settings.output_collection is not None:
         report(c.MULTI_INSTANCE_PAIR, element, one="The output collection", other="an output element")
     if settings.output_collection is None and settings.output_element is not None:
         report(c.MULTI_INSTANCE_PAIR, element, one="The output element", other="an output collection")
 
 
-def _check_behavior(element: Element, loop: MultiInstance, report: Report) -> None:
-    events = list(_events(loop))
+def _check_behavior(element: Element, loop: MultiInstance, report: ProblemCollector) -> None:
+    events = list(_behavior_events(loop))
     if loop.behavior != "All" and not events:
         report(c.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)
     for event in events:
@@ -58,7 +58,7 @@ def _check_behavior(element: Element, loop: MultiInstance, report: Report) -> No
             report(c.BEHAVIOR_EVENT, element, event=event.kind)
 
 
-def _events(loop: MultiInstance) -> Iterator[EventDefinition]:
+def _behavior_events(loop: MultiInstance) -> Iterator[EventDefinition]:
     if loop.behavior == "None" and loop.none_event is not None:
         yield loop.none_event
     elif loop.behavior == "One" and loop.one_event is not None:

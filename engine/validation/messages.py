@@ -21,7 +21,7 @@ def check_messages(
         return
     seen: set[str] = set()
     for definitions, process in executed:
-        for element, message in _awaited(process):
+        for element, message in _awaited_messages(process):
             name = message.name.text.strip()
             if message.name.is_feel or not name or name in sent or name in seen:
                 continue
@@ -39,7 +39,7 @@ def sent_by(process: Process) -> frozenset[str | None]:
     )
 
 
-def _awaited(process: Process) -> Iterator[tuple[Element, Message]]:
+def _awaited_messages(process: Process) -> Iterator[tuple[Element, Message]]:
     for element in process.elements.values():
         if element.kind not in _SENDING:
             yield from ((element, message) for message in _messages(element))

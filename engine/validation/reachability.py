@@ -10,12 +10,12 @@ from engine.bpmn.model import Element, ElementKind, Process
 from engine.bpmn.starts import begins_alone
 from engine.bpmn.walks import walk_from
 from engine.validation.catalogue import structure as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 
-def check_reachability(process: Process, report: Report) -> None:
+def check_reachability(process: Process, report: ProblemCollector) -> None:
     """Warn of elements no token reaches, and of tokens that can never end."""
-    reached = reached_elements(process, patient_joins=False)
+    reached = reached_elements(process, joins_wait=False)
     for element in process.elements.values():
         if element.id not in reached and not _outside_the_flow(element):
             report(c.UNREACHABLE, element)
@@ -35,10 +35,10 @@ def entries_of(process: Process, scope: str) -> Iterator[str]:
             yield element_id
 
 
-def reached_elements(process: Process, *, patient_joins: bool) -> set[str]:
+def reached_elements(process: Process, *, joins_wait: bool) -> set[str]:
     """Return the elements that are reachable from the start of a process.
 
-    With `patient_joins`, a parallel gateway is passed only after all its incoming flows have been reached.
+    With `joins_wait`, a parallel gateway is passed only after all its incoming flows have been reached.
     """
     links = link_targets(process)
     arrived: Counter[str] = Counter()
@@ -52,14 +52,14 @@ def reached_elements(process: Process, *, patient_joins: bool) -> set[str]:
         for flow_id in element.outgoing:
             target = process.elements[process.flows[flow_id].target]
             arrived[target.id] += 1
-            is_join = patient_joins and target.kind is ElementKind.PARALLEL_GATEWAY
+            is_join = joins_wait and target.kind is ElementKind.PARALLEL_GATEWAY
             if not is_join or arrived[target.id] == len(target.incoming):
                 yield target.id
 
     return set(walk_from(entries_of(process, process.id), following))
 
 
-def _check_ends(process: Process, reached: set[str], report: Report) -> None:
+def _check_ends(process: Process, reached: set[str], report: ProblemCollector) -> None:
     """Report reachable elements that cannot reach an end, by walking backwards from the ends."""
     throws: dict[str, list[str]] = {}
     for throw, catch in link_targets(process).items():

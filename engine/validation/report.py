@@ -8,7 +8,7 @@ from engine.bpmn.model import Element, Process, SequenceFlow
 from engine.problems import Problem, Rule, Severity
 
 
-class Report:
+class ProblemCollector:
     """Collects the problems of one file."""
 
     def __init__(self, file: str) -> None:

@@ -12,21 +12,21 @@ from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, WITH_DEFAULT
 from engine.validation.catalogue import scopes
 from engine.validation.catalogue import structure as c
 from engine.validation.event_gateways import check_event_gateway, check_instantiating
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 _DECIDING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
-_LEADING_ON: Final = EVENTS - {ElementKind.END_EVENT}
-_ASKS_NOTHING: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
+_EVENTS_WITH_OUTGOING: Final = EVENTS - {ElementKind.END_EVENT}
+_IGNORES_CONDITIONS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
 
-def check_structure(process: Process, report: Report) -> None:
+def check_structure(process: Process, report: ProblemCollector) -> None:
     """Report connections that the standard does not allow."""
     for scope, ids in process.children.items():
         _check_starts(process, scope, [process.elements[element_id] for element_id in ids], report)
     for element in process.elements.values():
         _check_ends(element, report)
-        if not element.outgoing and _has_to_lead_on(element, process):
-            report(c.WAY_STOPS, element)
+        if not element.outgoing and _needs_outgoing_flow(element, process):
+            report(c.PATH_WITHOUT_END, element)
         if element.triggered_by_event:
             _check_event_sub_process(element, report)
         if element.kind is ElementKind.BOUNDARY_EVENT:
@@ -42,7 +42,7 @@ def check_structure(process: Process, report: Report) -> None:
         _check_flow(flow, process, report)
 
 
-def _check_starts(process: Process, scope: str, elements: Sequence[Element], report: Report) -> None:
+def _check_starts(process: Process, scope: str, elements: Sequence[Element], report: ProblemCollector) -> None:
     sub_process = process.elements.get(scope)
     if sub_process is not None and sub_process.ad_hoc is not None:
         _check_ad_hoc(sub_process, elements, report)
@@ -69,7 +69,7 @@ def _check_starts(process: Process, scope: str, elements: Sequence[Element], rep
         report(c.IMPLICIT_START, element, scope=scope)
 
 
-def _check_event_sub_process(element: Element, report: Report) -> None:
+def _check_event_sub_process(element: Element, report: ProblemCollector) -> None:
     forbidden_features = {
         "an incoming or outgoing flow": element.incoming or element.outgoing,
         "multi-instance": element.multi_instance,
@@ -82,7 +82,7 @@ def _check_event_sub_process(element: Element, report: Report) -> None:
             report(scopes.EVENT_SUB_PROCESS_PLAIN, element, what=feature)
 
 
-def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Report) -> None:
+def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: ProblemCollector) -> None:
     for element in elements:
         ends_all = any(event.kind in (EventKind.TERMINATE, EventKind.CANCEL) for event in element.events)
         if element.kind is ElementKind.END_EVENT and element.incoming and not ends_all:
@@ -97,17 +97,19 @@ def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Rep
             report.warn(c.AD_HOC_EMPTY, sub_process)
 
 
-def _check_ends(element: Element, report: Report) -> None:
+def _check_ends(element: Element, report: ProblemCollector) -> None:
     if element.kind is ElementKind.START_EVENT and element.incoming:
         report(c.START_WITH_INCOMING if element.events else c.START_PASSED, element, flow=element.incoming[0])
     if element.kind is ElementKind.END_EVENT and element.outgoing:
         report(c.END_WITH_OUTGOING, element, flow=element.outgoing[0])
-    needs_outgoing = element.kind in _LEADING_ON and link_of(element) is None and not _undoes(element)
+    needs_outgoing = (
+        element.kind in _EVENTS_WITH_OUTGOING and link_of(element) is None and not _is_compensation_boundary(element)
+    )
     if needs_outgoing and not element.outgoing:
         report(c.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
 
 
-def _has_to_lead_on(element: Element, process: Process) -> bool:
+def _needs_outgoing_flow(element: Element, process: Process) -> bool:
     """Return whether a step needs an outgoing flow. Events and event-based gateways have their own rules."""
     if element.kind in EVENTS or element.kind is ElementKind.EVENT_BASED_GATEWAY or process.global_task:
         return False
@@ -115,11 +117,11 @@ def _has_to_lead_on(element: Element, process: Process) -> bool:
     return not (element.triggered_by_event or element.for_compensation or (parent and parent.ad_hoc))
 
 
-def _undoes(element: Element) -> bool:
+def _is_compensation_boundary(element: Element) -> bool:
     return element.kind is ElementKind.BOUNDARY_EVENT and element.event_kind is EventKind.COMPENSATE
 
 
-def _check_boundary(element: Element, process: Process, report: Report) -> None:
+def _check_boundary(element: Element, process: Process, report: ProblemCollector) -> None:
     host = process.elements.get(element.attached_to or "")
     if host is None or host.kind not in ACTIVITIES or host.scope != element.scope:
         report(c.BOUNDARY_HOST, element, host=element.attached_to or "nothing")
@@ -127,7 +129,7 @@ def _check_boundary(element: Element, process: Process, report: Report) -> None:
         report(c.BOUNDARY_WITH_INCOMING, element, flow=element.incoming[0])
 
 
-def _check_decision(element: Element, process: Process, report: Report) -> None:
+def _check_decision(element: Element, process: Process, report: ProblemCollector) -> None:
     default = element.default_flow
     if default is not None:
         if element.kind not in WITH_DEFAULT:
@@ -141,12 +143,12 @@ def _check_decision(element: Element, process: Process, report: Report) -> None:
                 report(c.CONDITION_MISSING, process.flows[flow_id], flow=flow_id)
 
 
-def _check_flow(flow: SequenceFlow, process: Process, report: Report) -> None:
+def _check_flow(flow: SequenceFlow, process: Process, report: ProblemCollector) -> None:
     source = process.elements[flow.source]
     target = process.elements[flow.target]
     if source.scope != target.scope:
         report(c.FLOW_CROSSES, flow, source=source.scope, target=target.scope)
-    if flow.condition is not None and source.kind in _ASKS_NOTHING:
+    if flow.condition is not None and source.kind in _IGNORES_CONDITIONS:
         report(c.CONDITION_IGNORED, flow, kind=source.kind, flow=flow.id)
     elif flow.condition is not None and source.kind in EVENTS:
         report(c.CONDITION_NOT_ALLOWED, flow, kind=source.kind)

@@ -8,7 +8,7 @@ from typing import Final
 from engine.bpmn.model import EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Position
+from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition
 
 _OPENING = """# BPMN support
 
@@ -21,7 +21,7 @@ The engine validates every diagram before deploying it, so that an unsupported f
 process. Run `saanphaen validate FILE` to check a diagram yourself.
 """
 
-RULE: Final = (
+PRINCIPLES: Final = (
     (
         "The diagram is ambiguous, or the engine cannot execute it exactly.",
         "Validation rejects the file and names the element, the rule and a remedy.",
@@ -45,24 +45,24 @@ RULE: Final = (
 )
 """The principles that every validation rule follows."""
 
-_ROWS = """
+_WHITELIST_NOTE = """
 `saanphaen validate --rules` prints every validation rule with its severity, BPMN 2.0.2 clause, message and remedy.
 
 Validation accepts only the features listed in `engine/validation/whitelist.py`. This page is generated from that list,
 and tests deploy and run each entry.
 """
 
-_GROUPS: Final = (
-    ("Start of a process", (Position.START,)),
-    ("Start of a sub-process", (Position.SUB_PROCESS_START,)),
+_POSITION_GROUPS: Final = (
+    ("Start of a process", (EventPosition.START,)),
+    ("Start of a sub-process", (EventPosition.SUB_PROCESS_START,)),
     (
         "Start of an event sub-process, interrupting or not",
-        (Position.EVENT_SUB_PROCESS_START, Position.EVENT_SUB_PROCESS_NON_INTERRUPTING),
+        (EventPosition.EVENT_SUB_PROCESS_START, EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING),
     ),
-    ("Intermediate catch", (Position.CATCH,)),
-    ("Intermediate throw", (Position.THROW,)),
-    ("End", (Position.END,)),
-    ("Boundary, interrupting or not", (Position.BOUNDARY, Position.BOUNDARY_NON_INTERRUPTING)),
+    ("Intermediate catch", (EventPosition.CATCH,)),
+    ("Intermediate throw", (EventPosition.THROW,)),
+    ("End", (EventPosition.END,)),
+    ("Boundary, interrupting or not", (EventPosition.BOUNDARY, EventPosition.BOUNDARY_NON_INTERRUPTING)),
 )
 """The event positions by heading. The positions in one group support the same events."""
 
@@ -72,7 +72,7 @@ _IRREGULAR = """\
 - An event sub-process with several start events waits for each of them. It runs from the one that fires, and that
   start event decides whether it interrupts (`event_sub_process_start`)."""
 
-_PASSED_OVER = """\
+_IGNORED_ELEMENTS_NOTE = """\
 Some BPMN elements and attributes, such as layout information, are accepted but do not affect execution.
 `engine/validation/unknown_elements.py` lists them, in some cases with the only values allowed.
 
@@ -128,12 +128,12 @@ def as_markdown() -> str:
 
 def _lines() -> Iterator[str]:
     yield _OPENING
-    yield from _table(("Situation", "Result", "Example"), RULE)
-    yield _ROWS
+    yield from _table(("Situation", "Result", "Example"), PRINCIPLES)
+    yield _WHITELIST_NOTE
     yield "## Activities and gateways\n"
     yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
     yield "\n## Events\n\nSupported event types depend on the position. `none` is an event without a trigger.\n"
-    for name, positions in _GROUPS:
+    for name, positions in _POSITION_GROUPS:
         (executed,) = {
             tuple(event.value for event in EventKind if EVENTS_AT[event, position] is None) for position in positions
         }
@@ -150,7 +150,7 @@ def _lines() -> Iterator[str]:
     yield "\n## Irregular diagrams that run with a warning\n"
     yield _IRREGULAR
     yield "\n## Elements that do not affect execution\n"
-    yield _PASSED_OVER
+    yield _IGNORED_ELEMENTS_NOTE
 
 
 def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:

@@ -9,10 +9,10 @@ from typing import Final
 
 from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import UnknownZone, has_zone, parts_of, read_moment, zone_of
+from engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
 from engine.validation.catalogue import settings as c
-from engine.validation.report import Report
-from engine.validation.whitelist import Position
+from engine.validation.report import ProblemCollector
+from engine.validation.whitelist import EventPosition
 
 _DURATION: Final = re.compile(
     r"P(?=.)(?:(\d{1,9})Y)?(?:(\d{1,9})M)?(?:(\d{1,9})W)?(?:(\d{1,9})D)?"
@@ -24,9 +24,9 @@ _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
 _DAY: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
 _WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
-_LONGEST: Final = 200  # characters
-_DAYS: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
-_MOST_DAYS: Final = 366 * 1000  # longer durations risk overflowing date arithmetic
+_MAX_LENGTH: Final = 200  # characters
+_DAYS_PER_UNIT: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
+_MAX_DAYS: Final = 366 * 1000  # longer durations risk overflowing date arithmetic
 
 _EXPECTED: Final[Mapping[TimerKind, tuple[str, str]]] = {
     TimerKind.DURATION: ("an ISO 8601 duration", "P5D or PT12H"),
@@ -34,28 +34,28 @@ _EXPECTED: Final[Mapping[TimerKind, tuple[str, str]]] = {
     TimerKind.CYCLE: ("an ISO 8601 repeating interval or cron", "R/P1D, R3/PT10H or 0 0 9 * * MON-FRI"),
 }
 
-TIMED: Final = (
-    Position.START,
-    Position.EVENT_SUB_PROCESS_START,
-    Position.EVENT_SUB_PROCESS_NON_INTERRUPTING,
-    Position.CATCH,
-    Position.BOUNDARY,
-    Position.BOUNDARY_NON_INTERRUPTING,
+TIMER_POSITIONS: Final = (
+    EventPosition.START,
+    EventPosition.EVENT_SUB_PROCESS_START,
+    EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING,
+    EventPosition.CATCH,
+    EventPosition.BOUNDARY,
+    EventPosition.BOUNDARY_NON_INTERRUPTING,
 )
 """The positions that allow any kind of timer. If the event occurs only once, a cycle ends at its first firing."""
 
 
 def is_duration(text: str) -> bool:
     """Return whether a text is a non-negative ISO 8601 duration of at most a thousand years."""
-    match = _DURATION.fullmatch(text) if len(text) <= _LONGEST else None
+    match = _DURATION.fullmatch(text) if len(text) <= _MAX_LENGTH else None
     if match is None:
         return False
-    return sum(int(part or 0) * days for part, days in zip(match.groups(), _DAYS, strict=True)) <= _MOST_DAYS
+    return sum(int(part or 0) * days for part, days in zip(match.groups(), _DAYS_PER_UNIT, strict=True)) <= _MAX_DAYS
 
 
 def is_moment(text: str) -> bool:
     """Return whether a text is an ISO 8601 date, or date and time."""
-    if len(text) > _LONGEST:
+    if len(text) > _MAX_LENGTH:
         return False
     try:
         read_moment(text)
@@ -66,7 +66,7 @@ def is_moment(text: str) -> bool:
 
 def is_span(text: str) -> bool:
     """Return whether a text is an ISO 8601 interval: a duration, two dates, or a duration and a date."""
-    return is_duration(text) or (len(text) <= _LONGEST and "/" in text and _is_interval(parts_of(text)))
+    return is_duration(text) or (len(text) <= _MAX_LENGTH and "/" in text and _is_interval(split_interval(text)))
 
 
 def is_cycle(text: str) -> bool:
@@ -75,11 +75,11 @@ def is_cycle(text: str) -> bool:
     A repeating interval is `R` with an optional count, followed by two dates or a positive duration. The duration may
     have a start before it or an end after it.
     """
-    if len(text) > _LONGEST:
+    if len(text) > _MAX_LENGTH:
         return False
     if looks_like_cron(text):
         return is_cron(text)
-    repeats, *interval = parts_of(text)
+    repeats, *interval = split_interval(text)
     count = _REPEATS.fullmatch(repeats)
     return count is not None and (not count[1] or int(count[1]) > 0) and _is_interval(interval)
 
@@ -113,10 +113,10 @@ def is_cron(text: str) -> bool:
     return True
 
 
-_IS: Final = {TimerKind.DURATION: is_span, TimerKind.DATE: is_moment, TimerKind.CYCLE: is_cycle}
+_SYNTAX_CHECKS: Final = {TimerKind.DURATION: is_span, TimerKind.DATE: is_moment, TimerKind.CYCLE: is_cycle}
 
 
-def check_timers(element: Element, report: Report) -> None:
+def check_timers(element: Element, report: ProblemCollector) -> None:
     """Report timers whose value is missing or invalid."""
     for definition in element.events:
         if definition.kind is not EventKind.TIMER:
@@ -130,7 +130,7 @@ def check_timers(element: Element, report: Report) -> None:
         _check_text(timer.kind, timer.value, element, report)
 
 
-def check_same_day(element: Element, process: Process, report: Report) -> None:
+def check_same_day(element: Element, process: Process, report: ProblemCollector) -> None:
     """Report a timer that may fire at the start of the day at whose end its task is due."""
     host = process.elements.get(element.attached_to or "")
     due = None if host is None or host.user_task is None else host.user_task.due_date
@@ -154,7 +154,7 @@ def _is_same_day(timer: Expression, due: Expression) -> bool:
 
 
 def _unknown_zone(text: str) -> str | None:
-    for part in parts_of(text) if len(text) <= _LONGEST else ():
+    for part in split_interval(text) if len(text) <= _MAX_LENGTH else ():
         try:
             if part.endswith("]") and is_moment(part.partition("[")[0]):
                 zone_of(part)
@@ -163,18 +163,18 @@ def _unknown_zone(text: str) -> str | None:
     return None
 
 
-def _check_text(kind: TimerKind, value: Expression, element: Element, report: Report) -> None:
+def _check_text(kind: TimerKind, value: Expression, element: Element, report: ProblemCollector) -> None:
     text = value.text.strip()
     if value.is_feel or "${" in text or "#{" in text:
         return
-    if _IS[kind](text):
+    if _SYNTAX_CHECKS[kind](text):
         # its zone also applies to the end
-        moment = next((part for part in parts_of(text) if is_moment(part)), None)
+        moment = next((part for part in split_interval(text) if is_moment(part)), None)
         if moment is not None and read_moment(moment).tzinfo is None:
             report(c.TIMER_WITHOUT_ZONE, element, value=moment)
     elif (zone := _unknown_zone(text)) is not None:
         report(c.TIMER_UNKNOWN_ZONE, element, name=zone)
-    elif kind is TimerKind.CYCLE and len(text) <= _LONGEST and _CRON.fullmatch(text):
+    elif kind is TimerKind.CYCLE and len(text) <= _MAX_LENGTH and _CRON.fullmatch(text):
         report(c.TIMER_CRON, element, value=text)
     else:
         expected, example = _EXPECTED[kind]

@@ -12,7 +12,7 @@ from engine.bpmn.vocabulary import BPMN, SAANPHAEN, ZEEBE, local, namespace
 from engine.problems import Problem, Rule
 from engine.validation.catalogue import refused as c
 
-_ADDRESS: Final = re.compile(r"\s*([a-z][a-z0-9+.-]*://|urn:|##)", re.IGNORECASE)
+_URI: Final = re.compile(r"\s*([a-z][a-z0-9+.-]*://|urn:|##)", re.IGNORECASE)
 _XSI: Final = "http://www.w3.org/2001/XMLSchema-instance"
 
 # Notes, drawings and declarations that are never executed.
@@ -69,11 +69,13 @@ HARMLESS_ELEMENTS: Final = frozenset(
 )
 
 # Root elements that describe how processes communicate. Their own flows and events are not executed.
-_BESIDE: Final = frozenset({(BPMN, "choreography"), (BPMN, "globalChoreographyTask"), (BPMN, "globalConversation")})
+_CHOREOGRAPHY_ELEMENTS: Final = frozenset(
+    {(BPMN, "choreography"), (BPMN, "globalChoreographyTask"), (BPMN, "globalConversation")}
+)
 
 # A resource role assigns the work on a user task. On any other element it is only a description.
 _ROLES: Final = frozenset({"potentialOwner", "humanPerformer", "performer", "resourceRole"})
-_OF_PEOPLE: Final = frozenset({f"{{{BPMN}}}userTask", f"{{{BPMN}}}globalUserTask"})
+_USER_TASK_TAGS: Final = frozenset({f"{{{BPMN}}}userTask", f"{{{BPMN}}}globalUserTask"})
 
 # Attributes that have no effect, whatever their value or element.
 HARMLESS_ATTRIBUTES: Final = frozenset(
@@ -204,16 +206,16 @@ _ATTRIBUTE_RULES: Final[Mapping[str, Rule]] = {
 }
 
 
-def verdict(unread: Unread) -> Rule | None:
+def violated_rule(unread: Unread) -> Rule | None:
     """Return the rule that an unread element or attribute breaks; None when it is known to be harmless."""
     tag = unread.attribute or unread.tag
     tag_namespace = namespace(tag)
     name = local(tag)
     if unread.attribute and not tag_namespace:
-        return _attribute_verdict(unread, name)
+        return _violated_attribute_rule(unread, name)
     if tag_namespace.startswith(HARMLESS_NAMESPACES) or (tag_namespace, name) in _HARMLESS:
         return None
-    if tag_namespace == BPMN and name in _ROLES and unread.owner not in _OF_PEOPLE:
+    if tag_namespace == BPMN and name in _ROLES and unread.owner not in _USER_TASK_TAGS:
         return None
     if tag_namespace == BPMN and name.startswith("signavio"):
         return None  # Signavio styling that other tools have saved in the BPMN namespace
@@ -233,10 +235,10 @@ def check_unread(
     reported_tags: set[str] = set()
     unread = tuple(unread)
     ids_with_foreign_code = {
-        entry.element_id for entry in unread if entry.attribute and verdict(entry) is c.FOREIGN_CODE
+        entry.element_id for entry in unread if entry.attribute and violated_rule(entry) is c.FOREIGN_CODE
     }
     ids_with_foreign_script = {
-        entry.element_id for entry in unread if entry.attribute == "scriptFormat" and verdict(entry) is not None
+        entry.element_id for entry in unread if entry.attribute == "scriptFormat" and violated_rule(entry) is not None
     }
     for entry in unread:
         if entry.tag == f"{{{BPMN}}}script" and not entry.attribute and entry.element_id in ids_with_foreign_script:
@@ -245,7 +247,7 @@ def check_unread(
             continue  # the code that receives this field is already rejected
         if entry.process in drawings and entry.process:
             continue
-        rule = verdict(entry) or (c.NOT_EXECUTED if entry.inside and not _stands_beside(entry) else None)
+        rule = violated_rule(entry) or (c.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None)
         if rule is None or (entry.element_id in refused and rule in (c.NOT_EXECUTED, c.MISPLACED_SETTING)):
             continue
         tag = entry.attribute or entry.tag
@@ -257,22 +259,22 @@ def check_unread(
             element_id=entry.element_id,
             file=file,
             line=entry.line,
-            name=entry.inside if verdict(entry) is None else local(tag),
+            name=entry.inside if violated_rule(entry) is None else local(tag),
             namespace=namespace(tag) or 'xmlns=""',
             value=entry.value,
         )
 
 
-def _stands_beside(unread: Unread) -> bool:
+def _is_root_choreography(unread: Unread) -> bool:
     """Return whether an element is a choreography or conversation outside any process."""
-    return not unread.process and (namespace(unread.tag), local(unread.tag)) in _BESIDE
+    return not unread.process and (namespace(unread.tag), local(unread.tag)) in _CHOREOGRAPHY_ELEMENTS
 
 
-def _attribute_verdict(unread: Unread, name: str) -> Rule | None:
+def _violated_attribute_rule(unread: Unread, name: str) -> Rule | None:
     if namespace(unread.tag) in (ZEEBE, SAANPHAEN) and name != "id":
         return c.MISPLACED_SETTING
     if name in HARMLESS_ATTRIBUTES or unread.value.strip() in HARMLESS_VALUES.get(name, ()):
         return None
-    if name == "implementation" and _ADDRESS.match(unread.value):
+    if name == "implementation" and _URI.match(unread.value):
         return WITHOUT_EFFECT  # a URI only says how to reach a service; other settings define the work
     return _ATTRIBUTE_RULES.get(name, c.NOT_EXECUTED)

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePath
 from typing import Final
 
-from engine.bpmn.hardened_xml import NO_XML
+from engine.bpmn.hardened_xml import NOT_XML_CODES
 from engine.bpmn.limits import Limits
 from engine.decisions import DecisionFiles, needed_with, read_decisions
 from engine.decisions.rules import NOT_DMN
@@ -18,7 +18,7 @@ from engine.validation.messages import sent_by
 
 _DEFAULT_LIMITS: Final = Limits()
 _IMPORT: Final = b"import"
-_NO_DMN: Final = NO_XML | {NOT_DMN.code}
+_NOT_DMN_CODES: Final = NOT_XML_CODES | {NOT_DMN.code}
 
 
 def validate_each(
@@ -30,7 +30,7 @@ def validate_each(
     Unrelated files may use the same IDs.
     """
     decisions = {name: data for name, data in files.items() if is_decision(name)}
-    results = {name: _decision(name, decisions, limits) for name in decisions}
+    results = {name: _validate_decision_file(name, decisions, limits) for name in decisions}
     other_resources = {name: data for name, data in files.items() if is_resource(name) and name not in decisions}
     results |= {
         name: GateResult((), read_resources({name: data}, limits).problems) for name, data in other_resources.items()
@@ -68,7 +68,7 @@ def validate_each(
     return {name: results[name] for name in files}
 
 
-def _decision(name: str, decisions: Mapping[str, bytes], limits: Limits) -> GateResult:
+def _validate_decision_file(name: str, decisions: Mapping[str, bytes], limits: Limits) -> GateResult:
     """Validate a decision file together with the files that it imports."""
     data = decisions[name]
     if len(data) > limits.max_bytes:
@@ -77,7 +77,7 @@ def _decision(name: str, decisions: Mapping[str, bytes], limits: Limits) -> Gate
     parsed = read_decisions(with_imports, limits)
     problems = tuple(problem for problem in parsed.problems if problem.file == name)
     this_file = {file: decision_file for file, decision_file in parsed.files.items() if file == name}
-    unreadable = frozenset({name} if any(problem.rule in _NO_DMN for problem in problems) else ())
+    unreadable = frozenset({name} if any(problem.rule in _NOT_DMN_CODES for problem in problems) else ())
     return GateResult(
         definitions=(),
         problems=problems,

@@ -11,10 +11,10 @@ from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
 from engine.validation.catalogue import refused as c
-from engine.validation.report import Report
+from engine.validation.report import ProblemCollector
 
 
-class Position(StrEnum):
+class EventPosition(StrEnum):
     """The position of an event in a process."""
 
     START = "start event"
@@ -71,8 +71,8 @@ _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {
 }
 
 
-EVENTS_AT: Final[Mapping[tuple[EventKind, Position], Rule | None]] = {
-    (event, position): rule for event, row in _ROWS.items() for position, rule in zip(Position, row, strict=True)
+EVENTS_AT: Final[Mapping[tuple[EventKind, EventPosition], Rule | None]] = {
+    (event, position): rule for event, row in _ROWS.items() for position, rule in zip(EventPosition, row, strict=True)
 }
 """The rule that rejects each kind of event in each position, or None if the engine executes it."""
 
@@ -124,27 +124,31 @@ MARKERS: Final = (
 )
 
 _POSITIONS: Final = {
-    ElementKind.END_EVENT: Position.END,
-    ElementKind.INTERMEDIATE_CATCH_EVENT: Position.CATCH,
-    ElementKind.INTERMEDIATE_THROW_EVENT: Position.THROW,
+    ElementKind.END_EVENT: EventPosition.END,
+    ElementKind.INTERMEDIATE_CATCH_EVENT: EventPosition.CATCH,
+    ElementKind.INTERMEDIATE_THROW_EVENT: EventPosition.THROW,
 }
 
 
-def position_of(element: Element, process: Process) -> Position:
+def position_of(element: Element, process: Process) -> EventPosition:
     """Return the position of an event."""
     if element.kind is ElementKind.BOUNDARY_EVENT:
-        return Position.BOUNDARY if element.interrupting else Position.BOUNDARY_NON_INTERRUPTING
+        return EventPosition.BOUNDARY if element.interrupting else EventPosition.BOUNDARY_NON_INTERRUPTING
     if element.kind is not ElementKind.START_EVENT:
         return _POSITIONS[element.kind]
     parent = process.elements.get(element.scope)
     if parent is None:
-        return Position.START
+        return EventPosition.START
     if not parent.triggered_by_event:
-        return Position.SUB_PROCESS_START
-    return Position.EVENT_SUB_PROCESS_START if element.interrupting else Position.EVENT_SUB_PROCESS_NON_INTERRUPTING
+        return EventPosition.SUB_PROCESS_START
+    return (
+        EventPosition.EVENT_SUB_PROCESS_START
+        if element.interrupting
+        else EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING
+    )
 
 
-def check_whitelist(process: Process, report: Report) -> frozenset[str]:
+def check_whitelist(process: Process, report: ProblemCollector) -> frozenset[str]:
     """Report every unsupported element. Return the IDs of the elements rejected for their kind or event."""
     refused: set[str] = set()
     for element in process.elements.values():

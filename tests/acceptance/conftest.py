@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from engine import Variables
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
-from tests.support.speedups.driven_once import know_engine, known_ways
+from tests.support.speedups.driven_once import known_ways, register_cacheable_engine
 from tests.support.speedups.made_once import fill_once
 from workflows.core.calendar import end_of, read_period
 from workflows.core.form_values import as_day
@@ -75,7 +75,7 @@ def begun_story(database_url: str, folder: Path, **parts: Any) -> Iterator[Story
     fill_once(database_url, "story", deploy)
     engine = open_engine()
     if parts.keys() == {"calendar", "working_days"} and isinstance(parts["calendar"], EveryDayWorks):
-        know_engine(engine, database_url, parts["working_days"])
+        register_cacheable_engine(engine, database_url, parts["working_days"])
     yield Story(engine, clock, folder / "files")
     engine.close()
 

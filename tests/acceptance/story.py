@@ -13,27 +13,27 @@ from engine import Actor, ProcessEngine, Task
 from tests.support.clock import ManualClock
 from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import assume_meeting_day_over
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from workflows.core.files.store import DirectoryStore
 from workflows.core.form_values import mapping, text
 from workflows.plans import commands
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.required_files import DECIDING
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
-from workflows.plans.states import CycleKind, FileRole, Level
-from workflows.simulation.replay.scenes import PACKAGE
+from workflows.plans.states import CycleKind, FileRole, PlanLevel
+from workflows.simulation.replay.scenes import ALL_PLAN_FILES
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 NESDC = Actor("nesdc-officer", "สศช.")
 MEETING = {"meeting_no": "1/2568", "meeting_date": dt.date(2025, 6, 20)}
 LETTER = {"document_number": "ว 1", "document_date": dt.date(2025, 6, 20)}
 UNITS = (
-    UnitOfCycle("NU1", Level.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH"),
-    UnitOfCycle("TH-50", Level.PROVINCE, "เชียงใหม่", "NORTH", "NU1"),
-    UnitOfCycle("TH-52", Level.PROVINCE, "ลำปาง", "NORTH", "NU1"),
-    UnitOfCycle("TH-40", Level.PROVINCE, "ขอนแก่น", "NORTHEAST", "NEM"),
+    UnitOfCycle("NU1", PlanLevel.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH"),
+    UnitOfCycle("TH-50", PlanLevel.PROVINCE, "เชียงใหม่", "NORTH", "NU1"),
+    UnitOfCycle("TH-52", PlanLevel.PROVINCE, "ลำปาง", "NORTH", "NU1"),
+    UnitOfCycle("TH-40", PlanLevel.PROVINCE, "ขอนแก่น", "NORTHEAST", "NEM"),
 )
 
 
@@ -47,7 +47,7 @@ class Story:
         self.store = DirectoryStore(files)
         self.cycle = ""
 
-    @driven_once
+    @cached_scenario_step
     def open_cycle(self, *units: str, kind: CycleKind = CycleKind.REVISION, year: int = 2570) -> str:
         """Open a cycle for these units of NU1 and bring it to the circular."""
         self.cycle = self.begin_cycle(year, *units, kind=kind)
@@ -103,7 +103,7 @@ class Story:
         if element == "hold_meeting":
             assume_meeting_day_over(self.engine, self.key(unit))
         if element in DECIDING:
-            Press(self.engine, site="").print_due()
+            FormRenderer(self.engine, site="").print_due()
         values = dict(variables or {})
         values |= {"outcome": outcome} if outcome else {}
         values |= {"comment": comment} if comment else {}
@@ -118,7 +118,7 @@ class Story:
         edition = None
         with self.engine.reading() as read:
             returns = read.session.scalar(select(func.count()).where(Decision.outcome == "return")) or 0
-        for role in roles or PACKAGE:
+        for role in roles or ALL_PLAN_FILES:
             stored = self.store.put(io.BytesIO(A_PDF + b"%mended\n" * returns))
             with self.engine.unit_of_work(Actor("planner", "planner")) as uow:
                 edition = commands.attach_file(uow, self.key(unit), stored, name="แผน.pdf", role=role).edition
@@ -133,7 +133,7 @@ class Story:
             read.session.expunge(found)
             return found
 
-    @driven_once
+    @cached_scenario_step
     def to_draft(self, unit: str) -> None:
         """Bring a revised edition of a province to its draft task."""
         self.do("decide_review", MEETING, "revise", unit=unit)
@@ -143,20 +143,20 @@ class Story:
         self.do("analysis", {"summary": "วิเคราะห์"}, unit=unit)
         self.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit=unit)
 
-    @driven_once
+    @cached_scenario_step
     def to_committee(self, unit: str) -> None:
         """Bring a revised edition without change of substance to the committee."""
         self.to_draft(unit)
         self.do("draft", {"edition": self.upload(unit), "substance_changed": False}, unit=unit)
 
-    @driven_once
+    @cached_scenario_step
     def to_review(self, unit: str) -> None:
         """Bring a province's plan to the national review."""
         self.to_committee(unit)
         self.do("committee_resolution", MEETING, "approve", unit=unit)
         self.do("sign_submission", LETTER, "sign", unit=unit)
 
-    @driven_once
+    @cached_scenario_step
     def consult(self, unit: str, *, disposition: str = "declined") -> None:
         """Hold a consultation with one opinion."""
         invitations = [{"sector": "civil", "name": "เครือข่ายลุ่มน้ำ"}]

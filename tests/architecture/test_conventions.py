@@ -131,5 +131,5 @@ def test_serving_uses_no_private_member_of_waitress(sources: dict[str, str]) -> 
     servers = ("web/cli/serve/", "web/benchmarks/baselines/server.py")
     ours = private(text for path, text in sources.items() if path.startswith(servers))
 
-    assert ("_flush_some" in theirs, "_let_in" in ours) == (True, True)
+    assert ("_flush_some" in theirs, "_accept_balanced" in ours) == (True, True)
     assert ours & theirs == set()

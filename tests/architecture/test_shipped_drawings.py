@@ -10,7 +10,7 @@ from lxml import etree
 
 from engine import DiagramSteps
 from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import Shape
+from engine.bpmn.layout.drawing import DiagramShape
 from engine.bpmn.layout.routes import crosses
 from tests.support.processes.drawings import board_of, crossings, faults, grown
 from web.core.display.diagrams import steps_of
@@ -27,7 +27,7 @@ def diagram(process_id: str) -> bytes:
     return bundle(process_id)[f"{process_id}.bpmn"]
 
 
-def labels_of(content: bytes) -> dict[str, Shape]:
+def labels_of(content: bytes) -> dict[str, DiagramShape]:
     """Return the labels' bounds, widened where a name has outgrown them."""
     root = etree.fromstring(content)
     names = {element.get("id"): element.get("name", "") for element in root.iter("{*}*")}
@@ -37,16 +37,16 @@ def labels_of(content: bytes) -> dict[str, Shape]:
         x, y, width, height = (float(label[0].get(name)) for name in ("x", "y", "width", "height"))
         letters = sum(unicodedata.category(letter) != "Mn" for letter in names[key])
         needed = max(width, LETTER_WIDTH * letters / max(1, height // LINE_HEIGHT))
-        labels[key] = Shape(x + (width - needed) / 2, y, needed, height)
+        labels[key] = DiagramShape(x + (width - needed) / 2, y, needed, height)
     return labels
 
 
-def collisions(board: Board, labels: dict[str, Shape]) -> list[tuple[str, str]]:
-    found = [(first, second) for first, second in combinations(labels, 2) if labels[first].meets(labels[second])]
+def collisions(board: Board, labels: dict[str, DiagramShape]) -> list[tuple[str, str]]:
+    found = [(first, second) for first, second in combinations(labels, 2) if labels[first].overlaps(labels[second])]
     for key, label in labels.items():
         for other, shape in board.drawing.shapes.items():
             solid = grown(shape, -9) if shape.width == shape.height == 50 else shape  # a gateway's corners are empty
-            if solid.meets(label) and not (shape.kind and shape.holds(label)):
+            if solid.overlaps(label) and not (shape.kind and shape.contains(label)):
                 found.append((key, other))
         for flow, line in board.drawing.edges.items():
             found += [(key, flow) for segment in pairwise(line) if crosses(*segment, label)]
@@ -76,7 +76,7 @@ def test_a_label_on_a_line_would_be_found() -> None:
     board = board_of(diagram("consultation"))
     flow, line = next(iter(board.drawing.edges.items()))
 
-    assert ("label", flow) in collisions(board, {"label": grown(Shape(*line[0], 0, 0), 10)})
+    assert ("label", flow) in collisions(board, {"label": grown(DiagramShape(*line[0], 0, 0), 10)})
 
 
 def test_steps_in_several_rows_are_listed_in_the_order_of_the_work() -> None:

@@ -41,23 +41,23 @@ def test_different_commits_reach_every_combination_of_nested_samples(monkeypatch
     reached = set()
     for commit in range(200):
         monkeypatch.setattr(turns, "SEED", f"{commit:08x}")
-        reached |= {(*turns.in_turn(range(6), "route", every=6), *turns.in_turn("ab", "body", every=2))}
+        reached |= {(*turns.sample_cases(range(6), "route", every=6), *turns.sample_cases("ab", "body", every=2))}
 
     assert reached == set(itertools.product(range(6), "ab"))
 
 
 def test_one_seed_repeats_its_sample_and_counts_the_rest():
-    first = turns.in_turn(range(12), "routes", every=4)
+    first = turns.sample_cases(range(12), "routes", every=4)
 
     assert (len(first), turns.counts["cases"]) == (3, 9)
-    assert turns.in_turn(range(12), "routes", every=4) == first
+    assert turns.sample_cases(range(12), "routes", every=4) == first
 
 
 def test_a_full_run_leaves_nothing_out(monkeypatch):
     monkeypatch.setattr(turns, "IN_FULL", True)
 
     assert turns.one_of_each("aab", "letters", kind=str) == ["a", "a", "b"]
-    assert turns.has_turn("any", every=1000)
+    assert turns.is_sampled("any", every=1000)
     assert turns.counts.total() == 0
 
 

@@ -19,10 +19,10 @@ from workflows.organization.approvals.commands import REGISTERED, Command
 from workflows.organization.approvals.differences import read_differences, text, write_differences
 from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
 from workflows.organization.safeguards.two_person_rule import (
-    ALWAYS,
-    FOR_TWO,
+    ALWAYS_TWO_PERSON,
+    TWO_PERSON_DEFAULTS,
     SecondPersonNeeded,
-    acts_for_two,
+    actions_needing_approval,
     save_rule,
 )
 from workflows.simulation.replay import people
@@ -51,7 +51,7 @@ def engine():
     with closing(install.open_engine("sqlite://", clock=ManualClock("2026-03-02T02:00:00+00:00"))) as opened:
         with opened.unit_of_work() as uow:
             people.seed(uow.session, uow.now)
-            save_rule(uow.session, FOR_TWO, reason="x", actor=SYSTEM, now=uow.now)
+            save_rule(uow.session, TWO_PERSON_DEFAULTS, reason="x", actor=SYSTEM, now=uow.now)
         diagram = process("one").start().user_task("a", groups="governor@TH-52", form="note").end()
         opened.deploy({"one.bpmn": diagram.xml(), "note.form": A_FORM})
         yield opened
@@ -71,7 +71,10 @@ def records(uow):
 
 
 def test_every_action_has_a_case():
-    assert {action for action, _ in CASES} | {act.asked_as for act in RepairAct} == {*FOR_TWO, *ALWAYS}
+    assert {action for action, _ in CASES} | {act.asked_as for act in RepairAct} == {
+        *TWO_PERSON_DEFAULTS,
+        *ALWAYS_TWO_PERSON,
+    }
 
 
 @each_case
@@ -89,7 +92,7 @@ def test_a_command_changes_nothing_until_another_administrator_approves(uow, act
     with uow.acting_as(SECOND):
         changes.approve(uow, request.id)
     if action == "lower_rule":
-        assert not acts_for_two(uow.session)
+        assert not actions_needing_approval(uow.session)
     else:
         assert request.id in {getattr(row, "request_id", None) for rows in records(uow).values() for row in rows}
 
@@ -99,7 +102,9 @@ def test_the_write_behind_a_command_cannot_be_used_directly(uow, action, build):
     with as_requester(uow):
         if action == "lower_rule":
             build(uow).apply(uow)
-            assert acts_for_two(uow.session) == set(FOR_TWO), "a rule that one person saved removes nothing"
+            assert actions_needing_approval(uow.session) == set(TWO_PERSON_DEFAULTS), (
+                "a rule that one person saved removes nothing"
+            )
         else:
             with pytest.raises(SecondPersonNeeded):
                 build(uow).apply(uow)

@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from tests.support.pages.browser import launch, one_address, served
 from tests.support.plans.drafting import prepare_drafting
-from tests.support.speedups.warm_pages import WarmPages, new_page
+from tests.support.speedups.warm_pages import BrowserPagePool, new_page
 from tests.support.web import Office
 
 
@@ -28,10 +28,10 @@ def chromium() -> Iterator[Browser]:
 
 
 @pytest.fixture(scope="package", autouse=True)
-def pages(chromium: Browser) -> Iterator[WarmPages]:
+def pages(chromium: Browser) -> Iterator[BrowserPagePool]:
     """The pages that tests are lent, and the address at which they find what is served."""
     with one_address() as address:
-        yield WarmPages(chromium, address)
+        yield BrowserPagePool(chromium, address)
 
 
 @pytest.fixture(scope="package")
@@ -62,21 +62,21 @@ def address(request: pytest.FixtureRequest) -> Iterator[str]:
 
 
 @pytest.fixture
-def desk(pages: WarmPages) -> Iterator[Page]:
+def desk(pages: BrowserPagePool) -> Iterator[Page]:
     """A page in the size of a desk."""
     with pages.lent("desk") as page:
         yield page
 
 
 @pytest.fixture
-def other_desk(pages: WarmPages) -> Iterator[Page]:
+def other_desk(pages: BrowserPagePool) -> Iterator[Page]:
     """The desk of a second person."""
     with pages.lent("desk") as page:
         yield page
 
 
 @pytest.fixture
-def phone(pages: WarmPages) -> Iterator[Page]:
+def phone(pages: BrowserPagePool) -> Iterator[Page]:
     """A page in the size of a phone."""
     with pages.lent("phone") as page:
         yield page

@@ -9,13 +9,13 @@ import pytest
 from tests.support.budget.ledger import funded_year
 from tests.support.environment.reference_data import files_or_skip
 from tests.support.product import Product
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
 from workflows.budget.ledger.lines import lines_of
 from workflows.budget.ledger.matching.commands import confirm_matches
-from workflows.budget.ledger.matching.groups import groups_of
-from workflows.budget.ledger.matching.pairing import Change, compare
-from workflows.budget.ledger.matching.suggestions import targets_of
+from workflows.budget.ledger.matching.groups import group_lines
+from workflows.budget.ledger.matching.pairing import LineChange, compare_statements
+from workflows.budget.ledger.matching.suggestions import load_match_targets
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.readers.budget.reader import read_budget
 from workflows.core.calendar import day_of
@@ -58,14 +58,20 @@ def test_all_lines_pair_although_the_act_has_damaged_text(bill, act, database_ur
         statements = stage_statements(uow.session, year.id)
         before, after = ([one.line for one in lines_of(uow.session, statement)] for statement in statements)
         assert [one.total for one in statements] == [220_258_100_00] * 2
-        assert [pair.change for pair in compare(before, after)] == [Change.UNCHANGED] * 29
+        assert [pair.change for pair in compare_statements(before, after)] == [LineChange.UNCHANGED] * 29
         assert {one.text for one in before} != {one.text for one in after}
 
         lines = lines_of(uow.session, statements[0])
-        groups = [group for group in groups_of(lines, targets_of(uow.session, year.id, lines)) if group.is_preselected]
+        groups = [
+            group
+            for group in group_lines(lines, load_match_targets(uow.session, year.id, lines))
+            if group.is_preselected
+        ]
         matches = {
             tuple(line.id for line in group.lines): [target.activity.id for target in group.proposed]
             for group in groups
         }
         assert (len(groups), confirm_matches(uow, year.id, matches, {})) == (14, 29)
-        assert all(money.act == money.requested for money in position_of(uow.session, year.id).activities.values())
+        assert all(
+            money.act == money.requested for money in load_year_position(uow.session, year.id).activities.values()
+        )

@@ -9,22 +9,22 @@ from types import ModuleType
 import pytest
 
 from tests.soak.harness.outcome import Outcome
-from tests.soak.harness.place import Place
+from tests.soak.harness.place import SoakWorkspace
 from web.benchmarks.throwaway_postgres import Postgres
 
 SEED = 20261125
 
 
 @pytest.fixture
-def place(tmp_path: Path, postgres: Postgres) -> Iterator[Place]:
+def place(tmp_path: Path, postgres: Postgres) -> Iterator[SoakWorkspace]:
     """A folder, and databases of both kinds."""
-    place = Place(tmp_path, postgres, has_template=True)
+    place = SoakWorkspace(tmp_path, postgres, has_template=True)
     yield place
     place.close()
 
 
 @pytest.fixture
-def short_form(place: Place, warm_starts: None) -> Callable[[ModuleType], Outcome]:
+def short_form(place: SoakWorkspace, warm_starts: None) -> Callable[[ModuleType], Outcome]:
     """Runs the short form of a plan and shows what it found."""
 
     def run(plan: ModuleType) -> Outcome:

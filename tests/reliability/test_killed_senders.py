@@ -10,11 +10,11 @@ from pathlib import Path
 
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
-from tests.support.notifications.sending import Sending
-from tests.support.servers.post_office import PostOffice, post_office
+from tests.support.notifications.sending import NotificationOffice
+from tests.support.servers.post_office import SmtpProcess, running_smtp_server
 from tests.support.web import OfficeDirectory
 from web import create_app
-from web.core.outbound.smtp import LONGEST_HAND_IN
+from web.core.outbound.smtp import MAX_SUBMIT_TIME
 from web.notifications.delivery.channels import transports_of
 from web.notifications.delivery.worker import Courier
 from workflows.notifications.channels import Channel
@@ -25,15 +25,15 @@ KILLS = (4, 20)  # after how many messages
 
 
 def test_a_kill_loses_nothing_and_a_double_has_the_same_id(database_url: str, tmp_path: Path) -> None:
-    with post_office(tmp_path / "mail") as mail:
-        sending = Sending(database_url, smtp_url=mail.url)
+    with running_smtp_server(tmp_path / "mail") as mail:
+        sending = NotificationOffice(database_url, smtp_url=mail.url)
         for number in range(PEOPLE):
             sending.employ(f"p{number}")
             sending.tell(f"p{number}", "a")
 
         for count in KILLS:
             kill_after(count, [begin(sending, database_url) for _ in range(2)], mail)
-            sending.clock.advance(seconds=(LEASE + LONGEST_HAND_IN).total_seconds())
+            sending.clock.advance(seconds=(LEASE + MAX_SUBMIT_TIME).total_seconds())
         sending.courier.deliver(Channel.EMAIL)
 
         arrived = Counter((message["To"], message["Message-ID"]) for message in mail.messages())
@@ -45,7 +45,7 @@ def test_a_kill_loses_nothing_and_a_double_has_the_same_id(database_url: str, tm
     assert {state for state, _trouble, _attempts in log} == {"sent"}
 
 
-def begin(sending: Sending, database_url: str) -> int:
+def begin(sending: NotificationOffice, database_url: str) -> int:
     """Deliver in a process of its own, with connections of its own; return its id."""
     child = os.fork()
     if child:
@@ -58,7 +58,7 @@ def begin(sending: Sending, database_url: str) -> int:
         os._exit(0)
 
 
-def kill_after(count: int, senders: list[int], mail: PostOffice) -> None:
+def kill_after(count: int, senders: list[int], mail: SmtpProcess) -> None:
     until = time.monotonic() + 60
     while len(mail.raw()) < count and time.monotonic() < until:
         time.sleep(0.005)

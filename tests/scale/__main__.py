@@ -21,26 +21,26 @@ from rich.table import Table
 
 from engine import ProcessEngine, SystemClock
 from tests.scale import planning, programs
-from tests.scale.cluster import Cluster, Shape, started
-from tests.scale.cpu import between, used
-from tests.scale.driving import Drive
+from tests.scale.cluster import Cluster, ClusterLayout, running_cluster
+from tests.scale.cpu import cpu_seconds_between, cpu_seconds_used
+from tests.scale.driving import PlannerLoad
 from tests.soak.harness.site import wait_for
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.install import open_engine
 
 Check = Callable[[Cluster, ProcessEngine, list[str]], str]
 SHAPES = [
-    Shape(1, proxied=False),
-    Shape(1),
-    Shape(2),
-    Shape(4),
-    Shape(1, pooled=True),
-    Shape(2, pooled=True),
-    Shape(4, pooled=True),
-    Shape(2, workers=4, pooled=True),
+    ClusterLayout(1, proxied=False),
+    ClusterLayout(1),
+    ClusterLayout(2),
+    ClusterLayout(4),
+    ClusterLayout(1, pooled=True),
+    ClusterLayout(2, pooled=True),
+    ClusterLayout(4, pooled=True),
+    ClusterLayout(2, workers=4, pooled=True),
 ]
 WARMING = 6  # provinces whose tasks are done before the measurement
-MOST_TASKS = (len(planning.PLANNERS) - WARMING) * len(planning.STEPS)
+MAX_TASKS = (len(planning.PLANNERS) - WARMING) * len(planning.STEPS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class Load:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class ClusterMeasurement:
     """The results of one cluster layout. `cpu_ms` is the processor time per completed task."""
 
     shape: str
@@ -68,7 +68,7 @@ class Line:
 
 
 @click.command()
-@click.option("--tasks", type=click.IntRange(3, MOST_TASKS), default=MOST_TASKS, help="Completions for each shape.")
+@click.option("--tasks", type=click.IntRange(3, MAX_TASKS), default=MAX_TASKS, help="Completions for each shape.")
 @click.option("--web", type=click.Choice([1, 2, 4]), help="Measure only the shapes with so many web machines.")
 @click.option("--people", default=8, show_default=True, help="Who work at once.")
 @click.option("--timers", default=300, show_default=True, help="Due timers for the workers.")
@@ -98,16 +98,16 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
         postgres = Postgres(admin)
         prepared = postgres.create_empty()
         planning.prepare(prepared, len(load.warming) + len(load.measured))
-        measurements: list[Line] = []
+        measurements: list[ClusterMeasurement] = []
         check_reports: list[str] = []
         faults: list[str] = []
 
         @contextmanager
-        def installation(shape: Shape) -> Iterator[tuple[Cluster, ProcessEngine]]:
+        def installation(shape: ClusterLayout) -> Iterator[tuple[Cluster, ProcessEngine]]:
             """Run a shape on its own copy of the database, so that all shapes do the same work."""
             url = postgres.copy(prepared)
             with closing(open_engine(url)) as engine:
-                with started(shape, url, home / "site") as cluster:
+                with running_cluster(shape, url, home / "site") as cluster:
                     yield cluster, engine
                     faults.extend(cluster.complaints())
                 faults.extend(finding.reason for finding in engine.verify_audit().findings)
@@ -115,10 +115,10 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
 
         shapes = [shape for shape in SHAPES if web in {None, shape.web}]
         checks = (
-            (Shape(2, workers=1, pooled=True), "timers", _timers(timers)),
-            (Shape(2, workers=4, pooled=True), "timers", _timers(timers)),
-            (Shape(2, workers=2, pooled=True), "TLS", _over_tls),
-            (Shape(2, workers=2, pooled=True), "a machine restarts", _one_machine_restarts(load)),
+            (ClusterLayout(2, workers=1, pooled=True), "timers", _timers(timers)),
+            (ClusterLayout(2, workers=4, pooled=True), "timers", _timers(timers)),
+            (ClusterLayout(2, workers=2, pooled=True), "TLS", _over_tls),
+            (ClusterLayout(2, workers=2, pooled=True), "a machine restarts", _one_machine_restarts(load)),
         )
         checks = () if no_checks else checks
         with Progress(*columns, console=console) as progress:
@@ -146,18 +146,18 @@ def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bo
     sys.exit(1 if faults else 0)
 
 
-def _measure(cluster: Cluster, load: Load, faults: list[str]) -> Line:
-    faults += Drive(cluster.browsers(load.warming), load.people).wait().faults
+def _measure(cluster: Cluster, load: Load, faults: list[str]) -> ClusterMeasurement:
+    faults += PlannerLoad(cluster.browsers(load.warming), load.people).wait().faults
     browsers = cluster.browsers(load.measured)
-    before = used(cluster.parts)
+    before = cpu_seconds_used(cluster.parts)
     begun = time.perf_counter()
-    tally = Drive(browsers, load.people).wait()
-    spent = between(before, used(cluster.parts))
+    tally = PlannerLoad(browsers, load.people).wait()
+    spent = cpu_seconds_between(before, cpu_seconds_used(cluster.parts))
     took = time.perf_counter() - begun
     faults += tally.faults
     if cluster.shape.proxied and len(tally.machines) < cluster.shape.web:
         faults.append(f"{cluster.shape.words}: only {len(tally.machines)} machines were asked")
-    return Line(
+    return ClusterMeasurement(
         shape=cluster.shape.words,
         completions=tally.completions,
         per_second=round(tally.rate, 1),
@@ -185,7 +185,8 @@ def _timers(count: int) -> Check:
         begun = time.perf_counter()
         cluster.workers.work(names)
         wait_for(
-            lambda: all(engine.tasks(instance_id=run) for run in runs[-3:] + runs[:3]) and not _left(engine), "timers"
+            lambda: all(engine.tasks(instance_id=run) for run in runs[-3:] + runs[:3]) and not _count_due_jobs(engine),
+            "timers",
         )
         took = time.perf_counter() - begun
         awake = [len(engine.tasks(instance_id=run)) for run in runs]
@@ -196,7 +197,7 @@ def _timers(count: int) -> Check:
     return check
 
 
-def _left(engine: ProcessEngine) -> int:
+def _count_due_jobs(engine: ProcessEngine) -> int:
     with engine.reading() as read:
         return read.jobs.count_due()
 
@@ -219,7 +220,7 @@ def _one_machine_restarts(load: Load) -> Check:
     """A machine that is stopped and started under load fails no request."""
 
     def check(cluster: Cluster, _engine: ProcessEngine, faults: list[str]) -> str:
-        drive = Drive(cluster.browsers([*load.warming, *load.measured]), load.people)
+        drive = PlannerLoad(cluster.browsers([*load.warming, *load.measured]), load.people)
         time.sleep(1.0)
         took = cluster.machines[0].terminate()
         cluster.machines[0].serve()
@@ -231,7 +232,7 @@ def _one_machine_restarts(load: Load) -> Check:
     return check
 
 
-def _print(lines: list[Line], check_reports: list[str]) -> None:
+def _print(lines: list[ClusterMeasurement], check_reports: list[str]) -> None:
     parts = ("web", "postgresql", "pgbouncer", "nginx", "workers", "driver")
     table = Table(title="Completions (inbox, open, claim, open, complete) over HTTP; CPU milliseconds for each")
     for head in ("shape", "per s", "median ms", "p95 ms", "page median", "page p95", *parts, "cores busy"):

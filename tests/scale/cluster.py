@@ -11,13 +11,13 @@ from pathlib import Path
 from sqlalchemy import make_url
 
 from tests.scale import programs
-from tests.scale.cpu import Part, postmaster
+from tests.scale.cpu import ProcessGroup, postmaster
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.site import Site, free_port
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class ClusterLayout:
     """The number of web machines and workers, and whether pgbouncer and nginx are used."""
 
     web: int  # machines, each one process with eight threads
@@ -36,12 +36,12 @@ class Shape:
 class Cluster:
     """The processes and ports of a running installation."""
 
-    shape: Shape
+    shape: ClusterLayout
     port: int
     tls_port: int
     machines: list[Site]
     workers: Site
-    parts: list[Part] = field(default_factory=list)
+    parts: list[ProcessGroup] = field(default_factory=list)
 
     def browsers(self, logins: Sequence[str]) -> list[Browser]:
         """Sign people in."""
@@ -57,17 +57,17 @@ class Cluster:
 
 
 @contextmanager
-def started(shape: Shape, url: str, home: Path) -> Iterator[Cluster]:
+def running_cluster(shape: ClusterLayout, url: str, home: Path) -> Iterator[Cluster]:
     """Start the processes of a cluster, and stop them on exit."""
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir(parents=True)
     with ExitStack() as stack:
-        parts = [Part("postgresql", (postmaster(int(make_url(url).port or 5432)),))]
+        parts = [ProcessGroup("postgresql", (postmaster(int(make_url(url).port or 5432)),))]
         if shape.pooled:
             bouncer, url = stack.enter_context(
                 programs.pgbouncer(home / "pgbouncer", url, port=free_port(), pool=4 * shape.web + 4)
             )
-            parts.append(Part("pgbouncer", (bouncer.pid,)))
+            parts.append(ProcessGroup("pgbouncer", (bouncer.pid,)))
         machines = [stack.enter_context(_site(url, home / f"web{number}", home)) for number in range(shape.web)]
         workers = stack.enter_context(_site(url, home / "worker", home))
         for machine in machines:
@@ -85,9 +85,9 @@ def started(shape: Shape, url: str, home: Path) -> Iterator[Cluster]:
                     home / "nginx", port=port, tls_port=tls_port, machines=[machine.port for machine in machines]
                 )
             )
-            parts.append(Part("nginx", (proxy.pid,)))
-        parts.append(Part("web", tuple(machine.server.pid for machine in machines)))
-        parts.append(Part("workers", tuple(worker.pid for worker in workers.workers)))
+            parts.append(ProcessGroup("nginx", (proxy.pid,)))
+        parts.append(ProcessGroup("web", tuple(machine.server.pid for machine in machines)))
+        parts.append(ProcessGroup("workers", tuple(worker.pid for worker in workers.workers)))
         yield Cluster(shape, port, tls_port, machines, workers, parts)
 
 

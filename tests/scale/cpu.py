@@ -9,7 +9,7 @@ import psutil
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class ProcessGroup:
     """Processes that belong together."""
 
     name: str
@@ -17,16 +17,16 @@ class Part:
 
     def seconds(self) -> float:
         """Return the processor time of these processes and of all below them, also of those that have ended."""
-        return sum(_of_tree(pid) for pid in self.pids)
+        return sum(_tree_cpu_seconds(pid) for pid in self.pids)
 
 
-def used(parts: list[Part]) -> dict[str, float]:
+def cpu_seconds_used(parts: list[ProcessGroup]) -> dict[str, float]:
     """Return the processor time of each part so far, with that of this process."""
     driver_times = psutil.Process().cpu_times()
     return {"driver": driver_times.user + driver_times.system, **{part.name: part.seconds() for part in parts}}
 
 
-def between(before: Mapping[str, float], after: Mapping[str, float]) -> dict[str, float]:
+def cpu_seconds_between(before: Mapping[str, float], after: Mapping[str, float]) -> dict[str, float]:
     """Return the processor seconds that each group used between two readings."""
     return {name: after[name] - before.get(name, 0.0) for name in after}
 
@@ -39,17 +39,17 @@ def postmaster(port: int) -> int:
     raise AssertionError(f"nobody listens on {port}")
 
 
-def _of_tree(pid: int) -> float:
+def _tree_cpu_seconds(pid: int) -> float:
     try:
         leader = psutil.Process(pid)
         times = leader.cpu_times()
         total = times.user + times.system + times.children_user + times.children_system
-        return total + sum(_of_one(child) for child in leader.children(recursive=True))
+        return total + sum(_process_cpu_seconds(child) for child in leader.children(recursive=True))
     except psutil.NoSuchProcess:
         return 0.0
 
 
-def _of_one(process: psutil.Process) -> float:
+def _process_cpu_seconds(process: psutil.Process) -> float:
     try:
         times = process.cpu_times()
     except psutil.NoSuchProcess:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 
 from tests.scale.planning import STEPS
-from tests.soak.harness.browser import Answer, Browser, LineBroke
+from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from workflows.processes.contracts import shipped_process
 
 _ROW = re.compile(r'<a href="/tasks/(\d+)[^>]* data-task-link[^>]*>([^<]*)</a>')
@@ -41,7 +41,7 @@ class Tally:
         return 1000 * ordered[min(len(ordered) - 1, int(share * len(ordered)))]
 
 
-class Drive:
+class PlannerLoad:
     """Completes the planners' tasks in `people` threads. `wait` blocks until they finish."""
 
     def __init__(self, browsers: Sequence[Browser], people: int) -> None:
@@ -63,13 +63,13 @@ class Drive:
     def _work(self, browser: Browser) -> None:
         try:
             for step in STEPS:
-                self._one(browser, step)
+                self._complete_step(browser, step)
         except (LineBroke, LookupError) as error:
             with self._lock:
                 self.tally.faults.append(str(error))
         browser.close()
 
-    def _one(self, browser: Browser, step: str) -> None:
+    def _complete_step(self, browser: Browser, step: str) -> None:
         inbox = browser.get("/tasks")
         self._expect(inbox, HTTPStatus.OK)
         task = next((task for task, name in _ROW.findall(inbox.text) if name.split() == self._names[step]), None)
@@ -92,7 +92,7 @@ class Drive:
         with self._lock:
             self.tally.page_times.append(time.perf_counter() - begun)
 
-    def _expect(self, answer: Answer, status: HTTPStatus) -> bool:
+    def _expect(self, answer: HttpResponse, status: HTTPStatus) -> bool:
         lost = answer.status == HTTPStatus.SEE_OTHER and "/sign-in" in answer.location
         with self._lock:
             self.tally.machines[answer.headers.get("x-machine", "")] += 1

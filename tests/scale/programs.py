@@ -61,7 +61,7 @@ default_pool_size = {pool}
 max_client_conn = 500
 logfile = {home}/pgbouncer.log
 """
-_PATIENCE = 20.0
+_TIMEOUT_SECONDS = 20.0
 
 
 def missing() -> list[str]:
@@ -153,7 +153,7 @@ def pooling(home: Path, text: str, *, port: int) -> Iterator[subprocess.Popen[by
 def _running(command: list[str], port: int) -> Iterator[subprocess.Popen[bytes]]:
     program = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
     try:
-        end = time.monotonic() + _PATIENCE
+        end = time.monotonic() + _TIMEOUT_SECONDS
         while not _listens(port):
             assert program.poll() is None, f"{command} has ended with {program.returncode}"
             assert time.monotonic() < end, f"{command} does not listen on {port}"
@@ -162,7 +162,7 @@ def _running(command: list[str], port: int) -> Iterator[subprocess.Popen[bytes]]
     finally:
         program.terminate()
         try:
-            program.wait(_PATIENCE)
+            program.wait(_TIMEOUT_SECONDS)
         except subprocess.TimeoutExpired:
             program.kill()
             program.wait()

@@ -16,9 +16,9 @@ import structlog
 
 from tests.support.organization.accounts import Accounts, begin, open_accounts
 from tests.support.product import Product
-from tests.support.security.permission_data import build_walls
-from tests.support.security.permissions import Walls
-from tests.support.speedups.made_once import copy_of_what_is_made_once
+from tests.support.security.permission_data import build_permission_site
+from tests.support.security.permissions import PermissionSite
+from tests.support.speedups.made_once import copy_cached_folder
 
 
 @contextmanager
@@ -36,9 +36,9 @@ def _silent() -> Iterator[None]:
 
 
 def _build(empty: Path, folder: Path) -> None:
-    """Leave the world in a folder: database, files, its moment, and what `Walls` knows of it."""
+    """Leave the world in a folder: database, files, its moment, and what `PermissionSite` knows of it."""
     shutil.copyfile(empty, folder / "walls.db")
-    with _silent(), closing(build_walls(folder / "walls.db", folder / "data")) as world:
+    with _silent(), closing(build_permission_site(folder / "walls.db", folder / "data")) as world:
         known = {one.name: getattr(world, one.name) for one in fields(world) if one.name not in {"product", "path"}}
         (folder / "known").write_bytes(pickle.dumps((world.product.clock.now().isoformat(), known)))
 
@@ -46,20 +46,20 @@ def _build(empty: Path, folder: Path) -> None:
 @pytest.fixture(scope="session")
 def walls_of_session(
     sqlite_template: Path, shared_folder: Path, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Walls]:
+) -> Iterator[PermissionSite]:
     """The prepared world, made once for all workers; each has a copy."""
     folder = tmp_path_factory.mktemp("walls")
-    copy_of_what_is_made_once(shared_folder / "walls", partial(_build, sqlite_template), to=folder)
+    copy_cached_folder(shared_folder / "walls", partial(_build, sqlite_template), to=folder)
     moment, known = pickle.loads((folder / "known").read_bytes())
     product = Product(f"sqlite:///{folder / 'walls.db'}", folder / "data", morning=moment, prepared=True)
-    world = Walls(product, folder / "walls.db", **known)
+    world = PermissionSite(product, folder / "walls.db", **known)
     world.keep()
     yield world
     world.close()
 
 
 @pytest.fixture
-def walls(walls_of_session: Walls) -> Iterator[Walls]:
+def walls(walls_of_session: PermissionSite) -> Iterator[PermissionSite]:
     """The world as it was prepared; each test leaves it as it found it."""
     world = walls_of_session
     signed_in = (dict(world.cookies), dict(world.tokens), dict(world.old_tokens))

@@ -26,7 +26,7 @@ from rich.table import Table
 
 from tests import soak
 from tests.soak.harness.outcome import Outcome
-from tests.soak.harness.place import Place
+from tests.soak.harness.place import SoakWorkspace
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 
@@ -76,7 +76,7 @@ def main(which: str, *, seed: int | None, short: bool) -> None:
         throw_away_server(binaries) as url,
         _progress(console) as bar,
     ):
-        place = Place(Path(folder), Postgres(url, prefix="soak"))
+        place = SoakWorkspace(Path(folder), Postgres(url, prefix="soak"))
         for name in wanted:
             for module in known[name]:
                 lines.append(_run(name, importlib.import_module(module), place, seed, bar, short=short))
@@ -86,7 +86,7 @@ def main(which: str, *, seed: int | None, short: bool) -> None:
     sys.exit(0 if all(line.outcome.holds for line in lines) else 1)
 
 
-def _run(name: str, module: ModuleType, place: Place, seed: int, bar: Progress, *, short: bool) -> Line:
+def _run(name: str, module: ModuleType, place: SoakWorkspace, seed: int, bar: Progress, *, short: bool) -> Line:
     task = bar.add_task(f"{name} {module.WHAT}", total=None)
     began = time.monotonic()
     try:

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from random import Random
 
 from tests.soak.harness.diagrams import rework
-from tests.soak.harness.load import Book, People
+from tests.soak.harness.load import ResponseLog, SimulatedUsers
 from tests.soak.harness.oracle import Verdict, examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site, suppress_gone, wait_for
 from tests.soak.harness.staff import PLANNERS
 from tests.support.speedups.turns import rounds
@@ -37,7 +37,7 @@ FULL = Size(kills=200)
 SHORT = Size(kills=rounds(3, 6), runs=12, clients=4, stores=STORES[: rounds(1, 2)])
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Kill on each store, then ask the oracle."""
     outcome = Outcome(f"{size.kills} kills × {len(size.stores)} stores", "")
     figures = []
@@ -59,8 +59,8 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
 
 
 def kill_under_load(
-    place: Place, url: str, name: str, size: Size, seed: int, *, told: object = None, mutant: str = ""
-) -> tuple[Book, Verdict]:
+    place: SoakWorkspace, url: str, name: str, size: Size, seed: int, *, told: object = None, mutant: str = ""
+) -> tuple[ResponseLog, Verdict]:
     """Run an installation under load, kill its processes one after another, and let the oracle look."""
     random = Random(seed)
     start_runs(url, size.runs)
@@ -68,7 +68,7 @@ def kill_under_load(
         site.serve()
         site.work(size.workers)
         site.wait_until_it_answers()
-        with People(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
+        with SimulatedUsers(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
             people.wait_for(size.clients, size.patience)
             for number in range(size.kills):
                 people.wait_for(len(people.book.acknowledged) + _WORK_BETWEEN, min(5.0, size.patience))
@@ -109,7 +109,7 @@ def kill_one(site: Site, random: Random) -> None:
     )
 
 
-def look(url: str, book: Book) -> Verdict:
+def look(url: str, book: ResponseLog) -> Verdict:
     """Ask the oracle, from a process that had no part in it."""
     engine = open_engine(url)
     try:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tests.soak.harness.mutants import MUTANTS
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.r01_killed import Size as Kills
 from tests.soak.r01_killed import kill_under_load
 from tests.support.speedups.turns import rounds
@@ -29,7 +29,7 @@ FULL = Size(kills=40)
 SHORT = Size(kills=5, stores=STORES[1:], mutants=FULL.mutants[: rounds(1, len(MUTANTS))])
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Let each mutant run into the same faults on each store, until the oracle has caught it."""
     outcome = Outcome(f"{len(size.mutants)} mutants × {len(size.stores)} stores, {size.kills} kills", "")
     figures = []

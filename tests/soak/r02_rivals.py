@@ -13,11 +13,11 @@ from http import HTTPStatus
 from engine import SystemClock
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.diagrams import alarm, one_step, provinces
-from tests.soak.harness.load import improper
+from tests.soak.harness.load import describe_unexpected_response
 from tests.soak.harness.numbers import rows
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
 from tests.support.speedups.turns import rounds
@@ -47,7 +47,7 @@ SHORT = Size(
 )
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Let rivals at the same work, on each store."""
     outcome = Outcome(
         f"{size.timers} timers × {size.timer_rounds}, {size.claims} claims by {size.people},"
@@ -176,7 +176,7 @@ class Rivals:
         answer = browser.post(path, form)
         with self._lock:
             self.answers[answer.status] += 1
-            if fault := improper(answer):
+            if fault := describe_unexpected_response(answer):
                 self.outcome.faults.append(f"{self.store}: {path}: {fault}")
         return answer.status
 

@@ -14,11 +14,11 @@ from random import Random
 from sqlalchemy import text
 
 from engine import ProcessEngine, open_database
-from tests.soak.harness.browser import Answer, Browser, LineBroke
+from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.soak.harness.diagrams import FORMS, one_step, plain
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS, PLANNER, PLANNERS
 from tests.support.engine.bpmn import process
@@ -56,7 +56,7 @@ class Form:
     files: dict[str, bytes] | None = None
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Send every form twice on each store."""
     outcome = Outcome(f"{size.pairs} pairs × {len(STORES)} stores, {len(_KINDS)} kinds of form", "")
     figures = []
@@ -110,7 +110,7 @@ class Pairs:
             shown = re.search(r'name="effects" value="(\w+)"', _send(first, form).text)
             form = replace(form, fields={**form.fields, "effects": shown[1] if shown else "nothing was shown"})
         if way == "at once":
-            found: list[Answer] = []
+            found: list[HttpResponse] = []
             threads = [
                 threading.Thread(target=lambda one=one: found.append(_send(one, form))) for one in (first, second)
             ]
@@ -136,13 +136,13 @@ class Pairs:
         second.close()
 
 
-def _send(browser: Browser, form: Form) -> Answer:
+def _send(browser: Browser, form: Form) -> HttpResponse:
     try:
         if form.files:
             return browser.upload(form.path, form.files, form.fields)
         return browser.post(form.path, form.fields)
     except LineBroke as broken:
-        return Answer(0, {}, str(broken).encode())
+        return HttpResponse(0, {}, str(broken).encode())
 
 
 def _of_run(kind: str) -> str:

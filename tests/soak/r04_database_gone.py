@@ -9,9 +9,9 @@ from random import Random
 import psycopg
 from sqlalchemy import make_url
 
-from tests.soak.harness.load import People
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place, restart_at_once
+from tests.soak.harness.load import SimulatedUsers
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace, restart_at_once
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.r01_killed import look, start_runs
@@ -35,7 +35,7 @@ FULL = Size(restarts=10, terminating=20)
 SHORT = Size(restarts=1, terminating=2)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Restart and cut, on a server of its own: others use the common one."""
     outcome = Outcome(f"{size.restarts} restarts, sessions ended every 100 ms for {size.terminating:.0f} s", "")
     binaries = find_binaries()
@@ -43,14 +43,14 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
     random = Random(seed)
     backs: list[float] = []
     with throw_away_server(binaries) as admin:
-        own = Place(place.home("r4"), Postgres(admin, prefix="soak"))
+        own = SoakWorkspace(place.home("r4"), Postgres(admin, prefix="soak"))
         url = own.database("postgresql", "site")
         start_runs(url, _RUNS)
         with Site(url, own.home("site")) as site:
             site.serve()
             site.work(2)
             site.wait_until_it_answers()
-            with People(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
+            with SimulatedUsers(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
                 people.wait_for(size.clients)
                 for number in range(size.restarts):
                     time.sleep(random.uniform(0.3, 1.2))

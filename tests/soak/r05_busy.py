@@ -9,10 +9,10 @@ from http import HTTPStatus
 from random import Random
 
 from engine import sqlite3
-from tests.soak.harness.load import People
+from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.numbers import quantile
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.r01_killed import look, start_runs
@@ -34,7 +34,7 @@ FULL = Size(seconds=10, times=2)
 SHORT = Size(seconds=1.5, times=1)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Hold the lock under load while somebody reads."""
     outcome = Outcome(f"lock held {size.times} × {size.seconds:.0f} s", "")
     url = place.database("sqlite", "r5")
@@ -46,7 +46,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
         site.wait_until_it_answers()
         (reader,) = site.signed_in(PLANNERS[-1])
         pages: list[float] = []
-        with People(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
+        with SimulatedUsers(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
             people.wait_for(size.clients)
             for number in range(size.times):
                 before = len(people.book.acknowledged)

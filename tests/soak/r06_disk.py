@@ -19,8 +19,8 @@ from engine import SYSTEM, sqlite3
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.diagrams import one_step
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
 from workflows.install import open_engine
@@ -44,7 +44,7 @@ FULL = Size(tasks=200, mounts=True)
 SHORT = Size(tasks=60, mounts=False)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Fill the disk by the work of people, make room, then take the right to write away."""
     outcome = Outcome(
         f"{_ROOM:,} bytes of room on {'a small file system' if size.mounts else 'a limit'}, {size.tasks} tasks", ""

@@ -10,8 +10,8 @@ from random import Random
 
 from engine import ProcessEngine
 from tests.soak.harness.diagrams import alarm
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.core.wall_calendar import slow_count
 from workflows.core.calendar import Unit
@@ -57,7 +57,7 @@ class Deadline:
     due: dt.datetime
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Work deadlines out and count after them, then let the clock jump over all of them, twice."""
     outcome = Outcome(f"{size.deadlines} deadlines, 2 runs", "")
     first = _play(place, size, seed, outcome, lambda done: tell(done, 2 * size.deadlines))
@@ -74,7 +74,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
 
 
 def _play(
-    place: Place, size: Size, seed: int, outcome: Outcome, told: Callable[[int], None]
+    place: SoakWorkspace, size: Size, seed: int, outcome: Outcome, told: Callable[[int], None]
 ) -> dict[str, tuple[dt.datetime, dt.datetime]]:
     """Return when each deadline was due and fired."""
     random = Random(seed)

@@ -20,8 +20,8 @@ from engine import ProcessEngine
 from tests.soak.harness.diagrams import alarm, one_step, rework
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.staff import ADMINISTRATORS, PASSWORD, PLANNERS
 from tests.support.clock import ManualClock
 from web import create_app
@@ -51,7 +51,7 @@ FULL = Size(completions=20_000, timers=2_000, uploads=100, loops=50)
 SHORT = Size(completions=40, timers=10, uploads=2, loops=4, judges_growth=False)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Let the office work through its days in one process, through the pages, and measure."""
     outcome = Outcome(
         f"{size.completions} completions, {size.timers} timers, {size.uploads} uploads, {size.loops} rework loops", ""

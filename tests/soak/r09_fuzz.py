@@ -12,10 +12,10 @@ from http import HTTPStatus
 from random import Random
 
 from engine import EngineError
-from tests.soak.harness.browser import Answer, Browser
+from tests.soak.harness.browser import Browser, HttpResponse
 from tests.soak.harness.numbers import quantile, rows
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS
 from tests.support.engine.mutants import RICH, mutated, rearranged
@@ -83,7 +83,7 @@ class Senders:
                 self.slow_mutants[number] = round(took, 2)
             self._judge(number, answer)
 
-    def _judge(self, number: int, answer: Answer) -> None:
+    def _judge(self, number: int, answer: HttpResponse) -> None:
         self._outcome.expect(answer.status in _EXPECTED, f"mutant {number}: an answer {answer.status}")
         if answer.status == HTTPStatus.UNPROCESSABLE_ENTITY:
             told = re.sub(r"<[^>]+>", " ", answer.text.split("data-error-summary", 1)[-1])
@@ -92,7 +92,7 @@ class Senders:
             self._outcome.expect(_names_a_place(answer.text), f"mutant {number}: a refusal that names no place")
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Send them all, then start every version that was taken."""
     outcome = Outcome(f"{size.mutants} mutants of {len(ORDER)} shipped processes and one rich diagram", "")
     url = place.database("sqlite", "r9")

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from tests.soak.harness.outcome import Outcome, Tell, silent
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.own_tests import run_tests
-from tests.soak.harness.place import Place
+from tests.soak.harness.place import SoakWorkspace
 
 WHAT = "model-based"
 _TESTS = ("tests/unit/engine/interpreter/random_models/test_random_models.py", "tests/unit/engine/interpreter/random_models/test_random_joins.py", "tests/unit/engine/interpreter/random_models/test_random_events.py")  # fmt: skip
@@ -29,7 +29,7 @@ FULL = Size(rounds=2)
 SHORT = Size(rounds=1)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Run the random models."""
     outcome = Outcome(f"{size.rounds} × 500 block models, 500 with failures, 500 joins, 400 event models", "")
     passed = 0

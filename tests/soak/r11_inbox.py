@@ -20,12 +20,12 @@ from sqlalchemy import event, text
 
 from engine import ProcessEngine, sqlite3
 from tests.soak.harness.numbers import quantile
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from web import create_app
 from web.benchmarks.workloads.big_country import fill
 from web.benchmarks.workloads.country_people import PASSWORD
-from web.benchmarks.workloads.country_scale import Scale
+from web.benchmarks.workloads.country_scale import RecordCounts
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.processes.tasks.inbox_page.lists import due_bounds
@@ -49,12 +49,14 @@ _TABLES = ("bpm_task", "bpm_history", "bpm_process_instance", "bpm_job", "note_n
 class Size:
     """The country, and how many of the positions ask."""
 
-    scale: Scale
+    scale: RecordCounts
     positions: int
 
 
-FULL = Size(scale=Scale(history=False, messages=100_000), positions=10)
-SHORT = Size(scale=Scale(plans=100, open_tasks=1_000, done_tasks=2_000, history=False, messages=100), positions=4)
+FULL = Size(scale=RecordCounts(history=False, messages=100_000), positions=10)
+SHORT = Size(
+    scale=RecordCounts(plans=100, open_tasks=1_000, done_tasks=2_000, history=False, messages=100), positions=4
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +77,7 @@ class Task:
     came_late: bool
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Fill, count by hand, open every list in the name of every position, on both databases."""
     outcome = Outcome(f"{size.scale.open_tasks:,} open and {size.scale.done_tasks:,} done tasks, {len(_SHAPES)} lists × {size.positions} positions × {len(STORES)} databases", "")  # fmt: skip
     steps = size.positions + 1

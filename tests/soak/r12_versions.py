@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from random import Random
 
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.own_tests import run_tests
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
@@ -31,7 +31,7 @@ FULL = Size(runs=1_000, upgrades=True)
 SHORT = Size(runs=20, upgrades=False)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Deploy a second version in the middle, on each store; then upgrade what earlier releases left behind."""
     outcome = Outcome(
         f"{size.runs} runs × {len(STORES)} stores" + (", every released database" if size.upgrades else ""), ""

@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
-from tests.soak.harness.load import People
+from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.r01_killed import look, start_runs
@@ -31,7 +31,7 @@ FULL = Size(backups=3, runs=60)
 SHORT = Size(backups=1, runs=12, stores=("sqlite",))
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Back up under load and bring each copy back into an empty database; the oracle looks at both."""
     outcome = Outcome(f"{size.backups} backups × {len(size.stores)} stores under load", "")
     figures = []
@@ -46,7 +46,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
             site.serve()
             site.work()
             site.wait_until_it_answers()
-            with People(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
+            with SimulatedUsers(site.signed_in(*PLANNERS[: size.clients]), seed=seed) as people:
                 for copy in range(size.backups):
                     people.wait_for(len(people.book.acknowledged) + 2 * size.clients)
                     before.append(list(people.book.acknowledged))
@@ -76,7 +76,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
     return outcome
 
 
-def _empty(place: Place, store: str, name: str) -> str:
+def _empty(place: SoakWorkspace, store: str, name: str) -> str:
     if store == "postgresql":
         return place.postgres.create_empty()
     return f"sqlite:///{place.home(name) / 'restored.db'}"

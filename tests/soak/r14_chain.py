@@ -12,10 +12,10 @@ from typing import Any
 from sqlalchemy import Connection, select, text, update
 
 from engine import AnchorSeries, ProcessEngine, SigningKey
-from engine.audit.trail import GENESIS, Line, digest
+from engine.audit.trail import GENESIS, ChainEntry, digest
 from engine.store import HistoryRow, InstanceRow
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
@@ -39,7 +39,7 @@ FULL = Size(chains=1_000, lines=100)
 SHORT = Size(chains=30, lines=8, judges_time=False)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Write chains, anchor them, tamper with each in one way, and see what is found with and without the anchors."""
     outcome = Outcome(f"{size.chains * size.lines:,} lines, {size.chains} tamperings of {len(_WAYS)} kinds", "")
     random = Random(seed)
@@ -95,7 +95,7 @@ def _write_chains(driver: Driver, size: Size) -> list[int]:
             while seq < size.lines:
                 seq += 1
                 details = f'{{"task":"{run}","n":{seq}}}'
-                line = Line(run, seq, uow.now, "planner1", "", "task_claimed", "work", details)
+                line = ChainEntry(run, seq, uow.now, "planner1", "", "task_claimed", "work", details)
                 head = digest(head, line)
                 rows.append(_row(line, head))
             connection.execute(
@@ -109,7 +109,7 @@ def _write_chains(driver: Driver, size: Size) -> list[int]:
     return runs
 
 
-def _row(line: Line, digested: bytes) -> dict[str, Any]:
+def _row(line: ChainEntry, digested: bytes) -> dict[str, Any]:
     return {
         "instance_id": line.instance_id, "seq": line.seq, "at": line.at, "actor": line.actor,
         "capacity": line.capacity, "kind": line.kind, "element_id": line.element_id, "details": line.details,
@@ -149,7 +149,7 @@ class Chain:
         for number, line in enumerate(self.lines, 1):
             line["seq"] = number
             told = {name: line[name] for name in ("at", "actor", "capacity", "kind", "element_id", "details")}
-            head = digest(head, Line(self.run, number, **told))
+            head = digest(head, ChainEntry(self.run, number, **told))
             line["hash"] = head
         self.write()
         self.connection.execute(

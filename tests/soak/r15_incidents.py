@@ -12,8 +12,8 @@ from sqlalchemy import text
 
 from engine import EngineConfig, HandlerContext, Incident, JobState, Ports
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
@@ -71,7 +71,7 @@ class Outside:
         return {"done": True}
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Fail, wait as long as is documented, repair, try again, on each store."""
     outcome = Outcome(f"{size.failures} failures beside {size.healthy} others × {len(STORES)} stores", "")
     figures = []

@@ -8,9 +8,9 @@ import socket
 import time
 from dataclasses import dataclass
 
-from tests.soak.harness.load import People
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import STORES, Place
+from tests.soak.harness.load import SimulatedUsers
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.r01_killed import look, start_runs
@@ -33,7 +33,7 @@ FULL = Size(stops=10)
 SHORT = Size(stops=1, stores=("sqlite",), judges_time=False)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Stop and start again and again; the socket is held by the supervisor, so that who comes meanwhile waits."""
     outcome = Outcome(f"{size.stops} × SIGTERM on {len(size.stores)} stores", "")
     figures = []
@@ -52,7 +52,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
             for browser in browsers:
                 browser.close()
                 browser.keep_alive = False  # as a proxy in front asks: a line for each request
-            with People(browsers, seed=seed) as people:
+            with SimulatedUsers(browsers, seed=seed) as people:
                 for done in range(size.stops):
                     people.wait_for(len(people.book.acknowledged) + size.clients)
                     slowest = max(slowest, site.terminate(), _stop_worker(site))

@@ -12,8 +12,8 @@ from engine import DatabaseUnavailable, DeploymentRejected, EngineError, Process
 from tests.soak.harness.diagrams import alarm, one_step, plain
 from tests.soak.harness.numbers import rows
 from tests.soak.harness.oracle import examine
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNER
 from tests.support.engine.bpmn import process
@@ -40,7 +40,7 @@ FULL = Size(chain=1_000, cardinality=200_000, patience=240)
 SHORT = Size(chain=1_000, cardinality=200_000, patience=120)
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Give a worker all of it at once, and something to do beside it."""
     outcome = Outcome(f"endless loop, self-call, {size.cardinality:,} items, chain of {size.chain:,}", "")
     url = place.database("sqlite", "r17")

@@ -17,16 +17,16 @@ from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from engine import DatabaseUnavailable, ProcessEngine
-from tests.soak.harness.climbers import Climbers, climbers
-from tests.soak.harness.country_on_paper import CountryOnPaper, Rung
-from tests.soak.harness.five_years import Country
-from tests.soak.harness.outcome import Outcome, Tell, silent
-from tests.soak.harness.place import Place, restart_at_once
+from tests.soak.harness.climbers import WorkerPool, running_workers
+from tests.soak.harness.country_on_paper import ReachedLevel, ReminderModel
+from tests.soak.harness.five_years import DeadlineWorkload
+from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
+from tests.soak.harness.place import SoakWorkspace, restart_at_once
 from tests.support.clock import ManualClock
 from tests.support.core.wall_calendar import DAY, SATURDAY
 from tests.support.deadlines.reference_escalation import OFFICES_OPEN, THAILAND
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
-from workflows.deadlines.due_dates.models import ClockEvent
+from workflows.deadlines.due_dates.models import DeadlineEvent
 from workflows.install import open_engine
 
 WHAT = "a five-year cycle"
@@ -61,7 +61,7 @@ FULL = Size(
 SHORT = Size(units=12, steps=4, times=(Time("sqlite", 42, kills=3),))
 
 
-def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
+def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Live through the days, then compare what was told with the list on paper."""
     outcome = Outcome("; ".join(f"{time.store}: {time.days} days, {time.kills} kills" for time in size.times), "")
     total, before = sum(time.days for time in size.times), 0
@@ -77,8 +77,8 @@ def _live(url: str, size: Size, time: Time, seed: int, outcome: Outcome) -> Iter
     """Let day after day pass, yield how many have, and compare at the end."""
     clock = ManualClock(dt.datetime.combine(_FIRST, OFFICES_OPEN, THAILAND))
     engine = open_engine(url, clock=clock)
-    country = Country(engine, clock, Random(seed), size.units)
-    with climbers(url, 2, Random(seed)) as workers:
+    country = DeadlineWorkload(engine, clock, Random(seed), size.units)
+    with running_workers(url, 2, Random(seed)) as workers:
         yield from _days(country, workers, size.steps, time)
         outcome.expect(workers.killed == time.kills, f"{workers.killed} of {time.kills} workers were killed")
     _compare(engine, country.paper, outcome)
@@ -91,7 +91,7 @@ def _live(url: str, size: Size, time: Time, seed: int, outcome: Outcome) -> Iter
     )
 
 
-def _days(country: Country, workers: Climbers, steps: int, time: Time) -> Iterator[int]:
+def _days(country: DeadlineWorkload, workers: WorkerPool, steps: int, time: Time) -> Iterator[int]:
     """People work at eight, the workers when the offices have opened; at most weekends there is nobody."""
     random = country.random
     days = [_FIRST + number * DAY for number in range(time.days)]
@@ -111,7 +111,7 @@ def _days(country: Country, workers: Climbers, steps: int, time: Time) -> Iterat
         yield number + 1
 
 
-def _do_all(country: Country, workers: Climbers, now: dt.datetime, *, kill: bool, restart: bool) -> None:
+def _do_all(country: DeadlineWorkload, workers: WorkerPool, now: dt.datetime, *, kill: bool, restart: bool) -> None:
     """Let the workers do what is due, whatever happens to them, and note it on paper."""
     workers.work(now.isoformat(), kill=kill, meanwhile=(lambda: restart_at_once(workers.url)) if restart else None)
     while _is_left(country.engine, now):  # what a killed one still held was left to the next look
@@ -128,15 +128,15 @@ def _is_left(engine: ProcessEngine, now: dt.datetime) -> bool:
     return due is not None and due <= now
 
 
-def _rungs(session: Session) -> Iterator[Rung]:
+def _rungs(session: Session) -> Iterator[ReachedLevel]:
     """Yield what stands in the histories of clocks."""
-    line = ClockEvent.__table__.c
+    line = DeadlineEvent.__table__.c
     said = select(line.clock_id, line.rung, line.due, line.planned_at, line.at).where(line.kind == "rung")
-    yield from (Rung(*row) for row in session.execute(said))
+    yield from (ReachedLevel(*row) for row in session.execute(said))
 
 
 @contextmanager
-def _database(place: Place, time: Time) -> Iterator[str]:
+def _database(place: SoakWorkspace, time: Time) -> Iterator[str]:
     """Make a database; on a server of its own where that is restarted: others use the common one."""
     if not time.restarts:
         yield place.database(time.store, f"r18-{time.store}")
@@ -144,10 +144,10 @@ def _database(place: Place, time: Time) -> Iterator[str]:
     binaries = find_binaries()
     assert binaries is not None
     with throw_away_server(binaries) as admin:
-        yield Place(place.home("r18"), Postgres(admin, prefix="soak")).database(time.store, "years")
+        yield SoakWorkspace(place.home("r18"), Postgres(admin, prefix="soak")).database(time.store, "years")
 
 
-def _compare(engine: ProcessEngine, paper: CountryOnPaper, outcome: Outcome) -> None:
+def _compare(engine: ProcessEngine, paper: ReminderModel, outcome: Outcome) -> None:
     """Compare messages and the histories of clocks with the list."""
     with engine.reading() as read:
         found = read.session.execute(text("SELECT person_id, key FROM note_notification WHERE key LIKE 'clock:%'"))

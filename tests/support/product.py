@@ -14,7 +14,7 @@ from sqlalchemy import delete
 from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
 from tests.support.participation.comment_period import assume_meeting_day_over
-from tests.support.speedups.driven_once import driven_once, know_engine
+from tests.support.speedups.driven_once import cached_scenario_step, register_cacheable_engine
 from tests.support.speedups.made_once import fill_once
 from tests.support.web import Browser, new_browser
 from web import create_app
@@ -25,7 +25,7 @@ from workflows import install
 from workflows.organization.models import SecondPersonRule
 from workflows.organization.safeguards.two_person_rule import save_rule
 from workflows.plans import commands
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.required_files import DECIDING
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
@@ -36,7 +36,7 @@ NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok
 
 
-def leave_to_one(uow: UnitOfWork) -> None:
+def disable_two_person_rule(uow: UnitOfWork) -> None:
     """Let one administrator act without approval. `Product.for_two` undoes this."""
     save_rule(uow.session, [], reason="tests of single acts", actor=SYSTEM, now=uow.now)
 
@@ -45,7 +45,7 @@ def _prepare(database_url: str, clock: ManualClock) -> None:
     with closing(install.open_engine(database_url, clock=clock, deploy=True)) as engine:
         with engine.unit_of_work() as uow:
             seed(uow.session, uow.now)
-            leave_to_one(uow)
+            disable_two_person_rule(uow)
         create_demo_accounts(engine)
 
 
@@ -61,7 +61,7 @@ class Product:
             fill_once(database_url, ("product", morning), lambda: _prepare(database_url, self.clock))
         self.engine = install.open_engine(database_url, clock=self.clock)
         self.files = data_dir / "files"
-        know_engine(self.engine, database_url, Product)
+        register_cacheable_engine(self.engine, database_url, Product)
         overrides.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
         settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **overrides)
         self.app: Flask = create_app(settings, engine=self.engine, people=OrganizationDirectory())
@@ -86,7 +86,7 @@ class Product:
         assert answer.status_code == 303, answer.text
         return browser
 
-    @driven_once
+    @cached_scenario_step
     def open_cycle(self, units: Sequence[str], *, fiscal_year: int = 2571, first_year: int | None = None) -> str:
         """Open a cycle of new plans and bring it to the circular; returns its code."""
         with self.engine.unit_of_work(self.holder(NESDC).actor) as uow:
@@ -115,7 +115,7 @@ class Product:
         if element == "hold_meeting":
             assume_meeting_day_over(self.engine, key)
         if element in DECIDING:
-            Press(self.engine, site="").print_due()
+            FormRenderer(self.engine, site="").print_due()
         values = dict(variables or {}) | ({"outcome": outcome} if outcome else {})
         return self.engine.complete(task.id, values, self.holder(task.candidate_groups[0]).actor, outcome=outcome)
 

@@ -10,7 +10,7 @@ from typing import Any, Final
 import pytest
 
 from tests.support.speedups import turns
-from tests.support.speedups.longest_first import place_of
+from tests.support.speedups.longest_first import scheduling_rank
 
 _LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").splitlines()
 RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))
@@ -58,7 +58,7 @@ def unsampled_scenarios(tests: set[str]) -> set[str]:
             modules.setdefault(name.partition("::")[0], []).append(test)
     left_out = set()
     for module, repeats in modules.items():
-        left_out |= set(repeats) - set(turns.in_turn(repeats, module, every=4))
+        left_out |= set(repeats) - set(turns.sample_cases(repeats, module, every=4))
     return left_out
 
 
@@ -75,7 +75,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     _collected.update(repeats=len(repeats), other=len(other))
     dropped = repeats | other
     config.hook.pytest_deselected(items=list(dropped))
-    items[:] = sorted((item for item in items if item not in dropped), key=lambda item: place_of(item.nodeid))
+    items[:] = sorted((item for item in items if item not in dropped), key=lambda item: scheduling_rank(item.nodeid))
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
@@ -137,4 +137,4 @@ def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
         elif item.get_closest_marker("cases_repeat_sql"):
             cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
     for name, alike in cases.items():
-        yield from set(alike) - set(turns.in_turn(sorted(alike, key=lambda item: item.nodeid), name, every=4))
+        yield from set(alike) - set(turns.sample_cases(sorted(alike, key=lambda item: item.nodeid), name, every=4))

@@ -26,7 +26,7 @@ from web import create_app
 from web.core.config.settings import Settings
 from web.core.http.cookies import NAME
 from web.core.users.current_user import Capacity
-from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
+from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
 from web.organization.accounts import service
 from web.organization.accounts.credentials.password_hashing import hash_password
 from workflows.organization.people_search import Among
@@ -137,9 +137,9 @@ class OfficeDirectory(Directory):
         return {person: self.people[person][0] for person in person_ids if person in self.people}
 
     @override
-    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
+    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> PeopleSearchResults:
         colleagues = (self.find_choosable(session, person, among, at) for person in self.people)
-        return FoundPeople(tuple(colleague for colleague in colleagues if colleague and text in colleague.name))
+        return PeopleSearchResults(tuple(colleague for colleague in colleagues if colleague and text in colleague.name))
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:

@@ -33,11 +33,11 @@ from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.signals import commands as signals
 from workflows.budget.monitoring.signals.models import Signal
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.project_changes.proposals import Edit
+from workflows.budget.project_changes.proposals import ProjectEdit
 from workflows.data.measures import description_of, edit_measure
 from workflows.data.models import Measure
 from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships.models import Partnership
 from workflows.plans.content import commands as content
@@ -45,7 +45,7 @@ from workflows.plans.content.assignments import assign_parts
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.values import Money
 from workflows.plans.models import Opinion
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 from workflows.processes.step_edits import NewStep, insert_step, remove_step
 from workflows.simulation.replay.participation.committees import plan_today
 
@@ -155,12 +155,14 @@ def _five_year_plan(office, cases):
     with office.work() as uow:
         assign_parts.assign(uow, PLAN, part, position=AGENCY, due=due)
         round_ = get_round(uow.session, f"{PLAN}/1")
-        (opinion,) = enter(
-            uow.session, round_, [NewOpinion(text="ขอให้ซ่อมฝาย", way=Way.PUBLIC, channel="site", given_at=uow.now)]
+        (opinion,) = add_opinions(
+            uow.session,
+            round_,
+            [NewOpinion(text="ขอให้ซ่อมฝาย", way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now)],
         )
         group = groups.make_group(uow, round_, "การซ่อมฝาย").id
         groups.sort_into(uow, round_, group, Opinion.id == opinion.id)
-        agency_tasks.give(uow, round_, group, position=AGENCY, due=due)
+        agency_tasks.assign_group(uow, round_, group, position=AGENCY, due=due)
     cases.add_newest("plan-part")
     cases.add_newest("opinion-answers", group=group)
 
@@ -215,7 +217,7 @@ def _running_year(office, cases):
     office.engine.run_due()
     with office.work() as uow:
         signal = uow.session.scalars(select(Signal.id).filter_by(year_id=year.id, rule="slipping")).one()
-        signals.assign(uow, year.id, signal, "", due)
+        signals.assign_signal_items(uow, year.id, signal, "", due)
         request_now(uow, year.id)
     cases.add_newest("warning-action", signal=signal)
 
@@ -229,8 +231,8 @@ def _send_change(office, cases, project, edit):
 def _changes(office, cases):
     """Cancelling a flagship project needs every body, so such a change can wait at each step."""
     for step in _CHANGE_STEPS:
-        office.approve(_send_change(office, cases, step, Edit(step, cancel=True)), until=step)
-    office.decide(_send_change(office, cases, "revise_request", Edit("revise_request", cancel=True)), "return")
+        office.approve(_send_change(office, cases, step, ProjectEdit(step, cancel=True)), until=step)
+    office.decide(_send_change(office, cases, "revise_request", ProjectEdit("revise_request", cancel=True)), "return")
 
 
 def _plan_meeting(office, cases):
@@ -331,7 +333,7 @@ def _meetings_around_approval(office, cases):
 def _minor_changes(office, cases):
     """Leave one change before the condition, and one that has skipped the sub-committee. Each halves a flagship."""
     for step in ("committee_decision", "record_transfer"):
-        change = _send_change(office, cases, step, Edit(step, budgets={f"{step}-work": MILLION}))
+        change = _send_change(office, cases, step, ProjectEdit(step, budgets={f"{step}-work": MILLION}))
         office.answer(office.task_of(change), "planner", minor=True)
         assert "regional_decision" not in office.approve(change, until=step)
 

@@ -14,15 +14,15 @@ from typing import Any, Final
 from sqlalchemy import select
 
 from tests.support.participation.answers import with_effects
-from tests.support.participation.opinions import at_work, grouped, said, to_the_hearing
+from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction, to_the_hearing
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.writing import added, chapter
+from tests.support.plans.writing import add_content_object, chapter
 from tests.support.product import Product
 from workflows.install import open_engine
 from workflows.participation.opinions.intake.public_text import release_as_proposed
 from workflows.plans.content.queries import content_file, edition_content
-from workflows.plans.documents.book_jobs import Bindery, ask_for_book
-from workflows.plans.documents.models import Paper
+from workflows.plans.documents.book_jobs import BookRenderer, ask_for_book
+from workflows.plans.documents.models import GeneratedDocument
 
 EXPECTED: Final = "documents.json"
 PLANNER: Final = "demo-th52-planner"
@@ -74,7 +74,7 @@ def downloads(product: Product, paths: list[str]) -> dict[str, str]:
 
 def _consult(product: Product) -> None:
     to_the_hearing(product)
-    ids = said(product, RELEASED, UNRELEASED, DECLINED)
+    ids = enter_opinions(product, RELEASED, UNRELEASED, DECLINED)
     product.clock.advance(days=10)
     product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "opinions": [], "summary": "ที่ประชุมขอให้ดูแลฝาย"})
     product.clock.advance(days=21)
@@ -82,11 +82,11 @@ def _consult(product: Product) -> None:
     for (topic, reason), members, how in zip(
         ANSWERS.items(), (ids[:2], ids[2:]), ("accepted", "declined"), strict=True
     ):
-        grouped(product, topic, members, how, reason)
-    with at_work(product) as (uow, round_):
+        group_opinions(product, topic, members, how, reason)
+    with round_transaction(product) as (uow, round_):
         release_as_proposed(uow, round_, ids[:1])
     product.act(LAMPANG, "answer")
-    added(product, chapter(AMENDMENT, "ซ่อมฝายทุกแห่งก่อนฤดูแล้ง"))
+    add_content_object(product, chapter(AMENDMENT, "ซ่อมฝายทุกแห่งก่อนฤดูแล้ง"))
     product.act(LAMPANG, "amend_draft", {"edition": 2})
     with_effects(product.engine, LAMPANG)
     product.act(LAMPANG, "publish_answers", {}, "publish")
@@ -94,12 +94,14 @@ def _consult(product: Product) -> None:
 
 def _print(product: Product) -> list[str]:
     """Print the book; return the paths of the second edition's files and of the letters, which a download stores."""
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         file = content_file(uow, LAMPANG, 2)[1]
         ask_for_book(uow, file)
-        forms = sorted(uow.session.scalars(select(Paper.format).where(Paper.file_id == file.id)))
+        forms = sorted(
+            uow.session.scalars(select(GeneratedDocument.format).where(GeneratedDocument.file_id == file.id))
+        )
         path = f"/plans/{LAMPANG}/files/{file.id}"
-    Bindery(product.engine, site="").print_due()
+    BookRenderer(product.engine, site="").print_due()
     return [
         path,
         *(f"{path}/papers/{form}" for form in (*forms, "book-pdf", "book-docx")),

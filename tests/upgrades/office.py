@@ -18,18 +18,18 @@ from tests.support.participation.answers import answer_all
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.plans.paper_records import AGENCY, ROLES, decided
 from workflows import install
-from workflows.budget.evaluation.commands import conclude, save_judgement
+from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement
 from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.follow_up import first_day, last_day
 from workflows.budget.ledger.lines import current_statements
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.reports.queries import progress_of
+from workflows.budget.monitoring.reports.queries import funded_project_progress
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import Source
+from workflows.budget.monitoring.reports.states import ReportSource
 from workflows.core.calendar import day_of
 from workflows.core.files.store import DirectoryStore
 from workflows.participation.committees import meetings
@@ -195,9 +195,11 @@ def finish_year(office, year_id):
     with office.work() as uow:
         paid = [replace(line, paid=line.amount, committed=0) for line in lines]
         record_statement(uow, year_id, NewStatement(StatementKind.SPENDING, last_day(year), paid))
-        finished = {"source": Source.FORM, "milestone": "finished", "expected_end": last_day(year)}
-        unfinished = [row.project.id for row in progress_of(uow.session, year_id, office.today) if not row.closed]
+        finished = {"source": ReportSource.FORM, "milestone": "finished", "expected_end": last_day(year)}
+        unfinished = [
+            row.project.id for row in funded_project_progress(uow.session, year_id, office.today) if not row.closed
+        ]
         record_reports(uow, year_id, [NewReport(project_id, office.today, **finished) for project_id in unfinished])
-        save_judgement(uow, Scope(UNIT, year.fiscal_year, year.fiscal_year), OVERALL, COMMENT)
-        conclude(uow, Scope(UNIT, year.fiscal_year, year.fiscal_year))
+        save_judgement(uow, EvaluationScope(UNIT, year.fiscal_year, year.fiscal_year), OVERALL, COMMENT)
+        conclude_evaluation(uow, EvaluationScope(UNIT, year.fiscal_year, year.fiscal_year))
     office.go_to(office.today + dt.timedelta(days=32))

@@ -10,7 +10,7 @@ from engine import DiagramSteps, validate
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task
 from workflows.core.process_ids import ORDER
 from workflows.install import deploy_definitions, open_engine
-from workflows.processes.definitions import bundle, ready_piece
+from workflows.processes.definitions import building_block_files, bundle
 from workflows.processes.deploy_rules.required_steps import required_steps
 from workflows.processes.shipped.commands import upgrade
 
@@ -44,7 +44,7 @@ def test_shipped_paths_need_no_change_of_the_law_beside_a_step_of_the_office(rel
         diagram = DiagramSteps(content)
         start = next(one for one in read(content).elements.values() if one.kind == "startEvent" and one.scope == key)
         flow = next(one for one in read(content).flows.values() if one.source == start.id)
-        diagram.insert(ready_piece("statutory-period")["statutory-period.bpmn"], flow.id)
+        diagram.insert(building_block_files("statutory-period")["statutory-period.bpmn"], flow.id)
         return diagram
 
     def read(content):

@@ -16,7 +16,7 @@ from workflows.plans import commands
 from workflows.plans.content.queries import edition_content
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_of
 from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
+from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.models import Edition
 from workflows.plans.states import EditionState
 
@@ -37,12 +37,12 @@ def test_no_file_is_exchanged_under_a_committee_that_had_the_plan_before_the_upg
         with pytest.raises(EditionFrozen), engine.unit_of_work() as uow:
             commands.detach_file(uow, book)
         with engine.unit_of_work() as uow:
-            commands.give_way(uow, LAMPHUN, book)
+            commands.remove_for_replacement(uow, LAMPHUN, book)
             plan = get_document(uow.session, LAMPHUN)
             first, second = (get_edition(uow.session, plan, number) for number in (1, 2))
             assert (first.hash, second.state) == (sealed, EditionState.DRAFT)
 
-        seal_what_was_sent(engine)  # the next start
+        seal_submitted_drafts(engine)  # the next start
         with engine.reading() as read:
             assert get_edition(read.session, get_document(read.session, LAMPHUN), 2).state == EditionState.DRAFT
     finally:

@@ -20,19 +20,19 @@ from tests.upgrades.conftest import MANIFESTS, WITH_CASES
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
 from workflows.budget.action_plans.ministries.models import Objection
 from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.reports.queries import projects_of
+from workflows.budget.monitoring.reports.queries import projects_for_request
 from workflows.budget.monitoring.reports.tasks import REPORT
 from workflows.budget.monitoring.signals.commands import WARNING
-from workflows.budget.monitoring.visits.checks import checks_of
+from workflows.budget.monitoring.visits.checks import load_completion_checks
 from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.install import deploy_definitions, open_engine
 from workflows.notifications.models import Notification
 from workflows.participation.committees.models import Meeting
 from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.answers.agency_tasks import owners_of
+from workflows.participation.opinions.answers.agency_tasks import assigned_offices
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.participation.partnerships.models import Offer, Partnership
@@ -106,7 +106,7 @@ def finish_change(office, case):
 def finish_report(office, case):
     def projects():
         with office.engine.reading() as read:
-            return projects_of(read.session, REPORT.find(read.session, case.instance_id), office.today)
+            return projects_for_request(read.session, REPORT.find(read.session, case.instance_id), office.today)
 
     answer = {"answer": "changed", "milestone": "half", "expected_end": "2027-09-15"}
     office.complete_task(case.instance_id, progress={str(row.project.id): answer for row in projects()})
@@ -117,7 +117,9 @@ def finish_report(office, case):
 def finish_completion_check(office, case):
     with office.engine.reading() as read:
         (check,) = (
-            due for due in checks_of(read.session, [case.ids["year"]], office.today) if due.is_due(office.today)
+            due
+            for due in load_completion_checks(read.session, [case.ids["year"]], office.today)
+            if due.is_due(office.today)
         )
     office.complete_task(case.instance_id, checks={check.key: {"verdict": "partly_used", "finding": COMMENT}})
 
@@ -172,12 +174,12 @@ def finish_plan_part(office, case):
 
 def finish_answers(office, case):
     with office.work("agency") as uow:
-        answer = groups.Answer(Disposition("declined"), COMMENT, "สำนักงานเกษตร")
-        groups.answer(uow, get_round(uow.session, f"{PLAN}/1"), case.ids["group"], answer)
+        answer = groups.GroupAnswer(Disposition("declined"), COMMENT, "สำนักงานเกษตร")
+        groups.answer_group(uow, get_round(uow.session, f"{PLAN}/1"), case.ids["group"], answer)
     office.complete_task(case.instance_id)
 
     with office.engine.reading() as read:
-        (owner,) = owners_of(read, get_round(read.session, f"{PLAN}/1")).values()
+        (owner,) = assigned_offices(read, get_round(read.session, f"{PLAN}/1")).values()
     assert (owner.task, owner.groups, owner.unanswered) == (None, 1, 0)
     (notice,) = office.rows(Notification, Notification.kind == "plan_part")
     assert notice.person_id == "planner"
@@ -187,7 +189,7 @@ def finish_year(office, case):
     work.finish_year(office, case.ids["year"])
 
     with office.engine.reading() as read:
-        assert position_of(read.session, case.ids["year"]).balanced
+        assert load_year_position(read.session, case.ids["year"]).balanced
     fiscal_year = office.record(BudgetYear, case.ids["year"]).fiscal_year
     (evaluation,) = office.rows(Evaluation, Evaluation.first_year == fiscal_year)
     assert evaluation.concluded_on

@@ -12,7 +12,7 @@ from web.organization.accounts.service import create_account
 from workflows.organization.models import Person, SecondPersonRule
 from workflows.organization.positions.appointments import appoint
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.two_person_rule import acts_for_two
+from workflows.organization.safeguards.two_person_rule import actions_needing_approval
 
 FORMER = {"repair", "set_variables", "cancel"}
 STRICTER = {"appoint", "dismiss", "account_access", "acting_order", "reminders", "days_off", "texts"}
@@ -27,10 +27,10 @@ def test_an_upgrade_brings_the_stricter_defaults_but_keeps_what_was_set(released
             appoint(uow.session, "admin", ADMIN, start=uow.now - dt.timedelta(days=1), actor=SYSTEM, now=uow.now)
             create_account(uow.session, person_id="admin", login="admin", password_hash="a hash", now=uow.now)
         with engine.unit_of_work() as uow:
-            assert acts_for_two(uow.session) >= FORMER | STRICTER
+            assert actions_needing_approval(uow.session) >= FORMER | STRICTER
             # A rule as it was saved before the later acts were known.
             former = {"acts": "cancel", "saved_at": uow.now, "saved_by": SYSTEM.id, "capacity": "", "reason": ""}
             uow.session.execute(insert(SecondPersonRule).values(**former, known=" ".join(FORMER)))
-            assert acts_for_two(uow.session) & (FORMER | STRICTER) == {"cancel", *STRICTER}
+            assert actions_needing_approval(uow.session) & (FORMER | STRICTER) == {"cancel", *STRICTER}
     finally:
         engine.close()

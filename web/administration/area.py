@@ -24,7 +24,7 @@ from web.administration.service_accounts.error_messages import MESSAGES as SERVI
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
 from web.administration.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, Place
+from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, NavigationPage
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
@@ -48,7 +48,7 @@ AREA: Final = WebArea(
     ),
     search=SUBPAGES,
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="audit.index",
             label=_l("Audit"),
             icon="shield-lock",
@@ -58,7 +58,7 @@ AREA: Final = WebArea(
             order=10,
             template="audit/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="first_steps.index",
             label=_l("Getting started"),
             icon="list-check",
@@ -68,7 +68,7 @@ AREA: Final = WebArea(
             order=150,
             template="first_steps/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="operations.index",
             label=_l("Incidents"),
             icon="exclamation-triangle",
@@ -78,7 +78,7 @@ AREA: Final = WebArea(
             order=190,
             template="operations/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="operations.health",
             label=_l("Health"),
             icon="activity",
@@ -88,7 +88,7 @@ AREA: Final = WebArea(
             order=220,
             template="operations/health.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="service_accounts.index",
             label=_l("Service accounts"),
             icon="key",
@@ -98,7 +98,7 @@ AREA: Final = WebArea(
             order=260,
             template="service_accounts/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="rights.index",
             label=_l("Access rights"),
             icon="shield-lock",
@@ -108,7 +108,7 @@ AREA: Final = WebArea(
             order=290,
             template="rights/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="privacy.index",
             label=_l("Personal data"),
             icon="person-badge",

@@ -14,7 +14,7 @@ from web.api.common.problems import install_problems
 from web.api.v2 import routes as v2
 from web.core.composition import EXTENSION, Composition
 from web.core.runtime.application import Application
-from web.core.runtime.logs import follow_requests
+from web.core.runtime.logs import install_request_logging
 
 
 def create_api(services: Composition) -> Flask:
@@ -26,7 +26,7 @@ def create_api(services: Composition) -> Flask:
     app.url_map.merge_slashes = False
     if hops := services.settings.trusted_proxies:
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
-    follow_requests(app)
+    install_request_logging(app)
     app.after_request(_add_headers)
     install_limits(app)
     install_authentication(app)

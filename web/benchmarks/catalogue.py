@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Final
 import web
 
 if TYPE_CHECKING:
-    from web.benchmarks.rows import Row
-    from web.benchmarks.run import Run
+    from web.benchmarks.rows import Measurement
+    from web.benchmarks.run import BenchmarkRun
 
-MEASURES: Final = {
+BENCHMARKS: Final = {
     "completion": "time to complete one task among 200 waiting process instances",
     "peer": "the completion workload on plain SpiffWorkflow with an ORM, for comparison",
     "multi-instance": "time to complete one of 76 or 760 parallel tasks",
@@ -79,11 +79,11 @@ def has_scenarios() -> bool:
     return (_PACKAGE / "scenarios").is_dir()
 
 
-def load(name: str) -> Callable[[Run], Iterator[Row]]:
+def load(name: str) -> Callable[[BenchmarkRun], Iterator[Measurement]]:
     """Return the `measure` function of the module that is named after a benchmark, in any subpackage."""
     if name in SCENARIOS and str(_ROOT) not in sys.path:
         sys.path.append(str(_ROOT))  # The package `tests` is never installed.
     (path,) = _PACKAGE.rglob(f"{name.replace('-', '_')}.py")
     module = ".".join(path.relative_to(_ROOT).with_suffix("").parts)
-    measure: Callable[[Run], Iterator[Row]] = importlib.import_module(module).measure
+    measure: Callable[[BenchmarkRun], Iterator[Measurement]] = importlib.import_module(module).measure
     return measure

@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import say, say_json, steps, table
+from web.cli.output import print_as_json, print_line, print_table, steps
 
 if TYPE_CHECKING:
-    from web.benchmarks.rows import Row
-    from web.benchmarks.runner import Bench, Wish
+    from web.benchmarks.rows import Measurement
+    from web.benchmarks.runner import BenchmarkOptions, BenchmarkRunner
 
-_CELLS: Final = 10
-_WORDS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
+_GAUGE_WIDTH: Final = 10
+_VERDICT_LABELS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
 
 
 @click.command("bench", short_help="Run benchmarks of speed, storage and memory.")
@@ -61,22 +61,22 @@ def command(
     plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the
     installation's data.
     """
-    from web.benchmarks.catalogue import MEASURES, SCENARIOS, has_scenarios
-    from web.benchmarks.runner import STORES, Wish
+    from web.benchmarks.catalogue import BENCHMARKS, SCENARIOS, has_scenarios
+    from web.benchmarks.runner import STORES, BenchmarkOptions
     from web.benchmarks.served import NotServed
     from web.benchmarks.stores import NoServer
 
     needs_checkout = scenarios or not SCENARIOS.keys().isdisjoint(names)
     if needs_checkout and not has_scenarios():
         raise click.ClickException(_NO_SCENARIOS)
-    available = MEASURES | SCENARIOS if needs_checkout else MEASURES
+    available = BENCHMARKS | SCENARIOS if needs_checkout else BENCHMARKS
     if listed:
-        _list(available, as_json=as_json)
+        _print_benchmarks(available, as_json=as_json)
         return
     unknown = [name for name in names if name not in available]
     if unknown:
         raise click.BadParameter(f"{', '.join(unknown)}: expected one of {', '.join(available)}", param_hint="NAME")
-    options = Wish(
+    options = BenchmarkOptions(
         names=list(dict.fromkeys(names)) or list(available),
         stores=stores or STORES,
         postgres=postgres,
@@ -88,19 +88,19 @@ def command(
     except (NoServer, NotServed, subprocess.CalledProcessError) as error:
         raise click.ClickException(str(error)) from error
     if as_json:
-        say_json([row.as_json() for row in rows])
+        print_as_json([row.as_json() for row in rows])
     else:
-        _write(rows, bench, quick=quick)
+        _print_results(rows, bench, quick=quick)
     for title, text in bench.profiles:
         click.echo(f"--- {title}: functions by their own time\n{text}", err=as_json)
-    if strict and any(_verdict(row) == _WORDS["short"] for row in rows):
+    if strict and any(_verdict(row) == _VERDICT_LABELS["short"] for row in rows):
         ctx.exit(1)
 
 
-def _measure(options: Wish) -> tuple[list[Row], Bench]:
-    from web.benchmarks.runner import Bench
+def _measure(options: BenchmarkOptions) -> tuple[list[Measurement], BenchmarkRunner]:
+    from web.benchmarks.runner import BenchmarkRunner
 
-    with _tidy_when_ended(), Bench(options) as bench:
+    with _exit_cleanly_on_sigterm(), BenchmarkRunner(options) as bench:
         if not bench.stores:
             raise click.ClickException("Expected PostgreSQL on this machine or by --postgres URL, but there is none.")
         if bench.lacks_postgres:
@@ -110,7 +110,7 @@ def _measure(options: Wish) -> tuple[list[Row], Bench]:
 
 
 @contextmanager
-def _tidy_when_ended() -> Iterator[None]:
+def _exit_cleanly_on_sigterm() -> Iterator[None]:
     """Turn SIGTERM into `SystemExit`, so that temporary servers and databases are removed."""
 
     def exit_on_signal(number: int, _frame: FrameType | None) -> None:
@@ -129,80 +129,82 @@ _NO_POSTGRES: Final = (
 )
 
 
-def _list(benchmarks: dict[str, str], *, as_json: bool) -> None:
+def _print_benchmarks(benchmarks: dict[str, str], *, as_json: bool) -> None:
     if as_json:
-        say_json([{"name": name, "measures": description} for name, description in benchmarks.items()])
+        print_as_json([{"name": name, "measures": description} for name, description in benchmarks.items()])
     else:
-        table("", ("name", "measures"), benchmarks.items())
+        print_table("", ("name", "measures"), benchmarks.items())
 
 
-def _write(rows: Sequence[Row], bench: Bench, *, quick: bool) -> None:
+def _print_results(rows: Sequence[Measurement], bench: BenchmarkRunner, *, quick: bool) -> None:
     headings = ("name", "store", "value", "unit", "floor", "ratio", "of the bar", "must", "goal", "reached")
     table_rows = [
         (
             row.name,
             row.store,
-            _number(row.value),
+            _format_number(row.value),
             row.unit,
-            _number(row.floor),
-            "" if row.ratio is None else f"{_number(row.ratio)}x",
-            _drawing(row),
-            *_bars(row),
+            _format_number(row.floor),
+            "" if row.ratio is None else f"{_format_number(row.ratio)}x",
+            _draw_gauge(row),
+            *_format_targets(row),
             _verdict(row),
         )
         for row in rows
     ]
-    table("", headings, table_rows, right=("value", "floor", "ratio", "must", "goal"))
-    say("floor: the same rows by bare SQL, equally durable, in the same run; ratio: value to floor.")
-    say("of the bar: how much of what must be reached is used up; a full line stands exactly at it.")
+    print_table("", headings, table_rows, right=("value", "floor", "ratio", "must", "goal"))
+    print_line("floor: the same rows by bare SQL, equally durable, in the same run; ratio: value to floor.")
+    print_line("of the bar: how much of what must be reached is used up; a full line stands exactly at it.")
     for note in bench.notes:
-        say(f"note: {note}")
+        print_line(f"note: {note}")
     if quick:
-        say("QUICK: small sizes; figures of a quick run tell that it works, not how fast it is.")
+        print_line("QUICK: small sizes; figures of a quick run tell that it works, not how fast it is.")
     cores = os.cpu_count() or 1
     load = os.getloadavg()[0]
     if load > cores + 1:
-        say(f"BUSY: a load of {load:.1f} on {cores} cores; wall clocks measure the neighbours too, rows `/cpu` do not.")
-    say(f"Measured on {cores} cores, load {load:.1f}, Python {platform.python_version()}.")
+        print_line(
+            f"BUSY: a load of {load:.1f} on {cores} cores; wall clocks measure the neighbours too, rows `/cpu` do not."
+        )
+    print_line(f"Measured on {cores} cores, load {load:.1f}, Python {platform.python_version()}.")
     for store in bench.stores:
-        say(f"  {store.durability}")
+        print_line(f"  {store.durability}")
 
 
-def _bars(row: Row) -> tuple[str, str]:
-    from web.benchmarks.rows import bar_of
+def _format_targets(row: Measurement) -> tuple[str, str]:
+    from web.benchmarks.rows import find_target
 
-    target = bar_of(row)
+    target = find_target(row)
     if target is None:
         return "", ""
     comparison = "≥" if target.higher_is_better else "≤"
     unit = "x" if target.of_ratio else ""
-    return f"{comparison} {_number(target.must)}{unit}", f"{comparison} {_number(target.goal)}{unit}"
+    return f"{comparison} {_format_number(target.must)}{unit}", f"{comparison} {_format_number(target.goal)}{unit}"
 
 
-def _drawing(row: Row) -> str:
+def _draw_gauge(row: Measurement) -> str:
     """Draw a bar that is full when the result is exactly at its required target."""
-    from web.benchmarks.rows import bar_of
+    from web.benchmarks.rows import find_target
 
-    target = bar_of(row)
+    target = find_target(row)
     measured = target.measured(row) if target is not None else None
     if target is None or measured is None:
         return ""
     share = target.share(measured)
     if share > 1:
-        return "█" * _CELLS + "▶"
-    filled = max(1, round(share * _CELLS))
-    return "█" * filled + "░" * (_CELLS - filled)
+        return "█" * _GAUGE_WIDTH + "▶"
+    filled = max(1, round(share * _GAUGE_WIDTH))
+    return "█" * filled + "░" * (_GAUGE_WIDTH - filled)
 
 
-def _verdict(row: Row) -> str:
-    from web.benchmarks.rows import bar_of
+def _verdict(row: Measurement) -> str:
+    from web.benchmarks.rows import find_target
 
-    target = bar_of(row)
+    target = find_target(row)
     measured = target.measured(row) if target is not None else None
-    return "" if target is None or measured is None else _WORDS[target.reached(measured)]
+    return "" if target is None or measured is None else _VERDICT_LABELS[target.reached(measured)]
 
 
-def _number(value: float | None) -> str:
+def _format_number(value: float | None) -> str:
     if value is None:
         return ""
     if value and abs(value) < 1:

@@ -7,7 +7,7 @@ from typing import Final
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class Measurement:
     """One measured value on one kind of database.
 
     `floor` is the baseline's value in the same run, and `ratio` is `value` divided by `floor`.
@@ -26,7 +26,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Bar:
+class Target:
     """A performance target with a required level (`must`) and a desired level (`goal`).
 
     The levels apply to the ratio to the baseline if `of_ratio` is set, and otherwise to the measured value.
@@ -37,7 +37,7 @@ class Bar:
     of_ratio: bool = True
     higher_is_better: bool = False
 
-    def measured(self, row: Row) -> float | None:
+    def measured(self, row: Measurement) -> float | None:
         """Return the ratio or the value, whichever this target applies to."""
         return row.ratio if self.of_ratio else row.value
 
@@ -58,13 +58,13 @@ class Bar:
         return float("inf") if number else 0
 
 
-def bar_of(row: Row) -> Bar | None:
+def find_target(row: Measurement) -> Target | None:
     """Return the target for a measurement, or None if it is reported without one."""
     if row.name.endswith(("/cpu", "/quiet")):
         return None
     family = row.name.partition("/")[0] + "/*"
     keys = ((row.name, row.store), (row.name, ""), (family, ""))
-    return next((_BARS[key] for key in keys if key in _BARS), None)
+    return next((_TARGETS[key] for key in keys if key in _TARGETS), None)
 
 
 _SCENARIO_TARGETS: Final = {
@@ -106,70 +106,73 @@ _SCENARIO_TARGETS: Final = {
 """The upper limits of the scenarios' rows, in each row's own unit."""
 
 # Keyed by measurement and database. An empty database name applies to both, and `name/*` covers a whole benchmark.
-_BARS: Final = {
-    ("multi-instance", "sqlite"): Bar(8, 3),
-    ("multi-instance", "postgresql"): Bar(4, 2),
-    ("multi-instance/760-to-76", ""): Bar(1.5, 1.1, of_ratio=False),
-    ("growth/1000-to-1", ""): Bar(1.2, 1.05, of_ratio=False),
-    ("timers", ""): Bar(4, 2),
-    ("timers/idle-10000", ""): Bar(5, 2, of_ratio=False),
-    ("timers/idle-1000000", ""): Bar(10, 3, of_ratio=False),
-    ("inbox", ""): Bar(40, 20, of_ratio=False),
-    ("search", ""): Bar(50, 15, of_ratio=False),
-    ("inbox/*", ""): Bar(40, 20, of_ratio=False),
-    ("search/*", ""): Bar(50, 15, of_ratio=False),
-    ("people", ""): Bar(50, 15, of_ratio=False),
-    ("people/*", ""): Bar(50, 15, of_ratio=False),
-    ("public/first-view", ""): Bar(60, 50, of_ratio=False),
-    ("public/first-view/readable", ""): Bar(2_500, 1_500, of_ratio=False),
-    ("public/send", ""): Bar(150, 50, of_ratio=False),
-    ("public/send/inbox", ""): Bar(1.2, 1.1),
+_TARGETS: Final = {
+    ("multi-instance", "sqlite"): Target(8, 3),
+    ("multi-instance", "postgresql"): Target(4, 2),
+    ("multi-instance/760-to-76", ""): Target(1.5, 1.1, of_ratio=False),
+    ("growth/1000-to-1", ""): Target(1.2, 1.05, of_ratio=False),
+    ("timers", ""): Target(4, 2),
+    ("timers/idle-10000", ""): Target(5, 2, of_ratio=False),
+    ("timers/idle-1000000", ""): Target(10, 3, of_ratio=False),
+    ("inbox", ""): Target(40, 20, of_ratio=False),
+    ("search", ""): Target(50, 15, of_ratio=False),
+    ("inbox/*", ""): Target(40, 20, of_ratio=False),
+    ("search/*", ""): Target(50, 15, of_ratio=False),
+    ("people", ""): Target(50, 15, of_ratio=False),
+    ("people/*", ""): Target(50, 15, of_ratio=False),
+    ("public/first-view", ""): Target(60, 50, of_ratio=False),
+    ("public/first-view/readable", ""): Target(2_500, 1_500, of_ratio=False),
+    ("public/send", ""): Target(150, 50, of_ratio=False),
+    ("public/send/inbox", ""): Target(1.2, 1.1),
     **{
-        (f"public/{name}", ""): Bar(0, 0, of_ratio=False)
+        (f"public/{name}", ""): Target(0, 0, of_ratio=False)
         for name in ("send/lost", "hostile", "hostile/public", "hostile/not-held", "hostile/real-kept-out")
     },
-    ("storage", ""): Bar(8_000, 5_000, of_ratio=False),
-    ("memory", ""): Bar(200, 110, of_ratio=False),
-    ("memory/growth", ""): Bar(10, 3, of_ratio=False),
-    ("project-grid", ""): Bar(500, 250, of_ratio=False),
-    ("project-grid/cut", ""): Bar(3_000, 1_000, of_ratio=False),
-    ("progress-report", ""): Bar(300, 150, of_ratio=False),
-    ("data-grid", ""): Bar(300, 150, of_ratio=False),
-    ("data-grid/save", ""): Bar(200, 100, of_ratio=False),
-    ("opinions", ""): Bar(200, 100, of_ratio=False),
-    ("opinions/list", ""): Bar(200, 100, of_ratio=False),
-    **{(f"opinions/page/{page}", ""): Bar(200, 100, of_ratio=False) for page in ("sort", "copies", "release", "held")},
-    ("opinions/report", ""): Bar(200, 100, of_ratio=False),
-    ("opinions/answer", ""): Bar(1_000, 300, of_ratio=False),
-    ("opinions/state", ""): Bar(1.05, 1.02),
-    ("opinions/day", ""): Bar(420, 300, of_ratio=False),  # one action a minute for seven hours
-    ("opinions/gate", ""): Bar(0, 0, of_ratio=False),
-    ("opinions/gate/miscounted", ""): Bar(0, 0, of_ratio=False),
-    ("content", ""): Bar(100, 50, of_ratio=False),
-    ("content/save", ""): Bar(100, 50, of_ratio=False),
-    ("content/save-table", ""): Bar(100, 50, of_ratio=False),
-    ("content/save-project", ""): Bar(100, 50, of_ratio=False),
-    ("content/redline", ""): Bar(100, 50, of_ratio=False),
-    ("content/similar-unit", ""): Bar(20, 10, of_ratio=False),
-    ("content/similar-nation", ""): Bar(100, 50, of_ratio=False),
-    ("content/carry-over", ""): Bar(2_000, 500, of_ratio=False),
-    ("content/bulk-fix", ""): Bar(2_000, 500, of_ratio=False),
-    ("content/seal", ""): Bar(500, 200, of_ratio=False),
-    ("content/compare", ""): Bar(150, 75, of_ratio=False),
-    ("content/section-redline", ""): Bar(100, 50, of_ratio=False),
-    ("eligibility", ""): Bar(500, 250, of_ratio=False),
-    ("content/findings", ""): Bar(500, 250, of_ratio=False),
-    ("content/pairs-2000", ""): Bar(2_000, 300, of_ratio=False),
-    ("content/pairs-10000", ""): Bar(30_000, 3_000, of_ratio=False),
-    ("content/duplicates", ""): Bar(2_000, 1_000, of_ratio=False),
-    ("content/pdf", ""): Bar(5_000, 2_000, of_ratio=False),
-    ("content/book", ""): Bar(15_000, 7_500, of_ratio=False),
+    ("storage", ""): Target(8_000, 5_000, of_ratio=False),
+    ("memory", ""): Target(200, 110, of_ratio=False),
+    ("memory/growth", ""): Target(10, 3, of_ratio=False),
+    ("project-grid", ""): Target(500, 250, of_ratio=False),
+    ("project-grid/cut", ""): Target(3_000, 1_000, of_ratio=False),
+    ("progress-report", ""): Target(300, 150, of_ratio=False),
+    ("data-grid", ""): Target(300, 150, of_ratio=False),
+    ("data-grid/save", ""): Target(200, 100, of_ratio=False),
+    ("opinions", ""): Target(200, 100, of_ratio=False),
+    ("opinions/list", ""): Target(200, 100, of_ratio=False),
     **{
-        (f"content/{page}{when}/1000-to-100", ""): Bar(1.5, 1.1, of_ratio=False)
+        (f"opinions/page/{page}", ""): Target(200, 100, of_ratio=False)
+        for page in ("sort", "copies", "release", "held")
+    },
+    ("opinions/report", ""): Target(200, 100, of_ratio=False),
+    ("opinions/answer", ""): Target(1_000, 300, of_ratio=False),
+    ("opinions/state", ""): Target(1.05, 1.02),
+    ("opinions/day", ""): Target(420, 300, of_ratio=False),  # one action a minute for seven hours
+    ("opinions/gate", ""): Target(0, 0, of_ratio=False),
+    ("opinions/gate/miscounted", ""): Target(0, 0, of_ratio=False),
+    ("content", ""): Target(100, 50, of_ratio=False),
+    ("content/save", ""): Target(100, 50, of_ratio=False),
+    ("content/save-table", ""): Target(100, 50, of_ratio=False),
+    ("content/save-project", ""): Target(100, 50, of_ratio=False),
+    ("content/redline", ""): Target(100, 50, of_ratio=False),
+    ("content/similar-unit", ""): Target(20, 10, of_ratio=False),
+    ("content/similar-nation", ""): Target(100, 50, of_ratio=False),
+    ("content/carry-over", ""): Target(2_000, 500, of_ratio=False),
+    ("content/bulk-fix", ""): Target(2_000, 500, of_ratio=False),
+    ("content/seal", ""): Target(500, 200, of_ratio=False),
+    ("content/compare", ""): Target(150, 75, of_ratio=False),
+    ("content/section-redline", ""): Target(100, 50, of_ratio=False),
+    ("eligibility", ""): Target(500, 250, of_ratio=False),
+    ("content/findings", ""): Target(500, 250, of_ratio=False),
+    ("content/pairs-2000", ""): Target(2_000, 300, of_ratio=False),
+    ("content/pairs-10000", ""): Target(30_000, 3_000, of_ratio=False),
+    ("content/duplicates", ""): Target(2_000, 1_000, of_ratio=False),
+    ("content/pdf", ""): Target(5_000, 2_000, of_ratio=False),
+    ("content/book", ""): Target(15_000, 7_500, of_ratio=False),
+    **{
+        (f"content/{page}{when}/1000-to-100", ""): Target(1.5, 1.1, of_ratio=False)
         for page in ("list", "project", "workspace", "chapter")
         for when in ("", "-changed")
     },
-    **{(name, ""): Bar(limit, limit, of_ratio=False) for name, limit in _SCENARIO_TARGETS.items()},
+    **{(name, ""): Target(limit, limit, of_ratio=False) for name, limit in _SCENARIO_TARGETS.items()},
 }
 
 

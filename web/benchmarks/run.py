@@ -10,21 +10,21 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field
 from typing import Final, TypeVar
 
-from web.benchmarks.rows import Row
+from web.benchmarks.rows import Measurement
 from web.benchmarks.stores import Store
 
-SHOWN: Final = 25
+MAX_PROFILED_FUNCTIONS: Final = 25
 
 T = TypeVar("T")
 
 
 @dataclass(slots=True)
-class Run:
+class BenchmarkRun:
     """The context of one benchmark: its kind of database, data size, progress callback and profiler."""
 
     store: Store
     quick: bool = False
-    tell: Callable[[str], None] = lambda _message: None
+    report_progress: Callable[[str], None] = lambda _message: None
     profile: cProfile.Profile | None = None
     notes: list[str] = field(default_factory=list)
 
@@ -45,10 +45,10 @@ class Run:
         """Return a context manager that profiles its block if profiling is enabled."""
         return _profiling(self.profile)
 
-    def row(self, name: str, value: float, floor: float | None = None, unit: str = "ms") -> Row:
+    def row(self, name: str, value: float, baseline: float | None = None, unit: str = "ms") -> Measurement:
         """Return a measurement for this run's kind of database."""
-        ratio = value / floor if floor else None
-        return Row(name, self.store.name, value, unit, floor, ratio)
+        ratio = value / baseline if baseline else None
+        return Measurement(name, self.store.name, value, unit, baseline, ratio)
 
 
 @contextmanager
@@ -63,11 +63,11 @@ def _profiling(profile: cProfile.Profile | None) -> Iterator[None]:
         profile.disable()
 
 
-def told(profile: cProfile.Profile) -> str:
+def format_profile(profile: cProfile.Profile) -> str:
     """Return a table of the functions that took the most time, excluding their callees."""
     profile.create_stats()
     if not profile.stats:
         return "Nothing: the work is done by processes of its own.\n"
     text = io.StringIO()
-    pstats.Stats(profile, stream=text).strip_dirs().sort_stats("tottime").print_stats(SHOWN)
+    pstats.Stats(profile, stream=text).strip_dirs().sort_stats("tottime").print_stats(MAX_PROFILED_FUNCTIONS)
     return text.getvalue()

@@ -28,17 +28,17 @@ if TYPE_CHECKING:
     from werkzeug.test import Client
 
 HOST: Final = "127.0.0.1"
-_PATIENCE: Final = 60.0
-_GOODBYE: Final = 35.0
+_STARTUP_TIMEOUT: Final = 60.0
+_SHUTDOWN_TIMEOUT: Final = 35.0
 _BACKLOG: Final = 64
 SECRET: Final = "k" * 48  # for a temporary database
 _BOUNDARY: Final = "saanphaen-bench"
-_AS_FORM: Final = {"Content-Type": "application/x-www-form-urlencoded"}
-_AS_SCRIPT: Final = {"Content-Type": f"multipart/form-data; boundary={_BOUNDARY}", "Accept": "application/json"}
-_TOKEN: Final = re.compile(r'name="csrf-token" content="([^"]*)"')
+_FORM_HEADERS: Final = {"Content-Type": "application/x-www-form-urlencoded"}
+_SCRIPT_HEADERS: Final = {"Content-Type": f"multipart/form-data; boundary={_BOUNDARY}", "Accept": "application/json"}
+_CSRF_TOKEN: Final = re.compile(r'name="csrf-token" content="([^"]*)"')
 
 
-Sent = tuple[int, bytes, str, list[str]]
+RawResponse = tuple[int, bytes, str, list[str]]
 """The status, the body, the Location header and the Set-Cookie headers."""
 
 
@@ -47,7 +47,7 @@ class NotServed(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Server:
+class RunningServer:
     """The port and process IDs of a running server."""
 
     port: int
@@ -55,10 +55,10 @@ class Server:
 
     def cpu(self) -> int:
         """Return the nanoseconds of CPU time that the server's processes have used."""
-        return sum(_cpu_of(pid) for pid in self.pids)
+        return sum(_process_cpu_time(pid) for pid in self.pids)
 
 
-def _cpu_of(pid: int) -> int:
+def _process_cpu_time(pid: int) -> int:
     try:
         return time.clock_gettime_ns((~pid << 3) | 2)  # Linux's CPU clock ID; see clock_getcpuclockid(3)
     except OSError:
@@ -67,7 +67,7 @@ def _cpu_of(pid: int) -> int:
 
 
 @contextmanager
-def product(url: str, *, processes: int, threads: int = 8, proxies: int = 0) -> Iterator[Server]:
+def serve_product(url: str, *, processes: int, threads: int = 8, proxies: int = 0) -> Iterator[RunningServer]:
     """Run `saanphaen serve` on a database."""
     with tempfile.TemporaryDirectory(prefix="saanphaen-bench-") as folder:
         settings = {
@@ -78,14 +78,14 @@ def product(url: str, *, processes: int, threads: int = 8, proxies: int = 0) -> 
             "SAANPHAEN_TRUSTED_PROXIES": str(proxies),
         }
         command = ("web.cli", "serve", "--workers", str(processes), "--threads", str(threads), "--with-parent")
-        with serving(command, settings, "/healthz", processes=processes) as server:
+        with serve_module(command, settings, "/healthz", processes=processes) as server:
             yield server
 
 
 @contextmanager
-def serving(
+def serve_module(
     module: Sequence[str], settings: Mapping[str, str], health_path: str, *, processes: int
-) -> Iterator[Server]:
+) -> Iterator[RunningServer]:
     """Run a module that accepts a listening socket through `--socket`, and wait until it responds."""
     with socket.socket() as listener:
         listener.bind((HOST, 0))
@@ -100,12 +100,12 @@ def serving(
             pass_fds=(socket_fd,),
         )
     try:
-        _wait(process, port, health_path)
-        yield Server(port, _workers(process, processes))
+        _wait_until_healthy(process, port, health_path)
+        yield RunningServer(port, _wait_for_workers(process, processes))
     finally:
         process.terminate()
         try:
-            process.wait(_GOODBYE)
+            process.wait(_SHUTDOWN_TIMEOUT)
         except subprocess.TimeoutExpired:
             process.kill()
             process.wait()
@@ -113,9 +113,9 @@ def serving(
             process.stdin.close()
 
 
-def _workers(process: subprocess.Popen[bytes], expected: int) -> tuple[int, ...]:
+def _wait_for_workers(process: subprocess.Popen[bytes], expected: int) -> tuple[int, ...]:
     """Wait until all web processes have started, and return their IDs."""
-    deadline = time.monotonic() + _PATIENCE
+    deadline = time.monotonic() + _STARTUP_TIMEOUT
     while True:
         children = psutil.Process(process.pid).children()
         if len(children) >= expected:
@@ -125,8 +125,8 @@ def _workers(process: subprocess.Popen[bytes], expected: int) -> tuple[int, ...]
         time.sleep(0.1)
 
 
-def _wait(process: subprocess.Popen[bytes], port: int, health_path: str) -> None:
-    deadline = time.monotonic() + _PATIENCE
+def _wait_until_healthy(process: subprocess.Popen[bytes], port: int, health_path: str) -> None:
+    deadline = time.monotonic() + _STARTUP_TIMEOUT
     while time.monotonic() < deadline:
         if process.poll() is not None:
             raise NotServed(f"Expected a server that goes on, but it ended with status {process.returncode}.")
@@ -136,11 +136,11 @@ def _wait(process: subprocess.Popen[bytes], port: int, health_path: str) -> None
                     return
         except (OSError, http.client.HTTPException):
             time.sleep(0.1)
-    raise NotServed(f"Expected an answer within {_PATIENCE:.0f} s, but there was none.")
+    raise NotServed(f"Expected an answer within {_STARTUP_TIMEOUT:.0f} s, but there was none.")
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class HttpResponse:
     """A response's status, decoded body and Location header."""
 
     status: int
@@ -158,20 +158,22 @@ class Browser:
     headers: Mapping[str, str] = field(default_factory=dict)  # sent with every request
     _connection: http.client.HTTPConnection | None = None
 
-    def get(self, path: str) -> Answer:
+    def get(self, path: str) -> HttpResponse:
         """Request a page."""
-        return self._ask("GET", path, None, {})
+        return self._request("GET", path, None, {})
 
-    def post(self, path: str, fields: Mapping[str, Sequence[str]]) -> Answer:
+    def post(self, path: str, fields: Mapping[str, Sequence[str]]) -> HttpResponse:
         """Submit a form with the most recently read CSRF token."""
-        return self._ask("POST", path, urlencode({"csrf_token": self.token, **fields}, doseq=True).encode(), _AS_FORM)
+        return self._request(
+            "POST", path, urlencode({"csrf_token": self.token, **fields}, doseq=True).encode(), _FORM_HEADERS
+        )
 
-    def post_by_script(self, path: str, fields: Mapping[str, str]) -> Answer:
+    def post_by_script(self, path: str, fields: Mapping[str, str]) -> HttpResponse:
         """Submit a form as a page's script does, as multipart data and accepting JSON."""
         head = f"--{_BOUNDARY}\r\nContent-Disposition: form-data; name="
         parts = "".join(f'{head}"{name}"\r\n\r\n{text}\r\n' for name, text in fields.items())
-        return self._ask(
-            "POST", path, f"{parts}--{_BOUNDARY}--\r\n".encode(), {**_AS_SCRIPT, "X-CSRFToken": self.token}
+        return self._request(
+            "POST", path, f"{parts}--{_BOUNDARY}--\r\n".encode(), {**_SCRIPT_HEADERS, "X-CSRFToken": self.token}
         )
 
     def sign_in(self, login: str, password: str) -> None:
@@ -181,9 +183,9 @@ class Browser:
             NotServed: The sign-in failed.
         """
         self.read_token("/sign-in")
-        self.enter(login, password)
+        self.submit_credentials(login, password)
 
-    def enter(self, login: str, password: str) -> None:
+    def submit_credentials(self, login: str, password: str) -> None:
         """Submit the sign-in form, whose token must already have been read, and open the first page.
 
         Raises:
@@ -199,7 +201,7 @@ class Browser:
         response = self.get(path)
         while response.status in (HTTPStatus.FOUND, HTTPStatus.SEE_OTHER):
             response = self.get(response.location)
-        match = _TOKEN.search(response.text)
+        match = _CSRF_TOKEN.search(response.text)
         if match is None:
             raise NotServed(f"Expected a page with a form's token at {path}, but the answer was {response.status}.")
         self.token = match[1]
@@ -210,10 +212,10 @@ class Browser:
             self._connection.close()
             self._connection = None
 
-    def _ask(self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]) -> Answer:
+    def _request(self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]) -> HttpResponse:
         for attempt in (1, 2):
             try:
-                return self._once(method, path, body, extra_headers)
+                return self._request_once(method, path, body, extra_headers)
             except (http.client.RemoteDisconnected, ConnectionResetError, BrokenPipeError):
                 # The server closes idle connections. It has not processed this request, so a retry is safe.
                 self.close()
@@ -221,7 +223,7 @@ class Browser:
                     raise
         raise AssertionError("unreachable")
 
-    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> Sent:
+    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> RawResponse:
         if self._connection is None:
             self._connection = http.client.HTTPConnection(HOST, self.port, timeout=60)
         self._connection.request(method, path, body, headers)
@@ -229,7 +231,9 @@ class Browser:
         content = response.read()
         return response.status, content, response.headers.get("Location", ""), response.msg.get_all("Set-Cookie") or []
 
-    def _once(self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]) -> Answer:
+    def _request_once(
+        self, method: str, path: str, body: bytes | None, extra_headers: Mapping[str, str]
+    ) -> HttpResponse:
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         status, content, location, cookies = self._send(
             method, path, body, {**self.headers, **headers, **extra_headers}
@@ -237,17 +241,17 @@ class Browser:
         for cookie_header in cookies:
             for name, morsel in SimpleCookie(cookie_header).items():
                 self.cookies[name] = morsel.value
-        return Answer(status, content.decode("utf-8", "replace"), location)
+        return HttpResponse(status, content.decode("utf-8", "replace"), location)
 
 
 @dataclass(slots=True)
-class InProcess(Browser):
+class InProcessBrowser(Browser):
     """A browser that calls the application in this process, so that the profiler sees the views."""
 
     client: Client | None = None
 
     @override
-    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> Sent:
+    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> RawResponse:
         assert self.client is not None
         response = self.client.open(path, method=method, data=body, headers=dict(headers))
         return (

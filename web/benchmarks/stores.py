@@ -15,7 +15,7 @@ from sqlalchemy import make_url, text
 from engine import open_database, upgrade
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
-_MEMORY: Final = {"shared_buffers": "256MB", "max_wal_size": "4GB", "checkpoint_timeout": "15min"}
+_SERVER_SETTINGS: Final = {"shared_buffers": "256MB", "max_wal_size": "4GB", "checkpoint_timeout": "15min"}
 
 
 class NoServer(Exception):
@@ -27,7 +27,7 @@ class Store(Protocol):
 
     name: str
     durability: str
-    kept: dict[str, object]  # data that one benchmark caches for later ones
+    shared_cache: dict[str, object]  # data that one benchmark caches for later ones
 
     def database(self, *, empty: bool = False) -> str:
         """Create a database and return its URL. It has the product's tables unless `empty` is set."""
@@ -47,14 +47,14 @@ class SqliteStore:
         self._folder = folder
         self._numbers = count(1)
         self._template: Path | None = None
-        self.kept: dict[str, object] = {}
+        self.shared_cache: dict[str, object] = {}
         self.durability = _sqlite_durability(f"sqlite:///{folder / 'probe.db'}")
 
     def database(self, *, empty: bool = False) -> str:
         """Create a database file and return its URL."""
         path = self._folder / f"bench-{next(self._numbers)}.db"
         if not empty:
-            shutil.copyfile(self._made_template(), path)
+            shutil.copyfile(self._ensure_template(), path)
         return f"sqlite:///{path}"
 
     def drop(self, url: str) -> None:
@@ -63,7 +63,7 @@ class SqliteStore:
         for suffix in ("", "-wal", "-shm"):
             path.with_name(path.name + suffix).unlink(missing_ok=True)
 
-    def _made_template(self) -> Path:
+    def _ensure_template(self) -> Path:
         if self._template is None:
             path = self._folder / "template.db"
             engine = open_database(f"sqlite:///{path}")
@@ -80,7 +80,7 @@ class PostgresStore:
 
     def __init__(self, server: Postgres) -> None:
         self._server = server
-        self.kept: dict[str, object] = {}
+        self.shared_cache: dict[str, object] = {}
         self.durability = _postgres_durability(server.admin_url)
 
     def database(self, *, empty: bool = False) -> str:
@@ -108,19 +108,19 @@ def postgres_store(url: str | None) -> Iterator[PostgresStore | None]:
     if url is not None:
         if make_url(url).get_backend_name() != "postgresql":
             raise NoServer("Expected the url of a PostgreSQL, postgresql://…, but it is another one.")
-        with _prepared(url) as store:
+        with _open_postgres_store(url) as store:
             yield store
         return
     binaries = find_binaries()
     if binaries is None:
         yield None
         return
-    with throw_away_server(binaries, _MEMORY) as temporary_url, _prepared(temporary_url) as store:
+    with throw_away_server(binaries, _SERVER_SETTINGS) as temporary_url, _open_postgres_store(temporary_url) as store:
         yield store
 
 
 @contextmanager
-def _prepared(url: str) -> Iterator[PostgresStore]:
+def _open_postgres_store(url: str) -> Iterator[PostgresStore]:
     from psycopg import Error
 
     server = Postgres(url, prefix="saanphaen_bench")

@@ -20,8 +20,8 @@ from engine import open_database, upgrade
 if TYPE_CHECKING:
     from typing import LiteralString
 
-_PLACES: Final = ("/usr/lib/postgresql/*/bin", "/usr/local/pgsql/bin", "/opt/homebrew/opt/postgresql*/bin")
-_names = count()
+_BINARY_FOLDERS: Final = ("/usr/lib/postgresql/*/bin", "/usr/local/pgsql/bin", "/opt/homebrew/opt/postgresql*/bin")
+_database_numbers = count()
 
 
 class Postgres:
@@ -31,11 +31,11 @@ class Postgres:
         self.admin_url = admin_url
         self._prefix = f"{prefix}_{os.getpid()}"
         self._template = f"{self._prefix}_template"
-        self._made: list[str] = []
+        self._created_databases: list[str] = []
 
     def prepare(self) -> str:
         """Create the template database, which has all tables, and return its URL."""
-        self._run(f'CREATE DATABASE "{self._template}"')
+        self._execute_statement(f'CREATE DATABASE "{self._template}"')
         engine = open_database(self.url(self._template))
         upgrade(engine)
         engine.dispose()
@@ -56,26 +56,26 @@ class Postgres:
     def drop(self, url: str) -> None:
         """Remove a database, even if it has open connections."""
         name = make_url(url).database
-        self._run(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
-        self._made.remove(str(name))
+        self._execute_statement(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
+        self._created_databases.remove(str(name))
 
     def close(self) -> None:
         """Remove the template and every database that this object created."""
-        for name in [*self._made, self._template]:
-            self._run(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
-        self._made.clear()
+        for name in [*self._created_databases, self._template]:
+            self._execute_statement(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
+        self._created_databases.clear()
 
     def url(self, database: str) -> str:
         """Return the url of a database on this server."""
         return make_url(self.admin_url).set(database=database).render_as_string(hide_password=False)
 
     def _create(self, template: str) -> str:
-        name = f"{self._prefix}_{next(_names)}"
-        self._run(f'CREATE DATABASE "{name}" TEMPLATE "{template}" STRATEGY file_copy')
-        self._made.append(name)
+        name = f"{self._prefix}_{next(_database_numbers)}"
+        self._execute_statement(f'CREATE DATABASE "{name}" TEMPLATE "{template}" STRATEGY file_copy')
+        self._created_databases.append(name)
         return self.url(name)
 
-    def _run(self, statement: LiteralString) -> None:
+    def _execute_statement(self, statement: LiteralString) -> None:
         import psycopg
 
         url = make_url(self.admin_url).set(drivername="postgresql").render_as_string(hide_password=False)
@@ -86,7 +86,10 @@ class Postgres:
 def find_binaries() -> Path | None:
     """Return the folder with the newest PostgreSQL binaries on this machine, if there is one."""
     folders = [
-        path for pattern in _PLACES for path in Path("/").glob(pattern.lstrip("/")) if (path / "initdb").exists()
+        path
+        for pattern in _BINARY_FOLDERS
+        for path in Path("/").glob(pattern.lstrip("/"))
+        if (path / "initdb").exists()
     ]
     if on_path := shutil.which("initdb"):
         folders.append(Path(on_path).resolve().parent)

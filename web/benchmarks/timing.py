@@ -9,38 +9,38 @@ from dataclasses import dataclass, field
 from statistics import median
 from typing import Final, TypeAlias, TypeVar
 
-Act: TypeAlias = Callable[[], object]
+TimedAction: TypeAlias = Callable[[], object]
 """A function whose call is timed."""
 
-Work: TypeAlias = Iterator[Act]
+Work: TypeAlias = Iterator[TimedAction]
 """A sequence of actions. The code that a generator runs between two actions is not timed."""
 
 Side = TypeVar("Side", bound=Hashable)
 
-_MS: Final = 1e-6
+_MS_PER_NS: Final = 1e-6
 
 
-Clock: TypeAlias = Callable[[], int]
+CpuClock: TypeAlias = Callable[[], int]
 """Returns the CPU time used so far, in nanoseconds."""
 
 
 @dataclass(slots=True)
-class Times:
+class Timings:
     """The wall-clock and CPU milliseconds of each action. By default, the CPU time is this process's."""
 
     wall: list[float] = field(default_factory=list)
     cpu: list[float] = field(default_factory=list)
-    clock: Clock = time.process_time_ns
+    clock: CpuClock = time.process_time_ns
 
-    def take(self, act: Act) -> None:
+    def take(self, action: TimedAction) -> None:
         """Run an action and record how long it took."""
         began = time.perf_counter_ns()
         began_cpu = self.clock()
-        act()
+        action()
         ended = time.perf_counter_ns()
         ended_cpu = self.clock()
-        self.wall.append((ended - began) * _MS)
-        self.cpu.append((ended_cpu - began_cpu) * _MS)
+        self.wall.append((ended - began) * _MS_PER_NS)
+        self.cpu.append((ended_cpu - began_cpu) * _MS_PER_NS)
 
     @property
     def median(self) -> float:
@@ -72,21 +72,21 @@ def percentile(values: list[float], share: float) -> float:
 def alternate(
     sides: Mapping[Side, Work],
     *,
-    slice_of: int,
+    slice_size: int,
     warm_up: int = 0,
     around: Mapping[Side, Callable[[], AbstractContextManager[object]]] | None = None,
-    tell: Callable[[int], None] | None = None,
-) -> dict[Side, Times]:
+    report_progress: Callable[[int], None] | None = None,
+) -> dict[Side, Timings]:
     """Time the actions of all sides, running a slice of each in turn until none has work left.
 
     Args:
         sides: The work of each side by name.
-        slice_of: The number of actions that a side runs in one turn.
+        slice_size: The number of actions that a side runs in one turn.
         warm_up: The number of actions of each side that run first, untimed.
         around: For each side, a context manager in which its actions run, such as a profiler.
-        tell: Called after each slice with the number of actions in it.
+        report_progress: Called after each slice with the number of actions in it.
     """
-    times = {name: Times() for name in sides}
+    times = {name: Timings() for name in sides}
     for work in sides.values():
         for _ in range(warm_up):
             action = next(work, None)
@@ -95,15 +95,15 @@ def alternate(
     unfinished = dict(sides)
     while unfinished:
         for name, work in list(unfinished.items()):
-            action_count = _slice(work, times[name], slice_of, (around or {}).get(name, nullcontext))
-            if action_count < slice_of:
+            action_count = _run_slice(work, times[name], slice_size, (around or {}).get(name, nullcontext))
+            if action_count < slice_size:
                 del unfinished[name]
-            if tell is not None:
-                tell(action_count)
+            if report_progress is not None:
+                report_progress(action_count)
     return times
 
 
-def _slice(work: Work, times: Times, count: int, around: Callable[[], AbstractContextManager[object]]) -> int:
+def _run_slice(work: Work, times: Timings, count: int, around: Callable[[], AbstractContextManager[object]]) -> int:
     action_count = 0
     while action_count < count:
         action = next(work, None)

@@ -68,7 +68,7 @@ from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.budget.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import FISCAL_YEAR, Place
+from web.core.navigation import FISCAL_YEAR, NavigationPage
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
@@ -117,7 +117,7 @@ AREA: Final = WebArea(
         Ordered(490, PROPOSALS_ACCESS),
     ),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="monitoring.index",
             label=_l("Fiscal year"),
             icon="table",

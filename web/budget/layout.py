@@ -10,10 +10,10 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, current_access
-from workflows.budget.ledger.balances import YearPosition, position_of
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, readable_year
-from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from workflows.core.calendar import day_of
 
 
@@ -71,7 +71,7 @@ class YearFrame:
     year: BudgetYear
     access: BudgetAccess
     _ledger: YearPosition | None = field(default=None, init=False)
-    _progress: dict[int, Status] | None = field(default=None, init=False)
+    _progress: dict[int, ReportedStatus] | None = field(default=None, init=False)
 
     @property
     def may_write(self) -> bool:
@@ -95,13 +95,13 @@ class YearFrame:
     def ledger(self, read: Reading) -> YearPosition:
         """Return the year's balances, loading them on first use."""
         if self._ledger is None:
-            self._ledger = position_of(read.session, self.year.id)
+            self._ledger = load_year_position(read.session, self.year.id)
         return self._ledger
 
-    def progress(self, read: Reading) -> dict[int, Status]:
+    def progress(self, read: Reading) -> dict[int, ReportedStatus]:
         """Return each project's reported status, loading the statuses on first use."""
         if self._progress is None:
-            self._progress = statuses_of(read.session, [self.year.id], day_of(read.now))
+            self._progress = reported_statuses(read.session, [self.year.id], day_of(read.now))
         return self._progress
 
 

@@ -11,33 +11,33 @@ from sqlalchemy import select
 
 from web.budget.labels import PARTS, STATUS_TONES, STATUSES, amount
 from web.core.composition import current_access
-from web.core.search.sources import Result, Search, Source, ranked
+from web.core.search.sources import Result, SearchRequest, SearchSource, ranked
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
-from workflows.budget.ledger.balances import positions_of
+from workflows.budget.ledger.balances import load_year_positions
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.project_rows import ProjectRow
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.project_rows import ProjectSummary
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.budget.search import search_projects
-from workflows.core.search.queries import Hit, load_entries
+from workflows.core.search.queries import SearchHit, load_entries
 from workflows.core.search.terms import Rank
 
 
-def _find(search: Search) -> list[tuple[Rank, Hit]]:
+def _find(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     return ranked(search_projects(search.read.session, search.terms, current_access(BudgetAccess), limit=search.limit))
 
 
-def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     session = search.read.session
     query = select(YearProject, BudgetYear).join(BudgetYear).where(YearProject.id.in_([hit.record for hit in hits]))
     projects = {project.id: (project, year) for project, year in session.execute(query)}
     year_ids = {year.id for _project, year in projects.values()}
-    ledgers = positions_of(session, year_ids)
-    progress = statuses_of(session, year_ids, bangkok_date(search.read.now))
+    ledgers = load_year_positions(session, year_ids)
+    progress = reported_statuses(session, year_ids, bangkok_date(search.read.now))
     for entry in load_entries(session, hits):
         project, year = projects[entry.record]
-        row = ProjectRow.of(project, ledgers[year.id], progress.get(project.id))
+        row = ProjectSummary.of(project, ledgers[year.id], progress.get(project.id))
         parts = ((name, getattr(row.money, part)) for part, name in PARTS.items())
         yield Result(
             title=entry.title,
@@ -51,4 +51,4 @@ def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
         )
 
 
-SOURCES: Final = (Source("projects", _find, _describe),)
+SOURCES: Final = (SearchSource("projects", _find, _describe),)

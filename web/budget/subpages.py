@@ -9,12 +9,12 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.budget.layout import TABS
-from web.core.search.sources import Search
-from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
+from web.core.search.sources import SearchRequest
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
 from web.core.text.translated_names import translated
 from web.plans.search import searched_plans
 from web.plans.subpages import own_plans, reads_draft
-from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -22,29 +22,31 @@ from workflows.organization.geography import NATION
 from workflows.plans.states import is_action_key
 
 
-def _current_year(search: Search) -> Target | None:
+def _current_year(search: SearchRequest) -> SubpageTarget | None:
     """Return the running fiscal year of the user's unit, or else its latest one."""
     if own_area(search) is None:
         return None
     order = (BudgetYear.fiscal_year != fiscal_year(day_of(search.read.now)), BudgetYear.fiscal_year.desc())
-    years = select(BudgetYear).where(BudgetYear.unit == position_unit(), is_in_use())
+    years = select(BudgetYear).where(BudgetYear.unit == position_unit(), year_is_in_use())
     year = search.read.session.scalar(years.order_by(*order).limit(1))
-    return Target({"year_id": year.id}, _("Fiscal year %(year)s", year=year.fiscal_year)) if year else None
+    return SubpageTarget({"year_id": year.id}, _("Fiscal year %(year)s", year=year.fiscal_year)) if year else None
 
 
-def _all_units(_search: Search) -> Target | None:
+def _all_units(_search: SearchRequest) -> SubpageTarget | None:
     """Return a target for national staff, who have no budget year and choose a unit from a list."""
-    return Target({}) if position_unit() == NATION else None
+    return SubpageTarget({}) if position_unit() == NATION else None
 
 
-def _visible_action_plan(search: Search) -> Target | None:
+def _visible_action_plan(search: SearchRequest) -> SubpageTarget | None:
     plan = next((plan for plan in searched_plans(search).values() if is_action_key(plan.key)), None)
-    return Target({"document_id": plan.id}, translated(plan.title)) if plan else None
+    return SubpageTarget({"document_id": plan.id}, translated(plan.title)) if plan else None
 
 
-def _own_action_plan(search: Search) -> Target | None:
+def _own_action_plan(search: SearchRequest) -> SubpageTarget | None:
     plan = next((plan for plan in own_plans(search) if is_action_key(plan.key)), None)
-    return Target({"document_id": plan.id}, translated(plan.title)) if plan and reads_draft(search, plan) else None
+    return (
+        SubpageTarget({"document_id": plan.id}, translated(plan.title)) if plan and reads_draft(search, plan) else None
+    )
 
 
 SUBPAGES: Final = (

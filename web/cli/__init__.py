@@ -20,7 +20,7 @@ if not TYPE_CHECKING:  # importing `typing_extensions` would take a tenth of the
 else:
     from typing_extensions import override
 
-NOUNS: Final = {
+COMMAND_MODULES: Final = {
     "analytics": "web.cli.processes.analytics",
     "audit": "web.cli.administration.audit",
     "backup": "web.cli.administration.backup",
@@ -63,7 +63,7 @@ NOUNS: Final = {
 The areas do not declare their commands, because reading a declaration imports Flask and all pages of its area.
 """
 INTERRUPTED: Final = 130
-_LEFT_LYING: Final = 10_000
+_GC_THRESHOLD: Final = 10_000
 """Allocations between garbage collections. Imports leave little garbage, so this saves a tenth of start-up time."""
 
 
@@ -72,13 +72,13 @@ class Commands(click.Group):
 
     @override
     def list_commands(self, ctx: click.Context) -> list[str]:
-        return sorted(NOUNS)
+        return sorted(COMMAND_MODULES)
 
     @override
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        if cmd_name not in NOUNS:
+        if cmd_name not in COMMAND_MODULES:
             return None
-        subcommand: click.Command = importlib.import_module(NOUNS[cmd_name]).command
+        subcommand: click.Command = importlib.import_module(COMMAND_MODULES[cmd_name]).command
         return subcommand
 
     @override
@@ -92,9 +92,9 @@ class Commands(click.Group):
         except KeyboardInterrupt:
             ctx.exit(INTERRUPTED)
         except Exception as error:
-            from web.cli.errors import in_one_line
+            from web.cli.errors import describe_error
 
-            message = in_one_line(error)
+            message = describe_error(error)
             if message is None:
                 raise
             raise click.ClickException(message) from error
@@ -125,5 +125,5 @@ def main() -> None:
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
-    gc.set_threshold(_LEFT_LYING, 10, 10)
+    gc.set_threshold(_GC_THRESHOLD, 10, 10)
     cli.main(prog_name="saanphaen")

@@ -11,17 +11,24 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.core.config.databases import ensure_installed, shown
+from web.core.config.databases import describe_database, ensure_installed
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile, SettingsFileError, add_file, installed_file
-from web.core.config.system_user import acting_as, become, may, own_account, owner_of_first, unreadable_program
+from web.core.config.system_user import (
+    acting_as,
+    can_access,
+    own_account,
+    owner_of_first,
+    switch_to_account,
+    unreadable_program,
+)
 from web.core.outbound.proxies import PROXY_VARIABLES
 
 if TYPE_CHECKING:
     from engine import Clock, Duty, ProcessEngine
 
-_TOLD: Final = "saanphaen.database"
-_OF_LIBRARIES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"}
+_REPORTED_DATABASE_KEY: Final = "saanphaen.database"
+_LIBRARY_VARIABLES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"}
 """The environment variables that libraries read directly, apart from the PostgreSQL client's `PG*` variables."""
 
 
@@ -41,7 +48,7 @@ def read_settings(*, signs: bool = False) -> Settings:
 
 def _read_with_file(file: SettingsFile, *, signs: bool) -> Settings:
     for name, setting in file.settings.items():
-        if name.startswith("PG") or name in _OF_LIBRARIES:
+        if name.startswith("PG") or name in _LIBRARY_VARIABLES:
             os.environ.setdefault(name, setting.value)
     places = {name: file.place_of(name) for name in file.settings if name not in os.environ}
     return replace(Settings.from_env(add_file(os.environ, file), signs=signs, places=places), settings=file.path)
@@ -70,7 +77,7 @@ def become_service(settings: Settings) -> str | None:
     with acting_as(service):  # a temporary switch, so that root can still load the code that reports errors
         name = own_account()
         unreadable_path = unreadable_program()
-        is_readable = path is None or may(path, os.R_OK)
+        is_readable = path is None or can_access(path, os.R_OK)
     if unreadable_path is not None:
         raise SettingsFileError(
             f"Expected a program that the account of the service may read, but {name} may not read {unreadable_path}:"
@@ -81,7 +88,7 @@ def become_service(settings: Settings) -> str | None:
             f"Expected settings that the account of the service may read, but {name} may not read {path}:"
             f" chown {name}: {path}"
         )
-    return name if become(service) else None
+    return name if switch_to_account(service) else None
 
 
 def begin_service(settings: Settings) -> None:
@@ -126,7 +133,9 @@ def named_file() -> Path | None:
 
 
 @contextmanager
-def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = None) -> Iterator[ProcessEngine]:
+def open_installation(
+    *, scheduled_jobs: Sequence[Duty] = (), on_open: Callable[[str], None] | None = None
+) -> Iterator[ProcessEngine]:
     """Open the installation's engine, optionally with scheduled jobs. This never creates a database.
 
     The database URL is passed to the callback if there is one, and is otherwise printed to standard error.
@@ -134,22 +143,22 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     Raises:
         DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
-    from web.organization.accounts.account_log import opened_by_others
-    from web.organization.accounts.models import who_signs_in, whose_is_closed
+    from web.organization.accounts.account_log import access_by_others_query
+    from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
     from workflows.install import open_engine
-    from workflows.organization.safeguards.closed_accounts import know_closed
-    from workflows.organization.safeguards.last_administrator import keep_administrator
-    from workflows.plans.signing.account_access import know_openings
+    from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
+    from workflows.organization.safeguards.last_administrator import protect_last_administrator
+    from workflows.plans.signing.account_access import register_access_event_query
 
     settings = read_settings()
     url = settings.database_url
     ensure_installed(url)
-    (tell or tell_database)(url)
-    engine = open_engine(url, clock=clock_of(settings), duties=duties)
+    (on_open or report_database)(url)
+    engine = open_engine(url, clock=clock_of(settings), duties=scheduled_jobs)
     try:
-        keep_administrator(engine, who_signs_in(demo=settings.demo))
-        know_closed(engine, whose_is_closed())
-        know_openings(engine, opened_by_others())
+        protect_last_administrator(engine, can_sign_in_query(demo=settings.demo))
+        register_closed_accounts_query(engine, closed_accounts_query())
+        register_access_event_query(engine, access_by_others_query())
         yield engine
     finally:
         engine.close()
@@ -173,10 +182,10 @@ def clock_of(settings: Settings) -> Clock | None:
     return DemoClock(settings.demo_dir)
 
 
-def tell_database(url: str) -> None:
+def report_database(url: str) -> None:
     """Print once which database the command uses, to standard error so that it does not mix with results."""
     context = click.get_current_context(silent=True)
     meta = {} if context is None else context.meta
-    if meta.setdefault(_TOLD, None) != url:
-        meta[_TOLD] = url
-        click.echo(f"Database: {shown(url)}", err=True)
+    if meta.setdefault(_REPORTED_DATABASE_KEY, None) != url:
+        meta[_REPORTED_DATABASE_KEY] = url
+        click.echo(f"Database: {describe_database(url)}", err=True)

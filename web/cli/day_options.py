@@ -9,7 +9,7 @@ import click
 from typing_extensions import override
 
 
-class Day(click.ParamType[dt.date]):
+class DateParamType(click.ParamType[dt.date]):
     """A date as YYYY-MM-DD in Arabic or Thai digits. Years of the Buddhist Era are rejected with a hint."""
 
     name = "YYYY-MM-DD"

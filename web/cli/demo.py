@@ -17,14 +17,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import progress, say
+from web.cli.output import print_line, progress
 
 if TYPE_CHECKING:
     from web.core.config.settings import Settings
 
 _REPORT_SECONDS: Final = 10.0
-_PULSE: Final = 0.1
-_HALF_DONE: Final = ".loading"
+_POLL_SECONDS: Final = 0.1
+_LOADING_SUFFIX: Final = ".loading"
 
 
 @click.command("demo", short_help="Serve the product with demo data and its worker.")
@@ -40,19 +40,19 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     from web.core.config.databases import make_folder
 
     if prepare:
-        _prepare(_given_settings(port or None), fresh=fresh)
+        _build_snapshot(_demo_settings(port or None), fresh=fresh)
         return
-    requested_settings = _given_settings(port).checked()
-    with _listening(requested_settings.host, requested_settings.port) as listener:
+    requested_settings = _demo_settings(port).checked()
+    with _reserve_port(requested_settings.host, requested_settings.port) as listener:
         settings = dataclasses.replace(requested_settings, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
         make_folder(settings.database_url)
-        _fill(settings, fresh=fresh)
+        _ensure_demo_data(settings, fresh=fresh)
         _ensure_office_key(settings)
-        _run(settings, listener)
+        _run_services(settings, listener)
 
 
-def _given_settings(port: int | None) -> Settings:
+def _demo_settings(port: int | None) -> Settings:
     """Return the environment's settings in demo mode, ignoring any installation on this machine."""
     from web.cli.context import named_file, read_environment
 
@@ -65,12 +65,12 @@ def _given_settings(port: int | None) -> Settings:
     return dataclasses.replace(settings, demo=True, database_url=url, port=settings.port if port is None else port)
 
 
-def _prepare(settings: Settings, *, fresh: bool) -> None:
+def _build_snapshot(settings: Settings, *, fresh: bool) -> None:
     """Replay the demo in a temporary folder and store it as the snapshot, unless a suitable one exists."""
     from engine import SystemClock
     from web.cli.demo_snapshot import ARCHIVE, DATABASE, read_snapshot, write_snapshot
 
-    site = settings.site_on_paper
+    site = settings.printed_site_url
     snapshot = None if fresh else read_snapshot()
     if snapshot is not None and snapshot.suits(SystemClock().now(), site):
         return
@@ -82,26 +82,26 @@ def _prepare(settings: Settings, *, fresh: bool) -> None:
         write_snapshot(folder, made_at=SystemClock().now(), site=site)
 
 
-def _listening(host: str, port: int) -> socket.socket:
+def _reserve_port(host: str, port: int) -> socket.socket:
     """Bind the port first, so that no other program takes it. The web server inherits the socket."""
-    from web.cli.serve.processes import listening
+    from web.cli.serve.processes import open_listener
 
-    return listening(host, port, "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080.")
+    return open_listener(host, port, "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080.")
 
 
-def _fill(settings: Settings, *, fresh: bool) -> None:
+def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     """Load the demo data atomically, unless it already exists."""
     from web.core.config.databases import sqlite_file
 
     path = sqlite_file(settings.database_url)
     if fresh:
-        _throw_away(settings, path)
+        _delete_demo_database(settings, path)
     if path is None or path.exists():
         _load(settings, settings.database_url)
         return
     # Load into a temporary file and rename it, so that an interrupted load leaves no incomplete database.
-    loading = path.with_name(path.name + _HALF_DONE)
-    _remove(loading)
+    loading = path.with_name(path.name + _LOADING_SUFFIX)
+    _remove_sqlite_files(loading)
     if not _restore(settings, loading, only_todays=fresh):
         _load(settings, f"sqlite:///{loading}")
     loading.replace(path)
@@ -128,15 +128,15 @@ def _restore(settings: Settings, database: Path, *, only_todays: bool) -> bool:
 
     snapshot = read_snapshot()
     now = SystemClock().now()
-    if snapshot is None or not snapshot.suits(now, settings.site_on_paper):
+    if snapshot is None or not snapshot.suits(now, settings.printed_site_url):
         return False
     if only_todays and not snapshot.is_current(now):
         return False
     snapshot.unpack(database, settings.data_dir)
     _forget_earlier_demo(settings)
     if not snapshot.is_current(now):
-        DemoClock(settings.demo_dir).advance(snapshot.made_at - now)
-        day = day_of(snapshot.made_at)
+        DemoClock(settings.demo_dir).advance(snapshot.created_at - now)
+        day = day_of(snapshot.created_at)
         click.echo(f"The demo clock starts on {day}, the day of its data. Use --fresh to start today.", err=True)
     return True
 
@@ -163,7 +163,7 @@ def _load(settings: Settings, url: str) -> None:
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
     with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as report_progress:
         now = SystemClock().now()
-        site = settings.site_on_paper
+        site = settings.printed_site_url
         is_new = build.load(url, now=now, store=store, progress=report_progress, site=site, pool=pool)
     if is_new:
         _forget_earlier_demo(settings)
@@ -178,7 +178,7 @@ def _load(settings: Settings, url: str) -> None:
         engine.close()
 
 
-def _throw_away(settings: Settings, path: Path | None) -> None:
+def _delete_demo_database(settings: Settings, path: Path | None) -> None:
     from workflows.install import open_engine
     from workflows.simulation.demo.build import DemoRefused, is_demo
 
@@ -194,20 +194,20 @@ def _throw_away(settings: Settings, path: Path | None) -> None:
             raise DemoRefused
     finally:
         engine.close()
-    _remove(path)
+    _remove_sqlite_files(path)
 
 
-def _remove(path: Path) -> None:
+def _remove_sqlite_files(path: Path) -> None:
     for suffix in ("", "-wal", "-shm"):
         path.with_name(path.name + suffix).unlink(missing_ok=True)
 
 
-def _run(settings: Settings, listener: socket.socket) -> None:
+def _run_services(settings: Settings, listener: socket.socket) -> None:
     """Run the web server and the worker in child processes until a signal arrives or one of them exits."""
     from web.cli import demo_processes
 
     demo_processes.load_shared_code()
-    stop_signal = _Asked()
+    stop_signal = _StopSignal()
     signal.signal(signal.SIGTERM, stop_signal)
     signal.signal(signal.SIGINT, stop_signal)
     environment = _environment(settings)
@@ -217,23 +217,23 @@ def _run(settings: Settings, listener: socket.socket) -> None:
     report_at = time.monotonic()
     detector = demo_processes.StallDetector(time.monotonic())
     try:
-        while not stop_signal.to_stop:
+        while not stop_signal.received:
             if ended := [process.name for process in processes if not process.is_alive()]:
                 raise click.ClickException(f"Expected both parts to go on, but `saanphaen {ended[0]}` has ended.")
             if not is_ready:
                 if (now := time.monotonic()) >= report_at:
                     click.echo("Starting the web server …", err=True)
                     report_at = now + _REPORT_SECONDS
-                if is_ready := _answers(settings):
+                if is_ready := _is_healthy(settings):
                     # starting it earlier would delay the web server
                     processes.append(demo_processes.start(["worker"], environment))
-                    say(f"Saanphaen is ready: {_address(settings)} (Ctrl-C stops it)")
+                    print_line(f"Saanphaen is ready: {_base_url(settings)} (Ctrl-C stops it)")
                 elif detector.is_stalled(now, demo_processes.cpu_seconds(server)):
                     raise click.ClickException(
                         f"The web server has made no progress for {demo_processes.STALL_SECONDS:.0f} s."
                         " Start the demo again with SAANPHAEN_LOG_LEVEL=INFO to see its log."
                     )
-            time.sleep(_PULSE)
+            time.sleep(_POLL_SECONDS)
     finally:
         demo_processes.stop(processes)
     _merge_journal(settings)
@@ -247,13 +247,13 @@ def _merge_journal(settings: Settings) -> None:
         revision_at(settings.database_url)  # the last connection to close merges the journal
 
 
-class _Asked:
+class _StopSignal:
     """A signal handler that records a request to stop."""
 
-    to_stop = False
+    received = False
 
     def __call__(self, _number: int, _frame: FrameType | None) -> None:
-        self.to_stop = True
+        self.received = True
 
 
 def _environment(settings: Settings) -> dict[str, str]:
@@ -270,7 +270,7 @@ def _environment(settings: Settings) -> dict[str, str]:
     }
 
 
-def _answers(settings: Settings) -> bool:
+def _is_healthy(settings: Settings) -> bool:
     import http.client
 
     connection = http.client.HTTPConnection(settings.host, settings.port, timeout=1)
@@ -283,6 +283,6 @@ def _answers(settings: Settings) -> bool:
         connection.close()
 
 
-def _address(settings: Settings) -> str:
+def _base_url(settings: Settings) -> str:
     host = f"[{settings.host}]" if ":" in settings.host else settings.host
     return f"http://{host}:{settings.port}"

@@ -21,13 +21,13 @@ import click
 STALL_SECONDS: Final = 60.0
 _PROGRESS_CPU_SECONDS: Final = 0.5  # more than an idle server uses in STALL_SECONDS
 _STOP_SECONDS: Final = 20.0
-_MOST_RENDERERS: Final = 4  # an edition has four files
+_MAX_RENDERERS: Final = 4  # an edition has four files
 
 
 @contextmanager
 def renderers() -> Iterator[Executor]:
     """Provide a process pool for rendering documents. Enter it before starting threads or opening a database."""
-    count = min(os.cpu_count() or 1, _MOST_RENDERERS)
+    count = min(os.cpu_count() or 1, _MAX_RENDERERS)
     pool = ProcessPoolExecutor(count, multiprocessing.get_context("fork"), initializer=_prepare_renderer)
     try:
         pool.submit(os.getpid).result()  # the first job forks all processes

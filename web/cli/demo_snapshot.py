@@ -37,10 +37,10 @@ _UNREADABLE: Final = (OSError, EOFError, KeyError, TypeError, ValueError, zipfil
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class DemoSnapshot:
     """An intact snapshot that was created by the current code."""
 
-    made_at: dt.datetime
+    created_at: dt.datetime
     site: str  #: The site URL in the sealed documents.
     database: bytes
     files: dict[str, bytes]  #: By path in the data folder.
@@ -48,11 +48,11 @@ class Snapshot:
     def suits(self, now: dt.datetime, site: str) -> bool:
         """Return whether the snapshot is for this fiscal year and site. The port of a local demo is ignored."""
         is_same_site = site == self.site or all(map(_LOCAL_SITE.fullmatch, (site, self.site)))
-        return is_same_site and fiscal_year(day_of(now)) == fiscal_year(day_of(self.made_at))
+        return is_same_site and fiscal_year(day_of(now)) == fiscal_year(day_of(self.created_at))
 
     def is_current(self, now: dt.datetime) -> bool:
         """Return whether the snapshot was created earlier today, so that the demo can use the real time."""
-        return self.made_at <= now and day_of(self.made_at) == day_of(now)
+        return self.created_at <= now and day_of(self.created_at) == day_of(now)
 
     def unpack(self, database: Path, data_dir: Path) -> None:
         """Write the database and the files. Files are named after their content, so existing ones stay."""
@@ -62,7 +62,7 @@ class Snapshot:
         write_atomically(database, self.database)
 
 
-def read_snapshot() -> Snapshot | None:
+def read_snapshot() -> DemoSnapshot | None:
     """Return the snapshot, or None if it is missing or damaged, or the code has changed since it was made."""
     try:
         with zipfile.ZipFile(ARCHIVE) as archive:
@@ -71,7 +71,7 @@ def read_snapshot() -> Snapshot | None:
                 return None
             files = {name: archive.read(name) for name in archive.namelist() if name.startswith(f"{_FILES}/")}
             made_at = dt.datetime.fromisoformat(manifest["made_at"])
-            return Snapshot(made_at, manifest["site"], archive.read(DATABASE), files)
+            return DemoSnapshot(made_at, manifest["site"], archive.read(DATABASE), files)
     except _UNREADABLE:
         return None
 

@@ -17,31 +17,31 @@ from web.core.http.assets import AssetsMissing
 from workflows.core.errors import DomainError
 
 
-def in_one_line(error: Exception) -> str | None:
+def describe_error(error: Exception) -> str | None:
     """Return a one-line message for an error, or None if it is not an error that a user can fix."""
-    for error_type, describe in _TOLD:
+    for error_type, describe in _ERROR_FORMATTERS:
         if isinstance(error, error_type):
             message = describe(error)
             return " ".join(message.split()) if message else None
     return None
 
 
-def _unavailable(error: DatabaseUnavailable) -> str:
+def _describe_unavailable(error: DatabaseUnavailable) -> str:
     hint = " `saanphaen db upgrade` does it." if error.facts.get("reason") == "outdated" else ""
     return error.message + hint
 
 
-def _own_or_usual(error: Exception) -> str:
+def _message_or_docstring(error: Exception) -> str:
     return str(error) or (type(error).__doc__ or "").strip().splitlines()[0]
 
 
-def _no_module(error: ModuleNotFoundError) -> str:
+def _describe_missing_module(error: ModuleNotFoundError) -> str:
     if error.name != "psycopg":
         return ""
     return "Expected the driver of PostgreSQL, but it is not installed: pip install 'saanphaen[postgres]'."
 
 
-def _system(error: OSError) -> str:
+def _describe_os_error(error: OSError) -> str:
     return f"{error.filename or 'The system'}: {error.strerror}" if error.strerror else ""
 
 
@@ -49,20 +49,20 @@ def _first_line(error: object) -> str:
     return next(iter(str(error).strip().splitlines()), "nothing")
 
 
-_TOLD: Final[tuple[tuple[type[Exception], Callable[[Any], str]], ...]] = (
-    (DatabaseUnavailable, _unavailable),
+_ERROR_FORMATTERS: Final[tuple[tuple[type[Exception], Callable[[Any], str]], ...]] = (
+    (DatabaseUnavailable, _describe_unavailable),
     (DeploymentRejected, str),
     (EngineError, lambda error: error.message),
     (DomainError, lambda error: error.message),
     (SettingsError, str),
     (SettingsFileError, str),
     (InstallationRefused, str),
-    (BackupRefused, _own_or_usual),
+    (BackupRefused, _message_or_docstring),
     (AssetsMissing, str),
     (DBAPIError, lambda error: f"Expected the database to answer, but it says: {_first_line(error.orig)}"),
     (sqlite3.Error, lambda error: f"Expected a sound database of SQLite, but it says: {_first_line(error)}"),
     (ArgumentError, lambda error: f"Expected the url of a database, but {_first_line(error)}"),
     (CommandError, lambda error: f"Expected a revision of this product, but: {_first_line(error)}"),
-    (ModuleNotFoundError, _no_module),
-    (OSError, _system),
+    (ModuleNotFoundError, _describe_missing_module),
+    (OSError, _describe_os_error),
 )

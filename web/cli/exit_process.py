@@ -8,7 +8,7 @@ import sys
 from typing import NoReturn
 
 
-def leave() -> NoReturn:
+def exit_immediately() -> NoReturn:
     """Flush all output and exit at once. A normal interpreter shutdown takes seconds on a busy machine."""
     logging.shutdown()
     for stream in (sys.stdout, sys.stderr):

@@ -14,7 +14,7 @@ language_option = click.option(
 
 
 @contextmanager
-def speaking(language: str | None) -> Iterator[None]:
+def use_language(language: str | None) -> Iterator[None]:
     """Translate messages into the given language, or the terminal's, within the block."""
     from flask import Flask
 

@@ -15,21 +15,23 @@ if TYPE_CHECKING:
 
 _PIPED_WIDTH: Final = 240  # so that tables are not wrapped when another program reads them
 
-Tell = Callable[[int, int], None]
+ProgressCallback = Callable[[int, int], None]
 """Receives the amount of work that is done and the total amount."""
 
 
-def say(text: str = "") -> None:
+def print_line(text: str = "") -> None:
     """Print a line to standard output."""
     click.echo(text)
 
 
-def say_json(content: Mapping[str, object] | Sequence[object]) -> None:
+def print_as_json(content: Mapping[str, object] | Sequence[object]) -> None:
     """Print a result as indented JSON."""
     click.echo(json.dumps(content, ensure_ascii=False, indent=2))
 
 
-def table(title: str, heads: Sequence[str], rows: Iterable[Sequence[object]], *, right: Sequence[str] = ()) -> None:
+def print_table(
+    title: str, headings: Sequence[str], rows: Iterable[Sequence[object]], *, right: Sequence[str] = ()
+) -> None:
     """Print a table. The columns named in `right` are right-aligned, for numbers."""
     from rich import box
     from rich.table import Table
@@ -38,7 +40,7 @@ def table(title: str, heads: Sequence[str], rows: Iterable[Sequence[object]], *,
     from workflows.core.numbers import without_exponent
 
     rich_table = Table(title=title or None, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False)
-    for heading in heads:
+    for heading in headings:
         rich_table.add_column(heading, justify="right" if heading in right else "left", overflow="fold")
     for row in rows:
         rich_table.add_row(*(Text(str(without_exponent(cell))) for cell in row))
@@ -46,7 +48,7 @@ def table(title: str, heads: Sequence[str], rows: Iterable[Sequence[object]], *,
 
 
 @contextmanager
-def progress(words: str, *, in_pipe: bool = False) -> Iterator[Tell]:
+def progress(description: str, *, in_pipe: bool = False) -> Iterator[ProgressCallback]:
     """Show a progress bar on standard error.
 
     Without a terminal, nothing is shown unless `in_pipe` is set, which prints a line for every 10%.
@@ -57,7 +59,7 @@ def progress(words: str, *, in_pipe: bool = False) -> Iterator[Tell]:
         def report(done: int, total: int) -> None:
             if (tenth := 10 * done // total) not in tenths:
                 tenths.add(tenth)
-                click.echo(f"{words}: {10 * tenth} %", err=True)
+                click.echo(f"{description}: {10 * tenth} %", err=True)
 
         yield report
         return
@@ -65,7 +67,7 @@ def progress(words: str, *, in_pipe: bool = False) -> Iterator[Tell]:
 
     columns = (TextColumn("{task.description}"), BarColumn(), MofNCompleteColumn(), TimeElapsedColumn())
     with Progress(*columns, console=_console(sys.stderr), disable=not sys.stderr.isatty()) as display:
-        task = display.add_task(words, total=None)
+        task = display.add_task(description, total=None)
         yield lambda done, total: display.update(task, completed=done, total=total)
 
 
@@ -84,8 +86,8 @@ def steps(total: int) -> Iterator[Callable[[str], None]]:
     with Progress(*columns, console=_console(sys.stderr), disable=not sys.stderr.isatty()) as display:
         task = display.add_task("", total=total, completed=-1)
 
-        def begin(words: str) -> None:
-            display.update(task, advance=1, description=words)
+        def begin(description: str) -> None:
+            display.update(task, advance=1, description=description)
 
         yield begin
         display.update(task, completed=total)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import Tell, progress, say, say_json, table
+from web.cli.output import ProgressCallback, print_as_json, print_line, print_table, progress
 
 if TYPE_CHECKING:
     from workflows.simulation.replay import ReplayResult, StepLine
@@ -34,24 +34,24 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     fails. With --database-url, uploads are stored in the folder named by the environment variable SAANPHAEN_DATA_DIR.
     """
     from web.cli.context import read_environment
-    from web.core.config.databases import is_kept, make_folder
+    from web.core.config.databases import is_persistent, make_folder
     from workflows.simulation import lifecycle
     from workflows.simulation.replay import fy2570
 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     make_folder(database_url)
-    files = read_environment().data_dir / "files" if is_kept(database_url) else None
+    files = read_environment().data_dir / "files" if is_persistent(database_url) else None
     with progress(year.upper()) as report_progress:
-        result = _watch(replay(database_url, files=files), report_progress)
+        result = _run_with_progress(replay(database_url, files=files), report_progress)
     if as_json:
-        say_json(result.as_json())
+        print_as_json(result.as_json())
     else:
-        _write(result)
+        _print_result(result)
     ctx.exit(0 if result.verified else 1)
 
 
-def _watch(
-    replay_steps: Generator[tuple[int, int, StepLine], None, ReplayResult], report_progress: Tell
+def _run_with_progress(
+    replay_steps: Generator[tuple[int, int, StepLine], None, ReplayResult], report_progress: ProgressCallback
 ) -> ReplayResult:
     while True:
         try:
@@ -62,7 +62,7 @@ def _watch(
         report_progress(done, total)
 
 
-def _write(result: ReplayResult) -> None:
+def _print_result(result: ReplayResult) -> None:
     headings = ("unit", "process", "step", "actor", "planned", "actual", "days late", "outcome", "assumed")
     rows = [
         (
@@ -70,7 +70,7 @@ def _write(result: ReplayResult) -> None:
             step.process,
             step.name,
             step.actor,
-            _planned(step),
+            _format_due_date(step),
             _day(step.done),
             step.working_days_late or "",
             step.outcome or "",
@@ -78,15 +78,15 @@ def _write(result: ReplayResult) -> None:
         )
         for step in result.steps
     ]
-    table("", headings, rows, right=("days late",))
-    say("Runs: " + ", ".join(f"{unit} {state}" for unit, state in sorted(result.instances.items())))
+    print_table("", headings, rows, right=("days late",))
+    print_line("Runs: " + ", ".join(f"{unit} {state}" for unit, state in sorted(result.instances.items())))
     verdict = (
         "verified, every chain holds" if result.verified else "NOT VERIFIED: `saanphaen audit verify` names the line"
     )
-    say(f"Audit: {result.entries} entries, {verdict}.")
+    print_line(f"Audit: {result.entries} entries, {verdict}.")
 
 
-def _planned(step: StepLine) -> str:
+def _format_due_date(step: StepLine) -> str:
     if step.due is None:
         return ""
     if step.due_original is None or step.due_original == step.due:

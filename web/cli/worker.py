@@ -29,8 +29,8 @@ if TYPE_CHECKING:
 
     _Polled = Callable[[dt.datetime], object]
 
-_LONGEST_GOODBYE: Final = 9.0  # seconds that the current job has to finish
-_FOR_LETTERS: Final = 5.0  # the part of that time for messages that are being sent
+_SHUTDOWN_TIMEOUT: Final = 9.0  # seconds that the current job has to finish
+_DELIVERY_TIMEOUT: Final = 5.0  # the part of that time for messages that are being sent
 
 
 @click.command("worker", short_help="Run the background worker.")
@@ -46,10 +46,10 @@ def command(*, with_parent: bool) -> None:
     load_lean_log()
     from engine import Worker
     from web import create_app
-    from web.administration.operations.worker import LifeSign
-    from web.cli.context import begin_service, opened, read_settings
-    from web.cli.exit_process import leave
-    from web.core.config.databases import shown
+    from web.administration.operations.worker import HeartbeatWriter
+    from web.cli.context import begin_service, open_installation, read_settings
+    from web.cli.exit_process import exit_immediately
+    from web.core.config.databases import describe_database
     from web.core.display.people_directory import OrganizationDirectory
     from web.core.runtime.logs import log
     from web.notifications.delivery.channels import transports_of
@@ -61,15 +61,17 @@ def command(*, with_parent: bool) -> None:
     begin_service(settings)
     # A random key is enough, because the worker uses the application only to render emails and signs nothing.
     app_settings = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
-    scheduled_jobs = _duties(app_settings)
+    scheduled_jobs = _scheduled_jobs(app_settings)
     stop_signals = {signal.SIGTERM, signal.SIGINT}
     # Block the signals before any thread starts. Threads inherit the mask, so only `sigwait` below receives them.
     signal.pthread_sigmask(signal.SIG_BLOCK, stop_signals)
     if with_parent:
         threading.Thread(target=end_with_parent, daemon=True).start()
-    with opened(duties=scheduled_jobs, tell=lambda url: log.info("working", database=shown(url))) as engine:
+    with open_installation(
+        scheduled_jobs=scheduled_jobs, on_open=lambda url: log.info("working", database=describe_database(url))
+    ) as engine:
         app = cache(lambda: create_app(app_settings, engine=engine, people=OrganizationDirectory()))
-        heartbeat = LifeSign(engine)
+        heartbeat = HeartbeatWriter(engine)
         jobs = _runners(engine, settings, app)
         courier = Courier(engine, transports_of(settings), app, site=settings.site_url)
         public_notifier = Teller(engine, app_settings, app)
@@ -86,29 +88,29 @@ def command(*, with_parent: bool) -> None:
         heartbeat_thread = threading.Thread(target=heartbeat.keep, args=(ended,), daemon=True)
         heartbeat_thread.start()
         signal.sigwait(stop_signals)
-        threading.Thread(target=_give_up, daemon=True).start()
+        threading.Thread(target=_exit_after_timeout, daemon=True).start()
         worker.stop()
         ended.set()
         for job in jobs:
             job.stop()
         mailer.stop()
-        courier.stop(timeout=_FOR_LETTERS)
-        public_notifier.stop(timeout=_FOR_LETTERS / 2)
-        mailer.wait(_FOR_LETTERS / 4)
+        courier.stop(timeout=_DELIVERY_TIMEOUT)
+        public_notifier.stop(timeout=_DELIVERY_TIMEOUT / 2)
+        mailer.wait(_DELIVERY_TIMEOUT / 4)
         heartbeat_thread.join()  # a late write would restore the heartbeat and keep the database open
         heartbeat.withdraw()
-    leave()
+    exit_immediately()
 
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
-    from web.administration.privacy.worker import DailySweep
+    from web.administration.privacy.worker import DailyPurge
     from web.core.composition import file_store
     from workflows.deadlines.analytics import Refresher
     from workflows.participation.opinions.process.reminders import Reminder
     from workflows.plans.content.storage.seal_monitor import SealWatch
 
     return [
-        DailySweep(engine, settings, file_store(settings)),
+        DailyPurge(engine, settings, file_store(settings)),
         SealWatch(engine, file_store(settings)),
         Reminder(engine, settings.release_days, is_public=settings.public_site),
         Refresher(engine),
@@ -136,19 +138,21 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.data.subscriptions.job import SubscriptionRefresher
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
-    from workflows.plans.content.similarity.duplicate_search import Seeker
-    from workflows.plans.documents.book_jobs import presses_of
+    from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
+    from workflows.plans.documents.book_jobs import create_renderers
     from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     return [
         _search_indexer(engine, settings),
         Deliveries(engine, settings),
-        *presses_of(
-            engine, site=settings.site_on_paper, files=file_store(settings), seal=office_seal(engine, settings)
+        *create_renderers(
+            engine, site=settings.printed_site_url, files=file_store(settings), seal=office_seal(engine, settings)
         ),
-        PublicBookPrinter(engine, site=settings.site_on_paper, files=file_store(settings)),
-        ExchangePrinter(engine, office_seal(engine, settings), site=settings.site_on_paper, files=file_store(settings)),
-        Seeker(engine),
+        PublicBookPrinter(engine, site=settings.printed_site_url, files=file_store(settings)),
+        ExchangePrinter(
+            engine, office_seal(engine, settings), site=settings.printed_site_url, files=file_store(settings)
+        ),
+        DuplicateSearchRunner(engine),
         Comparer(engine),
         ImportRunner(engine),
         SubscriptionRefresher(engine, CheckedTransport(settings.ckan_hosts)),
@@ -157,7 +161,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     ]
 
 
-def _duties(settings: Settings) -> list[Duty]:
+def _scheduled_jobs(settings: Settings) -> list[Duty]:
     from engine import SigningKey
     from web.administration.audit.anchors.worker import Anchoring
     from web.organization.accounts.authentication.worker import PasswordRequests
@@ -169,9 +173,9 @@ def _duties(settings: Settings) -> list[Duty]:
     return scheduled_jobs
 
 
-def _give_up() -> None:
+def _exit_after_timeout() -> None:
     """Exit if the current job takes too long. Its transaction is rolled back, and another worker runs it."""
-    time.sleep(_LONGEST_GOODBYE)
+    time.sleep(_SHUTDOWN_TIMEOUT)
     logging.getLogger("web.cli.worker").warning("worker_left_its_job")
     os._exit(1)
 

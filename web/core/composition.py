@@ -31,9 +31,9 @@ from workflows.organization.permissions import Access
 EXTENSION = "saanphaen"
 PREFETCH_HEADER = "X-Saanphaen-Prefetch"  # sent by hover-prefetch.js
 _Policy = TypeVar("_Policy", bound=Access)
-_HANDED_ON = "saanphaen_reading"
-_AT_HAND = "saanphaen_readings_open"
-_SAVED = "saanphaen_saved"
+_REUSABLE_READING_KEY = "saanphaen_reading"
+_OPEN_READINGS_KEY = "saanphaen_readings_open"
+_SAVED_KEY = "saanphaen_saved"
 Result = TypeVar("Result")
 
 Reading: TypeAlias = UnitOfWork  # a read-only transaction, with the same services
@@ -54,7 +54,7 @@ def compose(app: Flask, settings: Settings, engine: ProcessEngine, people: Direc
     """Create the components and attach them to a Flask application."""
     parts = Composition(settings, engine, people, file_store(settings))
     app.extensions[EXTENSION] = parts
-    app.teardown_request(_close_handed_on)
+    app.teardown_request(_close_reusable_reading)
     return parts
 
 
@@ -104,31 +104,31 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
     actor = actor or present_user().actor
     if actor != SYSTEM and is_prefetch():
         abort(Response(status=HTTPStatus.NO_CONTENT))
-    _close_handed_on()
+    _close_reusable_reading()
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:
         try:
             yield uow
         finally:
             note_instances(uow.locked)
     if actor != SYSTEM:
-        setattr(g, _SAVED, True)
+        setattr(g, _SAVED_KEY, True)
 
 
 def update_analytics(*, batches: int | None = PAGE_BATCHES) -> bool:
     """Add recent history to the analytics, and return whether they are complete. Call it before `reading()`."""
-    _close_handed_on()  # An open reading would not see the new rows.
+    _close_reusable_reading()  # An open reading would not see the new rows.
     return refresh(composition().engine, batches=batches)
 
 
 def has_saved() -> bool:
     """Return whether this request has committed a user's change, which a later failure does not undo."""
-    return bool(g.get(_SAVED))
+    return bool(g.get(_SAVED_KEY))
 
 
 @contextmanager
 def trying() -> Iterator[UnitOfWork]:
     """Open a transaction as the signed-in user that allows changes but is always rolled back."""
-    _close_handed_on()
+    _close_reusable_reading()
     with composition().engine.trying(current_user.actor) as uow:
         yield uow
 
@@ -144,8 +144,8 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     manager: AbstractContextManager[Reading]
     read: Reading
     request_globals = present_globals()
-    manager, read = request_globals.pop(_HANDED_ON, None) or _opened()
-    open_readings: list[Reading] = request_globals.setdefault(_AT_HAND, [])
+    manager, read = request_globals.pop(_REUSABLE_READING_KEY, None) or _open_reading()
+    open_readings: list[Reading] = request_globals.setdefault(_OPEN_READINGS_KEY, [])
     open_readings.append(read)
     try:
         yield read
@@ -154,33 +154,33 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
             raise
     else:
         if hand_on:
-            setattr(request_globals, _HANDED_ON, (manager, read))
+            setattr(request_globals, _REUSABLE_READING_KEY, (manager, read))
         else:
             manager.__exit__(None, None, None)
     finally:
         open_readings.remove(read)
 
 
-def reading_at_hand() -> AbstractContextManager[Reading]:
+def current_or_new_reading() -> AbstractContextManager[Reading]:
     """Reuse the open read-only transaction, or open one, so that a request holds only one connection."""
-    open_readings: list[Reading] = g.get(_AT_HAND, [])
+    open_readings: list[Reading] = g.get(_OPEN_READINGS_KEY, [])
     return nullcontext(open_readings[-1]) if open_readings else reading()
 
 
-def _opened() -> tuple[AbstractContextManager[Reading], Reading]:
+def _open_reading() -> tuple[AbstractContextManager[Reading], Reading]:
     manager = composition().engine.reading()
     return manager, manager.__enter__()
 
 
-def _close_handed_on(_error: BaseException | None = None) -> None:
-    manager, _read = present_globals().pop(_HANDED_ON, None) or (None, None)
+def _close_reusable_reading(_error: BaseException | None = None) -> None:
+    manager, _read = present_globals().pop(_REUSABLE_READING_KEY, None) or (None, None)
     if manager is not None:
         with suppress(EngineError):  # its reads are done, and the next query will detect a lost connection
             manager.__exit__(None, None, None)
 
 
 def transact(
-    act: Callable[[UnitOfWork], Result], *, actor: Actor | None = None, idempotency_key: str | None = None
+    action: Callable[[UnitOfWork], Result], *, actor: Actor | None = None, idempotency_key: str | None = None
 ) -> Result:
     """Run an action in one transaction as the signed-in user or `actor`, and retry after a write conflict.
 
@@ -192,7 +192,7 @@ def transact(
         attempts -= 1
         try:
             with unit_of_work(actor, idempotency_key=idempotency_key) as uow:
-                return act(uow)
+                return action(uow)
         except ConcurrentUpdate:
             if attempts <= 0:
                 raise

@@ -17,7 +17,7 @@ class SealBroken(Exception):
     """Expected text sealed by this installation for this purpose, but got something else, or the key has changed."""
 
 
-class Sealer:
+class SecretCipher:
     """Encrypts text with AES-256-GCM under a key derived from an installation's secret."""
 
     def __init__(self, secret: str) -> None:
@@ -48,11 +48,11 @@ class Sealer:
             raise SealBroken("Expected text sealed here for this purpose, but got something else.") from error
 
 
-def present_sealer() -> Sealer:
+def current_cipher() -> SecretCipher:
     """Return the cipher of the current application."""
-    return sealer_of(composition().settings)
+    return cipher_for_settings(composition().settings)
 
 
-def sealer_of(settings: Settings) -> Sealer:
+def cipher_for_settings(settings: Settings) -> SecretCipher:
     """Return a cipher that uses the factor key, or the secret key if no factor key is set."""
-    return Sealer(settings.factor_key or settings.secret_key)
+    return SecretCipher(settings.factor_key or settings.secret_key)

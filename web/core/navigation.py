@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
 from web.core.http.assets import asset
-from web.core.http.url_cache import address, with_query
+from web.core.http.url_cache import cached_url_for, with_query
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import may_open, signed_in
 from web.core.runtime.context_locals import present_app
@@ -28,31 +28,31 @@ _MAX_FILTER_LENGTH: Final = 100
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Section:
+class NavigationSection:
     """An entry of the main navigation. If a menu lacks it, its pages become tabs of `fallback`."""
 
     label: LazyString
     icon: str
-    fallback: Section | None = None
+    fallback: NavigationSection | None = None
 
 
-WORK: Final = Section(_l("My work"), "inbox")
-AUDIT: Final = Section(_l("Audit"), "shield-lock")
-PLANS: Final = Section(_l("Plans"), "journal-text")
-FISCAL_YEAR: Final = Section(_l("Fiscal year"), "table", PLANS)
-PARTICIPATION: Final = Section(_l("Participation"), "megaphone", PLANS)
-DATA: Final = Section(_l("Data"), "graph-up", PLANS)
-DEADLINES: Final = Section(_l("Deadlines"), "calendar-check", PLANS)
-PROCESSES: Final = Section(_l("Processes"), "diagram-3", PLANS)
-INCIDENTS: Final = Section(_l("Incidents"), "exclamation-triangle", PROCESSES)
-PEOPLE: Final = Section(_l("Staff"), "people", DATA)
-SETUP: Final = Section(_l("Setup"), "gear", PROCESSES)
+WORK: Final = NavigationSection(_l("My work"), "inbox")
+AUDIT: Final = NavigationSection(_l("Audit"), "shield-lock")
+PLANS: Final = NavigationSection(_l("Plans"), "journal-text")
+FISCAL_YEAR: Final = NavigationSection(_l("Fiscal year"), "table", PLANS)
+PARTICIPATION: Final = NavigationSection(_l("Participation"), "megaphone", PLANS)
+DATA: Final = NavigationSection(_l("Data"), "graph-up", PLANS)
+DEADLINES: Final = NavigationSection(_l("Deadlines"), "calendar-check", PLANS)
+PROCESSES: Final = NavigationSection(_l("Processes"), "diagram-3", PLANS)
+INCIDENTS: Final = NavigationSection(_l("Incidents"), "exclamation-triangle", PROCESSES)
+PEOPLE: Final = NavigationSection(_l("Staff"), "people", DATA)
+SETUP: Final = NavigationSection(_l("Setup"), "gear", PROCESSES)
 
 _PLANNERS: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES)
 _HEADS: Final = (WORK, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, PEOPLE)
 _SECRETARIES: Final = (WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DEADLINES, PEOPLE)
 _OTHER_ROLES: Final = (WORK, PLANS, FISCAL_YEAR, DATA, DEADLINES, PEOPLE)
-MENUS: Final[Mapping[str, tuple[Section, ...]]] = {
+MENUS: Final[Mapping[str, tuple[NavigationSection, ...]]] = {
     "system_admin": (WORK, PROCESSES, DEADLINES, INCIDENTS, PEOPLE, SETUP),
     "auditor": (AUDIT, PLANS, FISCAL_YEAR, PROCESSES, DEADLINES, PEOPLE),
     "province_strategy": _PLANNERS,
@@ -68,7 +68,7 @@ MENUS: Final[Mapping[str, tuple[Section, ...]]] = {
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Place:
+class NavigationPage:
     """A page that the navigation and the search offer.
 
     Attributes:
@@ -87,7 +87,7 @@ class Place:
     icon: str
     key: str
     about: LazyString
-    section: Section
+    section: NavigationSection
     order: int = field(kw_only=True)
     shared_filters: tuple[str, ...] = ()
     national_only: bool = False
@@ -101,61 +101,61 @@ class Place:
         return request.endpoint in (self.endpoint, *self.redirects_to)
 
 
-class Entry(NamedTuple):
+class MenuEntry(NamedTuple):
     """A section with the pages that the user may open. It links to the first of them."""
 
-    section: Section
-    pages: tuple[Place, ...]
+    section: NavigationSection
+    pages: tuple[NavigationPage, ...]
     url: str
     is_current: bool
 
 
-def install_navigation(app: Flask, declared: Sequence[Place]) -> None:
+def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     """Give an application the pages that its areas declare, and let its templates show them."""
     app.extensions[_PLACES] = declared
     app.jinja_env.globals.update(section_tabs=section_tabs, rail_part=rail_part)
 
 
-def places() -> Sequence[Place]:
+def places() -> Sequence[NavigationPage]:
     """Return the declared pages of the current application in their order."""
-    declared: Sequence[Place] = current_app.extensions[_PLACES]
+    declared: Sequence[NavigationPage] = current_app.extensions[_PLACES]
     return declared
 
 
-def menu_of(user: Any) -> tuple[Entry, ...]:
+def menu_of(user: Any) -> tuple[MenuEntry, ...]:
     """Return the main navigation for the position in which a user acts."""
     sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
     app = present_app()
-    pages: dict[Section, list[Place]] = {section: [] for section in sections}
+    pages: dict[NavigationSection, list[NavigationPage]] = {section: [] for section in sections}
     for place in sorted(places(), key=lambda place: place.section not in sections):
         section = _section_for(place, sections)
         if section is not None and may_open(app, place.endpoint, user):
             pages[section].append(place)
     current = _current_place()
     return tuple(
-        Entry(section, tuple(listed), address(listed[0].endpoint), current in listed)
+        MenuEntry(section, tuple(listed), cached_url_for(listed[0].endpoint), current in listed)
         for section, listed in pages.items()
         if any(place.section is section for place in listed)
     )
 
 
-def _section_for(place: Place, sections: Sequence[Section]) -> Section | None:
-    section: Section | None = place.section
+def _section_for(place: NavigationPage, sections: Sequence[NavigationSection]) -> NavigationSection | None:
+    section: NavigationSection | None = place.section
     while section is not None and section not in sections:
         # Administrators have no Plans entry. To them, plans are the cases of processes.
         section = PROCESSES if section is PLANS else section.fallback
     return section
 
 
-def _current_menu() -> tuple[Entry, ...]:
-    menu: tuple[Entry, ...] | None = g.get("rail")
+def _current_menu() -> tuple[MenuEntry, ...]:
+    menu: tuple[MenuEntry, ...] | None = g.get("rail")
     if menu is None:
         menu = menu_of(present_user())
         g.rail = menu
     return menu
 
 
-def section_tabs() -> list[tuple[Place, str]]:
+def section_tabs() -> list[tuple[NavigationPage, str]]:
     """Return the tabs above the current page with their URLs. A detail page or a section's only page has none."""
     pages = next((entry.pages for entry in _current_menu() if entry.is_current), ())
     if len(pages) == 1 or not any(place.is_requested for place in pages):
@@ -163,18 +163,18 @@ def section_tabs() -> list[tuple[Place, str]]:
     return [(place, _tab_url(place)) for place in pages if not (place.national_only and own_unit())]
 
 
-def _tab_url(place: Place) -> str:
+def _tab_url(place: NavigationPage) -> str:
     filters = {name: request.args.get(name, "")[:_MAX_FILTER_LENGTH] or None for name in place.shared_filters}
     return with_query(place.endpoint, **filters)
 
 
 def rail_part(macro: str) -> str:
     """Render a macro of the main navigation. Users with the same menu share the result."""
-    return _rendered(macro, _current_menu(), language(), asset("icons.svg"))
+    return _render_menu_macro(macro, _current_menu(), language(), asset("icons.svg"))
 
 
 @lru_cache(maxsize=512)
-def _rendered(macro: str, menu: tuple[Entry, ...], _language: str, _icons: str) -> str:
+def _render_menu_macro(macro: str, menu: tuple[MenuEntry, ...], _language: str, _icons: str) -> str:
     markup: str = get_template_attribute("macros/rail.html", macro)(menu)
     return markup
 
@@ -183,10 +183,10 @@ def _rendered(macro: str, menu: tuple[Entry, ...], _language: str, _icons: str) 
 @signed_in
 def index() -> Response:
     """Redirect the URL that earlier releases used for a list of all pages."""
-    return redirect(address("tasks.home"), code=303)
+    return redirect(cached_url_for("tasks.home"), code=303)
 
 
-def _current_place() -> Place | None:
+def _current_place() -> NavigationPage | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
     is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
     name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]

@@ -54,16 +54,16 @@ def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple
 
 
 def send_bytes(
-    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, stream: BinaryIO, size: int, *, name: str, shown: bool
+    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, stream: BinaryIO, size: int, *, name: str, inline: bool
 ) -> AnyResponse:
     """Return a response that sends the file, or the requested byte range, under the given name."""
     media_type = file.media_type
     sha256 = file.sha256
     suffix = KIND_OF_TYPE[media_type].ending if media_type in KIND_OF_TYPE else PurePath(name).suffix
-    response = downloads.download(stream, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=shown)
+    response = downloads.download(stream, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=inline)
     response.set_etag(sha256)
     response.content_length = size
-    response.headers["Content-Security-Policy"] = PDF_POLICY if shown else SAVED_POLICY
+    response.headers["Content-Security-Policy"] = PDF_POLICY if inline else SAVED_POLICY
     # PDF viewers request pages out of order, and interrupted downloads resume where they stopped.
     try:
         response.make_conditional(request.environ, accept_ranges=True, complete_length=size)
@@ -75,7 +75,7 @@ def send_bytes(
     return response
 
 
-def not_as_hashed(sha256: str) -> AnyResponse:
+def damaged_file_response(sha256: str) -> AnyResponse:
     """Log that a stored file does not match its hash, and return the error page."""
     log.error("stored_file_damaged", sha256=sha256)
     return error_page(HTTPStatus.CONFLICT, _DAMAGED)

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import DATA, Place
+from web.core.navigation import DATA, NavigationPage
 from web.data.editing.access import ROUTES as EDITING_ACCESS
 from web.data.editing.views import blueprint as editing_blueprint
 from web.data.error_messages import MESSAGES as DATA_MESSAGES
@@ -41,7 +41,7 @@ AREA: Final = WebArea(
         Ordered(170, SUBSCRIPTIONS_ACCESS),
     ),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="data.index",
             label=_l("Data"),
             icon="graph-up",

@@ -9,12 +9,12 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from web.core.composition import current_access
-from web.core.search.sources import Result, Search, Source, ranked
+from web.core.search.sources import Result, SearchRequest, SearchSource, ranked
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
 from web.core.text.periods import period_label
 from web.data.labels import series_label, with_unit
-from workflows.core.search.queries import Hit
+from workflows.core.search.queries import SearchHit
 from workflows.core.search.terms import Rank
 from workflows.data.permissions import DataAccess
 from workflows.data.queries.summaries import summarise
@@ -23,11 +23,11 @@ from workflows.data.search import search_measures
 _RECENT_VALUES: Final = 5
 
 
-def _find(search: Search) -> list[tuple[Rank, Hit]]:
+def _find_measures(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     return ranked(search_measures(search.read.session, search.terms, current_access(DataAccess), limit=search.limit))
 
 
-def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe_hits(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     today = bangkok_date(search.read.now)
     for summary in summarise(search.read.session, [hit.record for hit in hits]):
         measure = summary.measure
@@ -59,4 +59,4 @@ def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
         )
 
 
-SOURCES: Final = (Source("figures", _find, _describe),)
+SOURCES: Final = (SearchSource("figures", _find_measures, _describe_hits),)

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import DEADLINES, Place
+from web.core.navigation import DEADLINES, NavigationPage
 from web.deadlines.analytics import blueprint as analytics_blueprint
 from web.deadlines.analytics.access import ROUTES as ANALYTICS_ACCESS
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
@@ -39,7 +39,7 @@ AREA: Final = WebArea(
     ),
     search=SUBPAGES,
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="deadlines.index",
             label=_l("Deadlines"),
             icon="calendar-check",
@@ -51,7 +51,7 @@ AREA: Final = WebArea(
             blueprints=("clocks",),
             template="deadlines/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="deadlines.calendar",
             label=_l("Calendar"),
             icon="calendar-event",
@@ -62,7 +62,7 @@ AREA: Final = WebArea(
             shared_filters=("region", "cluster"),
             template="deadlines/calendar.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="deadlines.country",
             label=_l("Map"),
             icon="geo-alt",
@@ -74,7 +74,7 @@ AREA: Final = WebArea(
             national_only=True,
             template="deadlines/country.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="deadlines.rates",
             label=_l("On-time rate"),
             icon="graph-up",
@@ -85,7 +85,7 @@ AREA: Final = WebArea(
             shared_filters=("region", "cluster"),
             template="deadlines/rates.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="deadlines.causes",
             label=_l("Causes of delay"),
             icon="clock",
@@ -96,7 +96,7 @@ AREA: Final = WebArea(
             shared_filters=("region", "cluster"),
             template="deadlines/causes.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="analytics.index",
             label=_l("Slow steps"),
             icon="graph-up",
@@ -106,7 +106,7 @@ AREA: Final = WebArea(
             order=90,
             template="analytics/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="holidays.index",
             label=_l("Holidays"),
             icon="calendar-event",
@@ -116,7 +116,7 @@ AREA: Final = WebArea(
             order=130,
             template="holidays/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="ladders.index",
             label=_l("Escalation policy"),
             icon="megaphone",

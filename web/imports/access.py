@@ -6,17 +6,19 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import SIGNED_IN, Answer, Line, Route, Thing, under
+from web.core.permissions.access_terms import SIGNED_IN, AccessLine, AccessTarget, ExpectedResponse, Route, under
 
-_LINES: Final = (Line(Thing.UNKNOWN, {Answer.UNKNOWN: frozenset(SIGNED_IN)}, Answer.FORBIDDEN),)
+_ACCESS_RULES: Final = (
+    AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: frozenset(SIGNED_IN)}, ExpectedResponse.FORBIDDEN),
+)
 
 ROUTES: Final = (
     *under(
         "plans",
-        Route("GET", "imports.show", _l("Preview a list import"), _LINES),
-        Route("GET", "imports.rejected", _l("Rows to fix, with reasons (Excel)"), _LINES),
-        Route("POST", "imports.correct", _l("Correct how a file is read"), _LINES),
-        Route("GET", "imports.confirm_undo", _l("Preview the undo of an import"), _LINES),
-        Route("POST", "imports.undo", _l("Undo this import"), _LINES),
+        Route("GET", "imports.show", _l("Preview a list import"), _ACCESS_RULES),
+        Route("GET", "imports.rejected", _l("Rows to fix, with reasons (Excel)"), _ACCESS_RULES),
+        Route("POST", "imports.correct", _l("Correct how a file is read"), _ACCESS_RULES),
+        Route("GET", "imports.confirm_undo", _l("Preview the undo of an import"), _ACCESS_RULES),
+        Route("POST", "imports.undo", _l("Undo this import"), _ACCESS_RULES),
     ),
 )

@@ -13,8 +13,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
-from web.core.error_pages.field_errors import own_words
-from web.imports.importer import IMPORTERS, Importer, TableImporter, own_office
+from web.core.error_pages.field_errors import specific_error_message
+from web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
 from web.imports.pages import upload_page
 from workflows.imports.drafts import draft_of, with_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
@@ -27,8 +27,8 @@ from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.reading import read_table, with_offer_questions
 from workflows.imports.remembered_choices import remember
 from workflows.imports.store import (
-    LONGEST_NAME,
-    Parsed,
+    MAX_FILE_NAME_LENGTH,
+    ParsedFile,
     add_import,
     choices_of,
     interpretation_of,
@@ -78,7 +78,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
     """Read and store a file, and return the id of its import. Raises `ReadingRefused`."""
     if file is None:
         raise ReadingRefused(_("Choose a file first."))
-    name = clean(file[0])[:LONGEST_NAME]
+    name = clean(file[0])[:MAX_FILE_NAME_LENGTH]
     try:
         content = load_file(file[1])
         with reading() as read:
@@ -87,7 +87,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
         raise ReadingRefused(*importer.refusal(error, name)) from error
     if parsed.refusal is not None and not _is_correctable(content, parsed, parsed.refusal):
         raise ReadingRefused(*importer.refusal(parsed.refusal, name))
-    parsed = replace(_checked(importer, parsed), sha256=hashlib.sha256(content).hexdigest())
+    parsed = replace(_validate_parsed(importer, parsed), sha256=hashlib.sha256(content).hexdigest())
 
     def store(uow: UnitOfWork) -> int:
         return add_import(uow, importer.kind, importer.scope, name, importer.store_files(uow, parsed)).id
@@ -97,22 +97,22 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
 
 def read_again(
     read: Reading, importer: TableImporter, stored: StoredImport, choices: Choices | None, **options: object
-) -> Parsed:
+) -> ParsedFile:
     """Read the stored cells with other choices (None for the remembered ones) or options. Raises `ReadingRefused`."""
     source = source_of(stored) or abort(404)
     reader = importer.reader(stored.name, options_of(stored) | {"kind": stored.table_kind} | options)
-    office = own_office() if choices is None else ""
+    office = current_user_office() if choices is None else ""
     try:
         parsed = read_table(read.session, reader, source, choices or {}, office=office)
     except FileUnreadable as error:
         raise ReadingRefused(*importer.refusal(error, stored.name)) from error
     except InvalidChoice as error:
-        raise ReadingRefused(own_words(error)) from error
+        raise ReadingRefused(specific_error_message(error)) from error
     parsed = parsed if office else with_offer_questions(replace(parsed, recalled=recalled_of(stored)))
-    return _checked(importer, importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored))
+    return _validate_parsed(importer, importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored))
 
 
-def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: Parsed, revision: int) -> None:
+def save_reading(uow: UnitOfWork, importer: Importer, import_id: int, parsed: ParsedFile, revision: int) -> None:
     """Store the result of `read_again`, unless the import has changed since `revision`."""
     replace_reading(importer.find(uow, import_id, lock=True), parsed, revision=revision, now=uow.now)
 
@@ -153,7 +153,13 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):
             remember(
-                uow.session, own_office(), stored.table_kind, source, interpretation, now=uow.now, import_id=stored.id
+                uow.session,
+                current_user_office(),
+                stored.table_kind,
+                source,
+                interpretation,
+                now=uow.now,
+                import_id=stored.id,
             )
         return command
 
@@ -163,10 +169,10 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
 
 def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> str:
     """Return why nothing was imported."""
-    return str(importer.outdated) if error.facts.get("target") else own_words(error)
+    return str(importer.outdated) if error.facts.get("target") else specific_error_message(error)
 
 
-def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> bool:
+def _is_correctable(content: bytes, parsed: ParsedFile, refusal: FileUnreadable) -> bool:
     """Return whether the user's choices could make a file readable as a table.
 
     They cannot for JSON, or for formulas that were saved without values.
@@ -176,7 +182,7 @@ def _is_correctable(content: bytes, parsed: Parsed, refusal: FileUnreadable) -> 
     return any(sheet.rows[1:] for sheet in parsed.source.sheets)
 
 
-def _checked(importer: Importer, parsed: Parsed) -> Parsed:
+def _validate_parsed(importer: Importer, parsed: ParsedFile) -> ParsedFile:
     """Refuse too many rows, and note for the preview why a file may have been unrecognised."""
     if parsed.rows > importer.most_rows:
         row_counts = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}

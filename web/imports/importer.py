@@ -18,12 +18,12 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.forms.change_commands import submit_change
-from web.core.text.imports.spreadsheets import refusal_words
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import Parsed, find_import
+from workflows.imports.store import ParsedFile, find_import
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.roles import split_group
 
@@ -32,7 +32,7 @@ IMPORTERS: Final[dict[str, type[Importer]]] = {}
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class ImportPage:
     """A template that extends one of the frames in `templates/imports/`, and its variables."""
 
     template: str
@@ -69,15 +69,15 @@ class Importer(ABC):
         """Return the URL of an import, or of the upload form."""
 
     @abstractmethod
-    def form(self, read: Reading, /) -> Page:
+    def form(self, read: Reading, /) -> ImportPage:
         """Return the upload form."""
 
     @abstractmethod
-    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+    def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
         """Read an upload, or raise `FileUnreadable`."""
 
     @abstractmethod
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         """Return the page that shows what an import would do."""
 
     @abstractmethod
@@ -88,10 +88,10 @@ class Importer(ABC):
         """
 
     @abstractmethod
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         """Return the page that shows what an import has done."""
 
-    def store_files(self, _uow: UnitOfWork, parsed: Parsed, /) -> Parsed:
+    def store_files(self, _uow: UnitOfWork, parsed: ParsedFile, /) -> ParsedFile:
         """Store the files that `read` has found inside the upload, and return the preview to store with them."""
         return parsed
 
@@ -104,7 +104,7 @@ class Importer(ABC):
 
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
         """Return why a file cannot be read, and the remedy."""
-        return refusal_words(error, name)
+        return describe_unreadable_spreadsheet(error, name)
 
     def undo_warnings(self, _read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
         """Return a sentence and a link for each use of the import that an undo leaves unchanged."""
@@ -139,16 +139,18 @@ class TableImporter(Importer):
     def save_draft(self, _uow: UnitOfWork, _stored: StoredImport, /) -> None:
         """Store the entries of the preview's form without importing anything."""
 
-    def carry_over(self, _read: Reading, parsed: Parsed, _previous: StoredImport | None, /) -> Parsed:
+    def carry_over(self, _read: Reading, parsed: ParsedFile, _previous: StoredImport | None, /) -> ParsedFile:
         """Add to a reading whatever remains valid from earlier files, or from this file's previous reading."""
         return parsed
 
     @override
-    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
-        parsed = read_table(read.session, self.reader(name, request.form), open_file(file), {}, office=own_office())
+    def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
+        parsed = read_table(
+            read.session, self.reader(name, request.form), open_file(file), {}, office=current_user_office()
+        )
         return self.carry_over(read, parsed, None)
 
 
-def own_office() -> str:
+def current_user_office() -> str:
     """Return the unit for which the signed-in person acts."""
     return split_group(current_user.actor.capacity.partition("#")[0])[1]

@@ -13,18 +13,18 @@ from web.core.composition import Reading, reading
 from web.core.http.downloads import download
 from web.core.pagination import offset_page
 from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import other_kind_words, place_words
-from web.imports.importer import Importer, Page, TableImporter
+from web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
+from web.imports.importer import Importer, ImportPage, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
 from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import Sheet, as_workbook
+from workflows.core.spreadsheets import ExportSheet, as_workbook
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportState, StoredImport
-from workflows.imports.readers.findings import Finding, Place
+from workflows.imports.readers.findings import ReaderFinding, RowLocation
 from workflows.imports.store import (
-    KEPT_FOR,
-    RECENT,
+    IMPORT_RETENTION,
+    RECENT_PAGE_SIZE,
     choices_of,
     count_imports,
     identical_import,
@@ -40,9 +40,9 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
     """Render the upload form with the recent imports."""
     with reading() as read:
         page = importer.form(read)
-        by = _only_by(importer)
+        by = _uploader_filter(importer)
         recent_page = offset_page(
-            "page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT
+            "page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT_PAGE_SIZE
         )
         recent = recent_imports(read.session, importer.kind, importer.scope, by=by, offset=recent_page.offset)
         return render_template(
@@ -51,7 +51,7 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
             errors=errors,
             recent=recent,
             recent_page=recent_page,
-            days=KEPT_FOR.days,
+            days=IMPORT_RETENTION.days,
             **page.context,
         )
 
@@ -64,25 +64,25 @@ def import_page(
         stored = importer.find(read, import_id)
         sheet = sheet or sheet_of(read, importer, stored)
         if stored.state == ImportState.UNDONE:
-            page = Page("imports/undone.html")
+            page = ImportPage("imports/undone.html")
         elif not stored.is_preview:
             page = importer.result(read, stored)
         elif stored.content and sheet and sheet.is_editing and not sheet.is_unrecognised:
-            page = Page("imports/page.html")  # Comparing the rows with the target takes seconds for a long list.
+            page = ImportPage("imports/page.html")  # Comparing the rows with the target takes seconds for a long list.
         elif stored.content:
             page = importer.preview(read, stored)
         else:
             other_kind = options_of(stored).get("looks_like")
-            message = other_kind_words(stored.name, stored.table_kind, other_kind) if other_kind else ""
-            causes = build(parse(stored.options).get("causes", []), list[Finding])
-            page = Page("imports/unrecognised.html", {"other_kind": message, "notices": file_notices(causes)})
+            message = describe_wrong_list_kind(stored.name, stored.table_kind, other_kind) if other_kind else ""
+            causes = build(parse(stored.options).get("causes", []), list[ReaderFinding])
+            page = ImportPage("imports/unrecognised.html", {"other_kind": message, "notices": file_notices(causes)})
         return render_template(
             page.template,
             importer=importer,
             stored=stored,
             sheet=sheet,
             errors=errors,
-            identical=identical_import(read.session, stored, by=_only_by(importer)),
+            identical=identical_import(read.session, stored, by=_uploader_filter(importer)),
             undo_status=undo_status(read, stored),
             **page.context,
         )
@@ -116,13 +116,17 @@ def rejected_rows(importer: Importer, import_id: int) -> Response:
         return download(importer.rejected(read, stored), f"{name}.xlsx", XLSX)
 
 
-def reasons_workbook(rows: Iterable[tuple[Place, str, str]]) -> bytes:
+def reasons_workbook(rows: Iterable[tuple[RowLocation, str, str]]) -> bytes:
     """Return a workbook with the place, the text and the reason of each rejected row."""
     headings = [_("Row"), _("What the list says"), _("What to check")]
     return as_workbook(
-        [Sheet(headings[-1], headings, ([place_words(place), text, reason] for place, text, reason in rows))]
+        [
+            ExportSheet(
+                headings[-1], headings, ([describe_row_location(place), text, reason] for place, text, reason in rows)
+            )
+        ]
     )
 
 
-def _only_by(importer: Importer) -> str | None:
+def _uploader_filter(importer: Importer) -> str | None:
     return current_user.actor.id if importer.only_own else None

@@ -13,20 +13,20 @@ from flask_babel import gettext as _
 
 from web.core.text.imports.interpretation import question_text, value_label
 from web.core.text.template_texts import language
-from web.imports.sheet_fields import Field, Fields, Submitted
-from web.imports.sheet_grid import Cell, contains, lay_out
-from web.imports.sheet_summary import Summary, figures
+from web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
+from web.imports.sheet_grid import SheetGridCell, contains, lay_out
+from web.imports.sheet_summary import SheetSummary, describe_figures
 from web.imports.sheet_window import Query, Window
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choices, Origin
-from workflows.imports.readers.interpretation.model import Interpretation, Question, RowRole
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, Choices
+from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import REMEMBERED
-from workflows.imports.remembered_choices import Recalled
+from workflows.imports.remembered_choices import RecalledChoices
 
-_MOST_ANSWERS: Final = 8
-_MOST_DESCRIBED: Final = 12
-_MOST_TABS: Final = 12
+_MAX_RADIO_BUTTONS: Final = 8
+_MAX_DESCRIBED_CHOICES: Final = 12
+_MAX_TABS: Final = 12
 _LONG_TEXT: Final = 28
 _ALWAYS_SHOWN: Final = (
     Aspect.RANGE,
@@ -45,16 +45,16 @@ class GridRow:
     """A row of the page."""
 
     number: int
-    role: Field
+    role: ChoiceField
     style: str
-    cells: Sequence[Cell]
+    cells: Sequence[SheetGridCell]
 
 
 @dataclass(frozen=True, kw_only=True)
 class SheetPreview:
     """A file with its interpretation, as one request shows it."""
 
-    opened: Opened
+    opened: OpenedFile
     interpretation: Interpretation
     choices: Choices
     kind: str
@@ -64,14 +64,14 @@ class SheetPreview:
     """The current year. A column can be assigned to the years around it."""
     province: str = ""
     hidden: Mapping[str, str] = field(default_factory=dict)
-    recalled: Recalled = field(default_factory=Recalled)
-    submitted: Submitted | None = None
+    recalled: RecalledChoices = field(default_factory=RecalledChoices)
+    submitted: SubmittedChoices | None = None
     """The form that was refused, to show again with its errors."""
 
     @cached_property
-    def summary(self) -> Summary:
+    def summary(self) -> SheetSummary:
         """The comparison of the file's stated figures with the rows that were read."""
-        return Summary(self.interpretation, self.kind)
+        return SheetSummary(self.interpretation, self.kind)
 
     @cached_property
     def window(self) -> Window:
@@ -80,9 +80,9 @@ class SheetPreview:
         return Window(self.opened, self.interpretation, query)
 
     @cached_property
-    def fields(self) -> Fields:
+    def fields(self) -> ChoiceFields:
         """The form fields of all choices."""
-        return Fields(self.interpretation, self.choices, self.remembered, self.kind, self.year, self.submitted)
+        return ChoiceFields(self.interpretation, self.choices, self.remembered, self.kind, self.year, self.submitted)
 
     @property
     def is_editing(self) -> bool:
@@ -105,13 +105,13 @@ class SheetPreview:
         choices = (
             []
             if self.question
-            else [choice for choice in self.interpretation.choices if choice.origin is Origin.ASSUMED]
+            else [choice for choice in self.interpretation.choices if choice.origin is ChoiceOrigin.ASSUMED]
         )
         areas_and_units = (choice for choice in choices if choice.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
         return list(dict.fromkeys(self.fields.describe(choice.aspect, choice.value) for choice in areas_and_units))
 
     @cached_property
-    def rejected(self) -> list[Place]:
+    def rejected(self) -> list[RowLocation]:
         """The rejected rows of all sheets."""
         return [place for place, role in self.interpretation.roles.items() if role is RowRole.REJECTED]
 
@@ -130,7 +130,7 @@ class SheetPreview:
                     "sheet_cell": choice.subject,
                     "sheet_edit": 1,
                 }
-                return self.url_of(query, Field.id_of(choice.key))
+                return self.url_of(query, ChoiceField.id_of(choice.key))
         return ""
 
     @property
@@ -143,7 +143,8 @@ class SheetPreview:
         """The entries of the error summary."""
         errors = self.submitted.errors if self.submitted else {}
         return [
-            {"html_id": Field.id_of(key) if self.is_editing else "answer", "message": errors[key]} for key in errors
+            {"html_id": ChoiceField.id_of(key) if self.is_editing else "answer", "message": errors[key]}
+            for key in errors
         ]
 
     @property
@@ -173,10 +174,10 @@ class SheetPreview:
     def describe(self, choices: Choices) -> str:
         """Return some choices in one line."""
         texts = list(dict.fromkeys(self.fields.describe(key, value) for key, value in choices.items()))
-        return " · ".join(texts[:_MOST_DESCRIBED]) + (" …" if texts[_MOST_DESCRIBED:] else "")
+        return " · ".join(texts[:_MAX_DESCRIBED_CHOICES]) + (" …" if texts[_MAX_DESCRIBED_CHOICES:] else "")
 
     @property
-    def question(self) -> Question | None:
+    def question(self) -> InterpretationQuestion | None:
         """The next open question. Its answer may settle the others."""
         return next(iter(self.interpretation.questions), None)
 
@@ -186,7 +187,7 @@ class SheetPreview:
         return question_text(self.interpretation.questions[0], self.kind)
 
     @cached_property
-    def answer_field(self) -> Field:
+    def answer_field(self) -> ChoiceField:
         """The field of the next question."""
         answer = self.fields.of(self.interpretation.questions[0].choice)
         return replace(answer, id="answer", error="" if self.is_editing else answer.error)
@@ -196,10 +197,10 @@ class SheetPreview:
         """The value, the label and the result of each likely answer."""
         question = self.interpretation.questions[0]
         choice = question.choice
-        values = list(choice.options) if len(choice.options) <= _MOST_ANSWERS else []
-        values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MOST_ANSWERS]
+        values = list(choice.options) if len(choice.options) <= _MAX_RADIO_BUTTONS else []
+        values = values or [*filter(None, dict.fromkeys([choice.value, *question.outcomes]))][:_MAX_RADIO_BUTTONS]
         results = {
-            value: figures(self.kind, outcome.count, outcome.baht)
+            value: describe_figures(self.kind, outcome.count, outcome.baht)
             for value, outcome in question.differing_outcomes.items()
         }
         return [(value, value_label(choice.aspect, value, self.kind), results.get(value, "")) for value in values]
@@ -211,27 +212,27 @@ class SheetPreview:
         tabs = [
             (number, sheet.name, sheet.name in sheets_with_data) for number, sheet in enumerate(self.opened.sheets, 1)
         ]
-        return [tab for tab in tabs if abs(tab[0] - self.window.number) < _MOST_TABS or tab[0] in (1, len(tabs))]
+        return [tab for tab in tabs if abs(tab[0] - self.window.number) < _MAX_TABS or tab[0] in (1, len(tabs))]
 
     @cached_property
-    def settings(self) -> list[Field]:
+    def settings(self) -> list[ChoiceField]:
         """The choices of the current sheet, except those of its columns and rows."""
         return self.fields.settings(self.window, can_skip=len(self.opened.sheets) > 1)
 
     @property
-    def notable_settings(self) -> list[Field]:
+    def notable_settings(self) -> list[ChoiceField]:
         """The settings that are shown outside edit mode. Equal settings appear once."""
-        notable: dict[tuple[str, str], Field] = {}
+        notable: dict[tuple[str, str], ChoiceField] = {}
         for setting in self.settings:
             aspect = setting.choice.aspect
             is_stated = setting.choice.source is not None and aspect not in _SHOWN_IN_GRID
-            is_decided = setting.choice.origin in (Origin.USER, Origin.CHECKED)
+            is_decided = setting.choice.origin in (ChoiceOrigin.USER, ChoiceOrigin.CHECKED)
             if is_decided or (setting.choice.value not in _ORDINARY and (is_stated or aspect in _ALWAYS_SHOWN)):
                 notable.setdefault((setting.label, setting.text), setting)
         return list(notable.values())
 
     @property
-    def columns(self) -> list[Field]:
+    def columns(self) -> list[ChoiceField]:
         """The meaning of each column on the page."""
         return [self.fields.column(self.window, column) for column in self.window.columns]
 
@@ -248,7 +249,7 @@ class SheetPreview:
             if row.number in window.header_rows:
                 role = replace(role, text=_("Header row"))
                 style = "is-header"
-            elif Place(window.sheet.name, row.number) in continued:
+            elif RowLocation(window.sheet.name, row.number) in continued:
                 role = replace(role, text=f"↳ {_('Continued')}")
                 style = "is-continued"
             rows.append(GridRow(row.number, role, style, cells))
@@ -258,19 +259,19 @@ class SheetPreview:
         """Return the name of a row's role."""
         return value_label(Aspect.ROW, role, self.kind)
 
-    def cell_attributes(self, cell: Cell) -> dict[str, str | int | None]:
+    def cell_attributes(self, cell: SheetGridCell) -> dict[str, str | int | None]:
         """Return the HTML attributes of a cell."""
         styles = {
             "number": cell.is_number,
             "is-long": len(cell.text) > _LONG_TEXT,
             "is-outside": not self.window.is_in_table(cell.area),
-            "is-source": _holds(cell, self._sources),
+            "is-source": _covers_any(cell, self._sources),
         }
         return {
             "class": " ".join(name for name, applies in styles.items() if applies) or None,
             "rowspan": cell.rowspan if cell.rowspan > 1 else None,
             "colspan": cell.colspan if cell.colspan > 1 else None,
-            **({"id": "sheet-cell", "tabindex": -1} if _holds(cell, [self.window.target]) else {}),
+            **({"id": "sheet-cell", "tabindex": -1} if _covers_any(cell, [self.window.target]) else {}),
         }
 
     @cached_property
@@ -311,7 +312,7 @@ class SheetPreview:
         return _encoded(self.window.moved({}))
 
 
-def _holds(cell: Cell, refs: Iterable[CellRef]) -> bool:
+def _covers_any(cell: SheetGridCell, refs: Iterable[CellRef]) -> bool:
     return any(ref.row and ref.column is not None and contains(cell.area, ref.row, ref.column) for ref in refs)
 
 

@@ -18,11 +18,17 @@ from flask_babel import lazy_gettext as _l
 from web.core.text.imports.interpretation import choice_label, origin_label, value_label
 from web.imports.sheet_window import Window
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin, split_key
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    split_key,
+)
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.pipeline.validation import VALUES
-from workflows.imports.readers.sheets import letters
-from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from workflows.imports.readers.sheets import column_to_letters
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 PREFIX: Final = "choice:"
 _YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # Offsets from the current year.
@@ -35,7 +41,7 @@ _HINTS: Final = {
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Submitted:
+class SubmittedChoices:
     """A submitted form of the preview."""
 
     choices: Choices
@@ -48,10 +54,10 @@ class Submitted:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Field:
+class ChoiceField:
     """The form field of a choice, with its labels, options and error."""
 
-    choice: Choice
+    choice: InterpretationChoice
     id: str
     label: str
     text: str
@@ -83,7 +89,7 @@ class Field:
 
 
 @dataclass(frozen=True)
-class Fields:
+class ChoiceFields:
     """Builds the field of any choice, whether or not the reader has proposed it."""
 
     interpretation: Interpretation
@@ -91,20 +97,20 @@ class Fields:
     remembered: Choices
     kind: str
     year: int
-    submitted: Submitted | None
+    submitted: SubmittedChoices | None
 
-    def of(self, choice: Choice) -> Field:
+    def of(self, choice: InterpretationChoice) -> ChoiceField:
         """Return the field of a choice."""
         key = choice.key
         user_value = self.choices.get(choice.key, "")
         entries, errors = (self.submitted.entries, self.submitted.errors) if self.submitted else ({}, {})
         value = choice.value or user_value
         origin = origin_label(
-            replace(choice, origin=Origin.USER) if user_value else choice, self.interpretation.questions
+            replace(choice, origin=ChoiceOrigin.USER) if user_value else choice, self.interpretation.questions
         )
-        choice_field = Field(
+        choice_field = ChoiceField(
             choice=choice,
-            id=Field.id_of(key),
+            id=ChoiceField.id_of(key),
             label=choice_label(choice),
             text=value_label(choice.aspect, value, self.kind) if value else "–",
             origin=_("remembered") if key in self.remembered else origin,
@@ -117,31 +123,35 @@ class Fields:
             user_value = value_label(choice.aspect, user_value, self.kind)
         return replace(choice_field, entry=entries.get(choice_field.name, user_value))
 
-    def find(self, aspect: Aspect, subject: str, sheet: str | None) -> Field:
+    def find(self, aspect: Aspect, subject: str, sheet: str | None) -> ChoiceField:
         """Return the field of the reader's choice, or an empty one."""
-        blank = Choice(aspect=aspect, subject=subject, sheet=sheet, value="", origin=Origin.ASSUMED)
+        blank = InterpretationChoice(aspect=aspect, subject=subject, sheet=sheet, value="", origin=ChoiceOrigin.ASSUMED)
         return self.of(self._proposed.get(blank.key, blank))
 
-    def column(self, window: Window, column: int) -> Field:
+    def column(self, window: Window, column: int) -> ChoiceField:
         """Return the meaning of a column, preferably in the table that is shown."""
         current_tables = [
             table for table in window.tables if window.table and table.header_rows == window.table.header_rows
         ]
-        ignored = Choice(aspect=Aspect.COLUMN, subject=letters(column), sheet=window.sheet.name, value=IGNORE)
+        ignored = InterpretationChoice(
+            aspect=Aspect.COLUMN, subject=column_to_letters(column), sheet=window.sheet.name, value=IGNORE
+        )
         choice = next((table.columns[column] for table in current_tables if column in table.columns), ignored)
         return self.of(self._proposed.get(choice.key, choice) if choice is not ignored else ignored)
 
-    def row(self, window: Window, number: int) -> Field:
+    def row(self, window: Window, number: int) -> ChoiceField:
         """Return the role of a row."""
         role = window.roles[number] or ""
-        return self.of(Choice(aspect=Aspect.ROW, subject=str(number), sheet=window.sheet.name, value=role))
+        return self.of(
+            InterpretationChoice(aspect=Aspect.ROW, subject=str(number), sheet=window.sheet.name, value=role)
+        )
 
-    def settings(self, window: Window, *, can_skip: bool) -> list[Field]:
+    def settings(self, window: Window, *, can_skip: bool) -> list[ChoiceField]:
         """Return the other choices that affect a window."""
         sheet = window.sheet.name
         basic = (Aspect.SHEET, Aspect.RANGE, Aspect.HEADER_ROWS)
         visible = {"", *(str(row.number) for row in window.rows)}
-        columns = {letters(column) for column in window.columns}
+        columns = {column_to_letters(column) for column in window.columns}
         further = [
             self.of(choice)
             for choice in self._proposed.values()
@@ -154,24 +164,24 @@ class Fields:
     def describe(self, key: str, value: str) -> str:
         """Return a choice as `label: value`."""
         aspect, subject, _sheet = split_key(key)
-        label = choice_label(Choice(aspect=aspect, subject=subject, value=value))
+        label = choice_label(InterpretationChoice(aspect=aspect, subject=subject, value=value))
         return f"{label}: {value_label(aspect, value, self.kind)}"
 
     @cached_property
-    def _proposed(self) -> dict[str, Choice]:
+    def _proposed(self) -> dict[str, InterpretationChoice]:
         questioned_choices = (question.choice for question in self.interpretation.questions)
         return {choice.key: choice for choice in (*questioned_choices, *self.interpretation.choices)}
 
     @cached_property
     def _meanings(self) -> dict[str, str]:
         columns = [choice for choice in self._proposed.values() if choice.aspect is Aspect.COLUMN]
-        named = [value for choice in columns for value in choice.options if not value.startswith(OF_YEAR)]
-        years = [f"{OF_YEAR}{self.year + offset}" for offset in _YEARS.get(self.kind, ())]
+        named = [value for choice in columns for value in choice.options if not value.startswith(YEAR_FIELD_PREFIX)]
+        years = [f"{YEAR_FIELD_PREFIX}{self.year + offset}" for offset in _YEARS.get(self.kind, ())]
         values = dict.fromkeys([IGNORE, *named, *years])
         return {value: value_label(Aspect.COLUMN, value, self.kind) for value in values}
 
-    def _options(self, choice: Choice, user_value: str) -> dict[str, str]:
-        fixed = () if choice.options else VALUES.get(choice.aspect, ())
+    def _options(self, choice: InterpretationChoice, user_value: str) -> dict[str, str]:
+        fixed = () if choice.options else ALLOWED_VALUES.get(choice.aspect, ())
         options = dict(self._meanings) if choice.aspect is Aspect.COLUMN else {}
         if options or fixed or choice.options:
             for value in (*fixed, *choice.options, choice.value, user_value):

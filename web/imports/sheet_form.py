@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 
 from web.core.text.areas import find_area
 from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import PREFIX, Field, Submitted
+from web.imports.sheet_fields import PREFIX, ChoiceField, SubmittedChoices
 from web.imports.sheet_window import PARAMETERS, Window
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
 from workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize
@@ -29,7 +29,7 @@ class InvalidEntry(Exception):
     """Expected a valid value for a choice. The message tells the user what to enter."""
 
 
-def read_entry(sheet: SheetPreview, field: Field, text: str) -> str:
+def read_entry(sheet: SheetPreview, field: ChoiceField, text: str) -> str:
     """Return the value of a choice, or raise `InvalidEntry`."""
     choice = field.choice
     remedy = field.hint or (_("Enter a short text, or “none”.") if field.is_typed else _("Choose one of the options."))
@@ -65,16 +65,16 @@ def _check_rows(sheet: SheetPreview, name: str | None, value: str) -> None:
         raise InvalidEntry(_("These rows are empty. Enter rows with content; the last one is %(row)s.", row=last))
 
 
-def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
+def submit(sheet: SheetPreview, form: Mapping[str, str]) -> SubmittedChoices:
     """Return the choices after a form, or its errors. Choices that the form does not name are kept."""
     match form.get("act"):
         case "reset":
-            return Submitted(choices={}, next_url=sheet.url)
+            return SubmittedChoices(choices={}, next_url=sheet.url)
         case "reuse":
-            return Submitted(choices=_changed(sheet, sheet.offered), next_url=sheet.url)
+            return SubmittedChoices(choices=_merge_choices(sheet, sheet.offered), next_url=sheet.url)
         case "forget":
-            choices = _changed(sheet, dict.fromkeys(sheet.remembered, ""))
-            return Submitted(choices=choices, next_url=sheet.url, forget=True)
+            choices = _merge_choices(sheet, dict.fromkeys(sheet.remembered, ""))
+            return SubmittedChoices(choices=choices, next_url=sheet.url, forget=True)
     entries = {name: form[name] for name in form}
     texts = {name.removeprefix(PREFIX): text.strip() for name, text in entries.items() if name.startswith(PREFIX)}
     changes = {}
@@ -91,8 +91,8 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
         except InvalidEntry as error:
             errors[key] = f"{field.label}: {error}"
     window = dict(parse_qsl(entries.get("window", "")))
-    return Submitted(
-        choices=_changed(sheet, changes),
+    return SubmittedChoices(
+        choices=_merge_choices(sheet, changes),
         next_url=_next_url(sheet, window, entries),
         errors=errors,
         entries=entries,
@@ -100,7 +100,7 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> Submitted:
     )
 
 
-def _field(sheet: SheetPreview, key: str) -> Field:
+def _field(sheet: SheetPreview, key: str) -> ChoiceField:
     """Return the field of a key. An invalid key gives a 400 response, because users never type keys."""
     try:
         aspect, subject, name = split_key(key)
@@ -111,7 +111,7 @@ def _field(sheet: SheetPreview, key: str) -> Field:
     return sheet.fields.find(aspect, subject, name)
 
 
-def _changed(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
+def _merge_choices(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
     """Apply changes. A difference that was accepted on a sheet is asked about again when that sheet is corrected."""
     corrected = {name for aspect, _subject, name in map(split_key, changes) if aspect is not Aspect.MISMATCH}
     retained = {}

@@ -10,19 +10,19 @@ from decimal import Decimal
 from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.sheets import Area, MarkKind, Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import CellRange, MarkKind, Sheet, SheetRow, Value, format_cell_value
 
-_LONGEST_TEXT: Final = 80
-_LONGEST_TITLE: Final = 500  # A title or note can state its unit or total at the end.
+_MAX_TEXT_LENGTH: Final = 80
+_MAX_TITLE_LENGTH: Final = 500  # A title or note can state its unit or total at the end.
 _GROUPED_FROM: Final = 10_000  # Years keep their four digits together.
 _LAST_COMMON_YEAR: Final = 2399
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Cell:
+class SheetGridCell:
     """A cell, or the part of a merged area that is on the page."""
 
-    area: Area
+    area: CellRange
     text: str
     is_number: bool
     mark: MarkKind | None
@@ -41,26 +41,28 @@ def visible_columns(sheet: Sheet) -> list[int]:
     return [column for column in range(width) if column not in sheet.hidden_columns]
 
 
-def contains(area: Area, row: int, column: int) -> bool:
+def contains(area: CellRange, row: int, column: int) -> bool:
     """Return whether a cell is in an area."""
     return area.first_row <= row <= area.last_row and area.first_column <= column <= area.last_column
 
 
-def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhist: bool) -> list[list[Cell]]:
+def lay_out(
+    sheet: Sheet, rows: Sequence[SheetRow], columns: Sequence[int], *, buddhist: bool
+) -> list[list[SheetGridCell]]:
     """Return the cells of some rows and columns. A merged area shows its value on every page that it reaches."""
     values = {row.number: row.values for row in sheet.rows}
     marks = {
         (mark.row, mark.column): mark.kind for mark in sheet.marks if mark.kind in (MarkKind.STRUCK, MarkKind.INVISIBLE)
     }
 
-    def make_cell(area: Area, rowspan: int = 1, colspan: int = 1) -> Cell:
+    def make_cell(area: CellRange, rowspan: int = 1, colspan: int = 1) -> SheetGridCell:
         row_values = values.get(area.first_row, ())
         value = row_values[area.first_column] if area.first_column < len(row_values) else None
         text = _text(value, buddhist=buddhist)
-        if len(text) > _LONGEST_TEXT:
-            max_length = _LONGEST_TITLE if sum(map(bool, row_values)) == 1 else _LONGEST_TEXT
+        if len(text) > _MAX_TEXT_LENGTH:
+            max_length = _MAX_TITLE_LENGTH if sum(map(bool, row_values)) == 1 else _MAX_TEXT_LENGTH
             text = text[:max_length] + ("…" if text[max_length:] else "")
-        return Cell(
+        return SheetGridCell(
             area=area,
             text=text,
             is_number=isinstance(value, int | float),
@@ -70,7 +72,7 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
         )
 
     numbers = [row.number for row in rows]
-    merged: dict[tuple[int, int], Cell | None] = {}
+    merged: dict[tuple[int, int], SheetGridCell | None] = {}
     for area, merged_rows, merged_columns in _merges(sheet, numbers, columns):
         if not any((row, column) in merged for row in merged_rows for column in merged_columns):
             merged |= {(row, column): None for row in merged_rows for column in merged_columns}
@@ -79,7 +81,7 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
         [
             grid_cell
             for column in columns
-            if (grid_cell := merged.get((row, column), make_cell(Area(row, column, row, column))))
+            if (grid_cell := merged.get((row, column), make_cell(CellRange(row, column, row, column))))
         ]
         for row in numbers
     ]
@@ -87,7 +89,7 @@ def lay_out(sheet: Sheet, rows: Sequence[Row], columns: Sequence[int], *, buddhi
 
 def _merges(
     sheet: Sheet, rows: Sequence[int], columns: Sequence[int]
-) -> Iterator[tuple[Area, Sequence[int], Sequence[int]]]:
+) -> Iterator[tuple[CellRange, Sequence[int], Sequence[int]]]:
     """Yield each merged area on the page, with the page's rows and columns that it covers."""
     for area in sheet.merged:
         merged_rows = rows[bisect_left(rows, area.first_row) : bisect_right(rows, area.last_row)]
@@ -103,4 +105,4 @@ def _text(value: Value, *, buddhist: bool) -> str:
     if isinstance(value, int | float):
         number = Decimal(f"{value:.15g}" if isinstance(value, float) else value)  # Excel's precision
         value = format(number, ",f" if abs(value) >= _GROUPED_FROM else "f")
-    return shown(value).strip()
+    return format_cell_value(value).strip()

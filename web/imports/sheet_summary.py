@@ -13,7 +13,7 @@ from workflows.imports.readers.interpretation.choices import Aspect
 from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation
 
 
-class Summary:
+class SheetSummary:
     """The first sentence of a preview, and the checks behind it."""
 
     def __init__(self, interpretation: Interpretation, kind: str) -> None:
@@ -39,12 +39,12 @@ class Summary:
         if not self._outcome.count:
             return str(_("We read no rows to import. Check below how the file is read."))
         if self._is_unit_open:
-            records = figures(self._kind, self._outcome.count, None)
+            records = describe_figures(self._kind, self._outcome.count, None)
             return str(_("We read %(read)s. The total depends on the unit of the amounts.", read=records))
-        read = figures(self._kind, self._outcome.count, self._outcome.baht or None)
+        read = describe_figures(self._kind, self._outcome.count, self._outcome.baht or None)
         if self._counts or self._totals:
-            count = int(_stated(self._counts)) if self._counts else None
-            stated = figures(self._kind, count, _stated(self._totals) if self._totals else None)
+            count = int(_stated_total(self._counts)) if self._counts else None
+            stated = describe_figures(self._kind, count, _stated_total(self._totals) if self._totals else None)
             return str(_("The file says %(stated)s; we read %(read)s.", stated=stated, read=read))
         if self._numbers:
             return str(_("We read %(read)s. Every running number in the file is accounted for.", read=read))
@@ -55,16 +55,16 @@ class Summary:
     @staticmethod
     def difference(check: Check) -> str:
         """Return both figures of a check."""
-        placeholders = {"stated": _plain(check.stated), "read": _plain(check.read)}
+        placeholders = {"stated": _format_figure(check.stated), "read": _format_figure(check.read)}
         if check.kind is CheckKind.RUNNING_NUMBERS:
             return str(_("The running numbers imply %(stated)s records; we read %(read)s.", **placeholders))
         return str(_("The file says %(stated)s; we read %(read)s.", **placeholders))
 
 
-def figures(kind: str, count: int | None, baht: Decimal | None) -> str:
+def describe_figures(kind: str, count: int | None, baht: Decimal | None) -> str:
     """Return a count, an amount or both, such as `112 projects and 4,500,000 baht`."""
     if count is None:
-        return str(_("%(amount)s baht", amount=_plain(round(baht or Decimal(0), 2))))
+        return str(_("%(amount)s baht", amount=_format_figure(round(baht or Decimal(0), 2))))
     records = {
         "projects": ngettext("%(count)s project", "%(count)s projects", count, count=number(count)),
         "staff": ngettext("%(count)s person", "%(count)s people", count, count=number(count)),
@@ -72,7 +72,7 @@ def figures(kind: str, count: int | None, baht: Decimal | None) -> str:
     }.get(kind) or ngettext("%(count)s entry", "%(count)s entries", count, count=number(count))
     if baht is None:
         return str(records)
-    return str(_("%(records)s and %(amount)s baht", records=records, amount=_plain(round(baht, 2))))
+    return str(_("%(records)s and %(amount)s baht", records=records, amount=_format_figure(round(baht, 2))))
 
 
 def _covering(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) -> list[Check]:
@@ -83,9 +83,9 @@ def _covering(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) ->
     return next((group for group in groups if sum(check.read for check in group) == read), [])
 
 
-def _stated(checks: Sequence[Check]) -> Decimal:
+def _stated_total(checks: Sequence[Check]) -> Decimal:
     return sum((check.stated for check in checks), Decimal(0))
 
 
-def _plain(figure: Decimal) -> str:
+def _format_figure(figure: Decimal) -> str:
     return f"{figure:,.0f}" if figure == int(figure) else f"{figure:,f}"

@@ -11,25 +11,25 @@ from typing import Final
 
 from web.core.pagination import Page, offset_page
 from web.imports.sheet_grid import contains, visible_columns
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
-from workflows.imports.readers.sheets import Area, Opened, letters
+from workflows.imports.readers.sheets import CellRange, OpenedFile, column_to_letters
 
 Query = Mapping[str, str | int | None]
 
 PARAMETERS: Final = ("sheet", "sheet_role", "sheet_rows", "sheet_columns", "sheet_cell")
 ROWS: Final = 20
 COLUMNS: Final = 26
-_MOST_HEADER_ROWS: Final = 6
-_MOST_VARIANTS: Final = 12
+_MAX_HEADER_ROWS: Final = 6
+_MAX_VARIANTS: Final = 12
 _ADDRESS: Final = re.compile(r"([A-Z]{0,3})(\d{0,7})")
 
 
 class Window:
     """The rows and columns that a query selects. Invalid parameters select the defaults."""
 
-    def __init__(self, opened: Opened, interpretation: Interpretation, query: Mapping[str, str]) -> None:
+    def __init__(self, opened: OpenedFile, interpretation: Interpretation, query: Mapping[str, str]) -> None:
         names = [sheet.name for sheet in opened.sheets]
         preferred_sheets = [question.choice.sheet for question in interpretation.questions] + [
             table.sheet for table in interpretation.tables
@@ -39,7 +39,7 @@ class Window:
         self.sheet = sheet = opened.sheets[self.number - 1]
         self.tables = [table for table in interpretation.tables if table.sheet == sheet.name]
         self.header_rows = {number for table in self.tables for number in table.header_rows}
-        self.roles = {row.number: interpretation.roles.get(Place(sheet.name, row.number)) for row in sheet.rows}
+        self.roles = {row.number: interpretation.roles.get(RowLocation(sheet.name, row.number)) for row in sheet.rows}
         role_counts = Counter(self.roles.values())
         self.counts = {role: role_counts[role] for role in RowRole if role_counts[role]}
         self.role = next((role for role in self.counts if role == query.get("sheet_role")), None)
@@ -49,17 +49,17 @@ class Window:
 
         rows = [row for row in sheet.rows if self.role in (None, self.roles[row.number])]
         columns = visible_columns(sheet)
-        self.target = _target(query.get("sheet_cell", ""), columns)
+        self.target = _parse_target_cell(query.get("sheet_cell", ""), columns)
         self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS, query, self.target.row)
         self.column_page = _page("sheet_columns", columns, COLUMNS, query, self.target.column)
         self.columns = self.column_page.slice(columns)
         groups = [columns[start : start + COLUMNS] for start in range(0, len(columns), COLUMNS)]
-        self.column_groups = [f"{letters(group[0])}–{letters(group[-1])}" for group in groups]
+        self.column_groups = [f"{column_to_letters(group[0])}–{column_to_letters(group[-1])}" for group in groups]
         numbers = [row.number for row in self.row_page.slice(rows)]
         self.table = self._table_at(
             next((number for number in numbers if number == self.target.row), min(numbers, default=0))
         )
-        headers = self.table.header_rows[:_MOST_HEADER_ROWS] if self.table else ()
+        headers = self.table.header_rows[:_MAX_HEADER_ROWS] if self.table else ()
         visible_numbers = {*numbers, *headers}
         self.rows = [row for row in sheet.rows if row.number in visible_numbers]
 
@@ -78,9 +78,9 @@ class Window:
         """The first table with each set of headings. Printed pages and tables side by side count as one."""
         by_header = {tuple(table.header_rows): table for table in reversed(self.tables)}
         by_columns = {frozenset(choice.key for choice in table.columns.values()): table for table in by_header.values()}
-        return sorted(by_columns.values(), key=lambda table: table.range.first_row)[:_MOST_VARIANTS]
+        return sorted(by_columns.values(), key=lambda table: table.range.first_row)[:_MAX_VARIANTS]
 
-    def is_in_table(self, area: Area) -> bool:
+    def is_in_table(self, area: CellRange) -> bool:
         """Return whether a cell is in the range of a table."""
         return any(contains(table.range, area.first_row, area.first_column) for table in self.tables)
 
@@ -89,12 +89,14 @@ class Window:
         return next((table for table in self.tables if row <= table.range.last_row), last)
 
 
-def _target(address: str, columns: list[int]) -> CellRef:
+def _parse_target_cell(address: str, columns: list[int]) -> CellRef:
     match = _ADDRESS.fullmatch(address.strip().upper())
     if match is None:
         return CellRef(None)
     return CellRef(
-        None, int(match[2] or 0) or None, next((column for column in columns if letters(column) == match[1]), None)
+        None,
+        int(match[2] or 0) or None,
+        next((column for column in columns if column_to_letters(column) == match[1]), None),
     )
 
 

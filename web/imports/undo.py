@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, trying
 from web.core.display.change_authors import by_command
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import presentation_of, presents, submit_change, translate_rows, value_kind
 from web.core.pagination import offset_page
 from web.core.text.formatting import date_time
@@ -59,7 +59,7 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
         except ImportInUse as error:
             context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:
-            context = {"refusal": own_words(error)}
+            context = {"refusal": specific_error_message(error)}
     return render_template("imports/undo.html", command=command, back=importer.url(import_id), **context)
 
 

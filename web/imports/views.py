@@ -10,17 +10,17 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.permissions.route_guards import signed_in
 from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
-from web.imports.importer import Importer, TableImporter, own_office
+from web.imports.importer import Importer, TableImporter, current_user_office
 from web.imports.pages import import_page, rejected_rows, sheet_of
 from web.imports.sheet_form import submit
 from web.imports.undo import confirmation_page, submit_undo
 from workflows.core.errors import DomainError
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.reading import with_offer_questions
-from workflows.imports.remembered_choices import Recalled, forget
+from workflows.imports.remembered_choices import RecalledChoices, forget
 from workflows.imports.store import require_preview
 from workflows.organization.approvals.undo import undo_command
 
@@ -59,7 +59,7 @@ def correct(import_id: int) -> Response | tuple[str, int]:
     except ReadingRefused as refused:
         return import_page(importer, import_id, errors=refused.args), 422
     except PreviewOutdated as error:
-        flash(own_words(error), "due")
+        flash(specific_error_message(error), "due")
         return redirect(importer.url(import_id), code=303)
 
 
@@ -95,12 +95,12 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
         parsed = None if submitted.errors else read_again(read, importer, stored, submitted.choices)
     if parsed is None:
         return import_page(importer, import_id, sheet=replace(sheet, submitted=submitted)), 422
-    corrected = with_offer_questions(replace(parsed, recalled=Recalled())) if submitted.forget else parsed
+    corrected = with_offer_questions(replace(parsed, recalled=RecalledChoices())) if submitted.forget else parsed
 
     def save(uow: UnitOfWork) -> None:
         save_reading(uow, importer, import_id, corrected, revision)
         if submitted.forget:
-            forget(uow.session, own_office(), sheet.kind, sheet.opened, sheet.interpretation)
+            forget(uow.session, current_user_office(), sheet.kind, sheet.opened, sheet.interpretation)
 
     transact(save)
     return redirect(submitted.next_url, code=303)

@@ -13,18 +13,18 @@ from web.core.permissions.access_terms import (
     NOBODY,
     PASSED_OVER_LINES,
     SIGNED_IN,
-    Answer,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     under,
 )
 
 _OWN: Final = (
-    line(Thing.OWN_RECORD, SIGNED_IN, Answer.UNKNOWN),
-    line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+    line(AccessTarget.OWN_RECORD, SIGNED_IN, ExpectedResponse.UNKNOWN),
+    line(AccessTarget.FOREIGN_RECORD, NOBODY, ExpectedResponse.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = (
@@ -35,8 +35,8 @@ ROUTES: Final = (
             "feeds.feed",
             _l("Calendar feed, accessed by its private URL"),
             (
-                line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
-                line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+                line(AccessTarget.KNOWN, EVERYBODY, ExpectedResponse.UNKNOWN),
+                line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),
             ),
             trace=_l("The last access time is recorded."),
         ),
@@ -45,7 +45,7 @@ ROUTES: Final = (
             "POST",
             "own_addresses.line_events",
             _l("Signed LINE webhook, if configured"),
-            (line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),),
+            (line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),),
         ),
     ),
     *under(
@@ -89,7 +89,7 @@ ROUTES: Final = (
             "POST",
             "message_texts.save",
             _l("Edit a message template"),
-            page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
+            page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED),
         ),
     ),
 )

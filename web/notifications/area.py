@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import INCIDENTS, SETUP, Place
+from web.core.navigation import INCIDENTS, SETUP, NavigationPage
 from web.notifications.access import ROUTES as NOTIFICATIONS_ACCESS
 from web.notifications.calendar_feeds import blueprint as feeds_blueprint
 from web.notifications.channel_settings import blueprint as addresses_blueprint
@@ -31,7 +31,7 @@ AREA: Final = WebArea(
     access=(Ordered(550, NOTIFICATIONS_ACCESS),),
     search=SUBPAGES,
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="deliveries.index",
             label=_l("Sent messages"),
             icon="send",
@@ -41,7 +41,7 @@ AREA: Final = WebArea(
             order=200,
             template="notifications/log.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="message_texts.index",
             label=_l("Message templates"),
             icon="chat-left-text",

@@ -24,7 +24,7 @@ from workflows.core.calendar import end_of
 from workflows.core.calendar.icalendar_files import icalendar_bytes
 from workflows.deadlines.due_dates.revisions import Revision, revisions_of
 from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import wishes_of
+from workflows.notifications.preference_commands import get_preferences
 from workflows.organization.positions.capacities import is_active
 from workflows.plans.queries import subjects
 
@@ -34,14 +34,14 @@ if TYPE_CHECKING:
 FEED: Final = "calendar"
 """The channel name under which a feed is stored among a person's addresses."""
 
-MOST_DATES: Final = 1_000
+MAX_EVENTS: Final = 1_000
 _PAGE: Final = 200
-_NAMES: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # An arbitrary namespace for event UIDs.
-_USED_EVERY: Final = dt.timedelta(hours=1)
+_UID_NAMESPACE: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # An arbitrary namespace for event UIDs.
+_USAGE_UPDATE_INTERVAL: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("feeds", __name__)
 
 
-def lookup_of(secret: str) -> str:
+def lookup_hash(secret: str) -> str:
     """Return the hash under which a secret is stored, so that reading the database does not reveal the URL."""
     return hashlib.sha256(secret.encode()).hexdigest()
 
@@ -51,16 +51,18 @@ def lookup_of(secret: str) -> str:
 def feed(secret: str) -> Response:
     """Return the calendar of the person who owns this URL. A revoked URL gives 404."""
     with reading() as read:
-        entry = read.session.scalar(select(Address).where(Address.channel == FEED, Address.lookup == lookup_of(secret)))
+        entry = read.session.scalar(
+            select(Address).where(Address.channel == FEED, Address.lookup == lookup_hash(secret))
+        )
         if entry is None or not is_active(read.session, entry.person_id, read.now):
             abort(404)
         person = entry.person_id
         entry_id = entry.id
         last_used_at = entry.used_at
-        with force_locale(wishes_of(read.session, person).language):
+        with force_locale(get_preferences(read.session, person).language):
             content = icalendar_bytes(calendar_of(read, person))
         now = read.now
-    if last_used_at is None or now - last_used_at >= _USED_EVERY:
+    if last_used_at is None or now - last_used_at >= _USAGE_UPDATE_INTERVAL:
         transact(lambda uow: _note_use(uow, entry_id), actor=SYSTEM)
     response = download(content, "saanphaen.ics", "text/calendar", inline=True)
     response.headers["Cache-Control"] = "private, max-age=900"
@@ -95,7 +97,7 @@ def calendar_of(read: Reading, person: str) -> Calendar:
 
 def _due_tasks(read: Reading, person: str) -> Iterator[Task]:
     last: Task | None = None
-    for _page in range(MOST_DATES // _PAGE):
+    for _page in range(MAX_EVENTS // _PAGE):
         tasks = read.tasks.find(TaskFilter(actor=Actor(person)), order="due", limit=_PAGE, after=last)
         yield from (task for task in tasks if task.due_at is not None)
         if len(tasks) < _PAGE or tasks[-1].due_at is None:
@@ -110,13 +112,15 @@ def _event(task: Task, subject_title: str, revision: Revision | None) -> Event:
     day = bangkok_date(task.due_at)
     event = Event()
     name = revision.clock if revision is not None else f"{task.id}:{task.created_at.isoformat()}"
-    event.add("uid", f"{uuid.uuid5(_NAMES, name)}@saanphaen")
+    event.add("uid", f"{uuid.uuid5(_UID_NAMESPACE, name)}@saanphaen")
     event.add("dtstamp", revision.at if revision is not None else task.created_at)
     event.add("sequence", revision.number if revision is not None else 0)
     event.add("dtstart", day)
     event.add("dtend", day + dt.timedelta(days=1))
     event.add("summary", _("Due: %(task)s", task=translated(task.name) or task.element_id))
-    time_note = "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_words(task.due_at))
+    time_note = (
+        "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_date_and_time(task.due_at))
+    )
     if subject_title or time_note:
         event.add("description", "\n".join(filter(None, (subject_title, time_note))))
     event.add("url", url_for("tasks.show", task_id=task.id, _external=True))
@@ -124,7 +128,7 @@ def _event(task: Task, subject_title: str, revision: Revision | None) -> Event:
     return event
 
 
-def _words(due: dt.datetime) -> dict[str, str]:
+def _date_and_time(due: dt.datetime) -> dict[str, str]:
     return {"date": weekday_date(due), "time": clock_time(due)}
 
 

@@ -19,28 +19,28 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.encryption import present_sealer
+from web.core.encryption import current_cipher
 from web.core.http.extensions import csrf
 from web.core.outbound.http_client import AddressForbidden, check
 from web.core.permissions.route_guards import public, signed_in
-from web.notifications.calendar_feeds import FEED, lookup_of
+from web.notifications.calendar_feeds import FEED, lookup_hash
 from web.notifications.delivery.http_transports import new_webhook_secret
-from web.notifications.delivery.transports import SEALED_FOR
-from web.notifications.line_account import address_of, answer, hear
-from web.notifications.preferences import LINE_CODE, Fresh, choose, settings_page
+from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
+from web.notifications.line_account import handle_line_event, line_account_url, send_replies
+from web.notifications.preferences import LINE_CODE, OneTimeValues, enable_channel, settings_page
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import (
-    MOST_ADDRESSES,
+    MAX_ADDRESSES,
     TooManyAddresses,
     add_address,
     remove_address,
 )
 
 LARGEST_ID: Final = 2**63 - 1
-LONGEST_KEY: Final = 200
-MOST_EVENTS: Final = 100
-LONGEST_EVENTS: Final = 256 * 1024
+MAX_KEY_LENGTH: Final = 200
+MAX_EVENTS: Final = 100
+MAX_EVENTS_BYTES: Final = 256 * 1024
 blueprint = Blueprint("own_addresses", __name__)
 
 
@@ -53,11 +53,11 @@ def new_feed() -> str | tuple[str, int]:
 
     def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == FEED))
-        add_address(uow.session, person, FEED, lookup=lookup_of(secret), address="", now=uow.now)
+        add_address(uow.session, person, FEED, lookup=lookup_hash(secret), address="", now=uow.now)
 
-    if not _added(save_address):
-        return _shown(Fresh()), 422
-    return _shown(Fresh(feed=url_for("feeds.feed", secret=secret, _external=True)))
+    if not _try_add_address(save_address):
+        return _render_settings(OneTimeValues()), 422
+    return _render_settings(OneTimeValues(feed=url_for("feeds.feed", secret=secret, _external=True)))
 
 
 @blueprint.post("/notifications/settings/webhook")
@@ -70,21 +70,23 @@ def new_webhook() -> str | tuple[str, int]:
     try:
         check(url, settings.webhook_hosts)
     except AddressForbidden:
-        return _shown(Fresh(url=url, url_error=_("Enter an https:// URL that the system operator allows."))), 422
+        return _render_settings(
+            OneTimeValues(url=url, url_error=_("Enter an https:// URL that the system operator allows."))
+        ), 422
     secret = new_webhook_secret()
-    encrypted = present_sealer().seal(secret, purpose=SEALED_FOR[Channel.WEBHOOK])
+    encrypted = current_cipher().seal(secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
 
     def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == str(Channel.WEBHOOK)))
-        key = lookup_of(f"{person} {url}")
+        key = lookup_hash(f"{person} {url}")
         add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=url, secret=encrypted, now=uow.now)
-        choose(uow, person, Channel.WEBHOOK)
+        enable_channel(uow, person, Channel.WEBHOOK)
 
     try:
         transact(save_address)
     except TooManyAddresses:
-        return _shown(Fresh(url=url, url_error=_too_many())), 422
-    return _shown(Fresh(webhook_secret=secret))
+        return _render_settings(OneTimeValues(url=url, url_error=_too_many())), 422
+    return _render_settings(OneTimeValues(webhook_secret=secret))
 
 
 @blueprint.post("/notifications/settings/line")
@@ -98,14 +100,16 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 
     def save_address(uow: UnitOfWork) -> None:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == LINE_CODE))
-        add_address(uow.session, person, LINE_CODE, lookup=lookup_of(code), address="", now=uow.now)
+        add_address(uow.session, person, LINE_CODE, lookup=lookup_hash(code), address="", now=uow.now)
 
-    if not _added(save_address):
-        return _shown(Fresh()), 422
+    if not _try_add_address(save_address):
+        return _render_settings(OneTimeValues()), 422
     account = composition().settings.line_account
     if not account:
-        return _shown(Fresh(line_code=code))
-    return _shown(Fresh(line_code=code, line_friend=address_of(account), line_chat=address_of(account, code)))
+        return _render_settings(OneTimeValues(line_code=code))
+    return _render_settings(
+        OneTimeValues(line_code=code, line_friend=line_account_url(account), line_chat=line_account_url(account, code))
+    )
 
 
 @blueprint.post("/notifications/settings/push")
@@ -117,29 +121,29 @@ def new_browser() -> AnyResponse:
     settings = composition().settings
     if settings.push_key is None:
         return _not_set_up()
-    keys = {name: form.get(name, "")[:LONGEST_KEY] for name in ("p256dh", "auth")}
+    keys = {name: form.get(name, "")[:MAX_KEY_LENGTH] for name in ("p256dh", "auth")}
     try:
         url = check(form.get("endpoint", ""), settings.push_hosts)
     except AddressForbidden:
         abort(422)
     if not all(keys.values()):
         abort(422)
-    encrypted = present_sealer().seal(json.dumps(keys), purpose=SEALED_FOR[Channel.PUSH])
+    encrypted = current_cipher().seal(json.dumps(keys), purpose=ENCRYPTION_PURPOSES[Channel.PUSH])
 
     def save_address(uow: UnitOfWork) -> None:
         add_address(
             uow.session,
             person,
             Channel.PUSH,
-            lookup=lookup_of(url),
+            lookup=lookup_hash(url),
             address=url,
             secret=encrypted,
             now=uow.now,
-            name=form.get("name", "")[:LONGEST_KEY],
+            name=form.get("name", "")[:MAX_KEY_LENGTH],
         )
-        choose(uow, person, Channel.PUSH)
+        enable_channel(uow, person, Channel.PUSH)
 
-    if _added(save_address):
+    if _try_add_address(save_address):
         flash(_("Notifications are now enabled in this browser."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -172,21 +176,21 @@ def line_events() -> Response:
     settings = composition().settings
     if not settings.line_secret:
         abort(404)
-    if (request.content_length or 0) > LONGEST_EVENTS:
+    if (request.content_length or 0) > MAX_EVENTS_BYTES:
         abort(413)
     body = request.get_data()
     signature = base64.b64encode(hmac.new(settings.line_secret.encode(), body, hashlib.sha256).digest()).decode()
     if not hmac.compare_digest(signature.encode(), request.headers.get("X-Line-Signature", "").encode()):
         abort(403)
-    events = _events(body)
+    events = _parse_events(body)
 
     if events:
-        replies = transact(lambda uow: [hear(uow, event) for event in events], actor=SYSTEM)
-        answer(settings, filter(None, replies))
+        replies = transact(lambda uow: [handle_line_event(uow, event) for event in events], actor=SYSTEM)
+        send_replies(settings, filter(None, replies))
     return Response(status=200)
 
 
-def _added(save_address: Callable[[UnitOfWork], None]) -> bool:
+def _try_add_address(save_address: Callable[[UnitOfWork], None]) -> bool:
     """Add an address and return True, or flash a message and return False if the limit is reached."""
     try:
         transact(save_address)
@@ -197,7 +201,7 @@ def _added(save_address: Callable[[UnitOfWork], None]) -> bool:
 
 
 def _too_many() -> str:
-    return str(_("You already have %(count)s addresses. Remove one first.", count=MOST_ADDRESSES))
+    return str(_("You already have %(count)s addresses. Remove one first.", count=MAX_ADDRESSES))
 
 
 def _not_set_up() -> AnyResponse:
@@ -205,14 +209,14 @@ def _not_set_up() -> AnyResponse:
     return redirect(url_for("notification_settings.show"), code=303)
 
 
-def _shown(fresh: Fresh) -> str:
+def _render_settings(fresh: OneTimeValues) -> str:
     with reading() as read:
         return settings_page(read, fresh=fresh)
 
 
-def _events(body: bytes) -> list[dict[str, Any]]:
+def _parse_events(body: bytes) -> list[dict[str, Any]]:
     try:
         events = json.loads(body).get("events", [])
     except (ValueError, AttributeError):
         abort(400)
-    return [event for event in events if isinstance(event, dict)][:MOST_EVENTS] if isinstance(events, list) else []
+    return [event for event in events if isinstance(event, dict)][:MAX_EVENTS] if isinstance(events, list) else []

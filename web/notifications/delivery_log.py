@@ -22,36 +22,36 @@ from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, Hits
 from web.core.task_forms.schema import FormSchema
-from web.core.task_panels.registry import Subject
-from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.core.task_panels.registry import TaskSubject
+from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.core.text.translated_names import translated
 from web.notifications.messages.sentences import CHANNELS
-from workflows.notifications.channels import OUTWARD, Channel
+from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
     LogFilter,
     NothingEnclosed,
     StillOnItsWay,
     count_dead,
+    count_refused_deliveries,
     facts_of,
     find_deliveries,
-    refusals,
     send_again,
 )
-from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 from workflows.organization.roles import ADMINISTRATOR
 
 PAGE: Final = 25
-HELD_UP: Final = dt.timedelta(minutes=5)
-LONGEST_NAME: Final = 100
+OVERDUE_AFTER: Final = dt.timedelta(minutes=5)
+MAX_NAME_LENGTH: Final = 100
 LARGEST_ID: Final = 2**63 - 1
 blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class LogCriteria:
     """The filters and the cursor of a request for the log page."""
 
     state: str = ""
@@ -61,7 +61,7 @@ class Wanted:
     day: dt.date | None = None
 
     @property
-    def kept(self) -> dict[str, Any]:
+    def link_arguments(self) -> dict[str, Any]:
         """The query parameters that links to other pages of the same list preserve."""
         day = self.day.isoformat() if self.day else ""
         parameters = {"state": self.state, "channel": self.channel, "person": self.person, "day": day}
@@ -83,21 +83,23 @@ class Wanted:
 def index() -> str:
     """List deliveries, the newest first."""
     with reading() as read:
-        day, form = _day(read)
-        return _page(read, _wanted(request.args, day, before=int_cursor("before")), form)
+        day, form = _read_day_filter(read)
+        return _page(read, _read_criteria(request.args, day, before=int_cursor("before")), form)
 
 
 @blueprint.post("/find")
 @requires_role(ADMINISTRATOR)
 def find() -> Response | str:
     """Find a person by name. The query is posted so that names do not appear in URLs."""
-    name = request.form.get("name", "").strip()[:LONGEST_NAME]
-    criteria = _listed()
+    name = request.form.get("name", "").strip()[:MAX_NAME_LENGTH]
+    criteria = _criteria_from_form()
     with reading() as read:
         people = whole_register(read).find(name) if name else Hits()
         if len(people.options) != 1:
-            return _page(read, criteria, _day(read)[1], people=people, name=name)
-        return redirect(url_for("deliveries.index", **{**criteria.kept, "person": people.options[0].code}), code=303)
+            return _page(read, criteria, _read_day_filter(read)[1], people=people, name=name)
+        return redirect(
+            url_for("deliveries.index", **{**criteria.link_arguments, "person": people.options[0].code}), code=303
+        )
 
 
 @blueprint.post("/again")
@@ -121,11 +123,11 @@ def again() -> Response:
         flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
     else:
         flash(_("Nothing was sent. Select messages that are not already queued."), "due")
-    return redirect(url_for("deliveries.index", **_listed().kept), code=303)
+    return redirect(url_for("deliveries.index", **_criteria_from_form().link_arguments), code=303)
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class DeliveryRow:
     """One delivery, prepared for display."""
 
     row: Delivery
@@ -134,25 +136,25 @@ class Line:
     task: str
     channel: LazyString
     state: LazyString
-    trouble: LazyString | str
-    about: Subject | None
+    error_description: LazyString | str
+    about: TaskSubject | None
     is_final: bool  # An account link cannot be resent, so an account manager must issue a new one.
     is_held_up: bool  # Long overdue, because no worker is running or the server does not respond.
 
 
-def _wanted(parameters: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> Wanted:
-    return Wanted(
+def _read_criteria(parameters: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> LogCriteria:
+    return LogCriteria(
         state=parameters.get("state", "") if parameters.get("state") in set(DeliveryState) else "",
-        channel=parameters.get("channel", "") if parameters.get("channel") in set(OUTWARD) else "",
-        person=parameters.get("person", "")[:LONGEST_NAME],
+        channel=parameters.get("channel", "") if parameters.get("channel") in set(EXTERNAL_CHANNELS) else "",
+        person=parameters.get("person", "")[:MAX_NAME_LENGTH],
         before=before,
         day=day,
     )
 
 
-def _listed() -> Wanted:
+def _criteria_from_form() -> LogCriteria:
     """Return the filters of the list from which a form was posted, so that the user returns to it."""
-    return _wanted(request.form, _date(request.form.get("day", "")))
+    return _read_criteria(request.form, _date(request.form.get("day", "")))
 
 
 def _date(text: str) -> dt.date | None:
@@ -162,7 +164,7 @@ def _date(text: str) -> dt.date | None:
         return None
 
 
-def _day(read: Reading) -> tuple[dt.date | None, BoundForm]:
+def _read_day_filter(read: Reading) -> tuple[dt.date | None, BoundForm]:
     """Return the requested day (None for all days) and the form with its input or error."""
     form = page_form(read, _day_field(select_locale()))
     typed = request.args.to_dict(flat=False)
@@ -179,11 +181,11 @@ def _day_field(_locale: str) -> FormSchema:
     return schema("day-of-log", date_field("day", _("Sent on this day"), required=False, within=UNTIL_TODAY))
 
 
-def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
-    deliveries = find_deliveries(read.session, wanted.filter, limit=PAGE + 1, before=wanted.before)
+def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
+    deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE + 1, before=criteria.before)
     page_rows, pagination = cursor_page("before", deliveries, PAGE, lambda delivery: delivery.id)
-    refused, trouble = refusals(read.session)
-    names = directory().names_of(read.session, {row.person_id for row in page_rows} | {wanted.person} - {""})
+    refused, trouble = count_refused_deliveries(read.session)
+    names = directory().names_of(read.session, {row.person_id for row in page_rows} | {criteria.person} - {""})
     facts = facts_of(read.session, page_rows)
     subjects = composition().panels.subjects(
         read, sorted({str(message_facts.get("business_key")) for message_facts in facts.values()})
@@ -192,28 +194,28 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
         "notifications/log.html",
         has_mail=bool(composition().settings.smtp_url),
         lines=[
-            Line(
+            DeliveryRow(
                 row=row,
                 person=names.get(row.person_id, "–"),
                 kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
                 task=translated(str(facts[row.notification_id].get("name") or "")),
                 channel=CHANNELS[Channel(row.channel)],
                 state=DELIVERY_STATES[DeliveryState(row.state)],
-                trouble=trouble_in_words(row.trouble),
+                error_description=describe_delivery_failure(row.trouble),
                 about=subjects.get(str(facts[row.notification_id].get("business_key"))),
-                is_final=row.kind in OF_ACCOUNTS,
-                is_held_up=row.due_at is not None and row.due_at < read.now - HELD_UP,
+                is_final=row.kind in ACCOUNT_MESSAGE_KINDS,
+                is_held_up=row.due_at is not None and row.due_at < read.now - OVERDUE_AFTER,
             )
             for row in page_rows
         ],
-        wanted=wanted,
+        wanted=criteria,
         day=day,
         dead=count_dead(read.session),
         refused=refused,
-        refusal=trouble_in_words(trouble),
+        refusal=describe_delivery_failure(trouble),
         states=DELIVERY_STATES,
-        channels={channel: CHANNELS[channel] for channel in OUTWARD},
-        who=names.get(wanted.person, ""),
+        channels={channel: CHANNELS[channel] for channel in EXTERNAL_CHANNELS},
+        who=names.get(criteria.person, ""),
         pagination=pagination,
         people=people,
         name=name,

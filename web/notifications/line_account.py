@@ -15,26 +15,26 @@ from sqlalchemy import delete, select
 
 from engine import UnitOfWork
 from web.core.config.settings import Settings
-from web.notifications.calendar_feeds import lookup_of
+from web.notifications.calendar_feeds import lookup_hash
 from web.notifications.delivery.line_api import LineApi, LineError
-from web.notifications.preferences import LINE_CODE, LINE_CODE_LIVES, choose
+from web.notifications.preferences import LINE_CODE, LINE_CODE_LIFETIME, enable_channel
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import add_address, wishes_of
+from workflows.notifications.preference_commands import add_address, get_preferences
 
 log = structlog.get_logger()
-_A_CODE: Final = re.compile(r"\d{8}")
+_LINK_CODE: Final = re.compile(r"\d{8}")
 
 
 @dataclass(frozen=True, slots=True)
-class Reply:
+class LineChatReply:
     """A reply to a LINE user. The token is valid for one reply to their message."""
 
     token: str
     text: str
 
 
-def hear(uow: UnitOfWork, event: dict[str, Any]) -> Reply | None:
+def handle_line_event(uow: UnitOfWork, event: dict[str, Any]) -> LineChatReply | None:
     """Link a user who has sent a code, or unlink a user who has unfollowed the account."""
     source = event.get("source")
     message = event.get("message")
@@ -42,17 +42,17 @@ def hear(uow: UnitOfWork, event: dict[str, Any]) -> Reply | None:
     if not isinstance(user, str) or not user:
         return None
     if event.get("type") == "unfollow":
-        statement = delete(Address).where(Address.channel == str(Channel.LINE), Address.lookup == lookup_of(user))
+        statement = delete(Address).where(Address.channel == str(Channel.LINE), Address.lookup == lookup_hash(user))
         uow.session.execute(statement)
     text = message.get("text") if isinstance(message, dict) else None
-    if event.get("type") != "message" or not isinstance(text, str) or not _A_CODE.fullmatch(text.strip()):
+    if event.get("type") != "message" or not isinstance(text, str) or not _LINK_CODE.fullmatch(text.strip()):
         return None
     token = event.get("replyToken")
     reply_text = _connect(uow, user, text.strip())
-    return Reply(token, reply_text) if isinstance(token, str) and token else None
+    return LineChatReply(token, reply_text) if isinstance(token, str) and token else None
 
 
-def answer(settings: Settings, replies: Iterable[Reply]) -> None:
+def send_replies(settings: Settings, replies: Iterable[LineChatReply]) -> None:
     """Send replies in LINE. A failed reply is only logged and undoes nothing."""
     for reply in replies:
         try:
@@ -61,7 +61,7 @@ def answer(settings: Settings, replies: Iterable[Reply]) -> None:
             log.warning("line_not_answered", kind=error.kind)
 
 
-def address_of(account: str, text: str = "") -> str:
+def line_account_url(account: str, text: str = "") -> str:
     """Return the URL that opens the account in the LINE app, optionally with a text ready to send."""
     quoted_account = quote(account, safe="")
     return (
@@ -73,16 +73,16 @@ def address_of(account: str, text: str = "") -> str:
 
 def _connect(uow: UnitOfWork, user: str, text: str) -> str:
     """Link a LINE user to the person who was issued the code, and return the reply text."""
-    query = select(Address).where(Address.channel == LINE_CODE, Address.lookup == lookup_of(text))
+    query = select(Address).where(Address.channel == LINE_CODE, Address.lookup == lookup_hash(text))
     code = uow.session.scalar(query)
-    if code is None or uow.now - code.created_at > LINE_CODE_LIVES:
+    if code is None or uow.now - code.created_at > LINE_CODE_LIFETIME:
         with force_locale("th"):
             return str(_("This code is invalid or has expired. Get a new one on the page “Notification settings”."))
     person = code.person_id
     uow.session.execute(
         delete(Address).where(Address.person_id == person, Address.channel.in_([LINE_CODE, str(Channel.LINE)]))
     )
-    add_address(uow.session, person, Channel.LINE, lookup=lookup_of(user), address=user, now=uow.now)
-    choose(uow, person, Channel.LINE)
-    with force_locale(wishes_of(uow.session, person).language):
+    add_address(uow.session, person, Channel.LINE, lookup=lookup_hash(user), address=user, now=uow.now)
+    enable_channel(uow, person, Channel.LINE)
+    with force_locale(get_preferences(uow.session, person).language):
         return str(_("Your LINE account is connected. You will now receive notifications here."))

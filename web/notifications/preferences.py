@@ -15,29 +15,29 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
-from web.core.display.qr_codes import picture_of
-from web.core.http.preferences import speak
+from web.core.display.qr_codes import qr_code_svg
+from web.core.http.preferences import set_session_language
 from web.core.permissions.route_guards import signed_in
 from web.core.text.notifications import MESSAGE_KINDS
-from web.notifications.delivery.channels import offered
+from web.notifications.delivery.channels import configured_channels
 from web.notifications.delivery.web_push import public_key
 from web.notifications.messages.sentences import CHANNELS
 from workflows.core.calendar import day_of
 from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
-from workflows.notifications.messages import page
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
+from workflows.notifications.messages import list_notifications
 from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import (
-    LONGEST_REASON,
+    MAX_REASON_LENGTH,
     MuteRefused,
     addresses_of,
+    get_preferences,
     mute,
     mutes_of,
-    save_wishes,
+    save_preferences,
     unmute,
-    wishes_of,
 )
-from workflows.notifications.preferences import EVERY_KIND, NewTasks, Quiet, Wishes
+from workflows.notifications.preferences import EVERY_KIND, NewTaskTiming, NotificationPreferences, QuietHours
 from workflows.notifications.template_syntax import LANGUAGES
 from workflows.organization.authority import administers
 from workflows.organization.models import Person
@@ -45,33 +45,33 @@ from workflows.organization.models import Person
 LINE_CODE: Final = "line_code"
 """The channel name under which a pending code for linking a LINE account is stored."""
 
-LINE_CODE_LIVES: Final = dt.timedelta(minutes=30)
+LINE_CODE_LIFETIME: Final = dt.timedelta(minutes=30)
 blueprint = Blueprint("notification_settings", __name__, url_prefix="/notifications/settings")
 HOURS: Final = tuple(dt.time(hour) for hour in range(24))
-SILENCES: Final = (7, 14, 30, 90)
-LONGEST_KEY: Final = 200
-_LOOKED_THROUGH: Final = 100
+MUTE_DAYS: Final = (7, 14, 30, 90)
+MAX_KEY_LENGTH: Final = 200
+_RECENT_MESSAGE_LIMIT: Final = 100
 
 
 NEW_TASKS: Final = {
-    NewTasks.AT_ONCE: (
+    NewTaskTiming.AT_ONCE: (
         _l("Immediately"),
         _l(
             "Within five minutes, on working days from 08:30 until your quiet hours. Later tasks go into the next "
             "morning summary. Tasks are grouped into at most two messages an hour."
         ),
     ),
-    NewTasks.MORNING: (
+    NewTaskTiming.MORNING: (
         _l("In the morning summary"),
         _l("Tasks that are due today or late are still sent immediately."),
     ),
-    NewTasks.LIST: (_l("Only in the notification list"), _l("You check the system yourself.")),
+    NewTaskTiming.LIST: (_l("Only in the notification list"), _l("You check the system yourself.")),
 }
 """The label and explanation of each timing option for new tasks."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Fresh:
+class OneTimeValues:
     """The secrets that are shown once, right after their creation, or a rejected webhook URL with its error."""
 
     feed: str = ""
@@ -84,7 +84,7 @@ class Fresh:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class MuteTyped:
+class MuteInput:
     """The input of the form that mutes a plan."""
 
     about: str = ""
@@ -98,7 +98,7 @@ class MuteTyped:
 def show() -> str:
     """Show the person's notification settings."""
     with reading() as read:
-        return settings_page(read, typed=MuteTyped(about=request.args.get("about", "")[:LONGEST_KEY]))
+        return settings_page(read, typed=MuteInput(about=request.args.get("about", "")[:MAX_KEY_LENGTH]))
 
 
 @blueprint.post("")
@@ -111,7 +111,7 @@ def save() -> Response:
     kinds = _own_kinds()
 
     def store_preferences(uow: UnitOfWork) -> str | None:
-        before = wishes_of(uow.session, person)
+        before = get_preferences(uow.session, person)
         available = open_channels(uow.session, person)
 
         def is_selected(kind: MessageKind, channel: Channel) -> bool:
@@ -123,18 +123,20 @@ def save() -> Response:
             str(kind): tuple(channel for channel in Channel if is_selected(kind, channel)) for kind in MessageKind
         }
         default_channels = before.choices.get(EVERY_KIND, ())
-        preferences = Wishes(
+        preferences = NotificationPreferences(
             choices={**choices, EVERY_KIND: default_channels},  # Applies to kinds that later releases add.
             digest=form.get("digest") == "on",
-            new_tasks=NewTasks(form["new_tasks"]) if form.get("new_tasks") in set(NewTasks) else before.new_tasks,
-            quiet=_quiet(form.get("quiet_from", ""), form.get("quiet_to", "")),
+            new_tasks=NewTaskTiming(form["new_tasks"])
+            if form.get("new_tasks") in set(NewTaskTiming)
+            else before.new_tasks,
+            quiet=_parse_quiet_hours(form.get("quiet_from", ""), form.get("quiet_to", "")),
             language=form.get("language", "") if form.get("language") in LANGUAGES else before.language,
         )
-        save_wishes(uow.session, person, preferences, now=uow.now)
+        save_preferences(uow.session, person, preferences, now=uow.now)
         return preferences.language if preferences.language != before.language else None
 
     if another_language := transact(store_preferences):
-        speak(another_language)
+        set_session_language(another_language)
     flash(_("Saved. This applies from the next message."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -145,13 +147,13 @@ def add_mute() -> Response | tuple[str, int]:
     """Mute a plan or cycle for a while."""
     person = current_user.person_id
     form = request.form
-    key = form.get("about", "")[:LONGEST_KEY]
+    key = form.get("about", "")[:MAX_KEY_LENGTH]
     reason = form.get("reason", "")
     days = form.get("days", "")
-    mute_days = int(days) if days in {str(choice) for choice in SILENCES} else SILENCES[0]
+    mute_days = int(days) if days in {str(choice) for choice in MUTE_DAYS} else MUTE_DAYS[0]
 
     def store_mute(uow: UnitOfWork) -> None:
-        if key not in _subjects_of(uow, person, key=""):
+        if key not in _recent_subjects(uow, person, key=""):
             raise MuteRefused
         until = day_of(uow.now) + dt.timedelta(days=mute_days)
         mute(uow.session, person, key, reason=reason, until=until, now=uow.now)
@@ -160,7 +162,7 @@ def add_mute() -> Response | tuple[str, int]:
         transact(store_mute)
     except MuteRefused:
         with reading() as read:
-            typed = MuteTyped(about=key, reason=reason, days=mute_days, is_wrong=True)
+            typed = MuteInput(about=key, reason=reason, days=mute_days, is_wrong=True)
             return settings_page(read, typed=typed), 422
     flash(_("Muted for %(days)s days. Messages still appear in your list.", days=mute_days), "done")
     return redirect(url_for("notification_settings.show"), code=303)
@@ -170,7 +172,7 @@ def add_mute() -> Response | tuple[str, int]:
 @signed_in
 def end_mute() -> Response:
     """Unmute a plan or cycle."""
-    key = request.form.get("about", "")[:LONGEST_KEY]
+    key = request.form.get("about", "")[:MAX_KEY_LENGTH]
     transact(lambda uow: unmute(uow.session, current_user.person_id, key))
     flash(_("The plan is no longer muted."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
@@ -179,8 +181,8 @@ def end_mute() -> Response:
 def _own_kinds() -> list[MessageKind]:
     """Return the kinds of messages that the signed-in person may ever get."""
     is_administrator = administers(current_user.all_groups)
-    configurable = (kind for kind in MessageKind if kind not in OF_ACCOUNTS)
-    return [kind for kind in configurable if is_administrator or kind not in OF_PROCESSES]
+    configurable = (kind for kind in MessageKind if kind not in ACCOUNT_MESSAGE_KINDS)
+    return [kind for kind in configurable if is_administrator or kind not in PROCESS_MESSAGE_KINDS]
 
 
 def open_channels(session: Session, person: str) -> frozenset[Channel]:
@@ -189,21 +191,21 @@ def open_channels(session: Session, person: str) -> frozenset[Channel]:
     row = session.get(Person, person)
     if row is not None and row.email:
         with_address.add(Channel.EMAIL)
-    return frozenset(channel for channel in offered(composition().settings) if channel in with_address)
+    return frozenset(channel for channel in configured_channels(composition().settings) if channel in with_address)
 
 
-def choose(uow: UnitOfWork, person: str, channel: Channel) -> None:
+def enable_channel(uow: UnitOfWork, person: str, channel: Channel) -> None:
     """Enable a newly added channel for all kinds of message. The person can then untick unwanted kinds."""
-    preferences = wishes_of(uow.session, person)
+    preferences = get_preferences(uow.session, person)
     choices = {kind: tuple(dict.fromkeys([*channels, channel])) for kind, channels in preferences.choices.items()}
-    save_wishes(uow.session, person, replace(preferences, choices=choices), now=uow.now)
+    save_preferences(uow.session, person, replace(preferences, choices=choices), now=uow.now)
 
 
-def settings_page(read: Reading, *, fresh: Fresh | None = None, typed: MuteTyped | None = None) -> str:
+def settings_page(read: Reading, *, fresh: OneTimeValues | None = None, typed: MuteInput | None = None) -> str:
     """Render the settings page, with any newly created secrets or rejected input."""
     person = current_user.person_id
     settings = composition().settings
-    typed = typed or MuteTyped()
+    typed = typed or MuteInput()
     row = read.session.get(Person, person)
     muted = mutes_of(read.session, person, read.now)
     subjects = composition().panels.subjects(read, [mute.business_key for mute in muted])
@@ -212,30 +214,30 @@ def settings_page(read: Reading, *, fresh: Fresh | None = None, typed: MuteTyped
         addresses.setdefault(address.channel, []).append(address)
     return render_template(
         "notifications/settings.html",
-        wishes=wishes_of(read.session, person),
+        wishes=get_preferences(read.session, person),
         kinds={kind: MESSAGE_KINDS[kind] for kind in _own_kinds()},
-        channels={channel: CHANNELS[channel] for channel in offered(settings)},
+        channels={channel: CHANNELS[channel] for channel in configured_channels(settings)},
         open=open_channels(read.session, person),
         email=row.email if row is not None else None,
         new_tasks=NEW_TASKS,
         hours=HOURS,
         muted=[(mute, subjects.get(mute.business_key)) for mute in muted],
-        choices=_subjects_of(read, person, key=typed.about),
-        silences=SILENCES,
-        longest_reason=LONGEST_REASON,
+        choices=_recent_subjects(read, person, key=typed.about),
+        silences=MUTE_DAYS,
+        longest_reason=MAX_REASON_LENGTH,
         typed=typed,
-        fresh=fresh or Fresh(),
+        fresh=fresh or OneTimeValues(),
         addresses=addresses,
         push_key=public_key(settings.push_key),
         line_account=settings.line_account,
-        picture_of=picture_of,
-        code_minutes=int(LINE_CODE_LIVES.total_seconds() // 60),
+        picture_of=qr_code_svg,
+        code_minutes=int(LINE_CODE_LIFETIME.total_seconds() // 60),
     )
 
 
-def _subjects_of(read: UnitOfWork, person: str, *, key: str) -> dict[str, str]:
+def _recent_subjects(read: UnitOfWork, person: str, *, key: str) -> dict[str, str]:
     """Return the titles of the plans and cycles in a person's recent notifications, with `key` first if present."""
-    messages = page(read.session, person, limit=_LOOKED_THROUGH)
+    messages = list_notifications(read.session, person, limit=_RECENT_MESSAGE_LIMIT)
     keys = dict.fromkeys(
         business_key for message in messages if isinstance(business_key := message.facts.get("business_key"), str)
     )
@@ -248,10 +250,10 @@ def _subjects_of(read: UnitOfWork, person: str, *, key: str) -> dict[str, str]:
     }
 
 
-def _quiet(start: str, end: str) -> Quiet | None:
+def _parse_quiet_hours(start: str, end: str) -> QuietHours | None:
     hours_by_text = {hour.isoformat("minutes"): hour for hour in HOURS}
     return (
-        Quiet(hours_by_text[start], hours_by_text[end])
+        QuietHours(hours_by_text[start], hours_by_text[end])
         if start in hours_by_text and end in hours_by_text and start != end
         else None
     )

@@ -21,25 +21,25 @@ from werkzeug.wrappers import Response
 
 from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import Reading, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import presents, value_kind
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Saved
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.areas import area_name
-from web.core.text.escalation import role_words
+from web.core.text.escalation import role_display_name
 from web.core.text.notifications import MESSAGE_TEXTS
 from web.notifications.messages import template_language
-from web.notifications.messages.account_emails import fill_account_letter
-from web.notifications.messages.deputy_texts import IN_ONES_NAME
-from web.notifications.messages.email_rendering import Letter, fill_in
-from web.notifications.messages.template_language import Text
+from web.notifications.messages.account_emails import fill_account_template
+from web.notifications.messages.deputy_texts import DELEGATION_KINDS
+from web.notifications.messages.email_rendering import RenderedMessage, render_with_template
+from web.notifications.messages.template_language import MessageTemplate
 from web.notifications.template_form import StoredTemplate, TemplateForm
 from workflows.core.calendar import day_of, read_calendar
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind, WayIn
-from workflows.notifications.messages import Message
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
+from workflows.notifications.messages import NotificationMessage
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS
 from workflows.notifications.templates import (
@@ -60,7 +60,9 @@ _DAYS_LEFT: Final = {MessageKind.OVERDUE: -1, MessageKind.OVERDUE_BELOW: -1, Mes
 _PROVINCE: Final = "TH-52"
 _PLAN_KEY: Final = "preview"
 
-_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # These concern no process's tasks.
+_NOT_OF_DRAFTS: Final = (
+    PROCESS_MESSAGE_KINDS | ACCOUNT_MESSAGE_KINDS | {MessageKind.WAY_IN}
+)  # These concern no process's tasks.
 SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
 
@@ -72,7 +74,7 @@ value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*c
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class TemplateSelection:
     """The template that a page shows. `draft` is set if the template belongs to one process."""
 
     name: str
@@ -82,7 +84,7 @@ class Asked:
     @property
     def file(self) -> str:
         """The name of the template's file in the draft."""
-        return template_language.file_of(self.name, self.language)
+        return template_language.template_file_name(self.name, self.language)
 
     @property
     def editable(self) -> bool:
@@ -101,7 +103,7 @@ def index() -> str:
     """List the templates with their current versions."""
     with reading() as read:
         draft = _draft(read)
-        versions = newest_versions(read.session) if draft is None else _marks_in(read, draft)
+        versions = newest_versions(read.session) if draft is None else _draft_checksums(read, draft)
         rows = [
             (name, title, [(language, versions.get((name, language), 0)) for language in LANGUAGES])
             for name, title in MESSAGE_TEXTS.items()
@@ -116,7 +118,7 @@ def index() -> str:
 def edit() -> str:
     """Show the form for editing a template, with a preview."""
     with reading() as read:
-        selection = _asked(read)
+        selection = _read_selection(read)
         form = _form(read, selection)
         return _page(read, selection, form, example=form.record.text)
 
@@ -126,7 +128,7 @@ def edit() -> str:
 def save() -> Response | str | tuple[str, int]:
     """Preview or save a template, or restore the default. A draft is approved as a whole, later."""
     with reading() as read:
-        selection = _asked(read)
+        selection = _read_selection(read)
         form = _form(read, selection)
     if form.validate() and form.act == "preview":
         with reading() as read:
@@ -142,21 +144,21 @@ def save() -> Response | str | tuple[str, int]:
         with reading() as read:
             form = _form(read, selection, form.values)
             form.add_error("body", _("Somebody saved another version in the meantime. Compare, then save yours again."))
-            return _page(read, selection, form, is_late=True), form.status
+            return _page(read, selection, form, has_conflict=True), form.status
     except DraftNotEditable:
         form.add_error("body", _("This draft is not being edited any more. Nothing was changed."))
     with reading() as read:
-        return _page(read, selection, form, is_late=form.status == HTTPStatus.CONFLICT), form.status
+        return _page(read, selection, form, has_conflict=form.status == HTTPStatus.CONFLICT), form.status
 
 
-def _form(read: Reading, selection: Asked, initial: Mapping[str, object] | None = None) -> TemplateForm:
+def _form(read: Reading, selection: TemplateSelection, initial: Mapping[str, object] | None = None) -> TemplateForm:
     def load(source: Reading) -> StoredTemplate:
-        return StoredTemplate(_seen(source, selection), _present(source, selection))
+        return StoredTemplate(_template_version(source, selection), _effective_template(source, selection))
 
     return TemplateForm(read, load, initial, language=selection.language, needs_reason=selection.draft is None)
 
 
-def _save(selection: Asked, form: TemplateForm) -> Saved[None] | None:
+def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | None:
     def command() -> ChangeMessageText:
         text = form.text()
         return ChangeMessageText(
@@ -181,7 +183,11 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeMessageTe
     for locale in LANGUAGES:
         with force_locale(locale):
             names.update(name for name, label in MESSAGE_TEXTS.items() if str(label) == title)
-    current_templates = {(name, code): _present(read, Asked(name, code, None)) for name in names for code in LANGUAGES}
+    current_templates = {
+        (name, code): _effective_template(read, TemplateSelection(name, code, None))
+        for name in names
+        for code in LANGUAGES
+    }
     matches = [key for key, old in current_templates.items() if texts.startswith(f"{old.subject}\n{old.body}\n")]
     if len(matches) != 1:
         raise RequestOutdated
@@ -194,7 +200,9 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeMessageTe
     )
 
 
-def _save_in_draft(uow: UnitOfWork, draft_id: int, selection: Asked, template: Text, seen_version: int) -> None:
+def _save_in_draft(
+    uow: UnitOfWork, draft_id: int, selection: TemplateSelection, template: MessageTemplate, seen_version: int
+) -> None:
     """Save a text in a draft, as a change that can be undone.
 
     Raises:
@@ -202,7 +210,7 @@ def _save_in_draft(uow: UnitOfWork, draft_id: int, selection: Asked, template: T
         DraftNotEditable: The draft has been proposed, deployed or discarded.
     """
     draft = uow.drafts.get(draft_id)  # Read first, so that its revision detects a save between the two reads.
-    if (current_version := _seen(uow, selection)) != seen_version:
+    if (current_version := _template_version(uow, selection)) != seen_version:
         raise WordingChanged(
             f"Expected the text {seen_version}, but the draft has {current_version}.", version=current_version
         )
@@ -211,32 +219,37 @@ def _save_in_draft(uow: UnitOfWork, draft_id: int, selection: Asked, template: T
 
 
 def _page(
-    read: Reading, asked: Asked, form: TemplateForm, *, example: Text | None = None, is_late: bool = False
+    read: Reading,
+    selection: TemplateSelection,
+    form: TemplateForm,
+    *,
+    example: MessageTemplate | None = None,
+    has_conflict: bool = False,
 ) -> str:
-    versions = wording_versions(read.session, asked.name, asked.language) if asked.draft is None else ()
+    versions = wording_versions(read.session, selection.name, selection.language) if selection.draft is None else ()
     return render_template(
         "notifications/text.html",
-        asked=asked,
-        title=MESSAGE_TEXTS[asked.name],
+        asked=selection,
+        title=MESSAGE_TEXTS[selection.name],
         languages=LANGUAGES,
         form=form,
-        theirs=_present(read, asked) if is_late else None,
-        example=preview_email(read, asked.name, asked.language, example) if example else None,
-        words=template_language.WORDS,
+        theirs=_effective_template(read, selection) if has_conflict else None,
+        example=preview_email(read, selection.name, selection.language, example) if example else None,
+        words=template_language.INLINE_PLACEHOLDERS,
         blocks=template_language.BLOCKS,
         versions=versions,
-        authors=who_did(
+        authors=describe_authors(
             read.session, ["texts"], ((version.saved_by, version.saved_at, version.request_id) for version in versions)
         ),
     )
 
 
-def _asked(read: Reading) -> Asked:
+def _read_selection(read: Reading) -> TemplateSelection:
     """Return the requested template. An unknown name or language falls back to the default."""
     name = request.values.get("name", "")
     language = request.values.get("language", "")
     valid_name = name if name in MESSAGE_TEXTS else MESSAGE
-    return Asked(valid_name, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
+    return TemplateSelection(valid_name, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
 
 
 def _draft(read: Reading) -> Draft | None:
@@ -245,18 +258,18 @@ def _draft(read: Reading) -> Draft | None:
     return None if draft_id is None else read.drafts.get(draft_id)
 
 
-def _seen(read: Reading, selection: Asked) -> int:
+def _template_version(read: Reading, selection: TemplateSelection) -> int:
     """Return the value that detects concurrent edits: the version, a checksum in a draft, or 0 if unsaved."""
     if selection.draft is not None:
-        return _marks_in(read, selection.draft).get((selection.name, selection.language), 0)
+        return _draft_checksums(read, selection.draft).get((selection.name, selection.language), 0)
     newest = newest_wording(read.session, selection.name, selection.language)
     return newest.version if newest is not None else 0
 
 
-def _marks_in(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
+def _draft_checksums(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
     """Return a checksum of each template in a draft, by name and language."""
     files = read.drafts.files(draft.id)
-    texts = (Asked(name, language, draft) for name in MESSAGE_TEXTS for language in LANGUAGES)
+    texts = (TemplateSelection(name, language, draft) for name in MESSAGE_TEXTS for language in LANGUAGES)
     return {
         (text.name, text.language): 1 + zlib.crc32(files[text.file]) % 100_000_000
         for text in texts
@@ -264,15 +277,15 @@ def _marks_in(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
     }
 
 
-def _present(read: Reading, selection: Asked) -> Text:
+def _effective_template(read: Reading, selection: TemplateSelection) -> MessageTemplate:
     """Return the template that applies, preferring the draft's own."""
     content = None if selection.draft is None else read.drafts.files(selection.draft.id).get(selection.file)
     if content is not None:
         return template_language.read_text(content)
-    return template_language.text_of(read, lookup_order(selection.name), selection.language)
+    return template_language.find_template(read, lookup_order(selection.name), selection.language)
 
 
-def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter:
+def preview_email(read: Reading, name: str, language: str, text: MessageTemplate) -> RenderedMessage:
     """Return the email that the template `name` gives for a sample plan, addressed to the signed-in user."""
     with force_locale(language):
         kind = _SHARED.get(name) or MessageKind(name)
@@ -290,38 +303,38 @@ def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter
             since=read.now,
             until=read.now,
             messages=tuple(
-                Message(id=number, kind=kind, facts=facts, created_at=read.now, read_at=None)
+                NotificationMessage(id=number, kind=kind, facts=facts, created_at=read.now, read_at=None)
                 for number, facts in enumerate(samples)
             ),
         )
-        if kind in OF_ACCOUNTS:
-            return fill_account_letter(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
+        if kind in ACCOUNT_MESSAGE_KINDS:
+            return fill_account_template(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
         unit = _("%(name)s Province", name=area_name(_PROVINCE))
-        plan = Subject(_("Development plan of %(unit)s", unit=unit), unit)
-        return fill_in(read, parcel, text, subjects={_PLAN_KEY: plan})
+        plan = TaskSubject(_("Development plan of %(unit)s", unit=unit), unit)
+        return render_with_template(read, parcel, text, subjects={_PLAN_KEY: plan})
 
 
 def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
     """Return the facts that the sentence of this kind of message needs."""
     calendar = read_calendar(read.session, (NATION,))
     user_id = current_user.person_id
-    day = calendar.days_off.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
+    day = calendar.non_working_days.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
     due = calendar.due_moment(day).isoformat()
     note = _("Time for a second reading")
-    if kind in OF_PROCESSES:
+    if kind in PROCESS_MESSAGE_KINDS:
         step = _("Hold the public hearing")
         return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step}
-    if kind in OF_ACCOUNTS:
+    if kind in ACCOUNT_MESSAGE_KINDS:
         return {"account": current_user.login, "until": due, "by": user_id}
-    if kind in IN_ONES_NAME:
+    if kind in DELEGATION_KINDS:
         people = {"person": user_id, "by": user_id, "approved_by": user_id}
-        return {"name": "2145/2567", "what": WayIn.SLIP, "group": ADMIN, "from": due, **people}
+        return {"name": "2145/2567", "what": AccountChangeKind.SLIP, "group": ADMIN, "from": due, **people}
     project = _("Community tourism project")
     by_kind: dict[MessageKind, dict[str, object]] = {
         MessageKind.OVERDUE_BELOW: {"as": "superior", "group": f"governor@{_PROVINCE}"},
         MessageKind.DUE_MOVED: {"reason": _("The Cabinet announced an extra holiday")},
         MessageKind.LEFT_OUT: {"reason": _("The committee could not meet in time"), "basis": _("Order 2145/2567")},
-        MessageKind.NOBODYS_TASK: {"title": role_words("province_office_head")},
+        MessageKind.NOBODYS_TASK: {"title": role_display_name("province_office_head")},
         MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
         MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
         MessageKind.OPINIONS_WAIT: {"count": 3, "read_by": day.isoformat()},

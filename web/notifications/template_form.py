@@ -22,7 +22,7 @@ class StoredTemplate(NamedTuple):
     """The template in force. Its version is 0 if nobody has saved one."""
 
     version: int
-    text: template_language.Text
+    text: template_language.MessageTemplate
 
 
 class TemplateForm(EditForm[StoredTemplate]):
@@ -86,8 +86,8 @@ class TemplateForm(EditForm[StoredTemplate]):
         """The version that the entries replace."""
         return self.record.version if self.seen is None else self.seen
 
-    def text(self) -> template_language.Text:
+    def text(self) -> template_language.MessageTemplate:
         """Return the entered template, or an empty one, which restores the default."""
         if self.act == "shipped":
-            return template_language.Text("", "", "")
-        return template_language.Text(self.subject, self.body, "")
+            return template_language.MessageTemplate("", "", "")
+        return template_language.MessageTemplate(self.subject, self.body, "")

@@ -18,18 +18,31 @@ from web.core.composition import Reading, composition, reading, unit_of_work
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import background, signed_in
 from web.core.permissions.visibility import opens_task
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
 from web.notifications.messages.deputy_texts import with_names
-from web.notifications.messages.sentences import Said, act_of, is_owner, say, say_together, still_waiting
+from web.notifications.messages.sentences import (
+    NotificationView,
+    deduplication_key,
+    describe_message,
+    describe_task_group,
+    is_owner,
+    still_waiting,
+)
 from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
-from workflows.notifications.messages import Message, gathered_with, mark_all_read, mark_read, page
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
+from workflows.notifications.messages import (
+    NotificationMessage,
+    list_notifications,
+    load_message_groups,
+    mark_all_read,
+    mark_read,
+)
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMIN
 from workflows.plans.queries.acting_steps import task_done_as
-from workflows.plans.tracking.decision_notifications import Next
+from workflows.plans.tracking.decision_notifications import NextAction
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 PAGE = 30
@@ -44,9 +57,9 @@ def index() -> str:
     unread = request.args.get("show") == "unread"
     with reading() as read:
         person = current_user.person_id
-        messages = page(read.session, person, limit=PAGE + 1, before=before, unread=unread, gathered=True)
+        messages = list_notifications(read.session, person, limit=PAGE + 1, before=before, unread=unread, gathered=True)
         page_messages, pagination = cursor_page("before", messages, PAGE, lambda message: message.id)
-        descriptions = _once_a_day(page_messages, _say_all(read, page_messages))
+        descriptions = _without_same_day_repeats(page_messages, _describe_messages(read, page_messages))
         days = [
             (day, list(of_day))
             for day, of_day in groupby(descriptions, lambda description: bangkok_date(description.at))
@@ -85,7 +98,7 @@ def follow(message_id: int) -> AnyResponse:
         if message is None:
             abort(404)
         mark_read(uow.session, current_user.person_id, message_id, now=uow.now)
-    target_url = _place_of(message, whole=request.args.get("all") is not None)
+    target_url = _message_url(message, whole_group=request.args.get("all") is not None)
     if not target_url and _other_capacity(message) is not None:
         return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
     if not target_url:
@@ -99,7 +112,7 @@ def read_one(message_id: int) -> AnyResponse:
     """Mark one message as read."""
     with unit_of_work() as uow:
         mark_read(uow.session, current_user.person_id, min(message_id, LARGEST_ID), now=uow.now)
-    return redirect(url_for("notifications.index", **_shown()), code=303)
+    return redirect(url_for("notifications.index", **_list_parameters()), code=303)
 
 
 @blueprint.post("/read")
@@ -113,41 +126,45 @@ def read_all() -> AnyResponse:
     return redirect(url_for("notifications.index"), code=303)
 
 
-def _own_message(read: Reading, message_id: int) -> Message | None:
-    messages = page(read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1)
+def _own_message(read: Reading, message_id: int) -> NotificationMessage | None:
+    messages = list_notifications(
+        read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1
+    )
     return messages[0] if messages and messages[0].id == message_id else None
 
 
-def _tab_of(message: Message) -> str:
+def _tab_of(message: NotificationMessage) -> str:
     """Return the tab of the plan's page that a message concerns, or "" for the whole plan."""
-    if message.facts.get("next") == Next.NEXT_MEETING and message.facts.get("remarks"):
+    if message.facts.get("next") == NextAction.NEXT_MEETING and message.facts.get("remarks"):
         return "observations"
     return "consultations" if message.kind is MessageKind.OPINION_ANSWERED or "round" in message.facts else ""
 
 
-def _place_of(message: Message, *, whole: bool) -> str:
+def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
     """Return the URL for a message, or "" if the user cannot open it in their current capacity.
 
     With `whole_group`, the URL is that of the inbox, which lists all new tasks of the group.
     """
     facts = message.facts
     may_see = "confirmation" in facts or _may_see_task(message)
-    if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
+    if message.kind in ACCOUNT_MESSAGE_KINDS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
     if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK} and "seal" not in facts:
-        return _place_of_substitute(message) if facts.get("own") or facts.get("ended") else _place_of_position(facts)
-    if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not administers(current_user.all_groups))):
+        return _substitute_url(message) if facts.get("own") or facts.get("ended") else _position_url(facts)
+    if message.kind in PROCESS_MESSAGE_KINDS and (
+        may_see or ("act" in facts and not administers(current_user.all_groups))
+    ):
         # Heads make requests there.
-        return _place_of_request(facts) if may_see else url_for("staffing.offices")
+        return _approval_url(facts) if may_see else url_for("staffing.offices")
     if not is_owner(message):
-        return _place_of_subject(message)
-    if whole and may_see:
+        return _subject_url(message)
+    if whole_group and may_see:
         return url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
 
 
-def _place_in_content(message: Message) -> str:
-    cycle, _separator, unit = _key(message).partition("/")
+def _content_url(message: NotificationMessage) -> str:
+    cycle, _separator, unit = _business_key(message).partition("/")
     if message.kind is MessageKind.PLAN_CUT:
         return url_for("projects.index", cycle=cycle, unit=unit)
     if "offer" in message.facts:
@@ -159,7 +176,7 @@ def _place_in_content(message: Message) -> str:
     return url_for("writing.comments", cycle=cycle, unit=unit, about=message.facts.get("about"))
 
 
-def _place_in_register(message: Message) -> str:
+def _opinion_register_url(message: NotificationMessage) -> str:
     cycle, unit, number = str(message.facts["round"]).split("/")
     if "lost" in message.facts:
         return url_for("opinions.effects", cycle=cycle, unit=unit, number=number)
@@ -168,7 +185,7 @@ def _place_in_register(message: Message) -> str:
     return url_for(endpoint, cycle=cycle, unit=unit, number=number, state=state)
 
 
-def _place_of_subject(message: Message) -> str:
+def _subject_url(message: NotificationMessage) -> str:
     """Return the URL of a message's subject, or of the list of decisions for several results of a meeting."""
     for fact, endpoint, argument in (
         ("subscription", "data_subscriptions.show", "subscription_id"),
@@ -178,39 +195,41 @@ def _place_of_subject(message: Message) -> str:
             values: dict[str, Any] = {argument: message.facts[fact]}
             return url_for(endpoint, **values)
     if "results" in message.facts:
-        return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
+        return url_for("cycles.decisions", code=_business_key(message), body=message.facts["body"])
     if message.kind is MessageKind.OPINIONS_WAIT and message.facts["group"] in current_user.actor.groups:
-        return _place_in_register(message)
+        return _opinion_register_url(message)
     concerns_content = message.kind is MessageKind.PLAN_CUT or message.facts.keys() & {"part", "about", "offer"}
     if concerns_content and message.facts["group"] in current_user.actor.groups:
-        return _place_in_content(message)
+        return _content_url(message)
     with reading() as read:
         if task := _done_for_reader(read, message):
             return url_for("tasks.show", task_id=task)
-        subject = _subjects(read, [message]).get(_key(message))
+        subject = _subjects(read, [message]).get(_business_key(message))
     url = subject.url if subject is not None else ""
     if not url and "clock" in message.facts and _may_see_task(message):
         url = url_for("deadlines.index")  # a superior can remind the owner there
     return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
 
 
-def _done_for_reader(read: Reading, message: Message) -> str | None:
+def _done_for_reader(read: Reading, message: NotificationMessage) -> str | None:
     """Return the ID of the task done in the user's name, if they can open it in their current capacity."""
     facts = message.facts
     if not (facts.get("for_you") or facts.get("signed")) or facts.get("withdrawn"):
         return None
     name = str(facts.get("signed") or "")
-    task = task_done_as(read.session, str(facts.get("capacity")), _key(message), name=name, until=message.created_at)
+    task = task_done_as(
+        read.session, str(facts.get("capacity")), _business_key(message), name=name, until=message.created_at
+    )
     return task if task and opens_task(read, current_user, task) else None
 
 
-def _place_of_substitute(message: Message) -> str:
+def _substitute_url(message: NotificationMessage) -> str:
     """Return the inbox URL, or "" if the user must first switch to the capacity of substitute."""
     needs_no_switch = message.facts.get("ended") or message.facts["group"] in current_user.actor.groups
     return url_for("tasks.inbox") if needs_no_switch or _other_capacity(message) is None else ""
 
 
-def _place_of_position(facts: Mapping[str, object]) -> str:
+def _position_url(facts: Mapping[str, object]) -> str:
     """Return the URL of the position that a message concerns, or of the incidents if there is no such position."""
     if "away" in facts or (facts.get("unsignable") and facts["group"] not in {ADMIN, facts["position"]}):
         return url_for("staffing.offices")
@@ -225,7 +244,7 @@ def _place_of_position(facts: Mapping[str, object]) -> str:
     return url_for("staffing.show", position=facts.get("position", facts["group"]))
 
 
-def _place_of_request(facts: Mapping[str, object]) -> str:
+def _approval_url(facts: Mapping[str, object]) -> str:
     """Return the URL of the page on which a request is approved."""
     if "confirmation" in facts:
         return url_for("confirmations.show", number=facts["confirmation"])
@@ -236,7 +255,7 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
     return url_for("processes.draft", draft_id=facts["draft"], _anchor="comments" if "step" in facts else None)
 
 
-def _may_see_task(message: Message) -> bool:
+def _may_see_task(message: NotificationMessage) -> bool:
     facts = message.facts
     assignee = facts.get("assignee")
     group = facts.get("group")
@@ -244,46 +263,48 @@ def _may_see_task(message: Message) -> bool:
     return assignee == current_user.person_id or is_by_name or group in current_user.actor.groups
 
 
-def _other_capacity(message: Message) -> Capacity | None:
+def _other_capacity(message: NotificationMessage) -> Capacity | None:
     """Return another capacity of the user in which the message's subject can be opened, if there is one."""
     group = message.facts.get("group")
     others = (capacity for capacity in current_user.capacities if capacity != current_user.capacity)
     return next((capacity for capacity in others if group in capacity.groups), None)
 
 
-def _say_all(read: Reading, messages: Sequence[Message]) -> list[Said]:
-    groups = gathered_with(read.session, current_user.person_id, messages)
+def _describe_messages(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationView]:
+    groups = load_message_groups(read.session, current_user.person_id, messages)
     subjects = _subjects(
         read, [*messages, *(message for group in groups.values() for message in still_waiting(group)[:1])]
     )
     return [
-        say(message, subjects.get(_key(message)))
+        describe_message(message, subjects.get(_business_key(message)))
         if message.gathered_at is None
-        else say_together(with_names(read, groups[message.gathered_at]), subjects)
+        else describe_task_group(with_names(read, groups[message.gathered_at]), subjects)
         for message in with_names(read, messages)
     ]
 
 
-def _once_a_day(messages: Sequence[Message], descriptions: Sequence[Said]) -> list[Said]:
+def _without_same_day_repeats(
+    messages: Sequence[NotificationMessage], descriptions: Sequence[NotificationView]
+) -> list[NotificationView]:
     """Return the descriptions, the newest first, without repeats for the same task on the same day.
 
     Repeats occur when several escalation levels fire on one morning, after a late start or an outage.
     """
-    unique: dict[tuple[dt.date, str, str], Said] = {}
+    unique: dict[tuple[dt.date, str, str], NotificationView] = {}
     for message, description in zip(messages, descriptions, strict=True):
-        unique.setdefault((bangkok_date(description.at), act_of(message), description.text), description)
+        unique.setdefault((bangkok_date(description.at), deduplication_key(message), description.text), description)
     return list(unique.values())
 
 
-def _subjects(read: Reading, messages: Sequence[Message]) -> Mapping[str, Subject]:
-    keys = sorted({_key(message) for message in messages} - {""})
+def _subjects(read: Reading, messages: Sequence[NotificationMessage]) -> Mapping[str, TaskSubject]:
+    keys = sorted({_business_key(message) for message in messages} - {""})
     return composition().panels.subjects(read, keys)
 
 
-def _key(message: Message) -> str:
+def _business_key(message: NotificationMessage) -> str:
     key = message.facts.get("business_key")
     return key if isinstance(key, str) else ""
 
 
-def _shown() -> dict[str, Any]:
+def _list_parameters() -> dict[str, Any]:
     return {name: request.form[name] for name in ("show", "before") if request.form.get(name)}

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, Place
+from web.core.navigation import PEOPLE, NavigationPage
 from web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
 from web.organization.accounts import install_accounts
 from web.organization.accounts.access import ROUTES as ACCOUNTS_ACCESS
@@ -32,7 +32,7 @@ AREA: Final = WebArea(
         Ordered(610, SUBSTITUTES_ACCESS),
     ),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="staffing.offices",
             label=_l("Offices and people"),
             icon="people",
@@ -42,7 +42,7 @@ AREA: Final = WebArea(
             order=240,
             redirects_to=("staffing.index", "staffing.office"),
         ),
-        Place(
+        NavigationPage(
             endpoint="substitutes.index",
             label=_l("Who may act for whom"),
             icon="person-check",
@@ -52,7 +52,7 @@ AREA: Final = WebArea(
             order=250,
             template="substitutes/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="users.index",
             label=_l("Accounts"),
             icon="people",

@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import current_access, directory
-from web.core.search.sources import Result, Search, Source
+from web.core.search.sources import Result, SearchRequest, SearchSource
 from web.core.text.areas import area_name
 from web.core.text.labels import UNIT_KINDS, label
 from web.core.text.template_texts import language
 from workflows.core.search.terms import Rank
 from workflows.organization.directory.search_scope import DirectoryAccess, find_units
 from workflows.organization.models import Person, Unit
-from workflows.organization.people_search import Candidate, find_people
+from workflows.organization.people_search import SelectablePerson, find_people
 from workflows.organization.positions.titles import unit_name
 
 
@@ -32,17 +32,17 @@ def unit_result(unit: Unit, url: str) -> Result:
     )
 
 
-def _find_units(search: Search) -> Iterator[tuple[Rank, Unit]]:
+def _find_units(search: SearchRequest) -> Iterator[tuple[Rank, Unit]]:
     headed = current_access(DirectoryAccess).headed_units
     for unit in find_units(search.read.session, search.terms, headed, limit=search.limit):
         yield search.terms.rank(unit.name_th, unit.name_en), unit
 
 
-def _describe_units(_search: Search, units: Sequence[Unit]) -> list[Result]:
+def _describe_units(_search: SearchRequest, units: Sequence[Unit]) -> list[Result]:
     return [unit_result(unit, url_for("staffing.office", unit=unit.code)) for unit in units]
 
 
-def _find_people(search: Search) -> list[tuple[Rank, Candidate]]:
+def _find_people(search: SearchRequest) -> list[tuple[Rank, SelectablePerson]]:
     read = search.read
     among = current_access(DirectoryAccess).people
     names = _translated_names(search)
@@ -59,7 +59,7 @@ def _find_people(search: Search) -> list[tuple[Rank, Candidate]]:
     ]
 
 
-def _translated_names(search: Search) -> dict[str, str]:
+def _translated_names(search: SearchRequest) -> dict[str, str]:
     """Return the demo's Thai names whose English spelling matches, each with that spelling."""
     if search.translate is None or not search.terms.text.isascii() or not search.terms.long_words:
         return {}
@@ -67,7 +67,7 @@ def _translated_names(search: Search) -> dict[str, str]:
     return {name: english for name, english in spellings.items() if search.terms.match(english)}
 
 
-def _describe_people(search: Search, people: Sequence[Candidate]) -> Iterator[Result]:
+def _describe_people(search: SearchRequest, people: Sequence[SelectablePerson]) -> Iterator[Result]:
     access = current_access(DirectoryAccess)
     positions = {post.position for person in people for post in person.posts}
     titles = directory().group_titles(search.read.session, positions)
@@ -84,4 +84,7 @@ def _describe_people(search: Search, people: Sequence[Candidate]) -> Iterator[Re
         )
 
 
-SOURCES: Final = (Source("offices", _find_units, _describe_units), Source("offices", _find_people, _describe_people))
+SOURCES: Final = (
+    SearchSource("offices", _find_units, _describe_units),
+    SearchSource("offices", _find_people, _describe_people),
+)

@@ -5,17 +5,17 @@ from __future__ import annotations
 from typing import Final
 
 from web.core.permissions.installation_scope import own_unit
-from web.core.search.sources import Search
-from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
+from web.core.search.sources import SearchRequest
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
 from web.core.text.areas import area_name
 from workflows.organization.geography import NATION
 
 
-def _own_office(_search: Search) -> Target:
+def _own_office(_search: SearchRequest) -> SubpageTarget:
     unit = position_unit()
     if unit == NATION:
         unit = own_unit() or unit
-    return Target({"unit": unit}, area_name(unit))
+    return SubpageTarget({"unit": unit}, area_name(unit))
 
 
 SUBPAGES: Final = (

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PARTICIPATION, PLANS, Place
+from web.core.navigation import PARTICIPATION, PLANS, NavigationPage
 from web.participation.committees.access import ROUTES as COMMITTEES_ACCESS
 from web.participation.committees.error_messages import MESSAGES as COMMITTEES_MESSAGES
 from web.participation.committees.page import install_panels as install_committees_panels
@@ -56,7 +56,7 @@ AREA: Final = WebArea(
         Ordered(410, SURVEYS_ACCESS),
     ),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="stakeholders.index",
             label=_l("Participation"),
             icon="people",
@@ -66,7 +66,7 @@ AREA: Final = WebArea(
             order=100,
             blueprints=("committees", "invitations", "partnerships", "surveys"),
         ),
-        Place(
+        NavigationPage(
             endpoint="opinions.index",
             label=_l("Consultations"),
             icon="megaphone",

@@ -14,8 +14,8 @@ from workflows.core.calendar import day_of
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.process import HOLD, MEETING
 from workflows.participation.committees.task_items import open_item
-from workflows.participation.invitations.queries import invitees
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.invitations.queries import list_invitees
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.models import Document
@@ -30,31 +30,31 @@ def meeting_action(read: Reading, document: Document, page: PlanPage, step: Step
     """Return the work that comes before a task, or that can be done while the public may still comment."""
     if step is None:
         is_window_open = any(pending.step == WINDOW for pending in page.pending)
-        return _answers(read, document, page.rounds[-1]) if is_window_open else None
+        return _answers_action(read, document, page.rounds[-1]) if is_window_open else None
     if (step.process_id, step.element_id) == MINUTES and page.rounds:
-        return _invitations(read, document, page.rounds[-1])
-    return _committee(read, document, step) if secretary_of(document) in step.groups else None
+        return _invitations_action(read, document, page.rounds[-1])
+    return _committee_action(read, document, step) if secretary_of(document) in step.groups else None
 
 
-def _invitations(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
+def _invitations_action(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
     if round_.meeting_date is None or round_.meeting_date <= day_of(read.now):
         return None
     unreached = sum(
         not (invitee.participation.reply or (invitee.contact and invitee.contact.sent_at))
-        for invitee in invitees(read.session, round_.id)
+        for invitee in list_invitees(read.session, round_.id)
     )
     url = url_for("invitations.show", unit=document.unit, round_id=round_.id)
     date = _("The meeting is on %(date)s.", date=long_date(round_.meeting_date))
     if not unreached:
-        return _at_meeting(document, _("Prepare for the meeting"), date, url)
+        return _meeting_link_action(document, _("Prepare for the meeting"), date, url)
     count = _("Invitees who have neither been emailed nor replied: %(count)s.", count=unreached)
-    return _at_meeting(document, _("Send the invitations and collect the replies"), f"{date} {count}", url)
+    return _meeting_link_action(document, _("Send the invitations and collect the replies"), f"{date} {count}", url)
 
 
-def _answers(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
+def _answers_action(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
     if (register := register_of(document.plan_key, round_.round)) is None:
         return None
-    opinions = tally(read.session, register.round)
+    opinions = tally_opinions(read.session, register.round)
     if not (count := opinions.held + opinions.unanswered):
         return None
     text = _("Opinions without an answer: %(count)s. You can answer them while more arrive.", count=count)
@@ -62,7 +62,7 @@ def _answers(read: Reading, document: Document, round_: RoundView) -> NextAction
     return NextAction(_("Answer the opinions received"), text, url, _("Open the register"))
 
 
-def _committee(read: Reading, document: Document, step: StepView) -> NextAction | None:
+def _committee_action(read: Reading, document: Document, step: StepView) -> NextAction | None:
     if (item := open_item(read.session, step.task_id)) is None:
         return None
     meeting = read.session.get_one(Meeting, item.meeting_id)
@@ -71,10 +71,14 @@ def _committee(read: Reading, document: Document, step: StepView) -> NextAction 
     for waiting in waiting_of(read, MEETING, [meeting])[0].steps:
         if waiting.action != HOLD:
             due = _("This step is due on %(date)s.", date=long_date(waiting.due_at)) if waiting.due_at else ""
-            return _at_meeting(document, translated(waiting.name), f"{due} {date}".strip(), url)
-    return _at_meeting(document, _("Prepare for the meeting"), date, url) if meeting.day > day_of(read.now) else None
+            return _meeting_link_action(document, translated(waiting.name), f"{due} {date}".strip(), url)
+    return (
+        _meeting_link_action(document, _("Prepare for the meeting"), date, url)
+        if meeting.day > day_of(read.now)
+        else None
+    )
 
 
-def _at_meeting(document: Document, title: str, text: str, url: str) -> NextAction:
+def _meeting_link_action(document: Document, title: str, text: str, url: str) -> NextAction:
     may_act = current_access(ParticipationAccess).may_write(document.unit)
     return NextAction(title, text, url if may_act else "", _("Open the meeting"))

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import current_access, present_user
-from web.core.search.sources import Result, Search, Source, ranked
+from web.core.search.sources import Result, SearchRequest, SearchSource, ranked
 from web.core.text.areas import area_name
 from web.core.text.formatting import short_date
 from web.core.text.labels import DISPOSITIONS, label
@@ -21,18 +21,18 @@ from web.participation.committees.labels import STAGES
 from web.participation.opinions.labels import STATES as OPINION_STATES
 from web.participation.partnerships.labels import STATES as AGREEMENT_STATES
 from web.plans.search import searched_plans
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, find_entries, load_entries
-from workflows.core.search.terms import MAX_LENGTH, Rank, Terms
+from workflows.core.search.queries import SearchHit, find_entries, load_entries
+from workflows.core.search.terms import MAX_LENGTH, Rank, SearchTerms
 from workflows.organization.directory.search_scope import DirectoryAccess, find_units, readable_units
 from workflows.organization.geography import provinces
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.committees.models import Meeting, Stage
+from workflows.participation.committees.models import Meeting, MeetingStage
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.states import State
-from workflows.participation.search.opinions import FoundOpinion, find_opinions, opinion_text
+from workflows.participation.search.opinions import OpinionSearchHit, find_opinions, opinion_text
 from workflows.participation.search.records import MEETINGS
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.models import Consultation, Opinion
@@ -41,7 +41,7 @@ from workflows.plans.states import OpinionState
 _MINUTES: Final = re.compile(r"(?:signed )?\bminutes\b|(?:รายงาน|บันทึก)(?:การ)?ประชุม")
 
 
-def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
+def _find_opinions(search: SearchRequest) -> list[tuple[Rank, OpinionSearchHit]]:
     plans = searched_plans(search).values()
     matches = find_opinions(
         search.read.session, search.terms, plans, present_user().actor, limit=search.limit, translate=search.translate
@@ -49,7 +49,7 @@ def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
     return [(Rank.PART_IN_TITLE, opinion) for opinion in matches]
 
 
-def _describe_opinions(search: Search, matches: Sequence[FoundOpinion]) -> Iterator[Result]:
+def _describe_opinions(search: SearchRequest, matches: Sequence[OpinionSearchHit]) -> Iterator[Result]:
     query = select(Opinion, Consultation).join(Consultation).where(Opinion.id.in_([match.id for match in matches]))
     opinions = {opinion.id: (opinion, consultation) for opinion, consultation in search.read.session.execute(query)}
     for match in matches:
@@ -75,8 +75,8 @@ def _opinion_status(opinion: Opinion) -> tuple[str, str]:
     return label(DISPOSITIONS, opinion.disposition), "done" if opinion.disposition == "accepted" else ""
 
 
-def _opinion_url(match: FoundOpinion, opinion: Opinion, plan_key: str, number: int) -> str:
-    place = place_of(plan_key)
+def _opinion_url(match: OpinionSearchHit, opinion: Opinion, plan_key: str, number: int) -> str:
+    place = plan_url_arguments(plan_key)
     if match.partner_text is None:
         return url_for("opinions.register", **place, number=number, state=opinion.state, only=opinion.id)
     if match.is_assigned:
@@ -84,19 +84,19 @@ def _opinion_url(match: FoundOpinion, opinion: Opinion, plan_key: str, number: i
     return url_for("plans.spoken", **place, round=number, after=opinion.id - 1)
 
 
-def _units(_search: Search) -> list[str]:
+def _readable_units(_search: SearchRequest) -> list[str]:
     access = current_access(ParticipationAccess)
     return readable_units(access, access.may_read)
 
 
-def _find_meetings(search: Search) -> list[tuple[Rank, Hit]]:
+def _find_meetings(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     """Find meetings. A search for "minutes" also finds the committee meetings whose minutes are final."""
     session = search.read.session
-    units = search.shared(_units)
+    units = search.shared(_readable_units)
     hits = find_entries(session, search.terms, "meeting", units, limit=search.limit)
     if _MINUTES.search(search.terms.text):
-        terms = Terms.parse(_MINUTES.sub(" committee ", search.terms.text))
-        final = select(Meeting.id).where(Meeting.stage.in_((Stage.SIGNED, Stage.CONCLUDED)))
+        terms = SearchTerms.parse(_MINUTES.sub(" committee ", search.terms.text))
+        final = select(Meeting.id).where(Meeting.stage.in_((MeetingStage.SIGNED, MeetingStage.CONCLUDED)))
         has_minutes = (SearchEntry.source == MEETINGS.name) & SearchEntry.record.in_(final)
         minutes = find_entries(session, terms, "meeting", units, has_minutes, limit=search.limit)
         listed = {hit.id for hit in minutes}
@@ -104,7 +104,7 @@ def _find_meetings(search: Search) -> list[tuple[Rank, Hit]]:
     return ranked(hits)
 
 
-def _describe_meetings(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe_meetings(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     session = search.read.session
     ids = [hit.record for hit in hits]
     meetings = {row.id: row for row in session.scalars(select(Meeting).where(Meeting.id.in_(ids)))}
@@ -117,7 +117,7 @@ def _describe_meetings(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
 
 
 def _committee_meeting(entry: SearchEntry, meeting: Meeting) -> Result:
-    status, style = STAGES[Stage(meeting.stage)]
+    status, style = STAGES[MeetingStage(meeting.stage)]
     return Result(
         title=_("Committee meeting %(number)s", number=meeting.number),
         url=url_for("committees.show", meeting_id=meeting.id),
@@ -141,13 +141,13 @@ def _consultation(entry: SearchEntry, consultation: Consultation) -> Result:
     )
 
 
-def _find_agreements(search: Search) -> list[tuple[Rank, Hit]]:
+def _find_agreements(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     access = current_access(PlanningOfficeAccess)
     units = readable_units(access, access.may_read)
     return ranked(find_entries(search.read.session, search.terms, "agreement", units, limit=search.limit))
 
 
-def _describe_agreements(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe_agreements(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     session = search.read.session
     query = select(Partnership.id, Partnership.state).where(Partnership.id.in_([hit.record for hit in hits]))
     states = {row.id: State(row.state) for row in session.execute(query)}
@@ -164,22 +164,22 @@ def _describe_agreements(search: Search, hits: Sequence[Hit]) -> Iterator[Result
         )
 
 
-def _find_stakeholders(search: Search) -> Iterator[tuple[Rank, Unit]]:
+def _find_stakeholders(search: SearchRequest) -> Iterator[tuple[Rank, Unit]]:
     """Find the offices in the registers that the user reads. A head finds the office's own page instead."""
-    registers = [unit for unit in search.shared(_units) if unit in provinces()]
+    registers = [unit for unit in search.shared(_readable_units) if unit in provinces()]
     conditions = (Unit.parent.in_(registers), Unit.closed_at.is_(None), ~current_access(DirectoryAccess).headed_units)
     for unit in find_units(search.read.session, search.terms, *conditions, limit=search.limit):
         yield search.terms.rank(unit.name_th, unit.name_en), unit
 
 
-def _describe_stakeholders(_search: Search, units: Sequence[Unit]) -> Iterator[Result]:
+def _describe_stakeholders(_search: SearchRequest, units: Sequence[Unit]) -> Iterator[Result]:
     for unit in units:
         yield unit_result(unit, url_for("stakeholders.register", unit=unit.parent, q=unit.name_th[:MAX_LENGTH]))
 
 
 SOURCES: Final = (
-    Source("opinions", _find_opinions, _describe_opinions),
-    Source("meetings", _find_meetings, _describe_meetings),
-    Source("agreements", _find_agreements, _describe_agreements),
-    Source("offices", _find_stakeholders, _describe_stakeholders),
+    SearchSource("opinions", _find_opinions, _describe_opinions),
+    SearchSource("meetings", _find_meetings, _describe_meetings),
+    SearchSource("agreements", _find_agreements, _describe_agreements),
+    SearchSource("offices", _find_stakeholders, _describe_stakeholders),
 )

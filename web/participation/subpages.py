@@ -7,20 +7,20 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.search.sources import Search
-from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
+from web.core.search.sources import SearchRequest
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
 from web.core.text.translated_names import translated
 from web.plans.subpages import own_plans
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.organization.geography import provinces
 from workflows.plans.models import Consultation
 
 
-def _own_province(search: Search) -> Target | None:
+def _own_province(search: SearchRequest) -> SubpageTarget | None:
     return own_area(search) if position_unit() in provinces() else None
 
 
-def _newest_round(search: Search) -> Target | None:
+def _newest_round(search: SearchRequest) -> SubpageTarget | None:
     plans = {plan.id: plan for plan in own_plans(search)}
     if not plans:
         return None
@@ -29,7 +29,7 @@ def _newest_round(search: Search) -> Target | None:
     if newest is None:
         return None
     plan = plans[newest.document_id]
-    return Target({**place_of(plan.key), "number": newest.round}, translated(plan.title))
+    return SubpageTarget({**plan_url_arguments(plan.key), "number": newest.round}, translated(plan.title))
 
 
 SUBPAGES: Final = (

@@ -11,17 +11,17 @@ from web.core.permissions.access_terms import (
     AUDITORS,
     CLUSTER_PLANNERS,
     NOBODY,
-    NOT_KEPT_LINES,
     PLANNERS,
     PLANS,
     PROVINCE,
     READERS,
-    SEES,
     SIGNED_IN,
-    Answer,
-    Line,
+    TASK_CONFLICT_ROWS,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     seen_lines,
@@ -29,26 +29,37 @@ from web.core.permissions.access_terms import (
     written_lines,
 )
 
-_FILES: Final = (Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.FINISHED_PLAN)
-_OF_A_PART: Final = (
+_FILES: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN, AccessTarget.FINISHED_PLAN)
+_PART_LINES: Final = (
     # A user who may edit the plan gets the same response for another plan's part as for a missing part.
-    Line(Thing.FOREIGN_PART, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
-    Line(Thing.UNKNOWN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
-    line(Thing.UNKNOWN_PLAN, NOBODY, Answer.UNKNOWN),
+    AccessLine(
+        AccessTarget.FOREIGN_PART,
+        {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS},
+        ExpectedResponse.UNKNOWN,
+    ),
+    AccessLine(
+        AccessTarget.UNKNOWN,
+        {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS},
+        ExpectedResponse.UNKNOWN,
+    ),
+    line(AccessTarget.UNKNOWN_PLAN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 READ_LINES: Final = (
     # Only a plan's own unit reads its working copy. Everyone who sees the plan reads what was submitted.
-    line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
-    *(line(target, NOBODY, Answer.UNKNOWN) for target in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
-    *seen_lines(Thing.FINISHED_PLAN),
-    line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
+    line(AccessTarget.OWN_PLAN, PROVINCE, ExpectedResponse.UNKNOWN),
+    *(
+        line(target, NOBODY, ExpectedResponse.UNKNOWN)
+        for target in (AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
+    ),
+    *seen_lines(AccessTarget.FINISHED_PLAN),
+    line(AccessTarget.FOREIGN_PART, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = (
     *under(
         "tasks",
-        Route("POST", "plans.returns.attach", _l("Attach files to your task"), NOT_KEPT_LINES),
-        Route("POST", "plans.returns.detach", _l("Remove a file from your task"), NOT_KEPT_LINES),
+        Route("POST", "plans.returns.attach", _l("Attach files to your task"), TASK_CONFLICT_ROWS),
+        Route("POST", "plans.returns.detach", _l("Remove a file from your task"), TASK_CONFLICT_ROWS),
     ),
     *under(
         "plans",
@@ -60,9 +71,9 @@ ROUTES: Final = (
             "plans.due_sum",
             _l("How a plan step's due date is calculated"),
             seen_lines(
-                Thing.OWN_PLAN,
-                Thing.NEIGHBOURS_PLAN,
-                Thing.FAR_PLAN,
+                AccessTarget.OWN_PLAN,
+                AccessTarget.NEIGHBOURS_PLAN,
+                AccessTarget.FAR_PLAN,
             ),
         ),
         Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), seen_lines(*PLANS)),
@@ -81,10 +92,16 @@ ROUTES: Final = (
             _l("A file that an office sent with its data"),
             (
                 # An office can read the files that it sent.
-                *(line(target, PROVINCE, Answer.UNKNOWN) for target in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
-                *(line(target, NOBODY, Answer.UNKNOWN) for target in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
-                line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                *(
+                    line(target, PROVINCE, ExpectedResponse.UNKNOWN)
+                    for target in (AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN)
+                ),
+                *(
+                    line(target, NOBODY, ExpectedResponse.UNKNOWN)
+                    for target in (AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
+                ),
+                line(AccessTarget.FOREIGN_PART, NOBODY, ExpectedResponse.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
             trace=_l("File access is logged."),
         ),
@@ -96,13 +113,13 @@ ROUTES: Final = (
                 *written_lines(
                     {
                         **dict.fromkeys(PLANS, ADMINISTRATORS | AUDITORS),
-                        Thing.OWN_PLAN: READERS,
-                        Thing.FINISHED_PLAN: READERS,
-                        Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS | {"cluster_head"} | ADMINISTRATORS | AUDITORS,
+                        AccessTarget.OWN_PLAN: READERS,
+                        AccessTarget.FINISHED_PLAN: READERS,
+                        AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS | {"cluster_head"} | ADMINISTRATORS | AUDITORS,
                     },
                     *PLANS,
                 ),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
         ),
         Route(
@@ -112,14 +129,14 @@ ROUTES: Final = (
             (
                 *written_lines(
                     {
-                        Thing.OWN_PLAN: PLANNERS,
-                        Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS,
-                        Thing.FINISHED_PLAN: PLANNERS,
+                        AccessTarget.OWN_PLAN: PLANNERS,
+                        AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS,
+                        AccessTarget.FINISHED_PLAN: PLANNERS,
                     },
                     *PLANS,
-                    ends=Answer.CHECKED,
+                    ends=ExpectedResponse.CHECKED,
                 ),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
         ),
         Route(
@@ -129,13 +146,13 @@ ROUTES: Final = (
             (
                 *written_lines(
                     {
-                        Thing.OWN_PLAN: PLANNERS,
-                        Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS,
-                        Thing.FINISHED_PLAN: PLANNERS,
+                        AccessTarget.OWN_PLAN: PLANNERS,
+                        AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS,
+                        AccessTarget.FINISHED_PLAN: PLANNERS,
                     },
                     *PLANS,
                 ),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
         ),
         Route(
@@ -143,8 +160,8 @@ ROUTES: Final = (
             "plans.files.remove",
             _l("Remove a file from a draft"),
             (
-                *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES),
-                *_OF_A_PART,
+                *written_lines({AccessTarget.OWN_PLAN: PLANNERS, AccessTarget.FINISHED_PLAN: PLANNERS}, *_FILES),
+                *_PART_LINES,
             ),
         ),
         Route(
@@ -153,11 +170,15 @@ ROUTES: Final = (
             _l("Withhold a file from partners, or share it again"),
             (
                 *(
-                    Line(target, {Answer.YES: PLANNERS, Answer.FORBIDDEN: SEES[target] - PLANNERS}, Answer.UNKNOWN)
-                    for target in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)
+                    AccessLine(
+                        target,
+                        {ExpectedResponse.YES: PLANNERS, ExpectedResponse.FORBIDDEN: VISIBLE_TO[target] - PLANNERS},
+                        ExpectedResponse.UNKNOWN,
+                    )
+                    for target in (AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN)
                 ),
-                *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
-                *_OF_A_PART,
+                *written_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
+                *_PART_LINES,
             ),
         ),
         Route(
@@ -165,8 +186,13 @@ ROUTES: Final = (
             "plans.observations.carry",
             _l("Carry a remark over with a reason"),
             (
-                *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
-                *_OF_A_PART,
+                *written_lines(
+                    {AccessTarget.OWN_PLAN: PLANNERS},
+                    AccessTarget.OWN_PLAN,
+                    AccessTarget.NEIGHBOURS_PLAN,
+                    AccessTarget.FAR_PLAN,
+                ),
+                *_PART_LINES,
             ),
         ),
         Route(
@@ -174,8 +200,13 @@ ROUTES: Final = (
             "plans.observations.close",
             _l("Close a remark with evidence"),
             (
-                *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
-                *_OF_A_PART,
+                *written_lines(
+                    {AccessTarget.OWN_PLAN: PLANNERS},
+                    AccessTarget.OWN_PLAN,
+                    AccessTarget.NEIGHBOURS_PLAN,
+                    AccessTarget.FAR_PLAN,
+                ),
+                *_PART_LINES,
             ),
         ),
     ),

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PLANS, SETUP, Place
+from web.core.navigation import PLANS, SETUP, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.access import ROUTES as PLANS_ACCESS
@@ -123,7 +123,7 @@ AREA: Final = WebArea(
         Ordered(580, REFERENCES_ACCESS),
     ),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="plans.index",
             label=_l("Plans"),
             icon="journal-text",
@@ -149,7 +149,7 @@ AREA: Final = WebArea(
             ),
             template="plans/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="cycles.index",
             label=_l("Planning cycles"),
             icon="kanban",
@@ -159,7 +159,7 @@ AREA: Final = WebArea(
             order=40,
             template="cycles/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="project_search.index",
             label=_l("Projects"),
             icon="geo-alt",
@@ -169,7 +169,7 @@ AREA: Final = WebArea(
             order=120,
             template="projects/search.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="references.tree_form",
             label=_l("National and regional goals"),
             icon="diagram-3",
@@ -179,7 +179,7 @@ AREA: Final = WebArea(
             order=185,
             template="references/import.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="enclosures.index",
             label=_l("File requirements"),
             icon="file-earmark-text",
@@ -189,7 +189,7 @@ AREA: Final = WebArea(
             order=170,
             template="enclosures/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="papers.index",
             label=_l("Forms and letters"),
             icon="file-earmark-text",
@@ -199,7 +199,7 @@ AREA: Final = WebArea(
             order=180,
             template="papers/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="seals.index",
             label=_l("Office seals"),
             icon="key",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_login import current_user
 
 from web.core.composition import reading
-from web.core.display.due_date_explanations import find_sum, render_sum
+from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
@@ -18,6 +18,8 @@ def due_sum(cycle: str, unit: str, task_id: str) -> str:
     """Show how a step's due date was calculated."""
     with reading() as read:
         key = visible_document(read, current_user, plan_key(cycle, unit)).plan_key
-        deadline = find_sum(read, task_id)
+        deadline = find_task_deadline(read, task_id)
         # Another plan's deadline is treated as missing, so that its existence is not revealed.
-        return render_sum(read, deadline if deadline is not None and deadline.business_key == key else None)
+        return render_due_date_explanation(
+            read, deadline if deadline is not None and deadline.business_key == key else None
+        )

@@ -12,17 +12,17 @@ from web.core.composition import Reading, reading, transact
 from web.core.http.uploads import UploadProblem
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
-from web.plans.plan_page.page import Closing, PlanView, may_draft, render_page, visible_document
+from web.core.text.typed_text import validate_text_length
+from web.plans.plan_page.page import PlanView, RemarkClosingInput, may_draft, render_page, visible_document
 from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
-from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.rules.plan_types import concerns
 from workflows.plans.schedule.cycles import plan_key
 
 remarks = Blueprint("observations", __name__)
-LONGEST_PROOF = 5_000
+MAX_PROOF_LENGTH = 5_000
 
 
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
@@ -32,12 +32,14 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     key = plan_key(cycle, unit)
     # Earlier releases named the field `proof`.
     answer = request.form.get("answer") or request.form.get("proof", "")
-    closing = Closing(observation_id, request.form.get("edition", "")[:10], whole(clean_text(answer), LONGEST_PROOF))
+    closing = RemarkClosingInput(
+        observation_id, request.form.get("edition", "")[:10], validate_text_length(clean_text(answer), MAX_PROOF_LENGTH)
+    )
     with reading() as read:
-        document = _owned(read, key, observation_id)
+        document = _plan_for_remark(read, key, observation_id)
         remark = read.session.get_one(Observation, observation_id)
-        allowed_editions = {str(number) for number in answerers_in(read.session, document).of(remark)}
-        problems = _problems(closing, allowed_editions)
+        allowed_editions = {str(number) for number in find_answering_editions(read.session, document).of(remark)}
+        problems = _validate_closing(closing, allowed_editions)
         if problems:
             view = PlanView(read, current_user, document)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
@@ -63,15 +65,15 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Carry a remark forward to the next edition."""
     key = plan_key(cycle, unit)
-    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_PROOF)
+    reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_PROOF_LENGTH)
     with reading() as read:
-        document = _owned(read, key, observation_id)
+        document = _plan_for_remark(read, key, observation_id)
         if not reason:
             problems = [
                 UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
             ]
             view = PlanView(read, current_user, document)
-            closing = Closing(observation_id, carries=True)
+            closing = RemarkClosingInput(observation_id, carries=True)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
     transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
@@ -79,7 +81,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
 
 
-def _owned(read: Reading, key: str, observation_id: int) -> Document:
+def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
     """Return the plan, after checking that the user is its planner and that the remark concerns it."""
     document = visible_document(read, current_user, key)
     if not may_draft(current_user, document):
@@ -90,7 +92,7 @@ def _owned(read: Reading, key: str, observation_id: int) -> Document:
     return document
 
 
-def _problems(closing: Closing, allowed_editions: set[str]) -> list[UploadProblem]:
+def _validate_closing(closing: RemarkClosingInput, allowed_editions: set[str]) -> list[UploadProblem]:
     problems = []
     if closing.edition not in allowed_editions:
         problems.append(

@@ -15,24 +15,24 @@ from sqlalchemy import select
 
 from web.core.composition import present_user
 from web.core.permissions.visibility import sight
-from web.core.search.sources import LANGUAGES, Result, Search, Source, ranked
+from web.core.search.sources import LANGUAGES, Result, SearchRequest, SearchSource, ranked
 from web.core.text.formatting import short_date
 from web.core.text.labels import CYCLE_STATES, label
 from web.core.text.plan_content import KINDS
 from web.core.text.translated_names import in_both_languages, translated
 from web.plans.documents.letter_page import NAMES
-from web.plans.plan_page.status import standing_words
-from web.plans.working_copy import content_address, place_of, reads_working_copy
+from web.plans.plan_page.status import plan_status_label
+from web.plans.working_copy import content_address, plan_url_arguments, reads_working_copy
 from workflows.core.database.read_cache import once_per_reading, shared_row
 from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, load_entries
-from workflows.core.search.terms import Rank, Terms, normalised
+from workflows.core.search.queries import SearchHit, load_entries
+from workflows.core.search.terms import Rank, SearchTerms, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.queries import copy_of
+from workflows.plans.content.queries import load_working_copy
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.steps import STAGE_NAMES
@@ -40,36 +40,36 @@ from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableCon
 from workflows.plans.search.letters import find_letters
 from workflows.plans.search.scope import VisiblePlan, visible_plans
 from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import pending_of, standings_of
+from workflows.plans.tracking.plan_status import pending_of, plan_statuses
 
-_working_copy: Final = once_per_reading(copy_of)
+_working_copy: Final = once_per_reading(load_working_copy)
 _TONES: Final = {"announced": "done", "approved": "done", "submitted": "brand", "returned": "due", "rejected": "late"}
 
 
-def searched_plans(search: Search) -> dict[int, VisiblePlan]:
+def searched_plans(search: SearchRequest) -> dict[int, VisiblePlan]:
     """Return the plans that the user sees, by ID."""
     return visible_plans(search.read.session, sight(), present_user().actor.capacity)
 
 
-def _find_plans(search: Search) -> Iterator[tuple[Rank, VisiblePlan]]:
+def _find_plans(search: SearchRequest) -> Iterator[tuple[Rank, VisiblePlan]]:
     for plan in searched_plans(search).values():
-        if search.terms.are_in(_plan_words(plan.title, plan.key, plan.unit)):
+        if search.terms.are_in(_searchable_plan_text(plan.title, plan.key, plan.unit)):
             yield search.terms.rank(*in_both_languages(plan.title)), plan
 
 
 @lru_cache(maxsize=4_096)
-def _plan_words(title: str, key: str, unit: str) -> str:
+def _searchable_plan_text(title: str, key: str, unit: str) -> str:
     return normalised(
         " ".join((*in_both_languages(title), key, common_era_years(f"{title} {key}"), unit_keywords(unit)))
     )
 
 
-def _known_statuses(_search: Search) -> dict[int, str]:
+def _known_statuses(_search: SearchRequest) -> dict[int, str]:
     """Create the request's cache of plan statuses."""
     return {}
 
 
-def _statuses(search: Search, plan_ids: set[int]) -> dict[int, str]:
+def _statuses(search: SearchRequest, plan_ids: set[int]) -> dict[int, str]:
     """Return the statuses that the plans' own pages show. Each is calculated once in a request."""
     statuses = search.shared(_known_statuses)
     if missing := plan_ids - statuses.keys():
@@ -77,33 +77,33 @@ def _statuses(search: Search, plan_ids: set[int]) -> dict[int, str]:
         documents = session.scalars(select(Document).where(Document.id.in_(missing))).all()
         drafts = [document for document in documents if document.state == DocumentState.DRAFTING]
         pending = pending_of(session, drafts, search.read.now) if drafts else {}
-        for plan_id, standing in standings_of(session, documents).items():
+        for plan_id, standing in plan_statuses(session, documents).items():
             open_stages = {step.stage for step in pending.get(plan_id, ())}
             stage = next((stage for stage in reversed(list(STAGE_NAMES)) if stage in open_stages), "")
-            statuses[plan_id] = standing_words(standing, stage)
+            statuses[plan_id] = plan_status_label(standing, stage)
     return statuses
 
 
-def _describe_plans(search: Search, plans: Sequence[VisiblePlan]) -> Iterator[Result]:
+def _describe_plans(search: SearchRequest, plans: Sequence[VisiblePlan]) -> Iterator[Result]:
     statuses = _statuses(search, {plan.id for plan in plans})
     for plan in plans:
         yield Result(
             title=translated(plan.title),
-            url=url_for("plans.plan", **place_of(plan.key)),
+            url=url_for("plans.plan", **plan_url_arguments(plan.key)),
             icon="journal-text",
             status=statuses[plan.id],
             tone=_TONES.get(plan.state, ""),
         )
 
 
-def _find_cycles(search: Search) -> Iterator[tuple[Rank, Cycle]]:
+def _find_cycles(search: SearchRequest) -> Iterator[tuple[Rank, Cycle]]:
     cycle_ids = {plan.cycle_id for plan in searched_plans(search).values()}
     for cycle in search.read.session.scalars(select(Cycle).where(Cycle.id.in_(cycle_ids)).order_by(Cycle.id.desc())):
         if search.terms.match(*in_both_languages(cycle.name), cycle.code, cycle.circular_number or ""):
             yield Rank.PART_IN_TITLE, cycle
 
 
-def _describe_cycles(_search: Search, cycles: Sequence[Cycle]) -> Iterator[Result]:
+def _describe_cycles(_search: SearchRequest, cycles: Sequence[Cycle]) -> Iterator[Result]:
     for cycle in cycles:
         yield Result(
             title=translated(cycle.name),
@@ -114,7 +114,7 @@ def _describe_cycles(_search: Search, cycles: Sequence[Cycle]) -> Iterator[Resul
         )
 
 
-def _readable_content(search: Search) -> ReadableContent:
+def _readable_content(search: SearchRequest) -> ReadableContent:
     read = search.read
     plans = searched_plans(search).values()
     unit_plan = next((plan for plan in plans if plan.reader is Reader.OWN), None)
@@ -122,12 +122,12 @@ def _readable_content(search: Search) -> ReadableContent:
     return ReadableContent.of(read, plans, present_user().actor.groups, drafts=may_read_drafts)
 
 
-def _find_content(category: str, search: Search) -> list[tuple[Rank, Hit]]:
+def _find_content(category: str, search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     content = search.shared(_readable_content)
     return ranked(content.find(search.read.session, search.terms, category, limit=search.limit))
 
 
-def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe_content(icon: str, search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     plans = searched_plans(search)
     entries = load_entries(search.read.session, hits)
     statuses = _statuses(search, {entry.record for entry in entries if entry.source != DRAFTS.name})
@@ -145,7 +145,7 @@ def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterato
         )
 
 
-def _title(search: Search, entry: SearchEntry) -> str:
+def _title(search: SearchRequest, entry: SearchEntry) -> str:
     """Return an entry's title, with its number if it is a development issue in a working copy.
 
     The index cannot hold the number because it depends on the other issues.
@@ -158,10 +158,10 @@ def _title(search: Search, entry: SearchEntry) -> str:
 
 
 def _edition_url(plan: VisiblePlan, entry: SearchEntry) -> str:
-    return url_for("plans.content.show", **place_of(plan.key), file_id=entry.scope, to=entry.part)
+    return url_for("plans.content.show", **plan_url_arguments(plan.key), file_id=entry.scope, to=entry.part)
 
 
-def _draft_url(search: Search, plan: VisiblePlan, entry: SearchEntry) -> str:
+def _draft_url(search: SearchRequest, plan: VisiblePlan, entry: SearchEntry) -> str:
     session = search.read.session
     document = shared_row(session, Document, plan.id)
     if document.is_action_plan and entry.kind == Kind.PROJECT:
@@ -169,7 +169,7 @@ def _draft_url(search: Search, plan: VisiblePlan, entry: SearchEntry) -> str:
     return content_address(_working_copy(session, document), entry.part)
 
 
-def _find_letters(search: Search) -> list[tuple[Rank, Hit]]:
+def _find_letters(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     session = search.read.session
     plans = searched_plans(search).values()
     hits = find_letters(session, search.terms, plans, limit=search.limit)
@@ -177,7 +177,7 @@ def _find_letters(search: Search) -> list[tuple[Rank, Hit]]:
     if kinds := [kind for kind in NAMES if search.terms.match(*(_letter_name(kind, code) for code in LANGUAGES))]:
         is_other = SearchEntry.kind.in_(kinds) & SearchEntry.id.not_in([hit.id for hit in hits])
         if len(hits) < search.limit:
-            hits += find_letters(session, Terms(("letter",)), plans, is_other, limit=search.limit)
+            hits += find_letters(session, SearchTerms(("letter",)), plans, is_other, limit=search.limit)
     return [(min(hit.rank, Rank.PART_IN_TITLE), hit) for hit in hits]
 
 
@@ -187,7 +187,7 @@ def _letter_name(kind: LetterKind, language: str) -> str:
         return str(NAMES[kind])
 
 
-def _describe_letters(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+def _describe_letters(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     plans = searched_plans(search)
     for entry in load_entries(search.read.session, hits):
         plan = plans[entry.record]
@@ -195,7 +195,7 @@ def _describe_letters(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
         name = NAMES[LetterKind(entry.kind)] if entry.kind else _("Recorded from paper")
         yield Result(
             title=f"{name} {facts['number']}".strip(),
-            url=url_for("papers.letters", **place_of(plan.key)),
+            url=url_for("papers.letters", **plan_url_arguments(plan.key)),
             icon="send",
             context=[translated(plan.title)],
             status=short_date(dt.date.fromisoformat(facts["date"])),
@@ -203,9 +203,9 @@ def _describe_letters(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
 
 
 SOURCES: Final = (
-    Source("plans", _find_plans, _describe_plans),
-    Source("plans", partial(_find_content, PASSAGE), partial(_describe_content, "file-earmark-text")),
-    Source("plans", _find_cycles, _describe_cycles),
-    Source("projects", partial(_find_content, PROJECT), partial(_describe_content, "folder2-open")),
-    Source("letters", _find_letters, _describe_letters),
+    SearchSource("plans", _find_plans, _describe_plans),
+    SearchSource("plans", partial(_find_content, PASSAGE), partial(_describe_content, "file-earmark-text")),
+    SearchSource("plans", _find_cycles, _describe_cycles),
+    SearchSource("projects", partial(_find_content, PROJECT), partial(_describe_content, "folder2-open")),
+    SearchSource("letters", _find_letters, _describe_letters),
 )

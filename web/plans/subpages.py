@@ -6,47 +6,47 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.search.sources import Search
-from web.core.search.subpages import Subpage, Target, subpages
+from web.core.search.sources import SearchRequest
+from web.core.search.subpages import Subpage, SubpageTarget, subpages
 from web.core.text.translated_names import translated
 from web.plans.search import searched_plans
-from web.plans.working_copy import place_of, reads_working_copy
+from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.models import Cycle, Document
 from workflows.plans.search.scope import VisiblePlan
 from workflows.plans.states import is_action_key
 
 
-def own_plans(search: Search) -> list[VisiblePlan]:
+def own_plans(search: SearchRequest) -> list[VisiblePlan]:
     """Return the plans of the user's own unit, the newest first."""
     return [plan for plan in searched_plans(search).values() if plan.reader is Reader.OWN]
 
 
-def reads_draft(search: Search, plan: VisiblePlan) -> bool:
+def reads_draft(search: SearchRequest, plan: VisiblePlan) -> bool:
     """Return whether the user may read a plan's working copy."""
     return reads_working_copy(search.read, search.read.session.get_one(Document, plan.id))
 
 
-def _development_plan(search: Search) -> VisiblePlan | None:
+def _development_plan(search: SearchRequest) -> VisiblePlan | None:
     return next((plan for plan in own_plans(search) if not is_action_key(plan.key)), None)
 
 
-def _newest_plan(search: Search) -> Target | None:
+def _newest_plan(search: SearchRequest) -> SubpageTarget | None:
     plan = _development_plan(search)
-    return Target(place_of(plan.key), translated(plan.title)) if plan else None
+    return SubpageTarget(plan_url_arguments(plan.key), translated(plan.title)) if plan else None
 
 
-def _working_copy(search: Search) -> Target | None:
+def _working_copy(search: SearchRequest) -> SubpageTarget | None:
     plan = _development_plan(search)
     return _newest_plan(search) if plan and reads_draft(search, plan) else None
 
 
-def _newest_cycle(search: Search) -> Target | None:
+def _newest_cycle(search: SearchRequest) -> SubpageTarget | None:
     plan = next((plan for plan in searched_plans(search).values() if not is_action_key(plan.key)), None)
     if plan is None:
         return None
     cycle = search.read.session.get_one(Cycle, plan.cycle_id)
-    return Target({"code": cycle.code}, translated(cycle.name))
+    return SubpageTarget({"code": cycle.code}, translated(cycle.name))
 
 
 SUBPAGES: Final = (

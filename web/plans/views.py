@@ -10,7 +10,7 @@ from flask import Blueprint, Response, make_response, redirect, render_template,
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import Reading, directory, reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skip_marks
 from web.core.pagination import Page, page_number
 from web.core.permissions.partner_masking import an_invited_office, is_partner
@@ -20,11 +20,11 @@ from web.core.task_forms.values import clean_text
 from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
-from web.core.text.labels import pending_words
-from web.plans.plan_page.overview import find_file, shown_edition
-from web.plans.plan_page.page import ALL, CONTENT_TABS, PlanView, is_kept_from_drafts, render_page, visible_document
-from web.plans.plan_page.process_instances import chosen_run, runs_of
-from web.plans.plan_page.status import due_words, waited_words
+from web.core.text.labels import pending_step_label
+from web.plans.plan_page.overview import edition_to_display, find_file
+from web.plans.plan_page.page import ALL, CONTENT_TABS, PlanView, are_drafts_hidden_from, render_page, visible_document
+from web.plans.plan_page.process_instances import list_plan_instances, select_instance
+from web.plans.plan_page.status import describe_wait_due_date, waited_words
 from web.plans.plan_page.tabs import tabs_of
 from workflows.core.money import to_million_baht
 from workflows.plans.access.edition_access import Reader, reader_of
@@ -40,8 +40,8 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import DocumentState, FileRole
 
 LATE = "late"
-CAME_LATE = "came_late"
-LATENESS = (LATE, CAME_LATE)
+ARRIVED_OVERDUE = "came_late"
+LATENESS = (LATE, ARRIVED_OVERDUE)
 """The values that the state filter accepts in addition to the states of plans."""
 STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
@@ -49,13 +49,13 @@ blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
-blueprint.add_app_template_global(due_words, "wait_due_words")
+blueprint.add_app_template_global(describe_wait_due_date, "wait_due_words")
 blueprint.add_app_template_global(waited_words)
 blueprint.add_app_template_filter(to_million_baht)
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class PlanListCriteria:
     """The filters and the page number in the URL of the plan list."""
 
     cycle: str = ""
@@ -66,7 +66,7 @@ class Wish:
     page: int = 1
 
     @classmethod
-    def from_query(cls, query: Mapping[str, str]) -> Wish:
+    def from_query(cls, query: Mapping[str, str]) -> PlanListCriteria:
         """Parse a query string, ignoring invalid values."""
         state = query.get("state", "")
         region, cluster = areas_asked(query)
@@ -108,18 +108,18 @@ class Wish:
             state="" if self.state in LATENESS else self.state,
             text=self.text,
             late=self.state == LATE,
-            came_late=self.state == CAME_LATE,
+            arrived_overdue=self.state == ARRIVED_OVERDUE,
         )
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
-    """A plan's row with its display texts. `stage` and `whom` are empty if no step is pending."""
+class PlanListRow:
+    """A plan's row with its display texts. `stage` and `assignee_names` are empty if no step is pending."""
 
     row: PlanRow
     stage: str
     name: str
-    whom: str
+    assignee_names: str
     working_days: int | None
     waited_days: int | None
     skipped: str  # A note on who skipped a step of the plan.
@@ -129,19 +129,19 @@ class Line:
 class PlanListView:
     """Everything that the list shows."""
 
-    wish: Wish
-    found: PlanList
-    lines: list[Line]
+    criteria: PlanListCriteria
+    matching_plans: PlanList
+    lines: list[PlanListRow]
     choices: Mapping[str, Sequence[tuple[str, str]]]  # The options of each filter, as codes and names.
     now: dt.datetime
 
     @property
     def pagination(self) -> Page:
         """The page that the query selected. The query limits the number of pages, so this counts pages, not rows."""
-        return Page("page", self.found.page, self.found.pages, size=1)
+        return Page("page", self.matching_plans.page, self.matching_plans.pages, size=1)
 
 
-def read_list(read: Reading, criteria: Wish) -> PlanListView:
+def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     """Return the page of the plan list that matches the criteria."""
     session = read.session
     people = directory()
@@ -160,11 +160,11 @@ def read_list(read: Reading, criteria: Wish) -> PlanListView:
         if waiting and waiting.element_id == OPINING[1] and is_partner(row.plan):
             assignees = an_invited_office()
         display_rows.append(
-            Line(
+            PlanListRow(
                 row=row,
                 stage=STAGE_NAMES.get(waiting.stage, "") if waiting else "",
-                name=pending_words(waiting) if waiting else "",
-                whom=assignees,
+                name=pending_step_label(waiting) if waiting else "",
+                assignee_names=assignees,
                 working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
                 waited_days=count_days(waiting.since, row.plan.unit) if waiting else None,
                 skipped=marks.get(row.plan.plan_key, ""),
@@ -183,12 +183,12 @@ def read_list(read: Reading, criteria: Wish) -> PlanListView:
 def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     """Return a plan's tabs. A registered plan has none, and neither has an office that sees only its own part."""
     is_own = reader_of(current_user.actor.capacity, document) is Reader.OWN
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         is_on_page = request.blueprints[-1] == blueprint.name  # These views have checked the access.
         is_visible = is_own or is_on_page or sees_plan(read.session, sight(), document.cycle_id, document.unit)
     if document.is_registered or not is_visible:
         return []
-    return tabs_of(document.plan_key, reads_working_copy=is_own and not is_kept_from_drafts(current_user, document))
+    return tabs_of(document.plan_key, reads_working_copy=is_own and not are_drafts_hidden_from(current_user, document))
 
 
 @blueprint.get("")
@@ -198,7 +198,7 @@ def index() -> str:
     with reading() as read:
         return render_template(
             "plans/index.html",
-            view=read_list(read, Wish.from_query(request.args)),
+            view=read_plan_list(read, PlanListCriteria.from_query(request.args)),
             states=STATES,
             may_open_cycle=may_open_cycle(read.session, current_user.actor.groups),
         )
@@ -214,11 +214,11 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
         requested_tab = request.args.get("tab", "")
         tab = requested_tab if requested_tab in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
         if tab in CONTENT_TABS:
-            edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
+            edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
             if content := find_file(edition, FileRole.CONTENT):
                 part = tab if tab == "chapters" else None
                 return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
-        return render_page(read, document, view, tab=tab, run=request.args.get("run", ""))
+        return render_page(read, document, view, tab=tab, instance_id=request.args.get("run", ""))
 
 
 @blueprint.get("/<cycle>/<unit>/diagram.bpmn")
@@ -227,7 +227,7 @@ def diagram(cycle: str, unit: str) -> Response:
     """Return the BPMN diagram of one of the plan's process instances."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        instance = chosen_run(runs_of(read, document), request.args.get("run", ""))
+        instance = select_instance(list_plan_instances(read, document), request.args.get("run", ""))
         if instance is None:
             raise PlanNotFound(f"Expected a running process of {document.plan_key}, but there is none.")
         response = make_response(diagram_for_reader(read.deployments.drawing(instance.definition_id)))

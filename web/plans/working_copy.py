@@ -11,18 +11,18 @@ from sqlalchemy import ColumnElement
 
 from engine import NotAuthorized
 from web.core.composition import Reading
-from web.plans.plan_page.page import is_kept_from_drafts, may_draft, visible
+from web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_visible_plan
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.queries import copy_of, whole_and_parts
+from workflows.plans.content.queries import load_working_copy, whole_and_parts
 from workflows.plans.content.storage.working_copy import POLICY, writable
 from workflows.plans.editions.lifecycle import get_document, last_number
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import FINAL_STATES
 
-OF_PROJECTS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
+PROJECT_PAGE_KINDS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
 """The kinds of object that are edited on the project pages, together with their descendants."""
 
 
@@ -45,10 +45,10 @@ class Workspace:
     @property
     def place(self) -> dict[str, Any]:
         """The `cycle` and `unit` arguments for the plan's URLs."""
-        return place_of(self.key)
+        return plan_url_arguments(self.key)
 
 
-def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
+def resolve_plan_access(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
     """Return the plan that a URL names, and whether parts of it are assigned to the user's office.
 
     Raises:
@@ -57,7 +57,7 @@ def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
     document = get_document(read.session, plan_key(cycle, unit))
     if not may_draft(current_user, document) and assigned_parts(read, document, to=current_user.actor.groups):
         return document, True
-    return visible(read, current_user, document), False
+    return require_visible_plan(read, current_user, document), False
 
 
 def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
@@ -70,10 +70,10 @@ def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
         NotAuthorized: The user may not edit the plan.
         PlanClosed: The plan is in a final state.
     """
-    return writable(read, written_plan(read, cycle, unit)[0].plan_key, actor=current_user.actor)
+    return writable(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=current_user.actor)
 
 
-def workspace(
+def load_workspace(
     read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], or_parts: bool = False
 ) -> Workspace:
     """Return the working copy of the plan that a URL names.
@@ -84,12 +84,12 @@ def workspace(
         PlanNotFound: There is no such plan, or the person does not see it.
         NotAuthorized: The user may see the plan but not its working copy.
     """
-    document, has_parts = written_plan(read, cycle, unit)
+    document, has_parts = resolve_plan_access(read, cycle, unit)
     if has_parts and or_parts:
         whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
     else:
         _ensure_reads_copy(read, document)
-        whole = content = copy_of(read.session, document, *conditions)
+        whole = content = load_working_copy(read.session, document, *conditions)
     last_edition, is_draft = last_number(read.session, document)
     return Workspace(
         document=document,
@@ -112,27 +112,27 @@ def reads_working_copy(read: Reading, document: Document) -> bool:
 
 def _ensure_reads_copy(read: Reading, document: Document) -> None:
     POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
-    if is_kept_from_drafts(current_user, document):
+    if are_drafts_hidden_from(current_user, document):
         raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
 
 
 def content_address(plan: Content, uid: str, field: str = "") -> str:
     """Return the URL at which an object's field is edited, or the workspace's URL if the object is gone."""
-    url_arguments = place_of(plan.frame.plan)
+    url_arguments = plan_url_arguments(plan.frame.plan)
     item = plan.items.get(uid)
     if item is None or item.body.kind is Kind.ANNUAL_BASIS:
         return url_for("writing.index", **url_arguments)
     parent = plan.above(item)
-    if parent is not None and item.body.kind is Kind.INDICATOR and parent.body.kind in OF_PROJECTS:
+    if parent is not None and item.body.kind is Kind.INDICATOR and parent.body.kind in PROJECT_PAGE_KINDS:
         item = parent
         field = Kind.INDICATOR
     if item.body.kind is Kind.PROJECT_SET:
         return url_for("projects.index", **url_arguments, set=item.uid)
-    endpoint = "projects.show" if item.body.kind in OF_PROJECTS else "writing.part"
+    endpoint = "projects.show" if item.body.kind in PROJECT_PAGE_KINDS else "writing.part"
     return url_for(endpoint, **url_arguments, uid=item.uid, _anchor=field or None)
 
 
-def place_of(plan_key: str) -> dict[str, Any]:
+def plan_url_arguments(plan_key: str) -> dict[str, Any]:
     """Return the `cycle` and `unit` arguments for the URLs of a plan."""
     cycle, _, unit = plan_key.partition("/")
     return {"cycle": cycle, "unit": unit}

@@ -7,16 +7,16 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, PROCESSES, WORK, Place
+from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
 from web.processes.access import ROUTES as PROCESSES_ACCESS
 from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
-from web.processes.instances.case_status import standing_slots
+from web.processes.instances.case_status import case_status_slots
 from web.processes.instances.earlier_answers import earlier_slots
 from web.processes.routes import blueprint as processes_blueprint
 from web.processes.search import SOURCES as SEARCH_SOURCES
-from web.processes.start import name_matters
+from web.processes.start import find_case_subjects
 from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.access import ROUTES as TASKS_ACCESS
@@ -26,8 +26,8 @@ from workflows.core.ordering import Ordered
 
 def _install_processes_panels(panels: Panels) -> None:
     """Add what the task page shows about the processes that administrators have added."""
-    panels.add_subjects(name_matters)
-    panels.contribute(standing_slots, order=0, details=[])
+    panels.add_subjects(find_case_subjects)
+    panels.contribute(case_status_slots, order=0, details=[])
     panels.contribute(earlier_slots, order=1, details=["documents"])
 
 
@@ -35,7 +35,7 @@ AREA: Final = WebArea(
     blueprints=(tasks_blueprint, processes_blueprint),
     access=(Ordered(30, TASKS_ACCESS), Ordered(70, PROCESSES_ACCESS)),
     navigation=(
-        Place(
+        NavigationPage(
             endpoint="tasks.inbox",
             label=_l("My work"),
             icon="inbox",
@@ -45,7 +45,7 @@ AREA: Final = WebArea(
             order=20,
             template="tasks/inbox.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="processes.index",
             label=_l("Processes"),
             icon="diagram-3",
@@ -55,7 +55,7 @@ AREA: Final = WebArea(
             order=160,
             template="processes/index.html",
         ),
-        Place(
+        NavigationPage(
             endpoint="processes.roles",
             label=_l("Role names"),
             icon="pencil",

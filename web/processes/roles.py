@@ -16,39 +16,45 @@ from engine import DraftState, Process, UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, EditForm, Form, LegacyRevision, LongText, Text
-from web.core.text.escalation import lane_words, present_names, role_words
+from web.core.text.escalation import current_role_names, lane_words, role_display_name
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.text.choices import MOST_CHOICES
+from web.processes.text.choices import MAX_CHOICES
 from workflows.core.errors import DomainError
 from workflows.deadlines.due_dates.escalation_policy import ROLE
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
-from workflows.organization.directory.vacancies import units_lacking
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from workflows.organization.directory.vacancies import units_with_vacant_role
 from workflows.organization.positions.lane_roles import role_named
-from workflows.organization.positions.role_names import UNIT, RoleNameTaken, names_its_unit, rename_role, renamings_of
+from workflows.organization.positions.role_names import (
+    UNIT,
+    RoleNameTaken,
+    has_unit_in_title,
+    rename_role,
+    renamings_of,
+)
 from workflows.organization.positions.substitute_rules import substitutes_at
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_added
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
 from workflows.organization.units import unit_names
 from workflows.processes.deploy_rules.added_roles import roles_of
 
-MOST_SHOWN: Final = 50
+MAX_SHOWN: Final = 50
 LEVELS: Final = {
     UnitKind.PROVINCE: _l("In each province"),
     UnitKind.CLUSTER: _l("In each cluster"),
     UnitKind.REGION: _l("In each region"),
     UnitKind.NATION: _l("At the national level"),
 }
-_MOST_UNITS: Final = 100
-_NAMED_UNITS: Final = 3
+_MAX_UNITS: Final = 100
+_MAX_NAMED_UNITS: Final = 3
 _NAMES: Final = ("name_th", "name_en", "title_th", "title_en")
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
+class RoleUsage:
     """A process, draft or rule that uses a role, with its URL and the parts that name the role."""
 
     name: str
@@ -67,7 +73,7 @@ class RoleFields(Form):
     @override
     def show_refusal(self, error: DomainError) -> None:
         if isinstance(error, RoleInvalid | RoleNameTaken):
-            self.add_error(str(error.facts["field"]), role_error_words(error))
+            self.add_error(str(error.facts["field"]), describe_role_error(error))
         else:
             super().show_refusal(error)
 
@@ -102,11 +108,11 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
     seen = LegacyRevision()
 
     def __init__(self, read: Reading, code: str) -> None:
-        if code not in present_names().roles:
+        if code not in current_role_names().roles:
             abort(404)
         self.code = code
-        super().__init__(_names_of(read, code))
-        if not names_its_unit(present_names().roles[code]):
+        super().__init__(_current_role_names(read, code))
+        if not has_unit_in_title(current_role_names().roles[code]):
             self.omit("title_th", "title_en")
 
     @override
@@ -115,8 +121,8 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, str]:
-        take_turns(uow.session)
-        return _names_of(uow, self.code)
+        lock_administration(uow.session)
+        return _current_role_names(uow, self.code)
 
     def names(self) -> dict[str, str]:
         """Return the names and titles for the command."""
@@ -152,7 +158,7 @@ def role(role: str) -> str | Response:
         form = RenameRoleForm(read, role)
         if (unit := request.args.get("unit", "")) and unit in _vacant_units(read, role):
             return redirect(url_for("staffing.show", position=f"{role}@{unit}"))
-        return _page(read, role, form)
+        return _render_role(read, role, form)
 
 
 @blueprint.post("/processes/roles/<role>")
@@ -169,109 +175,115 @@ def name_role(role: str) -> Response | tuple[str, int]:
         flash(_("Renamed. Everything that uses the role shows the new name."), "done")
         return redirect(url_for("processes.role", role=role), code=303)
     with reading() as read:
-        return _page(read, role, form), form.status
+        return _render_role(read, role, form), form.status
 
 
-def role_error_words(error: RoleInvalid | RoleNameTaken) -> str:
+def describe_role_error(error: RoleInvalid | RoleNameTaken) -> str:
     """Explain why a role cannot be saved."""
     if isinstance(error, RoleNameTaken):
         return str(_("Another role already has this name. Enter a different one."))
     return str(_("Enter a role name of at most 120 characters without braces, and choose where the role exists."))
 
 
-def vacancy_words(read: Reading, code: str) -> str:
+def describe_role_vacancies(read: Reading, code: str) -> str:
     """Describe where nobody holds an added role. The result is empty if it is held everywhere."""
     units = list(_vacant_units(read, code).values())
     if not units:
         return ""
-    if len(units) > _NAMED_UNITS:
+    if len(units) > _MAX_NAMED_UNITS:
         message = _(
             "Nobody holds the role “%(role)s” in %(number)s units, so its tasks would wait there.",
-            role=role_words(code),
+            role=role_display_name(code),
             number=len(units),
         )
     else:
         message = _(
             "Nobody holds the role “%(role)s” in %(units)s, so its tasks would wait there.",
-            role=role_words(code),
+            role=role_display_name(code),
             units=", ".join(units),
         )
     return str(message)
 
 
 def _vacant_units(read: Reading, code: str) -> dict[str, str]:
-    units = units_lacking(read.session, code, read.now, limit=_MOST_UNITS) if is_added(code) else ()
+    units = units_with_vacant_role(read.session, code, read.now, limit=_MAX_UNITS) if is_added(code) else ()
     return {unit: unit_name(names, language=language()) for unit, names in unit_names(read.session, units).items()}
 
 
 def _list_page(form: Form) -> str:
-    return render_template("processes/roles.html", names=present_names(), role_words=role_words, form=form)
+    return render_template("processes/roles.html", names=current_role_names(), role_words=role_display_name, form=form)
 
 
-def _names_of(read: Reading, code: str) -> dict[str, str]:
+def _current_role_names(read: Reading, code: str) -> dict[str, str]:
     if renamings := renamings_of(read.session, code, limit=1):
         return {key: getattr(renamings[0], key) for key in _NAMES}
-    role = present_names().roles[code]
+    role = current_role_names().roles[code]
     return {"name_th": role.name_th, "name_en": role.name_en, "title_th": "", "title_en": ""}
 
 
-def _page(read: Reading, code: str, form: Form) -> str:
-    renamings = renamings_of(read.session, code, limit=MOST_SHOWN)
-    drafts = read.drafts.find(states=(DraftState.EDITING, DraftState.PROPOSED), limit=MOST_SHOWN + 1)
+def _render_role(read: Reading, code: str, form: Form) -> str:
+    renamings = renamings_of(read.session, code, limit=MAX_SHOWN)
+    drafts = read.drafts.find(states=(DraftState.EDITING, DraftState.PROPOSED), limit=MAX_SHOWN + 1)
     in_force = [
-        Use(
+        RoleUsage(
             translated(definition.name) or definition.key,
             url_for("processes.version", definition_id=definition.id),
             parts,
         )
-        for definition in read.deployments.find(latest_only=True, limit=MOST_CHOICES)
-        if (parts := list(_parts(read.deployments.process(definition.id), code)))
+        for definition in read.deployments.find(latest_only=True, limit=MAX_CHOICES)
+        if (parts := list(_parts_using_role(read.deployments.process(definition.id), code)))
     ]
     drafted = [
-        Use(draft.title, url_for("processes.draft", draft_id=draft.id), parts)
-        for draft in drafts[:MOST_SHOWN]
-        if (parts := [part for bundle in read.drafts.bundles(draft.id) for part in _parts(bundle.process, code)])
+        RoleUsage(draft.title, url_for("processes.draft", draft_id=draft.id), parts)
+        for draft in drafts[:MAX_SHOWN]
+        if (
+            parts := [
+                part for bundle in read.drafts.bundles(draft.id) for part in _parts_using_role(bundle.process, code)
+            ]
+        )
     ]
     return render_template(
         "processes/role.html",
         code=code,
-        name=role_words(code),
+        name=role_display_name(code),
         form=form,
         uses={
             _("Processes"): in_force,
             _("Process drafts"): drafted,
-            _("Escalation policy"): list(_ladders(read, code)),
-            _("Who may act for whom"): list(_acting(read, code)),
+            _("Escalation policy"): list(_escalation_policy_uses(read, code)),
+            _("Who may act for whom"): list(_substitute_rule_uses(read, code)),
         },
-        vacancy=vacancy_words(read, code),
+        vacancy=describe_role_vacancies(read, code),
         vacant_units=_vacant_units(read, code),
-        more_drafts=len(drafts) > MOST_SHOWN,
+        more_drafts=len(drafts) > MAX_SHOWN,
         renamings=renamings,
         people=directory().names_then(read.session, {renaming.saved_by for renaming in renamings}),
     )
 
 
-def _parts(process: Process, code: str) -> Iterator[str]:
+def _parts_using_role(process: Process, code: str) -> Iterator[str]:
     """Yield the lanes named after a role, and the steps that it performs or that pass it to another process."""
     for lane in dict.fromkeys(element.lane for element in process.elements.values() if element.lane):
-        if role_named(lane, present_names()) == code:
+        if role_named(lane, current_role_names()) == code:
             yield _("the lane “%(name)s”", name=lane_words(lane))
     for element in process.elements.values():
         if code in roles_of(element):
             yield translated(element.name) or element.id
 
 
-def _ladders(read: Reading, code: str) -> Iterator[Use]:
-    policies = read_ladders(read.session)
+def _escalation_policy_uses(read: Reading, code: str) -> Iterator[RoleUsage]:
+    policies = read_escalation_policies(read.session)
     role_policy_names = {name for use, name in policies.uses.items() if use.role == code}
-    for policy in policies.ladders.values():
+    for policy in policies.policies_by_name.values():
         if policy.name in role_policy_names or any(
-            ROLE + code in (*level.tells, *(action.value for action in level.acts)) for level in policy.rungs
+            ROLE + code in (*level.tells, *(action.value for action in level.acts)) for level in policy.levels
         ):
-            yield Use(translated(policy.title), url_for("ladders.show", name=policy.name))
+            yield RoleUsage(translated(policy.title), url_for("ladders.show", name=policy.name))
 
 
-def _acting(read: Reading, code: str) -> Iterator[Use]:
-    for other_role, substitutes in substitutes_at(read.session, present_names().roles, read.now).items():
+def _substitute_rule_uses(read: Reading, code: str) -> Iterator[RoleUsage]:
+    for other_role, substitutes in substitutes_at(read.session, current_role_names().roles, read.now).items():
         if code in (*substitutes.office, *substitutes.above):
-            yield Use(_("For %(role)s", role=role_words(other_role)), url_for("substitutes.show", role=other_role))
+            yield RoleUsage(
+                _("For %(role)s", role=role_display_name(other_role)), url_for("substitutes.show", role=other_role)
+            )

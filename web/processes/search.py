@@ -27,35 +27,35 @@ from engine import (
     find_subjects,
 )
 from web.core.composition import composition, present_user
-from web.core.permissions.partner_masking import hides_giver
+from web.core.permissions.partner_masking import hides_opinion_author
 from web.core.permissions.route_guards import opens
 from web.core.permissions.visibility import task_filter
-from web.core.search.sources import Result, Search, Source
+from web.core.search.sources import Result, SearchRequest, SearchSource
 from web.core.text.formatting import due_day, short_date
 from web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
 from web.core.text.translated_names import in_both_languages, translated
 from web.processes.drafts.labels import STATES
 from web.processes.start import startable
 from web.processes.tasks.page_sections.case_numbers import subject_cited
-from web.processes.text.choices import MOST_CHOICES
-from workflows.core.search.terms import Rank, Terms, normalised
-from workflows.organization.custom_cases import is_matter
-from workflows.organization.directory.task_search import named_by
+from web.processes.text.choices import MAX_CHOICES
+from workflows.core.search.terms import Rank, SearchTerms, normalised
+from workflows.organization.custom_cases import is_custom_case
+from workflows.organization.directory.task_search import match_people_and_positions
 
 _INSTANCES: Final = Base.metadata.tables["bpm_process_instance"].c
 _english_steps: Final = Cache[tuple[str, str], dict[str, str]](512)
-_step_words: Final = Cache[tuple[str, str], list[str]](512)
+_step_name_cache: Final = Cache[tuple[str, str], list[str]](512)
 _PROCESS_WORD: Final = re.compile(r"กระบวนการ|กระบวนงาน|แผนภาพ|\b(?:process(?:es)?|workflows?|diagrams?)\b")
 _OPEN_DRAFTS: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 Case = tuple[Instance, str]
 """A case with the URL at which the user sees it."""
 
 
-def _definitions(search: Search) -> Sequence[ProcessDefinition]:
-    return search.read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+def _definitions(search: SearchRequest) -> Sequence[ProcessDefinition]:
+    return search.read.deployments.find(latest_only=True, limit=MAX_CHOICES)
 
 
-def _steps_in_english(search: Search, definition: ProcessDefinition) -> dict[str, str]:
+def _steps_in_english(search: SearchRequest, definition: ProcessDefinition) -> dict[str, str]:
     key = (definition.key, definition.bundle_hash)
     steps = _english_steps.get(key)
     if steps is None:
@@ -66,7 +66,7 @@ def _steps_in_english(search: Search, definition: ProcessDefinition) -> dict[str
     return steps
 
 
-def _with_english_steps(search: Search, named: Named) -> Named:
+def _with_english_steps(search: SearchRequest, named: Named) -> Named:
     """Add to a search word the steps whose English names contain it."""
     if not named.word.isascii() or not named.word[0].isalpha():
         return named
@@ -76,36 +76,36 @@ def _with_english_steps(search: Search, named: Named) -> Named:
     )
 
 
-def _text(search: Search) -> str:
+def _search_text(search: SearchRequest) -> str:
     return subject_cited(search.read, search.terms.text) or search.terms.text
 
 
-def _tasks(search: Search) -> list[Task]:
+def _tasks(search: SearchRequest) -> list[Task]:
     read = search.read
-    text = _text(search)
-    named = tuple(_with_english_steps(search, word) for word in named_by(read.session, text))
+    text = _search_text(search)
+    named = tuple(_with_english_steps(search, word) for word in match_people_and_positions(read.session, text))
     criteria = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
     tasks: dict[str, Task] = {}
     for task_list in (TaskList.TO_DO, TaskList.WAITING, TaskList.DONE):
         if len(tasks) < search.limit:
             page = read.inbox.page(task_list, criteria, limit=search.limit)
-            tasks |= {task.id: task for task in page.items if not hides_giver(task)}
+            tasks |= {task.id: task for task in page.items if not hides_opinion_author(task)}
     return list(tasks.values())
 
 
-def _find_tasks(search: Search) -> Iterator[tuple[Rank, Task]]:
+def _find_tasks(search: SearchRequest) -> Iterator[tuple[Rank, Task]]:
     for task in search.shared_matches(_tasks):
         rank = search.terms.rank(*in_both_languages(task.name or ""))
         yield (Rank.TEXT if task.ended_at else rank), task
 
 
-def _subjects(search: Search, records: Sequence[Task | Instance]) -> dict[str | None, str]:
+def _subjects(search: SearchRequest, records: Sequence[Task | Instance]) -> dict[str | None, str]:
     keys = sorted({record.business_key for record in records if record.business_key})
     subjects = composition().panels.subjects(search.read, keys, linked=False)
     return {key: translated(subjects[key].title) if key in subjects else key for key in keys}
 
 
-def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
+def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Result]:
     subjects = _subjects(search, tasks)
     for task in tasks:
         is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
@@ -121,30 +121,30 @@ def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
         )
 
 
-def _case_urls(search: Search) -> dict[int, str]:
+def _case_urls(search: SearchRequest) -> dict[int, str]:
     """Return the URLs of the matching cases, by instance ID.
 
     Administrators and auditors open every case. Others reach a custom case through one of its tasks.
     """
     if not opens("processes.instance"):
-        tasks = (task for task in search.shared_matches(_tasks) if is_matter(task.process_id, task.business_key))
+        tasks = (task for task in search.shared_matches(_tasks) if is_custom_case(task.process_id, task.business_key))
         first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
         return {int(task.instance_id): url_for("tasks.show", task_id=task.id) for task in first_tasks}
     session = search.read.session
-    has_subject = _INSTANCES.business_key.in_(find_subjects(session.connection(), _text(search)))
+    has_subject = _INSTANCES.business_key.in_(find_subjects(session.connection(), _search_text(search)))
     cases = select(_INSTANCES.id).where(has_subject, _INSTANCES.id == _INSTANCES.root_id)
     case_ids = session.scalars(cases.order_by(_INSTANCES.started_at.desc()).limit(search.limit))
     return {case_id: url_for("processes.instance", instance_id=case_id) for case_id in case_ids}
 
 
-def _find_cases(search: Search) -> Iterator[tuple[Rank, Case]]:
+def _find_cases(search: SearchRequest) -> Iterator[tuple[Rank, Case]]:
     if urls := _case_urls(search):
         query = Query([Condition("id", list(urls))], order=["-started_at"], limit=search.limit)
         for hit in search.read.queries.instances(query).hits:
             yield search.terms.rank(hit.record.business_key or ""), (hit.record, urls[int(hit.record.id)])
 
 
-def _describe_cases(search: Search, cases: Sequence[Case]) -> Iterator[Result]:
+def _describe_cases(search: SearchRequest, cases: Sequence[Case]) -> Iterator[Result]:
     subjects = _subjects(search, [instance for instance, _url in cases])
     for instance, url in cases:
         definition = search.read.deployments.get(instance.definition_id)
@@ -159,23 +159,23 @@ def _describe_cases(search: Search, cases: Sequence[Case]) -> Iterator[Result]:
         )
 
 
-def _name_terms(search: Search) -> Terms:
+def _name_terms(search: SearchRequest) -> SearchTerms:
     """Return the search without the word "process", which the names of processes rarely contain."""
-    terms = Terms.parse(_PROCESS_WORD.sub(" ", search.terms.text))
+    terms = SearchTerms.parse(_PROCESS_WORD.sub(" ", search.terms.text))
     return terms if terms.words else search.terms
 
 
-def _step_names(search: Search, definition: ProcessDefinition) -> list[str]:
+def _step_names(search: SearchRequest, definition: ProcessDefinition) -> list[str]:
     key = (definition.key, definition.bundle_hash)
-    names = _step_words.get(key)
+    names = _step_name_cache.get(key)
     if names is None:
         elements = search.read.deployments.process(definition.id).elements.values()
         names = [normalised(" ".join(in_both_languages(element.name))) for element in elements if element.name]
-        _step_words.put(key, names)
+        _step_name_cache.put(key, names)
     return names
 
 
-def _find_processes(search: Search) -> Iterator[tuple[Rank, ProcessDefinition]]:
+def _find_processes(search: SearchRequest) -> Iterator[tuple[Rank, ProcessDefinition]]:
     """Find processes by name and, for users who may read diagrams, by steps, most matches first."""
     reads_all = opens("processes.version")
     terms = _name_terms(search)
@@ -190,11 +190,11 @@ def _find_processes(search: Search) -> Iterator[tuple[Rank, ProcessDefinition]]:
         yield Rank.TEXT, definition
 
 
-def _open_drafts(search: Search) -> list[Draft]:
+def _open_drafts(search: SearchRequest) -> list[Draft]:
     return search.read.drafts.find(states=_OPEN_DRAFTS) if opens("processes.draft") else []
 
 
-def _find_drafts(search: Search) -> Iterator[tuple[Rank, Draft]]:
+def _find_drafts(search: SearchRequest) -> Iterator[tuple[Rank, Draft]]:
     terms = _name_terms(search)
     translate = search.translate or str
     for draft in search.shared(_open_drafts):
@@ -203,7 +203,7 @@ def _find_drafts(search: Search) -> Iterator[tuple[Rank, Draft]]:
             yield terms.rank(*titles), draft
 
 
-def _describe_drafts(_search: Search, drafts: Sequence[Draft]) -> Iterator[Result]:
+def _describe_drafts(_search: SearchRequest, drafts: Sequence[Draft]) -> Iterator[Result]:
     for draft in drafts:
         yield Result(
             title=draft.title,
@@ -215,7 +215,7 @@ def _describe_drafts(_search: Search, drafts: Sequence[Draft]) -> Iterator[Resul
         )
 
 
-def _describe_processes(_search: Search, definitions: Sequence[ProcessDefinition]) -> Iterator[Result]:
+def _describe_processes(_search: SearchRequest, definitions: Sequence[ProcessDefinition]) -> Iterator[Result]:
     for definition in definitions:
         if opens("processes.version"):
             url = url_for("processes.version", definition_id=definition.id)
@@ -227,8 +227,8 @@ def _describe_processes(_search: Search, definitions: Sequence[ProcessDefinition
 
 
 SOURCES: Final = (
-    Source("tasks", _find_tasks, _describe_tasks),
-    Source("cases", _find_cases, _describe_cases),
-    Source("processes", _find_processes, _describe_processes),
-    Source("processes", _find_drafts, _describe_drafts),
+    SearchSource("tasks", _find_tasks, _describe_tasks),
+    SearchSource("cases", _find_cases, _describe_cases),
+    SearchSource("processes", _find_processes, _describe_processes),
+    SearchSource("processes", _find_drafts, _describe_drafts),
 )

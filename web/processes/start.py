@@ -12,24 +12,24 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
-from web.core.composition import Reading, reading, reading_at_hand, transact
+from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
-from web.core.http.double_submit import key_of
+from web.core.http.double_submit import submission_key
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.text.choices import MOST_CHOICES
+from web.processes.text.choices import MAX_CHOICES
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.custom_cases import (
-    LONGEST_SUBJECT,
-    Matter,
+    MAX_SUBJECT_LENGTH,
+    NewCase,
     areas_for,
     offices_for,
-    read_key,
-    start_matter,
+    parse_case_key,
+    start_case,
     starters_area,
 )
 from workflows.organization.geography import NATION
@@ -50,16 +50,16 @@ class Startable:
 def new_matter() -> str:
     """List the processes that the user may start or, given a process and an area, ask for the subject."""
     with reading() as read:
-        available = _all(read)
+        available = _startable_processes(read)
         if not request.args.get("process"):
-            return _list(available)
-        selected, area = _chosen(available, request.args)
+            return _render_list(available)
+        selected, area = _selected_process_and_area(available, request.args)
         if selected is None:
             abort(404)
         if not area:
-            return _list([selected])
-        form, variables = _form(read, selected, area)
-        return _page(selected, area, form.open(variables))
+            return _render_list([selected])
+        form, variables = _build_start_form(read, selected, area)
+        return _render_start_form(selected, area, form.open(variables))
 
 
 @blueprint.post("/start")
@@ -67,20 +67,20 @@ def new_matter() -> str:
 def start() -> Response | tuple[str, int]:
     """Start a case, and open its first task if that task is for the user."""
     with reading() as read:
-        available = _all(read)
-        selected, area = _chosen(available, request.form)
+        available = _startable_processes(read)
+        selected, area = _selected_process_and_area(available, request.form)
         if selected is None or not area:
             flash(_("Choose one of the processes that you may start."), "late")
-            return _list(available), 422
-        form, variables = _form(read, selected, area)
+            return _render_list(available), 422
+        form, variables = _build_start_form(read, selected, area)
         bound = form.submit(variables, request.form.to_dict(flat=False))
         if bound.errors:
-            return _page(selected, area, bound), 422
-    case = Matter(selected.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
-    idempotency_key = key_of(current_user.person_id, request.form.get("once"), case)
+            return _render_start_form(selected, area, bound), 422
+    case = NewCase(selected.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
+    idempotency_key = submission_key(current_user.person_id, request.form.get("once"), case)
 
     def start_and_claim(uow: UnitOfWork) -> str:
-        instance = start_matter(uow, case, once=idempotency_key)
+        instance = start_case(uow, case, idempotency_key=idempotency_key)
         for first_task in uow.tasks.find(TaskFilter(instance_id=instance.id, actor=uow.actor), limit=1):
             if uow.tasks.refusal("claim", first_task, uow.actor) is None:
                 uow.tasks.claim(first_task.id)
@@ -111,27 +111,29 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
 @blueprint.app_template_global()
 def may_start_cases() -> bool:
     """Return whether the current user may start any process."""
-    with reading_at_hand() as read:
-        return bool(_all(read))
+    with current_or_new_reading() as read:
+        return bool(_startable_processes(read))
 
 
-def name_matters(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+def find_case_subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:  # noqa: ARG001
     """Return the subjects of cases by business key. This implements `SubjectFinder`."""
-    return {key: _subject(*title_and_unit) for key in keys if (title_and_unit := read_key(key))}
+    return {key: _subject(*title_and_unit) for key in keys if (title_and_unit := parse_case_key(key))}
 
 
-def _subject(title: str, unit: str) -> Subject:
+def _subject(title: str, unit: str) -> TaskSubject:
     """Build a subject. A generated title is translated, and a title that a user typed is not."""
-    return Subject(translated(title) if is_generated_subject(title) else title, translated(unit))
+    return TaskSubject(translated(title) if is_generated_subject(title) else title, translated(unit))
 
 
-def _all(read: Reading) -> list[Startable]:
-    definitions = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+def _startable_processes(read: Reading) -> list[Startable]:
+    definitions = read.deployments.find(latest_only=True, limit=MAX_CHOICES)
     candidates = (startable(read, definition) for definition in definitions if definition.key not in SHIPPED)
     return [candidate for candidate in candidates if candidate is not None]
 
 
-def _chosen(available: Sequence[Startable], parameters: Mapping[str, str]) -> tuple[Startable | None, str]:
+def _selected_process_and_area(
+    available: Sequence[Startable], parameters: Mapping[str, str]
+) -> tuple[Startable | None, str]:
     """Return the requested process and area.
 
     The area defaults to the only permitted one, and is empty if it is not permitted.
@@ -145,9 +147,9 @@ def _chosen(available: Sequence[Startable], parameters: Mapping[str, str]) -> tu
     return selected, area if area in selected.areas else ""
 
 
-def _form(read: Reading, selected: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
+def _build_start_form(read: Reading, selected: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
     hint = _("Every task of this case shows it.")
-    fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=LONGEST_SUBJECT)]
+    fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=MAX_SUBJECT_LENGTH)]
     variables: dict[str, object] = {}
     offices = offices_for(read.session, selected.process, current_user.actor.groups, area)
     if offices is not None:
@@ -157,9 +159,11 @@ def _form(read: Reading, selected: Startable, area: str) -> tuple[TaskForm, dict
     return page_form(read, schema("matter", *fields)), variables
 
 
-def _list(available: Sequence[Startable]) -> str:
+def _render_list(available: Sequence[Startable]) -> str:
     return render_template("processes/matters.html", every=available)
 
 
-def _page(found: Startable, area: str, form: BoundForm) -> str:
-    return render_template("processes/matter.html", found=found, area=area, form=form, once=secrets.token_urlsafe(16))
+def _render_start_form(selected: Startable, area: str, form: BoundForm) -> str:
+    return render_template(
+        "processes/matter.html", found=selected, area=area, form=form, once=secrets.token_urlsafe(16)
+    )

@@ -19,9 +19,9 @@ from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.bound_form import FormError
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.text.choices import MOST_CHOICES
+from web.processes.text.choices import MAX_CHOICES
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.translations import custom
 from workflows.organization.translations.catalogue import has_thai, source_key
@@ -31,7 +31,7 @@ PAGE_SIZE: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class TranslationRow:
     """A Thai text and its input field."""
 
     field: str
@@ -45,14 +45,14 @@ class Row:
 def translations() -> str:
     """List the texts of a draft, of a version or of all processes. Without a search, only untranslated ones."""
     with reading() as read:
-        title, rows = _rows(read)
+        title, rows = _load_title_and_rows(read)
         search = request.args.get("q", "").strip().casefold()
         matches = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
         if not search and not request.args.get("all"):
             matches = [row for row in matches if not row.english]
         start = int_cursor("start") or 0
         end = start + PAGE_SIZE
-        return _page(read, title, matches[start:end], {}, next_start=end if end < len(matches) else None)
+        return _render_page(read, title, matches[start:end], {}, next_start=end if end < len(matches) else None)
 
 
 @blueprint.post("/processes/translations")
@@ -60,15 +60,15 @@ def translations() -> str:
 def save_translations() -> Response | tuple[str, int]:
     """Save the translations that were changed on the page."""
     with reading() as read:
-        title, rows = _rows(read)
+        title, rows = _load_title_and_rows(read)
         submitted = [
-            replace(row, english=_typed(row.field), before=_typed(f"{row.field}-before"))
+            replace(row, english=_submitted_text(row.field), before=_submitted_text(f"{row.field}-before"))
             for row in rows
             if row.field in request.form
         ]
         changed = [row for row in submitted if row.english != row.before]
-        if errors := {row.field: error for row in changed if (error := _error(row))}:
-            return _page(read, title, submitted, errors), 422
+        if errors := {row.field: error for row in changed if (error := _validation_error(row))}:
+            return _render_page(read, title, submitted, errors), 422
     texts = {row.source: row.english for row in changed}
     originals = {row.source: row.before for row in changed if f"{row.field}-before" in request.form}
 
@@ -83,7 +83,7 @@ def save_translations() -> Response | tuple[str, int]:
         errors = {row.field: _conflict_message(conflicts[row.source]) for row in submitted if row.source in conflicts}
         rows = [replace(row, before=conflicts.get(row.source, row.before)) for row in submitted]
         with reading() as read:
-            return _page(read, title, rows, errors), 409
+            return _render_page(read, title, rows, errors), 409
     flash(_("Translations saved: %(count)s.", count=len(texts)), "done")
     return redirect(_url(), code=303)
 
@@ -92,11 +92,11 @@ def _conflict_message(english: str) -> str:
     return str(_("A colleague has changed this to “%(value)s”. Save again to replace it.", value=english or "–"))
 
 
-def _typed(field: str) -> str:
+def _submitted_text(field: str) -> str:
     return request.form.get(field, "").replace("\r\n", "\n").strip()
 
 
-def _error(row: Row) -> str:
+def _validation_error(row: TranslationRow) -> str:
     try:
         custom.check_translation(row.source, row.english)
     except DomainError as error:
@@ -109,7 +109,7 @@ def _url(**changes: object) -> str:
     return url_for("processes.translations", **(query | changes))
 
 
-def _rows(read: Reading) -> tuple[str, list[Row]]:
+def _load_title_and_rows(read: Reading) -> tuple[str, list[TranslationRow]]:
     if draft_id := request.args.get("draft", type=int):
         title = read.drafts.get(draft_id).title
         texts = source_texts(read.drafts.files(draft_id))
@@ -119,19 +119,23 @@ def _rows(read: Reading) -> tuple[str, list[Row]]:
         texts = source_texts(read.deployments.files(version_id))
     else:
         title = ""
-        texts = [policy.title for policy in read_ladders(read.session).ladders.values() if has_thai(policy.title)]
-        for version in read.deployments.find(latest_only=True, limit=MOST_CHOICES):
+        texts = [
+            policy.title
+            for policy in read_escalation_policies(read.session).policies_by_name.values()
+            if has_thai(policy.title)
+        ]
+        for version in read.deployments.find(latest_only=True, limit=MAX_CHOICES):
             texts += source_texts(read.deployments.files(version.id))
     catalogue = custom.current_catalogue(read.session)
     rows = []
     for key, text in {source_key(text): text for text in texts}.items():
         english = catalogue.find(text) or ""
-        rows.append(Row(f"text-{hashlib.sha256(key.encode()).hexdigest()[:16]}", text, english, english))
+        rows.append(TranslationRow(f"text-{hashlib.sha256(key.encode()).hexdigest()[:16]}", text, english, english))
     return title, rows
 
 
-def _page(
-    read: Reading, title: str, rows: list[Row], errors: Mapping[str, str], *, next_start: int | None = None
+def _render_page(
+    read: Reading, title: str, rows: list[TranslationRow], errors: Mapping[str, str], *, next_start: int | None = None
 ) -> str:
     changes = custom.latest_changes(read.session, limit=PAGE_SIZE)
     return render_template(

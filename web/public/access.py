@@ -6,12 +6,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import EVERYBODY, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import EVERYBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
 
-_UNKNOWN: Final = line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN)
-_OPEN: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
-_NOT_YET: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN), _UNKNOWN)
-_BY_CODE: Final = (line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)
+_UNKNOWN: Final = line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN)
+_OPEN: Final = (line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN), _UNKNOWN)
+_NOT_YET: Final = (
+    line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),
+    _UNKNOWN,
+)
+_BY_CODE: Final = (line(AccessTarget.KNOWN, EVERYBODY, ExpectedResponse.UNKNOWN), _UNKNOWN)
 
 ROUTES: Final = under(
     "everybody",
@@ -24,7 +27,9 @@ ROUTES: Final = under(
     Route("GET", "public.guide", _l("User guide"), page_lines(EVERYBODY)),
     Route("GET", "public.privacy", _l("How we use your data"), page_lines(EVERYBODY)),
     Route("GET", "public.find_receipt", _l("Look up your answer with your receipt code"), page_lines(EVERYBODY)),
-    Route("POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
+    Route(
+        "POST", "public.open_receipt", _l("Open the receipt"), page_lines(EVERYBODY, answer=ExpectedResponse.CHECKED)
+    ),
     Route("GET", "public.receipt", _l("Receipt for your opinion"), _BY_CODE),
     Route("POST", "public.change", _l("Correct or withdraw an opinion by its receipt"), _BY_CODE),
     Route("GET", "public.invitation", _l("Your invitation to the consultation"), _BY_CODE),
@@ -33,7 +38,7 @@ ROUTES: Final = under(
         "public.answer_invitation",
         _l("Send my reply"),
         (
-            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED),
+            line(AccessTarget.KNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.CHECKED),
             _UNKNOWN,
         ),
     ),
@@ -50,7 +55,7 @@ ROUTES: Final = under(
         "public.offer_support",
         _l("Send the offer of support"),
         (
-            line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.CHECKED),
+            line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.CHECKED),
             _UNKNOWN,
         ),
     ),
@@ -60,8 +65,10 @@ ROUTES: Final = under(
         "public.book",
         _l("Download the whole book"),
         (
-            line(Thing.FINISHED_PLAN, EVERYBODY, Answer.UNKNOWN),
-            line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),  # of its working copy
+            line(AccessTarget.FINISHED_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN),
+            line(
+                AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN
+            ),  # of its working copy
             _UNKNOWN,
         ),
     ),

@@ -10,10 +10,10 @@ from flask import Response, abort, render_template, url_for
 from engine import Task
 from web.core.composition import Reading, reading
 from web.core.task_panels.registry import Panels
-from web.plans.working_copy import place_of
-from web.public.blueprint import full_address, public_site, shared
-from web.public.labels import money_words
-from web.public.paging import paged
+from web.plans.working_copy import plan_url_arguments
+from web.public.blueprint import cacheable_response, full_address, public_site
+from web.public.labels import format_public_amount
+from web.public.paging import paginate_by_length
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.participation.opinions.public_queries import approved_edition, public_unit
 from workflows.plans.content.annual.ranked_list import ranked_list
@@ -36,20 +36,20 @@ def action_plan_page(code: str, cycle: str) -> Response:
             unit=unit,
             document=document,
             ranking=ranking,
-            page=paged([*ranking.rows, *ranking.administration], lambda row: len(row.item.body.name)),
+            page=paginate_by_length([*ranking.rows, *ranking.administration], lambda row: len(row.item.body.name)),
             progress=released_progress(session, document, content),
-            money=money_words,
+            money=format_public_amount,
         )
-        return shared(page)
+        return cacheable_response(page)
 
 
 def install_panels(panels: Panels) -> None:
     """Fill in the URL at which a plan is published."""
     for process_id in _ANNOUNCING_PROCESSES:
-        panels.add_inputs(process_id, "announce", _public_address)
+        panels.add_inputs(process_id, "announce", _public_url_input)
 
 
-def _public_address(_read: Reading, task: Task, draft: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
+def _public_url_input(_read: Reading, task: Task, draft: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
     if any(draft.get(_URL_INPUT, ())) or not task.business_key or not public_site():
         return {}
-    return {_URL_INPUT: [full_address(url_for("public.year", **place_of(task.business_key)))]}
+    return {_URL_INPUT: [full_address(url_for("public.year", **plan_url_arguments(task.business_key)))]}

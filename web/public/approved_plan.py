@@ -14,10 +14,10 @@ from web.core.http.downloads import download
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
-from web.public.blueprint import KEPT_SECONDS, PLAN, blueprint, shared
+from web.public.blueprint import CACHE_SECONDS, PLAN, blueprint, cacheable_response
 from web.public.gate import masked
-from web.public.outline import Outline, outline_of
-from web.public.paging import paged
+from web.public.outline import PublicPlanOutline, outline_of
+from web.public.paging import paginate_by_length
 from web.public.topics import chosen_topic
 from workflows.participation.documents.public_books import public_book
 from workflows.participation.opinions import public_queries
@@ -31,7 +31,7 @@ class ApprovedPlan:
     """The parts of an approved plan that the public can read."""
 
     plan: PublicPlan
-    outline: Outline | None
+    outline: PublicPlanOutline | None
     generated_book: PublicBook | None
     uploaded_books: Sequence[PlanFile]
 
@@ -57,9 +57,13 @@ def read_plan(unit: str, cycle: str) -> Response:
         frame = {"unit": public_queries.public_unit(read.session, unit), "document": plan.document, "plan": plan}
         topic = chosen_topic(read.session, content, is_draft=False)
         if topic is None:
-            return shared(render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame))
-        page = paged(topic.entries, lambda entry: len(entry.said))
-        return shared(render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame))
+            return cacheable_response(
+                render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame)
+            )
+        page = paginate_by_length(topic.entries, lambda entry: len(entry.said))
+        return cacheable_response(
+            render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame)
+        )
 
 
 @blueprint.get(f"{PLAN}/images/<sha256>")
@@ -70,7 +74,7 @@ def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
         plan = _plan(read, unit, cycle)
         if not public_queries.has_image(read.session, plan.document, plan.approved, sha256):
             abort(404)
-    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
+    return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 
 @blueprint.get(f"{PLAN}/book.pdf")
@@ -80,7 +84,9 @@ def generated_book(unit: str, cycle: str) -> Response:
     with reading() as read:
         document = _plan(read, unit, cycle).document
         book = public_book(read.session, document) or abort(404)
-        return shared(download(book.pdf, f"{masked(document.title)}.pdf", "application/pdf", ascii_name="plan.pdf"))
+        return cacheable_response(
+            download(book.pdf, f"{masked(document.title)}.pdf", "application/pdf", ascii_name="plan.pdf")
+        )
 
 
 def _plan(read: Reading, unit: str, cycle: str) -> PublicPlan:

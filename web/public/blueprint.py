@@ -10,29 +10,29 @@ from flask import Blueprint, Response, abort, make_response, request, url_for
 
 from web.core.composition import composition
 from web.core.http.public_site import PREFIX
-from web.public.gate import PAGES_OF_AREAS, masked, masked_markup, pass_gate, public_on_purpose
+from web.public.gate import PAGES_OF_AREAS, mask_response, masked, masked_markup, public_on_purpose
 
 PLAN: Final = "/<unit>/<cycle>"
 ROUND: Final = f"{PLAN}/<int:number>"
-KEPT_SECONDS: Final = 60
+CACHE_SECONDS: Final = 60
 
 blueprint = Blueprint("public", __name__, url_prefix=PREFIX)
-blueprint.after_request(pass_gate)
+blueprint.after_request(mask_response)
 blueprint.add_app_template_filter(public_on_purpose)
 blueprint.add_app_template_filter(masked)
 blueprint.add_app_template_filter(masked_markup)
 
 
-def shared(body: str | Response) -> Response:
+def cacheable_response(body: str | Response) -> Response:
     """Return a response that is the same for everybody. It may be cached for a minute, and then revalidated."""
-    response = pass_gate(make_response(body))  # Mask first: an ETag of the unmasked page could confirm a guess.
-    response.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    response = mask_response(make_response(body))  # Mask first: an ETag of the unmasked page could confirm a guess.
+    response.headers["Cache-Control"] = f"public, max-age={CACHE_SECONDS}"
     response.add_etag(weak=True)  # weak, because the compressed and uncompressed pages share it
     response.make_conditional(request)
     return response
 
 
-def personal(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
+def private_response(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
     """Return a page for one sender, which is not cached or indexed and whose URL is never sent as a referrer."""
     return make_response(page, status, {"Referrer-Policy": "no-referrer", "X-Robots-Tag": "noindex"})
 
@@ -57,7 +57,7 @@ def _ensure_switched_on() -> None:
 
 @blueprint.after_app_request
 def _gate_pages_of_areas(response: Response) -> Response:
-    return pass_gate(response) if request.endpoint in PAGES_OF_AREAS else response
+    return mask_response(response) if request.endpoint in PAGES_OF_AREAS else response
 
 
 @blueprint.after_app_request

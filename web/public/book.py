@@ -8,7 +8,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading
 from web.core.permissions.route_guards import public
 from web.core.stored_files import open_stored, send_bytes
-from web.plans.attachments.files import damaged
+from web.plans.attachments.files import respond_to_damaged_file
 from web.public.blueprint import PLAN, blueprint
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.participation.opinions import public_queries
@@ -26,4 +26,4 @@ def book(unit: str, cycle: str, file_id: int) -> Response:
         file = next((candidate for candidate in books if candidate.id == file_id), None) or abort(404)
         name = plan.document.title + (KIND_OF_TYPE[file.media_type].ending if file.media_type in KIND_OF_TYPE else "")
     opened = open_stored(file)
-    return damaged(file) if opened is None else send_bytes(file, *opened, name=name, shown=False)
+    return respond_to_damaged_file(file) if opened is None else send_bytes(file, *opened, name=name, inline=False)

@@ -9,12 +9,12 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
-from web.public.blueprint import KEPT_SECONDS, ROUND, blueprint, shared
+from web.public.blueprint import CACHE_SECONDS, ROUND, blueprint, cacheable_response
 from web.public.outline import outline_of
-from web.public.paging import paged
+from web.public.paging import paginate_by_length
 from web.public.topics import chosen_topic
 from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.content.objects.issue_numbers import label_of
 
 
@@ -29,10 +29,10 @@ def draft(unit: str, cycle: str, number: int) -> Response:
         if topic is None:
             books = public_queries.draft_books(read.session, round_)
             outline = content and outline_of(read.session, content)
-            return shared(render_template("public/draft.html", heard=round_, outline=outline, books=books))
-        page = paged(topic.entries, lambda entry: len(entry.said))
-        commented_uids = public_queries.spoken_of(read.session, round_, {entry.uid for entry in page.rows})
-        return shared(
+            return cacheable_response(render_template("public/draft.html", heard=round_, outline=outline, books=books))
+        page = paginate_by_length(topic.entries, lambda entry: len(entry.said))
+        commented_uids = public_queries.uids_with_opinions(read.session, round_, {entry.uid for entry in page.rows})
+        return cacheable_response(
             render_template("public/topic.html", heard=round_, topic=topic, page=page, said=commented_uids, kinds=KINDS)
         )
 
@@ -45,7 +45,7 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         if not public_queries.shows_image(read.session, round_, sha256):
             abort(404)
-    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
+    return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 
 @blueprint.get(f"{ROUND}/opinions")
@@ -60,8 +60,11 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
         if about and about not in names:
             abort(404)
         lengths = public_queries.released_lengths(read.session, round_, about=about)
-        page = paged(list(lengths), lambda opinion_id: lengths[opinion_id])
-        context = {"totals": tally(read.session, round_), "texts": public_queries.released(read.session, page.rows)}
-        return shared(
+        page = paginate_by_length(list(lengths), lambda opinion_id: lengths[opinion_id])
+        context = {
+            "totals": tally_opinions(read.session, round_),
+            "texts": public_queries.released_opinions(read.session, page.rows),
+        }
+        return cacheable_response(
             render_template("public/opinions.html", heard=round_, page=page, names=names, about=about, **context)
         )

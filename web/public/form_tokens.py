@@ -18,7 +18,7 @@ from workflows.participation.opinions.intake.rate_limits import Doubt
 
 _COST: Final = 1_000  # rounds of PBKDF2 for one try
 _TRIES: Final = range(150, 350)
-_WORK_LASTS: Final = dt.timedelta(days=1)  # so that nobody can stockpile solved challenges
+_CHALLENGE_LIFETIME: Final = dt.timedelta(days=1)  # so that nobody can stockpile solved challenges
 
 
 class Ticket(NamedTuple):
@@ -28,7 +28,7 @@ class Ticket(NamedTuple):
     challenge: dict[str, Any]
 
 
-class Shown(NamedTuple):
+class TicketCheck(NamedTuple):
     """The result of checking the ticket of a submitted form."""
 
     nonce: str  # known only to the sender
@@ -38,7 +38,7 @@ class Shown(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Tickets:
+class TicketIssuer:
     """Issues and checks the tickets of one round."""
 
     secret: str
@@ -49,25 +49,27 @@ class Tickets:
         key = self.mark("work")
         counter = secrets.choice(tries)
         work = create_challenge("PBKDF2/SHA-256", _COST, counter=counter, hmac_secret=key, hmac_key_secret=key)
-        return Ticket(self._signing.dumps([work.to_dict(), now.isoformat(), is_open]), work.to_dict())
+        return Ticket(self._serializer.dumps([work.to_dict(), now.isoformat(), is_open]), work.to_dict())
 
-    def check(self, token: str, solution: str, now: dt.datetime) -> Shown:
+    def check(self, token: str, solution: str, now: dt.datetime) -> TicketCheck:
         """Check a submitted ticket and its solution. A problem is reported as a `Doubt`, and never raises an error."""
         try:
-            challenge, issued_at, was_open = self._signing.loads(token)
+            challenge, issued_at, was_open = self._serializer.loads(token)
         except BadData:
-            return Shown(secrets.token_hex(16), Doubt.NO_FORM)
+            return TicketCheck(secrets.token_hex(16), Doubt.NO_FORM)
         key = self.mark("work")
         work = Challenge.from_dict(challenge)
-        if now - dt.datetime.fromisoformat(issued_at) > _WORK_LASTS:
-            return Shown(work.parameters.nonce, Doubt.NO_WORK, was_open)
+        if now - dt.datetime.fromisoformat(issued_at) > _CHALLENGE_LIFETIME:
+            return TicketCheck(work.parameters.nonce, Doubt.NO_WORK, was_open)
         is_done = verify_solution(Payload(work, Solution(0, solution)), key, hmac_key_secret=key).verified
-        return Shown(work.parameters.nonce, None if is_done else Doubt.NO_WORK, was_open, Ticket(token, challenge))
+        return TicketCheck(
+            work.parameters.nonce, None if is_done else Doubt.NO_WORK, was_open, Ticket(token, challenge)
+        )
 
     def mark(self, purpose: str, *facts: str | int | None) -> bytes:
         """Return a keyed hash of the facts, which reveals nothing about them without the installation's secret key."""
         return hmac.digest(self.secret.encode(), ascii((purpose, self.round_id, facts)).encode(), "sha256")
 
     @property
-    def _signing(self) -> URLSafeSerializer:
+    def _serializer(self) -> URLSafeSerializer:
         return URLSafeSerializer(self.mark("ticket"))

@@ -15,9 +15,9 @@ from web.core.text.typed_text import with_plain_lines
 from workflows.imports.readers.values.areas import Areas, names_within
 from workflows.imports.readers.values.emails import find_addresses
 
-_SHORTEST = 4
-_LONGEST = 4_000
-_LONGEST_LINE: Final = 254
+_MIN_TEXT_LENGTH = 4
+_MAX_TEXT_LENGTH = 4_000
+_MAX_LINE_LENGTH: Final = 254
 
 
 @dataclass(slots=True)
@@ -29,13 +29,13 @@ class Form:
     def text(self) -> str:
         """Return the opinion as it was written."""
         text = with_plain_lines(request.form.get("text", "")).strip()
-        if len(text) > _LONGEST:
+        if len(text) > _MAX_TEXT_LENGTH:
             self.errors["text"] = _(
                 "This has %(length)s characters, but the limit is %(most)s. Shorten it, or send it in parts.",
                 length=number(len(text)),
-                most=number(_LONGEST),
+                most=number(_MAX_TEXT_LENGTH),
             )
-        elif sum(map(str.isprintable, "".join(text.split()))) < _SHORTEST:
+        elif sum(map(str.isprintable, "".join(text.split()))) < _MIN_TEXT_LENGTH:
             short = _("This is too short. Say a little more about what should be done.")
             self.errors["text"] = short if text else _("Write your opinion before you send it.")
         return text
@@ -48,7 +48,7 @@ class Form:
     def area(self, provinces: tuple[str, ...]) -> str:
         """Return the code of the sub-district or district that was entered."""
         text = request.form["area"]
-        code = _areas(provinces).in_text(text).area if len(text) <= _LONGEST_LINE else None
+        code = _areas(provinces).in_text(text).area if len(text) <= _MAX_LINE_LENGTH else None
         if code and code.isdecimal():
             return code
         self.errors["area"] = _("We cannot tell which sub-district this is. Add its district, or leave it empty.")
@@ -57,7 +57,7 @@ class Form:
     def email(self, *, is_needed: bool = False) -> str:
         """Return the email address that was entered, if there is exactly one."""
         text = request.form.get("email", "").strip()
-        addresses = find_addresses(text) if 0 < len(text) <= _LONGEST_LINE else []
+        addresses = find_addresses(text) if 0 < len(text) <= _MAX_LINE_LENGTH else []
         if len(addresses) == 1:
             return addresses[0]
         if text or is_needed:

@@ -42,7 +42,7 @@ TICKETS: Final = frozenset({"public.say"})
 """Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""
 
 _MARKUP_TYPES: Final = frozenset({"text/html", "application/rdf+xml"})
-_LONGEST_CACHED: Final = 2_000
+_MAX_CACHED_LENGTH: Final = 2_000
 _INLINE_TAG: Final = re.compile(r"(</?(?:strong|em|b|i|u|sub|sup|mark|wbr)>)")
 # A text area is skipped because it holds the visitor's own input. Inline formatting is not a boundary, because it can
 # occur inside a number.
@@ -63,7 +63,7 @@ def public_on_purpose(text: str, field: str) -> str:
     """Exempt the personal data in a text from masking in this response. `field` is a key of `PUBLIC_ON_PURPOSE`."""
     if field not in PUBLIC_ON_PURPOSE:
         raise LookupError(f"Expected a field of PUBLIC_ON_PURPOSE, but got {field!r}.")
-    g.public_pieces = _allowed() | {piece for piece, kind in PUBLIC_OUTPUT.pieces(text) if kind}
+    g.public_pieces = _exempt_texts() | {piece for piece, kind in PUBLIC_OUTPUT.split_by_data_kind(text) if kind}
     return text
 
 
@@ -78,31 +78,31 @@ def masked_markup(markup: str) -> Markup:
     return Markup(_masked_markup(str(escape(markup))))  # noqa: S704 (escaped here, and masking escapes what it changes)
 
 
-def pass_gate(response: Response) -> Response:
+def mask_response(response: Response) -> Response:
     """Mask a page once, and refuse a file whose records were not masked."""
     if g.get("gated_response") is response or request.endpoint in PRIVATE_PAGES:
         return response
     g.gated_response = response
     if response.mimetype in _MARKUP_TYPES and not response.direct_passthrough:
         response.set_data(_masked_markup(response.get_data(as_text=True)))
-    elif response.status_code == HTTPStatus.OK and not _may_leave():
+    elif response.status_code == HTTPStatus.OK and not _may_send_file():
         raise RuntimeError(f"Expected {request.endpoint} to pass its records through `masked`.")
     return response
 
 
-def _may_leave() -> bool:
+def _may_send_file() -> bool:
     return request.endpoint in STORED_FILES | TICKETS or "has_masked_records" in g
 
 
-def _allowed() -> frozenset[str]:
+def _exempt_texts() -> frozenset[str]:
     return cast("frozenset[str]", g.get("public_pieces", frozenset()))
 
 
 def _masked_value(value: Any) -> Any:
     if isinstance(value, str) and _WEB_ADDRESS.fullmatch(value):
-        return "" if _reveals_person(value, _allowed()) else value
+        return "" if _reveals_person(value, _exempt_texts()) else value
     if isinstance(value, str):
-        return _masked_text(value, _allowed())
+        return _masked_text(value, _exempt_texts())
     if isinstance(value, Mapping):
         return {_masked_value(key): _masked_value(item) for key, item in value.items()}
     if isinstance(value, list | tuple):
@@ -122,7 +122,7 @@ def _reveals_person(url: str, allowed: frozenset[str]) -> bool:
 
 
 def _masked_text(text: str, allowed: frozenset[str]) -> str:
-    mask = _cached_mask if len(text) <= _LONGEST_CACHED else PUBLIC_OUTPUT.mask
+    mask = _cached_mask if len(text) <= _MAX_CACHED_LENGTH else PUBLIC_OUTPUT.mask
     result = mask(text)
     if result != text and allowed:
         result = PUBLIC_OUTPUT.mask(text, keep=allowed)
@@ -135,7 +135,7 @@ def _cached_mask(text: str) -> str:
 
 
 def _masked_markup(markup: str) -> str:
-    allowed = _allowed()
+    allowed = _exempt_texts()
 
     def mask(escaped: str) -> str:
         text = html.unescape(escaped)

@@ -12,27 +12,27 @@ from web.core.text.labels import BODIES, FORUM_NOTES, label
 from web.public.gate import public_on_purpose
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.participation.opinions.public_queries import Forum, PublicPlan
-from workflows.participation.opinions.public_stages import FORUM, Stage, Station
+from workflows.participation.opinions.public_stages import FORUM, PublicStage, StageProgress
 from workflows.plans.states import DocumentState
 
 STAGES: Final = {
-    Stage.GATHERING: _l("Gather problems and facts"),
-    Stage.WRITING: _l("Write a draft of the plan"),
-    Stage.HEARING: _l("Public consultation"),
-    Stage.ANSWERING: _l("Answer, amend and agree"),
-    Stage.REVIEW: _l("The government considers it"),
-    Stage.ANNOUNCING: _l("The plan comes into use"),
+    PublicStage.GATHERING: _l("Gather problems and facts"),
+    PublicStage.WRITING: _l("Write a draft of the plan"),
+    PublicStage.HEARING: _l("Public consultation"),
+    PublicStage.ANSWERING: _l("Answer, amend and agree"),
+    PublicStage.REVIEW: _l("The government considers it"),
+    PublicStage.ANNOUNCING: _l("The plan comes into use"),
 }
-_AT_STAGE: Final = {
-    Stage.GATHERING: _l("Problems and facts are being gathered for the plan"),
-    Stage.WRITING: _l("The draft of the plan is being written"),
-    Stage.HEARING: _l("The draft is written, but not open for opinions here yet"),
-    Stage.ANSWERING: _l("The time for opinions is over; the draft is being considered"),
-    Stage.REVIEW: _l("The plan was sent to the government"),
-    Stage.ANNOUNCING: _l("The plan is approved and will be announced"),
+_HEADLINES_BY_STAGE: Final = {
+    PublicStage.GATHERING: _l("Problems and facts are being gathered for the plan"),
+    PublicStage.WRITING: _l("The draft of the plan is being written"),
+    PublicStage.HEARING: _l("The draft is written, but not open for opinions here yet"),
+    PublicStage.ANSWERING: _l("The time for opinions is over; the draft is being considered"),
+    PublicStage.REVIEW: _l("The plan was sent to the government"),
+    PublicStage.ANNOUNCING: _l("The plan is approved and will be announced"),
 }
 _SKIPPED: Final = {**BODIES, FORUM: _l("The forum")}
-_IN_STATE: Final = {
+_HEADLINES_BY_STATE: Final = {
     DocumentState.RETURNED: _l("The plan is being amended as the government has asked"),
     DocumentState.ANNOUNCED: _l("The plan is in use"),
     DocumentState.UNCHANGED: _l("This year the plan stays as it was"),
@@ -48,20 +48,23 @@ def headline(plan: PublicPlan | None) -> str:
         day = weekday_date(plan.open_round.consultation.window_closes_at)
         day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
         return str(_("Have your say on the draft until %(day)s", day=day))
-    if plan.has_skipped_review and plan.stage is not Stage.REVIEW:
+    if plan.has_skipped_review and plan.stage is not PublicStage.REVIEW:
         before_announcement = _("The plan will be announced, but a review step was skipped")
         return str(before_announcement if plan.stage else _("The plan was announced, but a review step was skipped"))
-    if plan.stage is Stage.ANSWERING and not plan.rounds:
+    if plan.stage is PublicStage.ANSWERING and not plan.rounds:
         return str(_("The draft is being considered"))
-    return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
+    return str(
+        _HEADLINES_BY_STATE.get(DocumentState(plan.document.state))
+        or _HEADLINES_BY_STAGE[plan.stage or PublicStage.ANNOUNCING]
+    )
 
 
-def day_words(plan: PublicPlan, progress: Station) -> str:
+def describe_stage_date(plan: PublicPlan, progress: StageProgress) -> str:
     """Describe when a stage ended, or is due to end."""
     day = short_date(progress.day) if progress.day else ""
     if progress.skipped:
         return str(_("skipped: %(bodies)s", bodies=", ".join(label(_SKIPPED, body) for body in progress.skipped)))
-    if progress.is_left_out:
+    if progress.is_skipped:
         return str(_("not held this time"))
     if progress.is_done or not day:
         return day
@@ -78,7 +81,7 @@ def forum_facts(forum: Forum) -> list[tuple[str, str]]:
     return [fact for fact in ((_("Day and time"), when), (_("Where it is"), where), *notes) if fact[1]]
 
 
-def money_words(satang: int) -> str:
+def format_public_amount(satang: int) -> str:
     """Format an amount in baht, or in million baht if it is large. Zero gives an empty string."""
     if satang < MILLION_BAHT:
         return str(_("%(amount)s baht", amount=format_baht(satang))) if satang else ""

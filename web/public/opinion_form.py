@@ -18,11 +18,11 @@ from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.organization.accounts.credentials.lockout import network_of
 from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import ROUND, blueprint, personal, shared
-from web.public.form_tokens import Shown, Tickets
+from web.public.blueprint import ROUND, blueprint, cacheable_response, private_response
+from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.forms import Form, places_in
-from web.public.outline import Entry, outline_of
-from web.public.worker import sealed_contact
+from web.public.outline import OutlineEntry, outline_of
+from web.public.worker import encrypt_contact
 from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
@@ -31,16 +31,16 @@ from workflows.organization.units import members_at
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.intake.rate_limits import Source
+from workflows.participation.opinions.intake.rate_limits import SubmissionSource
 from workflows.participation.opinions.intake.receipts import code_from
 from workflows.participation.opinions.register import NewOpinion
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.states import Level, Way
+from workflows.plans.states import OpinionChannel, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LONGEST_NAME: Final = 200
+_MAX_SUBJECT_LENGTH: Final = 200
 
 
 @blueprint.get(f"{ROUND}/say")
@@ -50,11 +50,11 @@ def say(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         if request.accept_mimetypes.best == "application/json":  # The page's script asks for a new ticket.
-            return jsonify(_ticket(round_, read.now)[0].new(read.now, is_open=round_.is_open))
-        entry = _asked_entry(read.session, round_)[1]
+            return jsonify(_check_ticket(round_, read.now)[0].new(read.now, is_open=round_.is_open))
+        entry = _requested_entry(read.session, round_)[1]
         if request.args.get("about") and entry is None:
             abort(404)
-        return personal(form_page(read, round_, Form(), entry))
+        return private_response(form_page(read, round_, Form(), entry))
 
 
 @blueprint.post(f"{ROUND}/say")
@@ -65,7 +65,7 @@ def send(unit: str, cycle: str, number: int) -> Response:
     form = Form()
 
     def store(uow: UnitOfWork) -> str | None:
-        return _keep(uow, public_queries.public_round(uow.session, unit, cycle, number, now=uow.now), form)
+        return _store_opinion(uow, public_queries.public_round(uow.session, unit, cycle, number, now=uow.now), form)
 
     try:
         try:
@@ -78,8 +78,8 @@ def send(unit: str, cycle: str, number: int) -> Response:
         return redirect(url_for("public.receipt", code=code), HTTPStatus.SEE_OTHER)
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
-        page = form_page(read, round_, form, _asked_entry(read.session, round_)[1])
-        return personal(page, HTTPStatus.UNPROCESSABLE_ENTITY if form.errors else HTTPStatus.CONFLICT)
+        page = form_page(read, round_, form, _requested_entry(read.session, round_)[1])
+        return private_response(page, HTTPStatus.UNPROCESSABLE_ENTITY if form.errors else HTTPStatus.CONFLICT)
 
 
 @blueprint.get("/privacy")
@@ -87,13 +87,15 @@ def send(unit: str, cycle: str, number: int) -> Response:
 def privacy() -> Response:
     """Explain which data about a sender is stored, why and for how long."""
     settings = composition().settings
-    return shared(render_template("public/privacy.html", has_mail=has_mail(settings), days=settings.keep_contacts.days))
+    return cacheable_response(
+        render_template("public/privacy.html", has_mail=has_mail(settings), days=settings.keep_contacts.days)
+    )
 
 
-def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, entry: Entry | None) -> str:
+def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, entry: OutlineEntry | None) -> str:
     """Render the form with the submitted values, and with its ticket if that is still valid."""
     settings = composition().settings
-    tickets, ticket_check = _ticket(round_, read.now)
+    tickets, ticket_check = _check_ticket(round_, read.now)
     is_late = not public_submission.is_in_time(round_, read.now - grace_of(ticket_check))
     return render_template(
         "public/say.html",
@@ -108,7 +110,9 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, ent
     )
 
 
-def find_entry(session: Session, round_: Round, about: str | None, passage: int | None) -> tuple[str, Entry | None]:
+def find_entry(
+    session: Session, round_: Round, about: str | None, passage: int | None
+) -> tuple[str, OutlineEntry | None]:
     """Return the name of an object in the draft, and the entry of its paragraph or else of the object itself."""
     content = public_queries.find_draft(session, round_) if about else None
     if content is None or about is None or about not in content.items:
@@ -118,24 +122,24 @@ def find_entry(session: Session, round_: Round, about: str | None, passage: int 
     is_figure = entry.view is not None and entry.view.block.kind not in TEXT_KINDS
     # Mask now: pages shorten these texts, and the output masking would not recognise a truncated number.
     name = PUBLIC_OUTPUT.mask(f"{entry.text} · {whole.text}" if is_figure else whole.text)
-    return shortened(name, _LONGEST_NAME), replace(entry, text=PUBLIC_OUTPUT.mask(entry.text))
+    return shortened(name, _MAX_SUBJECT_LENGTH), replace(entry, text=PUBLIC_OUTPUT.mask(entry.text))
 
 
-def _keep(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
+def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
     """Store the submitted opinion and return its receipt code, or return None if the form has errors."""
     settings = composition().settings
-    tickets, ticket_check = _ticket(round_, uow.now)
+    tickets, ticket_check = _check_ticket(round_, uow.now)
     text = form.text()
     email = form.email() if has_mail(settings) else ""
     area = form.area(_provinces(uow, round_)) if request.form.get("area", "").strip() else ""
     if form.errors:
         return None
-    name, entry = _asked_entry(uow.session, round_)
+    name, entry = _requested_entry(uow.session, round_)
     about, passage = (entry.uid, entry.passage) if entry else (None, None)
     code = code_from(tickets.mark("receipt", ticket_check.nonce, about, passage, text))
     new_opinion = NewOpinion(
         text=text,
-        way=Way.PUBLIC,
+        way=OpinionChannel.PUBLIC,
         channel="site",
         given_at=uow.now,
         sector=form.sector(),
@@ -145,41 +149,41 @@ def _keep(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         passage=passage,
         once=tickets.mark("once", ticket_check.nonce)[:16].hex(),
     )
-    context = public_submission.Envelope(
+    context = public_submission.SubmissionContext(
         code=code,
         source=source_of(tickets, uow.now),
         doubt=ticket_check.doubt,
         grace=grace_of(ticket_check),
         may_wait="next" in request.form,
-        contact=sealed_contact(settings, email, code) if email else None,
+        contact=encrypt_contact(settings, email, code) if email else None,
     )
-    public_submission.send(uow.session, round_, new_opinion, context)
+    public_submission.submit_opinion(uow.session, round_, new_opinion, context)
     return code
 
 
-def _asked_entry(session: Session, round_: Round) -> tuple[str, Entry | None]:
+def _requested_entry(session: Session, round_: Round) -> tuple[str, OutlineEntry | None]:
     return find_entry(session, round_, request.args.get("about"), request.args.get("passage", type=int))
 
 
-def _ticket(round_: Round, now: dt.datetime) -> tuple[Tickets, Shown]:
-    tickets = Tickets(composition().settings.secret_key, round_.id)
+def _check_ticket(round_: Round, now: dt.datetime) -> tuple[TicketIssuer, TicketCheck]:
+    tickets = TicketIssuer(composition().settings.secret_key, round_.id)
     return tickets, tickets.check(request.form.get("form_token", ""), request.form.get("work_token", ""), now)
 
 
-def grace_of(shown: Shown) -> dt.timedelta:
+def grace_of(ticket_check: TicketCheck) -> dt.timedelta:
     """Return how long a form is still accepted after the closing time."""
-    return composition().settings.opinion_grace if shown.was_open else dt.timedelta()
+    return composition().settings.opinion_grace if ticket_check.was_open else dt.timedelta()
 
 
-def source_of(tickets: Tickets, now: dt.datetime) -> Source:
+def source_of(tickets: TicketIssuer, now: dt.datetime) -> SubmissionSource:
     """Return the keyed hashes of the sender and their network, with the limits by which floods are detected."""
     settings = composition().settings
     day_and_network = (str(day_of(now)), network_of(request.remote_addr or ""))
     sender = tickets.mark("sender", *day_and_network, request.user_agent.string)
     network = tickets.mark("network", *day_and_network)
-    return Source(sender[:12].hex(), network[:12].hex(), settings.opinions_a_day, settings.opinions_alike)
+    return SubmissionSource(sender[:12].hex(), network[:12].hex(), settings.opinions_a_day, settings.opinions_alike)
 
 
 def _provinces(read: Reading, round_: Round) -> tuple[str, ...]:
     unit = round_.document.unit
-    return tuple(members_at(read.session, unit, read.now)) if round_.document.level == Level.CLUSTER else (unit,)
+    return tuple(members_at(read.session, unit, read.now)) if round_.document.level == PlanLevel.CLUSTER else (unit,)

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
 from web.core.text.formatting import number
 from web.plans.editions.baselines import baseline_period
-from web.public.labels import money_words
+from web.public.labels import format_public_amount
 from web.public.search_words import searchable, spellings, without_tones
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
@@ -25,10 +25,10 @@ from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.richtext.walk import run_text
 from workflows.core.thai import shortened
 from workflows.imports.readers.values.areas import DISTRICT
-from workflows.participation.opinions.public_queries import places_in_words
+from workflows.participation.opinions.public_queries import format_places
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.diff.block_text import block_lines
-from workflows.plans.content.diff.word_diff import words_of
+from workflows.plans.content.diff.word_diff import split_into_tokens
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import (
     Activity,
@@ -42,7 +42,7 @@ from workflows.plans.content.objects.kinds import (
     Target,
 )
 from workflows.plans.content.objects.linked_goals import linked_items
-from workflows.plans.content.objects.name_matching import is_of_the_plan
+from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Horizon, Kind
 from workflows.plans.content.projects.project_issues import issue_ids_of
@@ -52,11 +52,11 @@ from workflows.plans.documents.rendering.style import shipped_layout
 from workflows.plans.references.names import ReferenceNames
 
 Facts = tuple[tuple[str, str], ...]
-_LONGEST_CUT: Final = 100
+_MAX_FUZZY_SEARCH_LENGTH: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class OutlineEntry:
     """An object or a block of a chapter. Lists show its `brief` facts, and its own page adds the `details`."""
 
     uid: str
@@ -78,90 +78,92 @@ class Entry:
 
 
 @dataclass(frozen=True, slots=True)
-class Topic:
+class OutlineTopic:
     """A section of the outline that a reader can open from the table of contents."""
 
     key: str
     name: str
-    entries: list[Entry] = field(default_factory=list)
+    entries: list[OutlineEntry] = field(default_factory=list)
     hint: str = ""
 
 
-class Outline:
+class PublicPlanOutline:
     """The entries of a plan by object and by topic."""
 
     def __init__(self, content: Content, references: ReferenceNames) -> None:
-        self._of = {uid: list(_entries(content, item)) for uid, item in content.items.items()}
+        self._entries_by_uid = {uid: list(_entries(content, item)) for uid, item in content.items.items()}
         self.numbers = book_numbers(content)
-        self._folded: list[tuple[str, Entry]] = []
+        self._search_index: list[tuple[str, OutlineEntry]] = []
         self.projects = self.entries(content.every(Project))
         self.satang = sum(project.satang for project in self.projects)
         self.issues = list(self._issues(content))
         roots = content.parts(None, Body)
         goals = (root for root in roots if not isinstance(root.body, Section | Need | Issue | Project | ProjectSet))
         projects_and_sets = (item for item in content.items.values() if isinstance(item.body, Project | ProjectSet))
-        indicators = (item for item in content.every(Indicator) if is_of_the_plan(content, item))
+        indicators = (item for item in content.every(Indicator) if is_link_target(content, item))
         targets = sorted(content.every(Target), key=lambda target: target.body.horizon is not Horizon.FIVE_YEARS)
         self.vision = targets[0].body.name if targets else ""
-        self._links = [_links(content, item, references) for item in linked_items(content)]
+        self._links = [_links_entry(content, item, references) for item in linked_items(content)]
         self._generated = self._generated_parts(content)
         others = (
-            Topic("projects", _("All projects"), self.entries(projects_and_sets), _sum_words(self.projects)),
-            Topic(
+            OutlineTopic(
+                "projects", _("All projects"), self.entries(projects_and_sets), _describe_totals(self.projects)
+            ),
+            OutlineTopic(
                 "aims",
                 _("Goals of the plan"),
                 self.entries(part for goal in goals for part in content.within(goal.uid)),
             ),
-            Topic("indicators", _("How success is measured"), self.entries(indicators)),
-            Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
-            Topic("links", _("Links to national and regional plans"), self._links),
+            OutlineTopic("indicators", _("How success is measured"), self.entries(indicators)),
+            OutlineTopic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
+            OutlineTopic("links", _("Links to national and regional plans"), self._links),
         )
         self.topics = [*self.issues, *(topic for topic in others if topic.entries)]
         chapters = ((chapter, self.within(content, chapter.uid)) for chapter in content.parts(None, Section))
-        self.chapters = [Topic(chapter.uid, entries[0].text, entries) for chapter, entries in chapters]
+        self.chapters = [OutlineTopic(chapter.uid, entries[0].text, entries) for chapter, entries in chapters]
 
-    def entries(self, items: Iterable[Item[Body]]) -> list[Entry]:
+    def entries(self, items: Iterable[Item[Body]]) -> list[OutlineEntry]:
         """Return the entries of some objects."""
-        return [entry for item in items for entry in self._of[item.uid]]
+        return [entry for item in items for entry in self._entries_by_uid[item.uid]]
 
-    def within(self, content: Content, uid: str) -> list[Entry]:
+    def within(self, content: Content, uid: str) -> list[OutlineEntry]:
         """Return the entries of an object and its parts. A chapter ends with what the book generates for it."""
         if not isinstance(content.items[uid].body, Section):
             return self.entries(content.within(uid))
         parts = (entry for part in content.parts(uid, Body) for entry in self.within(content, part.uid))
-        return [*self._of[uid], *parts, *self._generated.get(uid, ())]
+        return [*self._entries_by_uid[uid], *parts, *self._generated.get(uid, ())]
 
-    def found(self, text: str) -> list[Entry]:
+    def search_entries(self, text: str) -> list[OutlineEntry]:
         """Return the entries that contain all words of a search, or else most of its Thai words.
 
         Projects come first.
         """
-        if not self._folded:
+        if not self._search_index:
             projects = {(project.text, project.satang) for project in self.projects}
             others = (
                 entry
-                for entries in self._of.values()
+                for entries in self._entries_by_uid.values()
                 for entry in entries
                 if (entry.text, entry.satang) not in projects
             )
             # An item's name finds the item itself, so its links are searched without the name.
             links = [(searchable(" ".join(map(" ".join, entry.brief))), entry) for entry in self._links]
-            self._folded = [(searchable(entry.said), entry) for entry in (*self.projects, *others)] + links
+            self._search_index = [(searchable(entry.said), entry) for entry in (*self.projects, *others)] + links
         searches = spellings(text)
         term_sets = [set(map(without_tones, search)) for search in searches]
         exact = [
             entry
-            for folded, entry in self._folded
+            for folded, entry in self._search_index
             if any(all(word in folded for word in search) for search in term_sets)
         ]
-        if exact or len(text) > _LONGEST_CUT:
+        if exact or len(text) > _MAX_FUZZY_SEARCH_LENGTH:
             return exact
-        thai_words = {without_tones(word) for term in searches[0] for word in words_of(term)}
-        scores = [sum(len(word) for word in thai_words if word in folded) for folded, _entry in self._folded]
+        thai_words = {without_tones(word) for term in searches[0] for word in split_into_tokens(term)}
+        scores = [sum(len(word) for word in thai_words if word in folded) for folded, _entry in self._search_index]
         min_score = max([*scores, sum(map(len, thai_words)) / 2])
-        return [entry for (_folded, entry), score in zip(self._folded, scores, strict=True) if score >= min_score]
+        return [entry for (_folded, entry), score in zip(self._search_index, scores, strict=True) if score >= min_score]
 
-    def _generated_parts(self, content: Content) -> dict[str, list[Entry]]:
+    def _generated_parts(self, content: Content) -> dict[str, list[OutlineEntry]]:
         """Return the entries that the default book layout adds to written chapters, by the chapter's UID."""
         sources: dict[str, Sequence[Item[Body]]] = {
             layout.BOOK_INDICATORS: content.parts(None, Indicator),
@@ -170,15 +172,15 @@ class Outline:
             layout.BOOK_ISSUES: content.every(Issue),
             layout.BOOK_PROJECTS: content.every(Project),
         }
-        generated: dict[str, list[Entry]] = {}
-        for part, _title, start in layout.layout_of(shipped_layout())[layout.BOOK][layout.PART]:
+        generated: dict[str, list[OutlineEntry]] = {}
+        for part, _title, start in layout.parse_layout(shipped_layout())[layout.BOOK][layout.PART]:
             if host := next((chapter for chapter in content.every(Section) if is_host(chapter.body.name, start)), None):
                 items = (item for source in sources.get(part, ()) for item in content.within(source.uid))
                 entries = self._links if part == layout.BOOK_LINKS else self.entries(items)
                 generated.setdefault(host.uid, []).extend(entries)
         return generated
 
-    def _issues(self, content: Content) -> Iterator[Topic]:
+    def _issues(self, content: Content) -> Iterator[OutlineTopic]:
         projects_by_issue: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
             for uid in issue_ids_of(content, project):
@@ -186,62 +188,66 @@ class Outline:
         for issue in content.every(Issue):
             issue_entries = self.entries(content.within(issue.uid))
             projects = self.entries(projects_by_issue[issue.uid])
-            hint = _sum_words(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
-            yield Topic(issue.uid, issue_entries[0].text, [issue_entries[0], *projects, *issue_entries[1:]], hint)
+            hint = _describe_totals(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
+            yield OutlineTopic(
+                issue.uid, issue_entries[0].text, [issue_entries[0], *projects, *issue_entries[1:]], hint
+            )
 
 
-_outlines: WeakKeyDictionary[Content, Outline] = WeakKeyDictionary()
+_outlines: WeakKeyDictionary[Content, PublicPlanOutline] = WeakKeyDictionary()
 
 
-def outline_of(session: Session, content: Content) -> Outline:
+def outline_of(session: Session, content: Content) -> PublicPlanOutline:
     """Return the outline of sealed content. It is cached for as long as the content stays in memory."""
     if content not in _outlines:
         references = ReferenceNames.of(trees_of(session, content)) if linked_items(content) else ReferenceNames()
-        _outlines[content] = Outline(content, references)
+        _outlines[content] = PublicPlanOutline(content, references)
     return _outlines[content]
 
 
-def _sum_words(projects: Sequence[Entry]) -> str:
+def _describe_totals(projects: Sequence[OutlineEntry]) -> str:
     count = _("%(count)s projects", count=number(len(projects))) if projects else ""
-    return " · ".join(filter(None, [count, money_words(sum(project.satang for project in projects))]))
+    return " · ".join(filter(None, [count, format_public_amount(sum(project.satang for project in projects))]))
 
 
-def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
+def _entries(content: Content, item: Item[Body]) -> Iterator[OutlineEntry]:
     body = item.body
     name = label_of(content, item).strip() or _("(without a name)")
     if isinstance(body, Project | Activity):
-        yield _work(content, item.uid, body, name)
+        yield _project_or_activity_entry(content, item.uid, body, name)
         return
-    yield Entry(item.uid, body.kind, name, brief=_filled(_brief(body)))
+    yield OutlineEntry(item.uid, body.kind, name, brief=_non_empty_facts(_brief_facts(body)))
     if not isinstance(body, Section):
         return
     for view in block_views(body.blocks, content, item.uid):
         block = view.block
         lines = " ".join(block_lines(view.block))
         text = (run_text(block).strip() or lines) if block.kind in TEXT_KINDS else view.title or block_name(block)
-        yield Entry(item.uid, body.kind, text, view.position, view=view, full_text=f"{view.title} {lines}".strip())
+        yield OutlineEntry(
+            item.uid, body.kind, text, view.position, view=view, full_text=f"{view.title} {lines}".strip()
+        )
 
 
-def _links(content: Content, item: Item[Body], references: ReferenceNames) -> Entry:
+def _links_entry(content: Content, item: Item[Body], references: ReferenceNames) -> OutlineEntry:
     facts = []
     for link in item.body.alignments:
         goal = f"{link.node} {link.name or references.name(link.tree, link.node)}"
         facts.append((references.title(link.tree), "\n".join(filter(None, (goal, link.judgement, link.reason)))))
-    return Entry(item.uid, item.body.kind, label_of(content, item), brief=tuple(facts))
+    return OutlineEntry(item.uid, item.body.kind, label_of(content, item), brief=tuple(facts))
 
 
-def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:
+def _project_or_activity_entry(content: Content, uid: str, body: Project | Activity, name: str) -> OutlineEntry:
     places = [*body.places, *(place for activity in content.parts(uid, Activity) for place in activity.body.places)]
     money = content.money(uid)
     satang = sum(money.values())
-    brief = [(_("Where it is"), places_in_words(places)), (_("Money in the plan"), money_words(satang))]
+    brief = [(_("Where it is"), format_places(places)), (_("Money in the plan"), format_public_amount(satang))]
     undivided = (body.stated_total or 0) if isinstance(body, Project) and not satang else 0
     if undivided:
-        brief[-1] = (_("Money not divided by year"), money_words(undivided))
+        brief[-1] = (_("Money not divided by year"), format_public_amount(undivided))
     details = [(_("Assigned to"), ", ".join(party.name for party in body.parties if party.name))]
     if isinstance(body, Project):
         details = [
-            *((_year(year), money_words(amount)) for year, amount in money.items()),
+            *((_year(year), format_public_amount(amount)) for year, amount in money.items()),
             (_("Why it matters"), body.reason),
             (_("What it is for"), body.objectives),
             (_("What will be made"), body.output),
@@ -250,23 +256,23 @@ def _work(content: Content, uid: str, body: Project | Activity, name: str) -> En
             *details,
         ]
     districts = frozenset(place.area[:DISTRICT] for place in places if place.area and place.area.isdecimal())
-    return Entry(
+    return OutlineEntry(
         uid=uid,
         kind=body.kind,
         text=name,
-        brief=_filled(brief),
-        details=_filled(details),
+        brief=_non_empty_facts(brief),
+        details=_non_empty_facts(details),
         satang=satang,
         districts=districts,
         undivided=undivided,
     )
 
 
-def _brief(body: Body) -> Iterator[tuple[str, str]]:
+def _brief_facts(body: Body) -> Iterator[tuple[str, str]]:
     if isinstance(body, Issue):
         yield _("What it is for"), body.objectives
     elif isinstance(body, Need) and body.place:
-        yield _("Where it is"), places_in_words([body.place])
+        yield _("Where it is"), format_places([body.place])
     elif isinstance(body, Indicator):
         yield _("Measured in"), body.unit
         if body.baseline:
@@ -287,5 +293,5 @@ def _year(year: int) -> str:
     return str(_("in the year %(year)s", year=to_buddhist_year(year)))
 
 
-def _filled(facts: Iterable[tuple[str, str]]) -> Facts:
+def _non_empty_facts(facts: Iterable[tuple[str, str]]) -> Facts:
     return tuple((name, text) for name, text in facts if text.strip())

@@ -11,9 +11,9 @@ from flask import request
 
 from web.core.pagination import Page, offset_page
 
-MOST_ROWS: Final = 20
-_MOST_SIGNS: Final = 15_000
-_CHOICES: Final = ("topic", "about", "q", "district", "result")
+MAX_ROWS: Final = 20
+_MAX_CHARACTERS: Final = 15_000
+_FILTER_PARAMETERS: Final = ("topic", "about", "q", "district", "result")
 T = TypeVar("T")
 
 
@@ -28,16 +28,16 @@ class TextPage(Generic[T]):
     @property
     def url(self) -> str:
         """The relative URL of the list with its filters, without parameters that other sites add to shared links."""
-        return "?" + urlencode({name: request.args[name] for name in _CHOICES if name in request.args})
+        return "?" + urlencode({name: request.args[name] for name in _FILTER_PARAMETERS if name in request.args})
 
 
-def paged(rows: Sequence[T], length_of: Callable[[T], int]) -> TextPage[T]:
+def paginate_by_length(rows: Sequence[T], length_of: Callable[[T], int]) -> TextPage[T]:
     """Return the requested page. A row is never split."""
     pages: list[list[T]] = [[]]
     page_length = 0
     for row in rows:
         row_length = length_of(row)
-        if len(pages[-1]) == MOST_ROWS or (page_length and page_length + row_length > _MOST_SIGNS):
+        if len(pages[-1]) == MAX_ROWS or (page_length and page_length + row_length > _MAX_CHARACTERS):
             pages.append([])
             page_length = 0
         pages[-1].append(row)

@@ -12,16 +12,16 @@ from sqlalchemy.orm import Session
 
 from web.core.composition import reading
 from web.core.permissions.route_guards import public
-from web.public.blueprint import PLAN, blueprint, shared
-from web.public.labels import money_words
-from web.public.outline import Entry, outline_of
-from web.public.paging import paged
-from web.public.support.queries import supported
+from web.public.blueprint import PLAN, blueprint, cacheable_response
+from web.public.labels import format_public_amount
+from web.public.outline import OutlineEntry, outline_of
+from web.public.paging import paginate_by_length
+from web.public.support.queries import supported_uids
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 _NO_DISTRICT: Final = "none"
 
@@ -31,7 +31,7 @@ class District(NamedTuple):
 
     code: str
     name: str
-    projects: Sequence[Entry]
+    projects: Sequence[OutlineEntry]
     satang: int
 
 
@@ -49,43 +49,43 @@ def projects(unit: str, cycle: str) -> Response:
             plan=plan,
             document=plan.document,
             books=public_queries.approved_books(read.session, plan),
-            money=money_words,
-            supported=supported(read.session, owner.code),
+            money=format_public_amount,
+            supported=supported_uids(read.session, owner.code),
             progress=released_progress(read.session, plan.document, content) if content else {},
-            **(_listed(read.session, content) if content else {}),
+            **(_project_list_context(read.session, content) if content else {}),
         )
-        return shared(page)
+        return cacheable_response(page)
 
 
-def _listed(session: Session, content: Content) -> dict[str, object]:
+def _project_list_context(session: Session, content: Content) -> dict[str, object]:
     outline = outline_of(session, content)
     code = request.args.get("district")
     search_text = request.args.get("q", "").strip()
-    districts = _districts(outline.projects, with_province=content.frame.level == Level.CLUSTER)
+    districts = _group_by_district(outline.projects, with_province=content.frame.level == PlanLevel.CLUSTER)
     chosen = None
     if code:
         chosen = next((district for district in districts if district.code == code), None) or abort(404)
     rows = chosen.projects if chosen else outline.projects
     if search_text:
         matching_uids = {
-            uid for entry in outline.found(search_text) for uid in (entry.uid, content.items[entry.uid].parent)
+            uid for entry in outline.search_entries(search_text) for uid in (entry.uid, content.items[entry.uid].parent)
         }
         rows = [project for project in rows if project.uid in matching_uids]
-    page = paged(rows, lambda project: len(project.said))
+    page = paginate_by_length(rows, lambda project: len(project.said))
     satang = sum(project.satang for project in rows)
     undivided = sum(project.undivided for project in rows)
     return {"districts": districts, "chosen": chosen, "page": page, "satang": satang, "undivided": undivided}
 
 
-def _districts(entries: Sequence[Entry], *, with_province: bool) -> list[District]:
-    projects_by_district: defaultdict[str, list[Entry]] = defaultdict(list)
+def _group_by_district(entries: Sequence[OutlineEntry], *, with_province: bool) -> list[District]:
+    projects_by_district: defaultdict[str, list[OutlineEntry]] = defaultdict(list)
     for project in entries:
         for code in project.districts or (_NO_DISTRICT,):
             projects_by_district[code].append(project)
     districts = [
         District(
             code,
-            _name(code, with_province=with_province),
+            _district_label(code, with_province=with_province),
             district_projects,
             sum(project.satang for project in district_projects),
         )
@@ -94,7 +94,7 @@ def _districts(entries: Sequence[Entry], *, with_province: bool) -> list[Distric
     return sorted(districts, key=lambda district: (district.code == _NO_DISTRICT, -district.satang, district.code))
 
 
-def _name(code: str, *, with_province: bool) -> str:
+def _district_label(code: str, *, with_province: bool) -> str:
     if code == _NO_DISTRICT:
         return str(_("The whole area, or no district named"))
     return f"{full_name(code)} {full_name(code[:PROVINCE])}" if with_province else full_name(code)

@@ -15,19 +15,19 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import blueprint, personal
+from web.public.blueprint import blueprint, private_response
 from web.public.forms import Form
 from web.public.opinion_form import find_entry, form_page
-from web.public.worker import sealed_contact
+from web.public.worker import encrypt_contact
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.imports.readers.values.areas import full_name
 from workflows.participation.opinions import contacts, public_queries
-from workflows.participation.opinions.answers.report import rows_of
+from workflows.participation.opinions.answers.report import answer_rows
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.intake.receipts import as_printed, find_opinion
-from workflows.participation.opinions.public_stages import Stage, stations_of
+from workflows.participation.opinions.intake.receipts import find_opinion, format_code
+from workflows.participation.opinions.public_stages import PublicStage, stage_progress_of
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.models import OpinionGroup
 from workflows.plans.states import FINAL_STATES
@@ -35,14 +35,14 @@ from workflows.plans.states import FINAL_STATES
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LONGEST_TYPED: Final = 500
+_MAX_INPUT_LENGTH: Final = 500
 
 
 @blueprint.get("/receipt")
 @public
 def find_receipt() -> Response:
     """Show the form for entering a receipt code."""
-    return personal(render_template("public/find_receipt.html", errors={}))
+    return private_response(render_template("public/find_receipt.html", errors={}))
 
 
 @blueprint.post("/receipt")
@@ -50,10 +50,10 @@ def find_receipt() -> Response:
 @csrf.exempt  # type: ignore[untyped-decorator]  # it changes nothing
 def open_receipt() -> Response:
     """Redirect to the receipt whose code was typed, or whose link was pasted."""
-    code = as_printed(request.form.get("code", "")[-_LONGEST_TYPED:].rpartition("/receipt/")[2].partition("?")[0])
+    code = format_code(request.form.get("code", "")[-_MAX_INPUT_LENGTH:].rpartition("/receipt/")[2].partition("?")[0])
     with reading() as read:
         if find_opinion(read.session, code) is None:
-            return _unknown(HTTPStatus.UNPROCESSABLE_ENTITY)
+            return _unknown_code_page(HTTPStatus.UNPROCESSABLE_ENTITY)
     return redirect(url_for("public.receipt", code=code), HTTPStatus.SEE_OTHER)
 
 
@@ -63,8 +63,8 @@ def receipt(code: str) -> Response:
     """Show an opinion to its sender, with its status and answer."""
     with reading() as read:
         if find_opinion(read.session, code) is None:
-            return _unknown(HTTPStatus.NOT_FOUND)
-        return personal(_page(read, code, Form()))
+            return _unknown_code_page(HTTPStatus.NOT_FOUND)
+        return private_response(_render_receipt(read, code, Form()))
 
 
 @blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):act>")
@@ -77,50 +77,50 @@ def change(code: str, act: str) -> Response:
     """
     form = Form()
     try:
-        transact(lambda uow: _change(uow, as_printed(code), act, form), actor=SYSTEM)
+        transact(lambda uow: _apply_action(uow, format_code(code), act, form), actor=SYSTEM)
     except RoundNotOpen:
         with reading() as read:
-            round_, opinion = public_submission.get_own(read.session, code)
+            round_, opinion = public_submission.get_by_receipt(read.session, code)
             entry = find_entry(read.session, round_, opinion.about, opinion.passage)[1]
             public_round = public_queries.as_public(read.session, round_, now=read.now)
-            return personal(form_page(read, public_round, form, entry), HTTPStatus.CONFLICT)
+            return private_response(form_page(read, public_round, form, entry), HTTPStatus.CONFLICT)
     if not form.errors:
-        return redirect(url_for("public.receipt", code=as_printed(code), done=act), HTTPStatus.SEE_OTHER)
+        return redirect(url_for("public.receipt", code=format_code(code), done=act), HTTPStatus.SEE_OTHER)
     with reading() as read:
-        return personal(_page(read, code, form), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return private_response(_render_receipt(read, code, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
-def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
+def _apply_action(uow: UnitOfWork, code: str, action: str, form: Form) -> None:
     session = uow.session
     settings = composition().settings
-    round_, opinion = public_submission.get_own(session, code, locked=True)
-    if act == "withdraw":
+    round_, opinion = public_submission.get_by_receipt(session, code, locked=True)
+    if action == "withdraw":
         public_submission.withdraw(session, round_, opinion)
-    elif act == "forget":
-        contacts.forget(session, opinion)
-    elif act == "correct":
+    elif action == "forget":
+        contacts.delete_contact(session, opinion)
+    elif action == "correct":
         text = form.text()
         if not form.errors:
             public_submission.correct(session, round_, opinion, text, moment=uow.now - settings.opinion_grace)
     elif has_mail(settings) and contacts.awaits_answer(round_, opinion) and (email := form.email(is_needed=True)):
-        contacts.keep(session, opinion, sealed_contact(settings, email, code), now=uow.now)
+        contacts.store_contact(session, opinion, encrypt_contact(settings, email, code), now=uow.now)
 
 
-def _page(read: Reading, code: str, form: Form) -> str:
+def _render_receipt(read: Reading, code: str, form: Form) -> str:
     session = read.session
     settings = composition().settings
-    round_, opinion = public_submission.get_own(session, code)
+    round_, opinion = public_submission.get_by_receipt(session, code)
     consultation = round_.consultation
     awaits_answer = contacts.awaits_answer(round_, opinion)
     is_answered = consultation.published_at and opinion.disposition
     return render_template(
         "public/receipt.html",
         heard=public_queries.as_public(session, round_, now=read.now),
-        code=as_printed(code),
+        code=format_code(code),
         opinion=opinion,
         place=full_name(opinion.area) if opinion.area else "",
         entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
-        group=rows_of(session, round_, OpinionGroup.id == opinion.group_id)[0]
+        group=answer_rows(session, round_, OpinionGroup.id == opinion.group_id)[0]
         if is_answered and opinion.group_id
         else None,
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
@@ -129,7 +129,7 @@ def _page(read: Reading, code: str, form: Form) -> str:
         expected=_expected_day(read, round_) if awaits_answer else None,
         release_days=settings.release_days,
         may_correct=public_submission.may_correct(round_, opinion, read.now),
-        has_contact=contacts.is_kept(session, opinion),
+        has_contact=contacts.has_contact(session, opinion),
         has_mail=awaits_answer and has_mail(settings),
         days=settings.keep_contacts.days,
         names_somebody=opinion.public_text is None and PUBLIC.mask(opinion.text) != opinion.text,
@@ -138,11 +138,11 @@ def _page(read: Reading, code: str, form: Form) -> str:
 
 
 def _expected_day(read: Reading, round_: Round) -> dt.date | None:
-    stages = stations_of(read.session, round_.document, round_.consultation, now=read.now)
+    stages = stage_progress_of(read.session, round_.document, round_.consultation, now=read.now)
     ahead = (progress for progress in stages if not (progress.is_done or progress.is_outdated))
-    return next((progress.day for progress in ahead if progress.stage is Stage.ANSWERING), None)
+    return next((progress.day for progress in ahead if progress.stage is PublicStage.ANSWERING), None)
 
 
-def _unknown(status: HTTPStatus) -> Response:
+def _unknown_code_page(status: HTTPStatus) -> Response:
     errors = {"code": _("No receipt has this code. Check its 12 letters and digits.")}
-    return personal(render_template("public/find_receipt.html", errors=errors), status)
+    return private_response(render_template("public/find_receipt.html", errors=errors), status)

@@ -8,16 +8,16 @@ from flask import Response, abort, make_response, render_template, request
 
 from web.core.composition import Reading, reading
 from web.core.permissions.route_guards import public
-from web.participation.opinions.report_files import FILE, file_of, forms_of
-from web.public.blueprint import ROUND, blueprint, shared
+from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
+from web.public.blueprint import ROUND, blueprint, cacheable_response
 from web.public.gate import masked
-from web.public.paging import paged
+from web.public.paging import paginate_by_length
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.answers.lost_effects import losses_in
-from workflows.participation.opinions.answers.report import index_of, released_in, rows_of
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.answers.report import answer_row_index, answer_rows, released_text_lengths
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.models import OpinionGroup
 
 
@@ -30,15 +30,23 @@ def report(unit: str, cycle: str, number: int) -> Response:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         skips = [skip for skip in public_queries.skips_of(session, round_.document) if skip.round == number]
         if not round_.consultation.published_at:
-            return shared(render_template("public/report_coming.html", heard=round_, skips=skips))
-        index = index_of(session, round_)
+            return cacheable_response(render_template("public/report_coming.html", heard=round_, skips=skips))
+        index = answer_row_index(session, round_)
         topics = Counter(entry[1] for entry in index)
         chosen = requested if (requested := request.args.get("result")) in topics else None
-        page = paged([entry for entry in index if chosen in {None, entry[1]}], lambda entry: entry[2])
-        rows = rows_of(session, round_, OpinionGroup.id.in_([entry[0] for entry in page.rows]))
-        context = {"rows": rows, "page": page, "topics": topics, "chosen": chosen, "figures": tally(session, round_)}
+        page = paginate_by_length([entry for entry in index if chosen in {None, entry[1]}], lambda entry: entry[2])
+        rows = answer_rows(session, round_, OpinionGroup.id.in_([entry[0] for entry in page.rows]))
+        context = {
+            "rows": rows,
+            "page": page,
+            "topics": topics,
+            "chosen": chosen,
+            "figures": tally_opinions(session, round_),
+        }
         lost = len({loss.effect.group_id for loss in losses_in(session, round_)})
-        return shared(render_template("public/report.html", heard=round_, skips=skips, lost=lost, **context))
+        return cacheable_response(
+            render_template("public/report.html", heard=round_, skips=skips, lost=lost, **context)
+        )
 
 
 @blueprint.get(f"{ROUND}/report/<int:group_id>")
@@ -46,29 +54,31 @@ def report(unit: str, cycle: str, number: int) -> Response:
 def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
     """Show one answer, with the changes that it caused and the released texts of its opinions."""
     with reading() as read:
-        round_ = _published(read, unit, cycle, number)
-        if not (rows := rows_of(read.session, round_, OpinionGroup.id == get_group(read.session, round_, group_id).id)):
+        round_ = _published_round(read, unit, cycle, number)
+        if not (
+            rows := answer_rows(read.session, round_, OpinionGroup.id == get_group(read.session, round_, group_id).id)
+        ):
             abort(404)
-        lengths = released_in(read.session, group_id)
-        page = paged(list(lengths), lengths.__getitem__)
-        texts = public_queries.released(read.session, page.rows)
+        lengths = released_text_lengths(read.session, group_id)
+        page = paginate_by_length(list(lengths), lengths.__getitem__)
+        texts = public_queries.released_opinions(read.session, page.rows)
         context = {"row": rows[0], "page": page, "texts": texts, "promises": released_promises(read.session, group_id)}
-        return shared(render_template("public/answer.html", heard=round_, **context))
+        return cacheable_response(render_template("public/answer.html", heard=round_, **context))
 
 
-@blueprint.get(f"{ROUND}/{FILE}")
+@blueprint.get(f"{ROUND}/{REPORT_FILE_RULE}")
 @public
 def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
-        round_ = _published(read, unit, cycle, number)
-        forms = masked(forms_of(read, round_))
+        round_ = _published_round(read, unit, cycle, number)
+        forms = masked(load_report_content(read, round_))
         waiting_page = render_template("public/report_coming.html", heard=round_)
-    response = file_of(forms, suffix)
-    return shared(response) if response else make_response(waiting_page, 202, {"Refresh": "3"})
+    response = report_download(forms, suffix)
+    return cacheable_response(response) if response else make_response(waiting_page, 202, {"Refresh": "3"})
 
 
-def _published(read: Reading, unit: str, cycle: str, number: int) -> public_queries.PublicRound:
+def _published_round(read: Reading, unit: str, cycle: str, number: int) -> public_queries.PublicRound:
     round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
     if not round_.consultation.published_at:
         abort(404)

@@ -7,7 +7,7 @@ from typing import Final
 
 from engine import fold, sought_words
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 
 # The word for the kind of place is dropped, except where it distinguishes one kind of office from another.
 _KIND_OF_PLACE: Final = re.compile(
@@ -19,12 +19,12 @@ _NO_TONES: Final = dict.fromkeys(range(0x0E48, 0x0E4C))
 def searchable(text: str) -> str:
     """Return a text as written and with its abbreviations spelt out."""
     masked = PUBLIC_OUTPUT.mask(text)  # A search that found a masked number would confirm a guess.
-    return without_tones(fold(" ".join(dict.fromkeys((masked, in_full(masked))))))
+    return without_tones(fold(" ".join(dict.fromkeys((masked, expand_abbreviations(masked))))))
 
 
 def spellings(search: str) -> list[list[str]]:
     """Return the words of a search as typed, and then with its abbreviations spelt out."""
-    texts = dict.fromkeys((search, in_full(search) or search))
+    texts = dict.fromkeys((search, expand_abbreviations(search) or search))
     return [list(sought_words(_KIND_OF_PLACE.sub(r"\1 ", text)) or sought_words(text)) for text in texts]
 
 

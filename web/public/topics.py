@@ -6,11 +6,11 @@ from flask import abort, request
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.public.outline import Topic, outline_of
+from web.public.outline import OutlineTopic, outline_of
 from workflows.plans.content.objects.tree import Content
 
 
-def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -> Topic | None:
+def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -> OutlineTopic | None:
     """Return a topic, one item or the results of a search. Return None for the table of contents."""
     outline = outline_of(session, content)
     arguments = request.args
@@ -20,7 +20,7 @@ def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -
             if is_draft
             else _("“%(words)s” in the plan", words=search_text)
         )
-        return Topic("", title, outline.found(search_text))
+        return OutlineTopic("", title, outline.search_entries(search_text))
     if uid := arguments.get("about"):
         entries = outline.within(content, uid) if uid in content.items else abort(404)
         chosen = [
@@ -28,7 +28,7 @@ def chosen_topic(session: Session, content: Content, *, is_draft: bool = True) -
             for entry in entries
             if entry.uid == uid and entry.view and entry.view.block.id == arguments.get("block")
         ]
-        return Topic(uid, entries[0].text, chosen or entries)
+        return OutlineTopic(uid, entries[0].text, chosen or entries)
     if key := arguments.get("topic"):
         return next((topic for topic in (*outline.topics, *outline.chapters) if topic.key == key), None) or abort(404)
     return None

@@ -12,13 +12,13 @@ from web.core.permissions.route_guards import public
 from web.public import labels
 from web.public.action_plans import action_plan_page
 from web.public.approved_plan import approved_plan
-from web.public.blueprint import PLAN, ROUND, blueprint, shared
+from web.public.blueprint import PLAN, ROUND, blueprint, cacheable_response
 from web.public.outline import outline_of
-from web.public.support.queries import supported
+from web.public.support.queries import supported_uids
 from workflows.budget.monitoring.releases.queries import released_years
 from workflows.data.releases.queries import count_releases
 from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.public_editions import announced_action_plans
 from workflows.plans.registration.queries import find_registered
@@ -37,28 +37,28 @@ def index() -> AnyResponse:
             return redirect(url_for("public.status", unit=unit))
         units = public_queries.public_units(read.session)
         until = public_queries.open_until(read.session, now=read.now)
-        return shared(render_template("public/index.html", units=units, until=until))
+        return cacheable_response(render_template("public/index.html", units=units, until=until))
 
 
 @blueprint.get("/help")
 @public
 def guide() -> Response:
     """Show the user guide's page for citizens here too, where it sets no cookie."""
-    return shared(render_template("public/help.html", page=pages("th")["role-citizen"]))
+    return cacheable_response(render_template("public/help.html", page=pages("th")["role-citizen"]))
 
 
 @blueprint.get("/<unit>", strict_slashes=False)
 @public
 def status(unit: str) -> Response:
     """Show the status of the plan that is open for opinions, or else of the newest plan."""
-    return _standing(unit, None)
+    return _status_page(unit, None)
 
 
 @blueprint.get(PLAN, strict_slashes=False)
 @public
 def year(unit: str, cycle: str) -> Response:
     """Show the status of one year's plan, or an announced action plan."""
-    return action_plan_page(unit, cycle) if is_action_key(cycle) else _standing(unit, cycle)
+    return action_plan_page(unit, cycle) if is_action_key(cycle) else _status_page(unit, cycle)
 
 
 @blueprint.get(ROUND, strict_slashes=False)
@@ -68,10 +68,10 @@ def hearing(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         context = {
-            "totals": tally(read.session, round_),
+            "totals": tally_opinions(read.session, round_),
             "skips": public_queries.skips_of(read.session, round_.document),
         }
-        return shared(render_template("public/hearing.html", heard=round_, **context))
+        return cacheable_response(render_template("public/hearing.html", heard=round_, **context))
 
 
 @blueprint.get(f"{ROUND}/forum")
@@ -81,10 +81,10 @@ def forum(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         meeting = public_queries.find_forum(read, round_)
-        return shared(render_template("public/forum.html", heard=round_, forum=meeting, words=labels))
+        return cacheable_response(render_template("public/forum.html", heard=round_, forum=meeting, words=labels))
 
 
-def _standing(code: str, cycle: str | None) -> Response:
+def _status_page(code: str, cycle: str | None) -> Response:
     with reading() as read:
         session = read.session
         unit = public_queries.public_unit(read.session, code)
@@ -107,7 +107,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             heard=round_,
             registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
             outline=draft and outline_of(read.session, draft),
-            totals=round_ and tally(session, round_),
+            totals=round_ and tally_opinions(session, round_),
             forum=round_ and public_queries.find_forum(read, round_),
             in_force=in_force,
             approved=approved_plan(session, plan) or approved_plan(session, in_force),
@@ -115,9 +115,9 @@ def _standing(code: str, cycle: str | None) -> Response:
             delivery_years=released_years(session, unit.code),
             action_plans=announced_action_plans(session, unit.code),
             surveys=open_surveys(session, unit.code, read.now),
-            has_support=bool(supported(session, unit.code)),
+            has_support=bool(supported_uids(session, unit.code)),
             has_data=count_releases(session, unit.code) > 0,
-            beside=public_queries.units_beside(session, unit, now=read.now),
+            beside=public_queries.related_units(session, unit, now=read.now),
             words=labels,
         )
-        return shared(page)
+        return cacheable_response(page)

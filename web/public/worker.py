@@ -20,8 +20,8 @@ from typing_extensions import override
 
 from engine import ProcessEngine
 from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, sealer_of
-from web.core.outbound.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
+from web.core.encryption import SealBroken, cipher_for_settings
+from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, compose_email, connected
 from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import full_address
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
@@ -32,16 +32,18 @@ from workflows.participation.opinions.rounds import round_of
 
 log = structlog.get_logger("web.public")
 _PURPOSE: Final = "contact for an opinion"
-_MOST_IN_DOUBT: Final = 3  # for an email that may or may not have been delivered
+_MAX_UNCERTAIN_ATTEMPTS: Final = 3  # for an email that may or may not have been delivered
 
 
-def sealed_contact(settings: Settings, address: str, code: str) -> contacts.Sealed:
+def encrypt_contact(settings: Settings, address: str, code: str) -> contacts.EncryptedContact:
     """Encrypt an address with its receipt code. All spellings of one mailbox get the same keyed hash."""
     name, _at, domain = address.rpartition("@")
     name = name.partition("+")[0]
     mailbox = f"{_PURPOSE}:{name.replace('.', '') if domain == 'gmail.com' else name}@{domain}"
     mailbox_hash = hmac.digest(settings.secret_key.encode(), mailbox.encode(), "sha256")[:16].hex()
-    return contacts.Sealed(sealer_of(settings).seal(f"{address} {code}", purpose=_PURPOSE), mailbox_hash)
+    return contacts.EncryptedContact(
+        cipher_for_settings(settings).seal(f"{address} {code}", purpose=_PURPOSE), mailbox_hash
+    )
 
 
 class Teller(Runner):
@@ -50,10 +52,10 @@ class Teller(Runner):
     failure_event = offline_event = "telling_failed"
     failure_level = logging.ERROR
 
-    def __init__(self, engine: ProcessEngine, settings: Settings, pages: Callable[[], Flask]) -> None:
+    def __init__(self, engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> None:
         super().__init__(engine)
         self._settings = settings
-        self._pages = pages
+        self._app = app
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
@@ -62,48 +64,50 @@ class Teller(Runner):
         with self._engine.reading() as read:
             is_due = contacts.find_due(read.session, now) is not None
         if is_due:
-            self._start(lambda: log.info("senders_told", count=self.tell()))
+            self._start(lambda: log.info("senders_told", count=self.send_due()))
 
-    def tell(self) -> int:
+    def send_due(self) -> int:
         """Send the due emails while the mail server responds, and return how many it accepted."""
         sent_count = 0
         while not self._stopping.is_set():
             with self._engine.unit_of_work() as uow:
-                due = contacts.take(uow.session, uow.now, lease=2 * LONGEST_HAND_IN)
+                due = contacts.lease_due_email(uow.session, uow.now, lease=2 * MAX_SUBMIT_TIME)
             if due is None:
                 break
             try:
-                message = self._letter(due)
+                message = self._build_email(due)
                 with connected(self._settings.mail_server) as connection:
-                    connection.hand_in(message)
+                    connection.submit_email(message)
             except MailUnavailable as error:
-                self._settle(due, error.reason, is_final=error.over_letter and due.attempt >= _MOST_IN_DOUBT)
+                self._record_attempt(
+                    due, error.reason, is_final=error.over_letter and due.attempt >= _MAX_UNCERTAIN_ATTEMPTS
+                )
                 break
             except MailRefused as error:
-                self._settle(due, error.code, is_final=error.final)
+                self._record_attempt(due, error.code, is_final=error.final)
             except SealBroken:
-                self._settle(due, "other_key", is_final=False)
+                self._record_attempt(due, "other_key", is_final=False)
             else:
-                self._settle(due, "", is_final=True)
+                self._record_attempt(due, "", is_final=True)
                 sent_count += 1
         return sent_count
 
-    def _settle(self, due: contacts.Due, failure_reason: str, *, is_final: bool) -> None:
+    def _record_attempt(self, due: contacts.DueEmail, failure_reason: str, *, is_final: bool) -> None:
         if failure_reason:
             log.warning("sender_not_told", round=due.round_id, reason=failure_reason, final=is_final)
         pause = DEFAULT_BACKOFF.after(due.attempt)
         with self._engine.unit_of_work() as uow:
-            contacts.settle(uow.session, due, again=None if is_final else uow.now + pause, now=uow.now)
+            contacts.record_attempt(uow.session, due, retry_at=None if is_final else uow.now + pause, now=uow.now)
 
-    def _letter(self, due: contacts.Due) -> EmailMessage:
+    def _build_email(self, due: contacts.DueEmail) -> EmailMessage:
         settings = self._settings
-        sealer = sealer_of(self._settings)
+        sealer = cipher_for_settings(self._settings)
         decrypted = [
             (sealer.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
         ]
         (receiver, _code), _is_admitted = decrypted[0]
         codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]
-        request_context = self._pages().test_request_context(base_url=settings.site_url)
+        request_context = self._app().test_request_context(base_url=settings.site_url)
         with request_context, force_locale("th"), self._engine.reading() as read:
             round_ = as_public(read.session, round_of(read.session, due.round_id), now=read.now)
             subject = _("The answers to opinions on %(plan)s are published", plan=round_.document.title)
@@ -124,7 +128,7 @@ class Teller(Runner):
                     days=settings.keep_contacts.days,
                 ),
             ]
-            return write(
+            return compose_email(
                 sender=settings.mail_from,
                 name=round_.unit.name_th,
                 receivers=[receiver],

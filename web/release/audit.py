@@ -17,28 +17,30 @@ from pathlib import Path
 from shutil import copyfile
 from typing import Any, Final
 
-from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, front_end_parts, python_parts
+from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, front_end_packages, python_packages
 
 CLEAN = 0
-WEAK = 1
-NOT_REACHED = 3
-_PATIENCE: Final = 600  # seconds for each audit tool
+VULNERABLE = 1
+INCOMPLETE = 3
+_TIMEOUT: Final = 600  # seconds for each audit tool
 
 
 @dataclass(slots=True)
-class Findings:
+class AuditResult:
     """The result of auditing one lock file."""
 
     lock: str
     parts: int  # the number of packages in the lock file
     looked_up: int = 0
-    weak: list[str] = field(default_factory=list)  # one line for each known vulnerability
+    vulnerabilities: list[str] = field(default_factory=list)  # one line for each known vulnerability
     not_reached: str = ""  # why some packages could not be checked
 
     def lines(self) -> list[str]:
         """Return the lines of the report."""
-        report = [f"{self.lock}: {self.looked_up} of {self.parts} parts looked up, {len(self.weak)} known weaknesses."]
-        report += [f"  {line}" for line in self.weak]
+        report = [
+            f"{self.lock}: {self.looked_up} of {self.parts} parts looked up, {len(self.vulnerabilities)} known weaknesses."
+        ]
+        report += [f"  {line}" for line in self.vulnerabilities]
         if self.looked_up < self.parts:
             report.append(
                 f"  NOT CHECKED: the data on weaknesses could not be reached: {self.not_reached or 'no answer'}"
@@ -46,16 +48,16 @@ class Findings:
         return report
 
 
-def audit_python(*, osv_url: str | None = None) -> Findings:
+def audit_python(*, osv_url: str | None = None) -> AuditResult:
     """Audit the Python lock file against the package index's data, or against an OSV service."""
     command = [sys.executable, "-m", "pip_audit", "-r", str(PYTHON_LOCK), "--disable-pip", "--format=json"]
     command += ["--progress-spinner=off", "--timeout=10"]
     if osv_url is not None:
         command += ["--vulnerability-service=osv", f"--osv-url={osv_url}"]
-    return read_python(*_run(command, Path.cwd()))
+    return read_python(*_run_command(command, Path.cwd()))
 
 
-def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> Findings:
+def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> AuditResult:
     """Audit the front end's lock file, including build tools, against the npm registry."""
     command = [*npm, "audit", "--json", "--package-lock-only", "--fetch-retries=0", "--fetch-timeout=10000"]
     if registry is not None:
@@ -64,54 +66,56 @@ def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> Findi
     with tempfile.TemporaryDirectory(prefix="audit-") as folder:
         for name in ("package.json", FRONT_END_LOCK.name):
             copyfile(FRONT_END_LOCK.with_name(name), Path(folder) / name)
-        return read_front_end(*_run(command, Path(folder)))
+        return read_front_end(*_run_command(command, Path(folder)))
 
 
-def read_python(stdout: str, said: str) -> Findings:
+def read_python(stdout: str, stderr: str) -> AuditResult:
     """Parse pip-audit's report. A skipped package counts as unchecked, whatever the exit status was."""
-    result = Findings("Python", len(python_parts()))
-    report = _json(stdout)
+    result = AuditResult("Python", len(python_packages()))
+    report = _parse_report(stdout)
     if "dependencies" not in report:
-        result.not_reached = _last_line(said)
+        result.not_reached = _last_line(stderr)
         return result
     for package in report["dependencies"]:
         if "skip_reason" in package:
             result.not_reached = str(package["skip_reason"])
             continue
         result.looked_up += 1
-        result.weak += [_python_line(package, vulnerability) for vulnerability in package.get("vulns", ())]
+        result.vulnerabilities += [
+            _describe_vulnerability(package, vulnerability) for vulnerability in package.get("vulns", ())
+        ]
     return result
 
 
-def read_front_end(stdout: str, said: str) -> Findings:
+def read_front_end(stdout: str, stderr: str) -> AuditResult:
     """Parse the report of `npm audit`. Output without a report version is an error message."""
-    result = Findings("Front end", len(front_end_parts()))
-    report = _json(stdout)
+    result = AuditResult("Front end", len(front_end_packages()))
+    report = _parse_report(stdout)
     if "auditReportVersion" not in report or "vulnerabilities" not in report:
-        result.not_reached = str(report.get("message") or _last_line(said))
+        result.not_reached = str(report.get("message") or _last_line(stderr))
         return result
     result.looked_up = result.parts
     for name, vulnerability in report["vulnerabilities"].items():
         advisories = [via for via in vulnerability.get("via", ()) if isinstance(via, dict)]
-        result.weak += [
+        result.vulnerabilities += [
             f"{name}: {via.get('title', '')} ({via.get('severity', '')}) {via.get('url', '')}" for via in advisories
         ]
     return result
 
 
-def verdict(all_findings: Sequence[Findings]) -> int:
+def verdict(all_findings: Sequence[AuditResult]) -> int:
     """Return the exit status. Vulnerabilities take precedence over unchecked packages."""
-    if any(result.weak for result in all_findings):
-        return WEAK
-    return NOT_REACHED if any(result.looked_up < result.parts for result in all_findings) else CLEAN
+    if any(result.vulnerabilities for result in all_findings):
+        return VULNERABLE
+    return INCOMPLETE if any(result.looked_up < result.parts for result in all_findings) else CLEAN
 
 
-def _python_line(package: Mapping[str, Any], vulnerability: Mapping[str, Any]) -> str:
+def _describe_vulnerability(package: Mapping[str, Any], vulnerability: Mapping[str, Any]) -> str:
     fixed_versions = ", ".join(vulnerability.get("fix_versions") or ()) or "no version yet"
     return f"{package['name']} {package['version']}: {vulnerability['id']}, mended in {fixed_versions}"
 
 
-def _json(stdout: str) -> dict[str, Any]:
+def _parse_report(stdout: str) -> dict[str, Any]:
     try:
         report = json.loads(stdout)
     except ValueError:
@@ -123,11 +127,11 @@ def _last_line(stderr: str) -> str:
     return next((line.strip() for line in reversed(stderr.splitlines()) if line.strip()), "")
 
 
-def _run(command: Sequence[str], folder: Path) -> tuple[str, str]:
+def _run_command(command: Sequence[str], folder: Path) -> tuple[str, str]:
     try:
-        process = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=_PATIENCE, check=False)  # noqa: S603  # our own command
+        process = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=_TIMEOUT, check=False)  # noqa: S603  # our own command
     except subprocess.TimeoutExpired:
-        return "", f"no answer within {_PATIENCE} seconds"
+        return "", f"no answer within {_TIMEOUT} seconds"
     return process.stdout, process.stderr
 
 
@@ -145,14 +149,14 @@ def main(arguments: Sequence[str]) -> int:
     status = verdict(results)
     for findings in results:
         sys.stdout.write("\n".join(findings.lines()) + "\n")
-    sys.stdout.write(_WORDS[status] + "\n")
+    sys.stdout.write(_SUMMARIES[status] + "\n")
     return status
 
 
-_WORDS: Final = {
+_SUMMARIES: Final = {
     CLEAN: "Every part was looked up; no weakness is known.",
-    WEAK: "Known weaknesses were found: raise the versions named above in pyproject.toml or package.json, and lock.",
-    NOT_REACHED: "NOT PROVEN: some parts could not be looked up. Run it again where the data can be reached.",
+    VULNERABLE: "Known weaknesses were found: raise the versions named above in pyproject.toml or package.json, and lock.",
+    INCOMPLETE: "NOT PROVEN: some parts could not be looked up. Run it again where the data can be reached.",
 }
 
 

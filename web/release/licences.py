@@ -16,7 +16,7 @@ from typing import Any, Final
 from license_expression import ExpressionError, get_spdx_licensing
 from packaging.utils import canonicalize_name
 
-from web.release.parts import ROOT, Part, front_end_parts, python_parts
+from web.release.parts import ROOT, LockedPackage, front_end_packages, python_packages
 
 PAGE: Final = ROOT / "docs" / "reference" / "licences.md"
 _PERMISSIVE: Final = "Permissive terms allow use and redistribution"
@@ -46,7 +46,7 @@ DEVELOPMENT: Final[Mapping[str, str]] = {
     "CNRI-Python": _PERMISSIVE,
 }
 # Packages whose metadata has no exact SPDX identifier. Each entry comes from the package's own licence text.
-READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
+LICENCE_OVERRIDES: Final[Mapping[str, str]] = {
     **dict.fromkeys(
         ("authlib", "babel", "flask-babel", "flask-wtf", "itsdangerous", "jinja2", "joserfc", "segno", "wtforms"),
         "BSD-3-Clause",
@@ -89,10 +89,10 @@ _licensing = get_spdx_licensing()
 
 
 @dataclass(frozen=True, slots=True)
-class Licensed:
+class LicensedPackage:
     """A package and its licence as an SPDX expression, which is empty if the package states none."""
 
-    part: Part
+    part: LockedPackage
     licence: str
 
     @property
@@ -101,29 +101,29 @@ class Licensed:
         if not self.licence:
             return f"{self.part.name} {self.part.version}: expected a licence, but the package states none."
         allowed = SHIPPED if self.part.shipped else DEVELOPMENT
-        if fits(self.licence, allowed):
+        if is_allowed(self.licence, allowed):
             return None
         use = "what is shipped" if self.part.shipped else "development"
         return f"{self.part.name} {self.part.version}: expected a licence allowed for {use}, but found {self.licence}."
 
 
-def fits(expression: str, allowed: Mapping[str, str]) -> bool:
+def is_allowed(expression: str, allowed: Mapping[str, str]) -> bool:
     """Return whether the allowed licences satisfy an SPDX expression: one side of an OR, and both sides of an AND."""
     try:
-        return _fits(_licensing.parse(expression), allowed)
+        return _satisfies(_licensing.parse(expression), allowed)
     except ExpressionError:
         return False
 
 
-def _fits(parsed: Any, allowed: Mapping[str, str]) -> bool:
+def _satisfies(parsed: Any, allowed: Mapping[str, str]) -> bool:
     if isinstance(parsed, _licensing.OR):
-        return any(_fits(side, allowed) for side in parsed.args)
+        return any(_satisfies(side, allowed) for side in parsed.args)
     if isinstance(parsed, _licensing.AND):
-        return all(_fits(side, allowed) for side in parsed.args)
+        return all(_satisfies(side, allowed) for side in parsed.args)
     return str(parsed) in allowed
 
 
-def python_licences() -> list[Licensed]:
+def python_licences() -> list[LicensedPackage]:
     """Return the licences of the locked Python packages, from the metadata of the installed packages.
 
     A package that is not installed at its locked version gets an empty licence.
@@ -132,20 +132,25 @@ def python_licences() -> list[Licensed]:
         (canonicalize_name(row["Name"]), row["Version"]): _as_expression(row["Name"], row["License"])
         for row in _installed()
     }
-    return [Licensed(part, stated.get((canonicalize_name(part.name), part.version), "")) for part in python_parts()]
+    return [
+        LicensedPackage(part, stated.get((canonicalize_name(part.name), part.version), ""))
+        for part in python_packages()
+    ]
 
 
-def front_end_licences() -> list[Licensed]:
+def front_end_licences() -> list[LicensedPackage]:
     """Return the licences of the front end's packages, as its lock states them."""
-    return [Licensed(part, READ_IN_THE_TEXT.get(part.name, part.licence or "")) for part in front_end_parts()]
+    return [
+        LicensedPackage(part, LICENCE_OVERRIDES.get(part.name, part.licence or "")) for part in front_end_packages()
+    ]
 
 
-def page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> str:
+def page(python: Sequence[LicensedPackage], front_end: Sequence[LicensedPackage]) -> str:
     """Return the text of docs/reference/licences.md."""
-    return "\n".join(_page(python, front_end)) + "\n"
+    return "\n".join(_page_lines(python, front_end)) + "\n"
 
 
-def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator[str]:
+def _page_lines(python: Sequence[LicensedPackage], front_end: Sequence[LicensedPackage]) -> Iterator[str]:
     yield from (
         "# Licences",
         "",
@@ -180,7 +185,7 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
 
 
 def _as_expression(name: str, stated: str) -> str:
-    override = READ_IN_THE_TEXT.get(canonicalize_name(name))
+    override = LICENCE_OVERRIDES.get(canonicalize_name(name))
     if override is not None:
         return override
     if stated in {"", "UNKNOWN"}:

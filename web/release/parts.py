@@ -27,7 +27,7 @@ _HASH = re.compile(r"--hash=sha256:([0-9a-f]{64})")
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class LockedPackage:
     """One locked package. `shipped` is true if installations need it, and false if only development does."""
 
     name: str
@@ -38,14 +38,14 @@ class Part:
     marker: str | None = None  # pip's environment marker; None means all platforms
 
 
-def python_parts() -> list[Part]:
+def python_packages() -> list[LockedPackage]:
     """Return the packages of the Python lock, sorted by name."""
     needed = _needed_by_installations()
     text = PYTHON_LOCK.read_text("utf-8")
     pins = list(_PIN.finditer(text))
     ends = [pin.start() for pin in pins[1:]] + [len(text)]
     return [
-        Part(
+        LockedPackage(
             name=pin["name"],
             version=pin["version"],
             shipped=canonicalize_name(pin["name"]) in needed,
@@ -56,11 +56,11 @@ def python_parts() -> list[Part]:
     ]
 
 
-def front_end_parts() -> list[Part]:
+def front_end_packages() -> list[LockedPackage]:
     """Return the packages of the front end's lock file by name, without optional platform-specific builds."""
     packages = json.loads(FRONT_END_LOCK.read_text("utf-8"))["packages"]
     return [
-        Part(
+        LockedPackage(
             name=path.rpartition("node_modules/")[2],
             version=package["version"],
             shipped=not package.get("dev", False),

@@ -18,14 +18,14 @@ from cyclonedx.model.component import Component, ComponentType
 from cyclonedx.output.json import JsonV1Dot6
 from packageurl import PackageURL
 
-from web.release.licences import Licensed, front_end_licences, python_licences
+from web.release.licences import LicensedPackage, front_end_licences, python_licences
 from web.release.parts import PRODUCT
 
 _FILE: Final = "sbom.cdx.json"
 _licences = LicenseFactory()
 
 
-def parts_list(version: str) -> Bom:
+def build_bom(version: str) -> Bom:
     """Return the bill of materials with every package that this version ships or bundles."""
     bom = Bom()
     product = Component(name=PRODUCT, version=version, type=ComponentType.APPLICATION, bom_ref=PRODUCT)
@@ -41,12 +41,12 @@ def parts_list(version: str) -> Bom:
 
 def write(version: str, path: Path) -> int:
     """Write the bill of materials to a file, and return the number of packages in it."""
-    bom = parts_list(version)
+    bom = build_bom(version)
     path.write_text(JsonV1Dot6(bom).output_as_string(indent=2) + "\n", "utf-8")
     return len(bom.components)
 
 
-def _component(ecosystem: str, package: Licensed) -> Component:
+def _component(ecosystem: str, package: LicensedPackage) -> Component:
     group, _, name = package.part.name.rpartition("/")
     purl = PackageURL(ecosystem, group or None, name, package.part.version)
     component = Component(

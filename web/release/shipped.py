@@ -13,7 +13,7 @@ from typing import Final
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-from web.release.parts import ROOT, Part, python_parts
+from web.release.parts import ROOT, LockedPackage, python_packages
 
 PRODUCT_LOCK: Final = ROOT / "constraints-product.txt"
 BUILD_LOCK: Final = ROOT / "constraints-build.txt"
@@ -21,16 +21,16 @@ BUILD_LOCK: Final = ROOT / "constraints-build.txt"
 
 def locks() -> dict[Path, str]:
     """Return the text of each lock file in pip's format, by path."""
-    packages = python_parts()
+    packages = python_packages()
     build_requirements = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["build-system"]["requires"]
     names = {canonicalize_name(Requirement(text).name) for text in build_requirements}
     return {
-        PRODUCT_LOCK: _lock(package for package in packages if package.shipped),
-        BUILD_LOCK: _lock(package for package in packages if canonicalize_name(package.name) in names),
+        PRODUCT_LOCK: _format_lock(package for package in packages if package.shipped),
+        BUILD_LOCK: _format_lock(package for package in packages if canonicalize_name(package.name) in names),
     }
 
 
-def _lock(packages: Iterable[Part]) -> str:
+def _format_lock(packages: Iterable[LockedPackage]) -> str:
     lines = ["# Made by `make lock` from constraints.txt."]
     for package in packages:
         hashes = (f"    --hash=sha256:{digest}" for digest in package.hashes)

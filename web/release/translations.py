@@ -78,15 +78,15 @@ def find_problems() -> Iterator[str]:
         catalogue = read_catalogue(path)
         present = {message.id: message for message in catalogue if message.id}
         name = path.relative_to(HERE)
-        yield from (f"{name}: missing: {_shown(key)}" for key in source_ids - present.keys())
-        yield from (f"{name}: no longer used: {_shown(key)}" for key in present.keys() - source_ids)
+        yield from (f"{name}: missing: {_singular_text(key)}" for key in source_ids - present.keys())
+        yield from (f"{name}: no longer used: {_singular_text(key)}" for key in present.keys() - source_ids)
         for key, message in present.items():
             strings = message.string if isinstance(message.string, (list, tuple)) else [message.string]
             if not all(strings):
-                yield f"{name}: empty: {_shown(key)}"
+                yield f"{name}: empty: {_singular_text(key)}"
             if message.fuzzy:
-                yield f"{name}: fuzzy: {_shown(key)}"
-            yield from (f"{name}: {error}: {_shown(key)}" for error in message.check(catalogue))
+                yield f"{name}: fuzzy: {_singular_text(key)}"
+            yield from (f"{name}: {error}: {_singular_text(key)}" for error in message.check(catalogue))
 
 
 def collect() -> Catalog:
@@ -132,7 +132,7 @@ def read_catalogue(path: Path) -> Catalog:
         return read_po(file, locale=path.parents[1].name)
 
 
-def _shown(key: object) -> str:
+def _singular_text(key: object) -> str:
     return str(key[0] if isinstance(key, (list, tuple)) else key)
 
 

@@ -7,6 +7,6 @@ from typing import Final
 from workflows.administration.exchange.data_values import SubmitValues
 from workflows.administration.exchange.progress_reports import SubmitProgress
 from workflows.administration.service_accounts.commands import AddServiceAccount
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 
-AREA: Final = Area(commands=(AddServiceAccount, SubmitProgress, SubmitValues))
+AREA: Final = AreaDeclarations(commands=(AddServiceAccount, SubmitProgress, SubmitValues))

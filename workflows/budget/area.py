@@ -10,7 +10,7 @@ from workflows.budget.action_plans.ministries.answers import RecordAnswer
 from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS
 from workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
 from workflows.budget.action_plans.process.handlers import with_action_plans
-from workflows.budget.action_plans.rules.checks import objections, record_of
+from workflows.budget.action_plans.rules.checks import build_rules_record, objections
 from workflows.budget.action_plans.screening.letters import unrecorded_letter
 from workflows.budget.action_plans.screening.undo import UndoScreeningImport
 from workflows.budget.evaluation.carried_results import funded_one_offs, latest_actuals
@@ -94,7 +94,7 @@ AREA: Final = PlanningArea(
     ),
     provides=(
         FILE_EXAMINERS.provided_by({FileRole.CONTENT: objections}),
-        ACTION_PLAN_CHECKER.provided_by(record_of),
+        ACTION_PLAN_CHECKER.provided_by(build_rules_record),
         RESULT_SOURCE.provided_by(ResultSource(result_lines, open_lessons, funded_one_offs, latest_actuals)),
         SCREENING_LETTER.provided_by(unrecorded_letter),
         LEDGER_LINKER.provided_by(link_years),

@@ -12,9 +12,9 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, find_entries, may_match
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms
+from workflows.core.search.queries import SearchHit, find_entries, may_match
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import SearchTerms
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.directory.search_scope import unit_keywords
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def search_projects(session: Session, terms: Terms, access: BudgetAccess, *, limit: int) -> list[Hit]:
+def search_projects(session: Session, terms: SearchTerms, access: BudgetAccess, *, limit: int) -> list[SearchHit]:
     """Return the matching projects that the user may read, with their own unit and latest years first."""
     if not may_match(session, terms, "budget"):
         return []
@@ -35,10 +35,10 @@ def search_projects(session: Session, terms: Terms, access: BudgetAccess, *, lim
     return find_entries(session, terms, "budget", [year_id for year_id, _unit in years], *conditions, limit=limit)
 
 
-def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     projects = select(YearProject, BudgetYear).join(BudgetYear).where(YearProject.id.in_(changes))
     for project, year in read.session.execute(projects):
-        yield Entry(
+        yield IndexableEntry(
             record=project.id,
             category="budget",
             scope=year.id,

@@ -14,7 +14,7 @@ from workflows.core.errors import ValueRefused
 from workflows.core.thai import trimmed
 
 E = TypeVar("E", bound=StrEnum)
-_AROUND = " •-\t"
+_TRIMMED_CHARACTERS = " •-\t"
 _DASHES = " -\N{EN DASH}\N{EM DASH}\N{MINUS SIGN}"
 # matches Thai digits, but not 1.5
 _NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")
@@ -97,18 +97,18 @@ def rows(value: object) -> list[Mapping[str, object]]:
 
 def lines(value: object) -> list[str]:
     """Split a text into points, one for each line. A numbered or bulleted point runs up to the next one."""
-    text_lines = [line.strip() for line in str(value or "").splitlines() if line.strip(_AROUND)]
+    text_lines = [line.strip() for line in str(value or "").splitlines() if line.strip(_TRIMMED_CHARACTERS)]
     marker = next((pattern for line in text_lines for pattern in (_NUMBER, _BULLET) if pattern.match(line)), None)
     points: list[str] = []
     in_marked_point = False
     for line in text_lines:
         starts_point = marker is not None and marker.match(line) is not None
         if in_marked_point and not starts_point:
-            points[-1] += f"\n{line}" if marker is _NUMBER and _is_below(line, points[-1]) else f" {line}"
+            points[-1] += f"\n{line}" if marker is _NUMBER and _starts_sub_point(line, points[-1]) else f" {line}"
         else:
             points.append(line)
         in_marked_point |= starts_point
-    return [point.strip(_AROUND) for point in points]
+    return [point.strip(_TRIMMED_CHARACTERS) for point in points]
 
 
 def has_marker(point: str) -> bool:
@@ -122,17 +122,17 @@ def without_marker(point: str) -> str:
     return point[match.end() :].lstrip(".) ") if match else point
 
 
-def _is_below(line: str, point: str) -> bool:
+def _starts_sub_point(line: str, point: str) -> bool:
     """Return whether a line begins a sub-point. Under point 1, "1.5" does, but "2.5" is just an amount."""
     match = _SUB_POINT.match(line)
     return match is not None and (match[1] is None or int(match[1]) == int(re.findall(r"\d{1,2}", point)[0]))
 
 
-def as_one_text(points: Sequence[str]) -> str:
+def join_points(points: Sequence[str]) -> str:
     """Join points in the form that decisions store, with one on each line and sub-points indented."""
     return "\n".join(point.replace("\n", "\n ") for point in points)
 
 
 def points_of(stored_text: str) -> list[str]:
-    """Split the result of `as_one_text` back into points."""
+    """Split the result of `join_points` back into points."""
     return [point.replace("\n ", "\n") for point in re.split(r"\n(?! )", stored_text) if point]

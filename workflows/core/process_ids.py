@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class Area(StrEnum):
+class ProcessArea(StrEnum):
     """The part of a province's year to which a shipped process belongs."""
 
     STATUTORY_PLAN = "statutory-plan"
@@ -18,8 +18,8 @@ class Area(StrEnum):
     DATA = "data"
 
 
-PROCESSES_BY_AREA: Final[Mapping[Area, tuple[str, ...]]] = {
-    Area.STATUTORY_PLAN: (
+PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
+    ProcessArea.STATUTORY_PLAN: (
         "provincial-plan",
         "cluster-plan",
         "consultation",
@@ -27,11 +27,11 @@ PROCESSES_BY_AREA: Final[Mapping[Area, tuple[str, ...]]] = {
         "national-review",
         "external-review",
     ),
-    Area.PLAN: ("plan-part", "opinion-answers", "plan-registration"),
-    Area.BUDGET: ("action-plan", "action-cycle", "agency-objection", "follow-up-year", "project-change"),
-    Area.MONITORING: ("progress-report", "warning-action", "visit-follow-up", "completion-check"),
-    Area.PARTICIPATION: ("committee-meeting", "partnership", "partner-commitment", "support-offer"),
-    Area.DATA: ("data-update",),
+    ProcessArea.PLAN: ("plan-part", "opinion-answers", "plan-registration"),
+    ProcessArea.BUDGET: ("action-plan", "action-cycle", "agency-objection", "follow-up-year", "project-change"),
+    ProcessArea.MONITORING: ("progress-report", "warning-action", "visit-follow-up", "completion-check"),
+    ProcessArea.PARTICIPATION: ("committee-meeting", "partnership", "partner-commitment", "support-offer"),
+    ProcessArea.DATA: ("data-update",),
 }
 """Every shipped process, in the order in which pages list them."""
 ORDER: Final = (

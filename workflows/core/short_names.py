@@ -10,7 +10,7 @@ from os.path import commonprefix
 from typing import Final
 
 _CONTEXT: Final = 16  # A fragment starts at most this many characters before a difference.
-_MOST_DIFFERENCES: Final = 3
+_MAX_DIFFERENCES: Final = 3
 _LEADING_VOWELS: Final = "เแโใไ"
 _FOLLOWING_VOWELS: Final = "ะาำๅ"
 
@@ -24,7 +24,7 @@ def short_names(names: Iterable[str], limit: int = 90) -> dict[str, str]:
     differences: dict[str, set[int]] = {line: set() for line in lines.values()}
     short = {}
     groups = [list(differences)]
-    for _round in range(_MOST_DIFFERENCES):
+    for _round in range(_MAX_DIFFERENCES):
         for group in groups:
             for line, index in _first_differences(group).items():
                 differences[line].add(index)

@@ -24,14 +24,14 @@ THAI_DATE: Final = "[$-107041E]d mmm yyyy"
 """Displays a date in the Thai solar calendar. The cell's value remains a date that formulas can use."""
 _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")
 _INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
-_NARROWEST: Final = 12
-_WIDEST: Final = 60
+_MIN_COLUMN_WIDTH: Final = 12
+_MAX_COLUMN_WIDTH: Final = 60
 _LOCKED_WIDTH: Final = 24
 _LAST_ROW: Final = 1_048_576
 
 
 @dataclass(frozen=True, slots=True)
-class Sheet:
+class ExportSheet:
     """A table with headings and rows of texts, numbers and dates. Its name is also used for the file."""
 
     name: str
@@ -43,7 +43,7 @@ class Sheet:
     wide: Collection[int] = ()  # locked columns that stay as wide as their texts
 
 
-def as_csv(sheet: Sheet) -> bytes:
+def as_csv(sheet: ExportSheet) -> bytes:
     """Return a table as a CSV file with a byte order mark, without which Excel misreads Thai."""
     return "".join(csv_lines(chain([sheet.headings], sheet.rows))).encode("utf-8-sig", "replace")
 
@@ -69,13 +69,13 @@ def _escape(value: Value) -> Value:
     return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA_PREFIXES) else value
 
 
-def as_workbook(sheets: Iterable[Sheet]) -> bytes:
+def as_workbook(sheets: Iterable[ExportSheet]) -> bytes:
     """Return tables as one XLSX file, a sheet each."""
     from openpyxl import Workbook
 
     book = Workbook(write_only=True)
     for sheet in sheets:
-        _fill(book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31]), sheet)
+        _fill_worksheet(book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31]), sheet)
     return workbook_bytes(book)
 
 
@@ -97,7 +97,7 @@ def workbook_bytes(book: Workbook) -> bytes:
     return file.getvalue()
 
 
-def _fill(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> None:
+def _fill_worksheet(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> None:
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.datavalidation import DataValidation
 
@@ -105,7 +105,9 @@ def _fill(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> None:
     rows = list(sheet.rows)
     for number, heading in enumerate(sheet.headings, 1):
         widest = max([len(heading), *(len(str(row[number - 1] or "")) for row in rows[:200])])
-        worksheet.column_dimensions[get_column_letter(number)].width = min(max(widest + 2, _NARROWEST), _WIDEST)
+        worksheet.column_dimensions[get_column_letter(number)].width = min(
+            max(widest + 2, _MIN_COLUMN_WIDTH), _MAX_COLUMN_WIDTH
+        )
     for column_index, formula in sheet.offered.items():
         cells = f"{get_column_letter(column_index + 1)}2:{get_column_letter(column_index + 1)}{_LAST_ROW}"
         worksheet.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
@@ -115,7 +117,7 @@ def _fill(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> None:
         worksheet.append(lock([_cell(worksheet, value) for value in row]))
 
 
-def _protect(worksheet: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
+def _protect(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
     """Lock the headings and the sheet's locked columns. Other columns stay editable, also in new rows.
 
     Return a function that applies this protection to the cells of a row.

@@ -11,19 +11,19 @@ from typing import Final
 
 from engine import fold
 
-_PROPOSED: Final = 3
+_MAX_SUGGESTIONS: Final = 3
 _MIN_SIMILARITY: Final = 0.1  # cosine; docs/participation/opinions.md gives the measurements
-_OF_A_TEXT: Final = 1000
+_MAX_TEXT_LENGTH: Final = 1000
 
 
-class Means:
+class TopicMatcher:
     """Represents each topic by the n-grams of its sample texts. Rare n-grams weigh more (TF-IDF)."""
 
     def __init__(self, samples: Mapping[int, Sequence[str]]) -> None:
         self._counts: dict[int, Counter[str]] = {topic: Counter() for topic in samples}
         document_frequency: Counter[str] = Counter()
         for topic, texts in samples.items():
-            for ngrams in map(_runs, texts):
+            for ngrams in map(_extract_ngrams, texts):
                 self._counts[topic].update(ngrams)
                 document_frequency.update(ngrams)
         total = sum(map(len, samples.values()))
@@ -39,7 +39,7 @@ class Means:
 
     def likeliest(self, text: str) -> list[int]:
         """Return up to three topics that are close to the text, the closest first."""
-        ngrams = _runs(text[:_OF_A_TEXT])
+        ngrams = _extract_ngrams(text[:_MAX_TEXT_LENGTH])
         weights = {ngram: self._weights[ngram] ** 2 for ngram in ngrams & self._weights.keys()}
         length = math.sqrt(math.fsum(weights.values()) + (len(ngrams) - len(weights)) * self._unseen_weight**2)
         scores = {
@@ -48,10 +48,10 @@ class Means:
             if (shared := counts.keys() & weights.keys())
         }
         close = [topic for topic, score in scores.items() if score >= _MIN_SIMILARITY * length * self._lengths[topic]]
-        return heapq.nlargest(_PROPOSED, close, key=lambda topic: scores[topic] / self._lengths[topic])
+        return heapq.nlargest(_MAX_SUGGESTIONS, close, key=lambda topic: scores[topic] / self._lengths[topic])
 
 
-def _runs(text: str) -> set[str]:
+def _extract_ngrams(text: str) -> set[str]:
     plain = "".join(fold(text).split())
     pairs = list(map(add, plain, plain[1:]))
     return {*pairs, *map(add, pairs, plain[2:]), *map(add, pairs, pairs[2:])}

@@ -22,14 +22,14 @@ MONTHS: Final = (
     "ธันวาคม",
 )
 SHORT_MONTHS: Final = ("ม.ค.", "ก.พ.", "มี.ค.", "เม.ย.", "พ.ค.", "มิ.ย.", "ก.ค.", "ส.ค.", "ก.ย.", "ต.ค.", "พ.ย.", "ธ.ค.")
-_CENTURIES: Final = 2500
+_BUDDHIST_CENTURY: Final = 2500
 _DIGITS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
 _HAS_DIGITS: Final = re.compile("[๐-๙]")
 
 
 def whole_year(year: int) -> int:
     """Return a year of two digits in full: people write 69 for the year 2569 of the Buddhist era."""
-    return year + _CENTURIES if 0 <= year < 100 else year  # noqa: PLR2004 (two digits)
+    return year + _BUDDHIST_CENTURY if 0 <= year < 100 else year  # noqa: PLR2004 (two digits)
 
 
 def trimmed(text: str) -> str:

@@ -6,6 +6,6 @@ from typing import Final
 
 from workflows.data.imports.undo_command import UndoDataImport
 from workflows.data.search import MEASURES
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 
-AREA: Final = Area(commands=(UndoDataImport,), search_index=(MEASURES,))
+AREA: Final = AreaDeclarations(commands=(UndoDataImport,), search_index=(MEASURES,))

@@ -7,7 +7,7 @@ import re
 from typing import Final, NamedTuple
 
 from workflows.data.errors import UnknownArea
-from workflows.data.states import Level
+from workflows.data.states import AreaLevel
 from workflows.organization.geography import NATION, clusters, provinces, regions
 
 
@@ -35,16 +35,21 @@ _BANGKOK: Final = "TH-10"  # has statistics, but no provincial plan
 _BELOW_PROVINCE: Final = re.compile(r"(\d\d)\d\d(\d\d)?", re.ASCII)
 
 
-def level_of(code: str) -> Level:
+def level_of(code: str) -> AreaLevel:
     """Return the level of an area code, or raise `UnknownArea`.
 
     An empty code means a named place that is not an administrative area.
     """
     if _is_province(code):
-        return Level.PROVINCE
+        return AreaLevel.PROVINCE
     if (match := _BELOW_PROVINCE.fullmatch(code)) and _is_province(f"TH-{match[1]}"):
-        return Level.TAMBON if match[2] else Level.DISTRICT
-    codes_by_level = {Level.PLACE: ("",), Level.NATION: (NATION,), Level.REGION: regions(), Level.CLUSTER: clusters()}
+        return AreaLevel.TAMBON if match[2] else AreaLevel.DISTRICT
+    codes_by_level = {
+        AreaLevel.PLACE: ("",),
+        AreaLevel.NATION: (NATION,),
+        AreaLevel.REGION: regions(),
+        AreaLevel.CLUSTER: clusters(),
+    }
     for level, codes in codes_by_level.items():
         if code in codes:
             return level
@@ -53,7 +58,7 @@ def level_of(code: str) -> Level:
 
 def parent_of(code: str) -> str:
     """Return the province of a district or the district of a tambon, and otherwise an empty string."""
-    return {Level.DISTRICT: f"TH-{code[:2]}", Level.TAMBON: code[:4]}.get(level_of(code), "")
+    return {AreaLevel.DISTRICT: f"TH-{code[:2]}", AreaLevel.TAMBON: code[:4]}.get(level_of(code), "")
 
 
 def _is_province(code: str) -> bool:

@@ -12,12 +12,12 @@ from typing import Final
 
 from workflows.data.areas import ESTABLISHED
 from workflows.data.errors import InvalidField, InvalidNumber
-from workflows.data.matching import Target
+from workflows.data.matching import TargetSeries
 from workflows.data.models import number_text
-from workflows.data.observations import Change, Changes, Observation, Origin, Outcome
+from workflows.data.observations import Changes, Observation, ObservationChange, ObservationOrigin, RecordingOutcome
 from workflows.data.periods import first_day
 from workflows.data.states import Channel, Missing, Status, VersionKind
-from workflows.data.versions import BatchFacts, History, Version, current_of, source_key, text_key
+from workflows.data.versions import BatchFacts, SeriesVersionHistory, Version, current_of, source_key, text_key
 
 JUMP_FACTOR: Final = 10
 _MAX_DIGITS: Final = 20
@@ -26,59 +26,61 @@ _LAST_DAY: Final = dt.date(2199, 12, 31)
 _STATUSES: Final = {status.value: status.value for status in Status}
 _REASONS: Final[dict[str, str]] = {reason.value: reason.value for reason in Missing}
 _REPORTED: Final = VersionKind.REPORTED.value
-_WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
+_STORED_OUTCOMES: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
 
 
-class Comparison:
+class ObservationComparer:
     """Compares observations with the stored versions and with each other.
 
     The versions in `pending` have negative batch ids, one for each source, until they are stored.
     """
 
-    def __init__(self, history: History, origin: Origin) -> None:
+    def __init__(self, history: SeriesVersionHistory, origin: ObservationOrigin) -> None:
         self.history = history
         self.changes = Changes()
-        self.pending: list[tuple[Target, Version]] = []
+        self.pending: list[tuple[TargetSeries, Version]] = []
         self._origin = origin
         self._batch_ids: dict[str, int] = {}
-        self._seen: dict[Target, dict[str, tuple[Version, ...]]] = defaultdict(dict)
-        self._cells: dict[Target, dict[str, Sequence[Version]]] = {}
+        self._seen: dict[TargetSeries, dict[str, tuple[Version, ...]]] = defaultdict(dict)
+        self._cells: dict[TargetSeries, dict[str, Sequence[Version]]] = {}
         self._numbers: dict[int, list[tuple[str, str]]] = {}
 
-    def add(self, one: Observation, target: Target) -> None:
+    def add(self, observation: Observation, target: TargetSeries) -> None:
         """Compare an observation, add the outcome to `changes` and queue any new version in `pending`."""
         established = ESTABLISHED.get(target.area)
-        if established and one.number == 0 and first_day(one.period, target.kind) < established:
-            one = one._replace(number=None, missing=Missing.NO_DATA)
+        if established and observation.number == 0 and first_day(observation.period, target.kind) < established:
+            observation = observation._replace(number=None, missing=Missing.NO_DATA)
             self.changes.zeros_before_area += 1
         if (cells := self._cells.get(target)) is None:
             cells = self._cells[target] = dict(self.history.series[target.id])
-        versions = cells.get(one.period, ())
+        versions = cells.get(observation.period, ())
         seen = self._seen[target]
-        new = self._version(one, target, len(versions) + 1)
-        earlier = seen.get(one.period, ())
-        seen[one.period] = reported = (new,)
+        new = self._build_version(observation, target, len(versions) + 1)
+        earlier = seen.get(observation.period, ())
+        seen[observation.period] = reported = (new,)
         current = current_of(versions) if versions else None
-        outcome = Outcome.NEW
+        outcome = RecordingOutcome.NEW
         before = None
         source = ""
         if current is not None:
-            repeated = self._repeated(new, earlier) if earlier else None
-            seen[one.period] = earlier if repeated else earlier + reported
-            corrects = one.by_owner and current.number is not None and new.number not in {None, current.number}
-            outcome = repeated or (Outcome.REVISED if corrects else self._outcome(new, current, versions))
+            repeated = self._outcome_of_repeat(new, earlier) if earlier else None
+            seen[observation.period] = earlier if repeated else earlier + reported
+            corrects = observation.by_owner and current.number is not None and new.number not in {None, current.number}
+            outcome = repeated or (
+                RecordingOutcome.REVISED if corrects else self._decide_outcome(new, current, versions)
+            )
             before = None if current.number is None else Decimal(current.number)
             source = self.history.batches[current.batch_id].source
-            if outcome is Outcome.DISAGREES:
+            if outcome is RecordingOutcome.DISAGREES:
                 new = new._replace(kind=VersionKind.ALTERNATIVE.value)
         jump = None
-        if outcome in _WRITTEN:
-            cells[one.period] = (*versions, new) if versions else reported
+        if outcome in _STORED_OUTCOMES:
+            cells[observation.period] = (*versions, new) if versions else reported
             self.pending.append((target, new))
-            jump = self._jump(one, target.id) if target.id else None
-        self.changes.items.append(Change(one, outcome, before, source, jump))
+            jump = self._find_jump_origin(observation, target.id) if target.id else None
+        self.changes.items.append(ObservationChange(observation, outcome, before, source, jump))
 
-    def _version(self, observation: Observation, target: Target, version: int) -> Version:
+    def _build_version(self, observation: Observation, target: TargetSeries, version: int) -> Version:
         """Validate an observation and convert it into an unsaved version."""
         source = observation.source or self._origin.source
         if (batch_id := self._batch_ids.get(source)) is None:
@@ -87,26 +89,28 @@ class Comparison:
         if (status := _STATUSES.get(observation.status)) is None:
             raise InvalidField(f"The status must be one of {', '.join(Status)}.", field="status")
         number, missing, day = (
-            _reason(observation) if observation.number is None else (_checked_text(observation.number), None, None)
+            _missing_value_fields(observation)
+            if observation.number is None
+            else (_checked_text(observation.number), None, None)
         )
         late = False
         return Version(target.id, observation.period, version, _REPORTED, number, missing, day, status, late, batch_id)
 
-    def _repeated(self, new: Version, earlier: Sequence[Version]) -> Outcome | None:
+    def _outcome_of_repeat(self, new: Version, earlier: Sequence[Version]) -> RecordingOutcome | None:
         """Return the outcome for a period that one source states twice, or None if this is no repeat.
 
         The first number is used, so importing the same file again adds nothing.
         """
         for earlier_version in earlier:
             if new.number is None:
-                return Outcome.UNCHANGED if earlier_version.number is None else Outcome.KEPT
+                return RecordingOutcome.UNCHANGED if earlier_version.number is None else RecordingOutcome.KEPT
             if earlier_version.number == new.number:
-                return Outcome.UNCHANGED
-            if earlier_version.number is not None and not self._other_source(earlier_version, new):
-                return Outcome.DUPLICATE
+                return RecordingOutcome.UNCHANGED
+            if earlier_version.number is not None and not self._sources_differ(earlier_version, new):
+                return RecordingOutcome.DUPLICATE
         return None
 
-    def _outcome(self, new: Version, current: Version, versions: Sequence[Version]) -> Outcome:
+    def _decide_outcome(self, new: Version, current: Version, versions: Sequence[Version]) -> RecordingOutcome:
         """Return the outcome of a new version for a period that already has a current version."""
         batches = self.history.batches
         source = batches[new.batch_id].key
@@ -118,13 +122,17 @@ class Comparison:
             cited = batches[current.batch_id]
             same_citation = (origin.url, origin.published_on) == (cited.url, cited.published_on) and not origin.note
             same_citation &= text_key(batches[new.batch_id].source) in {"", text_key(cited.source)}
-            return Outcome.UNCHANGED if repeats and same_citation else Outcome.REVISED
+            return RecordingOutcome.UNCHANGED if repeats and same_citation else RecordingOutcome.REVISED
         if repeats:
-            return Outcome.UNCHANGED
+            return RecordingOutcome.UNCHANGED
         if new.number is None:
             if current.number is not None:
-                return Outcome.KEPT
-            return Outcome.UNCHANGED if same_content or new.missing == Missing.NO_DATA else Outcome.REVISED
+                return RecordingOutcome.KEPT
+            return (
+                RecordingOutcome.UNCHANGED
+                if same_content or new.missing == Missing.NO_DATA
+                else RecordingOutcome.REVISED
+            )
         source_reports = [
             report
             for report in self.history.reports(versions)
@@ -132,30 +140,30 @@ class Comparison:
         ]
         return self._number_outcome(new, current, source_reports[-1] if source_reports else None)
 
-    def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> Outcome:
+    def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> RecordingOutcome:
         """Return the outcome of a new number. `last_report` is the previous report of the same source."""
         # A source that repeats itself does not overturn a correction or reopen a choice.
         if last_report is not None and _content(last_report) == _content(new) and not self._replaces(new, current):
-            return Outcome.UNCHANGED
+            return RecordingOutcome.UNCHANGED
         if current.number is None:
-            return Outcome.NEW
-        if not self._other_source(current, new):
-            return Outcome.REVISED
+            return RecordingOutcome.NEW
+        if not self._sources_differ(current, new):
+            return RecordingOutcome.REVISED
         if new.number != current.number:
-            return Outcome.DISAGREES
-        return Outcome.UNCHANGED if last_report is None else Outcome.REVISED
+            return RecordingOutcome.DISAGREES
+        return RecordingOutcome.UNCHANGED if last_report is None else RecordingOutcome.REVISED
 
     def _replaces(self, new: Version, current: Version) -> bool:
         """Return whether a file follows another from the same source, even if only one names that source."""
         are_files = self._origin.channel == self.history.batches[current.batch_id].channel == Channel.IMPORT
-        return are_files and current.decision_id is None and not self._other_source(current, new)
+        return are_files and current.decision_id is None and not self._sources_differ(current, new)
 
-    def _other_source(self, first: Version, second: Version) -> bool:
+    def _sources_differ(self, first: Version, second: Version) -> bool:
         """Return whether two versions both name a source and these sources differ."""
         keys = {self.history.batches[version.batch_id].key for version in (first, second)}
         return len(keys - {""}) > 1
 
-    def _jump(self, observation: Observation, series_id: int) -> Decimal | None:
+    def _find_jump_origin(self, observation: Observation, series_id: int) -> Decimal | None:
         """Return the stored number of this or the closest earlier period, if it is more than tenfold apart."""
         if (numbers := self._numbers.get(series_id)) is None:
             current = filter(None, map(current_of, self.history.series[series_id].values()))
@@ -187,7 +195,7 @@ def _checked_text(number: Decimal) -> str:
     raise InvalidNumber(field="number")
 
 
-def _reason(observation: Observation) -> tuple[None, str, str | None]:
+def _missing_value_fields(observation: Observation) -> tuple[None, str, str | None]:
     """Validate an observation without a number, and return its `number`, `missing` and `expected_on`."""
     if (reason := _REASONS.get(observation.missing)) is None:
         raise InvalidField(f"The reason for no number must be one of {', '.join(Missing)}.", field="missing")

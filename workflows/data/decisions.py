@@ -16,12 +16,21 @@ from engine import Actor
 from workflows.data import expiry
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.measures import lock_measure, set_archived
-from workflows.data.models import Batch, Measure, Series, Value, is_in_use
-from workflows.data.observations import Origin
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_in_use
+from workflows.data.observations import ObservationOrigin
 from workflows.data.permissions import access_of
 from workflows.data.queries.series import get_series
 from workflows.data.states import Channel, Missing, VersionKind
-from workflows.data.versions import History, Version, add_batch, append, chunks, current_of, lock_catalogue, text_key
+from workflows.data.versions import (
+    SeriesVersionHistory,
+    Version,
+    add_batch,
+    append_versions,
+    chunks,
+    current_of,
+    lock_catalogue,
+    text_key,
+)
 
 
 class Disagreement(NamedTuple):
@@ -34,7 +43,7 @@ class Disagreement(NamedTuple):
     is_open: bool  # the owner has not chosen a source since the disagreement arose
 
 
-class Choice(NamedTuple):
+class VersionChoice(NamedTuple):
     """The version to use for a period. `last_version` is the newest one that the person saw."""
 
     series_id: int
@@ -45,15 +54,16 @@ class Choice(NamedTuple):
 
 def disagreements(session: Session, measure_id: int) -> list[Disagreement]:
     """Return the open and the settled disagreements of a measure, latest period first."""
-    alternative = Value.kind == literal_column("'alternative'")  # a parameter would not use the partial index
+    alternative = SeriesValue.kind == literal_column("'alternative'")  # a parameter would not use the partial index
     series = select(Series.id).where(Series.measure_id == measure_id)
-    query = select(Value.period, Value.series_id).where(alternative, Value.series_id.in_(series))
+    query = select(SeriesValue.period, SeriesValue.series_id).where(alternative, SeriesValue.series_id.in_(series))
     cells = {(period, series_id) for period, series_id in session.execute(query)}
     if not cells:
         return []
-    history = History(session, {series_id for _, series_id in cells})
+    history = SeriesVersionHistory(session, {series_id for _, series_id in cells})
     candidates = (
-        _disagreement(history, history.series[series_id][period]) for period, series_id in sorted(cells, reverse=True)
+        _find_disagreement(history, history.series[series_id][period])
+        for period, series_id in sorted(cells, reverse=True)
     )
     return [disagreement for disagreement in candidates if disagreement is not None]
 
@@ -67,7 +77,7 @@ def open_disagreements(session: Session, measure_id: int) -> list[tuple[int, str
     ]
 
 
-def choices_for_source(session: Session, measure_id: int, source: str, last_batch_id: int) -> list[Choice]:
+def choices_for_source(session: Session, measure_id: int, source: str, last_batch_id: int) -> list[VersionChoice]:
     """Return choices that settle every open disagreement in favour of one source.
 
     Periods with a report after `last_batch_id`, the last batch that the user saw, are skipped.
@@ -80,7 +90,7 @@ def choices_for_source(session: Session, measure_id: int, source: str, last_batc
         if text_key(batch.source) == text_key(source)
     }
     return [
-        Choice(cell.series_id, cell.period, version.version, cell.last_version)
+        VersionChoice(cell.series_id, cell.period, version.version, cell.last_version)
         for cell in cells
         for version in cell.candidates
         if version.batch_id in source_batch_ids and all(other.batch_id <= last_batch_id for other in cell.candidates)
@@ -88,7 +98,13 @@ def choices_for_source(session: Session, measure_id: int, source: str, last_batc
 
 
 def choose(
-    session: Session, measure_id: int, choices: Sequence[Choice], *, actor: Actor, now: dt.datetime, note: str = ""
+    session: Session,
+    measure_id: int,
+    choices: Sequence[VersionChoice],
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    note: str = "",
 ) -> int:
     """Record which source to use for each period, and return how many choices are new.
 
@@ -110,9 +126,9 @@ def choose(
         if cell.is_open or row is not cell.candidates[0]:
             chosen.append(row._replace(version=cell.last_version + 1, kind=VersionKind.CHOSEN.value))
     if chosen:
-        origin = Origin(Channel.CHOICE, reference=str(measure_id), note=note)
+        origin = ObservationOrigin(Channel.CHOICE, reference=str(measure_id), note=note)
         decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)
-        append(session, [row._replace(decision_id=decision_id) for row in chosen])
+        append_versions(session, [row._replace(decision_id=decision_id) for row in chosen])
         expiry.refresh(session, [measure], now)
     return len(chosen)
 
@@ -131,18 +147,18 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
         raise MeasureNotFound
     lock_catalogue(session, catalogue)
     ids = set(batch_ids) - set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(batch_ids))))
-    series = select(Value.series_id).where(Value.batch_id.in_(ids)).distinct()
+    series = select(SeriesValue.series_id).where(SeriesValue.batch_id.in_(ids)).distinct()
     measure_ids = select(Series.measure_id).where(Series.id.in_(series))
     measures = list(session.scalars(select(Measure).where(Measure.id.in_(measure_ids))))
     for measure in measures:
         access.require_edit(measure)
-    origin = Origin(Channel.UNDO, note=note)
+    origin = ObservationOrigin(Channel.UNDO, note=note)
     undo_batch_ids = {
         batch_id: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=batch_id)
         for batch_id in sorted(ids)
     }
     rows = [after._replace(decision_id=undo_batch_ids[before.batch_id]) for before, after in undo_changes(session, ids)]
-    append(session, rows)
+    append_versions(session, rows)
     _archive_emptied(session, measures, actor, now)
     expiry.refresh(session, measures, now)
     return len(rows)
@@ -151,10 +167,12 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
 def undo_changes(session: Session, batch_ids: Collection[int]) -> list[tuple[Version, Version]]:
     """Return each current version that an undo of these batches replaces, with its replacement."""
     ids = set(batch_ids)
-    history = History(session, session.scalars(select(Value.series_id).where(Value.batch_id.in_(ids)).distinct()).all())
+    history = SeriesVersionHistory(
+        session, session.scalars(select(SeriesValue.series_id).where(SeriesValue.batch_id.in_(ids)).distinct()).all()
+    )
     history.batches |= {key: facts._replace(undone=True) for key, facts in history.batches.items() if key in ids}
     return [
-        (current, _restored(history, versions, current)._replace(version=len(versions) + 1))
+        (current, _restored_version(history, versions, current)._replace(version=len(versions) + 1))
         for cells in history.series.values()
         for versions in cells.values()
         if (current := current_of(versions)) is not None and current.batch_id in ids
@@ -168,20 +186,20 @@ def withdraw_series(
     measure = lock_measure(session, measure_id, actor=actor, now=now)
     series = get_series(session, measure, series_id)
     rows = [
-        _withdrawn(current)._replace(version=len(versions) + 1)
-        for versions in History(session, [series.id]).series[series.id].values()
+        _withdrawn_version(current)._replace(version=len(versions) + 1)
+        for versions in SeriesVersionHistory(session, [series.id]).series[series.id].values()
         if (current := current_of(versions)) is not None
     ]
     if rows:
-        origin = Origin(Channel.WITHDRAWAL, reference=str(measure_id), note=note)
+        origin = ObservationOrigin(Channel.WITHDRAWAL, reference=str(measure_id), note=note)
         decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)
-        append(session, [row._replace(decision_id=decision_id) for row in rows])
+        append_versions(session, [row._replace(decision_id=decision_id) for row in rows])
         _archive_emptied(session, [measure], actor, now)
         expiry.refresh(session, [measure], now)
     return len(rows)
 
 
-def _disagreement(history: History, versions: Sequence[Version]) -> Disagreement | None:
+def _find_disagreement(history: SeriesVersionHistory, versions: Sequence[Version]) -> Disagreement | None:
     """Return the disagreement among the versions of one period, or None if the sources agree."""
     current = current_of(versions)
     if current is None:
@@ -205,16 +223,16 @@ def _disagreement(history: History, versions: Sequence[Version]) -> Disagreement
     return Disagreement(current.series_id, current.period, [current, *others], len(versions), is_open)
 
 
-def _withdrawn(current: Version) -> Version:
+def _withdrawn_version(current: Version) -> Version:
     kind = VersionKind.WITHDRAWN.value
     return current._replace(kind=kind, number=None, missing=Missing.NO_DATA.value, expected_on=None)
 
 
-def _restored(history: History, versions: Sequence[Version], current: Version) -> Version:
+def _restored_version(history: SeriesVersionHistory, versions: Sequence[Version], current: Version) -> Version:
     """Return the version that replaces an undone one: an earlier valid version, or else a withdrawal."""
     remaining = history.valid(versions)
     if not remaining:
-        return _withdrawn(current)
+        return _withdrawn_version(current)
     earlier = current_of(remaining)
     if earlier is None or earlier.number is None:  # Another source's number is now undisputed.
         earlier = remaining[-1]

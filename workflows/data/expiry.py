@@ -13,8 +13,8 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Measure, Series, Value, is_current
-from workflows.data.periods import PeriodKind, last_day, ordinal, shifted
+from workflows.data.models import Measure, Series, SeriesValue, is_current
+from workflows.data.periods import PeriodKind, last_day, ordinal, shift_period
 from workflows.data.states import Missing
 from workflows.data.versions import chunks
 from workflows.organization.geography import provinces_around
@@ -29,11 +29,11 @@ DEFAULT_DELAY_DAYS: Final[dict[str, int]] = {
 }
 _RECENT_GAPS: Final = 3
 _KINDS: Final[list[str]] = list(PeriodKind)
-_Answer = tuple[str, str | None, dt.date | None]  # period, reason for no number, expected day
+_PeriodState = tuple[str, str | None, dt.date | None]  # period, reason for no number, expected day
 _members = cache(provinces_around)
 
 
-class _Filled(NamedTuple):
+class _SeriesWithValues(NamedTuple):
     """The columns needed to calculate expiry, for a series that has at least one number."""
 
     id: int
@@ -61,22 +61,32 @@ def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> 
     """Recalculate the periods and dates of measures after their values or descriptions have changed."""
     session.flush()
     connection = session.connection()
-    series_by_measure: dict[int, list[_Filled]] = defaultdict(list)
-    series_query = select(*(getattr(Series, name) for name in _Filled._fields)).where(Series.latest_period.is_not(None))
+    series_by_measure: dict[int, list[_SeriesWithValues]] = defaultdict(list)
+    series_query = select(*(getattr(Series, name) for name in _SeriesWithValues._fields)).where(
+        Series.latest_period.is_not(None)
+    )
     for ids in chunks([measure.id for measure in measures]):
-        for series in map(_Filled._make, connection.execute(series_query.where(Series.measure_id.in_(ids)))):
+        for series in map(_SeriesWithValues._make, connection.execute(series_query.where(Series.measure_id.in_(ids)))):
             series_by_measure[series.measure_id].append(series)
-    leading = {measure.id: _leading(series_by_measure[measure.id], measure.catalogue) for measure in measures}
+    leading = {
+        measure.id: _select_leading_series(series_by_measure[measure.id], measure.catalogue) for measure in measures
+    }
     measure_of = {series.id: series.measure_id for leading_series in leading.values() for series in leading_series}
-    period_states: dict[int, set[_Answer]] = defaultdict(set)
-    values = select(Value.series_id, Value.period, Value.missing, Value.expected_on).where(is_current())
-    numbers = select(Value.period).where(Value.series_id == Series.id, Value.number.is_not(None), is_current())
+    period_states: dict[int, set[_PeriodState]] = defaultdict(set)
+    values = select(SeriesValue.series_id, SeriesValue.period, SeriesValue.missing, SeriesValue.expected_on).where(
+        is_current()
+    )
+    numbers = select(SeriesValue.period).where(
+        SeriesValue.series_id == Series.id, SeriesValue.number.is_not(None), is_current()
+    )
     # Load each series only from the earliest period that `usual_gap` needs.
-    since = numbers.order_by(Value.period.desc()).offset(_RECENT_GAPS).limit(1).correlate(Series).scalar_subquery()
+    since = (
+        numbers.order_by(SeriesValue.period.desc()).offset(_RECENT_GAPS).limit(1).correlate(Series).scalar_subquery()
+    )
     for ids in chunks(list(measure_of)):
         starts = select(Series.id, func.coalesce(since, "").label("period")).where(Series.id.in_(ids))
         start = starts.cte().prefix_with("MATERIALIZED")
-        recent = values.join(start, (Value.series_id == start.c.id) & (Value.period >= start.c.period))
+        recent = values.join(start, (SeriesValue.series_id == start.c.id) & (SeriesValue.period >= start.c.period))
         for series_id, period, missing, day in connection.execute(recent).all():
             period_states[measure_of[series_id]].add((period, missing, day))
     for measure in measures:
@@ -86,11 +96,11 @@ def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> 
         if leading[measure.id]:
             measure.period_kind = leading[measure.id][0].period_kind
             if not measure.discontinued and measure.archived_at is None:
-                _schedule(measure, period_states[measure.id])
+                _schedule_next_value(measure, period_states[measure.id])
     session.flush()
 
 
-def _schedule(measure: Measure, period_states: set[_Answer]) -> None:
+def _schedule_next_value(measure: Measure, period_states: set[_PeriodState]) -> None:
     """Set a measure's next period, the day on which its value is expected and the expiry date."""
     numbered = sorted({period for period, missing, _ in period_states if missing is None})
     skipped = {period for period, missing, _ in period_states if missing == Missing.NOT_COLLECTED}
@@ -101,7 +111,7 @@ def _schedule(measure: Measure, period_states: set[_Answer]) -> None:
     gap = measure.every or usual_gap(numbered, kind)
     # "Not collected" for a year between two surveys does not move the next survey.
     steps = (ordinal(last_settled, kind) - ordinal(numbered[-1], kind)) // gap + 1
-    period = shifted(numbered[-1], kind, steps * gap)
+    period = shift_period(numbered[-1], kind, steps * gap)
     usual = (period, last_day(period, kind) + dt.timedelta(days=delay))
     measure.next_period, expected_on = min(
         (promise for promise in promised if promise[0] > last_settled), default=usual
@@ -110,7 +120,7 @@ def _schedule(measure: Measure, period_states: set[_Answer]) -> None:
     measure.expires_on = expected_on + dt.timedelta(days=measure.grace_days)
 
 
-def _leading(candidates: list[_Filled], catalogue: str) -> list[_Filled]:
+def _select_leading_series(candidates: list[_SeriesWithValues], catalogue: str) -> list[_SeriesWithValues]:
     """Return the series that decide when a measure expires.
 
     These are the series closest to the catalogue's area, with the kind of period whose latest value ends last.

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.reader.periods import FISCAL, split_period
-from workflows.data.models import Measure, Series, Value, is_current, is_in_use
+from workflows.data.models import Measure, Series, SeriesValue, is_current, is_in_use
 from workflows.data.periods import require_fit
 from workflows.data.queries.series import series_order
 from workflows.organization.geography import NATION, cluster_of, provinces_around
@@ -48,9 +48,11 @@ def areas_without_series(session: Session, measure: Measure) -> list[str]:
     return [area for area in areas if area not in used]
 
 
-def current_value(session: Session, series_id: int, period: str) -> Value | None:
+def current_value(session: Session, series_id: int, period: str) -> SeriesValue | None:
     """Return the version in use for one period of a series."""
-    return session.scalar(select(Value).where(Value.series_id == series_id, Value.period == period, is_current()))
+    return session.scalar(
+        select(SeriesValue).where(SeriesValue.series_id == series_id, SeriesValue.period == period, is_current())
+    )
 
 
 def typed_period(text: str, kind: str) -> str:

@@ -16,9 +16,15 @@ from engine import Actor
 from workflows.core.thai import tidy
 from workflows.data.areas import level_of, parent_of
 from workflows.data.errors import InvalidField, MeasureNotFound
-from workflows.data.measures import Description, checked, insert_measures, name_key, owner_for_source
+from workflows.data.measures import (
+    MeasureDescription,
+    insert_measures,
+    name_key,
+    owner_for_source,
+    validate_description,
+)
 from workflows.data.models import Measure, MeasureName, Series
-from workflows.data.observations import Observation, Origin
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.periods import kind_of, require_fit
 from workflows.data.states import Channel
 from workflows.data.versions import chunks, storable, text_key
@@ -28,7 +34,7 @@ _Identity = tuple[int | str, str, str, str, str, str]
 
 
 @dataclass(slots=True, eq=False)
-class Target:
+class TargetSeries:
     """A series that observations belong to. Its id is 0 until it exists."""
 
     measure: int | str  # an id, or the name key of a new measure
@@ -60,17 +66,17 @@ class Matching:
         self._catalogue = catalogue
         names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
         self._names: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
-        self._own = set(self._names.values())
+        self._catalogue_measure_ids = set(self._names.values())
         self._name_key = cache(name_key)
-        self._given = {
+        self._series_by_id = {
             series.id: series
             for ids in chunks(list({observation.series_id for observation in observations if observation.series_id}))
             for series in session.scalars(select(Series).where(Series.id.in_(ids)))
         }
-        self.new_measures: dict[str, tuple[Description, str]] = {}  # with the source that suggests its owner
-        self.series: dict[_Identity, Target] = {}
-        self.targets: list[Target] = []
-        targets_by_key: dict[tuple[object, ...], Target] = {}
+        self.new_measures: dict[str, tuple[MeasureDescription, str]] = {}  # with the source that suggests its owner
+        self.series: dict[_Identity, TargetSeries] = {}
+        self.targets: list[TargetSeries] = []
+        targets_by_key: dict[tuple[object, ...], TargetSeries] = {}
         for observation in observations:
             kind = kind_of(observation.period, fiscal=observation.fiscal)
             key = (
@@ -84,7 +90,7 @@ class Matching:
                 kind,
             )
             if (target := targets_by_key.get(full_key := (key, *observation.dimensions.items()))) is None:
-                target = self._target(observation, kind)
+                target = self._build_target(observation, kind)
                 target = targets_by_key[full_key] = self.series.setdefault(target.identity, target)
             self.targets.append(target)
         self.measures: dict[int | str, Measure] = {
@@ -96,7 +102,7 @@ class Matching:
         }
         self._find_series()
 
-    def create_missing(self, origin: Origin, *, actor: Actor, now: dt.datetime) -> None:
+    def create_missing(self, origin: ObservationOrigin, *, actor: Actor, now: dt.datetime) -> None:
         """Store the new measures and series, and give every target its id."""
         owner = cache(partial(owner_for_source, self._session, self._catalogue))
         described = [
@@ -107,29 +113,29 @@ class Matching:
             self._session, self._catalogue, described, actor=actor, now=now, invented=origin.invented
         )
         self.measures.update(zip(self.new_measures, created, strict=True))
-        if rows := [self._row(target) for target in self.series.values() if not target.id]:
+        if rows := [self._series_row(target) for target in self.series.values() if not target.id]:
             self._session.connection().execute(insert(Series), rows)
             self._find_series()
 
-    def _target(self, observation: Observation, kind: str) -> Target:
+    def _build_target(self, observation: Observation, kind: str) -> TargetSeries:
         """Validate an observation and return the series that it belongs to."""
         if observation.series_id is not None:
-            series = self._given.get(observation.series_id)
+            series = self._series_by_id.get(observation.series_id)
             if (
                 series is None
-                or series.measure_id not in self._own
+                or series.measure_id not in self._catalogue_measure_ids
                 or observation.measure_id not in {None, series.measure_id}
             ):
                 raise MeasureNotFound(series_id=observation.series_id)
             require_fit(observation.period, series.period_kind, fiscal=observation.fiscal)
             location = (series.area, series.place, series.within)
-            return Target(series.measure_id, *location, series.dimension_key, series.period_kind, observation)
+            return TargetSeries(series.measure_id, *location, series.dimension_key, series.period_kind, observation)
         place = "" if observation.area else tidy(storable(observation.place))
         if len(place) > _MAX_PLACE:
             raise InvalidField(f"The name of a place can have at most {_MAX_PLACE} characters.", field="place")
         within = parent_of(observation.area) if observation.area else observation.within
-        return Target(
-            self._measure(observation, kind),
+        return TargetSeries(
+            self._resolve_measure(observation, kind),
             observation.area,
             place,
             within,
@@ -138,16 +144,16 @@ class Matching:
             observation,
         )
 
-    def _measure(self, observation: Observation, kind: str) -> int | str:
+    def _resolve_measure(self, observation: Observation, kind: str) -> int | str:
         """Return the id of an observation's measure, or the name key of a measure to be created."""
         if observation.measure_id is not None:
-            if observation.measure_id not in self._own:
+            if observation.measure_id not in self._catalogue_measure_ids:
                 raise MeasureNotFound(measure_id=observation.measure_id)
             return observation.measure_id
         key = self._name_key(observation.name, observation.unit)
         if key not in self._names and key not in self.new_measures:
-            description = Description(observation.name, observation.unit, period_kind=kind)
-            self.new_measures[key] = checked(description, self._catalogue), observation.source
+            description = MeasureDescription(observation.name, observation.unit, period_kind=kind)
+            self.new_measures[key] = validate_description(description, self._catalogue), observation.source
         return self._names.get(key, key)
 
     def _find_series(self) -> None:
@@ -161,7 +167,7 @@ class Matching:
                 if target := self.series.get(identity):
                     target.id = series_id
 
-    def _row(self, target: Target) -> dict[str, object]:
+    def _series_row(self, target: TargetSeries) -> dict[str, object]:
         measure = self.measures[target.measure]
         first = target.first
         dimensions = {storable(name): storable(value) for name, value in first.dimensions.items() if value.strip()}

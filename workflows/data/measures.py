@@ -24,7 +24,7 @@ from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.structure.office_names import same_name
+from workflows.organization.structure.office_names import unique_office_key
 from workflows.organization.units import units_below
 
 MAX_LENGTHS: Final = {"name": 1000, "unit": 200, "meaning": 4000, "method": 4000}
@@ -32,7 +32,7 @@ RANGES: Final = {"every": (1, 120), "delay_days": (0, 1825), "grace_days": (0, 3
 
 
 @dataclass(frozen=True, slots=True)
-class Description:
+class MeasureDescription:
     """The fields of `Measure` that people edit. An empty owner means the planning office."""
 
     name: str
@@ -51,12 +51,12 @@ class Description:
     aggregation: str = ""
 
 
-_FIELDS: Final = tuple(field.name for field in fields(Description))
+_FIELDS: Final = tuple(field.name for field in fields(MeasureDescription))
 
 
-def description_of(measure: Measure) -> Description:
+def description_of(measure: Measure) -> MeasureDescription:
     """Return the current description of a measure."""
-    return Description(**{name: getattr(measure, name) for name in _FIELDS})
+    return MeasureDescription(**{name: getattr(measure, name) for name in _FIELDS})
 
 
 def name_key(name: str, unit: str) -> str:
@@ -82,11 +82,11 @@ def owner_for_source(session: Session, catalogue: str, source: str) -> str:
     matching_codes = []
     for code in {office.parent or "" for office in offices}:
         province_name = provinces()[code].name_th
-        key = same_name(source, province=province_name)
+        key = unique_office_key(source, province=province_name)
         matching_codes += [
             office.code
             for office in offices
-            if office.parent == code and same_name(office.name_th, province=province_name) == key
+            if office.parent == code and unique_office_key(office.name_th, province=province_name) == key
         ]
     return matching_codes[0] if len(matching_codes) == 1 else catalogue
 
@@ -102,7 +102,7 @@ def owner_position(session: Session, measure: Measure) -> str:
 def add_measure(
     session: Session,
     catalogue: str,
-    description: Description,
+    description: MeasureDescription,
     *,
     actor: Actor,
     now: dt.datetime,
@@ -111,7 +111,7 @@ def add_measure(
     """Add a measure without values. Only the planning office may do this."""
     access_of(session, actor, now).require_manage(catalogue)
     lock_catalogue(session, catalogue)
-    description = checked(description, catalogue)
+    description = validate_description(description, catalogue)
     _require_owner(session, catalogue, description.owner)
     if other := find_measure(session, catalogue, description.name, description.unit):
         raise MeasureExists(field="name", name=other.name)
@@ -119,7 +119,13 @@ def add_measure(
 
 
 def insert_measures(
-    session: Session, catalogue: str, descriptions: list[Description], *, actor: Actor, now: dt.datetime, invented: bool
+    session: Session,
+    catalogue: str,
+    descriptions: list[MeasureDescription],
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    invented: bool,
 ) -> list[Measure]:
     """Store measures that the caller has checked and authorised, and return them in the same order."""
     shared = {"catalogue": catalogue, "invented": invented, "created_at": now, "updated_at": now}
@@ -136,7 +142,8 @@ def insert_measures(
     ]
     session.execute(insert(MeasureName), names)
     session.execute(
-        insert(MeasureChange), [_change(measure, "created", (None, measure.name), actor, now) for measure in measures]
+        insert(MeasureChange),
+        [_change_row(measure, "created", (None, measure.name), actor, now) for measure in measures],
     )
     return measures
 
@@ -144,7 +151,7 @@ def insert_measures(
 def edit_measure(
     session: Session,
     measure_id: int,
-    description: Description,
+    description: MeasureDescription,
     *,
     actor: Actor,
     now: dt.datetime,
@@ -155,7 +162,7 @@ def edit_measure(
     `revision` is the revision that the editor saw. Changing the unit does not convert the values.
     """
     measure = lock_measure(session, measure_id, actor=actor, now=now)
-    description = checked(description, measure.catalogue)
+    description = validate_description(description, measure.catalogue)
     if measure.latest_period is not None:  # Once a measure has values, they decide its kind of period.
         description = replace(description, period_kind=measure.period_kind)
     if measure.reference_only and description.owner not in {measure.owner, measure.catalogue}:
@@ -175,7 +182,7 @@ def edit_measure(
     elif named.id != measure.id:
         raise MeasureExists(field="name", name=named.name)
     for name, value in changed.items():
-        session.execute(insert(MeasureChange), _change(measure, name, (getattr(measure, name), value), actor, now))
+        session.execute(insert(MeasureChange), _change_row(measure, name, (getattr(measure, name), value), actor, now))
         setattr(measure, name, value)
     measure.revision += 1
     expiry.refresh(session, [measure], now)
@@ -186,7 +193,7 @@ def transfer_measures(session: Session, duplicate: str, office: str, *, actor: A
     """Move the measures of a duplicate office to the remaining one. The caller checks the permission."""
     measures = session.scalars(select(Measure).filter_by(owner=duplicate).order_by(Measure.id).with_for_update()).all()
     for measure in measures:
-        session.add(MeasureChange(**_change(measure, "owner", (duplicate, office), actor, now)))
+        session.add(MeasureChange(**_change_row(measure, "owner", (duplicate, office), actor, now)))
         measure.owner = office
         measure.revision += 1
 
@@ -205,7 +212,7 @@ def set_archived(session: Session, measure: Measure, *, archived: bool, actor: A
     """Archive or restore a measure as part of a command that is already authorised."""
     if archived != (measure.archived_at is not None):
         measure.archived_at = now if archived else None
-        session.execute(insert(MeasureChange), _change(measure, "archived", (not archived, archived), actor, now))
+        session.execute(insert(MeasureChange), _change_row(measure, "archived", (not archived, archived), actor, now))
 
 
 def lock_measure(session: Session, measure_id: int, *, actor: Actor, now: dt.datetime) -> Measure:
@@ -223,7 +230,7 @@ def recent_changes(session: Session, measure_id: int, limit: int = 50) -> list[M
     return list(session.scalars(changes.order_by(MeasureChange.id.desc()).limit(limit)))
 
 
-def checked(description: Description, catalogue: str) -> Description:
+def validate_description(description: MeasureDescription, catalogue: str) -> MeasureDescription:
     """Return a description with tidy texts, or raise `InvalidField`."""
     clean = replace(
         description,
@@ -254,7 +261,7 @@ def _require_owner(session: Session, catalogue: str, owner: str) -> None:
         raise InvalidField("The owner must be an open public office in the catalogue's area.", field="owner")
 
 
-def _change(
+def _change_row(
     measure: Measure, field: str, values: tuple[object, object], actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
     """Return the columns of a `MeasureChange`. `values` holds the old and the new value."""

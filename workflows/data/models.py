@@ -158,7 +158,7 @@ class Batch(Base):
     recorded_at: Mapped[Moment] = mapped_column(index=True)  # indexed for the audit search
 
 
-class Value(Base):
+class SeriesValue(Base):
     """One version of a number, or of the reason why there is none.
 
     A database trigger makes the table append-only. The table has no foreign keys, because PostgreSQL would check them
@@ -184,7 +184,7 @@ class Value(Base):
 
 
 def is_current() -> ColumnElement[bool]:
-    """Return the condition that a `Value` is the version in use for its series and period."""
+    """Return the condition that a `SeriesValue` is the version in use for its series and period."""
     return _CURRENT
 
 
@@ -193,15 +193,17 @@ def is_in_use() -> ColumnElement[bool]:
     return _IN_USE
 
 
-_LATER = Value.__table__.alias("later").c
+_LATER = SeriesValue.__table__.alias("later").c
 _CURRENT = (
-    (Value.kind != VersionKind.ALTERNATIVE.value)
-    & (Value.kind != VersionKind.WITHDRAWN.value)
+    (SeriesValue.kind != VersionKind.ALTERNATIVE.value)
+    & (SeriesValue.kind != VersionKind.WITHDRAWN.value)
     & ~exists().where(
-        _LATER.series_id == Value.series_id,
-        _LATER.period == Value.period,
-        _LATER.version > Value.version,
+        _LATER.series_id == SeriesValue.series_id,
+        _LATER.period == SeriesValue.period,
+        _LATER.version > SeriesValue.version,
         _LATER.kind != VersionKind.ALTERNATIVE.value,
     )
 )
-_IN_USE = Series.latest_period.is_not(None) | exists().where(Value.series_id == Series.id, _CURRENT).correlate(Series)
+_IN_USE = Series.latest_period.is_not(None) | exists().where(SeriesValue.series_id == Series.id, _CURRENT).correlate(
+    Series
+)

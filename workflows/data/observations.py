@@ -29,7 +29,7 @@ class Observation(NamedTuple):
     dimensions: Mapping[str, str] = MappingProxyType({})
     fiscal: bool = False
     status: str = Status.FINAL
-    source: str = ""  # replaces the source of the `Origin`
+    source: str = ""  # replaces the source of the `ObservationOrigin`
     missing: str = Missing.NO_DATA  # applies only without a number
     expected_on: dt.date | None = None
     place: str = ""
@@ -42,7 +42,7 @@ class Observation(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class ObservationOrigin:
     """Where some observations come from."""
 
     channel: Channel
@@ -56,7 +56,7 @@ class Origin:
     invented: bool = False
 
 
-class Outcome(StrEnum):
+class RecordingOutcome(StrEnum):
     """What recording does with an observation."""
 
     NEW = "new"
@@ -67,11 +67,11 @@ class Outcome(StrEnum):
     DUPLICATE = "duplicate"  # ignored, because this source already gave another number for the period
 
 
-class Change(NamedTuple):
+class ObservationChange(NamedTuple):
     """An observation compared with the catalogue."""
 
     observation: Observation
-    outcome: Outcome
+    outcome: RecordingOutcome
     before: Decimal | None = None
     before_source: str = ""
     jump_from: Decimal | None = None  # the stored number from which it differs more than tenfold
@@ -81,7 +81,7 @@ class Change(NamedTuple):
 class Changes:
     """The effect of some observations. `items` has one entry for each, in the same order."""
 
-    items: list[Change] = field(default_factory=list)
+    items: list[ObservationChange] = field(default_factory=list)
     new_measures: list[tuple[str, str]] = field(default_factory=list)  # name and unit
     new_series: int = 0
     zeros_before_area: int = 0  # zeros that count as no data because the area did not exist yet
@@ -90,7 +90,7 @@ class Changes:
     batch_ids: list[int] = field(default_factory=list)  # one for each source; empty if nothing was written
 
     @property
-    def counts(self) -> Counter[Outcome]:
+    def counts(self) -> Counter[RecordingOutcome]:
         """The number of observations with each outcome."""
         return Counter(change.outcome for change in self.items)
 
@@ -98,9 +98,9 @@ class Changes:
     def written(self) -> int:
         """The number of versions that recording adds."""
         counts = self.counts
-        return counts[Outcome.NEW] + counts[Outcome.REVISED] + counts[Outcome.DISAGREES]
+        return counts[RecordingOutcome.NEW] + counts[RecordingOutcome.REVISED] + counts[RecordingOutcome.DISAGREES]
 
     @property
-    def jumps(self) -> list[Change]:
+    def jumps(self) -> list[ObservationChange]:
         """The changes that a person must confirm."""
         return [change for change in self.items if change.jump_from is not None]

@@ -62,7 +62,7 @@ def ordinal(period: str, kind: str) -> int:
     return int(period[:4]) * (12 // _MONTHS[kind]) + int(period[5:].lstrip("Q") or 1) - 1
 
 
-def shifted(period: str, kind: str, steps: int = 1) -> str:
+def shift_period(period: str, kind: str, steps: int = 1) -> str:
     """Return the period that is some steps later, or earlier if `steps` is negative."""
     return _from_ordinal(ordinal(period, kind) + steps, kind)
 
@@ -79,10 +79,10 @@ def first_day(period: str, kind: str) -> dt.date:
 
 def last_day(period: str, kind: str) -> dt.date:
     """Return the day on which a period ends."""
-    return first_day(shifted(period, kind), kind) - dt.timedelta(days=1)
+    return first_day(shift_period(period, kind), kind) - dt.timedelta(days=1)
 
 
-def containing(day: dt.date, kind: str) -> str:
+def period_containing(day: dt.date, kind: str) -> str:
     """Return the period of a kind in which a day falls."""
     if kind == PeriodKind.DAY:
         return day.isoformat()
@@ -94,7 +94,7 @@ def require_fit(period: str, kind: str, *, fiscal: bool = False) -> None:
     """Raise `PeriodMismatch` unless a period is of this kind. `fiscal` says that it was stated as a fiscal one."""
     actual_kind = kind_of(period, fiscal=fiscal or is_fiscal(kind))
     if actual_kind != kind:
-        nearest = containing(last_day(period, actual_kind), kind)
+        nearest = period_containing(last_day(period, actual_kind), kind)
         message = f"The period {period} does not fit a series by {kind.replace('_', ' ')}. The nearest is {nearest}."
         raise PeriodMismatch(message, field="period", period=period, kind=str(kind), nearest=nearest)
 

@@ -12,21 +12,21 @@ from engine import Actor
 from workflows.core.calendar import day_of
 from workflows.core.numbers import without_exponent
 from workflows.data import expiry
-from workflows.data.comparison import Comparison
+from workflows.data.comparison import ObservationComparer
 from workflows.data.errors import InvalidLink, UnconfirmedJump
-from workflows.data.matching import Matching, Target
+from workflows.data.matching import Matching, TargetSeries
 from workflows.data.measures import set_archived
 from workflows.data.models import Measure
-from workflows.data.observations import Changes, Observation, Origin
+from workflows.data.observations import Changes, Observation, ObservationOrigin
 from workflows.data.permissions import DataAccess, access_of
-from workflows.data.versions import History, Version, add_batch, append, lock_catalogue
+from workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
 
 
 def preview(
     session: Session,
     catalogue: str,
     observations: Iterable[Observation],
-    origin: Origin,
+    origin: ObservationOrigin,
     *,
     actor: Actor,
     now: dt.datetime,
@@ -41,7 +41,7 @@ def record(
     session: Session,
     catalogue: str,
     observations: Iterable[Observation],
-    origin: Origin,
+    origin: ObservationOrigin,
     *,
     actor: Actor,
     now: dt.datetime,
@@ -74,7 +74,7 @@ def record(
     for key in dict.fromkeys(row.batch_id for _, row in comparison.pending):
         source = comparison.history.batches[key].source
         batch_ids[key] = add_batch(session, catalogue, replace(origin, source=source), actor=actor, now=now)
-    append(session, _rows(matching, comparison, batch_ids, origin, day_of(now)), progress)
+    append_versions(session, _versions_to_store(matching, comparison, batch_ids, origin, day_of(now)), progress)
     changed = [matching.measures[key] for key in dict.fromkeys(target.measure for target, _ in comparison.pending)]
     for measure in changed:
         measure.invented |= origin.invented
@@ -91,11 +91,11 @@ def _compare(
     session: Session,
     catalogue: str,
     observations: list[Observation],
-    origin: Origin,
+    origin: ObservationOrigin,
     *,
     access: DataAccess,
     requested: Collection[int],
-) -> tuple[Matching, Comparison]:
+) -> tuple[Matching, ObservationComparer]:
     """Check the permissions, match the observations to series and compare them with the stored values."""
     if not requested and not access.may_read(catalogue):
         access.require_manage(catalogue)
@@ -108,7 +108,7 @@ def _compare(
         if measure.id not in requested:
             access.require_edit(measure)
     stored = [target.id for target in matching.series.values() if target.id]
-    comparison = Comparison(History(session, stored), origin)
+    comparison = ObservationComparer(SeriesVersionHistory(session, stored), origin)
     for observation, target in zip(observations, matching.targets, strict=True):
         comparison.add(observation, target)
     changes = comparison.changes
@@ -119,8 +119,12 @@ def _compare(
     return matching, comparison
 
 
-def _rows(
-    matching: Matching, comparison: Comparison, batch_ids: dict[int, int], origin: Origin, today: dt.date
+def _versions_to_store(
+    matching: Matching,
+    comparison: ObservationComparer,
+    batch_ids: dict[int, int],
+    origin: ObservationOrigin,
+    today: dt.date,
 ) -> list[Version]:
     """Return the pending versions with their real series and batch ids, marked as late where they are."""
     all_late = origin.due_on is not None and origin.due_on < today
@@ -133,7 +137,7 @@ def _rows(
     ]
 
 
-def _overdue_period(measure: Measure, target: Target, today: dt.date) -> str | None:
+def _overdue_period(measure: Measure, target: TargetSeries, today: dt.date) -> str | None:
     """Return the overdue period, if any. A period that expired before the measure existed is not late."""
     if measure.reference_only or measure.expires_on is None or target.kind != measure.period_kind:
         return None

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.search.queries import Hit, find_entries
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms
+from workflows.core.search.queries import SearchHit, find_entries
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import SearchTerms
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.organization.directory.search_scope import readable_units, unit_keywords
@@ -19,15 +19,15 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def search_measures(session: Session, terms: Terms, access: DataAccess, *, limit: int) -> list[Hit]:
+def search_measures(session: Session, terms: SearchTerms, access: DataAccess, *, limit: int) -> list[SearchHit]:
     """Return the matching measures of all catalogues that the user reads."""
     catalogues = readable_units(access, access.may_read) if access.reads_all else access.catalogues
     return find_entries(session, terms, "measure", catalogues, limit=limit)
 
 
-def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _index_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     for measure in read.session.scalars(select(Measure).where(Measure.id.in_(changes))):
-        yield Entry(
+        yield IndexableEntry(
             record=measure.id,
             category="measure",
             scope=measure.catalogue,
@@ -37,4 +37,4 @@ def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         )
 
 
-MEASURES: Final = IndexSource("measure", _entries)
+MEASURES: Final = IndexSource("measure", _index_entries)

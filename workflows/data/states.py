@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 
 
-class Level(StrEnum):
+class AreaLevel(StrEnum):
     """The kind of area that a series describes."""
 
     NATION = "nation"

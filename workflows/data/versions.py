@@ -14,13 +14,13 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, fold
 from workflows.core.thai import canonical
-from workflows.data.models import Batch, Measure, Series, Value, is_current
-from workflows.data.observations import Origin
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from workflows.data.observations import ObservationOrigin
 from workflows.data.states import VersionKind
 
 T = TypeVar("T")
-_CHUNK: Final = 5_000
-_LOCK: Final = 5170045
+_CHUNK_SIZE: Final = 5_000
+_ADVISORY_LOCK_KEY: Final = 5170045
 _MONTH: Final = r"(?:[ก-๎]{1,3}\.[ก-ฮ]\.|[ก-๎]{3,7}(?:คม|ยน|พันธ์))"
 _EDITION: Final = re.compile(
     r"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:ณ|เมื่อ|as of|updated) ?"
@@ -33,7 +33,7 @@ _ARRAY_TYPES: Final = ("bigint", "text", "int", "text", "text", "text", "date", 
 
 
 class Version(NamedTuple):
-    """A row of `Value` as plain data. The number and the date are text."""
+    """A row of `SeriesValue` as plain data. The number and the date are text."""
 
     series_id: int
     period: str
@@ -63,19 +63,21 @@ _COLUMNS: Final = ", ".join(Version._fields)
 _SQLITE_VALUES: Final = "?, ?, ?, ?, nullif(?, ''), nullif(?, ''), nullif(?, ''), ?, ?, ?, nullif(?, 0)"
 
 
-class History:
+class SeriesVersionHistory:
     """All versions in some series, by series and period, oldest first."""
 
     def __init__(self, session: Session, series_ids: Collection[int]) -> None:
         self.series: dict[int, dict[str, list[Version]]] = defaultdict(dict)
         self.batches: dict[int, BatchFacts] = {}
         batch_ids = set()
-        columns = [Value.__table__.c[name] for name in Version._fields]
+        columns = [SeriesValue.__table__.c[name] for name in Version._fields]
         plain = select(
             *(column.cast(Text) if column.name in {"number", "expected_on"} else column for column in columns)
         )
         for ids in chunks(sorted(series_ids)):
-            query = plain.where(Value.series_id.in_(ids)).order_by(Value.series_id, Value.period, Value.version)
+            query = plain.where(SeriesValue.series_id.in_(ids)).order_by(
+                SeriesValue.series_id, SeriesValue.period, SeriesValue.version
+            )
             for row in map(Version._make, session.connection().execute(query).all()):
                 self.series[row.series_id].setdefault(row.period, []).append(row)
                 batch_ids.add(row.batch_id)
@@ -126,19 +128,25 @@ def source_key(source: str) -> str:
 
 def chunks(items: Sequence[T]) -> Iterator[Sequence[T]]:
     """Yield parts that are small enough for one statement."""
-    return (items[start : start + _CHUNK] for start in range(0, len(items), _CHUNK))
+    return (items[start : start + _CHUNK_SIZE] for start in range(0, len(items), _CHUNK_SIZE))
 
 
 def lock_catalogue(session: Session, catalogue: str) -> None:
     """Wait for other transactions that write to a catalogue. SQLite already has one writer at a time."""
     session.flush()
     if session.connection().dialect.name == "postgresql":
-        session.execute(select(func.pg_advisory_xact_lock(_LOCK, zlib.crc32(catalogue.encode()) >> 1)))
+        session.execute(select(func.pg_advisory_xact_lock(_ADVISORY_LOCK_KEY, zlib.crc32(catalogue.encode()) >> 1)))
         _expire(session, Measure, Series)
 
 
 def add_batch(
-    session: Session, catalogue: str, origin: Origin, *, actor: Actor, now: dt.datetime, undoes_id: int | None = None
+    session: Session,
+    catalogue: str,
+    origin: ObservationOrigin,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    undoes_id: int | None = None,
 ) -> int:
     """Store a batch with its author and origin, and return its id."""
     texts = {name: storable(getattr(origin, name)) for name in ("source", "url", "file_name", "reference", "note")}
@@ -162,7 +170,9 @@ def storable(text: str) -> str:
     return text.replace("\0", "").strip()
 
 
-def append(session: Session, rows: Sequence[Version], progress: Callable[[int, int], object] | None = None) -> None:
+def append_versions(
+    session: Session, rows: Sequence[Version], progress: Callable[[int, int], object] | None = None
+) -> None:
     """Insert versions, and update the latest period of their series."""
     connection = session.connection()
     done = 0
@@ -178,8 +188,10 @@ def append(session: Session, rows: Sequence[Version], progress: Callable[[int, i
         done += len(part)
         if progress is not None:
             progress(done, len(rows))
-    numbers = select(Value.period).where(Value.series_id == Series.id, Value.number.is_not(None), is_current())
-    latest = numbers.order_by(Value.period.desc()).limit(1).scalar_subquery()
+    numbers = select(SeriesValue.period).where(
+        SeriesValue.series_id == Series.id, SeriesValue.number.is_not(None), is_current()
+    )
+    latest = numbers.order_by(SeriesValue.period.desc()).limit(1).scalar_subquery()
     for ids in chunks(sorted({row.series_id for row in rows})):
         connection.execute(update(Series).where(Series.id.in_(ids)).values(latest_period=latest))
     _expire(session, Series)

@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.core.calendar.commands import CALENDAR_GUARD
 from workflows.core.ordering import Ordered
-from workflows.deadlines.due_dates import ClockKeeper, Deeds, LadderSweep
+from workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from workflows.deadlines.holidays.commands import ChangeCalendar, guard_calendar
 from workflows.deadlines.holidays.undo import UndoHolidayImport
 from workflows.deadlines.recalculation import Recounting
 from workflows.deadlines.recalculation.reissues import follow_reissued_date
 from workflows.organization.authority import Authority
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.queries.provenance import finished_at
@@ -24,25 +24,25 @@ if TYPE_CHECKING:
     from engine import Duty, EventListener
 
 
-def calendar_recount() -> Recounting:
+def calendar_recalculation_job() -> Recounting:
     """Return the scheduled job that moves open due dates after a change of the calendar."""
     return Recounting(areas_of=areas_of, positions=OrganizationPositions())
 
 
 def _listeners() -> list[Ordered[EventListener]]:
-    return [Ordered(10, ClockKeeper(areas_of=areas_of, basis_of=basis_of, finished_at=finished_at))]
+    return [Ordered(10, DeadlineListener(areas_of=areas_of, basis_of=basis_of, finished_at=finished_at))]
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     positions = OrganizationPositions()
     return [
-        Ordered(30, calendar_recount()),
-        Ordered(50, LadderSweep(areas_of=areas_of, positions=positions, tells_with_task=True)),
-        Ordered(60, Deeds(positions=positions)),
+        Ordered(30, calendar_recalculation_job()),
+        Ordered(50, EscalationJob(areas_of=areas_of, positions=positions, tells_with_task=True)),
+        Ordered(60, EscalationActionJob(positions=positions)),
     ]
 
 
-AREA: Final = Area(
+AREA: Final = AreaDeclarations(
     commands=(
         AssignPolicy,
         SavePolicy,

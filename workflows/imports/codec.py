@@ -24,12 +24,12 @@ T = TypeVar("T")
 
 def dump(value: object) -> str:
     """Return dataclasses, collections and cells as JSON."""
-    return json.dumps(_plain(value), ensure_ascii=False, separators=(",", ":"))
+    return json.dumps(_to_json_value(value), ensure_ascii=False, separators=(",", ":"))
 
 
 def parse(stored: str) -> Any:
     """Return JSON as dictionaries and lists, with its dates and decimals restored."""
-    return json.loads(stored, object_hook=_restore)
+    return json.loads(stored, object_hook=_restore_tagged_value)
 
 
 def build(parsed: object, target: type[T]) -> T:
@@ -37,26 +37,26 @@ def build(parsed: object, target: type[T]) -> T:
     return _converter().structure(parsed, target)
 
 
-def _plain(value: object) -> object:
+def _to_json_value(value: object) -> object:
     if value is None or isinstance(value, str | int | float):
         return value
     if isinstance(value, dt.date | Decimal):
         return {"decimal": str(value)} if isinstance(value, Decimal) else {"day": value.isoformat()}
     if is_dataclass(value):
-        return {field.name: _plain(getattr(value, field.name)) for field in fields(value)}
+        return {field.name: _to_json_value(getattr(value, field.name)) for field in fields(value)}
     if isinstance(value, Mapping) and all(isinstance(key, str) for key in value):
-        return {key: _plain(member) for key, member in value.items()}
+        return {key: _to_json_value(member) for key, member in value.items()}
     assert isinstance(value, Collection), type(value)
-    return [_plain(member) for member in (value.items() if isinstance(value, Mapping) else value)]
+    return [_to_json_value(member) for member in (value.items() if isinstance(value, Mapping) else value)]
 
 
-def _restore(value: dict[str, Any]) -> object:
+def _restore_tagged_value(value: dict[str, Any]) -> object:
     if len(value) == 1 and "decimal" in value:
         return Decimal(value["decimal"])
-    return _date(value["day"]) if len(value) == 1 and "day" in value else value
+    return _parse_date(value["day"]) if len(value) == 1 and "day" in value else value
 
 
-def _date(value: str | dt.date) -> dt.date:
+def _parse_date(value: str | dt.date) -> dt.date:
     if not isinstance(value, str):
         return value
     return dt.datetime.fromisoformat(value) if "T" in value else dt.date.fromisoformat(value)
@@ -78,7 +78,7 @@ def _converter() -> Converter:
         pairs = value.items() if isinstance(value, dict) else value
         return {structure(key, key_type): structure(member, value_type) for key, member in pairs}
 
-    converter.register_structure_hook(dt.date, lambda value, _hint: _date(value))
+    converter.register_structure_hook(dt.date, lambda value, _hint: _parse_date(value))
     converter.register_structure_hook(Decimal, lambda value, _hint: Decimal(value))
     for cell in (Value, str | int | Decimal | None):
         converter.register_structure_hook(cell, lambda value, _hint: value)

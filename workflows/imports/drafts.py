@@ -10,8 +10,8 @@ from typing import Any
 
 from workflows.imports.codec import dump
 from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import Place
-from workflows.imports.store import Parsed, options_of
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.store import ParsedFile, options_of
 
 
 def draft_of(stored: StoredImport) -> dict[str, Any]:
@@ -24,14 +24,14 @@ def update_draft(stored: StoredImport, **entries: object) -> None:
     stored.options = dump(options_of(stored) | {"draft": draft_of(stored) | entries})
 
 
-def with_draft(parsed: Parsed, draft: Mapping[str, Any]) -> Parsed:
+def with_draft(parsed: ParsedFile, draft: Mapping[str, Any]) -> ParsedFile:
     """Return a parsed file with the saved entries added to its options."""
     return replace(parsed, options={**parsed.options, "draft": draft}) if draft else parsed
 
 
-def record_keys(places: Iterable[Place]) -> list[str]:
+def record_keys(places: Iterable[RowLocation]) -> list[str]:
     """Identify records by their place in the file. A correction can change their text and their index in the list."""
-    seen = Counter[Place]()
+    seen = Counter[RowLocation]()
     keys = []
     for place in places:
         seen[place] += 1

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from workflows.core.errors import DomainError
-from workflows.imports.readers.interpretation.model import Interpretation, Question
+from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 
 
 class QuestionsOpen(DomainError):
     """Expected a file without open questions, but it has some; nothing has changed."""
 
     code = "import_questions_open"
-    questions: Sequence[Question] = ()
+    questions: Sequence[InterpretationQuestion] = ()
 
 
 class PreviewOutdated(DomainError):

@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.imports.readers.interpretation.model import Interpretation, TableLayout
-from workflows.imports.readers.merged_cells import across
-from workflows.imports.readers.sheets import Opened, Sheet, Value, letters, shown
+from workflows.imports.readers.merged_cells import horizontal_merges
+from workflows.imports.readers.sheets import OpenedFile, Sheet, Value, column_to_letters, format_cell_value
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.years import split_years
 
-_LONGEST_HEADING: Final = 200
+_MAX_HEADING_LENGTH: Final = 200
 _SEARCHED_ROWS: Final = 50
 
 
@@ -33,7 +33,7 @@ class HeaderLayout:
     """The hash of each heading, by the letters of its column."""
 
 
-def header_layouts(opened: Opened, interpretation: Interpretation) -> dict[str | None, HeaderLayout]:
+def header_layouts(opened: OpenedFile, interpretation: Interpretation) -> dict[str | None, HeaderLayout]:
     """Return the layouts by sheet. A sheet whose tables differ has none, as a choice would affect them all."""
     layouts = {}
     tables: defaultdict[str | None, list[TableLayout]] = defaultdict(list)
@@ -54,18 +54,18 @@ def header_candidates(sheet: Sheet, height: int) -> dict[int, str]:
 
 
 def _row_text(values: Sequence[Value]) -> str:
-    return "|".join(sorted(plain_heading(split_years(shown(value))[1]) for value in values if value))
+    return "|".join(sorted(plain_heading(split_years(format_cell_value(value))[1]) for value in values if value))
 
 
 def _headings(sheet: Sheet, tables: list[TableLayout]) -> list[dict[int, str]]:
     """Return the heading of each visible column, for each table of a sheet."""
     rows = {row.number: row.values for row in sheet.rows}
-    merged = across(sheet)
+    merged = horizontal_merges(sheet)
     table_headings = []
     for table in tables:
         levels: defaultdict[int, list[str]] = defaultdict(list)
         for number in table.header_rows or _first_full_row(sheet, table):
-            texts = dict(enumerate(shown(value).strip() for value in rows.get(number, ())))
+            texts = dict(enumerate(format_cell_value(value).strip() for value in rows.get(number, ())))
             for first, last in merged.get(number, ()):
                 texts |= dict.fromkeys(range(first, min(last, table.range.last_column) + 1), texts.get(first, ""))
             for column, text in texts.items():
@@ -88,9 +88,9 @@ def _layout(texts: Mapping[int, str]) -> HeaderLayout:
     seen: Counter[str] = Counter()
     headings = {}
     for column, text in texts.items():
-        plain = plain_heading(text)[:_LONGEST_HEADING]
+        plain = plain_heading(text)[:_MAX_HEADING_LENGTH]
         seen[plain] += 1
-        headings[letters(column)] = _hash(plain if seen[plain] == 1 else f"{plain}/{seen[plain]}")
+        headings[column_to_letters(column)] = _hash(plain if seen[plain] == 1 else f"{plain}/{seen[plain]}")
     parts = [plain_heading(split_years(text)[1]) for text in texts.values()]
     is_unique = len(seen) == len(texts)  # Equal headings differ only by their position.
     exact = [plain_heading(text) for text in texts.values()]

@@ -11,14 +11,14 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, Origin
-from workflows.imports.readers.interpretation.model import Interpretation, Question
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices
+from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 from workflows.imports.readers.masking import mask_cells
 from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.readers.sheets import Opened
-from workflows.imports.remembered_choices import Recalled, recall
-from workflows.imports.store import Parsed
+from workflows.imports.readers.sheets import OpenedFile
+from workflows.imports.remembered_choices import RecalledChoices, recall
+from workflows.imports.store import ParsedFile
 
 REMEMBERED: Final = "remembered"
 """The reason of a question that offers an earlier choice."""
@@ -33,33 +33,37 @@ class TableReader(ABC):
     """The settings that are stored with the import, from which the reader is built again."""
 
     @abstractmethod
-    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
         """Return the rows, their interpretation and the masked cells, or raise `FileUnreadable`."""
 
     def with_session(self, _session: Session, /) -> TableReader:
         """Return the reader to use. One that compares a file with stored data keeps the session."""
         return self
 
-    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+    def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
         """Return the cells as they may be stored."""
         return mask_cells(opened)
 
-    def refusal(self, _opened: Opened, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
+    def refusal(self, _opened: OpenedFile, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
         """Return the error for a file that has none of the kinds of table."""
         return errors[0]
 
 
-def read_table(session: Session, reader: TableReader, opened: Opened, choices: Choices, *, office: str = "") -> Parsed:
+def read_table(
+    session: Session, reader: TableReader, opened: OpenedFile, choices: Choices, *, office: str = ""
+) -> ParsedFile:
     """Read a file, starting from the remembered choices of an office if one is given.
 
     A file without a recognised table gives a result with a `refusal`, so that a user can correct it.
     """
     reader = reader.with_session(session)
-    attempts: list[Parsed] = []
+    attempts: list[ParsedFile] = []
     for kind in reader.kinds:
         attempt = partial(_attempt, reader, opened, kind)
-        recalled = recall(session, office, kind, opened, partial(_interpret, attempt)) if office else Recalled()
-        remembered = {key: value for key, value in recalled.applied.items() if not _is_given(key, choices)}
+        recalled = recall(session, office, kind, opened, partial(_interpret, attempt)) if office else RecalledChoices()
+        remembered = {
+            key: value for key, value in recalled.applied.items() if not _is_covered_by_user_choice(key, choices)
+        }
         try:
             parsed = replace(attempt({**remembered, **choices}), recalled=recalled)
         except InvalidChoice:
@@ -74,7 +78,7 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
     return replace(first, source=reader.mask(opened, first.choices), refusal=reader.refusal(opened, errors))
 
 
-def with_offer_questions(parsed: Parsed) -> Parsed:
+def with_offer_questions(parsed: ParsedFile) -> ParsedFile:
     """Ask about each remembered subject or unit that is only offered. It decides which series get the values."""
     interpretation = parsed.interpretation
     offered = parsed.recalled.offered
@@ -83,15 +87,15 @@ def with_offer_questions(parsed: Parsed) -> Parsed:
         earlier = offered.get(choice.key, choice.value)
         if (
             choice.aspect in (Aspect.SUBJECT, Aspect.UNIT)
-            and choice.origin is not Origin.USER
+            and choice.origin is not ChoiceOrigin.USER
             and earlier != choice.value
         ):
             offered_choice = replace(choice, options=(earlier, choice.value))
-            questions.append(Question(choice=offered_choice, reason=REMEMBERED, facts={"text": earlier}))
+            questions.append(InterpretationQuestion(choice=offered_choice, reason=REMEMBERED, facts={"text": earlier}))
     return replace(parsed, interpretation=replace(interpretation, questions=questions))
 
 
-def _is_given(key: str, choices: Choices) -> bool:
+def _is_covered_by_user_choice(key: str, choices: Choices) -> bool:
     """Return whether the user's choice for all sheets or subjects covers a remembered key.
 
     The more specific remembered key would otherwise override that choice.
@@ -100,15 +104,15 @@ def _is_given(key: str, choices: Choices) -> bool:
     return general in choices or general.partition(":")[0] in choices
 
 
-def _attempt(reader: TableReader, opened: Opened, kind: str, choices: Choices) -> Parsed:
+def _attempt(reader: TableReader, opened: OpenedFile, kind: str, choices: Choices) -> ParsedFile:
     try:
         parsed = reader.read(opened, kind, choices)
     except FileUnreadable as error:
-        if error.reason is not Reason.NO_TABLE:
+        if error.reason is not UnreadableReason.NO_TABLE:
             raise
-        parsed = Parsed("", error.interpretation or Interpretation(), refusal=error)
+        parsed = ParsedFile("", error.interpretation or Interpretation(), refusal=error)
     return replace(parsed, table_kind=kind, choices=choices, options=reader.options)
 
 
-def _interpret(attempt: Callable[[Choices], Parsed], choices: Choices) -> Interpretation:
+def _interpret(attempt: Callable[[Choices], ParsedFile], choices: Choices) -> Interpretation:
     return attempt(choices).interpretation

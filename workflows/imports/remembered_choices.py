@@ -20,11 +20,17 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import canonical
 from workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
 from workflows.imports.models import RememberedChoice
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin, choice_key
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    choice_key,
+)
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from workflows.imports.readers.pipeline.validation import NONE, parse_rows
-from workflows.imports.readers.sheets import Opened
-from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.sheets import OpenedFile
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
@@ -32,11 +38,11 @@ _Layouts = Mapping[str | None, HeaderLayout]
 _APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
 _OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
 _ANY_LAYOUT: Final = ""
-_MOST_RECALLED: Final = 1_000
+_MAX_RECALLED: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class Recalled:
+class RecalledChoices:
     """The remembered choices that fit a file."""
 
     applied: Choices = field(default_factory=dict)
@@ -48,7 +54,7 @@ def remember(
     session: Session,
     office: str,
     kind: str,
-    opened: Opened,
+    opened: OpenedFile,
     interpretation: Interpretation,
     *,
     now: dt.datetime,
@@ -57,14 +63,15 @@ def remember(
     """Store the user's choices for a file's layouts, replacing those that were remembered before."""
     layouts = header_layouts(opened, interpretation)
     values: dict[tuple[str, str, str], set[str]] = {}
-    for choice in (candidate for candidate in interpretation.choices if candidate.origin is Origin.USER):
+    for choice in (candidate for candidate in interpretation.choices if candidate.origin is ChoiceOrigin.USER):
         for key, heading, value in _entries(choice, opened, layouts):
             values.setdefault((key, choice.aspect.value, heading), set()).add(value)
     for choice in interpretation.choices:  # A title that has several subjects is not remembered.
         if choice.aspect is Aspect.SUBJECT and choice.basis:
             values.get((_title_key(choice), choice.aspect.value, ""), set()).add(choice.value)
     original_import_ids = {
-        (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
+        (row.layout, row.aspect, row.heading, row.value): row.import_id
+        for row in _load_remembered(session, office, kind)
     }
     delete_for_office = delete(RememberedChoice).filter_by(office=office, kind=kind)
     session.execute(delete_for_office.where(RememberedChoice.layout.in_(_keys(layouts) | _title_keys(interpretation))))
@@ -87,10 +94,10 @@ def remember(
         session.execute(dialect.insert(RememberedChoice).on_conflict_do_nothing(), rows)
 
 
-def forget(session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation) -> None:
+def forget(session: Session, office: str, kind: str, opened: OpenedFile, interpretation: Interpretation) -> None:
     """Delete the choices that an office would be given for a file."""
     layouts = header_layouts(opened, interpretation)
-    headers = _headers(_stored(session, office, kind), opened)
+    headers = _headers(_load_remembered(session, office, kind), opened)
     keys = _keys(layouts) | _title_keys(interpretation)
     same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
     same_heading = RememberedChoice.heading.in_(
@@ -100,11 +107,11 @@ def forget(session: Session, office: str, kind: str, opened: Opened, interpretat
     session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
 
 
-def recall(session: Session, office: str, kind: str, opened: Opened, interpret: Interpret) -> Recalled:
+def recall(session: Session, office: str, kind: str, opened: OpenedFile, interpret: Interpret) -> RecalledChoices:
     """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
-    rows = _stored(session, office, kind)
+    rows = _load_remembered(session, office, kind)
     if not rows:
-        return Recalled()
+        return RecalledChoices()
     current = interpret({})
     headers = _headers(rows, opened)
     applied = {
@@ -119,7 +126,7 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
     drops_rows = any(place.row < headers[place.sheet][0] for place in data_rows)
     if applied:
         if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
-            return Recalled(offered=applied)
+            return RecalledChoices(offered=applied)
         current = trial
     for aspect in (*_APPLIED, None):
         remembered = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
@@ -140,19 +147,19 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
             if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in remembered.values()):
                 continue
         offered |= choices
-    return Recalled(applied, offered)
+    return RecalledChoices(applied, offered)
 
 
-def _stored(session: Session, office: str, kind: str) -> Sequence[RememberedChoice]:
+def _load_remembered(session: Session, office: str, kind: str) -> Sequence[RememberedChoice]:
     query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
-    return session.scalars(query.limit(_MOST_RECALLED)).all()
+    return session.scalars(query.limit(_MAX_RECALLED)).all()
 
 
 def _keys(layouts: _Layouts) -> set[str]:
     return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
 
 
-def _title_key(choice: Choice) -> str:
+def _title_key(choice: InterpretationChoice) -> str:
     """Return a key based on a table's title, because tables on different subjects share their headings."""
     return hashlib.sha256(f"{choice.aspect}|{canonical(choice.basis)}".encode()).hexdigest()
 
@@ -163,7 +170,7 @@ def _title_keys(interpretation: Interpretation) -> set[str]:
 
 def _title_corrections(
     rows: Sequence[RememberedChoice], current: Interpretation
-) -> list[tuple[Choice, RememberedChoice]]:
+) -> list[tuple[InterpretationChoice, RememberedChoice]]:
     """Return the corrections that were made to tables with the same titles."""
     known = {row.layout: row for row in rows}
     return [(choice, known[key]) for choice in current.choices if choice.basis and (key := _title_key(choice)) in known]
@@ -175,19 +182,19 @@ def _sure_corrections(rows: Sequence[RememberedChoice], current: Interpretation)
     return {choice.key: row for choice, row in titled if not _is_other_subject(choice, row.value)}
 
 
-def _is_other_subject(choice: Choice, correction: str) -> bool:
+def _is_other_subject(choice: InterpretationChoice, correction: str) -> bool:
     """Return whether a correction names a subject that the file does not, so that the next file may have another.
 
     A correction is safe if it shortens the title or only lengthens a word of the subject that the file states.
     """
-    if choice.aspect is not Aspect.SUBJECT or choice.origin is Origin.USER or correction == NONE:
+    if choice.aspect is not Aspect.SUBJECT or choice.origin is ChoiceOrigin.USER or correction == NONE:
         return False
-    stated = canonical(choice.value).split() if choice.origin is Origin.FILE else []
+    stated = canonical(choice.value).split() if choice.origin is ChoiceOrigin.FILE else []
     added = (word for word in canonical(correction).split() if word not in canonical(choice.basis))
     return not all(any(known in word for known in stated) for word in added)
 
 
-def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:
+def _entries(choice: InterpretationChoice, opened: OpenedFile, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:
     """Yield the layout, heading and value to store. Header rows are stored by their text, with their count."""
     if choice.basis:
         yield _title_key(choice), "", choice.value
@@ -205,7 +212,7 @@ def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tupl
                 yield layout.exact_key, heading, choice.value
 
 
-def _headers(rows: Sequence[RememberedChoice], opened: Opened) -> dict[str | None, tuple[int, RememberedChoice]]:
+def _headers(rows: Sequence[RememberedChoice], opened: OpenedFile) -> dict[str | None, tuple[int, RememberedChoice]]:
     """Return the sheets that have a remembered header, each with the row where it begins. The latest one wins."""
     headers = [row for row in rows if row.aspect == Aspect.HEADER_ROWS]
     headers_by_sheet = {}
@@ -243,7 +250,9 @@ def _columns(
                 continue
             choices[key] = value
             stated = proposed.get(key, "")
-            if value not in (stated, exact) and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
+            if value not in (stated, exact) and any(
+                meaning.startswith(YEAR_FIELD_PREFIX) for meaning in (value, stated)
+            ):
                 is_safe = False
     return choices, is_safe
 
@@ -254,7 +263,7 @@ def _settings(
     """Return the remembered values for the choices of one aspect that the file leaves open."""
     known = {(row.layout, row.heading): row for row in rows if row.aspect == aspect}
     # No cell states where a record starts; the reader only infers it from one.
-    origins = (Origin.ASSUMED, Origin.FILE) if aspect is Aspect.RECORD_START else (Origin.ASSUMED,)
+    origins = (ChoiceOrigin.ASSUMED, ChoiceOrigin.FILE) if aspect is Aspect.RECORD_START else (ChoiceOrigin.ASSUMED,)
     remembered = {}
     for choice in current.choices:
         if choice.aspect is aspect and choice.origin in origins and not choice.basis:

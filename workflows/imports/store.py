@@ -17,41 +17,41 @@ from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import Opened
-from workflows.imports.remembered_choices import Recalled
+from workflows.imports.readers.sheets import OpenedFile
+from workflows.imports.remembered_choices import RecalledChoices
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-KEPT_FOR: Final = dt.timedelta(days=30)
+IMPORT_RETENTION: Final = dt.timedelta(days=30)
 """How long an import is kept after its last change."""
-LONGEST_NAME: Final = 200
-RECENT: Final = 10
-_IDS: Final = range(2**63)
+MAX_FILE_NAME_LENGTH: Final = 200
+RECENT_PAGE_SIZE: Final = 10
+_VALID_IDS: Final = range(2**63)
 
 
 @dataclass(frozen=True, slots=True)
-class Parsed:
+class ParsedFile:
     """The result of reading a file, ready to be stored."""
 
     content: str = ""
     """The rows as JSON, or an empty string if no table was recognised."""
     interpretation: Interpretation = field(default_factory=Interpretation)
-    source: Opened | None = None
+    source: OpenedFile | None = None
     """The masked cells. A file without them cannot be corrected in the preview."""
     choices: Choices = field(default_factory=dict)
     options: Mapping[str, Any] = field(default_factory=dict)
     rows: int = 0
     table_kind: str = ""
     sha256: str | None = None
-    recalled: Recalled = field(default_factory=Recalled)
+    recalled: RecalledChoices = field(default_factory=RecalledChoices)
     refusal: FileUnreadable | None = None
     """The error that explains why no table was recognised."""
 
 
-def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
+def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: ParsedFile) -> StoredImport:
     """Return a preview that is not stored yet."""
-    stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:LONGEST_NAME])
+    stored = StoredImport(kind=kind.value, scope=scope, person_id=uow.actor.id, name=name[:MAX_FILE_NAME_LENGTH])
     stored.state = ImportState.PREVIEW.value
     stored.revision = 0
     stored.sha256 = parsed.sha256
@@ -59,7 +59,7 @@ def new_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed:
     return stored
 
 
-def add_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: Parsed) -> StoredImport:
+def add_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed: ParsedFile) -> StoredImport:
     """Store a file as a preview."""
     stored = new_import(uow, kind, scope, name, parsed)
     uow.session.add(stored)
@@ -67,7 +67,7 @@ def add_import(uow: UnitOfWork, kind: ImportKind, scope: str, name: str, parsed:
     return stored
 
 
-def replace_reading(stored: StoredImport, parsed: Parsed, *, revision: int, now: dt.datetime) -> None:
+def replace_reading(stored: StoredImport, parsed: ParsedFile, *, revision: int, now: dt.datetime) -> None:
     """Store the result of reading a preview again. This outdates the pages and requests of its last revision."""
     require_preview(stored, revision)
     stored.revision += 1
@@ -78,7 +78,7 @@ def find_import(
     session: Session, kind: ImportKind, scope: str, import_id: int, *, lock: bool = False
 ) -> StoredImport | None:
     """Return an import if it has this kind and scope."""
-    if import_id not in _IDS:
+    if import_id not in _VALID_IDS:
         return None
     query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
     query = query.where((StoredImport.id == import_id) | (StoredImport.former_id == import_id))
@@ -89,26 +89,28 @@ def recent_imports(
     session: Session, kind: ImportKind, scope: str, *, by: str | None = None, offset: int = 0
 ) -> Sequence[StoredImport]:
     """Return one page of imports, most recently changed first. `by` limits them to one person's."""
-    query = _imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
-    return session.scalars(query.offset(offset).limit(RECENT)).all()
+    query = _select_imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
+    return session.scalars(query.offset(offset).limit(RECENT_PAGE_SIZE)).all()
 
 
 def waiting_imports(session: Session, kind: ImportKind, scope: str, *, by: str, limit: int) -> list[int]:
     """Return the ids of a person's newest previews."""
-    query = _imports(kind, scope, by).filter_by(state=ImportState.PREVIEW.value).order_by(StoredImport.id.desc())
+    query = _select_imports(kind, scope, by).filter_by(state=ImportState.PREVIEW.value).order_by(StoredImport.id.desc())
     return list(session.scalars(query.with_only_columns(StoredImport.id).limit(limit)))
 
 
 def count_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> int:
     """Count the imports on all pages of `recent_imports`."""
-    return session.scalar(_imports(kind, scope, by).with_only_columns(func.count(StoredImport.id))) or 0
+    return session.scalar(_select_imports(kind, scope, by).with_only_columns(func.count(StoredImport.id))) or 0
 
 
 def identical_import(session: Session, stored: StoredImport, *, by: str | None = None) -> StoredImport | None:
     """Return the latest import of a preview's file that is still in effect."""
     if not (stored.is_preview and stored.sha256):
         return None
-    query = _imports(stored.kind, stored.scope, by).filter_by(state=ImportState.APPLIED.value, sha256=stored.sha256)
+    query = _select_imports(stored.kind, stored.scope, by).filter_by(
+        state=ImportState.APPLIED.value, sha256=stored.sha256
+    )
     return session.scalar(query.order_by(StoredImport.applied_at.desc()).limit(1))
 
 
@@ -117,7 +119,7 @@ def later_imports(session: Session, stored: StoredImport) -> Sequence[StoredImpo
     applied_at = StoredImport.applied_at
     is_later = (applied_at > stored.applied_at) | ((applied_at == stored.applied_at) & (StoredImport.id > stored.id))
     return session.scalars(
-        _imports(stored.kind, stored.scope).filter_by(state=ImportState.APPLIED.value).where(is_later)
+        _select_imports(stored.kind, stored.scope).filter_by(state=ImportState.APPLIED.value).where(is_later)
     ).all()
 
 
@@ -152,9 +154,9 @@ def mark_applied(
     stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
 
 
-def source_of(stored: StoredImport) -> Opened | None:
+def source_of(stored: StoredImport) -> OpenedFile | None:
     """Return the masked cells of a preview."""
-    return build(parse(stored.source), Opened) if stored.source else None
+    return build(parse(stored.source), OpenedFile) if stored.source else None
 
 
 def interpretation_of(stored: StoredImport) -> Interpretation:
@@ -167,9 +169,9 @@ def choices_of(stored: StoredImport) -> dict[str, str]:
     return dict(json.loads(stored.choices))
 
 
-def recalled_of(stored: StoredImport) -> Recalled:
+def recalled_of(stored: StoredImport) -> RecalledChoices:
     """Return the remembered choices that fitted a file when it was uploaded."""
-    return Recalled(**json.loads(stored.recalled or "{}"))
+    return RecalledChoices(**json.loads(stored.recalled or "{}"))
 
 
 def options_of(stored: StoredImport) -> dict[str, Any]:
@@ -182,12 +184,12 @@ def outcome_of(stored: StoredImport) -> dict[str, Any]:
     return dict(json.loads(stored.outcome or "{}"))
 
 
-def _imports(kind: str, scope: str, by: str | None = None) -> Select[StoredImport]:
+def _select_imports(kind: str, scope: str, by: str | None = None) -> Select[StoredImport]:
     query = select(StoredImport).filter_by(kind=str(kind), scope=scope)
     return query.filter_by(person_id=by) if by else query
 
 
-def _write(stored: StoredImport, parsed: Parsed, now: dt.datetime) -> None:
+def _write(stored: StoredImport, parsed: ParsedFile, now: dt.datetime) -> None:
     stored.content = parsed.content
     stored.interpretation = dump(parsed.interpretation)
     stored.source = dump(parsed.source) if parsed.source else None

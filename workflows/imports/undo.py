@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 UNDO_REASON: Final = "ยกเลิกการนำเข้าไฟล์"
 """The reason that is logged for each change of an undo. Later staff imports recognise undone rows by it."""
-_MOST_NAMED: Final = 20
+_MAX_LISTED_DEPENDENCIES: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,9 +140,11 @@ class UndoUnavailable(DomainError):
 def require_unused(dependencies: Iterable[Dependency]) -> None:
     """Raise `ImportInUse` if there is any dependency."""
     if distinct := list(dict.fromkeys(dependencies)):
-        description = "; ".join(f"{dependency.name} ({dependency.use})" for dependency in distinct[:_MOST_NAMED])
+        description = "; ".join(
+            f"{dependency.name} ({dependency.use})" for dependency in distinct[:_MAX_LISTED_DEPENDENCIES]
+        )
         error = ImportInUse(f"Expected an import on which no later work depends, but found: {description}.")
-        error.dependencies = distinct[:_MOST_NAMED]
+        error.dependencies = distinct[:_MAX_LISTED_DEPENDENCIES]
         error.count = len(distinct)
         raise error
 

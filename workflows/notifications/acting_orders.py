@@ -10,14 +10,14 @@ from sqlalchemy.orm import Session
 
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.delegation.absences import held_by, orders_of
-from workflows.organization.models import Absence, ActingOrder, Holding
+from workflows.organization.delegation.absences import orders_for_absences, positions_held_by
+from workflows.organization.models import Absence, ActingOrder, PositionAppointment
 from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.term_history import Cut
-from workflows.organization.roles import running_office
+from workflows.organization.positions.term_history import TermCut
+from workflows.organization.roles import office_manager_of
 
 
-def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:
+def notify_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:
     """Urgently notify the substitute and all who hold the position during the order, except its author.
 
     An order that covers an absence notifies only the absent person and the substitute. Nobody is notified twice.
@@ -32,7 +32,9 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
         "from": order.valid_from.isoformat(),
         "until": order.valid_to.isoformat() if order.valid_to is not None else None,
     }
-    people = {*session.scalars(_whose(order, now, order.valid_to)), order.person_id} - {order.recorded_by}
+    people = {*session.scalars(_select_represented_people(order, now, order.valid_to)), order.person_id} - {
+        order.recorded_by
+    }
     notices = [
         Notice(
             person_id=person,
@@ -46,11 +48,11 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
     notify(session, notices, now=now)
 
 
-def tell_of_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:
+def notify_of_early_end(session: Session, row: ActingOrder | Absence, *, by: str, now: dt.datetime) -> None:
     """Urgently notify a substitute that someone else has ended their assignment early or cancelled it."""
     if isinstance(row, Absence):
         person = row.substitute_id
-        order = next(iter(orders_of(session, [row.id])), None)
+        order = next(iter(orders_for_absences(session, [row.id])), None)
     else:
         person = row.person_id
         order = row
@@ -67,7 +69,7 @@ def tell_of_end(session: Session, row: ActingOrder | Absence, *, by: str, now: d
         )
 
 
-def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | None, now: dt.datetime) -> None:
+def notify_of_moved_end(session: Session, row: ActingOrder | Absence, cut: TermCut | None, now: dt.datetime) -> None:
     """Urgently notify the absent person or the holders that the substitute's own term has moved the end date.
 
     The substitute is notified about their own order, and an absent person's office about the uncovered days.
@@ -81,14 +83,14 @@ def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | N
     }
     if isinstance(row, Absence):
         facts |= {"person": row.substitute_id, "absence": row.id}
-        offices = set(filter(None, map(running_office, held_by(session, row.person_id, now))))
+        offices = set(filter(None, map(office_manager_of, positions_held_by(session, row.person_id, now))))
         office_heads = holders_of_any(session, offices, now) if cut is not None else ()
         facts_by_person = {head.person: facts | {"away": row.person_id} for head in office_heads} | {
             row.person_id: facts
         }
     else:
         facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
-        holders = session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)).all()
+        holders = session.scalars(_select_represented_people(row, now, cut.planned if cut else row.valid_to)).all()
         # An absence has its own notice.
         facts_by_person = dict.fromkeys(holders if row.absence_id is None else (), facts)
         facts_by_person[row.person_id] = facts | {"own": True}
@@ -101,10 +103,10 @@ def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | N
     notify(session, notices, now=now)
 
 
-def _whose(order: ActingOrder, now: dt.datetime, end: dt.datetime | None) -> Select[str]:
+def _select_represented_people(order: ActingOrder, now: dt.datetime, end: dt.datetime | None) -> Select[str]:
     """Return a query for the people whose authority the order delegates before `end`."""
     if order.absence_id is not None:
         return select(Absence.person_id).where(Absence.id == order.absence_id)
-    overlaps = or_(Holding.valid_to.is_(None), Holding.valid_to > max(order.valid_from, now))
-    holders = select(Holding.person_id).where(Holding.position == order.position, overlaps)
-    return holders if end is None else holders.where(Holding.valid_from < end)
+    overlaps = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > max(order.valid_from, now))
+    holders = select(PositionAppointment.person_id).where(PositionAppointment.position == order.position, overlaps)
+    return holders if end is None else holders.where(PositionAppointment.valid_from < end)

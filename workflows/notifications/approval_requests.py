@@ -14,7 +14,7 @@ from engine import SYSTEM
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Notification
-from workflows.notifications.muting import take_back
+from workflows.notifications.muting import dismiss_notifications
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.notices import RequestNotice, approvers
 from workflows.organization.roles import ADMIN
@@ -24,7 +24,7 @@ SETTLED: Final = "settled"
 
 _DECIDED: Final = frozenset({"approved", "returned", "refused"})
 _ENDS_WAITING: Final = _DECIDED | {"approved_alone", "withdrawn"}
-_N: Final = Notification.__table__.c
+_NOTIFICATION: Final = Notification.__table__.c
 
 
 class ProposalNotices:
@@ -35,33 +35,36 @@ class ProposalNotices:
         if not isinstance(event, engine.events.DraftMoved):
             return
         if event.kind in _ENDS_WAITING:
-            settle_proposal(session, approvers(session, now), about=_of_draft(event), now=now)
+            settle_proposal(session, approvers(session, now), key_prefix=_draft_key_prefix(event), now=now)
         if event.kind == "proposed":
             others = approvers(session, now) - set(event.authors)
-            _tell(session, event, others, MessageKind.PROPOSAL_WAITS, now=now)
-        elif event.proposed_by and _is_told(event):
-            _tell(session, event, {event.proposed_by} - {event.actor}, MessageKind.PROPOSAL_DECIDED, now=now)
+            _notify_of_draft_event(session, event, others, MessageKind.PROPOSAL_WAITS, now=now)
+        elif event.proposed_by and _concerns_proposer(event):
+            _notify_of_draft_event(
+                session, event, {event.proposed_by} - {event.actor}, MessageKind.PROPOSAL_DECIDED, now=now
+            )
 
 
-def _is_told(event: engine.events.DraftMoved) -> bool:
+def _concerns_proposer(event: engine.events.DraftMoved) -> bool:
     """Return whether the event is a decision, or a scheduled deployment, of which the proposer is notified."""
     return event.kind in _DECIDED or (event.kind in {"deployed", "unchanged"} and event.actor == SYSTEM.id)
 
 
-def tell_of_proposal(
+def notify_of_proposal(
     session: Session,
     kind: MessageKind,
     people: Collection[str],
     facts: Mapping[str, object],
     *,
-    about: str,
-    what: str,
+    key_prefix: str,
+    key_suffix: str,
     now: dt.datetime,
 ) -> None:
     """Notify people of a proposal or its result. `key_prefix` identifies the proposal and `key_suffix` the event."""
     notice_facts = {**facts, "group": ADMIN}
     notices = [
-        Notice(person_id=person, kind=kind, key=f"{about}{what}", facts=notice_facts) for person in sorted(people)
+        Notice(person_id=person, kind=kind, key=f"{key_prefix}{key_suffix}", facts=notice_facts)
+        for person in sorted(people)
     ]
     notify(session, notices, now=now)
 
@@ -70,31 +73,33 @@ def settle_proposal(
     session: Session,
     people: Collection[str],
     *,
-    about: str,
+    key_prefix: str,
     now: dt.datetime,
     kind: MessageKind = MessageKind.PROPOSAL_WAITS,
 ) -> None:
     """Withdraw requests for a decision that is no longer needed, marking them as read and cancelling delivery."""
-    notification_ids = select(_N.id).where(
-        _N.person_id.in_(people),
-        _N.key.startswith(about, autoescape=True),
-        _N.kind == str(kind),
+    notification_ids = select(_NOTIFICATION.id).where(
+        _NOTIFICATION.person_id.in_(people),
+        _NOTIFICATION.key.startswith(key_prefix, autoescape=True),
+        _NOTIFICATION.kind == str(kind),
     )
-    take_back(session, notification_ids, reason=SETTLED, now=now)
+    dismiss_notifications(session, notification_ids, reason=SETTLED, now=now)
 
 
 def notify_of_request(session: Session, notice: RequestNotice, now: dt.datetime) -> None:
     """Notify people that an approval request is waiting or has been answered."""
     kind = MessageKind.PROPOSAL_WAITS if notice.state == RequestState.WAITING else MessageKind.PROPOSAL_DECIDED
-    tell_of_proposal(session, kind, notice.people, notice.facts, about=notice.key, what=str(notice.state), now=now)
+    notify_of_proposal(
+        session, kind, notice.people, notice.facts, key_prefix=notice.key, key_suffix=str(notice.state), now=now
+    )
 
 
 def withdraw_request_notices(session: Session, key: str, people: Collection[str], now: dt.datetime) -> None:
     """Withdraw the notifications that ask people to answer an approval request."""
-    settle_proposal(session, people, about=key, now=now)
+    settle_proposal(session, people, key_prefix=key, now=now)
 
 
-def _tell(
+def _notify_of_draft_event(
     session: Session, event: engine.events.DraftMoved, people: Collection[str], kind: MessageKind, *, now: dt.datetime
 ) -> None:
     is_scheduled = event.kind == "approved" and event.effective_at is not None and event.effective_at > now
@@ -106,8 +111,10 @@ def _tell(
         "effective": event.effective_at.isoformat() if event.effective_at and is_scheduled else None,
     }
     key_suffix = f"{event.revision}:{event.kind}"
-    tell_of_proposal(session, kind, people, facts, about=_of_draft(event), what=key_suffix, now=now)
+    notify_of_proposal(
+        session, kind, people, facts, key_prefix=_draft_key_prefix(event), key_suffix=key_suffix, now=now
+    )
 
 
-def _of_draft(event: engine.events.DraftMoved) -> str:
+def _draft_key_prefix(event: engine.events.DraftMoved) -> str:
     return f"draft:{event.draft_id}:"

@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.core.ordering import Ordered
 from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER, SubscriptionNotifier
-from workflows.notifications.acting_orders import tell_of_end, tell_of_order, tell_of_other_end
+from workflows.notifications.acting_orders import notify_of_early_end, notify_of_moved_end, notify_of_order
 from workflows.notifications.approval_requests import ProposalNotices, notify_of_request, withdraw_request_notices
-from workflows.notifications.new_tasks import ArrivalKeeper
-from workflows.notifications.new_tasks.unassignable import tell_of_vacant
-from workflows.notifications.staff_departures import tell_of_dismissal, tell_of_service
+from workflows.notifications.new_tasks import TaskEventRecorder
+from workflows.notifications.new_tasks.unassignable import notify_vacated_positions
+from workflows.notifications.staff_departures import notify_of_dismissal, notify_of_service_change
 from workflows.notifications.subscriptions import dismiss_refresh_notice, notify_of_refresh
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.organization.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW_REQUEST_NOTICES
 from workflows.organization.authority import Authority
-from workflows.organization.declarations import Area
-from workflows.organization.delegation.dependent_terms import follow_terms
-from workflows.organization.delegation.legacy_terms import cut_what_outlasts
-from workflows.organization.delegation.task_reassignment import LapsedTasks
+from workflows.organization.declarations import AreaDeclarations
+from workflows.organization.delegation.dependent_terms import listen_for_term_changes
+from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
+from workflows.organization.delegation.task_reassignment import TaskReassignmentJob
 from workflows.organization.staffing.notices import STAFF_NOTIFIER, StaffNotifier
 
 if TYPE_CHECKING:
@@ -28,26 +28,26 @@ if TYPE_CHECKING:
 
 def _listeners() -> list[Ordered[EventListener]]:
     return [
-        Ordered(20, ArrivalKeeper()),
+        Ordered(20, TaskEventRecorder()),
         Ordered(30, ProposalNotices()),
     ]
 
 
 def _scheduled_jobs(authority: Authority) -> list[Ordered[Duty]]:
     return [
-        Ordered(10, LapsedTasks(authority, left=tell_of_vacant)),
+        Ordered(10, TaskReassignmentJob(authority, on_vacated=notify_vacated_positions)),
     ]
 
 
 _STAFF_NOTIFIER: Final = StaffNotifier(
-    order_issued=tell_of_order,
-    acting_ended=tell_of_end,
-    acting_end_moved=tell_of_other_end,
-    dismissed=tell_of_dismissal,
-    service_changed=tell_of_service,
+    order_issued=notify_of_order,
+    acting_ended=notify_of_early_end,
+    acting_end_moved=notify_of_moved_end,
+    dismissed=notify_of_dismissal,
+    service_changed=notify_of_service_change,
 )
 
-AREA: Final = Area(
+AREA: Final = AreaDeclarations(
     commands=(ChangeMessageText,),
     provides=(
         NOTIFY_OF_REQUEST.provided_by(notify_of_request),
@@ -57,6 +57,6 @@ AREA: Final = Area(
     ),
     listeners=_listeners,
     scheduled_jobs=_scheduled_jobs,
-    session_listeners=(Ordered(10, partial(follow_terms, tell_of_other_end)),),
-    start_up=(Ordered(20, partial(cut_what_outlasts, tell=tell_of_other_end)),),
+    session_listeners=(Ordered(10, partial(listen_for_term_changes, notify_of_moved_end)),),
+    start_up=(Ordered(20, partial(shorten_overlong_terms, notify=notify_of_moved_end)),),
 )

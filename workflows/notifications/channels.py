@@ -16,5 +16,5 @@ class Channel(StrEnum):
     PUSH = "push"  # web push to the person's browsers
 
 
-OUTWARD: Final = tuple(channel for channel in Channel if channel is not Channel.IN_APP)
+EXTERNAL_CHANNELS: Final = tuple(channel for channel in Channel if channel is not Channel.IN_APP)
 """The channels outside the application, for which a delivery is stored for each notification."""

@@ -11,20 +11,25 @@ from sqlalchemy.orm import Session, aliased
 
 from workflows.notifications.models import GATHERED, Notification
 
-SPAN: Final = dt.timedelta(minutes=30)
+GROUPING_WINDOW: Final = dt.timedelta(minutes=30)
 """How long new tasks can join an unread group. It is also the minimum interval between emails about them."""
 
-_N: Final = Notification.__table__.c
+_NOTIFICATION: Final = Notification.__table__.c
 
 
-def open_gatherings(session: Session, persons: Collection[str], now: dt.datetime) -> dict[str, dt.datetime]:
+def find_open_groups(session: Session, persons: Collection[str], now: dt.datetime) -> dict[str, dt.datetime]:
     """Return, by person, the start time of the unread group that further new tasks can still join."""
     if not persons:
         return {}
     query = (
-        select(_N.person_id, func.max(_N.gathered_at).label("since"))
-        .where(_N.person_id.in_(persons), GATHERED, _N.gathered_at > now - SPAN, _N.read_at.is_(None))
-        .group_by(_N.person_id)
+        select(_NOTIFICATION.person_id, func.max(_NOTIFICATION.gathered_at).label("since"))
+        .where(
+            _NOTIFICATION.person_id.in_(persons),
+            GATHERED,
+            _NOTIFICATION.gathered_at > now - GROUPING_WINDOW,
+            _NOTIFICATION.read_at.is_(None),
+        )
+        .group_by(_NOTIFICATION.person_id)
     )
     return {row.person_id: row.since for row in session.execute(query)}
 
@@ -32,7 +37,11 @@ def open_gatherings(session: Session, persons: Collection[str], now: dt.datetime
 def is_newest(*, unread: bool) -> ColumnElement[bool]:
     """Return the condition that a notification is ungrouped, or is the newest (unread) one in its group."""
     other = aliased(Notification)
-    newer = exists().where(other.person_id == _N.person_id, other.gathered_at == _N.gathered_at, other.id > _N.id)
+    newer = exists().where(
+        other.person_id == _NOTIFICATION.person_id,
+        other.gathered_at == _NOTIFICATION.gathered_at,
+        other.id > _NOTIFICATION.id,
+    )
     if unread:
         newer = newer.where(other.read_at.is_(None))
-    return or_(_N.gathered_at.is_(None), ~newer)
+    return or_(_NOTIFICATION.gathered_at.is_(None), ~newer)

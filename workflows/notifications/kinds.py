@@ -18,7 +18,7 @@ class MessageKind(StrEnum):
     candidate group), `assignee` (a person ID, or null) and `late_seconds` (the delay of the notification itself).
 
     `new_task` has `task_id`, `name`, `process_id`, `element_id`, `business_key`, `unit`, `due` (or null), `as`, `group`
-    and `assignee`. It adds `how` the task reached the recipient (`Arrival`), `by` (who caused it: a person ID, or null)
+    and `assignee`. It adds `how` the task reached the recipient (`NewTaskCause`), `by` (who caused it: a person ID, or null)
     and `reason` (empty if none was given).
 
     `due_moved` is about one or more tasks. It has the facts of the task that is due first, without the escalation
@@ -69,14 +69,14 @@ class MessageKind(StrEnum):
     `line_quota` instead.
 
     `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
-    adds `count`, `how` (a `Loss`), `reason` (if one was given) and `all_in` (the national intake closed automatically).
+    adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed automatically).
 
     `acted_for` has `name` (the order's number), `group` (the position), `person` (the substitute), `by` (who recorded
     it), `how` (the kind of order, missing in older messages), `from` and `until` (timestamps, null for no end) and
     `own` (the recipient is the substitute). `away` names the absent person in a message to their office that the
     substitute is leaving. `ended` is set if someone ended the order early.
 
-    `way_in` has `what` (a `WayIn`), `by` (a person ID, empty for the operator) and `approved_by` (equal to `by` if one
+    `way_in` has `what` (a `AccountChangeKind`), `by` (a person ID, empty for the operator) and `approved_by` (equal to `by` if one
     person acted alone).
 
     Account messages have `account` (the sign-in name), `until` (when the link expires), `to` (the email address) and
@@ -112,7 +112,7 @@ class MessageKind(StrEnum):
     NEW_PASSWORD = "new_password"  # noqa: S105 - not a secret; a link for setting a new password
 
 
-class Arrival(StrEnum):
+class NewTaskCause(StrEnum):
     """How a task reached the recipient."""
 
     OPENED = "opened"  # the process reached the step
@@ -124,7 +124,7 @@ class Arrival(StrEnum):
     WAITING = "waiting"  # already open when the recipient took up the position
 
 
-class Loss(StrEnum):
+class TaskRemoval(StrEnum):
     """How a task was removed from a person."""
 
     WITHDRAWN = "withdrawn"  # nobody has to do it any more
@@ -132,7 +132,7 @@ class Loss(StrEnum):
     RELEASED = "released"  # released to its candidates
 
 
-class WayIn(StrEnum):
+class AccountChangeKind(StrEnum):
     """A change by someone other than the owner that affects an account's access or identity."""
 
     SLIP = "slip"  # a printed sign-in link was created
@@ -148,15 +148,17 @@ class WayIn(StrEnum):
     DISMISSED = "dismissed"  # the owner's appointment to the position `group` was ended or undone
 
 
-def reaches_who_left(kind: MessageKind, facts: Mapping[str, object]) -> bool:
+def is_sent_after_departure(kind: MessageKind, facts: Mapping[str, object]) -> bool:
     """Return whether a message is sent even after the recipient has left. Only the departure notice is."""
-    return kind is MessageKind.WAY_IN and facts.get("what") == WayIn.LEFT
+    return kind is MessageKind.WAY_IN and facts.get("what") == AccountChangeKind.LEFT
 
 
-OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT})
+PROCESS_MESSAGE_KINDS: Final = frozenset(
+    {MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT}
+)
 """The kinds that are meant only for administrators."""
 
-OF_OFFICE_HOURS: Final = frozenset(
+OFFICE_HOUR_KINDS: Final = frozenset(
     {
         MessageKind.DUE_SOON,
         MessageKind.DUE_TODAY,
@@ -177,7 +179,7 @@ OF_OFFICE_HOURS: Final = frozenset(
 )
 """Reminders and work events. At night or on a non-working day, they wait for the next working morning."""
 
-OF_ACCOUNTS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
+ACCOUNT_MESSAGE_KINDS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
 """The kinds that contain a confidential link. Notification preferences do not apply to them."""
 
 

@@ -13,31 +13,40 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
-from workflows.notifications.grouping import is_newest, open_gatherings
-from workflows.notifications.kinds import Arrival, MessageKind, reaches_who_left
-from workflows.notifications.models import ARRIVED, Delivery, Notification
-from workflows.notifications.preferences import NOWHERE, NewTasks, Reach, reach_of
-from workflows.notifications.scheduling import plan
+from workflows.notifications.grouping import find_open_groups, is_newest
+from workflows.notifications.kinds import MessageKind, NewTaskCause, is_sent_after_departure
+from workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
+from workflows.notifications.preferences import IN_APP_ONLY, NewTaskTiming, RecipientSettings, load_recipient_settings
+from workflows.notifications.scheduling import schedule_deliveries
 from workflows.notifications.states import DeliveryState
 
-LONGEST_PAGE: Final = 200
-MOST_TOGETHER: Final = 2_000
-_AT_ONCE: Final = 500  # A statement accepts only a limited number of values.
+MAX_PAGE_SIZE: Final = 200
+MAX_GROUPED_MESSAGES: Final = 2_000
+_INSERT_BATCH_SIZE: Final = 500  # A statement accepts only a limited number of values.
 
-_N: Final = Notification.__table__.c
-_UNREAD: Final = _N.read_at.is_(None)
-_HOW_MANY: Final = func.count() - func.count(_N.gathered_at) + func.count(_N.gathered_at.distinct())
+_NOTIFICATION: Final = Notification.__table__.c
+_UNREAD: Final = _NOTIFICATION.read_at.is_(None)
+_GROUPED_COUNT: Final = (
+    func.count() - func.count(_NOTIFICATION.gathered_at) + func.count(_NOTIFICATION.gathered_at.distinct())
+)
 """Counts notifications, treating each group as one."""
 
 _COUNT: Final = Prepared(
-    select(_HOW_MANY).select_from(Notification).where(_N.person_id == bindparam("person"), _UNREAD)
+    select(_GROUPED_COUNT).select_from(Notification).where(_NOTIFICATION.person_id == bindparam("person"), _UNREAD)
 )
-_OVERTAKE: Final = Prepared(
+_MARK_SUPERSEDED: Final = Prepared(
     update(Notification)
-    .where(_N.person_id == bindparam("person"), _N.key == bindparam("name"), _UNREAD)
+    .where(_NOTIFICATION.person_id == bindparam("person"), _NOTIFICATION.key == bindparam("name"), _UNREAD)
     .values(read_at=bindparam("at"))
 )
-_COLUMNS: Final = (_N.id, _N.kind, _N.facts, _N.created_at, _N.read_at, _N.gathered_at)
+_COLUMNS: Final = (
+    _NOTIFICATION.id,
+    _NOTIFICATION.kind,
+    _NOTIFICATION.facts,
+    _NOTIFICATION.created_at,
+    _NOTIFICATION.read_at,
+    _NOTIFICATION.gathered_at,
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -60,7 +69,7 @@ class Notice:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Message:
+class NotificationMessage:
     """A stored notification."""
 
     id: int
@@ -73,32 +82,36 @@ class Message:
 
 def notify(session: Session, notices: Sequence[Notice], *, now: dt.datetime) -> list[str]:
     """Create notifications, and return the people who had not received them before."""
-    return [person for person, _key in tell(session, notices, now=now)]
+    return [person for person, _key in create_notifications(session, notices, now=now)]
 
 
-def tell(session: Session, notices: Sequence[Notice], *, now: dt.datetime) -> dict[tuple[str, str], int]:
+def create_notifications(
+    session: Session, notices: Sequence[Notice], *, now: dt.datetime
+) -> dict[tuple[str, str], int]:
     """Create notifications, and return the IDs of the new ones by person and key.
 
     Notifications and deliveries are written in the caller's transaction, so they are committed together with their
     cause. A notification about a muted plan is stored as read and is not sent.
     """
     created_ids: dict[tuple[str, str], int] = {}
-    for start in range(0, len(notices), _AT_ONCE):
-        created_ids |= _tell(session, notices[start : start + _AT_ONCE], now)
+    for start in range(0, len(notices), _INSERT_BATCH_SIZE):
+        created_ids |= _insert_batch(session, notices[start : start + _INSERT_BATCH_SIZE], now)
     return created_ids
 
 
-def _tell(session: Session, notices: Sequence[Notice], now: dt.datetime) -> dict[tuple[str, str], int]:
-    departed = {notice.person_id for notice in notices if reaches_who_left(notice.kind, notice.facts)}
-    recipients = reach_of(session, {notice.person_id for notice in notices}, now, left_too=departed)
+def _insert_batch(session: Session, notices: Sequence[Notice], now: dt.datetime) -> dict[tuple[str, str], int]:
+    departed = {notice.person_id for notice in notices if is_sent_after_departure(notice.kind, notice.facts)}
+    recipients = load_recipient_settings(
+        session, {notice.person_id for notice in notices}, now, include_departed=departed
+    )
     notices = [
         notice
         for notice in notices
-        if not (notice.with_task and _hears_of_tasks(recipients.get(notice.person_id, NOWHERE)))
+        if not (notice.with_task and _wants_new_task_messages(recipients.get(notice.person_id, IN_APP_ONLY)))
     ]
     if not notices:
         return {}
-    open_groups = open_gatherings(
+    open_groups = find_open_groups(
         session, {notice.person_id for notice in notices if notice.kind is MessageKind.NEW_TASK}, now
     )
     rows = [
@@ -109,27 +122,31 @@ def _tell(session: Session, notices: Sequence[Notice], now: dt.datetime) -> dict
             "facts": orjson.dumps(dict(notice.facts)).decode(),
             "created_at": now,
             "read_at": now
-            if notice.with_task or _is_muted(notice, recipients.get(notice.person_id, NOWHERE))
+            if notice.with_task or _is_muted(notice, recipients.get(notice.person_id, IN_APP_ONLY))
             else None,
-            **_arrival(notice, open_groups, now),
+            **_new_task_columns(notice, open_groups, now),
         }
         for notice in notices
     ]
     dialect = postgresql if session.connection().dialect.name == "postgresql" else sqlite
     statement = dialect.insert(Notification).on_conflict_do_nothing(index_elements=["person_id", "key"])
-    inserted = session.connection().execute(statement.returning(_N.id, _N.person_id, _N.key), rows).all()
+    inserted = (
+        session.connection()
+        .execute(statement.returning(_NOTIFICATION.id, _NOTIFICATION.person_id, _NOTIFICATION.key), rows)
+        .all()
+    )
     by_key = {(notice.person_id, notice.key): notice for notice in notices}
     delivery_rows = [
         row
         for notification_id, person, key in inserted
-        for row in _deliveries(notification_id, by_key[person, key], recipients.get(person, NOWHERE), now)
+        for row in _delivery_rows(notification_id, by_key[person, key], recipients.get(person, IN_APP_ONLY), now)
     ]
     if delivery_rows:
         session.connection().execute(insert(Delivery), delivery_rows)
     return {(person, key): notification_id for notification_id, person, key in inserted}
 
 
-def ask_unread_ahead(session: Session, person_id: str) -> None:
+def prefetch_unread_count(session: Session, person_id: str) -> None:
     """Send the query of `unread_count` together with the next database query."""
     _COUNT.ahead(session.connection(), {"person": person_id})
 
@@ -140,7 +157,7 @@ def unread_count(session: Session, person_id: str) -> int:
     return int(_COUNT.scalar(session.connection(), {"person": person_id}))
 
 
-def page(
+def list_notifications(
     session: Session,
     person_id: str,
     *,
@@ -148,7 +165,7 @@ def page(
     before: int | None = None,
     unread: bool = False,
     gathered: bool = False,
-) -> list[Message]:
+) -> list[NotificationMessage]:
     """Return one page of a person's notifications, the newest first.
 
     Args:
@@ -159,31 +176,35 @@ def page(
         unread: Whether to return only unread notifications.
         gathered: Whether to return only the newest notification of each group.
     """
-    statement = select(*_COLUMNS).where(_N.person_id == person_id)
+    statement = select(*_COLUMNS).where(_NOTIFICATION.person_id == person_id)
     if unread:
         statement = statement.where(_UNREAD)
     if before is not None:
-        statement = statement.where(_N.id < before)
+        statement = statement.where(_NOTIFICATION.id < before)
     if gathered:
         statement = statement.where(is_newest(unread=unread))
-    return _read(session, statement.order_by(_N.id.desc()).limit(max(1, min(limit, LONGEST_PAGE))))
+    return _fetch_messages(
+        session, statement.order_by(_NOTIFICATION.id.desc()).limit(max(1, min(limit, MAX_PAGE_SIZE)))
+    )
 
 
-def gathered_with(session: Session, person_id: str, messages: Sequence[Message]) -> dict[dt.datetime, list[Message]]:
+def load_message_groups(
+    session: Session, person_id: str, messages: Sequence[NotificationMessage]
+) -> dict[dt.datetime, list[NotificationMessage]]:
     """Return all members of these messages' groups, the newest first, keyed by each group's start time."""
     moments = {message.gathered_at for message in messages if message.gathered_at is not None}
-    groups: dict[dt.datetime, list[Message]] = {moment: [] for moment in moments}
+    groups: dict[dt.datetime, list[NotificationMessage]] = {moment: [] for moment in moments}
     if moments:
-        query = select(*_COLUMNS).where(_N.person_id == person_id, _N.gathered_at.in_(moments))
-        for message in _read(session, query.order_by(_N.id.desc()).limit(MOST_TOGETHER)):
+        query = select(*_COLUMNS).where(_NOTIFICATION.person_id == person_id, _NOTIFICATION.gathered_at.in_(moments))
+        for message in _fetch_messages(session, query.order_by(_NOTIFICATION.id.desc()).limit(MAX_GROUPED_MESSAGES)):
             assert message.gathered_at is not None
             groups[message.gathered_at].append(message)
     return groups
 
 
-def _read(session: Session, statement: Select[Any]) -> list[Message]:
+def _fetch_messages(session: Session, statement: Select[Any]) -> list[NotificationMessage]:
     return [
-        Message(
+        NotificationMessage(
             id=row.id,
             kind=MessageKind(row.kind),
             facts=orjson.loads(row.facts),
@@ -201,52 +222,54 @@ def mark_read(session: Session, person_id: str, message_id: int, *, now: dt.date
     group_start = (
         select(selected.gathered_at).where(selected.id == message_id, selected.person_id == person_id).scalar_subquery()
     )
-    in_group = or_(_N.id == message_id, _N.gathered_at == group_start)
-    statement = update(Notification).where(_N.person_id == person_id, _UNREAD, in_group)
+    in_group = or_(_NOTIFICATION.id == message_id, _NOTIFICATION.gathered_at == group_start)
+    statement = update(Notification).where(_NOTIFICATION.person_id == person_id, _UNREAD, in_group)
     return session.connection().execute(statement.values(read_at=now)).rowcount > 0
 
 
 def mark_all_read(session: Session, person_id: str, *, now: dt.datetime, upto: int | None = None) -> int:
     """Mark a person's notifications as read, up to the newest that they have seen, and return the count."""
-    condition = and_(_N.person_id == person_id, _UNREAD)
+    condition = and_(_NOTIFICATION.person_id == person_id, _UNREAD)
     if upto is not None:
-        condition = and_(condition, _N.id <= upto)
-    count = session.scalar(select(_HOW_MANY).select_from(Notification).where(condition))
+        condition = and_(condition, _NOTIFICATION.id <= upto)
+    count = session.scalar(select(_GROUPED_COUNT).select_from(Notification).where(condition))
     session.connection().execute(update(Notification).where(condition).values(read_at=now))
     return int(count or 0)
 
 
-def overtake(session: Session, older: Iterable[tuple[str, str]], *, now: dt.datetime) -> None:
+def mark_superseded(session: Session, older: Iterable[tuple[str, str]], *, now: dt.datetime) -> None:
     """Mark notifications, given by person and key, as read because a newer reminder replaces them."""
-    _OVERTAKE.put(session.connection(), *({"person": person, "name": key, "at": now} for person, key in older))
+    _MARK_SUPERSEDED.put(session.connection(), *({"person": person, "name": key, "at": now} for person, key in older))
 
 
-def overtake_arrivals(session: Session, tasks: Collection[int], *, now: dt.datetime) -> None:
+def mark_new_tasks_superseded(session: Session, tasks: Collection[int], *, now: dt.datetime) -> None:
     """Mark the new-task notifications of these tasks as read because a newer notification replaces them."""
     if tasks:
-        statement = update(Notification).where(_N.task_id.in_(tasks), ARRIVED)
+        statement = update(Notification).where(_NOTIFICATION.task_id.in_(tasks), UNREAD_NEW_TASK)
         session.connection().execute(statement.values(read_at=now))
 
 
-def _arrival(notice: Notice, open_groups: Mapping[str, dt.datetime], now: dt.datetime) -> dict[str, object]:
+def _new_task_columns(notice: Notice, open_groups: Mapping[str, dt.datetime], now: dt.datetime) -> dict[str, object]:
     """Return the columns that link a new-task notification to its task and its group."""
     if notice.kind is not MessageKind.NEW_TASK:
         return {"task_id": None, "gathered_at": None}
     # A group would hide the reason.
-    is_ungrouped = notice.facts.get("how") in {Arrival.RETURNED, Arrival.REJECTED}
+    is_ungrouped = notice.facts.get("how") in {NewTaskCause.RETURNED, NewTaskCause.REJECTED}
     since = None if is_ungrouped else open_groups.get(notice.person_id, now)
     return {"task_id": int(str(notice.facts["task_id"])), "gathered_at": since}
 
 
-def _hears_of_tasks(recipient: Reach) -> bool:
-    return recipient.wishes.new_tasks is not NewTasks.LIST
+def _wants_new_task_messages(recipient: RecipientSettings) -> bool:
+    return recipient.preferences.new_tasks is not NewTaskTiming.LIST
 
 
-def _is_muted(notice: Notice, recipient: Reach) -> bool:
+def _is_muted(notice: Notice, recipient: RecipientSettings) -> bool:
     return notice.facts.get("business_key") in recipient.muted
 
 
-def _deliveries(notification_id: int, notice: Notice, recipient: Reach, now: dt.datetime) -> list[dict[str, object]]:
+def _delivery_rows(
+    notification_id: int, notice: Notice, recipient: RecipientSettings, now: dt.datetime
+) -> list[dict[str, object]]:
     if _is_muted(notice, recipient):
         return []
     return [
@@ -263,5 +286,7 @@ def _deliveries(notification_id: int, notice: Notice, recipient: Reach, now: dt.
             "trouble": "",
             "texts": "",
         }
-        for scheduled in plan(notice.kind, recipient, now, urgent=notice.urgent, named=notice.channels)
+        for scheduled in schedule_deliveries(
+            notice.kind, recipient, now, urgent=notice.urgent, rule_channels=notice.channels
+        )
     ]

@@ -11,7 +11,7 @@ from workflows.core.database.running_command import FromRequest
 
 # These are literals because a partial index serves only queries that contain the same condition.
 WAITING = text("due_at IS NOT NULL")
-ARRIVED = text("task_id IS NOT NULL AND read_at IS NULL")
+UNREAD_NEW_TASK = text("task_id IS NOT NULL AND read_at IS NULL")
 GATHERED = text("gathered_at IS NOT NULL")
 
 
@@ -24,7 +24,13 @@ class Notification(Base):
         Index("ix_note_notification_unread", "person_id", "read_at", "id"),  # the unread count
         Index("ix_note_notification_person_id_id", "person_id", "id"),  # the list, newest first
         # Finds the unread notifications of a new task, which become obsolete when the task ends.
-        Index("ix_note_notification_task", "task_id", "person_id", sqlite_where=ARRIVED, postgresql_where=ARRIVED),
+        Index(
+            "ix_note_notification_task",
+            "task_id",
+            "person_id",
+            sqlite_where=UNREAD_NEW_TASK,
+            postgresql_where=UNREAD_NEW_TASK,
+        ),
         # Finds the newest notification of a group, which represents the group in the list.
         Index(
             "ix_note_notification_gathered",
@@ -127,7 +133,7 @@ class Address(Base):
     used_at: Mapped[Moment | None]
 
 
-class Wording(Base, FromRequest):
+class MessageTemplateVersion(Base, FromRequest):
     """A version of a message template. Versions are immutable, so that sent messages can be reproduced."""
 
     __tablename__ = "note_wording"

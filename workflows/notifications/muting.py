@@ -17,20 +17,20 @@ MUTED: Final = "muted"
 WITHDRAWN: Final = "withdrawn"
 """The reasons that are stored in the delivery log."""
 
-_D: Final = Delivery.__table__.c
-_N: Final = Notification.__table__.c
-_WAITS: Final = (_D.state == str(DeliveryState.WAITING), _D.parcel.is_(None))
+_DELIVERY: Final = Delivery.__table__.c
+_NOTIFICATION: Final = Notification.__table__.c
+_IS_UNPACKED: Final = (_DELIVERY.state == str(DeliveryState.WAITING), _DELIVERY.parcel.is_(None))
 
 
-def keep_back(session: Session, person: str, business_key: str, *, now: dt.datetime) -> int:
+def cancel_muted_deliveries(session: Session, person: str, business_key: str, *, now: dt.datetime) -> int:
     """Cancel a person's queued deliveries about a plan or cycle, mark them as read, and return their number.
 
     Deliveries that a sender has already leased or attempted are still sent.
     """
     query = (
-        select(_D.id, _N.id, _N.facts)
-        .join(Notification, _N.id == _D.notification_id)
-        .where(_D.person_id == person, *_WAITS)
+        select(_DELIVERY.id, _NOTIFICATION.id, _NOTIFICATION.facts)
+        .join(Notification, _NOTIFICATION.id == _DELIVERY.notification_id)
+        .where(_DELIVERY.person_id == person, *_IS_UNPACKED)
     )
     muted = [
         (delivery, message)
@@ -41,33 +41,39 @@ def keep_back(session: Session, person: str, business_key: str, *, now: dt.datet
         return 0
     deliveries = {delivery for delivery, _message in muted}
     messages = {message for _delivery, message in muted}
-    return _keep_back(session, messages, _D.id.in_(deliveries), reason=MUTED, now=now)
+    return _cancel_and_mark_read(session, messages, _DELIVERY.id.in_(deliveries), reason=MUTED, now=now)
 
 
-def take_back(session: Session, id_query: Select[int], *, reason: str, now: dt.datetime) -> None:
+def dismiss_notifications(session: Session, id_query: Select[int], *, reason: str, now: dt.datetime) -> None:
     """Mark the notifications whose IDs a query selects as read, and cancel their queued deliveries."""
     messages = session.scalars(id_query).all()
     if messages:
-        _keep_back(session, messages, _D.notification_id.in_(messages), reason=reason, now=now)
+        _cancel_and_mark_read(session, messages, _DELIVERY.notification_id.in_(messages), reason=reason, now=now)
 
 
 def withdraw(session: Session, people: Collection[str], key: str, *, now: dt.datetime) -> None:
     """Withdraw outdated notifications: cancel delivery, set the fact `withdrawn` and free the key for reuse."""
-    query = select(_N.id, _N.facts).where(_N.person_id.in_(people), _N.key == key)
+    query = select(_NOTIFICATION.id, _NOTIFICATION.facts).where(
+        _NOTIFICATION.person_id.in_(people), _NOTIFICATION.key == key
+    )
     notifications = session.execute(query).all()
-    take_back(session, query.with_only_columns(_N.id), reason=WITHDRAWN, now=now)
+    dismiss_notifications(session, query.with_only_columns(_NOTIFICATION.id), reason=WITHDRAWN, now=now)
     for message, facts in notifications:
         marked_facts = json.dumps({**json.loads(facts), "reason": "", WITHDRAWN: True}, ensure_ascii=False)
         session.connection().execute(
-            update(Notification).where(_N.id == message).values(key=f"{key}:{WITHDRAWN}:{message}", facts=marked_facts)
+            update(Notification)
+            .where(_NOTIFICATION.id == message)
+            .values(key=f"{key}:{WITHDRAWN}:{message}", facts=marked_facts)
         )
 
 
-def _keep_back(
+def _cancel_and_mark_read(
     session: Session, messages: Collection[int], deliveries: ColumnElement[bool], *, reason: str, now: dt.datetime
 ) -> int:
     connection = session.connection()
     dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "trouble": reason}
-    count = connection.execute(update(Delivery).where(deliveries, *_WAITS).values(**dropped)).rowcount
-    connection.execute(update(Notification).where(_N.id.in_(messages), _N.read_at.is_(None)).values(read_at=now))
+    count = connection.execute(update(Delivery).where(deliveries, *_IS_UNPACKED).values(**dropped)).rowcount
+    connection.execute(
+        update(Notification).where(_NOTIFICATION.id.in_(messages), _NOTIFICATION.read_at.is_(None)).values(read_at=now)
+    )
     return count

@@ -15,14 +15,14 @@ from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address, Mute, Preference
-from workflows.notifications.muting import keep_back
-from workflows.notifications.preferences import Wishes, read_wishes
+from workflows.notifications.muting import cancel_muted_deliveries
+from workflows.notifications.preferences import NotificationPreferences, parse_preferences
 from workflows.organization.models import Person
 
-LONGEST_SILENCE: Final = dt.timedelta(days=92)
-LONGEST_REASON: Final = 500
-MOST_ADDRESSES: Final = 10
-MOST_MUTES: Final = 200
+MAX_MUTE_DURATION: Final = dt.timedelta(days=92)
+MAX_REASON_LENGTH: Final = 500
+MAX_ADDRESSES: Final = 10
+MAX_MUTES: Final = 200
 
 
 class MuteRefused(DomainError):
@@ -37,15 +37,15 @@ class TooManyAddresses(DomainError):
     code = "too_many_addresses"
 
 
-def wishes_of(session: Session, person: str) -> Wishes:
+def get_preferences(session: Session, person: str) -> NotificationPreferences:
     """Return a person's notification preferences, or the defaults."""
-    return read_wishes(session.get(Preference, person))
+    return parse_preferences(session.get(Preference, person))
 
 
 def languages_of(session: Session, people: Collection[str]) -> dict[str, str]:
     """Return the notification language of each person."""
     stored = {row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(people)))}
-    return {person: read_wishes(stored.get(person)).language for person in people}
+    return {person: parse_preferences(stored.get(person)).language for person in people}
 
 
 def chosen_language(session: Session, person: str) -> str | None:
@@ -57,10 +57,10 @@ def save_language(session: Session, person: str, language: str, *, now: dt.datet
     """Save a person's language without changing their other preferences."""
     # Serialises double clicks.
     session.execute(select(Person.id).where(Person.id == person).with_for_update(key_share=True))
-    save_wishes(session, person, replace(wishes_of(session, person), language=language), now=now)
+    save_preferences(session, person, replace(get_preferences(session, person), language=language), now=now)
 
 
-def save_wishes(session: Session, person: str, preferences: Wishes, *, now: dt.datetime) -> None:
+def save_preferences(session: Session, person: str, preferences: NotificationPreferences, *, now: dt.datetime) -> None:
     """Save a person's preferences, which apply to notifications created from now on."""
     row = session.get(Preference, person) or Preference(person_id=person)
     row.choices = json.dumps({kind: list(channels) for kind, channels in preferences.choices.items()}, sort_keys=True)
@@ -77,7 +77,7 @@ def save_wishes(session: Session, person: str, preferences: Wishes, *, now: dt.d
 def mutes_of(session: Session, person: str, now: dt.datetime) -> Sequence[Mute]:
     """Return a person's active mutes, ordered by their end date."""
     query = select(Mute).where(Mute.person_id == person, Mute.until >= day_of(now))
-    return session.scalars(query.order_by(Mute.until, Mute.id).limit(MOST_MUTES)).all()
+    return session.scalars(query.order_by(Mute.until, Mute.id).limit(MAX_MUTES)).all()
 
 
 def mute(session: Session, person: str, business_key: str, *, reason: str, until: dt.date, now: dt.datetime) -> None:
@@ -89,14 +89,14 @@ def mute(session: Session, person: str, business_key: str, *, reason: str, until
         MuteRefused: There is no reason, or the end lies in the past or further away than three months.
     """
     today = day_of(now)
-    if not business_key or not reason.strip() or len(reason) > LONGEST_REASON:
+    if not business_key or not reason.strip() or len(reason) > MAX_REASON_LENGTH:
         raise MuteRefused
-    if not today <= until <= today + LONGEST_SILENCE:
+    if not today <= until <= today + MAX_MUTE_DURATION:
         raise MuteRefused(f"Expected an end within three months, but found {until.isoformat()}.")
     unmute(session, person, business_key)
     session.add(Mute(person_id=person, business_key=business_key, reason=reason.strip(), until=until, created_at=now))
     session.flush()
-    keep_back(session, person, business_key, now=now)
+    cancel_muted_deliveries(session, person, business_key, now=now)
 
 
 def unmute(session: Session, person: str, business_key: str) -> None:
@@ -125,7 +125,7 @@ def add_address(
     Raises:
         TooManyAddresses: The person already has ten addresses.
     """
-    if len(addresses_of(session, person)) >= MOST_ADDRESSES:
+    if len(addresses_of(session, person)) >= MAX_ADDRESSES:
         raise TooManyAddresses
     session.execute(delete(Address).where(Address.channel == str(channel), Address.lookup == lookup))
     new_address = Address(

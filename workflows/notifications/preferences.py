@@ -14,7 +14,7 @@ from sqlalchemy import Executable, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.notifications.channels import OUTWARD, Channel
+from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Address, Mute, Preference
 from workflows.organization.models import Person
@@ -24,7 +24,7 @@ THAI: Final = "th"
 
 
 @dataclass(frozen=True, slots=True)
-class Quiet:
+class QuietHours:
     """The hours, in Thai time, during which nothing is sent. They may span midnight."""
 
     start: dt.time
@@ -37,7 +37,7 @@ class Quiet:
         return time >= self.start or time < self.end
 
 
-class NewTasks(StrEnum):
+class NewTaskTiming(StrEnum):
     """When a person wants to be notified of new tasks."""
 
     AT_ONCE = "at_once"  # tasks that arrive together are sent as one message
@@ -46,7 +46,7 @@ class NewTasks(StrEnum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Wishes:
+class NotificationPreferences:
     """A person's notification preferences. The defaults are email, with quiet hours at night.
 
     By default, new tasks are sent immediately because later work waits for them. Other non-urgent messages go into the
@@ -55,8 +55,8 @@ class Wishes:
 
     choices: Mapping[str, tuple[Channel, ...]] = field(default_factory=lambda: {EVERY_KIND: (Channel.EMAIL,)})
     digest: bool = True
-    new_tasks: NewTasks = NewTasks.AT_ONCE
-    quiet: Quiet | None = Quiet(dt.time(20, 0), dt.time(7, 0))
+    new_tasks: NewTaskTiming = NewTaskTiming.AT_ONCE
+    quiet: QuietHours | None = QuietHours(dt.time(20, 0), dt.time(7, 0))
     language: str = THAI
 
     def channels(self, kind: MessageKind) -> tuple[Channel, ...]:
@@ -65,48 +65,50 @@ class Wishes:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Reach:
+class RecipientSettings:
     """A person's available channels (`open`), their preferences and their muted plans."""
 
     open: frozenset[Channel]
-    wishes: Wishes
+    preferences: NotificationPreferences
     muted: frozenset[str]  # business keys
 
 
-NOWHERE: Final = Reach(open=frozenset(), wishes=Wishes(), muted=frozenset())
+IN_APP_ONLY: Final = RecipientSettings(open=frozenset(), preferences=NotificationPreferences(), muted=frozenset())
 """The settings for a person who is not in the staff register and is notified only in the application."""
 
 
-def reach_of(
-    session: Session, persons: Collection[str], now: dt.datetime, *, left_too: Collection[str] = ()
-) -> dict[str, Reach]:
+def load_recipient_settings(
+    session: Session, persons: Collection[str], now: dt.datetime, *, include_departed: Collection[str] = ()
+) -> dict[str, RecipientSettings]:
     """Load the notification settings of these people in one query.
 
     Unknown people are omitted, and so are those who have left, unless they are in `include_departed`.
     """
-    parameters = {"persons": sorted(set(persons)), "left_too": list(left_too), "now": now, "today": day_of(now)}
-    rows = session.execute(_of_reach(with_left=bool(left_too)), parameters)
-    return {row.id: _reach(row) for row in rows}
+    parameters = {"persons": sorted(set(persons)), "left_too": list(include_departed), "now": now, "today": day_of(now)}
+    rows = session.execute(_settings_query(with_departed=bool(include_departed)), parameters)
+    return {row.id: _settings_from_row(row) for row in rows}
 
 
-def read_wishes(row: Row[Any] | Preference | None) -> Wishes:
+def parse_preferences(row: Row[Any] | Preference | None) -> NotificationPreferences:
     """Return the preferences in a database row, or the defaults if there is no row."""
     if row is None or row.choices is None:
-        return Wishes()
+        return NotificationPreferences()
     channels_by_kind = {
-        kind: tuple(channel for channel in OUTWARD if channel in names)
+        kind: tuple(channel for channel in EXTERNAL_CHANNELS if channel in names)
         for kind, names in json.loads(row.choices).items()
     }
     quiet = None
     if row.quiet_from and row.quiet_to:
-        quiet = Quiet(dt.time.fromisoformat(row.quiet_from), dt.time.fromisoformat(row.quiet_to))
+        quiet = QuietHours(dt.time.fromisoformat(row.quiet_from), dt.time.fromisoformat(row.quiet_to))
     # Rows saved before this setting existed treat new tasks like other non-urgent messages.
-    default_timing = NewTasks.MORNING if row.digest else NewTasks.AT_ONCE
-    new_tasks = NewTasks(row.new_tasks) if row.new_tasks else default_timing
-    return Wishes(choices=channels_by_kind, digest=row.digest, new_tasks=new_tasks, quiet=quiet, language=row.language)
+    default_timing = NewTaskTiming.MORNING if row.digest else NewTaskTiming.AT_ONCE
+    new_tasks = NewTaskTiming(row.new_tasks) if row.new_tasks else default_timing
+    return NotificationPreferences(
+        choices=channels_by_kind, digest=row.digest, new_tasks=new_tasks, quiet=quiet, language=row.language
+    )
 
 
-_CHOSEN: Final = (
+_PREFERENCE_COLUMNS: Final = (
     Preference.choices,
     Preference.digest,
     Preference.new_tasks,
@@ -117,7 +119,7 @@ _CHOSEN: Final = (
 
 
 @cache
-def _of_reach(*, with_left: bool) -> Executable:
+def _settings_query(*, with_departed: bool) -> Executable:
     in_service = Person.left_at.is_(None) | (Person.left_at > bindparam("now"))
     addresses = select(func.aggregate_strings(Address.channel, ",")).where(Address.person_id == Person.id)
     mutes = select(func.aggregate_strings(Mute.business_key, "\n")).where(
@@ -129,21 +131,23 @@ def _of_reach(*, with_left: bool) -> Executable:
             Person.email,
             addresses.correlate(Person).scalar_subquery().label("channels"),
             mutes.correlate(Person).scalar_subquery().label("muted"),
-            *_CHOSEN,
+            *_PREFERENCE_COLUMNS,
         )
         .join(Preference, Preference.person_id == Person.id, isouter=True)
         .where(
             Person.id.in_(bindparam("persons")),
-            in_service | Person.id.in_(bindparam("left_too")) if with_left else in_service,
+            in_service | Person.id.in_(bindparam("left_too")) if with_departed else in_service,
         )
     )
 
 
-def _reach(row: Row[Any]) -> Reach:
+def _settings_from_row(row: Row[Any]) -> RecipientSettings:
     names = set((row.channels or "").split(","))
     if row.email:
         names.add(Channel.EMAIL)
     muted = frozenset((row.muted or "").split("\n")) - {""}
-    return Reach(
-        open=frozenset(channel for channel in OUTWARD if channel in names), wishes=read_wishes(row), muted=muted
+    return RecipientSettings(
+        open=frozenset(channel for channel in EXTERNAL_CHANNELS if channel in names),
+        preferences=parse_preferences(row),
+        muted=muted,
     )

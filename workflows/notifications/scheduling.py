@@ -12,11 +12,11 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.calendar import BANGKOK, OFFICE_OPENS, day_of, moment_of
-from workflows.notifications.channels import OUTWARD, Channel
+from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.preferences import NewTasks, Quiet, Reach
+from workflows.notifications.preferences import NewTaskTiming, QuietHours, RecipientSettings
 
-GATHERING: Final = dt.timedelta(minutes=2)
+DIGEST_DELAY: Final = dt.timedelta(minutes=2)
 """How long a digest waits, so that it includes the reminders that are also created when offices open."""
 
 NEW_TASKS_WAIT: Final = dt.timedelta(minutes=5)
@@ -26,7 +26,7 @@ _MORNING_ENDS: Final = dt.time(12, 0)
 
 
 @dataclass(frozen=True, slots=True)
-class Leaving:
+class ScheduledDelivery:
     """When a notification is sent through one channel, and whether it is part of the recipient's digest."""
 
     channel: Channel
@@ -34,50 +34,50 @@ class Leaving:
     digest: bool
 
 
-def plan(
+def schedule_deliveries(
     kind: MessageKind,
-    reach: Reach,
+    recipient: RecipientSettings,
     now: dt.datetime,
     *,
     urgent: bool = False,
-    named: Sequence[str] = (),
-) -> list[Leaving]:
+    rule_channels: Sequence[str] = (),
+) -> list[ScheduledDelivery]:
     """Return the deliveries to schedule for a notification.
 
     Args:
         kind: The kind of notification.
-        reach: The recipient's available channels and preferences.
+        recipient: The recipient's available channels and preferences.
         now: The time at which the notification is created.
         urgent: Whether it bypasses the digest and waits only for the end of quiet hours.
-        named: The channels that a rule requires. If the recipient has none of them, their preferences apply.
+        rule_channels: The channels that a rule requires. If the recipient has none of them, their preferences apply.
     """
     is_new_task = kind is MessageKind.NEW_TASK
-    new_task_timing = reach.wishes.new_tasks
-    if is_new_task and new_task_timing is NewTasks.LIST:
+    new_task_timing = recipient.preferences.new_tasks
+    if is_new_task and new_task_timing is NewTaskTiming.LIST:
         return []
-    preferred = [channel for channel in reach.wishes.channels(kind) if channel in reach.open]
-    required = [channel for channel in OUTWARD if channel in named]
+    preferred = [channel for channel in recipient.preferences.channels(kind) if channel in recipient.open]
+    required = [channel for channel in EXTERNAL_CHANNELS if channel in rule_channels]
     channels: list[Channel] = []  # Stays empty if the rule names no external channel.
-    if required or not named:
-        channels = [channel for channel in required if channel in reach.open] or preferred
-    prefers_digest = new_task_timing is NewTasks.MORNING if is_new_task else reach.wishes.digest
+    if required or not rule_channels:
+        channels = [channel for channel in required if channel in recipient.open] or preferred
+    prefers_digest = new_task_timing is NewTaskTiming.MORNING if is_new_task else recipient.preferences.digest
     digest = prefers_digest and not urgent
     if digest:
         send_at = next_morning(now)
     else:
-        send_at = after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, reach.wishes.quiet)
-    return [Leaving(channel, send_at, digest) for channel in channels]
+        send_at = after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
+    return [ScheduledDelivery(channel, send_at, digest) for channel in channels]
 
 
 def next_morning(now: dt.datetime) -> dt.datetime:
     """Return the earliest time of the next digest in UTC. Non-working days are checked later, when it is packed."""
     today = day_of(now)
     if now.astimezone(BANGKOK).time() >= _MORNING_ENDS:
-        return moment_of(today + dt.timedelta(days=1), OFFICE_OPENS) + GATHERING
-    return max(now, moment_of(today, OFFICE_OPENS)) + GATHERING
+        return moment_of(today + dt.timedelta(days=1), OFFICE_OPENS) + DIGEST_DELAY
+    return max(now, moment_of(today, OFFICE_OPENS)) + DIGEST_DELAY
 
 
-def after_quiet(now: dt.datetime, quiet: Quiet | None) -> dt.datetime:
+def after_quiet(now: dt.datetime, quiet: QuietHours | None) -> dt.datetime:
     """Return the first moment, starting from `now`, that is outside the quiet hours, in UTC."""
     if quiet is None or not quiet.covers(now.astimezone(BANGKOK).time()):
         return now

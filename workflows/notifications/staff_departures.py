@@ -6,32 +6,36 @@ import uuid
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from workflows.notifications.kinds import MessageKind, WayIn
+from workflows.notifications.kinds import AccountChangeKind, MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def tell_of_service(uow: UnitOfWork, person: Person, *, approver: str, reason: str = "") -> None:
+def notify_of_service_change(uow: UnitOfWork, person: Person, *, approver: str, reason: str = "") -> None:
     """Urgently notify a person that their end of service has changed. `approver` is empty if none was needed."""
     until = person.left_at.isoformat() if person.left_at is not None else None
-    change = WayIn.LEFT if until else WayIn.STAYS
-    _tell(uow, person.id, {"what": str(change), "until": until, "reason": reason}, approver=approver)
+    change = AccountChangeKind.LEFT if until else AccountChangeKind.STAYS
+    _notify_unless_actor(uow, person.id, {"what": str(change), "until": until, "reason": reason}, approver=approver)
 
 
-def tell_of_dismissal(uow: UnitOfWork, appointment: Holding, *, approver: str) -> None:
+def notify_of_dismissal(uow: UnitOfWork, appointment: PositionAppointment, *, approver: str) -> None:
     """Urgently notify a person that their appointment was ended, with the reason."""
-    details = {"what": str(WayIn.DISMISSED), "group": appointment.position, "reason": appointment.end_reason}
-    _tell(uow, appointment.person_id, details, approver=approver)
+    details = {
+        "what": str(AccountChangeKind.DISMISSED),
+        "group": appointment.position,
+        "reason": appointment.end_reason,
+    }
+    _notify_unless_actor(uow, appointment.person_id, details, approver=approver)
 
 
-def _tell(uow: UnitOfWork, person: str, said: Mapping[str, object], *, approver: str) -> None:
+def _notify_unless_actor(uow: UnitOfWork, person: str, details: Mapping[str, object], *, approver: str) -> None:
     actor_id = uow.actor.id
     if person == actor_id:
         return
-    facts = {**said, "by": actor_id, "approved_by": approver or actor_id, "as": "concerned"}
+    facts = {**details, "by": actor_id, "approved_by": approver or actor_id, "as": "concerned"}
     key = f"service:{uuid.uuid4().hex}"
     notice = Notice(person_id=person, kind=MessageKind.WAY_IN, key=key, facts=facts, urgent=True)
     notify(uow.session, [notice], now=uow.now)

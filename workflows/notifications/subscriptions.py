@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify, overtake
+from workflows.notifications.messages import Notice, mark_superseded, notify
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -20,4 +20,4 @@ def notify_of_refresh(uow: UnitOfWork, people: Collection[str], key: str, facts:
 
 def dismiss_refresh_notice(uow: UnitOfWork, person: str, key: str) -> None:
     """Mark a person's notification about a refresh as read."""
-    overtake(uow.session, [(person, key)], now=uow.now)
+    mark_superseded(uow.session, [(person, key)], now=uow.now)

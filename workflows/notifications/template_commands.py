@@ -13,7 +13,7 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, check_template
 from workflows.notifications.templates import MESSAGE, lookup_order, newest_wording, save_wording
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -44,12 +44,14 @@ class ChangeMessageText(ChangeCommand[None]):
             check_template(self.subject, self.body)
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         names = lookup_order(self.name)
         before = self._in_force(uow.session, names)
         after = (text(self.subject), text(self.body)) if self.body else self._in_force(uow.session, names[1:])
         return [
-            Difference((Value("template_part", part), Value("language", self.language)), (old,), (new,))
+            ApprovalDifference(
+                (CodedValue("template_part", part), CodedValue("language", self.language)), (old,), (new,)
+            )
             for part, old, new in zip(("subject", "body"), before, after, strict=True)
         ]
 
@@ -67,9 +69,9 @@ class ChangeMessageText(ChangeCommand[None]):
             now=uow.now,
         )
 
-    def _in_force(self, session: Session, names: Sequence[str]) -> tuple[Value, Value]:
+    def _in_force(self, session: Session, names: Sequence[str]) -> tuple[CodedValue, CodedValue]:
         for name in names:
             if (saved := newest_wording(session, name, self.language)) is not None and saved.body:
                 return text(saved.subject), text(saved.body)
         shipped = f"{lookup_order(self.name)[-1]}/{self.language}"
-        return Value("shipped_subject", shipped), Value("shipped_body", shipped)
+        return CodedValue("shipped_subject", shipped), CodedValue("shipped_body", shipped)

@@ -14,13 +14,13 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.core.errors import DomainError
-from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
-from workflows.notifications.models import Wording
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
+from workflows.notifications.models import MessageTemplateVersion
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 MESSAGE: Final = "message"
 """The template of all kinds of message that have none of their own."""
-_MOST: Final = 200
+_MAX_VERSIONS: Final = 200
 
 
 class WordingChanged(DomainError):
@@ -34,28 +34,32 @@ class WordingChanged(DomainError):
 
 def lookup_order(name: str) -> list[str]:
     """Return the templates that are tried for a name. The last one has a shipped text."""
-    return [name, MESSAGE] if name in set(MessageKind) - OF_ACCOUNTS else [name]
+    return [name, MESSAGE] if name in set(MessageKind) - ACCOUNT_MESSAGE_KINDS else [name]
 
 
-def newest_wording(session: Session, name: str, language: str) -> Wording | None:
+def newest_wording(session: Session, name: str, language: str) -> MessageTemplateVersion | None:
     """Return the newest version of a template, or None if none has been saved."""
     return session.scalar(_versions(name, language).limit(1))
 
 
 def newest_versions(session: Session) -> dict[tuple[str, str], int]:
     """Return the newest version number of every saved template, by name and language."""
-    newest = select(Wording.name, Wording.language, func.max(Wording.version)).group_by(Wording.name, Wording.language)
+    newest = select(
+        MessageTemplateVersion.name, MessageTemplateVersion.language, func.max(MessageTemplateVersion.version)
+    ).group_by(MessageTemplateVersion.name, MessageTemplateVersion.language)
     return {(name, language): version for name, language, version in session.execute(newest)}
 
 
-def wording_versions(session: Session, name: str, language: str) -> Sequence[Wording]:
+def wording_versions(session: Session, name: str, language: str) -> Sequence[MessageTemplateVersion]:
     """Return the versions of a template, the newest first."""
-    return session.scalars(_versions(name, language).limit(_MOST)).all()
+    return session.scalars(_versions(name, language).limit(_MAX_VERSIONS)).all()
 
 
-def _versions(name: str, language: str) -> Select[Wording]:
-    versions = select(Wording).where(Wording.name == name, Wording.language == language)
-    return versions.order_by(Wording.version.desc())
+def _versions(name: str, language: str) -> Select[MessageTemplateVersion]:
+    versions = select(MessageTemplateVersion).where(
+        MessageTemplateVersion.name == name, MessageTemplateVersion.language == language
+    )
+    return versions.order_by(MessageTemplateVersion.version.desc())
 
 
 def save_wording(
@@ -69,7 +73,7 @@ def save_wording(
     after: int,
     actor: Actor,
     now: dt.datetime,
-) -> Wording:
+) -> MessageTemplateVersion:
     """Save a new version of a template. An empty subject and body restore the shipped text.
 
     Args:
@@ -86,14 +90,14 @@ def save_wording(
     Raises:
         WordingChanged: There is a newer version than the one that was seen.
     """
-    guard(session, actor, "texts")
+    enforce_two_person_rule(session, actor, "texts")
     newest = newest_wording(session, name, language)
     current_version = newest.version if newest is not None else 0
     if current_version != after:
         raise WordingChanged(
             f"Expected version {after} of {name}, but {current_version} is the newest.", version=current_version
         )
-    wording = Wording(
+    wording = MessageTemplateVersion(
         name=name,
         language=language,
         version=current_version + 1,

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Final
 from workflows.core.ordering import Ordered
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
 from workflows.organization.authority import Authority
-from workflows.organization.declarations import Area
-from workflows.organization.delegation.absences import HandedOver
-from workflows.organization.search_index import keep_words
+from workflows.organization.declarations import AreaDeclarations
+from workflows.organization.delegation.absences import AbsenceHandoverJob
+from workflows.organization.search_index import maintain_search_index
 from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
 from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
 from workflows.organization.staffing.substitutes import ChangeSubstitutes
@@ -46,11 +46,11 @@ STAFFING_COMMANDS: Final = (
 
 def _scheduled_jobs(authority: Authority) -> list[Ordered[Duty]]:
     return [
-        Ordered(20, HandedOver(authority)),
+        Ordered(20, AbsenceHandoverJob(authority)),
     ]
 
 
-AREA: Final = Area(
+AREA: Final = AreaDeclarations(
     commands=(
         *STAFFING_COMMANDS,
         ChangeApprovalRule,
@@ -58,5 +58,5 @@ AREA: Final = Area(
         UndoStaffImport,
     ),
     scheduled_jobs=_scheduled_jobs,
-    session_listeners=(Ordered(20, keep_words),),
+    session_listeners=(Ordered(20, maintain_search_index),),
 )

@@ -19,11 +19,13 @@ if TYPE_CHECKING:
 
 UNIT: Final = "unit"
 OFFICE: Final = "starting_office"
-_OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
+_UNIT_KIND_BY_PLAN_PROCESS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
 ACTION_PLAN: Final = "action-plan"
 ACTION_CYCLE: Final = "action-cycle"
 CYCLES: Final = frozenset({"planning-cycle", ACTION_CYCLE})
-PLANNING: Final = frozenset({*_OF_PLANS, *CYCLES, ACTION_PLAN, "consultation", "external-review", "national-review"})
+PLANNING: Final = frozenset(
+    {*_UNIT_KIND_BY_PLAN_PROCESS, *CYCLES, ACTION_PLAN, "consultation", "external-review", "national-review"}
+)
 """The processes that a planning cycle starts, or that start each other."""
 PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
@@ -53,7 +55,7 @@ SUPPORT_OFFER: Final = "support-offer"
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
-_AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
+_ROLE_AT_VARIABLE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
 CONSULTATION: Final = "consultation"
 FEATURE_PROCESSES: Final = frozenset(
     {
@@ -80,56 +82,58 @@ AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
 
 If the role exists only at the other level, the secretariat does the step.
 """
-_AT_LEVEL: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
-_NAMED: Final = re.compile(r"\w+@[\w-]+")
+_AT_LEVEL_PATTERN: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
+_LITERAL_POSITION: Final = re.compile(r"\w+@[\w-]+")
 
 
 def role_at_level(expression: str) -> str:
     """Return the role in an `AT_LEVEL` expression that names the role's own level, or else an empty string."""
-    match = _AT_LEVEL.fullmatch(expression.strip())
+    match = _AT_LEVEL_PATTERN.fullmatch(expression.strip())
     if not match:
         return ""
     role = find_role(match[2])
     return role.code if role and role.level == match[1] else ""
 
 
-def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
+def roles_at_variables(process: Process) -> Iterator[tuple[Element, str, str]]:
     """Yield each task, a known role that does it, and the variable (`UNIT` or `OFFICE`) with the role's unit."""
     for element in process.elements.values():
-        for role, variable in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
-            if find_role(role) is not None and not (process.id in BOTH_LEVELS and role_at_level(_groups(element))):
+        for role, variable in dict.fromkeys(_ROLE_AT_VARIABLE.findall(_candidate_groups_text(element))):
+            if find_role(role) is not None and not (
+                process.id in BOTH_LEVELS and role_at_level(_candidate_groups_text(element))
+            ):
                 yield element, role, variable
 
 
-def kinds_of(process: Process) -> dict[str, UnitKind | None]:
+def unit_kinds_of(process: Process) -> dict[str, UnitKind | None]:
     """Return the kind of unit that `UNIT` and `OFFICE` hold in a process, or None for an unused variable."""
-    if process.id in _OF_PLANS:
-        return {UNIT: _OF_PLANS[process.id], OFFICE: None}
-    variable_kinds = [(variable, role_of(role).level) for _element, role, variable in roles_at_values(process)]
+    if process.id in _UNIT_KIND_BY_PLAN_PROCESS:
+        return {UNIT: _UNIT_KIND_BY_PLAN_PROCESS[process.id], OFFICE: None}
+    variable_kinds = [(variable, role_of(role).level) for _element, role, variable in roles_at_variables(process)]
     office = next((kind for variable, kind in variable_kinds if variable == OFFICE and kind in IN_PROVINCES), None)
     area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in variable_kinds), None)
     return {UNIT: area, OFFICE: None if process.id in {*PLANNING, *FEATURE_PROCESSES} else office}
 
 
-def runs_for_all_units(process: Process) -> bool:
+def has_instances_per_unit(process: Process) -> bool:
     """Return whether each province, cluster or region has its own instances, in which its own people work."""
-    return process.id in BOTH_LEVELS or kinds_of(process)[UNIT] is not None
+    return process.id in BOTH_LEVELS or unit_kinds_of(process)[UNIT] is not None
 
 
 def fixed_to_a_unit(task: Element) -> bool:
     """Return whether a task names a position at a fixed unit other than the nation."""
-    roles = (split_group(position)[0] for position in _NAMED.findall(_groups(task)))
+    roles = (split_group(position)[0] for position in _LITERAL_POSITION.findall(_candidate_groups_text(task)))
     return any(find_role(role) is not None and role_of(role).level is not UnitKind.NATION for role in roles)
 
 
-def stands_alone(process: Process) -> bool:
+def is_standalone(process: Process) -> bool:
     """Return whether users can start a process directly.
 
     It must be a custom process that needs no plan and has a plain start event.
     """
-    if process.id in SHIPPED or any(map(_is_work_on_plans, process.elements.values())):
+    if process.id in SHIPPED or any(map(_uses_built_in_handler, process.elements.values())):
         return False
-    return bool(_starts(process))
+    return bool(_plain_start_events(process))
 
 
 def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:
@@ -140,19 +144,19 @@ def first_positions(process: Process, variables: Mapping[str, object]) -> set[st
         if element.user_task is not None:
             return []
         if process.children.get(element_id):
-            return _starts(process, element_id)
+            return _plain_start_events(process, element_id)
         return [process.flows[flow].target for flow in element.outgoing]
 
-    reachable = (process.elements[reached_id] for reached_id in walk_from(_starts(process), following))
+    reachable = (process.elements[reached_id] for reached_id in walk_from(_plain_start_events(process), following))
     return {
         position
         for element in reachable
         if element.user_task is not None
-        for position in _positions(element, variables)
+        for position in _task_positions(element, variables)
     }
 
 
-def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:
+def choosing_positions(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:
     """Return the positions that choose the optional work of an ad-hoc sub-process: those that do its tasks.
 
     If `scope` is not an ad-hoc sub-process, for example because the sub-process has ended, all ad-hoc sub-processes of
@@ -161,12 +165,12 @@ def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> s
     ad_hoc_ids = [element.id for element in process.elements.values() if element.kind is ElementKind.AD_HOC_SUB_PROCESS]
     scope_ids = [scope] if scope in ad_hoc_ids else ad_hoc_ids
     tasks = (task for scope_id in scope_ids for task in _tasks_in(process, scope_id))
-    return {position for task in tasks for position in _positions(task, variables)}
+    return {position for task in tasks for position in _task_positions(task, variables)}
 
 
 def may_have_role(process: Process, scope: str, roles: Collection[str]) -> bool:
     """Return whether, judging by the diagram alone, any of these roles may do a task of a sub-process."""
-    texts = filter(None, map(_groups, _tasks_in(process, scope)))
+    texts = filter(None, map(_candidate_groups_text, _tasks_in(process, scope)))
     return any("@" not in text or any(f"{role}@" in text for role in roles) for text in texts)
 
 
@@ -180,28 +184,28 @@ def _tasks_in(process: Process, scope: str) -> Iterator[Element]:
             yield element
 
 
-def _positions(task: Element, variables: Mapping[str, object]) -> set[str]:
+def _task_positions(task: Element, variables: Mapping[str, object]) -> set[str]:
     """Return the positions that a task names: literally, as a role at a variable's unit, or in a variable."""
-    expression = _groups(task)
+    expression = _candidate_groups_text(task)
     variable_value = variables.get(expression.strip())
     candidates = variable_value if isinstance(variable_value, list) else [variable_value]
     return {
-        *_NAMED.findall(expression),
-        *(group(role, str(variables.get(variable))) for role, variable in _AT_VALUE.findall(expression)),
+        *_LITERAL_POSITION.findall(expression),
+        *(group(role, str(variables.get(variable))) for role, variable in _ROLE_AT_VARIABLE.findall(expression)),
         *(candidate for candidate in candidates if isinstance(candidate, str)),
     }
 
 
-def _is_work_on_plans(element: Element) -> bool:
+def _uses_built_in_handler(element: Element) -> bool:
     work = element.work
     return work is not None and not work.type.is_feel and is_built_in(work.type.text)
 
 
-def _starts(process: Process, scope: str = "") -> list[str]:
+def _plain_start_events(process: Process, scope: str = "") -> list[str]:
     children = (process.elements[child] for child in process.children.get(scope or process.id, ()))
     return [element.id for element in children if element.kind is ElementKind.START_EVENT and not element.events]
 
 
-def _groups(element: Element) -> str:
+def _candidate_groups_text(element: Element) -> str:
     groups = element.user_task.candidate_groups if element.user_task is not None else None
     return groups.text if groups is not None else ""

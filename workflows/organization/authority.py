@@ -12,14 +12,21 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.organization.assignees import CYCLES, choosers, first_positions, may_have_role, stands_alone
+from workflows.organization.assignees import CYCLES, choosing_positions, first_positions, is_standalone, may_have_role
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
-from workflows.organization.safeguards.two_person_rule import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
+from workflows.organization.safeguards.two_person_rule import (
+    ALWAYS_TWO_PERSON,
+    TWO_PERSON_DEFAULTS,
+    SecondPersonNeeded,
+    actions_needing_approval,
+)
 from workflows.organization.structure.installation_scope import is_own_planner
 
-BESIDE_ADMIN: Final[Mapping[str, str]] = dict.fromkeys(("start", "correlate", "activate", "set_due"), CYCLE_DESK)
+EXTRA_POSITION_BY_ACTION: Final[Mapping[str, str]] = dict.fromkeys(
+    ("start", "correlate", "activate", "set_due"), CYCLE_DESK
+)
 """Actions that a position besides the administrator may perform everywhere, to open or reschedule a cycle."""
 
 AUDITOR: Final = "auditor"
@@ -39,26 +46,26 @@ _RANKS: Final = (
 )
 """The roles of heads and their substitutes, from the highest rank down. All other roles rank below these."""
 
-ESCALATES: Final = frozenset({"set_priority", "offer", "escalate"})
+ESCALATION_ACTIONS: Final = frozenset({"set_priority", "offer", "escalate"})
 """Actions that escalation policies perform on a task. The only people who may perform them are administrators."""
 
-OWN_WORDS: Final = frozenset({"explain", "read_working_copy"})
+OWN_UNIT_ACTIONS: Final = frozenset({"explain", "read_working_copy"})
 """Actions reserved for a unit's own staff. Higher units neither speak for it nor read its unsubmitted work."""
 
-REPAIRS: Final = frozenset({"release", "assign"})
+REPAIR_ACTIONS: Final = frozenset({"release", "assign"})
 """Actions with which an administrator may reassign other people's tasks, without ever doing the tasks."""
 
 
-DOES: Final = frozenset({"claim", "save_draft", "complete"})
+WORK_ACTIONS: Final = frozenset({"claim", "save_draft", "complete"})
 """Actions that need the permission to do the task itself. Releasing is not one: the assignee may release."""
 
-CORRECTS: Final = "correct"
+CORRECT_ACTION: Final = "correct"
 """The action of correcting a body's record. Anybody who may record for the body may perform it."""
 
-Wrote = Callable[[Session, Task, str], bool]
+AuthorshipCheck = Callable[[Session, Task, str], bool]
 """Returns whether a person wrote the content that they would sign with a task."""
 
-FromPaper = Callable[[Session, str], bool]
+PaperRecordCheck = Callable[[Session, str], bool]
 """Returns whether a task has an approved paper record.
 
 The person who entered the record completes the task, and nobody changes it afterwards.
@@ -71,14 +78,14 @@ class OwnWork(NotAuthorized):
     code = "own_work"
 
 
-def who_may(action: str) -> frozenset[str]:
+def positions_allowed_to(action: str) -> frozenset[str]:
     """Return the positions that may perform an action on anybody's work."""
-    return frozenset({ADMIN, BESIDE_ADMIN.get(action, ADMIN)})
+    return frozenset({ADMIN, EXTRA_POSITION_BY_ACTION.get(action, ADMIN)})
 
 
-def may(action: str, groups: Collection[str]) -> bool:
+def may_perform(action: str, groups: Collection[str]) -> bool:
     """Return whether these positions may perform an action on anybody's work."""
-    return not who_may(action).isdisjoint(groups)
+    return not positions_allowed_to(action).isdisjoint(groups)
 
 
 def administers(groups: Collection[str]) -> bool:
@@ -120,14 +127,14 @@ def orders_outside(groups: Collection[str], positions: Collection[str]) -> bool:
     return administers(groups) or any(set(groups).isdisjoint(superiors_of(position)) for position in positions)
 
 
-def may_read_clocks(groups: Collection[str]) -> bool:
+def may_read_all_deadlines(groups: Collection[str]) -> bool:
     """Return whether these positions may read the orders about every due date, on anybody's work."""
-    return may("set_due", groups) or is_auditor(groups)
+    return may_perform("set_due", groups) or is_auditor(groups)
 
 
 def may_choose(groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]) -> bool:
     """Return whether these positions may begin or end optional work. People who do one of its tasks also may."""
-    return may("activate", groups) or not choosers(process, element_id, variables).isdisjoint(groups)
+    return may_perform("activate", groups) or not choosing_positions(process, element_id, variables).isdisjoint(groups)
 
 
 def is_asked_to_choose(
@@ -137,7 +144,7 @@ def is_asked_to_choose(
 
     It waits for the positions that do its tasks, or for administrators if the tasks name none.
     """
-    return not (choosers(process, element_id, variables) or {ADMIN}).isdisjoint(groups)
+    return not (choosing_positions(process, element_id, variables) or {ADMIN}).isdisjoint(groups)
 
 
 def can_be_asked_to_choose(groups: Collection[str], process: Process, element_id: str) -> bool:
@@ -150,20 +157,20 @@ def may_start(groups: Collection[str], process: Process, variables: Mapping[str,
 
     A standalone process may also be started by the people who do its first step.
     """
-    if may("start", groups):
+    if may_perform("start", groups):
         return True
-    return stands_alone(process) and not first_positions(process, variables).isdisjoint(groups)
+    return is_standalone(process) and not first_positions(process, variables).isdisjoint(groups)
 
 
 class Authority:
     """Decides for the engine whether an action is allowed. Implements `engine.AuthorityPolicy`."""
 
     def __init__(
-        self, directory: Directory, *, wrote: Wrote | None = None, from_paper: FromPaper | None = None
+        self, directory: Directory, *, wrote: AuthorshipCheck | None = None, from_paper: PaperRecordCheck | None = None
     ) -> None:
         self._directory = directory
-        self._from_paper = from_paper or (lambda _session, _task_id: False)
-        self._wrote = wrote
+        self._has_paper_record = from_paper or (lambda _session, _task_id: False)
+        self._is_author = wrote
 
     def check_task(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
@@ -181,19 +188,19 @@ class Authority:
             OwnWork: The actor wrote the content to be signed.
             NotAuthorized: The actor lacks the permission, or the new assignee may not do the task.
         """
-        if actor.id == SYSTEM.id and act != CORRECTS:
+        if actor.id == SYSTEM.id and act != CORRECT_ACTION:
             return
         groups = self._directory.groups_of(session, actor, at)
         if act == "set_due":
-            if not may(act, groups):
-                raise _refused(act, actor, task)
+            if not may_perform(act, groups):
+                raise _not_authorized_error(act, actor, task)
             return
-        if act in ESCALATES:
+        if act in ESCALATION_ACTIONS:
             if not administers(groups):
-                raise _refused(act, actor, task)
+                raise _not_authorized_error(act, actor, task)
             return
-        if act not in REPAIRS or not administers(groups):
-            self._check_doer_or_recorder(session, act, task, actor, at, groups=groups)
+        if act not in REPAIR_ACTIONS or not administers(groups):
+            self._check_assignee_or_recorder(session, act, task, actor, at, groups=groups)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(
                 f"Expected to {act} the task to somebody who may do it, but {assignee!r} may not.",
@@ -211,14 +218,14 @@ class Authority:
         """
         if actor.id == SYSTEM.id:
             return
-        allowed = who_may(act)
+        allowed = positions_allowed_to(act)
         if self._directory.groups_of(session, actor, at).isdisjoint(allowed):
             raise NotAuthorized(
                 f"Expected one of {', '.join(sorted(allowed))} to {act}, but {actor.id!r} is none in this capacity.",
                 act=act,
                 instance_id=instance.id if instance is not None else None,
             )
-        if act in ALWAYS or (act in FOR_TWO and act in acts_for_two(session)):
+        if act in ALWAYS_TWO_PERSON or (act in TWO_PERSON_DEFAULTS and act in actions_needing_approval(session)):
             raise SecondPersonNeeded(act=act, instance_id=instance.id if instance is not None else None)
 
     def check_start(
@@ -257,7 +264,7 @@ class Authority:
         """
         if actor.id == SYSTEM.id:
             return
-        allowed_units = {unit} if act in OWN_WORDS else {*areas_or_nation(unit), cluster_of(unit), unit}
+        allowed_units = {unit} if act in OWN_UNIT_ACTIONS else {*areas_or_nation(unit), cluster_of(unit), unit}
         roles_and_units = (split_group(group) for group in self._directory.groups_of(session, actor, at))
         if not any(position_unit in allowed_units and role != AUDITOR for role, position_unit in roles_and_units):
             raise NotAuthorized(
@@ -305,7 +312,7 @@ class Authority:
         delegable = heads & {capacity.position for capacity in capacities if capacity.order is None}
 
         def may_appoint_to(position: str) -> bool:
-            return administers(groups) or position in delegable or not heads.isdisjoint(appointing(position))
+            return administers(groups) or position in delegable or not heads.isdisjoint(appointing_positions(position))
 
         return may_appoint_to
 
@@ -328,7 +335,7 @@ class Authority:
         groups = self._directory.groups_of(session, actor, at)
         return administers(groups) or is_head_of(groups, unit) or is_head_of(groups, province_of(unit) or unit)
 
-    def _check_doer_or_recorder(
+    def _check_assignee_or_recorder(
         self, session: Session, action: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
     ) -> None:
         """Check an action on a task, allowing for paper records.
@@ -336,23 +343,27 @@ class Authority:
         A task with an approved paper record can be completed by its recorder, but never reopened or corrected.
         """
         try:
-            self._check_doer(session, action, task, actor, at, groups=groups)
+            self._check_assignee(session, action, task, actor, at, groups=groups)
         except NotAuthorized:
-            if action != "complete" or not self._from_paper(session, task.id):
+            if action != "complete" or not self._has_paper_record(session, task.id):
                 raise
-        if action in {"reopen", CORRECTS} and self._from_paper(session, task.id):
-            raise _refused(action, actor, task)
+        if action in {"reopen", CORRECT_ACTION} and self._has_paper_record(session, task.id):
+            raise _not_authorized_error(action, actor, task)
 
-    def _check_doer(
+    def _check_assignee(
         self, session: Session, action: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]
     ) -> None:
         """Check that the actor may do a task, and that no other eligible person has claimed it."""
         if not self._is_candidate(session, task, actor.id, groups, at):
-            raise _refused(action, actor, task)
-        if action in DOES and self._signs_own_work(session, task, actor.id):
+            raise _not_authorized_error(action, actor, task)
+        if action in WORK_ACTIONS and self._signs_own_work(session, task, actor.id):
             raise OwnWork(act=action, task_id=task.id)
         assignee = task.assignee
-        if assignee in (None, actor.id) or action == CORRECTS or not self.may_do(session, task, assignee or "", at):
+        if (
+            assignee in (None, actor.id)
+            or action == CORRECT_ACTION
+            or not self.may_do(session, task, assignee or "", at)
+        ):
             return
         if action == "claim":
             raise TaskAlreadyClaimed(task_id=task.id, by=assignee, at=task.claimed_at)
@@ -369,7 +380,7 @@ class Authority:
         return self._is_candidate(session, task, person, groups, at) and not self._signs_own_work(session, task, person)
 
     def _signs_own_work(self, session: Session, task: Task, person: str) -> bool:
-        return self._wrote is not None and self._wrote(session, task, person)
+        return self._is_author is not None and self._is_author(session, task, person)
 
     @staticmethod
     def _is_candidate(session: Session, task: Task, person: str, groups: frozenset[str], at: dt.datetime) -> bool:
@@ -378,20 +389,20 @@ class Authority:
         return task.is_offered_to(person, groups) and is_active(session, person, at)  # a candidate by name
 
 
-def appointing(position: str) -> tuple[str, ...]:
+def appointing_positions(position: str) -> tuple[str, ...]:
     """Return the positions whose holders appoint people to a position, besides administrators."""
-    superiors = [*superiors_of(position), *_heads_around(position)][1:]
+    superiors = [*superiors_of(position), *_province_heads(position)][1:]
     return tuple(group for group in superiors if split_group(group)[0] in HEADS)
 
 
-def _heads_around(position: str) -> tuple[str, ...]:
+def _province_heads(position: str) -> tuple[str, ...]:
     """Return the heads of the province that contains a position's office, or nothing for other kinds of unit."""
     unit = split_group(position)[1]
     province = province_of(unit)
     return () if province in {None, unit} else (f"province_office_head@{province}", f"governor@{province}")
 
 
-def _refused(action: str, actor: Actor, task: Task) -> NotAuthorized:
+def _not_authorized_error(action: str, actor: Actor, task: Task) -> NotAuthorized:
     return NotAuthorized(
         f"Expected somebody who may {action} the task, but {actor.id!r} may not in this capacity.",
         act=action,

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class Body(StrEnum):
+class DecisionBody(StrEnum):
     """A committee or authority that makes a formal decision on a plan."""
 
     PROVINCE_COMMITTEE = "province_committee"
@@ -19,10 +19,10 @@ class Body(StrEnum):
     CABINET = "cabinet"
 
 
-SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
+SIGNERS: Final = frozenset({DecisionBody.GOVERNOR, DecisionBody.CLUSTER_HEAD})
 
 
-class Outcome(StrEnum):
+class DecisionOutcome(StrEnum):
     """The outcome of a decision on a plan."""
 
     APPROVE = "approve"

@@ -13,9 +13,9 @@ from workflows.organization.assignees import (
     PLANNING,
     UNIT,
     first_positions,
-    kinds_of,
-    roles_at_values,
-    stands_alone,
+    is_standalone,
+    roles_at_variables,
+    unit_kinds_of,
 )
 from workflows.organization.authority import may_start
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
@@ -28,14 +28,14 @@ if TYPE_CHECKING:
 
     from engine import Instance, Process, UnitOfWork
 
-LONGEST_SUBJECT: Final = 120
-MOST_OFFICES: Final = 2_000  # of one kind in one province
-_LONGEST_UNIT: Final = 120  # The subject and the unit's name form the business key.
-_BETWEEN: Final = " · "
+MAX_SUBJECT_LENGTH: Final = 120
+MAX_OFFICES: Final = 2_000  # of one kind in one province
+_MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
+_KEY_SEPARATOR: Final = " · "
 
 
 @dataclass(frozen=True, slots=True)
-class Matter:
+class NewCase:
     """A case to start: its process, its subject, its area, and optionally an office in that area."""
 
     process_id: str
@@ -46,14 +46,14 @@ class Matter:
 
 def areas_for(process: Process, groups: Collection[str]) -> list[str]:
     """Return the areas for which somebody in these positions may start a process."""
-    if not stands_alone(process):
+    if not is_standalone(process):
         return []
     areas_by_kind: dict[UnitKind, Collection[str]] = {
         UnitKind.PROVINCE: provinces(),
         UnitKind.CLUSTER: clusters(),
         UnitKind.REGION: regions(),
     }
-    kind = kinds_of(process)[UNIT]
+    kind = unit_kinds_of(process)[UNIT]
     own_units = {split_group(position)[1] for position in groups}
 
     def may_start_in(area: str) -> bool:
@@ -68,7 +68,7 @@ def starters_area(process: Process, groups: Collection[str]) -> str:
     """Return the area of a case whose positions are all fixed: the one where its starter does the first task."""
     units = (split_group(position)[1] for position in first_positions(process, {}).intersection(groups))
     areas = {province_of(unit) or (unit if unit in clusters() or unit in regions() else NATION) for unit in units}
-    return areas.pop() if len(areas) == 1 and not any(roles_at_values(process)) else NATION
+    return areas.pop() if len(areas) == 1 and not any(roles_at_variables(process)) else NATION
 
 
 def offices_for(session: Session, process: Process, groups: Collection[str], area: str) -> list[Unit] | None:
@@ -76,16 +76,20 @@ def offices_for(session: Session, process: Process, groups: Collection[str], are
 
     Return None if the process is not about an office.
     """
-    kind = kinds_of(process)[OFFICE]
+    kind = unit_kinds_of(process)[OFFICE]
     if kind is None:
         return None
     query = select(Unit).where(Unit.parent == area, Unit.kind == kind, Unit.closed_at.is_(None))
-    offices = session.scalars(query.order_by(Unit.name_order).limit(MOST_OFFICES))
+    offices = session.scalars(query.order_by(Unit.name_order).limit(MAX_OFFICES))
     return [office for office in offices if may_start(groups, process, {UNIT: area, OFFICE: office.code})]
 
 
-def start_matter(
-    uow: UnitOfWork, new_case: Matter, *, once: str | None = None, values: Mapping[str, object] | None = None
+def start_case(
+    uow: UnitOfWork,
+    new_case: NewCase,
+    *,
+    idempotency_key: str | None = None,
+    values: Mapping[str, object] | None = None,
 ) -> Instance:
     """Start a case with the variables that its roles need, in addition to `values`.
 
@@ -113,27 +117,31 @@ def start_matter(
             "convener": group(head, area.code),
             "secretariat": group(secretariat, area.code),
         }
-    return uow.instances.start(new_case.process_id, variables, matter_key(subject, unit_name), idempotency_key=once)
+    return uow.instances.start(
+        new_case.process_id, variables, case_business_key(subject, unit_name), idempotency_key=idempotency_key
+    )
 
 
-def matter_key(subject: str, unit_name: str) -> str:
+def case_business_key(subject: str, unit_name: str) -> str:
     """Return the business key under which lists show a subject with the name of its unit."""
-    short_name = unit_name if len(unit_name) <= _LONGEST_UNIT else f"{unit_name[:_LONGEST_UNIT]}…"
-    return f"{subject}{_BETWEEN}{short_name}"
+    short_name = unit_name if len(unit_name) <= _MAX_UNIT_NAME_LENGTH else f"{unit_name[:_MAX_UNIT_NAME_LENGTH]}…"
+    return f"{subject}{_KEY_SEPARATOR}{short_name}"
 
 
-def is_matter(process_id: str, business_key: str | None) -> bool:
+def is_custom_case(process_id: str, business_key: str | None) -> bool:
     """Return whether an instance is a case that was started with a subject, or is part of such a case."""
-    return process_id not in PLANNING and read_key(business_key or "") is not None
+    return process_id not in PLANNING and parse_case_key(business_key or "") is not None
 
 
-def is_done_by_several(process: Process, step: str) -> bool:
+def is_multi_instance_step(process: Process, step: str) -> bool:
     """Return whether a step runs once per item of a list, so that a later answer does not replace an earlier one."""
     element = process.elements.get(step)
-    return element is not None and (element.multi_instance is not None or is_done_by_several(process, element.scope))
+    return element is not None and (
+        element.multi_instance is not None or is_multi_instance_step(process, element.scope)
+    )
 
 
-def read_key(business_key: str) -> tuple[str, str] | None:
+def parse_case_key(business_key: str) -> tuple[str, str] | None:
     """Return the subject and the unit's name from a case's business key, or None for any other key."""
-    subject, separator, unit = business_key.rpartition(_BETWEEN)
+    subject, separator, unit = business_key.rpartition(_KEY_SEPARATOR)
     return (subject, unit) if separator else None

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Area:
+class AreaDeclarations:
     """The contributions of one area.
 
     `listeners` and `scheduled_jobs` are functions, so that each engine gets its own objects.

@@ -34,7 +34,7 @@ class Province:
 
 
 @dataclass(frozen=True, slots=True)
-class Area:
+class GeographicArea:
     """A region or cluster."""
 
     code: str
@@ -60,10 +60,10 @@ def provinces() -> dict[str, Province]:
 
 
 @cache
-def clusters() -> dict[str, Area]:
+def clusters() -> dict[str, GeographicArea]:
     """Return the clusters by code."""
     return {
-        row["cluster_code"]: Area(
+        row["cluster_code"]: GeographicArea(
             row["cluster_code"], row["cluster_th"], row["cluster_en"], region_code(row["region_en"])
         )
         for row in province_rows()
@@ -71,10 +71,10 @@ def clusters() -> dict[str, Area]:
 
 
 @cache
-def regions() -> dict[str, Area]:
+def regions() -> dict[str, GeographicArea]:
     """Return the regions by code: NORTH, NORTHEAST, CENTRAL, EAST, SOUTH, SOUTHERN_BORDER."""
     codes = {region_code(row["region_en"]): row for row in province_rows()}
-    return {code: Area(code, row["region_th"], row["region_en"], code) for code, row in codes.items()}
+    return {code: GeographicArea(code, row["region_th"], row["region_en"], code) for code, row in codes.items()}
 
 
 def areas_of_code(code: str) -> tuple[str, ...]:

@@ -32,11 +32,11 @@ class Period:
     valid_to: Mapped[Moment | None]
 
 
-At = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExpression[dt.datetime | None]
+MomentExpression = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExpression[dt.datetime | None]
 """A moment, or a SQL expression for one, such as a parameter of a prepared statement."""
 
 
-def covers(kind: type[Period], at: At) -> ColumnElement[bool]:
+def covers(kind: type[Period], at: MomentExpression) -> ColumnElement[bool]:
     """Return the condition that a row's period contains a moment."""
     return and_(kind.valid_from <= at, or_(kind.valid_to.is_(None), kind.valid_to > at))
 
@@ -65,7 +65,7 @@ class Unit(Base):
     merged_into: Mapped[Txt | None]  # for a closed duplicate: the office that its name and code now refer to
 
     @validates("name_th")
-    def _keep_order(self, _key: str, name: str) -> str:
+    def _update_name_order(self, _key: str, name: str) -> str:
         self.name_order = name_order(name)
         return name
 
@@ -110,7 +110,7 @@ class Position(Base):
     unit: Mapped[Txt] = mapped_column(ForeignKey("org_unit.code"), index=True)  # listed with its unit
 
 
-def _order_of_row(context: DefaultExecutionContext) -> str:
+def _default_name_order(context: DefaultExecutionContext) -> str:
     return name_order(context.get_current_parameters()["name"])  # type: ignore[no-untyped-call]
 
 
@@ -126,17 +126,17 @@ class Person(Base):
 
     id: Mapped[Txt] = mapped_column(primary_key=True)
     name: Mapped[Txt]  # with title, in Thai
-    name_order: Mapped[Txt] = mapped_column(default=_order_of_row)  # the sort key; see `name_order`
+    name_order: Mapped[Txt] = mapped_column(default=_default_name_order)  # the sort key; see `name_order`
     email: Mapped[Txt | None] = mapped_column(index=True)  # lower case; staff imports match people by it
     left_at: Mapped[Moment | None]  # from then on they have no permissions, whatever positions they hold
 
     @validates("name")
-    def _keep_order(self, _key: str, name: str) -> str:
+    def _update_name_order(self, _key: str, name: str) -> str:
         self.name_order = name_order(name)
         return name
 
 
-class Holding(Base, Term):
+class PositionAppointment(Base, Term):
     """An appointment of a person to a position. The row is kept after the appointment ends."""
 
     __tablename__ = "org_holding"
@@ -207,7 +207,7 @@ class ActingOrder(Base, Term):
     welcomed_at: Mapped[Moment | None]  # when the person was notified of the work waiting in this position
 
 
-class Correction(Base, FromRequest):
+class RegisterCorrection(Base, FromRequest):
     """A correction to the staff register, with the previous value, the author and the reason."""
 
     __tablename__ = "org_correction"
@@ -280,7 +280,7 @@ class RoleName(Base):
     reason: Mapped[Txt]
 
 
-class Words(Base):
+class SearchableText(Base):
     """The searchable text of a person or unit: names, email addresses and offices, folded for searching.
 
     If the database supports it, the text has a trigram index. The migration creates the index outside the models: FTS5
@@ -296,9 +296,12 @@ class Words(Base):
     words: Mapped[Txt]
 
 
-def comes_later(at: At) -> ColumnElement[bool]:
+def starts_after(at: MomentExpression) -> ColumnElement[bool]:
     """Return the condition that an appointment begins after a moment and was not cancelled."""
-    return and_(Holding.valid_from > at, or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from))
+    return and_(
+        PositionAppointment.valid_from > at,
+        or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from),
+    )
 
 
 class ScopeChange(Base):

@@ -19,7 +19,7 @@ _DIGITS = 0x02
 _LATIN = 0x10
 _THAI = 0x30
 _LAST_THAI: Final = 0x5B
-_LONGEST: Final = 100  # A database index limits the length of its keys.
+_MAX_CHARACTERS: Final = 100  # A database index limits the length of its keys.
 
 
 @lru_cache(maxsize=4096)
@@ -29,7 +29,7 @@ def name_order(name: str) -> str:
     The key contains only 0 to 9 and a to f, which every database sorts alike in any locale.
     """
     untitled_name = split_title(" ".join(name.split()))[1]
-    sortable_name = _VOWEL_FIRST.sub(r"\2\1", fold(untitled_name))[:_LONGEST]
+    sortable_name = _VOWEL_FIRST.sub(r"\2\1", fold(untitled_name))[:_MAX_CHARACTERS]
     letters: list[str] = []
     marks: list[str] = []
     for character in sortable_name:
@@ -37,12 +37,12 @@ def name_order(name: str) -> str:
             if marks:
                 marks[-1] = format(_MARKS.index(character) + 1, "x")
             continue
-        letters.append(_code(character))
+        letters.append(_sort_code(character))
         marks.append("0")
     return f"{''.join(letters)}00{''.join(marks).rstrip('0')}"
 
 
-def _code(character: str) -> str:
+def _sort_code(character: str) -> str:
     """Return a hexadecimal code that sorts spaces first, then digits, Latin letters, Thai and all other characters."""
     code_point = ord(character)
     if character == " ":

@@ -33,12 +33,30 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
 from workflows.organization.geography import province_of
-from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words, comes_later, covers
+from workflows.organization.models import (
+    ActingOrder,
+    Person,
+    Position,
+    PositionAppointment,
+    SearchableText,
+    Unit,
+    covers,
+    starts_after,
+)
 from workflows.organization.positions.acting_orders import ActingKind, signing_kind
-from workflows.organization.positions.role_names import names_at_hand
+from workflows.organization.positions.role_names import cached_role_names
 from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import Role, split_group
-from workflows.organization.search_index import PART, START, Word, as_kept, has_words, name_words, spaced, typed_words
+from workflows.organization.search_index import (
+    TRIGRAM_LENGTH,
+    WORD_START,
+    Word,
+    has_words,
+    split_search_words,
+    split_titles_and_name,
+    to_index_text,
+    to_search_substring,
+)
 from workflows.organization.units import unit_names
 
 INDEX: Final = "org_words_index"
@@ -46,7 +64,7 @@ INDEX: Final = "org_words_index"
 
 INDEX_OF_POSTGRESQL: Final = "ix_org_words_words"
 SHOWN: Final = 12
-_LOOKED_AT: Final = 60  # more than are shown, because some match only by a past position
+_CANDIDATE_LIMIT: Final = 60  # more than are shown, because some match only by a past position
 _indexed: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
@@ -55,21 +73,21 @@ _PERSONS: Final = PreparedOfSome(
         Person.id.in_(ids)
     )
 )
-_HELD: Final = PreparedOfSome(
+_CURRENT_APPOINTMENTS: Final = PreparedOfSome(
     lambda ids: (
-        select(Holding.person_id, Holding.position, Holding.title)
-        .where(Holding.person_id.in_(ids), covers(Holding, _AT))
-        .order_by(Holding.valid_from, Holding.id)
+        select(PositionAppointment.person_id, PositionAppointment.position, PositionAppointment.title)
+        .where(PositionAppointment.person_id.in_(ids), covers(PositionAppointment, _AT))
+        .order_by(PositionAppointment.valid_from, PositionAppointment.id)
     )
 )
-_ACTED: Final = PreparedOfSome(
+_CURRENT_ORDERS: Final = PreparedOfSome(
     lambda ids: (
         select(ActingOrder.person_id, ActingOrder.position, ActingOrder.kind)
         .where(ActingOrder.person_id.in_(ids), covers(ActingOrder, _AT))
         .order_by(ActingOrder.valid_from, ActingOrder.id)
     )
 )
-_ROWS: Final = table(INDEX, column("rowid"))
+_INDEX_TABLE: Final = table(INDEX, column("rowid"))
 
 
 class Others(StrEnum):
@@ -112,7 +130,7 @@ class Post:
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
+class SelectablePerson:
     """Somebody who can be chosen."""
 
     person: str
@@ -126,51 +144,59 @@ class Candidate:
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class PeopleSearchResult:
     """The matching people, likely choices first. `more` is true if a narrower search would show others."""
 
-    people: tuple[Candidate, ...]
+    people: tuple[SelectablePerson, ...]
     more: bool
 
 
 def find_people(
-    session: Session, text: str, among: Among, at: dt.datetime, *, limit: int = SHOWN, candidates: int = _LOOKED_AT
-) -> Found:
+    session: Session,
+    text: str,
+    among: Among,
+    at: dt.datetime,
+    *,
+    limit: int = SHOWN,
+    candidates: int = _CANDIDATE_LIMIT,
+) -> PeopleSearchResult:
     """Return the selectable people who match parts of a name, position, office or email address, in any order.
 
     An empty search returns the likely choices and the people of the given areas. Each query reads at most `candidates`
     matches, which are then sorted, so all pages of one list must pass the same number.
     """
-    words = typed_words(text)
+    words = split_search_words(text)
     session.flush()
     connection = session.connection()
-    tier_queries, values = _near(among, at, left=among.left and bool(words))
-    tiers = [_having(connection, words, query, values, limit=candidates) for query in tier_queries]
+    tier_queries, values = _tier_queries(among, at, left=among.left and bool(words))
+    tiers = [_matching_person_ids(connection, words, query, values, limit=candidates) for query in tier_queries]
     nearby_ids = frozenset(person_id for tier in tiers for person_id in tier)
     if words and among.others is not Others.NOBODY:
-        tiers.append(_having(connection, words, limit=candidates))
+        tiers.append(_matching_person_ids(connection, words, limit=candidates))
     listed = (
         nearby_ids if among.others is Others.BY_NAME else frozenset(person_id for tier in tiers for person_id in tier)
     )
-    people = _read(connection, {person_id for tier in tiers for person_id in tier}.difference(among.without), among, at)
-    people.sort(key=_order(words, tiers))
-    matches: list[Candidate] = []
+    people = _load_candidates(
+        connection, {person_id for tier in tiers for person_id in tier}.difference(among.without), among, at
+    )
+    people.sort(key=_ranking_key(words, tiers))
+    matches: list[SelectablePerson] = []
     # Most candidates still match, so few batches need their positions loaded.
     for start in range(0, len(people), 2 * limit):
         batch = _with_posts(connection, people[start : start + 2 * limit], at)
-        matches += _fitting(session, batch, words, listed=listed)
+        matches += _current_matches(session, batch, words, listed=listed)
         if len(matches) > limit:
             break
-    return Found(tuple(matches[:limit]), more=len(matches) > limit or len(listed) >= candidates)
+    return PeopleSearchResult(tuple(matches[:limit]), more=len(matches) > limit or len(listed) >= candidates)
 
 
-def find_choosable(session: Session, person: str, among: Among, at: dt.datetime) -> Candidate | None:
+def find_choosable(session: Session, person: str, among: Among, at: dt.datetime) -> SelectablePerson | None:
     """Return the chosen person, or None if that person cannot be chosen."""
     session.flush()
     connection = session.connection()
-    people = _read(connection, {person}.difference(among.without), among, at)
+    people = _load_candidates(connection, {person}.difference(among.without), among, at)
     if among.others is Others.NOBODY:
-        tier_queries, values = _near(among, at)
+        tier_queries, values = _tier_queries(among, at)
         is_near = or_(false(), *(Person.id.in_(query) for query in tier_queries))
         people = people if connection.scalar(select(Person.id).where(Person.id == person, is_near), values) else []
     return next(iter(_with_posts(connection, people, at)), None)
@@ -178,11 +204,11 @@ def find_choosable(session: Session, person: str, among: Among, at: dt.datetime)
 
 def people_called(session: Session, word: str) -> frozenset[str]:
     """Return the ids of all people whose name contains a word. Matches in position titles do not count."""
-    words = typed_words(mended(word))
-    person_ids = _having(session.connection(), words) if words else []
+    words = split_search_words(mended(word))
+    person_ids = _matching_person_ids(session.connection(), words) if words else []
     if not person_ids:
         return frozenset()
-    if len(person_ids) < _LOOKED_AT:
+    if len(person_ids) < _CANDIDATE_LIMIT:
         ids_and_names = [(row["id"], row["name"]) for row in _PERSONS.rows(session.connection(), set(person_ids))]
     else:  # The index also covers positions, so for a common word query the names directly.
         name_matches = Person.name.icontains(mended(words[0][-1]), autoescape=True)
@@ -190,23 +216,29 @@ def people_called(session: Session, word: str) -> frozenset[str]:
             (row.id, row.name)
             for row in session.connection().execute(select(Person.id, Person.name).where(name_matches))
         ]
-    return frozenset(person for person, name in ids_and_names if has_words(words, spaced(*name_words(name))))
+    return frozenset(
+        person for person, name in ids_and_names if has_words(words, to_index_text(*split_titles_and_name(name)))
+    )
 
 
-def _order(words: Sequence[Word], tiers: Sequence[Collection[str]]) -> Callable[[Candidate], tuple[object, ...]]:
+def _ranking_key(
+    words: Sequence[Word], tiers: Sequence[Collection[str]]
+) -> Callable[[SelectablePerson], tuple[object, ...]]:
     """Return a sort key that orders by tier, then puts names that begin with the first word first, then by name."""
     tier_by_person = {person: rank for rank, tier in reversed([*enumerate(tiers)]) for person in tier}
 
-    def sort_key(candidate: Candidate) -> tuple[object, ...]:
-        is_prefix_match = words and name_words(candidate.name)[1].startswith(words[0])
+    def sort_key(candidate: SelectablePerson) -> tuple[object, ...]:
+        is_prefix_match = words and split_titles_and_name(candidate.name)[1].startswith(words[0])
         return tier_by_person[candidate.person], not is_prefix_match, candidate.order, candidate.person
 
     return sort_key
 
 
-def _read(connection: Connection, ids: Collection[str], among: Among, at: dt.datetime) -> list[Candidate]:
+def _load_candidates(
+    connection: Connection, ids: Collection[str], among: Among, at: dt.datetime
+) -> list[SelectablePerson]:
     candidates = (
-        Candidate(
+        SelectablePerson(
             person=row["id"],
             name=row["name"],
             email=row["email"] or "",
@@ -218,38 +250,38 @@ def _read(connection: Connection, ids: Collection[str], among: Among, at: dt.dat
     return [candidate for candidate in candidates if among.left or candidate.left_at is None or candidate.left_at > at]
 
 
-def _with_posts(connection: Connection, people: Sequence[Candidate], at: dt.datetime) -> list[Candidate]:
+def _with_posts(connection: Connection, people: Sequence[SelectablePerson], at: dt.datetime) -> list[SelectablePerson]:
     """Return the candidates with the positions that they hold or act in at a moment."""
     ids = [candidate.person for candidate in people]
     posts: dict[str, dict[str, Post]] = {person_id: {} for person_id in ids}
-    for row in _HELD.rows(connection, ids, {"at": at}):
+    for row in _CURRENT_APPOINTMENTS.rows(connection, ids, {"at": at}):
         posts[row["person_id"]].setdefault(row["position"], Post(row["position"], row["title"]))
-    for row in _ACTED.rows(connection, ids, {"at": at}):
+    for row in _CURRENT_ORDERS.rows(connection, ids, {"at": at}):
         post = Post(row["position"], acting=signing_kind(row["kind"], row["position"]))
         posts[row["person_id"]].setdefault(row["position"], post)
     return [replace(candidate, posts=tuple(posts[candidate.person].values())) for candidate in people]
 
 
-def _fitting(
-    session: Session, people: Sequence[Candidate], words: Sequence[Word], *, listed: Collection[str]
-) -> Iterator[Candidate]:
+def _current_matches(
+    session: Session, people: Sequence[SelectablePerson], words: Sequence[Word], *, listed: Collection[str]
+) -> Iterator[SelectablePerson]:
     """Yield the people whose current details match the words.
 
     A person who is not in `listed` matches only by their full name or email address, and the address is hidden.
     """
-    position_texts = position_words(session, {post.position for candidate in people for post in candidate.posts})
+    position_texts = position_search_texts(session, {post.position for candidate in people for post in candidate.posts})
     typed = {form for word in words for form in word}
     for candidate in people:
-        title, name = name_words(candidate.name)
+        title, name = split_titles_and_name(candidate.name)
         email = fold(candidate.email)
         if candidate.person not in listed and not set(name.split()) <= typed and email not in typed:
             continue
         posts = (text for post in candidate.posts for text in (fold(post.title), position_texts[post.position]))
-        if has_words(words, spaced(title, name, email, *posts)):
+        if has_words(words, to_index_text(title, name, email, *posts)):
             yield candidate if candidate.person in listed else replace(candidate, email="")
 
 
-def position_words(session: Session, positions: Collection[str]) -> Mapping[str, str]:
+def position_search_texts(session: Session, positions: Collection[str]) -> Mapping[str, str]:
     """Return the searchable text of each position: its title, office and province, in both languages."""
     titles = [position_titles(session, positions, language=language) for language in ("th", "en")]
     offices = {position: split_group(position)[1] for position in positions}
@@ -266,10 +298,10 @@ def position_words(session: Session, positions: Collection[str]) -> Mapping[str,
     return {position: fold(" ".join(texts)) for position, texts in texts_by_position.items()}
 
 
-Near = CompoundSelect[str]
+TierQuery = CompoundSelect[str]
 
 
-def _near(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[Near], Mapping[str, object]]:
+def _tier_queries(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[TierQuery], Mapping[str, object]]:
     """Return the queries for the likely choices and for the people of the given areas, and their parameters.
 
     With `left`, the queries also find people who have left or have not started yet.
@@ -287,25 +319,27 @@ def _near(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[Ne
         tiers.append(likely)
     if among.areas:
         tiers.append(("areas", "inside"))
-    return [_question(criteria, left=left) for criteria in tiers], {**values, "at": at}
+    return [_build_tier_query(criteria, left=left) for criteria in tiers], {**values, "at": at}
 
 
 @cache
-def _question(criteria: tuple[str, ...], *, left: bool) -> Near:
+def _build_tier_query(criteria: tuple[str, ...], *, left: bool) -> TierQuery:
     """Return the query for people who meet any of the named criteria. It is built once and takes parameters."""
-    holders = select(Holding.person_id).where(covers(Holding, _AT))
+    holders = select(PositionAppointment.person_id).where(covers(PositionAppointment, _AT))
     if left:
-        present = aliased(Holding)
-        has_no_position = ~exists().where(present.person_id == Holding.person_id, covers(present, _AT))
-        holders = select(Holding.person_id).where(or_(covers(Holding, _AT), comes_later(_AT), has_no_position))
+        present = aliased(PositionAppointment)
+        has_no_position = ~exists().where(present.person_id == PositionAppointment.person_id, covers(present, _AT))
+        holders = select(PositionAppointment.person_id).where(
+            or_(covers(PositionAppointment, _AT), starts_after(_AT), has_no_position)
+        )
     substitutes = select(ActingOrder.person_id).where(covers(ActingOrder, _AT))
-    at_units = holders.join(Position, Position.code == Holding.position)
+    at_units = holders.join(Position, Position.code == PositionAppointment.position)
     persons, positions, groups, units, areas = (
         bindparam(name, expanding=True, type_=Text()) for name in ("persons", "positions", "acted", "units", "areas")
     )
     queries = {
         "persons": select(Person.id).where(Person.id.in_(persons)),
-        "positions": holders.where(Holding.position.in_(positions)),
+        "positions": holders.where(PositionAppointment.position.in_(positions)),
         "acted": substitutes.where(ActingOrder.position.in_(groups)),
         "units": at_units.where(Position.unit.in_(units)),
         "areas": at_units.where(Position.unit.in_(areas)),
@@ -317,74 +351,78 @@ def _question(criteria: tuple[str, ...], *, left: bool) -> Near:
 @cache
 def _index_query(limit: int) -> Prepared:
     return Prepared(
-        select(Words.person_id)
-        .select_from(_ROWS)
-        .join(Words, Words.id == _ROWS.c.rowid)
-        .where(literal_column(INDEX).op("MATCH")(bindparam("words", type_=Text())), Words.person_id.is_not(None))
+        select(SearchableText.person_id)
+        .select_from(_INDEX_TABLE)
+        .join(SearchableText, SearchableText.id == _INDEX_TABLE.c.rowid)
+        .where(
+            literal_column(INDEX).op("MATCH")(bindparam("words", type_=Text())), SearchableText.person_id.is_not(None)
+        )
         .limit(limit)
     )
 
 
-def _having(
+def _matching_person_ids(
     connection: Connection,
     words: Sequence[Word],
-    tier_query: Near | None = None,
+    tier_query: TierQuery | None = None,
     values: Mapping[str, object] | None = None,
     *,
-    limit: int = _LOOKED_AT,
+    limit: int = _CANDIDATE_LIMIT,
 ) -> list[str]:
     """Return up to `limit` people whose indexed text matches the words, within one tier if it is given."""
-    roles = tuple(names_at_hand(connection.engine).roles.values())
+    roles = tuple(cached_role_names(connection.engine).roles.values())
     if tier_query is None and connection.dialect.name == "sqlite" and _is_indexed(connection):
-        return _index_query(limit).column(connection, {"words": _phrases(words, roles)})
-    in_scope = Words.person_id.in_(tier_query) if tier_query is not None else Words.person_id.is_not(None)
-    query = select(Words.person_id).where(in_scope, kept_with(words, roles)).limit(limit)
+        return _index_query(limit).column(connection, {"words": _fts5_query(words, roles)})
+    in_scope = (
+        SearchableText.person_id.in_(tier_query) if tier_query is not None else SearchableText.person_id.is_not(None)
+    )
+    query = select(SearchableText.person_id).where(in_scope, index_contains_words(words, roles)).limit(limit)
     return [person_id for (person_id,) in connection.execute(query, values or {}) if person_id is not None]
 
 
-Ways = tuple[tuple[str, ...], ...]
+IndexForms = tuple[tuple[str, ...], ...]
 """The alternative forms of a word in the index. A form matches if all of its parts are present."""
 
 
 @lru_cache(maxsize=64)  # Several statements look up the same word.
-def _ways(word: Word, roles: tuple[Role, ...]) -> Ways:
+def _index_forms(word: Word, roles: tuple[Role, ...]) -> IndexForms:
     """Return the forms of a word in the index: the word itself, or the code of a role whose title matches it."""
-    forms: list[tuple[str, ...]] = [(as_kept(form),) for form in word]
-    for code, title_prefix, title_text in _titles(roles):
+    forms: list[tuple[str, ...]] = [(to_search_substring(form),) for form in word]
+    for code, title_prefix, title_text in _role_title_parts(roles):
         if has_words([word], title_text):
             forms.append((code,))
         # The word may begin in the role's title and continue into the unit's name.
-        for start in range(len(title_prefix) - PART + 1):
+        for start in range(len(title_prefix) - TRIGRAM_LENGTH + 1):
             unit_part = word[0][len(title_prefix) - start :]
             if word[0].startswith(title_prefix[start:]) and unit_part:
-                forms.append((code, unit_part) if len(unit_part) >= PART else (code,))
+                forms.append((code, unit_part) if len(unit_part) >= TRIGRAM_LENGTH else (code,))
     return tuple(dict.fromkeys(forms))
 
 
 @lru_cache(maxsize=4)
-def _titles(roles: tuple[Role, ...]) -> tuple[tuple[str, str, str], ...]:
+def _role_title_parts(roles: tuple[Role, ...]) -> tuple[tuple[str, str, str], ...]:
     """Return for each role title its indexed code, the text before the unit, and all text except the unit."""
     title_parts = []
     for role in roles:
         for title in {role.title_th or role.name_th, role.title_en or role.name_en}:
             before, _unit, after = fold(title).partition("{unit}")
-            title_parts.append((f"{START}{role.code}@", before, spaced(before, after)))
+            title_parts.append((f"{WORD_START}{role.code}@", before, to_index_text(before, after)))
     return tuple(title_parts)
 
 
-def kept_with(words: Iterable[Word], roles: tuple[Role, ...]) -> ColumnElement[bool]:
-    """Return the condition that a `Words` row contains all these words, each in any of its indexed forms."""
+def index_contains_words(words: Iterable[Word], roles: tuple[Role, ...]) -> ColumnElement[bool]:
+    """Return the condition that a `SearchableText` row contains all these words, each in any of its indexed forms."""
 
     def contains(part: str) -> ColumnElement[bool]:
-        return Words.words.contains(part, autoescape=True)
+        return SearchableText.words.contains(part, autoescape=True)
 
-    return and_(true(), *(or_(*(and_(*map(contains, form)) for form in _ways(word, roles))) for word in words))
+    return and_(true(), *(or_(*(and_(*map(contains, form)) for form in _index_forms(word, roles))) for word in words))
 
 
-def _phrases(words: Iterable[Word], roles: tuple[Role, ...]) -> str:
+def _fts5_query(words: Iterable[Word], roles: tuple[Role, ...]) -> str:
     """Return the FTS5 query for the words. They are quoted, so no character acts as an operator."""
     forms_per_word = (
-        [" AND ".join('"' + part.replace('"', '""') + '"' for part in form) for form in _ways(word, roles)]
+        [" AND ".join('"' + part.replace('"', '""') + '"' for part in form) for form in _index_forms(word, roles)]
         for word in words
     )
     return " AND ".join("(" + " OR ".join(f"({form})" for form in forms) + ")" for forms in forms_per_word)

@@ -293,7 +293,7 @@ def superior_of(code: str) -> str | None:
     """
     role, unit = split_group(code)
     superior = role_of(role).superior
-    return near(superior, unit) if superior is not None else None
+    return position_for_unit(superior, unit) if superior is not None else None
 
 
 def superiors_of(code: str) -> list[str]:
@@ -307,7 +307,7 @@ def superiors_of(code: str) -> list[str]:
     return chain
 
 
-def running_office(position: str) -> str | None:
+def office_manager_of(position: str) -> str | None:
     """Return the position that manages the office of a position's province or cluster, or None for other units."""
     role, unit = split_group(position)
     manager_roles = {UnitKind.PROVINCE: "province_office_head", UnitKind.CLUSTER: "cluster_office"}
@@ -319,7 +319,7 @@ def running_office(position: str) -> str | None:
     )
 
 
-def near(role: str, unit: str) -> str | None:
+def position_for_unit(role: str, unit: str) -> str | None:
     """Return the group of a role at a unit, or at the province, cluster, region or nation that contains it.
 
     Return None if there is no such group. For example, no province contains a cluster.

@@ -13,19 +13,19 @@ from sqlalchemy.orm.attributes import get_history
 from engine import fold
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.geography import province_of
-from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words
+from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, SearchableText, Unit
 from workflows.organization.roles import split_group
 
-LONGEST: Final = 100
-MOST_WORDS: Final = 8
-PART: Final = 3
+MAX_QUERY_LENGTH: Final = 100
+MAX_QUERY_WORDS: Final = 8
+TRIGRAM_LENGTH: Final = 3
 """The index finds this many characters anywhere. A shorter search word matches only the start of a word."""
-START: Final = "  "
-_AT_ONCE: Final = 500
-_AT_HAND: Final = 10_000  # Each keystroke of a search examines the same names again.
-_SAID: Final[Mapping[type, tuple[str, ...]]] = {
+WORD_START: Final = "  "
+_BATCH_SIZE: Final = 500
+_NAME_CACHE_SIZE: Final = 10_000  # Each keystroke of a search examines the same names again.
+_INDEXED_COLUMNS: Final[Mapping[type, tuple[str, ...]]] = {
     Person: ("name", "email"),
-    Holding: ("person_id", "position", "title"),
+    PositionAppointment: ("person_id", "position", "title"),
     ActingOrder: ("person_id", "position"),
     Unit: ("name_th", "name_en", "parent"),
 }
@@ -34,102 +34,105 @@ Word = tuple[str, ...]
 """The forms of one search word: as typed, and without a personal title that was attached to it."""
 
 
-def typed_words(text: str) -> list[Word]:
+def split_search_words(text: str) -> list[Word]:
     """Split search text into folded words. Personal titles are dropped, unless the text has nothing else."""
-    parts = text[:LONGEST].split()
+    parts = text[:MAX_QUERY_LENGTH].split()
     significant_parts = [part for part in parts if split_title(f"{part} ก")[1] != "ก"] or parts
     forms = (tuple(dict.fromkeys((fold(part), fold(split_title(part)[1])))) for part in significant_parts)
-    return [word for word in forms if word[0]][:MOST_WORDS]
+    return [word for word in forms if word[0]][:MAX_QUERY_WORDS]
 
 
-@lru_cache(maxsize=_AT_HAND)
-def name_words(name: str) -> tuple[str, str]:
+@lru_cache(maxsize=_NAME_CACHE_SIZE)
+def split_titles_and_name(name: str) -> tuple[str, str]:
     """Return a person's titles as written, and the rest of their name, both folded."""
     name = " ".join(name.split())
     rest = split_title(name)[1]
     return fold(name[: len(name) - len(rest)]), fold(rest)
 
 
-def spaced(*texts: str) -> str:
+def to_index_text(*texts: str) -> str:
     """Join folded texts in the format of the index, in which two spaces precede each word."""
-    return START + START.join(" ".join(texts).split())
+    return WORD_START + WORD_START.join(" ".join(texts).split())
 
 
-def as_kept(form: str) -> str:
+def to_search_substring(form: str) -> str:
     """Return the substring to look for in index text. A short word must start a word; a longer one need not."""
-    return form if len(form) >= PART else START + form
+    return form if len(form) >= TRIGRAM_LENGTH else WORD_START + form
 
 
 def has_words(words: Iterable[Word], text: str) -> bool:
     """Return whether an index text contains all these words."""
-    return all(any(as_kept(form) in text for form in word) for word in words)
+    return all(any(to_search_substring(form) in text for form in word) for word in words)
 
 
 @cache
-def keep_words() -> None:
+def maintain_search_index() -> None:
     """From now on, update the search index after every flush that changes the staff register.
 
     Code that writes rows with its own SQL statements must call `write_words`.
     """
-    event.listen(Session, "after_flush", _note)
+    event.listen(Session, "after_flush", _reindex_flushed_rows)
 
 
-def _note(session: Session, _flush: UOWTransaction) -> None:
-    rows = [*session.new, *filter(_is_called_otherwise, session.dirty)]
+def _reindex_flushed_rows(session: Session, _flush: UOWTransaction) -> None:
+    rows = [*session.new, *filter(_has_indexed_changes, session.dirty)]
     units = [row for row in rows if isinstance(row, Unit)]
-    people = {row.person_id for row in rows if isinstance(row, Holding | ActingOrder)}
+    people = {row.person_id for row in rows if isinstance(row, PositionAppointment | ActingOrder)}
     people |= {row.id for row in rows if isinstance(row, Person)}
     renamed = [unit.code for unit in units if any(get_history(unit, name).deleted for name in ("name_th", "name_en"))]
     if renamed:
         staff_queries = (
             select(kind.person_id).join(Position, Position.code == kind.position).where(Position.unit.in_(renamed))
-            for kind in (Holding, ActingOrder)
+            for kind in (PositionAppointment, ActingOrder)
         )
         people |= set(session.connection().scalars(union(*staff_queries)))
     if people or units:
         write_words(session.connection(), people=people, units=[unit.code for unit in units])
 
 
-def _is_called_otherwise(row: object) -> bool:
+def _has_indexed_changes(row: object) -> bool:
     """Return whether any indexed column of a row has changed."""
     return any(
-        get_history(row, name).has_changes() for kind, names in _SAID.items() if isinstance(row, kind) for name in names
+        get_history(row, name).has_changes()
+        for kind, names in _INDEXED_COLUMNS.items()
+        if isinstance(row, kind)
+        for name in names
     )
 
 
 def write_words(connection: Connection, *, people: Collection[str] = (), units: Collection[str] = ()) -> None:
     """Update the search index for these people and units. Unchanged entries are not rewritten."""
     for batch in _chunks(sorted(set(units))):
-        _put(connection, Words.unit, batch, _of_units)
+        _write_index_rows(connection, SearchableText.unit, batch, _unit_index_texts)
     for batch in _chunks(sorted(set(people))):
-        _put(connection, Words.person_id, batch, _of_people)
+        _write_index_rows(connection, SearchableText.person_id, batch, _person_index_texts)
 
 
-def _of_units(connection: Connection, codes: Sequence[str]) -> Iterator[tuple[str, str]]:
-    yield from ((code, spaced(name)) for code, name in _names(connection, codes).items())
+def _unit_index_texts(connection: Connection, codes: Sequence[str]) -> Iterator[tuple[str, str]]:
+    yield from ((code, to_index_text(name)) for code, name in _folded_unit_names(connection, codes).items())
 
 
-def _of_people(connection: Connection, ids: Sequence[str]) -> Iterator[tuple[str, str]]:
+def _person_index_texts(connection: Connection, ids: Sequence[str]) -> Iterator[tuple[str, str]]:
     """Yield each person's index text: name, email, and the code, job title and unit of every position they had.
 
     The search itself filters out past positions and applies the current names of roles.
     """
     posts_by_person: dict[str, set[tuple[str, str]]] = {}
-    for kind, title in ((Holding, Holding.title), (ActingOrder, literal(""))):
+    for kind, title in ((PositionAppointment, PositionAppointment.title), (ActingOrder, literal(""))):
         query = select(kind.person_id, kind.position, title).where(kind.person_id.in_(ids))
         for person, position, job_title in connection.execute(query):
             posts_by_person.setdefault(person, set()).add((position, job_title))
     units = {split_group(position)[1] for posts in posts_by_person.values() for position, _title in posts}
-    names = _names(connection, units)
+    names = _folded_unit_names(connection, units)
     people = select(Person.id, Person.name, Person.email).where(Person.id.in_(ids))
     for person, name, email in connection.execute(people):
         posts = sorted(posts_by_person.get(person, ()))
         offices = dict.fromkeys(names.get(split_group(position)[1], "") for position, _title in posts)
         post_texts = dict.fromkeys(fold(text) for post in posts for text in post)
-        yield person, spaced(*name_words(name), fold(email or ""), *post_texts, *offices)
+        yield person, to_index_text(*split_titles_and_name(name), fold(email or ""), *post_texts, *offices)
 
 
-def _names(connection: Connection, units: Collection[str]) -> Mapping[str, str]:
+def _folded_unit_names(connection: Connection, units: Collection[str]) -> Mapping[str, str]:
     """Return the folded Thai and English names of each unit and of its province."""
     province_by_unit = {unit: province_of(unit) or unit for unit in units}
     query = select(Unit.code, Unit.name_th, Unit.name_en).where(
@@ -142,25 +145,25 @@ def _names(connection: Connection, units: Collection[str]) -> Mapping[str, str]:
     }
 
 
-def _put(
+def _write_index_rows(
     connection: Connection,
     key: InstrumentedAttribute[str | None],
     owners: Sequence[str],
     words_of: Callable[[Connection, Sequence[str]], Iterable[tuple[str, str]]],
 ) -> None:
     """Write the index rows of some people or units. Concurrent writers wait, and then read the current data."""
-    query = select(key, Words.words).where(key.in_(owners)).with_for_update()
+    query = select(key, SearchableText.words).where(key.in_(owners)).with_for_update()
     stored_texts: dict[str | None, str] = {row[0]: row[1] for row in connection.execute(query)}
     new_texts = dict(words_of(connection, owners))
     changed = [
         {"whose": owner, "said": text} for owner, text in new_texts.items() if stored_texts.get(owner, text) != text
     ]
     if changed:
-        statement = update(Words).where(key == bindparam("whose")).values(words=bindparam("said"))
+        statement = update(SearchableText).where(key == bindparam("whose")).values(words=bindparam("said"))
         connection.execute(statement, changed)
     if added := [{key.key: owner, "words": text} for owner, text in new_texts.items() if owner not in stored_texts]:
-        connection.execute(insert(Words), added)
+        connection.execute(insert(SearchableText), added)
 
 
 def _chunks(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
-    yield from (items[start : start + _AT_ONCE] for start in range(0, len(items), _AT_ONCE))
+    yield from (items[start : start + _BATCH_SIZE] for start in range(0, len(items), _BATCH_SIZE))

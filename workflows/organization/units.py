@@ -20,18 +20,24 @@ from workflows.organization.roles import ROLES, UnitKind, group
 # The shipped grouping is in force since this announcement. Earlier groupings are not recorded.
 GROUPED_AT: Final = dt.datetime(2017, 11, 16, tzinfo=dt.timezone(dt.timedelta(hours=7)))
 GROUPED_BY: Final = "ประกาศ ก.น.จ. (ฉบับที่ 3) ลงวันที่ 16 พฤศจิกายน 2560"
-_NAMED: Final = "workflows.organization.unit_names"
-_SHARED: Final = "workflows.organization.names_of_this_process"
-_WRITTEN: Final = "workflows.organization.units_written"
+_SESSION_NAMES_KEY: Final = "workflows.organization.unit_names"
+_SHARED_NAMES_KEY: Final = "workflows.organization.names_of_this_process"
+_UNITS_WRITTEN_KEY: Final = "workflows.organization.units_written"
 
-_U: Final = Unit.__table__.c
-_NATION: Final = Unit.__table__.alias("nation").c
-RENAMED: Final = select(_NATION.renamed).where(_NATION.code == geography.NATION).scalar_subquery().label("renamed")
+_UNIT_COLUMNS: Final = Unit.__table__.c
+_NATION_COLUMNS: Final = Unit.__table__.alias("nation").c
+RENAME_COUNT: Final = (
+    select(_NATION_COLUMNS.renamed).where(_NATION_COLUMNS.code == geography.NATION).scalar_subquery().label("renamed")
+)
 """The number of office renamings, which is the version of the name cache.
 
-Add this column to a statement that runs anyway, and pass its value to `hear_of_names`.
+Add this column to a statement that runs anyway, and pass its value to `sync_name_cache`.
 """
-_NAMES: Final = PreparedOfSome(lambda codes: select(_U.code, _U.name_th, _U.name_en, RENAMED).where(_U.code.in_(codes)))
+_NAMES: Final = PreparedOfSome(
+    lambda codes: select(_UNIT_COLUMNS.code, _UNIT_COLUMNS.name_th, _UNIT_COLUMNS.name_en, RENAME_COUNT).where(
+        _UNIT_COLUMNS.code.in_(codes)
+    )
+)
 
 
 class UnitNames(NamedTuple):
@@ -42,20 +48,20 @@ class UnitNames(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class _Known:
+class _NameCache:
     """The unit names that this process has read from a database at one value of the rename counter."""
 
     renamed: int
     names: dict[str, UnitNames] = field(default_factory=dict)
 
 
-_known: Final[WeakKeyDictionary[Engine, _Known]] = WeakKeyDictionary()
+_name_caches: Final[WeakKeyDictionary[Engine, _NameCache]] = WeakKeyDictionary()
 
 
 def seed_units(session: Session) -> None:
     """Create the nation, regions, clusters and provinces with their positions. Existing rows are not changed."""
     existing_codes = set(session.scalars(select(Unit.code)))
-    units = [unit for unit in _country() if unit.code not in existing_codes]
+    units = [unit for unit in _shipped_units() if unit.code not in existing_codes]
     session.add_all(units)
     session.flush()
     forget_names(session)
@@ -124,10 +130,10 @@ def get_unit(session: Session, code: str) -> Unit:
 def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNames]:
     """Return the names of units by code. Unknown codes are omitted.
 
-    Every page needs these names and they rarely change. A process therefore reads each only once, until `hear_of_names`
+    Every page needs these names and they rarely change. A process therefore reads each only once, until `sync_name_cache`
     learns of a renaming.
     """
-    session_names: dict[str, UnitNames | None] = session.info.setdefault(_NAMED, {})
+    session_names: dict[str, UnitNames | None] = session.info.setdefault(_SESSION_NAMES_KEY, {})
     missing = set(codes) - session_names.keys()
     if missing:
         shared = shared_names(session)
@@ -136,35 +142,35 @@ def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNam
             session.flush()
             for row in _NAMES.rows(session.connection(), unread):
                 session_names[row["code"]] = UnitNames(row["name_th"], row["name_en"])
-                hear_of_names(session, row["renamed"] or 0)
+                sync_name_cache(session, row["renamed"] or 0)
             shared_names(session).update({code: names for code in unread if (names := session_names[code]) is not None})
     return {code: names for code in codes if (names := session_names[code]) is not None}
 
 
-def hear_of_names(session: Session, rename_count: int) -> None:
+def sync_name_cache(session: Session, rename_count: int) -> None:
     """Discard the cached names if a session has seen a newer value of the rename counter."""
-    if session.info.get(_WRITTEN):
+    if session.info.get(_UNITS_WRITTEN_KEY):
         return  # The session's own writes must not be shared before they are committed.
     engine = session.connection().engine
-    name_cache = _known.get(engine)
+    name_cache = _name_caches.get(engine)
     if name_cache is None or name_cache.renamed < rename_count:
-        name_cache = _known[engine] = _Known(rename_count)
+        name_cache = _name_caches[engine] = _NameCache(rename_count)
     # A session that sees an older state of the database does not share the names that it reads.
-    session.info[_SHARED] = name_cache.names if name_cache.renamed == rename_count else {}
+    session.info[_SHARED_NAMES_KEY] = name_cache.names if name_cache.renamed == rename_count else {}
 
 
 def shared_names(session: Session) -> dict[str, UnitNames]:
     """Return this process's cache of unit names. A session that wrote units may roll back, so it gets an empty one."""
-    if session.info.get(_WRITTEN):
+    if session.info.get(_UNITS_WRITTEN_KEY):
         return {}
-    synced_names: dict[str, UnitNames] | None = session.info.get(_SHARED)
+    synced_names: dict[str, UnitNames] | None = session.info.get(_SHARED_NAMES_KEY)
     if synced_names is not None:
         return synced_names
-    name_cache = _known.get(session.connection().engine)
+    name_cache = _name_caches.get(session.connection().engine)
     return name_cache.names if name_cache is not None else {}
 
 
-def renew_names(session: Session) -> None:
+def invalidate_name_caches(session: Session) -> None:
     """Make every process reload the names of units, because some were corrected."""
     nation = update(Unit).where(Unit.code == geography.NATION).values(renamed=Unit.renamed + 1)
     session.execute(nation, execution_options={"synchronize_session": False})
@@ -173,8 +179,8 @@ def renew_names(session: Session) -> None:
 
 def forget_names(session: Session) -> None:
     """Make a session that has written units reload their names."""
-    session.info.pop(_NAMED, None)
-    session.info[_WRITTEN] = True
+    session.info.pop(_SESSION_NAMES_KEY, None)
+    session.info[_UNITS_WRITTEN_KEY] = True
 
 
 def units_of_kind(session: Session, kind: UnitKind) -> Sequence[Unit]:
@@ -248,7 +254,7 @@ def move_province(
     return moved
 
 
-def _country() -> list[Unit]:
+def _shipped_units() -> list[Unit]:
     def unit(code: str, kind: UnitKind, name_th: str, name_en: str, parent: str | None) -> Unit:
         return Unit(code=code, kind=kind, name_th=name_th, name_en=name_en, parent=parent, sector="", owes_data=False)
 

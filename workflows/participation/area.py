@@ -19,7 +19,7 @@ from workflows.participation.opinions.answers.agency_tasks import (
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
 from workflows.participation.opinions.intake.undo import UndoOpinionImport
 from workflows.participation.opinions.process.contract import CONSULTATION
-from workflows.participation.opinions.process.guards import guard_rounds, guarded
+from workflows.participation.opinions.process.guards import guard_handlers, guard_rounds
 from workflows.participation.opinions.process.handlers import CONSULTATION_INVERSES, ConsultationHandlers
 from workflows.participation.partnerships.offers import OFFER
 from workflows.participation.partnerships.process import AGREEMENT
@@ -28,7 +28,7 @@ from workflows.participation.search.opinions import OPINIONS
 from workflows.participation.search.records import AGREEMENTS, CONSULTATIONS, MEETINGS
 from workflows.participation.stakeholders.commands import register_offices
 from workflows.participation.stakeholders.undo import UndoStakeholderImport
-from workflows.participation.surveys.closing import closing_surveys
+from workflows.participation.surveys.closing import with_survey_closing
 from workflows.participation.surveys.undo import UndoSurveyImport
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.content.editing.office_registration import OFFICE_REGISTRAR
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 
 def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
     """Add this area's checks to the handlers of the lower layers, and add the consultation handlers."""
-    return {**guarded(closing_surveys(base_handlers)), **ConsultationHandlers(parties, issue_links).table()}
+    return {**guard_handlers(with_survey_closing(base_handlers)), **ConsultationHandlers(parties, issue_links).table()}
 
 
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:

@@ -14,9 +14,9 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.data.measures import transfer_measures
 from workflows.data.models import Measure
-from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from workflows.organization.permissions import OWNER_ROLES, PlanningOfficeAccess
-from workflows.organization.positions.corrections import correct
+from workflows.organization.positions.corrections import apply_corrections
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.undone_imports import is_undone_office
 from workflows.participation.committees.models import Seat
@@ -26,7 +26,7 @@ from workflows.participation.stakeholders.errors import MergeRefused, Stakeholde
 from workflows.participation.stakeholders.models import Profile
 from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
-from workflows.participation.surveys.models import Invitee
+from workflows.participation.surveys.models import SurveyInvitee
 from workflows.plans.content.linking.merged_offices import merged_items
 from workflows.plans.content.linking.offices import drafts_of
 from workflows.plans.content.storage.cache import content_of
@@ -39,7 +39,7 @@ def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[s
     added through the stakeholder register.
     """
     positions = select(Position.code).where(Position.unit == Unit.code).correlate(Unit)
-    has_staff = positions.join(Holding).exists() | positions.join(ActingOrder).exists()
+    has_staff = positions.join(PositionAppointment).exists() | positions.join(ActingOrder).exists()
     is_own_entry = (Profile.added_for != "") & ~has_staff & ~Unit.owes_data
     offices = (
         select(Unit.code, Unit.name_th)
@@ -61,12 +61,12 @@ def merge_counts(session: Session, duplicate: Unit, target: Unit) -> dict[str, i
     """Count what a merge would move: the items of draft plans by kind, measures, commitments, seats and links."""
     contents = (content_of(session, plan) for plan in drafts_of(session, duplicate.parent or ""))
     counts = Counter(str(item.body.kind) for content in contents for item in merged_items(content, duplicate, target))
-    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=target.code)).all()
+    invited = session.scalars(select(SurveyInvitee.survey_id).filter_by(unit=target.code)).all()
     conditions = {
         "measure": Measure.owner == duplicate.code,
         "commitment": (Commitment.partner_code == duplicate.code) | (Commitment.owner_code == duplicate.code),
         "seat": Seat.reference == duplicate.code,
-        "survey_link": (Invitee.unit == duplicate.code) & Invitee.survey_id.not_in(invited),
+        "survey_link": (SurveyInvitee.unit == duplicate.code) & SurveyInvitee.survey_id.not_in(invited),
     }
     for kind, condition in conditions.items():
         counts[kind] = session.scalar(select(func.count()).where(condition)) or 0
@@ -90,7 +90,7 @@ def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, target_code: 
     register.write(uow, target, details, reason=reason)
     register.write(uow, duplicate, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
     closing = {"closed_at": duplicate.closed_at or uow.now, "merged_into": target_code}
-    correct(session, duplicate, closing, reason=reason, actor=uow.actor, now=uow.now)
+    apply_corrections(session, duplicate, closing, reason=reason, actor=uow.actor, now=uow.now)
     _move_references(uow, duplicate_code, target_code)
     announce_offices(uow, register.province)
 
@@ -106,7 +106,7 @@ def _move_references(uow: UnitOfWork, duplicate: str, target: str) -> None:
     session.execute(update(Commitment).filter_by(partner_code=duplicate).values(partner_code=target))
     session.execute(update(Commitment).filter_by(owner_code=duplicate).values(owner_code=target))
     session.execute(update(Seat).filter_by(reference=duplicate).values(reference=target))
-    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=target)).all()
-    links = update(Invitee).filter_by(unit=duplicate).where(Invitee.survey_id.not_in(invited))
+    invited = session.scalars(select(SurveyInvitee.survey_id).filter_by(unit=target)).all()
+    links = update(SurveyInvitee).filter_by(unit=duplicate).where(SurveyInvitee.survey_id.not_in(invited))
     session.execute(links.values(unit=target))
     transfer_measures(session, duplicate, target, actor=uow.actor, now=uow.now)

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.core.ordering import Ordered
 from workflows.data.releases.listeners import RELEASE_LISTENER
-from workflows.notifications.new_tasks import Arrivals
+from workflows.notifications.new_tasks import NewTaskNotifier
 from workflows.organization.authority import Authority
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
 from workflows.organization.staffing.undo_dependencies import OFFICES_IN_PLANS
 from workflows.organization.structure.office_listener import OFFICE_LISTENER
 from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
+from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
 from workflows.plans.content.assignments.submit_parts import PART
 from workflows.plans.content.history.undo_import import UndoContentImport
 from workflows.plans.content.history.undo_reference_import import UndoTreeImport
@@ -30,11 +30,11 @@ from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.documents.decision_books import order_book_for_decision, order_signed_book
 from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.documents.print_orders import Orders
+from workflows.plans.documents.print_orders import PrintOrders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
 from workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
 from workflows.plans.handover.file_copies import DRAFT_LISTENER
-from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
+from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
@@ -42,7 +42,7 @@ from workflows.plans.paper_records.external_decisions import RecordDecisions
 from workflows.plans.paper_records.options import expire_requests
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
 from workflows.plans.paper_records.wet_signatures import RecordSignature
-from workflows.plans.process.custom_step_returns import tell_of_returns
+from workflows.plans.process.custom_step_returns import notify_custom_step_returns
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.process.plan_endings import wind_up_stopped
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
@@ -60,8 +60,8 @@ from workflows.plans.search.content import DRAFTS, EDITIONS
 from workflows.plans.search.letters import LETTERS
 from workflows.plans.signing.authorship import authors_among
 from workflows.plans.states import FileRole
-from workflows.plans.tracking.deputy_notifications import tell_of_signing
-from workflows.plans.tracking.progress import Progress, WorkingDays
+from workflows.plans.tracking.deputy_notifications import notify_signed_on_behalf
+from workflows.plans.tracking.progress import PlanProgressListener, WorkingDays
 from workflows.processes.definitions import stage_of
 
 if TYPE_CHECKING:
@@ -79,16 +79,16 @@ def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener
         Ordered(40, keep_letter_number),
         Ordered(45, order_book_for_decision),
         Ordered(50, wind_up_stopped),
-        Ordered(60, leave_parts_of_stopped),
-        Ordered(90, Progress(working_days=working_days, stage_of=stage_of)),
-        Ordered(100, tell_of_signing),
+        Ordered(60, unassign_parts_on_stop),
+        Ordered(90, PlanProgressListener(working_days=working_days, stage_of=stage_of)),
+        Ordered(100, notify_signed_on_behalf),
         Ordered(110, expire_requests),
     ]
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     return [
-        Ordered(40, Arrivals(positions=OrganizationPositions(), returns=tell_of_returns)),
+        Ordered(40, NewTaskNotifier(positions=OrganizationPositions(), returns=notify_custom_step_returns)),
         Ordered(90, PartsOfEndedPlans()),
         Ordered(110, ExpiryTasks()),
     ]
@@ -135,10 +135,10 @@ AREA: Final = PlanningArea(
         FILE_WRITERS.provided_by({FileRole.CONTENT: seal_and_index}),
         FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),
         LIVE_BLOCK_RESOLVER.provided_by(resolve_rows),
-        CONTENT_PRINTER.provided_by(Orders()),
+        CONTENT_PRINTER.provided_by(PrintOrders()),
         SIGNATURE_LISTENER.provided_by(order_signed_book),
     ),
     scheduled_jobs=_scheduled_jobs,
-    start_up=(Ordered(10, seal_what_was_sent),),
+    start_up=(Ordered(10, seal_submitted_drafts),),
     search_index=(DRAFTS, EDITIONS, LETTERS),
 )

@@ -20,14 +20,14 @@ from workflows.organization.assignees import ACTION_CYCLE
 from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
-from workflows.organization.structure.installation_scope import planner_of, served
+from workflows.organization.structure.installation_scope import planner_of, served_unit_code
 from workflows.plans.editions import files, lifecycle
 from workflows.plans.editions.download_names import without_edition
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.handover import file_copies
-from workflows.plans.models import Cycle, CycleReissue, Document, Edition, Observation
+from workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
 from workflows.plans.review import batches, decisions
-from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.review.national_review import documents_of
 from workflows.plans.review.postponements import ending_with_last_answer
 from workflows.plans.rules.plan_types import concerns
@@ -35,9 +35,17 @@ from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import ensure_served, managing
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.schedule.rescheduling import DATE_REISSUED, ReissuedDate, following, moves
-from workflows.plans.signing.document_evidence import attesting_kept
-from workflows.plans.states import FINAL_STATES, CycleKind, CycleState, FileRole, Level, ObservationState, ReviewStage
+from workflows.plans.schedule.rescheduling import DATE_REISSUED, ReissuedDate, find_following_tasks, find_moved_tasks
+from workflows.plans.signing.document_evidence import auditing_plan_files
+from workflows.plans.states import (
+    FINAL_STATES,
+    CycleKind,
+    CycleState,
+    FileRole,
+    ObservationState,
+    PlanLevel,
+    ReviewStage,
+)
 from workflows.plans.tracking import carried_remarks
 from workflows.plans.tracking.waiting_for import REVIEW
 
@@ -50,7 +58,7 @@ INTAKE = "review-intake"
 
 
 @dataclass(frozen=True, slots=True)
-class Uploaded:
+class AttachedFile:
     """The result of attaching an uploaded file to a plan."""
 
     file_id: int
@@ -62,7 +70,7 @@ class Uploaded:
 
 
 @dataclass(frozen=True, slots=True)
-class Vacated:
+class ReplacementSlot:
     """The name and location of a replaced file, and the sealed file that its replacement supersedes."""
 
     name: str
@@ -81,8 +89,8 @@ def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circu
     """
     ensure_served(uow.session, new.units, uow.now)
     cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
-    holidays = cycles.days_off_of(uow.session, cycle)
-    unit = served(uow.session)
+    holidays = cycles.cycle_non_working_days(uow.session, cycle)
+    unit = served_unit_code(uow.session)
     today = as_day(uow.now)
     calendar = calendar or proposed_calendar(
         unit, cycle.kind, new.first_step, today=today, days_off=holidays, notice_days=cycle.notice_days
@@ -98,7 +106,7 @@ def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circu
             "fiscal_year": cycle.fiscal_year,
             "calendar": calendar,
             "announced": new.announced or unit != NATION,
-            "recorders": recorders(uow.session, new, uow.now),
+            "recorders": criteria_recorder_groups(uow.session, new, uow.now),
             **({"circular": circular} if is_action else {}),
         },
         cycle.code,
@@ -112,10 +120,14 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     """Return whether plans still need national review although no batch or review is open for them."""
     if cycle.state != CycleState.ISSUED:
         return False
-    if not _reviews(uow, cycle):
+    if not _has_active_review(uow, cycle):
         plans = documents_of(uow.session, cycle)
         return any(plan.state not in FINAL_STATES and plan.review_stage != ReviewStage.FINAL for plan in plans)
-    return not cycle.gathering and served(uow.session) == NATION and batches.are_missing(uow.session, cycle)
+    return (
+        not cycle.gathering
+        and served_unit_code(uow.session) == NATION
+        and batches.has_pending_plans(uow.session, cycle)
+    )
 
 
 def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
@@ -128,31 +140,31 @@ def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
     cycle = get_cycle(uow.session, cycle_code)
     if not is_intake_closed(uow, cycle):
         raise IntakeOpen(f"Expected the intake of {cycle_code} to be closed with plans missing, but it is not.")
-    if not _reviews(uow, cycle):  # the earlier review has ended, and later plans wait to be received
+    if not _has_active_review(uow, cycle):  # the earlier review has ended, and later plans wait to be received
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
         return
     batch = batches.open_next(uow.session, cycle)
     uow.messages.correlate(INTAKE, str(batch["key"]), {"bundle": batch["bundle"]})
 
 
-def _reviews(uow: UnitOfWork, cycle: Cycle) -> bool:
+def _has_active_review(uow: UnitOfWork, cycle: Cycle) -> bool:
     instances = uow.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
     return bool(instances)
 
 
-def recorders(session: Session, new: NewCycle, now: dt.datetime) -> list[str]:
+def criteria_recorder_groups(session: Session, new: NewCycle, now: dt.datetime) -> list[str]:
     """Return the candidate groups that record criteria which have already been announced.
 
     The national cycle desk records them. If it is vacant, the provinces and clusters may too. In the installation of a
     province or cluster, that unit's planner records them.
     """
-    if (served_unit := served(session)) != NATION:
+    if (served_unit := served_unit_code(session)) != NATION:
         return [planner_of(served_unit)]
     if holders_of(session, CYCLE_DESK, now):
         return [CYCLE_DESK]
-    provinces = [unit.unit for unit in new.units if unit.level is Level.PROVINCE]
+    provinces = [unit.unit for unit in new.units if unit.level is PlanLevel.PROVINCE]
     offices = [group("province_strategy", province) for province in provinces]
-    offices += [group("cluster_office", unit.unit) for unit in new.units if unit.level is Level.CLUSTER]
+    offices += [group("cluster_office", unit.unit) for unit in new.units if unit.level is PlanLevel.CLUSTER]
     return [CYCLE_DESK, *offices]
 
 
@@ -166,7 +178,7 @@ def reissue_due(
     order_ref: str,
     unit: str = "",
     withdraws: int | None = None,
-) -> CycleReissue:
+) -> CycleRescheduling:
     """Reschedule a calendar step, even a past one. Open tasks move too, and their owners are notified.
 
     Raises:
@@ -176,7 +188,7 @@ def reissue_due(
     """
     session = uow.session
     cycle = get_cycle(session, cycle_code)
-    reissue = cycles.reissue(
+    reissue = cycles.reschedule_step(
         session,
         cycle,
         step=step,
@@ -188,12 +200,12 @@ def reissue_due(
         now=uow.now,
         withdraws=withdraws,
     )
-    moved_tasks = moves(session, cycle, step, due, unit)
+    moved_tasks = find_moved_tasks(session, cycle, step, due, unit)
     with managing(uow, cycle):
         for task, due_at in moved_tasks:
             uow.tasks.set_due(task.task_id, due_at, reason=reissue.reason, order_ref=reissue.order_ref)
     reissued = ReissuedDate(
-        reissue, due, following(session, cycle, step, unit), [task for task, _moment in moved_tasks]
+        reissue, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
     )
     DATE_REISSUED.get()(session, reissued, uow.now)
     if cycle.state == CycleState.ISSUED:
@@ -213,7 +225,7 @@ def attach_file(
     role: FileRole,
     to_edition: bool = True,
     supersedes: int | None = None,
-) -> Uploaded:
+) -> AttachedFile:
     """Attach a stored file to a plan's working edition, or to the plan as a whole.
 
     If the latest edition is sealed, the next edition is started.
@@ -222,21 +234,21 @@ def attach_file(
         PlanNotFound: There is no such plan.
         PlanClosed: The plan has ended. A published plan gets no further editions.
     """
-    document = _at_work(uow, plan_key)
+    document = _get_open_plan(uow, plan_key)
     edition = None
     if to_edition:
         edition = _working_edition(uow, document)
     edition_id = edition.id if edition is not None else None
     file_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
-    if (original_name := without_edition(file_name)) != file_name and files.namesakes(
+    if (original_name := without_edition(file_name)) != file_name and files.files_named(
         uow.session, document, edition_id, original_name
     ):
         # the user is uploading a file that was downloaded from this application
         name = file_name = original_name
     files_before = {
-        (namesake.role, namesake.sha256) for namesake in files.namesakes(uow.session, document, edition_id, file_name)
+        (namesake.role, namesake.sha256) for namesake in files.files_named(uow.session, document, edition_id, file_name)
     }
-    with nullcontext() if to_edition else attesting_kept(uow, document):
+    with nullcontext() if to_edition else auditing_plan_files(uow, document):
         file = files.add_file(
             uow.session,
             document,
@@ -248,7 +260,7 @@ def attach_file(
             actor=uow.actor,
             now=uow.now,
         )
-    namesakes = files.namesakes(uow.session, document, edition_id, file_name)
+    namesakes = files.files_named(uow.session, document, edition_id, file_name)
     files_after = {(namesake.role, namesake.sha256) for namesake in namesakes}
     superseded_ids = {namesake.supersedes for namesake in namesakes}
     has_duplicate = (
@@ -258,7 +270,7 @@ def attach_file(
         supersedes is None and file.supersedes in {namesake.id for namesake in namesakes}
     )
     number = edition.number if edition is not None else None
-    return Uploaded(file.id, number, file.sha256, file.name, replaced=replaced, doubles=has_duplicate)
+    return AttachedFile(file.id, number, file.sha256, file.name, replaced=replaced, doubles=has_duplicate)
 
 
 def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
@@ -268,7 +280,7 @@ def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
         PlanNotFound: There is no such plan, or nothing to copy.
         PlanClosed: The plan has ended.
     """
-    document = _at_work(uow, plan_key)
+    document = _get_open_plan(uow, plan_key)
     edition = file_copies.begin_as_copy(uow.session, document, actor=uow.actor, now=uow.now)
     file_copies.DRAFT_LISTENER.get()(uow, document)
     return edition.number
@@ -281,7 +293,7 @@ def _working_edition(uow: UnitOfWork, document: Document) -> Edition:
     return edition
 
 
-def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
+def remove_for_replacement(uow: UnitOfWork, plan_key: str, file_id: int) -> ReplacementSlot:
     """Remove a file, or its copy in the working edition, so that another file can replace it.
 
     A sealed file of the plan as a whole is kept, and the replacement supersedes it.
@@ -290,11 +302,11 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
         PlanNotFound: There is no such plan, or the working edition holds no such file.
         PlanClosed: The plan has ended.
     """
-    document = _at_work(uow, plan_key)
+    document = _get_open_plan(uow, plan_key)
     selected_file = files.get_file(uow.session, file_id)
     if selected_file.document_id == document.id and selected_file.edition_id is None:
-        is_sealed = files.went_with_an_edition(uow.session, selected_file)
-        plan_slot = Vacated(
+        is_sealed = files.was_submitted_with_plan(uow.session, selected_file)
+        plan_slot = ReplacementSlot(
             selected_file.name, to_edition=False, supersedes=selected_file.id if is_sealed else selected_file.supersedes
         )
         if not is_sealed:
@@ -302,25 +314,27 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
         return plan_slot
     edition = _working_edition(uow, document)
     file = (
-        file_copies.counterpart(uow.session, edition, selected_file)
+        file_copies.find_file_or_copy(uow.session, edition, selected_file)
         if selected_file.document_id == document.id
         else None
     )
     if file is None:
         raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)
-    edition_slot = Vacated(file.name, to_edition=True)
+    edition_slot = ReplacementSlot(file.name, to_edition=True)
     files.remove_file(uow.session, file, now=uow.now)
     return edition_slot
 
 
-def ensure_room(uow: UnitOfWork, plan_key: str, *, coming: int, quota: int) -> None:
+def ensure_within_quota(uow: UnitOfWork, plan_key: str, *, incoming_bytes: int, quota: int) -> None:
     """Refuse an upload that would take a plan's files over its quota, which is in bytes.
 
     Raises:
         PlanNotFound: There is no such plan.
         FileRefused: The quota would be exceeded.
     """
-    files.ensure_room(uow.session, lifecycle.get_document(uow.session, plan_key), coming=coming, quota=quota)
+    files.ensure_within_quota(
+        uow.session, lifecycle.get_document(uow.session, plan_key), coming=incoming_bytes, quota=quota
+    )
 
 
 def detach_file(uow: UnitOfWork, file_id: int) -> None:
@@ -332,7 +346,7 @@ def detach_file(uow: UnitOfWork, file_id: int) -> None:
     """
     file = files.get_file(uow.session, file_id)
     document = uow.session.get_one(Document, file.document_id)
-    with attesting_kept(uow, document) if file.edition_id is None else nullcontext():
+    with auditing_plan_files(uow, document) if file.edition_id is None else nullcontext():
         files.remove_file(uow.session, file, now=uow.now)
 
 
@@ -346,11 +360,11 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         ProofRequired: There is no proof.
     """
     with ending_with_last_answer(uow, plan_key):
-        observation, document = _held_remark(uow, observation_id, plan_key)
+        observation, document = _lock_remark(uow, observation_id, plan_key)
         if observation.state != ObservationState.OPEN:
             raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
         lifecycle.get_edition(uow.session, document, edition)
-        if edition not in answerers_in(uow.session, document).of(observation):
+        if edition not in find_answering_editions(uow.session, document).of(observation):
             raise EditionCannotAnswer
         decisions.close_observation(
             uow.session,
@@ -373,17 +387,19 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
         ReasonRequired: There is no reason.
     """
     with ending_with_last_answer(uow, plan_key):
-        observation, document = _held_remark(uow, observation_id, plan_key)
-        carried_remarks.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
+        observation, document = _lock_remark(uow, observation_id, plan_key)
+        carried_remarks.carry_remark_over(
+            uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now
+        )
 
 
-def _at_work(uow: UnitOfWork, plan_key: str) -> Document:
+def _get_open_plan(uow: UnitOfWork, plan_key: str) -> Document:
     document = lifecycle.get_document(uow.session, plan_key)
-    lifecycle.ensure_at_work(document)
+    lifecycle.ensure_plan_in_progress(document)
     return document
 
 
-def _held_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
+def _lock_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
     observation = uow.session.get(Observation, observation_id, with_for_update=True)
     document = lifecycle.get_document(uow.session, plan_key)
     if observation is None or not concerns(uow.session, observation, document):

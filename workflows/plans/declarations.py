@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from workflows.core.ordering import Ordered
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.bindings.binding import Binding
@@ -20,7 +20,7 @@ HandlerTable: TypeAlias = Mapping[str, "TaskHandler"]
 
 
 @dataclass(frozen=True, kw_only=True)
-class PlanningArea(Area):
+class PlanningArea(AreaDeclarations):
     """An area that also contributes what its shipped processes need in order to run."""
 
     handlers: Callable[[HandlerTable, Parties], HandlerTable]

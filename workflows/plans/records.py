@@ -27,8 +27,8 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
     PlanFile,
+    PlanStep,
     Sending,
-    Step,
 )
 from workflows.plans.states import Presence
 
@@ -74,7 +74,9 @@ DECISIONS: Final[Register[int, Decision]] = plain_register(
 SENDINGS: Final[Register[int, Sending]] = plain_register(
     select(Sending.__table__).order_by(Sending.id), Sending.document_id
 )
-STEPS: Final[Register[int, Step]] = plain_register(select(Step.__table__).order_by(Step.id), Step.document_id)
+STEPS: Final[Register[int, PlanStep]] = plain_register(
+    select(PlanStep.__table__).order_by(PlanStep.id), PlanStep.document_id
+)
 INVITATIONS: Final[Register[int, Invitation]] = plain_register(
     select(Invitation.__table__).order_by(Invitation.id), Invitation.consultation_id
 )

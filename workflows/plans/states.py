@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Final
 
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 
 
 class CycleKind(StrEnum):
@@ -36,7 +36,7 @@ class CycleState(StrEnum):
     REGISTERED = "registered"  # a cycle that never ran, and only holds the years of one registered plan
 
 
-class Level(StrEnum):
+class PlanLevel(StrEnum):
     """The kind of unit that owns a plan."""
 
     PROVINCE = "province"
@@ -82,59 +82,61 @@ class ReviewStage(StrEnum):
     REGISTERED = "registered"  # it was reviewed before its unit adopted the installation
 
 
-NATIONAL: Final = frozenset({Body.CENTRAL_TEAM, Body.REGIONAL_SUBCOMMITTEE, Body.POLICY_COMMITTEE, Body.CABINET})
+NATIONAL: Final = frozenset(
+    {DecisionBody.CENTRAL_TEAM, DecisionBody.REGIONAL_SUBCOMMITTEE, DecisionBody.POLICY_COMMITTEE, DecisionBody.CABINET}
+)
 """The bodies of the national review."""
 
 
 AGAINST: Final = frozenset(
     {
-        Outcome.DISAGREE,
-        Outcome.RETURN,
-        Outcome.REJECT,
-        Outcome.DEFER,
-        Outcome.OBJECT,
-        Outcome.END,
-        Outcome.SKIPPED,
-        Outcome.RECALLED,
+        DecisionOutcome.DISAGREE,
+        DecisionOutcome.RETURN,
+        DecisionOutcome.REJECT,
+        DecisionOutcome.DEFER,
+        DecisionOutcome.OBJECT,
+        DecisionOutcome.END,
+        DecisionOutcome.SKIPPED,
+        DecisionOutcome.RECALLED,
     }
 )
 """The outcomes that do not express consent."""
-CONSENTING: Final = frozenset(Outcome) - AGAINST - {Outcome.REVISE, Outcome.NO_CHANGE}
+CONSENTING: Final = frozenset(DecisionOutcome) - AGAINST - {DecisionOutcome.REVISE, DecisionOutcome.NO_CHANGE}
 """The outcomes with which a body endorses an edition as it is."""
-ENDING: Final = frozenset({Outcome.REJECT, Outcome.END})
+ENDING: Final = frozenset({DecisionOutcome.REJECT, DecisionOutcome.END})
 """The outcomes that end a plan unless its unit chooses to submit it again."""
 
 # The outcomes with which a plan advances to the next step.
 FORWARD: Final = frozenset(
     {
-        Outcome.APPROVE,
-        Outcome.APPROVE_WITH_OBSERVATIONS,
-        Outcome.AGREE,
-        Outcome.AGREE_IN_PRINCIPLE,
-        Outcome.NOTE,
-        Outcome.DISAGREE,
-        Outcome.SKIPPED,
+        DecisionOutcome.APPROVE,
+        DecisionOutcome.APPROVE_WITH_OBSERVATIONS,
+        DecisionOutcome.AGREE,
+        DecisionOutcome.AGREE_IN_PRINCIPLE,
+        DecisionOutcome.NOTE,
+        DecisionOutcome.DISAGREE,
+        DecisionOutcome.SKIPPED,
     }
 )
 NEEDS_REASON: Final = frozenset(
     {
-        Outcome.RETURN,
-        Outcome.REJECT,
-        Outcome.DEFER,
-        Outcome.NO_CHANGE,
-        Outcome.DISAGREE,
-        Outcome.OBJECT,
-        Outcome.END,
+        DecisionOutcome.RETURN,
+        DecisionOutcome.REJECT,
+        DecisionOutcome.DEFER,
+        DecisionOutcome.NO_CHANGE,
+        DecisionOutcome.DISAGREE,
+        DecisionOutcome.OBJECT,
+        DecisionOutcome.END,
     }
 )
 ASKS_FOR: Final[Mapping[str, str]] = {
     **dict.fromkeys(NEEDS_REASON, "comment"),
-    Outcome.APPROVE_WITH_OBSERVATIONS: "observations",
+    DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "observations",
 }
 """The form field that each outcome requires."""
 
 
-class Subject(StrEnum):
+class DecisionSubject(StrEnum):
     """The subject of a decision."""
 
     PLAN = "plan"
@@ -177,7 +179,7 @@ class Disposition(StrEnum):
     NOTED = "noted"  # the opinion requests nothing
 
 
-class Way(StrEnum):
+class OpinionChannel(StrEnum):
     """The channel through which an opinion arrived."""
 
     PUBLIC = "public"

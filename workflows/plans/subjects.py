@@ -25,13 +25,15 @@ def subjects_of(process: Process, deciding: Collection[str], forwarding: Collect
     """
     calls = {element.id for element in process.elements.values() if element.call is not None}
     decision_steps = {*deciding, *calls}
-    names = _names(
-        expression for step in (*decision_steps, *forwarding) for expression in _read_by(process.elements[step])
+    names = _variable_names(
+        expression
+        for step in (*decision_steps, *forwarding)
+        for expression in _expressions_read_by(process.elements[step])
     )
     branch_points = {flow.source for flow in process.flows.values() if flow.target in decision_steps}
-    names |= _names(flow.condition for flow in process.flows.values() if flow.source in branch_points)
+    names |= _variable_names(flow.condition for flow in process.flows.values() if flow.source in branch_points)
     while (
-        new_names := _names(
+        new_names := _variable_names(
             expression for element in process.elements.values() for expression in _sources(element, names)
         )
         - names
@@ -40,7 +42,7 @@ def subjects_of(process: Process, deciding: Collection[str], forwarding: Collect
     return frozenset(names)
 
 
-def _read_by(step: Element) -> Iterator[Expression | None]:
+def _expressions_read_by(step: Element) -> Iterator[Expression | None]:
     yield from (mapping.source for mapping in step.inputs)
     if step.user_task is not None:
         yield from (step.user_task.candidate_groups, step.user_task.candidate_users, step.user_task.assignee)
@@ -56,7 +58,7 @@ def _sources(step: Element, names: Collection[str]) -> Iterator[Expression | Non
         yield step.script.expression
 
 
-def _names(expressions: Iterable[Expression | None]) -> set[str]:
+def _variable_names(expressions: Iterable[Expression | None]) -> set[str]:
     names: set[str] = set()
     for expression in expressions:
         if expression is not None and expression.is_feel:

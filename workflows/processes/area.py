@@ -7,7 +7,7 @@ from typing import Final
 import engine
 from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
-from workflows.organization.declarations import Area
+from workflows.organization.declarations import AreaDeclarations
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[engine.Duty]]:
@@ -17,4 +17,4 @@ def _scheduled_jobs(_authority: Authority) -> list[Ordered[engine.Duty]]:
     ]
 
 
-AREA: Final = Area(scheduled_jobs=_scheduled_jobs)
+AREA: Final = AreaDeclarations(scheduled_jobs=_scheduled_jobs)

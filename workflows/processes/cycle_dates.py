@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar import Period, Unit, read_period
+from workflows.core.calendar import CalendarPeriod, Unit, read_period
 
 CYCLE_DUE: Final = "cycle:"
 """The prefix of a due date that is looked up in a cycle's calendar."""
@@ -17,7 +17,7 @@ class CycleDate:
     """A calendar step and an offset from its date. A negative `distance` is earlier, and None means no offset."""
 
     step: str
-    distance: Period | None = None
+    distance: CalendarPeriod | None = None
 
 
 def read_cycle_date(text: object) -> CycleDate | None:

@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping
 from typing import Final
 
 from engine import Process, walk_from
-from workflows.organization.bodies import SIGNERS, Body
+from workflows.organization.bodies import SIGNERS, DecisionBody
 
-SAYS: Final[Mapping[str, str]] = {
+DECISION_INPUTS: Final[Mapping[str, str]] = {
     "cycle.record_decision": "decision",
     "plan.record_decision": "decision",
     "plan.submit": "signature",
@@ -24,37 +24,39 @@ SAYS: Final[Mapping[str, str]] = {
 }
 """Maps a job type to the input that holds its resolution, signature, screening result or announcement."""
 IDENTIFIER: Final = re.compile(r"[^\W\d]\w*")
-SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[Body]]] = {
+SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[DecisionBody]]] = {
     (process, element): frozenset(bodies)
     for process, elements, bodies in (
-        ("provincial-plan", ("decide_review", "committee_resolution"), [Body.PROVINCE_COMMITTEE]),
-        ("provincial-plan", ("sign_unchanged", "sign_submission"), [Body.GOVERNOR]),
-        ("cluster-plan", ("decide_review", "committee_resolution"), [Body.CLUSTER_COMMITTEE]),
-        ("cluster-plan", ("sign_unchanged", "sign_submission"), [Body.CLUSTER_HEAD]),
-        ("action-plan", ("committee_resolution",), [Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE]),
+        ("provincial-plan", ("decide_review", "committee_resolution"), [DecisionBody.PROVINCE_COMMITTEE]),
+        ("provincial-plan", ("sign_unchanged", "sign_submission"), [DecisionBody.GOVERNOR]),
+        ("cluster-plan", ("decide_review", "committee_resolution"), [DecisionBody.CLUSTER_COMMITTEE]),
+        ("cluster-plan", ("sign_unchanged", "sign_submission"), [DecisionBody.CLUSTER_HEAD]),
+        ("action-plan", ("committee_resolution",), [DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE]),
         ("action-plan", ("sign_submission",), [*SIGNERS]),
         ("consultation", ("sign_invitation",), [*SIGNERS]),
-        ("national-review", ("screen",), [Body.CENTRAL_TEAM]),
-        ("national-review", ("regional_review",), [Body.REGIONAL_SUBCOMMITTEE]),
-        ("national-review", ("policy_resolution",), [Body.POLICY_COMMITTEE]),
-        ("national-review", ("cabinet_resolution",), [Body.CABINET]),
-        ("planning-cycle", ("criteria_resolution",), [Body.POLICY_COMMITTEE]),
-        ("planning-cycle", ("cabinet_criteria",), [Body.CABINET]),
+        ("national-review", ("screen",), [DecisionBody.CENTRAL_TEAM]),
+        ("national-review", ("regional_review",), [DecisionBody.REGIONAL_SUBCOMMITTEE]),
+        ("national-review", ("policy_resolution",), [DecisionBody.POLICY_COMMITTEE]),
+        ("national-review", ("cabinet_resolution",), [DecisionBody.CABINET]),
+        ("planning-cycle", ("criteria_resolution",), [DecisionBody.POLICY_COMMITTEE]),
+        ("planning-cycle", ("cabinet_criteria",), [DecisionBody.CABINET]),
     )
     for element in elements
 }
-_SIGNER_OF: Final = {"provincial-plan": {Body.GOVERNOR}, "cluster-plan": {Body.CLUSTER_HEAD}}
+_SIGNER_OF: Final = {"provincial-plan": {DecisionBody.GOVERNOR}, "cluster-plan": {DecisionBody.CLUSTER_HEAD}}
 
 
-def deciding_bodies(process: Process) -> dict[str, frozenset[Body]]:
+def deciding_bodies(process: Process) -> dict[str, frozenset[DecisionBody]]:
     """Map each decision task of a diagram to the bodies that have the authority for it."""
-    bodies_by_task: dict[str, frozenset[Body]] = {}
+    bodies_by_task: dict[str, frozenset[DecisionBody]] = {}
     for step in process.elements.values():
         if step.work is None:
             continue
-        if (kind := SAYS.get(step.work.type.text)) == "decision":
-            body_code = step.work.headers.get("body", Body.CENTRAL_TEAM)  # only the screening has no such header
-            bodies = frozenset(body for body in Body if body == body_code)
+        if (kind := DECISION_INPUTS.get(step.work.type.text)) == "decision":
+            body_code = step.work.headers.get(
+                "body", DecisionBody.CENTRAL_TEAM
+            )  # only the screening has no such header
+            bodies = frozenset(body for body in DecisionBody if body == body_code)
         elif kind in {"signature", "invitation"}:
             bodies = frozenset(_SIGNER_OF.get(process.id, SIGNERS))
         else:
@@ -80,7 +82,7 @@ def decision_variables(process: Process) -> dict[str, set[str]]:
         for element in process.elements.values()
         if element.work is not None
         for mapping in element.inputs
-        if mapping.target == SAYS.get(element.work.type.text)
+        if mapping.target == DECISION_INPUTS.get(element.work.type.text)
     }
 
 

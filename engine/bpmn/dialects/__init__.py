@@ -16,37 +16,37 @@ from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import BPMN, EXECUTION_PLATFORM, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
 _DIALECTS: Final = {
-    **dict.fromkeys(camunda_8.SPACES, camunda_8.translate),
-    **dict.fromkeys(java_family.SPACES, java_family.translate),
-    **dict.fromkeys(jbpm.SPACES, jbpm.translate),
-    **dict.fromkeys(spiffworkflow.SPACES, spiffworkflow.translate),
+    **dict.fromkeys(camunda_8.NAMESPACES, camunda_8.translate),
+    **dict.fromkeys(java_family.NAMESPACES, java_family.translate),
+    **dict.fromkeys(jbpm.NAMESPACES, jbpm.translate),
+    **dict.fromkeys(spiffworkflow.NAMESPACES, spiffworkflow.translate),
 }
 _USES_ZEEBE: Final = "boolean(//zeebe:* | //@zeebe:*)"  # declaring the prefix does not count as using it
-_WITH_NAMES: Final = frozenset({java_family.translate, spiffworkflow.translate})
+_DIALECTS_WITH_NAMED_ITEMS: Final = frozenset({java_family.translate, spiffworkflow.translate})
 
 
 def translate(root: etree._Element, context: ParseContext) -> None:
     """Translate the dialects whose namespaces the file declares or uses, then the standard constructs."""
     elements = list(root.iter(f"{{{BPMN}}}*"))
-    namespaces = _spaces_of(root, elements)
+    namespaces = _collect_namespaces(root, elements)
     dialects = dict.fromkeys(_DIALECTS[uri] for uri in namespaces if uri in _DIALECTS)
     is_foreign = bool(dialects.keys() - {camunda_8.translate})
-    context.for_camunda_8 = root.get(EXECUTION_PLATFORM) == "Camunda Cloud"
-    context.has_own_settings = context.for_camunda_8 or bool(root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE}))
+    context.declares_camunda_8 = root.get(EXECUTION_PLATFORM) == "Camunda Cloud"
+    context.has_own_settings = context.declares_camunda_8 or bool(root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE}))
     # Adding one of this engine's settings to another engine's file does not change how the rest is read.
-    context.of_camunda_8 = context.for_camunda_8 or (context.has_own_settings and not is_foreign)
-    context.items_are_names = bool(dialects.keys() & _WITH_NAMES)
+    context.uses_camunda_8_rules = context.declares_camunda_8 or (context.has_own_settings and not is_foreign)
+    context.items_are_names = bool(dialects.keys() & _DIALECTS_WITH_NAMED_ITEMS)
     for xml in elements if dialects else ():
         for dialect in dialects:
             dialect(xml, context)
     resources = {str(xml.get("id")): str(xml.get("name") or "") for xml in root.iterchildren(bpmn("resource"))}
     for xml in elements:
         standard.translate(xml, context, resources)
-    if is_foreign and not context.for_camunda_8:
+    if is_foreign and not context.declares_camunda_8:
         _assume_executable(root, context)
 
 
-def _spaces_of(root: etree._Element, elements: list[etree._Element]) -> dict[str, None]:
+def _collect_namespaces(root: etree._Element, elements: list[etree._Element]) -> dict[str, None]:
     namespaces = dict.fromkeys(str(uri) for uri in root.nsmap.values())
     for xml in elements:
         namespaces.update(dict.fromkeys(namespace(str(name)) for name in xml.attrib if str(name).startswith("{")))

@@ -9,13 +9,13 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.dialects.duplicate_settings import drop_script
-from engine.bpmn.dialects.editing import Foreign, drop
-from engine.bpmn.dialects.filters import says_nothing_new
-from engine.bpmn.dialects.forms import form_name, take_written_form
+from engine.bpmn.dialects.editing import ForeignSettings, drop
+from engine.bpmn.dialects.filters import is_redundant_filter
+from engine.bpmn.dialects.forms import form_name, take_embedded_form
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
 
-SPACES: Final = frozenset({ZEEBE})
+NAMESPACES: Final = frozenset({ZEEBE})
 
 _EMBEDDED: Final = "camunda-forms:bpmn:"
 _SCRIPT_TASK: Final = bpmn("scriptTask")
@@ -24,9 +24,9 @@ _START: Final = bpmn("startEvent")
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the Camunda 8 settings of one BPMN element."""
-    foreign = Foreign(xml, SPACES, context)
+    foreign = ForeignSettings(xml, NAMESPACES, context)
     if foreign.take("retryCounter"):
-        foreign.without_effect("retryCounter")
+        foreign.report_no_effect("retryCounter")
     extensions = xml.find(EXTENSION_ELEMENTS)
     if extensions is None:
         return
@@ -35,19 +35,19 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
         drop_script(xml, context)
     if xml.tag == _SCRIPT_TASK and zeebe("script") not in settings and zeebe("taskDefinition") in settings:
         xml.tag = bpmn("serviceTask")  # a script that a worker runs is a service task
-    for setting in list(extensions.iterchildren(*_BY_SETTING)):
-        _BY_SETTING[str(setting.tag)](setting, foreign)
+    for setting in list(extensions.iterchildren(*_TRANSLATORS)):
+        _TRANSLATORS[str(setting.tag)](setting, foreign)
 
 
-def _tell(setting: etree._Element, foreign: Foreign) -> None:
+def _drop_without_effect(setting: etree._Element, foreign: ForeignSettings) -> None:
     foreign.context.report(rules.WITHOUT_EFFECT, setting, foreign.element_id, name=local(str(setting.tag)))
     drop(setting)
 
 
-def _form(setting: etree._Element, foreign: Foreign) -> None:
+def _translate_form(setting: etree._Element, foreign: ForeignSettings) -> None:
     """Refer to an embedded form by its ID in the bundle. Drop a start form, which the host shows."""
     if foreign.xml.tag == _START:
-        _tell(setting, foreign)
+        _drop_without_effect(setting, foreign)
         return
     key = str(setting.get("formKey"))
     name = form_name(setting, key.removeprefix(_EMBEDDED))
@@ -56,15 +56,15 @@ def _form(setting: etree._Element, foreign: Foreign) -> None:
         setting.set("formId", name)
 
 
-def _filter(setting: etree._Element, foreign: Foreign) -> None:
+def _drop_redundant_filter(setting: etree._Element, foreign: ForeignSettings) -> None:
     condition = foreign.xml.find(CONDITION)
     names = setting.get("variableNames")
     events = setting.get("variableEvents")
-    if condition is not None and says_nothing_new(text_of(condition), names, events):
+    if condition is not None and is_redundant_filter(text_of(condition), names, events):
         drop(setting)
 
 
-def _called(setting: etree._Element, foreign: Foreign) -> None:
+def _translate_called_element(setting: etree._Element, foreign: ForeignSettings) -> None:
     """Translate the older attribute for the called process, and the business key of its instance."""
     if setting.get("processId") is None and setting.get("processIdExpression"):
         setting.set("processId", str(setting.attrib.pop("processIdExpression")))
@@ -72,10 +72,10 @@ def _called(setting: etree._Element, foreign: Foreign) -> None:
         foreign.map_input(str(setting.attrib.pop("businessId")), "business_key")
 
 
-_BY_SETTING: Final[Mapping[str, Callable[[etree._Element, Foreign], None]]] = {
-    zeebe("jobPriorityDefinition"): _tell,  # jobs are taken in the order in which they fall due
-    zeebe("userTaskForm"): take_written_form,
-    zeebe("formDefinition"): _form,
-    zeebe("conditionalFilter"): _filter,
-    zeebe("calledElement"): _called,
+_TRANSLATORS: Final[Mapping[str, Callable[[etree._Element, ForeignSettings], None]]] = {
+    zeebe("jobPriorityDefinition"): _drop_without_effect,  # jobs are taken in the order in which they fall due
+    zeebe("userTaskForm"): take_embedded_form,
+    zeebe("formDefinition"): _translate_form,
+    zeebe("conditionalFilter"): _drop_redundant_filter,
+    zeebe("calledElement"): _translate_called_element,
 }

@@ -11,18 +11,18 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import rules
-from engine.bpmn.dialects.editing import Foreign, as_variable, drop, same_text
+from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, same_text
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, ZEEBE, bpmn, local, namespace
 
-_WORK: Final = frozenset(
+_IMPLEMENTATION_SETTINGS: Final = frozenset(
     {"type", "topic", "class", "delegateExpression", "expression", "resultVariable", "resultVariableName", "field"}
     | {"decisionRef", "decisionRefBinding", "decisionRefVersion", "decisionRefVersionTag", "mapDecisionResult"}
     | {"connector", "decisionRefTenantId"}
 )
-_SAME: Final[Mapping[str, frozenset[str]]] = {
-    "taskDefinition": _WORK,
-    "calledDecision": _WORK,
+_FOREIGN_EQUIVALENTS: Final[Mapping[str, frozenset[str]]] = {
+    "taskDefinition": _IMPLEMENTATION_SETTINGS,
+    "calledDecision": _IMPLEMENTATION_SETTINGS,
     "script": frozenset({"resultVariable", "resource"}),
     "formDefinition": frozenset({"formKey", "formRef", "formRefBinding", "formRefVersion", "formData", "formProperty"}),
     "calledElement": frozenset(
@@ -37,30 +37,30 @@ _SAME: Final[Mapping[str, frozenset[str]]] = {
 }
 """For each setting of this engine, the names of the equivalent settings of other engines."""
 
-_EQUALS: Final = {
+_MATCHING_ATTRIBUTES: Final = {
     "topic": "type",
     "collection": "inputCollection",
     "elementVariable": "inputElement",
-    **{name: name for name in _SAME["assignmentDefinition"]},
+    **{name: name for name in _FOREIGN_EQUIVALENTS["assignmentDefinition"]},
 }
 """Foreign attributes that match exactly one attribute of the setting, and are compared only with that one."""
-_HANDS_ALL: Final = {"in": "propagateAllParentVariables", "out": "propagateAllChildVariables"}
+_PROPAGATE_ALL_ATTRIBUTES: Final = {"in": "propagateAllParentVariables", "out": "propagateAllChildVariables"}
 
-_SAYS_NOTHING: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
-_PART_OF: Final = frozenset({bpmn("messageEventDefinition"), bpmn("signalEventDefinition")})
+_IGNORED_VALUES: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
+_EVENT_DEFINITION_TAGS: Final = frozenset({bpmn("messageEventDefinition"), bpmn("signalEventDefinition")})
 _CALLED: Final = "calledElement"
 
 
-def give_way(foreign: Foreign) -> None:
+def drop_overridden_settings(foreign: ForeignSettings) -> None:
     """Remove an element's settings for another engine if it has equivalent settings for this one."""
     if not foreign.names() and not foreign.children() and foreign.xml.get(_CALLED) is None:
         return
-    for setting in _own_settings(foreign.xml, foreign.context):
+    for setting in _native_settings(foreign.xml, foreign.context):
         name = local(str(setting.tag))
         attributes = {
             foreign_name: foreign.take(foreign_name) or ""
             for foreign_name in foreign.names()
-            if foreign_name in _SAME.get(name, ())
+            if foreign_name in _FOREIGN_EQUIVALENTS.get(name, ())
         }
         if attributes.get("collection"):
             attributes["collection"] = as_variable(attributes["collection"])
@@ -68,35 +68,35 @@ def give_way(foreign: Foreign) -> None:
             attributes[_CALLED] = str(foreign.xml.attrib.pop(_CALLED))
         foreign_texts = {foreign_name: [text] for foreign_name, text in attributes.items()}
         for child in foreign.children():
-            if local(str(child.tag)) in _SAME.get(name, ()):
+            if local(str(child.tag)) in _FOREIGN_EQUIVALENTS.get(name, ()):
                 foreign_texts[local(str(child.tag))] = list(_texts(child))
                 drop(child)
         differing = [
             foreign_name
             for foreign_name, texts in foreign_texts.items()
-            if not _is_known(texts, _ours(setting, foreign_name))
+            if not _all_texts_match(texts, _native_texts(setting, foreign_name))
         ]
         if differing:
-            foreign.says_otherwise(differing[0], name)
+            foreign.report_conflict(differing[0], name)
 
 
 def drop_script(xml: etree._Element, context: ParseContext) -> None:
     """Remove another engine's script if the task has a script or a worker task type for this engine."""
     script = xml.find(bpmn("script"))
     native_settings = [
-        setting for setting in _own_settings(xml, context) if local(str(setting.tag)) in ("script", "taskDefinition")
+        setting for setting in _native_settings(xml, context) if local(str(setting.tag)) in ("script", "taskDefinition")
     ]
     if not native_settings or (script is None and xml.get("scriptFormat") is None):
         return
     text = "" if script is None else text_of(script)
-    if not _is_known([f"={text}" if text else ""], list(_texts(native_settings[0]))):
-        Foreign(xml, (), context).says_otherwise("script", local(str(native_settings[0].tag)))
+    if not _all_texts_match([f"={text}" if text else ""], list(_texts(native_settings[0]))):
+        ForeignSettings(xml, (), context).report_conflict("script", local(str(native_settings[0].tag)))
     xml.attrib.pop("scriptFormat", None)
     if script is not None:
         drop(script)
 
 
-def keep_one(xml: etree._Element, duplicate_names: list[str], context: ParseContext) -> None:
+def drop_duplicate_attributes(xml: etree._Element, duplicate_names: list[str], context: ParseContext) -> None:
     """Remove attributes that are repeated for a second engine of the same family. The first one applies."""
     for name in duplicate_names:
         value = str(xml.attrib.pop(name))
@@ -110,23 +110,33 @@ def keep_one(xml: etree._Element, duplicate_names: list[str], context: ParseCont
         )
         if first_attribute is not None and not same_text(str(xml.get(first_attribute)), value):
             context.report(
-                rules.SAID_OTHERWISE, xml, xml.get("id"), name=local(name), setting=local(str(first_attribute))
+                rules.CONFLICTING_VENDOR_SETTING,
+                xml,
+                xml.get("id"),
+                name=local(name),
+                setting=local(str(first_attribute)),
             )
 
 
-def _own_settings(xml: etree._Element, context: ParseContext) -> list[etree._Element]:
+def _native_settings(xml: etree._Element, context: ParseContext) -> list[etree._Element]:
     """Return this engine's settings that the original file has on an element or its enclosing event."""
-    owner = xml.getparent() if xml.tag in _PART_OF else xml
+    owner = xml.getparent() if xml.tag in _EVENT_DEFINITION_TAGS else xml
     extensions = None if owner is None else owner.find(EXTENSION_ELEMENTS)
     settings = () if extensions is None else extensions.iterchildren("*")
-    return [setting for setting in settings if namespace(str(setting.tag)) == ZEEBE and setting not in context.made]
+    return [
+        setting
+        for setting in settings
+        if namespace(str(setting.tag)) == ZEEBE and setting not in context.generated_settings
+    ]
 
 
-def _ours(setting: etree._Element, foreign_name: str) -> list[str]:
+def _native_texts(setting: etree._Element, foreign_name: str) -> list[str]:
     """Return the values of this engine's setting that correspond to a foreign attribute or element."""
-    if foreign_name in _EQUALS:
-        return [str(setting.get(_EQUALS[foreign_name], ""))]
-    propagates_all = foreign_name in _HANDS_ALL and setting.get(_HANDS_ALL[foreign_name]) != "false"
+    if foreign_name in _MATCHING_ATTRIBUTES:
+        return [str(setting.get(_MATCHING_ATTRIBUTES[foreign_name], ""))]
+    propagates_all = (
+        foreign_name in _PROPAGATE_ALL_ATTRIBUTES and setting.get(_PROPAGATE_ALL_ATTRIBUTES[foreign_name]) != "false"
+    )
     return [*filter(None, _texts(setting)), *(["all"] if propagates_all else [])]
 
 
@@ -137,9 +147,9 @@ def _texts(xml: etree._Element) -> Iterator[str]:
         yield (node.text or "").strip()
 
 
-def _is_known(texts: list[str], native_texts: list[str]) -> bool:
+def _all_texts_match(texts: list[str], native_texts: list[str]) -> bool:
     """Return whether every meaningful foreign value also occurs in this engine's setting."""
     return all(
-        not text or text in _SAYS_NOTHING or any(same_text(text, native_text) for native_text in native_texts)
+        not text or text in _IGNORED_VALUES or any(same_text(text, native_text) for native_text in native_texts)
         for text in texts
     )

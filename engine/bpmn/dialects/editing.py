@@ -9,10 +9,10 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.juel import is_juel, quoted, to_feel
-from engine.bpmn.parse_context import ParseContext, expression, is_marked, text_of
+from engine.bpmn.parse_context import ParseContext, expression, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
-_ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {
+_EXCLUSIVE_SETTINGS: Final[Mapping[str, tuple[str, ...]]] = {
     "taskDefinition": ("calledDecision", "script"),
     "calledDecision": ("taskDefinition", "script"),
     "script": ("taskDefinition", "calledDecision"),
@@ -20,23 +20,29 @@ _ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {
 }
 """The settings that each setting conflicts with. An element has only one implementation and one form."""
 _XSI_TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
-_SAY_NOTHING: Final = frozenset({"id", "name", "type", "evaluatesToTypeRef"})  # attributes of a role's expression
+_IGNORED_ROLE_ATTRIBUTES: Final = frozenset(
+    {"id", "name", "type", "evaluatesToTypeRef"}
+)  # attributes of a role's expression
 
 
-class Foreign:
+class ForeignSettings:
     """The settings that one BPMN element has in the namespaces of another engine.
 
     A translator "takes" a setting by removing it from the tree. Validation reports the settings that remain.
     """
 
-    def __init__(self, xml: etree._Element, spaces: Container[str], context: ParseContext) -> None:
+    def __init__(self, xml: etree._Element, namespaces: Container[str], context: ParseContext) -> None:
         self.xml = xml
         self.context = context
-        self._spaces = spaces
+        self._namespaces = namespaces
         self._names: dict[str, str] = {}
         self.doubled: list[str] = []  # attributes repeated for several engines of the family
         for name in map(str, xml.attrib):
-            if name.startswith("{") and namespace(name) in spaces and self._names.setdefault(local(name), name) != name:
+            if (
+                name.startswith("{")
+                and namespace(name) in namespaces
+                and self._names.setdefault(local(name), name) != name
+            ):
                 self.doubled.append(name)
 
     @property
@@ -45,7 +51,7 @@ class Foreign:
         candidate_ids = (xml.get("id") for xml in (self.xml, *self.xml.iterancestors()))
         return next((candidate_id for candidate_id in candidate_ids if candidate_id), None)
 
-    def says(self, name: str) -> bool:
+    def has_attribute(self, name: str) -> bool:
         """Return whether an attribute is present and has not been taken yet."""
         return name in self._names
 
@@ -72,7 +78,7 @@ class Foreign:
         return [
             child
             for child in extensions
-            if namespace(str(child.tag)) in self._spaces and name in (None, local(str(child.tag)))
+            if namespace(str(child.tag)) in self._namespaces and name in (None, local(str(child.tag)))
         ]
 
     def put(self, setting: str, **attributes: str | None) -> etree._Element:
@@ -80,53 +86,53 @@ class Foreign:
 
         If an earlier translation wrote a different value to the same attribute, that is reported as a contradiction.
         """
-        conflicting_setting = self._own_instead_of(setting) if self.context.has_own_settings else None
+        conflicting_setting = self._find_conflicting_setting(setting) if self.context.has_own_settings else None
         if conflicting_setting is not None and any(attributes.values()):
-            self.says_otherwise(next(name for name, value in attributes.items() if value), conflicting_setting)
+            self.report_conflict(next(name for name, value in attributes.items() if value), conflicting_setting)
             return etree.Element(zeebe(setting))  # detached from the tree, so changes to it are discarded
-        setting_xml = settle(self.xml, setting, self.context)
+        setting_xml = ensure_setting(self.xml, setting, self.context)
         for name, value in attributes.items():
             existing_value = setting_xml.get(name)
             if value is None or (existing_value is not None and same_text(existing_value, value)):
                 continue
-            if existing_value is not None and setting_xml not in self.context.made:
-                self.says_otherwise(name, setting)
+            if existing_value is not None and setting_xml not in self.context.generated_settings:
+                self.report_conflict(name, setting)
                 continue
             if existing_value is not None:
                 self.context.report(rules.DOUBLED_SETTING, self.xml, self.element_id, setting=name)
             setting_xml.set(name, value)
         return setting_xml
 
-    def _own_instead_of(self, setting: str) -> str | None:
+    def _find_conflicting_setting(self, setting: str) -> str | None:
         """Return the name of a setting in the original file that excludes the given setting."""
-        for name in _ONE_OF.get(setting, ()):
+        for name in _EXCLUSIVE_SETTINGS.get(setting, ()):
             setting_xml = self.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe(name)}")
-            if setting_xml is not None and setting_xml not in self.context.made:
+            if setting_xml is not None and setting_xml not in self.context.generated_settings:
                 return name
         return None
 
     def map_input(self, source: str, target: str) -> None:
         """Write an input mapping."""
-        _add(self.put("ioMapping"), "input", {"source": source, "target": target})
+        _add_zeebe_child(self.put("ioMapping"), "input", {"source": source, "target": target})
 
     def map_output(self, source: str, target: str) -> None:
         """Write an output mapping."""
-        _add(self.put("ioMapping"), "output", {"source": source, "target": target})
+        _add_zeebe_child(self.put("ioMapping"), "output", {"source": source, "target": target})
 
-    def note(self, name: str, value: str) -> None:
+    def add_property(self, name: str, value: str) -> None:
         """Add a property that the engine only stores. A property in the original file takes precedence."""
         properties = self.put("properties")
         existing_values = [child.get("value") for child in properties.iterchildren("*") if child.get("name") == name]
-        if properties in self.context.made or not existing_values:
-            _add(properties, "property", {"name": name, "value": value})
+        if properties in self.context.generated_settings or not existing_values:
+            _add_zeebe_child(properties, "property", {"name": name, "value": value})
         elif value not in existing_values:
-            self.says_otherwise(name, "properties")
+            self.report_conflict(name, "properties")
 
-    def says_otherwise(self, name: str, setting: str) -> None:
+    def report_conflict(self, name: str, setting: str) -> None:
         """Report that the element's setting for another engine differs from its setting for this one."""
-        self.context.report(rules.SAID_OTHERWISE, self.xml, self.element_id, name=name, setting=setting)
+        self.context.report(rules.CONFLICTING_VENDOR_SETTING, self.xml, self.element_id, name=name, setting=setting)
 
-    def without_effect(self, name: str) -> None:
+    def report_no_effect(self, name: str) -> None:
         """Report that a setting has no effect in this engine."""
         self.context.report(rules.WITHOUT_EFFECT, self.xml, self.element_id, name=name)
 
@@ -140,7 +146,7 @@ def same_text(text: str, other_text: str) -> bool:
     return (left.is_feel, left.text.strip()) == (right.is_feel, right.text.strip())
 
 
-def settle(xml: etree._Element, setting: str, context: ParseContext) -> etree._Element:
+def ensure_setting(xml: etree._Element, setting: str, context: ParseContext) -> etree._Element:
     """Return a Zeebe setting of an element, creating it if it is missing."""
     extensions = xml.find(EXTENSION_ELEMENTS)
     if extensions is None:
@@ -149,12 +155,12 @@ def settle(xml: etree._Element, setting: str, context: ParseContext) -> etree._E
         xml.insert(0, extensions)
     setting_xml = extensions.find(zeebe(setting))
     if setting_xml is None:
-        setting_xml = _add(extensions, setting, {})
-        context.made.add(setting_xml)
+        setting_xml = _add_zeebe_child(extensions, setting, {})
+        context.generated_settings.add(setting_xml)
     return setting_xml
 
 
-def declare(foreign: Foreign, kind: str, key: str, **attributes: str) -> etree._Element:
+def declare(foreign: ForeignSettings, kind: str, key: str, **attributes: str) -> etree._Element:
     """Add a root-level declaration, such as a message or an error, where the reader looks for it."""
     root = foreign.xml.getroottree().getroot()
     declaration = etree.SubElement(root, bpmn(kind), id=key)
@@ -166,12 +172,12 @@ def declare(foreign: Foreign, kind: str, key: str, **attributes: str) -> etree._
 
 def as_source(text: str) -> str:
     """Return a text in a form that the reader accepts: FEEL after `=`, `${…}`, or a literal."""
-    return f"={quoted(text)}" if text.strip().startswith("=") and not is_marked(text) else text
+    return f"={quoted(text)}" if text.strip().startswith("=") and not has_feel_prefix(text) else text
 
 
-def is_worked_out(text: str) -> bool:
+def is_expression_text(text: str) -> bool:
     """Return whether a text is an expression, in FEEL or in `${…}`."""
-    return is_marked(text) or is_juel(text)
+    return has_feel_prefix(text) or is_juel(text)
 
 
 def as_feel(text: str) -> str:
@@ -180,7 +186,7 @@ def as_feel(text: str) -> str:
     Raises:
         Untranslatable: The text is a `${…}` expression with no FEEL equivalent.
     """
-    return text.strip()[1:].strip() if is_marked(text) else to_feel(text)
+    return text.strip()[1:].strip() if has_feel_prefix(text) else to_feel(text)
 
 
 def as_variable(name: str) -> str:
@@ -210,7 +216,7 @@ def only_expression(role: etree._Element) -> str:
         return ""
     if not is_formal(parts[1]):
         return ""
-    if any(local(str(name)) not in _SAY_NOTHING for part in (role, *parts) for name in part.attrib):
+    if any(local(str(name)) not in _IGNORED_ROLE_ATTRIBUTES for part in (role, *parts) for name in part.attrib):
         return ""
     return text_of(parts[1])
 
@@ -228,7 +234,7 @@ def drop(xml: etree._Element) -> None:
         parent.remove(xml)
 
 
-def _add(parent: etree._Element, name: str, attributes: dict[str, str]) -> etree._Element:
+def _add_zeebe_child(parent: etree._Element, name: str, attributes: dict[str, str]) -> etree._Element:
     child = etree.SubElement(parent, zeebe(name), attributes)
     child.sourceline = parent.sourceline  # type: ignore[misc]  # the lxml stubs lack the setter
     return child

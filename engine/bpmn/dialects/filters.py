@@ -8,15 +8,13 @@ from __future__ import annotations
 import re
 from typing import Final
 
-_TEXT: Final = re.compile(r"'(?:[^'\\]|\\.)*'|\"(?:[^\"\\]|\\.)*\"")
+_STRING_LITERAL: Final = re.compile(r"'(?:[^'\\]|\\.)*'|\"(?:[^\"\\]|\\.)*\"")
 _WORD: Final = re.compile(r"[^\W\d]\w*")
-_NO_VARIABLES: Final = frozenset(
-    {"and", "or", "not", "true", "false", "null", "empty", "eq", "ne", "lt", "gt", "le", "ge"}
-)
+_KEYWORDS: Final = frozenset({"and", "or", "not", "true", "false", "null", "empty", "eq", "ne", "lt", "gt", "le", "ge"})
 _CHANGES: Final = frozenset({"create", "update"})
 
 
-def says_nothing_new(condition: str, names: str | None, events: str | None) -> bool:
+def is_redundant_filter(condition: str, names: str | None, events: str | None) -> bool:
     """Return whether a filter lets through every change that could affect the condition.
 
     Args:
@@ -24,7 +22,7 @@ def says_nothing_new(condition: str, names: str | None, events: str | None) -> b
         names: The comma-separated variables to watch, or None for all.
         events: The comma-separated kinds of change to watch, or None for all.
     """
-    used_variables = set(_WORD.findall(_TEXT.sub("", condition))) - _NO_VARIABLES
+    used_variables = set(_WORD.findall(_STRING_LITERAL.sub("", condition))) - _KEYWORDS
     return (not names or used_variables <= _split(names)) and (not events or _split(events) >= _CHANGES)
 
 

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_feel, drop, is_worked_out
+from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, is_expression_text
 from engine.bpmn.juel import Untranslatable
 from engine.bpmn.vocabulary import PROCESS, local
 
@@ -26,11 +26,11 @@ _TYPES: Final[Mapping[str, dict[str, Any]]] = {
     "enum": {"type": "select"},
 }
 _LIMITS: Final = {"min": "min", "max": "max", "minlength": "minLength", "maxlength": "maxLength"}
-_SAID: Final = frozenset(
+_SUPPORTED_ATTRIBUTES: Final = frozenset(
     {"id", "name", "label", "type", "variable", "default", "defaultValue", "value", "expression", "required"}
     | {"readable", "writable", "datePattern"}
 )
-_PARTS: Final = frozenset({"value", "validation", "constraint", "properties", "property"})
+_SUPPORTED_CHILDREN: Final = frozenset({"value", "validation", "constraint", "properties", "property"})
 
 
 class NotAForm(ValueError):
@@ -43,7 +43,7 @@ def form_name(xml: etree._Element, name: str) -> str:
     return name if process is None else f"{process.get('id')}-{name}"
 
 
-def take_form(foreign: Foreign) -> None:
+def take_form(foreign: ForeignSettings) -> None:
     """Convert the fields of a user task to a form.
 
     If any field has no equivalent, all fields stay in the tree and validation reports them.
@@ -56,7 +56,7 @@ def take_form(foreign: Foreign) -> None:
         return
     name = form_name(foreign.xml, str(foreign.xml.get("id")))
     try:
-        components = [_component(field) for field in fields]
+        components = [_build_component(field) for field in fields]
     except NotAForm:
         return
     if any(container.attrib for container in containers):
@@ -67,7 +67,7 @@ def take_form(foreign: Foreign) -> None:
         drop(converted)
 
 
-def _component(field: etree._Element) -> dict[str, Any]:
+def _build_component(field: etree._Element) -> dict[str, Any]:
     """Convert a field to a form-js component.
 
     Raises:
@@ -80,8 +80,8 @@ def _component(field: etree._Element) -> dict[str, Any]:
     if (
         kind is None
         or not field.get("id")
-        or attribute_names - _SAID
-        or child_tags - _PARTS
+        or attribute_names - _SUPPORTED_ATTRIBUTES
+        or child_tags - _SUPPORTED_CHILDREN
         or child_attribute_names - {"id", "name", "config", "value"}
     ):
         raise NotAForm
@@ -103,7 +103,7 @@ def _component(field: etree._Element) -> dict[str, Any]:
     if hints:
         component["properties"] = hints
     _add_checks(component, field)
-    _add_value(component, field)
+    _add_initial_value(component, field)
     return component
 
 
@@ -128,20 +128,20 @@ def _add_checks(component: dict[str, Any], field: etree._Element) -> None:
         component["validate"] = checks
 
 
-def _add_value(component: dict[str, Any], field: etree._Element) -> None:
+def _add_initial_value(component: dict[str, Any], field: etree._Element) -> None:
     """Set the component's initial value, which is a literal or an expression."""
     value = next(
         (field.get(name) for name in ("defaultValue", "default", "value", "expression") if field.get(name)), ""
     )
     if not value:
         return
-    if is_worked_out(str(value)):
+    if is_expression_text(str(value)):
         try:
             component["saanphaen"] = {"source": f"={as_feel(str(value))}"}
         except Untranslatable as error:
             raise NotAForm from error
     elif component["type"] == "number":
-        component["defaultValue"] = _number(str(value))
+        component["defaultValue"] = _parse_number(str(value))
     elif component["type"] == "checkbox":
         component["defaultValue"] = value == "true"
     elif component["type"] == "datetime":
@@ -150,14 +150,14 @@ def _add_value(component: dict[str, Any], field: etree._Element) -> None:
         component["defaultValue"] = value
 
 
-def _number(text: str) -> int | float:
+def _parse_number(text: str) -> int | float:
     try:
         return int(text) if text.removeprefix("-").isdecimal() else float(text)
     except ValueError as error:
         raise NotAForm from error
 
 
-def take_written_form(xml: etree._Element, foreign: Foreign) -> None:
+def take_embedded_form(xml: etree._Element, foreign: ForeignSettings) -> None:
     """Move an embedded JSON form into the bundle. Content that is not a form stays in the tree."""
     try:
         form = json.loads(xml.text or "")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import Foreign, as_source, drop, holds_only
+from engine.bpmn.dialects.editing import ForeignSettings, as_source, drop, holds_only
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, saanphaen
 
@@ -13,7 +13,7 @@ _SHAPES: Final = ("resultList", "singleResult", "collectEntries", "singleEntry")
 _KEYS: Final = ("decisionTableReferenceKey", "decisionServiceReferenceKey")
 
 
-def take_decision(foreign: Foreign) -> None:
+def take_decision(foreign: ForeignSettings) -> None:
     """Translate the decision of a business rule task, with its binding and the shape of its result."""
     binding = foreign.peek("decisionRefBinding")
     tag = None
@@ -36,7 +36,7 @@ def take_decision(foreign: Foreign) -> None:
     called.set(saanphaen("resultAs"), shape)
 
 
-def take_decision_task(foreign: Foreign) -> None:
+def take_decision_task(foreign: ForeignSettings) -> None:
     """Translate a Flowable decision task. The outputs of the decision become variables."""
     fields = {str(field.get("name")): field for field in foreign.children("field") if holds_only(field, "string")}
     field_values = {name: field.get("stringValue") or text_of(field) for name, field in fields.items()}

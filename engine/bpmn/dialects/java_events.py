@@ -4,41 +4,41 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import Foreign, as_source, declare, drop, holds_only, settle
-from engine.bpmn.dialects.filters import says_nothing_new
+from engine.bpmn.dialects.editing import ForeignSettings, as_source, declare, drop, ensure_setting, holds_only
+from engine.bpmn.dialects.filters import is_redundant_filter
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
 
-_CAUGHT: Final = {
+_CATCH_VARIABLE_ATTRIBUTES: Final = {
     "codeVariable": ("errorCodeVariable", "escalationCodeVariable", "errorVariableName"),
     "messageVariable": ("errorMessageVariable",),
 }
 # readable by a Flowable event
-_OF_ERROR: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}
+_ERROR_FIELDS: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}
 
 
-def take_message(foreign: Foreign) -> None:
+def take_message(foreign: ForeignSettings) -> None:
     """Translate a message whose name is an expression, or whose correlation key is set on the event."""
     if foreign.xml.get("messageRef") is None:
         name = as_source(foreign.take("messageExpression") or "")
     else:
-        name = _declared_name(foreign) if foreign.says("correlationKey") else ""
+        name = _declared_name(foreign) if foreign.has_attribute("correlationKey") else ""
     if not name:
         return
     key = foreign.take("correlationKey")
     message = declare(foreign, "message", f"message_of_{foreign.element_id}", name=name)
     if key:
-        settle(message, "subscription", foreign.context).set("correlationKey", key)
+        ensure_setting(message, "subscription", foreign.context).set("correlationKey", key)
     foreign.xml.set("messageRef", str(message.get("id")))
 
 
-def _declared_name(foreign: Foreign) -> str:
+def _declared_name(foreign: ForeignSettings) -> str:
     message_id = reference(foreign.xml.get("messageRef"))
     messages = foreign.xml.getroottree().getroot().iterchildren(MESSAGE)
     return next((str(message.get("name") or message_id) for message in messages if message.get("id") == message_id), "")
 
 
-def take_signal(foreign: Foreign) -> None:
+def take_signal(foreign: ForeignSettings) -> None:
     """Translate a signal whose name is an expression."""
     name = foreign.peek("signalExpression")
     if name and foreign.xml.get("signalRef") is None:
@@ -47,18 +47,18 @@ def take_signal(foreign: Foreign) -> None:
         foreign.xml.set("signalRef", str(signal.get("id")))
 
 
-def take_error(foreign: Foreign) -> None:
+def take_error(foreign: ForeignSettings) -> None:
     """Translate an error code that is used as an error reference, and the variables for the caught error."""
     code = foreign.xml.get("errorRef")
     root = foreign.xml.getroottree().getroot()
     if code and all(error.get("id") != code for error in root.iterchildren(ERROR)):
         declare(foreign, "error", code, errorCode=code)
-    take_caught(foreign)
+    take_catch_variables(foreign)
 
 
-def take_caught(foreign: Foreign) -> None:
+def take_catch_variables(foreign: ForeignSettings) -> None:
     """Record which variables receive the code and the message of a caught error or escalation."""
-    for name, foreign_names in _CAUGHT.items():
+    for name, foreign_names in _CATCH_VARIABLE_ATTRIBUTES.items():
         for foreign_name in foreign_names:
             if foreign.xml.get(saanphaen(name)) not in (None, foreign.peek(foreign_name)):
                 continue  # another variable already receives this value
@@ -66,17 +66,17 @@ def take_caught(foreign: Foreign) -> None:
             if variable:
                 foreign.xml.set(saanphaen(name), variable)
     if foreign.take("errorVariableTransient") == "true":
-        foreign.without_effect("errorVariableTransient")  # this engine keeps the variable longer
+        foreign.report_no_effect("errorVariableTransient")  # this engine keeps the variable longer
 
 
-def take_parts_of_error(foreign: Foreign) -> None:
+def take_parts_of_error(foreign: ForeignSettings) -> None:
     """Record which variables receive the fields of an error that a Flowable event catches."""
     definition = foreign.xml.find(bpmn("errorEventDefinition"))
     if definition is None:
         return
     for child in foreign.children("in"):
         attributes = dict(child.attrib.items())
-        part = _OF_ERROR.get(str(attributes.get("source")))
+        part = _ERROR_FIELDS.get(str(attributes.get("source")))
         variable = str(attributes.get("target") or "")
         if part is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
             continue
@@ -85,11 +85,11 @@ def take_parts_of_error(foreign: Foreign) -> None:
             drop(child)
 
 
-def take_condition(foreign: Foreign) -> None:
+def take_condition(foreign: ForeignSettings) -> None:
     """Remove a conditional event's variable filter if it covers every variable that the condition reads."""
     condition = foreign.xml.find(CONDITION)
     names = foreign.peek("variableName")
     events = foreign.peek("variableEvents")
-    if condition is not None and says_nothing_new(text_of(condition), names, events):
+    if condition is not None and is_redundant_filter(text_of(condition), names, events):
         foreign.take("variableName")
         foreign.take("variableEvents")

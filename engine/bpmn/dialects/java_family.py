@@ -13,26 +13,34 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.duplicate_settings import give_way, keep_one
-from engine.bpmn.dialects.editing import Foreign, as_feel, as_source, drop, holds_only, is_text, is_worked_out
+from engine.bpmn.dialects.duplicate_settings import drop_duplicate_attributes, drop_overridden_settings
+from engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_feel,
+    as_source,
+    drop,
+    holds_only,
+    is_expression_text,
+    is_text,
+)
 from engine.bpmn.dialects.forms import take_form
 from engine.bpmn.dialects.java_decisions import BINDINGS, take_decision, take_decision_task
 from engine.bpmn.dialects.java_events import (
-    take_caught,
+    take_catch_variables,
     take_condition,
     take_error,
     take_message,
     take_parts_of_error,
     take_signal,
 )
-from engine.bpmn.dialects.java_loops import NAME, take_loop
+from engine.bpmn.dialects.java_loops import VARIABLE_PATH, take_loop
 from engine.bpmn.dialects.parameters import take_parameters
 from engine.bpmn.dialects.quartz import take_cron
 from engine.bpmn.juel import Untranslatable, quoted
-from engine.bpmn.parse_context import ParseContext, is_marked, text_of
+from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
-SPACES: Final = frozenset(
+NAMESPACES: Final = frozenset(
     {
         "http://camunda.org/schema/1.0/bpmn",
         "http://camunda.org/bpmn",
@@ -51,13 +59,13 @@ WITHOUT_EFFECT: Final = frozenset(
     | {"modelerTemplate", "modelerTemplateVersion", "modelerTemplateIcon", "modelerTemplateAppliesTo"}
     | {"historyLevel", "isEagerExecutionFetching", "inheritBusinessKey", "parallelInSameTransaction"}
 )
-_TOLD: Final = frozenset(
+_REPORTED_WITHOUT_EFFECT: Final = frozenset(
     {"jobPriority", "taskPriority", "candidateStarterUsers", "candidateStarterGroups", "category", "owner"}
     | {"processInstanceName"}
 )
-_ROLES: Final = ("potentialStarter", "customResource")  # the engine does nothing with these roles
+_UNUSED_ROLES: Final = ("potentialStarter", "customResource")  # the engine does nothing with these roles
 # These attributes have no effect when they have the listed value.
-NOTHING_WHEN: Final = {
+NEUTRAL_VALUES: Final = {
     **dict.fromkeys(
         ("terminateAll", "terminateMultiInstance", "triggerable", "useLocalScopeForResultVariable"), "false"
     ),
@@ -66,9 +74,9 @@ NOTHING_WHEN: Final = {
     **dict.fromkeys(("storeResultVariableAsTransient", "autoStoreVariables", "fallbackToDefaultTenant"), "false"),
     "scope": "global",
 }
-_NUMBERS: Final = frozenset({"int", "integer", "long", "short", "double", "float", "decimal"})
+_NUMERIC_TYPES: Final = frozenset({"int", "integer", "long", "short", "double", "float", "decimal"})
 _NUMBER: Final = re.compile(r"-?\d+(\.\d+)?", re.ASCII)
-_USER_TASK: Final[Mapping[str, tuple[str, str]]] = {
+_USER_TASK_SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
     "assignee": ("assignmentDefinition", "assignee"),
     "candidateUsers": ("assignmentDefinition", "candidateUsers"),
     "candidateGroups": ("assignmentDefinition", "candidateGroups"),
@@ -76,40 +84,40 @@ _USER_TASK: Final[Mapping[str, tuple[str, str]]] = {
     "followUpDate": ("taskSchedule", "followUpDate"),
     "priority": ("priorityDefinition", "priority"),
 }
-_WHO_STARTED: Final = "$INITIATOR"  # what the modeler of Flowable writes for the variable `initiator`
+_INITIATOR_PLACEHOLDER: Final = "$INITIATOR"  # what the modeler of Flowable writes for the variable `initiator`
 _INITIATOR: Final = saanphaen("initiator")
 _FORM_FILE: Final = re.compile(r"camunda-forms:(?:deployment|bpmn|app):(?:.*/)?([^/:]+?)(?:\.form)?")
 _PLAIN_KEY: Final = re.compile(r"[\w-]+")
 _RETRIES: Final = re.compile(r"R(\d{1,4})/\S+")
-_WORKERS: Final = frozenset({"external", "external-worker"})
+_EXTERNAL_TASK_TYPES: Final = frozenset({"external", "external-worker"})
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the Java engines' settings of one BPMN element."""
-    foreign = Foreign(xml, SPACES, context)
+    foreign = ForeignSettings(xml, NAMESPACES, context)
     if foreign.doubled:
-        keep_one(xml, foreign.doubled, context)
+        drop_duplicate_attributes(xml, foreign.doubled, context)
     if context.has_own_settings:
-        give_way(foreign)
+        drop_overridden_settings(foreign)
     for name in foreign.names():
-        if name in WITHOUT_EFFECT or foreign.peek(name) == NOTHING_WHEN.get(name):
+        if name in WITHOUT_EFFECT or foreign.peek(name) == NEUTRAL_VALUES.get(name):
             foreign.take(name)
-        elif name in _TOLD:
+        elif name in _REPORTED_WITHOUT_EFFECT:
             foreign.take(name)
-            foreign.without_effect(name)
-    handler = _BY_TAG.get(local(str(xml.tag)))
+            foreign.report_no_effect(name)
+    handler = _TRANSLATORS.get(local(str(xml.tag)))
     if handler is not None:
         handler(foreign)
     _take_extensions(foreign)
 
 
-def _user_task(foreign: Foreign) -> None:
+def _translate_user_task(foreign: ForeignSettings) -> None:
     if foreign.is_set("sameDeployment"):
-        foreign.without_effect("sameDeployment")  # a form always comes from the instance's own bundle
-    for name, (setting, attribute) in _USER_TASK.items():
+        foreign.report_no_effect("sameDeployment")  # a form always comes from the instance's own bundle
+    for name, (setting, attribute) in _USER_TASK_SETTINGS.items():
         value = foreign.take(name)
         if value is not None and value.strip():
-            value = "${initiator}" if value == _WHO_STARTED else value
+            value = "${initiator}" if value == _INITIATOR_PLACEHOLDER else value
             foreign.put(setting, **{attribute: as_source(value)})
     reference = foreign.take("formRef")
     if reference is not None:
@@ -128,55 +136,55 @@ def _user_task(foreign: Foreign) -> None:
         take_form(foreign)
 
 
-def _work(foreign: Foreign) -> None:
+def _translate_implementation(foreign: ForeignSettings) -> None:
     """Translate a task's implementation: an external worker, a decision or an expression.
 
     A worker that is named on a message event definition is set on the enclosing event.
     """
     event = foreign.xml.getparent() if local(str(foreign.xml.tag)) == "messageEventDefinition" else None
-    if foreign.peek("type") in _WORKERS and foreign.says("topic"):
+    if foreign.peek("type") in _EXTERNAL_TASK_TYPES and foreign.has_attribute("topic"):
         foreign.take("type")
-        target = foreign if event is None else Foreign(event, SPACES, foreign.context)
+        target = foreign if event is None else ForeignSettings(event, NAMESPACES, foreign.context)
         target.put("taskDefinition", type=as_source(foreign.take("topic") or ""))
-    elif event is None and foreign.says("decisionRef"):
+    elif event is None and foreign.has_attribute("decisionRef"):
         take_decision(foreign)
     elif event is None and foreign.peek("type") == "dmn":
         take_decision_task(foreign)
-    elif event is None and foreign.says("expression"):
-        _value(foreign)
+    elif event is None and foreign.has_attribute("expression"):
+        _translate_expression_task(foreign)
 
 
-def _message_event(foreign: Foreign) -> None:
-    _work(foreign)
+def _translate_message_event(foreign: ForeignSettings) -> None:
+    _translate_implementation(foreign)
     take_message(foreign)
 
 
-def _signal_event(foreign: Foreign) -> None:
+def _translate_signal_event(foreign: ForeignSettings) -> None:
     """Translate a signal. The variables that it carries become input mappings of the event."""
     take_signal(foreign)
-    event = _around(foreign)
+    event = _parent_settings(foreign)
     for child in foreign.children("in"):
-        if holds_only(child) and "businessKey" not in child.attrib and _hand_over(child, "in", event):
+        if holds_only(child) and "businessKey" not in child.attrib and _translate_variable_mapping(child, "in", event):
             drop(child)
 
 
-def _repeat(foreign: Foreign) -> None:
-    take_loop(foreign, _around(foreign))
+def _translate_multi_instance(foreign: ForeignSettings) -> None:
+    take_loop(foreign, _parent_settings(foreign))
 
 
-def _around(foreign: Foreign) -> Foreign:
+def _parent_settings(foreign: ForeignSettings) -> ForeignSettings:
     """Return the foreign settings of the enclosing event or activity."""
     parent = foreign.xml.getparent()
-    return foreign if parent is None else Foreign(parent, SPACES, foreign.context)
+    return foreign if parent is None else ForeignSettings(parent, NAMESPACES, foreign.context)
 
 
-def _value(foreign: Foreign) -> None:
+def _translate_expression_task(foreign: ForeignSettings) -> None:
     """Convert a service task that only evaluates an expression to a script task.
 
     Without a result variable, it becomes a plain task that does nothing.
     """
     expression = foreign.peek("expression") or ""
-    if not is_worked_out(expression):
+    if not is_expression_text(expression):
         return
     try:
         as_feel(expression)
@@ -187,26 +195,26 @@ def _value(foreign: Foreign) -> None:
     foreign.take("expression")
     result_variables = [foreign.take("resultVariable"), foreign.take("resultVariableName")]
     if not any(result_variables):
-        foreign.without_effect("expression")
+        foreign.report_no_effect("expression")
         foreign.xml.tag = bpmn("task")
         return
     foreign.xml.tag = bpmn("scriptTask")
     foreign.put("script", expression=expression, resultVariable=result_variables[0] or result_variables[1])
 
 
-def _script(foreign: Foreign) -> None:
+def _translate_script(foreign: ForeignSettings) -> None:
     """Translate a FEEL or `${…}` script and its result variable. Other languages remain for validation."""
     xml = foreign.xml
     script = xml.find(bpmn("script"))
     language = (xml.get("scriptFormat") or "").lower()
     text = "" if script is None else text_of(script)
-    is_supported = any(name in language for name in ("feel", "juel")) or is_marked(text)
+    is_supported = any(name in language for name in ("feel", "juel")) or has_feel_prefix(text)
     if language and not is_supported:
         foreign.take("resultVariable")  # validation rejects the script for its language
     if script is None or not is_supported or not is_text(script):
         return
-    expression = text if is_worked_out(text) else f"={text.removeprefix('=')}"
-    if "feel" not in language and not is_worked_out(text):
+    expression = text if is_expression_text(text) else f"={text.removeprefix('=')}"
+    if "feel" not in language and not is_expression_text(text):
         return
     drop(script)
     xml.attrib.pop("scriptFormat", None)
@@ -214,7 +222,7 @@ def _script(foreign: Foreign) -> None:
     foreign.put("script", expression=expression, resultVariable=result)
 
 
-def _call(foreign: Foreign) -> None:
+def _translate_call_activity(foreign: ForeignSettings) -> None:
     xml = foreign.xml
     called = xml.get("calledElement")
     if called is None:
@@ -231,20 +239,20 @@ def _call(foreign: Foreign) -> None:
         if child.get("variables") == "all" and set(map(str, child.attrib)) == {"variables"}:
             everything_in |= direction == "in"
             everything_out |= direction == "out"
-        elif not _hand_over(child, direction, foreign):
+        elif not _translate_variable_mapping(child, direction, foreign):
             continue
         drop(child)
     del xml.attrib["calledElement"]
     foreign.put(
         "calledElement",
         processId=as_source(called),
-        **_called_version(foreign),
+        **_take_called_version(foreign),
         propagateAllParentVariables=str(everything_in).lower(),
         propagateAllChildVariables=str(everything_out).lower(),
     )
 
 
-def _called_version(foreign: Foreign) -> dict[str, str | None]:
+def _take_called_version(foreign: ForeignSettings) -> dict[str, str | None]:
     """Take the attributes that select the called version, and return their Zeebe equivalents."""
     binding = foreign.peek("calledElementBinding")
     tag = version = None
@@ -261,7 +269,7 @@ def _called_version(foreign: Foreign) -> dict[str, str | None]:
     return {"bindingType": binding or "latest", "versionTag": tag, "version": version}
 
 
-def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
+def _translate_variable_mapping(child: etree._Element, direction: str, foreign: ForeignSettings) -> bool:
     """Translate one `in` or `out` mapping. Return False if it has no equivalent, as for local variables."""
     attributes = dict(child.attrib.items())
     if direction == "in" and set(attributes) == {"businessKey"}:
@@ -274,7 +282,7 @@ def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
     name = attributes.pop("source", None)
     if attributes or not target or (expression is None) == (name is None):
         return False
-    if name is not None and not NAME.fullmatch(str(name)):
+    if name is not None and not VARIABLE_PATH.fullmatch(str(name)):
         return False
     source = f"={name}" if name is not None else as_source(str(expression))
     if direction == "in":
@@ -284,7 +292,7 @@ def _hand_over(child: etree._Element, direction: str, foreign: Foreign) -> bool:
     return True
 
 
-def _cycle(foreign: Foreign) -> None:
+def _translate_timer_cycle(foreign: ForeignSettings) -> None:
     """Translate a timer cycle and its end date, which these engines store in a separate attribute."""
     take_cron(foreign.xml)
     end = foreign.take("endDate")
@@ -292,15 +300,17 @@ def _cycle(foreign: Foreign) -> None:
         foreign.xml.set(saanphaen("until"), as_source(end))
 
 
-def _data_object(foreign: Foreign) -> None:
+def _translate_data_object(foreign: ForeignSettings) -> None:
     """Translate the initial value of a data object according to its type."""
     (value, *others) = foreign.children("value") or (None,)
     if value is None or others or not is_text(value):
         return
     text = text_of(value)
     kind = reference(foreign.xml.get("itemSubjectRef"))
-    is_literal = (kind in _NUMBERS and _NUMBER.fullmatch(text)) or (kind == "boolean" and text in ("true", "false"))
-    if is_marked(text):
+    is_literal = (kind in _NUMERIC_TYPES and _NUMBER.fullmatch(text)) or (
+        kind == "boolean" and text in ("true", "false")
+    )
+    if has_feel_prefix(text):
         initial_value = text
     elif is_literal:
         initial_value = f"={text}"
@@ -310,30 +320,30 @@ def _data_object(foreign: Foreign) -> None:
     drop(value)
 
 
-def _condition(foreign: Foreign) -> None:
+def _drop_empty_condition(foreign: ForeignSettings) -> None:
     """Remove an empty condition, which these engines treat as no condition."""
     if not text_of(foreign.xml) and is_text(foreign.xml):
-        foreign.without_effect("conditionExpression")
+        foreign.report_no_effect("conditionExpression")
         drop(foreign.xml)
 
 
-def _process(foreign: Foreign) -> None:
+def _translate_process(foreign: ForeignSettings) -> None:
     tag = foreign.take("versionTag")
     if tag:
         foreign.put("versionTag", value=tag)
 
 
-def _start(foreign: Foreign) -> None:
+def _translate_start_event(foreign: ForeignSettings) -> None:
     """Move a start event's initiator variable to the process. An event sub-process has no initiator.
 
     A start form has no effect, because the caller passes the variables to the engine.
     """
     if foreign.take("formKey") or foreign.take("formRef"):
         foreign.take("formRefBinding")
-        foreign.without_effect("formKey")
+        foreign.report_no_effect("formKey")
     take_parts_of_error(foreign)
     for child in (*foreign.children("formData"), *foreign.children("formProperty")):
-        foreign.without_effect(local(str(child.tag)))
+        foreign.report_no_effect(local(str(child.tag)))
         drop(child)
     process = foreign.xml.getparent()
     name = foreign.peek("initiator")
@@ -343,7 +353,7 @@ def _start(foreign: Foreign) -> None:
         process.set(_INITIATOR, str(foreign.take("initiator")))
 
 
-def _take_told(foreign: Foreign) -> None:
+def _drop_ignored_extensions(foreign: ForeignSettings) -> None:
     """Remove extensions that have no effect, and the parameters of connectors, which are rejected anyway."""
     for connector in foreign.children("connector"):
         for parameters in connector.findall("{*}inputOutput"):
@@ -351,20 +361,20 @@ def _take_told(foreign: Foreign) -> None:
     for child in foreign.children():
         if local(str(child.tag)) in WITHOUT_EFFECT and is_text(child):
             drop(child)
-    for name in _ROLES:
+    for name in _UNUSED_ROLES:
         for child in foreign.children(name):
-            foreign.without_effect(name)
+            foreign.report_no_effect(name)
             drop(child)
 
 
-def _take_extensions(foreign: Foreign) -> None:
+def _take_extensions(foreign: ForeignSettings) -> None:
     take_parameters(foreign)
-    _take_told(foreign)
+    _drop_ignored_extensions(foreign)
     for child in foreign.children("properties"):
         if child.attrib or not all(is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")):
             continue
         for property_xml in list(child.iterchildren("*")):
-            foreign.note(
+            foreign.add_property(
                 str(property_xml.get("name") or property_xml.get("id") or ""), str(property_xml.get("value") or "")
             )
         drop(child)
@@ -376,27 +386,27 @@ def _take_extensions(foreign: Foreign) -> None:
         if cycle is not None and task_definition is not None:
             foreign.put("taskDefinition", retries=cycle[1])
         else:
-            foreign.without_effect("failedJobRetryTimeCycle")
+            foreign.report_no_effect("failedJobRetryTimeCycle")
         drop(child)
 
 
-_BY_TAG: Final[Mapping[str, Callable[[Foreign], None]]] = {
-    "userTask": _user_task,
-    "serviceTask": _work,
-    "sendTask": _work,
-    "businessRuleTask": _work,
-    "messageEventDefinition": _message_event,
-    "signalEventDefinition": _signal_event,
-    "scriptTask": _script,
-    "callActivity": _call,
-    "multiInstanceLoopCharacteristics": _repeat,
-    "timeCycle": _cycle,
-    "process": _process,
-    "startEvent": _start,
+_TRANSLATORS: Final[Mapping[str, Callable[[ForeignSettings], None]]] = {
+    "userTask": _translate_user_task,
+    "serviceTask": _translate_implementation,
+    "sendTask": _translate_implementation,
+    "businessRuleTask": _translate_implementation,
+    "messageEventDefinition": _translate_message_event,
+    "signalEventDefinition": _translate_signal_event,
+    "scriptTask": _translate_script,
+    "callActivity": _translate_call_activity,
+    "multiInstanceLoopCharacteristics": _translate_multi_instance,
+    "timeCycle": _translate_timer_cycle,
+    "process": _translate_process,
+    "startEvent": _translate_start_event,
     "boundaryEvent": take_parts_of_error,
     "errorEventDefinition": take_error,
-    "escalationEventDefinition": take_caught,
+    "escalationEventDefinition": take_catch_variables,
     "conditionalEventDefinition": take_condition,
-    "dataObject": _data_object,
-    "conditionExpression": _condition,
+    "dataObject": _translate_data_object,
+    "conditionExpression": _drop_empty_condition,
 }

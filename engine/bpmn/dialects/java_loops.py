@@ -7,22 +7,22 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_variable, drop, holds_only, is_worked_out
+from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, holds_only, is_expression_text
 from engine.bpmn.juel import quoted
 from engine.bpmn.vocabulary import local
 
-NAME: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
+VARIABLE_PATH: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 """Matches a variable name or a dotted path into a variable."""
 
 
-def take_loop(foreign: Foreign, activity: Foreign) -> None:
+def take_loop(foreign: ForeignSettings, activity: ForeignSettings) -> None:
     """Translate the collection of a multi-instance activity and the variables that each iteration sees."""
     collection = foreign.peek("collection")
-    if collection is not None and not (is_worked_out(collection) or NAME.fullmatch(collection.strip())):
+    if collection is not None and not (is_expression_text(collection) or VARIABLE_PATH.fullmatch(collection.strip())):
         return
     foreign.take("collection")
     source = None if collection is None else as_variable(collection)
-    if source is not None or foreign.says("elementVariable"):
+    if source is not None or foreign.has_attribute("elementVariable"):
         foreign.put("loopCharacteristics", inputCollection=source, inputElement=foreign.take("elementVariable"))
     index = foreign.take("elementIndexVariable")
     if index:
@@ -31,7 +31,7 @@ def take_loop(foreign: Foreign, activity: Foreign) -> None:
         _take_results(aggregation, foreign)
 
 
-def _take_results(xml: etree._Element, foreign: Foreign) -> None:
+def _take_results(xml: etree._Element, foreign: ForeignSettings) -> None:
     """Translate a variable aggregation, which collects variables from every iteration into a list."""
     target = xml.get("target")
     parts = list(xml.iterchildren("*"))
@@ -43,7 +43,7 @@ def _take_results(xml: etree._Element, foreign: Foreign) -> None:
         if (
             local(str(part.tag)) != "variable"
             or not source
-            or not NAME.fullmatch(source)
+            or not VARIABLE_PATH.fullmatch(source)
             or set(part.attrib) - {"source", "target"}
         ):
             return

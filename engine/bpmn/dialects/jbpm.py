@@ -12,12 +12,12 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_source, declare, drop, holds_only, only_expression
+from engine.bpmn.dialects.editing import ForeignSettings, as_source, declare, drop, holds_only, only_expression
 from engine.bpmn.dialects.quartz import take_cron
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import SIGNAL, bpmn, local
 
-SPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/drools/flow"})
+NAMESPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/drools/flow"})
 
 WITHOUT_EFFECT: Final = frozenset(
     {"packageName", "version", "dtype", "elementname", "selectable", "bgcolor", "bordercolor", "fontcolor", "fontsize"}
@@ -25,8 +25,10 @@ WITHOUT_EFFECT: Final = frozenset(
     | {"dockerinfo", "bendpoints", "width", "height"}
     | {"scriptFormat"}  # for entry and exit scripts, which name their own format
 )
-_NOTHING_WHEN: Final = {"adHoc": "false", "waitForCompletion": "true", "independent": "false", "priority": "1"}
-_NOTES: Final = frozenset({"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"})
+_NEUTRAL_VALUES: Final = {"adHoc": "false", "waitForCompletion": "true", "independent": "false", "priority": "1"}
+_PROPERTY_INPUTS: Final = frozenset(
+    {"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"}
+)
 _HARMLESS_META: Final = frozenset(
     {"elementname", "customAsync", "customTags", "customDescription", "customSLADueDate"}
     | {"isAutoConnection.source", "isAutoConnection.target"}
@@ -40,22 +42,22 @@ _SCRIPTS: Final = frozenset({"onEntry-script", "onExit-script"})
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the jBPM settings of one BPMN element."""
-    foreign = Foreign(xml, SPACES, context)
+    foreign = ForeignSettings(xml, NAMESPACES, context)
     for name in foreign.names():
-        if name in WITHOUT_EFFECT or foreign.peek(name) == _NOTHING_WHEN.get(name):
+        if name in WITHOUT_EFFECT or foreign.peek(name) == _NEUTRAL_VALUES.get(name):
             foreign.take(name)
     tag = local(str(xml.tag))
-    if tag in _WORK_TASKS and foreign.says("taskName"):
+    if tag in _WORK_TASKS and foreign.has_attribute("taskName"):
         xml.tag = bpmn("serviceTask")
         foreign.put("taskDefinition", type=foreign.take("taskName"))
-    elif tag in _BY_TAG:
-        _BY_TAG[tag](foreign)
-    if foreign.says("language") and xml.get("language") is None:
+    elif tag in _TRANSLATORS:
+        _TRANSLATORS[tag](foreign)
+    if foreign.has_attribute("language") and xml.get("language") is None:
         xml.set("language", str(foreign.take("language")))
     _take_extensions(foreign)
 
 
-def _take_extensions(foreign: Foreign) -> None:
+def _take_extensions(foreign: ForeignSettings) -> None:
     for child in foreign.children():
         name = local(str(child.tag))
         if name in _SCRIPTS and holds_only(child, "script") and not text_of(child):
@@ -65,18 +67,18 @@ def _take_extensions(foreign: Foreign) -> None:
         if name == "metaData" and child.get("name") in _HARMLESS_META - {"customSLADueDate"}:
             drop(child)
         elif name in ("import", "global"):
-            foreign.without_effect(name)
+            foreign.report_no_effect(name)
             drop(child)
 
 
-def _duration(foreign: Foreign) -> None:
+def _translate_duration(foreign: ForeignSettings) -> None:
     """Write `2d3h10s`, or milliseconds, as an ISO 8601 duration."""
-    duration = _time(text_of(foreign.xml)) if holds_only(foreign.xml) else None
+    duration = _to_iso_duration(text_of(foreign.xml)) if holds_only(foreign.xml) else None
     if duration is not None:
         foreign.xml.text = duration
 
 
-def _time(text: str) -> str | None:
+def _to_iso_duration(text: str) -> str | None:
     match = _TIME.fullmatch(text)
     if match is None:
         return None
@@ -94,15 +96,15 @@ def _time(text: str) -> str | None:
     return f"P{date_part}T{time_part}" if time_part else f"P{date_part}"
 
 
-def _cycle(foreign: Foreign) -> None:
+def _translate_timer_cycle(foreign: ForeignSettings) -> None:
     """Translate a timer cycle to an ISO 8601 repeating interval or to the reader's cron syntax.
 
     The form `delay###period` is translated only if the delay and the period are equal.
     """
     xml = foreign.xml
     delay, _, period = text_of(xml).partition("###")
-    time = _time(delay) if holds_only(xml) else None
-    if time is not None and time == _time(period or delay):
+    time = _to_iso_duration(delay) if holds_only(xml) else None
+    if time is not None and time == _to_iso_duration(period or delay):
         xml.text = f"R/{time}"
         return
     if xml.get("language") == "cron":
@@ -110,7 +112,7 @@ def _cycle(foreign: Foreign) -> None:
     take_cron(xml)
 
 
-def _signal(foreign: Foreign) -> None:
+def _declare_signal(foreign: ForeignSettings) -> None:
     """Declare a signal that an event names without a declaration."""
     name = (foreign.xml.get("signalRef") or "").strip()
     root = foreign.xml.getroottree().getroot()
@@ -119,15 +121,15 @@ def _signal(foreign: Foreign) -> None:
         foreign.xml.set("signalRef", str(declared.get("id")))
 
 
-def _user_task(foreign: Foreign) -> None:
+def _translate_user_task(foreign: ForeignSettings) -> None:
     form = foreign.take("taskName")  # jBPM finds the task's form by this name
     if form:
-        foreign.note("taskName", form)
+        foreign.add_property("taskName", form)
     inputs = {
         str(data_input.get("id")): str(data_input.get("name"))
         for data_input in foreign.xml.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
     }
-    constant_inputs = dict(_constants(foreign.xml, inputs))
+    constant_inputs = dict(_read_constant_inputs(foreign.xml, inputs))
     actor_id, _ = constant_inputs.pop("ActorId", ("", []))
     actors = [actor_id] if actor_id else []
     for owner in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
@@ -143,21 +145,21 @@ def _user_task(foreign: Foreign) -> None:
     if groups:
         foreign.put("assignmentDefinition", candidateGroups=as_source(groups))
     for name, (text, _) in constant_inputs.items():
-        if name in _NOTES and text:
-            foreign.note(name, text)
-    _remove(foreign.xml, inputs, frozenset({"ActorId", "GroupId"} | _NOTES))
+        if name in _PROPERTY_INPUTS and text:
+            foreign.add_property(name, text)
+    _remove_inputs(foreign.xml, inputs, frozenset({"ActorId", "GroupId"} | _PROPERTY_INPUTS))
 
 
-def _constants(xml: etree._Element, inputs: dict[str, str]) -> Iterator[tuple[str, tuple[str, list[str]]]]:
+def _read_constant_inputs(xml: etree._Element, inputs: dict[str, str]) -> Iterator[tuple[str, tuple[str, list[str]]]]:
     """Yield the data inputs that are given a fixed text, by name."""
     for association in xml.iterchildren(bpmn("dataInputAssociation")):
         target = association.find(bpmn("targetRef"))
         value = association.find(f"{bpmn('assignment')}/{bpmn('from')}")
-        if target is not None and value is not None and _is_plain(association):
+        if target is not None and value is not None and _is_simple_association(association):
             yield inputs.get(text_of(target), ""), (text_of(value), [text_of(target)])
 
 
-def _is_plain(association: etree._Element) -> bool:
+def _is_simple_association(association: etree._Element) -> bool:
     attribute_names = {
         local(str(name)) for descendant in association.iterdescendants("*") for name in descendant.attrib
     }
@@ -166,12 +168,12 @@ def _is_plain(association: etree._Element) -> bool:
     )
 
 
-def _remove(xml: etree._Element, inputs: dict[str, str], names: frozenset[str]) -> None:
+def _remove_inputs(xml: etree._Element, inputs: dict[str, str], names: frozenset[str]) -> None:
     """Remove the named inputs' declarations, set entries and associations, and any emptied specification."""
     removed_ids = {input_id for input_id, name in inputs.items() if name in names}
     for association in list(xml.iterchildren(bpmn("dataInputAssociation"))):
         target = association.find(bpmn("targetRef"))
-        if target is not None and text_of(target) in removed_ids and _is_plain(association):
+        if target is not None and text_of(target) in removed_ids and _is_simple_association(association):
             drop(association)
     for specification in list(xml.iterchildren(bpmn("ioSpecification"))):
         for input_xml in list(specification.iterchildren(bpmn("dataInput"))):
@@ -184,9 +186,9 @@ def _remove(xml: etree._Element, inputs: dict[str, str], names: frozenset[str]) 
             drop(specification)
 
 
-_BY_TAG: Final[Mapping[str, Callable[[Foreign], None]]] = {
-    "userTask": _user_task,
-    "timeCycle": _cycle,
-    "signalEventDefinition": _signal,
-    "timeDuration": _duration,
+_TRANSLATORS: Final[Mapping[str, Callable[[ForeignSettings], None]]] = {
+    "userTask": _translate_user_task,
+    "timeCycle": _translate_timer_cycle,
+    "signalEventDefinition": _declare_signal,
+    "timeDuration": _translate_duration,
 }

@@ -6,21 +6,21 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_feel, as_source, drop, is_text
+from engine.bpmn.dialects.editing import ForeignSettings, as_feel, as_source, drop, is_text
 from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.parse_context import is_marked, text_of
+from engine.bpmn.parse_context import has_feel_prefix, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen
 
 _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})
 
 
-def take_parameters(foreign: Foreign) -> None:
+def take_parameters(foreign: ForeignSettings) -> None:
     """Translate every parameter that has an equivalent. Scripts remain for validation to report."""
     for container in foreign.children("inputOutput"):
         for parameter in list(container.iterchildren("*")):
             direction = local(str(parameter.tag))
             name = parameter.get("name")
-            source = _source(parameter) if direction in _DIRECTIONS and name else None
+            source = _mapping_source(parameter) if direction in _DIRECTIONS and name else None
             if source is None or name is None:
                 for script in parameter.findall("{*}script"):
                     container.addprevious(script)  # so that validation rejects it as a script
@@ -37,7 +37,7 @@ def take_parameters(foreign: Foreign) -> None:
             drop(container)
 
 
-def _source(parameter: etree._Element) -> str | None:
+def _mapping_source(parameter: etree._Element) -> str | None:
     """Return a parameter's value as the source of a mapping, or None if it cannot be translated."""
     parts = list(parameter.iterchildren("*"))
     if set(parameter.attrib) != {"name"}:
@@ -45,12 +45,12 @@ def _source(parameter: etree._Element) -> str | None:
     if not parts:
         return as_source(text_of(parameter)) or '=""'
     try:
-        return f"={_structure(parts[0])}" if len(parts) == 1 else None
+        return f"={_structure_to_feel(parts[0])}" if len(parts) == 1 else None
     except Untranslatable:
         return None
 
 
-def _structure(xml: etree._Element) -> str:
+def _structure_to_feel(xml: etree._Element) -> str:
     """Return a list or map as FEEL.
 
     Raises:
@@ -59,25 +59,25 @@ def _structure(xml: etree._Element) -> str:
     parts = list(xml.iterchildren("*"))
     match local(str(xml.tag)):
         case "list":
-            return f"[{', '.join(map(_structure, parts))}]"
+            return f"[{', '.join(map(_structure_to_feel, parts))}]"
         case "map":
-            entries = (f"{quoted(str(entry.get('key')))}: {_entry(entry)}" for entry in parts)
+            entries = (f"{quoted(str(entry.get('key')))}: {_entry_to_feel(entry)}" for entry in parts)
             return f"{{{', '.join(entries)}}}"
         case "value":
-            return _text(xml)
+            return _text_to_feel(xml)
         case _:
             raise Untranslatable("it is not a simple value or condition")
 
 
-def _entry(xml: etree._Element) -> str:
+def _entry_to_feel(xml: etree._Element) -> str:
     inner = list(xml.iterchildren("*"))
-    return _structure(inner[0]) if len(inner) == 1 else _text(xml)
+    return _structure_to_feel(inner[0]) if len(inner) == 1 else _text_to_feel(xml)
 
 
-def _text(xml: etree._Element) -> str:
+def _text_to_feel(xml: etree._Element) -> str:
     if not is_text(xml, "name", "key"):
         raise Untranslatable("it is not a simple value or condition")
     text = text_of(xml)
-    if is_marked(text):
+    if has_feel_prefix(text):
         return f"({as_feel(text)})"
     return to_feel(text) if is_juel(text) else quoted(text)

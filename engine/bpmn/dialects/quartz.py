@@ -11,7 +11,7 @@ from engine.bpmn.dialects.editing import holds_only
 from engine.bpmn.parse_context import text_of
 
 _DAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
-_FIELDS: Final = 6
+_FIELD_COUNT: Final = 6
 _LAST_OR_NTH: Final = re.compile(r"([1-7])(L|#[1-5])", re.ASCII)
 _SPAN: Final = re.compile(r"([1-7])(?:-([1-7]))?(?:/([1-7]))?", re.ASCII)
 
@@ -19,13 +19,13 @@ _SPAN: Final = re.compile(r"([1-7])(?:-([1-7]))?(?:/([1-7]))?", re.ASCII)
 def take_cron(xml: etree._Element) -> None:
     """Replace the weekday numbers of a cron expression with names, and remove a wildcard year."""
     fields = text_of(xml).split()
-    if len(fields) == _FIELDS + 1 and fields[-1] == "*":
+    if len(fields) == _FIELD_COUNT + 1 and fields[-1] == "*":
         fields.pop()
-    if len(fields) == _FIELDS and holds_only(xml):
-        xml.text = " ".join([*fields[:-1], ",".join(_named(part) for part in fields[-1].split(","))])
+    if len(fields) == _FIELD_COUNT and holds_only(xml):
+        xml.text = " ".join([*fields[:-1], ",".join(_to_day_names(part) for part in fields[-1].split(","))])
 
 
-def _named(part: str) -> str:
+def _to_day_names(part: str) -> str:
     if part == "L":
         return _DAYS[-1]
     if (match := _LAST_OR_NTH.fullmatch(part)) is not None:

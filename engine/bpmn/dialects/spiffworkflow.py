@@ -12,12 +12,12 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_feel, drop, holds_only, is_text
+from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, holds_only, is_text
 from engine.bpmn.juel import quoted
-from engine.bpmn.parse_context import ParseContext, is_marked, text_of
+from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import local, saanphaen
 
-SPACES: Final = frozenset(
+NAMESPACES: Final = frozenset(
     {"http://spiffworkflow.org/bpmn/schema/1.0/core", "http://spiffworkflow.org/bpmn/extensions/1.0"}
 )
 
@@ -36,22 +36,22 @@ _UNIT_TESTS: Final = "unitTests"  # script tests, which only the author needs
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the SpiffWorkflow settings of one BPMN element."""
     _take_language(xml)
-    foreign = Foreign(xml, SPACES, context)
+    foreign = ForeignSettings(xml, NAMESPACES, context)
     foreign.take("scriptsOnInstances")  # scripts are refused, wherever they run
     for child in foreign.children():
         match local(str(child.tag)):
             case "properties" if all(
                 is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")
             ):
-                _properties(child, foreign)
+                _translate_properties(child, foreign)
             case "serviceTaskOperator" if holds_only(child, "parameters", "parameter"):
-                _operator(child, foreign)
+                _translate_operator(child, foreign)
             case "calledDecisionId" if is_text(child):
                 called = foreign.put("calledDecision", decisionId=text_of(child))
                 called.set(saanphaen("resultAs"), "variables")
                 drop(child)
             case name if name in _TEXTS and is_text(child):
-                foreign.note(name, text_of(child))
+                foreign.add_property(name, text_of(child))
                 drop(child)
             case name if name == _UNIT_TESTS:
                 drop(child)
@@ -70,7 +70,7 @@ def _take_language(xml: etree._Element) -> None:
         xml.text = match[1] or match[2]
 
 
-def _properties(properties: etree._Element, foreign: Foreign) -> None:
+def _translate_properties(properties: etree._Element, foreign: ForeignSettings) -> None:
     for property_xml in list(properties.iterchildren("*")):
         name = str(property_xml.get("name") or "")
         value = str(property_xml.get("value") or "")
@@ -78,15 +78,15 @@ def _properties(properties: etree._Element, foreign: Foreign) -> None:
             if name == "formJsonSchemaFilename":
                 foreign.put("formDefinition", formKey=value)
         else:
-            foreign.note(name, value)
+            foreign.add_property(name, value)
         drop(property_xml)
     drop(properties)
 
 
-def _operator(xml: etree._Element, foreign: Foreign) -> None:
+def _translate_operator(xml: etree._Element, foreign: ForeignSettings) -> None:
     """Translate an operator to a task type with input mappings, if all its parameters are simple values."""
     parameters = [node for node in xml.iter("*") if local(str(node.tag)) == "parameter"]
-    sources = [_value(str(parameter.get("value") or "")) for parameter in parameters]
+    sources = [_value_to_feel(str(parameter.get("value") or "")) for parameter in parameters]
     if None in sources or not xml.get("id"):
         return
     foreign.put("taskDefinition", type=str(xml.get("id")))
@@ -98,10 +98,10 @@ def _operator(xml: etree._Element, foreign: Foreign) -> None:
     drop(xml)
 
 
-def _value(text: str) -> str | None:
+def _value_to_feel(text: str) -> str | None:
     """Convert a Python literal, a variable name or a FEEL expression to FEEL. Return None for anything else."""
     stripped = text.strip()
-    if is_marked(stripped):
+    if has_feel_prefix(stripped):
         return as_feel(stripped)
     match = _QUOTED.fullmatch(stripped)
     if match is not None:

@@ -13,13 +13,13 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, drop, is_text
-from engine.bpmn.dialects.performers import take_people
-from engine.bpmn.parse_context import ParseContext, is_marked, text_of
+from engine.bpmn.dialects.editing import ForeignSettings, drop, is_text
+from engine.bpmn.dialects.performers import take_resource_roles
+from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")
-WORKING: Final = frozenset({bpmn("serviceTask"), bpmn("sendTask"), bpmn("businessRuleTask")})
+TASKS_WITH_IMPLEMENTATION: Final = frozenset({bpmn("serviceTask"), bpmn("sendTask"), bpmn("businessRuleTask")})
 _LANGUAGES: Final = {bpmn("scriptTask"): "scriptFormat", bpmn("globalScriptTask"): "scriptLanguage"}
 _FEEL: Final = re.compile(
     r"feel|(text|application)/(x-)?feel|https?://www\.omg\.org/spec/(DMN|FEEL)/\S*", re.IGNORECASE
@@ -32,14 +32,14 @@ _SETTINGS: Final = tuple(zeebe(name) for name in ("taskDefinition", "calledDecis
 def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str, str]) -> None:
     """Translate a task's roles, implementation or script. `resources` maps resource IDs to names."""
     if xml.tag == USER_TASK:
-        take_people(Foreign(xml, (), context), resources)
-    elif xml.tag in WORKING:
-        _work(xml, context)
+        take_resource_roles(ForeignSettings(xml, (), context), resources)
+    elif xml.tag in TASKS_WITH_IMPLEMENTATION:
+        _translate_implementation(xml, context)
     elif xml.tag in _LANGUAGES:
-        _script(xml, context)
+        _translate_script(xml, context)
 
 
-def _work(xml: etree._Element, context: ParseContext) -> None:
+def _translate_implementation(xml: etree._Element, context: ParseContext) -> None:
     """Use the implementation's name as the task type, unless a setting already defines what the task does."""
     name = (xml.get("implementation") or "").strip()
     if not name or name in _TECHNOLOGIES or name.startswith("##") or xml.get("messageRef"):
@@ -48,13 +48,13 @@ def _work(xml: etree._Element, context: ParseContext) -> None:
     if setting is not None:  # the setting takes precedence
         del xml.attrib["implementation"]
         if name not in setting.attrib.values():
-            Foreign(xml, (), context).says_otherwise("implementation", local(str(setting.tag)))
+            ForeignSettings(xml, (), context).report_conflict("implementation", local(str(setting.tag)))
     elif _TYPE.fullmatch(name):
         del xml.attrib["implementation"]
-        Foreign(xml, (), context).put("taskDefinition", type=name)
+        ForeignSettings(xml, (), context).put("taskDefinition", type=name)
 
 
-def _script(xml: etree._Element, context: ParseContext) -> None:
+def _translate_script(xml: etree._Element, context: ParseContext) -> None:
     """Translate a FEEL script so that the entries of the context it returns become variables.
 
     The standard has no attribute that names a result variable.
@@ -63,10 +63,10 @@ def _script(xml: etree._Element, context: ParseContext) -> None:
     language = _LANGUAGES[str(xml.tag)]
     if script is None or not is_text(script):
         return
-    if not _FEEL.fullmatch((xml.get(language) or "").strip()) and not is_marked(text_of(script)):
+    if not _FEEL.fullmatch((xml.get(language) or "").strip()) and not has_feel_prefix(text_of(script)):
         return
     if next(xml.iterdescendants(*_SETTINGS), None) is None:
-        setting = Foreign(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
+        setting = ForeignSettings(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
         setting.set(saanphaen("resultAs"), "variables")
         drop(script)
         xml.attrib.pop(language, None)

@@ -8,7 +8,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.flow_names import name_flows
-from engine.bpmn.hardened_xml import decoded, parse
+from engine.bpmn.hardened_xml import decode_xml, parse
 from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import new_diagram
 from engine.bpmn.layout.scene import read_scene
@@ -37,7 +37,7 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
     drawing = draw(definitions, read_scene(root, definitions))
     if not drawing.plane or (not drawing.shapes and root.find(DIAGRAM) is not None):
         return data
-    text = _text(data, file, root, definitions)
+    text = _prepare_text(data, file, root, definitions)
     closing_tag = _CLOSING.search(text)
     if closing_tag is None:
         return data
@@ -53,10 +53,10 @@ def in_utf_8(data: bytes, file: str = "") -> bytes:
     Raises:
         UnreadableXml: The file's encoding is not supported. This is a `DeploymentRejected`.
     """
-    return _ENCODING.sub(r"\g<1>UTF-8", decoded(data, file), count=1).encode()
+    return _ENCODING.sub(r"\g<1>UTF-8", decode_xml(data, file), count=1).encode()
 
 
-def _text(data: bytes, file: str, root: etree._Element, definitions: Definitions) -> str:
+def _prepare_text(data: bytes, file: str, root: etree._Element, definitions: Definitions) -> str:
     """Return the file as text. It is rewritten only to add missing flow IDs or remove empty diagrams."""
     empty_diagrams = list(root.iterchildren(DIAGRAM))
     if not empty_diagrams and all(xml.get("id") for xml in root.iter(SEQUENCE_FLOW)):

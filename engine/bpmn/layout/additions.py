@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import partial
 
-from engine.bpmn.layout.block import Block
+from engine.bpmn.layout.block import LayoutBlock
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.columns import put_in_column
-from engine.bpmn.layout.drawing import Drawing, Shape
-from engine.bpmn.layout.gaps import AROUND
+from engine.bpmn.layout.drawing import DiagramShape, Drawing
+from engine.bpmn.layout.gaps import CONTAINER_KINDS
 from engine.bpmn.layout.lane_changes import move_into_lane
 
 Flows = Mapping[str, tuple[str, str]]
 
 
-def place_additions(board: Board, added: Mapping[str, Shape], flows: Flows, lanes: Mapping[str, str]) -> bool:
+def place_additions(board: Board, added: Mapping[str, DiagramShape], flows: Flows, lanes: Mapping[str, str]) -> bool:
     """Place the added shapes, and route new and redirected flows. Return whether everything found a place.
 
     Args:
@@ -24,12 +24,12 @@ def place_additions(board: Board, added: Mapping[str, Shape], flows: Flows, lane
         flows: The source and target that each flow must have.
         lanes: The lane of each step.
     """
-    if any(shape.kind in AROUND for shape in added.values()):
+    if any(shape.kind in CONTAINER_KINDS for shape in added.values()):
         return False
     waiting = dict(added)
     while waiting:
         step = next(
-            (key for key, shape in waiting.items() if _place(board, key, shape, flows, lanes.get(key, ""))), None
+            (key for key, shape in waiting.items() if _place_shape(board, key, shape, flows, lanes.get(key, ""))), None
         )
         if step is None or not _keep_in_lane(board, step, lanes.get(step, "")):
             return False
@@ -41,25 +41,27 @@ def place_additions(board: Board, added: Mapping[str, Shape], flows: Flows, lane
     return is_routed and all(_keep_in_lane(board, step, lane) for step, lane in lanes.items())
 
 
-def _place(board: Board, step: str, shape: Shape, flows: Flows, lane: str) -> bool:
+def _place_shape(board: Board, step: str, shape: DiagramShape, flows: Flows, lane: str) -> bool:
     """Place a shape on the line that it interrupts, or else beside its predecessor."""
     if board.hosts.get(step) in board.drawing.shapes:
-        board.hang(step, board.hosts[step])
+        board.attach_boundary_event(step, board.hosts[step])
         return True
-    block = Block(Drawing(board.drawing.plane, {step: shape}), step, step)
+    block = LayoutBlock(Drawing(board.drawing.plane, {step: shape}), step, step)
     incoming = [flow for flow, (source, target) in flows.items() if target == step and source in board.drawing.shapes]
     outgoing = {target: flow for flow, (source, target) in flows.items() if source == step}
     for flow in incoming:
         if outgoing and flow in board.ends:
             onward = outgoing.get(board.ends[flow][1]) or next(iter(outgoing.values()))
-            if lane in board.drawing.shapes and board.attempt([partial(_in_column, board, flow, block, onward, lane)]):
+            if lane in board.drawing.shapes and board.attempt(
+                [partial(_place_in_new_column, board, flow, block, onward, lane)]
+            ):
                 return True
-            if board.put_on(flow, block, onward):
+            if board.insert_on_flow(flow, block, onward):
                 return True
     return any(board.put_after(flows[flow][0], block, flow) for flow in incoming)
 
 
-def _in_column(board: Board, flow: str, block: Block, onward: str, lane: str) -> bool:
+def _place_in_new_column(board: Board, flow: str, block: LayoutBlock, onward: str, lane: str) -> bool:
     source, target = board.ends[flow]
     if not put_in_column(board, flow, block, onward):
         return False
@@ -69,7 +71,7 @@ def _in_column(board: Board, flow: str, block: Block, onward: str, lane: str) ->
 
 def _keep_in_lane(board: Board, step: str, lane: str) -> bool:
     shapes = board.drawing.shapes
-    if step in board.hosts or step not in shapes or lane not in shapes or shapes[lane].meets(shapes[step]):
+    if step in board.hosts or step not in shapes or lane not in shapes or shapes[lane].overlaps(shapes[step]):
         return True
-    can_move = shapes[step].kind not in AROUND and step not in board.hosts.values()
+    can_move = shapes[step].kind not in CONTAINER_KINDS and step not in board.hosts.values()
     return can_move and move_into_lane(board, [step], lane)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from engine.bpmn.layout.drawing import Drawing, Shape
+from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.grid import Point
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class LayoutBlock:
     """Shapes and the edges between them, with the steps at which the flow enters and exits."""
 
     drawing: Drawing
@@ -18,7 +18,7 @@ class Block:
     out: tuple[Point, ...] = ()  # waypoints from the exit step to the block's border, if that edge bends
 
     @property
-    def frame(self) -> Shape:
+    def frame(self) -> DiagramShape:
         """The bounding rectangle of the block."""
         shapes = self.drawing.shapes.values()
         points = [*self.out, *(point for line in self.drawing.edges.values() for point in line)]
@@ -26,20 +26,20 @@ class Block:
         top = min(*(shape.y for shape in shapes), *(y for _, y in points), float("inf"))
         right = max(*(shape.right for shape in shapes), *(x for x, _ in points), float("-inf"))
         bottom = max(*(shape.bottom for shape in shapes), *(y for _, y in points), float("-inf"))
-        return Shape(left, top, right - left, bottom - top)
+        return DiagramShape(left, top, right - left, bottom - top)
 
     @property
-    def first(self) -> Shape:
+    def first(self) -> DiagramShape:
         """The shape of the entry step."""
         return self.drawing.shapes[self.entry]
 
     @property
-    def way_out(self) -> tuple[Point, ...]:
+    def exit_path(self) -> tuple[Point, ...]:
         """The waypoints of the outgoing edge, up to where it leaves the block on the right."""
         last = self.drawing.shapes[self.exit]
         return self.out or ((last.right, last.middle[1]),)
 
-    def moved(self, right: float, down: float) -> Block:
+    def moved(self, right: float, down: float) -> LayoutBlock:
         """Return a copy of the block that is shifted right and down."""
         shapes = {
             name: replace(shape, x=shape.x + right, y=shape.y + down) for name, shape in self.drawing.shapes.items()
@@ -48,13 +48,13 @@ class Block:
         out = tuple((x + right, y + down) for x, y in self.out)
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
 
-    def mirrored(self) -> Block:
+    def mirrored(self) -> LayoutBlock:
         """Return a mirrored copy of the block, for a row that runs from right to left."""
         shapes = {name: replace(shape, x=-shape.right) for name, shape in self.drawing.shapes.items()}
         edges = {name: [(-x, y) for x, y in points] for name, points in self.drawing.edges.items()}
-        out = tuple((-x, y) for x, y in self.way_out)
+        out = tuple((-x, y) for x, y in self.exit_path)
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
 
-    def at(self, left: float, height: float) -> Block:
+    def at(self, left: float, height: float) -> LayoutBlock:
         """Return a copy with its left side at `left` and the centre of its entry shape at `entry_y`."""
         return self.moved(left - self.frame.x, height - self.first.middle[1])

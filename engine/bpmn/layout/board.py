@@ -12,16 +12,16 @@ from functools import partial
 from itertools import pairwise
 from typing import Final
 
-from engine.bpmn.layout.block import Block
-from engine.bpmn.layout.drawing import Drawing, Shape
-from engine.bpmn.layout.gaps import AROUND, DOWN, RIGHT, open_gap
-from engine.bpmn.layout.grid import EVENT, straightened
-from engine.bpmn.layout.routes import crosses, joined, name_boxes, route
+from engine.bpmn.layout.block import LayoutBlock
+from engine.bpmn.layout.drawing import DiagramShape, Drawing
+from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, RIGHT, open_gap
+from engine.bpmn.layout.grid import EVENT_SIZE, straightened
+from engine.bpmn.layout.routes import crosses, join_edges, name_boxes, route
 
 _GAP: Final = 40.0  # between steps
-_LEAST: Final = 20.0  # edge length on each side of an inserted block, and padding inside a container
-_AIR: Final = 12.0  # around a step
-_ROWS: Final = 6  # rows in which to look for a position, from the predecessor's row downwards
+_MIN_SPACING: Final = 20.0  # edge length on each side of an inserted block, and padding inside a container
+_CLEARANCE: Final = 12.0  # around a step
+_MAX_ROWS: Final = 6  # rows in which to look for a position, from the predecessor's row downwards
 
 
 @dataclass(slots=True)
@@ -31,9 +31,9 @@ class Board:
     drawing: Drawing
     ends: dict[str, tuple[str, str]]
     hosts: Mapping[str, str]
-    labels: Mapping[str, Shape]  # relative to their shapes
+    labels: Mapping[str, DiagramShape]  # relative to their shapes
 
-    def put_on(self, flow_id: str, block: Block, onward_id: str) -> bool:
+    def insert_on_flow(self, flow_id: str, block: LayoutBlock, onward_id: str) -> bool:
         """Insert a block into a flow. `onward_id` is the new flow from the block to the original target."""
         source, target = self.ends.get(flow_id, ("", ""))
         if source not in self.drawing.shapes or target not in self.drawing.shapes:
@@ -41,46 +41,54 @@ class Board:
         points = self.drawing.edges[flow_id] = straightened(self.drawing.edges.get(flow_id, []))
         horizontal_segments = [segment for segment, (start, end) in enumerate(pairwise(points)) if start[1] == end[1]]
         horizontal_segments.sort(key=lambda segment: -abs(points[segment][0] - points[segment + 1][0]))
-        attempts = [partial(self._on_level, flow_id, segment, block, onward_id) for segment in horizontal_segments]
+        attempts = [
+            partial(self._insert_on_segment, flow_id, segment, block, onward_id) for segment in horizontal_segments
+        ]
         attempts += [
-            partial(self._in_taller_row, flow_id, segment, block, onward_id, above)
-            for above in (0, _GAP + _LEAST)
+            partial(self._insert_in_taller_row, flow_id, segment, block, onward_id, above)
+            for above in (0, _GAP + _MIN_SPACING)
             for segment in horizontal_segments
         ]
-        return self.attempt([*attempts, partial(self._between, flow_id, block, onward_id)])
+        return self.attempt([*attempts, partial(self._insert_and_reroute, flow_id, block, onward_id)])
 
-    def put_after(self, source: str, block: Block, flow_id: str) -> bool:
+    def put_after(self, source: str, block: LayoutBlock, flow_id: str) -> bool:
         """Place a block after a step and connect them with a new edge."""
-        return self.attempt([lambda: self._beside(source, block) and self.connect(flow_id, source, block.entry)])
+        return self.attempt([lambda: self._place_beside(source, block) and self.connect(flow_id, source, block.entry)])
 
-    def connect(self, way: str, source: str, target: str) -> bool:
+    def connect(self, flow_id: str, source: str, target: str) -> bool:
         """Route an edge between two steps, around any obstacles. Return whether a route was found."""
         shapes = self.drawing.shapes
         if source not in shapes or target not in shapes:
             return False
-        container = next((shapes[name] for name in self._around(source) if shapes[name].kind != "lane"), None)
+        container = next((shapes[name] for name in self._containers_of(source) if shapes[name].kind != "lane"), None)
         source_shape = shapes[self.hosts.get(source, source)]
         obstacles = [
             shape
             for shape in shapes.values()
-            if shape.kind not in AROUND
-            or (shape.kind == "expanded" and (shape == source_shape or not shape.holds(source_shape)))
+            if shape.kind not in CONTAINER_KINDS
+            or (shape.kind == "expanded" and (shape == source_shape or not shape.contains(source_shape)))
         ]
-        other_edges = [points for name, points in self.drawing.edges.items() if name != way]
+        other_edges = [points for name, points in self.drawing.edges.items() if name != flow_id]
         from_boundary = source in self.hosts
         label_boxes = name_boxes(
             {key: shape for key, shape in shapes.items() if key != source or not from_boundary}, self.labels
         )
         points = route(
-            shapes[source], shapes[target], obstacles, other_edges, container, hangs=from_boundary, names=label_boxes
+            shapes[source],
+            shapes[target],
+            obstacles,
+            other_edges,
+            container,
+            from_boundary=from_boundary,
+            labels=label_boxes,
         )
         if points is None:
             return False
-        self.ends[way] = (source, target)
-        self.drawing.edges[way] = points
+        self.ends[flow_id] = (source, target)
+        self.drawing.edges[flow_id] = points
         return True
 
-    def hang(self, event: str, host: str) -> None:
+    def attach_boundary_event(self, event: str, host: str) -> None:
         """Place a new boundary event on the bottom side of its host, left of the existing ones."""
         shape = self.drawing.shapes[host]
         occupied_xs = [
@@ -88,10 +96,12 @@ class Board:
             for name, host_id in self.hosts.items()
             if host_id == host and name in self.drawing.shapes
         ]
-        x = min([shape.right - EVENT / 2, *occupied_xs]) - EVENT - _AIR
-        self.drawing.shapes[event] = Shape(max(x, shape.x - EVENT / 2), shape.bottom - EVENT / 2, EVENT, EVENT)
+        x = min([shape.right - EVENT_SIZE / 2, *occupied_xs]) - EVENT_SIZE - _CLEARANCE
+        self.drawing.shapes[event] = DiagramShape(
+            max(x, shape.x - EVENT_SIZE / 2), shape.bottom - EVENT_SIZE / 2, EVENT_SIZE, EVENT_SIZE
+        )
 
-    def take_out(self, names: Collection[str], incoming_ids: Iterable[str], onward_id: str) -> bool:
+    def remove_shapes(self, names: Collection[str], incoming_ids: Iterable[str], onward_id: str) -> bool:
         """Remove shapes and their edges, and extend the incoming edges along the outgoing edge."""
         onward_points = self.drawing.edges.pop(onward_id, [])
         for flow_id in incoming_ids:
@@ -99,7 +109,7 @@ class Board:
             if points and not onward_points:
                 return False
             if points:
-                self.drawing.edges[flow_id] = joined(points, onward_points)
+                self.drawing.edges[flow_id] = join_edges(points, onward_points)
                 self.ends[flow_id] = (self.ends[flow_id][0], self.ends[onward_id][1])
         for name in names:
             self.drawing.shapes.pop(name, None)
@@ -108,14 +118,14 @@ class Board:
                 self.drawing.edges.pop(name, None)
         return True
 
-    def block_of(self, step: str, names: Collection[str]) -> Block | None:
+    def block_of(self, step: str, names: Collection[str]) -> LayoutBlock | None:
         """Return a block of a step and the shapes that move with it, or None if the step is not drawn."""
         shapes = {name: shape for name, shape in self.drawing.shapes.items() if name in names}
         inner = {name for name, ends in self.ends.items() if set(ends) <= set(names)}
         edges = {name: points for name, points in self.drawing.edges.items() if name in inner}
-        return Block(Drawing(self.drawing.plane, shapes, edges), step, step) if step in shapes else None
+        return LayoutBlock(Drawing(self.drawing.plane, shapes, edges), step, step) if step in shapes else None
 
-    def leaving(self, names: Collection[str], excluded: Collection[str]) -> dict[str, tuple[str, str]]:
+    def external_edges(self, names: Collection[str], excluded: Collection[str]) -> dict[str, tuple[str, str]]:
         """Return the ends of the edges between these shapes and other shapes, except the excluded edges."""
         return {
             flow_id: ends
@@ -132,30 +142,30 @@ class Board:
             self.drawing, self.ends = snapshot
         return False
 
-    def _on_level(self, flow_id: str, segment: int, block: Block, onward_id: str) -> bool:
+    def _insert_on_segment(self, flow_id: str, segment: int, block: LayoutBlock, onward_id: str) -> bool:
         """Insert a block into a horizontal segment of an edge, lengthening the segment if necessary."""
         width = block.frame.width
         start, end = self.drawing.edges[flow_id][segment : segment + 2]
         low, high = sorted((start[0], end[0]))
-        if high - low < width + 2 * _LEAST:
-            self._open(RIGHT, low, width + 2 * _GAP - (high - low))
+        if high - low < width + 2 * _MIN_SPACING:
+            self._open_gap(RIGHT, low, width + 2 * _GAP - (high - low))
             start, end = self.drawing.edges[flow_id][segment : segment + 2]
             low, high = sorted((start[0], end[0]))
         leads_right = start[0] < end[0]
-        if start[1] != end[1] or high - low < width + 2 * _LEAST:
+        if start[1] != end[1] or high - low < width + 2 * _MIN_SPACING:
             return False
         source, target = self.ends[flow_id]
         oriented = block if leads_right or block.entry == block.exit else block.mirrored()
         placed = oriented.at((low + high - width) / 2, start[1])
         frame = placed.frame
-        if not all(self.drawing.shapes[name].holds(frame) for name in self._around(source)):
+        if not all(self.drawing.shapes[name].contains(frame) for name in self._containers_of(source)):
             return False
-        if not self._take_in(placed, flow_id):
+        if not self._add_if_free(placed, flow_id):
             return False
         points = self.drawing.edges[flow_id]
         entry_x = placed.first.x if leads_right else placed.first.right
-        exit_points = placed.way_out if leads_right or block.entry != block.exit else ((placed.first.x, start[1]),)
-        corner = exit_points[-1][0] + (_LEAST if leads_right else -_LEAST)
+        exit_points = placed.exit_path if leads_right or block.entry != block.exit else ((placed.first.x, start[1]),)
+        corner = exit_points[-1][0] + (_MIN_SPACING if leads_right else -_MIN_SPACING)
         turn = () if exit_points[-1][1] == start[1] else ((corner, exit_points[-1][1]), (corner, start[1]))
         self.drawing.edges[flow_id] = straightened([*points[: segment + 1], (entry_x, start[1])])
         self.drawing.edges[onward_id] = straightened([*exit_points, *turn, *points[segment + 1 :]])
@@ -163,47 +173,53 @@ class Board:
         self.ends[onward_id] = (block.exit, target)
         return True
 
-    def _in_taller_row(self, flow_id: str, segment: int, block: Block, onward_id: str, above: float) -> bool:
+    def _insert_in_taller_row(
+        self, flow_id: str, segment: int, block: LayoutBlock, onward_id: str, above: float
+    ) -> bool:
         """Insert a block into a horizontal segment of an edge, after moving the neighbouring rows away."""
         points = self.drawing.edges[flow_id]
         row = points[segment][1]
-        self._open(DOWN, row + 1, block.frame.bottom - block.first.middle[1])
-        self._open(DOWN, row - 1, above)
-        return len(self.drawing.edges[flow_id]) == len(points) and self._on_level(flow_id, segment, block, onward_id)
+        self._open_gap(DOWN, row + 1, block.frame.bottom - block.first.middle[1])
+        self._open_gap(DOWN, row - 1, above)
+        return len(self.drawing.edges[flow_id]) == len(points) and self._insert_on_segment(
+            flow_id, segment, block, onward_id
+        )
 
-    def _between(self, flow_id: str, block: Block, onward_id: str) -> bool:
+    def _insert_and_reroute(self, flow_id: str, block: LayoutBlock, onward_id: str) -> bool:
         """Place a block beside the flow's source, and route the flow through the block."""
         source, target = self.ends[flow_id]
         self.drawing.edges.pop(flow_id, None)
         return (
-            self._beside(source, block)
+            self._place_beside(source, block)
             and self.connect(flow_id, source, block.entry)
             and self.connect(onward_id, block.exit, target)
         )
 
-    def _beside(self, source: str, block: Block) -> bool:
+    def _place_beside(self, source: str, block: LayoutBlock) -> bool:
         """Place a block to the right of a step, in the same row or a lower one, making space if necessary."""
         if source not in self.drawing.shapes:
             return False
-        places = [(row, make_space) for row in range(_ROWS) for make_space in (False, True)]
-        return self.attempt([partial(self._in_row, source, block, row, make_space) for row, make_space in places])
+        places = [(row, make_space) for row in range(_MAX_ROWS) for make_space in (False, True)]
+        return self.attempt([partial(self._place_in_row, source, block, row, make_space) for row, make_space in places])
 
-    def _in_row(self, source: str, block: Block, row: int, make_space: bool) -> bool:  # noqa: FBT001 - of this file only
+    def _place_in_row(self, source: str, block: LayoutBlock, row: int, make_space: bool) -> bool:  # noqa: FBT001 - of this file only
         predecessor = self.drawing.shapes[source]
         frame = block.frame
         if make_space:
-            self._open(RIGHT, predecessor.right, frame.width + _GAP)
+            self._open_gap(RIGHT, predecessor.right, frame.width + _GAP)
         entry_y = predecessor.middle[1] + row * (frame.height + _GAP)
-        return self._take_in(self._within(source, block.at(predecessor.right + _GAP, entry_y)))
+        return self._add_if_free(self._grow_containers(source, block.at(predecessor.right + _GAP, entry_y)))
 
-    def _take_in(self, block: Block, *ignored_edges: str) -> bool:
+    def _add_if_free(self, block: LayoutBlock, *ignored_edges: str) -> bool:
         """Add a block if it overlaps no shape and no edge except `ignored_edges`. Return whether it was added."""
         frame = block.frame
-        padded_frame = Shape(frame.x - _AIR, frame.y - _AIR, frame.width + 2 * _AIR, frame.height + 2 * _AIR)
+        padded_frame = DiagramShape(
+            frame.x - _CLEARANCE, frame.y - _CLEARANCE, frame.width + 2 * _CLEARANCE, frame.height + 2 * _CLEARANCE
+        )
         for shape in self.drawing.shapes.values():
-            if shape.kind == "group" or (shape.kind in AROUND and shape.holds(frame)):
+            if shape.kind == "group" or (shape.kind in CONTAINER_KINDS and shape.contains(frame)):
                 continue
-            if shape.meets(frame if shape.kind in AROUND else padded_frame):
+            if shape.overlaps(frame if shape.kind in CONTAINER_KINDS else padded_frame):
                 return False
         for name, points in self.drawing.edges.items():
             if name not in ignored_edges and any(crosses(start, end, frame) for start, end in pairwise(points)):
@@ -212,29 +228,29 @@ class Board:
         self.drawing.edges |= block.drawing.edges
         return True
 
-    def _within(self, source: str, block: Block) -> Block:
+    def _grow_containers(self, source: str, block: LayoutBlock) -> LayoutBlock:
         """Enlarge the sub-processes, lanes and pool around the source step so that they contain the block."""
-        for name in self._around(source):
-            above = self.drawing.shapes[name].y + _LEAST - block.frame.y
+        for name in self._containers_of(source):
+            above = self.drawing.shapes[name].y + _MIN_SPACING - block.frame.y
             if above > 0:
-                self._open(DOWN, self.drawing.shapes[name].y + 1, above)
+                self._open_gap(DOWN, self.drawing.shapes[name].y + 1, above)
                 block = block.moved(0, above)
             container = self.drawing.shapes[name]
             frame = block.frame
-            self._open(RIGHT, container.right - 1, frame.right + _LEAST - container.right)
-            self._open(DOWN, container.bottom - 1, frame.bottom + _LEAST - container.bottom)
+            self._open_gap(RIGHT, container.right - 1, frame.right + _MIN_SPACING - container.right)
+            self._open_gap(DOWN, container.bottom - 1, frame.bottom + _MIN_SPACING - container.bottom)
         return block
 
-    def _around(self, source: str) -> list[str]:
+    def _containers_of(self, source: str) -> list[str]:
         """Return the sub-processes, lanes and pool in which a step lies, the innermost first."""
         shapes = self.drawing.shapes
         inner = shapes[self.hosts.get(source, source)]
         container_ids = [
             name
             for name, shape in shapes.items()
-            if shape.kind in AROUND and shape.kind != "group" and shape != inner and shape.holds(inner)
+            if shape.kind in CONTAINER_KINDS and shape.kind != "group" and shape != inner and shape.contains(inner)
         ]
         return sorted(container_ids, key=lambda name: shapes[name].width * shapes[name].height)
 
-    def _open(self, axis: int, at: float, size: float) -> None:
+    def _open_gap(self, axis: int, at: float, size: float) -> None:
         open_gap(self.drawing, self.hosts, self.ends, axis=axis, at=at, size=size)

@@ -6,14 +6,14 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from engine.bpmn.layout.block import Block
+from engine.bpmn.layout.block import LayoutBlock
 from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.gaps import AROUND, RIGHT, open_gap
+from engine.bpmn.layout.gaps import CONTAINER_KINDS, RIGHT, open_gap
 
 _GAP: Final = 40.0
 
 
-def put_in_column(board: Board, flow: str, block: Block, onward: str) -> bool:
+def put_in_column(board: Board, flow: str, block: LayoutBlock, onward: str) -> bool:
     """Put a block on a flow, in a new column. Its lines are provisional until `move_into_lane` chooses its row."""
     shapes = board.drawing.shapes
     source, target = board.ends.get(flow, ("", ""))
@@ -34,7 +34,7 @@ def close_column(board: Board, x: float) -> None:
     """Narrow the column around `x` to a normal gap, if it contains no shape and no bend of a line."""
     shapes = board.drawing.shapes
     edges = board.drawing.edges
-    if any(shape.kind not in AROUND and shape.x <= x <= shape.right for shape in shapes.values()):
+    if any(shape.kind not in CONTAINER_KINDS and shape.x <= x <= shape.right for shape in shapes.values()):
         return
     occupied_xs = {side for shape in shapes.values() for side in (shape.x, shape.right)}
     occupied_xs |= {point[0] for points in edges.values() for point in points}

@@ -6,22 +6,22 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine.bpmn.layout.grid import EVENT, Arrangement, Box, Link, Point, arrange, hanging_corner
-from engine.bpmn.layout.scene import Artifact, Lane, Line, Scene
+from engine.bpmn.layout.grid import EVENT_SIZE, Arrangement, Box, Link, Point, arrange, boundary_event_corner
+from engine.bpmn.layout.scene import Artifact, Connection, Lane, Scene
 from engine.bpmn.model import Definitions, Element, ElementKind, Process
 from engine.bpmn.vocabulary import CONTAINERS, EVENTS, GATEWAYS
 
 _ORIGIN: Final[Point] = (160.0, 80.0)
-_HEAD: Final = 30.0  # the strip that shows the name of a pool or lane
+_HEADER_WIDTH: Final = 30.0  # the strip that shows the name of a pool or lane
 _POOL_GAP: Final = 60.0
-_BLACK_BOX: Final = 60.0
-_INSIDE: Final[Point] = (10.0, 30.0)  # from the corner of a sub-process to its content
-_LEAST: Final = (140.0, 100.0)  # width and height when expanded
-_NOTES: Final = 80.0  # height of the row of notes and data
+_BLACK_BOX_HEIGHT: Final = 60.0
+_CONTENT_OFFSET: Final[Point] = (10.0, 30.0)  # from the corner of a sub-process to its content
+_MIN_SUB_PROCESS_SIZE: Final = (140.0, 100.0)  # width and height when expanded
+_NOTES_HEIGHT: Final = 80.0  # height of the row of notes and data
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class DiagramShape:
     """A rectangle of the diagram."""
 
     x: float
@@ -45,11 +45,11 @@ class Shape:
         """The centre point."""
         return (self.x + self.width / 2, self.y + self.height / 2)
 
-    def holds(self, other: Shape) -> bool:
+    def contains(self, other: DiagramShape) -> bool:
         """Return whether another shape lies entirely inside this one."""
         return self.x <= other.x and self.y <= other.y and other.right <= self.right and other.bottom <= self.bottom
 
-    def meets(self, other: Shape) -> bool:
+    def overlaps(self, other: DiagramShape) -> bool:
         """Return whether another shape overlaps this one."""
         return self.x < other.right and other.x < self.right and self.y < other.bottom and other.y < self.bottom
 
@@ -59,17 +59,17 @@ class Drawing:
     """Shapes and edges, keyed by the ID of the element that they show."""
 
     plane: str
-    shapes: dict[str, Shape] = field(default_factory=dict)
+    shapes: dict[str, DiagramShape] = field(default_factory=dict)
     edges: dict[str, list[Point]] = field(default_factory=dict)
 
 
 @dataclass(slots=True)
-class _Laid:
+class _ScopeLayout:
     """The layout of one scope, in coordinates relative to the scope."""
 
     arrangement: Arrangement
     boxes: dict[str, Box]
-    notes: dict[str, Shape]
+    notes: dict[str, DiagramShape]
     width: float
     height: float
 
@@ -84,7 +84,7 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
     depths = {process_id: _depth(scene.lanes.get(process_id, ())) for process_id in processes}
     width = max(
         (
-            layouts[name][name].width + _HEAD * (depths[name] + bool(pool))
+            layouts[name][name].width + _HEADER_WIDTH * (depths[name] + bool(pool))
             for pool, name in pool_rows
             if name in layouts
         ),
@@ -93,62 +93,66 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
     top = _ORIGIN[1]
     for pool, name in pool_rows:
         if name is None or name not in layouts:
-            drawing.shapes[pool] = Shape(_ORIGIN[0], top, width, _BLACK_BOX, "pool")
-            top += _BLACK_BOX + _POOL_GAP
+            drawing.shapes[pool] = DiagramShape(_ORIGIN[0], top, width, _BLACK_BOX_HEIGHT, "pool")
+            top += _BLACK_BOX_HEIGHT + _POOL_GAP
             continue
-        header_width = _HEAD if pool else 0.0
+        header_width = _HEADER_WIDTH if pool else 0.0
         process_layout = layouts[name][name]
         if pool:
-            drawing.shapes[pool] = Shape(_ORIGIN[0], top, width, process_layout.height, "pool")
+            drawing.shapes[pool] = DiagramShape(_ORIGIN[0], top, width, process_layout.height, "pool")
         lanes = scene.lanes.get(name, ())
         _draw_lanes(
             lanes,
             process_layout,
-            Shape(_ORIGIN[0] + header_width, top, width - header_width, process_layout.height),
+            DiagramShape(_ORIGIN[0] + header_width, top, width - header_width, process_layout.height),
             drawing,
         )
-        _draw_scopes(processes[name], layouts[name], (_ORIGIN[0] + header_width + _HEAD * depths[name], top), drawing)
+        _draw_scopes(
+            processes[name], layouts[name], (_ORIGIN[0] + header_width + _HEADER_WIDTH * depths[name], top), drawing
+        )
         top += process_layout.height + _POOL_GAP
     _draw_lines(scene, drawing)
     return drawing
 
 
-def _lay_out(process: Process, scene: Scene) -> dict[str, _Laid]:
+def _lay_out(process: Process, scene: Scene) -> dict[str, _ScopeLayout]:
     notes: dict[str, list[Artifact]] = {}
     for artifact in scene.artifacts:
         notes.setdefault(artifact.scope, []).append(artifact)
-    flows: dict[str, list[Line]] = {}
+    flows: dict[str, list[Connection]] = {}
     for flow in process.flows.values():
-        flows.setdefault(process.elements[flow.source].scope, []).append(Line(flow.id, flow.source, flow.target))
+        flows.setdefault(process.elements[flow.source].scope, []).append(Connection(flow.id, flow.source, flow.target))
     for association in scene.associations:  # such as from a boundary event to its compensation
         source = process.elements.get(association.source)
         if source is not None and association.target in process.elements:
             flows.setdefault(source.scope, []).append(association)
-    lane_of, lanes = _numbered(scene.lanes.get(process.id, ()))
-    layouts: dict[str, _Laid] = {}
+    lane_of, lanes = _number_lanes(scene.lanes.get(process.id, ()))
+    layouts: dict[str, _ScopeLayout] = {}
     for scope in reversed(tuple(process.children)):  # an inner scope is read after the one around it
         elements = [process.elements[element_id] for element_id in process.children[scope]]
         boxes = {
-            element.id: Box(*_size(element, layouts), lane_of.get(element.id, 0), len(element.boundary))
+            element.id: Box(*_element_size(element, layouts), lane_of.get(element.id, 0), len(element.boundary))
             for element in elements
             if element.attached_to is None
         }
-        links = _links(flows.get(scope, ()), process, boxes)
+        links = _build_links(flows.get(scope, ()), process, boxes)
         arrangement = arrange(boxes, links, lanes if scope == process.id else 1)
         layouts[scope] = _with_notes(arrangement, boxes, notes.get(scope, ()), scene.associations)
     return layouts
 
 
-def _size(element: Element, layouts: Mapping[str, _Laid]) -> tuple[float, float]:
+def _element_size(element: Element, layouts: Mapping[str, _ScopeLayout]) -> tuple[float, float]:
     if element.kind in CONTAINERS:
         inner = layouts[element.id]
-        return max(_LEAST[0], inner.width + 2 * _INSIDE[0]), max(_LEAST[1], inner.height + _INSIDE[0] + _INSIDE[1])
+        return max(_MIN_SUB_PROCESS_SIZE[0], inner.width + 2 * _CONTENT_OFFSET[0]), max(
+            _MIN_SUB_PROCESS_SIZE[1], inner.height + _CONTENT_OFFSET[0] + _CONTENT_OFFSET[1]
+        )
     if element.kind in EVENTS:
-        return EVENT, EVENT
+        return EVENT_SIZE, EVENT_SIZE
     return (50.0, 50.0) if element.kind in GATEWAYS else (100.0, 80.0)
 
 
-def _links(flows: Sequence[Line], process: Process, boxes: Mapping[str, Box]) -> list[Link]:
+def _build_links(flows: Sequence[Connection], process: Process, boxes: Mapping[str, Box]) -> list[Link]:
     links: list[Link] = []
     for flow in flows:
         source = process.elements[flow.source]
@@ -163,24 +167,24 @@ def _links(flows: Sequence[Line], process: Process, boxes: Mapping[str, Box]) ->
 
 
 def _with_notes(
-    arrangement: Arrangement, boxes: dict[str, Box], artifacts: Sequence[Artifact], associations: Sequence[Line]
-) -> _Laid:
+    arrangement: Arrangement, boxes: dict[str, Box], artifacts: Sequence[Artifact], associations: Sequence[Connection]
+) -> _ScopeLayout:
     """Add notes and data in a row at the bottom, each as close to its associated element as space allows."""
     partner = {line.source: line.target for line in associations} | {line.target: line.source for line in associations}
     preferred_x = {
         artifact: arrangement.corners.get(partner.get(artifact.id, ""), (0.0, 0.0))[0] + 20.0 for artifact in artifacts
     }
-    notes: dict[str, Shape] = {}
+    notes: dict[str, DiagramShape] = {}
     left = 0.0
     for artifact in sorted(preferred_x, key=preferred_x.__getitem__):
         left = max(left, preferred_x[artifact])
-        notes[artifact.id] = Shape(left, arrangement.height, artifact.width, artifact.height)
+        notes[artifact.id] = DiagramShape(left, arrangement.height, artifact.width, artifact.height)
         left += artifact.width + 40.0
-    height = arrangement.height + (_NOTES if notes else 0.0)
-    return _Laid(arrangement, boxes, notes, max(arrangement.width, left), height)
+    height = arrangement.height + (_NOTES_HEIGHT if notes else 0.0)
+    return _ScopeLayout(arrangement, boxes, notes, max(arrangement.width, left), height)
 
 
-def _numbered(lanes: Sequence[Lane]) -> tuple[dict[str, int], int]:
+def _number_lanes(lanes: Sequence[Lane]) -> tuple[dict[str, int], int]:
     """Number the innermost lanes from the top. Return each element's lane number and the lane count.
 
     An element that several lanes list belongs to the last of them.
@@ -205,7 +209,7 @@ def _depth(lanes: Sequence[Lane]) -> int:
     return 1 + max(_depth(lane.inner) for lane in lanes) if lanes else 0
 
 
-def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Drawing) -> None:
+def _draw_lanes(lanes: Sequence[Lane], layout: _ScopeLayout, frame: DiagramShape, drawing: Drawing) -> None:
     bands = iter(layout.arrangement.lanes)
     last = sum(1 for _ in _innermost(lanes)) - 1
 
@@ -213,7 +217,7 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Dra
         top = bottom = 0.0
         if lane.inner:
             for index, inner in enumerate(lane.inner):
-                inner_top, inner_bottom, number = draw_lane(inner, indent + _HEAD, number)
+                inner_top, inner_bottom, number = draw_lane(inner, indent + _HEADER_WIDTH, number)
                 top = inner_top if index == 0 else top
                 bottom = inner_bottom
         else:
@@ -223,7 +227,9 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Dra
             if number == last:
                 bottom = frame.height
             number += 1
-        drawing.shapes[lane.id] = Shape(frame.x + indent, frame.y + top, frame.width - indent, bottom - top, "lane")
+        drawing.shapes[lane.id] = DiagramShape(
+            frame.x + indent, frame.y + top, frame.width - indent, bottom - top, "lane"
+        )
         return top, bottom, number
 
     number = 0
@@ -231,7 +237,7 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _Laid, frame: Shape, drawing: Dra
         _, _, number = draw_lane(lane, 0.0, number)
 
 
-def _draw_scopes(process: Process, layouts: Mapping[str, _Laid], origin: Point, drawing: Drawing) -> None:
+def _draw_scopes(process: Process, layouts: Mapping[str, _ScopeLayout], origin: Point, drawing: Drawing) -> None:
     corners = {process.id: origin}
     for scope in process.children:  # an outer scope comes before its inner scopes
         left, top = corners[scope]
@@ -241,13 +247,13 @@ def _draw_scopes(process: Process, layouts: Mapping[str, _Laid], origin: Point, 
             element = process.elements[name]
             kind = "expanded" if element.kind in CONTAINERS else ""
             kind = "decision" if element.kind is ElementKind.EXCLUSIVE_GATEWAY else kind
-            drawing.shapes[name] = Shape(left + x, top + y, box.width, box.height, kind)
-            corners[name] = (left + x + _INSIDE[0], top + y + _INSIDE[1])
+            drawing.shapes[name] = DiagramShape(left + x, top + y, box.width, box.height, kind)
+            corners[name] = (left + x + _CONTENT_OFFSET[0], top + y + _CONTENT_OFFSET[1])
             for index, boundary in enumerate(element.boundary):
-                event_x, event_y = hanging_corner(box, (left + x, top + y), index)
-                drawing.shapes[boundary] = Shape(event_x, event_y, EVENT, EVENT)
+                event_x, event_y = boundary_event_corner(box, (left + x, top + y), index)
+                drawing.shapes[boundary] = DiagramShape(event_x, event_y, EVENT_SIZE, EVENT_SIZE)
         for name, note in layout.notes.items():
-            drawing.shapes[name] = Shape(left + note.x, top + note.y, note.width, note.height)
+            drawing.shapes[name] = DiagramShape(left + note.x, top + note.y, note.width, note.height)
         for name, points in layout.arrangement.routes.items():
             drawing.edges[name] = [(left + x, top + y) for x, y in points]
 
@@ -256,22 +262,22 @@ def _draw_lines(scene: Scene, drawing: Drawing) -> None:
     for line in scene.associations:
         ends = drawing.shapes.get(line.source), drawing.shapes.get(line.target)
         if line.id not in drawing.edges and ends[0] is not None and ends[1] is not None:
-            drawing.edges[line.id] = _straight(ends[0], ends[1])
+            drawing.edges[line.id] = _straight_edge(ends[0], ends[1])
     for line in scene.messages:
         ends = drawing.shapes.get(line.source), drawing.shapes.get(line.target)
         if ends[0] is not None and ends[1] is not None:
-            drawing.edges[line.id] = _between_pools(ends[0], ends[1], drawing)
+            drawing.edges[line.id] = _route_message_flow(ends[0], ends[1], drawing)
 
 
-def _straight(source: Shape, target: Shape) -> list[Point]:
+def _straight_edge(source: DiagramShape, target: DiagramShape) -> list[Point]:
     down = source.y < target.y
     start = (source.x + source.width / 2, source.y + source.height if down else source.y)
     return [start, (target.x + target.width / 2, target.y if down else target.y + target.height)]
 
 
-def _between_pools(source: Shape, target: Shape, drawing: Drawing) -> list[Point]:
+def _route_message_flow(source: DiagramShape, target: DiagramShape, drawing: Drawing) -> list[Point]:
     """Route a message flow vertically, with a horizontal segment just outside the target pool."""
-    start, end = _straight(source, target)
+    start, end = _straight_edge(source, target)
     if source.kind == "pool" and target.kind != "pool":
         return [(end[0], start[1]), end]
     if target.kind == "pool" or start[0] == end[0]:

@@ -11,10 +11,10 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import Drawing, Shape
+from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.grid import Point
 from engine.bpmn.vocabulary import BPMN, BPMNDI, DIAGRAM, bpmn, reference
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 
 _DC: Final = "http://www.omg.org/spec/DD/20100524/DC"
 _DI: Final = "http://www.omg.org/spec/DD/20100524/DI"
@@ -25,13 +25,13 @@ _LABEL: Final = f"{{{BPMNDI}}}BPMNLabel"
 _BOUNDS: Final = f"{{{_DC}}}Bounds"
 _WAYPOINT: Final = f"{{{_DI}}}waypoint"
 _KINDS: Final = {bpmn("participant"): "pool", bpmn("lane"): "lane", bpmn("group"): "group"}
-_MARKS: Final[Mapping[str, Mapping[str, str]]] = {
+_SHAPE_ATTRIBUTES: Final[Mapping[str, Mapping[str, str]]] = {
     "expanded": {"isExpanded": "true"},
     "decision": {"isMarkerVisible": "true"},
     "pool": {"isHorizontal": "true"},
     "lane": {"isHorizontal": "true"},
 }
-_AROUND_GROUP: Final = 15.0
+_GROUP_PADDING: Final = 15.0
 
 
 def new_diagram(drawing: Drawing) -> etree._Element:
@@ -39,14 +39,14 @@ def new_diagram(drawing: Drawing) -> etree._Element:
     diagram = etree.Element(DIAGRAM, {"id": "BPMNDiagram_1"}, nsmap={"bpmndi": BPMNDI, "dc": _DC, "di": _DI})
     plane = etree.SubElement(diagram, PLANE, {"id": "BPMNPlane_1", "bpmnElement": drawing.plane})
     for name, shape in drawing.shapes.items():
-        _set_shape(etree.SubElement(plane, SHAPE, _names(name)), shape)
+        _set_shape(etree.SubElement(plane, SHAPE, _id_attributes(name)), shape)
     for name, points in drawing.edges.items():
-        _set_edge(etree.SubElement(plane, EDGE, _names(name)), points)
+        _set_edge(etree.SubElement(plane, EDGE, _id_attributes(name)), points)
     return diagram
 
 
 @dataclass(slots=True)
-class Drawn:
+class DiagramPlane:
     """One plane of a file, with its original drawing and an editable copy."""
 
     plane: etree._Element
@@ -54,31 +54,35 @@ class Drawn:
     board: Board
 
     @classmethod
-    def around(cls, root: etree._Element, element_id: str) -> Drawn | None:
+    def containing(cls, root: etree._Element, element_id: str) -> DiagramPlane | None:
         """Read the plane on which an element is drawn, or return None if it is not drawn."""
-        shapes = (xml for xml in root.iter(SHAPE) if shown_by(xml) == element_id)
+        shapes = (xml for xml in root.iter(SHAPE) if depicted_element_id(xml) == element_id)
         plane = next((xml.getparent() for xml in shapes), None)
         return None if plane is None else cls.of(plane, root)
 
     @classmethod
-    def of(cls, plane: etree._Element, root: etree._Element) -> Drawn:
+    def of(cls, plane: etree._Element, root: etree._Element) -> DiagramPlane:
         """Read a plane. Shapes and edges without usable coordinates are skipped and stay unchanged."""
         elements_by_id = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
-        before = Drawing(shown_by(plane))
-        labels: dict[str, Shape] = {}
+        before = Drawing(depicted_element_id(plane))
+        labels: dict[str, DiagramShape] = {}
         for xml in plane.iterchildren(SHAPE):
             shape = _shape_of(xml, elements_by_id)
             if shape is not None:
-                before.shapes.setdefault(shown_by(xml), shape)
+                before.shapes.setdefault(depicted_element_id(xml), shape)
                 label = xml.find(_LABEL)
                 if label is not None and (box := _shape_of(label, {})):
-                    labels[shown_by(xml)] = Shape(box.x - shape.x, box.y - shape.y, box.width, box.height)
+                    labels[depicted_element_id(xml)] = DiagramShape(
+                        box.x - shape.x, box.y - shape.y, box.width, box.height
+                    )
         for xml in plane.iterchildren(EDGE):
             points = [
-                point for waypoint in xml.iterchildren(_WAYPOINT) if (point := _numbers(waypoint, "x", "y")) is not None
+                point
+                for waypoint in xml.iterchildren(_WAYPOINT)
+                if (point := _read_numbers(waypoint, "x", "y")) is not None
             ]
             if len(points) > 1:
-                before.edges.setdefault(shown_by(xml), [(x, y) for x, y in points])
+                before.edges.setdefault(depicted_element_id(xml), [(x, y) for x, y in points])
         ends = {
             name: (reference(elements_by_id[name].get("sourceRef")), reference(elements_by_id[name].get("targetRef")))
             for name in before.edges
@@ -93,70 +97,72 @@ class Drawn:
         after = self.board.drawing
         drawn: dict[tuple[str, str], etree._Element] = {}
         for xml in self.plane.iterchildren(SHAPE, EDGE):
-            drawn.setdefault((str(xml.tag), shown_by(xml)), xml)
+            drawn.setdefault((str(xml.tag), depicted_element_id(xml)), xml)
         for name, shape in after.shapes.items():
             old = self.before.shapes.get(name)
             if shape != old:
-                xml = self._drawn_as(SHAPE, name, drawn)
+                xml = self._get_or_create(SHAPE, name, drawn)
                 _set_shape(xml, shape)
                 if old is not None:
                     _move_label(xml, shape.x - old.x, shape.y - old.y)
         for name, points in after.edges.items():
             earlier = self.before.edges.get(name, [])
             if points != earlier:
-                xml = self._drawn_as(EDGE, name, drawn)
-                _follow(xml, earlier, points)
+                xml = self._get_or_create(EDGE, name, drawn)
+                _update_edge_label(xml, earlier, points)
                 _set_edge(xml, points)
 
-    def _drawn_as(self, tag: str, name: str, drawn: Mapping[tuple[str, str], etree._Element]) -> etree._Element:
+    def _get_or_create(self, tag: str, name: str, drawn: Mapping[tuple[str, str], etree._Element]) -> etree._Element:
         """Return the shape or edge of an element, creating it if it is missing."""
         xml = drawn.get((tag, name))
-        return put(self.plane, etree.Element(tag, _names(name))) if xml is None else xml
+        return insert_element(self.plane, etree.Element(tag, _id_attributes(name))) if xml is None else xml
 
 
-def draw_anew(root: etree._Element, drawing: Drawing) -> None:
+def replace_layout(root: etree._Element, drawing: Drawing) -> None:
     """Replace a file's drawing with a new layout. Shapes keep their colours and IDs."""
     planes = list(root.iter(PLANE))
     if not planes:
-        put(root, new_diagram(drawing))
+        insert_element(root, new_diagram(drawing))
         return
     first, *others = planes
     for plane in others:  # collapsed sub-processes are expanded, so their content moves to the first plane
         for xml in list(plane.iterchildren(SHAPE, EDGE)):
-            put(first, xml)
+            insert_element(first, xml)
         diagram = plane.getparent()
         if diagram is not None:
-            take(diagram)
+            remove_element(diagram)
     first.set("bpmnElement", drawing.plane)
-    drawn = Drawn.of(first, root)
+    drawn = DiagramPlane.of(first, root)
     old = drawn.before
     groups = {name: shape for name, shape in old.shapes.items() if shape.kind == "group"}
-    group_frames = {name: _around(_inside(group, old), drawing.shapes) or group for name, group in groups.items()}
+    group_frames = {
+        name: _group_frame(_shapes_in_group(group, old), drawing.shapes) or group for name, group in groups.items()
+    }
     drawn.board.drawing = Drawing(drawing.plane, {**drawing.shapes, **group_frames}, drawing.edges)
     drawn.write()
 
 
-def shown_by(xml: etree._Element) -> str:
+def depicted_element_id(xml: etree._Element) -> str:
     """Return the ID of the element that a shape, edge or plane shows."""
     return reference(xml.get("bpmnElement"))
 
 
-def _names(name: str) -> dict[str, str]:
+def _id_attributes(name: str) -> dict[str, str]:
     return {"id": f"{name}_di", "bpmnElement": name}
 
 
-def _shape_of(xml: etree._Element, elements_by_id: Mapping[str, etree._Element]) -> Shape | None:
+def _shape_of(xml: etree._Element, elements_by_id: Mapping[str, etree._Element]) -> DiagramShape | None:
     bounds = xml.find(_BOUNDS)
-    numbers = None if bounds is None else _numbers(bounds, "x", "y", "width", "height")
+    numbers = None if bounds is None else _read_numbers(bounds, "x", "y", "width", "height")
     if numbers is None:
         return None
-    element = elements_by_id.get(shown_by(xml))
+    element = elements_by_id.get(depicted_element_id(xml))
     kind = "" if element is None else _KINDS.get(str(element.tag), "")
     x, y, width, height = numbers
-    return Shape(x, y, width, height, kind or ("expanded" if xml.get("isExpanded") == "true" else ""))
+    return DiagramShape(x, y, width, height, kind or ("expanded" if xml.get("isExpanded") == "true" else ""))
 
 
-def _numbers(xml: etree._Element, *names: str) -> tuple[float, ...] | None:
+def _read_numbers(xml: etree._Element, *names: str) -> tuple[float, ...] | None:
     """Return the attributes as numbers, or None if any of them is not a finite number."""
     try:
         numbers = tuple(float(xml.get(name) or "") for name in names)
@@ -165,37 +171,37 @@ def _numbers(xml: etree._Element, *names: str) -> tuple[float, ...] | None:
     return numbers if all(math.isfinite(number) for number in numbers) else None
 
 
-def _set_shape(xml: etree._Element, shape: Shape) -> None:
-    for name, value in _MARKS.get(shape.kind, {}).items():
+def _set_shape(xml: etree._Element, shape: DiagramShape) -> None:
+    for name, value in _SHAPE_ATTRIBUTES.get(shape.kind, {}).items():
         xml.set(name, value)
     bounds = xml.find(_BOUNDS)
     if bounds is None:
         bounds = etree.Element(_BOUNDS)
-        put(xml, bounds, 0)
+        insert_element(xml, bounds, 0)
     for name in ("x", "y", "width", "height"):
-        bounds.set(name, _written(getattr(shape, name)))
+        bounds.set(name, _format_number(getattr(shape, name)))
 
 
 def _set_edge(xml: etree._Element, points: Iterable[Point]) -> None:
     for old in list(xml.iterchildren(_WAYPOINT)):
-        take(old)
+        remove_element(old)
     for index, (x, y) in enumerate(points):
-        put(xml, etree.Element(_WAYPOINT, {"x": _written(x), "y": _written(y)}), index)
+        insert_element(xml, etree.Element(_WAYPOINT, {"x": _format_number(x), "y": _format_number(y)}), index)
 
 
-def _written(number: float) -> str:
+def _format_number(number: float) -> str:
     return f"{number:.8g}"
 
 
-def _follow(xml: etree._Element, before: list[Point], after: list[Point]) -> None:
+def _update_edge_label(xml: etree._Element, before: list[Point], after: list[Point]) -> None:
     """Move an edge's label with the nearest waypoint, or reset its position if the route changed shape."""
     label = xml.find(_LABEL)
     bounds = None if label is None else label.find(_BOUNDS)
-    position = None if bounds is None else _numbers(bounds, "x", "y")
+    position = None if bounds is None else _read_numbers(bounds, "x", "y")
     if label is None or position is None:
         return
     if _directions(before) != _directions(after):
-        take(label)
+        remove_element(label)
         return
     nearest = min(range(len(before)), key=lambda n: math.dist(before[n], position))
     _move_label(xml, after[nearest][0] - before[nearest][0], after[nearest][1] - before[nearest][1])
@@ -207,23 +213,23 @@ def _directions(line: list[Point]) -> list[tuple[bool, ...]]:
 
 def _move_label(xml: etree._Element, right: float, down: float) -> None:
     bounds = xml.find(f"{_LABEL}/{_BOUNDS}")
-    position = None if bounds is None else _numbers(bounds, "x", "y")
+    position = None if bounds is None else _read_numbers(bounds, "x", "y")
     if bounds is not None and position is not None:
-        bounds.set("x", _written(position[0] + right))
-        bounds.set("y", _written(position[1] + down))
+        bounds.set("x", _format_number(position[0] + right))
+        bounds.set("y", _format_number(position[1] + down))
 
 
-def _inside(group: Shape, drawing: Drawing) -> list[str]:
-    return [name for name, shape in drawing.shapes.items() if shape != group and group.holds(shape)]
+def _shapes_in_group(group: DiagramShape, drawing: Drawing) -> list[str]:
+    return [name for name, shape in drawing.shapes.items() if shape != group and group.contains(shape)]
 
 
-def _around(names: Iterable[str], shapes: Mapping[str, Shape]) -> Shape | None:
+def _group_frame(names: Iterable[str], shapes: Mapping[str, DiagramShape]) -> DiagramShape | None:
     """Return a frame around the members of a group, or None if none of them is drawn."""
     members = [shapes[name] for name in names if name in shapes]
     if not members:
         return None
-    left = min(shape.x for shape in members) - _AROUND_GROUP
-    top = min(shape.y for shape in members) - _AROUND_GROUP
+    left = min(shape.x for shape in members) - _GROUP_PADDING
+    top = min(shape.y for shape in members) - _GROUP_PADDING
     right = max(shape.right for shape in members)
     bottom = max(shape.bottom for shape in members)
-    return Shape(left, top, right - left + _AROUND_GROUP, bottom - top + _AROUND_GROUP, "group")
+    return DiagramShape(left, top, right - left + _GROUP_PADDING, bottom - top + _GROUP_PADDING, "group")

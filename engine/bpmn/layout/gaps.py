@@ -6,12 +6,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from engine.bpmn.layout.drawing import Drawing, Shape
+from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.grid import Point, straightened
 
 RIGHT: Final = 0
 DOWN: Final = 1
-AROUND: Final = frozenset({"pool", "lane", "expanded", "group"})
+CONTAINER_KINDS: Final = frozenset({"pool", "lane", "expanded", "group"})
 """The kinds of shape that contain other shapes."""
 
 
@@ -28,39 +28,41 @@ def open_gap(
     if size <= 0:
         return
     shapes = drawing.shapes
-    moved = {name for name in shapes if _moves(name, shapes, hosts, axis, at)}
-    right, down = _along(axis, size)
+    moved = {name for name in shapes if _is_beyond_gap(name, shapes, hosts, axis, at)}
+    right, down = _offset_along(axis, size)
     for name, shape in shapes.items():
         if name in moved:
             shapes[name] = replace(shape, x=shape.x + right, y=shape.y + down)
-        elif shape.kind in AROUND and (shape.right, shape.bottom)[axis] > at:
+        elif shape.kind in CONTAINER_KINDS and (shape.right, shape.bottom)[axis] > at:
             shapes[name] = replace(shape, width=shape.width + right, height=shape.height + down)
     for name, points in drawing.edges.items():
-        end_offsets = [_own(end, shapes, moved, size) for end in ends.get(name, ("", ""))]
-        drawing.edges[name] = _stretched(
+        end_offsets = [_end_offset(end, shapes, moved, size) for end in ends.get(name, ("", ""))]
+        drawing.edges[name] = _stretch_edge(
             points, axis, [size if point[axis] > at else 0.0 for point in points], end_offsets
         )
 
 
-def _moves(name: str, shapes: Mapping[str, Shape], hosts: Mapping[str, str], axis: int, at: float) -> bool:
+def _is_beyond_gap(
+    name: str, shapes: Mapping[str, DiagramShape], hosts: Mapping[str, str], axis: int, at: float
+) -> bool:
     """Return whether a shape lies beyond the gap and must move. A boundary event moves with its host."""
     shape = shapes[name]
     host = shapes.get(hosts.get(name, ""))
     if host is None:
         # Steps are compared by their centres, so that steps of different sizes stay aligned.
-        return (shape.x, shape.y)[axis] >= at if shape.kind in AROUND else shape.middle[axis] > at
-    return shape.middle[axis] >= at if host.kind in AROUND else host.middle[axis] > at
+        return (shape.x, shape.y)[axis] >= at if shape.kind in CONTAINER_KINDS else shape.middle[axis] > at
+    return shape.middle[axis] >= at if host.kind in CONTAINER_KINDS else host.middle[axis] > at
 
 
-def _own(end: str, shapes: Mapping[str, Shape], moved: Collection[str], size: float) -> float | None:
+def _end_offset(end: str, shapes: Mapping[str, DiagramShape], moved: Collection[str], size: float) -> float | None:
     """Return how far an edge's end moves with its shape, or None for a container or a missing shape."""
     shape = shapes.get(end)
-    if shape is None or shape.kind in AROUND:
+    if shape is None or shape.kind in CONTAINER_KINDS:
         return None
     return size if end in moved else 0.0
 
 
-def _stretched(
+def _stretch_edge(
     points: Sequence[Point], axis: int, offsets: list[float], end_offsets: Sequence[float | None]
 ) -> list[Point]:
     """Move an edge's waypoints, keeping its ends on their shapes and its segments horizontal or vertical."""
@@ -74,7 +76,7 @@ def _stretched(
             offsets[index] = end_offset
     moved_points: list[Point] = []
     for index, (x, y) in enumerate(points):
-        right, down = _along(axis, offsets[index])
+        right, down = _offset_along(axis, offsets[index])
         point = (x + right, y + down)
         if index and points[index - 1][axis] == points[index][axis] and offsets[index - 1] != offsets[index]:
             moved_points += _bend(moved_points[-1], point, axis)
@@ -91,5 +93,5 @@ def _bend(start: Point, end: Point, axis: int) -> list[Point]:
     return [(middle, start[1]), (middle, end[1])]
 
 
-def _along(axis: int, size: float) -> Point:
+def _offset_along(axis: int, size: float) -> Point:
     return (size, 0.0) if axis == RIGHT else (0.0, size)

@@ -17,12 +17,12 @@ from typing import Final
 
 Point = tuple[float, float]
 
-EVENT: Final = 36.0  # width and height
+EVENT_SIZE: Final = 36.0  # width and height
 _MARGIN: Final = 30.0
 _GUTTER: Final = 50.0
 _ROW_GAP: Final = 40.0
 _TRACK: Final = 12.0  # distance between parallel flows
-_MOST_TRACKS: Final = 12
+_MAX_TRACKS: Final = 12
 _DUMMIES_PER_EDGE: Final = 4  # if flows need more cells than this on average, long flows use a channel
 
 
@@ -33,17 +33,17 @@ class Box:
     width: float
     height: float
     lane: int = 0
-    hanging: int = 0
+    boundary_count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """A flow between two boxes. `hangs_at` is the index of the boundary event that it starts from."""
+    """A flow between two boxes. `boundary_index` is the index of the boundary event that it starts from."""
 
     id: str
     source: str
     target: str
-    hangs_at: int | None = None
+    boundary_index: int | None = None
 
 
 @dataclass(slots=True)
@@ -57,15 +57,15 @@ class Arrangement:
     height: float = 0.0
 
 
-def hanging_corner(box: Box, corner: Point, index: int) -> Point:
+def boundary_event_corner(box: Box, corner: Point, index: int) -> Point:
     """Return the top left corner of a boundary event, given its index among its host's boundary events."""
-    step = box.width / (box.hanging + 1)
-    return (corner[0] + step * (index + 1) - EVENT / 2, corner[1] + box.height - EVENT / 2)
+    step = box.width / (box.boundary_count + 1)
+    return (corner[0] + step * (index + 1) - EVENT_SIZE / 2, corner[1] + box.height - EVENT_SIZE / 2)
 
 
 def arrange(boxes: Mapping[str, Box], links: Sequence[Link], lanes: int = 1) -> Arrangement:
     """Lay out one scope."""
-    return _Grid(boxes, links, max(1, lanes)).arranged()
+    return _Grid(boxes, links, max(1, lanes)).build_arrangement()
 
 
 @dataclass(slots=True)
@@ -82,13 +82,13 @@ class _Grid:
         self._boxes = boxes
         self._links = links
         self._lanes = lanes
-        self._back = _leading_back(boxes, links)
-        self._layer = _layers(boxes, [link for link in links if link.id not in self._back])
+        self._back_links = _find_back_links(boxes, links)
+        self._layer = _assign_layers(boxes, [link for link in links if link.id not in self._back_links])
         self._cells = {name: _Cell(self._layer[name], box.lane) for name, box in boxes.items()}
         self._paths = self._make_paths()
         self._place_rows()
 
-    def arranged(self) -> Arrangement:
+    def build_arrangement(self) -> Arrangement:
         arrangement = Arrangement()
         columns = self._columns()
         rows, arrangement.lanes = self._row_tops()
@@ -109,7 +109,7 @@ class _Grid:
         spans = {
             link.id: self._layer[link.target] - self._layer[link.source]
             for link in self._links
-            if link.id not in self._back
+            if link.id not in self._back_links
         }
         bounded = sum(spans.values()) <= _DUMMIES_PER_EDGE * (len(self._links) + len(self._boxes))
         paths: dict[str, list[_Cell]] = {}
@@ -133,11 +133,11 @@ class _Grid:
             for previous_cell, next_cell in pairwise(path):
                 predecessors.setdefault(id(next_cell), []).append(previous_cell)
                 layers[next_cell.layer][id(next_cell)] = next_cell
-            if link.hangs_at is not None and path:
+            if link.boundary_index is not None and path:
                 below.add(id(path[1]))
         for layer in layers:
             preferred_rows = {
-                key: _wanted_row(cell, predecessors.get(key, ()), key in below) for key, cell in layer.items()
+                key: _preferred_row(cell, predecessors.get(key, ()), key in below) for key, cell in layer.items()
             }
             next_free_row: dict[int, int] = {}
             for key in sorted(layer, key=preferred_rows.__getitem__):
@@ -171,8 +171,8 @@ class _Grid:
         for name, box in self._boxes.items():
             cell = self._cells[name]
             heights[cell.lane][cell.row] = max(heights[cell.lane].get(cell.row, 0.0), box.height)
-            boundary_counts[cell.lane][cell.row] = max(boundary_counts[cell.lane].get(cell.row, 0), box.hanging)
-        channels = min(_MOST_TRACKS, len(self._links) - len(self._paths))
+            boundary_counts[cell.lane][cell.row] = max(boundary_counts[cell.lane].get(cell.row, 0), box.boundary_count)
+        channels = min(_MAX_TRACKS, len(self._links) - len(self._paths))
         top = _TRACK * channels
         rows: list[dict[int, tuple[float, float]]] = []
         lanes: list[tuple[float, float]] = []
@@ -184,7 +184,7 @@ class _Grid:
                 height = heights[lane].get(row, _TRACK)
                 tops[row] = (top, height)
                 boundary_count = boundary_counts[lane].get(row, 0)
-                top += height + _ROW_GAP + (EVENT / 2 + _TRACK * boundary_count if boundary_count else 0.0)
+                top += height + _ROW_GAP + (EVENT_SIZE / 2 + _TRACK * boundary_count if boundary_count else 0.0)
             top += _MARGIN - (_ROW_GAP if tops else -60.0)
             rows.append(tops)
             lanes.append((start, top - start))
@@ -198,17 +198,20 @@ class _Grid:
         corner = arrangement.corners[link.source]
         target_corner = arrangement.corners[link.target]
         points: list[Point]
-        if link.hangs_at is None:
+        if link.boundary_index is None:
             height = corner[1] + source.height / 2
             points = [(corner[0] + source.width, height)]
         else:
-            event_corner = hanging_corner(source, corner, link.hangs_at)
-            height = event_corner[1] + EVENT + _TRACK * (link.hangs_at % _MOST_TRACKS + 1) / 2
-            points = [(event_corner[0] + EVENT / 2, event_corner[1] + EVENT), (event_corner[0] + EVENT / 2, height)]
+            event_corner = boundary_event_corner(source, corner, link.boundary_index)
+            height = event_corner[1] + EVENT_SIZE + _TRACK * (link.boundary_index % _MAX_TRACKS + 1) / 2
+            points = [
+                (event_corner[0] + EVENT_SIZE / 2, event_corner[1] + EVENT_SIZE),
+                (event_corner[0] + EVENT_SIZE / 2, height),
+            ]
         end = (target_corner[0], target_corner[1] + target.height / 2)
         path = self._paths.get(link.id)
         if path is None:
-            channel = _TRACK * (columns.channel() % _MOST_TRACKS + 1)
+            channel = _TRACK * (columns.next_channel() % _MAX_TRACKS + 1)
             first = columns.turn(self._layer[link.source] + 1)
             last = columns.turn(self._layer[link.target])
             points += [(first, height), (first, channel), (last, channel), (last, end[1]), end]
@@ -226,7 +229,7 @@ class _Columns:
     def __init__(self, widths: Sequence[float], crossing: Sequence[int]) -> None:
         self.spans: list[tuple[float, float]] = []
         self._gutters: list[tuple[float, float]] = []
-        self._crossing = [min(count, _MOST_TRACKS) for count in crossing]
+        self._crossing = [min(count, _MAX_TRACKS) for count in crossing]
         self._used = [0] * len(crossing)
         self._channels = 0
         left = 0.0
@@ -248,13 +251,13 @@ class _Columns:
         self._used[layer] += 1
         return left + width * (place + 1) / (count + 1)
 
-    def channel(self) -> int:
+    def next_channel(self) -> int:
         """Return the channel number for the next flow that runs above the rows."""
         self._channels += 1
         return self._channels - 1
 
 
-def _wanted_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001 - of this file only
+def _preferred_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001 - of this file only
     rows = [predecessor.row for predecessor in predecessors if predecessor.lane == cell.lane]
     return float(min(rows, default=0) + is_below)
 
@@ -273,7 +276,7 @@ def straightened(points: Sequence[Point]) -> list[Point]:
     return corners if len(corners) > 1 else [*corners, *corners]
 
 
-def _leading_back(boxes: Mapping[str, Box], links: Sequence[Link]) -> set[str]:
+def _find_back_links(boxes: Mapping[str, Box], links: Sequence[Link]) -> set[str]:
     """Return the links that close a cycle, using an iterative depth-first search from the start boxes."""
     outgoing: dict[str, list[Link]] = {}
     with_incoming: set[str] = set()
@@ -301,7 +304,7 @@ def _leading_back(boxes: Mapping[str, Box], links: Sequence[Link]) -> set[str]:
     return back
 
 
-def _layers(boxes: Mapping[str, Box], links: Sequence[Link]) -> dict[str, int]:
+def _assign_layers(boxes: Mapping[str, Box], links: Sequence[Link]) -> dict[str, int]:
     """Return the length of the longest path to each box."""
     waiting_for = dict.fromkeys(boxes, 0)
     outgoing: dict[str, list[str]] = {}

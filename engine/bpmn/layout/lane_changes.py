@@ -8,19 +8,19 @@ from itertools import pairwise
 from typing import Final
 
 from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import Shape
-from engine.bpmn.layout.gaps import AROUND, DOWN, open_gap
+from engine.bpmn.layout.drawing import DiagramShape
+from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, open_gap
 from engine.bpmn.layout.routes import crosses
 
-_ROW: Final = 150.0
+_ROW_HEIGHT: Final = 150.0
 _MARGIN: Final = 15.0
 
 
 def add_lane(board: Board, lane: str, *, above: str) -> None:
     """Draw an empty lane directly above another one."""
     other = board.drawing.shapes[above]
-    open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=other.y + 1, size=_ROW)
-    board.drawing.shapes |= {lane: replace(other, height=_ROW), above: replace(other, y=other.y + _ROW)}
+    open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=other.y + 1, size=_ROW_HEIGHT)
+    board.drawing.shapes |= {lane: replace(other, height=_ROW_HEIGHT), above: replace(other, y=other.y + _ROW_HEIGHT)}
 
 
 def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
@@ -37,25 +37,29 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     area = shapes[lane]
 
     def is_free(middle: float) -> bool:
-        frame = Shape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
+        frame = DiagramShape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
         return (
-            area.holds(frame)
-            and not any(shape.meets(frame) for shape in shapes.values() if shape.kind not in AROUND - {"expanded"})
+            area.contains(frame)
+            and not any(
+                shape.overlaps(frame) for shape in shapes.values() if shape.kind not in CONTAINER_KINDS - {"expanded"}
+            )
             and not any(crosses(*segment, frame) for points in edges.values() for segment in pairwise(points))
         )
 
-    rows = sorted({shape.middle[1] for shape in shapes.values() if shape.kind not in AROUND and area.holds(shape)})
+    rows = sorted(
+        {shape.middle[1] for shape in shapes.values() if shape.kind not in CONTAINER_KINDS and area.contains(shape)}
+    )
     rows.sort(key=lambda middle: abs(middle - moving[steps[0]].middle[1]))
     row = next(filter(is_free, (*rows, area.middle[1])), None)
     first = moving[steps[0]]
-    if area.holds(first) and (row is None or abs(row - first.middle[1]) > _ROW):
+    if area.contains(first) and (row is None or abs(row - first.middle[1]) > _ROW_HEIGHT):
         # A new row directly below keeps the flows short.
-        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=first.bottom + _MARGIN / 2, size=_ROW)
+        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=first.bottom + _MARGIN / 2, size=_ROW_HEIGHT)
         area = shapes[lane]
-        row = next(filter(is_free, [first.bottom + _MARGIN + _ROW / 2]), None)
+        row = next(filter(is_free, [first.bottom + _MARGIN + _ROW_HEIGHT / 2]), None)
     if row is None:
-        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW)
-        row = area.y + _ROW / 2
+        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW_HEIGHT)
+        row = area.y + _ROW_HEIGHT / 2
     shapes |= {step: replace(shape, y=row - shape.height / 2) for step, shape in moving.items()}
     crossing = {
         flow: board.ends[flow]
@@ -73,7 +77,7 @@ def close_lane(board: Board, lane: str) -> bool:
     for name, shape in shapes.items():
         if shape.y >= gap.bottom:
             shapes[name] = replace(shape, y=shape.y - gap.height)
-        elif shape.kind in AROUND and shape.holds(gap):
+        elif shape.kind in CONTAINER_KINDS and shape.contains(gap):
             shapes[name] = replace(shape, height=shape.height - gap.height)
     inside = [flow for flow, points in edges.items() if any(gap.y < y < gap.bottom for _, y in points)]
     for flow, points in edges.items():

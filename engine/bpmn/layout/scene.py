@@ -32,7 +32,7 @@ class Artifact:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class Connection:
     """A connection between two shapes, such as an association or a message flow."""
 
     id: str
@@ -65,8 +65,8 @@ class Scene:
     pools: list[Pool] = field(default_factory=list)
     lanes: dict[str, list[Lane]] = field(default_factory=dict)  # by process
     artifacts: list[Artifact] = field(default_factory=list)
-    associations: list[Line] = field(default_factory=list)
-    messages: list[Line] = field(default_factory=list)
+    associations: list[Connection] = field(default_factory=list)
+    messages: list[Connection] = field(default_factory=list)
 
 
 def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
@@ -82,25 +82,25 @@ def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
                 process = reference(xml.get("processRef"))
                 scene.pools.append(Pool(xml_id, process or None))
             elif xml.tag == bpmn("messageFlow") and xml_id:
-                scene.messages.append(_line(xml, xml_id))
+                scene.messages.append(_read_connection(xml, xml_id))
     for process_xml in root.iterchildren(v.PROCESS):
-        lanes = [lane for lane_set in process_xml.iterchildren(v.LANE_SET) for lane in _lanes(lane_set)]
+        lanes = [lane for lane_set in process_xml.iterchildren(v.LANE_SET) for lane in _read_lanes(lane_set)]
         scene.lanes[str(process_xml.get("id") or "")] = lanes
         for xml in process_xml.iter(*_ARTIFACTS, bpmn("association"), *_DATA_ASSOCIATIONS):
-            _note(xml, scene)
+            _add_to_scene(xml, scene)
     return scene
 
 
-def _lanes(lane_set: etree._Element) -> Iterator[Lane]:
+def _read_lanes(lane_set: etree._Element) -> Iterator[Lane]:
     for xml in lane_set.iterchildren(v.LANE):
         if not xml.get("id"):
             continue
-        inner = tuple(lane for child in xml.iterchildren(v.CHILD_LANE_SET) for lane in _lanes(child))
+        inner = tuple(lane for child in xml.iterchildren(v.CHILD_LANE_SET) for lane in _read_lanes(child))
         elements = tuple(text_of(node_ref) for node_ref in xml.iterchildren(v.FLOW_NODE_REF))
         yield Lane(str(xml.get("id")), inner, elements)
 
 
-def _note(xml: etree._Element, scene: Scene) -> None:
+def _add_to_scene(xml: etree._Element, scene: Scene) -> None:
     xml_id = xml.get("id")
     parent = xml.getparent()
     if not xml_id or parent is None:
@@ -112,11 +112,11 @@ def _note(xml: etree._Element, scene: Scene) -> None:
         data = text_of(end) if end is not None else ""
         activity = str(parent.get("id") or "")
         ends = (data, activity) if local(str(xml.tag)) == "dataInputAssociation" else (activity, data)
-        scene.associations.append(Line(xml_id, *ends))
+        scene.associations.append(Connection(xml_id, *ends))
     else:
-        scene.associations.append(_line(xml, xml_id))
+        scene.associations.append(_read_connection(xml, xml_id))
 
 
-def _line(xml: etree._Element, xml_id: str) -> Line:
+def _read_connection(xml: etree._Element, xml_id: str) -> Connection:
     ends = (reference(xml.get(name)) for name in ("sourceRef", "targetRef"))
-    return Line(xml_id, *ends)
+    return Connection(xml_id, *ends)

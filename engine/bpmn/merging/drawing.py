@@ -13,11 +13,11 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import vocabulary as v
-from engine.bpmn.merging.parts import DRAWN, Parts
+from engine.bpmn.merging.parts import DRAWING_PREFIX, Parts
 
 Box = tuple[float, ...]
 Shift = tuple[float, float]
-_MEASURES: Final = ("x", "y", "width", "height")
+_BOUNDS_ATTRIBUTES: Final = ("x", "y", "width", "height")
 _BOUNDS: Final = "{*}Bounds"
 
 
@@ -29,7 +29,7 @@ def fit_drawing(
     their_side: Parts,
 ) -> None:
     """Align the shapes and edges of a merged file, each of which was copied from one of the two sides."""
-    base_boxes, my_boxes, their_boxes = (_boxes(side) for side in (base, our_side, their_side))
+    base_boxes, my_boxes, their_boxes = (_read_boxes(side) for side in (base, our_side, their_side))
     origin_boxes = {
         key: my_boxes if side is our_side else their_boxes for key, side in origins.items() if key in merged_parts
     }
@@ -47,28 +47,34 @@ def fit_drawing(
             )
         steps = [key for key in common_keys if _is_step(key, merged_parts)]
         for key in merged_boxes.keys() - base_boxes.keys():
-            merged_boxes[key] = _beside(
+            merged_boxes[key] = _position_new_shape(
                 origin_boxes[key][key], {step: origin_boxes[key][step] for step in steps}, merged_boxes
             )
     for key, boxes in origin_boxes.items():
         if key in merged_boxes:
-            _place(merged_parts[key], boxes[key], merged_boxes[key])
-        elif key.startswith(DRAWN) and (flow := merged_parts.get(key.removeprefix(DRAWN))) is not None:
-            ends = (DRAWN + v.reference(flow.get(end)) for end in ("sourceRef", "targetRef"))
-            _follow(merged_parts[key], *(_shift(boxes.get(end), merged_boxes.get(end)) for end in ends))
+            _move_shape(merged_parts[key], boxes[key], merged_boxes[key])
+        elif (
+            key.startswith(DRAWING_PREFIX) and (flow := merged_parts.get(key.removeprefix(DRAWING_PREFIX))) is not None
+        ):
+            ends = (DRAWING_PREFIX + v.reference(flow.get(end)) for end in ("sourceRef", "targetRef"))
+            _move_edge(merged_parts[key], *(_shift(boxes.get(end), merged_boxes.get(end)) for end in ends))
 
 
-def _boxes(side: Parts) -> dict[str, Box]:
-    bounds = {key: part.xml.find(_BOUNDS) for key, part in side.items() if key.startswith(DRAWN)}
-    return {key: tuple(_read(xml, name) for name in _MEASURES) for key, xml in bounds.items() if xml is not None}
+def _read_boxes(side: Parts) -> dict[str, Box]:
+    bounds = {key: part.xml.find(_BOUNDS) for key, part in side.items() if key.startswith(DRAWING_PREFIX)}
+    return {
+        key: tuple(_read_number(xml, name) for name in _BOUNDS_ATTRIBUTES)
+        for key, xml in bounds.items()
+        if xml is not None
+    }
 
 
 def _is_step(key: str, merged_parts: Mapping[str, etree._Element]) -> bool:
-    element = merged_parts.get(key.removeprefix(DRAWN))
+    element = merged_parts.get(key.removeprefix(DRAWING_PREFIX))
     return element is not None and element.tag in v.NODE_KINDS
 
 
-def _beside(box: Box, steps: Mapping[str, Box], merged_boxes: Mapping[str, Box]) -> Box:
+def _position_new_shape(box: Box, steps: Mapping[str, Box], merged_boxes: Mapping[str, Box]) -> Box:
     """Return the position of a new shape, which moves with the nearest step to its left."""
     nearest = min(steps, key=lambda key: (steps[key][0] > box[0], math.dist(steps[key][:2], box[:2])), default="")
     across, down = _shift(steps.get(nearest), merged_boxes.get(nearest))
@@ -79,40 +85,41 @@ def _shift(before: Box | None, after: Box | None) -> Shift:
     return (after[0] - before[0], after[1] - before[1]) if before and after else (0, 0)
 
 
-def _place(shape: etree._Element, before: Box, after: Box) -> None:
+def _move_shape(shape: etree._Element, before: Box, after: Box) -> None:
     if before == after:
         return
     bounds, *labels = shape.iter(_BOUNDS)
-    for name, value in zip(_MEASURES, after, strict=True):
-        _write(bounds, name, value)
+    for name, value in zip(_BOUNDS_ATTRIBUTES, after, strict=True):
+        _write_number(bounds, name, value)
     for label in labels:
         _move(label, _shift(before, after))
 
 
-def _follow(edge: etree._Element, source: Shift, target: Shift) -> None:
+def _move_edge(edge: etree._Element, source: Shift, target: Shift) -> None:
     """Move each half of an edge with its step, keeping segments horizontal or vertical where possible."""
     points = list(edge.iterchildren("{*}waypoint"))
     if not any((*source, *target)):
         return
     aligned_axes = [
-        [name for name in "xy" if _read(start, name) == _read(end, name)] for start, end in pairwise(points)
+        [name for name in "xy" if _read_number(start, name) == _read_number(end, name)]
+        for start, end in pairwise(points)
     ]
     for number, point in enumerate(points):
         _move(point, source if 2 * number < len(points) else target)
     for (start, end), names in zip(pairwise(points), aligned_axes, strict=True):
         follower, leader = (start, end) if end is points[-1] else (end, start)
         for name in names if follower is not points[0] else ():
-            _write(follower, name, _read(leader, name))
+            _write_number(follower, name, _read_number(leader, name))
     for label in edge.iter(_BOUNDS):
         _move(label, source)
 
 
 def _move(xml: etree._Element, shift: Shift) -> None:
     for name, distance in zip("xy", shift, strict=True):
-        _write(xml, name, _read(xml, name) + distance)
+        _write_number(xml, name, _read_number(xml, name) + distance)
 
 
-def _read(xml: etree._Element, name: str) -> float:
+def _read_number(xml: etree._Element, name: str) -> float:
     try:
         number = float(xml.get(name, "0"))
     except ValueError:
@@ -120,5 +127,5 @@ def _read(xml: etree._Element, name: str) -> float:
     return number if math.isfinite(number) else 0
 
 
-def _write(xml: etree._Element, name: str, value: float) -> None:
+def _write_number(xml: etree._Element, name: str, value: float) -> None:
     xml.set(name, f"{value:.2f}".rstrip("0").rstrip("."))

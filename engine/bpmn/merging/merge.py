@@ -11,11 +11,11 @@ from lxml import etree
 
 from engine.bpmn import vocabulary as v
 from engine.bpmn.layout.drawing import draw
-from engine.bpmn.layout.drawn import draw_anew
+from engine.bpmn.layout.drawn import replace_layout
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
 from engine.bpmn.merging.drawing import fit_drawing
-from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWN, Parts, held_by
+from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWING_PREFIX, Parts, child_parts
 from engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
 from engine.bpmn.reader import read
 
@@ -32,7 +32,9 @@ _REFERENCES: Final = (
     "escalationRef",
     "activityRef",
 )
-_FIRST: Final = frozenset({v.DOCUMENTATION, v.EXTENSION_ELEMENTS, v.bpmn("auditing"), v.bpmn("monitoring")})
+_LEADING_CHILD_TAGS: Final = frozenset(
+    {v.DOCUMENTATION, v.EXTENSION_ELEMENTS, v.bpmn("auditing"), v.bpmn("monitoring")}
+)
 
 Sides = dict[str, Parts]
 """Maps the key of each part to the side from which the merge takes it."""
@@ -68,30 +70,33 @@ def merge_diagrams(
     base, our_side, their_side = (Parts(data, file, limits) for data in (before, own, theirs))
     winner = our_side if own_wins else their_side
     keys = list(dict.fromkeys((*their_side, *our_side)))
-    sides = {key: our_side if our_side.said(key) != base.said(key) else their_side for key in keys}
+    sides = {key: our_side if our_side.content_of(key) != base.content_of(key) else their_side for key in keys}
     clashes = [
         key
         for key in keys
-        if not key.startswith(DRAWN) and len({version.said(key) for version in (base, our_side, their_side)}) == 3  # noqa: PLR2004
+        if not key.startswith(DRAWING_PREFIX)
+        and len({version.content_of(key) for version in (base, our_side, their_side)}) == 3  # noqa: PLR2004
     ]
     sides |= dict.fromkeys(clashes, winner)
-    while broken_keys := [key for key in dict.fromkeys(_loose(sides)) if sides[key] is not winner]:
+    while broken_keys := [key for key in dict.fromkeys(_find_broken_dependencies(sides)) if sides[key] is not winner]:
         clashes += broken_keys
         sides |= dict.fromkeys(broken_keys, winner)
     origins = _with_drawing(sides, our_side, their_side)
-    root = _drawn(origins, base, our_side, their_side, limits)
+    root = _build_with_layout(origins, base, our_side, their_side, limits)
     etree.indent(root)
     text = etree.tostring(root, encoding="unicode")
     return Merged(f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode(), tuple(dict.fromkeys(clashes)))
 
 
-def _drawn(origins: Sides, base: Parts, our_side: Parts, their_side: Parts, limits: Limits) -> etree._Element:
+def _build_with_layout(
+    origins: Sides, base: Parts, our_side: Parts, their_side: Parts, limits: Limits
+) -> etree._Element:
     """Return the merged file. A rearranged layout is kept if the other side's additions fit into it."""
 
     def assemble() -> tuple[etree._Element, dict[str, etree._Element]]:
-        root, merged_parts = _written(origins, our_side, their_side)
-        _list_ways(merged_parts)
-        _list_lanes(merged_parts, base, our_side, their_side)
+        root, merged_parts = _build_tree(origins, our_side, their_side)
+        _update_flow_references(merged_parts)
+        _update_lane_references(merged_parts, base, our_side, their_side)
         return root, merged_parts
 
     preferred = next(
@@ -104,16 +109,16 @@ def _drawn(origins: Sides, base: Parts, our_side: Parts, their_side: Parts, limi
     root, merged_parts = assemble()
     if preferred:
         definitions = read(etree.tostring(root), "", limits)
-        draw_anew(root, draw(definitions, read_scene(root, definitions)))
+        replace_layout(root, draw(definitions, read_scene(root, definitions)))
     else:
         fit_drawing(merged_parts, origins, base, our_side, their_side)
     return root
 
 
-def _loose(sides: Sides) -> Iterator[str]:
+def _find_broken_dependencies(sides: Sides) -> Iterator[str]:
     """Yield the key of each part that needs a part which the merge would remove, and that part's key."""
     for key, side in sides.items():
-        if key.startswith(DRAWN) or key not in side:
+        if key.startswith(DRAWING_PREFIX) or key not in side:
             continue
         xml = side[key].xml
         event_definitions = (child for child in xml.iterchildren("*") if child.tag in v.EVENT_DEFINITIONS)
@@ -128,11 +133,11 @@ def _loose(sides: Sides) -> Iterator[str]:
 
 def _with_drawing(sides: Sides, our_side: Parts, their_side: Parts) -> Sides:
     """Return the parts that the merge keeps. A shape is kept if its element is kept."""
-    origins = {key: side for key, side in sides.items() if not key.startswith(DRAWN) and key in side}
+    origins = {key: side for key, side in sides.items() if not key.startswith(DRAWING_PREFIX) and key in side}
     for key, side in sides.items():
-        if not key.startswith(DRAWN):
+        if not key.startswith(DRAWING_PREFIX):
             continue
-        element_key = key.removeprefix(DRAWN).strip("/")
+        element_key = key.removeprefix(DRAWING_PREFIX).strip("/")
         if key in side and element_key not in sides:  # the shape of something nested in a step
             origins[key] = side
         elif element_key in origins:
@@ -140,10 +145,10 @@ def _with_drawing(sides: Sides, our_side: Parts, their_side: Parts) -> Sides:
     return origins
 
 
-def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree._Element, dict[str, etree._Element]]:
+def _build_tree(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree._Element, dict[str, etree._Element]]:
     """Return the merged tree and its parts by key. A new part is placed after its previous sibling."""
-    merged_parts = {key: _alone(side[key].xml) for key, side in origins.items()}
-    root = _alone(their_side.root)
+    merged_parts = {key: _copy_without_child_parts(side[key].xml) for key, side in origins.items()}
+    root = _copy_without_child_parts(their_side.root)
     containers = {**merged_parts, "": root}
     placed = set[str]()
     for side in (their_side, our_side):
@@ -163,7 +168,7 @@ def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree.
                 previous_key = side[previous_key].after
             if previous_key:
                 merged_parts[previous_key].addnext(merged_parts[key])
-            elif siblings := held_by(container):
+            elif siblings := child_parts(container):
                 siblings[0].addprevious(merged_parts[key])
             else:
                 container.append(merged_parts[key])
@@ -171,14 +176,14 @@ def _written(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree.
     return root, {key: xml for key, xml in merged_parts.items() if key in placed}
 
 
-def _alone(xml: etree._Element) -> etree._Element:
+def _copy_without_child_parts(xml: etree._Element) -> etree._Element:
     copy = deepcopy(xml)
-    for part in held_by(copy):
+    for part in child_parts(copy):
         copy.remove(part)
     return copy
 
 
-def _list_ways(merged_parts: Mapping[str, etree._Element]) -> None:
+def _update_flow_references(merged_parts: Mapping[str, etree._Element]) -> None:
     """Update each step's incoming and outgoing lists, keeping their order because flows are tried in it."""
     flows = {key: xml for key, xml in merged_parts.items() if xml.tag == v.SEQUENCE_FLOW}
     for tag, end in ((v.OUTGOING, "sourceRef"), (v.INCOMING, "targetRef")):
@@ -187,10 +192,12 @@ def _list_ways(merged_parts: Mapping[str, etree._Element]) -> None:
             flows_by_step.setdefault(v.reference(flow.get(end)), []).append(key)
         for key, xml in merged_parts.items():
             if xml.tag in v.NODE_KINDS:
-                _list(xml, tag, flows_by_step.get(key, []))
+                _set_references(xml, tag, flows_by_step.get(key, []))
 
 
-def _list_lanes(merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts) -> None:
+def _update_lane_references(
+    merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts
+) -> None:
     base_lanes = base.lanes()
     my_lanes = our_side.lanes()
     their_lanes = their_side.lanes()
@@ -201,16 +208,16 @@ def _list_lanes(merged_parts: Mapping[str, etree._Element], base: Parts, our_sid
             steps.setdefault(lane, []).append(key)
     for key, xml in merged_parts.items():
         if xml.tag == v.LANE:
-            _list(xml, v.FLOW_NODE_REF, steps.get(key, []))
+            _set_references(xml, v.FLOW_NODE_REF, steps.get(key, []))
 
 
-def _list(xml: etree._Element, tag: str, names: list[str]) -> None:
+def _set_references(xml: etree._Element, tag: str, names: list[str]) -> None:
     """Replace the reference children with this tag. References that remain keep their order."""
     listed = list(xml.iterchildren(tag))
     order = [(child.text or "").strip() for child in listed]
     for child in listed:
         xml.remove(child)
-    position = max((xml.index(child) + 1 for child in xml.iterchildren(*_FIRST)), default=0)
+    position = max((xml.index(child) + 1 for child in xml.iterchildren(*_LEADING_CHILD_TAGS)), default=0)
     for name in reversed(dict.fromkeys([*(name for name in order if name in names), *names])):
         entry = etree.Element(tag)
         entry.text = name

@@ -12,17 +12,17 @@ from engine.bpmn import vocabulary as v
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
 
-DRAWN: Final = "drawn:"
+DRAWING_PREFIX: Final = "drawn:"
 """The prefix that turns the ID of a part into the key of its shape or edge."""
 LISTINGS: Final = frozenset({v.INCOMING, v.OUTGOING, v.FLOW_NODE_REF})
 """The reference lists of steps and lanes. The merge rebuilds them instead of comparing them."""
 DEFAULT_LIMITS: Final = Limits()
 _PLANE: Final = f"{{{v.BPMNDI}}}BPMNPlane"
-_BESIDE: Final = "participant messageFlow textAnnotation association group dataObject dataObjectReference"
-_PARTS: Final = frozenset({*v.NODE_KINDS, v.SEQUENCE_FLOW, v.LANE, *map(v.bpmn, _BESIDE.split())})
+_OTHER_PART_NAMES: Final = "participant messageFlow textAnnotation association group dataObject dataObjectReference"
+_PARTS: Final = frozenset({*v.NODE_KINDS, v.SEQUENCE_FLOW, v.LANE, *map(v.bpmn, _OTHER_PART_NAMES.split())})
 _TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
 # Default attribute values, which some editors write and others omit.
-_USUAL: Final = {
+_DEFAULT_VALUES: Final = {
     **dict.fromkeys(("cancelActivity", "isInterrupting", "cancelRemainingInstances", "waitForCompletion"), "true"),
     **dict.fromkeys(("isForCompensation", "triggeredByEvent", "isSequential", "instantiate", "isClosed"), "false"),
     **dict.fromkeys(("parallelMultiple", "testBefore", "isCollection"), "false"),
@@ -35,13 +35,13 @@ _USUAL: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
-    """A step, flow, lane, pool, note, message or shape. `said` is its normalised XML without child parts."""
+class DiagramPart:
+    """A step, flow, lane, pool, note, message or shape. `content_of` is its normalised XML without child parts."""
 
     xml: etree._Element
     parent: str
     after: str  # the key of the previous sibling part
-    said: str
+    content: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +58,7 @@ class Touch:
     only_moved: bool
 
 
-class Parts(dict[str, Part]):
+class Parts(dict[str, DiagramPart]):
     """The parts of a file by key. Each part comes after its parent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
@@ -67,9 +67,9 @@ class Parts(dict[str, Part]):
         self.root = parse(data, file, limits, whole=True)
         self._read(self.root, "")
 
-    def said(self, key: str) -> str | None:
+    def content_of(self, key: str) -> str | None:
         """Return the normalised content of a part, or None if the part does not exist."""
-        return self[key].said if key in self else None
+        return self[key].content if key in self else None
 
     def name(self, key: str) -> str | None:
         """Return the label of a part, or None if the part does not exist."""
@@ -90,16 +90,16 @@ class Parts(dict[str, Part]):
 
     def _read(self, container: etree._Element, parent: str) -> None:
         after = ""
-        for xml in held_by(container):
-            key = _key(xml, parent)
+        for xml in child_parts(container):
+            key = _part_key(xml, parent)
             while key in self:  # validation reports the duplicate ID; both parts are kept here
                 key += "+"
-            self[key] = Part(xml, parent, after, repr((parent, _said(xml))))
+            self[key] = DiagramPart(xml, parent, after, repr((parent, _normalize_content(xml))))
             self._read(xml, key)
             after = key
 
 
-def held_by(container: etree._Element) -> list[etree._Element]:
+def child_parts(container: etree._Element) -> list[etree._Element]:
     """Return the parts that are direct children of an element."""
     return [xml for xml in container.iterchildren("*") if _is_part(xml, container)]
 
@@ -115,8 +115,10 @@ def touched_parts(before: bytes, after: bytes, file: str = "", limits: Limits = 
 
 def _touches(old: Parts, new: Parts) -> Iterator[Touch]:
     for key, part in {**old, **new}.items():
-        same = old.said(key) == new.said(key)
-        if not key.startswith(DRAWN) and not (same and old.said(DRAWN + key) == new.said(DRAWN + key)):
+        same = old.content_of(key) == new.content_of(key)
+        if not key.startswith(DRAWING_PREFIX) and not (
+            same and old.content_of(DRAWING_PREFIX + key) == new.content_of(DRAWING_PREFIX + key)
+        ):
             yield Touch(key, v.local(str(part.xml.tag)), old.name(key), new.name(key), same)
 
 
@@ -126,24 +128,32 @@ def _is_part(xml: etree._Element, container: etree._Element) -> bool:
     return bool(xml.get("id")) and (xml.tag in _PARTS or container.tag == v.DEFINITIONS)
 
 
-def _key(xml: etree._Element, parent: str) -> str:
+def _part_key(xml: etree._Element, parent: str) -> str:
     """Return a stable key for a part. Editors generate their own IDs for drawings and lane sets."""
     if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, _PLANE):
         return f"{parent}/"
     if xml.tag == v.DIAGRAM:
-        return f"{DRAWN}/{next((plane.get('bpmnElement') for plane in xml.iterchildren(_PLANE)), '')}"
-    return DRAWN + v.reference(xml.get("bpmnElement")) if parent.startswith(DRAWN) else str(xml.get("id"))
+        return f"{DRAWING_PREFIX}/{next((plane.get('bpmnElement') for plane in xml.iterchildren(_PLANE)), '')}"
+    return (
+        DRAWING_PREFIX + v.reference(xml.get("bpmnElement"))
+        if parent.startswith(DRAWING_PREFIX)
+        else str(xml.get("id"))
+    )
 
 
-def _said(xml: etree._Element) -> tuple[object, ...]:
+def _normalize_content(xml: etree._Element) -> tuple[object, ...]:
     """Return an element's content in a comparable form, without its ID, default values and child parts."""
-    all_attributes = {str(name): _number(str(value)) for name, value in xml.items() if name not in ("id", _TYPE)}
-    attributes = sorted((name, value) for name, value in all_attributes.items() if value not in ("", _USUAL.get(name)))
+    all_attributes = {
+        str(name): _normalize_number(str(value)) for name, value in xml.items() if name not in ("id", _TYPE)
+    }
+    attributes = sorted(
+        (name, value) for name, value in all_attributes.items() if value not in ("", _DEFAULT_VALUES.get(name))
+    )
     children = [child for child in xml.iterchildren("*") if child.tag not in LISTINGS and not _is_part(child, xml)]
-    child_contents = (_said(child) for child in sorted(children, key=lambda child: str(child.tag)))
+    child_contents = (_normalize_content(child) for child in sorted(children, key=lambda child: str(child.tag)))
     non_empty = [content for content in child_contents if content[0] != v.EXTENSION_ELEMENTS or content[-1]]
     return xml.tag, attributes, (xml.text or "").strip(), non_empty
 
 
-def _number(value: str) -> str:
+def _normalize_number(value: str) -> str:
     return value[:-2] if value.endswith(".0") and value[:-2].lstrip("-").isdigit() else value

@@ -10,12 +10,12 @@ from lxml import etree
 
 from engine.bpmn import vocabulary as v
 from engine.bpmn.layout.additions import place_additions
-from engine.bpmn.layout.drawing import Shape
-from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, Drawn
+from engine.bpmn.layout.drawing import DiagramShape
+from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
 from engine.bpmn.layout.lane_changes import add_lane
 from engine.bpmn.merging.parts import Parts
 
-_FEWEST_SHIFTS: Final = 4
+_SHIFT_THRESHOLD: Final = 4
 
 
 def is_rearranged(base: Parts, side: Parts) -> bool:
@@ -23,7 +23,7 @@ def is_rearranged(base: Parts, side: Parts) -> bool:
     before = _step_shapes(base)
     after = _step_shapes(side)
     shifts = [(after[key].x - shape.x, after[key].y - shape.y) for key, shape in before.items() if key in after]
-    return len(set(shifts)) > max(_FEWEST_SHIFTS, len(shifts) / 2)
+    return len(set(shifts)) > max(_SHIFT_THRESHOLD, len(shifts) / 2)
 
 
 def adopt_layout(
@@ -40,8 +40,8 @@ def adopt_layout(
             for side in (edited, layout):  # colours are attributes
                 for name, value in side[key].xml.items() if key in side else ():
                     xml.set(name, value)
-    drawn = Drawn.of(planes[0], root)
-    original = Drawn.of(layout_planes[0], layout.root).board
+    drawn = DiagramPlane.of(planes[0], root)
+    original = DiagramPlane.of(layout_planes[0], layout.root).board
     board = drawn.board
     shapes = board.drawing.shapes
     flows = board.ends
@@ -65,10 +65,10 @@ def adopt_layout(
     return True
 
 
-def _step_shapes(side: Parts) -> dict[str, Shape]:
+def _step_shapes(side: Parts) -> dict[str, DiagramShape]:
     return {
         key: shape
         for plane in side.root.iter(PLANE)
-        for key, shape in Drawn.of(plane, side.root).before.shapes.items()
+        for key, shape in DiagramPlane.of(plane, side.root).before.shapes.items()
         if key in side and side[key].xml.tag in v.NODE_KINDS
     }

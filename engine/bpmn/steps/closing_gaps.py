@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from engine.bpmn.layout.columns import close_column
-from engine.bpmn.layout.drawn import PLANE, Drawn
-from engine.bpmn.steps.document import Document
+from engine.bpmn.layout.drawn import PLANE, DiagramPlane
+from engine.bpmn.steps.document import BpmnDocument
 from engine.bpmn.steps.lanes import remove_empty_lane
 from engine.bpmn.steps.step import steps_in
 
 
-def close_gaps(document: Document) -> None:
+def close_gaps(document: BpmnDocument) -> None:
     """Redraw the flows that bridge removed steps, and take out the columns and lanes that these have left empty."""
     original = document.original()
-    planes = {plane.get("id"): Drawn.of(plane, original).board for plane in original.iter(PLANE)}
+    planes = {plane.get("id"): DiagramPlane.of(plane, original).board for plane in original.iter(PLANE)}
     for plane in document.root.iter(PLANE):
-        drawn = Drawn.of(plane, document.root)
+        drawn = DiagramPlane.of(plane, document.root)
         old = planes.get(plane.get("id"), drawn.board)
         board = drawn.board
         for flow, ends in list(board.ends.items()):

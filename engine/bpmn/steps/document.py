@@ -11,7 +11,7 @@ from lxml import etree
 from engine.bpmn.flow_names import name_flows
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.layout.drawing import draw
-from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, draw_anew, shown_by
+from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, depicted_element_id, replace_layout
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions
@@ -32,14 +32,20 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 
-_LINES: Final = frozenset({SEQUENCE_FLOW, ASSOCIATION, MESSAGE_FLOW})
-_NAMES_IN_TEXT: Final = frozenset({INCOMING, OUTGOING, FLOW_NODE_REF})
-_HEAD: Final = (DOCUMENTATION, EXTENSION_ELEMENTS, bpmn("auditing"), bpmn("monitoring"), bpmn("categoryValueRef"))
+_CONNECTION_TAGS: Final = frozenset({SEQUENCE_FLOW, ASSOCIATION, MESSAGE_FLOW})
+_REFERENCE_TAGS: Final = frozenset({INCOMING, OUTGOING, FLOW_NODE_REF})
+_LEADING_CHILD_TAGS: Final = (
+    DOCUMENTATION,
+    EXTENSION_ELEMENTS,
+    bpmn("auditing"),
+    bpmn("monitoring"),
+    bpmn("categoryValueRef"),
+)
 
 
-class Document:
+class BpmnDocument:
     """The XML tree of a file, with editing operations that keep its references consistent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
@@ -51,7 +57,7 @@ class Document:
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             name_flows(self.root, read(data, file, limits))
         has_flow_refs = next(self.root.iter(INCOMING, OUTGOING), None) is not None
-        self._notes_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
+        self._lists_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
 
     def written(self) -> bytes:
         """Serialise the edited file."""
@@ -78,7 +84,7 @@ class Document:
         """Return the flows that leave a step (`sourceRef`) or lead to it (`targetRef`)."""
         return [xml for xml in self.root.iter(SEQUENCE_FLOW) if reference(xml.get(end)) == step]
 
-    def fresh(self, stem: str) -> str:
+    def generate_id(self, stem: str) -> str:
         """Return an id that the file does not have, and that no earlier state of it is likely to have had."""
         used_ids = {xml.get("id") for xml in self.root.iter("*")}
         new_id = f"{stem}_{self._seed}"
@@ -88,42 +94,42 @@ class Document:
             new_id = f"{stem}_{self._seed}_{number}"
         return new_id
 
-    def join(self, source: etree._Element, target: str) -> str:
+    def add_flow(self, source: etree._Element, target: str) -> str:
         """Write a new flow between two steps, and return its id."""
         parent = source.getparent()
         assert parent is not None
-        name = self.fresh("way")
+        name = self.generate_id("way")
         start = str(source.get("id"))
         flow = etree.Element(SEQUENCE_FLOW, {"id": name, "sourceRef": start, "targetRef": target})
         after = next(parent.iterchildren(SEQUENCE_FLOW, reversed=True), source)
-        put(parent, flow, parent.index(after) + 1)
+        insert_element(parent, flow, parent.index(after) + 1)
         self.list_flow(flow)
         return name
 
     def list_flow(self, flow: etree._Element) -> None:
         """Add a flow to its steps' outgoing and incoming lists, if the file uses such lists."""
-        self._note(reference(flow.get("sourceRef")), OUTGOING, str(flow.get("id")))
-        self._note(reference(flow.get("targetRef")), INCOMING, str(flow.get("id")))
+        self._add_flow_reference(reference(flow.get("sourceRef")), OUTGOING, str(flow.get("id")))
+        self._add_flow_reference(reference(flow.get("targetRef")), INCOMING, str(flow.get("id")))
 
-    def lead(self, flow: etree._Element, target: str) -> None:
+    def redirect_flow(self, flow: etree._Element, target: str) -> None:
         """Change the target of a flow."""
         flow_id = str(flow.get("id"))
         old_target = self.node(reference(flow.get("targetRef")))
         for xml in list(old_target.iterchildren(INCOMING)) if old_target is not None else ():
             if text_of(xml) == flow_id:
-                take(xml)
+                remove_element(xml)
         flow.set("targetRef", target)
-        self._note(target, INCOMING, flow_id)
+        self._add_flow_reference(target, INCOMING, flow_id)
 
     def purge(self, names: Iterable[str]) -> set[str]:
         """Remove elements with their flows, shapes, references and boundary events. Return the removed IDs."""
         removed_ids = set(names)
         removed_any = True
         while removed_any:
-            dependents = [xml for xml in self.root.iterdescendants("*") if _goes_with(xml, removed_ids)]
+            dependents = [xml for xml in self.root.iterdescendants("*") if _must_be_removed(xml, removed_ids)]
             for xml in dependents:
                 removed_ids |= ids_in(xml)
-                take(xml)
+                remove_element(xml)
             removed_any = bool(dependents)
         for xml in self.root.iter(*NODE_KINDS):
             if xml.get("default") in removed_ids:
@@ -135,18 +141,20 @@ class Document:
         definitions = self.parsed()
         drawing = draw(definitions, read_scene(self.root, definitions))
         if drawing.plane and drawing.shapes:
-            draw_anew(self.root, drawing)
+            replace_layout(self.root, drawing)
 
-    def _note(self, step: str, tag: str, flow: str) -> None:
+    def _add_flow_reference(self, step: str, tag: str, flow: str) -> None:
         """Add an incoming or outgoing reference to a step, if the file uses such references."""
         xml = self.node(step)
-        if xml is None or not self._notes_flows:
+        if xml is None or not self._lists_flows:
             return
-        preceding_tags = (*_HEAD, INCOMING) if tag == INCOMING else (*_HEAD, INCOMING, OUTGOING)
+        preceding_tags = (
+            (*_LEADING_CHILD_TAGS, INCOMING) if tag == INCOMING else (*_LEADING_CHILD_TAGS, INCOMING, OUTGOING)
+        )
         last = next(xml.iterchildren(*preceding_tags, reversed=True), None)
         flow_ref = etree.Element(tag)
         flow_ref.text = flow
-        put(xml, flow_ref, 0 if last is None else xml.index(last) + 1)
+        insert_element(xml, flow_ref, 0 if last is None else xml.index(last) + 1)
 
 
 def ids_in(*elements: etree._Element) -> set[str]:
@@ -154,16 +162,16 @@ def ids_in(*elements: etree._Element) -> set[str]:
     return {str(node.get("id")) for xml in elements for node in xml.iter(f"{{{BPMN}}}*") if node.get("id")}
 
 
-def _goes_with(xml: etree._Element, removed_ids: set[str]) -> bool:
+def _must_be_removed(xml: etree._Element, removed_ids: set[str]) -> bool:
     """Return whether an element is one of the removed elements or depends on one."""
     tag = str(xml.tag)
-    if tag in _LINES:
+    if tag in _CONNECTION_TAGS:
         ends = {reference(xml.get("sourceRef")), reference(xml.get("targetRef"))}
         return xml.get("id") in removed_ids or not ends.isdisjoint(removed_ids)
-    if tag in _NAMES_IN_TEXT:
+    if tag in _REFERENCE_TAGS:
         return text_of(xml) in removed_ids
     if tag in (SHAPE, EDGE):
-        return shown_by(xml) in removed_ids
+        return depicted_element_id(xml) in removed_ids
     if tag == DIAGRAM:
-        return any(shown_by(plane) in removed_ids for plane in xml.iterchildren(PLANE))
+        return any(depicted_element_id(plane) in removed_ids for plane in xml.iterchildren(PLANE))
     return tag in NODE_KINDS and (xml.get("id") in removed_ids or reference(xml.get("attachedToRef")) in removed_ids)

@@ -7,20 +7,20 @@ from typing import Final, NoReturn
 
 from lxml import etree
 
-from engine.bpmn.layout.block import Block
+from engine.bpmn.layout.block import LayoutBlock
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.columns import put_in_column
-from engine.bpmn.layout.drawn import Drawn
+from engine.bpmn.layout.drawn import DiagramPlane
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, EventKind
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.closing_gaps import close_gaps
-from engine.bpmn.steps.document import Document, ids_in
+from engine.bpmn.steps.document import BpmnDocument, ids_in
 from engine.bpmn.steps.lanes import put_into_lanes, shift_to_lane
 from engine.bpmn.steps.messages import message_settings, write_message
-from engine.bpmn.steps.piece import read_piece
-from engine.bpmn.steps.settings import list_result, write_setting
-from engine.bpmn.steps.step import Step, forward_ways_to, inner_lanes, steps_in
+from engine.bpmn.steps.piece import read_fragment
+from engine.bpmn.steps.settings import map_result_variable, write_setting
+from engine.bpmn.steps.step import Step, forward_flows_to, inner_lanes, steps_in
 from engine.bpmn.vocabulary import (
     ACTIVITIES,
     BPMN,
@@ -32,12 +32,12 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 from engine.errors import ChangeRefused
 
 _DEFAULT_LIMITS: Final = Limits()
-_OF_MESSAGE: Final = ("message", "key")
-_ENDING: Final = (
+_MESSAGE_SETTINGS: Final = ("message", "key")
+_END_EVENT_FRAGMENT: Final = (
     f'<bpmn:definitions xmlns:bpmn="{BPMN}"><bpmn:process id="piece"><bpmn:startEvent id="start" />'
     '<bpmn:endEvent id="end" /><bpmn:sequenceFlow id="way" sourceRef="start" targetRef="end" />'
     "</bpmn:process></bpmn:definitions>"
@@ -65,7 +65,7 @@ class DiagramSteps:
     """
 
     def __init__(self, data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -> None:
-        self._document = Document(data, file, limits)
+        self._document = BpmnDocument(data, file, limits)
 
     def written(self) -> bytes:
         """Return the BPMN file with all edits applied."""
@@ -126,8 +126,8 @@ class DiagramSteps:
             lane: The name of an existing or new lane for a fragment of one row. The default is the lane of `place`.
             joining: The IDs of further sequence flows that will lead to the fragment.
         """
-        source, flow = self._place(place)
-        fragment = read_piece(piece, self._document)
+        source, flow = self._resolve_insertion_point(place)
+        fragment = read_fragment(piece, self._document)
         if flow is not None:
             if fragment.onward is None:
                 _refuse("end")
@@ -135,28 +135,28 @@ class DiagramSteps:
         source_id = str(source.get("id"))
         parent = source.getparent()
         assert parent is not None  # a flow node is in a process
-        drawn = Drawn.around(self._document.root, source_id)
+        drawn = DiagramPlane.containing(self._document.root, source_id)
         position = parent.index(source) + 1
         for part in reversed((*fragment.steps, *fragment.flows)):
-            put(parent, part, position)
+            insert_element(parent, part, position)
         for new_flow in fragment.flows:
             self._document.list_flow(new_flow)
-        self._into_lanes(source_id, [str(xml.get("id")) for xml in fragment.steps])
+        self._copy_lanes(source_id, [str(xml.get("id")) for xml in fragment.steps])
         if name:
             self.rename(fragment.block.entry, name)
-        fits = self._tie(
+        fits = self._connect_block(
             drawn, fragment.block, fragment.block.entry, behind=source, on=flow, onward=fragment.onward, lane=lane
         )
-        self._draw(drawn, fits=fits)
+        self._save_drawing(drawn, fits=fits)
         if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in fragment.steps], lane, joining):
             self.lay_out()
-        self._lead(joining, fragment.block.entry)
+        self._redirect_flows(joining, fragment.block.entry)
         return fragment.block.entry
 
     def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
         """Insert a fragment before a step, like `insert`. All incoming flows except loops back pass through it."""
-        is_join = self._step(step).tag in _JOINS
-        flow_ids = forward_ways_to(step, self.steps())
+        is_join = self._require_step(step).tag in _JOINS
+        flow_ids = forward_flows_to(step, self.steps())
         if not flow_ids or (is_join and len(flow_ids) > 1):
             _refuse("join" if flow_ids else "start")
         return self.insert(piece, flow_ids[-1], name=name, joining=flow_ids[:-1])
@@ -164,15 +164,15 @@ class DiagramSteps:
     def redirect(self, ways: Collection[str], target: str) -> None:
         """Point the sequence flows `ways` at another step, keeping their names and conditions."""
         for flow_id in ways:
-            self._check_new_way(reference(self._way(flow_id).get("sourceRef")), target)
-        self._lead(ways, target)
+            self._check_new_flow(reference(self._require_flow(flow_id).get("sourceRef")), target)
+        self._redirect_flows(ways, target)
 
     def move(self, step: str, place: str) -> None:
         """Move a step and its boundary events into another flow or after another step, and close the gap."""
-        xml = self._step(step)
-        source, flow = self._place(place)
-        incoming, outgoing = self._ways(step)
-        moved_ids = self._with_all_in(xml)
+        xml = self._require_step(step)
+        source, flow = self._resolve_insertion_point(place)
+        incoming, outgoing = self._flows_of(step)
+        moved_ids = self._ids_with_attachments(xml)
         if xml.tag in (_START, _BOUNDARY):
             _refuse("start")
         if flow is not None and xml.tag == _END:
@@ -185,42 +185,42 @@ class DiagramSteps:
             _refuse("apart")
         if len(outgoing) > 1:
             _refuse("several")
-        drawn = Drawn.around(self._document.root, step)
+        drawn = DiagramPlane.containing(self._document.root, step)
         block = drawn.board.block_of(step, moved_ids) if drawn is not None else None
         attached_flow_ids = {str(step_flow.get("id")) for step_flow in (*incoming, *outgoing)}
-        external_edges = {} if drawn is None else drawn.board.leaving(moved_ids, attached_flow_ids)
-        fits = self._bridge(step, drawn, moved_ids)
-        self._into_lanes(str(source.get("id")), [step])
+        external_edges = {} if drawn is None else drawn.board.external_edges(moved_ids, attached_flow_ids)
+        fits = self._bypass_step(step, drawn, moved_ids)
+        self._copy_lanes(str(source.get("id")), [step])
         if flow is None:
             self._document.purge(str(step_flow.get("id")) for step_flow in outgoing)
         onward = next((step_flow for step_flow in outgoing if step_flow.getparent() is not None), None)
-        fits = self._tie(drawn, block, step, behind=source, on=flow, onward=onward) and fits
+        fits = self._connect_block(drawn, block, step, behind=source, on=flow, onward=onward) and fits
         fits = (
             fits
             and drawn is not None
             and all(drawn.board.connect(flow_id, *ends) for flow_id, ends in external_edges.items())
         )
-        self._draw(drawn, fits=fits)
+        self._save_drawing(drawn, fits=fits)
 
     def remove(self, step: str) -> None:
         """Remove a step and its boundary events, and connect its predecessors to its successor."""
-        xml = self._step(step)
+        xml = self._require_step(step)
         parent = xml.getparent()
         if xml.tag == _START and parent is not None and len(list(parent.iterchildren(_START))) == 1:
             _refuse("start")
-        if len(self._ways(step)[1]) > 1:
+        if len(self._flows_of(step)[1]) > 1:
             _refuse("several")
-        drawn = Drawn.around(self._document.root, step)
-        fits = self._bridge(step, drawn, self._with_all_in(xml))
+        drawn = DiagramPlane.containing(self._document.root, step)
+        fits = self._bypass_step(step, drawn, self._ids_with_attachments(xml))
         self._document.purge({step})
-        self._draw(drawn, fits=fits)
+        self._save_drawing(drawn, fits=fits)
 
     def connect(self, source: str, target: str) -> str:
         """Add a sequence flow between two steps and return its ID."""
-        self._check_new_way(source, target)
-        drawn = Drawn.around(self._document.root, source)
-        flow_id = self._document.join(self._step(source), target)
-        self._draw(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
+        self._check_new_flow(source, target)
+        drawn = DiagramPlane.containing(self._document.root, source)
+        flow_id = self._document.add_flow(self._require_step(source), target)
+        self._save_drawing(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
         return flow_id
 
     def attach(self, step: str, event: EventKind, *, interrupts: bool, target: str = "") -> str:
@@ -232,40 +232,45 @@ class DiagramSteps:
             interrupts: Whether the event cancels the activity.
             target: The step in the same sub-process that follows the event. The default is an end event.
         """
-        host = self._step(step)
-        parent = self._step(step).getparent()
+        host = self._require_step(step)
+        parent = self._require_step(step).getparent()
         if NODE_KINDS[str(host.tag)] not in ACTIVITIES or parent is None:
             _refuse("event")
-        if target and (self._step(target).getparent() is not parent or self._step(target).tag in (_START, _BOUNDARY)):
+        if target and (
+            self._require_step(target).getparent() is not parent
+            or self._require_step(target).tag in (_START, _BOUNDARY)
+        ):
             _refuse("apart")
-        event_id = self._document.fresh("event")
-        xml = put(parent, etree.Element(_BOUNDARY, {"id": event_id, "attachedToRef": step}), parent.index(host) + 1)
+        event_id = self._document.generate_id("event")
+        xml = insert_element(
+            parent, etree.Element(_BOUNDARY, {"id": event_id, "attachedToRef": step}), parent.index(host) + 1
+        )
         if not interrupts:
             xml.set("cancelActivity", "false")
-        definition = put(xml, etree.Element(bpmn(f"{event.value}EventDefinition")))
+        definition = insert_element(xml, etree.Element(bpmn(f"{event.value}EventDefinition")))
         if event is EventKind.TIMER:
-            put(definition, etree.Element(bpmn("timeDuration"))).text = "P7D"
-        self._into_lanes(step, [event_id])
-        drawn = Drawn.around(self._document.root, step)
+            insert_element(definition, etree.Element(bpmn("timeDuration"))).text = "P7D"
+        self._copy_lanes(step, [event_id])
+        drawn = DiagramPlane.containing(self._document.root, step)
         if drawn is not None:
-            drawn.board.hang(event_id, step)
+            drawn.board.attach_boundary_event(event_id, step)
             drawn.write()
         if target:
             self.connect(event_id, target)
         else:
-            self.insert(_ENDING, event_id)
+            self.insert(_END_EVENT_FRAGMENT, event_id)
         return event_id
 
     def disconnect(self, way: str) -> None:
         """Remove the sequence flow with the ID `way`."""
-        self._way(way)
+        self._require_flow(way)
         self._document.purge({way})
 
     def rename(self, element: str, name: str) -> None:
         """Rename a step, lane or sequence flow. An empty name removes the name."""
         lanes = (xml for xml in self._document.root.iter(LANE) if xml.get("id") == element)
         step = next(lanes, self._document.node(element))
-        xml = self._way(element) if step is None else step
+        xml = self._require_flow(element) if step is None else step
         if name:
             xml.set("name", name)
         elif "name" in xml.attrib:
@@ -273,25 +278,25 @@ class DiagramSteps:
 
     def assign(self, step: str, setting: str, value: str) -> None:
         """Set one of a step's `Step.settings`, such as `role`, `form` or `due`. An empty value removes it."""
-        xml = self._step(step)
-        if setting in _OF_MESSAGE:
-            settings = {**dict.fromkeys(_OF_MESSAGE, ""), **message_settings(xml), setting: value}
+        xml = self._require_step(step)
+        if setting in _MESSAGE_SETTINGS:
+            settings = {**dict.fromkeys(_MESSAGE_SETTINGS, ""), **message_settings(xml), setting: value}
             write_message(self._document, xml, name=settings["message"], key=settings["key"])
         else:
             write_setting(xml, setting, value)
 
     def bring(self, step: str, result: str, *, before: str = "") -> None:
         """Make a step's result variable available to later steps. If it was renamed, `before` is its old name."""
-        list_result(self._step(step), result, before)
+        map_result_variable(self._require_step(step), result, before)
 
     def decide(self, way: str, condition: str, *, otherwise: bool = False) -> None:
         """Set a sequence flow's condition (empty for none), or make it the default flow with `otherwise`."""
-        flow = self._way(way)
+        flow = self._require_flow(way)
         for old in list(flow.iterchildren(CONDITION_EXPRESSION)):
-            take(old)
+            remove_element(old)
         if condition and not otherwise:
-            put(flow, etree.Element(CONDITION_EXPRESSION)).text = condition
-        source = self._step(reference(flow.get("sourceRef")))
+            insert_element(flow, etree.Element(CONDITION_EXPRESSION)).text = condition
+        source = self._require_step(reference(flow.get("sourceRef")))
         if otherwise:
             source.set("default", way)
         elif source.get("default") == way:
@@ -301,17 +306,17 @@ class DiagramSteps:
         """Recompute the layout of the whole diagram."""
         self._document.lay_out()
 
-    def _step(self, step: str) -> etree._Element:
+    def _require_step(self, step: str) -> etree._Element:
         xml = self._document.node(step)
         return _refuse("unknown") if xml is None else xml
 
-    def _way(self, flow_id: str) -> etree._Element:
+    def _require_flow(self, flow_id: str) -> etree._Element:
         xml = self._document.flow(flow_id)
         return _refuse("unknown") if xml is None else xml
 
-    def _check_new_way(self, source: str, target: str) -> None:
-        source_xml = self._step(source)
-        target_xml = self._step(target)
+    def _check_new_flow(self, source: str, target: str) -> None:
+        source_xml = self._require_step(source)
+        target_xml = self._require_step(target)
         if source_xml is target_xml:
             _refuse("itself")
         if source_xml.tag == _END:
@@ -320,37 +325,37 @@ class DiagramSteps:
             _refuse("start")
         if source_xml.getparent() is not target_xml.getparent():
             _refuse("apart")
-        if any(reference(flow.get("targetRef")) == target for flow in self._ways(source)[1]):
+        if any(reference(flow.get("targetRef")) == target for flow in self._flows_of(source)[1]):
             _refuse("twice")
 
-    def _lead(self, flow_ids: Iterable[str], target: str) -> None:
+    def _redirect_flows(self, flow_ids: Iterable[str], target: str) -> None:
         for flow_id in flow_ids:
-            flow = self._way(flow_id)
-            drawn = Drawn.around(self._document.root, target)
-            self._document.lead(flow, target)
+            flow = self._require_flow(flow_id)
+            drawn = DiagramPlane.containing(self._document.root, target)
+            self._document.redirect_flow(flow, target)
             source = reference(flow.get("sourceRef"))
-            self._draw(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
+            self._save_drawing(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
 
-    def _place(self, place: str) -> tuple[etree._Element, etree._Element | None]:
+    def _resolve_insertion_point(self, place: str) -> tuple[etree._Element, etree._Element | None]:
         """Return the step to insert after, and the flow to insert into if `place` is a flow."""
         flow = self._document.flow(place)
-        source = self._step(place if flow is None else reference(flow.get("sourceRef")))
+        source = self._require_step(place if flow is None else reference(flow.get("sourceRef")))
         if source.tag == _END:
             _refuse("end")
         return source, flow
 
-    def _ways(self, step: str) -> tuple[list[etree._Element], list[etree._Element]]:
+    def _flows_of(self, step: str) -> tuple[list[etree._Element], list[etree._Element]]:
         """Return the incoming and the outgoing flows of a step."""
         return self._document.flows("targetRef", step), self._document.flows("sourceRef", step)
 
-    def _with_all_in(self, step: etree._Element) -> set[str]:
+    def _ids_with_attachments(self, step: etree._Element) -> set[str]:
         """Return the IDs of a step, its content and its boundary events."""
         parent = step.getparent()
         boundary_events = [] if parent is None else list(parent.iterchildren(_BOUNDARY))
         elements = [step, *(xml for xml in boundary_events if reference(xml.get("attachedToRef")) == step.get("id"))]
         return ids_in(*elements)
 
-    def _into_lanes(self, model_step: str, steps: Iterable[str]) -> None:
+    def _copy_lanes(self, model_step: str, steps: Iterable[str]) -> None:
         """Put steps into the same lanes as `model_step`."""
         node_refs = [(text_of(xml), xml) for xml in self._document.root.iter(FLOW_NODE_REF)]
         model_refs = [xml for name, xml in node_refs if name == model_step]
@@ -359,27 +364,29 @@ class DiagramSteps:
             if [xml.getparent() for xml in step_refs] == [xml.getparent() for xml in model_refs]:
                 continue
             for xml in step_refs:
-                take(xml)
+                remove_element(xml)
             for xml in model_refs:
                 lane = xml.getparent()
                 assert lane is not None
-                put(lane, etree.Element(FLOW_NODE_REF), lane.index(xml) + 1).text = step
+                insert_element(lane, etree.Element(FLOW_NODE_REF), lane.index(xml) + 1).text = step
 
-    def _bridge(self, step: str, drawn: Drawn | None, names: set[str]) -> bool:
+    def _bypass_step(self, step: str, drawn: DiagramPlane | None, names: set[str]) -> bool:
         """Redirect a step's incoming flows to its successor. Return whether the drawing could be updated."""
-        incoming, outgoing = self._ways(step)
+        incoming, outgoing = self._flows_of(step)
         target = reference(outgoing[0].get("targetRef")) if outgoing else ""
         redirected = [flow for flow in incoming if target not in ("", step, reference(flow.get("sourceRef")))]
         for flow in redirected:
-            self._document.lead(flow, target)
+            self._document.redirect_flow(flow, target)
         self._document.purge({str(flow.get("id")) for flow in incoming if flow not in redirected})
         onward = str(outgoing[0].get("id")) if outgoing else ""
-        return drawn is not None and drawn.board.take_out(names, [str(flow.get("id")) for flow in redirected], onward)
+        return drawn is not None and drawn.board.remove_shapes(
+            names, [str(flow.get("id")) for flow in redirected], onward
+        )
 
-    def _tie(
+    def _connect_block(
         self,
-        drawn: Drawn | None,
-        block: Block | None,
+        drawn: DiagramPlane | None,
+        block: LayoutBlock | None,
         entry: str,
         *,
         behind: etree._Element,
@@ -390,19 +397,19 @@ class DiagramSteps:
         """Connect a block after the step `behind`, or into the flow `on`. Return whether it fits the drawing."""
         board = drawn.board if drawn is not None else None
         if on is None:
-            flow_id = self._document.join(behind, entry)
+            flow_id = self._document.add_flow(behind, entry)
             return board is not None and block is not None and board.put_after(str(behind.get("id")), block, flow_id)
         target = reference(on.get("targetRef"))
-        self._document.lead(on, entry)
+        self._document.redirect_flow(on, entry)
         if onward is None:
-            onward_id = self._document.join(self._step(entry), target)
+            onward_id = self._document.add_flow(self._require_step(entry), target)
         else:
             onward_id = str(onward.get("id"))
-            self._document.lead(onward, target)
-        place_block = put_in_column if lane else Board.put_on
+            self._document.redirect_flow(onward, target)
+        place_block = put_in_column if lane else Board.insert_on_flow
         return board is not None and block is not None and place_block(board, str(on.get("id")), block, onward_id)
 
-    def _draw(self, drawn: Drawn | None, *, fits: bool) -> None:
+    def _save_drawing(self, drawn: DiagramPlane | None, *, fits: bool) -> None:
         """Write the edited drawing, or recompute the layout if there is no drawing or the edit does not fit."""
         if drawn is not None and fits:
             drawn.write()

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from lxml import etree
 
-from engine.bpmn.layout.drawn import Drawn
+from engine.bpmn.layout.drawn import DiagramPlane
 from engine.bpmn.layout.lane_changes import add_lane, close_lane, move_into_lane
 from engine.bpmn.parse_context import text_of
-from engine.bpmn.steps.document import Document
+from engine.bpmn.steps.document import BpmnDocument
 from engine.bpmn.steps.step import Step, inner_lanes
 from engine.bpmn.vocabulary import (
     CHILD_LANE_SET,
@@ -25,11 +25,11 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 
 
 def put_into_lanes(
-    document: Document, process: etree._Element, steps: Sequence[Step], target_lanes: Mapping[str, str]
+    document: BpmnDocument, process: etree._Element, steps: Sequence[Step], target_lanes: Mapping[str, str]
 ) -> None:
     """Move steps into the named lanes. A step without a lane joins the lane of its predecessor.
 
@@ -46,19 +46,19 @@ def put_into_lanes(
         )
     moved = {step.id for step in steps if lane_by_step[step.id] != step.lane}
     for node_ref in [xml for xml in process.iter(FLOW_NODE_REF) if text_of(xml) in moved]:
-        take(node_ref)
+        remove_element(node_ref)
     for step_id, name in lane_by_step.items():
         if step_id in moved:
             if name not in lanes:
                 lanes[name] = _new_lane(document, process, name)
-            _list_in(lanes[name], step_id)
+            _add_to_lane(lanes[name], step_id)
     vacated = {step.lane for step in steps} - {*lane_by_step.values(), ""}
     for lane in (lanes[name] for name in vacated if lanes[name].find(FLOW_NODE_REF) is None):
-        take(lane)
+        remove_element(lane)
         document.purge({str(lane.get("id"))})
 
 
-def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: Iterable[str]) -> bool:
+def shift_to_lane(document: BpmnDocument, steps: Sequence[str], name: str, redrawn: Iterable[str]) -> bool:
     """Move a row of steps into a new or existing lane. Return whether the drawing could be updated."""
     node_refs = [xml for xml in document.root.iter(FLOW_NODE_REF) if text_of(xml) in steps]
     current_lane = node_refs[-1].getparent() if node_refs else None
@@ -68,12 +68,14 @@ def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: 
     lane = next((other_lane for other_lane in lanes if name == (other_lane.get("name") or other_lane.get("id"))), None)
     if lane is None:
         lane_set = next(current_lane.iterancestors())
-        lane = put(lane_set, etree.Element(LANE, id=document.fresh("lane"), name=name), lane_set.index(current_lane))
+        lane = insert_element(
+            lane_set, etree.Element(LANE, id=document.generate_id("lane"), name=name), lane_set.index(current_lane)
+        )
     for xml in node_refs:
-        take(xml)
+        remove_element(xml)
     for step in steps:
-        _list_in(lane, step)
-    drawn = Drawn.around(document.root, steps[0])
+        _add_to_lane(lane, step)
+    drawn = DiagramPlane.containing(document.root, steps[0])
     if (
         drawn is None
         or not {*steps, *(str(other_lane.get("id")) for other_lane in lanes)} <= drawn.before.shapes.keys()
@@ -88,38 +90,40 @@ def shift_to_lane(document: Document, steps: Sequence[str], name: str, redrawn: 
     return fits
 
 
-def remove_empty_lane(document: Document, name: str) -> bool:
+def remove_empty_lane(document: BpmnDocument, name: str) -> bool:
     """Remove the named lane if it is empty and has siblings. Return whether the drawing could be updated."""
     fits = True
     for lane in [inner_lane for process in document.root.iterchildren(PROCESS) for inner_lane in inner_lanes(process)]:
         key = str(lane.get("id"))
         siblings = next(lane.iterancestors()).findall(LANE)
         if name == (lane.get("name") or key) and lane.find(FLOW_NODE_REF) is None and len(siblings) > 1:
-            drawn = Drawn.around(document.root, key)
+            drawn = DiagramPlane.containing(document.root, key)
             if drawn is not None and key in drawn.before.shapes:
                 fits = close_lane(drawn.board, key) and fits
                 drawn.write()
-            take(lane)
+            remove_element(lane)
             document.purge({key})
     return fits
 
 
-def _list_in(innermost: etree._Element, step: str) -> None:
+def _add_to_lane(innermost: etree._Element, step: str) -> None:
     for lane in (innermost, *innermost.iterancestors(LANE)):
         inner = lane.find(CHILD_LANE_SET)
-        put(lane, etree.Element(FLOW_NODE_REF), None if inner is None else lane.index(inner)).text = step
+        insert_element(lane, etree.Element(FLOW_NODE_REF), None if inner is None else lane.index(inner)).text = step
 
 
-def _new_lane(document: Document, process: etree._Element, name: str) -> etree._Element:
+def _new_lane(document: BpmnDocument, process: etree._Element, name: str) -> etree._Element:
     lane_set = process.find(LANE_SET)
     if lane_set is None:
         first = next(process.iterchildren(*NODE_KINDS, SEQUENCE_FLOW))
-        lane_set = put(process, etree.Element(LANE_SET, id=document.fresh("lanes")), process.index(first))
-    _pool_around(document, process)
-    return put(lane_set, etree.Element(LANE, id=document.fresh("lane"), name=name))
+        lane_set = insert_element(
+            process, etree.Element(LANE_SET, id=document.generate_id("lanes")), process.index(first)
+        )
+    _ensure_pool(document, process)
+    return insert_element(lane_set, etree.Element(LANE, id=document.generate_id("lane"), name=name))
 
 
-def _pool_around(document: Document, process: etree._Element) -> None:
+def _ensure_pool(document: BpmnDocument, process: etree._Element) -> None:
     root = document.root
     tag = bpmn("participant")
     key = str(process.get("id"))
@@ -127,6 +131,8 @@ def _pool_around(document: Document, process: etree._Element) -> None:
         return
     collaboration = root.find(COLLABORATION)
     if collaboration is None:
-        collaboration = put(root, etree.Element(COLLABORATION, id=document.fresh("pools")), root.index(process))
-    pool = etree.Element(tag, id=document.fresh("pool"), name=process.get("name") or key, processRef=key)
-    put(collaboration, pool, len(list(collaboration.iterchildren(DOCUMENTATION, EXTENSION_ELEMENTS, tag))))
+        collaboration = insert_element(
+            root, etree.Element(COLLABORATION, id=document.generate_id("pools")), root.index(process)
+        )
+    pool = etree.Element(tag, id=document.generate_id("pool"), name=process.get("name") or key, processRef=key)
+    insert_element(collaboration, pool, len(list(collaboration.iterchildren(DOCUMENTATION, EXTENSION_ELEMENTS, tag))))

@@ -7,9 +7,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.steps.document import Document
+from engine.bpmn.steps.document import BpmnDocument
 from engine.bpmn.vocabulary import EVENT_DEFINITIONS, EXTENSION_ELEMENTS, MESSAGE, PROCESS, reference, zeebe
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 
 _REFERENCE: Final = "messageRef"
 _EVENT: Final = next(tag for tag, kind in EVENT_DEFINITIONS.items() if kind.value == "message")
@@ -25,7 +25,7 @@ def message_settings(step: etree._Element) -> dict[str, str]:
     return {name: value for name, value in (("message", message.get("name")), ("key", _key_of(message))) if value}
 
 
-def write_message(document: Document, step: etree._Element, *, name: str, key: str) -> None:
+def write_message(document: BpmnDocument, step: etree._Element, *, name: str, key: str) -> None:
     """Set the name and key of a step's message, without affecting other steps that share the old one."""
     referrer = step.find(_EVENT)
     referrer = step if referrer is None else referrer
@@ -40,11 +40,11 @@ def write_message(document: Document, step: etree._Element, *, name: str, key: s
         if message is None and old_message is not None and not _used_elsewhere(document, old_message, referrer):
             message = old_message
         if message is None:
-            message = _new(document)
-        _write(message, name, key)
+            message = _declare_message(document)
+        _set_name_and_key(message, name, key)
         referrer.set(_REFERENCE, str(message.get("id")))
-    if old_message is not None and not any(True for _user in _users(document, old_message)):
-        take(old_message)
+    if old_message is not None and not any(True for _user in _referrers_of(document, old_message)):
+        remove_element(old_message)
 
 
 def _message_of(step: etree._Element) -> etree._Element | None:
@@ -61,31 +61,31 @@ def _key_of(message: etree._Element) -> str:
     return "" if subscription is None else subscription.get(_KEY, "")
 
 
-def _users(document: Document, message: etree._Element) -> Iterator[etree._Element]:
+def _referrers_of(document: BpmnDocument, message: etree._Element) -> Iterator[etree._Element]:
     """Yield the elements that refer to a message."""
     return (xml for xml in document.root.iter("*") if reference(xml.get(_REFERENCE)) == message.get("id"))
 
 
-def _used_elsewhere(document: Document, message: etree._Element, referrer: etree._Element) -> bool:
-    return any(other is not referrer for other in _users(document, message))
+def _used_elsewhere(document: BpmnDocument, message: etree._Element, referrer: etree._Element) -> bool:
+    return any(other is not referrer for other in _referrers_of(document, message))
 
 
-def _new(document: Document) -> etree._Element:
+def _declare_message(document: BpmnDocument) -> etree._Element:
     process = next(document.root.iterchildren(PROCESS))
     position = document.root.index(process)
-    return put(document.root, etree.Element(MESSAGE, {"id": document.fresh("message")}), position)
+    return insert_element(document.root, etree.Element(MESSAGE, {"id": document.generate_id("message")}), position)
 
 
-def _write(message: etree._Element, name: str, key: str) -> None:
+def _set_name_and_key(message: etree._Element, name: str, key: str) -> None:
     message.set("name", name)
     extensions = message.find(EXTENSION_ELEMENTS)
     subscription = None if extensions is None else extensions.find(_SUBSCRIPTION)
     if not key:
         if subscription is not None:
-            take(subscription)
+            remove_element(subscription)
         return
     if extensions is None:
-        extensions = put(message, etree.Element(EXTENSION_ELEMENTS), 0)
+        extensions = insert_element(message, etree.Element(EXTENSION_ELEMENTS), 0)
     if subscription is None:
-        subscription = put(extensions, etree.Element(_SUBSCRIPTION))
+        subscription = insert_element(extensions, etree.Element(_SUBSCRIPTION))
     subscription.set(_KEY, key)

@@ -13,14 +13,14 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.hardened_xml import parse
-from engine.bpmn.layout.block import Block
+from engine.bpmn.layout.block import LayoutBlock
 from engine.bpmn.layout.drawing import Drawing, draw
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
 from engine.bpmn.reader import read
-from engine.bpmn.steps.document import Document, ids_in
+from engine.bpmn.steps.document import BpmnDocument, ids_in
 from engine.bpmn.vocabulary import BPMN, INCOMING, NODE_KINDS, OUTGOING, PROCESS, SEQUENCE_FLOW, bpmn
-from engine.bpmn.xml_editing import take
+from engine.bpmn.xml_editing import remove_element
 
 _START: Final = bpmn("startEvent")
 _NEXT: Final = "next"
@@ -28,15 +28,15 @@ _REFERENCES: Final = ("id", "sourceRef", "targetRef", "default", "attachedToRef"
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
+class Fragment:
     """The steps and flows of a fragment. `onward` is the flow to `next`, or None if nothing can follow."""
 
     steps: tuple[etree._Element, ...]
     flows: tuple[etree._Element, ...]
-    block: Block
+    block: LayoutBlock
     onward: etree._Element | None
 
-    def without_end(self) -> Piece:
+    def without_end(self) -> Fragment:
         """Return the fragment without its placeholder end event."""
         if self.onward is None:
             return self
@@ -48,16 +48,16 @@ class Piece:
         exit_id = str(self.onward.get("sourceRef"))
         exit_points = drawing.edges[flow_id]  # extended below, past any shapes beside the end event
         right = max(exit_points[-1][0], *(shape.right for shape in shapes.values()))
-        block = Block(
+        block = LayoutBlock(
             Drawing(drawing.plane, shapes, edges),
             self.block.entry,
             exit_id,
             (*exit_points[:-1], (right, exit_points[-1][1])),
         )
-        return Piece(tuple(xml for xml in self.steps if xml.get("id") != end), self.flows, block, self.onward)
+        return Fragment(tuple(xml for xml in self.steps if xml.get("id") != end), self.flows, block, self.onward)
 
 
-def read_piece(data: bytes, document: Document) -> Piece:
+def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
     """Read a fragment and give its elements IDs that are unique in the document.
 
     Raises:
@@ -77,8 +77,8 @@ def read_piece(data: bytes, document: Document) -> Piece:
     steps = [xml for xml in steps if xml.tag != _START]
     flows = [flow for flow in flows if flow is not start_flows[0]]
     for xml in list(process.iterdescendants(INCOMING, OUTGOING)):  # recreated if the document uses them
-        take(xml)
-    new_ids = {name: document.fresh(name) for name in sorted(ids_in(*process))}
+        remove_element(xml)
+    new_ids = {name: document.generate_id(name) for name in sorted(ids_in(*process))}
     for xml in process.iterdescendants(f"{{{BPMN}}}*"):
         for attribute in _REFERENCES:
             if xml.get(attribute) in new_ids:
@@ -87,4 +87,6 @@ def read_piece(data: bytes, document: Document) -> Piece:
     shapes = {new_ids[name]: shape for name, shape in drawing.shapes.items() if new_ids.get(name) in inserted_ids}
     edges = {new_ids[name]: points for name, points in drawing.edges.items() if new_ids.get(name) in inserted_ids}
     entry = str(start_flows[0].get("targetRef"))
-    return Piece(tuple(steps), tuple(flows), Block(Drawing("", shapes, edges), entry, entry), next(iter(onward), None))
+    return Fragment(
+        tuple(steps), tuple(flows), LayoutBlock(Drawing("", shapes, edges), entry, entry), next(iter(onward), None)
+    )

@@ -22,7 +22,7 @@ from engine.bpmn.vocabulary import (
     saanphaen,
     zeebe,
 )
-from engine.bpmn.xml_editing import put, take
+from engine.bpmn.xml_editing import insert_element, remove_element
 
 etree.register_namespace("saanphaen", SAANPHAEN)  # else a file that does not know it gets a prefix like `ns0`
 
@@ -67,7 +67,7 @@ def settings_of(step: etree._Element) -> dict[str, str]:
     if documentation is not None and text_of(documentation):
         settings["documentation"] = text_of(documentation)
     for name in _CONDITIONS:
-        location = _holder(step, name)
+        location = _locate_condition(step, name)
         condition = None if location is None else location[0].find(location[1])
         if condition is not None and text_of(condition):
             settings[name] = text_of(condition)
@@ -76,7 +76,7 @@ def settings_of(step: etree._Element) -> dict[str, str]:
 
 def conditions_of(step: etree._Element) -> tuple[str, ...]:
     """Return which conditions a step can have: `condition` of an event, `until` and `again` of loops."""
-    return tuple(name for name in _CONDITIONS if _holder(step, name) is not None)
+    return tuple(name for name in _CONDITIONS if _locate_condition(step, name) is not None)
 
 
 def write_setting(step: etree._Element, name: str, value: str) -> None:
@@ -90,14 +90,14 @@ def write_setting(step: etree._Element, name: str, value: str) -> None:
         if value:
             step.set(_ATTRIBUTES[name], value)
     elif name in _CONDITIONS:
-        location = _holder(step, name)
+        location = _locate_condition(step, name)
         if location is not None:
             _write_text(*location, value)
     else:
         _write_extension(step, *_SETTINGS[name], value)
 
 
-def list_result(step: etree._Element, name: str, before: str = "") -> None:
+def map_result_variable(step: etree._Element, name: str, before: str = "") -> None:
     """Add an output mapping for a result variable, or rename the mapping of its old name `before`.
 
     A step without output mappings needs none, because all its results are visible to later steps.
@@ -110,7 +110,7 @@ def list_result(step: etree._Element, name: str, before: str = "") -> None:
         output for output in outputs if (output.get("source"), output.get("target")) == (f"={before}", before)
     )
     result_output = next(old_outputs, None)
-    result_output = put(mappings, etree.Element(zeebe("output"))) if result_output is None else result_output
+    result_output = insert_element(mappings, etree.Element(zeebe("output"))) if result_output is None else result_output
     result_output.set("source", f"={name}")
     result_output.set("target", name)
 
@@ -121,17 +121,17 @@ def _write_extension(step: etree._Element, tag: str, attribute: str, value: str)
     if value:
         if extensions is None:
             documentation_count = len(list(step.iterchildren(DOCUMENTATION)))
-            extensions = put(step, etree.Element(EXTENSION_ELEMENTS), documentation_count)
+            extensions = insert_element(step, etree.Element(EXTENSION_ELEMENTS), documentation_count)
         if xml is None:
-            xml = put(extensions, etree.Element(zeebe(tag)))
+            xml = insert_element(extensions, etree.Element(zeebe(tag)))
         xml.set(attribute, value)
     elif xml is not None and attribute in xml.attrib:
         del xml.attrib[attribute]
         if not xml.attrib and not len(xml):
-            take(xml)
+            remove_element(xml)
 
 
-def _holder(step: etree._Element, name: str) -> tuple[etree._Element, str] | None:
+def _locate_condition(step: etree._Element, name: str) -> tuple[etree._Element, str] | None:
     """Return the parent element and the tag of a condition, or None if the step cannot have it."""
     for tag, condition in _CONDITIONS[name].items():
         parent = step if step.tag == tag else step.find(tag)
@@ -146,9 +146,9 @@ def _write_text(parent: etree._Element, tag: str, value: str, position: int | No
     if value and old is not None:
         old.text = value
     elif value:
-        put(parent, etree.Element(tag), position).text = value
+        insert_element(parent, etree.Element(tag), position).text = value
     elif old is not None:
-        take(old)
+        remove_element(old)
 
 
 def _write_time(step: etree._Element, value: str) -> None:
@@ -157,6 +157,6 @@ def _write_time(step: etree._Element, value: str) -> None:
     if timer is None:
         return
     for old in list(timer.iterchildren("*")):
-        take(old)
+        remove_element(old)
     if value:
-        put(timer, etree.Element(_DATE if value.startswith("=") else _DURATION)).text = value
+        insert_element(timer, etree.Element(_DATE if value.startswith("=") else _DURATION)).text = value

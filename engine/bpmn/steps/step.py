@@ -71,13 +71,13 @@ def steps_in(root: etree._Element) -> tuple[Step, ...]:
     while waiting:
         xml, depth = waiting.pop()
         if xml.tag != PROCESS:
-            steps.append(_step(xml, depth - 1, flows_by_source.get(str(xml.get("id")), ()), lane_of))
+            steps.append(_read_step(xml, depth - 1, flows_by_source.get(str(xml.get("id")), ()), lane_of))
         children = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
-        waiting += [(child, depth + 1) for child in reversed(_ordered(children, flows_by_source))]
+        waiting += [(child, depth + 1) for child in reversed(_sort_in_flow_order(children, flows_by_source))]
     return tuple(steps)
 
 
-def forward_ways_to(step: str, steps: Sequence[Step]) -> list[str]:
+def forward_flows_to(step: str, steps: Sequence[Step]) -> list[str]:
     """Return the flows by which an instance can first reach a step (no loops back), in step order."""
     successors = {other_step.id: [flow.target for flow in other_step.ways] for other_step in steps}
     for other_step in steps:
@@ -101,7 +101,7 @@ def inner_lanes(process: etree._Element) -> list[etree._Element]:
     return [lane for lane in lanes if next(lane.iterdescendants(LANE), None) is None]
 
 
-def _step(xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
+def _read_step(xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
     parent = xml.getparent()
     event = next((kind for tag, kind in EVENT_DEFINITIONS.items() if xml.find(tag) is not None), EventKind.NONE)
     default = xml.get("default")
@@ -114,13 +114,13 @@ def _step(xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane
         depth=depth,
         attached_to=reference(xml.get("attachedToRef")),
         settings=settings_of(xml) | message_settings(xml),
-        ways=tuple(_way(flow, default) for flow in flows),
+        ways=tuple(_read_flow(flow, default) for flow in flows),
         asks=conditions_of(xml),
         lane=lane_of.get(str(xml.get("id")), ""),
     )
 
 
-def _way(flow: etree._Element, default: str | None) -> Way:
+def _read_flow(flow: etree._Element, default: str | None) -> Way:
     condition = flow.find(CONDITION_EXPRESSION)
     return Way(
         id=str(flow.get("id")),
@@ -131,7 +131,7 @@ def _way(flow: etree._Element, default: str | None) -> Way:
     )
 
 
-def _ordered(
+def _sort_in_flow_order(
     nodes: Sequence[etree._Element], flows_by_source: Mapping[str, Sequence[etree._Element]]
 ) -> list[etree._Element]:
     """Sort the nodes of one scope so that each follows its predecessors and branches stay together."""

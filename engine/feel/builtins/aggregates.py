@@ -8,17 +8,17 @@ from typing import Final
 from engine.feel import numeric, temporal
 from engine.feel.builtins.numbers import as_int
 from engine.feel.comparison import compare, equal
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.numeric import is_number
 from engine.feel.signatures import Library
-from engine.feel.values import Kind, Value, kind_of
+from engine.feel.values import FeelValueKind, Value, kind_of
 
 LIBRARY: Final = Library()
 
 Items = Sequence[Value]
 
 
-def _of_list_or_values(name: str, function: Callable[..., Value]) -> None:
+def _register_aggregate(name: str, function: Callable[..., Value]) -> None:
     """Register a function so that it accepts either one list or the items as separate arguments."""
     LIBRARY.add(name, "list: list")(function)
     if next(iter(function.__annotations__)) == "run":
@@ -62,9 +62,11 @@ def total(items: Items) -> Value:
     if not items:
         return None
     kind = kind_of(items[0])
-    if kind not in (Kind.NUMBER, Kind.DAYS, Kind.MONTHS) or any(kind_of(item) is not kind for item in items):
+    if kind not in (FeelValueKind.NUMBER, FeelValueKind.DAYS, FeelValueKind.MONTHS) or any(
+        kind_of(item) is not kind for item in items
+    ):
         return None
-    plus = numeric.add if kind is Kind.NUMBER else temporal.add
+    plus = numeric.add if kind is FeelValueKind.NUMBER else temporal.add
     running_total: Value = items[0]
     for item in items[1:]:
         running_total = plus(running_total, item)
@@ -131,17 +133,17 @@ def mode(items: Items) -> Value:
     return [first[key] for key in sorted(counts) if counts[key] == highest_count]
 
 
-def every_one(items: Items) -> Value:
+def all_true(items: Items) -> Value:
     """Return false if any item is false, true if all are true or the list is empty, and otherwise null."""
-    return _decide(items, deciding=False)
+    return _combine_booleans(items, deciding=False)
 
 
-def any_one(items: Items) -> Value:
+def any_true(items: Items) -> Value:
     """Return true if any item is true, false if all are false or the list is empty, and otherwise null."""
-    return _decide(items, deciding=True)
+    return _combine_booleans(items, deciding=True)
 
 
-def _decide(items: Items, *, deciding: bool) -> Value:
+def _combine_booleans(items: Items, *, deciding: bool) -> Value:
     """Combine items in three-valued logic, where one item equal to `deciding` determines the result."""
     if any(item is deciding for item in items):
         return deciding
@@ -161,13 +163,13 @@ for _name, _function in (
     ("median", median),
     ("stddev", stddev),
     ("mode", mode),
-    ("all", every_one),
-    ("any", any_one),
+    ("all", all_true),
+    ("any", any_true),
 ):
-    _of_list_or_values(_name, _function)
+    _register_aggregate(_name, _function)
 
 
-def occurrences(run: Run, items: Items) -> list[Value]:
+def duplicate_values(run: Evaluation, items: Items) -> list[Value]:
     """Return the distinct items that occur more than once, in order of first occurrence."""
     seen: list[Value] = []
     repeated_indexes: set[int] = set()
@@ -181,4 +183,4 @@ def occurrences(run: Run, items: Items) -> list[Value]:
     return [seen[index] for index in sorted(repeated_indexes)]
 
 
-LIBRARY.add("duplicate values", "list: list")(occurrences)
+LIBRARY.add("duplicate values", "list: list")(duplicate_values)

@@ -11,17 +11,17 @@ from typing import Final
 
 from engine.feel import moments, numeric, temporal
 from engine.feel.comparison import compare
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import FeelSyntaxError, LimitReached
 from engine.feel.far_dates import FarMoment, moment_of
-from engine.feel.limits import MAX_NESTING, MAX_STRING, TEXT_A_STEP
-from engine.feel.numeric import Number, whole
+from engine.feel.limits import CHARACTERS_PER_STEP, MAX_NESTING, MAX_STRING
+from engine.feel.numeric import Number, to_whole_number
 from engine.feel.parser import parse
 from engine.feel.signatures import Library
 from engine.feel.temporal import as_date_time
 from engine.feel.tokens import is_name, tokenize
 from engine.feel.tree import Call, Literal, Name, Node, RangeOf
-from engine.feel.values import Kind, Range, Value, YearsMonthsDuration, kind_of
+from engine.feel.values import FeelValueKind, Range, Value, YearsMonthsDuration, kind_of
 
 LIBRARY: Final = Library()
 
@@ -50,7 +50,7 @@ def date_of(value: dt.date) -> dt.date:
 @LIBRARY.add("date", "year: number", "month: number", "day: number")
 def date_of_parts(year: Number, month: Number, day: Number) -> Value:
     """Build a date from a year, a month and a day."""
-    parts = [whole(part) for part in (year, month, day)]
+    parts = [to_whole_number(part) for part in (year, month, day)]
     return None if None in parts else moments.make_date(*(part or 0 for part in parts))
 
 
@@ -71,8 +71,8 @@ def time_of(value: dt.time | dt.date) -> dt.time:
 @LIBRARY.add("time", "hour: number", "minute: number", "second: number", "offset?: days and time duration | Null")
 def time_of_parts(hour: Number, minute: Number, second: Number, offset: dt.timedelta | None = None) -> Value:
     """Build a time from its parts, with an optional offset from UTC."""
-    hours = whole(hour)
-    minutes = whole(minute)
+    hours = to_whole_number(hour)
+    minutes = to_whole_number(minute)
     seconds = numeric.to_decimal(second)
     if hours is None or minutes is None or not 0 <= seconds < _MAX_SECOND:
         return None
@@ -186,21 +186,21 @@ class Notation:
     comma: str
     colon: str
     name: Callable[[str], str]
-    plain: Callable[[Value, Kind], str]
+    plain: Callable[[Value, FeelValueKind], str]
     has_ranges: bool = False
 
 
 @LIBRARY.add("string", "from: Any")
-def string(run: Run, value: Value) -> Value:
+def string(run: Evaluation, value: Value) -> Value:
     """Write a value as text; null stays null."""
     if value is None or isinstance(value, str):
         return value
-    text = joined(written(value, run, _FEEL))
-    run.spend(len(text) // TEXT_A_STEP)
+    text = join_within_limit(format_parts(value, run, _FEEL))
+    run.spend(len(text) // CHARACTERS_PER_STEP)
     return text
 
 
-def joined(parts: Iterable[str]) -> str:
+def join_within_limit(parts: Iterable[str]) -> str:
     """Join the parts into one string.
 
     Raises:
@@ -216,39 +216,45 @@ def joined(parts: Iterable[str]) -> str:
     return "".join(collected)
 
 
-def written(value: Value, run: Run, notation: Notation, depth: int = 0) -> Iterator[str]:
+def format_parts(value: Value, run: Evaluation, notation: Notation, depth: int = 0) -> Iterator[str]:
     """Yield the pieces of a value's text. Each nested value costs one step of the evaluation budget."""
     run.spend(1)
     if depth > MAX_NESTING:
         raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other")
     kind = kind_of(value)
-    if kind is Kind.LIST:
+    if kind is FeelValueKind.LIST:
         yield "["
         for index, item in enumerate(value):
             yield notation.comma if index else ""
-            yield from written(item, run, notation, depth + 1)
+            yield from format_parts(item, run, notation, depth + 1)
         yield "]"
-    elif kind is Kind.CONTEXT:
+    elif kind is FeelValueKind.CONTEXT:
         yield "{"
         for index, name in enumerate(value):
             yield f"{notation.comma if index else ''}{notation.name(name)}{notation.colon}"
-            yield from written(value[name], run, notation, depth + 1)
+            yield from format_parts(value[name], run, notation, depth + 1)
         yield "}"
-    elif kind is Kind.RANGE and notation.has_ranges:
-        yield from _range_written(value, run, notation, depth)
+    elif kind is FeelValueKind.RANGE and notation.has_ranges:
+        yield from _format_range(value, run, notation, depth)
     else:
         yield notation.plain(value, kind)
 
 
-def _plain(value: Value, kind: Kind) -> str:
-    if kind is Kind.STRING:
+def _format_scalar(value: Value, kind: FeelValueKind) -> str:
+    if kind is FeelValueKind.STRING:
         return _quoted(value)
-    if kind is Kind.NUMBER:
-        return numeric.show(value)
-    if kind is Kind.BOOLEAN:
+    if kind is FeelValueKind.NUMBER:
+        return numeric.format_number(value)
+    if kind is FeelValueKind.BOOLEAN:
         return "true" if value else "false"
-    if kind in (Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS):
-        return moments.show(value)
+    if kind in (
+        FeelValueKind.DATE,
+        FeelValueKind.TIME,
+        FeelValueKind.DATE_TIME,
+        FeelValueKind.DAYS,
+        FeelValueKind.MONTHS,
+    ):
+        return moments.format_temporal(value)
     return "null" if value is None else kind.value
 
 
@@ -256,17 +262,19 @@ def _quoted(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def _range_written(value: Range, run: Run, notation: Notation, depth: int) -> Iterator[str]:
+def _format_range(value: Range, run: Evaluation, notation: Notation, depth: int) -> Iterator[str]:
     if value.sign is not None:
         yield f"({value.sign} "
-        yield from written(value.start if value.end is None else value.end, run, notation, depth + 1)
+        yield from format_parts(value.start if value.end is None else value.end, run, notation, depth + 1)
         yield ")"
         return
     yield "[" if value.start_included else "("
-    yield from written(value.start, run, notation, depth + 1)
+    yield from format_parts(value.start, run, notation, depth + 1)
     yield ".."
-    yield from written(value.end, run, notation, depth + 1)
+    yield from format_parts(value.end, run, notation, depth + 1)
     yield "]" if value.end_included else ")"
 
 
-_FEEL: Final = Notation(", ", ": ", lambda name: name if is_name(name) else _quoted(name), _plain, has_ranges=True)
+_FEEL: Final = Notation(
+    ", ", ": ", lambda name: name if is_name(name) else _quoted(name), _format_scalar, has_ranges=True
+)

@@ -9,12 +9,12 @@ from typing import Final, NoReturn
 from zoneinfo import ZoneInfo
 
 from engine.feel import moments, numeric
-from engine.feel.builtins.conversions import Notation, joined, written
-from engine.feel.environment import Run
-from engine.feel.limits import TEXT_A_STEP
-from engine.feel.numeric import Number, whole
+from engine.feel.builtins.conversions import Notation, format_parts, join_within_limit
+from engine.feel.environment import Evaluation
+from engine.feel.limits import CHARACTERS_PER_STEP
+from engine.feel.numeric import Number, to_whole_number
 from engine.feel.signatures import Library
-from engine.feel.values import Kind, Value
+from engine.feel.values import FeelValueKind, Value
 
 LIBRARY: Final = Library()
 
@@ -22,18 +22,18 @@ _INTERVAL: Final = "interval: days and time duration | years and months duration
 
 
 @LIBRARY.add("cycle", _INTERVAL)
-def endless(interval: Value) -> str:
+def endless_cycle(interval: Value) -> str:
     """Return an endless ISO 8601 repeating interval for a timer cycle."""
-    return f"R/{moments.show(interval)}"
+    return f"R/{moments.format_temporal(interval)}"
 
 
 @LIBRARY.add("cycle", "repetitions: number | Null", _INTERVAL)
 def cycle(repetitions: Number | None, interval: Value) -> Value:
     """Return an ISO 8601 repeating interval for a timer cycle. Null repetitions make it endless."""
-    times = None if repetitions is None else whole(repetitions)
+    times = None if repetitions is None else to_whole_number(repetitions)
     if repetitions is not None and (times is None or times < 1):
         return None
-    return f"R{times or ''}/{moments.show(interval)}"
+    return f"R{times or ''}/{moments.format_temporal(interval)}"
 
 
 @LIBRARY.add(
@@ -50,36 +50,42 @@ def from_ai(value: Value, *_hints: Value) -> Value:
 
 
 @LIBRARY.add("to base64", "value: string")
-def to_base64(run: Run, text: str) -> str:
+def to_base64(run: Evaluation, text: str) -> str:
     """Return a text in Base64."""
-    run.spend(len(text) // TEXT_A_STEP)
-    return joined([base64.b64encode(text.encode("utf-8", "replace")).decode("ascii")])
+    run.spend(len(text) // CHARACTERS_PER_STEP)
+    return join_within_limit([base64.b64encode(text.encode("utf-8", "replace")).decode("ascii")])
 
 
 @LIBRARY.add("from json", "value: string")
-def from_json(run: Run, text: str) -> Value:
+def from_json(run: Evaluation, text: str) -> Value:
     """Parse a JSON string, or return null if it is invalid."""
     run.spend(len(text))
     try:
-        return json.loads(text, parse_float=_number, parse_constant=_refuse)
+        return json.loads(text, parse_float=_number, parse_constant=_reject_constant)
     except (ValueError, RecursionError):
         return None
 
 
 @LIBRARY.add("to json", "value: Any")
-def to_json(run: Run, value: Value) -> str:
+def to_json(run: Evaluation, value: Value) -> str:
     """Return a value as JSON: numbers with every digit, dates, times and durations as ISO 8601 texts."""
-    return joined(written(value, run, _JSON))
+    return join_within_limit(format_parts(value, run, _JSON))
 
 
-def _plain(value: Value, kind: Kind) -> str:
-    if kind is Kind.NUMBER:
-        return numeric.show(value)
-    if kind is Kind.DATE_TIME and isinstance(value.tzinfo, ZoneInfo):
-        return f'"{moments.show_with_offset(value)}"'
-    if kind in (Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS):
-        return f'"{moments.show(value)}"'
-    is_json_native = kind in (Kind.STRING, Kind.BOOLEAN)
+def _format_scalar(value: Value, kind: FeelValueKind) -> str:
+    if kind is FeelValueKind.NUMBER:
+        return numeric.format_number(value)
+    if kind is FeelValueKind.DATE_TIME and isinstance(value.tzinfo, ZoneInfo):
+        return f'"{moments.format_with_offset(value)}"'
+    if kind in (
+        FeelValueKind.DATE,
+        FeelValueKind.TIME,
+        FeelValueKind.DATE_TIME,
+        FeelValueKind.DAYS,
+        FeelValueKind.MONTHS,
+    ):
+        return f'"{moments.format_temporal(value)}"'
+    is_json_native = kind in (FeelValueKind.STRING, FeelValueKind.BOOLEAN)
     return json.dumps(value if is_json_native else None, ensure_ascii=False)
 
 
@@ -87,8 +93,8 @@ def _number(text: str) -> Decimal:
     return numeric.CONTEXT.create_decimal(text)
 
 
-def _refuse(text: str) -> NoReturn:
+def _reject_constant(text: str) -> NoReturn:
     raise ValueError(f"{text} is no number of JSON")
 
 
-_JSON: Final = Notation(",", ":", lambda name: json.dumps(name, ensure_ascii=False), _plain)
+_JSON: Final = Notation(",", ":", lambda name: json.dumps(name, ensure_ascii=False), _format_scalar)

@@ -7,11 +7,11 @@ from functools import cmp_to_key
 from typing import Final
 
 from engine.feel.comparison import compare, equal
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.invocation import invoke
-from engine.feel.numeric import Number, is_number, truncated, whole
+from engine.feel.numeric import Number, is_number, to_whole_number, truncated
 from engine.feel.signatures import Library
-from engine.feel.values import Function, Kind, Value, kind_of
+from engine.feel.values import FeelValueKind, Function, Value, kind_of
 
 LIBRARY: Final = Library()
 
@@ -19,7 +19,7 @@ Items = Sequence[Value]
 
 
 @LIBRARY.add("list contains", "list: list", "element: Any")
-def list_contains(run: Run, items: Items, element: Value) -> bool:
+def list_contains(run: Evaluation, items: Items, element: Value) -> bool:
     """Return whether a list contains a value."""
     return any(equal(item, element, run) for item in items)
 
@@ -72,7 +72,7 @@ def list_replace(items: Items, position: Number, item: Value) -> Value:
 
 
 @LIBRARY.add("list replace", "list: list", "match: function", "newItem: Any")
-def list_replace_matching(run: Run, items: Items, match: Function, item: Value) -> Value:
+def list_replace_matching(run: Evaluation, items: Items, match: Function, item: Value) -> Value:
     """Return a list in which every item is replaced for which `match(item, new item)` is true."""
     replaced = []
     for old in items:
@@ -90,19 +90,19 @@ def reverse(items: Items) -> list[Value]:
 
 
 @LIBRARY.add("index of", "list: list", "match: Any")
-def index_of(run: Run, items: Items, match: Value) -> list[int]:
+def index_of(run: Evaluation, items: Items, match: Value) -> list[int]:
     """Return the positions at which a value occurs."""
     return [position for position, item in enumerate(items, 1) if equal(item, match, run)]
 
 
 @LIBRARY.add("union", "*list: list")
-def union(run: Run, *lists: Items) -> list[Value]:
+def union(run: Evaluation, *lists: Items) -> list[Value]:
     """Return the items of all lists, each once."""
     return distinct(run, [item for items in lists for item in items])
 
 
 @LIBRARY.add("distinct values", "list: list")
-def distinct(run: Run, items: Items) -> list[Value]:
+def distinct(run: Evaluation, items: Items) -> list[Value]:
     """Return the distinct items in order of first occurrence."""
     unique_items: list[Value] = []
     seen_scalars: set[tuple[type, Value]] = set()
@@ -118,20 +118,20 @@ def distinct(run: Run, items: Items) -> list[Value]:
     return unique_items
 
 
-def _among(run: Run, item: Value, unique_items: list[Value]) -> bool:
+def _among(run: Evaluation, item: Value, unique_items: list[Value]) -> bool:
     run.spend(len(unique_items))
     return any(equal(item, other, run) for other in unique_items)
 
 
 @LIBRARY.add("flatten", "list: list")
-def flatten(run: Run, items: Items) -> list[Value]:
+def flatten(run: Evaluation, items: Items) -> list[Value]:
     """Return all items of nested lists in one."""
     flat: list[Value] = []
     stack = [iter(items)]
     while stack:
         for item in stack[-1]:
             run.spend(1)
-            if kind_of(item) is Kind.LIST:
+            if kind_of(item) is FeelValueKind.LIST:
                 stack.append(iter(item))
                 break
             flat.append(item)
@@ -141,7 +141,7 @@ def flatten(run: Run, items: Items) -> list[Value]:
 
 
 @LIBRARY.add("sort", "list: list", "precedes?: function")
-def sort(run: Run, items: Items, precedes: Function | None = None) -> Value:
+def sort(run: Evaluation, items: Items, precedes: Function | None = None) -> Value:
     """Sort the items in ascending order, or by `precedes(a, b)`, which returns whether `a` comes first."""
     if precedes is None:
         if any(compare("<", item, items[0]) is None for item in items):
@@ -163,7 +163,7 @@ def sort(run: Run, items: Items, precedes: Function | None = None) -> Value:
 @LIBRARY.add("partition", "list: list", "size: number")
 def partition(items: Items, size: Number) -> Value:
     """Split a list into consecutive parts of the given size. The last part may be shorter."""
-    step = whole(size)
+    step = to_whole_number(size)
     if step is None or step < 1:
         return None
     return [list(items[first : first + step]) for first in range(0, len(items), step)]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Final
 
 from engine.feel.comparison import equal
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import AssertionFailed
 from engine.feel.moments import offset_of
 from engine.feel.signatures import Library
-from engine.feel.values import Kind, Value, kind_of
+from engine.feel.values import FeelValueKind, Value, kind_of
 
 LIBRARY: Final = Library()
 
@@ -21,12 +21,12 @@ def negate(negand: bool) -> bool:  # noqa: FBT001 - a value of the language
 
 
 @LIBRARY.add("is", "value1?: Any", "value2?: Any")
-def is_same(run: Run, a: Value = None, b: Value = None) -> Value:
+def is_same(run: Evaluation, a: Value = None, b: Value = None) -> Value:
     """Return whether two values are equal and of the same type. Times must also have the same zone or offset."""
     kind = kind_of(a)
     if kind is not kind_of(b):
         return False
-    if kind in (Kind.TIME, Kind.DATE_TIME):
+    if kind in (FeelValueKind.TIME, FeelValueKind.DATE_TIME):
         same_clock = a.replace(tzinfo=None) == b.replace(tzinfo=None)
         return same_clock and _zone(a) == _zone(b)
     return equal(a, b, run)

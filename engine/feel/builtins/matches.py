@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import LimitReached
-from engine.feel.limits import MAX_STRING, TEXT_A_STEP
+from engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
 from engine.feel.patterns import Match, compile_pattern
 from engine.feel.signatures import Library
 from engine.feel.values import Value
@@ -18,28 +18,28 @@ _REPLACEMENT: Final = re.compile(r"\\([\\$])|\$([0-9]+)|([\\$])|([^\\$]+)")
 
 
 @LIBRARY.add("matches", "input: string", "pattern: string", "flags?: string | Null")
-def matches(run: Run, text: str, pattern: str, flags: str | None = None) -> bool:
+def matches(run: Evaluation, text: str, pattern: str, flags: str | None = None) -> bool:
     """Return whether a pattern matches anywhere in a string."""
     return compile_pattern(pattern, flags or "").search(text, 0, run.spend) is not None
 
 
 @LIBRARY.add("replace", "input: string", "pattern: string", "replacement: string", "flags?: string | Null")
-def replace(run: Run, text: str, pattern: str, replacement: str, flags: str | None = None) -> Value:
+def replace(run: Evaluation, text: str, pattern: str, replacement: str, flags: str | None = None) -> Value:
     """Return a text with every match replaced; `$1` stands for a group, `$0` for the match."""
     compiled = compile_pattern(pattern, flags or "")
     if compiled.search("", 0, run.spend) is not None:
         return None  # A pattern that matches the empty string would match endlessly.
-    parts = [(replacement, None)] if "q" in (flags or "") else _parts(replacement, compiled.groups)
+    parts = [(replacement, None)] if "q" in (flags or "") else _parse_replacement(replacement, compiled.groups)
     if parts is None:
         return None
     pieces: list[str] = []
     size = 0
     last = 0
     for match in compiled.matches(text, run.spend):
-        piece = text[last : match.start] + "".join(_filled(part, match, text) for part in parts)
+        piece = text[last : match.start] + "".join(_expand_part(part, match, text) for part in parts)
         size = size + len(piece)
         last = match.end
-        run.spend(len(piece) // TEXT_A_STEP)
+        run.spend(len(piece) // CHARACTERS_PER_STEP)
         if size > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
         pieces.append(piece)
@@ -47,7 +47,7 @@ def replace(run: Run, text: str, pattern: str, replacement: str, flags: str | No
 
 
 @LIBRARY.add("split", "string: string", "delimiter: string")
-def split(run: Run, text: str, delimiter: str) -> Value:
+def split(run: Evaluation, text: str, delimiter: str) -> Value:
     """Return the parts of a text between matches of a pattern."""
     compiled = compile_pattern(delimiter)
     if compiled.search("", 0, run.spend) is not None:
@@ -61,12 +61,12 @@ def split(run: Run, text: str, delimiter: str) -> Value:
 
 
 @LIBRARY.add("extract", "string: string", "pattern: string")
-def extract(run: Run, text: str, pattern: str) -> Value:
+def extract(run: Evaluation, text: str, pattern: str) -> Value:
     """Return every match of a pattern."""
     return [text[match.start : match.end] for match in compile_pattern(pattern).matches(text, run.spend)]
 
 
-def _parts(replacement: str, groups: int) -> list[tuple[str, int | None]] | None:
+def _parse_replacement(replacement: str, groups: int) -> list[tuple[str, int | None]] | None:
     """Split a replacement into literal text and group numbers. Return None for a stray `$` or backslash."""
     parts: list[tuple[str, int | None]] = []
     for token in _REPLACEMENT.finditer(replacement):
@@ -74,7 +74,7 @@ def _parts(replacement: str, groups: int) -> list[tuple[str, int | None]] | None
         if stray:
             return None
         if digits:
-            number, rest = _group(digits, groups)
+            number, rest = _split_group_number(digits, groups)
             parts.append(("", number))
             parts.append((rest, None))
         else:
@@ -82,7 +82,7 @@ def _parts(replacement: str, groups: int) -> list[tuple[str, int | None]] | None
     return parts
 
 
-def _group(digits: str, groups: int) -> tuple[int, str]:
+def _split_group_number(digits: str, groups: int) -> tuple[int, str]:
     """Split digits into the longest prefix that numbers an existing group, and the remaining digits."""
     for size in range(min(len(digits), 4), 1, -1):
         if int(digits[:size]) <= groups:
@@ -90,7 +90,7 @@ def _group(digits: str, groups: int) -> tuple[int, str]:
     return int(digits[0]), digits[1:]
 
 
-def _filled(part: tuple[str, int | None], match: Match, text: str) -> str:
+def _expand_part(part: tuple[str, int | None], match: Match, text: str) -> str:
     plain, number = part
     if number is None:
         return plain

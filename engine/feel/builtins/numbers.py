@@ -16,19 +16,19 @@ from decimal import (
 )
 from typing import Final
 
-from engine.feel.numeric import CONTEXT, Number, finite, negate, to_decimal, truncated, whole
+from engine.feel.numeric import CONTEXT, Number, finite, negate, to_decimal, to_whole_number, truncated
 from engine.feel.signatures import Library
 from engine.feel.values import Value, YearsMonthsDuration
 
 LIBRARY: Final = Library()
 
 _SCALES: Final = range(-6111, 6177)
-_WIDE: Final = Context(prec=400)
+_HIGH_PRECISION: Final = Context(prec=400)
 
 
 def as_int(value: Value) -> Value:
     """Convert a whole `Decimal` to `int`, and return any other value unchanged."""
-    number = whole(value) if isinstance(value, Decimal) else None
+    number = to_whole_number(value) if isinstance(value, Decimal) else None
     return value if number is None else number
 
 
@@ -41,7 +41,7 @@ def _round(value: Number, scale: Number, rounding: str) -> Value:
     if not isinstance(exponent, int):
         return None
     if -exponent > places:
-        number = number.quantize(Decimal((0, (1,), -places)), rounding=rounding, context=_WIDE)
+        number = number.quantize(Decimal((0, (1,), -places)), rounding=rounding, context=_HIGH_PRECISION)
     return as_int(number) if places <= 0 else number
 
 
@@ -106,44 +106,44 @@ def modulo(dividend: Number, divisor: Number) -> Value:
         return dividend % divisor
     numerator = to_decimal(dividend)
     denominator = to_decimal(divisor)
-    remainder = _WIDE.remainder(numerator, denominator)
+    remainder = _HIGH_PRECISION.remainder(numerator, denominator)
     if remainder and (remainder < 0) is not (denominator < 0):
-        remainder = _WIDE.add(remainder, denominator)
+        remainder = _HIGH_PRECISION.add(remainder, denominator)
     return finite(CONTEXT.plus(remainder))
 
 
 @LIBRARY.add("sqrt", "number: number")
 def sqrt(number: Number) -> Value:
     """Return the square root; null below zero."""
-    return None if number < 0 else _like(number, CONTEXT.sqrt(to_decimal(number)))
+    return None if number < 0 else _preserve_int(number, CONTEXT.sqrt(to_decimal(number)))
 
 
 @LIBRARY.add("log", "number: number")
 def log(number: Number) -> Value:
     """Return the natural logarithm; null at zero and below."""
-    return None if number <= 0 else _like(number, CONTEXT.ln(to_decimal(number)))
+    return None if number <= 0 else _preserve_int(number, CONTEXT.ln(to_decimal(number)))
 
 
 @LIBRARY.add("exp", "number: number")
 def exp(number: Number) -> Value:
     """Return e to the power of a number."""
-    return _like(number, CONTEXT.exp(to_decimal(number)))
+    return _preserve_int(number, CONTEXT.exp(to_decimal(number)))
 
 
 @LIBRARY.add("odd", "number: number")
 def odd(number: Number) -> Value:
     """Return whether a whole number is odd."""
-    integer = whole(number)
+    integer = to_whole_number(number)
     return None if integer is None else integer % 2 == 1
 
 
 @LIBRARY.add("even", "number: number")
 def even(number: Number) -> Value:
     """Return whether a whole number is even."""
-    integer = whole(number)
+    integer = to_whole_number(number)
     return None if integer is None else integer % 2 == 0
 
 
-def _like(argument: Number, result: Decimal) -> Value:
+def _preserve_int(argument: Number, result: Decimal) -> Value:
     """Return the result as an `int` if it is whole and the argument was an `int`."""
     return as_int(finite(result)) if isinstance(argument, int) else finite(result)

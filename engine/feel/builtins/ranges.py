@@ -11,14 +11,14 @@ from typing import Final, NamedTuple
 
 from engine.feel.comparison import ORDERED, compare
 from engine.feel.signatures import Library
-from engine.feel.values import Kind, Range, Value
+from engine.feel.values import FeelValueKind, Range, Value
 
 LIBRARY: Final = Library()
 
 _POINT: Final = " | ".join(sorted(kind.value for kind in ORDERED))
 
 
-class End(NamedTuple):
+class Endpoint(NamedTuple):
     """An endpoint of a range. `shift` is -1 or 1 if it is excluded, and `side` is -1 or 1 if it is unbounded."""
 
     value: Value
@@ -29,8 +29,8 @@ class End(NamedTuple):
 class Span(NamedTuple):
     """A range or a point, represented by its two endpoints."""
 
-    start: End
-    end: End
+    start: Endpoint
+    end: Endpoint
 
 
 class Incomparable(ValueError):
@@ -39,15 +39,15 @@ class Incomparable(ValueError):
 
 def _span(value: Value) -> Span:
     if not isinstance(value, Range):
-        return Span(End(value, 0), End(value, 0))
+        return Span(Endpoint(value, 0), Endpoint(value, 0))
     if value.sign == "!=" or (value.sign is None and (value.start is None or value.end is None)):
         raise Incomparable
-    start = End(value.start, 0 if value.start_included else 1, -1 if value.start is None else 0)
-    end = End(value.end, 0 if value.end_included else -1, 1 if value.end is None else 0)
+    start = Endpoint(value.start, 0 if value.start_included else 1, -1 if value.start is None else 0)
+    end = Endpoint(value.end, 0 if value.end_included else -1, 1 if value.end is None else 0)
     return Span(start, end)
 
 
-def _order(a: End, b: End) -> int:
+def _order(a: Endpoint, b: Endpoint) -> int:
     """Return a negative number if `a` lies before `b`, zero if they coincide, and otherwise a positive number."""
     if a.side or b.side:
         return a.side - b.side
@@ -139,10 +139,10 @@ _RELATIONS: Final[tuple[tuple[str, Relation, tuple[tuple[str, str], ...]], ...]]
 )
 
 
-def _add(name: str, relation: Relation, kinds: tuple[str, str]) -> None:
+def _register_relation(name: str, relation: Relation, kinds: tuple[str, str]) -> None:
     first, second = kinds
     names = (f"{first}1", f"{second}2") if first == second else (first, second)
-    types = [_POINT if kind == "point" else Kind.RANGE.value for kind in kinds]
+    types = [_POINT if kind == "point" else FeelValueKind.RANGE.value for kind in kinds]
 
     @LIBRARY.add(name, f"{names[0]}: {types[0]}", f"{names[1]}: {types[1]}")
     def related(a: Value, b: Value) -> bool:
@@ -151,4 +151,4 @@ def _add(name: str, relation: Relation, kinds: tuple[str, str]) -> None:
 
 for _name, _relation, _overloads in _RELATIONS:
     for _kinds in _overloads:
-        _add(_name, _relation, _kinds)
+        _register_relation(_name, _relation, _kinds)

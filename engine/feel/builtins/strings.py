@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import LimitReached
-from engine.feel.limits import MAX_STRING, TEXT_A_STEP
+from engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
 from engine.feel.numeric import Number, truncated
 from engine.feel.signatures import Library
 from engine.feel.values import Value
@@ -79,7 +79,11 @@ def ends_with(text: str, match: str) -> bool:
 @LIBRARY.add("string join", "list: list", "delimiter?: string | Null")
 @LIBRARY.add("string join", "list: list", "delimiter: string | Null", "prefix: string | Null", "suffix: string | Null")
 def string_join(
-    run: Run, parts: Sequence[Value], delimiter: str | None = None, prefix: str | None = None, suffix: str | None = None
+    run: Evaluation,
+    parts: Sequence[Value],
+    delimiter: str | None = None,
+    prefix: str | None = None,
+    suffix: str | None = None,
 ) -> Value:
     """Join a list of strings with a delimiter, skipping null items."""
     if any(part is not None and not isinstance(part, str) for part in parts):
@@ -87,7 +91,7 @@ def string_join(
     strings = [part for part in parts if part is not None]
     separator = delimiter or ""
     size = sum(map(len, strings)) + len(separator) * len(strings)
-    run.spend(size // TEXT_A_STEP)
+    run.spend(size // CHARACTERS_PER_STEP)
     if size > MAX_STRING:
         raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
     return f"{prefix or ''}{separator.join(strings)}{suffix or ''}"

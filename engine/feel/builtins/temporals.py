@@ -6,7 +6,7 @@ import calendar
 import datetime as dt
 from typing import Final
 
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.far_dates import day_of
 from engine.feel.signatures import Library
 
@@ -21,13 +21,13 @@ _DATE: Final = "date: date | date and time"
 
 
 @LIBRARY.add("now")
-def now(run: Run) -> dt.datetime:
+def now(run: Evaluation) -> dt.datetime:
     """Return the moment at which the expression is evaluated, in the engine's zone."""
     return run.now.astimezone(run.zone)
 
 
 @LIBRARY.add("today")
-def today(run: Run) -> dt.date:
+def today(run: Evaluation) -> dt.date:
     """Return the day on which the expression is evaluated, in the engine's zone."""
     return run.now.astimezone(run.zone).date()
 

@@ -6,10 +6,10 @@ import datetime as dt
 from collections.abc import Callable
 from typing import Any, Final
 
-from engine.feel.environment import Run
+from engine.feel.environment import Evaluation
 from engine.feel.errors import FeelError
 from engine.feel.far_dates import FarDate, FarMoment
-from engine.feel.numeric import Number, whole
+from engine.feel.numeric import Number, to_whole_number
 from engine.feel.signatures import Library
 from engine.feel.values import Value
 
@@ -19,34 +19,34 @@ ADD: Final = "working days: add"
 BETWEEN: Final = "working days: between"
 """The key in a `functions` mapping for the function `(start, end, unit)` that implements `working days between`."""
 
-_LONGEST: Final = 36_525  # One hundred years.
+_MAX_DAYS: Final = 36_525  # One hundred years.
 _COST: Final = 20  # The steps of the evaluation budget that each call uses.
 _DAY: Final = "date | date and time"
 
 
 @LIBRARY.add("add working days", f"date: {_DAY}", "n: number", "unit: string")
-def add_working_days(run: Run, date: dt.date, n: Number, unit: str) -> dt.date | None:
+def add_working_days(run: Evaluation, date: dt.date, n: Number, unit: str) -> dt.date | None:
     """Add `n` working days of a unit's calendar to a date. A negative `n` counts back, and 0 keeps the date."""
-    count = whole(n)
-    day = _day(run, date)
-    if count is None or abs(count) > _LONGEST or day is None:
+    count = to_whole_number(n)
+    day = _local_date(run, date)
+    if count is None or abs(count) > _MAX_DAYS or day is None:
         return None
-    result_date: dt.date = _lent(run, ADD)(day, count, unit)
+    result_date: dt.date = _calendar_function(run, ADD)(day, count, unit)
     return result_date
 
 
 @LIBRARY.add("working days between", f"start: {_DAY}", f"end: {_DAY}", "unit: string")
-def working_days_between(run: Run, start: dt.date, end: dt.date, unit: str) -> int | None:
+def working_days_between(run: Evaluation, start: dt.date, end: dt.date, unit: str) -> int | None:
     """Count a unit's working days after `start`, up to and including `end`. An earlier `end` counts negative."""
-    first = _day(run, start)
-    last = _day(run, end)
+    first = _local_date(run, start)
+    last = _local_date(run, end)
     if first is None or last is None:
         return None
-    day_count: int = _lent(run, BETWEEN)(first, last, unit)
+    day_count: int = _calendar_function(run, BETWEEN)(first, last, unit)
     return day_count
 
 
-def _lent(run: Run, name: str) -> Callable[..., Any]:
+def _calendar_function(run: Evaluation, name: str) -> Callable[..., Any]:
     run.spend(_COST)
     function = (run.functions or {}).get(name)
     if function is None:
@@ -54,7 +54,7 @@ def _lent(run: Run, name: str) -> Callable[..., Any]:
     return function
 
 
-def _day(run: Run, value: Value) -> dt.date | None:
+def _local_date(run: Evaluation, value: Value) -> dt.date | None:
     """Return a value's date in the engine's time zone, or None if its year is beyond the range of any calendar."""
     if isinstance(value, FarDate | FarMoment):
         return None

@@ -89,10 +89,10 @@ _NAME_START: Final = re.compile(
     "[:A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c\u200d\u2070-\u218f"
     "\u2c00-\u2fef\u3001-\ud7ff\uf900-\ufdcf\ufdf0-\ufffd\U00010000-\U000effff]"
 )
-_NAME_MORE: Final = re.compile("[-.0-9\u00b7\u0300-\u036f\u203f\u2040]")
+_NAME_CONTINUATION: Final = re.compile("[-.0-9\u00b7\u0300-\u036f\u203f\u2040]")
 
 
-def one(character: str, *, any_case: bool) -> CharacterSet:
+def single_character(character: str, *, any_case: bool) -> CharacterSet:
     """Return the set of one character."""
     if any_case:
         folded = character.casefold()
@@ -100,7 +100,7 @@ def one(character: str, *, any_case: bool) -> CharacterSet:
     return lambda candidate: candidate == character
 
 
-def between(first: str, last: str, *, any_case: bool) -> CharacterSet:
+def character_range(first: str, last: str, *, any_case: bool) -> CharacterSet:
     """Return the set of a range of characters."""
     if first > last:
         raise PatternError(f"Expected a range of characters, but {first}-{last} runs backwards.")
@@ -118,12 +118,12 @@ def union(parts: Sequence[CharacterSet]) -> CharacterSet:
     return lambda character: any(part(character) for part in parts)
 
 
-def without(included: CharacterSet, excluded: CharacterSet) -> CharacterSet:
+def difference(included: CharacterSet, excluded: CharacterSet) -> CharacterSet:
     """Return the set of characters that are in the first set but not in the second."""
     return lambda character: included(character) and not excluded(character)
 
 
-def outside(excluded: CharacterSet) -> CharacterSet:
+def complement(excluded: CharacterSet) -> CharacterSet:
     """Return the set of characters that are not in this set."""
     return lambda character: not excluded(character)
 
@@ -146,7 +146,7 @@ def _is_word(character: str) -> bool:
 
 
 def _is_name_character(character: str) -> bool:
-    return _NAME_START.match(character) is not None or _NAME_MORE.match(character) is not None
+    return _NAME_START.match(character) is not None or _NAME_CONTINUATION.match(character) is not None
 
 
 ESCAPES: Final[dict[str, CharacterSet]] = {
@@ -156,8 +156,13 @@ ESCAPES: Final[dict[str, CharacterSet]] = {
     "i": lambda character: _NAME_START.match(character) is not None,
     "c": _is_name_character,
 }
-ESCAPES.update({name.upper(): outside(character_set) for name, character_set in list(ESCAPES.items())})
-SINGLE: Final = {"n": "\n", "r": "\r", "t": "\t", **{character: character for character in "\\|.?*+(){}-[]^$"}}
+ESCAPES.update({name.upper(): complement(character_set) for name, character_set in list(ESCAPES.items())})
+SINGLE_CHARACTER_ESCAPES: Final = {
+    "n": "\n",
+    "r": "\r",
+    "t": "\t",
+    **{character: character for character in "\\|.?*+(){}-[]^$"},
+}
 
 
 def any_but_line_end(character: str) -> bool:
@@ -165,6 +170,6 @@ def any_but_line_end(character: str) -> bool:
     return character not in "\n\r"
 
 
-def anything(_: str) -> bool:
+def any_character(_: str) -> bool:
     """Match every character, as `.` does with the flag `s`."""
     return True

@@ -13,16 +13,16 @@ from enum import IntEnum
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from engine.feel.limits import TEXT_A_STEP
+from engine.feel.limits import CHARACTERS_PER_STEP
 from engine.feel.patterns.characters import PatternError
 from engine.feel.patterns.syntax import (
+    Alternation,
     Anchor,
     Backreference,
+    CapturingGroup,
     Character,
-    Choice,
-    Group,
-    Part,
-    Reader,
+    PatternNode,
+    PatternParser,
     Repeat,
     Sequence,
 )
@@ -63,21 +63,21 @@ class Pattern:
 
     program: tuple[Instruction, ...]
     groups: int
-    remembers: bool
+    has_backreferences: bool
     literal: str | None = None
 
     def search(self, text: str, start: int, spend: Spend) -> Match | None:
         """Return the first match at or after `start`, reporting the steps used to `spend` in batches."""
         if self.literal is not None:
             index = text.find(self.literal, start)
-            spend(1 + ((index if index >= 0 else len(text)) - start) // TEXT_A_STEP)
+            spend(1 + ((index if index >= 0 else len(text)) - start) // CHARACTERS_PER_STEP)
             if index < 0:
                 return None
             end = index + len(self.literal)
             return Match(index, end, ((index, end),))
-        seen: set[int] | None = None if self.remembers else set()
+        seen: set[int] | None = None if self.has_backreferences else set()
         for position in range(start, len(text) + 1):
-            slots = self._run(text, position, seen, spend)
+            slots = self._match_at(text, position, seen, spend)
             if slots is not None:
                 pairs = zip(slots[::2], slots[1::2], strict=True)
                 groups = tuple((first, last) if last >= 0 else None for first, last in pairs)
@@ -94,7 +94,7 @@ class Pattern:
             yield match
             position = match.end if match.end > match.start else match.end + 1
 
-    def _run(  # noqa: C901, PLR0912 - a single loop is faster
+    def _match_at(  # noqa: C901, PLR0912 - a single loop is faster
         self, text: str, start: int, seen: set[int] | None, spend: Spend
     ) -> list[int] | None:
         """Try to match at `start`, and return the start and end positions of the groups."""
@@ -143,7 +143,7 @@ class Pattern:
                     spend(steps)
                     return slots
                 else:
-                    next_position = self._look(program[counter], text, position, slots)
+                    next_position = self._match_anchor_or_backreference(program[counter], text, position, slots)
                     if next_position is None:
                         break
                     counter = counter + 1
@@ -151,11 +151,13 @@ class Pattern:
         spend(steps + 1)
         return None
 
-    def _look(self, instruction: Instruction, text: str, position: int, slots: list[int]) -> int | None:
+    def _match_anchor_or_backreference(
+        self, instruction: Instruction, text: str, position: int, slots: list[int]
+    ) -> int | None:
         """Return the position after an anchor or back-reference, or None if it does not match here."""
         op, first, second = instruction
         if op is Op.ANCHOR:
-            return position if _anchored(first, second, text, position) else None
+            return position if _anchor_matches(first, second, text, position) else None
         start = slots[2 * first]
         end = slots[2 * first + 1]
         if end < 0:
@@ -166,7 +168,7 @@ class Pattern:
         return position + end - start if same else None
 
 
-def _anchored(anchor: str, multiline: bool, text: str, position: int) -> bool:  # noqa: FBT001 - part of the instruction
+def _anchor_matches(anchor: str, multiline: bool, text: str, position: int) -> bool:  # noqa: FBT001 - part of the instruction
     if anchor == "^":
         return position == 0 or (multiline and position < len(text) and text[position - 1] == "\n")
     return position == len(text) or (multiline and text[position] == "\n")
@@ -185,20 +187,20 @@ def compile_pattern(text: str, flags: str = "") -> Pattern:
         text = "".join(f"\\{character}" if character in _META or character == "-" else character for character in text)
         flags = "i" if "i" in flags else ""
     elif not flags and text and not _META & set(text):
-        return Pattern((), 0, remembers=False, literal=text)
-    reader = Reader(text, flags)
-    writer = _Writer()
-    writer.write(Group(reader.pattern(), 0))
+        return Pattern((), 0, has_backreferences=False, literal=text)
+    reader = PatternParser(text, flags)
+    writer = _ProgramWriter()
+    writer.write(CapturingGroup(reader.pattern(), 0))
     writer.add(Op.DONE)
-    return Pattern(tuple(writer.program), reader.groups, writer.remembers)
+    return Pattern(tuple(writer.program), reader.groups, writer.has_backreferences)
 
 
-class _Writer:
+class _ProgramWriter:
     """Translates the syntax tree of a pattern into instructions."""
 
     def __init__(self) -> None:
         self.program: list[Instruction] = []
-        self.remembers = False
+        self.has_backreferences = False
 
     def add(self, op: Op, first: Any = None, second: Any = None) -> int:
         if len(self.program) >= _MAX_PROGRAM:
@@ -206,28 +208,28 @@ class _Writer:
         self.program.append((op, first, second))
         return len(self.program) - 1
 
-    def write(self, part: Part) -> None:
+    def write(self, part: PatternNode) -> None:
         match part:
             case Character():
-                self.add(Op.CHARACTER, part.among)
+                self.add(Op.CHARACTER, part.character_set)
             case Sequence():
                 for inner in part.parts:
                     self.write(inner)
-            case Group():
+            case CapturingGroup():
                 self.add(Op.SAVE, 2 * part.number)
                 self.write(part.part)
                 self.add(Op.SAVE, 2 * part.number + 1)
-            case Choice():
-                self._choice(part)
+            case Alternation():
+                self._write_choice(part)
             case Repeat():
-                self._repeat(part)
+                self._write_repeat(part)
             case Anchor():
                 self.add(Op.ANCHOR, part.sign, part.lines)
             case Backreference():
-                self.remembers = True
+                self.has_backreferences = True
                 self.add(Op.AGAIN, part.number, part.any_case)
 
-    def _choice(self, part: Choice) -> None:
+    def _write_choice(self, part: Alternation) -> None:
         ends = []
         for branch in part.branches[:-1]:
             split = self.add(Op.SPLIT)
@@ -238,22 +240,22 @@ class _Writer:
         for end in ends:
             self.program[end] = (Op.JUMP, len(self.program), None)
 
-    def _repeat(self, part: Repeat) -> None:
-        for _ in range(part.least):
+    def _write_repeat(self, part: Repeat) -> None:
+        for _ in range(part.min_count):
             self.write(part.part)
-        if part.most is None:
+        if part.max_count is None:
             split = self.add(Op.SPLIT)
             self.write(part.part)
             self.add(Op.JUMP, split, len(self.program) + 1)
-            self._point([split], greedy=part.greedy)
+            self._set_split_targets([split], greedy=part.greedy)
             return
         splits = []
-        for _ in range(part.most - part.least):
+        for _ in range(part.max_count - part.min_count):
             splits.append(self.add(Op.SPLIT))
             self.write(part.part)
-        self._point(splits, greedy=part.greedy)
+        self._set_split_targets(splits, greedy=part.greedy)
 
-    def _point(self, splits: list[int], *, greedy: bool) -> None:
+    def _set_split_targets(self, splits: list[int], *, greedy: bool) -> None:
         """Point each split at the repeated part and at what follows it. A greedy split tries the part first."""
         end = len(self.program)
         for split in splits:

@@ -6,58 +6,58 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine.feel.patterns import characters
-from engine.feel.patterns.characters import ESCAPES, SINGLE, CharacterSet, PatternError
+from engine.feel.patterns.characters import ESCAPES, SINGLE_CHARACTER_ESCAPES, CharacterSet, PatternError
 
 _MAX_REPEAT: Final = 1_000
 _MAX_DEPTH: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class PatternNode:
     """A node in the syntax tree of a pattern."""
 
 
 @dataclass(frozen=True, slots=True)
-class Character(Part):
+class Character(PatternNode):
     """One character of a set."""
 
-    among: CharacterSet
+    character_set: CharacterSet
 
 
 @dataclass(frozen=True, slots=True)
-class Sequence(Part):
+class Sequence(PatternNode):
     """Parts that must match in order."""
 
-    parts: tuple[Part, ...]
+    parts: tuple[PatternNode, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Choice(Part):
+class Alternation(PatternNode):
     """Alternatives, of which the first that matches is used."""
 
-    branches: tuple[Part, ...]
+    branches: tuple[PatternNode, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Repeat(Part):
-    """A repeated part. `most` is None if there is no upper bound."""
+class Repeat(PatternNode):
+    """A repeated part. `max_count` is None if there is no upper bound."""
 
-    part: Part
-    least: int
-    most: int | None
+    part: PatternNode
+    min_count: int
+    max_count: int | None
     greedy: bool
 
 
 @dataclass(frozen=True, slots=True)
-class Group(Part):
+class CapturingGroup(PatternNode):
     """A numbered capturing group."""
 
-    part: Part
+    part: PatternNode
     number: int
 
 
 @dataclass(frozen=True, slots=True)
-class Anchor(Part):
+class Anchor(PatternNode):
     """`^` or `$`. If `lines` is set, the anchor matches at the start or end of every line."""
 
     sign: str
@@ -65,76 +65,76 @@ class Anchor(Part):
 
 
 @dataclass(frozen=True, slots=True)
-class Backreference(Part):
+class Backreference(PatternNode):
     """A match of the text that an earlier group captured."""
 
     number: int
     any_case: bool
 
 
-class Reader:
+class PatternParser:
     """A recursive descent parser for patterns."""
 
     def __init__(self, text: str, flags: str) -> None:
-        self._text = _without_blanks(text) if "x" in flags else text
+        self._text = _remove_whitespace(text) if "x" in flags else text
         self._any_case = "i" in flags
         self._dot_all = "s" in flags
-        self._lines = "m" in flags
-        self._at = 0
+        self._multiline = "m" in flags
+        self._position = 0
         self._depth = 0
         self.groups = 0
-        self._open: set[int] = set()
+        self._open_groups: set[int] = set()
 
-    def pattern(self) -> Part:
+    def pattern(self) -> PatternNode:
         """Parse the whole pattern.
 
         Raises:
             PatternError: The pattern is invalid.
         """
-        tree = self._choice()
-        if self._at < len(self._text):
-            raise PatternError(f"Expected the end of the pattern, but got {self._text[self._at]!r}.")
+        tree = self._parse_choice()
+        if self._position < len(self._text):
+            raise PatternError(f"Expected the end of the pattern, but got {self._text[self._position]!r}.")
         return tree
 
     def _peek(self, ahead: int = 0) -> str:
-        return self._text[self._at + ahead : self._at + ahead + 1]
+        return self._text[self._position + ahead : self._position + ahead + 1]
 
     def _take(self) -> str:
         character = self._peek()
         if not character:
             raise PatternError("Expected more of the pattern, but it ends.")
-        self._at += 1
+        self._position += 1
         return character
 
     def _accept(self, text: str) -> bool:
-        matches = self._text.startswith(text, self._at)
+        matches = self._text.startswith(text, self._position)
         if matches:
-            self._at += len(text)
+            self._position += len(text)
         return matches
 
-    def _choice(self) -> Part:
+    def _parse_choice(self) -> PatternNode:
         self._depth += 1
         if self._depth > _MAX_DEPTH:
             raise PatternError(f"Expected at most {_MAX_DEPTH} groups within each other.")
-        branches = [self._branch()]
+        branches = [self._parse_branch()]
         while self._accept("|"):
-            branches.append(self._branch())
+            branches.append(self._parse_branch())
         self._depth -= 1
-        return branches[0] if len(branches) == 1 else Choice(tuple(branches))
+        return branches[0] if len(branches) == 1 else Alternation(tuple(branches))
 
-    def _branch(self) -> Part:
-        parts: list[Part] = []
+    def _parse_branch(self) -> PatternNode:
+        parts: list[PatternNode] = []
         while self._peek() not in ("", "|", ")"):
-            parts.append(self._repeated(self._atom()))
+            parts.append(self._parse_quantifier(self._parse_atom()))
         return Sequence(tuple(parts))
 
-    def _repeated(self, part: Part) -> Part:
+    def _parse_quantifier(self, part: PatternNode) -> PatternNode:
         character = self._peek()
         bounds: tuple[int, int | None] | None = {"?": (0, 1), "*": (0, None), "+": (1, None)}.get(character)
         if bounds is not None:
-            self._at += 1
+            self._position += 1
         elif character == "{":
-            bounds = self._bounds()
+            bounds = self._parse_bounds()
         if bounds is None:
             return part
         greedy = not self._accept("?")
@@ -142,12 +142,12 @@ class Reader:
             raise PatternError("Expected one repetition, but got two.")
         return Repeat(part, bounds[0], bounds[1], greedy)
 
-    def _bounds(self) -> tuple[int, int | None]:
-        end = self._text.find("}", self._at)
-        min_text, comma, max_text = self._text[self._at + 1 : end].partition(",")
+    def _parse_bounds(self) -> tuple[int, int | None]:
+        end = self._text.find("}", self._position)
+        min_text, comma, max_text = self._text[self._position + 1 : end].partition(",")
         if end < 0 or not _is_count(min_text) or (max_text and not _is_count(max_text)):
             raise PatternError("Expected a number of repetitions such as {2} or {1,3}.")
-        self._at = end + 1
+        self._position = end + 1
         low = int(min_text)
         high: int | None = low
         if comma:
@@ -156,65 +156,65 @@ class Reader:
             raise PatternError(f"Expected at most {_MAX_REPEAT} repetitions, the smaller number first.")
         return low, high
 
-    def _atom(self) -> Part:
+    def _parse_atom(self) -> PatternNode:
         character = self._take()
         if character == "(":
-            return self._group()
+            return self._parse_group()
         if character == "[":
-            return Character(self._class())
+            return Character(self._parse_class())
         if character == "\\":
-            return self._escape()
+            return self._parse_escape()
         if character == ".":
-            return Character(characters.anything if self._dot_all else characters.any_but_line_end)
+            return Character(characters.any_character if self._dot_all else characters.any_but_line_end)
         if character in "^$":
-            return Anchor(character, self._lines)
+            return Anchor(character, self._multiline)
         if character in "?*+{}]":
             raise PatternError(f"Expected a character, but got {character!r}.")
-        return Character(characters.one(character, any_case=self._any_case))
+        return Character(characters.single_character(character, any_case=self._any_case))
 
-    def _group(self) -> Part:
+    def _parse_group(self) -> PatternNode:
         number = 0
         if not self._accept("?:"):
             self.groups += 1
             number = self.groups
-            self._open.add(number)
-        inner = self._choice()
+            self._open_groups.add(number)
+        inner = self._parse_choice()
         if not self._accept(")"):
             raise PatternError("Expected the group to end with ')', but it has no end.")
-        self._open.discard(number)
-        return Group(inner, number) if number else inner
+        self._open_groups.discard(number)
+        return CapturingGroup(inner, number) if number else inner
 
-    def _escape(self) -> Part:
+    def _parse_escape(self) -> PatternNode:
         if self._peek().isascii() and self._peek().isdigit():
-            return self._backreference()
-        return Character(self._escaped())
+            return self._parse_backreference()
+        return Character(self._parse_character_escape())
 
-    def _backreference(self) -> Part:
+    def _parse_backreference(self) -> PatternNode:
         number = int(self._take())
         while self._peek().isascii() and self._peek().isdigit() and number * 10 + int(self._peek()) <= self.groups:
             number = number * 10 + int(self._take())
-        if not 1 <= number <= self.groups or number in self._open:
+        if not 1 <= number <= self.groups or number in self._open_groups:
             raise PatternError(f"Expected a group that ends before it is referred to, but there is no group {number}.")
         return Backreference(number, self._any_case)
 
-    def _escaped(self) -> CharacterSet:
+    def _parse_character_escape(self) -> CharacterSet:
         character = self._take()
-        if character in SINGLE:
-            return characters.one(SINGLE[character], any_case=self._any_case)
+        if character in SINGLE_CHARACTER_ESCAPES:
+            return characters.single_character(SINGLE_CHARACTER_ESCAPES[character], any_case=self._any_case)
         if character in ESCAPES:
             return ESCAPES[character]
         if character in "pP" and self._accept("{"):
-            end = self._text.find("}", self._at)
+            end = self._text.find("}", self._position)
             if end < 0:
                 raise PatternError("Expected a category of Unicode between braces.")
-            category = characters.category(self._text[self._at : end])
-            self._at = end + 1
-            return category if character == "p" else characters.outside(category)
+            category = characters.category(self._text[self._position : end])
+            self._position = end + 1
+            return category if character == "p" else characters.complement(category)
         raise PatternError(f"Expected an escape of XPath, but got \\{character}.")
 
     # -- character classes --------------------------------------------------------------------------------------------
 
-    def _class(self) -> CharacterSet:
+    def _parse_class(self) -> CharacterSet:
         self._depth += 1
         if self._depth > _MAX_DEPTH:
             raise PatternError(f"Expected at most {_MAX_DEPTH} classes within each other.")
@@ -223,36 +223,36 @@ class Reader:
         removed: CharacterSet | None = None
         while not self._accept("]"):
             if parts and self._accept("-["):
-                removed = self._class()
+                removed = self._parse_class()
                 if not self._accept("]"):
                     raise PatternError("Expected ']' after what is taken away from a class.")
                 break
-            parts.append(self._member(is_first=not parts))
+            parts.append(self._parse_class_member(is_first=not parts))
         if not parts:
             raise PatternError("Expected characters between brackets, but there are none.")
         self._depth -= 1
-        included = characters.outside(characters.union(parts)) if negated else characters.union(parts)
-        return included if removed is None else characters.without(included, removed)
+        included = characters.complement(characters.union(parts)) if negated else characters.union(parts)
+        return included if removed is None else characters.difference(included, removed)
 
-    def _member(self, *, is_first: bool) -> CharacterSet:
-        first = self._single(is_first=is_first)
+    def _parse_class_member(self, *, is_first: bool) -> CharacterSet:
+        first = self._parse_class_character(is_first=is_first)
         if not isinstance(first, str):
             return first
         if self._peek() == "-" and self._peek(1) not in ("]", "["):
-            self._at += 1
-            last = self._single(is_first=False)
+            self._position += 1
+            last = self._parse_class_character(is_first=False)
             if not isinstance(last, str):
                 raise PatternError("Expected a character at the end of a range.")
-            return characters.between(first, last, any_case=self._any_case)
-        return characters.one(first, any_case=self._any_case)
+            return characters.character_range(first, last, any_case=self._any_case)
+        return characters.single_character(first, any_case=self._any_case)
 
-    def _single(self, *, is_first: bool) -> str | CharacterSet:
+    def _parse_class_character(self, *, is_first: bool) -> str | CharacterSet:
         """Read one character of a class, or an escape that means a set."""
         character = self._take()
         if character == "\\":
-            if self._peek() in SINGLE and self._peek():
-                return SINGLE[self._take()]
-            return self._escaped()
+            if self._peek() in SINGLE_CHARACTER_ESCAPES and self._peek():
+                return SINGLE_CHARACTER_ESCAPES[self._take()]
+            return self._parse_character_escape()
         if character == "[" or (character == "-" and not is_first and self._peek() != "]"):
             raise PatternError(f"Expected a character in a class, but got {character!r}.")
         return character
@@ -262,7 +262,7 @@ def _is_count(text: str) -> bool:
     return text.isascii() and text.isdigit() and len(text) < 6  # noqa: PLR2004 - larger counts exceed the limit
 
 
-def _without_blanks(text: str) -> str:
+def _remove_whitespace(text: str) -> str:
     """Remove whitespace outside character classes, for the flag `x`."""
     output: list[str] = []
     depth = 0

@@ -10,19 +10,19 @@ from typing_extensions import override
 from engine.bpmn.model import AdHoc, Element
 from engine.errors import InvalidArgument, StateConflict
 from engine.interpreter.contract import StepFailed
-from engine.interpreter.elements.multi_instance import MultiInstanceActivity, body_scopes, variable_of
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.multi_instance import MultiInstanceActivity, body_scopes, output_variable_name
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.expressions import condition, evaluate
+from engine.interpreter.expressions import evaluate, evaluate_condition
 from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import named, own_scope, write
+from engine.interpreter.mappings import ensure_own_scope, result_at_path, write_variables
 from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
 
-_NOTHING_SAID = AdHoc()
-_CHOICE = "+"  # appended to the sub-process ID to name its choice node; not valid in an XML ID
+_DEFAULT_SETTINGS = AdHoc()
+_CHOICE_SUFFIX = "+"  # appended to the sub-process ID to name its choice node; not valid in an XML ID
 
 
-class Choice(Node):
+class ChosenActivityScope(RoutingNode):
     """The scope of one chosen activity and its successors, in a sub-process that collects results.
 
     Each choice has its own variables, so that choices cannot overwrite each other's results.
@@ -31,17 +31,17 @@ class Choice(Node):
     holds_choice = True
     ends_when_empty = False
 
-    def __init__(self, inside: ScopeSpec, element: Element, settings: AdHoc) -> None:
-        super().__init__(inside, element, f"{element.id}{_CHOICE}")
+    def __init__(self, inner_spec: ScopeSpec, element: Element, settings: AdHoc) -> None:
+        super().__init__(inner_spec, element, f"{element.id}{_CHOICE_SUFFIX}")
         self.settings = settings
 
-    def begin(self, workflow: Any, chosen: Node) -> None:
+    def begin(self, workflow: Any, chosen: RoutingNode) -> None:
         """Start the chosen activity in a new scope."""
         instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
         token.mark(LIVE)
-        scope = own_scope(token)
-        output_variable = variable_of(self.settings.output_element)
+        scope = ensure_own_scope(token)
+        output_variable = output_variable_name(self.settings.output_element)
         if output_variable is not None:
             scope.values[output_variable] = None
         instance.set_out(instance.create_subprocess(token, self.element.id), [chosen])
@@ -84,13 +84,13 @@ class AdHocSubProcess(SubProcess):
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
-        self.settings = element.ad_hoc or _NOTHING_SAID
-        self._choice: Choice | None = None
+        self.settings = element.ad_hoc or _DEFAULT_SETTINGS
+        self._choice: ChosenActivityScope | None = None
 
     def collect(self, inner_spec: ScopeSpec) -> None:
-        """Create the `Choice` node if the sub-process has an output collection."""
+        """Create the `ChosenActivityScope` node if the sub-process has an output collection."""
         if self.settings.output_collection is not None:
-            self._choice = Choice(inner_spec, self.element, self.settings)
+            self._choice = ChosenActivityScope(inner_spec, self.element, self.settings)
 
     @override
     def execute(self, token: Token) -> bool:
@@ -108,7 +108,7 @@ class AdHocSubProcess(SubProcess):
         needs_manual_end = self.settings.completion_condition is None and self.settings.active_elements is None
         token.asks = True if needs_manual_end else None  # None is omitted from the saved state
         instance.listen(subprocess)
-        self._begin(instance, subprocess, chosen)
+        self._start_elements(instance, subprocess, chosen)
         return False
 
     @override
@@ -120,8 +120,8 @@ class AdHocSubProcess(SubProcess):
         name = self.settings.output_collection
         is_body = token.wrapper is not None and isinstance(token.wrapper.task_spec, MultiInstanceActivity)
         if name is not None and not is_body and not token.brought:
-            collected = named(token, name, token.scope.values.get(name))
-            write(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))
+            collected = result_at_path(token, name, token.scope.values.get(name))
+            write_variables(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))
         super().write_results(token)
 
     @override
@@ -131,13 +131,13 @@ class AdHocSubProcess(SubProcess):
         host = workflow.host
         completion_condition = self.settings.completion_condition
         if completion_condition is not None and not host.closing:
-            is_complete = condition(completion_condition, workflow.scope, instance.context, self.element.id)
+            is_complete = evaluate_condition(completion_condition, workflow.scope, instance.context, self.element.id)
             if is_complete and self.settings.cancel_remaining:
                 instance.terminate_scope(workflow)
             host.closing = is_complete or None
             host.queued = None if is_complete else host.queued
         if host.queued and not workflow.is_busy():
-            self._begin(instance, workflow, host.queued)
+            self._start_elements(instance, workflow, host.queued)
         elif instance.is_empty(workflow) and (host.closing or (completion_condition is None and not host.asks)):
             instance.close_scope(workflow)
 
@@ -164,7 +164,7 @@ class AdHocSubProcess(SubProcess):
         if instance.is_empty(workflow):
             instance.close_scope(workflow)
 
-    def choices(self, workflow: Any) -> list[Node]:
+    def choices(self, workflow: Any) -> list[RoutingNode]:
         """Return the nodes that can start now. A closing or busy sequential sub-process has none."""
         host: Token = workflow.host
         busy = self.settings.sequential and workflow.is_busy()
@@ -189,9 +189,9 @@ class AdHocSubProcess(SubProcess):
                 "or is about to end.",
                 ad_hoc=self.element.id,
             )
-        self._begin(workflow.top_workflow, workflow, list(element_ids))
+        self._start_elements(workflow.top_workflow, workflow, list(element_ids))
 
-    def _begin(self, instance: Instance, workflow: Any, element_ids: list[str]) -> None:
+    def _start_elements(self, instance: Instance, workflow: Any, element_ids: list[str]) -> None:
         """Start the elements. A sequential sub-process starts the first and queues the rest."""
         starting_ids = element_ids[:1] if self.settings.sequential else element_ids
         workflow.host.queued = element_ids[len(starting_ids) :] or None

@@ -6,7 +6,7 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import drive_on, keep_place
+from engine.interpreter.compensation import reserve_record_position, resume_driver
 from engine.interpreter.contract import CloseReason
 from engine.interpreter.elements.listening import ListeningNode
 from engine.interpreter.instance import Instance
@@ -48,9 +48,9 @@ class BoundaryEvent(ListeningNode):
         if self.element.interrupting:
             instance.terminate(host)
         else:
-            keep_place(host)
+            reserve_record_position(host)
         token = instance.new_token(self, host.workflow)
         self.announce(token)
         instance.complete(token, results)
         if self.element.interrupting and host.driver is not None:
-            drive_on(instance, host)
+            resume_driver(instance, host)

@@ -8,8 +8,8 @@ from engine.interpreter.contract import DecisionCall, DecisionMade, StepFailed
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.expressions import required_text
 from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import named
-from engine.interpreter.scopes import copied
+from engine.interpreter.mappings import result_at_path
+from engine.interpreter.scopes import deep_copy
 from engine.interpreter.spiffworkflow import Token
 
 
@@ -25,8 +25,8 @@ class BusinessRuleTask(WorkNode):
         element_id = self.element.id
         if settings is None or context.call_decision is None:
             raise StepFailed(element_id, "decision_not_found", "Expected a decision to make, but there is none.")
-        decision_id = required_text(settings.decision_id, scope, context, element_id, what="the id of a decision")
-        visible = copied(scope.everything())
+        decision_id = required_text(settings.decision_id, scope, context, element_id, expected="the id of a decision")
+        visible = deep_copy(scope.everything())
         call = DecisionCall(
             element_id=element_id,
             decision_id=decision_id,
@@ -38,7 +38,7 @@ class BusinessRuleTask(WorkNode):
         value, details = context.call_decision(call)
         instance.emit(DecisionMade(element_id, details))
         if settings.result_variable:
-            token.results = named(token, settings.result_variable, copied(value))
+            token.results = result_at_path(token, settings.result_variable, deep_copy(value))
         else:  # each output of the decision becomes a variable
-            token.results = copied(value) if isinstance(value, dict) else {}
+            token.results = deep_copy(value) if isinstance(value, dict) else {}
         return True

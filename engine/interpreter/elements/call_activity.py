@@ -9,7 +9,7 @@ from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.expressions import required_text
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import apply_results, local_variables
-from engine.interpreter.scopes import copied
+from engine.interpreter.scopes import deep_copy
 from engine.interpreter.spiffworkflow import Token
 
 
@@ -24,7 +24,7 @@ class CallActivity(WorkNode):
         element_id = self.element.id
         if call is None:
             raise StepFailed(element_id, "expression_error", "Expected a process to call, but there is none.")
-        process_id = required_text(call.process_id, scope, instance.context, element_id, what="the id of a process")
+        process_id = required_text(call.process_id, scope, instance.context, element_id, expected="the id of a process")
         inputs = scope.everything() if call.propagate_all_parent_variables else local_variables(token)
         wait = Wait(
             id=token.wait_id,
@@ -33,7 +33,7 @@ class CallActivity(WorkNode):
             kind=WaitKind.CHILD,
             element_id=element_id,
             name=self.element.name,
-            variables=copied(inputs),
+            variables=deep_copy(inputs),
             process_id=process_id,
             binding=call.binding,
             version_tag=call.version_tag,
@@ -49,17 +49,17 @@ class CallActivity(WorkNode):
         A multi-instance activity can read the child's variables even if none is propagated, as long as the caller has
         no value under the same name.
         """
-        if not self._takes and token.wrapper is not None and token.wrapper.task_spec.collects:
+        if not self._accepts_child_variables and token.wrapper is not None and token.wrapper.task_spec.collects:
             token.scope.values.update({name: value for name, value in results.items() if token.scope.get(name) is None})
-        token.workflow.top_workflow.complete(token, results if self._takes else None)
+        token.workflow.top_workflow.complete(token, results if self._accepts_child_variables else None)
 
     def receive_child_variables(self, token: Token, results: Variables) -> None:
         """Receive the child's variables when it throws an error or escalation, before that is caught."""
-        if self._takes:
+        if self._accepts_child_variables:
             token.results = results
             apply_results(token.workflow.top_workflow, token)
 
     @property
-    def _takes(self) -> bool:
+    def _accepts_child_variables(self) -> bool:
         call = self.element.call
         return bool(self.element.outputs) or (call is not None and call.propagate_all_child_variables)

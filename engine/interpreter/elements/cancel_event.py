@@ -6,7 +6,7 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import call_off, compensate, take_records, transaction_of
+from engine.interpreter.compensation import cancel_running_tokens, compensate, take_records, transaction_of
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.instance import Instance
@@ -37,14 +37,14 @@ class CancelEvent(WorkNode):
         first.
         """
         instance: Instance = workflow.top_workflow
-        partial_records = call_off(workflow)
+        partial_records = cancel_running_tokens(workflow)
         transaction = workflow.host
         while transaction.task_spec.handles_events:
-            partial_records += call_off(transaction.workflow, besides=transaction)
+            partial_records += cancel_running_tokens(transaction.workflow, besides=transaction)
             transaction = transaction.workflow.host
         records = [*take_records(workflow, None, called_off=True), *partial_records]
         if transaction.wrapper is not None:
-            records = [*_done_in_others(instance, transaction), *records]
+            records = [*_cancel_other_instances(instance, transaction), *records]
         compensate(instance, instance.new_token(self, workflow), records)
 
     def compensated(self, driver: Token) -> None:
@@ -55,7 +55,7 @@ class CancelEvent(WorkNode):
         activity_token.task_spec.cancelled_by.catch(activity_token, {})
 
 
-def _done_in_others(instance: Instance, body: Token) -> list[Any]:
+def _cancel_other_instances(instance: Instance, body: Token) -> list[Any]:
     """Stop the other instances of a multi-instance transaction and return their compensation records.
 
     The records of completed instances come before those of instances that were still running.
@@ -72,6 +72,6 @@ def _done_in_others(instance: Instance, body: Token) -> list[Any]:
             queue.remove(token)
             token.mark(LIVE)
     for subprocess in (instance.subprocesses[other.id] for other in others if other.id in instance.subprocesses):
-        partial_records = call_off(subprocess)
+        partial_records = cancel_running_tokens(subprocess)
         records += [*take_records(subprocess, None, called_off=True), *partial_records]
     return records

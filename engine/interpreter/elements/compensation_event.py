@@ -8,14 +8,14 @@ from typing_extensions import override
 
 from engine.bpmn.model import Element, EventKind
 from engine.interpreter.compensation import compensate, take_records
-from engine.interpreter.elements.node import Node, WorkNode
+from engine.interpreter.elements.node import RoutingNode, WorkNode
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import ScopeSpec, Token
 
-_ASIDE = "!"  # appended to the event's ID to name its background driver; not valid in an XML ID
+_DRIVER_SUFFIX = "!"  # appended to the event's ID to name its background driver; not valid in an XML ID
 
 
-class CompensationDriver(Node):
+class CompensationDriver(RoutingNode):
     """Runs compensation in parallel with the flow, for a throw event that does not wait for it."""
 
     def compensated(self, driver: Token) -> None:
@@ -30,7 +30,7 @@ class CompensationEvent(WorkNode):
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
-        self.undoing = Undoing(scope_spec, element)
+        self.undoing = CompensationTrigger(scope_spec, element)
 
     @override
     def execute(self, token: Token) -> bool:
@@ -41,12 +41,12 @@ class CompensationEvent(WorkNode):
         driver.workflow.top_workflow.complete(driver)
 
 
-class Undoing:
+class CompensationTrigger:
     """Starts the compensation that an event defines. Several definitions run in document order."""
 
     def __init__(self, scope_spec: ScopeSpec, element: Element) -> None:
         self._definitions = [definition for definition in element.events if definition.kind is EventKind.COMPENSATE]
-        self._aside = CompensationDriver(scope_spec, element, f"{element.id}{_ASIDE}")
+        self._background_driver = CompensationDriver(scope_spec, element, f"{element.id}{_DRIVER_SUFFIX}")
 
     def begin(self, thrower: Token) -> bool:
         """Start compensation, and return whether the event must wait for it.
@@ -60,7 +60,7 @@ class Undoing:
             if definition.wait_for_completion:
                 awaited = [*records, *awaited]
             elif records:
-                compensate(instance, instance.new_token(self._aside, thrower.workflow), records)
+                compensate(instance, instance.new_token(self._background_driver, thrower.workflow), records)
         if not awaited:
             return False
         compensate(instance, thrower, awaited)

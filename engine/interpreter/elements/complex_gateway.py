@@ -13,7 +13,7 @@ from typing_extensions import override
 from engine.bpmn.model import Element, Expression
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.elements.join import Join
-from engine.interpreter.expressions import condition
+from engine.interpreter.expressions import evaluate_condition
 from engine.interpreter.flows import flows_that_hold
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
@@ -30,39 +30,39 @@ class ComplexJoin(Join):
     @override
     def arrive(self, token: Token) -> bool:
         super().arrive(token)
-        self._look(token.workflow)
+        self._activate_or_reset(token.workflow)
         return False
 
     @override
     def joins_inclusively(self, workflow: Any) -> bool:
-        return self._memory(workflow) is not None
+        return self._find_marker(workflow) is not None
 
     @override
     def filled(self, workflow: Any) -> frozenset[str]:
-        marker = self._memory(workflow)
+        marker = self._find_marker(workflow)
         queues = workflow.joining[self]
         consumed_flows = None if marker is None else marker.taken_in
         return frozenset(flow for flow in queues if flow is not None).union(consumed_flows or ())
 
     @override
     def first(self, workflow: Any) -> Token:
-        return self._memory(workflow) or super().first(workflow)
+        return self._find_marker(workflow) or super().first(workflow)
 
     @override
     def go_on(self, workflow: Any) -> None:
         """Reset the gateway. Late tokens are consumed, and the flow conditions may then send tokens again."""
         instance: Instance = workflow.top_workflow
-        marker = self._memory(workflow)
+        marker = self._find_marker(workflow)
         assert marker is not None
         queues = workflow.joining[self]
         late_tokens = [
             queue[0] for flow, queue in queues.items() if flow is not None and flow not in (marker.taken_in or ())
         ]
-        marker.scope = self._scope(marker, waiting=False)
+        marker.scope = self._condition_scope(marker, waiting=False)
         flows = flows_that_hold(instance, marker) if late_tokens else ()
         del queues[None]
         for token in late_tokens:
-            self._take(workflow, token)
+            self._dequeue(workflow, token)
             instance.remove(token)
         if not queues:
             del workflow.joining[self]
@@ -70,21 +70,21 @@ class ComplexJoin(Join):
             self.announce(marker)
             instance.emit(ElementLeft(self.element.id, marker.id))
         instance.move_on(marker, flows)
-        self._look(workflow)
+        self._activate_or_reset(workflow)
 
     @override
     def take_flows(self, token: Token) -> None:
-        token.scope = self._scope(token, waiting=True)
+        token.scope = self._condition_scope(token, waiting=True)
         super().take_flows(token)
 
-    def _look(self, workflow: Any) -> None:
+    def _activate_or_reset(self, workflow: Any) -> None:
         """Activate the gateway if its condition is true, or reset it once every flow has had a token."""
         if self not in workflow.joining:
             return
-        marker = self._memory(workflow)
+        marker = self._find_marker(workflow)
         if marker is None:
-            scope = self._scope(super().first(workflow), waiting=True)
-            if condition(self.activation, scope, workflow.top_workflow.context, self.element.id):
+            scope = self._condition_scope(super().first(workflow), waiting=True)
+            if evaluate_condition(self.activation, scope, workflow.top_workflow.context, self.element.id):
                 self._activate(workflow)
         elif self.filled(workflow).issuperset(self.incoming):
             self.go_on(workflow)
@@ -95,7 +95,7 @@ class ComplexJoin(Join):
         merged = sorted((queue[0] for queue in workflow.joining[self].values()), key=instance.age)
         consumed_flows = [flow for flow in self.incoming if flow in workflow.joining[self]]
         for token in merged:
-            self._take(workflow, token)
+            self._dequeue(workflow, token)
         for token in merged[1:]:
             instance.remove(token)
         if len(consumed_flows) < len(self.incoming):
@@ -109,20 +109,20 @@ class ComplexJoin(Join):
         merged[0].taken_in = consumed_flows
         self.enter(merged[0])
         self.run(merged[0])
-        self._look(workflow)
+        self._activate_or_reset(workflow)
 
-    def _take(self, workflow: Any, token: Token) -> None:
+    def _dequeue(self, workflow: Any, token: Token) -> None:
         queues = workflow.joining[self]
         queues[token.flow].remove(token)
         if not queues[token.flow]:
             del queues[token.flow]
 
-    def _memory(self, workflow: Any) -> Token | None:
+    def _find_marker(self, workflow: Any) -> Token | None:
         """Return the marker token, which is queued under None, if the gateway is waiting for reset."""
         markers: list[Token] = workflow.joining.get(self, {}).get(None, [])
         return markers[0] if markers else None
 
-    def _scope(self, token: Token, *, waiting: bool) -> Scope:
+    def _condition_scope(self, token: Token, *, waiting: bool) -> Scope:
         """Return a scope that adds the gateway's token counts and state to the variables."""
         workflow = token.workflow
         counts = {flow: len(queue) for flow, queue in workflow.joining.get(self, {}).items() if flow is not None}

@@ -8,12 +8,12 @@ from typing_extensions import override
 
 from engine.interpreter.contract import ElementLeft, FlowTaken
 from engine.interpreter.elements.listening import ListeningNode
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import LIVE, Flow, Token
 
 
-class EventGateway(Node):
+class EventGateway(RoutingNode):
     """An event-based gateway. Each following event has its own wait, and the first to fire wins."""
 
     @override
@@ -29,7 +29,7 @@ class EventGateway(Node):
         listener.flow = flow.id
         flow.target.open(listener, listener.scope, gateway.id)
 
-    def begin_with(self, instance: Instance, fired_event: Node, results: dict[str, Any]) -> None:
+    def begin_with(self, instance: Instance, fired_event: RoutingNode, results: dict[str, Any]) -> None:
         """Start an instance with one of the gateway's events. A parallel gateway then awaits the others."""
         gateway = instance.new_token(self, instance)
         self.announce(gateway)

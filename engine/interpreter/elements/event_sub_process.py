@@ -7,7 +7,7 @@ from typing import Any
 from typing_extensions import override
 
 from engine.bpmn.model import Element, EventKind
-from engine.interpreter.compensation import interrupt, is_opened_again
+from engine.interpreter.compensation import interrupt, is_reopened
 from engine.interpreter.contract import CloseReason
 from engine.interpreter.elements.listening import ListeningNode
 from engine.interpreter.elements.sub_process import SubProcess
@@ -103,7 +103,7 @@ def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
     (BPMN 2.0.2, 13.5.4).
     """
     listeners: list[ScopeListener] = workflow.spec.handlers
-    if not listeners or is_opened_again(workflow.host) or is_interrupted(workflow):
+    if not listeners or is_reopened(workflow.host) or is_interrupted(workflow):
         return []
     if workflow.host is not None and workflow.host.task_spec.holds_choice:
         return []  # the listeners belong to the enclosing ad-hoc sub-process

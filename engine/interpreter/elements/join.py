@@ -7,12 +7,12 @@ from typing import Any
 from typing_extensions import override
 
 from engine.bpmn.model import Element
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, ScopeSpec, Token
 
 
-class Join(Node):
+class Join(RoutingNode):
     """A gateway with several incoming flows. Its only state is the waiting tokens and their flows."""
 
     joins = True

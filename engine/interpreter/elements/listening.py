@@ -8,22 +8,22 @@ from typing_extensions import override
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
 from engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
-from engine.interpreter.elements.node import Node
-from engine.interpreter.expressions import evaluate, names_in, null_because, required_text
-from engine.interpreter.expressions import text as evaluated_text
+from engine.interpreter.elements.node import RoutingNode
+from engine.interpreter.expressions import evaluate, explain_null, names_in, required_text
+from engine.interpreter.expressions import optional_text as evaluated_text
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve
+from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
 
 # These events need no wait, because their catching event is looked up when they are thrown.
-THROWN = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE, EventKind.CANCEL})
+EVENTS_WITHOUT_WAIT = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE, EventKind.CANCEL})
 
 
-_PART = "?"  # joins the element ID and the event's number; not valid in an XML ID
+_PART_SEPARATOR = "?"  # joins the element ID and the event's number; not valid in an XML ID
 
 
-class ListeningNode(Node):
+class ListeningNode(RoutingNode):
     """A flow node that waits for an event. With several events, it has an `EventPart` for each."""
 
     def __init__(
@@ -41,13 +41,15 @@ class ListeningNode(Node):
         self.names = names_in(self.definition.condition)
         part_definitions = self.definitions if len(self.definitions) > 1 else ()
         self.parts = tuple(
-            EventPart(self, number, event) for number, event in enumerate(part_definitions) if event.kind not in THROWN
+            EventPart(self, number, event)
+            for number, event in enumerate(part_definitions)
+            if event.kind not in EVENTS_WITHOUT_WAIT
         )
 
     @property
     def listens(self) -> bool:
         """Whether the node opens a wait, as opposed to being looked up when its event is thrown."""
-        return any(definition.kind not in THROWN for definition in self.definitions)
+        return any(definition.kind not in EVENTS_WITHOUT_WAIT for definition in self.definitions)
 
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
         """React to the event. `cause` is the token that waited, or None if several events were required."""
@@ -95,12 +97,14 @@ class ListeningNode(Node):
         elif kind is EventKind.MESSAGE:
             self._open_message(instance, token, scope, group)
         elif kind is EventKind.CONDITIONAL:
-            instance.open_wait(self._wait(token, WaitKind.CONDITION, group), token)
+            instance.open_wait(self._build_wait(token, WaitKind.CONDITION, group), token)
             instance.to_look = True
         else:
-            name = required_text(self.definition.name, scope, instance.context, self.element.id, what="a signal's name")
+            name = required_text(
+                self.definition.name, scope, instance.context, self.element.id, expected="a signal's name"
+            )
             token.name = name
-            instance.open_wait(self._wait(token, WaitKind.SIGNAL, group, message_name=name), token)
+            instance.open_wait(self._build_wait(token, WaitKind.SIGNAL, group, message_name=name), token)
 
     def repeat(self, token: Token, group: str) -> bool:
         """Wait for the next firing of a repeating timer. Return False if there is none."""
@@ -123,21 +127,21 @@ class ListeningNode(Node):
         value = evaluate(timer.value, scope, context, self.element.id)
         until = None if timer.until is None else evaluate(timer.until, scope, context, self.element.id)
         try:
-            due = resolve(timer, value, context.now, context.zone, until)
+            due = resolve_timer(timer, value, context.now, context.zone, until)
         except UnreadableTimer as error:
             raise StepFailed(self.element.id, "timer_error", str(error)) from error
         if isinstance(due, Cycle):
             token.cycle = due
             self._open_cycle(instance, token, due, group)
         else:
-            instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=0), token)
+            instance.open_wait(self._build_wait(token, WaitKind.TIMER, group, due_at=due, repeat=0), token)
 
     def _open_cycle(self, instance: Instance, token: Token, cycle: Cycle, group: str) -> None:
         try:
             due = cycle.due(instance.context.zone)
         except (OverflowError, ValueError) as error:
             raise StepFailed(self.element.id, "timer_error", str(error)) from error
-        instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=cycle.left), token)
+        instance.open_wait(self._build_wait(token, WaitKind.TIMER, group, due_at=due, repeat=cycle.left), token)
 
     def _open_message(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
         message = self.definition.message
@@ -145,14 +149,14 @@ class ListeningNode(Node):
         element_id = self.element.id
         if message is None:
             raise StepFailed(element_id, "expression_error", "Expected a message to wait for, but there is none.")
-        name = required_text(message.name, scope, context, element_id, what="a message's name")
-        key = evaluated_text(message.correlation_key, scope, context, element_id, what="a correlation key")
+        name = required_text(message.name, scope, context, element_id, expected="a message's name")
+        key = evaluated_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
         key_expression = message.correlation_key
         if key is None and message.any_until is not None:
             # Accept a message with any key until this variable has a value.
             token.name = message.any_until
         elif key is None and key_expression is not None:
-            actual = null_because(key_expression, scope)
+            actual = explain_null(key_expression, scope)
             raise StepFailed(
                 element_id,
                 "expression_error",
@@ -160,7 +164,7 @@ class ListeningNode(Node):
             )
         expected_key = None if token.name is not None else key or ""
         instance.open_wait(
-            self._wait(token, WaitKind.MESSAGE, group, message_name=name, correlation_key=expected_key), token
+            self._build_wait(token, WaitKind.MESSAGE, group, message_name=name, correlation_key=expected_key), token
         )
 
     def learn_key(self, token: Token) -> None:
@@ -170,7 +174,7 @@ class ListeningNode(Node):
         token.firing += 1
         self._open_message(instance, token, self.scope_for(token), token.id)
 
-    def _wait(self, token: Token, kind: WaitKind, group: str, **fields: Any) -> Wait:
+    def _build_wait(self, token: Token, kind: WaitKind, group: str, **fields: Any) -> Wait:
         return Wait(
             id=token.wait_id,
             token=group,
@@ -186,7 +190,7 @@ class EventPart(ListeningNode):
     """One of the several events that an element waits for."""
 
     def __init__(self, owner: ListeningNode, number: int, definition: EventDefinition) -> None:
-        super().__init__(owner.scope_spec, owner.element, f"{owner.element.id}{_PART}{number}", definition)
+        super().__init__(owner.scope_spec, owner.element, f"{owner.element.id}{_PART_SEPARATOR}{number}", definition)
         self.owner = owner
         self.beside_scope = owner.beside_scope
 

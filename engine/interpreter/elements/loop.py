@@ -8,9 +8,9 @@ from typing_extensions import override
 
 from engine.bpmn.model import Element, StandardLoop
 from engine.interpreter.contract import ElementLeft
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import condition
+from engine.interpreter.expressions import evaluate_condition
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import DUE, LIVE, Many, ScopeSpec, Token
@@ -21,7 +21,7 @@ _COUNTER = "loopCounter"  # the standard's name; 1 in the first iteration, 0 in 
 class LoopActivity(RepeatedActivity):
     """The wrapper of an activity with a loop marker, whose iterations run one after another."""
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node, settings: StandardLoop) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: RoutingNode, settings: StandardLoop) -> None:
         super().__init__(scope_spec, element, inner)
         self.settings = settings
 
@@ -42,7 +42,11 @@ class LoopActivity(RepeatedActivity):
         instance: Instance = token.workflow.top_workflow
         progress = token.many
         assert progress is not None
-        should_start = progress.spawned > 0 or not self.settings.test_before or self._holds(token, _counting(token, 0))
+        should_start = (
+            progress.spawned > 0
+            or not self.settings.test_before
+            or self._condition_holds(token, _counter_scope(token, 0))
+        )
         instance.work.popleft()
         token.mark(LIVE)
         if should_start:
@@ -59,7 +63,7 @@ class LoopActivity(RepeatedActivity):
         assert wrapper.many is not None
         maximum = self.settings.maximum
         iterations = wrapper.many.done + 1
-        should_repeat = (maximum is None or iterations < maximum) and self._holds(wrapper, body.scope)
+        should_repeat = (maximum is None or iterations < maximum) and self._condition_holds(wrapper, body.scope)
         wrapper.many.done = iterations
         instance.emit(ElementLeft(self.element.id, body.id))
         instance.remove(body)
@@ -69,10 +73,10 @@ class LoopActivity(RepeatedActivity):
         else:
             instance.complete(wrapper)
 
-    def _holds(self, token: Token, scope: Scope) -> bool:
+    def _condition_holds(self, token: Token, scope: Scope) -> bool:
         test = self.settings.condition
-        return test is None or condition(test, scope, token.workflow.top_workflow.context, self.element.id)
+        return test is None or evaluate_condition(test, scope, token.workflow.top_workflow.context, self.element.id)
 
 
-def _counting(token: Token, iterations: int) -> Scope:
+def _counter_scope(token: Token, iterations: int) -> Scope:
     return Scope(token.id, token.task_spec.element.id, {_COUNTER: iterations}, token.workflow.scope, writable=False)

@@ -16,12 +16,12 @@ from engine.bpmn.model import Element, Expression, MultiInstance
 from engine.feel import compile_expression
 from engine.interpreter.contract import ElementLeft, StepFailed
 from engine.interpreter.elements.multi_instance_behavior import events_due, throw_behavior
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import FAILED, condition, evaluate, null_because, whole_number
+from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, evaluate_condition, explain_null, whole_number
 from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import named, write
-from engine.interpreter.spiffworkflow import DONE, DUE, ITEMS_IN_A_PART, LIVE, Many, ScopeSpec, Token
+from engine.interpreter.mappings import result_at_path, write_variables
+from engine.interpreter.spiffworkflow import DONE, DUE, ITEMS_PER_PART, LIVE, Many, ScopeSpec, Token
 
 
 class Counters(Mapping[str, Any]):
@@ -50,18 +50,18 @@ class Counters(Mapping[str, Any]):
 
     @override
     def __contains__(self, name: object) -> bool:
-        return name in _NAMES or (name is not None and name == self._spec.settings.output_collection)
+        return name in _COUNTER_NAMES or (name is not None and name == self._spec.settings.output_collection)
 
     @override
     def __iter__(self) -> Iterator[str]:
-        return iter(_NAMES)  # omits the outputs, because gathering them is expensive
+        return iter(_COUNTER_NAMES)  # omits the outputs, because gathering them is expensive
 
     @override
     def __len__(self) -> int:
-        return len(_NAMES)
+        return len(_COUNTER_NAMES)
 
 
-_NAMES: Final = (
+_COUNTER_NAMES: Final = (
     "numberOfInstances",
     "numberOfActiveInstances",
     "numberOfCompletedInstances",
@@ -74,12 +74,12 @@ class MultiInstanceActivity(RepeatedActivity):
 
     collects = True
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node, settings: MultiInstance) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: RoutingNode, settings: MultiInstance) -> None:
         super().__init__(scope_spec, element, inner)
         self.settings = settings
         self.sequential = settings.sequential
         self.keeps_finished = settings.output_element is not None or not settings.sequential
-        self._local_output = variable_of(settings.output_element)
+        self._local_output = output_variable_name(settings.output_element)
 
     # -- from arrival to the last body --------------------------------------------------------------------------------
 
@@ -87,7 +87,7 @@ class MultiInstanceActivity(RepeatedActivity):
     def enter(self, token: Token) -> None:
         """Evaluate the collection, and attach the boundary events to the wrapper."""
         self.announce(token)
-        items, total = self._collection(token)
+        items, total = self._evaluate_collection(token)
         limit = token.workflow.top_workflow.context.max_items
         if total > limit:
             raise StepFailed(
@@ -135,9 +135,9 @@ class MultiInstanceActivity(RepeatedActivity):
             )
         elif not self.sequential:
             progress.outputs[body.index] = None
-        instance.note_changed((*_NAMES, self.settings.output_collection or ""))
+        instance.note_changed((*_COUNTER_NAMES, self.settings.output_collection or ""))
         completion_condition = self.settings.completion_condition
-        is_complete = completion_condition is not None and condition(
+        is_complete = completion_condition is not None and evaluate_condition(
             completion_condition, body.scope, instance.context, self.element.id
         )
         events = events_due(instance, wrapper, self.settings, body.scope)
@@ -159,7 +159,7 @@ class MultiInstanceActivity(RepeatedActivity):
         name = self.settings.output_collection
         if name is not None:
             outer = token.workflow.scope
-            write(instance, outer, named(token, name, self.gather(token)), within=body_scopes(token))
+            write_variables(instance, outer, result_at_path(token, name, self.gather(token)), within=body_scopes(token))
         super().leave(token)
 
     # -- bodies and their parts ---------------------------------------------------------------------------------------
@@ -212,18 +212,18 @@ class MultiInstanceActivity(RepeatedActivity):
         index = progress.spawned
         values: dict[str, Any] = {"loopCounter": index + 1}
         if self.settings.input_element is not None and self.settings.input_collection is not None:
-            values[self.settings.input_element] = self._item(instance, wrapper, progress, index)
+            values[self.settings.input_element] = self._load_item(instance, wrapper, progress, index)
         if self._local_output is not None and self._local_output not in values:
             values[self._local_output] = None
         self.make_body(wrapper, values)
 
-    def _item(self, instance: Instance, wrapper: Token, progress: Many, index: int) -> Any:
+    def _load_item(self, instance: Instance, wrapper: Token, progress: Many, index: int) -> Any:
         if progress.items is not None:
             return progress.items[index]
-        chunk, offset = divmod(index, ITEMS_IN_A_PART)
+        chunk, offset = divmod(index, ITEMS_PER_PART)
         return instance.parts.value(f"{wrapper.id}.i{chunk}")[offset]
 
-    def _collection(self, token: Token) -> tuple[list[Any] | None, int]:
+    def _evaluate_collection(self, token: Token) -> tuple[list[Any] | None, int]:
         """Return the items and the number of instances.
 
         If there is also a cardinality, the collection is truncated or padded with null to that length.
@@ -234,14 +234,14 @@ class MultiInstanceActivity(RepeatedActivity):
         if collection is None or self.settings.cardinality is not None:
             total = whole_number(self.settings.cardinality, token.scope, context, self.element.id)
             if total is None or total < 0:
-                raise StepFailed(self.element.id, FAILED, f"Expected a number of instances, but got {total}.")
+                raise StepFailed(self.element.id, EXPRESSION_ERROR, f"Expected a number of instances, but got {total}.")
         if collection is None:
             return None, total or 0
         items = evaluate(collection, token.scope, context, self.element.id)
         if not isinstance(items, list):
-            kind = null_because(collection, token.scope) if items is None else type(items).__name__
+            kind = explain_null(collection, token.scope) if items is None else type(items).__name__
             raise StepFailed(
-                self.element.id, FAILED, f"Expected a list of items from {collection.text!r}, but got {kind}."
+                self.element.id, EXPRESSION_ERROR, f"Expected a list of items from {collection.text!r}, but got {kind}."
             )
         if total is None:
             return items, len(items)
@@ -250,7 +250,7 @@ class MultiInstanceActivity(RepeatedActivity):
         return [*items[:total], *[None] * (total - len(items))], total
 
 
-def variable_of(element: Expression | None) -> str | None:
+def output_variable_name(element: Expression | None) -> str | None:
     """Return the variable that an output element names, alone or as the start of a path.
 
     The variable is created in each body's scope, so that parallel bodies do not overwrite each other's value.

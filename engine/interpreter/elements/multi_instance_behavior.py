@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.bpmn.model import EventDefinition, EventKind, Expression, MultiInstance
 from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.expressions import condition, evaluate
+from engine.interpreter.expressions import evaluate, evaluate_condition
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import Token
@@ -28,22 +28,22 @@ def events_due(instance: Instance, wrapper: Token, settings: MultiInstance, scop
     return [
         event
         for test, event in settings.complex_events
-        if settings.behavior == "Complex" and condition(test, scope, instance.context, element_id)
+        if settings.behavior == "Complex" and evaluate_condition(test, scope, instance.context, element_id)
     ]
 
 
 def throw_behavior(instance: Instance, wrapper: Token, event: EventDefinition, variables: dict[str, Any]) -> None:
     """Deliver an event to the first matching boundary event, or a signal to all matching ones."""
     for boundary in wrapper.task_spec.boundary:
-        if not any(_catches(instance, wrapper, caught, event) for caught in boundary.element.events):
+        if not any(_definitions_match(instance, wrapper, caught, event) for caught in boundary.element.events):
             continue
         results = dict(variables) if boundary.element.outputs else {}
-        _catch(wrapper, boundary, results)
+        _fire_boundary_event(wrapper, boundary, results)
         if event.kind is not EventKind.SIGNAL or not wrapper.alive:
             return
 
 
-def _catch(wrapper: Token, boundary: BoundaryEvent, results: dict[str, Any]) -> None:
+def _fire_boundary_event(wrapper: Token, boundary: BoundaryEvent, results: dict[str, Any]) -> None:
     listener = next((child for child in wrapper.children if child.task_spec is boundary), None)
     if listener is None:
         boundary.catch(wrapper, results)
@@ -51,13 +51,13 @@ def _catch(wrapper: Token, boundary: BoundaryEvent, results: dict[str, Any]) -> 
         boundary.triggered(listener, results)
 
 
-def _catches(instance: Instance, wrapper: Token, caught: EventDefinition, thrown: EventDefinition) -> bool:
+def _definitions_match(instance: Instance, wrapper: Token, caught: EventDefinition, thrown: EventDefinition) -> bool:
     if caught.kind is not thrown.kind:
         return False
     if thrown.kind in (EventKind.ERROR, EventKind.ESCALATION) and caught.code is None:
         return True
-    caught_name = _named(caught)
-    thrown_name = _named(thrown)
+    caught_name = _name_or_code(caught)
+    thrown_name = _name_or_code(thrown)
     if caught_name is None or thrown_name is None:
         return False
     element_id = wrapper.task_spec.element.id
@@ -65,7 +65,7 @@ def _catches(instance: Instance, wrapper: Token, caught: EventDefinition, thrown
     return bool(values[0] == values[1])
 
 
-def _named(event: EventDefinition) -> Expression | None:
+def _name_or_code(event: EventDefinition) -> Expression | None:
     if event.message is not None:
         return event.message.name
     return event.code if event.kind in (EventKind.ERROR, EventKind.ESCALATION) else event.name

@@ -6,15 +6,15 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import handler_done, note_completed
+from engine.interpreter.compensation import finish_handler, record_completion
 from engine.interpreter.contract import ElementEntered, ElementLeft
-from engine.interpreter.flows import flows_out
+from engine.interpreter.flows import select_outgoing_flows
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import apply_inputs, apply_results
 from engine.interpreter.spiffworkflow import DONE, DUE, LIVE, FlowNode, Token
 
 
-class Node(FlowNode):
+class RoutingNode(FlowNode):
     """A flow node that does nothing but route: splits, exclusive gateways, none events, undefined and manual tasks.
 
     Other kinds override `arrive`, `start`, `execute`, `leave` and `triggered`.
@@ -50,10 +50,10 @@ class Node(FlowNode):
         """Write the results, then take the outgoing flows or return to the token's wrapper or driver."""
         self.write_results(token)
         if token.driver is not None:
-            handler_done(token)
+            finish_handler(token)
             return
         if self.undoable:
-            note_completed(token)
+            record_completion(token)
         if token.wrapper is not None:
             token.wrapper.task_spec.body_done(token)
         else:
@@ -82,7 +82,7 @@ class Node(FlowNode):
     def take_flows(self, token: Token) -> None:
         """Leave the element along its outgoing flows."""
         instance: Instance = token.workflow.top_workflow
-        flows = flows_out(instance, token)
+        flows = select_outgoing_flows(instance, token)
         if self.element.completion_quantity > 1:
             flows = tuple(flow for flow in flows for _ in range(self.element.completion_quantity))
         instance.emit(ElementLeft(self.element.id, token.id))
@@ -99,7 +99,7 @@ class Node(FlowNode):
         token.workflow.top_workflow.complete(token, results)
 
 
-class WorkNode(Node):
+class WorkNode(RoutingNode):
     """A flow node whose work is queued until all moving tokens have arrived.
 
     This ensures that catching events are listening before anything is thrown.

@@ -10,8 +10,8 @@ from typing import Any
 from typing_extensions import override
 
 from engine.bpmn.model import Element
-from engine.interpreter.compensation import handler_done, note_repeated
-from engine.interpreter.elements.node import Node, WorkNode
+from engine.interpreter.compensation import finish_handler, record_repeated_completion
+from engine.interpreter.elements.node import RoutingNode, WorkNode
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import Many, ScopeSpec, Token
@@ -24,7 +24,7 @@ class RepeatedActivity(WorkNode):
     keeps_finished = False  # whether a finished body keeps a state part
     collects = False  # whether the wrapper reads a body's results, regardless of its output mappings
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: RoutingNode) -> None:
         super().__init__(scope_spec, element)
         self.inner = inner
         self.hears_signals = False
@@ -56,9 +56,9 @@ class RepeatedActivity(WorkNode):
         token.many = None
         token.scope = token.workflow.scope
         if token.driver is not None:
-            handler_done(token)
+            finish_handler(token)
             return
-        note_repeated(token)
+        record_repeated_completion(token)
         self.take_flows(token)
 
     def scope_of(self, token: Token) -> Scope:
@@ -67,10 +67,12 @@ class RepeatedActivity(WorkNode):
 
     def restore(self, token: Token, total: int, spawned: int, done: int, chunks: int) -> None:
         """Restore the counters from the saved state."""
-        token.many = Many(total=total, spawned=spawned, done=done, chunks=chunks, kept=self.kept_of(spawned, done))
+        token.many = Many(
+            total=total, spawned=spawned, done=done, chunks=chunks, kept=self.count_stored_bodies(spawned, done)
+        )
         token.scope = self.scope_of(token)
 
-    def kept_of(self, spawned: int, done: int) -> int:
+    def count_stored_bodies(self, spawned: int, done: int) -> int:
         """Return the number of running or finished bodies that have a stored state part."""
         if self.sequential:
             return done if self.keeps_finished else 0

@@ -8,8 +8,8 @@ from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import named
-from engine.interpreter.scopes import copied
+from engine.interpreter.mappings import result_at_path
+from engine.interpreter.scopes import deep_copy
 from engine.interpreter.spiffworkflow import Token
 
 
@@ -24,9 +24,9 @@ class ScriptTask(WorkNode):
             raise StepFailed(self.element.id, "expression_error", "Expected a script, but there is none.")
         value = evaluate(script.expression, token.scope, instance.context, self.element.id)
         if script.result_variable:
-            token.results = named(token, script.result_variable, value)
+            token.results = result_at_path(token, script.result_variable, value)
         elif isinstance(value, dict):
-            token.results = copied(value)
+            token.results = deep_copy(value)
         else:
             message = (
                 "Expected a script that makes a context, whose entries are variables, but it makes something else."

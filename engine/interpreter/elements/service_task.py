@@ -10,7 +10,7 @@ from engine.interpreter.elements.throwing import throw_error
 from engine.interpreter.expressions import required_text, whole_number
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import local_variables
-from engine.interpreter.scopes import copied
+from engine.interpreter.scopes import deep_copy
 from engine.interpreter.spiffworkflow import Token
 from engine.ports import BpmnError
 
@@ -20,7 +20,7 @@ class ServiceTask(WorkNode):
 
     def input_variables(self, token: Token) -> Variables:
         """Return the job's variables: the mapped inputs or, without input mappings, everything in scope."""
-        variables: Variables = copied(local_variables(token) if self.element.inputs else token.scope.everything())
+        variables: Variables = deep_copy(local_variables(token) if self.element.inputs else token.scope.everything())
         return variables
 
     @override
@@ -32,7 +32,7 @@ class ServiceTask(WorkNode):
         element_id = self.element.id
         if work is None:
             raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
-        work_type = required_text(work.type, scope, context, element_id, what="a type of work")
+        work_type = required_text(work.type, scope, context, element_id, expected="a type of work")
         variables = self.input_variables(token)
         if context.has_handler(work_type):
             try:
@@ -41,7 +41,7 @@ class ServiceTask(WorkNode):
                 throw_error(instance, token, error.code, error.message, error.variables)
                 return False
             if results is not None:
-                token.results = copied(dict(results))
+                token.results = deep_copy(dict(results))
                 return True
         wait = Wait(
             id=token.wait_id,

@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing_extensions import override
 
 from engine.interpreter.elements.join import Join
-from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.spiffworkflow import Token
 
-_DOOR = ">"  # appended to the activity's ID to name this node; not valid in an XML ID
+_NAME_SUFFIX = ">"  # appended to the activity's ID to name this node; not valid in an XML ID
 
 
 class StartQuantity(Join):
     """A join in front of an activity that counts tokens, whichever flow they arrive on."""
 
-    def __init__(self, behind: Node) -> None:
-        super().__init__(behind.scope_spec, behind.element, f"{behind.element.id}{_DOOR}")
-        self.behind = behind
+    def __init__(self, activity: RoutingNode) -> None:
+        super().__init__(activity.scope_spec, activity.element, f"{activity.element.id}{_NAME_SUFFIX}")
+        self.activity = activity
 
     @override
     def arrive(self, token: Token) -> bool:
@@ -30,5 +30,5 @@ class StartQuantity(Join):
         for waiting_token in waiting:
             instance.remove(waiting_token)
         del workflow.joining[self]
-        instance.set_out(workflow, [self.behind])
+        instance.set_out(workflow, [self.activity])
         return False

@@ -7,7 +7,7 @@ from typing_extensions import override
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import own_scope
+from engine.interpreter.mappings import ensure_own_scope
 from engine.interpreter.spiffworkflow import LIVE, ScopeWorkflow, Token
 
 
@@ -32,7 +32,7 @@ class SubProcess(WorkNode):
     def make_scope(self, token: Token) -> None:
         """Give the sub-process its own scope, and initialise the data objects that are not yet in it."""
         if not token.own_scope:
-            own_scope(token)
+            ensure_own_scope(token)
         instance: Instance = token.workflow.top_workflow
         for name, initial_value in self.element.data_objects.items():
             if name not in token.scope.values:

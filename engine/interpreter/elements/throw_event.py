@@ -11,18 +11,24 @@ from engine.bpmn.model import Element, EventDefinition, EventKind
 from engine.interpreter.compensation import transaction_of
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.elements.cancel_event import CancelEvent
-from engine.interpreter.elements.compensation_event import Undoing
+from engine.interpreter.elements.compensation_event import CompensationTrigger
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.elements.terminate_event import end_scope
-from engine.interpreter.elements.throwing import broadcast, end_with_error, escalate, foretell_end, publish
+from engine.interpreter.elements.throwing import (
+    broadcast,
+    end_with_error,
+    escalate,
+    publish,
+    register_interrupted_scope,
+)
 from engine.interpreter.expressions import required_text
 from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import copied
+from engine.interpreter.scopes import deep_copy
 from engine.interpreter.spiffworkflow import ScopeSpec, Token
 
 # An element with several events throws them in this order, so that no event prevents a later one. Compensation is
 # awaited before the rest are thrown.
-_ORDER: Final = (
+_THROW_ORDER: Final = (
     EventKind.MESSAGE,
     EventKind.SIGNAL,
     EventKind.COMPENSATE,
@@ -31,7 +37,7 @@ _ORDER: Final = (
     EventKind.TERMINATE,
     EventKind.CANCEL,
 )
-_CANCEL: Final = "%"  # appended to the event's ID to name its cancel node; not valid in an XML ID
+_CANCEL_SUFFIX: Final = "%"  # appended to the event's ID to name its cancel node; not valid in an XML ID
 
 
 class ThrowEvent(WorkNode):
@@ -39,25 +45,25 @@ class ThrowEvent(WorkNode):
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
-        events = sorted((event for event in element.events if event.kind is not EventKind.COMPENSATE), key=_order)
-        self.undoing = Undoing(scope_spec, element) if len(events) < len(element.events) else None
-        compensation_rank = _ORDER.index(EventKind.COMPENSATE) if self.undoing is not None else -1
-        self.at_first = [event for event in events if _order(event) < compensation_rank]
-        self.at_last = [event for event in events if _order(event) > compensation_rank]
+        events = sorted((event for event in element.events if event.kind is not EventKind.COMPENSATE), key=_throw_rank)
+        self.undoing = CompensationTrigger(scope_spec, element) if len(events) < len(element.events) else None
+        compensation_rank = _THROW_ORDER.index(EventKind.COMPENSATE) if self.undoing is not None else -1
+        self.early_events = [event for event in events if _throw_rank(event) < compensation_rank]
+        self.final_events = [event for event in events if _throw_rank(event) > compensation_rank]
         cancels = any(event.kind is EventKind.CANCEL for event in events)
-        self.cancel = CancelEvent(scope_spec, element, f"{element.id}{_CANCEL}") if cancels else None
+        self.cancel = CancelEvent(scope_spec, element, f"{element.id}{_CANCEL_SUFFIX}") if cancels else None
 
     @override
     def execute(self, token: Token) -> bool:
         if self.undoing is not None:
-            self.throw(token, self.at_first)
+            self.throw(token, self.early_events)
             if not token.alive or self.undoing.begin(token):
                 return False
         return self.end(token)
 
     def end(self, token: Token) -> bool:
         """Throw the remaining events, and return whether the token continues, as `execute` does."""
-        self.throw(token, self.at_last)
+        self.throw(token, self.final_events)
         return True
 
     def compensated(self, driver: Token) -> None:
@@ -70,12 +76,12 @@ class ThrowEvent(WorkNode):
         owner = token.workflow.host if not token.alive else token
         for definition in definitions:
             if not token.workflow.top_workflow.ended and (owner is None or owner.alive):
-                self._throw(token, definition)
+                self._throw_definition(token, definition)
 
-    def _throw(self, token: Token, definition: EventDefinition) -> None:
+    def _throw_definition(self, token: Token, definition: EventDefinition) -> None:
         instance: Instance = token.workflow.top_workflow
         element_id = self.element.id
-        payload: dict[str, Any] = copied(dict(token.scope.values)) if token.own_scope else {}
+        payload: dict[str, Any] = deep_copy(dict(token.scope.values)) if token.own_scope else {}
         if definition.kind is EventKind.MESSAGE:
             publish(token, definition.message)
             return
@@ -86,11 +92,11 @@ class ThrowEvent(WorkNode):
             self.cancel.call_off(token.workflow)
             return
         if definition.kind is EventKind.SIGNAL:
-            name = required_text(definition.name, token.scope, instance.context, element_id, what="a signal's name")
+            name = required_text(definition.name, token.scope, instance.context, element_id, expected="a signal's name")
             broadcast(instance, element_id, name, payload)
             return
         description = "an error's code" if definition.kind is EventKind.ERROR else "an escalation's code"
-        code = required_text(definition.code, token.scope, instance.context, element_id, what=description)
+        code = required_text(definition.code, token.scope, instance.context, element_id, expected=description)
         if definition.kind is EventKind.ESCALATION:
             escalate(instance, token, code, payload)
         else:
@@ -103,13 +109,13 @@ class ThrowingEndEvent(ThrowEvent):
     @override
     def register_pending_end(self, token: Token) -> None:
         instance: Instance = token.workflow.top_workflow
-        for definition in self.at_last:
+        for definition in self.final_events:
             if definition.kind is EventKind.TERMINATE:
                 instance.endings.expect(token, token.workflow.host)
             elif definition.kind is EventKind.CANCEL:
                 instance.endings.expect(token, transaction_of(token.workflow))
             elif definition.kind in (EventKind.ERROR, EventKind.ESCALATION):
-                foretell_end(instance, token, definition)
+                register_interrupted_scope(instance, token, definition)
 
     @override
     def end(self, token: Token) -> bool:
@@ -117,10 +123,10 @@ class ThrowingEndEvent(ThrowEvent):
         workflow = token.workflow
         instance.emit(ElementLeft(self.element.id, token.id))
         instance.remove(token)
-        self.throw(token, self.at_last)
+        self.throw(token, self.final_events)
         instance.end_if_empty(workflow)
         return False
 
 
-def _order(definition: EventDefinition) -> int:
-    return _ORDER.index(definition.kind) if definition.kind in _ORDER else -1
+def _throw_rank(definition: EventDefinition) -> int:
+    return _THROW_ORDER.index(definition.kind) if definition.kind in _THROW_ORDER else -1

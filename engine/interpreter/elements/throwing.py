@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from engine.bpmn.model import EventDefinition, EventKind, Message
-from engine.interpreter.compensation import is_opened_again
+from engine.interpreter.compensation import is_reopened
 from engine.interpreter.contract import (
     EndKind,
     ErrorUncaught,
@@ -22,9 +22,9 @@ from engine.interpreter.elements.boundary_event import BoundaryEvent
 from engine.interpreter.elements.event_sub_process import ScopeListener, handlers_of
 from engine.interpreter.elements.listening import EventPart, ListeningNode
 from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import FAILED, evaluate, null_because, required_text, text
+from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, explain_null, optional_text, required_text
 from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope, copied
+from engine.interpreter.scopes import Scope, deep_copy
 from engine.interpreter.spiffworkflow import Token
 
 _Catching = TypeVar("_Catching", bound=ListeningNode)
@@ -33,7 +33,7 @@ UNHANDLED = "unhandled_error"
 
 
 @dataclass(frozen=True, slots=True)
-class Thrown:
+class ThrownEvent:
     """An error or escalation that has been thrown."""
 
     kind: EventKind
@@ -41,7 +41,7 @@ class Thrown:
     variables: Variables
     message: str = ""
 
-    def told_to(self, definition: EventDefinition) -> Variables:
+    def payload_for(self, definition: EventDefinition) -> Variables:
         """Return the variables for a catching event, with the code and message if it asks for them."""
         details = {definition.code_variable: self.code, definition.message_variable: self.message or None}
         return {**self.variables, **{name: value for name, value in details.items() if name is not None}}
@@ -53,11 +53,11 @@ def throw_error(instance: Instance, token: Token, code: str, message: str, varia
     Raises:
         StepFailed: Nothing catches the error, and the instance has no caller.
     """
-    thrown = Thrown(EventKind.ERROR, code, variables or {}, message)
-    if _catch(instance, token, thrown):
+    thrown = ThrownEvent(EventKind.ERROR, code, variables or {}, message)
+    if _deliver_to_catcher(instance, token, thrown):
         return
     if instance.context.called:
-        _leave_instance(instance, thrown)
+        _end_instance_with_error(instance, thrown)
         return
     raise StepFailed(
         token.task_spec.element.id,
@@ -71,11 +71,11 @@ def end_with_error(instance: Instance, token: Token, code: str, variables: Varia
 
     If nothing catches it, a called instance ends with the error. In any other instance only the token ends.
     """
-    thrown = Thrown(EventKind.ERROR, code, variables)
-    if _catch(instance, token, thrown):
+    thrown = ThrownEvent(EventKind.ERROR, code, variables)
+    if _deliver_to_catcher(instance, token, thrown):
         return
     if instance.context.called:
-        _leave_instance(instance, thrown)
+        _end_instance_with_error(instance, thrown)
         return
     instance.emit(ErrorUncaught(token.task_spec.element.id, code))
     instance.error = code
@@ -83,17 +83,17 @@ def end_with_error(instance: Instance, token: Token, code: str, variables: Varia
 
 def escalate(instance: Instance, token: Token, code: str, variables: Variables) -> None:
     """Propagate an escalation outwards. If uncaught, it goes to the caller and the thrower continues."""
-    if not _catch(instance, token, Thrown(EventKind.ESCALATION, code, variables)):
+    if not _deliver_to_catcher(instance, token, ThrownEvent(EventKind.ESCALATION, code, variables)):
         outputs = instance.data.everything() if instance.context.called else {}
         instance.emit(EscalationUncaught(token.task_spec.element.id, code, variables, outputs))
 
 
-def foretell_end(instance: Instance, event: Token, definition: EventDefinition) -> None:
+def register_interrupted_scope(instance: Instance, event: Token, definition: EventDefinition) -> None:
     """Register the scope that an error or escalation will end, if its code is a literal."""
     code = definition.code
     if code is None or code.is_feel:
         return
-    catcher = _find_catching(instance, event, Thrown(definition.kind, code.text, {}))
+    catcher = _find_catcher(instance, event, ThrownEvent(definition.kind, code.text, {}))
     if catcher is None:
         if definition.kind is EventKind.ERROR and instance.context.called:
             instance.endings.expect(event, None)
@@ -106,15 +106,15 @@ def foretell_end(instance: Instance, event: Token, definition: EventDefinition) 
 def broadcast(instance: Instance, element_id: str, name: str, variables: Variables) -> None:
     """Send a signal to this instance's listeners, oldest first, and to all other instances."""
     instance.emit(SignalThrown(element_id, name, variables))
-    load_hearing_bodies(instance, lambda spec: spec.hears_signals)
-    hear(
+    load_listening_bodies(instance, lambda spec: spec.hears_signals)
+    deliver_signal(
         instance,
         [token for token in instance.index.values() if token.wait is WaitKind.SIGNAL and token.name == name],
         variables,
     )
 
 
-def hear(instance: Instance, listeners: list[Token], variables: Mapping[str, Any]) -> None:
+def deliver_signal(instance: Instance, listeners: list[Token], variables: Mapping[str, Any]) -> None:
     """Deliver a signal to listeners, oldest first, skipping those that an earlier one has cancelled.
 
     Listeners of scopes come before boundary events: where an interrupting event sub-process takes the signal, the
@@ -122,7 +122,7 @@ def hear(instance: Instance, listeners: list[Token], variables: Mapping[str, Any
     """
     interrupted_ids: set[str] = set()
     in_order = sorted(listeners, key=lambda token: (not token.task_spec.beside_scope, instance.age(token)))
-    for listener in _staying_first(in_order):
+    for listener in _non_interrupting_first(in_order):
         if not listener.alive or listener.wait is not WaitKind.SIGNAL:
             continue
         spec = listener.task_spec
@@ -134,10 +134,10 @@ def hear(instance: Instance, listeners: list[Token], variables: Mapping[str, Any
                 interrupted_ids.add(host_id)
             elif event_token.task_spec.host is not None and host_id in interrupted_ids:
                 continue
-        spec.triggered(listener, copied(dict(variables)))
+        spec.triggered(listener, deep_copy(dict(variables)))
 
 
-def _staying_first(listeners: list[Token]) -> list[Token]:
+def _non_interrupting_first(listeners: list[Token]) -> list[Token]:
     """Put the interrupting listeners of each activity or scope last, so that the others also fire."""
     positions_by_host: dict[str, list[int]] = {}
     for position, listener in enumerate(listeners):
@@ -169,18 +169,18 @@ def publish(token: Token, message: Message | None) -> None:
     scope = token.scope
     context = instance.context
     if message is None:
-        raise StepFailed(element_id, FAILED, "Expected a message to send, but there is none.")
-    name = required_text(message.name, scope, context, element_id, what="a message's name")
-    key = text(message.correlation_key, scope, context, element_id, what="a correlation key")
+        raise StepFailed(element_id, EXPRESSION_ERROR, "Expected a message to send, but there is none.")
+    name = required_text(message.name, scope, context, element_id, expected="a message's name")
+    key = optional_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
     if key is None and message.correlation_key is not None:
         source = message.correlation_key
-        reason = f"Expected a correlation key from {source.text!r}, but got {null_because(source, scope)}."
-        raise StepFailed(element_id, FAILED, reason)
-    payload = copied(dict(token.scope.values)) if token.own_scope else {}
+        reason = f"Expected a correlation key from {source.text!r}, but got {explain_null(source, scope)}."
+        raise StepFailed(element_id, EXPRESSION_ERROR, reason)
+    payload = deep_copy(dict(token.scope.values)) if token.own_scope else {}
     instance.emit(MessageThrown(element_id, name, key or "", payload))
 
 
-def load_hearing_bodies(instance: Instance, may_listen: Callable[[RepeatedActivity], bool]) -> None:
+def load_listening_bodies(instance: Instance, may_listen: Callable[[RepeatedActivity], bool]) -> None:
     """Load the bodies of the repeated activities, at any depth, for which `may_listen` is true."""
     seen: set[str] = set()
     while True:
@@ -193,39 +193,39 @@ def load_hearing_bodies(instance: Instance, may_listen: Callable[[RepeatedActivi
                 wrapper.task_spec.load_bodies(wrapper)
 
 
-def _catch(instance: Instance, thrower: Token, thrown: Thrown) -> bool:
+def _deliver_to_catcher(instance: Instance, thrower: Token, thrown: ThrownEvent) -> bool:
     """Deliver an event to its nearest catching event, and return whether there was one.
 
     The search goes outwards from the thrower. At each level it tries boundary events, then event sub-processes. Within
     each group, a matching code is preferred to a catch-all.
     """
-    catcher = _find_catching(instance, thrower, thrown)
+    catcher = _find_catcher(instance, thrower, thrown)
     if catcher is None:
         return False
     spec, definition, target = catcher
-    spec.catch(target, thrown.told_to(definition))
+    spec.catch(target, thrown.payload_for(definition))
     return True
 
 
-def _find_catching(
-    instance: Instance, thrower: Token, thrown: Thrown
+def _find_catcher(
+    instance: Instance, thrower: Token, thrown: ThrownEvent
 ) -> tuple[BoundaryEvent | ScopeListener, EventDefinition, Any] | None:
     """Return the catching node, its matching definition, and the token or scope that it is attached to."""
     token: Token | None = thrower
     while token is not None:
         host = token.wrapper or token
-        boundary = None if is_opened_again(host) else _best(instance, host.task_spec.boundary, host.scope, thrown)
+        boundary = None if is_reopened(host) else _best_match(instance, host.task_spec.boundary, host.scope, thrown)
         if boundary is not None:
             return (*boundary, host)
-        listener = _best(instance, handlers_of(host.workflow, host), host.workflow.scope, thrown)
+        listener = _best_match(instance, handlers_of(host.workflow, host), host.workflow.scope, thrown)
         if listener is not None:
             return (*listener, host.workflow)
         token = host.workflow.host
     return None
 
 
-def _best(
-    instance: Instance, candidates: Iterable[_Catching], scope: Scope, thrown: Thrown
+def _best_match(
+    instance: Instance, candidates: Iterable[_Catching], scope: Scope, thrown: ThrownEvent
 ) -> tuple[_Catching, EventDefinition] | None:
     catch_all = None
     for spec in candidates:
@@ -239,6 +239,6 @@ def _best(
     return catch_all
 
 
-def _leave_instance(instance: Instance, error: Thrown) -> None:
+def _end_instance_with_error(instance: Instance, error: ThrownEvent) -> None:
     instance.terminate_scope(instance)
     instance.end(EndKind.ERROR, error.code, error.message, error.variables)

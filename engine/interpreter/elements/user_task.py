@@ -7,8 +7,8 @@ from typing_extensions import override
 from engine.bpmn.model import UserTaskSettings
 from engine.interpreter.assignment import Assignment
 from engine.interpreter.contract import Wait, WaitKind
-from engine.interpreter.elements.node import Node
-from engine.interpreter.expressions import evaluate, text, whole_number
+from engine.interpreter.elements.node import RoutingNode
+from engine.interpreter.expressions import evaluate, optional_text, whole_number
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import local_variables
 from engine.interpreter.spiffworkflow import LIVE, Token
@@ -16,7 +16,7 @@ from engine.interpreter.spiffworkflow import LIVE, Token
 _NO_SETTINGS = UserTaskSettings()
 
 
-class UserTask(Node):
+class UserTask(RoutingNode):
     """A user task, which waits until a person completes it."""
 
     @override
@@ -53,7 +53,7 @@ class UserTask(Node):
             follow_up_date=follow_up,
             priority=whole_number(settings.priority, scope, context, element_id),
             form_id=settings.form_id,
-            name=text(settings.name, scope, context, element_id, what="a name") or self.element.name,
+            name=optional_text(settings.name, scope, context, element_id, expected="a name") or self.element.name,
             headers=settings.headers,
             variables=local_variables(token),
         )

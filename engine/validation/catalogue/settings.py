@@ -24,7 +24,7 @@ CORRELATION_KEY_MISSING = Rule(
     "A running process finds its message by name and correlation key, but {message} has no key.",
     "Choose what the message is about: its correlation key (in the file: `zeebe:subscription`).",
 )
-FOUND_BY_NAME = Rule(
+MESSAGE_MATCHED_BY_NAME = Rule(
     "found_by_name",
     "Message {message} has no correlation key: of several runs, the one that has waited longest takes it.",
     "If several runs may wait for the message, choose what it is about (in the file: `zeebe:subscription`).",
@@ -47,7 +47,7 @@ DUPLICATE_START = Rule(
     "Keep one and branch after it.",
     clause="13.2",
 )
-STARTS_OF_ONE_RUN = Rule(
+STARTS_SHARE_INSTANCE = Rule(
     "starts_of_one_run",
     "{element} and {other} both begin this process, but messages of one correlation key belong to one run.",
     "Begin with one of them, and catch the other inside: in the flow, or by an event sub-process.",

@@ -133,7 +133,7 @@ EVENT_WITHOUT_OUTGOING = Rule(
     _WARNING,
     clause="10.5.4",
 )
-WAY_STOPS = Rule(
+PATH_WITHOUT_END = Rule(
     "way_stops",
     "Expected a flow out of this step, but there is none: the path stops here without an end.",
     "Draw the flow to what comes next, or an end event if the work is done here.",
@@ -241,7 +241,7 @@ EVENT_GATEWAY_SHARED = Rule(
     _WARNING,
     clause="10.6.6",
 )
-EVENT_GATEWAY_ONE = Rule(
+EVENT_GATEWAY_SINGLE_EVENT = Rule(
     "event_gateway_one",
     "An event-based gateway chooses between two events at least, but this one waits for its only one.",
     "Add an event or replace the gateway by the event.",

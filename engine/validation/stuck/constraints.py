@@ -13,11 +13,11 @@ from typing import Final
 
 from engine.feel import FeelError
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Run
-from engine.feel.tree import Node, parts_of
+from engine.feel.environment import Evaluation
+from engine.feel.tree import Node, walk_nodes
 from engine.feel.values import Value
-from engine.validation.condition_cases import Terms, Undecided, combinations, is_variable
-from engine.validation.stuck.symbols import ANY_TIME, Origin, Symbol, reads_clock, symbols_in
+from engine.validation.condition_cases import ConditionOperands, Undecided, combinations, is_variable
+from engine.validation.stuck.symbols import ANY_TIME, Symbol, SymbolOrigin, reads_clock, symbols_in
 
 _MAX_CASES: Final = 256
 
@@ -31,7 +31,7 @@ class Solution:
     example: tuple[tuple[Node, Value], ...] = ()
 
 
-def related(constraints: Collection[Node], expressions: Iterable[Node]) -> frozenset[Node]:
+def related_constraints(constraints: Collection[Node], expressions: Iterable[Node]) -> frozenset[Node]:
     """Return the constraints that share a symbol with these expressions, directly or through each other."""
     if not constraints:
         return frozenset()
@@ -60,8 +60,8 @@ def solve(constraints: frozenset[Node]) -> Solution | None:
 
 
 def _solve(constraints: Sequence[Node]) -> Solution | None:
-    terms = Terms({})
-    tests = [compile_tree(terms.boolean(constraint)) for constraint in constraints]
+    terms = ConditionOperands({})
+    tests = [compile_tree(terms.replace_terms(constraint)) for constraint in constraints]
     values = terms.values()
     nodes: dict[str, Node] = {}
     expected: dict[str, list[Value]] = {}
@@ -78,7 +78,7 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
             (
                 candidate
                 for candidate in cases
-                if all(test(Run(candidate, ANY_TIME, dt.UTC, None)) is True for test in tests)
+                if all(test(Evaluation(candidate, ANY_TIME, dt.UTC, None)) is True for test in tests)
             ),
             None,
         )
@@ -89,7 +89,7 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
         return None
     # "Not a" at one gateway and "not b" at another need a third value, which may not exist.
     invented = case not in expected_cases and all(
-        any(test(Run(other, ANY_TIME, dt.UTC, None)) is True for other in expected_cases) for test in tests
+        any(test(Evaluation(other, ANY_TIME, dt.UTC, None)) is True for other in expected_cases) for test in tests
     )
     example = tuple((nodes[name], value) for name, value in case.items())
     return Solution(
@@ -104,20 +104,20 @@ def _is_expected(term: Node, value: Value, constants: Sequence[Value], *, ordere
         return False
     if isinstance(value, bool) or value in non_null or not non_null:
         return True
-    if isinstance(term, Symbol) and term.origin is Origin.TYPED:
+    if isinstance(term, Symbol) and term.origin is SymbolOrigin.TYPED:
         return not isinstance(value, int | Decimal) or value >= 0
     return ordered and bool(min(non_null) <= value <= max(non_null))
 
 
 def _are_independent(terms: Collection[Node]) -> bool:
-    if any(symbol.origin is Origin.UNKNOWN for term in terms for symbol in symbols_in(term)):
+    if any(symbol.origin is SymbolOrigin.UNKNOWN for term in terms for symbol in symbols_in(term)):
         return False
     return not any(_may_depend(term, other) for term, other in permutations(terms, 2))
 
 
 def _may_depend(term: Node, other: Node) -> bool:
     if is_variable(term) and is_variable(other):
-        return term in parts_of(other)
+        return term in walk_nodes(other)
     symbols = set(symbols_in(term))
     other_symbols = set(symbols_in(other))
     return symbols == other_symbols or bool(symbols & other_symbols)

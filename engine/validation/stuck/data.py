@@ -7,20 +7,28 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from engine.feel.tree import Conjunction, Literal, Name, Node
-from engine.validation.stuck.constraints import related, solve
-from engine.validation.stuck.symbols import Origin, Symbol, external, negated, substituted, symbols_in, variables_in
+from engine.validation.stuck.constraints import related_constraints, solve
+from engine.validation.stuck.symbols import (
+    Symbol,
+    SymbolOrigin,
+    external,
+    negated,
+    substituted,
+    symbols_in,
+    variables_in,
+)
 
-Answer = tuple[Symbol, object]
+ChosenOption = tuple[Symbol, object]
 
 
 @dataclass(frozen=True, slots=True)
-class Data:
+class PathData:
     """The variables as expressions over symbols, and the constraints that earlier gateways put on the symbols."""
 
     variables: tuple[tuple[str, Node], ...] = ()
     constraints: frozenset[Node] = frozenset()
     certain: bool = True  #: False once the path depends on something that the search cannot decide.
-    answers: tuple[Answer, ...] = field(default=(), compare=False)  #: The options picked during the current move.
+    answers: tuple[ChosenOption, ...] = field(default=(), compare=False)  #: The options picked during the current move.
 
     def value(self, expression: Node) -> Node:
         """Evaluate an expression as far as possible. A variable that nothing has set is external data."""
@@ -28,19 +36,19 @@ class Data:
         values = tuple((Name(name), variables.get(name) or external(name)) for name in sorted(variables_in(expression)))
         return substituted(expression, values)
 
-    def updated(self, values: Mapping[str, Node]) -> Data:
+    def updated(self, values: Mapping[str, Node]) -> PathData:
         """Return the data with these variables set."""
         return self._with_variables(tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
 
-    def only(self, keep: Callable[[str], bool]) -> Data:
+    def only(self, keep: Callable[[str], bool]) -> PathData:
         """Return the data with only the variables whose name `keep` accepts."""
         return self._with_variables(tuple(variable for variable in self.variables if keep(variable[0])))
 
-    def constrained(self, *constraints: Node) -> Data:
+    def constrained(self, *constraints: Node) -> PathData:
         """Return the data with further constraints."""
-        return Data(self.variables, self.constraints.union(constraints), self.certain, self.answers)
+        return PathData(self.variables, self.constraints.union(constraints), self.certain, self.answers)
 
-    def uncertain(self) -> Data:
+    def uncertain(self) -> PathData:
         """Return the data of a path that may be impossible."""
         return replace(self, certain=False)
 
@@ -55,7 +63,7 @@ class Data:
             symbol = replace(symbol, visit=symbol.visit + 1)
         return symbol
 
-    def bound(self, symbol: Symbol, value: Node) -> Data:
+    def bound(self, symbol: Symbol, value: Node) -> PathData:
         """Replace a symbol in all variables."""
         variables = tuple(
             (name, substituted(node, ((symbol, value),)) if symbol in symbols_in(node) else node)
@@ -63,51 +71,51 @@ class Data:
         )
         return self._with_variables(variables)
 
-    def _with_variables(self, variables: tuple[tuple[str, Node], ...]) -> Data:
-        return Data(variables, self.constraints, self.certain, self.answers)
+    def _with_variables(self, variables: tuple[tuple[str, Node], ...]) -> PathData:
+        return PathData(variables, self.constraints, self.certain, self.answers)
 
 
 @dataclass(frozen=True, slots=True)
 class Branch:
     """One possible result of testing conditions in order."""
 
-    data: Data
-    holding: tuple[int, ...] = ()  #: The positions of the conditions that are true.
+    data: PathData
+    true_conditions: tuple[int, ...] = ()  #: The positions of the conditions that are true.
     failed: bool = False  #: Whether a condition was neither true nor false.
     assumed: tuple[Node, ...] = ()  # The constraints that this result puts on the symbols.
     narrows: bool = False  #: Whether that is more than the earlier constraints imply.
 
 
 def branches(
-    data: Data, conditions: Sequence[Node], *, first_only: bool = True, total: bool = True
+    data: PathData, conditions: Sequence[Node], *, first_only: bool = True, total: bool = True
 ) -> Iterator[Branch]:
     """Yield the possible results of conditions. `total` says that the process continues if none of them holds."""
     symbols = {symbol for condition in conditions for symbol in symbols_in(data.value(condition))}
-    presumed = [symbol for symbol in symbols if symbol.origin is Origin.PRESUMED]
+    presumed = [symbol for symbol in symbols if symbol.origin is SymbolOrigin.PRESUMED]
     presumed_data = data
     for symbol in presumed:
         presumed_data = presumed_data.bound(symbol, symbol.presumed)
-        data = data.bound(symbol, data.fresh(replace(symbol, origin=Origin.EXTERNAL)))
+        data = data.bound(symbol, data.fresh(replace(symbol, origin=SymbolOrigin.EXTERNAL)))
     # If the gateway cannot work with the presumed values, the author expects something else to set them.
-    for branch in _tested(presumed_data, conditions, first_only=first_only) if presumed else ():
-        if not branch.failed and (total or branch.holding):
+    for branch in _evaluate_conditions(presumed_data, conditions, first_only=first_only) if presumed else ():
+        if not branch.failed and (total or branch.true_conditions):
             data = data.uncertain()
             yield branch
-    yield from _tested(data, conditions, first_only=first_only)
+    yield from _evaluate_conditions(data, conditions, first_only=first_only)
 
 
-def _tested(data: Data, conditions: Sequence[Node], *, first_only: bool) -> Iterator[Branch]:
+def _evaluate_conditions(data: PathData, conditions: Sequence[Node], *, first_only: bool) -> Iterator[Branch]:
     """Test the conditions in order, branching on each form option and each undecided result."""
     waiting = [(0, Branch(data))]
     while waiting:
         position, branch = waiting.pop()
-        if position == len(conditions) or branch.failed or (first_only and branch.holding):
-            yield _concluded(branch, first_only=first_only)
+        if position == len(conditions) or branch.failed or (first_only and branch.true_conditions):
+            yield _apply_assumptions(branch, first_only=first_only)
             continue
         value = branch.data.value(conditions[position])
-        choice = next((symbol for symbol in symbols_in(value) if symbol.origin is Origin.CHOICE), None)
+        choice = next((symbol for symbol in symbols_in(value) if symbol.origin is SymbolOrigin.CHOICE), None)
         if choice is None:
-            waiting += [(position + 1, result) for result in _results(branch, position, value)]
+            waiting += [(position + 1, result) for result in _split_on_condition(branch, position, value)]
             continue
         for option, _label in reversed(choice.options):
             answers = (*branch.data.answers, (choice, option))
@@ -115,12 +123,12 @@ def _tested(data: Data, conditions: Sequence[Node], *, first_only: bool) -> Iter
             waiting.append((position, replace(branch, data=picked)))
 
 
-def _results(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
-    holds = replace(branch, holding=(*branch.holding, position))
+def _split_on_condition(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
+    holds = replace(branch, true_conditions=(*branch.true_conditions, position))
     if isinstance(value, Literal):
         yield holds if value.value is True else replace(branch, failed=value.value is not False)
         return
-    possible = _possible(value, branch.data.constraints, branch.assumed)
+    possible = _possible_results(value, branch.data.constraints, branch.assumed)
     for is_true, constraint in possible:
         result = holds if is_true else branch
         is_implied = len(possible) == 1
@@ -128,31 +136,35 @@ def _results(branch: Branch, position: int, value: Node) -> Iterator[Branch]:
 
 
 @lru_cache(maxsize=1024)
-def _possible(test: Node, constraints: frozenset[Node], assumed: tuple[Node, ...]) -> tuple[tuple[bool, Node], ...]:
+def _possible_results(
+    test: Node, constraints: frozenset[Node], assumed: tuple[Node, ...]
+) -> tuple[tuple[bool, Node], ...]:
     """Return the results that a test can still have, each with the constraint that it adds."""
-    context = related(constraints.union(assumed), [test])
+    context = related_constraints(constraints.union(assumed), [test])
     both = ((False, negated(test)), (True, test))
     return tuple((result, constraint) for result, constraint in both if solve(context | {constraint}) is not None)
 
 
 @lru_cache(maxsize=1024)
-def _grouped(assumptions: tuple[Node, ...]) -> tuple[Node, ...]:
+def _group_assumptions(assumptions: tuple[Node, ...]) -> tuple[Node, ...]:
     """Return one conjunction for each group of assumptions that share symbols."""
-    groups = dict.fromkeys(related(assumptions, [assumption]) | {assumption} for assumption in assumptions)
+    groups = dict.fromkeys(related_constraints(assumptions, [assumption]) | {assumption} for assumption in assumptions)
     return tuple(Conjunction(tuple(node for node in assumptions if node in group)) for group in groups)
 
 
-def _concluded(branch: Branch, *, first_only: bool) -> Branch:
+def _apply_assumptions(branch: Branch, *, first_only: bool) -> Branch:
     """Add a branch's assumptions to its data, as one constraint for each group that shares symbols."""
     if not branch.narrows:
         return branch
     data = branch.data
-    for constraint in _grouped(branch.assumed):
-        earlier = related(data.constraints, [constraint])
+    for constraint in _group_assumptions(branch.assumed):
+        earlier = related_constraints(data.constraints, [constraint])
         solution = solve(earlier | {constraint})
         # A flow that the author drew is assumed to be possible, unless the path so far constrains its data.
         is_free = (
-            first_only and not earlier and all(symbol.origin is not Origin.UNKNOWN for symbol in symbols_in(constraint))
+            first_only
+            and not earlier
+            and all(symbol.origin is not SymbolOrigin.UNKNOWN for symbol in symbols_in(constraint))
         )
         if not (is_free or (solution and solution.certain)):
             data = data.uncertain()

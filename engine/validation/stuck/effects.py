@@ -9,20 +9,20 @@ from itertools import islice
 from typing import Final
 
 from engine.bpmn.walks import walk_from
-from engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, parts_of
+from engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, walk_nodes
 from engine.validation.reachability import entries_of
-from engine.validation.stuck.constraints import related
-from engine.validation.stuck.data import Data, branches
+from engine.validation.stuck.constraints import related_constraints
+from engine.validation.stuck.data import PathData, branches
 from engine.validation.stuck.steps import Assignment, Graph, Step, root_of
 from engine.validation.stuck.symbols import (
     NULL,
     REST,
     TESTS,
     UNKNOWN,
-    Origin,
     Symbol,
+    SymbolOrigin,
     external,
-    parsed,
+    parse_expression,
     symbols_in,
     variables_in,
 )
@@ -33,7 +33,7 @@ _MAX_PARTS: Final = 200  # expression nodes in one value
 _SAVED: Final = "\0"  # marks the copy of an outer variable, which is kept while a step has its own scope
 
 
-def trimmed(data: Data, live: Collection[str]) -> Data:
+def drop_dead_variables(data: PathData, live: Collection[str]) -> PathData:
     """Forget the variables that are not live, and the constraints that concern only those.
 
     An uncertain path proves nothing about data, so it follows all flows and keeps only outcomes that are still open.
@@ -42,30 +42,30 @@ def trimmed(data: Data, live: Collection[str]) -> Data:
         outcomes = (
             variable for variable in data.variables if any(symbol.is_outcome for symbol in symbols_in(variable[1]))
         )
-        data = Data(tuple(outcomes), certain=False)
+        data = PathData(tuple(outcomes), certain=False)
     variables = tuple(variable for variable in data.variables if variable[0] in live or _SAVED in variable[0])
     constraints = data.constraints and _live_constraints(data.constraints, variables, frozenset(live))
-    return Data(variables, constraints, data.certain)
+    return PathData(variables, constraints, data.certain)
 
 
 @lru_cache(maxsize=1024)
 def _live_constraints(
     constraints: frozenset[Node], variables: tuple[Assignment, ...], live: frozenset[str]
 ) -> frozenset[Node]:
-    return related(constraints, [*dict(variables).values(), *map(external, live)])
+    return related_constraints(constraints, [*dict(variables).values(), *map(external, live)])
 
 
-def without_saved(data: Data) -> Data:
+def without_saved(data: PathData) -> PathData:
     """Return only the variables that the innermost scope can read."""
     return data.only(lambda name: _SAVED not in name)
 
 
-def forgotten(data: Data, names: Iterable[str]) -> Data:
+def with_unknown_values(data: PathData, names: Iterable[str]) -> PathData:
     """Return the data with the values of these variables unknown."""
-    return data.updated({name: data.fresh(Symbol(name, Origin.UNKNOWN)) for name in names})
+    return data.updated({name: data.fresh(Symbol(name, SymbolOrigin.UNKNOWN)) for name in names})
 
 
-class Effects:
+class StepEffects:
     """Applies steps to data, tracking only the relevant variables."""
 
     def __init__(self, relevant: frozenset[str]) -> None:
@@ -77,17 +77,19 @@ class Effects:
     def initial(self, graph: Graph) -> dict[str, Node]:
         """Return the values that a process's own variables have before any step sets them."""
         if graph not in self._initial:
-            declared = {name: Data().value(parsed(value)) for name, value in graph.process.data_objects.items()}
+            declared = {
+                name: PathData().value(parse_expression(value)) for name, value in graph.process.data_objects.items()
+            }
             steps = graph.steps.values()
             names = {name for step in steps for name in step.writes_inside}
             names.update(name for step in steps for inner in step.inside for name in inner.outcomes)
             names.update(name for name, value in declared.items() if value != NULL)
             self._initial[graph] = {
-                name: _unset(graph, name, declared.get(name, NULL)) for name in names & self._relevant
+                name: _initial_value(graph, name, declared.get(name, NULL)) for name in names & self._relevant
             }
         return self._initial[graph]
 
-    def enter(self, step: Step, data: Data) -> list[Data]:
+    def enter(self, step: Step, data: PathData) -> list[PathData]:
         """Open the step's own scope and apply its input mappings."""
         if step.keeps_data:
             return [data]
@@ -100,7 +102,7 @@ class Effects:
             variants = [variant.only(lambda name: name in passed or _SAVED in name) for variant in variants]
         return [variant.updated({**self.initial(step.called), **dict(variant.variables)}) for variant in variants]
 
-    def leave(self, step: Step, data: Data, *, completed: bool = True) -> list[Data]:
+    def leave(self, step: Step, data: PathData, *, completed: bool = True) -> list[PathData]:
         """Apply the step's results and output mappings, and close its scope."""
         if step.keeps_data:
             return [data]
@@ -110,33 +112,33 @@ class Effects:
             data = data.updated(
                 {
                     name: value
-                    for name, value in _saved(step, data).items()
+                    for name, value in _saved_outer_variables(step, data).items()
                     if current.get(name) in (None, unset.get(name))
                 }
             )
         elif not completed:
-            return [_closed(step, data, ())]
+            return [_close_scope(step, data, ())]
         data = self._with_undeclared(step, data) if step.has_undeclared_results else data
-        variants = self._assign_all(step, self._submitted(step, data), [*step.results, *step.outputs])
+        variants = self._assign_all(step, self._apply_form(step, data), [*step.results, *step.outputs])
         variants = [
-            _closed(step, variant, {root_of(target) for target, _value in step.outputs}) for variant in variants
+            _close_scope(step, variant, {root_of(target) for target, _value in step.outputs}) for variant in variants
         ]
         if step.element.multi_instance or step.element.standard_loop or step.element.ad_hoc:
             answers = () if step.element.ad_hoc else step.graph.answers
-            variants = [forgotten(variant, step.writes_inside.difference(answers)) for variant in variants]
+            variants = [with_unknown_values(variant, step.writes_inside.difference(answers)) for variant in variants]
         return self._assign_all(step, variants, [(step.collection, Symbol(step.collection, writer=step.key))])
 
-    def _with_undeclared(self, step: Step, data: Data) -> Data:
+    def _with_undeclared(self, step: Step, data: PathData) -> PathData:
         """Let a handler or message supply what the output mappings read, and perhaps replace computed constants."""
         read_names = {name for _target, value in step.outputs for name in variables_in(value)} & self._relevant
         values: dict[str, Node] = {name: data.fresh(Symbol(name, writer=step.key)) for name in read_names}
         for name, value in data.variables if step.exports_results else ():
             is_answer = name in step.graph.answers and (value != NULL or name != "outcome")
             if isinstance(value, Literal) and _SAVED not in name and not is_answer:
-                values[name] = Symbol(name, Origin.PRESUMED, presumed=value)
+                values[name] = Symbol(name, SymbolOrigin.PRESUMED, presumed=value)
         return data.updated(values)
 
-    def _submitted(self, step: Step, data: Data) -> list[Data]:
+    def _apply_form(self, step: Step, data: PathData) -> list[PathData]:
         """Set the variables of the step's form fields. A hidden field keeps its previous value."""
         hidden: list[Assignment] = []
         for field in step.fields_for(self._relevant):
@@ -151,42 +153,44 @@ class Effects:
             data = data.updated({name: symbol}).constrained(*(Disjunction((limit, blank)) for limit in limits))
         return self._assign_all(step, [data], hidden)
 
-    def _assign_all(self, step: Step, variants: list[Data], assignments: Sequence[Assignment]) -> list[Data]:
+    def _assign_all(self, step: Step, variants: list[PathData], assignments: Sequence[Assignment]) -> list[PathData]:
         for target, expression in assignments:
             if root_of(target) in self._relevant:
-                results = islice((result for data in variants for result in _evaluated(data, expression)), MAX_BRANCHES)
+                results = islice(
+                    (result for data in variants for result in _possible_values(data, expression)), MAX_BRANCHES
+                )
                 variants = [self._assign(step, data, (target, expression), value) for data, value in results]
                 self.truncated |= len(variants) == MAX_BRANCHES
         return variants
 
-    def _assign(self, step: Step, data: Data, assignment: Assignment, value: Node) -> Data:
+    def _assign(self, step: Step, data: PathData, assignment: Assignment, value: Node) -> PathData:
         target, expression = assignment
         name, *members = (part.strip() for part in target.split("."))
         if name in variables_in(expression) and value not in (seen := self._values[step, target]):
             if len(seen) >= _MAX_VALUES:
-                return forgotten(data, [name])
+                return with_unknown_values(data, [name])
             seen.add(value)
-        if any(islice(parts_of(value), _MAX_PARTS, None)):
-            return forgotten(data, [name])
+        if any(islice(walk_nodes(value), _MAX_PARTS, None)):
+            return with_unknown_values(data, [name])
         return data.updated({name: _with_member(data.value(Name(name)), members, value) if members else value})
 
 
-def _unset(graph: Graph, name: str, declared: Node) -> Node:
+def _initial_value(graph: Graph, name: str, declared: Node) -> Node:
     """Return the value that a variable has before any step sets it.
 
     An outcome has its declared value (usually null) if its task can come before any gateway reads it. For other
     variables that value is only presumed, because the start data may set them.
     """
     if not isinstance(declared, Literal):
-        return Symbol(name, Origin.UNKNOWN)
+        return Symbol(name, SymbolOrigin.UNKNOWN)
     starts = (graph.steps[start] for start in entries_of(graph.process, graph.process.id))
     early = walk_from(starts, lambda step: () if name in step.tested else (*step.targets, *step.boundaries))
     if any(name in inner.outcomes for step in early for inner in step.inside):
         return declared
-    return Symbol(name, Origin.PRESUMED, presumed=declared)
+    return Symbol(name, SymbolOrigin.PRESUMED, presumed=declared)
 
 
-def _evaluated(data: Data, expression: Node) -> Iterator[tuple[Data, Node]]:
+def _possible_values(data: PathData, expression: Node) -> Iterator[tuple[PathData, Node]]:
     """Yield the possible values of an expression. Tests are decided now, so that later gateways agree with them."""
     if isinstance(expression, Symbol):
         yield data, data.fresh(expression)
@@ -194,10 +198,10 @@ def _evaluated(data: Data, expression: Node) -> Iterator[tuple[Data, Node]]:
         (test, value), *rest = expression.branches
         otherwise = If(tuple(rest), expression.otherwise) if rest else expression.otherwise
         for branch in branches(data, [test]):
-            yield from _evaluated(branch.data, value if branch.holding else otherwise)
+            yield from _possible_values(branch.data, value if branch.true_conditions else otherwise)
     elif isinstance(expression, TESTS) or (isinstance(expression, Call) and expression.function == Name("not")):
         for branch in branches(data, [expression]):
-            yield branch.data, NULL if branch.failed else Literal(bool(branch.holding))
+            yield branch.data, NULL if branch.failed else Literal(bool(branch.true_conditions))
     else:
         yield data, data.value(expression)
 
@@ -222,18 +226,18 @@ def _is_local(step: Step, name: str) -> bool:
     return any(name == root_of(target) for target, _value in step.inputs)
 
 
-def _saved(step: Step, data: Data) -> dict[str, Node]:
+def _saved_outer_variables(step: Step, data: PathData) -> dict[str, Node]:
     prefix = f"{step.key}{_SAVED}"
     return {name.removeprefix(prefix): value for name, value in data.variables if name.startswith(prefix)}
 
 
-def _closed(step: Step, data: Data, mapped: Collection[str]) -> Data:
+def _close_scope(step: Step, data: PathData, mapped: Collection[str]) -> PathData:
     """Drop the step's local variables and restore the outer ones, except for those that it exports."""
     call = step.element.call
     exported = set(mapped)
     if call and call.propagate_all_child_variables and step.exports_results:
         exported |= dict(data.variables).keys() - {root_of(target) for target, _value in step.inputs}
-    outer = {name: value for name, value in _saved(step, data).items() if name not in exported}
+    outer = {name: value for name, value in _saved_outer_variables(step, data).items() if name not in exported}
     prefix = f"{step.key}{_SAVED}"
     remaining = data.only(lambda name: not name.startswith(prefix) and (name in exported or not _is_local(step, name)))
     return remaining.updated(outer)

@@ -9,11 +9,11 @@ from typing import Any
 
 from engine.bpmn.model import Expression
 from engine.feel.tree import Literal, Node
-from engine.validation.stuck.symbols import UNKNOWN, Origin, Symbol, parsed
+from engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin, parse_expression
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class SymbolicField:
     """A form field that sets the variable `symbol.name`."""
 
     symbol: Symbol
@@ -21,7 +21,7 @@ class Field:
     limits: tuple[tuple[str, Node], ...] = ()  #: Comparisons that every submitted number satisfies.
 
 
-def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] = ()) -> Iterator[Field]:
+def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] = ()) -> Iterator[SymbolicField]:
     """Yield the fields of a form or group that step `writer` submits."""
     components = form.get("components")
     for component in components if isinstance(components, list) else ():
@@ -29,15 +29,19 @@ def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] 
             continue
         hide = _section(component, "conditional").get("hide")
         hide_conditions = (
-            [parsed(Expression(hide.removeprefix("="), is_feel=True))] if isinstance(hide, str) and hide else []
+            [parse_expression(Expression(hide.removeprefix("="), is_feel=True))]
+            if isinstance(hide, str) and hide
+            else []
         )
         key = component.get("key") or component.get("path")
         if not isinstance(key, str):
             yield from fields_of(component, writer, (*hidden_if, *hide_conditions))
         elif "." in key:
-            yield Field(Symbol(key.partition(".")[0], writer=writer))
+            yield SymbolicField(Symbol(key.partition(".")[0], writer=writer))
         else:
-            yield Field(_symbol(component, key, writer), (*hidden_if, *hide_conditions), tuple(_limits(component)))
+            yield SymbolicField(
+                _field_symbol(component, key, writer), (*hidden_if, *hide_conditions), tuple(_limits(component))
+            )
 
 
 def _section(component: Mapping[str, Any], name: str) -> Mapping[str, Any]:
@@ -49,20 +53,22 @@ def _is_read_only(component: Mapping[str, Any]) -> bool:
     return True in (component.get("disabled"), component.get("readonly"), _section(component, "saanphaen").get("shown"))
 
 
-def _symbol(component: Mapping[str, Any], key: str, writer: str) -> Symbol:
+def _field_symbol(component: Mapping[str, Any], key: str, writer: str) -> Symbol:
     kind = component.get("type")
     rules = _section(component, "validate")
     required = bool(rules.get("required"))
     symbol = Symbol(key, writer=writer, label=str(component.get("label") or key), required=required)
     if kind == "checkbox":
-        return replace(symbol, origin=Origin.CHOICE, options=((True, ""),) if required else ((False, ""), (True, "")))
+        return replace(
+            symbol, origin=SymbolOrigin.CHOICE, options=((True, ""),) if required else ((False, ""), (True, ""))
+        )
     if kind in ("radio", "select") and (options := _options(component)):
         is_outcome = (_section(component, "saanphaen").get("role") or key) == "outcome"
         if not (required or is_outcome or "defaultValue" in component):
             options.append((None, ""))
-        return replace(symbol, origin=Origin.CHOICE, options=tuple(options), is_outcome=is_outcome)
+        return replace(symbol, origin=SymbolOrigin.CHOICE, options=tuple(options), is_outcome=is_outcome)
     is_free = kind in ("number", "textfield", "textarea") and "pattern" not in rules
-    return replace(symbol, origin=Origin.TYPED) if is_free else symbol
+    return replace(symbol, origin=SymbolOrigin.TYPED) if is_free else symbol
 
 
 def _options(component: Mapping[str, Any]) -> list[tuple[Hashable, str]]:

@@ -9,13 +9,13 @@ from functools import lru_cache
 from engine.bpmn.model import ElementKind
 from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
 from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
-from engine.validation.stuck.search import Search
+from engine.validation.stuck.search import StateSpaceSearch
 from engine.validation.stuck.states import Fault, Visit
-from engine.validation.stuck.steps import Source, Step
+from engine.validation.stuck.steps import ProcessSource, Step
 
 
 @dataclass(frozen=True, slots=True)
-class Stuck:
+class StuckFinding:
     """A problem in the searched process or in one that it calls. Its path ends at the step where the token stays."""
 
     process_name: str
@@ -35,13 +35,13 @@ class Stuck:
 
 
 @lru_cache(maxsize=64)
-def find_stuck(source: Source) -> tuple[Stuck, ...]:
+def find_stuck(source: ProcessSource) -> tuple[StuckFinding, ...]:
     """Return one problem for each step at which an instance certainly gets stuck."""
     try:
-        ends = Search(source).run()
+        ends = StateSpaceSearch(source).run()
     except RecursionError:  # Forms, expressions or calls are nested too deeply to prove anything.
         return ()
-    findings: dict[Fault, Stuck] = {}
+    findings: dict[Fault, StuckFinding] = {}
     for move in sorted(ends, key=lambda move: (not move.state.data.certain, len(move.visits))):
         fault = move.end
         if isinstance(fault, Fault) and fault not in findings and (move.state.data.certain or _is_structural(fault)):
@@ -49,8 +49,10 @@ def find_stuck(source: Source) -> tuple[Stuck, ...]:
             process = fault.step.graph.process
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
             ahead = frozenset(after.id for after in step.ahead)
-            visits = list(_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
-            findings[fault] = Stuck(process.name or process.id, with_path(problem, _path(visits)), ahead)
+            visits = list(_visits_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
+            findings[fault] = StuckFinding(
+                process.name or process.id, with_path(problem, _describe_path(visits)), ahead
+            )
     return tuple(findings.values())
 
 
@@ -69,7 +71,7 @@ def _is_structural(fault: Fault) -> bool:
     return fault.rule is JOIN_NEVER_FIRES and fault.step.never_joins
 
 
-def _leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
+def _visits_leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
     """Leave out the branches that cannot reach a top-level join, with the steps inside their sub-processes."""
     graph = visits[0].step.graph
     leads_there = True
@@ -83,7 +85,7 @@ def _leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
             yield visit._replace(flows=flows)
 
 
-def _path(visits: Sequence[Visit]) -> list[PathStep]:
+def _describe_path(visits: Sequence[Visit]) -> list[PathStep]:
     """Describe visits. The search picks an answer when a gateway reads it, but the path shows it at its form."""
     path: list[PathStep] = []
     latest: dict[str, int] = {}
@@ -94,7 +96,9 @@ def _path(visits: Sequence[Visit]) -> list[PathStep]:
             latest[step.key] = len(path)
         process_id = step.graph.process.id
         path.append(
-            PathStep(process_id, step.id, element.name or "", element.kind, visit.flows, tuple(_choices(visit)))
+            PathStep(
+                process_id, step.id, element.name or "", element.kind, visit.flows, tuple(_chosen_flow_names(visit))
+            )
         )
         for symbol, value in visit.answers:
             position = latest.get(symbol.writer, -1)
@@ -104,7 +108,7 @@ def _path(visits: Sequence[Visit]) -> list[PathStep]:
     return path
 
 
-def _choices(visit: Visit) -> Iterator[str]:
+def _chosen_flow_names(visit: Visit) -> Iterator[str]:
     step = visit.step
     if len(step.element.outgoing) > 1 and step.element.kind is not ElementKind.PARALLEL_GATEWAY:
         names = (step.graph.process.flows[flow].name or step.target(flow).element.name for flow in visit.flows)

@@ -24,7 +24,7 @@ class Liveness:
         #: The variables that any condition depends on.
         self.relevant = frozenset(walk_from((name for step in steps for name in step.tested), sources.__getitem__))
         #: The live variables when a token arrives at each step.
-        self.before = {step: self._reads(step) - _returned(step) for step in steps}
+        self.before = {step: self._reads(step) - _returned_variables(step) for step in steps}
         self._propagate(steps)
 
     def after_body(self, step: Step) -> set[str]:
@@ -68,7 +68,7 @@ def _entries(step: Step) -> list[Step]:
     return [inner for inner in body if not (inner.element.incoming or inner.element.attached_to)]
 
 
-def _returned(step: Step) -> set[str]:
+def _returned_variables(step: Step) -> set[str]:
     """Return the variables that a call activity's output mappings take from a process that cannot see the caller's."""
     call = step.element.call
     if call is None or call.propagate_all_parent_variables:

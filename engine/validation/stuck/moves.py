@@ -10,10 +10,10 @@ from typing import Final
 from engine.bpmn.model import ElementKind, EventDefinition, EventKind
 from engine.bpmn.starts import begins_alone
 from engine.validation.catalogue.structure import CANNOT_END
-from engine.validation.stuck.data import Data, branches
-from engine.validation.stuck.effects import Effects, forgotten, without_saved
+from engine.validation.stuck.data import PathData, branches
+from engine.validation.stuck.effects import StepEffects, with_unknown_values, without_saved
 from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.routing import dead_join, departures, is_dead, joined, without
+from engine.validation.stuck.routing import dead_join, departures, is_dead, tokens_after_join, without_tokens
 from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ended
 from engine.validation.stuck.steps import THROWN, Graph, Step
 
@@ -21,15 +21,15 @@ _MAX_RACING: Final = 4  # tokens whose order is varied because each of them can 
 
 
 @dataclass(frozen=True)
-class Scope:
+class ProcessScope:
     """A process or sub-process. `keep` names the variables that are read after it ends."""
 
     graph: Graph
     id: str
     keep: frozenset[str]
     liveness: Liveness
-    effects: Effects
-    explore: Callable[[Scope, Data], Sequence[Move]]  #: Returns the ways in which an inner scope ends.
+    effects: StepEffects
+    explore: Callable[[ProcessScope, PathData], Sequence[Move]]  #: Returns the ways in which an inner scope ends.
 
     @cached_property
     def triggers(self) -> list[Step]:
@@ -41,7 +41,7 @@ class Scope:
         places = [*(token.at for token in tokens), *(start.element.scope for start in self.triggers)]
         return self.keep.union(*(self.liveness.before[self.graph.steps[place]] for place in places))
 
-    def starts(self, data: Data) -> Iterator[Move]:
+    def starts(self, data: PathData) -> Iterator[Move]:
         """Yield the first states of the scope, and the results of event sub-processes that can start at any time."""
         steps = self.graph.children(self.id)
         implicit_tokens = tuple(Token(step.id) for step in steps if begins_alone(step.element))
@@ -60,7 +60,7 @@ class Scope:
             )
         for start in self.triggers:
             if _fires_freely(start, steps) or not start.element.interrupting:
-                later = forgotten(data, {name for step in steps for name in step.writes_inside})
+                later = with_unknown_values(data, {name for step in steps for name in step.writes_inside})
                 moves = self._execute(self.graph.steps[start.element.scope], State((), later))
                 yield from (move for move in moves if start.element.interrupting or isinstance(move.end, Fault))
 
@@ -70,7 +70,7 @@ class Scope:
         movable = self.movable(state)
         joins = [steps[name] for name in dict.fromkeys(token.at for token in state.tokens if token.flow)]
         for join in () if movable and not steps[movable[0].at].delay else joins:
-            if (rest := joined(join, state.tokens)) is not None:
+            if (rest := tokens_after_join(join, state.tokens)) is not None:
                 yield from departures(join, state._replace(tokens=rest))
                 return
             if movable and is_dead(join, state.tokens, self.triggers):
@@ -78,7 +78,7 @@ class Scope:
                 yield ended(state, (Visit(join),), fault)
                 return
         if not movable:
-            yield from self._blocked(state, joins)
+            yield from self._resolve_blocked_joins(state, joins)
             return
         while movable:
             has_moved = False
@@ -95,7 +95,7 @@ class Scope:
         for token in racing if first.delay and first.can_abort else movable[:1]:
             step = self.graph.steps[token.at]
             data = state.data.uncertain() if step.delay > first.delay else state.data
-            others = State(without(state.tokens, [token]), data, state.escalated)
+            others = State(without_tokens(state.tokens, [token]), data, state.escalated)
             yield from self._execute(step, others)
             yield from self._boundary_moves(step, token, others)
 
@@ -118,12 +118,12 @@ class Scope:
         live = self.liveness.before[step]
         return step.can_end and any(live & after.writes_inside for rival in rivals for after in rival.ahead)
 
-    def _blocked(self, state: State, joins: Sequence[Step]) -> Iterator[Move]:
+    def _resolve_blocked_joins(self, state: State, joins: Sequence[Step]) -> Iterator[Move]:
         """Let an inclusive join continue if it waits only for other joins. Without one, the scope is stuck."""
         lenient = [join for join in joins if join.element.kind is not ElementKind.PARALLEL_GATEWAY]
         if lenient:
             join = min(lenient, key=self.graph.children(self.id).index)
-            rest = without(state.tokens, {token for token in state.tokens if token.at == join.id})
+            rest = without_tokens(state.tokens, {token for token in state.tokens if token.at == join.id})
             yield from departures(join, state._replace(tokens=rest))
         else:
             fault = dead_join(self.graph, state.tokens)
@@ -133,7 +133,7 @@ class Scope:
         for event in step.boundaries:
             interrupts = event.element.interrupting
             if (interrupts or not token.fired) and _fires_freely(event, step.body):
-                data = forgotten(
+                data = with_unknown_values(
                     state.data, step.writes_inside - step.writes - self.graph.answers if interrupts else ()
                 )
                 tokens = (*state.tokens, Token(event.id), *(() if interrupts else [token._replace(fired=event.id)]))
@@ -147,9 +147,9 @@ class Scope:
                 continue
             for result in self._run_body(step, data, state.tokens):
                 visits = (Visit(step, (), data.answers), *result.visits)
-                yield from _after(visits, self._resume(step, state, result))
+                yield from _prepend_visits(visits, self._resume(step, state, result))
 
-    def _run_body(self, step: Step, data: Data, others: Iterable[Token]) -> Iterator[Move]:
+    def _run_body(self, step: Step, data: PathData, others: Iterable[Token]) -> Iterator[Move]:
         graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
         call = step.element.call
         if call is None or call.propagate_all_child_variables or step.outputs or step.aborts:
@@ -167,7 +167,7 @@ class Scope:
         state = state._replace(data=result.state.data)
         end = result.end
         for thrown in result.state.escalated:
-            catcher = _catcher(step.boundaries, thrown) or _catcher(self.triggers, thrown)
+            catcher = _find_catcher(step.boundaries, thrown) or _find_catcher(self.triggers, thrown)
             if catcher is None:
                 state = state._replace(escalated=(*state.escalated, thrown))
             elif catcher.element.interrupting:
@@ -192,7 +192,7 @@ class Scope:
                 branch.data
                 for data in results
                 for branch in branches(data, [test])
-                if bool(branch.holding) is exit_result
+                if bool(branch.true_conditions) is exit_result
             ]
         for data in results:
             yield from self._depart(step, state._replace(data=data))
@@ -205,8 +205,8 @@ class Scope:
             if event.kind in THROWN:
                 thrown = _thrown(event)
                 state = state._replace(data=state.data.uncertain()) if event.code and event.code.is_feel else state
-                yield from _after((Visit(step),), self._throw(step, state, thrown))
-                catcher = _catcher(self.triggers, thrown)
+                yield from _prepend_visits((Visit(step),), self._throw(step, state, thrown))
+                catcher = _find_catcher(self.triggers, thrown)
                 if event.kind is not EventKind.ESCALATION or (catcher and catcher.element.interrupting):
                     return
                 state = state if catcher else state._replace(escalated=(*state.escalated, thrown))
@@ -214,7 +214,9 @@ class Scope:
 
     def _throw(self, step: Step, state: State, thrown: Thrown) -> Iterator[Move]:
         """Yield the moves in which something thrown at, or inside, a step interrupts it."""
-        catcher = _catcher(step.boundaries, thrown) or _catcher(() if step.triggers else self.triggers, thrown)
+        catcher = _find_catcher(step.boundaries, thrown) or _find_catcher(
+            () if step.triggers else self.triggers, thrown
+        )
         if catcher is None:
             yield ended(state, (), thrown)
         elif catcher.element.interrupting and catcher in step.boundaries:
@@ -223,7 +225,7 @@ class Scope:
             yield from self._execute(self.graph.steps[catcher.element.scope], state._replace(tokens=()))
 
 
-def _after(visits: tuple[Visit, ...], moves: Iterable[Move]) -> Iterator[Move]:
+def _prepend_visits(visits: tuple[Visit, ...], moves: Iterable[Move]) -> Iterator[Move]:
     return (move._replace(visits=(*visits, *move.visits)) for move in moves)
 
 
@@ -231,7 +233,7 @@ def _thrown(event: EventDefinition) -> Thrown:
     return Thrown(event.kind, event.code.text if event.code else "")
 
 
-def _catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
+def _find_catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
     candidates = [(step, event) for step in events for event in step.catches if event.kind is thrown.kind]
     exact = (step for step, event in candidates if _thrown(event) == thrown)
     general = (step for step, event in candidates if event.code is None or event.any_code)
@@ -243,6 +245,6 @@ def _fires_freely(event: Step, body: Sequence[Step]) -> bool:
     if not body or any(definition.kind not in THROWN for definition in event.catches):
         return True
     inside = [inner for step in body for inner in step.inside]
-    if any(_catcher([event], _thrown(definition)) for step in inside for definition in step.throws):
+    if any(_find_catcher([event], _thrown(definition)) for step in inside for definition in step.throws):
         return False
     return event.element.event_kind is EventKind.ERROR and any(step.element.work for step in inside)

@@ -6,15 +6,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from engine.bpmn.model import ElementKind
-from engine.feel.json_values import spelled
-from engine.feel.tree import Literal, Node, parts_of
+from engine.feel.json_values import format_literal
+from engine.feel.tree import Literal, Node, walk_nodes
 from engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
 from engine.validation.condition_cases import OTHER_TEXT, is_variable, path_of
-from engine.validation.stuck.constraints import Solution, related, solve
-from engine.validation.stuck.data import Branch, Data, branches
+from engine.validation.stuck.constraints import Solution, related_constraints, solve
+from engine.validation.stuck.data import Branch, PathData, branches
 from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
 from engine.validation.stuck.steps import Graph, Step
-from engine.validation.stuck.symbols import UNKNOWN, Origin, Symbol
+from engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin
 
 
 def departures(step: Step, state: State) -> Iterator[Move]:
@@ -23,24 +23,24 @@ def departures(step: Step, state: State) -> Iterator[Move]:
     data = state.data
     is_exact = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
     if not is_exact or step.tests_volatile or UNKNOWN in step.conditions:
-        data = Data(certain=False)
+        data = PathData(certain=False)
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
         data = data.uncertain() if step.delay > 1 and state.tokens else data
-        yield from (_along(step, [flow], state, data) for flow in element.outgoing)
+        yield from (_move_along(step, [flow], state, data) for flow in element.outgoing)
     elif element.kind is ElementKind.PARALLEL_GATEWAY or step.is_unconditional:
-        yield _along(step, element.outgoing, state, data)
+        yield _move_along(step, element.outgoing, state, data)
     else:
         default = [flow for flow in element.outgoing if flow == element.default_flow]
         is_exclusive = element.kind is ElementKind.EXCLUSIVE_GATEWAY
         for branch in branches(data, step.conditions, first_only=is_exclusive, total=bool(default)):
-            flows = [step.flows[position] for position in branch.holding] or default
+            flows = [step.flows[position] for position in branch.true_conditions] or default
             if flows and not branch.failed:
-                yield _along(step, flows, state, branch.data)
+                yield _move_along(step, flows, state, branch.data)
             else:
-                yield _no_flow(step, state, branch)
+                yield _missing_case_move(step, state, branch)
 
 
-def _along(step: Step, flows: Sequence[str], state: State, data: Data) -> Move:
+def _move_along(step: Step, flows: Sequence[str], state: State, data: PathData) -> Move:
     tokens = [Token(step.target(flow).id, flow if step.target(flow).is_join else "") for flow in flows]
     if step.id in step.graph.links:
         tokens = [Token(step.graph.links[step.id])]
@@ -48,12 +48,14 @@ def _along(step: Step, flows: Sequence[str], state: State, data: Data) -> Move:
     return Move(after, (Visit(step, tuple(flows), data.answers),))
 
 
-def _no_flow(step: Step, state: State, branch: Branch) -> Move:
+def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     """Return the faulty move of a token that has no flow to take. It is certain only if the case can occur."""
     data = branch.data
-    solution = solve(related(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
+    solution = solve(related_constraints(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
     example = dict(solution.example)
-    typed = {term: value for term, value in example.items() if isinstance(term, Symbol) and term.origin is Origin.TYPED}
+    typed = {
+        term: value for term, value in example.items() if isinstance(term, Symbol) and term.origin is SymbolOrigin.TYPED
+    }
     external = example.keys() - typed.keys()
     # The diagram does not say which combinations of external values occur, nor what a function can return.
     occurs = solution.expected and len(external) <= 1 and all(map(is_variable, external))
@@ -63,24 +65,24 @@ def _no_flow(step: Step, state: State, branch: Branch) -> Move:
         data = data.uncertain()
     elif not branch.assumed and any(symbol.is_outcome for symbol, _value in data.answers):
         data = replace(data, certain=True)  # The outcome alone decides, whichever path led to its task.
-    fault = Fault(CASE_MISSING, step, {"case": _case(step, data, example)})
+    fault = Fault(CASE_MISSING, step, {"case": _describe_case(step, data, example)})
     return ended(state._replace(data=data), (Visit(step, (), (*data.answers, *typed.items())),), fault)
 
 
-def _case(step: Step, data: Data, example: dict[Node, object]) -> str:
+def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> str:
     values = {}
-    for term in (part for condition in step.conditions for part in parts_of(condition) if is_variable(part)):
+    for term in (part for condition in step.conditions for part in walk_nodes(condition) if is_variable(part)):
         value = data.value(term)
         if isinstance(value, Literal) or value in example:
             values[path_of(term)] = value.value if isinstance(value, Literal) else example[value]
-    case = ", ".join(f"{name} = {spelled(value)}" for name, value in sorted(values.items()))
+    case = ", ".join(f"{name} = {format_literal(value)}" for name, value in sorted(values.items()))
     if case and OTHER_TEXT not in case:
         return case
     conditions = (step.graph.process.flows[flow].condition for flow in step.flows)
     return " and ".join(f"not({condition.text.strip()})" for condition in conditions if condition)
 
 
-def joined(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
+def tokens_after_join(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
     """Return the tokens that remain when a join continues, or None if it must wait."""
     filled = {token.flow for token in tokens if token.at == join.id}
     if empty := set(join.element.incoming) - filled:
@@ -89,7 +91,7 @@ def joined(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
         for step in {join.graph.steps[token.at] for token in tokens} - {join}:
             if empty & step.flows_before(join) and not filled & step.flows_before(join, events=False):
                 return None
-    return without(tokens, (Token(join.id, flow) for flow in filled))
+    return without_tokens(tokens, (Token(join.id, flow) for flow in filled))
 
 
 def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bool:
@@ -108,7 +110,7 @@ def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bo
     return not may_end or join.never_joins
 
 
-def without(tokens: Sequence[Token], removed: Iterable[Token]) -> tuple[Token, ...]:
+def without_tokens(tokens: Sequence[Token], removed: Iterable[Token]) -> tuple[Token, ...]:
     """Return the tokens without one occurrence of each removed token."""
     rest = list(tokens)
     for token in removed:

@@ -12,13 +12,13 @@ from engine.bpmn.model import ElementKind
 from engine.bpmn.walks import walk_from
 from engine.validation.catalogue.structure import CANNOT_END
 from engine.validation.reachability import entries_of
-from engine.validation.stuck.data import Data
-from engine.validation.stuck.effects import MAX_BRANCHES, Effects, trimmed
+from engine.validation.stuck.data import PathData
+from engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
 from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.moves import Scope
-from engine.validation.stuck.routing import dead_join, without
+from engine.validation.stuck.moves import ProcessScope
+from engine.validation.stuck.routing import dead_join, without_tokens
 from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
-from engine.validation.stuck.steps import Graph, Source, Step
+from engine.validation.stuck.steps import Graph, ProcessSource, Step
 from engine.validation.stuck.symbols import reads_clock
 
 MAX_MOVES: Final = 20_000
@@ -29,28 +29,30 @@ _MAX_POSTPONED: Final = 4  # states in which the token at one step is postponed
 _MAX_COPIES: Final = 3  # of one token or escalation; a loop that makes more is not followed further
 
 
-class Search:
+class StateSpaceSearch:
     """Finds the ways in which a process ends or gets stuck."""
 
-    def __init__(self, source: Source) -> None:
-        graphs: dict[Source, Graph] = {}
+    def __init__(self, source: ProcessSource) -> None:
+        graphs: dict[ProcessSource, Graph] = {}
         graph = Graph(source, graphs)
         liveness = Liveness(graphs.values())
-        self._root = Scope(graph, graph.process.id, frozenset(), liveness, Effects(liveness.relevant), self._explore)
-        self._known: dict[tuple[Scope, Data], Sequence[Move]] = {}
+        self._root = ProcessScope(
+            graph, graph.process.id, frozenset(), liveness, StepEffects(liveness.relevant), self._explore
+        )
+        self._cached_ends: dict[tuple[ProcessScope, PathData], Sequence[Move]] = {}
         self.moves = 0  #: The number of moves made so far, weighted by the size of their states.
         self._unfinished = False
 
     def run(self) -> Sequence[Move]:
         """Return a path to each distinct end, including faults."""
         root = self._root
-        ends = self._explore(root, Data().updated(root.effects.initial(root.graph)))
+        ends = self._explore(root, PathData().updated(root.effects.initial(root.graph)))
         has_fault = any(isinstance(move.end, Fault) and move.state.data.certain for move in ends)
-        return [*ends, *_drawn_dead_joins(root.graph)] if self._unfinished and not has_fault else ends
+        return [*ends, *_structural_dead_joins(root.graph)] if self._unfinished and not has_fault else ends
 
-    def _explore(self, scope: Scope, data: Data) -> Sequence[Move]:
-        data = trimmed(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
-        if (scope, data) not in self._known:
+    def _explore(self, scope: ProcessScope, data: PathData) -> Sequence[Move]:
+        data = drop_dead_variables(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
+        if (scope, data) not in self._cached_ends:
             # An inner scope leaves half of the remaining moves for what follows it.
             limit = MAX_MOVES if scope is self._root else (self.moves + MAX_MOVES) // 2
             space = _StateSpace(scope, data)
@@ -58,11 +60,11 @@ class Search:
                 cost = space.expand()
                 self.moves += cost
             self._unfinished |= bool(space.queue)
-            self._known[scope, data] = [*space.ends.values(), *space.endless_loops()]
-        return self._known[scope, data]
+            self._cached_ends[scope, data] = [*space.ends.values(), *space.endless_loops()]
+        return self._cached_ends[scope, data]
 
 
-def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
+def _structural_dead_joins(graph: Graph) -> Iterator[Move]:
     """Yield the shortest path to each join that never continues. This needs no states, so it has no limit."""
     origins: dict[Step, Visit | None] = {
         graph.steps[entry_id]: None for entry_id in entries_of(graph.process, graph.process.id)
@@ -75,7 +77,7 @@ def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
             while before := origins[path[-1].step]:
                 path.append(before)
             fault = dead_join(step.graph, [Token(step.id, next(iter(origin.flows), ""))])
-            yield ended(State((), Data(certain=False)), tuple(reversed(path)), fault)
+            yield ended(State((), PathData(certain=False)), tuple(reversed(path)), fault)
             continue
         flows = {step.target(flow): (flow,) for flow in step.element.outgoing}
         starts = (inner for inner in step.body if inner.element.kind is ElementKind.START_EVENT)
@@ -88,7 +90,7 @@ def _drawn_dead_joins(graph: Graph) -> Iterator[Move]:
 class _StateSpace:
     """The states of one scope that have been reached, numbered in the order of discovery."""
 
-    def __init__(self, scope: Scope, data: Data) -> None:
+    def __init__(self, scope: ProcessScope, data: PathData) -> None:
         self._scope = scope
         self._numbers: dict[State, int] = {}
         self._states: list[State] = []
@@ -125,7 +127,7 @@ class _StateSpace:
                 continue
             if step.is_in_loop:
                 self._postponed[step.id, state.data.certain] += 1
-                later = (*without(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
+                later = (*without_tokens(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
                 self._add(number, Move(state._replace(tokens=later), ()))
                 self._link(number, _END, certain=True)
                 self._following.pop(number, None)
@@ -153,7 +155,11 @@ class _StateSpace:
     def _add(self, origin: int | None, move: Move) -> int | None:
         """Record the state that a move reaches and return its number, or None at an end or a search limit."""
         tokens, data, escalated = move.state
-        data = Data(certain=data.certain) if isinstance(move.end, Fault) else trimmed(data, self._scope.live(tokens))
+        data = (
+            PathData(certain=data.certain)
+            if isinstance(move.end, Fault)
+            else drop_dead_variables(data, self._scope.live(tokens))
+        )
         state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
         if not tokens:
             self._link(origin, _END, certain=data.certain)
@@ -203,7 +209,7 @@ class _StateSpace:
             first = self._following[first][0]
         cycle = list(walked)[list(walked).index(first) :]
         fault = self._loop_fault([self._states[number] for number in cycle])
-        state = self._states[first]._replace(data=Data())
+        state = self._states[first]._replace(data=PathData())
         last = next(self._scope.moves(self._states[cycle[-1]])).visits
         yield ended(state, (*self._path(cycle[-1]), *last, Visit(fault.step)), fault)
 

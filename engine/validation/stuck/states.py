@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from engine.bpmn.model import EventKind
 from engine.problems import Rule
-from engine.validation.stuck.data import Answer, Data
+from engine.validation.stuck.data import ChosenOption, PathData
 from engine.validation.stuck.steps import Step
 
 
@@ -31,7 +31,7 @@ class State(NamedTuple):
     """The tokens and data of a scope, and the escalations that it has sent to the scopes around it."""
 
     tokens: tuple[Token, ...]
-    data: Data
+    data: PathData
     escalated: tuple[Thrown, ...] = ()
 
 
@@ -40,7 +40,7 @@ class Visit(NamedTuple):
 
     step: Step
     flows: tuple[str, ...] = ()
-    answers: tuple[Answer, ...] = ()
+    answers: tuple[ChosenOption, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

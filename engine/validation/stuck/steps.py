@@ -15,9 +15,9 @@ from engine.feel.tree import Node
 from engine.validation.coverage import Forms
 from engine.validation.dead_joins import check_dead_joins
 from engine.validation.reachability import entries_of
-from engine.validation.report import Report
-from engine.validation.stuck.fields import Field, fields_of
-from engine.validation.stuck.symbols import TRUE, Symbol, parsed, parsed_condition, variables_in
+from engine.validation.report import ProblemCollector
+from engine.validation.stuck.fields import SymbolicField, fields_of
+from engine.validation.stuck.symbols import TRUE, Symbol, parse_condition, parse_expression, variables_in
 
 Assignment = tuple[str, Node]
 THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
@@ -29,13 +29,13 @@ _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_G
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class ProcessSource:
     """A process version with its forms and the versions that it calls. Sources are compared by content."""
 
     content_hash: str
     process: Process = field(compare=False)
     forms: Forms = field(compare=False)
-    calls: tuple[tuple[str, Source], ...] = ()
+    calls: tuple[tuple[str, ProcessSource], ...] = ()
     tables: tuple[tuple[str, Node], ...] = ()  #: The expressions of the decisions that it is known to use, by ID.
     lost_flows: frozenset[str] = frozenset()  # The elements that only lost flows since the previous version.
 
@@ -48,7 +48,7 @@ def root_of(target: str) -> str:
 class Graph:
     """The steps of one process."""
 
-    def __init__(self, source: Source, built: dict[Source, Graph]) -> None:
+    def __init__(self, source: ProcessSource, built: dict[ProcessSource, Graph]) -> None:
         """Build the graphs of this process and of the processes that it calls, and add them to `built`."""
         self.process = source.process
         self.tables = dict(source.tables)
@@ -73,7 +73,7 @@ class Graph:
     @cached_property
     def dead_joins(self) -> frozenset[str | None]:
         """The IDs of the parallel joins that validation warns about."""
-        report = Report("")
+        report = ProblemCollector("")
         check_dead_joins(self.process, report)
         return frozenset(problem.element_id for problem in report.problems)
 
@@ -99,16 +99,16 @@ class Step:
         self.key = f"{graph.process.id} {element.id}"
         form = forms.get((element.user_task.form_id or "").strip()) if element.user_task else None
         self.has_form = form is not None
-        self.fields: list[Field] = list(fields_of(form or {}, self.key))
+        self.fields: list[SymbolicField] = list(fields_of(form or {}, self.key))
         self.throws = element.events if element.kind in _THROWING else ()
         self.catches = () if element.kind in _THROWING else awaited_by(element)
         self.is_join = element.kind in _JOINS and len(element.incoming) > 1
         self.flows = [flow for flow in element.outgoing if flow != element.default_flow]
-        self.conditions = [parsed_condition(graph.process.flows[flow].condition) for flow in self.flows]
+        self.conditions = [parse_condition(graph.process.flows[flow].condition) for flow in self.flows]
         self.is_unconditional = not self.flows or (len(element.outgoing) == 1 and self.conditions == [TRUE])
         self.inputs = list(self._inputs())
         self.results = list(self._results())
-        self.outputs = [(mapping.target, parsed(mapping.source)) for mapping in element.outputs]
+        self.outputs = [(mapping.target, parse_expression(mapping.source)) for mapping in element.outputs]
         self.exports_results = element.brings_all or not element.outputs
         self._flows_before: dict[tuple[Step, bool], set[str]] = {}
 
@@ -116,14 +116,14 @@ class Step:
         element = self.element
         if element.multi_instance and (item := element.multi_instance.input_element):
             yield item, Symbol(item, writer=self.key)
-        yield from ((name, parsed(value)) for name, value in element.data_objects.items())
-        yield from ((mapping.target, parsed(mapping.source)) for mapping in element.inputs)
+        yield from ((name, parse_expression(value)) for name, value in element.data_objects.items())
+        yield from ((mapping.target, parse_expression(mapping.source)) for mapping in element.inputs)
 
     def _results(self) -> Iterator[Assignment]:
         script = self.element.script
         decision = self.element.decision
         if script and script.result_variable:
-            yield script.result_variable, parsed(script.expression)
+            yield script.result_variable, parse_expression(script.expression)
         names = [name for event in self.catches for name in (event.code_variable, event.message_variable)]
         if decision and decision.result_variable:
             is_plain = not (decision.result_as or decision.decision_id.is_feel or decision.version_tag)
@@ -135,7 +135,7 @@ class Step:
         """Return the step that a flow leads to."""
         return self.graph.steps[self.graph.process.flows[flow].target]
 
-    def fields_for(self, variables: frozenset[str]) -> list[Field]:
+    def fields_for(self, variables: frozenset[str]) -> list[SymbolicField]:
         """Return the form fields that can affect these variables."""
         if not self.fields:
             return []
@@ -314,9 +314,9 @@ class Step:
         """The condition of a conditional event or unlimited loop, and its value when the token leaves."""
         loop = self.element.standard_loop
         if loop and loop.condition and loop.maximum is None:
-            return parsed_condition(loop.condition), False
+            return parse_condition(loop.condition), False
         if len(self.catches) == 1 and self.catches[0].condition:
-            return parsed_condition(self.catches[0].condition), True
+            return parse_condition(self.catches[0].condition), True
         return None
 
     @cached_property

@@ -15,8 +15,8 @@ from engine.bpmn.model import Expression
 from engine.feel import FeelError, compile_expression, tree
 from engine.feel.builtins import BUILTINS
 from engine.feel.compiler import compile_tree
-from engine.feel.environment import Run
-from engine.feel.free_names import FORMS, free_names, read_names
+from engine.feel.environment import Evaluation
+from engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
 from engine.feel.tree import Literal, Name, Node
 
 NULL: Final = Literal(None)
@@ -34,10 +34,10 @@ _COMPUTED: Final = (
     tree.Quantified,
     tree.InstanceOf,
 )
-_CHANGING: Final = frozenset({"now", "today", "random number", "uuid"})
+_VOLATILE_FUNCTIONS: Final = frozenset({"now", "today", "random number", "uuid"})
 
 
-class Origin(Enum):
+class SymbolOrigin(Enum):
     """Where a symbol's value comes from, which determines what the search may assume about it."""
 
     CHOICE = auto()  #: A person picks one of `Symbol.options`.
@@ -51,7 +51,7 @@ class Origin(Enum):
 class Symbol(Name):
     """The value that step `writer` gave to a variable. `visit` distinguishes the iterations of a loop."""
 
-    origin: Origin = Origin.EXTERNAL
+    origin: SymbolOrigin = SymbolOrigin.EXTERNAL
     writer: str = ""
     visit: int = 0
     label: str = ""  #: The label of the form field.
@@ -66,10 +66,10 @@ class Symbol(Name):
         return hash((self.name, self.writer, self.visit))
 
 
-UNKNOWN: Final = Symbol("", Origin.UNKNOWN)
+UNKNOWN: Final = Symbol("", SymbolOrigin.UNKNOWN)
 
 
-def parsed(expression: Expression | None) -> Node:
+def parse_expression(expression: Expression | None) -> Node:
     """Return the syntax tree of an expression in a diagram."""
     if expression is None:
         return NULL
@@ -79,14 +79,14 @@ def parsed(expression: Expression | None) -> Node:
         node = compile_expression(expression.text).tree
     except FeelError:
         return UNKNOWN
-    return UNKNOWN if FORMS & free_names(node) else node
+    return UNKNOWN if SPECIAL_FORMS & free_names(node) else node
 
 
-def parsed_condition(expression: Expression | None) -> Node:
+def parse_condition(expression: Expression | None) -> Node:
     """Return the syntax tree of a condition. A missing condition holds."""
     if expression is None:
         return TRUE
-    return parsed(expression) if expression.is_feel else Literal(expression.text.strip() == "true")
+    return parse_expression(expression) if expression.is_feel else Literal(expression.text.strip() == "true")
 
 
 @lru_cache(maxsize=4096)
@@ -103,7 +103,7 @@ def negated(node: Node) -> Node:
 @lru_cache(maxsize=4096)
 def symbols_in(node: Node) -> tuple[Symbol, ...]:
     """Return the symbols of an expression from left to right."""
-    return tuple(dict.fromkeys(reversed([part for part in tree.parts_of(node) if isinstance(part, Symbol)])))
+    return tuple(dict.fromkeys(reversed([part for part in tree.walk_nodes(node) if isinstance(part, Symbol)])))
 
 
 @lru_cache(maxsize=4096)
@@ -115,7 +115,7 @@ def variables_in(node: Node) -> frozenset[str]:
 @lru_cache(maxsize=4096)
 def reads_clock(node: Node) -> bool:
     """Return whether an expression's value can change while its variables stay the same."""
-    return bool(free_names(node) & _CHANGING)
+    return bool(free_names(node) & _VOLATILE_FUNCTIONS)
 
 
 @lru_cache(maxsize=4096)
@@ -142,13 +142,13 @@ def _substituted(node: Node, values: dict[Name, Node]) -> Node:
         case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
             free = free_names(node)
             values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}
-    parts = (_mapped(getattr(node, field.name), lambda part: _substituted(part, values)) for field in fields(node))
+    parts = (_map_nodes(getattr(node, field.name), lambda part: _substituted(part, values)) for field in fields(node))
     return _simplified(type(node)(*parts))
 
 
-def _mapped(part: object, change: Callable[[Node], Node]) -> Any:
+def _map_nodes(part: object, change: Callable[[Node], Node]) -> Any:
     if isinstance(part, tuple):
-        return tuple(_mapped(item, change) for item in part)
+        return tuple(_map_nodes(item, change) for item in part)
     return change(part) if isinstance(part, Node) else part
 
 
@@ -165,15 +165,15 @@ def _simplified(node: Node) -> Node:
             deciding = isinstance(node, tree.Disjunction)
             if any(isinstance(part, Literal) and part.value is deciding for part in parts):
                 return Literal(deciding)
-    return _computed(node) if isinstance(node, (*_COMPUTED, tree.Call)) and not symbols_in(node) else node
+    return _fold_constant(node) if isinstance(node, (*_COMPUTED, tree.Call)) and not symbols_in(node) else node
 
 
-def _computed(node: Node) -> Node:
+def _fold_constant(node: Node) -> Node:
     called = free_names(node)
-    if read_names(node) or called & _CHANGING or not called <= BUILTINS.keys():
+    if read_names(node) or called & _VOLATILE_FUNCTIONS or not called <= BUILTINS.keys():
         return node
     try:
-        value = compile_tree(node)(Run({}, ANY_TIME, dt.UTC, None))
+        value = compile_tree(node)(Evaluation({}, ANY_TIME, dt.UTC, None))
     except FeelError:
         return UNKNOWN
     return Literal(value) if isinstance(value, Hashable) else node

@@ -10,7 +10,7 @@ from engine.decisions.grid import DecisionGrids, Grid, GridRule
 from engine.errors import DeploymentRejected
 from engine.feel import FeelError, compile_unary_tests
 from engine.feel.tree import Conjunction, Context, If, In, Node, Tests
-from engine.validation.stuck.symbols import TRUE, UNKNOWN, negated, parsed
+from engine.validation.stuck.symbols import TRUE, UNKNOWN, negated, parse_expression
 
 _SINGLE_HIT: Final = frozenset({"UNIQUE", "FIRST", "ANY"})
 
@@ -22,12 +22,14 @@ def table_expressions(files: Mapping[str, bytes]) -> Iterator[tuple[str, Node]]:
             continue
         try:
             grids = DecisionGrids(content, name).grids()
-            yield from ((grid.id, _expression(grid)) for grid in grids if grid.rules and grid.hit_policy in _SINGLE_HIT)
+            yield from (
+                (grid.id, _table_expression(grid)) for grid in grids if grid.rules and grid.hit_policy in _SINGLE_HIT
+            )
         except (DeploymentRejected, FeelError, ValueError):  # Validation reports these.
             continue
 
 
-def _expression(grid: Grid) -> Node:
+def _table_expression(grid: Grid) -> Node:
     rows = tuple((Conjunction((TRUE, *_tests(grid, rule))), _result(grid, rule.outputs)) for rule in grid.rules)
     defaults = tuple(column.otherwise for column in grid.outputs)
     # Without defaults the result is unknown, because nothing proves that an unmatched input occurs.
@@ -48,4 +50,4 @@ def _result(grid: Grid, cells: tuple[str, ...]) -> Node:
 
 
 def _feel(text: str) -> Node:
-    return parsed(Expression(text, is_feel=True))
+    return parse_expression(Expression(text, is_feel=True))

@@ -15,7 +15,7 @@ from typing import Self
 
 from lxml import html
 
-from tests.soak.harness.browser import Answer, Browser, LineBroke
+from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.soak.harness.site import free_port, wait_for
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -107,7 +107,7 @@ class Installation:
         return clean | {"SAANPHAEN_SETTINGS": str(self.settings), "LC_ALL": "C.UTF-8"}
 
 
-def slips_of(page: Answer) -> dict[str, tuple[str, str]]:
+def slips_of(page: HttpResponse) -> dict[str, tuple[str, str]]:
     """Return code and account name by person, from a page of slips."""
     return {unescape(name): (code, login) for name, code, login in _SLIP.findall(page.text)}
 

@@ -28,14 +28,14 @@ from tests.acceptance.administration.installation import (
 )
 from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
-from tests.support.servers.post_office import PostOffice, post_office
+from tests.support.servers.post_office import SmtpProcess, running_smtp_server
 from tests.support.speedups.turns import IN_FULL
 from web.core.config.settings_file import read_file
 from workflows import install
 from workflows.organization.models import Person
-from workflows.organization.positions.appointments import leave
+from workflows.organization.positions.appointments import record_departure
 from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.successions import succeed
+from workflows.organization.positions.successions import appoint_successor
 
 # On a machine that is busy; alone it takes a minute.
 pytestmark = [pytest.mark.timeout(1_200), pytest.mark.usefixtures("warm_starts")]
@@ -64,8 +64,8 @@ CIRCULAR = {
 
 
 @pytest.fixture
-def mail(tmp_path: Path) -> Iterator[PostOffice]:
-    with post_office(tmp_path / "mail") as office:
+def mail(tmp_path: Path) -> Iterator[SmtpProcess]:
+    with running_smtp_server(tmp_path / "mail") as office:
         yield office
 
 
@@ -78,7 +78,7 @@ def new_database(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[st
     return lambda _name: postgres.create_empty()
 
 
-def _begin(site: Installation, database: str, mail: PostOffice) -> str:
+def _begin(site: Installation, database: str, mail: SmtpProcess) -> str:
     """Play the page's commands in their order; returns the code of the administrator's link."""
     page = list(commands_of("administration/installation.md"))
     is_server = database.startswith("postgresql")
@@ -114,7 +114,7 @@ def _begin(site: Installation, database: str, mail: PostOffice) -> str:
 
 
 def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
-    tmp_path: Path, new_database: Callable[[str], str], mail: PostOffice
+    tmp_path: Path, new_database: Callable[[str], str], mail: SmtpProcess
 ) -> None:
     database = new_database("first")
     with Installation(tmp_path / "site") as site:
@@ -181,7 +181,7 @@ def _is_well(site: Installation, but=()) -> None:
     assert [check for check in warnings if check != "calendar"] == [*but, "backups", "site_url", "nightly"]
 
 
-def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str) -> None:
+def _set_a_forgotten_password(site: Installation, mail: SmtpProcess, address: str) -> None:
     browser = site.browser(address)
     browser.get("/forgotten")
     before = len(mail.raw())
@@ -212,11 +212,11 @@ def _october(database: str) -> None:
     try:
         with engine.unit_of_work() as uow:
             people = {person.name: person.id for person in uow.session.scalars(select(Person))}
-            succeed(
+            appoint_successor(
                 uow.session, GOVERNOR, people["นายใหม่ มาแทน"], start=october, reason="เกษียณอายุ", actor=uow.actor,
                 now=uow.now,
             )  # fmt: skip
-            leave(uow.session, people[PLANNER], at=october, reason="โอนย้าย", actor=uow.actor)
+            record_departure(uow.session, people[PLANNER], at=october, reason="โอนย้าย", actor=uow.actor)
         task = engine.tasks(candidate_groups=["province_strategy@TH-52"])[0]
         engine.claim(task.id, people[PLANNER])
         assert _governor(engine) == "นายเก่า ครองเมือง"

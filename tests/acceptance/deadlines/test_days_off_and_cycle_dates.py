@@ -13,8 +13,16 @@ from engine import Actor
 from tests.acceptance.conftest import begun_story
 from tests.acceptance.story import NESDC, Story
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import Change, DueDates, Kind, SeedHoliday, WorkingDaysBetween, day_of, read_calendar
-from workflows.deadlines.due_dates import ClockKeeper, ClockView, find_clock
+from workflows.core.calendar import (
+    CalendarChange,
+    DueDates,
+    HolidayKind,
+    SeedHoliday,
+    WorkingDaysBetween,
+    day_of,
+    read_calendar,
+)
+from workflows.deadlines.due_dates import DeadlineListener, DeadlineView, find_deadline
 from workflows.deadlines.recalculation import announce
 from workflows.install import prepare, recounting
 from workflows.organization.structure.calendar_areas import areas_of
@@ -45,9 +53,9 @@ class Office:
         assert task.element_id == element
         return task.id
 
-    def clock(self, task_id: str) -> ClockView:
+    def clock(self, task_id: str) -> DeadlineView:
         with self.story.engine.reading() as read:
-            found = find_clock(read.session, task_id)
+            found = find_deadline(read.session, task_id)
         assert found is not None
         return found
 
@@ -63,18 +71,18 @@ class Office:
 
     def shift(self, day: dt.date, days: int) -> dt.date:
         with self.story.engine.reading() as read:
-            return read_calendar(read.session, areas_of(read.session, "TH-52")).days_off.shift(day, days)
+            return read_calendar(read.session, areas_of(read.session, "TH-52")).non_working_days.shift(day, days)
 
     def close(self, day: dt.date) -> int:
         """Announce a day off and return its number."""
-        self._change(Change(add=[SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL)]))
+        self._change(CalendarChange(add=[SeedHoliday(day, "วันหยุดพิเศษ", HolidayKind.SPECIAL)]))
         with self.story.engine.reading() as read:
             return read.session.connection().exec_driver_sql("SELECT max(id) FROM cal_holiday").scalar_one()
 
     def open_again(self, number: int) -> None:
-        self._change(Change(withdraw=[number]))
+        self._change(CalendarChange(withdraw=[number]))
 
-    def _change(self, change: Change) -> None:
+    def _change(self, change: CalendarChange) -> None:
         with self.story.engine.unit_of_work(NESDC) as uow:
             announce(uow, change, note="มติคณะรัฐมนตรี")
         self.story.engine.run_due()
@@ -85,7 +93,7 @@ def office(database_url: str, tmp_path: Path) -> Iterator[Office]:
     parts = {
         "calendar": DueDates(areas_of),
         "working_days": WorkingDaysBetween(areas_of),
-        "listeners": (ClockKeeper(areas_of=areas_of, basis_of=lambda _process, element: element),),
+        "listeners": (DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: element),),
         "duties": (recounting(),),
     }
     with begun_story(database_url, tmp_path, **parts) as story:

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.deadlines.zone_scenario import tell
+from tests.support.deadlines.zone_scenario import run_zone_scenario
 from tests.support.speedups.turns import rounds
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -27,7 +27,10 @@ def told() -> dict[str, dict[str, Any]]:
     }
     answers = {zone: run.communicate()[0] for zone, run in runs.items()}
     assert {run.returncode for run in runs.values()} == {0}
-    return {zone: json.loads(answer) for zone, answer in (answers | {"here": json.dumps(tell(), default=str)}).items()}
+    return {
+        zone: json.loads(answer)
+        for zone, answer in (answers | {"here": json.dumps(run_zone_scenario(), default=str)}).items()
+    }
 
 
 @pytest.mark.parametrize("zone", ZONES)

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import select
 
 from tests.support.product import Product
-from tests.support.servers.post_office import PostOffice, post_office
+from tests.support.servers.post_office import SmtpProcess, running_smtp_server
 from web.notifications.delivery.channels import transports_of
 from web.notifications.delivery.worker import Courier
 from workflows.core.calendar import BANGKOK
@@ -30,7 +30,7 @@ def at(day: int, time: str) -> dt.datetime:
 class Week:
     """An installation whose letters leave, hour by hour."""
 
-    def __init__(self, url: str, folder: Path, mail: PostOffice) -> None:
+    def __init__(self, url: str, folder: Path, mail: SmtpProcess) -> None:
         self.product = Product(
             url,
             folder,
@@ -62,7 +62,7 @@ class Week:
 
 @pytest.fixture
 def week(sqlite_url: str, tmp_path: Path) -> Iterator[Week]:
-    with post_office(tmp_path / "mail") as mail:
+    with running_smtp_server(tmp_path / "mail") as mail:
         opened = Week(sqlite_url, tmp_path, mail)
         yield opened
         opened.product.close()

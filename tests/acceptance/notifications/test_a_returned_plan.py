@@ -10,14 +10,14 @@ import pytest
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import Story
 from tests.integration.deadlines.due_dates.conftest import Office
-from workflows.notifications.messages import page
-from workflows.notifications.new_tasks import ArrivalKeeper, Arrivals
+from workflows.notifications.messages import list_notifications
+from workflows.notifications.new_tasks import NewTaskNotifier, TaskEventRecorder
 
 
 @pytest.fixture
 def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
     office = Office({"province_strategy@TH-52": ["planner"]})
-    parts = {"listeners": (ArrivalKeeper(),), "duties": (Arrivals(positions=office),)}
+    parts = {"listeners": (TaskEventRecorder(),), "duties": (NewTaskNotifier(positions=office),)}
     with begun_story(sqlite_url, tmp_path, calendar=EveryDayWorks(), working_days=days_between, **parts) as story:
         yield story
 
@@ -30,6 +30,6 @@ def test_the_drafters_of_a_returned_plan_read_why(story: Story) -> None:
     story.engine.run_due()
 
     with story.engine.reading() as read:
-        (message,) = page(read.session, "planner", limit=1)
+        (message,) = list_notifications(read.session, "planner", limit=1)
     said = {name: message.facts[name] for name in ("element_id", "how", "reason")}
     assert said == {"element_id": "correct", "how": "returned", "reason": "ปรับเป้าหมาย"}

@@ -12,31 +12,31 @@ import pytest
 from tests.acceptance.plans.test_what_people_read import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.notifications.sending import SITE
-from tests.support.participation.answers import in_one_form
-from tests.support.plans.bodies import Bodies
+from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.servers.receiving import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.core.encryption import sealer_of
+from web.core.encryption import cipher_for_settings
 from web.notifications.delivery.channels import transports_of
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.worker import Courier
-from workflows.notifications.channels import OUTWARD, Channel
-from workflows.notifications.delivery.dispatch import sent, take
+from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from workflows.notifications.delivery.dispatch import lease_due_parcels, mark_sent
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Message
-from workflows.notifications.preference_commands import add_address, save_wishes
-from workflows.notifications.preferences import Quiet, Wishes
+from workflows.notifications.messages import NotificationMessage
+from workflows.notifications.preference_commands import add_address, save_preferences
+from workflows.notifications.preferences import NotificationPreferences, QuietHours
 from workflows.organization.models import Person
 
 __all__ = ["story"]
 
-EVERYWHERE = {"*": OUTWARD}
+EVERYWHERE = {"*": EXTERNAL_CHANNELS}
 WISHES = {
-    PLANNERS: Wishes(choices=EVERYWHERE),
-    GOVERNOR: Wishes(choices=EVERYWHERE, digest=False),
-    HEAD: Wishes(choices=EVERYWHERE, quiet=Quiet(dt.time(20), dt.time(10))),
-    FARMS: Wishes(choices=EVERYWHERE),
+    PLANNERS: NotificationPreferences(choices=EVERYWHERE),
+    GOVERNOR: NotificationPreferences(choices=EVERYWHERE, digest=False),
+    HEAD: NotificationPreferences(choices=EVERYWHERE, quiet=QuietHours(dt.time(20), dt.time(10))),
+    FARMS: NotificationPreferences(choices=EVERYWHERE),
 }
 
 
@@ -47,7 +47,7 @@ class Post:
         here, key = frozenset({"127.0.0.1"}), write_push_key(folder / "push.pem")
         line = {"line_token": "t", "line_secret": "s", "line_api": other.url}
         product = Product(url, folder, site_url=SITE, webhook_hosts=here, push_hosts=here, push_key=key, **line)
-        self.story = Bodies(product, folder / "files")
+        self.story = ReviewStory(product, folder / "files")
         self.texts: dict[tuple[str, Channel], list[str]] = defaultdict(list)
         self._other, self._browser = other, Subscriber()
         self._settings = product.app.extensions["saanphaen"].settings
@@ -60,10 +60,10 @@ class Post:
         with self.story.engine.unit_of_work() as uow:
             for person, office in self._offices.items():
                 uow.session.get_one(Person, person).email = f"{person}@example.go.th"
-                save_wishes(uow.session, person, WISHES[office], now=uow.now)
+                save_preferences(uow.session, person, WISHES[office], now=uow.now)
                 for channel, secret in secrets.items():
                     to = person if channel is Channel.LINE else f"{self._other.url}/{channel}/{person}"
-                    sealed = sealer_of(self._settings).seal(secret, purpose=str(channel))
+                    sealed = cipher_for_settings(self._settings).seal(secret, purpose=str(channel))
                     add_address(uow.session, person, channel, lookup=to, address=to, secret=sealed, now=uow.now)
 
     def at(self, moment: str) -> dict[str, list[Counter[str]]]:
@@ -73,8 +73,8 @@ class Post:
         self.story.engine.run_due()
         mails = defaultdict(list)
         with self.story.engine.unit_of_work() as uow:
-            for parcel in take(uow.session, Channel.EMAIL, now=uow.now, limit=1_000):
-                sent(uow.session, parcel, now=uow.now)
+            for parcel in lease_due_parcels(uow.session, Channel.EMAIL, now=uow.now, limit=1_000):
+                mark_sent(uow.session, parcel, now=uow.now)
                 mails[self._offices[parcel.person]].append(events(parcel.messages))
         for channel in (Channel.LINE, Channel.WEBHOOK, Channel.PUSH):
             assert Counter(self._deliver(channel)) == {office: len(some) for office, some in mails.items()}, channel
@@ -103,7 +103,7 @@ def post(sqlite_url: str, tmp_path: Path, tmp_path_factory: pytest.TempPathFacto
         opened.story.product.close()
 
 
-def events(letter: tuple[Message, ...]) -> Counter[str]:
+def events(letter: tuple[NotificationMessage, ...]) -> Counter[str]:
     """Return the events of a letter, without the tasks that have just come."""
     said = [
         f"{one.facts.get('body', one.kind)}:{one.facts.get('outcome', one.facts.get('how', ''))}"
@@ -122,7 +122,7 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
     news(story, *WISHES)
     post.connect()
 
-    story.engine.deploy(in_one_form())  # which tells of answers that can still be taken back
+    story.engine.deploy(single_form_consultation())  # which tells of answers that can still be taken back
     story.do("close_collection", unit="TH-52", comment="ปิดรับ")
     story.engine.run_due()
     story.clock.advance(minutes=1)
@@ -177,7 +177,7 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
         )
 
 
-def test_a_return_keeps_its_reason_among_other_new_tasks(story: Bodies) -> None:
+def test_a_return_keeps_its_reason_among_other_new_tasks(story: ReviewStory) -> None:
     story.open_cycle("NU1", "TH-52")
     story.to_review("TH-52")
     story.engine.run_due()

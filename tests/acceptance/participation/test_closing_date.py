@@ -24,7 +24,7 @@ from tests.acceptance.participation.test_opinion_precondition import (
 from tests.acceptance.processes.test_left_out_decisions import BOB
 from tests.acceptance.processes.test_nobody_decides_for_a_body import Station
 from tests.acceptance.story import A_PDF, LETTER, MEETING
-from tests.support.participation.answers import without_the_steps
+from tests.support.participation.answers import consultation_without_answering
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.processes.diagram_edits import deploy_without_contracts
@@ -35,14 +35,14 @@ from workflows.core.errors import DomainError
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.participation.documents.opinion_answers import sheet_of
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
-from workflows.participation.opinions.early_closing import Order, shorten
+from workflows.participation.opinions.early_closing import ClosingOrder, shorten_comment_period
 from workflows.participation.opinions.errors import OpinionsUnanswered, WindowClosed, WindowOpen
 from workflows.participation.opinions.public_queries import early_closings, find_plan, public_unit
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.paper_records.errors import WetSignaturesOff
 
 ADVERTISED = dt.date(2026, 12, 9)
-ORDER = Order(dt.date(2026, 12, 1), "2145/2569", "ต้องส่งแผน<b>เร็วขึ้น")
+ORDER = ClosingOrder(dt.date(2026, 12, 1), "2145/2569", "ต้องส่งแผน<b>เร็วขึ้น")
 BEFORE_SHORTENINGS = "20261231_0936"
 
 
@@ -73,7 +73,7 @@ def test_early_minutes_close_nothing_and_later_opinions_need_an_answer(story):
 @pytest.mark.parametrize("way", ["skipped", "another round", "another diagram"])
 def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way):
     if way == "another diagram":
-        files = without_the_steps()
+        files = consultation_without_answering()
         without_timer = files["consultation.bpmn"].replace(b"=open_until != null", b"=opinion_count = null")
         deploy_without_contracts(story.engine, files | {"consultation.bpmn": without_timer})
     invite(story)
@@ -127,7 +127,7 @@ def office(database_url, tmp_path):
 
 def give(office, order=ORDER, actor=None):
     with office.engine.unit_of_work(actor or office.actor("governor")) as uow:
-        shorten(uow, get_round(uow.session, office.key), order)
+        shorten_comment_period(uow, get_round(uow.session, office.key), order)
 
 
 def closings(office):
@@ -247,7 +247,7 @@ def test_reopening_minutes_restores_a_period_that_an_earlier_release_closed_on_i
 
 
 def test_the_minutes_form_of_a_running_plan_does_not_claim_to_close_the_period(office):
-    present = parse_form(without_the_steps()["consultation-record.form"])
+    present = parse_form(consultation_without_answering()["consultation-record.form"])
     note = "เมื่อบันทึกแล้ว ผู้รับเชิญจะให้ความเห็นเพิ่มไม่ได้ และเว็บไซต์จะปิดรับความเห็นของประชาชนทันที เว้นแต่กำหนดวันปิดรับไว้หลังวันประชุม"
 
     with office.app.test_request_context():

@@ -18,9 +18,9 @@ from tests.acceptance.participation.test_opinion_precondition import (
 from tests.acceptance.processes.test_left_out_decisions import leave_out
 from tests.acceptance.story import A_PDF, MEETING
 from tests.support.participation.answers import answer_all
-from workflows.participation.opinions.answers.effects import name_effect
+from workflows.participation.opinions.answers.effects import add_effect
 from workflows.participation.opinions.answers.lost_effects import explain_losses
-from workflows.participation.opinions.answers.report import rows_of
+from workflows.participation.opinions.answers.report import answer_rows
 from workflows.participation.opinions.errors import EffectsLost
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.rounds import get_round
@@ -33,13 +33,13 @@ from workflows.plans.states import FileRole
 
 def status(story, edition=None):
     with story.engine.reading() as read:
-        return rows_of(read.session, get_round(read.session, PLAN), edition=edition)[0].effects[0][1]
+        return answer_rows(read.session, get_round(read.session, PLAN), edition=edition)[0].effects[0][1]
 
 
 def explain(story):
     with story.engine.unit_of_work() as uow:
         round_ = get_round(uow.session, PLAN)
-        explain_losses(uow, round_, rows_of(uow.session, round_)[0].id, "ใช้ร่างเดิมตามมติ", edition=1)
+        explain_losses(uow, round_, answer_rows(uow.session, round_)[0].id, "ใช้ร่างเดิมตามมติ", edition=1)
 
 
 def forget_reasons(story):
@@ -72,7 +72,7 @@ def test_neither_a_repair_nor_the_announcement_passes_a_loss_without_a_reason(st
     story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
 
     found = status(story)
-    assert (found.standing, found.edition, found.is_approved, story.engine.incidents()) == ("reverted", 1, True, [])
+    assert (found.state, found.edition, found.is_approved, story.engine.incidents()) == ("reverted", 1, True, [])
 
 
 @pytest.mark.repeats_sql
@@ -83,8 +83,8 @@ def test_a_project_entered_after_a_consultation_on_a_book_is_not_confirmed_as_a_
     story.do("answer", unit=UNIT)
     with story.engine.unit_of_work() as uow:
         uid, round_ = commands.add(uow, PLAN, Project(name="ฝายแม่วัง")).item.uid, get_round(uow.session, PLAN)
-        name_effect(uow, round_, Effect(group_id=rows_of(uow.session, round_)[0].id, kind="changed", uid=uid))
+        add_effect(uow, round_, Effect(group_id=answer_rows(uow.session, round_)[0].id, kind="changed", uid=uid))
     story.do("amend_draft", {"edition": 2}, unit=UNIT)
     story.publish(UNIT)
 
-    assert status(story).standing == "present"
+    assert status(story).state == "present"

@@ -15,17 +15,22 @@ from tests.acceptance.processes.test_left_out_decisions import ANN, BOB, WHY, le
 from tests.acceptance.processes.test_nobody_decides_for_a_body import Station, deploy_again
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.soak.harness.site import wait_for
-from tests.support.participation.answers import answer_all, in_one_form, with_effects, without_the_steps
+from tests.support.participation.answers import (
+    answer_all,
+    consultation_without_answering,
+    single_form_consultation,
+    with_effects,
+)
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.processes.diagram_edits import deploy_without_contracts
 from workflows.core.calendar import day_of, end_of
 from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
 from workflows.participation.opinions.process.waivers import waiver_of
 from workflows.participation.opinions.public_queries import skips_of
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState, Way
+from workflows.plans.states import OpinionChannel, OpinionState
 
 UNIT = "TH-52"
 PLAN = f"FY2570-REV/{UNIT}"
@@ -57,8 +62,8 @@ def meet(story: Story, *spoken: str, early: bool = False) -> str:
 
 
 def put(uow, said: str, **more) -> None:
-    new = NewOpinion(text=said, way=Way.PUBLIC, channel="site", given_at=uow.now, **more)
-    enter(uow.session, get_round(uow.session, PLAN), [new])
+    new = NewOpinion(text=said, way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now, **more)
+    add_opinions(uow.session, get_round(uow.session, PLAN), [new])
 
 
 def send(story: Story, said: str, **more) -> None:
@@ -212,7 +217,7 @@ def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
 @pytest.mark.parametrize("way", ["broken off", "drawn without the steps"])
 def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> None:
     if way != "broken off":
-        deploy_without_contracts(story.engine, without_the_steps())
+        deploy_without_contracts(story.engine, consultation_without_answering())
     invite(story)
     meet(story, "ขอฝาย")
     if way == "broken off":
@@ -260,7 +265,7 @@ def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[s
 
 
 def test_the_form_of_an_older_diagram_answers_and_what_came_since_is_asked_for(story: Story) -> None:
-    story.engine.deploy(in_one_form())
+    story.engine.deploy(single_form_consultation())
     invite(story)
     meet(story, "ขอฝาย")
     task = story.task("answer", UNIT)

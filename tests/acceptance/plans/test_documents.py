@@ -15,11 +15,11 @@ from workflows.core.jobs.leases import LEASE
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents import book_jobs, print_data, print_orders
-from workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, Trouble
+from workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
 from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.models import BookPrinting, Paper, Printing, Template
-from workflows.plans.documents.queries import checked
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
+from workflows.plans.documents.queries import find_editions_by_code
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.required_files import missing_at, signing_of
 from workflows.plans.editions.submission_package import package_of
 from workflows.plans.models import PlanFile
@@ -56,14 +56,16 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
     with pytest.raises(PapersNotReady):
         resolve(story)
 
-    assert sorted(at_once(*[Press(story.engine, site="").print_due] * 2)) == [0, 1]
+    assert sorted(at_once(*[FormRenderer(story.engine, site="").print_due] * 2)) == [0, 1]
     resolve(story)
 
     with story.engine.reading() as read:
         printing = read.session.scalars(select(Printing)).one()
         assert (printing.version, '"line":2' in printing.troubles) == ("1", True), "the last good one"
-        hashes = sorted(hashlib.sha256(body).hexdigest() for body in read.session.scalars(select(Paper.body)))
-        (found,) = checked(read.session, printing.code)
+        hashes = sorted(
+            hashlib.sha256(body).hexdigest() for body in read.session.scalars(select(GeneratedDocument.body))
+        )
+        (found,) = find_editions_by_code(read.session, printing.code)
         assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
     (line,) = (one.details for one in history if one.kind == DECIDED)
@@ -75,7 +77,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
 
 def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) -> None:
     sent_on(story)
-    press = Press(story.engine, site="")
+    press = FormRenderer(story.engine, site="")
 
     def do(verb, *arguments: object) -> None:
         with story.engine.unit_of_work() as uow:
@@ -85,7 +87,7 @@ def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) ->
         def printed(*_arguments: object) -> bytes:
             raise error
 
-        monkeypatch.setattr(print_data, "printed", printed)
+        monkeypatch.setattr(print_data, "render_forms", printed)
 
     with pytest.raises(PapersSettled):
         do(print_orders.waive, "ไม่รอ")
@@ -96,9 +98,9 @@ def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) ->
         assert press.print_due() == 0, "it is lent"
         story.clock.advance(seconds=LEASE.total_seconds())
     assert (press.print_due(), press.print_due()) == (1, 0), "the fourth gives it up"
-    for error in (KeyError(), NotPrinted(Trouble.TIME, "slow")):
+    for error in (KeyError(), NotPrinted(PrintProblem.TIME, "slow")):
         failing(error)
-        do(print_orders.ask_again)
+        do(print_orders.retry_printing)
         assert press.print_due() == 1
     with pytest.raises(PapersNotReady):
         resolve(story)
@@ -121,7 +123,7 @@ def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
-        print_data, "printed_book", lambda *_given, **_named: {form: form.encode() for form in BookFormat}
+        print_data, "render_book", lambda *_given, **_named: {form: form.encode() for form in BookFormat}
     )
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -134,10 +136,10 @@ def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
             book_jobs.ask_for_book(uow, file)
 
     assert at_once(ask, ask) == [None, None]
-    assert sorted(at_once(*[book_jobs.Bindery(story.engine, site="").print_due] * 2)) == [0, 1]
+    assert sorted(at_once(*[book_jobs.BookRenderer(story.engine, site="").print_due] * 2)) == [0, 1]
 
     with story.engine.reading() as read:
-        assert book_jobs.kept_book(read.session, file, BookFormat.DOCX) == b"book-docx"
+        assert book_jobs.read_stored_book(read.session, file, BookFormat.DOCX) == b"book-docx"
     doing(story)(commands.remove, project.item.uid, revision=project.item.revision)
     with story.engine.reading() as read:
         assert read.session.scalars(select(BookPrinting.file_id)).all() == []

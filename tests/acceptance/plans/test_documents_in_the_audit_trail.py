@@ -13,9 +13,9 @@ from tests.acceptance.plans.test_sealed_editions import LAMPANG, PLANNER, docume
 from tests.acceptance.story import A_PDF, LETTER, Story
 from workflows.plans import commands
 from workflows.plans.editions import lifecycle
-from workflows.plans.editions.submission_package import kept_with
+from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.errors import EditionFrozen
-from workflows.plans.queries import handed_in, plan_page
+from workflows.plans.queries import list_plan_submissions, plan_page
 from workflows.plans.review import corrections
 from workflows.plans.states import FileRole
 
@@ -37,7 +37,7 @@ def keep(story: Story, name: str) -> int:
     stored = story.store.put(io.BytesIO(A_PDF))
     with story.engine.unit_of_work(PLANNER) as uow:
         commands.attach_file(uow, story.key(LAMPANG), stored, name=name, role=FileRole.MINUTES, to_edition=False)
-        return kept_with(uow.session, document(story, uow.session))[-1].id
+        return plan_level_files(uow.session, document(story, uow.session))[-1].id
 
 
 @pytest.mark.repeats_sql
@@ -130,6 +130,6 @@ def test_each_submission_keeps_its_own_letter(story: Story) -> None:
 
     with story.engine.reading() as read:
         page = plan_page(read.session, story.key(LAMPANG), now=read.now, working_days=lambda *_: 0)
-        found = [(one.at, one.letter) for one in handed_in(read, page)]
+        found = [(one.at, one.letter) for one in list_plan_submissions(read, page)]
     assert found == [(first, LETTER["document_number"]), (story.clock.now(), "")]
     assert page.submission_number is None

@@ -40,7 +40,7 @@ from workflows.plans.paper_records.exchange.errors import NothingToIssue
 from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.errors import KeyWithdrawn
-from workflows.plans.seals.register import grouped
+from workflows.plans.seals.register import format_fingerprint
 from workflows.simulation.replay import plan_content
 from workflows.simulation.replay.sample_plans import Round
 
@@ -373,7 +373,7 @@ def test_both_offices_see_the_same_budget_and_what_is_unsent_or_already_waiting(
     assert "data-outdated" not in lampang.page("/exchange").text
 
     preview, request = cluster.request_import(countersigned(pdf, (0, 0, 200, 50)))
-    assert grouped(lampang.seal_key.fingerprint) in preview
+    assert format_fingerprint(lampang.seal_key.fingerprint) in preview
     assert cluster.upload(pdf).location == request
     assert "Another record of this is waiting" in cluster.upload(lampang.seal(example())).text
     cluster.confirm(request)

@@ -11,15 +11,15 @@ import pytest
 from typing_extensions import override
 
 from tests.acceptance.story import A_PDF
-from tests.support.pages.by_forms import Clerks, Page, words
+from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.support.speedups.turns import IN_FULL
 from workflows import install
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle
-from workflows.plans.review.decisions import About, observe
+from workflows.plans.review.decisions import DecisionTarget, add_observation
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 
@@ -31,7 +31,7 @@ OF_CABINET = "เร่งรัดการแก้ปัญหาฝุ่น
 REMARKS, INPUTS = "//*[@data-remarks]", "//*[@data-inputs]"
 
 
-class Practised(Clerks):
+class Practised(FormUsers):
     """Having taken a step from its page once, they take the next of its kind without reading that page twice."""
 
     def __init__(self, product: Product) -> None:
@@ -43,7 +43,7 @@ class Practised(Clerks):
         task = self.find(key, element, about)
         if task.assignee is None:
             if (task.process_id, element) in self._known and not IN_FULL:
-                assert self._of(task.candidate_groups[0]).post(f"/tasks/{task.id}/claim").status_code == 303
+                assert self._browser_for(task.candidate_groups[0]).post(f"/tasks/{task.id}/claim").status_code == 303
             self._known.add((task.process_id, element))
         return super().take(key, element, about)
 
@@ -80,7 +80,7 @@ class Year:
         return self.clerks.read(drafters(unit), f"/plans/{cycle}/{unit}?tab={tab}")
 
     def told(self, office: str) -> str:
-        return words(self.clerks.read(office, "/notifications"))
+        return text_at_xpath(self.clerks.read(office, "/notifications"))
 
     def upload(self, unit: str, element: str, name: str, **chosen: object) -> None:
         office, page = self.clerks.take(f"{CYCLE}/{unit}", element)
@@ -131,8 +131,10 @@ def _remarks_of_last_year(product: Product) -> None:
     with product.engine.unit_of_work() as uow:
         for unit, remark in ((RETURNED, ANSWERED), (RETURNED, CARRIED), (RETURNED, OPEN), (UNCHANGED, OPEN)):
             plan = get_document(uow.session, f"{CYCLE}/{unit}")
-            about = About(cycle=uow.session.get_one(Cycle, plan.cycle_id), body=Body.CABINET, document=plan)
-            observe(uow.session, about, remark, decision=None, now=uow.now).due_fiscal_year = 2569
+            about = DecisionTarget(
+                cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CABINET, document=plan
+            )
+            add_observation(uow.session, about, remark, decision=None, now=uow.now).due_fiscal_year = 2569
 
 
 def _in_the_units(year: Year) -> None:
@@ -250,7 +252,7 @@ def test_each_plan_ends_as_an_official_would_expect_and_the_cycle_with_them(year
     ],
 )
 def test_whoever_decides_has_the_remarks_before_them(year: Year, task: str) -> None:
-    rows = [words(row, ".") for row in year.seen[task].xpath(f"{REMARKS}//li")]
+    rows = [text_at_xpath(row, ".") for row in year.seen[task].xpath(f"{REMARKS}//li")]
 
     ((left,), (carried,), (answered,)) = (
         [row for row in rows if row.startswith(text)] for text in (OPEN, CARRIED, ANSWERED)
@@ -264,28 +266,28 @@ def test_whoever_decides_has_the_remarks_before_them(year: Year, task: str) -> N
 
 
 def test_no_remark_is_carried_on_without_a_reason(year: Year) -> None:
-    assert "โปรดระบุเหตุผล" in words(year.seen["no reason"], "//*[@data-error-summary]")
+    assert "โปรดระบุเหตุผล" in text_at_xpath(year.seen["no reason"], "//*[@data-error-summary]")
 
 
 def test_the_announcement_names_the_remarks_that_stay_open_and_the_next_year_has_them(year: Year) -> None:
-    asked = words(year.seen[f"{RETURNED} announce"], REMARKS)
-    named = words(year.page(RETURNED, ""), "//*[@data-named-remarks]")
-    next_year = words(year.clerks.take(f"{NEXT_CYCLE}/{RETURNED}", "decide_review")[1], REMARKS)
+    asked = text_at_xpath(year.seen[f"{RETURNED} announce"], REMARKS)
+    named = text_at_xpath(year.page(RETURNED, ""), "//*[@data-named-remarks]")
+    next_year = text_at_xpath(year.clerks.take(f"{NEXT_CYCLE}/{RETURNED}", "decide_review")[1], REMARKS)
 
     for shown in (asked, named, next_year):
         assert [remark in shown for remark in (OPEN, CARRIED, OF_CABINET, ANSWERED)] == [True, True, True, False]
 
 
 def test_no_change_carries_the_remarks_on_with_the_reason_of_the_committee(year: Year) -> None:
-    assert OPEN in words(year.seen[f"{UNCHANGED} decide_review"], REMARKS)
-    register = words(year.page(UNCHANGED, "observations"))
+    assert OPEN in text_at_xpath(year.seen[f"{UNCHANGED} decide_review"], REMARKS)
+    register = text_at_xpath(year.page(UNCHANGED, "observations"))
     assert "ตอบในฉบับทบทวน ปีงบประมาณ 2570" in register
     assert "เนื่องจากไม่ทบทวนแผน" in register
     assert "เป้าหมายยังเหมาะสม" in register
 
 
 def test_a_correction_begins_with_what_was_there(year: Year) -> None:
-    assert "ยังเหมือนฉบับที่ถูกส่งกลับ" in words(year.seen["a copy"], "//*[@data-error-summary]")
+    assert "ยังเหมือนฉบับที่ถูกส่งกลับ" in text_at_xpath(year.seen["a copy"], "//*[@data-error-summary]")
     assert files(year.page(RETURNED)) == [
         ["แบบ จ.1 แก้ไข.pdf", "แผน แก้ไข.pdf"],
         ["แบบ จ.1.pdf", "แผน แก้ไข.pdf"],
@@ -308,10 +310,10 @@ def test_the_cluster_reads_its_members_projects_where_it_decides(year: Year) -> 
 def test_an_input_after_the_signature_is_kept_for_the_next_edition(year: Year) -> None:
     asked = year.seen[f"{POSTPONED} settle_addendum"]
 
-    assert words(asked, f"{INPUTS}//li//li") == "รถไฟชานเมือง ศูนย์กระจายสินค้า"
+    assert text_at_xpath(asked, f"{INPUTS}//li//li") == "รถไฟชานเมือง ศูนย์กระจายสินค้า"
     assert asked.xpath("//button[@name='v:outcome']/@value") == ["carry_over"]
     assert "ข้อมูลของจังหวัดท่านไม่ได้รวมอยู่ในแผนฉบับนี้" in year.told(drafters(LATE))
-    next_year = words(year.clerks.take(f"{NEXT_CYCLE}/{POSTPONED}", "decide_review")[1], INPUTS)
+    next_year = text_at_xpath(year.clerks.take(f"{NEXT_CYCLE}/{POSTPONED}", "decide_review")[1], INPUTS)
     assert "รถไฟชานเมือง" in next_year
     assert "ถนนสายลำพูน" not in next_year
 
@@ -348,7 +350,9 @@ def test_units_and_offices_are_told_each_result_with_its_reason_and_what_follows
 def test_a_cluster_and_its_provinces_hear_of_each_others_national_results(
     year: Year, reader: str, plan: str, reason: str, theirs: str
 ) -> None:
-    lines = [words(one, ".") for one in year.clerks.read(drafters(reader), "/notifications").find_class("note-row")]
+    lines = [
+        text_at_xpath(one, ".") for one in year.clerks.read(drafters(reader), "/notifications").find_class("note-row")
+    ]
 
     assert [one for one in lines if all(part in one for part in (NAMES[plan], f"เหตุผล: {reason}", theirs))]
 
@@ -361,12 +365,12 @@ def test_nobody_is_told_of_the_results_of_a_neighbour(year: Year) -> None:
 def test_the_audit_report_tells_of_a_missed_intake_and_names_who_has_circulated_and_announced(year: Year) -> None:
     late, in_time = (year.clerks.read("auditor@TH", f"/audit/plans/{CYCLE}/{unit}") for unit in (LATE, RETURNED))
 
-    assert words(late, "//*[@id='missed-intake']").startswith("แผนนี้ส่งถึงส่วนกลางหลังปิดรับแผนแล้ว")
+    assert text_at_xpath(late, "//*[@id='missed-intake']").startswith("แผนนี้ส่งถึงส่วนกลางหลังปิดรับแผนแล้ว")
     assert not in_time.xpath("//*[@id='missed-intake']")
     *_, circular, announcement = (
-        words(one, ".") for one in late.xpath("//*[@aria-labelledby='decisions-title']/ol/li")
+        text_at_xpath(one, ".") for one in late.xpath("//*[@aria-labelledby='decisions-title']/ol/li")
     )
     for said, office in ((circular, NESDC), (announcement, drafters(LATE))):
         assert year.clerks.product.holder(office).name in said
     assert "https://example.go.th/plan" in announcement
-    assert words(in_time, f"//li[starts-with(normalize-space(), '{OF_CABINET}')]").count("ยังไม่ได้ตอบ") == 1
+    assert text_at_xpath(in_time, f"//li[starts-with(normalize-space(), '{OF_CABINET}')]").count("ยังไม่ได้ตอบ") == 1

@@ -8,7 +8,7 @@ from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
 from workflows.plans.errors import CalendarRefused, CycleRefused
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.tracking.waiting_for import movers
+from workflows.plans.tracking.waiting_for import find_pending_steps
 
 MEETINGS = ("regional_review", "policy_resolution", "cabinet_resolution")
 
@@ -43,7 +43,7 @@ def keep_unchanged(story: Story, unit: str) -> None:
 
 def state(story: Story) -> str:
     with story.engine.reading() as read:
-        assert not [one for one in movers(read, lambda _session, groups, _now: groups) if one.is_stuck]
+        assert not [one for one in find_pending_steps(read, lambda _session, groups, _now: groups) if one.is_stuck]
         return get_cycle(read.session, story.cycle).state
 
 

@@ -22,7 +22,7 @@ from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
 from workflows.plans.review import agendas
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import FINAL_STATES, CycleState
-from workflows.plans.tracking.waiting_for import By, movers
+from workflows.plans.tracking.waiting_for import WaitKind, find_pending_steps
 from workflows.processes.definitions import bundle
 
 LATE = ("NU1", "TH-52")
@@ -48,7 +48,7 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
 
 def stuck(story: Story) -> list[str]:
     with story.engine.reading() as read:
-        return [f"{one.plan_key}: {one.by}" for one in movers(read, everybody) if one.is_stuck]
+        return [f"{one.plan_key}: {one.by}" for one in find_pending_steps(read, everybody) if one.is_stuck]
 
 
 class Officials:
@@ -88,8 +88,8 @@ class Officials:
     def _united(self, task: Task) -> Task:
         """Put what else waits for the same body into a task."""
         with self.story.engine.unit_of_work(self.story.actor(task)) as uow:
-            others = [one.id for one in agendas.beside(uow, task)]
-            return agendas.unite(uow, task.id, others)[0] if others else task
+            others = [one.id for one in agendas.parallel_agenda_tasks(uow, task)]
+            return agendas.merge_agendas(uow, task.id, others)[0] if others else task
 
     def _answers(self, task: Task) -> dict[str, object]:
         """Return answers to any form of a cycle after its circular."""
@@ -177,6 +177,6 @@ def test_a_plan_that_waits_for_the_other_regions_of_its_bundle_is_not_stuck(stor
 def test_a_task_of_a_vacant_position_is_told(story: Story) -> None:
     story.open_cycle("TH-52")
     with story.engine.reading() as read:
-        (mover,) = movers(read, lambda _session, groups, _at: set(groups) - {"province_committee@TH-52"})
+        (mover,) = find_pending_steps(read, lambda _session, groups, _at: set(groups) - {"province_committee@TH-52"})
 
-    assert (mover.by, mover.groups, mover.is_stuck) == (By.VACANT, ("province_committee@TH-52",), True)
+    assert (mover.by, mover.groups, mover.is_stuck) == (WaitKind.VACANT, ("province_committee@TH-52",), True)

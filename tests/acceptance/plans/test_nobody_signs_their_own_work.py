@@ -15,7 +15,7 @@ from tests.acceptance.story import A_PDF, Story
 from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
 from workflows.organization.authority import OwnWork
-from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.plans import commands
 from workflows.plans.content.queries import changed_by
@@ -36,7 +36,7 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     product = Product(database_url, tmp_path)
     product.open_cycle(["TH-52"])
     with product.engine.unit_of_work(SYSTEM) as uow:  # an order of before: it stays valid
-        make_order(
+        issue_acting_order(
             uow.session, PLANNER, "governor@TH-52", kind=ActingKind.ON_BEHALF, number="1/2569", dated=uow.now.date(),
             start=uow.now, actor=SYSTEM, now=uow.now,
         )  # fmt: skip

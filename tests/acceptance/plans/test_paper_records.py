@@ -10,7 +10,7 @@ import pytest
 
 from engine import SYSTEM, NotAuthorized
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
-from web.organization.accounts.unattended_tasks import unattended
+from web.organization.accounts.unattended_tasks import find_unattended_tasks
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.notifications.kinds import MessageKind
@@ -18,7 +18,7 @@ from workflows.notifications.models import Notification
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 from workflows.plans.models import (
     ClusterInput,
@@ -32,7 +32,7 @@ from workflows.plans.models import (
 )
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
 from workflows.plans.states import NATIONAL, CycleKind, FileRole
-from workflows.plans.tracking.waiting_for import movers
+from workflows.plans.tracking.waiting_for import find_pending_steps
 
 TOMORROW = ADOPTED + dt.timedelta(days=1)
 APPROVED = decided("cabinet", "approve")
@@ -64,7 +64,7 @@ def test_a_plan_is_returned_by_letter_then_approved_by_one_circular_and_announce
     nan, deadline = submitted, dt.date(2026, 12, 15)
     assert nan.open() == ["record_letter"]
     with nan.engine.reading() as read:
-        assert [mover.is_stuck for mover in movers(read, filled)] == [False]
+        assert [mover.is_stuck for mover in find_pending_steps(read, filter_filled_positions)] == [False]
 
     returned = decided("central_team", "return", ago(20), reason="ตัวชี้วัดไม่ครบ", observations="1. ค่าฐาน\n2. แหล่งข้อมูล")
     nan.receive(returned, number="นร 1112/501", dated=ago(18), fix_by=deadline)
@@ -272,7 +272,7 @@ def test_a_planner_records_an_agencys_reply_alone_but_nothing_else(nan):
 
     nan.engine.run_due()
     with nan.engine.reading() as read:
-        assert unattended(read, demo=False) == []
+        assert find_unattended_tasks(read, demo=False) == []
     assert nan.rows(Notification, Notification.kind == MessageKind.NOBODYS_TASK) == []
 
     nan.submit(reply)

@@ -38,7 +38,7 @@ def remark(story: Story) -> ObservationView:
 def standings(story: Story) -> dict[str, str]:
     with story.engine.reading() as read:
         (plan,) = remarks_in(read.session, [story.key(LAMPANG)])
-    return {one.remark.text: one.standing for one in plan.remarks}
+    return {one.remark.text: one.status for one in plan.remarks}
 
 
 def keep_unchanged(story: Story, year: int) -> None:

@@ -16,12 +16,12 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_of
 from workflows.plans.errors import EditionFrozen, ReasonRequired
-from workflows.plans.handover.seal_on_send import standing_return
-from workflows.plans.handover.shown_content import ShownChanged, ensure_shown, shown_by
+from workflows.plans.handover.seal_on_send import find_pending_return
+from workflows.plans.handover.shown_content import ShownChanged, editions_shown_by_task, ensure_shown_editions_unchanged
 from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending
 from workflows.plans.states import EditionState, FileRole
 
@@ -163,14 +163,14 @@ def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_th
     shown = _keep_with_plan(story, "เห็น.pdf")
     task = story.task("sign_submission", LAMPANG)
     with story.engine.reading() as read:
-        seen = shown_by(read.session, task)
+        seen = editions_shown_by_task(read.session, task)
 
     def remove() -> None:
         with story.engine.unit_of_work(PLANNER) as uow:
             commands.detach_file(uow, shown)
 
     with ThreadPoolExecutor(2) as pool, story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
-        ensure_shown(uow.session, uow.tasks.hold(task.id), seen)
+        ensure_shown_editions_unchanged(uow.session, uow.tasks.hold(task.id), seen)
         removed, added = pool.submit(remove), pool.submit(_keep_with_plan, story, "ไม่เห็น.pdf")
         assert not wait([removed, added], timeout=0.3).done
         uow.tasks.complete(task.id, LETTER | {"outcome": "sign"}, outcome="sign")
@@ -220,7 +220,7 @@ def _before_the_governor(story: Story):
     second = story.upload(LAMPANG)
     task = story.task("sign_submission", LAMPANG)
     with story.engine.reading() as read:
-        seen = shown_by(read.session, task)
+        seen = editions_shown_by_task(read.session, task)
     return task, seen, second
 
 
@@ -232,7 +232,7 @@ def test_a_decision_on_what_was_not_shown_is_refused(story: Story) -> None:
     seen = [replace(stands[0], edition=second)]
 
     with pytest.raises(ShownChanged) as refused, story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
-        ensure_shown(uow.session, uow.tasks.hold(task.id), seen)
+        ensure_shown_editions_unchanged(uow.session, uow.tasks.hold(task.id), seen)
     (change,) = refused.value.changes
     assert (change.was, change.now, change.since) == (second, 1, story.clock.now())
     assert story.open(LAMPANG) == ["sign_submission"]
@@ -249,7 +249,7 @@ def test_history_names_the_hash_that_the_signer_returned(story: Story) -> None:
         last = read.session.scalars(select(Decision).order_by(Decision.id.desc())).first()
         assert last is not None
         said = (last.body, last.outcome, last.comment, last.edition_number, last.edition_hash)
-    assert said == ("governor", Outcome.RETURN, "แก้บทนำ", 1, edition(story, 1).hash)
+    assert said == ("governor", DecisionOutcome.RETURN, "แก้บทนำ", 1, edition(story, 1).hash)
 
 
 def test_a_returned_edition_goes_back_unchanged_only_with_a_reason(story: Story) -> None:
@@ -257,7 +257,7 @@ def test_a_returned_edition_goes_back_unchanged_only_with_a_reason(story: Story)
     story.to_committee(LAMPANG)
     story.do("committee_resolution", MEETING, "return", unit=LAMPANG, comment="ตัวชี้วัดไม่มีข้อมูลฐาน")
     with story.engine.reading() as read:
-        standing = standing_return(read.session, document(story, read.session))
+        standing = find_pending_return(read.session, document(story, read.session))
         assert standing is not None
         assert standing.comment == "ตัวชี้วัดไม่มีข้อมูลฐาน"
 
@@ -269,6 +269,6 @@ def test_a_returned_edition_goes_back_unchanged_only_with_a_reason(story: Story)
 
     assert story.open(LAMPANG) == ["committee_resolution"]
     with story.engine.reading() as read:
-        assert standing_return(read.session, document(story, read.session)) is None
+        assert find_pending_return(read.session, document(story, read.session)) is None
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG)

@@ -13,7 +13,7 @@ from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, 
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.notifications.models import Notification
-from workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, Step
+from workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, PlanStep
 from workflows.plans.states import CycleKind
 
 __all__ = ["nan"]
@@ -46,7 +46,9 @@ def test_earlier_work_keeps_both_dates_opens_no_public_window_and_reminds_nobody
     told = {str(one.task_id) for one in nan.rows(Notification, Notification.task_id.is_not(None))}
     earlier = {
         step.task_id
-        for step in nan.rows(Step, Step.state != "open", Step.element_id.not_in(("work_plan", "adopt_criteria")))
+        for step in nan.rows(
+            PlanStep, PlanStep.state != "open", PlanStep.element_id.not_in(("work_plan", "adopt_criteria"))
+        )
     }
     assert nan.task("amend_draft").id in told
     assert not told & earlier

@@ -11,9 +11,9 @@ import pytest
 from engine import Actor, TaskFollowed
 from tests.acceptance.story import NESDC, Story
 from workflows.plans import commands
-from workflows.plans.models import CycleReissue
-from workflows.plans.process.action_preview import Fate, effects_of
-from workflows.plans.process.undo_reschedule import DateFollowed, withdraw_reissue
+from workflows.plans.models import CycleRescheduling
+from workflows.plans.process.action_preview import SideEffectKind, effects_of
+from workflows.plans.process.undo_reschedule import DateFollowed, undo_rescheduling
 
 DESK = Actor("nesdc", "nesdc@TH", frozenset({"nesdc@TH"}))
 
@@ -37,7 +37,7 @@ def test_an_intake_opens_again_for_the_plan_that_was_not_there(story: Story) -> 
     with story.engine.unit_of_work(DESK) as uow:
         uow.reopenings.reopen(closed, reason="ลำปางจะส่งวันนี้")
         told = effects_of(uow)
-    assert [(one.fate, one.groups) for one in told.found] == [(Fate.ENDS, ("regional_subcommittee@NORTH",))]
+    assert [(one.fate, one.groups) for one in told.found] == [(SideEffectKind.ENDS, ("regional_subcommittee@NORTH",))]
     assert story.open() == before
 
     story.to_review("TH-52")
@@ -69,7 +69,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         start.wait()
         try:
             with story.engine.unit_of_work(NESDC) as uow:
-                withdraw_reissue(uow, story.cycle, first, reason="ผิดวัน")
+                undo_rescheduling(uow, story.cycle, first, reason="ผิดวัน")
         except DateFollowed:
             told.append("followed")
 
@@ -86,6 +86,6 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         thread.join()
 
     with story.engine.reading() as read:
-        rows = read.session.query(CycleReissue).order_by(CycleReissue.id).all()
+        rows = read.session.query(CycleRescheduling).order_by(CycleRescheduling.id).all()
     assert len(rows) == 3 - len(told)
     assert all(later.old_due == earlier.new_due for earlier, later in itertools.pairwise(rows))

@@ -12,50 +12,50 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.pages.reading import alike, lines_of, words_of
-from tests.support.plans.bodies import Bodies
+from tests.support.pages.reading import duplicate_inbox_rows, inbox_row_texts, strip_markup
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Message, mark_all_read, page
+from workflows.notifications.messages import NotificationMessage, list_notifications, mark_all_read
 from workflows.organization import geography
-from workflows.plans.models import CycleDue, Step
+from workflows.plans.models import CycleDue, PlanStep
 
 PLANNERS, GOVERNOR, HEAD = "province_strategy@TH-52", "governor@TH-52", "province_office_head@TH-52"
 TEAM, FARMS = "central_team@TH", "agency@TH-52-AGRI"
 
 
 @pytest.fixture
-def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    yield Bodies(product, tmp_path / "files")
+    yield ReviewStory(product, tmp_path / "files")
     product.close()
 
 
-def news(story: Bodies, *offices: str) -> list[list[Message]]:
+def news(story: ReviewStory, *offices: str) -> list[list[NotificationMessage]]:
     """Return what each of these has not read, and let them read it."""
     story.engine.run_due()
     people = [story.product.holder(office).actor.id for office in offices]
     with story.engine.unit_of_work() as uow:
-        found = [page(uow.session, person, unread=True) for person in people]
+        found = [list_notifications(uow.session, person, unread=True) for person in people]
         for person in people:
             mark_all_read(uow.session, person, now=uow.now)
     story.clock.advance(seconds=1)
     return found
 
 
-def kinds(told: list[list[Message]]) -> list[list[str]]:
+def kinds(told: list[list[NotificationMessage]]) -> list[list[str]]:
     return [[str(message.kind) for message in messages] for messages in told]
 
 
-def part(story: Bodies, address: str, pattern: str, office: str = NESDC) -> str:
+def part(story: ReviewStory, address: str, pattern: str, office: str = NESDC) -> str:
     """Return the words of a part of a page."""
     found = re.search(pattern, story.browser(office).get(address).text, re.DOTALL)
     assert found, (address, pattern)
-    return words_of(found[0])
+    return strip_markup(found[0])
 
 
-def everywhere(story: Bodies, stage: str) -> list[str]:
+def everywhere(story: ReviewStory, stage: str) -> list[str]:
     """Return what sentence and path of the plan's page, the board and the list of plans say of Lampang."""
     plan = f"/plans/{story.key('TH-52')}"
     return [
@@ -66,11 +66,11 @@ def everywhere(story: Bodies, stage: str) -> list[str]:
     ]
 
 
-def cell(story: Bodies, stage: str) -> str:
+def cell(story: ReviewStory, stage: str) -> str:
     return part(story, f"/cycles/{story.cycle}", rf'<a href="[^"]*TH-52#stage-{stage}".*?</a>')
 
 
-def with_state(story: Bodies, state: str) -> set[str]:
+def with_state(story: ReviewStory, state: str) -> set[str]:
     """Return the units that the list of plans and the board of the cycle both show for a filter."""
     pages = (
         story.browser(NESDC).get(f"{address}?state={state}").text for address in ("/plans", f"/cycles/{story.cycle}")
@@ -80,7 +80,7 @@ def with_state(story: Bodies, state: str) -> set[str]:
     return listed
 
 
-def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(story: Bodies) -> None:
+def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(story: ReviewStory) -> None:
     units = [*geography.clusters(), *geography.provinces()]
     story.cycle = story.product.open_cycle(units)
     with story.engine.unit_of_work() as uow, uow.as_system():
@@ -89,8 +89,8 @@ def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(sto
     story.engine.run_due()
     team = story.browser(TEAM)
 
-    assert len(set(lines_of(team, "tab=takeable"))) == len(units) == 94
-    (found,) = lines_of(team, "q=เชียงใหม่+กลั่นกรอง")
+    assert len(set(inbox_row_texts(team, "tab=takeable"))) == len(units) == 94
+    (found,) = inbox_row_texts(team, "q=เชียงใหม่+กลั่นกรอง")
     assert found.startswith("กลั่นกรองแผนพัฒนาจังหวัดเชียงใหม่")
 
     screenings = {task.name.split()[0]: task for task in story.engine.tasks(element_id="screen", limit=100)}
@@ -105,10 +105,10 @@ def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(sto
         assert all(name.endswith("(รวม 2 แผน)") for name in names)
         for _bundle in names if element != "circulate" else ():
             story.body(element, "approve")
-    assert alike(story.browser(NESDC)) == []
+    assert duplicate_inbox_rows(story.browser(NESDC)) == []
 
 
-def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_plan(story: Bodies) -> None:
+def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_plan(story: ReviewStory) -> None:
     story.open_cycle("TH-50", "TH-52")
     story.to_committee("TH-52")
     news(story, PLANNERS, GOVERNOR, HEAD)
@@ -131,11 +131,11 @@ def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_pl
     assert [words for words in said if late not in words] == []
     assert ["ส่งกลับแก้ไข" in words for words in everywhere(story, "review")[1:]] == [True] * 3
     assert re.search(r"ลำปาง[^\n]*,1,", story.browser(NESDC).get("/deadlines/late.csv").text)
-    batch = words_of(story.page(story.task("close_intake")).text)
+    batch = strip_markup(story.page(story.task("close_intake")).text)
     assert re.search(r"ลำปาง.{0,90}ส่งแล้ว ถูกส่งกลับแก้ไข", batch), batch
 
 
-def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodies) -> None:
+def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: ReviewStory) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.pass_days(21)  # both steps were due two weeks ago
     story.do("decide_review", MEETING, "revise", unit="TH-52")
@@ -179,7 +179,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     assert [(took in one, "เกินกำหนด" in one) for one in done] == [(True, False)] * 3
 
 
-def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_list(story: Bodies) -> None:
+def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_list(story: ReviewStory) -> None:
     story.open_cycle("TH-50", "TH-52")
     story.to_review("TH-50")
     story.to_committee("TH-52")
@@ -197,7 +197,7 @@ def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_li
     assert [with_state(story, state) for state in ("late", "came_late")] == [set(), {"TH-50", "TH-52"}]
 
 
-def test_offices_hear_of_tasks_that_were_taken_back(story: Bodies) -> None:
+def test_offices_hear_of_tasks_that_were_taken_back(story: ReviewStory) -> None:
     story.open_cycle("TH-52")
     story.do("decide_review", MEETING, "revise", unit="TH-52")
     task, planner = story.task("work_plan", "TH-52"), story.product.holder(PLANNERS).actor
@@ -216,20 +216,22 @@ def test_offices_hear_of_tasks_that_were_taken_back(story: Bodies) -> None:
     assert "ไม่ต้องดำเนินการแล้ว ดูสาเหตุ" in story.browser(FARMS).get("/notifications").text
 
 
-def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(story: Bodies) -> None:
+def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(story: ReviewStory) -> None:
     story.open_cycle("TH-52")
     story.do("decide_review", MEETING, "revise", unit="TH-52")
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
     story.pass_days(14)  # Monday, 16 March
     with story.engine.unit_of_work(SYSTEM) as uow:
-        steps = uow.session.scalars(select(Step).where(Step.state == "open", Step.document_id.is_not(None))).all()
+        steps = uow.session.scalars(
+            select(PlanStep).where(PlanStep.state == "open", PlanStep.document_id.is_not(None))
+        ).all()
         own, came = [step for step in steps if step.stage == "data_returns"][:2]
         days = {own.id: (7, 5), came.id: (4, 6)}  # since it came, and since it was due
         for step in steps:
             since, due = (uow.now - dt.timedelta(days=ago) for ago in days.get(step.id, (1, -30)))
             step.opened_at, step.due = since, due
             uow.session.execute(
-                update(Clock).where(Clock.task_id == int(step.task_id)).values(started_at=since, due=due)
+                update(TaskDeadline).where(TaskDeadline.task_id == int(step.task_id)).values(started_at=since, due=due)
             )
 
     assert [with_state(story, state) for state in ("late", "came_late")] == [{"TH-52"}, set()]
@@ -237,7 +239,7 @@ def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(stor
     assert "3 วัน 1 งาน · พ้นกำหนดก่อนงานมาถึง 1 งาน" in part(story, "/deadlines", r"<main.*?</main>")
 
 
-def test_a_task_that_came_late_and_is_done_that_day_is_not_called_late(story: Bodies) -> None:
+def test_a_task_that_came_late_and_is_done_that_day_is_not_called_late(story: ReviewStory) -> None:
     story.open_cycle("TH-52")
     story.pass_days(21)
     story.do("decide_review", MEETING, "revise", unit="TH-52")
@@ -246,42 +248,44 @@ def test_a_task_that_came_late_and_is_done_that_day_is_not_called_late(story: Bo
     _sentence, path, board, _listed = everywhere(story, "work_plan")
     assert [one.endswith("พ้นกำหนดก่อนงานมาถึง") and "เกินกำหนด" not in one for one in (path, board)] == [True, True]
     with story.engine.unit_of_work(SYSTEM) as uow:
-        uow.session.execute(update(Clock).values(started_at=uow.now, due=uow.now - dt.timedelta(days=1)))
-        due = len(uow.session.scalars(select(Clock.id).where(Clock.unit.startswith("TH-52"))).all())
+        uow.session.execute(update(TaskDeadline).values(started_at=uow.now, due=uow.now - dt.timedelta(days=1)))
+        due = len(uow.session.scalars(select(TaskDeadline.id).where(TaskDeadline.unit.startswith("TH-52"))).all())
     assert f"มีงานครบกำหนด {due} งาน ทุกงานพ้นกำหนดก่อนงานมาถึง" in story.browser(PLANNERS).get("/deadlines/rates").text
 
 
-def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> None:
+def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: ReviewStory) -> None:
     story.open_cycle("TH-50")
     story.to_draft("TH-50")
     story.do("draft", {"edition": story.upload("TH-50"), "substance_changed": True}, unit="TH-50")
     meeting = {"meeting_date": story.product.day(7), "place": "หอประชุม", "channel": "onsite", "invitations": []}
     story.do("plan_meeting", meeting, unit="TH-50")
     planner = story.browser("province_strategy@TH-50")
-    assert [line[:23] for line in lines_of(planner, "q=ลงนามเชิญ")] == ["ลงนามหนังสือเชิญประชุม "]
+    assert [line[:23] for line in inbox_row_texts(planner, "q=ลงนามเชิญ")] == ["ลงนามหนังสือเชิญประชุม "]
     for text, said in (("ผวจ", "ผู้ว่าราชการจังหวัด"), ("ผวจ.+ลงนาม", "ผู้ว่าราชการจังหวัด ลงนาม"), ("รับฟัง", "รับฟังความคิดเห็น")):
-        assert [line[:23] for line in lines_of(planner, f"q={text}")] == ["ลงนามหนังสือเชิญประชุม "]
+        assert [line[:23] for line in inbox_row_texts(planner, f"q={text}")] == ["ลงนามหนังสือเชิญประชุม "]
         assert f"“{said}”" in planner.get(f"/tasks?tab=waiting&q={text}").text
-    assert lines_of(planner, "q=รับฟัง+ลำปาง") == []
+    assert inbox_row_texts(planner, "q=รับฟัง+ลำปาง") == []
     assert 'href="/search?q=' in planner.get("/tasks?q=ร่างแผน.docx").text
     story.do("sign_invitation", LETTER, "sign", unit="TH-50")
 
-    (found,) = lines_of(planner, "q=เชียงใหม่+บันทึกการประชุม")
+    (found,) = inbox_row_texts(planner, "q=เชียงใหม่+บันทึกการประชุม")
     assert found.startswith("บันทึกผลการประชุม")
     assert "“เชียงใหม่ บันทึก การประชุม”" in planner.get("/tasks?q=เชียงใหม่+บันทึกการประชุม").text
     assert "data-instead" not in planner.get("/tasks?q=เชียงใหม่+บันทึกผลการประชุม").text
-    assert [lines_of(planner, f"q={text}") for text in ("ลำปาง+บันทึกการประชุม", "บันทึกการเดินทาง")] == [[], []]
+    assert [inbox_row_texts(planner, f"q={text}") for text in ("ลำปาง+บันทึกการประชุม", "บันทึกการเดินทาง")] == [[], []]
 
 
-def test_the_inbox_asks_when_the_work_came_and_not_when_it_began_again(story: Bodies) -> None:
+def test_the_inbox_asks_when_the_work_came_and_not_when_it_began_again(story: ReviewStory) -> None:
     story.open_cycle("TH-52")
     story.pass_days(21)
     story.do("decide_review", MEETING, "revise", unit="TH-52")
 
     def listed() -> list[int]:
-        return [len(lines_of(story.browser(PLANNERS), f"tab=takeable&due={due}")) for due in ("overdue", "came_late")]
+        return [
+            len(inbox_row_texts(story.browser(PLANNERS), f"tab=takeable&due={due}")) for due in ("overdue", "came_late")
+        ]
 
     assert listed() == [0, 1]
     with story.engine.unit_of_work(SYSTEM) as uow:  # as a repair leaves it
-        uow.session.execute(update(Clock).values(started_at=uow.now - dt.timedelta(days=21)))
+        uow.session.execute(update(TaskDeadline).values(started_at=uow.now - dt.timedelta(days=21)))
     assert listed() == [1, 0]

@@ -22,7 +22,7 @@ from engine import (
 )
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import CellState, board, plan_page
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.registers import decisions_of
@@ -109,7 +109,7 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
     bodies = ["province_committee", "governor", "central_team", "regional_subcommittee", "policy_committee", "cabinet"]
     assert [one.body for one in plan] == bodies
     for one in plan:
-        assert one.outcome == Outcome.SKIPPED
+        assert one.outcome == DecisionOutcome.SKIPPED
         assert one.left_out is not None
         assert (one.left_out.people, one.left_out.reason, one.left_out.legal_basis) == ((ANN.id, BOB.id), WHY, BASIS)
     assert story.document("TH-52").state == DocumentState.APPROVED
@@ -158,7 +158,7 @@ def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(st
         found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
     (signed,) = (one for one in found if one.body == "governor")
     assert len(refused) == 1, refused
-    assert (signed.outcome == Outcome.SKIPPED) == (signed.left_out is not None) == (signed.actor == BOB.id)
+    assert (signed.outcome == DecisionOutcome.SKIPPED) == (signed.left_out is not None) == (signed.actor == BOB.id)
 
 
 def signatures(story: Story) -> list[tuple[int | None, str]]:
@@ -200,7 +200,7 @@ def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
         assert not obstacles(moved(story, run, "await_outcome", to)), to
 
     # The work itself asks for the task, however a token has come to it.
-    monkeypatch.setattr("engine.repair.service.forgeries", lambda *_all: ())
+    monkeypatch.setattr("engine.repair.service.find_forged_decisions", lambda *_all: ())
     for to in ("submit", "record_committee"):
         with pytest.raises(RepairRefused, match="not on record yet"):
             approve(story, moved(story, run, "await_outcome", to))

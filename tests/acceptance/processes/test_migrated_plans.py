@@ -7,7 +7,7 @@ from pathlib import Path
 from sqlalchemy import text
 
 from tests.support.product import Product
-from workflows.deadlines.due_dates import find_clock
+from workflows.deadlines.due_dates import find_deadline
 
 LAMPANG, KEY = "TH-52", "provincial-plan"
 
@@ -38,7 +38,7 @@ def test_a_provincial_plan_gets_another_term_and_a_step_more(sqlite_url: str, tm
     (time,) = verdict.times
     assert time.after != time.before
     with engine.reading() as read:
-        clock = find_clock(read.session, task.id)
+        clock = find_deadline(read.session, task.id)
         step = read.session.execute(
             text("SELECT name, due_step FROM plan_step WHERE task_id = :task"), {"task": task.id}
         ).one()

@@ -35,9 +35,9 @@ from engine import (
 from tests.acceptance.conftest import EveryDayWorks, NoParties, begun_story, days_between
 from tests.acceptance.processes.test_left_out_decisions import ANN, BASIS, BOB, WHY, leave_out
 from tests.acceptance.story import LETTER, MEETING, Story
-from tests.support.speedups.turns import in_turn
-from workflows.organization.bodies import Outcome
-from workflows.plans.models import Consultation, Decision, Document, LeftOutStep, Step
+from tests.support.speedups.turns import sample_cases
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.models import Consultation, Decision, Document, PlanStep, SkippedPlanStep
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.rules.steps import usual_calendar
@@ -328,7 +328,7 @@ def test_no_repair_and_no_migration_decides_for_a_body_at_any_step(story: Story)
         at = Station.at(story, step, unit)
         every = list(attempts(at))
         always = [one for one in every if (step, one[0]) in ALWAYS]
-        for what, does, may_be in (*always, *in_turn(every, f"{step} {unit}", every=61)):
+        for what, does, may_be in (*always, *sample_cases(every, f"{step} {unit}", every=61)):
             at.tries(what, does(), may_be=may_be)
         tried.add((at.process.id, step))
         got_through += at.got_through
@@ -346,10 +346,10 @@ def test_each_deciding_step_can_be_skipped_and_stands_only_as_that(story: Story)
             leave_out(story, step, unit)
             skipped.add(place)
             with story.engine.reading() as read:
-                row = read.session.scalars(select(LeftOutStep).where(LeftOutStep.task_id == task.id)).one()
-                outcome = read.session.scalar(select(Step.outcome).where(Step.task_id == task.id))
+                row = read.session.scalars(select(SkippedPlanStep).where(SkippedPlanStep.task_id == task.id)).one()
+                outcome = read.session.scalar(select(PlanStep.outcome).where(PlanStep.task_id == task.id))
             assert (row.asked_by, row.approved_by, row.reason, row.legal_basis) == (ANN.id, BOB.id, WHY, BASIS), place
-            assert outcome == Outcome.SKIPPED, place
+            assert outcome == DecisionOutcome.SKIPPED, place
 
     assert skipped == deciding
     with story.engine.reading() as read:

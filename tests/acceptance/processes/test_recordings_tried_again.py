@@ -12,7 +12,7 @@ from engine import Actor, DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, 
 from tests.acceptance.processes.test_left_out_decisions import ANN
 from tests.acceptance.story import LETTER, MEETING, Story
 from workflows.plans.models import Decision, Document
-from workflows.plans.states import Subject
+from workflows.plans.states import DecisionSubject
 
 LAMPANG, KHON_KAEN = "TH-52", "TH-40"
 OTHERWISE = {"outcome": "return", "comment": "ไม่ใช่มติ", "plans": []}
@@ -22,7 +22,7 @@ def on_record(story: Story, body: str) -> dict[str, tuple[str, str, str]]:
     """Return by unit what a body has said on its plan, who has, and as what."""
     wanted = select(Document.unit, Decision).join(Decision, Decision.document_id == Document.id)
     with story.engine.reading() as read:
-        found = read.session.execute(wanted.where(Decision.body == body, Decision.subject == Subject.PLAN))
+        found = read.session.execute(wanted.where(Decision.body == body, Decision.subject == DecisionSubject.PLAN))
         return {unit: (one.outcome, one.actor, one.capacity) for unit, one in found}
 
 
@@ -35,7 +35,7 @@ def tried_again(story: Story, monkeypatch: pytest.MonkeyPatch, body: str, variab
     """Let what is decided inside fail to be recorded; an administrator would change it, and can only try again."""
     engine = story.engine
     with monkeypatch.context() as broken:
-        broken.setattr("workflows.plans.review.decisions.tell_decided", lambda *_all, **_named: 1 / 0)
+        broken.setattr("workflows.plans.review.decisions.notify_decision", lambda *_all, **_named: 1 / 0)
         yield
         for _attempt in range(3):
             story.clock.advance(minutes=30)

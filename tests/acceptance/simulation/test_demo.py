@@ -16,29 +16,29 @@ from sqlalchemy import select
 
 from engine import ProcessEngine, TaskFilter
 from tests.support.clock import ManualClock
-from tests.support.pages.reading import alike, lines_of
+from tests.support.pages.reading import duplicate_inbox_rows, inbox_row_texts
 from tests.support.product import Product
 from tests.support.speedups.turns import IN_FULL
 from web.organization.accounts.demo import create_demo_accounts
 from workflows import install
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.envelope import envelope_of
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.envelope import envelope_range
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.files.store import DirectoryStore
 from workflows.data.models import Batch, Measure
 from workflows.data.releases.queries import find_release
 from workflows.deadlines import analytics
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import capacities_of_any
-from workflows.participation.opinions.intake.public_submission import get_own
+from workflows.participation.opinions.intake.public_submission import get_by_receipt
 from workflows.participation.opinions.intake.receipts import find_opinion
 from workflows.participation.opinions.public_queries import public_round
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.checks.blocking_rules import examined
+from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import offers_to
@@ -49,8 +49,8 @@ from workflows.plans.content.storage.sealing import files_of_content
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.documents.models import Printing
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import CycleDue, Document, Effect, Observation, Opinion, Step
-from workflows.plans.states import Disposition, Sector, StepState, Way
+from workflows.plans.models import CycleDue, Document, Effect, Observation, Opinion, PlanStep
+from workflows.plans.states import Disposition, OpinionChannel, Sector, StepState
 from workflows.simulation.demo import action_plan
 from workflows.simulation.demo import build as demo
 from workflows.simulation.demo.nation import NEIGHBOURS
@@ -122,7 +122,7 @@ def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behin
 def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_close(engine: ProcessEngine) -> None:
     with engine.reading() as read:
         files = files_of_content(read.session, {f"{demo.CYCLE}/{unit}": 1 for unit in PROVINCES})
-        plans = {key[-5:]: examined(read.session, file) for key, file in files.items()}
+        plans = {key[-5:]: check_content_file(read.session, file) for key, file in files.items()}
         pinned = read.session.scalars(select(Observation).where(Observation.about.is_not(None))).all()
         remarks = {(one.unit, one.state, plans[one.unit][0].items[str(one.about)].body.kind) for one in pinned}
         assert set(read.session.scalars(select(Printing.state))) == {"ready"}
@@ -195,11 +195,11 @@ def test_no_two_open_tasks_of_a_list_read_alike(url: str, tmp_path: Path) -> Non
     offices -= {f"province_strategy@{unit}" for unit in NEIGHBOURS}  # Their planners have no accounts.
     browsers = {office: product.browser(product.holder(office).actor.id, office) for office in offices}
 
-    assert {office: found for office, browser in browsers.items() if (found := alike(browser))} == {}
-    assert len(lines_of(browsers["province_strategy@TH-50"], "tab=waiting&q=ความเห็น")) > 1
+    assert {office: found for office, browser in browsers.items() if (found := duplicate_inbox_rows(browser))} == {}
+    assert len(inbox_row_texts(browsers["province_strategy@TH-50"], "tab=waiting&q=ความเห็น")) > 1
     asked = [one for one in product.engine.tasks(limit=1_000) if one.element_id == "give_opinion"]
     others = sum(one.business_key == asked[0].business_key for one in asked) - 1
-    lines = [line for one in asked for line in lines_of(browsers[one.candidate_groups[0]], "tab=waiting")]
+    lines = [line for one in asked for line in inbox_row_texts(browsers[one.candidate_groups[0]], "tab=waiting")]
     assert any(line.endswith(f"หน่วยงานที่ได้รับเชิญ ({others})") for line in lines)
     product.close()
 
@@ -210,7 +210,7 @@ def test_chiang_mai_hears_the_public_and_has_opinions_of_every_kind(engine: Proc
         opinions = read.session.scalars(select(Opinion).filter_by(consultation_id=heard.id)).all()
         assert heard.is_open
         assert Counter(one.state for one in opinions) == {"in": 111, "held": 5, "withheld": 2, "withdrawn": 2}
-        assert {one.way for one in opinions} == set(Way)
+        assert {one.way for one in opinions} == set(OpinionChannel)
         assert {one.sector for one in opinions} == {"", *Sector}
         assert {one.disposition for one in opinions} == {None, *Disposition}
         assert all(one.about for one in opinions if one.on_what)
@@ -229,7 +229,7 @@ def test_a_receipt_leads_to_finished_work(engine: ProcessEngine) -> None:
 
 def test_a_receipt_of_last_year_leads_to_a_line_that_has_changed(engine: ProcessEngine) -> None:
     with engine.reading() as read:
-        round_, opinion = get_own(read.session, "DEMO-2570-0001")
+        round_, opinion = get_by_receipt(read.session, "DEMO-2570-0001")
         held = round_.consultation
         before, after = (
             find_sealed(read.session, round_.document, n) for n in (held.edition_number, held.amended_number)
@@ -274,15 +274,15 @@ def test_lampang_ranks_more_projects_than_its_envelope_allows(engine: ProcessEng
     with engine.reading() as read:
         document = get_document(read.session, action_plan.KEY)
         content = content_of(read.session, document)
-        statuses = Counter(one.status for one in checks_of(read.session, document, content).values())
-        limits = envelope_of(read.session, document, basis_of(content).envelope)
+        statuses = Counter(one.status for one in edition_checks(read.session, document, content).values())
+        limits = envelope_range(read.session, document, basis_of(content).envelope)
     ranking = ranked_list(content)
 
     assert [task.element_id for task in engine.tasks(business_key=action_plan.KEY)] == ["rank"]
     assert statuses == {"passed": 12, "warning": 2, "overridden": 1}
     assert sum(row.request.from_plan for row in ranking.rows) == 5
     assert all(row.satang for row in ranking.rows)
-    assert ranking.rows[-2].running < limits.most < ranking.total
+    assert ranking.rows[-2].running < limits.maximum < ranking.total
     assert [row.satang for row in ranked_list(content, ministries=True).rows] == [180_000_000_00, 65_000_000_00]
 
 
@@ -319,13 +319,13 @@ def test_it_can_be_loaded_on_a_day_off_and_before_last_year_has_ended(
 
     assert {unit for unit, _ in open_tasks(engine)} == {"NU1", *PROVINCES}
     with engine.reading() as read:
-        late = select(Document.unit).join(Step, Step.document_id == Document.id)
-        late = late.where(Step.state == StepState.OPEN, Step.due < now).distinct()
+        late = select(Document.unit).join(PlanStep, PlanStep.document_id == Document.id)
+        late = late.where(PlanStep.state == StepState.OPEN, PlanStep.due < now).distinct()
         assert set(read.session.scalars(late)) == {"TH-58"}
-        days_off = read_calendar(read.session, (NATION,)).days_off
+        days_off = read_calendar(read.session, (NATION,)).non_working_days
         dues = {
             day_of(due)
-            for due in [*read.session.scalars(select(Clock.due)), *read.session.scalars(select(CycleDue.due))]
+            for due in [*read.session.scalars(select(TaskDeadline.due)), *read.session.scalars(select(CycleDue.due))]
         }
         assert sorted(day for day in dues if not days_off.is_working(day)) == []
     engine.close()

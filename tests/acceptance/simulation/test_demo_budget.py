@@ -13,7 +13,7 @@ from workflows.budget.ledger.permissions import access_of
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.monitoring.overview import overviews_of
 from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.signals.states import Rule
+from workflows.budget.monitoring.signals.states import WarningRule
 from workflows.simulation.demo.budget import add_budget_year
 from workflows.simulation.replay.people import seed
 from workflows.simulation.replay.plan_content import seed_references
@@ -42,4 +42,4 @@ def test_the_governor_sees_spending_a_late_project_and_warnings(database_url, da
             assert len(found.reported) == len(found.funded) == 8
             assert [row.days_late for row in found.late] == [75]
             assert sum(one.outcome == "Y2" for one in activities_of(uow.session, found.year.id).values()) == 2
-            assert {Rule.SLIPPING, Rule.LEFTOVER} <= set(uow.session.scalars(select(Signal.rule)))
+            assert {WarningRule.SLIPPING, WarningRule.LEFTOVER} <= set(uow.session.scalars(select(Signal.rule)))

@@ -15,7 +15,7 @@ import pytest
 from tests.support.command import Command
 from tests.support.speedups.turns import IN_FULL
 from web.benchmarks.throwaway_postgres import Postgres
-from web.cli.replay import _watch
+from web.cli.replay import _run_with_progress
 from workflows.simulation.replay import ReplayResult
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
@@ -36,11 +36,11 @@ class Year:
 
     def play(self) -> None:
         def watch(playing: Any, _tell: object) -> ReplayResult:
-            self.results.append(_watch(playing, lambda done, total: self.progress.append((done, total))))
+            self.results.append(_run_with_progress(playing, lambda done, total: self.progress.append((done, total))))
             return self.results[0]
 
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr("web.cli.replay._watch", watch)
+            patch.setattr("web.cli.replay._run_with_progress", watch)
             answer = Command("sqlite://", self.folder)("replay", "fy2570", "--json", "--database-url", self.url)
         assert answer.exit_code == 0
         self.json = json.loads(answer.stdout)
@@ -135,10 +135,10 @@ def test_the_same_year_is_told_as_a_table_and_by_itself_played_in_memory(
         if not IN_FULL:
             assert next(playing)[2].as_json() == year.json["steps"][0]
             playing.close()
-        played.append(_watch(playing, tell) if IN_FULL else year.results[0])
+        played.append(_run_with_progress(playing, tell) if IN_FULL else year.results[0])
         return played[0]
 
-    monkeypatch.setattr("web.cli.replay._watch", watch)
+    monkeypatch.setattr("web.cli.replay._run_with_progress", watch)
 
     answer = Command("sqlite://", tmp_path)("replay", "fy2570")
 

@@ -7,7 +7,7 @@ from tests.support.budget.ledger import MILLION
 from tests.support.command import Command
 from workflows import install
 from workflows.budget.evaluation.next_plan import lessons_for
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.years import activities_of, find_year
 
 MAIN_STEPS = [
@@ -45,7 +45,7 @@ def test_the_replay_runs_every_stage_and_leaves_a_balanced_year(database_url, tm
     assert result["audit"]["verified"]
     with closing(install.open_engine(database_url)) as engine, engine.reading() as read:
         year = find_year(read.session, "TH-52", 2570)
-        position, activities = position_of(read.session, year.id), activities_of(read.session, year.id).values()
+        position, activities = load_year_position(read.session, year.id), activities_of(read.session, year.id).values()
         assert position.balanced
         assert sum(one.requested - position.of(one.id).paid for one in activities) == MILLION
         assert [one.answer.used for one in lessons_for(read.session, "FY2571-NEW/TH-52")] == [True]

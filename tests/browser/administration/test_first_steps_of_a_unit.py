@@ -6,10 +6,10 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.clock import ManualClock
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from web import create_app
 from web.cli.administration.scope import apply_scope
-from web.cli.init.administrator import Newcomer, invite_administrator, make_administrator
+from web.cli.init.administrator import FirstAdministrator, invite_administrator, make_administrator
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from workflows import install
@@ -22,7 +22,7 @@ def link(sqlite_url, tmp_path):
     engine = install.open_engine(sqlite_url, clock=ManualClock("2026-11-24T02:30:00"), deploy=True)
     settings = Settings(database_url=sqlite_url, data_dir=tmp_path, secret_key="k" * 40)
     apply_scope(engine, "TH-55")
-    make_administrator(engine, Newcomer("นายเริ่ม ก่อนใคร", "", "first"))
+    make_administrator(engine, FirstAdministrator("นายเริ่ม ก่อนใคร", "", "first"))
     with served(create_app(settings, engine=engine, people=OrganizationDirectory())) as address:
         yield address, invite_administrator(engine, settings).token
     engine.close()
@@ -32,7 +32,7 @@ def leave(page, screens, by="main button.btn-primary"):
     """Check and count the screen, and go on to the next one."""
     screens.append(page.title())
     assert flaws(page) == []
-    look(page, f"unit-{len(screens)}")
+    assert_accessible(page, f"unit-{len(screens)}")
     with page.expect_navigation():
         page.locator(by).first.click()
 

@@ -9,10 +9,10 @@ import pytest
 from playwright.sync_api import Page, expect
 from sqlalchemy import update
 
-from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.product import Product
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 
 pytestmark = pytest.mark.browser
 
@@ -24,7 +24,7 @@ LEFT = "demo-th51-planner"
 def product(prepared: Path, tmp_path: Path) -> Iterator[Product]:
     product = open_drafting(prepared, tmp_path)
     with product.engine.unit_of_work() as uow:
-        ended = update(Holding).where(Holding.person_id == LEFT)
+        ended = update(PositionAppointment).where(PositionAppointment.person_id == LEFT)
         uow.session.execute(ended.values(valid_to=uow.now, ended_by="x", end_reason="ย้าย"))
     product.clock.advance(minutes=1)
     yield product
@@ -38,7 +38,7 @@ def site(product: Product) -> Iterator[str]:
 
 
 def test_pages_of_personal_data_are_accessible_and_within_the_width(site: str, phone: Page) -> None:
-    complaints, found = Complaints(phone), []
+    complaints, found = ConsoleErrors(phone), []
     sign_in(phone, site, ADMINISTRATOR)
 
     for address in ("/my-data", "/privacy", "/privacy/demo-th52-planner", f"/privacy/{LEFT}"):

@@ -3,7 +3,7 @@
 from playwright.sync_api import expect
 
 from tests.support.imports.import_cases import ADMIN, SECOND
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 
 
@@ -18,7 +18,7 @@ def test_from_the_request_to_the_revocation(sqlite_url, tmp_path, phone, desk, r
         phone.fill("[name='v:responsible']", "กลุ่มงานสารสนเทศ")
         phone.select_option("[name='v:unit']", "TH-52")
         phone.get_by_label("อ่านข้อมูลแผน").check()
-        look(phone, "service-account-new")
+        assert_accessible(phone, "service-account-new")
         with phone.expect_navigation():
             phone.click("main .btn-primary")
 
@@ -26,20 +26,20 @@ def test_from_the_request_to_the_revocation(sqlite_url, tmp_path, phone, desk, r
         desk.goto(f"{address}/approvals")
         desk.get_by_role("link", name="ระบบสารบรรณ").click()
         expect(desk.get_by_text("อ่านข้อมูลแผน (plans)")).to_be_visible()
-        look(desk, "service-account-approval")
+        assert_accessible(desk, "service-account-approval")
         with desk.expect_navigation():
             desk.click("main button.btn-primary")
 
         phone.goto(f"{address}/service-accounts")
-        look(phone, "service-accounts")
+        assert_accessible(phone, "service-accounts")
         phone.get_by_role("button", name="สร้างโทเค็น").click()
         headers = {"Authorization": f"Bearer {phone.inner_text('main code')}"}
-        look(phone, "service-account-token")
+        assert_accessible(phone, "service-account-token")
         assert phone.request.get(f"{address}/api/v1/plans", headers=headers).status == 200
 
         desk.goto(f"{address}/service-accounts")
         desk.click("main summary")
-        look(desk, "service-accounts")
+        assert_accessible(desk, "service-accounts")
         desk.get_by_role("button", name="เพิกถอนทันที").click()
         expect(desk.get_by_text("เพิกถอนแล้ว")).to_be_visible()
         assert phone.request.get(f"{address}/api/v1/plans", headers=headers).status == 401

@@ -13,7 +13,7 @@ from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.years import activities_of
 
@@ -150,7 +150,7 @@ def satang(office, figure):
     """Return one figure of the ledger wherever it is neither zero nor unknown."""
     (year,) = office.rows(BudgetYear)
     with office.engine.reading() as read:
-        position = position_of(read.session, year.id)
+        position = load_year_position(read.session, year.id)
         rows = {uid: position.activities[one.id] for uid, one in activities_of(read.session, year.id).items()}
     rows |= {"pool": position.pool, "unassigned": position.unassigned, "total": position.total}
     return {name: amount for name, row in rows.items() if (amount := getattr(row, figure))}

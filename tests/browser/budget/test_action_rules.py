@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.web import PASSWORD
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Item
@@ -34,7 +34,7 @@ def sign_in(page, address, login, url):
 def inspect(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, name)
+        assert_accessible(page, name)
     assert flaws(page) == []
 
 
@@ -56,10 +56,10 @@ def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
         desk.fill("[name='try:handouts']", "ใช่")
         press(desk, "button[value=try]")
         expect(desk.locator(".is-matched")).to_have_count(1)
-        look(desk, "criteria-editor")
+        assert_accessible(desk, "criteria-editor")
         desk.goto(draft)
         desk.fill("[name='v:note']", "หลักเกณฑ์ปี 2571")
-        look(desk, "criteria-draft")
+        assert_accessible(desk, "criteria-draft")
         press(desk, "form[action$='/propose'] button.btn-primary")
         sign_in(desk, address, "second", draft)
         press(desk, "form[action$='/approve'] button.btn-primary, button[formaction$='/approve']")

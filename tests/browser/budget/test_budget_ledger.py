@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.ledger import PROJECTS, funded_year
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -28,15 +28,15 @@ def test_a_planner_types_an_allotment_letter(sqlite_url, tmp_path, desk, phone):
             page.get_by_role("button", name="เพิ่ม").first.click()
             page.get_by_label("รายการงบประมาณ").first.fill("ค่าครุภัณฑ์")
             page.get_by_label("จำนวนเงิน (บาท)").first.fill("100,000")
-            look(page, "ledger-entry")
+            assert_accessible(page, "ledger-entry")
             page.get_by_role("button", name="บันทึกเอกสาร").click()
             expect(page.locator("tfoot")).to_contain_text(f"{2_100_000 * number:,}")
-            look(page, "ledger-statement")
+            assert_accessible(page, "ledger-statement")
             page.goto(f"{address}/budget")
             expect(page.locator("[data-stage=allotted] [data-remainder]")).to_contain_text(f"{number}00,000")
-            look(page, "ledger-overview")
+            assert_accessible(page, "ledger-overview")
             page.get_by_role("link", name="คำของบประมาณ").click()
-            look(page, "ledger-projects")
+            assert_accessible(page, "ledger-projects")
             page.get_by_role("link", name=PROJECTS["road"][0]).click()
             expect(page.locator("[data-stage=allotted]")).to_contain_text(f"{2_000_000 * number:,}")
-            look(page, "ledger-project")
+            assert_accessible(page, "ledger-project")

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support.budget.budget_files import ACT, BILL
 from tests.support.budget.ledger import funded_year
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -25,17 +25,17 @@ def test_a_planner_imports_and_matches_the_budget(sqlite_url, tmp_path, desk, ph
                 page.goto(f"{address}/budget/{year.id}/import?kind={stage}")
                 page.locator("[name=file]").set_input_files(file)
                 page.locator("main .btn-primary").click()
-                look(page, "budget-preview")
+                assert_accessible(page, "budget-preview")
                 page.get_by_role("button", name="นำเข้ารายการงบประมาณ").click()
                 page.wait_for_url("**/matching?*")
-            look(page, "budget-matching")
+            assert_accessible(page, "budget-matching")
             page.get_by_role("button", name="ยืนยันคู่ที่เลือก").click()
             expect(page.locator("[data-remainder]")).to_contain_text("1,500,000.25")
             page.locator("tr", has_text="รวม 2 รายการ").get_by_role("link", name="แก้ไขการแบ่งเงิน").click()
             page.get_by_label("ปรับปรุงถนนลาดยาง").fill("5,999,999.50")
             expect(page.locator("#remainder")).to_contain_text("0.50 จาก")
-            look(page, "budget-split")
+            assert_accessible(page, "budget-split")
             page.get_by_role("button", name="บันทึกการแบ่งเงิน").click()
             expect(page.locator("[data-remainder]")).to_contain_text("1,500,000.75")
             page.get_by_role("link", name="เปรียบเทียบงบประมาณ").click()
-            look(page, "budget-comparison")
+            assert_accessible(page, "budget-comparison")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.project_changes import ChangeOffice
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.web import PASSWORD
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -25,7 +25,7 @@ def test_fields_are_copied_with_or_without_the_clipboard_api(desk, sqlite_url, t
             button = desk.locator(f"[data-clipboard='{value}']").first
             button.click()
             expect(button).to_contain_text("คัดลอกแล้ว")
-            look(desk, "copy-fields")
+            assert_accessible(desk, "copy-fields")
             assert flaws(desk) == []
             desk.get_by_role("link", name="บันทึกรหัสที่ได้รับ").click()
             code = desk.locator("[name='v:emenscr']")

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.summary import crowded_year
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 
 pytestmark = pytest.mark.browser
 
@@ -21,7 +21,7 @@ def test_the_summary_fits_one_screen(sqlite_url, tmp_path, desk, phone):
                 [{"name": name, "value": value, "url": address} for name, value in cookies.items()]
             )
             page.goto(f"{address}/monitoring")
-            look(page, "summary")
+            assert_accessible(page, "summary")
         assert desk.evaluate("document.documentElement.scrollHeight") <= 800
         rail = phone.locator(".rail")
         assert rail.get_by_role("link").count() == 6

@@ -9,10 +9,10 @@ from playwright.sync_api import Error, expect
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.visits import phone_photo
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.web import PASSWORD
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import Spending
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -24,7 +24,7 @@ COUNT_TAPS = "addEventListener('pointerdown', () => { sessionStorage.taps = Numb
 def inspect(page, name):
     for width in (1280, 360):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, name)
+        assert_accessible(page, name)
     assert flaws(page) == []
 
 
@@ -75,7 +75,7 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
         with phone.expect_navigation():
             phone.get_by_role("button", name="ส่งรายงาน").click()
         assert phone.evaluate("sessionStorage.taps") == "13"
-        assert (len(office.rows(Report)), office.status().expected_end) == (20, dt.date(2027, 6, 30))
+        assert (len(office.rows(ProgressReport)), office.status().expected_end) == (20, dt.date(2027, 6, 30))
 
         phone.goto(f"{address}/budget/1/progress/report?project=1")
         phone.fill("#report-1-risks", "ราคาสูงขึ้น")

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import ChangeOffice
-from tests.support.pages.browser import flaws, look, served, submit_task
+from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
 from tests.support.web import PASSWORD
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -22,7 +22,7 @@ def press(page, selector="main .btn-primary:visible"):
 def inspect(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, f"change-{name}")
+        assert_accessible(page, f"change-{name}")
     assert flaws(page) == []
 
 

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.acceptance.story import A_PDF
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 from tests.support.web import PASSWORD
 
 pytestmark = pytest.mark.browser
@@ -29,13 +29,13 @@ def test_an_office_picks_projects_and_shows_readiness(own_page, sqlite_url, tmp_
             window.click("main button.btn-primary")
 
         page.goto(f"{address}/tasks/{office.task('propose').id}")
-        look(page, "proposal-task")
+        assert_accessible(page, "proposal-task")
         page.click("a[data-pick]")
         page.check("[data-tick-all]")
-        look(page, "proposal-pick")
+        assert_accessible(page, "proposal-pick")
         page.click("#candidates .btn-primary")
         expect(page.locator("[data-proposal]")).to_have_count(1)
-        look(page, "proposal-list")
+        assert_accessible(page, "proposal-list")
 
         page.get_by_role("link", name=WEIR).click()
         page.locator("input.amount").first.fill("3 ล้านบาท")
@@ -49,8 +49,8 @@ def test_an_office_picks_projects_and_shows_readiness(own_page, sqlite_url, tmp_
         )
         page.click("#request .btn-primary")
         expect(topic.get_by_role("link")).to_have_text("แบบ.pdf")
-        look(page, "proposal")
+        assert_accessible(page, "proposal")
 
         for name, path in (("proposal-list", "proposals"), ("proposal-pick", "pick"), ("proposal", "proposals/weir")):
             phone.goto(f"{address}/action-plans/{office.document_id}/{path}")
-            look(phone, name)
+            assert_accessible(phone, name)

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, order
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 from tests.support.web import PASSWORD
 
 pytestmark = pytest.mark.browser
@@ -44,7 +44,7 @@ def fail_to_move(page, office):
     expect(page.locator("[data-ranking-error]")).to_contain_text("ยังไม่ได้บันทึก")
     assert layout(page) == "ba|cd"
     page.context.set_offline(False)
-    look(page, "ranking-not-saved")
+    assert_accessible(page, "ranking-not-saved")
     add_projects(office, {"e": MILLION})
     page.press("#handle-d", "Home")
     expect(page.locator("#project-e")).to_be_visible()
@@ -73,10 +73,10 @@ def test_a_meeting_reorders_by_keyboard_number_and_drag(sqlite_url, tmp_path, ow
         page.set_viewport_size({"width": 360, "height": 740})
         page.click("#project-a [data-edit]")
         page.fill("#amount-a-0", "80 ล้านบาท")
-        look(page, "ranking-cut")
+        assert_accessible(page, "ranking-cut")
         page.keyboard.press("Enter")
         expect(projector.locator("[data-total]")).to_have_text("351,000,000", timeout=15_000)
         assert layout(projector) == "dba|ce"
         expect(projector.locator("nav:visible")).to_have_count(0)
-        look(projector, "ranking-projector")
+        assert_accessible(projector, "ranking-projector")
         projector.close()

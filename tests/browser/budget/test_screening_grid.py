@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 from tests.support.plans.paper_records import ADOPTED, ago
 from tests.support.web import PASSWORD
 from workflows.budget.action_plans.ministries.answers import RecordAnswer
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.browser
 def look_at_both_widths(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, name)
+        assert_accessible(page, name)
 
 
 def test_a_planner_enters_a_range_and_corrects_a_cell(sqlite_url, tmp_path, own_page):
@@ -40,7 +40,7 @@ def test_a_planner_enters_a_range_and_corrects_a_cell(sqlite_url, tmp_path, own_
         page.keyboard.press("Enter")
         expect(page.locator("#outcome-paving")).to_have_value("Y1")
         assert screened(office)["weir"] == ("Y1", 3 * MILLION)
-        look(page, "screening")
+        assert_accessible(page, "screening")
 
         page.click("a[href$='screening/import']")
         rows = "โครงการ,Y1,Y2\nตลาดเกษตรกร,,900000\nพัฒนาเส้นทางท่องเที่ยว,7000000,"

@@ -8,10 +8,10 @@ from playwright.sync_api import expect
 
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.signals import SignalOffice
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 from tests.support.plans.paper_records import PASSWORD
 from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.organization.geography import provinces
 
 pytestmark = pytest.mark.browser
@@ -29,8 +29,8 @@ def open_as(page, url, person):
 def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
     with closing(SignalOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         office.spend(paving=(1, 1))
-        figures = dict.fromkeys(provinces(), Figures(12 * MILLION, 4 * MILLION, 4 * MILLION))
-        figures[office.unit] = Figures(12 * MILLION, MILLION, MILLION)
+        figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 4 * MILLION, 4 * MILLION))
+        figures[office.unit] = SpendingFigures(12 * MILLION, MILLION, MILLION)
         with office.work() as uow:
             record_report(uow, office.unit, 2570, dt.date(2027, 4, 2), figures)
         office.engine.run_due()
@@ -38,14 +38,14 @@ def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
             open_as(page, address + office.url, "governor")
             for summary in page.locator("main details.fold summary").all():
                 summary.click()
-            look(page, "signals")
+            assert_accessible(page, "signals")
             page.locator("[data-signal=not_contracted] a").click()
             expect(page.locator("[data-item]")).to_have_count(3)
-            look(page, "signal")
+            assert_accessible(page, "signal")
         desk.locator("main .btn-primary").click()
         expect(desk.locator("[data-decision]")).to_have_count(2)
         open_as(phone, f"{address}/tasks/{office.action_tasks()['agency'].id}", "agency")
-        look(phone, "signal-task")
+        assert_accessible(phone, "signal-task")
         phone.select_option("#report-1-milestone", "procuring")
         phone.fill("#report-1-expected_end", "ส.ค. 70")
         phone.locator("[name='v:comment']").fill("ลงนามสัญญาเดือนหน้า")
@@ -53,4 +53,4 @@ def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
             phone.get_by_role("button", name="ส่งรายงาน").click()
         desk.reload()
         expect(desk.locator("main")).to_contain_text("ลงนามสัญญาเดือนหน้า")
-        look(desk, "signal-assigned")
+        assert_accessible(desk, "signal-assigned")

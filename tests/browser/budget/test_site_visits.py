@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_photo
-from tests.support.pages.browser import flaws, look, served, submit_task
+from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
 from web.core.http.cookies import NAME
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -26,7 +26,7 @@ def page(sqlite_url, tmp_path, desk):
 def inspect(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, f"visit-{name}")
+        assert_accessible(page, f"visit-{name}")
     assert flaws(page) == []
 
 

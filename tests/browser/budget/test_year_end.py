@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.project_changes import CUT
 from tests.support.budget.year_end import YearEndOffice
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from web.core.http.cookies import NAME
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -21,7 +21,7 @@ def press(page):
 def inspect(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, f"year-end-{name}")
+        assert_accessible(page, f"year-end-{name}")
     assert flaws(page) == []
 
 

@@ -6,7 +6,7 @@ import pytest
 from flask import render_template_string
 
 from tests.support.core.charts import samples
-from tests.support.pages.browser import Complaints, look
+from tests.support.pages.browser import ConsoleErrors, assert_accessible
 
 pytestmark = pytest.mark.browser
 
@@ -29,14 +29,14 @@ def test_charts_are_accessible_and_their_labels_do_not_collide(office, address, 
     with office.app.test_request_context():
         gallery = render_template_string(GALLERY, style=style, specs=samples().values())
     page = own_page(size, color_scheme=theme)
-    complaints = Complaints(page)
+    complaints = ConsoleErrors(page)
     page.route("**/sign-in", lambda route: route.fulfill(response=route.fetch(), body=gallery))  # keeps the real CSP
 
     page.goto(f"{address}/sign-in")
     page.locator("summary").nth(1).click()
     page.evaluate("document.fonts.ready")
 
-    look(page, "charts")
+    assert_accessible(page, "charts")
     assert page.evaluate(UNREADABLE_LABELS) == []
     assert complaints.serious() == []
     page.emulate_media(media="print")

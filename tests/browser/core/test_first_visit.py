@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, sign_in
+from tests.support.pages.browser import ConsoleErrors, sign_in
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
@@ -60,7 +60,7 @@ def inbox(office: Office, address: str, desk: Page):
 
 def test_a_click_opens_the_task_that_hovering_has_fetched(desk: Page, inbox) -> None:
     task, link, requests = inbox
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
 
     link.click()
 

@@ -8,7 +8,15 @@ import time
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, click_to_sign_in, flaws, look, open_detail, overflow, sign_in
+from tests.support.pages.browser import (
+    ConsoleErrors,
+    assert_accessible,
+    click_to_sign_in,
+    flaws,
+    open_detail,
+    overflow,
+    sign_in,
+)
 from tests.support.web import Office
 from web.processes.tasks.form_drafts.store import find_draft
 
@@ -26,7 +34,7 @@ def wait_for_draft(office: Office, task_id: str, text: str) -> None:
 
 
 def test_every_page_is_accessible_quiet_and_within_its_width(office: Office, address: str, desk: Page) -> None:
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     for due in ("2026-11-20T16:30:00+07:00", "2026-11-25T16:30:00+07:00", None):
         task = office.taken(due=due)
     findings: dict[str, list[str]] = {}
@@ -60,7 +68,7 @@ def test_a_long_menu_ends_beside_the_footer(address: str, desk: Page) -> None:
 
     rail, foot = (desk.locator(part).bounding_box() for part in (".rail", ".foot"))
     assert rail["x"] + rail["width"] <= foot["x"]
-    look(desk, "menu")
+    assert_accessible(desk, "menu")
 
 
 def test_what_is_typed_is_there_again_after_closing_the_page(office: Office, address: str, desk: Page) -> None:

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, Route, expect
 
 from tests.soak.harness.site import wait_for
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
@@ -117,7 +117,7 @@ def test_what_has_finished_its_task_is_not_called_lost(sqlite_url: str, tmp_path
             wait_for(lambda page=page: page.evaluate(STORED) is None, "the page to ask")
         expect(desk.locator("[data-brought-back]")).to_have_count(0)
         expect(other.locator("[data-brought-back] textarea")).to_have_value("ลำไย")
-        look(desk, "arrived")
+        assert_accessible(desk, "arrived")
     product.close()
 
 
@@ -140,7 +140,7 @@ def test_who_signed_out_in_another_tab_is_told_what_is_left_to_do(sqlite_url: st
             upload.locator("[type=submit]").click()
         expect(told).to_contain_text("ท่านไม่ได้อยู่ในระบบแล้ว")
         expect(told.get_by_role("link")).to_have_attribute("href", "/sign-in")
-        look(desk, "signed-out")
+        assert_accessible(desk, "signed-out")
 
         sign_in(desk.context.new_page(), address, person=planner.id)
         desk.evaluate("window.dispatchEvent(new Event('focus'))")
@@ -151,7 +151,7 @@ def test_who_signed_out_in_another_tab_is_told_what_is_left_to_do(sqlite_url: st
         upload.locator("[type=submit]").click()
         expect(upload.locator("[data-chosen]")).to_contain_text("ระหว่างส่ง “ก.pdf”")
         desk.unroute("**/*")
-        look(desk, "upload-broken")
+        assert_accessible(desk, "upload-broken")
         with desk.expect_response(lambda answer: "multipart" in answer.request.headers.get("content-type", "")):
             upload.get_by_role("button", name="ส่งไฟล์อีกครั้ง").click()
         expect(upload.locator("[data-chosen]")).to_be_hidden()

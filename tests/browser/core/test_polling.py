@@ -7,10 +7,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import Complaints, sign_in
+from tests.support.pages.browser import ConsoleErrors, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from tests.support.plans.writing import DESK, added, chapter
-from workflows.plans.documents.render_job import Press
+from tests.support.plans.writing import DESK, add_content_object, chapter
+from workflows.plans.documents.render_job import FormRenderer
 
 pytestmark = pytest.mark.browser
 
@@ -41,7 +41,7 @@ def page(own_page):
 
 
 def wait_for_papers(page, product, address):
-    added(product, chapter("น้ำ", "ฝาย"))
+    add_content_object(product, chapter("น้ำ", "ฝาย"))
     product.act(LAMPANG, "draft", {"edition": 1})
     sign_in(page, address, person=PLANNER)
     page.goto(f"{address}/plans/{LAMPANG}?tab=documents")
@@ -68,7 +68,7 @@ def come_back(page, address, person):
 
 @pytest.mark.parametrize("how", ["cookie removed", "timed out", "replaced"])
 def test_a_refused_poll_pauses_without_an_error_and_resumes(page, product, address, how):
-    complaints, notice = Complaints(page), page.locator("#messages [data-error-message]")
+    complaints, notice = ConsoleErrors(page), page.locator("#messages [data-error-message]")
     wait_for_papers(page, product, address)
     if how == "timed out":
         product.clock.advance(days=1)
@@ -83,7 +83,7 @@ def test_a_refused_poll_pauses_without_an_error_and_resumes(page, product, addre
     allowed = ["/notifications/bell"] if how == "replaced" else []
     assert [url for url in sent_in_a_minute(page) if url.partition("?")[0] not in allowed] == []
 
-    Press(product.engine, site="").print_due()
+    FormRenderer(product.engine, site="").print_due()
     come_back(page, address, PLANNER)
     expect(page.locator("[data-papers=ready]")).to_have_count(1)
     expect(notice).to_have_count(0)
@@ -91,7 +91,7 @@ def test_a_refused_poll_pauses_without_an_error_and_resumes(page, product, addre
 
 
 def test_a_request_that_is_sent_only_once_is_repeated_after_sign_in(page, product, address):
-    complaints, held = Complaints(page), []
+    complaints, held = ConsoleErrors(page), []
     sign_in(page, address, person=ADMIN)
 
     def time_out(route):
@@ -109,10 +109,10 @@ def test_a_request_that_is_sent_only_once_is_repeated_after_sign_in(page, produc
 
 
 def test_the_editor_pauses_its_presence_and_renews_its_token(page, product, address):
-    complaints, root = Complaints(page), page.locator("html")
+    complaints, root = ConsoleErrors(page), page.locator("html")
     sign_in(page, address, person=PLANNER)
     with page.expect_response("**/present"):
-        page.goto(f"{address}{DESK}/{added(product, chapter('น้ำ', 'ฝาย'))}")
+        page.goto(f"{address}{DESK}/{add_content_object(product, chapter('น้ำ', 'ฝาย'))}")
     page.locator("[data-bell]").evaluate("bell => bell.remove()")  # it would notice the end first
     product.clock.advance(days=1)
 

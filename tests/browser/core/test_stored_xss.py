@@ -21,7 +21,7 @@ from engine import HandlerContext, Ports, ProcessEngine, open_database, upgrade
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import served
-from tests.support.security.poison import ATTACKS, Poison
+from tests.support.security.poison import ATTACKS, PayloadWriter
 from tests.support.speedups.turns import IN_FULL, rounds
 from tests.support.web import Browser as Client
 from tests.upgrades import planning
@@ -103,13 +103,13 @@ FROM plan_document d WHERE d.unit = 'TH-52'"""
 
 
 @pytest.fixture(scope="module")
-def poison() -> Poison:
+def poison() -> PayloadWriter:
     """What was put where."""
-    return Poison()
+    return PayloadWriter()
 
 
 @pytest.fixture(scope="module")
-def app(tmp_path_factory: pytest.TempPathFactory, poison: Poison) -> Iterator[Flask]:
+def app(tmp_path_factory: pytest.TempPathFactory, poison: PayloadWriter) -> Iterator[Flask]:
     """The product on a year whose words are all attacks."""
     folder = tmp_path_factory.mktemp("poisoned")
     path = folder / "year.db"
@@ -305,7 +305,7 @@ def test_pages_show_attacks_as_text_and_run_nothing(walked: dict[str, Seen]) -> 
     assert [line for seen in walked.values() for line in seen.done] == []
 
 
-def test_every_attack_was_seen_in_every_kind_of_text(walked: dict[str, Seen], poison: Poison) -> None:
+def test_every_attack_was_seen_in_every_kind_of_text(walked: dict[str, Seen], poison: PayloadWriter) -> None:
     """Nobody can be attacked by what no page shows; once a page shows it, it has to be taken off the list."""
     found: dict[str, set[int]] = {source: set() for source in poison.sources}
     for tag in set().union(*(seen.tags for seen in walked.values())):

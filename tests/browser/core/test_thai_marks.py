@@ -11,9 +11,9 @@ from playwright.sync_api import Browser, Page, expect
 
 from engine import SYSTEM
 from tests.support.pages.browser import ARGUMENTS, CHROMIUM, open_editor, served, sign_in
-from tests.support.pages.thai_marks import lost_rows
+from tests.support.pages.thai_marks import clipped_pixel_rows
 from tests.support.participation.opinion_pages import DESK
-from tests.support.participation.opinions import open_hearing, said
+from tests.support.participation.opinions import enter_opinions, open_hearing
 from tests.support.plans.drafting import CYCLE, LAMPANG, open_drafting
 from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
@@ -66,22 +66,22 @@ def measure(desk: Page, site: str, task: str, draft: int) -> list[dict[str, int]
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/tasks/{task}")
     expect(desk.locator("textarea.form-control").first).to_be_editable()
-    measured = [lost_rows(desk)]
+    measured = [clipped_pixel_rows(desk)]
     for path in (f"/cycles/{CYCLE}", "/deadlines/calendar"):
         desk.goto(f"{site}{path}")
-        measured.append(lost_rows(desk, "main"))
+        measured.append(clipped_pixel_rows(desk, "main"))
 
     desk.context.clear_cookies()
     sign_in(desk, site, "ผู้ดูแลระบบ")
     open_editor(desk, site, draft)
     desk.evaluate(SELECT, arg=False)  # with a step chosen, the drawing moves to keep it in view
-    measured.append(lost_rows(desk, "[data-canvas]"))
+    measured.append(clipped_pixel_rows(desk, "[data-canvas]"))
     desk.evaluate(SELECT, arg=True)
     expect(desk.get_by_label("ชื่อ", exact=True)).to_be_visible()
-    measured.append(lost_rows(desk, "[data-editor]"))
+    measured.append(clipped_pixel_rows(desk, "[data-editor]"))
     desk.evaluate(MENU)
     expect(desk.locator(".djs-popup-search input")).to_be_visible()
-    measured.append(lost_rows(desk, ".djs-popup"))
+    measured.append(clipped_pixel_rows(desk, ".djs-popup"))
     return measured
 
 
@@ -104,12 +104,12 @@ def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page, scaled_
 
 def test_placeholders_keep_their_marks_when_sorting_and_on_the_public_site(sqlite_url, tmp_path, desk):
     with closing(open_hearing(sqlite_url, tmp_path)) as hearing, served(hearing.app) as site:
-        said(hearing, "ขอฝาย")
+        enter_opinions(hearing, "ขอฝาย")
         sign_in(desk, site, person=hearing.holder(WRITERS).actor.id)
         for path in (f"{DESK}/sort", hearing.app.url_map.bind("").build("public.find_receipt")):
             desk.goto(site + path)
 
-            lost = lost_rows(desk, "main form")
+            lost = clipped_pixel_rows(desk, "main form")
 
             assert any(kind.endswith("::placeholder") for kind in lost), path
             assert {kind: rows for kind, rows in lost.items() if rows} == {}, path

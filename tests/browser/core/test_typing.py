@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.files.letters import said_in
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.files.letters import docx_text
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
@@ -39,13 +39,13 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         page.get_by_label("สถานที่").fill("หอประชุม")
         with page.expect_download() as fetched:  # at once: the letter waits for the save
             page.locator("[data-letter-kind=invitation] a[download]").dispatch_event("click")
-        assert "หอประชุม" in said_in(fetched.value.path().read_bytes())
+        assert "หอประชุม" in docx_text(fetched.value.path().read_bytes())
         page.get_by_label("ในห้องประชุม").check()
         send(page, 4)
         expect(page.locator("fieldset.has-error")).to_contain_text(
             "ต้องแจ้งล่วงหน้า 3 วัน วันแรกที่เชิญได้คือ วันพฤหัสบดีที่ 5 มีนาคม 2569"
         )
-        look(page, "short-notice")
+        assert_accessible(page, "short-notice")
         page.locator("a[href='/notifications']:visible").first.click()
         page.go_back()
         expect(page.get_by_label("สถานที่")).to_have_value("หอประชุม")
@@ -69,7 +69,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         expect(other.locator("[data-kept] dd", has_text=ADDRESS)).to_be_visible()
         expect(other.locator("[data-kept] dd", has_text="12 มีนาคม 2569")).to_be_visible()
         other.set_viewport_size({"width": 360, "height": 740})
-        look(other, "kept")
+        assert_accessible(other, "kept")
 
         governor = product.holder(signing.candidate_groups[0]).actor
         product.engine.complete(signing.id, {"outcome": "return", "comment": TABLE}, governor, outcome="return")
@@ -78,7 +78,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         assert above["x"] == below["x"]
         assert above["y"] < below["y"]
         page.set_viewport_size({"width": 360, "height": 740})
-        look(page, "table")
+        assert_accessible(page, "table")
         lines = "cell => { const text = new Range(); text.setStart(cell.firstChild, 0); text.setEnd(cell.firstChild, 10); return text.getClientRects().length }"
         assert page.get_by_role("cell", name="12,500,000").first.evaluate(lines) == 1, "no number is cut in two"
 
@@ -90,7 +90,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         page.keyboard.press("Enter")
         expect(page.locator(".field-error")).to_contain_text("1,200")
         assert len(title.input_value()) == 1_200
-        look(page, "too-long")
+        assert_accessible(page, "too-long")
 
         page.goto(f"{address}/holidays/import")
         area, much = page.locator("#holidays-area"), {"name": "a.csv", "mimeType": "text/csv", "buffer": b"x" * 60_000}
@@ -104,4 +104,4 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
             expect(page.locator(told)).to_contain_text("ส่งได้ครั้งละไม่เกิน 49 kB")
             expect(area).to_have_value(chosen)
         assert chosen != area.locator("option").first.get_attribute("value")
-        look(page, "too-large")
+        assert_accessible(page, "too-large")

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import record_values
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 
 pytestmark = pytest.mark.browser
 
@@ -18,7 +18,7 @@ def test_a_planner_confirms_a_jump(product, address, desk, phone):
         sign_in(page, address, person=product.holder("province_strategy@TH-52").actor.id)
         for path in ("new", "1/edit", "1/sources", "1/value"):
             page.goto(f"{address}/data/measures/{path}")
-            look(page, f"data-{path.removeprefix('1/')}")
+            assert_accessible(page, f"data-{path.removeprefix('1/')}")
         page.locator("[name='v:number']").fill(number)
         page.keyboard.press("Enter")
         page.locator("[data-confirm]").click()

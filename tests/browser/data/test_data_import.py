@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.plans.test_plan_page import product, site  # noqa: F401
-from tests.support.pages.browser import flaws, look, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.web.data.test_data_import import HOTELS, PLANNER, UNNAMED, URL
 
 pytestmark = pytest.mark.browser
@@ -21,14 +21,14 @@ def test_several_files_are_imported(site, screen, request):  # noqa: F811
     page.locator("#file").set_input_files(files)
     button.click()
     expect(page.locator("[data-file=ready]")).to_have_count(2)
-    look(page, f"data-import-files-{screen}")
+    assert_accessible(page, f"data-import-files-{screen}")
     assert flaws(page) == []
     button.click()
     expect(page.locator("[data-file=applied]")).to_have_count(1)
 
     page.get_by_role("link", name="table-1.csv").click()
     page.locator("#confirmed").check()
-    look(page, f"data-import-preview-{screen}")
+    assert_accessible(page, f"data-import-preview-{screen}")
     assert flaws(page) == []
     button.click()
     page.locator("[data-imported] .btn-primary").click()
@@ -37,7 +37,7 @@ def test_several_files_are_imported(site, screen, request):  # noqa: F811
     button.click()
     page.locator("[data-import] .btn-primary").click()
     expect(page.locator("[data-imported]")).to_contain_text("ร้านค้า แห่ง")
-    look(page, f"data-import-result-{screen}")
+    assert_accessible(page, f"data-import-result-{screen}")
 
 
 @pytest.mark.parametrize("screen", ["desk", "phone"])
@@ -53,7 +53,7 @@ def test_a_table_is_corrected_below_its_sentences(site, screen, request):  # noq
     page.locator("main .btn-primary").first.click()
     page.locator("[data-examples] summary").click()
     page.locator("[data-examples] [name='choice:subject']").fill("มันสำปะหลัง")
-    look(page, f"data-import-examples-{screen}")
+    assert_accessible(page, f"data-import-examples-{screen}")
     assert flaws(page) == []
     page.locator("[data-examples] button").click()
     expect(page.locator("[data-examples] li").nth(1)).to_contain_text("ผลผลิต (มันสำปะหลัง)")

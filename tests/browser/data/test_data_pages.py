@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import NAME, SOURCE, record_values
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -25,17 +25,17 @@ def test_a_planner_finds_a_number_and_compares_it(sqlite_url, tmp_path, desk, ph
             page.goto(f"{address}/tasks")
             page.locator(".rail").get_by_role("link", name="ข้อมูล").click()
             expect(page.locator("[data-measure]")).to_contain_text("1,200 คน")
-            look(page, "data-catalogue")
+            assert_accessible(page, "data-catalogue")
             page.get_by_role("link", name="ข้อมูลพื้นฐานจังหวัด").click()
             expect(page.locator("[data-wider]")).to_contain_text("1,400")
-            look(page, "data-profile")
+            assert_accessible(page, "data-profile")
             page.get_by_role("link", name=NAME).click()
             expect(page.locator("[data-source]")).to_contain_text(SOURCE)
             expect(page.locator("[data-value]")).to_be_in_viewport()
-            look(page, "data-indicator")
+            assert_accessible(page, "data-indicator")
             page.locator("#area").select_option(label="เชียงใหม่")
             page.locator(".data-filter button").click()
             expect(page.locator("[data-value]")).to_have_text("1,250 คน")
             page.get_by_role("link", name="แผนที่รายจังหวัด").click()
             expect(page.locator("tbody tr").first).to_contain_text("1,300")
-            look(page, "data-map")
+            assert_accessible(page, "data-map")

@@ -2,7 +2,7 @@
 
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 from tests.support.servers.ckan import LOOPBACK, ckan_site
 from web.data.subscriptions.transport import CheckedTransport
@@ -24,17 +24,17 @@ def test_from_the_address_to_the_imported_values(sqlite_url, tmp_path, phone, re
         page.keyboard.press("Enter")
         page.get_by_role("button", name="เลือกทุกชุดข้อมูลในหน้านี้").click()
         expect(page.locator("[name=dataset]:checked")).to_have_count(2)
-        look(page, "subscriptions-pick")
+        assert_accessible(page, "subscriptions-pick")
         page.click("[name=subscribe]")
         expect(page.get_by_text("รอระบบตรวจ")).to_have_count(2)
 
         SubscriptionRefresher(product.engine, CheckedTransport(LOOPBACK)).run_due()
         page.wait_for_selector("#review-all")
-        look(page, "subscriptions-list")
+        assert_accessible(page, "subscriptions-list")
         page.click("#review-2")
         page.click("[name=decline]")
         expect(page.get_by_text("ไม่รับข้อมูลครั้งล่าสุด")).to_be_visible()
-        look(page, "subscriptions-show")
+        assert_accessible(page, "subscriptions-show")
 
         page.goto(f"{address}/data")
         page.get_by_text("ชุดข้อมูลที่ติดตาม 1 ชุด").click()

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.plans.test_plan_page import product, site  # noqa: F401
-from tests.support.pages.browser import flaws, look, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.web.data.test_open_data import EMAIL, record
 from tests.web.plans.test_plan_pages import PLANNER
 
@@ -18,7 +18,7 @@ def test_an_owner_releases_a_measure_and_a_citizen_reads_it(site, product, scree
         measure = record(product, {str(2012 + at): start * (at + 1) for at in range(11)}, area=area)
 
     def check(name):
-        look(page, f"open-data-{name}-{screen}")
+        assert_accessible(page, f"open-data-{name}-{screen}")
         assert flaws(page) == []
 
     sign_in(page, site, person=PLANNER)

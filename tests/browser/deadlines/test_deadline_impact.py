@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.simulation.test_demo_tour import click, switch_to
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
@@ -36,7 +36,7 @@ def test_the_approver_sees_the_missed_submission_date_and_its_critical_path(desk
         due.locator(".diagram").scroll_into_view_if_needed()
         expect(due.locator(".path-critical[data-element-id=sign_submission]")).to_have_count(1)
         expect(due.locator(".path-focus")).to_be_in_viewport()
-        look(desk, "deadline-impact")
+        assert_accessible(desk, "deadline-impact")
 
         desk.set_viewport_size({"width": 360, "height": 740})
         due.locator("[data-critical-path] summary").click()

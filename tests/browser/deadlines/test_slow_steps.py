@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.deadlines.slow_steps import product_with_history
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 
 pytestmark = pytest.mark.browser
 
@@ -29,7 +29,7 @@ def test_the_heatmap_opens_at_the_slowest_step_and_leads_to_the_plan(sqlite_url,
             expect(shape).to_be_in_viewport(ratio=0.99)
             expect(shape).to_have_css("fill", "rgb(239, 127, 90)")
             assert shape.bounding_box()["width"] >= 75
-            look(page, "slow-steps")
+            assert_accessible(page, "slow-steps")
 
         desk.locator("[data-step=work_plan] button").evaluate("name => name.append(' long name'.repeat(9))")
         headings = desk.locator(".slow-table thead .num").evaluate_all(TEXT_BOXES)
@@ -41,10 +41,10 @@ def test_the_heatmap_opens_at_the_slowest_step_and_leads_to_the_plan(sqlite_url,
         desk.get_by_role("link", name="เส้นทางที่พบบ่อย").click()
         flow = desk.locator(".djs-connection.path-critical > .djs-visual > path").first
         expect(flow).to_have_css("stroke-width", "4px")
-        look(desk, "slow-steps-paths")
+        assert_accessible(desk, "slow-steps-paths")
 
         phone.locator("[data-container-id=work_plan] a").click()
         expect(phone.locator("h1")).to_have_text("วางแผนงาน")
-        look(phone, "slow-steps-cases")
+        assert_accessible(phone, "slow-steps-cases")
         phone.locator("[data-row-link]").click()
         expect(phone.locator("h1")).to_contain_text("ลำปาง")

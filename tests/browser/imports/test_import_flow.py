@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.import_cases import CASES
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -13,7 +13,7 @@ def test_a_question_is_answered_and_the_file_is_imported(product, address, desk)
     def check(name):
         for width in (360, 1280):
             desk.set_viewport_size({"width": width, "height": 800})
-            look(desk, f"import-{name}")
+            assert_accessible(desk, f"import-{name}")
 
     case = CASES["holidays"]
     sign_in(desk, address, person=product.holder("system_admin@TH").actor.id)

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
-from tests.support.pages.browser import Complaints, flaws, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.plans.drafting import LAMPANG
 from tests.web.imports.test_sheet_preview import UNITLESS
 
@@ -20,7 +20,7 @@ def open_preview(page, url):
 
 
 def test_the_question_the_controls_and_an_error_are_accessible_on_a_phone(site, phone):  # noqa: F811
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     open_preview(phone, site)
     assert (flaws(phone), complaints.serious()) == ([], [])
 

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from playwright.sync_api import Browser, expect
 
-from tests.support.pages.browser import SIZES, Complaints, overflow, sign_in, violations
+from tests.support.pages.browser import SIZES, ConsoleErrors, overflow, sign_in, violations
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
@@ -39,7 +39,7 @@ def test_an_iphone_is_told_how_notices_come_and_can_do_it(office: Office, addres
     context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH", user_agent=IPHONE)
     context.add_init_script("delete window.PushManager")  # as in Safari, until it stands on the home screen
     page = context.new_page()
-    complaints = Complaints(page)
+    complaints = ConsoleErrors(page)
     sign_in(page, address, "สมชาย ใจดี")
     page.goto(f"{address}/notifications/settings")
 

@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import HOME, Complaints, flaws, open_detail, overflow, sign_in
+from tests.support.pages.browser import HOME, ConsoleErrors, flaws, open_detail, overflow, sign_in
 from tests.support.product import Product
 from workflows.organization.positions.appointments import appoint, register_person
 
@@ -37,7 +37,7 @@ def product(product: Product) -> Product:
 
 
 def test_a_person_is_typed_and_picked_by_keyboard(address: str, phone: Page) -> None:
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     sign_in(phone, address, person=ADMINISTRATOR)
     phone.goto(f"{address}{POSITION}")
     phone.get_by_text("แต่งตั้งผู้ดำรงตำแหน่ง").click()

@@ -9,17 +9,17 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.organization.staffed import Staffed, code_in
-from tests.support.pages.browser import Complaints, overflow, served, violations
-from tests.support.servers.post_office import PostOffice
+from tests.support.organization.staffed import StaffedInstallation, code_in
+from tests.support.pages.browser import ConsoleErrors, overflow, served, violations
+from tests.support.servers.post_office import SmtpProcess
 from tests.support.web import PASSWORD
 
 pytestmark = pytest.mark.browser
 
 
 @pytest.fixture
-def staffed(sqlite_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(sqlite_url, tmp_path, mail_server)
+def staffed(sqlite_url: str, tmp_path: Path, mail_server: SmtpProcess) -> Iterator[StaffedInstallation]:
+    opened = StaffedInstallation(sqlite_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
     opened.employ("prasert", "นายประเสริฐ บุญมา")
     yield opened
@@ -36,8 +36,8 @@ def choose_password(page: Page) -> None:
     page.get_by_role("button", name="บันทึกและเข้าสู่ระบบ").click()
 
 
-def test_people_are_invited_and_come(staffed: Staffed, phone: Page) -> None:
-    complaints, findings, wide = Complaints(phone), {}, {}
+def test_people_are_invited_and_come(staffed: StaffedInstallation, phone: Page) -> None:
+    complaints, findings, wide = ConsoleErrors(phone), {}, {}
 
     def look(name: str) -> None:
         phone.wait_for_load_state()

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.organization.staffed import Staffed
-from tests.support.pages.browser import Complaints, overflow, served, violations
+from tests.support.organization.staffed import StaffedInstallation
+from tests.support.pages.browser import ConsoleErrors, overflow, served, violations
 from tests.support.servers.provider import open_provider
 
 pytestmark = pytest.mark.browser
@@ -18,9 +18,9 @@ pytestmark = pytest.mark.browser
 def test_one_comes_in_with_the_account_of_the_office_and_goes_out_of_both(
     sqlite_url: str, tmp_path: Path, phone: Page
 ) -> None:
-    staffed = Staffed(sqlite_url, tmp_path)
+    staffed = StaffedInstallation(sqlite_url, tmp_path)
     staffed.employ("somchai", "นายสมมติ ใจดี", email="somchai@lampang.go.th")
-    complaints, findings, wide = Complaints(phone), {}, {}
+    complaints, findings, wide = ConsoleErrors(phone), {}, {}
 
     def look(name: str) -> None:
         phone.wait_for_load_state()

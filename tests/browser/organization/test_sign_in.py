@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.organization.accounts import code_at
-from tests.support.pages.browser import HOME, Complaints, overflow, violations
+from tests.support.pages.browser import HOME, ConsoleErrors, overflow, violations
 from tests.support.web import PASSWORD, Office
 
 pytestmark = pytest.mark.browser
@@ -30,7 +30,7 @@ def ask_for_second_step(office: Office) -> None:
 
 def test_the_second_step_is_set_up_printed_and_used(office: Office, address: str, phone: Page) -> None:
     ask_for_second_step(office)
-    complaints, findings, wide = Complaints(phone), {}, {}
+    complaints, findings, wide = ConsoleErrors(phone), {}, {}
 
     def look(name: str) -> None:
         phone.wait_for_load_state()
@@ -99,7 +99,7 @@ def test_a_form_that_came_too_late_is_sent_after_signing_in_again(office: Office
     other.wait_for_url(HOME)
     other.close()
     desk.bring_to_front()
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     desk.evaluate("window.dispatchEvent(new Event('focus')); document.dispatchEvent(new Event('visibilitychange'))")
     expect(send).to_be_enabled()
     send.click()

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.product import Product
 from tests.web.organization.staffing.test_staff_list_pages import ADMIN, GOOD, NAN, UNCLEAR, workbook
 
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.browser
 
 
 def test_a_list_is_sent_answered_and_taken(sqlite_url: str, tmp_path: Path, phone: Page) -> None:
-    file, complaints, found = tmp_path / "บุคลากร.xlsx", Complaints(phone), []
+    file, complaints, found = tmp_path / "บุคลากร.xlsx", ConsoleErrors(phone), []
     file.write_bytes(workbook(*GOOD, UNCLEAR))
     product = Product(sqlite_url, tmp_path)
 

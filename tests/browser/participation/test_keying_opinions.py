@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import WEIR, open_hearing
 from tests.support.plans.writing import WRITERS
@@ -24,7 +24,7 @@ def test_from_paper_and_a_list_to_receipts(product, address, desk):
     def look_twice(name):
         for width in (360, 1280):
             desk.set_viewport_size({"width": width, "height": 800})
-            look(desk, f"opinions-{name}")
+            assert_accessible(desk, f"opinions-{name}")
 
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/key")
@@ -49,7 +49,7 @@ def test_from_paper_and_a_list_to_receipts(product, address, desk):
     desk.click("main .btn-primary")
     desk.click("main a[href$='/keyed']")
     expect(desk.locator("[data-opinion]")).to_have_count(4)
-    look(desk, "opinions-keyed")
+    assert_accessible(desk, "opinions-keyed")
     desk.click("main .btn-primary")
     expect(desk.locator(".opinion-slip svg")).to_have_count(4)
     look_twice("slips")

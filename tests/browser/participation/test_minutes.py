@@ -6,10 +6,10 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.browser.plans.test_a_plan_by_hand import write_date
-from tests.support.pages.browser import Complaints, flaws, look, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, served, sign_in
 from tests.support.pages.clipboards import Flavours, from_excel, from_word, press_paste
-from tests.support.pages.thai_marks import lost_rows
-from tests.support.participation.answers import in_one_form
+from tests.support.pages.thai_marks import clipped_pixel_rows
+from tests.support.participation.answers import single_form_consultation
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
@@ -53,8 +53,8 @@ def keys(page: Page, *pressed: str) -> None:
 
 
 def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
-    product.engine.deploy(in_one_form())
-    key, page, complaints = to_the_meeting(product), desk, Complaints(desk)
+    product.engine.deploy(single_form_consultation())
+    key, page, complaints = to_the_meeting(product), desk, ConsoleErrors(desk)
     came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 2))
     with served(product.app) as address:
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
@@ -73,7 +73,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         write_date(page.locator("form[data-draft]"), "วันที่ประชุม", product.day())
         with page.expect_navigation():
             page.get_by_role("button", name="ระบุว่ามาประชุมทุกราย").click()
-        look(page, "all-present")
+        assert_accessible(page, "all-present")
         came.first.locator(":checked").focus()
         paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"], ["นายจร มาเอง", "มา"]]))
         expect(page.locator("[name='v:uninvited:n0:name']")).to_have_value("นายจร มาเอง")
@@ -83,7 +83,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         paste(page, from_excel([[INVITED[0], "รอยืนยัน"]]))
         expect(came.first.locator(".is-open")).to_have_count(1)
         expect(page.locator("[data-error-summary].notice-due")).to_have_count(1)
-        look(page, "unsure")
+        assert_accessible(page, "unsure")
         keys(page, "Space")
         expect(came.first.locator(".is-open")).to_have_count(0)
         expect(page.get_by_text("รอยืนยัน")).to_be_hidden()
@@ -122,7 +122,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
             label = said.nth(5).locator("label", has_text="ผู้ให้ความเห็น").bounding_box()
             assert (label["width"] > 50) == (width == 360), "where the table has no headings, each row has labels"
             assert said.nth(9).locator("select").evaluate(WHOLE), "the longest sector is not cut"
-            look(page, "opinions")
+            assert_accessible(page, "opinions")
         page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         with page.expect_navigation():
@@ -130,7 +130,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(page.locator("[data-refused]")).to_contain_text("เข้าสู่ระบบใหม่ในอีกหน้าต่าง")
         expect(said.nth(11).locator("textarea")).to_have_value(SAID)
         expect(page.locator("#refused-typed")).to_have_count(0)
-        look(page, "stale")
+        assert_accessible(page, "stale")
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกรายงานการประชุม").press("Enter")
         expect(page.locator("[data-questions]")).to_contain_text("ซ้ำกับแถวที่ 2")
@@ -148,11 +148,11 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(rows.locator("[value=accepted]:checked")).to_have_count(11)
         page.set_viewport_size({"width": 360, "height": 800})
         rows.nth(1).scroll_into_view_if_needed()
-        look(page, "answers")
+        assert_accessible(page, "answers")
         label, box = (rows.first.locator(one).bounding_box() for one in (".field > label", "textarea"))
         assert label["y"] + label["height"] <= box["y"], "the label stands above its field"
         expect(page.locator(".entry-together")).not_to_contain_text("ไม่บังคับ")
-        lost = lost_rows(page, "[data-entry-table]")
+        lost = clipped_pixel_rows(page, "[data-entry-table]")
         assert {cut for kind, cut in lost.items() if "field > label" in kind} == {0}
         page.set_viewport_size({"width": 1280, "height": 800})
         with page.expect_navigation():

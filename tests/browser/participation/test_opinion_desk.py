@@ -8,10 +8,10 @@ from playwright.sync_api import expect
 from tests.browser.plans.test_a_plan_by_hand import write_date
 from tests.integration.participation.opinions.test_report import REPORT, to_amending, write
 from tests.support.budget.promises import BEFORE, WHY, promise, resolve, set_budget, submit
-from tests.support.pages.browser import look, sign_in, violations
+from tests.support.pages.browser import assert_accessible, sign_in, violations
 from tests.support.pages.leaving import warns_on_reload
-from tests.support.participation.opinion_pages import DESK, AtDesk
-from tests.support.participation.opinions import CHAPTER, WEIR, grouped, open_hearing, said, uid_of
+from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
+from tests.support.participation.opinions import CHAPTER, WEIR, enter_opinions, group_opinions, open_hearing, uid_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 
@@ -27,17 +27,19 @@ def product(sqlite_url, tmp_path):
 
 
 def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
-    (alone, _other) = said(product, "หน้าแล้งน้ำประปาไม่ไหล ขอถังเก็บน้ำที่หมู่ 6", "<b>" + "w" * 90, on_what=WEIR)
-    dust = grouped(product, "ห้องปลอดฝุ่นในศูนย์เด็กเล็ก", said(product, *["ขอห้องปลอดฝุ่น"] * 3, "ลูกไอทั้งเดือน"), "partly")
-    road = grouped(product, "ไฟถนนดับ", said(product, *(f"ไฟถนนดับที่หมู่ {n}" for n in range(21))))
+    (alone, _other) = enter_opinions(product, "หน้าแล้งน้ำประปาไม่ไหล ขอถังเก็บน้ำที่หมู่ 6", "<b>" + "w" * 90, on_what=WEIR)
+    dust = group_opinions(
+        product, "ห้องปลอดฝุ่นในศูนย์เด็กเล็ก", enter_opinions(product, *["ขอห้องปลอดฝุ่น"] * 3, "ลูกไอทั้งเดือน"), "partly"
+    )
+    road = group_opinions(product, "ไฟถนนดับ", enter_opinions(product, *(f"ไฟถนนดับที่หมู่ {n}" for n in range(21))))
     for page in (phone, desk):
         sign_in(page, address, person=product.holder(WRITERS).actor.id)
         for name, path in (("desk", ""), ("topic", f"/topics/{dust}"), ("register", "/register?group=-")):
             page.goto(address + DESK + path)
-            look(page, f"opinions-{name}")
+            assert_accessible(page, f"opinions-{name}")
     for name, path in (("rounds", "/opinions"), ("single", f"{DESK}/register/{alone}"), ("reasons", f"{DESK}/reasons")):
         phone.goto(address + path)
-        look(phone, f"opinions-{name}")
+        assert_accessible(phone, f"opinions-{name}")
 
     for key in ("j", "Space", "j", "Space"):
         desk.keyboard.press(key)
@@ -59,28 +61,28 @@ def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
 
 
 def test_an_effect_is_chosen_and_the_public_reads_the_changed_line(product, address, desk, phone):
-    weir = grouped(product, "ฝาย", said(product, "ขอฝาย"), "accepted")
-    grouped(product, "ไฟถนน", said(product, "ไฟดับ"), "passed_on")
+    weir = group_opinions(product, "ฝาย", enter_opinions(product, "ขอฝาย"), "accepted")
+    group_opinions(product, "ไฟถนน", enter_opinions(product, "ไฟดับ"), "passed_on")
     to_amending(product)
     write(product, 15)
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/topics/{weir}/effects")
-    look(desk, "opinions-effect")
+    assert_accessible(desk, "opinions-effect")
     desk.click("[name=changed]")
     desk.wait_for_url("**/release")
     desk.goto(f"{address}{DESK}/effects")
     expect(desk.locator("h1")).to_have_text("ทุกเรื่องที่รับมีผลต่อแผนแล้ว")
-    look(desk, "opinions-effects")
+    assert_accessible(desk, "opinions-effects")
     desk.goto(f"{address}{DESK}/report")
-    look(desk, "opinions-report")
+    assert_accessible(desk, "opinions-report")
     product.act(LAMPANG, "amend_draft", {"edition": 2})
     product.act(LAMPANG, "publish_answers", {}, "publish")
 
     phone.goto(address + REPORT)
-    look(phone, "public-report")
+    assert_accessible(phone, "public-report")
     phone.get_by_role("link", name="ดูข้อความที่แก้").click()
     expect(phone.locator("ins")).to_have_text("15")
-    look(phone, "public-answer")
+    assert_accessible(phone, "public-answer")
 
 
 def test_a_planner_explains_a_lost_effect_and_the_public_reads_the_reason(product, address, desk, phone):
@@ -89,9 +91,9 @@ def test_a_planner_explains_a_lost_effect_and_the_public_reads_the_reason(produc
     set_budget(product, BEFORE)
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}/tasks/{product.task(LAMPANG, 'amend').id}")
-    look(desk, "lost-effect-task")
+    assert_accessible(desk, "lost-effect-task")
     desk.click("[data-lost-effects] a")
-    look(desk, "lost-effect-reason")
+    assert_accessible(desk, "lost-effect-reason")
     desk.fill("#reason", WHY)
     desk.get_by_role("button", name="บันทึกเหตุผล").click()
     expect(desk.locator("[data-standing=reverted]")).to_contain_text(WHY)
@@ -99,7 +101,7 @@ def test_a_planner_explains_a_lost_effect_and_the_public_reads_the_reason(produc
 
     phone.goto(f"{address}{REPORT}/{group}")
     expect(phone.locator("[data-standing=reverted]")).to_contain_text(WHY)
-    look(phone, "lost-effect-public")
+    assert_accessible(phone, "lost-effect-public")
 
 
 def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, address, desk):
@@ -107,8 +109,11 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
         found = [desk.locator(selector.format(f"[data-disposition={code}]")).first.evaluate(read) for code in codes]
         return len(set(found)) == len(codes)
 
-    codes, me = ("accepted", "partly", "declined", "noted"), AtDesk(product)
-    topics = [grouped(product, f"เรื่องที่ {n}", said(product, f"ขอฝาย {n}"), code) for n, code in enumerate(codes)]
+    codes, me = ("accepted", "partly", "declined", "noted"), OpinionRegisterClient(product)
+    topics = [
+        group_opinions(product, f"เรื่องที่ {n}", enter_opinions(product, f"ขอฝาย {n}"), code)
+        for n, code in enumerate(codes)
+    ]
     to_amending(product)
     write(product, 15)
     for topic in topics[:2]:
@@ -126,12 +131,12 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
             assert violations(desk) == []
             assert desk.evaluate(CONTRAST) == desk.locator(".disposition").count()
         assert differ("{} .chart-bar", "one => getComputedStyle(one).fill")
-    look(desk, "public-outcomes")
+    assert_accessible(desk, "public-outcomes")
 
 
 def test_unsaved_input_warns_before_leaving_but_not_on_saving(product, address, desk):
-    said(product, "ขอฝาย")
-    topic = grouped(product, "ถนน", said(product, "ขอถนน"))
+    enter_opinions(product, "ขอฝาย")
+    topic = group_opinions(product, "ถนน", enter_opinions(product, "ขอถนน"))
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/register")
     desk.fill("main [name=q]", "ฝาย")
@@ -160,17 +165,17 @@ def test_the_governor_shortens_the_period_and_the_public_reads_the_order(product
         page.goto(f"{address}{DESK}/announce")
         page.get_by_role("link", name="ย่นระยะเวลารับความเห็น").click()
         page.wait_for_load_state()
-        look(page, "closing-order")
+        assert_accessible(page, "closing-order")
     form = desk.locator("#command-form")
     write_date(form, "วันสุดท้ายที่รับความเห็นตามคำสั่ง", product.day(2))
     form.get_by_label("เหตุผล").fill("ก.น.บ. เลื่อนกำหนดส่งแผนให้เร็วขึ้น")
     form.get_by_label("เลขที่คำสั่ง").fill("2145/2569")
     form.get_by_role("button", name="ตรวจทานคำสั่ง").click()
     expect(desk.locator("[data-confirmation]")).to_contain_text("2145/2569")
-    look(desk, "closing-order-confirm")
+    assert_accessible(desk, "closing-order-confirm")
     desk.get_by_role("button", name="ออกคำสั่งและเผยแพร่").click()
     expect(desk.locator("[data-early-closing]")).to_be_visible()
     for page in (phone, desk):
         page.goto(f"{address}/p/TH-52")
         expect(page.locator("[data-early-closing]")).to_contain_text("2145/2569")
-        look(page, "closing-order-public")
+        assert_accessible(page, "closing-order-public")

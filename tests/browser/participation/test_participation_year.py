@@ -10,14 +10,14 @@ from tests.browser.participation.steps import consultation, meeting, partnership
 from tests.browser.participation.steps.pages import inspect, press
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import change_at_committee
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 from tests.support.pages.browser_person import Person
 from tests.support.participation.committees import make_packs
 from tests.support.participation.invitations import links_of
 from tests.support.participation.stakeholders import NAN_LIST, fill_register
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from workflows.budget.monitoring.releases.commands import release_year
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.paper_records.task_letters import RecordClusterLetter
 from workflows.simulation.replay.opinion_answers import answer_rest
 
@@ -57,7 +57,7 @@ def invite_200(nan, planner):
     expect(planner.page.locator("[name='v:place']")).to_have_value("หอประชุมจังหวัด")
     planner.page.check("[name='v:channel'][value=onsite]")
     planner.finish()
-    Press(nan.engine, site="").print_due()
+    FormRenderer(nan.engine, site="").print_due()
     nan.do("governor", "sign_invitation", "sign", document_number="นน 0017.2/ว 812", document_date=ADOPTED)
     return [planner.address + link for link in links_of(nan, nan.key)]
 
@@ -75,7 +75,7 @@ def hold_the_consultation(nan, planner, phone, links):
     planner.finish()
     phone.goto(f"{url}?q=00")
     expect(phone.locator("[data-sectors] tfoot td")).to_have_text(["201", "1", "171", "1", "1", "–"])
-    look(phone, "attendance")
+    assert_accessible(phone, "attendance")
 
 
 def answer_the_comment(nan):
@@ -86,9 +86,9 @@ def answer_the_comment(nan):
     nan.confirm(
         nan.submit(RecordClusterLetter(nan.task("record_cluster_letter").id, nan.letter(), {"projects": "ถนน"}))
     )
-    Press(nan.engine, site="").print_due()
+    FormRenderer(nan.engine, site="").print_due()
     nan.do("planner", "publish_answers", "publish")
-    Press(nan.engine, site="").print_due()
+    FormRenderer(nan.engine, site="").print_due()
 
 
 def meet_on_three_items(nan, secretary):

@@ -5,9 +5,9 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 from tests.support.participation.opinion_pages import DESK
-from tests.support.participation.opinions import grouped, kept, open_hearing, said
+from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, stored_opinion_values
 from tests.support.plans.writing import WRITERS
 from workflows.participation.opinions.classification.comparison_job import Comparer
 
@@ -24,13 +24,13 @@ def test_held_released_compared_and_sorted_by_keys(product, address, desk):
     def look_twice(name):
         for width in (360, 1280):
             desk.set_viewport_size({"width": width, "height": 800})
-            look(desk, f"opinions-{name}")
+            assert_accessible(desk, f"opinions-{name}")
 
     rooms = [f"ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{one} เด็กป่วยทุกปี" for one in ("พิชัย", "ชมพู", "บ่อแฮ้ว 2 แห่ง")]
-    ids = said(product, *rooms, "น้ำประปาไม่ไหล <b>" + "w" * 60)
-    room = grouped(product, "ห้องปลอดฝุ่น", ids[:1])
-    ids += said(product, "ประปาขุ่น โทร 080-000-0001", state="held", held_for="phone")
-    said(product, *(f"สมัครวันนี้รับโบนัส {n}" for n in range(9)), state="held", held_for="no_form", burst="f")
+    ids = enter_opinions(product, *rooms, "น้ำประปาไม่ไหล <b>" + "w" * 60)
+    room = group_opinions(product, "ห้องปลอดฝุ่น", ids[:1])
+    ids += enter_opinions(product, "ประปาขุ่น โทร 080-000-0001", state="held", held_for="phone")
+    enter_opinions(product, *(f"สมัครวันนี้รับโบนัส {n}" for n in range(9)), state="held", held_for="no_form", burst="f")
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/held")
     desk.check(f"[data-opinion='{ids[4]}'] input")
@@ -55,4 +55,4 @@ def test_held_released_compared_and_sorted_by_keys(product, address, desk):
     look_twice("sort")
     desk.keyboard.type("01\n")
     expect(desk.locator("[data-opinion]")).to_have_count(1)
-    assert kept(product, "group_id", ids) == [room, room, None, room + 1, room + 1]
+    assert stored_opinion_values(product, "group_id", ids) == [room, room, None, room + 1, room + 1]

@@ -12,9 +12,9 @@ from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
 from tests.support.pages.browser import (
-    Complaints,
+    ConsoleErrors,
+    assert_accessible,
     flaws,
-    look,
     open_detail,
     overflow,
     served,
@@ -94,7 +94,7 @@ def desk(product: Product, desk: Page) -> Iterator[Desk]:
 
 
 def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, desk: Desk) -> None:
-    complaints = Complaints(desk.page)
+    complaints = ConsoleErrors(desk.page)
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
 
     _collect(desk)
@@ -180,7 +180,7 @@ def _consult(product: Product, desk: Desk) -> None:
 
     desk.take("ตอบความเห็นทุกข้อ")
     page, task = desk.page, desk.page.url
-    look(page, "gate")
+    assert_accessible(page, "gate")
     page.get_by_role("link", name="เปิดทะเบียนความเห็น").click()
     page.goto(f"{page.url}/register/1")
     expect(page.locator("main")).to_contain_text("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
@@ -206,7 +206,7 @@ def _consult(product: Product, desk: Desk) -> None:
     page.click("a[data-report]")
     expect(page.locator("[data-effect=book]")).to_contain_text("หน้า 42")
     page.goto(task)
-    look(page, "publish")
+    assert_accessible(page, "publish")
     desk.send("เผยแพร่คำตอบ")
 
 
@@ -236,7 +236,7 @@ def _amend(desk: Desk) -> None:
     desk.upload("ร่างหลังมติ.pdf")
     expect(third).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
     form.get_by_role("radio", name="ไม่ใช่").check()
-    look(desk.page, "amend")
+    assert_accessible(desk.page, "amend")
     desk.send("ส่งร่างที่แก้ไข")
 
 

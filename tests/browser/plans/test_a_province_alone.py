@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 from tests.support.pages.browser import served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice, ago
-from workflows.organization.models import Holding
-from workflows.plans.models import Decision, LeftOutStep
+from workflows.organization.models import PositionAppointment
+from workflows.plans.models import Decision, SkippedPlanStep
 from workflows.processes.repairs.models import RepairRequest
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -125,6 +125,6 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
             ("province_committee", "approve", False), ("governor", "sign", False), ("central_team", "return", True),
             ("governor", "sign", True), ("policy_committee", "agree", True), ("cabinet", "approve", True),
         ]  # fmt: skip
-        assert (nan.rows(RepairRequest), nan.rows(LeftOutStep)) == ([], [])
-        assert {one.position for one in nan.rows(Holding)} == set(nan.positions.values())
+        assert (nan.rows(RepairRequest), nan.rows(SkippedPlanStep)) == ([], [])
+        assert {one.position for one in nan.rows(PositionAppointment)} == set(nan.positions.values())
         assert [person.complaints.serious() for person in people] == [[]] * 4

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.product import Product
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -29,7 +29,7 @@ def test_whose_work_ends_is_told_afterwards_and_searched_before_reopening(produc
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     task, before = product.task(key, "close_collection").id, product.open(key)
     with served(product.app) as address:
-        page, complaints = phone, Complaints(phone)
+        page, complaints = phone, ConsoleErrors(phone)
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         page.goto(f"{address}/tasks/{task}")
         page.get_by_label("บันทึกการปิดรับ").fill("ปิดก่อนกำหนด")

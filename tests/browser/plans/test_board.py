@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
-from tests.support.pages.browser import Complaints, flaws, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.product import Product
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -43,7 +43,7 @@ def tell(product: Product, key: str) -> None:
 
 
 def test_every_page_is_accessible_quiet_and_within_its_width(product: Product, address: str, phone: Page) -> None:
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     tell(product, "one")
     sign_in(phone, address, person=DESK)
     findings: dict[str, list[str]] = {}

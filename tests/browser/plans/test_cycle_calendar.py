@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, look, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in
 from tests.support.product import NESDC, Product
 from workflows import install
 from workflows.plans import commands
@@ -53,7 +53,7 @@ def due(step: str, part: str) -> str:
 
 
 def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, product: Product) -> None:
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     table = "\r\n".join(f"{step.name}\t{day} ก.พ. ๗๐" for step, day in zip(STEPS, DAYS, strict=True))
     send = phone.get_by_role("button", name="เสนอ ก.น.บ.")
     done = phone.get_by_text("แล้ว เลขอ้างอิง")
@@ -64,12 +64,12 @@ def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, produc
         phone.evaluate(PASTE, [due("draft", "day"), f"{table}\r\nงานเลี้ยงรับรอง\t20 ก.พ. 70"])
         expect(phone.get_by_text("บรรทัดที่ 17: งานเลี้ยงรับรอง 20 ก.พ. 70")).to_be_visible()
         expect(phone.locator(due("announcement", "day"))).to_have_value("24")
-        look(phone, "pasted")
+        assert_accessible(phone, "pasted")
 
         phone.locator(due("draft", "day")).fill("25")
         send.click()
         expect(phone.get_by_role("heading", name="โปรดยืนยันข้อมูล 1 รายการ")).to_be_visible()
-        look(phone, "asked")
+        assert_accessible(phone, "asked")
         phone.locator("[data-confirm]").click()
         expect(done).to_be_visible()
 
@@ -77,7 +77,7 @@ def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, produc
         expect(phone.get_by_text("มติ ก.น.บ. ครั้งที่ 3/2569")).to_be_visible()
         phone.locator("summary", has_text="ปฏิทินของรอบ").click()
         expect(phone.get_by_role("row", name="ยกร่างแผนจังหวัด 25 กุมภาพันธ์ 2570")).to_be_visible()
-        look(phone, "approver")
+        assert_accessible(phone, "approver")
         back = {"meeting_no": "3/2569", "meeting_date": product.day(), "comment": "โปรดเลื่อนการยกร่างให้เร็วขึ้น"}
         product.act(CYCLE, "criteria_resolution", back, "return")
 

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import look, sign_in, submit_task
+from tests.support.pages.browser import assert_accessible, sign_in, submit_task
 from tests.support.plans.data_requests import Province
 from tests.support.product import Product
 from workflows.core.files.kinds import XLSX
@@ -41,7 +41,7 @@ def test_an_office_types_pastes_and_loads(product, address, desk, phone):
     province.fill().add("ปริมาณขยะ", {"2023": 7})
     province.add("ผลผลิตน้ำนมดิบ", {"2025-01": 30}, owner=province.office)
     open_task(phone, address, product, planning)
-    look(phone, "measure-choice")
+    assert_accessible(phone, "measure-choice")
     open_task(desk, address, product, province.ask())
     cells = desk.locator(".figure-grid input")
     cells.first.focus()
@@ -66,22 +66,22 @@ def test_an_office_types_pastes_and_loads(product, address, desk, phone):
     with desk.expect_navigation():
         desk.locator("#attach-file").set_input_files(attached)
     expect(cells.nth(1)).to_have_value("-1300")
-    look(desk, "data-grid")
+    assert_accessible(desk, "data-grid")
     cells.nth(4).fill("คงเดิม")
     send(desk)
     assert province.numbers(2) == {"2023": 50, "2024": 55, "2025": 56}
     for page in (desk, phone):
         page.goto(f"{address}/data/requests")
-        look(page, "data-requests")
+        assert_accessible(page, "data-requests")
         page.locator(".request-list a").first.click()
-        look(page, "data-request")
+        assert_accessible(page, "data-request")
 
 
 def test_an_expiry_task_on_a_phone_without_scripts(product, address, phone, own_page):
     province = Province(product).fill()
     (task,) = province.expiry_tasks()
     open_task(phone, address, product, task)
-    look(phone, "data-grid")
+    assert_accessible(phone, "data-grid")
     page = own_page("phone", java_script_enabled=False)
     open_task(page, address, product, task)
     page.get_by_text("กรอกใน Excel แทน").click()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.simulation.demo import demo_app
 from web.core.task_panels.briefing import MAX_FACTS
 
@@ -35,7 +35,7 @@ def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
                     desk.set_viewport_size({"width": width, "height": 740})
                     height = desk.evaluate("document.documentElement.scrollHeight")
                     sizes.append((name, width, height, desk.locator(CONTROLS).count()))
-                    look(desk, name)
+                    assert_accessible(desk, name)
                 desk.goto(f"{url}?tab=documents")
                 for link in desk.locator("[data-comparison]").all():
                     comparisons.add(desk.request.get(address + link.get_attribute("href")).status)
@@ -51,7 +51,7 @@ def test_the_inbox_previews_the_most_urgent_task_only_on_a_desktop(office, addre
         sign_in(page, address, person="somchai")
         page.goto(f"{address}/tasks", wait_until="networkidle")
         expect(page.locator("[data-task-row]")).to_have_count(2)
-        look(page, "inbox")
+        assert_accessible(page, "inbox")
 
     expect(desk.locator(f"[data-inbox-pane] form[action$='/{urgent.id}/complete']")).to_be_visible()
     assert desk.evaluate("document.activeElement === document.body && scrollY === 0")
@@ -79,7 +79,7 @@ def test_the_english_inbox_tabs_fit_on_one_line_with_the_largest_counts(address,
 def test_a_shortcut_opens_a_page_without_a_navigation_entry(address, desk):
     sign_in(desk, address, person="admin")
     desk.goto(f"{address}/first-steps")
-    look(desk, "section-tabs")
+    assert_accessible(desk, "section-tabs")
 
     desk.keyboard.press("KeyG")
     desk.keyboard.press("KeyU")

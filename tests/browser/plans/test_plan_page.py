@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.files.hostile_files import office
-from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import CYCLE, LAMPANG, open_drafting
 from tests.support.product import Product
 
@@ -53,7 +53,7 @@ def large(tmp_path: Path) -> Path:
 def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
     product: Product, site: str, phone: Page
 ) -> None:
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     sign_in(phone, site, PLANNER)
     findings: dict[str, list[str]] = {}
 

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from web.plans.documents.reports import ONE_AT_A_TIME
+from web.plans.documents.reports import RENDERING_LOCK
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 
@@ -22,12 +22,12 @@ def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
     product = open_drafting(prepared, tmp_path)
     with product.engine.unit_of_work() as uow:
         commands.add(uow, LAMPANG, Project(name="ฝาย"))
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     with served(product.app) as site:
         sign_in(desk, site, "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง")
         desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
         link = desk.locator("a[href$='/papers/docx']").first
-        with desk.expect_download() as download, ONE_AT_A_TIME:
+        with desk.expect_download() as download, RENDERING_LOCK:
             link.click()
             expect(link).to_contain_text("กำลัง")
         assert download.value.suggested_filename == "แบบ จ.1 และ จ.1-1 (ร่างฉบับที่ 1).docx"

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.simulation.test_demo_tour import click, complete_first_task, switch_to
-from tests.support.pages.browser import flaws, look, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
@@ -31,6 +31,6 @@ def test_the_signing_page_is_short_in_both_languages(desk, tmp_path_factory):
             expect(desk.locator(".hash, [name='v:document_number']")).to_have_count(0)
             assert desk.evaluate("document.documentElement.scrollHeight") <= MAX_HEIGHT
             assert flaws(desk) == []
-            look(desk, f"signing-{language}")
+            assert_accessible(desk, f"signing-{language}")
             desk.set_viewport_size({"width": 1280, "height": 800})
             click(desk, other)

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import flaws, look, sign_in
-from tests.support.plans.bodies import Bodies
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -31,7 +31,7 @@ BROKEN = """([selector, term]) => {
 def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
     product: Product, address: str, desk: Page, tmp_path: Path
 ) -> None:
-    bodies = Bodies(product, tmp_path / "files")
+    bodies = ReviewStory(product, tmp_path / "files")
     cycle = bodies.open_cycle("TH-52")
     bodies.to_review("TH-52")
     screening = bodies.task("screen")
@@ -41,12 +41,12 @@ def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
     expect(desk.locator("[data-now]").last).to_be_in_viewport(ratio=0.95)
     expect(desk.locator("[data-board-before]")).to_be_visible()
     expect(desk.locator(".board-cluster .chip")).to_be_in_viewport(ratio=0.95)
-    look(desk, "board-at-screening")
+    assert_accessible(desk, "board-at-screening")
 
     desk.goto(f"{address}/tasks/{screening.id}")
-    look(desk, "screening")
+    assert_accessible(desk, "screening")
     desk.set_viewport_size({"width": 360, "height": 740})
-    look(desk, "screening")
+    assert_accessible(desk, "screening")
     desk.goto(f"{address}/tasks/{screening.id}?detail=all")
     assert flaws(desk) == []
     widths, copied = desk.evaluate(BROKEN, [".timeline li div", "บูรณาการกลาง"])

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests.browser.plans.test_plan_page import product, site  # noqa: F401
 from tests.support.imports.import_cases import ADMIN
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import flaws, look, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.web.plans.test_tree_import import FORM, ROWS, URL
 
 pytestmark = pytest.mark.browser
@@ -20,13 +20,13 @@ def test_a_tree_is_corrected_and_imported(site, screen, request):  # noqa: F811
     page.locator("#file").set_input_files({"name": "tree.xlsx", "mimeType": "application/zip", "buffer": file})
     for name in ("title", "source", "year"):
         page.locator(f"#tree-{name}").fill(FORM[name])
-    look(page, f"tree-form-{screen}")
+    assert_accessible(page, f"tree-form-{screen}")
     page.locator("main .btn-primary").click()
     page.locator("main input.form-control:visible").first.fill("1.10")
-    look(page, f"tree-question-{screen}")
+    assert_accessible(page, f"tree-question-{screen}")
     page.locator("main .btn-primary").first.click()
     expect(page.locator("[data-goal] strong")).to_have_text(["1", "1.1", "1.10"])
-    look(page, f"tree-preview-{screen}")
+    assert_accessible(page, f"tree-preview-{screen}")
     assert flaws(page) == []
 
     page.get_by_role("button", name="นำเข้าเป้าหมาย").click()

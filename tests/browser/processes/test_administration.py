@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import InstanceState
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import Complaints, flaws, sign_in, violations
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in, violations
 from tests.support.web import GOVERNOR, Office
 
 pytestmark = pytest.mark.browser
@@ -51,7 +51,7 @@ def _drawn(page: Page) -> None:
 def test_every_page_is_accessible_quiet_and_within_its_width(
     office: Office, address: str, phone: Page, bad_file: Path
 ) -> None:
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     task = office.taken()
     sign_in(phone, address, "ผู้ดูแล ระบบ")
     findings: dict[str, list[str]] = {}

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.organization.approvals.test_approval_pages import LEVEL, SECRETARY, officers, request_import
 from tests.web.organization.staffing.test_staff_list_pages import GOOD, HEAD
@@ -22,10 +22,10 @@ def test_a_long_import_and_an_outdated_request(product, address, desk, phone):
     for page in (desk, phone):
         sign_in(page, address, person=SECOND)
         page.goto(address + staff)
-        look(page, "import-request")
+        assert_accessible(page, "import-request")
         assert page.evaluate("document.documentElement.scrollHeight") < 3_000
         page.locator("main summary").last.click()
         expect(page.locator("tbody tr:visible")).to_have_count(112)
         page.goto(address + outdated)
-        look(page, "outdated-request")
+        assert_accessible(page, "outdated-request")
         expect(page.get_by_role("button", name="ปิดคำขอและแจ้งผู้ขอ")).to_be_in_viewport()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import look, sign_in
+from tests.support.pages.browser import assert_accessible, sign_in
 from tests.support.product import Product
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
@@ -31,7 +31,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     desk.get_by_label("เหตุผล").fill("ระเบียบของสำนักงาน")
     desk.get_by_role("button", name="บันทึก").click()
     expect(desk.get_by_text("บันทึกแล้ว")).to_be_visible()
-    look(desk, "rule-of-repairs")
+    assert_accessible(desk, "rule-of-repairs")
 
     desk.goto(f"{address}/processes/runs/{run.id}")
     desk.get_by_role("link", name="แก้ไขขั้นตอนของเรื่อง").click()
@@ -50,7 +50,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
         choice.check()
     desk.get_by_role("button", name="ดูผลที่จะเกิดขึ้น").click()
     expect(desk.locator("#preview")).to_contain_text("ตามเดิม")
-    look(desk, "repair-preview")
+    assert_accessible(desk, "repair-preview")
     desk.get_by_label("เหตุผล", exact=True).fill("แผนงานขาดข้อมูลแหล่งน้ำ")
     desk.get_by_role("button", name="ส่งขออนุมัติ").click()
     expect(desk.get_by_text("ยังไม่มีอะไรเปลี่ยนแปลง")).to_be_visible()
@@ -59,7 +59,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     phone.goto(f"{address}/notifications")
     phone.get_by_role("link", name="แผนงานขาดข้อมูลแหล่งน้ำ").click()
     expect(phone.get_by_role("heading", name="ผลที่จะเกิดขึ้นหากดำเนินการในขณะนี้")).to_be_visible()
-    look(phone, "repair-request")
+    assert_accessible(phone, "repair-request")
     phone.get_by_role("button", name="อนุมัติและดำเนินการ").click()
     expect(phone.get_by_text("อนุมัติและดำเนินการแล้ว").first).to_be_visible()
 
@@ -85,4 +85,4 @@ def test_only_the_steps_that_are_skipped_ask_what_they_would_have_said(
     place.get_by_role("checkbox").first.check()
     expect(place.locator(".repair-answers")).to_be_visible()
     expect(desk.locator(".repair-answers:visible")).to_have_count(1)
-    look(desk, "skipping")
+    assert_accessible(desk, "skipping")

@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.processes.changed_plans import ADMIN, JOIN, REVIEW, UNIT, ProductStory, deploy_with
 from tests.support.product import Product
 
@@ -21,11 +21,11 @@ def test_a_stuck_plan_is_rescued_from_its_page(phone, sqlite_url, tmp_path):
         deploy_with(product.engine, REVIEW, before="sign_submission")
         sign_in(phone, address, person=product.holder(ADMIN).actor.id)
         phone.goto(f"{address}/plans/{story.key(UNIT)}")
-        look(phone, "stuck-plan")
+        assert_accessible(phone, "stuck-plan")
 
         phone.get_by_role("link", name="ย้ายไปใช้รุ่นล่าสุด").click()
         expect(phone.locator("[data-outlook=will]")).to_contain_text("ตรวจสอบข้อกฎหมาย")
-        look(phone, "stuck-plan-preview")
+        assert_accessible(phone, "stuck-plan-preview")
         phone.locator("#reason").fill("แก้แผนภาพแล้ว")
         phone.locator("form:has(#reason) [type=submit]").click()
         phone.wait_for_url("**/moved")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import flaws, look, served, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, served, sign_in
 from tests.support.plans.signatures import LAMPANG, returned_twice
 from tests.support.web import PLANNERS, Office
 from tests.web.plans.decisions.test_what_is_signed import story
@@ -47,7 +47,7 @@ def test_back_forward_and_reload_send_nothing_again(story, phone, scripts):
         if scripts:
             assert flaws(page) == []
             assert page.evaluate("document.documentElement.scrollHeight") <= 2200
-            look(page, "confirm-signature")
+            assert_accessible(page, "confirm-signature")
         press("[data-confirm]")
         page.go_back()
         expect(page.locator("article.task")).to_be_visible()
@@ -72,6 +72,6 @@ def test_typing_claims_and_the_slower_colleague_is_told_at_the_field(sqlite_url,
         expect(second.locator(".ended-here")).to_contain_text("หนึ่ง ทดสอบ")
         expect(second.locator("[name='v:title']")).to_have_value("ของคนที่สอง")
         assert office.engine.task(task.id).assignee == "first"
-        look(second, "slower")
+        assert_accessible(second, "slower")
         second.reload()
         expect(second.locator("[data-brought-back] textarea")).to_have_value("ของคนที่สอง")

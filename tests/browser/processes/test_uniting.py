@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import open_detail, served, sign_in
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 
 def test_what_was_typed_a_moment_ago_goes_into_the_united_task(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
     product = Product(sqlite_url, tmp_path)
-    bodies = Bodies(product, tmp_path / "files")
+    bodies = ReviewStory(product, tmp_path / "files")
     bodies.open_cycle("TH-50", "TH-52")
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")

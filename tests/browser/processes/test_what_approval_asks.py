@@ -10,12 +10,12 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import flaws, look, open_editor, select_element, sign_in
-from tests.support.processes.with_law import FIRST, LAW, SECOND, files_of, lawful
+from tests.support.pages.browser import assert_accessible, flaws, open_editor, select_element, sign_in
+from tests.support.processes.with_law import FIRST, LAW, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, GOVERNOR
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import names_of
 from workflows.organization.roles import ADMIN
 
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.browser
 
 
 def test_from_a_draft_that_strands_people_to_its_approval(product: Product, address: str, desk: Page) -> None:
-    product.engine.deploy(lawful())
+    product.engine.deploy(statutory_process_files())
     stranding = process("plan", "จัดทำแผน").start()
     stranding.user_task("sign", name="ลงนาม", groups="governor@TH-XX", form=DECIDE_FORM["id"], due='="working-days:5"')
     with product.engine.unit_of_work(Actor(SECOND)) as uow:
@@ -35,7 +35,7 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
 
     expect(findings).to_have_count(3)
     findings.filter(has_text="ไม่มีเส้นออก").scroll_into_view_if_needed()
-    look(desk, "findings-of-people")
+    assert_accessible(desk, "findings-of-people")
     findings.filter(has_text="ไม่มีเส้นออก").get_by_role("button", name="ให้จบที่นี่").click()
     findings.filter(has_text="TH-XX").get_by_role("button").click()
     desk.locator("[data-entry-id=unit] select").select_option(GOVERNOR.partition("@")[2])
@@ -49,7 +49,7 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
         expect(days.locator("input")).to_have_value(shown)
         expect(days.locator("input")).to_have_attribute("aria-invalid", is_wrong)
         if is_wrong == "true":
-            look(desk, "wrong-days")
+            assert_accessible(desk, "wrong-days")
     select_element(desk, "")
     expect(findings).to_have_text([re.compile(f"มติ.*{LAW}")])
     expect(desk.locator("[data-save-state]")).to_contain_text("บันทึก")
@@ -59,8 +59,10 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
     assert flaws(desk) == []
     third = product.holder("nesdc@TH").actor.id
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.person_id == third)).all():
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        for held in uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.person_id == third)
+        ).all():
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         appoint(uow.session, third, ADMIN, start=uow.now, actor=SYSTEM, now=uow.now)
         name = names_of(uow.session, [third])[third]
     desk.reload()
@@ -91,12 +93,12 @@ def _a_task_of_nobody_is_given_to_a_position(product: Product, address: str, des
     product.engine.start("ask", variables={"unit": "TH-52"})
 
     desk.goto(f"{address}/operations")
-    look(desk, "task-of-nobody")
+    assert_accessible(desk, "task-of-nobody")
     desk.get_by_role("link", name="กำหนดผู้รับผิดชอบ").click()
     desk.locator("#position").fill("ผู้ว่าราชการจังหวัดลำปาง")
     desk.get_by_role("option").first.click()
     desk.get_by_label("เหตุผล").fill("ผู้ที่ระบุไว้ย้ายแล้ว")
-    look(desk, "give-a-task")
+    assert_accessible(desk, "give-a-task")
     desk.get_by_role("button", name="กำหนดผู้รับผิดชอบ").click()
 
     expect(desk.get_by_text("ไม่มีสิ่งใดติดขัด").first).to_be_visible()

@@ -10,7 +10,7 @@ from engine import DiagramSteps
 from tests.browser.processes.editing.test_every_shape import LATIN, NOT_OURS
 from tests.browser.processes.editing.test_steps_between import MIDDLE, has_room
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import look, select_element, sign_in, violations
+from tests.support.pages.browser import assert_accessible, select_element, sign_in, violations
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Office
 
 IMPACT = "กระทบเรื่องที่กำลังดำเนินการ 3 เรื่อง"
@@ -59,7 +59,7 @@ def _draw_a_step(page: Page) -> None:
 
 def _look_at_the_trial(page: Page) -> None:
     assert set(page.locator("main").evaluate(LATIN)) - NOT_OURS == set()
-    look(page, "trial")
+    assert_accessible(page, "trial")
 
 
 def _try_out(page: Page) -> None:
@@ -79,7 +79,7 @@ def _try_out(page: Page) -> None:
     page.get_by_role("button", name="ดำเนินการต่อจนจบด้วยคำตอบตัวอย่าง").click()
     expect(page.get_by_text("กระบวนการสิ้นสุดใน")).to_be_visible()
     expect(page.get_by_text("ดำเนินการ “ตรวจทาน” แล้ว", exact=True)).to_be_visible()
-    look(page, "trial-ended")
+    assert_accessible(page, "trial-ended")
     page.get_by_label("ชื่อสถานการณ์ทดสอบที่จะเก็บ").fill("เห็นชอบทุกขั้น")
     page.get_by_role("button", name="เก็บสถานการณ์ทดสอบ").click()
 
@@ -115,7 +115,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     desk.goto(desk.url.removesuffix("/edit"))
     draft = desk.url
     expect(desk.get_by_text("เพิ่มขั้นตอน “ตรวจทาน”")).to_be_visible()
-    look(desk, "draft")
+    assert_accessible(desk, "draft")
     _try_out(desk)
 
     desk.goto(draft)
@@ -124,7 +124,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     expect(desk.get_by_text("ต้องให้ผู้ดูแลระบบอีกคนอนุมัติ")).to_be_visible()
     other_desk.goto(draft)
     expect(other_desk.locator("#impact")).to_contain_text(IMPACT)
-    look(other_desk, "proposal")
+    assert_accessible(other_desk, "proposal")
     other_desk.get_by_role("button", name="อนุมัติและให้มีผลใช้").click()
     expect(other_desk.get_by_text("มีผลใช้แล้ว")).to_be_visible()
 
@@ -138,7 +138,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     office.engine.run_due()  # as a worker does; the page follows by itself
     expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {3}
-    look(other_desk, "moved")
+    assert_accessible(other_desk, "moved")
 
     other_desk.get_by_role("button", name="ย้ายทั้งหมดกลับไปใช้รุ่นเดิม").click()
     office.engine.run_due()
@@ -151,7 +151,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     expect(desk.locator("#undone")).to_contain_text("เห็นชอบทุกขั้น")  # the scenario that goes away with the version
     expect(desk.locator("#undone")).to_contain_text("ตัดขั้นตอน “ตรวจทาน”")
     expect(desk.locator("#undone")).to_contain_text("ทำไม่ได้ 3 ขั้นตอน")
-    look(desk, "way-back")
+    assert_accessible(desk, "way-back")
     desk.get_by_role("button", name="นำรุ่นที่ 2 กลับมาใช้").click()
     other_desk.goto(desk.url)
     expect(other_desk.locator("#impact")).to_contain_text(IMPACT)

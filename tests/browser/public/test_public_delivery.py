@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.delivery import SHEET, register_sheet
-from tests.support.pages.browser import look, served
+from tests.support.pages.browser import assert_accessible, served
 
 pytestmark = pytest.mark.browser
 
@@ -20,14 +20,14 @@ def test_from_the_release_to_a_project(sqlite_url, tmp_path, desk, phone):
         for page in (desk, phone):
             page.context.add_cookies([{"name": key, "value": value, "url": address} for key, value in cookies.items()])
             page.goto(f"{address}/budget/1/public")
-            look(page, "delivery-preview")
+            assert_accessible(page, "delivery-preview")
         desk.get_by_role("button", name="เผยแพร่ข้อมูลชุดนี้").click()
         expect(desk.locator("[data-release=current]")).to_be_visible()
         for page in (desk, phone):
             page.goto(f"{address}/p/TH-55")
             page.get_by_role("link", name="ผลงานและการใช้จ่าย").click()
-            look(page, "delivery-year")
+            assert_accessible(page, "delivery-year")
             page.get_by_role("link", name="อ.ปัว").click()
             page.get_by_role("link", name="พัฒนาแหล่งน้ำ").click()
             expect(page.locator("[data-total] [data-amount=paid]")).to_have_text("900,000.25")
-            look(page, "delivery-project")
+            assert_accessible(page, "delivery-project")

@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import expect
 from sqlalchemy import select, update
 
-from tests.support.pages.browser import Complaints, flaws, sign_in
-from tests.support.participation.opinions import ISSUE, WEIR, at_work, open_hearing, said, uid_of
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
+from tests.support.participation.opinions import ISSUE, WEIR, enter_opinions, open_hearing, round_transaction, uid_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from workflows.plans.models import Edition, Opinion
@@ -38,7 +38,7 @@ def test_a_newcomer_sends_an_opinion_in_three_taps(product, address, own_page):
 
     expect(phone.locator(".receipt-code")).to_be_visible()
     assert phone.context.cookies() == []
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         kept = uow.session.execute(select(Opinion.text, Opinion.about)).all()
     assert kept == [("ขอฝายที่บ้านป่าตาลด้วย", uid_of(product, ISSUE))]
 
@@ -49,15 +49,15 @@ def test_every_page_is_accessible_quiet_and_within_its_width(product, address, p
             assert phone.goto(address + page).status == (404 if page == "/p/none" else 200)
             assert flaws(phone) == [], page
 
-    complaints, weir = Complaints(phone), uid_of(product, WEIR)
-    said(product, "ขอฝาย", about=weir)
-    with at_work(product) as (uow, _round):
+    complaints, weir = ConsoleErrors(phone), uid_of(product, WEIR)
+    enter_opinions(product, "ขอฝาย", about=weir)
+    with round_transaction(product) as (uow, _round):
         uow.session.execute(update(Opinion).values(public_text="ก" * 200))
     sign_in(phone, address, person=product.holder(WRITERS).actor.id)
 
     look("/p", "/p/none", YEAR, f"/plans/{LAMPANG}/opinions/1/announce")
     look(*(f"{YEAR}/1/{page}" for page in ("", "draft", "draft?q=ฝาย", f"draft?about={weir}", "forum", "opinions")))
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         round_.document.state = DocumentState.ANNOUNCED
         uow.session.execute(update(Edition).values(state=EditionState.DECIDED))
     phone.emulate_media(color_scheme="dark")

@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import Complaints, flaws
+from tests.support.pages.browser import ConsoleErrors, flaws
 from tests.support.participation.opinions import WEIR, open_hearing, uid_of
 from tests.support.participation.senders import SAY, rows
 from workflows.plans.models import Opinion
@@ -38,7 +38,7 @@ def test_a_sender_gets_in_goes_back_and_finds_the_receipt_again(product, address
             closed.click()
         assert flaws(phone) == [], phone.url
 
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     phone.goto(f"{address}{SAY}?about={uid_of(product, WEIR)}")
     first = code_for(phone, "ขอฝายที่บ้านป่าตาล")
     phone.go_back()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import flaws, look, served, submit_task
+from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
 from tests.support.simulation.demo import demo_app
 from workflows.organization.translations.catalogue import has_thai
 
@@ -107,7 +107,7 @@ def watch_a_deadline_escalate(page):
     email = page.locator(".demo-email[open]")
     expect(email).to_contain_text("Escalated to a superior")
     expect(email).to_contain_text("Upper Northern Cluster 1")
-    look(page, "demo-mailbox")
+    assert_accessible(page, "demo-mailbox")
     email.get_by_role("button").first.click()
     expect(page.locator(".capacity")).to_contain_text("Upper Northern Cluster 1")
     assert "/NU1" in page.url
@@ -115,7 +115,7 @@ def watch_a_deadline_escalate(page):
 
 def trace_a_number(page):
     click(page, "Trace a number to its source")
-    look(page, "demo-baseline")
+    assert_accessible(page, "demo-baseline")
     page.locator("[data-baseline]").click()
     expect(page.locator("main")).to_contain_text("invented demo data")
     assert "/data/measures/" in page.url

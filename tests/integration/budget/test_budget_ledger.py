@@ -15,15 +15,15 @@ from engine import Base, NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import DAY, MILLION, funded_year, project_rows
 from workflows.budget.ledger import errors
-from workflows.budget.ledger.balances import position_of, positions_of
-from workflows.budget.ledger.corrections import Details, correct_project
-from workflows.budget.ledger.funds import Move, free, move, reserve
+from workflows.budget.ledger.balances import load_year_position, load_year_positions
+from workflows.budget.ledger.corrections import ProjectDetails, correct_project
+from workflows.budget.ledger.funds import Move, free_reservation, move_funds, reserve_funds
 from workflows.budget.ledger.lines import Portion
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.projects_from_plan import brief_of
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import amend_project, open_year
 
 
@@ -47,7 +47,7 @@ class Ledger(ActionOffice):
 
     @property
     def position(self):
-        return self.run(lambda uow, year_id: position_of(uow.session, year_id))
+        return self.run(lambda uow, year_id: load_year_position(uow.session, year_id))
 
     def asked_on(self, day):
         self.clock.set(f"{day}T10:00:00+07:00")
@@ -101,7 +101,7 @@ def test_shares_follow_paired_lines_without_prorating(ledger):
 
 def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
     ledger.record("allotment", NewLine("a", 50, shares={1: 50}))
-    ledger.run(move, [Move(1, 2, 20), Move(1, None, 5)], on=DAY)
+    ledger.run(move_funds, [Move(1, 2, 20), Move(1, None, 5)], on=DAY)
     ledger.record("allotment", NewLine("a", 50, shares={1: 25, 2: 20}), days=1, last_movement=2)
     ledger.record("act", NewLine("other words", 100))
     assert [ledger.position.of(key).budget for key in (1, 2, None)] == [25, 20, 5]
@@ -119,20 +119,22 @@ def test_spending_limits_what_can_move(ledger):
     position = ledger.position
     assert (position.of(1).paid, position.of(3).paid, position.total.paid) == (None, 10, 40)
     with pytest.raises(errors.InsufficientFunds):
-        ledger.run(reserve, "all", {1: 60, 2: 40})
+        ledger.run(reserve_funds, "all", {1: 60, 2: 40})
     ledger.assign("spending", {1: Portion(60, paid=30), 2: Portion(40, paid=0)})
     assert ledger.position.of(1).available == 30
     with pytest.raises(errors.InsufficientFunds):
-        ledger.run(move, [Move(3, None, 21, "release")])
+        ledger.run(move_funds, [Move(3, None, 21, "release")])
 
 
 def test_random_commands_neither_create_nor_lose_money(ledger):
     rng, holders = random.Random(7), [None, 1, 2, 3]
     ledger.record("act", NewLine("a", 300, shares={1: 100, 2: 100, 3: 100}))
     commands = (
-        lambda: ledger.run(reserve, rng.choice("xy"), {rng.choice(holders): rng.randrange(80)}),
-        lambda: ledger.run(free, rng.choice("xy")),
-        lambda: ledger.run(move, [Move(*rng.sample(holders, 2), rng.randrange(-20, 80))], reference=rng.choice("xz")),
+        lambda: ledger.run(reserve_funds, rng.choice("xy"), {rng.choice(holders): rng.randrange(80)}),
+        lambda: ledger.run(free_reservation, rng.choice("xy")),
+        lambda: ledger.run(
+            move_funds, [Move(*rng.sample(holders, 2), rng.randrange(-20, 80))], reference=rng.choice("xz")
+        ),
         lambda: ledger.assign("act", {key: rng.randrange(130) for key in holders[1:]}),
         lambda: ledger.record("act", NewLine("a", rng.randrange(200, 400))),
     )
@@ -154,7 +156,7 @@ def test_two_changes_cannot_hold_the_same_money(ledger):
     def hold(reference):
         barrier.wait()
         with suppress(errors.InsufficientFunds):
-            ledger.run(reserve, reference, {1: 60})
+            ledger.run(reserve_funds, reference, {1: 60})
 
     with ThreadPoolExecutor(2) as pool:
         list(pool.map(hold, "xy"))
@@ -164,8 +166,8 @@ def test_two_changes_cannot_hold_the_same_money(ledger):
 def test_a_resubmission_keeps_money_corrections_and_changes(ledger):
     road, water, *_rest = project_rows()
     ledger.record("act", NewLine("a", 100, shares={4: 100}))
-    ledger.run(correct_project, 1, Details("TH-55-A1", "", "5501", {}), revision=1)
-    ledger.run(amend_project, water, state=State.CANCELLED)
+    ledger.run(correct_project, 1, ProjectDetails("TH-55-A1", "", "5501", {}), revision=1)
+    ledger.run(amend_project, water, state=ProjectState.CANCELLED)
     with ledger.engine.unit_of_work() as uow:
         open_year(uow, ledger.unit, 2572, [replace(road, name="new"), water])
         first, second, third = (uow.session.get(YearProject, key) for key in (1, 2, 3))
@@ -203,7 +205,7 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
     with ledger.engine.reading() as read:
         project = read.session.get(YearProject, 5)
         assert (project.rank, brief_of(project).items[uid].body.name) == (1, project.name)
-        assert position_of(read.session, project.year_id).total.requested == 123_456_789
+        assert load_year_position(read.session, project.year_id).total.requested == 123_456_789
     assert ledger.key in ledger.browser("governor").get("/budget/2").text
     assert ledger.asked_on("2027-06-02") == ["record_bill"]
 
@@ -212,5 +214,5 @@ def test_more_years_need_no_more_queries(ledger):
     with ledger.engine.unit_of_work() as uow:
         ids, queries = [funded_year(uow, unit).id for unit in ("TH-50", "TH-51", "NU1")], []
         event.listen(uow.session, "do_orm_execute", queries.append)
-        assert [one.total.budget for one in positions_of(uow.session, ids).values()] == [12 * MILLION] * 3
+        assert [one.total.budget for one in load_year_positions(uow.session, ids).values()] == [12 * MILLION] * 3
         assert len(queries) == 9

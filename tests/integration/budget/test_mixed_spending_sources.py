@@ -7,15 +7,15 @@ import pytest
 
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.ledger.balances import position_of
-from workflows.budget.ledger.breakdown import Breakdown, breakdown_of, project_breakdown
+from workflows.budget.ledger.balances import load_year_position
+from workflows.budget.ledger.breakdown import BudgetBreakdown, breakdown_of, project_breakdown
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.overview import Money, Overview, own_money
+from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney, own_money
 from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
 from workflows.budget.monitoring.reports.money_input import read_money
-from workflows.budget.monitoring.reports.queries import progress_of
+from workflows.budget.monitoring.reports.queries import funded_project_progress
 from workflows.budget.monitoring.reports.recording import NewReport, Spending, require_same_money
 
 PAVING, LIGHTS, WEIR = 1, 2, 3
@@ -36,7 +36,7 @@ def import_line(office, day, amount, **values):
 
 def ledger(office):
     with office.engine.reading() as read:
-        return position_of(read.session, 1)
+        return load_year_position(read.session, 1)
 
 
 def test_the_prefilled_sheet_has_reported_money_once(office):
@@ -52,7 +52,7 @@ def test_the_prefilled_sheet_has_reported_money_once(office):
 def test_a_sheets_untouched_amounts_do_not_become_a_report(office):
     import_line(office, EARLIER, 4 * MILLION, paid=MILLION, shares={WEIR: 4 * MILLION})
     with office.engine.reading() as read:
-        activities = progress_of(read.session, 1, TODAY)[1].activities
+        activities = funded_project_progress(read.session, 1, TODAY)[1].activities
 
     assert read_money(activities, {"contracted-3": "", "paid-3": "1000000"}).spending == {}
     assert read_money(activities, {"contracted-3": "0", "paid-3": "1000000"}).spending == {WEIR: (0, MILLION)}
@@ -81,15 +81,15 @@ def test_one_report_says_nothing_about_other_contracts(office):
 
     year = ledger(office)
 
-    assert project_breakdown(year, 2) == Breakdown(4 * MILLION, paid=0)
-    assert breakdown_of(year) == Breakdown(12 * MILLION, 0, MILLION, MILLION)
+    assert project_breakdown(year, 2) == BudgetBreakdown(4 * MILLION, paid=0)
+    assert breakdown_of(year) == BudgetBreakdown(12 * MILLION, 0, MILLION, MILLION)
 
 
 def test_one_small_report_does_not_lead_the_summary(office):
     office.report("road", spending={LIGHTS: Spending(MILLION, 0)})
-    control = Money(12 * MILLION, 9 * MILLION, 0, 3 * MILLION, as_of=EARLIER)
+    control = UnitMoney(12 * MILLION, 9 * MILLION, 0, 3 * MILLION, as_of=EARLIER)
 
-    assert Overview(office.unit, 2570, control, None, own=own_money(ledger(office))).money is control
+    assert MonitoringOverview(office.unit, 2570, control, None, own=own_money(ledger(office))).money is control
 
 
 def test_amounts_that_were_checked_against_other_money_are_refused(office):
@@ -112,7 +112,7 @@ def test_a_report_outranks_a_sheet_of_the_same_day(office):
 
 def test_empty_amounts_before_a_contract_are_zero(office):
     with office.engine.reading() as read:
-        activities = progress_of(read.session, 1, TODAY)[1].activities
+        activities = funded_project_progress(read.session, 1, TODAY)[1].activities
     empty = {"contracted-3": "", "paid-3": ""}
 
     assert read_money(activities, empty | {"milestone": "procuring"}).spending == {WEIR: (0, 0)}
@@ -133,7 +133,7 @@ def test_an_office_ends_a_disagreement_by_sending_the_sheets_amounts(office):
     office.report("water", on=EARLIER, spending={WEIR: Spending(3 * MILLION, 2 * MILLION)})
     import_line(office, TODAY, 4 * MILLION, paid=MILLION, committed=2 * MILLION, shares={WEIR: 4 * MILLION})
     with office.engine.reading() as read:
-        activities = progress_of(read.session, 1, TODAY)[1].activities
+        activities = funded_project_progress(read.session, 1, TODAY)[1].activities
     assert ledger(office).disputed_projects == {2}
 
     office.report("water", spending=read_money(activities, {"contracted-3": "3000000", "paid-3": "1000000"}).spending)

@@ -16,17 +16,22 @@ import pytest
 from engine import InstanceNotActive, TaskNotActive
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.plans.paper_records import ago
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import FundsInUse, InsufficientFunds
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import Outcome, StatementKind
+from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import activities_of, find_year, set_screening
-from workflows.budget.monitoring.year_end.commands import extend, release, reopen, settle
-from workflows.budget.monitoring.year_end.settlement import Decision
+from workflows.budget.monitoring.year_end.commands import (
+    extend_carry_over,
+    release_leftover,
+    reverse_year_end,
+    settle_year,
+)
+from workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from workflows.budget.project_changes.errors import ChangeClosed, ChangePending, NotCompensable
-from workflows.budget.project_changes.proposals import Edit
-from workflows.budget.project_changes.values import Step
+from workflows.budget.project_changes.proposals import ProjectEdit
+from workflows.budget.project_changes.values import ProjectChangeStep
 
 ROUNDS = 4
 
@@ -70,11 +75,14 @@ class Simulation:
             self.ids = {uid: one.id for uid, one in stored.items()}
             self.projects = {uid: uids[one.project_id] for uid, one in stored.items()}
             results = {
-                uid: (Outcome.Y1 if index < 11 else Outcome.Y2, self.random.randint(10**6, asked[project]))
+                uid: (
+                    ScreeningOutcome.Y1 if index < 11 else ScreeningOutcome.Y2,
+                    self.random.randint(10**6, asked[project]),
+                )
                 for index, (uid, project) in enumerate(self.projects.items())
             }
             set_screening(uow, office.year_id, results, on=ago(90))
-        supported = {uid: amount for uid, (outcome, amount) in results.items() if outcome == Outcome.Y1}
+        supported = {uid: amount for uid, (outcome, amount) in results.items() if outcome == ScreeningOutcome.Y1}
         assert (sum(office.money("requested").values()), office.money("supported")) == (sum(asked.values()), supported)
         self.record(StatementKind.BILL, supported)
         assert office.money() == {}
@@ -111,9 +119,9 @@ class Simulation:
             if uid:
                 gains[uid] += gain
                 budget = self.budget(uid) + gain
-                edits.append(Edit(self.projects[uid], budgets={uid: budget}, cancel=not budget))
+                edits.append(ProjectEdit(self.projects[uid], budgets={uid: budget}, cancel=not budget))
         if not target:
-            edits.append(Edit(texts={"name": f"นอกแผน {given}"}, added=[("กิจกรรม", given)]))
+            edits.append(ProjectEdit(texts={"name": f"นอกแผน {given}"}, added=[("กิจกรรม", given)]))
         change = self.office.send(*edits, skip_reason="เร่งด่วน")
         if not target:
             gains[change.proposal.projects[-1].after.activities[0].uid] = given
@@ -143,7 +151,7 @@ class Simulation:
         office.decide(rejected)
         office.decide(rejected, self.random.choice(["reject", "return"]))
         del self.pending[rejected]
-        at_once([partial(office.approve, change, Step.TRANSFER) for change in self.pending], ())
+        at_once([partial(office.approve, change, ProjectChangeStep.TRANSFER) for change in self.pending], ())
         self.check()
         calls = []
         for index, change in enumerate(self.pending):
@@ -162,7 +170,7 @@ class Simulation:
         assert self.office.money("reserved") == sum((-gains for gains in self.pending.values()), Counter())
         assert min(self.office.money("available").values()) > 0
         with self.office.engine.reading() as read:
-            position = position_of(read.session, self.office.year_id)
+            position = load_year_position(read.session, self.office.year_id)
         assert position.total.budget == self.act.total() + self.remainder
         assert position.unassigned.budget == self.remainder
 
@@ -189,7 +197,10 @@ class Closing:
         self.report()
         source, target = self.random.sample([uid for uid in self.year.projects if self.paid[uid]], 2)
         amount = self.free(source)
-        calls = [partial(self.office.run, release, {self.ids[source]: amount + more}, "ประหยัด") for more in (0, 0, 1)]
+        calls = [
+            partial(self.office.run, release_leftover, {self.ids[source]: amount + more}, "ประหยัด")
+            for more in (0, 0, 1)
+        ]
         assert [one is None for one in at_once(calls, InsufficientFunds)] == [True, True, False]
         change, gains = self.year.send(None, target, 0, self.random.randint(1, amount))
         self.office.approve(change)
@@ -199,9 +210,9 @@ class Closing:
 
     def carry_over(self):
         self.office.go_to("2028-10-02")
-        self.office.run(settle)
-        self.office.run(reopen, "เริ่มใหม่")
-        at_once([partial(self.office.run, settle)] * 2, ())
+        self.office.run(settle_year)
+        self.office.run(reverse_year_end, "เริ่มใหม่")
+        at_once([partial(self.office.run, settle_year)] * 2, ())
         self.kept = +self.owed
         assert self.office.money("carried") == self.kept
 
@@ -210,8 +221,8 @@ class Closing:
         for uid in self.random.sample(list(self.ids), 4):
             self.returned[uid] = self.random.randint(0, self.free(uid))
             self.kept[uid] = self.owed[uid] + self.random.randint(0, self.free(uid) - self.returned[uid])
-            decisions[self.ids[uid]] = Decision(self.kept[uid], self.returned[uid], "ข้อยกเว้น")
-        self.office.run(settle, decisions)
+            decisions[self.ids[uid]] = SettlementDecision(self.kept[uid], self.returned[uid], "ข้อยกเว้น")
+        self.office.run(settle_year, decisions)
 
     def pay(self):
         payments = Counter({uid: self.random.randint(0, owed // 2) for uid, owed in self.owed.items()})
@@ -220,15 +231,15 @@ class Closing:
 
     def extend(self):
         self.office.go_to("2029-04-02")
-        self.office.run(extend, dt.date(2029, 9, 30), "กค 0402/1")
-        self.office.run(settle)
+        self.office.run(extend_carry_over, dt.date(2029, 9, 30), "กค 0402/1")
+        self.office.run(settle_year)
 
     def expire(self):
         self.office.go_to("2029-10-01")
-        self.office.run(settle)
+        self.office.run(settle_year)
         self.kept = Counter()
         self.pay()  # a late statement
-        self.office.run(settle)
+        self.office.run(settle_year)
         assert self.office.money("lapsed_contract") == self.owed
 
     def compensate(self):
@@ -240,14 +251,14 @@ class Closing:
         )
         (change,) = (one for one in results if not isinstance(one, Exception))
         office.approve(change)
-        later = office.run(lambda uow, _id: position_of(uow.session, change.year_id))
+        later = office.run(lambda uow, _id: load_year_position(uow.session, change.year_id))
         assert (later.total.budget, later.of(max(later.activities)).budget) == (later.total.act, self.owed[uid])
 
     def check(self):
         money = self.office.money
         assert (money("outstanding"), money("returned")) == (+self.kept, +self.returned)
         assert money("lapsed") == self.budget - self.paid - self.returned - self.kept
-        position = self.office.run(lambda uow, year_id: position_of(uow.session, year_id))
+        position = self.office.run(lambda uow, year_id: load_year_position(uow.session, year_id))
         total = position.total
         assert (
             total.paid + total.returned + total.lapsed + self.kept.total()

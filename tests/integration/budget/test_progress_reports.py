@@ -9,14 +9,14 @@ import pytest
 from engine import NotAuthorized
 from tests.support.budget.ledger import project_rows
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.ledger.corrections import Details, correct_project
+from workflows.budget.ledger.corrections import ProjectDetails, correct_project
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import amend_project
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.tasks import IncompleteReport
 from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 
 PLANNERS = "province_strategy"
 AUGUST = dt.date(2027, 8, 31)
@@ -44,12 +44,12 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert day_of(first["agency"].due_at) == dt.date(2027, 4, 21)  # after Chakri Day and Songkran
     assert office.asked("2027-05-03")["agency"].id == first["agency"].id
     agency, path = office.browser("agency"), f"/tasks/{first['agency'].id}"
-    assert office.rows(Clock, Clock.task_id == int(first["agency"].id))[0].climbed > 1
+    assert office.rows(TaskDeadline, TaskDeadline.task_id == int(first["agency"].id))[0].climbed > 1
     assert find(agency.get("/budget/1/progress"), "//main//a[contains(@class, 'btn-primary')]/@href") == [path]
     for _ in range(2):
         sent = agency.post(f"{path}/complete", answer(outputs="ลาดยาง 2 กม.") | answer(2) | {"once": "a"})
         assert sent.status_code == 303
-    rows = [(one.project_id, one.expected_end, one.after_due, one.recorded_by) for one in office.rows(Report)]
+    rows = [(one.project_id, one.expected_end, one.after_due, one.recorded_by) for one in office.rows(ProgressReport)]
     assert rows == [(1, AUGUST, True, office.actor("agency").id)]
     assert "ลาดยาง 2 กม." in agency.get(path).text
     assert "รายงานหลังกำหนด" in agency.get("/budget/1/projects/1").text
@@ -58,7 +58,7 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     too_late = office.browser("planner").post(f"/tasks/{first[PLANNERS].id}/complete", answer(2, risks="น้ำหลาก"))
     assert (too_late.status_code, too_late.location) == (307, "/budget/1/progress/reports")
     office.report("water", milestone="finished")
-    assert not office.rows(Report, Report.project_id == 2)[0].after_due
+    assert not office.rows(ProgressReport, ProgressReport.project_id == 2)[0].after_due
     assert office.asked("2028-01-04").keys() == {"agency"}
     office.report("road", percent=100)
     assert office.asked("2028-04-03") == {}
@@ -69,13 +69,13 @@ def test_monthly_tasks_follow_owners_and_cancellations(office):
     office.browser("planner").post("/budget/1/progress/frequency", {"every": "month"})
     assert office.asked("2027-03-01").keys() == {"agency", PLANNERS}
     with office.engine.unit_of_work() as uow:
-        correct_project(uow, 1, 2, Details("TH-55-A1", "", "", {}), revision=1)
+        correct_project(uow, 1, 2, ProjectDetails("TH-55-A1", "", "", {}), revision=1)
     (task,) = office.asked().values()
     assert len(find(office.browser("agency").get(f"/tasks/{task.id}"), "//*[@class='report-project']")) == 2
     road, water, *_ = project_rows("TH-55-A-without-account")
     with office.engine.unit_of_work() as uow:
         amend_project(uow, 1, road)
-        amend_project(uow, 1, water, state=State.CANCELLED)
+        amend_project(uow, 1, water, state=ProjectState.CANCELLED)
     (task,) = office.asked().values()
     assert find(office.browser("planner").get(f"/tasks/{task.id}"), "//*[@class='report-project']/legend/a/text()") == [
         road.name
@@ -102,7 +102,7 @@ def test_problems_stand_at_their_fields_and_record_nothing(office):
         assert find(page, "//*[@id='report-1-obstacles']/text()") == ["<b>ฝน"]
     with pytest.raises(IncompleteReport):
         office.engine.complete(task.id, {}, office.actor("agency"))
-    assert len(office.rows(Report)) == 1
+    assert len(office.rows(ProgressReport)) == 1
     agency.post(path, answer(milestone="procuring", note="ผู้รับจ้างทิ้งงาน", expected_end="8/2570"))
     status = office.status()
     assert (status.milestone, status.postponements, status.days_late) == ("procuring", 1, 153)
@@ -129,7 +129,7 @@ def test_planners_record_for_anybody_and_offices_see_their_own(office):
     assert agency.get("/budget/1/progress/report?project=2").status_code == 404
     with pytest.raises(NotAuthorized):
         office.report("water", by="agency", percent=5)
-    assert len(office.rows(Report)) == 1
+    assert len(office.rows(ProgressReport)) == 1
     road, water, *_ = (row.name for row in project_rows())
     for browser, show, name, other in (
         (planner, "late", water, road),

@@ -16,19 +16,19 @@ from workflows.budget.ledger.states import StatementKind
 from workflows.budget.ledger.years import open_year
 from workflows.budget.project_changes import errors
 from workflows.budget.project_changes.approval_routes import position_for
-from workflows.budget.project_changes.contract import RECORDED
+from workflows.budget.project_changes.contract import ACTIONS_BY_STEP
 from workflows.budget.project_changes.projects import find_project
-from workflows.budget.project_changes.proposals import Edit
-from workflows.budget.project_changes.queries import report
-from workflows.budget.project_changes.values import BODIES, Step
+from workflows.budget.project_changes.proposals import ProjectEdit
+from workflows.budget.project_changes.queries import report_entries
+from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
 from workflows.plans.errors import LetterRequired
 from workflows.plans.paper_records.errors import BodyWorksHere, DateOutOfOrder
 from workflows.processes.definitions import bundle
 
 FUNDED = {"paving": 6 * MILLION, "lights": 2 * MILLION, "weir": 4 * MILLION}
-CUT_FLAGSHIP = Edit("water", budgets={"weir": 3 * MILLION})
-MARKET = Edit("market", budgets={"fair": MILLION})
-OUTSIDE = Edit(texts={"name": "ซ่อมสะพาน"}, added=[("ซ่อมสะพาน", MILLION)])
+CUT_FLAGSHIP = ProjectEdit("water", budgets={"weir": 3 * MILLION})
+MARKET = ProjectEdit("market", budgets={"fair": MILLION})
+OUTSIDE = ProjectEdit(texts={"name": "ซ่อมสะพาน"}, added=[("ซ่อมสะพาน", MILLION)])
 
 
 @pytest.fixture
@@ -47,16 +47,16 @@ def deploy_edited(office, name, old, new):
 def test_the_difference_decides_the_case_and_the_bodies(office):
     for edits, case, bodies in (
         ([CUT, MARKET], 1, 1),
-        ([Edit("road", cancel=True)], 2, 2),
-        ([Edit("road", budgets={"paving": 0, "lights": 0})], 2, 2),
+        ([ProjectEdit("road", cancel=True)], 2, 2),
+        ([ProjectEdit("road", budgets={"paving": 0, "lights": 0})], 2, 2),
         ([CUT, OUTSIDE], 2, 2),
         ([CUT_FLAGSHIP, MARKET], 3, 2),
         ([CUT_FLAGSHIP, OUTSIDE], 4, 3),
-        ([Edit("water", cancel=True)], 4, 3),
+        ([ProjectEdit("water", cancel=True)], 4, 3),
     ):
         change = office.send(*edits)
         assert change.proposal.case == case
-        assert office.approve(change, Step.TRANSFER) == [Step.OPINION, *BODIES[:bodies]]
+        assert office.approve(change, ProjectChangeStep.TRANSFER) == [ProjectChangeStep.OPINION, *BODIES[:bodies]]
         office.withdraw(change)
     assert (office.money(), office.money("reserved")) == (FUNDED, {})
 
@@ -73,11 +73,11 @@ def test_an_approved_change_updates_the_plan_in_force(sqlite_url, tmp_path, unit
         with office.engine.reading() as read:
             water = find_project(read.session, office.year_id, "water")
             brief = brief_of(water)
-            (entry,) = report(read.session, office.year_id)
+            (entry,) = report_entries(read.session, office.year_id)
         body = brief.items["water"].body
         assert (water.district, water.owner_name) == ("5502", "สำนักงานเกษตรจังหวัดน่าน")
         assert (body.output, body.places[0].text, brief.money()) == ("ฝาย 1 แห่ง", "บ้านดู่", {2025: 3 * MILLION})
-        assert (entry.change.state, list(entry.decisions)) == ("applied", list(Step))
+        assert (entry.change.state, list(entry.decisions)) == ("applied", list(ProjectChangeStep))
 
 
 def test_every_ending_frees_the_reservation(office):
@@ -108,7 +108,7 @@ def test_undoing_a_return_reserves_the_funds_again(office):
 
 def test_y2_projects_are_funded_in_rank_order_and_only_once_from_the_same_money(office):
     office.approve(office.send(CUT))
-    craft = Edit("craft", budgets={"course": MILLION})
+    craft = ProjectEdit("craft", budgets={"course": MILLION})
     with pytest.raises(errors.SkipUnexplained):
         office.send(craft)
     assert office.send(craft, skip_reason="ตลาดยังไม่พร้อม").proposal.skipped == (3,)
@@ -117,7 +117,7 @@ def test_y2_projects_are_funded_in_rank_order_and_only_once_from_the_same_money(
 
 
 def test_a_change_overwrites_neither_another_change_nor_a_later_list(office):
-    change = office.send(Edit("road", {"name": "ชื่อใหม่"}))
+    change = office.send(ProjectEdit("road", {"name": "ชื่อใหม่"}))
     with pytest.raises(errors.ChangePending):
         office.send(CUT)
     with office.engine.unit_of_work(SYSTEM) as uow:
@@ -130,7 +130,7 @@ def test_a_cancelled_project_keeps_what_it_has_committed_and_paid(office):
     line = NewLine("ฝาย", 4 * MILLION, committed=7, paid=MILLION, shares={office.year.activities["weir"]: 4 * MILLION})
     with office.engine.unit_of_work(SYSTEM) as uow:
         record_statement(uow, office.year_id, NewStatement(StatementKind.SPENDING, DAY, [line]))
-    office.approve(office.send(Edit("water", cancel=True)))
+    office.approve(office.send(ProjectEdit("water", cancel=True)))
     assert office.money() == FUNDED | {"weir": MILLION + 7, None: 3 * MILLION - 7}
 
 
@@ -142,22 +142,22 @@ def test_only_the_right_people_request_and_decide(office):
     change = office.send(CUT, OUTSIDE)
     with pytest.raises(NotAuthorized):
         office.withdraw(change, "agency")
-    office.approve(change, Step.REGIONAL)
+    office.approve(change, ProjectChangeStep.REGIONAL)
     with pytest.raises(LetterRequired):
         office.answer(office.task_of(change), "planner")
 
 
 def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
     with closing(ChangeOffice(sqlite_url, tmp_path, serves="TH")) as office:
-        office.employ("region", position_for(Step.REGIONAL, "TH-55"))
+        office.employ("region", position_for(ProjectChangeStep.REGIONAL, "TH-55"))
         change = office.send(CUT_FLAGSHIP)
-        office.approve(change, Step.REGIONAL)
+        office.approve(change, ProjectChangeStep.REGIONAL)
         with pytest.raises(BodyWorksHere):
             office.decide(change)
         with pytest.raises(DateOutOfOrder):
             office.answer(office.task_of(change), "region", document_date=ago(1))
         office.answer(office.task_of(change), "region")
-        assert office.approve(change) == [Step.TRANSFER]
+        assert office.approve(change) == [ProjectChangeStep.TRANSFER]
 
 
 def test_an_edited_table_changes_the_route_of_later_requests_only(office):
@@ -165,19 +165,19 @@ def test_an_edited_table_changes_the_route_of_later_requests_only(office):
     deploy_edited(office, "saanphaen-change-authority.dmn", b'<text>"committee"</text>', b'<text>"national"</text>')
     assert len(office.approve(earlier)) == 3
     later = office.send(CUT_FLAGSHIP, MARKET)
-    assert (later.proposal.case, office.approve(later)) == (1, list(Step))
+    assert (later.proposal.case, office.approve(later)) == (1, list(ProjectChangeStep))
 
 
 def test_an_outcome_that_the_diagram_would_not_see_is_refused(office):
     change = office.send(CUT)
     with pytest.raises(InvalidArgument):
         office.engine.complete(office.task_of(change).id, ANSWERS, office.actor("planner"), outcome="return")
-    assert (office.task_of(change).element_id, office.state(change)) == (Step.OPINION, "pending")
+    assert (office.task_of(change).element_id, office.state(change)) == (ProjectChangeStep.OPINION, "pending")
 
 
 def test_a_case_that_a_repair_leads_past_a_body_moves_no_money_and_gets_an_incident(office):
     change = office.send(CUT_FLAGSHIP)
-    office.approve(change, Step.REGIONAL)
+    office.approve(change, ProjectChangeStep.REGIONAL)
 
     def move_to(step):
         tokens = tuple(token.id for token in office.engine.tokens(change.instance_id))
@@ -191,7 +191,7 @@ def test_a_case_that_a_repair_leads_past_a_body_moves_no_money_and_gets_an_incid
     assert "บันทึกมติ อ.ก.น.บ. ภาค" in incident.message
     with pytest.raises(errors.DecisionMissing):
         office.approve(change)
-    assert (office.task_of(change).element_id, office.money()) == (Step.TRANSFER, FUNDED)
+    assert (office.task_of(change).element_id, office.money()) == (ProjectChangeStep.TRANSFER, FUNDED)
     move_to("regional_decision")
     assert office.engine.incidents() == []
     office.approve(change)
@@ -207,17 +207,19 @@ def test_an_edited_diagram_cannot_skip_a_required_body(office):
 
 def test_a_repair_that_skips_the_transfer_frees_the_funds_and_applies_nothing(office):
     change = office.send(CUT)
-    office.approve(change, Step.TRANSFER)
+    office.approve(change, ProjectChangeStep.TRANSFER)
     tokens = tuple(one.id for one in office.engine.tokens(change.instance_id))
     with office.engine.unit_of_work(SYSTEM) as uow:
         uow.repairs.carry_out(RepairPlan(change.instance_id, (RepairStep(RepairAct.SKIP, tokens),)), reason="ค้าง")
     assert (office.state(change), office.money("reserved"), office.money()) == ("stopped", {}, FUNDED)
 
 
-@pytest.mark.parametrize("skipped", [Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL])
+@pytest.mark.parametrize(
+    "skipped", [ProjectChangeStep.COMMITTEE, ProjectChangeStep.REGIONAL, ProjectChangeStep.NATIONAL]
+)
 def test_a_diagram_that_skips_a_body_is_refused(office, skipped):
-    old, new, rule = f'action="{RECORDED[skipped].name}"', 'action=""', "needed_step_missing"
-    if skipped == Step.COMMITTEE:
+    old, new, rule = f'action="{ACTIONS_BY_STEP[skipped].name}"', 'action=""', "needed_step_missing"
+    if skipped == ProjectChangeStep.COMMITTEE:
         old, rule = "</bpmn:process>", "needed_step_skipped"
         new = '<bpmn:sequenceFlow id="shortcut" sourceRef="bureau_opinion" targetRef="record_transfer"/>' + old
     with pytest.raises(EngineError) as refused:

@@ -10,19 +10,19 @@ from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.files.pdf_text import bare, bare_text_of
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.breakdown import breakdown_of
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import Figures
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.national.figures import SpendingFigures
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.budget.monitoring.signals import commands
 from workflows.budget.monitoring.signals.models import SignalDecision
-from workflows.budget.monitoring.year_end.commands import settle
+from workflows.budget.monitoring.year_end.commands import settle_year
 from workflows.core.calendar import day_of
 from workflows.organization.geography import provinces
 
@@ -52,7 +52,7 @@ def summary(browser):
 
 def ledger(office):
     with office.work() as uow:
-        return position_of(uow.session, office.year.id)
+        return load_year_position(uow.session, office.year.id)
 
 
 def millions(office):
@@ -127,12 +127,12 @@ def test_reports_alone_settle_and_close_a_year(office):
     office.go_to("2027-09-20")
     with office.work() as uow:
         report(uow, office.year, "road", percent=70, source="sheet")
-        status = statuses_of(uow.session, [1], day_of(uow.now))[1]
+        status = reported_statuses(uow.session, [1], day_of(uow.now))[1]
     assert (status.milestone, status.current_outputs, status.outputs_on) == ("started", "", dt.date(2027, 4, 5))
     report_paving(office, 5, 2, milestone="finished")
     office.go_to("2027-10-04")
     with office.work() as uow:
-        settle(uow, 1, unknown_is_zero=True)
+        settle_year(uow, 1, unknown_is_zero=True)
     assert (ledger(office).total.carried, ledger(office).total.lapsed) == (3 * MILLION, 7 * MILLION)
     office.engine.run_due()
     (task,) = office.engine.tasks(process_id="progress-report")
@@ -147,14 +147,16 @@ def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
     def assign():
         signal = office.signal()
         with office.work("governor") as uow:
-            commands.assign(uow, 1, signal.id, commands.OWNERS, dt.date(2027, 4, 20))
+            commands.assign_signal_items(uow, 1, signal.id, commands.OWNERS, dt.date(2027, 4, 20))
         (task,) = office.action_tasks().values()
         return f"/tasks/{task.id}"
 
     office.spend(weir=(4, 0))
-    figures = dict.fromkeys(provinces(), Figures(12 * MILLION, 10 * MILLION, 0))
+    figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 10 * MILLION, 0))
     with office.work() as uow:
-        record_report(uow, office.unit, 2570, day_of(uow.now), figures | {office.unit: Figures(13 * MILLION, 0, 0)})
+        record_report(
+            uow, office.unit, 2570, day_of(uow.now), figures | {office.unit: SpendingFigures(13 * MILLION, 0, 0)}
+        )
     url = f"{office.url}/{office.signal().id}"
     governor, agency = office.browser("governor"), office.browser("agency")
     heading = find(governor.get(url), "string(//main//h2)")
@@ -174,7 +176,9 @@ def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
     (mark,) = find(agency.post(f"{task}/complete", doubtful), "//*[@name='sure']/@value")
     agency.post(f"{task}/complete", doubtful | {"sure": mark})
     assert office.signal().count == 0
-    _reply, contract = sorted(row.id for row in office.rows(Report))  # PostgreSQL skips the id of a refused attempt.
+    _reply, contract = sorted(
+        row.id for row in office.rows(ProgressReport)
+    )  # PostgreSQL skips the id of a refused attempt.
     with office.work() as uow:
         withdraw_reports(uow, 1, [contract])
     assign()
@@ -202,14 +206,14 @@ def test_a_late_report_reopens_a_lapsed_project(office):
     office.spend(paving=(0, 0))
     assert "เป้าหมาย" in summary(planner)
     with office.work() as uow:
-        settle(uow, 1, unknown_is_zero=True)
+        settle_year(uow, 1, unknown_is_zero=True)
     values = answer(expected_end="ธ.ค. 70", contracted_1="5000000", paid_1="4000000", contracted_2="2000000")
     page = agency.post(f"{RECORD}?project=1", values)
     assert "เงินพับ" in find(page, "string(//*[@id='report-1-paid-1-error'])")
     agency.post(RECORD, values | {"sure": find(page, "string(//*[@name='sure']/@value)")})
     assert "ตามตัวเลขใหม่2 กิจกรรม" in summary(planner)
     with office.work() as uow:
-        settle(uow, 1)
+        settle_year(uow, 1)
     assert (ledger(office).total.paid, ledger(office).total.lapsed) == (4 * MILLION, 8 * MILLION)
     text = summary(planner)
     assert find(planner.get("/budget/1/summary"), "//li[a/@href='/budget/1/year-end']/b/text()") == ["3.00 ล้านบาท"]
@@ -233,12 +237,12 @@ def test_the_briefing_is_internal_and_masked(office):
 
 def test_a_warnings_task_counts_only_what_is_still_flagged(office):
     office.spend()
-    figures = dict.fromkeys(provinces(), Figures(12 * MILLION, 10 * MILLION, 0))
+    figures = dict.fromkeys(provinces(), SpendingFigures(12 * MILLION, 10 * MILLION, 0))
     with office.work() as uow:
         record_report(uow, office.unit, 2570, day_of(uow.now), figures)
     signal = office.signal()
     with office.work("governor") as uow:
-        commands.assign(uow, 1, signal.id, "", dt.date(2027, 4, 20))
+        commands.assign_signal_items(uow, 1, signal.id, "", dt.date(2027, 4, 20))
     report_paving(office, 6, 0)
     assert (signal.count, office.signal().count) == (2, 1)
     (task,) = office.action_tasks().values()

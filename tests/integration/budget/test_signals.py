@@ -15,16 +15,16 @@ from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.budget.spending import register_indicators, submit
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.funds import Move, move
+from workflows.budget.ledger.funds import Move, move_funds
 from workflows.budget.ledger.statements import withdraw_statement
 from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import Point
+from workflows.budget.monitoring.indicators import IndicatorPoint
 from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.budget.monitoring.signals import commands
 from workflows.budget.monitoring.signals.queries import scores_of
-from workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute
-from workflows.budget.monitoring.year_end.commands import release, settle
+from workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
+from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from workflows.core.calendar import day_of
 from workflows.organization.geography import provinces
 from workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
@@ -61,7 +61,7 @@ def test_one_warning_follows_imports_and_their_undo(office):
     assert "8,000,000" in evidence(office, "not_contracted")
     with office.work() as uow:
         assert RecomputeSignals().run(uow) == 0
-        recompute(uow, [office.year.id])
+        recompute_signals(uow, [office.year.id])
     assert score(office, "not_contracted") == (0, 0, 2)
     second = office.spend(paving=(6, 0), lights=(2, 0), weir=(4, 0))
     assert office.signal().state == "cleared"
@@ -88,7 +88,7 @@ def test_old_data_keeps_a_warning_and_the_year_end_scores_it(office):
     office.go_to("2027-10-04")
     assert score(office, "not_contracted") == (0, 0, 2)
     with office.work() as uow:
-        settle(uow, office.year.id)
+        settle_year(uow, office.year.id)
     assert score(office, "not_contracted") == score(office, "carry_over") == (1, 1, 0)
     page = html.fromstring(office.browser("governor").get(office.url).text)
     assert page.xpath("//*[@data-score='carry_over']/td/text()") == ["2", "1", "1", "0"]
@@ -100,7 +100,7 @@ def test_a_double_click_gives_each_owner_one_task(office):
 
     def assign(by):
         with office.work(by) as uow:
-            commands.assign(uow, office.year.id, signal.id, commands.OWNERS, DUE)
+            commands.assign_signal_items(uow, office.year.id, signal.id, commands.OWNERS, DUE)
 
     with pytest.raises(NotAuthorized):
         assign("secretary")
@@ -135,7 +135,7 @@ def test_postponed_and_dismissed_warnings_stay_quiet(office):
     url, browser = f"{office.url}/{office.signal().id}", office.browser("planner")
     assert submit(browser, f"{url}?do=postpone").status_code == 422
     with pytest.raises(commands.InvalidDate), office.work() as uow:
-        commands.set_aside(uow, office.year.id, 1, "รอ", dt.date(2027, 4, 5))
+        commands.postpone_or_dismiss(uow, office.year.id, 1, "รอ", dt.date(2027, 4, 5))
     submit(browser, f"{url}?do=postpone", {"v:reason": "รอผลอุทธรณ์"})
     for day, state in (("2027-05-02", "postponed"), ("2027-05-03", "open")):
         office.go_to(day)
@@ -158,7 +158,7 @@ def test_national_figures_flag_and_score_the_unit(office):
     for day, own, expected in (("2027-04-05", 20, (0, 0, 1)), ("2027-10-01", 58, (0, 1, 0))):
         office.go_to(day)
         paid = dict.fromkeys(provinces(), 60) | {office.unit: own}
-        figures = {unit: Figures(100 * MILLION, 0, one * MILLION) for unit, one in paid.items()}
+        figures = {unit: SpendingFigures(100 * MILLION, 0, one * MILLION) for unit, one in paid.items()}
         with office.work() as uow:
             record_report(uow, office.unit, 2570, day_of(uow.now) - dt.timedelta(days=1), figures)
         assert score(office, "not_contracted") == expected
@@ -181,7 +181,7 @@ def test_an_indicator_is_scored_by_its_next_value(office):
     register_indicators(office)
     for year, value, expected in ((2024, 118, None), (2025, 103, (0, 0, 1)), (2026, 105, (1, 0, 0))):
         with office.work() as uow:
-            record_actual(uow, office.unit, 2570, "income", Point(year, Decimal(value), "สำนักงานสถิติ"))
+            record_actual(uow, office.unit, 2570, "income", IndicatorPoint(year, Decimal(value), "สำนักงานสถิติ"))
         assert score(office, "off_pace") == expected
     assert "45 พันบาท" in evidence(office, "off_pace")
 
@@ -190,11 +190,11 @@ def test_only_released_money_is_offered_to_a_standby_project(office):
     office.spend(weir=(0, 2))
     assert office.signal("leftover") is None
     with office.work() as uow:
-        release(uow, office.year.id, {office.year.activities["weir"]: 2 * MILLION}, "ต่ำกว่าราคากลาง")
+        release_leftover(uow, office.year.id, {office.year.activities["weir"]: 2 * MILLION}, "ต่ำกว่าราคากลาง")
     assert PROJECTS["market"][0] in evidence(office, "leftover")
     with office.work() as uow:
         funding = Move(None, office.year.activities["fair"], MILLION)
-        move(uow, office.year.id, [funding], reference="change:1", basis="มติ", on=day_of(uow.now))
+        move_funds(uow, office.year.id, [funding], reference="change:1", basis="มติ", on=day_of(uow.now))
     assert score(office, "leftover") == (1, 0, 0)
 
 

@@ -14,11 +14,11 @@ from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_pho
 from tests.support.files.images import store_of
 from tests.support.pages.edit_forms import OpenForm
 from web.administration.backups.stores import named_files
-from web.administration.privacy.retention import sweep
+from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
-from workflows.budget.evaluation.commands import conclude
-from workflows.budget.evaluation.queries import figures_of
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.commands import conclude_evaluation
+from workflows.budget.evaluation.queries import evaluation_figures
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.monitoring.reports.recording import withdraw_reports
@@ -36,7 +36,7 @@ from workflows.plans.content.objects.values import Place
 from workflows.plans.models import Document
 
 NEW = NewVisit(dt.date(2027, 2, 10), "คณะติดตาม", FINDING)
-PAGE, SCOPE = "/budget/1/visits/1", Scope("TH-55", 2570, 2570)
+PAGE, SCOPE = "/budget/1/visits/1", EvaluationScope("TH-55", 2570, 2570)
 
 
 @pytest.fixture
@@ -60,7 +60,7 @@ def upload(office, *files):
 
 
 def evaluated(office):
-    figures = query(office, figures_of, SCOPE, day_of(office.clock.now()))
+    figures = query(office, evaluation_figures, SCOPE, day_of(office.clock.now()))
     return [(check.years, check.verdict) for one in figures.projects for check in one.checks]
 
 
@@ -130,11 +130,11 @@ def test_an_older_page_does_not_replace_a_colleagues_caption(office):
 
 def test_backups_and_the_sweep_keep_photographs_until_the_visit_is_withdrawn(office):
     def kept():
-        for path in store_of(office).held():
+        for path in store_of(office).stored_paths():
             os.utime(path, (0, 0))
-        sweep(office.engine, office.app.extensions[EXTENSION].settings, store_of(office))
+        purge_expired(office.engine, office.app.extensions[EXTENSION].settings, store_of(office))
         named = query(office, lambda session: named_files(session.connection()))
-        assert named == {path.name for path in store_of(office).held()}
+        assert named == {path.name for path in store_of(office).stored_paths()}
         return len(named)
 
     office.run(commands.record_visit, 1, NEW)
@@ -150,7 +150,7 @@ def test_checks_outlive_the_year_escalate_and_reach_its_concluded_evaluation(off
     office.finish("road", "2027-01-20")
     assert office.check_tasks("2028-03-31") == []
     with office.engine.unit_of_work() as uow:
-        conclude(uow, SCOPE)
+        conclude_evaluation(uow, SCOPE)
         uow.instances.cancel(str(uow.session.get(BudgetYear, 1).process_instance_id), reason="ปิดปี")
     (task,) = office.check_tasks("2028-04-01")
     assert (day_of(task.due_at), evaluated(office)) == (dt.date(2028, 5, 31), [(1, "")])

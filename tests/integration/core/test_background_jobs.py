@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import select, update
 
 from engine import DatabaseUnavailable
-from web.administration.privacy.retention import sweep
+from web.administration.privacy.retention import purge_expired
 from web.core.config.settings import Settings
 from workflows.core.files.store import DirectoryStore
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
@@ -204,7 +204,7 @@ def test_the_sweep_deletes_only_jobs_that_ended_long_ago(engine, tmp_path):
     engine.clock.advance(days=31)
     Example(engine).run_due(QueuedJob.key == "recent")
 
-    sweep(engine, Settings(database_url="sqlite://", data_dir=tmp_path), DirectoryStore(tmp_path / "files"))
+    purge_expired(engine, Settings(database_url="sqlite://", data_dir=tmp_path), DirectoryStore(tmp_path / "files"))
 
     with engine.reading() as read:
         assert set(read.session.scalars(select(QueuedJob.key))) == {"recent", "waiting"}

@@ -14,10 +14,10 @@ import pytest
 from sqlalchemy import select, text, update
 
 from engine import Actor, HistoryFilter, InboxFilter, TaskList
-from tests.support.core.explained_country import ADMIN, MINISTRY, NOW, PLANNER, Country
+from tests.support.core.explained_country import ADMIN, MINISTRY, NOW, PLANNER, QueryPlanInspector
 from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications import messages as notifications
 from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL, Among, Others, find_people
 from workflows.plans.commands import open_cycle
@@ -27,16 +27,16 @@ from workflows.plans.states import CycleKind
 
 
 @pytest.fixture(scope="module", params=["sqlite", "postgresql"])
-def country(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Country]:
+def country(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[QueryPlanInspector]:
     folder = tmp_path_factory.mktemp("country")
     if request.param == "sqlite":
-        made = Country(f"sqlite:///{folder / 'country.db'}", folder)
+        made = QueryPlanInspector(f"sqlite:///{folder / 'country.db'}", folder)
         yield made
         made.engine.close()
         return
     server: Postgres = request.getfixturevalue("postgres")
     url = server.create_empty()
-    made = Country(url, folder)
+    made = QueryPlanInspector(url, folder)
     yield made
     made.engine.close()
     server.drop(url)
@@ -52,7 +52,7 @@ FILTERS = (
 
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 @pytest.mark.parametrize("tab", list(TaskList))
-def test_no_page_of_the_inbox_reads_a_whole_table(country: Country, tab: TaskList, position: str) -> None:
+def test_no_page_of_the_inbox_reads_a_whole_table(country: QueryPlanInspector, tab: TaskList, position: str) -> None:
     browser = country.browser(position)
     for more in FILTERS:
         address = f"/tasks?tab={tab}{more}"
@@ -64,7 +64,7 @@ def test_no_page_of_the_inbox_reads_a_whole_table(country: Country, tab: TaskLis
 
 @pytest.mark.parametrize("address", ["/plans", "/plans?state=late", "/cycles", "/cycles/FY2571-NEW", "/notifications"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
-def test_no_other_list_reads_a_whole_table(country: Country, address: str, position: str) -> None:
+def test_no_other_list_reads_a_whole_table(country: QueryPlanInspector, address: str, position: str) -> None:
     browser = country.browser(position)
 
     plans = country.plans_of(lambda: browser.get(address))
@@ -77,7 +77,7 @@ def test_no_other_list_reads_a_whole_table(country: Country, address: str, posit
 
 @pytest.mark.parametrize("part", ["", "?step=draft&show=all", "/calendar", "/map", "/rates", "/causes", "/late.csv"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
-def test_no_page_of_deadlines_reads_a_whole_table(country: Country, part: str, position: str) -> None:
+def test_no_page_of_deadlines_reads_a_whole_table(country: QueryPlanInspector, part: str, position: str) -> None:
     browser = country.browser(position)
 
     plans = country.plans_of(lambda: browser.get(f"/deadlines{part}"))
@@ -85,7 +85,7 @@ def test_no_page_of_deadlines_reads_a_whole_table(country: Country, part: str, p
     assert country.whole_tables(plans) == []
 
 
-def test_the_forecast_of_a_plan_looks_at_the_latest_ones_only(country: Country) -> None:
+def test_the_forecast_of_a_plan_looks_at_the_latest_ones_only(country: QueryPlanInspector) -> None:
     browser = country.browser(MINISTRY)
 
     plans = country.plans_of(lambda: browser.get("/plans/FY2571-NEW/TH-52"))
@@ -93,7 +93,7 @@ def test_the_forecast_of_a_plan_looks_at_the_latest_ones_only(country: Country) 
     assert country.whole_tables(plans) == []
 
 
-def test_the_list_of_what_is_stuck_reads_no_whole_table(country: Country) -> None:
+def test_the_list_of_what_is_stuck_reads_no_whole_table(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
     plans = country.plans_of(lambda: browser.get("/operations"))
@@ -101,7 +101,7 @@ def test_the_list_of_what_is_stuck_reads_no_whole_table(country: Country) -> Non
     assert country.whole_tables(plans) == []
 
 
-def test_the_runs_of_each_version_are_counted_and_nothing_else_of_them_is_read(country: Country) -> None:
+def test_the_runs_of_each_version_are_counted_and_nothing_else_of_them_is_read(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
     plans = country.whole_tables(country.plans_of(lambda: browser.get("/processes")))
@@ -112,14 +112,14 @@ def test_the_runs_of_each_version_are_counted_and_nothing_else_of_them_is_read(c
     assert all(country.is_postgresql or "USING COVERING INDEX" in plan for plan in plans)
 
 
-def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(country: Country) -> None:
+def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(country: QueryPlanInspector) -> None:
     with country.engine.reading() as read:
         version = read.deployments.latest("cluster-plan").id  # few of the runs are its: else a table is read
 
     def look() -> None:
         with country.engine.reading() as read:
             read.standings.count(version)
-            read.standings.runs(version, "consolidate", late=True)
+            read.standings.list_at_element(version, "consolidate", late=True)
 
     look()  # versions of processes are read once
     plans = country.plans_of(look)
@@ -128,7 +128,7 @@ def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(countr
     assert country.whole_tables(plans) == []
 
 
-def test_the_log_of_a_day_is_found_by_its_day(country: Country) -> None:
+def test_the_log_of_a_day_is_found_by_its_day(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
     plans = country.plans_of(lambda: browser.get("/deliveries?day=2026-11-23"))
@@ -147,7 +147,7 @@ def test_the_log_of_a_day_is_found_by_its_day(country: Country) -> None:
         (TaskList.DONE, "ix_bpm_task_done_completed_by"),
     ],
 )
-def test_each_list_walks_its_own_index(country: Country, which: TaskList, index: str) -> None:
+def test_each_list_walks_its_own_index(country: QueryPlanInspector, which: TaskList, index: str) -> None:
     wanted = InboxFilter(person=country.person(PLANNER), groups=frozenset({PLANNER}))
 
     def read() -> None:
@@ -165,7 +165,7 @@ def test_each_list_walks_its_own_index(country: Country, which: TaskList, index:
 
 
 @pytest.mark.parametrize("more", [{"text": "ลงนาม"}, {"process_id": "provincial-plan"}])
-def test_a_search_among_what_one_can_take_looks_at_no_task(country: Country, more: dict[str, str]) -> None:
+def test_a_search_among_what_one_can_take_looks_at_no_task(country: QueryPlanInspector, more: dict[str, str]) -> None:
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), **more)
 
     def read() -> None:
@@ -178,10 +178,10 @@ def test_a_search_among_what_one_can_take_looks_at_no_task(country: Country, mor
 
 
 def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
-    country: Country, monkeypatch: pytest.MonkeyPatch
+    country: QueryPlanInspector, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._FEW_TASKS", 0)
-    monkeypatch.setattr("engine.services.inbox._FEW", 0)
+    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", 0)
+    monkeypatch.setattr("engine.services.inbox._MAX_TASKS_AT_STEPS", 0)
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), process_id="provincial-plan")
 
     with country.recorded() as statements, country.engine.reading() as reading:
@@ -198,7 +198,9 @@ def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
 
 
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
-def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(country: Country, position: str) -> None:
+def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(
+    country: QueryPlanInspector, position: str
+) -> None:
     wanted = InboxFilter(person=country.person(position), groups=frozenset({position}))
     bounds = (country.clock.now(),)
 
@@ -212,7 +214,7 @@ def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(countr
     assert "SCAN bpm_task" not in plan
 
 
-def test_lists_are_not_planned_anew_for_each_question(country: Country) -> None:
+def test_lists_are_not_planned_anew_for_each_question(country: QueryPlanInspector) -> None:
     wanted = InboxFilter(person=country.person(PLANNER), groups=frozenset({PLANNER}))
     if not country.is_postgresql:
         return  # SQLite plans a statement once
@@ -231,7 +233,7 @@ def test_lists_are_not_planned_anew_for_each_question(country: Country) -> None:
     assert planned == (0, True)
 
 
-def test_words_of_few_subjects_are_looked_for_once(country: Country) -> None:
+def test_words_of_few_subjects_are_looked_for_once(country: QueryPlanInspector) -> None:
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), text="พ.ศ.")
 
     with country.recorded() as statements, country.engine.reading() as reading:
@@ -241,12 +243,12 @@ def test_words_of_few_subjects_are_looked_for_once(country: Country) -> None:
     assert len([sql for sql, _values in statements if "bpm_subject" in sql]) == 1
 
 
-def test_postgresql_compiles_no_question(country: Country) -> None:
+def test_postgresql_compiles_no_question(country: QueryPlanInspector) -> None:
     with country.database.connect() as connection:
         assert not country.is_postgresql or connection.scalar(text("SHOW jit")) == "off"
 
 
-def test_subjects_are_found_by_their_words_without_reading_all(country: Country) -> None:
+def test_subjects_are_found_by_their_words_without_reading_all(country: QueryPlanInspector) -> None:
     def read() -> None:
         with country.engine.reading() as reading:
             if country.is_postgresql:  # a few hundred rows are read faster than any index: is it there at all?
@@ -264,7 +266,7 @@ def test_subjects_are_found_by_their_words_without_reading_all(country: Country)
     assert words in plans[0]
 
 
-def test_taking_and_finishing_a_task_touch_rows_by_their_keys(country: Country) -> None:
+def test_taking_and_finishing_a_task_touch_rows_by_their_keys(country: QueryPlanInspector) -> None:
     engine, actor = country.engine, Actor(country.person(MINISTRY), MINISTRY, frozenset({MINISTRY}))
     today = country.clock.now().date()
 
@@ -283,7 +285,7 @@ def test_taking_and_finishing_a_task_touch_rows_by_their_keys(country: Country) 
     assert any("UPDATE bpm_task " in plan for plan in plans)
 
 
-def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: Country) -> None:
+def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: QueryPlanInspector) -> None:
     country.engine.run_due()
 
     plans = country.plans_of(country.engine.run_due)
@@ -292,10 +294,19 @@ def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: C
     assert any("ix_bpm_job_due" in plan for plan in plans)
 
 
-def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(country: Country) -> None:
-    some = select(Clock.id).where(Clock.ended_at.is_(None), Clock.state == "running").order_by(Clock.id).limit(20)
+def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(country: QueryPlanInspector) -> None:
+    some = (
+        select(TaskDeadline.id)
+        .where(TaskDeadline.ended_at.is_(None), TaskDeadline.state == "running")
+        .order_by(TaskDeadline.id)
+        .limit(20)
+    )
     with country.database.begin() as connection:
-        due = update(Clock).where(Clock.id.in_(some.scalar_subquery())).values(next_rung=0, next_at=country.clock.now())
+        due = (
+            update(TaskDeadline)
+            .where(TaskDeadline.id.in_(some.scalar_subquery()))
+            .values(next_rung=0, next_at=country.clock.now())
+        )
         connection.execute(due)
 
     with country.recorded() as statements:
@@ -309,7 +320,7 @@ def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(coun
     assert all("ix_clock_clock_next" in plan and sorts not in plan for plan in finding)
 
 
-def test_the_outbox_is_taken_in_the_order_of_its_key(country: Country) -> None:
+def test_the_outbox_is_taken_in_the_order_of_its_key(country: QueryPlanInspector) -> None:
     def take() -> None:
         with country.engine.unit_of_work() as uow:
             uow.outbox.take()
@@ -320,7 +331,7 @@ def test_the_outbox_is_taken_in_the_order_of_its_key(country: Country) -> None:
     assert country.is_postgresql or "SCAN bpm_outbox" in plan  # along its key, up to the limit
 
 
-def test_the_history_of_a_run_is_one_stretch_of_its_table(country: Country) -> None:
+def test_the_history_of_a_run_is_one_stretch_of_its_table(country: QueryPlanInspector) -> None:
     def read() -> None:
         with country.engine.reading() as reading:
             reading.history.latest("77", limit=60)
@@ -331,14 +342,14 @@ def test_the_history_of_a_run_is_one_stretch_of_its_table(country: Country) -> N
     assert country.whole_tables(plans) == []
 
 
-def test_messages_and_their_number_are_found_by_person(country: Country) -> None:
+def test_messages_and_their_number_are_found_by_person(country: QueryPlanInspector) -> None:
     person = country.person(PLANNER)
 
     def read() -> None:
         with country.engine.reading() as reading:
             notifications.unread_count(reading.session, person)
-            notifications.page(reading.session, person, limit=20)
-            notifications.page(reading.session, person, limit=20, before=7_500, unread=True)
+            notifications.list_notifications(reading.session, person, limit=20)
+            notifications.list_notifications(reading.session, person, limit=20, before=7_500, unread=True)
 
     plans = country.plans_of(read)
 
@@ -346,7 +357,7 @@ def test_messages_and_their_number_are_found_by_person(country: Country) -> None
     assert all("note_notification" in plan for plan in plans)
 
 
-def test_a_session_is_found_by_its_token(country: Country) -> None:
+def test_a_session_is_found_by_its_token(country: QueryPlanInspector) -> None:
     browser = country.browser(PLANNER)
 
     plans = country.plans_of(lambda: browser.get("/notifications/bell"))
@@ -357,7 +368,7 @@ def test_a_session_is_found_by_its_token(country: Country) -> None:
     assert country.clock.now() == dt.datetime.fromisoformat(NOW)
 
 
-def test_a_code_on_paper_is_looked_up_by_indexes(country: Country) -> None:
+def test_a_code_on_paper_is_looked_up_by_indexes(country: QueryPlanInspector) -> None:
     with country.recorded() as statements:
         assert country.app.test_client().get(f"/check/{'5e' * 16}").status_code == 404
     of_content, of_edition = country.explained([one for one in statements if "paper_printing" in one[0]], BY_INDEX)
@@ -368,7 +379,7 @@ def test_a_code_on_paper_is_looked_up_by_indexes(country: Country) -> None:
     assert not re.search(r"\b(Seq Scan on|SCAN) (plan|paper)_", of_content + of_edition)
 
 
-def test_people_are_found_through_the_index_of_their_words(country: Country) -> None:
+def test_people_are_found_through_the_index_of_their_words(country: QueryPlanInspector) -> None:
     among = Among(units=("TH-52",), others=Others.EVERYBODY)
 
     def look() -> None:
@@ -392,7 +403,7 @@ MOMENT = dt.datetime.fromisoformat(NOW)
     {}, {"since": MOMENT}, {"actor": "somebody", "before": (MOMENT, 7, 3)},
     {"business_keys": {"a/b": "", "a": '"a/b"'}},
 ])  # fmt: skip
-def test_no_search_in_all_histories_reads_them_whole(country: Country, asked) -> None:
+def test_no_search_in_all_histories_reads_them_whole(country: QueryPlanInspector, asked) -> None:
     def search() -> None:
         with country.engine.reading() as read:
             read.history.search(HistoryFilter(kinds=("instance_repaired", "edition_sent"), **asked), limit=51)
@@ -403,7 +414,7 @@ def test_no_search_in_all_histories_reads_them_whole(country: Country, asked) ->
     assert country.whole_tables(plans) == []
 
 
-def test_the_open_tasks_of_a_plan_are_found_without_reading_its_completed_tasks(country: Country) -> None:
+def test_the_open_tasks_of_a_plan_are_found_without_reading_its_completed_tasks(country: QueryPlanInspector) -> None:
     key = next(task.business_key for task in country.engine.tasks() if task.business_key)
 
     with country.recorded() as statements, country.engine.reading() as reading:

@@ -14,7 +14,7 @@ from workflows import install
 from workflows.core.search.indexing import Indexer
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import NEAR_SCOPES, find_entries
-from workflows.core.search.terms import Terms
+from workflows.core.search.terms import SearchTerms
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.search.records import AGREEMENTS
 
@@ -36,7 +36,7 @@ def engine(database_url):
 
 def count(engine, query, scopes=DISTANT):
     with engine.reading() as read:
-        return len(find_entries(read.session, Terms.parse(query), "agreement", scopes, limit=5))
+        return len(find_entries(read.session, SearchTerms.parse(query), "agreement", scopes, limit=5))
 
 
 def execute(engine, statement):

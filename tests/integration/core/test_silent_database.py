@@ -12,7 +12,7 @@ from flask import Flask
 from sqlalchemy import make_url, text
 
 from engine import open_database
-from tests.support.servers.silent_connection import MuteLine
+from tests.support.servers.silent_connection import PausableProxy
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 
@@ -20,14 +20,14 @@ pytestmark = pytest.mark.timeout(120)  # without limits a page would wait for as
 
 
 @pytest.fixture
-def line(postgres_url: str) -> Iterator[MuteLine]:
-    line = MuteLine(make_url(postgres_url).port or 5432)
+def line(postgres_url: str) -> Iterator[PausableProxy]:
+    line = PausableProxy(make_url(postgres_url).port or 5432)
     yield line
     line.close()
 
 
 @pytest.fixture
-def app(postgres_url: str, line: MuteLine, tmp_path: Path) -> Iterator[Flask]:
+def app(postgres_url: str, line: PausableProxy, tmp_path: Path) -> Iterator[Flask]:
     url = make_url(postgres_url).set(port=line.port).render_as_string(hide_password=False)
     patience = dt.timedelta(seconds=2)
     app = make_application(
@@ -37,7 +37,7 @@ def app(postgres_url: str, line: MuteLine, tmp_path: Path) -> Iterator[Flask]:
     app.extensions["saanphaen"].engine.close()
 
 
-def test_pages_say_so_and_go_on_when_it_speaks_again(app: Flask, line: MuteLine) -> None:
+def test_pages_say_so_and_go_on_when_it_speaks_again(app: Flask, line: PausableProxy) -> None:
     browser = app.test_client()
     assert browser.get("/healthz").status_code == 200
 
@@ -54,7 +54,7 @@ def test_pages_say_so_and_go_on_when_it_speaks_again(app: Flask, line: MuteLine)
     assert answer.status_code == 200
 
 
-def test_a_statement_without_an_answer_ends_and_its_connection_with_it(postgres_url: str, line: MuteLine) -> None:
+def test_a_statement_without_an_answer_ends_and_its_connection_with_it(postgres_url: str, line: PausableProxy) -> None:
     url = make_url(postgres_url).set(port=line.port)
     database = open_database(url, patience=1)
     with database.connect() as connection:

@@ -11,7 +11,7 @@ from web.core.outbound import http_client
 from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.subscriptions import ckan
 from workflows.data.subscriptions.datasets import read_dataset
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.urls import Address, parse_address
 
 SITE = "https://data.example"
@@ -59,7 +59,7 @@ def test_addresses_are_read_as_people_copy_them(text, expected):
 
 @pytest.mark.parametrize("text", ["", "ขยะ", "a b.example", "ftp://a.example", "https://[", "u:p@a.example", "a.b:x"])
 def test_other_text_is_not_an_address(text):
-    assert failure_of(parse_address, text) is Failure.INVALID_ADDRESS
+    assert failure_of(parse_address, text) is SubscriptionFailureCode.INVALID_ADDRESS
 
 
 def test_search_fills_its_page_although_the_site_caps_rows(site):
@@ -91,12 +91,16 @@ def test_a_table_that_changes_between_pages_is_refused(site):
     site.rows_max = 7
     site.before_request = lambda: site.files.update(r=site.files["r"] + b"2570,1\r\n")
 
-    assert failure_of(fetch, site, url_type="datastore") is Failure.INCOMPLETE
+    assert failure_of(fetch, site, url_type="datastore") is SubscriptionFailureCode.INCOMPLETE
 
 
 @pytest.mark.parametrize(
     ("total", "records", "expected"),
-    [(2, [{"_id": 1}], Failure.INCOMPLETE), (2, [], Failure.INCOMPLETE), (50_001, [], Failure.OVER_LIMIT)],
+    [
+        (2, [{"_id": 1}], SubscriptionFailureCode.INCOMPLETE),
+        (2, [], SubscriptionFailureCode.INCOMPLETE),
+        (50_001, [], SubscriptionFailureCode.OVER_LIMIT),
+    ],
 )
 def test_repeated_missing_and_too_many_rows_are_refused(site, total, records, expected):
     site.overrides["datastore_search"] = success({"total": total, "fields": [{"id": "a"}], "records": records})
@@ -108,26 +112,26 @@ def test_pages_are_limited(site, monkeypatch):
     monkeypatch.setattr(ckan, "MAX_PAGES", 3)
     site.rows_max = 1
 
-    assert failure_of(fetch, site, url_type="datastore") is Failure.OVER_LIMIT
+    assert failure_of(fetch, site, url_type="datastore") is SubscriptionFailureCode.OVER_LIMIT
 
 
 @pytest.mark.parametrize(
     ("response", "expected"),
     [
-        (error(200, "Not Found Error"), Failure.NOT_FOUND),
-        (error(200, "Search Query Error"), Failure.REJECTED),
-        (error(403, "Authorization Error"), Failure.NOT_PUBLIC),
-        (error(404, "Not Found Error"), Failure.NOT_FOUND),
-        (error(409, "Validation Error"), Failure.REJECTED),
-        (error(500, "Internal Server Error"), Failure.SERVER_ERROR),
-        (Response(403, HTML), Failure.NOT_PUBLIC),
-        (Response(429, HTML), Failure.RATE_LIMITED),
-        (Response(502, HTML), Failure.SERVER_ERROR),
-        (Response(200, HTML), Failure.NOT_CKAN),
-        (Response(404, HTML), Failure.NOT_CKAN),
-        (Response(200, b"[" * 100_000), Failure.NOT_CKAN),
-        (success([]), Failure.NOT_CKAN),
-        (success({"id": "d", "state": "deleted"}), Failure.NOT_FOUND),
+        (error(200, "Not Found Error"), SubscriptionFailureCode.NOT_FOUND),
+        (error(200, "Search Query Error"), SubscriptionFailureCode.REJECTED),
+        (error(403, "Authorization Error"), SubscriptionFailureCode.NOT_PUBLIC),
+        (error(404, "Not Found Error"), SubscriptionFailureCode.NOT_FOUND),
+        (error(409, "Validation Error"), SubscriptionFailureCode.REJECTED),
+        (error(500, "Internal Server Error"), SubscriptionFailureCode.SERVER_ERROR),
+        (Response(403, HTML), SubscriptionFailureCode.NOT_PUBLIC),
+        (Response(429, HTML), SubscriptionFailureCode.RATE_LIMITED),
+        (Response(502, HTML), SubscriptionFailureCode.SERVER_ERROR),
+        (Response(200, HTML), SubscriptionFailureCode.NOT_CKAN),
+        (Response(404, HTML), SubscriptionFailureCode.NOT_CKAN),
+        (Response(200, b"[" * 100_000), SubscriptionFailureCode.NOT_CKAN),
+        (success([]), SubscriptionFailureCode.NOT_CKAN),
+        (success({"id": "d", "state": "deleted"}), SubscriptionFailureCode.NOT_FOUND),
     ],
 )
 def test_each_error_has_its_cause(site, response, expected):
@@ -139,15 +143,15 @@ def test_each_error_has_its_cause(site, response, expected):
 @pytest.mark.parametrize(
     ("response", "expected"),
     [
-        (Response(200, HTML), Failure.WEB_PAGE),
-        (Response(200, b"a,b\n1,2", {"Content-Length": "99"}), Failure.TIMEOUT),
-        (Response(200, b"", {"Content-Length": "5001"}), Failure.OVER_LIMIT),
-        (Response(200, b"x" * 5_001, {"Content-Length": None}), Failure.OVER_LIMIT),
-        (Response(302, b"", {"Location": "t.csv"}), Failure.REDIRECTS),
+        (Response(200, HTML), SubscriptionFailureCode.WEB_PAGE),
+        (Response(200, b"a,b\n1,2", {"Content-Length": "99"}), SubscriptionFailureCode.TIMEOUT),
+        (Response(200, b"", {"Content-Length": "5001"}), SubscriptionFailureCode.OVER_LIMIT),
+        (Response(200, b"x" * 5_001, {"Content-Length": None}), SubscriptionFailureCode.OVER_LIMIT),
+        (Response(302, b"", {"Location": "t.csv"}), SubscriptionFailureCode.REDIRECTS),
     ],
 )
 def test_a_download_is_whole_or_refused(site, monkeypatch, response, expected):
-    monkeypatch.setattr(ckan, "LARGEST", 5_000)
+    monkeypatch.setattr(ckan, "MAX_FILE_BYTES", 5_000)
     site.overrides["t.csv"] = response
 
     assert failure_of(fetch, site) is expected
@@ -160,7 +164,7 @@ def test_a_silent_site_uses_up_the_time_of_all_requests(site):
         reader.dataset("d")
     released.set()
 
-    assert failure_of(reader.dataset, "d") is Failure.TIMEOUT
+    assert failure_of(reader.dataset, "d") is SubscriptionFailureCode.TIMEOUT
 
 
 def test_long_thai_file_names_work_in_links_and_redirects(site):
@@ -214,7 +218,7 @@ def test_every_address_is_checked(site, monkeypatch, way, allowed):
         site.overrides[name] = Response(302, headers={"Location": internal})
     fields = {"url": f"{internal}/t.csv"} if way == "resource" else {}
 
-    assert failure_of(fetch, site, allowed=allowed, **fields) is Failure.ADDRESS_FORBIDDEN
+    assert failure_of(fetch, site, allowed=allowed, **fields) is SubscriptionFailureCode.ADDRESS_FORBIDDEN
     assert attempts == []
 
 

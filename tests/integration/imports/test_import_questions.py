@@ -8,7 +8,7 @@ from tests.support.imports.import_cases import CASES
 from tests.support.participation.opinions import ROUND, open_hearing
 from tests.support.plans.drafting import LAMPANG
 from web.core.text.areas import find_area
-from workflows.core.calendar import Change
+from workflows.core.calendar import CalendarChange
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.deadlines.holidays.imports import open_holidays
 from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
@@ -18,34 +18,38 @@ from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 from workflows.organization.approvals import changes
 from workflows.organization.staff_import import applying as staff
-from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staff_import.preview import StaffImportChoices
 from workflows.organization.staff_import.reader import read_staff
 from workflows.participation.opinions.intake import importing as opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.imports import applying as content
 from workflows.plans.content.imports.reading import read_list
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
 
 def import_projects(uow, file, choices):
-    return content.take(uow, LAMPANG, read_list(file, content.frame_for_list(uow, LAMPANG), choices=choices)).items
+    return content.apply_list_import(
+        uow, LAMPANG, read_list(file, content.frame_for_list(uow, LAMPANG), choices=choices)
+    ).items
 
 
 def import_staff(uow, file, choices):
     listed = read_staff(file, province="TH-52", choices=choices)
-    return staff.take(uow.session, listed, "TH-52", Choice(), may=bool, reason="x", actor=uow.actor, now=uow.now).new
+    return staff.import_staff_list(
+        uow.session, listed, "TH-52", StaffImportChoices(), may=bool, reason="x", actor=uow.actor, now=uow.now
+    ).new
 
 
 def import_opinions(uow, file, choices):
-    lines = opinions.lines_of(read_opinions(file, choices=choices), Way.PAPER)
-    return opinions.take(uow, get_round(uow.session, ROUND), lines)
+    lines = opinions.import_rows_of(read_opinions(file, choices=choices), OpinionChannel.PAPER)
+    return opinions.import_opinions(uow, get_round(uow.session, ROUND), lines)
 
 
 def import_holidays(uow, file, choices):
     parsed = read_table(uow.session, HolidayReader(find_area, "TH"), open_holidays(file), choices)
     stored = add_import(uow, ImportKind.HOLIDAYS, "", "list.xlsx", parsed)
-    change = Change(add=[line.holiday for line in load_holidays(stored.content).lines])
+    change = CalendarChange(add=[line.holiday for line in load_holidays(stored.content).lines])
     return changes.submit(uow, ChangeCalendar(change, "x", import_id=stored.id)).result
 
 

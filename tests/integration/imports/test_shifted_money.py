@@ -8,14 +8,14 @@ from flask_babel import Babel
 
 from tests.integration.imports.test_undo_in_plans import HEADINGS, POND, edit, import_list
 from tests.support.imports.list_files import workbook
-from tests.support.participation.opinions import at_work, open_hearing
+from tests.support.participation.opinions import open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import content_of
-from web.plans.projects.importing.preview import Review
+from web.plans.projects.importing.preview import ListReview
 from web.plans.projects.importing.store import ListReader, load_list
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
-from workflows.plans.content.imports.applying import frame_for_list, preview
+from workflows.plans.content.imports.applying import frame_for_list, preview_list_import
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.values import Money
 
@@ -37,11 +37,11 @@ def baht(product):
 
 
 def warnings(product, row):
-    with at_work(product) as (uow, _), Flask(__name__).app_context() as context:
+    with round_transaction(product) as (uow, _), Flask(__name__).app_context() as context:
         Babel(context.app)
         reader = ListReader(frame_for_list(uow, LAMPANG), None)
         parsed = read_table(uow.session, reader, open_file(workbook(HEADINGS, row)), {})
-        review = Review(preview(uow, LAMPANG, load_list(parsed.content)))
+        review = ListReview(preview_list_import(uow, LAMPANG, load_list(parsed.content)))
         cells = [words for cell in review.cells(review.lines()[0]) for words in cell.doubts]
         return [words for words in (*dict(review.on_total()), *cells) if "twice" in words]
 

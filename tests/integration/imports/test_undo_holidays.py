@@ -12,16 +12,16 @@ from tests.support.engine.bpmn import process
 from tests.support.imports.undo import FIRST, approve, dependencies, undo
 from tests.support.product import Product
 from tests.support.security.permissions import A_FORM
-from workflows.core.calendar import Change, Kind, SeedHoliday, day_of
+from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of
 from workflows.core.calendar.models import Holiday
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.imports.models import ImportKind
-from workflows.imports.store import Parsed, add_import
+from workflows.imports.store import ParsedFile, add_import
 from workflows.imports.undo import ImportInUse
 from workflows.organization.approvals import changes
 
-HOLIDAY = SeedHoliday(dt.date(2026, 3, 4), "วันหยุดพิเศษ", Kind.SPECIAL)
+HOLIDAY = SeedHoliday(dt.date(2026, 3, 4), "วันหยุดพิเศษ", HolidayKind.SPECIAL)
 
 
 @pytest.fixture
@@ -38,8 +38,8 @@ def product(database_url, tmp_path):
 
 def import_holidays(product, *days):
     with product.engine.unit_of_work() as uow:
-        number = add_import(uow, ImportKind.HOLIDAYS, "", "a.csv", Parsed('{"lines":[],"findings":[]}')).id
-        changes.submit(uow, ChangeCalendar(Change(add=days), "x", import_id=number))
+        number = add_import(uow, ImportKind.HOLIDAYS, "", "a.csv", ParsedFile('{"lines":[],"findings":[]}')).id
+        changes.submit(uow, ChangeCalendar(CalendarChange(add=days), "x", import_id=number))
     product.engine.run_due()
     return number
 
@@ -48,7 +48,7 @@ def state(product):
     product.engine.run_due()
     with product.engine.reading() as read:
         days = select(Holiday.date, Holiday.name, Holiday.kind, Holiday.until).filter_by(withdrawn_in=None)
-        return set(read.session.execute(days)), read.session.scalars(select(Clock.due)).one()
+        return set(read.session.execute(days)), read.session.scalars(select(TaskDeadline.due)).one()
 
 
 def test_due_dates_and_awaited_holidays_return_after_approval(product):
@@ -87,6 +87,6 @@ def test_a_corrected_holiday_is_named(product):
     number = import_holidays(product, HOLIDAY)
     with product.engine.unit_of_work() as uow:
         old = uow.session.scalars(select(Holiday.id).filter_by(date=HOLIDAY.date)).all()
-        changes.submit(uow, ChangeCalendar(Change(add=[replace(HOLIDAY, name="อื่น")], withdraw=old), "x"))
+        changes.submit(uow, ChangeCalendar(CalendarChange(add=[replace(HOLIDAY, name="อื่น")], withdraw=old), "x"))
 
     assert dependencies(product.engine, number) == [("edited", HOLIDAY.name)]

@@ -10,24 +10,32 @@ from sqlalchemy import select
 from engine import NotAuthorized
 from tests.support.imports.list_files import workbook
 from tests.support.imports.undo import dependencies, undo
-from tests.support.participation.opinions import CHAPTER, WEIR, at_work, grouped, open_hearing, said, uid_of
+from tests.support.participation.opinions import (
+    CHAPTER,
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    round_transaction,
+    uid_of,
+)
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import WRITERS, added, content_of
+from tests.support.plans.writing import WRITERS, add_content_object, content_of
 from web.participation.opinions.import_store import OpinionReader, apply_opinions
 from web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list
 from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.docx.passages import Passage, Piece, Shape, Text
+from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
-from workflows.imports.store import Parsed, add_import
+from workflows.imports.store import ParsedFile, add_import
 from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
 from workflows.install import UNDO_COMMANDS
-from workflows.participation.opinions.intake.importing import imports_of, take_back
+from workflows.participation.opinions.intake.importing import imports_of, withhold_imported_opinions
 from workflows.participation.opinions.intake.public_text import release_as_proposed
 from workflows.plans.content import commands
-from workflows.plans.content.editing.comments import comment, settle
+from workflows.plans.content.editing.comments import add_comment, settle_comment
 from workflows.plans.content.imports.applying import frame_for_list
-from workflows.plans.content.imports.chapters import Choices
+from workflows.plans.content.imports.chapters import TextImportChoices
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.values import Kind, Link, Money
@@ -44,7 +52,7 @@ def product(database_url, tmp_path):
 
 
 def import_list(product, *rows, headings=HEADINGS, overrides=False):
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         reader = ListReader(frame_for_list(uow, LAMPANG), None)
         parsed = read_table(uow.session, reader, open_file(workbook(headings, *rows)), {})
         stored, listed = (
@@ -69,17 +77,17 @@ def import_text(product):
     passages = []
     for heading in (CHAPTER, "ภาคผนวกเรื่องน้ำ"):
         passages += [
-            Passage(shape=Shape.HEADING, level=1, pieces=[Piece(heading)]),
-            Passage(shape=Shape.PARAGRAPH, pieces=[Piece("ข้อความใหม่")]),
+            Passage(shape=PassageKind.HEADING, level=1, pieces=[TextFragment(heading)]),
+            Passage(shape=PassageKind.PARAGRAPH, pieces=[TextFragment("ข้อความใหม่")]),
         ]
-    with at_work(product) as (uow, round_):
-        stored = add_import(uow, ImportKind.TEXT, str(round_.document.id), "a.docx", Parsed())
-        apply_text(uow, stored, LAMPANG, Text(passages, ()), Choices(overriding=[1]))
+    with round_transaction(product) as (uow, round_):
+        stored = add_import(uow, ImportKind.TEXT, str(round_.document.id), "a.docx", ParsedFile())
+        apply_text(uow, stored, LAMPANG, Text(passages, ()), TextImportChoices(overriding=[1]))
         return stored.id
 
 
 def import_opinions(product):
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         file = open_file(workbook(("ลำดับ", "ความคิดเห็น"), (1, "ขอฝาย"), (2, "ขอถนน"), (3, "ขอไฟ")))
         stored = add_import(
             uow, ImportKind.OPINIONS, str(round_.id), "a.xlsx", read_table(uow.session, OpinionReader(None), file, {})
@@ -100,7 +108,7 @@ def without_ids(value):
 
 def edit(product, uid, **values):
     item = content_of(product).items[uid]
-    with at_work(product) as (uow, _):
+    with round_transaction(product) as (uow, _):
         commands.change(uow, LAMPANG, uid, replace(item.body, **values), revision=item.revision)
 
 
@@ -130,7 +138,7 @@ def test_an_import_is_undone_once_and_can_be_repeated(product, run):
 def test_unrelated_work_stays(product):
     number, weir = import_projects(product), uid_of(product, WEIR)
     edit(product, weir, name="ชื่อใหม่")
-    other = added(product, Project(name="อื่น"))
+    other = add_content_object(product, Project(name="อื่น"))
 
     undo(product.engine, number)
 
@@ -161,26 +169,26 @@ def test_a_restored_manual_edit_is_protected_from_the_next_import(product):
 
 def test_comments_edits_links_and_sealed_editions_are_named(product):
     projects, indicators, pond = import_projects(product), import_indicators(product), uid_of(product, POND)
-    with at_work(product) as (uow, _):
-        comment(uow, LAMPANG, pond, "โปรดตรวจ", owner=uow.actor.id, position=WRITERS)
+    with round_transaction(product) as (uow, _):
+        add_comment(uow, LAMPANG, pond, "โปรดตรวจ", owner=uow.actor.id, position=WRITERS)
     assert dependencies(product.engine, projects) == [("commented", POND)]
 
-    with at_work(product) as (uow, _):
-        settle(uow, LAMPANG, 1)
+    with round_transaction(product) as (uow, _):
+        settle_comment(uow, LAMPANG, 1)
     edit(product, pond, links=(Link(kind=Kind.INDICATOR, uid=uid_of(product, INCOME)),))
     assert dependencies(product.engine, projects) == [("edited", POND)]
     assert dependencies(product.engine, indicators) == [("linked", INCOME)]
 
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         draft = uow.session.scalars(select(Edition).filter_by(document_id=round_.document.id, state="draft")).one()
         draft.state, draft.sealed_at = "submitted", uow.now
     assert dependencies(product.engine, projects) == [("sealed", str(draft.number))]
 
 
 def test_a_cited_item_and_a_removed_one_are_named(product):
-    number, group = import_projects(product), grouped(product, "น้ำ", said(product, "ขอสระ"))
+    number, group = import_projects(product), group_opinions(product, "น้ำ", enter_opinions(product, "ขอสระ"))
     pond, weir = uid_of(product, POND), uid_of(product, WEIR)
-    with at_work(product) as (uow, _), writing(uow, LAMPANG) as copy:
+    with round_transaction(product) as (uow, _), writing(uow, LAMPANG) as copy:
         uow.session.get_one(OpinionGroup, group).about = pond
         copy.remove(weir)
 
@@ -189,9 +197,9 @@ def test_a_cited_item_and_a_removed_one_are_named(product):
 
 def test_grouped_answered_and_published_opinions_are_named(product):
     number = import_opinions(product)
-    grouped(product, "น้ำ", [1])
-    grouped(product, "ถนน", [2], "declined")
-    with at_work(product) as (uow, round_):
+    group_opinions(product, "น้ำ", [1])
+    group_opinions(product, "ถนน", [2], "declined")
+    with round_transaction(product) as (uow, round_):
         release_as_proposed(uow, round_, [3])
 
     assert dependencies(product.engine, number) == [
@@ -199,15 +207,15 @@ def test_grouped_answered_and_published_opinions_are_named(product):
         ("answered", "#2 ขอถนน"),
         ("published", "#3 ขอไฟ"),
     ]
-    with at_work(product) as (uow, round_), pytest.raises(ImportInUse):
-        take_back(uow, round_, imports_of(uow.session, round_)[0][0].id)
+    with round_transaction(product) as (uow, round_), pytest.raises(ImportInUse):
+        withhold_imported_opinions(uow, round_, imports_of(uow.session, round_)[0][0].id)
 
 
 def test_the_undo_by_history_entry_closes_the_stored_import(product):
     number = import_opinions(product)
-    grouped(product, "อื่น", said(product, "ขอตลาด"))
-    with at_work(product) as (uow, round_):
-        take_back(uow, round_, imports_of(uow.session, round_)[0][0].id)
+    group_opinions(product, "อื่น", enter_opinions(product, "ขอตลาด"))
+    with round_transaction(product) as (uow, round_):
+        withhold_imported_opinions(uow, round_, imports_of(uow.session, round_)[0][0].id)
 
     assert state(product)[1] == ["ขอตลาด"]
     with pytest.raises(AlreadyUndone):
@@ -229,12 +237,12 @@ def test_a_renamed_indicator_is_not_added_again(product):
 def test_an_offer_prevents_the_undo_until_it_is_withdrawn(product):
     before, number, pond = state(product), import_projects(product), uid_of(product, POND)
     texts = dict.fromkeys(("sha256", "name", "note", "provinces", "reason", "into", "into_name"), "")
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         place = {"document_id": round_.document.id, "province": "TH-52", "uid": pond, "edition": 1}
         uow.session.add(Offer(sent_at=uow.now, state="open", turn=0, **place, **texts))
     assert dependencies(product.engine, number) == [("offered", POND)]
 
-    with at_work(product) as (uow, _):
+    with round_transaction(product) as (uow, _):
         offer = uow.session.scalars(select(Offer)).one()
         offer.state, offer.turn = "withdrawn", 1
     undo(product.engine, number)

@@ -12,19 +12,19 @@ from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
 from engine import Actor, open_database
-from workflows.core.calendar import BANGKOK, Change, Hours, change_calendar, seed_holidays
+from workflows.core.calendar import BANGKOK, CalendarChange, Hours, change_calendar, seed_holidays
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import (
     LEASE,
-    TOO_OLD,
+    MAX_RETRY_PERIOD,
     Parcel,
-    drop,
-    earliest,
-    give_back,
-    put_off,
-    sent,
-    take,
+    drop_parcel,
+    lease_due_parcels,
+    mark_sent,
+    next_delivery_time,
+    record_delivery_failure,
+    release_parcels,
 )
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
@@ -37,8 +37,8 @@ from workflows.notifications.delivery.log import (
 )
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import save_wishes
-from workflows.notifications.preferences import Quiet, Wishes
+from workflows.notifications.preference_commands import save_preferences
+from workflows.notifications.preferences import NotificationPreferences, QuietHours
 from workflows.notifications.states import DeliveryState
 from workflows.organization.models import Person
 
@@ -80,7 +80,7 @@ def tell(session: Session, person: str, *keys: str, now: dt.datetime, urgent: bo
 
 
 def took(session: Session, now: dt.datetime, limit: int = 20) -> list[Parcel]:
-    found = take(session, EMAIL, now=now, limit=limit)
+    found = lease_due_parcels(session, EMAIL, now=now, limit=limit)
     session.commit()
     return found
 
@@ -119,7 +119,7 @@ def test_what_has_left_is_never_lent_again(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (parcel,) = took(session, at("10:00"))
 
-    sent(session, parcel, now=at("10:01"), texts="shipped")
+    mark_sent(session, parcel, now=at("10:01"), texts="shipped")
     session.commit()
 
     assert took(session, at("10:00", 20)) == []
@@ -133,8 +133,8 @@ def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(sessi
     (slow,) = took(session, at("10:00"))
     (fast,) = took(session, at("10:00") + LEASE)
 
-    sent(session, slow, now=at("10:11"))
-    put_off(session, fast, "refused", now=at("10:12"))
+    mark_sent(session, slow, now=at("10:11"))
+    record_delivery_failure(session, fast, "refused", now=at("10:12"))
     session.commit()
 
     assert states(session) == ["sent"]
@@ -146,10 +146,10 @@ def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session
     (slow,) = took(session, at("10:00"))
     (fast,) = took(session, at("10:00") + LEASE)
 
-    put_off(session, slow, "timeout", now=at("10:11"))
+    record_delivery_failure(session, slow, "timeout", now=at("10:11"))
     session.commit()
 
-    assert earliest(session, EMAIL) == fast.until
+    assert next_delivery_time(session, EMAIL) == fast.until
 
 
 @pytest.mark.parametrize("told", [at("21:00", 8), at("00:05", 9), at("11:00", 10), at("07:30", 11)])
@@ -157,7 +157,7 @@ def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session
 def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     session: Session, told: dt.datetime
 ) -> None:
-    save_wishes(session, "bob", Wishes(digest=False, quiet=None), now=at("09:00"))
+    save_preferences(session, "bob", NotificationPreferences(digest=False, quiet=None), now=at("09:00"))
     tell(session, "ann", "a", "b", now=told)
     tell(session, "bob", "a", "b", now=told)
 
@@ -181,7 +181,7 @@ def test_the_digest_of_a_morning_is_one_parcel_for_each_person(session: Session)
 
 def test_there_is_one_digest_a_day_and_what_comes_later_waits_for_the_next(session: Session) -> None:
     tell(session, "ann", "a", now=at("08:30"), urgent=False)
-    sent(session, took(session, at("08:32"))[0], now=at("08:32"))
+    mark_sent(session, took(session, at("08:32"))[0], now=at("08:32"))
     tell(session, "ann", "b", now=at("09:00"), urgent=False)
 
     same_day = took(session, at("09:02"))
@@ -216,7 +216,9 @@ def test_what_an_outage_left_behind_does_not_leave_at_night(session: Session) ->
 
 
 def test_a_digest_waits_for_the_end_of_quiet_hours_that_reach_into_the_morning(session: Session) -> None:
-    save_wishes(session, "ann", Wishes(quiet=Quiet(dt.time(18, 0), dt.time(9, 30))), now=at("08:00"))
+    save_preferences(
+        session, "ann", NotificationPreferences(quiet=QuietHours(dt.time(18, 0), dt.time(9, 30))), now=at("08:00")
+    )
     tell(session, "ann", "a", now=at("08:30"), urgent=False)
 
     assert took(session, at("08:32")) == []
@@ -227,7 +229,7 @@ def test_the_digest_waits_for_offices_that_open_later(session: Session) -> None:
     late = Hours(
         area="TH", valid_from=dt.date(2027, 1, 1), opens=dt.time(9, 30), closes=dt.time(16, 30), due_at=dt.time(16, 30)
     )
-    change_calendar(session, Change(hours=[late]), actor=ADMIN.id, note="เวลาราชการช่วงพิเศษ", now=at("12:00", 5))
+    change_calendar(session, CalendarChange(hours=[late]), actor=ADMIN.id, note="เวลาราชการช่วงพิเศษ", now=at("12:00", 5))
     tell(session, "ann", "a", now=at("08:00"), urgent=False)
     tell(session, "ann", "b", now=at("09:30"), urgent=False)
 
@@ -238,7 +240,7 @@ def test_the_digest_waits_for_offices_that_open_later(session: Session) -> None:
 def test_a_digest_that_failed_is_tried_again_as_it_was(session: Session) -> None:
     tell(session, "ann", "a", "b", now=at("08:30"), urgent=False)
     (parcel,) = took(session, at("08:32"))
-    put_off(session, parcel, "mailbox_full", now=at("08:33"))
+    record_delivery_failure(session, parcel, "mailbox_full", now=at("08:33"))
     session.commit()
     tell(session, "ann", "c", now=at("08:33"), urgent=False)
 
@@ -250,18 +252,18 @@ def test_a_digest_that_failed_is_tried_again_as_it_was(session: Session) -> None
 
 @pytest.mark.repeats_sql
 def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) -> None:
-    save_wishes(session, "ann", Wishes(quiet=None), now=at("09:00"))
+    save_preferences(session, "ann", NotificationPreferences(quiet=None), now=at("09:00"))
     tell(session, "ann", "a", now=at("10:00"))
     now = at("10:00")
     ends = []
 
     while not any(ends):
         (parcel,) = took(session, now)
-        ends.append(put_off(session, parcel, "timeout", now=now))
+        ends.append(record_delivery_failure(session, parcel, "timeout", now=now))
         session.commit()
         now += DEFAULT_BACKOFF.after(parcel.attempts)
 
-    assert TOO_OLD < now - at("10:00") < TOO_OLD + dt.timedelta(hours=8)
+    assert MAX_RETRY_PERIOD < now - at("10:00") < MAX_RETRY_PERIOD + dt.timedelta(hours=8)
     assert took(session, now + dt.timedelta(days=30)) == []
     assert count_dead(session) == 1
 
@@ -270,7 +272,7 @@ def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) ->
 def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
 
-    give_back(session, took(session, at("10:00")), at=at("10:05"))
+    release_parcels(session, took(session, at("10:00")), at=at("10:05"))
     session.commit()
 
     assert took(session, at("10:04")) == []
@@ -282,7 +284,7 @@ def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (parcel,) = took(session, at("10:00"))
 
-    drop(session, parcel, "no_address")
+    drop_parcel(session, parcel, "no_address")
     session.commit()
 
     assert states(session) == ["dropped"]
@@ -292,7 +294,7 @@ def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
 def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> None:
     tell(session, "ann", "a", "b", now=at("08:30"), urgent=False)
     (parcel,) = took(session, at("08:32"))
-    put_off(session, parcel, "refused", now=at("08:32"), final=True)
+    record_delivery_failure(session, parcel, "refused", now=at("08:32"), final=True)
     session.commit()
 
     send_again(session, parcel.id, actor=ADMIN, now=at("14:00"))
@@ -319,7 +321,7 @@ def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -
 def test_the_log_is_searched_page_by_page(session: Session) -> None:
     tell(session, "ann", "a", "b", now=at("10:00"))
     tell(session, "bob", "c", now=at("10:00"))
-    sent(session, took(session, at("10:00"))[0], now=at("10:00"))
+    mark_sent(session, took(session, at("10:00"))[0], now=at("10:00"))
     session.commit()
 
     newest = find_deliveries(session, LogFilter(), limit=2)
@@ -354,10 +356,10 @@ def test_two_senders_at_once_wait_for_each_other_and_share(postgres_url: str) ->
         tell(one, "ann", "a", now=at("08:30"), urgent=False)
         tell(one, "bob", "a", "b", now=at("08:30"), urgent=False)
 
-        first = take(one, EMAIL, now=at("08:32"), limit=1)
+        first = lease_due_parcels(one, EMAIL, now=at("08:32"), limit=1)
         other.execute(text("SET LOCAL lock_timeout = '200ms'"))
         with pytest.raises(OperationalError, match="lock timeout"):
-            take(other, EMAIL, now=at("08:32"))
+            lease_due_parcels(other, EMAIL, now=at("08:32"))
         one.commit()
         other.rollback()
         second = took(other, at("08:32"))

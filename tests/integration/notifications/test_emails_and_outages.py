@@ -1,24 +1,24 @@
 """A letter that the mail server has taken is not sent again because the database was away just then."""
 
 from engine import DatabaseUnavailable
-from tests.support.notifications.sending import Sending
-from tests.support.servers.post_office import post_office
+from tests.support.notifications.sending import NotificationOffice
+from tests.support.servers.post_office import running_smtp_server
 from web.notifications.delivery import worker
 from workflows.notifications.channels import Channel
 
 
 def test_an_arrival_is_written_down_when_the_database_is_back(sqlite_url, tmp_path, monkeypatch):
-    outages, sent = [DatabaseUnavailable(), DatabaseUnavailable()], worker.sent
+    outages, sent = [DatabaseUnavailable(), DatabaseUnavailable()], worker.mark_sent
 
     def when_it_is_back(*arguments, **named):
         if outages:
             raise outages.pop()
         sent(*arguments, **named)
 
-    monkeypatch.setattr(worker, "sent", when_it_is_back)
-    monkeypatch.setattr(worker, "_FOR_THE_DATABASE", 0)
-    with post_office(tmp_path) as mail:
-        sending = Sending(sqlite_url, smtp_url=mail.url)
+    monkeypatch.setattr(worker, "mark_sent", when_it_is_back)
+    monkeypatch.setattr(worker, "_DATABASE_RETRY_DELAY", 0)
+    with running_smtp_server(tmp_path) as mail:
+        sending = NotificationOffice(sqlite_url, smtp_url=mail.url)
         sending.employ("somchai")
         sending.tell("somchai", "ยกร่าง")
 

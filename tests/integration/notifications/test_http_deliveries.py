@@ -16,12 +16,12 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
 from engine import SYSTEM, SystemClock
-from tests.support.notifications.sending import SITE, Sending
-from tests.support.servers.hosts import nobody
+from tests.support.notifications.sending import SITE, NotificationOffice
+from tests.support.servers.hosts import refusing_port
 from tests.support.servers.http_mocks import LineMock
 from tests.support.servers.receiving import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.core.encryption import sealer_of
+from web.core.encryption import cipher_for_settings
 from web.core.outbound import http_client
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.web_push import public_key
@@ -43,7 +43,7 @@ def other(server: Receiver) -> Receiver:
     return server
 
 
-class Reaching(Sending):
+class Reaching(NotificationOffice):
     """An office of which one person is told by one channel."""
 
     def __init__(self, url: str, channel: Channel, **settings: Any) -> None:
@@ -52,7 +52,7 @@ class Reaching(Sending):
         self.employ("somchai", choices={"*": (channel,)})
 
     def connect(self, address: str, secret: str = "") -> None:
-        sealed = sealer_of(self.settings).seal(secret, purpose=str(self.channel))
+        sealed = cipher_for_settings(self.settings).seal(secret, purpose=str(self.channel))
         with self.office.engine.unit_of_work(SYSTEM) as uow:
             add_address(
                 uow.session, "somchai", self.channel, lookup=address, address=address, secret=sealed, now=uow.now
@@ -123,8 +123,8 @@ def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(webhook: R
 
 def test_who_talks_for_ever_is_hung_up_on(other: Receiver) -> None:
     with pytest.raises(http_client.NoAnswer):
-        http_client.post(f"{other.url}/slow", b"", {}, allowed=LOOPBACK, whole_patience=0.3)
-    with nobody() as away, pytest.raises(http_client.NoAnswer):
+        http_client.post(f"{other.url}/slow", b"", {}, allowed=LOOPBACK, total_timeout=0.3)
+    with refusing_port() as away, pytest.raises(http_client.NoAnswer):
         http_client.post(f"http://127.0.0.1:{away}/", b"", {}, allowed=LOOPBACK)
 
 

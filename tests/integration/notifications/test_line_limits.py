@@ -8,20 +8,20 @@ import pytest
 
 from tests.integration.notifications.test_http_deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
-from tests.support.organization.staffed import Staffed
+from tests.support.organization.staffed import StaffedInstallation
 from tests.support.servers.http_mocks import HttpMock, LineMock
-from tests.support.servers.mail_clerk import mail_clerk
+from tests.support.servers.mail_clerk import scripted_smtp_server
 from web.cli.doctor.line import line as check_line
 from web.core.config.settings import Settings
-from web.core.encryption import sealer_of
+from web.core.encryption import cipher_for_settings
 from web.core.text.truncation import truncate, utf16_length
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.line_api import LineApi, in_external_browser
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify, page
-from workflows.notifications.preference_commands import add_address, save_wishes
-from workflows.notifications.preferences import Wishes
+from workflows.notifications.messages import Notice, list_notifications, notify
+from workflows.notifications.preference_commands import add_address, save_preferences
+from workflows.notifications.preferences import NotificationPreferences
 
 REROUTED, SENT = ("dropped", "line_quota_rerouted", 1), ("sent", "", 1)
 
@@ -34,7 +34,7 @@ def line():
 
 @pytest.fixture
 def mail():
-    with mail_clerk() as server:
+    with scripted_smtp_server() as server:
         yield server
 
 
@@ -107,7 +107,7 @@ def test_the_rate_limit_only_delays_a_message(office, line):
 def test_a_summary_arrives_as_exactly_one_email(office, line, mail, channels):
     line.limit = 0
     with office.office.engine.unit_of_work() as uow:
-        save_wishes(uow.session, "somchai", Wishes(choices={"*": channels}), now=uow.now)
+        save_preferences(uow.session, "somchai", NotificationPreferences(choices={"*": channels}), now=uow.now)
     office.tell("somchai", "a", "b", urgent=False)
     office.clock.advance(minutes=5)
 
@@ -132,7 +132,7 @@ def test_without_email_another_channel_is_used_or_the_delivery_fails(sqlite_url,
     office = Reaching(sqlite_url, Channel.LINE, webhook_hosts=LOOPBACK, **line.settings)
     office.connect("U123")
     office.deliver("a")
-    secret = sealer_of(office.settings).seal(new_webhook_secret(), purpose="webhook")
+    secret = cipher_for_settings(office.settings).seal(new_webhook_secret(), purpose="webhook")
     with HttpMock().running() as hook:
         with office.office.engine.unit_of_work() as uow:
             add_address(
@@ -147,7 +147,7 @@ def test_without_email_another_channel_is_used_or_the_delivery_fails(sqlite_url,
 
 def test_administrators_are_notified_once_a_month(sqlite_url, tmp_path, line, mail):
     line.limit = 0
-    site = Staffed(sqlite_url, tmp_path, mail, **line.settings)
+    site = StaffedInstallation(sqlite_url, tmp_path, mail, **line.settings)
     site.employ("somchai", "สมชาย")
     with site.engine.unit_of_work() as uow:
         add_address(uow.session, "somchai", Channel.LINE, lookup="U1", address="U1", now=uow.now)
@@ -165,7 +165,7 @@ def test_administrators_are_notified_once_a_month(sqlite_url, tmp_path, line, ma
     assert emails == [1, 0, 1]
     assert "โควตา" in mail.letters[0].message["Subject"]
     with site.engine.reading() as read:
-        link = in_external_browser(f"/notifications/{page(read.session, 'admin')[0].id}")
+        link = in_external_browser(f"/notifications/{list_notifications(read.session, 'admin')[0].id}")
     assert "ไม่มีช่องทางอื่น" in site.admin().get(link, follow_redirects=True).text
     site.engine.close()
 

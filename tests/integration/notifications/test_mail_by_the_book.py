@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.notifications.sending import Sending
-from tests.support.servers.hosts import looked_up, nobody
-from tests.support.servers.mail_clerk import Clerk, mail_clerk
+from tests.support.notifications.sending import NotificationOffice
+from tests.support.servers.hosts import fake_getaddrinfo, refusing_port
+from tests.support.servers.mail_clerk import ScriptedSmtp, scripted_smtp_server
 from web.core.outbound.smtp import MailUnavailable, check, read_address
 from workflows.notifications.channels import Channel
 
@@ -20,14 +20,14 @@ ANN = "ann@example.go.th"
 
 
 @pytest.fixture
-def clerk() -> Iterator[Clerk]:
-    with mail_clerk() as opened:
+def clerk() -> Iterator[ScriptedSmtp]:
+    with scripted_smtp_server() as opened:
         yield opened
 
 
 @pytest.fixture
-def sending(sqlite_url: str, clerk: Clerk) -> Iterator[Sending]:
-    opened = Sending(sqlite_url, smtp_url=clerk.url)
+def sending(sqlite_url: str, clerk: ScriptedSmtp) -> Iterator[NotificationOffice]:
+    opened = NotificationOffice(sqlite_url, smtp_url=clerk.url)
     opened.employ("ann")
     opened.tell("ann", "a")
     yield opened
@@ -50,7 +50,7 @@ def sending(sqlite_url: str, clerk: Clerk) -> Iterator[Sending]:
     ],
 )
 def test_only_what_is_surely_the_fault_of_address_or_letter_ends_it(
-    sending: Sending, clerk: Clerk, step: str, answer: str, log: tuple[str, str]
+    sending: NotificationOffice, clerk: ScriptedSmtp, step: str, answer: str, log: tuple[str, str]
 ) -> None:
     clerk.answers[step] = answer
 
@@ -69,7 +69,7 @@ def test_only_what_is_surely_the_fault_of_address_or_letter_ends_it(
     ],
 )
 def test_what_concerns_all_letters_costs_none_of_them_an_attempt_and_is_told(
-    sending: Sending, clerk: Clerk, step: str, answer: str, trouble: str
+    sending: NotificationOffice, clerk: ScriptedSmtp, step: str, answer: str, trouble: str
 ) -> None:
     clerk.answers[step] = answer
 
@@ -86,7 +86,7 @@ def test_what_concerns_all_letters_costs_none_of_them_an_attempt_and_is_told(
     assert [taken.receivers for taken in clerk.letters] == [[ANN]]
 
 
-def test_who_is_not_taken_for_now_is_tried_for_five_days(sending: Sending, clerk: Clerk) -> None:
+def test_who_is_not_taken_for_now_is_tried_for_five_days(sending: NotificationOffice, clerk: ScriptedSmtp) -> None:
     """RFC 5321, 4.5.4.1: "the give-up time generally needs to be at least 4-5 days"."""
     clerk.answers[ANN] = "450 4.2.1 Not now"
     states = []
@@ -100,7 +100,7 @@ def test_who_is_not_taken_for_now_is_tried_for_five_days(sending: Sending, clerk
 
 
 def test_a_slow_server_has_the_time_that_the_standard_gives_it(
-    sending: Sending, clerk: Clerk, monkeypatch: pytest.MonkeyPatch
+    sending: NotificationOffice, clerk: ScriptedSmtp, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """RFC 5321, 4.5.3.2: five minutes for greeting, MAIL and RCPT, two for DATA, ten for the answer to the letter."""
     lines: list[socket.socket] = []
@@ -128,7 +128,9 @@ def test_a_slow_server_has_the_time_that_the_standard_gives_it(
     assert found == dict.fromkeys(asked, True)
 
 
-def test_a_letter_that_a_server_looks_at_for_long_is_sent_by_nobody_else(sending: Sending, clerk: Clerk) -> None:
+def test_a_letter_that_a_server_looks_at_for_long_is_sent_by_nobody_else(
+    sending: NotificationOffice, clerk: ScriptedSmtp
+) -> None:
     other = sending.new_courier()
     minutes = {"MAIL": 4, ANN: 4, "DATA": 1, "end of data": 9}
     by_another: list[int] = []
@@ -150,8 +152,8 @@ def test_a_letter_that_a_server_looks_at_for_long_is_sent_by_nobody_else(sending
 def test_every_address_of_the_server_is_tried_until_one_greets(monkeypatch: pytest.MonkeyPatch) -> None:
     """RFC 5321, 5.1: "the SMTP client MUST try … each of the relevant addresses in this list in order"."""
     server = read_address("smtp://mail.example.go.th")
-    with nobody() as away, mail_clerk() as closed, mail_clerk() as open_one:
-        monkeypatch.setattr(socket, "getaddrinfo", looked_up({server.host: [away, closed.port, open_one.port]}))
+    with refusing_port() as away, scripted_smtp_server() as closed, scripted_smtp_server() as open_one:
+        monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({server.host: [away, closed.port, open_one.port]}))
         closed.answers["greeting"] = "421 Down for maintenance"
 
         check(server, "plans@example.go.th")
@@ -164,7 +166,7 @@ def test_every_address_of_the_server_is_tried_until_one_greets(monkeypatch: pyte
 
 @pytest.mark.parametrize(("answer", "is_told"), [("554 5.7.1 Relay access denied", True), ("450 4.2.0 Later", False)])
 def test_a_refusal_stands_above_the_messages_at_once(
-    sending: Sending, clerk: Clerk, caplog: pytest.LogCaptureFixture, answer: str, is_told: bool
+    sending: NotificationOffice, clerk: ScriptedSmtp, caplog: pytest.LogCaptureFixture, answer: str, is_told: bool
 ) -> None:
     clerk.answers[ANN] = answer
 

@@ -12,15 +12,15 @@ from typing import Any
 import pytest
 
 from engine import SYSTEM, SystemClock
-from tests.support.notifications.sending import SITE, Sending
+from tests.support.notifications.sending import SITE, NotificationOffice
 from tests.support.servers.certificates import self_signed
-from tests.support.servers.hosts import nobody
-from tests.support.servers.post_office import PostOffice, post_office
+from tests.support.servers.hosts import refusing_port
+from tests.support.servers.post_office import SmtpProcess, running_smtp_server
 from web.core.outbound.smtp import MailUnavailable, check, read_address, send
 from web.notifications.delivery import worker as courier
 from web.notifications.delivery.worker import Courier
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import TOO_OLD
+from workflows.notifications.delivery.dispatch import MAX_RETRY_PERIOD
 from workflows.notifications.preference_commands import mute
 from workflows.organization.models import Person
 
@@ -28,20 +28,20 @@ EMAIL = Channel.EMAIL
 
 
 @pytest.fixture
-def mail(mail_server: PostOffice) -> PostOffice:
+def mail(mail_server: SmtpProcess) -> SmtpProcess:
     mail_server.empty()
     return mail_server
 
 
 @pytest.fixture
-def sending(database_url: str, mail: PostOffice) -> Iterator[Sending]:
-    opened = Sending(database_url, smtp_url=mail.url)
+def sending(database_url: str, mail: SmtpProcess) -> Iterator[NotificationOffice]:
+    opened = NotificationOffice(database_url, smtp_url=mail.url)
     yield opened
     opened.office.close()
 
 
 @pytest.mark.repeats_sql
-def test_a_letter_reads_back_as_it_was_written(sending: Sending, mail: PostOffice) -> None:
+def test_a_letter_reads_back_as_it_was_written(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "ยกร่างแผนพัฒนาจังหวัดลำปางให้ครบทุกหมวดตามหลักเกณฑ์ที่ ก.น.บ. กำหนด <b>&amp;")
 
@@ -70,7 +70,7 @@ def test_a_letter_reads_back_as_it_was_written(sending: Sending, mail: PostOffic
 
 
 @pytest.mark.repeats_sql
-def test_a_morning_is_one_letter(sending: Sending, mail: PostOffice) -> None:
+def test_a_morning_is_one_letter(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
     sending.tell("somchai", "Three", urgent=False)
@@ -86,7 +86,7 @@ def test_a_morning_is_one_letter(sending: Sending, mail: PostOffice) -> None:
 
 
 @pytest.mark.repeats_sql
-def test_a_morning_says_nothing_twice(sending: Sending, mail: PostOffice) -> None:
+def test_a_morning_says_nothing_twice(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
     sending.tell("somchai", "One", urgent=False, key="next rung: ")
@@ -103,7 +103,7 @@ def test_a_morning_says_nothing_twice(sending: Sending, mail: PostOffice) -> Non
 
 
 @pytest.mark.repeats_sql
-def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: Sending, mail: PostOffice) -> None:
+def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.clock.advance(hours=6)  # Tuesday 15:00
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", urgent=False)
@@ -117,7 +117,7 @@ def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: Sending,
 
 
 @pytest.mark.repeats_sql
-def test_each_answer_of_the_server_is_understood(sending: Sending, mail: PostOffice) -> None:
+def test_each_answer_of_the_server_is_understood(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for name in ("unknown", "full", "huge", "fine"):
         sending.employ(name)
         sending.tell(name, "a")
@@ -137,7 +137,7 @@ def test_each_answer_of_the_server_is_understood(sending: Sending, mail: PostOff
 
 
 @pytest.mark.repeats_sql
-def test_a_server_that_closes_keeps_the_others_waiting_only(sending: Sending, mail: PostOffice) -> None:
+def test_a_server_that_closes_keeps_the_others_waiting_only(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for name in ("busy", "fine"):
         sending.employ(name)
         sending.tell(name, "a")
@@ -152,7 +152,9 @@ def test_a_server_that_closes_keeps_the_others_waiting_only(sending: Sending, ma
 
 
 @pytest.mark.repeats_sql
-def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(sending: Sending, mail: PostOffice) -> None:
+def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(
+    sending: NotificationOffice, mail: SmtpProcess
+) -> None:
     sending.employ("deaf")
     sending.tell("deaf", "a")
 
@@ -166,14 +168,14 @@ def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(sending: S
 
 
 def test_a_server_that_is_away_costs_no_attempt_until_the_news_is_old(database_url: str) -> None:
-    with nobody() as port:
-        sending = Sending(database_url, smtp_url=f"smtp://127.0.0.1:{port}")
+    with refusing_port() as port:
+        sending = NotificationOffice(database_url, smtp_url=f"smtp://127.0.0.1:{port}")
         sending.employ("somchai")
         sending.tell("somchai", "a")
 
         sending.courier.deliver(EMAIL)
         away = sending.log()
-        sending.clock.advance(seconds=TOO_OLD.total_seconds() + 60)
+        sending.clock.advance(seconds=MAX_RETRY_PERIOD.total_seconds() + 60)
         sending.courier.deliver(EMAIL)
         old = sending.log()
         sending.office.close()
@@ -183,7 +185,7 @@ def test_a_server_that_is_away_costs_no_attempt_until_the_news_is_old(database_u
 
 
 @pytest.mark.repeats_sql
-def test_who_left_meanwhile_is_sent_nothing(sending: Sending, mail: PostOffice) -> None:
+def test_who_left_meanwhile_is_sent_nothing(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "a")
     with sending.office.engine.unit_of_work(SYSTEM) as uow:
@@ -199,16 +201,16 @@ def test_who_left_meanwhile_is_sent_nothing(sending: Sending, mail: PostOffice) 
 
 @pytest.mark.repeats_sql
 def test_a_letter_that_cannot_be_written_keeps_no_other_waiting(
-    sending: Sending, mail: PostOffice, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+    sending: NotificationOffice, mail: SmtpProcess, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    real = courier.write_letter
+    real = courier.render_parcel
 
     def broken(read: Any, parcel: Any) -> Any:
         if parcel.person == "somchai":
             raise KeyError("ความลับ")
         return real(read, parcel)
 
-    monkeypatch.setattr(courier, "write_letter", broken)
+    monkeypatch.setattr(courier, "render_parcel", broken)
     for name in ("somchai", "fine"):
         sending.employ(name)
         sending.tell(name, "a")
@@ -218,7 +220,7 @@ def test_a_letter_that_cannot_be_written_keeps_no_other_waiting(
     assert "letter_not_written" in caplog.text
 
 
-def test_two_workers_share_without_doubles(sending: Sending, mail: PostOffice) -> None:
+def test_two_workers_share_without_doubles(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for number in range(30):
         sending.employ(f"p{number}")
         sending.tell(f"p{number}", "a")
@@ -234,7 +236,9 @@ def test_two_workers_share_without_doubles(sending: Sending, mail: PostOffice) -
     assert sorted(receivers) == sorted({f"p{number}@example.go.th" for number in range(30)})
 
 
-def test_a_sender_that_is_stopped_gives_back_what_it_has_not_sent(sending: Sending, mail: PostOffice) -> None:
+def test_a_sender_that_is_stopped_gives_back_what_it_has_not_sent(
+    sending: NotificationOffice, mail: SmtpProcess
+) -> None:
     sending.employ("somchai")
     sending.tell("somchai", *(str(number) for number in range(15)))
 
@@ -250,7 +254,7 @@ def test_a_sender_that_is_stopped_gives_back_what_it_has_not_sent(sending: Sendi
     assert sending.log() == [("sent", "", 1)] * 15
 
 
-def test_a_beat_begins_what_is_due_and_drops_what_nobody_offers(sending: Sending, mail: PostOffice) -> None:
+def test_a_beat_begins_what_is_due_and_drops_what_nobody_offers(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "a")
     idle = Courier(sending.office.engine, {}, lambda: sending.office.app)
@@ -267,7 +271,7 @@ def test_a_beat_begins_what_is_due_and_drops_what_nobody_offers(sending: Sending
 def test_a_server_that_wants_tls_and_a_password_gets_both(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     certificate = self_signed(tmp_path)
     monkeypatch.setenv("SSL_CERT_FILE", certificate)
-    with post_office(tmp_path / "mail", certificate, "plans", "p@ss word") as opened:
+    with running_smtp_server(tmp_path / "mail", certificate, "plans", "p@ss word") as opened:
         known = read_address(f"smtp+starttls://plans:p%40ss%20word@localhost:{opened.port}")
 
         send(known, sender="a@b.go.th", receivers=["c@สานแผน.ไทย"], subject="ทดสอบ", text="สวัสดี")
@@ -282,7 +286,7 @@ def test_a_server_that_wants_tls_and_a_password_gets_both(tmp_path: Path, monkey
 
 
 def test_what_waits_for_the_morning_about_a_plan_that_is_muted_does_not_leave(sqlite_url: str) -> None:
-    sending = Sending(sqlite_url)
+    sending = NotificationOffice(sqlite_url)
     sending.employ("somchai")
     sending.tell("somchai", "ยกร่างแผน", urgent=False)
     logs = []

@@ -9,12 +9,12 @@ import pytest
 from sqlalchemy.orm import Session
 
 from tests.integration.notifications.test_dispatch import at, inside, office, took
-from workflows.notifications.delivery.dispatch import sent
+from workflows.notifications.delivery.dispatch import mark_sent
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
-from workflows.notifications.kinds import Arrival, MessageKind
+from workflows.notifications.kinds import MessageKind, NewTaskCause
 from workflows.notifications.messages import Notice, mark_all_read, notify, unread_count
-from workflows.notifications.preference_commands import mute, save_wishes, wishes_of
-from workflows.notifications.preferences import NewTasks, Wishes
+from workflows.notifications.preference_commands import get_preferences, mute, save_preferences
+from workflows.notifications.preferences import NewTaskTiming, NotificationPreferences
 
 
 @pytest.fixture
@@ -31,7 +31,12 @@ def come(session: Session, *tasks: int, now: dt.datetime, person: str = "ann", u
             kind=MessageKind.NEW_TASK,
             key=f"task:{task}",
             urgent=urgent,
-            facts={"task_id": str(task), "name": str(task), "how": str(Arrival.OPENED), "business_key": f"plan:{task}"},
+            facts={
+                "task_id": str(task),
+                "name": str(task),
+                "how": str(NewTaskCause.OPENED),
+                "business_key": f"plan:{task}",
+            },
         )
         for task in tasks
     ]
@@ -62,7 +67,7 @@ def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session
         moment = at("10:00") + dt.timedelta(minutes=minute)
         come(session, minute, now=moment)
         for parcel in took(session, moment):
-            sent(session, parcel, now=moment)
+            mark_sent(session, parcel, now=moment)
             left.append(f"{moment:%H:%M}")
 
     assert left == ["10:06", "10:36", "11:06", "11:36"]
@@ -116,10 +121,10 @@ def test_a_muted_plan_stays_quiet(session: Session) -> None:
 
 def test_who_chose_before_there_was_this_choice_gets_new_tasks_with_all_the_rest(session: Session) -> None:
     for person, digest in (("ann", True), ("bob", False)):
-        save_wishes(session, person, Wishes(digest=digest), now=at("09:00"))
+        save_preferences(session, person, NotificationPreferences(digest=digest), now=at("09:00"))
     session.connection().exec_driver_sql("UPDATE note_preference SET new_tasks = NULL")
     session.expire_all()
 
-    assert wishes_of(session, "ann").new_tasks is NewTasks.MORNING
-    assert wishes_of(session, "bob").new_tasks is NewTasks.AT_ONCE
-    assert wishes_of(session, "nobody").new_tasks is NewTasks.AT_ONCE
+    assert get_preferences(session, "ann").new_tasks is NewTaskTiming.MORNING
+    assert get_preferences(session, "bob").new_tasks is NewTaskTiming.AT_ONCE
+    assert get_preferences(session, "nobody").new_tasks is NewTaskTiming.AT_ONCE

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import open_database
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, mark_all_read, mark_read, notify, page, unread_count
+from workflows.notifications.messages import Notice, list_notifications, mark_all_read, mark_read, notify, unread_count
 from workflows.notifications.models import Delivery, Mute
 from workflows.organization.models import Person
 
@@ -61,7 +61,7 @@ def test_a_whole_country_is_told_at_once(session: Session) -> None:
 def test_a_message_keeps_its_facts(session: Session) -> None:
     tell(session, "ann", "a")
 
-    (message,) = page(session, "ann")
+    (message,) = list_notifications(session, "ann")
 
     assert (message.kind, message.created_at, message.read_at) == (MessageKind.DUE_SOON, NOW, None)
     assert message.facts == {"name": "ขั้นตอน a", "rung": -3}
@@ -72,18 +72,18 @@ def test_pages_go_from_the_newest_to_the_oldest(session: Session) -> None:
     for number in range(5):
         tell(session, "ann", str(number))
 
-    first = page(session, "ann", limit=2)
-    second = page(session, "ann", limit=2, before=first[-1].id)
-    last = page(session, "ann", limit=2, before=second[-1].id)
+    first = list_notifications(session, "ann", limit=2)
+    second = list_notifications(session, "ann", limit=2, before=first[-1].id)
+    last = list_notifications(session, "ann", limit=2, before=second[-1].id)
 
     names = [str(message.facts["name"])[-1] for message in first + second + last]
     assert names == ["4", "3", "2", "1", "0"]
-    assert page(session, "ann", limit=0) == first[:1]
+    assert list_notifications(session, "ann", limit=0) == first[:1]
 
 
 def test_a_message_is_read_by_its_owner_once(session: Session) -> None:
     tell(session, "ann", "a", "b")
-    newest, oldest = page(session, "ann")
+    newest, oldest = list_notifications(session, "ann")
 
     foreign = mark_read(session, "bob", oldest.id, now=NOW)
     first = mark_read(session, "ann", oldest.id, now=NOW)
@@ -91,14 +91,14 @@ def test_a_message_is_read_by_its_owner_once(session: Session) -> None:
 
     assert (foreign, first, again) == (False, True, False)
     assert unread_count(session, "ann") == 1
-    assert [message.id for message in page(session, "ann", unread=True)] == [newest.id]
-    assert page(session, "ann")[-1].read_at == NOW
+    assert [message.id for message in list_notifications(session, "ann", unread=True)] == [newest.id]
+    assert list_notifications(session, "ann")[-1].read_at == NOW
 
 
 def test_all_that_was_seen_is_marked_and_what_came_since_is_not(session: Session) -> None:
     tell(session, "ann", "a", "b")
     tell(session, "bob", "a")
-    seen = page(session, "ann")[0].id
+    seen = list_notifications(session, "ann")[0].id
     tell(session, "ann", "c")
 
     marked = mark_all_read(session, "ann", now=NOW, upto=seen)
@@ -169,4 +169,6 @@ def test_what_is_muted_stands_in_the_list_as_read_and_does_not_leave(session: Se
     notify(session, notices, now=NOW)
 
     assert len(deliveries(session)) == 2
-    assert [message.facts["business_key"] for message in page(session, "ann") if message.read_at] == ["plan:1"]
+    assert [message.facts["business_key"] for message in list_notifications(session, "ann") if message.read_at] == [
+        "plan:1"
+    ]

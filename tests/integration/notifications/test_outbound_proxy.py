@@ -11,7 +11,7 @@ import pytest
 
 from tests.integration.notifications.test_http_deliveries import Reaching
 from tests.support.servers.certificates import self_signed, server_context
-from tests.support.servers.hosts import nobody
+from tests.support.servers.hosts import refusing_port
 from tests.support.servers.http_mocks import HttpMock, ProxyMock
 from tests.support.servers.web_push import Subscriber, write_push_key
 from web.cli.context import read_settings
@@ -130,7 +130,7 @@ def test_a_refusal_is_not_bypassed(proxy, service, dns, status, reason):
     ],
 )
 def test_an_unusable_proxy_is_reported_without_its_password(monkeypatch, url, reason):
-    with nobody() as port:
+    with refusing_port() as port:
         monkeypatch.setenv("https_proxy", url.format(port=port))
         error = failure()
 
@@ -146,7 +146,7 @@ def test_the_timeout_ends_an_endless_tunnel_response_or_body(proxy, scheme):
 
     proxy.handle, ended = drip, threading.Event()
     with pytest.raises(NoAnswer):
-        post(f"{scheme}://{HOST}/", b"", {}, allowed={HOST}, whole_patience=0.3)
+        post(f"{scheme}://{HOST}/", b"", {}, allowed={HOST}, total_timeout=0.3)
     ended.set()
 
 
@@ -211,5 +211,5 @@ def test_oidc_follows_the_same_rules(proxy, service, dns, monkeypatch, no_proxy)
 
     assert client_of(provider).load_server_metadata()["issuer"] == provider.issuer
     service.response = 503, {}
-    assert provider_status._look(provider) == "503"
+    assert provider_status._probe(provider) == "503"
     assert len(proxy.requests) == (0 if no_proxy == "*.example" else 2)

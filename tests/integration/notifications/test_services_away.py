@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from engine import SYSTEM
-from tests.support.notifications.sending import Sending
-from tests.support.servers.hosts import looked_up, nobody
+from tests.support.notifications.sending import NotificationOffice
+from tests.support.servers.hosts import fake_getaddrinfo, refusing_port
 from tests.support.servers.receiving import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
 from tests.support.speedups.turns import rounds
-from web.core.encryption import sealer_of
+from web.core.encryption import cipher_for_settings
 from web.core.outbound.http_client import AddressForbidden, NotReached, post
 from web.notifications.delivery.http_transports import new_webhook_secret
 from workflows.notifications.channels import Channel
@@ -39,11 +39,11 @@ def service(server: Receiver) -> Receiver:
 @pytest.fixture
 def away() -> Iterator[int]:
     """A port at which nobody answers."""
-    with nobody() as port:
+    with refusing_port() as port:
         yield port
 
 
-class Reaching(Sending):
+class Reaching(NotificationOffice):
     """An office of which people are told by one channel, all by the one host of the test."""
 
     def __init__(self, url: str, channel: Channel, folder: Path) -> None:
@@ -60,7 +60,7 @@ class Reaching(Sending):
         """Let a person be told at these places of the host."""
         self.employ(person, choices={"*": (self.channel,)}, quiet=None)
         secret = Subscriber().keys if self.channel is Channel.PUSH else new_webhook_secret()
-        sealed = sealer_of(self.settings).seal(secret, purpose=str(self.channel))
+        sealed = cipher_for_settings(self.settings).seal(secret, purpose=str(self.channel))
         with self.office.engine.unit_of_work(SYSTEM) as uow:
             for place in places:
                 address = place if self.channel is Channel.LINE else f"http://{HOST}/{place}"
@@ -86,13 +86,13 @@ def test_a_service_that_cannot_be_reached_costs_no_attempt_for_five_days(
     for person in ("ann", "bob"):
         reaching.connect(person, person)
         reaching.tell(person, "a")
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [away]}))
 
     for _hour in range(0, 4 * 24 + 12, HOURS):
         reaching.deliver()
         reaching.clock.advance(hours=HOURS)
     waiting = reaching.log()
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [_port(service)]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [_port(service)]}))
     reaching.clock.advance(hours=1)
     arrived = reaching.deliver()
 
@@ -107,7 +107,7 @@ def test_after_five_days_it_is_a_dead_letter_with_its_reason(
     reaching = Reaching(sqlite_url, Channel.WEBHOOK, tmp_path)
     reaching.connect("ann", "hook")
     reaching.tell("ann", "a")
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [away]}))
 
     for _hour in range(0, 5 * 24 + 2 * HOURS, HOURS):
         reaching.deliver()
@@ -124,7 +124,7 @@ def test_of_several_webhooks_each_gets_it_once(
     reaching = Reaching(sqlite_url, Channel.WEBHOOK, tmp_path)
     reaching.connect("ann", "first", "503", "third")
     reaching.tell("ann", "a")
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [_port(service)]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [_port(service)]}))
 
     for _hour in range(10):
         reaching.deliver()
@@ -143,7 +143,7 @@ def test_line_gets_a_key_for_each_receiver(
     reaching = Reaching(sqlite_url, Channel.LINE, tmp_path)
     reaching.connect("ann", "U1", "U2")
     reaching.tell("ann", "a")
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [_port(service)]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [_port(service)]}))
 
     reaching.deliver()
     reaching.office.close()
@@ -154,10 +154,10 @@ def test_line_gets_a_key_for_each_receiver(
 
 
 def test_every_address_of_a_host_is_tried(service: Receiver, away: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away, _port(service)]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [away, _port(service)]}))
     assert post(f"http://{HOST}/a", b"{}", {}, allowed={HOST}).status == 200
 
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [away]}))
     with pytest.raises(NotReached):
         post(f"http://{HOST}/a", b"{}", {}, allowed={HOST})
 
@@ -165,7 +165,7 @@ def test_every_address_of_a_host_is_tried(service: Receiver, away: int, monkeypa
 def test_one_address_in_our_own_network_is_enough_to_ask_none(
     service: Receiver, away: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away, _port(service)]}))
+    monkeypatch.setattr(socket, "getaddrinfo", fake_getaddrinfo({HOST: [away, _port(service)]}))
 
     with pytest.raises(AddressForbidden):
         post(f"https://{HOST}/a", b"{}", {}, allowed={"*"})

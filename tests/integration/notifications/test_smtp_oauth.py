@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.notifications.sending import Sending
+from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.certificates import self_signed, server_context
 from tests.support.servers.http_mocks import TokenMock, serving
 from tests.support.servers.xoauth2_server import MAILBOX, XOAuth2Server
@@ -16,7 +16,7 @@ from web.cli.doctor.report_email import send_findings
 from web.core.config.settings import Settings, SettingsError
 from web.core.outbound.smtp import MailUnavailable, check, oauth
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.log import refusals
+from workflows.notifications.delivery.log import count_refused_deliveries
 
 
 @pytest.fixture
@@ -124,14 +124,14 @@ def test_an_unusable_token_response_is_an_outage(values, provider, server, respo
 
 
 def test_notifications_wait_until_the_provider_issues_a_token(sqlite_url, values, provider, server, caplog):
-    sending = Sending(sqlite_url, **values)
+    sending = NotificationOffice(sqlite_url, **values)
     sending.employ("somchai")
     sending.tell("somchai", "a")
     provider.response = 400, {"error": "invalid_grant", "error_description": provider.SECRET}
 
     sending.courier.deliver(Channel.EMAIL)
     with sending.office.engine.reading() as read:
-        assert refusals(read.session) == (1, "oauth_refused invalid_grant")
+        assert count_refused_deliveries(read.session) == (1, "oauth_refused invalid_grant")
     provider.response = None
     sending.clock.advance(minutes=1)
     sending.courier.deliver(Channel.EMAIL)

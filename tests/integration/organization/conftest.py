@@ -17,7 +17,7 @@ from tests.support.clock import ManualClock
 from tests.support.speedups.made_once import fill_once
 from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
-from workflows.organization.safeguards.two_person_rule import acts_for_two, save_rule
+from workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
 from workflows.simulation.replay import people
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
@@ -81,7 +81,7 @@ def staffed_engine(database_url: str, clock: ManualClock) -> Iterator[ProcessEng
 def _seed(session: Session, now: dt.datetime) -> None:
     """Add the people, and a rule that lets the clerk write to the register without a second person."""
     people.seed(session, now)
-    others = acts_for_two(session) - {"appoint", "dismiss", "acting_order", "account_access"}
+    others = actions_needing_approval(session) - {"appoint", "dismiss", "acting_order", "account_access"}
     save_rule(session, others, reason="x", actor=SYSTEM, now=now)
 
 

@@ -14,12 +14,12 @@ from tests.integration.organization.conftest import NOW
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from workflows.deadlines.due_dates import OrganizationPositions
-from workflows.organization.delegation.absences import absences_of, come_back, go_away, left_alone
+from workflows.organization.delegation.absences import absences_of, end_absence, record_absence, uncovered_positions
 from workflows.organization.errors import AbsenceRefused
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.substitutes import able_positions, holders_at
+from workflows.organization.positions.substitutes import eligible_positions, holders_at
 
 DAY = dt.timedelta(days=1)
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"
@@ -32,7 +32,7 @@ def holder(engine: ProcessEngine, position: str) -> str:
 
 def leave(engine: ProcessEngine, person: str, other: str, *, days: int = 3, number: str = "12/2568") -> int:
     with engine.unit_of_work(Actor(person)) as uow:
-        absence = go_away(
+        absence = record_absence(
             uow.session, person, other, start=NOW + DAY, end=NOW + DAY * (1 + days), reason="ลาพักผ่อน", number=number,
             dated=NOW.date(), actor=Actor(person), now=uow.now,
         )  # fmt: skip
@@ -77,7 +77,7 @@ def test_who_comes_back_early_has_everything_again_at_once(staffed_engine: Proce
     clock.set(NOW + DAY * 2)
 
     with staffed_engine.unit_of_work(Actor(head)) as uow:
-        come_back(uow.session, absence, at=uow.now, reason="กลับมาแล้ว", actor=Actor(head))
+        end_absence(uow.session, absence, at=uow.now, reason="กลับมาแล้ว", actor=Actor(head))
 
     with staffed_engine.reading() as read:
         assert [found.position for found in capacities_of(read.session, planner, read.now)] == [STRATEGY]
@@ -115,7 +115,7 @@ def test_who_fell_ill_some_days_ago_says_so_and_the_colleague_acts_from_now_on(s
 
     with staffed_engine.unit_of_work(Actor(head)) as uow:
         now = uow.now
-        absence = go_away(
+        absence = record_absence(
             uow.session, head, planner, start=now - 2 * DAY, end=now + DAY, reason="ลาป่วย", number="12/2568",
             dated=NOW.date(), actor=Actor(head), now=now,
         )  # fmt: skip
@@ -143,10 +143,10 @@ def test_who_may_act_for_whom_follows_from_their_offices(staffed_engine: Process
     with staffed_engine.reading() as read:
         for position, able in offices.items():
             alone = holders_at(read.session, position, NOW)
-            found = set(able_positions(read.session, position, NOW, without=alone))
+            found = set(eligible_positions(read.session, position, NOW, without=alone))
             assert found >= able, position
             assert found.isdisjoint(strangers), position
-        assert set(able_positions(read.session, "auditor@TH", NOW, without=["demo-th-auditor"])) == {"auditor@TH"}
+        assert set(eligible_positions(read.session, "auditor@TH", NOW, without=["demo-th-auditor"])) == {"auditor@TH"}
 
 
 @pytest.mark.repeats_sql
@@ -160,7 +160,7 @@ def test_rights_of_another_office_stay_when_a_colleague_does_the_rest(staffed_en
     with staffed_engine.reading() as read:
         acted = {one.position for one in capacities_of(read.session, planner, NOW + DAY) if one.order is not None}
         (absence,) = absences_of(read.session, head)
-        assert left_alone(read.session, absence, NOW + DAY) == ["auditor@TH"]
+        assert uncovered_positions(read.session, absence, NOW + DAY) == ["auditor@TH"]
     assert acted == {HEAD, "province_committee@TH-52"}
 
 
@@ -193,14 +193,16 @@ def test_a_term_that_is_shortened_at_the_same_moment_cuts_the_absence_that_is_be
     def shorten() -> None:
         assert entered.wait(30)
         with staffed_engine.unit_of_work() as uow:
-            held = uow.session.scalars(select(Holding.id).filter_by(person_id=planner, position=STRATEGY)).one()
-            end_holding(uow.session, held, end=last, reason="ย้าย", actor=uow.actor, now=uow.now)
+            held = uow.session.scalars(
+                select(PositionAppointment.id).filter_by(person_id=planner, position=STRATEGY)
+            ).one()
+            end_appointment(uow.session, held, end=last, reason="ย้าย", actor=uow.actor, now=uow.now)
         shortened.set()
 
     with ThreadPoolExecutor(1) as other:
         shortening = other.submit(shorten)
         with staffed_engine.unit_of_work(Actor(head)) as uow:
-            go_away(
+            record_absence(
                 uow.session, head, planner, start=NOW + DAY, end=NOW + 9 * DAY, reason="ลาพักผ่อน", number="12/2568",
                 dated=None, actor=Actor(head), now=uow.now,
             )  # fmt: skip

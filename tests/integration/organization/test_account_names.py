@@ -10,7 +10,13 @@ from sqlalchemy.orm import Session
 from engine import ProcessEngine, SystemClock
 from web.organization.accounts.models import Account
 from web.organization.accounts.service import create_account, disable_account
-from web.organization.accounts.sign_in_names import find_account, keep_address, names_of, new_names, spoken
+from web.organization.accounts.sign_in_names import (
+    find_account,
+    format_login,
+    new_names,
+    reserve_email_for_sign_in,
+    sign_in_names_of,
+)
 from workflows.organization.models import Person
 
 REGISTER = {
@@ -74,7 +80,7 @@ def test_a_name_counts_before_an_address_and_a_closed_account_takes_none(session
 
 def test_people_are_told_the_name_that_leads_to_them_alone(session: Session) -> None:
     accounts = session.query(Account).all()
-    told = names_of(session, accounts, now=accounts[0].created_at)
+    told = sign_in_names_of(session, accounts, now=accounts[0].created_at)
 
     assert {account.person_id: told[account.id] for account in accounts} == {
         "kanda": "kanda@lampang.go.th",
@@ -91,21 +97,21 @@ def test_new_names_are_free_and_can_be_told_over_the_telephone(session: Session)
 
     assert len(set(names)) == 300
     assert all(len(name) == 6 and name.isdecimal() and name[0] != "0" for name in names)
-    assert spoken(names[0]) == f"{names[0][:3]} {names[0][3:]}"
-    assert spoken("somchai") == "somchai"
+    assert format_login(names[0]) == f"{names[0][:3]} {names[0][3:]}"
+    assert format_login("somchai") == "somchai"
 
 
 def test_who_had_an_address_alone_keeps_it_when_others_get_the_same(session: Session) -> None:
     now = SystemClock().now()
     kanda, prasert = (session.query(Account).filter_by(person_id=person).one() for person in ("kanda", "prasert"))
-    keep_address(session, kanda, now=now)
+    reserve_email_for_sign_in(session, kanda, now=now)
 
     session.get_one(Person, "prasert").email = "kanda@lampang.go.th"
     session.flush()
-    keep_address(session, prasert, now=now)
+    reserve_email_for_sign_in(session, prasert, now=now)
 
     assert find(session, "kanda@lampang.go.th") == "kanda"
-    assert names_of(session, [kanda, prasert], now=now) == {
+    assert sign_in_names_of(session, [kanda, prasert], now=now) == {
         kanda.id: "kanda@lampang.go.th",
         prasert.id: "482 715",
     }

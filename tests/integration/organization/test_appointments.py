@@ -22,9 +22,9 @@ from workflows.organization.errors import (
     UnknownRecord,
     UnknownRole,
 )
-from workflows.organization.models import ActingOrder, Holding
-from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
-from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.models import ActingOrder, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 from workflows.organization.positions.capacities import (
     Directory,
     capacities_of,
@@ -46,7 +46,7 @@ def person(session: Session, name: str = "สมชาย ใจดี") -> str:
 
 def hold(
     session: Session, who: str, position: str, start: dt.datetime = NOW, end: dt.datetime | None = None
-) -> Holding:
+) -> PositionAppointment:
     return appoint(session, who, position, start=start, end=end, actor=CLERK, now=NOW)
 
 
@@ -60,7 +60,7 @@ def order(
     start: dt.datetime = NOW,
     end: dt.datetime | None = None,
 ) -> ActingOrder:
-    return make_order(
+    return issue_acting_order(
         session, who, position, kind=kind, number=number, dated=NOW.date(), start=start, end=end, actor=SYSTEM, now=NOW
     )
 
@@ -119,22 +119,22 @@ def test_an_end_is_brought_forward_with_a_reason_and_never_moved_back(session: S
     held = hold(session, who, PLANNERS, NOW, NOW + 9 * DAY)
 
     with pytest.raises(PeriodRefused):
-        end_holding(session, held.id, end=NOW + DAY, reason=" ", actor=CLERK)
-    end_holding(session, held.id, end=NOW + DAY, reason="ย้าย", actor=CLERK)
+        end_appointment(session, held.id, end=NOW + DAY, reason=" ", actor=CLERK)
+    end_appointment(session, held.id, end=NOW + DAY, reason="ย้าย", actor=CLERK)
     with pytest.raises(PeriodRefused):
-        end_holding(session, held.id, end=NOW + 2 * DAY, reason="ย้าย", actor=CLERK)
+        end_appointment(session, held.id, end=NOW + 2 * DAY, reason="ย้าย", actor=CLERK)
     with pytest.raises(UnknownRecord):
-        end_holding(session, 10**9, end=NOW, reason="ย้าย", actor=CLERK)
+        end_appointment(session, 10**9, end=NOW, reason="ย้าย", actor=CLERK)
 
     assert groups(session, who, NOW + DAY) == set()
-    kept = session.scalars(select(Holding).where(Holding.person_id == who)).one()
+    kept = session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == who)).one()
     assert (kept.ended_by, kept.end_reason) == (CLERK.id, "ย้าย")
 
 
 def test_a_holding_that_ends_at_its_start_never_was(session: Session) -> None:
     first, second = person(session), person(session, "วิชัย คำปัน")
     held = hold(session, first, GOVERNOR)
-    end_holding(session, held.id, end=NOW, reason="คำสั่งถูกยกเลิก", actor=CLERK)
+    end_appointment(session, held.id, end=NOW, reason="คำสั่งถูกยกเลิก", actor=CLERK)
 
     hold(session, second, GOVERNOR)
 
@@ -216,7 +216,7 @@ def test_who_has_left_may_do_nothing_and_has_nothing(session: Session) -> None:
     hold(session, deputy, PLANNERS, NOW + 9 * DAY)
     order(session, deputy)
 
-    leave(session, deputy, at=NOW + DAY, reason="ลาออก", actor=CLERK)
+    record_departure(session, deputy, at=NOW + DAY, reason="ลาออก", actor=CLERK)
 
     assert groups(session, deputy, NOW + DAY - TICK) == {DEPUTY, GOVERNOR}
     assert groups(session, deputy, NOW + DAY) == groups(session, deputy, NOW + 10 * DAY) == set()
@@ -224,11 +224,13 @@ def test_who_has_left_may_do_nothing_and_has_nothing(session: Session) -> None:
     assert not is_active(session, deputy, NOW + DAY)
     assert [holder.person for holder in holders_of(session, GOVERNOR, NOW + DAY)] == [governor]
     with pytest.raises(PeriodRefused):
-        leave(session, governor, at=NOW, reason="", actor=CLERK)
+        record_departure(session, governor, at=NOW, reason="", actor=CLERK)
 
 
-@pytest.mark.parametrize("table", [Holding, ActingOrder])
-def test_who_held_or_acted_when_is_never_deleted(session: Session, table: type[Holding | ActingOrder]) -> None:
+@pytest.mark.parametrize("table", [PositionAppointment, ActingOrder])
+def test_who_held_or_acted_when_is_never_deleted(
+    session: Session, table: type[PositionAppointment | ActingOrder]
+) -> None:
     governor, deputy = person(session), person(session, "วิชัย คำปัน")
     hold(session, governor, GOVERNOR)
     order(session, deputy)

@@ -14,8 +14,8 @@ from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from workflows.organization.authority import Authority
-from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
-from workflows.organization.positions.appointments import leave
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from workflows.organization.positions.appointments import record_departure
 from workflows.organization.positions.capacities import Directory, capacities_of, capacities_of_any, holders_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
@@ -217,7 +217,7 @@ def test_a_person_named_by_the_diagram_may_do_it_until_they_leave(staffed: Sessi
     assert may(staffed, "complete", alone, planner)
     assert not may(staffed, "complete", named, in_office(staffed, LAMPHUN))
     assert not may(staffed, "complete", alone, in_office(staffed, LAMPHUN))
-    leave(staffed, PLANNER, at=NOW + DAY, reason="ลาออก", actor=CLERK)
+    record_departure(staffed, PLANNER, at=NOW + DAY, reason="ลาออก", actor=CLERK)
     assert not may(staffed, "complete", named, planner, at=NOW + DAY)
     assert not may(staffed, "complete", alone, planner, at=NOW + DAY)
 
@@ -250,7 +250,7 @@ def test_a_task_returns_to_the_group_at_the_moment_an_order_expires(
 ) -> None:
     end = NOW + DAY
     with staffed_engine.unit_of_work() as uow:
-        make_order(
+        issue_acting_order(
             uow.session, PLANNER, "governor@TH-51", kind=ActingKind.ON_BEHALF, number="1/2568", dated=NOW.date(),
             start=NOW, end=end, actor=SYSTEM, now=NOW,
         )  # fmt: skip
@@ -305,7 +305,7 @@ def test_a_suspended_run_stands_in_the_way_of_no_other(staffed_engine: ProcessEn
         staffed_engine.claim(task.id, Actor(DEPUTY))
     staffed_engine.suspend(held.instance_id)
     with staffed_engine.unit_of_work() as uow:
-        leave(uow.session, DEPUTY, at=uow.now, reason="ลาออก", actor=CLERK)
+        record_departure(uow.session, DEPUTY, at=uow.now, reason="ลาออก", actor=CLERK)
 
     staffed_engine.run_due()
 

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from engine import ProcessEngine
 from tests.integration.organization.conftest import NOW
 from workflows.organization.errors import UnknownPerson
-from workflows.organization.models import ActingOrder, Holding, Person, Position
+from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.capacities import capacities_of_any, holders_of
 from workflows.organization.roles import ADMIN, ROLES, split_group
@@ -44,7 +44,7 @@ def test_everybody_is_invented_and_says_so(staffed: Session) -> None:
 
 
 def test_seeding_again_changes_nothing(staffed: Session) -> None:
-    tables = (Person, Holding, ActingOrder, Position)
+    tables = (Person, PositionAppointment, ActingOrder, Position)
     before = [staffed.scalars(select(func.count()).select_from(table)).one() for table in tables]
 
     cast.seed(staffed, NOW + dt.timedelta(days=400))

@@ -7,25 +7,30 @@ from sqlalchemy import select
 
 from engine import Actor, InvalidArgument
 from tests.support.organization.approval_cases import HOLIDAY, PLANNER, relaxed
-from web.notifications.messages.template_language import BLOCKS, WORDS
-from workflows.core.calendar import Change
-from workflows.core.calendar.working_hours import USUAL
+from web.notifications.messages.template_language import BLOCKS, INLINE_PLACEHOLDERS
+from workflows.core.calendar import CalendarChange
+from workflows.core.calendar.working_hours import DEFAULT_HOURS
 from workflows.core.errors import DomainError
 from workflows.deadlines.due_dates.escalation_commands import SavePolicy
-from workflows.deadlines.due_dates.escalation_defaults import LADDERS
-from workflows.deadlines.due_dates.escalation_policy import Act, Deed, Rung, read_rungs
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
-from workflows.deadlines.due_dates.models import LadderRevision
+from workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
+from workflows.deadlines.due_dates.escalation_policy import (
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    parse_levels,
+)
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from workflows.deadlines.due_dates.models import EscalationPolicyRevision
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.notifications.template_syntax import BLOCK_NAMES, INLINE_NAMES
 from workflows.organization.approvals import changes
-from workflows.organization.approvals.authors import writers_of
+from workflows.organization.approvals.authors import authors_of_records
 from workflows.organization.approvals.differences import read_differences
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 from workflows.organization.safeguards.two_person_rule import set_single_administrator
 from workflows.organization.staffing.people import CorrectPerson
 from workflows.plans.documents.errors import NotPrinted
@@ -34,10 +39,12 @@ from workflows.plans.process.step_rule_commands import ChangeRequiredFiles
 from workflows.processes.repairs.requests import close_request
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
-SHIPPED = LADDERS["default"]
-ADDED = Rung(days=9, tells=("role:governor",), channels=("line",), acts=(Act(Deed.RELEASE),))
-SWAP = SavePolicy("default", SHIPPED.title, (*SHIPPED.rungs[1:], ADDED), "x")
-ADDITION = replace(SWAP, levels=(*SHIPPED.rungs, replace(ADDED, days=20), ADDED))
+SHIPPED = SHIPPED_POLICIES["default"]
+ADDED = EscalationLevel(
+    days=9, tells=("role:governor",), channels=("line",), acts=(EscalationAction(EscalationActionKind.RELEASE),)
+)
+SWAP = SavePolicy("default", SHIPPED.title, (*SHIPPED.levels[1:], ADDED), "x")
+ADDITION = replace(SWAP, levels=(*SHIPPED.levels, replace(ADDED, days=20), ADDED))
 
 
 def submit(engine, command=SWAP, actor=FIRST):
@@ -52,15 +59,15 @@ def approve(engine, request):
 
 def levels(engine):
     with engine.reading() as read:
-        return read_ladders(read.session).ladders["default"].rungs
+        return read_escalation_policies(read.session).policies_by_name["default"].levels
 
 
 def test_an_escalation_change_shows_additions_and_removals_and_is_applied_once(staffed_engine):
     request = submit(staffed_engine)
 
     removed, added = read_differences(request.differences)
-    assert (read_rungs(removed.before[0].code), removed.after) == (SHIPPED.rungs[:1], ())
-    assert (added.before, read_rungs(added.after[0].code)) == ((), (ADDED,))
+    assert (parse_levels(removed.before[0].code), removed.after) == (SHIPPED.levels[:1], ())
+    assert (added.before, parse_levels(added.after[0].code)) == ((), (ADDED,))
     assert submit(staffed_engine).id == request.id
     approve(staffed_engine, request)
     assert levels(staffed_engine) == SWAP.levels
@@ -80,12 +87,12 @@ def test_a_request_is_outdated_if_it_would_now_change_something_else(staffed_eng
 def test_the_requester_must_still_have_the_permission(staffed_engine):
     request = submit(staffed_engine)
     with staffed_engine.unit_of_work() as uow:
-        for term in uow.session.scalars(select(Holding).where(Holding.person_id == FIRST.id)):
+        for term in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == FIRST.id)):
             term.valid_to = uow.now
 
     with pytest.raises(changes.RequesterNotAuthorized):
         approve(staffed_engine, request)
-    assert levels(staffed_engine) == SHIPPED.rungs
+    assert levels(staffed_engine) == SHIPPED.levels
 
 
 def test_records_of_the_same_instant_name_their_own_approver(staffed_engine):
@@ -93,8 +100,8 @@ def test_records_of_the_same_instant_name_their_own_approver(staffed_engine):
     submit(staffed_engine, ADDITION)
 
     with staffed_engine.reading() as read:
-        rows = read.session.scalars(select(LadderRevision).order_by(LadderRevision.id)).all()
-        found = writers_of(read.session, [((row.actor, row.at, row.request_id), ["reminders"]) for row in rows])
+        rows = read.session.scalars(select(EscalationPolicyRevision).order_by(EscalationPolicyRevision.id)).all()
+        found = authors_of_records(read.session, [((row.actor, row.at, row.request_id), ["reminders"]) for row in rows])
         assert rows[0].at == rows[1].at
     assert found == [(FIRST.id, SECOND.id), (FIRST.id, "")]
 
@@ -123,8 +130,8 @@ INVALID = [
     *(("reason", replace(command, reason=" ")) for command in (TEXT, FORMS, ChangeRequiredFiles(relaxed("plan"), "x"))),
     ("rules", ChangeRequiredFiles(relaxed("unknown"), "x")),
     ("required", ChangeApprovalRule(("apoint",), "x")),
-    ("area", ChangeCalendar(Change(add=(replace(HOLIDAY, area="TH-00"),)), "x")),
-    ("closes", ChangeCalendar(Change(hours=(replace(USUAL, closes=USUAL.opens),)), "x")),
+    ("area", ChangeCalendar(CalendarChange(add=(replace(HOLIDAY, area="TH-00"),)), "x")),
+    ("closes", ChangeCalendar(CalendarChange(hours=(replace(DEFAULT_HOURS, closes=DEFAULT_HOURS.opens),)), "x")),
     ("email", CorrectPerson(PLANNER, "นายอื่น สมมติ", "no address")),
 ]
 
@@ -143,7 +150,7 @@ def test_a_version_of_the_forms_must_print(staffed_engine):
 
 
 def test_the_template_page_explains_exactly_the_allowed_placeholders():
-    assert (set(WORDS), set(BLOCKS)) == (INLINE_NAMES, BLOCK_NAMES)
+    assert (set(INLINE_PLACEHOLDERS), set(BLOCKS)) == (INLINE_NAMES, BLOCK_NAMES)
 
 
 def test_a_repair_cannot_be_closed_as_approved(staffed_engine):

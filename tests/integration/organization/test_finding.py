@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
-from workflows.organization.models import Holding, Unit, Words
+from workflows.organization.models import PositionAppointment, SearchableText, Unit
 from workflows.organization.people_search import Among, Others, Post, find_choosable, find_people
-from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 
 EVERYBODY = Among(others=Others.EVERYBODY)
 
@@ -62,8 +62,8 @@ def test_the_likely_ones_come_first_and_a_former_position_finds_nobody(staffed_e
         enter(uow, "นายทดสอบ กระบี่เดิม", "governor@TH-81")
         moved = enter(uow, "นายทดสอบ ย้ายแล้ว", "province_strategy@TH-81")
         enter(uow, "นายทดสอบ ฮุย", "province_strategy@TH-82")
-        held = uow.session.scalars(select(Holding).where(Holding.person_id == moved)).one()
-        end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        held = uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == moved)).one()
+        end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         appoint(uow.session, moved, "province_strategy@TH-83", start=uow.now, actor=SYSTEM, now=uow.now)
 
     assert names(staffed_engine, "ทดสอบ", Among(units=("TH-82",), others=Others.EVERYBODY)) == [
@@ -80,7 +80,7 @@ def test_people_elsewhere_are_found_by_those_who_know_them_and_who_has_left_by_n
         near = enter(uow, "นางทดสอบ ใกล้ตัว", "governor@TH-81", "near@example.go.th")
         far = enter(uow, "นางทดสอบ ไกลตา", "governor@TH-82", "far@example.go.th")
         gone = enter(uow, "นางทดสอบ ลาออก", "province_strategy@TH-81")
-        leave(uow.session, gone, at=uow.now, reason="ลาออก", actor=SYSTEM)
+        record_departure(uow.session, gone, at=uow.now, reason="ลาออก", actor=SYSTEM)
     among = Among(areas=("TH-81",), others=Others.BY_NAME)
 
     assert names(staffed_engine, "ทดสอบ", among) == ["นางทดสอบ ใกล้ตัว"]
@@ -110,7 +110,7 @@ def test_another_name_of_a_person_or_an_office_finds_at_once(staffed_engine: Pro
 def test_the_migration_writes_what_is_kept_from_then_on(staffed_engine: ProcessEngine, database_url: str) -> None:
     def written() -> dict[str | None, str]:
         with staffed_engine.reading() as read:
-            return {row.person_id or row.unit: row.words for row in read.session.scalars(select(Words))}
+            return {row.person_id or row.unit: row.words for row in read.session.scalars(select(SearchableText))}
 
     before = written()
     database = open_database(database_url)

@@ -11,16 +11,16 @@ from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork
 from tests.support.clock import ManualClock
-from web.organization.accounts.models import Account, who_signs_in
+from web.organization.accounts.models import Account, can_sign_in_query
 from web.organization.accounts.service import create_account, disable_account
 from workflows import install
 from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
-from workflows.organization.positions.reversals import call_off, correct_holding
-from workflows.organization.positions.successions import move, succeed
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
+from workflows.organization.positions.reversals import cancel_appointment, correct_appointment
+from workflows.organization.positions.successions import appoint_successor, transfer_person
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.last_administrator import keep_administrator
+from workflows.organization.safeguards.last_administrator import protect_last_administrator
 
 DAY = dt.timedelta(days=1)
 SAID = {"reason": "ทดสอบ", "actor": SYSTEM}
@@ -29,25 +29,31 @@ SAID = {"reason": "ทดสอบ", "actor": SYSTEM}
 @pytest.fixture
 def engine(staffed_engine: ProcessEngine) -> ProcessEngine:
     """With one administrator who can sign in; those of the demo cannot."""
-    keep_administrator(staffed_engine, who_signs_in(demo=False))
+    protect_last_administrator(staffed_engine, can_sign_in_query(demo=False))
     with staffed_engine.unit_of_work() as uow:
         hire(uow, "first")
     return staffed_engine
 
 
-def hire(uow: UnitOfWork, login: str, *, password: str | None = "$hash", start: dt.datetime | None = None) -> Holding:
+def hire(
+    uow: UnitOfWork, login: str, *, password: str | None = "$hash", start: dt.datetime | None = None
+) -> PositionAppointment:
     who = register_person(uow.session, f"นาย{login}", person_id=login).id
     create_account(uow.session, person_id=who, login=login, password_hash=password, now=uow.now)
     return appoint(uow.session, who, ADMIN, start=start or uow.now, actor=SYSTEM, now=uow.now)
 
 
 def held(uow: UnitOfWork, who: str = "first") -> int:
-    return uow.session.scalars(select(Holding.id).where(Holding.person_id == who, Holding.position == ADMIN)).one()
+    return uow.session.scalars(
+        select(PositionAppointment.id).where(
+            PositionAppointment.person_id == who, PositionAppointment.position == ADMIN
+        )
+    ).one()
 
 
 def follow(uow: UnitOfWork) -> None:
     who = register_person(uow.session, "นายยังไม่มีบัญชี").id
-    succeed(uow.session, ADMIN, who, start=uow.now, after=held(uow), now=uow.now, **SAID)
+    appoint_successor(uow.session, ADMIN, who, start=uow.now, after=held(uow), now=uow.now, **SAID)
 
 
 def close(uow: UnitOfWork) -> None:
@@ -57,15 +63,15 @@ def close(uow: UnitOfWork) -> None:
 
 
 def set_last_day(uow: UnitOfWork) -> None:
-    start = uow.session.get_one(Holding, held(uow)).valid_from
-    correct_holding(uow.session, held(uow), title="", start=start, end=uow.now + DAY, now=uow.now, **SAID)
+    start = uow.session.get_one(PositionAppointment, held(uow)).valid_from
+    correct_appointment(uow.session, held(uow), title="", start=start, end=uow.now + DAY, now=uow.now, **SAID)
 
 
 WAYS: dict[str, Callable[[UnitOfWork], object]] = {
-    "take back": lambda uow: call_off(uow.session, held(uow), now=uow.now, **SAID),
-    "end": lambda uow: end_holding(uow.session, held(uow), end=uow.now, **SAID),
-    "move": lambda uow: move(uow.session, held(uow), "nesdc@TH", at=uow.now + DAY, now=uow.now, **SAID),
-    "leave": lambda uow: leave(uow.session, "first", at=uow.now + DAY, **SAID),
+    "take back": lambda uow: cancel_appointment(uow.session, held(uow), now=uow.now, **SAID),
+    "end": lambda uow: end_appointment(uow.session, held(uow), end=uow.now, **SAID),
+    "move": lambda uow: transfer_person(uow.session, held(uow), "nesdc@TH", at=uow.now + DAY, now=uow.now, **SAID),
+    "leave": lambda uow: record_departure(uow.session, "first", at=uow.now + DAY, **SAID),
     "successor without an account": follow,
     "last day": set_last_day,
     "close the account": close,
@@ -78,7 +84,7 @@ def test_the_last_one_stays_and_another_one_may_go(engine: ProcessEngine, clock:
     with pytest.raises(AdministratorNeeded), engine.unit_of_work() as uow:
         WAYS[way](uow)
     with engine.unit_of_work() as uow:
-        assert uow.session.get_one(Holding, held(uow)).valid_to is None
+        assert uow.session.get_one(PositionAppointment, held(uow)).valid_to is None
         hire(uow, "invited", password=None)
     with pytest.raises(AdministratorNeeded), engine.unit_of_work() as uow:
         WAYS[way](uow)
@@ -95,9 +101,9 @@ def test_nobody_is_left_alone_until_the_next_one_begins(engine: ProcessEngine, c
         hire(uow, "later", start=uow.now + 10 * DAY)
 
     with pytest.raises(AdministratorNeeded), engine.unit_of_work() as uow:
-        end_holding(uow.session, held(uow), end=uow.now + 9 * DAY, **SAID)
+        end_appointment(uow.session, held(uow), end=uow.now + 9 * DAY, **SAID)
     with engine.unit_of_work() as uow:
-        end_holding(uow.session, held(uow), end=uow.now + 10 * DAY, **SAID)
+        end_appointment(uow.session, held(uow), end=uow.now + 10 * DAY, **SAID)
 
 
 def test_of_two_who_end_each_other_at_the_same_moment_one_stays(engine: ProcessEngine) -> None:
@@ -109,7 +115,7 @@ def test_of_two_who_end_each_other_at_the_same_moment_one_stays(engine: ProcessE
     def end(who: str, then: Callable[[], object]) -> None:
         try:
             with engine.unit_of_work() as uow:
-                end_holding(uow.session, held(uow, who), end=uow.now, **SAID)
+                end_appointment(uow.session, held(uow, who), end=uow.now, **SAID)
                 then()
         except AdministratorNeeded:
             refused.append(who)
@@ -129,13 +135,13 @@ def test_of_two_who_end_each_other_at_the_same_moment_one_stays(engine: ProcessE
 
 def test_each_installation_of_a_process_has_its_own_rule(engine: ProcessEngine) -> None:
     other = install.open_engine("sqlite://")
-    keep_administrator(other, who_signs_in(demo=True))
+    protect_last_administrator(other, can_sign_in_query(demo=True))
     with other.unit_of_work() as uow:
         hire(uow, "first", password=None)
         hire(uow, "second", password=None)
 
     with other.unit_of_work() as uow:
-        end_holding(uow.session, held(uow), end=uow.now, **SAID)
+        end_appointment(uow.session, held(uow), end=uow.now, **SAID)
     with pytest.raises(AdministratorNeeded), engine.unit_of_work() as uow:
-        end_holding(uow.session, held(uow), end=uow.now, **SAID)
+        end_appointment(uow.session, held(uow), end=uow.now, **SAID)
     other.close()

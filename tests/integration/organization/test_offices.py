@@ -17,9 +17,9 @@ from workflows.organization.models import Position
 from workflows.organization.positions.appointments import appoint, correct_person, get_person, register_person
 from workflows.organization.positions.capacities import capacities_of, holders_of
 from workflows.organization.positions.corrections import corrections_of
-from workflows.organization.positions.successions import move, succeed
+from workflows.organization.positions.successions import appoint_successor, transfer_person
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_names import same_name
+from workflows.organization.structure.office_names import unique_office_key
 from workflows.organization.structure.offices import (
     add_districts,
     add_office,
@@ -82,7 +82,7 @@ def test_districts_come_with_their_official_codes_and_only_once(session: Session
     ],
 )
 def test_an_office_is_known_however_its_name_is_written(known: str, typed: str) -> None:
-    assert same_name(typed, province="ลำปาง") == same_name(known, province="ลำปาง")
+    assert unique_office_key(typed, province="ลำปาง") == unique_office_key(known, province="ลำปาง")
 
 
 def test_offices_with_other_names_stay_apart() -> None:
@@ -91,7 +91,7 @@ def test_offices_with_other_names_stay_apart() -> None:
         "องค์การบริหารส่วนจังหวัดลำปาง", "แขวงทางหลวงลำปางที่ 1", "แขวงทางหลวงลำปางที่ 2",
     ]  # fmt: skip
 
-    assert len({same_name(name, province="ลำปาง") for name in names}) == len(names)
+    assert len({unique_office_key(name, province="ลำปาง") for name in names}) == len(names)
 
 
 def test_a_province_has_each_office_once(session: Session) -> None:
@@ -185,10 +185,10 @@ def test_a_governor_moves_to_another_province_and_another_comes(staffed: Session
     leaver, heir = "demo-th52-governor", register_person(staffed, "นายใหม่ มาดี").id
     chiang_mai = holders_of(staffed, "governor@TH-50", NOW)[0].person
 
-    succeed(staffed, "governor@TH-50", leaver, start=OCTOBER, reason="โยกย้าย", actor=CLERK, now=NOW)
+    appoint_successor(staffed, "governor@TH-50", leaver, start=OCTOBER, reason="โยกย้าย", actor=CLERK, now=NOW)
     with pytest.raises(PositionTaken):
         appoint(staffed, heir, "governor@TH-52", start=OCTOBER, actor=CLERK, now=NOW)
-    came = succeed(
+    came = appoint_successor(
         staffed, "governor@TH-52", heir, start=OCTOBER, title="ผู้ว่าราชการจังหวัด", reason="โยกย้าย", actor=CLERK, now=NOW
     )
 
@@ -206,7 +206,7 @@ def test_an_officer_moves_to_another_office(staffed: Session) -> None:
     who = register_person(staffed, "นายย้าย ไปมา").id
     was = appoint(staffed, who, "agency@TH-52-AGRI", start=NOW, actor=CLERK, now=NOW)
 
-    move(staffed, was.id, "agency@TH-51-AGRI", at=OCTOBER, reason="ย้ายตามคำสั่ง", actor=CLERK, now=NOW)
+    transfer_person(staffed, was.id, "agency@TH-51-AGRI", at=OCTOBER, reason="ย้ายตามคำสั่ง", actor=CLERK, now=NOW)
 
     assert (was.valid_to, was.end_reason) == (OCTOBER, "ย้ายตามคำสั่ง")
     assert who in {holder.person for holder in holders_of(staffed, "agency@TH-51-AGRI", OCTOBER)}

@@ -12,19 +12,24 @@ from tests.integration.organization.conftest import CLERK, NOW
 from tests.integration.organization.test_successions import a_planner, a_task_of
 from tests.support.clock import ManualClock
 from workflows.organization.errors import PeriodRefused, PositionTaken
-from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.organization.positions.acting_orders import ActingKind, make_order
-from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.positions.corrections import corrections_of
 from workflows.organization.positions.reversals import (
-    call_off,
-    correct_holding,
-    take_back_appointment,
-    take_back_end,
-    take_back_leave,
+    cancel_appointment,
+    correct_appointment,
+    undo_appointment,
+    undo_appointment_end,
+    undo_departure,
 )
-from workflows.organization.positions.successions import has_moved, move, succeed, written_since
+from workflows.organization.positions.successions import (
+    appoint_successor,
+    has_moved,
+    positions_recorded_since,
+    transfer_person,
+)
 
 DAY = dt.timedelta(days=1)
 GOVERNOR, PLANNERS, AGENCY = "governor@TH-81", "province_strategy@TH-81", "province_office_head@TH-81"
@@ -34,7 +39,9 @@ def somebody(session: Session, name: str = "นายสมมติ ทดส�
     return register_person(session, name).id
 
 
-def hold(session: Session, who: str, position: str, start: dt.datetime, end: dt.datetime | None = None) -> Holding:
+def hold(
+    session: Session, who: str, position: str, start: dt.datetime, end: dt.datetime | None = None
+) -> PositionAppointment:
     return appoint(session, who, position, start=start, end=end, actor=CLERK, now=NOW)
 
 
@@ -45,12 +52,12 @@ def names(session: Session, position: str, at: dt.datetime = NOW) -> set[str]:
 def test_what_was_done_by_order_stays_covered_when_the_new_holder_came_earlier(session: Session) -> None:
     """A deputy acted in the place until today; today one learns that the governor is in office since two weeks ago."""
     deputy, governor = somebody(session), somebody(session, "นายใหม่ มาดี")
-    order = make_order(
+    order = issue_acting_order(
         session, deputy, GOVERNOR, kind=ActingKind.IN_PLACE, number="1/2568", dated=NOW.date(), start=NOW - 60 * DAY,
         actor=SYSTEM, now=NOW - 60 * DAY,
     )  # fmt: skip
 
-    begun = succeed(session, GOVERNOR, governor, start=NOW - 14 * DAY, reason="แต่งตั้ง", actor=CLERK, now=NOW)
+    begun = appoint_successor(session, GOVERNOR, governor, start=NOW - 14 * DAY, reason="แต่งตั้ง", actor=CLERK, now=NOW)
 
     assert (begun.valid_from, begun.recorded_at) == (NOW - 14 * DAY, NOW)
     assert order.valid_to == NOW, "the order by which the deputy has signed until today"
@@ -67,11 +74,11 @@ def test_who_left_some_days_ago_may_do_nothing_from_now_on_and_has_done_what_was
 
     with staffed_engine.unit_of_work(CLERK) as uow:
         now = uow.now
-        leave(uow.session, person, at=now - 5 * DAY, reason="ลาออก", actor=CLERK, now=now)
+        record_departure(uow.session, person, at=now - 5 * DAY, reason="ลาออก", actor=CLERK, now=now)
     staffed_engine.run_due()
 
     with staffed_engine.reading() as read:
-        row = read.session.get_one(Holding, held)
+        row = read.session.get_one(PositionAppointment, held)
         assert (row.valid_to, row.acted_until) == (now - 5 * DAY, now)
     assert staffed_engine.task(task).assignee is None
     done = [
@@ -84,36 +91,36 @@ def test_a_session_takes_no_rights_from_a_position_that_was_written_later(sessio
     who, opened = somebody(session), NOW - DAY
     held = appoint(session, who, PLANNERS, start=NOW - 90 * DAY, actor=CLERK, now=NOW - 90 * DAY)
 
-    move(session, held.id, AGENCY, at=NOW - 10 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    transfer_person(session, held.id, AGENCY, at=NOW - 10 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
     assert has_moved(session, who, opened, NOW)
-    assert written_since(session, who, opened) == {AGENCY}
+    assert positions_recorded_since(session, who, opened) == {AGENCY}
 
 
 def test_a_mistaken_end_is_taken_back_to_what_was_known_before(session: Session) -> None:
     who, known = somebody(session), NOW + 300 * DAY
     held = hold(session, who, GOVERNOR, NOW - 100 * DAY, known)
-    end_holding(session, held.id, end=NOW - DAY, reason="เกษียณ", actor=CLERK, now=NOW)
+    end_appointment(session, held.id, end=NOW - DAY, reason="เกษียณ", actor=CLERK, now=NOW)
     held.settled_at = NOW
 
-    take_back_end(session, held.id, actor=CLERK, now=NOW)
+    undo_appointment_end(session, held.id, actor=CLERK, now=NOW)
 
     assert names(session, GOVERNOR) == {who}
     assert (held.valid_to, held.ended_by, held.end_reason, held.settled_at) == (known, None, "", None)
     assert [row.what for row in corrections_of(session, session.get_one(Person, who))] == ["valid_to"]
     with pytest.raises(PeriodRefused):
-        take_back_end(session, held.id, actor=CLERK, now=NOW)
+        undo_appointment_end(session, held.id, actor=CLERK, now=NOW)
 
 
 def test_a_mistaken_end_stays_where_somebody_else_has_come(session: Session) -> None:
     who, other = somebody(session), somebody(session, "นายใหม่ มาดี")
     held = hold(session, who, GOVERNOR, NOW - 100 * DAY)
-    came = succeed(session, GOVERNOR, other, start=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    came = appoint_successor(session, GOVERNOR, other, start=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
     with pytest.raises(PositionTaken) as refused:
-        take_back_end(session, held.id, actor=CLERK, now=NOW)
-    call_off(session, came.id, reason="บันทึกผิดคน", actor=CLERK, now=NOW)
-    take_back_end(session, held.id, actor=CLERK, now=NOW)
+        undo_appointment_end(session, held.id, actor=CLERK, now=NOW)
+    cancel_appointment(session, came.id, reason="บันทึกผิดคน", actor=CLERK, now=NOW)
+    undo_appointment_end(session, held.id, actor=CLERK, now=NOW)
 
     assert refused.value.facts["by"] == other
     assert names(session, GOVERNOR) == {who}
@@ -123,12 +130,12 @@ def test_a_mistaken_end_stays_where_somebody_else_has_come(session: Session) -> 
 def test_a_mistaken_move_is_taken_back_as_a_whole(session: Session, *, at_the_old_position: bool) -> None:
     who = somebody(session)
     held = hold(session, who, PLANNERS, NOW - 100 * DAY)
-    begun = move(session, held.id, AGENCY, at=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    begun = transfer_person(session, held.id, AGENCY, at=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
     if at_the_old_position:
-        take_back_end(session, held.id, actor=CLERK, now=NOW)
+        undo_appointment_end(session, held.id, actor=CLERK, now=NOW)
     else:
-        assert take_back_appointment(session, begun.id, reason="ผิด", actor=CLERK, now=NOW) == ([held], [])
+        assert undo_appointment(session, begun.id, reason="ผิด", actor=CLERK, now=NOW) == ([held], [])
 
     assert names(session, PLANNERS) == {who}
     assert names(session, AGENCY) == set()
@@ -137,10 +144,10 @@ def test_a_mistaken_move_is_taken_back_as_a_whole(session: Session, *, at_the_ol
 def test_an_appointment_from_which_somebody_has_gone_on_brings_nothing_back(session: Session) -> None:
     who = somebody(session)
     first = hold(session, who, PLANNERS, NOW - 100 * DAY)
-    second = move(session, first.id, AGENCY, at=NOW - 9 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
-    move(session, second.id, "province_committee@TH-81", at=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    second = transfer_person(session, first.id, AGENCY, at=NOW - 9 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    transfer_person(session, second.id, "province_committee@TH-81", at=NOW - DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
-    assert take_back_appointment(session, second.id, reason="ผิด", actor=CLERK, now=NOW) == ([], [])
+    assert undo_appointment(session, second.id, reason="ผิด", actor=CLERK, now=NOW) == ([], [])
     assert names(session, PLANNERS) == set()
 
 
@@ -148,14 +155,14 @@ def test_who_left_by_mistake_goes_on_in_all_that_is_still_free(session: Session)
     who, other = somebody(session), somebody(session, "นายใหม่ มาดี")
     for position in (GOVERNOR, PLANNERS):
         hold(session, who, position, NOW - 100 * DAY)
-    order = make_order(
+    order = issue_acting_order(
         session, who, AGENCY, kind=ActingKind.IN_PLACE, number="1/2568", dated=NOW.date(), start=NOW - 9 * DAY,
         actor=SYSTEM, now=NOW - 9 * DAY,
     )  # fmt: skip
-    leave(session, who, at=NOW - DAY, reason="เกษียณ", actor=CLERK, now=NOW)
+    record_departure(session, who, at=NOW - DAY, reason="เกษียณ", actor=CLERK, now=NOW)
     hold(session, other, GOVERNOR, NOW)
 
-    taken = take_back_leave(session, who, actor=CLERK, now=NOW)
+    taken = undo_departure(session, who, actor=CLERK, now=NOW)
 
     assert taken == [GOVERNOR]
     assert [names(session, position) for position in (GOVERNOR, PLANNERS, AGENCY)] == [{other}, {who}, {who}]
@@ -165,7 +172,7 @@ def test_who_left_by_mistake_goes_on_in_all_that_is_still_free(session: Session)
 
 def test_whoever_left_comes_back_by_being_appointed(session: Session) -> None:
     who = somebody(session)
-    leave(session, who, at=NOW - 9 * DAY, reason="ลาออก", actor=CLERK, now=NOW)
+    record_departure(session, who, at=NOW - 9 * DAY, reason="ลาออก", actor=CLERK, now=NOW)
     hold(session, who, PLANNERS, NOW - 30 * DAY, NOW - 20 * DAY)
     before = session.get_one(Person, who).left_at
 
@@ -178,11 +185,11 @@ def test_whoever_left_comes_back_by_being_appointed(session: Session) -> None:
 def test_title_and_dates_are_corrected_and_whoever_was_there_before_follows(session: Session) -> None:
     first, second = somebody(session), somebody(session, "นายใหม่ มาดี")
     held = hold(session, first, GOVERNOR, NOW - 400 * DAY)
-    came = succeed(session, GOVERNOR, second, start=NOW - 30 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
+    came = appoint_successor(session, GOVERNOR, second, start=NOW - 30 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
-    def corrected(start: dt.datetime, end: dt.datetime | None = None) -> Holding:
+    def corrected(start: dt.datetime, end: dt.datetime | None = None) -> PositionAppointment:
         title = " ผู้ว่าราชการจังหวัด "
-        return correct_holding(
+        return correct_appointment(
             session, came.id, title=title, start=start, end=end, reason="", actor=Actor("clerk"), now=NOW
         )
 

@@ -7,7 +7,7 @@ import pytest
 from engine import Actor, Instance, NotAuthorized, ProcessEngine, RepairAct, RepairPlan, RepairRefused, RepairStep
 from tests.support.engine.bpmn import process
 from tests.support.security.permissions import A_FORM
-from workflows.notifications.messages import Message, page
+from workflows.notifications.messages import NotificationMessage, list_notifications
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.positions.capacities import holders_of
@@ -17,7 +17,7 @@ from workflows.processes.repairs import (
     approve_request,
     ask_for_repair,
     close_request,
-    needs_second,
+    needs_second_approver,
     request_of,
     requests,
 )
@@ -47,9 +47,9 @@ def skip(engine: ProcessEngine, run: Instance) -> RepairPlan:
     return RepairPlan(run.id, (RepairStep(RepairAct.SKIP, tuple(token.id for token in engine.tokens(run.id))),))
 
 
-def told(engine: ProcessEngine, person: Actor) -> list[Message]:
+def told(engine: ProcessEngine, person: Actor) -> list[NotificationMessage]:
     with engine.reading() as read:
-        return page(read.session, person.id)
+        return list_notifications(read.session, person.id)
 
 
 def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
@@ -58,7 +58,7 @@ def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
     engine, (first, second) = staffed_engine, admins
     plan = skip(engine, run)
     with engine.unit_of_work(first) as uow:
-        assert needs_second(uow.session, plan)
+        assert needs_second_approver(uow.session, plan)
         with pytest.raises(SecondPersonNeeded):
             uow.repairs.carry_out(plan, reason="x")
     with engine.unit_of_work(first) as uow:

@@ -11,8 +11,8 @@ from engine import SYSTEM
 from tests.integration.organization.conftest import CLERK, NOW
 from workflows.organization.directory.staff import count_people
 from workflows.organization.directory.vacancies import vacant_among
-from workflows.organization.positions.acting_orders import ActingKind, make_order
-from workflows.organization.positions.appointments import appoint, end_holding, register_person
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 
@@ -31,7 +31,7 @@ def test_people_are_counted_once_with_all_offices_below(session):
     somebody(session, "นายกล้า สมมติ", f"agency@{office}", start=NOW + dt.timedelta(days=9))
     somebody(session, "นางดี สมมติ", "system_admin@TH")
     (left,) = somebody(session, "นายเก่า สมมติ", f"agency@{office}")
-    end_holding(session, left, end=NOW, reason="ย้าย", actor=CLERK)
+    end_appointment(session, left, end=NOW, reason="ย้าย", actor=CLERK)
     asked = []
     event.listen(session.connection(), "before_cursor_execute", lambda *said: asked.append(said[2]))
 
@@ -45,10 +45,10 @@ def test_people_are_counted_once_with_all_offices_below(session):
 def test_a_position_in_which_somebody_acts_is_not_vacant_today(session, kind):
     (held,) = somebody(session, "นายก้อง สมมติ", GOVERNOR)
     deputy = register_person(session, "นายรอง สมมติ").id
-    make_order(
+    issue_acting_order(
         session, deputy, GOVERNOR, kind=kind, number="1/2568", dated=NOW.date(), start=NOW, actor=SYSTEM, now=NOW
     )
-    end_holding(session, held, end=NOW, reason="เกษียณ", actor=CLERK)
+    end_appointment(session, held, end=NOW, reason="เกษียณ", actor=CLERK)
     ahead = vacant_among(session, [GOVERNOR], NOW + dt.timedelta(days=30), ahead=True)
 
     assert vacant_among(session, [GOVERNOR, "province_office_head@TH-52"], NOW) == {"province_office_head@TH-52"}

@@ -10,43 +10,56 @@ import pytest
 from sqlalchemy import event, func, select
 
 from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.organization.staff_lists import line, listed
+from tests.support.organization.staff_lists import staff_line, staff_list_of
 from workflows import install
 from workflows.core.calendar import day_of, moment_of
-from workflows.organization.models import Holding, Person, Unit
-from workflows.organization.positions.appointments import appoint, correct_person, end_holding, leave, register_person
+from workflows.organization.models import Person, PositionAppointment, Unit
+from workflows.organization.positions.appointments import (
+    appoint,
+    correct_person,
+    end_appointment,
+    record_departure,
+    register_person,
+)
 from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.reversals import correct_holding, take_back_appointment, take_back_end
-from workflows.organization.positions.successions import move
-from workflows.organization.staff_import.applying import ListChanged, Seen, compare, take
-from workflows.organization.staff_import.preview import Choice, State
-from workflows.organization.staff_import.questions import Asked, grant
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.reversals import correct_appointment, undo_appointment, undo_appointment_end
+from workflows.organization.positions.successions import transfer_person
+from workflows.organization.staff_import.applying import (
+    ListChanged,
+    SeenPreview,
+    import_staff_list,
+    preview_staff_import,
+)
+from workflows.organization.staff_import.preview import LineState, StaffImportChoices
+from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
 
 LAMPANG = "TH-52"
 SINCE = dt.date(2024, 10, 1)
-STAFF = listed(
-    line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัดลำปาง"),
-    line("นางบุญ สมมติ", "นักวิเคราะห์นโยบายและแผนชำนาญการ", "กลุ่มงานยุทธศาสตร์ฯ", email="boon@lp.example"),
-    line("นายกล้า สมมติ", "นักวิชาการสาธารณสุข", "สสจ.ลำปาง", end=dt.date(2025, 3, 31)),
-    line("นางดี สมมติ", "ปลัดอำเภอ", "อ.งาว"),
-    line("นายกฤต สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล"),
+STAFF = staff_list_of(
+    staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัดลำปาง"),
+    staff_line("นางบุญ สมมติ", "นักวิเคราะห์นโยบายและแผนชำนาญการ", "กลุ่มงานยุทธศาสตร์ฯ", email="boon@lp.example"),
+    staff_line("นายกล้า สมมติ", "นักวิชาการสาธารณสุข", "สสจ.ลำปาง", end=dt.date(2025, 3, 31)),
+    staff_line("นางดี สมมติ", "ปลัดอำเภอ", "อ.งาว"),
+    staff_line("นายกฤต สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล"),
 )
 
 
 def taken(session, staff=STAFF, **said):
     if staff is STAFF:  # the importer ticks the personnel officer, whose title gives no role
-        said["answers"] = grant(4) | said.get("answers", {})
-    choice = Choice(**{name: said.pop(name) for name in ("answers", "left_out", "ending") if name in said})
-    return take(session, staff, LAMPANG, choice, may=lambda _one: True, reason="รายชื่อ", actor=CLERK, now=NOW, **said)
+        said["answers"] = grant_role_answer(4) | said.get("answers", {})
+    choice = StaffImportChoices(**{name: said.pop(name) for name in ("answers", "left_out", "ending") if name in said})
+    return import_staff_list(
+        session, staff, LAMPANG, choice, may=lambda _one: True, reason="รายชื่อ", actor=CLERK, now=NOW, **said
+    )
 
 
 def compared(session, staff=STAFF):
-    return compare(session, staff, LAMPANG, Choice(), may=lambda _one: True, now=NOW)
+    return preview_staff_import(session, staff, LAMPANG, StaffImportChoices(), may=lambda _one: True, now=NOW)
 
 
 def rows(session):
-    return [session.scalar(select(func.count()).select_from(table)) for table in (Unit, Person, Holding)]
+    return [session.scalar(select(func.count()).select_from(table)) for table in (Unit, Person, PositionAppointment)]
 
 
 def test_people_offices_and_positions_come_with_a_list(session):
@@ -69,7 +82,7 @@ def test_the_same_list_again_changes_nothing(session):
 
     again = taken(session)
 
-    assert {*again.proposal.states.values()} == {State.KNOWN}
+    assert {*again.proposal.states.values()} == {LineState.KNOWN}
     assert not again.proposal.questions
     assert not again.proposal.gone
     assert rows(session) == before
@@ -77,10 +90,12 @@ def test_the_same_list_again_changes_nothing(session):
 
 def test_what_the_list_says_otherwise_is_corrected(session):
     taken(session)
-    (holding,) = session.scalars(select(Holding).where(Holding.position == "province_strategy@TH-52"))
+    (holding,) = session.scalars(
+        select(PositionAppointment).where(PositionAppointment.position == "province_strategy@TH-52")
+    )
 
-    changed = listed(
-        line(
+    changed = staff_list_of(
+        staff_line(
             "นางบุญ สมมติ", "นักวิเคราะห์นโยบายและแผนชำนาญการพิเศษ", "กลุ่มงานยุทธศาสตร์ฯ", email="boon@lampang.example",
             end=dt.date(2025, 9, 30),
         )
@@ -96,7 +111,7 @@ def test_what_the_list_says_otherwise_is_corrected(session):
 
 def test_what_people_have_corrected_outlives_the_next_list(session):
     def as_listed(name, email):
-        return listed(line(name, "นักวิเคราะห์นโยบายและแผนชำนาญการ", "กลุ่มงานยุทธศาสตร์ฯ", email=email))
+        return staff_list_of(staff_line(name, "นักวิเคราะห์นโยบายและแผนชำนาญการ", "กลุ่มงานยุทธศาสตร์ฯ", email=email))
 
     misspelt = as_listed("นายเอกไชย สมมติ", "ek@lp.example")
     (person,) = taken(session, misspelt).people
@@ -116,9 +131,11 @@ def test_what_people_have_corrected_outlives_the_next_list(session):
 def test_an_office_that_was_renamed_and_a_move_by_hand_outlive_the_next_list(session):
     taken(session)
     (health,) = session.scalars(select(Unit).where(Unit.name_th == "สำนักงานสาธารณสุขจังหวัดลำปาง"))
-    correct(session, health, {"name_th": "สำนักงานสุขภาพจังหวัดลำปาง"}, reason="", actor=CLERK, now=NOW)
-    (here,) = session.scalars(select(Holding).where(Holding.position == "province_strategy@TH-52"))
-    move(session, here.id, f"agency@{health.code}", at=NOW, title="", reason="ย้าย", actor=CLERK, now=NOW)
+    apply_corrections(session, health, {"name_th": "สำนักงานสุขภาพจังหวัดลำปาง"}, reason="", actor=CLERK, now=NOW)
+    (here,) = session.scalars(
+        select(PositionAppointment).where(PositionAppointment.position == "province_strategy@TH-52")
+    )
+    transfer_person(session, here.id, f"agency@{health.code}", at=NOW, title="", reason="ย้าย", actor=CLERK, now=NOW)
     before = rows(session)
 
     again = taken(session)
@@ -133,12 +150,16 @@ def test_an_office_that_was_renamed_and_a_move_by_hand_outlive_the_next_list(ses
 
 def test_a_successor_gets_what_is_left_undone(session):
     taken(session)
-    comes = listed(line("นายใหม่ สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2025, 10, 1)))
+    comes = staff_list_of(staff_line("นายใหม่ สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2025, 10, 1)))
     (question,) = compared(session, comes).questions
 
     taken(session, comes, answers={question.key: "in_turn"})
 
-    old, new = session.scalars(select(Holding).where(Holding.position == "governor@TH-52").order_by(Holding.id))
+    old, new = session.scalars(
+        select(PositionAppointment)
+        .where(PositionAppointment.position == "governor@TH-52")
+        .order_by(PositionAppointment.id)
+    )
     assert old.valid_to == new.valid_from == dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)
     assert new.replaces == old.id
 
@@ -147,11 +168,15 @@ def test_a_job_that_is_to_come_stays_its_own_whatever_the_next_list_says_of_toda
     taken(session)
     october, head = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC), "หัวหน้ากลุ่มงานยุทธศาสตร์"
 
-    taken(session, listed(line("นางบุญ สมมติ", head, "กลุ่มงานยุทธศาสตร์ฯ", start=dt.date(2025, 10, 1))))
+    taken(session, staff_list_of(staff_line("นางบุญ สมมติ", head, "กลุ่มงานยุทธศาสตร์ฯ", start=dt.date(2025, 10, 1))))
     again = taken(session)
 
-    held = session.scalars(select(Holding).where(Holding.position == "province_strategy@TH-52").order_by(Holding.id))
-    assert {*again.proposal.states.values()} == {State.KNOWN}
+    held = session.scalars(
+        select(PositionAppointment)
+        .where(PositionAppointment.position == "province_strategy@TH-52")
+        .order_by(PositionAppointment.id)
+    )
+    assert {*again.proposal.states.values()} == {LineState.KNOWN}
     assert [(one.title, one.valid_to, one.replaces is not None) for one in held] == [
         ("นักวิเคราะห์นโยบายและแผนชำนาญการ", october, False),
         (head, None, True),
@@ -160,9 +185,11 @@ def test_a_job_that_is_to_come_stays_its_own_whatever_the_next_list_says_of_toda
 
 def test_who_is_gone_ends_only_when_chosen(session):
     taken(session)
-    other = listed(line("นายใหม่ สมมติ", "นักวิชาการ", "กลุ่มงานยุทธศาสตร์ฯ"))
+    other = staff_list_of(staff_line("นายใหม่ สมมติ", "นักวิชาการ", "กลุ่มงานยุทธศาสตร์ฯ"))
 
-    (holding,) = session.scalars(select(Holding.id).where(Holding.position == "province_strategy@TH-52"))
+    (holding,) = session.scalars(
+        select(PositionAppointment.id).where(PositionAppointment.position == "province_strategy@TH-52")
+    )
     taken(session, other, ending={holding})
     still = holders_of(session, "province_strategy@TH-52", NOW)
     taken(session, other, answers={"whole": "whole"}, ending={holding})
@@ -173,32 +200,36 @@ def test_who_is_gone_ends_only_when_chosen(session):
 
 def test_who_is_gone_from_the_whole_staff_leaves_the_service(session):
     taken(session)
-    (holding,) = session.scalars(select(Holding).where(Holding.position == "province_strategy@TH-52"))
+    (holding,) = session.scalars(
+        select(PositionAppointment).where(PositionAppointment.position == "province_strategy@TH-52")
+    )
 
     others = [one for one in STAFF.lines if one.email is None]
-    comes = line("นายใหม่ สมมติ", "นักวิชาการ", "กลุ่มงานยุทธศาสตร์ฯ")
-    taken(session, listed(*others, comes), answers={"whole": "whole"}, ending={holding.id})
+    comes = staff_line("นายใหม่ สมมติ", "นักวิชาการ", "กลุ่มงานยุทธศาสตร์ฯ")
+    taken(session, staff_list_of(*others, comes), answers={"whole": "whole"}, ending={holding.id})
 
     assert session.get(Person, holding.person_id).left_at == holding.valid_to == NOW
 
 
 def test_who_has_moved_leaves_the_old_place_on_the_day_on_which_the_new_one_begins(session):
     def at(office, start):
-        return listed(line("นางใจ สมมติ", "นักวิชาการ", office, email="jai@lp.example", start=start))
+        return staff_list_of(staff_line("นางใจ สมมติ", "นักวิชาการ", office, email="jai@lp.example", start=start))
 
     taken(session, at("สำนักงานประมงจังหวัด", dt.date(2024, 10, 1)))
-    (old,) = session.scalars(select(Holding))
+    (old,) = session.scalars(select(PositionAppointment))
 
     taken(session, at("สำนักงานเกษตรจังหวัด", dt.date(2025, 3, 1)), ending={old.id})
 
-    (new,) = session.scalars(select(Holding).where(Holding.id != old.id))
+    (new,) = session.scalars(select(PositionAppointment).where(PositionAppointment.id != old.id))
     assert old.valid_to == new.valid_from == dt.datetime(2025, 2, 28, 17, tzinfo=dt.UTC)
 
 
 def test_somebody_who_had_left_is_there_again_when_somebody_says_so(session):
     taken(session)
-    (holding,) = session.scalars(select(Holding).where(Holding.position == "province_strategy@TH-52"))
-    leave(session, holding.person_id, at=NOW - dt.timedelta(days=5), reason="ลาออก", actor=CLERK)
+    (holding,) = session.scalars(
+        select(PositionAppointment).where(PositionAppointment.position == "province_strategy@TH-52")
+    )
+    record_departure(session, holding.person_id, at=NOW - dt.timedelta(days=5), reason="ลาออก", actor=CLERK)
 
     (question,) = compared(session).questions
     taken(session, answers={question.key: "again"})
@@ -208,39 +239,41 @@ def test_somebody_who_had_left_is_there_again_when_somebody_says_so(session):
 
 @pytest.mark.parametrize("started", [None, dt.datetime(2024, 10, 1, tzinfo=dt.UTC)])
 def test_who_has_left_since_the_last_list_is_asked_about_and_never_there_twice(session, started):
-    staff = listed(line("นางบุญ สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด", start=None))
+    staff = staff_list_of(staff_line("นางบุญ สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด", start=None))
     (person,) = taken(session, staff).people
-    (holding,) = session.scalars(select(Holding).where(Holding.person_id == person))
+    (holding,) = session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == person))
     if started:
-        correct_holding(
+        correct_appointment(
             session, holding.id, title=holding.title, start=started, end=None, reason="แก้ไข", actor=CLERK, now=NOW
         )
     midnight = moment_of(day_of(NOW), dt.time())
-    leave(session, person, at=midnight, reason="ลาออก", actor=CLERK, now=NOW)
+    record_departure(session, person, at=midnight, reason="ลาออก", actor=CLERK, now=NOW)
 
     (question,) = compared(session, staff).questions
     taken(session, staff)
     people = session.scalar(select(func.count()).select_from(Person).where(Person.name == "นางบุญ สมมติ"))
     taken(session, staff, answers={question.key: "again"})
 
-    assert (question.asked, question.last_day, people) == (Asked.RETURN, day_of(midnight - dt.timedelta(1)), 1)
+    assert (question.asked, question.last_day, people) == (QuestionKind.RETURN, day_of(midnight - dt.timedelta(1)), 1)
     assert [holder.person for holder in holders_of(session, holding.position, NOW)] == [person]
     assert session.get(Person, person).left_at is None
 
 
 @pytest.mark.parametrize("by_end", [True, False])
 def test_people_of_a_list_begin_with_the_day_and_can_be_moved_on_it_and_back(session, by_end):
-    staff = listed(line("นางบุญ สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด", start=None))
+    staff = staff_list_of(staff_line("นางบุญ สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด", start=None))
     (person,) = taken(session, staff).people
-    (here,) = session.scalars(select(Holding).where(Holding.person_id == person))
+    (here,) = session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == person))
     today, later = moment_of(day_of(NOW), dt.time()), NOW + dt.timedelta(minutes=5)
 
-    there = move(session, here.id, "province_strategy@TH-52", at=today, title="", reason="ย้าย", actor=CLERK, now=later)
+    there = transfer_person(
+        session, here.id, "province_strategy@TH-52", at=today, title="", reason="ย้าย", actor=CLERK, now=later
+    )
     moved = [holder.person for holder in holders_of(session, there.position, later)]
     if by_end:
-        take_back_end(session, here.id, actor=CLERK, now=later)
+        undo_appointment_end(session, here.id, actor=CLERK, now=later)
     else:
-        take_back_appointment(session, there.id, reason="ผิดคน", actor=CLERK, now=later)
+        undo_appointment(session, there.id, reason="ผิดคน", actor=CLERK, now=later)
 
     assert (here.valid_from, there.valid_from, moved) == (today, today, [person])
     assert [holder.person for holder in holders_of(session, here.position, later)] == [person]
@@ -248,7 +281,7 @@ def test_people_of_a_list_begin_with_the_day_and_can_be_moved_on_it_and_back(ses
 
 
 def test_nothing_is_taken_when_the_register_has_changed_meanwhile(session):
-    seen = Seen(Choice(), compared(session).mark)
+    seen = SeenPreview(StaffImportChoices(), compared(session).mark)
     governor = register_person(session, "นายอื่น สมมติ").id
     appoint(session, governor, "governor@TH-52", start=NOW, actor=CLERK, now=NOW)
     before = rows(session)
@@ -262,7 +295,7 @@ def test_nothing_is_taken_when_the_register_has_changed_meanwhile(session):
 def test_a_person_who_moves_here_from_another_province_is_found_by_the_address(session):
     away = register_person(session, "นางบุญ สมมติ", email="Boon@LP.example").id
     old = appoint(session, away, "province_strategy@TH-51", start=NOW, actor=CLERK, now=NOW)
-    end_holding(session, old.id, end=NOW, reason="ย้าย", actor=CLERK)
+    end_appointment(session, old.id, end=NOW, reason="ย้าย", actor=CLERK)
 
     done = taken(session)
 
@@ -277,7 +310,9 @@ def test_many_people_take_as_many_questions_as_few(session):
     def questions(first, last):
         asked.clear()
         numbers = range(first, last)
-        done = taken(session, listed(*(line(f"นายที่{each} สมมติ", email=f"n{each}@lp.example") for each in numbers)))
+        done = taken(
+            session, staff_list_of(*(staff_line(f"นายที่{each} สมมติ", email=f"n{each}@lp.example") for each in numbers))
+        )
         assert done.new == len(numbers)
         return len([statement for statement in asked if statement.startswith("SELECT")])
 
@@ -293,8 +328,8 @@ def test_two_who_bring_the_same_list_at_once_bring_it_once(database_url):
     def bring(_clerk):
         barrier.wait()
         with engine.unit_of_work(CLERK) as uow:
-            return take(
-                uow.session, STAFF, LAMPANG, Choice(grant(4)), may=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
+            return import_staff_list(
+                uow.session, STAFF, LAMPANG, StaffImportChoices(grant_role_answer(4)), may=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
             ).new  # fmt: skip
 
     with ThreadPoolExecutor(2) as clerks:

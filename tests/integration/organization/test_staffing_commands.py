@@ -15,30 +15,30 @@ from web.administration.privacy.person import find_subject, named_subject
 from web.core.config.settings import Settings
 from web.organization.accounts.address_changes import StoredAccounts
 from web.organization.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
-from web.organization.accounts.models import Account, AccountAct, Identity, OneTimeLink, SecondFactor
-from web.organization.staffing.staff_import.command import ImportStaffList, Preview, Selection
-from web.organization.staffing.staff_import.store import choose, dump_staff, load_staff
+from web.organization.accounts.models import Account, AccountAction, Identity, OneTimeLink, SecondFactor
+from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
+from web.organization.staffing.staff_import.store import dump_staff, load_staff, save_choice
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import Parsed, add_import
+from workflows.imports.store import ParsedFile, add_import
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.differences import Value, read_differences, text
+from workflows.organization.approvals.differences import CodedValue, read_differences, text
 from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.area import STAFFING_COMMANDS
-from workflows.organization.delegation.absences import go_away
-from workflows.organization.models import ActingOrder, Holding, Person, SecondPersonRule, Unit
+from workflows.organization.delegation.absences import record_absence
+from workflows.organization.models import ActingOrder, Person, PositionAppointment, SecondPersonRule, Unit
 from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.dates import begins, ends
+from workflows.organization.positions.dates import end_of_day, start_of_day
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.organization.staff_import.applying import compare
-from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staff_import.applying import preview_staff_import
+from workflows.organization.staff_import.preview import StaffImportChoices
 from workflows.organization.staff_import.reader import read_staff
 from workflows.organization.staffing.accounts import connect_accounts
 from workflows.organization.staffing.appointments import (
     AddMember,
+    AppointmentCandidate,
     AppointPerson,
-    Candidate,
     IssueActingOrder,
     NameSuccessor,
 )
@@ -70,33 +70,49 @@ def lacks(table, **values):
 
 # A command, the action that it counts as, and its effect.
 CASES = [
-    (AppointPerson(COMMITTEE, "appoint", START, END), "appoint", has(Holding, person_id="appoint", valid_to=ends(END))),
-    (AddMember(COMMITTEE, Candidate(name=NEW), START), "appoint", has(Person, name=NEW)),
     (
-        NameSuccessor(PLANNERS, Candidate(name="นายต่อ สมมติ"), START, "x", after=IDS["follow"]),
+        AppointPerson(COMMITTEE, "appoint", START, END),
         "appoint",
-        has(Holding, replaces=IDS["follow"]),
+        has(PositionAppointment, person_id="appoint", valid_to=end_of_day(END)),
+    ),
+    (AddMember(COMMITTEE, AppointmentCandidate(name=NEW), START), "appoint", has(Person, name=NEW)),
+    (
+        NameSuccessor(PLANNERS, AppointmentCandidate(name="นายต่อ สมมติ"), START, "x", after=IDS["follow"]),
+        "appoint",
+        has(PositionAppointment, replaces=IDS["follow"]),
     ),
     (
         IssueActingOrder(OFFICE_HEAD, "order", ActingKind.ON_BEHALF, "7/2568", TODAY, START),
         "acting_order",
         has(ActingOrder, number="7/2568"),
     ),
-    (EndTerm(IDS["end"], "x"), "dismiss", has(Holding, person_id="end", ended_by=FIRST.id)),
-    (TransferPerson(IDS["move"], COMMITTEE, START, "x"), "appoint", has(Holding, person_id="move", position=COMMITTEE)),
-    (CorrectTerm(IDS["term"], START, END, ""), "dismiss", has(Holding, person_id="term", valid_from=begins(START))),
-    (UndoEnd(IDS["go_on"]), "appoint", has(Holding, person_id="go_on", valid_to=None)),
-    (UndoAppointment(IDS["call_off"], "x"), "dismiss", has(Holding, person_id="call_off", valid_to=Holding.valid_from)),
+    (EndTerm(IDS["end"], "x"), "dismiss", has(PositionAppointment, person_id="end", ended_by=FIRST.id)),
+    (
+        TransferPerson(IDS["move"], COMMITTEE, START, "x"),
+        "appoint",
+        has(PositionAppointment, person_id="move", position=COMMITTEE),
+    ),
+    (
+        CorrectTerm(IDS["term"], START, END, ""),
+        "dismiss",
+        has(PositionAppointment, person_id="term", valid_from=start_of_day(START)),
+    ),
+    (UndoEnd(IDS["go_on"]), "appoint", has(PositionAppointment, person_id="go_on", valid_to=None)),
+    (
+        UndoAppointment(IDS["call_off"], "x"),
+        "dismiss",
+        has(PositionAppointment, person_id="call_off", valid_to=PositionAppointment.valid_from),
+    ),
     (CloseOffice("TH-52-AGRI", "x"), "dismiss", lacks(Unit, code="TH-52-AGRI", closed_at=None)),
     (
         CorrectPerson("correct", "นายอื่น สมมติ", "new@example.go.th"),
         "account_access",
         has(Person, email="new@example.go.th"),
     ),
-    (RecordDeparture("leave", END, "x"), "dismiss", has(Person, id="leave", left_at=ends(END))),
-    (UndoDeparture("return"), "appoint", has(Holding, person_id="return", valid_to=None)),
+    (RecordDeparture("leave", END, "x"), "dismiss", has(Person, id="leave", left_at=end_of_day(END))),
+    (UndoDeparture("return"), "appoint", has(PositionAppointment, person_id="return", valid_to=None)),
     (ImportStaffList("TH-55", 1), "appoint", has(Person, name=LISTED[2])),
-    (AddFirstColleague("TH-51", "นางแรก สมมติ"), "appoint", has(AccountAct, kind="invited_by_slip")),
+    (AddFirstColleague("TH-51", "นางแรก สมมติ"), "appoint", has(AccountAction, kind="invited_by_slip")),
     (SetAccountClosed(IDS["closed"], True, "x"), "dismiss", lacks(Account, person_id="closed", disabled_at=None)),
     (ResetSecondFactor(IDS["factor"]), "account_access", lacks(SecondFactor)),
     (UnlinkIdentity(IDS["identity"], 1), "account_access", lacks(Identity)),
@@ -112,7 +128,7 @@ def engine(staffed_engine, database_url):
         uow.session.execute(delete(SecondPersonRule))
         add_people(uow)
         listed = read_staff(workbook(*rows), province="TH-55", name="a.xlsx")
-        add_import(uow, ImportKind.STAFF, "TH-55", "a.xlsx", Parsed(dump_staff(listed)))
+        add_import(uow, ImportKind.STAFF, "TH-55", "a.xlsx", ParsedFile(dump_staff(listed)))
     return staffed_engine
 
 
@@ -152,7 +168,9 @@ def test_commands_change_nothing_until_they_are_approved_days_later(engine, cloc
         approve(engine, request)
         assert holds(engine, effect), command
     with engine.reading() as read:
-        assert set(read.session.execute(select(AccountAct.actor, AccountAct.approved_by))) == {(FIRST.id, SECOND.id)}
+        assert set(read.session.execute(select(AccountAction.actor, AccountAction.approved_by))) == {
+            (FIRST.id, SECOND.id)
+        }
 
 
 def test_a_person_cannot_apply_a_command_directly(engine):
@@ -163,7 +181,7 @@ def test_a_person_cannot_apply_a_command_directly(engine):
 
 def test_planners_auditors_and_heads_of_other_provinces_are_refused(engine):
     with engine.reading() as read:
-        other = read.session.scalars(select(Holding.person_id).filter_by(position="governor@TH-50")).one()
+        other = read.session.scalars(select(PositionAppointment.person_id).filter_by(position="governor@TH-50")).one()
 
     for person in ("demo-th52-planner", "demo-th-auditor", other):
         for command in (EndLastDay("leave"), *(command for command, _, _ in CASES)):
@@ -173,7 +191,7 @@ def test_planners_auditors_and_heads_of_other_provinces_are_refused(engine):
 
 def test_a_head_needs_approval_only_outside_their_own_office_or_as_a_substitute(engine):
     assert submit(engine, AppointPerson(COMMITTEE, "appoint", START), GOVERNOR) is None
-    assert holds(engine, has(Holding, person_id="appoint", position=COMMITTEE))
+    assert holds(engine, has(PositionAppointment, person_id="appoint", position=COMMITTEE))
     assert submit(engine, AppointPerson("agency@TH-52-AGRI", "appoint", START), GOVERNOR).is_waiting
     assert submit(engine, AppointPerson(COMMITTEE, DEPUTY.id, START), DEPUTY).is_waiting
 
@@ -189,12 +207,12 @@ def test_only_a_recorded_last_day_is_ended_without_approval(engine, clock):
 
 def name_substitute(engine, actor):
     with engine.unit_of_work(actor) as uow:
-        go_away(
+        record_absence(
             uow.session,
             HEAD.id,
             "leave",
             start=uow.now,
-            end=ends(END),
+            end=end_of_day(END),
             reason="x",
             number="9/2568",
             dated=None,
@@ -218,10 +236,10 @@ def test_the_approver_sees_the_orders_and_absences_that_end_with_a_position(engi
 
     service, *terms = read_differences(request.differences)
     assert service.item[0] == label("service")
-    assert service.after == (Value("last_day", "2025-06-14"), label("account_ends"))
+    assert service.after == (CodedValue("last_day", "2025-06-14"), label("account_ends"))
     assert [(row.item[0], row.after[-1]) for row in terms] == [
-        (Value("person", "leave"), Value("last_day", "2025-06-14")),
-        *[(Value("ending_order", "leave"), label("ends_with_term"))] * 2,  # the head has two positions
+        (CodedValue("person", "leave"), CodedValue("last_day", "2025-06-14")),
+        *[(CodedValue("ending_order", "leave"), label("ends_with_term"))] * 2,  # the head has two positions
         (label("absence"), label("ends_with_term")),
     ]
     clock.advance(days=3)
@@ -230,7 +248,7 @@ def test_the_approver_sees_the_orders_and_absences_that_end_with_a_position(engi
 
 
 def test_the_approver_sees_that_a_new_governor_also_heads_the_cluster(engine):
-    request = submit(engine, NameSuccessor("governor@TH-50", Candidate(name=NEW), START, "x"))
+    request = submit(engine, NameSuccessor("governor@TH-50", AppointmentCandidate(name=NEW), START, "x"))
 
     added = {row.item[1].code for row in read_differences(request.differences) if row.item[0] == text(NEW)}
     assert added == {"governor@TH-50", "cluster_head@NU1"}
@@ -240,10 +258,12 @@ def test_an_import_shows_every_row_and_ignores_later_answers(engine, clock):
     selection = Selection(left_out=frozenset({0}))
     with engine.reading() as read:
         content = load_staff(read.session.get_one(StoredImport, 1).content)
-        mark = compare(read.session, content, "TH-55", Choice(), may=bool, now=read.now).mark
-    request = submit(engine, ImportStaffList("TH-55", 1, selection, preview=Preview(Selection(), mark, TODAY)))
+        mark = preview_staff_import(read.session, content, "TH-55", StaffImportChoices(), may=bool, now=read.now).mark
+    request = submit(
+        engine, ImportStaffList("TH-55", 1, selection, preview=StaffImportPreview(Selection(), mark, TODAY))
+    )
     with engine.unit_of_work() as uow:
-        choose(uow.session.get_one(StoredImport, 1), Choice(left_out={1}), now=uow.now)
+        save_choice(uow.session.get_one(StoredImport, 1), StaffImportChoices(left_out={1}), now=uow.now)
     clock.advance(days=1)
 
     approve(engine, request)
@@ -254,7 +274,7 @@ def test_an_import_shows_every_row_and_ignores_later_answers(engine, clock):
 
 
 def test_a_new_person_is_not_added_twice_by_two_requests(engine):
-    command = AddMember(COMMITTEE, Candidate(name=NEW), START)
+    command = AddMember(COMMITTEE, AppointmentCandidate(name=NEW), START)
     one, other = submit(engine, command), submit(engine, replace(command, start=END))
     approve(engine, one)
 
@@ -270,7 +290,7 @@ def submit_list(engine, *details):
     ]
     with engine.unit_of_work() as uow:
         listed = read_staff(workbook(*rows), province="TH-55", name="b.xlsx")
-        add_import(uow, ImportKind.STAFF, "TH-55", "b.xlsx", Parsed(dump_staff(listed)))
+        add_import(uow, ImportKind.STAFF, "TH-55", "b.xlsx", ParsedFile(dump_staff(listed)))
         number = max(uow.session.scalars(select(StoredImport.id)))
     return submit(engine, ImportStaffList("TH-55", number))
 
@@ -291,10 +311,13 @@ def test_a_list_with_dated_and_undated_rows_can_be_approved_the_next_day(engine,
 
 def test_the_approver_sees_whose_work_a_successor_takes_over(engine):
     request = submit(
-        engine, NameSuccessor(PLANNERS, Candidate("appoint", leaves_positions=True), START, "x", after=IDS["follow"])
+        engine,
+        NameSuccessor(
+            PLANNERS, AppointmentCandidate("appoint", leaves_positions=True), START, "x", after=IDS["follow"]
+        ),
     )
 
-    assert Value("succeeds", str(IDS["follow"])) in read_differences(request.differences)[-1].after
+    assert CodedValue("succeeds", str(IDS["follow"])) in read_differences(request.differences)[-1].after
 
 
 def test_anonymisation_removes_names_and_addresses_from_requests_and_closes_them(engine):
@@ -302,7 +325,7 @@ def test_anonymisation_removes_names_and_addresses_from_requests_and_closes_them
         engine, submit(engine, CorrectPerson("return", "นายอื่น สมมติ", "Second@example.go.th", "x\nthird@example.go.th"))
     )
     submit(engine, UndoDeparture("return"))
-    submit(engine, AddMember(COMMITTEE, Candidate(name=NEW, email="new@example.go.th"), START))
+    submit(engine, AddMember(COMMITTEE, AppointmentCandidate(name=NEW, email="new@example.go.th"), START))
     submit_list(engine, ("kong@example.go.th", None, None), ("other@nan.example", None, None))
 
     with engine.unit_of_work(FIRST) as uow:

@@ -12,14 +12,14 @@ from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
-from workflows.organization.delegation.absences import absences_of, away, go_away
-from workflows.organization.models import Holding
-from workflows.organization.positions.acting_orders import ActingKind, make_order
-from workflows.organization.positions.appointments import appoint, end_holding, register_person
+from workflows.notifications.messages import list_notifications
+from workflows.organization.delegation.absences import absences_of, record_absence, substitutes_of_absent
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.departures import let_go, orders_with
-from workflows.organization.positions.successions import succeed
+from workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
+from workflows.organization.positions.successions import appoint_successor
 
 DAY = dt.timedelta(days=1)
 OCTOBER = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)
@@ -57,7 +57,9 @@ def test_a_governor_who_moves_finds_the_work_there_and_leaves_the_own(
     with staffed_engine.unit_of_work(CLERK) as uow:
         heir = register_person(uow.session, "นายใหม่ มาดี").id
         for position, who in ((LAMPANG, heir), (CHIANG_MAI, mover)):
-            succeed(uow.session, position, who, start=OCTOBER, reason="โยกย้ายประจำปี", actor=CLERK, now=uow.now)
+            appoint_successor(
+                uow.session, position, who, start=OCTOBER, reason="โยกย้ายประจำปี", actor=CLERK, now=uow.now
+            )
 
     clock.set(OCTOBER - dt.timedelta(seconds=1))
     staffed_engine.run_due()
@@ -76,7 +78,7 @@ def test_without_a_successor_the_group_has_it_again(staffed_engine: ProcessEngin
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     task = a_task_of(staffed_engine, STRATEGY, person)
     with staffed_engine.unit_of_work(CLERK) as uow:
-        end_holding(uow.session, held, end=OCTOBER, reason="ลาออก", actor=CLERK)
+        end_appointment(uow.session, held, end=OCTOBER, reason="ลาออก", actor=CLERK)
 
     clock.set(OCTOBER)
     staffed_engine.run_due()
@@ -90,7 +92,9 @@ def test_one_of_several_is_followed_by_who_comes_for_them(staffed_engine: Proces
     task = a_task_of(staffed_engine, STRATEGY, person)
     with staffed_engine.unit_of_work(CLERK) as uow:
         heir = register_person(uow.session, "นายใหม่ มาดี").id
-        succeed(uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now)
+        appoint_successor(
+            uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now
+        )
 
     clock.set(OCTOBER)
     staffed_engine.run_due()
@@ -103,12 +107,14 @@ def test_a_successor_stands_in_where_the_leaver_did(staffed_engine: ProcessEngin
     task = a_task_of(staffed_engine, "province_office_head@TH-52", head)
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     with staffed_engine.unit_of_work(CLERK) as uow:
-        go_away(
+        record_absence(
             uow.session, head, person, start=OCTOBER - DAY, end=OCTOBER + DAY * 9, reason="อบรม", number="1/2568",
             dated=NOW.date(), actor=CLERK, now=uow.now,
         )  # fmt: skip
         heir = register_person(uow.session, "นายใหม่ มาดี").id
-        succeed(uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now)
+        appoint_successor(
+            uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now
+        )
     with staffed_engine.reading() as read:
         assert capacities_of(read.session, person, OCTOBER) == [], "whether a worker runs or not"
 
@@ -120,7 +126,9 @@ def test_a_successor_stands_in_where_the_leaver_did(staffed_engine: ProcessEngin
 
     assert doers == [person, heir, head]
     with staffed_engine.reading() as read:
-        told = [one.facts["person"] for one in page(read.session, head) if one.kind is MessageKind.ACTED_FOR]
+        told = [
+            one.facts["person"] for one in list_notifications(read.session, head) if one.kind is MessageKind.ACTED_FOR
+        ]
     assert told[0] == heir, "who is away hears who acts for them now"
 
 
@@ -130,12 +138,14 @@ def test_a_new_holder_hears_of_the_orders_that_go_on(staffed_engine: ProcessEngi
     staffed_engine.run_due()
     with staffed_engine.unit_of_work(CLERK) as uow:
         heir = register_person(uow.session, "นายใหม่ มาดี").id
-        succeed(uow.session, LAMPANG, heir, start=OCTOBER, reason="โยกย้ายประจำปี", actor=CLERK, now=uow.now)
+        appoint_successor(uow.session, LAMPANG, heir, start=OCTOBER, reason="โยกย้ายประจำปี", actor=CLERK, now=uow.now)
 
     def told() -> list[object]:
         staffed_engine.run_due()
         with staffed_engine.reading() as read:
-            return [one.facts["name"] for one in page(read.session, heir) if one.kind is MessageKind.ACTED_FOR]
+            return [
+                one.facts["name"] for one in list_notifications(read.session, heir) if one.kind is MessageKind.ACTED_FOR
+            ]
 
     clock.set(OCTOBER - DAY)
     before = told()
@@ -151,17 +161,17 @@ def test_who_is_away_hears_of_the_work_when_nobody_stands_in_any_more(
     head = in_office(staffed_engine, "province_office_head@TH-52")
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     with staffed_engine.unit_of_work(CLERK) as uow:
-        go_away(
+        record_absence(
             uow.session, head, person, start=OCTOBER - DAY, end=OCTOBER + DAY * 9, reason="อบรม", number="1/2568",
             dated=NOW.date(), actor=CLERK, now=uow.now,
         )  # fmt: skip
-        end_holding(uow.session, held, end=OCTOBER, reason="ลาออก", actor=CLERK)
+        end_appointment(uow.session, held, end=OCTOBER, reason="ลาออก", actor=CLERK)
 
     clock.set(OCTOBER)
     staffed_engine.run_due()
 
     with staffed_engine.reading() as read:
-        assert away(read.session, [head], read.now) == {}
+        assert substitutes_of_absent(read.session, [head], read.now) == {}
         assert [absence.valid_to for absence in absences_of(read.session, head)] == [OCTOBER]
 
 
@@ -171,12 +181,12 @@ def test_orders_end_with_the_last_position_there(staffed_engine: ProcessEngine, 
     with staffed_engine.unit_of_work(CLERK) as uow:
         held = next(
             row.id
-            for row in uow.session.query(Holding).filter(Holding.person_id == deputy)
+            for row in uow.session.query(PositionAppointment).filter(PositionAppointment.person_id == deputy)
             if row.position == "deputy_governor@TH-52"
         )
-        end_holding(uow.session, held, end=OCTOBER, reason="ย้าย", actor=CLERK)
+        end_appointment(uow.session, held, end=OCTOBER, reason="ย้าย", actor=CLERK)
         appoint(uow.session, deputy, "deputy_governor@TH-51", start=OCTOBER, actor=CLERK, now=uow.now)
-        make_order(
+        issue_acting_order(
             uow.session, deputy, "governor@TH-51", kind=ActingKind.ON_BEHALF, number="3/2568", dated=NOW.date(),
             start=OCTOBER, actor=SYSTEM, now=uow.now,
         )  # fmt: skip
@@ -193,20 +203,20 @@ def test_an_order_ends_with_the_last_position_that_allows_it(staffed) -> None:
     """Also one that has not begun; what no rule allows is older than the rules, and stays while its person does."""
     person, said = register_person(staffed, "นางรอง สมมติ").id, {"actor": SYSTEM, "now": NOW}
     deputy, planner = (appoint(staffed, person, one, start=NOW, **said) for one in ("deputy_governor@TH-52", STRATEGY))
-    order = partial(make_order, staffed, person, kind=ActingKind.ON_BEHALF, number="1/2568", dated=None, **said)
+    order = partial(issue_acting_order, staffed, person, kind=ActingKind.ON_BEHALF, number="1/2568", dated=None, **said)
     running, later = order(LAMPANG, start=NOW, end=OCTOBER + DAY), order(LAMPANG, start=OCTOBER + DAY * 5)
     as_planner = order("province_office_head@TH-52", start=NOW)
 
-    end_holding(staffed, deputy.id, end=OCTOBER, reason="ย้าย", actor=CLERK)
-    assert orders_with(staffed, deputy, OCTOBER) == [running, later]
-    let_go(staffed, deputy, None, OCTOBER)
+    end_appointment(staffed, deputy.id, end=OCTOBER, reason="ย้าย", actor=CLERK)
+    assert orders_ending_with(staffed, deputy, OCTOBER) == [running, later]
+    settle_dependent_terms(staffed, deputy, None, OCTOBER)
     older = order(LAMPANG, start=OCTOBER)
     secretary = appoint(staffed, person, "province_committee@TH-52", start=OCTOBER + DAY * 9, **said)
 
-    end_holding(staffed, planner.id, end=secretary.valid_from, reason="ย้าย", actor=CLERK)
-    assert orders_with(staffed, planner, secretary.valid_from) == []
-    end_holding(staffed, secretary.id, end=OCTOBER + DAY * 20, reason="ย้าย", actor=CLERK)
-    assert orders_with(staffed, secretary, OCTOBER + DAY * 20) == [as_planner, older]
+    end_appointment(staffed, planner.id, end=secretary.valid_from, reason="ย้าย", actor=CLERK)
+    assert orders_ending_with(staffed, planner, secretary.valid_from) == []
+    end_appointment(staffed, secretary.id, end=OCTOBER + DAY * 20, reason="ย้าย", actor=CLERK)
+    assert orders_ending_with(staffed, secretary, OCTOBER + DAY * 20) == [as_planner, older]
 
 
 @pytest.mark.repeats_sql
@@ -232,8 +242,8 @@ def test_whoever_governs_the_leading_province_heads_the_cluster_from_the_same_da
     assert [one.person for one in holders_of(session, "cluster_head@NU1", NOW)] == [first]
 
     reason = {"reason": "ย้าย", "actor": CLERK, "now": NOW}
-    succeed(session, "governor@TH-50", second, start=later, **reason)
-    succeed(session, "cluster_head@NU1", second, start=later, **reason)  # as the page says it, too
+    appoint_successor(session, "governor@TH-50", second, start=later, **reason)
+    appoint_successor(session, "cluster_head@NU1", second, start=later, **reason)  # as the page says it, too
 
     assert [one.person for one in holders_of(session, "cluster_head@NU1", later - dt.timedelta(hours=1))] == [first]
     assert [one.person for one in holders_of(session, "cluster_head@NU1", later)] == [second]

@@ -15,7 +15,7 @@ from web.administration.privacy.person import find_subject
 from web.core.config.settings import Settings
 from web.organization.accounts.address_changes import StoredAccounts, account_settings
 from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import admit
+from web.organization.accounts.invites.invitations import issue_links
 from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.staffing.staff_import.command import ImportStaffList
 from web.organization.staffing.staff_import.store import StaffReader
@@ -27,18 +27,18 @@ from workflows.imports.undo import ImportInUse, UndoUnavailable
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.commands import register
 from workflows.organization.approvals.differences import read_differences
-from workflows.organization.delegation.absences import go_away
+from workflows.organization.delegation.absences import record_absence
 from workflows.organization.models import (
     Absence,
     ActingOrder,
-    Correction,
-    Holding,
     Person,
+    PositionAppointment,
+    RegisterCorrection,
     SecondPersonRule,
     Unit,
     covers,
 )
-from workflows.organization.positions.appointments import Appointment, appoint_all, leave
+from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, record_departure
 from workflows.organization.staffing.accounts import connect_accounts
 
 KONG, BUN, JOB, OFFICE = "นายก้อง สมมติ", "นางสาวบุญ ทดลอง", "นักวิเคราะห์นโยบายและแผน", "สนง.เกษตร จ.น่าน"
@@ -68,9 +68,16 @@ def state(engine):
         queries = [
             select(Unit.code, Unit.name_th).filter_by(closed_at=None),
             select(Person.name, Person.email).filter_by(left_at=None),
-            select(Person.name, Holding.position, Holding.title, Holding.valid_to, Holding.ended_by, Holding.settled_at)
-            .join(Holding)
-            .where(covers(Holding, read.now)),
+            select(
+                Person.name,
+                PositionAppointment.position,
+                PositionAppointment.title,
+                PositionAppointment.valid_to,
+                PositionAppointment.ended_by,
+                PositionAppointment.settled_at,
+            )
+            .join(PositionAppointment)
+            .where(covers(PositionAppointment, read.now)),
             select(Absence.__table__),
             select(ActingOrder.id, ActingOrder.valid_to, ActingOrder.ended_by),
         ]
@@ -78,7 +85,7 @@ def state(engine):
 
 
 def term(uow, name=KONG):
-    return uow.session.scalars(select(Holding).join(Person).where(Person.name == name)).one()
+    return uow.session.scalars(select(PositionAppointment).join(Person).where(Person.name == name)).one()
 
 
 def account(uow, **values):
@@ -90,7 +97,9 @@ def account(uow, **values):
 def test_the_undo_waits_for_a_second_person_and_the_file_can_be_imported_again(engine, clock):
     before, number, after = state(engine), import_staff(engine), state(engine)
     with engine.unit_of_work() as uow:
-        admit(uow.session, [account(uow)], Purpose.INVITATION, now=uow.now, settings=account_settings(uow.session))
+        issue_links(
+            uow.session, [account(uow)], Purpose.INVITATION, now=uow.now, settings=account_settings(uow.session)
+        )
     with pytest.raises(NotAuthorized):
         undo(engine, number, Actor("demo-th52-head"))
     request = undo(engine, number, FIRST)
@@ -111,7 +120,7 @@ def test_the_undo_waits_for_a_second_person_and_the_file_can_be_imported_again(e
     with engine.reading() as read:
         assert read.session.scalars(select(OneTimeLink.replaced_at)).one() == read.now
         assert (
-            read.session.scalars(select(Correction.recorded_by).filter_by(request_id=request.id)).all()
+            read.session.scalars(select(RegisterCorrection.recorded_by).filter_by(request_id=request.id)).all()
             == [FIRST.id] * 3
         )
 
@@ -140,7 +149,7 @@ def test_values_return_and_an_ended_term_resumes_with_its_absence(engine, clock,
                 person_id=term(uow).person_id, position="province_office_head@TH-55", recorded_by=SYSTEM.id, **order
             )
         )
-        go_away(
+        record_absence(
             uow.session, term(uow).person_id, term(uow, BUN).person_id, reason="ลา", actor=SYSTEM, now=uow.now, **days
         )
     engine.run_due()
@@ -194,7 +203,10 @@ def test_a_later_appointment_prevents_the_undo_and_nothing_changes(engine):
     first, ending = import_staff(engine), import_staff(engine, end="10 มิ.ย. 2568")
     with engine.unit_of_work() as uow:
         appoint_all(
-            uow.session, [Appointment(term(uow).person_id, term(uow).position, uow.now)], actor=SYSTEM, now=uow.now
+            uow.session,
+            [ProposedAppointment(term(uow).person_id, term(uow).position, uow.now)],
+            actor=SYSTEM,
+            now=uow.now,
         )
     before = state(engine)
 
@@ -224,5 +236,5 @@ def test_a_term_does_not_resume_after_a_departure_or_in_a_closed_office(engine, 
 
     clock.advance(days=1)
     with engine.unit_of_work() as uow:
-        leave(uow.session, term(uow).person_id, at=uow.now, reason="ลาออก", actor=SYSTEM, now=uow.now)
+        record_departure(uow.session, term(uow).person_id, at=uow.now, reason="ลาออก", actor=SYSTEM, now=uow.now)
     assert dependencies(engine, number) == [("edited", KONG)]

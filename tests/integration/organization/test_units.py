@@ -27,7 +27,7 @@ from workflows.organization.units import (
 )
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.errors import CycleRefused
-from workflows.plans.states import Level, Sector
+from workflows.plans.states import PlanLevel, Sector
 from workflows.simulation.replay import people
 
 LATER = NOW + dt.timedelta(days=100)
@@ -118,12 +118,12 @@ def test_units_for_a_cycle_carry_region_and_the_cluster_of_the_moment(session: S
     province, cluster = install.units_for_cycle(session, ["TH-52", "NU1"], NOW)
 
     assert (province.level, province.name, province.region, province.cluster) == (
-        Level.PROVINCE,
+        PlanLevel.PROVINCE,
         "ลำปาง",
         "NORTH",
         "NU1",
     )
-    assert (cluster.level, cluster.name, cluster.region) == (Level.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH")
+    assert (cluster.level, cluster.name, cluster.region) == (PlanLevel.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH")
     assert install.units_for_cycle(session, ["TH-52"], LATER)[0].cluster == "NU2"
     with pytest.raises(UnknownUnit):
         install.units_for_cycle(session, ["TH-10"], NOW)

@@ -8,13 +8,13 @@ import pytest
 from sqlalchemy import delete
 
 from engine import NotAuthorized
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, office_with_matters
+from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from web.organization.accounts.models import Account
 from workflows.budget.evaluation.commands import save_judgement
 from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.project_changes.models import ChangeDecision
 from workflows.core.calendar import day_of
 from workflows.participation.committees import agenda, errors, meetings
@@ -37,7 +37,7 @@ def office(database_url, tmp_path):
 
 
 def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     assert sitting.waiting == []
     with pytest.raises(NotAuthorized):
         sitting.resolve(PLAN, by="planner")
@@ -71,23 +71,23 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
 
 
 def test_a_matter_that_changed_or_was_withdrawn_meanwhile_is_refused(office):
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     office.add_project("โครงการใหม่")
     with office.engine.unit_of_work() as uow:
         uow.instances.cancel(office.task("committee_decision").instance_id, reason="ถอนคำขอ")
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
+        save_judgement(uow, EvaluationScope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
     for word, error in {PLAN: errors.ItemChanged, EVALUATION: errors.ItemChanged, CHANGE: errors.NotWaiting}.items():
         with pytest.raises(error):
             sitting.resolve(word)
-    sitting.do(agenda.present_current, sitting.item(PLAN).id)
+    sitting.do(agenda.refresh_item_versions, sitting.item(PLAN).id)
     sitting.resolve(PLAN, "defer", comment="รอข้อมูล")
     assert sitting.item(PLAN).revised
     assert sitting.waiting == [sitting.item(PLAN).title]
 
 
 def test_recusals_and_attendance_count_for_each_item(office):
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     item = sitting.item(CHANGE).id
     for notes, error in (
         (Notes(dissent="ไม่คุ้มค่า"), errors.DissentWithoutVote),
@@ -113,11 +113,11 @@ def test_recusals_and_attendance_count_for_each_item(office):
 
 
 def test_postponing_and_cancelling(office):
-    sitting, later = Sitting(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
+    sitting, later = MeetingInSession(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
     with pytest.raises(errors.ShortNotice):
         sitting.do(meetings.reschedule, replace(TODAY, reason=""))
     with pytest.raises(errors.InvalidNumber):
-        Sitting(office, "๐๑/๒๕๖๙")
+        MeetingInSession(office, "๐๑/๒๕๖๙")
     sitting.do(meetings.reschedule, later)
     assert sitting.meeting.postponed_from == ADOPTED
     with pytest.raises(errors.NotHeld):
@@ -126,7 +126,7 @@ def test_postponing_and_cancelling(office):
         sitting.do(meetings.close)
     sitting.do(meetings.cancel, "น้ำท่วม")
     assert (sitting.meeting.stage, sitting.meeting.reason, len(sitting.waiting)) == ("cancelled", "น้ำท่วม", 4)
-    again = Sitting(office, secretary_signs=True)
+    again = MeetingInSession(office, secretary_signs=True)
     assert again.waiting == []
     again.do(meetings.close)
     again.sign(by="secretary")
@@ -163,7 +163,7 @@ def test_due_dates_follow_the_day_of_the_meeting(office):
 
 
 def test_the_secretary_signs_when_the_governor_has_no_account(office):
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     with office.engine.unit_of_work() as uow:
         uow.session.execute(delete(Account).filter_by(person_id="governor"))
     sitting.do(meetings.close)

@@ -14,7 +14,7 @@ from web.organization.accounts.models import Account
 from workflows.budget.ledger.models import YearEvent
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from workflows.participation.partnerships import commands, deliveries, errors, offers, queries
 from workflows.participation.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent
 from workflows.simulation.replay.participation import partnerships as replay
@@ -38,7 +38,7 @@ def steps(office):
 
 def totals(office, about=None):
     with office.engine.reading() as read:
-        return [one[:3] for one in queries.totals_of(read.session, queries.signed(UNIT, about))]
+        return [one[:3] for one in queries.totals_of(read.session, queries.in_signed_agreement(UNIT, about))]
 
 
 def test_a_proposal_counts_only_after_the_resolution_and_the_signature(office):
@@ -98,7 +98,7 @@ def test_the_owner_is_reminded_and_a_withdrawn_delivery_reopens_its_task(office)
         office.engine.run_due()
     with office.engine.reading() as read:
         assert queries.late_count(read.session, UNIT, day_of(read.now)) == 1
-    assert any("agency" in str(one.told) for one in office.rows(ClockEvent, ClockEvent.rung.is_not(None)))
+    assert any("agency" in str(one.told) for one in office.rows(DeadlineEvent, DeadlineEvent.rung.is_not(None)))
     with pytest.raises(errors.RecordMissing):
         office.answer(following, "agency")
     with acting(office, "agency") as uow:
@@ -179,8 +179,8 @@ def test_a_late_commitment_is_escalated_no_further_than_the_governor(office):
         recorded(uow, UNIT, pledge(uow, days=1))
     office.clock.advance(days=21)
     office.engine.run_due()
-    (clock,) = office.rows(Clock, Clock.process_id == "partner-commitment")
-    last = office.rows(ClockEvent, ClockEvent.clock_id == clock.id, ClockEvent.rung.is_not(None))[-1]
+    (clock,) = office.rows(TaskDeadline, TaskDeadline.process_id == "partner-commitment")
+    last = office.rows(DeadlineEvent, DeadlineEvent.clock_id == clock.id, DeadlineEvent.rung.is_not(None))[-1]
     assert (last.rung, clock.next_at) == (3, None)
     assert "governor" in str(last.told)
 

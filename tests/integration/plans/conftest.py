@@ -12,14 +12,14 @@ from engine import Actor, open_database
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, set_calendar
-from workflows.plans.states import CycleKind, Level
+from workflows.plans.states import CycleKind, PlanLevel
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 PLANNER = Actor("planner", "province_strategy@TH-52")
 UNITS = (
-    UnitOfCycle("NU1", Level.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH"),
-    UnitOfCycle("TH-50", Level.PROVINCE, "เชียงใหม่", "NORTH", "NU1"),
-    UnitOfCycle("TH-52", Level.PROVINCE, "ลำปาง", "NORTH", "NU1"),
+    UnitOfCycle("NU1", PlanLevel.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH"),
+    UnitOfCycle("TH-50", PlanLevel.PROVINCE, "เชียงใหม่", "NORTH", "NU1"),
+    UnitOfCycle("TH-52", PlanLevel.PROVINCE, "ลำปาง", "NORTH", "NU1"),
 )
 
 

@@ -10,11 +10,11 @@ from engine import SYSTEM, NotAuthorized
 from tests.support.budget.action_plans import ENVELOPE, MEETING, ActionOffice
 from tests.support.plans.paper_records import ADOPTED, AGENCY, decided
 from workflows.budget.action_plans.process.opening import add_to_cycle, set_envelope
-from workflows.budget.action_plans.ranking.commands import move
+from workflows.budget.action_plans.ranking.commands import move_project
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.core.errors import DomainError
 from workflows.install import deploy_definitions, units_for_cycle
-from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.storage.sealing import bytes_of
@@ -37,7 +37,7 @@ def decisions(office):
 
 def put_first(office, uid, by="secretary"):
     with office.engine.unit_of_work(office.actor(by)) as uow:
-        move(uow, office.key, uid, 1)
+        move_project(uow, office.key, uid, 1)
 
 
 @pytest.mark.parametrize(
@@ -115,7 +115,7 @@ def test_a_planner_who_also_holds_the_deciding_position_cannot_decide(office, st
     position = office.task(step).candidate_groups[0]
     with office.engine.unit_of_work(SYSTEM) as uow:
         order = {"kind": ActingKind.ON_BEHALF, "number": "1/2569", "dated": ADOPTED, "start": uow.now, "end": None}
-        make_order(uow.session, "planner", position, **order, actor=SYSTEM, now=uow.now)
+        issue_acting_order(uow.session, "planner", position, **order, actor=SYSTEM, now=uow.now)
     with pytest.raises(NotAuthorized, match=r"writ|wrote"):
         office.engine.complete(office.task(step).id, {"outcome": outcome}, "planner", outcome=outcome)
 

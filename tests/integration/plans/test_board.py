@@ -15,15 +15,15 @@ from tests.integration.plans.conftest import NOW, PLANNER
 from workflows.core.calendar import end_of
 from workflows.core.form_values import as_day
 from workflows.organization import geography
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.access.visibility import Sight, seen_plans, sees_plan
 from workflows.plans.consultation.consultations import invite
-from workflows.plans.models import Consultation, Cycle, Document, Step
-from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing, board, cycles, next_dues, tally
-from workflows.plans.review.decisions import About, record
+from workflows.plans.models import Consultation, Cycle, Document, PlanStep
+from workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus, board, cycles, next_dues, tally
+from workflows.plans.review.decisions import DecisionTarget, record
 from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reissue, set_calendar
-from workflows.plans.states import CycleKind, DocumentState, Level, StepState
+from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reschedule_step, set_calendar
+from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
 
 _ids = count(1)
 
@@ -46,7 +46,7 @@ def add_step(
     session: Session, document: Document, stage: str, *, due: dt.date, state: StepState = StepState.OPEN, late: int = 0
 ) -> None:
     session.add(
-        Step(
+        PlanStep(
             cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=stage, stage=stage,
             task_id=f"t{next(_ids)}", name=f"งาน {stage}", groups=f"province_strategy@{document.unit}", due_step=stage,
             state=state, opened_at=NOW - dt.timedelta(days=30), original_due=end_of(due), due=end_of(due),
@@ -60,23 +60,23 @@ def add_step(
 @pytest.mark.parametrize(
     ("days", "expected"),
     [
-        (10, (CellState.ON_TIME, 10, Standing.ON_TIME)),
-        (3, (CellState.DUE_SOON, 3, Standing.DUE_SOON)),
-        (0, (CellState.DUE_SOON, 0, Standing.DUE_SOON)),
-        (-1, (CellState.LATE, 1, Standing.LATE)),
-        (-7, (CellState.LATE, 7, Standing.LATE)),
+        (10, (CellState.ON_TIME, 10, UnitBoardStatus.ON_TIME)),
+        (3, (CellState.DUE_SOON, 3, UnitBoardStatus.DUE_SOON)),
+        (0, (CellState.DUE_SOON, 0, UnitBoardStatus.DUE_SOON)),
+        (-1, (CellState.LATE, 1, UnitBoardStatus.LATE)),
+        (-7, (CellState.LATE, 7, UnitBoardStatus.LATE)),
     ],
 )
 @pytest.mark.repeats_sql
 def test_an_open_step_is_on_time_due_soon_or_late(
-    session: Session, cycle: Cycle, lampang: Document, days: int, expected: tuple[CellState, int, Standing]
+    session: Session, cycle: Cycle, lampang: Document, days: int, expected: tuple[CellState, int, UnitBoardStatus]
 ) -> None:
     add_step(session, lampang, "draft", due=as_day(NOW) + dt.timedelta(days=days))
 
     cell = cell_of(session, cycle, "TH-52", "draft")
 
     assert cell.task_name == "งาน draft"
-    assert (cell.state, cell.working_days, row_of(session, cycle, "TH-52").standing) == expected
+    assert (cell.state, cell.working_days, row_of(session, cycle, "TH-52").overall_status) == expected
 
 
 @pytest.mark.repeats_sql
@@ -117,9 +117,9 @@ def test_a_plan_at_its_end_waits_for_nothing(session: Session, cycle: Cycle, lam
 
     row = row_of(session, cycle, "TH-52")
 
-    assert row.standing is Standing.DONE
+    assert row.overall_status is UnitBoardStatus.DONE
     lampang.state = DocumentState.REJECTED
-    assert row_of(session, cycle, "TH-52").standing is Standing.REJECTED
+    assert row_of(session, cycle, "TH-52").overall_status is UnitBoardStatus.REJECTED
     assert {cell.state for cell in row.cells} <= {CellState.DONE, CellState.SKIPPED, CellState.NONE}
 
 
@@ -131,8 +131,8 @@ def test_the_national_review_counts_from_submission_to_cabinet(
     assert cell_of(session, cycle, "TH-52", "review").state is CellState.ON_TIME
     assert cell_of(session, cycle, "TH-52", "review", after=100).state is CellState.LATE  # for the screening
 
-    about = About(cycle=cycle, body=Body.CABINET, document=lampang)
-    record(session, about, {"outcome": Outcome.NOTE}, actor=PLANNER, now=NOW + dt.timedelta(days=183))
+    about = DecisionTarget(cycle=cycle, body=DecisionBody.CABINET, document=lampang)
+    record(session, about, {"outcome": DecisionOutcome.NOTE}, actor=PLANNER, now=NOW + dt.timedelta(days=183))
     lampang.state = DocumentState.APPROVED
     session.flush()
 
@@ -158,7 +158,7 @@ def test_a_clusters_intake_runs_until_it_is_closed(session: Session, cycle: Cycl
 def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:
-    reissue(
+    reschedule_step(
         session, cycle, step="draft", due=as_day(NOW) + dt.timedelta(days=99), reason="น้ำท่วม", order_ref="ว 9",
         unit="TH-52", actor=PLANNER, now=NOW,
     )  # fmt: skip
@@ -188,7 +188,7 @@ def test_everybody_sees_the_rows_of_their_own_level(
 
     assert [row.unit for row in found.rows] == units
     assert [unit for unit in plans if sees_plan(session, sight, cycle.id, unit)] == units
-    assert [listed.units for listed in cycles(session, sight=sight)] == ([len(units)] if units else [])
+    assert [listed.units for listed in cycles(session, visibility=sight)] == ([len(units)] if units else [])
 
 
 def test_an_office_sees_the_plan_of_a_cluster_once_it_is_consulted_on_it(
@@ -207,7 +207,14 @@ def test_an_office_sees_the_plan_of_a_cluster_once_it_is_consulted_on_it(
     }
 
     before = sees_plan(session, office, cycle.id, "NU1")
-    invite(session, held, asked, {}, known=[{"name": "หอการค้า", "unit": "TH-52-CHAMBER", "role": "business"}], now=NOW)
+    invite(
+        session,
+        held,
+        asked,
+        {},
+        known_parties=[{"name": "หอการค้า", "unit": "TH-52-CHAMBER", "role": "business"}],
+        now=NOW,
+    )
 
     keys = [plan.plan_key for plan in plans.values()]
     assert (before, sees_plan(session, office, cycle.id, "NU1"), sees_plan(session, other, cycle.id, "NU1")) == (
@@ -226,9 +233,12 @@ def test_the_next_date_is_the_first_that_has_not_passed(session: Session, cycle:
 
 def test_the_board_of_the_nation_asks_no_more_than_that_of_one_cluster(session: Session) -> None:
     nation = [
-        *(UnitOfCycle(code, Level.CLUSTER, area.name_th, area.region) for code, area in geography.clusters().items()),
         *(
-            UnitOfCycle(code, Level.PROVINCE, place.name_th, place.region, place.cluster)
+            UnitOfCycle(code, PlanLevel.CLUSTER, area.name_th, area.region)
+            for code, area in geography.clusters().items()
+        ),
+        *(
+            UnitOfCycle(code, PlanLevel.PROVINCE, place.name_th, place.region, place.cluster)
             for code, place in geography.provinces().items()
         ),
     ]

@@ -19,10 +19,10 @@ from workflows.plans.schedule.cycles import (
     NewCycle,
     calendar_rows,
     create_cycle,
-    days_off_of,
+    cycle_non_working_days,
     due_row,
     plans_to_start,
-    reissue,
+    reschedule_step,
     set_calendar,
 )
 from workflows.plans.states import CycleKind
@@ -39,7 +39,7 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
     first = before.due
     later = first + dt.timedelta(days=19)
 
-    reissue(
+    reschedule_step(
         session, cycle, step="submission", due=dt.date(2025, 9, 30), reason="อุทกภัย", order_ref="มติ ครม. 19 ส.ค. 2568",
         actor=PLANNER, now=later,
     )  # fmt: skip
@@ -55,7 +55,7 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
 
 def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle: Cycle) -> None:
     for day in (1, 2):
-        reissue(
+        reschedule_step(
             session, cycle, step="draft", due=dt.date(2025, 9, day), reason="น้ำท่วม", order_ref=f"ว {day}",
             actor=PLANNER, now=NOW,
         )  # fmt: skip
@@ -69,7 +69,7 @@ def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle:
 
 @pytest.mark.repeats_sql
 def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
-    reissue(
+    reschedule_step(
         session, cycle, step="draft", due=dt.date(2025, 9, 9), reason="เหตุการณ์ชายแดน", order_ref="ว 9", unit="TH-52",
         actor=PLANNER, now=NOW,
     )  # fmt: skip
@@ -84,7 +84,7 @@ def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
 @pytest.mark.repeats_sql
 def test_a_re_issue_without_reason_or_order_is_refused(session: Session, cycle: Cycle) -> None:
     with pytest.raises(ReasonRequired):
-        reissue(
+        reschedule_step(
             session, cycle, step="draft", due=dt.date(2025, 9, 9), reason=" ", order_ref="ว 9", actor=PLANNER, now=NOW
         )
 
@@ -106,7 +106,9 @@ def test_no_date_of_a_calendar_is_a_day_off_in_any_unit_but_an_order_may_set_one
     set_calendar(session, cycle, rows)
     by_calendar = {row["due"] for row in calendar_rows(session, cycle)}
     day = dt.date.fromisoformat(typed)
-    kept = reissue(session, cycle, step="draft", due=day, reason="ตามมติ", order_ref="ว 9", actor=PLANNER, now=NOW)
+    kept = reschedule_step(
+        session, cycle, step="draft", due=day, reason="ตามมติ", order_ref="ว 9", actor=PLANNER, now=NOW
+    )
 
     assert by_calendar == {dt.date.fromisoformat(due)}
     assert kept.new_due == end_of(day)
@@ -114,7 +116,7 @@ def test_no_date_of_a_calendar_is_a_day_off_in_any_unit_but_an_order_may_set_one
 
 @pytest.mark.repeats_sql
 def test_the_usual_calendar_proposes_working_days_only(session: Session, cycle: Cycle) -> None:
-    off = days_off_of(session, cycle)
+    off = cycle_non_working_days(session, cycle)
     starts = (dt.date(2025, 6, 13) + dt.timedelta(days=days) for days in range(365))
 
     proposed = {row["due"] for start in starts for row in usual_calendar(start, off)}

@@ -4,9 +4,9 @@ import pytest
 
 from engine import SYSTEM
 from tests.support.data.catalogue import record_values
-from tests.support.plans.data_requests import PLANNER, UNIT, Province, found
+from tests.support.plans.data_requests import PLANNER, UNIT, Province, texts_at_xpath
 from tests.support.product import Product
-from workflows.data.measures import Description, add_measure
+from workflows.data.measures import MeasureDescription, add_measure
 from workflows.notifications import models as notifications
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -107,7 +107,7 @@ def test_a_large_grid_keeps_every_measure_and_the_recent_periods(province, monke
 def test_a_measure_without_values_gets_its_first_one(province):
     province.start()
     with province.engine.unit_of_work() as uow:
-        new = Description("ฝาย", "แห่ง", owner=province.office, period_kind="fiscal_year")
+        new = MeasureDescription("ฝาย", "แห่ง", owner=province.office, period_kind="fiscal_year")
         add_measure(uow.session, UNIT, new, actor=SYSTEM, now=uow.now)
     province.answer(province.ask(), rest="12 แห่ง")
     assert list(province.numbers(1).values()) == [12]
@@ -149,7 +149,7 @@ def test_missing_months_are_requested_or_named_to_both_sides(province):
     assert recent[0] == "2022-07"
     assert len(old) + omitted == len(recent) + 7 * 12
     for position, page in ((province.agency, f"/tasks/{task.id}"), (PLANNER, f"/data/requests/{request_id}")):
-        (note,) = found(province.browser(position).get(page), "//*[@data-omitted]")
+        (note,) = texts_at_xpath(province.browser(position).get(page), "//*[@data-omitted]")
         assert "ก.ค. 2558" in note
 
 

@@ -16,14 +16,14 @@ from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import DOCX, PDF
 from workflows.core.files.limits import Limits
 from workflows.core.files.store import DirectoryStore
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.files import add_file, remove_file
 from workflows.plans.editions.lifecycle import add_edition, files_of, submit
 from workflows.plans.editions.submission_package import package_of
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.handover.file_copies import working_edition
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.review.decisions import About, open_observations, record
+from workflows.plans.review.decisions import DecisionTarget, open_observations, record
 from workflows.plans.states import EditionState, FileRole
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
@@ -54,8 +54,8 @@ def attach(
 
 
 def decide(session: Session, cycle: Cycle, document: Document, edition: Edition, **decision: object) -> None:
-    about = About(cycle=cycle, body=Body.PROVINCE_COMMITTEE, document=document, edition=edition)
-    record(session, about, {"outcome": Outcome.APPROVE} | decision, actor=PLANNER, now=NOW)
+    about = DecisionTarget(cycle=cycle, body=DecisionBody.PROVINCE_COMMITTEE, document=document, edition=edition)
+    record(session, about, {"outcome": DecisionOutcome.APPROVE} | decision, actor=PLANNER, now=NOW)
 
 
 @pytest.mark.repeats_sql
@@ -66,7 +66,7 @@ def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     attach(session, store, lampang, edition)
     hashed = edition.hash
 
-    about = About(cycle=cycle, body=Body.PROVINCE_COMMITTEE, document=lampang, edition=edition)
+    about = DecisionTarget(cycle=cycle, body=DecisionBody.PROVINCE_COMMITTEE, document=lampang, edition=edition)
     decision = record(session, about, {"outcome": "approve"}, actor=PLANNER, now=NOW)
 
     assert (decision.edition_number, decision.edition_hash) == (1, hashed)

@@ -12,7 +12,7 @@ from workflows.organization.units import get_unit
 from workflows.participation.opinions.public_queries import plans_of
 from workflows.plans import commands
 from workflows.plans.access.visibility import Sight
-from workflows.plans.content.projects.project_search import searched_by
+from workflows.plans.content.projects.project_search import get_search_scope
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
@@ -21,12 +21,12 @@ from workflows.plans.queries.remarks import observations, remarks_in
 from workflows.plans.queries.review.dossiers import plan_in_force
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import read_lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.schedule.periods import nearest_period
 from workflows.plans.states import CarriedBy, CycleKind
-from workflows.plans.tracking.carried_remarks import carry_the_rest
+from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
 
 SIGHT = Sight("TH-55")
 REVISION = "FY2572-REV/TH-55"
@@ -63,9 +63,9 @@ def test_lookups_stay_within_a_family(office):
         assert announced_last(session, get_document(session, office.key)).document_id == office.announced
         assert nearest_period(session, "TH-55", 2572) == (2571, 2575)
         assert list(plans_of(session, get_unit(session, "TH-55"))) == ["FY2572-REV"]
-        assert not searched_by(session, SIGHT, planner).sources
-        assert len(searched_by(session, SIGHT, planner, cycle="FY2571-ACT").sources) == 1
-        period = Period(2571, 2575)
+        assert not get_search_scope(session, SIGHT, planner).sources
+        assert len(get_search_scope(session, SIGHT, planner, cycle="FY2571-ACT").sources) == 1
+        period = FiscalYearRange(2571, 2575)
         lists = read_lists(session, "TH-55", period, {})
     office.confirm(
         office.submit(
@@ -88,7 +88,7 @@ def test_a_remark_is_due_only_in_the_next_plan_of_its_family(office):
     (remark,) = office.rows(Observation)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         session, revision = uow.session, get_document(uow.session, REVISION)
-        carry_the_rest(session, revision, CarriedBy.ANNOUNCEMENT, reason="", actor=SYSTEM, now=uow.now)
+        carry_over_open_remarks(session, revision, CarriedBy.ANNOUNCEMENT, reason="", actor=SYSTEM, now=uow.now)
         due = {
             one.plan_key: [it.due_in.kind for it in one.unanswered]
             for one in remarks_in(session, [REVISION, office.key])

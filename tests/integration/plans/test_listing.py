@@ -10,10 +10,10 @@ from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
 from workflows.plans.access.visibility import Sight, seen_plans
-from workflows.plans.models import Cycle, Document, Step
+from workflows.plans.models import Cycle, Document, PlanStep
 from workflows.plans.queries import PlanFilter, choices, list_plans, listing
 from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.schedule.cycles import reissue
+from workflows.plans.schedule.cycles import reschedule_step
 from workflows.plans.states import StepState
 
 NATION = Sight("TH")
@@ -21,7 +21,7 @@ NATION = Sight("TH")
 
 def wait_for(session: Session, document: Document, name: str, *, due_in: int | None, came_in: int = -5) -> None:
     session.add(
-        Step(
+        PlanStep(
             cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=name, stage="draft",
             task_id=f"{document.unit}-{name}", name=name, groups=f"province_strategy@{document.unit}", due_step="",
             state=StepState.OPEN, opened_at=NOW + dt.timedelta(days=came_in), original_due=None,
@@ -65,7 +65,7 @@ def test_each_sees_their_own_and_in_their_order(
         (PlanFilter(cycle="FY2570-REV", state="planned"), ["NU1", "TH-50", "TH-52"]),
         (PlanFilter(state="announced"), []),
         (PlanFilter(late=True), ["TH-50"]),
-        (PlanFilter(came_late=True), ["NU1"]),
+        (PlanFilter(arrived_overdue=True), ["NU1"]),
     ],
 )
 def test_the_list_is_cut_to_what_is_asked(
@@ -81,7 +81,7 @@ def test_the_list_is_cut_to_what_is_asked(
 
 def test_a_row_names_what_is_late_by_its_own_fault_first(session: Session, plans: dict[str, Document]) -> None:
     wait_for(session, plans["TH-50"], "came late", due_in=-3, came_in=-2)
-    session.execute(update(Step).values(stage="work_plan"))
+    session.execute(update(PlanStep).values(stage="work_plan"))
     wait_for(session, plans["TH-50"], "late", due_in=-1)
 
     (row,) = list_plans(session, NATION, PlanFilter(late=True), now=NOW).rows
@@ -122,7 +122,7 @@ def test_choices_are_those_of_what_is_seen(session: Session) -> None:
 
 def test_a_date_of_one_s_own_stands_before_that_of_all(session: Session, cycle: Cycle) -> None:
     for day, unit in ((10, ""), (20, "TH-52")):
-        reissue(
+        reschedule_step(
             session, cycle, step="draft", due=dt.date(2025, 9, day), reason="อุทกภัย", order_ref="มติ", unit=unit,
             actor=PLANNER, now=NOW,
         )  # fmt: skip

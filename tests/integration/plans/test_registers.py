@@ -9,15 +9,15 @@ from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
 from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.process.handlers import keep_spoken
-from workflows.participation.opinions.process.legacy_answers_form import keep_rows
+from workflows.participation.opinions.process.handlers import store_meeting_opinions
+from workflows.participation.opinions.process.legacy_answers_form import store_form_answers
 from workflows.participation.opinions.process.unanswered_check import ensure_answered
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.consultation import consultations
 from workflows.plans.data_requests import inputs
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Attendance, Consultation, Cycle, Document
-from workflows.plans.queries.registers import inputs_to, owed_to
+from workflows.plans.queries.registers import agencies_asked_for_data, inputs_to
 from workflows.plans.queries.rounds import consultations_of
 
 MEETING = {
@@ -38,13 +38,13 @@ def consultation(session: Session, lampang: Document) -> Consultation:
     )
     session.add(opened)
     session.flush()
-    consultations.invite(session, opened, MEETING, {"document_number": "ลป 1"}, known=[], now=NOW)
+    consultations.invite(session, opened, MEETING, {"document_number": "ลป 1"}, known_parties=[], now=NOW)
     return opened
 
 
 def test_attendance_is_counted_by_sector(session: Session, lampang: Document, consultation: Consultation) -> None:
     invited = consultations.invitations_of(session, consultation)
-    consultations.keep_minutes(
+    consultations.store_minutes(
         session,
         consultation,
         {
@@ -71,7 +71,7 @@ def test_everybody_who_was_invited_or_came_is_named(
 
     (view,) = consultations_of(session, lampang)
 
-    assert [(one.name, one.came_as, one.presence) for one in view.parties] == [
+    assert [(one.name, one.attended_as, one.presence) for one in view.parties] == [
         ("สำนักงานเกษตรจังหวัดลำปาง", "นางสมศรี แทน", "attended"),
         ("หอการค้าจังหวัดลำปาง", "", ""),
         ("นายบุญมี", "", "attended"),
@@ -86,17 +86,17 @@ def test_every_opinion_gets_an_answer_with_a_reason(
         {"sector": "business", "on_what": "โครงการ 5", "text": "ขอเพิ่มพื้นที่"},
     ]
     round_ = Round(consultation, lampang)
-    keep_spoken(session, round_, rows, NOW)
+    store_meeting_opinions(session, round_, rows, NOW)
     first, second = consultations.opinions_of(session, consultation)
     answers = [{"id": first.id, "disposition": "accepted", "reason": "เพิ่มแล้วในบทที่ 2"}]
 
-    keep_rows(session, round_, answers, by=PLANNER.id, now=NOW)
+    store_form_answers(session, round_, answers, by=PLANNER.id, now=NOW)
     with pytest.raises(OpinionsUnanswered):
         ensure_answered(session, round_)
     with pytest.raises(ReasonRequired):
-        keep_rows(session, round_, [{"id": second.id, "disposition": "declined"}], by=PLANNER.id, now=NOW)
+        store_form_answers(session, round_, [{"id": second.id, "disposition": "declined"}], by=PLANNER.id, now=NOW)
     answers.append({"id": second.id, "disposition": "declined", "reason": "เกินกรอบวงเงิน"})
-    keep_rows(session, round_, answers, by=PLANNER.id, now=NOW)
+    store_form_answers(session, round_, answers, by=PLANNER.id, now=NOW)
 
     assert ensure_answered(session, round_).taken == 1
     assert len({first.group_id, second.group_id} - {None}) == 2
@@ -109,11 +109,14 @@ def test_agencies_that_have_not_answered_are_named_first(session: Session, lampa
         {"unit": "A2", "role": "agency", "name": "สำนักงานสถิติจังหวัดลำปาง"},
     ]
     inputs.ask_for_data(session, lampang, asked)
-    inputs.keep_return(session, lampang, "A1", {"summary": "ครบ", "source": "2568"}, actor=PLANNER, now=NOW)
+    inputs.save_data_return(session, lampang, "A1", {"summary": "ครบ", "source": "2568"}, actor=PLANNER, now=NOW)
 
-    assert [(row.unit, row.returned_at) for row in owed_to(session, lampang)] == [("A2", None), ("A1", NOW)]
+    assert [(row.unit, row.returned_at) for row in agencies_asked_for_data(session, lampang)] == [
+        ("A2", None),
+        ("A1", NOW),
+    ]
     with pytest.raises(PlanNotFound):
-        inputs.keep_return(session, lampang, "A9", {}, actor=PLANNER, now=NOW)
+        inputs.save_data_return(session, lampang, "A9", {}, actor=PLANNER, now=NOW)
 
 
 def test_a_missing_member_is_named_and_its_late_input_becomes_an_addendum(

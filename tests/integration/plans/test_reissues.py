@@ -10,14 +10,23 @@ from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
 from tests.integration.plans.test_board import add_step
-from workflows.core.calendar import CountedDate, DueDates, Kind, Period, SeedHoliday, Unit, add_holidays, read_calendar
+from workflows.core.calendar import (
+    CalendarPeriod,
+    CountedDate,
+    DueDates,
+    HolidayKind,
+    SeedHoliday,
+    Unit,
+    add_holidays,
+    read_calendar,
+)
 from workflows.core.form_values import as_day
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.errors import CalendarRefused
-from workflows.plans.models import Cycle, CycleDue, Document, Step
-from workflows.plans.schedule.cycles import due_row, reissue
+from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
+from workflows.plans.schedule.cycles import due_row, reschedule_step
 from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.schedule.rescheduling import following, moves, preview
+from workflows.plans.schedule.rescheduling import find_following_tasks, find_moved_tasks, preview
 from workflows.plans.states import StepState
 
 TODAY = as_day(NOW)
@@ -45,7 +54,7 @@ def test_a_unit_with_a_date_of_its_own_stays_and_is_named(
 ) -> None:
     for unit in ("TH-50", "TH-52"):
         add_step(session, plans[unit], "draft", due=DRAFT_DUE)
-    reissue(
+    reschedule_step(
         session, cycle, step="draft", due=DRAFT_DUE + dt.timedelta(days=5), reason="น้ำท่วม", order_ref="ว 9",
         unit="TH-52", actor=PLANNER, now=NOW,
     )  # fmt: skip
@@ -77,8 +86,8 @@ def test_how_many_are_late_before_and_after_is_told(session: Session, cycle: Cyc
 def test_tasks_of_the_nation_follow_the_date_of_all(session: Session, cycle: Cycle, lampang: Document) -> None:
     add_step(session, lampang, "draft", due=DRAFT_DUE)
 
-    assert [task.unit for task in following(session, cycle, "draft")] == ["TH-52"]
-    assert following(session, cycle, "draft", "TH-50") == []
+    assert [task.unit for task in find_following_tasks(session, cycle, "draft")] == ["TH-52"]
+    assert find_following_tasks(session, cycle, "draft", "TH-50") == []
 
 
 def test_a_date_before_that_of_a_step_is_counted_from_it_and_goes_with_it(
@@ -86,13 +95,13 @@ def test_a_date_before_that_of_a_step_is_counted_from_it_and_goes_with_it(
 ) -> None:
     five_days_before = "draft:working-days:-5"
     add_step(session, lampang, "draft", due=DRAFT_DUE)
-    session.execute(update(Step).values(due_step=five_days_before))
-    days_off = read_calendar(session, areas_of(session, "TH-52")).days_off
+    session.execute(update(PlanStep).values(due_step=five_days_before))
+    days_off = read_calendar(session, areas_of(session, "TH-52")).non_working_days
 
     due = CycleDueDates(DueDates(areas_of)).resolve(
         session, f"cycle:{five_days_before}", now=NOW, variables={"cycle": cycle.code, "unit": "TH-52"}
     )
-    ((task, moved_to),) = moves(session, cycle, "draft", LATER)
+    ((task, moved_to),) = find_moved_tasks(session, cycle, "draft", LATER)
 
     assert as_day(due) == days_off.shift(DRAFT_DUE, -5)
     assert (task.unit, as_day(moved_to)) == ("TH-52", days_off.shift(LATER, -5))
@@ -105,8 +114,8 @@ def test_a_date_on_which_offices_close_meanwhile_runs_on_for_tasks_that_open_lat
     row = due_row(session, cycle, "draft", "TH-52")
     assert row is not None
     day, known = as_day(row.due), {"cycle": cycle.code, "unit": "TH-52"}
-    add_holidays(session, [SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL)], actor="admin", note="มติ", now=NOW)
-    days_off = read_calendar(session, areas_of(session, "TH-52")).days_off
+    add_holidays(session, [SeedHoliday(day, "วันหยุดพิเศษ", HolidayKind.SPECIAL)], actor="admin", note="มติ", now=NOW)
+    days_off = read_calendar(session, areas_of(session, "TH-52")).non_working_days
 
     calendar = CycleDueDates(DueDates(areas_of))
     by_calendar = calendar.resolve(session, "cycle:draft", now=NOW, variables=known)
@@ -114,7 +123,7 @@ def test_a_date_on_which_offices_close_meanwhile_runs_on_for_tasks_that_open_lat
 
     assert as_day(by_calendar) == days_off.next_working(day) > day
     assert isinstance(told, CountedDate)
-    assert (told, told.period, told.since) == ("cycle:draft", Period(0, Unit.CALENDAR, "TH-52"), day)
+    assert (told, told.period, told.since) == ("cycle:draft", CalendarPeriod(0, Unit.CALENDAR, "TH-52"), day)
     session.execute(delete(CycleDue))
     assert calendar.resolve(session, told, now=NOW, variables=known) == by_calendar, "what was read is not read again"
 
@@ -128,8 +137,8 @@ def test_before_the_calendar_is_there_ten_working_days_are_counted_and_told(sess
     due = calendar.resolve(session, told, now=NOW, variables=known)
 
     assert isinstance(told, CountedDate)
-    assert (told, told.period, told.since) == ("cycle:draft", Period(10, Unit.WORKING, "TH-52"), TODAY)
-    assert as_day(due) == read_calendar(session, areas_of(session, "TH-52")).days_off.shift(TODAY, 10)
+    assert (told, told.period, told.since) == ("cycle:draft", CalendarPeriod(10, Unit.WORKING, "TH-52"), TODAY)
+    assert as_day(due) == read_calendar(session, areas_of(session, "TH-52")).non_working_days.shift(TODAY, 10)
 
 
 @pytest.mark.repeats_sql

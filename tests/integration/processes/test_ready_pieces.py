@@ -9,7 +9,7 @@ import pytest
 from engine import DiagramSteps, EngineConfig, InstanceState, Ports, Rehearsal, validate
 from tests.support.processes.played_pieces import Weekdays, play_pieces
 from web.processes.drafts.views import new_diagram
-from web.processes.editor.building_blocks import READY
+from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.core.calendar import BANGKOK
 from workflows.install import rules
 
@@ -21,14 +21,14 @@ def _process(*names: str) -> dict[str, bytes]:
     forms: dict[str, bytes] = {}
     for name in names:
         steps = DiagramSteps(content, file)
-        steps.insert(READY[name].content, place)
+        steps.insert(READY_BLOCKS[name].content, place)
         content = steps.written()
-        forms |= READY[name].forms
+        forms |= READY_BLOCKS[name].forms
         place = next(way.id for way in DiagramSteps(content).steps()[0].ways)
     return {file: content, **forms}
 
 
-@pytest.mark.parametrize("names", [*((name,) for name in READY), tuple(READY)], ids="+".join)
+@pytest.mark.parametrize("names", [*((name,) for name in READY_BLOCKS), tuple(READY_BLOCKS)], ids="+".join)
 @pytest.mark.parametrize("first", ["approve", "return"])
 def test_a_piece_in_a_blank_process_is_whole_and_runs_to_its_end(names: tuple[str, ...], first: str) -> None:
     files = _process(*names)

@@ -14,22 +14,22 @@ from tests.support.engine.driver import Driver
 from workflows.core.calendar import OFFICE_OPENS, end_of, moment_of, read_calendar
 from workflows.install import known_work
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.simulation.test_runs.environment import lend
+from workflows.simulation.test_runs.environment import environment_for_draft
 from workflows.simulation.test_runs.reminders import reminders
-from workflows.simulation.test_runs.runner import Hindrance, Trial, played
+from workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script
 from workflows.simulation.test_runs.script import (
-    Answer,
-    Choice,
-    Date,
+    AdvanceClock,
     LastDay,
-    Message,
+    MessageMove,
     Move,
+    OptionalStepMove,
     Script,
+    TaskAnswer,
     read_script,
-    written,
+    serialize_script,
 )
 from workflows.simulation.test_runs.start_data import planning_data
-from workflows.simulation.test_runs.stubs import StandIns
+from workflows.simulation.test_runs.stubs import StubHandlers
 
 OFFICE = '="province_strategy@" + unit'
 APPROVAL = (
@@ -57,7 +57,10 @@ def trial_of(driver: Driver, drawn: Builder, wanted: Script, *, seconds: float =
     """Play a script on a new draft."""
     with driver.engine.unit_of_work() as uow:
         draft = uow.drafts.create(drawn.file(), title="ร่าง")
-    with driver.engine.reading() as read, played(lend(read, draft.id), wanted, seconds=seconds) as trial:
+    with (
+        driver.engine.reading() as read,
+        play_script(environment_for_draft(read, draft.id), wanted, seconds=seconds) as trial,
+    ):
         yield trial
 
 
@@ -68,11 +71,11 @@ def due(trial: Trial) -> dict[str, dt.datetime | None]:
 def test_due_dates_are_counted_on_the_real_calendar(memory_driver: Driver) -> None:
     with trial_of(memory_driver, APPROVAL, script()) as trial:
         assert due(trial) == {"write": end_of(dt.date(2026, 4, 22))}, "Songkran and two weekends lie between"
-        assert trial.next_move == (day(12), Date(until=day(12)))
+        assert trial.next_move == (day(12), AdvanceClock(until=day(12)))
 
 
 def test_what_falls_due_on_the_way_happens_at_its_own_moment(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script(Date(until=day(30)))) as trial:
+    with trial_of(memory_driver, APPROVAL, script(AdvanceClock(until=day(30)))) as trial:
         assert trial.now == day(30)
         assert due(trial)["ask"] == end_of(dt.date(2026, 4, 16)), "counted from the Sunday on which it was asked"
 
@@ -84,13 +87,13 @@ def test_the_last_day_of_a_task_is_the_one_that_the_draft_gives_it(memory_driver
 
 def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Driver) -> None:
     done = script(
-        Answer(element_id="write", values={"text": "ขอ"}),
-        Message(name="answered", key="TH-52", values={"agreed": True}),
-        Date(until=day(29)),
-        Answer(element_id="sign"),
+        TaskAnswer(element_id="write", values={"text": "ขอ"}),
+        MessageMove(name="answered", key="TH-52", values={"agreed": True}),
+        AdvanceClock(until=day(29)),
+        TaskAnswer(element_id="sign"),
     )
 
-    for wanted in (done, read_script(written(done))):
+    for wanted in (done, read_script(serialize_script(done))):
         with trial_of(memory_driver, APPROVAL, wanted) as trial:
             assert trial.refused is None
             assert trial.run is not None
@@ -103,19 +106,19 @@ def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Dri
 
 
 def test_a_move_that_is_not_possible_any_more_ends_the_playing_and_says_why(memory_driver: Driver) -> None:
-    twice = (Answer(element_id="write"), Answer(element_id="write"), Date(until=day(30)))
+    twice = (TaskAnswer(element_id="write"), TaskAnswer(element_id="write"), AdvanceClock(until=day(30)))
 
     with trial_of(memory_driver, APPROVAL, script(*twice)) as trial:
         assert trial.refused is not None
-        assert (trial.refused.why, len(trial.done)) == (Hindrance.NO_TASK, 1)
+        assert (trial.refused.why, len(trial.done)) == (RefusalReason.NO_TASK, 1)
         assert [each.name for each in trial.expected] == ["answered"]
 
 
 @pytest.mark.parametrize(
-    ("until", "why"), [(day(9), Hindrance.PAST), (day(10) + dt.timedelta(days=4_000), Hindrance.TOO_FAR)]
+    ("until", "why"), [(day(9), RefusalReason.PAST), (day(10) + dt.timedelta(days=4_000), RefusalReason.TOO_FAR)]
 )
-def test_time_goes_on_and_not_for_ever(memory_driver: Driver, until: dt.datetime, why: Hindrance) -> None:
-    with trial_of(memory_driver, APPROVAL, script(Date(until=until))) as trial:
+def test_time_goes_on_and_not_for_ever(memory_driver: Driver, until: dt.datetime, why: RefusalReason) -> None:
+    with trial_of(memory_driver, APPROVAL, script(AdvanceClock(until=until))) as trial:
         assert trial.refused is not None
         assert trial.refused.why is why
 
@@ -126,9 +129,9 @@ def test_what_repeats_itself_without_end_takes_no_longer_than_a_page_may(memory_
         .boundary("wait", "tick", interrupting=False, cycle="R/PT1S").end("ticked")
     )  # fmt: skip
 
-    with trial_of(memory_driver, busy, script(Date(until=day(30))), seconds=1) as trial:
+    with trial_of(memory_driver, busy, script(AdvanceClock(until=day(30))), seconds=1) as trial:
         assert trial.refused is not None
-        assert trial.refused.why is Hindrance.TOO_LONG
+        assert trial.refused.why is RefusalReason.TOO_LONG
 
 
 def test_deployed_processes_that_a_draft_calls_are_played_along(memory_driver: Driver) -> None:
@@ -137,7 +140,7 @@ def test_deployed_processes_that_a_draft_calls_are_played_along(memory_driver: D
 
     with trial_of(memory_driver, process("outer").start().call("call", "called").end(), script()) as trial:
         assert [task.element_id for _answer, task in trial.tasks] == ["inside"]
-        trial.do(Answer(element_id="inside"))
+        trial.do(TaskAnswer(element_id="inside"))
         assert trial.is_over
 
 
@@ -146,24 +149,24 @@ def test_a_process_may_wait_for_the_message_that_begins_it(memory_driver: Driver
 
     with trial_of(memory_driver, heard, script()) as trial:
         assert (trial.run, [each.name for each in trial.awaited]) == (None, ["come"])
-        trial.do(Message(name="come"))
+        trial.do(MessageMove(name="come"))
         assert [task.element_id for _answer, task in trial.tasks] == ["act"]
 
 
 def test_what_is_left_to_choice_is_begun_by_hand_and_can_be_played_again(memory_driver: Driver) -> None:
     inside = Builder("inside").user_task("ask", name="สอบถาม", groups=OFFICE)
     free = process("free").start().ad_hoc("some", inside, until="= done").end()
-    chosen = script(Choice(element_id="some", chosen="ask"))
+    chosen = script(OptionalStepMove(element_id="some", chosen="ask"))
 
-    for wanted in (chosen, read_script(written(chosen))):
+    for wanted in (chosen, read_script(serialize_script(chosen))):
         with trial_of(memory_driver, free, wanted) as trial:
             assert trial.refused is None
             assert [each.step for each in trial.done] == ["สอบถาม"]
             assert [task.element_id for _answer, task in trial.tasks] == ["ask"]
             assert [choice.element_id for _run, choice in trial.choices] == ["some"]
-    with trial_of(memory_driver, free, script(Choice(element_id="some", chosen="nothing"))) as trial:
+    with trial_of(memory_driver, free, script(OptionalStepMove(element_id="some", chosen="nothing"))) as trial:
         assert trial.refused is not None
-        assert trial.refused.why is Hindrance.NO_CHOICE
+        assert trial.refused.why is RefusalReason.NO_CHOICE
 
 
 def test_the_system_answers_as_somebody_has_chosen_wherever_the_work_is_done(memory_driver: Driver) -> None:
@@ -181,7 +184,7 @@ def test_the_system_answers_as_somebody_has_chosen_wherever_the_work_is_done(mem
         assert usual.run is not None
         assert usual.run.variables["submission"]["edition"] == 1
         assert set(usual.answered) == {"keep", "send"}
-    with trial_of(memory_driver, asks, read_script(written(chosen))) as trial:
+    with trial_of(memory_driver, asks, read_script(serialize_script(chosen))) as trial:
         assert trial.run is not None
         assert trial.run.variables == {"unit": "TH-52", "submission": {"edition": 7}, "paid": True}
 
@@ -199,14 +202,14 @@ def test_messages_to_others_are_told_apart_from_those_that_came(memory_driver: D
         .catch("hear", message="heard", key_="= unit").end()
     )  # fmt: skip
 
-    with trial_of(memory_driver, talks, script(Message(name="heard", key="TH-52"))) as trial:
+    with trial_of(memory_driver, talks, script(MessageMove(name="heard", key="TH-52"))) as trial:
         assert [(each.name, each.correlation_key) for each in trial.sent] == [("told", "TH-52")]
         assert trial.is_over
 
 
 def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
     with trial_of(memory_driver, APPROVAL, script()) as trial:
-        (task,) = trial.heard.tasks.values()
+        (task,) = trial.recorded_events.tasks.values()
     with memory_driver.engine.reading() as read:
         found = [(one.days, one.at) for one in reminders(read.session, task, day(23))]
 
@@ -214,12 +217,12 @@ def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
 
 
 def test_every_work_of_the_product_has_an_answer_in_a_trial() -> None:
-    assert set(StandIns().table()) == set(known_work())
+    assert set(StubHandlers().table()) == set(known_work())
 
 
 def test_nothing_in_the_calendar_of_a_trial_is_due_on_a_day_off(driver: Driver) -> None:
     with driver.engine.reading() as read:
-        days_off = read_calendar(read.session, areas_of(read.session, "TH-52")).days_off
+        days_off = read_calendar(read.session, areas_of(read.session, "TH-52")).non_working_days
         begun = [dt.date(2026, 3, 1) + dt.timedelta(days=number) for number in range(40)]
         calendars = [planning_data(read.session, "TH-52", "", day)["calendar"] for day in begun]
 

@@ -17,8 +17,8 @@ from werkzeug.test import TestResponse
 from tests.security.requests.test_headers import check_headers
 from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
-from tests.support.security.permissions import Walls
-from tests.support.speedups.turns import IN_FULL, counts, in_turn, one_of_each
+from tests.support.security.permissions import PermissionSite
+from tests.support.speedups.turns import IN_FULL, counts, one_of_each, sample_cases
 from tests.support.web_areas import ROUTES, routes_by_key
 from web.core.permissions.access_terms import (
     CYCLE_DESK,
@@ -27,19 +27,25 @@ from web.core.permissions.access_terms import (
     NATION,
     OVERSEERS,
     REGION,
-    SEES,
-    Answer,
-    Line,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
 )
-from web.core.permissions.route_guards import Kind, access_of
+from web.core.permissions.route_guards import AccessLevel, access_of
 
-ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
+ANSWERS = {
+    401: ExpectedResponse.SIGN_IN,
+    403: ExpectedResponse.FORBIDDEN,
+    404: ExpectedResponse.UNKNOWN,
+    409: ExpectedResponse.CONFLICT,
+    422: ExpectedResponse.CHECKED,
+}
 CIRCLES = dict.fromkeys(GUESTS, "partners") | dict.fromkeys((NATION | REGION) - OVERSEERS - CYCLE_DESK, "bodies")
 """Roles that take turns where they are answered alike; every other standing is a circle of its own."""
-NOT_THERE = {Thing.UNKNOWN, Thing.UNKNOWN_PLAN}
-LET_IN = {Answer.YES, Answer.CHECKED}
+NOT_THERE = {AccessTarget.UNKNOWN, AccessTarget.UNKNOWN_PLAN}
+LET_IN = {ExpectedResponse.YES, ExpectedResponse.CHECKED}
 _Case = TypeVar("_Case")
 FEW = 6  # where no more are let in to the first object, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
@@ -60,13 +66,13 @@ def rule_of(app: Flask, route: Route) -> str:
     return next(rule.rule for rule in app.url_map.iter_rules(route.endpoint) if route.method in (rule.methods or set()))
 
 
-def answered(route: Route, answer: TestResponse) -> Answer | int:
+def answered(route: Route, answer: TestResponse) -> ExpectedResponse | int:
     """Return what was answered, as a word of the table; a status that has none as it is."""
     if answer.status_code in {200, 204}:
-        return Answer.YES
+        return ExpectedResponse.YES
     if answer.status_code == 303:
         led_away = "/sign-in" in answer.location and route.endpoint != "accounts.sign_out"
-        return Answer.SIGN_IN if led_away else Answer.YES
+        return ExpectedResponse.SIGN_IN if led_away else ExpectedResponse.YES
     return ANSWERS.get(answer.status_code, answer.status_code)
 
 
@@ -82,15 +88,15 @@ def _without_what_was_asked(page: str) -> str:
     return _ASKED.sub("*", page)
 
 
-def is_kept_out(walls: Walls, route: Route, who: Identity) -> bool:
+def is_kept_out(walls: PermissionSite, route: Route, who: Identity) -> bool:
     """Tell whether the view's declaration names other roles: it refuses before anybody looks at what is asked for."""
     access = access_of(walls.product.app, route.endpoint)
-    return access.kind is Kind.ROLE and who.standing != ANONYMOUS and role_now(who) not in access.roles
+    return access.kind is AccessLevel.ROLE and who.standing != ANONYMOUS and role_now(who) not in access.roles
 
 
-def standing_at(walls: Walls, route: Route, thing: Thing, who: Identity) -> str:
+def standing_at(walls: PermissionSite, route: Route, thing: AccessTarget, who: Identity) -> str:
     """A page that asks for a role and names no record answers that role alike in every unit."""
-    by_role = thing is Thing.NOTHING and access_of(walls.product.app, route.endpoint).kind is Kind.ROLE
+    by_role = thing is AccessTarget.NOTHING and access_of(walls.product.app, route.endpoint).kind is AccessLevel.ROLE
     return who.role if by_role and who.far else who.standing
 
 
@@ -109,7 +115,7 @@ def taking_part(route: Route) -> list[Identity]:
     return one_of_each(identities(), route.method + route.endpoint, kind=kind)
 
 
-def speakers(walls: Walls, route: Route, line: Line, chosen: list[Identity]) -> list[Identity]:
+def speakers(walls: PermissionSite, route: Route, line: AccessLine, chosen: list[Identity]) -> list[Identity]:
     """Return for each answer one who is let in to the first object, and one who is not; in full all."""
     rule, first = rule_of(walls.product.app, route), route.lines[0]
     return one_of_each(
@@ -123,10 +129,10 @@ def speakers(walls: Walls, route: Route, line: Line, chosen: list[Identity]) -> 
     )
 
 
-def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
+def asking(walls: PermissionSite, route: Route) -> Iterator[tuple[AccessLine, Identity]]:
     """Yield who asks for what. In short: for the first object each circle that is refused, for the others speakers."""
     chosen, first = taking_part(route), route.lines[0]
-    let_in = [who for who in chosen if first.answer(who.standing) is Answer.YES]
+    let_in = [who for who in chosen if first.answer(who.standing) is ExpectedResponse.YES]
     resting = resting_of(let_in, route.endpoint + first.thing, every=8) if len(let_in) > FEW else set()
     told_nothing: set[Identity] = set()
     for line in sorted(route.lines, key=lambda line: line.thing in NOT_THERE):
@@ -136,16 +142,16 @@ def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
         if line.thing in NOT_THERE:  # what they were told of the others is compared with this
             wanted |= told_nothing
         else:
-            told_nothing |= {who for who in wanted if line.answer(who.standing) is Answer.UNKNOWN}
+            told_nothing |= {who for who in wanted if line.answer(who.standing) is ExpectedResponse.UNKNOWN}
         yield from ((line, who) for who in chosen if who in wanted)
 
 
 def resting_of(cases: list[_Case], name: str, *, every: int) -> set[_Case]:
     """Return those whose turn it is not."""
-    return set(cases) - set(in_turn(cases, name, every=every)) if cases else set()
+    return set(cases) - set(sample_cases(cases, name, every=every)) if cases else set()
 
 
-def ask(walls: Walls, route: Route, line: Line, who: Identity) -> TestResponse | None:
+def ask(walls: PermissionSite, route: Route, line: AccessLine, who: Identity) -> TestResponse | None:
     """Send a line's request as somebody; None where they have no such object."""
     address = address_of(walls, who, rule_of(walls.product.app, route), line.thing)
     if address is None:
@@ -154,7 +160,7 @@ def ask(walls: Walls, route: Route, line: Line, who: Identity) -> TestResponse |
     return walls.ask(who.name, route.method, address, form)
 
 
-def test_every_method_of_every_address_stands_in_the_table(walls: Walls) -> None:
+def test_every_method_of_every_address_stands_in_the_table(walls: PermissionSite) -> None:
     known = methods_of(walls.product.app)
 
     assert {f"{method} {endpoint}" for method, endpoint in known - routes_by_key().keys()} == set(), "without a row"
@@ -172,24 +178,24 @@ def test_the_table_contradicts_itself_nowhere() -> None:
             assert set(named) <= EVERYBODY, (route.endpoint, line.thing)
 
 
-def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(walls: Walls) -> None:
+def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(walls: PermissionSite) -> None:
     for route in ROUTES:
         named = re.sub(r"<any\(.*?\):\w+>", "", rule_of(walls.product.app, route))  # one of some words names no record
         if "<" in named:
-            assert Thing.UNKNOWN in {line.thing for line in route.lines}, route.endpoint
+            assert AccessTarget.UNKNOWN in {line.thing for line in route.lines}, route.endpoint
 
 
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")
-def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
+def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route) -> None:
     kept_out = [who for who in identities() if is_kept_out(walls, route, who)]
     wrong = [
         f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in"
         for line in route.lines
         for who in kept_out
-        if line.answer(who.standing) is not Answer.FORBIDDEN
+        if line.answer(who.standing) is not ExpectedResponse.FORBIDDEN
     ]
     unknown: dict[str, object] = {}
-    foreign: list[tuple[Identity, Thing, object]] = []
+    foreign: list[tuple[Identity, AccessTarget, object]] = []
     asked = list(asking(walls, route))
     # A declaration refuses roles whatever they ask for, wherever they are: those of these who ask take turns.
     refused = resting_of(sorted({role_now(who) for _, who in asked if who in kept_out}), route.endpoint, every=6)
@@ -206,19 +212,21 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
         counts["matrix_checked"] += 1
         check_headers(answer, secure=False)
         got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.thing, who))
-        if got is Answer.FORBIDDEN:
+        if got is ExpectedResponse.FORBIDDEN:
             refused.add(role_now(who))
         if got != expected:
             wrong.append(f"{line.thing} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
         if walls.has_changed():
             walls.restore()
             if (route.method == "GET" and route.trace is None) or got not in LET_IN:
-                allowed = got is Answer.CONFLICT and route.endpoint == "tasks.complete"  # keeps what was typed
+                allowed = (
+                    got is ExpectedResponse.CONFLICT and route.endpoint == "tasks.complete"
+                )  # keeps what was typed
                 if not allowed:
                     wrong.append(f"{line.thing} as {who.name}: {got}, and yet something was written")
-        if got is Answer.UNKNOWN and line.thing in NOT_THERE:
+        if got is ExpectedResponse.UNKNOWN and line.thing in NOT_THERE:
             unknown[who.name] = told(answer)
-        elif got is Answer.UNKNOWN:
+        elif got is ExpectedResponse.UNKNOWN:
             foreign.append((who, line.thing, told(answer)))
 
     for who, thing, page in foreign:
@@ -230,6 +238,6 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
 def test_the_table_says_of_plans_what_it_says_of_their_lists() -> None:
     seen = routes_by_key()["GET", "plans.plan"]
 
-    assert {line.thing: line.answers[Answer.YES] for line in seen.lines if line.thing in SEES} == {
-        line.thing: SEES[line.thing] for line in seen.lines if line.thing in SEES
+    assert {line.thing: line.answers[ExpectedResponse.YES] for line in seen.lines if line.thing in VISIBLE_TO} == {
+        line.thing: VISIBLE_TO[line.thing] for line in seen.lines if line.thing in VISIBLE_TO
     }

@@ -75,11 +75,11 @@ def test_a_view_that_came_later_and_declares_nothing_is_closed_to_everybody(pers
 
 
 def test_a_role_declaration_opens_to_these_roles_only() -> None:
-    declared = route_guards.Access(route_guards.Kind.ROLE, frozenset({"system_admin"}))
+    declared = route_guards.Access(route_guards.AccessLevel.ROLE, frozenset({"system_admin"}))
 
     assert declared.allows(Person(frozenset({"system_admin"})))
     assert not declared.allows(Person(frozenset({"governor"})))
-    assert not route_guards.Access(route_guards.Kind.CLOSED, frozenset({"governor"})).allows(
+    assert not route_guards.Access(route_guards.AccessLevel.CLOSED, frozenset({"governor"})).allows(
         Person(frozenset({"governor"}))
     )
 

@@ -13,18 +13,18 @@ import structlog
 
 from engine import Actor
 from tests.support.security.permission_requests import ANOTHER_DATE, NEW_CYCLE, a_version
-from tests.support.security.permissions import CYCLE, FINISHED, KRABI, LAMPANG, LAMPHUN, PDF, Walls
+from tests.support.security.permissions import CYCLE, FINISHED, KRABI, LAMPANG, LAMPHUN, PDF, PermissionSite
 from web.core.config.settings import Settings
 from web.core.runtime.logs import configure_logging
 
 REFUSED: Final = {403, 404}
 PLANNER, GOVERNOR, ADMIN, AUDITOR = "home-province_strategy", "home-governor", "home-system_admin", "home-auditor"
-Address = str | Callable[[Walls], str]
-Form = dict[str, Any] | Callable[[Walls], dict[str, Any]]
+Address = str | Callable[[PermissionSite], str]
+Form = dict[str, Any] | Callable[[PermissionSite], dict[str, Any]]
 Flow = tuple[str, str, Address, Form]
 
 
-def task(who: str, kind: str, act: str) -> Callable[[Walls], str]:
+def task(who: str, kind: str, act: str) -> Callable[[PermissionSite], str]:
     return lambda walls: f"/tasks/{walls.tasks[who, kind]}/{act}"
 
 
@@ -115,7 +115,9 @@ def test_there_are_as_many_attempts_as_the_plan_of_tests_asks() -> None:
     assert len({(name, who) for name, who, *_rest in FLOWS}) >= 50
 
 
-def test_every_attempt_is_refused_changes_nothing_and_is_logged_without_a_name(walls: Walls, log: io.StringIO) -> None:
+def test_every_attempt_is_refused_changes_nothing_and_is_logged_without_a_name(
+    walls: PermissionSite, log: io.StringIO
+) -> None:
     wrong = []
     for name, who, address, form in FLOWS:
         where = address(walls) if callable(address) else address
@@ -138,7 +140,7 @@ def test_every_attempt_is_refused_changes_nothing_and_is_logged_without_a_name(w
 @pytest.mark.parametrize(
     "whom", ["wall-home-system_admin", "wall-far-governor", "wall-home-deputy_governor", "nobody", "system"]
 )
-def test_work_is_handed_to_nobody_who_may_not_do_it(walls: Walls, log: io.StringIO, whom: str) -> None:
+def test_work_is_handed_to_nobody_who_may_not_do_it(walls: PermissionSite, log: io.StringIO, whom: str) -> None:
     own = walls.tasks[GOVERNOR, "own"]
 
     walls.ask(GOVERNOR, "POST", f"/tasks/{own}/hand-over", {"colleague": whom, "reason": "x"})
@@ -148,7 +150,7 @@ def test_work_is_handed_to_nobody_who_may_not_do_it(walls: Walls, log: io.String
 
 
 @pytest.mark.parametrize("asked", ["system_admin@TH", "governor@TH-81", "governor@TH-52#1"])
-def test_signing_in_chooses_no_position_that_one_has_not(walls: Walls, asked: str) -> None:
+def test_signing_in_chooses_no_position_that_one_has_not(walls: PermissionSite, asked: str) -> None:
     client = walls.product.app.test_client()
     page = client.get("/sign-in").text
     token = page.split('name="csrf-token" content="')[1].split('"')[0]
@@ -159,7 +161,7 @@ def test_signing_in_chooses_no_position_that_one_has_not(walls: Walls, asked: st
     assert client.get(f"/plans/{KRABI}").status_code == 404
 
 
-def test_a_plan_that_is_finished_takes_nothing_more(walls: Walls) -> None:
+def test_a_plan_that_is_finished_takes_nothing_more(walls: PermissionSite) -> None:
     before = walls.dump()
 
     upload = walls.ask(PLANNER, "POST", f"/plans/{FINISHED}/files", a_file())
@@ -169,7 +171,7 @@ def test_a_plan_that_is_finished_takes_nothing_more(walls: Walls) -> None:
     assert walls.dump() == before
 
 
-def test_steps_are_done_in_their_order_and_once(walls: Walls) -> None:
+def test_steps_are_done_in_their_order_and_once(walls: PermissionSite) -> None:
     engine, planner = walls.product.engine, Actor("wall-home-province_strategy")
     first = walls.product.task(LAMPANG, "work_plan")
     engine.claim(first.id, planner)
@@ -185,7 +187,9 @@ def test_steps_are_done_in_their_order_and_once(walls: Walls) -> None:
     assert {found.id for found in engine.tasks(business_key=LAMPANG)} - known == opened
 
 
-def test_who_lost_the_position_while_the_page_was_open_finishes_nothing(walls: Walls, log: io.StringIO) -> None:
+def test_who_lost_the_position_while_the_page_was_open_finishes_nothing(
+    walls: PermissionSite, log: io.StringIO
+) -> None:
     own = walls.tasks["expired-governor", "own"]
 
     answer = walls.ask("expired-governor", "POST", f"/tasks/{own}/complete", {"v:note": "x"})

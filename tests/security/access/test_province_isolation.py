@@ -16,13 +16,13 @@ from werkzeug.test import TestResponse
 from engine import SYSTEM, Actor, InboxFilter, TaskList
 from tests.support.security.canaries import CANARIES, plant, send_to_review
 from tests.support.security.permission_requests import UNKNOWN_ID
-from tests.support.security.permissions import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, Walls
-from tests.support.speedups.turns import in_turn
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import appoint, end_holding
+from tests.support.security.permissions import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, PermissionSite
+from tests.support.speedups.turns import sample_cases
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.plans.models import Observation, PlanFile
 
-PROVINCE: Final = ("home-province_strategy", *in_turn(("acting-governor", "home-agency"), "province", every=2))
+PROVINCE: Final = ("home-province_strategy", *sample_cases(("acting-governor", "home-agency"), "province", every=2))
 CLUSTER: Final = ("home-cluster_office",)
 REGION: Final = ("home-regional_subcommittee",)
 NONE: Final = ("expired-governor",)
@@ -46,7 +46,7 @@ _LEAVES_A_TRACE = re.compile(r"/notifications/\d+$|/plans/.+/files/\d+")  # thei
 MOST_PAGES: Final = 40
 
 
-def crawl(walls: Walls, who: str, doors: Iterable[str] = DOORS) -> dict[str, str]:
+def crawl(walls: PermissionSite, who: str, doors: Iterable[str] = DOORS) -> dict[str, str]:
     """Return every page that somebody reaches by links, without what is new in each answer."""
     found: dict[str, str] = {}
     waiting = list(doors)
@@ -69,7 +69,7 @@ def _read(answer: TestResponse) -> str:
     return "\n".join(str(cell) for sheet in sheets for row in sheet.values for cell in row)
 
 
-def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: Walls) -> None:
+def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: PermissionSite) -> None:
     plant(walls, "TH-52")
     # From far to near; each looks again when all has happened that they must learn nothing of.
     behind = {"TH-81": REGION, "TH-57": CLUSTER, "TH-51": (*PROVINCE, *NONE)}
@@ -94,7 +94,7 @@ def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: Walls) -> N
     assert CANARIES["TH-57"] in "".join(pages["home-regional_subcommittee"].values())
 
 
-def test_searches_and_filters_find_nothing_beyond_a_wall(walls: Walls) -> None:
+def test_searches_and_filters_find_nothing_beyond_a_wall(walls: PermissionSite) -> None:
     for unit in CANARIES:
         plant(walls, unit)
 
@@ -114,7 +114,7 @@ def test_searches_and_filters_find_nothing_beyond_a_wall(walls: Walls) -> None:
     assert _NEW.sub("*", south).replace("SOUTH", "?") == _NEW.sub("*", nowhere).replace("NOWHERE", "?")
 
 
-def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: Walls) -> None:
+def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: PermissionSite) -> None:
     plant(walls, "TH-81")
     with walls.product.engine.reading() as read:
         file = read.session.scalars(select(PlanFile).where(PlanFile.name == f"{CANARIES['TH-81']}.pdf")).one()
@@ -142,14 +142,14 @@ def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: Walls) -> None:
         assert _NEW.sub("*", pane.text).replace(tasks[0], "?") == _NEW.sub("*", none.text).replace(UNKNOWN_ID, "?")
 
 
-def tasks_on(walls: Walls, address: str) -> set[str] | None:
+def tasks_on(walls: PermissionSite, address: str) -> set[str] | None:
     """Return the tasks that a page leads to; None where the continuation is refused."""
     answer = walls.ask("home-governor", "GET", address)
     assert answer.status_code in {200, 422}
     return set(re.findall(r"[?&;/]tasks?[=/](\d+)", answer.text)) if answer.status_code == 200 else None
 
 
-def test_a_cursor_of_somebody_else_continues_only_the_own_list(walls: Walls) -> None:
+def test_a_cursor_of_somebody_else_continues_only_the_own_list(walls: PermissionSite) -> None:
     plant(walls, "TH-81")
     far = InboxFilter(person="wall-far-governor", groups=frozenset({"governor@TH-81"}))
     with walls.product.engine.reading() as read:
@@ -169,7 +169,7 @@ def test_a_cursor_of_somebody_else_continues_only_the_own_list(walls: Walls) -> 
         assert set(re.findall(r'href="/notifications/(\d+)"', told)) <= {str(walls.messages["home-governor"])}
 
 
-def test_who_goes_to_another_province_leaves_its_work_behind(walls: Walls) -> None:
+def test_who_goes_to_another_province_leaves_its_work_behind(walls: PermissionSite) -> None:
     plant(walls, "TH-52")
     planner, engine = "wall-home-province_strategy", walls.product.engine
     before, now = "province_strategy@TH-52", walls.product.clock.now()
@@ -182,8 +182,8 @@ def test_who_goes_to_another_province_leaves_its_work_behind(walls: Walls) -> No
     own = (task, done, waiting)
     assert {walls.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code for one in own} == {200}
     with engine.unit_of_work(SYSTEM) as uow:
-        holding = uow.session.scalars(select(Holding).where(Holding.person_id == planner)).one()
-        end_holding(uow.session, holding.id, end=now, reason="transferred", actor=SYSTEM)
+        holding = uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == planner)).one()
+        end_appointment(uow.session, holding.id, end=now, reason="transferred", actor=SYSTEM)
         appoint(uow.session, planner, "province_strategy@TH-81", start=now, actor=SYSTEM, now=now)
     walls.sign_in("home-province_strategy")
 
@@ -197,7 +197,7 @@ def test_who_goes_to_another_province_leaves_its_work_behind(walls: Walls) -> No
     assert walls.ask("home-province_strategy", "GET", f"/plans/{KRABI}").status_code == 200
 
 
-def test_a_part_in_the_review_of_a_cycle_shows_no_other_region(walls: Walls) -> None:
+def test_a_part_in_the_review_of_a_cycle_shows_no_other_region(walls: PermissionSite) -> None:
     engine, person = walls.product.engine, "wall-home-regional_subcommittee"
     run = engine.start("wall", {"who": "regional_subcommittee@NORTH", "next": "regional_subcommittee@SOUTH"}, CYCLE)
     own = engine.tasks(instance_id=run.id)[0]

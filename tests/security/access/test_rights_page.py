@@ -7,26 +7,40 @@ from html import unescape
 
 import pytest
 
-from tests.support.security.permissions import Walls
+from tests.support.security.permissions import PermissionSite
 from tests.support.web_areas import ROUTES
-from web.administration.access_table.labels import ANSWERS, HEADINGS, THINGS, standings, who_words
-from web.core.permissions.access_terms import EVERYBODY, IN_OFFICE, NATION, NO_POSITION, PROVINCE, SIGNED_IN, Answer
+from web.administration.access_table.labels import (
+    ANSWERS,
+    HEADINGS,
+    THINGS,
+    describe_user_categories,
+    user_category_labels,
+)
+from web.core.permissions.access_terms import (
+    EVERYBODY,
+    IN_OFFICE,
+    NATION,
+    NO_POSITION,
+    PROVINCE,
+    SIGNED_IN,
+    ExpectedResponse,
+)
 
 LINES = [line for route in ROUTES for line in route.lines]
 
 
-def all_pages(walls: Walls, who: str, url: str) -> list[str]:
+def all_pages(walls: PermissionSite, who: str, url: str) -> list[str]:
     pages = [walls.ask(who, "GET", url).text]
     while following := re.search(r'rel="next" href="([^"]+)"', pages[-1]):
         pages.append(walls.ask(who, "GET", unescape(following[1])).text)
     return pages
 
 
-def test_no_page_of_the_table_is_large(walls: Walls) -> None:
+def test_no_page_of_the_table_is_large(walls: PermissionSite) -> None:
     assert max(len(page.encode()) for page in all_pages(walls, "home-auditor", "/rights")) < 500_000
 
 
-def test_each_heading_has_a_link_to_the_page_where_it_starts(walls: Walls) -> None:
+def test_each_heading_has_a_link_to_the_page_where_it_starts(walls: PermissionSite) -> None:
     pages = all_pages(walls, "home-auditor", "/rights?who=governor")
     starts: dict[str, int] = {}
     for number, page in enumerate(pages, start=1):
@@ -44,7 +58,7 @@ def answers_on(page: str) -> list[str]:
 
 
 @pytest.mark.parametrize("who", ["home-auditor", "home-system_admin", "acting-system_admin"])
-def test_auditors_and_administrators_read_every_address_and_every_line(walls: Walls, who: str) -> None:
+def test_auditors_and_administrators_read_every_address_and_every_line(walls: PermissionSite, who: str) -> None:
     page = unescape("".join(all_pages(walls, who, "/rights")))
 
     for rule in walls.product.app.url_map.iter_rules():
@@ -55,45 +69,45 @@ def test_auditors_and_administrators_read_every_address_and_every_line(walls: Wa
 
 
 @pytest.mark.parametrize("who", ["governor", "auditor", "elsewhere", "no_position", "anonymous"])
-def test_cut_to_one_role_the_page_says_what_the_table_answers_it(walls: Walls, who: str) -> None:
+def test_cut_to_one_role_the_page_says_what_the_table_answers_it(walls: PermissionSite, who: str) -> None:
     page = "".join(all_pages(walls, "home-auditor", f"/rights?who={who}"))
 
     assert answers_on(page) == [line.answer(who).value for line in LINES]
 
 
-def test_a_role_that_there_is_not_counts_as_not_said(walls: Walls) -> None:
+def test_a_role_that_there_is_not_counts_as_not_said(walls: PermissionSite) -> None:
     page = "".join(all_pages(walls, "home-auditor", "/rights?who=%3Cscript%3E"))
 
     assert "<script>" not in page.split("<main")[1]
     assert len(answers_on(page)) > len(LINES)
 
 
-def test_everybody_is_told_once_on_each_line(walls: Walls) -> None:
+def test_everybody_is_told_once_on_each_line(walls: PermissionSite) -> None:
     with walls.product.app.test_request_context("/"):
         for line in LINES:
-            groups = {answer: {who for who in EVERYBODY if line.answer(who) is answer} for answer in Answer}
+            groups = {answer: {who for who in EVERYBODY if line.answer(who) is answer} for answer in ExpectedResponse}
             assert sum(map(len, groups.values())) == len(EVERYBODY)
-            assert all(who_words(members) for members in groups.values() if members)
+            assert all(describe_user_categories(members) for members in groups.values() if members)
 
 
-def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: Walls) -> None:
+def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: PermissionSite) -> None:
     with walls.product.app.test_request_context("/"):
-        known = standings()
+        known = user_category_labels()
 
-        assert who_words(EVERYBODY) == "ทุกคน"
-        assert who_words(SIGNED_IN) == "ทุกคนที่เข้าสู่ระบบแล้ว"
-        assert who_words(IN_OFFICE) == "ทุกบทบาท"
-        assert who_words(PROVINCE | {"nesdc"}) == f"จังหวัด, {known['nesdc']}"
-        assert who_words(NATION - {"system_admin"}) == f"หน่วยงานระดับชาติยกเว้น{known['system_admin']}"
-        assert who_words({NO_POSITION}) == known[NO_POSITION]
+        assert describe_user_categories(EVERYBODY) == "ทุกคน"
+        assert describe_user_categories(SIGNED_IN) == "ทุกคนที่เข้าสู่ระบบแล้ว"
+        assert describe_user_categories(IN_OFFICE) == "ทุกบทบาท"
+        assert describe_user_categories(PROVINCE | {"nesdc"}) == f"จังหวัด, {known['nesdc']}"
+        assert describe_user_categories(NATION - {"system_admin"}) == f"หน่วยงานระดับชาติยกเว้น{known['system_admin']}"
+        assert describe_user_categories({NO_POSITION}) == known[NO_POSITION]
 
 
 def test_every_term_of_the_table_has_words() -> None:
     assert {line.thing for line in LINES} <= THINGS.keys()
-    assert set(Answer) == ANSWERS.keys()
+    assert set(ExpectedResponse) == ANSWERS.keys()
     assert {route.heading for route in ROUTES} == HEADINGS.keys()
 
 
-def test_the_page_has_its_place_among_the_administration(walls: Walls) -> None:
+def test_the_page_has_its_place_among_the_administration(walls: PermissionSite) -> None:
     assert 'href="/rights"' in walls.ask("home-auditor", "GET", "/tasks").text
     assert 'href="/rights"' not in walls.ask("home-governor", "GET", "/tasks").text

@@ -18,12 +18,12 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
-from tests.support.security.permissions import CYCLE, LAMPANG, PDF, Walls
-from tests.support.speedups.turns import in_turn, one_of_each
+from tests.support.security.permissions import CYCLE, LAMPANG, PDF, PermissionSite
+from tests.support.speedups.turns import one_of_each, sample_cases
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
-from workflows.participation.opinions.process.handlers import keep_spoken
+from workflows.participation.opinions.process.handlers import store_meeting_opinions
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.commands import attach_file
 from workflows.plans.consultation.consultations import invite, open_consultation
@@ -64,7 +64,7 @@ def consult(session: Session, document: Document, now: dt.datetime) -> None:
     send_on(session, document, now)
     held = open_consultation(session, document, edition=1, instance_id=str(document.process_instance_id), now=now)
     said = [{"text": "ขอเพิ่มพื้นที่สีเขียว", "speaker": SPEAKER, "sector": Sector.CIVIL}]
-    keep_spoken(session, Round(held, document), said, now)
+    store_meeting_opinions(session, Round(held, document), said, now)
 
 
 def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
@@ -72,7 +72,7 @@ def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
     document.submitted_at = now
 
 
-def book_of(walls: Walls, plan: str, kind: FileRole = FileRole.PLAN) -> str:
+def book_of(walls: PermissionSite, plan: str, kind: FileRole = FileRole.PLAN) -> str:
     """Return the address of the plan book; the cluster writes its own when it is first asked for."""
     engine = walls.product.engine
     books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
@@ -85,7 +85,7 @@ def book_of(walls: Walls, plan: str, kind: FileRole = FileRole.PLAN) -> str:
     return f"/plans/{plan}/files/{book}"
 
 
-def reads_the_draft(walls: Walls, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
+def reads_the_draft(walls: PermissionSite, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
     """Ask for the file, and whether the page of the plan leads to it: both say the same."""
     address = book_of(walls, plan, kind)
     answer = walls.ask(f"home-{role}", "GET", address)
@@ -96,7 +96,7 @@ def reads_the_draft(walls: Walls, role: str, plan: str, kind: FileRole = FileRol
     return answer.status_code == 200
 
 
-def reads_names(walls: Walls, role: str, plan: str) -> bool:
+def reads_names(walls: PermissionSite, role: str, plan: str) -> bool:
     page = walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
     assert "ขอเพิ่มพื้นที่สีเขียว" in page
     return SPEAKER in page
@@ -108,7 +108,7 @@ def collect(session: Session, document: Document, now: dt.datetime) -> None:
     session.add(DataReturn(document_id=document.id, unit="TH-52-OTHER", name="สำนักงานสมมติ", **said))
 
 
-def reads_data(walls: Walls, role: str, _plan: str) -> bool:
+def reads_data(walls: PermissionSite, role: str, _plan: str) -> bool:
     return DATA in walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=all").text
 
 
@@ -119,17 +119,17 @@ def withhold(session: Session, document: Document, now: dt.datetime) -> None:
     session.add(Withholding(document_id=document.id, withholds=True, at=now, **said))
 
 
-def reads_withheld(walls: Walls, role: str, plan: str) -> bool:
+def reads_withheld(walls: PermissionSite, role: str, plan: str) -> bool:
     reads = reads_the_draft(walls, role, plan, FileRole.ATTACHMENT)
     assert (walls.ask(f"home-{role}", "GET", book_of(walls, plan)).status_code == HTTPStatus.OK) == reads
     return reads
 
 
-def opens_invitation(walls: Walls, role: str, plan: str) -> bool:
+def opens_invitation(walls: PermissionSite, role: str, plan: str) -> bool:
     return walls.ask(f"home-{role}", "GET", f"/plans/{plan}/invitation").status_code == HTTPStatus.OK
 
 
-def explains(walls: Walls, role: str, plan: str) -> bool:
+def explains(walls: PermissionSite, role: str, plan: str) -> bool:
     with walls.product.engine.reading() as read:
         try:
             Authority(Directory()).check_unit(
@@ -140,7 +140,7 @@ def explains(walls: Walls, role: str, plan: str) -> bool:
     return True
 
 
-def reads_rules(walls: Walls, role: str, _plan: str) -> bool:
+def reads_rules(walls: PermissionSite, role: str, _plan: str) -> bool:
     found = {
         walls.ask(f"home-{role}", "GET", page).status_code for page in ("/processes", "/processes/repairs", "/ladders")
     }
@@ -149,7 +149,7 @@ def reads_rules(walls: Walls, role: str, _plan: str) -> bool:
 
 
 Stage = Callable[[Session, Document, dt.datetime], None]
-LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] = {
+LINES: Final[dict[str, tuple[Stage | None, Callable[[PermissionSite, str, str], bool]]]] = {
     "The working copy": (None, reads_the_draft),
     "An edition submitted only to the owner's committee": (send_on, reads_the_draft),
     "An edition in consultation, and later submitted editions": (consult, reads_the_draft),
@@ -176,7 +176,7 @@ def test_the_table_has_these_lines_and_no_other() -> None:
 @pytest.mark.parametrize(
     ("what", "plan"), [(what, plan) for what in LINES for plan in WHO if (what, plan) != (OF_PROVINCES, CLUSTER)]
 )
-def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan: str) -> None:
+def test_everybody_is_answered_as_the_manual_says(walls: PermissionSite, what: str, plan: str) -> None:
     stage, sees = LINES[what]
     for kind in (FileRole.PLAN, FileRole.ATTACHMENT, *NAMING_PEOPLE):
         book_of(walls, plan, kind)
@@ -186,7 +186,7 @@ def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan:
             stage(uow.session, document, uow.now)
 
     asked = {  # in short, those of a column take turns
-        who: roles if what == OF_PROVINCES else in_turn(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
+        who: roles if what == OF_PROVINCES else sample_cases(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
         for who, roles in (WHO[plan] | _ABOVE).items()
     }
 
@@ -195,7 +195,7 @@ def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan:
     assert found == {who: {said} for who, said in read_table()[what].items()}
 
 
-def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(walls: Walls) -> None:
+def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(walls: PermissionSite) -> None:
     """The chamber of Lampang is invited by the cluster; the network of its rivers is not."""
     page, asked = f"/plans/{CLUSTER}", ("home-business", "home-civil_society")
     book = book_of(walls, CLUSTER)
@@ -212,7 +212,7 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(wall
             held,
             meeting,
             {},
-            known=[{"name": "หอการค้า", "unit": "TH-52-CHAMBER", "role": "business"}],
+            known_parties=[{"name": "หอการค้า", "unit": "TH-52-CHAMBER", "role": "business"}],
             now=now,
         )
 
@@ -228,7 +228,7 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(wall
         assert closed_doors(walls, role, [f"{page}?tab=all"]) == {}, role
 
 
-def closed_doors(walls: Walls, role: str, pages: Iterable[str]) -> dict[str, int]:
+def closed_doors(walls: PermissionSite, role: str, pages: Iterable[str]) -> dict[str, int]:
     """Open pages and whatever they lead to; return what does not open, by the page and the address on it."""
     closed, known = {}, {}
     for page in pages:
@@ -248,7 +248,7 @@ def closed_doors(walls: Walls, role: str, pages: Iterable[str]) -> dict[str, int
 
 
 @pytest.mark.parametrize("role", ["agency", "governor", "cluster_office", "nesdc", "auditor"])
-def test_no_page_leads_to_what_its_reader_may_not_open(walls: Walls, role: str) -> None:
+def test_no_page_leads_to_what_its_reader_may_not_open(walls: PermissionSite, role: str) -> None:
     pages = [
         "/tasks?tab=waiting", f"/tasks/{walls.tasks[f'home-{role}', 'own']}", "/plans", f"/plans/{LAMPANG}?tab=all",
         "/deadlines", f"/deadlines/{walls.deadlines[LAMPANG]}", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/calendar",
@@ -258,7 +258,7 @@ def test_no_page_leads_to_what_its_reader_may_not_open(walls: Walls, role: str) 
     assert closed_doors(walls, role, pages) == {}
 
 
-def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(walls: Walls) -> None:
+def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(walls: PermissionSite) -> None:
     pages = [
         "/processes", f"/processes/{walls.definition}", f"/processes/{walls.definition}/compare", "/processes/repairs",
         f"/processes/repairs/{walls.request}", "/ladders", "/ladders/ahead", f"/ladders/{DEFAULT}",

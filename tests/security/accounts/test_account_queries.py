@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy import create_engine, event
 
-from tests.support.organization.accounts import Accounts, attempt
+from tests.support.organization.accounts import Accounts, attempt_sign_in
 
 
 def plans(office: Accounts, sent: list[tuple[str, Any]]) -> str:
@@ -39,7 +39,7 @@ def test_no_table_of_accounts_is_read_through(office: Accounts) -> None:
     engine = office.engine._database.engine
     event.listen(engine, "before_cursor_execute", collect)
     try:
-        attempt(office.visitor(), "somchai", "wrong")
+        attempt_sign_in(office.visitor(), "somchai", "wrong")
         for path in (
             "/tasks",
             "/sessions",

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.support.organization.accounts import code_at
-from web.core.encryption import SealBroken, Sealer
+from web.core.encryption import SealBroken, SecretCipher
 from web.organization.accounts.credentials.readable_codes import clean_code
 from web.organization.accounts.credentials.two_factor import STEP, matching_step
 
@@ -55,7 +55,7 @@ def test_whatever_is_typed_is_read(text: str) -> None:
 
 @given(st.text(max_size=60), st.text(max_size=20), st.binary(max_size=8))
 def test_what_is_sealed_opens_for_its_purpose_only(text: str, purpose: str, noise: bytes) -> None:
-    sealer = Sealer("k" * 40)
+    sealer = SecretCipher("k" * 40)
     sealed = sealer.seal(text, purpose=purpose)
 
     assert sealer.unseal(sealed, purpose=purpose) == text
@@ -65,4 +65,4 @@ def test_what_is_sealed_opens_for_its_purpose_only(text: str, purpose: str, nois
     with pytest.raises(SealBroken):
         sealer.unseal(sealed, purpose=purpose + "x")
     with pytest.raises(SealBroken):
-        Sealer("other" * 8).unseal(sealed, purpose=purpose)
+        SecretCipher("other" * 8).unseal(sealed, purpose=purpose)

@@ -9,23 +9,23 @@ from pathlib import Path
 import pytest
 
 from engine import SYSTEM
-from tests.support.organization.staffed import TUESDAY, Staffed, set_password
+from tests.support.organization.staffed import TUESDAY, StaffedInstallation, set_password
 from tests.support.web import PASSWORD, Browser
-from web.core.encryption import Sealer
+from web.core.encryption import SecretCipher
 from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.models import Account
 from web.organization.accounts.service import any_account, create_account
 from workflows.organization.models import Person
-from workflows.organization.positions.appointments import leave
+from workflows.organization.positions.appointments import record_departure
 
 ADDRESS, NUMBER = "kanda@lampang.go.th", "482710"
 
 
 @pytest.fixture
-def staffed(database_url: str, tmp_path: Path) -> Iterator[Staffed]:
-    opened = Staffed(database_url, tmp_path)
+def staffed(database_url: str, tmp_path: Path) -> Iterator[StaffedInstallation]:
+    opened = StaffedInstallation(database_url, tmp_path)
     hashed = hash_password(PASSWORD)
     for person, login, password in (("kanda", NUMBER, hashed), ("wipa", "482711", None)):
         opened.employ(person, f"นาง{person}", email=f"{person}@lampang.go.th")
@@ -35,30 +35,30 @@ def staffed(database_url: str, tmp_path: Path) -> Iterator[Staffed]:
     opened.engine.close()
 
 
-def let_leave(staffed: Staffed, person: str, **after: float) -> None:
+def let_leave(staffed: StaffedInstallation, person: str, **after: float) -> None:
     """Let somebody leave some time from now."""
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         at = staffed.clock.advance(**after)
-        leave(uow.session, person, at=at, reason="ลาออก", actor=SYSTEM)
+        record_departure(uow.session, person, at=at, reason="ลาออก", actor=SYSTEM)
     staffed.clock.set(TUESDAY)
 
 
-def link(staffed: Staffed, person: str, purpose: Purpose) -> str:
+def link(staffed: StaffedInstallation, person: str, purpose: Purpose) -> str:
     account = staffed.account(person)
     assert account is not None
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         return new_link(uow.session, account_id=account.id, purpose=purpose, now=uow.now)
 
 
-def sign_in(staffed: Staffed, name: str) -> tuple[int, Browser]:
+def sign_in(staffed: StaffedInstallation, name: str) -> tuple[int, Browser]:
     browser = staffed.visitor()
     return browser.post("/sign-in", {"login": name, "password": PASSWORD}).status_code, browser
 
 
-def give_factor(staffed: Staffed, account: Account) -> str:
+def give_factor(staffed: StaffedInstallation, account: Account) -> str:
     """Let an account have a second step; returns a recovery code."""
     shown, stored = two_factor.new_recovery_codes()
-    sealed = Sealer(staffed.settings.secret_key).seal(
+    sealed = SecretCipher(staffed.settings.secret_key).seal(
         two_factor.new_secret(), purpose=two_factor.purpose_of(account.id)
     )
     with staffed.engine.unit_of_work(SYSTEM) as uow:
@@ -67,7 +67,7 @@ def give_factor(staffed: Staffed, account: Account) -> str:
     return shown[0]
 
 
-def test_nothing_lets_somebody_in_who_has_left(staffed: Staffed) -> None:
+def test_nothing_lets_somebody_in_who_has_left(staffed: StaffedInstallation) -> None:
     (_status, present), account = sign_in(staffed, NUMBER), staffed.account("kanda")
     assert account is not None
     feed = re.findall(r"http://localhost(/feeds/[\w-]+\.ics)", present.post("/notifications/settings/feed").text)[0]
@@ -89,7 +89,7 @@ def test_nothing_lets_somebody_in_who_has_left(staffed: Staffed) -> None:
     assert staffed.visitor().get(feed).status_code == 404
 
 
-def test_who_comes_back_signs_in_as_before(staffed: Staffed) -> None:
+def test_who_comes_back_signs_in_as_before(staffed: StaffedInstallation) -> None:
     let_leave(staffed, "kanda")
     assert sign_in(staffed, NUMBER)[0] == 422
 
@@ -99,7 +99,7 @@ def test_who_comes_back_signs_in_as_before(staffed: Staffed) -> None:
     assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER)] == [303] * 2
 
 
-def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: Staffed) -> None:
+def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: StaffedInstallation) -> None:
     admin, (kanda, wipa, own) = staffed.admin(), map(staffed.account, ("kanda", "wipa", "admin"))
     assert kanda is not None
     assert wipa is not None

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from engine import SYSTEM
-from tests.support.organization.accounts import ELSEWHERE, Accounts, attempt, is_open
+from tests.support.organization.accounts import ELSEWHERE, Accounts, attempt_sign_in, is_open
 from tests.support.web import PASSWORD, Browser
-from web.organization.accounts.credentials.one_time_links import Purpose, address_of, new_link
+from web.organization.accounts.credentials.one_time_links import Purpose, new_link, one_time_link_url
 from web.organization.accounts.models import OneTimeLink
 from web.organization.accounts.service import disable_account
 
@@ -36,8 +36,8 @@ def test_a_link_sets_the_password_once_and_ends_what_was_open(office: Accounts) 
     assert set_password(browser, token) == 303
     assert is_open(browser)
     assert not is_open(before)
-    assert attempt(office.visitor(), "somchai", PASSWORD).status_code == 422
-    assert attempt(office.visitor(), "somchai", NEW).status_code == 303
+    assert attempt_sign_in(office.visitor(), "somchai", PASSWORD).status_code == 422
+    assert attempt_sign_in(office.visitor(), "somchai", NEW).status_code == 303
     assert set_password(office.visitor(), token, "อีกรหัสผ่านหนึ่ง 2569") == 422
     assert "ใช้ตั้งรหัสผ่านไปแล้ว" in office.visitor().post("/begin", {"code": token}).text
 
@@ -102,7 +102,7 @@ def test_another_persons_session_gives_way(office: Accounts) -> None:
 def test_a_second_tab_goes_on_after_the_first_has_signed_in(office: Accounts) -> None:
     token, browser = link(office), office.visitor()
     stale = browser.get("/begin").text.split('name="csrf-token" content="')[1].split('"')[0]
-    assert attempt(browser, "wichai").status_code == 303
+    assert attempt_sign_in(browser, "wichai").status_code == 303
 
     form = {"code": token, "new_password": NEW, "again": NEW, "csrf_token": stale}
     answer = browser.client.post("/begin", data=form)
@@ -115,7 +115,7 @@ def test_a_second_tab_goes_on_after_the_first_has_signed_in(office: Accounts) ->
 def test_the_token_is_kept_nowhere_and_travels_in_no_address(office: Accounts) -> None:
     token = link(office)
 
-    assert address_of(token, "https://plans.example.go.th/") == f"https://plans.example.go.th/begin#{token}"
+    assert one_time_link_url(token, "https://plans.example.go.th/") == f"https://plans.example.go.th/begin#{token}"
     with office.engine.reading() as read:
         kept = read.session.query(OneTimeLink).order_by(OneTimeLink.id.desc()).first()
         assert kept is not None

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.organization.accounts import Accounts, attempt, begin, enrol, is_open, open_accounts
+from tests.support.organization.accounts import Accounts, attempt_sign_in, begin, enrol, is_open, open_accounts
 from tests.support.web import PASSWORD
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.service import change_password
@@ -30,7 +30,7 @@ def office(opened: Accounts, monkeypatch: pytest.MonkeyPatch) -> Accounts:
 
 def test_nothing_opens_before_another_password_is_chosen(office: Accounts) -> None:
     browser = office.visitor()
-    assert attempt(browser, "somchai", GIVEN, next="/plans").location == "/plans"
+    assert attempt_sign_in(browser, "somchai", GIVEN, next="/plans").location == "/plans"
 
     for path in ("/plans", "/tasks", "/sessions", "/account/second-factor", "/account/confirm"):
         assert browser.get(path).location.startswith("/account/password?next=")
@@ -45,12 +45,12 @@ def test_nothing_opens_before_another_password_is_chosen(office: Accounts) -> No
     assert chosen.location == "/plans"
     assert is_open(browser)
     assert is_open(office.visitor()) is False
-    assert attempt(office.visitor(), "somchai", GIVEN).status_code == 422
+    assert attempt_sign_in(office.visitor(), "somchai", GIVEN).status_code == 422
 
 
 def test_who_comes_back_later_types_the_given_password_again(office: Accounts) -> None:
     browser = office.visitor()
-    attempt(browser, "somchai", GIVEN)
+    attempt_sign_in(browser, "somchai", GIVEN)
     office.clock.advance(minutes=11)
 
     assert 'name="password"' in browser.get("/account/password").text
@@ -62,7 +62,7 @@ def test_who_comes_back_later_types_the_given_password_again(office: Accounts) -
 def test_the_second_factor_comes_after_the_password(office: Accounts) -> None:
     office.configure(second_factor_roles=frozenset({"*"}))
     browser = office.visitor()
-    attempt(browser, "somchai", GIVEN)
+    attempt_sign_in(browser, "somchai", GIVEN)
 
     assert browser.get("/tasks").location.startswith("/account/password")
     browser.post("/account/password", {"new_password": OWN, "again": OWN})

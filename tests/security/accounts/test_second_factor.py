@@ -16,18 +16,18 @@ from tests.support.organization.accounts import (
     ELSEWHERE,
     HERE,
     Accounts,
-    attempt,
+    attempt_sign_in,
     code_at,
     cookie_of,
     enrol,
-    first_step,
     is_open,
-    second_step,
+    submit_password,
+    submit_two_factor_code,
     with_cookie,
 )
 from tests.support.security.addresses import addresses
 from tests.support.web import PASSWORD
-from web.core.permissions.route_guards import Kind, access_of
+from web.core.permissions.route_guards import AccessLevel, access_of
 from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.two_factor import STEP
 from web.organization.accounts.models import RecoveryCode, SecondFactor
@@ -40,11 +40,11 @@ SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 
 def test_the_right_code_opens_the_pages_under_a_new_token(office: Accounts) -> None:
     authenticator = office.give_factor()
-    browser = first_step(office)
+    browser = submit_password(office)
     before = cookie_of(browser)
     assert not is_open(browser)
 
-    assert second_step(browser, office.code(authenticator)) == 303
+    assert submit_two_factor_code(browser, office.code(authenticator)) == 303
 
     assert is_open(browser)
     assert not is_open(with_cookie(office, before))
@@ -52,7 +52,7 @@ def test_the_right_code_opens_the_pages_under_a_new_token(office: Accounts) -> N
 
 def test_the_first_step_alone_opens_nothing(office: Accounts) -> None:
     office.give_factor()
-    browser = first_step(office)
+    browser = submit_password(office)
     with browser.client.session_transaction() as kept:
         kept["_user_id"] = kept["second_step"]
 
@@ -63,23 +63,23 @@ def test_the_first_step_alone_opens_nothing(office: Accounts) -> None:
 def test_a_code_counts_in_its_half_minute_and_the_ones_beside_it(office: Accounts, steps: int, status: int) -> None:
     authenticator = office.give_factor()
 
-    assert second_step(first_step(office), office.code(authenticator, steps=steps)) == status
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator, steps=steps)) == status
 
 
 @pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("steps", [0, -1, 1])
 def test_a_code_counts_once_and_so_do_all_before_it(office: Accounts, steps: int) -> None:
     authenticator = office.give_factor()
-    assert second_step(first_step(office), office.code(authenticator, steps=1)) == 303
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator, steps=1)) == 303
 
-    assert second_step(first_step(office), office.code(authenticator, steps=steps)) == 422
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator, steps=steps)) == 422
     office.clock.advance(seconds=60)
-    assert second_step(first_step(office), office.code(authenticator)) == 303
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
 def test_of_two_who_send_the_same_code_at_once_one_gets_in(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> None:
     authenticator, answers = office.give_factor(), []
-    browsers = [first_step(office), first_step(office, address=ELSEWHERE)]
+    browsers = [submit_password(office), submit_password(office, address=ELSEWHERE)]
     code, gate, find_proof = office.code(authenticator), threading.Barrier(2, timeout=60), two_factor.find_proof
 
     def both_find_it_right(*asked: Any) -> two_factor.Proof | None:
@@ -89,7 +89,7 @@ def test_of_two_who_send_the_same_code_at_once_one_gets_in(office: Accounts, mon
 
     monkeypatch.setattr(two_factor, "find_proof", both_find_it_right)
     threads = [
-        threading.Thread(target=lambda browser=browser: answers.append(second_step(browser, code)))
+        threading.Thread(target=lambda browser=browser: answers.append(submit_two_factor_code(browser, code)))
         for browser in browsers
     ]
     for thread in threads:
@@ -105,7 +105,7 @@ def test_of_two_who_send_the_same_code_at_once_one_gets_in(office: Accounts, mon
 def test_what_is_no_code_is_refused_calmly(office: Accounts, code: str) -> None:
     office.give_factor()
 
-    assert second_step(first_step(office), code) == 422
+    assert submit_two_factor_code(submit_password(office), code) == 422
 
 
 @pytest.mark.cases_repeat_sql
@@ -114,22 +114,27 @@ def test_a_code_may_be_typed_as_people_write_it(office: Accounts, form: str) -> 
     code = office.code(office.give_factor())
     thai = code.translate(str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙"))
 
-    assert second_step(first_step(office), thai if form == "thai" else form.format(code[:3], code[3:])) == 303
+    assert (
+        submit_two_factor_code(submit_password(office), thai if form == "thai" else form.format(code[:3], code[3:]))
+        == 303
+    )
 
 
 def test_guessing_at_codes_is_slow_and_another_browser_or_address_makes_it_no_faster(office: Accounts) -> None:
     authenticator = office.give_factor()
-    answers = [second_step(first_step(office, address=f"192.0.2.{number}"), "000000") for number in range(7)]
+    answers = [
+        submit_two_factor_code(submit_password(office, address=f"192.0.2.{number}"), "000000") for number in range(7)
+    ]
     assert answers == [422] * 5 + [429] * 2
 
-    assert second_step(first_step(office), office.code(authenticator)) == 429
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 429
     office.clock.advance(minutes=1)
-    assert second_step(first_step(office), office.code(authenticator)) == 303
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
 def test_the_second_step_is_over_after_ten_minutes(office: Accounts) -> None:
     authenticator = office.give_factor()
-    browser = first_step(office)
+    browser = submit_password(office)
     office.clock.advance(minutes=10)
 
     answer = browser.post("/sign-in/code", {"code": office.code(authenticator)})
@@ -143,20 +148,20 @@ def test_a_sign_in_that_waits_for_its_code_ends_with_the_account(office: Account
     from web.organization.accounts import service
 
     authenticator = office.give_factor()
-    browser = first_step(office)
+    browser = submit_password(office)
     if event == "disabled":
         office.change("somchai", service.disable_account)
     else:
         office.change("somchai", service.change_password, office.hasher.hash("another password"))
 
-    second_step(browser, office.code(authenticator))
+    submit_two_factor_code(browser, office.code(authenticator))
 
     assert not is_open(browser)
 
 
 def test_the_second_step_leads_where_the_visitor_wanted_to_go(office: Accounts) -> None:
     authenticator, browser = office.give_factor(), office.visitor()
-    location = attempt(browser, "somchai", next="/sessions").location
+    location = attempt_sign_in(browser, "somchai", next="/sessions").location
     assert location == "/sign-in/code?next=/sessions"
 
     assert 'name="next" value="/sessions"' in browser.get(location).text
@@ -182,9 +187,11 @@ def test_set_up_shows_a_picture_and_a_key_and_is_on_after_the_first_code(office:
     assert is_open(browser)
     assert not is_open(with_cookie(office, before))
     assert not is_open(other)
-    assert second_step(first_step(office), office.code(authenticator)) == 422  # used up by setting it up
+    assert (
+        submit_two_factor_code(submit_password(office), office.code(authenticator)) == 422
+    )  # used up by setting it up
     office.clock.advance(seconds=STEP)
-    assert second_step(first_step(office), office.code(authenticator)) == 303
+    assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
 def test_the_secret_is_stored_sealed_and_opens_for_its_own_account_only(office: Accounts) -> None:
@@ -198,7 +205,7 @@ def test_the_secret_is_stored_sealed_and_opens_for_its_own_account_only(office: 
     with office.engine.unit_of_work(SYSTEM) as uow:  # somebody who can write the table puts the own secret in its place
         uow.session.execute(update(SecondFactor).where(SecondFactor.sealed == other).values(sealed=mine))
     office.clock.advance(seconds=STEP)
-    assert second_step(first_step(office, "pim"), office.code(authenticator)) == 422
+    assert submit_two_factor_code(submit_password(office, "pim"), office.code(authenticator)) == 422
 
 
 def test_a_wrong_first_code_shows_the_same_picture_again(office: Accounts) -> None:
@@ -232,8 +239,8 @@ def test_turning_it_off_asks_again_for_a_code_and_ends_all_other_sessions(office
     browser = office.sign_in()
     authenticator, _codes = enrol(office, browser)
     office.clock.advance(minutes=11)
-    other = first_step(office, address=ELSEWHERE)
-    second_step(other, office.code(authenticator))
+    other = submit_password(office, address=ELSEWHERE)
+    submit_two_factor_code(other, office.code(authenticator))
     assert 'name="proof"' in browser.post("/account/second-factor/off").text
     told = browser.post("/account/second-factor/off", {"proof": PASSWORD})
     assert told.status_code == 422  # the password is not enough
@@ -250,8 +257,8 @@ def test_turning_it_off_asks_again_for_a_code_and_ends_all_other_sessions(office
 def test_whoever_holds_a_stolen_session_cannot_guess_at_what_it_asks_for(office: Accounts, what: str) -> None:
     if what == "code":
         authenticator = office.give_factor()
-        browser = first_step(office)
-        second_step(browser, office.code(authenticator))
+        browser = submit_password(office)
+        submit_two_factor_code(browser, office.code(authenticator))
     else:
         browser = office.sign_in()
 
@@ -281,7 +288,7 @@ def test_a_role_may_ask_for_the_second_step(office: Accounts, roles: set[str], p
     office.configure(second_factor_roles=frozenset(roles))
     browser = office.visitor()
 
-    location = attempt(browser, person).location
+    location = attempt_sign_in(browser, person).location
 
     assert location.startswith("/account/second-factor") is needed
     assert is_open(browser) is not needed
@@ -294,7 +301,7 @@ def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
     answered = set()
 
     for rule, path in addresses(office.app):
-        if access_of(office.app, rule.endpoint).kind is Kind.PUBLIC:
+        if access_of(office.app, rule.endpoint).kind is AccessLevel.PUBLIC:
             continue
         for method in (rule.methods or set()) & {"GET", "POST"}:
             answer = browser.get(path) if method == "GET" else browser.post(path)
@@ -321,7 +328,7 @@ def test_once_it_is_set_up_everything_opens_and_it_cannot_be_turned_off(office: 
     assert browser.get("/processes").status_code == 200
     browser.post("/account/second-factor/off")
 
-    assert first_step(office, "admin")
+    assert submit_password(office, "admin")
     assert "จึงปิดไม่ได้" in browser.get("/account/second-factor").text
 
 
@@ -354,8 +361,8 @@ def test_an_administrator_resets_it_and_nobody_else(office: Accounts) -> None:
 def test_the_log_tells_of_it_without_codes_or_secrets(office: Accounts) -> None:
     with capture_logs() as lines:
         authenticator, codes = enrol(office, office.sign_in())
-        second_step(first_step(office), "000000")
-        second_step(first_step(office), codes[0])
+        submit_two_factor_code(submit_password(office), "000000")
+        submit_two_factor_code(submit_password(office), codes[0])
 
     told = [line["event"] for line in lines if line["event"] != "request_served"]
     assert told[:4] == ["signed_in", "second_factor_enabled", "first_step_passed", "second_step_failed"]

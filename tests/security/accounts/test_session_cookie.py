@@ -8,7 +8,7 @@ import pytest
 from flask.sessions import SecureCookieSessionInterface
 from markupsafe import Markup
 
-from tests.support.organization.accounts import Accounts, attempt
+from tests.support.organization.accounts import Accounts, attempt_sign_in
 
 # -- the cookie -------------------------------------------------------------------------------------------------------
 
@@ -79,13 +79,13 @@ TRICKS = [
 @pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("trick", TRICKS)
 def test_signing_in_leads_to_pages_of_this_site_only(office: Accounts, trick: str) -> None:
-    assert attempt(office.visitor(), "somchai", next=trick).location == "/"
+    assert attempt_sign_in(office.visitor(), "somchai", next=trick).location == "/"
 
 
 @pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("path", ["/tasks?tab=done&q=แผน", "/plans", "/sessions", "/tasks/1"])
 def test_signing_in_leads_back_to_the_page_that_was_wanted(office: Accounts, path: str) -> None:
-    assert attempt(office.visitor(), "somchai", next=path).location.startswith(path.split("?", maxsplit=1)[0])
+    assert attempt_sign_in(office.visitor(), "somchai", next=path).location.startswith(path.split("?", maxsplit=1)[0])
 
 
 @pytest.mark.cases_repeat_sql

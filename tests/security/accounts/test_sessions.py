@@ -11,7 +11,7 @@ from engine import SYSTEM
 from tests.support.organization.accounts import (
     ELSEWHERE,
     Accounts,
-    attempt,
+    attempt_sign_in,
     cookie_of,
     is_open,
     with_cookie,
@@ -30,7 +30,7 @@ def test_a_cookie_planted_before_signing_in_opens_nothing_afterwards(office: Acc
     victim.get("/sign-in")
     planted = cookie_of(victim)
 
-    attempt(victim, "somchai")
+    attempt_sign_in(victim, "somchai")
 
     assert is_open(victim)
     assert not is_open(with_cookie(office, planted))
@@ -41,7 +41,7 @@ def test_an_attackers_own_session_planted_in_a_browser_ends_when_the_victim_sign
     planted = cookie_of(attacker)
     victim = with_cookie(office, planted)
 
-    attempt(victim, "somchai")
+    attempt_sign_in(victim, "somchai")
 
     assert not is_open(with_cookie(office, planted))
     assert [row.end_reason for row in office.sessions("pim")] == ["replaced"]
@@ -52,7 +52,7 @@ def test_each_sign_in_has_a_token_and_a_form_token_of_its_own(office: Accounts) 
     browser = office.visitor()
     seen = set()
     for _ in range(3):
-        attempt(browser, "somchai")
+        attempt_sign_in(browser, "somchai")
         page = browser.get("/sign-in").text
         seen.add((office.sessions()[-1].token_hash, page.split('name="csrf-token" content="')[1].split('"')[0]))
 
@@ -134,8 +134,8 @@ def test_ones_own_new_password_ends_all_other_sessions_and_gives_this_one_a_new_
     assert is_open(here)
     assert not is_open(there)
     assert not is_open(with_cookie(office, before))
-    assert attempt(office.visitor(), "somchai").status_code == 422
-    assert attempt(office.visitor(), "somchai", OTHER).status_code == 303
+    assert attempt_sign_in(office.visitor(), "somchai").status_code == 422
+    assert attempt_sign_in(office.visitor(), "somchai", OTHER).status_code == 303
 
 
 @pytest.mark.parametrize(
@@ -161,7 +161,7 @@ def test_a_password_is_changed_only_by_who_knows_it_and_only_for_a_good_one(
     assert answer.status_code == 422
     assert told in answer.text
     assert PASSWORD not in answer.text
-    assert attempt(office.visitor(), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(), "somchai").status_code == 303
 
 
 @pytest.mark.cases_repeat_sql
@@ -209,7 +209,7 @@ def test_one_sees_the_own_devices_and_signs_out_one_of_them(office: Accounts) ->
     firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0"
     other = office.visitor(ELSEWHERE)
     other.client.environ_base["HTTP_USER_AGENT"] = firefox
-    attempt(other, "somchai")
+    attempt_sign_in(other, "somchai")
     foreign, here = office.sign_in("wichai", address="192.0.2.77"), office.sign_in()
 
     page = here.get("/sessions").text

@@ -13,10 +13,10 @@ from tests.support.organization.accounts import (
 )
 from tests.support.web import GOVERNOR, PLANNERS
 from web.core.display.people_directory import OrganizationDirectory
-from workflows.organization.models import ActingOrder, Holding
-from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
-from workflows.organization.positions.appointments import appoint, end_holding, register_person
-from workflows.organization.positions.successions import succeed
+from workflows.organization.models import ActingOrder, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from workflows.organization.positions.successions import appoint_successor
 from workflows.organization.units import seed_units
 
 OTHER = "กาดกองต้า ลำปาง 2570"
@@ -37,13 +37,13 @@ def test_a_session_ends_with_every_change_of_what_its_person_may_act_in(office: 
         settings, office.engine, OrganizationDirectory(), app.extensions["saanphaen"].files
     )
 
-    def latest(table: type[Holding | ActingOrder]) -> int:
+    def latest(table: type[PositionAppointment | ActingOrder]) -> int:
         with office.engine.reading() as read:
             query = select(table.id).where(table.person_id == "somchai").order_by(table.id.desc())
             return int(read.session.scalars(query.limit(1)).one())
 
     def order(uow, *, days: float | None = None) -> None:
-        make_order(
+        issue_acting_order(
             uow.session, "somchai", GOVERNOR, kind=ActingKind.ON_BEHALF, number="ลป 1/2569", dated=uow.now.date(),
             start=uow.now, end=uow.now + dt.timedelta(days=days) if days else None, actor=SYSTEM, now=uow.now,
         )  # fmt: skip
@@ -52,8 +52,8 @@ def test_a_session_ends_with_every_change_of_what_its_person_may_act_in(office: 
         "appointed to a second position": lambda uow: appoint(
             uow.session, "somchai", "province_office_head@TH-52", start=uow.now, actor=SYSTEM, now=uow.now
         ),
-        "that position ends": lambda uow: end_holding(
-            uow.session, latest(Holding), end=uow.now, reason="ย้าย", actor=SYSTEM
+        "that position ends": lambda uow: end_appointment(
+            uow.session, latest(PositionAppointment), end=uow.now, reason="ย้าย", actor=SYSTEM
         ),
         "an acting order begins": order,
         "it is withdrawn": lambda uow: withdraw_order(
@@ -80,9 +80,11 @@ def test_a_governor_who_moves_to_another_province_works_on(office: Accounts) -> 
         register_person(uow.session, "pim", person_id="pim")
         appoint(uow.session, "pim", "governor@TH-81", start=uow.now, actor=SYSTEM, now=uow.now)
         moves = uow.now + dt.timedelta(hours=1)
-        succeed(uow.session, "governor@TH-80", "pim", start=moves, reason="โยกย้าย", actor=SYSTEM, now=uow.now)
-        held = uow.session.scalars(select(Holding).where(Holding.position == "governor@TH-81")).one()
-        end_holding(uow.session, held.id, end=moves, reason="โยกย้าย", actor=SYSTEM)
+        appoint_successor(uow.session, "governor@TH-80", "pim", start=moves, reason="โยกย้าย", actor=SYSTEM, now=uow.now)
+        held = uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.position == "governor@TH-81")
+        ).one()
+        end_appointment(uow.session, held.id, end=moves, reason="โยกย้าย", actor=SYSTEM)
     app = office.another_process()
     known = app.extensions["saanphaen"]
     app.extensions["saanphaen"] = known.__class__(known.settings, office.engine, OrganizationDirectory(), known.files)

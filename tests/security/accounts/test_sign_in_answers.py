@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine import SYSTEM
-from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt, plain
+from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt_sign_in, normalized_page
 from tests.support.web import PASSWORD
 from web.organization.accounts import service
 from web.organization.accounts.credentials.password_hashing import Hasher
@@ -53,9 +53,9 @@ def test_every_refusal_is_the_same_answer_for_the_same_work(office: Accounts, ki
         browser.get("/sign-in")
         office.hasher.verified.clear()
         with office.statements() as sent:
-            answer = attempt(browser, login.encode("utf-8", "replace").decode(), password)
+            answer = attempt_sign_in(browser, login.encode("utf-8", "replace").decode(), password)
         headers = {key: value for key, value in answer.headers if key not in {"X-Request-ID", "Content-Length"}}
-        asked[name] = (answer.status_code, plain(answer), headers, list(office.hasher.verified), sent)
+        asked[name] = (answer.status_code, normalized_page(answer), headers, list(office.hasher.verified), sent)
 
     assert asked["this"] == asked["measure"]
     assert asked["this"][0] == 422
@@ -72,7 +72,7 @@ def test_who_must_wait_is_told_alike_and_nothing_is_hashed(office: Accounts, kin
     browser, told = office.visitor(), []
     for _ in range(9):
         office.hasher.verified.clear()
-        answer = attempt(browser, login, password)
+        answer = attempt_sign_in(browser, login, password)
         told.append((answer.status_code, answer.headers.get("Retry-After"), len(office.hasher.verified)))
 
     assert told == [(422, None, 1)] * 8 + [(429, "60", 0)]
@@ -84,5 +84,5 @@ def test_a_hash_of_other_costs_is_renewed_when_its_owner_signs_in(office: Accoun
     office.sign_in()
 
     assert office.account().password_hash is not None
-    assert office.hasher.made(office.account().password_hash or "")
+    assert office.hasher.has_same_costs(office.account().password_hash or "")
     office.sign_in()

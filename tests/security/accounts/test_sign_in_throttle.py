@@ -13,22 +13,24 @@ from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.support.environment.captured_logs import capture_logs
-from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt, is_open
+from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt_sign_in, is_open
 from tests.support.web import PASSWORD
 from web.organization.accounts.credentials import lockout
-from web.organization.accounts.credentials.lockout import Bucket, Limit, network_of
+from web.organization.accounts.credentials.lockout import AttemptLimit, Bucket, network_of
 from web.organization.accounts.models import Account, Throttle
 from workflows.organization.positions.appointments import register_people
 
 WRONG = "ไม่ใช่รหัสผ่านนี้"
 WAITS = [1, 2, 4, 8, 15, 15, 15]  # minutes after the 8th, 9th … failure
-LIMIT = Limit(most=8, forgiven=dt.timedelta(hours=1), first=dt.timedelta(minutes=1), longest=dt.timedelta(minutes=15))
+LIMIT = AttemptLimit(
+    max_attempts=8, forgiven=dt.timedelta(hours=1), first=dt.timedelta(minutes=1), longest=dt.timedelta(minutes=15)
+)
 MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
 
 
 def fail(office: Accounts, login: str = "somchai", *, times: int = 1, address: str = HERE) -> list[int]:
     browser = office.visitor(address)
-    return [attempt(browser, login, WRONG).status_code for _ in range(times)]
+    return [attempt_sign_in(browser, login, WRONG).status_code for _ in range(times)]
 
 
 # -- guessing is slow -------------------------------------------------------------------------------------------------
@@ -40,9 +42,9 @@ def test_after_so_many_failures_even_the_right_password_must_wait(office: Accoun
     office.configure(sign_in_failures=most)
 
     assert fail(office, times=most + 1) == [422] * most + [429]
-    assert attempt(office.visitor(), "somchai").status_code == 429
+    assert attempt_sign_in(office.visitor(), "somchai").status_code == 429
     office.clock.advance(minutes=1)
-    assert attempt(office.visitor(), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(), "somchai").status_code == 303
 
 
 def test_each_further_failure_makes_the_next_wait_longer_up_to_a_quarter_of_an_hour(office: Accounts) -> None:
@@ -80,16 +82,16 @@ def test_failures_are_forgiven_with_time_and_by_success(office: Accounts) -> Non
 def test_another_spelling_of_a_name_is_the_same_name(office: Accounts, name: str) -> None:
     fail(office, times=8)
 
-    assert attempt(office.visitor(), name).status_code == 429
+    assert attempt_sign_in(office.visitor(), name).status_code == 429
 
 
 def test_strangers_who_guess_at_a_name_do_not_keep_its_owner_out(office: Accounts) -> None:
     office.sign_in(address=HERE)
     for number in range(20):
         fail(office, address=f"198.51.100.{number}")
-    assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 429
+    assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 429
 
-    assert attempt(office.visitor(HERE), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(HERE), "somchai").status_code == 303
 
 
 def test_a_known_address_is_no_licence_to_guess(office: Accounts) -> None:
@@ -105,8 +107,8 @@ def test_one_address_that_tries_many_names_must_wait_and_others_need_not(office:
     answers = [fail(office, f"name{number}")[0] for number in range(most + 3)]
 
     assert answers == [422] * most + [429] * 3
-    assert attempt(office.visitor(HERE), "somchai").status_code == 429
-    assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(HERE), "somchai").status_code == 429
+    assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 303
 
 
 def test_an_address_goes_on_at_the_pace_of_its_limit(office: Accounts) -> None:
@@ -125,7 +127,7 @@ def test_an_own_account_helps_nobody_to_guess_at_others(office: Accounts) -> Non
     office.configure(sign_in_failures_address=6)
     answers = []
     for number in range(8):
-        answers.append(attempt(office.visitor(), "pim").status_code)
+        answers.append(attempt_sign_in(office.visitor(), "pim").status_code)
         answers += fail(office, f"name{number}")
 
     assert answers.count(422) <= 6
@@ -150,7 +152,7 @@ def test_of_ipv6_a_subscribers_network_is_one_address(office: Accounts, one: str
     for number in range(3):
         fail(office, f"name{number}", address=one)
 
-    assert attempt(office.visitor(other), "pim").status_code == (429 if same else 303)
+    assert attempt_sign_in(office.visitor(other), "pim").status_code == (429 if same else 303)
 
 
 @pytest.mark.cases_repeat_sql
@@ -186,7 +188,9 @@ def test_what_a_visitor_writes_into_headers_is_believed_of_trusted_proxies_only(
 def test_two_processes_count_together(office: Accounts) -> None:
     first, second = office.another_process(), office.another_process()
     answers = [
-        attempt(office.visitor(app=app), "somchai", WRONG).status_code for app in (first, second) for _ in range(5)
+        attempt_sign_in(office.visitor(app=app), "somchai", WRONG).status_code
+        for app in (first, second)
+        for _ in range(5)
     ]
 
     assert answers == [422] * 8 + [429] * 2
@@ -200,7 +204,7 @@ def test_of_many_guesses_at_once_no_more_are_compared_than_may_be(office: Accoun
         browser = office.visitor(app=processes[number % 2])
         browser.get("/sign-in")
         gate.wait()
-        answers.append(attempt(browser, "somchai", WRONG).status_code)
+        answers.append(attempt_sign_in(browser, "somchai", WRONG).status_code)
 
     threads = [threading.Thread(target=guess, args=(number,)) for number in range(16)]
     for thread in threads:
@@ -220,7 +224,7 @@ def test_who_signs_in_a_moment_after_a_colleague_by_an_earlier_clock_is_let_in(
 ) -> None:
     office.configure(**limits)
     for person in ("somchai", "pim", "admin", "somchai"):
-        assert attempt(office.visitor(), person).status_code == 303
+        assert attempt_sign_in(office.visitor(), person).status_code == 303
         office.clock.advance(seconds=-behind.total_seconds())
 
 
@@ -241,7 +245,7 @@ def test_the_last_one_whom_an_address_lets_pass_keeps_nobody_out(office: Account
     fail(office, "nobody")
 
     for person in ("somchai", "pim", "admin"):
-        assert attempt(office.visitor(), person).status_code == 303
+        assert attempt_sign_in(office.visitor(), person).status_code == 303
         office.clock.advance(seconds=-1)
 
 
@@ -257,12 +261,12 @@ def test_administrators_see_who_must_wait_and_let_them_try_again(office: Account
     assert "การเข้าสู่ระบบของ somchai" in page
     assert "ชื่อบัญชีที่ไม่มีในระบบ" in page
     assert "nobody-of-this-name" not in page  # it may be a password, typed into the wrong field
-    assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 429
+    assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 429
 
     account = office.account().id
     assert "การเข้าสู่ระบบของ somchai" in admin.get(f"/users/{account}").text
     admin.post(f"/users/{account}/waiting/clear")
-    assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 303
 
 
 def test_administrators_let_an_address_try_again(office: Accounts) -> None:
@@ -273,7 +277,7 @@ def test_administrators_let_an_address_try_again(office: Accounts) -> None:
 
     admin.post("/users/waiting/clear", {"key": f"address:{ELSEWHERE}"})
 
-    assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 303
+    assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 303
 
 
 @pytest.mark.cases_repeat_sql
@@ -330,7 +334,7 @@ def test_whatever_the_rhythm_of_guessing_few_are_let_through_and_the_wait_has_an
 @pytest.mark.parametrize("most", [0, 1, 8])
 @pytest.mark.parametrize("attempts", [0.0, 0.5, 1.0, 7.99, 8.0, 9.0, 12.0, 1_000_000.0])
 def test_a_wait_is_never_longer_than_the_longest_and_no_limit_is_no_wait(most: int, attempts: float) -> None:
-    limit = Limit(most=most, forgiven=LIMIT.forgiven, first=LIMIT.first, longest=LIMIT.longest)
+    limit = AttemptLimit(max_attempts=most, forgiven=LIMIT.forgiven, first=LIMIT.first, longest=LIMIT.longest)
 
     wait = limit.wait(attempts)
 
@@ -374,4 +378,4 @@ def test_accounts_are_listed_a_page_at_a_time_and_found_by_their_beginning(offic
     assert "officer059" in admin.get("/users?after=officer047").text
     assert "somchai" not in admin.get("/users?q=officer05").text
     assert "ไม่พบบัญชีนี้" in admin.get("/users?q=%25").text
-    assert lockout.MOST_SHOWN == 200
+    assert lockout.MAX_SHOWN == 200

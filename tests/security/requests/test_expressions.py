@@ -15,7 +15,7 @@ from engine.feel import environment
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.driver import Driver
-from tests.support.security.watch import COMPILES, CONNECTS, RUNS, watching
+from tests.support.security.watch import COMPILES, CONNECTS, RUNS, monitor_side_effects
 from tests.support.speedups.turns import rounds
 from tests.support.web import Browser, Office
 
@@ -182,7 +182,7 @@ def test_no_known_attack_runs_as_an_expression(
 
     assert len(PAYLOADS) >= 50
     for payload in PAYLOADS:
-        with watching(RUNS + CONNECTS + COMPILES) as seen:
+        with monitor_side_effects(RUNS + CONNECTS + COMPILES) as seen:
             value = _answer(engine, _written(payload, canary))
         assert seen.events == [], payload
         assert seen.cpu < 1, payload
@@ -217,7 +217,7 @@ def test_no_generated_attack_runs_as_an_expression(engine: ProcessEngine) -> Non
             for _ in range(chance.randint(1, 8)):
                 known.insert(chance.randrange(len(known) + 1), chance.choice(WORDS))
             text = "".join(known)
-        with watching(RUNS + CONNECTS + COMPILES) as seen:
+        with monitor_side_effects(RUNS + CONNECTS + COMPILES) as seen:
             value = _answer(engine, text)
         assert seen.events == [], (seed, number, text)
         assert seen.cpu < 1, (seed, number, text)
@@ -240,7 +240,7 @@ def test_no_known_attack_runs_from_any_place_of_a_diagram(
         if "1.." in payload and place not in {"condition", "input"} and not FULL:
             continue  # each costs a second until it is stopped
         text = _written(payload, canary)
-        with watching() as seen:
+        with monitor_side_effects() as seen:
             _try(driver, PLACES[place](f"= {text}"))
         assert seen.events == [], payload
         assert seen.cpu < 5, payload  # one evaluation is stopped within a second; what fails is tried again
@@ -334,7 +334,7 @@ OF_ONE_PROCESS = ("thousand tasks in a row", "include", "import")
 @pytest.mark.parametrize("name", HOSTILE)
 def test_a_hostile_diagram_is_refused_in_words(admin: Browser, name: str) -> None:
     admin.deploy(("warm.bpmn", process("warm").start().user_task("t").end().xml()))
-    with watching() as seen:
+    with monitor_side_effects() as seen:
         answer = admin.deploy(("attack.bpmn", HOSTILE[name]))
 
     assert answer.status_code in {413, 422}, answer.text[:300]
@@ -351,7 +351,7 @@ def test_what_is_only_odd_is_deployed_or_refused_and_runs_within_its_limits(sqli
     admin = office.browser("admin")
     admin.deploy(("warm.bpmn", process("warm").start().user_task("t").end().xml()))
 
-    with watching() as seen:
+    with monitor_side_effects() as seen:
         answer = admin.deploy(("attack.bpmn", ACCEPTED[name]))
         if answer.status_code == 303:
             page = admin.get(answer.location)
@@ -370,7 +370,7 @@ def test_what_is_only_odd_is_deployed_or_refused_and_runs_within_its_limits(sqli
 def test_the_watch_sees_what_it_is_there_for(tmp_path: Path) -> None:
     import subprocess
 
-    with watching(RUNS + CONNECTS + COMPILES) as seen:
+    with monitor_side_effects(RUNS + CONNECTS + COMPILES) as seen:
         os.system("true")
         subprocess.run(["true"], check=True)
         compile("1", "a", "eval")
@@ -381,9 +381,9 @@ def test_the_watch_sees_what_it_is_there_for(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("last", "is_known"), [("999", True), ("size", False)])
 def test_a_loop_is_refused_before_it_starts_only_if_its_size_is_known(engine, monkeypatch, last, is_known):
-    spent, spend = [], environment.Run.spend
+    spent, spend = [], environment.Evaluation.spend
     monkeypatch.setattr(environment, "MAX_STEPS", 1_000)
-    monkeypatch.setattr(environment.Run, "spend", lambda run, steps: spent.append(steps) or spend(run, steps))
+    monkeypatch.setattr(environment.Evaluation, "spend", lambda run, steps: spent.append(steps) or spend(run, steps))
 
     with pytest.raises(ExpressionError, match="at most 1000 steps"):
         engine.evaluate(f"for a in 1..999, b in 1..{last} return a * b", {"size": 999})

@@ -26,10 +26,10 @@ from tests.support.engine.driver import Driver
 from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product
 from tests.support.security.addresses import addresses
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.support.web import Browser
 from web.core.config.settings import Settings
-from web.core.permissions.route_guards import DECLARATION, Access, Kind
+from web.core.permissions.route_guards import DECLARATION, Access, AccessLevel
 from web.core.runtime.logs import configure_logging
 
 NAME, CARD, TYPED = "นางสาวบัวตอง ใจเย็น", "1-5099-00123-45-6", "บันทึกลับของกองแผน"
@@ -115,7 +115,7 @@ def _break_views(app: Flask, monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(**_arguments: object) -> str:
         raise Accident
 
-    setattr(broken, DECLARATION, Access(Kind.PUBLIC))
+    setattr(broken, DECLARATION, Access(AccessLevel.PUBLIC))
     monkeypatch.setattr(app, "view_functions", dict.fromkeys(app.view_functions, broken))
 
 
@@ -123,7 +123,7 @@ def _log_is_clean(text: str) -> None:
     assert not [canary for canary in CANARIES if canary in text]
 
 
-@pytest.mark.parametrize("written", in_turn(LOG_FORMS, "view", every=2), indirect=True)
+@pytest.mark.parametrize("written", sample_cases(LOG_FORMS, "view", every=2), indirect=True)
 def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
     product: Product, planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -133,7 +133,7 @@ def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
 
     references = []
     for endpoint, method, address in asked:
-        for headers in in_turn(ACCEPTS.values(), method + endpoint, every=3):  # one handler answers for all views
+        for headers in sample_cases(ACCEPTS.values(), method + endpoint, every=3):  # one handler answers for all views
             answer = planner.client.open(address, method=method, headers=headers)
             references.append(_is_clean(answer, status=500))
             is_plain = endpoint.startswith("public.") and "public-main" in answer.text
@@ -172,7 +172,7 @@ def _pages(browser: Browser, most: int = 30) -> list[str]:
     return opened
 
 
-@pytest.mark.parametrize("written", in_turn(LOG_FORMS[::-1], "view", every=2), indirect=True)  # the other one
+@pytest.mark.parametrize("written", sample_cases(LOG_FORMS[::-1], "view", every=2), indirect=True)  # the other one
 def test_an_accident_in_any_template_is_told_by_a_page_of_the_house(
     planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -220,7 +220,7 @@ def _failing(kind: type[Exception]) -> Exception:
     [
         (kind, status, form)
         for kind, status in ((Accident, 500), (ProgrammingError, 500), (OperationalError, 503))
-        for form in in_turn(LOG_FORMS, kind.__name__, every=2)
+        for form in sample_cases(LOG_FORMS, kind.__name__, every=2)
     ],
     indirect=["written"],
 )

@@ -13,10 +13,10 @@ from werkzeug.test import TestResponse
 from tests.support.files.word_files import document, p
 from tests.support.security.identities import Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
-from tests.support.security.permissions import LAMPANG, Walls
-from tests.support.speedups.turns import in_turn
+from tests.support.security.permissions import LAMPANG, PermissionSite
+from tests.support.speedups.turns import sample_cases
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import Answer, Route, Thing
+from web.core.permissions.access_terms import AccessTarget, ExpectedResponse, Route
 from workflows.plans.models import FileRead
 
 MOST_ABLE: Final = (
@@ -103,17 +103,17 @@ def name_of(route: Route) -> str:
     return f"{route.method}-{route.endpoint}"
 
 
-def able(route: Route) -> tuple[Identity, Thing]:
+def able(route: Route) -> tuple[Identity, AccessTarget]:
     """Return somebody who is let in, and the object: nothing but the token stands in the way."""
     known = {who.name: who for who in identities()}
     for line in route.lines:
         for role in MOST_ABLE:
-            if line.answer(role) in {Answer.YES, Answer.CHECKED}:
+            if line.answer(role) in {ExpectedResponse.YES, ExpectedResponse.CHECKED}:
                 return known[f"home-{role}"], line.thing
     return known[f"home-{MOST_ABLE[0]}"], route.lines[0].thing  # who is signed in, and told that there is nothing
 
 
-def addressed(walls: Walls, route: Route) -> tuple[Identity, str, dict[str, Any]]:
+def addressed(walls: PermissionSite, route: Route) -> tuple[Identity, str, dict[str, Any]]:
     who, thing = able(route)
     rules = walls.product.app.url_map.iter_rules(route.endpoint)
     rule = next(rule.rule for rule in rules if route.method in (rule.methods or set()))
@@ -122,7 +122,7 @@ def addressed(walls: Walls, route: Route) -> tuple[Identity, str, dict[str, Any]
     return who, address, dict(form_of(walls, who, route.endpoint, thing)) if route.method == "POST" else {}
 
 
-def forged(walls: Walls, who: str) -> dict[str, str | None]:
+def forged(walls: PermissionSite, who: str) -> dict[str, str | None]:
     """Return tokens that are none of the own session; None is not sent at all."""
     elsewhere = URLSafeTimedSerializer("another secret of forty characters, at least", salt="wtf-csrf-token")
     signed = elsewhere.dumps("x")
@@ -139,12 +139,12 @@ def forged(walls: Walls, who: str) -> dict[str, str | None]:
 
 
 @pytest.mark.parametrize("route", WRITES, ids=name_of)
-def test_nothing_is_done_without_the_token_of_the_own_session(walls: Walls, route: Route) -> None:
+def test_nothing_is_done_without_the_token_of_the_own_session(walls: PermissionSite, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     answers = {}
 
     without, *others = forged(walls, who.name).items()
-    for name, token in (without, *in_turn(others, route.endpoint, every=3)):  # one guard reads them for all views
+    for name, token in (without, *sample_cases(others, route.endpoint, every=3)):  # one guard reads them for all views
         typed = form_of(walls, who, route.endpoint, able(route)[1])  # anew each time: files are read once
         answers[name] = walls.send(who.name, "POST", address, {**typed, "csrf_token": token}).status_code
     in_address = f"{address}?csrf_token={walls.tokens[who.name]}"
@@ -156,7 +156,7 @@ def test_nothing_is_done_without_the_token_of_the_own_session(walls: Walls, rout
     assert not walls.has_changed()
 
 
-def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -> None:
+def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: PermissionSite) -> None:
     secure = {"base_url": "https://plans.example", "headers": {"Referer": "https://evil.example/tasks"}}
     ours = {"base_url": "https://plans.example", "headers": {"Referer": "https://plans.example/tasks"}}
 
@@ -179,12 +179,12 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -
         pytest.param(route, method, id=f"{method}-{route.endpoint}")
         for method, routes in (
             ("GET", WITH_A_TRACE),
-            ("HEAD", in_turn(READS, "HEAD", every=6)),
+            ("HEAD", sample_cases(READS, "HEAD", every=6)),
         )  # one view answers both
         for route in routes
     ],
 )
-def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, method: str) -> None:
+def test_reading_leaves_the_database_as_it_was(walls: PermissionSite, route: Route, method: str) -> None:
     who, address, _form = addressed(walls, route)
     allowed = LEFT_BY_READING | (LEFT_BY[route.endpoint] if route.trace is not None else set())
     walls.product.clock.advance(minutes=3)
@@ -193,7 +193,9 @@ def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, metho
     answer = walls.ask(who.name, method, address)
     walls.product.clock.advance(minutes=-3)
 
-    is_there = {line.thing for line in route.lines} != {Thing.UNKNOWN}  # of what this installation has not set up
+    is_there = {line.thing for line in route.lines} != {
+        AccessTarget.UNKNOWN
+    }  # of what this installation has not set up
     is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS
     refusal = NOTHING_TO_SHOW.get(route.endpoint)
     expected = {refusal} if refusal else {200, 204, 303} if is_there else {404}
@@ -202,7 +204,7 @@ def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, metho
     assert set(differences(walls, before)) <= allowed
 
 
-def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(walls: Walls) -> None:
+def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(walls: PermissionSite) -> None:
     who, plan = "home-province_strategy", f"/plans/{LAMPANG}"
     project = walls.ask(who, "POST", f"{plan}/projects", {"name": "ฝาย"}).location
     file = io.BytesIO(walls.ask(who, "GET", f"{plan}/export").data)
@@ -224,8 +226,10 @@ def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(wall
     assert set(differences(walls, before)) <= LEFT_BY_READING
 
 
-@pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=12), ids=name_of)  # the router is the same for all
-def test_no_other_method_and_no_header_makes_an_address_do_more(walls: Walls, route: Route) -> None:
+@pytest.mark.parametrize(
+    "route", sample_cases(ROUTES, "methods", every=12), ids=name_of
+)  # the router is the same for all
+def test_no_other_method_and_no_header_makes_an_address_do_more(walls: PermissionSite, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     rules = list(walls.product.app.url_map.iter_rules())
     matched = {method for rule in rules if rule.endpoint == route.endpoint for method in rule.methods or ()}
@@ -249,13 +253,13 @@ def test_no_other_method_and_no_header_makes_an_address_do_more(walls: Walls, ro
         assert not walls.has_changed()
 
 
-def methods_at(walls: Walls, address: str) -> set[str]:
+def methods_at(walls: PermissionSite, address: str) -> set[str]:
     """Return what an address takes, of whatever endpoint."""
     adapter = walls.product.app.url_map.bind("localhost")
     return set(adapter.allowed_methods(address.split("?", maxsplit=1)[0]))
 
 
-def differences(walls: Walls, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:
+def differences(walls: PermissionSite, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:
     """Yield the columns in which rows differ; a new or missing row differs in all of its columns."""
     after = walls.dump()
     for table, rows in after.items():
@@ -269,7 +273,7 @@ def differences(walls: Walls, before: dict[str, list[tuple[Any, ...]]]) -> Itera
             yield from ((table, column) for column, one, other in zip(columns, old, new, strict=True) if one != other)
 
 
-def test_the_comparison_of_databases_finds_a_changed_cell_and_a_new_row(walls: Walls) -> None:
+def test_the_comparison_of_databases_finds_a_changed_cell_and_a_new_row(walls: PermissionSite) -> None:
     before = walls.dump()
 
     answer: TestResponse = walls.ask("home-governor", "POST", "/notifications/read", {})

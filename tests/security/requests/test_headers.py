@@ -16,7 +16,7 @@ from werkzeug.test import TestResponse
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
 from tests.support.security.addresses import addresses
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.support.web import Browser
 
 SECURE = "https://localhost"
@@ -52,7 +52,7 @@ def _addresses(app: Flask) -> Iterator[tuple[str, str]]:
     cycle, unit = LAMPANG.split("/")
     usual = {"cycle": cycle, "code": cycle, "unit": unit, "filename": "mark.svg", "name": "x.form"}
     for _rule, address in addresses(app, usual):
-        for method in ("GET", "POST", *in_turn(("HEAD", "PUT", "DELETE", "OPTIONS"), address, every=4)):
+        for method in ("GET", "POST", *sample_cases(("HEAD", "PUT", "DELETE", "OPTIONS"), address, every=4)):
             yield method, address
     yield from (("GET", address) for address in ("/nowhere", "/static/nowhere.js", "/plans/a/b/files/1/../x", "/%00"))
 

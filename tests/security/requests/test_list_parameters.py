@@ -6,7 +6,7 @@ from tests.security.access.test_access_table import rule_of
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import Answer
+from web.core.permissions.access_terms import ExpectedResponse
 
 PARAMETERS = ("page", "after", "before", "start", "versions_after", "runs_after", "people", "done", "sets", "offers")
 QUERIES = (
@@ -21,7 +21,7 @@ def test_absurd_list_parameters_cause_no_server_error(walls, query):
     for route in (route for route in ROUTES if route.method == "GET"):
         line, rule = route.lines[0], rule_of(walls.product.app, route)
         for who in identities():
-            if line.answer(who.standing) is Answer.YES and (url := address_of(walls, who, rule, line.thing)):
+            if line.answer(who.standing) is ExpectedResponse.YES and (url := address_of(walls, who, rule, line.thing)):
                 statuses[url] = walls.ask(who.name, "GET", f"{url}{'&' if '?' in url else '?'}{query}").status_code
                 break
 

@@ -14,8 +14,8 @@ from werkzeug.datastructures import MultiDict
 from engine import Actor
 from tests.security.requests.test_forgery import WRITES, able, addressed, name_of
 from tests.support.security.permission_requests import form_of
-from tests.support.security.permissions import LAMPANG, Walls
-from tests.support.speedups.turns import has_turn, in_turn
+from tests.support.security.permissions import LAMPANG, PermissionSite
+from tests.support.speedups.turns import is_sampled, sample_cases
 from web.core.permissions.access_terms import Route
 from workflows.organization.positions import appointments
 from workflows.plans.content import commands
@@ -81,7 +81,7 @@ def _keys(components: list[dict[str, Any]]) -> list[str]:
     return [*(part["key"] for part in components if "key" in part), *inner]
 
 
-def after(walls: Walls, who: str, address: str, data: Any, **options: Any) -> tuple[int, dict[str, Any]]:
+def after(walls: PermissionSite, who: str, address: str, data: Any, **options: Any) -> tuple[int, dict[str, Any]]:
     """Send a form; return the status and the whole database after it, and take it back."""
     answer = walls.send(who, "POST", address, data, **options)
     found = {table: _without(walls, table, rows) for table, rows in walls.dump().items()}
@@ -89,7 +89,7 @@ def after(walls: Walls, who: str, address: str, data: Any, **options: Any) -> tu
     return answer.status_code, found
 
 
-def _without(walls: Walls, table: str, rows: list[tuple[Any, ...]]) -> list[tuple[Any, ...]]:
+def _without(walls: PermissionSite, table: str, rows: list[tuple[Any, ...]]) -> list[tuple[Any, ...]]:
     fresh = FRESH.get(table)
     if fresh is None:
         return rows
@@ -106,14 +106,14 @@ def differing(one: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any
 
 
 @pytest.mark.parametrize("route", WRITES, ids=name_of)
-def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: Walls, route: Route) -> None:
+def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: PermissionSite, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     token = {"csrf_token": walls.tokens[who.name]}
     asked = set(honest_form(walls, route)) | {"v:note"} | OWN_NAMES.get(route.endpoint, set())
 
     status, honest = after(walls, who.name, address, honest_form(walls, route) | token)
     plain, *others = poisons()
-    for names in (plain, *(names for at, names in enumerate(others) if has_turn(f"{at} {route.endpoint}", every=6))):
+    for names in (plain, *(names for at, names in enumerate(others) if is_sampled(f"{at} {route.endpoint}", every=6))):
         added = {name: value for name, value in names.items() if name not in asked}
         poisoned, found = after(walls, who.name, address, added | honest_form(walls, route) | token)
 
@@ -124,12 +124,12 @@ def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: Walls, r
             assert found == unchanged(walls)
 
 
-def honest_form(walls: Walls, route: Route) -> dict[str, Any]:
+def honest_form(walls: PermissionSite, route: Route) -> dict[str, Any]:
     who, thing = able(route)
     return dict(form_of(walls, who, route.endpoint, thing))
 
 
-def unchanged(walls: Walls) -> dict[str, Any]:
+def unchanged(walls: PermissionSite) -> dict[str, Any]:
     return {table: _without(walls, table, rows) for table, rows in walls.dump().items()}
 
 
@@ -142,15 +142,17 @@ OWN_NAMES: Final[dict[str, set[str]]] = {
 }
 
 
-@pytest.mark.parametrize("route", in_turn(WRITES, "bodies", every=12), ids=name_of)  # Flask reads them alike for all
-def test_json_and_other_bodies_count_as_an_empty_form(walls: Walls, route: Route) -> None:
+@pytest.mark.parametrize(
+    "route", sample_cases(WRITES, "bodies", every=12), ids=name_of
+)  # Flask reads them alike for all
+def test_json_and_other_bodies_count_as_an_empty_form(walls: PermissionSite, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     header = {"X-CSRFToken": walls.tokens[who.name]}
     typed = {name: value for name, value in honest_form(walls, route).items() if isinstance(value, str)}
     body = json.dumps({**typed, **dict.fromkeys(POISON, True), "csrf_token": header["X-CSRFToken"]})
 
     _status, empty = after(walls, who.name, address, {}, headers=header)
-    for kind in ("application/json", *in_turn(("text/plain", "application/xml"), route.endpoint, every=2)):
+    for kind in ("application/json", *sample_cases(("text/plain", "application/xml"), route.endpoint, every=2)):
         answer = walls.send_raw(who.name, address, body, content_type=kind, headers=header)
         found = unchanged(walls)
         walls.restore()
@@ -159,7 +161,7 @@ def test_json_and_other_bodies_count_as_an_empty_form(walls: Walls, route: Route
 
 
 @pytest.mark.parametrize("element", ["work_plan", "analysis", "survey"])
-def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: Walls, element: str) -> None:
+def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: PermissionSite, element: str) -> None:
     honest = {
         "work_plan": {"v:note": "แผนงาน", "v:questions": "ข้อมูล", "v:document_number": "ว 1"},
         "analysis": {
@@ -193,7 +195,7 @@ def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: Walls, ele
                 assert found | {"web_task_draft": []} == unchanged(walls)
 
 
-def bring_to(walls: Walls, element: str) -> None:
+def bring_to(walls: PermissionSite, element: str) -> None:
     act = walls.product.act
     if element != "work_plan":
         act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -203,7 +205,7 @@ def bring_to(walls: Walls, element: str) -> None:
         act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
 
 
-def test_a_draft_keeps_the_fields_of_its_form_and_nothing_else(walls: Walls) -> None:
+def test_a_draft_keeps_the_fields_of_its_form_and_nothing_else(walls: PermissionSite) -> None:
     address = f"/tasks/{walls.tasks['home-governor', 'own']}/draft"
     token = {"csrf_token": walls.tokens["home-governor"]}
 
@@ -216,7 +218,7 @@ def test_a_draft_keeps_the_fields_of_its_form_and_nothing_else(walls: Walls) -> 
     assert "ก" in repr(found["web_task_draft"])
 
 
-def test_the_comparison_finds_what_an_asked_field_changes(walls: Walls) -> None:
+def test_the_comparison_finds_what_an_asked_field_changes(walls: PermissionSite) -> None:
     address = f"/tasks/{walls.tasks['home-governor', 'own']}/complete"
     token = {"csrf_token": walls.tokens["home-governor"]}
 

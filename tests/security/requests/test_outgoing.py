@@ -20,8 +20,8 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.security.watch import CONNECTS, watching
-from tests.support.speedups.turns import in_turn
+from tests.support.security.watch import CONNECTS, monitor_side_effects
+from tests.support.speedups.turns import sample_cases
 from tests.support.web import Browser
 
 ADDRESSES = [
@@ -110,7 +110,7 @@ def test_no_entry_of_any_form_is_followed(worn: Product, office: str) -> None:
     pages = _pages(browser)
     sent = 0
 
-    with watching(CONNECTS) as seen:
+    with monitor_side_effects(CONNECTS) as seen:
         for address, page in pages.items():
             for number, (action, names) in enumerate(_forms(page)):
                 target = ADDRESSES[(sent + number) % len(ADDRESSES)]
@@ -124,7 +124,7 @@ def test_no_entry_of_any_form_is_followed(worn: Product, office: str) -> None:
     assert sent >= 5
 
 
-@pytest.mark.parametrize("address", in_turn(ADDRESSES, "task", every=4))
+@pytest.mark.parametrize("address", sample_cases(ADDRESSES, "task", every=4))
 def test_no_address_in_a_task_a_header_or_a_query_is_followed(product: Product, address: str) -> None:
     browser = _signed_in(product, "province_strategy@TH-52")
     task = product.engine.tasks(business_key=LAMPANG, element_id="draft")[0]
@@ -135,7 +135,7 @@ def test_no_address_in_a_task_a_header_or_a_query_is_followed(product: Product, 
     }  # fmt: skip
     headers = {name: value.encode("ascii", "ignore").decode() for name, value in headers.items()}
 
-    with watching(CONNECTS) as seen:
+    with monitor_side_effects(CONNECTS) as seen:
         statuses = [
             browser.post(f"/tasks/{task.id}/draft", form).status_code,
             browser.post(f"/tasks/{task.id}/complete", form).status_code,
@@ -173,7 +173,7 @@ def _form(address: str) -> bytes:
     return json.dumps({"type": "default", "id": "f", "components": kinds}).encode()
 
 
-@pytest.mark.parametrize("address", in_turn(ADDRESSES, "diagram", every=4))
+@pytest.mark.parametrize("address", sample_cases(ADDRESSES, "diagram", every=4))
 def test_no_address_in_a_diagram_or_its_form_is_followed(product: Product, address: str) -> None:
     admin = _signed_in(product, "system_admin@TH")
     quoted = address.replace("&", "&amp;").replace('"', "&quot;")
@@ -193,7 +193,7 @@ def test_no_address_in_a_diagram_or_its_form_is_followed(product: Product, addre
         [("attack.bpmn", f'<!DOCTYPE d SYSTEM "{quoted}">'.encode() + task[38:])],
     ]  # fmt: skip
 
-    with watching(CONNECTS) as seen:
+    with monitor_side_effects(CONNECTS) as seen:
         for bundle in files:
             answer = admin.deploy(*bundle)
             assert answer.status_code in {303, 422}, answer.status_code
@@ -216,7 +216,7 @@ def _run(engine: ProcessEngine) -> None:
 
 
 def test_no_expression_knows_a_way_out(product: Product) -> None:
-    with watching(CONNECTS) as seen:
+    with monitor_side_effects(CONNECTS) as seen:
         for address in ADDRESSES:
             for text in (f'get("{address}")', f'document("{address}")', f'"{address}".open', f'import("{address}")'):
                 try:
@@ -230,7 +230,7 @@ def test_no_expression_knows_a_way_out(product: Product) -> None:
 
 def test_the_watch_notes_a_line_and_lets_none_be_opened() -> None:
     with socket.create_server(("127.0.0.1", 0)) as own, socket.socket() as caller:
-        with watching(CONNECTS) as seen, pytest.raises(PermissionError):
+        with monitor_side_effects(CONNECTS) as seen, pytest.raises(PermissionError):
             caller.connect(own.getsockname())
 
         assert [event.partition("(")[0] for event in seen.events] == ["socket.connect"]

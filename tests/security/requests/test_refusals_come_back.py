@@ -12,7 +12,7 @@ from tests.security.access.test_access_table import rule_of
 from tests.security.requests.test_refused_commands import sender
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
-from tests.support.security.permissions import Walls
+from tests.support.security.permissions import PermissionSite
 from tests.support.speedups.turns import one_of_each
 from tests.support.web_areas import ROUTES
 from web.core.http.submitted_forms import SENT_FROM
@@ -32,7 +32,7 @@ WITH_SECRETS = (
 )  # of their forms nothing is shown again
 
 
-def somebody(walls: Walls, route: Route) -> tuple[str, str]:
+def somebody(walls: PermissionSite, route: Route) -> tuple[str, str]:
     """Return who is let in, and where; for what nobody can do in this world an administrator, at an unknown record."""
     if found := sender(walls, route):
         return found[0].name, found[1]
@@ -41,7 +41,7 @@ def somebody(walls: Walls, route: Route) -> tuple[str, str]:
     return admin.name, address_of(walls, admin, rule, route.lines[0].thing) or ""
 
 
-def test_no_refused_command_ends_on_the_page_of_errors(walls: Walls, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_refused_command_ends_on_the_page_of_errors(walls: PermissionSite, monkeypatch: pytest.MonkeyPatch) -> None:
     views, wrong = walls.product.app.view_functions, {}
     # The public site has no session; test_sending_opinions asks how its forms come back.
     commands = (one for one in ROUTES if one.method == "POST" and not one.endpoint.startswith("public."))

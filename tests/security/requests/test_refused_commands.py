@@ -13,10 +13,10 @@ from tests.security.access.test_access_table import rule_of
 from tests.security.requests.test_forgery import SIGNED_OTHERWISE, methods_at
 from tests.support.security.identities import ANONYMOUS, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
-from tests.support.security.permissions import Walls
-from tests.support.speedups.turns import has_turn
+from tests.support.security.permissions import PermissionSite
+from tests.support.speedups.turns import is_sampled
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import Answer, Route
+from web.core.permissions.access_terms import ExpectedResponse, Route
 
 WITHOUT_A_FORM = {
     "picking.search",  # asked by a page's script
@@ -30,9 +30,9 @@ TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"
 SAYS_WHAT = "//*[@data-error-summary or contains(@class, 'field-error') or (@role='alert' and not(@hidden))]"
 
 
-def sender(walls: Walls, route: Route) -> tuple[Identity, str, str] | None:
+def sender(walls: PermissionSite, route: Route) -> tuple[Identity, str, str] | None:
     """Return somebody whom the table lets in, with the address and what it is about."""
-    for wanted in (Answer.YES, Answer.CHECKED):
+    for wanted in (ExpectedResponse.YES, ExpectedResponse.CHECKED):
         for line in route.lines:
             for who in identities():
                 if who.standing != ANONYMOUS and line.answer(who.standing) is wanted:
@@ -56,7 +56,7 @@ def wrong_forms(honest: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     return {how: form for how, form in wrong.items() if how == "empty" or form != honest}
 
 
-def fault_of(walls: Walls, answer: TestResponse, address: str, how: str) -> str:
+def fault_of(walls: PermissionSite, answer: TestResponse, address: str, how: str) -> str:
     if answer.status_code >= 500:
         return "an accident"
     if how == "too long" and walls.has_changed():
@@ -75,10 +75,12 @@ def fault_of(walls: Walls, answer: TestResponse, address: str, how: str) -> str:
 
 
 @pytest.mark.parametrize("route", COMMANDS, ids=lambda route: route.endpoint)
-def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, route: Route) -> None:
+def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: PermissionSite, route: Route) -> None:
     found = sender(walls, route)
     if found is None:
-        assert not any(line.answers.get(Answer.YES, set()) - {ANONYMOUS} for line in route.lines), "nobody was found"
+        assert not any(line.answers.get(ExpectedResponse.YES, set()) - {ANONYMOUS} for line in route.lines), (
+            "nobody was found"
+        )
         return
     who, address, thing = found
     faults = {}
@@ -98,7 +100,7 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, rou
             faults[how] = f"{answer.status_code}: {fault}"
         if walls.has_changed():
             walls.restore()
-    if route.endpoint not in SIGNED_OTHERWISE and has_turn(route.endpoint, every=4):  # refused before any view
+    if route.endpoint not in SIGNED_OTHERWISE and is_sampled(route.endpoint, every=4):  # refused before any view
         stale = {**form_of(walls, who, route.endpoint, thing), "csrf_token": walls.old_tokens[who.name]}
         answer = walls.send(who.name, "POST", address, stale, headers={"Referer": "http://localhost/tasks"})
         if answer.status_code != 400 or "data-error-message" in answer.text or walls.has_changed():

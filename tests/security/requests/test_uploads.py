@@ -55,11 +55,17 @@ ODD: dict[str, tuple[Callable[[], bytes], str]] = {
     "old word or password": (lambda: made.ole("WordDocument"), "old"),
     # archives that unfold
     "bomb": (lambda: made.bomb(60 * MB), "unpacks_too_large"),
-    "bomb that lies about its size": (lambda: made.lying(b"a" * 40 * MB, claims=10), "unpacks_too_large"),
-    "part that is longer than it says": (lambda: made.lying(b"a" * 5_000, claims=10), "broken"),
-    "a hundred thousand parts": (lambda: made.crowded(100_000), "unpacks_too_large"),
-    "a hundred thousand parts, three promised": (lambda: made.crowded(100_000, promised=3), "unpacks_too_large"),
-    "six thousand parts, three promised": (lambda: made.crowded(6_000, promised=3), "unpacks_too_large"),
+    "bomb that lies about its size": (
+        lambda: made.with_understated_size(b"a" * 40 * MB, claims=10),
+        "unpacks_too_large",
+    ),
+    "part that is longer than it says": (lambda: made.with_understated_size(b"a" * 5_000, claims=10), "broken"),
+    "a hundred thousand parts": (lambda: made.with_many_parts(100_000), "unpacks_too_large"),
+    "a hundred thousand parts, three promised": (
+        lambda: made.with_many_parts(100_000, promised=3),
+        "unpacks_too_large",
+    ),
+    "six thousand parts, three promised": (lambda: made.with_many_parts(6_000, promised=3), "unpacks_too_large"),
     "parts that share their bytes": (lambda: made.overlapping(50, MB), "unpacks_too_large"),
     "documents in documents": (lambda: made.nested(4), "unpacks_too_large"),
     "bomb in a document": (lambda: made.office({"word/embeddings/a.xlsx": made.bomb(60 * MB)}), "unpacks_too_large"),
@@ -91,14 +97,14 @@ ODD: dict[str, tuple[Callable[[], bytes], str]] = {
     "encrypted parts": (made.encrypted, "encrypted"),
     "bytes behind the end": (lambda: made.office() + b"<script>alert(1)</script>", "mixed"),
     "bytes before the begin": (lambda: b"PK\x03\x04 <script>" + made.office(), "mixed"),
-    "bytes in between": (made.stuffed, "mixed"),
-    "symbolic link": (made.linked, "names"),
+    "bytes in between": (made.with_hidden_data, "mixed"),
+    "symbolic link": (made.with_symlink, "names"),
     "name that reads backwards": (lambda: made.office({"word/\u202elmx.a": b"x"}), "names"),
     "folder with content": (lambda: made.office({"word/media/": b"x"}), "broken"),
     # what acts
     "macros": (lambda: made.office({"word/vbaProject.bin": b"x"}), "macros"),
     "macros by type": (
-        lambda: made.typed("application/vnd.ms-word.document.macroEnabled.main+xml"),
+        lambda: made.with_content_type("application/vnd.ms-word.document.macroEnabled.main+xml"),
         "macros",
     ),
     "macro sheets": (lambda: made.office({"xl/macrosheets/sheet1.xml": made.XML}), "macros"),
@@ -119,8 +125,8 @@ ODD: dict[str, tuple[Callable[[], bytes], str]] = {
     "frame from elsewhere": (lambda: made.related("frame", "//example.org/share"), "external"),
     "link that is a script": (lambda: made.related(LINK, "javascript:alert(1)"), "external"),
     "link that starts a program": (lambda: made.related(LINK, "ms-msdt:/id PCWDiagnostic"), "external"),
-    "entities that multiply": (made.laughing, "xml"),
-    "entities in another encoding": (lambda: made.laughing("utf-16"), "xml"),
+    "entities that multiply": (made.with_entity_expansion, "xml"),
+    "entities in another encoding": (lambda: made.with_entity_expansion("utf-16"), "xml"),
     "file read by an entity": (
         lambda: made.office({"docProps/a.xml": b"<!DOCTYPE a [<!ENTITY b SYSTEM 'file:///etc/passwd'>]><a>&b;</a>"}),
         "xml",
@@ -169,7 +175,7 @@ def test_what_is_no_harmless_document_is_refused_and_leaves_nothing_behind(store
     ],
 )
 def test_names_that_lead_out_of_an_archive_are_refused(store: DirectoryStore, name: str) -> None:
-    assert reason_of(store, made.named(name)) == "names"
+    assert reason_of(store, made.with_part_name(name)) == "names"
 
 
 @pytest.mark.parametrize(
@@ -278,9 +284,9 @@ class Drip(io.RawIOBase):
     "make",
     [
         lambda: made.bomb(60 * MB),
-        lambda: made.lying(b"a" * 40 * MB, claims=10),
-        lambda: made.crowded(100_000),
-        lambda: made.crowded(100_000, promised=3),
+        lambda: made.with_understated_size(b"a" * 40 * MB, claims=10),
+        lambda: made.with_many_parts(100_000),
+        lambda: made.with_many_parts(100_000, promised=3),
         lambda: made.object_stream(b" " * 70 * MB),
         lambda: made.office({"word/document.xml": b"<x>" + b"<y/>" * 8 * MB + b"</x>"}),
         lambda: b"%PDF-1.7\n" + b"x" * 20 * MB,
@@ -334,7 +340,7 @@ def test_the_same_bytes_are_kept_once_and_survive_who_sent_them_second(store: Di
 
     second.drop()
 
-    assert [path.name for path in store.held()] == [first.stored.sha256]
+    assert [path.name for path in store.stored_paths()] == [first.stored.sha256]
     assert list(store.unfinished()) == []
 
 
@@ -346,7 +352,7 @@ def test_whoever_takes_back_leaves_what_another_has_sent_since(store: DirectoryS
 
     first.drop()
 
-    assert [path.name for path in store.held()] == [first.stored.sha256]
+    assert [path.name for path in store.stored_paths()] == [first.stored.sha256]
 
 
 def test_whoever_takes_back_alone_leaves_nothing(store: DirectoryStore) -> None:

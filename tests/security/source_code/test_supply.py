@@ -17,12 +17,12 @@ from packaging.utils import canonicalize_name
 from web.core.http.assets import DIST
 from web.frontend.build import find_node
 from web.release import audit, licences, sbom
-from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, ROOT, front_end_parts, python_parts
+from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, ROOT, front_end_packages, python_packages
 from web.release.shipped import PRODUCT_LOCK, locks
 
 
 @pytest.fixture(scope="module")
-def listed() -> list[licences.Licensed]:
+def listed() -> list[licences.LicensedPackage]:
     """Every part with its licence."""
     return [*licences.python_licences(), *licences.front_end_licences()]
 
@@ -44,8 +44,8 @@ def test_every_python_package_is_pinned_and_hashed() -> None:
     starts = [line for line in text.splitlines() if line and not line.startswith((" ", "#"))]
 
     assert all(re.match(r"^[a-z0-9._-]+==\S+ (; .+ )?\\$", line) for line in starts), "each pinned, and a hash follows"
-    assert len(starts) == len(python_parts()) > 80
-    assert not [part.name for part in python_parts() if not part.hashes]
+    assert len(starts) == len(python_packages()) > 80
+    assert not [part.name for part in python_packages() if not part.hashes]
     assert "://" not in text
     assert not [line for line in text.splitlines() if line.startswith("-")], "no options: no index, no address"
 
@@ -102,7 +102,7 @@ def test_what_is_installed_agrees_with_itself() -> None:
 
 
 def test_every_package_runs_on_the_python_of_debian_12() -> None:
-    asked = {part.name: metadata.metadata(part.name).get("Requires-Python") or "" for part in python_parts()}
+    asked = {part.name: metadata.metadata(part.name).get("Requires-Python") or "" for part in python_packages()}
 
     assert [f"{name}: {python}" for name, python in asked.items() if not SpecifierSet(python).contains("3.11.2")] == []
 
@@ -110,22 +110,22 @@ def test_every_package_runs_on_the_python_of_debian_12() -> None:
 # -- licences -----------------------------------------------------------------------------------------------------
 
 
-def test_every_part_has_a_licence_that_fits(listed: list[licences.Licensed]) -> None:
+def test_every_part_has_a_licence_that_fits(listed: list[licences.LicensedPackage]) -> None:
     assert [one.problem for one in listed if one.problem] == []
 
 
-def test_the_page_of_licences_lists_every_part(listed: list[licences.Licensed]) -> None:
+def test_the_page_of_licences_lists_every_part(listed: list[licences.LicensedPackage]) -> None:
     text = licences.PAGE.read_text("utf-8")
 
     for one in listed:
         under_it = ", ".join(re.findall(rf"^- \*\*{re.escape(one.licence)}\*\*: (.+)", text, re.MULTILINE))
         assert one.part.name in under_it.split(", "), "run `make licences`"
-    python, front_end = listed[: len(python_parts())], listed[len(python_parts()) :]
+    python, front_end = listed[: len(python_packages())], listed[len(python_packages()) :]
     assert text == licences.page(python, front_end), "run `make licences`"
 
 
 def test_what_an_installation_needs_is_told_apart_from_what_only_developers_use() -> None:
-    shipped = {canonicalize_name(part.name) for part in python_parts() if part.shipped}
+    shipped = {canonicalize_name(part.name) for part in python_packages() if part.shipped}
 
     assert {"flask", "werkzeug", "spiffworkflow", "psycopg-binary", "lxml", "markupsafe", "greenlet"} & shipped >= {
         "flask",
@@ -154,27 +154,27 @@ def test_what_an_installation_needs_is_told_apart_from_what_only_developers_use(
     ],
 )
 def test_a_licence_fits_by_the_lists_alone(licence: str, *, shipped: bool, development: bool) -> None:
-    assert licences.fits(licence, licences.SHIPPED) is shipped
-    assert licences.fits(licence, licences.DEVELOPMENT) is development
+    assert licences.is_allowed(licence, licences.SHIPPED) is shipped
+    assert licences.is_allowed(licence, licences.DEVELOPMENT) is development
 
 
 def test_a_part_without_a_licence_or_with_a_foreign_one_is_told() -> None:
-    part = python_parts()[0]
+    part = python_packages()[0]
 
-    assert "states none" in str(licences.Licensed(part, "").problem)
-    assert "AGPL-3.0-only" in str(licences.Licensed(part, "AGPL-3.0-only").problem)
+    assert "states none" in str(licences.LicensedPackage(part, "").problem)
+    assert "AGPL-3.0-only" in str(licences.LicensedPackage(part, "AGPL-3.0-only").problem)
 
 
 def test_every_part_in_the_bundles_brings_its_licence_text() -> None:
     text = (DIST / "third-party-licences.txt").read_text("utf-8")
     brought = set(re.findall(r"^(\S+ [\d.]+) \(", text, re.MULTILINE))
-    known = {f"{part.name} {part.version}" for part in front_end_parts() if part.shipped}
+    known = {f"{part.name} {part.version}" for part in front_end_packages() if part.shipped}
 
     assert brought <= known
     assert {name.rpartition(" ")[0] for name in brought} >= {"bootstrap", "bpmn-js", "diagram-js", "htmx.org"}
 
 
-def test_the_parts_list_holds_every_shipped_part(tmp_path: Path, listed: list[licences.Licensed]) -> None:
+def test_the_parts_list_holds_every_shipped_part(tmp_path: Path, listed: list[licences.LicensedPackage]) -> None:
     count = sbom.write("1.2.3", tmp_path / "sbom.json")
     told = json.loads((tmp_path / "sbom.json").read_text("utf-8"))
 
@@ -191,14 +191,14 @@ def test_data_that_cannot_be_reached_are_told_and_are_no_pass(nowhere: str, caps
     status = audit.main(["--osv-url", nowhere, "--npm-registry", nowhere])
 
     told = capsys.readouterr().out
-    assert status == audit.NOT_REACHED
+    assert status == audit.INCOMPLETE
     assert told.count("NOT CHECKED: the data on weaknesses could not be reached") == 2
     assert "NOT PROVEN" in told
 
 
 def _python_report(*, vulnerable: str = "", skipped: str = "") -> str:
     parts: list[dict[str, object]] = []
-    for part in python_parts():
+    for part in python_packages():
         row: dict[str, object] = {"name": part.name, "version": part.version, "vulns": []}
         if part.name == vulnerable:
             row["vulns"] = [{"id": "CVE-2099-1", "fix_versions": ["9.9"], "aliases": []}]
@@ -221,13 +221,13 @@ _WEAK_FRONT_END = json.dumps(
     ("python", "front_end", "status"),
     [
         (_python_report(), _CLEAN_FRONT_END, audit.CLEAN),
-        (_python_report(vulnerable="flask"), _CLEAN_FRONT_END, audit.WEAK),
-        (_python_report(), _WEAK_FRONT_END, audit.WEAK),
-        (_python_report(skipped="flask"), _CLEAN_FRONT_END, audit.NOT_REACHED),
-        (_python_report(skipped="flask", vulnerable="lxml"), _CLEAN_FRONT_END, audit.WEAK),
-        (_python_report(), '{"message": "405 Method Not Allowed"}', audit.NOT_REACHED),
-        ("", _CLEAN_FRONT_END, audit.NOT_REACHED),
-        ("[]", "not JSON", audit.NOT_REACHED),
+        (_python_report(vulnerable="flask"), _CLEAN_FRONT_END, audit.VULNERABLE),
+        (_python_report(), _WEAK_FRONT_END, audit.VULNERABLE),
+        (_python_report(skipped="flask"), _CLEAN_FRONT_END, audit.INCOMPLETE),
+        (_python_report(skipped="flask", vulnerable="lxml"), _CLEAN_FRONT_END, audit.VULNERABLE),
+        (_python_report(), '{"message": "405 Method Not Allowed"}', audit.INCOMPLETE),
+        ("", _CLEAN_FRONT_END, audit.INCOMPLETE),
+        ("[]", "not JSON", audit.INCOMPLETE),
     ],
 )
 def test_the_verdict_counts_what_was_looked_up_not_what_the_auditors_claim(

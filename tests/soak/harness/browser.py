@@ -17,7 +17,7 @@ from tests.soak.harness.staff import PASSWORD
 
 _TOKEN = re.compile(r'name="csrf-token" content="([^"]+)"')
 _TASK = re.compile(r'data-task-row="(\d+)"')
-_PATIENCE = 60.0  # seconds for one answer; a server that hangs for longer is at fault
+_TIMEOUT_SECONDS = 60.0  # seconds for one answer; a server that hangs for longer is at fault
 _IDLE = 2.0  # seconds
 
 
@@ -26,7 +26,7 @@ class LineBroke(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class HttpResponse:
     """The status, headers and body of a response."""
 
     status: int
@@ -76,7 +76,7 @@ class Browser:
         self.windows.append(window)
         return window
 
-    def get(self, path: str, headers: Mapping[str, str] | None = None) -> Answer:
+    def get(self, path: str, headers: Mapping[str, str] | None = None) -> HttpResponse:
         """Open a page."""
         answer = self._send("GET", path, None, {"Accept": "text/html", **(headers or {})})
         token_match = _TOKEN.search(answer.text) if answer.status < HTTPStatus.MULTIPLE_CHOICES else None
@@ -84,14 +84,14 @@ class Browser:
             self._token = token_match.group(1)
         return answer
 
-    def post(self, path: str, form: Mapping[str, str | list[str]] | None = None) -> Answer:
+    def post(self, path: str, form: Mapping[str, str | list[str]] | None = None) -> HttpResponse:
         """Send a form with its token."""
         body, headers = self.encoded(form)
         return self._send("POST", path, body, headers)
 
     def upload(
         self, path: str, files: Mapping[str, bytes], form: Mapping[str, str] | None = None, *, name: str = "files"
-    ) -> Answer:
+    ) -> HttpResponse:
         """Send a form with files."""
         border = secrets.token_hex(16)
         parts = [
@@ -113,7 +113,7 @@ class Browser:
         body, headers = self.encoded(form)
         lines = [f"POST {path} HTTP/1.1", f"Host: 127.0.0.1:{self.port}", f"Content-Length: {len(body)}"]
         lines += [f"{name}: {value}" for name, value in {**headers, **self._headers()}.items()]
-        with socket.create_connection(("127.0.0.1", self.port), timeout=_PATIENCE) as line:
+        with socket.create_connection(("127.0.0.1", self.port), timeout=_TIMEOUT_SECONDS) as line:
             line.sendall("\r\n".join([*lines, "Connection: close", "", ""]).encode() + body)
 
     def encoded(self, form: Mapping[str, str | list[str]] | None) -> tuple[bytes, dict[str, str]]:
@@ -136,15 +136,15 @@ class Browser:
         cookies = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
         return {"Cookie": cookies} if cookies else {}
 
-    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
+    def _send(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> HttpResponse:
         if time.monotonic() - self._used > _IDLE:
             self.close()  # the server closes idle connections
         if self._line is None:
-            self._line = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_PATIENCE)
+            self._line = http.client.HTTPConnection("127.0.0.1", self.port, timeout=_TIMEOUT_SECONDS)
         try:
             self._line.request(method, path, body, {**headers, **self._headers()})
             response = self._line.getresponse()
-            answer = Answer(
+            answer = HttpResponse(
                 response.status, {name.lower(): value for name, value in response.getheaders()}, response.read()
             )
         except (OSError, http.client.HTTPException) as error:

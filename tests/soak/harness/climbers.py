@@ -18,11 +18,11 @@ from tests.support.clock import ManualClock
 from tests.support.engine.killed import FORKS
 from workflows.install import open_engine
 
-_PATIENCE = 300.0  # seconds: the machine may be very busy
-_AGAIN = 0.05
+_TIMEOUT_SECONDS = 300.0  # seconds: the machine may be very busy
+_RETRY_SECONDS = 0.05
 
 
-class Climber:
+class ManualClockWorker:
     """One worker in a process of its own."""
 
     def __init__(self, url: str) -> None:
@@ -37,7 +37,7 @@ class Climber:
 
     def wait(self) -> None:
         """Wait until the worker has no due jobs left."""
-        if not self._ours.poll(_PATIENCE):
+        if not self._ours.poll(_TIMEOUT_SECONDS):
             raise TimeoutError("Expected a worker that comes to an end, but it works on and on.")
         self._ours.recv()
 
@@ -49,13 +49,13 @@ class Climber:
         self._ours.close()
 
 
-class Climbers:
+class WorkerPool:
     """Several workers on one database, which die and are replaced."""
 
     def __init__(self, url: str, count: int, random: Random) -> None:
         self.url = url
         self._random = random
-        self._workers = [Climber(url) for _ in range(count)]
+        self._workers = [ManualClockWorker(url) for _ in range(count)]
         self.killed = 0
 
     def work(self, now: str, *, kill: bool = False, meanwhile: Callable[[], None] | None = None) -> None:
@@ -69,7 +69,7 @@ class Climbers:
             time.sleep(self._random.uniform(0, 0.05))
             number = self._random.randrange(len(self._workers))
             self._workers[number].kill()
-            self._workers[number] = Climber(self.url)
+            self._workers[number] = ManualClockWorker(self.url)
             self._workers[number].go(now)
             self.killed += 1
         for worker in self._workers:
@@ -82,9 +82,9 @@ class Climbers:
 
 
 @contextmanager
-def climbers(url: str, count: int, random: Random) -> Iterator[Climbers]:
+def running_workers(url: str, count: int, random: Random) -> Iterator[WorkerPool]:
     """Start a pool of workers, and kill them on exit."""
-    pool = Climbers(url, count, random)
+    pool = WorkerPool(url, count, random)
     try:
         yield pool
     finally:
@@ -105,5 +105,5 @@ def work(pipe: Connection[Any, Any], url: str) -> None:
                 engine.run_due()
                 break
             except (EngineError, SQLAlchemyError):  # the database restarts
-                time.sleep(_AGAIN)
+                time.sleep(_RETRY_SECONDS)
         pipe.send("done")

@@ -8,14 +8,19 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from tests.support.core.wall_calendar import slow_count
-from tests.support.deadlines.reference_escalation import THAILAND, SlowClock, slow_morning, slow_rung
+from tests.support.deadlines.reference_escalation import (
+    THAILAND,
+    ReferenceDeadline,
+    earliest_reminder_time,
+    reference_level_time,
+)
 from workflows.core.calendar.shipped_holidays import shipped_holidays
 
-RUNGS: Final = (-5, -1, 0, 1, 3, 5)
+ESCALATION_DAYS: Final = (-5, -1, 0, 1, 3, 5)
 _END: Final = dt.time(23, 59, 59)
 
 
-class Rung(NamedTuple):
+class ReachedLevel(NamedTuple):
     """An escalation level that a deadline reached, with its planned and actual times."""
 
     clock: int
@@ -35,7 +40,7 @@ class Office:
 
 
 @dataclass
-class PaperClock(SlowClock):
+class ModelDeadline(ReferenceDeadline):
     """A deadline in the model. `counted` holds its start day and its number of working days."""
 
     number: int = 0
@@ -45,13 +50,13 @@ class PaperClock(SlowClock):
     """Whether reminders are paused until the due date is recalculated after a holiday change."""
 
 
-class CountryOnPaper:
+class ReminderModel:
     """The open deadlines and all reminders that should have been sent."""
 
     def __init__(self, holders: Mapping[str, list[str]]) -> None:
-        self.clocks: dict[str, PaperClock] = {}
+        self.clocks: dict[str, ModelDeadline] = {}
         self.told: set[tuple[str, str]] = set()  # once, also where a due date moves away and comes back
-        self.rungs: list[Rung] = []
+        self.rungs: list[ReachedLevel] = []
         self.acting: list[tuple[str, str, dt.datetime, dt.datetime]] = []  # position, who, from, until
         self._holders = holders
         self._closed: dict[str, set[dt.date]] = {}
@@ -60,9 +65,9 @@ class CountryOnPaper:
         self._counted_at: dt.datetime | None = None
         self._known: dict[tuple[object, ...], dt.datetime] = {}
 
-    def begin(self, clock: PaperClock) -> None:
+    def begin(self, clock: ModelDeadline) -> None:
         """Note a due date that begins to run."""
-        clock.due = self._sum(clock)
+        clock.due = self._calculate_due_date(clock)
         self._plan(clock)
         self.clocks[clock.task] = clock
 
@@ -108,39 +113,39 @@ class CountryOnPaper:
             while not clock.waits and clock.look is not None and clock.look <= now:
                 next_level = self._next(clock)
                 if next_level is not None and next_level[1] <= now:
-                    if (morning := slow_morning(now, self._days_off(clock.office))) > now:
+                    if (morning := earliest_reminder_time(now, self._days_off(clock.office))) > now:
                         clock.look = morning
                         break
-                    self._say(clock, *next_level, now)
+                    self._record_reminder(clock, *next_level, now)
                 self._plan(clock)
 
     def _count_again(self, now: dt.datetime) -> None:
         for clock in self.clocks.values():
             if clock.waits:
                 clock.waits = False
-                due = self._sum(clock)
+                due = self._calculate_due_date(clock)
                 if due == clock.due:
                     self._plan(clock)
                 else:
                     self._move(clock, due, now)
 
-    def _move(self, clock: PaperClock, due: dt.datetime, now: dt.datetime) -> None:
+    def _move(self, clock: ModelDeadline, due: dt.datetime, now: dt.datetime) -> None:
         clock.due = due
         clock.since = now
         clock.climbed = None
         self._plan(clock)
 
-    def _plan(self, clock: PaperClock) -> None:
+    def _plan(self, clock: ModelDeadline) -> None:
         next_level = self._next(clock)
         clock.look = next_level[1] if next_level is not None else None
 
-    def _next(self, clock: PaperClock) -> tuple[int, dt.datetime] | None:
-        return clock.next(RUNGS, lambda days: self._stands(clock, days))
+    def _next(self, clock: ModelDeadline) -> tuple[int, dt.datetime] | None:
+        return clock.next(ESCALATION_DAYS, lambda days: self._level_time(clock, days))
 
-    def _say(self, clock: PaperClock, days: int, planned: dt.datetime, now: dt.datetime) -> None:
+    def _record_reminder(self, clock: ModelDeadline, days: int, planned: dt.datetime, now: dt.datetime) -> None:
         assert clock.office is not None
         clock.climbed = days
-        self.rungs.append(Rung(clock.number, days, clock.due, planned, now))
+        self.rungs.append(ReachedLevel(clock.number, days, clock.due, planned, now))
         key = f"clock:{clock.number}:{days:+d}:{clock.due.isoformat()}"
         positions = clock.office.tells.get(days, ())
         people = {person for position in positions for person in self._holders[position]}
@@ -149,7 +154,7 @@ class CountryOnPaper:
         }
         self.told |= {(person, key) for person in people}
 
-    def _sum(self, clock: PaperClock) -> dt.datetime:
+    def _calculate_due_date(self, clock: ModelDeadline) -> dt.datetime:
         assert clock.office is not None
         assert clock.counted is not None
         start, number = clock.counted
@@ -160,12 +165,12 @@ class CountryOnPaper:
             )
         return self._known[key]
 
-    def _stands(self, clock: PaperClock, days: int) -> dt.datetime:
+    def _level_time(self, clock: ModelDeadline, days: int) -> dt.datetime:
         assert clock.office is not None
         key = (clock.office.areas, clock.due, days)
         if key not in self._known:
             due = clock.due.astimezone(THAILAND).date()
-            self._known[key] = slow_rung(due, days, self._days_off(clock.office))
+            self._known[key] = reference_level_time(due, days, self._days_off(clock.office))
         return self._known[key]
 
     def _days_off(self, office: Office) -> set[dt.date]:

@@ -9,27 +9,27 @@ from typing import Final
 from sqlalchemy import func, insert, select
 
 from engine import SYSTEM, ProcessEngine
-from tests.soak.harness.country_on_paper import CountryOnPaper, Office, PaperClock
+from tests.soak.harness.country_on_paper import ModelDeadline, Office, ReminderModel
 from tests.soak.harness.diagrams import plain
 from tests.soak.harness.staff import GOVERNOR, GOVERNORS, PLANNER, PLANNERS
 from tests.support.clock import ManualClock
 from tests.support.core.wall_calendar import DAY, SATURDAY
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import Change, Kind, SeedHoliday
+from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
 from workflows.core.calendar.models import Holiday
 from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.recalculation import announce
 from workflows.organization.geography import areas_of_code, clusters, provinces
-from workflows.organization.models import Holding, Person
-from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.models import Person, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.structure.calendar_areas import areas_of
 
 _LONG_AGO: Final = dt.datetime(2020, 1, 1, tzinfo=dt.UTC)
 _SUBSTITUTES: Final = tuple(f"substitute{number}" for number in range(20))
 
 
-class Country:
+class DeadlineWorkload:
     """Applies the same random events to the engine and to the reference model, `paper`."""
 
     def __init__(self, engine: ProcessEngine, clock: ManualClock, random: Random, units: int) -> None:
@@ -43,7 +43,7 @@ class Country:
             position for office in self._offices for recipients in office.tells.values() for position in recipients
         }
         holders |= {position: [position] for position in positions - holders.keys()}
-        self.paper = CountryOnPaper(holders)
+        self.paper = ReminderModel(holders)
         self._heads = sorted(position for position in positions if position.startswith(("governor", "province_office")))
         self._ends: dict[dt.date, list[str]] = {}
         self._special: list[tuple[int, dt.date, str]] = []
@@ -76,7 +76,7 @@ class Country:
         with self.engine.unit_of_work() as uow:
             uow.session.execute(insert(Person), [{"id": name, "name": f"{name} (สมมติ)"} for name in names])
             appointments = [{"person_id": position, "position": position, **term} for position in positions]
-            uow.session.execute(insert(Holding), appointments)
+            uow.session.execute(insert(PositionAppointment), appointments)
 
     def _begin(self, now: dt.datetime, count: int) -> None:
         begun: dict[int, tuple[Office, int]] = {}
@@ -86,12 +86,12 @@ class Country:
                 days = self.random.randint(6, 30)
                 variables = {"whose": office.tells[0][0], "unit": office.unit, "due": f"working-days:{days}"}
                 begun[int(uow.instances.start("soak_step", variables, office.unit).id)] = office, days
-            clocks = Clock.__table__.c
+            clocks = TaskDeadline.__table__.c
             new = select(clocks.id, clocks.task_id, clocks.instance_id).where(clocks.id > self._last)
             rows = uow.session.execute(new.order_by(clocks.id)).all()
         for row in rows:
             office, days = begun[row.instance_id]
-            clock = PaperClock(str(row.task_id), now, now, number=row.id, office=office, counted=(now.date(), days))
+            clock = ModelDeadline(str(row.task_id), now, now, number=row.id, office=office, counted=(now.date(), days))
             self.paper.begin(clock)
             # Most are so late that everybody hears of it, some are early.
             after = self.random.randint(9, 14) if self.random.random() < 0.85 else self.random.randint(-6, 8)
@@ -112,7 +112,7 @@ class Country:
         if coming and self.random.random() < 0.3:
             number, day, area = self.random.choice(coming)
             self._special.remove((number, day, area))
-            change = Change(withdraw=[number])
+            change = CalendarChange(withdraw=[number])
             withdraw = True
         else:
             day = now.date() + self.random.randint(1, 40) * DAY
@@ -120,7 +120,9 @@ class Country:
             area = self.random.choice(self.random.choice(self._offices).areas)
             if day.weekday() >= SATURDAY or self.paper.is_closed(day, area):
                 return
-            change = Change(add=[SeedHoliday(day, f"วันหยุดพิเศษ {self.announced}", Kind.SPECIAL, area=area)])
+            change = CalendarChange(
+                add=[SeedHoliday(day, f"วันหยุดพิเศษ {self.announced}", HolidayKind.SPECIAL, area=area)]
+            )
         with self.engine.unit_of_work() as uow:  # as the operator, who needs no second person
             announce(uow, change, note="ประกาศวันหยุดพิเศษ")
             if not withdraw:
@@ -146,7 +148,7 @@ class Country:
             return
         end = now + self.random.randint(5, 40) * DAY
         with self.engine.unit_of_work() as uow:
-            make_order(
+            issue_acting_order(
                 uow.session,
                 person,
                 position,

@@ -13,15 +13,15 @@ from http import HTTPStatus
 from random import Random
 from typing import Self
 
-from tests.soak.harness.browser import Answer, Browser, LineBroke
+from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 
-_BREATH = 0.05
+_PAUSE_SECONDS = 0.05
 _TASK = re.compile(r"/[0-9a-z]*[0-9][0-9a-z]*\b")
 _GIVE_UP = 120.0  # seconds during which one submission is tried again and again
 
 
 @dataclass(slots=True)
-class Book:
+class ResponseLog:
     """The responses that the simulated users received."""
 
     acknowledged: list[str] = field(default_factory=list)  # one entry for each submission answered as done
@@ -37,11 +37,11 @@ class Book:
         return self.broken.total()
 
 
-class People:
+class SimulatedUsers:
     """Runs one thread for each browser. Leaving the context waits for all threads."""
 
     def __init__(self, browsers: Sequence[Browser], *, seed: int, twice: float = 0.15) -> None:
-        self.book = Book()
+        self.book = ResponseLog()
         self._twice = twice  # how often a submission is sent from two windows, as two submissions
         self._lock = threading.Lock()
         self._stopping = threading.Event()
@@ -66,7 +66,7 @@ class People:
         """Wait until so many submissions were acknowledged."""
         end = time.monotonic() + seconds
         while len(self.book.acknowledged) < acknowledgements and time.monotonic() < end and not self.book.faults:
-            time.sleep(_BREATH)
+            time.sleep(_PAUSE_SECONDS)
 
     def _work(self, browser: Browser, random: Random) -> None:
         try:
@@ -86,10 +86,10 @@ class People:
         claimed = browser.task_ids("mine")
         tasks = claimed or browser.task_ids("takeable")
         if not tasks:
-            time.sleep(_BREATH)
+            time.sleep(_PAUSE_SECONDS)
             return
         task = random.choice(tasks)
-        if not claimed and self._see(browser.post(f"/tasks/{task}/claim")).status != HTTPStatus.SEE_OTHER:
+        if not claimed and self._record_response(browser.post(f"/tasks/{task}/claim")).status != HTTPStatus.SEE_OTHER:
             return
         if random.random() < self._twice:
             window = browser.window()
@@ -107,13 +107,13 @@ class People:
         end = time.monotonic() + _GIVE_UP
         while time.monotonic() < end:
             try:
-                answer = self._see(browser.post(f"/tasks/{task}/complete", form))
+                answer = self._record_response(browser.post(f"/tasks/{task}/complete", form))
             except LineBroke as line:
                 self._note_broken(line)
-                time.sleep(_BREATH)
+                time.sleep(_PAUSE_SECONDS)
                 continue
             if answer.status == HTTPStatus.SERVICE_UNAVAILABLE:
-                time.sleep(_BREATH)
+                time.sleep(_PAUSE_SECONDS)
                 continue
             if answer.status == HTTPStatus.SEE_OTHER:
                 with self._lock:
@@ -123,21 +123,21 @@ class People:
         with self._lock:
             self.book.unanswered += 1
 
-    def _see(self, answer: Answer) -> Answer:
+    def _record_response(self, answer: HttpResponse) -> HttpResponse:
         """Count an answer; one that must never come is a fault."""
         with self._lock:
             self.book.answers[answer.status] += 1
-            if fault := improper(answer):
+            if fault := describe_unexpected_response(answer):
                 self.book.faults.append(fault)
         return answer
 
     def _note_broken(self, line: LineBroke) -> None:
         with self._lock:
             self.book.broken[_TASK.sub("/…", str(line))] += 1
-        time.sleep(_BREATH)
+        time.sleep(_PAUSE_SECONDS)
 
 
-def improper(answer: Answer) -> str:
+def describe_unexpected_response(answer: HttpResponse) -> str:
     """Describe what is wrong with a response, or return an empty string if it is acceptable."""
     if answer.status == HTTPStatus.SERVICE_UNAVAILABLE:
         return "" if answer.headers.get("retry-after") else "a 503 without Retry-After"

@@ -17,7 +17,7 @@ from sqlalchemy import Connection, bindparam, text
 from engine import ProcessEngine, SystemClock, UtcDateTime
 from tests.support.engine.soundness import CHECKS
 
-_MOST_TOLD = 5
+_MAX_DETAILS = 5
 
 
 @dataclass(slots=True)
@@ -48,7 +48,7 @@ class Verdict:
     def faults(self) -> list[str]:
         """Describe the violations."""
         messages = [f"{name.replace('_', ' ')}: {count}" for name, count in self.counters.items() if count]
-        return [*messages, *self.details[:_MOST_TOLD]] if messages else []
+        return [*messages, *self.details[:_MAX_DETAILS]] if messages else []
 
 
 def examine(engine: ProcessEngine, acknowledged: Iterable[str], *, incidents_expected: bool = False) -> Verdict:
@@ -63,7 +63,7 @@ def examine(engine: ProcessEngine, acknowledged: Iterable[str], *, incidents_exp
     verdict = Verdict()
     with engine.reading() as read:
         connection = read.session.connection()
-        _compare_with_what_people_were_told(connection, Counter(acknowledged), verdict)
+        _check_acknowledgements(connection, Counter(acknowledged), verdict)
         _find_stuck(connection, rested, verdict)
         for name, check in CHECKS.items():
             try:
@@ -104,7 +104,7 @@ def jobs_left(connection: Connection, moment: dt.datetime) -> list[tuple[int, st
     return [(row.id, row.kind) for row in rows]
 
 
-def _compare_with_what_people_were_told(connection: Connection, acknowledged: Counter[str], verdict: Verdict) -> None:
+def _check_acknowledgements(connection: Connection, acknowledged: Counter[str], verdict: Verdict) -> None:
     states = {str(row.id): row.state for row in connection.execute(text("SELECT id, state FROM bpm_task"))}
     audited: Counter[str] = Counter()
     for (details,) in connection.execute(text("SELECT details FROM bpm_history WHERE kind = 'task_completed'")):
@@ -120,7 +120,7 @@ def _compare_with_what_people_were_told(connection: Connection, acknowledged: Co
     for name, tasks in groups.items():
         setattr(verdict, name, len(tasks))
         if tasks:
-            verdict.details.append(f"{name}: tasks {sorted(tasks)[:_MOST_TOLD]}")
+            verdict.details.append(f"{name}: tasks {sorted(tasks)[:_MAX_DETAILS]}")
 
 
 def _find_stuck(connection: Connection, rested: dt.datetime, verdict: Verdict) -> None:
@@ -137,4 +137,4 @@ def _find_stuck(connection: Connection, rested: dt.datetime, verdict: Verdict) -
     for label, stuck_rows in (("idle run", runs), ("job that nobody runs", jobs_left(connection, rested))):
         verdict.stuck += len(stuck_rows)
         if stuck_rows:
-            verdict.details.append(f"{label}: {stuck_rows[:_MOST_TOLD]}")
+            verdict.details.append(f"{label}: {stuck_rows[:_MAX_DETAILS]}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-Tell = Callable[[float, float], None]  # how much is done, of how much
+ProgressCallback = Callable[[float, float], None]  # how much is done, of how much
 
 
 def silent(_done: float, _total: float) -> None:

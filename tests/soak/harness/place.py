@@ -18,7 +18,7 @@ from workflows.install import open_engine
 STORES: Final = ("sqlite", "postgresql")
 
 
-class Place:
+class SoakWorkspace:
     """A folder and a PostgreSQL server in which a soak test creates its databases."""
 
     def __init__(self, folder: Path, postgres: Postgres, *, has_template: bool = False) -> None:

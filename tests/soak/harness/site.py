@@ -24,7 +24,7 @@ from web.core.config.settings_file import without_installation
 ROOT = Path(__file__).resolve().parents[3]
 _SECRET = "s" * 40
 _TRACE = 40  # lines of a traceback
-_PATIENCE = 300.0  # seconds until something must have happened, on a machine that others use too
+_TIMEOUT_SECONDS = 300.0  # seconds until something must have happened, on a machine that others use too
 
 
 class Site:
@@ -137,7 +137,7 @@ class Site:
         """Send SIGTERM to the web server, and return the seconds that it took to stop."""
         began = time.monotonic()
         self.server.send_signal(signal.SIGTERM)
-        self.server.wait(_PATIENCE)
+        self.server.wait(_TIMEOUT_SECONDS)
         return time.monotonic() - began
 
     def log(self) -> str:
@@ -200,7 +200,7 @@ def free_port() -> int:
         return int(probe.getsockname()[1])
 
 
-def wait_for(condition: object, what: str, seconds: float = _PATIENCE) -> float:
+def wait_for(condition: object, what: str, seconds: float = _TIMEOUT_SECONDS) -> float:
     """Wait until a condition holds and return how many seconds that took.
 
     Raises:

@@ -98,7 +98,7 @@ class ActionOffice(LoneOffice):
             self.do("planner", step)
 
     def skip_printing(self):
-        """Mark the waiting documents as printed, which saves seconds. Run `Press` first if a test reads them."""
+        """Mark the waiting documents as printed, which saves seconds. Run `FormRenderer` first if a test reads them."""
         with self.engine.unit_of_work() as uow:
             uow.session.execute(
                 update(Printing).filter_by(state=PrintState.WAITING).values(state=PrintState.READY, due_at=None)

@@ -1,8 +1,8 @@
 """Registers a running year whose projects lie in one, two or no known districts."""
 
 from tests.support.imports.list_files import workbook
-from workflows.budget.monitoring.progress_sheet.imports import SheetReader, apply_sheet
-from workflows.budget.monitoring.progress_sheet.preview import Answers
+from workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader, apply_sheet
+from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers
 from workflows.core.calendar import day_of
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.formats.format_detection import open_file
@@ -20,6 +20,6 @@ SHEET = [
 
 
 def register_sheet(uow, unit, fiscal_year, rows):
-    parsed = read_table(uow.session, SheetReader(unit, fiscal_year), open_file(workbook(*rows)), {})
+    parsed = read_table(uow.session, ProgressSheetReader(unit, fiscal_year), open_file(workbook(*rows)), {})
     stored = add_import(uow, ImportKind.PROGRESS, f"{unit}/{fiscal_year}", "sheet.xlsx", parsed)
-    apply_sheet(uow, stored, Answers(day_of(uow.now)))
+    apply_sheet(uow, stored, PreviewAnswers(day_of(uow.now)))

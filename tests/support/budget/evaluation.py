@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project
@@ -14,10 +14,10 @@ from workflows.plans.content.objects.tree import Frame, Item
 from workflows.plans.content.objects.values import Direction, Kind, Link, Money, YearValue
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
-YEAR = Scope("TH-55", 2569, 2569)
-PLAN = Scope("TH-55", 2566, 2570)
+YEAR = EvaluationScope("TH-55", 2569, 2569)
+PLAN = EvaluationScope("TH-55", 2566, 2570)
 PLANNED = {
     "road": ("ถนนท่องเที่ยว", 2026),
     "same-name": (PROJECTS["water"][0], 2026),
@@ -28,7 +28,7 @@ PLANNED = {
 
 def register_old_plan(office, projects=PLANNED, period=None, indicators=2):
     """Register a plan with one issue. Only its first indicator has a result."""
-    period = period or Period(2566, 2570)
+    period = period or FiscalYearRange(2566, 2570)
     items = [Item(uid="issue", body=Issue(name="การท่องเที่ยวและเศรษฐกิจชุมชน"))]
     for number in range(indicators):
         values = (YearValue(year=2026, target=Decimal(1200), actual=None if number else Decimal("980.5")),)

@@ -4,7 +4,7 @@ import datetime as dt
 from dataclasses import dataclass
 
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import Outcome, StatementKind
+from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 
 MILLION = 100_000_000  # satang in a million baht
@@ -51,7 +51,8 @@ def funded_year(uow, unit="TH-52", fiscal_year=2568, *, rows=None, owner="", sta
     year = open_year(uow, unit, fiscal_year, rows)
     stored = activities_of(uow.session, year.id)
     results = {
-        uid: (Outcome.Y2 if uid in standby else Outcome.Y1, activity.requested) for uid, activity in stored.items()
+        uid: (ScreeningOutcome.Y2 if uid in standby else ScreeningOutcome.Y1, activity.requested)
+        for uid, activity in stored.items()
     }
     set_screening(uow, year.id, results, on=DAY)
     funded = [activity for uid, activity in stored.items() if uid not in standby]

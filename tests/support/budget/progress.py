@@ -4,14 +4,14 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import funded_year
 from workflows.budget.monitoring.reports.models import ReportSchedule
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import Source
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.reports.states import ReportSource
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.core.calendar.local_time import day_of
 
 
 def report(uow, year, uid, on=None, **values):
     """Report on a project of a `funded_year`. `values` are fields of `NewReport`."""
-    new = NewReport(year.projects[uid], on or day_of(uow.now), **{"source": Source.FORM, **values})
+    new = NewReport(year.projects[uid], on or day_of(uow.now), **{"source": ReportSource.FORM, **values})
     return record_reports(uow, year.id, [new])
 
 
@@ -45,4 +45,4 @@ class ReportOffice(ActionOffice):
 
     def status(self, project_id=1):
         with self.engine.unit_of_work() as uow:
-            return statuses_of(uow.session, [self.year.id], day_of(uow.now)).get(project_id)
+            return reported_statuses(uow.session, [self.year.id], day_of(uow.now)).get(project_id)

@@ -5,7 +5,7 @@ from io import BytesIO
 from lxml import html
 
 from tests.support.imports.list_files import workbook
-from workflows.budget.monitoring.progress_sheet.imports import SheetReader
+from workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
@@ -42,7 +42,7 @@ FIRST = sheet(1, weir(), fair(), [None, "รวมทั้งสิ้น", Non
 
 def previewed_sheet(uow, unit):
     """Store the first sheet as a preview, and return its id."""
-    parsed = read_table(uow.session, SheetReader(unit, 2569), open_file(workbook(*FIRST)), {})
+    parsed = read_table(uow.session, ProgressSheetReader(unit, 2569), open_file(workbook(*FIRST)), {})
     return add_import(uow, ImportKind.PROGRESS, f"{unit}/2569", "sheet.xlsx", parsed).id
 
 

@@ -4,22 +4,22 @@ from engine import TaskFilter
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.plans.paper_records import ADOPTED
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.project_changes import commands
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
-from workflows.budget.project_changes.proposals import Edit, Request
-from workflows.budget.project_changes.values import Step
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from workflows.budget.project_changes.values import ProjectChangeStep
 from workflows.core.calendar import day_of
 
-CUT = Edit("road", budgets={"paving": 5 * MILLION})
+CUT = ProjectEdit("road", budgets={"paving": 5 * MILLION})
 ANSWERS = {"document_number": "21/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}
 
 
 def change_at_committee(uow, year_id):
     """Send a change in a `funded_year`, and record the Budget Bureau's opinion."""
-    change = commands.send(uow, Request(year_id, [CUT], "ราคากลางลดลง"))
+    change = commands.send_change(uow, ChangeRequest(year_id, [CUT], "ราคากลางลดลง"))
     (task,) = uow.tasks.find(TaskFilter(instance_id=change.instance_id))
     uow.tasks.complete(task.id, ANSWERS | {"outcome": "approve", "document_date": day_of(uow.now)})
     return change.id
@@ -36,11 +36,11 @@ class ChangeOffice(ActionOffice):
 
     def send(self, *edits, by="planner", skip_reason=""):
         with self.engine.unit_of_work(self.actor(by)) as uow:
-            return commands.send(uow, Request(self.year_id, edits, "ราคากลางลดลง", skip_reason))
+            return commands.send_change(uow, ChangeRequest(self.year_id, edits, "ราคากลางลดลง", skip_reason))
 
     def withdraw(self, change, by="planner"):
         with self.engine.unit_of_work(self.actor(by)) as uow:
-            commands.withdraw(uow, change.id, "ไม่จำเป็นแล้ว")
+            commands.withdraw_change(uow, change.id, "ไม่จำเป็นแล้ว")
 
     def task_of(self, change):
         return next(iter(self.engine.tasks(instance_id=change.instance_id)), None)
@@ -54,10 +54,10 @@ class ChangeOffice(ActionOffice):
     def decide(self, change, outcome="approve"):
         """Complete a change's open step in the usual way, and return that step."""
         task = self.task_of(change)
-        if task.element_id in {Step.REGIONAL, Step.NATIONAL}:
+        if task.element_id in {ProjectChangeStep.REGIONAL, ProjectChangeStep.NATIONAL}:
             self.confirm(self.submit(self.on_paper(task, outcome)))
         else:
-            self.answer(task, "secretary" if task.element_id == Step.COMMITTEE else "planner", outcome)
+            self.answer(task, "secretary" if task.element_id == ProjectChangeStep.COMMITTEE else "planner", outcome)
         return task.element_id
 
     def approve(self, change, until=None):
@@ -73,7 +73,7 @@ class ChangeOffice(ActionOffice):
     def money(self, name="budget"):
         """Return the amounts other than zero by activity uid, with the free funds under None."""
         with self.engine.reading() as read:
-            position = position_of(read.session, self.year_id)
+            position = load_year_position(read.session, self.year_id)
             ids = {uid: activity.id for uid, activity in activities_of(read.session, self.year_id).items()} | {
                 None: None
             }

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from tests.support.participation.opinions import WEIR, at_work, grouped, said, uid_of
+from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import content_of
-from workflows.participation.opinions.answers.effects import name_effect
+from workflows.participation.opinions.answers.effects import add_effect
 from workflows.participation.opinions.answers.lost_effects import explain_losses
 from workflows.plans.content import commands
 from workflows.plans.content.objects.values import Money
@@ -18,17 +18,17 @@ WHY = "กรอบวงเงินถูกปรับลด"
 
 def set_budget(product, baht, project=WEIR):
     activity = content_of(product).within(uid_of(product, project))[1]
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         body = replace(activity.body, money=(Money(year=2028, satang=100 * baht),))
         commands.change(uow, LAMPANG, activity.uid, body, revision=activity.revision)
 
 
 def publish_effect(product, opinions=(), *others, **effect):
     """Accept a topic with an effect and publish the round with edition 2; returns the topic's id."""
-    group = grouped(product, "ฝาย", opinions or said(product, "ขอเพิ่มงบฝาย"), "accepted", "ปรับให้แล้ว")
-    with at_work(product) as (uow, round_):
+    group = group_opinions(product, "ฝาย", opinions or enter_opinions(product, "ขอเพิ่มงบฝาย"), "accepted", "ปรับให้แล้ว")
+    with round_transaction(product) as (uow, round_):
         for effect_fields in (*others, effect):
-            name_effect(uow, round_, Effect(group_id=group, **effect_fields))
+            add_effect(uow, round_, Effect(group_id=group, **effect_fields))
     product.clock.advance(days=11)
     product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
     product.act(LAMPANG, "answer")
@@ -57,5 +57,5 @@ def submit(product, edition, step="amend"):
 
 
 def explain(product, group, edition, reason=WHY, **more):
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         explain_losses(uow, round_, group, reason, edition=edition, **more)

@@ -9,7 +9,7 @@ from workflows.plans.content.objects.tree import Frame, Item
 from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
 FARMING = Party(name="สำนักงานเกษตรจังหวัดน่าน", unit="TH-55-A1")
 HIGHWAYS = Party(name="แขวงทางหลวงน่าน", unit="TH-55-A2")
@@ -45,7 +45,7 @@ def register_plan(office, issue="เกษตรมูลค่าสูง", su
     report = ListReport("projects", "list.xlsx", "0" * 64, 1, ())
     command = RegisterPlan(
         unit=office.unit,
-        period=Period(2571, 2575),
+        period=FiscalYearRange(2571, 2575),
         approved_on=ago(30),
         letter="นร 1112/9",
         scan=office.file(),

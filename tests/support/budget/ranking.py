@@ -9,7 +9,7 @@ from sqlalchemy import select
 from engine import SYSTEM
 from workflows import install
 from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, open_year, set_screening
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.objects.annual_values import Request
@@ -56,7 +56,12 @@ def submit_cycle(office, counts):
     Each project has two activities of a million baht. By rank they are in turn Y1 and cut by a satang, Y2,
     unsupported, and not screened.
     """
-    results = [None, (Outcome.Y1, MILLION - 1), (Outcome.Y2, MILLION), (Outcome.UNSUPPORTED, 0)]
+    results = [
+        None,
+        (ScreeningOutcome.Y1, MILLION - 1),
+        (ScreeningOutcome.Y2, MILLION),
+        (ScreeningOutcome.UNSUPPORTED, 0),
+    ]
     with office.engine.unit_of_work(office.actor("admin")) as uow:
         code = open_action_plans(uow, 2572, install.units_for_cycle(uow.session, list(counts), uow.now), envelopes={})
     with office.engine.unit_of_work(SYSTEM) as uow:

@@ -2,7 +2,7 @@
 
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.budget.action_plans.screening.imports import ScreeningReader
-from workflows.budget.action_plans.screening.results import results_of
+from workflows.budget.action_plans.screening.results import submission_results
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.budget.ledger.models import YearActivity
 from workflows.imports.models import ImportKind
@@ -46,7 +46,7 @@ def submit_projects(office, until="record_letter"):
 def screened(office):
     """Return each activity's outcome and satang, after checking that the budget year agrees."""
     with office.engine.reading() as read:
-        results = results_of(read.session, read.session.get_one(Document, office.document_id))
+        results = submission_results(read.session, read.session.get_one(Document, office.document_id))
     outcomes = {uid: (result.outcome, result.satang) for uid, result in results.items()}
     assert outcomes == {
         activity.uid: (activity.outcome, activity.supported)

@@ -7,7 +7,7 @@ from workflows.budget.ledger.statements import NewLine, NewStatement, record_sta
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.queries import open_signals
-from workflows.budget.monitoring.signals.states import Rule, State
+from workflows.budget.monitoring.signals.states import SignalState, WarningRule
 from workflows.core.calendar import day_of
 
 BUDGETS = {"paving": 6, "lights": 2, "weir": 4}
@@ -24,7 +24,13 @@ def stored_signal(uow, year_id, project_id):
     item.evidence = evidence
     item.first_evidence = evidence
     signal = Signal(
-        year_id=year_id, rule=Rule.SLIPPING, state=State.OPEN, as_of=day, count=1, stale=False, items=[item]
+        year_id=year_id,
+        rule=WarningRule.SLIPPING,
+        state=SignalState.OPEN,
+        as_of=day,
+        count=1,
+        stale=False,
+        items=[item],
     )
     uow.session.add(signal)
     uow.session.flush()
@@ -60,11 +66,11 @@ class SignalOffice(ActionOffice):
             new = NewStatement(StatementKind.SPENDING, day_of(uow.now), lines)
             return record_statement(uow, self.year.id, new).statement.id
 
-    def signal(self, rule=Rule.NOT_CONTRACTED):
+    def signal(self, rule=WarningRule.NOT_CONTRACTED):
         """Run the jobs that are due, and return a rule's signal if there is one."""
         self.engine.run_due()
         with self.engine.reading() as read:
-            signals = open_signals(read.session, [self.year.id], list(State))[self.year.id]
+            signals = open_signals(read.session, [self.year.id], list(SignalState))[self.year.id]
             return next((signal for signal in signals if signal.rule == rule), None)
 
     def action_tasks(self):

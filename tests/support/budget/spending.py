@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from lxml import html
 
-from tests.support.imports.list_files import separated
+from tests.support.imports.list_files import delimited_text
 from tests.support.plans.paper_records import ago
 from workflows.budget.monitoring.national.imports import read_report
 from workflows.core.province_table import province_rows
@@ -19,7 +19,7 @@ from workflows.plans.content.objects.tree import Frame, Item
 from workflows.plans.content.objects.values import Baseline, YearValue
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
 NAMES = {row["iso_code"]: f"จังหวัด{row['province_th']}" for row in province_rows()}
 NAMES |= {row["cluster_code"]: row["cluster_th"] for row in province_rows()}
@@ -50,7 +50,7 @@ def report_rows(day="6 มีนาคม 2569", paid="40", title=OWN_BUDGETS, c
 
 
 def report_file(**options):
-    return separated(*report_rows(**options)).encode()
+    return delimited_text(*report_rows(**options)).encode()
 
 
 def previewed_report(uow, scope):
@@ -90,7 +90,7 @@ def register_indicators(office, *more, **fields):
     lists = Lists((ListReport("indicators", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())
     command = RegisterPlan(
         unit=office.unit,
-        period=Period(2566, 2570),
+        period=FiscalYearRange(2566, 2570),
         approved_on=ago(1400),
         letter="นร 1112/9",
         scan=office.file(),

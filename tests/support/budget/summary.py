@@ -12,11 +12,11 @@ from workflows.budget.ledger.states import StatementKind
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.indicators import plans_in_force
 from workflows.budget.monitoring.national.commands import record_report, set_targets
-from workflows.budget.monitoring.national.figures import Figures
-from workflows.budget.monitoring.national.targets import Slot
-from workflows.budget.monitoring.signals.recompute import recompute
+from workflows.budget.monitoring.national.figures import SpendingFigures
+from workflows.budget.monitoring.national.targets import TargetSlot
+from workflows.budget.monitoring.signals.recompute import recompute_signals
 from workflows.budget.project_changes import commands
-from workflows.budget.project_changes.proposals import Edit, Request
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.geography import clusters, provinces
@@ -32,9 +32,11 @@ def record_control(uow, scope="TH-55"):
     """Record yesterday's national figures. Nan has used 40%, and two provinces more."""
     day = day_of(uow.now) - dt.timedelta(days=1)
     paid = dict.fromkeys((*provinces(), *clusters()), 20) | {"TH-55": 50, "TH-50": 90, "TH-57": 70}
-    units = {unit: Figures(200 * MILLION, 30 * MILLION, amount * MILLION) for unit, amount in paid.items()}
+    units = {unit: SpendingFigures(200 * MILLION, 30 * MILLION, amount * MILLION) for unit, amount in paid.items()}
     record_report(uow, scope, fiscal_year(day), day, units)
-    set_targets(uow, scope, fiscal_year(day), {Slot(month, "all", "used"): Decimal(60) for month in range(1, 13)}, "มติ")
+    set_targets(
+        uow, scope, fiscal_year(day), {TargetSlot(month, "all", "used"): Decimal(60) for month in range(1, 13)}, "มติ"
+    )
 
 
 def record_spending(uow, year, days_ago=0, committed=MILLION // 2):
@@ -68,12 +70,14 @@ def crowded_year(office, name=LONG):
         for n in range(35):
             report(uow, year, f"p{n}", percent=50 if n < 30 else 100, expected_end=today - dt.timedelta(days=n + 1))
         for n in range(4):
-            commands.send(uow, Request(year.id, [Edit(f"p{n}", budgets={f"a{n}": 4 * MILLION})], "ราคากลางลดลง"))
+            commands.send_change(
+                uow, ChangeRequest(year.id, [ProjectEdit(f"p{n}", budgets={f"a{n}": 4 * MILLION})], "ราคากลางลดลง")
+            )
         support = recorded(uow, office.unit, pledge(uow, days=-1, amount=250 * MILLION), pledge(uow, in_kind=True))
         deliver(uow, support, 125 * MILLION)
         _publish_promises(uow, office.unit, name, ("p0", "a1", "p30", "p39", "absent"))
     with office.engine.unit_of_work() as uow:
-        recompute(uow, [year.id])
+        recompute_signals(uow, [year.id])
     return year
 
 

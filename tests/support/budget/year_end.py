@@ -4,8 +4,8 @@ from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.commands import send
-from workflows.budget.project_changes.proposals import Edit, Request
+from workflows.budget.project_changes.commands import send_change
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from workflows.core.calendar import day_of
 
 SPENT = {"paving": (3 * MILLION, MILLION), "lights": (2 * MILLION, 0), "weir": (0, 3 * MILLION)}
@@ -37,10 +37,10 @@ class YearEndOffice(ChangeOffice):
 
     def compensate(self, year, activity_id, amount):
         """Pay for a lapsed contract from a later year's paving."""
-        cut = Edit("road", budgets={"paving": 6 * MILLION - amount})
-        new = Edit(texts={"name": "ชดเชย"}, added=[("งวดสุดท้าย", amount)])
+        cut = ProjectEdit("road", budgets={"paving": 6 * MILLION - amount})
+        new = ProjectEdit(texts={"name": "ชดเชย"}, added=[("งวดสุดท้าย", amount)])
         with self.engine.unit_of_work(self.actor("planner")) as uow:
-            return send(uow, Request(year.id, [cut, new], "งบประมาณพับไป", compensates=activity_id))
+            return send_change(uow, ChangeRequest(year.id, [cut, new], "งบประมาณพับไป", compensates=activity_id))
 
     def go_to(self, day):
         self.clock.set(f"{day}T10:00:00+07:00")

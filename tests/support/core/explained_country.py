@@ -17,12 +17,12 @@ from tests.support.clock import ManualClock
 from web import create_app
 from web.benchmarks.workloads.big_country import fill
 from web.benchmarks.workloads.country_people import PASSWORD
-from web.benchmarks.workloads.country_scale import Scale
+from web.benchmarks.workloads.country_scale import RecordCounts
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from workflows import install
 
-ON_SQLITE = Scale(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
+ON_SQLITE = RecordCounts(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
 ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer it rightly does without an index
 NOW = "2026-11-24T02:30:00+00:00"
 PLANNER = "province_strategy@TH-52"
@@ -58,7 +58,7 @@ KEPT_UP = (
 )
 
 
-class Country:
+class QueryPlanInspector:
     """The product on a filled database, with methods that record and explain its queries."""
 
     def __init__(self, url: str, folder: Path) -> None:

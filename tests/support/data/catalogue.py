@@ -9,8 +9,8 @@ from sqlalchemy import select
 from engine import SYSTEM
 from workflows.data.matching import Matching
 from workflows.data.measures import description_of, edit_measure
-from workflows.data.models import Measure, Series, Value, is_current
-from workflows.data.observations import Observation, Origin
+from workflows.data.models import Measure, Series, SeriesValue, is_current
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
 
@@ -36,14 +36,24 @@ def months(year, number):
 def record_values(session, values, *, catalogue="TH-52", source=SOURCE, now=NOW, actor=SYSTEM, origin=None, **fields):
     """Record {period: number or None}, by default for the catalogue's own area, and return the series."""
     rows = observations(values, **{"area": catalogue, **fields})
-    record(session, catalogue, rows, origin or Origin(Channel.IMPORT, source), actor=actor, now=now, confirmed=True)
+    record(
+        session,
+        catalogue,
+        rows,
+        origin or ObservationOrigin(Channel.IMPORT, source),
+        actor=actor,
+        now=now,
+        confirmed=True,
+    )
     return session.get_one(Series, Matching(session, catalogue, rows[:1]).targets[0].id)
 
 
 def current_numbers(session, series_id):
     """Return {period: number or None} as a series has it now."""
     return dict(
-        session.execute(select(Value.period, Value.number).where(Value.series_id == series_id, is_current())).all()
+        session.execute(
+            select(SeriesValue.period, SeriesValue.number).where(SeriesValue.series_id == series_id, is_current())
+        ).all()
     )
 
 
@@ -56,7 +66,9 @@ class Catalogue:
     def record(self, values, source=SOURCE, *, channel=Channel.IMPORT, now=NOW, confirmed=False, **fields):
         """Record {period: number} or a list of observations, and return the changes."""
         rows = observations(values, **fields) if isinstance(values, dict) else values
-        return record(self.session, "TH-52", rows, Origin(channel, source), actor=SYSTEM, now=now, confirmed=confirmed)
+        return record(
+            self.session, "TH-52", rows, ObservationOrigin(channel, source), actor=SYSTEM, now=now, confirmed=confirmed
+        )
 
     def outcomes(self, values, source=SOURCE, **options):
         """Record values, and return what happened to each."""
@@ -85,4 +97,6 @@ class Catalogue:
     @property
     def versions(self):
         """All stored versions."""
-        return self.session.scalars(select(Value).order_by(Value.series_id, Value.period, Value.version)).all()
+        return self.session.scalars(
+            select(SeriesValue).order_by(SeriesValue.series_id, SeriesValue.period, SeriesValue.version)
+        ).all()

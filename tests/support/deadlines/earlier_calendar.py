@@ -7,7 +7,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.calendar.reader import forget
+from workflows.core.calendar.reader import clear_cached_revision
 
 CREMATION = dt.date(2026, 12, 16)
 PLOUGHING = dt.date(2027, 5, 10)
@@ -19,4 +19,4 @@ def make_calendar_earlier(session: Session) -> None:
     awaited = {"kind": "awaited", "date": dt.date(2027, 5, 1), "until": dt.date(2027, 5, 31), "source": None}
     session.execute(update(Holiday).filter_by(date=PLOUGHING).values(awaited))
     session.execute(update(CalendarRevision).values(stamp=uuid.uuid4().hex))  # Calendars are cached by their stamp.
-    forget(session)
+    clear_cached_revision(session)

@@ -12,12 +12,12 @@ THAILAND = dt.timezone(dt.timedelta(hours=7))
 OFFICES_OPEN = dt.time(8, 30)
 NIGHT = dt.time(20)
 
-Stands = Callable[[int], dt.datetime]
+LevelTime = Callable[[int], dt.datetime]
 """Returns the time of an escalation level, given its working days from the due date."""
 
 
 @dataclass
-class SlowClock:
+class ReferenceDeadline:
     """A deadline and the last escalation level that it reached (`climbed`)."""
 
     task: str
@@ -28,7 +28,7 @@ class SlowClock:
     look: dt.datetime | None = None
     """When the deadline is next checked."""
 
-    def next(self, rungs: Iterable[int], stands: Stands) -> tuple[int, dt.datetime] | None:
+    def next(self, rungs: Iterable[int], stands: LevelTime) -> tuple[int, dt.datetime] | None:
         """Return the next escalation level and its time."""
         planned = [(day, stands(day)) for day in sorted(rungs) if self.climbed is None or day > self.climbed]
         behind = [day for day, at in planned if at <= self.since]
@@ -37,7 +37,7 @@ class SlowClock:
         return planned[0] if planned else None
 
 
-def slow_rung(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.datetime:
+def reference_level_time(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.datetime:
     """Return the time of an escalation level: 08:30, `days` working days from the due date."""
     day = due
     while not slow_is_working(day, closed):
@@ -49,7 +49,7 @@ def slow_rung(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.dateti
     return dt.datetime.combine(day, OFFICES_OPEN, THAILAND).astimezone(dt.UTC)
 
 
-def slow_morning(now: dt.datetime, closed: Collection[dt.date]) -> dt.datetime:
+def earliest_reminder_time(now: dt.datetime, closed: Collection[dt.date]) -> dt.datetime:
     """Return when a reminder that has come by now may ring: at once by day, else when the offices open next."""
     local_now = now.astimezone(THAILAND)
     day = local_now.date() + DAY if local_now.time() >= NIGHT else local_now.date()

@@ -42,7 +42,7 @@ def _case() -> Builder:
     return case.boundary("held", "again", interrupting=False, cycle='= "R3/2026-03-08T02:30:00/P1D"').end("end_again")
 
 
-def tell() -> dict[str, Any]:
+def run_zone_scenario() -> dict[str, Any]:
     """Run it; return every answer that has a moment or a day in it."""
     clock = ManualClock(EVENING)
     ports = Ports(calendar=DueDates(lambda _session, unit: areas_of_code(unit)))
@@ -69,4 +69,4 @@ _PERIODS = ((15, "working"), (15, "calendar"), (-5, "working"))
 
 
 if __name__ == "__main__":
-    print(json.dumps(tell(), default=str, ensure_ascii=False, indent=1))
+    print(json.dumps(run_zone_scenario(), default=str, ensure_ascii=False, indent=1))

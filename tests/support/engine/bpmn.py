@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from xml.sax.saxutils import escape, quoteattr
 
-from tests.support.engine.bpmn_markup import mapping, several, tag_of
+from tests.support.engine.bpmn_markup import loop_characteristics, mapping, tag_of
 from tests.support.engine.bpmn_outline import Node, Outline, file_of
 
 
@@ -96,7 +96,7 @@ class Builder(Outline):
         node.extensions += tag_of("priorityDefinition", {"priority": priority})
         node.extensions += tag_of("formDefinition", {"formId": form})
         node.extensions += mapping(inputs, outputs)
-        node.inner += several(each, many)
+        node.inner += loop_characteristics(each, many)
         return self._place(node)
 
     def task(self, key: str) -> Builder:
@@ -126,12 +126,12 @@ class Builder(Outline):
             inside = "".join(f"<zeebe:header key={quoteattr(k)} value={quoteattr(v)}/>" for k, v in headers.items())
             node.extensions.append(f"<zeebe:taskHeaders>{inside}</zeebe:taskHeaders>")
         node.extensions += mapping(inputs, outputs)
-        node.inner += several(each, many)
+        node.inner += loop_characteristics(each, many)
         return self._place(node)
 
     def script(self, key: str, expression: str, result: str, *, each: str | None = None, **many: str) -> Builder:
         """A script task: FEEL into a variable."""
-        node = Node(key, "scriptTask", inner=several(each, many))
+        node = Node(key, "scriptTask", inner=loop_characteristics(each, many))
         node.extensions += tag_of("script", {"expression": expression, "resultVariable": result})
         return self._place(node)
 
@@ -153,7 +153,7 @@ class Builder(Outline):
         called = {"decisionId": decision, "resultVariable": result, "bindingType": binding, "versionTag": tag}
         node.extensions += tag_of("calledDecision", called)
         node.extensions += mapping(inputs, outputs)
-        node.inner += several(each, many)
+        node.inner += loop_characteristics(each, many)
         return self._place(node)
 
     def send(self, key: str, *, message: str, key_: str) -> Builder:
@@ -185,7 +185,7 @@ class Builder(Outline):
         bound = {"bindingType": binding, "version": version, "versionTag": version_tag}
         node.extensions += tag_of("calledElement", {**called_element, **bound})
         node.extensions += mapping(inputs, outputs)
-        node.inner += several(each, many)
+        node.inner += loop_characteristics(each, many)
         return self._place(node)
 
     def sub(
@@ -204,7 +204,7 @@ class Builder(Outline):
         tag = "transaction" if transaction else "subProcess"
         node = Node(key, tag, {"triggeredByEvent": "true"} if event else {})
         node.extensions += mapping(inputs, outputs)
-        node.inner += [*several(each, many), inside.content()]
+        node.inner += [*loop_characteristics(each, many), inside.content()]
         return self._place(node, connect=not event)
 
     def ad_hoc(
@@ -232,7 +232,7 @@ class Builder(Outline):
         collected = {"activeElementsCollection": active, "outputCollection": collection, "outputElement": result}
         node.extensions += [*tag_of("adHoc", collected), *mapping(inputs, None)]
         condition = f"<bpmn:completionCondition>{escape(until)}</bpmn:completionCondition>" if until else ""
-        node.inner += [*several(each, many), inside.content(), condition]
+        node.inner += [*loop_characteristics(each, many), inside.content(), condition]
         return self._place(node)
 
     def pool(self, key: str) -> Builder:

@@ -30,7 +30,7 @@ def loop_marker(many: dict[str, str]) -> list[str]:
     return [f"<bpmn:standardLoopCharacteristics{attributes}>{test}</bpmn:standardLoopCharacteristics>"]
 
 
-def several(each: str | None, many: dict[str, str]) -> list[str]:
+def loop_characteristics(each: str | None, many: dict[str, str]) -> list[str]:
     """Multi-instance: `each` is the collection; `item`, `collect`, `result`, `sequential`, `until` say the rest."""
     if "loop" in many or "most" in many:
         return loop_marker(many)

@@ -28,13 +28,13 @@ def work_until_killed(work: Callable[..., None], *arguments: Any, seconds: float
     time.sleep(seconds)
     worker.kill()
     worker.join()
-    messages = list(_rest(receiver))
+    messages = list(_remaining_messages(receiver))
     receiver.close()
     worker.close()
     return messages
 
 
-def _rest(heard: Connection[Any, Any]) -> Iterator[str]:
+def _remaining_messages(heard: Connection[Any, Any]) -> Iterator[str]:
     try:
         while True:
             yield heard.recv()

@@ -16,7 +16,7 @@ from engine.unit_of_work import UnitOfWork
 Waits = Counter[tuple[int, str, str]]  # run, kind, wait
 
 
-def look(engine: ProcessEngine) -> None:
+def check_invariants(engine: ProcessEngine) -> None:
     """Check all invariants and the audit log.
 
     Raises:
@@ -39,7 +39,7 @@ def _rows_are_what_the_state_waits_for(read: UnitOfWork, connection: Connection)
     expected: Waits = Counter()
     parked: set[tuple[int, str]] = set()
     for row in _rows(connection, "SELECT id FROM bpm_process_instance WHERE state IN ('active', 'suspended')"):
-        process = stepper._look(read.tasks._tx, row.id, "")
+        process = stepper._load_for_reading(read.tasks._tx, row.id, "")
         process.tokens()  # loads every body
         waits = (token for token in process._instance.index.values() if token.wait is not None)
         expected.update((row.id, str(token.wait), token.wait_id) for token in waits)
@@ -97,7 +97,7 @@ def _element_instances_match_the_state(read: UnitOfWork, connection: Connection)
     expected = {
         (run.id, visit.token, visit.element_id)
         for run in _rows(connection, "SELECT id FROM bpm_process_instance WHERE ended_at IS NULL")
-        for visit in stepper._look(read._tx, run.id, "").active_elements()
+        for visit in stepper._load_for_reading(read._tx, run.id, "").active_elements()
     }
     active = "SELECT instance_id, token, element_id FROM bpm_element_instance WHERE state = 'active'"
     assert set(map(tuple, _rows(connection, active))) == expected

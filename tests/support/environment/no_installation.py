@@ -18,7 +18,7 @@ def environment_for_downloads():
     return os.environ | {name: value for name in PROXY_VARIABLES if (value := os.environ.get(f"TESTS_{name}"))}
 
 
-def know_no_installation() -> None:
+def hide_machine_settings() -> None:
     """Hide the machine's settings file and proxy from this process and its children."""
     settings_file.MACHINE = Path("/nowhere/saanphaen/environment")  # type: ignore[misc]
     nginx.FOLDER = Path("/nowhere/nginx")  # type: ignore[misc]

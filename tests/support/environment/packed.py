@@ -83,11 +83,11 @@ def install(wheel: Path, place: Path) -> Path:
             [*pip, "--no-compile", "--require-hashes", "-r", PRODUCT_LOCK], check=True, env=environment_for_downloads()
         )
     else:
-        _lend_what_is_locked(Path(sysconfig.get_path("purelib", "venv", {"base": str(place)})))
+        _link_locked_packages(Path(sysconfig.get_path("purelib", "venv", {"base": str(place)})))
     return place / "bin" / "saanphaen"
 
 
-def _lend_what_is_locked(packages: Path) -> None:
+def _link_locked_packages(packages: Path) -> None:
     """Link the packages of the product's lock, and no others: pip has installed them here, by the same hashes."""
     for line in re.findall(r"^\w[^\\\n]*", PRODUCT_LOCK.read_text("utf-8"), re.MULTILINE):
         locked = Requirement(line)

@@ -33,14 +33,14 @@ def bomb(size: int) -> bytes:
     return office({"word/media/image1.bin": b" " * size})
 
 
-def lying(content: bytes, *, claims: int) -> bytes:
+def with_understated_size(content: bytes, *, claims: int) -> bytes:
     """Return a document whose part says it has the first few bytes of what it has, with their checksum."""
     whole = bytearray(office({"word/media/a.bin": content}))
     for sign, at in ((b"PK\x03\x04", 14), (b"PK\x01\x02", 16)):
         name_at = {b"PK\x03\x04": 30, b"PK\x01\x02": 46}[sign]
         start = next(
             offset
-            for offset in _all(whole, sign)
+            for offset in _find_offsets(whole, sign)
             if whole[offset + name_at : offset + name_at + 16] == b"word/media/a.bin"
         )
         struct.pack_into("<I", whole, start + at, zlib.crc32(content[:claims]))
@@ -48,7 +48,7 @@ def lying(content: bytes, *, claims: int) -> bytes:
     return bytes(whole)
 
 
-def crowded(count: int, *, promised: int | None = None) -> bytes:
+def with_many_parts(count: int, *, promised: int | None = None) -> bytes:
     """Return an archive of so many empty parts; its end may promise another number."""
     body = bytearray()
     directory = bytearray()
@@ -78,13 +78,13 @@ def overlapping(count: int, size: int) -> bytes:
     return body + directory + b"PK\x05\x06" + struct.pack("<4H2IH", 0, 0, count, count, len(directory), len(body), 0)
 
 
-def named(name: str) -> bytes:
+def with_part_name(name: str) -> bytes:
     """Return a document with a part of this name, exactly as it is written."""
     stand_in = "Q" * len(name.encode())
     return office({stand_in: b"x"}).replace(stand_in.encode(), name.encode())
 
 
-def linked() -> bytes:
+def with_symlink() -> bytes:
     """Return a document in which a part is a symbolic link."""
     buffer = io.BytesIO(office())
     link = zipfile.ZipInfo("word/link")
@@ -98,7 +98,7 @@ def encrypted() -> bytes:
     """Return a document whose parts claim to need a password."""
     whole = bytearray(office())
     for sign, at in ((b"PK\x03\x04", 6), (b"PK\x01\x02", 8)):
-        for offset in _all(whole, sign):
+        for offset in _find_offsets(whole, sign):
             whole[offset + at] |= 1
     return bytes(whole)
 
@@ -119,7 +119,7 @@ def damaged() -> bytes:
     return bytes(whole)
 
 
-def stuffed() -> bytes:
+def with_hidden_data() -> bytes:
     """Return a document with much between its parts and its table of contents that belongs to nobody."""
     whole = office()
     start = whole.index(b"PK\x01\x02")
@@ -147,13 +147,13 @@ def related(kind: str, target: str) -> bytes:
     return office({"word/_rels/document.xml.rels": rels.encode()})
 
 
-def typed(content_type: str) -> bytes:
+def with_content_type(content_type: str) -> bytes:
     """Return a document that declares a part of this type."""
     types = f"<Types><Override PartName='/word/document.xml' ContentType='{content_type}'/></Types>"
     return office({"[Content_Types].xml": types.encode()})
 
 
-def laughing(encoding: str = "utf-8") -> bytes:
+def with_entity_expansion(encoding: str = "utf-8") -> bytes:
     """Return a document whose XML multiplies an entity."""
     entities = "".join(f"<!ENTITY a{n} '{f'&a{n - 1};' * 10}'>" for n in range(1, 10))
     text = f"<?xml version='1.0' encoding='{encoding}'?><!DOCTYPE x [<!ENTITY a0 'ha'>{entities}]><x>&a9;</x>"
@@ -188,7 +188,7 @@ def object_stream(content: bytes, *, keys: bytes = b"/Filter/FlateDecode", packe
     return pdf(b"<</Type/ObjStm/N 1/First 4%s/Length %d>>\nstream\n%s\nendstream" % (keys, len(data), data))
 
 
-def _all(whole: bytes | bytearray, sign: bytes) -> Sequence[int]:
+def _find_offsets(whole: bytes | bytearray, sign: bytes) -> Sequence[int]:
     offsets = []
     at = whole.find(sign)
     while at >= 0:

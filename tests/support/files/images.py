@@ -8,7 +8,7 @@ from PIL import Image, ImageDraw
 
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import rich_blocks
-from tests.support.plans.writing import added
+from tests.support.plans.writing import add_content_object
 from web.core.composition import EXTENSION
 from workflows.core.files.reencoding import reencode
 from workflows.plans.content.objects.kinds import Section
@@ -36,4 +36,4 @@ def stored(product, colour="red", plan=LAMPANG):
 def illustrated(product, colour="red"):
     """Add a chapter with every type of block. Return its uid and its image."""
     image = stored(product, colour)
-    return added(product, Section(name="ข้อมูลจังหวัด", blocks=rich_blocks(image))), image
+    return add_content_object(product, Section(name="ข้อมูลจังหวัด", blocks=rich_blocks(image))), image

@@ -9,11 +9,11 @@ from lxml import etree
 from sqlalchemy import select
 
 from engine import ProcessEngine
-from workflows.plans.documents.official_letters.printing import letters_in, order_of
+from workflows.plans.documents.official_letters.printing import build_letter_order, letters_in
 from workflows.plans.models import Document
 
 
-def said_in(docx: bytes) -> str:
+def docx_text(docx: bytes) -> str:
     """Return the paragraphs of a file, one a line."""
     with zipfile.ZipFile(io.BytesIO(docx)) as file:
         body = etree.fromstring(file.read("word/document.xml"))
@@ -24,4 +24,4 @@ def letters_of_all(engine: ProcessEngine) -> dict[str, str]:
     """Print every letter of every plan, and return the last of each kind."""
     with engine.reading() as read:
         letters = (letter for plan in read.session.scalars(select(Document)).all() for letter in letters_in(read, plan))
-        return {letter.kind: said_in(order_of(read, letter).print("docx")[0]["docx"]) for letter in letters}
+        return {letter.kind: docx_text(build_letter_order(read, letter).print("docx")[0]["docx"]) for letter in letters}

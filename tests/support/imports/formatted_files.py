@@ -37,7 +37,7 @@ def styled(rows, styles, edit=None):
     return written.getvalue()
 
 
-def raised(before, mark, after=""):
+def with_superscript(before, mark, after=""):
     """Return a cell's text with a superscript part."""
     return CellRichText(*filter(None, [before, TextBlock(InlineFont(vertAlign="superscript"), mark), after]))
 
@@ -47,7 +47,7 @@ _XLSX = styled(
         HEADINGS,
         (1, WEIR, OFFICE, 2_512_345.67, CellRichText(TextBlock(InlineFont(strike=True), "9"), " 3")),
         (2, ROAD, OFFICE, 4, 4),
-        (3, MARKET, OFFICE, raised("6", "1"), 77),
+        (3, MARKET, OFFICE, with_superscript("6", "1"), 77),
     ],
     {"A1:E1": {**WHITE, "fill": PatternFill("solid", fgColor="000080")}, "D2": MILLIONS, "A3:E3": STRUCK, "E4": WHITE},
 )

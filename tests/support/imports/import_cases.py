@@ -14,7 +14,7 @@ JOB = "นักวิเคราะห์นโยบายและแผน"
 OFFICE = "สำนักงานเกษตรจังหวัดลำปาง"
 
 
-class Case(NamedTuple):
+class ImportCase(NamedTuple):
     person: str
     url: str
     act: str
@@ -34,7 +34,7 @@ class Case(NamedTuple):
 
 
 CASES = {
-    "projects": Case(
+    "projects": ImportCase(
         PLANNER,
         f"{LAMPANG}/import",
         "all",
@@ -44,7 +44,7 @@ CASES = {
         (("ขุดสระ", 900_000), ("ปลูกป่า", 700_000), ("อบรม", 300_000)),
         "โครงการ",
     ),
-    "staff": Case(
+    "staff": ImportCase(
         ADMIN,
         "/people/import/TH-52",
         "take",
@@ -54,7 +54,7 @@ CASES = {
         tuple((name, JOB, OFFICE) for name in ("นายก้อง สมมติ", "นางแก้ว ทดลอง", "นายขุน ตัวอย่าง")),
         "คน",
     ),
-    "opinions": Case(
+    "opinions": ImportCase(
         PLANNER,
         f"{DESK}/import",
         "",
@@ -64,7 +64,7 @@ CASES = {
         (("ขอฝาย",), ("ขอถนน",), ("ขอไฟ",)),
         "รายการ",
     ),
-    "holidays": Case(
+    "holidays": ImportCase(
         ADMIN,
         "/holidays/import",
         "confirm",

@@ -71,7 +71,7 @@ def workbook(
     return written.getvalue()
 
 
-def quoted(*rows: Sequence[object], by: str = ",") -> str:
+def csv_text(*rows: Sequence[object], by: str = ",") -> str:
     """Return CSV as Excel writes it, with cells in quotes where they need them."""
     written = io.StringIO()
     csv.writer(written, delimiter=by).writerows(rows)
@@ -150,7 +150,7 @@ def web_page(*rows: Sequence[object]) -> bytes:
     return text.encode("cp874")
 
 
-def separated(*rows: Sequence[object], by: str = ",", ends: str = "\r\n") -> str:
+def delimited_text(*rows: Sequence[object], by: str = ",", ends: str = "\r\n") -> str:
     """Return rows as lines of text."""
     return "".join(by.join("" if value is None else str(value) for value in row) + ends for row in rows)
 

@@ -8,8 +8,8 @@ from html import escape
 import xlwt
 
 from tests.support.files.word_files import document, p, table
-from tests.support.imports.list_files import open_document, quoted, web_page, workbook
-from workflows.imports.readers.sheets import letters
+from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
+from workflows.imports.readers.sheets import column_to_letters
 
 ABOVE = object()
 LEFT = object()
@@ -259,14 +259,17 @@ def _file(layout, rows):
         rows = [[], *([None, *row] for row in rows)]
     merged = list(_merged(rows))
     rows = [[None if cell in (ABOVE, LEFT) else cell for cell in row] for row in rows]
-    ranges = [f"{letters(left)}{top + 1}:{letters(right)}{bottom + 1}" for top, bottom, left, right in merged]
+    ranges = [
+        f"{column_to_letters(left)}{top + 1}:{column_to_letters(right)}{bottom + 1}"
+        for top, bottom, left, right in merged
+    ]
     return {
         "xlsx": lambda: workbook(*rows, merged=ranges, sheet="Sheet1"),
         "xls": lambda: xls(*rows, edit=lambda sheet: [sheet.merge(*area) for area in merged]),
         "ods": lambda: open_document(*rows, sheet="Sheet1"),
         "html": lambda: web_page(*(['"' if cell == "〃" else cell for cell in row] for row in rows)),
-        "csv": lambda: quoted(*rows).encode("utf-8-sig"),
-        "tsv": lambda: quoted(*rows, by="\t").encode("utf-16"),
+        "csv": lambda: csv_text(*rows).encode("utf-8-sig"),
+        "tsv": lambda: csv_text(*rows, by="\t").encode("utf-16"),
     }[kind]()
 
 

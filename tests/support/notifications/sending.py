@@ -13,15 +13,15 @@ from web.notifications.delivery.worker import Courier
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import save_wishes
-from workflows.notifications.preferences import Wishes
+from workflows.notifications.preference_commands import save_preferences
+from workflows.notifications.preferences import NotificationPreferences
 from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"
 DUE = "2026-11-26T16:59:59+00:00"
 
 
-class Sending:
+class NotificationOffice:
     """An office with a delivery worker and a manual clock."""
 
     def __init__(self, url: str, **settings: Any) -> None:
@@ -45,7 +45,7 @@ class Sending:
         with self.office.engine.unit_of_work(SYSTEM) as uow:
             uow.session.add(Person(id=person, name="สมชาย", email=address or f"{person}@example.go.th"))
             if wishes:
-                save_wishes(uow.session, person, Wishes(**wishes), now=uow.now)
+                save_preferences(uow.session, person, NotificationPreferences(**wishes), now=uow.now)
 
     def tell(self, person: str, *names: str, urgent: bool = True, key: str = "") -> None:
         """Notify a person of tasks with these names. Use another `key` to notify them again."""

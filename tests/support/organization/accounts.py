@@ -22,7 +22,7 @@ from engine import SYSTEM
 from tests.support.web import MORNING, PASSWORD, PEOPLE, Browser, Office
 from web import create_app
 from web.core.config.settings import Settings
-from web.core.encryption import Sealer
+from web.core.encryption import SecretCipher
 from web.organization.accounts import service
 from web.organization.accounts.credentials import password_hashing, two_factor
 from web.organization.accounts.models import Account, OneTimeLink, RecoveryCode, SecondFactor, Throttle, WebSession
@@ -89,7 +89,7 @@ class Accounts(Office):
     def sign_in(self, person: str = "somchai", *, address: str = HERE, app: Flask | None = None) -> Browser:
         """Open a browser at an address, signed in."""
         browser = self.visitor(address, app)
-        answer = attempt(browser, person)
+        answer = attempt_sign_in(browser, person)
         assert answer.status_code == 303, answer.text
         return browser
 
@@ -124,7 +124,7 @@ class Accounts(Office):
         """Enable two-factor authentication for an account, and return its authenticator."""
         secret = two_factor.new_secret()
         account = self.account(login)
-        sealed = Sealer(self._settings.secret_key).seal(secret, purpose=two_factor.purpose_of(account.id))
+        sealed = SecretCipher(self._settings.secret_key).seal(secret, purpose=two_factor.purpose_of(account.id))
         with self.engine.unit_of_work(SYSTEM) as uow:
             two_factor.enable(uow.session, account.id, sealed, step=0, now=uow.now)
         return pyotp.TOTP(secret)
@@ -143,18 +143,18 @@ def code_at(authenticator: pyotp.TOTP, moment: dt.datetime, *, steps: int = 0) -
     return authenticator.generate_otp(int(moment.timestamp()) // two_factor.STEP + steps)
 
 
-def attempt(browser: Browser, login: str, password: str = PASSWORD, **options: Any) -> TestResponse:
+def attempt_sign_in(browser: Browser, login: str, password: str = PASSWORD, **options: Any) -> TestResponse:
     """Send the sign-in form."""
     return browser.post("/sign-in", {"login": login, "password": password, **options})
 
 
-def first_step(office: Accounts, login: str = "somchai", *, address: str = HERE) -> Browser:
+def submit_password(office: Accounts, login: str = "somchai", *, address: str = HERE) -> Browser:
     browser = office.visitor(address)
-    assert attempt(browser, login).location.startswith("/sign-in/code")
+    assert attempt_sign_in(browser, login).location.startswith("/sign-in/code")
     return browser
 
 
-def second_step(browser: Browser, code: str, **options: str) -> int:
+def submit_two_factor_code(browser: Browser, code: str, **options: str) -> int:
     return browser.post("/sign-in/code", {"code": code, **options}).status_code
 
 
@@ -190,7 +190,7 @@ def is_open(browser: Browser) -> bool:
     return browser.get("/tasks").status_code == 200
 
 
-def plain(answer: TestResponse) -> str:
+def normalized_page(answer: TestResponse) -> str:
     """Return a page without its CSRF token and entered login, so that responses can be compared."""
     text = re.sub(r'(csrf[-_]token" (?:content|value)=")[^"]*', r"\1", answer.text)
     return re.sub(r'(id="login" name="login" value=")[^"]*', r"\1", text)
@@ -216,7 +216,7 @@ def open_accounts(request: pytest.FixtureRequest, folder: Path) -> Iterator[Acco
 def begin(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> Accounts:
     """Reset an office, and use its fast, counting hasher for all passwords."""
     monkeypatch.setattr(password_hashing, "_HASHER", office.hasher)
-    monkeypatch.setattr(password_hashing, "_NOBODY", office.hasher.hash("nobody has this password"))
+    monkeypatch.setattr(password_hashing, "_DECOY_HASH", office.hasher.hash("nobody has this password"))
     office.begin()
     return office
 

@@ -5,15 +5,15 @@ import datetime as dt
 from sqlalchemy import select
 
 from workflows.administration.service_accounts.commands import AddServiceAccount
-from workflows.core.calendar import Change, Kind, day_of
+from workflows.core.calendar import CalendarChange, HolidayKind, day_of
 from workflows.core.calendar.shipped_holidays import SeedHoliday
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.due_dates.escalation_policy import Rung
-from workflows.deadlines.due_dates.escalation_policy_lookup import Use
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.substitute_rules import Substitutes
 from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
@@ -28,7 +28,7 @@ from workflows.plans.seals.commands import RegisterCertificate
 from workflows.plans.seals.office_key import OfficeKey
 
 PLANNER = "demo-th52-planner"
-HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศษ", Kind.SPECIAL)
+HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศษ", HolidayKind.SPECIAL)
 
 
 def relaxed(code):
@@ -36,7 +36,7 @@ def relaxed(code):
 
 
 def holding(uow, position):
-    return uow.session.scalars(select(Holding).where(Holding.position == position)).first()
+    return uow.session.scalars(select(PositionAppointment).where(PositionAppointment.position == position)).first()
 
 
 def acting_order(uow):
@@ -58,9 +58,9 @@ def new_certificate(uow):
 CASES = [
     ("enclosures", lambda _: ChangeRequiredFiles(relaxed("plan"), "x")),
     ("findings", lambda _: ChangeBlockingFindings(relaxed("open_comment"), "x")),
-    ("reminders", lambda _: SavePolicy("default", "x", (Rung(days=1, tells=("owner",)),), "x")),
-    ("reminders", lambda _: AssignPolicy(Use(role="agency"), "invited", "x")),
-    ("days_off", lambda _: ChangeCalendar(Change(add=(HOLIDAY,)), "x")),
+    ("reminders", lambda _: SavePolicy("default", "x", (EscalationLevel(days=1, tells=("owner",)),), "x")),
+    ("reminders", lambda _: AssignPolicy(PolicyTarget(role="agency"), "invited", "x")),
+    ("days_off", lambda _: ChangeCalendar(CalendarChange(add=(HOLIDAY,)), "x")),
     ("texts", lambda _: ChangeMessageText("message", "th", "x", "y", 0, "x")),
     ("forms", lambda _: AddFormVersion("", 2571, None, "arabic", "baht", "Sarabun", "", "", "", "x")),
     ("substitutes", lambda uow: ChangeSubstitutes("governor", Substitutes(), day_of(uow.now), 0, "x")),

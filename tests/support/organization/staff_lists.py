@@ -5,11 +5,11 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import replace
 
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.preview import Choice, propose
+from workflows.organization.staff_import.preview import StaffImportChoices, propose
 from workflows.organization.staff_import.reader import StaffLine, StaffList
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, Register
+from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, RegisterSnapshot
 
 LAMPANG = "TH-52"
 THAI = dt.timezone(dt.timedelta(hours=7))
@@ -23,12 +23,12 @@ ANALYST = "นักวิเคราะห์นโยบายและแผ
 HEAD = "หัวหน้ากลุ่มงานยุทธศาสตร์"
 
 
-def line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **fields):
+def staff_line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **fields):
     title = next((title for title in ("นางสาว", "นาง", "นาย") if name.startswith(title)), None)
     start = fields.pop("start", dt.date(2024, 10, 1))
     known = {"email": None, "end": None, "cells": {}} | fields
     return StaffLine(
-        at=Place("บุคลากร", 2),
+        at=RowLocation("บุคลากร", 2),
         title=title,
         name=name.removeprefix(title or ""),
         position=position,
@@ -38,8 +38,10 @@ def line(name, position="นักวิชาการเกษตร", unit="�
     )
 
 
-def listed(*lines):
-    return StaffList([replace(staff_row, at=Place("บุคลากร", number)) for number, staff_row in enumerate(lines, 2)], [])
+def staff_list_of(*lines):
+    return StaffList(
+        [replace(staff_row, at=RowLocation("บุคลากร", number)) for number, staff_row in enumerate(lines, 2)], []
+    )
 
 
 def register(people=(), terms=(), offices=()):
@@ -49,16 +51,16 @@ def register(people=(), terms=(), offices=()):
         KnownOffice("TH-52-A2", UnitKind.AGENCY, "สำนักงานประมงจังหวัดลำปาง"),
         *offices,
     ]
-    return Register(
+    return RegisterSnapshot(
         LAMPANG, NOW, {office.code: office for office in known_offices}, {person.id: person for person in people}, terms
     )
 
 
 def proposed(*lines, known=None, may=lambda _position: True, **choice):
-    return propose(listed(*lines), known or register(), Choice(**choice), may=may)
+    return propose(staff_list_of(*lines), known or register(), StaffImportChoices(**choice), may=may)
 
 
-def holds(key, person, position=AGRICULTURE, *, start=SINCE, end=None, title="นักวิชาการเกษตร", was_ended=False):
+def known_term(key, person, position=AGRICULTURE, *, start=SINCE, end=None, title="นักวิชาการเกษตร", was_ended=False):
     return KnownTerm(key, person, position, start, end, title, was_ended)
 
 
@@ -66,6 +68,6 @@ def states(proposal):
     return [proposal.states[number] for number in range(len(proposal.lines))]
 
 
-def asked(proposal, kind):
+def open_question_of(proposal, kind):
     (question,) = [candidate for candidate in proposal.questions if candidate.asked is kind and not candidate.answer]
     return question

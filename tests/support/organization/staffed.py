@@ -9,7 +9,7 @@ from typing import Any
 
 from engine import SYSTEM
 from tests.support.clock import ManualClock
-from tests.support.servers.post_office import PostOffice
+from tests.support.servers.post_office import SmtpProcess
 from tests.support.web import PASSWORD, Browser
 from web import create_app
 from web.core.config.settings import Settings
@@ -28,11 +28,11 @@ PLANNERS = "province_strategy@TH-52"
 TUESDAY = "2026-11-24T09:30:00+07:00"
 
 
-class Staffed:
+class StaffedInstallation:
     """The application, its engine and its delivery worker, with a manual clock."""
 
     def __init__(
-        self, url: str, data_dir: Path, mail: PostOffice | None = None, *, prepared: bool = False, **settings: Any
+        self, url: str, data_dir: Path, mail: SmtpProcess | None = None, *, prepared: bool = False, **settings: Any
     ) -> None:
         """Open the installation. With `prepared`, the database already has its administrator."""
         self.clock = ManualClock(TUESDAY)

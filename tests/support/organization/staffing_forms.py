@@ -5,8 +5,8 @@ import datetime as dt
 from engine import SYSTEM
 from tests.web.organization.staffing.test_staff_list_pages import GOOD, fields, send, workbook
 from web.organization.accounts.models import Account, Identity, SecondFactor
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import end_holding, leave, register_person
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment, record_departure, register_person
 
 PLANNERS = "province_strategy@TH-52"
 PEOPLE = "appoint order end member follow correct move leave return term go_on call_off closed factor identity slip"
@@ -20,15 +20,17 @@ def add_people(uow):
     for person, number in IDS.items():
         register_person(session, f"นายสมมติ {person}", email=f"{person}@example.go.th", person_id=person)
         term = {"valid_from": now - dt.timedelta(days=30), "recorded_at": now, "recorded_by": SYSTEM.id}
-        session.add(Holding(id=number, person_id=person, position=PLANNERS, title="", end_reason="", **term))
+        session.add(
+            PositionAppointment(id=number, person_id=person, position=PLANNERS, title="", end_reason="", **term)
+        )
         session.add(Account(id=number, person_id=person, login=person, password_hash="a hash", created_at=now))
     session.flush()
     session.add(SecondFactor(account_id=IDS["factor"], sealed="x", last_step=0, enabled_at=now))
     linked = {"issuer": "https://id.example", "subject": "s", "shown": "s", "linked_at": now, "used_at": now}
     session.add(Identity(id=1, account_id=IDS["identity"], **linked))
     yesterday = now - dt.timedelta(days=1)
-    leave(session, "return", at=yesterday, reason="ลาออก", actor=SYSTEM, now=now)
-    end_holding(session, IDS["go_on"], end=yesterday, reason="ย้าย", actor=SYSTEM, now=now)
+    record_departure(session, "return", at=yesterday, reason="ลาออก", actor=SYSTEM, now=now)
+    end_appointment(session, IDS["go_on"], end=yesterday, reason="ย้าย", actor=SYSTEM, now=now)
 
 
 def _day(name, day):

@@ -48,7 +48,7 @@ HOME = re.compile(r"/(tasks|first-steps)(\?|$)")
 AXE = Path(__file__).resolve().parents[3] / "web" / "frontend" / "node_modules" / "axe-core" / "axe.min.js"
 AXE_ADDRESS = "/axe.js"  # beside the product: a browser fetches and compiles it once for all its pages
 BLANK = "/blank"  # beside it too: where a page waits for its next test
-LOOK = Path(__file__).with_name("accessibility.js").read_text("utf-8")
+ACCESSIBILITY_SCRIPT = Path(__file__).with_name("accessibility.js").read_text("utf-8")
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
 
 
@@ -105,14 +105,14 @@ def served(app: Flask) -> Iterator[str]:
     """Serve an application, and axe, at that address."""
     assert _SITE.address, "Expected to be within one_address(), as the tests of tests/browser are."
     assert _SITE.app is None, "Expected one application at a time, but another is still served."
-    _SITE.app = _answers_whole(app)
+    _SITE.app = _with_buffered_responses(app)
     try:
         yield _SITE.address
     finally:
         _SITE.app = None
 
 
-def _answers_whole(app: Flask) -> WSGIApplication:
+def _with_buffered_responses(app: Flask) -> WSGIApplication:
     """Buffer and close every response, because Werkzeug leaves it open if the browser aborts."""
 
     def answer(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
@@ -126,7 +126,7 @@ def _answers_whole(app: Flask) -> WSGIApplication:
     return answer
 
 
-class Complaints:
+class ConsoleErrors:
     """Collects a page's script errors and console warnings, including Content Security Policy violations."""
 
     def __init__(self, page: Page) -> None:
@@ -228,7 +228,7 @@ def wait_until(page: Page, holds: str) -> None:
 def violations(page: Page) -> list[str]:
     """Return axe's findings. A sampled run checks only two of each kind of row, item and shape."""
     page.wait_for_load_state()  # a click returns before the next page has been parsed
-    problems: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
+    problems: list[str] = page.evaluate(ACCESSIBILITY_SCRIPT, [AXE_ADDRESS, RULES, IN_FULL])
     return problems
 
 
@@ -258,7 +258,7 @@ def flaws(page: Page) -> list[str]:
     return problems
 
 
-def look(page: Page, name: str) -> None:
+def assert_accessible(page: Page, name: str) -> None:
     """Assert that a page is accessible and fits its width. `SHOTS` names a folder for screenshots."""
     if os.environ.get("SHOTS"):
         page.screenshot(path=f"{os.environ['SHOTS']}/{name}-{page.viewport_size['width']}.png", full_page=True)

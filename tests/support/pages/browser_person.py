@@ -5,7 +5,7 @@ from __future__ import annotations
 from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
-from tests.support.pages.browser import Complaints, flaws, look
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws
 from tests.support.plans.paper_records import ADOPTED
 from tests.support.web import PASSWORD
 
@@ -16,7 +16,7 @@ class Person:
     def __init__(self, page, address, login):
         self.page = page
         self.address = address
-        self.complaints = Complaints(page)
+        self.complaints = ConsoleErrors(page)
         self.go("/sign-in")
         page.fill("[name=login]", login)
         page.fill("[name=password]", PASSWORD)
@@ -86,5 +86,5 @@ class Person:
         self.send_record("letter")
 
     def check(self, name):
-        look(self.page, f"alone-{name}")
+        assert_accessible(self.page, f"alone-{name}")
         assert flaws(self.page) == []

@@ -18,12 +18,12 @@ Answers = Mapping[str, object]
 Page = html.HtmlElement
 
 
-def words(page: Page, path: str = "//main") -> str:
+def text_at_xpath(page: Page, path: str = "//main") -> str:
     """Return the text at an XPath as one line."""
     return " ".join(" ".join(part.text_content() for part in page.xpath(path)).split())
 
 
-class Clerks:
+class FormUsers:
     """The users of an installation, each with a separate browser."""
 
     def __init__(self, product: Product, *, with_details: bool = True) -> None:
@@ -33,7 +33,7 @@ class Clerks:
 
     def read(self, office: str, address: str) -> Page:
         """Open a page as the holder of a position."""
-        browser = self._of(office)
+        browser = self._browser_for(office)
         answer = (browser if self._with_details else browser.client).get(address, follow_redirects=True)
         assert answer.status_code == 200, address
         return html.fromstring(answer.text)
@@ -63,7 +63,7 @@ class Clerks:
         page = self.send(office, seen, "/complete", answers, outcome)
         if page.xpath("//*[@data-confirm]"):
             page = self.send(office, page, "/complete")
-        assert "เลขอ้างอิง" in words(page, "//*[@id='messages']"), words(page, "//*[@data-error-summary]")
+        assert "เลขอ้างอิง" in text_at_xpath(page, "//*[@id='messages']"), text_at_xpath(page, "//*[@data-error-summary]")
         return seen
 
     def send(self, office: str, page: Page, action: str, answers: Answers | None = None, outcome: str = "") -> Page:
@@ -83,11 +83,11 @@ class Clerks:
             pressed = form.xpath(".//*[@name='v:outcome'][@value=$code]", code=outcome)
             assert pressed, f"the page does not offer {outcome!r}"
             data["v:outcome"] = outcome
-        answer = self._of(office).client.post(form.get("action"), data=data, follow_redirects=True)
+        answer = self._browser_for(office).client.post(form.get("action"), data=data, follow_redirects=True)
         assert answer.status_code < 500
         return html.fromstring(answer.text)
 
-    def _of(self, office: str) -> Browser:
+    def _browser_for(self, office: str) -> Browser:
         if office not in self._browsers:
             self._browsers[office] = self.product.browser(self.product.holder(office).actor.id, office)
         return self._browsers[office]
@@ -106,10 +106,10 @@ def _fill(part: Page, answers: Answers) -> None:
         else:
             inputs = part.xpath(".//*[@name][not(starts-with(@name, 'version:'))]")
             (field,) = [control for control in inputs if f":{control.get('name')}".endswith((f":{name}", f".{name}"))]
-            _put(field, value)
+            _set_field_value(field, value)
 
 
-def _put(field: Page, value: object) -> None:
+def _set_field_value(field: Page, value: object) -> None:
     if field.get("type") == "checkbox":
         field.checked = bool(value)
     elif field.tag == "select":

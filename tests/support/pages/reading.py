@@ -9,12 +9,12 @@ from html import unescape
 from tests.support.web import Browser
 
 
-def words_of(markup: str) -> str:
+def strip_markup(markup: str) -> str:
     """Return the text of HTML without its tags."""
     return " ".join(unescape(re.sub(r"<[^>]+>", " ", markup)).split())
 
 
-def lines_of(browser: Browser, query: str) -> list[str]:
+def inbox_row_texts(browser: Browser, query: str) -> list[str]:
     """Return the step, subject and assignee of each row on all pages of a task list."""
     lines = []
     address = f"/tasks?{query}"
@@ -22,13 +22,13 @@ def lines_of(browser: Browser, query: str) -> list[str]:
         page = browser.get(address).text
         for row in re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL):
             holder = re.findall(r"<span>(อยู่ที่[^<]*)</span>", row)
-            lines.append(" ".join([words_of(row.partition('<span class="row-foot">')[0]), *holder]))
+            lines.append(" ".join([strip_markup(row.partition('<span class="row-foot">')[0]), *holder]))
         following = re.search(r'<a(?=[^>]*rel="next")[^>]*href="([^"]+)"', page)
         address = unescape(following[1]) if following else ""
     return lines
 
 
-def alike(browser: Browser) -> list[str]:
+def duplicate_inbox_rows(browser: Browser) -> list[str]:
     """Return the row texts that occur more than once in a list of open tasks."""
-    lists = (Counter(lines_of(browser, f"tab={tab}")) for tab in ("mine", "takeable", "waiting"))
+    lists = (Counter(inbox_row_texts(browser, f"tab={tab}")) for tab in ("mine", "takeable", "waiting"))
     return [line for counted in lists for line, times in counted.items() if times > 1]

@@ -10,7 +10,7 @@ STACKED = "ปู่ ที่ นี้ กิ๊ก ซื้อ ฎุ"
 _SCRIPT = Path(__file__).with_suffix(".js").read_text("utf-8")
 
 
-def lost_rows(page: Page, within: str = "body") -> dict[str, int]:
+def clipped_pixel_rows(page: Page, within: str = "body") -> dict[str, int]:
     """Return for each kind of element that the window shows how many rows of the screen's pixels are cut off."""
     page.evaluate(f"() => {{ {_SCRIPT} }}")
     camera = page.context.new_cdp_session(page)

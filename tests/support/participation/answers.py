@@ -6,10 +6,10 @@ from itertools import cycle
 from pathlib import Path
 
 from engine import ProcessEngine
-from workflows.participation.opinions.process.legacy_answers_form import keep_rows, rows_to_answer
+from workflows.participation.opinions.process.legacy_answers_form import rows_to_answer, store_form_answers
 from workflows.participation.opinions.rounds import get_round
 from workflows.processes.definitions import bundle
-from workflows.simulation.replay.opinion_answers import show_effects
+from workflows.simulation.replay.opinion_answers import record_missing_effects
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 
@@ -20,15 +20,15 @@ def answer_all(engine: ProcessEngine, key: str, *answers: tuple[str, str]) -> No
         round_ = get_round(uow.session, key)
         pairs = zip(rows_to_answer(uow.session, round_), cycle(answers))
         rows = [{"id": row["id"], "disposition": how, "reason": why} for row, (how, why) in pairs]
-        keep_rows(uow.session, round_, rows, by=uow.actor.id, now=uow.now)
+        store_form_answers(uow.session, round_, rows, by=uow.actor.id, now=uow.now)
 
 
 def with_effects(engine: ProcessEngine, key: str) -> None:
     with engine.unit_of_work() as uow:
-        show_effects(uow, key)
+        record_missing_effects(uow, key)
 
 
-def in_one_form() -> dict[str, bytes]:
+def single_form_consultation() -> dict[str, bytes]:
     """Return the released diagram of a consultation, with the last forms that it ran with."""
     files = bundle("consultation")
     del files["consultation-publish.form"]
@@ -38,7 +38,7 @@ def in_one_form() -> dict[str, bytes]:
     }
 
 
-def without_the_steps() -> dict[str, bytes]:
+def consultation_without_answering() -> dict[str, bytes]:
     """Return a consultation whose flows bypass answering and publishing."""
     files = bundle("consultation")
     drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")

@@ -10,8 +10,8 @@ from tests.support.files.pdf_text import bare
 from tests.support.plans.paper_records import ADOPTED
 from web.participation.committees.worker import PackMaker
 from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.models import Item, Meeting, Pack
-from workflows.participation.committees.pending_items import waiting
+from workflows.participation.committees.models import AgendaItem, Meeting, Pack
+from workflows.participation.committees.pending_items import list_pending_items
 from workflows.participation.committees.process import CALL, MEETING
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
@@ -50,7 +50,7 @@ def make_packs(office):
     PackMaker(office.engine, office.settings, lambda: office.app).run_due()
 
 
-class Sitting:
+class MeetingInSession:
     """A meeting in session on everything that waits. Four of six seats are filled, one by a representative."""
 
     def __init__(self, office, number="1/2569", **rules):
@@ -58,7 +58,7 @@ class Sitting:
         with office.engine.unit_of_work(office.actor("secretary")) as uow:
             save_committee(uow, office.unit, SIX_SEATS, Rules(**rules))
             self.id = meetings.plan_meeting(uow, office.unit, number, TODAY).id
-            agenda.add_waiting(uow, self.id, [pending.key for pending in waiting(uow, office.unit)])
+            agenda.add_pending_items(uow, self.id, [pending.key for pending in list_pending_items(uow, office.unit)])
             agenda.add_free_item(uow, self.id, "งานประจำปี", "ขอความร่วมมือ")
             meetings.call(uow, self.id)
             record_attendance(uow, self.id, Attendance([1, 2, 4], {3: "นางสาวมาลี ใจดี"}))
@@ -68,7 +68,7 @@ class Sitting:
             command(uow, self.id, *arguments)
 
     def item(self, word):
-        (item,) = self.office.rows(Item, Item.meeting_id == self.id, Item.title.contains(word))
+        (item,) = self.office.rows(AgendaItem, AgendaItem.meeting_id == self.id, AgendaItem.title.contains(word))
         return item
 
     def resolve(self, word, outcome="approve", votes=None, by="secretary", **answers):
@@ -85,4 +85,4 @@ class Sitting:
     @property
     def waiting(self):
         with self.office.engine.reading() as read:
-            return [pending.title for pending in waiting(read, self.office.unit)]
+            return [pending.title for pending in list_pending_items(read, self.office.unit)]

@@ -12,7 +12,7 @@ from tests.support.product import Product
 DESK = f"/plans/{LAMPANG}/opinions/1"
 
 
-class AtDesk:
+class OpinionRegisterClient:
     def __init__(self, product: Product, position: str = WRITERS) -> None:
         actor = product.holder(position).actor
         self.browser = product.browser(actor.id, actor.capacity)

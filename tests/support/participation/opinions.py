@@ -7,17 +7,17 @@ from contextlib import closing, contextmanager
 
 from engine import UnitOfWork
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import WRITERS, added, chapter, content_of
+from tests.support.plans.writing import WRITERS, add_content_object, chapter, content_of
 from tests.support.product import Product
 from tests.support.speedups.made_once import fill_once
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.values import Money
 from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, Way
+from workflows.plans.states import Disposition, OpinionChannel
 
 ROUND = f"{LAMPANG}/1"
 CHAPTER = "สภาพทั่วไป"
@@ -48,11 +48,13 @@ def write_draft(product: Product) -> None:
     product.act(LAMPANG, "close_collection", {"comment": "ปิดรับตามกำหนด"})
     product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
     product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    added(product, chapter(CHAPTER, "จังหวัดมีฝาย 12 แห่ง", "หน้าแล้งน้ำไม่พอใช้"))
-    added(product, Issue(name=ISSUE))
+    add_content_object(product, chapter(CHAPTER, "จังหวัดมีฝาย 12 แห่ง", "หน้าแล้งน้ำไม่พอใช้"))
+    add_content_object(product, Issue(name=ISSUE))
     for name in (WEIR, ROAD):
         money = (Money(year=2028, satang=200_000_000),)
-        added(product, Activity(name="ก่อสร้าง", money=money), added(product, Project(name=name)))
+        add_content_object(
+            product, Activity(name="ก่อสร้าง", money=money), add_content_object(product, Project(name=name))
+        )
 
 
 def publish_draft(product: Product) -> None:
@@ -64,7 +66,7 @@ def publish_draft(product: Product) -> None:
 
 
 @contextmanager
-def at_work(product: Product, position: str = WRITERS) -> Iterator[tuple[UnitOfWork, Round]]:
+def round_transaction(product: Product, position: str = WRITERS) -> Iterator[tuple[UnitOfWork, Round]]:
     with product.engine.unit_of_work(product.holder(position).actor) as uow:
         yield uow, get_round(uow.session, ROUND)
 
@@ -73,30 +75,31 @@ def uid_of(product: Product, name: str) -> str:
     return next(uid for uid, item in content_of(product).items.items() if item.body.name == name)
 
 
-def said(product: Product, *texts: str, **fields) -> list[int]:
+def enter_opinions(product: Product, *texts: str, **fields) -> list[int]:
     """Record opinions, by default from the public site, and return their ids."""
-    with at_work(product) as (uow, round_):
-        values = {"way": Way.PUBLIC, "channel": "site", "given_at": uow.now} | fields
+    with round_transaction(product) as (uow, round_):
+        values = {"way": OpinionChannel.PUBLIC, "channel": "site", "given_at": uow.now} | fields
         return [
-            opinion.id for opinion in enter(uow.session, round_, [NewOpinion(text=text, **values) for text in texts])
+            opinion.id
+            for opinion in add_opinions(uow.session, round_, [NewOpinion(text=text, **values) for text in texts])
         ]
 
 
-def grouped(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
+def group_opinions(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
     """Put opinions into a group, answered where a disposition is given; returns its id."""
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         group = groups.make_group(uow, round_, topic).id
         groups.sort_into(uow, round_, group, Opinion.id.in_(ids))
         if disposition:
-            groups.answer(uow, round_, group, groups.Answer(Disposition(disposition), reason, "แขวงทางหลวง"))
+            groups.answer_group(uow, round_, group, groups.GroupAnswer(Disposition(disposition), reason, "แขวงทางหลวง"))
         return group
 
 
-def kept(product, column, ids):
+def stored_opinion_values(product, column, ids):
     with product.engine.reading() as read:
         return [getattr(read.session.get(Opinion, opinion_id), column) for opinion_id in ids]
 
 
-def corrects(product, opinion_id, text):
-    with at_work(product) as (uow, round_):
+def correct_opinion_text(product, opinion_id, text):
+    with round_transaction(product) as (uow, round_):
         public_submission.correct(uow.session, round_, uow.session.get(Opinion, opinion_id), text, moment=uow.now)

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.models import Step
+from workflows.plans.models import PlanStep
 
 _LISTS = ("/tasks?tab=waiting", "/tasks?tab=done", "/notifications", "/plans", "/deadlines", "/deadlines/calendar")
 
@@ -18,7 +18,7 @@ def pages_about(product: Product, who: Browser, key: str, *, open_only: bool) ->
     """Yield address and page; with `open_only` just the plan, the lists and the pages of its open tasks."""
     cycle, unit = key.split("/")
     with product.engine.reading() as read:
-        steps = read.session.scalars(select(Step).where(Step.document_id.is_not(None))).all()
+        steps = read.session.scalars(select(PlanStep).where(PlanStep.document_id.is_not(None))).all()
         tasks = {
             step.element_id + str(step.actor): step.task_id for step in steps
         }  # of the offices that were silent, one

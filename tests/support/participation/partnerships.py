@@ -4,11 +4,11 @@ import datetime as dt
 from dataclasses import replace
 
 from workflows.core.calendar import day_of
-from workflows.participation.opinions.intake.rate_limits import Source
+from workflows.participation.opinions.intake.rate_limits import SubmissionSource
 from workflows.participation.partnerships import commands, deliveries, offers
 from workflows.participation.partnerships.command_support import Proof
 from workflows.participation.partnerships.models import Offer
-from workflows.participation.partnerships.terms import Pledge, Terms
+from workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 PARTNER = "บริษัท น้ำใจสมมติ จำกัด"
 
@@ -18,7 +18,7 @@ def pledge(uow, days=30, **changes):
 
 
 def terms(uow, *pledges, is_public=True):
-    return Terms("ความร่วมมือด้านแหล่งน้ำ", "mou", pledges or [pledge(uow)], is_public=is_public)
+    return AgreementTerms("ความร่วมมือด้านแหล่งน้ำ", "mou", pledges or [pledge(uow)], is_public=is_public)
 
 
 def proof(uow, file=None):
@@ -41,4 +41,4 @@ def deliver(uow, partnership, part=None, row=0, file=None):
 def offered(uow, unit, key="offer"):
     fields = {"organisation": PARTNER, "contact": "054 000 000", "text": "ท่อส่งน้ำ", "amount": 0}
     offer = Offer(unit=unit, key=key, about="water", about_name="ก่อสร้างฝาย", **fields)
-    return offers.receive(uow, offer, Source(f"s{key}", f"n{key}", 5, 5), words=key, has_ticket=True)
+    return offers.receive(uow, offer, SubmissionSource(f"s{key}", f"n{key}", 5, 5), text_key=key, has_ticket=True)

@@ -7,7 +7,7 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.participation.opinions import ROUND
-from web.public.form_tokens import Tickets
+from web.public.form_tokens import TicketIssuer
 from workflows.participation.opinions.rounds import get_round
 
 PAGES = "/p/TH-52/FY2571-NEW/1"
@@ -16,7 +16,7 @@ SAY = f"{PAGES}/say"
 
 def ticket(product) -> dict[str, str]:
     with product.engine.reading() as read:
-        tickets = Tickets(product.app.secret_key, get_round(read.session, ROUND).id)
+        tickets = TicketIssuer(product.app.secret_key, get_round(read.session, ROUND).id)
     token, work = tickets.new(product.clock.now(), is_open=True, tries=range(1))
     return {"form_token": token, "work_token": solve_challenge(Challenge.from_dict(work)).derived_key}
 
@@ -26,14 +26,14 @@ def post(product, address, fields=None, *, browser="telephone", network="192.0.2
     return product.app.test_client().post(address, data=fields, **sender)
 
 
-def sent(product, text, fields=None, *, address=SAY, **sender) -> str:
+def send_public_opinion(product, text, fields=None, *, address=SAY, **sender) -> str:
     """Send an opinion, with a new ticket unless the fields have one; returns the address of its receipt."""
     answer = post(product, address, {**ticket(product), "text": text, **(fields or {})}, **sender)
     assert answer.status_code == 303, answer.text
     return answer.location
 
 
-def shown(product, address, path="//main") -> str:
+def public_page_text(product, address, path="//main") -> str:
     answer = product.app.test_client().get(address)
     assert answer.status_code == 200, address
     return " ".join(html.fromstring(answer.text).xpath(f"string({path})").split())

@@ -11,12 +11,12 @@ from werkzeug.datastructures import MultiDict
 from workflows.imports.models import ImportKind
 from workflows.imports.store import add_import
 from workflows.participation.invitations.links import code_of
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders
 from workflows.participation.surveys.imports.applying import read_file
 from workflows.participation.surveys.invitees import invite, invitees_of
 from workflows.participation.surveys.queries import get_survey
 from workflows.participation.surveys.questions import FIVE_LEVELS
-from workflows.participation.surveys.results import Results
+from workflows.participation.surveys.results import SurveyResults
 from workflows.simulation.replay.participation.surveys import add_survey
 
 PROBLEMS = ("ถนน, สะพาน", "น้ำ (ประปา, บาดาล)", "รายได้ต่ำกว่า 3,000 บาท", "ขยะ")
@@ -69,7 +69,7 @@ def running_survey(engine, unit, secret):
     """Open a survey with replies, and return an invitee's code and the id of a previewed import."""
     survey_id = add_survey(engine, unit, 8)
     with engine.unit_of_work() as uow:
-        invite(uow, survey_id, [stakeholders(uow.session, unit, uow.now)[0].sector])
+        invite(uow, survey_id, [list_stakeholders(uow.session, unit, uow.now)[0].sector])
         parsed = read_file(uow.session, csv_file(form_rows(6)), unit, None)
         stored = add_import(uow, ImportKind.SURVEY, unit, "form.csv", parsed)
         return code_of(uow.session.scalar(invitees_of(get_survey(uow.session, survey_id))).link, secret), stored.id
@@ -85,4 +85,4 @@ def submit(client, url, form="//main//form", **changes):
 
 def results_of(office, survey_id=1, *, invited=False):
     with office.engine.reading() as read:
-        return Results(read.session, get_survey(read.session, survey_id), invited=invited)
+        return SurveyResults(read.session, get_survey(read.session, survey_id), invited=invited)

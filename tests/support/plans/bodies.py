@@ -70,7 +70,7 @@ def fields_of(page: TestResponse, action: str = "/complete") -> dict[str, str]:
     return {name: value for name, value in parser.sent.items() if name != "csrf_token"}
 
 
-class Bodies(Story):
+class ReviewStory(Story):
     """Revised editions of Chiang Mai and Lampang, among the people of the demo."""
 
     def __init__(self, product: Product, files: Path) -> None:
@@ -139,30 +139,30 @@ class Bodies(Story):
         return task
 
 
-Play = Callable[[Bodies], None]
-_left: dict[tuple[Play, ...], tuple[str, dt.datetime, dict[Path, bytes]]] = {}  # cycle, time, files
+Play = Callable[[ReviewStory], None]
+_cached_states: dict[tuple[Play, ...], tuple[str, dt.datetime, dict[Path, bytes]]] = {}  # cycle, time, files
 
 
 @contextmanager
-def played(database_url: str, folder: Path, *plays: Play) -> Iterator[Bodies]:
+def story_after(database_url: str, folder: Path, *plays: Play) -> Iterator[ReviewStory]:
     """Open a story in the state after `plays`. They run once, and later tests get a copy."""
     files = folder / "files"
 
     def play_all() -> None:
         with closing(Product(database_url, folder)) as first:
-            story = Bodies(first, files)
+            story = ReviewStory(first, files)
             for play in plays:
                 play(story)
             stored_files = {path.relative_to(files): path.read_bytes() for path in files.rglob("*") if path.is_file()}
-            _left[plays] = story.cycle, first.clock.now(), stored_files
+            _cached_states[plays] = story.cycle, first.clock.now(), stored_files
 
     fill_once(database_url, plays, play_all)
-    cycle, now, stored_files = _left[plays]
+    cycle, now, stored_files = _cached_states[plays]
     for path, content in stored_files.items():
         if not (files / path).exists():
             (files / path).parent.mkdir(parents=True, exist_ok=True)
             (files / path).write_bytes(content)
     with closing(Product(database_url, folder, morning=now.isoformat(), prepared=True)) as product:
-        bodies = Bodies(product, files)
+        bodies = ReviewStory(product, files)
         bodies.cycle = cycle
         yield bodies

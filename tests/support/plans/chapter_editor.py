@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.pages.browser import sign_in
-from tests.support.plans.writing import DESK, WRITERS, added, content_of, save
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
 from tests.support.product import Product
 from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.walk import cell_text
@@ -43,7 +43,7 @@ class Editor:
     uid: str = ""
 
     def open(self, blocks: Sequence[Block] = ()) -> None:
-        self.uid = self.uid or added(self.product, Section(name="สภาพทั่วไป", blocks=tuple(blocks)))
+        self.uid = self.uid or add_content_object(self.product, Section(name="สภาพทั่วไป", blocks=tuple(blocks)))
         sign_in(self.page, self.address, person=self.product.holder(WRITERS).actor.id)
         self.page.goto(f"{self.address}{DESK}/{self.uid}")
         self.page.focus("#blocks[contenteditable]")

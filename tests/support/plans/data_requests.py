@@ -80,7 +80,7 @@ class Province:
             return [tuple(row) for row in read.session.execute(select(*columns).order_by(columns[0]))]
 
 
-def found(response, path):
+def texts_at_xpath(response, path):
     """Return the texts at an XPath."""
     nodes = html.fromstring(response.text).xpath(path)
     return [" ".join((node if isinstance(node, str) else node.text_content()).split()) for node in nodes]

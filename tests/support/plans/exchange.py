@@ -13,7 +13,7 @@ from tests.support.plans.seals import give_key, seal_of, trust
 from tests.support.plans.writing import form_in
 from workflows.plans.content import queries
 from workflows.plans.paper_records.exchange.print_job import DATA_NAME, ExchangePrinter
-from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 
 def data_in(pdf):
@@ -92,7 +92,9 @@ class Installation:
         blank = io.BytesIO()
         writer.write(blank)
         office = self.office
-        statement = Statement(unit=office.unit, title="แผน", signer="ผู้ส่ง", capacity="", signed_at=office.clock.now())
+        statement = SealStatement(
+            unit=office.unit, title="แผน", signer="ผู้ส่ง", capacity="", signed_at=office.clock.now()
+        )
         embedded = None if data is None else EmbeddedData(DATA_NAME, orjson.dumps(data))
         return seal_of(office).sealer().seal(blank.getvalue(), statement, embedded)
 

@@ -5,11 +5,11 @@ from dataclasses import replace
 from tests.support.data.catalogue import record_values
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.walk import cell_text
-from workflows.data.models import Measure, Value
+from workflows.data.models import Measure, SeriesValue
 from workflows.data.releases.commands import release
 from workflows.data.releases.preview import default_terms
 from workflows.plans.content.baselines.catalogue import current_values
-from workflows.plans.content.live.building import live_of
+from workflows.plans.content.live.building import build_live_query
 from workflows.plans.content.objects.citations import baseline_from
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.values import MeasureLink
@@ -17,7 +17,7 @@ from workflows.plans.content.objects.values import MeasureLink
 
 def live(query="trend", view="table", **parameters):
     """Return a live block."""
-    return Block(id=f"{query}-{view}", kind=BlockKind.LIVE, live=live_of(query, view, **parameters))
+    return Block(id=f"{query}-{view}", kind=BlockKind.LIVE, live=build_live_query(query, view, **parameters))
 
 
 def recorded(engine, values, *, released=True, **fields):
@@ -38,6 +38,6 @@ def cited_indicator(engine, values, period, *, name="ผู้ป่วย", rel
     """Record {period: number} for Lampang, and return an indicator whose baseline cites one period."""
     measure = recorded(engine, values, released=released, name=name, catalogue="TH-52")
     with engine.reading() as read:
-        (value,) = current_values(read.session, Measure.id == measure, Value.period == period)
+        (value,) = current_values(read.session, Measure.id == measure, SeriesValue.period == period)
         link = MeasureLink(catalogue="TH-52", id=measure, series=value.series.id, name=name)
         return Indicator(name=name, baseline=baseline_from(value.citation), measure=link)

@@ -24,7 +24,7 @@ from workflows.plans.documents import forms
 SEEKING = "//@data-seeking"
 
 
-class Side:
+class PlanDrafters:
     """The writers of one plan."""
 
     def __init__(self, product: Product, key: str, role: str) -> None:

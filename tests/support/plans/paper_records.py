@@ -22,14 +22,14 @@ from workflows import install
 from workflows.core.files.store import DirectoryStore
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.organization.units import add_unit
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.plans.paper_records import before_adoption, wet_signatures
 from workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
 from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
@@ -54,7 +54,7 @@ def ago(days):
 
 def decided(body, outcome, on=ADOPTED, **texts):
     """Return a decision as a letter reports it."""
-    return ReportedDecision(Body(body), Outcome(outcome), on, **texts)
+    return ReportedDecision(DecisionBody(body), DecisionOutcome(outcome), on, **texts)
 
 
 class LoneOffice:
@@ -95,7 +95,7 @@ class LoneOffice:
 
     def serve(self, unit):
         with self.engine.unit_of_work(SYSTEM) as uow:
-            serve(uow.session, unit, actor=SYSTEM, now=uow.now)
+            set_served_unit(uow.session, unit, actor=SYSTEM, now=uow.now)
 
     def employ(self, person, position, by=SYSTEM):
         self.positions[person] = position
@@ -181,7 +181,7 @@ class LoneOffice:
         """Return the command for a wet signature."""
         task = self.task(element)
         with self.engine.reading() as read:
-            shown = write_shown(shown_by(read.session, task))
+            shown = serialise_shown_editions(editions_shown_by_task(read.session, task))
         answers = {"comment": "แบบ จ.1 ส่งตามภายหลัง"}
         return wet_signatures.RecordSignature(task.id, self.letter(number, dated), answers, outcome, shown)
 

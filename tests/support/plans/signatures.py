@@ -5,14 +5,14 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.web.plans.decisions.test_what_is_signed import add
 from workflows.plans.models import PlanFile
 
 LAMPANG = "TH-52"
 
 
-def returned_twice(story: Bodies) -> None:
+def returned_twice(story: ReviewStory) -> None:
     """From the draft on: the governor returns edition 1, the committee 2; 3 is approved, then the minutes replaced."""
     add(story, "แผน.pdf")
     story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)

@@ -20,7 +20,7 @@ WRITERS = "province_strategy@TH-52"
 DESK = f"/plans/{LAMPANG}/content"
 
 
-def added(product: Product, body: Body, parent: str | None = None) -> str:
+def add_content_object(product: Product, body: Body, parent: str | None = None) -> str:
     """Add an object; returns its uid."""
     with product.engine.unit_of_work() as uow:
         return commands.add(uow, LAMPANG, body, parent=parent).item.uid
@@ -50,7 +50,7 @@ def form_in(page: TestResponse, ending: str) -> dict[str, Any]:
     return {name: value.removeprefix("\n") for name, value in form.form_values() if name != "csrf_token"}
 
 
-def typed(browser: Browser, uid: str, fields: dict[str, str]) -> TestResponse:
+def save_object_form(browser: Browser, uid: str, fields: dict[str, str]) -> TestResponse:
     """Open the page of an object, type into some fields, and save."""
     return browser.post(f"{DESK}/{uid}", form_in(browser.get(f"{DESK}/{uid}"), uid) | fields)
 

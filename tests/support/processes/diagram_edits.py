@@ -13,7 +13,7 @@ from workflows.organization.roles import UnitKind
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.declared_steps import DeclaredSteps
-from workflows.processes.step_edits import NewStep, Outline, insert_step, remove_step, role_levels
+from workflows.processes.step_edits import NewStep, SelectedStep, insert_step, remove_step, role_levels
 from workflows.processes.step_edits.assignees import assignee
 
 REFUSED = Path(__file__).parents[2] / "fixtures" / "refused_edits"
@@ -158,7 +158,7 @@ def is_accepted(engine, edit):
 
 @lru_cache(maxsize=8)
 def _shipped_outline(process_id, step):
-    return Outline(bundle(process_id), f"{process_id}.bpmn", step)
+    return SelectedStep(bundle(process_id), f"{process_id}.bpmn", step)
 
 
 def _is_step(element):

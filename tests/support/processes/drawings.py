@@ -8,17 +8,17 @@ from itertools import combinations, pairwise
 from lxml import etree
 
 from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import Shape
-from engine.bpmn.layout.drawn import PLANE, Drawn
+from engine.bpmn.layout.drawing import DiagramShape
+from engine.bpmn.layout.drawn import PLANE, DiagramPlane
 from engine.bpmn.layout.routes import crosses
 
 
 def board_of(content: bytes) -> Board:
     root = etree.fromstring(content)
-    return Drawn.of(next(root.iter(PLANE)), root).board
+    return DiagramPlane.of(next(root.iter(PLANE)), root).board
 
 
-def grown(shape: Shape, by: float) -> Shape:
+def grown(shape: DiagramShape, by: float) -> DiagramShape:
     return replace(shape, x=shape.x - by, y=shape.y - by, width=shape.width + 2 * by, height=shape.height + 2 * by)
 
 
@@ -38,7 +38,9 @@ def faults(content: bytes) -> list[str]:
     problems = [
         f"{first} lies on {second}"
         for first, second in combinations(steps, 2)
-        if steps[first].meets(steps[second]) and board.hosts.get(first) != second and board.hosts.get(second) != first
+        if steps[first].overlaps(steps[second])
+        and board.hosts.get(first) != second
+        and board.hosts.get(second) != first
     ]
     for flow, line in board.drawing.edges.items():
         for start, end in pairwise(line):
@@ -46,10 +48,10 @@ def faults(content: bytes) -> list[str]:
             if start[0] != end[0] and start[1] != end[1]:
                 problems.append(f"{flow} is slanted")
         for key, point in zip(board.ends[flow], (line[0], line[-1]), strict=True):
-            if not grown(shapes[key], 1).holds(Shape(*point, 0, 0)):
+            if not grown(shapes[key], 1).contains(DiagramShape(*point, 0, 0)):
                 problems.append(f"{flow} does not reach {key}")
     for frame in etree.fromstring(content).iter("{*}lane", "{*}subProcess"):
         members = (child.get("id") or child.text for child in frame)
         area = shapes[frame.get("id")]
-        problems += [f"{key} is outside its frame" for key in members if key in steps and not area.holds(steps[key])]
+        problems += [f"{key} is outside its frame" for key in members if key in steps and not area.contains(steps[key])]
     return problems

@@ -34,7 +34,7 @@ TWO_OUTCOMES = (
     b'{"id": "g", "type": "default", "components": [{"type": "radio", "key": "outcome", "label": "o", "values": '
     b'[{"value": "approve", "label": "a"}, {"value": "return", "label": "r"}]}]}'
 )
-BESIDE = {
+SUPPORTING_FILES = {
     "f.form": b'{"id": "f", "type": "default", "components": []}',
     "d.dmn": DECISION.encode(),
     "h.form": b'{"id": "h", "type": "default", "components": [{"type": "textfield", "key": "a", "label": "a"}]}',
@@ -46,16 +46,16 @@ BESIDE = {
 FORM = '<zeebe:formDefinition formId="f"/>'
 
 
-def _for(groups: str) -> str:
+def _assignment(groups: str) -> str:
     return f'<zeebe:assignmentDefinition candidateGroups="{groups}"/>'
 
 
-def _asking(form: str) -> bytes:
-    return settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', f'"{form}"'))
+def _task_with_form(form: str) -> bytes:
+    return settings("userTask", _assignment("governor@TH-52") + FORM.replace('"f"', f'"{form}"'))
 
 
-WHOLE = _for("governor@TH-52") + FORM
-ASKS = ext(_for("governor@TH-52") + FORM.replace('"f"', '"h"'))
+WHOLE = _assignment("governor@TH-52") + FORM
+ASKS = ext(_assignment("governor@TH-52") + FORM.replace('"f"', '"h"'))
 SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
     f'<bpmn:userTask id="{name}">{ASKS}</bpmn:userTask>' for name in "tx"
 )
@@ -66,7 +66,7 @@ RECORDS = ext(
     '<zeebe:taskDefinition type="review.record_screening"/>'
     '<zeebe:ioMapping><zeebe:input source="={outcome: outcome}" target="decision"/></zeebe:ioMapping>'
 )
-SCREENS = ext(_for("central_team@TH") + FORM.replace('"f"', '"g-own"'))
+SCREENS = ext(_assignment("central_team@TH") + FORM.replace('"f"', '"g-own"'))
 GIVER = WHOLE.replace('"f"', '"h"')
 GIVES = b'<zeebe:ioMapping><zeebe:output source="=a + 1" target="total"/></zeebe:ioMapping>'
 IN_FORCE = {
@@ -91,7 +91,7 @@ THREE_WAYS = bpmn_file(
     + line("a", "t")
 )
 """The version before a task was put on one of its three ways to a step."""
-OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
+DOMAIN_CASES: list[tuple[str, str | None, bytes]] = [
     (
         "step_on_one_way",
         "x",
@@ -100,27 +100,27 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
             (f'<bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("a", "x", "t")).encode(),
         ),
     ),
-    ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
-    ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
-    ("role_without_tasks", "x", settings("userTask", _for("auditor@TH") + FORM)),
+    ("unknown_role", "x", settings("userTask", _assignment("king@TH") + FORM)),
+    ("unknown_office", "x", settings("userTask", _assignment("governor@TH-XX") + FORM)),
+    ("role_without_tasks", "x", settings("userTask", _assignment("auditor@TH") + FORM)),
     (
         "role_without_authority",
         "x",
         bpmn_file(
             S
             + E
-            + f'<bpmn:userTask id="x">{ext(_for("nesdc@TH") + FORM)}</bpmn:userTask><bpmn:serviceTask id="y">{SCREENED}</bpmn:serviceTask>'
+            + f'<bpmn:userTask id="x">{ext(_assignment("nesdc@TH") + FORM)}</bpmn:userTask><bpmn:serviceTask id="y">{SCREENED}</bpmn:serviceTask>'
             + line("s", "x", "y", "e")
         ),
     ),
-    ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
+    ("role_not_there", "x", settings("userTask", _assignment("=&quot;agency@&quot; + unit") + FORM)),
     (
         "unit_fixed",
         "x",
         bpmn_file(
             S
             + E
-            + f'<bpmn:userTask id="t">{ext(_for("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>'
+            + f'<bpmn:userTask id="t">{ext(_assignment("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>'
             + line("s", "t", "x", "e")
         ),
     ),
@@ -141,16 +141,20 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
             + line("s", "x", "y", "e")
         ),
     ),
-    ("outcomes_alike", "x", _asking("g-agreed")),
-    ("outcome_without_way", "x", _asking("g-back")),
+    ("outcomes_alike", "x", _task_with_form("g-agreed")),
+    ("outcome_without_way", "x", _task_with_form("g-back")),
     (
         "outcome_without_way",
         "x",
-        _asking("g-down").replace(
+        _task_with_form("g-down").replace(
             line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode()
         ),
     ),
-    ("roles_alike", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM)),
+    (
+        "roles_alike",
+        "x",
+        settings("userTask", _assignment(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM),
+    ),
     ("result_gone", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
     ("answer_gone", "y", IN_FORCE["p.bpmn"].replace(GIVER.encode(), WHOLE.encode())),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
@@ -158,17 +162,19 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
         "answer_without_role",
         "x",
         settings(
-            "userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM
+            "userTask",
+            _assignment(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM,
         ),
     ),
     (
         "other_answer_without_role",
         "x",
         settings(
-            "userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM
+            "userTask",
+            _assignment(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM,
         ),
     ),
-    ("task_without_form", "x", settings("userTask", _for("governor@TH-52"))),
+    ("task_without_form", "x", settings("userTask", _assignment("governor@TH-52"))),
     ("step_of_nobody", "x", node("task")),
     ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.other"/>')),
     ("similar_job_type", "x", settings("serviceTask", '<zeebe:taskDefinition type="plan.opne"/>')),
@@ -206,7 +212,7 @@ def _plain(data: bytes) -> bytes:
     return data
 
 
-INSTEAD: list[tuple[str, str | None, bytes]] = [
+REPLACEMENT_CASES: list[tuple[str, str | None, bytes]] = [
     ("bad_attribute", "x", node("task", attributes='startQuantity="0"')),
     (
         "bad_attribute",
@@ -225,7 +231,7 @@ INSTEAD: list[tuple[str, str | None, bytes]] = [
     ("code_missing", "x", bpmn_file(S + THROWS.format("D") + E + CAUGHT + line("s", "y", "e"), roots=ROOTS)),
 ]
 """Replacements for cases with a second fault that appears only after the first is fixed."""
-MORE: list[tuple[str, str | None, bytes]] = [
+ADDITIONAL_CASES: list[tuple[str, str | None, bytes]] = [
     ("no_start", "q", _pools(second="")),
     ("no_end", "p", bpmn_file(S + X + line("s", "x"))),
     ("error_uncaught", "x", bpmn_file(S + THROWS.format("E") + E + line("s", "y", "e"), roots=ROOTS)),
@@ -329,12 +335,12 @@ ANSWERS: dict[str, Sequence[Any]] = {
 
 def examples() -> Iterator[tuple[str, str | None, bytes]]:
     """Yield rule, element, and a diagram that is drawn."""
-    replaced = {rule for rule, _element, _data in INSTEAD}
+    replaced = {rule for rule, _element, _data in REPLACEMENT_CASES}
     for rule, element_id, data in (
         *(case for case in CASES if case[0] not in replaced),
-        *INSTEAD,
-        *MORE,
-        *OF_THE_DOMAIN,
+        *REPLACEMENT_CASES,
+        *ADDITIONAL_CASES,
+        *DOMAIN_CASES,
     ):
         drawn = with_layout(data) if rule != "no_process" else data
         if b"nobody" in drawn:  # settings of another namespace, under a prefix that the editor needs for its own

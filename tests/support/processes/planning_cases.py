@@ -25,11 +25,11 @@ from workflows.core.calendar import day_of
 from workflows.core.files.store import DirectoryStore
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.roles import ADMIN, UnitKind
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.organization.units import add_unit
 from workflows.plans import commands
 from workflows.plans.documents.models import Printing, PrintState
@@ -49,7 +49,7 @@ NATION = "TH"
 AGENCY = "TH-55-A1"
 COMMENT = "ตามที่เสนอ"
 _BEGINNING = "2026-11-24T09:30:00+07:00"
-_MOST_TASKS = 150
+_MAX_TASKS = 150
 _PAUSES = (dt.timedelta(days=30), dt.timedelta(days=30))
 _USUAL_OUTCOMES = {
     "criteria_resolution": "approve",
@@ -122,7 +122,7 @@ class PlanningCase:
         """Open the cycle, and answer tasks until none is left even after a pause."""
         self._open_cycle()
         pauses = iter(_PAUSES)
-        while len(self.answered) < _MOST_TASKS:
+        while len(self.answered) < _MAX_TASKS:
             if tasks := self.engine.tasks(limit=100):
                 self._answer(self.engine.task(min(tasks, key=self._urgency).id))
             elif self.running() and (pause := next(pauses, None)):
@@ -149,7 +149,7 @@ class PlanningCase:
     def _prepare(self, url):
         with closing(install.open_engine(url, clock=self.clock, deploy=True)) as self.engine:
             with self.engine.unit_of_work() as uow:
-                serve(uow.session, self.route.serves, actor=SYSTEM, now=uow.now)
+                set_served_unit(uow.session, self.route.serves, actor=SYSTEM, now=uow.now)
                 office = {"name_th": "สำนักงานเกษตรจังหวัดน่าน", "name_en": "", "sector": "regional", "owes_data": True}
                 add_unit(uow.session, AGENCY, kind=UnitKind.AGENCY, parent=PROVINCE, **office)
             for position in (ADMIN, f"agency@{AGENCY}"):
@@ -209,7 +209,7 @@ class PlanningCase:
         outcome = self._outcome(task)
         plans = [task.variables.get("plan") or {"plan_key": task.business_key}]
         if step == "record_letter":
-            self._record_letter(task, Outcome(outcome))
+            self._record_letter(task, DecisionOutcome(outcome))
         elif step in _AGENDAS:
             plans = task.variables["plans"]
             decisions = [{"plan_key": plan["plan_key"], "decision": outcome, "comment": COMMENT} for plan in plans]
@@ -297,8 +297,8 @@ class PlanningCase:
         document = self._document(task.business_key)
         today = day_of(self.clock.now())
         letter = Letter(f"นร 1112/ว {task.id}", today, Attachment("scan.pdf", self._file()))
-        decision = ReportedDecision(Body.CABINET, outcome, today, reason=COMMENT)
-        fix_by = today + dt.timedelta(days=30) if outcome is Outcome.DEFER else None
+        decision = ReportedDecision(DecisionBody.CABINET, outcome, today, reason=COMMENT)
+        fix_by = today + dt.timedelta(days=30) if outcome is DecisionOutcome.DEFER else None
         with self.engine.unit_of_work(self._holder(task.candidate_groups[0])) as uow:
             request = requests.submit(uow, RecordDecisions(task.id, letter, (decision,), fix_by)).id
         with self.engine.unit_of_work(self._holder(f"{committee_of(document)}@{document.unit}")) as uow:

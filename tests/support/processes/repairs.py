@@ -10,27 +10,27 @@ from tests.support.web import Browser, Office
 WHY = "แนบไฟล์ผิดฉบับ"
 
 
-def hidden(page: str) -> dict[str, str]:
+def hidden_preview_fields(page: str) -> dict[str, str]:
     """Return the hidden `seen` and `revision` fields of a page."""
     return dict(re.findall(r'type="hidden" name="(seen|revision)" value="([^"]*)"', page))
 
 
-def chosen(office: Office, run: str, act: str, **more: str) -> dict[str, Any]:
+def repair_form(office: Office, run: str, act: str, **more: str) -> dict[str, Any]:
     """Return the form values that apply an action to all tokens of an instance."""
     tokens = [token.id for token in office.engine.tokens(run)]
     return {"act": act, "token": tokens, **more}
 
 
-def put_right(browser: Browser, office: Office, run: str, act: str, **more: str) -> Any:
+def preview_and_repair(browser: Browser, office: Office, run: str, act: str, **more: str) -> Any:
     """Preview a repair, then submit it with a reason."""
     address = f"/processes/runs/{run}/repair"
-    form = chosen(office, run, act, **more)
+    form = repair_form(office, run, act, **more)
     seen = browser.post(address, {**form, "do": "preview"})
     assert seen.status_code == 200, seen.text
-    return browser.post(address, {**form, **hidden(seen.text), "reason": WHY, "do": "repair"})
+    return browser.post(address, {**form, **hidden_preview_fields(seen.text), "reason": WHY, "do": "repair"})
 
 
-def ask_for_two(browser: Browser, *acts: str) -> None:
+def require_two_person_approval(browser: Browser, *acts: str) -> None:
     answer = browser.post("/processes/repairs/rule", {"act": list(acts), "reason": "ระเบียบของสำนักงาน"})
     assert answer.status_code == 303
 

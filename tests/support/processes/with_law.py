@@ -23,7 +23,7 @@ def files_of(plan: Any, *, drawn: bool = False) -> dict[str, bytes]:
     }
 
 
-def lawful(*, resolution: bool = True, groups: str = GOVERNOR) -> dict[str, bytes]:
+def statutory_process_files(*, resolution: bool = True, groups: str = GOVERNOR) -> dict[str, bytes]:
     """Return a process with a legally required resolution and a signature, or only the signature."""
     plan = process("plan", "จัดทำแผน").start()
     if resolution:

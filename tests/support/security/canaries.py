@@ -8,22 +8,22 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor
-from tests.support.security.permissions import CYCLE, PDF, Walls
+from tests.support.security.permissions import CYCLE, PDF, PermissionSite
 from web.processes.tasks.form_drafts.store import save_draft
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.positions.capacities import holders_of
 from workflows.plans import commands
 from workflows.plans.editions import files
 from workflows.plans.handover import file_copies
-from workflows.plans.models import Cycle, Document, Observation, Step
+from workflows.plans.models import Cycle, Document, Observation, PlanStep
 from workflows.plans.states import FileRole, ObservationState, StepState
 
 CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระจาบทอง", "TH-57": "เงือกกรามช้าง", "TH-81": "แร้งพญา"}
 """The markers of Lampang and of a province in the same cluster, the same region and another region."""
 
 
-def plant(walls: Walls, unit: str) -> None:
+def plant(walls: PermissionSite, unit: str) -> None:
     """Work on a province's plan, writing its marker word into every text."""
     word = CANARIES[unit]
     key = f"{CYCLE}/{unit}"
@@ -50,7 +50,7 @@ def plant(walls: Walls, unit: str) -> None:
                 document_id=document.id,
                 decision_id=None,
                 unit=unit,
-                body=Body.CENTRAL_TEAM,
+                body=DecisionBody.CENTRAL_TEAM,
                 text=f"แก้ {word}",
                 owner=f"province_strategy@{unit}",
                 raised_on=1,
@@ -74,12 +74,12 @@ def plant(walls: Walls, unit: str) -> None:
         )
 
 
-def send_to_review(walls: Walls, unit: str) -> None:
+def send_to_review(walls: PermissionSite, unit: str) -> None:
     """Add an open national screening step for a province's plan."""
     with walls.product.engine.unit_of_work(SYSTEM) as uow:
         cycle = uow.session.scalars(select(Cycle).where(Cycle.code == CYCLE)).one()
         uow.session.add(
-            Step(
+            PlanStep(
                 cycle_id=cycle.id,
                 document_id=None,
                 process_id="national-review",
@@ -95,7 +95,7 @@ def send_to_review(walls: Walls, unit: str) -> None:
         )
 
 
-def _planner(walls: Walls, unit: str) -> Actor:
+def _planner(walls: PermissionSite, unit: str) -> Actor:
     """Return the planner of a province, after giving the office to somebody where nobody has it."""
     office = f"province_strategy@{unit}"
     with walls.product.engine.unit_of_work(SYSTEM) as uow:

@@ -26,7 +26,7 @@ from tests.support.participation.committees import called_meeting
 from tests.support.participation.invitations import invite_one
 from tests.support.participation.stakeholders import previewed_list
 from tests.support.participation.surveys import running_survey
-from tests.support.product import Product, leave_to_one
+from tests.support.product import Product, disable_two_person_rule
 from tests.support.security.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.security.permissions import (
     A_FORM,
@@ -37,9 +37,9 @@ from tests.support.security.permissions import (
     LAMPANG,
     LAMPHUN,
     PDF,
-    Walls,
+    PermissionSite,
 )
-from web.notifications.calendar_feeds import FEED, lookup_of
+from web.notifications.calendar_feeds import FEED, lookup_hash
 from web.organization.accounts import service
 from web.organization.accounts.models import WebSession
 from web.organization.staffing.staff_import.store import dump_staff
@@ -48,12 +48,12 @@ from workflows.budget.action_plans.ministries.objections import AddAgencyPlan
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.budget.monitoring.releases.commands import release_year
 from workflows.data.releases.commands import release
-from workflows.data.releases.description import Terms
+from workflows.data.releases.description import ReleaseTerms
 from workflows.data.subscriptions.commands import subscribe
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.imports.models import ImportKind
-from workflows.imports.readers.findings import Place
-from workflows.imports.store import Parsed, add_import
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.store import ParsedFile, add_import
 from workflows.install import units_for_cycle
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -62,10 +62,10 @@ from workflows.notifications.preference_commands import add_address
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.approvals.requests import submit
-from workflows.organization.bodies import Body
-from workflows.organization.models import Absence, Holding
-from workflows.organization.positions.acting_orders import ActingKind, make_order
-from workflows.organization.positions.appointments import appoint, end_holding, register_person
+from workflows.organization.bodies import DecisionBody
+from workflows.organization.models import Absence, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.safeguards.two_person_rule import save_rule
 from workflows.organization.staff_import.reader import StaffLine, StaffList
@@ -90,10 +90,10 @@ from workflows.plans.states import DocumentState, EditionState, FileRole, Observ
 from workflows.processes.repairs import ask_for_repair
 
 
-def build_walls(path: Path, folder: Path) -> Walls:
+def build_permission_site(path: Path, folder: Path) -> PermissionSite:
     """Create the data and sign everyone in. This takes several seconds."""
     product = Product(f"sqlite:///{path}", folder)
-    world = Walls(product, path)
+    world = PermissionSite(product, path)
     _people(product)
     _processes(world)
     _plans(world)
@@ -124,8 +124,10 @@ def _people(product: Product) -> None:
             code = FAR[kind]
             add_unit(session, code, kind=kind, parent="TH-81", name_th=f"หน่วย {code}", name_en=code, sector=kind)
         soles = [group(role.code, HOME[role.level]) for role in ROLES.values() if role.sole]
-        for appointment in session.scalars(select(Holding).where(Holding.position.in_(soles))).all():
-            end_holding(session, appointment.id, end=now, reason="succeeded", actor=SYSTEM)
+        for appointment in session.scalars(
+            select(PositionAppointment).where(PositionAppointment.position.in_(soles))
+        ).all():
+            end_appointment(session, appointment.id, end=now, reason="succeeded", actor=SYSTEM)
         for identity in identities():
             person = person_of(identity)
             register_person(session, f"คน {identity.name}", person_id=person)
@@ -152,7 +154,7 @@ def _colleague(role: str) -> str:
 
 
 def _order(session: Session, person: str, office: str, now: dt.datetime, end: dt.datetime | None = None) -> None:
-    make_order(
+    issue_acting_order(
         session,
         person,
         office,
@@ -166,7 +168,7 @@ def _order(session: Session, person: str, office: str, now: dt.datetime, end: dt
     )
 
 
-def _processes(world: Walls) -> None:
+def _processes(world: PermissionSite) -> None:
     engine = world.product.engine
     deployed = engine.deploy({"wall.bpmn": A_PROCESS, "note.form": A_FORM})
     world.definition = deployed.definitions[0].id
@@ -193,10 +195,10 @@ def _processes(world: Walls) -> None:
         rule = RuleChange(STEPS[0], "survey", Demand.FREE, Demand.REASON)
         with uow.acting_as(Actor("demo-th-second-admin")):
             world.asked = changes.submit(uow, ChangeRequiredFiles((rule,), "walls")).request.id
-        leave_to_one(uow)
+        disable_two_person_rule(uow)
 
 
-def _plans(world: Walls) -> None:
+def _plans(world: PermissionSite) -> None:
     product = world.product
     product.open_cycle(["NU1", "TH-51", "TH-52", "TH-57", "TH-81"])
     product.open_cycle(["TH-81"], fiscal_year=2576)
@@ -231,7 +233,9 @@ def _plans(world: Walls) -> None:
                 now=now,
             )
             world.files[name] = file.id
-            sealing.name_in_draft(session, edition, as_file(frame_of(session, document), ()), actor=SYSTEM, now=now)
+            sealing.update_draft_content_file(
+                session, edition, as_file(frame_of(session, document), ()), actor=SYSTEM, now=now
+            )
             world.files[f"{name}-content"] = lifecycle.files_of(session, edition)[-1].id
             office = {"document_id": document.id, "unit": f"{document.unit}-office"}
             fields = {"role": "agency_head", "name": name, "summary": "", "needs": "", "source": "", "returned_at": now}
@@ -248,7 +252,7 @@ def _plans(world: Walls) -> None:
                 document_id=document.id,
                 decision_id=None,
                 unit=document.unit,
-                body=Body.CENTRAL_TEAM,
+                body=DecisionBody.CENTRAL_TEAM,
                 text=f"ข้อสังเกต {name}",
                 owner=f"province_strategy@{document.unit}",
                 raised_on=None,
@@ -262,7 +266,7 @@ def _plans(world: Walls) -> None:
             world.remarks[name] = remark.id
 
 
-def _rounds(world: Walls) -> None:
+def _rounds(world: PermissionSite) -> None:
     """Each plan has a round with one group of one opinion; that of the finished plan has ended."""
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         for document in uow.session.scalars(select(Document)).all():
@@ -284,7 +288,7 @@ def _rounds(world: Walls) -> None:
         world.receipt = receipts.issue(uow.session, uow.session.get_one(Opinion, world.rounds[LAMPANG]))
 
 
-def _action_plans(world: Walls) -> None:
+def _action_plans(world: PermissionSite) -> None:
     units = {"own_plan": "TH-52", "far_plan": "TH-81"}
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         chosen = units_for_cycle(uow.session, list(units.values()), uow.now)
@@ -300,7 +304,7 @@ def _action_plans(world: Walls) -> None:
         world.action_plans = {thing: get_document(uow.session, f"{cycle}/{unit}").id for thing, unit in units.items()}
 
 
-def _paper_record(world: Walls) -> None:
+def _paper_record(world: PermissionSite) -> None:
     """The first approval request, with the first attachment, is one of a planner in Lampang."""
     scan = Attachment("scan.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
     with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
@@ -310,15 +314,15 @@ def _paper_record(world: Walls) -> None:
         uow.session.execute(delete(Notification))  # `_messages` gives everybody exactly one
 
 
-def _deadlines(world: Walls) -> None:
+def _deadlines(world: PermissionSite) -> None:
     with world.product.engine.reading() as read:
         for key in (LAMPANG, LAMPHUN, KRABI):
-            deadline_id = read.session.scalars(select(Clock.id).where(Clock.business_key == key)).first()
+            deadline_id = read.session.scalars(select(TaskDeadline.id).where(TaskDeadline.business_key == key)).first()
             assert deadline_id is not None
             world.deadlines[key] = deadline_id
 
 
-def _absences(world: Walls) -> None:
+def _absences(world: PermissionSite) -> None:
     """Record an absence of a person who sends no requests in the tests."""
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         gone = Absence(
@@ -337,7 +341,7 @@ def _absences(world: Walls) -> None:
         world.absence = gone.id
 
 
-def _budget(world: Walls) -> None:
+def _budget(world: PermissionSite) -> None:
     """Give Lampang budget year 1, with projects and an act."""
     with world.product.engine.unit_of_work() as uow:
         change_at_committee(uow, funded_year(uow, fiscal_year=2575).id)
@@ -355,20 +359,20 @@ def _budget(world: Walls) -> None:
     world.survey = running_survey(world.product.engine, "TH-52", "k" * 40)
 
 
-def _measure(world: Walls) -> None:
+def _measure(world: PermissionSite) -> None:
     """Give Lampang measure 1, for whose latest year two sources disagree."""
     with world.product.engine.unit_of_work() as uow:
         record_values(uow.session, {"2024": 100, "2025": 110}, now=uow.now)
         record_values(uow.session, {"2025": 120}, source="กรมการปกครอง", now=uow.now)
         office = min(selection.asked_offices(uow.session, "TH-52", uow.now))
         selection.request_for_plan(uow.session, get_document(uow.session, LAMPANG), {"1": office}, uow.now)
-        release(uow, 1, Terms(notes="สถิติ", keywords="สถิติ", contact_email="data@example.org"))
+        release(uow, 1, ReleaseTerms(notes="สถิติ", keywords="สถิติ", contact_email="data@example.org"))
 
 
-def _staff_list(world: Walls) -> None:
+def _staff_list(world: PermissionSite) -> None:
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         line = StaffLine(
-            at=Place("บุคลากร", 2),
+            at=RowLocation("บุคลากร", 2),
             title="นาย",
             name="ก้อง สมมติ",
             position="นักวิชาการ",
@@ -379,11 +383,11 @@ def _staff_list(world: Walls) -> None:
             cells={"ชื่อ": "นายก้อง สมมติ"},
         )
         read = StaffList([line], [])
-        stored = add_import(uow, ImportKind.STAFF, "TH-52", "บุคลากร.xlsx", Parsed(dump_staff(read)))
+        stored = add_import(uow, ImportKind.STAFF, "TH-52", "บุคลากร.xlsx", ParsedFile(dump_staff(read)))
         world.staff_list = stored.id
 
 
-def _tasks(world: Walls) -> None:
+def _tasks(world: PermissionSite) -> None:
     engine = world.product.engine
     for identity in identities():
         identity_name = identity.name
@@ -406,19 +410,19 @@ def _tasks(world: Walls) -> None:
             world.tasks[identity.role, "colleague"] = engine.claim(taken.id, Actor(_colleague(identity.role))).id
 
 
-def _start(world: Walls, office: str, then: str) -> Task:
+def _start(world: PermissionSite, office: str, then: str) -> Task:
     instance = world.product.engine.start("wall", {"who": office, "next": then}, f"wall:{len(world.tasks)}:{office}")
     return world.product.engine.tasks(instance_id=instance.id)[0]
 
 
-def _messages(world: Walls) -> None:
+def _messages(world: PermissionSite) -> None:
     with world.product.engine.unit_of_work(SYSTEM) as uow:
         for identity in identities():
             facts = {"task_id": "1", "group": office_of(identity), "business_key": LAMPANG, "rung": 1, "task": "งาน"}
             facts |= {"due": uow.now.isoformat()}
             notice = Notice(person_id=person_of(identity), kind=MessageKind.OVERDUE, key="walls", facts=facts)
             notify(uow.session, [notice], now=uow.now)
-        key = lookup_of(FEED_SECRET)
+        key = lookup_hash(FEED_SECRET)
         add_address(uow.session, "wall-home-governor", FEED, lookup=key, address="", now=uow.now)
         notifications = uow.session.execute(
             select(Notification.person_id, Notification.id).where(Notification.key == "walls")
@@ -427,7 +431,7 @@ def _messages(world: Walls) -> None:
     world.messages = {identity.name: by_person[person_of(identity)] for identity in identities()}
 
 
-def _sign_in(world: Walls) -> None:
+def _sign_in(world: PermissionSite) -> None:
     for identity in identities():
         world.sign_in(identity.name)
     with world.product.engine.unit_of_work(SYSTEM) as uow:

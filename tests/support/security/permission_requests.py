@@ -21,7 +21,7 @@ from tests.support.security.permissions import (
     LAMPANG,
     LAMPHUN,
     PDF,
-    Walls,
+    PermissionSite,
 )
 
 UNKNOWN_ID: Final = "99999999"
@@ -109,11 +109,11 @@ def a_version() -> dict[str, Any]:
     return {"v:note": "x", "files": [(io.BytesIO(A_PROCESS), "wall.bpmn"), (io.BytesIO(A_FORM), "note.form")]}
 
 
-def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | None:
+def address_of(world: PermissionSite, who: Identity, address: str, thing: str) -> str | None:
     """Return the URL of an object, or None if it is missing or is not distant for this user."""
     if who.far and thing.startswith("far_"):
         return None
-    parts = dict(_parts(world, who, address, thing))
+    parts = dict(_url_replacements(world, who, address, thing))
     if None in parts.values():
         return None
     for place, value in parts.items():
@@ -121,7 +121,9 @@ def address_of(world: Walls, who: Identity, address: str, thing: str) -> str | N
     return address
 
 
-def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tuple[str, str | int | None]]:
+def _url_replacements(
+    world: PermissionSite, who: Identity, address: str, thing: str
+) -> Iterator[tuple[str, str | int | None]]:
     """Yield the placeholders of a URL with their values."""
     known = thing != "unknown"
     yield "/participation/<unit>/invitations", f"/participation/TH-{52 if known else 99}/invitations"
@@ -171,7 +173,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         yield "<int:file_id>", world.files.get(part, UNKNOWN_ID)
         yield "<int:observation_id>", world.remarks.get(part, UNKNOWN_ID)
     if "<int:message_id>" in address:
-        recipient = {"own_record": who.name, "foreign_record": another(who)}.get(thing, "")
+        recipient = {"own_record": who.name, "foreign_record": other_identity_name(who)}.get(thing, "")
         yield "<int:message_id>", world.messages.get(recipient, UNKNOWN_ID)
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
@@ -253,12 +255,12 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<any(withdraw, give_back, approve, merge, adopt, discard, restore):act>", "discard"
 
 
-def another(who: Identity) -> str:
+def other_identity_name(who: Identity) -> str:
     """Return somebody else."""
     return "home-cabinet" if who.name != "home-cabinet" else "home-nesdc"
 
 
-def task_of(world: Walls, who: Identity, thing: str) -> str | None:
+def task_of(world: PermissionSite, who: Identity, thing: str) -> str | None:
     """Return the id of a task as the table names it: always that of the office at home, also for those far away."""
     name = who.name if (who.name, "own") in world.tasks else f"home-{who.role}"
     other = "nesdc" if who.role == "cabinet" else "cabinet"
@@ -274,9 +276,9 @@ def task_of(world: Walls, who: Identity, thing: str) -> str | None:
     return UNKNOWN_ID if thing == "unknown" else world.tasks.get(task_keys[thing])
 
 
-def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[str, Any]:
+def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> Mapping[str, Any]:
     """Return valid form data, so that only permissions decide the response."""
-    foreign = world.sessions[another(who)]
+    foreign = world.sessions[other_identity_name(who)]
     forms: dict[str, Mapping[str, Any]] = {
         "accounts.capacity": {"capacity": _capacity(world, who, thing)},
         "accounts.demo_switch": {"person": "wall-home-cabinet"},
@@ -373,7 +375,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
     return forms.get(endpoint, {})
 
 
-def _capacity(world: Walls, who: Identity, thing: str) -> str:
+def _capacity(world: PermissionSite, who: Identity, thing: str) -> str:
     if thing != "own_record":
         return "governor@TH-58"
     with world.product.engine.reading() as read:

@@ -36,7 +36,7 @@ PDF: Final = b"%PDF-1.4\n1 0 obj<<>>endobj\ntrailer<<>>\n%%EOF\n"
 
 
 @dataclass
-class Walls:
+class PermissionSite:
     """The prepared product with a session for each identity. `restore` undoes a request's changes."""
 
     product: Product

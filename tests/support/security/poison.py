@@ -102,7 +102,7 @@ _WORDS_OF_FORMS: Final = frozenset({"label", "text", "description", "dateLabel",
 _WORDS_OF_FACTS: Final = frozenset({"name", "unit", "comment", "reason", "summary", "text", "title", "note", "basis"})
 
 
-class Poison:
+class PayloadWriter:
     """Hands out attacks in turn and remembers for which source."""
 
     def __init__(self) -> None:

@@ -51,7 +51,7 @@ CONNECTS = (
 
 
 @dataclass
-class Seen:
+class SideEffects:
     """The audit events and the processor time of a monitored block.
 
     The time is scaled down on a machine that takes longer than `_YARDSTICK` for a reference workload.
@@ -79,21 +79,21 @@ def _listen() -> None:
 
 _NEVER: Final = 2**30
 _YARDSTICK: Final = 0.05  # seconds
-_WORTH_IT: Final = 0.2  # seconds; shorter times are not scaled
+_CALIBRATION_THRESHOLD: Final = 0.2  # seconds; shorter times are not scaled
 
 
 def _seconds_of_yardstick() -> float:
     """Time a reference workload that creates and reads objects."""
     began = time.thread_time()
-    samples = [Seen([], number) for number in range(100_000)]
+    samples = [SideEffects([], number) for number in range(100_000)]
     assert sum(sample.cpu for sample in samples) > 0
     return time.thread_time() - began
 
 
 @contextmanager
-def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
+def monitor_side_effects(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[SideEffects]:
     """Record this thread's audit events of these kinds. Monitored network calls are refused."""
-    seen = Seen()
+    seen = SideEffects()
     young, middle, old = gc.get_threshold()
     gc.set_threshold(
         young, middle, _NEVER
@@ -105,7 +105,7 @@ def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
         yield seen
     finally:
         seen.cpu = time.thread_time() - began
-        if seen.cpu > _WORTH_IT:
+        if seen.cpu > _CALIBRATION_THRESHOLD:
             seen.cpu *= min(1, _YARDSTICK / median(_seconds_of_yardstick() for _ in range(5)))
         gc.set_threshold(young, middle, old)
         _watched.clear()

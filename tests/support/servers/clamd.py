@@ -36,16 +36,16 @@ class Clamd:
         """Return the scan result for a complete file."""
         if len(content) > self.max_file_size:
             return self._not_looked("MaxFileSize")
-        return self._look(content, 1)
+        return self._scan(content, 1)
 
-    def _look(self, content: bytes, depth: int) -> str:
+    def _scan(self, content: bytes, depth: int) -> str:
         if depth > self.max_recursion:
             return self._not_looked("MaxRecursion")
         if self.has_lists and hashlib.md5(content, usedforsecurity=False).hexdigest() == EICAR:
             return "stream: Win.Test.EICAR_HDB-1 FOUND"
         if zipfile.is_zipfile(io.BytesIO(content)):
             with zipfile.ZipFile(io.BytesIO(content)) as archive:
-                answers = [self._look(archive.read(name), depth + 1) for name in archive.namelist()]
+                answers = [self._scan(archive.read(name), depth + 1) for name in archive.namelist()]
             return next((answer for answer in answers if answer.endswith("FOUND")), "stream: OK")
         return "stream: OK"
 
@@ -57,11 +57,11 @@ class _Server(socketserver.ThreadingUnixStreamServer):
     daemon_threads = True
 
     def __init__(self, path: Path, clamd: Clamd) -> None:
-        super().__init__(str(path), _Talk)
+        super().__init__(str(path), _ClamdHandler)
         self.clamd = clamd
 
 
-class _Talk(socketserver.StreamRequestHandler):
+class _ClamdHandler(socketserver.StreamRequestHandler):
     server: _Server
 
     @override

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from typing import Any
 
 
-def looked_up(names: Mapping[str, Sequence[int]]) -> Callable[..., list[Any]]:
+def fake_getaddrinfo(names: Mapping[str, Sequence[int]]) -> Callable[..., list[Any]]:
     """Return a replacement for `socket.getaddrinfo` that knows only these names and loopback."""
     names = {"127.0.0.1": (), **names}
 
@@ -20,7 +20,7 @@ def looked_up(names: Mapping[str, Sequence[int]]) -> Callable[..., list[Any]]:
 
 
 @contextmanager
-def nobody() -> Iterator[int]:
+def refusing_port() -> Iterator[int]:
     """Reserve a loopback port that refuses every connection."""
     with socket.socket() as reserved:
         reserved.bind(("127.0.0.1", 0))

@@ -18,7 +18,7 @@ from typing_extensions import override
 
 
 @dataclass
-class Taken:
+class AcceptedEmail:
     """An accepted email and its recipients."""
 
     message: EmailMessage
@@ -30,7 +30,7 @@ def _say_nothing(_step: str) -> None:
 
 
 @dataclass
-class Clerk:
+class ScriptedSmtp:
     """The server's configured replies and the emails that it has accepted.
 
     `answers` holds replies by step (`greeting`, `MAIL`, `DATA`, `end of data`) or recipient address. Everything else is
@@ -40,7 +40,7 @@ class Clerk:
     port: int = 0
     answers: dict[str, str] = field(default_factory=dict)
     before: Callable[[str], None] = _say_nothing
-    letters: list[Taken] = field(default_factory=list)
+    letters: list[AcceptedEmail] = field(default_factory=list)
 
     @property
     def url(self) -> str:
@@ -51,36 +51,36 @@ class Clerk:
 class _Server(socketserver.ThreadingTCPServer):
     daemon_threads = True
 
-    def __init__(self, clerk: Clerk) -> None:
-        super().__init__(("127.0.0.1", 0), _Talk)
+    def __init__(self, clerk: ScriptedSmtp) -> None:
+        super().__init__(("127.0.0.1", 0), _SmtpHandler)
         self.clerk = clerk
         clerk.port = int(self.server_address[1])
 
 
-class _Talk(socketserver.StreamRequestHandler):
+class _SmtpHandler(socketserver.StreamRequestHandler):
     server: _Server
 
     @override
     def handle(self) -> None:
-        if not self._say("greeting", "220 post"):
+        if not self._reply("greeting", "220 post"):
             return
         receivers: list[str] = []
         while line := self.rfile.readline().decode().strip():
             word = line[:4].upper()
             if word == "QUIT":
-                self._say("QUIT", "221 bye")
+                self._reply("QUIT", "221 bye")
                 return
             if word == "MAIL":
                 receivers = []
             if word == "RCPT":
                 address = line.partition("<")[2].partition(">")[0]
-                if self._say(address, "250 yes"):
+                if self._reply(address, "250 yes"):
                     receivers.append(address)
                 continue
-            if word == "DATA" and self._say("DATA", "354 go on"):
+            if word == "DATA" and self._reply("DATA", "354 go on"):
                 self._take(receivers)
             elif word != "DATA":
-                self._say(word, "250 yes")
+                self._reply(word, "250 yes")
 
     def _take(self, receivers: list[str]) -> None:
         content = b""
@@ -88,10 +88,12 @@ class _Talk(socketserver.StreamRequestHandler):
             content += more
         message = email.message_from_bytes(content, policy=email.policy.default)
         assert isinstance(message, EmailMessage)
-        if self._say("end of data", "250 taken", lambda: self.server.clerk.letters.append(Taken(message, receivers))):
+        if self._reply(
+            "end of data", "250 taken", lambda: self.server.clerk.letters.append(AcceptedEmail(message, receivers))
+        ):
             return
 
-    def _say(self, step: str, usual: str, taken: Callable[[], None] = lambda: None) -> bool:
+    def _reply(self, step: str, usual: str, taken: Callable[[], None] = lambda: None) -> bool:
         """Send a step's reply, and return whether it is positive. If so, `taken` is called first."""
         clerk = self.server.clerk
         clerk.before(step)
@@ -104,9 +106,9 @@ class _Talk(socketserver.StreamRequestHandler):
 
 
 @contextmanager
-def mail_clerk() -> Iterator[Clerk]:
+def scripted_smtp_server() -> Iterator[ScriptedSmtp]:
     """Run a mail server until the end of the block."""
-    clerk = Clerk()
+    clerk = ScriptedSmtp()
     with _Server(clerk) as server:
         served = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
         served.start()

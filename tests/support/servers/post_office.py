@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 @dataclass(frozen=True)
-class PostOffice:
+class SmtpProcess:
     """A mail server on loopback."""
 
     port: int
@@ -42,11 +42,11 @@ class PostOffice:
 
 
 @contextmanager
-def post_office(folder: Path, *arguments: str) -> Iterator[PostOffice]:
+def running_smtp_server(folder: Path, *arguments: str) -> Iterator[SmtpProcess]:
     """Run a mail server; see `smtp_server` for the arguments."""
     folder.mkdir(parents=True, exist_ok=True)
     command = [sys.executable, "-m", "tests.support.servers.smtp_server", str(folder), *arguments]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=ROOT) as server:
         assert server.stdout is not None
-        yield PostOffice(int(server.stdout.readline()), folder)
+        yield SmtpProcess(int(server.stdout.readline()), folder)
         server.terminate()

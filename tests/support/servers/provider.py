@@ -63,21 +63,21 @@ class OpenIdProvider:
     def _answer(self, handler: BaseHTTPRequestHandler, path: str, query: dict[str, str]) -> None:
         endpoint = path.removeprefix("/realms/office")
         if self.is_down:
-            _say(handler, {}, 503)
+            _send_json(handler, {}, 503)
         elif endpoint == "/.well-known/openid-configuration":
-            _say(handler, self._described())
+            _send_json(handler, self._discovery_document())
         elif endpoint == "/jwks":
-            _say(handler, {"keys": [self.key.as_dict(private=False)]})
+            _send_json(handler, {"keys": [self.key.as_dict(private=False)]})
         elif endpoint == "/authorize":
             self._authorize(handler, query)
         elif endpoint == "/token":
             self._token(handler, query)
         elif endpoint == "/userinfo":
-            _say(handler, self.person)
+            _send_json(handler, self.person)
         else:
-            _say(handler, {"signed out": query})
+            _send_json(handler, {"signed out": query})
 
-    def _described(self) -> dict[str, Any]:
+    def _discovery_document(self) -> dict[str, Any]:
         endpoints = {"authorization": "authorize", "token": "token", "userinfo": "userinfo", "end_session": "logout"}
         return {
             "issuer": self.issuer,
@@ -110,14 +110,14 @@ class OpenIdProvider:
             and base64.urlsafe_b64encode(proof).decode().rstrip("=") == query["code_challenge"]
         )
         if query is None or not is_right:
-            _say(handler, {"error": "invalid_grant"}, 400)
+            _send_json(handler, {"error": "invalid_grant"}, 400)
             return
         now = int(SystemClock().now().timestamp())
         times = {"iat": now, "exp": now + 300, "auth_time": now}
         claims = {"iss": self.issuer, "aud": CLIENT, "nonce": query["nonce"], **times, **self.person, **self.changes}
         claims = {name: value for name, value in claims.items() if value is not None}
         token = jwt.encode({"alg": "ES256", "kid": "1"}, claims, self.signs_with)
-        _say(handler, {"access_token": "opaque", "token_type": "Bearer", "id_token": token})
+        _send_json(handler, {"access_token": "opaque", "token_type": "Bearer", "id_token": token})
 
 
 @contextmanager
@@ -134,7 +134,7 @@ def open_provider() -> Iterator[OpenIdProvider]:
         provider.server.server_close()
 
 
-def _say(handler: BaseHTTPRequestHandler, payload: Any, status: int = 200) -> None:
+def _send_json(handler: BaseHTTPRequestHandler, payload: Any, status: int = 200) -> None:
     body = json.dumps(payload).encode()
     handler.send_response(status)
     handler.send_header("Content-Type", "application/json")

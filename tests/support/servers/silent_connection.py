@@ -8,16 +8,16 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
 
-class MuteLine:
+class PausableProxy:
     """Forwards data in both directions. Data sent while it is muted arrives later."""
 
     def __init__(self, port: int) -> None:
         self._behind = port
         self._speaks = threading.Event()
         self._speaks.set()
-        self._door = socket.create_server(("127.0.0.1", 0))
-        self.port = int(self._door.getsockname()[1])
-        self._lines: list[socket.socket] = []
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.port = int(self._listener.getsockname()[1])
+        self._connections: list[socket.socket] = []
         threading.Thread(target=self._serve, daemon=True).start()
 
     @contextmanager
@@ -32,7 +32,7 @@ class MuteLine:
     def close(self) -> None:
         """Close all sockets."""
         self._speaks.set()
-        for connection in [self._door, *self._lines]:
+        for connection in [self._listener, *self._connections]:
             with suppress(OSError):
                 connection.shutdown(socket.SHUT_RDWR)
             connection.close()
@@ -40,9 +40,9 @@ class MuteLine:
     def _serve(self) -> None:
         with suppress(OSError):
             while True:
-                caller, _address = self._door.accept()
+                caller, _address = self._listener.accept()
                 server = socket.create_connection(("127.0.0.1", self._behind))
-                self._lines += [caller, server]
+                self._connections += [caller, server]
                 for ends in ((caller, server), (server, caller)):
                     threading.Thread(target=self._pass_on, args=ends, daemon=True).start()
 

@@ -18,7 +18,7 @@ from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 ANSWERS = {"unknown": "550 5.1.1 No such user", "full": "452 4.2.2 Mailbox full", "busy": "421 4.3.2 Closing"}
 
 
-class Keeper:
+class StoringHandler:
     """Writes each message into the folder before it says that it was taken."""
 
     def __init__(self, folder: Path) -> None:
@@ -61,7 +61,7 @@ async def serve(folder: Path, certificate: str = "", user: str = "", password: s
         is_right = credentials == LoginPassword(user.encode(), password.encode())
         return AuthResult(success=is_right, handled=False)  # else nobody answers, and who asks waits in vain
 
-    keeper = Keeper(folder)
+    keeper = StoringHandler(folder)
     loop = asyncio.get_running_loop()
 
     def line() -> SMTP:

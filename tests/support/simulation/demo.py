@@ -11,7 +11,7 @@ import tempfile
 from contextlib import closing, contextmanager
 from unittest.mock import patch
 
-from tests.support.speedups.made_once import copy_of_what_is_made_once
+from tests.support.speedups.made_once import copy_cached_folder
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
@@ -36,7 +36,7 @@ def _load(folder):
     settings = _settings(folder)
     clock = DemoClock(settings.demo_dir)
     clock.advance(START - clock.now())
-    with patch.object(print_data, "printed", return_value=b"paper"):
+    with patch.object(print_data, "render_forms", return_value=b"paper"):
         build.load(settings.database_url, now=START, store=DirectoryStore(folder / "files"))
     with closing(open_engine(settings.database_url, clock=clock)) as engine:
         create_demo_accounts(engine)
@@ -49,7 +49,7 @@ def _load(folder):
 def demo_app(tmp_path_factory):
     """Yield the application on its own copy of the demo data."""
     folder = tmp_path_factory.mktemp("demo")
-    copy_of_what_is_made_once(tmp_path_factory.getbasetemp() / "loaded-demo", _load, to=folder)
+    copy_cached_folder(tmp_path_factory.getbasetemp() / "loaded-demo", _load, to=folder)
     app = make_application(_settings(folder))
     with closing(app.extensions["saanphaen"].engine):
         yield app

@@ -27,7 +27,7 @@ _rules: dict[tuple[object, ...], tuple[Any, ...]] = {}
 _compile = Rule.compile
 
 
-class _Memory(BytecodeCache):
+class _TemplateCache(BytecodeCache):
     """Keeps compiled templates by name and checksum of their source: in this process, and in a folder for the others."""
 
     def __init__(self) -> None:
@@ -50,7 +50,7 @@ class _Memory(BytecodeCache):
                 self.files.dump_bytecode(bucket)
 
 
-_templates = _Memory()
+_templates = _TemplateCache()
 
 
 def keep_templates_in(folder: Path) -> None:
@@ -58,7 +58,7 @@ def keep_templates_in(folder: Path) -> None:
     _templates.files = FileSystemBytecodeCache(str(folder))
 
 
-def _known_parts(rule: Any) -> None:
+def _compile_rule_cached(rule: Any) -> None:
     """Compile a URL rule, or reuse an identical one. Converters do not use their map afterwards."""
     key = (rule.rule, repr(rule.defaults), rule.subdomain, rule.merge_slashes, *rule.map.converters.items())
     if (like := _rules.get(key)) is None:
@@ -105,7 +105,7 @@ class _Matcher(StateMachineMatcher):
         self._root = self._trees[key]
 
 
-class _Statements:
+class _StatementCache:
     """A replacement for SQLAlchemy's statement cache that all engines of a dialect share."""
 
     _kept: ClassVar[dict[tuple[Any, ...], Any]] = {}
@@ -120,7 +120,7 @@ class _Statements:
         """Keep everything: what others have compiled is right here, too."""
 
 
-_statements = _Statements()
+_statements = _StatementCache()
 _models: dict[int, tuple[Process, ProcessModel]] = {}
 _build = model_cache.build
 
@@ -132,12 +132,12 @@ def _known_model(process: Process) -> ProcessModel:
     return _models[id(process)][1]
 
 
-def share_what_is_compiled() -> None:
+def install_compilation_caches() -> None:
     """Make all later applications and engines share the caches."""
     Engine._compiled_cache = property(lambda _engine: _statements, lambda _engine, _own: None)  # type: ignore[assignment]
     gate.check_file = lru_cache(maxsize=100)(gate.check_file)
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)
     model_cache.build = _known_model
     Application.jinja_options = {**Application.jinja_options, "bytecode_cache": _templates}
-    Rule.compile = _known_parts  # type: ignore[method-assign]
+    Rule.compile = _compile_rule_cached  # type: ignore[method-assign]
     routing_map.StateMachineMatcher = _Matcher  # type: ignore[attr-defined,misc]

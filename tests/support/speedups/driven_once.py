@@ -27,7 +27,7 @@ _PAGE: Final = 4096
 
 
 @dataclass(frozen=True)
-class _End:
+class _StepResult:
     """The return value of a step and the state after it."""
 
     answer: str | None
@@ -38,7 +38,7 @@ class _End:
     files: dict[Path, bytes]
 
 
-_ends: dict[Hashable, _End] = {}
+_ends: dict[Hashable, _StepResult] = {}
 _engines: WeakKeyDictionary[ProcessEngine, tuple[Hashable, Path]] = WeakKeyDictionary()
 _allowed: list[bool] = []
 
@@ -51,13 +51,13 @@ def known_ways(request: pytest.FixtureRequest) -> Iterator[None]:
     _allowed.pop()
 
 
-def know_engine(engine: ProcessEngine, url: str, parts: Hashable) -> None:
+def register_cacheable_engine(engine: ProcessEngine, url: str, parts: Hashable) -> None:
     """Register an engine's database file. `parts` identifies its configuration in cache keys."""
     if url.startswith("sqlite:///"):
         _engines[engine] = parts, Path(url.removeprefix("sqlite:///"))
 
 
-def driven_once(step: _Way) -> _Way:
+def cached_scenario_step(step: _Way) -> _Way:
     """Cache a `Product` or `Story` method that changes only the database, files, clock and cycle."""
 
     @wraps(step)
@@ -69,24 +69,24 @@ def driven_once(step: _Way) -> _Way:
         state = hashlib.sha1(memoryview(before)[_HEAD:], usedforsecurity=False).digest(), driver.clock.now()
         key = step, type(driver), parts, state, getattr(driver, "cycle", None), repr((args, kwargs))
         if key in _ends:
-            _arrive(driver, database, before, _ends[key])
+            _restore_result(driver, database, before, _ends[key])
         else:
             answer = step(driver, *args, **kwargs)
-            _ends[key] = _end_of(driver, answer, before, _read(database))
+            _ends[key] = _capture_result(driver, answer, before, _read(database))
         return _ends[key].answer
 
     return cast("_Way", run_or_restore)
 
 
-def _end_of(driver: Any, answer: str | None, before: bytes, after: bytes) -> _End:
+def _capture_result(driver: Any, answer: str | None, before: bytes, after: bytes) -> _StepResult:
     pages = {
         at: page for at in range(0, len(after), _PAGE) if (page := after[at : at + _PAGE]) != before[at : at + _PAGE]
     }
     files = {path.relative_to(driver.files): path.read_bytes() for path in driver.files.rglob("*") if path.is_file()}
-    return _End(answer, driver.clock.now(), getattr(driver, "cycle", None), len(after), pages, files)
+    return _StepResult(answer, driver.clock.now(), getattr(driver, "cycle", None), len(after), pages, files)
 
 
-def _arrive(driver: Any, database: Path, before: bytes, end: _End) -> None:
+def _restore_result(driver: Any, database: Path, before: bytes, end: _StepResult) -> None:
     after = bytearray(before[: end.size].ljust(end.size, b"\0"))
     for at, page in end.pages.items():
         after[at : at + _PAGE] = page

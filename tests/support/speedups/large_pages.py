@@ -18,7 +18,7 @@ _LARGE: Final = 2**21
 _AGAIN_AFTER: Final = 10.0  # seconds of the processor; each time costs a hundredth of a second or two
 
 
-class Gatherer:
+class HugePageCollapser:
     """Moves Python's objects into large pages: it keeps them apart from the C library, and asks for none itself."""
 
     def __init__(self) -> None:
@@ -37,4 +37,4 @@ class Gatherer:
         self._due = time.process_time() + _AGAIN_AFTER
 
 
-gather_in_large_pages: Final = Gatherer()
+gather_in_large_pages: Final = HugePageCollapser()

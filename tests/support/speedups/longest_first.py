@@ -22,6 +22,6 @@ LONGEST_FIRST: Final = (
 )
 
 
-def place_of(test: str) -> int:
+def scheduling_rank(test: str) -> int:
     """Return the place of a test's module; those that are not listed take seconds, and fill the end."""
     return next((place for place, begin in enumerate(LONGEST_FIRST) if test.startswith(begin)), len(LONGEST_FIRST))

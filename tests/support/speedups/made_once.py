@@ -15,9 +15,9 @@ from sqlalchemy import Engine
 
 from engine import sqlite3
 from engine.store import schema
-from tests.support.speedups.quick_storage import OnOneLine
+from tests.support.speedups.quick_storage import SingleConnectionPostgres
 
-servers: list[OnOneLine] = []
+servers: list[SingleConnectionPostgres] = []
 _filled: dict[tuple[Hashable, bytes], bytes] = {}
 _tables: list[sqlite3.Connection] = []
 _migrate = schema._migrate
@@ -45,7 +45,7 @@ def fill_once(url: str, name: Hashable, fill: Callable[[], None]) -> None:
     _filled[before] = file.read_bytes()
 
 
-def copy_of_what_is_made_once(shared: Path, make: Callable[[Path], None], *, to: Path) -> None:
+def copy_cached_folder(shared: Path, make: Callable[[Path], None], *, to: Path) -> None:
     """Copy a shared folder that the first worker builds. If that fails, the next worker tries again."""
     with shared.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)

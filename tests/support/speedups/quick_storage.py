@@ -30,7 +30,7 @@ def keep_temporary_files_in_memory() -> None:
     os.environ["TMPDIR"] = tempfile.tempdir = str(_IN_MEMORY)
 
 
-class OnOneLine(Postgres):
+class SingleConnectionPostgres(Postgres):
     """Makes and drops all databases over one connection: each new one costs the server a process."""
 
     def __init__(self, admin_url: str) -> None:
@@ -55,8 +55,8 @@ class OnOneLine(Postgres):
         database = make_url(url).database
         self._newest = None
         if name in self._filled:
-            self._run(f'DROP DATABASE "{database}"')
-            self._run(f'CREATE DATABASE "{database}" TEMPLATE "{self._filled[name]}" STRATEGY file_copy')
+            self._execute_statement(f'DROP DATABASE "{database}"')
+            self._execute_statement(f'CREATE DATABASE "{database}" TEMPLATE "{self._filled[name]}" STRATEGY file_copy')
             return
         fill()
         self._filled[name] = str(make_url(self._create(str(database))).database)
@@ -71,5 +71,5 @@ class OnOneLine(Postgres):
             super().close()
 
     @override
-    def _run(self, statement: LiteralString) -> None:
+    def _execute_statement(self, statement: LiteralString) -> None:
         self._line.execute(statement, prepare=False)

@@ -34,7 +34,7 @@ def rounds(short: int, full: int) -> int:
     return full if IN_FULL else short
 
 
-def in_turn(cases: Iterable[_Case], name: str, *, every: int) -> list[_Case]:
+def sample_cases(cases: Iterable[_Case], name: str, *, every: int) -> list[_Case]:
     """Return one case in `every`. The seed and the name choose which."""
     listed = list(cases)
     if IN_FULL or not listed:
@@ -49,10 +49,12 @@ def one_of_each(cases: Iterable[_Case], name: str, *, kind: Callable[[_Case], Ha
     alike: dict[Hashable, list[_Case]] = {}
     for case in cases:
         alike.setdefault(kind(case), []).append(case)
-    return [case for at, some in enumerate(alike.values()) for case in in_turn(some, f"{name} {at}", every=len(some))]
+    return [
+        case for at, some in enumerate(alike.values()) for case in sample_cases(some, f"{name} {at}", every=len(some))
+    ]
 
 
-def has_turn(name: str, *, every: int) -> bool:
+def is_sampled(name: str, *, every: int) -> bool:
     """Return True for about one name in `every`."""
     chosen = IN_FULL or _draw(name) % every == 0
     counts["cases"] += not chosen

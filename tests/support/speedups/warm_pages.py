@@ -18,7 +18,7 @@ def new_page(chromium: Browser, size: str, **options: Any) -> Page:
     return chromium.new_context(viewport=viewport, locale="th-TH", reduced_motion="reduce", **options).new_page()
 
 
-class WarmPages:
+class BrowserPagePool:
     """A pool of pages with separate cookies and storage. Clock and network changes are not reset."""
 
     def __init__(self, chromium: Browser, address: str) -> None:

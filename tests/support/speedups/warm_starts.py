@@ -23,7 +23,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Final
 
-from web.cli import NOUNS
+from web.cli import COMMAND_MODULES
 
 _ROOT: Final = Path(__file__).resolve().parents[3]
 _SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
@@ -39,7 +39,7 @@ _ASIDE: Final = 500  # descriptors wait from here on until they get their number
 _start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-defined]
 
 
-class Starter:
+class ForkServerClient:
     """The connection to the fork server, which has already imported the product."""
 
     def __init__(self, line: socket.socket, folder: Path) -> None:
@@ -49,7 +49,7 @@ class Starter:
     def start(self, popen: Any, *popen_args: Any) -> None:
         """Do what `Popen._execute_child` does; other programs than ours are left to it."""
         options = inspect.signature(_start_cold).bind(popen, *popen_args).arguments
-        arguments = _of_python(options["args"])
+        arguments = _python_arguments(options["args"])
         is_odd = options["preexec_fn"] or options["start_new_session"] or options["uid"] is not None
         if arguments is None or is_odd or self._is_first(arguments):
             _start_cold(popen, *popen_args)
@@ -70,7 +70,7 @@ class Starter:
         popen._close_pipe_fds(*(options[name] for name in pipes))
 
     def _is_first(self, arguments: list[str]) -> bool:
-        nouns = (NOUNS.keys() & arguments) - _COLD_ELSEWHERE
+        nouns = (COMMAND_MODULES.keys() & arguments) - _COLD_ELSEWHERE
         new = [mark for noun in nouns if not (mark := self._folder / f"{noun}.begun").exists()]
         for mark in new:
             mark.touch()
@@ -78,17 +78,17 @@ class Starter:
 
 
 @contextmanager
-def starter(folder: Path) -> Iterator[Starter]:
+def starter(folder: Path) -> Iterator[ForkServerClient]:
     """Run a fork server. Workers share `folder` for compiled templates and markers of started commands."""
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     command = [sys.executable, "-m", __name__, str(theirs.fileno()), str(folder)]
     quiet: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL}
     with subprocess.Popen(command, cwd=_ROOT, pass_fds=[theirs.fileno()], **quiet), ours:
         theirs.close()
-        yield Starter(ours, folder)
+        yield ForkServerClient(ours, folder)
 
 
-def _of_python(command: Any) -> list[str] | None:
+def _python_arguments(command: Any) -> list[str] | None:
     """Return a command of ours as Python's own arguments, None for any other."""
     words = [os.fsdecode(word) for word in command] if isinstance(command, list | tuple) else []
     if words[:1] == [_SCRIPT]:
@@ -99,13 +99,13 @@ def _of_python(command: Any) -> list[str] | None:
 
 
 def _warm_up(folder: Path) -> None:
-    from tests.support.speedups.compiled_once import keep_templates_in, share_what_is_compiled
+    from tests.support.speedups.compiled_once import install_compilation_caches, keep_templates_in
     from web.cli.serve.application import make_application
     from web.core.config.settings import Settings
 
-    share_what_is_compiled()
+    install_compilation_caches()
     keep_templates_in(folder)
-    for module in (*NOUNS.values(), "psycopg", "sqlalchemy.dialects.postgresql.psycopg"):
+    for module in (*COMMAND_MODULES.values(), "psycopg", "sqlalchemy.dialects.postgresql.psycopg"):
         importlib.import_module(module)
     app = make_application(Settings(database_url="sqlite://", secret_key="k" * 40, data_dir=folder))
     app.extensions["saanphaen"].engine.close()
@@ -113,7 +113,7 @@ def _warm_up(folder: Path) -> None:
     gc.freeze()
 
 
-def _take_orders(line: socket.socket) -> list[str]:
+def _serve_fork_requests(line: socket.socket) -> list[str]:
     """Fork twice for each order, so that the test adopts the child; only that child returns, with its arguments."""
     while True:
         order, files, _flags, _sender = socket.recv_fds(line, 2**20, 16)
@@ -127,14 +127,14 @@ def _take_orders(line: socket.socket) -> list[str]:
             line.close()
             os.close(reading)
             os.close(writing)
-            return _settle(order, files)
+            return _set_up_child(order, files)
         os.waitpid(between, 0)
         line.send(os.read(reading, 32))
         for file in (*files, reading, writing):
             os.close(file)
 
 
-def _settle(order: bytes, files: list[int]) -> list[str]:
+def _set_up_child(order: bytes, files: list[int]) -> list[str]:
     arguments, environment, folder, numbers = pickle.loads(order)
     aside = [fcntl.fcntl(file, fcntl.F_DUPFD, max(_ASIDE, *numbers) + 1) for file in files]
     for file in files:
@@ -156,7 +156,7 @@ def _main() -> None:
     gc.disable()
     _warm_up(Path(sys.argv[2]))
     gc.enable()
-    option, target, *rest = _take_orders(socket.socket(fileno=int(sys.argv[1])))
+    option, target, *rest = _serve_fork_requests(socket.socket(fileno=int(sys.argv[1])))
     sys.argv = [target, *rest]
     if option == "-m":
         runpy.run_module(target, run_name="__main__")

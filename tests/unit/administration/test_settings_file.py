@@ -12,8 +12,8 @@ from web.core.config.settings_file import (
     VARIABLE,
     SettingsFileError,
     add_file,
+    format_setting_line,
     installed_file,
-    line_of,
     parse,
     read_file,
     without_installation,
@@ -43,7 +43,7 @@ def test_values_are_those_that_systemd_makes_of_them(text: str, value: str) -> N
 
 @given(st.text(st.characters(codec="utf-8", exclude_characters="\0")))
 def test_what_is_written_comes_back(value: str) -> None:
-    assert [(one.name, one.value) for one in parse(line_of("A", value) + "\n")] == [("A", value)]
+    assert [(one.name, one.value) for one in parse(format_setting_line("A", value) + "\n")] == [("A", value)]
 
 
 @pytest.mark.parametrize(

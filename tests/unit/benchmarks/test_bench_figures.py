@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 
-from web.benchmarks.rows import Bar, Row, bar_of
-from web.benchmarks.timing import Times, Work, alternate, percentile
+from web.benchmarks.rows import Measurement, Target, find_target
+from web.benchmarks.timing import Timings, Work, alternate, percentile
 
 
 def work(name: str, count: int, done: list[str]) -> Work:
@@ -20,7 +20,7 @@ def work(name: str, count: int, done: list[str]) -> Work:
 def test_sides_take_turns_slice_by_slice_until_both_are_done() -> None:
     done: list[str] = []
 
-    times = alternate({"a": work("a", 5, done), "b": work("b", 3, done)}, slice_of=2)
+    times = alternate({"a": work("a", 5, done), "b": work("b", 3, done)}, slice_size=2)
 
     assert "".join(done) == "aabbaaba"
     assert (len(times["a"].wall), len(times["b"].wall)) == (5, 3)
@@ -29,7 +29,7 @@ def test_sides_take_turns_slice_by_slice_until_both_are_done() -> None:
 def test_what_warms_up_is_done_and_not_counted() -> None:
     done: list[str] = []
 
-    times = alternate({"a": work("a", 5, done)}, slice_of=10, warm_up=2)
+    times = alternate({"a": work("a", 5, done)}, slice_size=10, warm_up=2)
 
     assert done == ["a"] * 5
     assert len(times["a"].wall) == 3
@@ -37,7 +37,7 @@ def test_what_warms_up_is_done_and_not_counted() -> None:
 
 def test_preparing_an_act_is_not_in_its_time() -> None:
     clock = iter(range(0, 1_000_000_000, 1_000_000)).__next__
-    times = Times(clock=clock)
+    times = Timings(clock=clock)
 
     def acts() -> Iterator[partial[int]]:
         for _ in range(3):
@@ -59,7 +59,7 @@ def test_a_profile_is_around_the_acts_of_its_side_only() -> None:
         yield
         done.append(")")
 
-    alternate({"a": work("a", 1, done), "b": work("b", 1, done)}, slice_of=1, around={"a": marked})
+    alternate({"a": work("a", 1, done), "b": work("b", 1, done)}, slice_size=1, around={"a": marked})
 
     assert "".join(done) == "(a)b"
 
@@ -74,7 +74,7 @@ def test_percentiles_are_values_that_were_measured(share: float, value: int) -> 
     [(3, "goal", False), (3.01, "must", False), (8, "must", False), (8.01, "short", True)],
 )
 def test_a_bar_is_reached_up_to_its_edge(ratio: float, reached: str, full: bool) -> None:
-    bar = bar_of(Row("multi-instance", "sqlite", ratio, "ms", 1, ratio))
+    bar = find_target(Measurement("multi-instance", "sqlite", ratio, "ms", 1, ratio))
 
     assert bar is not None
     assert bar.reached(ratio) == reached
@@ -82,24 +82,24 @@ def test_a_bar_is_reached_up_to_its_edge(ratio: float, reached: str, full: bool)
 
 
 def test_the_stores_have_bars_of_their_own_and_rates_are_better_when_higher() -> None:
-    assert bar_of(Row("multi-instance", "postgresql", 1, "ms", 1, 1)) == Bar(4, 2)
-    rate = Bar(0.65, 0.8, higher_is_better=True)
+    assert find_target(Measurement("multi-instance", "postgresql", 1, "ms", 1, 1)) == Target(4, 2)
+    rate = Target(0.65, 0.8, higher_is_better=True)
 
     assert [rate.reached(ratio) for ratio in (0.64, 0.65, 0.8)] == ["short", "must", "goal"]
     assert rate.share(0.4) > 1 > rate.share(0.9)
 
 
 def test_every_page_of_the_inbox_has_the_bar_and_processor_times_have_none() -> None:
-    page = bar_of(Row("inbox/waiting/overdue", "sqlite", 41, "ms", 1, 41))
+    page = find_target(Measurement("inbox/waiting/overdue", "sqlite", 41, "ms", 1, 41))
 
     assert page is not None
-    assert page.measured(Row("inbox/waiting/overdue", "sqlite", 41, "ms", 1, 2)) == 41
-    assert bar_of(Row("inbox/cpu", "sqlite", 41, "ms", 1, 41)) is None
-    assert bar_of(Row("growth/10", "sqlite", 41, "ms", 1, 41)) is None
+    assert page.measured(Measurement("inbox/waiting/overdue", "sqlite", 41, "ms", 1, 2)) == 41
+    assert find_target(Measurement("inbox/cpu", "sqlite", 41, "ms", 1, 41)) is None
+    assert find_target(Measurement("growth/10", "sqlite", 41, "ms", 1, 41)) is None
 
 
 def test_a_row_for_machines_has_six_fields_and_four_digits() -> None:
-    row = Row("http", "sqlite", 123.456789, "1/s", 3.0, 41.152263)
+    row = Measurement("http", "sqlite", 123.456789, "1/s", 3.0, 41.152263)
 
     assert row.as_json() == {
         "name": "http", "store": "sqlite", "value": 123.5, "unit": "1/s", "floor": 3.0, "ratio": 41.15,

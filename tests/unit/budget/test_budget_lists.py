@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support.budget.budget_files import EXTRACT, FARMING, PIPE_3, PIPE_7, PRINTED, SERVICES, WATER
-from tests.support.imports.list_files import separated, workbook
+from tests.support.imports.list_files import delimited_text, workbook
 from workflows.budget.readers.budget.reader import BudgetLine, read_budget
 from workflows.core.province_table import province_rows
 from workflows.imports.readers.errors import FileUnreadable
@@ -49,7 +49,7 @@ LAYOUTS: dict[str, Any] = {
 
 
 def read(*rows: Any, province: str = "TH-52", **options: Any) -> Reading[BudgetLine]:
-    return read_budget(separated(*rows).encode(), province=province, **options)
+    return read_budget(delimited_text(*rows).encode(), province=province, **options)
 
 
 def questions(found: Reading[BudgetLine]) -> list[str]:
@@ -131,5 +131,5 @@ def test_a_summary_sheet_is_not_added() -> None:
 
 def test_the_project_reader_points_to_the_budget_reader() -> None:
     with pytest.raises(FileUnreadable) as refused:
-        read_projects(separated(*EXTRACT).encode(), province="TH-52")
+        read_projects(delimited_text(*EXTRACT).encode(), province="TH-52")
     assert refused.value.facts["looks_like"] == "budget"

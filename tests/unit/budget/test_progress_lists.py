@@ -5,7 +5,7 @@ import pytest
 from tests.support.budget.progress_files import FIRST, HEAD, fair, sheet, weir
 from tests.support.imports.list_files import workbook
 from workflows.budget.readers.progress.reader import read_progress
-from workflows.budget.readers.progress.records import latest
+from workflows.budget.readers.progress.records import latest_lines
 
 PLAIN = ["โครงการ", "งบประมาณ", "ก่อหนี้ผูกพัน", "เบิกจ่าย"]
 ROW = ["ฝาย", 900_000, 800_000, 500_000]
@@ -76,7 +76,7 @@ def read(rows, choices=None, **more):
 @pytest.mark.parametrize("name", LAYOUTS)
 def test_every_layout_gives_the_same_money(name):
     found = read(LAYOUTS[name])
-    assert [(one.allotted, one.unpaid, one.paid) for one in latest(found.lines)] == [
+    assert [(one.allotted, one.unpaid, one.paid) for one in latest_lines(found.lines)] == [
         (900_000_00, 300_000_00, 500_000_00)
     ]
     assert not found.interpretation.questions
@@ -116,7 +116,7 @@ def test_a_report_date_counts_unless_a_period_is_stated():
     rows = [["วันที่รายงาน", *PLAIN, "ไตรมาส"], ["20/4/2569", *ROW, 2], ["15/1/2569", *ROW, 1]]
     for width, day in ((5, "2026-04-20"), (6, "2026-03-31")):
         found = read([["ปีงบประมาณ 2569"], *(row[:width] for row in rows)])
-        assert [str(one.as_of) for one in latest(found.lines)] == [day]
+        assert [str(one.as_of) for one in latest_lines(found.lines)] == [day]
 
 
 def test_categories_divide_the_project_above_them():
@@ -126,7 +126,7 @@ def test_categories_divide_the_project_above_them():
 
 def test_only_the_last_filled_quarter_counts():
     found = read(FIRST, more={"ค": sheet(3, weir()[:4], fair()[:4]), "ข": sheet(2, weir(300_000), fair(600_000))})
-    assert [(one.quarter, one.paid) for one in latest(found.lines)] == [(2, 300_000_00), (2, 600_000_00)]
+    assert [(one.quarter, one.paid) for one in latest_lines(found.lines)] == [(2, 300_000_00), (2, 600_000_00)]
     assert [one.code for one in found.findings if one.at] == ["went_back", "overspent"]
 
 

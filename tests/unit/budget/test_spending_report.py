@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from tests.support.budget.spending import report_file, report_rows
-from tests.support.imports.list_files import separated, workbook
+from tests.support.imports.list_files import delimited_text, workbook
 from web.cli.importing.read import command
 from workflows.budget.readers.budget.reader import read_budget
 from workflows.budget.readers.spending.reader import read_spending
@@ -22,7 +22,7 @@ NAN = (250_000_000_00, 61_000_000_07, 50_000_000_00)
 
 
 def read(rows):
-    return read_spending(separated(*rows).encode())
+    return read_spending(delimited_text(*rows).encode())
 
 
 def changed(row, column, value):

@@ -36,7 +36,7 @@ from workflows.core.charts import (
     to_json,
 )
 from workflows.core.charts.geometry import outlines, seats
-from workflows.core.charts.labels import text_width, wrapped
+from workflows.core.charts.labels import text_width, wrap_text
 from workflows.core.charts.numbers import class_ranges, label_text
 from workflows.core.charts.svg import PRINT_COLOURS
 from workflows.core.charts.texts import THAI
@@ -245,7 +245,7 @@ def test_numbers_are_exact_unless_marked(value, exact, label):
 
 def test_wrapping_keeps_thai_marks_with_their_letters():
     for width in range(60, 400, 7):
-        lines = wrapped(LONG_NAME, width)
+        lines = wrap_text(LONG_NAME, width)
         assert "".join(lines) == LONG_NAME
         assert all(text_width(line[0]) and text_width(line) <= width for line in lines)
 

@@ -13,29 +13,29 @@ from hypothesis import strategies as st
 from tests.support.core.golden_counts import TABLE
 from tests.support.core.wall_calendar import slow_count, slow_is_working
 from workflows.core.calendar import (
-    DayOff,
     DaysOff,
+    NonWorkingDay,
     Unit,
     count,
     days_left,
     end_of_period,
     extend,
-    go_on,
+    resume_period,
     shipped_calendar,
 )
-from workflows.core.calendar.counting import LONGEST
+from workflows.core.calendar.counting import MAX_PERIOD_DAYS
 from workflows.core.calendar.errors import PeriodTooLong
 from workflows.organization.geography import areas_of_code
 
 DAY = dt.timedelta(days=1)
 FIRST = dt.date(2023, 12, 1)
 days = st.integers(0, 200).map(lambda number: FIRST + number * DAY)
-holidays = st.lists(days, max_size=60).map(lambda found: [DayOff(day, f"holiday {day}") for day in found])
+holidays = st.lists(days, max_size=60).map(lambda found: [NonWorkingDay(day, f"holiday {day}") for day in found])
 
 
 @given(days, st.integers(-120, 120), st.sampled_from([Unit.WORKING, Unit.CALENDAR]), holidays)
 def test_counting_agrees_with_counting_on_a_wall_calendar(
-    start: dt.date, number: int, unit: Unit, off: list[DayOff]
+    start: dt.date, number: int, unit: Unit, off: list[NonWorkingDay]
 ) -> None:
     found = count(start, number, unit, DaysOff(off))
 
@@ -47,7 +47,7 @@ def test_counting_agrees_with_counting_on_a_wall_calendar(
 
 @given(days, st.integers(-40, 40), st.sampled_from([Unit.MONTHS, Unit.YEARS]), holidays)
 def test_months_and_years_agree_with_turning_the_pages(
-    start: dt.date, number: int, unit: Unit, off: list[DayOff]
+    start: dt.date, number: int, unit: Unit, off: list[NonWorkingDay]
 ) -> None:
     number = number if unit is Unit.MONTHS else number // 10
 
@@ -61,7 +61,7 @@ def test_months_and_years_agree_with_turning_the_pages(
 @given(days, st.integers(1, 90), st.integers(0, 90), st.integers(0, 40), holidays)
 @example(dt.date(2026, 1, 2), 5, 8, 0, [])  # due on a Friday, paused on the Saturday after it
 def test_a_pause_takes_nothing_away_and_gives_nothing(
-    start: dt.date, number: int, after: int, pause: int, off: list[DayOff]
+    start: dt.date, number: int, after: int, pause: int, off: list[NonWorkingDay]
 ) -> None:
     days_off = DaysOff(off)
     due = count(start, number, Unit.WORKING, days_off).due
@@ -69,14 +69,14 @@ def test_a_pause_takes_nothing_away_and_gives_nothing(
 
     left, late = days_left(due, paused, Unit.WORKING, days_off), due < paused
 
-    assert go_on(paused, left, Unit.WORKING, days_off, late=late).due == due
-    again = go_on(resumed, left, Unit.WORKING, days_off, late=late).due
+    assert resume_period(paused, left, Unit.WORKING, days_off, late=late).due == due
+    again = resume_period(resumed, left, Unit.WORKING, days_off, late=late).due
     if due != paused:  # paused on its last day it goes on with the whole of the next one
         assert days_off.between(resumed, again) == left
 
 
 def test_an_extension_begins_after_the_last_day_whether_that_has_passed_or_not() -> None:
-    days_off = shipped_calendar(("TH",)).days_off
+    days_off = shipped_calendar(("TH",)).non_working_days
 
     assert extend(dt.date(2026, 4, 10), 3, Unit.WORKING, days_off).due == dt.date(2026, 4, 20)
     assert extend(dt.date(2026, 4, 10), 3, Unit.CALENDAR, days_off).due == dt.date(2026, 4, 16)
@@ -84,7 +84,7 @@ def test_an_extension_begins_after_the_last_day_whether_that_has_passed_or_not()
 
 @given(days, days, holidays)
 def test_working_days_between_are_those_after_the_first_day_up_to_the_last(
-    start: dt.date, end: dt.date, off: list[DayOff]
+    start: dt.date, end: dt.date, off: list[NonWorkingDay]
 ) -> None:
     closed = {day.date for day in off}
     first, last = sorted((start, end))
@@ -96,7 +96,7 @@ def test_working_days_between_are_those_after_the_first_day_up_to_the_last(
 
 @given(days, st.integers(1, 120), holidays)
 def test_a_period_in_working_days_has_as_many_working_days_as_it_says(
-    start: dt.date, number: int, off: list[DayOff]
+    start: dt.date, number: int, off: list[NonWorkingDay]
 ) -> None:
     days_off = DaysOff(off)
 
@@ -105,7 +105,7 @@ def test_a_period_in_working_days_has_as_many_working_days_as_it_says(
 
 @given(days, st.integers(-120, 120), st.sampled_from([Unit.WORKING, Unit.CALENDAR]), holidays)
 def test_a_period_ends_on_a_working_day_and_never_before_its_days_are_over(
-    start: dt.date, number: int, unit: Unit, off: list[DayOff]
+    start: dt.date, number: int, unit: Unit, off: list[NonWorkingDay]
 ) -> None:
     days_off = DaysOff(off)
 
@@ -117,7 +117,7 @@ def test_a_period_ends_on_a_working_day_and_never_before_its_days_are_over(
 
 
 @given(days, st.integers(1, 60), holidays)
-def test_one_day_more_is_due_later(start: dt.date, number: int, off: list[DayOff]) -> None:
+def test_one_day_more_is_due_later(start: dt.date, number: int, off: list[NonWorkingDay]) -> None:
     days_off = DaysOff(off)
 
     assert count(start, number, Unit.WORKING, days_off).due < count(start, number + 1, Unit.WORKING, days_off).due
@@ -125,7 +125,7 @@ def test_one_day_more_is_due_later(start: dt.date, number: int, off: list[DayOff
 
 @given(st.lists(days, max_size=60), st.randoms())
 def test_the_order_in_which_days_off_are_told_is_of_no_matter(off: list[dt.date], random: object) -> None:
-    told = [DayOff(day, "day off") for day in off]
+    told = [NonWorkingDay(day, "day off") for day in off]
     shuffled = sorted(told, key=lambda _day: random.random())  # type: ignore[attr-defined]
 
     first, second = DaysOff(told), DaysOff(shuffled)
@@ -149,31 +149,33 @@ def test_every_case_of_the_golden_table() -> None:
 
 
 def _due(start: str, number: int, unit: str, area: str) -> dt.date:
-    days_off = shipped_calendar(areas_of_code(area)).days_off
+    days_off = shipped_calendar(areas_of_code(area)).non_working_days
     return count(dt.date.fromisoformat(start), number, Unit(unit), days_off).due
 
 
 def test_two_reasons_for_one_day_off_are_both_told() -> None:
     day = dt.date(2026, 1, 6)
-    days_off = DaysOff([DayOff(day, "one", "source"), DayOff(day, "two", "source"), DayOff(day, "three")])
+    days_off = DaysOff(
+        [NonWorkingDay(day, "one", "source"), NonWorkingDay(day, "two", "source"), NonWorkingDay(day, "three")]
+    )
 
-    assert days_off.find(day) == DayOff(day, "one; two; three", "source")
+    assert days_off.find(day) == NonWorkingDay(day, "one; two; three", "source")
 
 
 def test_a_weekend_has_its_name_and_no_source_and_a_holiday_goes_before_it() -> None:
     saturday = dt.date(2026, 1, 10)
 
-    assert DaysOff().find(saturday) == DayOff(saturday, "วันเสาร์")
-    assert DaysOff().find(saturday + DAY) == DayOff(saturday + DAY, "วันอาทิตย์")
-    assert DaysOff([DayOff(saturday, "วันเด็ก", "มติ")]).find(saturday) == DayOff(saturday, "วันเด็ก", "มติ")
+    assert DaysOff().find(saturday) == NonWorkingDay(saturday, "วันเสาร์")
+    assert DaysOff().find(saturday + DAY) == NonWorkingDay(saturday + DAY, "วันอาทิตย์")
+    assert DaysOff([NonWorkingDay(saturday, "วันเด็ก", "มติ")]).find(saturday) == NonWorkingDay(saturday, "วันเด็ก", "มติ")
     assert DaysOff().find(dt.date(2026, 1, 12)) is None
 
 
 @pytest.mark.parametrize(
     ("start", "number"),
     [
-        (dt.date(2026, 1, 5), LONGEST + 1),
-        (dt.date(2026, 1, 5), -LONGEST - 1),
+        (dt.date(2026, 1, 5), MAX_PERIOD_DAYS + 1),
+        (dt.date(2026, 1, 5), -MAX_PERIOD_DAYS - 1),
         (dt.date(9999, 12, 1), 60),
         (dt.date(9999, 12, 31), 1),
         (dt.date(1, 1, 3), -5),
@@ -199,13 +201,13 @@ def test_counting_a_hundred_years_is_as_quick_as_a_week() -> None:
     assert not steps, "no day is looked at one by one"
 
 
-def _songkran(years: Iterable[int]) -> list[DayOff]:
-    return [DayOff(dt.date(year, 4, day), "วันสงกรานต์") for year in years for day in (13, 14, 15)]
+def _songkran(years: Iterable[int]) -> list[NonWorkingDay]:
+    return [NonWorkingDay(dt.date(year, 4, day), "วันสงกรานต์") for year in years for day in (13, 14, 15)]
 
 
 def test_days_off_across_which_a_period_ran_are_not_left_of_it() -> None:
     """30 days from 14 March end at Songkran, and are due on 16 April; paused on 10 April they have three days left."""
-    days_off = shipped_calendar(("TH",)).days_off
+    days_off = shipped_calendar(("TH",)).non_working_days
     start, paused = dt.date(2026, 3, 14), dt.date(2026, 4, 10)
     due, ends = count(start, 30, Unit.CALENDAR, days_off).due, end_of_period(start, 30, Unit.CALENDAR)
 

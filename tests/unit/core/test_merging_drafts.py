@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.processes.tasks.form_drafts.merging import base_of, merged
+from web.processes.tasks.form_drafts.merging import merge_answers, merge_base_of
 
 
 def inputs(text: str) -> dict[str, list[str]]:
@@ -25,6 +25,9 @@ def inputs(text: str) -> dict[str, list[str]]:
 def test_each_field_is_as_the_side_has_it_that_changed_it(
     base: str, mine: str, theirs: str, mine_wins: str, theirs_win: str | None
 ) -> None:
-    both = [merged(base_of(inputs(base)), inputs(mine), inputs(theirs), mine_wins=wins) for wins in (True, False)]
+    both = [
+        merge_answers(merge_base_of(inputs(base)), inputs(mine), inputs(theirs), mine_wins=wins)
+        for wins in (True, False)
+    ]
 
     assert both == [inputs(mine_wins), inputs(theirs_win or mine_wins)]

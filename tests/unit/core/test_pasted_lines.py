@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.imports.readers.pasted import place, read_lines, without_name
+from workflows.imports.readers.pasted import match_lines_to_rows, read_lines, without_name
 from workflows.processes.calendar_steps import CALENDAR
 
 NAMES = ["รวบรวมข้อมูล", "ยกร่างแผนจังหวัด", "ยกร่างแผนกลุ่มจังหวัด", "มติ ก.บ.จ. / ก.บ.ก."]
 
 
 def placed(text: str) -> tuple[dict[int, list[str]], list[str]]:
-    found = place(read_lines(text), NAMES)
-    return {row: without_name(line, NAMES[row]) for row, line in found.rows.items()}, [line.text for line in found.left]
+    found = match_lines_to_rows(read_lines(text), NAMES)
+    return {row: without_name(line, NAMES[row]) for row, line in found.rows.items()}, [
+        line.text for line in found.unmatched
+    ]
 
 
 @pytest.mark.parametrize(
@@ -44,7 +46,7 @@ def test_the_steps_of_a_cycle_are_found_by_their_names_in_any_order() -> None:
     names = [step.name for step in CALENDAR]
     text = "\n".join(f"{name}\t{number}/1/2569" for number, name in reversed(list(enumerate(names, 1))))
 
-    found = place(read_lines(text), names)
+    found = match_lines_to_rows(read_lines(text), names)
 
     assert {row: without_name(line, names[row]) for row, line in found.rows.items()} == {
         row: [f"{row + 1}/1/2569"] for row in range(len(names))

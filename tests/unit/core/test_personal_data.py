@@ -4,9 +4,9 @@ import pytest
 
 from workflows.core.personal_data.masking import NO_NUMBER, PLAN_TEXT, PUBLIC, STAFF
 from workflows.imports.readers.personal_numbers import find_number
-from workflows.plans.access.partner_masking import Veil
+from workflows.plans.access.partner_masking import PartnerMask
 
-MASKS = (PUBLIC.mask, STAFF.mask, PLAN_TEXT.mask, Veil(["นายสมชาย ใจดี"]).over)
+MASKS = (PUBLIC.mask, STAFF.mask, PLAN_TEXT.mask, PartnerMask(["นายสมชาย ใจดี"]).mask_text)
 PHONES = (
     "(053) 123-456", "(053)123456", "0-5312-3456", "0 5312 3456", "053.123.456", "(02) 123 4567", "053-123456-7",
     "0812345678", "08 1234 5678", "081.234.5678", "081 - 234 - 5678", "081–234–5678", "081\u200b2345678",

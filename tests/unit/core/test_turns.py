@@ -15,7 +15,7 @@ import pytest
 from flask import Flask
 
 from web.cli.serve import server as serving
-from web.cli.serve.thread_limits import Turns
+from web.cli.serve.thread_limits import ThreadLimiter
 from web.core.runtime.cpu_slots import computing
 
 AGES = 30.0
@@ -36,9 +36,11 @@ class House:
         self.door = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
 
     def open(self, threads: int = 1) -> None:
-        self.server = serving.Server(self.app, self.door, workers=10_000, threads=threads, in_turn=True)
+        self.server = serving.ConnectionLimitingServer(
+            self.app, self.door, workers=10_000, threads=threads, in_turn=True
+        )
         self.stack.callback(self.server._waitress.close)
-        self.stack.callback(lambda: [line.cut() for line in self.server.lines()])
+        self.stack.callback(lambda: [line.close_immediately() for line in self.server.lines()])
         self.stack.callback(self.server._waitress.task_dispatcher.shutdown)
 
     def hold(self, name: str) -> str:
@@ -55,7 +57,7 @@ class House:
         line.sendall(said)
         line.setblocking(False)
         for _ in range(3 + len(said) // 30_000):
-            self.server.look_after_lines()
+            self.server.poll_connections()
         return line
 
     def get(self, path: str) -> socket.socket:
@@ -64,7 +66,7 @@ class House:
     def until(self, holds: Callable[[], object]) -> None:
         end = time.monotonic() + AGES
         while time.monotonic() < end:
-            self.server.look_after_lines()
+            self.server.poll_connections()
             with suppress(BlockingIOError):
                 if holds():
                     return
@@ -76,7 +78,7 @@ class House:
 
 @pytest.fixture
 def house(monkeypatch: pytest.MonkeyPatch) -> Iterator[House]:
-    monkeypatch.setattr(serving, "_PULSE", 0.002)
+    monkeypatch.setattr(serving, "_POLL_SECONDS", 0.002)
     with ExitStack() as stack:
         yield House(stack)
 
@@ -84,7 +86,7 @@ def house(monkeypatch: pytest.MonkeyPatch) -> Iterator[House]:
 def lines_after(house: House, seconds: int, monkeypatch: pytest.MonkeyPatch) -> int:
     later = house.server.lines()[-1].creation_time + seconds
     monkeypatch.setattr(serving, "time", SimpleNamespace(time=lambda: later))
-    house.server.look_after_lines()
+    house.server.poll_connections()
     return len(house.server.lines())
 
 
@@ -113,7 +115,7 @@ def test_what_takes_long_is_finished_while_the_rest_goes_on(house: House, way: s
 
 
 def test_a_request_waits_for_the_one_before(house: House, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(serving, "Turns", partial(Turns, patience=AGES))
+    monkeypatch.setattr(serving, "ThreadLimiter", partial(ThreadLimiter, slow_after=AGES))
     house.open(threads=2)
     first = house.get("/hold/a")
     house.until(lambda: house.begun)
@@ -148,13 +150,13 @@ def test_a_stop_does_not_wait_long_for_who_has_nothing_to_ask(house: House, monk
     house.answered(house.get("/quick"))
     house.until(lambda: not house.server.lines()[0].requests)
     house.call(b"")
-    house.server.close_door()
+    house.server.close_listener()
 
     assert [lines_after(house, seconds, monkeypatch) for seconds in (1, 4, 10)] == [2, 1, 0]
 
 
 def test_of_too_many_slow_uploads_the_longest_silence_ends(house: House, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(serving, "_MOST_UPLOADS", 1)
+    monkeypatch.setattr(serving, "_MAX_SLOW_UPLOADS", 1)
     house.open()
     first, _second = (house.call(b"POST / HTTP/1.1\r\nContent-Length: 900000\r\n\r\n" + b"a" * 70_000) for _ in "ab")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.core.task_forms.numbers import other_unit, plain_figures, unit_in
+from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 
 
 @pytest.mark.parametrize(
@@ -18,6 +18,6 @@ from web.core.task_forms.numbers import other_unit, plain_figures, unit_in
      ("ยาวได้ไม่เกินกี่ตัวอักษร", "๗ ตัวอักษร", ""), ("ทศนิยมไม่เกินกี่ตำแหน่ง", "7ตำแหน่ง", ""), ("แจ้งไม่เกินกี่ครั้ง", "7 วัน", "วัน")],
 )  # fmt: skip
 def test_a_unit_is_read_or_named(label: str, typed: str, other: str) -> None:
-    unit = unit_in(label)
+    unit = unit_from_label(label)
 
-    assert (plain_figures(typed, unit) == "7", other_unit(typed, unit)) == (not other, other)
+    assert (normalize_numbers(typed, unit) == "7", mismatched_unit(typed, unit)) == (not other, other)

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.data.imports.reader import read_indicators
 
 TITLE = "ประชากร (คน)"
@@ -15,7 +15,7 @@ TITLE = "ประชากร (คน)"
 def read(content, **options):
     """Read a workbook, or rows that are separated by semicolons with cells separated by bars."""
     if isinstance(content, str):
-        content = quoted(*(row.split("|") for row in content.split(";"))).encode()
+        content = csv_text(*(row.split("|") for row in content.split(";"))).encode()
     return read_indicators(content, province="TH-52", **options)
 
 

@@ -6,13 +6,15 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.imports.list_files import quoted
+from tests.support.imports.list_files import csv_text
 from workflows.data.imports.reader import read_indicators
 from workflows.imports.readers.formats.format_detection import open_file
 
 
 def read(table, **options):
-    return read_indicators(quoted(*(row.split("|") for row in table.split(";"))).encode(), province="TH-52", **options)
+    return read_indicators(
+        csv_text(*(row.split("|") for row in table.split(";"))).encode(), province="TH-52", **options
+    )
 
 
 CLEAR = {

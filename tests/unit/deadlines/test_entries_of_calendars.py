@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from web.core.text.areas import find_area
-from workflows.deadlines.holidays.imports import ReadLine, Trouble, decode, read_lines
+from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines
 
 
-def read(*entries: str) -> list[ReadLine]:
+def read(*entries: str) -> list[HolidayLine]:
     """Read a file of entries, each as its lines."""
     named = [entry if "SUMMARY" in entry else f"SUMMARY:วันหยุด\n{entry}" for entry in entries]
     events = "".join(f"BEGIN:VEVENT\n{entry}\nEND:VEVENT\n" for entry in named)
@@ -16,7 +16,7 @@ def read(*entries: str) -> list[ReadLine]:
     return read_lines(decode(text.encode()), area_of=find_area)
 
 
-def days(lines: list[ReadLine]) -> list[str]:
+def days(lines: list[HolidayLine]) -> list[str]:
     """Return the days off that a file gives."""
     return [line.holiday.date.isoformat() for line in lines if line.holiday and not line.trouble]
 
@@ -48,18 +48,18 @@ def test_an_entry_is_the_days_that_it_means(entry: str, expected: list[str]) -> 
 @pytest.mark.parametrize(
     ("entry", "trouble"),
     [
-        ("DTSTART;VALUE=DATE:20270413\nSTATUS:CANCELLED", Trouble.CANCELLED),
-        ("DTSTART;VALUE=DATE:20270214\nDESCRIPTION:วันสำคัญ\\nหากต้องการซ่อน", Trouble.WORKED),
-        ("DTSTART;VALUE=DATE:20270214\nDESCRIPTION:Observance\\nTo hide", Trouble.WORKED),
-        ("DTSTART;VALUE=DATE:20270231", Trouble.NO_DATE),
-        ("DTSTART;VALUE=DATE:20270405\nRRULE:FREQ=WEEKLY;BYDAY=MO", Trouble.NO_DATE),
-        ("DTSTART;VALUE=DATE:20270405\nRRULE:FREQ=SECONDLY", Trouble.NO_DATE),
-        ("DTSTART;VALUE=DATE:20270101\nRRULE:FREQ=YEARLY;COUNT=abc", Trouble.NO_DATE),
-        ("DTSTART;VALUE=DATE:20270101\nRRULE:FREQ=YEARLY;BYMONTH=1,2", Trouble.NO_DATE),
-        ("DTSTART;VALUE=DATE:99991231\nDURATION:P3D", Trouble.NO_DATE),
+        ("DTSTART;VALUE=DATE:20270413\nSTATUS:CANCELLED", HolidayProblem.CANCELLED),
+        ("DTSTART;VALUE=DATE:20270214\nDESCRIPTION:วันสำคัญ\\nหากต้องการซ่อน", HolidayProblem.WORKED),
+        ("DTSTART;VALUE=DATE:20270214\nDESCRIPTION:Observance\\nTo hide", HolidayProblem.WORKED),
+        ("DTSTART;VALUE=DATE:20270231", HolidayProblem.NO_DATE),
+        ("DTSTART;VALUE=DATE:20270405\nRRULE:FREQ=WEEKLY;BYDAY=MO", HolidayProblem.NO_DATE),
+        ("DTSTART;VALUE=DATE:20270405\nRRULE:FREQ=SECONDLY", HolidayProblem.NO_DATE),
+        ("DTSTART;VALUE=DATE:20270101\nRRULE:FREQ=YEARLY;COUNT=abc", HolidayProblem.NO_DATE),
+        ("DTSTART;VALUE=DATE:20270101\nRRULE:FREQ=YEARLY;BYMONTH=1,2", HolidayProblem.NO_DATE),
+        ("DTSTART;VALUE=DATE:99991231\nDURATION:P3D", HolidayProblem.NO_DATE),
     ],
 )
-def test_what_is_no_day_off_says_why(entry: str, trouble: Trouble) -> None:
+def test_what_is_no_day_off_says_why(entry: str, trouble: HolidayProblem) -> None:
     assert [line.trouble for line in read(entry)] == [trouble]
 
 
@@ -85,4 +85,4 @@ def test_a_letter_may_be_folded_in_its_middle_and_several_calendars_stand_in_a_f
 
 @pytest.mark.parametrize("name", ["Labor Day observed", "Labour Day", "วันหยุดชดเชยวันแรงงานแห่งชาติ", "Children's Day"])
 def test_days_of_others_are_known_in_either_language(name: str) -> None:
-    assert [line.trouble for line in read(f"SUMMARY:{name}\nDTSTART;VALUE=DATE:20270503")] == [Trouble.WORKED]
+    assert [line.trouble for line in read(f"SUMMARY:{name}\nDTSTART;VALUE=DATE:20270503")] == [HolidayProblem.WORKED]

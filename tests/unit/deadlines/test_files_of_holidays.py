@@ -11,10 +11,10 @@ import pytest
 from openpyxl import Workbook
 
 from web.core.text.areas import find_area
-from workflows.core.calendar import DayOff, Kind
-from workflows.core.calendar.queries import HeldHoliday
+from workflows.core.calendar import HolidayKind, NonWorkingDay
+from workflows.core.calendar.queries import StoredHoliday
 from workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from workflows.deadlines.holidays.imports import ReadLine, Trouble, decode, read_lines, text_of_workbook
+from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines, text_of_workbook
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.values.holiday_dates import read_date, read_days, writes_month_first
 
@@ -46,7 +46,7 @@ OUTLOOK = (
 OFFICE = "ลำดับ;วัน เดือน ปี;ชื่อวันหยุด;มติ ครม.;จังหวัด\n1;๑๓ เม.ย. ๗๐;วันสงกรานต์;มติ ๑;\n2;26/3/2570;ประเพณีไหว้พระธาตุ;;ภาคเหนือ\n"
 
 
-def read(text: str) -> list[ReadLine]:
+def read(text: str) -> list[HolidayLine]:
     return read_lines(text, area_of=find_area)
 
 
@@ -122,14 +122,14 @@ def test_every_encoding_of_offices_is_understood(encoding: str) -> None:
     assert first.holiday is not None
     assert (first.holiday.date, first.holiday.name, first.holiday.source) == (SONGKRAN, "วันสงกรานต์", "มติ ๑")
     assert second.holiday is not None
-    assert (second.holiday.area, second.holiday.kind) == ("NORTH", Kind.REGIONAL)
+    assert (second.holiday.area, second.holiday.kind) == ("NORTH", HolidayKind.REGIONAL)
 
 
 def test_a_calendar_of_google_gives_each_day_and_marks_what_the_civil_service_works() -> None:
     lines = read(GOOGLE)
 
     assert [line.holiday.date.day for line in lines if line.holiday] == [13, 14, 15, 1]
-    assert [line.trouble for line in lines] == [None, None, None, Trouble.WORKED]
+    assert [line.trouble for line in lines] == [None, None, None, HolidayProblem.WORKED]
 
 
 @pytest.mark.parametrize("midnight", ["12:00:00 AM", "0:00:00", "00:00"])
@@ -152,12 +152,12 @@ def test_a_line_that_cannot_be_used_says_why_and_stays_whole() -> None:
     )
 
     assert [line.trouble for line in lines] == [
-        Trouble.NO_DATE,
-        Trouble.NO_NAME,
-        Trouble.NO_AREA,
-        Trouble.NO_KIND,
+        HolidayProblem.NO_DATE,
+        HolidayProblem.NO_NAME,
+        HolidayProblem.NO_AREA,
+        HolidayProblem.NO_KIND,
         None,
-        Trouble.REPEATED,
+        HolidayProblem.REPEATED,
     ]
     assert (lines[0].number, lines[0].text) == (2, "soon,x,,")
 
@@ -198,12 +198,12 @@ def test_what_is_no_text_is_refused(content: bytes) -> None:
 
 
 def test_what_is_written_is_read_back_as_it_was() -> None:
-    held = HeldHoliday(
+    held = StoredHoliday(
         id=1,
         date=SONGKRAN,
         until=None,
         name="วันสงกรานต์, ปีใหม่ไทย",
-        kind=Kind.REGIONAL,
+        kind=HolidayKind.REGIONAL,
         area="NORTH",
         source="มติ; ครม.",
         announced_on=dt.date(2026, 12, 1),
@@ -218,10 +218,10 @@ def test_what_is_written_is_read_back_as_it_was() -> None:
     assert of_csv.holiday is not None
     assert of_ics.holiday is not None
     assert of_csv.holiday == of_ics.holiday
-    assert of_csv.holiday.as_day_off() == DayOff(held.date, held.name, held.source)
+    assert of_csv.holiday.as_non_working_day() == NonWorkingDay(held.date, held.name, held.source)
     assert (of_csv.holiday.area, of_csv.holiday.kind, of_csv.holiday.announced_on) == (
         "NORTH",
-        Kind.REGIONAL,
+        HolidayKind.REGIONAL,
         held.announced_on,
     )
     assert as_text.holiday is not None

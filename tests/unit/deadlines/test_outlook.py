@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from workflows.core.calendar import DaysOff
 from workflows.deadlines.overview.duration_estimates import Durations
-from workflows.deadlines.overview.forecast_dates import FEWEST_CASES, outlook_of_path, outlook_of_step
+from workflows.deadlines.overview.forecast_dates import MIN_FORECAST_CASES, outlook_of_path, outlook_of_step
 
 MONDAY = dt.date(2026, 3, 2)
 WEEKDAYS = DaysOff()
@@ -83,17 +83,17 @@ def test_the_same_plan_on_the_same_day_gives_the_same_answer() -> None:
 
 
 def test_too_few_cases_forecast_nothing_and_say_how_many_there_are() -> None:
-    few, many = Durations.learn([3] * (FEWEST_CASES - 1)), Durations.learn([3] * 50)
+    few, many = Durations.learn([3] * (MIN_FORECAST_CASES - 1)), Durations.learn([3] * 50)
 
     step = outlook_of_step(few, MONDAY, MONDAY, WEEKDAYS)
     plan = outlook_of_path([many, few], MONDAY, MONDAY, WEEKDAYS, seed=1)
 
-    assert (step.likely, step.safe, step.enough, step.cases) == (None, None, False, FEWEST_CASES - 1)
-    assert (plan.enough, plan.cases) == (False, FEWEST_CASES - 1)
+    assert (step.likely, step.safe, step.enough, step.cases) == (None, None, False, MIN_FORECAST_CASES - 1)
+    assert (plan.enough, plan.cases) == (False, MIN_FORECAST_CASES - 1)
 
 
 @given(
-    ended=st.lists(st.integers(0, 300), min_size=FEWEST_CASES, max_size=60),
+    ended=st.lists(st.integers(0, 300), min_size=MIN_FORECAST_CASES, max_size=60),
     still_open=st.lists(st.integers(0, 300), max_size=60),
     waited=st.integers(0, 400),
 )

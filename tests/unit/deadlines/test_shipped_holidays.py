@@ -7,7 +7,7 @@ from collections import Counter
 
 import pytest
 
-from workflows.core.calendar import Kind, SeedHoliday
+from workflows.core.calendar import HolidayKind, SeedHoliday
 from workflows.core.calendar.shipped_holidays import (
     FIRST_YEAR,
     LAST_YEAR,
@@ -61,7 +61,7 @@ def test_the_ploughing_day_is_off_and_marked_as_unconfirmed(day: str) -> None:
     found = on(day)
 
     assert found is not None
-    assert (found.name, found.kind, found.source) == ("วันพืชมงคล", Kind.ANNUAL, FROM_LIBRARY)
+    assert (found.name, found.kind, found.source) == ("วันพืชมงคล", HolidayKind.ANNUAL, FROM_LIBRARY)
 
 
 def test_the_ploughing_days_of_coming_years_are_not_guessed() -> None:
@@ -72,22 +72,22 @@ def test_the_ploughing_days_of_coming_years_are_not_guessed() -> None:
 @pytest.mark.parametrize(
     ("day", "kind", "source"),
     [
-        ("2025-06-02", Kind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
-        ("2025-08-11", Kind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
-        ("2026-01-02", Kind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
-        ("2024-04-12", Kind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 13 กุมภาพันธ์ 2567"),
-        ("2023-05-05", Kind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 10 มกราคม 2566"),
-        ("2023-12-29", Kind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 24 ตุลาคม 2566"),
-        ("2021-10-22", Kind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 29 ธันวาคม 2563"),
-        ("2020-12-11", Kind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 22 กันยายน 2563"),
-        ("2026-06-01", Kind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 1 พฤษภาคม 2544"),
-        ("2026-10-23", Kind.ANNUAL, "ประกาศสำนักนายกรัฐมนตรี ลงวันที่ 24 พฤษภาคม 2562"),
-        ("2018-10-23", Kind.ANNUAL, None),  # before that announcement
-        ("2017-10-26", Kind.SPECIAL, FROM_LIBRARY),
-        ("2026-12-16", Kind.SPECIAL, FROM_LIBRARY),
+        ("2025-06-02", HolidayKind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
+        ("2025-08-11", HolidayKind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
+        ("2026-01-02", HolidayKind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 12 พฤศจิกายน 2567"),
+        ("2024-04-12", HolidayKind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 13 กุมภาพันธ์ 2567"),
+        ("2023-05-05", HolidayKind.SPECIAL, "มติคณะรัฐมนตรีเมื่อวันที่ 10 มกราคม 2566"),
+        ("2023-12-29", HolidayKind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 24 ตุลาคม 2566"),
+        ("2021-10-22", HolidayKind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 29 ธันวาคม 2563"),
+        ("2020-12-11", HolidayKind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 22 กันยายน 2563"),
+        ("2026-06-01", HolidayKind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 1 พฤษภาคม 2544"),
+        ("2026-10-23", HolidayKind.ANNUAL, "ประกาศสำนักนายกรัฐมนตรี ลงวันที่ 24 พฤษภาคม 2562"),
+        ("2018-10-23", HolidayKind.ANNUAL, None),  # before that announcement
+        ("2017-10-26", HolidayKind.SPECIAL, FROM_LIBRARY),
+        ("2026-12-16", HolidayKind.SPECIAL, FROM_LIBRARY),
     ],
 )
-def test_a_day_off_has_its_kind_and_source(day: str, kind: Kind, source: str | None) -> None:
+def test_a_day_off_has_its_kind_and_source(day: str, kind: HolidayKind, source: str | None) -> None:
     found = on(day)
 
     assert found is not None
@@ -104,7 +104,7 @@ def test_a_day_that_cabinet_moved_is_worked_where_the_rule_put_it(by_rule: str, 
 
 def test_every_day_that_is_not_annual_cites_a_resolution_or_is_marked_as_unconfirmed() -> None:
     for holiday in HOLIDAYS:
-        if holiday.kind is not Kind.ANNUAL:
+        if holiday.kind is not HolidayKind.ANNUAL:
             assert (holiday.source or "").startswith(("มติคณะรัฐมนตรี", UNCONFIRMED)), holiday
 
 
@@ -123,7 +123,7 @@ def test_an_export_without_holidays_has_the_component_that_rfc_5545_requires() -
 
 
 def test_the_regional_days_of_2564_belong_to_regions_of_the_country() -> None:
-    regional = [holiday for holiday in HOLIDAYS if holiday.kind is Kind.REGIONAL]
+    regional = [holiday for holiday in HOLIDAYS if holiday.kind is HolidayKind.REGIONAL]
 
     assert [(str(holiday.date), holiday.area) for holiday in regional] == [
         ("2021-03-26", "NORTH"),

@@ -24,7 +24,7 @@ def test_a_long_value_is_written_and_read_as_a_short_one(item, dumps, monkeypatc
     data = dumps(value)
     read = codec.loads(data)
 
-    monkeypatch.setattr(codec, "_LONG", 1_000)
+    monkeypatch.setattr(codec, "_MIN_BULK_ITEMS", 1_000)
 
     assert data == dumps(value)
     assert repr(read) == repr(codec.loads(data))

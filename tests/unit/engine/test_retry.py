@@ -7,7 +7,7 @@ import datetime as dt
 import pytest
 
 from engine import EngineConfig
-from engine.execution.retry import HOPELESS, decide
+from engine.execution.retry import NON_RETRYABLE_CODES, decide
 
 NOW = dt.datetime(2026, 1, 5, tzinfo=dt.UTC)
 
@@ -30,7 +30,7 @@ def test_the_last_attempt_is_given_up(retries: int) -> None:
     assert decide(EngineConfig(), retries=retries, code="handler_error", now=NOW).due_at is None
 
 
-@pytest.mark.parametrize("code", sorted(HOPELESS))
+@pytest.mark.parametrize("code", sorted(NON_RETRYABLE_CODES))
 def test_what_no_second_attempt_can_mend_is_given_up_at_once(code: str) -> None:
     assert decide(EngineConfig(), retries=9, code=code, now=NOW).due_at is None
 

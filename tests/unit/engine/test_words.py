@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine import sqlite3
-from engine.search_text import ESCAPE, fold, mended, pattern, phrase
+from engine.search_text import ESCAPE, fold, fts_phrase, like_pattern, mended
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_folding_again_changes_nothing(text: str) -> None:
 @given(st.text(alphabet="ก%_\\\"' *abน้", max_size=12), st.text(alphabet="ก%_\\\"' *abน้", max_size=6))
 def test_a_pattern_means_its_text_and_nothing_else(hay: str, needle: str) -> None:
     with sqlite3.connect(":memory:") as database:
-        (found,) = database.execute("SELECT ? LIKE ? ESCAPE ?", (hay, pattern(needle), ESCAPE)).fetchone()
+        (found,) = database.execute("SELECT ? LIKE ? ESCAPE ?", (hay, like_pattern(needle), ESCAPE)).fetchone()
 
     assert bool(found) == (needle in hay)
 
@@ -51,7 +51,7 @@ def test_a_phrase_has_no_operators(text: str) -> None:
     with sqlite3.connect(":memory:") as database:
         database.execute("CREATE VIRTUAL TABLE w USING fts5(words, tokenize = 'trigram case_sensitive 1')")
         database.execute("INSERT INTO w VALUES (?)", (f"หน้า {words} หลัง",))
-        found = database.execute("SELECT 1 FROM w WHERE w MATCH ?", (phrase(words),)).fetchone()
+        found = database.execute("SELECT 1 FROM w WHERE w MATCH ?", (fts_phrase(words),)).fetchone()
 
     assert len(words) < 3 or found
 

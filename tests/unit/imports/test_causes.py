@@ -4,27 +4,29 @@ import pytest
 
 from tests.support.files.word_files import document, p, r
 from web.cli.importing.read import findings_as_json
-from web.cli.importing.read_documents import as_compared
-from web.cli.language import speaking
+from web.cli.importing.read_documents import text_as_json
+from web.cli.language import use_language
 from web.core.text.imports.causes import notices
 from web.core.text.imports.word_documents import notices_of
 from workflows.imports.readers.causes import by_cause
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.plans.content.document_reader.reader import read_text
 
 
 @pytest.fixture(autouse=True)
 def _english():
-    with speaking("en"):
+    with use_language("en"):
         yield
 
 
 def at_rows(code, rows, sheet="แผน", **facts):
-    return [Finding(code=code, at=Place(sheet, row), **facts) for row in rows]
+    return [ReaderFinding(code=code, at=RowLocation(sheet, row), **facts) for row in rows]
 
 
 def test_a_layout_gives_one_notice_with_its_rows():
-    findings = at_rows(Code.JOINED, (4, 5, 6, 8), other=Place("แผน", 3)) + at_rows(Code.JOINED, (2, 3), sheet="ต่อ")
+    findings = at_rows(Code.JOINED, (4, 5, 6, 8), other=RowLocation("แผน", 3)) + at_rows(
+        Code.JOINED, (2, 3), sheet="ต่อ"
+    )
 
     (notice,) = notices(findings)
 
@@ -33,7 +35,7 @@ def test_a_layout_gives_one_notice_with_its_rows():
 
 
 def test_json_keeps_the_fields_of_the_first_finding_and_lists_all():
-    findings = [Finding(code=Code.NO_YEAR, at=Place(None, row), text=f"{row},000") for row in range(2, 602)]
+    findings = [ReaderFinding(code=Code.NO_YEAR, at=RowLocation(None, row), text=f"{row},000") for row in range(2, 602)]
 
     (entry,) = findings_as_json(findings)
 
@@ -43,7 +45,10 @@ def test_json_keeps_the_fields_of_the_first_finding_and_lists_all():
 
 
 def test_a_notice_stays_short_however_many_rows_it_has():
-    findings = [Finding(code=Code.ROW_UNUSED, at=Place(None, row), text=f"text {row}") for row in range(2, 20_000, 2)]
+    findings = [
+        ReaderFinding(code=Code.ROW_UNUSED, at=RowLocation(None, row), text=f"text {row}")
+        for row in range(2, 20_000, 2)
+    ]
 
     (notice,) = notices(findings)
 
@@ -60,7 +65,9 @@ def test_a_few_mistakes_stay_separate(count, causes):
 def test_years_share_a_cause_and_other_columns_do_not():
     years = [one for year in range(2020, 2032) for one in at_rows(Code.UNREADABLE, [2], field=f"values.{year}")]
     emails = at_rows(Code.UNREADABLE, range(2, 20), field="email")
-    columns = [Finding(code=Code.COLUMN_UNUSED, sheet=sheet, column=at, text=at) for sheet in "abc" for at in "DEF"]
+    columns = [
+        ReaderFinding(code=Code.COLUMN_UNUSED, sheet=sheet, column=at, text=at) for sheet in "abc" for at in "DEF"
+    ]
 
     assert [len(cause) for cause in by_cause([*years, *emails, *columns])] == [12, 18, 3, 3, 3]
 
@@ -68,7 +75,7 @@ def test_years_share_a_cause_and_other_columns_do_not():
 def test_a_frequent_note_about_a_document_is_given_once():
     text = read_text(document(*(p(f"ย่อหน้า {number} ", r("ผิด", "<w:strike/>")) for number in range(30))))
 
-    (notice,), (entry,) = notices_of(text), as_compared(text)["findings"]
+    (notice,), (entry,) = notices_of(text), text_as_json(text)["findings"]
 
     assert "29 more: “ย่อหน้า 1”, “ย่อหน้า 2”" in notice
     assert [row["at"]["block"] for row in entry["rows"]] == list(range(1, 31))

@@ -2,17 +2,17 @@
 
 import pytest
 
-from tests.support.imports.list_files import quoted
+from tests.support.imports.list_files import csv_text
 from web.core.text.areas import find_area
 from workflows.deadlines.holidays.imports import read_holidays
-from workflows.imports.readers.values.dates import read_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.organization.staff_import.reader import read_staff
 from workflows.participation.readers.opinions import read_opinions
 
 
 def opinions(heading, dates, choices=None):
     rows = [(heading, "ข้อเสนอแนะ"), *((date, "ขอให้ซ่อมถนน") for date in dates)]
-    return read_opinions(quoted(*rows).encode(), choices=choices)
+    return read_opinions(csv_text(*rows).encode(), choices=choices)
 
 
 @pytest.mark.parametrize(
@@ -40,14 +40,14 @@ def test_the_evidence_of_a_column_decides_or_the_reader_asks(heading, dates, fir
 
 
 def test_one_answer_settles_both_dates_of_a_staff_list():
-    content = quoted(("Name", "From", "To"), ("Mr. Ann Lee", "10/1/2023", "9/1/2027")).encode()
+    content = csv_text(("Name", "From", "To"), ("Mr. Ann Lee", "10/1/2023", "9/1/2027")).encode()
     (question,) = read_staff(content, province="TH-52").interpretation.questions
     read = read_staff(content, province="TH-52", choices={question.choice.key: "mdy"})
     assert (read.lines[0].told, read.findings) == ({"from": "2023-10-01", "to": "2027-09-01"}, [])
 
 
 def test_a_period_in_one_cell_can_put_the_month_first():
-    content = quoted(("Name", "Period"), ("Mr. Ann Lee", "10/1/2023 - 9/30/2027")).encode()
+    content = csv_text(("Name", "Period"), ("Mr. Ann Lee", "10/1/2023 - 9/30/2027")).encode()
     assert read_staff(content, province="TH-52").lines[0].told == {"from": "2023-10-01", "to": "2027-09-30"}
 
 
@@ -74,4 +74,4 @@ def test_weekdays_or_their_sequence_decide_for_holidays(text):
     ],
 )
 def test_a_timestamp_gives_the_day_in_thailand(text, day):
-    assert str(read_cell(text)) == f"2026-11-0{day}"
+    assert str(read_date_cell(text)) == f"2026-11-0{day}"

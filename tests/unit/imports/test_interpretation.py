@@ -6,12 +6,12 @@ import pytest
 
 from workflows.data.imports.reader import read_indicators
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Code, Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
-from workflows.imports.readers.interpretation.model import Check, CheckKind, Outcome, RowRole
+from workflows.imports.readers.findings import Code, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.model import Check, CheckKind, InterpretationOutcome, RowRole
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
-from workflows.imports.readers.sheets import Mark, MarkKind, Opened, Row, Sheet
+from workflows.imports.readers.sheets import MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
 from workflows.organization.staff_import.reader import read_staff
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.project_reader import read_projects
@@ -35,12 +35,14 @@ KINDS = {
 
 
 def sheet(*lines, name=None, **more):
-    rows = [Row(number, [cell or None for cell in line.split("|")]) for number, line in enumerate(lines, 1) if line]
+    rows = [
+        SheetRow(number, [cell or None for cell in line.split("|")]) for number, line in enumerate(lines, 1) if line
+    ]
     return Sheet(name=name, rows=rows, **more)
 
 
 def projects(*lines, choices=None, **more):
-    return read_projects(Opened([sheet(*lines, **more)]), province="TH-52", choices=choices)
+    return read_projects(OpenedFile([sheet(*lines, **more)]), province="TH-52", choices=choices)
 
 
 def names(found):
@@ -57,9 +59,9 @@ def codes(found):
 
 def test_a_clean_file_asks_nothing_and_every_row_has_a_role():
     found = projects("บัญชีโครงการ", HEADER, *ROWS, "|รวม|1050000", "หมายเหตุ ร่าง")
-    roles = [found.interpretation.roles[Place(None, row)] for row in range(1, 8)]
+    roles = [found.interpretation.roles[RowLocation(None, row)] for row in range(1, 8)]
     assert roles == ["heading", "heading", "data", "data", "data", "total", "note"]
-    assert (found.findings, found.interpretation.outcome) == ([], Outcome(3, 1_050_000))
+    assert (found.findings, found.interpretation.outcome) == ([], InterpretationOutcome(3, 1_050_000))
 
 
 def test_an_unexplained_total_asks_once_until_it_is_accepted():
@@ -71,7 +73,7 @@ def test_an_unexplained_total_asks_once_until_it_is_accepted():
 def test_a_total_in_words_settles_the_unit():
     found = projects("ที่|ชื่อโครงการ|2571", "1|โครงการถนน|1.5", "2|โครงการฝาย|2.5", "รวมเป็นเงินทั้งสิ้น (สี่ล้านบาทถ้วน)")
     [unit] = [one for one in found.interpretation.choices if one.aspect is Aspect.MONEY_UNIT]
-    assert (unit.value, unit.origin, unit.source.row, asked(found)) == ("million", Origin.CHECKED, 4, [])
+    assert (unit.value, unit.origin, unit.source.row, asked(found)) == ("million", ChoiceOrigin.CHECKED, 4, [])
     assert found.interpretation.outcome.baht == 4_000_000
 
 
@@ -82,7 +84,7 @@ def test_a_total_in_the_same_unit_settles_nothing():
 
 
 def test_a_struck_row_in_the_total_is_one_question_with_either_answer():
-    lines, marks = (HEADER, *ROWS, "|รวม|1050000"), [Mark(3, at, MarkKind.STRUCK) for at in range(3)]
+    lines, marks = (HEADER, *ROWS, "|รวม|1050000"), [MarkedCell(3, at, MarkKind.STRUCK) for at in range(3)]
     assert asked(projects(*lines, marks=marks)) == ["struck_out"]
     for answer, count in (("skip", 2), ("read", 3)):
         found = projects(*lines, marks=marks, choices={"struck_out": answer})
@@ -96,40 +98,42 @@ def test_the_number_of_passes_is_bounded(stated, most):
     def read(_opened, interpreter):
         passes.append(interpreter)
         for at in range(100):
-            interpreter.decide(Choice(aspect=Aspect.MONEY_UNIT, subject=str(at), value="a", options=("a", "b")))
+            interpreter.decide(
+                InterpretationChoice(aspect=Aspect.MONEY_UNIT, subject=str(at), value="a", options=("a", "b"))
+            )
         check = Check(kind=CheckKind.COUNT, source=CellRef(None, 1), stated=Decimal(stated), read=Decimal(1))
         interpreter.checks.append(check)
         return Reading([], [])
 
-    interpret(Opened([sheet("a")]), None, read)
+    interpret(OpenedFile([sheet("a")]), None, read)
     assert len(passes) == most
 
 
 def test_a_row_that_a_reader_forgets_is_reported():
     def read(_opened, interpreter):
-        interpreter.roles[Place(None, 1)] = RowRole.DATA
+        interpreter.roles[RowLocation(None, 1)] = RowRole.DATA
         return Reading([], [])
 
-    found = interpret(Opened([sheet(*ROWS[:2])]), None, read)
+    found = interpret(OpenedFile([sheet(*ROWS[:2])]), None, read)
     assert [(one.code, one.at.row) for one in found.findings] == [(Code.ROW_UNUSED, 2)]
-    assert found.interpretation.roles[Place(None, 2)] is RowRole.REJECTED
+    assert found.interpretation.roles[RowLocation(None, 2)] is RowRole.REJECTED
 
 
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("role", list(RowRole))
 def test_every_reader_obeys_the_role_of_a_row(kind, role):
     read, lines = KINDS[kind]
-    found = read(Opened([sheet(*lines)]), choices={"row:4": role})
+    found = read(OpenedFile([sheet(*lines)]), choices={"row:4": role})
     is_read = role == "data" or (kind, role) == ("indicators", "total")  # The total of a statistic is a value too.
-    assert (found.interpretation.roles[Place(None, 4)], len(found.lines)) == (role, 3 if is_read else 2)
+    assert (found.interpretation.roles[RowLocation(None, 4)], len(found.lines)) == (role, 3 if is_read else 2)
 
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_every_reader_obeys_sheets_and_ranges(kind):
     read, lines = KINDS[kind]
-    file = Opened([sheet(*lines, name="Sheet1"), sheet(*lines, name="Sheet2")])
+    file = OpenedFile([sheet(*lines, name="Sheet1"), sheet(*lines, name="Sheet2")])
     found = read(file, choices={"sheet@Sheet1": "skip", "range": "A1:C3"})
-    assert [line.at for line in found.lines] == [Place("Sheet2", 2), Place("Sheet2", 3)]
+    assert [line.at for line in found.lines] == [RowLocation("Sheet2", 2), RowLocation("Sheet2", 3)]
     assert {Code.SHEET_SKIPPED, Code.ROWS_EXCLUDED} <= {*codes(found)}
     assert len(found.interpretation.roles) == 8
 
@@ -137,7 +141,7 @@ def test_every_reader_obeys_sheets_and_ranges(kind):
 @pytest.mark.parametrize("kind", KINDS)
 def test_confirming_every_proposal_changes_nothing(kind):
     read, lines = KINDS[kind]
-    file = Opened([sheet("จังหวัดลำปาง", *lines)])
+    file = OpenedFile([sheet("จังหวัดลำปาง", *lines)])
     found = read(file)
     again = read(file, choices={one.key: one.value for one in found.interpretation.choices})
     assert (again.lines, again.findings) == (found.lines, found.findings)
@@ -181,8 +185,8 @@ def test_a_group_heading_that_equals_a_title_still_begins_its_group():
 
 def test_a_last_row_whose_value_looks_like_a_year_is_no_header():
     lines = ("จังหวัด|ปี|เดือน|รายการ|จำนวน", "ลำปาง|2568|ธันวาคม|ผู้บาดเจ็บ|120", "ลำปาง|2568|รวม|ผู้บาดเจ็บ|69")
-    found = read_indicators(Opened([sheet(*lines)]), province="TH-52")
-    assert found.interpretation.roles[Place(None, 3)] in (RowRole.DATA, RowRole.TOTAL)
+    found = read_indicators(OpenedFile([sheet(*lines)]), province="TH-52")
+    assert found.interpretation.roles[RowLocation(None, 3)] in (RowRole.DATA, RowRole.TOTAL)
 
 
 @pytest.mark.parametrize(
@@ -191,7 +195,7 @@ def test_a_last_row_whose_value_looks_like_a_year_is_no_header():
 )
 def test_only_a_gap_makes_running_numbers_differ(numbers, stated):
     lines = map("|".join, zip(numbers.split(), PEOPLE, strict=True))
-    found = read_staff(Opened([sheet("ลำดับ|ชื่อ-สกุล|ตำแหน่ง", *lines)]), province="TH-52")
+    found = read_staff(OpenedFile([sheet("ลำดับ|ชื่อ-สกุล|ตำแหน่ง", *lines)]), province="TH-52")
     assert [(check.stated, check.read) for check in found.interpretation.checks] == [(stated, 5)]
 
 
@@ -233,10 +237,10 @@ def test_a_meaning_of_another_kind_of_list_is_asked_about():
 
 def test_an_office_heading_that_equals_the_title_still_begins_its_group():
     first, second = "สำนักงานเกษตรจังหวัด", "สำนักงานประมงจังหวัด"
-    file = Opened([sheet(first, "ชื่อ-สกุล|ตำแหน่ง", PEOPLE[0], second, PEOPLE[1], first, PEOPLE[2])])
+    file = OpenedFile([sheet(first, "ชื่อ-สกุล|ตำแหน่ง", PEOPLE[0], second, PEOPLE[1], first, PEOPLE[2])])
     assert [line.unit for line in read_staff(file, province="TH-52").lines][1:] == [second, first]
 
 
 def test_more_records_than_running_numbers_is_a_question():
     lines = (f"1|{PEOPLE[0]}", f"2|{PEOPLE[1]}", "|นายปิติ คำแก้ว", f"3|{PEOPLE[3]}")
-    assert asked(read_staff(Opened([sheet("ลำดับ|ชื่อ-สกุล|ตำแหน่ง", *lines)]), province="TH-52")) == ["mismatch"]
+    assert asked(read_staff(OpenedFile([sheet("ลำดับ|ชื่อ-สกุล|ตำแหน่ง", *lines)]), province="TH-52")) == ["mismatch"]

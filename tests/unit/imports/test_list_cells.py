@@ -16,16 +16,16 @@ from tests.support.imports.formatted_files import (
     STRUCK,
     WEIR,
     WHITE,
-    raised,
     styled,
+    with_superscript,
 )
 from tests.support.imports.list_files import rewritten, workbook
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
 from workflows.imports.readers.cells.preparation import prepare
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Outcome
-from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.interpretation.model import InterpretationOutcome
+from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.values.scales import in_unit
 
 
@@ -35,9 +35,9 @@ class Seen:
         content = content.encode() if isinstance(content, str) else content
         opened, findings = prepare(open_file(content), interpreter, **options)
         self.sheet = opened.sheets[0]
-        self.rows = [[shown(value) for value in row.values] for row in self.sheet.rows]
+        self.rows = [[format_cell_value(value) for value in row.values] for row in self.sheet.rows]
         self.findings = [(one.code, one.at.row, one.kind) for one in findings]
-        self.questions = [one.choice.key for one in interpreter.result(Outcome(0)).questions]
+        self.questions = [one.choice.key for one in interpreter.result(InterpretationOutcome(0)).questions]
         self.roles = {at.row: role for at, role in interpreter.roles.items()}
 
 
@@ -114,16 +114,16 @@ def test_a_number_is_scaled_exactly_once(number, code, without_unit, in_millions
 @pytest.mark.parametrize(
     ("cell", "text"),
     [
-        *((raised("7.5", mark), "7.5") for mark in ("2", "1/", "(1)", "1,2", "p", "*", "ก")),
+        *((with_superscript("7.5", mark), "7.5") for mark in ("2", "1/", "(1)", "1,2", "p", "*", "ก")),
         *((typed, "7.5") for typed in ("7.5¹²", "7.5 1/", "7.5¹/", "7.5⁽¹⁾", "7.5**", "7.5[1]", "'7.5")),
-        (raised("", "1", "75"), "75"),
-        (raised("", "1/", "75"), "75"),
-        (raised("ปี 2566", "p"), "ปี 2566"),
-        (raised("พื้นที่ (กม.", "2", ")"), "พื้นที่ (กม.²)"),
-        (raised("โรงแรม", "2"), "โรงแรม"),
-        (raised("1.5×10", "6"), "1.5×10⁶"),
-        (raised("1", "st"), "1st"),
-        (raised("", "1/", "ข้อมูลเบื้องต้น"), "1/ ข้อมูลเบื้องต้น"),
+        (with_superscript("", "1", "75"), "75"),
+        (with_superscript("", "1/", "75"), "75"),
+        (with_superscript("ปี 2566", "p"), "ปี 2566"),
+        (with_superscript("พื้นที่ (กม.", "2", ")"), "พื้นที่ (กม.²)"),
+        (with_superscript("โรงแรม", "2"), "โรงแรม"),
+        (with_superscript("1.5×10", "6"), "1.5×10⁶"),
+        (with_superscript("1", "st"), "1st"),
+        (with_superscript("", "1/", "ข้อมูลเบื้องต้น"), "1/ ข้อมูลเบื้องต้น"),
         ("ประชากร1/ (คน¹)", "ประชากร (คน)"),
         *((kept, kept) for kept in ("PM₂.₅ (µg/m³)", "1/10/2566", "บ้านเลขที่ 5/1", "7.51/", "หมู่ 1/\nหมู่ 2")),
     ],
@@ -133,7 +133,7 @@ def test_footnote_marks_are_not_digits(cell, text):
 
 
 def test_statistics_keep_the_marks_of_provisional_figures():
-    seen = Seen(workbook(["7.5*", raised("7.5", "1/"), raised("2566", "p")]), keeps_status=True)
+    seen = Seen(workbook(["7.5*", with_superscript("7.5", "1/"), with_superscript("2566", "p")]), keeps_status=True)
 
     assert seen.rows == [["7.5*", "7.5 1/", "2566 p"]]
 

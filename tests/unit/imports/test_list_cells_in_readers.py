@@ -14,8 +14,8 @@ from tests.support.imports.formatted_files import (
     STRAY_QUOTES,
     STRUCK,
     WEIR,
-    raised,
     styled,
+    with_superscript,
 )
 from tests.support.imports.list_files import HEADS, PEOPLE, workbook
 from web.core.text.areas import find_area
@@ -73,7 +73,7 @@ def test_a_total_that_includes_a_struck_out_row_does_not_bring_it_back():
 
 @pytest.mark.parametrize(("unit", "value"), [("คน", "2512345"), ("ล้านคน", "2.512345"), ("สายพันธุ์", "2512345")])
 def test_scaled_statistics_match_their_unit(unit, value):
-    rows = [("ตัวชี้วัด", "หน่วย", 2565, 2566), ("ผู้เยี่ยมเยือน", unit, 2_512_345, raised("2.6", "1/"))]
+    rows = [("ตัวชี้วัด", "หน่วย", 2565, 2566), ("ผู้เยี่ยมเยือน", unit, 2_512_345, with_superscript("2.6", "1/"))]
     [line] = read_indicators(styled(rows, {"C2": MILLIONS}), province="TH-52").lines
 
     assert line.values == {2022: Decimal(value), 2023: Decimal("2.6")}

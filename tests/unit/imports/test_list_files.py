@@ -11,19 +11,19 @@ import pytest
 from tests.support.imports.list_files import (
     HEADS,
     PEOPLE,
+    delimited_text,
     open_document,
     rewritten,
-    separated,
     strict,
     web_page,
     workbook,
 )
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import MOST_ROWS, Area, Value
+from workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
 from workflows.organization.staff_import.reader import read_staff
 
-TEXT = separated(HEADS, *PEOPLE)
+TEXT = delimited_text(HEADS, *PEOPLE)
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(504)
 GARBLED = "".join(bytes([byte]).decode("cp874", "ignore") or chr(byte) for byte in TEXT.encode())
 """What Excel shows, and saves, of a UTF-8 file without a mark."""
@@ -42,9 +42,9 @@ LOST = "".join("?" if "\x80" <= char < "\xa0" else char for char in GARBLED)
         pytest.param(TEXT.encode("cp874"), id="windows-874"),
         pytest.param(TEXT.encode("utf-16"), id="utf-16"),
         pytest.param(TEXT.encode("utf-16-le"), id="utf-16 without a mark"),
-        pytest.param(separated(HEADS, *PEOPLE, by="\t").encode(), id="pasted from excel"),
-        pytest.param(separated(HEADS, *PEOPLE, by=";", ends="\n").encode("cp874"), id="semicolons"),
-        pytest.param(("sep=;\r" + separated(HEADS, *PEOPLE, by=";", ends="\r")).encode(), id="sep= and old ends"),
+        pytest.param(delimited_text(HEADS, *PEOPLE, by="\t").encode(), id="pasted from excel"),
+        pytest.param(delimited_text(HEADS, *PEOPLE, by=";", ends="\n").encode("cp874"), id="semicolons"),
+        pytest.param(("sep=;\r" + delimited_text(HEADS, *PEOPLE, by=";", ends="\r")).encode(), id="sep= and old ends"),
         pytest.param(TEXT.replace("ใจดี", "ใจดี\0").encode(), id="signs that no text has"),
         pytest.param(GARBLED.encode(), id="utf-8 that was taken for windows-874"),
     ],
@@ -62,28 +62,34 @@ def test_the_same_list_comes_out_of_every_file(content: bytes) -> None:
 @pytest.mark.parametrize(
     ("content", "reason"),
     [
-        (b"", Reason.EMPTY),
-        (b" \r\n", Reason.EMPTY),
-        (OLE + "Workbook".encode("utf-16-le"), Reason.BROKEN),
-        (OLE + "WordDocument".encode("utf-16-le"), Reason.OLD_FORMAT),
-        (OLE + "EncryptedPackage".encode("utf-16-le"), Reason.ENCRYPTED),
-        (b'<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">', Reason.OLD_FORMAT),
-        (b"%PDF-1.7\n", Reason.NOT_A_LIST),
-        (b"\x89PNG\r\n\x1a\n", Reason.NOT_A_LIST),
-        (b"\x00\x01\x02", Reason.NOT_A_LIST),
-        (rewritten(workbook(HEADS), (b"xl/", b"ppt/")), Reason.NOT_A_LIST),
-        (open_document(HEADS, *PEOPLE, kind="text"), Reason.NOT_A_LIST),
-        (workbook(HEADS, *PEOPLE)[:3000], Reason.BROKEN),
-        (rewritten(workbook(HEADS), (b"<worksheet", b"<!DOCTYPE a [<!ENTITY a 'a'>]><worksheet")), Reason.BROKEN),
-        (LOST.encode("cp874"), Reason.GARBLED),
-        (workbook(), Reason.NO_TABLE),
-        (workbook(HEADS), Reason.NO_TABLE),
-        (workbook(("โครงการ", "งบประมาณ"), ("ก่อสร้างถนน", 1)), Reason.NO_TABLE),
-        (separated(*[("ก",)] * (MOST_ROWS + 1)).encode(), Reason.TOO_LARGE),
-        (separated(["ก"] * 201).encode(), Reason.TOO_LARGE),
+        (b"", UnreadableReason.EMPTY),
+        (b" \r\n", UnreadableReason.EMPTY),
+        (OLE + "Workbook".encode("utf-16-le"), UnreadableReason.BROKEN),
+        (OLE + "WordDocument".encode("utf-16-le"), UnreadableReason.OLD_FORMAT),
+        (OLE + "EncryptedPackage".encode("utf-16-le"), UnreadableReason.ENCRYPTED),
+        (
+            b'<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">',
+            UnreadableReason.OLD_FORMAT,
+        ),
+        (b"%PDF-1.7\n", UnreadableReason.NOT_A_LIST),
+        (b"\x89PNG\r\n\x1a\n", UnreadableReason.NOT_A_LIST),
+        (b"\x00\x01\x02", UnreadableReason.NOT_A_LIST),
+        (rewritten(workbook(HEADS), (b"xl/", b"ppt/")), UnreadableReason.NOT_A_LIST),
+        (open_document(HEADS, *PEOPLE, kind="text"), UnreadableReason.NOT_A_LIST),
+        (workbook(HEADS, *PEOPLE)[:3000], UnreadableReason.BROKEN),
+        (
+            rewritten(workbook(HEADS), (b"<worksheet", b"<!DOCTYPE a [<!ENTITY a 'a'>]><worksheet")),
+            UnreadableReason.BROKEN,
+        ),
+        (LOST.encode("cp874"), UnreadableReason.GARBLED),
+        (workbook(), UnreadableReason.NO_TABLE),
+        (workbook(HEADS), UnreadableReason.NO_TABLE),
+        (workbook(("โครงการ", "งบประมาณ"), ("ก่อสร้างถนน", 1)), UnreadableReason.NO_TABLE),
+        (delimited_text(*[("ก",)] * (MAX_ROWS + 1)).encode(), UnreadableReason.TOO_LARGE),
+        (delimited_text(["ก"] * 201).encode(), UnreadableReason.TOO_LARGE),
     ],
 )
-def test_what_cannot_be_read_is_refused_with_its_reason(content: bytes, reason: Reason) -> None:
+def test_what_cannot_be_read_is_refused_with_its_reason(content: bytes, reason: UnreadableReason) -> None:
     with pytest.raises(FileUnreadable) as refused:
         read_staff(content, province="TH-52")
 
@@ -151,7 +157,7 @@ def test_hidden_and_merged_parts_are_known_and_hidden_sheets_are_none() -> None:
 
     (sheet,) = open_file(content).sheets
 
-    assert (sheet.name, set(sheet.hidden_columns), list(sheet.merged)) == ("รายชื่อ", {1}, [Area(1, 0, 2, 0)])
+    assert (sheet.name, set(sheet.hidden_columns), list(sheet.merged)) == ("รายชื่อ", {1}, [CellRange(1, 0, 2, 0)])
 
 
 def test_a_web_page_has_the_rows_and_merged_cells_that_excel_shows() -> None:
@@ -165,11 +171,11 @@ def test_a_web_page_has_the_rows_and_merged_cells_that_excel_shows() -> None:
         (3, [None, "ค\nง", "จ"]),
         (4, ["ท้าย"]),
     ]
-    assert list(sheet.merged) == [Area(2, 0, 3, 0), Area(2, 1, 2, 2)]
+    assert list(sheet.merged) == [CellRange(2, 0, 3, 0), CellRange(2, 1, 2, 2)]
 
 
 def test_formatted_rows_without_content_count_for_nothing() -> None:
-    rows = "".join(f'<row r="{number}" ht="21"><c r="A{number}" s="0"/></row>' for number in range(2, 3 * MOST_ROWS))
+    rows = "".join(f'<row r="{number}" ht="21"><c r="A{number}" s="0"/></row>' for number in range(2, 3 * MAX_ROWS))
 
     assert _values(_sheet(f'<row r="1"><c r="A1" t="str"><v>ก</v></c></row>{rows}')) == [(1, ["ก"])]
 
@@ -179,11 +185,11 @@ def test_formatted_rows_without_content_count_for_nothing() -> None:
     [
         f'<row r="1">{" " * 70_000_000}</row>',  # unpacks to more than it says lists have
         f'<row r="1">{"<c><v>1</v></c>" * 300_000}</row>',
-        "".join(f'<row r="{number}"><c><v>1</v></c></row>' for number in range(1, 2 * MOST_ROWS)),
+        "".join(f'<row r="{number}"><c><v>1</v></c></row>' for number in range(1, 2 * MAX_ROWS)),
     ],
 )
 def test_what_unpacks_to_more_than_a_list_is_refused(sheet: str) -> None:
     with pytest.raises(FileUnreadable) as refused:
         open_file(_sheet(sheet))
 
-    assert refused.value.reason is Reason.TOO_LARGE
+    assert refused.value.reason is UnreadableReason.TOO_LARGE

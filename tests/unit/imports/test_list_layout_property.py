@@ -7,7 +7,7 @@ from tests.support.speedups.turns import IN_FULL
 from workflows.budget.readers.budget.reader import read_budget
 from workflows.budget.readers.progress.reader import read_progress
 from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.project_reader import read_projects
@@ -82,7 +82,7 @@ def check(kind, layout):
         expected = [*expected, (*expected[0][:2], "NORTH", dict(zip(known.YEARS, known.NORTHERN_INCOME, strict=True)))]
 
     assert [fields(line) for line in found.lines] == expected, layout
-    rows = {Place(sheet.name, row.number) for sheet in opened.sheets for row in sheet.rows}
+    rows = {RowLocation(sheet.name, row.number) for sheet in opened.sheets for row in sheet.rows}
     assert found.interpretation.roles.keys() == rows, layout
 
 

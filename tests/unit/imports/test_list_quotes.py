@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.delimited_text import read_text
 from workflows.imports.readers.pasted import read_lines
 
@@ -88,7 +88,7 @@ def test_a_text_that_is_larger_than_an_excel_sheet_is_refused(filler):
     with pytest.raises(FileUnreadable) as refusal:
         read_text("a,b\n" + filler * 1_100_000)
 
-    assert refusal.value.reason is Reason.TOO_LARGE
+    assert refusal.value.reason is UnreadableReason.TOO_LARGE
 
 
 def test_empty_rows_do_not_count_towards_the_row_limit():

@@ -6,14 +6,14 @@ import pytest
 
 from tests.support.imports import list_files as files
 from tests.support.imports.list_files import open_document, rewritten, workbook
-from web.cli.language import speaking
-from web.core.text.imports.spreadsheets import refusal_words
+from web.cli.language import use_language
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from workflows.data.imports.reader import read_indicators
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.hidden_data import file_findings
-from workflows.imports.readers.sheets import MOST_COLUMNS
+from workflows.imports.readers.sheets import MAX_COLUMNS
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.project_reader import read_projects
 
@@ -26,20 +26,20 @@ KINDS = [
 
 @pytest.mark.parametrize(("read", "rows", "cell"), KINDS)
 def test_they_are_findings_of_a_list_and_causes_of_a_refusal(read, rows, cell) -> None:
-    more = {"เก่า": [*rows, ["ก"] * (MOST_COLUMNS + 1)], "ว่าง": []}
+    more = {"เก่า": [*rows, ["ก"] * (MAX_COLUMNS + 1)], "ว่าง": []}
 
     found = read(workbook(*rows[:2], (*rows[2][:-1], "=1+1"), more=more, hidden_sheets=list(more)), province="TH-52")
     with pytest.raises(FileUnreadable) as refused:
         read(workbook(["=เก่า!A1"] * 22, more=more, hidden_sheets=list(more)), province="TH-52")
 
-    assert [line.at for line in found.lines] == [Place("รายชื่อ", 2), Place("รายชื่อ", 3)]
+    assert [line.at for line in found.lines] == [RowLocation("รายชื่อ", 2), RowLocation("รายชื่อ", 3)]
     assert list(found.findings) == [
-        Finding(code=Code.HIDDEN_SHEET, sheet="เก่า"),
-        Finding(code=Code.UNCOMPUTED, at=Place("รายชื่อ", 3), text=cell),
-        *([Finding(code=Code.ASSUMED, kind="money_unit", text="baht")] if read is read_projects else []),
+        ReaderFinding(code=Code.HIDDEN_SHEET, sheet="เก่า"),
+        ReaderFinding(code=Code.UNCOMPUTED, at=RowLocation("รายชื่อ", 3), text=cell),
+        *([ReaderFinding(code=Code.ASSUMED, kind="money_unit", text="baht")] if read is read_projects else []),
     ]
-    with speaking("en"):
-        _wrong, hidden, formulas, *_rest = refusal_words(refused.value, "a.xlsx")
+    with use_language("en"):
+        _wrong, hidden, formulas, *_rest = describe_unreadable_spreadsheet(refused.value, "a.xlsx")
     assert "“เก่า” is hidden" in hidden
     assert "T1 … (+2) were saved without their values and read as empty. Open the file in Excel" in formulas
 
@@ -69,4 +69,4 @@ def test_those_of_libreoffice_are_told_too() -> None:
     hidden = rewritten(content, (b"<table:table ", style + b'<table:table table:style-name="h" '))
 
     assert [(one.code, one.text) for one in file_findings(open_file(formula))] == [(Code.UNCOMPUTED, "B1")]
-    assert file_findings(open_file(hidden)) == [Finding(code=Code.HIDDEN_SHEET, sheet="รายชื่อ")]
+    assert file_findings(open_file(hidden)) == [ReaderFinding(code=Code.HIDDEN_SHEET, sheet="รายชื่อ")]

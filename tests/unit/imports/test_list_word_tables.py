@@ -6,7 +6,7 @@ from zipfile import ZipFile
 import pytest
 
 from tests.support.files.word_files import document, p, r, table
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.sheets import MarkKind
 from workflows.plans.content.project_reader import read_projects
@@ -80,7 +80,7 @@ def test_a_document_without_a_table_is_not_a_list():
     with pytest.raises(FileUnreadable) as refused:
         cells(p("บทที่ 1"))
 
-    assert (refused.value.reason, refused.value.facts["kind"]) == (Reason.NOT_A_LIST, "document")
+    assert (refused.value.reason, refused.value.facts["kind"]) == (UnreadableReason.NOT_A_LIST, "document")
 
 
 @pytest.mark.parametrize(

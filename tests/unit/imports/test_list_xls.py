@@ -8,9 +8,9 @@ import pytest
 import xlwt
 
 from tests.support.imports.list_layouts import xls
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.format_detection import load_file, open_file
-from workflows.imports.readers.sheets import LARGEST, MOST_ROWS, Area, MarkKind
+from workflows.imports.readers.sheets import MAX_FILE_BYTES, MAX_ROWS, CellRange, MarkKind
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.project_reader import read_projects
 
@@ -68,7 +68,7 @@ def test_merged_and_hidden_parts_are_known():
     opened = open_file(xls(("ก", "ข", "ค"), edit=edit))
 
     [sheet] = opened.sheets
-    assert (sheet.merged, sheet.hidden_columns, sheet.hidden_rows) == ([Area(2, 0, 3, 1)], {2}, {1})
+    assert (sheet.merged, sheet.hidden_columns, sheet.hidden_rows) == ([CellRange(2, 0, 3, 1)], {2}, {1})
     assert opened.hidden == ["เก่า"]
 
 
@@ -84,9 +84,9 @@ def test_refusals_name_the_cause():
     content = xls(("ก",))
     with_password = content.replace(struct.pack("<3H", 0xE1, 2, 1200), struct.pack("<3H", 0x2F, 2, 1))
 
-    assert reason_for(content[:1_000]) is Reason.BROKEN
-    assert reason_for(with_password) is Reason.ENCRYPTED
-    assert reason_for(xls(*[(1,)] * (MOST_ROWS + 1))) is Reason.TOO_LARGE
+    assert reason_for(content[:1_000]) is UnreadableReason.BROKEN
+    assert reason_for(with_password) is UnreadableReason.ENCRYPTED
+    assert reason_for(xls(*[(1,)] * (MAX_ROWS + 1))) is UnreadableReason.TOO_LARGE
     with pytest.raises(FileUnreadable, match="spreadsheet"):
         read_text(content)
 
@@ -102,13 +102,13 @@ def test_a_damaged_file_is_read_or_refused():
         except FileUnreadable as error:
             outcomes.add(error.reason)
 
-    assert outcomes == {1, Reason.BROKEN}
+    assert outcomes == {1, UnreadableReason.BROKEN}
 
 
 def test_an_oversized_file_is_refused_without_reading_it(tmp_path):
     with (tmp_path / "large.csv").open("wb") as write_only:
-        write_only.truncate(LARGEST + 1)
+        write_only.truncate(MAX_FILE_BYTES + 1)
         with pytest.raises(FileUnreadable) as refused:
             load_file(write_only)
 
-    assert refused.value.reason is Reason.TOO_LARGE
+    assert refused.value.reason is UnreadableReason.TOO_LARGE

@@ -15,7 +15,7 @@ from workflows.data.imports.reader import read_indicators
 from workflows.imports.models import RememberedChoice
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.remembered_choices import Recalled, forget, recall, remember
+from workflows.imports.remembered_choices import RecalledChoices, forget, recall, remember
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.project_reader import read_projects
 
@@ -55,15 +55,15 @@ def test_a_column_is_recognised_in_another_position_and_year_for_the_same_office
     imported(session, LARGE, {"column:B": "unit"})
     moved = [("บัญชีใหม่",), ("โครงการ", "ปี 2572", "เจ้า เรื่อง"), ("สร้างถนน", 900_000, "แขวง")]
 
-    assert recalled(session, moved) == Recalled({"column:C@new": "unit"})
-    assert recalled(session, moved, office="TH-51") == recalled(session, moved, kind="staff") == Recalled()
-    assert recalled(session, [(*HEADS, "พื้นที่"), *LARGE[1:]]) == Recalled()
+    assert recalled(session, moved) == RecalledChoices({"column:C@new": "unit"})
+    assert recalled(session, moved, office="TH-51") == recalled(session, moved, kind="staff") == RecalledChoices()
+    assert recalled(session, [(*HEADS, "พื้นที่"), *LARGE[1:]]) == RecalledChoices()
 
 
 def test_a_unit_is_only_offered_for_similar_amounts(session):
     imported(session, SMALL, {"money_unit": "million"})
 
-    assert recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]) == Recalled(offered={"money_unit@new": "million"})
+    assert recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]) == RecalledChoices(offered={"money_unit@new": "million"})
 
 
 def test_a_unit_that_the_file_confirms_needs_no_answer(session):
@@ -71,7 +71,7 @@ def test_a_unit_that_the_file_confirms_needs_no_answer(session):
     rows = [*SMALL, ("รวมเป็นเงิน 6,500,000 บาท",)]
 
     read = interpret(open_file(workbook(*rows)), {})
-    assert (recalled(session, rows), read.questions, read.outcome.baht) == (Recalled(), [], 6_500_000)
+    assert (recalled(session, rows), read.questions, read.outcome.baht) == (RecalledChoices(), [], 6_500_000)
 
 
 @pytest.mark.parametrize(
@@ -82,14 +82,14 @@ def test_a_unit_that_the_file_confirms_needs_no_answer(session):
 def test_a_unit_is_not_applied_against_the_file(session, rows):
     imported(session, SMALL, {"money_unit": "million"})
 
-    assert recalled(session, rows) == Recalled()
+    assert recalled(session, rows) == RecalledChoices()
 
 
 def test_the_year_of_a_column_is_applied_to_the_same_headings(session):
     rows = [("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000)]
     imported(session, rows, {"column:A": "name", "column:B": "year:2028"})
 
-    assert recalled(session, rows) == Recalled({"column:A@new": "name", "column:B@new": "year:2028"})
+    assert recalled(session, rows) == RecalledChoices({"column:A@new": "name", "column:B@new": "year:2028"})
 
 
 def test_choices_about_one_file_are_not_stored(session):
@@ -106,7 +106,7 @@ def test_choices_can_be_replaced_and_forgotten(session):
 
     opened = open_file(workbook(*LARGE))
     forget(session, "TH-52", "projects", opened, interpret(opened, {}))
-    assert recalled(session, LARGE) == Recalled()
+    assert recalled(session, LARGE) == RecalledChoices()
 
 
 def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
@@ -114,7 +114,7 @@ def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
     imported(session, rows, {"column:B": "total"})
 
     assert recalled(session, rows).applied == {"column:B@new": "total"}
-    assert recalled(session, [*rows, ("รวม", None, 700_000)]) == Recalled(offered={"column:B@new": "total"})
+    assert recalled(session, [*rows, ("รวม", None, 700_000)]) == RecalledChoices(offered={"column:B@new": "total"})
 
 
 @pytest.mark.parametrize("field", ["unit", "year:2029"])
@@ -127,7 +127,7 @@ def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
         migration.upgrade()
         session.execute(text("ALTER TABLE import_remembered_choice ADD import_id INTEGER"))
 
-    assert recalled(session, LARGE) == Recalled({"column:B@new": field})
+    assert recalled(session, LARGE) == RecalledChoices({"column:B@new": field})
 
 
 def test_the_year_of_a_column_is_only_offered_once_the_other_years_have_moved(session):
@@ -135,8 +135,8 @@ def test_the_year_of_a_column_is_only_offered_once_the_other_years_have_moved(se
     imported(session, rows, {"column:C": "year:2029"})
     later = [("โครงการ", "ปี 2572", "ก้อนถัดไป"), rows[1]]
 
-    assert recalled(session, rows) == Recalled({"column:C@new": "year:2029"})
-    assert recalled(session, later) == Recalled(offered={"column:C@new": "year:2029"})
+    assert recalled(session, rows) == RecalledChoices({"column:C@new": "year:2029"})
+    assert recalled(session, later) == RecalledChoices(offered={"column:C@new": "year:2029"})
 
 
 def test_header_rows_are_found_by_their_text_and_can_be_forgotten(session):
@@ -144,13 +144,13 @@ def test_header_rows_are_found_by_their_text_and_can_be_forgotten(session):
     imported(session, rows, {"header_rows": "2-3", "column:A": "name", "column:B": "total"})
 
     expected = {"header_rows@new": "3-4", "column:A@new": "name", "column:B@new": "total"}
-    assert recalled(session, [("บัญชีใหม่",), *rows]) == Recalled(expected)
-    assert recalled(session, LARGE) == Recalled()
+    assert recalled(session, [("บัญชีใหม่",), *rows]) == RecalledChoices(expected)
+    assert recalled(session, LARGE) == RecalledChoices()
     assert recalled(session, [*LARGE, *rows]).applied == {}, "it would drop the table above"
 
     opened = open_file(workbook(*rows))
     forget(session, "TH-52", "projects", opened, interpret(opened, {}))
-    assert recalled(session, rows) == Recalled()
+    assert recalled(session, rows) == RecalledChoices()
 
 
 def recalled_with(session, read, choices, first, second=None):
@@ -162,8 +162,8 @@ def recalled_with(session, read, choices, first, second=None):
 def test_a_date_order_is_applied_unless_the_file_shows_another(session):
     rows, choices = [("วันที่", "ความคิดเห็น"), ("3/4/2026", "ขอฝาย")], {"date_order:A@S": "mdy"}
 
-    assert recalled_with(session, read_opinions, choices, rows) == Recalled(choices)
-    assert recalled_with(session, read_opinions, choices, rows, [*rows, ("25/4/2026", "ขอถนน")]) == Recalled()
+    assert recalled_with(session, read_opinions, choices, rows) == RecalledChoices(choices)
+    assert recalled_with(session, read_opinions, choices, rows, [*rows, ("25/4/2026", "ขอถนน")]) == RecalledChoices()
 
 
 def test_a_record_start_is_applied_unless_it_breaks_a_count(session):
@@ -172,8 +172,8 @@ def test_a_record_start_is_applied_unless_it_breaks_a_count(session):
     imported(session, unnumbered, {"record_start": "amount"})
     imported(session, rows, {"record_start": "row"})
 
-    assert recalled(session, unnumbered) == Recalled({"record_start@new": "amount"})
-    assert recalled(session, [*rows, (None, "รวม 2 โครงการ")]) == Recalled()
+    assert recalled(session, unnumbered) == RecalledChoices({"record_start@new": "amount"})
+    assert recalled(session, [*rows, (None, "รวม 2 โครงการ")]) == RecalledChoices()
 
 
 def test_an_area_and_a_decimal_mark_are_only_offered(session):

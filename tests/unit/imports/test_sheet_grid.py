@@ -1,12 +1,16 @@
 """A page of the sheet preview keeps the merged areas and the formatting of the file."""
 
 from web.imports.sheet_grid import lay_out, visible_columns
-from workflows.imports.readers.sheets import Area, Mark, MarkKind, Row, Sheet
+from workflows.imports.readers.sheets import CellRange, MarkedCell, MarkKind, Sheet, SheetRow
 
 
 def test_a_merged_area_is_clipped_to_the_page_and_keeps_its_value():
-    rows = [Row(1, ["group", None, None, 1]), Row(2, [None, None, None, 2571]), Row(5, [None, None, None, 25000.5])]
-    merged, marks = [Area(1, 0, 9, 2), Area(2, 2, 2, 3)], [Mark(5, 3, MarkKind.STRUCK)]
+    rows = [
+        SheetRow(1, ["group", None, None, 1]),
+        SheetRow(2, [None, None, None, 2571]),
+        SheetRow(5, [None, None, None, 25000.5]),
+    ]
+    merged, marks = [CellRange(1, 0, 9, 2), CellRange(2, 2, 2, 3)], [MarkedCell(5, 3, MarkKind.STRUCK)]
     sheet = Sheet(name="S", rows=rows, merged=merged, hidden_columns={1}, marks=marks)
 
     grid = lay_out(sheet, rows[1:], visible_columns(sheet), buddhist=True)

@@ -11,11 +11,17 @@ from hypothesis import strategies as st
 from workflows.core.calendar import BANGKOK
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.preferences import NOWHERE, NewTasks, Quiet, Reach, Wishes
-from workflows.notifications.scheduling import after_quiet, next_morning, plan
+from workflows.notifications.preferences import (
+    IN_APP_ONLY,
+    NewTaskTiming,
+    NotificationPreferences,
+    QuietHours,
+    RecipientSettings,
+)
+from workflows.notifications.scheduling import after_quiet, next_morning, schedule_deliveries
 
-NIGHT = Quiet(dt.time(20, 0), dt.time(7, 0))
-NOON_BREAK = Quiet(dt.time(12, 0), dt.time(13, 0))
+NIGHT = QuietHours(dt.time(20, 0), dt.time(7, 0))
+NOON_BREAK = QuietHours(dt.time(12, 0), dt.time(13, 0))
 EMAIL, LINE, PUSH = Channel.EMAIL, Channel.LINE, Channel.PUSH
 
 
@@ -24,12 +30,12 @@ def at(time: str, day: int = 14) -> dt.datetime:
     return dt.datetime.combine(dt.date(2027, 1, day), dt.time.fromisoformat(time), BANGKOK)
 
 
-def reach(*channels: Channel, **wishes: object) -> Reach:
-    return Reach(open=frozenset(channels), wishes=Wishes(**wishes), muted=frozenset())  # type: ignore[arg-type]
+def reach(*channels: Channel, **wishes: object) -> RecipientSettings:
+    return RecipientSettings(open=frozenset(channels), preferences=NotificationPreferences(**wishes), muted=frozenset())  # type: ignore[arg-type]
 
 
 def test_what_is_urgent_leaves_at_once_and_alone() -> None:
-    (leaving,) = plan(MessageKind.OVERDUE, reach(EMAIL), at("08:30"), urgent=True)
+    (leaving,) = schedule_deliveries(MessageKind.OVERDUE, reach(EMAIL), at("08:30"), urgent=True)
 
     assert (leaving.channel, leaving.at, leaving.digest) == (EMAIL, at("08:30"), False)
 
@@ -44,7 +50,7 @@ def test_what_is_urgent_leaves_at_once_and_alone() -> None:
     ],
 )
 def test_the_rest_waits_for_the_morning(told: dt.datetime, leaves: dt.datetime) -> None:
-    (leaving,) = plan(MessageKind.DUE_SOON, reach(EMAIL), told)
+    (leaving,) = schedule_deliveries(MessageKind.DUE_SOON, reach(EMAIL), told)
 
     assert (leaving.at, leaving.digest) == (leaves, True)
 
@@ -52,25 +58,28 @@ def test_the_rest_waits_for_the_morning(told: dt.datetime, leaves: dt.datetime) 
 @pytest.mark.parametrize(
     ("wanted", "urgent", "leaves", "digest"),
     [
-        (NewTasks.AT_ONCE, False, at("13:05"), False),  # with those that come meanwhile
-        (NewTasks.MORNING, False, at("08:32", 15), True),
-        (NewTasks.MORNING, True, at("13:05"), False),  # it is due today
+        (NewTaskTiming.AT_ONCE, False, at("13:05"), False),  # with those that come meanwhile
+        (NewTaskTiming.MORNING, False, at("08:32", 15), True),
+        (NewTaskTiming.MORNING, True, at("13:05"), False),  # it is due today
     ],
 )
 def test_a_new_task_comes_when_its_person_wants_it(
-    wanted: NewTasks, urgent: bool, leaves: dt.datetime, digest: bool
+    wanted: NewTaskTiming, urgent: bool, leaves: dt.datetime, digest: bool
 ) -> None:
-    (leaving,) = plan(MessageKind.NEW_TASK, reach(EMAIL, new_tasks=wanted), at("13:00"), urgent=urgent)
+    (leaving,) = schedule_deliveries(MessageKind.NEW_TASK, reach(EMAIL, new_tasks=wanted), at("13:00"), urgent=urgent)
 
     assert (leaving.at, leaving.digest) == (leaves, digest)
 
 
 def test_who_looks_into_the_list_is_sent_no_new_task() -> None:
-    assert plan(MessageKind.NEW_TASK, reach(EMAIL, new_tasks=NewTasks.LIST), at("13:00"), urgent=True) == []
+    assert (
+        schedule_deliveries(MessageKind.NEW_TASK, reach(EMAIL, new_tasks=NewTaskTiming.LIST), at("13:00"), urgent=True)
+        == []
+    )
 
 
 def test_who_wants_no_digest_is_told_at_once() -> None:
-    (leaving,) = plan(MessageKind.DUE_SOON, reach(EMAIL, digest=False), at("13:00"))
+    (leaving,) = schedule_deliveries(MessageKind.DUE_SOON, reach(EMAIL, digest=False), at("13:00"))
 
     assert (leaving.at, leaving.digest) == (at("13:00"), False)
 
@@ -78,9 +87,12 @@ def test_who_wants_no_digest_is_told_at_once() -> None:
 def test_a_choice_for_a_kind_counts_before_the_one_for_all() -> None:
     chosen = reach(EMAIL, LINE, PUSH, choices={"*": (EMAIL,), "overdue": (LINE, PUSH), "due_soon": ()})
 
-    assert [leaving.channel for leaving in plan(MessageKind.OVERDUE, chosen, at("09:00"))] == [LINE, PUSH]
-    assert [leaving.channel for leaving in plan(MessageKind.DUE_TODAY, chosen, at("09:00"))] == [EMAIL]
-    assert plan(MessageKind.DUE_SOON, chosen, at("09:00")) == []
+    assert [leaving.channel for leaving in schedule_deliveries(MessageKind.OVERDUE, chosen, at("09:00"))] == [
+        LINE,
+        PUSH,
+    ]
+    assert [leaving.channel for leaving in schedule_deliveries(MessageKind.DUE_TODAY, chosen, at("09:00"))] == [EMAIL]
+    assert schedule_deliveries(MessageKind.DUE_SOON, chosen, at("09:00")) == []
 
 
 @pytest.mark.parametrize(
@@ -93,13 +105,15 @@ def test_a_choice_for_a_kind_counts_before_the_one_for_all() -> None:
     ],
 )
 def test_a_rule_may_name_channels(named: tuple[str, ...], channels: list[Channel]) -> None:
-    found = plan(MessageKind.OVERDUE, reach(EMAIL, LINE), at("09:00"), named=named)
+    found = schedule_deliveries(MessageKind.OVERDUE, reach(EMAIL, LINE), at("09:00"), rule_channels=named)
 
     assert [leaving.channel for leaving in found] == channels
 
 
 def test_who_cannot_be_reached_is_told_in_the_application_only() -> None:
-    assert plan(MessageKind.OVERDUE, NOWHERE, at("09:00"), urgent=True, named=("email",)) == []
+    assert (
+        schedule_deliveries(MessageKind.OVERDUE, IN_APP_ONLY, at("09:00"), urgent=True, rule_channels=("email",)) == []
+    )
 
 
 @pytest.mark.parametrize(
@@ -115,7 +129,7 @@ def test_who_cannot_be_reached_is_told_in_the_application_only() -> None:
         (None, at("03:00"), at("03:00")),
     ],
 )
-def test_nothing_leaves_in_quiet_hours(quiet: Quiet | None, told: dt.datetime, leaves: dt.datetime) -> None:
+def test_nothing_leaves_in_quiet_hours(quiet: QuietHours | None, told: dt.datetime, leaves: dt.datetime) -> None:
     assert after_quiet(told, quiet) == leaves
 
 
@@ -125,7 +139,7 @@ def test_nothing_leaves_in_quiet_hours(quiet: Quiet | None, told: dt.datetime, l
     end=st.times(),
 )
 def test_silence_ends_within_a_day_and_is_never_broken(minutes: int, start: dt.time, end: dt.time) -> None:
-    now, quiet = at("00:00") + dt.timedelta(minutes=minutes), Quiet(start, end)
+    now, quiet = at("00:00") + dt.timedelta(minutes=minutes), QuietHours(start, end)
 
     leaves = after_quiet(now, quiet)
 

@@ -7,7 +7,7 @@ from email.policy import default
 
 import pytest
 
-from web.core.outbound.smtp import write
+from web.core.outbound.smtp import compose_email
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,9 @@ from web.core.outbound.smtp import write
     ],
 )
 def test_a_subject_arrives_with_all_its_spaces(subject: str) -> None:
-    sent = write(sender="plans@example.go.th", receivers=["a@example.go.th"], subject=subject, text="x").as_bytes()
+    sent = compose_email(
+        sender="plans@example.go.th", receivers=["a@example.go.th"], subject=subject, text="x"
+    ).as_bytes()
 
     assert email.message_from_bytes(sent, policy=default)["Subject"] == subject
     assert sent.isascii()

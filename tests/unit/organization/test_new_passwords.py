@@ -6,7 +6,7 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from web.organization.accounts.authentication.password_form import problems_of
+from web.organization.accounts.authentication.password_form import validate_new_password
 
 OWN = frozenset({"กานดา", "kanda"})
 
@@ -15,7 +15,7 @@ def problems(new: str) -> list[str]:
     app = Flask(__name__)
     Babel(app, default_locale="en")
     with app.test_request_context():
-        return [str(problem.message) for problem in problems_of(new, new, own=OWN)]
+        return [str(problem.message) for problem in validate_new_password(new, new, personal_words=OWN)]
 
 
 @pytest.mark.parametrize(

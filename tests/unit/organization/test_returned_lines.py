@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support.imports.list_files import workbook
-from workflows.imports.readers.findings import Code, Place
+from workflows.imports.readers.findings import Code, RowLocation
 from workflows.organization.staff_import.reader import read_staff
 from workflows.organization.staff_import.rejected_rows import as_workbook
 
@@ -34,7 +34,7 @@ LISTS = {
 
 
 def said(line):
-    return replace(line, at=Place(None, 0), cells={})
+    return replace(line, at=RowLocation(None, 0), cells={})
 
 
 @pytest.mark.parametrize("kind", LISTS)

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 import pytest
 
-from tests.support.imports.list_files import HEADS, PEOPLE, Rows, separated, workbook
-from workflows.imports.readers.findings import Code, Finding, Place
+from tests.support.imports.list_files import HEADS, PEOPLE, Rows, delimited_text, workbook
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.organization.staff_import.reader import StaffLine, StaffList, read_staff
 from workflows.organization.staff_import.rejected_rows import as_workbook
 
@@ -45,7 +45,7 @@ def test_a_line_holds_what_is_read_and_what_was_typed() -> None:
     (line,) = read(workbook(HEADS, (*PEOPLE[0][:5], dt.date(2023, 10, 1)), sheet="บุคลากร")).lines
 
     assert line == StaffLine(
-        at=Place("บุคลากร", 2),
+        at=RowLocation("บุคลากร", 2),
         title="นาย",
         name="สมมติ ใจดี",
         position="นักวิชาการเกษตรชำนาญการ",
@@ -247,47 +247,62 @@ SOMEBODY = ("นายก ข", "ก", "ค", "a@x.example", "1/10/2565", "30/9/
 @pytest.mark.parametrize(
     ("other", "finding"),
     [
-        (("ก  ข", *SOMEBODY[1:]), Finding(code=Code.DUPLICATE, at=Place(None, 2), other=Place(None, 3))),
-        (("นายค ง", *SOMEBODY[1:]), Finding(code=Code.SHARED_EMAIL, at=Place(None, 2), other=Place(None, 3))),
-        (("นายกอ ข", *SOMEBODY[1:]), Finding(code=Code.DUPLICATE, at=Place(None, 2), other=Place(None, 3))),
-        (("นายค ง", "ก", "ค", "", "1/10/2566", "1/9/2566"), Finding(code=Code.PERIOD_REVERSED, at=Place(None, 3))),
+        (
+            ("ก  ข", *SOMEBODY[1:]),
+            ReaderFinding(code=Code.DUPLICATE, at=RowLocation(None, 2), other=RowLocation(None, 3)),
+        ),
+        (
+            ("นายค ง", *SOMEBODY[1:]),
+            ReaderFinding(code=Code.SHARED_EMAIL, at=RowLocation(None, 2), other=RowLocation(None, 3)),
+        ),
+        (
+            ("นายกอ ข", *SOMEBODY[1:]),
+            ReaderFinding(code=Code.DUPLICATE, at=RowLocation(None, 2), other=RowLocation(None, 3)),
+        ),
+        (
+            ("นายค ง", "ก", "ค", "", "1/10/2566", "1/9/2566"),
+            ReaderFinding(code=Code.PERIOD_REVERSED, at=RowLocation(None, 3)),
+        ),
         (
             ("นายค ง", "ก", "ค", "", "เร็ว ๆ นี้", ""),
-            Finding(code=Code.UNREADABLE, at=Place(None, 3), field="from", text="เร็ว ๆ นี้"),
+            ReaderFinding(code=Code.UNREADABLE, at=RowLocation(None, 3), field="from", text="เร็ว ๆ นี้"),
         ),
         (
             ("นายค ง", "ก", "ค", "c.x.example", "", ""),
-            Finding(code=Code.UNREADABLE, at=Place(None, 3), field="email", text="c.x.example"),
+            ReaderFinding(code=Code.UNREADABLE, at=RowLocation(None, 3), field="email", text="c.x.example"),
         ),
-        (("", "ก", "ค", "c@x.example", "", ""), Finding(code=Code.MISSING, at=Place(None, 3), field="name")),
+        (
+            ("", "ก", "ค", "c@x.example", "", ""),
+            ReaderFinding(code=Code.MISSING, at=RowLocation(None, 3), field="name"),
+        ),
         (
             ("นายค ง", "ก", "#N/A", "", "", ""),
-            Finding(code=Code.UNREADABLE, at=Place(None, 3), field="unit", text="#N/A"),
+            ReaderFinding(code=Code.UNREADABLE, at=RowLocation(None, 3), field="unit", text="#N/A"),
         ),
-        (("(ว่าง)", "นิติกร", "ค", "", "", ""), Finding(code=Code.VACANT, at=Place(None, 3), text="นิติกร")),
+        (("(ว่าง)", "นิติกร", "ค", "", "", ""), ReaderFinding(code=Code.VACANT, at=RowLocation(None, 3), text="นิติกร")),
         (
             ("นายค ง โทร. 080-000-0001", "ก", "ค", "", "", ""),
-            Finding(code=Code.PERSONAL_DATA, at=Place(None, 3), field="name", kind="phone"),
+            ReaderFinding(code=Code.PERSONAL_DATA, at=RowLocation(None, 3), field="name", kind="phone"),
         ),
         (("นายก ข", "รักษาการ", *SOMEBODY[2:]), None),  # a second position
         ((*SOMEBODY[:4], "1/10/2569", ""), None),  # the same one again, later
         (("นายก ข", "ก", "ค", "other@x.example", "", ""), None),  # somebody else of that name
     ],
 )
-def test_what_is_odd_is_told_and_nothing_else(other: tuple[str, ...], finding: Finding | None) -> None:
-    found = read(separated(LIST, SOMEBODY, other))
+def test_what_is_odd_is_told_and_nothing_else(other: tuple[str, ...], finding: ReaderFinding | None) -> None:
+    found = read(delimited_text(LIST, SOMEBODY, other))
 
     assert list(found.findings) == ([finding] if finding else [])
 
 
 def test_a_line_whose_running_number_is_an_error_is_as_good_as_the_others() -> None:
-    found = read(separated(("ลำดับ", *LIST), ("#REF!", *SOMEBODY), ("2", "นายค ง", *SOMEBODY[1:3], "", "", "")))
+    found = read(delimited_text(("ลำดับ", *LIST), ("#REF!", *SOMEBODY), ("2", "นายค ง", *SOMEBODY[1:3], "", "", "")))
 
     assert ([line.name for line in found.lines], list(found.findings)) == (["ก ข", "ค ง"], [])
 
 
 def test_a_number_in_a_name_is_left_out_of_it() -> None:
-    (line,) = read(separated(LIST, ("นายก ข (โทร. 080-000-0001)", *SOMEBODY[1:]))).lines
+    (line,) = read(delimited_text(LIST, ("นายก ข (โทร. 080-000-0001)", *SOMEBODY[1:]))).lines
 
     assert line.name == "ก ข"
 
@@ -325,10 +340,10 @@ def test_all_sheets_are_read_and_one_that_repeats_them_is_none() -> None:
         ("คลัง", 3),
     ]
     assert list(found.findings) == [
-        Finding(code=Code.REPEATED_SHEET, sheet="รวม"),
-        Finding(code=Code.SHEET_UNUSED, sheet="จำนวน"),
+        ReaderFinding(code=Code.REPEATED_SHEET, sheet="รวม"),
+        ReaderFinding(code=Code.SHEET_UNUSED, sheet="จำนวน"),
         *(
-            Finding(code=Code.QUESTION, sheet=one, field=f"context:unit@{one}", kind="sheet_office")
+            ReaderFinding(code=Code.QUESTION, sheet=one, field=f"context:unit@{one}", kind="sheet_office")
             for one in ("เกษตร", "คลัง")
         ),
     ]

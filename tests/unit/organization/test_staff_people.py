@@ -4,48 +4,48 @@ from __future__ import annotations
 
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
-    asked,
-    holds,
-    line,
+    known_term,
+    open_question_of,
     proposed,
     register,
+    staff_line,
     states,
 )
-from workflows.organization.staff_import.people_matching import differs
-from workflows.organization.staff_import.preview import State
-from workflows.organization.staff_import.proposed_term import Change
-from workflows.organization.staff_import.questions import Asked, grant
-from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.people_matching import differing_fields
+from workflows.organization.staff_import.preview import LineState
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from workflows.organization.staff_import.reasons import StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 
 def test_the_same_person_is_found_by_address_or_by_name_and_office():
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ", "kong@lp.example"), KnownPerson("p2", "นางบุญ สมมติ")],
-        [holds(1, "p1"), holds(2, "p2")],
+        [known_term(1, "p1"), known_term(2, "p2")],
     )
 
     found = proposed(
-        line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด", email="kong@lp.example"), line("นางบุญ สมมติ", email="boon@lp.example"),
+        staff_line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด", email="kong@lp.example"), staff_line("นางบุญ สมมติ", email="boon@lp.example"),
         known=known,
     )  # fmt: skip
 
     assert [one.person.id for one in found.people] == ["p1", "p2"]
-    assert [term.changes for term in found.terms] == [(Change.NEW,), ()]
+    assert [term.changes for term in found.terms] == [(AppointmentChangeKind.NEW,), ()]
     assert [term.id for term in found.gone] == [1]  # at the office that the person has left
 
 
 def test_two_people_of_one_name_in_two_offices_stay_two():
-    found = proposed(line("นายก้อง สมมติ"), line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด"))
+    found = proposed(staff_line("นายก้อง สมมติ"), staff_line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด"))
 
     assert len(found.people) == 2
 
 
 def test_several_positions_of_one_person_are_told_by_the_address():
     found = proposed(
-        line("นายก้อง สมมติ", email="kong@lp.example"),
-        line("นายก้อง สมมติ", "กรรมการ", "สำนักงานประมงจังหวัด", email="kong@lp.example"),
-        line("นายก้อง สมมติ", "หัวหน้ากลุ่ม"),
+        staff_line("นายก้อง สมมติ", email="kong@lp.example"),
+        staff_line("นายก้อง สมมติ", "กรรมการ", "สำนักงานประมงจังหวัด", email="kong@lp.example"),
+        staff_line("นายก้อง สมมติ", "หัวหน้ากลุ่ม"),
     )
 
     assert len(found.people) == 1
@@ -56,49 +56,49 @@ def test_several_positions_of_one_person_are_told_by_the_address():
 
 
 def test_whoever_may_have_married_is_asked_about():
-    known = register([KnownPerson("p1", "นางสาวบุญ สมมติ")], [holds(1, "p1")])
+    known = register([KnownPerson("p1", "นางสาวบุญ สมมติ")], [known_term(1, "p1")])
 
-    found = proposed(line("นางบุญ ใจสมมติ"), known=known)
-    question = asked(found, Asked.PERSON)
-    same = proposed(line("นางบุญ ใจสมมติ"), known=known, answers={question.key: "person:p1"})
-    other = proposed(line("นางบุญ ใจสมมติ"), known=known, answers={question.key: "other", "whole": "whole"})
+    found = proposed(staff_line("นางบุญ ใจสมมติ"), known=known)
+    question = open_question_of(found, QuestionKind.PERSON)
+    same = proposed(staff_line("นางบุญ ใจสมมติ"), known=known, answers={question.key: "person:p1"})
+    other = proposed(staff_line("นางบุญ ใจสมมติ"), known=known, answers={question.key: "other", "whole": "whole"})
 
-    assert (states(found), found.whys[0].reason, found.gone) == ([State.BACK], Reason.OPEN, [])
-    assert (states(same), same.people[0].name, same.gone) == ([State.CHANGED], "นางบุญ ใจสมมติ", [])
-    assert (states(other), [term.id for term in other.gone]) == ([State.NEW], [1])
+    assert (states(found), found.whys[0].reason, found.gone) == ([LineState.BACK], StaffImportReason.OPEN, [])
+    assert (states(same), same.people[0].name, same.gone) == ([LineState.CHANGED], "นางบุญ ใจสมมติ", [])
+    assert (states(other), [term.id for term in other.gone]) == ([LineState.NEW], [1])
 
 
 def test_what_was_corrected_stays_unless_somebody_chooses_the_list():
     right, wrong = "นายเอกชัย สมมติ", "นายเอกไชย สมมติ"
     corrected = frozenset({"name", "email", "title"})
     person = KnownPerson("p1", right, "right@lp.example", former=(wrong,), corrected=corrected)
-    known = register([person], [holds(1, "p1", title="เกษตรจังหวัด")])
-    old = line(wrong, "นักวิชาการเกษตร", email="wrong@lp.example")
+    known = register([person], [known_term(1, "p1", title="เกษตรจังหวัด")])
+    old = staff_line(wrong, "นักวิชาการเกษตร", email="wrong@lp.example")
 
     found = proposed(old, known=known)
-    (name, email, title) = [one for one in found.questions if one.asked is Asked.SPELLING]
+    (name, email, title) = [one for one in found.questions if one.asked is QuestionKind.SPELLING]
     chosen = proposed(old, known=known, answers={name.key: name.options[1], title.key: title.options[1]})
 
-    assert (states(found), found.people[0].person.id, found.gone) == ([State.KNOWN], "p1", [])
+    assert (states(found), found.people[0].person.id, found.gone) == ([LineState.KNOWN], "p1", [])
     assert (name.options, name.answer) == ([f"keep:{right}", f"take:{wrong}"], f"keep:{right}")
     assert (email.answer, title.answer) == ("keep:right@lp.example", "keep:เกษตรจังหวัด")
-    assert (states(chosen), [*differs(chosen.people[0])]) == ([State.CHANGED], ["name"])
-    assert chosen.terms[0].changes == (Change.TITLE,)
+    assert (states(chosen), [*differing_fields(chosen.people[0])]) == ([LineState.CHANGED], ["name"])
+    assert chosen.terms[0].changes == (AppointmentChangeKind.TITLE,)
     assert found.mark != chosen.mark
 
 
 def test_whoever_may_have_moved_is_asked_about():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1")])
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1")])
 
-    found = proposed(line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด"), known=known)
+    found = proposed(staff_line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด"), known=known)
 
-    assert asked(found, Asked.PERSON).options == ["person:p1", "other", "leave"]
+    assert open_question_of(found, QuestionKind.PERSON).options == ["person:p1", "other", "leave"]
 
 
 def test_two_lines_that_are_called_the_same_person_are_one():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1")])
-    fisheries = [line("นายก้อง สมมติ", job, "สำนักงานประมงจังหวัด", email=f"{job}@lp.example") for job in ("a", "b")]
-    answers = {one.key: "person:p1" for one in proposed(*fisheries, known=known).questions} | grant(0)
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1")])
+    fisheries = [staff_line("นายก้อง สมมติ", job, "สำนักงานประมงจังหวัด", email=f"{job}@lp.example") for job in ("a", "b")]
+    answers = {one.key: "person:p1" for one in proposed(*fisheries, known=known).questions} | grant_role_answer(0)
 
     found = proposed(*fisheries, known=known, answers=answers)
 
@@ -106,22 +106,24 @@ def test_two_lines_that_are_called_the_same_person_are_one():
 
 
 def test_a_shared_address_is_told():
-    found = proposed(line("นายก้อง สมมติ", email="saraban@lp.example"), line("นางบุญ สมมติ", email="saraban@lp.example"))
+    found = proposed(
+        staff_line("นายก้อง สมมติ", email="saraban@lp.example"), staff_line("นางบุญ สมมติ", email="saraban@lp.example")
+    )
 
-    assert states(found) == [State.NEW] * 2
-    assert (found.notes[1].reason, found.notes[1].line) == (Reason.SHARED_EMAIL, 0)
+    assert states(found) == [LineState.NEW] * 2
+    assert (found.notes[1].reason, found.notes[1].line) == (StaffImportReason.SHARED_EMAIL, 0)
 
 
 def test_an_address_that_somebody_else_has_already_is_told():
     people = [KnownPerson("a", "นายกล้า สมมติ", "kla@lampang.example"), KnownPerson("b", "นางดี สมมติ")]
-    known = register(people, [holds(1, "b")])
+    known = register(people, [known_term(1, "b")])
 
     found = proposed(
-        line("นายก้อง สมมติ", email="kla@lampang.example"), line("นางดี สมมติ", email="kla@lampang.example"),
-        line("นางบุญ สมมติ", email="boon@lampang.example"), known=known, answers={"person:0": "other"},
+        staff_line("นายก้อง สมมติ", email="kla@lampang.example"), staff_line("นางดี สมมติ", email="kla@lampang.example"),
+        staff_line("นางบุญ สมมติ", email="boon@lampang.example"), known=known, answers={"person:0": "other"},
     )  # fmt: skip
 
-    assert (found.notes[0].reason, found.notes[0].text) == (Reason.KNOWN_EMAIL, "นายกล้า สมมติ")
-    assert found.notes[1].reason is Reason.SHARED_EMAIL
+    assert (found.notes[0].reason, found.notes[0].text) == (StaffImportReason.KNOWN_EMAIL, "นายกล้า สมมติ")
+    assert found.notes[1].reason is StaffImportReason.SHARED_EMAIL
     assert 2 not in found.notes
-    assert states(found) == [State.NEW, State.CHANGED, State.NEW], "told, not held up"
+    assert states(found) == [LineState.NEW, LineState.CHANGED, LineState.NEW], "told, not held up"

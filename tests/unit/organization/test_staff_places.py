@@ -7,42 +7,44 @@ import pytest
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
     GOVERNOR,
-    asked,
-    holds,
-    line,
+    known_term,
+    open_question_of,
     proposed,
     register,
+    staff_line,
 )
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.questions import Asked, grant
-from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from workflows.organization.staff_import.reasons import StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson
 
 
 def test_an_office_with_a_slip_of_the_hand_is_asked_about():
-    found = proposed(line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"))
-    question = asked(found, Asked.OFFICE)
-    same = proposed(line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"), answers={question.key: question.options[0]})
+    found = proposed(staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"))
+    question = open_question_of(found, QuestionKind.OFFICE)
+    same = proposed(
+        staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตจังหวัดลำปาง"), answers={question.key: question.options[0]}
+    )
 
     assert question.options[0] == "same:สำนักงานเกษตรจังหวัดลำปาง"
     assert same.terms[0].position == AGRICULTURE
 
 
 def test_an_answer_is_not_asked_for_again():
-    unclear = line("นายก้อง สมมติ", "นักวิเคราะห์นโยบายและแผน", "สำนักงานจังหวัดลำปาง")
+    unclear = staff_line("นายก้อง สมมติ", "นักวิเคราะห์นโยบายและแผน", "สำนักงานจังหวัดลำปาง")
 
     found = proposed(unclear)
-    answered = proposed(unclear, answers={asked(found, Asked.ROLE).key: "role:province_strategy"})
+    answered = proposed(unclear, answers={open_question_of(found, QuestionKind.ROLE).key: "role:province_strategy"})
     (term,) = answered.terms
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", term.position, title=term.title)])
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", term.position, title=term.title)])
 
     assert term.position == "province_strategy@TH-52"
     assert not proposed(unclear, known=known).questions
 
 
 def test_other_groups_of_the_provincial_office_have_no_part_in_planning():
-    officer = line("นายก้อง สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล")
-    unticked, found = proposed(officer), proposed(officer, answers=grant(0))
+    officer = staff_line("นายก้อง สมมติ", "นักทรัพยากรบุคคล", "กลุ่มงานบริหารทรัพยากรบุคคล")
+    unticked, found = proposed(officer), proposed(officer, answers=grant_role_answer(0))
 
     assert (unticked.terms, unticked.offices, unticked.whys) == ([], [], {})
     assert [(office.name, office.takes_part) for office in found.offices] == [("สำนักงานจังหวัดลำปาง", False)]
@@ -51,20 +53,22 @@ def test_other_groups_of_the_provincial_office_have_no_part_in_planning():
 def test_nobody_is_brought_to_a_closed_office():
     known = register(offices=[KnownOffice("TH-52-A3", UnitKind.AGENCY, "สำนักงานคลังจังหวัดลำปาง", is_closed=True)])
 
-    found = proposed(line("นายก้อง สมมติ", unit="สนง.คลัง จ.ลำปาง"), known=known)
+    found = proposed(staff_line("นายก้อง สมมติ", unit="สนง.คลัง จ.ลำปาง"), known=known)
 
-    assert (found.whys[0].reason, found.offices) == (Reason.CLOSED, [])
+    assert (found.whys[0].reason, found.offices) == (StaffImportReason.CLOSED, [])
 
 
 def test_a_list_of_another_province_is_told():
     nan = KnownOffice("TH-55-A1", UnitKind.AGENCY, "สำนักงานเกษตรจังหวัดน่าน")
-    known = register([KnownPerson("p1", "นายก้อง สมมติ", "kong@nan.example")], [holds(1, "p1", "agency@TH-55-A1")], [nan])
+    known = register(
+        [KnownPerson("p1", "นายก้อง สมมติ", "kong@nan.example")], [known_term(1, "p1", "agency@TH-55-A1")], [nan]
+    )
 
-    by_offices = proposed(line("นายก้อง สมมติ", unit="สำนักงานเกษตรจังหวัดน่าน"))
-    by_people = proposed(line("นายก้อง สมมติ", email="kong@nan.example"), known=known)
+    by_offices = proposed(staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตรจังหวัดน่าน"))
+    by_people = proposed(staff_line("นายก้อง สมมติ", email="kong@nan.example"), known=known)
 
     assert (by_offices.elsewhere, by_people.elsewhere) == ("TH-55", "TH-55")
-    assert proposed(line("นายก้อง สมมติ")).elsewhere is None
+    assert proposed(staff_line("นายก้อง สมมติ")).elsewhere is None
 
 
 @pytest.mark.parametrize(
@@ -81,22 +85,23 @@ def test_a_list_of_another_province_is_told():
     ],
 )
 def test_a_title_that_names_its_place_needs_no_office(position, place):
-    found = proposed(line("นายธวัช สมมติ", position, "ผู้บริหารจังหวัด"))
+    found = proposed(staff_line("นายธวัช สมมติ", position, "ผู้บริหารจังหวัด"))
 
     assert [term.position for term in found.terms] == [place]
 
 
 def test_no_office_is_made_of_the_title_of_a_post():
     found = proposed(
-        line("นายธวัช สมมติ", "อำนวยการสูง", "หัวหน้าสำนักงานจังหวัดลำปาง"), line("นายก้อง สมมติ", "นายอำเภอโคกสูง", "")
+        staff_line("นายธวัช สมมติ", "อำนวยการสูง", "หัวหน้าสำนักงานจังหวัดลำปาง"),
+        staff_line("นายก้อง สมมติ", "นายอำเภอโคกสูง", ""),
     )
 
     assert [office.name for office in found.offices] == ["ที่ว่าการอำเภอโคกสูง"]  # สูง belongs to the place
 
 
 def test_an_office_may_be_the_province_itself():
-    unclear = line("นายธวัช สมมติ", "หัวหน้าสำนักงาน", "ฝ่ายอำนวยการส่วนกลาง")
-    question = asked(proposed(unclear), Asked.OFFICE)
+    unclear = staff_line("นายธวัช สมมติ", "หัวหน้าสำนักงาน", "ฝ่ายอำนวยการส่วนกลาง")
+    question = open_question_of(proposed(unclear), QuestionKind.OFFICE)
 
     found = proposed(unclear, answers={question.key: "same:จังหวัดลำปาง"})
 

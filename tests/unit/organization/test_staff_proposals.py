@@ -12,22 +12,22 @@ from tests.support.organization.staff_lists import (
     GOVERNOR,
     NOW,
     OCTOBER,
-    holds,
-    line,
+    known_term,
     proposed,
     register,
+    staff_line,
     states,
 )
 from tests.support.speedups.turns import rounds
 from workflows.organization.roles import UnitKind, role_of, split_group
-from workflows.organization.staff_import.preview import State
-from workflows.organization.staff_import.proposed_term import Change
-from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.preview import LineState
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from workflows.organization.staff_import.reasons import StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 DAYS = st.sampled_from([None, dt.date(2024, 10, 1), dt.date(2026, 9, 30), dt.date(2027, 9, 30), dt.date(2027, 10, 1)])
 LINES = st.builds(
-    lambda name, job, unit, email, start, end: line(name, job, unit, email=email, start=start, end=end),
+    lambda name, job, unit, email, start, end: staff_line(name, job, unit, email=email, start=start, end=end),
     st.sampled_from(["นายก้อง สมมติ", "นางสาวบุญ สมมติ", "นางบุญ ใจสมมติ", "ก้อง สมมติ", ""]),
     st.sampled_from(["ผู้ว่าราชการจังหวัด", "นักวิชาการเกษตร", "รักษาราชการแทนนายอำเภอ", "เกษตรจังหวัดลำปาง", None]),
     st.sampled_from(["จังหวัดลำปาง", "สนง.เกษตร", "กลุ่มงานยุทธศาสตร์ฯ", "หน่วยเฉพาะกิจ", "อบต.บ้านแลง อ.งาว", "จ.ลำพูน", None]),
@@ -39,46 +39,48 @@ LINES = st.builds(
 
 def test_people_and_offices_that_nobody_knows_are_new():
     found = proposed(
-        line("นายก้อง สมมติ"), line("นางบุญ สมมติ", unit="สสจ.ลำปาง"), line("นางดี สมมติ", unit="สำนักงานสาธารณสุขจังหวัด")
+        staff_line("นายก้อง สมมติ"),
+        staff_line("นางบุญ สมมติ", unit="สสจ.ลำปาง"),
+        staff_line("นางดี สมมติ", unit="สำนักงานสาธารณสุขจังหวัด"),
     )
 
-    assert states(found) == [State.NEW] * 3
+    assert states(found) == [LineState.NEW] * 3
     assert [(office.kind, office.name) for office in found.offices] == [(UnitKind.AGENCY, "สำนักงานสาธารณสุขจังหวัดลำปาง")]
     assert len(found.people) == 3
 
 
 def test_what_the_register_says_already_changes_nothing():
-    known = register([KnownPerson("p1", "นาย ก้อง  สมมติ", "Kong@lp.example")], [holds(1, "p1")])
+    known = register([KnownPerson("p1", "นาย ก้อง  สมมติ", "Kong@lp.example")], [known_term(1, "p1")])
 
-    found = proposed(line("นายก้อง สมมติ", email="kong@lp.example"), line("ก้อง สมมติ"), known=known)
+    found = proposed(staff_line("นายก้อง สมมติ", email="kong@lp.example"), staff_line("ก้อง สมมติ"), known=known)
 
-    assert states(found) == [State.KNOWN] * 2
+    assert states(found) == [LineState.KNOWN] * 2
     assert not found.does_anything
     assert not found.gone
 
 
 def test_what_cannot_be_taken_says_why():
     found = proposed(
-        line(""),
-        line("นายก้อง สมมติ", unit="สำนักงานเกษตรจังหวัดลำพูน"),
-        line("นายก้อง สมมติ", unit=None),
-        line("นายก้อง สมมติ", "รักษาราชการแทนผู้ว่าราชการจังหวัด", "จังหวัด"),
-        line("นายกล้า สมมติ", end=dt.date(2020, 1, 1)),
-        line("นางบุญ สมมติ", start=None, end=dt.date(2020, 1, 1)),
-        line("นางดี สมมติ", "รองผู้ว่าราชการจังหวัด", "จังหวัด"),
-        line("นายกฤต สมมติ"),
+        staff_line(""),
+        staff_line("นายก้อง สมมติ", unit="สำนักงานเกษตรจังหวัดลำพูน"),
+        staff_line("นายก้อง สมมติ", unit=None),
+        staff_line("นายก้อง สมมติ", "รักษาราชการแทนผู้ว่าราชการจังหวัด", "จังหวัด"),
+        staff_line("นายกล้า สมมติ", end=dt.date(2020, 1, 1)),
+        staff_line("นางบุญ สมมติ", start=None, end=dt.date(2020, 1, 1)),
+        staff_line("นางดี สมมติ", "รองผู้ว่าราชการจังหวัด", "จังหวัด"),
+        staff_line("นายกฤต สมมติ"),
         may=lambda position: not position.startswith("deputy_governor"),
         left_out={7},
     )
 
     assert [found.whys[number].reason for number in range(8)] == [
-        Reason.NO_NAME, Reason.ELSEWHERE, Reason.NO_OFFICE, Reason.ACTING, Reason.PERIOD, Reason.OVER, Reason.NOT_YOURS,
-        Reason.LEFT_OUT,
+        StaffImportReason.NO_NAME, StaffImportReason.ELSEWHERE, StaffImportReason.NO_OFFICE, StaffImportReason.ACTING, StaffImportReason.PERIOD, StaffImportReason.OVER, StaffImportReason.NOT_YOURS,
+        StaffImportReason.LEFT_OUT,
     ]  # fmt: skip
 
 
 def test_the_mark_tells_whether_it_is_still_what_somebody_has_seen():
-    one, other = line("นายก้อง สมมติ"), line("นายกล้า สมมติ")
+    one, other = staff_line("นายก้อง สมมติ"), staff_line("นายกล้า สมมติ")
 
     assert proposed(one).mark == proposed(one).mark
     assert proposed(one).mark != proposed(one, other).mark
@@ -89,7 +91,7 @@ def written(found, known):
     """Return when who would hold what after taking a list."""
     ends = {
         **{one.gives_up.id: one.start for one in found.terms if one.gives_up},
-        **{one.known.id: one.end for one in found.terms if one.known and Change.ENDS in one.changes},
+        **{one.known.id: one.end for one in found.terms if one.known and AppointmentChangeKind.ENDS in one.changes},
         **found.ended,
     }
     held = [(one.position, one.person, one.start, ends.get(one.id, one.end)) for one in known.terms]
@@ -106,9 +108,9 @@ def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ", "kong@lp.example"), KnownPerson("p2", "นางสาวบุญ สมมติ")],
         [
-            holds(1, "p1", GOVERNOR, was_ended=True, end=NOW), holds(2, "p2", end=OCTOBER, was_ended=True),
-            holds(3, "p2", GOVERNOR, start=NOW), holds(4, "p2", start=OCTOBER, title="เกษตรจังหวัด"),
-            holds(5, "p1", was_ended=True, end=OCTOBER),
+            known_term(1, "p1", GOVERNOR, was_ended=True, end=NOW), known_term(2, "p2", end=OCTOBER, was_ended=True),
+            known_term(3, "p2", GOVERNOR, start=NOW), known_term(4, "p2", start=OCTOBER, title="เกษตรจังหวัด"),
+            known_term(5, "p1", was_ended=True, end=OCTOBER),
         ],
     )  # fmt: skip
     answers = {}
@@ -116,7 +118,9 @@ def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
         found = proposed(*lines, known=known, answers=answers)
         taken = {number for term in found.terms for number in term.lines}
 
-        assert {number for number, state in found.states.items() if state not in {State.BACK, State.SKIPPED}} == taken
+        assert {
+            number for number, state in found.states.items() if state not in {LineState.BACK, LineState.SKIPPED}
+        } == taken
         assert taken.isdisjoint(found.skipped)
         assert taken.isdisjoint(found.whys)
         assert taken | found.whys.keys() | found.skipped.keys() == set(range(len(lines)))

@@ -15,50 +15,53 @@ from tests.support.organization.staff_lists import (
     NOW,
     OCTOBER,
     STRATEGY,
-    asked,
-    holds,
-    line,
+    known_term,
+    open_question_of,
     proposed,
     register,
+    staff_line,
     states,
 )
-from workflows.organization.staff_import.preview import State
-from workflows.organization.staff_import.proposed_term import Change
-from workflows.organization.staff_import.questions import Asked
-from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.preview import LineState
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from workflows.organization.staff_import.questions import QuestionKind
+from workflows.organization.staff_import.reasons import StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 
 def test_a_last_day_that_somebody_has_said_stays_unless_the_list_is_chosen():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", end=OCTOBER, was_ended=True)])
-    later, earlier = (line("นายก้อง สมมติ", end=dt.date(year, 3, 31)) for year in (2028, 2027))
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", end=OCTOBER, was_ended=True)])
+    later, earlier = (staff_line("นายก้อง สมมติ", end=dt.date(year, 3, 31)) for year in (2028, 2027))
 
-    for listed_day, change in ((later, Change.GOES_ON), (earlier, Change.ENDS)):
+    for listed_day, change in ((later, AppointmentChangeKind.GOES_ON), (earlier, AppointmentChangeKind.ENDS)):
         found = proposed(listed_day, known=known)
         (question,) = found.questions
         chosen = proposed(listed_day, known=known, answers={question.key: question.options[1]})
 
-        assert (states(found), question.answer) == ([State.KNOWN], "keep:2027-09-30")
+        assert (states(found), question.answer) == ([LineState.KNOWN], "keep:2027-09-30")
         assert chosen.terms[0].changes == (change,)
 
 
 def test_two_governors_are_asked_about_once():
-    two = [line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัดลำปาง"), line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัด")]
+    two = [
+        staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัดลำปาง"),
+        staff_line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัด"),
+    ]
 
     found = proposed(*two)
-    question = asked(found, Asked.HOLDER)
+    question = open_question_of(found, QuestionKind.HOLDER)
     second = proposed(*two, answers={question.key: "line:1"})
 
     assert (question.lines, question.options) == ([0, 1], ["line:0", "line:1", "leave"])
-    assert states(found) == [State.BACK] * 2
-    assert (states(second), second.whys[0].reason) == ([State.BACK, State.NEW], Reason.ALONE)
+    assert states(found) == [LineState.BACK] * 2
+    assert (states(second), second.whys[0].reason) == ([LineState.BACK, LineState.NEW], StaffImportReason.ALONE)
 
 
 def test_a_successor_from_october_takes_over_when_somebody_says_so():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", GOVERNOR, title="")])
-    comes = line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1))
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", GOVERNOR, title="")])
+    comes = staff_line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1))
 
-    question = asked(proposed(comes, known=known), Asked.HOLDER)
+    question = open_question_of(proposed(comes, known=known), QuestionKind.HOLDER)
     found = proposed(comes, known=known, answers={question.key: "in_turn"})
 
     assert found.ended == {1: OCTOBER}
@@ -67,89 +70,91 @@ def test_a_successor_from_october_takes_over_when_somebody_says_so():
 
 
 def test_a_list_that_names_both_needs_no_question():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", GOVERNOR, title="ผู้ว่าราชการจังหวัด")])
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", GOVERNOR, title="ผู้ว่าราชการจังหวัด")])
 
     found = proposed(
-        line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", end=dt.date(2027, 9, 30)),
-        line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1)),
+        staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", end=dt.date(2027, 9, 30)),
+        staff_line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2027, 10, 1)),
         known=known,
     )
 
     assert not found.questions
-    assert [term.changes for term in found.terms] == [(Change.ENDS,), (Change.NEW,)]
+    assert [term.changes for term in found.terms] == [(AppointmentChangeKind.ENDS,), (AppointmentChangeKind.NEW,)]
 
 
 def test_who_is_chosen_takes_over_from_whoever_is_there_also_when_the_list_names_both():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", GOVERNOR, title="")])
-    two = [line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด"), line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด")]
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", GOVERNOR, title="")])
+    two = [staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด"), staff_line("นายกล้า สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด")]
 
-    question = asked(proposed(*two, known=known), Asked.HOLDER)
+    question = open_question_of(proposed(*two, known=known), QuestionKind.HOLDER)
     found = proposed(*two, known=known, answers={question.key: "line:1"})
 
     assert found.ended == {1: NOW.replace(hour=0)}  # positions begin with a day
-    assert states(found) == [State.BACK, State.NEW]
+    assert states(found) == [LineState.BACK, LineState.NEW]
 
 
 def test_a_known_successor_is_not_undone_by_a_list_without_last_days():
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ"), KnownPerson("p2", "นายกล้า สมมติ")],
-        [holds(1, "p1", GOVERNOR, end=OCTOBER, title=""), holds(2, "p2", GOVERNOR, start=OCTOBER, title="")],
+        [known_term(1, "p1", GOVERNOR, end=OCTOBER, title=""), known_term(2, "p2", GOVERNOR, start=OCTOBER, title="")],
     )
 
-    found = proposed(line("นายก้อง สมมติ", None, "จังหวัด"), known=known)
-    governor = proposed(line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัด"), known=known)
+    found = proposed(staff_line("นายก้อง สมมติ", None, "จังหวัด"), known=known)
+    governor = proposed(staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัด"), known=known)
 
-    assert asked(found, Asked.ROLE)  # the line does not say what he is
+    assert open_question_of(found, QuestionKind.ROLE)  # the line does not say what he is
     assert not governor.questions
-    assert governor.terms[0].changes == (Change.TITLE,)
+    assert governor.terms[0].changes == (AppointmentChangeKind.TITLE,)
 
 
 def test_a_line_speaks_of_the_holding_of_its_own_period():
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ")],
         [
-            holds(1, "p1", STRATEGY, end=OCTOBER, title=ANALYST, was_ended=True),
-            holds(2, "p1", STRATEGY, start=OCTOBER, title=HEAD),
+            known_term(1, "p1", STRATEGY, end=OCTOBER, title=ANALYST, was_ended=True),
+            known_term(2, "p1", STRATEGY, start=OCTOBER, title=HEAD),
         ],
     )
 
-    today = proposed(line("นายก้อง สมมติ", ANALYST, "กลุ่มงานยุทธศาสตร์ฯ"), known=known)
-    to_come = line("นายก้อง สมมติ", f"{HEAD}และข้อมูล", "กลุ่มงานยุทธศาสตร์ฯ", start=dt.date(2027, 10, 1))
+    today = proposed(staff_line("นายก้อง สมมติ", ANALYST, "กลุ่มงานยุทธศาสตร์ฯ"), known=known)
+    to_come = staff_line("นายก้อง สมมติ", f"{HEAD}และข้อมูล", "กลุ่มงานยุทธศาสตร์ฯ", start=dt.date(2027, 10, 1))
     later = proposed(to_come, known=known)
 
-    assert (states(today), today.questions, today.gone) == ([State.KNOWN], [], [])
-    assert [(term.known.id, term.changes) for term in later.terms] == [(2, (Change.TITLE,))]
+    assert (states(today), today.questions, today.gone) == ([LineState.KNOWN], [], [])
+    assert [(term.known.id, term.changes) for term in later.terms] == [(2, (AppointmentChangeKind.TITLE,))]
 
 
 def test_who_is_to_come_from_elsewhere_is_there_before_only_up_to_that_day():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(2, "p1", STRATEGY, start=OCTOBER, title=HEAD)])
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(2, "p1", STRATEGY, start=OCTOBER, title=HEAD)])
 
-    (term,) = proposed(line("นายก้อง สมมติ", ANALYST, "กลุ่มงานยุทธศาสตร์ฯ"), known=known).terms
+    (term,) = proposed(staff_line("นายก้อง สมมติ", ANALYST, "กลุ่มงานยุทธศาสตร์ฯ"), known=known).terms
 
-    assert (term.changes, term.end, term.title) == ((Change.NEW,), OCTOBER, ANALYST)
+    assert (term.changes, term.end, term.title) == ((AppointmentChangeKind.NEW,), OCTOBER, ANALYST)
 
 
 def test_a_job_that_is_to_come_does_not_change_the_present_one():
-    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", STRATEGY, title=ANALYST)])
+    known = register([KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", STRATEGY, title=ANALYST)])
     unit, to_come = "กลุ่มงานยุทธศาสตร์ฯ", {"start": dt.date(2027, 10, 1)}
 
-    (alone,) = proposed(line("นายก้อง สมมติ", HEAD, unit, **to_come), known=known).terms
-    both = proposed(line("นายก้อง สมมติ", ANALYST, unit), line("นายก้อง สมมติ", HEAD, unit, **to_come), known=known)
+    (alone,) = proposed(staff_line("นายก้อง สมมติ", HEAD, unit, **to_come), known=known).terms
+    both = proposed(
+        staff_line("นายก้อง สมมติ", ANALYST, unit), staff_line("นายก้อง สมมติ", HEAD, unit, **to_come), known=known
+    )
 
-    assert (alone.changes, alone.start, alone.gives_up.id) == ((Change.NEW,), OCTOBER, 1)
+    assert (alone.changes, alone.start, alone.gives_up.id) == ((AppointmentChangeKind.NEW,), OCTOBER, 1)
     assert [(term.title, term.changes, term.end) for term in both.terms] == [
-        (ANALYST, (Change.ENDS,), OCTOBER),
-        (HEAD, (Change.NEW,), None),
+        (ANALYST, (AppointmentChangeKind.ENDS,), OCTOBER),
+        (HEAD, (AppointmentChangeKind.NEW,), None),
     ]
 
 
 def test_whom_the_list_no_longer_names_is_told_and_ended_only_when_chosen():
     known = register(
-        [KnownPerson("p1", "นายก้อง สมมติ"), KnownPerson("p2", "นางบุญ สมมติ")], [holds(1, "p1"), holds(2, "p2")]
+        [KnownPerson("p1", "นายก้อง สมมติ"), KnownPerson("p2", "นางบุญ สมมติ")], [known_term(1, "p1"), known_term(2, "p2")]
     )
 
-    found = proposed(line("นายก้อง สมมติ"), known=known)
-    chosen = proposed(line("นายก้อง สมมติ"), known=known, ending={2, 99})
+    found = proposed(staff_line("นายก้อง สมมติ"), known=known)
+    chosen = proposed(staff_line("นายก้อง สมมติ"), known=known, ending={2, 99})
 
     assert ([term.id for term in found.gone], found.does_anything) == ([2], False)
     assert (chosen.ending, chosen.does_anything) == ({2}, True)
@@ -158,11 +163,11 @@ def test_whom_the_list_no_longer_names_is_told_and_ended_only_when_chosen():
 def test_who_leaves_the_service_by_a_list_is_in_none_of_its_lines_and_holds_nothing_else():
     people = [KnownPerson(f"p{each}", f"นายที่{each} สมมติ") for each in range(5)]
     known = register(
-        people, [*(holds(each, f"p{each}") for each in range(5)), holds(5, "p4", "province_strategy@TH-51")]
+        people, [*(known_term(each, f"p{each}") for each in range(5)), known_term(5, "p4", "province_strategy@TH-51")]
     )
-    lines = [line(f"นายที่{each} สมมติ") for each in (0, 1)]
+    lines = [staff_line(f"นายที่{each} สมมติ") for each in (0, 1)]
 
-    whole = proposed(*lines, line("นายที่2 สมมติ"), known=known, ending={3, 4})
+    whole = proposed(*lines, staff_line("นายที่2 สมมติ"), known=known, ending={3, 4})
     few = proposed(*lines, known=known, ending={2, 3, 4})
 
     assert ([term.id for term in whole.gone], whole.leaving) == ([3, 4], {"p3"})  # p4 is in another province, too
@@ -173,10 +178,14 @@ def test_who_leaves_the_service_by_a_list_is_in_none_of_its_lines_and_holds_noth
 def test_who_has_not_begun_is_never_called_gone_nor_called_off():
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ"), KnownPerson("p2", "นายใหม่ สมมติ"), KnownPerson("p3", "นางบุญ สมมติ")],
-        [holds(1, "p1", GOVERNOR, end=OCTOBER), holds(2, "p2", GOVERNOR, start=OCTOBER), holds(3, "p3", start=OCTOBER)],
+        [
+            known_term(1, "p1", GOVERNOR, end=OCTOBER),
+            known_term(2, "p2", GOVERNOR, start=OCTOBER),
+            known_term(3, "p3", start=OCTOBER),
+        ],
     )
-    staff = [line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด"), line("นายกล้า สมมติ")]
-    other = line("นายอื่น สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2026, 12, 1))
+    staff = [staff_line("นายก้อง สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด"), staff_line("นายกล้า สมมติ")]
+    other = staff_line("นายอื่น สมมติ", "ผู้ว่าราชการจังหวัด", "จังหวัด", start=dt.date(2026, 12, 1))
 
     found = proposed(*staff, known=known, answers={"whole": "whole"})
     chosen = proposed(other, known=known, answers={f"holder:{GOVERNOR}": "line:0"})
@@ -187,16 +196,16 @@ def test_who_has_not_begun_is_never_called_gone_nor_called_off():
 
 def test_a_list_of_a_few_says_nothing_of_the_others_unless_it_is_the_whole_one():
     colleagues = [KnownPerson(f"p{each}", f"นายที่{each} สมมติ") for each in range(10)]
-    known = register(colleagues, [holds(each, f"p{each}") for each in range(10)])
-    few = [line("นายที่0 สมมติ"), line("นายใหม่ สมมติ")]
+    known = register(colleagues, [known_term(each, f"p{each}") for each in range(10)])
+    few = [staff_line("นายที่0 สมมติ"), staff_line("นายใหม่ สมมติ")]
     returned = [replace(one, cells={"ชื่อ": one.name, "เหตุที่ยังไม่ได้นำเข้า": "-"}) for one in few]
 
     found = proposed(*few, known=known)
     whole, part = (proposed(*few, known=known, answers={"whole": answer}) for answer in ("whole", "part"))
     own_workbook = proposed(*returned, known=known, answers={"whole": "whole"})
 
-    assert (found.gone, len(asked(found, Asked.WHOLE).held_by)) == ([], 9)
-    assert states(found) == [State.KNOWN, State.NEW]  # nothing waits for the answer
+    assert (found.gone, len(open_question_of(found, QuestionKind.WHOLE).held_by)) == ([], 9)
+    assert states(found) == [LineState.KNOWN, LineState.NEW]  # nothing waits for the answer
     assert ([term.id for term in whole.gone], part.gone) == ([*range(1, 10)], [])
     assert (own_workbook.gone, own_workbook.questions) == ([], [])
 
@@ -207,32 +216,39 @@ def test_who_was_moved_by_hand_stays_there_until_somebody_chooses_the_list(since
     fishery = "agency@TH-52-A2"
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ")],
-        [holds(1, "p1", end=moved, was_ended=True), holds(2, "p1", fishery, start=moved, title="นักวิชาการประมง")],
+        [
+            known_term(1, "p1", end=moved, was_ended=True),
+            known_term(2, "p1", fishery, start=moved, title="นักวิชาการประมง"),
+        ],
     )
-    old = line("นายก้อง สมมติ", start=since)
+    old = staff_line("นายก้อง สมมติ", start=since)
 
     found = proposed(old, known=known)
     (question,) = found.questions
     chosen = proposed(old, known=known, answers={question.key: question.options[1]})
 
-    assert (question.asked, question.answer) == (Asked.SPELLING, f"keep:place:{fishery}")
-    assert (states(found), found.terms[0].position) == ([State.KNOWN], fishery)
+    assert (question.asked, question.answer) == (QuestionKind.SPELLING, f"keep:place:{fishery}")
+    assert (states(found), found.terms[0].position) == ([LineState.KNOWN], fishery)
     assert (found.gone, found.does_anything) == ([], False)
     (term,) = chosen.terms
     assert (term.position, term.gives_up.id, term.written_from(NOW), chosen.gone) == (AGRICULTURE, 2, NOW, [])
-    assert proposed(line("นายก้อง สมมติ", start=NOW.date()), known=known).terms[0].changes == (Change.NEW,)
+    assert proposed(staff_line("นายก้อง สมมติ", start=NOW.date()), known=known).terms[0].changes == (
+        AppointmentChangeKind.NEW,
+    )
 
 
 def test_whose_time_somebody_has_ended_comes_back_only_when_somebody_says_so():
     known = register(
-        [KnownPerson("p1", "นายก้อง สมมติ")], [holds(1, "p1", end=NOW - dt.timedelta(days=3), was_ended=True)]
+        [KnownPerson("p1", "นายก้อง สมมติ")], [known_term(1, "p1", end=NOW - dt.timedelta(days=3), was_ended=True)]
     )
 
-    found = proposed(line("นายก้อง สมมติ"), known=known)
-    again = proposed(line("นายก้อง สมมติ"), known=known, answers={asked(found, Asked.RETURN).key: "again"})
+    found = proposed(staff_line("นายก้อง สมมติ"), known=known)
+    again = proposed(
+        staff_line("นายก้อง สมมติ"), known=known, answers={open_question_of(found, QuestionKind.RETURN).key: "again"}
+    )
 
-    assert states(found) == [State.BACK]
-    assert again.terms[0].changes == (Change.GOES_ON,)
+    assert states(found) == [LineState.BACK]
+    assert again.terms[0].changes == (AppointmentChangeKind.GOES_ON,)
 
 
 @pytest.mark.parametrize(
@@ -248,11 +264,11 @@ def test_whose_time_somebody_has_ended_comes_back_only_when_somebody_says_so():
     ],
 )
 def test_a_day_in_a_remark_ends_a_position_only_when_somebody_says_so(remark, last):
-    said = line("นายก้อง สมมติ", cells={"หมายเหตุ": remark})
+    said = staff_line("นายก้อง สมมติ", cells={"หมายเหตุ": remark})
 
     found = proposed(said)
 
-    assert (states(found), found.terms[0].end) == ([State.NEW], None)
+    assert (states(found), found.terms[0].end) == ([LineState.NEW], None)
     assert [one.options[0] for one in found.questions] == ([f"until:{last}"] if last else [])
     for question in found.questions:
         chosen = proposed(said, answers={question.key: question.options[0]}).terms[0].end

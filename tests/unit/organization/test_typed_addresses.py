@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.organization.accounts.credentials.one_time_links import address_to_type
+from web.organization.accounts.credentials.one_time_links import code_entry_url
 
 
 @pytest.mark.parametrize(
@@ -16,4 +16,4 @@ from web.organization.accounts.credentials.one_time_links import address_to_type
     ],
 )
 def test_https_is_left_out_only_where_browsers_find_the_way(site: str, typed: str) -> None:
-    assert address_to_type(site) == typed
+    assert code_entry_url(site) == typed

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.role_matching import is_acting, office_in, office_of, role_in
+from workflows.organization.staff_import.role_matching import is_acting, office_in_job_title, office_of, role_in
 from workflows.organization.structure.office_names import read_office
 
 LAMPANG = "TH-52"
@@ -90,7 +90,7 @@ def test_words_that_say_no_kind_are_not_guessed():
     ],
 )
 def test_the_role_is_what_office_and_position_say(unit, position, role):
-    office = read_office(unit or office_in(position, LAMPANG), LAMPANG)
+    office = read_office(unit or office_in_job_title(position, LAMPANG), LAMPANG)
 
     assert role_in(office, position, LAMPANG) == role
 

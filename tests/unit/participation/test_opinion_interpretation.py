@@ -2,18 +2,18 @@
 
 import pytest
 
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.participation.opinions.intake.importing import lines_of
+from workflows.participation.opinions.intake.importing import import_rows_of
 from workflows.participation.readers.opinions import mask_opinions, read_opinions
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
 ROAD, WEIR = "ขอให้ซ่อมถนนเข้าหมู่บ้านก่อนฤดูฝน", "ควรสร้างฝายเก็บน้ำไว้ใช้หน้าแล้ง"
 DAY = "2/11/2569"
 
 
 def read(*rows, choices=None):
-    return read_opinions(quoted(*rows).encode(), choices=choices)
+    return read_opinions(csv_text(*rows).encode(), choices=choices)
 
 
 def texts(found):
@@ -106,7 +106,10 @@ def test_a_masked_sheet_gives_the_same_opinions_and_findings(above):
     assert leaked(masked.sheets) == []
     assert mask_opinions(masked) == masked
     before, after = read_opinions(opened), read_opinions(masked)
-    assert (lines_of(after, Way.PAPER), after.findings) == (lines_of(before, Way.PAPER), before.findings)
+    assert (import_rows_of(after, OpinionChannel.PAPER), after.findings) == (
+        import_rows_of(before, OpinionChannel.PAPER),
+        before.findings,
+    )
 
 
 @pytest.mark.parametrize(
@@ -129,7 +132,7 @@ def test_a_column_that_the_user_calls_names_is_masked():
 @pytest.mark.parametrize("column", "ABCD")
 def test_no_column_choice_imports_personal_data(column):
     found = read_opinions(workbook(HEADS, *SENDERS, hidden="D"), choices={f"column:{column}": "about"})
-    assert leaked([line.heard for line in lines_of(found, Way.PAPER)]) == []
+    assert leaked([line.heard for line in import_rows_of(found, OpinionChannel.PAPER)]) == []
 
 
 def test_a_rating_among_written_answers_keeps_its_question():

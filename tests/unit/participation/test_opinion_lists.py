@@ -5,12 +5,12 @@ import datetime as dt
 import pytest
 
 from tests.support.imports import list_files
-from tests.support.imports.list_files import open_document, quoted, web_page, workbook
+from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
 from workflows.core.personal_data.masking import NO_NAME
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.participation.readers.opinions import read_opinions
-from workflows.participation.readers.opinions.sender_names import Names, names_somebody
-from workflows.participation.readers.opinions.vocabulary import SECTORS, WAYS
+from workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
+from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 
 HEADS = ("ลำดับ", "วันที่", "ภาคส่วน", "เรื่อง", "ความคิดเห็น", "ช่องทาง")
 WATER, WEIR, JOIN = "ประเด็นที่ 1 น้ำ", "ข้อเสนอของหมู่ ๖ คือขอให้ซ่อมฝาย", "รวมกลุ่มกันขายลำไยจะได้ราคาดีกว่า"
@@ -24,7 +24,7 @@ TICKS = [
     (ROWS[1][1], "/", None, WATER, JOIN, None, "x"),
 ]
 SAME = {
-    "windows": lambda: quoted(HEADS, *ROWS, by=";").encode("cp874"),
+    "windows": lambda: csv_text(HEADS, *ROWS, by=";").encode("cp874"),
     "libre": lambda: open_document(HEADS, *ROWS),
     "page": lambda: web_page(HEADS, *ROWS),
     "reversed": lambda: workbook(*(row[::-1] for row in (HEADS, *ROWS))),
@@ -41,7 +41,7 @@ SAME = {
         merged=["A1:A2", "B1:C1", "D1:E1", "F1:F2"],
     ),
     "ticks": lambda: workbook(*TICKS, merged=["A1:A2", "B1:C1", "D1:D2", "E1:E2", "F1:G1"]),
-    "ticks as text": lambda: quoted(*TICKS).encode(),
+    "ticks as text": lambda: csv_text(*TICKS).encode(),
     "merged": lambda: workbook(HEADS, ROWS[0], (*ROWS[1][:3], None, *ROWS[1][4:]), merged=["D2:D3"]),
     "ditto": lambda: workbook(HEADS, ROWS[0], (*ROWS[1][:3], '"', *ROWS[1][4:])),
     "groups": lambda: workbook(
@@ -95,17 +95,17 @@ def test_columns_of_persons_are_left_out_and_their_names_found_in_any_text():
 
 
 def test_names_are_struck_and_the_words_that_sound_like_them_stay():
-    names = Names(["นายสมบูรณ์ แก้วคำ", "น้ำ", "กลุ่มผู้ใช้น้ำ แม่วัง", "Ann Lee"])
-    assert names.struck("ลุงสมบูรณ์ กับสมบูรณ์เเก้วคํา ANN LEE") == f"ลุง{NO_NAME} กับ{NO_NAME} {NO_NAME}"
-    assert names.struck("ผมสมบูรณ์ครับ", "นายสมบูรณ์ แก้วคำ") == f"ผม{NO_NAME}ครับ"
+    names = SenderNames(["นายสมบูรณ์ แก้วคำ", "น้ำ", "กลุ่มผู้ใช้น้ำ แม่วัง", "Ann Lee"])
+    assert names.mask_names("ลุงสมบูรณ์ กับสมบูรณ์เเก้วคํา ANN LEE") == f"ลุง{NO_NAME} กับ{NO_NAME} {NO_NAME}"
+    assert names.mask_names("ผมสมบูรณ์ครับ", "นายสมบูรณ์ แก้วคำ") == f"ผม{NO_NAME}ครับ"
     plain = "น้ำในแม่น้ำเคยอุดมสมบูรณ์ กลุ่มผู้ใช้น้ำ แม่วัง"
-    assert names.struck(plain, "น้ำ") == names.struck(plain, "สมบูรณ์") == plain
-    assert [*map(names_somebody, ("ติดต่อนางมาลี มีสุข", "นายอำเภอ มาดูแล้ว", "ตำบลนางแล ขาดน้ำ"))] == [True, False, False]
+    assert names.mask_names(plain, "น้ำ") == names.mask_names(plain, "สมบูรณ์") == plain
+    assert [*map(contains_full_name, ("ติดต่อนางมาลี มีสุข", "นายอำเภอ มาดูแล้ว", "ตำบลนางแล ขาดน้ำ"))] == [True, False, False]
 
 
 def test_columns_of_text_are_one_opinion_unless_each_names_an_issue():
     def texts(*rows):
-        return [(one.about, one.text) for one in read_opinions(quoted(*rows).encode()).lines]
+        return [(one.about, one.text) for one in read_opinions(csv_text(*rows).encode()).lines]
 
     assert texts(("ที่", "ปัญหา", "ข้อเสนอแนะ"), (1, "แล้ง", "ขอฝาย")) == [("", "แล้ง\nขอฝาย")]
     heads = ("ที่", f"ข้อเสนอแนะต่อ{WATER}", "ข้อเสนอแนะต่อประเด็นที่ 2")
@@ -121,11 +121,11 @@ def test_a_sheet_of_all_counts_once_and_two_villages_twice():
 def test_words_inside_other_words_do_not_mislead():
     sectors = ("องค์กรพัฒนาเอกชน", "ราชการส่วนท้องถิ่น", "สำนักงานท้องถิ่นจังหวัด", "ประชาชน (ข้าราชการบำนาญ)")
     assert [*map(SECTORS.meant, sectors)] == ["civil", "local", "regional", "citizen"]
-    assert [*map(WAYS.meant, ("แบบฟอร์มออนไลน์", "กลุ่มไลน์", "ประชุมออนไลน์"))] == ["public", "line", "meeting"]
+    assert [*map(CHANNEL_VOCABULARY.meant, ("แบบฟอร์มออนไลน์", "กลุ่มไลน์", "ประชุมออนไลน์"))] == ["public", "line", "meeting"]
 
 
 def test_other_lists_are_refused():
     for rows in ((list_files.HEADS, *list_files.PEOPLE), (list_files.PROJECT_HEADS, *list_files.PROJECTS), (HEADS,)):
         with pytest.raises(FileUnreadable) as refused:
             read_opinions(workbook(*rows))
-        assert refused.value.reason is Reason.NO_TABLE
+        assert refused.value.reason is UnreadableReason.NO_TABLE

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER
-from workflows.plans.access.partner_masking import Veil
+from workflows.plans.access.partner_masking import PartnerMask
 
 ON_RECORD: tuple[str, ...] = (
     "นายอินทร์ ดอยงาม (ผู้ใหญ่บ้าน)",
@@ -30,16 +30,16 @@ ON_RECORD += ("ผู้ใหญ่สมพร แก้วใส (บ้า�
     ],
 )
 def test_persons_are_left_out_however_they_are_addressed(typed: str, read: str) -> None:
-    assert Veil(ON_RECORD).over(typed) == read.replace("N", NO_NAME).replace("#", NO_NUMBER)
+    assert PartnerMask(ON_RECORD).mask_text(typed) == read.replace("N", NO_NAME).replace("#", NO_NUMBER)
 
 
 def test_offices_amounts_and_words_that_hold_a_short_name_stay() -> None:
     text = "ประชาชนและผู้ใหญ่บ้านพร้อมให้สำนักงานสมมติใช้ 250,000,000 บาท ที่บ้านโนน หมู่ 3 ตำบลโนน"
 
-    assert (Veil(ON_RECORD).over(text), Veil(ON_RECORD).found(text)) == (text, [])
+    assert (PartnerMask(ON_RECORD).mask_text(text), PartnerMask(ON_RECORD).find_personal_data(text)) == (text, [])
 
 
 def test_an_answer_that_has_lapsed_is_veiled_like_one_that_stands() -> None:
     shown = {"proof": "นายบุญมี", "sent_back": (2, "นายบุญมี")}
 
-    assert Veil(ON_RECORD).through(shown) == {"proof": NO_NAME, "sent_back": (2, NO_NAME)}
+    assert PartnerMask(ON_RECORD).mask_view(shown) == {"proof": NO_NAME, "sent_back": (2, NO_NAME)}

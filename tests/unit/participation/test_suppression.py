@@ -6,11 +6,13 @@ from itertools import product
 
 import pytest
 
-from workflows.data.releases.suppression import Cell, cells_to_hide
+from workflows.data.releases.suppression import SuppressionCell, cells_to_hide
 
 
 def cell(number, *, period="2022", kind="year", is_total=False, **dimensions):
-    return Cell(Decimal(number), period, kind, "TH-52", dimensions=frozenset(dimensions.items()), is_total=is_total)
+    return SuppressionCell(
+        Decimal(number), period, kind, "TH-52", dimensions=frozenset(dimensions.items()), is_total=is_total
+    )
 
 
 def visible(cells):

@@ -18,13 +18,13 @@ from tests.unit.imports.test_list_fuzz import LONGEST, SEED, damaged
 from tests.unit.plans.content.plans import FRAME
 from tests.unit.plans.documents.test_book_back import BOOK, CHAPTERS
 from tests.unit.plans.test_document_reader import GALLERY, TEXT, begun, bold, field
-from web.cli.language import speaking
-from web.core.text.imports.word_documents import refusal_words
+from web.cli.language import use_language
+from web.core.text.imports.word_documents import describe_unreadable_document
 from web.plans.projects.importing.store import dump_text
-from web.plans.projects.importing.word_preview import told_of
+from web.plans.projects.importing.word_preview import summarise_text_import
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import Choices, propose_text
+from workflows.plans.content.imports.chapters import TextImportChoices, propose_text
 from workflows.plans.content.objects.tree import Content
 
 RUNS = int(os.environ.get("FUZZ_RUNS", "50"))
@@ -99,19 +99,19 @@ def is_read(content: bytes, into: str | None) -> bool:
     try:
         text = read_text(content)
     except FileUnreadable as error:
-        refusal_words(error, "a.docx")
+        describe_unreadable_document(error, "a.docx")
         return False
-    plan, choices = Content(FRAME, CHAPTERS), Choices(into=into)
+    plan, choices = Content(FRAME, CHAPTERS), TextImportChoices(into=into)
     proposal = propose_text(plan, text, choices, share=None, as_printed=lambda *_asked: CHAPTERS[0].body.blocks)
     assert dump_text(text)
-    assert told_of(proposal)
+    assert summarise_text_import(proposal)
     assert not any(one.is_too_long for one in proposal.chapters), "the plan would refuse a chapter"
     return True
 
 
 def test_a_damaged_document_is_read_or_refused_in_time() -> None:
     read = 0
-    with speaking("th"):
+    with use_language("th"):
         for number in range(RUNS):
             chance = random.Random(f"{SEED}:{number}")
             content, began = damaged_file(chance), time.process_time()

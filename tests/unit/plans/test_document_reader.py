@@ -6,11 +6,11 @@ import pytest
 
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.imports.list_files import HEADS, open_document, rewritten, strict, workbook
-from web.cli.language import speaking
-from web.core.text.imports.word_documents import note_words, refusal_words
+from web.cli.language import use_language
+from web.core.text.imports.word_documents import describe_note, describe_unreadable_document
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.formats.docx import elements
-from workflows.imports.readers.formats.docx.passages import Note, Odd, Piece
+from workflows.imports.readers.formats.docx.passages import NoteCode, PassageNote, TextFragment
 from workflows.plans.content.document_reader.reader import is_document, read_text
 
 OLD = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
@@ -102,7 +102,7 @@ def test_runs_are_whole_words_with_their_looks() -> None:
 
     assert lines(body) == ["แหล่งน้ำ แห้ง ≥ 5 กม.²"]
     assert read_text(document(body)).passages[0].pieces == [
-        Piece("แหล่ง"), Piece("น้ำ", bold=True), Piece(" แห้ง ≥ 5 กม."), Piece("2", superscript=True)
+        TextFragment("แหล่ง"), TextFragment("น้ำ", bold=True), TextFragment(" แห้ง ≥ 5 กม."), TextFragment("2", superscript=True)
     ]  # fmt: skip
 
 
@@ -152,8 +152,8 @@ def test_boxes_are_read_once_and_all_that_is_left_out_is_named() -> None:
         ("symbol", 3, ""), ("hidden_text", 3, "ลับ"), ("struck", 3, "ผิด"), ("formula", 3, "x"), ("embedded", 4, ""),
         ("picture", 5, ""),
     ]  # fmt: skip
-    with speaking("th"):
-        assert not any(note_words(Note(code=code, block=1)).isascii() for code in Odd)
+    with use_language("th"):
+        assert not any(describe_note(PassageNote(code=code, block=1)).isascii() for code in NoteCode)
 
 
 def test_merged_cells_stand_once_and_totals_are_checked() -> None:
@@ -166,7 +166,9 @@ def test_merged_cells_stand_once_and_totals_are_checked() -> None:
     found = text.passages[1]
     assert (found.header_rows, found.cells[:2]) == (2, [["อำเภอ", "งบ", "", "ร้อยละ"], ["", "2567", "2568", ""]])
     assert found.lines[:2] == ["อำเภอ | งบ | - | ร้อยละ", "- | 2567 | 2568 | -"]
-    assert text.notes == [Note(code=Odd.TOTAL_MISMATCH, block=2, text="2", table=1, row=7, difference=200_000_000)]
+    assert text.notes == [
+        PassageNote(code=NoteCode.TOTAL_MISMATCH, block=2, text="2", table=1, row=7, difference=200_000_000)
+    ]
     assert not notes(table(("อำเภอ", "งบ"), ("อำเภอ", "2567"), ("งาว", "1"), ("เถิน", "2"), ("รวม", "3")))
     for digits in (18, 40):
         assert not notes(table(("อำเภอ", "งบ"), ("งาว", "9" * digits), ("เถิน", "2"), ("รวม", "3")))
@@ -207,11 +209,11 @@ REFUSED = {
 @pytest.mark.parametrize("case", REFUSED)
 def test_other_files_are_refused_with_their_cause(case: str, monkeypatch: pytest.MonkeyPatch) -> None:
     content, reason, words = REFUSED[case]
-    monkeypatch.setattr(elements, "MOST_PARAGRAPHS", 100)
+    monkeypatch.setattr(elements, "MAX_PARAGRAPHS", 100)
 
     with pytest.raises(FileUnreadable) as refusal:
         read_text(content)
 
-    with speaking("en"):
-        assert (refusal.value.reason, words in refusal_words(refusal.value, "a")[0]) == (reason, True)
+    with use_language("en"):
+        assert (refusal.value.reason, words in describe_unreadable_document(refusal.value, "a")[0]) == (reason, True)
     assert is_document(content, "a.docx") == (case != "workbook")

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.core.spreadsheets import Sheet, as_csv, as_workbook
-from workflows.plans.data_requests.answers import Answer, Problem, read_answer
+from workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
+from workflows.plans.data_requests.answers import AnswerProblem, CellAnswer, read_answer
 from workflows.plans.data_requests.errors import NotTheGrid
 from workflows.plans.data_requests.workbook import read_workbook
 
@@ -26,13 +26,13 @@ CELLS = {"S1:2024": "-5", "S1:2025": "0", "S2:2025": "คงเดิม"}
 def test_answers(typed, stored):
     answer = read_answer(typed, last=Decimal(7), today=TODAY, unit="ตัน")
     assert answer.text == stored
-    assert Answer.stored(stored) == answer
+    assert CellAnswer.stored(stored) == answer
 
 
 @pytest.mark.parametrize(("typed", "problem"), [
-    *((text, Problem.UNREADABLE) for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้านไร่", "10-20", "2570 (ประมาณ)")),
-    ("46500 (p)", Problem.UNREADABLE), ("1.2.70", Problem.UNREADABLE), ("คงเดิม", Problem.NO_LAST_VALUE),
-    ("expected on 1 January 2020", Problem.DATE), ("คาดว่าจะมี", Problem.DATE),
+    *((text, AnswerProblem.UNREADABLE) for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้านไร่", "10-20", "2570 (ประมาณ)")),
+    ("46500 (p)", AnswerProblem.UNREADABLE), ("1.2.70", AnswerProblem.UNREADABLE), ("คงเดิม", AnswerProblem.NO_LAST_VALUE),
+    ("expected on 1 January 2020", AnswerProblem.DATE), ("คาดว่าจะมี", AnswerProblem.DATE),
 ])  # fmt: skip
 def test_problems(typed, problem):
     assert read_answer(typed, last=None, today=TODAY) is problem
@@ -43,7 +43,7 @@ def test_problems(typed, problem):
     ("5 แสนบาท", "ล้านบาท", "0.5"), ("2 พันล้าน", "ล้านบาท", "2000"), ("2 ล้าน", "1,000 บาท", None), ("2 พัน", "ร้อยละ", None),
 ])  # fmt: skip
 def test_multipliers_are_converted_to_the_unit(typed, unit, number):
-    expected = Answer(Decimal(number)) if number else Problem.UNREADABLE
+    expected = CellAnswer(Decimal(number)) if number else AnswerProblem.UNREADABLE
     assert read_answer(typed, last=None, today=TODAY, unit=unit) == expected
 
 
@@ -52,7 +52,7 @@ def xlsx(sheet):
 
 
 def load(rows, save=xlsx):
-    return read_workbook(save(Sheet("ปี", rows[0], rows[1:])), CELLS, {"S1": "ข้าว", "S2": "ลำไย"})
+    return read_workbook(save(ExportSheet("ปี", rows[0], rows[1:])), CELLS, {"S1": "ข้าว", "S2": "ลำไย"})
 
 
 @pytest.mark.parametrize("save", [xlsx, as_csv])

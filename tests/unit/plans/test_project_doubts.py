@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.plans.content.project_reader import read_projects
 
 HEAD = "ที่|โครงการ|หน่วยงาน|งบประมาณ"
@@ -17,7 +17,7 @@ def cells(*rows):
 
 
 def read(rows, choices=None):
-    content = rows if isinstance(rows, bytes) else quoted(*cells(*rows)).encode()
+    content = rows if isinstance(rows, bytes) else csv_text(*cells(*rows)).encode()
     return read_projects(content, province="TH-52", choices=choices)
 
 

@@ -4,7 +4,7 @@ from decimal import Decimal
 
 import pytest
 
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.values.amounts import read_money
 from workflows.imports.readers.values.number_words import spelled_baht
@@ -22,7 +22,7 @@ def cells(rows):
 
 
 def read(rows, **choices):
-    content = rows if isinstance(rows, bytes) else quoted(*cells(rows)).encode()
+    content = rows if isinstance(rows, bytes) else csv_text(*cells(rows)).encode()
     return read_projects(content, province="TH-52", choices=choices)
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from tests.support.imports.list_files import PROJECT_HEADS as HEADS
-from tests.support.imports.list_files import PROJECTS, open_document, quoted, web_page, workbook
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.findings import Code, Finding, Place
+from tests.support.imports.list_files import PROJECTS, csv_text, open_document, web_page, workbook
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.plans.content.project_reader import ProjectLine, ProjectList, read_projects
 
 SET, WEIR, ROAD, OFFICE = "ชุดโครงการน้ำ", "ก่อสร้างฝายน้ำล้นคอนกรีต", "รวมพลังขุดลอกลำห้วย", "โครงการชลประทาน"
@@ -56,54 +56,54 @@ def test_a_line_holds_all_that_is_said_of_a_project() -> None:
     assert found == ProjectList(
         [
             ProjectLine(
-                at=Place("จ.1", 2), set=SET, name=WEIR, programme="แผนงานน้ำ", issue="น้ำพอใช้", indicator="ฝาย ๑ แห่ง",
+                at=RowLocation("จ.1", 2), set=SET, name=WEIR, programme="แผนงานน้ำ", issue="น้ำพอใช้", indicator="ฝาย ๑ แห่ง",
                 unit=OFFICE, place=HERE, area="520902", money={2028: 250_000_000, 2029: None}, total=250_000_000,
                 source="งบจังหวัด",
             )
         ],
-        [Finding(code=Code.ASSUMED, kind="money_unit", text="baht")],
+        [ReaderFinding(code=Code.ASSUMED, kind="money_unit", text="baht")],
     )  # fmt: skip
 
 
 FORMS = {
-    "TIS-620": lambda: quoted(HEADS, *PROJECTS, by=";").encode("tis-620"),
-    "UTF-16": lambda: quoted(HEADS, *PROJECTS, by="\t").encode("utf-16"),
+    "TIS-620": lambda: csv_text(HEADS, *PROJECTS, by=";").encode("tis-620"),
+    "UTF-16": lambda: csv_text(HEADS, *PROJECTS, by="\t").encode("utf-16"),
     "LibreOffice": lambda: open_document(HEADS, *PROJECTS),
     "web page": lambda: web_page(HEADS, *PROJECTS),
-    "columns reversed": lambda: quoted(*(row[::-1] for row in (HEADS, *PROJECTS))),
-    "other words": lambda: quoted(
+    "columns reversed": lambda: csv_text(*(row[::-1] for row in (HEADS, *PROJECTS))),
+    "other words": lambda: csv_text(
         ("ลำดับที่", "กลุ่มโครงการ", "โครงการ/กิจกรรม", "หน่วยงานที่รับผิดชอบ", "สถานที่ดำเนินการ", "ปี ๗๑", "ปีงบประมาณ พ.ศ. ๒๕๗๒", "2571 - 2572"),
         *PROJECTS,
     ),
     "full width": lambda: workbook((*HEADS[:5], "２５７１", "ปี ２５７２", "รวม"), *PROJECTS),
-    "English": lambda: quoted(("No.", "Set", "Project name", "Agency", "Location", "FY2028", "FY 2029", "Total"), *PROJECTS),
-    "typed money": lambda: quoted(HEADS, *with_money(("๒,๕๐๐,๐๐๐", "-", "2.5 ล้านบาท"), ("100,000.-", "฿1,100,000.00", "1.2 ลบ."))),
+    "English": lambda: csv_text(("No.", "Set", "Project name", "Agency", "Location", "FY2028", "FY 2029", "Total"), *PROJECTS),
+    "typed money": lambda: csv_text(HEADS, *with_money(("๒,๕๐๐,๐๐๐", "-", "2.5 ล้านบาท"), ("100,000.-", "฿1,100,000.00", "1.2 ลบ."))),
     "millions in merged headings": lambda: workbook(*TWO_ROWS, *MILLIONS, merged=["F1:H1", "A1:A2", "C1:C2"]),
-    "the same as CSV": lambda: quoted(*TWO_ROWS, *MILLIONS),
-    "millions in the title": lambda: quoted(("บัญชีโครงการ วงเงิน 3,700 พันบาท",), (*[None] * 7, "หน่วย : ล้านบาท"), HEADS, *MILLIONS),
-    "millions in a note": lambda: quoted(HEADS, *MILLIONS, ("หมายเหตุ: งบประมาณเป็นล้านบาท",)),
+    "the same as CSV": lambda: csv_text(*TWO_ROWS, *MILLIONS),
+    "millions in the title": lambda: csv_text(("บัญชีโครงการ วงเงิน 3,700 พันบาท",), (*[None] * 7, "หน่วย : ล้านบาท"), HEADS, *MILLIONS),
+    "millions in a note": lambda: csv_text(HEADS, *MILLIONS, ("หมายเหตุ: งบประมาณเป็นล้านบาท",)),
     "thousands in a row of units": lambda: workbook(
         HEADS, (*[None] * 5, *["(พันบาท)"] * 3), *with_money((2500, None, 2500), (100, 1100, 1200)), merged=["A1:A2"]
     ),
     "merged down": lambda: workbook(
         HEADS, PROJECTS[0], (2, None, ROAD, None, *PROJECTS[1][4:]), merged=["B2:B3", "D2:D3"]
     ),
-    "written once, and ditto": lambda: quoted(HEADS, PROJECTS[0], (2, None, ROAD, '"', *PROJECTS[1][4:])),
-    "sets, pages, totals, notes, signature": lambda: quoted(
+    "written once, and ditto": lambda: csv_text(HEADS, PROJECTS[0], (2, None, ROAD, '"', *PROJECTS[1][4:])),
+    "sets, pages, totals, notes, signature": lambda: csv_text(
         ("บัญชีโครงการ",), SHORT, (SET,), UNSET[0], ("บัญชีโครงการ",), SHORT, UNSET[1],
         (f"รวม{SET}", None, None, None, 2_600_000, 1_100_000, 3_700_000), (None, "รวมทั้งสิ้น", *[None] * 4, 3_700_000),
         ("หมายเหตุ",), ("1. ยังไม่ผ่าน ก.บ.จ.",), ("ลงชื่อ ............",), ("(นายสมมติ ใจดี)",),
     ),
-    "sums above their set": lambda: quoted(SHORT, (None, SET, None, None, 2_600_000, 1_100_000, 3_700_000), *UNSET),
-    "sets as numbered rows": lambda: quoted(SHORT, (1, SET), ("1.1", *UNSET[0][1:]), ("1.2", *UNSET[1][1:])),
-    "headings with numbers and hints": lambda: quoted(
+    "sums above their set": lambda: csv_text(SHORT, (None, SET, None, None, 2_600_000, 1_100_000, 3_700_000), *UNSET),
+    "sets as numbered rows": lambda: csv_text(SHORT, (1, SET), ("1.1", *UNSET[0][1:]), ("1.2", *UNSET[1][1:])),
+    "headings with numbers and hints": lambda: csv_text(
         ("ที่ (1)", "โครงการสำคัญ (2)", "ชื่อโครงการ (Project)", "4. หน่วยดำเนินงาน", "พื้นที่ (โปรดระบุตำบล)", *HEADS[5:]), *PROJECTS
     ),
-    "places in columns": lambda: quoted(
+    "places in columns": lambda: csv_text(
         (*HEADS[:4], "หมู่", "ตำบล", "อำเภอ", *HEADS[5:]),
         (*PROJECTS[0][:4], 4, "ผาปัง", "แม่พริก", *PROJECTS[0][5:]), (*PROJECTS[1][:4], None, None, "งาว", *PROJECTS[1][5:]),
     ),
-    "kinds of expense below each year": lambda: quoted(
+    "kinds of expense below each year": lambda: csv_text(
         (*HEADS[:5], "ปี 2571", None, "ปี 2572", None, "รวม"), (*[None] * 5, *["งบดำเนินงาน", "งบลงทุน"] * 2),
         *with_money((500_000, 2_000_000, None, None, 2_500_000), (100_000, None, 100_000, 1_000_000, 1_200_000)),
     ),
@@ -132,7 +132,7 @@ def test_every_form_gives_the_same_projects(form: str) -> None:
     ],
 )
 def test_one_cell_may_tell_of_several_years_and_what_is_unclear_is_not_guessed(cell, years, total, findings) -> None:
-    found = read(quoted(("ชื่อโครงการ", "งบประมาณ"), (WEIR, cell)))
+    found = read(csv_text(("ชื่อโครงการ", "งบประมาณ"), (WEIR, cell)))
 
     (line,) = found.lines
     assert line.money == {year: millions * 10**8 for year, millions in years.items()}
@@ -146,7 +146,7 @@ def test_sums_that_do_not_add_up_name_the_difference_once() -> None:
     rows = [(SET,), (*UNSET[0][:6], 2_400_000), total("รวม", 2_400_000), ("ชุดโครงการป่า",), UNSET[1], total("รวม", 1_200_000.5)]  # fmt: skip
 
     for grand, questions in ((3_600_000, []), (3_600_000.5, ["question 7 mismatch"])):
-        assert odd(read(quoted(SHORT, *rows, total("รวมทั้งสิ้น", grand)))) == [
+        assert odd(read(csv_text(SHORT, *rows, total("รวมทั้งสิ้น", grand)))) == [
             "sum_mismatch 3 -10000000",
             "total_mismatch 7 50",
             *questions,
@@ -155,7 +155,7 @@ def test_sums_that_do_not_add_up_name_the_difference_once() -> None:
 
 @pytest.mark.parametrize(("grand", "gaps"), [(900_000, [("unreadable", 40_000_000)]), (500_000, [])])
 def test_a_total_over_an_unreadable_amount_names_its_gap(grand, gaps) -> None:
-    found = read(quoted(("โครงการ", 2571), (WEIR, 500_000), ("ขุดสระ", "ราวสี่แสน"), ("รวมทั้งสิ้น", grand)))
+    found = read(csv_text(("โครงการ", 2571), (WEIR, 500_000), ("ขุดสระ", "ราวสี่แสน"), ("รวมทั้งสิ้น", grand)))
 
     assert [(one.kind, one.difference) for one in found.findings if one.code == "total_mismatch"] == gaps
 
@@ -172,10 +172,10 @@ def test_the_same_works_are_a_duplicate_only_in_the_same_place() -> None:
         (WEIR, f"บ้านดอน {HERE}".replace("4", "6")),
     ]
 
-    found = read(quoted(("โครงการ", "พื้นที่", 2571), *((*row, 50_000) for row in rows)))
+    found = read(csv_text(("โครงการ", "พื้นที่", 2571), *((*row, 50_000) for row in rows)))
 
     assert odd(found) == ["duplicate 2 3", "duplicate 2 4", "duplicate 6 7"]
-    assert not odd(read(quoted(("โครงการ", "พื้นที่", 2571), (*rows[4], 50_000), (*rows[5], 60_000))))
+    assert not odd(read(csv_text(("โครงการ", "พื้นที่", 2571), (*rows[4], 50_000), (*rows[5], 60_000))))
 
 
 @pytest.mark.parametrize(
@@ -196,7 +196,7 @@ def test_the_same_works_are_a_duplicate_only_in_the_same_place() -> None:
     ],
 )
 def test_a_place_is_kept_as_typed_with_the_smallest_area_that_holds_it(place, area, findings) -> None:
-    found = read(quoted(("โครงการ", "พื้นที่", 2571), (WEIR, place, 50_000)))
+    found = read(csv_text(("โครงการ", "พื้นที่", 2571), (WEIR, place, 50_000)))
 
     assert (found.lines[0].place, found.lines[0].area, odd(found)) == (place, area, findings)
 
@@ -251,14 +251,14 @@ def test_nothing_is_left_out_in_silence() -> None:
         "sheet_unused ปก",
         "unreadable 3 money.2028",
     ]
-    assert odd(read(quoted(HEADS, *MILLIONS))) == ["small_amounts", "question 3 money_unit"]
+    assert odd(read(csv_text(HEADS, *MILLIONS))) == ["small_amounts", "question 3 money_unit"]
     years = ("ชื่อโครงการ", "ปี 2571", "ปี 2572", "ปี 2573")
-    assert odd(read(quoted(years, ("ฝาย", "12000000", "1200000", "1200000")))) == ["jump 2 money.2028"]
+    assert odd(read(csv_text(years, ("ฝาย", "12000000", "1200000", "1200000")))) == ["jump 2 money.2028"]
 
 
 @pytest.mark.parametrize("row", [("ปลูกป่า",), (None, "ปลูกป่า"), (1, "แนวทางปลูกป่า")])
 def test_a_lone_text_that_may_be_a_project_is_told(row) -> None:
-    found = read(quoted(SHORT, row, *UNSET))
+    found = read(csv_text(SHORT, row, *UNSET))
 
     assert (len(found.lines), odd(found), found.findings[0].text) == (2, ["heading_guessed 2"], row[-1])
 
@@ -271,6 +271,6 @@ def test_sheets_with_other_totals_repeat_none() -> None:
 
 def test_a_file_without_projects_is_refused() -> None:
     with pytest.raises(FileUnreadable) as refused:
-        read(quoted(("ตัวชี้วัด", "อำเภอ", 2568, 2569), ("รายได้", "งาว", 1, 2)))
+        read(csv_text(("ตัวชี้วัด", "อำเภอ", 2568, 2569), ("รายได้", "งาว", 1, 2)))
 
-    assert (refused.value.reason, refused.value.facts["kind"]) == (Reason.NO_TABLE, "projects")
+    assert (refused.value.reason, refused.value.facts["kind"]) == (UnreadableReason.NO_TABLE, "projects")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.plans.content.project_reader import read_projects
 
 HEADER = ("ที่|โครงการ|เป้าหมาย|งบประมาณ||หน่วยงาน", "||(ผลผลิตของ|2571|2572|รับผิดชอบ", "||โครงการ)|(บาท)|(บาท)|หลัก")
@@ -15,7 +15,7 @@ def cells(rows):
 
 
 def read(*rows):
-    found = read_projects(quoted(*cells(rows)).encode(), province="TH-52")
+    found = read_projects(csv_text(*cells(rows)).encode(), province="TH-52")
     assert not found.interpretation.questions
     assert {one.code for one in found.findings} <= {"joined", "duplicate", "assumed", "column_unused"}
     return found.lines

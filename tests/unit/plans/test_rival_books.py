@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from workflows.core.files.kinds import DOCX, PDF, XLSX
-from workflows.plans.editions.duplicate_files import rival_books
+from workflows.plans.editions.duplicate_files import multiple_book_names
 from workflows.plans.models import PlanFile
 
 TYPES = {"pdf": PDF, "docx": DOCX, "xlsx": XLSX}
@@ -25,4 +25,4 @@ TYPES = {"pdf": PDF, "docx": DOCX, "xlsx": XLSX}
 def test_several_books_are_rivals_but_for_a_pdf_beside_its_source(names: tuple[str, ...], are_rivals: bool) -> None:
     files = [PlanFile(role="plan", name=name, media_type=TYPES[name.rpartition(".")[2]]) for name in names]
 
-    assert rival_books(files) == (names if are_rivals else ())
+    assert multiple_book_names(files) == (names if are_rivals else ())

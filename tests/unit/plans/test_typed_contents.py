@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.files.word_files import document, p, r, table
-from workflows.imports.readers.formats.docx.passages import Shape
+from workflows.imports.readers.formats.docx.passages import PassageKind
 from workflows.plans.content.document_reader.reader import read_text
 
 BREAK = '<w:p><w:r><w:br w:type="page"/></w:r></w:p>'
@@ -63,7 +63,7 @@ def test_only_the_text_remains(name, gap):
     text = read_text(document(*CONTENTS[name], *gap, *body))
 
     assert [one.text for one in text.passages] == [line for chapter in CHAPTERS for line in (chapter, TEXT)]
-    assert [one.text for one in text.passages if one.shape is Shape.HEADING] == list(CHAPTERS)
+    assert [one.text for one in text.passages if one.shape is PassageKind.HEADING] == list(CHAPTERS)
     assert "contents" in [note.code for note in text.notes]
 
 

@@ -7,14 +7,14 @@ import zipfile
 
 import pytest
 
-from web.processes.drafts.archives import UnreadableArchive, packed, unpacked
+from web.processes.drafts.archives import UnreadableArchive, pack_archive, unpack_archive
 
 FILES = {"plan.bpmn": b"<a/>", "แบบ.form": b"{}", "overdue.th.txt": "ช้า".encode()}
 
 
 def test_what_is_packed_comes_out_again_and_is_the_same_archive_each_time() -> None:
-    assert dict(unpacked(packed(FILES), most=3, largest=100)) == FILES
-    assert packed(FILES) == packed(dict(reversed(FILES.items())))
+    assert dict(unpack_archive(pack_archive(FILES), max_files=3, max_bytes=100)) == FILES
+    assert pack_archive(FILES) == pack_archive(dict(reversed(FILES.items())))
 
 
 def test_folders_are_left_out_of_the_names() -> None:
@@ -23,7 +23,7 @@ def test_folders_are_left_out_of_the_names() -> None:
         archive.mkdir("a")
         archive.writestr("a/../../plan.bpmn", b"x")
 
-    assert unpacked(content.getvalue(), most=1, largest=1) == [("plan.bpmn", b"x")]
+    assert unpack_archive(content.getvalue(), max_files=1, max_bytes=1) == [("plan.bpmn", b"x")]
 
 
 def packed_as(method: int) -> bytes:
@@ -37,20 +37,26 @@ def packed_as(method: int) -> bytes:
 def test_what_could_only_be_unpacked_whole_is_refused_before(method: int) -> None:
     """A few bytes of them can stand for gigabytes, and the module unpacks all before it gives one."""
     with pytest.raises(UnreadableArchive):
-        unpacked(packed_as(method), most=3, largest=1000)
+        unpack_archive(packed_as(method), max_files=3, max_bytes=1000)
 
 
 def test_an_archive_whose_names_cannot_be_read_is_refused() -> None:
-    broken = packed({"แผน.form": b"{}"}).replace("แ".encode(), b"\xff\xff\xff")
+    broken = pack_archive({"แผน.form": b"{}"}).replace("แ".encode(), b"\xff\xff\xff")
 
     with pytest.raises(UnreadableArchive):
-        unpacked(broken, most=3, largest=1000)
+        unpack_archive(broken, max_files=3, max_bytes=1000)
 
 
 @pytest.mark.parametrize(
     "content",
-    [b"", b"PK\x03\x04", packed(dict.fromkeys("abcd", b"")), packed({"bomb": bytes(10_000_000)}), packed(FILES)[:-30]],
+    [
+        b"",
+        b"PK\x03\x04",
+        pack_archive(dict.fromkeys("abcd", b"")),
+        pack_archive({"bomb": bytes(10_000_000)}),
+        pack_archive(FILES)[:-30],
+    ],
 )
 def test_what_is_none_or_holds_too_much_is_refused(content: bytes) -> None:
     with pytest.raises(UnreadableArchive):
-        unpacked(content, most=3, largest=1000)
+        unpack_archive(content, max_files=3, max_bytes=1000)

@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 
 from engine import GridColumn
-from web.core.task_forms.numbers import unit_in
-from web.processes.text.tables.cells import plain_words, shown_cell, told_cells, value_of, written_cell
+from web.core.task_forms.numbers import unit_from_label
+from web.processes.text.tables.cells import cell_to_feel, describe_cells, format_cell, usable_choice_labels, value_of
 
-OUTCOMES = plain_words([("approve", "เห็นชอบ"), ("return", "ส่งกลับ"), ("both", "ก, ข"), ("x", "ซ้ำ"), ("y", "ซ้ำ")])
+OUTCOMES = usable_choice_labels(
+    [("approve", "เห็นชอบ"), ("return", "ส่งกลับ"), ("both", "ก, ข"), ("x", "ซ้ำ"), ("y", "ซ้ำ")]
+)
 
 
 @pytest.mark.parametrize(
@@ -32,8 +34,8 @@ OUTCOMES = plain_words([("approve", "เห็นชอบ"), ("return", "ส่
     ],
 )
 def test_a_test_is_written_as_feel_and_shown_as_it_was_typed(kind: str, typed: str, feel: str) -> None:
-    assert written_cell(typed, kind, is_test=True, words=OUTCOMES) == feel
-    assert shown_cell(feel, kind, is_test=True, words=OUTCOMES) == typed
+    assert cell_to_feel(typed, kind, is_test=True, labels=OUTCOMES) == feel
+    assert format_cell(feel, kind, is_test=True, labels=OUTCOMES) == typed
 
 
 @pytest.mark.parametrize(
@@ -53,7 +55,7 @@ def test_a_test_is_written_as_feel_and_shown_as_it_was_typed(kind: str, typed: s
     ],
 )
 def test_what_is_typed_from_habit_is_understood(kind: str, typed: str, feel: str) -> None:
-    assert written_cell(typed, kind, is_test=True, words=OUTCOMES) == feel
+    assert cell_to_feel(typed, kind, is_test=True, labels=OUTCOMES) == feel
 
 
 def test_words_that_mean_two_values_or_hold_a_comma_stand_for_none() -> None:
@@ -63,7 +65,7 @@ def test_words_that_mean_two_values_or_hold_a_comma_stand_for_none() -> None:
 @pytest.mark.parametrize("text", ['"a, b"', '"=x"', '"-"', '""', '" a"', '"say \\"x\\""', '"a" + name', "name", "null"])
 @pytest.mark.parametrize("kind", ["string", "number", "boolean"])
 def test_a_result_comes_back_as_it_was(text: str, kind: str) -> None:
-    assert written_cell(shown_cell(text, kind, is_test=False), kind, is_test=False) == text
+    assert cell_to_feel(format_cell(text, kind, is_test=False), kind, is_test=False) == text
 
 
 def test_what_is_entered_for_a_try_has_the_type_of_its_column() -> None:
@@ -106,11 +108,11 @@ def test_what_is_entered_for_a_try_has_the_type_of_its_column() -> None:
     ],
 )
 def test_amounts_are_read_as_budgets_are_written_and_never_guessed(heading: str, typed: str, feel: str) -> None:
-    assert written_cell(typed, "number", is_test=True, unit=unit_in(heading)) == feel
+    assert cell_to_feel(typed, "number", is_test=True, unit=unit_from_label(heading)) == feel
 
 
 def test_amounts_are_told_with_commas_and_years_without() -> None:
-    told = told_cells([GridColumn(type="number")] * 3, ["> 50000000", "2571", "[0.123456..20000]"], {})
+    told = describe_cells([GridColumn(type="number")] * 3, ["> 50000000", "2571", "[0.123456..20000]"], {})
 
     assert told == ["> 50,000,000", "2571", "0.123456–20,000"]
 
@@ -127,4 +129,4 @@ def test_amounts_are_told_with_commas_and_years_without() -> None:
     ],
 )
 def test_baht_are_converted_for_a_column_in_satang(typed, written):
-    assert written_cell(typed, "number", is_test=True, unit=unit_in("เงินที่โอน (สตางค์)")) == written
+    assert cell_to_feel(typed, "number", is_test=True, unit=unit_from_label("เงินที่โอน (สตางค์)")) == written

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from web.core.task_forms.numbers import plain_figures
+from web.core.task_forms.numbers import normalize_numbers
 from workflows.core.calendar.durations import CALENDAR, UNITS, WORKING, Duration, read_duration
 
 CASES = {
@@ -40,6 +40,6 @@ def test_the_editor_reads_what_the_server_reads() -> None:
 
 
 def test_a_range_loses_only_the_unit_that_its_field_counts() -> None:
-    assert plain_figures("5 วันทำการ–10 working days", "วันทำการ") == "5–10"
-    assert plain_figures("> 10 วันทำการ", "วัน") == "> 10 วันทำการ"
-    assert plain_figures("1–2 weeks", "days") == "1–2 weeks"
+    assert normalize_numbers("5 วันทำการ–10 working days", "วันทำการ") == "5–10"
+    assert normalize_numbers("> 10 วันทำการ", "วัน") == "> 10 วันทำการ"
+    assert normalize_numbers("1–2 weeks", "days") == "1–2 weeks"

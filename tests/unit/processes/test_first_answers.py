@@ -49,13 +49,13 @@ def test_a_late_gateway_knows_the_first_result_without_walking_back_to_it(monkey
     files = {**long.user_task("decide", form="decide").exclusive("last").end().file(), DECIDE_FILE[0]: DECIDE_FILE[1]}
     known = KnownValues(validate(files).definitions[0].processes, files)
     known.at("g299")
-    walked, ahead = list[str](), step_order._ahead
+    walked, ahead = list[str](), step_order._direct_predecessors
 
     def counted(process: Process, element: Element) -> list[str]:
         walked.append(element.id)
         return ahead(process, element)
 
-    monkeypatch.setattr(step_order, "_ahead", counted)
+    monkeypatch.setattr(step_order, "_direct_predecessors", counted)
 
     assert [value.name for value in known.at("last")][:3] == ["comment", "outcome", "total"]
     assert len(walked) <= 100

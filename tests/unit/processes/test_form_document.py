@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from web.core.task_forms import FormSchemaError
-from web.processes.editor.forms.document import FormDocument, Part, mark_of
-from web.processes.editor.forms.field_keys import is_usable, made_name, rename
-from web.processes.editor.forms.field_settings import change_part
+from web.processes.editor.forms.document import FormDocument, PlacedComponent, component_hash
+from web.processes.editor.forms.field_keys import is_usable, key_from_label, rename
+from web.processes.editor.forms.field_settings import apply_settings
 from web.processes.editor.forms.field_types import name_of
 from web.processes.editor.forms.options import write_options
 
@@ -38,14 +38,14 @@ def document(form: dict[str, Any] | None = None) -> FormDocument:
     return FormDocument(json.dumps(form or FORM).encode())
 
 
-def named(found: FormDocument, name: str) -> Part:
+def named(found: FormDocument, name: str) -> PlacedComponent:
     return next(part for part in found.parts() if name_of(part.component) == name)
 
 
 def test_what_the_editor_does_not_know_survives_a_change() -> None:
     found = document()
 
-    change_part(found, named(found, "title"), {"label": "ชื่อแผน", "required": True, "longest": None})
+    apply_settings(found, named(found, "title"), {"label": "ชื่อแผน", "required": True, "longest": None})
 
     after = json.loads(found.written())
     title, table = after["components"][:2]
@@ -81,12 +81,12 @@ def test_whatever_asks_for_an_answer_follows_its_new_name() -> None:
 
 def test_a_name_is_made_of_the_label_and_can_be_asked_for() -> None:
     made = [
-        made_name("งบประมาณที่ขอ (บาท)", ()),
-        made_name("Budget of 2570", ("budget_of_2570",)),
-        made_name("5 ปี", ()),
-        made_name("(?)", ()),
-        made_name("for", ()),
-        made_name("ก" * 90, ()),
+        key_from_label("งบประมาณที่ขอ (บาท)", ()),
+        key_from_label("Budget of 2570", ("budget_of_2570",)),
+        key_from_label("5 ปี", ()),
+        key_from_label("(?)", ()),
+        key_from_label("for", ()),
+        key_from_label("ก" * 90, ()),
     ]
 
     assert made[:5] == ["งบประมาณที่ขอ", "budget_of_2570_2", "_5_ปี", "answer", "_for"]
@@ -122,13 +122,13 @@ def test_an_option_keeps_its_value_and_what_else_it_says_when_it_is_called_other
 def test_a_mark_tells_of_changes_in_the_component_itself_and_not_in_what_it_holds() -> None:
     found = document()
     group = found.parts()[2]
-    before = mark_of(group.component)
+    before = component_hash(group.component)
 
-    change_part(found, named(found, "why"), {"label": "เหตุผล"})
-    same = mark_of(group.component)
-    change_part(found, group, {"label": "การประชุม"})
+    apply_settings(found, named(found, "why"), {"label": "เหตุผล"})
+    same = component_hash(group.component)
+    apply_settings(found, group, {"label": "การประชุม"})
 
-    assert same == before != mark_of(group.component)
+    assert same == before != component_hash(group.component)
 
 
 @pytest.mark.parametrize("content", [b"", b"[]", b"{}", b'{"components": 1}', b"[" * 100_000])

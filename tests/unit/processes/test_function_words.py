@@ -13,7 +13,7 @@ def test_each_function_of_the_engine_is_explained_by_the_names_of_its_parameters
     app = Flask(__name__)
     Babel(app)
     with app.test_request_context():
-        told = {function["name"]: function for function in function_help.told_functions()}
+        told = {function["name"]: function for function in function_help.describe_functions()}
 
     assert told.keys() == FEEL_FUNCTIONS.keys()
     assert told["is defined"]["params"] == [{"name": "value"}]

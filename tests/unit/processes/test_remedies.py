@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine import Problem
 from engine.decisions import DECISION_RULES
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
-from web.processes.text.findings import rules, told_all
+from web.processes.text.findings import describe_problems, rules
 
 ELSEWHERE = {"file_missing"}  # only the command line names files that are not there
 
@@ -19,7 +19,7 @@ def test_every_rule_of_the_catalogue_has_a_remedy() -> None:
 def test_a_finding_names_the_field_of_the_expression_and_the_line_that_it_is_about() -> None:
     said = {"place": "assignee", "text": "x", "reason": "", "position": "1"}
     found = with_remedies(
-        told_all(
+        describe_problems(
             [
                 Problem("feel_syntax", "", "", element_id="x", file="a.bpmn", facts=said),
                 Problem(

@@ -14,10 +14,10 @@ import pytest
 from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import flow, line
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle, required_by
-from workflows.processes.deploy_rules.added_steps import steps_on_one_way
+from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.exempting_answers import exempting_answers
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
@@ -175,7 +175,7 @@ INSERTED = {
 def test_steps_may_be_put_on_every_way(process_id: str) -> None:
     xml = re.sub(r"<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>", "", shipped(process_id), flags=re.DOTALL)
     old, refused = process(xml), {}
-    for way, kind in in_turn(product(old.flows.values(), INSERTED), process_id, every=23):
+    for way, kind in sample_cases(product(old.flows.values(), INSERTED), process_id, every=23):
         more = INSERTED[kind].replace('Ref="out"', f'Ref="{way.target}"').replace('Ref="back"', f'Ref="{way.source}"')
         new = lead(way.source, way.target, "in")(xml).replace(
             f'<bpmn:sequenceFlow id="{way.id}"', f'{more}<bpmn:sequenceFlow id="{way.id}"'
@@ -223,7 +223,7 @@ def test_a_new_task_on_one_of_several_ways_is_remarked(sources: list[str], targe
     new = add(f'<bpmn:userTask id="new"/>{line("new", target)}')(shipped())
     new = reduce(lambda xml, source: lead(source, target, "new")(xml), sources, new)
 
-    remarks = steps_on_one_way(None, "a.bpmn", process(new), process(shipped()))
+    remarks = find_bypassed_steps(None, "a.bpmn", process(new), process(shipped()))
 
     assert [(one.element_id, one.facts["source"], one.facts["target"]) for one in remarks] == [
         ("new", source, target) for source in around

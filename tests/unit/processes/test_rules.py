@@ -10,7 +10,7 @@ from engine import Severity
 from engine.bpmn.limits import Limits
 from engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import bpmn_file
-from workflows.processes.deploy_rules.validation import common_era, definition_rules, steps_of_nobody
+from workflows.processes.deploy_rules.validation import check_buddhist_years, check_untyped_tasks, definition_rules
 
 DIAGRAM = """<?xml version="1.0" encoding="UTF-8"?>
 <bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"
@@ -78,7 +78,7 @@ def test_a_step_that_was_only_drawn_is_told_and_hinders_nobody() -> None:
         '<zeebe:calledElement processId="consultation" />', ""
     )
     definitions = read(drawn.encode(), "p.bpmn", Limits())
-    (found,) = steps_of_nobody(definitions, {})
+    (found,) = check_untyped_tasks(definitions, {})
     assert (found.element_id, found.rule, found.severity) == ("consult", "step_of_nobody", Severity.WARNING)
 
 
@@ -113,7 +113,7 @@ def test_a_time_in_a_year_of_the_buddhist_era_is_told_with_the_year_that_is_mean
 ) -> None:
     timer = f"<bpmn:timerEventDefinition><bpmn:{kind}>{text}</bpmn:{kind}></bpmn:timerEventDefinition>"
     wait = f'<bpmn:intermediateCatchEvent id="wait">{timer}</bpmn:intermediateCatchEvent>'
-    found = common_era(read(bpmn_file(wait), "p.bpmn", Limits()), {})
+    found = check_buddhist_years(read(bpmn_file(wait), "p.bpmn", Limits()), {})
 
     assert [(each.element_id, each.facts["year"], each.facts["common"]) for each in found] == [
         ("wait", year, str(int(year) - 543)) for year in years

@@ -8,9 +8,9 @@ import pytest
 from lxml import etree
 
 from engine import ChangeRefused, DiagramSteps
-from engine.bpmn.layout.drawn import PLANE, Drawn
+from engine.bpmn.layout.drawn import PLANE, DiagramPlane
 from engine.bpmn.layout.routes import crosses
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from workflows import install
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle
@@ -18,7 +18,7 @@ from workflows.processes.deploy_rules.added_steps import bypasses
 from workflows.processes.step_edits import (
     CORRECTION,
     NewStep,
-    Outline,
+    SelectedStep,
     StepEditRefused,
     insert_step,
     remove_step,
@@ -51,12 +51,12 @@ def structure(files, file):
 
 def drawing_faults(files, file):
     root, process = etree.fromstring(files[file]), parsed(files, file)
-    drawing = Drawn.of(next(root.iter(PLANE)), root).before
+    drawing = DiagramPlane.of(next(root.iter(PLANE)), root).before
     shapes = {key: drawing.shapes[key] for key, one in process.elements.items() if not one.attached_to}
     # Coordinates are rounded, so a line may begin a fraction of a pixel inside its own shape.
     shapes = {key: replace(one, x=one.x + 0.1, width=one.width - 0.2) for key, one in shapes.items() if not one.kind}
     lines = [(flow, line) for flow in process.flows for line in pairwise(drawing.edges[flow])]
-    overlaps = {(one, other) for one, other in combinations(shapes, 2) if shapes[one].meets(shapes[other])}
+    overlaps = {(one, other) for one, other in combinations(shapes, 2) if shapes[one].overlaps(shapes[other])}
     return overlaps | {(flow, key) for flow, line in lines for key, shape in shapes.items() if crosses(*line, shape)}
 
 
@@ -65,7 +65,7 @@ TASKS = [
 ]
 
 
-@pytest.mark.parametrize(("key", "task"), in_turn(TASKS, "step edits", every=5))
+@pytest.mark.parametrize(("key", "task"), sample_cases(TASKS, "step edits", every=5))
 def test_every_shipped_task_can_be_edited(errors, key, task):
     files, file = bundle(key), f"{key}.bpmn"
     before = insert_step(files, file, REVIEW, before=task)
@@ -94,7 +94,7 @@ def test_every_shipped_task_can_be_edited(errors, key, task):
     ],
 )
 def test_the_recommended_return(step, before, target):
-    assert Outline(PLAN, FILE, step).return_targets(before=before)[0] == target
+    assert SelectedStep(PLAN, FILE, step).return_targets(before=before)[0] == target
 
 
 @pytest.mark.parametrize(
@@ -146,9 +146,14 @@ def test_a_return_does_not_repeat_a_hearing_a_message_or_a_split():
     split = DiagramSteps(PLAN[FILE])
     split.connect("analysis", "no_cluster")
 
-    assert Outline(bundle("consultation"), "consultation.bpmn", "answer").return_targets(before=True)[0] == CORRECTION
-    assert Outline(PLAN, FILE, "submitted").return_targets(before=False) == [CORRECTION]
-    assert Outline({**PLAN, FILE: split.written()}, FILE, "draft").return_targets(before=True) == ["survey", CORRECTION]
+    assert (
+        SelectedStep(bundle("consultation"), "consultation.bpmn", "answer").return_targets(before=True)[0] == CORRECTION
+    )
+    assert SelectedStep(PLAN, FILE, "submitted").return_targets(before=False) == [CORRECTION]
+    assert SelectedStep({**PLAN, FILE: split.written()}, FILE, "draft").return_targets(before=True) == [
+        "survey",
+        CORRECTION,
+    ]
 
 
 def test_a_consultation_takes_the_roles_of_provinces_and_of_clusters(errors):

@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from engine import GATE_RULES, DecisionGrids, validate
-from workflows.budget.action_plans.rules.envelope import Envelope, range_by
+from workflows.budget.action_plans.rules.envelope import EnvelopeRange, range_from_table
 from workflows.budget.project_changes.values import Case
 from workflows.organization.translations.catalogue import SHIPPED
 from workflows.processes import definitions
 from workflows.processes.decision_tables.contracts import CONTRACTS
-from workflows.processes.decision_tables.evaluation import Table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, contract_problems, table_contracts
 
 FILES = definitions.bundle("action-plan") | definitions.bundle("project-change")
@@ -104,6 +104,6 @@ def test_every_input_has_an_english_label():
 
 
 def test_the_envelope_is_exact_to_the_satang():
-    table = Table("saanphaen-envelope", FILES["saanphaen-envelope.dmn"])
-    assert range_by(table, "cluster", 2**53 + 1) == Envelope(3 * 2**52 + 2, 2**54 + 2)
-    assert range_by(table, "province", None) is None
+    table = CompiledDecisionTable("saanphaen-envelope", FILES["saanphaen-envelope.dmn"])
+    assert range_from_table(table, "cluster", 2**53 + 1) == EnvelopeRange(3 * 2**52 + 2, 2**54 + 2)
+    assert range_from_table(table, "province", None) is None

@@ -11,8 +11,8 @@ from flask_babel import Babel
 
 from engine import Grid, GridColumn, GridRule
 from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.tables.analysis import otherwise_of, remarks_on
-from web.processes.text.tables.cells import NUMBER, written_cell
+from web.processes.text.tables.analysis import describe_default_result, remarks_on
+from web.processes.text.tables.cells import NUMBER, cell_to_feel
 
 KNOWN = {
     "days": KnownValue("days", "Days", "number", limits=(Decimal(0), Decimal(90))),
@@ -84,7 +84,7 @@ def test_what_no_rule_fits_is_told(grid: Grid, gaps: list[str]) -> None:
 
 
 def test_the_result_when_no_rule_fits() -> None:
-    said = [otherwise_of(grid) for grid in (table(otherwise="15"), table(), table(policy="COLLECT"))]
+    said = [describe_default_result(grid) for grid in (table(otherwise="15"), table(), table(policy="COLLECT"))]
 
     assert said == ["15", "no result: the value stays empty", "an empty list"]
 
@@ -94,4 +94,4 @@ def test_the_result_when_no_rule_fits() -> None:
     [("> ๓๐ วัน", "> 30"), ("๕วัน – 1๐ วัน", "[5..10]"), ("1 250", "1250"), ("2 เดือน", '"2 เดือน"'), ("7 5", '"7 5"')],
 )
 def test_a_number_in_a_cell_is_read_or_kept_for_the_check(typed: str, written: str) -> None:
-    assert written_cell(typed, NUMBER, is_test=True, unit="วัน") == written
+    assert cell_to_feel(typed, NUMBER, is_test=True, unit="วัน") == written

@@ -14,12 +14,12 @@ from web.frontend.build import HERE, find_node
 from web.processes.text.expressions.conditions import Clause, Condition, read_condition, write_condition
 from web.processes.text.expressions.diagram_values import (
     Due,
+    read_assignee,
     read_due,
     read_wait,
-    read_who,
+    write_assignee,
     write_due,
     write_wait,
-    write_who,
 )
 
 CASES: dict[str, list[dict[str, Any]]] = json.loads(
@@ -69,9 +69,9 @@ def test_dates_times_and_people_are_read_and_written_back() -> None:
         assert (list(wait) if wait else None) == case.get("read")
         assert wait is None or write_wait(wait[0], whole=wait[1]) == case["text"]
     for case in CASES["people"]:
-        who = read_who(case["text"])
+        who = read_assignee(case["text"])
         assert (list(who) if who else None) == case.get("read")
-        assert who is None or write_who(*who) == case["text"]
+        assert who is None or write_assignee(*who) == case["text"]
 
 
 def test_the_scripts_of_the_editor_do_the_same() -> None:

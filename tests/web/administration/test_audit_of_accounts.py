@@ -10,7 +10,7 @@ from sqlalchemy import select
 from engine import SYSTEM, Actor
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_page import search
@@ -32,11 +32,11 @@ from web.organization.accounts.credentials.one_time_links import Purpose, new_li
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.models import Account
 from web.organization.accounts.service import disable_account
-from workflows.organization.models import Holding, Person
-from workflows.organization.positions.term_history import keep_operator
+from workflows.organization.models import Person, PositionAppointment
+from workflows.organization.positions.term_history import record_import_operator
 from workflows.plans.models import PlanFile
-from workflows.plans.signing.account_access import Opening
-from workflows.plans.signing.authority_evidence import warrant_of
+from workflows.plans.signing.account_access import AccountAccessEvent
+from workflows.plans.signing.authority_evidence import authority_evidence_of
 
 __all__ = ["story"]
 
@@ -56,7 +56,7 @@ def in_use(product: Product, person: str) -> int:
     return number
 
 
-def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: Bodies) -> None:
+def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: ReviewStory) -> None:
     product, screener = story.product, story.product.holder(TEAM).actor.id
     add(story, "สำรวจ.pdf", "survey")
     to_signature(story)
@@ -125,11 +125,11 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: B
     assert "Central Integration Team Agree" in words(auditor.get(f"/audit/plans/{story.key(LAMPANG)}"), LAST)
 
 
-def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marked(story: Bodies) -> None:
+def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marked(story: ReviewStory) -> None:
     product = story.product
     with product.engine.unit_of_work() as uow:
-        entered = uow.session.scalars(select(Holding.recorded_at).filter_by(person_id=GOVERNOR)).first()
-        keep_operator(uow.session, LAMPANG, "somchai", actor=SYSTEM, now=entered)
+        entered = uow.session.scalars(select(PositionAppointment.recorded_at).filter_by(person_id=GOVERNOR)).first()
+        record_import_operator(uow.session, LAMPANG, "somchai", actor=SYSTEM, now=entered)
     to_signature(story)
     product.for_two()
     asked = product.browser(FIRST).post(f"/users/{in_use(product, GOVERNOR)}/link", SLIP).location
@@ -153,13 +153,13 @@ def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marke
         words(product.browser(FIRST).post(f"/users/{account(product, newcomer.id, used=False)}/link", SLIP), "//main"),
     )
     with product.engine.reading() as read:
-        assert warrant_of(read.session, newcomer, read.now).ways_in == (
-            Opening("invitation_used", FIRST, "", read.now),
+        assert authority_evidence_of(read.session, newcomer, read.now).account_access_events == (
+            AccountAccessEvent("invitation_used", FIRST, "", read.now),
         )
-        assert warrant_of(read.session, newcomer, used).ways_in == ()
+        assert authority_evidence_of(read.session, newcomer, used).account_access_events == ()
 
 
-def test_the_invitation_of_who_decides_is_redirected_by_two_and_marked_at_the_signature(story: Bodies) -> None:
+def test_the_invitation_of_who_decides_is_redirected_by_two_and_marked_at_the_signature(story: ReviewStory) -> None:
     product, address = story.product, select(Person.email).filter_by(id=GOVERNOR)
     to_signature(story)
     product.for_two()

@@ -18,7 +18,7 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
@@ -29,7 +29,7 @@ from web.administration.audit.anchors.delivery import write_anchor
 from web.core.composition import EXTENSION
 from web.organization.accounts.models import Account
 from workflows.organization.models import Person
-from workflows.organization.positions.corrections import correct
+from workflows.organization.positions.corrections import apply_corrections
 from workflows.plans.models import PlanFile
 
 PLANNER = "demo-th52-planner"
@@ -64,7 +64,7 @@ def proof(auditor: Browser) -> str:
 
 def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
     product = Product(sqlite_url, tmp_path)
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG, "TH-50")
     story.to_committee(LAMPANG)
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
@@ -98,7 +98,7 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
 
     sheet = load_workbook(io.BytesIO(auditor.get("/audit?sheet=1").data)).active
     whole = [row[-1] for row in sheet.iter_rows(min_row=2, values_only=True)]
-    monkeypatch.setattr(views, "ON_A_PAGE", len(whole) // 2 - 1)
+    monkeypatch.setattr(views, "PAGE_SIZE", len(whole) // 2 - 1)
     paged, pages = [], ["/audit"]
     while pages:
         page = auditor.get(pages[0].partition("#")[0])
@@ -106,7 +106,7 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
         pages = html.fromstring(page.text).xpath('//a[@rel="next"]/@href')
     assert paged == whole
     assert len(set(whole)) == len(whole) > 20
-    monkeypatch.setattr(views, "IN_A_SHEET", 20)
+    monkeypatch.setattr(views, "MAX_SHEET_ROWS", 20)
     assert "มากกว่า 20 รายการ" in auditor.get("/audit?sheet=1").text
 
     with product.engine.reading() as read:
@@ -157,7 +157,7 @@ def test_a_long_verification_tells_how_far_it_is_runs_once_and_may_break_off(dra
         raise OSError
 
     monkeypatch.setattr(ProcessEngine, "verify_audit", slowly)
-    monkeypatch.setattr(verify_views, "PATIENCE", 0.01)
+    monkeypatch.setattr(verify_views, "WAIT_SECONDS", 0.01)
     monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT", 0.02)
 
     def comes(told: str) -> bool:
@@ -180,7 +180,7 @@ def test_the_export_names_the_people_of_the_history_but_none_who_was_anonymised(
     def rename(new: str) -> None:
         with drafting.engine.unit_of_work() as uow:
             person = uow.session.get_one(Person, PLANNER)
-            correct(uow.session, person, {"name": new}, reason="", actor=SYSTEM, now=uow.now)
+            apply_corrections(uow.session, person, {"name": new}, reason="", actor=SYSTEM, now=uow.now)
 
     before = name(drafting, PLANNER)
     rename("=ชื่อใหม่")

@@ -13,7 +13,7 @@ from sqlalchemy import select, text
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, SigningKey
 from tests.acceptance.story import LETTER
 from tests.support.plans.drafting import LAMPANG
-from tests.support.processes.repairs import WHY, hidden
+from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.organization.approvals.test_authority_for_two import AUDITOR
 from tests.web.plans.test_plan_pages import words
@@ -192,7 +192,7 @@ def test_a_dash_is_neither_a_basis_nor_a_reason(drafting: Product) -> None:
     form = {"act": "skip", "token": token, "do": "preview"}
 
     assert 'id="basis-error"' in admin.post(address, {**form, "basis": "-"}).text
-    seen = hidden(admin.post(address, {**form, "basis": BASIS}).text)
+    seen = hidden_preview_fields(admin.post(address, {**form, "basis": BASIS}).text)
     assert admin.post(address, {**form, **seen, "basis": BASIS, "reason": "-", "do": "repair"}).status_code == 422
     plan = RepairPlan(run, (RepairStep(RepairAct.LEAVE_OUT, (token,), basis="-"),))
     assert [one.code for one in drafting.engine.preview_repair(plan).obstacles] == [ObstacleCode.NO_BASIS]

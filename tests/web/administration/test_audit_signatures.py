@@ -14,7 +14,7 @@ from sqlalchemy import select
 from engine import SYSTEM, Actor
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.web.administration.test_audit_page import search
 from tests.web.administration.test_audit_report import behind_the_back
@@ -22,13 +22,13 @@ from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.organization.approvals.test_acts_for_two import day
 from tests.web.organization.approvals.test_authority_for_two import AUDITOR, DEPUTY, GOVERNOR, kept, name
 from tests.web.plans.decisions.test_what_is_signed import AFTER, LAMPANG, PLANNER, add, story, words
-from workflows.organization.models import ActingOrder, Holding
-from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
+from workflows.organization.models import ActingOrder, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
 from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.term_history import How, changing
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from workflows.organization.roles import ADMIN
 from workflows.plans.models import PlanFile
-from workflows.plans.signing.authority_evidence import Given, Warrant, warrant_of
+from workflows.plans.signing.authority_evidence import AuthorityEvidence, GrantOrigin, authority_evidence_of
 
 __all__ = ["story"]
 
@@ -38,19 +38,21 @@ SIGNED = LETTER | {"outcome": "sign", "comment": "ครบ"}
 LAST = "//section[@aria-labelledby='decisions-title']/ol/li[last()]"
 
 
-def said(story: Bodies, *parts: str) -> list[str]:
+def said(story: ReviewStory, *parts: str) -> list[str]:
     page = story.product.browser(AUDITOR).get(f"/audit/plans/{story.key(LAMPANG)}")
     assert page.status_code == 200
     return [words(page, part) for part in parts]
 
 
-def to_signature(story: Bodies) -> None:
+def to_signature(story: ReviewStory) -> None:
     add(story, "แผน.pdf")
     story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
 
 
-def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_chain_and_export(story: Bodies) -> None:
+def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_chain_and_export(
+    story: ReviewStory,
+) -> None:
     product = story.product
     to_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
@@ -92,39 +94,45 @@ def test_of_two_administrators_one_who_had_a_hand_in_it_is_told_from_one_who_had
     drafting.for_two()
     now = drafting.clock.now
 
-    def warrant(person: str, at: dt.datetime | None = None) -> Warrant:
+    def warrant(person: str, at: dt.datetime | None = None) -> AuthorityEvidence:
         with drafting.engine.reading() as read:
-            return warrant_of(read.session, Actor(person, TEAM), at or now())
+            return authority_evidence_of(read.session, Actor(person, TEAM), at or now())
 
-    for person, given in ((FIRST, Given.BY_SELF_AND_ONE), (SECOND, Given.BY_SELF_AND_ONE), (DEPUTY, Given.BY_TWO)):
+    for person, given in (
+        (FIRST, GrantOrigin.BY_SELF_AND_ONE),
+        (SECOND, GrantOrigin.BY_SELF_AND_ONE),
+        (DEPUTY, GrantOrigin.BY_TWO),
+    ):
         drafting.clock.advance(minutes=1)
         form = {"act": "appoint", "v:person": person, **day("start", drafting.day())}
         asked = drafting.browser(FIRST).post(f"/positions/{TEAM}", form).location
-        assert warrant(person) == Warrant(person != DEPUTY, Given.UNKNOWN), "one alone appoints nobody"
+        assert warrant(person) == AuthorityEvidence(person != DEPUTY, GrantOrigin.UNKNOWN), "one alone appoints nobody"
         drafting.browser(SECOND).post(f"{asked}/approved")
-        assert warrant(person) == Warrant(person != DEPUTY, given, FIRST, SECOND, now())
+        assert warrant(person) == AuthorityEvidence(person != DEPUTY, given, FIRST, SECOND, now())
 
     before, by_two = now(), warrant(DEPUTY)
     drafting.clock.advance(minutes=1)
     with drafting.engine.unit_of_work() as uow:
         appoint(uow.session, DEPUTY, ADMIN, start=before - dt.timedelta(days=1), actor=SYSTEM, now=uow.now)
-        term = uow.session.scalars(select(Holding).filter_by(person_id=DEPUTY, position=TEAM)).one()
+        term = uow.session.scalars(select(PositionAppointment).filter_by(person_id=DEPUTY, position=TEAM)).one()
         term.valid_to = uow.now + dt.timedelta(days=1)
-        with changing(term, How.DAYS, reason="ต่อเวลา", actor=Actor(GOVERNOR), now=uow.now):
+        with logging_term_change(term, TermChangeKind.DAYS, reason="ต่อเวลา", actor=Actor(GOVERNOR), now=uow.now):
             term.valid_to = None
     assert warrant(DEPUTY, before) == by_two, "what is dated back says nothing of an earlier act"
     assert warrant(DEPUTY) == replace(by_two, administrator=True)
-    assert warrant(DEPUTY, now() + dt.timedelta(days=2)) == Warrant(True, Given.BY_ONE, GOVERNOR, "", now())
+    assert warrant(DEPUTY, now() + dt.timedelta(days=2)) == AuthorityEvidence(
+        True, GrantOrigin.BY_ONE, GOVERNOR, "", now()
+    )
 
 
-def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_namesake(story: Bodies) -> None:
+def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_namesake(story: ReviewStory) -> None:
     product, position = story.product, f"governor@{LAMPANG}"
     add(story, "เก่า.pdf")
     to_signature(story)
     with product.engine.unit_of_work() as uow:
         for earlier in uow.session.scalars(select(ActingOrder.id).filter_by(position=position)).all():
             withdraw_order(uow.session, earlier, end=uow.now, reason="กลับมาแล้ว", actor=uow.actor)
-        order = make_order(
+        order = issue_acting_order(
             uow.session, DEPUTY, position, kind=ActingKind("in_place"), number="77/2569", dated=None, start=uow.now,
             actor=Actor(GOVERNOR, position), now=uow.now,
         )  # fmt: skip
@@ -152,7 +160,7 @@ def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_nam
     assert ("แผน.pdf · เอกสารประกอบอื่น" in namesake, AFTER in namesake) == (True, True)
 
 
-def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committee_saw_it(story: Bodies) -> None:
+def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committee_saw_it(story: ReviewStory) -> None:
     product, address = story.product, f"/plans/{story.key(LAMPANG)}"
 
     def survey(text: str) -> PlanFile:

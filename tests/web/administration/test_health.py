@@ -8,7 +8,7 @@ import pytest
 
 from engine import open_database
 from tests.support.web import Office
-from web.administration.operations.worker import LifeSign
+from web.administration.operations.worker import HeartbeatWriter
 
 
 @pytest.fixture
@@ -19,7 +19,7 @@ def office(sqlite_url: str) -> Iterator[Office]:
 
 
 def test_it_tells_how_long_ago_a_worker_told_of_itself(office: Office) -> None:
-    LifeSign(office.engine)(office.clock.now())
+    HeartbeatWriter(office.engine)(office.clock.now())
     office.clock.advance(seconds=30)
 
     answer = office.browser().get("/healthz")
@@ -36,7 +36,7 @@ def test_it_tells_how_long_ago_a_worker_told_of_itself(office: Office) -> None:
 @pytest.mark.parametrize("age", [None, 180])
 def test_a_silent_worker_degrades_and_fails_only_where_it_is_required(office: Office, age: int | None) -> None:
     if age is not None:
-        LifeSign(office.engine)(office.clock.now())
+        HeartbeatWriter(office.engine)(office.clock.now())
         office.clock.advance(seconds=age)
 
     plain, strict = office.browser().get("/healthz"), office.browser().get("/healthz?worker=required")

@@ -12,8 +12,8 @@ from tests.support.plans.bodies import fields_of
 from tests.support.product import Product
 from tests.web.plans.test_plan_files import fetch, files_of, send
 from tests.web.plans.test_plan_pages import LAMPANG, LAMPHUN, PLANNER, as_, words
-from web.administration.privacy.models import PrivacyAct
-from workflows.organization.models import Holding, Person
+from web.administration.privacy.models import PrivacyAction
+from workflows.organization.models import Person, PositionAppointment
 from workflows.plans.models import FileRead
 
 ADMIN = "demo-th-system-admin"
@@ -30,7 +30,7 @@ def let_go(product: Product, person: str) -> None:
     for task in product.engine.tasks(assignee=person, limit=100):
         product.engine.release(task.id, SYSTEM)
     with product.engine.unit_of_work() as uow:
-        ended = update(Holding).where(Holding.person_id == person)
+        ended = update(PositionAppointment).where(PositionAppointment.person_id == person)
         uow.session.execute(ended.values(valid_to=uow.now, ended_by="x", end_reason="ย้าย"))
     product.clock.advance(minutes=1)
 
@@ -131,7 +131,7 @@ def test_everybody_sees_what_is_kept_of_them_and_gets_it_as_a_file(drafting: Pro
     assert "password_hash" not in file.text
     assert all(row["person_id"] == PLANNER for row in told["tables"].get("note_notification", {"rows": []})["rows"])
     with drafting.engine.reading() as read:
-        assert read.session.scalars(select(PrivacyAct.kind)).all() == ["export"]
+        assert read.session.scalars(select(PrivacyAction.kind)).all() == ["export"]
 
 
 # --- others, by the administrator
@@ -196,7 +196,7 @@ def test_without_a_reason_there_is_neither_file_nor_taking_out(drafting: Product
     assert [answer.status_code for answer in answers] == [422, 422]
     assert all("โปรดระบุเหตุผล" in answer.text for answer in answers)
     with drafting.engine.reading() as read:
-        assert read.session.scalar(select(func.count()).select_from(PrivacyAct)) == 0
+        assert read.session.scalar(select(func.count()).select_from(PrivacyAction)) == 0
 
 
 def test_the_file_of_another_person_is_given_with_the_reason_kept(drafting: Product) -> None:
@@ -204,7 +204,7 @@ def test_the_file_of_another_person_is_given_with_the_reason_kept(drafting: Prod
 
     assert json.loads(answer.text)["person"] == PLANNER
     with drafting.engine.reading() as read:
-        (act,) = read.session.scalars(select(PrivacyAct)).all()
+        (act,) = read.session.scalars(select(PrivacyAction)).all()
         assert (act.kind, act.person_id, act.actor, act.reason) == ("export", PLANNER, ADMIN, "หนังสือที่ 12")
 
 

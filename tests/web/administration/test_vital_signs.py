@@ -12,9 +12,9 @@ from sqlalchemy import insert, update
 
 from tests.support.web import Office
 from web.administration.operations import health_page
-from web.administration.operations.worker import LATE_AFTER, TOLD_EVERY, LifeSign
-from web.administration.operations.worker_monitor import Watch
-from web.core.config.nightly_timer import Plan, State
+from web.administration.operations.worker import HEARTBEAT_INTERVAL, LATE_AFTER, HeartbeatWriter
+from web.administration.operations.worker_monitor import WorkerMonitor
+from web.core.config.nightly_timer import JobSchedule, ScheduleState
 from web.core.config.settings_file import MACHINE
 from workflows.notifications.models import Delivery
 
@@ -31,7 +31,7 @@ def office(sqlite_url: str, tmp_path: Path) -> Iterator[Office]:
 
 def test_an_administrator_learns_within_a_minute_that_no_worker_runs(office: Office) -> None:
     admin = office.browser("admin")
-    LifeSign(office.engine)(office.clock.now())
+    HeartbeatWriter(office.engine)(office.clock.now())
 
     lives = admin.get("/operations/watch").text
     office.clock.advance(seconds=LATE_AFTER.total_seconds() + 1)
@@ -42,15 +42,15 @@ def test_an_administrator_learns_within_a_minute_that_no_worker_runs(office: Off
     assert "ไม่มีโปรแกรมเบื้องหลัง" in silent
     assert f"every {POLLED}s" in silent
     assert LATE_AFTER.total_seconds() + 1 + POLLED < 60
-    assert TOLD_EVERY * 3 < LATE_AFTER
+    assert HEARTBEAT_INTERVAL * 3 < LATE_AFTER
     assert "/operations/watch" in admin.get("/tasks").text
     assert "/operations/watch" not in office.browser("somchai").get("/tasks").text
 
 
 def test_a_clock_set_back_hides_no_dead_worker_and_calls_no_living_one_silent(office: Office) -> None:
     steady = [0.0]
-    office.app.extensions["saanphaen.watch"] = Watch(lambda: steady[0])
-    admin, living, dead = office.browser("admin"), LifeSign(office.engine), LifeSign(office.engine)
+    office.app.extensions["saanphaen.watch"] = WorkerMonitor(lambda: steady[0])
+    admin, living, dead = office.browser("admin"), HeartbeatWriter(office.engine), HeartbeatWriter(office.engine)
     dead._name = "another machine:1"
     dead(office.clock.now())
     living(office.clock.now())
@@ -70,7 +70,7 @@ def test_a_clock_set_back_hides_no_dead_worker_and_calls_no_living_one_silent(of
         living(office.clock.now())
         assert answers() == first == (False, 1, False)
     with office.engine.reading() as read:
-        assert [worker.name for worker in Watch().look(read.session, read.now)] == [living._name]
+        assert [worker.name for worker in WorkerMonitor().look(read.session, read.now)] == [living._name]
 
     office.clock.advance(hours=-1)
     answers()
@@ -81,7 +81,7 @@ def test_a_clock_set_back_hides_no_dead_worker_and_calls_no_living_one_silent(of
 def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    LifeSign(office.engine)(office.clock.now())
+    HeartbeatWriter(office.engine)(office.clock.now())
 
     page = office.browser("admin").get("/operations/health").text
 
@@ -92,18 +92,18 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     monkeypatch.setattr(health_page, "last_good", lambda _folder: dt.datetime(2026, 11, 23, 19, 15, tzinfo=dt.UTC))
     parts = office.app.extensions["saanphaen"]
     office.app.extensions["saanphaen"] = replace(parts, settings=replace(parts.settings, settings=MACHINE))
-    night = Plan(State.PLANNED, dt.datetime(2026, 11, 24, 19, 15, tzinfo=dt.UTC))
+    night = JobSchedule(ScheduleState.PLANNED, dt.datetime(2026, 11, 24, 19, 15, tzinfo=dt.UTC))
     monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: night)
     page = office.browser("admin").get("/operations/health").text
     assert "<dd>24 พ.ย. 69 02:15 น.</dd>" in page
     assert "การสำรองข้อมูลครั้งต่อไป</dt><dd>25 พ.ย. 69 02:15 น.</dd>" in page
-    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: Plan(State.STOPPED))
+    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: JobSchedule(ScheduleState.STOPPED))
     assert "จะไม่มีการสำรองข้อมูล" in office.browser("admin").get("/operations/health").text
 
 
 def test_mail_that_does_not_arrive_is_no_work_that_is_done(office: Office) -> None:
     """A letter that waits for its next attempt should have arrived long ago; one that nobody tries any more, too."""
-    LifeSign(office.engine)(office.clock.now())
+    HeartbeatWriter(office.engine)(office.clock.now())
     now = office.clock.now()
     letter = {
         "notification_id": 1, "person_id": "ann", "channel": "email", "kind": "overdue", "state": "waiting",

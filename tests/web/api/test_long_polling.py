@@ -12,7 +12,7 @@ from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.unit.core.test_turns import house as house  # noqa: PLC0414
 from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
 from web.api.v2 import waiting
-from web.api.v2.waiting import EXTENSION, Quota, Watcher
+from web.api.v2.waiting import EXTENSION, WaiterQuota, Watcher
 from web.core.runtime.cpu_slots import ABANDONED
 from workflows.administration.service_accounts.models import ServiceAccount
 
@@ -22,7 +22,7 @@ def waiters(api, house):
     house.app = api.product.app
     watcher = house.app.extensions["saanphaen_api"].extensions[EXTENSION] = Watcher(api.engine)
     house.open()
-    yield lambda count: house.until(lambda: sum(bool(one.wanted) for one in watcher.waiters) == count)
+    yield lambda count: house.until(lambda: sum(bool(one.waiting_for) for one in watcher.waiters) == count)
     house.server.closed_at = 0
     house.until(lambda: not any(line.requests for line in house.server.lines()))
 
@@ -54,10 +54,10 @@ def test_pages_answer_with_60_polls_open_and_a_shutdown_answers_them_all(api, ho
     start(api)
     house.until(lambda: select.select(polls, [], [], 0)[0])
     waiters(59)
-    house.server.close_door()
+    house.server.close_listener()
     counts = [len(answer(house, one)[1]["jobs"]) for one in polls]
     assert sum(counts) == sum(counts[30:45]) == 1
-    house.until(lambda: house.server.turns.threads == 1)
+    house.until(lambda: house.server.thread_limiter.threads == 1)
 
 
 def waiting_start(house, token):
@@ -80,7 +80,7 @@ def test_sixty_polls_of_one_account_leave_room_for_a_waiting_start(api, house, w
 def test_surplus_polls_get_no_jobs_and_only_surplus_starts_are_refused(api, house, waiters, monkeypatch):
     """The SDK's `runtime/backpressure.py` throttles the whole client after a 503 with `RESOURCE_EXHAUSTED`."""
     for name in ("POLLS", "RESULTS"):
-        monkeypatch.setattr(waiting, name, Quota(per_account=1, total=2))
+        monkeypatch.setattr(waiting, name, WaiterQuota(per_account=1, total=2))
     api.engine.deploy(files())
     for count in (2, 4):
         token = api.token()
@@ -89,7 +89,7 @@ def test_surplus_polls_get_no_jobs_and_only_surplus_starts_are_refused(api, hous
         waiters(count)
         assert answer(house, poll(house, token)) == (200, {"jobs": []})
         assert answer(house, waiting_start(house, token))[0] == 503
-    monkeypatch.setattr(waiting, "SURPLUS_POLLS", Quota(per_account=0, total=0))
+    monkeypatch.setattr(waiting, "SURPLUS_POLLS", WaiterQuota(per_account=0, total=0))
     assert answer(house, poll(house, api.token())) == (200, {"jobs": []})
     assert answer(house, waiting_start(house, api.token()))[1]["title"] == "RESOURCE_EXHAUSTED"
     assert len(api.engine.instances(process_id="archive")) == 2

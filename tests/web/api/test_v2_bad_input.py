@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.api.api_models import DESK, FORM, OWN, files, post, search, start, upload
 from tests.support.api.client import api as api  # noqa: PLC0414
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.web.api.test_jobs import ASK, activate
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed
@@ -82,7 +82,7 @@ def test_no_value_causes_a_server_error(api, route):
         return client.open(f"/v2/{path}", method=method, data=text, content_type="application/json")
 
     for body in bodies(send, valid, VARIABLES if "{task}" in route else ("unit", "amount")):
-        for value in in_turn(VALUES, f"{route} {body}", every=8):
+        for value in sample_cases(VALUES, f"{route} {body}", every=8):
             text = json.dumps(body).replace(json.dumps(HOLE), value)
             response = send(text.replace('"awaitCompletion": true', '"awaitCompletion": false'))
             assert response.status_code < 500, text[:300]

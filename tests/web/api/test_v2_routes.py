@@ -17,7 +17,7 @@ from engine.store import IncidentRow
 from tests.support.api.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
 from tests.support.api.client import ALL, Api, api
 from web.api.v2.aliases import alias_of, original_of
-from web.api.v2.keys import Kind, element_key, id_of, instance_of_element
+from web.api.v2.keys import KeyKind, element_key, id_of, instance_of_element
 
 __all__ = ["api"]
 Route = tuple[str, str, str, dict[str, Any]]
@@ -93,7 +93,7 @@ def test_unsupported_options_and_malformed_keys_are_refused(own: FlaskClient, ro
         for url, sent in ((path, {**body, "tags": ["a"]}), (f"{path}?tags=a", body)):
             assert "`tags` is not supported" in own.open(f"/v2/{url}", method=method, json=sent).get_json()["detail"]
     assert own.get("/v2/topology", headers={"Host": "localhost:99999"}).status_code in (200, 400)
-    keys = ("abc", "๑", "-1", "9" * 25, str(2**62 + Kind.INSTANCE))
+    keys = ("abc", "๑", "-1", "9" * 25, str(2**62 + KeyKind.INSTANCE))
     assert [own.get(f"/v2/process-instances/{key}").status_code for key in keys] == [400, 400, 404, 404, 404]
     for position in (["x"], [1, 2], [{"time": 1}], [2**63], 7):
         post(
@@ -175,14 +175,14 @@ def test_completion_applies_the_checks_of_the_form(api: Api, own: FlaskClient) -
     assert huge.status_code == 400
     sent = {"amount": 1.1, "day": "2026-03-02", "urgent": True, "lines": [{"count": 2}], "unit": "x", "order": "B"}
     post(own, f"{task}/completion", 204, variables=sent)
-    stored = api.engine.variables(str(id_of(Kind.INSTANCE, key)))
+    stored = api.engine.variables(str(id_of(KeyKind.INSTANCE, key)))
     assert stored == {**sent, "amount": Decimal("1.1"), "day": dt.date(2026, 3, 2), "unit": OWN}
     post(own, f"{task}/completion", 409, variables=sent)
 
 
 def test_variables_are_plain_exact_json(api: Api, own: FlaskClient) -> None:
     key = start(own, "archive", variables={"a": {"$decimal": "1"}, "b": 10**30, "z": "x" * 9000})
-    api.engine.set_variables(str(id_of(Kind.INSTANCE, key)), {"c": [Decimal("1.50"), dt.timedelta(days=1)]})
+    api.engine.set_variables(str(id_of(KeyKind.INSTANCE, key)), {"c": [Decimal("1.50"), dt.timedelta(days=1)]})
     *short, long = search(own, "variables", processInstanceKey=key)
     assert [one["value"] for one in short] == ['{"$decimal":"1"}', str(10**30), '[1.50,"P1D"]']
     assert long["isTruncated"]

@@ -38,7 +38,7 @@ def configuration(api: Api, strategy: str, house: House, monkeypatch: pytest.Mon
 
     def serve() -> None:
         while house.server.closed_at or any(line.requests for line in house.server.lines()):
-            house.server.look_after_lines()
+            house.server.poll_connections()
 
     thread = threading.Thread(target=serve)
     thread.start()

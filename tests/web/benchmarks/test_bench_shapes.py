@@ -6,13 +6,19 @@ import pytest
 from SpiffWorkflow.bpmn.parser import BpmnParser
 
 from engine import ProcessEngine, validate
-from web.benchmarks.workloads.automatic import OURS, PLAIN, SHAPES, Shape, chain_of
+from web.benchmarks.workloads.automatic import (
+    ENGINE_DIALECT,
+    SHAPES,
+    SPIFFWORKFLOW_DIALECT,
+    DiagramStructure,
+    build_chain_diagram,
+)
 
 
 @pytest.mark.parametrize("shape", SHAPES, ids=lambda shape: shape.name)
-def test_a_shape_goes_through_with_as_many_runs_as_it_says(shape: Shape) -> None:
+def test_a_shape_goes_through_with_as_many_runs_as_it_says(shape: DiagramStructure) -> None:
     engine = ProcessEngine.open()
-    engine.deploy(shape.files(OURS), actor="bench")
+    engine.deploy(shape.files(ENGINE_DIALECT), actor="bench")
     engine.start(shape.process, actor="bench")
 
     runs = engine.instances()
@@ -22,10 +28,10 @@ def test_a_shape_goes_through_with_as_many_runs_as_it_says(shape: Shape) -> None
 
 
 @pytest.mark.parametrize("shape", SHAPES, ids=lambda shape: shape.name)
-def test_the_library_reads_the_same_elements(shape: Shape) -> None:
+def test_the_library_reads_the_same_elements(shape: DiagramStructure) -> None:
     parser = BpmnParser()
-    ours = validate(shape.files(OURS)).definitions
-    for content in shape.files(PLAIN).values():
+    ours = validate(shape.files(ENGINE_DIALECT)).definitions
+    for content in shape.files(SPIFFWORKFLOW_DIALECT).values():
         parser.add_bpmn_str(content)
     theirs = parser.get_spec(shape.process)
     (process,) = (process for file in ours for process in file.processes if process.id == shape.process)
@@ -33,6 +39,6 @@ def test_the_library_reads_the_same_elements(shape: Shape) -> None:
 
 
 def test_a_chain_has_the_size_that_is_asked_for() -> None:
-    (definitions,) = validate({"chain.bpmn": chain_of(500)}).definitions
+    (definitions,) = validate({"chain.bpmn": build_chain_diagram(500)}).definitions
     (process,) = definitions.processes
     assert abs(len(process.elements) + len(process.flows) - 500) < 10

@@ -10,61 +10,61 @@ import pytest
 from flask.testing import FlaskClient
 
 from web.benchmarks.baselines import flask_app
-from web.benchmarks.baselines.approvals import ApprovalFloor
-from web.benchmarks.baselines.connections import Floor
-from web.benchmarks.baselines.due_timers import TimerFloor
+from web.benchmarks.baselines.approvals import ApprovalBaseline
+from web.benchmarks.baselines.connections import BaselineConnection
+from web.benchmarks.baselines.due_timers import TimerBaseline
 from web.benchmarks.baselines.plain_spiffworkflow import NaivePeer
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 
 
 @pytest.fixture
-def floor(database_url: str) -> Iterator[ApprovalFloor]:
-    with closing(ApprovalFloor(database_url, clocks=True)) as opened:
+def floor(database_url: str) -> Iterator[ApprovalBaseline]:
+    with closing(ApprovalBaseline(database_url, deadlines=True)) as opened:
         yield opened
 
 
-def count(floor: Floor, table: str, where: str = "1 = 1") -> int:
+def count(floor: BaselineConnection, table: str, where: str = "1 = 1") -> int:
     return int(floor.execute(f"SELECT count(*) FROM {table} WHERE {where}").fetchone()[0])
 
 
-def test_the_floor_completes_an_approval_with_the_rows_it_promises(floor: ApprovalFloor) -> None:
+def test_the_floor_completes_an_approval_with_the_rows_it_promises(floor: ApprovalBaseline) -> None:
     instance = floor.start("planner@TH-52", {"unit": "TH-52"})
 
     floor.complete(floor.open_task(instance), "somebody", "governor@TH-52", {"approved": True})
     assert floor.open_tasks_of("governor@TH-52") == [str(floor.open_task(instance))]
     floor.complete(floor.open_task(instance), "somebody else", "", {"comment": "เห็นชอบ"})
 
-    assert count(floor.floor, "floor_instance", "state = 'completed' AND version = 3") == 1
-    assert count(floor.floor, "floor_task", "state = 'completed'") == 2
-    assert count(floor.floor, "floor_audit") == 1 + 2 * 2
-    assert count(floor.floor, "floor_clock", "state = 'met'") == 2
-    assert count(floor.floor, "floor_clock_event") == 4
-    (data,) = floor.floor.execute("SELECT data FROM floor_instance").fetchone()
+    assert count(floor.connection, "floor_instance", "state = 'completed' AND version = 3") == 1
+    assert count(floor.connection, "floor_task", "state = 'completed'") == 2
+    assert count(floor.connection, "floor_audit") == 1 + 2 * 2
+    assert count(floor.connection, "floor_clock", "state = 'met'") == 2
+    assert count(floor.connection, "floor_clock_event") == 4
+    (data,) = floor.connection.execute("SELECT data FROM floor_instance").fetchone()
     assert "เห็นชอบ" in data
 
 
-def test_a_draft_that_is_returned_opens_again(floor: ApprovalFloor) -> None:
+def test_a_draft_that_is_returned_opens_again(floor: ApprovalBaseline) -> None:
     instance = floor.start("planner@TH-52", {})
 
     floor.complete(floor.open_task(instance), "somebody", "planner@TH-52", {"approved": False}, again=True)
 
-    assert count(floor.floor, "floor_task", "element_id = 'draft' AND state = 'created'") == 1
+    assert count(floor.connection, "floor_task", "element_id = 'draft' AND state = 'created'") == 1
 
 
-def test_one_of_many_tasks_leaves_the_others_open(floor: ApprovalFloor) -> None:
+def test_one_of_many_tasks_leaves_the_others_open(floor: ApprovalBaseline) -> None:
     tasks = floor.start_many([f"planner@TH-{number}" for number in range(10, 86)])
 
     floor.complete_one_of_many(tasks[40], "somebody", {"approved": True})
 
-    assert count(floor.floor, "floor_task", "state = 'created'") == 75
-    assert count(floor.floor, "floor_audit") == 1
+    assert count(floor.connection, "floor_task", "state = 'created'") == 75
+    assert count(floor.connection, "floor_audit") == 1
 
 
-def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalFloor) -> None:
+def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalBaseline) -> None:
     def fail() -> None:
-        with floor.floor.transaction():
-            floor.floor.execute(
+        with floor.connection.transaction():
+            floor.connection.execute(
                 "INSERT INTO floor_instance (version, state, started_at, data) VALUES (1, 'active', '2026-11-25', '{}')"
             )
             raise TypeError
@@ -72,22 +72,22 @@ def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalFlo
     with pytest.raises(TypeError):
         fail()
 
-    assert count(floor.floor, "floor_instance") == 0
+    assert count(floor.connection, "floor_instance") == 0
 
 
 def test_the_floor_fires_each_due_timer_once(database_url: str) -> None:
     moments = [NOW + dt.timedelta(hours=number) for number in range(4)]
-    with closing(TimerFloor(database_url)) as timers:
+    with closing(TimerBaseline(database_url)) as timers:
         timers.fill(40, 12, moments)
-        timers.look(NOW - dt.timedelta(hours=1))
+        timers.poll(NOW - dt.timedelta(hours=1))
         for moment in [moments[0], moments[0], moments[2]]:
             timers.fire_due(moment)
         timers.fill(100, 0, moments)
 
-        assert count(timers._floor, "floor_timer", "state = 'done'") == 9
-        assert count(timers._floor, "floor_timer") == 100
-        assert count(timers._floor, "floor_task") == 9
-        assert count(timers._floor, "floor_audit") == 18
+        assert count(timers._connection, "floor_timer", "state = 'done'") == 9
+        assert count(timers._connection, "floor_timer") == 100
+        assert count(timers._connection, "floor_task") == 9
+        assert count(timers._connection, "floor_audit") == 18
 
 
 def test_the_naive_peer_really_runs_the_process(database_url: str) -> None:
@@ -100,7 +100,7 @@ def test_the_naive_peer_really_runs_the_process(database_url: str) -> None:
         peer.complete(second, {"approved": True})
         peer.complete(peer.open_task(refused), {"approved": False})
 
-    with closing(Floor(database_url)) as rows:
+    with closing(BaselineConnection(database_url)) as rows:
         assert first != second
         assert count(rows, "naive_task") == 3
         assert count(rows, "naive_task", "state = 'open'") == 0
@@ -108,12 +108,12 @@ def test_the_naive_peer_really_runs_the_process(database_url: str) -> None:
 
 
 @pytest.fixture
-def bare(database_url: str) -> Iterator[tuple[FlaskClient, ApprovalFloor]]:
-    with closing(ApprovalFloor(database_url)) as rows:
-        rows.floor.script(flask_app.TABLES)
+def bare(database_url: str) -> Iterator[tuple[FlaskClient, ApprovalBaseline]]:
+    with closing(ApprovalBaseline(database_url)) as rows:
+        rows.connection.script(flask_app.TABLES)
         for person in ("planner@TH-52", "planner@TH-51"):
-            rows.floor.execute("INSERT INTO bare_person VALUES (?, ?)", (person, person))
-            rows.floor.execute("INSERT INTO bare_holding VALUES (?, ?)", (person, person))
+            rows.connection.execute("INSERT INTO bare_person VALUES (?, ?)", (person, person))
+            rows.connection.execute("INSERT INTO bare_holding VALUES (?, ?)", (person, person))
         app = flask_app.create_app(database_url)
         yield app.test_client(), rows
         app.extensions["connections"].pop().close()
@@ -124,7 +124,7 @@ def post(client: FlaskClient, path: str, **fields: str) -> int:
     return client.post(path, data={"csrf_token": token, **fields}).status_code
 
 
-def test_the_bare_application_does_what_the_product_does(bare: tuple[FlaskClient, ApprovalFloor]) -> None:
+def test_the_bare_application_does_what_the_product_does(bare: tuple[FlaskClient, ApprovalBaseline]) -> None:
     client, rows = bare
     instance = rows.start("planner@TH-52", {})
     task = rows.open_task(instance)
@@ -134,7 +134,7 @@ def test_the_bare_application_does_what_the_product_does(bare: tuple[FlaskClient
     assert post(client, path) == 401  # no session
     assert post(client, "/sign-in", login="planner@TH-51") == 303
     assert post(client, path, once="a") == 403  # of another province
-    assert count(rows.floor, "bare_command") == 0
+    assert count(rows.connection, "bare_command") == 0
     assert post(client, "/sign-in", login="planner@TH-52") == 303
     assert post(client, path, **{"once": "a", "v:comment": "ย" * 201}) == 422
     assert post(client, path, **{"once": "a", "v:approved": "1"}) == 303

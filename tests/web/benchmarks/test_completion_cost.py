@@ -9,12 +9,12 @@ from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
-from tests.support.pages.by_forms import Clerks
+from tests.support.pages.by_forms import FormUsers
 from tests.support.product import Product
 from web.benchmarks.application import http
 from web.benchmarks.application.clients import complete
 from web.benchmarks.scenarios.plan_tasks import drafted_plan
-from web.benchmarks.served import InProcess, in_this_process
+from web.benchmarks.served import InProcessBrowser, in_this_process
 from web.benchmarks.stores import sqlite_store
 from web.benchmarks.workloads import installation
 
@@ -37,12 +37,15 @@ def calls_of(monkeypatch, kind, method):
 
 
 def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(monkeypatch) -> None:
-    statements, unprepared = calls_of(monkeypatch, Prepared, "_form"), calls_of(monkeypatch, Connection, "execute")
+    statements, unprepared = (
+        calls_of(monkeypatch, Prepared, "_get_compiled"),
+        calls_of(monkeypatch, Connection, "execute"),
+    )
     with sqlite_store() as store, installation.installed(url := store.database(), "bench-approval") as engine:
         http.prepare(engine, [PLACE], 2)
         with in_this_process(url) as client:
             for person in (installation.planner(PLACE), installation.governor(PLACE)):
-                browser = InProcess(0, client=client)
+                browser = InProcessBrowser(0, client=client)
                 browser.sign_in(person.id.lower(), http._PASSWORD)
                 first, second = http._open_tasks(engine, person.capacity, 2)
                 complete(browser, first)  # fills what is kept
@@ -56,12 +59,12 @@ def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(
 
 
 def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, postgres_url) -> None:
-    batches = calls_of(monkeypatch, Pipeline, "make")
+    batches = calls_of(monkeypatch, Pipeline, "execute_batch")
     with installation.installed(postgres_url, "bench-approval") as engine:
         http.prepare(engine, [PLACE], 2)
         with in_this_process(postgres_url) as client:
             for person, expected in ((installation.planner(PLACE), 7), (installation.governor(PLACE), 6)):
-                browser = InProcess(0, client=client)
+                browser = InProcessBrowser(0, client=client)
                 browser.sign_in(person.id.lower(), http._PASSWORD)
                 for task in http._open_tasks(engine, person.capacity, 2):  # the first one fills the caches
                     batches.clear()
@@ -72,7 +75,7 @@ def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, post
 
 def test_few_queries_of_a_task_page_are_unprepared_on_postgresql(monkeypatch, postgres_url, tmp_path) -> None:
     with closing(Product(postgres_url, tmp_path)) as product:
-        key, clerks = drafted_plan(product, 2571, projects=3), Clerks(product, with_details=False)
+        key, clerks = drafted_plan(product, 2571, projects=3), FormUsers(product, with_details=False)
         clerks.take(key, "draft")  # signs in
         unprepared = calls_of(monkeypatch, Cursor, "execute")
 

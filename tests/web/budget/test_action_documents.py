@@ -14,25 +14,25 @@ from sqlalchemy import select, update
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.ranking import MILLION, add_projects, content
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.plans.paper_records import ADOPTED
 from workflows.budget.action_plans.ministries.answers import RecordAnswer
-from workflows.budget.action_plans.ranking.commands import move
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.overrides import override
+from workflows.budget.action_plans.ranking.commands import move_project
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.overrides import override_rule
 from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Result
+from workflows.budget.action_plans.screening.results import ScreeningResult
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import Edit
+from workflows.budget.project_changes.proposals import ProjectEdit
 from workflows.core.charts import Bar, BarChart
 from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import provinces
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.documents.models import Paper, Printing
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.models import GeneratedDocument, Printing
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.documents.reports.layout import PROVISIONAL
-from workflows.plans.documents.reports.model import Column, Grid, Heading, Report
+from workflows.plans.documents.reports.model import Heading, PrintableReport, ReportColumn, ReportTable
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document
 
@@ -55,7 +55,7 @@ def word_text(data):
 
 def links(office, planner):
     page = planner.get(f"/plans/{office.key}?tab=documents")
-    urls = found(page, "//*[@data-report]//a/@href")
+    urls = texts_at_xpath(page, "//*[@data-report]//a/@href")
     return {url.rpartition("/")[2].replace("?format=", "."): url for url in urls}
 
 
@@ -67,13 +67,16 @@ def fill(office):
     add_projects(office, {"m": 9 * MILLION}, ministry="กระทรวงคมนาคม")
     draft = content(office)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        check = checks_of(uow.session, uow.session.get_one(Document, office.document_id), draft)["b"]
-        override(uow, office.key, "b", check.results[0].key, amount=check.amount, reason=REASON)
+        check = edition_checks(uow.session, uow.session.get_one(Document, office.document_id), draft)["b"]
+        override_rule(uow, office.key, "b", check.results[0].key, amount=check.amount, reason=REASON)
 
 
 def reply(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        results = {"a-0": Result("Y1", MILLION, "ปรับลด โทร 081-234-5678"), "a-1": Result("Y2", MILLION + 1)}
+        results = {
+            "a-0": ScreeningResult("Y1", MILLION, "ปรับลด โทร 081-234-5678"),
+            "a-1": ScreeningResult("Y2", MILLION + 1),
+        }
         record_results(uow, office.document_id, results, source="นร 1/1")
     answer = {"answer": "accepted", "letter": "คค 1/2", "dated": ADOPTED, "satang": 150}
     office.submit(RecordAnswer(document_id=office.document_id, project="m", **answer))
@@ -94,11 +97,13 @@ def test_a_draft_prints_every_document_with_its_overrides(sqlite_url, tmp_path):
         assert ["รวมทั้งสิ้น", 301_000_000.27] in ranked
         assert [row[0] for row in ranked if "เกินกรอบวงเงิน" in str(row)] == [2]
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            move(uow, office.key, "b", 1)
+            move_project(uow, office.key, "b", 1)
         assert "299000000.25" in str(sheets(planner.get(urls["ranking.xlsx"]).data))
         single = word_text(planner.get(urls["briefs.docx"] + "&project=a").data)
         assert ("หนังสือยินยอม" in single, REASON in single) == (True, False)
-        assert urls["ranking.pdf"] in found(planner.get(f"/action-plans/{office.document_id}/ranking"), "//a/@href")
+        assert urls["ranking.pdf"] in texts_at_xpath(
+            planner.get(f"/action-plans/{office.document_id}/ranking"), "//a/@href"
+        )
         assert planner.get(urls["ranking.pdf"] + "x").status_code == 404
         assert office.browser("agency").get(urls["ranking.pdf"]).status_code == 404
 
@@ -107,9 +112,12 @@ def test_replies_appear_in_the_lists_but_leave_the_sealed_book_unchanged(databas
     with closing(ActionOffice(database_url, tmp_path)) as office:
         fill(office)
         office.play_to("sign_submission")
-        Press(office.engine, site="https://plan.example").print_due()
+        FormRenderer(office.engine, site="https://plan.example").print_due()
         with office.engine.reading() as read:
-            names, code = read.session.scalars(select(Paper.name)).all(), read.session.scalar(select(Printing.code))
+            names, code = (
+                read.session.scalars(select(GeneratedDocument.name)).all(),
+                read.session.scalar(select(Printing.code)),
+            )
         assert {name.split(".")[0] for name in names} == {
             "แผนปฏิบัติราชการประจำปี",
             "บัญชีลำดับความสำคัญของโครงการ",
@@ -145,7 +153,7 @@ def changes(sqlite_url, tmp_path):
 
 
 def test_a_request_balances_and_hides_other_offices_projects(changes):
-    change = changes.send(CUT, Edit("market", budgets={"fair": MILLION - 1}))
+    change = changes.send(CUT, ProjectEdit("market", budgets={"fair": MILLION - 1}))
     for login, sees_market in (("planner", True), ("agency", False)):
         file = sheets(changes.browser(login).get(f"/project-changes/{change.id}/report?format=xlsx").data)
         funding = [row[2:4] for row in file["งบประมาณและแหล่งเงิน"] if row[4:]][1:]
@@ -156,7 +164,7 @@ def test_a_request_balances_and_hides_other_offices_projects(changes):
 
 def test_a_change_is_reported_in_one_quarter_and_a_pending_one_is_not_added(changes):
     changes.approve(changes.send(CUT))
-    changes.send(Edit("water", budgets={"weir": MILLION}))
+    changes.send(ProjectEdit("water", budgets={"weir": MILLION}))
     planner, url = changes.browser("planner"), f"/budget/{changes.year_id}/changes/report?format=xlsx&quarter="
     for day, quarter in (("2024-12-31", 1), ("2025-01-01", 2), ("2025-10-01", 4)):
         with changes.engine.unit_of_work() as uow:
@@ -171,15 +179,18 @@ def test_a_change_is_reported_in_one_quarter_and_a_pending_one_is_not_added(chan
 def test_a_year_without_a_plan_can_be_copied_by_its_offices(changes):
     agency, year = changes.browser("agency"), f"/budget/{changes.year_id}"
     page = agency.get(f"{year}/projects/{changes.year.projects['road']}/copy")
-    assert {"2568", "8000000.00", "6000000.00"} <= set(found(page, "//@data-clipboard"))
+    assert {"2568", "8000000.00", "6000000.00"} <= set(texts_at_xpath(page, "//@data-clipboard"))
     assert [len(rows) for rows in sheets(agency.get(f"{year}/copy.xlsx").data).values()] == [2, 3, 1]
     assert agency.get(f"{year}/projects/{changes.year.projects['water']}/copy").status_code == 404
 
 
 def test_a_report_keeps_text_numbers_and_charts():
-    section = [Heading("งบ/ปี [1]"), Grid([Column("ชื่อ"), Column("บาท")], [[REASON, to_fixed_baht(-1)]])]
+    section = [
+        Heading("งบ/ปี [1]"),
+        ReportTable([ReportColumn("ชื่อ"), ReportColumn("บาท")], [[REASON, to_fixed_baht(-1)]]),
+    ]
     blocks = [*section, *section, BarChart("งบ", (Bar("ก", Decimal(1)),))]
-    report = Report(title="รายงาน", day=ADOPTED, blocks=blocks, compact=True)
+    report = PrintableReport(title="รายงาน", day=ADOPTED, blocks=blocks, compact=True)
     assert [[REASON, -0.01] in rows for rows in sheets(print_report(report, "xlsx")).values()] == [True, True]
     assert b"word/media/image1.png" in print_report(report, "docx")
     assert print_report(report, "pdf").startswith(b"%PDF")

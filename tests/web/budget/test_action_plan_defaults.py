@@ -8,7 +8,7 @@ from lxml import html
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
-from workflows.budget.action_plans.proposals.copy_projects import candidates
+from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
 from workflows.budget.action_plans.screening.commands import record_results
 from workflows.budget.action_plans.screening.results import Y1, as_requested
 from workflows.budget.action_plans.screening.submission import get_submission
@@ -130,6 +130,6 @@ def test_the_announcement_publishes_the_plan_at_the_offered_address(office):
 def test_only_planners_pick_for_the_provincial_office(name, lead, is_open):
     frame = Frame(plan="", unit="TH-55", level="province", first_year=2028, last_year=2032, fiscal_year=2028)
     project = Item(uid="a", body=Project(name=name, parties=(Party(name=lead),) if lead else ()))
-    (candidate,) = candidates(Content(frame, [project]), Content(frame, []))
+    (candidate,) = list_candidate_projects(Content(frame, [project]), Content(frame, []))
     assert candidate.is_open_to(None)
     assert candidate.is_open_to(Mock(office=Mock(unit="TH-55-A1"))) is is_open

@@ -12,11 +12,11 @@ from lxml import html
 from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from workflows.budget.action_plans.rules import overrides, table_upgrade
-from workflows.budget.action_plans.rules.checks import RulesBlock, checks_of
-from workflows.budget.action_plans.rules.envelope import envelope_of
+from workflows.budget.action_plans.rules.checks import RulesBlock, edition_checks
+from workflows.budget.action_plans.rules.envelope import envelope_range
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.queries import content_file, copy_of
+from workflows.plans.content.queries import content_file, load_working_copy
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.content.storage.working_copy import uid_of, writing
 from workflows.plans.editions.lifecycle import get_document
@@ -45,13 +45,13 @@ def change(office, uid, satang=None, **request):
 def check(office, uid):
     with office.engine.reading() as read:
         document = get_document(read.session, office.key)
-        return checks_of(read.session, document, copy_of(read.session, document)).get(uid)
+        return edition_checks(read.session, document, load_working_copy(read.session, document)).get(uid)
 
 
 def override(office, uid, by="planner"):
     found = check(office, uid)
     with office.engine.unit_of_work(office.actor(by)) as uow:
-        overrides.override(uow, office.key, uid, found.results[0].key, amount=found.amount, reason="ช่วยผู้ประสบภัย")
+        overrides.override_rule(uow, office.key, uid, found.results[0].key, amount=found.amount, reason="ช่วยผู้ประสบภัย")
 
 
 def edited(*edits):
@@ -63,7 +63,7 @@ def deploy_and_adopt(office, *edits):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         with uow.as_system():
             version = uow.deployments.deploy(edited(*edits)).definitions[0].version
-        table_upgrade.adopt(uow, get_document(uow.session, office.key).cycle_id, version)
+        table_upgrade.adopt_tables(uow, get_document(uow.session, office.key).cycle_id, version)
 
 
 def recorded(office):
@@ -123,7 +123,7 @@ def test_a_blocking_result_stops_the_resolution_and_a_sealed_edition_keeps_its_r
     assert (recorded(office), check(office, uid)) == sealed
     assert sealed[1].results[0].override.by == "secretary"
     with office.engine.reading() as read:
-        assert envelope_of(read.session, get_document(read.session, office.key), 100).most == 200
+        assert envelope_range(read.session, get_document(read.session, office.key), 100).maximum == 200
     office.complete("sign_submission")
 
 

@@ -11,8 +11,8 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.imports.list_files import workbook
-from workflows.budget.ledger.balances import position_of
-from workflows.budget.ledger.funds import Move, move, reserve
+from workflows.budget.ledger.balances import load_year_position
+from workflows.budget.ledger.funds import Move, move_funds, reserve_funds
 from workflows.budget.ledger.lines import Portion
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
@@ -31,7 +31,7 @@ def office(database_url, tmp_path):
 
 def position(office):
     with office.engine.reading() as read:
-        return position_of(read.session, 1)
+        return load_year_position(read.session, 1)
 
 
 def submit(browser, url, ending, **values):
@@ -70,7 +70,7 @@ def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
     submit(planner, f"{corrected}/undo", "undo")
     assert position(office).total.act == 12_500_000_25
     with office.engine.unit_of_work() as uow:
-        reserve(uow, 1, "change:1", {1: MILLION})
+        reserve_funds(uow, 1, "change:1", {1: MILLION})
     refused = planner.post(f"{act}/undo", {})
     assert (refused.status_code, position(office).total.act) == (409, 12_500_000_25)
     assert not html.fromstring(refused.text).xpath("//main//form")
@@ -121,12 +121,12 @@ def test_an_allotment_counts_a_transfer_once(office, reflects):
     imported(planner, "allotment", BILL)
     submit(planner, MATCHING, "matching")
     with office.engine.unit_of_work() as uow:
-        move(uow, 1, [Move(3, None, MILLION * 3 // 2, "release"), Move(None, 1, MILLION)])
+        move_funds(uow, 1, [Move(3, None, MILLION * 3 // 2, "release"), Move(None, 1, MILLION)])
     url = upload(planner, "allotment", ACT).location  # the weir's line is one million lower
     unticked = {} if reflects else {"v:includes_transfers": []}
     assert submit(planner, url, url.replace("imports", "import"), **unticked).status_code == 303
     with office.engine.unit_of_work() as uow:
-        line = next(one.line for one in position_of(uow.session, 1).lines["allotment"] if one.remainder)
+        line = next(one.line for one in load_year_position(uow.session, 1).lines["allotment"] if one.remainder)
         confirm_shares(uow, 1, {line.id: {1: MILLION, 4: line.amount - MILLION}})
     halves = [position(office).of(key).budget * 2 // MILLION for key in (1, 3, None)]
     assert halves == ([14, 5, 1] if reflects else [16, 3, 1])

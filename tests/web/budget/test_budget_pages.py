@@ -8,7 +8,7 @@ from lxml import html
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 
 ENTRY = "/budget/1/statements/new"
 
@@ -27,7 +27,7 @@ def planner_with_year(office, **options):
 
 def total(office):
     with office.engine.reading() as read:
-        return position_of(read.session, 1).total
+        return load_year_position(read.session, 1).total
 
 
 def named(values):

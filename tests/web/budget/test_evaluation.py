@@ -18,24 +18,24 @@ from tests.support.budget.progress import report
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from workflows import install
 from workflows.budget.evaluation.chapter import result_lines
-from workflows.budget.evaluation.commands import conclude, reopen, save_judgement, save_lesson
+from workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement, save_lesson
 from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for, open_lessons
-from workflows.budget.evaluation.queries import figures_of
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.queries import evaluation_figures
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import Point
+from workflows.budget.monitoring.indicators import IndicatorPoint
 from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.core.calendar import day_of
 from workflows.data.releases.commands import release
-from workflows.data.releases.description import Terms
+from workflows.data.releases.description import ReleaseTerms
 from workflows.plans.commands import open_cycle
 from workflows.plans.content.new_plan.previous_results import results_chapter
 from workflows.plans.content.queries import working_copy
-from workflows.plans.documents.rendering.filled_forms import SMALL
+from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE
 from workflows.plans.documents.rendering.text_widths import INSETS, text_width
 from workflows.plans.models import Cycle, Document
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
@@ -52,7 +52,7 @@ def office(database_url, tmp_path):
 
 def figures(office, scope, day=None):
     with office.engine.reading() as read:
-        return figures_of(read.session, scope, day or day_of(read.now))
+        return evaluation_figures(read.session, scope, day or day_of(read.now))
 
 
 def results(office, scope, day=None):
@@ -92,7 +92,7 @@ def test_every_project_and_indicator_has_a_result_or_a_gap(office):
 
 
 def test_revisions_belong_to_one_evaluation(office):
-    register_old_plan(office, period=Period(2561, 2565))
+    register_old_plan(office, period=FiscalYearRange(2561, 2565))
     register_old_plan(office, {"new-uid": PLANNED["early"], "road": PLANNED["road"]}, indicators=1)
     with office.engine.unit_of_work() as uow:  # a period can be registered only once
         uow.session.execute(update(Cycle).filter_by(plan_from=2561).values(plan_from=2566, plan_to=2570))
@@ -106,21 +106,21 @@ def test_concluding_freezes_the_figures_and_closes_the_task(office):
     before = figures(office, YEAR)
     assert "data-evaluation-gap" in office.browser("planner").get(f"/tasks/{office.task('evaluate').id}").text
     with pytest.raises(NotAuthorized):
-        run(office, conclude, YEAR, by="governor")
-    run(office, conclude, YEAR)
+        run(office, conclude_evaluation, YEAR, by="governor")
+    run(office, conclude_evaluation, YEAR)
     run(office, report, office.year, "water", milestone="stopped")
     office.clock.advance(days=1)
-    run(office, conclude, YEAR)
+    run(office, conclude_evaluation, YEAR)
     assert (figures(office, YEAR), "evaluate" in office.open()) == (before, False)
-    run(office, reopen, YEAR)
+    run(office, reopen_evaluation, YEAR)
     assert results(office, YEAR)["same-name"] == "dropped"
 
 
 def test_the_task_is_due_30_days_after_the_year_and_replaces_interim_figures(office):
     office.do("planner", "evaluate")
-    scope = Scope("TH-55", 2570, 2570)
+    scope = EvaluationScope("TH-55", 2570, 2570)
     run(office, funded_year, "TH-55", 2570)
-    run(office, conclude, scope)
+    run(office, conclude_evaluation, scope)
     office.clock.advance(days=(dt.date(2027, 10, 1) - day_of(office.clock.now())).days)
     office.engine.run_due()
     assert day_of(office.task("evaluate").due_at) == dt.date(2027, 10, 30)
@@ -139,7 +139,7 @@ def test_no_text_is_lost_in_a_conflict(office):
     assert form_at(planner, f"{URL}?judge=overall", URL)(text="").status_code == 303
     assert "ของเพื่อน" not in planner.get(URL).text
     send = form_at(planner, f"{URL}?lesson=new", URL)
-    run(office, conclude, YEAR)
+    run(office, conclude_evaluation, YEAR)
     refused = send(text="เริ่มจัดซื้อให้เร็ว")
     assert (refused.status_code, "เริ่มจัดซื้อให้เร็ว" in refused.text) == (409, True)
 
@@ -175,7 +175,7 @@ def test_the_next_plan_opens_with_results_and_lessons(office, start):
     first = chapter()
     assert "เบิกจ่ายแล้ว 5,000,000 บาท" in first[1]
     run(office, save_judgement, PLAN, "overall", "บรรลุบางส่วน")
-    run(office, conclude, PLAN)
+    run(office, conclude_evaluation, PLAN)
     assert planner.get(form_at(planner, f"{NEXT}/previous", "chapter")().location).status_code == 200
     assert sorted(chapter()) == sorted([*first, "บรรลุบางส่วน"])
 
@@ -202,11 +202,11 @@ def test_the_chapter_has_only_public_values(office):
         return [one for one in ("980.5", "777", "888", "ยังไม่เผยแพร่ผล") if one in text]
 
     register_old_plan(office)
-    run(office, record_actual, "TH-55", 2569, "income1", Point(2026, Decimal(777), "สสช."))
+    run(office, record_actual, "TH-55", 2569, "income1", IndicatorPoint(2026, Decimal(777), "สสช."))
     assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]
-    run(office, release, 1, Terms(notes="รายได้ต่อปี", keywords="รายได้", contact_email="plan@example.org"))
+    run(office, release, 1, ReleaseTerms(notes="รายได้ต่อปี", keywords="รายได้", contact_email="plan@example.org"))
     assert shown() == ["980.5", "777"]
-    run(office, record_actual, "TH-55", 2569, "income1", Point(2026, Decimal(888), "สสช."))
+    run(office, record_actual, "TH-55", 2569, "income1", IndicatorPoint(2026, Decimal(888), "สสช."))
     assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]
 
 
@@ -238,7 +238,7 @@ def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
         return [one for one in ("2569: ช้ากว่าที่คาด", "ได้ผลบางส่วน", "ซื้อก่อนฝน", "รวมงานเล็ก") if one in text]
 
     assert shown() == ["ซื้อก่อนฝน"]
-    run(office, conclude, YEAR)
+    run(office, conclude_evaluation, YEAR)
     planner = office.browser("planner")
     assert "งบประมาณปี 2569:" in planner.get(f"/tasks/{office.task('work_plan').id}").text
     page = html.fromstring(planner.get(f"{NEXT}/previous").text)
@@ -255,7 +255,7 @@ def test_the_report_has_dates_the_reason_for_stopping_and_space_for_totals(offic
     text = " ".join("".join(word.itertext()).replace("\u200b", "").split())
     assert [one for one in ("ที่ดินมีข้อพิพาท", "เดิม 1 มี.ค. 69") if one not in text] == []
     budget_column = word.findall(".//{*}tblGrid")[-1][2]
-    assert int(budget_column.values()[0]) / 20 > INSETS + text_width("12,000,000.00") * SMALL * 1.5
+    assert int(budget_column.values()[0]) / 20 > INSETS + text_width("12,000,000.00") * SMALL_TEXT_SCALE * 1.5
 
 
 def test_the_obstacles_of_a_sheet_reach_the_evaluation(office):
@@ -265,9 +265,11 @@ def test_the_obstacles_of_a_sheet_reach_the_evaluation(office):
         ["จัดงานผ้าทอ", "อำเภอปัว", 500_000, 200_000, "งวดสอง", "ไม่มี"],
     ]
     run(office, register_sheet, "TH-55", 2570, rows)
-    parts = [one.years[0] for one in figures(office, Scope("TH-55", 2570, 2570)).projects]
+    parts = [one.years[0] for one in figures(office, EvaluationScope("TH-55", 2570, 2570)).projects]
     assert [(one.owner, one.obstacles) for one in parts] == [("อำเภอปัว", ["น้ำท่วม"]), ("อำเภอปัว", [])]
     rows[1][3:] = 300_000, "งวดสอง", "ไม่มีปัญหา"
     run(office, register_sheet, "TH-55", 2570, rows)
-    status = run(office, lambda uow: statuses_of(uow.session, [parts[0].year_id], dt.date.max))[parts[0].project_id]
+    status = run(office, lambda uow: reported_statuses(uow.session, [parts[0].year_id], dt.date.max))[
+        parts[0].project_id
+    ]
     assert (status.obstacles, status.note) == ("", "งวดสอง")

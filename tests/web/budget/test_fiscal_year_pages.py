@@ -11,8 +11,8 @@ from tests.support.budget.progress import report, request_now
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.year_end.commands import release, settle
-from workflows.budget.project_changes.proposals import Edit
+from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from workflows.budget.project_changes.proposals import ProjectEdit
 
 PAVING, WEIR = 1, 3
 
@@ -45,11 +45,11 @@ def test_the_table_puts_trouble_first_and_its_total_follows_the_filter(office):
 
 def test_a_change_names_the_projects_whose_leftover_money_it_uses(office):
     office.spend()
-    office.run(release, {WEIR: MILLION}, "ประหยัด")
-    office.run(release, {PAVING: 2 * MILLION}, "ประหยัด")
+    office.run(release_leftover, {WEIR: MILLION}, "ประหยัด")
+    office.run(release_leftover, {PAVING: 2 * MILLION}, "ประหยัด")
 
-    first = office.send(Edit("road"), Edit("market", budgets={"fair": MILLION}))
-    second = office.send(Edit("road", budgets={"lights": 4 * MILLION}), by="agency")
+    first = office.send(ProjectEdit("road"), ProjectEdit("market", budgets={"fair": MILLION}))
+    second = office.send(ProjectEdit("road", budgets={"lights": 4 * MILLION}), by="agency")
 
     assert [(source.uid, source.amount) for source in first.proposal.sources] == [("road", MILLION)]
     assert [(source.uid, source.amount) for source in second.proposal.sources] == [
@@ -64,7 +64,7 @@ def test_a_change_names_the_projects_whose_leftover_money_it_uses(office):
 def test_a_lapsed_contract_always_has_a_next_step(office):
     office.spend()
     office.go_to("2027-04-01")
-    office.run(settle)
+    office.run(settle_year)
 
     assert page(office, "/budget/1/projects/2").xpath("//a[@data-compensate]/@href") == [
         "/budget/2/changes/new?compensate=3"
@@ -90,7 +90,7 @@ def test_the_year_end_names_open_reports_and_the_export_keeps_lapsed_projects(of
     office.engine.run_due()
 
     assert "2 หน่วยงาน" in page(office, "/budget/1/year-end").xpath("string(//*[@data-open-reports])")
-    office.run(settle, unknown_is_zero=True)
+    office.run(settle_year, unknown_is_zero=True)
     assert office.browser("planner").get("/budget/1/progress.csv").text.count("งบพับ") == 2
 
 
@@ -120,7 +120,7 @@ def test_ten_times_the_projects_need_no_more_statements(office):
                 report(uow, year, uid, percent=10)
         office.year_id = year.id
         office.spend({f"{uid}a": (100, 100) for uid in uids})
-        office.run(settle)
+        office.run(settle_year)
         table = f"/budget/{year.id}/projects"
         counts.append([count_statements(office, path) for path in (table, f"{table}/{year.projects['p0']}")])
 

@@ -13,9 +13,9 @@ from tests.support.imports.list_files import HEADS, workbook
 from tests.support.imports.undo import undo
 from web.organization.staffing.staff_import.command import ImportStaffList
 from web.organization.staffing.staff_import.store import StaffReader
-from workflows.budget.action_plans.proposals.copy_projects import pick
+from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from workflows.budget.ledger.models import YearEvent, YearProject
-from workflows.budget.ledger.states import Action
+from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.ledger.years import ProjectRow, open_year
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.formats.format_detection import open_file
@@ -33,12 +33,12 @@ from workflows.plans.content.named_offices import offices_in_plans
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.project_search import Search, Source, Wish
+from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, SearchSource
 from workflows.plans.content.queries import working_copy
 from workflows.plans.models import Document, Edition
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
 HIGHWAYS = "แขวงทางหลวงน่านที่ 1"
 FARMING = "1. เกษตรปลอดภัย"
@@ -57,7 +57,7 @@ INDICATORS = (
 
 
 def register_plan(office, projects=PROJECTS, supersedes=""):
-    period = Period(2566, 2570)
+    period = FiscalYearRange(2566, 2570)
     tables = {ListKind.PROJECTS: projects, ListKind.INDICATORS: INDICATORS}
     files = {kind: ListFile("list.xlsx", workbook(*rows)) for kind, rows in tables.items()}
     with office.engine.reading() as read:
@@ -94,7 +94,7 @@ def propose(office):
     office.open_action_plan(2570)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         source = source_for_year(uow.session, office.unit, 2570).content(uow.session)
-        pick(uow, office.key, [project.uid for project in source.every(Project)])
+        propose_from_plan(uow, office.key, [project.uid for project in source.every(Project)])
 
 
 @pytest.mark.parametrize(
@@ -204,7 +204,7 @@ def test_spellings_of_an_issue_are_one_issue_and_unclear_cells_are_reported(offi
     rows = [(f"ถนนสาย {number}", name, HIGHWAYS, 1_000_000) for number, name in enumerate(names)]
     files = {ListKind.PROJECTS: ListFile("list.xlsx", workbook(PROJECTS[0], *rows))}
     with office.engine.reading() as read:
-        lists = read_lists(read.session, office.unit, Period(2566, 2570), files)
+        lists = read_lists(read.session, office.unit, FiscalYearRange(2566, 2570), files)
     assert [issue.body.name for issue in read_file(lists.content.encode()).every(Issue)] == issues
     assert [finding.text for finding in lists.reports[0].findings if finding.field == "issue"] == unclear
 
@@ -215,7 +215,9 @@ def test_the_office_filter_reads_names_only_in_the_plans_of_its_province_and_clu
     with office.engine.reading() as read:
         sha256 = source_for_year(read.session, office.unit, 2570).sha256
         for unit, count in ((office.unit, 1), (cluster_of(office.unit), 1), ("TH-52", 0)):
-            search = Search(read.session, {sha256: Source(Document(unit=unit), 1, 1)}, Wish(office=office.highways))
+            search = ProjectSearch(
+                read.session, {sha256: SearchSource(Document(unit=unit), 1, 1)}, ProjectFilter(office=office.highways)
+            )
             assert search.total().projects == count
 
 
@@ -230,5 +232,5 @@ def test_linking_locks_no_unchanged_plan_and_takes_years_in_the_order_of_their_i
         announce_offices(uow, office.unit)
         texts = [str(statement.compile(dialect=postgresql.dialect())) for statement in statements]
     assert [text for text in texts if "FOR UPDATE" in text] == []
-    events = office.rows(YearEvent, YearEvent.action == Action.PROJECT_CORRECTED)
+    events = office.rows(YearEvent, YearEvent.action == LedgerAction.PROJECT_CORRECTED)
     assert [change.year_id for change in sorted(events, key=lambda change: change.id)] == year_ids

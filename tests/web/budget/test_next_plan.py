@@ -14,20 +14,20 @@ from tests.support.budget.progress import report
 from tests.support.plans.paper_records import LoneOffice
 from workflows.budget.evaluation import queries
 from workflows.budget.evaluation.carried_results import is_contracted_one_off, is_finished_one_off
-from workflows.budget.evaluation.figures import ProjectResult, ProjectYear, Result
-from workflows.budget.evaluation.planned_results import Outline
+from workflows.budget.evaluation.figures import DeliveryResult, ProjectResult, ProjectYear
+from workflows.budget.evaluation.planned_results import PlanOutline
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.origins import match_projects, origin_of
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import Point
+from workflows.budget.monitoring.indicators import IndicatorPoint
 from workflows.budget.monitoring.project_status import ProjectStatus
 from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
 from workflows.budget.monitoring.releases.plan_progress import ReleasedProgress
 from workflows.core.calendar import day_of
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered
+from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
 from workflows.plans.content.new_plan.previous_results import results_chapter
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.queries import working_copy
@@ -63,7 +63,7 @@ def draft_of(office):
 
 def test_the_next_plan_leaves_out_finished_works_and_moves_baselines(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        record_actual(uow, office.unit, 2569, "income1", Point(2026, Decimal(2450), "รายงานประจำปี"))
+        record_actual(uow, office.unit, 2569, "income1", IndicatorPoint(2026, Decimal(2450), "รายงานประจำปี"))
     planner = office.browser("planner")
     url = f"{NEXT}/previous/projects"
     assert url in planner.get(f"{NEXT}/content").text
@@ -75,7 +75,7 @@ def test_the_next_plan_leaves_out_finished_works_and_moves_baselines(office):
 
     draft = draft_of(office)
     assert draft.money() == {2031: 20 * MILLION}
-    assert {number: chapter.body.name for number, chapter in numbered(draft)} == chapters_for(draft.frame)
+    assert {number: chapter.body.name for number, chapter in numbered_chapters(draft)} == chapters_for(draft.frame)
     assert results_chapter(draft).body.blocks
     typed, cited = (draft.items[uid].body.baseline for uid in ("income0", "income1"))
     assert (typed.year, typed.value) == (2026, Decimal("980.5"))
@@ -111,36 +111,37 @@ def test_a_finished_work_can_be_added_later_and_shows_its_result(office):
     ],
 )
 def test_recurring_projects_and_unbuilt_stages_continue(name, planned, stays_out):
-    years = [ProjectYear(2569, 1, 1, Result.FINISHED, None, "")]
+    years = [ProjectYear(2569, 1, 1, DeliveryResult.FINISHED, None, "")]
     assert (
-        is_finished_one_off(ProjectResult("a", name, Result.FINISHED, planned_years=planned, years=years)) is stays_out
+        is_finished_one_off(ProjectResult("a", name, DeliveryResult.FINISHED, planned_years=planned, years=years))
+        is stays_out
     )
 
 
-@pytest.mark.parametrize("first_stage", [Result.DROPPED, Result.NOT_FUNDED, None])
+@pytest.mark.parametrize("first_stage", [DeliveryResult.DROPPED, DeliveryResult.NOT_FUNDED, None])
 def test_a_road_with_an_unbuilt_earlier_stage_continues(first_stage):
-    stages = {2568: first_stage, 2569: Result.FINISHED}
-    road = ProjectResult("a", "ก่อสร้างถนน", Result.FINISHED, planned_years=list(stages))
+    stages = {2568: first_stage, 2569: DeliveryResult.FINISHED}
+    road = ProjectResult("a", "ก่อสร้างถนน", DeliveryResult.FINISHED, planned_years=list(stages))
     road.years = [ProjectYear(year, 1, 1, result, None, "") for year, result in stages.items() if result]
     road.unlisted_years = [year for year, result in stages.items() if result is None]
     assert not is_finished_one_off(road)
 
 
 def test_the_evaluation_matches_names_as_the_ledger_does():
-    outline = Outline()
+    outline = PlanOutline()
     for uid, name in {"north": "ก่อสร้างถนน", "south": "ก่อสร้างถนน", "weir": "ก่อสร้างฝาย"}.items():
         outline.add(ProjectResult(uid, name), outline.issue("", ""))
     assert outline.match({"a": "ก่อสร้างถนน", "b": "1. ก่อสร้างฝาย"}) == {"b": outline.projects["weir"]}
 
 
 def test_one_result_agrees_with_the_evaluation_and_reads_only_its_years(office, monkeypatch):
-    positions = Mock(wraps=queries.positions_of)
-    monkeypatch.setattr(queries, "positions_of", positions)
+    positions = Mock(wraps=queries.load_year_positions)
+    monkeypatch.setattr(queries, "load_year_positions", positions)
     with office.engine.reading() as read:
         today = day_of(read.now)
-        evaluated = {project.key: project for project in queries.gather(read.session, PLAN, today).projects}
+        evaluated = {project.key: project for project in queries.gather_figures(read.session, PLAN, today).projects}
         for uid in ("road", "same-name", "never", "early"):
-            (project,) = queries.results_of(read.session, PLAN, today, {uid}).values()
+            (project,) = queries.planned_project_results(read.session, PLAN, today, {uid}).values()
             assert project.outcome == evaluated[uid].outcome
             assert project.unlisted_years == ([2569] if uid == "never" else [])
             assert list(positions.call_args.args[1]) == ([] if uid == "early" else [office.year.id])
@@ -167,8 +168,10 @@ def test_a_broken_seal_of_the_previous_plan_only_hides_the_result(office, monkey
     ],
 )
 def test_a_contract_must_complete_the_work_before_the_new_period(status, committed, end, planned, stays_out):
-    year = ProjectYear(2569, 1, 1, Result.LATE, None, "", expected_end=end, status=ProjectStatus(status))
-    bridge = ProjectResult("a", "ก่อสร้างสะพาน", Result.LATE, {"budget": 100, "committed": committed}, planned, [year])
+    year = ProjectYear(2569, 1, 1, DeliveryResult.LATE, None, "", expected_end=end, status=ProjectStatus(status))
+    bridge = ProjectResult(
+        "a", "ก่อสร้างสะพาน", DeliveryResult.LATE, {"budget": 100, "committed": committed}, planned, [year]
+    )
     assert is_contracted_one_off(bridge, 2571) is stays_out
 
 

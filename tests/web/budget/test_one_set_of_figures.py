@@ -20,13 +20,13 @@ from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.speedups.turns import IN_FULL
 from web.api.mounting import mount_api
 from web.core.composition import EXTENSION
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.releases.commands import release_year
 from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.year_end.commands import release, settle
-from workflows.budget.monitoring.year_end.settlement import Decision
+from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from workflows.budget.monitoring.year_end.settlement import SettlementDecision
 
 PARTS = {
     "paid": "เบิกจ่ายแล้ว",
@@ -37,7 +37,7 @@ PARTS = {
     "unreported": "ไม่มีข้อมูลการเบิกจ่าย",
 }
 PUBLIC = "/p/TH-55/delivery/2570"
-EVALUATION = f"/evaluations/{Scope('TH-55', 2570, 2570).key}"
+EVALUATION = f"/evaluations/{EvaluationScope('TH-55', 2570, 2570).key}"
 PROJECT_IDS = range(1, 6)
 
 
@@ -124,12 +124,12 @@ class RandomYear(ReportOffice):
         donor, returner = self.random.sample([activity for activity in self.activities if activity.contracted], 2)
         self.leftover.budget = self.random.randint(1, donor.budget - donor.contracted)
         donor.budget -= self.leftover.budget
-        self.run(release, {donor.id: self.leftover.budget}, "ประหยัด")
+        self.run(release_leftover, {donor.id: self.leftover.budget}, "ประหยัด")
         returner.returned = self.random.randint(1, returner.budget - returner.contracted)
-        self.run(settle, {returner.id: Decision(0, returner.returned, "ส่งคืน")}, unknown_is_zero=True)
+        self.run(settle_year, {returner.id: SettlementDecision(0, returner.returned, "ส่งคืน")}, unknown_is_zero=True)
 
     def lapse(self, *parts):
-        self.run(settle, unknown_is_zero=True)
+        self.run(settle_year, unknown_is_zero=True)
         for activity in (*self.activities, self.leftover):
             activity.lapsed += sum(activity.parts[name] for name in parts)
 

@@ -8,8 +8,8 @@ from lxml import html
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.progress_files import FIRST, fair, imported, sheet, submit, upload, weir
 from tests.support.files.pdf_text import bare, bare_text_of
-from workflows.budget.monitoring.reports.status import statuses_of
-from workflows.budget.monitoring.year_end.commands import settle
+from workflows.budget.monitoring.reports.status import reported_statuses
+from workflows.budget.monitoring.year_end.commands import settle_year
 from workflows.core.calendar import day_of
 
 HEAD = ["โครงการ", "กิจกรรม", "งบประมาณ (บาท)", "PO", "เบิกจ่ายสะสม", "ความก้าวหน้า", "คาดว่าแล้วเสร็จ", "ปัญหา"]
@@ -37,7 +37,7 @@ def find(office, path, url="/budget/1/summary"):
 
 def status(office):
     with office.engine.reading() as read:
-        one = statuses_of(read.session, [1], day_of(read.now))[1]
+        one = reported_statuses(read.session, [1], day_of(read.now))[1]
         return str(one.expected_end), one.percent, one.obstacles
 
 
@@ -62,7 +62,7 @@ def test_only_a_dash_is_zero_and_the_row_adds_up(office, cell, uncommitted):
         budget, *parts = (float(one.replace(",", "")) for one in cells)
         assert budget == sum(parts) == 8_000_000
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            settle(uow, 1, unknown_is_zero=True)
+            settle_year(uow, 1, unknown_is_zero=True)
 
 
 def test_a_column_of_dashes_is_zero_but_erases_no_payment_unasked(office):
@@ -87,7 +87,7 @@ def test_the_sheet_has_the_carry_over_and_the_same_delay_as_the_warning(office):
     assert "182" in find(office, "string(//main)", "/budget/1/warnings/1")
     assert "ยังไม่บันทึกเงินกัน" in find(office, "string(//main)")
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        settle(uow, 1)
+        settle_year(uow, 1)
     text = bare_text_of(office.client.get("/monitoring/TH-55/2569/sheet").data)
     for one in ("ค้างเบิก 4.00 เบิกได้ถึง 31 มี.ค. 70", "182 วัน", "เสร็จ 31 มี.ค. 70", "ฝนตก; รอเสา"):
         assert bare(one) in text

@@ -13,9 +13,9 @@ from tests.support.budget.proposals import register_plan
 from tests.support.budget.spending import import_report
 from tests.support.imports.list_files import workbook
 from workflows.budget.ledger.owners import is_own_office
-from workflows.budget.monitoring.progress_sheet.matching import Targets
+from workflows.budget.monitoring.progress_sheet.matching import RowTargets
 from workflows.budget.monitoring.releases.queries import released_years
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 
@@ -30,14 +30,14 @@ def office(database_url, tmp_path):
 def money(office, name="paid"):
     """Return the baht of each project, and then of the year."""
     with office.engine.reading() as read:
-        found = Targets(read.session, 1)
+        found = RowTargets(read.session, 1)
         positions = [*(found.position.projects[one.id] for one in found.projects), found.position.total]
         return [getattr(one, name) and getattr(one, name) / 100 for one in positions]
 
 
 def projects(office, *names):
     with office.engine.reading() as read:
-        return [tuple(getattr(one, name) for name in names) for one in Targets(read.session, 1).projects]
+        return [tuple(getattr(one, name) for name in names) for one in RowTargets(read.session, 1).projects]
 
 
 def tasks(office):
@@ -47,7 +47,9 @@ def tasks(office):
 
 def progress(office):
     with office.engine.reading() as read:
-        return [(one.percent, str(one.expected_end)) for one in statuses_of(read.session, [1], dt.date.max).values()]
+        return [
+            (one.percent, str(one.expected_end)) for one in reported_statuses(read.session, [1], dt.date.max).values()
+        ]
 
 
 def test_one_upload_registers_the_year_and_can_be_undone(office):
@@ -94,7 +96,7 @@ def test_each_project_keeps_its_newest_figures(office):
     imported(office, sheet(3, weir(900_000, name="ฝายน้ำพาง")))
     assert money(office) == [900_000, 100_000, 1_000_000]
     with office.engine.reading() as read:
-        position = Targets(read.session, 1).position
+        position = RowTargets(read.session, 1).position
         assert [str(position.spending_date([key])) for key in (1, 2)] == ["2026-06-30", "2025-12-31"]
     assert "31 ธ.ค." in office.client.get("/budget/1/projects/2").text
     imported(office, sheet(2, weir(600_000), fair(200_000)))

@@ -8,10 +8,10 @@ from lxml import html
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.summary import record_spending
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import Edit
-from workflows.budget.project_changes.values import Step
+from workflows.budget.project_changes.proposals import ProjectEdit
+from workflows.budget.project_changes.values import ProjectChangeStep
 from workflows.core.calendar import day_of
 from workflows.notifications.models import Notification
 
@@ -35,14 +35,14 @@ def submit(browser, page, **typed):
 def test_the_route_and_funds_are_shown_before_one_change_is_sent(office):
     planner = office.browser("planner")
     form = planner.get(form_url(office))
-    assert found(form, "//select[@name='v:target']/option/@value")[1:3] == ["y2:market", "y2:craft"]
+    assert texts_at_xpath(form, "//select[@name='v:target']/option/@value")[1:3] == ["y2:market", "y2:craft"]
     preview = submit(planner, form, budget_0="4,999,999.99", target="y2:market", reason="ราคาลดลง")
-    assert found(preview, "//*[@data-moved or @data-free]") == ["1,000,000.01", "0.01"]
-    assert (len(found(preview, "//*[@data-route]/li")), office.money("reserved")) == (3, {})
+    assert texts_at_xpath(preview, "//*[@data-moved or @data-free]") == ["1,000,000.01", "0.01"]
+    assert (len(texts_at_xpath(preview, "//*[@data-route]/li")), office.money("reserved")) == (3, {})
     sent = submit(planner, preview)
     submit(planner, preview)
     assert office.money("reserved") == {"paving": MILLION + 1}
-    assert found(planner.get(sent.location), "//main//@data-state") == ["pending"]
+    assert texts_at_xpath(planner.get(sent.location), "//main//@data-state") == ["pending"]
     agency = office.browser("agency")
     for url in (sent.location, f"/budget/{office.year_id}/changes", form_url(office)):
         assert "เส้นทางท่องเที่ยว" in (text := agency.get(url).text)
@@ -64,8 +64,8 @@ def test_bad_input_is_marked_at_its_field_and_kept(office):
         ("skip_reason", {"budget_0": "0", "target": "y2:craft"}),
     ):
         page = submit(planner, form, reason="เหตุผลที่พิมพ์", **typed)
-        assert (page.status_code, found(page, "//*[@aria-invalid]/@name")) == (422, [f"v:{field}"])
-        assert found(page, "//textarea[@name='v:reason']") == ["เหตุผลที่พิมพ์"]
+        assert (page.status_code, texts_at_xpath(page, "//*[@aria-invalid]/@name")) == (422, [f"v:{field}"])
+        assert texts_at_xpath(page, "//textarea[@name='v:reason']") == ["เหตุผลที่พิมพ์"]
     assert submit(planner, form, reason="ไม่ได้แก้").status_code == 422
 
 
@@ -78,16 +78,16 @@ def test_an_old_form_does_not_silently_revert_a_change(office):
 
 def test_a_returned_request_is_sent_again_without_retyping(office):
     name = "=1+1 {{x}} <b>"
-    road = Edit("road", {"output": "ถนน\n2 กม."}, {"paving": 101}, {"lights": name}, [("ป้าย", 5)])
-    first = office.send(road, Edit(texts={"name": name, "owner": "TH-55-A1"}, added=[(name, 7)]), by="agency")
+    road = ProjectEdit("road", {"output": "ถนน\n2 กม."}, {"paving": 101}, {"lights": name}, [("ป้าย", 5)])
+    first = office.send(road, ProjectEdit(texts={"name": name, "owner": "TH-55-A1"}, added=[(name, 7)]), by="agency")
     office.decide(first, "return")
     agency = office.browser("agency")
-    (url,) = found(agency.get(f"/tasks/{office.task_of(first).id}"), "//a[contains(@href, 'again=')]/@href")
+    (url,) = texts_at_xpath(agency.get(f"/tasks/{office.task_of(first).id}"), "//a[contains(@href, 'again=')]/@href")
     assert submit(agency, submit(agency, agency.get(url))).status_code == 303
     second = office.rows(ProjectChange)[1]
     assert (second.proposal, office.task_of(first)) == (first.proposal, None)
     office.approve(second)
-    assert any(name in label for label in found(agency.get(form_url(office)), "//label"))
+    assert any(name in label for label in texts_at_xpath(agency.get(form_url(office)), "//label"))
 
 
 def test_the_requester_is_notified_of_each_outcome(office):
@@ -112,7 +112,7 @@ def test_the_form_dates_the_spending_or_says_that_there_is_none(office):
 
 def test_both_confirmations_show_the_amount(office):
     change = office.send(CUT)
-    office.approve(change, until=Step.COMMITTEE)
+    office.approve(change, until=ProjectChangeStep.COMMITTEE)
     number = office.submit(office.on_paper(office.task_of(change)))
     assert "1,000,000" in office.browser("secretary").get(f"/confirmations/{number}").text
     office.confirm(number)
@@ -128,11 +128,11 @@ def test_both_confirmations_show_the_amount(office):
 
 def test_the_order_form_shows_the_whole_condition_of_the_committee(office):
     change, condition = office.send(CUT), "ให้รายงานผลทุกเดือน " * 15 + "และลงนามภายในมีนาคม"
-    office.approve(change, until=Step.COMMITTEE)
+    office.approve(change, until=ProjectChangeStep.COMMITTEE)
     office.answer(office.task_of(change), "secretary", comment=condition)
-    office.approve(change, until=Step.TRANSFER)
+    office.approve(change, until=ProjectChangeStep.TRANSFER)
     page = office.browser("planner").get(f"/tasks/{office.task_of(change).id}")
-    assert condition in "".join(found(page, "//*[@data-condition][not(ancestor::details)]"))
+    assert condition in "".join(texts_at_xpath(page, "//*[@data-condition][not(ancestor::details)]"))
 
 
 def test_a_request_without_a_project_says_where_to_find_money(office):

@@ -15,9 +15,9 @@ from tests.support.budget.action_plans import ENVELOPE, ActionOffice
 from tests.support.budget.proposals import FARMING, WEIR, register_plan
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from web.plans.attachments.images import send_archive
-from workflows.budget.action_plans.proposals.copy_projects import pick
-from workflows.budget.action_plans.proposals.editing import Edit, edit_requests, withdraw
-from workflows.budget.action_plans.ranking.commands import move
+from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
+from workflows.budget.action_plans.ranking.commands import move_project
 from workflows.plans.content import commands
 from workflows.plans.content.annual.requests import Funder, basis_of, funder_of, requested_amount
 from workflows.plans.content.checks.findings import Gap, findings_of
@@ -98,7 +98,7 @@ def test_a_development_plans_project_keeps_its_bytes():
 
 
 def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
-    assert [do(office, pick, ["weir", "canal"]) for _twice in range(2)] == [2, 0]
+    assert [do(office, propose_from_plan, ["weir", "canal"]) for _twice in range(2)] == [2, 0]
     content = do(office, working_copy)
     weir = content.items["weir"].body
 
@@ -119,7 +119,7 @@ def test_an_office_changes_only_its_own_proposals_and_only_while_asked(office):
     assert found(agency.get(url(office, "pick")), "//@data-candidate") == ["weir", "canal"]
     assert agency.post(url(office, "pick"), {"uid": ["weir", "road"]}).status_code == 403
     assert agency.post(url(office, "pick"), {"uid": "weir"}).status_code == 303
-    do(office, pick, ["road"])
+    do(office, propose_from_plan, ["road"])
     page = url(office, "proposals/weir")
     form = form_of(agency, page)
 
@@ -135,13 +135,13 @@ def test_an_office_changes_only_its_own_proposals_and_only_while_asked(office):
 
 
 def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
-    do(office, pick, ["weir", "road"])
+    do(office, propose_from_plan, ["weir", "road"])
     agency, page = office.browser("agency"), url(office, "proposals/weir")
     form, brief = form_of(agency, page), form_of(agency, page, "@data-part")
-    do(office, edit_requests, ["weir"], Edit({"flagship": True}))
+    do(office, edit_requests, ["weir"], RequestEdit({"flagship": True}))
     agency.post(page, form | {"part": "1", "works": "construction"})
     entry = office.rows(ContentChange)[-1].id
-    do(office, move, "weir", 2)
+    do(office, move_project, "weir", 2)
     before = request(office)
     agency.post(f"/plans/{office.key}/projects/weir", brief | {"output": "ฝาย 1 แห่ง"})
     import_list(office, agency, ("ชื่อโครงการ", "พื้นที่ดำเนินการ", "งบประมาณ (บาท)"), (WEIR, "อ.ปัว", 2_500_000.25))
@@ -158,7 +158,7 @@ def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
 
 
 def test_evidence_is_validated_kept_from_other_offices_and_sealed(office):
-    do(office, pick, ["road"])
+    do(office, propose_from_plan, ["road"])
     planner, page = office.browser("planner"), url(office, "proposals/road")
     form = form_of(planner, page) | {"works": "other", "note.": "หนังสือ <b>ยินยอม"}
     for wrong in (
@@ -195,7 +195,7 @@ def test_a_list_is_imported_without_a_development_plan_and_linked_later(bare, mo
     import_list(bare, planner, ("ชื่อโครงการ", "หน่วยงาน", *money), (WEIR, FARMING.name, *money.values()))
     register_plan(bare)
     assert found(planner.get(url(bare)), "//*[@data-namesakes]")
-    do(bare, pick, ["weir"])
+    do(bare, propose_from_plan, ["weir"])
     content = do(bare, working_copy)
     (project,) = content.every(Project)
 
@@ -224,12 +224,12 @@ def test_an_import_leaves_out_other_years_and_flags_issues_only_with_a_developme
 
 def test_a_planner_changes_many_restores_withdrawn_ones_and_adopts_a_newer_edition(office):
     planner, both = office.browser("planner"), ["weir", "road"]
-    do(office, pick, both)
+    do(office, propose_from_plan, both)
     refused = planner.post(url(office), {"uid": both, "change": "ministry"})
     assert (refused.status_code, found(refused, "//*[@name='uid'][@checked]/@value")) == (422, both)
     planner.post(url(office), {"uid": both, "change": "ministry", "text": "กระทรวงคมนาคม"})
     first = office.rows(ContentChange)[-1].id + 1
-    do(office, withdraw, both)
+    do(office, withdraw_proposals, both)
     assert not do(office, working_copy).every(Project)
     do(office, undo, first, first + 99)
     register_plan(office, "เกษตรยั่งยืน", basis_of(do(office, working_copy)).source_plan)
@@ -241,7 +241,7 @@ def test_a_planner_changes_many_restores_withdrawn_ones_and_adopts_a_newer_editi
 
 
 def test_an_issue_that_the_development_plan_dropped_does_not_shift_the_others_numbers(office):
-    do(office, pick, ["weir"])
+    do(office, propose_from_plan, ["weir"])
     do(office, commands.add, Project(name="ตลาดกลาง", links=(Link(kind=Kind.ISSUE, uid="issue"),)))
     register_plan(office, "ท่องเที่ยว", basis_of(do(office, working_copy)).source_plan, issue_uid="tourism")
 
@@ -252,7 +252,7 @@ def test_an_issue_that_the_development_plan_dropped_does_not_shift_the_others_nu
 
 
 def test_a_project_proposed_twice_is_marked_on_both_pages(office):
-    do(office, pick, ["weir"])
+    do(office, propose_from_plan, ["weir"])
     again = do(office, commands.add, Project(name=WEIR)).item.uid
     planner = office.browser("planner")
 
@@ -264,15 +264,15 @@ def test_a_project_proposed_twice_is_marked_on_both_pages(office):
     ("name", "theirs", "mine"), [("ministry", "กระทรวงคมนาคม", "กระทรวงมหาดไทย"), ("works", "training", "other")]
 )
 def test_an_older_request_form_keeps_a_colleagues_value(office, name, theirs, mine):
-    do(office, pick, ["weir"])
+    do(office, propose_from_plan, ["weir"])
     assert_keeps_a_colleagues_value(office.browser("planner"), url(office, "proposals/weir"), name, theirs, mine)
 
 
 def test_an_older_list_does_not_replace_a_colleagues_ministry(office):
-    do(office, pick, ["weir"])
+    do(office, propose_from_plan, ["weir"])
     planner = office.browser("planner")
     older = OpenForm(planner, url(office), "change")
-    do(office, edit_requests, ["weir"], Edit({"ministry": "กระทรวงคมนาคม"}))
+    do(office, edit_requests, ["weir"], RequestEdit({"ministry": "กระทรวงคมนาคม"}))
     refused = older.send({"uid": "weir", "change": "ministry", "text": "กระทรวงมหาดไทย"})
     assert (refused.status_code, request(office).ministry) == (409, "กระทรวงคมนาคม")
     assert OpenForm(planner, refused, "change").send().status_code == 303
@@ -280,7 +280,7 @@ def test_an_older_list_does_not_replace_a_colleagues_ministry(office):
 
 
 def test_the_page_of_a_proposal_asks_about_an_implausible_amount(office):
-    do(office, pick, ["weir"])
+    do(office, propose_from_plan, ["weir"])
     planner, page = office.browser("planner"), url(office, "proposals/weir")
     assert not found(planner.get(page), "//*[@data-amount-question]")
     brief = form_of(planner, page, "@data-part")

@@ -75,7 +75,7 @@ def test_lines_and_totals_follow_a_move_and_ministries_have_their_own_list(offic
 
 
 def test_any_moves_give_the_expected_order_even_when_the_keys_run_out(office, monkeypatch):
-    monkeypatch.setattr(commands, "_GAP", 4)
+    monkeypatch.setattr(commands, "_ORDER_KEY_GAP", 4)
     chance, expected, late = random.Random(3), list("abcd"), list("efgh")
     for turn in range(40):
         if turn % 10 == 0:
@@ -85,7 +85,7 @@ def test_any_moves_give_the_expected_order_even_when_the_keys_run_out(office, mo
         expected.remove(uid)
         expected.insert(rank - 1, uid)
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            moved = commands.move(uow, office.key, uid, rank)
+            moved = commands.move_project(uow, office.key, uid, rank)
         assert order(office) == "".join(expected)
         assert moved.ranking.version == ranked_list(content(office)).version
 

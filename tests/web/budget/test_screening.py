@@ -17,7 +17,7 @@ from workflows.budget.action_plans.ministries.models import AgencyPlan, Ministry
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.screening.commands import record_results
 from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.results import Result
+from workflows.budget.action_plans.screening.results import ScreeningResult
 from workflows.core.calendar import day_of
 from workflows.core.spreadsheets import workbook_bytes
 from workflows.organization.roles import UnitKind
@@ -88,7 +88,7 @@ def test_only_screeners_enter_results_where_they_work_online(database_url, tmp_p
         assert url in screener.get(f"/tasks/{office.task('screen').id}").text
         send(screener, screener.get(url), {"outcome-fair": "Y1"})
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("planner")) as uow:
-            record_results(uow, office.document_id, {"fair": Result()}, **SOURCE)
+            record_results(uow, office.document_id, {"fair": ScreeningResult()}, **SOURCE)
         assert screened(office) == {"fair": ("Y1", MILLION)}
 
 

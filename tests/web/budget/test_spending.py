@@ -15,11 +15,11 @@ from tests.support.data.catalogue import months, record_values
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.indicators import IndicatorStatus, Point, indicators_for
+from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus, indicators_for
 from workflows.budget.monitoring.national.commands import record_report, set_targets
-from workflows.budget.monitoring.national.figures import Figures, history_of, latest_reports
+from workflows.budget.monitoring.national.figures import SpendingFigures, history_of, latest_reports
 from workflows.budget.monitoring.national.targets import targets_of
-from workflows.data.observations import Observation, Origin
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
 from workflows.plans.content.objects.kinds import Indicator
@@ -91,17 +91,18 @@ def test_only_a_national_office_changes_what_other_units_see(office):
     assert query(office, targets_of, "TH-52").at(DAY).percent == 87
     for scope in ("TH", "TH-52"):
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("planner")) as uow:
-            record_report(uow, scope, 2569, DAY, {"TH-52": Figures(1, 0, 0)})
+            record_report(uow, scope, 2569, DAY, {"TH-52": SpendingFigures(1, 0, 0)})
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("planner")) as uow:
             set_targets(uow, scope, 2569, {}, "")
     with office.engine.unit_of_work() as uow:
         figures = {
-            f"TH-5{n}": Figures(100 * MILLION, 0, share * MILLION) for n, share in ((1, 1), (2, 7), (3, 2), (5, 7))
+            f"TH-5{n}": SpendingFigures(100 * MILLION, 0, share * MILLION)
+            for n, share in ((1, 1), (2, 7), (3, 2), (5, 7))
         }
         record_report(uow, "TH", 2569, DAY, figures)
     import_report(planner, paid="99")
     assert paid(office) == paid(office, "TH-52") == [7]
-    standing = query(office, latest_reports, ["TH-55"])["TH-55"].standing("TH-55")
+    standing = query(office, latest_reports, ["TH-55"])["TH-55"].rank_among_peers("TH-55")
     assert (standing.rank, standing.count, standing.median) == (1, 4, Decimal("4.5"))
 
 
@@ -175,14 +176,14 @@ def test_a_planner_records_values_for_a_registered_plan(office):
     assert (jump.status_code, income(office).actual.value) == (422, 112)
     (form,) = html.fromstring(jump.text).xpath("//main//form")
     planner.post(form.action, dict(form.form_values()))
-    assert income(office).actual == Point(2025, Decimal("1300.5"), "สสช.")
+    assert income(office).actual == IndicatorPoint(2025, Decimal("1300.5"), "สสช.")
 
 
 def test_a_linked_indicator_follows_and_extends_its_series(office):
     open_year(office)
     with office.engine.unit_of_work() as uow:
         value = Observation("2024", Decimal(125), "รายได้เฉลี่ย", "พันบาท", "TH-55", fiscal=True)
-        record(uow.session, "TH-55", [value], Origin(Channel.IMPORT), actor=uow.actor, now=uow.now)
+        record(uow.session, "TH-55", [value], ObservationOrigin(Channel.IMPORT), actor=uow.actor, now=uow.now)
     register_indicators(office, measure=MeasureLink(catalogue="TH-55", id=1, series=1, name="รายได้เฉลี่ย"))
     submit(office.browser("planner"), INCOME, {"v:year": "2025", "v:number": "131", "v:source": "สศก."})
     row = income(office)
@@ -205,7 +206,9 @@ def test_a_linked_indicator_follows_and_extends_its_series(office):
 def test_an_indicator_has_a_result_or_a_named_gap(baseline, targets, actual, state):
     values = tuple(YearValue(year=year, target=Decimal(value)) for year, value in targets.items())
     body = Indicator(name="a", baseline=baseline and Baseline(value=Decimal(baseline), year=2022), values=values)
-    assert IndicatorStatus("a", body, "", "", 2023, 2026, [Point(actual[0], Decimal(actual[1]))]).state == state
+    assert (
+        IndicatorStatus("a", body, "", "", 2023, 2026, [IndicatorPoint(actual[0], Decimal(actual[1]))]).state == state
+    )
 
 
 @pytest.mark.parametrize("name", ["รายได้เกษตรกร", "รายได้รายเดือน"])
@@ -213,7 +216,7 @@ def test_a_monthly_series_is_summarized_until_a_yearly_value_is_recorded(office,
     open_year(office)
     with office.engine.unit_of_work() as uow:
         values = [Observation(f"2025-0{month}", Decimal(10 + month), name, "พันบาท", "TH-55") for month in range(1, 10)]
-        record(uow.session, "TH-55", values, Origin(Channel.IMPORT), actor=uow.actor, now=uow.now)
+        record(uow.session, "TH-55", values, ObservationOrigin(Channel.IMPORT), actor=uow.actor, now=uow.now)
     register_indicators(office, measure=MeasureLink(catalogue="TH-55", id=1, series=1, name=name))
     planner = office.browser("planner")
 

@@ -11,8 +11,8 @@ from tests.support.budget.year_end import YearEndOffice
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from workflows.budget.monitoring.visits.commands import NewVisit, correct_visit, record_visit
 from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import Verdict
-from workflows.budget.monitoring.year_end.commands import extend, release
+from workflows.budget.monitoring.visits.states import UsageVerdict
+from workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover
 
 PAVING, LEFTOVER = 1, "v:released_1"
 
@@ -31,7 +31,7 @@ def form_of(page):
 def test_an_older_form_shows_both_totals_before_it_changes_a_release(office):
     agency, url = office.browser("agency"), f"/budget/{office.year_id}/projects/1/leftover"
     form = form_of(agency.get(url)) | {LEFTOVER: "150,000", "v:reason": "ค่าวัสดุเหลือจ่าย"}
-    office.run(release, {PAVING: MILLION // 2}, "ประหยัด")
+    office.run(release_leftover, {PAVING: MILLION // 2}, "ประหยัด")
     incomplete = agency.post(url, form | {"v:reason": ""})
     refused = agency.post(url, form_of(incomplete) | {"v:reason": form["v:reason"]})
     assert (refused.status_code, office.money("released")) == (409, {"paving": MILLION // 2})
@@ -44,9 +44,9 @@ def test_an_older_form_shows_both_totals_before_it_changes_a_release(office):
 
 def test_a_total_that_was_not_edited_keeps_the_colleagues_release(office):
     agency, url = office.browser("agency"), f"/budget/{office.year_id}/projects/1/leftover"
-    office.run(release, {PAVING: MILLION // 2}, "ประหยัด")
+    office.run(release_leftover, {PAVING: MILLION // 2}, "ประหยัด")
     form = form_of(agency.get(url)) | {"v:reason": "ตรวจสอบแล้ว"}
-    office.run(release, {PAVING: MILLION}, "ประหยัดเพิ่ม")
+    office.run(release_leftover, {PAVING: MILLION}, "ประหยัดเพิ่ม")
     assert agency.post(url, form).status_code == 303
     assert office.money("released") == {"paving": MILLION}
     unversioned = {name: value for name, value in form.items() if not name.startswith("version:")}
@@ -74,9 +74,9 @@ def test_an_older_correction_without_the_verdict_keeps_a_colleagues_verdict(offi
     assert "v:verdict" not in form.values
     with office.engine.unit_of_work() as uow:
         visit = uow.session.get(Visit, 1)
-        visit.verdict, visit.check_years = next(iter(Verdict)), 1
+        visit.verdict, visit.check_years = next(iter(UsageVerdict)), 1
     assert form.send({"v:finding": "ถนนชำรุด"}).status_code == 303
-    assert [(visit.finding, visit.verdict) for visit in office.rows(Visit)] == [("ถนนชำรุด", next(iter(Verdict)))]
+    assert [(visit.finding, visit.verdict) for visit in office.rows(Visit)] == [("ถนนชำรุด", next(iter(UsageVerdict)))]
 
 
 def test_an_older_project_form_keeps_a_colleagues_code(office):
@@ -97,7 +97,7 @@ def test_a_typed_issue_does_not_replace_a_colleagues_unseen(office):
 def test_an_older_year_end_list_is_not_recorded(office):
     planner = office.browser("planner")
     older = OpenForm(planner, f"/budget/{office.year_id}/year-end", "seen")
-    office.run(release, {PAVING: MILLION // 2}, "ประหยัด")
+    office.run(release_leftover, {PAVING: MILLION // 2}, "ประหยัด")
     refused = older.send({"returned-1": "1,000", "reason-1": "ส่งคืนตามหนังสือ"})
     assert (refused.status_code, office.money("returned")) == (422, {})
     again = OpenForm(planner, refused, "seen")
@@ -108,7 +108,7 @@ def test_an_older_extension_form_shows_a_colleagues_last_day(office):
     office.go_to("2027-01-05")
     planner = office.browser("planner")
     older = OpenForm(planner, f"/budget/{office.year_id}/year-end/extension", "v:reason")
-    office.run(extend, dt.date(2027, 6, 30), "กค 0402/1")
+    office.run(extend_carry_over, dt.date(2027, 6, 30), "กค 0402/1")
     refused = older.send({"v:reason": "กค 0402/2"})
     assert (refused.status_code, "“30 มิถุนายน 2570”" in refused.text) == (409, True)
     assert OpenForm(planner, refused, "v:reason").send().status_code == 303

@@ -12,16 +12,16 @@ from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from web.budget.evaluation.labels import OUTCOMES
 from web.budget.labels import PARTS
-from workflows.budget.evaluation.chapter import OUTCOME_WORDS, PART_WORDS
-from workflows.budget.evaluation.commands import conclude
+from workflows.budget.evaluation.chapter import OUTCOME_LABELS, PART_LABELS
+from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.evaluation.queries import find_evaluation
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.monitoring.releases.commands import release_year
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.year_end.commands import settle
+from workflows.budget.monitoring.year_end.commands import settle_year
 
-SCOPE = Scope("TH-55", 2569, 2569)
+SCOPE = EvaluationScope("TH-55", 2569, 2569)
 EXPECTED_END = dt.date(2027, 3, 31)
 
 
@@ -47,10 +47,10 @@ def test_a_lapsed_project_reads_the_same_in_both_formats(database_url, tmp_path)
     with closing(YearEndOffice(database_url, tmp_path)) as office:
         office.run(record_reports, [NewReport(2, dt.date(2026, 7, 1), percent=0, expected_end=EXPECTED_END)])
         office.spend(SPENT | {"weir": (0, 0)})
-        office.run(settle)
+        office.run(settle_year)
         office.run(release_year)
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            conclude(uow, SCOPE)
+            conclude_evaluation(uow, SCOPE)
         public, statuses, amounts = shown(office)
         weir = public["projects"][1]
         assert (weir["project_status"], weir["expected_end"], weir["lapsed_baht"] * 100) == (
@@ -70,5 +70,5 @@ def test_a_lapsed_project_reads_the_same_in_both_formats(database_url, tmp_path)
         assert shown(office) == (public, statuses, amounts)
 
         with office.app.test_request_context(), force_locale("th"):
-            assert {key: str(label) for key, label in PARTS.items()} == PART_WORDS
-            assert {key: str(label) for key, label in OUTCOMES.items()} == OUTCOME_WORDS
+            assert {key: str(label) for key, label in PARTS.items()} == PART_LABELS
+            assert {key: str(label) for key, label in OUTCOMES.items()} == OUTCOME_LABELS

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.command import Command
-from web.cli import NOUNS
+from web.cli import COMMAND_MODULES
 from web.core.config.settings import Settings
 
 
@@ -19,7 +19,7 @@ def test_help_names_every_command_and_every_command_has_its_own(command: Command
     listed = command("--help")
 
     assert listed.exit_code == 0
-    for noun in NOUNS:
+    for noun in COMMAND_MODULES:
         assert re.search(rf"^  {noun} +\S", listed.output, re.MULTILINE)
         assert command(noun, "--help").exit_code == 0
 

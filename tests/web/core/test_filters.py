@@ -16,7 +16,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine import SYSTEM
 from tests.support.product import Product
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.support.web import Browser
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -220,7 +220,7 @@ def test_two_filters_together_show_what_both_say(filtered: list[Shown]) -> None:
         for first, second in pairwise(each for each in page.filters if each.narrows):
             one = page.choose(first, first.tried[-1])
             offered = next(each for each in one.filters if each.name == second.name)
-            for value in in_turn(offered.tried, f"{page.address} {second.name}", every=TRIED):
+            for value in sample_cases(offered.tried, f"{page.address} {second.name}", every=TRIED):
                 tried += 1
                 both = one.choose(offered, value)
                 assert both.says(first, first.tried[-1])

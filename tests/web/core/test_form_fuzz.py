@@ -47,12 +47,12 @@ def test_a_damaged_paste_is_taken_or_refused_by_each_table() -> None:
 
 
 def test_what_remains_of_an_oversized_form_was_sent_just_so(monkeypatch) -> None:
-    monkeypatch.setattr(oversized_forms, "END", 400)
+    monkeypatch.setattr(oversized_forms, "KEPT_BYTES", 400)
     app, kept = Flask(__name__), 0
 
-    def remains(body: bytes, kind: str) -> oversized_forms.Remains:
+    def remains(body: bytes, kind: str) -> oversized_forms.RecoveredForm:
         with app.test_request_context(method="POST", data=body, content_type=kind):
-            return oversized_forms.read_remains()
+            return oversized_forms.recover_oversized_form()
 
     for number in range(RUNS):
         chance = random.Random(f"{SEED}:{number}")
@@ -67,7 +67,7 @@ def test_what_remains_of_an_oversized_form_was_sent_just_so(monkeypatch) -> None
         found = remains(body, kind)
 
         assert dict(found.entries).items() <= texts.items(), number
-        assert found.lacks_text or dict(found.entries) == texts, number
+        assert found.text_was_lost or dict(found.entries) == texts, number
         kept += len(found.entries)
         remains(damaged(body, chance), kind)
     assert kept > RUNS

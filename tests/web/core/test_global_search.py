@@ -17,10 +17,10 @@ from web.core.help import guide
 from web.core.search.sources import GROUPS
 from workflows.core.search.indexing import insert_entries, row_of
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.sources import Entry
-from workflows.core.search.terms import Terms
+from workflows.core.search.sources import IndexableEntry
+from workflows.core.search.terms import SearchTerms
 from workflows.install import search_indexer
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 from workflows.organization.roles import ROLES
 from workflows.participation.committees.models import Meeting
 from workflows.plans.models import Consultation, Document, Opinion
@@ -54,7 +54,7 @@ class Site:
         self.engine = app.extensions["saanphaen"].engine
         self.browser = cache(self._sign_in)
         with self.engine.reading() as read:
-            holdings = read.session.scalars(select(Holding).where(Holding.valid_to.is_(None)))
+            holdings = read.session.scalars(select(PositionAppointment).where(PositionAppointment.valid_to.is_(None)))
             self.holders = {holding.position: holding.person_id for holding in holdings}
 
     def _sign_in(self, position):
@@ -262,7 +262,7 @@ def test_everyday_words_lead_to_their_page(site, position, query, endpoint):
 def test_every_offered_page_opens(site, role, monkeypatch):
     position = site.position_of(role)
     with monkeypatch.context() as patch:
-        patch.setattr(Terms, "match", lambda *_: True)
+        patch.setattr(SearchTerms, "match", lambda *_: True)
         patch.setattr("web.core.search.views._PAGE_SIZE", 200)
         links = site.links(position, "everything", "pages")
 
@@ -325,14 +325,14 @@ def test_a_plan_has_the_status_of_its_page(site):
 def test_an_activity_named_like_its_project_is_listed_only_if_the_project_is_not(site):
     parts = (("project", "โครงการทางเดินไม้", ""), ("activity", "ทางเดินไม้", "ริมบึง"))
     entries = (
-        Entry(record=0, category="draft_project", scope=0, kind=kind, title=title, text=text)
+        IndexableEntry(record=0, category="draft_project", scope=0, kind=kind, title=title, text=text)
         for kind, title, text in parts
     )
     with site.engine.unit_of_work() as uow:
         insert_entries(uow.session, [row_of("draft", entry) for entry in entries])
 
         for query, kind in (("ทางเดินไม้", "project"), ("ริมบึง", "activity")):
-            hits = ReadableContent([0], [], {}).find(uow.session, Terms.parse(query), "project", limit=5)
+            hits = ReadableContent([0], [], {}).find(uow.session, SearchTerms.parse(query), "project", limit=5)
             assert [hit.kind for hit in hits] == [kind]
 
 

@@ -47,7 +47,7 @@ def test_the_pager_offers_the_pages_that_exist(office):
 
 
 def test_drafts_that_are_sorted_by_state_appear_on_one_page_each(office, monkeypatch):
-    monkeypatch.setattr(drafts, "DRAFTS_OF_PAGE", 2)
+    monkeypatch.setattr(drafts, "DRAFTS_PER_PAGE", 2)
     with office.engine.unit_of_work() as uow:
         oldest, _middle, newest = (uow.drafts.create({"a.bpmn": A_PROCESS}) for _ in range(3))
         uow.drafts.discard(newest.id, revision=newest.revision)

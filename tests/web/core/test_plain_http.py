@@ -6,7 +6,7 @@ import pytest
 from flask import Flask
 
 from web.core.config.settings import Settings
-from web.core.http.https_redirect import lead_to_https
+from web.core.http.https_redirect import install_https_redirect
 
 BROWSER = {"Accept": "text/html,*/*;q=0.8"}
 
@@ -26,7 +26,7 @@ BROWSER = {"Accept": "text/html,*/*;q=0.8"}
 def test_people_are_led_to_https_and_nobody_in_a_circle(address: str, headers: dict[str, str], leads: bool) -> None:
     app = Flask("pages")
     app.add_url_rule("/tasks", view_func=lambda: "here")
-    lead_to_https(app, Settings(site_url="https://plans.example.go.th:8118", cookie_secure=True))
+    install_https_redirect(app, Settings(site_url="https://plans.example.go.th:8118", cookie_secure=True))
 
     answer = app.test_client().get("/tasks?all=1", base_url=address, headers=headers)
 

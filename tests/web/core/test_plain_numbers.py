@@ -4,19 +4,19 @@ from decimal import Decimal
 
 import pytest
 
-from web.cli.output import table
+from web.cli.output import print_table
 from web.core.task_forms.process_variables import feel_text
 from web.core.task_forms.schema_reader import read_option
-from web.processes.changes.forms import _limit
-from web.processes.editor.decisions.try_out import told_value
+from web.processes.changes.forms import _format_limit
+from web.processes.editor.decisions.try_out import format_result
 
 pytestmark = pytest.mark.parametrize(("value", "text"), [(17 / Decimal("0.1"), "170"), (0.00005, "0.00005")])
 
 
 def test_results_variables_and_limits_are_written_in_full(value, text):
-    assert told_value({"result": [value]}) == f"result: {text}"
+    assert format_result({"result": [value]}) == f"result: {text}"
     assert feel_text([value]) == f"[{text}]"
-    assert _limit(value) == text
+    assert _format_limit(value) == text
 
 
 def test_the_label_of_a_numeric_option_is_written_in_full(value, text):
@@ -25,6 +25,6 @@ def test_the_label_of_a_numeric_option_is_written_in_full(value, text):
 
 
 def test_a_command_writes_the_numbers_of_a_table_in_full(value, text, capsys):
-    table("", ["Result"], [[value]])
+    print_table("", ["Result"], [[value]])
 
     assert capsys.readouterr().out.split()[-1] == text

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from web.core.http.preferences import local_address
+from web.core.http.preferences import safe_local_url
 
 
 @pytest.mark.parametrize("text", ["/tasks", "/tasks?tab=mine&q=ลำปาง", "/"])
 def test_addresses_of_this_site_are_kept(text: str) -> None:
-    assert local_address(text, "/x") == text
+    assert safe_local_url(text, "/x") == text
 
 
 @pytest.mark.parametrize(
@@ -27,4 +27,4 @@ def test_addresses_of_this_site_are_kept(text: str) -> None:
     ],
 )
 def test_other_addresses_are_replaced(text: str | None) -> None:
-    assert local_address(text, "/x") == "/x"
+    assert safe_local_url(text, "/x") == "/x"

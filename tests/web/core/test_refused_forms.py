@@ -18,10 +18,10 @@ from tests.support.web import Office, token_of
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import PLANNER
 from web.core.error_pages.field_errors import Refusal
-from web.core.form_redisplay.refill import refilled
+from web.core.form_redisplay.refill import refill_page
 from web.core.http import request_limits
 from web.core.http.submitted_forms import SentForm
-from web.processes.editor.concurrent_edits import BEGAN, began_with
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for
 from workflows.organization.errors import OfficeExists
 
 PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>
@@ -38,7 +38,7 @@ POSTED = re.compile(r'<form [^\n]*?method="post".*?</form>', re.DOTALL)
 
 def back(product: Product, refusal: Refusal, action: str = "/a") -> HtmlElement:
     with product.app.test_request_context():
-        return html.fromstring(refilled(PAGE, "/page?tab=1", action, SentForm(SENT, {"f": ["แผน.pdf"]}), refusal))
+        return html.fromstring(refill_page(PAGE, "/page?tab=1", action, SentForm(SENT, {"f": ["แผน.pdf"]}), refusal))
 
 
 def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_has_saved(product: Product) -> None:
@@ -58,7 +58,7 @@ def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_ha
 
 
 def test_the_marks_that_an_editor_sends_along_are_no_text_to_copy() -> None:
-    marks = [(BEGAN, began_with({"name": ["ร่าง"], "due": ["P3D"]})), ("ways", "Flow_1, Flow_2")]
+    marks = [(BASELINE_INPUT, baseline_for({"name": ["ร่าง"], "due": ["P3D"]})), ("ways", "Flow_1, Flow_2")]
 
     assert SentForm([*marks, ("name", "ร่างแผน")], {}).texts == ["ร่างแผน"]
 

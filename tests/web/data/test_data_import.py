@@ -8,7 +8,7 @@ from lxml import html
 from sqlalchemy import update
 
 from engine import Actor
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 from tests.unit.data.test_data_reader import HOTELS
 from tests.web.data.test_open_data import release
@@ -86,7 +86,7 @@ def test_files_are_imported_together_unless_they_change_a_value_or_have_a_questi
 
 
 def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monkeypatch):
-    monkeypatch.setattr(jobs, "MOST_IN_REQUEST", 1)
+    monkeypatch.setattr(jobs, "MAX_VALUES_IN_REQUEST", 1)
     planner = product.browser(PLANNER)
     first, second = imported(planner, HOTELS), imported(planner, HOTELS.replace("130", "131"))
     progress = html.fromstring(planner.get(first).text).xpath("//*[progress]/@hx-get")[0]
@@ -105,7 +105,7 @@ def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monke
 
 @pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)
 def test_progress_is_visible_while_the_job_holds_the_sqlite_write_lock(product, monkeypatch):
-    monkeypatch.setattr(jobs, "MOST_IN_REQUEST", 1)
+    monkeypatch.setattr(jobs, "MAX_VALUES_IN_REQUEST", 1)
     planner, apply, pages = product.browser(PLANNER), jobs.apply_import, []
     url = html.fromstring(planner.get(imported(planner, HOTELS)).text).xpath("//*[progress]/@hx-get")[0]
 
@@ -140,19 +140,19 @@ def test_an_undo_shows_its_numbers_and_flags_the_release(product):
     imported(planner, HOTELS)
     release(product)
     url = upload(planner, HOTELS.replace("130", "135")).location
-    assert found(planner.get(url), "//form[@data-import]//*[@data-value]") == ["130 → 135"]
+    assert texts_at_xpath(planner.get(url), "//form[@data-import]//*[@data-value]") == ["130 → 135"]
     planner.post(*form_of(planner.get(url)))
-    assert found(planner.get(f"{url}/undo"), "//tbody//td | //*[@data-warning]") == ["135", "130"]
+    assert texts_at_xpath(planner.get(f"{url}/undo"), "//tbody//td | //*[@data-warning]") == ["135", "130"]
 
     release(product)
-    assert not found(planner.get("/data"), "//*[@data-outdated]")
-    assert found(planner.get(f"{url}/undo"), "//*[@data-warning]/a/@href") == ["/data/measures/1/release"]
+    assert not texts_at_xpath(planner.get("/data"), "//*[@data-outdated]")
+    assert texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-warning]/a/@href") == ["/data/measures/1/release"]
     product.clock.advance(seconds=1)
     planner.post(f"{url}/undo", {})
-    assert found(planner.get("/data"), "//*[@data-outdated]//a/@href") == ["/data/measures/1/release"]
+    assert texts_at_xpath(planner.get("/data"), "//*[@data-outdated]//a/@href") == ["/data/measures/1/release"]
 
 
 def test_a_heading_that_begins_the_name_is_not_repeated(product):
     planner = product.browser(PLANNER)
     imported(planner, "จังหวัด,ปี,รายการ,จำนวนการใช้บริการ,หน่วย\nลำปาง,2565,จำนวนการใช้บริการห้องสมุด,70,คน\n")
-    assert found(planner.get("/data"), "//*[@data-measure]//a") == ["จำนวนการใช้บริการห้องสมุด"]
+    assert texts_at_xpath(planner.get("/data"), "//*[@data-measure]//a") == ["จำนวนการใช้บริการห้องสมุด"]

@@ -20,8 +20,8 @@ from web.core.text.periods import period_label
 from web.data.pages import sentences, views
 from web.data.uses import MeasureUse
 from workflows.data.decisions import undo
-from workflows.data.measures import Description, add_measure
-from workflows.data.observations import Origin
+from workflows.data.measures import MeasureDescription, add_measure
+from workflows.data.observations import ObservationOrigin
 from workflows.data.states import Channel
 from workflows.install import search_indexer
 
@@ -152,7 +152,7 @@ def test_switching_the_area_keeps_the_dimensions_and_a_period_that_fits(site):
 
 
 def test_a_citation_shows_its_own_number_and_source_after_a_revision_and_an_undo(site):
-    origin = Origin(Channel.IMPORT, SOURCE, url="https://example.org/first")
+    origin = ObservationOrigin(Channel.IMPORT, SOURCE, url="https://example.org/first")
     series = site.record({"2022": 10}, origin=origin)
     site.record({"2022": 12}, origin=replace(origin, url="https://example.org/second"))
     citation = f"?series={series}&period=2022&version="
@@ -216,7 +216,7 @@ def test_targets_appear_only_with_the_series_that_the_plan_uses(site, monkeypatc
 
 def test_the_catalogue_is_searched_filtered_and_paged(site):
     assert "no data yet" in site.open("/data").texts("//*[@class='empty']")[0]
-    site.record({"2010": 1}, name="ผู้สูงอายุ ๖๐ ปี", origin=Origin(Channel.MANUAL, invented=True))
+    site.record({"2010": 1}, name="ผู้สูงอายุ ๖๐ ปี", origin=ObservationOrigin(Channel.MANUAL, invented=True))
     with site.product.engine.unit_of_work() as uow:
         year = str(site.product.day().year - 1)
         Catalogue(uow.session).record([observations({year: 1}, name=f"Crop {number}")[0] for number in range(51)])
@@ -232,7 +232,7 @@ def test_a_measure_without_values_opens_everywhere_and_is_found_by_its_owner(sit
     site.record({"2022": 1})
     with site.product.engine.unit_of_work() as uow:
         measure = add_measure(
-            uow.session, "TH-52", Description("Roads", "km", owner="TH-52-PAO"), actor=SYSTEM, now=NOW
+            uow.session, "TH-52", MeasureDescription("Roads", "km", owner="TH-52-PAO"), actor=SYSTEM, now=NOW
         )
         site.url = f"/data/measures/{measure.id}"
 

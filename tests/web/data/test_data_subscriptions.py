@@ -16,10 +16,10 @@ from web.data.subscriptions.labels import failure_text
 from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.imports.applying import apply_import
 from workflows.data.imports.reading import DataOptions, DataReader
-from workflows.data.models import Batch, Measure, Value
+from workflows.data.models import Batch, Measure, SeriesValue
 from workflows.data.subscriptions import commands, fetching
 from workflows.data.subscriptions.commands import INTERVALS
-from workflows.data.subscriptions.errors import Failure, SubscriptionNotFound
+from workflows.data.subscriptions.errors import SubscriptionFailureCode, SubscriptionNotFound
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import SubscribedTable, Subscription
 from workflows.imports import store
@@ -97,17 +97,17 @@ def s(database_url, tmp_path):
 
 def test_values_wait_for_the_owner_and_keep_their_source(s):
     s.subscribe(FIRST)
-    assert (s.all(Value.number), len(s.notices(person_id=s.actor.id))) == ([], 1)
+    assert (s.all(SeriesValue.number), len(s.notices(person_id=s.actor.id))) == ([], 1)
 
     s.accept()
 
-    assert (s.all(Value.number), s.notices(read_at=None)) == ([120, 130], [])
+    assert (s.all(SeriesValue.number), s.notices(read_at=None)) == ([120, 130], [])
     origin = {"source": PUBLISHER, "published_on": dt.date(2024, 3, 30), "channel": "subscription"}
     assert s.all(Batch.url, **origin) == [f"{s.site.url}/dataset/hotels"]
     s.publish(SECOND, title="ชื่อใหม่")
     assert (s.wait(days=6), s.wait(days=1)) == (0, 1)
     s.accept()
-    assert (s.all(Value.number), s.all(Measure.name)) == ([120, 130, 140], ["จำนวนโรงแรม"])
+    assert (s.all(SeriesValue.number), s.all(Measure.name)) == ([120, 130, 140], ["จำนวนโรงแรม"])
 
 
 @pytest.mark.parametrize("decision", ["none", "accept", "decline", "undo"])
@@ -274,7 +274,7 @@ def test_the_pages_keep_input_and_show_causes(s):
 
 def test_every_failure_has_its_own_message(shared_product):
     with shared_product.app.test_request_context():
-        assert len({failure_text(one, "empty") for one in Failure}) == len(Failure)
+        assert len({failure_text(one, "empty") for one in SubscriptionFailureCode}) == len(SubscriptionFailureCode)
 
 
 def test_an_ambiguous_unit_is_asked_about_again_only_when_it_changes(s):
@@ -294,7 +294,7 @@ def test_an_ambiguous_unit_is_asked_about_again_only_when_it_changes(s):
     s.wait(days=7)
     s.accept()
 
-    assert (s.all(Measure.unit), s.all(Value.number)) == (["ล้านบาท"], [120, 130, 140])
+    assert (s.all(Measure.unit), s.all(SeriesValue.number)) == (["ล้านบาท"], [120, 130, 140])
 
     publish(table + "ลำปาง,2566,140\n", multiplier="พัน")
     s.wait(days=7)

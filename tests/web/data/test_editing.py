@@ -8,7 +8,7 @@ import pytest
 
 from engine import NotAuthorized
 from tests.support.data.catalogue import Catalogue, record_values
-from tests.support.pages.by_forms import Clerks, words
+from tests.support.pages.by_forms import FormUsers, text_at_xpath
 from workflows.data.decisions import undo
 from workflows.data.errors import MeasureNotFound
 from workflows.data.measures import archive_measure, owner_position, possible_owners
@@ -36,17 +36,17 @@ def submit(user, address, page=None, office=PLANNER, **answers):
 def user(product):
     with stored(product) as data:
         data.record({"2023": 12})
-    return Clerks(product)
+    return FormUsers(product)
 
 
 def test_a_planner_adds_a_measure_and_its_first_value(product):
-    user = Clerks(product)
+    user = FormUsers(product)
     page = submit(user, "/data/measures/new", name="<b>ป่า</b>", unit="={{ไร่}}", period_kind="fiscal_quarter")
-    assert "(={{ไร่}})" in words(page)
+    assert "(={{ไร่}})" in text_at_xpath(page)
 
     page = submit(user, VALUE, page, period="ไตรมาส ๑/๒๕๖๘", number="๑,๒๓๔.๕๐", source="กรมป่าไม้")
 
-    assert "<b>ป่า</b>" in words(page, "//h1")
+    assert "<b>ป่า</b>" in text_at_xpath(page, "//h1")
     assert numbers(product) == {"2025-Q1": Decimal("1234.5")}
     submit(user, VALUE, number="1300")
     assert numbers(product)["2025-Q2"] == 1300
@@ -56,7 +56,7 @@ def test_implausible_values_are_saved_only_after_a_question(product, user):
     for period, number, question in [("2566", 13, "มีค่า 12"), ("2567", 1300, "สิบเท่า"), ("2576", 1400, "ยังมาไม่ถึง")]:
         before = numbers(product)
         page = submit(user, VALUE, period=period, number=number)
-        assert question in words(page, "//*[@data-questions]")
+        assert question in text_at_xpath(page, "//*[@data-questions]")
         assert numbers(product) == before
         submit(user, VALUE, page)
 
@@ -68,7 +68,7 @@ def test_a_correction_asks_only_if_a_colleague_was_quicker(product, user):
     stale = user.read(PLANNER, address)
     submit(user, address, number=13)
 
-    assert "มีค่า 13" in words(submit(user, address, stale, number=14))
+    assert "มีค่า 13" in text_at_xpath(submit(user, address, stale, number=14))
     assert numbers(product) == {"2023": 13}
     assert submit(user, address, url="https://example.org/a").xpath("//a[@href='https://example.org/a']")
 
@@ -86,7 +86,7 @@ def test_a_refusal_says_what_to_do_and_keeps_the_input(product, user):
         ({"url": "www.example.org"}, "https://"),
     ]:
         page = submit(user, VALUE, **{"number": "13", "source": "สำรวจเอง", **answers})
-        assert remedy in words(page, "//*[@data-error-summary]"), answers
+        assert remedy in text_at_xpath(page, "//*[@data-error-summary]"), answers
         assert page.xpath("//input[@value='สำรวจเอง']")
 
     assert numbers(product) == {"2023": 12}
@@ -98,9 +98,9 @@ def test_an_edit_is_logged_and_does_not_overwrite_a_colleagues(product, user):
 
     refused = submit(user, EDIT, stale, name="ผู้เข้าพัก", meaning="นับที่ด่าน")
 
-    assert "นับที่ด่าน" in words(refused)
-    assert "“ผู้มาเยือน”" in words(refused)
-    assert "จำนวนนักท่องเที่ยว → ผู้มาเยือน" in words(refused)
+    assert "นับที่ด่าน" in text_at_xpath(refused)
+    assert "“ผู้มาเยือน”" in text_at_xpath(refused)
+    assert "จำนวนนักท่องเที่ยว → ผู้มาเยือน" in text_at_xpath(refused)
     submit(user, EDIT, refused, name="ผู้มาเยือน")
     with stored(product) as data:
         assert (data.measure.name, data.measure.meaning) == ("ผู้มาเยือน", "นับที่ด่าน")
@@ -110,7 +110,7 @@ def test_an_edit_is_logged_and_does_not_overwrite_a_colleagues(product, user):
 def test_an_archived_measure_leaves_the_list_until_it_is_restored(user):
     for listed in (False, True):
         submit(user, "/archive", user.read(PLANNER, EDIT))
-        assert ("จำนวนนักท่องเที่ยว" in words(user.read(PLANNER, "/data"))) == listed
+        assert ("จำนวนนักท่องเที่ยว" in text_at_xpath(user.read(PLANNER, "/data"))) == listed
 
 
 def test_readers_see_which_source_the_owner_chose_and_why(product, user):
@@ -122,8 +122,8 @@ def test_readers_see_which_source_the_owner_chose_and_why(product, user):
     submit(user, SOURCES, page, note="นับครบทุกอำเภอ")
 
     assert numbers(product) == {"2023": 15}
-    assert "นับครบทุกอำเภอ" in words(user.read("governor@TH-52", "/data/measures/1"))
-    assert "นับครบทุกอำเภอ" in words(user.read("auditor@TH", "/audit/data"))
+    assert "นับครบทุกอำเภอ" in text_at_xpath(user.read("governor@TH-52", "/data/measures/1"))
+    assert "นับครบทุกอำเภอ" in text_at_xpath(user.read("auditor@TH", "/audit/data"))
 
 
 def test_one_source_can_be_chosen_for_all_pages_but_not_for_later_reports(product, user):
@@ -148,7 +148,7 @@ def test_the_office_that_a_source_names_maintains_only_its_own_measure(product):
         data.record({"2023": 1}, name="โรงแรม")
         owner = owner_position(data.session, data.measure)
         assert owner == f"agency@{office.code}"
-    user, actor = Clerks(product), product.holder(owner).actor
+    user, actor = FormUsers(product), product.holder(owner).actor
 
     submit(user, VALUE, office=owner, number=13)
     submit(user, EDIT, office=owner, discontinued=True)
@@ -179,7 +179,9 @@ def test_an_auditor_finds_entries_and_edits(user):
     submit(user, VALUE, number=13, source="สำรวจเอง")
     submit(user, EDIT, name="ผู้มาเยือน")
 
-    everything, edits = (words(user.read("auditor@TH", f"/audit/data{query}")) for query in ("", "?v:act=measure"))
+    everything, edits = (
+        text_at_xpath(user.read("auditor@TH", f"/audit/data{query}")) for query in ("", "?v:act=measure")
+    )
 
     assert "สำรวจเอง" in everything
     assert "→ ผู้มาเยือน" in edits

@@ -6,7 +6,7 @@ import pytest
 from click.testing import CliRunner
 from lxml import html
 
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 from tests.web.data.test_data_import import form_of, imported, upload
 from tests.web.plans.test_plan_pages import PLANNER
@@ -34,11 +34,11 @@ def lampang(product):
 
 
 def sentences(page):
-    return [" ".join(text.split()) for text in found(page, "//*[@data-examples]/ul/li")]
+    return [" ".join(text.split()) for text in texts_at_xpath(page, "//*[@data-examples]/ul/li")]
 
 
 def question(page):
-    return found(page, "//@data-sheet-question")
+    return texts_at_xpath(page, "//@data-sheet-question")
 
 
 def correct(user, url, form="data-examples", **choices):
@@ -54,7 +54,7 @@ def test_a_clean_file_opens_with_sentences_and_asks_nothing(product):
     page = planner.get(upload(planner, crop("กระเทียม")).location)
 
     assert all(words in sentences(page)[0] for words in ("2567", "ผลผลิต (กระเทียม)", "1,234 ตัน", "B3"))
-    assert "sheet_cell=B3" in found(page, "//*[@data-examples]/ul//@href")[0]
+    assert "sheet_cell=B3" in texts_at_xpath(page, "//*[@data-examples]/ul//@href")[0]
     assert not question(page)
     planner.post(*form_of(page))
     imported(planner, crop("ข้าว", 5000, 6000))
@@ -91,8 +91,8 @@ def test_the_subject_of_an_untitled_table_is_asked_again(product):
     page = planner.get(upload(planner, crop("", 5000, 6000)).location)
 
     assert "ข้าว" not in sentences(page)[0]
-    assert (question(page), found(page, "//form[@data-import]")) == (["remembered"], [])
-    assert found(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
+    assert (question(page), texts_at_xpath(page, "//form[@data-import]")) == (["remembered"], [])
+    assert texts_at_xpath(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
 
 
 @pytest.mark.parametrize("title", ["พืชเศรษฐกิจ", "ข้อมูล"])
@@ -103,8 +103,8 @@ def test_a_subject_that_the_title_does_not_name_is_asked_again(product, title):
     page = planner.get(upload(planner, crop(title, 1300, 950, year=2568)).location)
 
     assert "ข้าว" not in sentences(page)[0]
-    assert (question(page), found(page, "//form[@data-import]")) == (["remembered"], [])
-    assert found(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
+    assert (question(page), texts_at_xpath(page, "//form[@data-import]")) == (["remembered"], [])
+    assert texts_at_xpath(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
 
 
 def test_the_answer_about_a_remembered_subject_keeps_two_crops_apart(product):
@@ -123,7 +123,9 @@ def test_the_import_button_previews_a_typed_correction_instead_of_losing_it(prod
     url = upload(planner, crop("ลำไย")).location
     page = planner.get(url)
     action, entries = form_of(page)
-    assert set(found(page, "//input[starts-with(@name, 'choice:')]/@form")) == set(found(page, "//*[@data-import]/@id"))
+    assert set(texts_at_xpath(page, "//input[starts-with(@name, 'choice:')]/@form")) == set(
+        texts_at_xpath(page, "//*[@data-import]/@id")
+    )
 
     assert planner.post(action, entries | {"choice:period": "ปีหน้า"}).status_code == 422
     planner.post(action, entries | {"choice:subject": "ลำไยนอกฤดู", "choice:period": ""})
@@ -174,7 +176,7 @@ def test_a_measure_with_an_older_name_is_matched_by_its_figures_or_by_the_user(p
     planner = product.browser(PLANNER)
     imported(planner, crop(""))
 
-    assert found(planner.get(upload(planner, crop("กระเทียม")).location), "//*[@data-unchanged]")
+    assert texts_at_xpath(planner.get(upload(planner, crop("กระเทียม")).location), "//*[@data-unchanged]")
     imported(planner, crop("ข้าว", 5000, 6000))
     url = upload(planner, crop("กระเทียม", 1300, year=2568)).location
     assert question(planner.get(url)) == ["older_name"]
@@ -190,7 +192,7 @@ def test_a_measure_with_an_older_name_is_matched_by_its_figures_or_by_the_user(p
 
 
 def test_a_catalogue_takes_only_its_own_rows_of_a_very_long_table(product, monkeypatch):
-    monkeypatch.setattr(reading, "MOST_ROWS_IN_FULL", 3)
+    monkeypatch.setattr(reading, "MAX_ROWS_READ_IN_FULL", 3)
 
     imported(product.browser(PLANNER), crop("กระเทียม"))
 

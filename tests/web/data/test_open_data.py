@@ -13,7 +13,7 @@ from lxml import etree, html
 from engine import NotAuthorized
 from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observations, record_values
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 from tests.web.plans.test_plan_pages import PLANNER
 from web.public.data import dcat
@@ -21,7 +21,7 @@ from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import figures_of
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
-from workflows.data.observations import Origin
+from workflows.data.observations import ObservationOrigin
 from workflows.data.releases import commands, preview
 from workflows.data.states import Channel
 from workflows.imports.readers.values.name_titles import split_title
@@ -131,7 +131,9 @@ def test_a_small_district_does_not_follow_from_the_province(product, status):
 def test_every_format_marks_invented_data_and_names_no_staff(product):
     with product.engine.reading() as read:
         name = split_title(read.session.get(Person, PLANNER).name)[1].removesuffix(" (สมมติ)")
-    origin = Origin(Channel.IMPORT, f"สำรวจ {name}", "https://example.org/?key=secret", "secret.xlsx", invented=True)
+    origin = ObservationOrigin(
+        Channel.IMPORT, f"สำรวจ {name}", "https://example.org/?key=secret", "secret.xlsx", invented=True
+    )
     record(product, {"2021": 10, "2022": 20}, origin=origin, dimensions={"กลุ่ม": "เด็กชายวัยเรียน"})
     release(product, office="province_strategy@TH-52", notes=f"สอบถาม {name}")
     for url in (*FORMATS, CATALOGUE, "/p/data"):
@@ -199,7 +201,7 @@ def test_refusals_name_their_cause_and_keep_the_form(product, monkeypatch):
     for email, cause in (("nobody", "โปรดกรอกอีเมล"), (EMAIL, "ไม่มีตัวเลขที่เผยแพร่ได้")):
         refused = previewed(owner, email)
         assert (refused.status_code, cause in refused.text, fields_of(refused)["v:contact_email"]) == (422, True, email)
-    monkeypatch.setattr(preview, "MOST_VALUES", 1)
+    monkeypatch.setattr(preview, "MAX_VALUES", 1)
     assert "200,000" in previewed(owner).text
     for office, error in (("governor@TH-52", NotAuthorized), ("province_strategy@TH-51", MeasureNotFound)):
         with pytest.raises(error):
@@ -222,8 +224,11 @@ def test_the_breakdown_is_sorted_by_size_and_the_legend_names_hidden_values(prod
     release(product)
 
     page = fetch(product, PAGE)
-    assert found(page, "//*[contains(@class, 'chart-bars')]//td") == ["1,000", "200", "90"]
-    assert found(page, "//*[@class='chart-legend']/li") == found(page, "//*[contains(@class, 'chart-line')]//td")[:1]
+    assert texts_at_xpath(page, "//*[contains(@class, 'chart-bars')]//td") == ["1,000", "200", "90"]
+    assert (
+        texts_at_xpath(page, "//*[@class='chart-legend']/li")
+        == texts_at_xpath(page, "//*[contains(@class, 'chart-line')]//td")[:1]
+    )
 
 
 def test_measures_are_named_and_released_together_or_not_at_all(product):

@@ -5,7 +5,7 @@ import io
 
 import pytest
 
-from tests.support.plans.data_requests import found
+from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 from tests.web.data.test_data_import import imported
 from tests.web.data.test_open_data import EMAIL, fetch, fields_of, release
@@ -104,7 +104,7 @@ def test_the_preview_names_a_public_column_that_reveals_a_count(product):
     planner = product.browser(PLANNER)
     imported(planner, PATIENTS)
     release(product, 2, hide_small=False)
-    (warning,) = found(previewed(planner, 3), "//*[@data-revealed]")
+    (warning,) = texts_at_xpath(previewed(planner, 3), "//*[@data-revealed]")
     assert "ผู้ป่วยชาย" in warning
     release(product, 3)
     release(product, 2, hide_small=False)
@@ -116,8 +116,8 @@ def test_an_undo_can_withdraw_what_the_import_made_public(product):
     imported(planner, "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
     url = imported(planner, PATIENTS)
     release(product, 1)
-    assert not found(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
+    assert not texts_at_xpath(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
     release(product, 2)
-    assert found(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
+    assert texts_at_xpath(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
     assert [planner.post(f"{url}/undo", {"withdraw": "1"}).status_code for _click in range(2)] == [303, 303]
     assert [fetch(product, f"/p/data/{one}.csv").status_code for one in (1, 2)] == [200, 404]

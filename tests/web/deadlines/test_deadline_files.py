@@ -14,7 +14,7 @@ from openpyxl import load_workbook
 from tests.support.product import Product
 from tests.support.web import Browser
 from web.core.http.downloads import download_sheet
-from workflows.core.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import ExportSheet, Value
 
 EVIL = ['=HYPERLINK("http://x")', "+1", "-1+2", "@SUM(A1)", "\t=1", "＝1+1", "ปกติ", 'a"b,\nc', "\x00\x07x"]
 
@@ -31,8 +31,8 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
     product.close()
 
 
-def sheet(rows: list[list[Value]]) -> Sheet:
-    return Sheet("กำหนดเวลา", ["งาน", "ครบกำหนด"], rows)
+def sheet(rows: list[list[Value]]) -> ExportSheet:
+    return ExportSheet("กำหนดเวลา", ["งาน", "ครบกำหนด"], rows)
 
 
 def test_text_is_never_a_formula_in_csv() -> None:

@@ -16,8 +16,8 @@ from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.deadlines.due_dates.models import Clock
-from workflows.notifications.messages import page
+from workflows.deadlines.due_dates.models import TaskDeadline
+from workflows.notifications.messages import list_notifications
 
 CYCLE = "FY2571-NEW"
 NESDC, HEAD, PLANNER, NEIGHBOUR, AUDITOR = (
@@ -43,7 +43,7 @@ def browser(product: Product, person: str) -> Browser:
 def clock_of(product: Product, unit: str) -> int:
     task = product.task(f"{CYCLE}/{unit}", "work_plan")
     with product.engine.reading() as read:
-        found = read.session.scalar(select(Clock.id).where(Clock.task_id == int(task.id)))
+        found = read.session.scalar(select(TaskDeadline.id).where(TaskDeadline.task_id == int(task.id)))
     assert found is not None
     return found
 
@@ -81,7 +81,7 @@ def test_a_reminder_reaches_the_owner_once_a_day_and_stands_in_the_history(produ
 
     def told() -> list[object]:
         with product.engine.reading() as read:
-            found = page(read.session, PLANNER, limit=100)
+            found = list_notifications(read.session, PLANNER, limit=100)
         return [message for message in found if message.facts.get("by") == HEAD]
 
     head.post(f"{path}/remind")

@@ -16,7 +16,7 @@ from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.core.calendar import BANGKOK, Change, day_of, moment_of
+from workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
 from workflows.deadlines.recalculation import announce
 from workflows.plans.commands import reissue_due
 
@@ -248,7 +248,7 @@ def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> Non
     assert "วันหยุดอื่น" in browser.get("/holidays?year=2570").text
     assert 'href="/holidays/announced"' in browser.get(done.location).text
     with drafting.engine.unit_of_work() as uow:
-        announce(uow, Change(announced_until=dt.date(2027, 12, 31)), note="มติ ครม.")
+        announce(uow, CalendarChange(announced_until=dt.date(2027, 12, 31)), note="มติ ครม.")
     assert 'href="/holidays/announced"' not in browser.get(done.location).text
 
 

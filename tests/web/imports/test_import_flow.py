@@ -17,7 +17,7 @@ from tests.support.imports.import_cases import ADMIN, CASES, SECOND
 from tests.support.imports.list_files import workbook
 from tests.support.imports.undo import dependencies
 from tests.support.participation.opinions import open_hearing, uid_of
-from tests.support.plans.writing import added, content_of
+from tests.support.plans.writing import add_content_object, content_of
 from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.administration.privacy.exports import export
@@ -25,10 +25,10 @@ from web.administration.privacy.person import find_subject
 from web.administration.privacy.tables import table
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import Appointment, appoint_all
-from workflows.organization.positions.endings import bring_to_end
-from workflows.plans.content.assignments.assign_parts import offices_to_ask
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import ProposedAppointment, appoint_all
+from workflows.organization.positions.endings import end_term
+from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import ProjectSet
 
 every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
@@ -158,9 +158,9 @@ def test_the_shared_routes_have_the_permissions_of_the_kind(product, case):
         assert statuses(other) | statuses(other, 2) <= {403, 404}
 
     with product.engine.unit_of_work() as uow:
-        for term in uow.session.scalars(select(Holding).filter_by(person_id=case.person)).all():
-            bring_to_end(term, uow.now, "ย้าย", uow.actor, now=uow.now)
-        appoint_all(uow.session, [Appointment(case.person, AGRI, uow.now)], actor=uow.actor, now=uow.now)
+        for term in uow.session.scalars(select(PositionAppointment).filter_by(person_id=case.person)).all():
+            end_term(term, uow.now, "ย้าย", uow.actor, now=uow.now)
+        appoint_all(uow.session, [ProposedAppointment(case.person, AGRI, uow.now)], actor=uow.actor, now=uow.now)
     browser = product.browser(case.person)
     assert statuses(browser) | statuses(browser, 2) <= {403, 404}
     assert states(product) == ["applied", "preview"]
@@ -168,10 +168,10 @@ def test_the_shared_routes_have_the_permissions_of_the_kind(product, case):
 
 def test_the_writer_of_an_office_reaches_only_their_own_imports(product):
     with product.engine.reading() as read:
-        others = offices_to_ask(read.session, "TH-52", read.now).keys() - {AGRI}
+        others = assignable_offices(read.session, "TH-52", read.now).keys() - {AGRI}
     case, positions = CASES["projects"], (AGRI, min(others))
     for position in positions:
-        assign_set(product, added(product, ProjectSet(name=position)), position)
+        assign_set(product, add_content_object(product, ProjectSet(name=position)), position)
     own, other = (product.browser(product.holder(position).actor.id) for position in positions)
     send(own, case, upload(own, case, case.file()))
     upload(product.browser(PLANNER), case, case.file())

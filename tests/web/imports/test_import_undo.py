@@ -10,7 +10,7 @@ from sqlalchemy import delete, event, update
 
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
-from tests.support.participation.opinions import at_work, grouped, open_hearing
+from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
 from tests.web.imports.test_import_flow import count, every_kind, send, states, upload
 from workflows.core.errors import DomainError
 from workflows.imports.models import StoredImport
@@ -74,8 +74,8 @@ def test_commands_list_and_undo_their_imports(product, case, database_url, tmp_p
 
 def test_every_entry_point_names_the_dependent_work(product, database_url, tmp_path):
     browser = imported(product, CASES["opinions"])
-    grouped(product, "น้ำ", [1])
-    with at_work(product) as (uow, round_):
+    group_opinions(product, "น้ำ", [1])
+    with round_transaction(product) as (uow, round_):
         entry = {"act": str(imports_of(uow.session, round_)[0][0].id), "proof_from": CASES["opinions"].url}
 
     result = Command(database_url, tmp_path)("imports", "undo", "1", "--json")

@@ -46,7 +46,7 @@ def test_every_preview_fills_every_placeholder(admin: Browser, language: str, mo
         assert [line for line in _lines(page) if not line or HOLE.search(line)] == [], name
 
         template = " ".join(html.fromstring(page).xpath("//*[@name='subject']/@value | //*[@name='body']/text()"))
-        used = [word for word in template_language.WORDS if "{{" + word + "}}" in template]
+        used = [word for word in template_language.INLINE_PLACEHOLDERS if "{{" + word + "}}" in template]
         used += ["task", "about", "unit", "due"] if "due" in name else []
         body = "\n\n".join(word + "={{" + word + "}}" for word in used)
         form = {"name": name, "language": language, "subject": "x", "body": body, "act": "preview"}

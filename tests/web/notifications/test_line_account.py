@@ -9,7 +9,7 @@ import json
 import re
 from pathlib import Path
 
-from tests.support.organization.staffed import Staffed
+from tests.support.organization.staffed import StaffedInstallation
 from tests.support.servers.receiving import receiver
 
 SECRET = "of the channel"
@@ -18,7 +18,7 @@ SECRET = "of the channel"
 def test_people_find_the_account_and_are_answered_in_line(sqlite_url: str, tmp_path: Path) -> None:
     (tmp_path / "requests").mkdir()
     with receiver(tmp_path / "requests") as line:
-        staffed = Staffed(
+        staffed = StaffedInstallation(
             sqlite_url, tmp_path, line_token="t0ken", line_secret=SECRET, line_api=line.url, line_account="@123abcde"
         )
         browser = staffed.admin()

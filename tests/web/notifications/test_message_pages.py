@@ -15,11 +15,11 @@ from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_v
 from tests.support.product import Product
 from tests.support.web import Browser
 from web.core.text.notifications import MESSAGE_TEXTS
-from web.notifications.messages.email_rendering import write_letter
+from web.notifications.messages.email_rendering import render_parcel
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel, put_off, take
+from workflows.notifications.delivery.dispatch import Parcel, lease_due_parcels, record_delivery_failure
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Message, Notice, notify
+from workflows.notifications.messages import Notice, NotificationMessage, notify
 from workflows.notifications.templates import newest_wording
 from workflows.organization.models import Person
 
@@ -67,8 +67,8 @@ def dead(product: Product) -> str:
             [Notice(person_id=person, kind=MessageKind.OVERDUE, key=key, facts=facts, urgent=True)],
             now=uow.now,
         )
-        (parcel,) = take(uow.session, Channel.EMAIL, now=uow.now)
-        put_off(uow.session, parcel, "receiver_refused", now=uow.now, final=True)
+        (parcel,) = lease_due_parcels(uow.session, Channel.EMAIL, now=uow.now)
+        record_delivery_failure(uow.session, parcel, "receiver_refused", now=uow.now, final=True)
     product.clock.advance(minutes=1)
     return person
 
@@ -89,7 +89,7 @@ def test_what_did_not_arrive_is_found_and_sent_once_more(product: Product, admin
     product.clock.advance(minutes=10)
     assert "ควรส่งตั้งแต่" in admin.get("/deliveries?state=waiting").text  # no worker runs
     with product.engine.unit_of_work(SYSTEM) as uow:
-        assert len(take(uow.session, Channel.EMAIL, now=uow.now)) == 1
+        assert len(lease_due_parcels(uow.session, Channel.EMAIL, now=uow.now)) == 1
 
 
 def test_the_log_is_searched_by_a_name_that_stands_in_no_address(admin: Browser, dead: str) -> None:
@@ -207,7 +207,7 @@ def summary(product: Product, task: Task, *processes: str, tasks: int = 9) -> st
     now = product.clock.now()
     facts = {"business_key": KEY, "rung": -3, "due": now.isoformat()}
     messages = (
-        Message(
+        NotificationMessage(
             id=n, kind=MessageKind.DUE_SOON, created_at=now, read_at=None,
             facts={**facts, "task_id": f"90000{n}" if 0 < n < tasks else task.id, "name": f"{task.name} {n}", "process_id": process},
         )
@@ -218,7 +218,7 @@ def summary(product: Product, task: Task, *processes: str, tasks: int = 9) -> st
         digest=True, attempts=1, since=now, until=now, messages=tuple(messages),
     )  # fmt: skip
     with product.app.test_request_context(), product.engine.reading() as read:
-        return write_letter(read, parcel).subject
+        return render_parcel(read, parcel).subject
 
 
 @pytest.mark.parametrize(

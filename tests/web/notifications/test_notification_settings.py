@@ -14,8 +14,8 @@ from tests.support.web import Browser
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import mutes_of, save_language, wishes_of
-from workflows.notifications.preferences import NewTasks, Quiet
+from workflows.notifications.preference_commands import get_preferences, mutes_of, save_language
+from workflows.notifications.preferences import NewTaskTiming, QuietHours
 from workflows.organization.models import Person
 
 PLANNER = "province_strategy@TH-52"
@@ -57,13 +57,13 @@ def test_what_is_chosen_counts_and_is_shown_again(prepared: Product, person: str
     )  # fmt: skip
 
     with prepared.engine.reading() as read:
-        wishes = wishes_of(read.session, person)
+        wishes = get_preferences(read.session, person)
     shown = browser.get(PAGE).text
     assert answer.location == PAGE
     assert wishes.channels(MessageKind.OVERDUE) == (Channel.EMAIL,)
     assert wishes.channels(MessageKind.DUE_SOON) == ()
-    assert (wishes.digest, wishes.language, wishes.quiet) == (False, "en", Quiet(dt.time(12), dt.time(13)))
-    assert wishes.new_tasks is NewTasks.MORNING
+    assert (wishes.digest, wishes.language, wishes.quiet) == (False, "en", QuietHours(dt.time(12), dt.time(13)))
+    assert wishes.new_tasks is NewTaskTiming.MORNING
     assert shown.count(" checked") == 2, "a way, and when new tasks are told"
     assert "pim@example.go.th" in shown
     assert '<html lang="en"' in shown
@@ -76,7 +76,7 @@ def test_hours_that_are_none_are_no_quiet_hours(
     browser.post(PAGE, {"quiet_from": hours[0], "quiet_to": hours[1], "language": "klingon"})
 
     with prepared.engine.reading() as read:
-        assert wishes_of(read.session, person).quiet is None
+        assert get_preferences(read.session, person).quiet is None
 
 
 def test_a_plan_is_muted_with_a_reason_and_heard_of_again(prepared: Product, person: str, browser: Browser) -> None:

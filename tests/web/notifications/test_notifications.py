@@ -7,7 +7,7 @@ import pytest
 from engine import SYSTEM, Task
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Office
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify, page
+from workflows.notifications.messages import Notice, list_notifications, notify
 
 DUE = "2026-11-26T16:59:59+00:00"  # Thursday
 TODAY = "2026-11-24T16:59:59+00:00"
@@ -23,7 +23,7 @@ def tell(
     with office.engine.unit_of_work(SYSTEM) as uow:
         key = key or f"{kind}:{uow.now.isoformat()}:{sorted(facts.items())}"
         notify(uow.session, [Notice(person_id=person, kind=kind, key=key, facts=told)], now=uow.now)
-        return page(uow.session, person, limit=1)[0].id
+        return list_notifications(uow.session, person, limit=1)[0].id
 
 
 def about(task: Task, **facts: object) -> dict[str, object]:

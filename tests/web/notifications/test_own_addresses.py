@@ -16,14 +16,14 @@ import pytest
 from engine import SYSTEM
 from tests.security.requests.test_outgoing import ADDRESSES
 from tests.support.product import Product
-from tests.support.security.watch import CONNECTS, watching
+from tests.support.security.watch import CONNECTS, monitor_side_effects
 from tests.support.web import Browser
-from web.notifications.preferences import LINE_CODE_LIVES
+from web.notifications.preferences import LINE_CODE_LIFETIME
 from workflows.core.calendar import day_of, end_of_business
 from workflows.deadlines.due_dates.extensions import Order, Orders
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.preference_commands import MOST_ADDRESSES, add_address, addresses_of, wishes_of
+from workflows.notifications.preference_commands import MAX_ADDRESSES, add_address, addresses_of, get_preferences
 from workflows.organization.structure.calendar_areas import areas_of
 
 PLANNER = "province_strategy@TH-52"
@@ -137,11 +137,11 @@ def test_a_webhook_shows_its_key_once_and_is_chosen(prepared: Product, person: s
     assert re.search(r"whsec_[\w+/=]{40,}", made)
     assert "whsec_" not in browser.get(PAGE).text
     with prepared.engine.reading() as read:
-        assert Channel.WEBHOOK in wishes_of(read.session, person).channels(MessageKind.OVERDUE)
+        assert Channel.WEBHOOK in get_preferences(read.session, person).channels(MessageKind.OVERDUE)
 
 
 def test_no_address_in_our_own_network_is_asked(prepared: Product, browser: Browser) -> None:
-    with watching(CONNECTS) as seen:
+    with monitor_side_effects(CONNECTS) as seen:
         refused = [browser.post(f"{PAGE}/webhook", {"url": address}).status_code == 422 for address in ADDRESSES]
 
     assert seen.events == []
@@ -175,7 +175,7 @@ def test_line_is_connected_by_a_code_that_its_person_sends(prepared: Product, pe
 
 def test_a_code_is_good_for_a_short_while_only(prepared: Product, person: str, browser: Browser) -> None:
     code = re.findall(r">(\d{8})<", browser.post(f"{PAGE}/line").text)[0]
-    prepared.clock.advance(seconds=LINE_CODE_LIVES.total_seconds() + 1)
+    prepared.clock.advance(seconds=LINE_CODE_LIFETIME.total_seconds() + 1)
 
     line_says(prepared, [{"type": "message", "source": {"userId": "U1"}, "message": {"text": code}}])
 
@@ -192,21 +192,21 @@ def test_what_is_not_set_up_is_not_there(browser: Browser) -> None:
 def test_one_address_too_many_is_refused_on_the_page_and_at_its_field(prepared: Product) -> None:
     person = prepared.holder("governor@TH-52").actor.id
     with prepared.engine.unit_of_work(SYSTEM) as uow:
-        for number in range(MOST_ADDRESSES):
+        for number in range(MAX_ADDRESSES):
             add_address(uow.session, person, Channel.PUSH, lookup=f"full {number}", address="", now=uow.now)
     full, url = prepared.browser(person, "governor@TH-52"), "https://hooks.example.org/plans"
 
     answers = [full.post(f"{PAGE}/{way}", {"url": url}) for way in ("feed", "line", "webhook")]
 
     assert [(one.status_code, 'id="mute-title"' in one.text) for one in answers] == [(422, True)] * 3
-    assert re.search(rf'id="url-error".*{MOST_ADDRESSES}', answers[-1].text)
+    assert re.search(rf'id="url-error".*{MAX_ADDRESSES}', answers[-1].text)
     assert f'value="{url}"' in answers[-1].text
-    assert len(channels_of(prepared, person)) == MOST_ADDRESSES
+    assert len(channels_of(prepared, person)) == MAX_ADDRESSES
 
 
 def test_a_feed_without_due_dates_has_a_component(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
     """RFC 5545 requires a component in section 3.6, and these properties of a time zone in section 3.6.5."""
-    monkeypatch.setattr("web.notifications.calendar_feeds.MOST_DATES", 0)
+    monkeypatch.setattr("web.notifications.calendar_feeds.MAX_EVENTS", 0)
 
     feed = browser.get(new_feed(browser))
 

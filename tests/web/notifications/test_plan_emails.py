@@ -15,8 +15,8 @@ from sqlalchemy import select
 
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import A_PDF, LETTER, MEETING
-from tests.support.files.letters import said_in
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.files.letters import docx_text
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.plans.drafting import LAMPANG as DRAFTED
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -27,11 +27,11 @@ from tests.web.plans.test_plan_files import send
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents import forms
-from workflows.plans.documents.models import KeptLetter
+from workflows.plans.documents.models import StoredLetter
 from workflows.plans.documents.official_letters import letterheads
 from workflows.plans.documents.official_letters.context import BLANK
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.style import Style, shipped_layout, shipped_letters, shipped_source
+from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_letters, shipped_source
 from workflows.plans.models import FileRead
 from workflows.plans.review.corrections import correct
 from workflows.plans.review.recorded_decisions import recorded_in
@@ -49,9 +49,9 @@ def _without_typesetter(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def story(database_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def story(database_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(database_url, tmp_path, site_url=SITE)
-    yield Bodies(product, tmp_path / "files")
+    yield ReviewStory(product, tmp_path / "files")
     product.close()
 
 
@@ -62,7 +62,7 @@ def file_at(browser: Browser, address: str) -> bytes:
 
 
 def lacks(docx: bytes, *wanted: str) -> list[str]:
-    said = said_in(docx)
+    said = docx_text(docx)
     return [f"{one} in {said}" for one in wanted if one not in said]
 
 
@@ -75,7 +75,7 @@ def kinds(page: str) -> list[str]:
     return html.fromstring(page).xpath("//@data-letter-kind")
 
 
-def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
+def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     story.open_cycle("TH-50", UNIT)
     planner, letters = story.browser(PLANNER), f"/plans/{story.key(UNIT)}/letters"
     governor, today = story.product.holder(GOVERNOR).name, story.product.day()
@@ -96,7 +96,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     )
     unchanged = file_at(story.browser("nesdc@TH"), f"/plans/{story.key('TH-50')}/letters/unchanged.docx")
     assert lacks(unchanged, "ครั้งที่ ๑/๒๕๖๘", "มีมติไม่ทบทวนแผน เนื่องจาก แผนยังเหมาะสม", "ศาลากลางจังหวัดเชียงใหม่") == []
-    assert said_in(unchanged).startswith("ที่ ชม ๐๐๑๗.๒/๕๕\n"), "the first letterhead completes a bare number"
+    assert docx_text(unchanged).startswith("ที่ ชม ๐๐๑๗.๒/๕๕\n"), "the first letterhead completes a bare number"
 
     status, refused = change_head(b"no picture", contact="โทร. 0 5426")
     assert (status, "ไม่ใช่รูปภาพ" in refused, "โทร. 0 5426" in refused, change_head(address="")[0]) == (
@@ -114,20 +114,20 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     (address,) = html.fromstring(story.page(asking).text).xpath("//*[@data-letter-kind]//a[@download]/@href")
     draft = file_at(planner, address)
     assert (lacks(draft, "๑. ยังพิมพ์ไม่จบ", "ที่ ลป ๐๐๑๗.๒/ว ...", f"({governor})"), is_marked(draft)) == ([], True)
-    assert "ยังพิมพ์ไม่จบ" not in said_in(file_at(story.browser(GOVERNOR), address))
+    assert "ยังพิมพ์ไม่จบ" not in docx_text(file_at(story.browser(GOVERNOR), address))
     assert story.browser("auditor@TH").get(address).status_code == 404
 
     story.do("work_plan", {"note": "แผนงาน", "questions": "ผลผลิตปี 2568\nน้ำท่วม", "document_number": "ว 77"}, unit=UNIT)
     owed = story.task("return_data", UNIT)
     with story.engine.reading() as read:
-        assert read.session.scalars(select(KeptLetter.kind)).all() == ["unchanged"], (
+        assert read.session.scalars(select(StoredLetter.kind)).all() == ["unchanged"], (
             "neither a draft nor finishing keeps one"
         )
     story.clock.advance(minutes=1)
     change_head(signer="นายรอง ลงนาม", post="รองผู้ว่าราชการจังหวัด")
     (theirs,) = html.fromstring(story.page(owed).text).xpath("//*[@data-letter-kind]//a[@download]/@href")
     agency = story.browser(owed.candidate_groups[0])
-    request, due = file_at(agency, theirs), Style().day(owed.due_at.date())
+    request, due = file_at(agency, theirs), DocumentStyle().day(owed.due_at.date())
     assert (
         lacks(request, "๑. ผลผลิตปี 2568\n๒. น้ำท่วม", f"ที่ {SITE} ภายในวันที่ {due}", f"({governor})", "ถนนวชิราวุธดำเนิน") == []
     )
@@ -169,7 +169,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     assert lacks(letter("invitation"), "เรียน ผู้แทนภาคประชาสังคม (ตามบัญชี", "ซึ่งเข้าร่วมได้ทาง https://meet.example/1") == []
     assert lacks(letter("agenda"), when, "ฉบับที่ ๑") + lacks(letter("invited"), "๒\nนางขาด ประชุม\nภาคประชาสังคม") == []
     assert lacks(letter("agenda"), "ณ หอประชุม และผ่านสื่อ") + lacks(letter("minutes"), "ณ หอประชุม และผ่านสื่อ") == []
-    assert "ครั้งที่" not in said_in(letter("minutes")), "nobody numbers a consultative meeting"
+    assert "ครั้งที่" not in docx_text(letter("minutes")), "nobody numbers a consultative meeting"
     came = zip(story.task("hold_meeting", UNIT).variables["invited"], ("represented", "absent"), strict=True)
     minutes = {"held_on": meeting["meeting_date"], "summary": "เห็นด้วย", "uninvited": [{"name": "นายจร"}]}
     minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
@@ -187,7 +187,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     story.publish(UNIT)
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\nไม่รับ\nมีแล้ว") == []
 
-    assert said_in(letter("resolution")).endswith(f"ผู้บันทึกมติ {BLANK}"), "a draft is not dated"
+    assert docx_text(letter("resolution")).endswith(f"ผู้บันทึกมติ {BLANK}"), "a draft is not dated"
     secretary = story.task("committee_resolution", UNIT)
     assert "หัวหนังสือ" not in story.page(secretary).text
     assert "ผู้กำหนดหัวหนังสือคือ" in story.browser(secretary.candidate_groups[0]).get(letters).text
@@ -202,7 +202,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     assert lacks(letter("resolution"), "มติ ส่งกลับแก้ไข", "1. เพิ่มแผนที่", "ฉบับที่ ๑") == []
     with story.engine.unit_of_work(story.actor(resolved)) as uow:
         said = MEETING | {"meeting_no": "2/2568", "outcome": "return", "comment": "ขาด", "observations": "1. เพิ่มแผนที่"}
-        correct(uow, resolved, recorded_in(uow.session, resolved.id)[0].standing.id, said, why="พิมพ์ผิด")
+        correct(uow, resolved, recorded_in(uow.session, resolved.id)[0].current_version.id, said, why="พิมพ์ผิด")
     assert lacks(letter("resolution"), "ครั้งที่ ๒/๒๕๖๘", "เนื่องจาก พิมพ์ผิด") == []
     assert lacks(letter("answers"), "๑\nเพิ่มแผนที่") == []
     answers = [{"id": 1, "how": "answered", "proof": "หน้า 12"}]
@@ -214,7 +214,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     _the_second_agenda_goes_out_ahead(story, f"{letters}/committee-agenda.docx")
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
     assert [planner.get(letters).text.count(f"ใบแจ้งมติ · ประชุมครั้งที่ {one}/2568<") for one in (2, 3)] == [2, 2]
-    assert "ส่งกลับแก้ไข" not in said_in(letter("committee-agenda", f"?task={resolved.id}"))
+    assert "ส่งกลับแก้ไข" not in docx_text(letter("committee-agenda", f"?task={resolved.id}"))
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/...", "ฉบับที่ ๒") == []
@@ -264,7 +264,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     assert "รายงานการประชุม.docx" in planner.get(f"/plans/{story.key(UNIT)}/files/readers").text
 
 
-def _the_second_agenda_goes_out_ahead(story: Bodies, address: str) -> None:
+def _the_second_agenda_goes_out_ahead(story: ReviewStory, address: str) -> None:
     task = story.task("committee_resolution", UNIT)
     secretary, before = story.browser(task.candidate_groups[0]), "ครั้งที่ ๒/๒๕๖๘ เมื่อวันที่ ๒๐ มิถุนายน ๒๕๖๘"
     story.post(task, "/claim", {})
@@ -322,7 +322,7 @@ def test_a_wording_is_previewed_on_a_real_plan_by_both_and_holds_for_its_cycles(
     drafting.act(DRAFTED, "plan_meeting", meeting)
     assert lacks(file_at(planner, f"{letters}/agenda.docx"), "จำนวน 1 โครงการ") == []
     assert "ด้วยความเคารพ" in planner.get(f"/tasks/{drafting.task(DRAFTED, 'sign_invitation').id}").text
-    assert "ด้วยความเคารพ" not in said_in(file_at(planner, f"{letters}/data-request.docx")), (
+    assert "ด้วยความเคารพ" not in docx_text(file_at(planner, f"{letters}/data-request.docx")), (
         "its task was finished before"
     )
     _a_cluster_has_forms_of_its_own(drafting)

@@ -15,7 +15,7 @@ from tests.support.processes.with_law import files_of
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
+from workflows.notifications.messages import list_notifications
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
@@ -50,7 +50,11 @@ def propose(product: Product, author: str) -> int:
 def told(product: Product, person: str) -> list[tuple[MessageKind, bool]]:
     """Return what a person was told of processes, the newest first, and whether they have read it."""
     with product.engine.reading() as read:
-        return [(one.kind, one.read_at is not None) for one in page(read.session, person) if "draft" in one.facts]
+        return [
+            (one.kind, one.read_at is not None)
+            for one in list_notifications(read.session, person)
+            if "draft" in one.facts
+        ]
 
 
 def act(browser: Browser, draft: int, name: str, note: str = "") -> None:

@@ -10,7 +10,7 @@ from tests.support.product import Product
 from workflows import install
 from workflows.organization.directory.vacancies import count_vacancies
 from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.plans import commands
 from workflows.plans.errors import CalendarRefused, CycleRefused
 from workflows.plans.process.join_open_cycle import join_cycle
@@ -31,7 +31,7 @@ def product(sqlite_url, tmp_path):
 def set_scope(product, unit):
     product.clock.advance(seconds=1)
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, unit, actor=Actor(SYSTEM.id, "somchai"), now=uow.now)
+        set_served_unit(uow.session, unit, actor=Actor(SYSTEM.id, "somchai"), now=uow.now)
 
 
 def browser_of(product, position):

@@ -10,13 +10,13 @@ from lxml import html
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep
 from tests.support.plans.paper_records import LoneOffice, decided
-from tests.support.processes.repairs import WHY, hidden
+from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.web import new_browser
 from workflows.plans.models import Cycle
 from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.rules.steps import stages_of
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
 @pytest.fixture
@@ -33,7 +33,11 @@ def read(browser, path):
 
 def register(nan):
     plan = RegisterPlan(
-        unit="TH-55", period=Period(2566, 2570), approved_on=dt.date(2022, 4, 5), letter="นร 1/1", scan=nan.file()
+        unit="TH-55",
+        period=FiscalYearRange(2566, 2570),
+        approved_on=dt.date(2022, 4, 5),
+        letter="นร 1/1",
+        scan=nan.file(),
     )
     nan.confirm(nan.submit(plan))
 
@@ -48,10 +52,10 @@ def test_the_plan_links_to_the_repair_of_its_letter_whose_preview_says_what_foll
 
     form = {"act": "skip", "token": nan.engine.tokens(run)[0].id, "basis": "ระเบียบ"}
     preview = admin.post(address, form | {"do": "preview"}).text
-    request = admin.post(address, form | hidden(preview) | {"reason": WHY, "do": "repair"}).location
+    request = admin.post(address, form | hidden_preview_fields(preview) | {"reason": WHY, "do": "repair"}).location
     asked = second.get(request).text
     assert nan.open() == ["record_letter"]
-    second.post(f"{request}/approved", hidden(asked))
+    second.post(f"{request}/approved", hidden_preview_fields(asked))
 
     for page in map(html.fromstring, (preview, asked)):
         assert "ทำให้ทั้งเรื่องสิ้นสุด" not in page.text_content()
@@ -129,7 +133,7 @@ def test_the_board_of_a_cluster_has_only_its_own_columns(sqlite_url, tmp_path):
         planner = cluster.browser("planner")
         board = read(planner, f"/cycles/{cluster.cycle}")
         assert read(planner, f"/plans/{cluster.key}").xpath('//a[contains(@href, "/offers")]')
-    count = len(stages_of(Level.CLUSTER, "new_plan", feeds_cluster=False))
+    count = len(stages_of(PlanLevel.CLUSTER, "new_plan", feeds_cluster=False))
     assert len(board.xpath("//thead//th")) - 1 == len(board.find_class("cell")) == count
     assert not board.find_class("cell-none")
 

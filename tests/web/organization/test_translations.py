@@ -10,13 +10,13 @@ from lxml import html
 from sqlalchemy import event
 
 from engine import SYSTEM, Actor, NotAuthorized
-from tests.support.notifications.sending import Sending
+from tests.support.notifications.sending import NotificationOffice
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG
 from web.core.task_forms import TaskForm, parse_form
 from web.core.task_forms.translation import translated_form
 from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.notifications.channels import Channel
 from workflows.organization.translations.catalogue import SHIPPED, has_thai
 from workflows.organization.translations.custom import check_translation, save_translations
@@ -51,7 +51,7 @@ def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
     texts += [*CALENDAR_NAMES.values(), *STAGE_NAMES.values()]
     texts += [text for day in shipped_holidays() for text in (day.name, day.source) if text]
     with drafting.engine.reading() as read:
-        texts += [policy.title for policy in read_ladders(read.session).ladders.values()]
+        texts += [policy.title for policy in read_escalation_policies(read.session).policies_by_name.values()]
 
     assert [text for text in texts if not SHIPPED.find(text)] == []
     for text in texts:
@@ -180,7 +180,7 @@ def test_translations_are_read_once_per_change_and_never_for_thai_pages(drafting
 
 def test_overdue_emails_use_shipped_and_custom_translations(sqlite_url, mail_server):
     mail_server.empty()
-    sending = Sending(sqlite_url, smtp_url=mail_server.url)
+    sending = NotificationOffice(sqlite_url, smtp_url=mail_server.url)
     try:
         with sending.office.engine.unit_of_work(SYSTEM) as uow:
             save_translations(uow.session, {"ตรวจงบ": "Check the budget"}, actor=ADMIN, now=uow.now)

@@ -9,32 +9,39 @@ from lxml import html
 from pypdf import PdfReader
 
 from engine import SYSTEM
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, make_packs, office_with_matters, text_of
+from tests.support.participation.committees import (
+    SIX_SEATS,
+    TODAY,
+    MeetingInSession,
+    make_packs,
+    office_with_matters,
+    text_of,
+)
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.rich_chapter import paragraph
 from workflows.budget.evaluation.commands import save_judgement
 from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.core.jobs.queue import Progress
 from workflows.organization.positions.appointments import appoint
 from workflows.participation.committees import agenda, meetings, minutes_format
-from workflows.participation.committees.models import AgendaSection, Item, Meeting, Seat
+from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Seat
 from workflows.participation.committees.quorum_and_votes import Rules, Votes
 from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
 from workflows.participation.committees.seats import save_committee
-from workflows.participation.documents.meetings.pack import Enclosure, Section, join
+from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack
 from workflows.plans.commands import attach_file
 from workflows.plans.content import commands
 from workflows.plans.content.objects import kinds
-from workflows.plans.documents.official_letters.letterheads import TEXTS, change_letterhead
-from workflows.plans.documents.rendering.style import Digits, Style
-from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.official_letters.letterheads import TEXT_FIELDS, change_letterhead
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.states import FileRole
 from workflows.simulation.replay.participation.partnerships import propose
 
@@ -52,7 +59,7 @@ def fields(response):
 def test_the_pack_holds_the_documents_of_every_item(office):
     office.upload("annex.pdf", FileRole.ATTACHMENT)
     office.upload("signatures.pdf", FileRole.ATTENDANCE)
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     make_packs(office)
     pack = office.browser("governor").get(f"/meetings/{sitting.id}/pack").data
     reader, text = PdfReader(io.BytesIO(pack)), text_of(pack)
@@ -65,10 +72,10 @@ def test_the_pack_holds_the_documents_of_every_item(office):
 
 
 def test_a_file_that_cannot_be_joined_is_named():
-    cover = Report(title="cover", day=ADOPTED, blocks=[])
-    pdf = print_report(Report(title="enclosed", day=ADOPTED, blocks=[]), "pdf")
-    files = [Enclosure("word", bytes), Enclosure("whole", lambda: pdf), Enclosure("cut", lambda: pdf[:500])]
-    body, omitted = join(print_report(cover, "pdf"), [Section("item", cover, files)], Progress())
+    cover = PrintableReport(title="cover", day=ADOPTED, blocks=[])
+    pdf = print_report(PrintableReport(title="enclosed", day=ADOPTED, blocks=[]), "pdf")
+    files = [PackDocument("word", bytes), PackDocument("whole", lambda: pdf), PackDocument("cut", lambda: pdf[:500])]
+    body, omitted = build_pack(print_report(cover, "pdf"), [PackSection("item", cover, files)], Progress())
     assert omitted == ["word", "cut"]
     assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, False, True]
     for number, page in enumerate(PdfReader(io.BytesIO(body)).pages, 1):
@@ -76,7 +83,7 @@ def test_a_file_that_cannot_be_joined_is_named():
 
 
 def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one(office):
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     url = f"/meetings/{sitting.id}/items/{sitting.item('คำขอ').id}"
     form = fields(browser.get(url)) | {"in_favour": "๓", "against": "2", "dissent": "ควรรอ <b>"}
     sitting.do(record_attendance, Attendance([1, 2, 5], {3: "นางสาวมาลี ใจดี"}))
@@ -98,7 +105,7 @@ def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one
 
 def test_a_partnership_is_agreed_in_one_request(office):
     propose(office.engine, office.unit, office.actor("planner"))
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     url = f"/meetings/{sitting.id}/items/{sitting.item('ความร่วมมือ:').id}"
     assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
     assert "committee_decision" not in {one.element_id for one in office.engine.tasks(process_id="partnership")}
@@ -119,11 +126,13 @@ def test_an_uploaded_plan_is_in_the_pack_and_is_agreed_in_one_request(sqlite_url
     with closing(LoneOffice(sqlite_url, tmp_path)) as office:
         office.upload("plan.pdf")
         office.start_after("consultation")
-        book = office.store.put(io.BytesIO(print_report(Report(title="Vision2575", day=ADOPTED, blocks=[]), "pdf")))
+        book = office.store.put(
+            io.BytesIO(print_report(PrintableReport(title="Vision2575", day=ADOPTED, blocks=[]), "pdf"))
+        )
         with office.engine.unit_of_work(office.actor("planner")) as uow:
             edition = attach_file(uow, office.key, book, name="book.pdf", role=FileRole.PLAN, to_edition=True).edition
         office.do("planner", "amend_draft", edition=edition)
-        sitting, browser = Sitting(office), office.browser("secretary")
+        sitting, browser = MeetingInSession(office), office.browser("secretary")
         make_packs(office)
         assert "Vision2575" in text_of(browser.get(f"/meetings/{sitting.id}/pack").data)
         url = f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}"
@@ -144,7 +153,7 @@ def test_a_plan_written_in_the_system_is_in_the_pack_as_a_book(sqlite_url, tmp_p
             commands.add(uow, office.key, kinds.Section(name="บทนำ", blocks=(paragraph("Vision2575", "p"),)))
             commands.add(uow, office.key, kinds.Project(name="Weir"))
         office.do("planner", "amend_draft", edition=2)
-        sitting = Sitting(office)
+        sitting = MeetingInSession(office)
         make_packs(office)
         text = text_of(office.browser("secretary").get(f"/meetings/{sitting.id}/pack").data)
         assert "Vision2575" in text
@@ -153,19 +162,19 @@ def test_a_plan_written_in_the_system_is_in_the_pack_as_a_book(sqlite_url, tmp_p
 
 def test_the_notice_is_a_letter_on_the_letterhead(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        head = dict.fromkeys(TEXTS, "") | {"prefix": "นน 0017.2/", "address": "ถนนน่าน-พะเยา"}
+        head = dict.fromkeys(TEXT_FIELDS, "") | {"prefix": "นน 0017.2/", "address": "ถนนน่าน-พะเยา"}
         change_letterhead(uow, get_document(uow.session, office.key), head, None)
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     url = f"/meetings/{sitting.id}/notice?format=docx"
-    notice = said_in(browser.get(url).data)
+    notice = docx_text(browser.get(url).data)
     for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
         assert expected in notice
     sitting.do(meetings.cancel, "เนื่องจากน้ำท่วม")
-    assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in said_in(browser.get(url).data)
+    assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in docx_text(browser.get(url).data)
 
 
 def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     meeting = f"/meetings/{sitting.id}"
     url = f"{meeting}/items/{sitting.item('คำขอ').id}"
     assert "เป็น 5,000,000 บาท" in browser.get(url).text
@@ -182,7 +191,7 @@ def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
     assert browser.post(url, form).status_code == 409
     assert browser.post(url, fields(browser.get(url)) | {"recused": "4"}).status_code == 303
     assert sitting.item("คำขอ").resolution.quorum.voters == (1, 2, 3)
-    text = bare(said_in(browser.get(f"{meeting}/minutes?format=docx").data))
+    text = bare(docx_text(browser.get(f"{meeting}/minutes?format=docx").data))
     for expected in ("๒ ต่อ ๑", "เลิกประชุมเวลา ๑๒.๓๐", "๔ เรื่องเพื่อพิจารณา", "เป็น ๕,๐๐๐,๐๐๐ บาท", "ตามที่เสนอ"):
         assert bare(expected) in text
 
@@ -191,7 +200,7 @@ def test_a_planner_who_is_also_the_secretary_switches_to_resolve_and_to_sign(off
     made, _task = propose(office.engine, office.unit, office.actor("planner"))
     with office.engine.unit_of_work() as uow:
         appoint(uow.session, "planner", office.positions["secretary"], start=uow.now, actor=SYSTEM, now=uow.now)
-    sitting, browser = Sitting(office), office.browser("planner")
+    sitting, browser = MeetingInSession(office), office.browser("planner")
     browser.post("/capacity", {"capacity": office.positions["planner"]})
 
     def switch(url):
@@ -211,9 +220,9 @@ def test_the_defaults_follow_what_an_item_is_ready_for(office):
     ticked = "//input[@checked][starts-with(@value, 'evaluation:')]"
     assert not html.fromstring(browser.get(url).text).xpath(ticked)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
+        save_judgement(uow, EvaluationScope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
     assert html.fromstring(browser.get(url).text).xpath(ticked)
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     sitting.do(agenda.add_free_item, "ปฏิทิน", "", AgendaSection.INFORMATION)
     page = browser.get(f"/meetings/{sitting.id}/items/{sitting.item('ปฏิทิน').id}").text
     assert "3.1 ปฏิทิน" in page
@@ -221,14 +230,14 @@ def test_the_defaults_follow_what_an_item_is_ready_for(office):
 
 
 def test_older_forms_of_a_meeting_keep_a_colleagues_values(office):
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
 
     assert_keeps_a_colleagues_value(browser, f"/meetings/{sitting.id}/schedule", "v:place", "ห้อง 1", "ห้อง 2")
     assert_keeps_a_colleagues_value(browser, "/participation/TH-55/meetings/seats", "notice_days", "0", "1")
 
 
 def test_older_pages_do_not_replace_attendance_or_notes(office):
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     item = f"/meetings/{sitting.id}/items/{sitting.item('คำขอ').id}"
     for page, name in ((item, "discussion"), (f"/meetings/{sitting.id}/attendance", "guests")):
         theirs, mine = OpenForm(browser, page, name), OpenForm(browser, page, name)
@@ -256,16 +265,16 @@ def test_an_older_agenda_does_not_remove_an_item_with_a_colleagues_notes(office)
         save_notes(uow, meeting_id, int(older["item"]), Notes("ข้อความของเพื่อน"))
 
     assert older.send({"act": "remove"}).status_code == 409
-    assert [item.discussion for item in office.rows(Item)] == ["ข้อความของเพื่อน"]
+    assert [item.discussion for item in office.rows(AgendaItem)] == ["ข้อความของเพื่อน"]
     assert older.send({"act": "remove", "seen": None}).status_code == 303
-    assert not office.rows(Item)
+    assert not office.rows(AgendaItem)
 
 
 def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     browser = office.browser("secretary")
-    plan = next(item for item in office.rows(Item) if read_shown(item.shown))
-    edition_hash = read_shown(plan.shown)[0].hash[:20]
+    plan = next(item for item in office.rows(AgendaItem) if parse_shown_editions(item.shown))
+    edition_hash = parse_shown_editions(plan.shown)[0].hash[:20]
     sitting.do(save_notes, plan.id, Notes(discussion="๗๗๗"))
     sitting.resolve(plan.title)
     sitting.do(meetings.close)
@@ -278,7 +287,7 @@ def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
     signed = printed()
     assert "๔.๑" in signed
     assert edition_hash not in signed
-    monkeypatch.setattr(minutes_format, "style_in_force", lambda *_arguments: Style(digits=Digits.ARABIC))
+    monkeypatch.setattr(minutes_format, "style_in_force", lambda *_arguments: DocumentStyle(digits=Digits.ARABIC))
     assert printed() == signed
 
     with office.engine.unit_of_work() as uow:

@@ -13,8 +13,8 @@ from sqlalchemy import select, update
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Base
-from tests.support.organization.staffed import PLANNERS, SITE, Staffed, code_in, set_password
-from tests.support.servers.post_office import PostOffice
+from tests.support.organization.staffed import PLANNERS, SITE, StaffedInstallation, code_in, set_password
+from tests.support.servers.post_office import SmtpProcess
 from tests.support.web import PASSWORD
 from web import create_app
 from web.core.config.providers import Provider
@@ -25,15 +25,15 @@ from web.organization.accounts.authentication.worker import PasswordRequests
 from web.organization.accounts.models import OneTimeLink
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Delivery
-from workflows.notifications.preference_commands import save_wishes, wishes_of
+from workflows.notifications.preference_commands import get_preferences, save_preferences
 from workflows.organization.positions.appointments import appoint, register_person
 
 LAMPANG = "/users/invite?area=TH-52"
 
 
 @pytest.fixture
-def staffed(database_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(database_url, tmp_path, mail_server)
+def staffed(database_url: str, tmp_path: Path, mail_server: SmtpProcess) -> Iterator[StaffedInstallation]:
+    opened = StaffedInstallation(database_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="Kanda@lampang.go.th")
     opened.employ("wipa", "นางวิภา คำปัน", email="saraban@lampang.go.th")
     opened.employ("somchai", "นายสมชาย แสงทอง", email="saraban@lampang.go.th")
@@ -43,20 +43,20 @@ def staffed(database_url: str, tmp_path: Path, mail_server: PostOffice) -> Itera
     opened.engine.close()
 
 
-def deliveries(staffed: Staffed) -> list[tuple[str, str, str | None]]:
+def deliveries(staffed: StaffedInstallation) -> list[tuple[str, str, str | None]]:
     with staffed.engine.reading() as read:
         rows = read.session.execute(select(Delivery.state, Delivery.trouble, Delivery.enclosed).order_by(Delivery.id))
         return [(state, trouble, enclosed) for state, trouble, enclosed in rows]
 
 
-def everything(staffed: Staffed) -> str:
+def everything(staffed: StaffedInstallation) -> str:
     """Return all that the database holds, as text."""
     with staffed.engine.reading() as read:
         rows = (read.session.execute(table.select()).all() for table in Base.metadata.sorted_tables)
         return "\n".join(map(str, rows))
 
 
-def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -> None:
+def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     page = admin.get(LAMPANG).text
     assert "ทุกคนในรายการนี้ (4 คน)" in page
@@ -76,8 +76,8 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -
     assert "ส่งแล้ว 1 ฉบับ" in admin.get("/users/invite/letters?area=TH-52").text
 
     with staffed.engine.unit_of_work(SYSTEM) as uow:
-        wishes = dataclasses.replace(wishes_of(uow.session, "wipa"), language="en")
-        save_wishes(uow.session, "wipa", wishes, now=uow.now)
+        wishes = dataclasses.replace(get_preferences(uow.session, "wipa"), language="en")
+        save_preferences(uow.session, "wipa", wishes, now=uow.now)
     admin.post("/preferences/language", {"language": "en"})
     slips = admin.post(LAMPANG, {"area": "TH-52", "who": "all", "way": "paper"}).text
     admin.post("/preferences/language", {"language": "th"})
@@ -107,7 +107,7 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -
 )
 @pytest.mark.repeats_sql
 def test_with_office_accounts_letter_slip_and_page_say_how_one_comes_in(
-    staffed: Staffed, emergency: str, asked: str, names: int
+    staffed: StaffedInstallation, emergency: str, asked: str, names: int
 ) -> None:
     office = Provider(
         key="office",
@@ -141,7 +141,7 @@ def test_with_office_accounts_letter_slip_and_page_say_how_one_comes_in(
         assert page.index('name="new_password"') < page.index("/sign-in/with/office")
 
 
-def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: Staffed) -> None:
+def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: StaffedInstallation) -> None:
     form = {"area": "TH-52", "who": "ticked", "way": "mail", "shared": "1", "person": ["wipa", "somchai"]}
     staffed.admin().post(LAMPANG, form)
 
@@ -155,7 +155,7 @@ def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: Staff
 
 
 @pytest.mark.repeats_sql
-def test_letters_leave_at_night_and_a_new_one_takes_the_place_of_the_one_before(staffed: Staffed) -> None:
+def test_letters_leave_at_night_and_a_new_one_takes_the_place_of_the_one_before(staffed: StaffedInstallation) -> None:
     staffed.clock.set("2026-11-27T22:30:00+07:00")  # Friday
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
@@ -171,7 +171,7 @@ def test_letters_leave_at_night_and_a_new_one_takes_the_place_of_the_one_before(
     assert set_password(staffed.visitor(), code_in(newer)) == 303
 
 
-def test_a_link_that_ends_before_its_letter_can_leave_is_not_sent(staffed: Staffed) -> None:
+def test_a_link_that_ends_before_its_letter_can_leave_is_not_sent(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
     assert deliveries(staffed)[0][2]
@@ -182,7 +182,7 @@ def test_a_link_that_ends_before_its_letter_can_leave_is_not_sent(staffed: Staff
     assert deliveries(staffed) == [("dropped", "link_over", None)]
 
 
-def test_a_worker_with_another_key_says_so_and_keeps_the_letter(staffed: Staffed) -> None:
+def test_a_worker_with_another_key_says_so_and_keeps_the_letter(staffed: StaffedInstallation) -> None:
     staffed.admin().post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
     settings = staffed.settings.with_secret("another key of a worker that was set up apart")
     stranger = create_app(settings, engine=staffed.engine, people=OrganizationDirectory())
@@ -196,7 +196,7 @@ def test_a_worker_with_another_key_says_so_and_keeps_the_letter(staffed: Staffed
     assert len(staffed.deliver()) == 1
 
 
-def test_the_log_of_messages_does_not_send_a_link_once_more(staffed: Staffed) -> None:
+def test_the_log_of_messages_does_not_send_a_link_once_more(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
     staffed.deliver()
@@ -210,7 +210,7 @@ def test_the_log_of_messages_does_not_send_a_link_once_more(staffed: Staffed) ->
 
 @pytest.mark.parametrize("person", ["", "nobody", "admin"])
 @pytest.mark.cases_repeat_sql
-def test_who_cannot_be_invited_is_not(staffed: Staffed, person: str) -> None:
+def test_who_cannot_be_invited_is_not(staffed: StaffedInstallation, person: str) -> None:
     answer = staffed.admin().post(LAMPANG, {"who": "ticked", "way": "mail", "person": person}, follow_redirects=True)
 
     assert answer.status_code == 200
@@ -218,7 +218,7 @@ def test_who_cannot_be_invited_is_not(staffed: Staffed, person: str) -> None:
 
 
 def test_without_a_mail_server_there_is_paper(sqlite_url: str, tmp_path: Path) -> None:
-    staffed = Staffed(sqlite_url, tmp_path, site_url="http://127.0.0.1:8104")
+    staffed = StaffedInstallation(sqlite_url, tmp_path, site_url="http://127.0.0.1:8104")
     staffed.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
     admin = staffed.admin()
 
@@ -236,7 +236,7 @@ def test_without_a_mail_server_there_is_paper(sqlite_url: str, tmp_path: Path) -
     staffed.engine.close()
 
 
-def test_somebody_is_found_by_name_and_invited_alone(staffed: Staffed) -> None:
+def test_somebody_is_found_by_name_and_invited_alone(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
 
     found = admin.get("/users?q=อรทัย").text
@@ -253,7 +253,7 @@ def test_somebody_is_found_by_name_and_invited_alone(staffed: Staffed) -> None:
     assert "ยังไม่มีบัญชี" not in found
 
 
-def test_who_begins_later_is_invited_before(staffed: Staffed) -> None:
+def test_who_begins_later_is_invited_before(staffed: StaffedInstallation) -> None:
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         register_person(uow.session, "นายสมมติ มาใหม่", email="new@lampang.go.th", person_id="later")
         start = uow.now + dt.timedelta(days=40)
@@ -269,14 +269,14 @@ def test_who_begins_later_is_invited_before(staffed: Staffed) -> None:
     assert start + dt.timedelta(days=7) <= ends_at < start + dt.timedelta(days=14)
 
 
-def correct(staffed: Staffed, person: str, name: str, email: str) -> str:
+def correct(staffed: StaffedInstallation, person: str, name: str, email: str) -> str:
     """Correct somebody's address as a clerk does; returns the page that follows."""
     form = {"act": "correct", "v:name": name, "v:email": email}
     return staffed.admin().post(f"/people/{person}", form, follow_redirects=True).text
 
 
 @pytest.mark.repeats_sql
-def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: Staffed) -> None:
+def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
     slips = admin.post(LAMPANG, {"who": "ticked", "way": "paper", "person": "prasert"}).text
@@ -297,7 +297,7 @@ def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: St
     assert "ลิงก์" not in correct(staffed, "prasert", "นายประเสริฐ บุญมา", "p.boonma@lampang.go.th")
 
 
-def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed: Staffed) -> None:
+def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed: StaffedInstallation) -> None:
     admin, slip = staffed.admin(), {"who": "ticked", "way": "paper"}
     codes = {}
     for person in ("kanda", "prasert"):
@@ -335,7 +335,7 @@ def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed
     assert "กานดา" in str(letter["subject"])
 
 
-def test_people_are_listed_by_name_as_in_a_dictionary_not_by_title_or_number(staffed: Staffed) -> None:
+def test_people_are_listed_by_name_as_in_a_dictionary_not_by_title_or_number(staffed: StaffedInstallation) -> None:
     admin, names = staffed.admin(), ["นางสาวกานดา ใจดี", "นายประเสริฐ บุญมา", "นางวิภา คำปัน", "นายสมชาย แสงทอง"]
 
     def listed(address: str) -> list[str]:
@@ -351,7 +351,7 @@ def test_people_are_listed_by_name_as_in_a_dictionary_not_by_title_or_number(sta
     assert listed(f"/users?after={third.login}") == names[3:]
 
 
-def test_a_lost_invitation_is_taken_care_of_by_the_next_one(staffed: Staffed) -> None:
+def test_a_lost_invitation_is_taken_care_of_by_the_next_one(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post("/users/invite", {"person": "kanda", "who": "ticked", "way": "mail"})
     with staffed.engine.unit_of_work() as uow:
@@ -362,7 +362,7 @@ def test_a_lost_invitation_is_taken_care_of_by_the_next_one(staffed: Staffed) ->
     assert [state for state, *_ in deliveries(staffed)] == ["repeated", "waiting"]
 
 
-def test_an_account_is_found_by_its_number_as_it_is_printed(staffed: Staffed) -> None:
+def test_an_account_is_found_by_its_number_as_it_is_printed(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     slip = admin.post("/users/invite", {"person": "prasert", "who": "ticked", "way": "paper"}).text
     (printed,) = set(re.findall(r">(\d{3} \d{3})<", slip))

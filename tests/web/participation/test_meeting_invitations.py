@@ -13,7 +13,7 @@ from pypdf import PdfReader
 
 from engine import NotAuthorized
 from tests.support.environment.captured_logs import capture_logs
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.participation.invitations import (
@@ -25,12 +25,12 @@ from tests.support.participation.invitations import (
     open_invitations,
     planner,
 )
-from tests.support.participation.opinions import at_work
-from tests.support.participation.senders import post, rows, sent
+from tests.support.participation.opinions import round_transaction
+from tests.support.participation.senders import post, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
-from tests.support.servers.post_office import post_office
-from web.administration.privacy.retention import sweep
+from tests.support.servers.post_office import running_smtp_server
+from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from web.core.outbound.smtp import MailUnavailable
 from web.participation.invitations.worker import InvitationMailer
@@ -40,7 +40,7 @@ from workflows.participation.invitations import check_in, replies
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.invitations.links import find_link, scanned_code
 from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
-from workflows.participation.invitations.report import Figures, by_sector, total_of
+from workflows.participation.invitations.report import SectorCounts, count_by_sector, total_of
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.consultation import consultations
 from workflows.plans.editions.generated_minutes import generated_minutes
@@ -116,7 +116,7 @@ def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatc
     assert rows(product, Opinion.way, Opinion.speaker, Opinion.text) == [("invited", NAMES[1], WISH)]
     assert "&lt;b&gt;" in visit(product, link).text
     post(product, DOOR, {"scan_token": link})
-    with pytest.raises(NotAuthorized), at_work(product, "governor@TH-52") as (uow, round_):
+    with pytest.raises(NotAuthorized), round_transaction(product, "governor@TH-52") as (uow, round_):
         check_in.mark(uow, round_, 2, "attended")
     assert present(product) == {}
 
@@ -225,7 +225,7 @@ def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_d
     }
     assert desk.post(f"{url}/complete", form).status_code == 303
     product.clock.advance(days=46)
-    sweep(product.engine, parts.settings, parts.files)
+    purge_expired(product.engine, parts.settings, parts.files)
     pdf = planner(product).get(f"/plans/{LAMPANG}/letters/minutes.pdf").data
     minutes = bare_text_of(pdf)
     assert bare("นางสมมติ มาแทน แทน องค์การบริหารส่วนตำบลสมมติ") in minutes
@@ -233,9 +233,9 @@ def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_d
 
 
 def test_the_minutes_count_web_opinions_without_quoting_them(product):
-    sent(product, "อยากให้มีรถโดยสาร")
+    send_public_opinion(product, "อยากให้มีรถโดยสาร")
     product.clock.advance(days=10)
-    minutes = bare(said_in(planner(product).get(f"/plans/{LAMPANG}/letters/minutes.docx").data))
+    minutes = bare(docx_text(planner(product).get(f"/plans/{LAMPANG}/letters/minutes.docx").data))
     assert bare("ความเห็นทางเว็บไซต์และช่องทางอื่น ๑ ข้อ") in minutes
     assert bare("รถโดยสาร") not in minutes
 
@@ -249,7 +249,7 @@ def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(produc
     assert (late.status_code, "ขอถนนอีกสาย" in late.text) == (409, True)
     for days, left in ((1, 2), (45, 0)):
         product.clock.advance(days=days)
-        sweep(product.engine, parts.settings, parts.files)
+        purge_expired(product.engine, parts.settings, parts.files)
         assert len(rows(product, InviteeContact.email) + rows(product, WalkIn.name)) == left
 
 
@@ -258,15 +258,18 @@ def test_next_years_meeting_is_compared_with_this_one_and_refuses_its_codes(prod
     post(product, link, {"reply": "coming", "text": WISH, "comment": "1"})
     record_minutes(product)
     key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"
-    with at_work(product) as (uow, round_):
-        assert total_of(by_sector(uow.session, round_).values()) == Figures(6, 1, 1, 1, 0, None)
+    with round_transaction(product) as (uow, round_):
+        assert total_of(count_by_sector(uow.session, round_).values()) == SectorCounts(6, 1, 1, 1, 0, None)
         document, session = get_document(uow.session, key), uow.session
         run = str(document.process_instance_id)
         held = consultations.open_consultation(session, document, edition=None, instance_id=run, now=uow.now)
         meeting = {"date": product.day(9), "invitations": invented_invitees(1)}
-        consultations.invite(session, held, meeting, {}, known=[], now=uow.now)
+        consultations.invite(session, held, meeting, {}, known_parties=[], now=uow.now)
         issue_links(session, later := Round(held, document), uow.now)
-        assert by_sector(session, later) == {"local": Figures(1, came_last_year=0), "civil": Figures(came_last_year=1)}
+        assert count_by_sector(session, later) == {
+            "local": SectorCounts(1, came_last_year=0),
+            "civil": SectorCounts(came_last_year=1),
+        }
         assert check_in.scan(uow, later, link[-32:], product.app.secret_key) == ("unknown", None)
     (enclosure,) = text_of(planner(product).get(f"{MEETING[:-1]}2/letters.pdf"))  # no letter was signed here
     assert links_of(product, key)[0] in enclosure
@@ -286,7 +289,7 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
     def unavailable(_server):
         raise MailUnavailable("down")
 
-    with post_office(tmp_path) as office:
+    with running_smtp_server(tmp_path) as office:
         mail = {"smtp_url": office.url, "mail_from": "plan@example.go.th", "site_url": "http://localhost"}
         with closing(open_invitations(database_url, tmp_path, **mail)) as product:
             desk, settings = planner(product), product.app.extensions[EXTENSION].settings
@@ -311,7 +314,7 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
 def test_an_older_page_does_not_replace_an_invitees_own_reply_or_address(sqlite_url, tmp_path):
     mail = {"mail_from": "plan@example.go.th", "site_url": "http://localhost"}
     with (
-        post_office(tmp_path) as office,
+        running_smtp_server(tmp_path) as office,
         closing(open_invitations(sqlite_url, tmp_path, smtp_url=office.url, **mail)) as product,
     ):
         desk = planner(product)

@@ -6,10 +6,10 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting
+from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from workflows.organization.models import Person, Unit
 from workflows.participation.committees import agenda, errors, meetings
@@ -19,7 +19,7 @@ from workflows.participation.committees.seats import save_committee
 from workflows.participation.stakeholders.models import Profile
 from workflows.plans.content import commands
 from workflows.plans.content.objects import kinds
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Consultation, Edition, PlanFile
@@ -33,7 +33,7 @@ def office(database_url, tmp_path):
         with opened.engine.unit_of_work(opened.actor("planner")) as uow:
             commands.add(uow, opened.key, kinds.Project(name="Weir"))
         opened.do("planner", "amend_draft", edition=2)
-        Press(opened.engine, site="").print_due()
+        FormRenderer(opened.engine, site="").print_due()
         yield opened
 
 
@@ -69,7 +69,7 @@ def test_the_single_form_serves_only_a_meeting_held_elsewhere(office):
     def record(number):
         office.do("secretary", "committee_resolution", "approve", meeting_no=number, meeting_date=ADOPTED)
 
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     with pytest.raises(errors.OnAgenda):
         record("2/2569")
     sitting.do(agenda.remove_item, sitting.item("ร่าง").id)
@@ -85,7 +85,7 @@ def test_signed_minutes_are_among_the_letters_with_the_code_of_the_book(office):
             plan = get_document(read.session, office.key)
             return generated_minutes(read.session, plan.id).are_final(plan.id, edition)
 
-    sitting, browser = Sitting(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
     assert not are_final(1), "a consultation on paper has no generated minutes"
     with office.engine.unit_of_work() as uow:  # No consultation precedes edition 2 any more.
         uow.session.execute(update(Consultation).values(edition_number=3))
@@ -98,7 +98,7 @@ def test_signed_minutes_are_among_the_letters_with_the_code_of_the_book(office):
     listed = found(browser, f"/plans/{office.key}/letters", "//@data-letter-kind[starts-with(., 'committee')]")
     assert listed == ["committee-minutes", "committee-notice"]
     (content,) = office.rows(PlanFile, PlanFile.role == "content")
-    assert content.sha256[:20] in bare(said_in(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
+    assert content.sha256[:20] in bare(docx_text(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
     assert browser.get(f"/check/{office.rows(Edition, Edition.number == 2)[0].hash[:20]}").status_code == 200
 
 
@@ -107,7 +107,7 @@ def test_seats_follow_the_registers_and_a_past_meeting_keeps_its_names(office):
         with office.engine.reading() as read:
             return {member.seat: member.holder for member in read.session.get(Meeting, meeting_id).members}
 
-    past = Sitting(office)
+    past = MeetingInSession(office)
     past.do(meetings.close)
     seats = [("ผู้ว่าราชการจังหวัดน่าน", "นายเดิม"), ("ผู้แทนสำนักงานเกษตรจังหวัดน่าน", ""), ("ปลัดจังหวัด", "นายปลัด")]
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
@@ -128,7 +128,7 @@ def test_the_plans_page_says_that_the_committee_meets_today_until_it_has_resolve
         return found(office.browser("planner"), f"/plans/{office.key}", "//*[@data-meeting-today]/@href")
 
     assert links() == []
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     assert links() == [f"/meetings/{sitting.id}"]
     sitting.resolve("แผนพัฒนา")
     assert links() == []

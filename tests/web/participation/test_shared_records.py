@@ -11,7 +11,7 @@ from tests.support.budget.progress import ReportOffice
 from tests.support.imports.list_files import workbook
 from tests.support.participation import partnerships
 from tests.support.participation.committees import SIX_SEATS
-from tests.support.participation.opinions import ISSUE, open_hearing, said
+from tests.support.participation.opinions import ISSUE, enter_opinions, open_hearing
 from tests.support.participation.surveys import submit
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import recorded
@@ -21,17 +21,17 @@ from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.data.models import Measure
 from workflows.organization.models import Person
-from workflows.organization.staff_import.applying import look_up
-from workflows.organization.structure.office_names import key_of
+from workflows.organization.staff_import.applying import load_register_snapshot
+from workflows.organization.structure.office_names import office_name_key
 from workflows.participation.committees.models import Seat
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.seats import save_committee
 from workflows.participation.office_merging import merge_offices
 from workflows.participation.partnerships.models import Commitment
 from workflows.participation.stakeholders.commands import find_or_add
-from workflows.participation.stakeholders.queries import invitation_addresses, stakeholders
+from workflows.participation.stakeholders.queries import invitation_addresses, list_stakeholders
 from workflows.participation.surveys.invitees import invite
-from workflows.participation.surveys.models import Invitee
+from workflows.participation.surveys.models import SurveyInvitee
 from workflows.plans.commands import begin_edition
 from workflows.plans.content.annual.basis import update_basis
 from workflows.plans.content.objects.kinds import Indicator, Need, Project
@@ -68,7 +68,7 @@ def register(office, name, **details):
 
 def entries(office):
     with office.engine.reading() as read:
-        return {entry.name: entry for entry in stakeholders(read.session, office.unit, read.now)}
+        return {entry.name: entry for entry in list_stakeholders(read.session, office.unit, read.now)}
 
 
 def bodies(office, kind):
@@ -131,7 +131,9 @@ def test_references_follow_a_merge(office, planner):
     assert (entries(office)[TOURISM].phone, entries(office)[TOURISM].email) == ("054710000", "tour@example.org")
     assert bodies(office, Project)[0].parties[0].unit == office.rows(Measure)[0].owner == register(office, HEAD) == kept
     with office.engine.reading() as read:
-        assert look_up(read.session, office.unit, [], read.now).by_key[key_of(HEAD, office.unit)] == [kept]
+        assert load_register_snapshot(read.session, office.unit, [], read.now).by_key[
+            office_name_key(HEAD, office.unit)
+        ] == [kept]
 
 
 def test_an_indicators_owner_follows_a_merge(office):
@@ -197,7 +199,7 @@ def test_a_written_answer_is_adopted_once_with_its_source(office, planner):
 def test_survey_options_and_issues_are_the_first_topics(sqlite_url, tmp_path):
     with closing(open_hearing(sqlite_url, tmp_path)) as product:
         add_survey(product.engine, "TH-52", 8)
-        (opinion,) = said(product, "น้ำท่วมหมู่บ้านทุกปี")
+        (opinion,) = enter_opinions(product, "น้ำท่วมหมู่บ้านทุกปี")
         planner = product.browser(product.holder(WRITERS).actor.id)
         url = f"/plans/{LAMPANG}/opinions/1/sort"
         assert ISSUE in found(planner, url, "//datalist/option/@value")
@@ -236,14 +238,16 @@ def test_seats_commitments_and_survey_links_follow_a_merge(office):
         invite(uow, later, ["regional"])
         save_committee(uow, office.unit, [*SIX_SEATS, (HEAD, "")], Rules())
     (seat,) = office.rows(Seat, Seat.reference == duplicate)
-    links = {invitee.survey_id: invitee.link_id for invitee in office.rows(Invitee, Invitee.unit == duplicate)}
+    links = {
+        invitee.survey_id: invitee.link_id for invitee in office.rows(SurveyInvitee, SurveyInvitee.unit == duplicate)
+    }
 
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         merge_offices(uow, office.unit, duplicate, kept)
 
     assert office.rows(Seat, Seat.id == seat.id)[0].reference == kept
     assert [(row.partner_code, row.owner_code) for row in office.rows(Commitment)] == [(kept, kept)]
-    holders = {invitee.link_id: invitee.unit for invitee in office.rows(Invitee)}
+    holders = {invitee.link_id: invitee.unit for invitee in office.rows(SurveyInvitee)}
     assert (holders[links[earlier]], holders[links[later]]) == (kept, duplicate)
 
 

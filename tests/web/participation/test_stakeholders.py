@@ -11,7 +11,7 @@ from sqlalchemy import select
 from engine import SYSTEM, NotAuthorized, NotFound, TaskFilter
 from tests.support.command import Command
 from tests.support.files.word_files import document, p, table
-from tests.support.imports.list_files import open_document, quoted, workbook
+from tests.support.imports.list_files import csv_text, open_document, workbook
 from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
 from tests.support.participation.stakeholders import HEAD, NAN_LIST, fill_register
 from tests.support.plans.paper_records import LoneOffice, ago
@@ -25,7 +25,7 @@ from workflows.participation.stakeholders import commands
 from workflows.participation.stakeholders.classification import district_names
 from workflows.participation.stakeholders.errors import OfficeManaged, StakeholderChanged
 from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import has_unused_contact, stakeholders
+from workflows.participation.stakeholders.queries import has_unused_contact, list_stakeholders
 from workflows.plans.models import Consultation, Cycle, Document, Invitation
 
 NAN, URL = "TH-55", "/participation/TH-55/stakeholders"
@@ -41,7 +41,7 @@ def office(database_url, tmp_path):
 
 def entries(office):
     with office.engine.reading() as read:
-        return {one.name: one for one in stakeholders(read.session, NAN, read.now)}
+        return {one.name: one for one in list_stakeholders(read.session, NAN, read.now)}
 
 
 def query(office, statement):
@@ -80,7 +80,7 @@ def test_every_format_gives_the_same_rows():
 
     expected, texts = rows(workbook(*NAN_LIST)), [[value or "" for value in row] for row in NAN_LIST]
     assert len(expected) == 9
-    for content in (word_table(NAN_LIST), open_document(*NAN_LIST), quoted(*texts, by=";").encode("cp874")):
+    for content in (word_table(NAN_LIST), open_document(*NAN_LIST), csv_text(*texts, by=";").encode("cp874")):
         assert rows(content) == expected
 
 
@@ -216,10 +216,10 @@ def test_commands_protect_offices(office):
         with pytest.raises(NotFound):
             commands.find_or_add(uow, "TH-52", YOUTH)
         with pytest.raises(OfficeManaged):
-            commands.edit(uow, NAN, entry.code, {"name": "อื่น"}, shown=commands.version(entry))
-        commands.edit(uow, NAN, entry.code, {"contact": "ก"}, shown=commands.version(entry))
+            commands.edit(uow, NAN, entry.code, {"name": "อื่น"}, shown=commands.entry_version(entry))
+        commands.edit(uow, NAN, entry.code, {"contact": "ก"}, shown=commands.entry_version(entry))
         with pytest.raises(StakeholderChanged):
-            commands.edit(uow, NAN, entry.code, {"contact": "ข"}, shown=commands.version(entry))
+            commands.edit(uow, NAN, entry.code, {"contact": "ข"}, shown=commands.entry_version(entry))
     assert not query(office, select(Profile.unit).where(has_unused_contact()))
     with office.engine.unit_of_work() as uow:
         with pytest.raises(NotFound):

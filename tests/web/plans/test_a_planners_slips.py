@@ -15,18 +15,18 @@ from openpyxl import load_workbook
 import web
 from tests.support.core.task_forms import form, typed
 from tests.support.product import Product
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import to_the_draft
 from tests.web.plans.test_acts_that_others_feel import LAMPHUN, PLANNER, all_present, begin, filled
 from tests.web.plans.test_plan_files import A_PDF, fetch, files_of, send
 from web.core.http.downloads import download_sheet
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 
 GOVERNOR = f"governor@{LAMPHUN}"
 
 
-@driven_once
+@cached_scenario_step
 def to_the_meeting(product: Product) -> str:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
@@ -149,7 +149,7 @@ def test_no_field_for_a_text_lets_the_browser_cut_it() -> None:
 
 def test_a_spreadsheet_shows_the_lines_of_a_text(product: Product) -> None:
     with product.app.test_request_context():
-        answer = download_sheet(Sheet(name="x", headings=["เหตุผล"], rows=[["- ข้อ ๑\nข้อ ๒\t๕"]]), "xlsx")
+        answer = download_sheet(ExportSheet(name="x", headings=["เหตุผล"], rows=[["- ข้อ ๑\nข้อ ๒\t๕"]]), "xlsx")
 
     cell = load_workbook(io.BytesIO(answer.get_data())).worksheets[0]["A2"]
     assert (cell.value, cell.alignment.wrap_text) == ("- ข้อ ๑\nข้อ ๒\t๕", True)

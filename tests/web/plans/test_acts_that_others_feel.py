@@ -11,14 +11,14 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from tests.support.participation.answers import in_one_form
+from tests.support.participation.answers import single_form_consultation
 from tests.support.product import Product
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.support.web import Browser
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import to_the_draft
 from web.core.display.people_directory import OrganizationDirectory
-from web.processes.tasks.completion.confirmation import about_to_begin
+from web.processes.tasks.completion.confirmation import certain_next_step_name
 from workflows.plans.models import Consultation
 
 LAMPHUN = "TH-51"
@@ -62,7 +62,7 @@ def begin(product: Product, key: str, element: str, position: str) -> tuple[Brow
     return browser, task
 
 
-@driven_once
+@cached_scenario_step
 def to_the_minutes(product: Product) -> str:
     """Return a plan whose meeting is in ten days, with nobody invited."""
     key = to_the_draft(product)
@@ -105,13 +105,13 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
 
 @pytest.mark.repeats_sql
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
-    product.engine.deploy(in_one_form())
+    product.engine.deploy(single_form_consultation())
     key = to_the_draft(product)
     draft = product.task(key, "draft")
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         uow.tasks.claim(draft.id)
         uow.tasks.complete(draft.id, {"edition": 1})
-        assert about_to_begin(uow, draft) == "รับฟังความคิดเห็น", "the worker starts it"
+        assert certain_next_step_name(uow, draft) == "รับฟังความคิดเห็น", "the worker starts it"
     day = product.day(10)
     invited = product.engine.task(product.task(key, "plan_meeting").id).variables["suggested"]
     meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited}
@@ -184,7 +184,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     assert not form.xpath("//*[@data-correct-minutes]"), "the answers have come of them"
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         uow.tasks.complete(amending, {"edition": 1, "note": "คงเดิม"})
-        assert about_to_begin(uow, amended) == "บันทึกมติ ก.บ.จ.", "it lies in the run of the plan"
+        assert certain_next_step_name(uow, amended) == "บันทึกมติ ก.บ.จ.", "it lies in the run of the plan"
     product.engine.run_due()
     seat = product.task(key, "committee_resolution").candidate_groups[0]
     secretary, resolving = begin(product, key, "committee_resolution", seat)

@@ -24,7 +24,7 @@ from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 from workflows.plans import commands
 from workflows.plans.data_requests import agency_files
-from workflows.plans.editions.files import unused_of
+from workflows.plans.editions.files import unreferenced_hashes
 from workflows.plans.models import FileRead, ReturnFile
 
 SCRIPT = {"HX-Request": "true"}
@@ -55,7 +55,7 @@ def attach(browser: Browser, task: str, name: str, content: bytes = A_PDF) -> tu
 def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     product: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(agency_files, "MOST_FILES", 2)
+    monkeypatch.setattr(agency_files, "MAX_FILES", 2)
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     own, theirs, *_rest = (one for one in product.engine.tasks(business_key=key) if one.element_id == "return_data")
@@ -98,7 +98,7 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     with product.engine.reading() as read:
         kept = read.session.scalars(select(ReturnFile.sha256)).one()
         assert read.session.scalars(select(FileRead.name)).all() == ["ลำไย.pdf"]
-        assert unused_of(read.session, [kept]) == set()
+        assert unreferenced_hashes(read.session, [kept]) == set()
         assert kept in named_files(read.session.connection())
 
     _status, panel = attach(other, theirs.id, "บัญชี.xlsx", workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 500_000)))

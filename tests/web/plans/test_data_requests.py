@@ -8,16 +8,16 @@ import pytest
 from openpyxl import load_workbook
 
 from engine import SYSTEM
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.imports.list_files import workbook
-from tests.support.plans.data_requests import PLANNER, WORK, Province, fields_of, found
+from tests.support.plans.data_requests import PLANNER, WORK, Province, fields_of, texts_at_xpath
 from tests.support.product import Product
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import A_PDF
 from workflows.core.spreadsheets import workbook_bytes
 from workflows.data.decisions import withdraw_series
 from workflows.data.errors import UnconfirmedJump
-from workflows.data.models import Batch, Value
+from workflows.data.models import Batch, SeriesValue
 from workflows.plans.data_requests.errors import InvalidAnswer, InvalidSelection, UnconfirmedAnswer
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.models import DataReturn
@@ -54,13 +54,15 @@ def confirm(browser, task, response):
 
 def test_owners_are_proposed_and_the_next_plan_repeats_the_choice(province):
     planning, planner = province.start(), province.browser(PLANNER)
-    assert found(planner.get(f"/tasks/{planning.id}"), "//*[@data-no-measures]/a/@href") == ["/data?unit=TH-51"]
+    assert texts_at_xpath(planner.get(f"/tasks/{planning.id}"), "//*[@data-no-measures]/a/@href") == [
+        "/data?unit=TH-51"
+    ]
     province.fill().add("ขยะ", {"2023": 7})
     ticked = "//*[@data-measure-choice]//input[@checked]/@id"
-    assert found(planner.get(f"/tasks/{planning.id}"), ticked) == ["measure-1", "measure-2"]
+    assert texts_at_xpath(planner.get(f"/tasks/{planning.id}"), ticked) == ["measure-1", "measure-2"]
 
     choice = WORDS | {"v:requested_measures:1:office": "", "v:requested_measures:3:office": "ไม่มีหน่วยงานนี้"}
-    assert found(send(planner, planning, choice), "//input[@aria-invalid]/@id") == ["measure-3"]
+    assert texts_at_xpath(send(planner, planning, choice), "//input[@aria-invalid]/@id") == ["measure-3"]
     named = {"v:requested_measures:3:office": province.offices[province.office]}
     confirm(planner, planning, send(planner, planning, named))
     assert province.rows(DataRequest.office, DataRequest.measure_ids) == [(province.office, [2, 3])]
@@ -68,16 +70,16 @@ def test_owners_are_proposed_and_the_next_plan_repeats_the_choice(province):
     assert province.numbers(3) == {"2023": 7, "2024": 7, "2025": 7}
 
     page = planner.get(f"/tasks/{province.start(2572).id}")
-    assert found(page, ticked) == ["measure-2", "measure-3"]
-    assert found(page, "//*[@data-measure-choice]//input[@type='checkbox']/@id")[-1] == "measure-1"
+    assert texts_at_xpath(page, ticked) == ["measure-2", "measure-3"]
+    assert texts_at_xpath(page, "//*[@data-measure-choice]//input[@type='checkbox']/@id")[-1] == "measure-1"
 
 
 def test_answers_become_values_with_source_and_person(province, task):
     agency = province.browser(province.agency)
     page = agency.get(f"/tasks/{task.id}")
-    assert found(page, f"{CELLS}/@name") == [A24, A25, B24, B25]
-    assert found(page, f"{CELLS}/@value") == []
-    assert found(page, "//td[@class='figure-last']") == ["1,000 (2566)", "50 (2566)"]
+    assert texts_at_xpath(page, f"{CELLS}/@name") == [A24, A25, B24, B25]
+    assert texts_at_xpath(page, f"{CELLS}/@value") == []
+    assert texts_at_xpath(page, "//td[@class='figure-last']") == ["1,000 (2566)", "50 (2566)"]
 
     cells = {A24: "๑,๒๕๐.๕", A25: "คงเดิม", B24: "ไม่ได้จัดเก็บ", B25: "คาดว่าจะมี 31 ธ.ค. 2570"}
     assert send(agency, task, cells | SOURCE | {"v:needs": "ขาดน้ำ"}).status_code == 303
@@ -86,8 +88,8 @@ def test_answers_become_values_with_source_and_person(province, task):
     person = province.product.holder(province.agency).actor.id
     assert ("request", SOURCE["v:source"], person) in province.rows(Batch.channel, Batch.source, Batch.recorded_by)
     assert ("ขาดน้ำ",) in province.rows(DataReturn.needs)
-    assert "๑,๒๕๐.๕" in found(agency.get(f"/tasks/{task.id}"), "//dd")
-    answers = found(province.browser(PLANNER).get("/data/requests/1"), "//*[@data-answer]")
+    assert "๑,๒๕๐.๕" in texts_at_xpath(agency.get(f"/tasks/{task.id}"), "//dd")
+    answers = texts_at_xpath(province.browser(PLANNER).get("/data/requests/1"), "//*[@data-answer]")
     assert answers[:2] == ["1,250.5", "1,250.5"]
     assert "31 ธันวาคม 2570" in answers[3]
     assert province.browser("province_strategy@TH-52").get("/data/requests/1").status_code == 404
@@ -98,7 +100,7 @@ def test_a_slip_is_asked_and_a_late_answer_is_marked(province, task):
     agency, planner = province.browser(province.agency), province.browser(PLANNER)
     assert "อย่างน้อยหนึ่งช่อง" in send(agency, task, SOURCE).text
     refused = send(agency, task, {A24: "1,000,000", B24: "1,5"})
-    assert found(refused, f"{CELLS}[@aria-invalid]/@name") == [B24]
+    assert texts_at_xpath(refused, f"{CELLS}[@aria-invalid]/@name") == [B24]
 
     asked = send(agency, task, {B24: ""})
     assert "เกินสิบเท่า" in asked.text
@@ -106,13 +108,13 @@ def test_a_slip_is_asked_and_a_late_answer_is_marked(province, task):
     assert "2024" not in province.numbers(1), "a confirmation covers only the number that was shown"
     confirm(agency, task, changed)
 
-    assert ("2024", 2_000_000, True) in province.rows(Value.period, Value.number, Value.late)
-    assert len(found(planner.get("/data/requests/1"), "//td[@class='figure-missing']")) == 3
-    assert found(planner.get("/data/requests"), "//*[@data-late]")
+    assert ("2024", 2_000_000, True) in province.rows(SeriesValue.period, SeriesValue.number, SeriesValue.late)
+    assert len(texts_at_xpath(planner.get("/data/requests/1"), "//td[@class='figure-missing']")) == 3
+    assert texts_at_xpath(planner.get("/data/requests"), "//*[@data-late]")
     tab = planner.get(f"/plans/{province.key}?tab=data")
-    assert found(tab, "//a[@href='/data/requests/1']") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
+    assert texts_at_xpath(tab, "//a[@href='/data/requests/1']") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
     closing = planner.get(f"/tasks/{province.product.task(province.key, 'close_collection').id}?detail=all")
-    assert found(closing, "//*[@data-figures-answered]") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
+    assert texts_at_xpath(closing, "//*[@data-figures-answered]") == ["ตอบแล้ว 1 จาก 4 ช่อง"]
 
 
 def test_drafts_of_two_windows_are_merged_by_cell(province, task):
@@ -120,7 +122,7 @@ def test_drafts_of_two_windows_are_merged_by_cell(province, task):
     shown = fields_of(agency.get(f"/tasks/{task.id}"))
     for cell in ({A24: "11"}, {A25: "<b>"}):
         agency.post(f"/tasks/{task.id}/draft", shown | cell)
-    assert found(agency.get(f"/tasks/{task.id}"), f"{CELLS}/@value") == ["11", "<b>"]
+    assert texts_at_xpath(agency.get(f"/tasks/{task.id}"), f"{CELLS}/@value") == ["11", "<b>"]
 
 
 def test_a_workbook_fills_the_grid_and_keeps_what_was_typed(province, task):
@@ -135,9 +137,9 @@ def test_a_workbook_fills_the_grid_and_keeps_what_was_typed(province, task):
         return send(agency, task, fields | SOURCE, content_type="multipart/form-data")
 
     for wrong in (A_PDF, b"a,b\n1,2\n"):
-        assert found(page := load(wrong), "//*[@data-not-loaded]")
-        assert found(page, f"{CELLS}/@value") == ["1200"]
-    assert found(load(workbook_bytes(book)), "//*[@data-not-loaded]")[0].endswith(": G4")
+        assert texts_at_xpath(page := load(wrong), "//*[@data-not-loaded]")
+        assert texts_at_xpath(page, f"{CELLS}/@value") == ["1200"]
+    assert texts_at_xpath(load(workbook_bytes(book)), "//*[@data-not-loaded]")[0].endswith(": G4")
     assert "2024" not in province.numbers(1)
     assert send(agency, task, {"v:figures:all:rest": "not collected"}).status_code == 303
     assert province.numbers(1)["2024"] == 1100
@@ -148,8 +150,8 @@ def test_the_planner_records_a_letter_that_was_dated_in_time(province, task):
     dated = province.product.day()
     province.product.clock.advance(days=(task.due_at - province.product.clock.now()).days + 3)
     planner = province.browser(PLANNER)
-    (url,) = found(planner.get("/data/requests/1"), "//a[contains(@href, 'from-paper')]/@href")
-    assert len(found(planner.get(url), CELLS)) == 4
+    (url,) = texts_at_xpath(planner.get("/data/requests/1"), "//a[contains(@href, 'from-paper')]/@href")
+    assert len(texts_at_xpath(planner.get(url), CELLS)) == 4
     letter = {"v:document_number": "ลพ 0009/1", "scan": (io.BytesIO(A_PDF), "a.pdf"), **parts("document_date", dated)}
     large = {f"v:figures:S9:{number}": "" for number in range(1_500)}
     fields = letter | large | SOURCE | {A24: "1100", "v:figures:all:rest": "คงเดิม"}
@@ -202,9 +204,9 @@ def test_an_owner_corrects_a_number_and_another_office_disputes_one(province):
     assert (province.numbers(1), province.numbers(2)) == ({"2025": 75}, {"2025": 69})
     planner = province.browser(PLANNER)
     page = planner.get("/data/requests/1")
-    assert found(page, "//td//@data-note") == ["corrected", "disputed"]
-    assert all("69" in note for note in found(page, "//td//*[@data-note]"))
-    assert planner.get(found(page, "//*[@data-note]/a/@href")[0]).status_code == 200
+    assert texts_at_xpath(page, "//td//@data-note") == ["corrected", "disputed"]
+    assert all("69" in note for note in texts_at_xpath(page, "//td//*[@data-note]"))
+    assert planner.get(texts_at_xpath(page, "//*[@data-note]/a/@href")[0]).status_code == 200
 
 
 def test_unusual_numbers_are_judged_by_history_and_marked(province):
@@ -221,14 +223,23 @@ def test_unusual_numbers_are_judged_by_history_and_marked(province):
         province.answer(task, cells=cells)
 
     asked = send(planner, task, SOURCE | {f"v:figures:{key}": text for key, text in cells.items()})
-    assert len(found(asked, "//*[@data-questions]//li")) == 4, "three numbers and the empty cells"
+    assert len(texts_at_xpath(asked, "//*[@data-questions]//li")) == 4, "three numbers and the empty cells"
     confirm(planner, task, asked)
-    assert found(planner.get("/data/requests/1"), "//td//@data-note") == ["repeated", "over_100", "negative", "parts"]
+    assert texts_at_xpath(planner.get("/data/requests/1"), "//td//@data-note") == [
+        "repeated",
+        "over_100",
+        "negative",
+        "parts",
+    ]
 
 
 def test_each_mistake_has_its_own_line(province, task):
     page = send(province.browser(province.agency), task, SOURCE | {A24: "x", B25: "y", "v:figures:all:rest": "z"})
-    assert found(page, "//*[@data-error-summary]//li/a/@href") == ["#cell-S1:2024", "#figures-rest", "#cell-S2:2025"]
+    assert texts_at_xpath(page, "//*[@data-error-summary]//li/a/@href") == [
+        "#cell-S1:2024",
+        "#figures-rest",
+        "#cell-S2:2025",
+    ]
 
 
 def test_an_attached_workbook_fills_the_empty_cells_once(province, task):
@@ -236,7 +247,7 @@ def test_an_attached_workbook_fills_the_empty_cells_once(province, task):
     for rows in ([("รหัส", "[2024]", "[2025]"), ("S1", 1100, 1200)], [("อื่น", 1)]):
         file = {"file": (io.BytesIO(workbook(*rows)), "ตาราง.xlsx")}
         agency.post(f"/plans/data/{task.id}/attach", file, content_type="multipart/form-data")
-    assert found(send(agency, task, SOURCE | {A25: "1250"}), f"{CELLS}/@value") == ["1100", "1250"]
+    assert texts_at_xpath(send(agency, task, SOURCE | {A25: "1250"}), f"{CELLS}/@value") == ["1100", "1250"]
     confirm(agency, task, send(agency, task, {A24: ""}))
     assert province.numbers(1) == {"2022": 900, "2023": 1000, "2025": 1250}
 
@@ -248,6 +259,11 @@ def test_the_letter_lists_the_measures_and_the_grid_omits_a_withdrawn_series(pro
         assert withdraw_series(uow.session, 2, 3, actor=SYSTEM, now=uow.now) == 1
     task = province.ask()
 
-    assert found(province.browser(province.agency).get(f"/tasks/{task.id}"), f"{CELLS}/@name") == [A24, A25, B24, B25]
+    assert texts_at_xpath(province.browser(province.agency).get(f"/tasks/{task.id}"), f"{CELLS}/@name") == [
+        A24,
+        A25,
+        B24,
+        B25,
+    ]
     with province.browser(PLANNER).get(f"/plans/{province.key}/letters/data-request.docx") as letter:
-        assert f"ผลผลิตลำไย ({province.offices[province.office]})" in said_in(letter.data)
+        assert f"ผลผลิตลำไย ({province.offices[province.office]})" in docx_text(letter.data)

@@ -13,7 +13,7 @@ from werkzeug.test import TestResponse
 from engine import Task
 from tests.acceptance.story import LETTER
 from tests.support.participation.comment_period import assume_meeting_day_over
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import NESDC, Product
 from tests.web.plans.test_acts_that_others_feel import all_present, filled, mark_of, names_in
 from workflows.plans import commands
@@ -24,15 +24,17 @@ LAMPANG = "TH-52"
 
 
 @pytest.fixture
-def story(database_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def story(database_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(database_url, tmp_path / "files")
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle("TH-50", LAMPANG)
     yield story
     product.close()
 
 
-def meets(story: Bodies, confirm: Callable[[], TestResponse], task: Task, said: Mapping[str, object]) -> TestResponse:
+def meets(
+    story: ReviewStory, confirm: Callable[[], TestResponse], task: Task, said: Mapping[str, object]
+) -> TestResponse:
     """Confirm while another's task is finished, but not committed yet."""
     outcome = str(said.get("outcome", "")) or None
     with ThreadPoolExecutor(1) as pool, story.engine.unit_of_work(story.actor(task)) as uow:
@@ -42,7 +44,7 @@ def meets(story: Bodies, confirm: Callable[[], TestResponse], task: Task, said: 
     return answer.result()
 
 
-def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: Bodies) -> None:
+def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: ReviewStory) -> None:
     story.to_draft(LAMPANG)
     story.do("draft", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)
     invited = story.task("plan_meeting", LAMPANG).variables["suggested"]
@@ -68,7 +70,7 @@ def test_a_consultation_is_not_ended_over_an_opinion_that_is_just_given(story: B
     assert story.task("answer", LAMPANG).variables["unanswered"] == 1
 
 
-def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(story: Bodies) -> None:
+def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(story: ReviewStory) -> None:
     story.to_review(LAMPANG)
     task = story.task("close_intake")
     sent = fields_of(story.page(task)) | {"v:outcome": "close"}
@@ -88,7 +90,7 @@ def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(s
     assert story.open() == ["close_intake"]
 
 
-def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: Bodies) -> None:
+def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: ReviewStory) -> None:
     story.to_draft(LAMPANG)
     draft = {"edition": story.upload(LAMPANG), "substance_changed": False}
     with story.engine.unit_of_work(story.product.holder(NESDC).actor) as uow:

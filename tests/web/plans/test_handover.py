@@ -10,16 +10,16 @@ from sqlalchemy import select
 from engine import SYSTEM
 from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, text_of
+from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, text_of
 from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
 from workflows.participation.committees import meetings
-from workflows.participation.committees.models import Item
+from workflows.participation.committees.models import AgendaItem
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.seats import save_committee
 from workflows.plans.content import commands
 from workflows.plans.content.objects import kinds
 from workflows.plans.documents.models import BookPrinting
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.generated_minutes import GeneratedMinutes
 from workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule
 from workflows.plans.models import Consultation, PlanFile, Sending
@@ -103,7 +103,7 @@ def test_a_scheduled_committee_meeting_needs_its_notice_first(office):
 
 def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_plan(office):
     to_committee(office)
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
 
     with pytest.raises(EnclosuresMissing):
@@ -124,7 +124,7 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
 
 def test_a_return_needs_no_reason_for_missing_files(office):
     to_committee(office)
-    sitting = Sitting(office)
+    sitting = MeetingInSession(office)
     form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
 
     assert form.send({"v:outcome": "return", "v:comment": "Add the forms"}).status_code == 303
@@ -153,7 +153,7 @@ def test_the_book_is_ordered_early_and_the_signer_learns_of_incomplete_indicator
     office.do("planner", "amend", edition=2, substance_changed=False)
     with office.engine.reading() as read:
         assert read.session.scalars(select(BookPrinting)).one().is_coming
-    Press(office.engine, site="").print_due()
+    FormRenderer(office.engine, site="").print_due()
     office.do("secretary", "committee_resolution", "approve", meeting_no="2/2569", meeting_date=ADOPTED)
 
     gaps = text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-indicator-gaps]")
@@ -168,8 +168,8 @@ def test_the_secretary_explains_the_missing_files_of_an_action_plan(sqlite_url, 
         office.play_to("committee_resolution")
         with pytest.raises(EnclosuresMissing):
             office.do("secretary", "committee_resolution", "approve", **MEETING, missing_files_reason="")
-        sitting = Sitting(office)
-        url = f"/meetings/{sitting.id}/items/{office.rows(Item)[0].id}"
+        sitting = MeetingInSession(office)
+        url = f"/meetings/{sitting.id}/items/{office.rows(AgendaItem)[0].id}"
         form = OpenForm(office.browser("secretary"), url, REASON)
 
         assert form.send({"v:outcome": "approve", REASON: "No survey"}).status_code == 303

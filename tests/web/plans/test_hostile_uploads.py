@@ -24,7 +24,7 @@ from tests.web.plans.test_plan_pages import A_PDF, LAMPANG, PLANNER, as_, words
 from web.core.composition import EXTENSION, Composition, file_store
 from web.core.config.settings import Settings
 from workflows.core.files.kinds import KIND_OF_TYPE, PDF
-from workflows.core.files.names import LONGEST, clean_name
+from workflows.core.files.names import MAX_NAME_LENGTH, clean_name
 from workflows.core.files.store import DirectoryStore
 from workflows.core.files.virus_scan import ClamAv
 from workflows.plans.models import Document
@@ -59,9 +59,9 @@ def test_a_refused_file_is_told_in_thai_beside_the_field_and_what_was_chosen_is_
         (b"<svg xmlns='http://www.w3.org/2000/svg' onload='alert(1)'/>", "ภาพ.svg", "ไม่ใช่ PDF, Word (.docx) หรือ Excel"),
         (made.bomb(60 * made.MB), "แผน.docx", "มีเนื้อในใหญ่เกินเอกสารทั่วไป"),
         (made.overlapping(50, made.MB), "แผน.docx", "มีเนื้อในใหญ่เกินเอกสารทั่วไป"),
-        (made.named("../../evil.xml"), "แผน.docx", "มีส่วนประกอบที่ตั้งชื่อผิดปกติ"),
+        (made.with_part_name("../../evil.xml"), "แผน.docx", "มีส่วนประกอบที่ตั้งชื่อผิดปกติ"),
         (made.related("attachedTemplate", "https://example.org/a.dotm"), "แผน.docx", "ดึงเนื้อหาจากที่อื่น"),
-        (made.laughing(), "แผน.docx", "คำนิยาม XML"),
+        (made.with_entity_expansion(), "แผน.docx", "คำนิยาม XML"),
         (made.office({"word/run.exe": b"x"}), "แผน.docx", "มีโปรแกรมหรือไฟล์แนบ"),
         (made.PDF + made.office(), "แผน.pdf", "ไฟล์สองชนิดซ้อนกัน"),
         (made.pdf(b"<</S/JavaScript>>"), "แผน.pdf", "มีสคริปต์"),
@@ -197,7 +197,7 @@ def test_strangers_and_pages_without_files_take_no_large_requests(drafting: Prod
         ("<img src=x onerror=alert(1)>.pdf", "img src=x onerror=alert(1).pdf"),
         ("cafe\u0301.pdf", "café.pdf"),
         ("แผน. .pdf", "แผน.pdf"),
-        ("ก" * 500 + ".pdf", "ก" * (LONGEST - 4) + ".pdf"),
+        ("ก" * 500 + ".pdf", "ก" * (MAX_NAME_LENGTH - 4) + ".pdf"),
         ("แผน ก.บ.จ", "แผน ก.บ.จ.pdf"),
     ],
 )

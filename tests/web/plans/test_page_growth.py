@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.crawl import Visitor, traced_statements
-from tests.support.plans.bodies import played
+from tests.support.plans.bodies import story_after
 from tests.support.plans.drafting import LAMPANG
 from tests.web.plans.test_plan_overview import write_plan
 from workflows.organization.roles import UnitKind
@@ -12,7 +12,7 @@ from workflows.organization.structure.offices import add_office
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Target
 from workflows.plans.schedule.cycles import UnitOfCycle
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 PLANNER, SECRETARIAT = "demo-th52-planner", "demo-th-nesdc"
 
@@ -93,9 +93,9 @@ def agenda_counts(bodies, units, year):
 
 def test_more_plans_add_no_statements_to_a_national_agenda(sqlite_url, tmp_path, monkeypatch):
     provinces = ["TH-50", "TH-51", "TH-52", "TH-58"]
-    units = [UnitOfCycle(code, Level.PROVINCE, code, "NORTH", "NU1") for code in provinces]
+    units = [UnitOfCycle(code, PlanLevel.PROVINCE, code, "NORTH", "NU1") for code in provinces]
     monkeypatch.setattr("tests.support.plans.bodies.UNITS", units)
-    with played(sqlite_url, tmp_path) as bodies:
+    with story_after(sqlite_url, tmp_path) as bodies:
         few = agenda_counts(bodies, provinces[:2], 2569)
         many = agenda_counts(bodies, provinces, 2570)
 

@@ -14,14 +14,14 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import cited_indicator
 from tests.web.plans.decisions.test_signing import plan_meeting
 from tests.web.plans.test_plan_pages import upload
-from workflows.deadlines.impact.diagrams import shipped
+from workflows.deadlines.impact.diagrams import shipped_process
 from workflows.install import search_indexer
 from workflows.plans.content import commands
 from workflows.plans.content.baselines.trends import trends_of
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, YearValue
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Step
+from workflows.plans.models import PlanStep
 from workflows.plans.tracking.main_line import side_elements
 
 PLANNER = "demo-th52-planner"
@@ -141,7 +141,7 @@ def test_an_announced_plan_is_finished_although_a_side_task_is_open(drafting):
     with drafting.engine.unit_of_work() as uow:
         document = get_document(uow.session, LAMPANG)
         document.state, document.announced_on = "announced", drafting.day()
-        uow.session.query(Step).filter_by(element_id="draft").update({"state": "done", "done_at": uow.now})
+        uow.session.query(PlanStep).filter_by(element_id="draft").update({"state": "done", "done_at": uow.now})
 
     page = plan_page(drafting)
 
@@ -186,15 +186,15 @@ def test_the_diagram_decides_which_tasks_are_side_tasks():
     def side_tasks(process):
         return {element for element in side_elements(process) if process.elements[element].user_task}
 
-    province = shipped("provincial-plan")
+    province = shipped_process("provincial-plan")
     (flow,) = province.elements["record_cluster_letter"].outgoing
     joined = replace(province, flows={**province.flows, flow: replace(province.flows[flow], target="draft")})
 
     assert side_tasks(province) == {"cluster_input", "record_cluster_letter"}
     assert side_tasks(joined) == {"cluster_input"}
-    assert side_tasks(shipped("cluster-plan")) == {"record_member_input", "settle_addendum"}
-    assert side_tasks(shipped("consultation")) == {"give_opinion"}
-    assert side_tasks(shipped("action-plan")) == set()
+    assert side_tasks(shipped_process("cluster-plan")) == {"record_member_input", "settle_addendum"}
+    assert side_tasks(shipped_process("consultation")) == {"give_opinion"}
+    assert side_tasks(shipped_process("action-plan")) == set()
 
 
 def test_the_meetings_page_asks_for_the_invitations_number(drafting):

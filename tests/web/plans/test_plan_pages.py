@@ -13,7 +13,7 @@ from sqlalchemy import select, update
 from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.models import ClusterInput, Document, Observation, Step
+from workflows.plans.models import ClusterInput, Document, Observation, PlanStep
 from workflows.plans.queries import listing
 from workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 
@@ -217,7 +217,7 @@ def handed_in(product: Product, state: DocumentState, stage: ReviewStage) -> Non
         document = uow.session.scalars(select(Document).where(Document.unit == "TH-52")).one()
         document.state, document.review_stage, document.submitted_at = state, stage, uow.now
         document.bundle = 0 if stage is ReviewStage.ARRIVED else 1
-        done = update(Step).where(Step.document_id == document.id, Step.state == StepState.OPEN)
+        done = update(PlanStep).where(PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN)
         uow.session.execute(done.values(state=StepState.DONE, done_at=uow.now))
 
 

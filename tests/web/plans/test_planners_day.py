@@ -12,7 +12,7 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
 
@@ -20,9 +20,9 @@ SHAPED = "ให้ทบทวน\n\n- เกษตร\n  - ข้าว\nห�
 
 
 @pytest.fixture
-def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path / "files")
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     yield story
     product.close()
@@ -34,7 +34,7 @@ def shapes(page: str, part: str) -> list[tuple[str, list[list[str]]]]:
     return [(one.text, [[cell.text.strip() for cell in row] for row in one[0][0]]) for one in found]
 
 
-def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> None:
+def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: ReviewStory) -> None:
     returned = {"summary": "ข้าวนาปี 4 แสนไร่", "needs": "แหล่งน้ำไม่พอ", "source": "ทะเบียนเกษตรกร 2568"}
     story.do("decide_review", MEETING, "revise", unit=LAMPANG, comment=SHAPED)
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)
@@ -63,7 +63,7 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> N
     assert json.dumps(SHAPED) in json.dumps([json.loads(details) for details in lines if details])
 
 
-def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bodies) -> None:
+def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: ReviewStory) -> None:
     def report(part: str) -> str:
         return words(story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}"), part)
 

@@ -12,11 +12,11 @@ from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import NESDC, Product
 from workflows.core.form_values import lines
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import end_holding
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment
 from workflows.plans import commands
 from workflows.plans.errors import EditionCannotAnswer
 from workflows.plans.queries import observations
@@ -26,19 +26,19 @@ INPUT = {"projects": "เส้นทางเชื่อมสองจัง�
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    yield Bodies(product, tmp_path / "files")
+    yield ReviewStory(product, tmp_path / "files")
     product.close()
 
 
-def read(bodies: Bodies, office: str, address: str, part: str = "//main") -> str:
+def read(bodies: ReviewStory, office: str, address: str, part: str = "//main") -> str:
     page = bodies.browser(office).get(address)
     assert page.status_code == 200
     return " ".join(" ".join(one.text_content() for one in html.fromstring(page.text).xpath(part)).split())
 
 
-def test_no_revision_promises_no_review_and_its_receipt_is_no_decision(bodies: Bodies) -> None:
+def test_no_revision_promises_no_review_and_its_receipt_is_no_decision(bodies: ReviewStory) -> None:
     plan = f"/plans/{bodies.open_cycle('TH-52')}/TH-52"
     bodies.do("decide_review", MEETING, "no_change", unit="TH-52", comment="ไม่มีเหตุ")
 
@@ -54,7 +54,7 @@ def test_no_revision_promises_no_review_and_its_receipt_is_no_decision(bodies: B
     assert "ทีมบูรณาการกลาง" not in read(bodies, NESDC, f"/cycles/{bodies.cycle}/decisions", "//*[@data-meeting]")
 
 
-def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_remark(bodies: Bodies) -> None:
+def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_remark(bodies: ReviewStory) -> None:
     plan = f"/plans/{bodies.open_cycle('TH-52')}/TH-52"
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")
@@ -90,7 +90,7 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
             commands.close_observation(uow, remarks[0].id, plan_key=bodies.key("TH-52"), edition=edition, proof="ก")
 
 
-def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_the_board(bodies: Bodies) -> None:
+def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_the_board(bodies: ReviewStory) -> None:
     cycle = bodies.open_cycle("NU1", "TH-50", "TH-52")
     bodies.do("decide_review", MEETING, "revise", unit="NU1")
     bodies.do("cluster_input", INPUT, unit="TH-50")
@@ -105,7 +105,7 @@ def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_th
     assert cell == "กลุ่มจังหวัดปิดรับแล้ว ส่งเป็นข้อมูลเพิ่มเติมได้"
 
 
-def test_an_input_just_after_the_cut_off_is_late_everywhere(bodies: Bodies) -> None:
+def test_an_input_just_after_the_cut_off_is_late_everywhere(bodies: ReviewStory) -> None:
     plans = f"/plans/{bodies.open_cycle('NU1', 'TH-50', 'TH-52')}"
     bodies.do("decide_review", MEETING, "revise", unit="NU1")
     bodies.do("cluster_input", INPUT, unit="TH-50")
@@ -128,7 +128,7 @@ def test_an_input_just_after_the_cut_off_is_late_everywhere(bodies: Bodies) -> N
     assert "ได้รับข้อมูลของจังหวัดเชียงใหม่" in history
 
 
-def test_who_signs_after_the_position_has_ended_is_told_so(bodies: Bodies) -> None:
+def test_who_signs_after_the_position_has_ended_is_told_so(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-52")
     bodies.do("decide_review", MEETING, "no_change", unit="TH-52", comment="ไม่มีเหตุ")
     task, browser = bodies.task("sign_unchanged", "TH-52"), bodies.browser(GOVERNOR)
@@ -137,9 +137,11 @@ def test_who_signs_after_the_position_has_ended_is_told_so(bodies: Bodies) -> No
     token = page.xpath('//input[@name="csrf_token"]/@value')[0]
     with bodies.engine.unit_of_work() as uow:
         for held in uow.session.scalars(
-            select(Holding).where(Holding.position == GOVERNOR, Holding.valid_to.is_(None))
+            select(PositionAppointment).where(
+                PositionAppointment.position == GOVERNOR, PositionAppointment.valid_to.is_(None)
+            )
         ):
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
 
     answer = browser.post(f"/tasks/{task.id}/complete", {"csrf_token": token, "v:comment": "ลงนามตามมติที่ประชุมแล้ว"})
 

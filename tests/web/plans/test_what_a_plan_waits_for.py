@@ -10,12 +10,12 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM, Task
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.web.plans.decisions.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.core.calendar import day_of
 from workflows.notifications.messages import mark_all_read
-from workflows.plans.models import CycleDue, Document, Step
+from workflows.plans.models import CycleDue, Document, PlanStep
 from workflows.plans.queries.remarks import observations, remarks_in
 from workflows.plans.tracking.plan_status import is_overdue
 
@@ -25,7 +25,7 @@ POINTS = ["๑. เพิ่มแบบ จ.1", "๒. ปรับตัวช�
 LATER = "//tr[contains(., 'ไปอยู่ในชุดถัดไป')]"
 
 
-def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed_by_itself(bodies: Bodies) -> None:
+def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed_by_itself(bodies: ReviewStory) -> None:
     bodies.to_review("TH-50")
     bodies.do("screen", {}, "approve", plan="TH-50")
     closing = bodies.task("close_intake")
@@ -68,7 +68,7 @@ def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed
     assert [line for line in history(screening) if "ลำปาง" not in line] == []
 
 
-def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: Bodies) -> None:
+def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: ReviewStory) -> None:
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")
     desk = bodies.browser(NESDC)
@@ -82,13 +82,15 @@ def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: B
     with bodies.engine.unit_of_work(SYSTEM) as uow:
         late = select(Document.unit).where(is_overdue(uow.now), Document.unit == "TH-52")
         assert uow.session.scalar(late) is None
-        uow.session.execute(update(Step).where(Step.element_id == "close_intake").values(due=uow.now - dt.timedelta(1)))
+        uow.session.execute(
+            update(PlanStep).where(PlanStep.element_id == "close_intake").values(due=uow.now - dt.timedelta(1))
+        )
         assert uow.session.scalar(late) == "TH-52"
     bodies.do("close_intake", {}, "close")
     assert [("“ปิดรับแผนชุดนี้”" in one, "“อ.ก.น.บ. ภาคพิจารณา”" in one) for one in said()] == [(False, True)] * 2
 
 
-def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_form(bodies: Bodies) -> None:
+def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_form(bodies: ReviewStory) -> None:
     bodies.to_review("TH-50")
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-50")
@@ -110,7 +112,7 @@ def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_fo
 
 
 @once_screened
-def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: Bodies) -> None:
+def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: ReviewStory) -> None:
     first = "\n".join(POINTS).replace("เกษตร", "ประมง")
     region = bodies.decide("regional_review", "agree", "approve_with_observations", observations=first)
 
@@ -124,7 +126,7 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: Bodies) -
     assert POINTS[1] in [one.text_content() for one in listed]
 
 
-def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(bodies: Bodies) -> None:
+def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(bodies: ReviewStory) -> None:
     cycle = bodies.open_cycle("NU1", year=2569)
     later = bodies.clock.now() + dt.timedelta(days=999)
 
@@ -133,7 +135,7 @@ def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(b
             return read.session.scalar(select(Document.id).where(is_overdue(now), Document.unit == "NU1")) is not None
 
     with bodies.engine.unit_of_work(SYSTEM) as uow:
-        uow.session.execute(update(Step).values(due=later))
+        uow.session.execute(update(PlanStep).values(due=later))
         dates = update(CycleDue).where(CycleDue.step == "cluster_inputs")
         uow.session.execute(dates.values(due=uow.now + dt.timedelta(minutes=1)))
     assert not late(bodies.clock.now())

@@ -11,18 +11,18 @@ import pytest
 from engine import NotAuthorized, Task
 from engine.validation import validate
 from tests.support.engine.bpmn import Builder, process
-from tests.support.processes.repairs import WHY, chosen, put_right
+from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.processes.text.expressions.diagram_values import read_who
-from web.processes.text.expressions.result_roles import read_by_result, who_of
+from web.processes.text.expressions.diagram_values import read_assignee
+from web.processes.text.expressions.result_roles import assignee_for_role, read_by_result
 from workflows import install
 from workflows.core.process_ids import ORDER
 from workflows.organization.assignees import PLANNING
-from workflows.organization.custom_cases import Matter, offices_for, start_matter
+from workflows.organization.custom_cases import NewCase, offices_for, start_case
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
-from workflows.plans.tracking.waiting_for import By, Mover
+from workflows.plans.tracking.waiting_for import PendingStep, WaitKind
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.validation import NOT_APPROVED
 
@@ -58,8 +58,8 @@ def _found(built: Builder, rule: str) -> list[tuple[str | None, str]]:
 def product(shared_product: Product) -> Product:
     product = shared_product
     own = process("change", "ขอเปลี่ยนแปลงโครงการ").start()
-    own.user_task("ask", name="ยื่นคำขอ", groups=who_of("agency"), form="ask")
-    own.user_task("check", name="ตรวจคำขอ", groups=who_of("province_strategy"), form="check")
+    own.user_task("ask", name="ยื่นคำขอ", groups=assignee_for_role("agency"), form="ask")
+    own.user_task("check", name="ตรวจคำขอ", groups=assignee_for_role("province_strategy"), form="check")
     own.user_task("decide", name="พิจารณาคำขอ", groups=BY_ANSWER, form="two").end()
     with product.engine.unit_of_work() as uow:
         add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="แขวงทางหลวงลำปางที่ 2")
@@ -96,9 +96,9 @@ def test_an_agency_starts_its_own_matter_once_and_no_other(product: Product) -> 
     assert agency.post("/start", sent | {"unit": "TH-50"}).status_code == 422
     assert _as(product, STRATEGY).get("/start?process=change").status_code == 404
     actor = product.holder(f"agency@{office}").actor
-    for matter in (Matter("change", "x", "TH-52", other), Matter("provincial-plan", "x", "TH-52")):
+    for matter in (NewCase("change", "x", "TH-52", other), NewCase("provincial-plan", "x", "TH-52")):
         with pytest.raises(NotAuthorized), product.engine.unit_of_work(actor) as uow:
-            start_matter(uow, matter)
+            start_case(uow, matter)
 
     first, again = agency.post("/start", sent), agency.post("/start", sent)
 
@@ -123,12 +123,12 @@ def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(
 
     office_: Any = product
     address, large = f"/processes/runs/{run}/repair", {"entry": "large", "v:new%3Alarge": "true"}
-    harmless = admin.post(address, chosen(office_, run, "set", entry="what", **{"v:new%3Awhat": "x"}))
-    seen = admin.post(address, chosen(office_, run, "set", **large))
+    harmless = admin.post(address, repair_form(office_, run, "set", entry="what", **{"v:new%3Awhat": "x"}))
+    seen = admin.post(address, repair_form(office_, run, "set", **large))
     assert (harmless.status_code, "data-stays" in harmless.text) == (200, False)
     assert re.search("data-stays.*ยังอยู่กับรองผู้ว่าราชการจังหวัดลำปาง.*ส่งให้ผู้ว่าราชการจังหวัดลำปาง", seen.text)
-    put_right(admin, office_, run, "set", **large)
-    put_right(admin, office_, run, "repeat", to="decide", times="keep")
+    preview_and_repair(admin, office_, run, "set", **large)
+    preview_and_repair(admin, office_, run, "repeat", to="decide", times="keep")
 
     (task,) = product.engine.tasks(instance_id=run)
     assert task.candidate_groups == ("governor@TH-52",)
@@ -140,14 +140,14 @@ def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(
 @pytest.mark.parametrize(
     ("key", "roles", "wrong"),
     [
-        ("own", ['="agency@" + unit', who_of("governor")], [("t0", "agency")]),
-        ("own", [who_of("agency"), who_of("governor"), who_of("nesdc")], []),
-        ("own", [who_of("cluster_head"), who_of("cluster_office")], []),
-        ("own", [who_of("cluster_head"), who_of("governor")], [("t0", "cluster_head")]),
-        ("own", [who_of("agency"), who_of("business")], [("t1", "business")]),
+        ("own", ['="agency@" + unit', assignee_for_role("governor")], [("t0", "agency")]),
+        ("own", [assignee_for_role("agency"), assignee_for_role("governor"), assignee_for_role("nesdc")], []),
+        ("own", [assignee_for_role("cluster_head"), assignee_for_role("cluster_office")], []),
+        ("own", [assignee_for_role("cluster_head"), assignee_for_role("governor")], [("t0", "cluster_head")]),
+        ("own", [assignee_for_role("agency"), assignee_for_role("business")], [("t1", "business")]),
         ("own", ['=if a = true then "nesdc@" + unit else "governor@" + unit'], [("t0", "nesdc")]),
-        ("provincial-plan", [who_of("agency"), who_of("governor")], [("t0", "agency")]),
-        ("cluster-plan", [who_of("governor")], [("t0", "governor")]),
+        ("provincial-plan", [assignee_for_role("agency"), assignee_for_role("governor")], [("t0", "agency")]),
+        ("cluster-plan", [assignee_for_role("governor")], [("t0", "governor")]),
     ],
 )
 def test_a_role_that_its_unit_cannot_have_is_found(key: str, roles: list[str], wrong: list[object]) -> None:
@@ -163,7 +163,7 @@ def test_a_role_that_its_unit_cannot_have_is_found(key: str, roles: list[str], w
     [
         ("provincial-plan", ["governor@TH-52", "nesdc@TH"], ["t0"]),
         ("consultation", ["=convener", '="governor@TH-52"'], ["t1"]),
-        ("own", [who_of("agency"), "governor@TH-52"], ["t1"]),
+        ("own", [assignee_for_role("agency"), "governor@TH-52"], ["t1"]),
         ("own", [STRATEGY, "governor@TH-52"], []),
     ],
 )
@@ -195,9 +195,9 @@ def test_a_draft_of_the_plan_says_beforehand_what_the_law_asks_and_that_it_holds
 
 
 def test_the_editor_reads_the_office_of_a_matter_back() -> None:
-    by_answer = read_by_result(f"=if a = true then {who_of('agency')[1:]} else null")
+    by_answer = read_by_result(f"=if a = true then {assignee_for_role('agency')[1:]} else null")
 
-    assert read_who(who_of("agency")) == ("agency", "starting_office")
+    assert read_assignee(assignee_for_role("agency")) == ("agency", "starting_office")
     assert by_answer is not None
     assert by_answer.cases == {"true": '="agency@" + starting_office'}
 
@@ -240,8 +240,8 @@ def test_the_shipped_processes_have_neither_finding() -> None:
 def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Product, monkeypatch) -> None:
     run = product.engine.start("change", {"unit": "TH-52", "starting_office": "TH-52"})
     (task,) = product.engine.tasks(instance_id=run.id)
-    stuck = Mover("FY/TH-52", "แผน", "TH-52", "FY", By.VACANT, task.name, task.id, task.candidate_groups)
-    monkeypatch.setattr("web.administration.operations.stranded_plans.movers", lambda *_given: [stuck])
+    stuck = PendingStep("FY/TH-52", "แผน", "TH-52", "FY", WaitKind.VACANT, task.name, task.id, task.candidate_groups)
+    monkeypatch.setattr("web.administration.operations.stranded_plans.find_pending_steps", lambda *_given: [stuck])
 
     assert f'href="/processes/runs/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
 

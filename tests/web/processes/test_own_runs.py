@@ -20,7 +20,7 @@ from web.cli import cli
 from workflows import install
 from workflows.core.process_ids import ORDER
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
+from workflows.notifications.messages import list_notifications
 from workflows.processes.definitions import bundle
 
 ADMIN, STRATEGY, GOVERNOR = "system_admin@TH", "province_strategy@TH-52", "governor@TH-52"
@@ -191,7 +191,7 @@ def test_who_has_started_a_matter_hears_that_it_is_back_and_that_it_is_over(prod
     with product.engine.reading() as read:
         told = [
             one.facts
-            for one in page(read.session, product.holder(ADMIN).actor.id)
+            for one in list_notifications(read.session, product.holder(ADMIN).actor.id)
             if one.kind is MessageKind.OWN_MATTER
         ]
     assert [

@@ -15,12 +15,12 @@ from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.paper_records import LoneOffice, ago, decided
 from tests.unit.plans.content.plans import FRAME
-from web.public.outline import Outline
+from web.public.outline import PublicPlanOutline
 from workflows.core.richtext.blocks import Block, Run
 from workflows.data.models import Series
 from workflows.data.releases.commands import withdraw
 from workflows.participation.documents.public_books import PublicBookPrinter
-from workflows.participation.surveys.models import Reply
+from workflows.participation.surveys.models import SurveyReply
 from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.objects.citations import baseline_from
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
@@ -29,7 +29,7 @@ from workflows.plans.content.objects.values import Alignment, Citation, Kind, Li
 from workflows.plans.content.storage.working_copy import new_uid, writing
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.public_book_recall import recall_public_books
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.references.shipped import shipped_trees
 from workflows.simulation.replay.participation.surveys import add_survey
@@ -60,7 +60,7 @@ def submit(office, *bodies):
         for body in bodies:
             copy.add(Item(uid=new_uid(), body=body))
     office.start_after("committee")
-    Press(office.engine, site="").print_due()
+    FormRenderer(office.engine, site="").print_due()
     office.sign_on_paper(dated=ago(10))
 
 
@@ -161,7 +161,9 @@ def test_the_upgrade_closes_only_the_surveys_of_announced_plans(office):
 
     with office.engine.unit_of_work() as uow:
         for survey, days in ((earlier, -60), (later, 1)):
-            uow.session.query(Reply).filter_by(survey_id=survey).update({"recorded_at": uow.now + dt.timedelta(days)})
+            uow.session.query(SurveyReply).filter_by(survey_id=survey).update(
+                {"recorded_at": uow.now + dt.timedelta(days)}
+            )
         runpy.run_path(str(path))["close_surveys"](uow.session.connection(), uow.now)
 
         assert [survey.id for survey in open_surveys(uow.session, office.unit, uow.now)] == [later]
@@ -171,5 +173,5 @@ def test_an_issue_lists_its_projects_before_its_other_parts():
     issue = Item(uid="issue", body=Issue(name="น้ำ"))
     guideline = Item(uid="guideline", parent=issue.uid, body=Guideline(name="เก็บน้ำ"))
     project = Item(uid="project", body=Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, uid=issue.uid),)))
-    (topic,) = Outline(Content(FRAME, [issue, guideline, project]), ReferenceNames()).issues
+    (topic,) = PublicPlanOutline(Content(FRAME, [issue, guideline, project]), ReferenceNames()).issues
     assert [entry.uid for entry in topic.entries] == ["issue", "project", "guideline"]

@@ -20,7 +20,7 @@ from tests.support.product import Product
 from web.plans.attachments import personal_data
 from workflows.core.files.kinds import DOCX, PDF, PNG
 from workflows.core.files.store import DirectoryStore
-from workflows.core.personal_data.documents import DocumentCheck, Finding, check_document
+from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding, check_document
 from workflows.plans.commands import attach_file
 from workflows.plans.states import FileRole
 
@@ -48,7 +48,7 @@ def test_a_pdf_is_searched_page_by_page(tmp_path):
     check = checked(tmp_path, book, PDF)
     name, *numbers = check.findings
     assert (name.text[:5], name.page) == ("นายสม", 3)  # This PDF garbles the other letters.
-    assert numbers == [Finding(PHONE, 3), Finding(ID_NUMBER, 3)]
+    assert numbers == [PersonalDataFinding(PHONE, 3), PersonalDataFinding(ID_NUMBER, 3)]
     assert (check.unread_pages, check.is_read) == ((2,), True)
 
 
@@ -58,10 +58,10 @@ def test_a_word_file_is_searched_across_formatting_and_in_footnotes(tmp_path):
 
 
 def test_a_text_beyond_the_limit_is_cut_off_and_does_not_count_as_read(tmp_path, monkeypatch):
-    monkeypatch.setattr("workflows.core.personal_data.documents._MOST_CHARACTERS", 500)
+    monkeypatch.setattr("workflows.core.personal_data.documents._MAX_CHARACTERS", 500)
     book = word_files.document(word_files.p(f"โทร {PHONE} {CLEAN * 100} {ID_NUMBER}"))
 
-    assert checked(tmp_path, book, DOCX) == DocumentCheck((Finding(PHONE, None),))
+    assert checked(tmp_path, book, DOCX) == DocumentCheck((PersonalDataFinding(PHONE, None),))
 
 
 def test_a_file_without_text_never_counts_as_read(tmp_path):
@@ -95,7 +95,7 @@ def concerns(product, step, code):
 
 
 def test_the_signers_see_the_findings_and_the_book_is_published_unaltered(product, monkeypatch):
-    monkeypatch.setattr(personal_data, "PATIENCE", 60)
+    monkeypatch.setattr(personal_data, "WAIT_SECONDS", 60)
 
     def assert_warned(step):
         (findings,), (unread,) = concerns(product, step, "findings"), concerns(product, step, "unread")

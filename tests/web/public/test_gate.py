@@ -17,13 +17,19 @@ from sqlalchemy import event, select
 
 from engine import Base, Cache
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.participation.opinions import grouped, open_hearing, publish_draft, said, write_draft
+from tests.support.participation.opinions import (
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    publish_draft,
+    write_draft,
+)
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import added
+from tests.support.plans.writing import add_content_object
 from tests.support.product import Product
 from tests.support.simulation.demo import demo_app
 from web.administration.privacy.inventory import BY_TABLE
-from web.administration.privacy.table_descriptions import Sort
+from web.administration.privacy.table_descriptions import ColumnKind
 from web.public import gate
 from workflows.core.richtext.blocks import Block, Run
 from workflows.plans.content import public_editions
@@ -80,7 +86,7 @@ def planted_typed_cell(cell):
 
 def typed_columns(table):
     """Return the columns that people fill, as the privacy inventory lists them. A new column must be listed there."""
-    columns = BY_TABLE[table].of(Sort.TEXT, Sort.NAME) if table in BY_TABLE else []
+    columns = BY_TABLE[table].of(ColumnKind.TEXT, ColumnKind.NAME) if table in BY_TABLE else []
     return {column for column in columns if f"{table}.{column}" not in JSON_OR_EMPTY}
 
 
@@ -190,9 +196,9 @@ def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
 
 
 def test_no_text_field_of_a_published_report_leaks(sqlite_url, tmp_path, monkeypatch):
-    monkeypatch.setattr("web.participation.opinions.report_files.PATIENCE", 120)
+    monkeypatch.setattr("web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
     with closing(open_hearing(sqlite_url, tmp_path)) as product:
-        grouped(product, "ถนน", said(product, "ขอถนน"), "declined")
+        group_opinions(product, "ถนน", enter_opinions(product, "ขอถนน"), "declined")
         product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
         product.act(LAMPANG, "answer")
         product.act(LAMPANG, "publish_answers", {}, "publish")
@@ -206,8 +212,8 @@ def test_a_sealed_draft_is_masked_across_formatting_and_in_searches(sqlite_url, 
     with closing(Product(sqlite_url, tmp_path)) as product:
         write_draft(product)
         runs = (Run(text="ติดต่อ 080-"), Run(text="000", bold=True), Run(text="-0123"))
-        section = added(product, Section(name="ผู้ประสานงาน", blocks=(Block(id="a", runs=runs),)))
-        project = added(product, Project(name=f"โครงการสวน{PLANTED}", reason=f"น้ำท่วมแปลง{PLANTED}"))
+        section = add_content_object(product, Section(name="ผู้ประสานงาน", blocks=(Block(id="a", runs=runs),)))
+        project = add_content_object(product, Project(name=f"โครงการสวน{PLANTED}", reason=f"น้ำท่วมแปลง{PLANTED}"))
         publish_draft(product)
         client = product.app.test_client()
 
@@ -219,7 +225,7 @@ def test_a_sealed_draft_is_masked_across_formatting_and_in_searches(sqlite_url, 
         assert ["โครงการสวน" in shown(q=words) for words in ("น้ำท่วมแปลง", PHONE)] == [True, False]
 
         with product.app.test_request_context(DRAFT), pytest.raises(RuntimeError, match="masked"):
-            gate.pass_gate(Response(PHONE, mimetype="text/csv"))
+            gate.mask_response(Response(PHONE, mimetype="text/csv"))
 
 
 @pytest.mark.parametrize(
@@ -237,7 +243,7 @@ def test_a_sealed_draft_is_masked_across_formatting_and_in_searches(sqlite_url, 
 )
 def test_a_masked_paragraph_keeps_its_formatting(markup, expected):
     with Flask(__name__).test_request_context():
-        assert gate.pass_gate(Response(f"<p>{markup}</p>")).get_data(as_text=True) == f"<p>{expected}</p>"
+        assert gate.mask_response(Response(f"<p>{markup}</p>")).get_data(as_text=True) == f"<p>{expected}</p>"
 
 
 @pytest.mark.parametrize(
@@ -255,7 +261,7 @@ def test_a_masked_paragraph_keeps_its_formatting(markup, expected):
 def test_a_link_with_personal_data_is_left_out(url, stays):
     markup = f'<a href="{escape(url)}" rel="nofollow">ที่มา</a>'
     with Flask(__name__).test_request_context():
-        shown = gate.pass_gate(Response(markup)).get_data(as_text=True)
+        shown = gate.mask_response(Response(markup)).get_data(as_text=True)
         assert shown == (markup if stays else '<a rel="nofollow">ที่มา</a>')
         assert gate.masked({"url": url}) == {"url": url if stays else ""}
 

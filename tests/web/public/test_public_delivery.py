@@ -17,22 +17,22 @@ from tests.support.budget.progress import report
 from tests.support.budget.promises import promise, resolve
 from tests.support.budget.summary import record_spending
 from tests.support.budget.visits import visit
-from tests.support.participation.opinions import WEIR, open_hearing, said, uid_of
+from tests.support.participation.opinions import WEIR, enter_opinions, open_hearing, uid_of
 from workflows import install
 from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.action_plans.proposals.copy_projects import pick
+from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import State, StatementKind
-from workflows.budget.ledger.years import activities_of, amend_project, row_of
+from workflows.budget.ledger.states import ProjectState, StatementKind
+from workflows.budget.ledger.years import activities_of, amend_project, load_project_row
 from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
 from workflows.budget.monitoring.releases.models import DeliveryRelease
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.budget.monitoring.visits.models import Photo
 from workflows.budget.monitoring.visits.photos import withdraw_approval
-from workflows.budget.monitoring.year_end.commands import release
+from workflows.budget.monitoring.year_end.commands import release_leftover
 from workflows.core.calendar import day_of
-from workflows.participation.opinions.intake.receipts import hashed
+from workflows.participation.opinions.intake.receipts import hash_code
 from workflows.participation.opinions.models import Receipt
 from workflows.plans.content.commands import change
 from workflows.plans.content.objects.rule_facts import Facts, Works
@@ -110,7 +110,9 @@ def test_only_the_previewed_snapshot_is_public_until_it_is_withdrawn(office):
         assert len(uow.session.scalars(select(DeliveryRelease)).all()) == 1
         report(uow, year, "road", percent=100)
         record_spending(uow, year)
-        amend_project(uow, 1, row_of(uow.session, uow.session.get(YearProject, 2)), state=State.CANCELLED)
+        amend_project(
+            uow, 1, load_project_row(uow.session, uow.session.get(YearProject, 2)), state=ProjectState.CANCELLED
+        )
     assert [office.get(one).text for one in ADDRESSES] == before
     assert find(planner.get(STAFF), "//@data-release") == ["older"]
     planner.post(STAFF, previewed(planner))
@@ -178,7 +180,7 @@ def fund_by_action_plan(product, uid):
         key = open_action_plans(uow, 2571, units, envelopes={"TH-52": 50 * MILLION}) + "/TH-52"
     product.act(key, "call")
     with product.engine.unit_of_work(product.holder("province_strategy@TH-52").actor) as uow:
-        pick(uow, key, [uid])
+        propose_from_plan(uow, key, [uid])
         item = working_copy(uow, key).items[uid]
         request = replace(item.body.request, facts=Facts(works=Works.OTHER))
         change(uow, key, uid, replace(item.body, name=f"{WEIR} อำเภอเถิน", request=request), revision=item.revision)
@@ -195,12 +197,12 @@ def fund_by_action_plan(product, uid):
 @pytest.mark.parametrize("fund", [fund_by_sheet, fund_by_action_plan])
 def test_a_receipt_leads_through_the_plan_and_the_budget_to_the_finished_work(database_url, tmp_path, fund):
     with closing(open_hearing(database_url, tmp_path)) as product:
-        get, uid, opinions = product.app.test_client().get, uid_of(product, WEIR), said(product, "ขอเพิ่มงบฝาย")
+        get, uid, opinions = product.app.test_client().get, uid_of(product, WEIR), enter_opinions(product, "ขอเพิ่มงบฝาย")
         promise(product, opinions)
         resolve(product, "approve")
         fund(product, uid)
         with product.engine.unit_of_work() as uow:
-            uow.session.add(Receipt(opinion_id=opinions[0], code_hash=hashed(CODE)))
+            uow.session.add(Receipt(opinion_id=opinions[0], code_hash=hash_code(CODE)))
             record_reports(uow, 1, [NewReport(1, day_of(uow.now), percent=100)])
         assert find(get(f"/p/receipt/{CODE}"), "//*[@data-promises]") == []
         with product.engine.unit_of_work() as uow:
@@ -238,7 +240,7 @@ def test_totals_say_how_much_of_the_uncommitted_money_is_left_over(office):
     assert bar == {"is-paid": "53.6%", "is-committed": "28.6%", "is-uncommitted": "17.9%"}
     assert office.get(f"{YEAR}.json").json["total"]["uncommitted_baht"] == 250_000
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        release(uow, 1, {1: 50_000_00}, "งานเสร็จแล้ว")
+        release_leftover(uow, 1, {1: 50_000_00}, "งานเสร็จแล้ว")
         release_year(uow, 1)
     assert find(office.get(YEAR), "//*[@data-amount]/text()") == expected
     assert " 50,000 " in find(office.get(YEAR), "string(//*[@data-unused])")

@@ -13,13 +13,22 @@ import pytest
 from lxml import html
 
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.participation.opinions import CHAPTER, ISSUE, ROAD, WEIR, at_work, open_hearing, said, uid_of
+from tests.support.participation.opinions import (
+    CHAPTER,
+    ISSUE,
+    ROAD,
+    WEIR,
+    enter_opinions,
+    open_hearing,
+    round_transaction,
+    uid_of,
+)
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import WRITERS, added
+from tests.support.plans.writing import WRITERS, add_content_object
 from tests.support.security.permissions import PDF
 from web import create_app
-from web.benchmarks.application.public import first_view, put_before_public
-from web.benchmarks.workloads.content_office import Office
+from web.benchmarks.application.public import first_view, publish_sample_plans
+from web.benchmarks.workloads.content_office import ContentOffice
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.public import posters
@@ -32,7 +41,7 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Answer, Money, Place
 from workflows.plans.content.storage.working_copy import uid_of as made_uid
-from workflows.plans.models import LeftOutStep, Opinion
+from workflows.plans.models import Opinion, SkippedPlanStep
 from workflows.plans.states import FileRole, OpinionState
 
 HOME = "/p/TH-52"
@@ -103,7 +112,7 @@ def test_it_is_the_same_thai_page_for_everybody_and_may_be_kept(hearing):
 
 
 def test_the_sealed_draft_has_a_button_at_each_paragraph_and_nothing_of_the_working_copy(hearing):
-    later, chapter = added(hearing, Project(name="โครงการที่ยังร่างอยู่")), uid_of(hearing, CHAPTER)
+    later, chapter = add_content_object(hearing, Project(name="โครงการที่ยังร่างอยู่")), uid_of(hearing, CHAPTER)
 
     assert read(hearing, f"{ROUND}/draft", "//li//strong") == [f"1. {ISSUE}", "โครงการทั้งหมด", CHAPTER]
     buttons = read(hearing, f"{ROUND}/draft?topic={chapter}", "//div[@class='say']//a/@href")
@@ -116,9 +125,9 @@ def test_the_sealed_draft_has_a_button_at_each_paragraph_and_nothing_of_the_work
 
 def test_only_released_texts_are_shown_and_all_are_counted(hearing):
     weir = uid_of(hearing, WEIR)
-    shown, *_unread = said(hearing, "ขอฝาย โทร 0812345678", "ลับหนึ่ง", "ลับสอง", about=weir, speaker="ลับสาม")
-    others = [said(hearing, "ลับสี่", state=one)[0] for one in OpinionState if one is not OpinionState.IN]
-    with at_work(hearing) as (uow, _round):
+    shown, *_unread = enter_opinions(hearing, "ขอฝาย โทร 0812345678", "ลับหนึ่ง", "ลับสอง", about=weir, speaker="ลับสาม")
+    others = [enter_opinions(hearing, "ลับสี่", state=one)[0] for one in OpinionState if one is not OpinionState.IN]
+    with round_transaction(hearing) as (uow, _round):
         for one in (shown, *others):
             uow.session.get(Opinion, one).public_text = "<b>ขอฝาย</b>" if one == shown else "ลับห้า"
 
@@ -129,11 +138,11 @@ def test_only_released_texts_are_shown_and_all_are_counted(hearing):
 
 
 def test_a_skip_is_said_openly_and_a_round_that_was_never_opened_shows_nothing_else(hearing):
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         people = dict.fromkeys(("task_id", "body", "asked_by", "approved_by", "capacity"), "somebody")
         why = {"reason": "อุทกภัยใหญ่", "legal_basis": "มติ ครม.", "at": uow.now}
         run = {"business_key": LAMPANG, "instance_id": round_.consultation.process_instance_id}
-        uow.session.add(LeftOutStep(element_id="answer", name="ตอบความเห็น", **run, **why, **people))
+        uow.session.add(SkippedPlanStep(element_id="answer", name="ตอบความเห็น", **run, **why, **people))
     told = [
         "เมื่อวันที่ 2 มีนาคม 2569 แผนนี้ข้ามขั้นตอน “ตอบความเห็น” เป็นกรณีพิเศษ",
         "เหตุผล: อุทกภัยใหญ่",
@@ -141,7 +150,7 @@ def test_a_skip_is_said_openly_and_a_round_that_was_never_opened_shows_nothing_e
     ]
     assert read(hearing, HOME, "//main/div/p") == read(hearing, ROUND, "//main/div/p") == told
 
-    with at_work(hearing) as (_uow, round_):
+    with round_transaction(hearing) as (_uow, round_):
         round_.consultation.window_opens_at = round_.consultation.window_closes_at = None
 
     assert read(hearing, HOME, "//main/div/p") == told[::2]
@@ -189,10 +198,10 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
         "เขียนความเห็น เรื่องใดก็ได้",
     ]
     assert read(product, f"{ROUND}/forum", "//dd") == ["วันพฤหัสบดีที่ 12 มีนาคม 2569 09:30 น.", "หอประชุม · ประชุมทางออนไลน์ได้"]
-    with at_work(product) as (_uow, round_):
+    with round_transaction(product) as (_uow, round_):
         round_.consultation.place = "หอประชุม และ meet.example.org/987"
     assert read(product, f"{ROUND}/forum", "//dd[2]") == ["ประชุมทางออนไลน์ได้"]
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         set_withheld(uow, round_.document, 1, withholds=True, reason="ผิดไฟล์")
     assert served() == []
 
@@ -215,8 +224,8 @@ def test_drafters_say_who_may_come_and_overwrite_no_colleague(hearing):
 
 
 def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monkeypatch):
-    monkeypatch.setattr(posters, "MOST_A_MINUTE", 3)
-    with at_work(hearing) as (uow, round_):
+    monkeypatch.setattr(posters, "MAX_RENDERS_PER_MINUTE", 3)
+    with round_transaction(hearing) as (uow, round_):
         forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"), revision=0)
     (picture,) = read(hearing, HOME, "//meta[@property='og:image']/@content")
 
@@ -243,7 +252,7 @@ def test_approved_projects_are_summed_by_district(unstaffed):
         money = (Money(year=2028, satang=int(millions * 10**8)),)
         yield Item(uid=made_uid("test", "activity", at), parent=uid, body=Activity(name="สร้าง", money=money))
 
-    office = Office(unstaffed.engine)
+    office = ContentOffice(unstaffed.engine)
     office.announce(
         office.plan([*project(1, WEIR, 10, "520501"), *project(2, ROAD, 2.5, "5205", "5208"), *project(3, "อบรม", 0.5)])
     )
@@ -261,7 +270,7 @@ def test_approved_projects_are_summed_by_district(unstaffed):
 
 
 def test_no_first_view_weighs_more_than_60_kb_and_pages_leave_out_nothing(unstaffed):
-    pages = put_before_public(unstaffed.engine, 100, 1)
+    pages = publish_sample_plans(unstaffed.engine, 100, 1)
 
     sizes = [
         first_view(lambda one: get(unstaffed, one, **{"Accept-Encoding": "gzip"}).data, page).size for page in pages

@@ -11,13 +11,13 @@ from tests.support.plans.paper_records import LoneOffice, ago
 from web.api.application import create_api
 from web.api.common.authentication import _PUBLIC
 from web.core.composition import EXTENSION
-from web.core.permissions.route_guards import Kind, access_of
+from web.core.permissions.route_guards import AccessLevel, access_of
 from web.plans.documents import verification
 from web.simulation.demo.views import blueprint as demo_blueprint
 from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_OUTPUT
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.models import Edition
 
 PHONE = "080-000-0123"
@@ -68,7 +68,7 @@ def office(sqlite_url, tmp_path):
 
 
 def is_public(app, endpoint):
-    return access_of(app, endpoint).kind is Kind.PUBLIC or hasattr(app.view_functions[endpoint], _PUBLIC)
+    return access_of(app, endpoint).kind is AccessLevel.PUBLIC or hasattr(app.view_functions[endpoint], _PUBLIC)
 
 
 def is_gated(app, rule):
@@ -94,16 +94,18 @@ def test_the_check_page_masks_a_typed_reference_and_keeps_its_hashes(office, mon
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         commands.add(uow, office.key, Project(name="ฝาย"))
     office.start_after("committee")
-    Press(office.engine, site="").print_due()
+    FormRenderer(office.engine, site="").print_due()
     office.sign_on_paper(dated=ago(10), number=f"นน 0017.2/900 นายสมมติ ทดลองดี โทร {PHONE}")
     content_hash = "a0812345678".ljust(64, "b")
     file_hash = "a0898765432".ljust(64, "b")
-    checked = verification.checked
+    checked = verification.find_editions_by_code
 
     def with_hashes_like_phone_numbers(session, code):
-        return [replace(found, sha256=content_hash, papers={"PDF": file_hash}) for found in checked(session, code)]
+        return [
+            replace(found, sha256=content_hash, document_hashes={"PDF": file_hash}) for found in checked(session, code)
+        ]
 
-    monkeypatch.setattr(verification, "checked", with_hashes_like_phone_numbers)
+    monkeypatch.setattr(verification, "find_editions_by_code", with_hashes_like_phone_numbers)
     page = html.fromstring(office.app.test_client().get(f"/check/{office.rows(Edition)[0].hash}").text)
 
     assert f"นน 0017.2/900 {NO_NAME} โทร {NO_NUMBER}" in page.xpath("string(//*[@data-provenance])")

@@ -4,15 +4,23 @@ from contextlib import closing
 
 import pytest
 
-from tests.support.participation.opinions import ISSUE, WEIR, at_work, grouped, open_hearing, said, uid_of
+from tests.support.participation.opinions import (
+    ISSUE,
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    round_transaction,
+    uid_of,
+)
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import cited_indicator
-from tests.support.plans.writing import added, content_of
+from tests.support.plans.writing import add_content_object, content_of
 from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import named_subject
-from workflows.participation.opinions.answers.effects import name_effect
-from workflows.participation.opinions.answers.redaction import strike
-from workflows.participation.opinions.answers.report import rows_of
+from workflows.participation.opinions.answers.effects import add_effect
+from workflows.participation.opinions.answers.redaction import redact_phrase
+from workflows.participation.opinions.answers.report import answer_rows
 from workflows.participation.opinions.answers.unreleased_baselines import UNRELEASED
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.values import Kind, Link
@@ -30,13 +38,15 @@ def hearing(sqlite_url, tmp_path):
 @pytest.mark.parametrize("released", [True, False])
 def test_an_answer_quotes_a_baseline_only_if_it_is_released(hearing, released):
     project = uid_of(hearing, WEIR)
-    indicator = added(hearing, cited_indicator(hearing.engine, {"2025": 86_247}, "2025", released=released), project)
-    group = grouped(hearing, "สุขภาพ", said(hearing, "ขอให้วัดจำนวนผู้ป่วย"), "accepted")
+    indicator = add_content_object(
+        hearing, cited_indicator(hearing.engine, {"2025": 86_247}, "2025", released=released), project
+    )
+    group = group_opinions(hearing, "สุขภาพ", enter_opinions(hearing, "ขอให้วัดจำนวนผู้ป่วย"), "accepted")
 
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         for uid in (indicator, project):
-            name_effect(uow, round_, Effect(group_id=group, kind="changed", uid=uid))
-        report = repr(rows_of(uow.session, round_))
+            add_effect(uow, round_, Effect(group_id=group, kind="changed", uid=uid))
+        report = repr(answer_rows(uow.session, round_))
 
     assert (report.count("86,247"), report.count(UNRELEASED)) == ((2, 0) if released else (0, 2))
 
@@ -44,15 +54,15 @@ def test_an_answer_quotes_a_baseline_only_if_it_is_released(hearing, released):
 @pytest.mark.parametrize("is_struck", [True, False])
 def test_removing_a_name_from_an_answer_recalls_the_public_book(hearing, is_struck):
     name = "สมศักดิ์ สมมติ"
-    group = grouped(hearing, "ฝาย", said(hearing, "ขอฝายเพิ่ม"), "accepted", f"สร้างในที่ดินของ {name} ได้")
-    with at_work(hearing) as (uow, round_):
+    group = group_opinions(hearing, "ฝาย", enter_opinions(hearing, "ขอฝายเพิ่ม"), "accepted", f"สร้างในที่ดินของ {name} ได้")
+    with round_transaction(hearing) as (uow, round_):
         uow.session.add(
             PublicBook(document_id=round_.document.id, stamp="printed", turn=0, attempts=0, changed_at=uow.now)
         )
 
-    with at_work(hearing, "province_strategy@TH-52" if is_struck else "system_admin@TH") as (uow, round_):
+    with round_transaction(hearing, "province_strategy@TH-52" if is_struck else "system_admin@TH") as (uow, round_):
         if is_struck:
-            strike(uow, round_, group, name)
+            redact_phrase(uow, round_, group, name)
         else:
             anonymise(uow, named_subject(name), reason="on request")
 
@@ -68,7 +78,7 @@ def test_opinions_name_an_issue_by_its_number(hearing):
 
 
 def test_money_is_listed_in_the_order_of_the_issues(hearing):
-    for uid in (added(hearing, Issue(name="ป่า")), uid_of(hearing, ISSUE)):
-        added(hearing, Project(name="โครงการ", links=(Link(kind=Kind.ISSUE, uid=uid),)))
+    for uid in (add_content_object(hearing, Issue(name="ป่า")), uid_of(hearing, ISSUE)):
+        add_content_object(hearing, Project(name="โครงการ", links=(Link(kind=Kind.ISSUE, uid=uid),)))
 
     assert [name for name, _satang in money_by_issues(content_of(hearing), str)] == [f"1. {ISSUE}", "2. ป่า", None]

@@ -14,7 +14,7 @@ from sqlalchemy import select, update
 
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.cli.context import opened, read_settings
+from web.cli.context import open_installation, read_settings
 from web.cli.demo_processes import StallDetector
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings, SettingsError
@@ -22,7 +22,7 @@ from web.core.outbound.smtp import read_address, send
 from web.simulation.demo.people import PLANNER
 from web.simulation.demo.views import PAGE_SIZE
 from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications.models import Delivery
 from workflows.simulation.demo.build import DemoRefused
 from workflows.simulation.replay.people import office_holder
@@ -96,7 +96,9 @@ def test_one_click_delivers_an_escalation_whose_link_opens_the_plan(app, parts, 
 
 def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
     with parts.engine.unit_of_work() as uow:
-        uow.session.execute(update(Clock).where(Clock.process_id != "committee-meeting").values(next_at=None))
+        uow.session.execute(
+            update(TaskDeadline).where(TaskDeadline.process_id != "committee-meeting").values(next_at=None)
+        )
     browser = new_browser(app)
     browser.post("/demo/clock", {"to": "escalation", "language": "en"})
     email = emails(browser)[0]
@@ -113,13 +115,13 @@ def test_a_jump_keeps_the_visitor_signed_in_and_a_new_worker_has_the_same_time(v
 
     assert visitor.get("/tasks").status_code == 200
     set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
-    with opened() as worker:
+    with open_installation() as worker:
         assert f"{worker.clock.now().astimezone(BANGKOK):%F %H}" == "2026-10-05 09"
 
 
 def test_without_a_deadline_to_escalate_the_page_says_so(visitor, parts):
     with parts.engine.unit_of_work() as uow:
-        uow.session.execute(update(Clock).values(next_at=None))
+        uow.session.execute(update(TaskDeadline).values(next_at=None))
 
     assert "No deadline is about" in visitor.post("/demo/clock", {"to": "escalation"}, follow_redirects=True).text
 
@@ -188,7 +190,7 @@ def test_a_real_installation_has_no_demo_tools(sqlite_url, tmp_path, monkeypatch
     with pytest.raises(DemoRefused):
         make_application(replace(settings, demo=True))
     set_demo_environment(monkeypatch, sqlite_url, tmp_path)
-    with pytest.raises(DemoRefused), opened():  # as the worker and the other commands open it
+    with pytest.raises(DemoRefused), open_installation():  # as the worker and the other commands open it
         pass
 
 

@@ -12,7 +12,7 @@ from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import Browser, Office
 from tests.web.simulation.test_trial_pages import BEGINNING, Trial
 from web.processes.test_runs.scenario_labels import difference_sentences
-from workflows.simulation.test_runs.outcomes import Difference, What
+from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 
 EARLIER_AGAIN = "“ยกร่างแผน” ครบกำหนดวันที่ 22 เมษายน 2569 เดิมวันที่ 28 เมษายน 2569"
 
@@ -202,10 +202,10 @@ def test_a_scenario_can_be_looked_at_and_taken_out(admin: Browser, office: Offic
 
 def test_what_has_changed_is_told_in_thai_the_end_first_and_steps_together(office: Office) -> None:
     found = [
-        Difference(What.UNDONE, count=21),
-        Difference(What.LEFT_OUT, "มติ ก.บ.จ."),
-        Difference(What.LEFT_OUT, "ลงนามส่งแผน"),
-        Difference(What.ENDS_NOT, before=dt.date(2027, 8, 4)),
+        OutcomeDifference(DifferenceKind.UNDONE, count=21),
+        OutcomeDifference(DifferenceKind.LEFT_OUT, "มติ ก.บ.จ."),
+        OutcomeDifference(DifferenceKind.LEFT_OUT, "ลงนามส่งแผน"),
+        OutcomeDifference(DifferenceKind.ENDS_NOT, before=dt.date(2027, 8, 4)),
     ]
 
     with office.app.test_request_context(), force_locale("th"):

@@ -20,45 +20,45 @@ from web.core.permissions.access_terms import (
     NO_POSITION,
     PROVINCE,
     SIGNED_IN,
-    Answer,
-    Thing,
+    AccessTarget,
+    ExpectedResponse,
 )
-from web.core.text.escalation import role_words
+from web.core.text.escalation import role_display_name
 from workflows.organization.roles import ROLES
 
-MOST_MISSING: Final = 2
-ANSWERS: Final[dict[Answer, LazyString]] = {
-    Answer.YES: _l("allowed"),
-    Answer.CHECKED: _l("allowed, but the input is rejected"),
-    Answer.CONFLICT: _l("conflict: already finished or changed"),
-    Answer.FORBIDDEN: _l("denied in this position"),
-    Answer.UNKNOWN: _l("not found"),
-    Answer.SIGN_IN: _l("asked to sign in"),
+MAX_EXCEPTIONS: Final = 2
+ANSWERS: Final[dict[ExpectedResponse, LazyString]] = {
+    ExpectedResponse.YES: _l("allowed"),
+    ExpectedResponse.CHECKED: _l("allowed, but the input is rejected"),
+    ExpectedResponse.CONFLICT: _l("conflict: already finished or changed"),
+    ExpectedResponse.FORBIDDEN: _l("denied in this position"),
+    ExpectedResponse.UNKNOWN: _l("not found"),
+    ExpectedResponse.SIGN_IN: _l("asked to sign in"),
 }
-THINGS: Final[dict[Thing, LazyString]] = {
-    Thing.NOTHING: _l("the page"),
-    Thing.OWN_TASK: _l("a task assigned to you"),
-    Thing.OPEN_TASK: _l("an unclaimed task of your office"),
-    Thing.COLLEAGUES_TASK: _l("a task that a colleague of the office has"),
-    Thing.NEXT_STEP: _l("the next step, with another office, after your own"),
-    Thing.FINISHED_TASK: _l("a task you have completed"),
-    Thing.OTHER_OFFICES_TASK: _l("a task of another office, of work in which you had no part"),
-    Thing.FAR_TASK: _l("a task of the same office in another province"),
-    Thing.OWN_PLAN: _l("the plan of your province"),
-    Thing.CLUSTERS_PLAN: _l("the plan of your cluster"),
-    Thing.NEIGHBOURS_PLAN: _l("the plan of another province of the cluster"),
-    Thing.PLAN_IN_REGION: _l("a plan of another cluster of the region"),
-    Thing.FAR_PLAN: _l("a plan of another region"),
-    Thing.FINISHED_PLAN: _l("a plan of your province that is finished"),
-    Thing.FOREIGN_PART: _l("a part of another plan, asked for under your own"),
-    Thing.CYCLE: _l("a cycle in which your unit takes part"),
-    Thing.FINISHED_CYCLE: _l("an earlier cycle of your province alone"),
-    Thing.FAR_CYCLE: _l("a cycle of another region alone"),
-    Thing.OWN_RECORD: _l("your own"),
-    Thing.FOREIGN_RECORD: _l("somebody else's"),
-    Thing.KNOWN: _l("one that exists"),
-    Thing.UNKNOWN: _l("one that does not exist"),
-    Thing.UNKNOWN_PLAN: _l("of a plan that does not exist"),
+THINGS: Final[dict[AccessTarget, LazyString]] = {
+    AccessTarget.NOTHING: _l("the page"),
+    AccessTarget.OWN_TASK: _l("a task assigned to you"),
+    AccessTarget.OPEN_TASK: _l("an unclaimed task of your office"),
+    AccessTarget.COLLEAGUES_TASK: _l("a task that a colleague of the office has"),
+    AccessTarget.NEXT_STEP: _l("the next step, with another office, after your own"),
+    AccessTarget.FINISHED_TASK: _l("a task you have completed"),
+    AccessTarget.OTHER_OFFICES_TASK: _l("a task of another office, of work in which you had no part"),
+    AccessTarget.FAR_TASK: _l("a task of the same office in another province"),
+    AccessTarget.OWN_PLAN: _l("the plan of your province"),
+    AccessTarget.CLUSTERS_PLAN: _l("the plan of your cluster"),
+    AccessTarget.NEIGHBOURS_PLAN: _l("the plan of another province of the cluster"),
+    AccessTarget.PLAN_IN_REGION: _l("a plan of another cluster of the region"),
+    AccessTarget.FAR_PLAN: _l("a plan of another region"),
+    AccessTarget.FINISHED_PLAN: _l("a plan of your province that is finished"),
+    AccessTarget.FOREIGN_PART: _l("a part of another plan, asked for under your own"),
+    AccessTarget.CYCLE: _l("a cycle in which your unit takes part"),
+    AccessTarget.FINISHED_CYCLE: _l("an earlier cycle of your province alone"),
+    AccessTarget.FAR_CYCLE: _l("a cycle of another region alone"),
+    AccessTarget.OWN_RECORD: _l("your own"),
+    AccessTarget.FOREIGN_RECORD: _l("somebody else's"),
+    AccessTarget.KNOWN: _l("one that exists"),
+    AccessTarget.UNKNOWN: _l("one that does not exist"),
+    AccessTarget.UNKNOWN_PLAN: _l("of a plan that does not exist"),
 }
 HEADINGS: Final[dict[str, LazyString]] = {
     "everybody": _l("Open to everybody"),
@@ -82,43 +82,43 @@ _GROUPS: Final[tuple[tuple[frozenset[str], LazyString], ...]] = (
     (GUESTS, _l("agencies, local governments, civil society and business of the province")),
     (CLUSTER, _l("the cluster")),
 )
-_BESIDE: Final[dict[str, LazyString]] = {
+_OTHER_USER_LABELS: Final[dict[str, LazyString]] = {
     ELSEWHERE: _l("the same roles in other provinces"),
     NO_POSITION: _l("those without a position, or whose acting order has expired"),
     ANONYMOUS: _l("those who have not signed in, and disabled accounts"),
 }
 
 
-def standings() -> dict[str, str]:
+def user_category_labels() -> dict[str, str]:
     """Return the label of each user category: the roles, and special cases such as anonymous users."""
-    return {code: _name(code) for code in (*ROLES, *_BESIDE)}
+    return {code: _category_label(code) for code in (*ROLES, *_OTHER_USER_LABELS)}
 
 
-def who_words(standings: Collection[str]) -> str:
+def describe_user_categories(categories: Collection[str]) -> str:
     """Describe a set of user categories, using group names with exceptions where possible."""
-    remaining = set(standings)
+    remaining = set(categories)
     labels = []
     group_name = next((name for members, name in _GROUPS if members == remaining), None)
     if group_name is not None:
         return str(group_name)
     for members, name in _GROUPS:
         missing = members - remaining
-        if not members & remaining or len(missing) > MOST_MISSING or len(missing) >= len(members & remaining):
+        if not members & remaining or len(missing) > MAX_EXCEPTIONS or len(missing) >= len(members & remaining):
             continue
-        labels.append(_except(str(name), missing))
+        labels.append(_group_with_exceptions(str(name), missing))
         remaining -= members
-    labels += [_name(code) for code in (*ROLES, *_BESIDE) if code in remaining]
+    labels += [_category_label(code) for code in (*ROLES, *_OTHER_USER_LABELS) if code in remaining]
     return ", ".join(labels)
 
 
-def _except(name: str, missing: Collection[str]) -> str:
+def _group_with_exceptions(name: str, missing: Collection[str]) -> str:
     if not missing:
         return name
-    others = ", ".join(_name(code) for code in (*ROLES, *_BESIDE) if code in missing)
+    others = ", ".join(_category_label(code) for code in (*ROLES, *_OTHER_USER_LABELS) if code in missing)
     return str(_("%(group)s except %(others)s", group=name, others=others))
 
 
-def _name(code: str) -> str:
-    if code in _BESIDE:
-        return str(_BESIDE[code])
-    return role_words(code)
+def _category_label(code: str) -> str:
+    if code in _OTHER_USER_LABELS:
+        return str(_OTHER_USER_LABELS[code])
+    return role_display_name(code)

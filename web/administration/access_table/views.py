@@ -10,12 +10,18 @@ from flask import Blueprint, current_app, render_template, request
 from flask_babel import LazyString
 from flask_login import current_user
 
-from web.administration.access_table.labels import ANSWERS, HEADINGS, THINGS, standings, who_words
+from web.administration.access_table.labels import (
+    ANSWERS,
+    HEADINGS,
+    THINGS,
+    describe_user_categories,
+    user_category_labels,
+)
 from web.core.pagination import offset_page
 from web.core.permissions.access_expectations import expected_routes
-from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, Answer, Line, Route
+from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, AccessLine, ExpectedResponse, Route
 from web.core.permissions.route_guards import oversees
-from workflows.organization.authority import may
+from workflows.organization.authority import may_perform
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 ROUTES_PER_PAGE = 25
@@ -24,43 +30,43 @@ blueprint = Blueprint("rights", __name__)
 
 
 @dataclass(frozen=True, slots=True)
-class ShownAnswer:
+class ResponseView:
     """A response of a route, and a description of the users who get it."""
 
-    answer: Answer
+    answer: ExpectedResponse
     text: LazyString
-    who: str
+    audience: str
 
 
 @dataclass(frozen=True, slots=True)
-class ShownLine:
+class AccessRuleView:
     """The responses that a route gives for one kind of object."""
 
     thing: LazyString
-    answers: Sequence[ShownAnswer]
+    answers: Sequence[ResponseView]
 
 
 @dataclass(frozen=True, slots=True)
-class ShownPage:
+class RouteView:
     """One URL and HTTP method in the access table, with its rules."""
 
     method: str
     address: str
     does: LazyString
     trace: LazyString | None
-    lines: Sequence[ShownLine]
+    lines: Sequence[AccessRuleView]
 
 
 @dataclass(frozen=True, slots=True)
-class Room:
+class RouteSection:
     """The routes under one heading."""
 
     code: str
     name: LazyString
-    pages: Sequence[ShownPage]
+    pages: Sequence[RouteView]
 
 
-def addresses() -> dict[tuple[str, str], str]:
+def url_patterns() -> dict[tuple[str, str], str]:
     """Return the application's URL patterns by HTTP method and endpoint."""
     return {
         (method, rule.endpoint): rule.rule
@@ -75,10 +81,10 @@ def sorted_by_heading(routes: Sequence[Route]) -> tuple[Route, ...]:
     return tuple(route for heading in HEADINGS for route in routes if route.heading == heading)
 
 
-def rooms(routes: Sequence[Route], urls: Mapping[tuple[str, str], str], who: str) -> list[Room]:
+def group_by_heading(routes: Sequence[Route], urls: Mapping[tuple[str, str], str], role: str) -> list[RouteSection]:
     """Group sorted routes by heading. If `role` is given, show only the responses for that role."""
     return [
-        Room(code, HEADINGS[code], [_page(route, urls, who) for route in section_routes])
+        RouteSection(code, HEADINGS[code], [_route_view(route, urls, role) for route in section_routes])
         for code, section_routes in groupby(routes, lambda route: route.heading)
     ]
 
@@ -91,27 +97,27 @@ def first_pages(routes: Sequence[Route]) -> dict[str, int]:
     return pages
 
 
-def _page(route: Route, places: Mapping[tuple[str, str], str], who: str) -> ShownPage:
-    return ShownPage(
+def _route_view(route: Route, urls: Mapping[tuple[str, str], str], role: str) -> RouteView:
+    return RouteView(
         route.method,
-        places.get((route.method, route.endpoint), ""),
+        urls.get((route.method, route.endpoint), ""),
         route.does,
         route.trace,
-        [ShownLine(THINGS[rule.thing], _answers(rule, who)) for rule in route.lines],
+        [AccessRuleView(THINGS[rule.thing], _response_views(rule, role)) for rule in route.lines],
     )
 
 
-def _answers(rule: Line, role: str) -> list[ShownAnswer]:
+def _response_views(rule: AccessLine, role: str) -> list[ResponseView]:
     if role:
         answer = rule.answer(role)
-        return [ShownAnswer(answer, ANSWERS[answer], "")]
-    categories_by_answer: dict[Answer, set[str]] = {}
+        return [ResponseView(answer, ANSWERS[answer], "")]
+    categories_by_answer: dict[ExpectedResponse, set[str]] = {}
     for category in EVERYBODY:
         categories_by_answer.setdefault(rule.answer(category), set()).add(category)
     # Responses that only anonymous users get are omitted, because a note above the table covers them.
     return [
-        ShownAnswer(answer, ANSWERS[answer], who_words(categories_by_answer[answer]))
-        for answer in Answer
+        ResponseView(answer, ANSWERS[answer], describe_user_categories(categories_by_answer[answer]))
+        for answer in ExpectedResponse
         if answer in categories_by_answer and categories_by_answer[answer] != {ANONYMOUS}
     ]
 
@@ -120,20 +126,20 @@ def _answers(rule: Line, role: str) -> list[ShownAnswer]:
 @oversees
 def index() -> str:
     """Show one page of the table, for all roles or for the one that the query names."""
-    categories = standings()
+    categories = user_category_labels()
     requested_category = request.args.get("who", "")
     role = requested_category if requested_category in categories else ""
     routes = sorted_by_heading(expected_routes())
     page = offset_page("page", len(routes), size=ROUTES_PER_PAGE)
     return render_template(
         "rights/index.html",
-        rooms=rooms(page.slice(routes), addresses(), role),
+        rooms=group_by_heading(page.slice(routes), url_patterns(), role),
         pagination=page,
         headings=HEADINGS,
         first_pages=first_pages(routes),
         standings=categories,
         who=role,
-        may_appoint=may("appoint", current_user.actor.groups),
+        may_appoint=may_perform("appoint", current_user.actor.groups),
         routes=len(routes),
         lines=sum(len(route.lines) for route in routes),
     )

@@ -14,72 +14,72 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM
-from web.administration.audit.forms import Asked
-from web.administration.audit.search_results import Found, Register, numbers_in
+from web.administration.audit.forms import AuditCriteria
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
 from web.core.composition import Reading, composition, directory
 from web.core.display.change_authors import by_command
 from web.core.text.formatting import date_time
-from web.core.users.former_names import NamesThen
-from web.organization.accounts.account_log import USE_OF, Deed
-from web.organization.accounts.models import Account, AccountAct, OneTimeLink
-from workflows.notifications.kinds import WayIn
-from workflows.plans.access.read_log import ReadingWay, editions_holding
+from web.core.users.former_names import HistoricalNames
+from web.organization.accounts.account_log import SLIP_USE_ACTIONS, AccountActionKind
+from web.organization.accounts.models import Account, AccountAction, OneTimeLink
+from workflows.notifications.kinds import AccountChangeKind
+from workflows.plans.access.read_log import FileAccessMethod, editions_containing_files
 from workflows.plans.models import Document, FileRead
 
-_WAYS: Final[Mapping[str, LazyString]] = {
-    ReadingWay.SHOWN: _l("viewed"),
-    ReadingWay.SAVED: _l("downloaded"),
-    ReadingWay.COMPARED: _l("read in a comparison"),
+_ACCESS_LABELS: Final[Mapping[str, LazyString]] = {
+    FileAccessMethod.SHOWN: _l("viewed"),
+    FileAccessMethod.SAVED: _l("downloaded"),
+    FileAccessMethod.COMPARED: _l("read in a comparison"),
 }
-ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
-    WayIn.CLOSED: _l("Account closed"),
-    WayIn.OPENED: _l("Account reopened"),
-    WayIn.PASSWORD: _l("Password set by somebody else"),
-    WayIn.SECOND_STEP: _l("Two-factor authentication reset"),
-    WayIn.SLIP: _l("Sign-in slip created"),
-    WayIn.ADDRESS: _l("Email address changed"),
-    WayIn.OFFICE_ACCOUNT: _l("Work account unlinked"),
-    WayIn.NAME: _l("Name changed"),
-    Deed.INVITED: _l("Invited by email"),
-    Deed.INVITED_BY_SLIP: _l("Invited with a sign-in slip"),
-    Deed.SLIP_USED: _l("Sign-in slip used"),
-    Deed.INVITATION_USED: _l("First invitation slip used"),
-    Deed.READDRESSED: _l("Email address changed before the account was first used"),
-    Deed.READDRESSED_USED: _l("Invitation sent to the changed address was used"),
-    Deed.LINK_SENT: _l("Link sent by email"),
-    Deed.SIGNED_OUT: _l("Devices signed out"),
-    Deed.MADE: _l("Account created with a password"),
-    Deed.ADMINISTRATOR: _l("Made an administrator by command"),
+ACCOUNT_ACTION_LABELS: Final[Mapping[str, LazyString]] = {
+    AccountChangeKind.CLOSED: _l("Account closed"),
+    AccountChangeKind.OPENED: _l("Account reopened"),
+    AccountChangeKind.PASSWORD: _l("Password set by somebody else"),
+    AccountChangeKind.SECOND_STEP: _l("Two-factor authentication reset"),
+    AccountChangeKind.SLIP: _l("Sign-in slip created"),
+    AccountChangeKind.ADDRESS: _l("Email address changed"),
+    AccountChangeKind.OFFICE_ACCOUNT: _l("Work account unlinked"),
+    AccountChangeKind.NAME: _l("Name changed"),
+    AccountActionKind.INVITED: _l("Invited by email"),
+    AccountActionKind.INVITED_BY_SLIP: _l("Invited with a sign-in slip"),
+    AccountActionKind.SLIP_USED: _l("Sign-in slip used"),
+    AccountActionKind.INVITATION_USED: _l("First invitation slip used"),
+    AccountActionKind.READDRESSED: _l("Email address changed before the account was first used"),
+    AccountActionKind.READDRESSED_USED: _l("Invitation sent to the changed address was used"),
+    AccountActionKind.LINK_SENT: _l("Link sent by email"),
+    AccountActionKind.SIGNED_OUT: _l("Devices signed out"),
+    AccountActionKind.MADE: _l("Account created with a password"),
+    AccountActionKind.ADMINISTRATOR: _l("Made an administrator by command"),
 }
 
 
-def _readings(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+def _find_file_reads(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     query = select(FileRead, Document.plan_key).join(Document, Document.id == FileRead.document_id)
     query = query.where(*criteria.days(FileRead.at))
     if criteria.names_plans:
         query = query.where(FileRead.document_id.in_(criteria.plans().with_only_columns(Document.id).correlate(None)))
     if criteria.person:
         query = query.where(FileRead.person_id == criteria.person)
-    if criteria.act:
-        query = query.where(FileRead.way == criteria.act)
-    if cursor := numbers_in(before, 1):
+    if criteria.action:
+        query = query.where(FileRead.way == criteria.action)
+    if cursor := parse_cursor(before, 1):
         query = query.where(FileRead.id < cursor[0])
     rows = read.session.execute(query.order_by(FileRead.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {file_read.person_id for file_read, _key in rows})
     capacities = {file_read.capacity for file_read, _key in rows}
     titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in capacities}
     plans = composition().panels.subjects(read, sorted({key for _file_read, key in rows}))
-    numbers_by_file = editions_holding(read.session, {file_read.document_id for file_read, _key in rows})
+    numbers_by_file = editions_containing_files(read.session, {file_read.document_id for file_read, _key in rows})
     editions = {
         file: [_("Edition %(number)s", number=", ".join(map(str, numbers)))]
         for file, numbers in numbers_by_file.items()
     }
     return [
-        Found(
+        AuditSearchResult(
             place=str(file_read.id),
             at=file_read.at,
-            act=f"{_WAYS[file_read.way]}: {file_read.name}",
-            who=" · ".join(
+            action=f"{_ACCESS_LABELS[file_read.way]}: {file_read.name}",
+            actor_name=" · ".join(
                 filter(
                     None,
                     (names.at(file_read.person_id, file_read.at) or file_read.person_id, titles[file_read.capacity]),
@@ -94,46 +94,46 @@ def _readings(read: Reading, criteria: Asked, before: str, limit: int) -> list[F
     ]
 
 
-def _account_acts(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
-    query = select(AccountAct).where(*criteria.days(AccountAct.at))
+def _find_account_actions(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
+    query = select(AccountAction).where(*criteria.days(AccountAction.at))
     if criteria.person:
-        person_columns = (AccountAct.person_id, AccountAct.actor, AccountAct.approved_by)
+        person_columns = (AccountAction.person_id, AccountAction.actor, AccountAction.approved_by)
         query = query.where(or_(*(column == criteria.person for column in person_columns)))
-    if criteria.act:
-        query = query.where(AccountAct.kind == criteria.act)
-    if cursor := numbers_in(before, 1):
-        query = query.where(AccountAct.id < cursor[0])
-    rows = read.session.scalars(query.order_by(AccountAct.id.desc()).limit(limit)).all()
+    if criteria.action:
+        query = query.where(AccountAction.kind == criteria.action)
+    if cursor := parse_cursor(before, 1):
+        query = query.where(AccountAction.id < cursor[0])
+    rows = read.session.scalars(query.order_by(AccountAction.id.desc()).limit(limit)).all()
     people = {person for action in rows for person in (action.person_id, action.actor, action.approved_by)}
     names = directory().names_then(read.session, people)
     return [
-        Found(
+        AuditSearchResult(
             place=str(action.id),
             at=action.at,
-            act=str(ACCOUNT_ACTS[action.kind]),
-            who=_who(action, names),
+            action=str(ACCOUNT_ACTION_LABELS[action.kind]),
+            actor_name=_describe_actor(action, names),
             about=names.at(action.person_id, action.at) or action.person_id,
             url=url_for("staffing.person", person_id=action.person_id),
             comment=action.reason,
-            facts=[_use_in_words(read.session, action)] if action.kind in USE_OF else (),
+            facts=[_describe_slip_use(read.session, action)] if action.kind in SLIP_USE_ACTIONS else (),
         )
         for action in rows
     ]
 
 
-def _use_in_words(session: Session, slip: AccountAct) -> str:
+def _describe_slip_use(session: Session, slip: AccountAction) -> str:
     at = _used_at(session, slip)
     return str(_("It was used on %(when)s.", when=date_time(at)) if at else _("No use of it is on record."))
 
 
-def _used_at(session: Session, slip: AccountAct) -> dt.datetime | None:
+def _used_at(session: Session, slip: AccountAction) -> dt.datetime | None:
     """Return when a printed sign-in slip was used, or None if no use is recorded.
 
     For a slip from before uses were logged, the time comes from its one-time link, as long as that is stored.
     """
-    later = select(AccountAct).where(AccountAct.person_id == slip.person_id, AccountAct.id > slip.id)
-    later = later.where(AccountAct.kind.in_([slip.kind, USE_OF[slip.kind]]))
-    following = session.scalar(later.order_by(AccountAct.id).limit(1))
+    later = select(AccountAction).where(AccountAction.person_id == slip.person_id, AccountAction.id > slip.id)
+    later = later.where(AccountAction.kind.in_([slip.kind, SLIP_USE_ACTIONS[slip.kind]]))
+    following = session.scalar(later.order_by(AccountAction.id).limit(1))
     if following is not None and following.kind != slip.kind:
         return following.at
     link = select(OneTimeLink.used_at).join(Account, Account.id == OneTimeLink.account_id)
@@ -141,36 +141,38 @@ def _used_at(session: Session, slip: AccountAct) -> dt.datetime | None:
     return session.scalar(link.order_by(OneTimeLink.id).limit(1))
 
 
-def _who(action: AccountAct, names: NamesThen) -> str:
+def _describe_actor(action: AccountAction, names: HistoricalNames) -> str:
     actor_label = (
         by_command(action.operator)
         if action.actor == SYSTEM.id
         else names.both(action.actor, action.approved_by, action.at)
     )
-    return as_maker(action.kind, actor_label)
+    return describe_responsible_person(action.kind, actor_label)
 
 
-def as_maker(kind: str, who: str) -> str:
+def describe_responsible_person(kind: str, actor_label: str) -> str:
     """Describe who is responsible for an account action.
 
     For the use of a link, the log knows only who created the link or changed its email address.
     """
-    if kind == Deed.READDRESSED_USED:
-        return str(_("The address was changed by: %(who)s", who=who))
-    return str(_("The slip was made by: %(who)s", who=who)) if kind in USE_OF.values() else who
+    if kind == AccountActionKind.READDRESSED_USED:
+        return str(_("The address was changed by: %(who)s", who=actor_label))
+    return (
+        str(_("The slip was made by: %(who)s", who=actor_label)) if kind in SLIP_USE_ACTIONS.values() else actor_label
+    )
 
 
-READINGS: Final = Register(
+READINGS: Final = SearchableLog(
     endpoint="audit.files",
     title=_l("File access log"),
     of_plans=True,
-    acts=lambda: [(str(access_kind), str(label)) for access_kind, label in _WAYS.items()],
-    find=_readings,
+    list_actions=lambda: [(str(access_kind), str(label)) for access_kind, label in _ACCESS_LABELS.items()],
+    find=_find_file_reads,
 )
-ACCOUNTS: Final = Register(
+ACCOUNTS: Final = SearchableLog(
     endpoint="audit.accounts",
     title=_l("Account activity"),
     of_plans=False,
-    acts=lambda: [(str(kind), str(label)) for kind, label in ACCOUNT_ACTS.items()],
-    find=_account_acts,
+    list_actions=lambda: [(str(kind), str(label)) for kind, label in ACCOUNT_ACTION_LABELS.items()],
+    find=_find_account_actions,
 )

@@ -10,21 +10,21 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from engine import SYSTEM
-from web.administration.audit.forms import Asked
-from web.administration.audit.search_results import Found, Register, numbers_in
+from web.administration.audit.forms import AuditCriteria
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
 from web.budget.ledger import labels
 from web.core.composition import Reading, directory
 from web.data.labels import area_label
 from workflows.budget.ledger.models import BudgetYear, YearEvent
 
 
-def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+def _find_ledger_events(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     query = select(YearEvent, BudgetYear).join(BudgetYear).where(*criteria.days(YearEvent.recorded_at))
     if criteria.person:
         query = query.where(YearEvent.recorded_by == criteria.person)
-    if criteria.act:
-        query = query.where(YearEvent.action == criteria.act)
-    if cursor := numbers_in(before, 1):
+    if criteria.action:
+        query = query.where(YearEvent.action == criteria.action)
+    if cursor := parse_cursor(before, 1):
         query = query.where(YearEvent.id < cursor[0])
     rows = read.session.execute(query.order_by(YearEvent.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {event.recorded_by for event, _year in rows})
@@ -36,11 +36,11 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
         return " · ".join(filter(None, (name, directory().capacity_title(read.session, event.capacity))))
 
     return [
-        Found(
+        AuditSearchResult(
             place=str(event.id),
             at=event.recorded_at,
-            act=str(labels.ACTIONS[event.action]),
-            who=describe_author(event),
+            action=str(labels.ACTIONS[event.action]),
+            actor_name=describe_author(event),
             about=f"{area_label(year.unit)} · {year.fiscal_year}",
             url=url_for("budget.history", year_id=year.id),
             comment=labels.detail(event),
@@ -50,10 +50,10 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
     ]
 
 
-LEDGER: Final = Register(
+LEDGER: Final = SearchableLog(
     endpoint="audit.budget",
     title=_l("Budget"),
     of_plans=False,
-    acts=lambda: [(str(action), str(label)) for action, label in labels.ACTIONS.items()],
-    find=_find,
+    list_actions=lambda: [(str(action), str(label)) for action, label in labels.ACTIONS.items()],
+    find=_find_ledger_events,
 )

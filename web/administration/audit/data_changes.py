@@ -9,27 +9,27 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, select
 
 from engine import SYSTEM
-from web.administration.audit.forms import Asked
-from web.administration.audit.search_results import Found, Register, moment_at, numbers_in, ticks_of
+from web.administration.audit.forms import AuditCriteria
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog, moment_at, parse_cursor, ticks_of
 from web.core.composition import Reading, directory
 from web.core.display.change_authors import by_command
 from web.data.editing.measure_form import change_text
 from web.data.labels import CHANNELS, area_label
-from workflows.data.models import Batch, Measure, MeasureChange, Series, Value
+from workflows.data.models import Batch, Measure, MeasureChange, Series, SeriesValue
 from workflows.data.states import Channel
 
 Row = TypeVar("Row", Batch, MeasureChange)
 _TABLES: Final = (MeasureChange, Batch)  # the order of entries with the same time
 _EDIT: Final = "measure"
-_ACTS: Final = {**CHANNELS, _EDIT: _l("Changes to measures")}
+_ACTION_LABELS: Final = {**CHANNELS, _EDIT: _l("Changes to measures")}
 
 
-def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+def _find_data_changes(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     def load_page(table: type[Row], *conditions: ColumnElement[bool]) -> list[Row]:
         query = select(table).where(*conditions, *criteria.days(table.recorded_at))
         if criteria.person:
             query = query.where(table.recorded_by == criteria.person)
-        if cursor := numbers_in(before, 3):
+        if cursor := parse_cursor(before, 3):
             moment = moment_at(cursor[0])
             rank = _TABLES.index(table)
             query = query.where(table.recorded_at < moment if rank > cursor[1] else table.recorded_at <= moment)
@@ -37,11 +37,11 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
                 query = query.where((table.recorded_at < moment) | (table.id < cursor[2]))
         return list(read.session.scalars(query.order_by(table.recorded_at.desc(), table.id.desc()).limit(limit)))
 
-    batch_conditions = [Batch.channel == criteria.act] if criteria.act else []
+    batch_conditions = [Batch.channel == criteria.action] if criteria.action else []
     rows: list[Batch | MeasureChange] = [*load_page(Batch, *batch_conditions)]
-    if criteria.act in {"", _EDIT}:
+    if criteria.action in {"", _EDIT}:
         rows += load_page(MeasureChange)
-    rows = sorted(rows, key=_place, reverse=True)[:limit]
+    rows = sorted(rows, key=_sort_key, reverse=True)[:limit]
     names = directory().names_then(read.session, {row.recorded_by for row in rows})
 
     def describe_author(row: Batch | MeasureChange) -> str:
@@ -50,14 +50,14 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
         name = names.at(row.recorded_by, row.recorded_at) or row.recorded_by
         return " · ".join(filter(None, (name, directory().capacity_title(read.session, row.capacity))))
 
-    return [_entry(read, row, describe_author(row)) for row in rows]
+    return [_search_result(read, row, describe_author(row)) for row in rows]
 
 
-def _place(row: Batch | MeasureChange) -> tuple[int, int, int]:
+def _sort_key(row: Batch | MeasureChange) -> tuple[int, int, int]:
     return ticks_of(row.recorded_at), _TABLES.index(type(row)), row.id
 
 
-def _entry(read: Reading, row: Batch | MeasureChange, author: str) -> Found:
+def _search_result(read: Reading, row: Batch | MeasureChange, author: str) -> AuditSearchResult:
     if isinstance(row, Batch):
         action = row.channel
         note = row.note
@@ -68,11 +68,11 @@ def _entry(read: Reading, row: Batch | MeasureChange, author: str) -> Found:
         note = ""
         facts = [change_text(read, row)]
         measure = read.session.get_one(Measure, row.measure_id)
-    return Found(
-        place="-".join(map(str, _place(row))),
+    return AuditSearchResult(
+        place="-".join(map(str, _sort_key(row))),
         at=row.recorded_at,
-        act=str(_ACTS[action]),
-        who=author,
+        action=str(_ACTION_LABELS[action]),
+        actor_name=author,
         about=f"{area_label(measure.catalogue)} · {measure.name}",
         url=url_for("data.measure", measure_id=measure.id),
         comment=note,
@@ -84,14 +84,14 @@ def _first_measure_id(read: Reading, batch: Batch) -> int | None:
     """Return the ID of one measure that a batch affects, so that the result can link to it."""
     if batch.channel in {Channel.CHOICE, Channel.WITHDRAWAL}:
         return int(batch.reference)
-    series = select(Value.series_id).where(Value.batch_id == (batch.undoes_id or batch.id)).limit(1)
+    series = select(SeriesValue.series_id).where(SeriesValue.batch_id == (batch.undoes_id or batch.id)).limit(1)
     return read.session.scalar(select(Series.measure_id).where(Series.id == series.scalar_subquery()))
 
 
-DATA_CHANGES: Final = Register(
+DATA_CHANGES: Final = SearchableLog(
     endpoint="audit.data",
     title=_l("Data catalogue"),
     of_plans=False,
-    acts=lambda: [(str(action), str(label)) for action, label in _ACTS.items()],
-    find=_find,
+    list_actions=lambda: [(str(action), str(label)) for action, label in _ACTION_LABELS.items()],
+    find=_find_data_changes,
 )

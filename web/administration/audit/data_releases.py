@@ -9,32 +9,32 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.administration.audit.forms import Asked
-from web.administration.audit.search_results import Found, Register, numbers_in
+from web.administration.audit.forms import AuditCriteria
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
 from web.core.composition import Reading, directory
 from workflows.data.releases.models import Release
 
-_ACTS: Final = {"released": _l("Data released"), "withdrawn": _l("Data withdrawn")}
+_ACTION_LABELS: Final = {"released": _l("Data released"), "withdrawn": _l("Data withdrawn")}
 
 
-def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
+def _find_releases(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     query = select(Release).where(*criteria.days(Release.recorded_at))
     if criteria.person:
         query = query.filter_by(recorded_by=criteria.person)
-    if criteria.act:
-        query = query.filter_by(withdrawn=criteria.act == "withdrawn")
-    if cursor := numbers_in(before, 1):
+    if criteria.action:
+        query = query.filter_by(withdrawn=criteria.action == "withdrawn")
+    if cursor := parse_cursor(before, 1):
         query = query.where(Release.id < cursor[0])
     rows = read.session.scalars(query.order_by(Release.id.desc()).limit(limit)).all()
     names = directory().names_then(read.session, {release.recorded_by for release in rows})
     capacities = {release.capacity for release in rows}
     titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in capacities}
     return [
-        Found(
+        AuditSearchResult(
             place=str(release.id),
             at=release.recorded_at,
-            act=str(_ACTS["withdrawn" if release.withdrawn else "released"]),
-            who=" · ".join(
+            action=str(_ACTION_LABELS["withdrawn" if release.withdrawn else "released"]),
+            actor_name=" · ".join(
                 filter(
                     None,
                     (
@@ -56,10 +56,10 @@ def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found
     ]
 
 
-RELEASES: Final = Register(
+RELEASES: Final = SearchableLog(
     endpoint="audit.open_data",
     title=_l("Open data"),
     of_plans=False,
-    acts=lambda: [(action, str(label)) for action, label in _ACTS.items()],
-    find=_find,
+    list_actions=lambda: [(action, str(label)) for action, label in _ACTION_LABELS.items()],
+    find=_find_releases,
 )

@@ -33,13 +33,13 @@ from workflows.plans.models import Cycle, Document
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class AuditCriteria:
     """The criteria of a search. Unused ones are empty. `since` is inclusive and `until` is exclusive."""
 
     unit: str
     cycle: str
     person: str
-    act: str
+    action: str
     since: dt.datetime | None
     until: dt.datetime | None
 
@@ -68,8 +68,8 @@ class Asked:
 
 
 def search_form(
-    read: Reading, typed: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, of_plans: bool
-) -> tuple[BoundForm, Asked]:
+    read: Reading, form_data: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, of_plans: bool
+) -> tuple[BoundForm, AuditCriteria]:
     """Return the submitted form and its search criteria. The criteria apply only if the form has no errors."""
     # The last day may be in the future, such as the end of this fiscal year.
     last_day_range = {"earliest": ["=first", years_away(-60)], "latest": years_away(1)}
@@ -80,14 +80,14 @@ def search_form(
         date_field("first", _("From date"), required=False, within=UNTIL_TODAY),
         date_field("last", _("To date"), required=False, within=last_day_range),
     ]
-    form = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
+    form = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, form_data)
     first = day(form.values, "first")
     last = day(form.values, "last")
-    return form, Asked(
+    return form, AuditCriteria(
         unit=text(form.values, "unit"),
         cycle=text(form.values, "cycle"),
         person=text(form.values, "person"),
-        act=text(form.values, "act"),
+        action=text(form.values, "act"),
         since=moment_of(first, dt.time()) if first is not None else None,
         until=moment_of(last + dt.timedelta(days=1), dt.time()) if last is not None else None,
     )

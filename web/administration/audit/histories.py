@@ -14,54 +14,56 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from engine import HistoryEntry, HistoryFilter
-from web.administration.audit.forms import Asked
-from web.administration.audit.search_results import Found, Register, moment_at, numbers_in, ticks_of
-from web.administration.audit.signatures import alarms_of, recent_ways, way_in_words
+from web.administration.audit.forms import AuditCriteria
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog, moment_at, parse_cursor, ticks_of
+from web.administration.audit.signatures import access_warning, alarms_of, recent_access_events
 from web.core.composition import Reading, composition
-from web.core.display.instance_labels import KINDS, TOLD_KINDS, element_names
+from web.core.display.instance_labels import KINDS, MAIN_HISTORY_KINDS, element_names
 from web.core.text import labels
 from web.plans.registration.page import trail_facts
-from web.processes.instances.history import RunLine, run_history
-from web.processes.text.expressions.instance_data import words_in
+from web.processes.instances.history import HistoryRow, describe_history
+from web.processes.text.expressions.instance_data import known_values_of_bundle
 from workflows.core.form_values import mapping, rows, text
 from workflows.plans.models import Document
 from workflows.plans.registration.audit import REGISTERED, SUPERSEDED
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
-from workflows.plans.signing.authority_evidence import read_warrant
+from workflows.plans.signing.authority_evidence import read_authority_evidence
 from workflows.plans.signing.document_evidence import (
     AUTHORITY,
     DECIDED,
-    KEPT_CHANGED,
-    LETTER_KEPT,
+    LETTER_STORED,
+    PLAN_FILES_CHANGED,
     PRINTED,
     SENT,
     SUPERSEDED_BY,
 )
 
-_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT, LETTER_NUMBERED, REGISTERED, SUPERSEDED)
-_WITH_HASHES: Final = (*_OF_PAPERS, RECORDED_FROM_PAPER)
-_ACTS: Final = [kind for kind in dict.fromkeys((*_OF_PAPERS, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE]
-USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_WITH_HASHES}]
+_DOCUMENT_KINDS: Final = (SENT, DECIDED, PLAN_FILES_CHANGED, LETTER_STORED, LETTER_NUMBERED, REGISTERED, SUPERSEDED)
+_KINDS_WITH_HASHES: Final = (*_DOCUMENT_KINDS, RECORDED_FROM_PAPER)
+_SEARCHABLE_KINDS: Final = [
+    kind for kind in dict.fromkeys((*_DOCUMENT_KINDS, *MAIN_HISTORY_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE
+]
+DEFAULT_KINDS: Final = [kind for kind in _SEARCHABLE_KINDS if kind in {*MAIN_HISTORY_KINDS, *_KINDS_WITH_HASHES}]
 """The kinds shown when no action is chosen, which are all except the engine's internal bookkeeping."""
-_MOST_LINES: Final = 2**31 - 1  # the largest entry number that the database column can hold
+_MAX_SEQUENCE: Final = 2**31 - 1  # the largest entry number that the database column can hold
 
 
-def _find(read: Reading, criteria: Asked, before: str, limit: int) -> list[Found]:
-    cursor = numbers_in(before, 3)
+def _find_entries(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
+    cursor = parse_cursor(before, 3)
     history_filter = HistoryFilter(
-        kinds=(criteria.act,) if criteria.act else USUAL,
+        kinds=(criteria.action,) if criteria.action else DEFAULT_KINDS,
         actor=criteria.person or None,
         with_asked=True,
         since=criteria.since,
         until=criteria.until,
-        business_keys=_keys(read, criteria) if criteria.names_plans else None,
-        before=(moment_at(cursor[0]), cursor[1], min(cursor[2], _MOST_LINES)) if cursor else None,
+        business_keys=_business_key_filter(read, criteria) if criteria.names_plans else None,
+        before=(moment_at(cursor[0]), cursor[1], min(cursor[2], _MAX_SEQUENCE)) if cursor else None,
     )
-    return told(read, read.history.search(history_filter, limit=limit))
+    return describe_entries(read, read.history.search(history_filter, limit=limit))
 
 
-def _keys(read: Reading, criteria: Asked) -> Mapping[str, str]:
+def _business_key_filter(read: Reading, criteria: AuditCriteria) -> Mapping[str, str]:
     """Map the business keys of the matching plans and cycles to a text that their entries must contain.
 
     The national review runs under the cycle's key. A search for one unit includes only those of the cycle's entries
@@ -73,7 +75,7 @@ def _keys(read: Reading, criteria: Asked) -> Mapping[str, str]:
     return keys
 
 
-def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
+def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[AuditSearchResult]:
     """Convert audit entries, which may belong to different instances, to search results."""
     instance_ids = {entry.instance_id for entry in entries}
     instances = {
@@ -82,11 +84,11 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
     entries_by_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
     for entry in entries:
         entries_by_version[instances[entry.instance_id].definition_id].append(entry)
-    descriptions: dict[tuple[str, int], RunLine] = {}
+    descriptions: dict[tuple[str, int], HistoryRow] = {}
     for version, version_entries in entries_by_version.items():
         names = element_names(read.deployments.process(version))
-        field_labels = words_in(read.deployments.bundle(version))
-        version_descriptions = run_history(
+        field_labels = known_values_of_bundle(read.deployments.bundle(version))
+        version_descriptions = describe_history(
             read,
             version_entries,
             names,
@@ -99,7 +101,8 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
             for entry, description in zip(version_entries, version_descriptions, strict=True)
         }
     keys = [
-        (text(entry.details, "plan") if entry.kind in _OF_PAPERS else instances[entry.instance_id].business_key) or ""
+        (text(entry.details, "plan") if entry.kind in _DOCUMENT_KINDS else instances[entry.instance_id].business_key)
+        or ""
         for entry in entries
     ]
     subjects = composition().panels.subjects(read, sorted(set(keys) - {""}))
@@ -111,18 +114,18 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
         subject = subjects.get(key)
         location = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
         results.append(
-            Found(
+            AuditSearchResult(
                 place=f"{ticks_of(entry.at)}-{entry.instance_id}-{entry.seq}",
                 at=entry.at,
-                act=description.text,
-                who=description.who,
+                action=description.text,
+                actor_name=description.actor_name,
                 about=subject.title if subject else key or _("Run %(number)s", number=entry.instance_id),
                 url=(subject.url if subject else "") or url_for("processes.instance", instance_id=entry.instance_id),
                 outcome=description.outcome,
                 comment=description.comment,
                 more=description.more,
                 facts=_facts(read, entry),
-                hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _WITH_HASHES else (),
+                hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _KINDS_WITH_HASHES else (),
                 proof=f"{location} · SHA-256 {entry.hash}",
             )
         )
@@ -132,28 +135,28 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
 def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
     if entry.kind in {REGISTERED, SUPERSEDED}:
         return list(trail_facts(read, entry.details))
-    return list(_papers(entry)) if entry.kind in {SENT, DECIDED, KEPT_CHANGED} else []
+    return list(_document_facts(entry)) if entry.kind in {SENT, DECIDED, PLAN_FILES_CHANGED} else []
 
 
-def _papers(entry: HistoryEntry) -> Iterator[str]:
+def _document_facts(entry: HistoryEntry) -> Iterator[str]:
     """Yield who decided on which edition, or which files were added and removed after a decision."""
     details = entry.details
     if after := mapping(details.get("after")):
         body = text(after, "body")
         decision = f"{labels.label(labels.BODIES, body)} · {labels.word_of(body, text(after, 'outcome'), '')}"
-        yield _("Came after the decision: %(decision)s", decision=f"{decision} · {_edition(after)}")
+        yield _("Came after the decision: %(decision)s", decision=f"{decision} · {_edition_label(after)}")
         yield from (_("File added: %(name)s", name=text(file, "name")) for file in rows(details.get("added")))
         yield from (_("File removed: %(name)s", name=text(file, "name")) for file in rows(details.get("removed")))
         return
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
-    yield _edition(details)
-    warrant = read_warrant(mapping(details.get(AUTHORITY)))
+    yield _edition_label(details)
+    warrant = read_authority_evidence(mapping(details.get(AUTHORITY)))
     yield from alarms_of(warrant)
-    yield from dict.fromkeys(map(way_in_words, recent_ways(warrant, entry.at)))
+    yield from dict.fromkeys(map(access_warning, recent_access_events(warrant, entry.at)))
 
 
-def _edition(details: Mapping[str, object]) -> str:
+def _edition_label(details: Mapping[str, object]) -> str:
     return str(_("Edition %(number)s", number=details.get("edition")))
 
 
@@ -162,7 +165,7 @@ def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
     if scan := text(mapping(details.get("paper")), "scan"):
         yield f"{_('Scan of the paper')} · SHA-256 {scan}"
     if "hash" in details:
-        yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
+        yield f"{_edition_label(details)} · SHA-256 {text(details, 'hash')}"
     for name, file_note in (
         ("files", ""),
         (PRINTED, "" if "letter" in details else _("Printed from the content")),
@@ -174,10 +177,10 @@ def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
             yield " · ".join([*filter(None, (*parts, superseded_note)), f"SHA-256 {text(file, 'sha256')}"])
 
 
-HISTORIES: Final = Register(
+HISTORIES: Final = SearchableLog(
     endpoint="audit.index",
     title=_l("All histories"),
     of_plans=True,
-    acts=lambda: [(kind, str(KINDS[kind])) for kind in _ACTS],
-    find=_find,
+    list_actions=lambda: [(kind, str(KINDS[kind])) for kind in _SEARCHABLE_KINDS],
+    find=_find_entries,
 )

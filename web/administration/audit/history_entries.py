@@ -9,17 +9,17 @@ from typing import Final
 from engine import HistoryEntry, HistoryFilter
 from web.core.composition import Reading
 
-_AT_ONCE: Final = 200
+_PAGE_SIZE: Final = 200
 
 
-def lines_of(read: Reading, kinds: Collection[str], keys: Mapping[str, str]) -> list[HistoryEntry]:
+def load_entries(read: Reading, kinds: Collection[str], keys: Mapping[str, str]) -> list[HistoryEntry]:
     """Return all audit entries of these kinds, oldest first.
 
     `keys` maps each business key to a text that its entries must contain, which may be empty.
     """
     history_filter = HistoryFilter(kinds=kinds, business_keys=keys)
     entries: list[HistoryEntry] = []
-    while page := read.history.search(history_filter, limit=_AT_ONCE):
+    while page := read.history.search(history_filter, limit=_PAGE_SIZE):
         entries += page
         history_filter = replace(history_filter, before=(page[-1].at, int(page[-1].instance_id), page[-1].seq))
     return entries[::-1]

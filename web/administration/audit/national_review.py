@@ -11,22 +11,22 @@ from typing import Final
 from sqlalchemy import or_, select
 
 from engine import HistoryEntry
-from web.administration.audit.history_entries import lines_of
+from web.administration.audit.history_entries import load_entries
 from web.core.composition import Reading
 from workflows.core.form_values import mapping
-from workflows.organization.bodies import SIGNERS, Body, Outcome
+from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from workflows.plans.editions.required_files import SIGNING, SIGNINGS
-from workflows.plans.models import Document, Step
+from workflows.plans.models import Document, PlanStep
 from workflows.plans.queries import LeftOutView, PlanPage
-from workflows.plans.queries.registers import DecisionView, last_word
+from workflows.plans.queries.registers import DecisionView, latest_valid_decision
 from workflows.plans.queries.review.circulars import Circular, circulars_to
 from workflows.plans.states import NATIONAL, StepState
 
-_WENT_ON: Final = (Outcome.SIGN, Outcome.SKIPPED)
+_SUBMITTING_OUTCOMES: Final = (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
 
 
 @dataclass(frozen=True, slots=True)
-class Unsigned:
+class UnsignedSubmission:
     """A submission whose signature was skipped. `missing` names the required files that it lacked."""
 
     skip: LeftOutView
@@ -39,7 +39,7 @@ class MissedIntake:
     """The latest intake that closed without a plan, and the time at which that plan was submitted."""
 
     closed_at: dt.datetime
-    handed_in_at: dt.datetime
+    submitted_at: dt.datetime
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Acceptance:
     since: DecisionView | None
 
 
-def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
+def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmission]:
     """Return each submission of a plan, or of a notice that it is unchanged, that was sent without a signature."""
     editions = {
         decision.left_out.at: decision.edition
@@ -75,13 +75,13 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
         return []
 
     return [
-        Unsigned(skip, editions.get(skip.at), missing_files(skip))
+        UnsignedSubmission(skip, editions.get(skip.at), missing_files(skip))
         for skip in skips
         if skip.at in editions or skip.element_id != SIGNING
     ]
 
 
-def still_unsigned(page: PlanPage, unsigned: Sequence[Unsigned]) -> Unsigned | None:
+def still_unsigned(page: PlanPage, unsigned: Sequence[UnsignedSubmission]) -> UnsignedSubmission | None:
     """Return the latest unsigned submission, unless the plan was signed and submitted after it."""
     signing_times = [signature.at for signature in _signatures(page)]
     return next(
@@ -93,7 +93,7 @@ def _signatures(page: PlanPage) -> list[DecisionView]:
     return [
         decision
         for decision in page.decisions
-        if decision.body in SIGNERS and decision.outcome == Outcome.SIGN and decision.stands
+        if decision.body in SIGNERS and decision.outcome == DecisionOutcome.SIGN and decision.stands
     ]
 
 
@@ -124,7 +124,9 @@ def last_acceptance(page: PlanPage) -> Acceptance | None:
     decisions = [
         decision for decision in page.decisions if decision.body in NATIONAL and decision.stands and decision.edition
     ]
-    decisions = [decision for decision in decisions if decision.outcome != Outcome.SKIPPED and not decision.is_receipt]
+    decisions = [
+        decision for decision in decisions if decision.outcome != DecisionOutcome.SKIPPED and not decision.is_receipt
+    ]
     approval = next((decision for decision in reversed(decisions) if decision.consents), None)
     if not approval:
         return None
@@ -132,38 +134,45 @@ def last_acceptance(page: PlanPage) -> Acceptance | None:
     return Acceptance(approval, signature_before(page, approval), later_decision)
 
 
-def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:
+def is_accepted(page: PlanPage, unsigned: UnsignedSubmission) -> bool:
     """Return whether the central team's screening approved an edition that was submitted unsigned."""
     later_decisions = [
         decision
         for decision in page.decisions
         if decision.at >= unsigned.skip.at and decision.edition == unsigned.edition
     ]
-    screening = last_word(later_decisions, {Body.CENTRAL_TEAM})
-    return screening is not None and screening.consents and screening.outcome != Outcome.SKIPPED
+    screening = latest_valid_decision(later_decisions, {DecisionBody.CENTRAL_TEAM})
+    return screening is not None and screening.consents and screening.outcome != DecisionOutcome.SKIPPED
 
 
 def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIntake | None:
     """Return the latest intake that closed before the plan first passed screening, or None."""
     submitted_at = next(
-        (decision.at for decision in page.decisions if decision.body in SIGNERS and decision.outcome in _WENT_ON), None
+        (
+            decision.at
+            for decision in page.decisions
+            if decision.body in SIGNERS and decision.outcome in _SUBMITTING_OUTCOMES
+        ),
+        None,
     )
     if submitted_at is None or any(decision.paper_id for decision in page.decisions if decision.body in NATIONAL):
         return None
-    screenings = (decision for decision in page.decisions if decision.body == Body.CENTRAL_TEAM and decision.stands)
-    passed_at = next((decision.at for decision in screenings if decision.outcome != Outcome.RETURN), None)
-    closings = select(Step.done_at).where(
-        Step.cycle_id == document.cycle_id,
-        Step.element_id == "close_intake",
-        or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED),
+    screenings = (
+        decision for decision in page.decisions if decision.body == DecisionBody.CENTRAL_TEAM and decision.stands
+    )
+    passed_at = next((decision.at for decision in screenings if decision.outcome != DecisionOutcome.RETURN), None)
+    closings = select(PlanStep.done_at).where(
+        PlanStep.cycle_id == document.cycle_id,
+        PlanStep.element_id == "close_intake",
+        or_(PlanStep.state == StepState.DONE, PlanStep.outcome == DecisionOutcome.SKIPPED),
     )
     if passed_at is not None:
-        closings = closings.where(Step.done_at < passed_at)
-    closed_at = read.session.scalar(closings.order_by(Step.done_at.desc()).limit(1))
+        closings = closings.where(PlanStep.done_at < passed_at)
+    closed_at = read.session.scalar(closings.order_by(PlanStep.done_at.desc()).limit(1))
     return MissedIntake(closed_at, submitted_at) if closed_at is not None else None
 
 
-def circulars_by_whom(read: Reading, page: PlanPage) -> list[Circular]:
+def circulars_with_recorders(read: Reading, page: PlanPage) -> list[Circular]:
     """Return the circulars that a plan received, each with the person who recorded it."""
     circulars = circulars_to(read, page.summary.instance_id)
     if not circulars:
@@ -171,7 +180,7 @@ def circulars_by_whom(read: Reading, page: PlanPage) -> list[Circular]:
     sent_messages = [entry for entry in _messages(read, page, "message_thrown") if entry.element_id == "tell_cabinet"]
     completions = [
         entry
-        for entry in lines_of(read, ("task_completed",), {page.summary.cycle: ""})
+        for entry in load_entries(read, ("task_completed",), {page.summary.cycle: ""})
         if entry.element_id == "circulate"
     ]
 
@@ -190,5 +199,5 @@ def circulars_by_whom(read: Reading, page: PlanPage) -> list[Circular]:
 def _messages(read: Reading, page: PlanPage, kind: str) -> list[HistoryEntry]:
     """Return the cycle's audit entries of one kind whose message key is the plan's key."""
     key = page.summary.plan_key
-    entries = lines_of(read, (kind,), {page.summary.cycle: json.dumps(key, ensure_ascii=False)})
+    entries = load_entries(read, (kind,), {page.summary.cycle: json.dumps(key, ensure_ascii=False)})
     return [entry for entry in entries if entry.details.get("key") == key]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.administration.audit.history_entries import lines_of
+from web.administration.audit.history_entries import load_entries
 from web.core.composition import Reading, composition
 from web.core.display.provenance import staff_provenance
 from web.core.text.translated_names import translated
@@ -22,23 +22,23 @@ from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 
 
 @dataclass(frozen=True, slots=True)
-class CheckedPapers:
+class PaperRecordCheck:
     """The result of the comparison."""
 
     by_task: dict[str, int]  # the ids of the records that the audit trail proves
     differences: list[str]
 
 
-def check_papers(read: Reading, document: Document, page: PlanPage) -> CheckedPapers:
+def check_paper_records(read: Reading, document: Document, page: PlanPage) -> PaperRecordCheck:
     """Check that each step from paper has the record that its audit entry cites, and that the scan is intact."""
-    entries = lines_of(read, (RECORDED_FROM_PAPER,), {document.plan_key: ""})
+    entries = load_entries(read, (RECORDED_FROM_PAPER,), {document.plan_key: ""})
     cited = {text(entry.details, "task"): mapping(entry.details.get("paper")) for entry in entries}
     steps = [step for step in page.steps if step.paper_id or step.task_id in cited]
     papers = provenance_in(read.session, [document.id]) if steps else {}
-    checked = CheckedPapers({}, [])
+    checked = PaperRecordCheck({}, [])
     for step in steps:
         paper = papers.get(step.paper_id or 0)
-        if paper is not None and _shown(paper).items() <= cited.get(step.task_id, {}).items():
+        if paper is not None and _reported_fields(paper).items() <= cited.get(step.task_id, {}).items():
             checked.by_task[step.task_id] = paper.id
         else:
             checked.differences.append(
@@ -59,7 +59,7 @@ def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, 
     }
 
 
-def _shown(paper: Provenance) -> dict[str, object]:
+def _reported_fields(paper: Provenance) -> dict[str, object]:
     """Return the fields of a paper record that the report shows, under the keys that its audit entry uses."""
     return {
         "kind": paper.kind,

@@ -16,7 +16,7 @@ from flask_login import current_user
 from sqlalchemy import case, func, select
 
 from web.administration.audit.national_review import (
-    circulars_by_whom,
+    circulars_with_recorders,
     is_accepted,
     last_acceptance,
     last_signature,
@@ -35,17 +35,21 @@ from web.administration.audit.signatures import (
     shortcut_to,
     signed_at,
 )
-from web.administration.audit.verification_status import proof_of
+from web.administration.audit.verification_status import load_verification_status
 from web.administration.audit.views import blueprint
 from web.core.composition import Reading, directory, reading
 from web.core.permissions.route_guards import requires_role
-from web.plans.plan_page.edition_panel import committee_skipped, last_resolved, sent_unresolved
-from web.plans.plan_page.history import Happening, between_decisions
+from web.plans.plan_page.edition_panel import (
+    committee_skipped,
+    edition_sent_without_resolution,
+    last_unskipped_resolution,
+)
+from web.plans.plan_page.history import PlanEvent, events_between_decisions
 from web.plans.plan_page.page import PlanView, visible_document
-from web.plans.plan_page.rejections import said_in_steps
+from web.plans.plan_page.rejections import read_step_answers
 from workflows.organization.authority import AUDITOR
-from workflows.organization.bodies import Outcome
-from workflows.plans.access.read_log import editions_holding
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.access.read_log import editions_containing_files
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.models import FileRead, PlanFile
 from workflows.plans.queries import ObservationView, PlanPage
@@ -53,26 +57,26 @@ from workflows.plans.queries.registers import DecisionView
 from workflows.plans.registration.audit import matches_trail
 from workflows.plans.schedule.cycles import plan_key
 
-MOST_READERS: Final = 1_000
-_STILL_THERE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
+MAX_READERS: Final = 1_000
+_IS_SAME_FILE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
 
 
 @dataclass(frozen=True, slots=True)
-class Turn:
+class DecisionSection:
     """One decision in the report, with its remarks and the events up to the next decision."""
 
     decision: DecisionView
     remarks: Sequence[tuple[str, ObservationView | None]]  # each with its entry in the register, where it has one
-    followed: Sequence[Happening]
+    followed: Sequence[PlanEvent]
 
 
-def course_of(read: Reading, page: PlanPage) -> list[Turn]:
+def decision_sections(read: Reading, page: PlanPage) -> list[DecisionSection]:
     """Return the decisions on a plan, oldest first."""
-    events = between_decisions(page, circulars_by_whom(read, page), said_in_steps(read, page))
+    events = events_between_decisions(page, circulars_with_recorders(read, page), read_step_answers(read, page))
     sections = []
     for decision in reversed(page.decisions):
         sections.append(
-            Turn(decision, _remarks(page, decision), [event for event in events if event.at >= decision.at])
+            DecisionSection(decision, _remarks(page, decision), [event for event in events if event.at >= decision.at])
         )
         events = [event for event in events if event.at < decision.at]
     return sections[::-1]
@@ -96,9 +100,9 @@ def report(cycle: str, unit: str) -> str:
         query = select(*group_columns, func.count().label("times"), first, last).where(
             FileRead.document_id == document.id
         )
-        query = query.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
+        query = query.outerjoin_from(FileRead, PlanFile, _IS_SAME_FILE)
         readers = read.session.execute(
-            query.group_by(*group_columns).order_by(first, *group_columns).limit(MOST_READERS + 1)
+            query.group_by(*group_columns).order_by(first, *group_columns).limit(MAX_READERS + 1)
         ).all()
         view = PlanView(read, current_user, document)
         if document.is_registered:
@@ -107,19 +111,21 @@ def report(cycle: str, unit: str) -> str:
                 view=view,
                 matches=matches_trail(read, document.plan_key),
                 differences=compare(read, document, view.page).differences,
-                proof=proof_of(read),
+                proof=load_verification_status(read),
             )
         rescheduled_by = {change.actor for due in view.dates for change in due.reissues}
-        sections = course_of(read, view.page)
+        sections = decision_sections(read, view.page)
         event_actors = {event.actor for section in sections for event in section.followed if event.actor}
         unsigned = unsigned_submissions(read, view.page)
         comparison = compare(read, document, view.page)
-        unresolved = sent_unresolved(view.page)
-        invitations = [step for step in view.page.steps if step.element_id == INVITING and step.outcome == Outcome.SIGN]
+        unresolved = edition_sent_without_resolution(view.page)
+        invitations = [
+            step for step in view.page.steps if step.element_id == INVITING and step.outcome == DecisionOutcome.SIGN
+        ]
         decisions = [
             decision
             for decision in view.page.decisions
-            if decision.outcome != Outcome.SKIPPED and not decision.is_receipt
+            if decision.outcome != DecisionOutcome.SKIPPED and not decision.is_receipt
         ]
         actions = [(decision.actor, decision.capacity, decision.at) for decision in decisions]
         actions += [(letter.actor, letter.capacity, letter.at) for letter in comparison.letters]
@@ -153,12 +159,12 @@ def report(cycle: str, unit: str) -> str:
             skippers=skip_rights,
             said_of=[],
             committee_skipped=committee_skipped(view.page.decisions, unresolved),
-            last_resolved=last_resolved(view.page.decisions),
+            last_resolved=last_unskipped_resolution(view.page.decisions),
             signed_at=partial(signed_at, view.page),
             document=document,
-            editions=editions_holding(read.session, [document.id]),
-            readers=readers[:MOST_READERS],
-            has_more=len(readers) > MOST_READERS,
+            editions=editions_containing_files(read.session, [document.id]),
+            readers=readers[:MAX_READERS],
+            has_more=len(readers) > MAX_READERS,
             names=directory().names_then(read.session, person_ids),
-            proof=proof_of(read),
+            proof=load_verification_status(read),
         )

@@ -9,26 +9,28 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM
-from web.organization.accounts.models import AccountAct
-from workflows.organization.models import ActingOrder, Correction, Holding
+from web.organization.accounts.models import AccountAction
+from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.term_history import TermChange, operators_at
 
 
-def capacity_of(term: Holding | ActingOrder) -> str:
+def capacity_of(term: PositionAppointment | ActingOrder) -> str:
     """Return the capacity under which the audit log records a term of office."""
     return f"{term.position}#{term.id}" if isinstance(term, ActingOrder) else term.position
 
 
-def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, Holding]:
+def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, PositionAppointment]:
     """Return the appointments that automatically caused any of these changes, by ID."""
     cause_ids = {change.cause for change in changes} - {None}
     if not cause_ids:
         return {}
-    appointments = session.scalars(select(Holding).where(Holding.id.in_(cause_ids)))
+    appointments = session.scalars(select(PositionAppointment).where(PositionAppointment.id.in_(cause_ids)))
     return {appointment.id: appointment for appointment in appointments}
 
 
-def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:
+def operators_of(
+    session: Session, rows: Iterable[PositionAppointment | ActingOrder | RegisterCorrection]
+) -> dict[dt.datetime, str]:
     """Return the operators whose commands wrote these rows as the system, by time of recording."""
     return operators_then(session, {row.recorded_at for row in rows if row.recorded_by == SYSTEM.id})
 
@@ -37,5 +39,7 @@ def operators_then(session: Session, moments: Collection[dt.datetime]) -> dict[d
     """Return the operators who ran an account command or imported a staff list at these times, by time."""
     if not moments:
         return {}
-    query = select(AccountAct.at, AccountAct.operator).where(AccountAct.at.in_(moments), AccountAct.operator != "")
+    query = select(AccountAction.at, AccountAction.operator).where(
+        AccountAction.at.in_(moments), AccountAction.operator != ""
+    )
     return {row.at: row.operator for row in session.execute(query.distinct())} | operators_at(session, moments)

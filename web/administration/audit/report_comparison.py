@@ -17,41 +17,41 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
-from web.administration.audit.histories import told
-from web.administration.audit.history_entries import lines_of
-from web.administration.audit.paper_records import check_papers
-from web.administration.audit.search_results import Found
+from web.administration.audit.histories import describe_entries
+from web.administration.audit.history_entries import load_entries
+from web.administration.audit.paper_records import check_paper_records
+from web.administration.audit.search_results import AuditSearchResult
 from web.administration.audit.signatures import signed_at
 from web.core.composition import Reading, composition
 from web.core.display.signers import decision_skipped_by
-from web.core.display.skipped_tasks import people_of, skipped_outcome
+from web.core.display.skipped_tasks import repair_authors, skipped_outcome
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from workflows.core.files.integrity import Damage, damage_of
 from workflows.core.form_values import day, mapping, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.content.storage.images import damage_with_images
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
-from workflows.plans.models import Document, LeftOutStep, Step
+from workflows.plans.models import Document, PlanStep, SkippedPlanStep
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
 from workflows.plans.signing.document_evidence import DECIDED, SENT, SUPERSEDED_BY
-from workflows.plans.states import WRITTEN, DocumentState, EditionState, StepState, Subject
+from workflows.plans.states import WRITTEN, DecisionSubject, DocumentState, EditionState, StepState
 
-_UNCHANGED: Final = "sign_unchanged"
-_LEAD_ON: Final = frozenset({RepairAct.SKIP, RepairAct.MOVE, RepairAct.REPEAT})
-_MOST_STEPS: Final = 10_000
+_SIGN_UNCHANGED_STEP: Final = "sign_unchanged"
+_MOVING_REPAIRS: Final = frozenset({RepairAct.SKIP, RepairAct.MOVE, RepairAct.REPEAT})
+_MAX_STEPS: Final = 10_000
 
 _REPAIRED: Final = "instance_repaired"
-_BY_HAND: Final = (_REPAIRED, "variables_set", "instance_migrated", "migration_undone")
+_MANUAL_KINDS: Final = (_REPAIRED, "variables_set", "instance_migrated", "migration_undone")
 
 
 def unfounded_decisions(
     session: Session,
     document: Document,
     page: PlanPage,
-    done: Sequence[HistoryEntry],
+    completions: Sequence[HistoryEntry],
     manual_changes: Sequence[HistoryEntry],
 ) -> Iterator[DecisionView]:
     """Yield the decisions that cannot be matched to a completed task of their body. Each task counts once.
@@ -59,11 +59,14 @@ def unfounded_decisions(
     A decision is normally recorded together with its task. It is recorded later only if the first attempt failed, and
     then it must have the task's outcome.
     """
-    roles = _roles(session, document)
+    roles = _roles_by_task(session, document)
     repair_times = {
-        entry.at for entry in manual_changes for step in rows(entry.details.get("steps")) if step.get("act") in _LEAD_ON
+        entry.at
+        for entry in manual_changes
+        for step in rows(entry.details.get("steps"))
+        if step.get("act") in _MOVING_REPAIRS
     }
-    unmatched = [entry for entry in done if entry.element_id not in (INVITING, _UNCHANGED)]
+    unmatched = [entry for entry in completions if entry.element_id not in (INVITING, _SIGN_UNCHANGED_STEP)]
     for decision in page.decisions:
         if not _needs_a_task(decision) or decision.paper_id is not None:
             continue
@@ -76,7 +79,7 @@ def unfounded_decisions(
         earlier = [
             entry
             for entry in body_entries
-            if entry.at <= decision.at and _said(entry, document.plan_key) == decision.outcome
+            if entry.at <= decision.at and _task_outcome(entry, document.plan_key) == decision.outcome
         ]
         if not matches and decision.at not in repair_times:
             matches = earlier
@@ -86,8 +89,8 @@ def unfounded_decisions(
             yield decision
 
 
-def unfounded_on_paper(
-    page: PlanPage, done: Sequence[HistoryEntry], papers: Mapping[str, int]
+def find_unreported_paper_decisions(
+    page: PlanPage, completions: Sequence[HistoryEntry], papers: Mapping[str, int]
 ) -> Iterator[DecisionView]:
     """Yield the decisions recorded from paper that no completed task reported.
 
@@ -95,9 +98,12 @@ def unfounded_on_paper(
     """
     roles = {step.task_id: _role(step.groups[0]) for step in page.steps if step.groups}
     reported = set()
-    for entry in done:
+    for entry in completions:
         if (task := text(entry.details, "task")) in papers:
-            task_decision = {"body": roles.get(task), "outcome": _said(entry, page.summary.plan_key) or Outcome.SIGN}
+            task_decision = {
+                "body": roles.get(task),
+                "outcome": _task_outcome(entry, page.summary.plan_key) or DecisionOutcome.SIGN,
+            }
             decision_rows = rows(mapping(entry.details.get("variables")).get("decisions")) or [task_decision]
             reported |= {(papers[task], text(row, "body"), text(row, "outcome")) for row in decision_rows}
     for decision in filter(_needs_a_task, page.decisions):
@@ -105,9 +111,9 @@ def unfounded_on_paper(
             yield decision
 
 
-def unsigned_letters(document: Document, page: PlanPage, done: Sequence[HistoryEntry]) -> list[str]:
+def unsigned_letters(document: Document, page: PlanPage, completions: Sequence[HistoryEntry]) -> list[str]:
     """Return the numbers of the unsigned letters: invitations, and the notice that the plan is unchanged."""
-    signed = (entry for entry in done if entry.details.get("outcome") != Outcome.RETURN)
+    signed = (entry for entry in completions if entry.details.get("outcome") != DecisionOutcome.RETURN)
     numbers = {text(mapping(entry.details.get("variables")), "document_number") for entry in signed}
     letters = [consultation.letter_number for consultation in page.consultations]
     if document.state == DocumentState.UNCHANGED:
@@ -117,11 +123,11 @@ def unsigned_letters(document: Document, page: PlanPage, done: Sequence[HistoryE
 
 def _needs_a_task(decision: DecisionView) -> bool:
     """Return whether a decision needs a task. Skips, corrections and notes of an unchanged plan do not."""
-    is_noted = (decision.body, decision.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
-    return not (decision.outcome == Outcome.SKIPPED or decision.correction or is_noted)
+    is_noted = (decision.body, decision.subject) == (DecisionBody.CENTRAL_TEAM, DecisionSubject.REVIEW)
+    return not (decision.outcome == DecisionOutcome.SKIPPED or decision.correction or is_noted)
 
 
-def _said(entry: HistoryEntry, plan_key: str) -> str:
+def _task_outcome(entry: HistoryEntry, plan_key: str) -> str:
     """Return a completed task's outcome for one plan. A task may decide on several plans."""
     variables = mapping(entry.details.get("variables"))
     if "outcomes" in variables:
@@ -135,18 +141,20 @@ def _role(position: str) -> str:
     return position.partition("@")[0]
 
 
-def _roles(session: Session, document: Document) -> Mapping[str, str]:
+def _roles_by_task(session: Session, document: Document) -> Mapping[str, str]:
     """Return the role of each completed task of a plan and its cycle, by task ID.
 
     The audit entry alone is not enough, because a script acts without a capacity.
     """
-    is_plan_or_cycle = (Step.document_id == document.id) | Step.document_id.is_(None)
-    query = select(Step.task_id, Step.groups).where(Step.cycle_id == document.cycle_id, Step.state == StepState.DONE)
-    return {task: _role(groups) for task, groups in session.execute(query.where(is_plan_or_cycle).limit(_MOST_STEPS))}
+    is_plan_or_cycle = (PlanStep.document_id == document.id) | PlanStep.document_id.is_(None)
+    query = select(PlanStep.task_id, PlanStep.groups).where(
+        PlanStep.cycle_id == document.cycle_id, PlanStep.state == StepState.DONE
+    )
+    return {task: _role(groups) for task, groups in session.execute(query.where(is_plan_or_cycle).limit(_MAX_STEPS))}
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
+class SubmissionLetter:
     """The official letter with which a plan was submitted, as its signer entered it."""
 
     number: str
@@ -158,7 +166,7 @@ class Letter:
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class ReportComparison:
     """The facts that the audit log adds to the report, and the differences between the two."""
 
     differences: Sequence[str]  # a description of every difference
@@ -169,43 +177,45 @@ class Compared:
     earlier_skips: Sequence[str]  # descriptions of skips that are too old to be in the list of skips
     skips_differ: bool
     damaged: Mapping[str, str]  # a description of the damage, by file hash
-    repairs: Sequence[Found]
-    letters: Sequence[Letter]
+    repairs: Sequence[AuditSearchResult]
+    letters: Sequence[SubmissionLetter]
     decided: Sequence[HistoryEntry]  # the audit entries of decisions on the plan
     done: Sequence[HistoryEntry]  # the audit entries of the plan's completed tasks
 
 
-def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
+def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparison:
     """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
     key = document.plan_key
     cycle = page.summary.cycle
-    candidates = lines_of(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
+    candidates = load_entries(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
     decided = [entry for entry in candidates if entry.details.get("plan") == key]
     by_id = {decision_id: entry for entry in decided if isinstance(decision_id := entry.details.get("decision"), int)}
-    wrong_decisions = dict(_decisions(read, page.decisions, by_id))
-    plan_changes = lines_of(read, _BY_HAND, {key: ""})
-    manual_changes = [entry for entry in (*plan_changes, *_of_cycle(read, document, cycle)) if entry.actor != SYSTEM.id]
+    wrong_decisions = dict(_decision_differences(read, page.decisions, by_id))
+    plan_changes = load_entries(read, _MANUAL_KINDS, {key: ""})
+    manual_changes = [
+        entry for entry in (*plan_changes, *_cycle_manual_changes(read, document, cycle)) if entry.actor != SYSTEM.id
+    ]
     manual_changes.sort(key=lambda entry: entry.at)
-    repairs = told(read, manual_changes)
-    skip_differences, earlier_skips = _skips(
+    repairs = describe_entries(read, manual_changes)
+    skip_differences, earlier_skips = _compare_skips(
         read, page.left_out, list(zip(manual_changes, repairs, strict=True)), plan_changes
     )
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
-    damaged = dict(_damaged(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
+    damaged = dict(_find_damaged_files(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
     damaged_files = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
-    completions = with_numbers(lines_of(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
-    all_completions = [*completions, *lines_of(read, ("task_completed",), {cycle: ""})]
-    papers = check_papers(read, document, page)
+    completions = with_numbers(load_entries(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
+    all_completions = [*completions, *load_entries(read, ("task_completed",), {cycle: ""})]
+    papers = check_paper_records(read, document, page)
     unfounded = [
         *unfounded_decisions(read.session, document, page, all_completions, manual_changes),
-        *unfounded_on_paper(page, completions, papers.by_task),
+        *find_unreported_paper_decisions(page, completions, papers.by_task),
     ]
-    return Compared(
+    return ReportComparison(
         differences=[
             *wrong_decisions.values(),
             *skip_differences,
-            *_editions(page, decided),
-            *_signed(page, decided),
+            *_edition_differences(page, decided),
+            *_signature_differences(page, decided),
             *damaged_files,
             *papers.differences,
         ],
@@ -213,7 +223,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
         unproved_decisions={decision.id for decision in page.decisions} - by_id.keys() - wrong_decisions.keys(),
         unfounded=[
             *(
-                _decision(decision.body, decision.outcome, decision.word, decision.edition, decision.at)
+                _describe_decision(decision.body, decision.outcome, decision.word, decision.edition, decision.at)
                 for decision in unfounded
             ),
             *(_("Letter %(number)s", number=number) for number in unsigned_letters(document, page, completions)),
@@ -223,18 +233,18 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
         skips_differ=bool(skip_differences),
         damaged=damaged,
         repairs=repairs,
-        letters=list(_letters(completions, papers.by_task)),
+        letters=list(_submission_letters(completions, papers.by_task)),
         decided=decided,
         done=completions,
     )
 
 
-def _of_cycle(read: Reading, document: Document, cycle: str) -> list[HistoryEntry]:
+def _cycle_manual_changes(read: Reading, document: Document, cycle: str) -> list[HistoryEntry]:
     """Return the manual changes to the cycle's instances, except skips that concern only other plans."""
-    entries = lines_of(read, _BY_HAND, {cycle: ""})
+    entries = load_entries(read, _MANUAL_KINDS, {cycle: ""})
     plans = select(Document.plan_key).where(Document.cycle_id == document.cycle_id)
-    skips = select(LeftOutStep.business_key, LeftOutStep.instance_id, LeftOutStep.at)
-    skip_rows = read.session.execute(skips.where(LeftOutStep.business_key.in_(plans))).all() if entries else ()
+    skips = select(SkippedPlanStep.business_key, SkippedPlanStep.instance_id, SkippedPlanStep.at)
+    skip_rows = read.session.execute(skips.where(SkippedPlanStep.business_key.in_(plans))).all() if entries else ()
     plan_skips = {(str(instance_id), at) for key, instance_id, at in skip_rows if key == document.plan_key}
     other_skips = {(str(instance_id), at) for _key, instance_id, at in skip_rows} - plan_skips
     return [entry for entry in entries if (entry.instance_id, entry.at) not in other_skips]
@@ -245,13 +255,13 @@ def _is_too_old(read: Reading, at: dt.datetime) -> bool:
     return not read.history.search(HistoryFilter(kinds=(SENT, DECIDED), until=at + dt.timedelta(seconds=1)), limit=1)
 
 
-def _decisions(
+def _decision_differences(
     read: Reading, printed: Sequence[DecisionView], entries: Mapping[int, HistoryEntry]
 ) -> Iterator[tuple[int, str]]:
     """Yield the ID and a message for each decision on which the report and the audit log disagree."""
     replaced = {entry.details.get("corrects") for entry in entries.values()}
     for decision in printed:
-        description = _decision(
+        description = _describe_decision(
             decision.body,
             decision.outcome,
             decision_skipped_by(decision) or decision.word,
@@ -280,14 +290,14 @@ def _decisions(
                 "The report and the history differ in outcome, edition or recorder. "
                 "Report: %(report)s. History: %(history)s.",
                 report=description,
-                history=_decided(read, entry),
+                history=_describe_logged_decision(read, entry),
             )
             yield decision.id, message
     for decision_id in sorted(entries.keys() - {decision.id for decision in printed}):
-        yield decision_id, _only_in_history(_decided(read, entries[decision_id]))
+        yield decision_id, _only_in_history(_describe_logged_decision(read, entries[decision_id]))
 
 
-def _decision(body: str, outcome: str, chosen_label: str, edition: object, at: dt.datetime) -> str:
+def _describe_decision(body: str, outcome: str, chosen_label: str, edition: object, at: dt.datetime) -> str:
     outcome_label = labels.word_of(body, outcome, chosen_label)
     edition_label = _("on edition %(number)s", number=edition) if edition else ""
     return " · ".join(
@@ -295,16 +305,18 @@ def _decision(body: str, outcome: str, chosen_label: str, edition: object, at: d
     )
 
 
-def _decided(read: Reading, entry: HistoryEntry) -> str:
+def _describe_logged_decision(read: Reading, entry: HistoryEntry) -> str:
     body, outcome, word = (text(entry.details, name) for name in ("body", "outcome", "word"))
-    description = _decision(body, outcome, skipped_outcome(read, entry) or word, entry.details.get("edition"), entry.at)
+    description = _describe_decision(
+        body, outcome, skipped_outcome(read, entry) or word, entry.details.get("edition"), entry.at
+    )
     return f"{description} ({_('Chain %(chain)s, entry %(line)s', chain=entry.instance_id, line=entry.seq)})"
 
 
-def _skips(
+def _compare_skips(
     read: Reading,
     printed: Sequence[LeftOutView],
-    repairs: Sequence[tuple[HistoryEntry, Found]],
+    repairs: Sequence[tuple[HistoryEntry, AuditSearchResult]],
     plan_changes: Sequence[HistoryEntry],
 ) -> tuple[list[str], list[str]]:
     """Compare the report's skipped steps with the audit log.
@@ -316,14 +328,14 @@ def _skips(
     earlier: list[str] = []
     for entry, result in repairs:
         for step in rows(entry.details.get("steps")):
-            matches = [skip for skip in printed if _is_same(skip, entry, step)]
+            matches = [skip for skip in printed if _is_same_skip(skip, entry, step)]
             proved += matches
             ends_a_task = (
                 step.get("act") in {RepairAct.SKIP, RepairAct.DROP}
                 and entry in plan_changes
-                and _of_people(entry, step)
+                and _ended_user_task(entry, step)
             )
-            description = f"{result.act} · {result.who} · {date_time(entry.at)}"
+            description = f"{result.action} · {result.actor_name} · {date_time(entry.at)}"
             if not matches and ends_a_task and _is_too_old(read, entry.at):
                 earlier.append(description)
             elif not matches and (ends_a_task or step.get("act") == RepairAct.LEAVE_OUT):
@@ -333,18 +345,18 @@ def _skips(
     return differing, earlier
 
 
-def _is_same(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
-    same = (skip.at, skip.people, skip.legal_basis) == (entry.at, people_of(entry), text(step, "basis"))
-    return same and skip.element_id in _listed(step.get("at"))
+def _is_same_skip(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
+    same = (skip.at, skip.people, skip.legal_basis) == (entry.at, repair_authors(entry), text(step, "basis"))
+    return same and skip.element_id in _as_list(step.get("at"))
 
 
-def _of_people(entry: HistoryEntry, step: Mapping[str, object]) -> bool:
+def _ended_user_task(entry: HistoryEntry, step: Mapping[str, object]) -> bool:
     """Return whether a step of a repair ended a user task."""
-    ended = [_listed(wait)[:2] for wait in _listed(entry.details.get("before"))]
-    return any(["user_task", element_id] in ended for element_id in _listed(step.get("at")))
+    ended = [_as_list(wait)[:2] for wait in _as_list(entry.details.get("before"))]
+    return any(["user_task", element_id] in ended for element_id in _as_list(step.get("at")))
 
 
-def _listed(value: object) -> list[object]:
+def _as_list(value: object) -> list[object]:
     return list(value) if isinstance(value, list | tuple) else []
 
 
@@ -356,7 +368,7 @@ def _only_in_history(description: str) -> str:
     return str(_("In the history, but missing or different in the report: %(what)s", what=description))
 
 
-def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+def _edition_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
     """Yield a message for each edition whose files differ from those logged with its latest decision."""
     latest_details = {entry.details.get("edition"): entry.details for entry in decided if "decision" in entry.details}
     for edition in page.editions:
@@ -366,10 +378,10 @@ def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
                 yield _("Edition %(number)s lists different files from the history.", number=edition.number)
 
 
-def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+def _signature_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
     """Yield a message for each signature whose plan-level files differ between the report and the audit log."""
     for entry in decided:
-        if entry.details.get("outcome") != Outcome.SIGN:
+        if entry.details.get("outcome") != DecisionOutcome.SIGN:
             continue
         signed = signed_at(page, None, entry.at)
         logged_files = rows(entry.details.get("kept"))
@@ -381,7 +393,7 @@ def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
             yield _("The signature of %(when)s lists different files from the history.", when=date_time(entry.at))
 
 
-def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
+def _find_damaged_files(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the hash and a message for each damaged upload or sealed content file. Drafts have no such file yet."""
     messages = {
         Damage.ALTERED: _("The stored file does not match its hash."),
@@ -397,15 +409,15 @@ def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterat
     yield from ((sha256, messages[damage]) for sha256, damage in damage_by_hash.items() if damage)
 
 
-def _letters(completions: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[Letter]:
+def _submission_letters(completions: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[SubmissionLetter]:
     for entry in completions:
         variables = mapping(entry.details.get("variables"))
-        if entry.element_id in SIGNINGS and Outcome.RETURN not in (
+        if entry.element_id in SIGNINGS and DecisionOutcome.RETURN not in (
             entry.details.get("outcome"),
             variables.get("outcome"),
         ):
             paper_id = papers.get(text(entry.details, "task"))
-            yield Letter(
+            yield SubmissionLetter(
                 number=text(variables, "document_number"),
                 dated=day(variables, "document_date"),
                 at=entry.at,

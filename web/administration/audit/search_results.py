@@ -9,53 +9,53 @@ from typing import Final
 
 from flask_babel import LazyString
 
-from web.administration.audit.forms import Asked
+from web.administration.audit.forms import AuditCriteria
 from web.core.composition import Reading
-from web.processes.text.expressions.instance_data import ToldData
+from web.processes.text.expressions.instance_data import DescribedData
 
 _EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 _TICK: Final = dt.timedelta(microseconds=1)
-_DIGITS: Final = 17  # microseconds up to the year 5138
+_MAX_DIGITS: Final = 17  # microseconds up to the year 5138
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Found:
+class AuditSearchResult:
     """One search result, ready for display. `place` is the cursor for the page that starts after it."""
 
     place: str
     at: dt.datetime
-    act: str
-    who: str
+    action: str
+    actor_name: str
     about: str
     url: str = ""
     outcome: str = ""
     comment: str = ""
-    more: ToldData | None = None
+    more: DescribedData | None = None
     facts: Sequence[str] = ()  # details, such as a decision's body and edition or a term's dates
     hashes: Sequence[str] = ()  # document hashes, shown in the collapsed section with the proof
     proof: str = ""  # the entry's location in the export, or the hash of a file
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Register:
+class SearchableLog:
     """A log that auditors can search.
 
     `find` receives the criteria, the cursor of the previous page's last result and the maximum number of results.
-    `acts` returns the actions to filter by, and `of_plans` says whether the log can be filtered by plan.
+    `list_actions` returns the actions to filter by, and `of_plans` says whether the log can be filtered by plan.
     """
 
     endpoint: str
     title: LazyString
     of_plans: bool
-    acts: Callable[[], Sequence[tuple[str, str]]]
-    find: Callable[[Reading, Asked, str, int], Sequence[Found]]
+    list_actions: Callable[[], Sequence[tuple[str, str]]]
+    find: Callable[[Reading, AuditCriteria, str, int], Sequence[AuditSearchResult]]
 
 
-def numbers_in(place: str, count: int) -> list[int] | None:
+def parse_cursor(cursor: str, count: int) -> list[int] | None:
     """Return the `count` numbers in a cursor, or None if the cursor is empty or invalid."""
-    parts = place.split("-")
+    parts = cursor.split("-")
     is_valid = len(parts) == count and all(
-        part.isascii() and part.isdecimal() and len(part) <= _DIGITS for part in parts
+        part.isascii() and part.isdecimal() and len(part) <= _MAX_DIGITS for part in parts
     )
     return [int(part) for part in parts] if is_valid else None
 

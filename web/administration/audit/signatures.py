@@ -13,17 +13,17 @@ from typing import TypeAlias
 from flask_babel import gettext as _
 
 from engine import SYSTEM, Actor, HistoryEntry
-from web.administration.audit.access_logs import ACCOUNT_ACTS, as_maker
+from web.administration.audit.access_logs import ACCOUNT_ACTION_LABELS, describe_responsible_person
 from web.administration.audit.position_terms import operators_then
 from web.core.composition import Reading
 from web.core.display.change_authors import by_command
 from web.core.text.formatting import date_time
-from web.core.users.former_names import NamesThen
-from web.organization.accounts.account_log import FIRST_WAYS
+from web.core.users.former_names import HistoricalNames
+from web.organization.accounts.account_log import FIRST_ACCESS_ACTIONS
 from web.plans.plan_page.edition_panel import last_resolution
 from workflows.core.form_values import mapping
 from workflows.organization.approvals.authors import staffing_requests_at
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import ADMIN
 from workflows.organization.safeguards.account_status import RECENT
 from workflows.plans.editions.required_files import SIGNING
@@ -31,57 +31,72 @@ from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, FileView, SendingView
 from workflows.plans.queries.skipped_decisions import LeftOutView
 from workflows.plans.rules.steps import CORRECTING
-from workflows.plans.signing.account_access import Opening
-from workflows.plans.signing.authority_evidence import Given, Warrant, read_warrant, warrant_of
+from workflows.plans.signing.account_access import AccountAccessEvent
+from workflows.plans.signing.authority_evidence import (
+    AuthorityEvidence,
+    GrantOrigin,
+    authority_evidence_of,
+    read_authority_evidence,
+)
 from workflows.plans.signing.document_evidence import AUTHORITY
 
-Act: TypeAlias = tuple[str, str, dt.datetime]
+PersonAction: TypeAlias = tuple[str, str, dt.datetime]
 """An action, identified by the person, their capacity and the time."""
 
 
 @dataclass(frozen=True, slots=True)
-class Right:
+class SigningRight:
     """The evidence (`warrant`) that a person had the authority for an action.
 
     If `is_attested`, the evidence comes from the action's audit entry. Otherwise it comes from today's staff register.
     """
 
-    warrant: Warrant
+    warrant: AuthorityEvidence
     is_attested: bool
     at: dt.datetime  # the time of the action
     operators: Mapping[dt.datetime, str]  # who ran the commands that the warrant names
-    needed_one: bool  # whether the position or order could be granted without two-person approval
+    approval_was_optional: bool  # whether the position or order could be granted without two-person approval
 
     @property
     def is_opened(self) -> bool:
         """Whether somebody else could have accessed the established account shortly before the action."""
-        return any(event.kind not in FIRST_WAYS for event in recent_ways(self.warrant, self.at))
+        return any(event.kind not in FIRST_ACCESS_ACTIONS for event in recent_access_events(self.warrant, self.at))
 
     def is_fresh_from(self, people: Collection[str]) -> bool:
         """Return whether one of these people granted the position alone, shortly before the action."""
         warrant = self.warrant
         is_recent = warrant.entered is not None and self.at - warrant.entered <= RECENT
-        return is_recent and warrant.given is Given.BY_ONE and warrant.asked_by in people
+        return is_recent and warrant.grant_method is GrantOrigin.BY_ONE and warrant.asked_by in people
 
-    def ways_in(self, names: NamesThen) -> list[tuple[str, str]]:
+    def account_access_warnings(self, names: HistoricalNames) -> list[tuple[str, str]]:
         """Return a warning and a description for each recent event that could give others access to the account.
 
         Without recent events, describe the latest event with no warning, unless it was the account's first access.
         """
-        recent = recent_ways(self.warrant, self.at)
-        events = recent or [event for event in self.warrant.ways_in[:1] if event.kind not in FIRST_WAYS]
+        recent = recent_access_events(self.warrant, self.at)
+        events = recent or [
+            event for event in self.warrant.account_access_events[:1] if event.kind not in FIRST_ACCESS_ACTIONS
+        ]
         return [
             (
-                way_in_words(event) if recent else "",
-                " · ".join((str(ACCOUNT_ACTS[event.kind]), date_time(event.at), self._by(event, names))),
+                access_warning(event) if recent else "",
+                " · ".join(
+                    (
+                        str(ACCOUNT_ACTION_LABELS[event.kind]),
+                        date_time(event.at),
+                        self._describe_event_author(event, names),
+                    )
+                ),
             )
             for event in events
         ]
 
-    def _by(self, event: Opening, names: NamesThen) -> str:
-        return as_maker(event.kind, self._who(event.asked_by, event.approved_by, event.at, names))
+    def _describe_event_author(self, event: AccountAccessEvent, names: HistoricalNames) -> str:
+        return describe_responsible_person(
+            event.kind, self._describe_authors(event.asked_by, event.approved_by, event.at, names)
+        )
 
-    def _who(self, requester: str, approver: str, at: dt.datetime, names: NamesThen) -> str:
+    def _describe_authors(self, requester: str, approver: str, at: dt.datetime, names: HistoricalNames) -> str:
         if requester != SYSTEM.id:
             return names.both(requester, approver or requester, at)
         if at in self.operators:
@@ -93,24 +108,24 @@ class Right:
         """The warnings that the report must highlight."""
         return list(alarms_of(self.warrant))
 
-    def told(self, names: NamesThen) -> str:
+    def describe_grant(self, names: HistoricalNames) -> str:
         """Describe who granted the position or order and when, or return "" if two other people granted it."""
         warrant = self.warrant
         if warrant.entered is None:
             return str(_("The register shows no position or order for this act."))
-        if warrant.given is Given.BY_TWO:
+        if warrant.grant_method is GrantOrigin.BY_TWO:
             return ""
         requester_name = names.shown(warrant.asked_by, warrant.entered)
         authors = (
             requester_name
-            if self.needed_one
-            else self._who(warrant.asked_by, warrant.approved_by, warrant.entered, names)
+            if self.approval_was_optional
+            else self._describe_authors(warrant.asked_by, warrant.approved_by, warrant.entered, names)
         )
         return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(warrant.entered), who=authors))
 
 
 @dataclass(frozen=True, slots=True)
-class Signed:
+class SignedFiles:
     """A plan's files, grouped by their state at the time of a signature."""
 
     files: Sequence[FileView]
@@ -126,80 +141,87 @@ class Shortcut:
     declared: Sequence[SendingView]
 
 
-def alarms_of(warrant: Warrant) -> Iterator[str]:
+def alarms_of(warrant: AuthorityEvidence) -> Iterator[str]:
     """Yield a warning if the person was an administrator, or took part in granting their own position."""
     if warrant.administrator:
         yield _("was an administrator at that moment")
-    if warrant.given is Given.BY_SELF:
+    if warrant.grant_method is GrantOrigin.BY_SELF:
         yield _("granted themselves this position or order without a second approval")
-    if warrant.given is Given.BY_SELF_AND_ONE:
+    if warrant.grant_method is GrantOrigin.BY_SELF_AND_ONE:
         yield _("asked for or approved their own position or order")
 
 
-def recent_ways(warrant: Warrant, at: dt.datetime) -> list[Opening]:
+def recent_access_events(warrant: AuthorityEvidence, at: dt.datetime) -> list[AccountAccessEvent]:
     """Return the events shortly before an action that could have given others access to the account."""
-    return [event for event in warrant.ways_in if at - event.at <= RECENT]
+    return [event for event in warrant.account_access_events if at - event.at <= RECENT]
 
 
-def way_in_words(event: Opening) -> str:
+def access_warning(event: AccountAccessEvent) -> str:
     """Return the warning for a recent event that could have given others access to an account."""
-    if event.kind in FIRST_WAYS:
+    if event.kind in FIRST_ACCESS_ACTIONS:
         return str(_("new account, first accessed through another person"))
     return str(_("another person could get into this account shortly before"))
 
 
-def rights_of(read: Reading, actions: Iterable[Act], lines: Sequence[HistoryEntry]) -> dict[Act, Right]:
+def rights_of(
+    read: Reading, actions: Iterable[PersonAction], entries: Sequence[HistoryEntry]
+) -> dict[PersonAction, SigningRight]:
     """Return the evidence of authority for each action. `entries` are the audit entries of the decisions."""
-    attested = {(entry.actor, entry.capacity, entry.at): mapping(entry.details.get(AUTHORITY)) for entry in lines}
-    warrants: dict[Act, tuple[Warrant, bool]] = {}
+    attested = {(entry.actor, entry.capacity, entry.at): mapping(entry.details.get(AUTHORITY)) for entry in entries}
+    warrants: dict[PersonAction, tuple[AuthorityEvidence, bool]] = {}
     for action in dict.fromkeys(actions):
         person, capacity, at = action
         if logged_authority := attested.get(action):
-            warrants[action] = read_warrant(logged_authority), True
+            warrants[action] = read_authority_evidence(logged_authority), True
         elif person not in {"", SYSTEM.id}:
-            warrants[action] = warrant_of(read.session, Actor(person, capacity), at), False
+            warrants[action] = authority_evidence_of(read.session, Actor(person, capacity), at), False
     moments = {
         warrant.entered
         for warrant, _attested in warrants.values()
-        if warrant.entered and warrant.given is Given.BY_SYSTEM
+        if warrant.entered and warrant.grant_method is GrantOrigin.BY_SYSTEM
     }
     moments |= {
-        event.at for warrant, _attested in warrants.values() for event in warrant.ways_in if event.asked_by == SYSTEM.id
+        event.at
+        for warrant, _attested in warrants.values()
+        for event in warrant.account_access_events
+        if event.asked_by == SYSTEM.id
     }
     operators = operators_then(read.session, moments)
     granted_by_one = {
         action: (warrant.asked_by, warrant.entered)
         for action, (warrant, _attested) in warrants.items()
-        if warrant.given is Given.BY_ONE
+        if warrant.grant_method is GrantOrigin.BY_ONE
     }
     requested = staffing_requests_at(read.session, {at for _person, at in granted_by_one.values() if at is not None})
     needed_no_approval = {action for action, entry in granted_by_one.items() if entry not in requested}
     return {
-        action: Right(warrant, is_attested, action[2], operators, action in needed_no_approval)
+        action: SigningRight(warrant, is_attested, action[2], operators, action in needed_no_approval)
         for action, (warrant, is_attested) in warrants.items()
     }
 
 
-def rights_to_skip(read: Reading, skips: Iterable[LeftOutView]) -> dict[tuple[str, dt.datetime], Right]:
+def rights_to_skip(read: Reading, skips: Iterable[LeftOutView]) -> dict[tuple[str, dt.datetime], SigningRight]:
     """Return the evidence of authority for everybody who skipped a step, by person and time.
 
     Being an administrator causes no warning here.
     """
     rights = rights_of(read, [(person_id, ADMIN, skip.at) for skip in skips for person_id in skip.people], ())
     return {
-        (person_id, at): replace(right, warrant=replace(right.warrant, administrator=False), needed_one=False)
+        (person_id, at): replace(
+            right, warrant=replace(right.warrant, administrator=False), approval_was_optional=False
+        )
         for (person_id, _capacity, at), right in rights.items()
     }
 
 
-def people_in(rights: Collection[Right]) -> set[str]:
+def people_in(rights: Collection[SigningRight]) -> set[str]:
     """Return the IDs of all requesters and approvers that the evidence mentions."""
-    records: list[Warrant | Opening] = [right.warrant for right in rights]
-    records += [event for right in rights for event in right.warrant.ways_in]
+    records: list[AuthorityEvidence | AccountAccessEvent] = [right.warrant for right in rights]
+    records += [event for right in rights for event in right.warrant.account_access_events]
     return {person_id for record in records for person_id in (record.asked_by, record.approved_by) if person_id}
 
 
-def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> Signed:
+def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> SignedFiles:
     """Return the files that a signature at a given time covered, and the plan's superseded and later files."""
     edition_files = [file for candidate in page.editions if candidate.number == edition for file in candidate.files]
     existing = [file for file in page.files if not file.came_after(at)]
@@ -207,7 +229,7 @@ def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> Signed:
         file for file in existing if any(not replacement.came_after(at) for replacement in file.superseded_by)
     ]
     later = [file for file in page.files if file.came_after(at)]
-    return Signed([*edition_files, *(file for file in existing if file not in superseded)], superseded, later)
+    return SignedFiles([*edition_files, *(file for file in existing if file not in superseded)], superseded, later)
 
 
 def decided_before(page: PlanPage, file: FileView) -> DecisionView | None:
@@ -220,13 +242,13 @@ def decided_before(page: PlanPage, file: FileView) -> DecisionView | None:
     return max(earlier, key=lambda decision: (decision.at, decision.id), default=None)
 
 
-def shortcut_to(page: PlanPage, edition: int | None, done: Sequence[HistoryEntry]) -> Shortcut | None:
+def shortcut_to(page: PlanPage, edition: int | None, completions: Sequence[HistoryEntry]) -> Shortcut | None:
     """Return the corrections through which the process let an edition bypass the committee.
 
     Return None if the edition bypassed the committee for any other reason.
     """
     resolution = last_resolution(page)
-    if resolution is None or not resolution.consents or resolution.outcome == Outcome.SKIPPED:
+    if resolution is None or not resolution.consents or resolution.outcome == DecisionOutcome.SKIPPED:
         return None
     later_submissions = [
         submission
@@ -234,7 +256,9 @@ def shortcut_to(page: PlanPage, edition: int | None, done: Sequence[HistoryEntry
         if submission.at >= resolution.at and submission.edition != resolution.edition
     ]
     corrections = [submission for submission in later_submissions if submission.element_id != SIGNING]
-    answers = ((entry, mapping(entry.details.get("variables"))) for entry in done if entry.element_id == CORRECTING)
+    answers = (
+        (entry, mapping(entry.details.get("variables"))) for entry in completions if entry.element_id == CORRECTING
+    )
     declarations = {
         (entry.at, entry.actor, CORRECTING) for entry, values in answers if values.get("substance_changed") is False
     }

@@ -20,15 +20,15 @@ from web.core.config.settings import Settings
 from workflows.core.jobs.leases import Save
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 
 CHECK: Final = "check"
 EXPORT: Final = "export"
-MOST_FINDINGS: Final = 50
+MAX_FINDINGS: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class VerificationResult:
     """The result of a verification. It lists only the first findings, and `wrong` counts all of them."""
 
     chains: int
@@ -61,12 +61,12 @@ def running_check(session: Session, now: dt.datetime) -> QueuedJob | None:
     return job if job and job.due_at and abs(now - job.changed_at) < Verifier.lease_time else None
 
 
-def result_of(run: AuditRun) -> Result | None:
+def result_of(audit_run: AuditRun) -> VerificationResult | None:
     """Return the result of a verification, or None if it has not finished successfully."""
-    return Result(**json.loads(run.result)) if run.result else None
+    return VerificationResult(**json.loads(audit_run.result)) if audit_run.result else None
 
 
-def keep_run(uow: UnitOfWork, kind: str) -> AuditRun:
+def record_audit_run(uow: UnitOfWork, kind: str) -> AuditRun:
     """Record that the actor requested a verification or an export."""
     audit_run = AuditRun(
         kind=kind, person_id=uow.actor.id, started_at=uow.now, seen_at=uow.now, done=0, total=0, result=""
@@ -78,9 +78,9 @@ def keep_run(uow: UnitOfWork, kind: str) -> AuditRun:
 
 def request_check(uow: UnitOfWork) -> None:
     """Queue a verification, unless one is running."""
-    take_turns(uow.session)
+    lock_administration(uow.session)
     if running_check(uow.session, uow.now) is None:
-        Verifier.enqueue(uow, VerifyAudit(keep_run(uow, CHECK).id))
+        Verifier.enqueue(uow, VerifyAudit(record_audit_run(uow, CHECK).id))
 
 
 def public_keys(settings: Settings) -> list[PublicKey]:
@@ -124,16 +124,16 @@ class Verifier(QueueRunner[VerifyAudit]):
         statement = update(AuditRun).filter_by(id=payload.run_id).values(result=result, **asdict(progress))
         return lambda uow: uow.session.execute(statement.values(seen_at=uow.now, ended_at=uow.now))
 
-    def _verify(self, progress: Progress) -> Result:
+    def _verify(self, progress: Progress) -> VerificationResult:
         keys = public_keys(self._settings)
         with AnchorSeries(keys) as series:
-            last_exported = self._add_outside(series)
+            last_exported = self._add_exported_anchors(series)
             exported_count = series.count
-            series.add(self._own_after(last_exported))
+            series.add(self._stored_anchors_after(last_exported))
             report = self._engine.verify_audit(progress.report, anchors=series)
             last_at = series.last_at
             covered = series.covered
-        return Result(
+        return VerificationResult(
             chains=report.instances,
             lines=report.entries,
             erased=report.erased,
@@ -142,15 +142,13 @@ class Verifier(QueueRunner[VerifyAudit]):
             signed=bool(keys),
             heads=report.heads,
             wrong=len(report.findings) + len(report.anchor_findings),
-            findings=[
-                (finding.instance_id, finding.seq, finding.reason) for finding in report.findings[:MOST_FINDINGS]
-            ],
-            anchor_findings=[(finding.sequence, finding.reason) for finding in report.anchor_findings[:MOST_FINDINGS]],
+            findings=[(finding.instance_id, finding.seq, finding.reason) for finding in report.findings[:MAX_FINDINGS]],
+            anchor_findings=[(finding.sequence, finding.reason) for finding in report.anchor_findings[:MAX_FINDINGS]],
             last_anchor=last_at.isoformat() if last_at is not None else "",
             unanchored=max(0, report.entries - covered),
         )
 
-    def _add_outside(self, series: AnchorSeries) -> int:
+    def _add_exported_anchors(self, series: AnchorSeries) -> int:
         """Add the anchors in the export folder, if it is readable, and return their highest number or 0."""
         folder = self._settings.audit_export_dir
         last = 0
@@ -167,5 +165,5 @@ class Verifier(QueueRunner[VerifyAudit]):
         series.compare(self._engine.anchors())
         return last
 
-    def _own_after(self, last: int) -> Iterator[SignedAnchor]:
+    def _stored_anchors_after(self, last: int) -> Iterator[SignedAnchor]:
         return (signed for signed in self._engine.anchors() if not last or signed.anchor.sequence > last)

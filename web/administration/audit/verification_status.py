@@ -11,35 +11,37 @@ from web.administration.audit import verification
 from web.administration.audit.anchors.latest import latest_anchor_at
 from web.administration.operations.models import AuditRun
 from web.core.composition import Reading, composition, directory
-from web.core.users.former_names import NamesThen
+from web.core.users.former_names import HistoricalNames
 from workflows.core.jobs.models import QueuedJob
 
 
 @dataclass(frozen=True, slots=True)
-class Proof:
+class VerificationStatus:
     """The latest verification and the latest export, with the names needed to display them."""
 
     check: AuditRun | None
     running: QueuedJob | None
-    result: verification.Result | None
+    result: verification.VerificationResult | None
     export: AuditRun | None
-    names: NamesThen
+    names: HistoricalNames
     titles: Mapping[str, str]  # for each instance with findings; empty if it is deleted or has no business key
     anchored_since: dt.datetime | None  # the latest anchor's time, if the verification did not include it
     next_anchor: dt.datetime | None  # when the next anchor is due; None before the first anchor
     now: dt.datetime
 
 
-def proof_of(read: Reading) -> Proof:
+def load_verification_status(read: Reading) -> VerificationStatus:
     """Return the current verification status."""
     check = verification.latest(read.session, verification.CHECK)
     export = verification.latest(read.session, verification.EXPORT)
     result = verification.result_of(check) if check is not None else None
-    keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
+    keys = {
+        finding[0]: _business_key_of(read, finding[0]) for finding in (result.findings if result is not None else ())
+    }
     subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
     latest = latest_anchor_at(read.session)
     verified_until = result.anchored_at if result is not None else None
-    return Proof(
+    return VerificationStatus(
         check=check,
         running=verification.running_check(read.session, read.now),
         result=result,
@@ -56,7 +58,7 @@ def proof_of(read: Reading) -> Proof:
     )
 
 
-def _key(read: Reading, instance_id: str) -> str:
+def _business_key_of(read: Reading, instance_id: str) -> str:
     try:
         return read.instances.get(instance_id).business_key or ""
     except InstanceNotFound:

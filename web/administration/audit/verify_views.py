@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 from web.administration.audit import verification
 from web.administration.audit.anchors.delivery import write_anchor
 from web.administration.audit.anchors.exports import write_guide, write_history
-from web.administration.audit.verification_status import proof_of
+from web.administration.audit.verification_status import load_verification_status
 from web.administration.audit.views import blueprint
 from web.core.composition import composition, reading, transact
 from web.core.http.downloads import download
@@ -23,7 +23,7 @@ from web.core.permissions.route_guards import background, requires_role
 from web.core.text.formatting import bangkok_date
 from workflows.organization.authority import AUDITOR
 
-PATIENCE: Final = 2.0  # A verification that finishes within this time needs no progress bar.
+WAIT_SECONDS: Final = 2.0  # A verification that finishes within this time needs no progress bar.
 
 
 @blueprint.post("/check")
@@ -34,7 +34,7 @@ def check() -> Response:
     transact(verification.request_check)
     verifier = verification.Verifier(services.engine, services.settings)
     verifier(services.engine.clock.now())
-    verifier.wait(PATIENCE)
+    verifier.wait(WAIT_SECONDS)
     return redirect(url_for("audit.index"), code=303)
 
 
@@ -44,23 +44,23 @@ def check() -> Response:
 def progress() -> str:
     """Render the progress of the verification."""
     with reading() as read:
-        return render_template("audit/_proof.html", proof=proof_of(read))
+        return render_template("audit/_proof.html", proof=load_verification_status(read))
 
 
 @blueprint.post("/export")
 @requires_role(AUDITOR)
 def export() -> Response:
     """Download the output of `saanphaen audit export --history` as a ZIP file, and record who requested it."""
-    today = bangkok_date(transact(lambda uow: verification.keep_run(uow, verification.EXPORT).started_at))
+    today = bangkok_date(transact(lambda uow: verification.record_audit_run(uow, verification.EXPORT).started_at))
     try:
-        zip_file = _packed()
+        zip_file = _build_export_archive()
     except OSError:
         flash(_("The server has no disk space for the export. Ask the operator for it: saanphaen audit export."), "due")
         return redirect(url_for("audit.index"), code=303)
     return download(zip_file, f"audit-{today}.zip", "application/zip")
 
 
-def _packed() -> IO[bytes]:
+def _build_export_archive() -> IO[bytes]:
     """Return the export as a temporary ZIP file, which is deleted when it is closed."""
     services = composition()
     with tempfile.TemporaryDirectory(prefix="saanphaen-audit-") as name, ExitStack() as cleanup:

@@ -17,24 +17,24 @@ from web.administration.audit.authority_changes import AUTHORITY
 from web.administration.audit.budget_ledger import LEDGER
 from web.administration.audit.data_changes import DATA_CHANGES
 from web.administration.audit.data_releases import RELEASES
-from web.administration.audit.forms import Asked, search_form
+from web.administration.audit.forms import AuditCriteria, search_form
 from web.administration.audit.histories import HISTORIES
-from web.administration.audit.search_results import Found, Register
-from web.administration.audit.verification_status import proof_of
+from web.administration.audit.search_results import AuditSearchResult, SearchableLog
+from web.administration.audit.verification_status import load_verification_status
 from web.core.composition import Reading, reading
 from web.core.forms.page_forms import add_error
 from web.core.http.downloads import download_sheet
 from web.core.pagination import cursor_page
 from web.core.permissions.route_guards import requires_role
 from web.core.text.formatting import bangkok_date, clock_time
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.organization.authority import AUDITOR
 
-ON_A_PAGE: Final = 50
-IN_A_SHEET: Final = 10_000
-_AT_ONCE: Final = 500
-_PERSON: Final = "v:person"
-_DAYS: Final = ("v:first", "v:last")
+PAGE_SIZE: Final = 50
+MAX_SHEET_ROWS: Final = 10_000
+_BATCH_SIZE: Final = 500
+_PERSON_FIELD: Final = "v:person"
+_DATE_FIELDS: Final = ("v:first", "v:last")
 REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, DATA_CHANGES, RELEASES, LEDGER)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
@@ -96,74 +96,76 @@ def search() -> ResponseReturnValue:
     return _search(next(matching, HISTORIES))
 
 
-def _search(register: Register) -> ResponseReturnValue:
+def _search(register: SearchableLog) -> ResponseReturnValue:
     form_data = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
     before = request.args.get("before", "")
     with reading() as read:
-        form, criteria = search_form(read, form_data, register.acts(), of_plans=register.of_plans)
-        search_url = f"{url_for(register.endpoint)}?{_query(form_data, criteria)}"
+        form, criteria = search_form(read, form_data, register.list_actions(), of_plans=register.of_plans)
+        search_url = f"{url_for(register.endpoint)}?{_query_string(form_data, criteria)}"
         if request.method == "POST" and not form.errors:
             return redirect(f"{search_url}#lists", code=303)
         if "sheet" in request.args and not form.errors:
-            all_results = list(islice(_all(read, register, criteria), IN_A_SHEET + 1))
-            if len(all_results) <= IN_A_SHEET:
-                return download_sheet(_sheet(register, all_results), "xlsx")
-            message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=IN_A_SHEET)
+            all_results = list(islice(_all_results(read, register, criteria), MAX_SHEET_ROWS + 1))
+            if len(all_results) <= MAX_SHEET_ROWS:
+                return download_sheet(_results_sheet(register, all_results), "xlsx")
+            message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=MAX_SHEET_ROWS)
             add_error(form, "first", message)
-        results = () if form.errors else register.find(read, criteria, before, ON_A_PAGE + 1)
-        page_results, pagination = cursor_page("before", results, ON_A_PAGE, lambda row: row.place)
+        results = () if form.errors else register.find(read, criteria, before, PAGE_SIZE + 1)
+        page_results, pagination = cursor_page("before", results, PAGE_SIZE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
             registers=REGISTERS,
             register=register,
-            proof=proof_of(read),
+            proof=load_verification_status(read),
             form=form,
-            plans=_plans(read, criteria),
+            plans=_plans_with_reports(read, criteria),
             is_narrowed=any(astuple(criteria)),
             found=page_results,
             searched=search_url,
-            elsewhere=_elsewhere(read, register, form_data, criteria),
+            elsewhere=_links_to_other_logs(read, register, form_data, criteria),
             pagination=pagination,
         )
     return page, 422 if form.errors else 200
 
 
-def _query(form_data: Mapping[str, list[str]], criteria: Asked) -> str:
+def _query_string(form_data: Mapping[str, list[str]], criteria: AuditCriteria) -> str:
     """Encode a search as a query string. The person is given by ID, even if the user typed a name."""
-    parameters = {name: values for name, values in form_data.items() if not name.startswith(_PERSON)} | {
-        _PERSON: [criteria.person]
+    parameters = {name: values for name, values in form_data.items() if not name.startswith(_PERSON_FIELD)} | {
+        _PERSON_FIELD: [criteria.person]
     }
     return urlencode([(name, value) for name, values in parameters.items() for value in values if value])
 
 
-def _elsewhere(
-    read: Reading, current: Register, form_data: Mapping[str, list[str]], criteria: Asked
+def _links_to_other_logs(
+    read: Reading, current: SearchableLog, form_data: Mapping[str, list[str]], criteria: AuditCriteria
 ) -> list[tuple[str, str]]:
     """Return the title and URL of each other log that has entries for the same person and dates."""
     if not criteria.person:
         return []
-    person_criteria = replace(criteria, unit="", cycle="", act="")
-    query = _query({name: values for name, values in form_data.items() if name.startswith(_DAYS)}, person_criteria)
+    person_criteria = replace(criteria, unit="", cycle="", action="")
+    query = _query_string(
+        {name: values for name, values in form_data.items() if name.startswith(_DATE_FIELDS)}, person_criteria
+    )
     others = (
         register for register in REGISTERS if register is not current and register.find(read, person_criteria, "", 1)
     )
     return [(str(register.title), f"{url_for(register.endpoint)}?{query}#lists") for register in others]
 
 
-def _plans(read: Reading, criteria: Asked) -> list[tuple[str, str]]:
+def _plans_with_reports(read: Reading, criteria: AuditCriteria) -> list[tuple[str, str]]:
     """Return the cycle and unit of each plan of the chosen unit, for links to their audit reports."""
-    rows = read.session.execute(criteria.plans().limit(ON_A_PAGE)) if criteria.unit else ()
+    rows = read.session.execute(criteria.plans().limit(PAGE_SIZE)) if criteria.unit else ()
     return [(cycle, criteria.unit) for _id, _key, cycle in rows]
 
 
-def _all(read: Reading, register: Register, criteria: Asked) -> Iterator[Found]:
+def _all_results(read: Reading, register: SearchableLog, criteria: AuditCriteria) -> Iterator[AuditSearchResult]:
     before = ""
-    while results := register.find(read, criteria, before, _AT_ONCE):
+    while results := register.find(read, criteria, before, _BATCH_SIZE):
         yield from results
         before = results[-1].place
 
 
-def _sheet(register: Register, results: list[Found]) -> Sheet:
+def _results_sheet(register: SearchableLog, results: list[AuditSearchResult]) -> ExportSheet:
     headings = (
         _("Day"),
         _("Time"),
@@ -180,13 +182,13 @@ def _sheet(register: Register, results: list[Found]) -> Sheet:
             bangkok_date(result.at),
             clock_time(result.at),
             result.about,
-            result.act,
+            result.action,
             result.outcome,
             result.comment,
-            result.who,
+            result.actor_name,
             "\n".join([*result.facts, *result.hashes]),
             result.proof,
         )
         for result in results
     )
-    return Sheet(str(register.title), headings, rows)
+    return ExportSheet(str(register.title), headings, rows)

@@ -17,17 +17,17 @@ from typing import IO, Final
 from web.administration.backups.errors import BackupRefused, NoBackup
 from web.administration.backups.manifest import FILES, NAME, Manifest, Member
 
-Tell = Callable[[str, int, int], None]
+ProgressCallback = Callable[[str, int, int], None]
 """A callback that receives the current activity, the amount done and the total.
 
 Amounts are in bytes, files or hash chains. A total of 0 means that it is unknown.
 """
 
 DUMPS: Final = {"sqlite": "database.sqlite", "postgresql": "database.dump"}
-_NAMES: Final = re.compile(r"(?:database\.(?:sqlite|dump)|files/[0-9a-f]{2}/[0-9a-f]{2}/[0-9a-f]{64})\Z")
+_MEMBER_NAME: Final = re.compile(r"(?:database\.(?:sqlite|dump)|files/[0-9a-f]{2}/[0-9a-f]{2}/[0-9a-f]{64})\Z")
 _CHUNK: Final = 1024 * 1024
-_LARGEST_MANIFEST: Final = 512 * 1024 * 1024
-_DAMAGE: Final = (
+_MAX_MANIFEST_BYTES: Final = 512 * 1024 * 1024
+_CORRUPTION_ERRORS: Final = (
     zipfile.BadZipFile,
     zlib.error,
     struct.error,
@@ -39,16 +39,16 @@ _DAMAGE: Final = (
 """The exceptions that a corrupt ZIP file can cause. An impossible file offset causes `OSError` (EINVAL) instead."""
 
 
-class Writer:
+class BackupWriter:
     """Adds files to a backup archive, and records their sizes and hashes for the manifest."""
 
     def __init__(self, file: zipfile.ZipFile) -> None:
         self._file = file
         self.members: list[Member] = []
 
-    def add(self, name: str, source: Path, *, packs: bool, tell: Callable[[int], None]) -> Member:
+    def add(self, name: str, source: Path, *, compress: bool, report_progress: Callable[[int], None]) -> Member:
         """Copy a file into the archive. `report_progress` receives the size of each chunk in bytes."""
-        compression = zipfile.ZIP_DEFLATED if packs else zipfile.ZIP_STORED
+        compression = zipfile.ZIP_DEFLATED if compress else zipfile.ZIP_STORED
         entry = zipfile.ZipInfo(name)
         entry.compress_type = compression
         digest = hashlib.sha256()
@@ -58,7 +58,7 @@ class Writer:
                 digest.update(chunk)
                 size += len(chunk)
                 target.write(chunk)
-                tell(len(chunk))
+                report_progress(len(chunk))
         member = Member(name, size, digest.hexdigest())
         self.members.append(member)
         return member
@@ -69,7 +69,7 @@ class Writer:
 
 
 @contextmanager
-def written(path: Path) -> Iterator[Writer]:
+def write_archive(path: Path) -> Iterator[BackupWriter]:
     """Write a backup under a temporary name and rename it when complete, so that a failure leaves no file.
 
     Raises:
@@ -83,16 +83,16 @@ def written(path: Path) -> Iterator[Writer]:
         descriptor = os.open(temporary_path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
         with os.fdopen(descriptor, "wb") as raw:
             with zipfile.ZipFile(raw, "w", compresslevel=1, allowZip64=True) as file:
-                yield Writer(file)
+                yield BackupWriter(file)
             raw.flush()
             os.fsync(raw.fileno())
         temporary_path.rename(path)
-        _keep_name(path.parent)
+        _sync_directory(path.parent)
     finally:
         temporary_path.unlink(missing_ok=True)
 
 
-class Reader:
+class BackupReader:
     """An open backup archive. It checks each member against the manifest while reading it."""
 
     def __init__(self, file: zipfile.ZipFile, manifest: Manifest) -> None:
@@ -109,7 +109,7 @@ class Reader:
         """The members that are uploaded files."""
         return [member for member in self.manifest.members if member.name.startswith(FILES)]
 
-    def check(self, tell: Tell) -> None:
+    def check(self, tell: ProgressCallback) -> None:
         """Read every member once.
 
         Raises:
@@ -138,8 +138,8 @@ class Reader:
         digest = hashlib.sha256()
         size = 0
         damage_message = f"Expected {member.name} as it was written, but it was damaged."
-        with _refusing(damage_message), self._file.open(member.name) as member_file:
-            while chunk := _next(member_file):
+        with _refuse_if_corrupt(damage_message), self._file.open(member.name) as member_file:
+            while chunk := _read_chunk(member_file):
                 size += len(chunk)
                 if size > member.size:
                     break
@@ -150,23 +150,23 @@ class Reader:
 
 
 @contextmanager
-def opened(path: Path) -> Iterator[Reader]:
+def open_archive(path: Path) -> Iterator[BackupReader]:
     """Open a backup and read its manifest; the members are not read yet.
 
     Raises:
         NoBackup: The file is not a Saanphaen backup, or its members differ from those in its manifest.
     """
-    with _refusing(f"Expected a backup of Saanphaen, but {path} is something else or was cut off."):
+    with _refuse_if_corrupt(f"Expected a backup of Saanphaen, but {path} is something else or was cut off."):
         file = zipfile.ZipFile(path)
     with file:
-        yield Reader(file, _read_manifest(file, path))
+        yield BackupReader(file, _read_manifest(file, path))
 
 
 def _read_manifest(file: zipfile.ZipFile, path: Path) -> Manifest:
     entries = [entry.filename for entry in file.infolist()]
-    if NAME not in entries or file.getinfo(NAME).file_size > _LARGEST_MANIFEST:
+    if NAME not in entries or file.getinfo(NAME).file_size > _MAX_MANIFEST_BYTES:
         raise NoBackup(f"Expected a backup of Saanphaen, but {path} has no manifest.")
-    with _refusing(f"Expected the manifest of {path} as it was written, but it was damaged."):
+    with _refuse_if_corrupt(f"Expected the manifest of {path} as it was written, but it was damaged."):
         content = file.read(NAME)
     manifest = Manifest.decode(content)
     names = [member.name for member in manifest.members]
@@ -174,17 +174,17 @@ def _read_manifest(file: zipfile.ZipFile, path: Path) -> Manifest:
         raise NoBackup(f"Expected in {path} what its manifest lists, but it holds something else.")
     if manifest.store not in DUMPS or DUMPS[manifest.store] not in names:
         raise NoBackup(f"Expected a dump of a database in {path}, but there is none.")
-    if invalid_names := [name for name in names if not _NAMES.match(name)]:
+    if invalid_names := [name for name in names if not _MEMBER_NAME.match(name)]:
         raise NoBackup(f"Expected members of a backup in {path}, but found {invalid_names[0]!r}.")
     return manifest
 
 
 @contextmanager
-def _refusing(message: str) -> Iterator[None]:
+def _refuse_if_corrupt(message: str) -> Iterator[None]:
     """Convert the errors of a corrupt archive to `NoBackup`. Disk errors pass through unchanged."""
     try:
         yield
-    except _DAMAGE as error:
+    except _CORRUPTION_ERRORS as error:
         raise NoBackup(message) from error
     except OSError as error:
         if error.errno != errno.EINVAL:
@@ -192,11 +192,11 @@ def _refusing(message: str) -> Iterator[None]:
         raise NoBackup(message) from error
 
 
-def _next(file: IO[bytes]) -> bytes:
+def _read_chunk(file: IO[bytes]) -> bytes:
     return file.read(_CHUNK)
 
 
-def _keep_name(folder: Path) -> None:
+def _sync_directory(folder: Path) -> None:
     """Flush a directory to disk, so that a rename in it survives a power loss."""
     descriptor = os.open(folder, os.O_RDONLY)
     try:

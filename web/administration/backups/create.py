@@ -12,22 +12,22 @@ from pathlib import Path
 from typing import Final
 
 from engine import AuditFinding, SystemClock
-from web.administration.backups.archive import DUMPS, Tell, Writer, opened, written
+from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCallback, open_archive, write_archive
 from web.administration.backups.database_kinds import store_at
-from web.administration.backups.disk_space import needing_room
+from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
 from web.administration.backups.manifest import FILES, Manifest
 from web.administration.backups.stores import Dump, sha256_of
-from web.core.config.databases import ensure_installed, shown
+from web.core.config.databases import describe_database, ensure_installed
 
 _WRITING: Final = "Writing the file"
 # empty in a new database
-_OF_PEOPLE: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")
-_STORED: Final = re.compile(r"[0-9a-f]{64}\Z")
+_USER_DATA_TABLES: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")
+_STORED_FILE_NAME: Final = re.compile(r"[0-9a-f]{64}\Z")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Made:
+class BackupResult:
     """A newly created backup, with any problems found in its audit log."""
 
     manifest: Manifest
@@ -35,7 +35,7 @@ class Made:
     findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
 
 
-def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) -> Made:
+def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progress: ProgressCallback) -> BackupResult:
     """Write a backup while the installation keeps running, and verify it by reading it back.
 
     Raises:
@@ -47,20 +47,22 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) ->
     store = store_at(database_url)
     ensure_installed(database_url)
     with (
-        needing_room(f"Expected room for the backup in {path.parent}, but the disk is full; nothing was left there."),
-        written(path) as writer,
+        refuse_if_disk_full(
+            f"Expected room for the backup in {path.parent}, but the disk is full; nothing was left there."
+        ),
+        write_archive(path) as writer,
         tempfile.TemporaryDirectory(prefix=".saanphaen-backup-", dir=path.parent) as name,
     ):
-        dump = store.dump(Path(name), tell)
-        if not any(dump.counts.get(table) for table in _OF_PEOPLE):
+        dump = store.dump(Path(name), report_progress)
+        if not any(dump.counts.get(table) for table in _USER_DATA_TABLES):
             raise BackupRefused(
-                f"Expected an installation, but the database {shown(database_url)} is empty: nobody has an account and"
+                f"Expected an installation, but the database {describe_database(database_url)} is empty: nobody has an account and"
                 " nothing was ever begun. Is it the right one?"
             )
         # Files are listed after the dump. A file is stored before the row that refers to it, so none can be missed.
-        uploaded = list(_uploaded(data_dir / "files"))
+        uploaded = list(_find_uploads(data_dir / "files"))
         total = dump.path.stat().st_size + sum(file.stat().st_size for file in uploaded)
-        _write(writer, dump, uploaded, total=total, tell=tell)
+        _write_members(writer, dump, uploaded, total=total, report_progress=report_progress)
         present = {file.name for file in uploaded}
         manifest = Manifest(
             made_at=SystemClock().now().astimezone(UTC).isoformat(timespec="seconds"),
@@ -74,28 +76,35 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) ->
             missing=tuple(sorted(dump.files - present)),
         )
         writer.close_with(manifest)
-    with opened(path) as backup:
-        backup.check(tell)
-    return Made(manifest=manifest, size=path.stat().st_size, findings=dump.findings)
+    with open_archive(path) as backup:
+        backup.check(report_progress)
+    return BackupResult(manifest=manifest, size=path.stat().st_size, findings=dump.findings)
 
 
-def _write(writer: Writer, dump: Dump, uploaded: list[Path], *, total: int, tell: Tell) -> None:
+def _write_members(
+    writer: BackupWriter, dump: Dump, uploaded: list[Path], *, total: int, report_progress: ProgressCallback
+) -> None:
     done = 0
 
     def count_bytes(count: int) -> None:
         nonlocal done
         done += count
-        tell(_WRITING, done, total)
+        report_progress(_WRITING, done, total)
 
     compress = dump.store == "sqlite"  # pg_dump compresses its output, and uploads are already compressed.
-    if writer.add(DUMPS[dump.store], dump.path, packs=compress, tell=count_bytes).sha256 != sha256_of(dump.path):
+    if writer.add(DUMPS[dump.store], dump.path, compress=compress, report_progress=count_bytes).sha256 != sha256_of(
+        dump.path
+    ):
         raise BackupRefused("Expected the dump as it was written, but the disk gave back something else.")
     for file in uploaded:
         writer.add(
-            f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}", file, packs=False, tell=count_bytes
+            f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}",
+            file,
+            compress=False,
+            report_progress=count_bytes,
         )
 
 
-def _uploaded(folder: Path) -> Iterator[Path]:
+def _find_uploads(folder: Path) -> Iterator[Path]:
     """Find the stored files. Unfinished uploads have a temporary name and are skipped."""
-    return (file for file in sorted(folder.glob("??/??/*")) if _STORED.match(file.name) and file.is_file())
+    return (file for file in sorted(folder.glob("??/??/*")) if _STORED_FILE_NAME.match(file.name) and file.is_file())

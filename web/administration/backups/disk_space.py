@@ -16,7 +16,7 @@ _FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT})
 
 
 @contextmanager
-def needing_room(words: str) -> Iterator[None]:
+def refuse_if_disk_full(message: str) -> Iterator[None]:
     """Convert errors that a full disk causes to `DiskFull` with the given message.
 
     Raises:
@@ -26,5 +26,5 @@ def needing_room(words: str) -> Iterator[None]:
         yield
     except (OSError, sqlite3.Error, DBAPIError) as error:
         if getattr(error, "errno", None) in _FULL or "disk is full" in str(error):
-            raise DiskFull(words) from error
+            raise DiskFull(message) from error
         raise

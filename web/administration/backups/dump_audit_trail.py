@@ -22,17 +22,17 @@ _TABLES: Final = {
     "bpm_process_instance": ("id", "history_count", "history_head"),
     "bpm_history": ("instance_id", "seq", "at", "actor", "capacity", "kind", "element_id", "details", "hash"),
 }
-_MADE: Final = (
+_CREATE_TABLES: Final = (
     "CREATE TABLE bpm_process_instance (id INTEGER PRIMARY KEY, history_count, history_head)",
     """CREATE TABLE bpm_history (instance_id INTEGER, seq INTEGER, at TEXT, actor, capacity, kind, element_id, details,
     hash, PRIMARY KEY (instance_id, seq)) WITHOUT ROWID""",
 )
-_NUMBERS: Final = frozenset({"id", "history_count", "instance_id", "seq"})
-_BYTES: Final = frozenset({"history_head", "hash"})
+_INTEGER_COLUMNS: Final = frozenset({"id", "history_count", "instance_id", "seq"})
+_BINARY_COLUMNS: Final = frozenset({"history_head", "hash"})
 _COPY: Final = re.compile(r"COPY (?:\w+\.)?(\w+) \((.+)\) FROM stdin;\n\Z")
 _ESCAPE: Final = re.compile(r"\\(.)")
 _ESCAPES: Final = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}
-_AT_ONCE: Final = 10_000
+_BATCH_SIZE: Final = 10_000
 
 
 @contextmanager
@@ -45,7 +45,7 @@ def as_sqlite(pg_restore: str, dump: Path, folder: Path) -> Iterator[Connection]
     path = folder / "chains.sqlite"
     path.unlink(missing_ok=True)
     try:
-        _fill(path, pg_restore, dump)
+        _copy_audit_tables(path, pg_restore, dump)
         engine = create_engine(f"sqlite:///{path}", poolclass=NullPool, module=sqlite3)
         try:
             with engine.connect() as connection:
@@ -56,7 +56,7 @@ def as_sqlite(pg_restore: str, dump: Path, folder: Path) -> Iterator[Connection]
         path.unlink(missing_ok=True)
 
 
-def _fill(path: Path, pg_restore: str, dump: Path) -> None:
+def _copy_audit_tables(path: Path, pg_restore: str, dump: Path) -> None:
     table_options = [f"--table={table}" for table in _TABLES]
     target = sqlite3.connect(path, isolation_level=None)
     process = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
@@ -66,14 +66,16 @@ def _fill(path: Path, pg_restore: str, dump: Path) -> None:
         stderr=subprocess.PIPE,
     )
     try:
-        for statement in ("PRAGMA synchronous = OFF", "PRAGMA journal_mode = OFF", *_MADE, "BEGIN"):
+        for statement in ("PRAGMA synchronous = OFF", "PRAGMA journal_mode = OFF", *_CREATE_TABLES, "BEGIN"):
             target.execute(statement)
         assert process.stdout is not None
         with TextIOWrapper(process.stdout, encoding="utf-8", newline="\n") as lines:
             for line in lines:
                 copy_match = _COPY.match(line)
                 if copy_match and copy_match[1] in _TABLES:
-                    _load(target, copy_match[1], [name.strip().strip('"') for name in copy_match[2].split(",")], lines)
+                    _load_table(
+                        target, copy_match[1], [name.strip().strip('"') for name in copy_match[2].split(",")], lines
+                    )
         target.execute("COMMIT")
         error_output = process.stderr.read().decode("utf-8", "replace") if process.stderr is not None else ""
         if process.wait():
@@ -91,7 +93,7 @@ def _fill(path: Path, pg_restore: str, dump: Path) -> None:
         target.close()
 
 
-def _load(target: sqlite3.Connection, table: str, columns: list[str], lines: Iterator[str]) -> None:
+def _load_table(target: sqlite3.Connection, table: str, columns: list[str], lines: Iterator[str]) -> None:
     """Insert the rows of one COPY block, consuming `lines` up to the block's end marker."""
     needed = _TABLES[table]
     positions = [(columns.index(name), name) for name in needed]
@@ -102,20 +104,20 @@ def _load(target: sqlite3.Connection, table: str, columns: list[str], lines: Ite
             if line == "\\.\n":
                 return
             fields = line[:-1].split("\t")
-            yield [_value(name, fields[position]) for position, name in positions]
+            yield [_parse_field(name, fields[position]) for position, name in positions]
 
     parsed_rows = parse_rows()
-    while batch := list(islice(parsed_rows, _AT_ONCE)):
+    while batch := list(islice(parsed_rows, _BATCH_SIZE)):
         target.executemany(insert, batch)
 
 
-def _value(name: str, field: str) -> object:
+def _parse_field(name: str, field: str) -> object:
     """Convert a field in PostgreSQL's COPY text format to the value that SQLite stores."""
     if field == "\\N":
         return None
-    if name in _NUMBERS:
+    if name in _INTEGER_COLUMNS:
         return int(field)
-    if name in _BYTES:
+    if name in _BINARY_COLUMNS:
         return bytes.fromhex(field.removeprefix("\\\\x"))
     if name == "at":
         moment = dt.datetime.fromisoformat(field).astimezone(dt.UTC).replace(tzinfo=None)

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 
 
-def hand_over(path: Path, *, like: Path) -> None:
+def copy_ownership(path: Path, *, like: Path) -> None:
     """Give `path` the owner and group of `like`. This is possible and needed only when running as root."""
     if os.geteuid() == 0:
         owner = like.stat()

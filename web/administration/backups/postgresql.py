@@ -16,21 +16,21 @@ from sqlalchemy import inspect, text
 from sqlalchemy.engine import URL
 
 from engine import open_database
-from web.administration.backups.archive import DUMPS, Tell
+from web.administration.backups.archive import DUMPS, ProgressCallback
 from web.administration.backups.dump_audit_trail import as_sqlite
 from web.administration.backups.errors import BackupRefused, NoBackup, ProgramMissing, TargetInUse
 from web.administration.backups.manifest import AuditState
-from web.administration.backups.stores import Dump, counts_of, named_files, proof, revision_of
+from web.administration.backups.stores import Dump, counts_of, named_files, revision_of, verify_audit_log
 
 _PROGRAMS: Final = ("pg_dump", "pg_restore", "psql")
 _COPYING: Final = "Copying the database"
 _LOADING: Final = "Loading the database"
-_PULSE: Final = 0.2
-_OTHERS: Final = text(
+_POLL_SECONDS: Final = 0.2
+_COUNT_OTHER_CONNECTIONS: Final = text(
     "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
     " AND backend_type = 'client backend'"
 )
-_FUNCTIONS: Final = text(
+_TRIGGER_FUNCTIONS: Final = text(
     "SELECT DISTINCT tgfoid::regprocedure::text FROM pg_trigger JOIN pg_class ON pg_class.oid = tgrelid"
     " WHERE NOT tgisinternal AND relnamespace = current_schema()::regnamespace"
 )
@@ -49,9 +49,9 @@ class PostgresqlStore:
             )
         self._url = url
 
-    def dump(self, folder: Path, tell: Tell) -> Dump:
+    def dump(self, folder: Path, report_progress: ProgressCallback) -> Dump:
         """Run pg_dump on the same snapshot in which the rows are counted. Writers are not blocked."""
-        programs = _found_programs()
+        programs = _find_programs()
         path = folder / DUMPS[self.name]
         database = open_database(self._url)
         try:
@@ -61,14 +61,14 @@ class PostgresqlStore:
                 if revision is None:
                     raise BackupRefused("Expected a database of Saanphaen, but the url names another one.")
                 snapshot = connection.execute(text("SELECT pg_export_snapshot()")).scalar_one()
-                self._run_dump(programs["pg_dump"], path, snapshot, tell)
+                self._run_dump(programs["pg_dump"], path, snapshot, report_progress)
                 counts = counts_of(connection)
                 files = named_files(connection)
                 version = str(connection.execute(text("SHOW server_version")).scalar_one())
         finally:
             database.dispose()
         with as_sqlite(programs["pg_restore"], path, folder) as dumped:
-            audit, findings = proof(dumped, tell)
+            audit, findings = verify_audit_log(dumped, report_progress)
         return Dump(
             path=path,
             store=self.name,
@@ -80,34 +80,34 @@ class PostgresqlStore:
             files=files,
         )
 
-    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
         """Verify the audit trail inside a dump."""
-        with as_sqlite(_found_programs()["pg_restore"], dump, folder) as dumped:
-            return proof(dumped, report_progress)[0]
+        with as_sqlite(_find_programs()["pg_restore"], dump, folder) as dumped:
+            return verify_audit_log(dumped, report_progress)[0]
 
     @contextmanager
     def target(self) -> Iterator[PostgresqlTarget]:
         """Open the database as the target of a restore."""
-        programs = _found_programs()
+        programs = _find_programs()
         database = open_database(self._url)
         try:
             with database.connect() as connection:
                 tables = inspect(connection).get_table_names()
-                functions = list(connection.execute(_FUNCTIONS).scalars())
+                functions = list(connection.execute(_TRIGGER_FUNCTIONS).scalars())
                 is_ours = revision_of(connection) is not None
         finally:
             database.dispose()  # this connection must not count as somebody else's
         target = PostgresqlTarget(
-            self._url, programs, _dropping(tables, functions), is_empty=not tables, is_ours=is_ours
+            self._url, programs, _drop_script(tables, functions), is_empty=not tables, is_ours=is_ours
         )
         target.ensure_unused()
         yield target
 
-    def _run_dump(self, program: str, path: Path, snapshot: str, report_progress: Tell) -> None:
+    def _run_dump(self, program: str, path: Path, snapshot: str, report_progress: ProgressCallback) -> None:
         arguments = ["--format=custom", "--no-owner", "--no-privileges", f"--snapshot={snapshot}", f"--file={path}"]
         with tempfile.TemporaryFile() as error_output:
             process = subprocess.Popen(  # noqa: S603 - a program of PostgreSQL, found on the path
-                [program, *arguments, "--dbname", _plain(self._url)],
+                [program, *arguments, "--dbname", _client_url(self._url)],
                 env=_environment(self._url),
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.DEVNULL,
@@ -115,7 +115,7 @@ class PostgresqlStore:
             )
             try:
                 while process.poll() is None:
-                    time.sleep(_PULSE)
+                    time.sleep(_POLL_SECONDS)
                     report_progress(_COPYING, path.stat().st_size if path.exists() else 0, 0)
             finally:
                 if process.poll() is None:
@@ -145,23 +145,25 @@ class PostgresqlTarget:
         database = open_database(self._url)
         try:
             with database.connect() as connection:
-                if connection.execute(_OTHERS).scalar_one():
+                if connection.execute(_COUNT_OTHER_CONNECTIONS).scalar_one():
                     summary = (TargetInUse.__doc__ or "").partition("\n")[0]
                     raise TargetInUse(f"{summary} A pool such as pgbouncer keeps connections open, too.")
         finally:
             database.dispose()
 
-    def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
+    def load(
+        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
+    ) -> str:
         """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back."""
         self.ensure_unused()
-        tell(_LOADING, 0, 0)
+        report_progress(_LOADING, 0, 0)
         with tempfile.TemporaryDirectory(dir=dump.parent) as name:
             script = Path(name) / "load.sql"
             self._write_script(dump, script)
             before = Path(name) / "before.sql"
             after = Path(name) / "after.sql"
             before.write_text(self._drop, "utf-8")
-            after.write_text(_checking(counts, audit), "utf-8")
+            after.write_text(_verification_script(counts, audit), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]
             result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
                 [
@@ -173,7 +175,7 @@ class PostgresqlTarget:
                     "--output=/dev/null",
                     *files,
                     "--dbname",
-                    _plain(self._url),
+                    _client_url(self._url),
                 ],
                 env=_environment(self._url),
                 stdin=subprocess.DEVNULL,
@@ -203,14 +205,14 @@ class PostgresqlTarget:
             raise NoBackup(f"Expected a dump of PostgreSQL, but: {_first_error(result.stderr)}")
 
 
-def _dropping(tables: list[str], functions: list[str]) -> str:
+def _drop_script(tables: list[str], functions: list[str]) -> str:
     """Return the SQL that drops the given tables and trigger functions."""
     drops = [f'DROP TABLE IF EXISTS "{name}" CASCADE;' for name in tables]
     drops += [f"DROP FUNCTION IF EXISTS {name} CASCADE;" for name in functions]
     return "\n".join(["SET lock_timeout = '10s';", *drops, ""])
 
 
-def _checking(counts: Mapping[str, int], audit: AuditState) -> str:
+def _verification_script(counts: Mapping[str, int], audit: AuditState) -> str:
     """Return SQL that aborts the transaction if the row counts or chain heads differ from the manifest."""
     checks = [
         f"""IF (SELECT count(*) FROM public."{name}") <> {rows} THEN RAISE EXCEPTION 'other rows in {name}'; END IF;"""  # noqa: S608
@@ -225,7 +227,7 @@ def _checking(counts: Mapping[str, int], audit: AuditState) -> str:
     return "DO $check$ BEGIN\n" + "\n".join(checks) + "\nEND $check$;\n"
 
 
-def _found_programs() -> dict[str, str]:
+def _find_programs() -> dict[str, str]:
     paths = {name: shutil.which(name) for name in _PROGRAMS}
     missing = [name for name, path in paths.items() if path is None]
     if missing:
@@ -236,7 +238,7 @@ def _found_programs() -> dict[str, str]:
     return {name: path for name, path in paths.items() if path is not None}
 
 
-def _plain(url: URL) -> str:
+def _client_url(url: URL) -> str:
     """Return the URL for PostgreSQL's client programs.
 
     The password is meant to be passed in the environment, where process listings do not show it.

@@ -10,38 +10,46 @@ from pathlib import Path
 from typing import Final
 
 from engine import head_revision, knows_revision, open_database
-from web.administration.backups.archive import Reader, Tell, opened
+from web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
 from web.administration.backups.database_kinds import store_at
-from web.administration.backups.disk_space import needing_room
+from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, TargetNotEmpty
-from web.administration.backups.file_ownership import hand_over
+from web.administration.backups.file_ownership import copy_ownership
 from web.administration.backups.manifest import FILES, Manifest
-from web.administration.backups.stores import Store, counts_of, proof
-from web.core.config.databases import shown
+from web.administration.backups.stores import Store, counts_of, verify_audit_log
+from web.core.config.databases import describe_database
 
-_FULL: Final = "Expected room for the database and the uploaded files, but a disk is full; the database is as it was."
+_DISK_FULL_MESSAGE: Final = (
+    "Expected room for the database and the uploaded files, but a disk is full; the database is as it was."
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Restored:
+class RestoreResult:
     """The result of restoring a backup."""
 
     manifest: Manifest
     files: int  # the number of uploaded files that were added
-    kept: str  # a message that says where the previous database was kept, or empty
+    previous_database_note: str  # a message that says where the previous database was kept, or empty
     is_outdated: bool  # the database needs `saanphaen db upgrade`
 
 
 def restore_backup(
-    path: Path, *, database_url: str, data_dir: Path, tell: Tell, force: bool = False, despite_audit: bool = False
-) -> Restored:
+    path: Path,
+    *,
+    database_url: str,
+    data_dir: Path,
+    report_progress: ProgressCallback,
+    force: bool = False,
+    despite_audit: bool = False,
+) -> RestoreResult:
     """Restore a backup into an empty database, or replace an existing database with it.
 
     Args:
         path: The backup.
         database_url: The database to restore into.
         data_dir: The folder for uploaded files. Existing files are kept.
-        tell: Receives progress reports.
+        report_progress: Receives progress reports.
         force: Replace a database that holds data.
         despite_audit: Also accept a backup whose audit log failed verification when the backup was made.
 
@@ -49,41 +57,41 @@ def restore_backup(
         BackupRefused: The backup or the target is unsuitable. The database is then unchanged.
     """
     store = store_at(database_url)
-    with opened(path) as backup:
-        _ensure_fits(backup.manifest, store, despite_audit=despite_audit)
-        backup.check(tell)
+    with open_archive(path) as backup:
+        _ensure_compatible(backup.manifest, store, despite_audit=despite_audit)
+        backup.check(report_progress)
         with store.target() as target:
             if not target.is_empty and not force:
                 raise TargetNotEmpty(
-                    f"Expected an empty database, but {shown(database_url)} holds data; `--force` replaces them."
+                    f"Expected an empty database, but {describe_database(database_url)} holds data; `--force` replaces them."
                 )
             if not target.is_empty and not target.is_ours:
                 raise BackupRefused(
-                    f"Expected an empty database or one of Saanphaen, but {shown(database_url)} holds other tables."
+                    f"Expected an empty database or one of Saanphaen, but {describe_database(database_url)} holds other tables."
                 )
-            staging_dir = _place(database_url, data_dir)
+            staging_dir = _staging_directory(database_url, data_dir)
             with (
-                needing_room(_FULL),
+                refuse_if_disk_full(_DISK_FULL_MESSAGE),
                 tempfile.TemporaryDirectory(prefix=".saanphaen-restore-", dir=staging_dir) as name,
             ):
                 folder = Path(name)
                 dump = folder / backup.dump.name
                 backup.extract(backup.dump, dump)
-                _ensure_proven(backup.manifest, store, dump, folder, tell)
-                added = _bring_files(backup, data_dir / "files", tell)
+                _verify_dump(backup.manifest, store, dump, folder, report_progress)
+                added = _restore_files(backup, data_dir / "files", report_progress)
                 previous_database_note = target.load(
-                    dump, counts=backup.manifest.counts, audit=backup.manifest.audit, tell=tell
+                    dump, counts=backup.manifest.counts, audit=backup.manifest.audit, report_progress=report_progress
                 )
-        _ensure_arrived(backup.manifest, database_url, tell)
-        return Restored(
+        _verify_restored_database(backup.manifest, database_url, report_progress)
+        return RestoreResult(
             manifest=backup.manifest,
             files=added,
-            kept=previous_database_note,
+            previous_database_note=previous_database_note,
             is_outdated=backup.manifest.revision != head_revision(),
         )
 
 
-def _ensure_fits(manifest: Manifest, store: Store, *, despite_audit: bool) -> None:
+def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool) -> None:
     if not knows_revision(manifest.revision):
         raise NewerBackup(
             f"Expected a backup of this version or an older one, but it is of {manifest.product} with the database "
@@ -98,16 +106,16 @@ def _ensure_fits(manifest: Manifest, store: Store, *, despite_audit: bool) -> No
         )
 
 
-def _ensure_proven(manifest: Manifest, store: Store, dump: Path, folder: Path, report_progress: Tell) -> None:
+def _verify_dump(manifest: Manifest, store: Store, dump: Path, folder: Path, report_progress: ProgressCallback) -> None:
     if store.prove(dump, folder, report_progress) != manifest.audit:
         raise NoBackup("Expected the audit trail that the manifest tells, but the dump holds another one.")
 
 
-def _ensure_arrived(manifest: Manifest, database_url: str, report_progress: Tell) -> None:
+def _verify_restored_database(manifest: Manifest, database_url: str, report_progress: ProgressCallback) -> None:
     database = open_database(database_url)
     try:
         with database.connect() as connection, connection.begin():
-            audit, _findings = proof(connection, report_progress)
+            audit, _findings = verify_audit_log(connection, report_progress)
             counts = counts_of(connection)
     finally:
         database.dispose()
@@ -115,7 +123,7 @@ def _ensure_arrived(manifest: Manifest, database_url: str, report_progress: Tell
         raise BackupRefused("Expected the database as it was when the backup was made, but it is not; do not use it.")
 
 
-def _bring_files(backup: Reader, folder: Path, report_progress: Tell) -> int:
+def _restore_files(backup: BackupReader, folder: Path, report_progress: ProgressCallback) -> int:
     """Restore the uploaded files, and return how many were added.
 
     A file that exists with the right size is skipped, because its name is the hash of its content.
@@ -131,7 +139,7 @@ def _bring_files(backup: Reader, folder: Path, report_progress: Tell) -> int:
         try:
             backup.extract(member, temporary_path)
             for created_path in (folder, target.parent.parent, target.parent, temporary_path):
-                hand_over(created_path, like=folder.parent)
+                copy_ownership(created_path, like=folder.parent)
             temporary_path.replace(target)
         finally:
             with suppress(FileNotFoundError):
@@ -140,7 +148,7 @@ def _bring_files(backup: Reader, folder: Path, report_progress: Tell) -> int:
     return added
 
 
-def _place(database_url: str, data_dir: Path) -> Path:
+def _staging_directory(database_url: str, data_dir: Path) -> Path:
     """Return a folder for temporary files. For SQLite it is the database's folder, so that renaming is atomic."""
     from sqlalchemy import make_url
 

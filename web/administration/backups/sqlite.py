@@ -14,15 +14,15 @@ from sqlalchemy.exc import DatabaseError, OperationalError
 from sqlalchemy.pool import NullPool
 
 from engine import SystemClock, open_database, sqlite3
-from web.administration.backups.archive import DUMPS, Tell
+from web.administration.backups.archive import DUMPS, ProgressCallback
 from web.administration.backups.errors import BackupRefused, NoBackup, TargetInUse
-from web.administration.backups.file_ownership import hand_over
+from web.administration.backups.file_ownership import copy_ownership
 from web.administration.backups.manifest import AuditState
-from web.administration.backups.stores import Dump, counts_of, named_files, proof, revision_of
+from web.administration.backups.stores import Dump, counts_of, named_files, revision_of, verify_audit_log
 
 _PAGES_AT_ONCE = 2_000
 _COPYING = "Copying the database"
-_PATIENCE = 5.0  # seconds that a writer may hold the database before it counts as in use
+_LOCK_TIMEOUT = 5.0  # seconds that a writer may hold the database before it counts as in use
 _JOURNALS = ("-wal", "-shm", "-journal")  # SQLite applies these files to any database with the matching name.
 _LOCKED_BYTES = (512, 0x4000_0000)  # length and offset of the bytes that SQLite locks in an open database
 
@@ -37,18 +37,18 @@ class SqliteStore:
             raise BackupRefused("Expected a database in a file or on a server, but this one lives in memory only.")
         self._path = Path(str(url.database))
 
-    def dump(self, folder: Path, tell: Tell) -> Dump:
+    def dump(self, folder: Path, report_progress: ProgressCallback) -> Dump:
         """Copy one snapshot of the database page by page. Writers are not blocked."""
         if not self._path.is_file():
             raise BackupRefused(f"Expected a database at {self._path}, but there is none.")
         path = folder / DUMPS[self.name]
-        self._copy(path, tell)
-        with _alone(path) as connection:
-            _ensure_whole(connection)
+        self._copy(path, report_progress)
+        with _connect_to_file(path) as connection:
+            _check_integrity(connection)
             revision = revision_of(connection)
             if revision is None:
                 raise BackupRefused(f"Expected a database of Saanphaen, but {self._path} is none.")
-            audit, findings = proof(connection, tell)
+            audit, findings = verify_audit_log(connection, report_progress)
             return Dump(
                 path=path,
                 store=self.name,
@@ -60,12 +60,12 @@ class SqliteStore:
                 files=named_files(connection),
             )
 
-    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
         """Verify the pages and the audit trail of a copy."""
         del folder
-        with _alone(dump) as connection:
-            _ensure_whole(connection)
-            return proof(connection, report_progress)[0]
+        with _connect_to_file(dump) as connection:
+            _check_integrity(connection)
+            return verify_audit_log(connection, report_progress)[0]
 
     @contextmanager
     def target(self) -> Iterator[SqliteTarget]:
@@ -75,7 +75,7 @@ class SqliteStore:
         target.ensure_unused()
         yield target
 
-    def _copy(self, path: Path, report_progress: Tell) -> None:
+    def _copy(self, path: Path, report_progress: ProgressCallback) -> None:
         source = open_database(f"sqlite:///{self._path}")
         copy = sqlite3.connect(path)
         try:
@@ -107,7 +107,7 @@ class SqliteTarget:
         self.is_ours = False
         if path.exists() and path.stat().st_size:
             try:
-                with _alone(path, timeout=_PATIENCE) as connection:
+                with _connect_to_file(path, timeout=_LOCK_TIMEOUT) as connection:
                     self.is_ours = revision_of(connection) is not None
                     self.is_empty = not connection.execute(text("SELECT count(*) FROM sqlite_master")).scalar_one()
             except OperationalError:
@@ -124,7 +124,7 @@ class SqliteTarget:
         """
         if not self._path.exists():
             return
-        connection = sqlite3.connect(self._path, timeout=_PATIENCE)
+        connection = sqlite3.connect(self._path, timeout=_LOCK_TIMEOUT)
         try:
             # Leaving WAL mode needs exclusive access to the file. It also writes the log back into the database.
             if connection.execute("PRAGMA journal_mode = DELETE").fetchone()[0] != "delete":
@@ -138,10 +138,15 @@ class SqliteTarget:
         finally:
             connection.close()
 
-    def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
+    def load(
+        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
+    ) -> str:
         """Verify the dump and rename it to the database's path. The old database is kept under another name."""
-        with _alone(dump) as connection:
-            if counts_of(connection) != dict(counts) or proof(connection, tell)[0].heads != audit.heads:
+        with _connect_to_file(dump) as connection:
+            if (
+                counts_of(connection) != dict(counts)
+                or verify_audit_log(connection, report_progress)[0].heads != audit.heads
+            ):
                 raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")
         self.ensure_unused()
         stamp = SystemClock().now().astimezone(UTC).strftime("%Y%m%dT%H%M%SZ")
@@ -154,7 +159,7 @@ class SqliteTarget:
             if journal_path.exists():
                 journal_path.replace(f"{old}{journal}")
         dump.chmod(0o600)
-        hand_over(dump, like=self._path if is_kept else self._path.parent)
+        copy_ownership(dump, like=self._path if is_kept else self._path.parent)
         dump.replace(self._path)
         return f"The database that was there is kept as {old}." if is_kept else ""
 
@@ -173,7 +178,7 @@ class SqliteTarget:
 
 
 @contextmanager
-def _alone(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
+def _connect_to_file(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
     """Connect to a database file that nobody writes to, without changing the file."""
     engine = create_engine(f"sqlite:///{path}", poolclass=NullPool, module=sqlite3, connect_args={"timeout": timeout})
     try:
@@ -183,7 +188,7 @@ def _alone(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
         engine.dispose()
 
 
-def _ensure_whole(connection: Connection) -> None:
+def _check_integrity(connection: Connection) -> None:
     result = connection.execute(text("PRAGMA integrity_check(1)")).scalar_one()
     if result != "ok":
         raise NoBackup(f"Expected a sound database, but SQLite finds: {result}")

@@ -12,11 +12,11 @@ from typing import Final, Protocol
 from sqlalchemy import Connection, inspect, text
 
 from engine import AuditFinding, verify_chains_of
-from web.administration.backups.archive import Tell
+from web.administration.backups.archive import ProgressCallback
 from web.administration.backups.manifest import AuditState
 
 VERIFYING: Final = "Verifying the audit trail"
-MOST_TOLD: Final = 20
+MAX_FINDINGS: Final = 20
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,7 +38,7 @@ class Store(Protocol):
 
     name: str
 
-    def dump(self, folder: Path, tell: Tell) -> Dump:
+    def dump(self, folder: Path, report_progress: ProgressCallback) -> Dump:
         """Write a dump into a folder, while others go on writing to the database.
 
         Raises:
@@ -46,11 +46,11 @@ class Store(Protocol):
         """
         ...
 
-    def prove(self, dump: Path, folder: Path, report_progress: Tell) -> AuditState:
+    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
         """Verify the audit trail inside a dump."""
         ...
 
-    def target(self) -> AbstractContextManager[Target]:
+    def target(self) -> AbstractContextManager[RestoreTarget]:
         """Open the database as the target of a restore.
 
         Raises:
@@ -59,7 +59,7 @@ class Store(Protocol):
         ...
 
 
-class Target(Protocol):
+class RestoreTarget(Protocol):
     """A database to restore into."""
 
     @property
@@ -72,7 +72,9 @@ class Target(Protocol):
         """Whether the database belongs to Saanphaen."""
         ...
 
-    def load(self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, tell: Tell) -> str:
+    def load(
+        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
+    ) -> str:
         """Replace the database with a dump atomically. Return a message about the old database if it was kept.
 
         Raises:
@@ -99,7 +101,9 @@ def revision_of(connection: Connection) -> str | None:
     return connection.execute(text("SELECT version_num FROM alembic_version")).scalar_one_or_none()
 
 
-def proof(connection: Connection, report_progress: Tell) -> tuple[AuditState, tuple[AuditFinding, ...]]:
+def verify_audit_log(
+    connection: Connection, report_progress: ProgressCallback
+) -> tuple[AuditState, tuple[AuditFinding, ...]]:
     """Verify all chains as this connection sees them."""
     findings: list[AuditFinding] = []
     finding_count = 0
@@ -107,7 +111,7 @@ def proof(connection: Connection, report_progress: Tell) -> tuple[AuditState, tu
     def record_finding(finding: AuditFinding) -> None:
         nonlocal finding_count
         finding_count += 1
-        if finding_count <= MOST_TOLD:
+        if finding_count <= MAX_FINDINGS:
             findings.append(finding)
 
     summary = verify_chains_of(

@@ -30,7 +30,7 @@ from web.core.record_forms import (
     Text,
 )
 from web.core.text.areas import area_name
-from web.organization.accounts.account_log import Deed, keep_acts
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.commands import own_account
 from web.organization.accounts.invites.invitations import Admission, invite
@@ -38,15 +38,15 @@ from web.organization.accounts.invites.invitees import count_invitees, find_invi
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.invites.views import slips_page
 from web.organization.accounts.models import Account
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import note
-from web.organization.staffing.forms import refusal
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_event
+from web.organization.staffing.forms import staffing_field_error
 from workflows.core.errors import DomainError
-from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.geography import NATION, lead_of, provinces
 from workflows.organization.models import Person, Unit
 from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.start_times import first_today
+from workflows.organization.positions.start_times import earliest_start_today
 from workflows.organization.staffing.preview import StaffingCommand, register_differences
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.plans.models import Document
@@ -67,7 +67,7 @@ class ColleagueForm(Form):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        self.add_error("name", refusal(error)[1])
+        self.add_error("name", staffing_field_error(error)[1])
 
 
 def colleague_form(read: Reading) -> ColleagueForm | None:
@@ -88,8 +88,8 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
     name: str
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        slip = Difference((Value("account_label", "slip"),), (), (text(self.name),))
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        slip = ApprovalDifference((CodedValue("account_label", "slip"),), (), (text(self.name),))
         return [*register_differences(uow, self.apply), slip]
 
     @override
@@ -98,10 +98,17 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
         now = uow.now
         position = planner_of(self.unit)
         person = register_person(session, self.name).id
-        appoint(session, person, position, start=first_today(session, position, person, now), actor=uow.actor, now=now)
+        appoint(
+            session,
+            person,
+            position,
+            start=earliest_start_today(session, position, person, now),
+            actor=uow.actor,
+            now=now,
+        )
         invitees = find_invitees(session, now=now, persons=[person])
         admitted = invite(session, invitees, now=now, settings=account_settings(session), made_by=own_account(uow))
-        keep_acts(uow, [person], Deed.INVITED_BY_SLIP, by=uow.actor.id)
+        log_account_action(uow, [person], AccountActionKind.INVITED_BY_SLIP, by=uow.actor.id)
         return admitted
 
 
@@ -113,7 +120,7 @@ def add_colleague(name: str) -> str:
 
 def _slip_page(_command: AddFirstColleague, admitted: list[Admission]) -> str:
     for admission in admitted:
-        note("invited", account=admission.account_id, by=current_user.account_id, way="paper")
+        log_security_event("invited", account=admission.account_id, by=current_user.account_id, way="paper")
     return slips_page(admitted, template="first_steps/slip.html")
 
 
@@ -126,7 +133,7 @@ presents(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class SetupProgress:
     """The counts that show how far the set-up of an installation has progressed."""
 
     people: int
@@ -158,7 +165,7 @@ def index() -> str | Response:
 
 @blueprint.post("/first-steps")
 @requires_role("system_admin")
-@confirmed
+@requires_reauthentication
 def colleague() -> str | tuple[str, int] | Response:
     """Give the first colleague an account, and show the invitation slip."""
     with reading() as read:
@@ -182,14 +189,14 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             province=unit if unit in provinces() else lead_of(unit),
             form=rejected_form or form,
             here_only=site if opens_here_only(site) else "",
-            standing=_standing(read.session, count_invitees(read.session, now=read.now)),
+            standing=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
             has_plan=read.session.scalar(select(in_force.exists())),
         )
 
 
 def _national_page() -> str:
     with reading() as read:
-        standing = _standing(read.session, count_invitees(read.session, now=read.now))
+        standing = _setup_progress(read.session, count_invitees(read.session, now=read.now))
     return render_template(
         "first_steps/index.html",
         standing=standing,
@@ -199,10 +206,10 @@ def _national_page() -> str:
     )
 
 
-def _standing(session: Session, uninvited: int) -> Standing:
+def _setup_progress(session: Session, uninvited: int) -> SetupProgress:
     parents = select(Unit.parent).where(Unit.owes_data, Unit.closed_at.is_(None)).distinct().limit(2)
     province_codes = [code for code in session.scalars(parents) if code in provinces()]
-    return Standing(
+    return SetupProgress(
         people=session.scalar(select(func.count()).select_from(Person)) or 0,
         accounts=session.scalar(select(func.count()).select_from(Account)) or 0,
         uninvited=uninvited,

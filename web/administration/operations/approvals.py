@@ -23,9 +23,9 @@ from web.administration.operations.views import blueprint
 from web.core.composition import Reading, directory, reading, transact, trying
 from web.core.error_pages.field_errors import refusal_of
 from web.core.forms.change_commands import (
-    Overview,
-    Row,
-    Section,
+    RequestOverview,
+    RequestSection,
+    TranslatedDifference,
     action_of,
     overview_of,
     presentation_of,
@@ -42,76 +42,78 @@ from workflows.organization.approvals import changes
 from workflows.organization.approvals.change_queries import find_changes, get_change
 from workflows.organization.approvals.changes import DifferencesNotSeen, approve, close
 from workflows.organization.approvals.commands import ChangeCommand, command_of
-from workflows.organization.approvals.differences import Difference, fingerprint, read_differences
+from workflows.organization.approvals.differences import ApprovalDifference, fingerprint, read_differences
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.search_index import LONGEST
-from workflows.plans.content.diff.word_diff import Piece, redline
+from workflows.organization.search_index import MAX_QUERY_LENGTH
+from workflows.plans.content.diff.word_diff import DiffSegment, redline
 
-ROWS_OF_PAGE: Final = 500
+ROWS_PER_PAGE: Final = 500
 _MAX_OPEN_ROUTINE_ROWS: Final = 5
 
 MAX_RECHECKED_ROWS: Final = 500
 """A larger request is checked only on approval, because its dry run would block other writers on every page view."""
 
-ACTS_OF_PAGE: Final = 25
+REQUESTS_PER_PAGE: Final = 25
 
 
 class MarkedRow(NamedTuple):
     """A translated row in which the words that differ are marked. An addition has no `before`."""
 
     item: str
-    before: Sequence[Piece]
-    after: Sequence[Piece]
+    before: Sequence[DiffSegment]
+    after: Sequence[DiffSegment]
 
 
-class Table(NamedTuple):
+class SectionTable(NamedTuple):
     """The rows of one section that are on this page."""
 
-    section: Section
+    section: RequestSection
     rows: Sequence[MarkedRow]
     is_open: bool
 
 
-def tables_of(read: Reading, overview: Overview) -> tuple[list[Table], Page]:
+def tables_of(read: Reading, overview: RequestOverview) -> tuple[list[SectionTable], Page]:
     """Return the tables of the requested page. Long routine sections start collapsed on the first page."""
     section_rows = [(section, row) for section, rows in overview.sections.items() for row in rows]
-    page = offset_page("page", len(section_rows), size=ROWS_OF_PAGE)
+    page = offset_page("page", len(section_rows), size=ROWS_PER_PAGE)
     tables = []
     for section, pairs in groupby(page.slice(section_rows), key=lambda pair: pair[0]):
         rows = [row for _section, row in pairs]
         marked = [_mark(row, translated) for row, translated in zip(rows, translate_rows(read, rows), strict=True)]
         is_collapsed = section.routine and page.number == 1 and len(rows) > _MAX_OPEN_ROUTINE_ROWS
-        tables.append(Table(section, marked, not is_collapsed))
+        tables.append(SectionTable(section, marked, not is_collapsed))
     return tables, page
 
 
-def _mark(row: Difference, translated: Row) -> MarkedRow:
+def _mark(row: ApprovalDifference, translated: TranslatedDifference) -> MarkedRow:
     if row.before and row.after:
         return MarkedRow(translated.item, *redline(translated.before, translated.after))
     return MarkedRow(translated.item, [(translated.before, True)] if row.before else [], [(translated.after, False)])
 
 
 @dataclass(slots=True)
-class Review:
+class ChangeRequestReview:
     """The result of reviewing a change request, for display on its page."""
 
     command: ChangeCommand[Any] | None  # None for a form from an earlier release that is closed or no longer valid
-    rows: Sequence[Difference]
+    rows: Sequence[ApprovalDifference]
     outdated: str = ""  # why it cannot be approved
     is_unchecked: bool = False  # the request is pending, but too large to check on a page view
 
 
-def review(asked: ChangeRequest) -> Review:
+def review(change_request: ChangeRequest) -> ChangeRequestReview:
     """Return the before and after of a request. A waiting request is tried in a transaction that is rolled back."""
-    result = Review(command_of(asked) if asked.kind else None, read_differences(asked.differences))
-    result.is_unchecked = asked.is_waiting and len(result.rows) > MAX_RECHECKED_ROWS
-    if asked.is_waiting and not result.is_unchecked:
+    result = ChangeRequestReview(
+        command_of(change_request) if change_request.kind else None, read_differences(change_request.differences)
+    )
+    result.is_unchecked = change_request.is_waiting and len(result.rows) > MAX_RECHECKED_ROWS
+    if change_request.is_waiting and not result.is_unchecked:
         try:
             with trying() as dry_run:
-                result.command, result.rows = changes.review(dry_run, asked)
-                changes.rehearse(dry_run, result.command, asked)
+                result.command, result.rows = changes.review(dry_run, change_request)
+                changes.rehearse(dry_run, result.command, change_request)
         except (DomainError, EngineError) as error:
             result.outdated = why_outdated(result.command, error)
     return result
@@ -135,21 +137,21 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
 @oversees
 def asked_acts() -> str:
     """List the change requests, newest first."""
-    return _list(request.args, "")
+    return _render_list(request.args, "")
 
 
 @blueprint.post("/approvals")
 @oversees
 def found_acts() -> str:
     """Search the change requests by text. This uses POST to keep people's names out of URLs."""
-    return _list(request.form, tidy(request.form.get("text", ""))[:LONGEST])
+    return _render_list(request.form, tidy(request.form.get("text", ""))[:MAX_QUERY_LENGTH])
 
 
 @blueprint.get("/approvals/<int:number>")
 @oversees
 def asked_act(number: int) -> str:
     """Show one change request."""
-    return _show(number)
+    return _render_request(number)
 
 
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
@@ -168,9 +170,9 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
         and not outdated
         and (problem := reason_problem(note))
     ):
-        return _show(number, note=note, problem=problem), 422
+        return _render_request(number, note=note, problem=problem), 422
     if state is RequestState.APPROVED and not may_approve:
-        return _show(
+        return _render_request(
             number, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
@@ -189,14 +191,14 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     return redirect(url_for("operations.asked_acts"), code=303)
 
 
-def _list(parameters: MultiDict[str, str], text: str) -> str:
+def _render_list(parameters: MultiDict[str, str], text: str) -> str:
     show_all = parameters.get("all") == "1"
     before = int_cursor("before", parameters)
     with reading() as read:
         change_requests = find_changes(
-            read.session, waiting=not show_all, text=text, before=before, limit=ACTS_OF_PAGE + 1
+            read.session, waiting=not show_all, text=text, before=before, limit=REQUESTS_PER_PAGE + 1
         )
-        page_requests, pagination = cursor_page("before", change_requests, ACTS_OF_PAGE, lambda change: change.id)
+        page_requests, pagination = cursor_page("before", change_requests, REQUESTS_PER_PAGE, lambda change: change.id)
         return render_template(
             "operations/asked_acts.html",
             found=page_requests,
@@ -205,7 +207,7 @@ def _list(parameters: MultiDict[str, str], text: str) -> str:
             proposals=[] if text or before else waiting_proposals(read),
             every=show_all,
             text=text,
-            longest=LONGEST,
+            longest=MAX_QUERY_LENGTH,
             names=directory().names_then(
                 read.session,
                 {person_id or "" for change in change_requests for person_id in (change.asked_by, change.answered_by)},
@@ -228,7 +230,7 @@ def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     except RequestAnswered:
         raise
     except DifferencesNotSeen as error:
-        return _show(number, problem=why_outdated(None, error)), 409
+        return _render_request(number, problem=why_outdated(None, error)), 409
     except (DomainError, EngineError) as error:
         return _close_outdated(number, why_outdated(command, error))
     if presentation.done is None:
@@ -249,7 +251,7 @@ def _close_outdated(number: int, reason: str) -> Response:
     return redirect(url_for("operations.asked_act", number=number), code=303)
 
 
-def _show(number: int, *, note: str = "", problem: str = "") -> str:
+def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
         change_request = get_change(read.session, number)
     result = review(change_request)

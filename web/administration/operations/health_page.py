@@ -8,7 +8,7 @@ from flask_login import current_user
 from web.administration.backups.nightly_folder import last_good
 from web.administration.operations.restart_advice import how_to_start_a_worker
 from web.administration.operations.views import blueprint
-from web.administration.operations.worker_status import read_vital_signs, silent_since
+from web.administration.operations.worker_status import read_system_health, silent_since
 from web.core.composition import composition, reading
 from web.core.config.nightly_timer import next_backup
 from web.core.permissions.route_guards import background, concerns_role, requires_role
@@ -21,7 +21,7 @@ from workflows.organization.roles import ADMINISTRATOR
 def health() -> str:
     """Show the workers, their backlogs, the abandoned work, and the last and next backups."""
     with reading() as read:
-        status = read_vital_signs(read)
+        status = read_system_health(read)
         now = read.now
     settings = composition().settings
     folder = settings.backup_dir

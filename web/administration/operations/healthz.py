@@ -9,7 +9,7 @@ from flask import Blueprint, Response, jsonify, request
 from sqlalchemy.exc import DBAPIError
 
 from engine import DatabaseUnavailable
-from web.administration.operations.worker_monitor import look
+from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import reading
 from web.core.config.databases import is_read_only
 from web.core.error_pages.error_handlers import RETRY_AFTER
@@ -29,14 +29,16 @@ def healthz() -> Response:
     """
     try:
         with reading() as read:
-            workers = look(read.session, read.now)
+            workers = monitored_workers(read.session, read.now)
             now = read.now
             due = read.jobs.earliest_due()
             read_only = is_read_only(read.session.connection())
     except DatabaseUnavailable as error:
-        return _answer({"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"})
+        return _json_response(
+            {"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"}
+        )
     except DBAPIError:  # for example, a missing table
-        return _answer({"status": "unavailable", "reason": "database_unreachable"})
+        return _json_response({"status": "unavailable", "reason": "database_unreachable"})
     age = round(workers[0].silence.total_seconds()) if workers else None
     alive = any(worker.lives for worker in workers)
     body: dict[str, object] = {
@@ -49,12 +51,12 @@ def healthz() -> Response:
         body |= {"status": "degraded", "reason": "database_read_only" if read_only else _SILENT}
         if request.args.get("worker") == "required":
             body["status"] = "unavailable"
-    return _answer(body)
+    return _json_response(body)
 
 
-def _answer(told: dict[str, object]) -> Response:
-    response = jsonify(told)
-    if told["status"] == "unavailable":
+def _json_response(body: dict[str, object]) -> Response:
+    response = jsonify(body)
+    if body["status"] == "unavailable":
         response.status_code = HTTPStatus.SERVICE_UNAVAILABLE
         response.headers["Retry-After"] = RETRY_AFTER
     return response

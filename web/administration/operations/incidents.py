@@ -12,31 +12,31 @@ from flask_babel import gettext as _
 
 from engine import Incident, Instance, Job, JobState
 from web.administration.operations.stranded_plans import Stranded, read_stranded
-from web.administration.operations.worker_monitor import look
+from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import Reading, composition
-from web.core.display.instance_labels import element_names, run_title, trouble_of
+from web.core.display.instance_labels import describe_incident, element_names, instance_title
 from web.core.pagination import CursorPage, cursor_page
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
-from web.processes.repairs.values import RunValues
+from web.processes.repairs.values import InstanceValues
 from workflows.processes.bindings.missing_steps import missing_step_in
 
-STUCK_OF_PAGE: Final = 25
-JOBS_SHOWN: Final = 20
+INCIDENTS_PER_PAGE: Final = 25
+MAX_LISTED_JOBS: Final = 20
 # matches each name that the engine reports as “without a value”
-_EMPTY: Final = re.compile(r"`([^`]+)` \(position \d+\)")
+_EMPTY_VARIABLE: Final = re.compile(r"`([^`]+)` \(position \d+\)")
 
 
 @dataclass(frozen=True, slots=True)
-class StuckLine:
+class IncidentRow:
     """One incident as the list shows it."""
 
     incident: Incident
     instance: Instance | None
-    subject: Subject | None
+    subject: TaskSubject | None
     title: str  # the title of the plan, or else of the instance
     step: str
-    trouble: str
+    error_description: str
 
     @property
     def can_retry(self) -> bool:
@@ -45,7 +45,7 @@ class StuckLine:
 
 
 @dataclass(frozen=True, slots=True)
-class RetriedLine:
+class RetriedJobRow:
     """A job whose last attempt failed and that will be retried automatically."""
 
     job: Job
@@ -54,7 +54,7 @@ class RetriedLine:
 
 
 @dataclass(frozen=True, slots=True)
-class Engine:
+class WorkerSummary:
     """The state of the workers and their job queue. `last_sign` is the time of the latest heartbeat."""
 
     last_sign: dt.datetime | None
@@ -65,32 +65,32 @@ class Engine:
 
 
 @dataclass(frozen=True, slots=True)
-class StuckPage:
+class IncidentsPage:
     """The data that the incidents page shows."""
 
-    lines: Sequence[StuckLine]
+    lines: Sequence[IncidentRow]
     total: int
     pagination: CursorPage
-    retried: Sequence[RetriedLine]
-    engine: Engine
+    retried: Sequence[RetriedJobRow]
+    engine: WorkerSummary
     stranded: Stranded
 
 
-def read_stuck(read: Reading, *, after: int | None) -> StuckPage:
+def load_incidents_page(read: Reading, *, after: int | None) -> IncidentsPage:
     """Return a page of open incidents, newest first, with the state of the workers."""
-    incidents = read.incidents.find(limit=STUCK_OF_PAGE + 1, after=after)
-    page_incidents, pagination = cursor_page("after", incidents, STUCK_OF_PAGE, lambda incident: incident.id)
-    return StuckPage(
-        lines=stuck_lines(read, page_incidents),
+    incidents = read.incidents.find(limit=INCIDENTS_PER_PAGE + 1, after=after)
+    page_incidents, pagination = cursor_page("after", incidents, INCIDENTS_PER_PAGE, lambda incident: incident.id)
+    return IncidentsPage(
+        lines=incident_rows(read, page_incidents),
         total=read.incidents.count(),
         pagination=pagination,
-        retried=_retried(read),
-        engine=_engine(read),
+        retried=_retried_jobs(read),
+        engine=_worker_summary(read),
         stranded=read_stranded(read),
     )
 
 
-def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]:
+def incident_rows(read: Reading, incidents: Sequence[Incident]) -> list[IncidentRow]:
     """Return incidents with their plans and steps."""
     ids = {incident.instance_id for incident in incidents if incident.instance_id}
     instances = {instance_id: read.instances.get(instance_id) for instance_id in ids}
@@ -100,19 +100,19 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
         instance = instances.get(incident.instance_id or "")
         subject = subjects.get((instance.business_key or "") if instance else "")
         rows.append(
-            StuckLine(
+            IncidentRow(
                 incident=incident,
                 instance=instance,
                 subject=subject,
                 title=_title(read, instance, subject),
-                step=_step(read, instance, incident.element_id),
-                trouble=_trouble(read, instance, incident),
+                step=_step_name(read, instance, incident.element_id),
+                error_description=_describe_problem(read, instance, incident),
             )
         )
     return rows
 
 
-def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
+def _describe_problem(read: Reading, instance: Instance | None, incident: Incident) -> str:
     """Describe an incident's cause, naming any empty variables by the labels of their form fields."""
     if name := missing_step_in(incident.message):
         advice: str = _(
@@ -121,48 +121,48 @@ def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> st
             name=translated(name),
         )
         return advice
-    empty_variables = _EMPTY.findall(incident.message)
+    empty_variables = _EMPTY_VARIABLE.findall(incident.message)
     if instance is None or not empty_variables:
-        return trouble_of(incident)
-    values = RunValues.of(read, instance)
+        return describe_incident(incident)
+    values = InstanceValues.of(read, instance)
     names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty_variables))
-    return " ".join((trouble_of(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
+    return " ".join((describe_incident(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
 
 
-def _retried(read: Reading) -> list[RetriedLine]:
-    jobs = [job for job in read.jobs.find(troubled=True, limit=JOBS_SHOWN) if job.state is not JobState.FAILED]
+def _retried_jobs(read: Reading) -> list[RetriedJobRow]:
+    jobs = [job for job in read.jobs.find(troubled=True, limit=MAX_LISTED_JOBS) if job.state is not JobState.FAILED]
     instances = {job.instance_id: read.instances.get(job.instance_id) for job in jobs if job.instance_id}
     subjects = _subjects(read, list(instances.values()))
     rows = []
     for job in jobs:
         instance = instances.get(job.instance_id or "")
         subject = subjects.get((instance.business_key or "") if instance else "")
-        rows.append(RetriedLine(job, _title(read, instance, subject), _step(read, instance, job.element_id)))
+        rows.append(RetriedJobRow(job, _title(read, instance, subject), _step_name(read, instance, job.element_id)))
     return rows
 
 
-def _engine(read: Reading) -> Engine:
-    workers = look(read.session, read.now)
+def _worker_summary(read: Reading) -> WorkerSummary:
+    workers = monitored_workers(read.session, read.now)
     last = workers[0].seen_at if workers else None
     due = read.jobs.count_due()
     alive = sum(worker.lives for worker in workers)
-    return Engine(last_sign=last, workers=alive, due=due, next_due=read.jobs.earliest_due(), is_silent=not alive)
+    return WorkerSummary(last_sign=last, workers=alive, due=due, next_due=read.jobs.earliest_due(), is_silent=not alive)
 
 
-def _subjects(read: Reading, instances: Sequence[Instance]) -> dict[str, Subject]:
+def _subjects(read: Reading, instances: Sequence[Instance]) -> dict[str, TaskSubject]:
     keys = [instance.business_key for instance in instances if instance.business_key]
     return composition().panels.subjects(read, keys)
 
 
-def _title(read: Reading, instance: Instance | None, subject: Subject | None) -> str:
+def _title(read: Reading, instance: Instance | None, subject: TaskSubject | None) -> str:
     if subject is not None:
         return subject.title
     if instance is None:
         return str(_("No case yet: the event that should have started one"))
-    return run_title(read, instance)
+    return instance_title(read, instance)
 
 
-def _step(read: Reading, instance: Instance | None, element_id: str | None) -> str:
+def _step_name(read: Reading, instance: Instance | None, element_id: str | None) -> str:
     if instance is None or not element_id:
         return element_id or ""
     return element_names(read.deployments.process(instance.definition_id)).get(element_id, element_id)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, Response, abort, request
 
-from web.administration.operations.worker_status import VitalSigns, read_vital_signs
+from web.administration.operations.worker_status import SystemHealth, read_system_health
 from web.core.composition import composition, reading
 from web.core.permissions.route_guards import public
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 blueprint = Blueprint("metrics", __name__)
 LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
-_PASSED_ON: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
+_PROXY_HEADERS: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
 
 
 @blueprint.get("/metrics")
@@ -26,13 +26,13 @@ def show() -> Response:
     if not _may_read():
         abort(404)
     with reading() as read:
-        status = read_vital_signs(read)
+        status = read_system_health(read)
     from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
     return Response(generate_latest(registry_of(status)), content_type=CONTENT_TYPE_LATEST)
 
 
-def registry_of(status: VitalSigns) -> CollectorRegistry:
+def registry_of(status: SystemHealth) -> CollectorRegistry:
     """Build the gauges. They are created for each request, so that all web processes report the same values."""
     from prometheus_client import CollectorRegistry, Gauge
 
@@ -64,5 +64,5 @@ def _may_read() -> bool:
         sent_token = request.headers.get("Authorization", "").removeprefix("Bearer ")
         return hmac.compare_digest(sent_token.encode(errors="replace"), token.encode())
     # Behind a proxy that is not configured as trusted, every request appears to come from this machine.
-    is_proxied = not composition().settings.trusted_proxies and any(name in request.headers for name in _PASSED_ON)
+    is_proxied = not composition().settings.trusted_proxies and any(name in request.headers for name in _PROXY_HEADERS)
     return request.remote_addr in LOOPBACK and not is_proxied

@@ -15,8 +15,8 @@ from web.core.forms.people_picker import Positions, anybody
 from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.record_search import Lookup, look_up
-from web.organization.accounts.unattended_tasks import Unattended, unattended_in
-from web.processes.repairs.page import title_of
+from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
+from web.processes.repairs.page import instance_title
 from workflows.organization.assignees import UNIT
 from workflows.organization.geography import NATION, cluster_of
 from workflows.organization.positions.capacities import capacities_of
@@ -26,7 +26,7 @@ from workflows.processes.deploy_rules.required_steps import lawful_steps
 
 
 @dataclass(frozen=True, slots=True)
-class GivePage:
+class ReassignmentPage:
     """The task to reassign and the administrator's choices.
 
     `own` holds the titles of the step's own positions, if they exist in the organisation.
@@ -34,7 +34,7 @@ class GivePage:
 
     run: Instance
     title: str
-    task: Unattended | None
+    task: UnattendedTask | None
     own: str
     is_reserved: bool  # a body's decision or a legally required step, which administrators cannot reassign
     position: Lookup
@@ -53,7 +53,7 @@ class GivePage:
 def choose_doer(instance_id: str) -> str:
     """Show the form for choosing a new assignee and giving a reason."""
     with reading() as read:
-        return render_template("operations/give.html", page=_read(read, instance_id))
+        return render_template("operations/give.html", page=_load_page(read, instance_id))
 
 
 @blueprint.post("/operations/runs/<instance_id>/give")
@@ -61,21 +61,21 @@ def choose_doer(instance_id: str) -> str:
 def give(instance_id: str) -> tuple[str, int] | Response:
     """Reassign the task to the chosen position or person."""
     with reading() as read:
-        page = _read(read, instance_id)
+        page = _load_page(read, instance_id)
         position = ""
         if page.task is not None and not page.own:
-            page, position = _checked(read, page)
+            page, position = _validate(read, page)
             if not position:
                 return render_template("operations/give.html", page=page), 422
     if (task := page.task) is None:
         flash(_("No task needs this any more. Nothing was changed."), "due")
     else:
-        transact(lambda uow: _give(uow, task.task_id, position, page))
+        transact(lambda uow: _reassign(uow, task.task_id, position, page))
         flash(_("“%(task)s” has been assigned.", task=task.name), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
-def _read(read: Reading, instance_id: str) -> GivePage:
+def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
     instance = read.instances.get(instance_id)
     form_data = request.form.to_dict(flat=False)
     tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
@@ -92,9 +92,9 @@ def _read(read: Reading, instance_id: str) -> GivePage:
     reserved = BodiesDecide(lawful_steps).tasks(read.deployments.process(instance.definition_id))
     unit = str(instance.variables.get(UNIT) or NATION)
     nearby_units = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
-    return GivePage(
+    return ReassignmentPage(
         run=instance,
-        title=title_of(read, instance),
+        title=instance_title(read, instance),
         task=task,
         own=", ".join(position_titles),
         is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,
@@ -104,7 +104,7 @@ def _read(read: Reading, instance_id: str) -> GivePage:
     )
 
 
-def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
+def _validate(read: Reading, page: ReassignmentPage) -> tuple[ReassignmentPage, str]:
     """Return the page with its error messages, and the position to assign, which is empty if there are errors."""
     if page.searched or page.is_reserved:
         return page, ""
@@ -126,7 +126,7 @@ def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
     return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
 
 
-def _give(uow: UnitOfWork, task_id: str, position: str, page: GivePage) -> None:
+def _reassign(uow: UnitOfWork, task_id: str, position: str, page: ReassignmentPage) -> None:
     task = uow.tasks.offer(task_id, [position], reason=page.reason) if position else uow.tasks.hold(task_id)
     if position and page.person.chosen is not None:
         uow.tasks.assign(task_id, page.person.chosen.code, reason=page.reason)

@@ -9,18 +9,18 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.config.service_files import program_of
+from web.core.config.service_files import installation_command
 from web.core.config.settings import Settings
 
-_START_ONE: Final = _l(
+_START_WORKER: Final = _l(
     "On the server, “systemctl start saanphaen-worker@1” starts one; without systemd,"
     " “rm -f /run/saanphaen.stopped; service cron start” does, within a minute."
 )
-_START_PAGES: Final = _l(
+_START_WEB_SERVER: Final = _l(
     "On the server, “systemctl start saanphaen-web” starts the web server; without systemd, “rm -f "
     "/run/saanphaen.stopped; service cron start” does, within a minute."
 )
-NOBODY_IS_TOLD: Final = _l(
+NO_ADMINISTRATOR_EMAIL: Final = _l(
     "No administrator has an email address, so nobody receives problem reports. Add one on the person's page under "
     "“Offices and people”."
 )
@@ -28,13 +28,15 @@ NOBODY_IS_TOLD: Final = _l(
 
 def how_to_start_a_worker(settings: Settings) -> LazyString:
     """Return the instructions for starting a worker of this installation."""
-    return _START_ONE if settings.own_file is None else _by_hand(settings.own_file, "worker")
+    return _START_WORKER if settings.own_file is None else _manual_start_advice(settings.own_file, "worker")
 
 
-def how_to_start_the_pages(settings: Settings) -> LazyString:
+def how_to_start_web_server(settings: Settings) -> LazyString:
     """Return the instructions for starting this installation's web server."""
-    return _START_PAGES if settings.own_file is None else _by_hand(settings.own_file, "serve")
+    return _START_WEB_SERVER if settings.own_file is None else _manual_start_advice(settings.own_file, "serve")
 
 
-def _by_hand(own_file: Path, command: str) -> LazyString:
-    return _l("On the server, start it with “%(command)s”.", command=shlex.join([*program_of(own_file), command]))
+def _manual_start_advice(own_file: Path, command: str) -> LazyString:
+    return _l(
+        "On the server, start it with “%(command)s”.", command=shlex.join([*installation_command(own_file), command])
+    )

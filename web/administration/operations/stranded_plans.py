@@ -10,28 +10,28 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import unsignable_words
+from web.core.display.acting_orders import no_signer_message
 from web.core.text.translated_names import translated
-from web.organization.accounts.unattended_tasks import Unattended, unattended
-from web.processes.repairs.page import title_of
-from web.processes.repairs.values import RunValues
-from workflows.notifications.new_tasks.unsignable import unsignable
-from workflows.organization.directory.vacancies import existing
-from workflows.organization.positions.capacities import filled
+from web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
+from web.processes.repairs.page import instance_title
+from web.processes.repairs.values import InstanceValues
+from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from workflows.organization.directory.vacancies import filter_existing_positions
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
-from workflows.plans.tracking.waiting_for import By, Mover, movers
-from workflows.processes.repairs.task_reassignment import lacking_for
+from workflows.plans.tracking.waiting_for import PendingStep, WaitKind, find_pending_steps
+from workflows.processes.repairs.task_reassignment import missing_assignment_variables
 
 if TYPE_CHECKING:
     import datetime as dt
 
     from engine import Task
 
-SHOWN: Final = 50
+MAX_SHOWN: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
-class StrandedLine:
+class StrandedPlanRow:
     """A plan or case that nobody can advance."""
 
     title: str
@@ -46,11 +46,11 @@ class StrandedLine:
 
 
 @dataclass(frozen=True, slots=True)
-class UnattendedLine:
+class UnattendedTaskRow:
     """A task that nobody can do, although its plan can still continue."""
 
-    task: Unattended
-    whose: str
+    task: UnattendedTask
+    candidate_titles: str
     reason: str
     remedy: str
     remedy_url: str
@@ -63,35 +63,37 @@ class Stranded:
     """The numbers of stranded plans and unattended tasks, and the rows shown for each."""
 
     total: int
-    lines: Sequence[StrandedLine]
+    lines: Sequence[StrandedPlanRow]
     unattended_total: int
-    unattended: Sequence[UnattendedLine]
+    unattended: Sequence[UnattendedTaskRow]
 
 
 def read_stranded(read: Reading) -> Stranded:
     """Return the stranded plans and the unattended tasks. Plans without a task come before those with a vacancy."""
-    unreported = (step for step in movers(read, filled) if step.is_unreported)
-    pending_steps = sorted(unreported, key=lambda step: step.by is By.VACANT)
-    unsignable_tasks = unsignable(read)
+    unreported = (step for step in find_pending_steps(read, filter_filled_positions) if step.is_unreported)
+    pending_steps = sorted(unreported, key=lambda step: step.by is WaitKind.VACANT)
+    unsignable_tasks = find_unsignable_tasks(read)
     listed_ids = {*(step.task_id for step in pending_steps), *(task.id for task in unsignable_tasks)}
-    all_tasks = unattended(read, demo=composition().settings.demo, besides=listed_ids)
+    all_tasks = find_unattended_tasks(read, demo=composition().settings.demo, besides=listed_ids)
     # A task for named people, or for no position at all, blocks its instance.
     blocking_tasks = [task for task in all_tasks if task.persons or not task.groups]
     tasks = [task for task in all_tasks if task.groups and not task.persons]
-    groups = {group for step in pending_steps[:SHOWN] for group in step.groups}
-    groups.update(group for task in tasks[:SHOWN] for group in task.groups)
+    groups = {group for step in pending_steps[:MAX_SHOWN] for group in step.groups}
+    groups.update(group for task in tasks[:MAX_SHOWN] for group in task.groups)
     titles = directory().group_titles(read.session, groups)
-    existing_positions = existing(read.session, groups)
+    existing_positions = filter_existing_positions(read.session, groups)
 
-    plan_rows = [_of_unsignable(read, task) for task in unsignable_tasks[:SHOWN]]
+    plan_rows = [_unsignable_task_row(read, task) for task in unsignable_tasks[:MAX_SHOWN]]
     plan_rows += [
-        _of_persons(read, task) if task.persons else _of_nobody(read, task.task_id) for task in blocking_tasks[:SHOWN]
+        _unavailable_assignee_row(read, task) if task.persons else _no_position_row(read, task.task_id)
+        for task in blocking_tasks[:MAX_SHOWN]
     ]
-    for step in pending_steps[:SHOWN]:
+    for step in pending_steps[:MAX_SHOWN]:
         step_titles = [titles[group] for group in step.groups]
-        plan_rows.append(_line(read, step, step_titles, existing_positions))
+        plan_rows.append(_stranded_plan_row(read, step, step_titles, existing_positions))
     task_rows = [
-        UnattendedLine(task, ", ".join(titles[group] for group in task.groups), *_why(task)) for task in tasks[:SHOWN]
+        UnattendedTaskRow(task, ", ".join(titles[group] for group in task.groups), *_reason_and_remedy(task))
+        for task in tasks[:MAX_SHOWN]
     ]
     return Stranded(
         total=len(pending_steps) + len(blocking_tasks) + len(unsignable_tasks),
@@ -101,7 +103,7 @@ def read_stranded(read: Reading) -> Stranded:
     )
 
 
-def _give_url(instance_id: str, task_id: str) -> str:
+def _reassign_url(instance_id: str, task_id: str) -> str:
     return url_for("operations.choose_doer", instance_id=instance_id, task=task_id)
 
 
@@ -113,18 +115,20 @@ def _order_url(position: str) -> str:
     return url_for("staffing.show", position=position, order=1, _anchor="order")
 
 
-def _of_unsignable(read: Reading, task: Task) -> StrandedLine:
+def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     """Return the row for a task that no available person may sign."""
     instance = read.instances.get(task.instance_id)
     position = task.candidate_groups[0]
-    reason = unsignable_words(task.name, directory().group_title(read.session, position))
+    reason = no_signer_message(task.name, directory().group_title(read.session, position))
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
-    return StrandedLine(title_of(read, instance), page_url, task.created_at, reason, remedy, remedy_url, posts=False)
+    return StrandedPlanRow(
+        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, posts=False
+    )
 
 
-def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
+def _unavailable_assignee_row(read: Reading, task: UnattendedTask) -> StrandedPlanRow:
     """Return the row for a task whose assignees are unknown, have left or cannot sign in."""
     names = directory().names_of(read.session, task.persons)
     reason = _(
@@ -133,17 +137,19 @@ def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
         names=", ".join(names.get(person, person) for person in task.persons),
     )
     instance = read.instances.get(task.instance_id)
-    remedy_url = _give_url(task.instance_id, task.task_id)
+    remedy_url = _reassign_url(task.instance_id, task.task_id)
     page_url = url_for("processes.instance", instance_id=instance.id)
-    return StrandedLine(title_of(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, posts=False)
+    return StrandedPlanRow(
+        instance_title(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, posts=False
+    )
 
 
-def _why(task: Unattended) -> tuple[str, ...]:
-    """Return the reason, the remedy and its URLs, in the order of the fields of `UnattendedLine`."""
+def _reason_and_remedy(task: UnattendedTask) -> tuple[str, ...]:
+    """Return the reason, the remedy and its URLs, in the order of the fields of `UnattendedTaskRow`."""
     unit = split_group(task.groups[0])[1]
     if not task.exists:
         remedy_url = url_for("processes.repair", instance_id=task.instance_id)
-        return *_no_such_position(), remedy_url, _give_url(task.instance_id, task.task_id)
+        return *_no_such_position(), remedy_url, _reassign_url(task.instance_id, task.task_id)
     if task.is_vacant:
         remedy_url = _appoint_url(task.groups[0])
         return _("Nobody holds this position."), _("Appoint somebody"), remedy_url, "", _order_url(task.groups[0])
@@ -153,15 +159,15 @@ def _why(task: Unattended) -> tuple[str, ...]:
     return reason, _("View the account"), url_for("users.show", account_id=task.account)
 
 
-def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
+def _no_position_row(read: Reading, task_id: str) -> StrandedPlanRow:
     """Return the row for a task without a position. The remedy is to fill in the variable that determines it."""
     task = read.tasks.get(task_id)
     instance = read.instances.get(task.instance_id)
-    empty_variables = lacking_for(
+    empty_variables = missing_assignment_variables(
         read.deployments.process(task.definition_id).elements[task.element_id], task.variables
     )
     if empty_variables:
-        name = RunValues.of(read, instance).label(empty_variables[0])
+        name = InstanceValues.of(read, instance).label(empty_variables[0])
         reason = _(
             "“%(step)s” has no assignee: “%(name)s” determines the assignee and is empty.", step=task.name, name=name
         )
@@ -171,15 +177,15 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
         remedy = _("Repair the case")
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("processes.repair", instance_id=instance.id, value=next(iter(empty_variables), None))
-    return StrandedLine(
-        title=title_of(read, instance),
+    return StrandedPlanRow(
+        title=instance_title(read, instance),
         url=page_url,
         since=task.created_at,
         reason=reason,
         remedy=remedy,
         remedy_url=remedy_url,
         posts=False,
-        give_url=_give_url(instance.id, task.id),
+        give_url=_reassign_url(instance.id, task.id),
     )
 
 
@@ -188,19 +194,19 @@ def _no_such_position() -> tuple[str, str]:
     return reason, _("Repair the case")
 
 
-def _line(
-    read: Reading, pending_step: Mover, titles: Sequence[str], existing_positions: Collection[str]
-) -> StrandedLine:
-    if pending_step.by is By.VACANT and not pending_step.groups:
-        return _of_nobody(read, pending_step.task_id)
+def _stranded_plan_row(
+    read: Reading, pending_step: PendingStep, titles: Sequence[str], existing_positions: Collection[str]
+) -> StrandedPlanRow:
+    if pending_step.by is WaitKind.VACANT and not pending_step.groups:
+        return _no_position_row(read, pending_step.task_id)
     page_url = url_for("plans.plan", cycle=pending_step.cycle, unit=pending_step.unit)
-    if pending_step.by is By.VACANT and not any(group in existing_positions for group in pending_step.groups):
+    if pending_step.by is WaitKind.VACANT and not any(group in existing_positions for group in pending_step.groups):
         reason, remedy = _no_such_position()
         full_reason = f"“{pending_step.step}” · {', '.join(titles)}: {reason}"
         instance_id = read.tasks.get(pending_step.task_id).instance_id
         remedy_url = url_for("processes.repair", instance_id=instance_id)
-        reassign_url = _give_url(instance_id, pending_step.task_id)
-        return StrandedLine(
+        reassign_url = _reassign_url(instance_id, pending_step.task_id)
+        return StrandedPlanRow(
             title=pending_step.title,
             url=page_url,
             since=pending_step.since,
@@ -210,14 +216,14 @@ def _line(
             posts=False,
             give_url=reassign_url,
         )
-    if pending_step.by is By.VACANT:
+    if pending_step.by is WaitKind.VACANT:
         vacant = next(group for group in pending_step.groups if group in existing_positions)
         reason = _(
             "“%(step)s” is waiting for %(position)s, and nobody holds this position.",
             step=pending_step.step,
             position=", ".join(titles),
         )
-        return StrandedLine(
+        return StrandedPlanRow(
             title=pending_step.title,
             url=page_url,
             since=pending_step.since,
@@ -227,13 +233,13 @@ def _line(
             posts=False,
             order_url=_order_url(vacant),
         )
-    if pending_step.by is By.STOPPED:
+    if pending_step.by is WaitKind.STOPPED:
         reason = _("The case cannot continue by itself.")
-        return StrandedLine(
+        return StrandedPlanRow(
             pending_step.title, page_url, pending_step.since, reason, _("View and repair"), page_url, posts=False
         )
     reason = _("The plan was handed in, and no committee is reviewing it.")
     remedy_url = url_for("cycles.open_intake", code=pending_step.cycle)
-    return StrandedLine(
+    return StrandedPlanRow(
         pending_step.title, page_url, pending_step.since, reason, str(_("Open the intake now")), remedy_url, posts=True
     )

@@ -25,29 +25,29 @@ from engine import (
     TaskFilter,
     UnitOfWork,
 )
-from web.administration.operations.incidents import StuckLine, read_stuck, stuck_lines
+from web.administration.operations.incidents import IncidentRow, incident_rows, load_incidents_page
 from web.core.composition import Reading, directory, reading, transact
-from web.core.display.diagrams import standing_of, steps_of
+from web.core.display.diagrams import find_instance_position, steps_of
 from web.core.display.incident_links import rescue_url
 from web.core.display.instance_labels import element_names, stuck_elements
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.forms.repair_fields import LONGEST_NAME, TypedRepair
+from web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
 from web.core.pagination import int_cursor
-from web.core.permissions.approvals import ask_second_person
+from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms.versions import digest
-from web.core.task_forms.process_variables import KIND_NAMES, described, feel_text
-from web.processes.repairs.values import RunValues
-from web.processes.tasks.assignees import NAMED, with_the_rest
+from web.core.task_forms.process_variables import KIND_NAMES, describe_variables, feel_text
+from web.processes.repairs.values import InstanceValues
+from web.processes.tasks.assignees import MAX_NAMED, join_with_remaining_count
 from web.processes.text.expressions.instance_data import instance_data
-from web.processes.text.repairs import obstacle_words
+from web.processes.text.repairs import describe_repair_obstacle
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.two_person_rule import acts_for_two
+from workflows.organization.safeguards.two_person_rule import actions_needing_approval
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second
-from workflows.processes.repairs.task_reassignment import offer_anew
+from workflows.processes.repairs import needs_second_approver
+from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
-_LATER_SEEN: Final = 50
+_LOOKUP_LIMIT: Final = 50
 blueprint = Blueprint("operations", __name__)
 
 
@@ -60,7 +60,7 @@ class ValuesChanged(Exception):
 def index() -> str:
     """List the open incidents, and show the state of the workers."""
     with reading() as read:
-        page = read_stuck(read, after=int_cursor("after", strict=True))
+        page = load_incidents_page(read, after=int_cursor("after", strict=True))
         return render_template("operations/index.html", page=page, now=read.now)
 
 
@@ -69,7 +69,7 @@ def index() -> str:
 def show(incident_id: int) -> str:
     """Show one incident with its cause, its step, the instance's data and the repair form."""
     with reading() as read:
-        return _render(read, incident_id, TypedRepair(name=request.args.get("variable", "")[:LONGEST_NAME]))
+        return _render(read, incident_id, TypedRepair(name=request.args.get("variable", "")[:MAX_NAME_LENGTH]))
 
 
 @blueprint.post("/operations/<int:incident_id>/retry")
@@ -78,7 +78,7 @@ def retry(incident_id: int) -> Response:
     """Retry the failed step. If that needs two-person approval, redirect to the form that asks for a reason."""
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
-        if instance_id is not None and "retry_incident" in acts_for_two(read.session):
+        if instance_id is not None and "retry_incident" in actions_needing_approval(read.session):
             return redirect(url_for("processes.repair", instance_id=instance_id, incident=incident_id), code=303)
     return _retry(incident_id)
 
@@ -90,7 +90,7 @@ def resolve(incident_id: int) -> Response:
     try:
         transact(lambda uow: uow.incidents.resolve(incident_id))
     except StateConflict:
-        _closed_before(incident_id, by_trying=False)
+        _require_duplicate_submission(incident_id, by_trying=False)
     flash(_("The incident is closed. The step was not retried."), "done")
     return redirect(url_for("operations.index"), code=303)
 
@@ -103,12 +103,12 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
     form.take(request.form)
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
-        instance_values = RunValues.of(read, read.instances.get(instance_id)) if instance_id is not None else None
+        instance_values = InstanceValues.of(read, read.instances.get(instance_id)) if instance_id is not None else None
         if instance_values is None:
             form.check_entry()
         else:
             instance_values.check(read, form)
-            if not form.errors and not instance_values.are_free(form.changes):
+            if not form.errors and not instance_values.are_unprotected(form.changes):
                 form.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
     form.check_reason()
     if not form.errors and instance_id is not None and (response := _save_repair(incident_id, instance_id, form)):
@@ -119,7 +119,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
     with reading() as read:
         incident = read.incidents.get(incident_id)
         if incident.state is not IncidentState.OPEN:  # The repair alone let the instance continue.
-            flash(_went_on(read, incident), "done")
+            flash(_resumption_message(read, incident), "done")
             return redirect(url_for("operations.index"), code=303)
     if request.form.get("then") == "retry":
         return _retry(incident_id)
@@ -133,35 +133,37 @@ def _retry(incident_id: int) -> Response:
     try:
         incident = transact(lambda uow: uow.incidents.retry(incident_id))
     except StateConflict:
-        incident = _closed_before(incident_id, by_trying=True)
+        incident = _require_duplicate_submission(incident_id, by_trying=True)
     with reading() as read:
         open_incidents = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
         if open_incidents:
-            (row,) = stuck_lines(read, open_incidents)
-            flash(_("The retry failed: %(trouble)s", trouble=row.trouble), "late")
+            (row,) = incident_rows(read, open_incidents)
+            flash(_("The retry failed: %(trouble)s", trouble=row.error_description), "late")
             return redirect(url_for("operations.show", incident_id=open_incidents[0].id), code=303)
-        flash(_went_on(read, incident), "done")
+        flash(_resumption_message(read, incident), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
 def _save_repair(incident_id: int, instance_id: str, form: TypedRepair) -> Response | tuple[str, int] | None:
     """Set the variable or request approval. Return the response for a request, or for a page that is out of date."""
-    plan = _plan(incident_id, instance_id, form)
+    plan = _repair_plan(incident_id, instance_id, form)
     try:
         with reading() as read:
             _require_as_seen(read, instance_id, form)
-            needs_approval = needs_second(read.session, plan)
+            needs_approval = needs_second_approver(read.session, plan)
         if needs_approval:
-            repair_request = ask_second_person(plan, form.reason)
+            repair_request = request_repair_approval(plan, form.reason)
             return redirect(url_for("processes.repair_request", request_id=repair_request.id), code=303)
-        transact(lambda uow: _set(uow, instance_id, form, once=_once(incident_id, form)))
+        transact(
+            lambda uow: _set_variables(uow, instance_id, form, idempotency_key=_idempotency_key(incident_id, form))
+        )
     except ValuesChanged:
         message = _("This record has changed since you opened it. Check it, and save again.")
         form.refuse("entry" if form.entry else "value", message)
         with reading() as read:
             return _render(read, incident_id, form), 409
     except (InvalidVariables, RepairRefused) as error:
-        _tell_refusal(form, error, instance_id)
+        _add_form_error(form, error, instance_id)
     return None
 
 
@@ -173,13 +175,13 @@ def _require_as_seen(read: Reading, instance_id: str, form: TypedRepair) -> None
         raise ValuesChanged
 
 
-def _set(uow: UnitOfWork, instance_id: str, form: TypedRepair, *, once: str) -> None:
+def _set_variables(uow: UnitOfWork, instance_id: str, form: TypedRepair, *, idempotency_key: str) -> None:
     _require_as_seen(uow, instance_id, form)
-    uow.instances.set_variables(instance_id, form.changes, reason=form.reason, idempotency_key=once)
-    offer_anew(uow, instance_id, reason=form.reason)
+    uow.instances.set_variables(instance_id, form.changes, reason=form.reason, idempotency_key=idempotency_key)
+    offer_unassignable_tasks(uow, instance_id, reason=form.reason)
 
 
-def _plan(incident_id: int, instance_id: str, form: TypedRepair) -> RepairPlan:
+def _repair_plan(incident_id: int, instance_id: str, form: TypedRepair) -> RepairPlan:
     """Convert the form to a repair plan that can wait for two-person approval."""
     steps = [RepairStep(RepairAct.SET, variables=form.changes)]
     if request.form.get("then") == "retry":
@@ -187,14 +189,14 @@ def _plan(incident_id: int, instance_id: str, form: TypedRepair) -> RepairPlan:
     return RepairPlan(instance_id, tuple(steps))
 
 
-def _once(incident_id: int, form: TypedRepair) -> str:
+def _idempotency_key(incident_id: int, form: TypedRepair) -> str:
     """Return the key that ensures that a repair is applied only once, however often its form is submitted."""
     content = f"{feel_text(form.changes)}\x00{form.reason}"
     fingerprint = hashlib.sha256(content.encode(errors="surrogatepass")).hexdigest()
     return f"repair:{incident_id}:{current_user.person_id}:{fingerprint}"
 
 
-def _closed_before(incident_id: int, *, by_trying: bool) -> Incident:
+def _require_duplicate_submission(incident_id: int, *, by_trying: bool) -> Incident:
     """Return a closed incident if this user closed it in the same way, which means the form was sent twice.
 
     Raises:
@@ -211,19 +213,19 @@ def _was_tried_again(read: Reading, incident: Incident) -> bool:
     """Return whether the incident's job was retried, so that it is no longer failed or has a newer incident."""
     if incident.job_id is None:
         return False
-    incidents = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LATER_SEEN)
+    incidents = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LOOKUP_LIMIT)
     failed_anew = any(other.job_id == incident.job_id and other.id > incident.id for other in incidents)
     return failed_anew or read.jobs.get(incident.job_id).state is not JobState.FAILED
 
 
-def _went_on(read: Reading, incident: Incident) -> str:
+def _resumption_message(read: Reading, incident: Incident) -> str:
     if incident.instance_id is None:
         return str(_("The retry succeeded."))
     if read.instances.get(incident.instance_id).state is InstanceState.COMPLETED:
         return str(_("The process resumed and has finished."))
     task_filter = TaskFilter(instance_id=incident.instance_id)
-    tasks = read.tasks.find(task_filter, limit=NAMED)
-    jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LATER_SEEN)
+    tasks = read.tasks.find(task_filter, limit=MAX_NAMED)
+    jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LOOKUP_LIMIT)
     if any(job.kind is JobKind.EXTERNAL and job.element_id == incident.element_id for job in jobs):
         return str(_("The job has been queued again. It will reappear here if no program picks it up within a minute."))
     if not tasks:
@@ -231,16 +233,18 @@ def _went_on(read: Reading, incident: Incident) -> str:
     return str(
         _(
             "The process has resumed. Next: %(steps)s.",
-            steps=with_the_rest(read, [task.name for task in tasks], task_filter),
+            steps=join_with_remaining_count(read, [task.name for task in tasks], task_filter),
         )
     )
 
 
 def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | None = None) -> str:
     incident = read.incidents.get(incident_id)
-    (row,) = stuck_lines(read, [incident])
-    variables = described(masked_variables(row.instance.process_id, row.instance.variables)) if row.instance else []
-    instance_values = RunValues.of(read, row.instance) if row.instance else None
+    (row,) = incident_rows(read, [incident])
+    variables = (
+        describe_variables(masked_variables(row.instance.process_id, row.instance.variables)) if row.instance else []
+    )
+    instance_values = InstanceValues.of(read, row.instance) if row.instance else None
     if instance_values is not None:
         instance_values.pick(read, form)
     form.fill_in(variables)
@@ -251,7 +255,7 @@ def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | N
         is_open=incident.state is IncidentState.OPEN,
         may_repair=row.instance is not None and row.instance.state is InstanceState.ACTIVE,
         rescue_url=rescue_url(read, row.instance),
-        resolved_by=_resolver(read, incident),
+        resolved_by=_resolver_name(read, incident),
         variables=variables,
         values=instance_values.lines(read, form) if instance_values else (),
         label_of=instance_values.label if instance_values else None,
@@ -259,33 +263,34 @@ def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | N
         seen=seen or (digest(row.instance.variables) if row.instance else ""),
         kinds=KIND_NAMES,
         now=read.now,
-        **_diagram(read, row),
+        **_diagram_context(read, row),
     )
 
 
-def _diagram(read: Reading, row: StuckLine) -> dict[str, object]:
+def _diagram_context(read: Reading, row: IncidentRow) -> dict[str, object]:
     if row.instance is None:
         return {"tokens": [], "steps": []}
     stuck = stuck_elements(read.incidents.find(instance_id=row.instance.id))
     xml = read.deployments.xml(row.instance.definition_id)
     return {
-        "tokens": standing_of(read, row.instance.id, late=stuck).marks,
+        "tokens": find_instance_position(read, row.instance.id, late=stuck).marks,
         "steps": steps_of(xml, row.instance.process_id),
     }
 
 
-def _resolver(read: Reading, incident: Incident) -> str:
+def _resolver_name(read: Reading, incident: Incident) -> str:
     if incident.resolved_by is None:
         return ""
     return directory().names_of(read.session, [incident.resolved_by]).get(incident.resolved_by, incident.resolved_by)
 
 
-def _tell_refusal(form: TypedRepair, error: InvalidVariables | RepairRefused, instance_id: str) -> None:
+def _add_form_error(form: TypedRepair, error: InvalidVariables | RepairRefused, instance_id: str) -> None:
     if isinstance(error, InvalidVariables):
         form.refuse("entry" if form.entry else "value", _("This value cannot be stored: it is too large."))
         return
     with reading() as read:
         names = element_names(read.deployments.process(read.instances.get(instance_id).definition_id))
     form.refuse(
-        "name", " ".join(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in error.verdict.obstacles))
+        "name",
+        " ".join(dict.fromkeys(describe_repair_obstacle(obstacle, names) for obstacle in error.verdict.obstacles)),
     )

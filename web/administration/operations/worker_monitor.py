@@ -19,17 +19,17 @@ from sqlalchemy.orm import Session
 from web.administration.operations.models import WorkerSign
 from web.administration.operations.worker import LATE_AFTER
 
-_MOST_SHOWN: Final = 20
+_MAX_WORKERS: Final = 20
 _EXTENSION: Final = "saanphaen.watch"
 _LATEST: Final = (
     select(WorkerSign.name, WorkerSign.started_at, WorkerSign.seen_at)
     .order_by(WorkerSign.seen_at.desc())
-    .limit(_MOST_SHOWN)
+    .limit(_MAX_WORKERS)
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Watched:
+class MonitoredWorker:
     """A worker and the time since its last heartbeat (`silence`)."""
 
     name: str
@@ -43,29 +43,29 @@ class Watched:
         return self.silence <= LATE_AFTER
 
 
-class Watch:
+class WorkerMonitor:
     """Remembers, within one process, each worker's last heartbeat and when it was first observed."""
 
     def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
-        self._steady = steady
-        self._heard: dict[str, tuple[dt.datetime, float]] = {}
+        self._monotonic = steady
+        self._heartbeats: dict[str, tuple[dt.datetime, float]] = {}
 
-    def look(self, session: Session, now: dt.datetime) -> list[Watched]:
+    def look(self, session: Session, now: dt.datetime) -> list[MonitoredWorker]:
         """Return the workers that have written a heartbeat, the most recent first."""
-        monotonic_now = self._steady()
-        previous_heartbeats = self._heard
+        monotonic_now = self._monotonic()
+        previous_heartbeats = self._heartbeats
         workers = []
         heartbeats = {}
         for name, started_at, seen_at in session.execute(_LATEST):
             previous = previous_heartbeats.get(name)
             heartbeats[name] = previous if previous is not None and previous[0] == seen_at else (seen_at, monotonic_now)
             silence = max(now - seen_at, dt.timedelta(seconds=monotonic_now - heartbeats[name][1]))
-            workers.append(Watched(name, started_at, seen_at if seen_at <= now else now - silence, silence))
-        self._heard = heartbeats
+            workers.append(MonitoredWorker(name, started_at, seen_at if seen_at <= now else now - silence, silence))
+        self._heartbeats = heartbeats
         return sorted(workers, key=lambda worker: worker.silence)
 
 
-def look(session: Session, now: dt.datetime) -> Sequence[Watched]:
+def monitored_workers(session: Session, now: dt.datetime) -> Sequence[MonitoredWorker]:
     """Return the workers as the current application's monitor sees them, the most recent heartbeat first."""
-    watch: Watch = current_app.extensions.setdefault(_EXTENSION, Watch())
+    watch: WorkerMonitor = current_app.extensions.setdefault(_EXTENSION, WorkerMonitor())
     return watch.look(session, now)

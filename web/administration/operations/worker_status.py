@@ -10,12 +10,12 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from web.administration.operations.worker_monitor import Watched, look
+from web.administration.operations.worker_monitor import MonitoredWorker, monitored_workers
 from web.core.composition import Reading
-from workflows.deadlines.due_dates.models import LADDERED, Clock
-from workflows.notifications.delivery.log import count_dead, on_their_way
+from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
+from workflows.notifications.delivery.log import count_dead, count_overdue_deliveries
 
-_C: Final = Clock.__table__.c
+_DEADLINE_COLUMNS: Final = TaskDeadline.__table__.c
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,11 +31,11 @@ class Backlog:
 
 
 @dataclass(frozen=True, slots=True)
-class VitalSigns:
+class SystemHealth:
     """A snapshot of the workers and their queues, without personal data. `stuck` counts the open incidents."""
 
     now: dt.datetime
-    workers: Sequence[Watched]
+    workers: Sequence[MonitoredWorker]
     jobs: Backlog
     reminders: Backlog
     deliveries: Backlog
@@ -68,17 +68,22 @@ class VitalSigns:
         return self.stuck + self.dead_deliveries
 
 
-def read_vital_signs(read: Reading) -> VitalSigns:
+def read_system_health(read: Reading) -> SystemHealth:
     """Read the current health of the system. Each figure needs one indexed query."""
     session = read.session
     now = read.now
     earliest = read.jobs.earliest_due()
-    return VitalSigns(
+    return SystemHealth(
         now=now,
-        workers=look(session, now),
+        workers=monitored_workers(session, now),
         jobs=Backlog(read.jobs.count_due(), earliest if earliest is not None and earliest <= now else None),
-        reminders=_due(session, select(func.count(), func.min(_C.next_at)).where(LADDERED, _C.next_at <= now)),
-        deliveries=Backlog(*on_their_way(session, now)),
+        reminders=_query_backlog(
+            session,
+            select(func.count(), func.min(_DEADLINE_COLUMNS.next_at)).where(
+                HAS_NEXT_ESCALATION, _DEADLINE_COLUMNS.next_at <= now
+            ),
+        ),
+        deliveries=Backlog(*count_overdue_deliveries(session, now)),
         stuck=read.incidents.count(),
         dead_deliveries=count_dead(session),
     )
@@ -86,10 +91,10 @@ def read_vital_signs(read: Reading) -> VitalSigns:
 
 def silent_since(session: Session, now: dt.datetime) -> tuple[bool, dt.datetime | None]:
     """Return whether no worker is alive, and the time of the last heartbeat. Pages poll this single query."""
-    workers = look(session, now)
+    workers = monitored_workers(session, now)
     return not any(worker.lives for worker in workers), workers[0].seen_at if workers else None
 
 
-def _due(session: Session, query: object) -> Backlog:
+def _query_backlog(session: Session, query: object) -> Backlog:
     count, oldest = session.execute(query).one()  # type: ignore[call-overload]  # a select of two sums
     return Backlog(count, oldest)

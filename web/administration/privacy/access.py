@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     SIGNED_IN,
-    Answer,
+    ExpectedResponse,
     Route,
     managed_lines,
     page_lines,
@@ -28,6 +28,6 @@ ROUTES: Final = (
         Route("POST", "privacy.find", _l("Find a person by name"), page_lines(ADMINISTRATORS)),
         Route("GET", "privacy.person", _l("View a person's data"), managed_lines()),
         Route("POST", "privacy.file", _l("Export a person's data"), managed_lines()),
-        Route("POST", "privacy.take_out", _l("Anonymise a person"), managed_lines(answer=Answer.CHECKED)),
+        Route("POST", "privacy.take_out", _l("Anonymise a person"), managed_lines(answer=ExpectedResponse.CHECKED)),
     ),
 )

@@ -15,25 +15,25 @@ from engine import TaskFilter
 from web.administration.privacy import person_rows as rows
 from web.administration.privacy.change_requests import erase_from_requests
 from web.administration.privacy.inventory import BY_TABLE, PERSONAL
-from web.administration.privacy.models import PrivacyAct
-from web.administration.privacy.person import PersonUnknown, Subject
-from web.administration.privacy.table_descriptions import Kept, Way
+from web.administration.privacy.models import PrivacyAction
+from web.administration.privacy.person import DataSubject, PersonUnknown
+from web.administration.privacy.table_descriptions import TableDescription, Treatment
 from workflows.core.errors import DomainError
 from workflows.core.search.indexing import remove_name
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.corrections import ERASED
+from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from workflows.organization.staffing.undo_record import erase_records
-from workflows.plans.content.storage.change_log import lines_read_with, note_erasure
+from workflows.plans.content.storage.change_log import count_entries_showing, note_erasure
 from workflows.plans.documents.public_book_recall import recall_public_books
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 Progress = Callable[[int, int], None]
-_MOST_TOLD: Final = 20
+_MAX_COUNTED_TASKS: Final = 20
 # The person's rows in these tables are deleted before the account itself is erased.
-_BEFORE_ACCOUNTS: Final = (
+_SIGN_IN_TABLES: Final = (
     "web_session",
     "web_identity",
     "web_second_factor",
@@ -63,66 +63,68 @@ class ReasonNeeded(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Share:
+class AffectedRows:
     """The number of a person's rows in one table, and how anonymisation treats them."""
 
     table: str
     rows: int
-    way: Way
+    treatment: Treatment
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class AnonymisationPreview:
     """The changes that an anonymisation would make, and the positions and tasks that prevent it."""
 
-    subject: Subject
-    shares: tuple[Share, ...]
+    subject: DataSubject
+    shares: tuple[AffectedRows, ...]
     positions: tuple[str, ...]  # the positions that the person holds or acts in today
     tasks: int  # the number of the person's open tasks
 
     @property
-    def goes(self) -> list[Share]:
+    def rows_to_anonymise(self) -> list[AffectedRows]:
         """The rows that would be erased, deleted or have the name replaced."""
-        return [share for share in self.shares if share.way is not Way.BY_LAW]
+        return [share for share in self.shares if share.treatment is not Treatment.BY_LAW]
 
     @property
-    def stays(self) -> list[Share]:
+    def stays(self) -> list[AffectedRows]:
         """The rows that the law requires to be kept. Their person ID does not reveal who the person was."""
-        return [share for share in self.shares if share.way is Way.BY_LAW]
+        return [share for share in self.shares if share.treatment is Treatment.BY_LAW]
 
     @property
     def is_possible(self) -> bool:
         """Whether there is data to remove, and no position or task prevents it."""
-        return not self.positions and not self.tasks and bool(self.goes)
+        return not self.positions and not self.tasks and bool(self.rows_to_anonymise)
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
+class AnonymisationResult:
     """The result of an anonymisation, with the number of affected rows in each table."""
 
     reference: str  # the text that replaces the person's name
     counts: dict[str, int]
 
 
-def preview(read: UnitOfWork, subject: Subject) -> Preview:
+def preview(read: UnitOfWork, subject: DataSubject) -> AnonymisationPreview:
     """Count the rows that anonymising a person would remove and keep."""
     session = read.session
     positions: Sequence[str] = ()
     tasks = 0
     if subject.id:
         positions = sorted({capacity.position for capacity in capacities_of(session, subject.id, read.now)})
-        tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MOST_TOLD))
+        tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MAX_COUNTED_TASKS))
     shares = [
-        Share(name, count, description.way)
+        AffectedRows(name, count, description.treatment)
         for description in PERSONAL
-        for name, count in _counts(session, description, subject).items()
+        for name, count in _count_affected_rows(session, description, subject).items()
     ]
     # In the change log, names are replaced when it is read.
-    shares.append(Share("content_change", lines_read_with(session, subject.names), Way.REPLACED))
-    return Preview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
+    shares.append(AffectedRows("content_change", count_entries_showing(session, subject.names), Treatment.REPLACED))
+    return AnonymisationPreview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
 
 
-def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progress | None = None) -> Done:
+def anonymise(
+    uow: UnitOfWork, subject: DataSubject, *, reason: str, progress: Progress | None = None
+) -> AnonymisationResult:
     """Remove a person's personal data from all tables, in one transaction.
 
     Args:
@@ -147,18 +149,18 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
             positions=impact.positions,
             tasks=impact.tasks,
         )
-    if not impact.goes:
+    if not impact.rows_to_anonymise:
         raise NothingToErase(f"Expected data of {subject.id or 'this name'}, but nothing is left that could be erased.")
-    reference = f"{ERASED}{secrets.token_hex(4).upper()}]"
+    reference = f"{ANONYMISED_NAME_PREFIX}{secrets.token_hex(4).upper()}]"
     for name in subject.names:
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
         remove_name(uow.session, name)
     _erase_account(uow.session, subject, uow)
     for description in PERSONAL:
-        if description.way in (Way.REPLACED, Way.ERASED) and not description.table.startswith("bpm_"):
-            _replace(uow.session, description, subject, reference)
-        elif description.way is Way.DELETED:
-            _delete(uow.session, description, subject, reference)
+        if description.treatment in (Treatment.REPLACED, Treatment.ERASED) and not description.table.startswith("bpm_"):
+            _replace_names(uow.session, description, subject, reference)
+        elif description.treatment is Treatment.DELETED:
+            _delete_rows(uow.session, description, subject, reference)
     erase_from_requests(uow, subject, reference)
     recall_public_books(uow.session)
     for name in subject.names:
@@ -166,15 +168,17 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
     if subject.id:
         erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
-    counts = {share.table: share.rows for share in impact.goes}
-    record_act(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
-    return Done(reference, counts)
+    counts = {share.table: share.rows for share in impact.rows_to_anonymise}
+    record_privacy_action(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
+    return AnonymisationResult(reference, counts)
 
 
-def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, counts: dict[str, int]) -> None:
+def record_privacy_action(
+    uow: UnitOfWork, kind: str, subject: DataSubject, *, reason: str, counts: dict[str, int]
+) -> None:
     """Log an action on a person's data, such as an export or an anonymisation."""
     uow.session.add(
-        PrivacyAct(
+        PrivacyAction(
             at=uow.now,
             kind=kind,
             person_id=subject.id,
@@ -187,12 +191,14 @@ def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, cou
     uow.session.flush()
 
 
-def _counts(session: Session, description: Kept, subject: Subject) -> dict[str, int]:
-    mentions_name = rows.named(session, description, subject)
-    if description.way in (Way.REPLACED, Way.ATTESTED):
+def _count_affected_rows(session: Session, description: TableDescription, subject: DataSubject) -> dict[str, int]:
+    mentions_name = rows.mentions(session, description, subject)
+    if description.treatment in (Treatment.REPLACED, Treatment.ATTESTED):
         # The person ID reveals nothing, so it stays.
         return rows.counts(session, [(description, mentions_name)])
-    conditions = [condition for condition in (rows.own(description, subject), mentions_name) if condition is not None]
+    conditions = [
+        condition for condition in (rows.belongs_to(description, subject), mentions_name) if condition is not None
+    ]
     if description.table == "org_person" and subject.is_erased:
         return {}
     if description.table == "web_account":
@@ -201,33 +207,33 @@ def _counts(session: Session, description: Kept, subject: Subject) -> dict[str, 
     return rows.counts(session, [(description, or_(*conditions) if conditions else None)])
 
 
-def _replace(session: Session, kept: Kept, subject: Subject, reference: str) -> None:
-    table = rows.table_of(kept)
-    for column in kept.of(*rows.WRITTEN):
+def _replace_names(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
+    table = rows.table_of(description)
+    for column in description.of(*rows.FREE_TEXT_KINDS):
         if table.name == "org_person":
             continue
         for name in subject.names:
-            stored_name = rows.as_written(kept, column, name)
+            stored_name = rows.as_stored(description, column, name)
             statement = update(table).values({column: func.replace(table.c[column], stored_name, reference)})
             # A new revision invalidates the copies that processes have cached.
             if table.name == "content_object":
                 statement = statement.values(revision=table.c.revision + 1)
-            session.execute(statement.where(rows.stands_in(session, table.c[column], stored_name)))
+            session.execute(statement.where(rows.contains_text(session, table.c[column], stored_name)))
 
 
-def _delete(session: Session, description: Kept, subject: Subject, reference: str) -> None:
+def _delete_rows(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
     """Delete the person's own rows, and replace their name in other people's rows."""
-    condition = rows.own(description, subject)
-    if condition is not None and description.table not in _BEFORE_ACCOUNTS:
+    condition = rows.belongs_to(description, subject)
+    if condition is not None and description.table not in _SIGN_IN_TABLES:
         session.execute(delete(rows.table_of(description)).where(condition))
-    _replace(session, description, subject, reference)
+    _replace_names(session, description, subject, reference)
 
 
-def _erase_account(session: Session, subject: Subject, uow: UnitOfWork) -> None:
+def _erase_account(session: Session, subject: DataSubject, uow: UnitOfWork) -> None:
     if not subject.id:
         return
-    for name in _BEFORE_ACCOUNTS:
-        condition = rows.own(BY_TABLE[name], subject)
+    for name in _SIGN_IN_TABLES:
+        condition = rows.belongs_to(BY_TABLE[name], subject)
         if condition is not None:
             session.execute(delete(rows.table_of(BY_TABLE[name])).where(condition))
     table = rows.table_of(BY_TABLE["web_account"])
@@ -236,7 +242,7 @@ def _erase_account(session: Session, subject: Subject, uow: UnitOfWork) -> None:
     session.execute(statement.values(**values, disabled_at=func.coalesce(table.c.disabled_at, uow.now)))
 
 
-def _erase_person(session: Session, subject: Subject, reference: str, uow: UnitOfWork) -> None:
+def _erase_person(session: Session, subject: DataSubject, reference: str, uow: UnitOfWork) -> None:
     table: Table = rows.table_of(BY_TABLE["org_person"])
     statement = update(table).where(table.c.id == subject.id)
     values = {"name": reference, "name_order": name_order(reference), "email": None}

@@ -8,17 +8,17 @@ from typing import Final
 from sqlalchemy import or_, select
 
 from engine import UnitOfWork
-from web.administration.privacy.person import Subject
+from web.administration.privacy.person import DataSubject
 from workflows.organization.approvals.changes import expire
 from workflows.organization.approvals.differences import read_differences
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.models import Person
-from workflows.organization.safeguards.two_person_rule import OF_HEADS
+from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS
 
 _ADDRESS: Final = re.compile(r"(?<!\\)[\w.+%'-]+@[\w-]+(?:\.[\w-]+)+")  # never starts inside a JSON escape
 
 
-def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> None:
+def erase_from_requests(uow: UnitOfWork, subject: DataSubject, reference: str) -> None:
     """Remove a person's email addresses from the staffing requests about them, and close those that still wait.
 
     Their name must already have been replaced by `reference`.
@@ -26,7 +26,7 @@ def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> No
     markers = [reference, f'"{subject.id}"'] if subject.id else [reference]
     columns = (ChangeRequest.payload, ChangeRequest.differences, ChangeRequest.says)
     query = select(ChangeRequest).where(
-        ChangeRequest.act.in_({*OF_HEADS, "account_access"}),
+        ChangeRequest.act.in_({*HEAD_ACTIONS, "account_access"}),
         or_(*(column.contains(marker, autoescape=True) for column in columns for marker in markers)),
     )
     current_email = uow.session.scalar(select(Person.email).filter_by(id=subject.id))
@@ -41,11 +41,11 @@ def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> No
         if any(marker in request.payload for marker in markers):
             person_texts += [request.payload, request.says]
         addresses = {address.lower() for address in _ADDRESS.findall(" ".join([current_email or "", *person_texts]))}
-        request.payload = _without(request.payload, addresses, reference)
-        request.differences = _without(request.differences, addresses, reference)
-        request.says = _without(request.says, addresses, reference)
+        request.payload = _replace_addresses(request.payload, addresses, reference)
+        request.differences = _replace_addresses(request.differences, addresses, reference)
+        request.says = _replace_addresses(request.says, addresses, reference)
         expire(uow, request)
 
 
-def _without(text: str, addresses: set[str], reference: str) -> str:
+def _replace_addresses(text: str, addresses: set[str], reference: str) -> str:
     return _ADDRESS.sub(lambda match: reference if match[0].lower() in addresses else match[0], text)

@@ -12,12 +12,12 @@ from sqlalchemy.orm import Session
 
 from web.administration.privacy import person_rows
 from web.administration.privacy.inventory import PERSONAL
-from web.administration.privacy.person import Subject
+from web.administration.privacy.person import DataSubject
 from web.administration.privacy.sections import sections, with_aliases
-from web.administration.privacy.table_descriptions import Kept, Sort
+from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 
-FORM: Final = "saanphaen-person/1"
-_OWN_WORDS: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
+EXPORT_FORMAT: Final = "saanphaen-person/1"
+_TABLES_WITH_OWN_DATA: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
 """The tables whose data columns hold only what the person entered or was sent.
 
 In other tables, those columns hold what everybody in a process entered.
@@ -26,7 +26,7 @@ Progress = Callable[[int, int], None]
 
 
 def export(
-    session: Session, subject: Subject, now: dt.datetime, *, texts: bool, progress: Progress | None = None
+    session: Session, subject: DataSubject, now: dt.datetime, *, texts: bool, progress: Progress | None = None
 ) -> Iterator[str]:
     """Yield the JSON export of a person's data in chunks.
 
@@ -38,11 +38,11 @@ def export(
             which would otherwise show what others wrote in plans that the person may not see.
         progress: Receives the number of tables exported and their total.
     """
-    header = {"form": FORM, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
+    header = {"form": EXPORT_FORMAT, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
     yield json.dumps(header, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
     has_output = False
     for done, description in enumerate(PERSONAL, 1):
-        for chunk in _table(session, description, subject, texts=texts):
+        for chunk in _export_table(session, description, subject, texts=texts):
             # Each table begins with a comma, which the first table must not have.
             yield chunk if has_output or chunk[0] != "," else chunk[1:]
             has_output = True
@@ -51,28 +51,30 @@ def export(
     yield "\n }\n}\n"
 
 
-def counts(session: Session, subject: Subject) -> dict[str, int]:
+def counts(session: Session, subject: DataSubject) -> dict[str, int]:
     """Count a person's own rows, table by table; tables without any are left out."""
     row_counts = person_rows.counts(
-        session, ((description, person_rows.own(description, subject)) for description in PERSONAL)
+        session, ((description, person_rows.belongs_to(description, subject)) for description in PERSONAL)
     )
     return {name: number for name, number in row_counts.items() if number}
 
 
-def _table(session: Session, description: Kept, subject: Subject, *, texts: bool) -> Iterator[str]:
+def _export_table(
+    session: Session, description: TableDescription, subject: DataSubject, *, texts: bool
+) -> Iterator[str]:
     conditions = [
-        person_rows.own(description, subject),
-        person_rows.named(session, description, subject) if texts else None,
+        person_rows.belongs_to(description, subject),
+        person_rows.mentions(session, description, subject) if texts else None,
     ]
     applicable = [condition for condition in conditions if condition is not None]
     if not applicable:
         return
     metadata = {"why": description.why, "basis": description.basis, "kept": description.until}
-    hidden = () if texts or description.table in _OWN_WORDS else description.of(Sort.DATA)
+    hidden = () if texts or description.table in _TABLES_WITH_OWN_DATA else description.of(ColumnKind.DATA)
     opening = json.dumps(metadata, ensure_ascii=False)[:-1]
     for name, in_section in sections(description.table).items():
         separator = ""
-        for row in person_rows.rows(session, description, or_(*applicable) & in_section, hidden=hidden):
+        for row in person_rows.iter_rows(session, description, or_(*applicable) & in_section, hidden=hidden):
             if not separator:
                 yield f',\n  {json.dumps(name)}: {opening}, "rows": ['
             yield f"{separator}\n   {json.dumps(with_aliases(session, description.table, row), ensure_ascii=False)}"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from web.administration.privacy.inventory import INVENTORY
-from web.administration.privacy.table_descriptions import Sort, Way
+from web.administration.privacy.table_descriptions import ColumnKind, Treatment
 
 
 def as_markdown() -> str:
@@ -11,12 +11,12 @@ def as_markdown() -> str:
     headings = ("table", "columns about persons", "why", "basis (PDPA)", "seen by", "kept", "when anonymised")
     lines = [f"| {' | '.join(headings)} |", f"|{' --- |' * len(headings)}"]
     for entry in INVENTORY:
-        if entry.way is Way.NONE:
+        if entry.treatment is Treatment.NONE:
             continue
         personal_columns = "; ".join(
             f"{kind}: {', '.join(f'`{name}`' for name in names)}"
-            for kind in Sort
-            if kind is not Sort.PLAIN and (names := entry.of(kind))
+            for kind in ColumnKind
+            if kind is not ColumnKind.PLAIN and (names := entry.of(kind))
         )
         cells = (
             f"`{entry.table}`",
@@ -25,8 +25,8 @@ def as_markdown() -> str:
             entry.basis,
             entry.seen_by,
             entry.until,
-            str(entry.way),
+            str(entry.treatment),
         )
         lines.append(f"| {' | '.join(cells)} |")
-    others = ", ".join(f"`{entry.table}`" for entry in INVENTORY if entry.way is Way.NONE)
+    others = ", ".join(f"`{entry.table}`" for entry in INVENTORY if entry.treatment is Treatment.NONE)
     return "\n".join([*lines, "", f"Nothing about persons: {others}."])

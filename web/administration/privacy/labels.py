@@ -7,11 +7,11 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-_PLAN: Final = _l("as long as the plan, which is an official record")
-_FOR_GOOD: Final = _l("permanently, as proof")
-_SET: Final = _l("until they expire, then deleted automatically")
+_AS_LONG_AS_PLAN: Final = _l("as long as the plan, which is an official record")
+_PERMANENTLY: Final = _l("permanently, as proof")
+_UNTIL_EXPIRY: Final = _l("until they expire, then deleted automatically")
 
-TABLE_WORDS: Final[dict[str, LazyString]] = {
+TABLE_LABELS: Final[dict[str, LazyString]] = {
     "org_person": _l("Name and email address"),
     "search_entry": _l("Search index entries"),
     "org_words": _l("Search terms for the person"),
@@ -172,7 +172,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "trial_run": _l("Process test runs"),
     "trial_scenario": _l("Scenarios of processes"),
 }
-_BY_ITSELF: Final = (
+_EXPIRING_TABLES: Final = (
     "web_session",
     "web_one_time_link",
     "web_throttle",
@@ -195,7 +195,7 @@ _BY_ITSELF: Final = (
     "arrival_event",
     "bpm_outbox",
 )
-_PROOF: Final = (
+_PERMANENT_TABLES: Final = (
     "web_privacy_act",
     "web_account_act",
     "web_audit_run",
@@ -247,7 +247,7 @@ _PROOF: Final = (
     "data_batch",
     "data_measure_change",
 )
-_PERSON: Final = (
+_PROFILE_TABLES: Final = (
     "org_person",
     "org_words",
     "web_account",
@@ -258,9 +258,9 @@ _PERSON: Final = (
     "note_mute",
     "note_address",
 )
-KEPT_WORDS: Final[dict[str, LazyString]] = {
-    **dict.fromkeys(TABLE_WORDS, _PLAN),
-    **dict.fromkeys(_BY_ITSELF, _SET),
-    **dict.fromkeys(_PROOF, _FOR_GOOD),
-    **dict.fromkeys(_PERSON, _l("as long as the person works with the system")),
+RETENTION_LABELS: Final[dict[str, LazyString]] = {
+    **dict.fromkeys(TABLE_LABELS, _AS_LONG_AS_PLAN),
+    **dict.fromkeys(_EXPIRING_TABLES, _UNTIL_EXPIRY),
+    **dict.fromkeys(_PERMANENT_TABLES, _PERMANENTLY),
+    **dict.fromkeys(_PROFILE_TABLES, _l("as long as the person works with the system")),
 }

@@ -12,7 +12,7 @@ from engine import Base, UtcDateTime
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 
-class PrivacyAct(Base):
+class PrivacyAction(Base):
     """One export, anonymisation or purge, with the person concerned, the actor, the reason and the row counts."""
 
     __tablename__ = "web_privacy_act"

@@ -11,15 +11,15 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.organization.models import Person
-from workflows.organization.positions.corrections import ERASED, corrections_of
+from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX, corrections_of
 
 _TITLES: Final = re.compile(
     r"^(?:นางสาว|นาย|นาง|น\.ส\.|ดร\.|ผศ\.|รศ\.|ศ\.|ว่าที่ร้อยตรี|ว่าที่ ร\.ต\.|ร้อยตรี|ร้อยโท|ร้อยเอก"
     r"|พันตรี|พันโท|พันเอก|พล\S*|ม\.ล\.|ม\.ร\.ว\.|Mr\.?|Mrs\.?|Ms\.?)\s*"
 )
 _REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
-_SHORTEST: Final = 5
-ERASED_ID: Final = re.compile(re.escape(ERASED) + r"[0-9A-F]{8}\]")
+_MIN_NAME_LENGTH: Final = 5
+ERASED_ID: Final = re.compile(re.escape(ANONYMISED_NAME_PREFIX) + r"[0-9A-F]{8}\]")
 """Matches the reference that replaces an anonymised name. Its number is random and cannot be traced."""
 
 
@@ -33,7 +33,7 @@ class PersonUnknown(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class DataSubject:
     """A data subject and the names to search for, longest first.
 
     `id` is empty for somebody who is not in the staff register and is only mentioned in texts.
@@ -49,7 +49,7 @@ class Subject:
         return ERASED_ID.fullmatch(self.name) is not None
 
 
-def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) -> Subject:
+def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) -> DataSubject:
     """Return a person with their registered name, that name without a title, former names and those in `also`.
 
     Raises:
@@ -59,15 +59,15 @@ def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) 
     if person is None:
         raise PersonUnknown(f"Expected a person of the organisation, but {person_id!r} is none.", person=person_id)
     earlier = [row.before for row in corrections_of(session, person) if row.what == "name"]
-    return Subject(person.id, person.name, _names(person.name, [*also, *earlier]))
+    return DataSubject(person.id, person.name, _name_variants(person.name, [*also, *earlier]))
 
 
-def named_subject(name: str, *, also: Sequence[str] = ()) -> Subject:
+def named_subject(name: str, *, also: Sequence[str] = ()) -> DataSubject:
     """Return a subject who is not in the staff register, such as a speaker or guest at a consultation."""
-    return Subject("", name.strip(), _names(name.strip(), also))
+    return DataSubject("", name.strip(), _name_variants(name.strip(), also))
 
 
-def _names(name: str, also: Sequence[str]) -> tuple[str, ...]:
+def _name_variants(name: str, also: Sequence[str]) -> tuple[str, ...]:
     if ERASED_ID.fullmatch(name):
         return ()
     variants = {name, *(other.strip() for other in also)}
@@ -77,6 +77,7 @@ def _names(name: str, also: Sequence[str]) -> tuple[str, ...]:
             variants |= {full_name, without_title}
     return tuple(
         sorted(
-            (variant for variant in variants if len(variant) >= _SHORTEST), key=lambda variant: (-len(variant), variant)
+            (variant for variant in variants if len(variant) >= _MIN_NAME_LENGTH),
+            key=lambda variant: (-len(variant), variant),
         )
     )

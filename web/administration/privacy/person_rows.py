@@ -9,29 +9,31 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, Table, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from web.administration.privacy.person import Subject
+from web.administration.privacy.person import DataSubject
 from web.administration.privacy.sections import sections
-from web.administration.privacy.table_descriptions import Kept, Sort
+from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 from web.administration.privacy.tables import table
 
-WRITTEN: Final = (Sort.NAME, Sort.TEXT, Sort.DATA)
+FREE_TEXT_KINDS: Final = (ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
 """The kinds of column that can contain a person's name."""
-_AT_ONCE: Final = 500
+_BATCH_SIZE: Final = 500
 
 
-def table_of(kept: Kept) -> Table:
+def table_of(description: TableDescription) -> Table:
     """Return the SQLAlchemy table that an inventory entry describes."""
-    return table(kept.table)
+    return table(description.table)
 
 
-def own(kept: Kept, subject: Subject) -> ColumnElement[bool] | None:
+def belongs_to(description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
     """Return the SQL condition for rows that refer to the person by ID or account, or None if none can."""
     if not subject.id:
         return None
-    sql_table = table_of(kept)
-    conditions = [sql_table.c[name] == subject.id for name in kept.of(Sort.PERSON)]
+    sql_table = table_of(description)
+    conditions = [sql_table.c[name] == subject.id for name in description.of(ColumnKind.PERSON)]
     candidate_keys = [f"u:{subject.id}", f"h:{subject.id}"]  # "u:" may claim a task, and "h:" has handed it on.
-    conditions += [sql_table.c[name].in_(candidate_keys) for name in kept.of(Sort.PERSON) if name == "candidate"]
+    conditions += [
+        sql_table.c[name].in_(candidate_keys) for name in description.of(ColumnKind.PERSON) if name == "candidate"
+    ]
     if "account_id" in sql_table.c:
         accounts = table("web_account")
         account = select(accounts.c.id).where(accounts.c.person_id == subject.id)
@@ -39,23 +41,23 @@ def own(kept: Kept, subject: Subject) -> ColumnElement[bool] | None:
     return or_(*conditions) if conditions else None
 
 
-def named(session: Session, kept: Kept, subject: Subject) -> ColumnElement[bool] | None:
+def mentions(session: Session, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
     """Return the SQL condition for rows whose texts contain the person's name, or None if none can."""
-    sql_table = table_of(kept)
+    sql_table = table_of(description)
     conditions = [
-        stands_in(session, sql_table.c[column], as_written(kept, column, name))
-        for column in kept.of(*WRITTEN)
+        contains_text(session, sql_table.c[column], as_stored(description, column, name))
+        for column in description.of(*FREE_TEXT_KINDS)
         for name in subject.names
     ]
     return or_(*conditions) if conditions else None
 
 
-def as_written(kept: Kept, column: str, text: str) -> str:
+def as_stored(description: TableDescription, column: str, text: str) -> str:
     """Return a text as a column stores it, which means escaped if the column holds JSON."""
-    return json.dumps(text, ensure_ascii=False)[1:-1] if kept.columns[column] is Sort.DATA else text
+    return json.dumps(text, ensure_ascii=False)[1:-1] if description.columns[column] is ColumnKind.DATA else text
 
 
-def stands_in(session: Session, column: ColumnElement[Any], text: str) -> ColumnElement[bool]:
+def contains_text(session: Session, column: ColumnElement[Any], text: str) -> ColumnElement[bool]:
     """Return the SQL condition that a column contains a text literally, whatever characters the text has."""
     if session.connection().dialect.name == "sqlite":
         return func.instr(column, text.encode() if str(column.type) == "BLOB" else text) > 0
@@ -64,7 +66,9 @@ def stands_in(session: Session, column: ColumnElement[Any], text: str) -> Column
     return func.strpos(column, text) > 0
 
 
-def counts(session: Session, conditions: Iterable[tuple[Kept, ColumnElement[bool] | None]]) -> dict[str, int]:
+def counts(
+    session: Session, conditions: Iterable[tuple[TableDescription, ColumnElement[bool] | None]]
+) -> dict[str, int]:
     """Count the rows of several tables by their section in reports, with one statement."""
     counted = {
         name: select(func.count()).select_from(table_of(description)).where(condition, within).scalar_subquery()
@@ -75,23 +79,23 @@ def counts(session: Session, conditions: Iterable[tuple[Kept, ColumnElement[bool
     return dict(zip(counted, session.execute(select(*counted.values())).one(), strict=True)) if counted else {}
 
 
-def rows(
-    session: Session, kept: Kept, condition: ColumnElement[bool], *, hidden: Collection[str] = ()
+def iter_rows(
+    session: Session, description: TableDescription, condition: ColumnElement[bool], *, hidden: Collection[str] = ()
 ) -> Iterator[Mapping[str, object]]:
     """Yield the matching rows as JSON data, without the secret and the `hidden` columns."""
-    sql_table = table_of(kept)
-    hidden = {*hidden, *kept.of(Sort.SECRET)}
+    sql_table = table_of(description)
+    hidden = {*hidden, *description.of(ColumnKind.SECRET)}
     columns = [column for column in sql_table.c if column.name not in hidden and column.name != "hash"]
     statement = select(*columns).where(condition).order_by(*sql_table.primary_key.columns)
-    yield from _as_json(session.execute(statement, execution_options={"yield_per": _AT_ONCE}))
+    yield from _as_json(session.execute(statement, execution_options={"yield_per": _BATCH_SIZE}))
 
 
 def _as_json(result: Iterable[Row[Any]]) -> Iterator[Mapping[str, object]]:
     for row in result:
-        yield {name: _plain(value) for name, value in row._mapping.items()}  # noqa: SLF001 (the library's public name)
+        yield {name: _json_value(value) for name, value in row._mapping.items()}  # noqa: SLF001 (the library's public name)
 
 
-def _plain(value: object) -> object:
+def _json_value(value: object) -> object:
     if isinstance(value, bytes | memoryview):
         return bytes(value).decode("utf-8", "replace")
     return value.isoformat() if hasattr(value, "isoformat") else value

@@ -12,35 +12,35 @@ from sqlalchemy import ColumnElement, and_, delete, func, select, tuple_
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, ProcessEngine, SystemClock
-from web.administration.privacy.models import PrivacyAct
+from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.sections import sections
 from web.administration.privacy.tables import table
 from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
 from workflows.budget.monitoring.visits.queries import unused_by_visits
 from workflows.core.files.store import DirectoryStore
-from workflows.imports.store import KEPT_FOR
-from workflows.participation.committees.agenda import PACKS_KEPT
+from workflows.imports.store import IMPORT_RETENTION
+from workflows.participation.committees.agenda import PACK_RETENTION
 from workflows.participation.invitations.contacts import expired_contacts, expired_walk_ins
-from workflows.participation.opinions.contacts import over_their_time
+from workflows.participation.opinions.contacts import expired_opinion_contacts
 from workflows.participation.partnerships.offers import expired_offers
 from workflows.participation.partnerships.queries import unused_by_partnerships
 from workflows.participation.stakeholders.queries import has_unused_contact
-from workflows.participation.surveys.replies import TEXTS_KEPT
+from workflows.participation.surveys.replies import TEXT_RETENTION
 from workflows.plans.content.storage.image_uses import unused_images
-from workflows.plans.content.storage.images import UPLOADS_KEPT
-from workflows.plans.documents.book_jobs import DRAFTS_KEPT
-from workflows.plans.editions.files import unused_of
+from workflows.plans.content.storage.images import UPLOAD_RETENTION
+from workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
+from workflows.plans.editions.files import unreferenced_hashes
 
-_AT_ONCE: Final = 1_000
-_FILES_AT_ONCE: Final = 200
+_ROWS_PER_BATCH: Final = 1_000
+_FILES_PER_BATCH: Final = 200
 UNUSED_FOR: Final = dt.timedelta(days=1)
 """How long an unreferenced file is kept, so that an upload in progress has time to store its reference."""
 Progress = Callable[[int, int], None]
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class RetentionRule:
     """A rule whose condition `over` selects the rows of a table that expired before the time `before`."""
 
     table: str
@@ -50,122 +50,132 @@ class Rule:
 
 
 @dataclass(frozen=True, slots=True)
-class Swept:
+class ExpiredCount:
     """The number of expired items of one kind that were counted or purged."""
 
     kind: str
     count: int
 
 
-def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
+def rules(settings: Settings, now: dt.datetime) -> list[RetentionRule]:
     """Return the retention rules for the given settings and time."""
     return [
         _rule("note_notification", "created_at", now - settings.keep_notifications),
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_kept_page", "created_at", now - post_redirect_get.LIFETIME),
-        *_imports(now - KEPT_FOR),
-        _books_of_drafts(now - DRAFTS_KEPT),
-        _rule("committee_pack", "made_at", now - PACKS_KEPT),
+        *_imports(now - IMPORT_RETENTION),
+        _books_of_drafts(now - DRAFT_BOOK_RETENTION),
+        _rule("committee_pack", "made_at", now - PACK_RETENTION),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("content_duplicates", "changed_at", now - dt.timedelta(days=30)),
-        _rule("content_image", "uploaded_at", now - UPLOADS_KEPT),
+        _rule("content_image", "uploaded_at", now - UPLOAD_RETENTION),
         _ended_jobs(now - dt.timedelta(days=30)),
         _rule("trial_run", "changed_at", now - settings.keep_drafts),
         _ended_sessions(now - settings.keep_sessions),
         _rule("web_one_time_link", "ends_at", now - settings.keep_sessions),
         _rule("web_throttle", "free_at", now - dt.timedelta(days=1)),
         _rule("opinion_counter", "ends_at", now),
-        Rule("opinion_contact", now - settings.keep_contacts, over_their_time(now - settings.keep_contacts)),
-        Rule("stakeholder_profile", now, has_unused_contact()),
-        _rule("survey_text", "recorded_at", now - TEXTS_KEPT),
-        Rule("partnership_offer", now - settings.keep_contacts, expired_offers(now - settings.keep_contacts)),
-        Rule("invitation_contact", now - settings.keep_contacts, expired_contacts(now - settings.keep_contacts)),
-        Rule("invitation_walk_in", now - settings.keep_contacts, expired_walk_ins(now - settings.keep_contacts)),
+        RetentionRule(
+            "opinion_contact", now - settings.keep_contacts, expired_opinion_contacts(now - settings.keep_contacts)
+        ),
+        RetentionRule("stakeholder_profile", now, has_unused_contact()),
+        _rule("survey_text", "recorded_at", now - TEXT_RETENTION),
+        RetentionRule("partnership_offer", now - settings.keep_contacts, expired_offers(now - settings.keep_contacts)),
+        RetentionRule(
+            "invitation_contact", now - settings.keep_contacts, expired_contacts(now - settings.keep_contacts)
+        ),
+        RetentionRule(
+            "invitation_walk_in", now - settings.keep_contacts, expired_walk_ins(now - settings.keep_contacts)
+        ),
         _rule("bpm_outbox", "at", now - settings.keep_outbox),
         _rule("plan_file_read", "at", now - settings.keep_reads),
     ]
 
 
-def look(engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> list[Swept]:
+def count_expired(engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> list[ExpiredCount]:
     """Count the expired rows and files without changing anything."""
     with engine.reading() as read:
-        counts = [Swept(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
-    return [*counts, Swept("files", sum(len(paths) for paths in _unused(engine, store)))]
+        counts = [
+            ExpiredCount(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)
+        ]
+    return [*counts, ExpiredCount("files", sum(len(paths) for paths in _unused_file_batches(engine, store)))]
 
 
-def sweep(
+def purge_expired(
     engine: ProcessEngine, settings: Settings, store: DirectoryStore, *, progress: Progress | None = None
-) -> list[Swept]:
+) -> list[ExpiredCount]:
     """Delete expired rows and files. Each transaction deletes one small batch, so other writers wait only briefly."""
     with engine.reading() as read:
         retention_rules = rules(settings, read.now)
         total = sum(_count(read.session, rule) for rule in retention_rules)
-    counts: list[Swept] = []
+    counts: list[ExpiredCount] = []
     removed = 0
     for rule in retention_rules:
         count = 0
-        while batch := _remove(engine, rule):
+        while batch := _delete_batch(engine, rule):
             count += batch
             removed += batch
             if progress is not None:
                 progress(removed, max(total, removed))
-        counts.append(Swept(rule.section or rule.table, count))
+        counts.append(ExpiredCount(rule.section or rule.table, count))
     removed_files = 0
-    for paths in _unused(engine, store):
-        removed_files += len(store.remove_unused(paths, before=_before()))
-    return [*counts, Swept("files", removed_files)]
+    for paths in _unused_file_batches(engine, store):
+        removed_files += len(store.remove_unused(paths, before=_file_cutoff()))
+    return [*counts, ExpiredCount("files", removed_files)]
 
 
-def _rule(name: str, column: str, before: dt.datetime) -> Rule:
-    return Rule(name, before, table(name).c[column] < before)
+def _rule(name: str, column: str, before: dt.datetime) -> RetentionRule:
+    return RetentionRule(name, before, table(name).c[column] < before)
 
 
-def _imports(before: dt.datetime) -> list[Rule]:
+def _imports(before: dt.datetime) -> list[RetentionRule]:
     rule = _rule("import_file", "changed_at", before)
-    return [Rule(rule.table, before, rule.over & within, name) for name, within in sections(rule.table).items()]
+    return [
+        RetentionRule(rule.table, before, rule.over & within, name) for name, within in sections(rule.table).items()
+    ]
 
 
-def _ended_sessions(before: dt.datetime) -> Rule:
+def _ended_sessions(before: dt.datetime) -> RetentionRule:
     columns = table("web_session").c
-    return Rule(
+    return RetentionRule(
         "web_session", before, and_(columns.expires_at < before, func.coalesce(columns.ended_at, before) <= before)
     )
 
 
-def _ended_jobs(before: dt.datetime) -> Rule:
+def _ended_jobs(before: dt.datetime) -> RetentionRule:
     columns = table("job_queue").c
-    return Rule("job_queue", before, and_(columns.due_at.is_(None), columns.changed_at < before))
+    return RetentionRule("job_queue", before, and_(columns.due_at.is_(None), columns.changed_at < before))
 
 
-def _books_of_drafts(before: dt.datetime) -> Rule:
+def _books_of_drafts(before: dt.datetime) -> RetentionRule:
     columns = table("paper_book").c
-    return Rule("paper_book", before, and_(columns.of_draft, columns.changed_at < before))
+    return RetentionRule("paper_book", before, and_(columns.of_draft, columns.changed_at < before))
 
 
-def _count(session: Session, rule: Rule) -> int:
+def _count(session: Session, rule: RetentionRule) -> int:
     return session.scalar(select(func.count()).select_from(table(rule.table)).where(rule.over)) or 0
 
 
-def _remove(engine: ProcessEngine, rule: Rule) -> int:
+def _delete_batch(engine: ProcessEngine, rule: RetentionRule) -> int:
     sql_table = table(rule.table)
     key = sql_table.primary_key.columns
     with engine.unit_of_work(SYSTEM) as uow:
-        keys = uow.session.execute(select(*key).where(rule.over).limit(_AT_ONCE)).all()
+        keys = uow.session.execute(select(*key).where(rule.over).limit(_ROWS_PER_BATCH)).all()
         if keys and rule.table == "plan_file_read":
-            _announce(uow.session, rule, len(keys), uow.now)
+            _log_read_purge(uow.session, rule, len(keys), uow.now)
         if keys:
             in_batch = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([row[0] for row in keys])
             uow.session.execute(delete(sql_table).where(in_batch, rule.over))  # a row may be in use again by now
         return len(keys)
 
 
-def _announce(session: Session, rule: Rule, count: int, now: dt.datetime) -> None:
+def _log_read_purge(session: Session, rule: RetentionRule, count: int, now: dt.datetime) -> None:
     """Log the cut-off time for purging file access records, because the database allows only logged purges."""
     until = rule.before.astimezone(dt.UTC).strftime("%Y-%m-%d %H:%M:%S.%f+00")
     session.add(
-        PrivacyAct(
+        PrivacyAction(
             at=now,
             kind="sweep_reads",
             person_id="",
@@ -178,25 +188,25 @@ def _announce(session: Session, rule: Rule, count: int, now: dt.datetime) -> Non
     session.flush()
 
 
-def _unused(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]]:
+def _unused_file_batches(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]]:
     """Yield the stored files that nothing refers to in batches, followed by the abandoned uploads."""
     batch: list[Path] = []
-    for path in store.held():
+    for path in store.stored_paths():
         batch.append(path)
-        if len(batch) == _FILES_AT_ONCE:
-            yield _without_plan(engine, batch)
+        if len(batch) == _FILES_PER_BATCH:
+            yield _unreferenced(engine, batch)
             batch = []
-    yield _without_plan(engine, batch)
-    yield [path for path in store.unfinished() if path.stat().st_mtime < _before()]
+    yield _unreferenced(engine, batch)
+    yield [path for path in store.unfinished() if path.stat().st_mtime < _file_cutoff()]
 
 
-def _without_plan(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
+def _unreferenced(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
     with engine.reading() as read:
-        unused = unused_images(read.session, unused_of(read.session, [path.name for path in paths]))
+        unused = unused_images(read.session, unreferenced_hashes(read.session, [path.name for path in paths]))
         unused = frozenset(unused_by_visits(read.session, unused))
         unused = frozenset(unused_by_partnerships(read.session, unused))
-    return [path for path in paths if path.name in unused and path.stat().st_mtime < _before()]
+    return [path for path in paths if path.name in unused and path.stat().st_mtime < _file_cutoff()]
 
 
-def _before() -> float:
+def _file_cutoff() -> float:
     return (SystemClock().now() - UNUSED_FOR).timestamp()  # File times follow the real clock.

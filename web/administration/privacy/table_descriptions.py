@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-class Sort(StrEnum):
+class ColumnKind(StrEnum):
     """The kind of personal data that a column holds."""
 
     PERSON = "person"  # a person ID, which reveals nothing by itself
@@ -19,7 +19,7 @@ class Sort(StrEnum):
     PLAIN = "plain"  # nothing about a person
 
 
-class Way(StrEnum):
+class Treatment(StrEnum):
     """How anonymisation treats a person's data in a table."""
 
     ERASED = "erased"  # Values are emptied or replaced by an anonymous reference.
@@ -31,17 +31,17 @@ class Way(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
-    """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment (`way`)."""
+class TableDescription:
+    """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment (`treatment`)."""
 
     table: str
     why: str
     basis: str
     seen_by: str
     until: str
-    way: Way
-    columns: dict[str, Sort]
+    treatment: Treatment
+    columns: dict[str, ColumnKind]
 
-    def of(self, *kinds: Sort) -> list[str]:
+    def of(self, *kinds: ColumnKind) -> list[str]:
         """Return the names of the columns of these kinds."""
         return [name for name, kind in self.columns.items() if kind in kinds]

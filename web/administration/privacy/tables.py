@@ -37,7 +37,7 @@ from workflows.plans.data_requests import models as data_requests
 from workflows.plans.seals import models as seals
 from workflows.simulation.test_runs import models as trials
 
-ROOMS: Final = (
+MODEL_MODULES: Final = (
     accounts,
     operations,
     privacy,

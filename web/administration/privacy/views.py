@@ -11,9 +11,15 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.administration.privacy.anonymisation import NothingToErase, StillActing, anonymise, preview, record_act
+from web.administration.privacy.anonymisation import (
+    NothingToErase,
+    StillActing,
+    anonymise,
+    preview,
+    record_privacy_action,
+)
 from web.administration.privacy.exports import counts, export
-from web.administration.privacy.labels import KEPT_WORDS, TABLE_WORDS
+from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
 from web.administration.privacy.person import find_subject
 from web.core.composition import Reading, directory, reading, transact
 from web.core.forms.confirm_effects import sent_again
@@ -23,18 +29,18 @@ from web.core.http.downloads import download
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import Hits, Option
 from web.core.text.formatting import long_date
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from workflows.organization.models import HAS_LEFT, Person
 from workflows.organization.roles import ADMINISTRATOR
 
-LONGEST_REASON: Final = 1_000
-LONGEST_NAMES: Final = 2_000
-MOST_FOUND: Final = 50
+MAX_REASON_LENGTH: Final = 1_000
+MAX_NAMES_LENGTH: Final = 2_000
+MAX_RESULTS: Final = 50
 blueprint = Blueprint("privacy", __name__)
 
 
 @dataclass(slots=True)
-class Wish:
+class PrivacyForm:
     """The input of the form for exporting or anonymising a person, with its validation errors."""
 
     reason: str = ""
@@ -57,9 +63,9 @@ def mine() -> str:
         row_counts = counts(read.session, subject)
         person = read.session.get(Person, subject.id)
         rows = [
-            (TABLE_WORDS[table], number, KEPT_WORDS[table])
+            (TABLE_LABELS[table], number, RETENTION_LABELS[table])
             for table, number in row_counts.items()
-            if table in TABLE_WORDS
+            if table in TABLE_LABELS
         ]
         return render_template("privacy/mine.html", subject=subject, email=person.email if person else None, shown=rows)
 
@@ -71,7 +77,7 @@ def my_file() -> Response:
 
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, current_user.person_id)
-        record_act(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
+        record_privacy_action(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
         return "".join(export(uow.session, subject, uow.now, texts=False))
 
     return _as_file(transact(record_and_export))
@@ -81,17 +87,17 @@ def my_file() -> Response:
 @requires_role(ADMINISTRATOR)
 def index() -> str:
     """Show the search for people, and list those who have left."""
-    return _people("")
+    return _render_search("")
 
 
 @blueprint.post("/privacy")
 @requires_role(ADMINISTRATOR)
 def find() -> str:
     """Find a person by name. This uses POST to keep names out of URLs."""
-    return _people(request.form.get("name", "").strip()[:100])
+    return _render_search(request.form.get("name", "").strip()[:100])
 
 
-def _people(search_text: str) -> str:
+def _render_search(search_text: str) -> str:
     with reading() as read:
         people = whole_register(read)
         by_id = people.chosen(search_text) if search_text else None
@@ -100,19 +106,22 @@ def _people(search_text: str) -> str:
         elif search_text:
             hits = people.find(search_text)
         else:
-            hits = _gone(read)
+            hits = _former_staff(read)
         return render_template("privacy/index.html", found=hits, wanted=search_text)
 
 
-def _gone(read: Reading) -> Hits:
+def _former_staff(read: Reading) -> Hits:
     """Return the people who have left, most recent first. Their data may be due for anonymisation."""
     query = (
-        select(Person).where(HAS_LEFT, Person.left_at <= read.now).order_by(Person.left_at.desc()).limit(MOST_FOUND + 1)
+        select(Person)
+        .where(HAS_LEFT, Person.left_at <= read.now)
+        .order_by(Person.left_at.desc())
+        .limit(MAX_RESULTS + 1)
     )
     people = read.session.scalars(query).all()
     notes = [_("left %(when)s", when=long_date(leaver.left_at)) if leaver.left_at else "" for leaver in people]
     options = tuple(Option(leaver.name, leaver.id, explain=note) for leaver, note in zip(people, notes, strict=True))
-    return Hits(options[:MOST_FOUND], more=len(people) > MOST_FOUND)
+    return Hits(options[:MAX_RESULTS], more=len(people) > MAX_RESULTS)
 
 
 @blueprint.get("/privacy/<person_id>")
@@ -120,14 +129,14 @@ def _gone(read: Reading) -> Hits:
 def person(person_id: str) -> str:
     """Show a person's stored data, which of it anonymisation would remove, and which the law requires keeping."""
     with reading() as read:
-        return _person_page(read, person_id, Wish())
+        return _person_page(read, person_id, PrivacyForm())
 
 
 @blueprint.post("/privacy/<person_id>/file")
 @requires_role(ADMINISTRATOR)
 def file(person_id: str) -> Response | tuple[str, int]:
     """Download all data that is stored about a person. A reason is required and logged."""
-    form = Wish(reason=request.form.get("reason", "").strip())
+    form = PrivacyForm(reason=request.form.get("reason", "").strip())
     _check_reason(form)
     if form.errors:
         with reading() as read:
@@ -135,7 +144,7 @@ def file(person_id: str) -> Response | tuple[str, int]:
 
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, person_id)
-        record_act(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
+        record_privacy_action(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
         return "".join(export(uow.session, subject, uow.now, texts=True))
 
     return _as_file(transact(record_and_export))
@@ -145,9 +154,9 @@ def file(person_id: str) -> Response | tuple[str, int]:
 @requires_role(ADMINISTRATOR)
 def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     """Anonymise a person, after asking for confirmation."""
-    form = Wish(
+    form = PrivacyForm(
         reason=request.form.get("reason", "").strip(),
-        also=whole(request.form.get("also", ""), LONGEST_NAMES),
+        also=validate_text_length(request.form.get("also", ""), MAX_NAMES_LENGTH),
         sure=bool(request.form.get("sure")),
     )
     _check_reason(form)
@@ -155,7 +164,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     if proceeds and not form.sure:
         with reading() as read:
             subject = find_subject(read.session, person_id, also=form.names)
-            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_WORDS, "wish": form}
+            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "wish": form}
             return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
     if proceeds:
         try:
@@ -173,7 +182,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
         return _person_page(read, person_id, form), 422
 
 
-def _person_page(read: Reading, person_id: str, form: Wish, *, about: str = "anonymise") -> str:
+def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, about: str = "anonymise") -> str:
     subject = find_subject(read.session, person_id, also=form.names)
     impact = preview(read, subject)
     return render_template(
@@ -182,17 +191,17 @@ def _person_page(read: Reading, person_id: str, form: Wish, *, about: str = "ano
         found=impact,
         positions=[directory().group_title(read.session, position) for position in impact.positions],
         own=counts(read.session, subject),
-        words=TABLE_WORDS,
-        kept=KEPT_WORDS,
+        words=TABLE_LABELS,
+        kept=RETENTION_LABELS,
         wish=form,
         about=about,
     )
 
 
-def _check_reason(form: Wish) -> None:
+def _check_reason(form: PrivacyForm) -> None:
     if not form.reason:
         form.errors["reason"] = _("Enter a reason. It is kept permanently.")
-    elif len(form.reason) > LONGEST_REASON:
+    elif len(form.reason) > MAX_REASON_LENGTH:
         form.errors["reason"] = _("The reason is longer than 1,000 characters: shorten it.")
 
 

@@ -8,7 +8,7 @@ from typing import Final
 import structlog
 
 from engine import DatabaseUnavailable, ProcessEngine
-from web.administration.privacy.retention import sweep
+from web.administration.privacy.retention import purge_expired
 from web.core.config.settings import Settings
 from workflows.core.files.store import DirectoryStore
 
@@ -16,7 +16,7 @@ log = structlog.get_logger("web.privacy")
 EVERY: Final = dt.timedelta(days=1)
 
 
-class DailySweep:
+class DailyPurge:
     """Purges expired data at the worker's first poll and then once a day. The worker calls it after every poll."""
 
     def __init__(self, engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> None:
@@ -31,7 +31,7 @@ class DailySweep:
             return
         self._last = now
         try:
-            counts = sweep(self._engine, self._settings, self._store)
+            counts = purge_expired(self._engine, self._settings, self._store)
         except (DatabaseUnavailable, OSError) as error:
             log.warning("sweep_failed", kind=type(error).__name__)
             return

@@ -29,13 +29,19 @@ from web.core.record_forms import (
 )
 from web.core.text.areas import area_name
 from workflows.administration.service_accounts import commands, queries
-from workflows.administration.service_accounts.commands import LISTS, MAX_DAYS, MAX_TEXT, AddServiceAccount, split_names
+from workflows.administration.service_accounts.commands import (
+    LIST_FIELDS,
+    MAX_DAYS,
+    MAX_TEXT,
+    AddServiceAccount,
+    split_names,
+)
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import InvalidChange
 from workflows.organization.geography import NATION, clusters, provinces, regions
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 
 PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
@@ -61,14 +67,14 @@ class AccountForm(Form):
     )
 
     def __init__(self, read: Reading) -> None:
-        unit = served(read.session)
+        unit = served_unit_code(read.session)
         last_day = day_of(read.now) + dt.timedelta(days=commands.DEFAULT_DAYS)
         super().__init__({"last_day": last_day, "unit": None if unit == NATION else unit})
         codes = (NATION, *sorted(provinces(), key=area_name), *clusters(), *regions())
         self.change("unit", choices={code: area_name(code) for code in codes})
         self.change("scopes", choices={scope: scope_label(scope) for scope in SCOPES})
         hint = _("Separate names with commas. An empty list adds no restriction.")
-        for key in LISTS:
+        for key in LIST_FIELDS:
             self.add(key, Text(FIELDS[key], limit=2000, required=False, hint=hint, folded=True))
 
     def command(self) -> AddServiceAccount:
@@ -79,7 +85,7 @@ class AccountForm(Form):
             scopes=tuple(self.scopes),
             responsible=self.responsible,
             last_day=self.last_day,
-            **{key: split_names(self.values[key]) for key in LISTS},
+            **{key: split_names(self.values[key]) for key in LIST_FIELDS},
         )
 
     @override
@@ -131,7 +137,7 @@ def add() -> ResponseReturnValue:
     with reading() as read:
         form = AccountForm(read)
     if form.submit_change(form.command):
-        return _back(_("The service account is ready. Now create its token."), "done")
+        return _redirect_to_list(_("The service account is ready. Now create its token."), "done")
     return form.render("service_accounts/new.html")
 
 
@@ -142,7 +148,9 @@ def token(service_id: int) -> ResponseReturnValue:
     try:
         issued = transact(lambda uow: commands.issue_token(uow, service_id))
     except StateConflict:
-        return _back(_("A token is shown only once. If it is lost, revoke the account and add a new one."), "due")
+        return _redirect_to_list(
+            _("A token is shown only once. If it is lost, revoke the account and add a new one."), "due"
+        )
     return render_template("service_accounts/token.html", token=issued), {"Cache-Control": "no-store"}
 
 
@@ -151,9 +159,9 @@ def token(service_id: int) -> ResponseReturnValue:
 def revoke(service_id: int) -> ResponseReturnValue:
     """Revoke an account immediately."""
     transact(lambda uow: commands.revoke(uow, service_id))
-    return _back(_("The service account is revoked. Its token no longer works."), "done")
+    return _redirect_to_list(_("The service account is revoked. Its token no longer works."), "done")
 
 
-def _back(message: str, tone: str) -> ResponseReturnValue:
+def _redirect_to_list(message: str, tone: str) -> ResponseReturnValue:
     flash(message, tone)
     return redirect(url_for("service_accounts.index"), code=303)

@@ -50,9 +50,9 @@ def caller() -> Caller:
     return account
 
 
-def command(act: Callable[[UnitOfWork], Result], *, idempotency_key: str | None = None) -> Result:
+def command(action: Callable[[UnitOfWork], Result], *, idempotency_key: str | None = None) -> Result:
     """Run one transaction as the service account."""
-    return transact(act, actor=caller().actor, idempotency_key=idempotency_key)
+    return transact(action, actor=caller().actor, idempotency_key=idempotency_key)
 
 
 def authenticate(token_hash: str) -> Caller:

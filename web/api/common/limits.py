@@ -13,16 +13,16 @@ from flask import Flask, abort, current_app, request
 
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition
-from web.core.http.request_limits import ORDINARY
+from web.core.http.request_limits import MAX_ORDINARY_BYTES
 
-MAX_BODY: Final = ORDINARY  # the server discards a longer body that comes without a session cookie
+MAX_BODY: Final = MAX_ORDINARY_BYTES  # the server discards a longer body that comes without a session cookie
 MAX_DEPTH: Final = 64
 MAX_EXPONENT: Final = 308  # that of a double; writing out 1e999999999 would take a gigabyte
 _RATES: Final = "saanphaen_rates"
 _UNSTORABLE: Final = re.compile(r"[\x00\ud800-\udfff]")
 
 
-class _Rates:
+class _RequestCounter:
     """Counts this server process's requests in the current minute."""
 
     def __init__(self) -> None:
@@ -42,7 +42,7 @@ class _Rates:
 def install_limits(app: Flask) -> None:
     """Refuse oversized requests before anything reads them."""
     app.config.update(MAX_CONTENT_LENGTH=MAX_BODY, MAX_FORM_MEMORY_SIZE=MAX_BODY)
-    app.extensions[_RATES] = _Rates()
+    app.extensions[_RATES] = _RequestCounter()
     app.before_request(_check_request)
 
 

@@ -15,11 +15,11 @@ from web.api.v1.fields import (
     Json,
     Paging,
     Schema,
-    by_id,
     choice,
     field,
     nullable,
     optional_text,
+    page_by_id,
     page_of,
     text,
 )
@@ -27,16 +27,16 @@ from web.api.v1.routing import operation
 from web.core.composition import reading
 from workflows.administration.exchange.queries import budget_access
 from workflows.budget.ledger import models
-from workflows.budget.ledger.balances import Position, position_of, summed
+from workflows.budget.ledger.balances import BudgetPosition, load_year_position, sum_positions
 from workflows.budget.ledger.breakdown import breakdown_of, project_breakdown
 from workflows.budget.ledger.permissions import readable_year
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.national.figures import latest_report
 from workflows.budget.monitoring.overview import control_money, own_money
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
 from workflows.budget.monitoring.reports.queries import spending_dates
 from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import is_followed, statuses_of
+from workflows.budget.monitoring.reports.status import is_followed, reported_statuses
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
@@ -136,7 +136,7 @@ class BudgetProject(Schema):
     owner = text("The responsible office's code. Empty if only its name is known.")
     owner_name = text()
     rank = nullable(Integer)
-    state = choice(State)
+    state = choice(ProjectState)
     status = choice(ProjectStatus, "The status that the pages show, from the money and the reports.")
     satang = field(Amounts)
     breakdown = field(Breakdown)
@@ -159,8 +159,8 @@ def list_budget_years(query: Json) -> Json:
     if "fiscal_year" in query:
         statement = statement.filter_by(fiscal_year=to_buddhist_year(query["fiscal_year"]))
     with reading() as read:
-        page = by_id(read.session, statement, models.BudgetYear.id, query)
-        return page | {"items": [_year(year) for year in page["items"]]}
+        page = page_by_id(read.session, statement, models.BudgetYear.id, query)
+        return page | {"items": [_with_both_eras(year) for year in page["items"]]}
 
 
 @operation("GET /budget-years/<id:year_id>", BudgetTotals)
@@ -170,14 +170,16 @@ def get_budget_year(_query: Json, year_id: int) -> object:
     with reading() as read:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
-        position = position_of(session, year_id)
+        position = load_year_position(session, year_id)
         comptroller_money = None
         money = breakdown_of(position)
         if is_whole := access.may_read(year.unit):
             comptroller_money = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
         else:
             owned_ids = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
-            total = summed(amounts for project_id, amounts in position.projects.items() if project_id in owned_ids)
+            total = sum_positions(
+                amounts for project_id, amounts in position.projects.items() if project_id in owned_ids
+            )
             money = breakdown_of(position, total)
             days = {
                 day for project_id, day in spending_dates(session, year_id, position).items() if project_id in owned_ids
@@ -187,7 +189,7 @@ def get_budget_year(_query: Json, year_id: int) -> object:
         sources = filter(None, (comptroller_money, ledger_money))
         leading = max(sources, key=lambda source: (source.paid is not None, source.as_of), default=None)
         return Extended(
-            _year(year),
+            _with_both_eras(year),
             whole_unit=is_whole,
             satang=Extended(position.total, uncommitted=money.uncommitted),
             breakdown=money,
@@ -204,14 +206,16 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
     with reading() as read:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
-        page = by_id(session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query)
-        position = position_of(session, year_id)
-        statuses = statuses_of(session, [year_id], day_of(read.now))
+        page = page_by_id(
+            session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query
+        )
+        position = load_year_position(session, year_id)
+        statuses = reported_statuses(session, [year_id], day_of(read.now))
         paid_on = spending_dates(session, year_id, position)
         items = [
             Extended(
                 project,
-                satang=position.projects.get(project.id, Position()),
+                satang=position.projects.get(project.id, BudgetPosition()),
                 breakdown=project_breakdown(position, project.id),
                 status=status_of(project, position, statuses.get(project.id)),
                 spending_as_of=paid_on.get(project.id),
@@ -223,5 +227,5 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
     return page | {"items": items}
 
 
-def _year(year: models.BudgetYear) -> Extended:
+def _with_both_eras(year: models.BudgetYear) -> Extended:
     return Extended(year, fiscal_year=to_common_year(year.fiscal_year), fiscal_year_be=year.fiscal_year)

@@ -14,13 +14,13 @@ from web.api.v1.fields import (
     Number,
     Paging,
     Schema,
-    by_id,
-    by_position,
     choice,
     field,
     nullable,
     offset,
     optional_text,
+    page_by_id,
+    page_by_position,
     page_of,
     text,
 )
@@ -29,7 +29,7 @@ from web.core.composition import reading
 from workflows.administration.exchange.queries import measure_of, measures_of
 from workflows.data import models
 from workflows.data.periods import PeriodKind
-from workflows.data.states import Direction, Level, Status
+from workflows.data.states import AreaLevel, Direction, Status
 
 
 class Measure(Schema):
@@ -55,7 +55,7 @@ class Series(Schema):
 
     id = field(Id)
     area = text("Empty for a place without a code.")
-    level = choice(Level)
+    level = choice(AreaLevel)
     place = text()
     dimensions = field(Dict, "Such as the crop or age group.", values=String())
     period_kind = choice(PeriodKind)
@@ -89,7 +89,7 @@ def list_measures(query: Json) -> Json:
     if "unit" in query:
         statement = statement.filter_by(catalogue=query["unit"])
     with reading() as read:
-        return by_id(read.session, statement, models.Measure.id, query)
+        return page_by_id(read.session, statement, models.Measure.id, query)
 
 
 @operation("GET /measures/<id:measure_id>/series", page_of(Series), query=Paging)
@@ -98,7 +98,7 @@ def list_series(query: Json, measure_id: int) -> Json:
     statement = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
     with reading() as read:
         measure_of(read.session, caller(), measure_id)
-        return by_id(read.session, statement, models.Series.id, query)
+        return page_by_id(read.session, statement, models.Series.id, query)
 
 
 @operation("GET /measures/<id:measure_id>/values", page_of(Value), query=_Values)
@@ -108,12 +108,12 @@ def list_values(query: Json, measure_id: int) -> Json:
     if "series_id" in query:
         series = series.filter_by(id=query["series_id"])
     statement = (
-        select(models.Value, models.Batch.source, models.Batch.file_name)
-        .join(models.Batch, models.Batch.id == models.Value.batch_id)
-        .where(models.Value.series_id.in_(series), models.is_current())
-        .order_by(models.Value.series_id, models.Value.period)
+        select(models.SeriesValue, models.Batch.source, models.Batch.file_name)
+        .join(models.Batch, models.Batch.id == models.SeriesValue.batch_id)
+        .where(models.SeriesValue.series_id.in_(series), models.is_current())
+        .order_by(models.SeriesValue.series_id, models.SeriesValue.period)
     )
     with reading() as read:
         measure_of(read.session, caller(), measure_id)
         rows = read.session.execute(statement.offset(offset(query)).limit(query["limit"] + 1))
-        return by_position([Extended(value, source=source or file) for value, source, file in rows], query)
+        return page_by_position([Extended(value, source=source or file) for value, source, file in rows], query)

@@ -11,20 +11,20 @@ from web.api.v1.fields import (
     Moment,
     Paging,
     Schema,
-    by_position,
     choice,
     field,
     offset,
     optional_text,
+    page_by_position,
     page_of,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from web.deadlines.overview.filters import days_off_of
+from web.deadlines.overview.filters import unit_holidays_lookup
 from workflows.administration.exchange.queries import deadlines_of, masked_deadline
 from workflows.deadlines.overview.board import Lateness
-from workflows.deadlines.overview.worklist import Wish, worklist
+from workflows.deadlines.overview.worklist import WorklistFilter, worklist
 
 
 class Deadline(Schema):
@@ -50,12 +50,12 @@ class _Filter(Paging):
 @operation("GET /deadlines", page_of(Deadline), query=_Filter)
 def list_deadlines(query: Json) -> Json:
     """List the deadlines of open tasks, earliest first."""
-    criteria = Wish(lateness=Lateness.LATE if query.get("late") else None)
+    criteria = WorklistFilter(lateness=Lateness.LATE if query.get("late") else None)
     with reading() as read:
         extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
-        days_off = days_off_of(read.session)
+        days_off = unit_holidays_lookup(read.session)
         size = query["limit"] + 1
         page = worklist(
             read.session, extent, criteria, now=read.now, days_off_of=days_off, size=size, skip=offset(query)
         )
-    return by_position([masked_deadline(caller(), deadline) for deadline in page.items], query)
+    return page_by_position([masked_deadline(caller(), deadline) for deadline in page.items], query)

@@ -17,22 +17,22 @@ from web.api.v1.fields import (
     Number,
     Paging,
     Schema,
-    by_position,
     choice,
     field,
     nullable,
     offset,
     optional_text,
+    page_by_position,
     page_of,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from web.plans.attachments.integrity_alerts import alarm
-from workflows.administration.exchange.queries import editions_of, plan_of, searchable
+from web.plans.attachments.integrity_alerts import report_broken_seal
+from workflows.administration.exchange.queries import editions_of, plan_of, searchable_editions
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans import models
-from workflows.plans.access.read_log import ReadingWay, keep_reading
+from workflows.plans.access.read_log import FileAccessMethod, record_file_read
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.rows import from_file
@@ -40,7 +40,7 @@ from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline as StoredBaseline
 from workflows.plans.content.objects.values import Part, YearValue
 from workflows.plans.content.projects.budget_totals import unread_in_file
-from workflows.plans.content.projects.project_search import Search, Wish
+from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import EditionState
@@ -161,7 +161,7 @@ class _Filter(Paging):
 def list_editions(query: Json, plan_id: int) -> Json:
     """List the sealed editions that the account may read."""
     editions = [Extended(edition, has_content=file is not None) for edition, file in _editions(plan_id).values()]
-    return by_position(editions[offset(query) :], query)
+    return page_by_position(editions[offset(query) :], query)
 
 
 @operation(_EDITION, Edition)
@@ -177,7 +177,7 @@ def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     sealed = _read_content(plan_id, number, query)
     content = from_file(sealed)
     unread = unread_in_file(sealed)
-    page = by_position(content.every(kinds.Project)[offset(query) :], query)
+    page = page_by_position(content.every(kinds.Project)[offset(query) :], query)
     items = []
     for project in page["items"]:
         activities = [_with_money(content, activity) for activity in content.parts(project.uid, kinds.Activity)]
@@ -198,19 +198,21 @@ def list_edition_indicators(query: Json, plan_id: int, number: int) -> Json:
         )
         for indicator in from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[offset(query) :]
     ]
-    return by_position(indicators, query)
+    return page_by_position(indicators, query)
 
 
 @operation("GET /projects", page_of(FoundProject), query=_Filter)
 def search_projects(query: Json) -> Json:
     """Search the newest readable edition of each unit. The largest request comes first."""
     with reading() as read:
-        sources = searchable(read.session, caller(), query.get("cycle", ""))
+        sources = searchable_editions(read.session, caller(), query.get("cycle", ""))
         sources = {key: source for key, source in sources.items() if query.get("unit") in {None, source.document.unit}}
-        search = Search(read.session, sources, Wish(text=query.get("q", ""), area=query.get("area", "")))
+        search = ProjectSearch(
+            read.session, sources, ProjectFilter(text=query.get("q", ""), area=query.get("area", ""))
+        )
         rows = search.page(skip=offset(query), limit=query["limit"] + 1)
         projects = [Extended(row, source=sources[row.sha256], unread_amounts=search.unread(row)) for row in rows]
-    return by_position(projects, query)
+    return page_by_position(projects, query)
 
 
 def _editions(plan_id: int) -> dict[int, tuple[models.Edition, models.PlanFile | None]]:
@@ -232,13 +234,18 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
         with reading() as read:
             sealed = bytes_of(read.session, file)
     except SealBroken as error:
-        alarm(file, caller().actor)
+        report_broken_seal(file, caller().actor)
         raise ApiProblem(409, error.code, "This edition is damaged. Ask the operator to restore a backup.") from error
     if request.method != "HEAD":
         is_later_page = "after" in query
         command(
-            lambda uow: keep_reading(
-                uow.session, file, way=ReadingWay.SHOWN, goes_on=is_later_page, actor=uow.actor, now=uow.now
+            lambda uow: record_file_read(
+                uow.session,
+                file,
+                way=FileAccessMethod.SHOWN,
+                is_continuation=is_later_page,
+                actor=uow.actor,
+                now=uow.now,
             )
         )
     return sealed

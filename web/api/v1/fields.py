@@ -119,10 +119,10 @@ def page_of(item: type[Schema]) -> type[marshmallow.Schema]:
     return Schema.from_dict(declared, name=f"{item.__name__}Page")
 
 
-def by_id(session: Any, rows: Any, column: Any, query: Json) -> Json:
+def page_by_id(session: Any, statement: Any, column: Any, query: Json) -> Json:
     """Return a page of a query's rows in the order of their ids."""
     limit = query["limit"]
-    records = session.scalars(rows.where(column > query.get("after", 0)).order_by(column).limit(limit + 1)).all()
+    records = session.scalars(statement.where(column > query.get("after", 0)).order_by(column).limit(limit + 1)).all()
     items, pagination = cursor_page("after", records, limit, lambda row: row.id)
     return {"items": items, "next": pagination.next}
 
@@ -132,7 +132,7 @@ def offset(query: Json) -> int:
     return int(min(query.get("after", 0), 2**30))
 
 
-def by_position(rest: Sequence[object], query: Json) -> Json:
+def page_by_position(rest: Sequence[object], query: Json) -> Json:
     """Return a page of the items that follow `offset`."""
     limit = query["limit"]
     return {"items": rest[:limit], "next": offset(query) + limit if len(rest) > limit else None}

@@ -15,11 +15,11 @@ from web.api.v1.fields import (
     Moment,
     Paging,
     Schema,
-    by_id,
     choice,
     field,
     nullable,
     optional_text,
+    page_by_id,
     page_of,
     text,
 )
@@ -30,8 +30,8 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.plan import plan_page
-from workflows.plans.states import CycleKind, DocumentState, Level
-from workflows.plans.tracking.plan_status import standings_of
+from workflows.plans.states import CycleKind, DocumentState, PlanLevel
+from workflows.plans.tracking.plan_status import plan_statuses
 
 
 class Plan(Schema):
@@ -41,7 +41,7 @@ class Plan(Schema):
     key = text("Such as `FY2571-NEW/TH-52`.", attribute="plan_key")
     title = text()
     unit = text()
-    level = choice(Level)
+    level = choice(PlanLevel)
     cycle = text(attribute="cycle.code")
     kind = choice(CycleKind, attribute="cycle.kind")
     fiscal_year = field(Integer)
@@ -83,15 +83,15 @@ def list_plans(query: Json) -> Json:
     columns = {"unit": Document.unit, "cycle": Cycle.code, "state": Document.state}
     statement = plans_of(caller()).where(*(column == query[name] for name, column in columns.items() if name in query))
     with reading() as read:
-        page = by_id(read.session, statement, Document.id, query)
-        return page | {"items": _described(read.session, page["items"])}
+        page = page_by_id(read.session, statement, Document.id, query)
+        return page | {"items": _with_cycle_and_state(read.session, page["items"])}
 
 
 @operation("GET /plans/<id:plan_id>", Plan)
 def get_plan(_query: Json, plan_id: int) -> object:
     """Get one plan."""
     with reading() as read:
-        return _described(read.session, [plan_of(read.session, caller(), plan_id)])[0]
+        return _with_cycle_and_state(read.session, [plan_of(read.session, caller(), plan_id)])[0]
 
 
 @operation("GET /plans/<id:plan_id>/progress", PlanProgress)
@@ -102,8 +102,8 @@ def get_plan_progress(_query: Json, plan_id: int) -> object:
         return plan_page(read.session, key, now=read.now, working_days=directory().working_days)
 
 
-def _described(session: Session, documents: Sequence[Document]) -> list[Extended]:
-    states = standings_of(session, documents)
+def _with_cycle_and_state(session: Session, documents: Sequence[Document]) -> list[Extended]:
+    states = plan_statuses(session, documents)
     cycles = [session.get_one(Cycle, document.cycle_id) for document in documents]
     return [
         Extended(

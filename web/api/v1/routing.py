@@ -63,7 +63,7 @@ def operation(
     return register
 
 
-def _conditional(response: Response) -> Response:
+def _apply_etag(response: Response) -> Response:
     if request.method in {"GET", "HEAD"} and response.status_code == 200:  # noqa: PLR2004
         response.add_etag()
         if request.if_none_match.contains_weak(response.get_etag()[0] or ""):
@@ -71,4 +71,4 @@ def _conditional(response: Response) -> Response:
     return response
 
 
-blueprint.after_request(_conditional)
+blueprint.after_request(_apply_etag)

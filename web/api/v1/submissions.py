@@ -19,11 +19,11 @@ from web.api.v1.fields import (
     Number,
     Paging,
     Schema,
-    by_id,
     choice,
     field,
     nullable,
     optional_text,
+    page_by_id,
     page_of,
     text,
 )
@@ -39,14 +39,14 @@ from workflows.organization.approvals import requests
 from workflows.organization.approvals.models import ApprovalRequest, RequestState
 
 _KEY_PATTERN: Final = "^[!-~]{1,200}$"
-_KEY: Final = {
+_IDEMPOTENCY_HEADER: Final = {
     "name": "Idempotency-Key",
     "in": "header",
     "required": True,
     "description": "Unique for each submission, such as a UUID. A repeated request returns the first submission.",
     "schema": {"type": "string", "pattern": _KEY_PATTERN},
 }
-_KEPT: Final = "Without it, the earlier text stays. An empty string clears it."
+_OPTIONAL_TEXT_HELP: Final = "Without it, the earlier text stays. An empty string clears it."
 _COUNT: Final = validate.Length(1, MAX_ENTRIES)
 
 
@@ -92,9 +92,9 @@ class NewReport(Schema):
     milestone = choice(Milestone)
     expected_end = field(Date, "The actual end, if finished. Leave it out only for stopped work.", required=False)
     percent = field(Integer, required=False, strict=True, validate=validate.Range(0, 100))
-    outputs = optional_text(_KEPT, MAX_LENGTH)
-    obstacles = optional_text(_KEPT, MAX_LENGTH)
-    risks = optional_text(_KEPT, MAX_LENGTH)
+    outputs = optional_text(_OPTIONAL_TEXT_HELP, MAX_LENGTH)
+    obstacles = optional_text(_OPTIONAL_TEXT_HELP, MAX_LENGTH)
+    risks = optional_text(_OPTIONAL_TEXT_HELP, MAX_LENGTH)
     note = optional_text("Required if the work went back or stopped.", MAX_LENGTH)
 
 
@@ -122,18 +122,27 @@ class _Filter(Paging):
     state = choice(RequestState, required=False)
 
 
-@operation("POST /submissions/values", Submission, body=NewValues, scope="submit", status=202, parameters=[_KEY])
+@operation(
+    "POST /submissions/values", Submission, body=NewValues, scope="submit", status=202, parameters=[_IDEMPOTENCY_HEADER]
+)
 def submit_values(_query: Json, body: Json) -> object:
     """Submit values for existing measures. Nothing changes until a planner confirms them."""
-    draft = SubmitValues(_key(), body["source"], tuple(ValueEntry(**entry) for entry in body["entries"]))
+    draft = SubmitValues(_idempotency_key(), body["source"], tuple(ValueEntry(**entry) for entry in body["entries"]))
     return command(lambda uow: submit(uow, draft))
 
 
-@operation("POST /submissions/progress", Submission, body=NewProgress, scope="submit", status=202, parameters=[_KEY])
+@operation(
+    "POST /submissions/progress",
+    Submission,
+    body=NewProgress,
+    scope="submit",
+    status=202,
+    parameters=[_IDEMPOTENCY_HEADER],
+)
 def submit_progress(_query: Json, body: Json) -> object:
     """Submit progress reports. Nothing changes until a planner confirms them."""
     entries = tuple(ProgressEntry(**entry) for entry in body["entries"])
-    draft = SubmitProgress(_key(), body["year_id"], body["as_of"], entries)
+    draft = SubmitProgress(_idempotency_key(), body["year_id"], body["as_of"], entries)
     return command(lambda uow: submit(uow, draft))
 
 
@@ -144,7 +153,7 @@ def list_submissions(query: Json) -> Json:
     if "state" in query:
         statement = statement.filter_by(state=query["state"])
     with reading() as read:
-        return by_id(read.session, statement, ApprovalRequest.id, query)
+        return page_by_id(read.session, statement, ApprovalRequest.id, query)
 
 
 @operation("GET /submissions/<id:submission_id>", Submission, scope="submit")
@@ -160,7 +169,7 @@ def withdraw_submission(_query: Json, submission_id: int) -> object:
     return command(lambda uow: requests.withdraw(uow, submission_of(uow.session, caller(), submission_id).id))
 
 
-def _key() -> str:
+def _idempotency_key() -> str:
     if not re.fullmatch(_KEY_PATTERN, key := request.headers.get("Idempotency-Key", "")):
         detail = "Send an Idempotency-Key header of 1 to 200 ASCII characters without spaces, such as a UUID."
         raise ApiProblem(400, "idempotency_key_required", detail)

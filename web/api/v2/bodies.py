@@ -22,7 +22,7 @@ def invalid(detail: str) -> InvalidArgument:
     return InvalidArgument(detail)
 
 
-class Body:
+class JsonBody:
     """A JSON object with typed access to its fields. A null field counts as absent."""
 
     def __init__(self, fields: object, allowed: Collection[str], path: str = "") -> None:
@@ -34,7 +34,9 @@ class Body:
             if name in allowed and value is not None:
                 self.fields[name] = value
             elif value not in (None, [], {}):  # clients spell out their empty defaults
-                raise self._wrong(name[:MAX_NAME], f"is not supported. Supported: {', '.join(allowed) or 'no fields'}")
+                raise self._field_error(
+                    name[:MAX_NAME], f"is not supported. Supported: {', '.join(allowed) or 'no fields'}"
+                )
 
     def __contains__(self, name: str) -> bool:
         return name in self.fields
@@ -43,9 +45,9 @@ class Body:
         """Return a string, or None if it is absent."""
         value = self.fields.get(name)
         if value is not None and not isinstance(value, str):
-            raise self._wrong(name, "must be a string")
+            raise self._field_error(name, "must be a string")
         if value and longest is not None and max(len(value), len(value.encode()) / _BYTES_PER_CHARACTER) > longest:
-            raise self._wrong(
+            raise self._field_error(
                 name, f"must have at most {longest} characters and {longest * _BYTES_PER_CHARACTER} bytes"
             )
         return value
@@ -54,40 +56,40 @@ class Body:
         """Return a string that is not blank."""
         value = self.text(name, longest)
         if not value or value.isspace():
-            raise self._wrong(name, "is required")
+            raise self._field_error(name, "is required")
         return value
 
     def integer(self, name: str, default: int | None = None, minimum: int = 0, maximum: int = MAX_INTEGER) -> int:
         """Return a whole number. Without a default, the field is required."""
         value = self.fields.get(name, default)
         if type(value) is not int or not minimum <= value <= maximum:
-            raise self._wrong(name, f"must be a whole number from {minimum} to {maximum}")
+            raise self._field_error(name, f"must be a whole number from {minimum} to {maximum}")
         return value
 
     def flag(self, name: str, *, default: bool = False) -> bool:
         """Return a boolean."""
         value = self.fields.get(name, default)
         if not isinstance(value, bool):
-            raise self._wrong(name, "must be true or false")
+            raise self._field_error(name, "must be true or false")
         return value
 
-    def array(self, name: str, most: int = MAX_ITEMS) -> list[Any]:
+    def array(self, name: str, max_items: int = MAX_ITEMS) -> list[Any]:
         """Return an array, which is empty if it is absent."""
         value = self.fields.get(name, [])
-        if not isinstance(value, list) or len(value) > most:
-            raise self._wrong(name, f"must be an array of at most {most} items")
+        if not isinstance(value, list) or len(value) > max_items:
+            raise self._field_error(name, f"must be an array of at most {max_items} items")
         return value
 
     def texts(self, name: str) -> list[str]:
         """Return an array of strings."""
         values = self.array(name)
         if not all(isinstance(value, str) for value in values):
-            raise self._wrong(name, "must be an array of strings")
+            raise self._field_error(name, "must be an array of strings")
         return values
 
-    def part(self, name: str, *allowed: str) -> Body:
+    def part(self, name: str, *allowed: str) -> JsonBody:
         """Return a nested object that may have the `allowed` fields."""
-        return Body(self.fields.get(name, {}), allowed, self._prefix + name)
+        return JsonBody(self.fields.get(name, {}), allowed, self._prefix + name)
 
     def one_of(self, *names: str) -> str:
         """Return which of several alternative fields was sent."""
@@ -100,19 +102,19 @@ class Body:
         """Return the process variables."""
         value = self.fields.get("variables", {})
         if not isinstance(value, dict):
-            raise self._wrong("variables", "must be an object")
+            raise self._field_error("variables", "must be an object")
         return value
 
     def prepared_variables(self) -> PreparedVariables:
         """Return the process variables, converted for storage. Call this before the transaction opens."""
         return PreparedVariables(self.variables())
 
-    def _wrong(self, name: str, problem: str) -> InvalidArgument:
+    def _field_error(self, name: str, problem: str) -> InvalidArgument:
         return invalid(f"`{self._prefix}{name}` {problem}.")
 
 
-def read_body(*allowed: str, parameters: Collection[str] = ()) -> Body:
+def read_body(*allowed: str, parameters: Collection[str] = ()) -> JsonBody:
     """Read the request's body, which may be absent and may have the `allowed` fields. The URL may have `parameters`."""
     if unknown := set(request.args).difference(parameters):
         raise invalid(f"The URL parameter `{min(unknown)}` is not supported. Send options in the JSON body.")
-    return Body(json_body(), allowed)
+    return JsonBody(json_body(), allowed)

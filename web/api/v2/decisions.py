@@ -9,7 +9,7 @@ from web.api.common.authentication import requires
 from web.api.v2.aliases import alias_of, original_of
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import read_body
-from web.api.v2.keys import Kind, derived_key, id_of, key_of, random_key
+from web.api.v2.keys import KeyKind, derived_key, id_of, key_of, random_key
 from web.api.v2.responses import json_response, json_text
 from web.api.v2.visibility import checked_tenant
 from web.core.composition import reading
@@ -23,12 +23,12 @@ def evaluate_decision() -> Response:
     id_field = body.one_of("decisionDefinitionId", "decisionDefinitionKey")
     is_key = id_field == "decisionDefinitionKey"
     id_or_key = (
-        id_of(Kind.DECISION, body.fields[id_field]) if is_key else original_of(body.required_text(id_field, None))
+        id_of(KeyKind.DECISION, body.fields[id_field]) if is_key else original_of(body.required_text(id_field, None))
     )
     with reading() as read:
         tenant = checked_tenant(read, body.text("tenantId"))
         result = read.decisions.evaluate(id_or_key, body.variables())
-    key = random_key(Kind.EVALUATION)
+    key = random_key(KeyKind.EVALUATION)
     decision = result.definition
     failures = result.outcome.failures
     tables = [
@@ -57,14 +57,14 @@ def requirements_fields(decision: DecisionDefinition) -> dict[str, object]:
     """Return the fields that identify a decision's DMN file."""
     return {
         "decisionRequirementsId": decision.file,
-        "decisionRequirementsKey": derived_key(Kind.DECISION_FILE, decision.deployment_id, decision.file),
+        "decisionRequirementsKey": derived_key(KeyKind.DECISION_FILE, decision.deployment_id, decision.file),
     }
 
 
 def _identity(decision: DecisionDefinition, tenant: str) -> dict[str, object]:
     return {
         "decisionDefinitionId": alias_of(decision.key),
-        "decisionDefinitionKey": key_of(Kind.DECISION, decision.id),
+        "decisionDefinitionKey": key_of(KeyKind.DECISION, decision.id),
         "decisionDefinitionName": decision.name,
         "decisionDefinitionVersion": decision.version,
         "tenantId": tenant,

@@ -11,7 +11,7 @@ from web.api.common.authentication import caller, requires
 from web.api.v2 import filters
 from web.api.v2.aliases import alias_of, original_of
 from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import Kind, id_of, key_of, missing
+from web.api.v2.keys import KeyKind, id_of, key_of, missing
 from web.api.v2.responses import json_response
 from web.api.v2.search import search_response
 from web.core.composition import reading
@@ -19,7 +19,7 @@ from web.core.http.downloads import download
 from workflows.administration.service_accounts.authentication import units_of
 
 _FIELDS: Final = {
-    "processDefinitionKey": filters.key("id", Kind.DEFINITION),
+    "processDefinitionKey": filters.key("id", KeyKind.DEFINITION),
     "processDefinitionId": filters.text("process_id", original_of),
     "name": filters.text("name"),
     "resourceName": filters.text("file"),
@@ -40,7 +40,9 @@ def search_definitions() -> Response:
         tenant = filters.constant(
             filters.PROCESS_FIELDS["tenantId"], lambda unit: unit is not None and (units is None or unit in units)
         )
-        return search_response(read, read.queries.definitions, {**_FIELDS, "tenantId": tenant}, _describe, _listed)
+        return search_response(
+            read, read.queries.definitions, {**_FIELDS, "tenantId": tenant}, _describe, _allowed_process_conditions
+        )
 
 
 @blueprint.get("/process-definitions/<key>")
@@ -61,21 +63,23 @@ def get_definition_xml(key: str) -> Response:
     return download(xml, definition.file, "text/xml")
 
 
-def _listed(_uow: UnitOfWork) -> list[Condition]:
+def _allowed_process_conditions(_uow: UnitOfWork) -> list[Condition]:
     return [Condition("process_id", sorted(caller().processes))] if caller().processes else []
 
 
 def _find(uow: UnitOfWork, key: str) -> Hit[ProcessDefinition]:
-    hits = uow.queries.definitions(Query([Condition("id", [id_of(Kind.DEFINITION, key)]), *_listed(uow)])).hits
+    hits = uow.queries.definitions(
+        Query([Condition("id", [id_of(KeyKind.DEFINITION, key)]), *_allowed_process_conditions(uow)])
+    ).hits
     if not hits:
-        raise missing(Kind.DEFINITION)
+        raise missing(KeyKind.DEFINITION)
     return hits[0]
 
 
 def _describe(hit: Hit[ProcessDefinition]) -> dict[str, object]:
     definition = hit.record
     return {
-        "processDefinitionKey": key_of(Kind.DEFINITION, definition.id),
+        "processDefinitionKey": key_of(KeyKind.DEFINITION, definition.id),
         "processDefinitionId": alias_of(definition.key),
         "name": definition.name,
         "resourceName": definition.file,

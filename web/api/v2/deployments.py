@@ -12,9 +12,9 @@ from engine import DecisionDefinition, Deployment, ProcessDefinition, UnitOfWork
 from web.api.common.authentication import command, requires
 from web.api.v2.aliases import alias_of
 from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_NAME, Body, invalid
+from web.api.v2.bodies import MAX_NAME, JsonBody, invalid
 from web.api.v2.decisions import requirements_fields
-from web.api.v2.keys import Kind, derived_key, key_of
+from web.api.v2.keys import KeyKind, derived_key, key_of
 from web.api.v2.responses import json_response
 from web.api.v2.search import definition_fields
 from web.api.v2.visibility import checked_tenant
@@ -28,8 +28,8 @@ _SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirement
 @requires("deploy")
 def deploy() -> Response:
     """Deploy the files of a multipart request. All units share the definitions."""
-    files = _files()
-    options = Body(request.form.to_dict(), ("tenantId",))
+    files = _uploaded_files()
+    options = JsonBody(request.form.to_dict(), ("tenantId",))
     if all(name.endswith(".form") for name in files):
         raise invalid(_UNUSED.format(", ".join(files)))
 
@@ -41,7 +41,7 @@ def deploy() -> Response:
         if unused := [name for name in files if not entries or (name.endswith(".form") and name not in stored)]:
             raise invalid(_UNUSED.format(", ".join(unused)))
         return {
-            "deploymentKey": key_of(Kind.DEPLOYMENT, deployment.id),
+            "deploymentKey": key_of(KeyKind.DEPLOYMENT, deployment.id),
             "tenantId": tenant,
             "deployments": [
                 {**dict.fromkeys(_SLOTS), slot: {**fields, "tenantId": tenant}} for slot, fields in entries
@@ -52,7 +52,7 @@ def deploy() -> Response:
     return json_response(command(deploy_files))
 
 
-def _files() -> dict[str, bytes]:
+def _uploaded_files() -> dict[str, bytes]:
     uploads = request.files.getlist("resources")
     if set(request.files) != {"resources"} or len(uploads) > _MAX_FILES:
         raise invalid(f"Send 1 to {_MAX_FILES} files as multipart/form-data, each in a part named `resources`.")
@@ -70,7 +70,7 @@ def _processes(uow: UnitOfWork, deployment: Deployment) -> Iterator[tuple[str, d
         yield "processDefinition", {**definition_fields(definition), "resourceName": definition.file}
         for name, file in uow.deployments.bundle(definition.id).files.items():
             if file.form_id:
-                form = {"formId": file.form_id, "formKey": derived_key(Kind.FORM, definition.id, file.form_id)}
+                form = {"formId": file.form_id, "formKey": derived_key(KeyKind.FORM, definition.id, file.form_id)}
                 yield "form", {**form, "version": definition.version, "resourceName": name}
 
 
@@ -80,7 +80,7 @@ def _decisions(deployment: Deployment) -> Iterator[tuple[str, dict[str, object]]
         shared = {**requirements_fields(decision), "version": decision.version}
         identity = {
             "decisionDefinitionId": alias_of(decision.key),
-            "decisionDefinitionKey": key_of(Kind.DECISION, decision.id),
+            "decisionDefinitionKey": key_of(KeyKind.DECISION, decision.id),
         }
         yield "decisionDefinition", {**shared, **identity, "name": decision.name}
         files.setdefault(

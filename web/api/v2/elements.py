@@ -10,7 +10,7 @@ from engine import ElementInstance, ElementKind, Hit
 from web.api.common.authentication import requires
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import Kind, id_of, key_of
+from web.api.v2.keys import KeyKind, id_of, key_of
 from web.api.v2.responses import json_response
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import find
@@ -33,7 +33,7 @@ _FIELDS: Final = {
     "type": filters.choice("kind", _TYPES, _OTHER_TYPES),
     "state": filters.choice("state", _STATES),
     "hasIncident": filters.flag("has_incident"),
-    "incidentKey": filters.key("incident_id", Kind.INCIDENT),
+    "incidentKey": filters.key("incident_id", KeyKind.INCIDENT),
     "startDate": filters.time("started_at"),
     "endDate": filters.time("ended_at"),
 }
@@ -52,7 +52,7 @@ def search_elements() -> Response:
 def get_element(key: str) -> Response:
     """Return one element instance."""
     with reading() as read:
-        hit = find(read, read.queries.element_instances, Kind.ELEMENT, id_of(Kind.ELEMENT, key))
+        hit = find(read, read.queries.element_instances, KeyKind.ELEMENT, id_of(KeyKind.ELEMENT, key))
     return json_response(_describe(hit))
 
 
@@ -61,7 +61,7 @@ def _describe(hit: Hit[ElementInstance]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, element.instance_id),
-        "elementInstanceKey": key_of(Kind.ELEMENT, element.id),
+        "elementInstanceKey": key_of(KeyKind.ELEMENT, element.id),
         "elementId": element.element_id,
         "elementName": element.name,
         "type": _TYPES[element.kind],
@@ -69,5 +69,5 @@ def _describe(hit: Hit[ElementInstance]) -> dict[str, object]:
         "startDate": element.started_at,
         "endDate": element.ended_at,
         "hasIncident": element.incident_id is not None,
-        "incidentKey": element.incident_id and key_of(Kind.INCIDENT, element.incident_id),
+        "incidentKey": element.incident_id and key_of(KeyKind.INCIDENT, element.incident_id),
     }

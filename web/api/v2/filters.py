@@ -9,8 +9,8 @@ from typing import Final, TypeVar
 
 from engine import Condition
 from web.api.v2.aliases import original_of
-from web.api.v2.bodies import Body, invalid
-from web.api.v2.keys import Kind, find_id
+from web.api.v2.bodies import JsonBody, invalid
+from web.api.v2.keys import KeyKind, find_id
 from web.api.v2.visibility import unit_code
 
 T = TypeVar("T")
@@ -31,7 +31,7 @@ _RANGES: Final = (*_OPERATORS, "$exists")
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class SearchableField:
     """A searchable field. `stored` returns the engine's values for a client's value, or raises `ValueError`."""
 
     name: str
@@ -42,42 +42,44 @@ class Field:
     matches: Callable[[object], bool] | None = None  #: Set for a field that is not stored. See `constant`.
 
 
-def text(name: str, convert: Callable[[str], str] = str) -> Field:
+def text(name: str, convert: Callable[[str], str] = str) -> SearchableField:
     """Describe a string."""
-    return Field(name, lambda value: [convert(_typed(value, str, "a string"))])
+    return SearchableField(name, lambda value: [convert(_require_type(value, str, "a string"))])
 
 
-def member(name: str) -> Field:
+def member(name: str) -> SearchableField:
     """Describe a list of strings, which matches if it contains the value."""
-    return Field(name, text(name).stored, EQUALITY, sortable=False)
+    return SearchableField(name, text(name).stored, EQUALITY, sortable=False)
 
 
-def number(name: str) -> Field:
+def number(name: str) -> SearchableField:
     """Describe a whole number."""
-    return Field(name, lambda value: [_typed(value, int, "a whole number")], _RANGES)
+    return SearchableField(name, lambda value: [_require_type(value, int, "a whole number")], _RANGES)
 
 
-def flag(name: str) -> Field:
+def flag(name: str) -> SearchableField:
     """Describe a boolean."""
-    return Field(name, lambda value: [_typed(value, bool, "true or false")], EQUALITY)
+    return SearchableField(name, lambda value: [_require_type(value, bool, "true or false")], EQUALITY)
 
 
-def only_if(name: str) -> Field:
+def only_if(name: str) -> SearchableField:
     """Describe a switch: true selects the records with this flag, and false selects all."""
-    return Field(name, lambda value: [True, _typed(value, bool, "true or false")], EQUALITY, sortable=False)
+    return SearchableField(
+        name, lambda value: [True, _require_type(value, bool, "true or false")], EQUALITY, sortable=False
+    )
 
 
-def time(name: str) -> Field:
+def time(name: str) -> SearchableField:
     """Describe a date with a time."""
-    return Field(name, _time, _RANGES)
+    return SearchableField(name, _parse_time, _RANGES)
 
 
-def key(name: str, kind: Kind) -> Field:
+def key(name: str, kind: KeyKind) -> SearchableField:
     """Describe a key. A key of another kind matches nothing."""
-    return Field(name, lambda value: [find_id(kind, value) or 0])
+    return SearchableField(name, lambda value: [find_id(kind, value) or 0])
 
 
-def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> Field:
+def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> SearchableField:
     """Describe an enumeration. `labels` maps stored values to API values, and `unused` API values match nothing."""
 
     def stored(value: object) -> list[str]:
@@ -85,10 +87,10 @@ def choice(name: str, labels: Mapping[str, str], unused: Sequence[str] = ()) -> 
             raise ValueError(f"one of {', '.join(dict.fromkeys(labels.values()))}")
         return [stored_value for stored_value, label in labels.items() if label == value]
 
-    return Field(name, stored)
+    return SearchableField(name, stored)
 
 
-def constant(field: Field, matches: Callable[[object], bool]) -> Field:
+def constant(field: SearchableField, matches: Callable[[object], bool]) -> SearchableField:
     """Describe a field that has the same value in all records.
 
     `matches` receives a filter's value, which may be None, and returns whether the records have that value.
@@ -96,21 +98,21 @@ def constant(field: Field, matches: Callable[[object], bool]) -> Field:
     return replace(field, name="id", matches=matches)
 
 
-ELEMENT_KEY: Final = key("element_instance_id", Kind.ELEMENT)
+ELEMENT_KEY: Final = key("element_instance_id", KeyKind.ELEMENT)
 PROCESS_FIELDS: Final = {
-    "processInstanceKey": key("instance_id", Kind.INSTANCE),
-    "processDefinitionKey": key("definition_id", Kind.DEFINITION),
+    "processInstanceKey": key("instance_id", KeyKind.INSTANCE),
+    "processDefinitionKey": key("definition_id", KeyKind.DEFINITION),
     "processDefinitionId": text("process_id", original_of),
     "businessId": text("business_key"),
     "tenantId": text("tenant", unit_code),
 }
 
 
-def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
+def read_filter(body: JsonBody, fields: Mapping[str, SearchableField]) -> Iterator[Condition]:
     """Yield the conditions of a search request."""
     for name, criterion in body.part("filter", *fields).fields.items():
         field = fields[name]
-        comparisons = Body(
+        comparisons = JsonBody(
             criterion if isinstance(criterion, dict) else {"$eq": criterion}, field.operators, f"filter.{name}"
         )
         for operator, operand in comparisons.fields.items():
@@ -129,7 +131,7 @@ def read_filter(body: Body, fields: Mapping[str, Field]) -> Iterator[Condition]:
             yield _condition(field, stored, engine_operator)
 
 
-def _condition(field: Field, values: Sequence[object], operator: str) -> Condition:
+def _condition(field: SearchableField, values: Sequence[object], operator: str) -> Condition:
     """Build a condition. For a constant field, it selects either all records or none."""
     if field.matches is None:
         return Condition(field.name, values, operator)
@@ -137,16 +139,16 @@ def _condition(field: Field, values: Sequence[object], operator: str) -> Conditi
     return Condition(field.name, [], "not in" if selects_all else "in")
 
 
-def _typed(value: object, kind: type[T], expected: str) -> T:
+def _require_type(value: object, kind: type[T], expected: str) -> T:
     if type(value) is not kind:
         raise ValueError(expected)
     return value
 
 
-def _time(value: object) -> list[dt.datetime]:
+def _parse_time(value: object) -> list[dt.datetime]:
     expected = "a time with a zone, such as 2027-01-31T09:00:00Z"
     try:
-        moment = dt.datetime.fromisoformat(_typed(value, str, expected))
+        moment = dt.datetime.fromisoformat(_require_type(value, str, expected))
     except ValueError as error:
         raise ValueError(expected) from error
     if moment.tzinfo is None:

@@ -14,7 +14,7 @@ from web.core.composition import evaluate
 from web.core.forms.form_dates import days_of_task
 from web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
 from web.core.task_forms.checks import SURE
-from web.core.task_forms.field_tree import MAX_ROWS, Node, Tree
+from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
 from web.core.task_forms.values import MAX_DIGITS, show_value
 from web.core.text.formatting import bangkok_date
 
@@ -22,7 +22,7 @@ Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20
 
 
-def complete_with_form(uow: UnitOfWork, task: Task, sent: Mapping[str, object], action: str | None) -> None:
+def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, object], action: str | None) -> None:
     """Complete a task with its form's checked values, and with the variables that the form does not mention."""
     uow.tasks.check("complete", task)  # first, because a form's messages can quote the task's variables
     try:
@@ -32,53 +32,53 @@ def complete_with_form(uow: UnitOfWork, task: Task, sent: Mapping[str, object], 
     form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=days_of_task(uow, task))
     task_variables = form.without_decision(task.variables)
     tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)
-    inputs = tree.known()
-    undeclared = dict(sent)
+    inputs = tree.initial_inputs()
+    undeclared = dict(variables)
     for node in tree.walk():
         field = node.field
-        if field.key in sent and not field.scope and not node.row:
+        if field.key in variables and not field.scope and not node.row:
             undeclared.pop(field.key, None)
             if field.has_value:
-                value = sent[field.key]
-                inputs |= _rows(node, value) if field.type is FieldType.LIST else _inputs(field, value)
+                value = variables[field.key]
+                inputs |= _list_inputs(node, value) if field.type is FieldType.LIST else _field_inputs(field, value)
     bound = form.submit(task_variables, inputs)
     if bound.to_confirm:  # a program cannot answer "Are you sure?", so only refusals count
         bound = form.submit(task_variables, {**inputs, SURE: [bound.to_confirm]})
     if bound.errors:
         errors = [f"`{control.field.key}`: {message}" for control, message in bound.said()]
-        raise _refused(" ".join(errors[:_MAX_ERRORS]))
+        raise _form_error(" ".join(errors[:_MAX_ERRORS]))
     outcome = str(bound.outcome.value) if bound.outcome else None
     values = {**undeclared, **bound.values}
     uow.tasks.complete(task.id, values, outcome=outcome, comment=bound.reason or action, words=bound.words)
 
 
-def _inputs(field: Field, value: object) -> Inputs:
+def _field_inputs(field: Field, value: object) -> Inputs:
     cleared: Inputs = {name: [] for name in field.names()}
     if value is None or value == "" or (value is False and field.type is FieldType.CHECKBOX):
         return cleared
     if isinstance(value, Decimal) and abs(value.adjusted()) > MAX_DIGITS:
-        raise _refused(f"`{field.key}` has more than {MAX_DIGITS} digits.")
+        raise _form_error(f"`{field.key}` has more than {MAX_DIGITS} digits.")
     with suppress(TypeError, OverflowError):
         if filled := show_value(field, value):
             return cleared | filled
-    raise _refused(f"`{field.key}` is not a valid value for a {field.type} field.")
+    raise _form_error(f"`{field.key}` is not a valid value for a {field.type} field.")
 
 
-def _rows(node: Node, value: object) -> Inputs:
+def _list_inputs(node: FieldNode, value: object) -> Inputs:
     field = node.field
     rows = [] if value is None else value
     if not isinstance(rows, list) or len(rows) > MAX_ROWS or not all(isinstance(row, dict) for row in rows):
-        raise _refused(f"`{field.key}` must be an array of at most {MAX_ROWS} objects.")
+        raise _form_error(f"`{field.key}` must be an array of at most {MAX_ROWS} objects.")
     ids = [child.row for child in node.children] if field.fixed_rows else [f"n{index}" for index in range(len(rows))]
     if len(ids) != len(rows):
-        raise _refused(f"`{field.key}` must have {len(ids)} rows, in the form's order.")
+        raise _form_error(f"`{field.key}` must have {len(ids)} rows, in the form's order.")
     inputs = {f"{field.name}:row": ids}
     for row_id, row in zip(ids, rows, strict=True):
         for column in field.children:
             if column.has_value and column.key in row:
-                inputs |= _inputs(column.in_row(field, row_id), row[column.key])
+                inputs |= _field_inputs(column.in_row(field, row_id), row[column.key])
     return inputs
 
 
-def _refused(detail: str) -> ApiProblem:
+def _form_error(detail: str) -> ApiProblem:
     return ApiProblem(HTTPStatus.BAD_REQUEST, "form_invalid", f"The variables do not fit the task's form. {detail}")

@@ -12,7 +12,7 @@ from web.api.common.authentication import command, requires
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import read_body
-from web.api.v2.keys import Kind, element_key, id_of, key_of
+from web.api.v2.keys import KeyKind, element_key, id_of, key_of
 from web.api.v2.responses import no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import find, hides_data
@@ -46,8 +46,8 @@ _OTHER_TYPES: Final = (
 )
 _FIELDS: Final = {
     **filters.PROCESS_FIELDS,
-    "incidentKey": filters.key("id", Kind.INCIDENT),
-    "jobKey": filters.key("job_id", Kind.JOB),
+    "incidentKey": filters.key("id", KeyKind.INCIDENT),
+    "jobKey": filters.key("job_id", KeyKind.JOB),
     "elementId": filters.text("element_id"),
     "elementInstanceKey": filters.ELEMENT_KEY,
     "state": filters.choice("state", _STATES, ("MIGRATED", "PENDING", "UNKNOWN")),
@@ -71,7 +71,7 @@ def resolve_incident(key: str) -> Response:
     read_body()
 
     def resolve(uow: UnitOfWork) -> Incident:
-        incident = find(uow, uow.queries.incidents, Kind.INCIDENT, id_of(Kind.INCIDENT, key)).record
+        incident = find(uow, uow.queries.incidents, KeyKind.INCIDENT, id_of(KeyKind.INCIDENT, key)).record
         return uow.incidents.retry(incident.id)
 
     command(resolve)
@@ -87,10 +87,10 @@ def _describe(hit: Hit[Incident]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, instance_id),
-        "incidentKey": key_of(Kind.INCIDENT, incident.id),
+        "incidentKey": key_of(KeyKind.INCIDENT, incident.id),
         "elementId": incident.element_id or hit.definition.key,
         "elementInstanceKey": element_key(instance_id, hit.token),
-        "jobKey": job_id and key_of(Kind.JOB, job_id),
+        "jobKey": job_id and key_of(KeyKind.JOB, job_id),
         "state": _STATES[incident.state],
         "creationTime": incident.created_at,
         "errorType": error_type,

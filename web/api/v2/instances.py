@@ -16,12 +16,12 @@ from web.api.common.problems import ApiProblem
 from web.api.v2 import filters
 from web.api.v2.aliases import alias_of, original_of
 from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
-from web.api.v2.keys import Kind, element_key, id_of, key_of
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
+from web.api.v2.keys import KeyKind, element_key, id_of, key_of
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import checked_tenant, find
-from web.api.v2.waiting import deadline_after, result_place
+from web.api.v2.waiting import deadline_after, reserve_result_waiter
 from web.core.composition import reading
 
 _LATEST: Final = -1
@@ -36,7 +36,7 @@ _FIELDS: Final = {
     "processDefinitionName": filters.text("process_name"),
     "processDefinitionVersion": filters.number("version"),
     "processDefinitionVersionTag": filters.text("version_tag"),
-    "parentProcessInstanceKey": filters.key("parent_id", Kind.INSTANCE),
+    "parentProcessInstanceKey": filters.key("parent_id", KeyKind.INSTANCE),
     "parentElementInstanceKey": filters.ELEMENT_KEY,
     "suspendedDate": filters.constant(filters.time("suspended_at"), lambda value: value is None),
     "state": filters.choice("state", _STATES),
@@ -65,9 +65,9 @@ def start_instance() -> Response:
     return json_response(
         {
             "processDefinitionId": alias_of(instance.process_id),
-            "processDefinitionKey": key_of(Kind.DEFINITION, instance.definition_id),
+            "processDefinitionKey": key_of(KeyKind.DEFINITION, instance.definition_id),
             "processDefinitionVersion": instance.version,
-            "processInstanceKey": key_of(Kind.INSTANCE, instance.id),
+            "processInstanceKey": key_of(KeyKind.INSTANCE, instance.id),
             "businessId": instance.business_key,
             "tenantId": instance.tenant,
             "variables": variables,
@@ -102,17 +102,17 @@ def cancel_instance(key: str) -> Response:
 
 
 def _find(uow: UnitOfWork, key: str) -> Hit[Instance]:
-    return find(uow, uow.queries.instances, Kind.INSTANCE, id_of(Kind.INSTANCE, key))
+    return find(uow, uow.queries.instances, KeyKind.INSTANCE, id_of(KeyKind.INSTANCE, key))
 
 
-def _start(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> Instance:
+def _start(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> Instance:
     tenant = checked_tenant(uow, body.text("tenantId"))
     version = body.integer("processDefinitionVersion", _LATEST, _LATEST)
     tag = body.text("processDefinitionVersionTag") or None
     if body.one_of("processDefinitionId", "processDefinitionKey") == "processDefinitionId":
         process_id = original_of(body.required_text("processDefinitionId", None))
     else:
-        definition = uow.deployments.get(id_of(Kind.DEFINITION, body.fields["processDefinitionKey"]))
+        definition = uow.deployments.get(id_of(KeyKind.DEFINITION, body.fields["processDefinitionKey"]))
         if version not in (_LATEST, definition.version):
             raise invalid("`processDefinitionKey` identifies another version. Leave out `processDefinitionVersion`.")
         process_id = definition.key
@@ -130,8 +130,8 @@ def _start(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> Inst
     )
 
 
-def _run_to_end(body: Body, timeout: int) -> Instance:
-    with result_place() as waiter:
+def _run_to_end(body: JsonBody, timeout: int) -> Instance:
+    with reserve_result_waiter() as waiter:
         instance = command(partial(_start, body, body.prepared_variables()))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):
@@ -140,7 +140,7 @@ def _run_to_end(body: Body, timeout: int) -> Instance:
             if instance.ended_at is None:
                 waiter.wait(instance.id, deadline)
                 instance = _read_again(instance)
-    key = key_of(Kind.INSTANCE, instance.id)
+    key = key_of(KeyKind.INSTANCE, instance.id)
     if instance.ended_at is None:
         detail = f"Process instance {key} has started and continues. Read its state later; do not start it again."
         raise ApiProblem(HTTPStatus.GATEWAY_TIMEOUT, "instance_still_running", detail, title="DEADLINE_EXCEEDED")
@@ -165,7 +165,7 @@ def _describe(hit: Hit[Instance]) -> dict[str, object]:
         **instance_fields(hit, instance.id),
         "processDefinitionName": hit.definition.name,
         "processDefinitionVersionTag": hit.definition.version_tag,
-        "parentProcessInstanceKey": parent and key_of(Kind.INSTANCE, parent),
+        "parentProcessInstanceKey": parent and key_of(KeyKind.INSTANCE, parent),
         "parentElementInstanceKey": parent and element_key(parent, hit.token),
         "businessId": instance.business_key or None,
         "state": _STATES[instance.state],

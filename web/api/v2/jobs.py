@@ -25,13 +25,13 @@ from engine import (
 from web.api.common.authentication import caller, command, requires
 from web.api.v2.aliases import alias_of
 from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, invalid, read_body
-from web.api.v2.keys import Kind, element_key, id_of, key_of, missing
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
+from web.api.v2.keys import KeyKind, element_key, id_of, key_of, missing
 from web.api.v2.responses import json_response, milliseconds, no_content
 from web.api.v2.visibility import DEFAULT_TENANT
-from web.api.v2.waiting import WantedJobs, abandonment_check, deadline_after, poll
+from web.api.v2.waiting import JobPollFilter, abandonment_check, deadline_after, poll
 from web.core.composition import composition, reading
-from workflows.administration.service_accounts.authentication import sees, units_of
+from workflows.administration.service_accounts.authentication import can_see_unit, units_of
 from workflows.administration.service_accounts.policy import is_statutory
 
 MAX_JOBS: Final = 100
@@ -71,7 +71,7 @@ def complete_job(key: str) -> Response:
     body = read_body("variables", _TOKEN)
     variables = body.prepared_variables()
     owner = _owner(body.text(_TOKEN))
-    return _on_job(key, lambda uow, job: uow.jobs.finish(job.id, variables, worker=owner, with_variables=False))
+    return _change_job(key, lambda uow, job: uow.jobs.finish(job.id, variables, worker=owner, with_variables=False))
 
 
 @blueprint.post("/jobs/<key>/failure")
@@ -84,7 +84,7 @@ def fail_job(key: str) -> Response:
     retries = max(0, body.integer("retries", 0, -_MAX_RETRIES, _MAX_RETRIES))  # workers subtract one, even from zero
     delay = dt.timedelta(milliseconds=body.integer("retryBackOff", 0, maximum=MAX_MILLISECONDS))
     message = (body.text("errorMessage") or "The worker gave no reason.")[:_MAX_MESSAGE]
-    return _on_job(
+    return _change_job(
         key,
         lambda uow, job: uow.jobs.fail(
             job.id, message, retries=retries, back_off=delay, variables=variables, worker=owner
@@ -101,7 +101,7 @@ def throw_job_error(key: str) -> Response:
     owner = _owner(body.text(_TOKEN))
     code = body.required_text("errorCode")
     message = (body.text("errorMessage") or "")[:_MAX_MESSAGE]
-    return _on_job(key, lambda uow, job: uow.jobs.throw_error(job.id, code, message, variables, worker=owner))
+    return _change_job(key, lambda uow, job: uow.jobs.throw_error(job.id, code, message, variables, worker=owner))
 
 
 @blueprint.patch("/jobs/<key>")
@@ -122,15 +122,15 @@ def update_job(key: str) -> Response:
         if "timeout" in changes:
             uow.jobs.extend(job.id, worker=owner, lock=lease)
 
-    return _on_job(key, update)
+    return _change_job(key, update)
 
 
 class _Activation:
     """A validated request for jobs."""
 
-    def __init__(self, body: Body) -> None:
+    def __init__(self, body: JsonBody) -> None:
         limit = min(body.integer("maxJobsToActivate", minimum=1), MAX_JOBS)
-        self.wanted = WantedJobs(body.required_text("type"), limit, _tenants(body), caller().processes or None)
+        self.wanted = JobPollFilter(body.required_text("type"), limit, _tenants(body), caller().processes or None)
         self._lease = dt.timedelta(milliseconds=body.integer("timeout", minimum=1, maximum=MAX_MILLISECONDS))
         self._worker = body.text("worker", MAX_NAME) or ""
         self._names = frozenset(body.texts("fetchVariable"))
@@ -146,7 +146,7 @@ class _Activation:
             )
         if not available or self._is_abandoned():
             return []
-        job_ids, deadline = command(self._take)
+        job_ids, deadline = command(self._lease_jobs)
         if not job_ids:
             return []
         for _attempt in range(composition().engine.config.attempts - 1):
@@ -154,7 +154,7 @@ class _Activation:
                 return self._read(job_ids, deadline)
         return self._read(job_ids, deadline)
 
-    def _take(self, uow: UnitOfWork) -> tuple[list[int], dt.datetime]:
+    def _lease_jobs(self, uow: UnitOfWork) -> tuple[list[int], dt.datetime]:
         criteria = self.wanted
         job_ids = uow.jobs.lease(
             criteria.type,
@@ -184,7 +184,7 @@ class _Activation:
         if is_restricted and not uow.deployments.process(instance.definition_id).elements[str(job.element_id)].inputs:
             variables = {}  # Without input mappings, the job would expose every variable of the plan.
         return {
-            "jobKey": key_of(Kind.JOB, job.id),
+            "jobKey": key_of(KeyKind.JOB, job.id),
             _TOKEN: self._token,
             "type": job.type,
             "worker": self._worker,
@@ -194,11 +194,11 @@ class _Activation:
             "customHeaders": job.headers,
             "elementId": job.element_id,
             "elementInstanceKey": element_key(instance.id, job.token),
-            "processInstanceKey": key_of(Kind.INSTANCE, instance.id),
-            "rootProcessInstanceKey": key_of(Kind.INSTANCE, instance.root_id),
+            "processInstanceKey": key_of(KeyKind.INSTANCE, instance.id),
+            "rootProcessInstanceKey": key_of(KeyKind.INSTANCE, instance.root_id),
             "businessId": instance.business_key or None,
             "processDefinitionId": alias_of(instance.process_id),
-            "processDefinitionKey": key_of(Kind.DEFINITION, instance.definition_id),
+            "processDefinitionKey": key_of(KeyKind.DEFINITION, instance.definition_id),
             "processDefinitionVersion": instance.version,
             "tenantId": instance.tenant or DEFAULT_TENANT,
             "physicalTenantId": "default",
@@ -210,7 +210,7 @@ class _Activation:
         }
 
 
-def _tenants(body: Body) -> Collection[str] | None:
+def _tenants(body: JsonBody) -> Collection[str] | None:
     """Return the named units, or else all units that the account sees."""
     requested = set(body.texts("tenantIds"))
     tenant_filter = body.text("tenantFilter")
@@ -229,22 +229,22 @@ def _owner(lease_token: str | None) -> str:
     return f"{account}/{hashlib.sha256(lease_token.encode()).hexdigest()[:24]}" if lease_token else account
 
 
-def _on_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
+def _change_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
     """Change a job in one transaction. A finished job, an internal one and another unit's job are all not found."""
-    job_id = id_of(Kind.JOB, key)
+    job_id = id_of(KeyKind.JOB, key)
 
     def change_job(uow: UnitOfWork) -> None:
         job = uow.jobs.get(job_id, with_variables=False)
         if job.kind is not JobKind.EXTERNAL or job.instance_id is None:
-            raise missing(Kind.JOB)
-        if not sees(uow.session, caller(), uow.instances.get_many([job.instance_id])[job.instance_id].tenant):
-            raise missing(Kind.JOB)
+            raise missing(KeyKind.JOB)
+        if not can_see_unit(uow.session, caller(), uow.instances.get_many([job.instance_id])[job.instance_id].tenant):
+            raise missing(KeyKind.JOB)
         change(uow, job)
 
     try:
         command(change_job)
     except (JobNotFound, JobNotLocked) as error:
         if isinstance(error, JobNotFound) or error.facts["state"] in (JobState.DONE, JobState.CANCELLED):
-            raise missing(Kind.JOB) from error
+            raise missing(KeyKind.JOB) from error
         raise
     return no_content()

@@ -17,7 +17,7 @@ _HASHED: Final = 1 << (_NAME_BITS - 1)
 _DIGITS: Final = re.compile(r"-?[0-9]{1,25}")
 
 
-class Kind(IntEnum):
+class KeyKind(IntEnum):
     """The kind of record that a key identifies. Clients store keys, so these numbers never change."""
 
     INSTANCE = 1
@@ -36,12 +36,12 @@ class Kind(IntEnum):
     SIGNAL = 14
 
 
-def key_of(kind: Kind, row_id: int | str) -> str:
+def key_of(kind: KeyKind, row_id: int | str) -> str:
     """Return the key of a stored record."""
     return str(int(row_id) << _KIND_BITS | kind)
 
 
-def find_id(kind: Kind, key: object) -> int | None:
+def find_id(kind: KeyKind, key: object) -> int | None:
     """Return the ID in a key, or None if the key is of another kind. Anything but digits is invalid input."""
     if type(key) not in (str, int) or not _DIGITS.fullmatch(str(key)):
         raise InvalidArgument("A key is a string of digits. Send it exactly as the API returned it.")
@@ -49,7 +49,7 @@ def find_id(kind: Kind, key: object) -> int | None:
     return row_id if key_kind == kind and 0 < row_id < 1 << _ID_BITS else None
 
 
-def id_of(kind: Kind, key: object) -> int:
+def id_of(kind: KeyKind, key: object) -> int:
     """Return the ID in a key, or raise `NotFound` if the key is of another kind."""
     row_id = find_id(kind, key)
     if row_id is None:
@@ -57,12 +57,12 @@ def id_of(kind: Kind, key: object) -> int:
     return row_id
 
 
-def missing(kind: Kind) -> NotFound:
+def missing(kind: KeyKind) -> NotFound:
     """Return the error for a key that does not exist or belongs to another unit."""
     return NotFound(f"No {kind.name.lower()} has this key. Check the key and the unit of the service account.")
 
 
-def derived_key(kind: Kind, owner_id: int | str, name: str) -> str:
+def derived_key(kind: KeyKind, owner_id: int | str, name: str) -> str:
     """Return a stable key for something that has no row of its own, such as a variable of an instance."""
     digest = int.from_bytes(hashlib.sha256(name.encode()).digest()) % (1 << _NAME_BITS)
     return key_of(kind, int(owner_id) << _NAME_BITS | _HASHED | digest)
@@ -71,15 +71,15 @@ def derived_key(kind: Kind, owner_id: int | str, name: str) -> str:
 def element_key(instance_id: int | str, token_id: str | None) -> str:
     """Return the element instance key of a token. Without a token, the element is the process instance."""
     if not token_id:
-        return key_of(Kind.INSTANCE, instance_id)
-    return key_of(Kind.ELEMENT, element_instance_id(instance_id, token_id))
+        return key_of(KeyKind.INSTANCE, instance_id)
+    return key_of(KeyKind.ELEMENT, element_instance_id(instance_id, token_id))
 
 
 def instance_of_element(key: object) -> int:
     """Return the ID of the instance that an element instance key belongs to."""
-    return find_id(Kind.INSTANCE, key) or id_of(Kind.ELEMENT, key) >> _NAME_BITS
+    return find_id(KeyKind.INSTANCE, key) or id_of(KeyKind.ELEMENT, key) >> _NAME_BITS
 
 
-def random_key(kind: Kind) -> str:
+def random_key(kind: KeyKind) -> str:
     """Return a key for an event that is not stored."""
     return key_of(kind, secrets.randbits(_ID_BITS))

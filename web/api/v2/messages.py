@@ -15,8 +15,8 @@ from engine import DatabaseUnavailable, Message, NotFound, UnitOfWork
 from web.api.common.authentication import command, requires
 from web.api.common.problems import ApiProblem
 from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, Body, read_body
-from web.api.v2.keys import Kind, key_of, random_key
+from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, read_body
+from web.api.v2.keys import KeyKind, key_of, random_key
 from web.api.v2.responses import json_response
 from web.api.v2.visibility import checked_tenant
 from web.core.composition import reading
@@ -30,7 +30,7 @@ def publish_message() -> Response:
     """Deliver a message to one receiver, or buffer it for `timeToLive`."""
     body = read_body(*_FIELDS, "timeToLive", "messageId")
     message, tenant = command(partial(_publish, body, body.prepared_variables()))
-    return json_response({"messageKey": key_of(Kind.MESSAGE, message.id), "tenantId": tenant})
+    return json_response({"messageKey": key_of(KeyKind.MESSAGE, message.id), "tenantId": tenant})
 
 
 @blueprint.post("/messages/correlation")
@@ -47,7 +47,7 @@ def correlate_message() -> Response:
     if receiver is None:
         detail = "The message was accepted, but has not started an instance. Search the instances before resending it."
         raise ApiProblem(HTTPStatus.CONFLICT, "instance_not_started", detail)
-    keys = {"messageKey": key_of(Kind.MESSAGE, message.id), "processInstanceKey": key_of(Kind.INSTANCE, receiver)}
+    keys = {"messageKey": key_of(KeyKind.MESSAGE, message.id), "processInstanceKey": key_of(KeyKind.INSTANCE, receiver)}
     return json_response({**keys, "tenantId": tenant})
 
 
@@ -63,10 +63,10 @@ def broadcast_signal() -> Response:
         uow.messages.broadcast(body.required_text("signalName"), variables, tenant=tenant)
         return tenant
 
-    return json_response({"tenantId": command(broadcast), "signalKey": random_key(Kind.SIGNAL)})
+    return json_response({"tenantId": command(broadcast), "signalKey": random_key(KeyKind.SIGNAL)})
 
 
-def _publish(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> tuple[Message, str]:
+def _publish(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> tuple[Message, str]:
     tenant = checked_tenant(uow, body.text("tenantId"))
     message = uow.messages.correlate(
         body.required_text("name"),
@@ -79,7 +79,7 @@ def _publish(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> tu
     return message, tenant
 
 
-def _correlate(body: Body, variables: Mapping[str, object], uow: UnitOfWork) -> tuple[Message, str]:
+def _correlate(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> tuple[Message, str]:
     message, tenant = _publish(body, variables, uow)
     if message.state != "delivered":
         raise NotFound(

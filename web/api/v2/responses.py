@@ -19,7 +19,7 @@ _MAX_PLAIN_EXPONENT: Final = 30  # Beyond it, writing out the zeros would multip
 
 def json_text(value: object) -> str:
     """Return a value as JSON."""
-    return orjson.dumps(_plain(value), option=orjson.OPT_UTC_Z).decode()
+    return orjson.dumps(_to_serializable(value), option=orjson.OPT_UTC_Z).decode()
 
 
 def json_response(value: object) -> Response:
@@ -39,7 +39,7 @@ def milliseconds(moment: dt.datetime) -> int:
     return round(moment.timestamp() * 1000)
 
 
-def _plain(value: object) -> object:
+def _to_serializable(value: object) -> object:
     if value is None or isinstance(value, str | bool | float | dt.date):
         return value
     if isinstance(value, Decimal) and abs(value.adjusted()) > _MAX_PLAIN_EXPONENT:
@@ -47,7 +47,7 @@ def _plain(value: object) -> object:
     if isinstance(value, int | Decimal):
         return orjson.Fragment(format_plain(value))
     if isinstance(value, Mapping):
-        return {name: _plain(item) for name, item in value.items()}
+        return {name: _to_serializable(item) for name, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_plain(item) for item in value]
+        return [_to_serializable(item) for item in value]
     return as_json(value)

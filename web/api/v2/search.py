@@ -13,9 +13,9 @@ from flask import Response
 
 from engine import Condition, Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
 from web.api.v2.aliases import alias_of
-from web.api.v2.bodies import Body, invalid, read_body
-from web.api.v2.filters import Field, read_filter
-from web.api.v2.keys import Kind, key_of
+from web.api.v2.bodies import JsonBody, invalid, read_body
+from web.api.v2.filters import SearchableField, read_filter
+from web.api.v2.keys import KeyKind, key_of
 from web.api.v2.responses import json_response
 from web.api.v2.visibility import DEFAULT_TENANT, visible
 from web.core.composition import composition
@@ -25,7 +25,7 @@ _MAX_PAGE: Final = 10_000
 _MAX_SORT_FIELDS: Final = 5
 
 
-def read_query(fields: Mapping[str, Field], *parameters: str) -> Query:
+def read_query(fields: Mapping[str, SearchableField], *parameters: str) -> Query:
     """Read a search request, whose URL may have the `parameters`."""
     body = read_body("filter", "sort", "page", parameters=parameters)
     page = body.part("page", "limit", "after", "from")
@@ -35,13 +35,15 @@ def read_query(fields: Mapping[str, Field], *parameters: str) -> Query:
     if cursor and offset:
         raise invalid("Send either `page.after` or `page.from`.")
     limit = page.integer("limit", 100, 1, _MAX_PAGE)
-    return Query(list(read_filter(body, fields)), order, limit, offset, _position(cursor, order) if cursor else None)
+    return Query(
+        list(read_filter(body, fields)), order, limit, offset, _decode_cursor(cursor, order) if cursor else None
+    )
 
 
 def search_response(
     uow: UnitOfWork,
     search: Callable[[Query], QueryResult[T]],
-    fields: Mapping[str, Field],
+    fields: Mapping[str, SearchableField],
     describe: Callable[[Hit[T]], object],
     limits: Callable[[UnitOfWork], list[Condition]] = visible,
 ) -> Response:
@@ -65,8 +67,8 @@ def page_response(
     page = {
         "totalItems": total,
         "hasMoreTotalItems": exceeds_total,
-        "startCursor": _cursor(items[0][1], query.order) if items else None,
-        "endCursor": _cursor(items[-1][1], query.order) if items else None,
+        "startCursor": _encode_cursor(items[0][1], query.order) if items else None,
+        "endCursor": _encode_cursor(items[-1][1], query.order) if items else None,
     }
     return json_response({"items": [item for item, _ in items], "page": page})
 
@@ -75,7 +77,7 @@ def definition_fields(definition: ProcessDefinition) -> dict[str, object]:
     """Return the fields that identify a process version."""
     return {
         "processDefinitionId": alias_of(definition.key),
-        "processDefinitionKey": key_of(Kind.DEFINITION, definition.id),
+        "processDefinitionKey": key_of(KeyKind.DEFINITION, definition.id),
         "processDefinitionVersion": definition.version,
     }
 
@@ -83,14 +85,14 @@ def definition_fields(definition: ProcessDefinition) -> dict[str, object]:
 def instance_fields(hit: Hit[Any], instance_id: str) -> dict[str, object]:
     """Return the fields that identify a record's instance."""
     return {
-        "processInstanceKey": key_of(Kind.INSTANCE, instance_id),
-        "rootProcessInstanceKey": key_of(Kind.INSTANCE, hit.root_id),
+        "processInstanceKey": key_of(KeyKind.INSTANCE, instance_id),
+        "rootProcessInstanceKey": key_of(KeyKind.INSTANCE, hit.root_id),
         "tenantId": hit.tenant or DEFAULT_TENANT,
     }
 
 
-def _sort_term(raw_term: object, fields: Mapping[str, Field]) -> str:
-    term = Body(raw_term, ("field", "order"), "sort[]")
+def _sort_term(raw_term: object, fields: Mapping[str, SearchableField]) -> str:
+    term = JsonBody(raw_term, ("field", "order"), "sort[]")
     name = term.required_text("field")
     direction = (term.text("order") or "ASC").upper()
     sortable = [field_name for field_name, field in fields.items() if field.sortable]
@@ -101,12 +103,12 @@ def _sort_term(raw_term: object, fields: Mapping[str, Field]) -> str:
     return ("-" if direction == "DESC" else "") + fields[name].name
 
 
-def _cursor(position: Sequence[object], order: Sequence[str]) -> str:
+def _encode_cursor(position: Sequence[object], order: Sequence[str]) -> str:
     values = [{"time": value} if isinstance(value, dt.datetime) else value for value in position]
     return base64.b64encode(orjson.dumps([order, values])).decode()
 
 
-def _position(cursor: str, order: list[str]) -> list[object]:
+def _decode_cursor(cursor: str, order: list[str]) -> list[object]:
     problem = invalid("`page.after` must be the `endCursor` of a search with the same `sort`.")
     try:
         sorted_by, values = orjson.loads(base64.b64decode(cursor, validate=True))

@@ -13,7 +13,7 @@ from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_NAME, read_body
 from web.api.v2.form_answers import complete_with_form
-from web.api.v2.keys import Kind, derived_key, element_key, id_of, key_of
+from web.api.v2.keys import KeyKind, derived_key, element_key, id_of, key_of
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import find
@@ -27,7 +27,7 @@ _STATES: Final[dict[str, str]] = {
 }
 _FIELDS: Final = {
     **filters.PROCESS_FIELDS,
-    "userTaskKey": filters.key("id", Kind.TASK),
+    "userTaskKey": filters.key("id", KeyKind.TASK),
     "state": filters.choice(
         "state", _STATES, ("CREATING", "ASSIGNING", "UPDATING", "COMPLETING", "CANCELING", "FAILED")
     ),
@@ -113,11 +113,11 @@ def complete_task(key: str) -> Response:
 
 
 def _find(uow: UnitOfWork, key: str) -> Hit[Task]:
-    return find(uow, uow.queries.tasks, Kind.TASK, id_of(Kind.TASK, key))
+    return find(uow, uow.queries.tasks, KeyKind.TASK, id_of(KeyKind.TASK, key))
 
 
 def _form_key(task: Task) -> str | None:
-    return derived_key(Kind.FORM, task.definition_id, task.form_id) if task.form_id else None
+    return derived_key(KeyKind.FORM, task.definition_id, task.form_id) if task.form_id else None
 
 
 def _describe(read: UnitOfWork, hit: Hit[Task]) -> dict[str, object]:
@@ -127,7 +127,7 @@ def _describe(read: UnitOfWork, hit: Hit[Task]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, task.instance_id),
-        "userTaskKey": key_of(Kind.TASK, task.id),
+        "userTaskKey": key_of(KeyKind.TASK, task.id),
         "elementId": task.element_id,
         "elementInstanceKey": element_key(task.instance_id, hit.token),
         "name": task.name,

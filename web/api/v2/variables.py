@@ -12,7 +12,7 @@ from web.api.common.authentication import caller, command, requires
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import invalid, read_body
-from web.api.v2.keys import Kind, derived_key, element_key, find_id, instance_of_element, key_of, missing
+from web.api.v2.keys import KeyKind, derived_key, element_key, find_id, instance_of_element, key_of, missing
 from web.api.v2.responses import json_text, no_content
 from web.api.v2.search import instance_fields, page_response, read_query
 from web.api.v2.visibility import find, hides_data, visible
@@ -23,12 +23,12 @@ _FIELDS: Final = {
     "name": filters.text("name"),
     "value": filters.text("value"),
     "variableKey": filters.text("variableKey"),
-    "processInstanceKey": filters.key("instance_id", Kind.INSTANCE),
-    "scopeKey": filters.key("id", Kind.INSTANCE),
+    "processInstanceKey": filters.key("instance_id", KeyKind.INSTANCE),
+    "scopeKey": filters.key("id", KeyKind.INSTANCE),
     "tenantId": filters.PROCESS_FIELDS["tenantId"],
 }
 _SORTED_LENGTH: Final = 255  # A cursor repeats the values that it sorts by.
-_OF_INSTANCE: Final = frozenset({"instance_id", "id", "tenant"})
+_INSTANCE_FIELDS: Final = frozenset({"instance_id", "id", "tenant"})
 
 
 @blueprint.post("/variables/search")
@@ -39,17 +39,19 @@ def search_variables() -> Response:
     truncates = request.args.get("truncateValues", "true").lower()
     if truncates not in ("true", "false"):
         raise invalid("`truncateValues` must be true or false.")
-    variable_conditions = [condition for condition in query.conditions if condition.field not in _OF_INSTANCE]
+    variable_conditions = [condition for condition in query.conditions if condition.field not in _INSTANCE_FIELDS]
     variables = [
         variable
-        for variable in _variables([condition for condition in query.conditions if condition.field in _OF_INSTANCE])
+        for variable in _load_variables(
+            [condition for condition in query.conditions if condition.field in _INSTANCE_FIELDS]
+        )
         if all(
             (variable[condition.field] in condition.values) == (condition.operator == "in")
             for condition in variable_conditions
         )
     ]
     total = len(variables)
-    order = [term for term in (*query.order, "name") if term.removeprefix("-") not in _OF_INSTANCE]
+    order = [term for term in (*query.order, "name") if term.removeprefix("-") not in _INSTANCE_FIELDS]
     rank = cmp_to_key(partial(_compare, order))
     variables.sort(key=lambda variable: rank(_position(variable, order)))
     if query.after:
@@ -68,16 +70,16 @@ def set_variables(key: str) -> Response:
     """Set variables, given the key of an instance or of one of its active elements."""
     body = read_body("variables", "local")
     variables = body.prepared_variables()
-    is_element = find_id(Kind.INSTANCE, key) is None
+    is_element = find_id(KeyKind.INSTANCE, key) is None
     if not variables:
         raise invalid("`variables` must contain at least one variable.")
     if body.flag("local") and is_element:
         raise invalid("`local` is not supported for an element. Set the variables of its process instance.")
 
     def update(uow: UnitOfWork) -> None:
-        instance = find(uow, uow.queries.instances, Kind.ELEMENT, instance_of_element(key)).record
+        instance = find(uow, uow.queries.instances, KeyKind.ELEMENT, instance_of_element(key)).record
         if is_element and all(key != element_key(instance.id, token.id) for token in uow.instances.tokens(instance.id)):
-            raise missing(Kind.ELEMENT)
+            raise missing(KeyKind.ELEMENT)
         uow.instances.set_variables(instance.id, variables, reason=f"API: {caller().name}")
 
     command(update)
@@ -97,7 +99,7 @@ def _compare(order: list[str], first: list[str], second: list[str]) -> int:
     return 0
 
 
-def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:
+def _load_variables(conditions: list[Condition]) -> list[dict[str, Any]]:
     if not any(
         condition.field != "tenant" and (condition.operator, len(condition.values)) == ("in", 1)
         for condition in conditions
@@ -116,8 +118,8 @@ def _variables(conditions: list[Condition]) -> list[dict[str, Any]]:
     return [
         {
             **instance_fields(hit, hit.record.id),
-            "scopeKey": key_of(Kind.INSTANCE, hit.record.id),
-            "variableKey": derived_key(Kind.VARIABLE, hit.record.id, name),
+            "scopeKey": key_of(KeyKind.INSTANCE, hit.record.id),
+            "variableKey": derived_key(KeyKind.VARIABLE, hit.record.id, name),
             "name": name,
             "value": json_text(value),
             "isTruncated": False,

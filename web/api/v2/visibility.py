@@ -7,8 +7,8 @@ from typing import Any, Final, TypeVar
 
 from engine import Condition, Hit, NotAuthorized, Query, QueryResult, UnitOfWork
 from web.api.common.authentication import caller
-from web.api.v2.keys import Kind, missing
-from workflows.administration.service_accounts.authentication import sees, units_of
+from web.api.v2.keys import KeyKind, missing
+from workflows.administration.service_accounts.authentication import can_see_unit, units_of
 from workflows.administration.service_accounts.policy import is_statutory
 from workflows.organization.models import Unit
 
@@ -24,7 +24,7 @@ def unit_code(tenant_id: str | None) -> str:
 def checked_tenant(uow: UnitOfWork, tenant_id: str | None) -> str:
     """Return the unit in which a command acts, if the account may act there."""
     unit = unit_code(tenant_id)
-    if not unit.isprintable() or not sees(uow.session, caller(), unit) or uow.session.get(Unit, unit) is None:
+    if not unit.isprintable() or not can_see_unit(uow.session, caller(), unit) or uow.session.get(Unit, unit) is None:
         raise NotAuthorized("`tenantId` must be the code of the service account's unit or of a unit below it.")
     return unit
 
@@ -35,7 +35,7 @@ def visible(uow: UnitOfWork) -> list[Condition]:
     return [Condition(field, sorted(values)) for field, values in limits.items() if values is not None]
 
 
-def find(uow: UnitOfWork, search: Callable[[Query], QueryResult[T]], kind: Kind, row_id: int) -> Hit[T]:
+def find(uow: UnitOfWork, search: Callable[[Query], QueryResult[T]], kind: KeyKind, row_id: int) -> Hit[T]:
     """Return one record. A record that the account cannot see gives the same error as a missing one."""
     hits = search(Query([Condition("id", [row_id]), *visible(uow)])).hits
     if not hits:

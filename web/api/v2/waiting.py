@@ -30,7 +30,7 @@ log = structlog.get_logger("web.api.v2.waiting")
 
 
 @dataclass(frozen=True, eq=False, slots=True)
-class Quota:
+class WaiterQuota:
     """How many requests of one kind can wait in a server process. Each of them keeps an idle thread."""
 
     per_account: int
@@ -38,13 +38,13 @@ class Quota:
 
 
 # The Python SDK opens at most 100 connections, and polls must leave some of them for its other calls.
-POLLS: Final = Quota(per_account=64, total=256)
-SURPLUS_POLLS: Final = Quota(per_account=16, total=64)
-RESULTS: Final = Quota(per_account=64, total=128)
+POLLS: Final = WaiterQuota(per_account=64, total=256)
+SURPLUS_POLLS: Final = WaiterQuota(per_account=16, total=64)
+RESULTS: Final = WaiterQuota(per_account=64, total=128)
 
 
 @dataclass(frozen=True, slots=True)
-class WantedJobs:
+class JobPollFilter:
     """The jobs that a poll asks for. None means that there is no restriction."""
 
     type: str
@@ -71,20 +71,20 @@ class Waiter:
     """A request that waits for jobs, or for the end of the instance with an ID."""
 
     account: int
-    quota: Quota
+    quota: WaiterQuota
     is_abandoned: Callable[[], bool]
-    wanted: WantedJobs | str | None = None
+    waiting_for: JobPollFilter | str | None = None
     woken: threading.Event = field(default_factory=threading.Event)
 
-    def wait(self, target: WantedJobs | str, deadline: float) -> bool:
+    def wait(self, target: JobPollFilter | str, deadline: float) -> bool:
         """Block until it is worth reading again. Return False after a timeout, a disconnect or a shutdown."""
         if (seconds := deadline - time.monotonic()) <= 0:
             return False
         self.woken.clear()
-        self.wanted = target
+        self.waiting_for = target
         with request.environ.get(WAITING, nullcontext)():
             woken = self.woken.wait(seconds)
-        self.wanted = None
+        self.waiting_for = None
         return woken and not self.is_abandoned()
 
 
@@ -138,8 +138,8 @@ class Watcher:
 
     def _ready(self, waiters: list[Waiter]) -> list[Waiter]:
         """Return the waiters whose jobs are available or whose instance has ended."""
-        targets = {waiter: waiter.wanted for waiter in waiters if not waiter.woken.is_set()}
-        polls = {waiter: target for waiter, target in targets.items() if isinstance(target, WantedJobs)}
+        targets = {waiter: waiter.waiting_for for waiter in waiters if not waiter.woken.is_set()}
+        polls = {waiter: target for waiter, target in targets.items() if isinstance(target, JobPollFilter)}
         awaited_instances = {waiter: target for waiter, target in targets.items() if isinstance(target, str)}
         with self._engine.reading() as read:
             available = read.jobs.count_available({target.type for target in polls.values()}) if polls else {}
@@ -151,12 +151,12 @@ class Watcher:
 
 
 @contextmanager
-def result_place() -> Iterator[Waiter]:
+def reserve_result_waiter() -> Iterator[Waiter]:
     """Reserve a slot for waiting until an instance ends.
 
     Enter this block before starting the instance, because clients repeat the request after a 503.
     """
-    with _place(RESULTS) as waiter:
+    with _reserve_waiter(RESULTS) as waiter:
         if waiter is None:
             raise ApiProblem(
                 HTTPStatus.SERVICE_UNAVAILABLE,
@@ -168,16 +168,16 @@ def result_place() -> Iterator[Waiter]:
         yield waiter
 
 
-def poll(wanted: WantedJobs, deadline: float, lease: Callable[[], list[T]]) -> list[T]:
+def poll(wanted_jobs: JobPollFilter, deadline: float, lease: Callable[[], list[T]]) -> list[T]:
     """Wait until `lease` returns jobs, or until the deadline.
 
     A surplus poll waits briefly or not at all. It is never refused, because a 503 makes an SDK throttle all its calls.
     """
     for quota, until in ((POLLS, deadline), (SURPLUS_POLLS, min(deadline, time.monotonic() + SURPLUS_PAUSE))):
-        with _place(quota) as waiter:
+        with _reserve_waiter(quota) as waiter:
             if waiter is None:
                 continue
-            while waiter.wait(wanted, until):
+            while waiter.wait(wanted_jobs, until):
                 reauthenticate()
                 if jobs := lease():
                     return jobs
@@ -185,7 +185,7 @@ def poll(wanted: WantedJobs, deadline: float, lease: Callable[[], list[T]]) -> l
     return []
 
 
-def _place(quota: Quota) -> AbstractContextManager[Waiter | None]:
+def _reserve_waiter(quota: WaiterQuota) -> AbstractContextManager[Waiter | None]:
     watcher: Watcher = current_app.extensions.setdefault(EXTENSION, Watcher(composition().engine))
     return watcher.watching(Waiter(caller().id, quota, abandonment_check()))
 

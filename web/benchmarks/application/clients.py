@@ -10,7 +10,7 @@ from http import HTTPStatus
 from statistics import fmean
 
 from web.benchmarks.engine.completion import COMMENT
-from web.benchmarks.served import Browser, NotServed, Server
+from web.benchmarks.served import Browser, NotServed, RunningServer
 from web.benchmarks.timing import percentile
 
 
@@ -30,7 +30,7 @@ class Side:
     previous step is done, because its tasks do not exist before then.
     """
 
-    server: Server
+    server: RunningServer
     steps: Sequence[Callable[[], list[Client]]]
     seconds: float = 0
     answers: list[float] = field(default_factory=list)  # response times in ms

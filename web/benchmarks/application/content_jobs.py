@@ -15,22 +15,22 @@ from typing import Final
 import orjson
 
 from engine import ProcessEngine
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Act, Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import TimedAction, Timings
 from web.benchmarks.workloads.content_plans import FRAME, objects
 from workflows.plans.content.checks.findings import findings_of
 from workflows.plans.content.objects.kinds import Body, Project
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.summaries import summaries
-from workflows.plans.content.similarity.across_plans import Sited
-from workflows.plans.content.similarity.duplicate_search import Question, Seeker, order_search
-from workflows.plans.content.similarity.similar_pairs import pairs_in
-from workflows.plans.documents.forms import filled, laid_out, printed_book
+from workflows.plans.content.projects.summaries import summarise_projects
+from workflows.plans.content.similarity.across_plans import LocatedProject
+from workflows.plans.content.similarity.duplicate_search import DuplicateQuery, DuplicateSearchRunner, request_search
+from workflows.plans.content.similarity.similar_pairs import find_similar_pairs
+from workflows.plans.documents.forms import fill_forms, lay_out_book, render_book
 from workflows.plans.documents.rendering.filled_forms import Imprint
 from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions.lifecycle import get_document
 
 _IMPRINT: Final = Imprint(
@@ -41,11 +41,11 @@ _IMPRINT: Final = Imprint(
     code="ab12",
     address="https://plans.example/check/ab12",
 )
-_BARE: Final = """#let forms = json(bytes(sys.inputs.forms))
+_BASELINE_FORMS_TEMPLATE: Final = """#let forms = json(bytes(sys.inputs.forms))
 #set text(font: forms.fonts, size: 8pt, lang: "th")
 #for sheet in forms.sheets { for one in sheet.tables { for row in one.rows { par(row.map(c => c.text).join(" ")) } } }
 """
-_BARE_BOOK: Final = """#let forms = json(bytes(sys.inputs.forms))
+_BASELINE_BOOK_TEMPLATE: Final = """#let forms = json(bytes(sys.inputs.forms))
 #set text(font: forms.fonts, size: 10.5pt, lang: "th")
 #let sheets = forms.book.appendices.map(it => it.sheets).flatten()
 #let entries = forms.book.passages.filter(it => it.at("level", default: 0) in (1, 2, 3)) + forms.book.appendices
@@ -56,26 +56,40 @@ _BARE_BOOK: Final = """#let forms = json(bytes(sys.inputs.forms))
 """
 
 
-def jobs(run: Run) -> Iterator[Row]:
+def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure each computation alternately with its baseline."""
     few, many, printed = run.size((2_000, 10_000, 500), (20, 40, 2))
     items = list(objects(few, chapters=0))
     file = _file(items)
-    yield from _rows(run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5)
+    yield from _measure_rows(
+        run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5
+    )
     for name, sample, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
-        yield from _rows(run, name, partial(_pairs, sample), partial(_same_names, sample), rounds)
+        yield from _measure_rows(
+            run, name, partial(_count_similar_pairs, sample), partial(_count_distinct_projects, sample), rounds
+        )
     file = _file(list(objects(printed, chapters=0)))
-    yield from _rows(run, "pdf", partial(_pdf, file, Style()), partial(_pdf, file, Style(source=_BARE)), 1)
+    yield from _measure_rows(
+        run,
+        "pdf",
+        partial(_pdf, file, DocumentStyle()),
+        partial(_pdf, file, DocumentStyle(source=_BASELINE_FORMS_TEMPLATE)),
+        1,
+    )
     if not run.quick:
-        yield from _rows(run, "pdf-with-briefs", partial(_pdf, file, Style(), briefs=True), None, 1)
+        yield from _measure_rows(run, "pdf-with-briefs", partial(_pdf, file, DocumentStyle(), briefs=True), None, 1)
     file = _file(list(objects(*run.size((150, 60), (1, 1)))))
-    yield from _rows(run, "book", partial(printed_book, file, _IMPRINT, Style()), partial(_bare_book, file), 1)
+    yield from _measure_rows(
+        run, "book", partial(render_book, file, _IMPRINT, DocumentStyle()), partial(_baseline_book, file), 1
+    )
 
 
-def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
+def measure_duplicate_search(run: BenchmarkRun, engine: ProcessEngine, plan_key: str) -> Iterator[Measurement]:
     """Measure the duplicate search from request to stored result. A quarter of the projects are the province's."""
     items = list(objects(run.size(2_000, 20), chapters=0))
-    projects = [Sited.of(FRAME.unit, summary) for summary in summaries(orjson.loads(_file(items))["objects"])]
+    projects = [
+        LocatedProject.of(FRAME.unit, summary) for summary in summarise_projects(orjson.loads(_file(items))["objects"])
+    ]
     own_count = len(projects) // 4
     rotations = count()
 
@@ -83,15 +97,17 @@ def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
         others = deque(projects[own_count:])
         others.rotate(next(rotations))  # An identical request would reuse the stored result.
         with engine.unit_of_work() as uow:
-            order_search(uow, Question.of(get_document(uow.session, plan_key).id, projects[:own_count], others))
-        return Seeker(engine).seek_due()
+            request_search(uow, DuplicateQuery.of(get_document(uow.session, plan_key).id, projects[:own_count], others))
+        return DuplicateSearchRunner(engine).seek_due()
 
-    yield from _rows(run, "duplicates", job, partial(_same_names, items), 3)
+    yield from _measure_rows(run, "duplicates", job, partial(_count_distinct_projects, items), 3)
 
 
-def _rows(run: Run, name: str, product: Act, baseline: Act | None, rounds: int) -> Iterator[Row]:
-    product_times = Times(clock=_with_children)
-    baseline_times = Times(clock=_with_children)
+def _measure_rows(
+    run: BenchmarkRun, name: str, product: TimedAction, baseline: TimedAction | None, rounds: int
+) -> Iterator[Measurement]:
+    product_times = Timings(clock=_cpu_time_with_children)
+    baseline_times = Timings(clock=_cpu_time_with_children)
     for _ in range(run.size(rounds, 1)):
         with run.profiled():
             product_times.take(product)
@@ -101,27 +117,27 @@ def _rows(run: Run, name: str, product: Act, baseline: Act | None, rounds: int) 
     yield run.row(f"content/{name}/cpu", product_times.median_cpu, baseline and baseline_times.median_cpu)
 
 
-def _with_children() -> int:
+def _cpu_time_with_children() -> int:
     used = os.times()
     return time.process_time_ns() + int((used.children_user + used.children_system) * 1e9)
 
 
-def _pairs(items: Sequence[Item[Body]]) -> int:
-    return len(list(pairs_in(Content(FRAME, items))))
+def _count_similar_pairs(items: Sequence[Item[Body]]) -> int:
+    return len(list(find_similar_pairs(Content(FRAME, items))))
 
 
-def _same_names(items: Sequence[Item[Body]]) -> int:
+def _count_distinct_projects(items: Sequence[Item[Body]]) -> int:
     return len({(node.body.name, node.body.places) for node in items if isinstance(node.body, Project)})
 
 
-def _pdf(file: bytes, style: Style, *, briefs: bool = False) -> bytes:
-    forms = filled(file, _IMPRINT, style)
+def _pdf(file: bytes, style: DocumentStyle, *, briefs: bool = False) -> bytes:
+    forms = fill_forms(file, _IMPRINT, style)
     return as_pdf(forms if briefs else replace(forms, briefs=[]), style, file)
 
 
-def _bare_book(file: bytes) -> bytes:
-    style = Style(source=_BARE_BOOK)
-    return as_pdf_book(laid_out(file, _IMPRINT, style), style, file)[0]
+def _baseline_book(file: bytes) -> bytes:
+    style = DocumentStyle(source=_BASELINE_BOOK_TEMPLATE)
+    return as_pdf_book(lay_out_book(file, _IMPRINT, style), style, file)[0]
 
 
 def _file(items: Sequence[Item[Body]]) -> bytes:

@@ -10,40 +10,40 @@ from urllib.parse import urlencode
 
 import orjson
 
-from web.benchmarks.served import Answer, Browser, NotServed
-from web.benchmarks.timing import Act
+from web.benchmarks.served import Browser, HttpResponse, NotServed
+from web.benchmarks.timing import TimedAction
 from web.benchmarks.workloads import content_plans as plans
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.grid import table_of
 from workflows.plans.content.objects.codec import dumps, plain
 
 
-class Writer:
+class ContentEditor:
     """A simulated user of the content pages.
 
-    A method that returns an `Act` has already opened the page and prepared the input. The returned function sends the
+    A method that returns an `TimedAction` has already opened the page and prepared the input. The returned function sends the
     request that the user waits for, so that only this request is timed.
     """
 
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
-        self.dice = random.Random(2576)  # noqa: S311 - no secret
+        self.rng = random.Random(2576)  # noqa: S311 - no secret
 
-    def open(self, path: str, shows: str, **query: str) -> None:
+    def open(self, path: str, expected_text: str, **query: str) -> None:
         """Request a page, and check that it contains the expected text."""
-        _ensure(self._browser.get(f"{path}?{urlencode(query)}"), path, shows)
+        _checked_text(self._browser.get(f"{path}?{urlencode(query)}"), path, expected_text)
 
     def begin(self, plan: str) -> None:
         """Start a plan from last year's plan, and open its workspace."""
         response = self._browser.post(f"/plans/{plan}/content/begin", {"from": "last_year"})
         self.open(response.location, "data-unseen")
 
-    def fix_all(self, plan: str, cause: str, column: str, value: str) -> Act:
+    def fix_all(self, plan: str, cause: str, column: str, value: str) -> TimedAction:
         """Enter one value for all findings of a cause. The returned action saves it and opens the remaining causes."""
         import lxml.html
 
         path = f"/plans/{plan}/findings/fix?cause={cause}"
-        page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="seen"'))
+        page = lxml.html.fromstring(_checked_text(self._browser.get(path), path, 'name="seen"'))
         form = {"seen": str(page.xpath("//*[@name='seen']/@value")[0]), "all": "on", f"shared:{column}": value}
         return lambda: self.open(self._browser.post(path, form).location, "data-cause")
 
@@ -51,21 +51,21 @@ class Writer:
         """Return the initial field values of the form at a path."""
         import lxml.html
 
-        page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="base"'))
+        page = lxml.html.fromstring(_checked_text(self._browser.get(path), path, 'name="base"'))
         base: dict[str, str] = orjson.loads(str(page.xpath("//form[@action=$to]//*[@name='base']/@value", to=path)[0]))
         return base
 
-    def rename(self, path: str) -> Act:
+    def rename(self, path: str) -> TimedAction:
         """Type another name for a project."""
         base = self.form(path)
-        return partial(self._save, path, base, {"name": plans.name(self.dice)}, '"clashes":""')
+        return partial(self._save, path, base, {"name": plans.random_project_name(self.rng)}, '"clashes":""')
 
-    def write(self, path: str) -> Act:
+    def write(self, path: str) -> TimedAction:
         """Type into a paragraph of a chapter."""
         base = self.form(path)
         return partial(self._save, path, base, self._rewritten(base, 1), '"clashes":""')
 
-    def write_late(self, path: str, paragraphs: int) -> Act:
+    def write_late(self, path: str, paragraphs: int) -> TimedAction:
         """Edit `paragraphs` paragraphs that another window has changed in the meantime, and one more."""
         base = self.form(path)
         self._save(path, base, self._rewritten(base, paragraphs), '"clashes":""')
@@ -75,19 +75,19 @@ class Writer:
         """Append a table of project names and amounts to a chapter."""
         base = self.form(path)
         cells = [
-            [plans.name(self.dice), *(f"{self.dice.randrange(10**7):,}" for _ in range(columns - 1))]
+            [plans.random_project_name(self.rng), *(f"{self.rng.randrange(10**7):,}" for _ in range(columns - 1))]
             for _ in range(rows)
         ]
         table = plain(Block(id="table", kind=BlockKind.TABLE, table=table_of(cells)))
         self._save(path, base, {"blocks": dumps([*orjson.loads(base["blocks"]), table])}, '"clashes":""')
 
-    def write_cells(self, path: str) -> list[Act]:
+    def write_cells(self, path: str) -> list[TimedAction]:
         """Edit different cells of the chapter's last table in two windows, and return both saves."""
         base = self.form(path)
-        saves: list[Act] = []
+        saves: list[TimedAction] = []
         for column in (1, 2):
             blocks = orjson.loads(base["blocks"])
-            self.dice.choice(blocks[-1]["table"]["rows"])["cells"][column]["blocks"][0]["runs"][0]["text"] += "0"
+            self.rng.choice(blocks[-1]["table"]["rows"])["cells"][column]["blocks"][0]["runs"][0]["text"] += "0"
             saves.append(partial(self._save, path, base, {"blocks": dumps(blocks)}, '"clashes":""'))
         return saves
 
@@ -95,16 +95,16 @@ class Writer:
         blocks = orjson.loads(base["blocks"])
         for block in blocks[:paragraphs]:
             old = block["runs"][0]["text"]
-            middle = f"{plans.text(self.dice, 30)}{self.dice.randrange(10**6)}"
-            block["runs"] = [{"text": f"{plans.text(self.dice, 20)}{old[20:110]}{middle}{old[150:260]}"}]
+            middle = f"{plans.random_text(self.rng, 30)}{self.rng.randrange(10**6)}"
+            block["runs"] = [{"text": f"{plans.random_text(self.rng, 20)}{old[20:110]}{middle}{old[150:260]}"}]
         return {"blocks": orjson.dumps(blocks).decode()}
 
     def _save(self, path: str, base: Mapping[str, str], changes: Mapping[str, str], expected_text: str) -> None:
         fields = {**base, **changes, "base": orjson.dumps(base).decode()}
-        _ensure(self._browser.post_by_script(path, fields), path, expected_text)
+        _checked_text(self._browser.post_by_script(path, fields), path, expected_text)
 
 
-def _ensure(response: Answer, path: str, expected_text: str) -> str:
+def _checked_text(response: HttpResponse, path: str, expected_text: str) -> str:
     if response.status != HTTPStatus.OK or expected_text not in response.text:
         raise NotServed(
             f"Expected {expected_text!r} at {path}, but the answer was {response.status}: {response.text[:200]}"

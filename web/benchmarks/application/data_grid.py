@@ -15,29 +15,29 @@ import lxml.html
 
 from engine import SYSTEM, SystemClock
 from web.benchmarks.application.inbox import signed_in
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Answer, NotServed
-from web.benchmarks.timing import Times
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import HttpResponse, NotServed
+from web.benchmarks.timing import Timings
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.content_plans import UNIT
 from web.benchmarks.workloads.country import ROLES
 from web.benchmarks.workloads.country_people import populate
 from workflows.core.calendar import day_of
-from workflows.data.observations import Observation, Origin
-from workflows.data.periods import PeriodKind, containing, shifted
+from workflows.data.observations import Observation, ObservationOrigin
+from workflows.data.periods import PeriodKind, period_containing, shift_period
 from workflows.data.recording import record
 from workflows.data.states import Channel
 from workflows.install import open_engine
 from workflows.organization.assignees import DATA_UPDATE
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Let measures expire, and answer the task that the worker opens for them."""
     rows, months = run.size((60, 25), (2, 6))
     with run.database() as url:
         person, task = _open_task(url, rows, months)
-        settle(url)
+        run_maintenance(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
             path = f"/tasks/{task}"
@@ -51,9 +51,9 @@ def measure(run: Run) -> Iterator[Row]:
                 cells = {name: f"{1_000 + index + version:,}" for index, name in enumerate(names)}
                 return cells | {"v:source": "ทะเบียนของหน่วยงาน", "draft_version": str(version)}
 
-            saving = Times()
-            opening = Times()
-            sending = Times()
+            saving = Timings()
+            opening = Timings()
+            sending = Timings()
             for _ in range(run.size(40, 1)):
                 saving.take(lambda: text_of(browser.post(f"{path}/draft", fields())))
                 opening.take(lambda: text_of(browser.get(path)))
@@ -67,19 +67,22 @@ def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
     with closing(open_engine(url, clock=SystemClock())) as engine:
         with engine.unit_of_work() as uow:
             people = populate(uow.session.connection(), uow.now)
-            last = shifted(containing(day_of(uow.now), PeriodKind.MONTH), PeriodKind.MONTH, -months - 1)
+            last = shift_period(period_containing(day_of(uow.now), PeriodKind.MONTH), PeriodKind.MONTH, -months - 1)
             values = [
                 Observation(period, Decimal(1_000), f"ผลผลิตชนิดที่ {index}", "ตัน", UNIT)
                 for index in range(rows)
-                for period in (shifted(last, PeriodKind.MONTH, -1), last)  # One month alone is not a monthly series.
+                for period in (
+                    shift_period(last, PeriodKind.MONTH, -1),
+                    last,
+                )  # One month alone is not a monthly series.
             ]
-            record(uow.session, UNIT, values, Origin(Channel.MANUAL), actor=SYSTEM, now=uow.now)
+            record(uow.session, UNIT, values, ObservationOrigin(Channel.MANUAL), actor=SYSTEM, now=uow.now)
         engine.run_due()
         return people[ROLES["planner"]][0], engine.tasks(process_id=DATA_UPDATE)[0].id
 
 
-def text_of(answer: Answer, expected: HTTPStatus = HTTPStatus.OK) -> str:
+def text_of(response: HttpResponse, expected: HTTPStatus = HTTPStatus.OK) -> str:
     """Return the body of a response, or raise `NotServed` if it has another status."""
-    if answer.status != expected:
-        raise NotServed(f"Expected the status {expected.value}, but it was {answer.status}.")
-    return answer.text
+    if response.status != expected:
+        raise NotServed(f"Expected the status {expected.value}, but it was {response.status}.")
+    return response.text

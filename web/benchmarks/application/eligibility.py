@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import alternate
-from workflows.budget.action_plans.rules.checks import checks_by
-from workflows.budget.action_plans.rules.versions import Tables
+from workflows.budget.action_plans.rules.checks import check_projects
+from workflows.budget.action_plans.rules.versions import RuleTables
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
@@ -19,7 +19,7 @@ from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import Money
 from workflows.processes import definitions
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import Table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 _YEAR: Final = 2028
 _FRAME: Final = Frame(
@@ -27,16 +27,18 @@ _FRAME: Final = Frame(
 )
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Compile the tables again for each pass, which bypasses the cache. No database is used."""
     if run.store.name != "sqlite":
         return
     content = Content(_FRAME, _projects(run.size(2_000, 20)))
     files = definitions.bundle(ACTION_PLAN)
     keys = definitions.TABLES[ACTION_PLAN]
-    versions = [Tables(1, *(Table(key, files[f"{key}.dmn"]) for key in keys)) for _ in range(run.size(8, 2))]
-    passes = (partial(checks_by, tables, content) for tables in versions)
-    times = alternate({"product": passes}, slice_of=1, warm_up=1, around={"product": run.profiled})
+    versions = [
+        RuleTables(1, *(CompiledDecisionTable(key, files[f"{key}.dmn"]) for key in keys)) for _ in range(run.size(8, 2))
+    ]
+    passes = (partial(check_projects, tables, content) for tables in versions)
+    times = alternate({"product": passes}, slice_size=1, warm_up=1, around={"product": run.profiled})
     yield run.row("eligibility", times["product"].median)
 
 

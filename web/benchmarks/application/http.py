@@ -18,12 +18,12 @@ from typing import TYPE_CHECKING, Final
 
 from engine import Actor, SystemClock
 from web.benchmarks.application.clients import Client, Side, complete, take_turns
-from web.benchmarks.baselines.approvals import ApprovalFloor
+from web.benchmarks.baselines.approvals import ApprovalBaseline
 from web.benchmarks.baselines.flask_app import TABLES
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Browser, InProcess, Server, in_this_process, product, serving
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import Browser, InProcessBrowser, RunningServer, in_this_process, serve_module, serve_product
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation
 from web.organization.accounts import service
 from web.organization.accounts.credentials.password_hashing import hash_password
@@ -37,32 +37,32 @@ CLIENTS: Final = 4
 _PASSWORD: Final = "วัดความเร็ว หนึ่งจังหวัด"  # noqa: S105 - of a database that is thrown away
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure both applications with 4 clients and then with one. When profiling, use one client in this process."""
     if run.profile is not None:
         yield from _in_this_process(run)
         return
-    application, baseline = _measure(run, clients=CLIENTS, runs=run.size(300, 24), slice_of=run.size(15, 3))
+    application, baseline = _measure(run, clients=CLIENTS, instance_count=run.size(300, 24), slice_of=run.size(15, 3))
     yield run.row("http", application.rate, baseline.rate, "1/s")
     yield run.row("http/p95", application.p95, baseline.p95)
     yield run.row("http/cpu", application.cpu_each, baseline.cpu_each)
-    application, baseline = _measure(run, clients=1, runs=run.size(100, 8), slice_of=run.size(20, 4))
+    application, baseline = _measure(run, clients=1, instance_count=run.size(100, 8), slice_of=run.size(20, 4))
     yield run.row("http/one-client", application.rate, baseline.rate, "1/s")
 
 
-def _measure(run: Run, *, clients: int, runs: int, slice_of: int) -> tuple[Side, Side]:
+def _measure(run: BenchmarkRun, *, clients: int, instance_count: int, slice_of: int) -> tuple[Side, Side]:
     provinces = installation.province_codes()[:clients]
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
-        product_side(url, provinces, runs) as application,
-        bare_side(baseline_url, provinces, runs) as baseline,
+        product_side(url, provinces, instance_count) as application,
+        baseline_side(baseline_url, provinces, instance_count) as baseline,
     ):
         take_turns((application, baseline), slice_of=slice_of, warm_up=run.size(5, 1))
         return application, baseline
 
 
-def _in_this_process(run: Run) -> Iterator[Row]:
+def _in_this_process(run: BenchmarkRun) -> Iterator[Measurement]:
     """Complete tasks without a server, so that the profiler sees the web application's code."""
     province = installation.province_codes()[0]
     with (
@@ -72,9 +72,9 @@ def _in_this_process(run: Run) -> Iterator[Row]:
     ):
         prepare(engine, [province], run.size(200, 40))
         person = installation.planner(province)
-        browser = InProcess(0, client=client)
+        browser = InProcessBrowser(0, client=client)
         browser.sign_in(person.id.lower(), _PASSWORD)
-        times = Times()
+        times = Timings()
         for task in _open_tasks(engine, person.capacity, 1_000):
             with run.profiled():
                 times.take(partial(complete, browser, task))
@@ -89,7 +89,7 @@ def product_side(
     """Serve the product with waiting instances in these provinces. Their steps are drafting and then signing."""
     with installation.installed(url, "bench-approval") as engine:
         prepare(engine, provinces, instance_count)
-        with product(url, processes=processes, threads=THREADS) as server, ExitStack() as connections:
+        with serve_product(url, processes=processes, threads=THREADS) as server, ExitStack() as connections:
 
             def clients(role: str, person: Callable[[str], Actor]) -> list[Client]:
                 return [
@@ -108,16 +108,18 @@ def product_side(
 
 
 @contextmanager
-def bare_side(url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES) -> Iterator[Side]:
+def baseline_side(
+    url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES
+) -> Iterator[Side]:
     """Serve the baseline application with the same workload as `product_side`."""
-    with closing(ApprovalFloor(url)) as approvals:
-        approvals.floor.script(TABLES)
+    with closing(ApprovalBaseline(url)) as approvals:
+        approvals.connection.script(TABLES)
         for province in provinces:
             for role in ("planner", "governor"):
-                approvals.floor.execute(
+                approvals.connection.execute(
                     "INSERT INTO bare_person VALUES (?, ?)", (f"{role}@{province}", f"{role} {province}")
                 )
-                approvals.floor.execute(
+                approvals.connection.execute(
                     "INSERT INTO bare_holding VALUES (?, ?)", (f"{role}@{province}", f"{role}@{province}")
                 )
         for number in range(instance_count):
@@ -132,7 +134,7 @@ def bare_side(url: str, provinces: Sequence[str], instance_count: int, *, proces
             "--threads",
             str(THREADS),
         )
-        with serving(module, {}, "/sign-in", processes=processes) as server, ExitStack() as connections:
+        with serve_module(module, {}, "/sign-in", processes=processes) as server, ExitStack() as connections:
 
             def clients(role: str) -> list[Client]:
                 return [
@@ -146,24 +148,24 @@ def bare_side(url: str, provinces: Sequence[str], instance_count: int, *, proces
             yield Side(server, [partial(clients, "planner"), partial(clients, "governor")])
 
 
-def prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
+def prepare(engine: ProcessEngine, provinces: Sequence[str], instance_count: int) -> None:
     """Create accounts for the provinces' planners and governors, and start the instances across the provinces."""
     password_hash = hash_password(_PASSWORD)
     now = SystemClock().now()
     with engine.unit_of_work() as uow:
-        for province in places:
+        for province in provinces:
             for person in (installation.planner(province).id, installation.governor(province).id):
                 service.create_account(
                     uow.session, person_id=person, login=person.lower(), password_hash=password_hash, now=now
                 )
-    for number in range(runs):
-        province = places[number % len(places)]
+    for number in range(instance_count):
+        province = provinces[number % len(provinces)]
         engine.start("bench-approval", installation.offices(province), f"bench:http:{number}")
 
 
-def signed_in(server: Server, lines: ExitStack, login: str) -> Browser:
+def signed_in(server: RunningServer, connections: ExitStack, login: str) -> Browser:
     """Return a signed-in browser that the exit stack closes, because a stopping server waits for open connections."""
-    browser = lines.enter_context(closing(Browser(server.port)))
+    browser = connections.enter_context(closing(Browser(server.port)))
     browser.sign_in(login, _PASSWORD)
     return browser
 

@@ -18,12 +18,12 @@ from typing import Final
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from engine import TaskList
-from web.benchmarks.baselines.task_lists import InboxFloor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Browser, InProcess, NotServed, in_this_process, product
-from web.benchmarks.timing import Clock, Times
-from web.benchmarks.workloads.country import ROLES, filled
+from web.benchmarks.baselines.task_lists import InboxBaseline
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import Browser, InProcessBrowser, NotServed, in_this_process, serve_product
+from web.benchmarks.timing import CpuClock, Timings
+from web.benchmarks.workloads.country import ROLES, get_country_database
 from web.benchmarks.workloads.country_people import PASSWORD
 from web.core.text.formatting import Urgency
 
@@ -35,40 +35,40 @@ _FILTERS: Final[dict[str, dict[str, str]]] = {
     "text-of-step": {"q": "ลงนาม"},
     "text-and-due": {"q": "แผนพัฒนา", "due": Urgency.OVERDUE.value},
 }
-_SECOND: Final = "second-page"
+_SECOND_PAGE: Final = "second-page"
 
 
-MOST: Final[dict[str, Callable[[Times], float]]] = {
+EXTRA_STATISTICS: Final[dict[str, Callable[[Timings], float]]] = {
     "/quiet": lambda times: times.quiet,
     "/cpu": lambda times: times.median_cpu,
 }
 """Further statistics by row suffix. For each, the maximum over all rows is reported."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Request every page in random order, each followed by its baseline query."""
-    country = filled(run)
+    country = get_country_database(run)
     with (
         signed_in(run, country.url, country.logins(run)) as (browsers, clock),
-        closing(InboxFloor(country.url)) as baseline,
+        closing(InboxBaseline(country.url)) as baseline,
     ):
-        times: dict[str, dict[str, Times]] = {}
+        times: dict[str, dict[str, Timings]] = {}
         pages = list(_pages(browsers))
         order = pages * run.size(25, 1)  # Four users give a hundred responses for each row.
         random.Random(2572).shuffle(order)  # noqa: S311 - no secret
         # Warm up: the first request compiles statements and templates.
         for request in run.size(pages, pages[:1]):
-            page(browsers[request.role], request.which, request.query)
+            fetch_inbox_page(browsers[request.role], request.which, request.query)
         for request in order:
-            sides = times.setdefault(request.row, {"product": Times(clock=clock), "floor": Times()})
+            sides = times.setdefault(request.row, {"product": Timings(clock=clock), "floor": Timings()})
             with run.profiled():
-                sides["product"].take(partial(page, browsers[request.role], request.which, request.query))
+                sides["product"].take(partial(fetch_inbox_page, browsers[request.role], request.which, request.query))
             person = country.person(request.role)
             sides["floor"].take(partial(baseline.page, request.which, person, ROLES[request.role], request.query))
     rows = [run.row(name, times[name]["product"].p95, times[name]["floor"].p95) for name in sorted(times)]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("inbox", slowest.value, slowest.floor)
-    for suffix, statistic in MOST.items():
+    for suffix, statistic in EXTRA_STATISTICS.items():
         product_value, baseline_value = max(
             (statistic(sides["product"]), statistic(sides["floor"])) for sides in times.values()
         )
@@ -78,20 +78,20 @@ def measure(run: Run) -> Iterator[Row]:
 
 
 @contextmanager
-def signed_in(run: Run, url: str, logins: Mapping[str, str]) -> Iterator[tuple[dict[str, Browser], Clock]]:
+def signed_in(run: BenchmarkRun, url: str, logins: Mapping[str, str]) -> Iterator[tuple[dict[str, Browser], CpuClock]]:
     """Serve a database and sign in one person for each role. When profiling, serve it in this process.
 
     Yield the browsers by role, and a clock for the CPU time of the process that serves them.
     """
-    clock: Clock = time.process_time_ns
+    clock: CpuClock = time.process_time_ns
     with ExitStack() as stack:
         if run.profile is None:
-            server = stack.enter_context(product(url, processes=1))
+            server = stack.enter_context(serve_product(url, processes=1))
             browsers: dict[str, Browser] = {role: Browser(server.port) for role in logins}
             clock = server.cpu
         else:
             client = stack.enter_context(in_this_process(url))
-            browsers = {role: InProcess(0, client=client) for role in logins}
+            browsers = {role: InProcessBrowser(0, client=client) for role in logins}
             run.notes.append("pages were asked for in this process, for the profile: their figures are without HTTP")
         for role, browser in browsers.items():
             stack.callback(browser.close)
@@ -100,7 +100,7 @@ def signed_in(run: Run, url: str, logins: Mapping[str, str]) -> Iterator[tuple[d
 
 
 @dataclass(frozen=True, slots=True)
-class _Page:
+class _PageRequest:
     """A request for an inbox page by one role, and the result row that it counts towards."""
 
     row: str
@@ -109,32 +109,32 @@ class _Page:
     query: dict[str, str]
 
 
-def _pages(browsers: dict[str, Browser]) -> Iterator[_Page]:
+def _pages(browsers: dict[str, Browser]) -> Iterator[_PageRequest]:
     for role, browser in browsers.items():
         for task_list in TaskList:
             for name, query in _FILTERS.items():
-                yield _Page("/".join(filter(None, ("inbox", task_list.value, name))), role, task_list, query)
-            next_query = _next_of(browser, task_list)
+                yield _PageRequest("/".join(filter(None, ("inbox", task_list.value, name))), role, task_list, query)
+            next_query = _second_page_query(browser, task_list)
             if next_query is not None:
-                yield _Page(f"inbox/{task_list.value}/{_SECOND}", role, task_list, next_query)
+                yield _PageRequest(f"inbox/{task_list.value}/{_SECOND_PAGE}", role, task_list, next_query)
 
 
-def _next_of(browser: Browser, task_list: TaskList) -> dict[str, str] | None:
+def _second_page_query(browser: Browser, task_list: TaskList) -> dict[str, str] | None:
     """Return the query parameters of a list's second page, or None if the list has only one page."""
     import lxml.html
 
-    document = lxml.html.fromstring(page(browser, task_list, {}))
+    document = lxml.html.fromstring(fetch_inbox_page(browser, task_list, {}))
     links = document.xpath('//a[@rel="next"]/@href')
     return dict(parse_qsl(urlsplit(str(links[0])).query)) if links else None
 
 
-def page(browser: Browser, which: TaskList, query: dict[str, str]) -> str:
+def fetch_inbox_page(browser: Browser, task_list: TaskList, query: dict[str, str]) -> str:
     """Request a page of a task list, and return its HTML.
 
     Raises:
         NotServed: The response is not that list.
     """
-    response = browser.get("/tasks?" + urlencode({**query, "tab": which.value}))
-    if response.status != HTTPStatus.OK or f'name="tab" value="{which.value}"' not in response.text:
-        raise NotServed(f"Expected the list {which.value!r} with {query}, but the answer was {response.status}.")
+    response = browser.get("/tasks?" + urlencode({**query, "tab": task_list.value}))
+    if response.status != HTTPStatus.OK or f'name="tab" value="{task_list.value}"' not in response.text:
+        raise NotServed(f"Expected the list {task_list.value!r} with {query}, but the answer was {response.status}.")
     return response.text

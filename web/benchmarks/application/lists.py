@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Final
 
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
 from workflows.data.imports.reader import read_indicators
 from workflows.organization.staff_import.reader import read_staff
@@ -25,7 +25,7 @@ _DISTRICTS: Final = ("งาว", "เถิน", "แม่พริก", "แ�
 Cells = Iterator[Sequence[object]]
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Read each kind of list in both sizes, alternating with the baseline. No database is involved."""
     if run.store.name != "sqlite":
         return
@@ -35,21 +35,21 @@ def measure(run: Run) -> Iterator[Row]:
         ("lists/projects", read_projects, _projects),
         ("lists/indicators", read_indicators, _indicators),
     ):
-        small_times, large_times = (_read(run, read, _workbook(rows(count))) for count in (few, many))
+        small_times, large_times = (_time_reading(run, read, _workbook(rows(count))) for count in (few, many))
         yield run.row(f"{name}/{_FEW}", *small_times)
         yield run.row(name, *large_times)
         growth = [large / small * few / many for large, small in zip(large_times, small_times, strict=True)]
         yield run.row(f"{name}/{_MANY}-to-{_FEW}", growth[0], growth[1], "x")
 
 
-def _read(run: Run, read: Callable[..., object], content: bytes) -> tuple[float, float]:
+def _time_reading(run: BenchmarkRun, read: Callable[..., object], content: bytes) -> tuple[float, float]:
     """Return the median CPU time of the product and of the baseline, in milliseconds."""
     count = run.size(7, 2)
     sides: dict[str, Work] = {
         "product": iter([partial(read, content, province="TH-52")] * count),
-        "floor": iter([partial(_cells, content)] * count),
+        "floor": iter([partial(_count_cells, content)] * count),
     }
-    times = alternate(sides, slice_of=1, warm_up=1, around={"product": run.profiled})
+    times = alternate(sides, slice_size=1, warm_up=1, around={"product": run.profiled})
     return times["product"].median_cpu, times["floor"].median_cpu
 
 
@@ -90,7 +90,7 @@ def _workbook(rows: Cells) -> bytes:
     return buffer.getvalue()
 
 
-def _cells(content: bytes) -> int:
+def _count_cells(content: bytes) -> int:
     from openpyxl import load_workbook
 
     book = load_workbook(io.BytesIO(content), read_only=True, data_only=True)

@@ -26,18 +26,18 @@ from sqlalchemy import Engine, func, select
 from engine import open_database
 from web.administration.operations.models import WorkerSign
 from web.benchmarks.application.clients import Side, take_turns
-from web.benchmarks.application.http import bare_side, product_side
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.application.http import baseline_side, product_side
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.served import NotServed
 from web.benchmarks.workloads import installation
 from web.core.config.settings_file import without_installation
 
 _MB: Final = 1e6
-_PATIENCE: Final = 60.0
+_STARTUP_TIMEOUT: Final = 60.0
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure the processes one after another."""
     instance_count = run.size(1_000, 24)
     province_codes = installation.province_codes()[:1]
@@ -45,43 +45,43 @@ def measure(run: Run) -> Iterator[Row]:
         run.database() as url,
         run.database(empty=True) as baseline_url,
         product_side(url, province_codes, instance_count, processes=1) as product,
-        bare_side(baseline_url, province_codes, instance_count, processes=1) as baseline,
+        baseline_side(baseline_url, province_codes, instance_count, processes=1) as baseline,
     ):
-        initial_megabytes = _after_some(product, baseline, run.size(100, 4))
+        initial_megabytes = _memory_after_completions(product, baseline, run.size(100, 4))
         take_turns((product, baseline), slice_of=run.size(100, 4), warm_up=0)
-        web = _resident(product)
-        web_baseline = _resident(baseline)
-        worker = worker_holds(url)
+        web = _resident_megabytes(product)
+        web_baseline = _resident_megabytes(baseline)
+        worker = measure_worker_memory(url)
     yield run.row("memory", max(web, worker), web_baseline, "MB")
     yield run.row("memory/web", web, web_baseline, "MB")
     yield run.row("memory/web-growth", web - initial_megabytes[0], unit="MB")
     yield run.row("memory/worker", worker, unit="MB")
-    samples = _completing(run)
+    samples = _sample_engine_memory(run)
     yield run.row("memory/growth", max(samples[-1], samples[-2]) - samples[0], unit="MB")
     yield run.row("memory/engine", samples[-1], unit="MB")
 
 
-def _after_some(product: Side, baseline: Side, count: int) -> tuple[float, float]:
+def _memory_after_completions(product: Side, baseline: Side, count: int) -> tuple[float, float]:
     """Complete `count` tasks on each server, and return the megabytes that each then uses."""
     for side in (product, baseline):
         side.work(side.steps[0](), count)
-    return _resident(product), _resident(baseline)
+    return _resident_megabytes(product), _resident_megabytes(baseline)
 
 
-def _resident(side: Side) -> float:
+def _resident_megabytes(side: Side) -> float:
     return max(psutil.Process(pid).memory_info().rss for pid in side.server.pids) / _MB
 
 
-def worker_holds(url: str) -> float:
+def measure_worker_memory(url: str) -> float:
     """Start a worker, wait for its first heartbeat, and return its resident memory in megabytes."""
     database = open_database(url)
     try:
-        with _running(url) as process:
-            deadline = time.monotonic() + _PATIENCE
-            while not _lives(database):
+        with _running_worker(url) as process:
+            deadline = time.monotonic() + _STARTUP_TIMEOUT
+            while not _has_heartbeat(database):
                 if process.poll() is not None or time.monotonic() > deadline:
                     raise NotServed(
-                        f"Expected a worker that tells within {_PATIENCE:.0f} s that it lives, but none did."
+                        f"Expected a worker that tells within {_STARTUP_TIMEOUT:.0f} s that it lives, but none did."
                     )
                 time.sleep(0.2)
             return float(psutil.Process(process.pid).memory_info().rss) / _MB
@@ -89,13 +89,13 @@ def worker_holds(url: str) -> float:
         database.dispose()
 
 
-def _lives(database: Engine) -> bool:
+def _has_heartbeat(database: Engine) -> bool:
     with database.connect() as connection:
         return connection.scalar(select(func.count()).select_from(WorkerSign)) != 0
 
 
 @contextmanager
-def _running(url: str) -> Iterator[subprocess.Popen[bytes]]:
+def _running_worker(url: str) -> Iterator[subprocess.Popen[bytes]]:
     with tempfile.TemporaryDirectory(prefix="saanphaen-bench-") as folder:
         settings = {
             "SAANPHAEN_DATABASE_URL": url,
@@ -116,7 +116,7 @@ def _running(url: str) -> Iterator[subprocess.Popen[bytes]]:
                 process.stdin.close()
 
 
-def _completing(run: Run) -> list[float]:
+def _sample_engine_memory(run: BenchmarkRun) -> list[float]:
     """Complete tasks in a subprocess, and return its memory samples in megabytes, starting after the warm-up."""
     warm_up, count = run.size((6_000, 20_000), (20, 80))
     with run.database() as url:

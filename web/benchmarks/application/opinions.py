@@ -16,27 +16,31 @@ from typing import Final
 
 from engine import SystemClock
 from web.benchmarks.application.inbox import signed_in
-from web.benchmarks.application.opinions_day import CAMPAIGNS, Drafter, made_up
-from web.benchmarks.application.opinions_sorting import copies_and_topics, flood, with_campaigns
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Act, Times
+from web.benchmarks.application.opinions_day import CAMPAIGNS, Drafter, generate_opinions
+from web.benchmarks.application.opinions_sorting import (
+    add_held_spam,
+    generate_campaign_opinions,
+    measure_classification,
+)
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import TimedAction, Timings
 from web.benchmarks.workloads import content_plans as plans
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.opinions_round import Hearings
-from web.participation.opinions.report_files import forms_of
+from web.participation.opinions.report_files import load_report_content
 from workflows.core.calendar import day_of
-from workflows.core.spreadsheets import Sheet, as_workbook
-from workflows.participation.opinions.answers.report import index_of
+from workflows.core.spreadsheets import ExportSheet, as_workbook
+from workflows.participation.opinions.answers.report import answer_row_index
 from workflows.participation.opinions.errors import OpinionsUnanswered, RoundNotOpen
-from workflows.participation.opinions.intake.importing import Fate, lines_of, take
-from workflows.participation.opinions.process.unanswered_check import tally
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.intake.importing import RowOutcome, import_opinions, import_rows_of
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import Style
-from workflows.plans.states import Way
+from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.states import OpinionChannel
 
 _FILTERS: Final = (
     {"way": "paper"},
@@ -47,43 +51,45 @@ _FILTERS: Final = (
 )
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Open consultations on three plans, and measure the work in their opinion registers."""
     large_count, day_count, projects, concurrent_count = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
     now = SystemClock().now()
     with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
-        day_plan = hearings.hear(made_up(day_count, min(projects, 25), now))
-        large_plan = hearings.hear(made_up(large_count, projects, now))
+        day_plan = hearings.hold_consultation(generate_opinions(day_count, min(projects, 25), now))
+        large_plan = hearings.hold_consultation(generate_opinions(large_count, projects, now))
         sizes = [(hearings.state_size(large_plan), hearings.state_size(day_plan))]
-        campaign_plan = hearings.hear(with_campaigns(large_count, now))
-        settle(url)
-        yield from copies_and_topics(run, hearings, campaign_plan)
-        flood(hearings, campaign_plan, 2 * large_count)
-        settle(url)
+        campaign_plan = hearings.hold_consultation(generate_campaign_opinions(large_count, now))
+        run_maintenance(url)
+        yield from measure_classification(run, hearings, campaign_plan)
+        add_held_spam(hearings, campaign_plan, 2 * large_count)
+        run_maintenance(url)
         with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
-            yield from _pages(
+            yield from _measure_pages(
                 run, Drafter(browsers["planner"], large_plan), large_plan, hearings.task(large_plan, "answer").id
             )
-            yield from _reading(run, Drafter(browsers["planner"], campaign_plan))
+            yield from _measure_moderation(run, Drafter(browsers["planner"], campaign_plan))
             drafter = Drafter(browsers["planner"], day_plan)
-            drafter.settle()
+            drafter.answer_all()
         hearings.do(day_plan, "answer")  # fails if the planner left an opinion unanswered
-        yield run.row("opinions/day", drafter.acts, unit="acts")
+        yield run.row("opinions/day", drafter.action_count, unit="acts")
         yield run.row("opinions/day/answers", drafter.answers, unit="answers")
-        yield from _import(run, hearings, large_plan, made_up(run.size(2_000, 20), projects, now))
-        unanswered, miscounted = _crowd_the_gate(hearings, large_plan, made_up(concurrent_count, projects, now))
+        yield from _measure_import(run, hearings, large_plan, generate_opinions(run.size(2_000, 20), projects, now))
+        unanswered, miscounted = _race_with_completion(
+            hearings, large_plan, generate_opinions(concurrent_count, projects, now)
+        )
         yield run.row("opinions/gate", unanswered, unit="opinions")
         yield run.row("opinions/gate/miscounted", miscounted, unit="opinions")
         sizes.append((hearings.state_size(large_plan), hearings.state_size(day_plan)))
-        yield from _report(run, hearings, url, large_plan)
+        yield from _measure_report(run, hearings, url, large_plan)
     yield run.row("opinions/state", *max(sizes, key=lambda pair: pair[0] / pair[1]), unit="bytes")
 
 
-def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
+def _measure_pages(run: BenchmarkRun, drafter: Drafter, plan: str, task: str) -> Iterator[Measurement]:
     drafter.sort_in_bulk()
-    campaign = drafter.found("//*[@data-opinion]//@href")[0]
+    campaign = drafter.find_all("//*[@data-opinion]//@href")[0]
     register = f"{drafter.desk}/register"
-    pages: dict[str, list[Act]] = {
+    pages: dict[str, list[TimedAction]] = {
         "desk": [partial(drafter.open, drafter.desk)],
         "register": [partial(drafter.open, register, page=page) for page in ("1", "100")],
         "filters": [partial(drafter.open, register, **criteria) for criteria in _FILTERS],
@@ -92,93 +98,95 @@ def _pages(run: Run, drafter: Drafter, plan: str, task: str) -> Iterator[Row]:
         "plan": [partial(drafter.open, f"/plans/{plan}", tab="consultations"), partial(drafter.open, f"/plans/{plan}")],
         "task": [partial(drafter.open, f"/tasks/{task}")],
     }
-    slowest = {name: _p95(run, actions) for name, actions in pages.items()}
+    slowest = {name: _measure_p95(run, actions) for name, actions in pages.items()}
     yield from (run.row(name, max(slowest.values())) for name in ("opinions", "opinions/list"))
     yield from (run.row(f"opinions/list/{name}", value) for name, value in slowest.items())
     drafter.open(campaign)
-    yield run.row("opinions/answer", _p95(run, [partial(drafter.answer, stay="1")]))
+    yield run.row("opinions/answer", _measure_p95(run, [partial(drafter.answer, stay="1")]))
 
 
-def _reading(run: Run, drafter: Drafter) -> Iterator[Row]:
+def _measure_moderation(run: BenchmarkRun, drafter: Drafter) -> Iterator[Measurement]:
     """Measure the sorting and moderation pages, and then the withholding of a flood of spam."""
     for page in ("sort", "copies", "release", "held"):
-        yield run.row(f"opinions/page/{page}", _p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
-    (burst_key,) = drafter.found("//*[@name='line']/@value")
+        yield run.row(f"opinions/page/{page}", _measure_p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
+    (burst_key,) = drafter.find_all("//*[@name='line']/@value")
     fields = {"line": burst_key, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
-    times = Times()
+    times = Timings()
     times.take(partial(drafter.send, ".//*[@id='judge']", (), **fields))
     drafter.open(f"{drafter.desk}/held")
-    assert not drafter.found("//@data-opinion")
+    assert not drafter.find_all("//@data-opinion")
     yield run.row("opinions/withhold", times.p95)
 
 
-def _import(run: Run, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> Iterator[Row]:
+def _measure_import(
+    run: BenchmarkRun, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]
+) -> Iterator[Measurement]:
     """Import a workbook of opinions with a column of names twice, timing it from the bytes to the commit."""
     rows = [
         (day_of(opinion.given_at), "นายสมมติ นามสมมติ", opinion.sector, opinion.on_what, opinion.text)
         for opinion in opinions
     ]
-    file = as_workbook([Sheet("ความเห็น", ("วันที่", "ชื่อ - สกุล", "ภาคส่วน", "เรื่อง", "ความคิดเห็น"), rows)])
+    file = as_workbook([ExportSheet("ความเห็น", ("วันที่", "ชื่อ - สกุล", "ภาคส่วน", "เรื่อง", "ความคิดเห็น"), rows)])
 
-    def import_workbook(expected_outcome: Fate) -> None:
-        import_rows = lines_of(read_opinions(file), Way.PAPER)
-        with hearings.at_work(key) as (uow, round_):
-            outcomes = [result.fate for result in take(uow, round_, import_rows)]
+    def import_workbook(expected_outcome: RowOutcome) -> None:
+        import_rows = import_rows_of(read_opinions(file), OpinionChannel.PAPER)
+        with hearings.round_transaction(key) as (uow, round_):
+            outcomes = [result.import_outcome for result in import_opinions(uow, round_, import_rows)]
         assert outcomes == [expected_outcome] * len(rows)
 
-    for name, expected_outcome in (("opinions/import", Fate.NEW), ("opinions/import/again", Fate.KNOWN)):
-        times = Times()
+    for name, expected_outcome in (("opinions/import", RowOutcome.NEW), ("opinions/import/again", RowOutcome.KNOWN)):
+        times = Timings()
         times.take(partial(import_workbook, expected_outcome))
         yield run.row(name, times.p95)
 
 
-def _report(run: Run, hearings: Hearings, url: str, key: str) -> Iterator[Row]:
+def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -> Iterator[Measurement]:
     """Publish a round, then measure the first and last page of its report, one answer, and the PDF."""
     hearings.do(key, "publish_answers", "publish")
     cycle, unit = key.split("/")
-    with hearings.at_work(key) as (uow, round_):
-        forms = forms_of(uow, round_)
-        first_answer = index_of(uow.session, round_)[0][0]
+    with hearings.round_transaction(key) as (uow, round_):
+        forms = load_report_content(uow, round_)
+        first_answer = answer_row_index(uow.session, round_)[0][0]
     with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
         open_page = Drafter(browsers["planner"], key).open
         report_url = f"/p/{unit}/{cycle}/1/report"
-        actions: list[Act] = [
+        actions: list[TimedAction] = [
             partial(open_page, report_url),
             partial(open_page, report_url, page="999"),
             partial(open_page, f"{report_url}/{first_answer}"),
         ]
-        yield run.row("opinions/report", _p95(run, actions))
-    times = Times()
-    times.take(partial(as_pdf, forms, Style(), b"{}"))
+        yield run.row("opinions/report", _measure_p95(run, actions))
+    times = Timings()
+    times.take(partial(as_pdf, forms, DocumentStyle(), b"{}"))
     yield run.row("opinions/report/pdf", times.p95)
 
 
-def _p95(run: Run, actions: Sequence[Act]) -> float:
+def _measure_p95(run: BenchmarkRun, actions: Sequence[TimedAction]) -> float:
     if not run.quick:
         for action in actions:  # the first request compiles the templates
             action()
-    times = Times()
+    times = Timings()
     with run.profiled():
         for turn in range(run.size(40, 1)):
             times.take(actions[turn % len(actions)])
     return times.p95
 
 
-def _crowd_the_gate(hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> tuple[int, int]:
+def _race_with_completion(hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> tuple[int, int]:
     """Send opinions while the answering task is being completed, halving their number until it completes.
 
     Returns the number of opinions left unanswered, and the difference between the number in the register and the number
     confirmed to senders.
     """
 
-    def send(start: threading.Barrier, one: NewOpinion) -> int:
+    def send(start: threading.Barrier, opinion: NewOpinion) -> int:
         start.wait()
-        with suppress(RoundNotOpen), hearings.at_work(key) as (uow, round_):
-            return len(enter(uow.session, round_, [one]))
+        with suppress(RoundNotOpen), hearings.round_transaction(key) as (uow, round_):
+            return len(add_opinions(uow.session, round_, [opinion]))
         return 0
 
-    with hearings.at_work(key) as (uow, round_):
-        confirmed_count = tally(uow.session, round_).admitted
+    with hearings.round_transaction(key) as (uow, round_):
+        confirmed_count = tally_opinions(uow.session, round_).admitted
     task = hearings.task(key, "answer").id
     while True:
         hearings.answer_rest(key)
@@ -189,8 +197,8 @@ def _crowd_the_gate(hearings: Hearings, key: str, opinions: Sequence[NewOpinion]
             with suppress(OpinionsUnanswered):
                 hearings.engine.complete(task, {}, hearings.drafter)
             confirmed_count += sum(accepted_counts)
-        with hearings.at_work(key) as (uow, round_):
+        with hearings.round_transaction(key) as (uow, round_):
             if not (round_.takes_opinions and opinions):
-                totals = tally(uow.session, round_)
+                totals = tally_opinions(uow.session, round_)
                 return totals.unanswered, abs(totals.admitted - confirmed_count)
         opinions = opinions[: len(opinions) // 2]

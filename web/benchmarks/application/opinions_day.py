@@ -17,22 +17,22 @@ import lxml.html
 
 from web.benchmarks.served import Browser, NotServed
 from web.benchmarks.workloads import content_plans as plans
-from web.benchmarks.workloads.opinions_round import NO
+from web.benchmarks.workloads.opinions_round import DECLINING_ANSWER
 from web.core.text.labels import SECTORS
 from workflows.participation.opinions.register import NewOpinion
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
 CAMPAIGNS: Final = ("ห้องปลอดฝุ่น", "รถรับส่งนักเรียน")
 _THEMES: Final = ("สุนัขจรจัด", "สัญญาณโทรศัพท์", "ราคาลำไย", "หนี้นอกระบบ", "สนามเด็กเล่น")
-_ALONE: Final = "เรื่องเฉพาะราย"
-_MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _ALONE)
+_INDIVIDUAL_TOPIC: Final = "เรื่องเฉพาะราย"
+_MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _INDIVIDUAL_TOPIC)
 
 
-def made_up(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
+def generate_opinions(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
     """Generate opinions with distinct texts in the proportions of `_MIX`. Each campaign is a tenth of them."""
     rng = random.Random(2577)  # noqa: S311 - no secret
-    submission_methods = list(Way)
+    submission_methods = list(OpinionChannel)
     sectors = list(SECTORS)
     opinions: list[NewOpinion] = []
     for number in range(count):
@@ -40,7 +40,7 @@ def made_up(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
         project = rng.randrange(projects)
         opinions.append(
             NewOpinion(
-                text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.name(rng)} และ{plans.name(rng)}",
+                text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.random_project_name(rng)} และ{plans.random_project_name(rng)}",
                 about=None if theme else plans.uid(Kind.PROJECT, project),
                 on_what="" if theme else f"โครงการที่ {project + 1}",
                 way=rng.choice(submission_methods),
@@ -58,43 +58,48 @@ class Drafter:
     def __init__(self, browser: Browser, plan: str) -> None:
         self._browser = browser
         self.desk = f"/plans/{plan}/opinions/1"
-        self.acts = 0
+        self.action_count = 0
         self.answers = 0
         self.open(self.desk)
 
-    def open(self, address: str, **query: str) -> None:
+    def open(self, url: str, **query: str) -> None:
         """Follow a link, or search.
 
         Raises:
             NotServed: The response status is not 200.
         """
-        response = self._browser.get(f"{address}?{urlencode(query)}" if query else address)
+        response = self._browser.get(f"{url}?{urlencode(query)}" if query else url)
         if response.status != HTTPStatus.OK:
-            raise NotServed(f"Expected the page {address}, but the answer was {response.status}.")
+            raise NotServed(f"Expected the page {url}, but the answer was {response.status}.")
         self._page = response.text
-        self.acts += 1 + len(query)
+        self.action_count += 1 + len(query)
 
-    def found(self, path: str) -> list[str]:
+    def find_all(self, xpath: str) -> list[str]:
         """Return the matches of an XPath expression on the current page."""
-        return [str(node) for node in lxml.html.fromstring(self._page).xpath(path)]
+        return [str(node) for node in lxml.html.fromstring(self._page).xpath(xpath)]
 
-    def send(self, which: str, ticks: Sequence[str] = (), **fields: str) -> None:
+    def send(self, form_condition: str, ticks: Sequence[str] = (), **fields: str) -> None:
         """Fill in and submit the form that matches an XPath condition, and follow the redirect.
 
         Raises:
             NotServed: The server rejected the form.
         """
-        (form,) = lxml.html.fromstring(self._page).xpath(f"//form[{which}]")
+        (form,) = lxml.html.fromstring(self._page).xpath(f"//form[{form_condition}]")
         response = self._browser.post(form.action, {**dict(form.form_values()), **fields, "opinion": ticks})
         if response.status != HTTPStatus.SEE_OTHER:
             raise NotServed(f"Expected {form.action} to take its form, but the answer was {response.status}.")
-        self.acts += len(fields) + len(ticks)
+        self.action_count += len(fields) + len(ticks)
         self.open(response.location)
 
     def answer(self, **extra_fields: str) -> None:
         """Answer the opinions on the current page, with a different reason each time."""
         self.answers += 1
-        self.send("@id='answer'", disposition=NO.disposition, reason=f"{NO.reason} ({self.answers})", **extra_fields)
+        self.send(
+            "@id='answer'",
+            disposition=DECLINING_ANSWER.disposition,
+            reason=f"{DECLINING_ANSWER.reason} ({self.answers})",
+            **extra_fields,
+        )
 
     def sort_in_bulk(self) -> None:
         """Group the opinions by the project they refer to, and collect each campaign with a search."""
@@ -104,19 +109,19 @@ class Drafter:
         self.open(register)
         for campaign in CAMPAIGNS:
             self.open(register, q=campaign)
-            self.send(".//*[@id='put']", all=self.found("//*[@id='all']/@value")[0], topic=campaign)
+            self.send(".//*[@id='put']", all=self.find_all("//*[@id='all']/@value")[0], topic=campaign)
 
-    def settle(self) -> None:
+    def answer_all(self) -> None:
         """Sort and answer everything."""
         self.sort_in_bulk()
         self.open(f"{self.desk}/register", group="-")
-        while theme := next(filter(self._ticks, _THEMES), None):
-            self.send(".//*[@id='put']", self._ticks(theme), topic=theme)
-        self.open(self.found("//*[@data-opinion]//@href")[0])
-        while self.found("//form[@id='answer']//*[@id='topic']"):
-            self.answer(topic=_ALONE)
-        while self.found("//form[@id='answer']"):
+        while theme := next(filter(self._opinion_ids_containing, _THEMES), None):
+            self.send(".//*[@id='put']", self._opinion_ids_containing(theme), topic=theme)
+        self.open(self.find_all("//*[@data-opinion]//@href")[0])
+        while self.find_all("//form[@id='answer']//*[@id='topic']"):
+            self.answer(topic=_INDIVIDUAL_TOPIC)
+        while self.find_all("//form[@id='answer']"):
             self.answer()
 
-    def _ticks(self, text: str) -> list[str]:
-        return self.found(f"//*[@data-opinion][contains(., '{text}')]/input/@value")
+    def _opinion_ids_containing(self, text: str) -> list[str]:
+        return self.find_all(f"//*[@data-opinion][contains(., '{text}')]/input/@value")

@@ -15,17 +15,17 @@ from typing import Final
 
 from sqlalchemy import select
 
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import content_plans as plans
 from web.benchmarks.workloads.opinions_round import Hearings
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.classification.comparison_job import Comparer
-from workflows.participation.opinions.classification.topic_suggestions import means_of
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.classification.topic_suggestions import build_topic_model
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState, Way
+from workflows.plans.states import OpinionChannel, OpinionState
 
 _DEMANDS: Final = (
     "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็ก เด็กป่วยทุกปีช่วงเดือนมีนาคม",
@@ -39,10 +39,10 @@ _DEMANDS: Final = (
     "ตลิ่งพังทุกฤดูฝน ขอให้สร้างเขื่อนป้องกันและขุดลอกลำห้วย",
     "ช้างป่าลงมากินพืชไร่ ขอรั้วกั้นและเงินชดเชยที่เป็นธรรม",
 )
-_CYCLE: Final = 5 * len(_DEMANDS)
+_PATTERN_LENGTH: Final = 5 * len(_DEMANDS)
 
 
-def with_campaigns(count: int, at: dt.datetime) -> list[NewOpinion]:
+def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
     """Generate opinions that rotate through ten topics.
 
     Of every fifty, ten are near copies of a campaign's text. The others contain only a few words of it.
@@ -51,25 +51,25 @@ def with_campaigns(count: int, at: dt.datetime) -> list[NewOpinion]:
     opinions: list[NewOpinion] = []
     for number in range(count):
         demand = _DEMANDS[number % len(_DEMANDS)]
-        if number % _CYCLE < len(_DEMANDS):
+        if number % _PATTERN_LENGTH < len(_DEMANDS):
             fragments = list(f"{demand} หมู่ {rng.randrange(1, 20)}")
             for position in rng.sample(range(len(demand)), 3):
                 fragments[position] = rng.choice(("", "ก", "า", fragments[position] * 2))
         else:
             start = rng.randrange(len(demand) - 20)
-            fragments = [plans.name(rng), demand[start : start + 20], plans.name(rng)]
-        opinions.append(NewOpinion(text="".join(fragments), way=Way.PAPER, channel="list", given_at=at))
+            fragments = [plans.random_project_name(rng), demand[start : start + 20], plans.random_project_name(rng)]
+        opinions.append(NewOpinion(text="".join(fragments), way=OpinionChannel.PAPER, channel="list", given_at=at))
     return opinions
 
 
-def copies_and_topics(run: Run, hearings: Hearings, key: str) -> Iterator[Row]:
+def measure_classification(run: BenchmarkRun, hearings: Hearings, key: str) -> Iterator[Measurement]:
     """Detect the near copies in a round, sort its first 2% into topics, and suggest topics for the rest."""
-    with hearings.at_work(key) as (_uow, round_):
+    with hearings.round_transaction(key) as (_uow, round_):
         round_id = round_.id
-    times = Times()
+    times = Timings()
     times.take(lambda: Comparer(hearings.engine).compare(round_id))
     yield run.row("opinions/copies", times.p95)
-    with hearings.at_work(key) as (uow, round_):
+    with hearings.round_transaction(key) as (uow, round_):
         query = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
         ids, texts, labels = zip(*uow.session.execute(query.order_by(Opinion.id)), strict=True)
         sorted_count = max(len(ids) // 50, len(_DEMANDS))
@@ -78,9 +78,9 @@ def copies_and_topics(run: Run, hearings: Hearings, key: str) -> Iterator[Row]:
         for topic_index, topic in enumerate(topics):
             groups.sort_into(uow, round_, topic, Opinion.id.in_(ids[topic_index:sorted_count:topic_count]))
         proposed: list[list[int]] = []
-        times = Times()
-        times.take(lambda: proposed.extend(map(means_of(uow.session, round_).likeliest, texts[sorted_count:])))
-    yield from _found(run, labels)
+        times = Timings()
+        times.take(lambda: proposed.extend(map(build_topic_model(uow.session, round_).likeliest, texts[sorted_count:])))
+    yield from _duplicate_accuracy_rows(run, labels)
     yield run.row("opinions/topics", times.p95)
     correct_count = sum(
         topics[number % topic_count] in suggestions for number, suggestions in enumerate(proposed, sorted_count)
@@ -88,13 +88,13 @@ def copies_and_topics(run: Run, hearings: Hearings, key: str) -> Iterator[Row]:
     yield run.row("opinions/topics/recall", 100 * correct_count / len(proposed), unit="%")
 
 
-def flood(hearings: Hearings, key: str, count: int) -> None:
+def add_held_spam(hearings: Hearings, key: str, count: int) -> None:
     """Add `count` spam posts from one script, all held for moderation."""
-    with hearings.at_work(key) as (uow, round_):
+    with hearings.round_transaction(key) as (uow, round_):
         posts = [
             NewOpinion(
                 text=f"สมัครวันนี้รับโบนัส {number}",
-                way=Way.PUBLIC,
+                way=OpinionChannel.PUBLIC,
                 channel="site",
                 given_at=uow.now,
                 state=OpinionState.HELD,
@@ -103,12 +103,12 @@ def flood(hearings: Hearings, key: str, count: int) -> None:
             )
             for number in range(count)
         ]
-        enter(uow.session, round_, posts)
+        add_opinions(uow.session, round_, posts)
 
 
-def _found(run: Run, labels: Sequence[str]) -> Iterator[Row]:
+def _duplicate_accuracy_rows(run: BenchmarkRun, labels: Sequence[str]) -> Iterator[Measurement]:
     """Yield the share of copies that are in their campaign's largest set, and the false matches in those sets."""
-    campaigns = [labels[offset::_CYCLE] for offset in range(len(_DEMANDS))]
+    campaigns = [labels[offset::_PATTERN_LENGTH] for offset in range(len(_DEMANDS))]
     largest = dict(Counter(campaign_labels).most_common(1)[0] for campaign_labels in campaigns)
     detected_count = sum(largest.values())
     yield run.row("opinions/copies/recall", 100 * detected_count / sum(map(len, campaigns)), unit="%")

@@ -19,22 +19,22 @@ from typing import Final
 from sqlalchemy import Connection, insert
 
 from engine import SYSTEM, SystemClock
-from web.benchmarks.application.inbox import MOST
-from web.benchmarks.baselines.connections import Floor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Browser, NotServed, product
-from web.benchmarks.timing import Times
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.application.inbox import EXTRA_STATISTICS
+from web.benchmarks.baselines.connections import BaselineConnection
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import Browser, NotServed, serve_product
+from web.benchmarks.timing import Timings
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.country_people import PASSWORD, populate
 from workflows.install import open_engine
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.roles import ADMIN, group
 from workflows.organization.search_index import write_words
 
 _PAGE: Final = "/offices/TH-52/people/new"
-_TYPED: Final = {
+_QUERIES: Final = {
     "beginning": "สม",
     "name": "ใจดี สมชาย",
     "position": "หัวหน้าสำนักงานจังหวัดลำปาง",
@@ -42,68 +42,68 @@ _TYPED: Final = {
     "everybody": "จังหวัด",
     "nobody": "อวกาศยาน",
 }
-_FIRST: Final = ("สมชาย", "สมหญิง", "พรทิพย์", "ธีรพล", "กมลชนก", "สุรชัย", "รัตนา", "วรเทพ", "อนุชา", "ศิริพร")
-_LAST: Final = ("ใจดี", "แสงทอง", "คำปัน", "วงศ์เรือน", "จันทร์ทิพย์", "ปัญญาดี", "ศรีวิไล", "มูลใจ", "ทองคำ")
-_AMONG: Final = re.compile('data-among="([^"]+)"')
+_FIRST_NAMES: Final = ("สมชาย", "สมหญิง", "พรทิพย์", "ธีรพล", "กมลชนก", "สุรชัย", "รัตนา", "วรเทพ", "อนุชา", "ศิริพร")
+_LAST_NAMES: Final = ("ใจดี", "แสงทอง", "คำปัน", "วงศ์เรือน", "จันทร์ทิพย์", "ปัญญาดี", "ศรีวิไล", "มูลใจ", "ทองคำ")
+_SCOPE_ATTRIBUTE: Final = re.compile('data-among="([^"]+)"')
 _SCAN: Final = "SELECT id, name FROM org_person WHERE name LIKE ? ORDER BY name LIMIT 12"
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Send each kind of query in random order, alternating with the baseline's scan."""
     with run.database() as url:
-        login = _fill(url, run.size(50_000, 1_000))
-        settle(url)
+        login = _fill_register(url, run.size(50_000, 1_000))
+        run_maintenance(url)
         with (
-            product(url, processes=1) as server,
+            serve_product(url, processes=1) as server,
             closing(Browser(server.port)) as browser,
-            closing(Floor(url)) as baseline,
+            closing(BaselineConnection(url)) as baseline,
         ):
             browser.sign_in(login, PASSWORD)
-            scope_match = _AMONG.search(browser.get(_PAGE).text)
+            scope_match = _SCOPE_ATTRIBUTE.search(browser.get(_PAGE).text)
             if scope_match is None:
                 raise NotServed("Expected a page on which a person can be chosen, but there is no such field.")
-            times = {kind: {"product": Times(clock=server.cpu), "floor": Times()} for kind in _TYPED}
-            for kind in _TYPED:  # the first request compiles the SQL statements
+            times = {kind: {"product": Timings(clock=server.cpu), "floor": Timings()} for kind in _QUERIES}
+            for kind in _QUERIES:  # the first request compiles the SQL statements
                 _search(browser, scope_match[1], kind)
-            order = [*_TYPED] * run.size(60, 1)
+            order = [*_QUERIES] * run.size(60, 1)
             random.Random(2574).shuffle(order)  # noqa: S311 - no secret
             for kind in order:
                 times[kind]["product"].take(partial(_search, browser, scope_match[1], kind))
-                times[kind]["floor"].take(partial(_scan, baseline, _TYPED[kind]))
+                times[kind]["floor"].take(partial(_scan, baseline, _QUERIES[kind]))
     rows = [run.row(f"people/{kind}", sides["product"].p95, sides["floor"].p95) for kind, sides in times.items()]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("people", slowest.value, slowest.floor)
-    for suffix, figure in MOST.items():
+    for suffix, figure in EXTRA_STATISTICS.items():
         product_ms, baseline_ms = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
         yield run.row(f"people{suffix}", product_ms, baseline_ms)
     yield from rows
 
 
 def _search(browser: Browser, scope: str, kind: str) -> None:
-    response = browser.post("/people/search", {"among": scope, "text": _TYPED[kind]})
+    response = browser.post("/people/search", {"among": scope, "text": _QUERIES[kind]})
     if response.status != HTTPStatus.OK or ('"code"' in response.text) == (kind == "nobody"):
         raise NotServed(
-            f"Expected people for {_TYPED[kind]!r}, but the answer was {response.status}: {response.text[:200]}"
+            f"Expected people for {_QUERIES[kind]!r}, but the answer was {response.status}: {response.text[:200]}"
         )
 
 
-def _scan(baseline: Floor, query: str) -> None:
+def _scan(baseline: BaselineConnection, query: str) -> None:
     baseline.execute(_SCAN, [f"%{query}%"]).fetchall()
 
 
-def _fill(url: str, people: int) -> str:
+def _fill_register(url: str, people: int) -> str:
     """Create an office for every province and the given number of people. Return an administrator's login."""
     engine = open_engine(url)
     try:
         with engine.unit_of_work(SYSTEM) as uow:
             holders = populate(uow.session.connection(), uow.now)
-            _crowd(uow.session.connection(), people, SystemClock().now())
+            _insert_people(uow.session.connection(), people, SystemClock().now())
     finally:
         engine.close()
     return holders[ADMIN][0]
 
 
-def _crowd(connection: Connection, count: int, now: dt.datetime) -> None:
+def _insert_people(connection: Connection, count: int, now: dt.datetime) -> None:
     """Insert `count` people, spread over the strategy groups of all provinces."""
     province_codes = list(provinces())
     ids = [f"c{index:05}" for index in range(count)]
@@ -116,7 +116,7 @@ def _crowd(connection: Connection, count: int, now: dt.datetime) -> None:
     people = [
         {
             "id": person_id,
-            "name": f"นาย{_FIRST[index % len(_FIRST)]} {_LAST[index // 7 % len(_LAST)]} (สมมติ {index})",
+            "name": f"นาย{_FIRST_NAMES[index % len(_FIRST_NAMES)]} {_LAST_NAMES[index // 7 % len(_LAST_NAMES)]} (สมมติ {index})",
             "email": f"{person_id}@example.go.th",
         }
         for index, person_id in enumerate(ids)
@@ -131,5 +131,5 @@ def _crowd(connection: Connection, count: int, now: dt.datetime) -> None:
         for index, person_id in enumerate(ids)
     ]
     connection.execute(insert(Person), people)
-    connection.execute(insert(Holding), appointments)
+    connection.execute(insert(PositionAppointment), appointments)
     write_words(connection, people=ids)

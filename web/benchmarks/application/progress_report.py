@@ -13,10 +13,10 @@ from http import HTTPStatus
 from engine import SystemClock
 from web.benchmarks.application.data_grid import text_of
 from web.benchmarks.application.inbox import signed_in
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.content_plans import UNIT
 from web.benchmarks.workloads.country import ROLES
 from web.benchmarks.workloads.country_people import populate
@@ -31,16 +31,16 @@ from workflows.install import open_engine
 from workflows.organization.assignees import PROGRESS_REPORT
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Open the task and the tab repeatedly, then send the report once."""
     with run.database() as url:
         person, task, year_id, projects = _open_task(url, run.size(100, 2))
-        settle(url)
+        run_maintenance(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
-            opening = Times()
-            listing = Times()
-            sending = Times()
+            opening = Timings()
+            listing = Timings()
+            sending = Timings()
             for _ in range(run.size(40, 1)):
                 opening.take(lambda: text_of(browser.get(f"/tasks/{task}")))
                 listing.take(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))

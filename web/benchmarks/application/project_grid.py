@@ -15,32 +15,32 @@ from http import HTTPStatus
 import lxml.html
 
 from web.benchmarks.application.inbox import signed_in
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Answer, NotServed
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import HttpResponse, NotServed
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import content_plans as plans
-from web.benchmarks.workloads.bulk import settle
-from web.benchmarks.workloads.content_office import Office
+from web.benchmarks.workloads.bulk import run_maintenance
+from web.benchmarks.workloads.content_office import ContentOffice
 from web.benchmarks.workloads.country import ROLES
 from workflows.install import open_engine
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Use the grid's forms as a planner does."""
-    times: defaultdict[str, Times] = defaultdict(Times)
+    times: defaultdict[str, Timings] = defaultdict(Timings)
     with run.database() as url:
         with closing(open_engine(url)) as engine:
-            office = Office(engine)
+            office = ContentOffice(engine)
             plan = f"/plans/{office.plan(plans.objects(run.size(500, 3), chapters=run.size(60, 1)))}"
-        settle(url)
+        run_maintenance(url)
         with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
 
             def timed_request(
                 name: str, path: str, form: dict[str, str] | None, status: int = HTTPStatus.SEE_OTHER
             ) -> str:
-                responses: list[Answer] = []
+                responses: list[HttpResponse] = []
                 times[name].take(lambda: responses.append(browser.post(path, form) if form else browser.get(path)))
                 if responses[0].status != status:
                     raise NotServed(f"Expected the status {status} of {path}, but it was {responses[0].status}.")
@@ -48,7 +48,7 @@ def measure(run: Run) -> Iterator[Row]:
 
             browser.get(f"{plan}/projects")  # compiles the templates
             for turn in range(run.size(20, 1)):
-                cells = _fields(
+                cells = _form_fields(
                     timed_request("", f"{plan}/projects?sort=-total", None, HTTPStatus.OK), "//*[@data-project-grid]"
                 )
                 column = [
@@ -60,13 +60,15 @@ def measure(run: Run) -> Iterator[Row]:
                 page = timed_request(
                     "/preview", f"{plan}/project-changes", {"change": "cut", "percent": "10"}, HTTPStatus.OK
                 )
-                timed_request("/cut", f"{plan}/project-changes", _fields(page, "//form[input/@name='token']"))
+                timed_request("/cut", f"{plan}/project-changes", _form_fields(page, "//form[input/@name='token']"))
                 changes = f"{plan}/content/changes"
-                timed_request("/undo", changes, _fields(browser.get(changes).text, "//form[.//input/@name='first']"))
+                timed_request(
+                    "/undo", changes, _form_fields(browser.get(changes).text, "//form[.//input/@name='first']")
+                )
     for name, timings in times.items():
         yield run.row(f"project-grid{name}", timings.p95)
 
 
-def _fields(page: str, form_xpath: str) -> dict[str, str]:
+def _form_fields(page: str, form_xpath: str) -> dict[str, str]:
     values = lxml.html.fromstring(page).xpath(form_xpath)[0].form_values()
     return {name: value for name, value in values if name != "csrf_token"}

@@ -18,11 +18,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import quote, urljoin
 
 from web.benchmarks.application.public_sending import measure_sending
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import HOST, NotServed, product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import HOST, NotServed, serve_product
 from web.benchmarks.workloads import content_plans as plans
-from web.benchmarks.workloads.content_office import Office
+from web.benchmarks.workloads.content_office import ContentOffice
 from workflows.install import open_engine
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.editions.lifecycle import get_document
@@ -31,12 +31,12 @@ from workflows.plans.models import Consultation
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_BYTES_A_SECOND: Final = 1_600_000 / 8
+_BYTES_PER_SECOND: Final = 1_600_000 / 8
 _ROUND_TRIPS: Final = 5 * 0.15  # seconds for DNS, TCP, TLS, the page and the stylesheet
-_LOADED: Final = re.compile(rb"""(?:<link [^>]*href=|\bsrc=|<use href=|\burl\()"?([^")#]+)""")
+_RESOURCE_URL: Final = re.compile(rb"""(?:<link [^>]*href=|\bsrc=|<use href=|\burl\()"?([^")#]+)""")
 
 
-class View(NamedTuple):
+class PageLoad(NamedTuple):
     """The bytes and time needed to load a page with an empty cache.
 
     `before_reading` counts only the HTML and CSS, because the text is readable before the fonts arrive.
@@ -47,11 +47,11 @@ class View(NamedTuple):
     seconds: float
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Request each kind of page from a new server, and report the largest and the slowest."""
     with run.database() as url, closing(open_engine(url)) as engine:
-        pages = put_before_public(engine, run.size(1_000, 30), run.size(60, 2))
-        with product(url, processes=1) as server:
+        pages = publish_sample_plans(engine, run.size(1_000, 30), run.size(60, 2))
+        with serve_product(url, processes=1) as server:
             fetch = partial(_fetch, server.port)
             first_loads = [first_view(fetch, page) for page in pages]
             second_loads = [first_view(fetch, page) for page in pages]
@@ -59,15 +59,15 @@ def measure(run: Run) -> Iterator[Row]:
     yield run.row("public", 1000 * max(load.seconds for load in second_loads))
     yield run.row("public/first-view", max(load.size for load in first_loads) / 1000, unit="kB")
     slow_connection_seconds = (
-        load.seconds + _ROUND_TRIPS + load.before_reading / _BYTES_A_SECOND for load in first_loads
+        load.seconds + _ROUND_TRIPS + load.before_reading / _BYTES_PER_SECOND for load in first_loads
     )
     yield run.row("public/first-view/readable", 1000 * max(slow_connection_seconds))
     yield from sending_rows
 
 
-def put_before_public(engine: ProcessEngine, projects: int, chapters: int) -> list[str]:
+def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) -> list[str]:
     """Create an announced plan and a draft in consultation. Return the URL of one page of each kind."""
-    office = Office(engine)
+    office = ContentOffice(engine)
     announced_plan, draft_plan = (office.plan(plans.objects(projects, chapters)) for _plan in range(2))
     office.announce(announced_plan)
     office.seal(draft_plan)
@@ -104,7 +104,7 @@ def put_before_public(engine: ProcessEngine, projects: int, chapters: int) -> li
     ]
 
 
-def first_view(fetch: Callable[[str], bytes], page: str) -> View:
+def first_view(fetch: Callable[[str], bytes], page: str) -> PageLoad:
     """Fetch a page and every resource that it or its stylesheets refer to.
 
     `fetch` must return the response body without decompressing it.
@@ -118,9 +118,11 @@ def first_view(fetch: Callable[[str], bytes], page: str) -> View:
         size += len(body)
         if url == page or url.endswith(".css"):
             before_reading += len(body)
-            resource_urls = {urljoin(url, reference.decode()) for reference in _LOADED.findall(gzip.decompress(body))}
+            resource_urls = {
+                urljoin(url, reference.decode()) for reference in _RESOURCE_URL.findall(gzip.decompress(body))
+            }
             urls += sorted(resource_urls - {*urls})
-    return View(size, before_reading, time.perf_counter() - began)
+    return PageLoad(size, before_reading, time.perf_counter() - began)
 
 
 def _fetch(port: int, url: str) -> bytes:

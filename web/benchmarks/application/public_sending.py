@@ -21,26 +21,26 @@ from typing import TYPE_CHECKING, Any, Final
 from altcha import Challenge, solve_challenge
 from sqlalchemy import ColumnElement, func, select
 
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import SECRET, Browser, NotServed, product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import SECRET, Browser, NotServed, serve_product
 from web.benchmarks.timing import percentile
 from web.benchmarks.workloads import content_plans as plans
 from web.benchmarks.workloads import installation
 from web.benchmarks.workloads.country_people import PASSWORD
-from web.public.form_tokens import Tickets
-from workflows.organization.models import Holding
+from web.public.form_tokens import TicketIssuer
+from workflows.organization.models import PositionAppointment
 from workflows.participation.opinions.intake.receipts import find_opinion
-from workflows.plans.models import IS_IN, Consultation, Opinion
+from workflows.plans.models import IS_ADMITTED, Consultation, Opinion
 from workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_A_SECOND: Final = 50
+_POSTS_PER_SECOND: Final = 50
 _TASKS: Final = 30
-_LONGEST_FLOOD: Final = 600  # seconds
-_WISH: Final = "ตำบลของเราปลูกข้าวโพดเยอะ แต่จุดรับซื้ออยู่ไกล ค่ารถไม่คุ้ม ขอจุดรับซื้อที่หมู่"
+_FLOOD_TIMEOUT: Final = 600  # seconds
+_OPINION_TEXT: Final = "ตำบลของเราปลูกข้าวโพดเยอะ แต่จุดรับซื้ออยู่ไกล ค่ารถไม่คุ้ม ขอจุดรับซื้อที่หมู่"
 _SPAM: Final = "โปรโมชันพิเศษ"
 _TICKET: Final = re.compile(r'data-challenge="([^"]+)".*?name="form_token" value="([^"]+)"', re.DOTALL)
 
@@ -56,19 +56,19 @@ class Site:
     def tickets(self, count: int) -> list[dict[str, str]]:
         """Return the hidden fields of `count` forms, each with its proof of work solved."""
         with self.engine.reading() as read:
-            tickets = Tickets(SECRET, read.session.scalars(select(Consultation.id)).one())
+            tickets = TicketIssuer(SECRET, read.session.scalars(select(Consultation.id)).one())
             now = read.now
-        return [_solved(*tickets.new(now, is_open=True, tries=range(1))) for _form in range(count)]
+        return [_solve_hidden_fields(*tickets.new(now, is_open=True, tries=range(1))) for _form in range(count)]
 
     def send(self, fields: Mapping[str, str], headers: Mapping[str, str]) -> str:
         """Submit a form on a new connection. Return the receipt code, or an empty string if there is none."""
         with closing(Browser(self.port, headers=headers)) as browser:
             return browser.post(self.page, fields).location.rpartition("/")[2]
 
-    def read(self, address: str) -> str:
+    def read(self, url: str) -> str:
         """Return a page."""
         with closing(Browser(self.port)) as browser:
-            return _page(browser, address)
+            return _fetch_page(browser, url)
 
     def count(self, *conditions: ColumnElement[bool]) -> int:
         """Count opinions in the database."""
@@ -76,38 +76,42 @@ class Site:
             return read.session.scalars(select(func.count(Opinion.id)).where(*conditions)).one()
 
 
-def measure_sending(run: Run, engine: ProcessEngine, url: str, page: str) -> Iterator[Row]:
+def measure_sending(run: BenchmarkRun, engine: ProcessEngine, url: str, page: str) -> Iterator[Measurement]:
     """Measure steady traffic and then a flood, both against two web processes."""
-    with product(url, processes=2, proxies=1) as server:
+    with serve_product(url, processes=2, proxies=1) as server:
         site = Site(engine, server.port, page)
-        yield from crowd(run, site, seconds=run.size(600, 6))
-        yield from flood(run, site, posts=run.size(10_000, 400))
+        yield from measure_steady_traffic(run, site, seconds=run.size(600, 6))
+        yield from measure_flood(run, site, posts=run.size(10_000, 400))
 
 
-def crowd(run: Run, site: Site, *, seconds: int) -> Iterator[Row]:
+def measure_steady_traffic(run: BenchmarkRun, site: Site, *, seconds: int) -> Iterator[Measurement]:
     """Send opinions at a fixed rate, and time each from the moment at which it was due.
 
     An official loads the inbox before, during and after the traffic.
     """
     forms = [
-        {**ticket, "text": f"{_WISH} {index}"} for index, ticket in enumerate(site.tickets(_A_SECOND * (seconds + 1)))
+        {**ticket, "text": f"{_OPINION_TEXT} {index}"}
+        for index, ticket in enumerate(site.tickets(_POSTS_PER_SECOND * (seconds + 1)))
     ]
 
-    def send(at: int, due: float) -> tuple[str, float]:
+    def send(index: int, due: float) -> tuple[str, float]:
         time.sleep(max(0, due - time.perf_counter()))
-        code = site.send(forms[at], {"X-Forwarded-For": f"2001:db8:{at:x}::1"})
+        code = site.send(forms[index], {"X-Forwarded-For": f"2001:db8:{index:x}::1"})
         return code, 1000 * (time.perf_counter() - due)
 
     def send_all(first: int, began: float) -> list[tuple[str, float]]:
-        return [send(index, began + index / _A_SECOND - 1) for index in range(first + _A_SECOND, len(forms), _A_SECOND)]
+        return [
+            send(index, began + index / _POSTS_PER_SECOND - 1)
+            for index in range(first + _POSTS_PER_SECOND, len(forms), _POSTS_PER_SECOND)
+        ]
 
-    with closing(_official(site)) as official, ThreadPoolExecutor(_A_SECOND) as people:
-        warming = list(people.map(send, range(_A_SECOND), [0] * _A_SECOND))
-        idle_inbox_ms = _inbox(official, min(30, seconds / 2))
-        sending = people.map(send_all, range(_A_SECOND), [time.perf_counter()] * _A_SECOND)
-        busy_inbox_ms = _inbox(official, seconds)
+    with closing(_sign_in_planner(site)) as official, ThreadPoolExecutor(_POSTS_PER_SECOND) as people:
+        warming = list(people.map(send, range(_POSTS_PER_SECOND), [0] * _POSTS_PER_SECOND))
+        idle_inbox_ms = _time_inbox(official, min(30, seconds / 2))
+        sending = people.map(send_all, range(_POSTS_PER_SECOND), [time.perf_counter()] * _POSTS_PER_SECOND)
+        busy_inbox_ms = _time_inbox(official, seconds)
         sent = [result for sender_results in sending for result in sender_results]
-        idle_inbox_ms += _inbox(official, min(30, seconds / 2))
+        idle_inbox_ms += _time_inbox(official, min(30, seconds / 2))
     with site.engine.reading() as read:
         stored_texts = {
             opinion.text for code, _ms in (*warming, *sent) if (opinion := find_opinion(read.session, code))
@@ -117,19 +121,19 @@ def crowd(run: Run, site: Site, *, seconds: int) -> Iterator[Row]:
     yield run.row("public/send/inbox", percentile(busy_inbox_ms, 0.95), percentile(idle_inbox_ms, 0.95))
 
 
-def flood(run: Run, site: Site, *, posts: int) -> Iterator[Row]:
+def measure_flood(run: BenchmarkRun, site: Site, *, posts: int) -> Iterator[Measurement]:
     """Post spam, with a few genuine opinions in between, and count the posts that are handled wrongly.
 
     The spam has four equal parts: no form token, no proof of work, a reused proof and a new proof.
     """
     solved = site.tickets(posts // 4)
-    until = time.monotonic() + _LONGEST_FLOOD
+    until = time.monotonic() + _FLOOD_TIMEOUT
     forms = [form for ticket in solved for form in ({}, {"form_token": ticket["form_token"]}, solved[0], ticket)]
 
-    def post(at: int) -> str:
+    def post(index: int) -> str:
         if time.monotonic() > until:
-            raise NotServed(f"Expected {posts} answers within {_LONGEST_FLOOD} s, but there were {at}.")
-        return site.send({**forms[at], "text": f"{_SPAM} {at}"}, {"User-Agent": "script"})
+            raise NotServed(f"Expected {posts} answers within {_FLOOD_TIMEOUT} s, but there were {index}.")
+        return site.send({**forms[index], "text": f"{_SPAM} {index}"}, {"User-Agent": "script"})
 
     genuine_texts = []
     with ThreadPoolExecutor(4) as scripts:
@@ -137,58 +141,61 @@ def flood(run: Run, site: Site, *, posts: int) -> Iterator[Row]:
             if index % len(solved) == 0:
                 genuine_texts.append(f"ขอไฟส่องทางหน้าวัด {index} ดวง")
                 site.send(
-                    {**as_a_browser(site.read(site.page)), "text": genuine_texts[-1]}, {"User-Agent": "telephone"}
+                    {**solve_page_challenge(site.read(site.page)), "text": genuine_texts[-1]},
+                    {"User-Agent": "telephone"},
                 )
     spam = Opinion.text.startswith(_SPAM)
     public_list = site.read(f"{site.page.partition('/say')[0]}/opinions")
     counts = {
-        "": site.count(spam, IS_IN),
+        "": site.count(spam, IS_ADMITTED),
         "/public": site.count(spam, Opinion.public_text.is_not(None)) + public_list.count(_SPAM),
         "/not-held": len(forms) - site.count(spam, Opinion.state == OpinionState.HELD),
-        "/real-kept-out": len(genuine_texts) - site.count(Opinion.text.in_(genuine_texts), IS_IN),
+        "/real-kept-out": len(genuine_texts) - site.count(Opinion.text.in_(genuine_texts), IS_ADMITTED),
     }
     yield from (run.row(f"public/hostile{name}", count, unit="opinions") for name, count in counts.items())
 
 
-def as_a_browser(page: str) -> dict[str, str]:
+def solve_page_challenge(page: str) -> dict[str, str]:
     """Solve a page's full proof of work as a browser would, and return the form's hidden fields."""
     ((challenge, token),) = _TICKET.findall(page)
-    return _solved(token, json.loads(html.unescape(challenge)))
+    return _solve_hidden_fields(token, json.loads(html.unescape(challenge)))
 
 
-def _solved(token: str, challenge: dict[str, Any]) -> dict[str, str]:
+def _solve_hidden_fields(token: str, challenge: dict[str, Any]) -> dict[str, str]:
     solution = solve_challenge(Challenge.from_dict(challenge))
     assert solution is not None
     return {"form_token": token, "work_token": solution.derived_key}
 
 
-def _official(site: Site) -> Browser:
+def _sign_in_planner(site: Site) -> Browser:
     """Sign in a planner who has tasks."""
     offices = installation.offices(plans.UNIT)
     site.engine.deploy([installation.DIAGRAMS / "bench-approval.bpmn", installation.DIAGRAMS / installation.FORM])
     for _task in range(_TASKS):
         site.engine.start("bench-approval", variables=offices)
     with site.engine.reading() as read:
-        login = read.session.scalars(select(Holding.person_id).filter_by(position=offices["planners"]).limit(1)).one()
+        login = read.session.scalars(
+            select(PositionAppointment.person_id).filter_by(position=offices["planners"]).limit(1)
+        ).one()
     browser = Browser(site.port)
     browser.sign_in(login, PASSWORD)
     return browser
 
 
-def _inbox(official: Browser, seconds: float) -> list[float]:
+def _time_inbox(official: Browser, seconds: float) -> list[float]:
     """Load the inbox repeatedly and return each time in ms. Random pauses keep it out of step with the senders."""
     rng = random.Random(2571)  # noqa: S311 - no secret
     times: list[float] = []
     until = time.perf_counter() + seconds
     while (began := time.perf_counter()) < until:
-        _page(official, "/tasks")
+        _fetch_page(official, "/tasks")
         times.append(1000 * (time.perf_counter() - began))
         time.sleep(rng.uniform(0.02, 0.08))
     return times
 
 
-def _page(browser: Browser, address: str) -> str:
-    response = browser.get(address)
+def _fetch_page(browser: Browser, url: str) -> str:
+    response = browser.get(url)
     if response.status != HTTPStatus.OK:
-        raise NotServed(f"Expected the page {address}, but the answer was {response.status}.")
+        raise NotServed(f"Expected the page {url}, but the answer was {response.status}.")
     return response.text

@@ -16,15 +16,15 @@ from functools import partial
 from typing import Final
 
 from engine import TaskList
-from web.benchmarks.application.inbox import MOST, page, signed_in
-from web.benchmarks.baselines.connections import Floor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.application.inbox import EXTRA_STATISTICS, fetch_inbox_page, signed_in
+from web.benchmarks.baselines.connections import BaselineConnection
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.served import Browser
-from web.benchmarks.timing import Clock, Times
-from web.benchmarks.workloads.country import filled
+from web.benchmarks.timing import CpuClock, Timings
+from web.benchmarks.workloads.country import get_country_database
 
-_WORDS: Final = {
+_QUERIES: Final = {
     "everywhere": "แผนพัฒนา",
     "province": "แม่ฮ่องสอน",
     "step": "ลงนาม",
@@ -40,34 +40,39 @@ WHERE t.name LIKE ? OR d.title LIKE ? ORDER BY t.id LIMIT 51
 """
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Send each kind of query to every task list in random order, alternating with the baseline's scan."""
-    country = filled(run)
-    with signed_in(run, country.url, country.logins(run)) as (browsers, clock), closing(Floor(country.url)) as baseline:
-        times = _measure(run, baseline, browsers, clock)
+    country = get_country_database(run)
+    with (
+        signed_in(run, country.url, country.logins(run)) as (browsers, clock),
+        closing(BaselineConnection(country.url)) as baseline,
+    ):
+        times = _time_searches(run, baseline, browsers, clock)
     rows = [run.row(f"search/{kind}", sides["product"].p95, sides["floor"].p95) for kind, sides in times.items()]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("search", slowest.value, slowest.floor)
-    for suffix, figure in MOST.items():
+    for suffix, figure in EXTRA_STATISTICS.items():
         product_ms, baseline_ms = max((figure(sides["product"]), figure(sides["floor"])) for sides in times.values())
         yield run.row(f"search{suffix}", product_ms, baseline_ms)
     yield from rows
 
 
-def _measure(run: Run, baseline: Floor, browsers: dict[str, Browser], clock: Clock) -> dict[str, dict[str, Times]]:
-    times = {kind: {"product": Times(clock=clock), "floor": Times()} for kind in _WORDS}
-    searches = [(kind, role, task_list) for kind in _WORDS for role in browsers for task_list in TaskList]
+def _time_searches(
+    run: BenchmarkRun, baseline: BaselineConnection, browsers: dict[str, Browser], clock: CpuClock
+) -> dict[str, dict[str, Timings]]:
+    times = {kind: {"product": Timings(clock=clock), "floor": Timings()} for kind in _QUERIES}
+    searches = [(kind, role, task_list) for kind in _QUERIES for role in browsers for task_list in TaskList]
     for kind, role, task_list in run.size(searches, searches[:1]):
-        page(browsers[role], task_list, {"q": _WORDS[kind]})
+        fetch_inbox_page(browsers[role], task_list, {"q": _QUERIES[kind]})
     order = searches * run.size(5, 1)
     random.Random(2573).shuffle(order)  # noqa: S311 - no secret
     for number, (kind, role, task_list) in enumerate(order):
         with run.profiled():
-            times[kind]["product"].take(partial(page, browsers[role], task_list, {"q": _WORDS[kind]}))
+            times[kind]["product"].take(partial(fetch_inbox_page, browsers[role], task_list, {"q": _QUERIES[kind]}))
         if number % 4 == 0 or not times[kind]["floor"].wall:  # scans are slow and vary little
-            times[kind]["floor"].take(partial(_scan, baseline, _WORDS[kind]))
+            times[kind]["floor"].take(partial(_scan, baseline, _QUERIES[kind]))
     return times
 
 
-def _scan(baseline: Floor, query: str) -> None:
+def _scan(baseline: BaselineConnection, query: str) -> None:
     baseline.execute(_SCAN, [f"%{query}%"] * 2).fetchall()

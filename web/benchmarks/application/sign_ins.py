@@ -18,10 +18,10 @@ from threading import Barrier
 from typing import TYPE_CHECKING, Final
 
 from engine import SystemClock
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.served import Browser, InProcess, Server, in_this_process, product
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.served import Browser, InProcessBrowser, RunningServer, in_this_process, serve_product
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation
 from web.organization.accounts import service
 from web.organization.accounts.credentials.password_hashing import hash_password, is_password
@@ -35,61 +35,63 @@ _PASSWORD: Final = "วัดความเร็ว เช้าวันจ�
 
 
 @dataclass(frozen=True, slots=True)
-class Office:
+class SimulatedOffice:
     """A server, and the logins of the people who sign in to it from one IP address."""
 
-    server: Server
+    server: RunningServer
     logins: Sequence[str]
 
 
 @dataclass(slots=True)
-class Mornings:
+class SignInTimings:
     """The timings of several rounds of simultaneous sign-ins, with one entry per round."""
 
     medians: list[float] = field(default_factory=list)  # ms
     lasts: list[float] = field(default_factory=list)  # ms
     cpu: list[float] = field(default_factory=list)  # ms per sign-in
 
-    def note(self, ended: Sequence[float], used: int) -> None:
+    def record_round(self, finish_times: Sequence[float], cpu_ns: int) -> None:
         """Record when each sign-in finished, and the nanoseconds of CPU time that all of them used."""
-        self.medians.append(median(ended))
-        self.lasts.append(max(ended))
-        self.cpu.append(used / 1e6 / len(ended))
+        self.medians.append(median(finish_times))
+        self.lasts.append(max(finish_times))
+        self.cpu.append(cpu_ns / 1e6 / len(finish_times))
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Alternate between simultaneous sign-ins and hashing the same number of passwords."""
     people = run.size(60, 8)
     if run.profile is not None:
-        yield from _in_this_process(run, people)
+        yield from _profile_sign_ins(run, people)
         return
-    product_timings = Mornings()
-    baseline_timings = Mornings()
+    product_timings = SignInTimings()
+    baseline_timings = SignInTimings()
     password_hash = hash_password(_PASSWORD)
-    with run.database() as url, office(url, people) as served_office:
+    with run.database() as url, serve_office(url, people) as served_office:
         sign_in_at_once(served_office)  # warms up
         for _ in range(run.size(5, 1)):
             cpu_before = served_office.server.cpu()
             finish_times = sign_in_at_once(served_office)
-            product_timings.note(finish_times, served_office.server.cpu() - cpu_before)
+            product_timings.record_round(finish_times, served_office.server.cpu() - cpu_before)
             cpu_before = time.process_time_ns()
-            finish_times = _at_once([partial(is_password, password_hash, _PASSWORD)] * people, threads=PROCESSES)
-            baseline_timings.note(finish_times, time.process_time_ns() - cpu_before)
+            finish_times = _run_concurrently(
+                [partial(is_password, password_hash, _PASSWORD)] * people, threads=PROCESSES
+            )
+            baseline_timings.record_round(finish_times, time.process_time_ns() - cpu_before)
     yield run.row("sign-ins", median(product_timings.medians), median(baseline_timings.medians))
     yield run.row("sign-ins/last", median(product_timings.lasts), median(baseline_timings.lasts))
     yield run.row("sign-ins/cpu", median(product_timings.cpu), median(baseline_timings.cpu))
 
 
 @contextmanager
-def office(url: str, people: int) -> Iterator[Office]:
+def serve_office(url: str, people: int) -> Iterator[SimulatedOffice]:
     """Create accounts for the given number of people, and start a server for them."""
     with installation.installed(url) as engine:
-        logins = _accounts(engine, people)
-        with product(url, processes=PROCESSES, threads=THREADS) as server:
-            yield Office(server, logins)
+        logins = _create_accounts(engine, people)
+        with serve_product(url, processes=PROCESSES, threads=THREADS) as server:
+            yield SimulatedOffice(server, logins)
 
 
-def sign_in_at_once(served_office: Office) -> list[float]:
+def sign_in_at_once(served_office: SimulatedOffice) -> list[float]:
     """Sign everybody in at the same moment, and return the ms until each had the first page.
 
     Raises:
@@ -99,9 +101,9 @@ def sign_in_at_once(served_office: Office) -> list[float]:
     for browser in browsers:
         browser.read_token("/sign-in")
     try:
-        return _at_once(
+        return _run_concurrently(
             [
-                partial(browser.enter, login, _PASSWORD)
+                partial(browser.submit_credentials, login, _PASSWORD)
                 for browser, login in zip(browsers, served_office.logins, strict=True)
             ]
         )
@@ -110,7 +112,7 @@ def sign_in_at_once(served_office: Office) -> list[float]:
             browser.close()
 
 
-def _at_once(actions: Sequence[Callable[[], object]], *, threads: int = 0) -> list[float]:
+def _run_concurrently(actions: Sequence[Callable[[], object]], *, threads: int = 0) -> list[float]:
     """Start all actions together, or `threads` at a time, and return the ms until each finished."""
     thread_count = threads or len(actions)
     began = 0
@@ -127,20 +129,20 @@ def _at_once(actions: Sequence[Callable[[], object]], *, threads: int = 0) -> li
         return list(pool.map(run_action, actions))
 
 
-def _in_this_process(run: Run, people: int) -> Iterator[Row]:
+def _profile_sign_ins(run: BenchmarkRun, people: int) -> Iterator[Measurement]:
     """Sign people in one at a time without a server, so that the profiler sees the work."""
-    times = Times()
+    times = Timings()
     with run.database() as url, installation.installed(url) as engine, in_this_process(url) as client:
-        for login in _accounts(engine, people):
-            browser = InProcess(0, client=client)
+        for login in _create_accounts(engine, people):
+            browser = InProcessBrowser(0, client=client)
             browser.read_token("/sign-in")
             with run.profiled():
-                times.take(partial(browser.enter, login, _PASSWORD))
+                times.take(partial(browser.submit_credentials, login, _PASSWORD))
     yield run.row("sign-ins/in-this-process", times.median)
     yield run.row("sign-ins/in-this-process/cpu", times.median_cpu)
 
 
-def _accounts(engine: ProcessEngine, people: int) -> list[str]:
+def _create_accounts(engine: ProcessEngine, people: int) -> list[str]:
     """Create accounts for the given number of planners, one per province, and return the logins."""
     password_hash = hash_password(_PASSWORD)
     now = SystemClock().now()

@@ -9,24 +9,24 @@ from typing import Any
 from engine import open_database
 
 
-class Floor:
+class BaselineConnection:
     """One connection of the database driver. Statements use `?` placeholders on both databases."""
 
     def __init__(self, url: str) -> None:
         self._database = open_database(url)  # applies the product's durability settings
-        self._kept = self._database.raw_connection()
-        driver: Any = self._kept.driver_connection
+        self._pooled_connection = self._database.raw_connection()
+        driver: Any = self._pooled_connection.driver_connection
         self._driver = driver
         self.is_sqlite = self._database.dialect.name == "sqlite"
         if not self.is_sqlite:
-            self._kept.rollback()
+            self._pooled_connection.rollback()
             self._driver.autocommit = True  # `transaction` sends BEGIN and COMMIT itself
             self._driver.prepare_threshold = 5  # the driver's default
         self._begin = "BEGIN IMMEDIATE" if self.is_sqlite else "BEGIN"
 
     def close(self) -> None:
         """Close the database connection."""
-        self._kept.invalidate()
+        self._pooled_connection.invalidate()
         self._database.dispose()
 
     def script(self, statements: str) -> None:
@@ -46,14 +46,14 @@ class Floor:
 
     def execute(self, statement: str, values: Sequence[object] = ()) -> Any:
         """Execute a statement and return the driver's cursor."""
-        return self._driver.execute(self._written(statement), values)
+        return self._driver.execute(self._adapt_placeholders(statement), values)
 
-    def many(self, statement: str, rows: Sequence[Sequence[object]]) -> None:
+    def execute_many(self, statement: str, rows: Sequence[Sequence[object]]) -> None:
         """Execute a statement for each of the rows."""
         with closing(self._driver.cursor()) as cursor:
-            cursor.executemany(self._written(statement), rows)
+            cursor.executemany(self._adapt_placeholders(statement), rows)
 
-    def _written(self, statement: str) -> str:
+    def _adapt_placeholders(self, statement: str) -> str:
         return statement if self.is_sqlite else statement.replace("%", "%%").replace("?", "%s")
 
     @contextmanager

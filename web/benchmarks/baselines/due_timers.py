@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from web.benchmarks.baselines.approvals import NAMES
-from web.benchmarks.baselines.connections import Floor
+from web.benchmarks.baselines.approvals import TASK_NAMES
+from web.benchmarks.baselines.connections import BaselineConnection
 
 _TABLES: Final = """
 CREATE TABLE floor_instance (id BIG PRIMARY KEY, version INTEGER NOT NULL, state TEXT NOT NULL, data TEXT NOT NULL);
@@ -25,76 +25,80 @@ CREATE TABLE floor_audit (
 CREATE INDEX floor_audit_instance ON floor_audit (instance_id)
 """
 _DATA: Final = '{"at": "wait", "variables": {"planners": "province_strategy@TH-52", "unit": "TH-52"}}'
-_FILL: Final = """
+_INSERT_INSTANCES: Final = """
 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
 INSERT INTO floor_instance (version, state, data) SELECT 1, 'active', ? FROM numbers
 """
-_WAIT: Final = """
+_INSERT_TIMERS: Final = """
 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
 INSERT INTO floor_timer (instance_id, due, state) SELECT 1 + (? + n) % ?, ?, 'waiting' FROM numbers
 """
-_FIND: Final = "SELECT id FROM floor_timer WHERE state = 'waiting' AND due <= ? ORDER BY due, id LIMIT 100"
-_NEXT: Final = "SELECT due FROM floor_timer WHERE state = 'waiting' ORDER BY due, id LIMIT 1"
-_READ: Final = """
+_SELECT_DUE: Final = "SELECT id FROM floor_timer WHERE state = 'waiting' AND due <= ? ORDER BY due, id LIMIT 100"
+_SELECT_NEXT_DUE: Final = "SELECT due FROM floor_timer WHERE state = 'waiting' ORDER BY due, id LIMIT 1"
+_SELECT_INSTANCE: Final = """
 SELECT w.instance_id, i.version, i.data FROM floor_timer w JOIN floor_instance i ON i.id = w.instance_id WHERE w.id = ?
 """
-_FIRED: Final = "UPDATE floor_timer SET state = 'done' WHERE id = ? AND state = 'waiting'"
-_MOVE: Final = "UPDATE floor_instance SET version = version + 1, data = ? WHERE id = ? AND version = ?"
-_OPEN: Final = """
+_MARK_FIRED: Final = "UPDATE floor_timer SET state = 'done' WHERE id = ? AND state = 'waiting'"
+_UPDATE_INSTANCE: Final = "UPDATE floor_instance SET version = version + 1, data = ? WHERE id = ? AND version = ?"
+_INSERT_TASK: Final = """
 INSERT INTO floor_task (instance_id, name, state, candidate, created_at) VALUES (?, ?, 'created', ?, ?)
 """
-_TELL: Final = "INSERT INTO floor_audit (instance_id, at, kind, details) VALUES (?, ?, ?, '{}')"
+_INSERT_AUDIT_ENTRY: Final = "INSERT INTO floor_audit (instance_id, at, kind, details) VALUES (?, ?, ?, '{}')"
 
 
-class TimerFloor:
+class TimerBaseline:
     """Stores instances that wait for timers as plain rows."""
 
     def __init__(self, url: str) -> None:
-        self._floor = Floor(url)
-        self._floor.script(_TABLES)
+        self._connection = BaselineConnection(url)
+        self._connection.script(_TABLES)
         self._waiting = 0
-        self._runs = 0
+        self._instance_count = 0
 
     def close(self) -> None:
         """Close the database connection."""
-        self._floor.close()
+        self._connection.close()
 
     def fill(self, waiting: int, due: int, moments: list[dt.datetime]) -> None:
         """Add timers until there are `waiting` in total. `due` of them are spread evenly over `moments`."""
-        far_future = self._write(moments[-1] + dt.timedelta(days=400))
-        with self._floor.transaction():
-            if not self._runs:
-                self._runs = waiting
-                self._floor.execute(_FILL, (waiting, _DATA))
+        far_future = self._to_driver_time(moments[-1] + dt.timedelta(days=400))
+        with self._connection.transaction():
+            if not self._instance_count:
+                self._instance_count = waiting
+                self._connection.execute(_INSERT_INSTANCES, (waiting, _DATA))
             per_moment = due // len(moments)
             for index, moment in enumerate(moments if due else ()):
-                self._floor.execute(_WAIT, (per_moment, index * per_moment, self._runs, self._write(moment)))
-            self._floor.execute(_WAIT, (waiting - self._waiting - due, due, self._runs, far_future))
+                self._connection.execute(
+                    _INSERT_TIMERS, (per_moment, index * per_moment, self._instance_count, self._to_driver_time(moment))
+                )
+            self._connection.execute(
+                _INSERT_TIMERS, (waiting - self._waiting - due, due, self._instance_count, far_future)
+            )
         self._waiting = waiting
-        if not self._floor.is_sqlite:
-            self._floor.execute("VACUUM ANALYZE")
+        if not self._connection.is_sqlite:
+            self._connection.execute("VACUUM ANALYZE")
 
-    def look(self, now: dt.datetime) -> None:
+    def poll(self, now: dt.datetime) -> None:
         """Query the timers that are due, and the next due time."""
-        self._floor.execute(_FIND, (self._write(now),)).fetchall()
-        self._floor.execute(_NEXT).fetchone()
+        self._connection.execute(_SELECT_DUE, (self._to_driver_time(now),)).fetchall()
+        self._connection.execute(_SELECT_NEXT_DUE).fetchone()
 
     def fire_due(self, now: dt.datetime) -> None:
         """Fire the due timers, fetching them in batches and using one transaction for each timer."""
-        moment = self._write(now)
-        while due_timers := self._floor.execute(_FIND, (moment,)).fetchall():
+        moment = self._to_driver_time(now)
+        while due_timers := self._connection.execute(_SELECT_DUE, (moment,)).fetchall():
             for (timer,) in due_timers:
                 self._fire(timer, moment)
 
     def _fire(self, timer: int, now: str | dt.datetime) -> None:
-        connection = self._floor
+        connection = self._connection
         with connection.transaction():
-            instance, version, data = connection.execute(_READ, (timer,)).fetchone()
-            connection.execute(_FIRED, (timer,))
-            connection.execute(_MOVE, (data.replace("wait", "draft"), instance, version))
-            connection.execute(_OPEN, (instance, NAMES["draft"], "province_strategy@TH-52", now))
-            connection.execute(_TELL, (instance, now, "timer_fired"))
-            connection.execute(_TELL, (instance, now, "task_created"))
+            instance, version, data = connection.execute(_SELECT_INSTANCE, (timer,)).fetchone()
+            connection.execute(_MARK_FIRED, (timer,))
+            connection.execute(_UPDATE_INSTANCE, (data.replace("wait", "draft"), instance, version))
+            connection.execute(_INSERT_TASK, (instance, TASK_NAMES["draft"], "province_strategy@TH-52", now))
+            connection.execute(_INSERT_AUDIT_ENTRY, (instance, now, "timer_fired"))
+            connection.execute(_INSERT_AUDIT_ENTRY, (instance, now, "task_created"))
 
-    def _write(self, moment: dt.datetime) -> str | dt.datetime:
-        return moment.isoformat(" ") if self._floor.is_sqlite else moment
+    def _to_driver_time(self, moment: dt.datetime) -> str | dt.datetime:
+        return moment.isoformat(" ") if self._connection.is_sqlite else moment

@@ -1,7 +1,7 @@
 """The baseline for HTTP requests: a bare Flask application that completes tasks in plain SQL.
 
 Like the product, each request loads the session and its user, checks the CSRF token and validates two fields. One
-transaction then stores an idempotency key, checks the user's position, writes the rows of `ApprovalFloor` and deletes
+transaction then stores an idempotency key, checks the user's position, writes the rows of `ApprovalBaseline` and deletes
 the draft. Finally the view reads the following steps for its message, and redirects to the user's next task.
 `web.benchmarks.baselines.server` serves the application.
 """
@@ -16,7 +16,7 @@ from flask import Flask, abort, flash, g, redirect, render_template_string, requ
 from flask_wtf import CSRFProtect
 from werkzeug.wrappers import Response
 
-from web.benchmarks.baselines.approvals import ApprovalFloor
+from web.benchmarks.baselines.approvals import ApprovalBaseline
 
 TABLES: Final = """
 CREATE TABLE bare_person (id TEXT PRIMARY KEY, name TEXT NOT NULL);
@@ -25,16 +25,16 @@ CREATE TABLE bare_session (token TEXT PRIMARY KEY, person TEXT NOT NULL, seen_at
 CREATE TABLE bare_command (key TEXT PRIMARY KEY, at MOMENT NOT NULL);
 CREATE TABLE bare_draft (task_id INTEGER PRIMARY KEY, typed TEXT NOT NULL)
 """
-_WHO: Final = "SELECT p.id, p.name FROM bare_session s JOIN bare_person p ON p.id = s.person WHERE s.token = ?"
-_HOLDS: Final = """
+_SELECT_USER: Final = "SELECT p.id, p.name FROM bare_session s JOIN bare_person p ON p.id = s.person WHERE s.token = ?"
+_CHECK_POSITION: Final = """
 SELECT 1 FROM bare_holding h JOIN floor_task t ON t.candidate = h.position
 WHERE h.person = ? AND t.id = ? AND t.state = 'created'
 """
-_FOLLOWING: Final = """
+_SELECT_FOLLOWING_STEPS: Final = """
 SELECT n.name, n.candidate FROM floor_task t JOIN floor_task n ON n.instance_id = t.instance_id AND n.state = 'created'
 WHERE t.id = ? LIMIT 3
 """
-_NEXT: Final = """
+_SELECT_NEXT_TASK: Final = """
 SELECT t.id FROM floor_task t JOIN bare_holding h ON h.position = t.candidate
 WHERE h.person = ? AND t.state = 'created' ORDER BY t.id LIMIT 1
 """
@@ -46,13 +46,13 @@ def create_app(url: str) -> Flask:
     app = Flask(__name__)
     app.config.update(SECRET_KEY="k" * 48, SESSION_COOKIE_HTTPONLY=True)
     CSRFProtect(app)
-    idle_stores: list[ApprovalFloor] = []
+    idle_stores: list[ApprovalBaseline] = []
 
-    def acquire_store() -> ApprovalFloor:
+    def acquire_store() -> ApprovalBaseline:
         try:
             store = idle_stores.pop()
         except IndexError:
-            store = ApprovalFloor(url, prepare=False)
+            store = ApprovalBaseline(url, prepare=False)
         g.rows = store
         return store
 
@@ -72,8 +72,8 @@ def create_app(url: str) -> Flask:
     def sign_in() -> Response:
         token = secrets.token_urlsafe(32)
         store = acquire_store()
-        with store.floor.transaction():
-            store.floor.execute(
+        with store.connection.transaction():
+            store.connection.execute(
                 "INSERT INTO bare_session VALUES (?, ?, ?)", (token, request.form["login"], store.now())
             )
         session["token"] = token
@@ -82,29 +82,30 @@ def create_app(url: str) -> Flask:
     @app.post("/tasks/<int:task_id>/complete")
     def complete(task_id: int) -> Response:
         store = acquire_store()
-        person = store.floor.execute(_WHO, (session.get("token", ""),)).fetchone()
+        person = store.connection.execute(_SELECT_USER, (session.get("token", ""),)).fetchone()
         if person is None:
             abort(401)
         comment = request.form.get("v:comment", "").strip()
         if len(comment) > 200:  # noqa: PLR2004 - the form's limit
             abort(422)
         values: dict[str, object] = {"comment": comment, "approved": request.form.get("v:approved") == "1"}
-        _finish(store, task_id, str(person[0]), values)
+        _complete_task(store, task_id, str(person[0]), values)
         steps = ", ".join(
-            f"{name} ({candidate})" for name, candidate in store.floor.execute(_FOLLOWING, (task_id,)).fetchall()
+            f"{name} ({candidate})"
+            for name, candidate in store.connection.execute(_SELECT_FOLLOWING_STEPS, (task_id,)).fetchall()
         )
         flash(f"Finished {task_id}. Next: {steps}.")
-        next_task = store.floor.execute(_NEXT, (person[0],)).fetchone()
+        next_task = store.connection.execute(_SELECT_NEXT_TASK, (person[0],)).fetchone()
         return redirect(f"/tasks/{next_task[0]}" if next_task else "/", code=HTTPStatus.SEE_OTHER)
 
     return app
 
 
-def _finish(store: ApprovalFloor, task_id: int, person: str, values: dict[str, object]) -> None:
-    with store.floor.transaction():
+def _complete_task(store: ApprovalBaseline, task_id: int, person: str, values: dict[str, object]) -> None:
+    with store.connection.transaction():
         key = f"complete:{task_id}:{person}:{request.form.get('once', '')}"
-        store.floor.execute("INSERT INTO bare_command VALUES (?, ?)", (key, store.now()))
-        if store.floor.execute(_HOLDS, (person, task_id)).fetchone() is None:
+        store.connection.execute("INSERT INTO bare_command VALUES (?, ?)", (key, store.now()))
+        if store.connection.execute(_CHECK_POSITION, (person, task_id)).fetchone() is None:
             abort(403)
         store.advance(task_id, person, "governor@" + person.rpartition("@")[2], values)
-        store.floor.execute("DELETE FROM bare_draft WHERE task_id = ?", (task_id,))
+        store.connection.execute("DELETE FROM bare_draft WHERE task_id = ?", (task_id,))

@@ -22,7 +22,7 @@ from engine import open_database
 
 _DIAGRAM: Final = Path(__file__).parents[1] / "diagrams" / "naive-approval.bpmn"
 _PROCESS: Final = "naive-approval"
-_BIG: Final = BigInteger().with_variant(Integer(), "sqlite")
+_ID_TYPE: Final = BigInteger().with_variant(Integer(), "sqlite")
 
 
 class _Base(DeclarativeBase):
@@ -32,7 +32,7 @@ class _Base(DeclarativeBase):
 class _Instance(_Base):
     __tablename__ = "naive_instance"
 
-    id: Mapped[int] = mapped_column(_BIG, primary_key=True)
+    id: Mapped[int] = mapped_column(_ID_TYPE, primary_key=True)
     version: Mapped[int] = mapped_column(Integer)
     data: Mapped[str] = mapped_column(Text)
 
@@ -42,8 +42,8 @@ class _Instance(_Base):
 class _Task(_Base):
     __tablename__ = "naive_task"
 
-    id: Mapped[int] = mapped_column(_BIG, primary_key=True)
-    instance_id: Mapped[int] = mapped_column(_BIG, ForeignKey("naive_instance.id"), index=True)
+    id: Mapped[int] = mapped_column(_ID_TYPE, primary_key=True)
+    instance_id: Mapped[int] = mapped_column(_ID_TYPE, ForeignKey("naive_instance.id"), index=True)
     spiff_id: Mapped[str] = mapped_column(Text)
     name: Mapped[str] = mapped_column(Text)
     state: Mapped[str] = mapped_column(Text)
@@ -52,8 +52,8 @@ class _Task(_Base):
 class _Audit(_Base):
     __tablename__ = "naive_audit"
 
-    id: Mapped[int] = mapped_column(_BIG, primary_key=True)
-    instance_id: Mapped[int] = mapped_column(_BIG, ForeignKey("naive_instance.id"), index=True)
+    id: Mapped[int] = mapped_column(_ID_TYPE, primary_key=True)
+    instance_id: Mapped[int] = mapped_column(_ID_TYPE, ForeignKey("naive_instance.id"), index=True)
     what: Mapped[str] = mapped_column(Text)
     details: Mapped[str] = mapped_column(Text)
 
@@ -125,15 +125,15 @@ class PlainLibrary:
         for content in files.values():
             parser.add_bpmn_str(content)
         self._spec = parser.get_spec(process)
-        self._inner = parser.get_subprocess_specs(process)
+        self._subprocess_specs = parser.get_subprocess_specs(process)
 
-    def once(self) -> None:
+    def run_instance(self) -> None:
         """Run one instance to its end.
 
         Raises:
             RuntimeError: The instance did not complete.
         """
-        workflow = BpmnWorkflow(self._spec, self._inner)
+        workflow = BpmnWorkflow(self._spec, self._subprocess_specs)
         workflow.do_engine_steps()
         if not workflow.is_completed():
             raise RuntimeError("Expected a run that goes through, but plain SpiffWorkflow did not end it.")

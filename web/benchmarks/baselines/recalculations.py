@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from typing import Final
 
-from web.benchmarks.baselines.connections import Floor
+from web.benchmarks.baselines.connections import BaselineConnection
 
 _TABLES: Final = """
 CREATE TABLE floor_run (id BIG PRIMARY KEY, version INTEGER NOT NULL, head BLOB NOT NULL);
@@ -25,49 +25,57 @@ _FILL: Final = (
     "INSERT INTO floor_task (run_id, due) SELECT n, ? FROM numbers",
     "INSERT INTO floor_clock (due, next_at) SELECT ?, '2027-01-04' FROM numbers",
 )
-_OLD = "2027-01-11T16:59:59+00:00"
-_NEW = "2027-01-12T16:59:59+00:00"
-_READ: Final = (
+_OLD_DUE = "2027-01-11T16:59:59+00:00"
+_NEW_DUE = "2027-01-12T16:59:59+00:00"
+_SELECT_BATCH: Final = (
     "SELECT t.id, t.run_id, r.head FROM floor_task t JOIN floor_run r ON r.id = t.run_id WHERE t.id > ? "
     "ORDER BY t.id LIMIT 250"
 )
-_DETAILS: Final = f'{{"due_at": "{_NEW}", "previous": "{_OLD}", "reason": "ประกาศวันหยุดพิเศษ", "task": "1"}}'
+_DETAILS: Final = f'{{"due_at": "{_NEW_DUE}", "previous": "{_OLD_DUE}", "reason": "ประกาศวันหยุดพิเศษ", "task": "1"}}'
 
 
-class RecountFloor:
+class RecalculationBaseline:
     """Due dates as plain rows."""
 
     def __init__(self, url: str) -> None:
-        self._floor = Floor(url)
-        self._floor.script(_TABLES)
+        self._connection = BaselineConnection(url)
+        self._connection.script(_TABLES)
 
     def close(self) -> None:
         """Close the database connection."""
-        self._floor.close()
+        self._connection.close()
 
     def fill(self, waiting: int) -> None:
         """Insert `waiting` instances, each with a task and a deadline."""
-        with self._floor.transaction():
-            for statement, value in zip(_FILL, (b"\0" * 32, _OLD, _OLD), strict=True):
-                self._floor.execute(f"{_NUMBERS} {statement}", (waiting, value))
-        if not self._floor.is_sqlite:
-            self._floor.execute("VACUUM ANALYZE")
+        with self._connection.transaction():
+            for statement, value in zip(_FILL, (b"\0" * 32, _OLD_DUE, _OLD_DUE), strict=True):
+                self._connection.execute(f"{_NUMBERS} {statement}", (waiting, value))
+        if not self._connection.is_sqlite:
+            self._connection.execute("VACUUM ANALYZE")
 
     def move(self) -> None:
         """Move every due date by one day, in batches."""
         last_task_id = 0
-        while batch := self._floor.execute(_READ, (last_task_id,)).fetchall():
+        while batch := self._connection.execute(_SELECT_BATCH, (last_task_id,)).fetchall():
             last_task_id = batch[-1][0]
             audit_entries = [
                 (instance_id, _DETAILS, hashlib.sha256(head + _DETAILS.encode()).digest())
                 for _, instance_id, head in batch
             ]
-            tasks = [(_NEW, task) for task, _instance_id, _head in batch]
-            with self._floor.transaction():
-                self._floor.many("UPDATE floor_task SET due = ? WHERE id = ?", tasks)
-                self._floor.many("INSERT INTO floor_line (run_id, details, hash) VALUES (?, ?, ?)", audit_entries)
+            tasks = [(_NEW_DUE, task) for task, _instance_id, _head in batch]
+            with self._connection.transaction():
+                self._connection.execute_many("UPDATE floor_task SET due = ? WHERE id = ?", tasks)
+                self._connection.execute_many(
+                    "INSERT INTO floor_line (run_id, details, hash) VALUES (?, ?, ?)", audit_entries
+                )
                 heads = [(head, instance_id) for instance_id, _details, head in audit_entries]
-                self._floor.many("UPDATE floor_run SET version = version + 1, head = ? WHERE id = ?", heads)
-                self._floor.many("UPDATE floor_clock SET due = ?, next_at = '2027-01-05' WHERE id = ?", tasks)
-                moved = [(task, _OLD, _NEW) for _new, task in tasks]
-                self._floor.many("INSERT INTO floor_moved (clock_id, old_due, due) VALUES (?, ?, ?)", moved)
+                self._connection.execute_many(
+                    "UPDATE floor_run SET version = version + 1, head = ? WHERE id = ?", heads
+                )
+                self._connection.execute_many(
+                    "UPDATE floor_clock SET due = ?, next_at = '2027-01-05' WHERE id = ?", tasks
+                )
+                moved = [(task, _OLD_DUE, _NEW_DUE) for _new, task in tasks]
+                self._connection.execute_many(
+                    "INSERT INTO floor_moved (clock_id, old_due, due) VALUES (?, ?, ?)", moved
+                )

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from engine import SystemClock, TaskList
-from web.benchmarks.baselines.connections import Floor
+from web.benchmarks.baselines.connections import BaselineConnection
 
 _OPEN: Final = "t.state IN ('created', 'assigned')"
 _TAKEABLE: Final = "t.id IN (SELECT task_id FROM bpm_task_candidate WHERE candidate IN (?, ?))"
@@ -21,29 +21,29 @@ _LISTS: Final = {
     ),
     TaskList.DONE: "t.state = 'completed' AND t.completed_by = ?",
 }
-_ROWS: Final = 51
+_ROW_LIMIT: Final = 51
 
 
-class InboxFloor:
+class InboxBaseline:
     """Reads pages of task lists through one connection."""
 
     def __init__(self, url: str) -> None:
-        self._floor = Floor(url)
-        self._like = "LIKE" if self._floor.is_sqlite else "ILIKE"
+        self._connection = BaselineConnection(url)
+        self._like = "LIKE" if self._connection.is_sqlite else "ILIKE"
 
     def close(self) -> None:
         """Close the database connection."""
-        self._floor.close()
+        self._connection.close()
 
-    def page(self, which: TaskList, person: str, group: str, query: Mapping[str, str]) -> int:
+    def page(self, task_list: TaskList, person: str, group: str, query: Mapping[str, str]) -> int:
         """Read the rows of a page and return their number."""
-        conditions = [_LISTS[which]]
+        conditions = [_LISTS[task_list]]
         values: list[object] = [person]
-        if which is TaskList.TAKEABLE:
+        if task_list is TaskList.TAKEABLE:
             values = [f"u:{person}", f"g:{group}"]
-        elif which is TaskList.TO_DO:
+        elif task_list is TaskList.TO_DO:
             values = [person, f"u:{person}", f"g:{group}"]
-        elif which is TaskList.WAITING:
+        elif task_list is TaskList.WAITING:
             values = [person, person]
         if query.get("q"):
             conditions.append(f"(t.name {self._like} ? OR t.business_key {self._like} ?)")
@@ -53,10 +53,12 @@ class InboxFloor:
             values.append(query["process"])
         if query.get("due") in {"overdue", "came_late"}:
             conditions.append("t.due_at < ?")
-            values.append(self._write(SystemClock().now()))
-        ordering = "t.ended_at DESC, t.id DESC" if which is TaskList.DONE else "t.due_at, t.id"
-        statement = f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {ordering} LIMIT {_ROWS}"  # noqa: S608
-        return len(self._floor.execute(statement, values).fetchall())
+            values.append(self._to_driver_time(SystemClock().now()))
+        ordering = "t.ended_at DESC, t.id DESC" if task_list is TaskList.DONE else "t.due_at, t.id"
+        statement = (
+            f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {ordering} LIMIT {_ROW_LIMIT}"  # noqa: S608
+        )
+        return len(self._connection.execute(statement, values).fetchall())
 
-    def _write(self, moment: dt.datetime) -> str | dt.datetime:
-        return moment.replace(tzinfo=None).isoformat(" ") if self._floor.is_sqlite else moment
+    def _to_driver_time(self, moment: dt.datetime) -> str | dt.datetime:
+        return moment.replace(tzinfo=None).isoformat(" ") if self._connection.is_sqlite else moment

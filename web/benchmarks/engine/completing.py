@@ -29,17 +29,17 @@ def main() -> None:
                 completed_count >= options.warm_up
                 and (completed_count - options.warm_up) % max(2, options.count // 20) == 0
             ):
-                samples.append(_resident())
+                samples.append(_resident_bytes())
             province_code = codes[number % len(codes)]
             instance = engine.start("bench-approval", installation.offices(province_code), f"bench:memory:{number}")
             for actor in (installation.planner(province_code), installation.governor(province_code)):
                 (task,) = engine.tasks(instance_id=instance.id)
                 engine.complete(task.id, SUBMITTED, actor)
-    samples.append(_resident())
+    samples.append(_resident_bytes())
     json.dump(samples, sys.stdout)
 
 
-def _resident() -> int:
+def _resident_bytes() -> int:
     gc.collect()  # uncollected garbage must not count as growth
     return int(psutil.Process().memory_info().rss)
 

@@ -1,7 +1,7 @@
 """Measures task completions through the engine's API, in random order among 200 waiting instances.
 
 Each transaction includes the permission check, the hash-chained history, three kinds of outbox events and the domain's
-listeners. The baseline is `ApprovalFloor`.
+listeners. The baseline is `ApprovalBaseline`.
 
 `completion/clocks` adds due dates. The product and the baseline then write two more rows when a task is created, and
 two more when it ends.
@@ -16,10 +16,10 @@ from functools import partial
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
-from web.benchmarks.baselines.approvals import ApprovalFloor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times, Work, alternate
+from web.benchmarks.baselines.approvals import ApprovalBaseline
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings, Work, alternate
 from web.benchmarks.workloads import installation
 
 if TYPE_CHECKING:
@@ -31,33 +31,37 @@ _SLICE: Final = 15
 _SEED: Final = 2570
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure completions against the baseline, without and with due dates."""
-    yield from rows(run, "completion", _rounds(run, "bench-approval", clocks=False))
-    yield from list(rows(run, "completion/clocks", _rounds(run, "bench-approval-due", clocks=True)))[:1]
+    yield from summarise_rounds(run, "completion", _measure_rounds(run, "bench-approval", deadlines=False))
+    yield from list(
+        summarise_rounds(run, "completion/clocks", _measure_rounds(run, "bench-approval-due", deadlines=True))
+    )[:1]
 
 
-def _rounds(run: Run, process: str, *, clocks: bool) -> list[dict[str, Times]]:
+def _measure_rounds(run: BenchmarkRun, process: str, *, deadlines: bool) -> list[dict[str, Timings]]:
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
         installation.installed(url, process) as engine,
-        closing(ApprovalFloor(baseline_url, clocks=clocks)) as baseline,
+        closing(ApprovalBaseline(baseline_url, deadlines=deadlines)) as baseline,
     ):
-        return [_round(run, engine, baseline, process, round_number) for round_number in range(run.size(3, 1))]
+        return [_measure_round(run, engine, baseline, process, round_number) for round_number in range(run.size(3, 1))]
 
 
-def rows(run: Run, name: str, rounds: list[dict[str, Times]], side: str = "product") -> Iterator[Row]:
+def summarise_rounds(
+    run: BenchmarkRun, name: str, rounds: list[dict[str, Timings]], side: str = "product"
+) -> Iterator[Measurement]:
     """Yield the results of one side against the baseline. Each figure is the median of the rounds."""
 
-    def median_of_rounds(of: str, figure: Callable[[Times], float]) -> float:
+    def median_of_rounds(of: str, figure: Callable[[Timings], float]) -> float:
         return median(figure(round_times[of]) for round_times in rounds)
 
     for suffix, unit, figure in _FIGURES:
         yield run.row(name + suffix, median_of_rounds(side, figure), median_of_rounds("floor", figure), unit)
 
 
-_FIGURES: Final[tuple[tuple[str, str, Callable[[Times], float]], ...]] = (
+_FIGURES: Final[tuple[tuple[str, str, Callable[[Timings], float]], ...]] = (
     ("", "ms", lambda times: times.median),
     ("/p95", "ms", lambda times: times.p95),
     ("/quiet", "ms", lambda times: times.quiet),
@@ -66,33 +70,33 @@ _FIGURES: Final[tuple[tuple[str, str, Callable[[Times], float]], ...]] = (
 )
 
 
-def order_of(instance_count: int, number: int) -> list[int]:
+def completion_order(instance_count: int, round_number: int) -> list[int]:
     """Return the instance indexes in random order. Each occurs twice, once for each of its tasks."""
     order = [index for index in range(instance_count) for _ in range(2)]
-    random.Random(_SEED + number).shuffle(order)  # noqa: S311 - no secret
+    random.Random(_SEED + round_number).shuffle(order)  # noqa: S311 - no secret
     return order
 
 
-def floor_work(baseline: ApprovalFloor, instance_count: int, number: int) -> Work:
+def baseline_work(baseline: ApprovalBaseline, instance_count: int, round_number: int) -> Work:
     """Start the baseline's instances, then yield the completion of each task."""
     codes = installation.province_codes()
     provinces = [codes[index % len(codes)] for index in range(instance_count)]
     instance_ids = [baseline.start(f"planners@{province}", {"unit": province}) for province in provinces]
-    for index in order_of(instance_count, number):
+    for index in completion_order(instance_count, round_number):
         task = baseline.open_task(instance_ids[index])
         province = provinces[index]
         yield partial(baseline.complete, task, f"person-{province}", f"governor@{province}", SUBMITTED)
 
 
-def _round(
-    run: Run, engine: ProcessEngine, baseline: ApprovalFloor, process: str, round_number: int
-) -> dict[str, Times]:
+def _measure_round(
+    run: BenchmarkRun, engine: ProcessEngine, baseline: ApprovalBaseline, process: str, round_number: int
+) -> dict[str, Timings]:
     instance_count = run.size(200, 30)
     sides = {
         "product": _product_work(engine, process, instance_count, round_number),
-        "floor": floor_work(baseline, run.size(500, 30), round_number),
+        "floor": baseline_work(baseline, run.size(500, 30), round_number),
     }
-    return alternate(sides, slice_of=_SLICE, warm_up=_SLICE, around={"product": run.profiled})
+    return alternate(sides, slice_size=_SLICE, warm_up=_SLICE, around={"product": run.profiled})
 
 
 def _product_work(engine: ProcessEngine, process: str, instance_count: int, round_number: int) -> Work:
@@ -104,7 +108,7 @@ def _product_work(engine: ProcessEngine, process: str, instance_count: int, roun
     ]
     actors = [installation.planner, installation.governor]
     steps = [0] * instance_count
-    for index in order_of(instance_count, round_number):
+    for index in completion_order(instance_count, round_number):
         (task,) = engine.tasks(instance_id=instance_ids[index])
         actor = actors[steps[index]](provinces[index])
         steps[index] += 1

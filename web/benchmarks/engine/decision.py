@@ -15,12 +15,12 @@ from typing import Any, Final
 from lxml import etree
 
 from engine import Limits, decide, read_decisions
-from web.benchmarks.engine.feel import per_second
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.engine.feel import measure_call_rate
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
 
-_AT_ONCE: Final = 50
+_CALLS_PER_SAMPLE: Final = 50
 _RULES: Final = 20
 _INPUTS: Final = {"kind": "road", "amount": 1_550, "region": "NORTH"}
 _NOW: Final = dt.datetime(2026, 10, 1, 8, 30, tzinfo=dt.UTC)
@@ -32,11 +32,11 @@ class Undecided(Exception):
     """Expected the decision of the bench to be made, but it is not."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Alternate between the product and the baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
-    content = _file()
+    content = _build_dmn_file()
     files = read_decisions({"bench.dmn": content}, Limits())
     element = files.files["bench.dmn"].decidable("grade")
     if element is None or files.problems:
@@ -64,16 +64,16 @@ def measure(run: Run) -> Iterator[Row]:
 
     if product() != baseline():
         raise Undecided(f"{product()} is not {baseline()}")
-    yield per_second(run, "decision", product, baseline, _AT_ONCE)
+    yield measure_call_rate(run, "decision", product, baseline, _CALLS_PER_SAMPLE)
     sides: dict[str, Work] = {
         "product": iter([partial(read_decisions, {"bench.dmn": content}, Limits())] * run.size(30, 2)),
         "floor": iter([partial(etree.fromstring, content, _PARSER)] * run.size(30, 2)),
     }
-    times = alternate(sides, slice_of=2, warm_up=1, around={"product": run.profiled})
+    times = alternate(sides, slice_size=2, warm_up=1, around={"product": run.profiled})
     yield run.row("decision/compile", times["product"].median, times["floor"].median)
 
 
-def _file() -> bytes:
+def _build_dmn_file() -> bytes:
     inputs = "".join(f"<input><inputExpression><text>{name}</text></inputExpression></input>" for name in _INPUTS)
     rules = "".join(
         "<rule>"

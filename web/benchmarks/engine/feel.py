@@ -12,11 +12,11 @@ from functools import partial
 from typing import Any, Final
 
 from engine import compile_expression
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
 
-_AT_ONCE: Final = 500
+_CALLS_PER_SAMPLE: Final = 500
 _NOW: Final = dt.datetime(2026, 10, 1, 8, 30, tzinfo=dt.UTC)
 _PLANS: Final = [{"state": "late" if number % 4 == 0 else "done", "days": number} for number in range(76)]
 _VARIABLES: Final[Mapping[str, Any]] = {
@@ -27,7 +27,7 @@ _VARIABLES: Final[Mapping[str, Any]] = {
     "plans": _PLANS,
 }
 # Each entry has the result's name, a FEEL expression and its Python equivalent.
-_TESTS: Final = (
+_CONDITIONS: Final = (
     ("feel", 'outcome = "return" and days > 10', 'outcome == "return" and days > 10'),
     (
         "feel/path",
@@ -47,37 +47,39 @@ class Differs(Exception):
     """Expected both sides to come to the same, but they do not."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Compare each condition with its baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
-    for name, feel, python in _TESTS:
-        product = _of_feel(feel)
-        baseline = _of_python(python)
+    for name, feel, python in _CONDITIONS:
+        product = _feel_evaluator(feel)
+        baseline = _python_evaluator(python)
         if product() is not baseline():
             raise Differs(name)
-        yield per_second(run, name, product, baseline, _AT_ONCE if name != "feel/list-76" else _AT_ONCE // 10)
+        yield measure_call_rate(
+            run, name, product, baseline, _CALLS_PER_SAMPLE if name != "feel/list-76" else _CALLS_PER_SAMPLE // 10
+        )
 
 
-def per_second(
-    run: Run, name: str, product: Callable[[], Any], baseline: Callable[[], Any], calls_per_sample: int
-) -> Row:
+def measure_call_rate(
+    run: BenchmarkRun, name: str, product: Callable[[], Any], baseline: Callable[[], Any], calls_per_sample: int
+) -> Measurement:
     """Measure the calls per second of the product and the baseline."""
     count = run.size(60, 3)
     sides: dict[str, Work] = {
-        "product": iter([partial(_repeated, product, calls_per_sample)] * count),
-        "floor": iter([partial(_repeated, baseline, calls_per_sample)] * count),
+        "product": iter([partial(_repeat, product, calls_per_sample)] * count),
+        "floor": iter([partial(_repeat, baseline, calls_per_sample)] * count),
     }
-    times = alternate(sides, slice_of=3, warm_up=1, around={"product": run.profiled})
+    times = alternate(sides, slice_size=3, warm_up=1, around={"product": run.profiled})
     rates = [calls_per_sample * 1_000 / times[side].median for side in ("product", "floor")]
     return run.row(name, rates[0], rates[1], "1/s")
 
 
-def _of_feel(text: str) -> Callable[[], Any]:
+def _feel_evaluator(text: str) -> Callable[[], Any]:
     return lambda: compile_expression(text).evaluate(_VARIABLES, now=_NOW, zone=dt.UTC)
 
 
-def _of_python(text: str) -> Callable[[], Any]:
+def _python_evaluator(text: str) -> Callable[[], Any]:
     from decimal import Decimal
 
     code = compile(text, "<test>", "eval")
@@ -85,6 +87,6 @@ def _of_python(text: str) -> Callable[[], Any]:
     return lambda: eval(code, names, _VARIABLES)  # noqa: S307 - the baseline is Python's eval
 
 
-def _repeated(action: Callable[[], Any], count: int) -> None:
+def _repeat(action: Callable[[], Any], count: int) -> None:
     for _ in range(count):
         action()

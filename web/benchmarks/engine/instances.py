@@ -15,61 +15,79 @@ from contextlib import closing
 from functools import partial
 
 from engine import InstanceState, ProcessEngine, SystemClock
-from web.benchmarks.baselines.connections import Floor
+from web.benchmarks.baselines.connections import BaselineConnection
 from web.benchmarks.baselines.plain_spiffworkflow import PlainLibrary
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Act, Times, Work, alternate
-from web.benchmarks.workloads.automatic import OURS, PLAIN, SHAPES, Shape
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import TimedAction, Timings, Work, alternate
+from web.benchmarks.workloads.automatic import ENGINE_DIALECT, SHAPES, SPIFFWORKFLOW_DIALECT, DiagramStructure
 
 _TABLES = """
 CREATE TABLE floor_run (id BIG PRIMARY KEY, process TEXT NOT NULL, state TEXT NOT NULL, at MOMENT NOT NULL);
 CREATE TABLE floor_line (id BIG PRIMARY KEY, run_id INTEGER NOT NULL, kind TEXT NOT NULL, at MOMENT NOT NULL)
 """
-_BEGIN = "INSERT INTO floor_run (process, state, at) VALUES (?, 'active', ?) RETURNING id"
-_END = "UPDATE floor_run SET state = 'completed' WHERE id = ?"
-_TELL = "INSERT INTO floor_line (run_id, kind, at) VALUES (?, ?, ?)"
+_INSERT_INSTANCE = "INSERT INTO floor_run (process, state, at) VALUES (?, 'active', ?) RETURNING id"
+_COMPLETE_INSTANCE = "UPDATE floor_run SET state = 'completed' WHERE id = ?"
+_INSERT_AUDIT_ENTRY = "INSERT INTO floor_line (run_id, kind, at) VALUES (?, ?, ?)"
 
 
 class NotThrough(Exception):
     """Expected a run to be over when its start has returned, but it is not."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Compare every process shape with its baseline. Only the SQLite run adds the in-memory results."""
-    with run.database() as url, run.database(empty=True) as baseline_url, closing(Floor(baseline_url)) as baseline:
+    with (
+        run.database() as url,
+        run.database(empty=True) as baseline_url,
+        closing(BaselineConnection(baseline_url)) as baseline,
+    ):
         baseline.script(_TABLES)
         with closing(ProcessEngine.open(url)) as engine:
             for shape in SHAPES:
-                yield _row(run, shape, _Product(engine, shape).once, partial(_written, baseline, shape))
+                yield _measure_shape(
+                    run,
+                    shape,
+                    _DeployedProcess(engine, shape).run_instance,
+                    partial(_write_baseline_rows, baseline, shape),
+                )
     if run.store.name != "sqlite":
         return
     with closing(ProcessEngine.open()) as engine:
         for shape in SHAPES:
-            row = _row(run, shape, _Product(engine, shape).once, PlainLibrary(shape.files(PLAIN), shape.process).once)
-            yield Row(f"{row.name}/memory", "memory", row.value, row.unit, row.floor, row.ratio)
+            row = _measure_shape(
+                run,
+                shape,
+                _DeployedProcess(engine, shape).run_instance,
+                PlainLibrary(shape.files(SPIFFWORKFLOW_DIALECT), shape.process).run_instance,
+            )
+            yield Measurement(f"{row.name}/memory", "memory", row.value, row.unit, row.floor, row.ratio)
 
 
-def _row(run: Run, shape: Shape, product: Act, baseline: Act) -> Row:
+def _measure_shape(
+    run: BenchmarkRun, shape: DiagramStructure, product: TimedAction, baseline: TimedAction
+) -> Measurement:
     count = run.size(15 if shape.many else 150, 3 if shape.many else 10)
     sides: dict[str, Work] = {"product": iter([product] * count), "floor": iter([baseline] * count)}
-    times = alternate(sides, slice_of=run.size(10, 5), warm_up=2, around={"product": run.profiled})
-    return run.row(f"instances/{shape.name}", _a_second(times["product"]), _a_second(times["floor"]), "1/s")
+    times = alternate(sides, slice_size=run.size(10, 5), warm_up=2, around={"product": run.profiled})
+    return run.row(
+        f"instances/{shape.name}", _rate_per_second(times["product"]), _rate_per_second(times["floor"]), "1/s"
+    )
 
 
-def _a_second(times: Times) -> float:
+def _rate_per_second(times: Timings) -> float:
     return 1_000 / times.median
 
 
-class _Product:
+class _DeployedProcess:
     """A process of one shape, deployed in the engine."""
 
-    def __init__(self, engine: ProcessEngine, shape: Shape) -> None:
+    def __init__(self, engine: ProcessEngine, shape: DiagramStructure) -> None:
         self._engine = engine
         self._shape = shape
-        engine.deploy(shape.files(OURS), actor="bench")
+        engine.deploy(shape.files(ENGINE_DIALECT), actor="bench")
 
-    def once(self) -> None:
+    def run_instance(self) -> None:
         """Start an instance and check that it has completed."""
         instance = self._engine.start(self._shape.process, actor="bench")
         if self._shape.calls:
@@ -78,12 +96,12 @@ class _Product:
             raise NotThrough(f"Expected {self._shape.name} to be over, but it is {instance.state}.")
 
 
-def _written(baseline: Floor, shape: Shape) -> None:
+def _write_baseline_rows(baseline: BaselineConnection, shape: DiagramStructure) -> None:
     now = SystemClock().now()
     timestamp = now.isoformat() if baseline.is_sqlite else now
     with baseline.transaction():
         for _ in range(shape.instances):
-            (instance_id,) = baseline.execute(_BEGIN, (shape.process, timestamp)).fetchone()
+            (instance_id,) = baseline.execute(_INSERT_INSTANCE, (shape.process, timestamp)).fetchone()
             for kind in ("started", "ended"):
-                baseline.execute(_TELL, (instance_id, kind, timestamp))
-            baseline.execute(_END, (instance_id,))
+                baseline.execute(_INSERT_AUDIT_ENTRY, (instance_id, kind, timestamp))
+            baseline.execute(_COMPLETE_INSTANCE, (instance_id,))

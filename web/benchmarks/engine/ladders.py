@@ -16,31 +16,31 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select, update
 
 from engine import Base, open_database
-from web.benchmarks.baselines.escalations import LadderFloor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.baselines.escalations import EscalationBaseline
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
 from web.benchmarks.workloads import installation
-from web.benchmarks.workloads.bulk import clone, settle
+from web.benchmarks.workloads.bulk import clone, run_maintenance
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_MOMENTS: Final = 5
-_BASE: Final = 1_000
+_REMINDER_ROUNDS: Final = 5
+_ID_STRIDE: Final = 1_000
 """The nth copy of a row has the original's ID plus n times this number."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Create the open deadlines, then escalate an equal share of the due ones at each reminder time."""
     waiting, due = run.size((100_000, 5_000), (1_000, 100))
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-approval-due") as engine,
-        closing(LadderFloor(baseline_url)) as baseline,
+        closing(EscalationBaseline(baseline_url)) as baseline,
     ):
-        moments = _fill(engine, url, waiting, due)
+        moments = _create_deadlines(engine, url, waiting, due)
         baseline.fill(waiting, due, moments)
 
         def product_work() -> Work:
@@ -49,10 +49,10 @@ def measure(run: Run) -> Iterator[Row]:
 
         def baseline_work() -> Work:
             for moment in moments:
-                yield partial(baseline.climb, moment)
+                yield partial(baseline.escalate, moment)
 
         times = alternate(
-            {"product": product_work(), "floor": baseline_work()}, slice_of=1, around={"product": run.profiled}
+            {"product": product_work(), "floor": baseline_work()}, slice_size=1, around={"product": run.profiled}
         )
         with engine.reading() as read:  # the count from `run_due` includes other scheduled jobs
             events = Base.metadata.tables["clock_event"].c
@@ -65,7 +65,7 @@ def measure(run: Run) -> Iterator[Row]:
         yield run.row("ladders/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")
 
 
-def _fill(engine: ProcessEngine, url: str, waiting: int, due: int) -> list[dt.datetime]:
+def _create_deadlines(engine: ProcessEngine, url: str, waiting: int, due: int) -> list[dt.datetime]:
     """Start an instance for each province and clone its task and deadline. Return the reminder times."""
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:ladder:{province}")
@@ -74,28 +74,28 @@ def _fill(engine: ProcessEngine, url: str, waiting: int, due: int) -> list[dt.da
     database = open_database(url)
     with database.begin() as connection:
         original_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
-        changes = {"id": f"id + n * {_BASE}"}
+        changes = {"id": f"id + n * {_ID_STRIDE}"}
         waits = {"wait_id": "wait_id || '-' || CAST(n AS TEXT)"}
-        clone(connection, "bpm_task", f"id < {_BASE}", waiting // original_count, changes | waits)
+        clone(connection, "bpm_task", f"id < {_ID_STRIDE}", waiting // original_count, changes | waits)
         clone(
             connection,
             "clock_clock",
-            f"id < {_BASE}",
+            f"id < {_ID_STRIDE}",
             waiting // original_count,
-            changes | {"task_id": f"task_id + n * {_BASE}"},
+            changes | {"task_id": f"task_id + n * {_ID_STRIDE}"},
         )
         # every first reminder is due by then
         first = connection.execute(select(func.max(deadlines.c.next_at))).scalar_one()
         far_future = first + dt.timedelta(days=3_000)
         connection.execute(update(deadlines).values(next_at=far_future))
         due_ids = connection.execute(select(deadlines.c.id).order_by(deadlines.c.id).limit(due)).scalars().all()
-        moments = [first + dt.timedelta(seconds=number) for number in range(_MOMENTS)]
-        per_moment = due // _MOMENTS
+        moments = [first + dt.timedelta(seconds=number) for number in range(_REMINDER_ROUNDS)]
+        per_moment = due // _REMINDER_ROUNDS
         for number, moment in enumerate(moments):
             batch_ids = due_ids[number * per_moment : (number + 1) * per_moment]
             within = deadlines.c.id.between(batch_ids[0], batch_ids[-1])
             connection.execute(update(deadlines).where(within).values(next_at=moment))
         assert connection.execute(select(func.count()).select_from(tasks)).scalar_one() > waiting // 2
     database.dispose()
-    settle(url)
+    run_maintenance(url)
     return moments

@@ -14,11 +14,11 @@ from functools import partial
 from statistics import median
 from typing import TYPE_CHECKING, Final
 
-from web.benchmarks.baselines.approvals import ApprovalFloor
+from web.benchmarks.baselines.approvals import ApprovalBaseline
 from web.benchmarks.engine.completion import SUBMITTED
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times, Work, alternate
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings, Work, alternate
 from web.benchmarks.workloads import installation
 
 if TYPE_CHECKING:
@@ -30,15 +30,15 @@ _SLICE: Final = 19
 _SEED: Final = 2571
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure instances with 76 and with 760 tasks, each against its baseline."""
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-provinces") as engine,
-        closing(ApprovalFloor(baseline_url)) as baseline,
+        closing(ApprovalBaseline(baseline_url)) as baseline,
     ):
-        rounds = [_round(run, engine, baseline, number) for number in range(run.size(3, 1))]
+        rounds = [_measure_round(run, engine, baseline, number) for number in range(run.size(3, 1))]
     for suffix, figure in _FIGURES.items():
         medians = {
             (side, task_count): median(figure(times[side, task_count]) for times in rounds)
@@ -52,41 +52,43 @@ def measure(run: Run) -> Iterator[Row]:
 
 
 _ROWS: Final = (("multi-instance", FEW), (f"multi-instance/{FEW}", FEW), (f"multi-instance/{MANY}", MANY))
-_FIGURES: Final[dict[str, Callable[[Times], float]]] = {
+_FIGURES: Final[dict[str, Callable[[Timings], float]]] = {
     "": lambda times: times.median,
     "/quiet": lambda times: times.quiet,
     "/cpu": lambda times: times.median_cpu,
 }
 
 
-def _round(run: Run, engine: ProcessEngine, baseline: ApprovalFloor, number: int) -> dict[tuple[str, int], Times]:
+def _measure_round(
+    run: BenchmarkRun, engine: ProcessEngine, baseline: ApprovalBaseline, number: int
+) -> dict[tuple[str, int], Timings]:
     instance_counts = run.size({FEW: 4, MANY: 1}, {FEW: 1, MANY: 1})
     max_completions = run.size(MANY, 2 * FEW)  # a quick run completes only some of the 760
     sides = {
-        (side, task_count): _several(
+        (side, task_count): _chain_instances(
             work, task_count, range(number * 10, number * 10 + instance_counts[task_count]), max_completions
         )
         for task_count in (FEW, MANY)
-        for side, work in (("product", partial(_product, engine)), ("floor", partial(_floor, baseline)))
+        for side, work in (("product", partial(_product_work, engine)), ("floor", partial(_baseline_work, baseline)))
     }
     around = {side: run.profiled for side in sides if side[0] == "product"}
-    return alternate(sides, slice_of=_SLICE, around=around)
+    return alternate(sides, slice_size=_SLICE, around=around)
 
 
-def _several(
+def _chain_instances(
     work: Callable[[int, int, int], Work], task_count: int, numbers: Iterable[int], max_completions: int
 ) -> Work:
     for number in numbers:
         yield from work(task_count, number, max_completions)
 
 
-def _places(task_count: int) -> list[str]:
+def _repeat_provinces(task_count: int) -> list[str]:
     codes = installation.province_codes()
     return [codes[index % len(codes)] for index in range(task_count)]
 
 
-def _product(engine: ProcessEngine, task_count: int, number: int, max_completions: int) -> Work:
-    offices = [installation.offices(code) for code in _places(task_count)]
+def _product_work(engine: ProcessEngine, task_count: int, number: int, max_completions: int) -> Work:
+    offices = [installation.offices(code) for code in _repeat_provinces(task_count)]
     instance = engine.start("bench-provinces", {"items": offices}, f"bench:{task_count}:{number}")
     tasks = engine.tasks(instance_id=instance.id, limit=1_000)
     work: list[tuple[str, Actor]] = [
@@ -97,8 +99,8 @@ def _product(engine: ProcessEngine, task_count: int, number: int, max_completion
         yield partial(engine.complete, task, SUBMITTED, actor)
 
 
-def _floor(baseline: ApprovalFloor, task_count: int, number: int, max_completions: int) -> Work:
-    tasks = baseline.start_many([f"planners@{code}" for code in _places(task_count)])
+def _baseline_work(baseline: ApprovalBaseline, task_count: int, number: int, max_completions: int) -> Work:
+    tasks = baseline.start_many([f"planners@{code}" for code in _repeat_provinces(task_count)])
     random.Random(_SEED + number).shuffle(tasks)  # noqa: S311 - no secret
     for task in tasks[:max_completions]:
         yield partial(baseline.complete_one_of_many, task, "somebody", SUBMITTED)

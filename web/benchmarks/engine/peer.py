@@ -6,36 +6,38 @@ from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 
-from web.benchmarks.baselines.approvals import ApprovalFloor
+from web.benchmarks.baselines.approvals import ApprovalBaseline
 from web.benchmarks.baselines.plain_spiffworkflow import NaivePeer
-from web.benchmarks.engine.completion import SUBMITTED, floor_work, order_of, rows
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times, Work, alternate
+from web.benchmarks.engine.completion import SUBMITTED, baseline_work, completion_order, summarise_rounds
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings, Work, alternate
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure plain SpiffWorkflow against the baseline."""
     with (
         run.database(empty=True) as url,
         run.database(empty=True) as baseline_url,
         closing(NaivePeer(url)) as peer,
-        closing(ApprovalFloor(baseline_url)) as baseline,
+        closing(ApprovalBaseline(baseline_url)) as baseline,
     ):
-        rounds = [_round(run, peer, baseline, round_number) for round_number in range(run.size(3, 1))]
-    yield from rows(run, "peer", rounds, side="peer")
+        rounds = [_measure_round(run, peer, baseline, round_number) for round_number in range(run.size(3, 1))]
+    yield from summarise_rounds(run, "peer", rounds, side="peer")
 
 
-def _round(run: Run, peer: NaivePeer, baseline: ApprovalFloor, round_number: int) -> dict[str, Times]:
+def _measure_round(
+    run: BenchmarkRun, peer: NaivePeer, baseline: ApprovalBaseline, round_number: int
+) -> dict[str, Timings]:
     sides = {
         "peer": _peer_work(peer, run.size(200, 30), round_number),
-        "floor": floor_work(baseline, run.size(500, 30), round_number),
+        "floor": baseline_work(baseline, run.size(500, 30), round_number),
     }
-    return alternate(sides, slice_of=15, warm_up=15, around={"peer": run.profiled})
+    return alternate(sides, slice_size=15, warm_up=15, around={"peer": run.profiled})
 
 
 def _peer_work(peer: NaivePeer, instance_count: int, round_number: int) -> Work:
     instance_ids = [peer.start({"unit": f"TH-{index}"}) for index in range(instance_count)]
-    for index in order_of(instance_count, round_number):
+    for index in completion_order(instance_count, round_number):
         task = peer.open_task(instance_ids[index])
         yield partial(peer.complete, task, dict(SUBMITTED))

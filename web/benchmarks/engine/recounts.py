@@ -14,22 +14,22 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 
 from engine import Base, open_database
-from web.benchmarks.baselines.recalculations import RecountFloor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times
+from web.benchmarks.baselines.recalculations import RecalculationBaseline
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation
-from web.benchmarks.workloads.bulk import clone, settle
-from workflows.core.calendar import Change, Kind, SeedHoliday, day_of, read_calendar
+from web.benchmarks.workloads.bulk import clone, run_maintenance
+from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of, read_calendar
 from workflows.deadlines.recalculation import announce
 from workflows.install import recounting
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_BASE: Final = 1_000
+_ID_STRIDE: Final = 1_000
 """The nth copy of a row has the original's ID plus n times this number."""
-_COPIED: Final = {
+_CLONED_ID_COLUMNS: Final = {
     "bpm_process_instance": {"id": "id", "root_id": "id"},
     "bpm_history": {"instance_id": "instance_id"},
     "bpm_task": {"id": "id", "instance_id": "instance_id"},
@@ -38,21 +38,21 @@ _COPIED: Final = {
 }
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Create the open deadlines, then announce a holiday that moves all of them."""
     waiting = run.size(10_000, 1_000)
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-approval-due") as engine,
-        closing(RecountFloor(baseline_url)) as baseline,
+        closing(RecalculationBaseline(baseline_url)) as baseline,
     ):
-        deadline_count = _fill(engine, url, waiting)
+        deadline_count = _create_deadlines(engine, url, waiting)
         baseline.fill(deadline_count)
-        times = {"product": Times(), "floor": Times()}
+        times = {"product": Timings(), "floor": Timings()}
         times["floor"].take(baseline.move)
         with run.profiled():
-            times["product"].take(lambda: _announce(engine))
+            times["product"].take(lambda: _add_holiday_and_recalculate(engine))
         with engine.reading() as read:
             moved = read.session.scalar(select(func.sum(Base.metadata.tables["recount_run"].c.moved)))
         if moved != deadline_count:
@@ -62,11 +62,11 @@ def measure(run: Run) -> Iterator[Row]:
         yield run.row("recounts/cpu", sum(product_times.cpu) / 1_000, sum(baseline_times.cpu) / 1_000, "s")
 
 
-def _announce(engine: ProcessEngine) -> None:
+def _add_holiday_and_recalculate(engine: ProcessEngine) -> None:
     with engine.unit_of_work() as uow:
-        days_off = read_calendar(uow.session, ("TH",)).days_off
+        days_off = read_calendar(uow.session, ("TH",)).non_working_days
         day = days_off.shift(day_of(uow.now), 1)
-        announce(uow, Change(add=[SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL)]), note="ประกาศวันหยุดพิเศษ")
+        announce(uow, CalendarChange(add=[SeedHoliday(day, "วันหยุดพิเศษ", HolidayKind.SPECIAL)]), note="ประกาศวันหยุดพิเศษ")
     scheduled_job = recounting()
     processed_count = 1
     while processed_count:
@@ -74,7 +74,7 @@ def _announce(engine: ProcessEngine) -> None:
             processed_count = scheduled_job.run(uow)
 
 
-def _fill(engine: ProcessEngine, url: str, waiting: int) -> int:
+def _create_deadlines(engine: ProcessEngine, url: str, waiting: int) -> int:
     """Start an instance for each province and clone its rows. Return the number of open deadlines."""
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:recount:{province}")
@@ -82,10 +82,10 @@ def _fill(engine: ProcessEngine, url: str, waiting: int) -> int:
     database = open_database(url)
     with database.begin() as connection:
         deadline_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
-        for table, id_columns in _COPIED.items():
-            changes = {column: f"{source} + n * {_BASE}" for column, source in id_columns.items()}
-            clone(connection, table, f"{next(iter(id_columns))} < {_BASE}", waiting // deadline_count, changes)
+        for table, id_columns in _CLONED_ID_COLUMNS.items():
+            changes = {column: f"{source} + n * {_ID_STRIDE}" for column, source in id_columns.items()}
+            clone(connection, table, f"{next(iter(id_columns))} < {_ID_STRIDE}", waiting // deadline_count, changes)
         deadline_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()
     database.dispose()
-    settle(url)
+    run_maintenance(url)
     return deadline_count

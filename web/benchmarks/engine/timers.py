@@ -19,22 +19,22 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import update
 
 from engine import Base, SystemClock, TaskFilter, open_database
-from web.benchmarks.baselines.due_timers import TimerFloor
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.baselines.due_timers import TimerBaseline
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
 from web.benchmarks.workloads import installation
-from web.benchmarks.workloads.bulk import clone, settle
+from web.benchmarks.workloads.bulk import clone, run_maintenance
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 _GROUPS: Final = 10
-_BASE: Final = 1_000_000
-_PLACE: Final = "TH-52"
+_CLONE_ID_OFFSET: Final = 1_000_000
+_PROVINCE: Final = "TH-52"
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure idle polls, fire the due timers, then measure idle polls again with many more timers."""
     waiting, due = run.size((10_000, 500), (500, 100))
     large_count = run.size(1_000_000, 5_000)
@@ -42,41 +42,45 @@ def measure(run: Run) -> Iterator[Row]:
         run.database() as url,
         run.database(empty=True) as baseline_url,
         installation.installed(url, "bench-timer") as engine,
-        closing(TimerFloor(baseline_url)) as baseline,
+        closing(TimerBaseline(baseline_url)) as baseline,
     ):
         now = SystemClock().now()
         moments = [now + dt.timedelta(hours=number + 1) for number in range(_GROUPS)]
-        _fill(engine, url, waiting, due, moments)
+        _create_waiting_instances(engine, url, waiting, due, moments)
         baseline.fill(waiting, due, moments)
-        yield from _idle(run, engine, baseline, now, waiting)
-        yield from _fire(run, engine, baseline, moments)
-        _fill_jobs(url, waiting, large_count)
+        yield from _measure_idle_polls(run, engine, baseline, now, waiting)
+        yield from _measure_firing(run, engine, baseline, moments)
+        _add_timers(url, waiting, large_count)
         baseline.fill(large_count, 0, moments)
-        yield from _idle(run, engine, baseline, now, large_count)
+        yield from _measure_idle_polls(run, engine, baseline, now, large_count)
 
 
-def _idle(run: Run, engine: ProcessEngine, baseline: TimerFloor, now: dt.datetime, waiting: int) -> Iterator[Row]:
+def _measure_idle_polls(
+    run: BenchmarkRun, engine: ProcessEngine, baseline: TimerBaseline, now: dt.datetime, waiting: int
+) -> Iterator[Measurement]:
     def product_polls() -> Work:
         for _ in range(run.size(300, 20)):
-            yield partial(_look, engine, now)
+            yield partial(_poll, engine, now)
 
     def baseline_polls() -> Work:
         for _ in range(run.size(300, 20)):
-            yield partial(baseline.look, now)
+            yield partial(baseline.poll, now)
 
     engine.run_due(now)  # clears pending work, such as a new installation's welcome messages
     sides = {"product": product_polls(), "floor": baseline_polls()}
-    times = alternate(sides, slice_of=20, warm_up=5, around={"product": run.profiled})
+    times = alternate(sides, slice_size=20, warm_up=5, around={"product": run.profiled})
     yield run.row(f"timers/idle-{waiting}", times["product"].median, times["floor"].median)
     yield run.row(f"timers/idle-{waiting}/cpu", times["product"].median_cpu, times["floor"].median_cpu)
 
 
-def _look(engine: ProcessEngine, now: dt.datetime) -> None:
+def _poll(engine: ProcessEngine, now: dt.datetime) -> None:
     if engine.work(now).done:
         raise AssertionError("Expected nothing to be due, but something was done.")
 
 
-def _fire(run: Run, engine: ProcessEngine, baseline: TimerFloor, moments: list[dt.datetime]) -> Iterator[Row]:
+def _measure_firing(
+    run: BenchmarkRun, engine: ProcessEngine, baseline: TimerBaseline, moments: list[dt.datetime]
+) -> Iterator[Measurement]:
     def product_work() -> Work:
         for moment in moments:
             yield partial(engine.run_due, moment)
@@ -86,7 +90,7 @@ def _fire(run: Run, engine: ProcessEngine, baseline: TimerFloor, moments: list[d
             yield partial(baseline.fire_due, moment)
 
     times = alternate(
-        {"product": product_work(), "floor": baseline_work()}, slice_of=1, around={"product": run.profiled}
+        {"product": product_work(), "floor": baseline_work()}, slice_size=1, around={"product": run.profiled}
     )
     with engine.reading() as read:  # the count from `run_due` includes other scheduled jobs
         fired_count = read.tasks.count(TaskFilter(element_id="draft"))
@@ -96,12 +100,14 @@ def _fire(run: Run, engine: ProcessEngine, baseline: TimerFloor, moments: list[d
     yield run.row("timers/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")
 
 
-def _fill(engine: ProcessEngine, url: str, waiting: int, due: int, moments: list[dt.datetime]) -> None:
+def _create_waiting_instances(
+    engine: ProcessEngine, url: str, waiting: int, due: int, moments: list[dt.datetime]
+) -> None:
     """Start one waiting instance and clone it. `due` of the timers are spread evenly over `moments`."""
     far_future = moments[-1] + dt.timedelta(days=400)
-    variables = {"at": far_future, **installation.offices(_PLACE)}
+    variables = {"at": far_future, **installation.offices(_PROVINCE)}
     template = int(engine.start("bench-timer", variables, "bench:timer:0").id)
-    id_sql = f"{_BASE} + n"
+    id_sql = f"{_CLONE_ID_OFFSET} + n"
     jobs = Base.metadata.tables["bpm_job"]
     database = open_database(url)
     with database.begin() as connection:
@@ -113,24 +119,24 @@ def _fill(engine: ProcessEngine, url: str, waiting: int, due: int, moments: list
         clone(connection, "bpm_job", f"instance_id = {template}", waiting - 1, {"id": id_sql, "instance_id": id_sql})
         per_moment = due // len(moments)
         for index, moment in enumerate(moments):
-            first = _BASE + 1 + index * per_moment
+            first = _CLONE_ID_OFFSET + 1 + index * per_moment
             connection.execute(
                 update(jobs).where(jobs.c.id.between(first, first + per_moment - 1)).values(due_at=moment)
             )
     database.dispose()
-    settle(url)
+    run_maintenance(url)
 
 
-def _fill_jobs(url: str, existing_count: int, target_count: int) -> None:
+def _add_timers(url: str, existing_count: int, target_count: int) -> None:
     """Add timers to the existing instances until there are `target_count`."""
     database = open_database(url)
     with database.begin() as connection:
-        last = _BASE + existing_count - 1  # this timer has not fired, because only the first ones were due
+        last = _CLONE_ID_OFFSET + existing_count - 1  # this timer has not fired, because only the first ones were due
         changes = {
-            "id": f"{2 * _BASE} + n",
-            "instance_id": f"{_BASE} + 1 + n % {existing_count - 1}",
+            "id": f"{2 * _CLONE_ID_OFFSET} + n",
+            "instance_id": f"{_CLONE_ID_OFFSET} + 1 + n % {existing_count - 1}",
             "wait_id": "'w' || " + ("n" if connection.dialect.name == "sqlite" else "n::text"),
         }
         clone(connection, "bpm_job", f"id = {last}", target_count - existing_count, changes)
     database.dispose()
-    settle(url)
+    run_maintenance(url)

@@ -13,10 +13,10 @@ from typing import Final
 from lxml import etree
 
 from engine import validate
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Work, alternate
-from web.benchmarks.workloads.automatic import chain_of
+from web.benchmarks.workloads.automatic import build_chain_diagram
 
 _SIZES: Final = (50, 500, 5_000)
 _PARSER: Final = etree.XMLParser(resolve_entities=False, no_network=True)
@@ -26,20 +26,20 @@ class Refused(Exception):
     """Expected the diagram of the bench to be deployable, but the gate refuses it."""
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Compare each size with its baseline. No database is used, so only the SQLite run reports this."""
     if run.store.name != "sqlite":
         return
     medians: dict[int, tuple[float, float]] = {}
     for size in _SIZES:
-        content = chain_of(size)
+        content = build_chain_diagram(size)
         count = run.size(5_000 // size + 9, 2)
         copies = [content + b"\n" * number for number in range(count)]  # distinct bytes avoid the parse cache
         sides: dict[str, Work] = {
-            "product": (partial(_checked, copy) for copy in copies),
+            "product": (partial(_validate_diagram, copy) for copy in copies),
             "floor": iter([partial(etree.fromstring, content, _PARSER)] * count),
         }
-        times = alternate(sides, slice_of=2, warm_up=1, around={"product": run.profiled})
+        times = alternate(sides, slice_size=2, warm_up=1, around={"product": run.profiled})
         medians[size] = times["product"].median, times["floor"].median
         yield run.row(f"validation/{size}", *medians[size])
     large = _SIZES[-1]
@@ -49,7 +49,7 @@ def measure(run: Run) -> Iterator[Row]:
     yield run.row(f"validation/{large}-to-{small}", growth, baseline_growth, "x")
 
 
-def _checked(content: bytes) -> None:
+def _validate_diagram(content: bytes) -> None:
     result = validate({"chain.bpmn": content})
     if not result.deployable:
         raise Refused(str(result.errors[0]))

@@ -8,18 +8,18 @@ from contextlib import closing
 from functools import partial
 
 from tests.support.plans.paper_records import LoneOffice, ago, decided
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
 )
-from web.benchmarks.timing import Times
+from web.benchmarks.timing import Timings
 from workflows.core.fiscal_years import to_common_year
 from workflows.organization.approvals.requests import run_as_operator
 from workflows.plans.content.imports.lines import ListKind
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
 ROUNDS = 5
 
@@ -29,18 +29,22 @@ def _register(office: LoneOffice, period: tuple[int, int], count: int) -> None:
     csv_file = "\n".join([f"ชื่อโครงการ,พื้นที่ดำเนินการ,งบประมาณ {period[0]}", *rows]).encode()
     with office.engine.unit_of_work() as uow:
         lists = read_lists(
-            uow.session, office.unit, Period(*period), {ListKind.PROJECTS: ListFile("list.csv", csv_file)}
+            uow.session, office.unit, FiscalYearRange(*period), {ListKind.PROJECTS: ListFile("list.csv", csv_file)}
         )
         approved_on = ago(0).replace(year=to_common_year(period[0]) - 1)
         command = RegisterPlan(
-            unit=office.unit, period=Period(*period), lists=lists, approved_on=approved_on, letter=f"นร 1112/{count}"
+            unit=office.unit,
+            period=FiscalYearRange(*period),
+            lists=lists,
+            approved_on=approved_on,
+            letter=f"นร 1112/{count}",
         )
         run_as_operator(uow, command, operator="bench")
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the median time of each command."""
-    times: dict[str, Times] = defaultdict(Times)
+    times: dict[str, Timings] = defaultdict(Timings)
     for _ in range(run.size(ROUNDS, 1)):
         with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
             times["register-100"].take(partial(_register, office, (2561, 2565), 100))

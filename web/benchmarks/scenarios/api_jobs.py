@@ -16,14 +16,14 @@ from tests.support.api.client import Api
 from tests.support.engine.bpmn import bundle, process
 from web.benchmarks.application.clients import complete
 from web.benchmarks.application.http import prepare, signed_in
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
 )
-from web.benchmarks.served import HOST, SECRET, Server, serving
-from web.benchmarks.timing import Times
+from web.benchmarks.served import HOST, SECRET, RunningServer, serve_module
+from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation
 
 JOBS = 300
@@ -32,7 +32,7 @@ POLLS = 60
 PAGES = 100
 WARM_UP = 10
 UNIT = "TH-52"
-ASK = {"type": "external.bench", "timeout": 60_000, "maxJobsToActivate": BATCH, "requestTimeout": 60_000}
+ACTIVATION_REQUEST = {"type": "external.bench", "timeout": 60_000, "maxJobsToActivate": BATCH, "requestTimeout": 60_000}
 
 
 def _send(connection: HTTPConnection, token: str, path: str, body: Mapping[str, object]) -> HTTPConnection:
@@ -42,21 +42,21 @@ def _send(connection: HTTPConnection, token: str, path: str, body: Mapping[str, 
 
 
 def _jobs_per_second(api: Api, port: int) -> float:
-    api.engine.deploy(bundle(process("bench-job").start().service_task("work", ASK["type"]).end()))
+    api.engine.deploy(bundle(process("bench-job").start().service_task("work", ACTIVATION_REQUEST["type"]).end()))
     for _ in range(JOBS):
         api.engine.start("bench-job", {"unit": UNIT})
     token = api.token(UNIT)
     began = time.perf_counter()
     with closing(HTTPConnection(HOST, port)) as connection:
         for _ in range(JOBS // BATCH):
-            for job in json.load(_send(connection, token, "activation", ASK).getresponse())["jobs"]:
+            for job in json.load(_send(connection, token, "activation", ACTIVATION_REQUEST).getresponse())["jobs"]:
                 _send(connection, token, f"{job['jobKey']}/completion", {"variables": {"n": 1}}).getresponse().read()
     rate = JOBS / (time.perf_counter() - began)
     assert not api.engine.instances(process_id="bench-job", state="active")
     return rate
 
 
-def _time_pages(run: Run, api: Api, server: Server, open_polls: int) -> Iterator[Row]:
+def _time_pages(run: BenchmarkRun, api: Api, server: RunningServer, open_polls: int) -> Iterator[Measurement]:
     planner = installation.planner(UNIT)
     count = WARM_UP + run.size(PAGES, 5)
     for _ in range(count):
@@ -65,7 +65,7 @@ def _time_pages(run: Run, api: Api, server: Server, open_polls: int) -> Iterator
     with ExitStack() as stack:
         polls = [stack.enter_context(closing(HTTPConnection(HOST, server.port))) for _ in range(open_polls)]
         for connection in polls:
-            _send(connection, api.token(UNIT), "activation", ASK)
+            _send(connection, api.token(UNIT), "activation", ACTIVATION_REQUEST)
         browser = signed_in(server, stack, planner.id)
 
         def load(path: str) -> None:
@@ -77,14 +77,14 @@ def _time_pages(run: Run, api: Api, server: Server, open_polls: int) -> Iterator
             "complete-task": lambda task: complete(browser, task),
         }
         for name, request in requests.items():
-            times = Times()
+            times = Timings()
             for task in tasks:
                 times.take(partial(request, task.id))
             yield from latency_rows(run, f"api-jobs/{name}/{open_polls}-polls", times.wall[WARM_UP:])
         assert not select.select([poll.sock for poll in polls], [], [], 0)[0], "a poll ended early"
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the rate of one worker that takes jobs in batches, then the times of the pages."""
     with database_and_folder(run) as (database, folder), installation.installed(database, "bench-approval") as engine:
         values = {"DATABASE_URL": database, "DATA_DIR": folder, "SECRET_KEY": SECRET, "LOG_LEVEL": "WARNING", "API": 1}
@@ -92,7 +92,7 @@ def measure(run: Run) -> Iterator[Row]:
         prepare(engine, [UNIT], 0)
         api = Api(SimpleNamespace(engine=engine))
         command = ("web.cli", "serve", "--workers", "1", "--with-parent")
-        with serving(command, settings, "/healthz", processes=1) as server:
+        with serve_module(command, settings, "/healthz", processes=1) as server:
             yield run.row("api-jobs", _jobs_per_second(api, server.port), unit="/s")
             for open_polls in (0, POLLS):
                 yield from _time_pages(run, api, server, open_polls)

@@ -9,8 +9,8 @@ from dataclasses import replace
 from tests.support.api.client import Api
 from tests.support.plans.paper_records import LoneOffice
 from web import create_app
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.evaluation import fill
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
@@ -23,7 +23,7 @@ from web.core.display.people_directory import OrganizationDirectory
 PAGE_SIZE = 100
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of three lists of projects."""
     with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
         fill(office)

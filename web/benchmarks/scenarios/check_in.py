@@ -8,8 +8,8 @@ from contextlib import closing
 
 from tests.support.participation.invitations import MEETING, links_of, planner, to_the_invitations
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -18,7 +18,7 @@ from web.benchmarks.scenarios.measuring import (
 )
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the time of a check-in, then that of the letters."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         to_the_invitations(product, run.size(300, 10))

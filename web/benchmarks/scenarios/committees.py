@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from tests.support.participation.committees import SIX_SEATS, Sitting, make_packs, office_with_matters
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from tests.support.participation.committees import SIX_SEATS, MeetingInSession, make_packs, office_with_matters
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
@@ -22,10 +22,10 @@ from workflows.participation.committees.resolutions import Attendance, record_at
 from workflows.participation.committees.seats import save_committee
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the meeting's page, an item's page and the meeting pack."""
     with database_and_folder(run) as (database, folder), closing(office_with_matters(database, folder)) as office:
-        sitting = Sitting(office)
+        sitting = MeetingInSession(office)
         browser = office.browser("secretary")
         with office.engine.unit_of_work() as uow:
             save_committee(uow, office.unit, SIX_SEATS * 10, Rules())

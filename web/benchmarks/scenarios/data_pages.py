@@ -13,8 +13,8 @@ from sqlalchemy import func, select
 
 from engine import SYSTEM, ProcessEngine
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.insight import NOW, load_demo
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
@@ -28,8 +28,8 @@ from workflows.core.province_table import province_rows
 from workflows.data.imports.applying import compare
 from workflows.data.imports.jobs import ImportRunner, start_import
 from workflows.data.imports.reading import DataOptions, read_file
-from workflows.data.models import Measure, Value
-from workflows.data.observations import Observation, Origin
+from workflows.data.models import Measure, SeriesValue
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
 from workflows.imports.models import ImportKind, StoredImport
@@ -44,10 +44,10 @@ REVISED = 0.13  # the share of values with a second version
 REQUESTS = 100
 
 
-def _fill(engine: ProcessEngine, measures: int) -> list[int]:
+def _record_measures(engine: ProcessEngine, measures: int) -> list[int]:
     """Record ten years of every measure for every area down to districts, and return the measures' IDs."""
     rng = random.Random(1)
-    origin = Origin(Channel.IMPORT, "สำนักงานสถิติแห่งชาติ", invented=True)
+    origin = ObservationOrigin(Channel.IMPORT, "สำนักงานสถิติแห่งชาติ", invented=True)
     measure_ids: list[int] = []
     areas = [NATION, *regions(), *clusters(), *provinces()]
     areas += [district.code for code in provinces() for district in districts(code.removeprefix("TH-"))]
@@ -66,7 +66,7 @@ def _fill(engine: ProcessEngine, measures: int) -> list[int]:
     return measure_ids
 
 
-def _time_pages(run: Run, product: Product, measure_ids: Sequence[int]) -> Iterator[Row]:
+def _time_pages(run: BenchmarkRun, product: Product, measure_ids: Sequence[int]) -> Iterator[Measurement]:
     """Request each page for one measure after another, so that no request repeats the previous one's rows."""
     browser = product.browser(product.holder(f"province_strategy@{CATALOGUE}").actor.id)
     with product.engine.reading() as read:
@@ -88,7 +88,7 @@ def _time_pages(run: Run, product: Product, measure_ids: Sequence[int]) -> Itera
         yield from latency_rows(run, f"data-pages/{name}", times, first=first)
 
 
-def _time_import(run: Run, engine: ProcessEngine, rows: int) -> Iterator[Row]:
+def _time_import(run: BenchmarkRun, engine: ProcessEngine, rows: int) -> Iterator[Measurement]:
     """Time the three steps once each, without HTTP: reading the file, comparing it, and the job that records it."""
     file = _csv_file(rows)
     began = time.perf_counter()
@@ -122,15 +122,15 @@ def _csv_file(rows: int) -> bytes:
     return "\n".join(lines).encode()
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the size of the catalogue, the times of its pages, and the times of the import."""
     with database_and_folder(run) as (database, folder):
         load_demo(database, folder)
         with closing(Product(database, folder, morning=NOW.isoformat(), prepared=True)) as product:
             create_demo_accounts(product.engine)
-            measure_ids = _fill(product.engine, run.size(MEASURES, 2))
+            measure_ids = _record_measures(product.engine, run.size(MEASURES, 2))
             with product.engine.reading() as read:
-                values = read.session.scalar(select(func.count(Value.version)))
+                values = read.session.scalar(select(func.count(SeriesValue.version)))
             yield run.row("data-pages/values", values, unit="values")
             with as_in_production(run, database):
                 yield from _time_pages(run, product, measure_ids)

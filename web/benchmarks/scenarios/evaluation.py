@@ -11,8 +11,8 @@ from http import HTTPStatus
 from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
 from tests.support.budget.ledger import funded_year
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -20,7 +20,7 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_page,
 )
-from workflows.budget.evaluation.commands import conclude
+from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.core.fiscal_years import to_buddhist_year
@@ -51,7 +51,7 @@ def fill(office: LoneOffice) -> None:
                 )
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the evaluation's pages and of its report."""
     with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
         fill(office)
@@ -67,7 +67,7 @@ def measure(run: Run) -> Iterator[Row]:
             for name, page in pages.items():
                 if name == "concluded":
                     with office.engine.unit_of_work() as uow:
-                        conclude(uow, PLAN)
+                        conclude_evaluation(uow, PLAN)
                 times = time_page(browser, page, "data-indicator", run.size(40, 3))
                 yield from latency_rows(run, f"evaluation/{name}", times)
             for suffix in ("pdf", "docx"):

@@ -11,9 +11,9 @@ import requests
 from lxml import html
 
 from tests.support.simulation.demo import running_demo
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings
 from web.simulation.demo.people import PLANNER
 
 STARTS = 3
@@ -26,7 +26,7 @@ def _fetch(visitor: requests.Session, url: str) -> str:
     return response.text
 
 
-def _time_pages(base_url: str, language: str, times: Mapping[str, Times]) -> None:
+def _time_pages(base_url: str, language: str, times: Mapping[str, Timings]) -> None:
     with requests.Session() as visitor:
         token = html.fromstring(_fetch(visitor, base_url)).xpath("//input[@name='csrf_token']/@value")[0]
         visitor.post(f"{base_url}/demo/switch", {"csrf_token": token, "person": PLANNER, "language": language})
@@ -38,11 +38,11 @@ def _time_pages(base_url: str, language: str, times: Mapping[str, Times]) -> Non
                 times[f"{name}-{language}"].take(partial(_fetch, visitor, base_url + path))
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the median times. The demo runs on SQLite."""
     if run.store.name != "sqlite":
         return
-    times: dict[str, Times] = defaultdict(Times)
+    times: dict[str, Timings] = defaultdict(Timings)
     for _ in range(run.size(STARTS, 1)):
         began = time.perf_counter()
         with running_demo() as base_url:

@@ -7,8 +7,8 @@ from contextlib import closing
 from urllib.parse import urlencode
 
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import as_in_production, database_and_folder, latency_rows, time_page
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS
 from web.benchmarks.scenarios.search_data import build
@@ -20,11 +20,23 @@ POSITIONS = {
     "national": "nesdc@TH",
     "administrator": "system_admin@TH",
 }
-FOUND = ("โครงการ", "การ", "น้ำ", "ชลประทาน", "ท่องเที่ยว ลำปาง", "ผู้สูงอายุ", "ฒนาจัง", "0017.2/1", "Lampang", "plan", "ปร")
-RARE = ("หมู่ที่ 4321", "นราธิวาส กาแฟ", "อวกาศยาน", "holiday")
+COMMON_QUERIES = (
+    "โครงการ",
+    "การ",
+    "น้ำ",
+    "ชลประทาน",
+    "ท่องเที่ยว ลำปาง",
+    "ผู้สูงอายุ",
+    "ฒนาจัง",
+    "0017.2/1",
+    "Lampang",
+    "plan",
+    "ปร",
+)
+RARE_QUERIES = ("หมู่ที่ 4321", "นราธิวาส กาแฟ", "อวกาศยาน", "holiday")
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield each role's times for common, rare, short and unknown words."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         build(product, run.size(ALL_UNITS, ("TH-52", "TH-96")))
@@ -33,8 +45,8 @@ def measure(run: Run) -> Iterator[Row]:
             for name, position in POSITIONS.items():
                 browser = product.browser(product.holder(position).actor.id)
                 times = []
-                for query in (*FOUND, *RARE):
-                    expected = "data-result" if query in FOUND else "data-summary"
+                for query in (*COMMON_QUERIES, *RARE_QUERIES):
+                    expected = "data-result" if query in COMMON_QUERIES else "data-summary"
                     times += time_page(browser, f"/search?{urlencode({'q': query})}", expected, run.size(4, 1))
                 p95, median = latency_rows(run, f"global-search/{name}", times)
                 slowest = max(slowest, p95.value)

@@ -15,8 +15,8 @@ from sqlalchemy import text
 
 from engine import Cache
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.insight_history import fill
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
@@ -24,7 +24,7 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_request,
 )
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.organization.accounts.demo import create_demo_accounts
 from web.simulation.demo.people import ADMINISTRATOR
 from web.simulation.demo.sample_proposal import add_sample_proposal
@@ -43,7 +43,7 @@ CACHED_FUNCTION = type(functools.cache(len))
 
 def load_demo(database: str, folder: Path) -> None:
     """Load the demo's records, with placeholders for its printed documents."""
-    with patch.object(print_data, "printed", return_value=b"paper"):
+    with patch.object(print_data, "render_forms", return_value=b"paper"):
         build.load(database, now=NOW, store=DirectoryStore(folder / "files"))
 
 
@@ -61,7 +61,7 @@ def _time_cold(browser: Any, url: str, expected: str) -> float:
     return time_request(browser, url, expected)
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the time to derive the figures, as after an upgrade, then each page's time with warm and empty caches."""
     with database_and_folder(run) as (database, folder):
         load_demo(database, folder)
@@ -70,13 +70,13 @@ def measure(run: Run) -> Iterator[Row]:
             draft = add_sample_proposal(engine)  # It proposes a review of 60 days.
             assert draft is not None
             fill(engine)
-            settle(database)
+            run_maintenance(database)
             began = time.perf_counter()
             analytics.refresh(engine)
             yield seconds_since(run, "insight/derive", began)
             with engine.reading() as read:
                 yield run.row("insight/tasks", read.session.scalar(text("SELECT count(*) FROM bpm_task")), unit="tasks")
-        settle(database)
+        run_maintenance(database)
         pages = (
             ("heatmap", "/analytics", 'data-step="committee_resolution"'),
             # The cycle calls the plans of provinces and clusters, so this page covers every task of all 94 units.

@@ -50,7 +50,7 @@ class Copier:
         }
         self.originals: dict[tuple[str, str, object], list[Record]] = {}
         self.copies: dict[str, list[Record]] = defaultdict(list)
-        self.move: Callable[[dt.datetime], dt.datetime] = lambda moment: moment
+        self.shift_time: Callable[[dt.datetime], dt.datetime] = lambda moment: moment
 
     def find(self, name: str, column: str, value: object) -> list[Record]:
         """Return the original rows of a table that have this value in a column."""
@@ -62,7 +62,7 @@ class Copier:
 
     def copy(self, table: str, row: Record, /, **changes: object) -> Record:
         """Queue a copy of a row for insertion, with shifted times and a new ID."""
-        moved = {column: self.move(value) for column, value in row.items() if isinstance(value, dt.datetime)}
+        moved = {column: self.shift_time(value) for column, value in row.items() if isinstance(value, dt.datetime)}
         new = row | moved | changes
         if table in self.ids:
             new["id"] = next(self.ids[table])
@@ -101,14 +101,14 @@ def fill(engine: ProcessEngine) -> None:
         copier = Copier(uow.session.connection())
         for code, years_back in (*((fy2570.CYCLE, years) for years in (3, 2, 1, 0)), (build.CYCLE, 0)):
             earlier = dt.timedelta(weeks=52 * years_back)
-            copier.move = _mover(uow.now, 1, earlier)
-            cycle = _cycle(copier, code, years_back)
+            copier.shift_time = _time_shifter(uow.now, 1, earlier)
+            cycle = _copy_cycle(copier, code, years_back)
             for unit, area in areas.items():
                 if not years_back and unit in {*PROVINCES, NU1}:
                     continue
                 source = rng.choice(PROVINCES) if unit in provinces() else NU1
                 (plan,) = copier.find("plan_document", "plan_key", f"{code}/{source}")
-                copier.move = _mover(plan["opened_at"], rng.uniform(0.6, 1), earlier)
+                copier.shift_time = _time_shifter(plan["opened_at"], rng.uniform(0.6, 1), earlier)
                 (member, *_others) = copier.find("plan_cycle_unit", "unit", source)
                 area_columns = {"name": area.name_th, "region": area.region, "cluster": getattr(area, "cluster", None)}
                 copier.copy("plan_cycle_unit", member, cycle_id=cycle["id"], unit=unit, **area_columns)
@@ -116,12 +116,12 @@ def fill(engine: ProcessEngine) -> None:
             copier.flush()
 
 
-def _mover(start: dt.datetime, pace: float, earlier: dt.timedelta) -> Callable[[dt.datetime], dt.datetime]:
+def _time_shifter(start: dt.datetime, pace: float, earlier: dt.timedelta) -> Callable[[dt.datetime], dt.datetime]:
     """Return a function that scales the time since `start` by `pace`, and subtracts `earlier`."""
     return lambda moment: start + (moment - start) * pace - earlier
 
 
-def _cycle(copier: Copier, code: str, years_back: int) -> Record:
+def _copy_cycle(copier: Copier, code: str, years_back: int) -> Record:
     """Return a copy of a cycle for an earlier year, or the original if `years_back` is 0."""
     (cycle,) = copier.find("plan_cycle", "code", code)
     if not years_back:

@@ -12,23 +12,23 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.cli.serve.processes import tune_collector
 
 
 @contextmanager
-def database_and_folder(run: Run) -> Iterator[tuple[str, Path]]:
+def database_and_folder(run: BenchmarkRun) -> Iterator[tuple[str, Path]]:
     """Create a database and a data folder, and remove both afterwards."""
     with run.database() as database, tempfile.TemporaryDirectory() as folder:
         yield database, Path(folder)
 
 
 @contextmanager
-def as_in_production(run: Run, database: str) -> Iterator[None]:
+def as_in_production(run: BenchmarkRun, database: str) -> Iterator[None]:
     """Update the database's statistics, and set up the garbage collector as a web process does."""
-    settle(database)
+    run_maintenance(database)
     thresholds = gc.get_threshold()
     tune_collector()
     try:
@@ -55,7 +55,9 @@ def time_page(browser: Any, url: str, expected: str, requests: int) -> list[floa
     return [time_request(browser, url, expected) for _ in range(requests)]
 
 
-def latency_rows(run: Run, name: str, times: Sequence[float], *, first: float | None = None) -> Iterator[Row]:
+def latency_rows(
+    run: BenchmarkRun, name: str, times: Sequence[float], *, first: float | None = None
+) -> Iterator[Measurement]:
     """Yield the 95th percentile under `name`, then the median and, if given, the time of the first request."""
     yield run.row(name, sorted(times)[math.ceil(0.95 * len(times)) - 1], unit="ms p95")
     yield run.row(f"{name}/median", statistics.median(times))
@@ -63,6 +65,6 @@ def latency_rows(run: Run, name: str, times: Sequence[float], *, first: float | 
         yield run.row(f"{name}/first", first)
 
 
-def seconds_since(run: Run, name: str, began: float) -> Row:
+def seconds_since(run: BenchmarkRun, name: str, began: float) -> Measurement:
     """Return the row of an operation that ran once and began at this reading of `time.perf_counter`."""
     return run.row(name, time.perf_counter() - began, unit="s")

@@ -15,13 +15,13 @@ from sqlalchemy import insert, select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork
 from tests.support.budget.ledger import MILLION
-from workflows.budget.ledger.command_support import stamp
-from workflows.budget.ledger.models import Line, Share, Statement
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.command_support import audit_columns
+from workflows.budget.ledger.models import LedgerStatement, Share, StatementLine
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import Figures
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.national.figures import SpendingFigures
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.organization.geography import clusters, provinces
@@ -52,17 +52,19 @@ def build(engine: ProcessEngine, units: Sequence[str]) -> dict[tuple[str, int], 
         quarters = {month: day for month, day in days.items() if month % 3 == 0 or day == today}
         for unit in units:
             with engine.unit_of_work(SYSTEM) as uow:
-                years[unit, year] = _year(uow, unit, year, quarters, rng)
+                years[unit, year] = _create_budget_year(uow, unit, year, quarters, rng)
     return years
 
 
-def _figures(budget: int, share: float) -> Figures:
+def _figures(budget: int, share: float) -> SpendingFigures:
     used = min(budget, int(budget * share))
     paid = min(used, int(used * share))
-    return Figures(budget, used - paid, paid)
+    return SpendingFigures(budget, used - paid, paid)
 
 
-def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date], rng: random.Random) -> int:
+def _create_budget_year(
+    uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date], rng: random.Random
+) -> int:
     rows = [
         ProjectRow(
             f"p{rank}",
@@ -80,14 +82,17 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
     speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
     requested = {activity: activity.requested or 0 for activity in activities}
     results = {
-        activity.uid: (Outcome.Y1 if activity in speeds else Outcome.Y2, requested[activity]) for activity in activities
+        activity.uid: (ScreeningOutcome.Y1 if activity in speeds else ScreeningOutcome.Y2, requested[activity])
+        for activity in activities
     }
     set_screening(uow, year_id, results, on=start)
-    common = stamp(uow, year_id)
-    _statement(uow, common, "act", start, {activity: Figures(requested[activity], 0, 0) for activity in speeds})
+    common = audit_columns(uow, year_id)
+    _insert_statement(
+        uow, common, "act", start, {activity: SpendingFigures(requested[activity], 0, 0) for activity in speeds}
+    )
     for month, day in quarters.items():
         money = {activity: _figures(requested[activity], speed * month / 12) for activity, speed in speeds.items()}
-        _statement(uow, common, "spending", day, money)
+        _insert_statement(uow, common, "spending", day, money)
         reports = [
             {
                 "project_id": activity.project_id,
@@ -96,15 +101,19 @@ def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date]
             }
             for activity, speed in speeds.items()
         ]
-        uow.session.execute(insert(Report), [common | {"as_of": day, "source": "sheet"} | report for report in reports])
+        uow.session.execute(
+            insert(ProgressReport), [common | {"as_of": day, "source": "sheet"} | report for report in reports]
+        )
     return year_id
 
 
-def _statement(uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date, money: Mapping[Any, Figures]) -> None:
+def _insert_statement(
+    uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date, money: Mapping[Any, SpendingFigures]
+) -> None:
     session = uow.session
     total = sum(figures.budget for figures in money.values())
     blank = dict.fromkeys(("reference", "file_name", "file_sha256", "sha256"), "")
-    statement = Statement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0)
+    statement = LedgerStatement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0)
     session.add(statement)
     session.flush()
     lines = [
@@ -114,8 +123,8 @@ def _statement(uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date,
         | dict.fromkeys(("umbrella", "category", "code"), "")
         for position, (activity, figures) in enumerate(money.items(), 1)
     ]
-    session.execute(insert(Line), lines)
-    ids = dict(session.execute(select(Line.key, Line.id).filter_by(statement_id=statement.id)).all())
+    session.execute(insert(StatementLine), lines)
+    ids = dict(session.execute(select(StatementLine.key, StatementLine.id).filter_by(statement_id=statement.id)).all())
     shares = [
         {"line_id": ids[activity.uid], "version": 1, "activity_id": activity.id, "amount": activity.requested}
         for activity in money

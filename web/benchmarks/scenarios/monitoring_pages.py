@@ -8,8 +8,8 @@ from contextlib import closing
 from sqlalchemy import select
 
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -19,19 +19,19 @@ from web.benchmarks.scenarios.measuring import (
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.monitoring.releases.commands import release_year
-from workflows.budget.monitoring.signals.recompute import recompute
+from workflows.budget.monitoring.signals.recompute import recompute_signals
 
 MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
 REQUESTS = 100
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the governor's, the national and the public page, the year's table and a project."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder, morning=MORNING)) as product:
         years = build(product.engine, run.size(ALL_UNITS, ("TH-52", "TH-96")))
         fiscal_years = sorted({year for _unit, year in years})
         with product.engine.unit_of_work() as uow:
-            recompute(uow, [years["TH-52", year] for year in fiscal_years])
+            recompute_signals(uow, [years["TH-52", year] for year in fiscal_years])
             for year in fiscal_years:
                 release_year(uow, years["TH-52", year])
             year_id = years["TH-52", fiscal_years[-1]]

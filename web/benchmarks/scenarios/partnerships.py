@@ -7,19 +7,19 @@ from contextlib import closing
 
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.participation.partnerships import pledge, recorded
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
     time_page,
 )
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.bulk import run_maintenance
 
 PAGES = {"list": "/participation/TH-55/partnerships", "summary": "/budget/1/summary", "public": "/p/TH-55/support"}
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the list, the budget's summary and the public page."""
     with (
         database_and_folder(run) as (database, folder),
@@ -28,7 +28,7 @@ def measure(run: Run) -> Iterator[Row]:
         for number in range(run.size(200, 3)):
             with office.engine.unit_of_work() as uow:
                 recorded(uow, office.unit, *(pledge(uow, days=number + row, about="water") for row in range(5)))
-        settle(database)
+        run_maintenance(database)
         browser = office.browser("planner")
         for name, page in PAGES.items():
             yield from latency_rows(run, f"partnerships/{name}", time_page(browser, page, "ส่งมอบแล้ว", run.size(40, 3)))

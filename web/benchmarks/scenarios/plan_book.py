@@ -19,8 +19,8 @@ from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import numbered, paragraph
 from tests.support.plans.seals import bring_to_signature, seal_of, sign_plan
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     seconds_since,
@@ -33,7 +33,7 @@ from workflows.core.richtext.grid import table_of
 from workflows.plans.content import commands, queries
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.storage.images import add_image
-from workflows.plans.documents.book_jobs import Bindery, book_beside
+from workflows.plans.documents.book_jobs import BookRenderer, find_book_job
 from workflows.plans.seals.verification import read_seal
 
 PAGES_PER_CHAPTER = 15
@@ -52,8 +52,8 @@ def _picture(rng: random.Random, kind: str) -> Any:
 
 
 def _blocks(rng: random.Random, images: Sequence[Any]) -> Iterator[Block]:
-    def text(words: int) -> str:
-        return "แผน" + "".join(rng.choices(WORDS, k=words))
+    def text(word_count: int) -> str:
+        return "แผน" + "".join(rng.choices(WORDS, k=word_count))
 
     for years in (3, 5, 8):
         yield paragraph(text(4), kind=BlockKind.HEADING)
@@ -82,7 +82,7 @@ def _content_file(uow: UnitOfWork) -> Any:
     return queries.content_file(uow, LAMPANG, 1)[1]
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the job's time and the book's size. The job hardly uses the database, so it runs on SQLite alone."""
     if run.store.name != "sqlite":
         return
@@ -95,11 +95,11 @@ def measure(run: Run) -> Iterator[Row]:
         sign_plan(product)
         began = time.perf_counter()
         cpu_before = sum(os.times()[:4])
-        Bindery(product.engine, site="", files=product.app.extensions[EXTENSION].files, seal=seal).print_due()
+        BookRenderer(product.engine, site="", files=product.app.extensions[EXTENSION].files, seal=seal).print_due()
         yield seconds_since(run, "plan-book", began)
         yield run.row("plan-book/cpu", sum(os.times()[:4]) - cpu_before, unit="s")
         with product.engine.reading() as read:
-            book = book_beside(read.session, _content_file(read))
+            book = find_book_job(read.session, _content_file(read))
             assert book is not None
             assert book.pdf, book.troubles
             assert read_seal(read.session, book.pdf, read.now).refusal is None

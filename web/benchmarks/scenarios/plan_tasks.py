@@ -15,25 +15,25 @@ from dataclasses import replace
 from typing import Any
 from unittest.mock import patch
 
-from tests.support.pages.by_forms import Clerks
+from tests.support.pages.by_forms import FormUsers
 from tests.support.product import Product
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
 )
 from web.benchmarks.workloads import content_plans
-from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.bulk import run_maintenance
 from web.core.composition import EXTENSION
 from workflows.plans.commands import attach_file
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.storage.working_copy import writing
 from workflows.plans.documents import print_data
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.simulation.replay.player import sample_pdf
-from workflows.simulation.replay.scenes import BESIDE_CONTENT
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 
 PROJECTS = 150
 PLANS = 20
@@ -46,7 +46,7 @@ class TimedTasks:
         self.product = product
         self.times: dict[tuple[str, str], list[float]] = defaultdict(list)
         self.printing_seconds = 0.0
-        self._clerks = Clerks(product, with_details=False)
+        self._clerks = FormUsers(product, with_details=False)
         self._requests: list[tuple[str, float]] = []
         self._serve = product.app.wsgi_app
         product.app.wsgi_app = self._timed
@@ -80,10 +80,10 @@ class TimedTasks:
 
     def _print(self) -> None:
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
-        renderer = Press(self.product.engine, site="")
+        renderer = FormRenderer(self.product.engine, site="")
         began = time.perf_counter()
         if self.printing_seconds:
-            with patch.object(print_data, "printed", lambda *_args: b"paper"):
+            with patch.object(print_data, "render_forms", lambda *_args: b"paper"):
                 renderer.print_due()
         elif renderer.print_due():
             self.printing_seconds = time.perf_counter() - began
@@ -103,7 +103,7 @@ def drafted_plan(product: Product, year: int, projects: int) -> str:
         with writing(uow, key) as copy:
             for content_object in content_plans.objects(projects, seed=year):
                 copy.add(content_object)
-        for role in BESIDE_CONTENT:
+        for role in FILES_WITHOUT_FORMS:
             stored = product.app.extensions[EXTENSION].files.put(io.BytesIO(sample_pdf(f"{key} {role}")))
             attach_file(uow, key, stored, name=f"{role}.pdf", role=role)
     return key
@@ -121,14 +121,14 @@ def _submit(tasks: TimedTasks, key: str) -> None:
     tasks.do(key, "sign_submission", "sign", **letter)
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the worker's time to print the forms, then the times of each task's requests."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         tasks = TimedTasks(product)
         with as_in_production(run, database):
             for year in range(2571, 2572 + run.size(PLANS, 1)):
                 key = drafted_plan(product, year, run.size(PROJECTS, 5))
-                settle(database)
+                run_maintenance(database)
                 _submit(tasks, key)
     yield run.row("plan-tasks/print", tasks.printing_seconds, unit="s")
     for (element, request), (first, *times) in tasks.times.items():

@@ -11,8 +11,8 @@ from typing import Any
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
 from tests.support.web import token_of
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -27,7 +27,7 @@ REQUESTS = 100
 BRIEF = {"reason": "เกษตรกรในพื้นที่ขาดแคลนน้ำในฤดูแล้งติดต่อกันหลายปี " * 20}
 
 
-def _moves(browser: Any, url: str, count: int) -> Iterator[float]:
+def _time_moves(browser: Any, url: str, count: int) -> Iterator[float]:
     """Yield the time of each random move, sent as the page's script sends it."""
     rng = random.Random(1)
     order = [f"p{number}" for number in range(PROJECTS)]
@@ -43,7 +43,7 @@ def _moves(browser: Any, url: str, count: int) -> Iterator[float]:
         form["version"] = response.json["version"]
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the ranking page, a move in it, and the national list."""
     requests = run.size(REQUESTS, 3)
     with database_and_folder(run) as (database, folder), closing(ActionOffice(database, folder, serves="TH")) as office:
@@ -59,7 +59,7 @@ def measure(run: Run) -> Iterator[Row]:
             url = f"/action-plans/{office.document_id}/ranking"
             times = [time_request(browser, url, "data-move") for _ in range(run.size(20, 3))]
             yield from latency_rows(run, "ranking/page", times, first=times[0])
-            times = list(_moves(browser, url, requests))
+            times = list(_time_moves(browser, url, requests))
             yield from latency_rows(run, "ranking/move", times, first=times[0])
             browser = office.browser("nesdc")
             pages = (f"{national}?page={turn % 44 + 1}" for turn in range(requests))

@@ -21,7 +21,7 @@ from web.benchmarks.scenarios import monitoring_data
 from web.core.help import guide
 from workflows.core.search.indexing import insert_entries, row_of
 from workflows.core.search.models import SearchChange
-from workflows.core.search.sources import Entry
+from workflows.core.search.sources import IndexableEntry
 from workflows.install import search_indexer
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.models import Document, Edition
@@ -30,22 +30,22 @@ _VERBS = ("พัฒนา", "ส่งเสริม", "ปรับปรุ�
 _TOPICS = ("แหล่งน้ำ", "ระบบชลประทาน", "การท่องเที่ยว", "อาชีพผู้สูงอายุ", "ถนน", "กาแฟ", "ป่าชุมชน", "ตลาด", "โรงเรียน")
 
 
-class _Texts:
+class _TextGenerator:
     def __init__(self) -> None:
-        self._chance = random.Random(2569)
+        self._rng = random.Random(2569)
         self._prose = " ".join(page.body.striptags() for page in guide.pages("th").values())
 
     def name(self) -> str:
-        return f"{self._chance.choice(_VERBS)}{self._chance.choice(_TOPICS)} หมู่ที่ {self._chance.randrange(10_000)}"
+        return f"{self._rng.choice(_VERBS)}{self._rng.choice(_TOPICS)} หมู่ที่ {self._rng.randrange(10_000)}"
 
     def prose(self, length: int) -> str:
-        start = self._chance.randrange(len(self._prose) - length)
+        start = self._rng.randrange(len(self._prose) - length)
         return f"{self.name()} {self._prose[start : start + length]}"
 
 
 def build(product: Product, units: Sequence[str]) -> None:
     """Add the records and index them."""
-    texts = _Texts()
+    texts = _TextGenerator()
     monitoring_data.build(product.engine, units)
     for year in range(2571, 2576):
         product.open_cycle(units, fiscal_year=year)
@@ -53,12 +53,12 @@ def build(product: Product, units: Sequence[str]) -> None:
         _insert(uow, "committee", ({"unit": unit} for unit in units), settings="{}")
         for plan in uow.session.scalars(select(Document).order_by(Document.id)).all():
             _add_records(uow, plan, texts)
-            content = list(_content(plan, _submit(uow, plan), texts))
+            content = list(_content_entries(plan, _submit(uow, plan), texts))
             rows = [row_of("edition", entry) for entry in content]
-            rows += [row_of("letter", entry) for entry in _letters(plan)]
+            rows += [row_of("letter", entry) for entry in _letter_entries(plan)]
             insert_entries(uow.session, rows)
             if plan.unit == "TH-52":
-                _insert(uow, "content_object", map(_draft, content), document_id=plan.id)
+                _insert(uow, "content_object", map(_working_copy_row, content), document_id=plan.id)
         uow.session.execute(delete(SearchChange).where(SearchChange.source.in_(("edition", "letter"))))
     search_indexer(product.engine).run_due()
 
@@ -82,7 +82,7 @@ def _submit(uow: UnitOfWork, plan: Document) -> int:
     return file_id
 
 
-def _add_records(uow: UnitOfWork, plan: Document, texts: _Texts) -> None:
+def _add_records(uow: UnitOfWork, plan: Document, texts: _TextGenerator) -> None:
     unit = plan.unit
     round_id = _insert(uow, "plan_consultation", document_id=plan.id, meeting_date=uow.now.date())
     opinions = ({"text": texts.prose(120), "channel": "site" if number % 5 else "meeting"} for number in range(100))
@@ -95,13 +95,13 @@ def _add_records(uow: UnitOfWork, plan: Document, texts: _Texts) -> None:
     _insert(uow, "partnership", agreements, unit=unit, kind="mou", state="active")
 
 
-def _content(plan: Document, file_id: int, texts: _Texts) -> Iterator[Entry]:
+def _content_entries(plan: Document, file_id: int, texts: _TextGenerator) -> Iterator[IndexableEntry]:
     for category, kind, prefix, count, length in (
         ("project", "project", "โครงการ", 100, 300),
         ("passage", "section", "การ", 20, 2_000),
     ):
         for number in range(count):
-            yield Entry(
+            yield IndexableEntry(
                 record=plan.id,
                 part=f"{kind}{number}",
                 category=category,
@@ -113,16 +113,16 @@ def _content(plan: Document, file_id: int, texts: _Texts) -> Iterator[Entry]:
             )
 
 
-def _draft(entry: Entry) -> dict[str, Any]:
+def _working_copy_row(entry: IndexableEntry) -> dict[str, Any]:
     blocks = [{"id": "text", "runs": [{"text": entry.text}]}]
     body: dict[str, object] = {"reason": entry.text} if entry.kind == "project" else {"blocks": blocks}
     return {"uid": entry.part, "kind": entry.kind, "body": json.dumps({"name": entry.title, **body})}
 
 
-def _letters(plan: Document) -> Iterator[Entry]:
+def _letter_entries(plan: Document) -> Iterator[IndexableEntry]:
     for serial in range(12):
         number = f"0017.2/{serial}{plan.id}"
-        yield Entry(
+        yield IndexableEntry(
             record=plan.id,
             category="letter",
             scope=plan.id,

@@ -11,9 +11,9 @@ from typing import Any
 from engine import Actor, ProcessEngine, UnitOfWork
 from tests.support.clock import ManualClock
 from tests.support.organization.approval_cases import CASES
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
-from web.benchmarks.timing import Times
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
+from web.benchmarks.timing import Timings
 from workflows import install
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.organization.approvals import changes
@@ -32,9 +32,9 @@ def _request_and_approve(engine: ProcessEngine, build: Callable[[UnitOfWork], An
         changes.approve(uow, request_id)
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the median times of two approvals, and of masking a short and a long text."""
-    approvals: dict[str, Times] = defaultdict(Times)
+    approvals: dict[str, Timings] = defaultdict(Timings)
     for _ in range(run.size(ROUNDS, 1)):
         clock = ManualClock("2026-03-02T02:00:00+00:00")
         with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
@@ -46,7 +46,7 @@ def measure(run: Run) -> Iterator[Row]:
         yield run.row(f"shared-rules/approval/{name}", timings.median)
     for length in (10_000, 100_000):
         text = (OPINION * (length // len(OPINION) + 1))[:length]
-        masking = Times()
+        masking = Timings()
         for _ in range(ROUNDS):
             masking.take(partial(PUBLIC.mask, text))
         yield run.row(f"shared-rules/masking/{length}", masking.median)

@@ -12,8 +12,8 @@ from sqlalchemy import func, select, update
 
 from engine import SYSTEM, ProcessEngine
 from tests.support.clock import ManualClock
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
 )
@@ -38,7 +38,7 @@ def _recompute_all(engine: ProcessEngine, expected: int) -> float:
     return time.perf_counter() - began
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the slowest of three runs, their processor time, the number of warnings, and the cost of an idle poll."""
     clock = ManualClock("2026-07-06T09:00:00+07:00")
     with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:

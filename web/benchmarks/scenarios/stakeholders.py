@@ -11,8 +11,8 @@ from tests.support.imports.list_files import workbook
 from tests.support.participation.stakeholders import HEAD
 from tests.support.participation.surveys import submit
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -21,10 +21,10 @@ from web.benchmarks.scenarios.measuring import (
     time_page,
 )
 from workflows.participation.stakeholders.imports import MAX_ROWS
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the time of the import, then that of the page."""
     count = run.size(MAX_ROWS, 10)
     rows = [[number, f"กลุ่มสตรีสมมติ {number}", "ปัว", None, f"081000{number:04}"] for number in range(1, count + 1)]
@@ -36,7 +36,7 @@ def measure(run: Run) -> Iterator[Row]:
         submit(browser, browser.post(f"{url}/import", {"file": file}).location, f"//form[contains(@action, '{url}')]")
         yield seconds_since(run, "stakeholders/import", began)
         with office.engine.reading() as read:
-            assert len(stakeholders(read.session, office.unit, read.now)) == count + 1
+            assert len(list_stakeholders(read.session, office.unit, read.now)) == count + 1
         with as_in_production(run, database):
             times = time_page(browser, url, "data-register", run.size(20, 3))
         yield from latency_rows(run, "stakeholders/register", times)

@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from itertools import islice
 
 from tests.support.engine.stuck import injected, search_time, strict_engine
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield each diagram's search time, then the rejections of each kind of fault. This uses SQLite in memory."""
     if run.store.name != "sqlite":
         return

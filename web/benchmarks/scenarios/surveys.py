@@ -9,8 +9,8 @@ from contextlib import closing
 
 from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -21,7 +21,7 @@ from web.benchmarks.scenarios.measuring import (
 from workflows.simulation.replay.participation.surveys import add_survey
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the two result pages, then that of the import."""
     replies = run.size(20_000, 200)
     with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:

@@ -21,8 +21,8 @@ from tests.support.pages.task_targets.demo_run import demo_run, load_demo
 from tests.support.pages.task_targets.pages import TaskPages
 from tests.support.pages.task_targets.scripts import reach_draft, statutory_path
 from tests.support.speedups.warm_pages import new_page
-from web.benchmarks.rows import Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 
 REQUESTS = 9
 UNITS = {
@@ -70,7 +70,7 @@ def _complete_in_browser(pages: TaskPages, figures: list[tuple[str, str, float]]
     figures += [(step, name, value) for name, value in zip(UNITS, values, strict=True) if value]
 
 
-def measure(run: Run) -> Iterator[Row]:
+def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the figures of each task's page, then their totals. The demo runs on SQLite."""
     if run.store.name != "sqlite":
         return

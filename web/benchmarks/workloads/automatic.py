@@ -1,6 +1,6 @@
 """Generates fully automatic diagrams: sequences, a fork, a multi-instance task and nested calls.
 
-`OURS` writes script tasks in the engine's syntax and `PLAIN` in SpiffWorkflow's. The files are otherwise identical.
+`ENGINE_DIALECT` writes script tasks in the engine's syntax and `SPIFFWORKFLOW_DIALECT` in SpiffWorkflow's. The files are otherwise identical.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ class Dialect:
     many: str
 
 
-OURS: Final = Dialect(
+ENGINE_DIALECT: Final = Dialect(
     script='<bpmn:extensionElements><zeebe:script expression="= {value}" resultVariable="x"/></bpmn:extensionElements>',
     many="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>= {count}</bpmn:loopCardinality>"
     "</bpmn:multiInstanceLoopCharacteristics>",
 )
-PLAIN: Final = Dialect(
+SPIFFWORKFLOW_DIALECT: Final = Dialect(
     script="<bpmn:script>x = {value}</bpmn:script>",
     many="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>{count}</bpmn:loopCardinality>"
     "</bpmn:multiInstanceLoopCharacteristics>",
@@ -36,7 +36,7 @@ PLAIN: Final = Dialect(
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class DiagramStructure:
     """The structure of a generated diagram.
 
     It has `steps` tasks in sequence, unless one of the other sizes is set: `branches` of a fork, `many` instances of a
@@ -84,18 +84,20 @@ class Shape:
 
 
 SHAPES: Final = (
-    Shape("sequence-1", steps=1),
-    Shape("sequence-5", steps=5),
-    Shape("sequence-15", steps=15),
-    Shape("fork", branches=5),
-    Shape("many-300", many=300),
-    Shape("calls-5", calls=5),
+    DiagramStructure("sequence-1", steps=1),
+    DiagramStructure("sequence-5", steps=5),
+    DiagramStructure("sequence-15", steps=15),
+    DiagramStructure("fork", branches=5),
+    DiagramStructure("many-300", many=300),
+    DiagramStructure("calls-5", calls=5),
 )
 
 
-def chain_of(elements: int) -> bytes:
+def build_chain_diagram(elements: int) -> bytes:
     """Return a sequential diagram with about this number of elements, counting nodes and flows."""
-    return Shape(f"chain-{elements}", steps=max(1, elements // 2 - 2)).files(OURS)[f"bench-chain-{elements}.bpmn"]
+    return DiagramStructure(f"chain-{elements}", steps=max(1, elements // 2 - 2)).files(ENGINE_DIALECT)[
+        f"bench-chain-{elements}.bpmn"
+    ]
 
 
 def _script(dialect: Dialect, number: int, inside: str = "") -> tuple[str, str]:
@@ -114,7 +116,7 @@ def _call(process: str) -> tuple[str, str]:
 def _chain(steps: list[tuple[str, str]]) -> str:
     nodes = [("start", '<bpmn:startEvent id="start">{flows}</bpmn:startEvent>'), *steps]
     nodes.append(("end", '<bpmn:endEvent id="end">{flows}</bpmn:endEvent>'))
-    return _drawn(nodes, [(nodes[index][0], nodes[index + 1][0]) for index in range(len(nodes) - 1)])
+    return _to_xml(nodes, [(nodes[index][0], nodes[index + 1][0]) for index in range(len(nodes) - 1)])
 
 
 def _fork(steps: list[tuple[str, str]]) -> str:
@@ -126,10 +128,10 @@ def _fork(steps: list[tuple[str, str]]) -> str:
         ("end", '<bpmn:endEvent id="end">{flows}</bpmn:endEvent>'),
     ]
     branch_flows = [pair for name, _ in steps for pair in (("fork", name), (name, "join"))]
-    return _drawn(nodes, [("start", "fork"), *branch_flows, ("join", "end")])
+    return _to_xml(nodes, [("start", "fork"), *branch_flows, ("join", "end")])
 
 
-def _drawn(nodes: list[tuple[str, str]], flows: list[tuple[str, str]]) -> str:
+def _to_xml(nodes: list[tuple[str, str]], flows: list[tuple[str, str]]) -> str:
     """Return the XML of nodes and flows. Each node lists its own flows, because SpiffWorkflow requires that."""
     incoming: dict[str, list[str]] = {}
     outgoing: dict[str, list[str]] = {}

@@ -20,13 +20,13 @@ from sqlalchemy import Connection, insert, text
 
 from engine import describe_subjects
 from web.benchmarks.workloads.country_people import PARTNERS, populate
-from web.benchmarks.workloads.country_scale import FULL, Scale
-from web.benchmarks.workloads.country_sql import Sql
+from web.benchmarks.workloads.country_scale import FULL, RecordCounts
+from web.benchmarks.workloads.country_sql import BulkSql
 from web.core.display.diagrams import steps_of
 from workflows.core.process_ids import ORDER
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
-from workflows.plans.states import CycleKind, CycleState, DocumentState, Level, ReviewStage
+from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR
 from workflows.processes.definitions import stage_of
 from workflows.simulation.replay.empty_database import NotFresh, holds_work
@@ -34,8 +34,8 @@ from workflows.simulation.replay.empty_database import NotFresh, holds_work
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-LINES_OF_A_RUN: Final = 40
-_RUNNING: Final = 3  # older cycles are closed even if some of their plans are unfinished
+AUDIT_ENTRIES_PER_INSTANCE: Final = 40
+_OPEN_CYCLES: Final = 3  # older cycles are closed even if some of their plans are unfinished
 _HALF_YEAR: Final = dt.timedelta(days=182)
 
 Progress = Callable[[str], None]
@@ -52,7 +52,7 @@ class Country:
     people: Mapping[str, list[str]]
 
 
-def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lambda _stage: None) -> Country:
+def fill(engine: ProcessEngine, scale: RecordCounts = FULL, *, progress: Progress = lambda _stage: None) -> Country:
     """Fill a database that `workflows.install.open_engine(…, migrate=True, deploy=True)` has prepared.
 
     Raises:
@@ -63,7 +63,7 @@ def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lam
     with engine.unit_of_work() as uow:
         connection = uow.session.connection()
         now = uow.now.replace(microsecond=0)
-        sql = Sql(connection)
+        sql = BulkSql(connection)
         with sql.bulk():
             progress("people")
             people = populate(connection, uow.now)
@@ -72,23 +72,23 @@ def fill(engine: ProcessEngine, scale: Scale = FULL, *, progress: Progress = lam
             for process in ORDER:
                 deployed = uow.deployments.latest(process)
                 elements += _elements(process, deployed.id, uow.deployments.xml(deployed.id))
-            _write_helpers(connection, people, elements, scale)
-            sql.learn("bench_position", "bench_chair", "bench_kind", "bench_element", "bench_plan")
+            _create_helper_tables(connection, people, elements, scale)
+            sql.analyze("bench_position", "bench_chair", "bench_kind", "bench_element", "bench_plan")
             for stage, statement in _statements(sql, scale, now):
                 progress(stage)
                 sql.run(statement)
     return Country(people)
 
 
-def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict[str, str]:
+def _write_plans(connection: Connection, scale: RecordCounts, now: dt.datetime) -> dict[str, str]:
     """Insert two cycles a year, oldest first, with their units, due dates and plans.
 
     Returns the names of the cycles and plans by business key.
     """
     planning_units = [
-        (code, Level.PROVINCE, province.name_th, province.region, province.cluster)
+        (code, PlanLevel.PROVINCE, province.name_th, province.region, province.cluster)
         for code, province in provinces().items()
-    ] + [(code, Level.CLUSTER, cluster.name_th, cluster.region, None) for code, cluster in clusters().items()]
+    ] + [(code, PlanLevel.CLUSTER, cluster.name_th, cluster.region, None) for code, cluster in clusters().items()]
     cycle_count = -(-scale.plans // len(planning_units))
     cycles = []
     units = []
@@ -105,7 +105,7 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
             {"id": number, "code": code, "name": f"แผนพัฒนา {period}", "fiscal_year": year, "kind": str(kind)}
             | {"plan_from": year, "plan_to": year + 4, "cabinet_verb": "approve", "notice_days": 3, "bundle": 0}
             | {"ending_body": "cabinet", "gathering": 0}
-            | {"state": str(CycleState.ISSUED if age < _RUNNING else CycleState.CLOSED), "opened_by": "p0000"}
+            | {"state": str(CycleState.ISSUED if age < _OPEN_CYCLES else CycleState.CLOSED), "opened_by": "p0000"}
             | {"opened_at": opened}
         )
         dues += [
@@ -121,7 +121,7 @@ def _write_plans(connection: Connection, scale: Scale, now: dt.datetime) -> dict
             if len(plans) == scale.plans:
                 continue
             is_open = len(plans) >= scale.plans - scale.open_plans
-            title = f"จังหวัด{name}" if level is Level.PROVINCE else name
+            title = f"จังหวัด{name}" if level is PlanLevel.PROVINCE else name
             plans.append(
                 {"id": len(plans) + 1, "cycle_id": number, "unit": unit, "level": str(level), "bundle": 0}
                 | {"plan_key": f"{code}/{unit}", "title": f"แผนพัฒนา{title} {period}", "opened_at": opened}
@@ -196,8 +196,8 @@ def _positions_of(process_id: str, element_id: str, level: str) -> list[str]:
     return ["nesdc@TH"] if process_id in {"national-review", "planning-cycle"} else [f"{office}@{{unit}}"]
 
 
-def _write_helpers(
-    connection: Connection, people: Mapping[str, list[str]], elements: list[_Element], scale: Scale
+def _create_helper_tables(
+    connection: Connection, people: Mapping[str, list[str]], elements: list[_Element], scale: RecordCounts
 ) -> None:
     """Create the temporary tables that the bulk statements join.
 
@@ -278,22 +278,22 @@ def _write_helpers(
     )
 
 
-def _statements(sql: Sql, scale: Scale, now: dt.datetime) -> Iterator[tuple[str, str]]:
+def _statements(sql: BulkSql, scale: RecordCounts, now: dt.datetime) -> Iterator[tuple[str, str]]:
     """Yield each bulk statement with a progress label, in the order of the foreign keys."""
     from web.benchmarks.workloads import country_statements as statements
 
     seconds = int(now.timestamp())
-    yield "runs", statements.runs(sql, scale)
-    yield "runs", statements.runs_of_plans()
-    sql.learn("bpm_process_instance")
-    yield "tasks", statements.draw_done(sql, scale, seconds)
-    yield "tasks", statements.draw_open(sql, scale, seconds)
+    yield "runs", statements.insert_instances(sql, scale)
+    yield "runs", statements.link_plans_to_instances()
+    sql.analyze("bpm_process_instance")
+    yield "tasks", statements.generate_completed_tasks(sql, scale, seconds)
+    yield "tasks", statements.generate_open_tasks(sql, scale, seconds)
     yield "tasks", "CREATE UNIQUE INDEX bench_task_id ON bench_task (id)"
-    sql.learn("bench_task")
-    yield "tasks", statements.tasks(sql)
-    yield "candidates", statements.candidates(sql)
-    yield "steps", statements.steps(sql)
-    yield "due dates", statements.clocks(sql)
+    sql.analyze("bench_task")
+    yield "tasks", statements.insert_tasks(sql)
+    yield "candidates", statements.insert_candidates(sql)
+    yield "steps", statements.insert_plan_steps(sql)
+    yield "due dates", statements.insert_deadlines(sql)
     if scale.history:
-        yield "history", statements.history(sql)
-    yield "messages", statements.messages(sql, scale, seconds)
+        yield "history", statements.insert_history(sql)
+    yield "messages", statements.insert_notifications(sql, scale, seconds)

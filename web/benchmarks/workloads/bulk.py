@@ -41,7 +41,7 @@ def clone(connection: Connection, table: str, where: str, count: int, changes: M
         )
 
 
-def settle(url: str) -> None:
+def run_maintenance(url: str) -> None:
     """Do the maintenance that would follow a bulk insert: VACUUM ANALYZE, or a WAL checkpoint on SQLite."""
     database = open_database(url)
     try:

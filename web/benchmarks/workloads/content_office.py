@@ -15,7 +15,7 @@ from engine import SYSTEM
 from web.benchmarks.workloads import content_plans as plans
 from web.benchmarks.workloads.country_people import populate
 from workflows.install import units_for_cycle
-from workflows.plans.content.checks.blocking_rules import HANDING_OVER
+from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Item
@@ -24,7 +24,7 @@ from workflows.plans.content.queries import content_file
 from workflows.plans.content.storage import sealing
 from workflows.plans.content.storage.working_copy import writing
 from workflows.plans.editions import lifecycle
-from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.models import Document
 from workflows.plans.schedule import cycles
 from workflows.plans.states import CycleKind, DocumentState, EditionState
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 REVISED: Final = "ต่อยอด"
 
 
-class Office:
+class ContentOffice:
     """Creates plans through the product's commands, each in its own cycle and without a process instance."""
 
     def __init__(self, engine: ProcessEngine) -> None:
@@ -85,7 +85,7 @@ class Office:
             edition = lifecycle.last_edition(session, lifecycle.get_document(session, key))
             assert edition is not None
             files = lifecycle.files_of(session, edition)
-            for objection in objections_to(session, files, HANDING_OVER[0]):
+            for objection in generated_file_errors(session, files, SUBMISSION_STEPS[0]):
                 raise objection
             lifecycle.seal(session, edition, state, now=uow.now)
 
@@ -94,14 +94,14 @@ class Office:
         with self._engine.reading() as read:
             return content_file(read, key)[1].id
 
-    def nation(self, units: Sequence[str], projects: int) -> None:
+    def add_national_projects(self, units: Sequence[str], projects: int) -> None:
         """Spread submitted projects over the given provinces, writing only the rows that searches read."""
         rng = random.Random(2575)  # noqa: S311 - no secret
         with self._engine.unit_of_work() as uow:
             for document in self._open(uow, units, 0):
                 edition = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now)
                 file = document.unit
-                sealing.name_in_draft(uow.session, edition, file.encode(), actor=SYSTEM, now=uow.now)
+                sealing.update_draft_content_file(uow.session, edition, file.encode(), actor=SYSTEM, now=uow.now)
                 edition.state = EditionState.SUBMITTED
                 edition.sealed_at = uow.now
                 document.submitted_at = uow.now
@@ -117,7 +117,7 @@ class Office:
                         **empty_columns,
                     }
                     for index in range(-(-projects // len(units)))
-                    for name in [plans.name(rng)]
+                    for name in [plans.random_project_name(rng)]
                 ]
                 uow.session.connection().execute(insert(SealedProject), rows)
 

@@ -32,8 +32,8 @@ _ISSUES = 5
 _GUIDELINES = 15
 _INDICATORS = 40
 _SETS = 10
-_DEEDS: Final = ("ก่อสร้าง", "ปรับปรุง", "พัฒนา", "ซ่อมแซม", "ขยาย", "ฟื้นฟู", "ยกระดับ", "เพิ่มประสิทธิภาพ")
-_THINGS: Final = (
+_VERBS: Final = ("ก่อสร้าง", "ปรับปรุง", "พัฒนา", "ซ่อมแซม", "ขยาย", "ฟื้นฟู", "ยกระดับ", "เพิ่มประสิทธิภาพ")
+_FACILITIES: Final = (
     "ถนนคอนกรีตเสริมเหล็ก",
     "ฝายน้ำล้น",
     "ระบบประปา",
@@ -48,49 +48,67 @@ _THINGS: Final = (
     "โรงคัดแยกขยะ",
 )
 _AIMS: Final = ("", "เพื่อการเกษตร", "เพื่อลดภัยแล้ง", "เชื่อมแหล่งผลิต", "อย่างยั่งยืน", "เพื่อสร้างรายได้", "ของวิสาหกิจชุมชน")
-_VILLAGES: Final = ("ป่า", "ทุ่ง", "หนอง", "ห้วย", "สัน", "ดอน", "ท่า", "วัง", "นา", "ปง")
-_CALLED: Final = ("ตาล", "ม่วง", "หลวง", "งาม", "ทอง", "แก้ว", "บัว", "ไผ่", "เหนือ", "ใหม่", "กลาง", "ยาง")
-_WORDS: Final = (*_DEEDS, *_THINGS, "จังหวัด", "ประชาชน", "ในพื้นที่", "และ", "ให้", "มี", "ร้อยละ 15 ", "ทุกอำเภอ ", "ต่อเนื่อง ")
+_VILLAGE_PREFIXES: Final = ("ป่า", "ทุ่ง", "หนอง", "ห้วย", "สัน", "ดอน", "ท่า", "วัง", "นา", "ปง")
+_VILLAGE_SUFFIXES: Final = ("ตาล", "ม่วง", "หลวง", "งาม", "ทอง", "แก้ว", "บัว", "ไผ่", "เหนือ", "ใหม่", "กลาง", "ยาง")
+_WORDS: Final = (
+    *_VERBS,
+    *_FACILITIES,
+    "จังหวัด",
+    "ประชาชน",
+    "ในพื้นที่",
+    "และ",
+    "ให้",
+    "มี",
+    "ร้อยละ 15 ",
+    "ทุกอำเภอ ",
+    "ต่อเนื่อง ",
+)
 
 
 def objects(projects: int, chapters: int = 60, *, seed: int = 2571) -> Iterator[Item[Body]]:
     """Yield the objects of a reproducible plan, parents first. A tenth of its projects are incomplete."""
     rng = random.Random(seed)  # noqa: S311 - no secret
     for index in range(chapters):
-        blocks = (Block(id=f"p{offset}", runs=(Run(text=text(rng, 250)),)) for offset in range(15 if index else 25))
-        yield Item(uid=uid(Kind.SECTION, index), body=Section(name=text(rng, 30), blocks=tuple(blocks)))
+        blocks = (
+            Block(id=f"p{offset}", runs=(Run(text=random_text(rng, 250)),)) for offset in range(15 if index else 25)
+        )
+        yield Item(uid=uid(Kind.SECTION, index), body=Section(name=random_text(rng, 30), blocks=tuple(blocks)))
     for index in range(_ISSUES):
-        yield Item(uid=uid(Kind.NEED, index), body=Need(name=text(rng, 80), links=(_link(Kind.ISSUE, index),)))
-        yield Item(uid=uid(Kind.ISSUE, index), body=Issue(name=text(rng, 50), objectives=text(rng, 200)))
+        yield Item(uid=uid(Kind.NEED, index), body=Need(name=random_text(rng, 80), links=(_link(Kind.ISSUE, index),)))
+        yield Item(uid=uid(Kind.ISSUE, index), body=Issue(name=random_text(rng, 50), objectives=random_text(rng, 200)))
     for index in range(_GUIDELINES):
         yield Item(
-            uid=uid(Kind.GUIDELINE, index), parent=uid(Kind.ISSUE, index % _ISSUES), body=Guideline(name=text(rng, 60))
+            uid=uid(Kind.GUIDELINE, index),
+            parent=uid(Kind.ISSUE, index % _ISSUES),
+            body=Guideline(name=random_text(rng, 60)),
         )
     for index in range(_INDICATORS):
         values = tuple(YearValue(year=year, target=Decimal(index + offset)) for offset, year in enumerate(FRAME.years))
         baseline = Baseline(value=Decimal(index), year=FRAME.first_year - 2) if index % 10 else None
-        body = Indicator(name=text(rng, 50), unit="ร้อยละ", source="สำนักงานสถิติ", baseline=baseline, values=values)
+        body = Indicator(name=random_text(rng, 50), unit="ร้อยละ", source="สำนักงานสถิติ", baseline=baseline, values=values)
         yield Item(uid=uid(Kind.INDICATOR, index), parent=uid(Kind.ISSUE, index % _ISSUES), body=body)
     for set_index in range(_SETS):
-        yield Item(uid=uid(Kind.PROJECT_SET, set_index), body=ProjectSet(name=text(rng, 40)))
+        yield Item(uid=uid(Kind.PROJECT_SET, set_index), body=ProjectSet(name=random_text(rng, 40)))
         for index in range(set_index, projects, _SETS):
             yield from _project(rng, index)
 
 
-def uid(kind: Kind, at: int) -> str:
+def uid(kind: Kind, index: int) -> str:
     """Return the UID of the object with this kind and zero-based index."""
-    return uid_of("bench", str(kind), at)
+    return uid_of("bench", str(kind), index)
 
 
-def name(dice: random.Random) -> str:
+def random_project_name(rng: random.Random) -> str:
     """Return a random project name."""
-    verb, facility, aim, *village = (dice.choice(words) for words in (_DEEDS, _THINGS, _AIMS, _VILLAGES, _CALLED))
-    return f"โครงการ{verb}{facility}{aim} บ้าน{''.join(village)} หมู่ที่ {dice.randint(1, 14)}"
+    verb, facility, aim, *village = (
+        rng.choice(words) for words in (_VERBS, _FACILITIES, _AIMS, _VILLAGE_PREFIXES, _VILLAGE_SUFFIXES)
+    )
+    return f"โครงการ{verb}{facility}{aim} บ้าน{''.join(village)} หมู่ที่ {rng.randint(1, 14)}"
 
 
-def text(dice: random.Random, signs: int) -> str:
+def random_text(rng: random.Random, length: int) -> str:
     """Return about `length` characters of random Thai words."""
-    return "".join(dice.choices(_WORDS, k=signs // 9)).strip()
+    return "".join(rng.choices(_WORDS, k=length // 9)).strip()
 
 
 def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
@@ -100,12 +118,12 @@ def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
     if is_complete:
         links.append(_link(Kind.INDICATOR, index % _INDICATORS))
     body = Project(
-        name=name(rng),
-        reason=text(rng, 200),
-        objectives=text(rng, 100),
-        output=text(rng, 60),
-        outcome=text(rng, 60),
-        target_group=text(rng, 30),
+        name=random_project_name(rng),
+        reason=random_text(rng, 200),
+        objectives=random_text(rng, 100),
+        output=random_text(rng, 60),
+        outcome=random_text(rng, 60),
+        target_group=random_text(rng, 30),
         first_year=FRAME.first_year,
         last_year=FRAME.last_year,
         links=tuple(links),
@@ -120,7 +138,7 @@ def _project(rng: random.Random, index: int) -> Iterator[Item[Body]]:
         yield Item(
             uid=uid(Kind.ACTIVITY, 3 * index + offset),
             parent=project_uid,
-            body=Activity(name=text(rng, 40), money=tuple(money)),
+            body=Activity(name=random_text(rng, 40), money=tuple(money)),
         )
 
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from web.benchmarks.run import Run
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.workloads.big_country import Country, fill
-from web.benchmarks.workloads.bulk import settle
-from web.benchmarks.workloads.country_scale import Scale
+from web.benchmarks.workloads.bulk import run_maintenance
+from web.benchmarks.workloads.country_scale import RecordCounts
 from workflows.install import open_engine
 
-FULL: Final = Scale(history=False, messages=100_000)
-QUICK: Final = Scale(plans=200, open_tasks=2_000, done_tasks=8_000, history=False, messages=2_000)
+FULL: Final = RecordCounts(history=False, messages=100_000)
+QUICK: Final = RecordCounts(plans=200, open_tasks=2_000, done_tasks=8_000, history=False, messages=2_000)
 ROLES: Final = {
     "planner": "province_strategy@TH-52",
     "governor": "governor@TH-52",
@@ -25,7 +25,7 @@ QUICK_ROLES: Final = ("planner", "ministry")
 
 
 @dataclass(frozen=True, slots=True)
-class Filled:
+class CountryDatabase:
     """The URL of a filled database, and the people in it."""
 
     url: str
@@ -35,21 +35,21 @@ class Filled:
         """Return the ID of a person who holds the role's position."""
         return self.country.people[ROLES[role]][0]
 
-    def logins(self, run: Run) -> dict[str, str]:
+    def logins(self, run: BenchmarkRun) -> dict[str, str]:
         """Return the login to use for each role. A quick run has fewer roles."""
         return {role: self.person(role) for role in run.size(tuple(ROLES), QUICK_ROLES)}
 
 
-def filled(run: Run) -> Filled:
+def get_country_database(run: BenchmarkRun) -> CountryDatabase:
     """Return a database with 100,000 open and 400,000 completed tasks, or a fiftieth of that in a quick run."""
-    database = run.store.kept.get("country")
-    if not isinstance(database, Filled):
+    database = run.store.shared_cache.get("country")
+    if not isinstance(database, CountryDatabase):
         url = run.store.database()
         engine = open_engine(url, deploy=True)
         try:
-            database = Filled(url, fill(engine, run.size(FULL, QUICK)))
+            database = CountryDatabase(url, fill(engine, run.size(FULL, QUICK)))
         finally:
             engine.close()
-        settle(url)
-        run.store.kept["country"] = database
+        run_maintenance(url)
+        run.store.shared_cache["country"] = database
     return database

@@ -12,7 +12,7 @@ from engine import SYSTEM
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.models import Account
 from workflows.organization.geography import NATION, Province, clusters, provinces, regions
-from workflows.organization.models import Holding, Person, Position, Unit
+from workflows.organization.models import Person, Position, PositionAppointment, Unit
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.search_index import write_words
 
@@ -33,17 +33,17 @@ PARTNERS: Final = (  # each province's partners: code suffix, role, kind, sector
     ("B1", "business", UnitKind.BUSINESS, "business", False, "หอการค้าจังหวัด{name}"),
     ("C1", "civil_society", UnitKind.CIVIL, "civil", False, "เครือข่ายภาคประชาสังคมจังหวัด{name} (สมมติ)"),
 )
-_NATION: Final = {"nesdc": 30, "central_team": 20, "policy_committee": 8, "cabinet": 4, "system_admin": 3}
-_CLUSTER: Final = {"cluster_head": 1, "cluster_committee": 2, "cluster_office": 4}
-_PROVINCE: Final = {
+_NATIONAL_HEADCOUNTS: Final = {"nesdc": 30, "central_team": 20, "policy_committee": 8, "cabinet": 4, "system_admin": 3}
+_CLUSTER_HEADCOUNTS: Final = {"cluster_head": 1, "cluster_committee": 2, "cluster_office": 4}
+_PROVINCE_HEADCOUNTS: Final = {
     "governor": 1,
     "deputy_governor": 3,
     "province_committee": 2,
     "province_office_head": 1,
     "province_strategy": 6,
 }
-_FIRST: Final = ("สมชาย", "พรทิพย์", "ธีรพล", "กมลชนก", "สุรชัย", "รัตนา", "วรเทพ", "บัวผัน", "อนุชา", "ศิริพร", "ภูวดล")
-_LAST: Final = ("ใจดี", "แสงทอง", "คำปัน", "วงศ์เรือน", "จันทร์ทิพย์", "ปัญญาดี", "ศรีวิไล", "มูลใจ", "ทองคำ", "เรืองเดช")
+_FIRST_NAMES: Final = ("สมชาย", "พรทิพย์", "ธีรพล", "กมลชนก", "สุรชัย", "รัตนา", "วรเทพ", "บัวผัน", "อนุชา", "ศิริพร", "ภูวดล")
+_LAST_NAMES: Final = ("ใจดี", "แสงทอง", "คำปัน", "วงศ์เรือน", "จันทร์ทิพย์", "ปัญญาดี", "ศรีวิไล", "มูลใจ", "ทองคำ", "เรืองเดช")
 
 
 def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]]:
@@ -58,7 +58,7 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
     for number, position in enumerate(_positions()):
         person = f"p{number:04}"
         holders.setdefault(position, []).append(person)
-        name = f"{_FIRST[number % len(_FIRST)]} {_LAST[number // len(_FIRST) % len(_LAST)]} ({number}, สมมติ)"
+        name = f"{_FIRST_NAMES[number % len(_FIRST_NAMES)]} {_LAST_NAMES[number // len(_FIRST_NAMES) % len(_LAST_NAMES)]} ({number}, สมมติ)"
         people.append({"id": person, "name": name})
         appointments.append(
             {
@@ -72,7 +72,7 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
         )
         accounts.append({"person_id": person, "login": person, "password_hash": password_hash, "created_at": since})
     connection.execute(insert(Person), people)
-    connection.execute(insert(Holding), appointments)
+    connection.execute(insert(PositionAppointment), appointments)
     connection.execute(insert(Account), accounts)
     write_words(connection, people=[row["id"] for row in people])
     return holders
@@ -103,19 +103,19 @@ def _write_partners(connection: Connection) -> None:
 
 def _positions() -> Iterator[str]:
     """Yield each position once for every person who holds it."""
-    for role, headcount in _NATION.items():
+    for role, headcount in _NATIONAL_HEADCOUNTS.items():
         yield from [group(role, NATION)] * headcount
     for region in regions():
         yield from [group("regional_subcommittee", region)] * 3
     for cluster in clusters():
-        for role, headcount in _CLUSTER.items():
+        for role, headcount in _CLUSTER_HEADCOUNTS.items():
             yield from [group(role, cluster)] * headcount
     for province in provinces().values():
         yield from _positions_of(province)
 
 
 def _positions_of(province: Province) -> Iterator[str]:
-    for role, headcount in _PROVINCE.items():
+    for role, headcount in _PROVINCE_HEADCOUNTS.items():
         yield from [group(role, province.code)] * headcount
     for suffix, role, *_ in PARTNERS:
         yield group(role, f"{province.code}-{suffix}")

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-RUNS_OF_A_PLAN: Final = 10
+INSTANCES_PER_PLAN: Final = 10
 _OPEN_SHARE: Final = 5  # the newest fifth of the plans are still in progress
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Scale:
+class RecordCounts:
     """The number of each kind of record to generate."""
 
     plans: int = 5_000
@@ -20,9 +20,9 @@ class Scale:
     messages: int = 1_000_000
 
     @property
-    def runs(self) -> int:
+    def instances(self) -> int:
         """The number of instances, including each plan's consultations, national review and cycle."""
-        return self.plans * RUNS_OF_A_PLAN
+        return self.plans * INSTANCES_PER_PLAN
 
     @property
     def open_plans(self) -> int:
@@ -30,5 +30,5 @@ class Scale:
         return max(1, self.plans // _OPEN_SHARE)
 
 
-FULL: Final = Scale()
-TENTH: Final = Scale(plans=500, open_tasks=10_000, done_tasks=40_000, messages=100_000)
+FULL: Final = RecordCounts()
+TENTH: Final = RecordCounts(plans=500, open_tasks=10_000, done_tasks=40_000, messages=100_000)

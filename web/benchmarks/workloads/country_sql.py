@@ -10,12 +10,20 @@ from sqlalchemy import Connection
 from sqlalchemy.exc import ProgrammingError
 
 # One large prime for each pseudo-random stream. The streams are reproducible and independent of each other.
-_DICE: Final = (1_103_515_249, 1_220_703_133, 1_664_525_021, 1_597_334_677, 1_812_433_253, 1_566_083_941, 1_181_783_497)
-_FACES: Final = 2_147_483_647
-_ROOM_KB: Final = 400_000
+_MULTIPLIERS: Final = (
+    1_103_515_249,
+    1_220_703_133,
+    1_664_525_021,
+    1_597_334_677,
+    1_812_433_253,
+    1_566_083_941,
+    1_181_783_497,
+)
+_MODULUS: Final = 2_147_483_647
+_BULK_CACHE_KB: Final = 400_000
 
 
-class Sql:
+class BulkSql:
     """Builds and runs SQL in the dialect of one connection."""
 
     def __init__(self, connection: Connection) -> None:
@@ -29,9 +37,9 @@ class Sql:
         return f"WITH RECURSIVE numbers(i) AS (SELECT CAST(0 AS BIGINT) UNION ALL SELECT i + 1 FROM numbers WHERE i < {last})"  # noqa: E501, S608
 
     @staticmethod
-    def die(stream: int, number: str, limit: str | int) -> str:
+    def random(stream: int, number: str, limit: str | int) -> str:
         """Return SQL for a pseudo-random integer from 0 to `limit - 1`, determined by `stream` and `number`."""
-        return f"((({number}) + 1) * {_DICE[stream]} % {_FACES} / 7 % ({limit}))"
+        return f"((({number}) + 1) * {_MULTIPLIERS[stream]} % {_MODULUS} / 7 % ({limit}))"
 
     def moment(self, seconds: str) -> str:
         """Return SQL that converts seconds since 1970 to a timestamp."""
@@ -71,9 +79,9 @@ class Sql:
                 "SELECT i.indexname, i.indexdef FROM pg_indexes i LEFT JOIN pg_constraint c ON c.conname = i.indexname"
                 " WHERE i.schemaname = current_schema() AND c.oid IS NULL"
             )
-            self._check(on=False)
+            self._set_foreign_key_checks(on=False)
         else:
-            self.run(f"PRAGMA cache_size = -{_ROOM_KB}")
+            self.run(f"PRAGMA cache_size = -{_BULK_CACHE_KB}")
             indexes = self.run("SELECT name, sql FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL")
         for name, _definition in indexes:
             self.run(f'DROP INDEX "{name}"')
@@ -81,13 +89,13 @@ class Sql:
         for _name, definition in indexes:
             self.run(definition)
         if self.is_postgresql:
-            self._check(on=True)
-            self._number_on()
+            self._set_foreign_key_checks(on=True)
+            self._advance_sequences()
             self.run("ANALYZE")
         else:
             self.run("PRAGMA cache_size = -16384")
 
-    def _check(self, *, on: bool) -> None:
+    def _set_foreign_key_checks(self, *, on: bool) -> None:
         """Turn PostgreSQL's foreign key checks on or off. Without the privilege, they stay on and loading is slower."""
         try:
             with self._connection.begin_nested():
@@ -95,7 +103,7 @@ class Sql:
         except ProgrammingError:
             return
 
-    def _number_on(self) -> None:
+    def _advance_sequences(self) -> None:
         """Advance PostgreSQL's sequences past the IDs that were inserted explicitly."""
         serial_tables = self.run(
             "SELECT table_name FROM information_schema.columns WHERE table_schema = current_schema()"
@@ -106,7 +114,7 @@ class Sql:
                 f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), coalesce(max(id), 0) + 1, false) FROM {table}"  # noqa: S608
             )
 
-    def learn(self, *tables: str) -> None:
+    def analyze(self, *tables: str) -> None:
         """Update PostgreSQL's statistics for new tables. SQLite needs none for the bulk statements."""
         if self.is_postgresql:
             for table in tables:

@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from web.benchmarks.workloads.country_scale import Scale
-    from web.benchmarks.workloads.country_sql import Sql
+    from web.benchmarks.workloads.country_scale import RecordCounts
+    from web.benchmarks.workloads.country_sql import BulkSql
 
 _DAY: Final = 86_400
-_RUNS: Final = 10
+_PER_PLAN: Final = 10
 """The instances per plan: the plan itself (0), consultations (1 to 7), national review (8) and the cycle (9)."""
 
 
-def runs(sql: Sql, scale: Scale) -> str:
+def insert_instances(sql: BulkSql, scale: RecordCounts) -> str:
     """Return SQL that inserts the process instances."""
     kind = (
         "CASE i % 10 WHEN 0 THEN CASE p.level WHEN 'province' THEN 'provincial-plan' ELSE 'cluster-plan' END"
@@ -25,64 +25,64 @@ def runs(sql: Sql, scale: Scale) -> str:
     return f"""
         INSERT INTO bpm_process_instance (id, definition_id, business_key, state, started_at, ended_at, started_by,
           parent_id, root_id, incidents, lock_version, history_count, history_head, variables)
-        {sql.numbers(scale.runs)}
+        {sql.numbers(scale.instances)}
         SELECT i + 1, d.id, p.plan_key, CASE p.is_open WHEN 1 THEN 'active' ELSE 'completed' END,
-          {sql.moment(f"p.opened + i % {_RUNS} * {_DAY}")},
+          {sql.moment(f"p.opened + i % {_PER_PLAN} * {_DAY}")},
           CASE p.is_open WHEN 0 THEN {sql.moment(f"p.opened + 170 * {_DAY}")} END, 'p0000',
-          CASE WHEN i % {_RUNS} BETWEEN 1 AND 7 THEN i - i % {_RUNS} + 1 END, i - i % {_RUNS} + 1,
+          CASE WHEN i % {_PER_PLAN} BETWEEN 1 AND 7 THEN i - i % {_PER_PLAN} + 1 END, i - i % {_PER_PLAN} + 1,
           0, 1, {40 if scale.history else 0}, {sql.no_hash}, '{{}}'
-        FROM numbers JOIN bench_plan p ON p.n = i / {_RUNS}
+        FROM numbers JOIN bench_plan p ON p.n = i / {_PER_PLAN}
         JOIN bpm_process_definition d ON d.key = {kind}"""  # noqa: S608
 
 
-def runs_of_plans() -> str:
+def link_plans_to_instances() -> str:
     """Return SQL that links each plan to its own instance."""
-    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_RUNS} + 1"  # noqa: S608
+    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_PER_PLAN} + 1"  # noqa: S608
 
 
-def draw_done(sql: Sql, scale: Scale, now: int) -> str:
+def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     """Return SQL that generates completed tasks in a helper table, evenly over all instances, oldest first."""
-    created = f"p.opened + {sql.die(0, 'i', 150)} * {_DAY} + {sql.die(1, 'i', 28_800)}"
+    created = f"p.opened + {sql.random(0, 'i', 150)} * {_DAY} + {sql.random(1, 'i', 28_800)}"
     return f"""
         CREATE TEMPORARY TABLE bench_task AS
         {sql.numbers(scale.done_tasks)},
-        placed AS (SELECT i, CAST(i AS BIGINT) * {scale.runs} / {scale.done_tasks} AS run FROM numbers),
+        placed AS (SELECT i, CAST(i AS BIGINT) * {scale.instances} / {scale.done_tasks} AS run FROM numbers),
         drawn AS (
           SELECT i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit, p.home, p.region,
             CASE WHEN {created} < {now} - 2 * {_DAY} THEN {created} ELSE {now} - 2 * {_DAY} END AS created,
             1 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_RUNS} JOIN bpm_process_instance r ON r.id = run + 1)
-        {_positioned(sql, "created + " + str(20 * _DAY))}"""  # noqa: S608
+          FROM placed JOIN bench_plan p ON p.n = run / {_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+        {_assign_steps(sql, "created + " + str(20 * _DAY))}"""  # noqa: S608
 
 
-def draw_open(sql: Sql, scale: Scale, now: int) -> str:
+def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     """Return SQL that generates open tasks, round robin over the active instances.
 
     A fifth of them are overdue, and a tenth have no due date.
     """
-    first = (scale.plans - scale.open_plans) * _RUNS
+    first = (scale.plans - scale.open_plans) * _PER_PLAN
     due = (
-        f"CASE WHEN {sql.die(2, 'id', 10)} = 0 THEN NULL"
-        f" ELSE {now} - {now} % {_DAY} + 34200 + ({sql.die(3, 'id', 50)} - 10) * {_DAY} END"
+        f"CASE WHEN {sql.random(2, 'id', 10)} = 0 THEN NULL"
+        f" ELSE {now} - {now} % {_DAY} + 34200 + ({sql.random(3, 'id', 50)} - 10) * {_DAY} END"
     )
     return f"""
         INSERT INTO bench_task
         {sql.numbers(scale.open_tasks)},
-        placed AS (SELECT i, {first} + i % {scale.open_plans * _RUNS} AS run FROM numbers),
+        placed AS (SELECT i, {first} + i % {scale.open_plans * _PER_PLAN} AS run FROM numbers),
         drawn AS (
           SELECT {scale.done_tasks} + i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit,
-            p.home, p.region, {now} - (1 + {sql.die(0, "i", 60)}) * {_DAY} + {sql.die(1, "i", 28_800)} AS created,
+            p.home, p.region, {now} - (1 + {sql.random(0, "i", 60)}) * {_DAY} + {sql.random(1, "i", 28_800)} AS created,
             0 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_RUNS} JOIN bpm_process_instance r ON r.id = run + 1)
-        {_positioned(sql, due)}"""  # noqa: S608
+          FROM placed JOIN bench_plan p ON p.n = run / {_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+        {_assign_steps(sql, due)}"""  # noqa: S608
 
 
-def _positioned(sql: Sql, due: str) -> str:
+def _assign_steps(sql: BulkSql, due: str) -> str:
     """Return SQL that gives each generated task a step and a position.
 
     All completed tasks and half of the open ones also get an assignee.
     """
-    step = sql.die(4, "drawn.id", "k.steps")
+    step = sql.random(4, "drawn.id", "k.steps")
     position = "replace(replace(replace(e.position, '{unit}', unit), '{home}', home), '{region}', region)"
     return f""", positioned AS (
           SELECT drawn.*, e.element_id, e.process_id, e.name, e.stage, {due} AS due, {position} AS position
@@ -90,12 +90,12 @@ def _positioned(sql: Sql, due: str) -> str:
           JOIN bench_element e ON e.definition_id = drawn.definition_id AND e.level = drawn.level AND e.n = {step})
         SELECT positioned.id, run_id, plan, definition_id, element_id, process_id, name, stage, positioned.position,
           created, due, done,
-          CASE WHEN done = 1 OR {sql.die(5, "positioned.id", 2)} = 0 THEN c.person END AS person
+          CASE WHEN done = 1 OR {sql.random(5, "positioned.id", 2)} = 0 THEN c.person END AS person
         FROM positioned JOIN bench_position o ON o.position = positioned.position
-        JOIN bench_chair c ON c.position = o.position AND c.n = {sql.die(6, "positioned.id", "o.chairs")}"""  # noqa: S608
+        JOIN bench_chair c ON c.position = o.position AND c.n = {sql.random(6, "positioned.id", "o.chairs")}"""  # noqa: S608
 
 
-def tasks(sql: Sql) -> str:
+def insert_tasks(sql: BulkSql) -> str:
     """Return SQL that inserts the generated tasks."""
     return f"""
         INSERT INTO bpm_task (id, instance_id, definition_id, business_key, wait_id, part, element_id, name, state,
@@ -108,7 +108,7 @@ def tasks(sql: Sql) -> str:
         FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""  # noqa: S608
 
 
-def candidates(sql: Sql) -> str:
+def insert_candidates(sql: BulkSql) -> str:
     """Return SQL that inserts the candidates of open tasks, which task lists query."""
     return f"""
         INSERT INTO bpm_task_candidate (candidate, assignee, due_at, task_id, definition_id, element_id, business_key)
@@ -117,7 +117,7 @@ def candidates(sql: Sql) -> str:
         FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE done = 0 ORDER BY 1, 2, 3, 4"""  # noqa: S608
 
 
-def steps(sql: Sql) -> str:
+def insert_plan_steps(sql: BulkSql) -> str:
     """Return SQL that inserts a plan step for each task."""
     return f"""
         INSERT INTO plan_step (id, cycle_id, document_id, process_id, element_id, stage, task_id, name, groups,
@@ -129,7 +129,7 @@ def steps(sql: Sql) -> str:
         FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""  # noqa: S608
 
 
-def clocks(sql: Sql) -> str:
+def insert_deadlines(sql: BulkSql) -> str:
     """Return SQL that inserts a deadline for each task with a due date."""
     return f"""
         INSERT INTO clock_clock (id, task_id, instance_id, business_key, process_id, element_id, name, unit, groups,
@@ -143,7 +143,7 @@ def clocks(sql: Sql) -> str:
         FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE due IS NOT NULL ORDER BY t.id"""  # noqa: S608
 
 
-def history(sql: Sql) -> str:
+def insert_history(sql: BulkSql) -> str:
     """Return SQL that inserts 40 audit entries per instance: its start, and then four for each step."""
     return f"""
         INSERT INTO bpm_history (instance_id, seq, at, actor, capacity, kind, element_id, details, hash)
@@ -152,7 +152,7 @@ def history(sql: Sql) -> str:
           CASE WHEN i = 0 THEN 'instance_started' WHEN i % 4 = 1 THEN 'element_entered' WHEN i % 4 = 2
             THEN 'task_created' WHEN i % 4 = 3 THEN 'task_claimed' ELSE 'task_completed' END,
           CASE WHEN i > 0 THEN e.element_id END, '{{"task":"' || (r.id * 10 + (i - 1) / 4) || '"}}', {sql.no_hash}
-        FROM bpm_process_instance r JOIN bench_plan p ON p.n = (r.id - 1) / {_RUNS}
+        FROM bpm_process_instance r JOIN bench_plan p ON p.n = (r.id - 1) / {_PER_PLAN}
         JOIN bench_kind k ON k.definition_id = r.definition_id AND k.level = p.level
         CROSS JOIN numbers
         JOIN bench_element e ON e.definition_id = r.definition_id AND e.level = p.level
@@ -160,7 +160,7 @@ def history(sql: Sql) -> str:
         ORDER BY r.id, i"""  # noqa: S608
 
 
-def messages(sql: Sql, scale: Scale, now: int) -> str:
+def insert_notifications(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     """Return SQL that inserts the same number of notifications for everybody. One in twenty is unread."""
     person = "'p' || substr('000' || (i % 2109), -4)"
     if sql.is_postgresql:

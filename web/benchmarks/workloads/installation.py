@@ -13,7 +13,7 @@ from sqlalchemy import insert
 from engine import SYSTEM, Actor, SystemClock
 from workflows.install import open_engine
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.roles import group
 
 if TYPE_CHECKING:
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 DIAGRAMS: Final = Path(__file__).parents[1] / "diagrams"
 FORM: Final = "bench-sign.form"
-SENT: Final = ("TaskCreated", "TaskCompleted", "InstanceEnded")
+OUTBOX_EVENTS: Final = ("TaskCreated", "TaskCompleted", "InstanceEnded")
 """The events that are also written to the outbox, as if a webhook had subscribed to them."""
 
 PLANNERS = "province_strategy"
@@ -30,12 +30,12 @@ GOVERNOR = "governor"
 
 def planner(province: str) -> Actor:
     """Return the actor who prepares a province's plan."""
-    return _in_office(PLANNERS, province)
+    return _actor_for(PLANNERS, province)
 
 
 def governor(province: str) -> Actor:
     """Return the actor who signs a province's plan."""
-    return _in_office(GOVERNOR, province)
+    return _actor_for(GOVERNOR, province)
 
 
 def offices(province: str) -> dict[str, object]:
@@ -51,9 +51,9 @@ def province_codes() -> list[str]:
 @contextmanager
 def installed(url: str, *diagrams: str) -> Iterator[ProcessEngine]:
     """Open the engine on a database, add the staff of every province and deploy the named diagrams."""
-    engine = open_engine(url, outbox=SENT)
+    engine = open_engine(url, outbox=OUTBOX_EVENTS)
     try:
-        _staff(engine)
+        _insert_staff(engine)
         for name in diagrams:
             engine.deploy([DIAGRAMS / f"{name}.bpmn", DIAGRAMS / FORM])
         yield engine
@@ -61,7 +61,7 @@ def installed(url: str, *diagrams: str) -> Iterator[ProcessEngine]:
         engine.close()
 
 
-def _staff(engine: ProcessEngine) -> None:
+def _insert_staff(engine: ProcessEngine) -> None:
     """Insert a planner and a governor for every province in bulk, because one by one would be too slow."""
     now = SystemClock().now()
     titles: Mapping[str, str] = {PLANNERS: "เจ้าหน้าที่วิเคราะห์", GOVERNOR: "ผู้ว่าราชการ"}
@@ -69,7 +69,7 @@ def _staff(engine: ProcessEngine) -> None:
     appointments = []
     for code, province in provinces().items():
         for role, title in titles.items():
-            actor = _in_office(role, code)
+            actor = _actor_for(role, code)
             people.append({"id": actor.id, "name": f"{title}{province.name_th} (สมมติ)"})
             appointments.append(
                 {"person_id": actor.id, "position": actor.capacity, "valid_from": now - dt.timedelta(days=365)}
@@ -77,9 +77,9 @@ def _staff(engine: ProcessEngine) -> None:
             )
     with engine.unit_of_work() as uow:
         uow.session.execute(insert(Person), people)
-        uow.session.execute(insert(Holding), appointments)
+        uow.session.execute(insert(PositionAppointment), appointments)
 
 
-def _in_office(role: str, province: str) -> Actor:
+def _actor_for(role: str, province: str) -> Actor:
     position = group(role, province)
     return Actor(f"bench-{role}-{province}", position, frozenset({position}))

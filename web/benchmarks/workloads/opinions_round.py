@@ -17,11 +17,11 @@ from web.benchmarks.workloads.country_people import populate
 from workflows.core.calendar import day_of, end_of
 from workflows.install import open_engine, units_for_cycle
 from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.commands import open_cycle
 from workflows.plans.content.storage.working_copy import writing
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.models import Opinion
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, plan_key
@@ -31,9 +31,11 @@ from workflows.simulation.replay.clock import ScriptClock
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-NO: Final = groups.Answer(Disposition.DECLINED, "พื้นที่อยู่ในเขตป่าสงวน ต้องได้รับอนุญาตก่อน จะเสนออีกครั้งในปีถัดไป")
+DECLINING_ANSWER: Final = groups.GroupAnswer(
+    Disposition.DECLINED, "พื้นที่อยู่ในเขตป่าสงวน ต้องได้รับอนุญาตก่อน จะเสนออีกครั้งในปีถัดไป"
+)
 _NOTICE: Final = dt.timedelta(days=15)
-_STATE: Final = text("SELECT sum(length(data)) FROM bpm_state_part WHERE instance_id = :run")
+_SELECT_STATE_SIZE: Final = text("SELECT sum(length(data)) FROM bpm_state_part WHERE instance_id = :run")
 
 
 class Hearings:
@@ -55,37 +57,37 @@ class Hearings:
         """Close the engine and its database connections."""
         self.engine.close()
 
-    def hear(self, opinions: Sequence[NewOpinion]) -> str:
+    def hold_consultation(self, opinions: Sequence[NewOpinion]) -> str:
         """Draft a new plan, record the opinions and hold the meeting. Return the plan's key."""
-        key = self._drafted()
+        key = self._draft_plan()
         day = day_of(self._clock.now() + _NOTICE)
         invited = self.engine.task(self.task(key, "plan_meeting").id).variables["suggested"]
         self.do(key, "plan_meeting", meeting_date=day, place="หอประชุม", channel="onsite", invitations=invited)
-        Press(self.engine, site="").print_due()
+        FormRenderer(self.engine, site="").print_due()
         self.do(key, "sign_invitation", "sign")
-        with self.at_work(key) as (uow, round_):
-            enter(uow.session, round_, opinions)
+        with self.round_transaction(key) as (uow, round_):
+            add_opinions(uow.session, round_, opinions)
         self._clock.go_to(end_of(day))
         self.do(key, "hold_meeting", held_on=day, attendance=[], opinions=[], summary="สรุปการประชุม")
         return key
 
     @contextmanager
-    def at_work(self, key: str) -> Iterator[tuple[UnitOfWork, Round]]:
+    def round_transaction(self, key: str) -> Iterator[tuple[UnitOfWork, Round]]:
         """Open a transaction as the planner, and yield it with the plan's consultation round."""
         with self.engine.unit_of_work(self.drafter) as uow:
             yield uow, get_round(uow.session, key)
 
     def answer_rest(self, key: str) -> None:
         """Give the same answer to every unanswered opinion."""
-        with self.at_work(key) as (uow, round_):
+        with self.round_transaction(key) as (uow, round_):
             group = groups.make_group(uow, round_, "เรื่องอื่น").id
             groups.sort_into(uow, round_, group, Opinion.disposition.is_(None))
-            groups.answer(uow, round_, group, NO)
+            groups.answer_group(uow, round_, group, DECLINING_ANSWER)
 
     def state_size(self, key: str) -> int:
         """Return the size in bytes of the stored state of a round's instance."""
-        with self.at_work(key) as (uow, round_):
-            return int(uow.session.scalars(_STATE, {"run": round_.consultation.process_instance_id}).one())
+        with self.round_transaction(key) as (uow, round_):
+            return int(uow.session.scalars(_SELECT_STATE_SIZE, {"run": round_.consultation.process_instance_id}).one())
 
     def task(self, key: str, element: str) -> Task:
         """Return an open task of a plan or cycle."""
@@ -102,7 +104,7 @@ class Hearings:
     def _holder(self, position: str) -> Actor:
         return Actor(self._people[position][0], groups=frozenset({position}), capacity=position)
 
-    def _drafted(self) -> str:
+    def _draft_plan(self) -> str:
         with self.engine.unit_of_work(self._holder(ROLES["ministry"])) as uow:
             units = units_for_cycle(uow.session, [plans.UNIT], uow.now)
             today = day_of(uow.now)

@@ -10,44 +10,59 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import PLANNERS, PROVINCE, Answer, Line, Route, Thing, under
+from web.core.permissions.access_terms import (
+    PLANNERS,
+    PROVINCE,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    under,
+)
 
 
-def _plan_lines(answers: dict[Answer, frozenset[str]]) -> tuple[Line, ...]:
+def _plan_lines(answers: dict[ExpectedResponse, frozenset[str]]) -> tuple[AccessLine, ...]:
     return (
-        Line(Thing.OWN_PLAN, answers, Answer.UNKNOWN),
-        Line(Thing.FAR_PLAN, {}, Answer.UNKNOWN),
-        Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+        AccessLine(AccessTarget.OWN_PLAN, answers, ExpectedResponse.UNKNOWN),
+        AccessLine(AccessTarget.FAR_PLAN, {}, ExpectedResponse.UNKNOWN),
+        AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
     )
 
 
-_OTHERS: Final = {Answer.FORBIDDEN: PROVINCE - PLANNERS}
+_OTHERS: Final = {ExpectedResponse.FORBIDDEN: PROVINCE - PLANNERS}
 ROUTES: Final = under(
     "budget",
     Route("GET", "evaluation.year", _l("Evaluation"), READ_LINES),
     Route("GET", "evaluation.show", _l("Evaluation"), READ_LINES),
     Route("GET", "evaluation.projects", _l("Projects by result"), READ_LINES),
     Route("GET", "evaluation.report", _l("Evaluation report"), READ_LINES),
-    Route("POST", "evaluation.save", _l("Write the judgement"), write_lines(Answer.CHECKED)),
+    Route("POST", "evaluation.save", _l("Write the judgement"), write_lines(ExpectedResponse.CHECKED)),
     Route("POST", "evaluation.conclude", _l("Conclude the evaluation"), write_lines()),
-    Route("GET", "previous_plan.show", _l("Previous results and lessons"), _plan_lines({Answer.YES: PROVINCE})),
+    Route(
+        "GET", "previous_plan.show", _l("Previous results and lessons"), _plan_lines({ExpectedResponse.YES: PROVINCE})
+    ),
     Route(
         "GET",
         "previous_plan.projects",
         _l("Projects of the previous plan"),
-        _plan_lines({Answer.YES: PLANNERS} | _OTHERS),
+        _plan_lines({ExpectedResponse.YES: PLANNERS} | _OTHERS),
     ),
     Route(
         "POST",
         "previous_plan.projects",
         _l("Add the ticked projects"),
-        _plan_lines({Answer.YES: PLANNERS} | _OTHERS),
+        _plan_lines({ExpectedResponse.YES: PLANNERS} | _OTHERS),
     ),
-    Route("POST", "previous_plan.answer", _l("Use this lesson"), _plan_lines({Answer.CONFLICT: PLANNERS} | _OTHERS)),
+    Route(
+        "POST",
+        "previous_plan.answer",
+        _l("Use this lesson"),
+        _plan_lines({ExpectedResponse.CONFLICT: PLANNERS} | _OTHERS),
+    ),
     Route(
         "POST",
         "previous_plan.chapter",
         _l("Write the results into the plan"),
-        _plan_lines({Answer.YES: PLANNERS} | _OTHERS),
+        _plan_lines({ExpectedResponse.YES: PLANNERS} | _OTHERS),
     ),
 )

@@ -24,7 +24,7 @@ from workflows.plans.models import Document
 
 
 @dataclass(frozen=True, slots=True)
-class Offer:
+class CarryCandidate:
     """A project of the previous plan that the draft does not have."""
 
     uid: str
@@ -54,7 +54,7 @@ class CarryForm(Form):
         super().__init__()
         session = read.session
         draft = content_of(session, document)
-        self.offers: list[Offer] = []
+        self.offers: list[CarryCandidate] = []
         self.begins_plan = False
         self.is_new_period = False
         if not can_carry_over(session, document):
@@ -73,7 +73,7 @@ class CarryForm(Form):
                 years = [to_buddhist_year(year + shift) for year, satang in money.items() if satang]
                 result = results.get(uid)
                 is_contracted = self.is_new_period and result is not None and is_contracted_one_off(result, first_year)
-                self.offers.append(Offer(uid, name, sum(money.values()), years, result, is_contracted))
+                self.offers.append(CarryCandidate(uid, name, sum(money.values()), years, result, is_contracted))
         self.change("uid", choices=names, required=not self.begins_plan)
 
     def ticked(self) -> set[str]:
@@ -82,7 +82,7 @@ class CarryForm(Form):
             return set(request.form.getlist("uid"))
         return {offer.uid for offer in self.offers if not (offer.is_funded and self.is_new_period)}
 
-    def offers_by_group(self) -> dict[str, list[Offer]]:
+    def offers_by_group(self) -> dict[str, list[CarryCandidate]]:
         """Return the candidate projects by heading, each group sorted by result."""
         offers = sorted(self.offers, key=lambda offer: OUTCOMES.index(offer.result.outcome) if offer.result else 0)
         return {

@@ -15,24 +15,24 @@ from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.text.formatting import number, short_date
 from workflows.budget.evaluation.figures import (
     OVERALL,
+    DeliveryResult,
     IndicatorResult,
-    Measured,
     ProjectResult,
     ProjectYear,
-    Result,
+    YearMeasurement,
     YearResult,
 )
-from workflows.budget.evaluation.models import Note
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.models import EvaluationNote
+from workflows.budget.evaluation.scopes import EvaluationScope
 
 OUTCOMES: Final[Mapping[str, LazyString]] = {
     **STATUSES,
-    Result.NOT_DUE: _l("Planned for a later year"),
-    Result.NO_LEDGER: _l("No budget data"),
+    DeliveryResult.NOT_DUE: _l("Planned for a later year"),
+    DeliveryResult.NO_LEDGER: _l("No budget data"),
 }
 FILTERS: Final[Mapping[str, LazyString]] = {
-    Result.FINISHED: _l("Finished on schedule"),
-    Result.FINISHED_LATE: _l("Finished behind schedule"),
+    DeliveryResult.FINISHED: _l("Finished on schedule"),
+    DeliveryResult.FINISHED_LATE: _l("Finished behind schedule"),
     "no_spending": _l("Spending not recorded"),
     "problems": _l("With obstacles or risks"),
     "checks": _l("With later checks"),
@@ -41,7 +41,7 @@ AMOUNTS: Final = {"planned": _l("Amount in the plan"), "budget": _l("Budget"), *
 _REMOVED: Final = _l("Removed by a revision of the plan")
 
 
-def title(scope: Scope) -> str:
+def title(scope: EvaluationScope) -> str:
     """Return the title of an evaluation."""
     if scope.is_year:
         return str(_("Evaluation of fiscal year %(year)s", year=scope.first))
@@ -62,14 +62,14 @@ def year_note(year: YearResult) -> str:
     return " · ".join(notes)
 
 
-def subject(note: Note) -> str:
+def subject(note: EvaluationNote) -> str:
     """Return the subject of a lesson: the whole evaluation or one issue."""
     return _("The whole evaluation") if note.about == OVERALL else issue_name(note.about_name)
 
 
-def origin(note: Note) -> str:
+def origin(note: EvaluationNote) -> str:
     """Return the title of the evaluation in which a note was written."""
-    return title(Scope(note.evaluation.unit, note.evaluation.first_year, note.evaluation.last_year))
+    return title(EvaluationScope(note.evaluation.unit, note.evaluation.first_year, note.evaluation.last_year))
 
 
 def indicator_name(indicator: IndicatorResult) -> str:
@@ -82,12 +82,12 @@ def indicator_state(indicator: IndicatorResult) -> str:
     return f"{STATES[indicator.state]} · {_REMOVED}" if indicator.removed else str(STATES[indicator.state])
 
 
-def measured(value: Measured) -> str:
+def measured(measurement: YearMeasurement) -> str:
     """Return a year's actual value and its target."""
-    return " / ".join("–" if figure is None else number(figure) for figure in (value.actual, value.target))
+    return " / ".join("–" if figure is None else number(figure) for figure in (measurement.actual, measurement.target))
 
 
-def details(project: ProjectResult, scope: Scope) -> Iterator[str]:
+def details(project: ProjectResult, scope: EvaluationScope) -> Iterator[str]:
     """Yield a project's owner, dates, outputs, obstacles, risks, later checks and own indicators."""
     if project.removed:
         yield str(_REMOVED)
@@ -130,7 +130,7 @@ def _dates(project_year: ProjectYear) -> Iterator[str]:
         _("Finished as of"): project_year.finished_on,
     }
     yield from (f"{label} {short_date(day)}" for label, day in ends.items() if day)
-    if project_year.result == Result.FINISHED_LATE:
+    if project_year.result == DeliveryResult.FINISHED_LATE:
         yield str(FILTERS[project_year.result])
     if project_year.reported_on:
         yield _("Last reported on %(date)s", date=short_date(project_year.reported_on))

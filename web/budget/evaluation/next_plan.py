@@ -11,8 +11,8 @@ from werkzeug.wrappers import Response
 
 from web.budget.evaluation import labels
 from web.budget.evaluation.carried_projects import choose_projects
-from web.budget.evaluation.page import load, scope_url
-from web.core.composition import Reading, current_access, reading, reading_at_hand, unit_of_work
+from web.budget.evaluation.page import load_evaluation, scope_url
+from web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.evaluation.carried_results import previous_results
@@ -39,13 +39,13 @@ blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": sc
 def show(cycle: str, unit: str) -> str:
     """Show the lessons, and the results of the previous plan."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _own_development_plan(read, cycle, unit)
         scope = previous_scope(read.session, document)
         lessons = lessons_for(read.session, document.plan_key)
         return render_template(
             "evaluation/previous.html",
             document=document,
-            view=load(read, scope, latest=True) if scope else None,
+            view=load_evaluation(read, scope, latest=True) if scope else None,
             has_content=bool(contents_of(read.session, document)),
             lessons=lessons,
             opened=int_cursor("lesson") or next((entry.lesson.id for entry in lessons if entry.is_open), None),
@@ -58,7 +58,7 @@ def show(cycle: str, unit: str) -> str:
 def projects(cycle: str, unit: str) -> ResponseReturnValue:
     """Offer the previous plan's projects with their results, and copy the chosen ones."""
     with reading() as read:
-        plan_key = _plan(read, cycle, unit).plan_key
+        plan_key = _own_development_plan(read, cycle, unit).plan_key
     return choose_projects(plan_key)
 
 
@@ -70,7 +70,7 @@ def answer(cycle: str, unit: str) -> Response:
     lesson_id = int_cursor("lesson", form) or 0
     seen_revision = int_cursor("seen", form) or 0
     with unit_of_work() as uow:
-        key = _plan(uow, cycle, unit).plan_key
+        key = _own_development_plan(uow, cycle, unit).plan_key
         answer_lesson(
             uow, key, lesson_id, used=form.get("answer") == "use", reason=form.get("reason", ""), seen=seen_revision
         )
@@ -83,7 +83,7 @@ def answer(cycle: str, unit: str) -> Response:
 def chapter(cycle: str, unit: str) -> Response:
     """Write the results into the plan's chapter, and open it."""
     with unit_of_work() as uow:
-        uid = refresh_results(uow, _plan(uow, cycle, unit).plan_key)
+        uid = refresh_results(uow, _own_development_plan(uow, cycle, unit).plan_key)
     if uid is None:
         flash(_("No results of a previous plan are recorded."))
         return redirect(url_for(".show", cycle=cycle, unit=unit), 303)
@@ -93,7 +93,7 @@ def chapter(cycle: str, unit: str) -> Response:
 @blueprint.app_template_global()
 def ledger_entries_of(document: Document, content: Content | None = None) -> dict[str, list[LedgerEntry]]:
     """Return the budget years that the user may open, by the uid of a plan's project."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return ledger_entries(read.session, document, current_access(BudgetAccess), content)
 
 
@@ -102,7 +102,7 @@ def previous_results_of(document: Document, uids: Iterable[str]) -> dict[str, Pr
     """Return these projects' results in the previous plan, if the user may read the unit's ledger."""
     if not current_access(BudgetAccess).may_read(document.unit):
         return {}
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         try:
             return previous_results(read.session, document, day_of(read.now), set(uids))
         except SealBroken:  # The seal monitor reports a damaged plan, which must not stop work on the next one.
@@ -115,7 +115,7 @@ def outcome_name(outcome: str) -> str:
     return str(labels.OUTCOMES[outcome])
 
 
-def _plan(read: Reading, cycle: str, unit: str) -> Document:
+def _own_development_plan(read: Reading, cycle: str, unit: str) -> Document:
     """Return a development plan of the user's own unit, or abort with 404.
 
     Other units have no access, because the answers to lessons are part of the plan's draft.

@@ -10,23 +10,23 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.budget.evaluation import labels
-from web.budget.evaluation.page import View
+from web.budget.evaluation.page import EvaluationView
 from web.core.record_forms import Choice, EditForm, LegacyRevision, LongText
 from workflows.budget.evaluation import commands
 from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import Note
+from workflows.budget.evaluation.models import EvaluationNote
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.core.short_names import short_names
 
 
-class NoteForm(EditForm[Note | None]):
+class NoteForm(EditForm[EvaluationNote | None]):
     """Writes, changes or removes a note. A judgement's key is that of its issue."""
 
     about: Choice[str] = Choice(_l("Lesson about"))
     text = LongText(_l("Evaluators’ judgement"), limit=MAX_TEXT, height=5)
     seen = LegacyRevision()
 
-    def __init__(self, view: View, key: str, *, is_lesson: bool) -> None:
+    def __init__(self, view: EvaluationView, key: str, *, is_lesson: bool) -> None:
         self.scope = view.scope
         self.key = key
         self.is_lesson = is_lesson
@@ -46,11 +46,11 @@ class NoteForm(EditForm[Note | None]):
         return {"about": [OVERALL], **super().submission()}
 
     @override
-    def values_of(self, note: Note | None, /) -> Mapping[str, object]:
+    def values_of(self, note: EvaluationNote | None, /) -> Mapping[str, object]:
         return {} if note and note.text else {"about": OVERALL, "text": ""}
 
     @override
-    def lock(self, uow: UnitOfWork) -> Note | None:
+    def lock(self, uow: UnitOfWork) -> EvaluationNote | None:
         return commands.lock_note(uow, self.scope, self.key, is_lesson=self.is_lesson)
 
     def save(self, uow: UnitOfWork) -> None:
@@ -68,7 +68,7 @@ class NoteForm(EditForm[Note | None]):
             commands.save_judgement(uow, self.scope, self.key, self.text, seen=revision)
 
 
-def _subjects(view: View, note: Note | None) -> dict[str, str]:
+def _subjects(view: EvaluationView, note: EvaluationNote | None) -> dict[str, str]:
     figures = view.figures
     kinds = {
         _("Development issue"): {issue.key: labels.issue_name(issue.name) for issue in figures.issues},

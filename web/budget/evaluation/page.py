@@ -14,11 +14,16 @@ from flask_babel import gettext as _
 from web.budget.evaluation import labels
 from web.core.composition import Reading, current_access
 from web.core.text.formatting import long_date
-from workflows.budget.evaluation.figures import OVERALL, Figures, Money, breakdown_from, total
-from workflows.budget.evaluation.models import Evaluation, Note
-from workflows.budget.evaluation.queries import figures_of, find_evaluation, judgements_by_issue, notes_of
-from workflows.budget.evaluation.scopes import Scope, scopes_of
-from workflows.budget.ledger.breakdown import MAIN_PARTS, PARTS, Breakdown
+from workflows.budget.evaluation.figures import OVERALL, EvaluationFigures, Money, breakdown_from, sum_money
+from workflows.budget.evaluation.models import Evaluation, EvaluationNote
+from workflows.budget.evaluation.queries import (
+    evaluation_figures,
+    evaluation_notes,
+    find_evaluation,
+    judgements_by_issue,
+)
+from workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
+from workflows.budget.ledger.breakdown import MAIN_PARTS, PARTS, BudgetBreakdown
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.calendar import day_of
 from workflows.core.charts.specs import Bar, BarChart
@@ -26,13 +31,13 @@ from workflows.core.fiscal_years import fiscal_year
 
 
 @dataclass(frozen=True, slots=True)
-class View:
+class EvaluationView:
     """An evaluation with its figures and texts."""
 
-    scope: Scope
+    scope: EvaluationScope
     evaluation: Evaluation | None
-    figures: Figures
-    notes: list[Note]
+    figures: EvaluationFigures
+    notes: list[EvaluationNote]
     latest: bool  # Whether current figures replace the frozen figures of an interim evaluation.
 
     @property
@@ -53,14 +58,14 @@ class View:
         return state if self.scope.is_over(self.figures.as_of) else f"{_('Interim evaluation')}: {state}"
 
     @property
-    def lessons(self) -> list[Note]:
+    def lessons(self) -> list[EvaluationNote]:
         """The lessons of the evaluation. A plan's evaluation includes the lessons of its years."""
         return [note for note in self.notes if note.is_lesson]
 
     @property
     def columns(self) -> list[str]:
         """The budget and each of its parts that any row has, so that every row adds up."""
-        totals = total([self.figures.money, *(project.money for project in self.figures.projects)])
+        totals = sum_money([self.figures.money, *(project.money for project in self.figures.projects)])
         return ["budget", *(name for name in PARTS if name in MAIN_PARTS or name in totals)]
 
     @property
@@ -69,15 +74,15 @@ class View:
         bars = (Bar(str(labels.OUTCOMES[key]), Decimal(count)) for key, count in self.figures.counts.items())
         return BarChart(_("Projects by result"), tuple(bars), unit=_("Projects"), heading=_("Project result"))
 
-    def breakdown(self, money: Money) -> Breakdown:
+    def breakdown(self, money: Money) -> BudgetBreakdown:
         """Return a row's amounts in the form that the money bar takes."""
         return breakdown_from(money)
 
-    def judgement(self, key: str) -> Note | None:
+    def judgement(self, key: str) -> EvaluationNote | None:
         """Return this evaluation's own judgement of an issue."""
         return next((note for note in self.judgements(key) if note.evaluation is self.evaluation), None)
 
-    def judgements(self, key: str) -> list[Note]:
+    def judgements(self, key: str) -> list[EvaluationNote]:
         """Return the judgements of an issue. A plan's evaluation includes the judgements of its years."""
         return judgements_by_issue(self.notes, self.figures).get(key, [])
 
@@ -117,22 +122,22 @@ class View:
             yield _("Judgements not written: %(count)s", count=count), ""
 
 
-def scope_url(scope: Scope, endpoint: str = "show", **query: Any) -> str:
+def scope_url(scope: EvaluationScope, endpoint: str = "show", **query: Any) -> str:
     """Return the URL of an evaluation's route."""
     return url_for(f"evaluation.{endpoint}", scope=scope.key, **query)
 
 
-def readable_scope(read: Reading, key: str) -> Scope:
+def readable_scope(read: Reading, key: str) -> EvaluationScope:
     """Return the scope that a URL names. Abort with 404 if it is unknown or the user may not read it."""
     unit = key.partition("_")[0]
-    for scope in scopes_of(read.session, unit) if current_access(BudgetAccess).may_read(unit) else ():
+    for scope in evaluation_scopes(read.session, unit) if current_access(BudgetAccess).may_read(unit) else ():
         if scope.key == key:
             return scope
     return abort(404)
 
 
-def load(read: Reading, scope: Scope, *, latest: bool = False) -> View:
+def load_evaluation(read: Reading, scope: EvaluationScope, *, latest: bool = False) -> EvaluationView:
     """Return an evaluation's view."""
-    figures = figures_of(read.session, scope, day_of(read.now), latest=latest)
-    notes = [note for note in notes_of(read.session, scope) if note.text]
-    return View(scope, find_evaluation(read.session, scope), figures, notes, latest)
+    figures = evaluation_figures(read.session, scope, day_of(read.now), latest=latest)
+    notes = [note for note in evaluation_notes(read.session, scope) if note.text]
+    return EvaluationView(scope, find_evaluation(read.session, scope), figures, notes, latest)

@@ -8,25 +8,25 @@ from collections.abc import Iterator, Sequence
 from flask_babel import gettext as _
 
 from web.budget.evaluation import labels
-from web.budget.evaluation.page import View
+from web.budget.evaluation.page import EvaluationView
 from web.data.labels import area_label
 from workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, breakdown_from
 from workflows.budget.ledger.breakdown import PARTS
 from workflows.core.money import to_fixed_baht
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
 
-def evaluation_report(view: View, today: dt.date) -> Report:
+def evaluation_report(view: EvaluationView, today: dt.date) -> PrintableReport:
     """Return the report, which lists every indicator and project."""
-    blocks = [*_summary(view), *(block for issue in view.figures.issues for block in _issue(view, issue))]
+    blocks = [*_summary_blocks(view), *(block for issue in view.figures.issues for block in _issue_blocks(view, issue))]
     lessons = [[f"{labels.subject(lesson)}\n{labels.origin(lesson)}", lesson.text] for lesson in view.lessons]
     blocks.append(Heading(_("Lessons")))
     blocks.append(
-        Grid([Column(_("Lesson about")), Column(_("Lesson"), 20)], lessons)
+        ReportTable([ReportColumn(_("Lesson about")), ReportColumn(_("Lesson"), 20)], lessons)
         if lessons
         else _("No lessons are recorded.")
     )
-    return Report(
+    return PrintableReport(
         title=labels.title(view.scope),
         subtitle=area_label(view.scope.unit),
         day=today,
@@ -37,10 +37,10 @@ def evaluation_report(view: View, today: dt.date) -> Report:
     )
 
 
-def _summary(view: View) -> Iterator[Block]:
+def _summary_blocks(view: EvaluationView) -> Iterator[Block]:
     figures = view.figures
     yield view.status
-    yield from _judgement(view, OVERALL)
+    yield from _judgement_paragraphs(view, OVERALL)
     if figures.counts:
         yield view.chart
     if figures.money:
@@ -60,14 +60,14 @@ def _summary(view: View) -> Iterator[Block]:
         yield from gaps
 
 
-def _money_table(view: View, heading: str, rows: Sequence[tuple[str, Money]]) -> Grid:
+def _money_table(view: EvaluationView, heading: str, rows: Sequence[tuple[str, Money]]) -> ReportTable:
     names = view.columns
 
     def cells(label: str, money: Money) -> list[Value]:
         return [label, *_amounts(money, names)]
 
-    columns = [Column(heading, 30), *(Column(str(labels.AMOUNTS[name])) for name in names)]
-    return Grid(columns, [cells(*row) for row in rows], cells(_("Total"), view.figures.money))
+    columns = [ReportColumn(heading, 30), *(ReportColumn(str(labels.AMOUNTS[name])) for name in names)]
+    return ReportTable(columns, [cells(*row) for row in rows], cells(_("Total"), view.figures.money))
 
 
 def _amounts(money: Money, names: Sequence[str]) -> list[Value]:
@@ -76,11 +76,11 @@ def _amounts(money: Money, names: Sequence[str]) -> list[Value]:
     return [to_fixed_baht((parts | money).get(name)) for name in names]
 
 
-def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
+def _issue_blocks(view: EvaluationView, issue: IssueResult) -> Iterator[Block]:
     yield Heading(labels.issue_name(issue.name))
-    yield from _judgement(view, issue.key)
+    yield from _judgement_paragraphs(view, issue.key)
     if issue.indicators:
-        years = (Column(f"{year}\n{_('actual / target')}") for year in view.scope.years)
+        years = (ReportColumn(f"{year}\n{_('actual / target')}") for year in view.scope.years)
         values = [
             [
                 labels.indicator_name(indicator),
@@ -89,12 +89,12 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
             ]
             for indicator in issue.indicators
         ]
-        yield Grid([Column(_("Indicator"), 25), *years, Column(_("Status"), 14)], values)
+        yield ReportTable([ReportColumn(_("Indicator"), 25), *years, ReportColumn(_("Status"), 14)], values)
     if issue.projects:
         yield " · ".join(f"{labels.OUTCOMES[result]} {count}" for result, count in issue.counts.items())
         money = issue.money
         names = [name for name in ("planned", *view.columns) if name in money]
-        amounts = (Column(f"{labels.AMOUNTS[name]} ({_('baht')})") for name in names)
+        amounts = (ReportColumn(f"{labels.AMOUNTS[name]} ({_('baht')})") for name in names)
         rows: list[list[Value]] = [
             [
                 "\n".join((project.name, *labels.details(project, view.scope))),
@@ -104,10 +104,12 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
             for project in issue.projects
         ]
         total: list[Value] = [_("Total"), "", *_amounts(money, names)]
-        yield Grid([Column(_("Project"), 36), Column(_("Project result"), 14), *amounts], rows, total)
+        yield ReportTable(
+            [ReportColumn(_("Project"), 36), ReportColumn(_("Project result"), 14), *amounts], rows, total
+        )
 
 
-def _judgement(view: View, key: str) -> Iterator[str]:
+def _judgement_paragraphs(view: EvaluationView, key: str) -> Iterator[str]:
     for note in view.judgements(key):
         origin = "" if note.evaluation is view.evaluation else f" ({labels.origin(note)})"
         about = "" if note.about == key else f" {labels.subject(note)}"

@@ -7,12 +7,12 @@ from typing import Final
 from flask import url_for
 
 from engine import Task
-from web.budget.evaluation.page import load
+from web.budget.evaluation.page import load_evaluation
 from web.core.composition import Reading, current_access
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from workflows.budget.evaluation.next_plan import open_lessons
-from workflows.budget.evaluation.scopes import Scope, previous_scope
+from workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
 from workflows.budget.ledger.follow_up import EVALUATE, YEAR
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.plans.editions.lifecycle import find_document
@@ -32,7 +32,7 @@ def _year_slots(read: Reading, task: Task) -> Contribution | None:
     year = YEAR.of_task(read.session, task)
     if year is None or not current_access(BudgetAccess).may_read(year.unit):
         return None
-    view = load(read, Scope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)
+    view = load_evaluation(read, EvaluationScope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)
     context = {"url": url_for("evaluation.year", year_id=year.id), "gaps": [text for text, _url in view.gaps()]}
     return Contribution("evaluation/slots/year.html", context)
 
@@ -44,7 +44,7 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     if (scope := previous_scope(read.session, document)) is None:
         return None
-    figures = load(read, scope, latest=True).figures
+    figures = load_evaluation(read, scope, latest=True).figures
     gaps = sum(indicator.is_gap for indicator in figures.indicators) + sum(
         project.result.is_gap for project in figures.projects
     )

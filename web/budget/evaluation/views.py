@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.budget.evaluation import labels
 from web.budget.evaluation.note_form import NoteForm
-from web.budget.evaluation.page import load, readable_scope, scope_url
+from web.budget.evaluation.page import load_evaluation, readable_scope, scope_url
 from web.budget.evaluation.report import evaluation_report
 from web.budget.layout import YearFrame, year_frame
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
@@ -19,8 +19,8 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.plans.documents.reports import download_report
 from workflows.budget.evaluation import commands
-from workflows.budget.evaluation.figures import OVERALL, ProjectResult, Result
-from workflows.budget.evaluation.scopes import Scope, scopes_of
+from workflows.budget.evaluation.figures import OVERALL, DeliveryResult, ProjectResult
+from workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
 from workflows.core.calendar import day_of
@@ -35,7 +35,9 @@ def year(year_id: int) -> str:
     """Show the evaluation of a budget year."""
     with reading() as read:
         budget_year = year_frame(read, year_id).year
-        return _page(read, Scope(budget_year.unit, budget_year.fiscal_year, budget_year.fiscal_year))
+        return _render_evaluation(
+            read, EvaluationScope(budget_year.unit, budget_year.fiscal_year, budget_year.fiscal_year)
+        )
 
 
 @blueprint.get("/evaluations/<scope>")
@@ -43,7 +45,7 @@ def year(year_id: int) -> str:
 def show(scope: str) -> str:
     """Show an evaluation. `judge` or `lesson` opens one form, so that saving never discards another form's text."""
     with reading() as read:
-        return _page(read, readable_scope(read, scope))
+        return _render_evaluation(read, readable_scope(read, scope))
 
 
 @blueprint.get("/evaluations/<scope>/projects")
@@ -51,7 +53,7 @@ def show(scope: str) -> str:
 def projects(scope: str) -> str:
     """List the projects with their results."""
     with reading() as read:
-        view = load(read, readable_scope(read, scope), latest="latest" in request.args)
+        view = load_evaluation(read, readable_scope(read, scope), latest="latest" in request.args)
         issues = (issue for issue in view.figures.issues if request.args.get("issue", "") in {"", issue.key})
         rows = [
             project for issue in issues for project in issue.projects if _matches(project, request.args.get("show", ""))
@@ -66,7 +68,7 @@ def projects(scope: str) -> str:
 def report(scope: str) -> Response:
     """Print the report."""
     with reading() as read, force_locale("th"):
-        printed = evaluation_report(load(read, readable_scope(read, scope)), day_of(read.now))
+        printed = evaluation_report(load_evaluation(read, readable_scope(read, scope)), day_of(read.now))
     return download_report(printed)
 
 
@@ -79,10 +81,10 @@ def save(scope: str) -> Response | tuple[str, int]:
     with reading() as read:
         evaluation_scope = readable_scope(read, scope)
         current_access(BudgetAccess).require_write(evaluation_scope.unit)
-        form = NoteForm(load(read, evaluation_scope), key, is_lesson=is_lesson)
+        form = NoteForm(load_evaluation(read, evaluation_scope), key, is_lesson=is_lesson)
     if not form.submit(form.save):
         with reading() as read:
-            return _page(read, evaluation_scope, form), form.status
+            return _render_evaluation(read, evaluation_scope, form), form.status
     flash(_("The evaluation is saved."), "done")
     return redirect(scope_url(evaluation_scope, _anchor="lessons" if is_lesson else f"judgement-{key}"), 303)
 
@@ -94,21 +96,21 @@ def conclude(scope: str) -> Response:
     with unit_of_work() as uow:
         evaluation_scope = readable_scope(uow, scope)
         if "reopen" in request.form:
-            commands.reopen(uow, evaluation_scope)
+            commands.reopen_evaluation(uow, evaluation_scope)
         else:
-            commands.conclude(uow, evaluation_scope)
+            commands.conclude_evaluation(uow, evaluation_scope)
     flash(_("The evaluation is saved."), "done")
     return redirect(scope_url(evaluation_scope), 303)
 
 
-def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
-    view = load(read, scope)
+def _render_evaluation(read: Reading, scope: EvaluationScope, form: NoteForm | None = None) -> str:
+    view = load_evaluation(read, scope)
     access = current_access(BudgetAccess)
     key = request.args.get("lesson") or request.args.get("judge")
     if form is None and key and access.may_write(scope.unit) and not view.concluded:
         form = NoteForm(view, key, is_lesson="lesson" in request.args)
     budget_year = find_year(read.session, scope.unit, scope.first) if scope.is_year else None
-    others = (other_scope for other_scope in scopes_of(read.session, scope.unit) if other_scope != scope)
+    others = (other_scope for other_scope in evaluation_scopes(read.session, scope.unit) if other_scope != scope)
     return render_template(
         "evaluation/show.html",
         view=view,
@@ -127,4 +129,4 @@ def _page(read: Reading, scope: Scope, form: NoteForm | None = None) -> str:
 def _matches(project: ProjectResult, filter_name: str) -> bool:
     """Return whether a project passes a filter. An unknown filter matches every project."""
     special = {"no_spending": project.lacks_spending, "problems": project.has_problems, "checks": bool(project.checks)}
-    return filter_name not in {*special, *Result} or special.get(filter_name, project.result == filter_name)
+    return filter_name not in {*special, *DeliveryResult} or special.get(filter_name, project.result == filter_name)

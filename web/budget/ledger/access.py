@@ -16,10 +16,10 @@ from web.core.permissions.access_terms import (
     PLANNERS,
     PROVINCE,
     REGION,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     page_lines,
     under,
 )
@@ -27,14 +27,24 @@ from workflows.organization.permissions import OWNER_ROLES
 
 READERS: Final = PROVINCE | CLUSTER | REGION | NATION
 READER_ROLES: Final = READERS | set(OWNER_ROLES.values())
-_UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
-READ_LINES: Final = (Line(Thing.KNOWN, {Answer.YES: READERS}, Answer.UNKNOWN), _UNKNOWN)
+_UNKNOWN: Final = AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN)
+READ_LINES: Final = (
+    AccessLine(AccessTarget.KNOWN, {ExpectedResponse.YES: READERS}, ExpectedResponse.UNKNOWN),
+    _UNKNOWN,
+)
 """The expected responses for a province's year in which the user's office owns no project."""
 
 
-def write_lines(answer: Answer = Answer.YES, roles: frozenset[str] = PLANNERS) -> tuple[Line, ...]:
+def write_lines(
+    answer: ExpectedResponse = ExpectedResponse.YES, roles: frozenset[str] = PLANNERS
+) -> tuple[AccessLine, ...]:
     """Return the expected responses to a request that only these roles of the province may make."""
-    return (Line(Thing.KNOWN, {answer: roles, Answer.FORBIDDEN: READERS - roles}, Answer.UNKNOWN), _UNKNOWN)
+    return (
+        AccessLine(
+            AccessTarget.KNOWN, {answer: roles, ExpectedResponse.FORBIDDEN: READERS - roles}, ExpectedResponse.UNKNOWN
+        ),
+        _UNKNOWN,
+    )
 
 
 ROUTES: Final = under(
@@ -47,10 +57,10 @@ ROUTES: Final = under(
     Route("GET", "budget.project", _l("Project"), READ_LINES),
     Route("GET", "budget.copy_fields", _l("Copy to e-Budgeting and eMENSCR"), READ_LINES),
     Route("GET", "budget.copy_sheet", _l("Copy to e-Budgeting and eMENSCR"), READ_LINES),
-    Route("POST", "budget.correct", _l("Correct the details"), write_lines(Answer.CONFLICT)),
+    Route("POST", "budget.correct", _l("Correct the details"), write_lines(ExpectedResponse.CONFLICT)),
     Route("GET", "budget.statements", _l("Budget statements"), READ_LINES),
     Route("GET", "budget.statement", _l("Budget statements"), READ_LINES),
     Route("GET", "budget.entry", _l("Type a statement"), write_lines()),
-    Route("POST", "budget.record", _l("Type a statement"), write_lines(Answer.CHECKED)),
-    Route("POST", "budget.withdraw", _l("Withdraw this statement"), write_lines(Answer.CHECKED)),
+    Route("POST", "budget.record", _l("Type a statement"), write_lines(ExpectedResponse.CHECKED)),
+    Route("POST", "budget.withdraw", _l("Withdraw this statement"), write_lines(ExpectedResponse.CHECKED)),
 )

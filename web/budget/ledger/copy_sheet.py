@@ -12,10 +12,10 @@ from web.budget.layout import YearFrame, year_frame
 from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import signed_in
-from workflows.budget.documents.copy_sheet import copy_workbook, entries_of
+from workflows.budget.documents.copy_sheet import build_copy_entries, copy_workbook
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.core.files.kinds import XLSX
 
 
@@ -25,8 +25,8 @@ def copy_fields(year_id: int, project_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
         project = readable_project(read.session, frame.year, project_id, frame.access)
-        (entry,) = entries_of(read.session, frame.year, [project])
-        ids = read.session.scalars(_active(frame).with_only_columns(YearProject.id)).all()
+        (entry,) = build_copy_entries(read.session, frame.year, [project])
+        ids = read.session.scalars(_active_projects_query(frame).with_only_columns(YearProject.id)).all()
         following = dict(pairwise(ids)).get(project_id)
         return render_template("budget/copy.html", frame=frame, project=project, entry=entry, following=following)
 
@@ -36,12 +36,12 @@ def copy_sheet(year_id: int) -> Response:
     """Download the same fields for all active projects that the user may read."""
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
-        projects = read.session.scalars(_active(frame).options(undefer(YearProject.brief))).all()
-        entries = entries_of(read.session, frame.year, projects)
+        projects = read.session.scalars(_active_projects_query(frame).options(undefer(YearProject.brief))).all()
+        entries = build_copy_entries(read.session, frame.year, projects)
         name = f"e-Budgeting-eMENSCR-{frame.year.fiscal_year}-{frame.year.unit}.xlsx"
     return download(copy_workbook(entries), name, XLSX)
 
 
-def _active(frame: YearFrame) -> Select[YearProject]:
-    query = select(YearProject).where(frame.access.projects(frame.year), YearProject.state == State.ACTIVE)
+def _active_projects_query(frame: YearFrame) -> Select[YearProject]:
+    query = select(YearProject).where(frame.access.projects(frame.year), YearProject.state == ProjectState.ACTIVE)
     return query.order_by(YearProject.rank.nulls_last(), YearProject.id)

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.forms.confirm_questions import amount_question, require_answers
-from web.core.forms.page_forms import add_error, date_field, mark, page_form, schema, text_field
+from web.core.forms.page_forms import add_control_error, add_error, date_field, page_form, schema, text_field
 from web.core.task_forms.bound_form import FormError
 from web.core.text.formatting import long_date
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -19,11 +19,11 @@ from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.funds import last_transfer
 from workflows.budget.ledger.manual_entry import (
     EntryRow,
-    after_letter,
     ensure_counted_once,
     entry_rows,
     is_far_from_year,
     large_amounts,
+    totals_after_letter,
 )
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement
@@ -32,7 +32,7 @@ from workflows.core.calendar import day_of
 from workflows.core.form_values import as_day, rows, text
 from workflows.core.letter_numbers import letter_number_key
 from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import says_nothing, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
 
 MAX_ROWS: Final = 600
 
@@ -57,9 +57,9 @@ class EntryForm:
         }
         self.problems: dict[str, str] = {}
         self._year_id = year.id
-        self._included = self.previous.last_movement if self.previous else 0
-        self._transfer = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
-        self._was_ticked = bool(self.corrected and self._included == self._transfer)
+        self._included_movement_id = self.previous.last_movement if self.previous else 0
+        self._last_transfer_id = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
+        self._was_ticked = bool(self.corrected and self._included_movement_id == self._last_transfer_id)
         self._form = page_form(read, schema("statement", *self._fields()))
         corrected = self.corrected
         values = {"as_of": corrected.as_of.isoformat(), "reference": corrected.reference} if corrected else {}
@@ -79,12 +79,12 @@ class EntryForm:
         if form.errors:
             return None
         lines += [
-            NewLine(text(extra_line, "text"), _satang(text(extra_line, "amount")) or 0)
+            NewLine(text(extra_line, "text"), _parse_satang(text(extra_line, "amount")) or 0)
             for extra_line in rows(form.values.get("lines"))
         ]
         as_of = as_day(form.values["as_of"])
         total = sum(line.amount for line in lines)
-        stated = _satang(text(form.values, "stated_total"))
+        stated = _parse_satang(text(form.values, "stated_total"))
         if self.is_letter and not letter_number_key(text(form.values, "reference")):
             add_error(form, "reference", _("Enter the letter's number with its digits."))
         if as_of > day_of(self._read.now):
@@ -114,7 +114,11 @@ class EntryForm:
         )
         if self.corrected:
             ensure_counted_once(self._read.session, self.corrected, statement)
-        totals = after_letter(self._read.session, self.previous, self.rows, statement) if self.is_letter else statement
+        totals = (
+            totals_after_letter(self._read.session, self.previous, self.rows, statement)
+            if self.is_letter
+            else statement
+        )
         require_answers(form, self._questions(statement))
         return totals
 
@@ -132,17 +136,17 @@ class EntryForm:
     def _last_movement(self, as_of: dt.date) -> int:
         """Return the id of the last movement that the statement's amounts already include."""
         if self.form.values.get("includes_transfers"):
-            return max(self._included, last_transfer(self._read.session, self._year_id, as_of))
-        return 0 if self._was_ticked else self._included
+            return max(self._included_movement_id, last_transfer(self._read.session, self._year_id, as_of))
+        return 0 if self._was_ticked else self._included_movement_id
 
     def _amount(self, row: EntryRow) -> int | None:
         amount_text = self.typed[row.name]
         already_recorded = (row.recorded or 0) if self.is_letter else 0
         if not amount_text and self.form.values.get("in_full"):
             return max(0, (row.expected or 0) - already_recorded) or None
-        if says_nothing(amount_text):
+        if is_blank_cell(amount_text):
             return None
-        amount = _satang(amount_text)
+        amount = _parse_satang(amount_text)
         if amount is None:
             self.problems[row.name] = _("Enter an amount in baht, such as 1,250,000.50.")
         elif already_recorded + amount < 0:
@@ -157,16 +161,16 @@ class EntryForm:
             date_field("as_of", _("Document date")),
             text_field("stated_total", _("Total in the document (baht)"), required=False),
             {"type": "checkbox", "key": "in_full", "label": _("Lines that I leave empty receive their full amount")},
-            *([transfers_field()] if self._transfer else []),
+            *([transfers_field()] if self._last_transfer_id else []),
             further | {"saanphaen": {"paste": True}},
         ]
 
     def _check_other_amounts(self) -> None:
         for control in self.form.walk():
             if control.field.key in {"amount", "stated_total"} and (amount_text := control.value().strip()):
-                amount = _satang(amount_text)
+                amount = _parse_satang(amount_text)
                 if amount is None or (amount < 0 and control.field.key == "amount"):
-                    mark(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
+                    add_control_error(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
 
 
 def transfers_field() -> dict[str, object]:
@@ -175,6 +179,6 @@ def transfers_field() -> dict[str, object]:
     return {"type": "checkbox", "key": "includes_transfers", "label": label}
 
 
-def _satang(amount_text: str) -> int | None:
+def _parse_satang(amount_text: str) -> int | None:
     amount = typed_money(amount_text)
     return None if amount is None or abs(amount) > MAX_SATANG else amount

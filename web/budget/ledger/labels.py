@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from web.budget.labels import PARTS, STATUSES
 from web.budget.labels import amount as amount  # noqa: PLC0414
 from workflows.budget.ledger.models import YearEvent
-from workflows.budget.ledger.states import Action, Outcome, State, StatementKind
+from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome, StatementKind
 
 KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.BILL: _l("Budget bill"),
@@ -41,25 +41,29 @@ AMOUNTS: Final = {
     "unreported": PARTS["unreported"],
 }
 STAGES: Final = ("requested", "supported", "bill", "act", "allotted")
-STATES: Final = {state: STATUSES[state] for state in (State.CANCELLED, State.DROPPED)}
-OUTCOMES: Final = {Outcome.Y1: "Y1", Outcome.Y2: "Y2", Outcome.UNSUPPORTED: _l("Not supported")}
+STATES: Final = {state: STATUSES[state] for state in (ProjectState.CANCELLED, ProjectState.DROPPED)}
+OUTCOMES: Final = {
+    ScreeningOutcome.Y1: "Y1",
+    ScreeningOutcome.Y2: "Y2",
+    ScreeningOutcome.UNSUPPORTED: _l("Not supported"),
+}
 ACTIONS: Final[Mapping[str, LazyString]] = {
-    Action.PROJECTS_SET: _l("Project list updated"),
-    Action.PROJECT_CORRECTED: _l("Project details corrected"),
-    Action.STATEMENT_RECORDED: _l("Statement recorded"),
-    Action.STATEMENT_WITHDRAWN: _l("Statement withdrawn"),
-    Action.SHARES_CONFIRMED: _l("Line assigned to activities"),
-    Action.RESERVED: _l("Funds held"),
-    Action.FREED: _l("Hold on funds ended"),
-    Action.MOVED: _l("Funds moved"),
-    Action.PUBLISHED: _l("Progress released to the public"),
-    Action.UNPUBLISHED: _l("Public progress withdrawn"),
-    Action.RELEASE: _l("Leftover money released"),
-    Action.CARRY_OVER: AMOUNTS["carried"],
-    Action.EXTENSION: _l("Carry-over extended"),
-    Action.LAPSE: AMOUNTS["lapsed"],
-    Action.CONTRACT_LAPSE: AMOUNTS["lapsed_contract"],
-    Action.RETURN: AMOUNTS["returned"],
+    LedgerAction.PROJECTS_SET: _l("Project list updated"),
+    LedgerAction.PROJECT_CORRECTED: _l("Project details corrected"),
+    LedgerAction.STATEMENT_RECORDED: _l("Statement recorded"),
+    LedgerAction.STATEMENT_WITHDRAWN: _l("Statement withdrawn"),
+    LedgerAction.SHARES_CONFIRMED: _l("Line assigned to activities"),
+    LedgerAction.RESERVED: _l("Funds held"),
+    LedgerAction.FREED: _l("Hold on funds ended"),
+    LedgerAction.MOVED: _l("Funds moved"),
+    LedgerAction.PUBLISHED: _l("Progress released to the public"),
+    LedgerAction.UNPUBLISHED: _l("Public progress withdrawn"),
+    LedgerAction.RELEASE: _l("Leftover money released"),
+    LedgerAction.CARRY_OVER: AMOUNTS["carried"],
+    LedgerAction.EXTENSION: _l("Carry-over extended"),
+    LedgerAction.LAPSE: AMOUNTS["lapsed"],
+    LedgerAction.CONTRACT_LAPSE: AMOUNTS["lapsed_contract"],
+    LedgerAction.RETURN: AMOUNTS["returned"],
 }
 
 

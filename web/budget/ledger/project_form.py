@@ -12,7 +12,7 @@ from web.core.composition import Reading
 from web.core.record_forms import Choice, EditForm, LegacyRevision, Text
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.corrections import Details, issues_in, possible_districts
+from workflows.budget.ledger.corrections import ProjectDetails, issues_in, possible_districts
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.data.measures import possible_owners
 from workflows.imports.readers.values.areas import full_name
@@ -58,10 +58,10 @@ class ProjectForm(EditForm[YearProject]):
         writable_year(uow, self.record.year_id)
         return super().lock(uow)
 
-    def details(self) -> Details:
+    def details(self) -> ProjectDetails:
         """Return the details for the command."""
         codes = self.record.codes | {scheme: self.values[scheme] for scheme in SCHEMES}
-        return Details(
+        return ProjectDetails(
             owner=self.owner,
             issue_name=self.new_issue or self.issue,
             district=self.district,

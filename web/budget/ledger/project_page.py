@@ -21,11 +21,11 @@ from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.breakdown import breakdown_of
 from workflows.budget.ledger.corrections import correct_project
-from workflows.budget.ledger.models import BudgetYear, Line, Statement, YearActivity, YearProject
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, YearActivity, YearProject
 from workflows.budget.ledger.origins import ProjectOrigin, origin_of
 from workflows.budget.ledger.permissions import readable_project
 from workflows.budget.ledger.projects_from_plan import brief_of
-from workflows.budget.monitoring.project_rows import ProjectRow
+from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.public_commitments import promises_of_year
 from workflows.budget.monitoring.reports.recording import may_report
 from workflows.budget.monitoring.reports.status import accepts_reports
@@ -38,7 +38,7 @@ def project(year_id: int, project_id: int) -> str:
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
         year_project = readable_project(read.session, frame.year, project_id, frame.access)
-        return _page(
+        return _render_project(
             read, frame, year_project, ProjectForm(read, frame.year, year_project) if frame.may_write else None
         )
 
@@ -55,35 +55,39 @@ def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         frame = writable_frame(read, year_id)
         year_project = readable_project(read.session, frame.year, project_id, frame.access)
-        return _page(read, frame, year_project, form), form.status
+        return _render_project(read, frame, year_project, form), form.status
 
 
-def _page(read: Reading, frame: YearFrame, shown: YearProject, form: ProjectForm | None) -> str:
+def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, form: ProjectForm | None) -> str:
     ledger = frame.ledger(read)
-    row = ProjectRow.of(shown, ledger, frame.progress(read).get(shown.id))
-    brief = brief_of(shown)
-    activities = read.session.scalars(select(YearActivity).filter_by(project_id=shown.id).order_by("position")).all()
+    row = ProjectSummary.of(year_project, ledger, frame.progress(read).get(year_project.id))
+    brief = brief_of(year_project)
+    activities = read.session.scalars(
+        select(YearActivity).filter_by(project_id=year_project.id).order_by("position")
+    ).all()
     activity_ids = {activity.id for activity in activities}
-    promises = [promise for promise in promises_of_year(read.session, shown.year_id) if promise.project is shown]
-    origin = _readable_origin(read, frame, shown)
+    promises = [
+        promise for promise in promises_of_year(read.session, year_project.year_id) if promise.project is year_project
+    ]
+    origin = _readable_origin(read, frame, year_project)
     return render_template(
         "budget/project.html",
         frame=frame,
-        project=shown,
+        project=year_project,
         row=row,
-        brief=brief.items[shown.uid].body if brief and shown.uid in brief.items else None,
-        district=full_name(shown.district),
+        brief=brief.items[year_project.uid].body if brief and year_project.uid in brief.items else None,
+        district=full_name(year_project.district),
         schemes=SCHEMES,
         position=ledger,
         spent_on=ledger.spending_date(activity_ids),
         activities=[(activity, breakdown_of(ledger, ledger.of(activity.id))) for activity in activities],
         lines=_budget_lines(ledger, activity_ids),
         origin=origin,
-        may_report=accepts_reports(shown, row.position) and may_report(frame.access, frame.year, shown),
+        may_report=accepts_reports(year_project, row.position) and may_report(frame.access, frame.year, year_project),
         promises=promises,
-        other_years=_other_years(read, frame, shown),
+        other_years=_other_years(read, frame, year_project),
         timeline=timeline_of(read, row, ledger, origin, promises),
-        sections=project_sections(read, frame, shown),
+        sections=project_sections(read, frame, year_project),
         form=form,
     )
 
@@ -94,7 +98,9 @@ def _readable_origin(read: Reading, frame: YearFrame, year_project: YearProject)
     return ProjectOrigin(*(entry if entry and (entry.announced_on or frame.may_write) else None for entry in entries))
 
 
-def _budget_lines(ledger: YearPosition, activity_ids: Collection[int]) -> list[tuple[Statement, Line, int]]:
+def _budget_lines(
+    ledger: YearPosition, activity_ids: Collection[int]
+) -> list[tuple[LedgerStatement, StatementLine, int]]:
     """Return the lines of the current statements in which the activities have a share, with that share."""
     return [
         (ledger.statements[kind], assigned.line, sum(assigned.portions[key].amount for key in matching_ids))

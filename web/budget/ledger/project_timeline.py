@@ -17,7 +17,7 @@ from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.models import Movement
 from workflows.budget.ledger.origins import ProjectOrigin
 from workflows.budget.ledger.states import MovementKind
-from workflows.budget.monitoring.project_rows import ProjectRow
+from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.public_commitments import Promise
 from workflows.budget.monitoring.reports.states import Milestone
 from workflows.core.calendar import day_of
@@ -32,7 +32,7 @@ class TimelineEntry(NamedTuple):
 
 
 def timeline_of(
-    read: Reading, row: ProjectRow, ledger: YearPosition, origin: ProjectOrigin, promises: Sequence[Promise]
+    read: Reading, row: ProjectSummary, ledger: YearPosition, origin: ProjectOrigin, promises: Sequence[Promise]
 ) -> list[TimelineEntry]:
     """Return a project's history, the earliest entry first."""
     answered = {day_of(moment) for promise in promises if (moment := promise.consultation.published_at)}
@@ -44,12 +44,12 @@ def timeline_of(
         for stage in STAGES
         if stage in ledger.dates and (satang := getattr(row.position, stage))
     ]
-    entries += _work(row)
-    entries += _movements(read, row.project.year_id, ledger.project_activities.get(row.project.id, ()))
+    entries += _progress_entries(row)
+    entries += _movement_entries(read, row.project.year_id, ledger.project_activities.get(row.project.id, ()))
     return sorted(entries, key=lambda entry: entry.day)
 
 
-def _work(row: ProjectRow) -> Iterator[TimelineEntry]:
+def _progress_entries(row: ProjectSummary) -> Iterator[TimelineEntry]:
     if row.progress is None:
         return
     reached = {**row.progress.reached, Milestone.FINISHED: row.progress.finished_on}
@@ -62,7 +62,7 @@ def _work(row: ProjectRow) -> Iterator[TimelineEntry]:
         yield TimelineEntry(row.expected_end, _("Expected end"))
 
 
-def _movements(read: Reading, year_id: int, activity_ids: Collection[int]) -> Iterator[TimelineEntry]:
+def _movement_entries(read: Reading, year_id: int, activity_ids: Collection[int]) -> Iterator[TimelineEntry]:
     """Add up each day's movements by kind, so that transfers within the project cancel out."""
     concerns_project = Movement.source_id.in_(activity_ids) | Movement.target_id.in_(activity_ids)
     query = select(Movement).where(Movement.year_id == year_id, concerns_project).order_by(Movement.id)

@@ -19,12 +19,12 @@ from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
-from workflows.budget.ledger.balances import Position, YearPosition
-from workflows.budget.ledger.breakdown import breakdown_of, total_of
-from workflows.budget.monitoring.project_rows import ProjectRow, project_rows
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from workflows.budget.ledger.breakdown import breakdown_of, sum_breakdowns
+from workflows.budget.monitoring.project_rows import ProjectSummary, project_rows
 from workflows.core.money import to_baht
 from workflows.core.short_names import short_names
-from workflows.core.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.imports.readers.values.areas import full_name
 
 _NAME_LENGTH: Final = 56
@@ -55,7 +55,7 @@ class ProjectTable:
         self.is_whole_year = frame.reads_all and not self.query and not self.status
 
     @property
-    def outside_projects(self) -> list[tuple[str, Position]]:
+    def outside_projects(self) -> list[tuple[str, BudgetPosition]]:
         """The money that belongs to no project, which completes the year's total."""
         if not self.is_whole_year or not self.ledger.statements:
             return []
@@ -72,7 +72,7 @@ def projects(year_id: int) -> str:
         ledger = table.ledger
         page = offset_page("page", len(table.rows))
         others = [(name, breakdown_of(ledger, position)) for name, position in table.outside_projects]
-        overall_total = breakdown_of(ledger) if frame.reads_all else total_of(row.money for row in table.readable)
+        overall_total = breakdown_of(ledger) if frame.reads_all else sum_breakdowns(row.money for row in table.readable)
         return render_template(
             "budget/projects.html",
             frame=frame,
@@ -82,7 +82,7 @@ def projects(year_id: int) -> str:
             others=[(name, money) for name, money in others if money.shares],
             disputed=ledger.disputed_projects,
             whole=overall_total,
-            total=overall_total if table.is_whole_year else total_of(row.money for row in table.rows),
+            total=overall_total if table.is_whole_year else sum_breakdowns(row.money for row in table.rows),
             page=page,
         )
 
@@ -99,10 +99,10 @@ def export(year_id: int, kind: str) -> Response:
         gap = [None] * (len(headings) - 1)
         rows += [[name, *gap, *_amounts(table.ledger, position)] for name, position in table.outside_projects]
         headings += [f"{label} ({_('baht')})" for label in AMOUNTS.values()]
-        return download_sheet(Sheet(f"budget-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+        return download_sheet(ExportSheet(f"budget-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
 
 
-def _details(row: ProjectRow) -> list[Value]:
+def _details(row: ProjectSummary) -> list[Value]:
     return [
         row.project.name,
         row.project.rank,
@@ -115,6 +115,6 @@ def _details(row: ProjectRow) -> list[Value]:
     ]
 
 
-def _amounts(ledger: YearPosition, position: Position) -> list[Value]:
+def _amounts(ledger: YearPosition, position: BudgetPosition) -> list[Value]:
     money = breakdown_of(ledger, position)
     return [to_baht(getattr(money if name in PARTS else position, name)) for name in AMOUNTS]

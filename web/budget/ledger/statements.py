@@ -14,7 +14,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.follow_up import DOCUMENTS, hold_process
+from workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
 from workflows.budget.ledger.lines import current_statements, lines_of
 from workflows.budget.ledger.models import Withdrawal
 from workflows.budget.ledger.statements import record_statement, statement_of, withdraw_statement
@@ -81,7 +81,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
         if new_statement is None:
             return render_template("budget/entry.html", frame=frame, entry=form), 422
     with unit_of_work() as uow:
-        hold_process(uow, year_id)
+        lock_year_process(uow, year_id)
         lock_year(uow, year_id)
         current = current_statements(uow.session, [year_id])[year_id].get(new_statement.kind)
         if (current.id if current else 0) != previous_id:

@@ -19,9 +19,9 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.data.labels import area_label
 from web.processes.tasks.waiting_block import waiting_block
-from workflows.budget.ledger.balances import position_of, positions_of
+from workflows.budget.ledger.balances import load_year_position, load_year_positions
 from workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR
-from workflows.budget.ledger.models import BudgetYear, Statement, Withdrawal, YearEvent
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearEvent
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -55,7 +55,7 @@ def index() -> Response | str:
         if has_single_unit:
             years = sorted(visible_years, key=lambda year: -year.fiscal_year)
             fiscal_years = []
-        positions = positions_of(read.session, [year.id for year in years if access.may_read(year.unit)])
+        positions = load_year_positions(read.session, [year.id for year in years if access.may_read(year.unit)])
         return render_template(
             "budget/index.html", years=years, numbers=fiscal_years, chosen=selected_year, positions=positions, urls=urls
         )
@@ -67,14 +67,18 @@ def overview(year_id: int) -> str:
     """Show a year's money from the request to the allotments, and all its statements."""
     with reading() as read:
         frame = year_frame(read, year_id)
-        position = position_of(read.session, year_id)
+        position = load_year_position(read.session, year_id)
         plan_url = ""
         if frame.year.document_id:
             cycle, unit = read.session.get_one(Document, frame.year.document_id).plan_key.split("/")
             plan_url = url_for("plans.plan", cycle=cycle, unit=unit)
-        page = offset_page("page", read.session.scalar(select(func.count()).where(Statement.year_id == year_id)) or 0)
-        query = select(Statement, Withdrawal).outerjoin(Withdrawal).where(Statement.year_id == year_id)
-        query = query.order_by(Statement.as_of.desc(), Statement.id.desc()).offset(page.offset).limit(page.size)
+        page = offset_page(
+            "page", read.session.scalar(select(func.count()).where(LedgerStatement.year_id == year_id)) or 0
+        )
+        query = select(LedgerStatement, Withdrawal).outerjoin(Withdrawal).where(LedgerStatement.year_id == year_id)
+        query = (
+            query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).offset(page.offset).limit(page.size)
+        )
         return render_template(
             "budget/overview.html",
             frame=frame,

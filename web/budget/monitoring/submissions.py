@@ -12,24 +12,24 @@ from web.core.task_panels.briefing import Concern, Severity
 from web.core.text.formatting import short_date
 from web.core.text.periods import period_label
 from web.data.labels import area_label, number_text, series_label, status_label, with_unit
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from workflows.administration.exchange.data_values import SubmitValues
 from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.data.models import Measure, Series
-from workflows.data.observations import Change, Outcome
+from workflows.data.observations import ObservationChange, RecordingOutcome
 
 
 def describe_submissions() -> None:
     """Register the descriptions. They are needed even after the API has been turned off."""
-    describes(SubmitValues, _l("Values from another system"), _values)
-    describes(SubmitProgress, _l("Progress from another system"), _progress)
+    describes(SubmitValues, _l("Values from another system"), _describe_values)
+    describes(SubmitProgress, _l("Progress from another system"), _describe_progress)
 
 
-def _values(read: Reading, command: SubmitValues) -> Description:
+def _describe_values(read: Reading, command: SubmitValues) -> CommandDescription:
     session = read.session
     facts = []
     warnings = []
@@ -52,23 +52,23 @@ def _values(read: Reading, command: SubmitValues) -> Description:
     url = url_for("data.measure", measure_id=command.entries[0].measure_id)
     effect = _("The values will be added to the catalogue in your name.")
     labels = [label for label, _text in facts]
-    return Description([(_("Source"), command.source), *facts], effect, url, warnings=warnings, entries=labels)
+    return CommandDescription([(_("Source"), command.source), *facts], effect, url, warnings=warnings, entries=labels)
 
 
-def _warnings(change: Change) -> list[str]:
+def _warnings(change: ObservationChange) -> list[str]:
     warnings = []
     if change.jump_from is not None:
         warnings.append(_("This differs more than tenfold from %(number)s.", number=number_text(change.jump_from)))
-    if change.outcome is Outcome.REVISED and change.before not in {None, change.observation.number}:
+    if change.outcome is RecordingOutcome.REVISED and change.before not in {None, change.observation.number}:
         warnings.append(_("This replaces the catalogue's number %(number)s.", number=number_text(change.before)))
-    if change.outcome is Outcome.DISAGREES:
+    if change.outcome is RecordingOutcome.DISAGREES:
         warnings.append(_("Another source's number stays in use until someone chooses between them."))
     return warnings
 
 
-def _progress(read: Reading, command: SubmitProgress) -> Description:
+def _describe_progress(read: Reading, command: SubmitProgress) -> CommandDescription:
     facts = []
-    statuses = statuses_of(read.session, [command.year_id], day_of(read.now))
+    statuses = reported_statuses(read.session, [command.year_id], day_of(read.now))
     for entry in command.entries:
         lines = [_stage(entry)]
         if entry.expected_end:
@@ -81,10 +81,10 @@ def _progress(read: Reading, command: SubmitProgress) -> Description:
     url = url_for("progress.index", year_id=command.year_id)
     effect = _("The progress will be recorded in your name.")
     labels = [label for label, _text in facts]
-    return Description([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
+    return CommandDescription([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
 
 
-def _stage(progress: ProgressEntry | Status) -> str:
+def _stage(progress: ProgressEntry | ReportedStatus) -> str:
     parts = (
         str(MILESTONES.get(progress.milestone or "", "")),
         "" if progress.percent is None else f"{progress.percent}%",

@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import Answer, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under
 
 ROUTES: Final = under(
     "budget",
@@ -19,8 +19,10 @@ ROUTES: Final = under(
     Route("GET", "project_changes.print_request", _l("Print the request"), READ_LINES),
     Route("GET", "project_changes.print_changes", _l("Change reports"), READ_LINES),
     Route("GET", "project_changes.new", _l("Request a project change"), write_lines()),
-    Route("POST", "project_changes.new", _l("Request a project change"), write_lines(Answer.CHECKED)),
-    Route("POST", "project_changes.withdraw", _l("Withdraw the request"), write_lines(Answer.CHECKED)),
+    Route("POST", "project_changes.new", _l("Request a project change"), write_lines(ExpectedResponse.CHECKED)),
+    Route("POST", "project_changes.withdraw", _l("Withdraw the request"), write_lines(ExpectedResponse.CHECKED)),
     Route("GET", "project_changes.record", _l("Record the resolution from paper"), write_lines()),
-    Route("POST", "project_changes.record", _l("Record the resolution from paper"), write_lines(Answer.CHECKED)),
+    Route(
+        "POST", "project_changes.record", _l("Record the resolution from paper"), write_lines(ExpectedResponse.CHECKED)
+    ),
 )

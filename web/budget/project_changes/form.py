@@ -16,31 +16,31 @@ from web.core.composition import Reading
 from web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
 from web.core.text.formatting import short_date
 from web.organization.approvals.forms import show_refusal
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import InsufficientFunds, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.project_changes.compensation import lapsed_contracts
-from workflows.budget.project_changes.projects import TEXTS, snapshot_of
+from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, snapshot_of
 from workflows.budget.project_changes.proposals import (
     MAX_BRIEF_TEXT,
-    Edit,
-    Request,
-    continuation,
+    ChangeRequest,
+    ProjectEdit,
+    continuation_edit,
     district_codes,
     offices_of,
 )
 from workflows.budget.project_changes.queries import standby_projects
-from workflows.budget.project_changes.values import Brief, Proposal, Snapshot, digest
+from workflows.budget.project_changes.values import Brief, ProjectChangeProposal, ProjectSnapshot, digest
 from workflows.core.errors import DomainError
 from workflows.core.form_values import text
 from workflows.core.money import format_baht
 from workflows.imports.readers.values.areas import full_name
 
-Keyed = tuple[str, FormField[Any]]
-NEW = "new"
+KeyedField = tuple[str, FormField[Any]]
+NEW_PROJECT = "new"
 
 
 class ChangeForm(Form):
@@ -54,16 +54,16 @@ class ChangeForm(Form):
         year: BudgetYear,
         access: BudgetAccess,
         project: YearProject | None,
-        earlier: Proposal | None,
+        earlier: ProjectChangeProposal | None,
     ) -> None:
         session = read.session
         self.year = year
         self.activities = activities_of(session, year.id)
-        self.position = position_of(session, year.id)
+        self.position = load_year_position(session, year.id)
         self.project = snapshot_of(session, project, self.position) if project else None
         self.seen = digest(self.project) if self.project else ""
         self.offices = offices_of(session, year.unit)
-        query = select(YearProject).where(access.projects(year), YearProject.state == State.ACTIVE)
+        query = select(YearProject).where(access.projects(year), YearProject.state == ProjectState.ACTIVE)
         self.others = {
             other_project.id: other_project for other_project in session.scalars(query) if other_project is not project
         }
@@ -81,14 +81,14 @@ class ChangeForm(Form):
         for key, field in self._fields():
             self.add(key, field)
 
-    def request(self, seen: str) -> Request:
+    def request(self, seen: str) -> ChangeRequest:
         """Return the request of a valid form. `seen` is the digest of the project as the form showed it."""
         values = self.values
         edits = [replace(_edit_of(self.project, values), seen=seen)] if self.project else []
-        edits += self._receiver(values)
+        edits += self._receiving_edits(values)
         contract = self.lapsed.get(text(values, "target"))
         reasons = text(values, "reason"), text(values, "skip_reason")
-        return Request(self.year.id, edits, *reasons, compensates=contract.activity.id if contract else None)
+        return ChangeRequest(self.year.id, edits, *reasons, compensates=contract.activity.id if contract else None)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
@@ -119,7 +119,7 @@ class ChangeForm(Form):
             message = _("%(missing)s baht are missing. Ask for less, or lower another activity's budget.", **facts)
         self.add_error(key, message)
 
-    def _fields(self) -> Iterator[Keyed]:
+    def _fields(self) -> Iterator[KeyedField]:
         if self.project:
             yield from self._project_fields(self.project)
         group = Group(_("Give money to another project"))
@@ -130,14 +130,14 @@ class ChangeForm(Form):
         targets = dict(self._targets())
         yield "target", Choice(_("Receiving project"), targets, required=not self.project, hint=hint, group=group)
         hint = _("Leave this empty to fund a Y2 project or a lapsed contract in full.")
-        yield "amount", _amount(_("Amount to give"), group, hint)
+        yield "amount", _amount_field(_("Amount to give"), group, hint)
         if self.may_skip:
             label = _("Reason for skipping a higher Y2 project")
             yield "skip_reason", Text(label, limit=2000, required=False, group=group)
         yield from self._brief_fields("new_", Brief(), Group(_("Details of a new project outside the plan")))
         yield "reason", LongText(_("Reason for the change"), limit=2000)
 
-    def _project_fields(self, project: Snapshot) -> Iterator[Keyed]:
+    def _project_fields(self, project: ProjectSnapshot) -> Iterator[KeyedField]:
         group = Group(_("Budget after the change"))
         yield from self._budget_fields(project, group)
         hint = _("Money that is neither committed nor paid is freed. The project's other edits are ignored.")
@@ -149,9 +149,9 @@ class ChangeForm(Form):
             yield f"name_{index}", Text(label, limit=MAX_BRIEF_TEXT, required=False, group=group)
         group = Group(_("Add an activity"))
         yield "added_name", Text(_("Name of the new activity"), limit=300, required=False, group=group)
-        yield "added_budget", _amount(_("Budget of the new activity"), group)
+        yield "added_budget", _amount_field(_("Budget of the new activity"), group)
 
-    def _budget_fields(self, project: Snapshot, group: Group) -> Iterator[Keyed]:
+    def _budget_fields(self, project: ProjectSnapshot, group: Group) -> Iterator[KeyedField]:
         for index, activity in enumerate(project.activities):
             activity_id = self.activities[activity.uid].id
             money = self.position.of(activity_id)
@@ -171,9 +171,9 @@ class ChangeForm(Form):
                     free=format_baht(free),
                 )
             hint = hint if activity.budget else _("It has no budget yet.")
-            yield f"budget_{index}", _amount(f"{index + 1}. {activity.name}", group, hint)
+            yield f"budget_{index}", _amount_field(f"{index + 1}. {activity.name}", group, hint)
 
-    def _brief_fields(self, prefix: str, brief: Brief, group: Group) -> Iterator[Keyed]:
+    def _brief_fields(self, prefix: str, brief: Brief, group: Group) -> Iterator[KeyedField]:
         offices = self.offices | (
             {brief.owner: brief.owner_name or brief.owner} if brief.owner not in {"", *self.offices} else {}
         )
@@ -183,7 +183,7 @@ class ChangeForm(Form):
             if name in options:
                 yield prefix + name, Choice(label, options[name], required=False, group=group)
             else:
-                kind = LongText if name in {"place", *TEXTS} else Text
+                kind = LongText if name in {"place", *BRIEF_TEXT_FIELDS} else Text
                 limit = max(MAX_BRIEF_TEXT, len(getattr(brief, name)))
                 yield prefix + name, kind(label, limit=limit, required=False, group=group)
 
@@ -202,34 +202,34 @@ class ChangeForm(Form):
                 "amount": format_baht(contract.amount),
             }
             yield key, _("Lapsed contract of %(year)s: %(name)s (%(amount)s baht)", **facts)
-        yield NEW, _("A new project outside the plan (describe it below)")
+        yield NEW_PROJECT, _("A new project outside the plan (describe it below)")
         for uid, activity in self.activities.items():
-            if activity.state == State.ACTIVE and (project := self.others.get(activity.project_id)):
+            if activity.state == ProjectState.ACTIVE and (project := self.others.get(activity.project_id)):
                 standby = self.standby.get(f"y2:{project.uid}")
                 if standby is None or list(standby.needs) != [uid]:
                     yield f"activity:{uid}", " › ".join(dict.fromkeys((project.name, activity.name)))
 
-    def _receiver(self, values: Mapping[str, Any]) -> list[Edit]:
+    def _receiving_edits(self, values: Mapping[str, Any]) -> list[ProjectEdit]:
         """Return the edit for the project that receives money, or an empty list if there is none."""
-        texts = _texts("new_", values)
+        texts = _brief_texts("new_", values)
         amount = values["amount"]
-        target = text(values, "target") or (NEW if texts["name"] else "")
-        if (amount and not target) or (texts["name"] and target != NEW):
+        target = text(values, "target") or (NEW_PROJECT if texts["name"] else "")
+        if (amount and not target) or (texts["name"] and target != NEW_PROJECT):
             raise InvalidEntry(field="target")
         if not target:
             return []
         if target in self.lapsed and amount != 0:
-            return [continuation(self.lapsed[target], amount)]
+            return [continuation_edit(self.lapsed[target], amount)]
         if amount == 0 or (amount is None and target not in self.standby):
             raise InvalidEntry(field="amount")
-        if target == NEW:
+        if target == NEW_PROJECT:
             if not texts["name"]:
                 raise InvalidEntry(field="new_name")
-            return [Edit(texts=texts, added=[(texts["name"], amount or 0)])]
+            return [ProjectEdit(texts=texts, added=[(texts["name"], amount or 0)])]
         standby = self.standby.get(target)
         gains = standby.split(amount) if standby else {target.partition(":")[2]: amount or 0}
         budgets = {uid: (self.position.of(self.activities[uid].id).budget or 0) + gain for uid, gain in gains.items()}
-        return [Edit(self.others[self.activities[next(iter(gains))].project_id].uid, budgets=budgets)]
+        return [ProjectEdit(self.others[self.activities[next(iter(gains))].project_id].uid, budgets=budgets)]
 
     def _linked_values(self) -> dict[str, object]:
         """Preselect the Y2 project or the lapsed contract that a link names."""
@@ -238,7 +238,7 @@ class ChangeForm(Form):
         target = f"lapse:{request.args.get('compensate')}"
         return {"target": target} if target in self.lapsed else {}
 
-    def _earlier_values(self, earlier: Proposal) -> dict[str, object]:
+    def _earlier_values(self, earlier: ProjectChangeProposal) -> dict[str, object]:
         """Return the form values that repeat an earlier request's edits on the project as it is now."""
         values: dict[str, object] = {"reason": earlier.reason, "skip_reason": earlier.skip_reason}
         for difference in earlier.projects:
@@ -255,34 +255,37 @@ class ChangeForm(Form):
                 continue
             activity_target = f"activity:{''.join(difference.amounts)}"
             target = activity_target if activity_target in dict(self._targets()) else f"y2:{difference.after.uid}"
-            values |= {"target": NEW if difference.is_new else target, "amount": sum(difference.amounts.values())}
+            values |= {
+                "target": NEW_PROJECT if difference.is_new else target,
+                "amount": sum(difference.amounts.values()),
+            }
             values |= {f"new_{name}": new for name, (_old, new) in difference.texts.items()}
         return values
 
 
-def _amount(label: str, group: Group, hint: str = "") -> Money[int | None]:
+def _amount_field(label: str, group: Group, hint: str = "") -> Money[int | None]:
     field = Money(label, required=False, hint=hint, unit=_("baht"), group=group)
     field.asks = False  # The command refuses more than the free funds.
     return field
 
 
-def _texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
+def _brief_texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
     return {name: text(values, prefix + name) for name in FIELDS}
 
 
-def _values_of(project: Snapshot) -> dict[str, object]:
+def _values_of(project: ProjectSnapshot) -> dict[str, object]:
     values: dict[str, object] = {f"brief_{name}": value for name, value in asdict(project.brief).items()}
     for index, activity in enumerate(project.activities):
         values |= {f"name_{index}": activity.name, f"budget_{index}": activity.budget}
     return values | {"cancel": not project.active} | ({"brief_owner_name": ""} if project.brief.owner else {})
 
 
-def _edit_of(project: Snapshot, values: Mapping[str, Any]) -> Edit:
+def _edit_of(project: ProjectSnapshot, values: Mapping[str, Any]) -> ProjectEdit:
     uids = list(enumerate(activity.uid for activity in project.activities))
     added = text(values, "added_name"), values["added_budget"] or 0
-    return Edit(
+    return ProjectEdit(
         project.uid,
-        _texts("brief_", values),
+        _brief_texts("brief_", values),
         budgets={uid: amount for index, uid in uids if (amount := values[f"budget_{index}"]) is not None},
         names={uid: text(values, f"name_{index}") for index, uid in uids},
         added=[added] if any(added) else [],

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.project_changes.values import Case, ChangeState, Step
+from workflows.budget.project_changes.values import Case, ChangeState, ProjectChangeStep
 
 CASES: Final = {
     Case.EDIT: _l("Case 1: edit a project"),
@@ -17,11 +17,11 @@ CASES: Final = {
     Case.LAPSE: _l("Case 6: compensate a lapsed budget"),
 }
 STEPS: Final = {
-    Step.OPINION: _l("The Budget Bureau's opinion"),
-    Step.COMMITTEE: _l("Resolution of the provincial or cluster committee"),
-    Step.REGIONAL: _l("Resolution of the regional sub-committee"),
-    Step.NATIONAL: _l("Resolution of the policy committee"),
-    Step.TRANSFER: _l("Order for the transfer or change"),
+    ProjectChangeStep.OPINION: _l("The Budget Bureau's opinion"),
+    ProjectChangeStep.COMMITTEE: _l("Resolution of the provincial or cluster committee"),
+    ProjectChangeStep.REGIONAL: _l("Resolution of the regional sub-committee"),
+    ProjectChangeStep.NATIONAL: _l("Resolution of the policy committee"),
+    ProjectChangeStep.TRANSFER: _l("Order for the transfer or change"),
 }
 STATES: Final = {
     ChangeState.PENDING: (_l("Awaiting a decision"), "chip-due"),

@@ -10,7 +10,7 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading, directory
-from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
 from web.processes.tasks.waiting_block import WaitingBlock, waiting_block
@@ -25,9 +25,9 @@ from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.notifications import SUBJECT
 from workflows.budget.project_changes.projects import find_project
 from workflows.budget.project_changes.queries import decisions_of, readable_projects
-from workflows.budget.project_changes.values import BODIES, ChangeState, Step
-from workflows.organization.approvals.queries import may_read, waiting_for
-from workflows.organization.custom_cases import read_key
+from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
+from workflows.organization.approvals.queries import may_read, waiting_request_about
+from workflows.organization.custom_cases import parse_case_key
 from workflows.plans.paper_records.recording import subject_of
 
 
@@ -71,10 +71,10 @@ class ChangePage:
         if step is None or step not in BODIES or position_for(step, self.year.unit) in self.access.groups:
             return None
         is_offered = task.is_offered_to(current_user.person_id, self.access.groups)
-        if not self.access.may_write(self.year.unit) or not (is_offered or step == Step.COMMITTEE):
+        if not self.access.may_write(self.year.unit) or not (is_offered or step == ProjectChangeStep.COMMITTEE):
             return PaperRoute("", awaits_confirmation=False)
         url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
-        return PaperRoute(url, waiting_for(self._read.session, subject_of(task.id)) is not None)
+        return PaperRoute(url, waiting_request_about(self._read.session, subject_of(task.id)) is not None)
 
     def waiting(self) -> WaitingBlock:
         """Return the block that shows what the change is waiting for."""
@@ -83,19 +83,19 @@ class ChangePage:
 
 def install_panels(panels: Panels) -> None:
     """Show the change on the pages of its tasks."""
-    panels.contribute(_slots, order=0, details=["about", "comparison"])
+    panels.contribute(_change_panel, order=0, details=["about", "comparison"])
     panels.add_subjects(_subjects)
 
 
-def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:  # noqa: ARG001
     return {
-        key: Subject(*map(translated, key_parts))
+        key: TaskSubject(*map(translated, key_parts))
         for key in keys
-        if key.startswith(SUBJECT) and (key_parts := read_key(key))
+        if key.startswith(SUBJECT) and (key_parts := parse_case_key(key))
     }
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _change_panel(read: Reading, task: Task) -> Contribution | None:
     if not (change := CHANGE.of_task(read.session, task)):
         return None
     year = read.session.get_one(BudgetYear, change.year_id)

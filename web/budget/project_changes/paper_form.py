@@ -10,7 +10,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.task_forms import told
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.plans.paper_records import task_letter_form
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
@@ -22,14 +22,14 @@ def form_of(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:
     return task_letter_form.TaskLetterForm(read, task, RecordChangeDecision)
 
 
-def _describe(read: Reading, command: RecordChangeDecision) -> Description:
+def _describe(read: Reading, command: RecordChangeDecision) -> CommandDescription:
     task = read.tasks.get(command.task_id)
     change = CHANGE.of_task(read.session, task)
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
     projects = "\n".join(difference.after.brief.name for difference in change.proposal.projects)
     moved = [(_("Amount moved (baht)"), format_baht(change.proposal.moved))] if change.proposal.moved else []
-    return Description(
+    return CommandDescription(
         [(_("Task"), translated(task.name)), (_("Project name"), projects), *moved, *told(answered, recorded=True)],
         _("When you confirm, the task is completed from this letter."),
         result_url=url_for("project_changes.show", change_id=change.id),

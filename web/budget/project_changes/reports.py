@@ -21,19 +21,29 @@ from workflows.budget.project_changes import queries
 from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from workflows.budget.project_changes.projects import level_of
-from workflows.budget.project_changes.values import ChangeState, Difference, Proposal, Step
+from workflows.budget.project_changes.values import (
+    ChangeState,
+    ProjectChangeProposal,
+    ProjectChangeStep,
+    ProjectDifference,
+)
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
 from workflows.core.money import format_fixed_baht, to_fixed_baht
 from workflows.core.thai import MONTHS
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.models import Unit
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
-_PROJECT: Final = Column("โครงการ / กิจกรรม", 36)
-_MONEY: Final = (_PROJECT, *(Column(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
-_TEXTS: Final = (Column("โครงการ", 25), Column("รายการ", 15), Column("เดิม", 30), Column("ใหม่", 30))
-_NUMBER: Final = Column("คำขอที่", 7)
+_PROJECT_COLUMN: Final = ReportColumn("โครงการ / กิจกรรม", 36)
+_MONEY_COLUMNS: Final = (_PROJECT_COLUMN, *(ReportColumn(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
+_TEXT_COLUMNS: Final = (
+    ReportColumn("โครงการ", 25),
+    ReportColumn("รายการ", 15),
+    ReportColumn("เดิม", 30),
+    ReportColumn("ใหม่", 30),
+)
+_NUMBER_COLUMN: Final = ReportColumn("คำขอที่", 7)
 _BLANK: Final = "." * 60
 _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 
@@ -46,11 +56,11 @@ def print_request(change_id: int) -> Response:
     return download_report(report)
 
 
-def request_report(read: Reading, change_id: int, access: BudgetAccess) -> Report:
+def request_report(read: Reading, change_id: int, access: BudgetAccess) -> PrintableReport:
     """Return a request as a report."""
     page = ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
     with force_locale("th"):
-        blocks = [*_request(page)]
+        blocks = [*_request_blocks(page)]
     title = f"คำขอเปลี่ยนแปลงโครงการ ที่ {page.change.number}/{page.year.fiscal_year}"
     return _report(read, page.year, title, blocks, wide=False)
 
@@ -64,18 +74,22 @@ def print_changes(year_id: int) -> Response:
         if (quarter := _QUARTERS.get(request.args.get("quarter", ""))) is None:
             abort(404)
         entries = [
-            entry for entry in queries.report(read.session, year_id) if quarter in {0, _quarter(entry.change, year)}
+            entry
+            for entry in queries.report_entries(read.session, year_id)
+            if quarter in {0, _quarter(entry.change, year)}
         ]
         with force_locale("th"):
-            blocks = [*_changes(entries, frame)]
+            blocks = [*_change_list_blocks(entries, frame)]
         title = f"รายงานการเปลี่ยนแปลงโครงการ {f'ไตรมาสที่ {quarter}' if quarter else 'ทั้งปี'}"
         report = _report(read, year, title, blocks, wide=True)
     return download_report(report)
 
 
-def _report(read: Reading, year: BudgetYear, title: str, blocks: Sequence[Block], *, wide: bool) -> Report:
+def _report(read: Reading, year: BudgetYear, title: str, blocks: Sequence[Block], *, wide: bool) -> PrintableReport:
     subtitle = f"{read.session.get_one(Unit, year.unit).name_th} ปีงบประมาณ พ.ศ. {year.fiscal_year}"
-    return Report(title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks, wide=wide, provisional=True)
+    return PrintableReport(
+        title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks, wide=wide, provisional=True
+    )
 
 
 def _quarter(change: ProjectChange, year: BudgetYear) -> int:
@@ -88,7 +102,7 @@ def _quarter(change: ProjectChange, year: BudgetYear) -> int:
     return fiscal_quarter(nearest_day.month)
 
 
-def _request(page: ChangePage) -> Iterator[Block]:
+def _request_blocks(page: ChangePage) -> Iterator[Block]:
     change = page.change
     proposal = page.change.proposal
     yield str(CASES[proposal.case])
@@ -99,48 +113,63 @@ def _request(page: ChangePage) -> Iterator[Block]:
     yield f"ผู้บันทึกคำขอ: {page.names.get(change.recorded_by, '')} วันที่ {_day(day_of(change.recorded_at))}"
     yield f"สถานะ: {_state(change)}"
     yield f"เหตุผล: {_reason(proposal, page.projects)}"
-    if texts := [*_texts(page.projects)]:
-        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid(_TEXTS, texts))
+    if texts := [*_text_change_rows(page.projects)]:
+        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), ReportTable(_TEXT_COLUMNS, texts))
     if moved := to_fixed_baht(proposal.moved):
         yield Heading("งบประมาณและแหล่งเงิน")
-        yield Grid(_MONEY, [*_funding(proposal, page.projects, page.sources)], ["รวม", "", moved, moved, ""])
+        yield ReportTable(
+            _MONEY_COLUMNS, [*_funding_rows(proposal, page.projects, page.sources)], ["รวม", "", moved, moved, ""]
+        )
     rows: list[list[Value]] = []
-    for step, name in _steps(page.year.unit).items():
+    for step, name in _step_names(page.year.unit).items():
         if decision := page.decisions.get(step):
             rows.append([name, _outcome(decision), decision.reference, decision.dated, decision.comment])
         elif step in proposal.route:
             rows.append([name, None, None, None, None])
     yield Heading("การพิจารณา")
     columns = {"ขั้นตอน": 28, "ผล": 13, "หนังสือหรือการประชุม": 19, "วันที่": 19, "ความเห็น": 24}
-    yield Grid([Column(heading, width) for heading, width in columns.items()], rows)
+    yield ReportTable([ReportColumn(heading, width) for heading, width in columns.items()], rows)
     yield Heading("ผู้ขอเปลี่ยนแปลง")
     yield f"ลงชื่อ {_BLANK} ({_BLANK})"
     yield f"ตำแหน่ง {_BLANK} วันที่ {_BLANK}"
 
 
-def _changes(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterator[Block]:
+def _change_list_blocks(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterator[Block]:
     unit = frame.year.unit
     applied = [entry for entry in entries if entry.change.state == ChangeState.APPLIED]
     proposals = {entry.change.number: entry.change.proposal for entry in applied}
     moved = to_fixed_baht(sum(proposal.moved for proposal in proposals.values()))
-    columns = [_NUMBER, Column("โครงการ", 30), Column("กรณีและเหตุผล", 30), Column("การพิจารณา", 42)]
-    columns += [Column("สถานะ", 17), Column("วงเงินที่โอน (บาท)", 15)]
+    columns = [
+        _NUMBER_COLUMN,
+        ReportColumn("โครงการ", 30),
+        ReportColumn("กรณีและเหตุผล", 30),
+        ReportColumn("การพิจารณา", 42),
+    ]
+    columns += [ReportColumn("สถานะ", 17), ReportColumn("วงเงินที่โอน (บาท)", 15)]
     yield Heading("การเปลี่ยนแปลงที่มีผลแล้ว")
-    yield Grid(columns, [_summary(entry, unit) for entry in applied], ["", "รวม", "", "", "", moved])
+    yield ReportTable(columns, [_summary_row(entry, unit) for entry in applied], ["", "รวม", "", "", "", moved])
     money = [
         [number, *row]
         for number, proposal in proposals.items()
-        for row in _funding(proposal, proposal.projects, readable_sources(proposal, frame.year, frame.access))
+        for row in _funding_rows(proposal, proposal.projects, readable_sources(proposal, frame.year, frame.access))
     ]
     if money:
-        yield from (Heading("งบประมาณและแหล่งเงิน"), Grid([_NUMBER, *_MONEY], money, ["", "รวม", "", moved, moved, ""]))
-    if texts := [[number, *row] for number, proposal in proposals.items() for row in _texts(proposal.projects)]:
-        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid([_NUMBER, *_TEXTS], texts))
-    if others := [_summary(entry, unit) for entry in entries if entry.change.state != ChangeState.APPLIED]:
-        yield from (Heading("คำขอที่รอผลหรือยุติแล้ว"), Grid([*columns[:-1], Column("วงเงินที่ขอโอน (บาท)", 15)], others))
+        yield from (
+            Heading("งบประมาณและแหล่งเงิน"),
+            ReportTable([_NUMBER_COLUMN, *_MONEY_COLUMNS], money, ["", "รวม", "", moved, moved, ""]),
+        )
+    if texts := [
+        [number, *row] for number, proposal in proposals.items() for row in _text_change_rows(proposal.projects)
+    ]:
+        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), ReportTable([_NUMBER_COLUMN, *_TEXT_COLUMNS], texts))
+    if others := [_summary_row(entry, unit) for entry in entries if entry.change.state != ChangeState.APPLIED]:
+        yield from (
+            Heading("คำขอที่รอผลหรือยุติแล้ว"),
+            ReportTable([*columns[:-1], ReportColumn("วงเงินที่ขอโอน (บาท)", 15)], others),
+        )
 
 
-def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
+def _summary_row(entry: queries.ReportEntry, unit: str) -> list[Value]:
     change = entry.change
     proposal = entry.change.proposal
     names = "\n".join(difference.after.brief.name for difference in proposal.projects)
@@ -149,14 +178,14 @@ def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
         change.number,
         names,
         reason,
-        _decisions(entry.decisions, unit),
+        _decisions_text(entry.decisions, unit),
         _state(change),
         to_fixed_baht(proposal.moved),
     ]
 
 
-def _funding(
-    proposal: Proposal, projects: Sequence[Difference], sources: Sequence[tuple[str, int]]
+def _funding_rows(
+    proposal: ProjectChangeProposal, projects: Sequence[ProjectDifference], sources: Sequence[tuple[str, int]]
 ) -> Iterator[list[Value]]:
     """Yield every gain and loss, so that both columns add up to the amount moved."""
     remaining = dict(proposal.amounts)
@@ -177,7 +206,7 @@ def _loss_and_gain(gains: Sequence[int]) -> list[Value]:
     return [to_fixed_baht(sum(max(sign * gain, 0) for gain in gains) or None) for sign in (-1, 1)]
 
 
-def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
+def _text_change_rows(projects: Sequence[ProjectDifference]) -> Iterator[list[Value]]:
     for difference in projects:
         name = difference.before.brief.name or difference.after.brief.name
         if difference.is_new:
@@ -192,13 +221,13 @@ def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
                 yield [name, "ชื่อกิจกรรม", old.name, new.name]
 
 
-def _steps(unit: str) -> dict[Step, str]:
+def _step_names(unit: str) -> dict[ProjectChangeStep, str]:
     committee = "มติ ก.บ.ก." if level_of(unit) == "cluster" else "มติ ก.บ.จ."
-    return {step: committee if step == Step.COMMITTEE else str(name) for step, name in STEPS.items()}
+    return {step: committee if step == ProjectChangeStep.COMMITTEE else str(name) for step, name in STEPS.items()}
 
 
-def _decisions(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
-    named_decisions = ((name, decisions[step]) for step, name in _steps(unit).items() if step in decisions)
+def _decisions_text(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
+    named_decisions = ((name, decisions[step]) for step, name in _step_names(unit).items() if step in decisions)
     return "\n".join(
         f"{name}: {_outcome(decision)} ({decision.reference}, {_day(decision.dated)})"
         for name, decision in named_decisions
@@ -214,7 +243,7 @@ def _state(change: ProjectChange) -> str:
     return f"{STATES[ChangeState(change.state)][0]} {detail}".strip()
 
 
-def _reason(proposal: Proposal, projects: Sequence[Difference]) -> str:
+def _reason(proposal: ProjectChangeProposal, projects: Sequence[ProjectDifference]) -> str:
     lines = [proposal.reason]
     if ranks := ", ".join(map(str, proposal.skipped)):
         lines.append(f"ข้ามโครงการ Y2 ลำดับที่ {ranks}: {proposal.skip_reason}")

@@ -19,7 +19,7 @@ from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.forms import send_for_confirmation
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import access_of, readable_project
 from workflows.budget.project_changes import commands, queries
@@ -31,7 +31,7 @@ from workflows.budget.project_changes.proposals import propose, requester_of
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.errors import DomainError
 from workflows.imports.readers.values.areas import full_name
-from workflows.organization.approvals.queries import waiting_for
+from workflows.organization.approvals.queries import waiting_request_about
 from workflows.plans.paper_records.recording import subject_of
 
 blueprint = Blueprint("project_changes", __name__)
@@ -60,7 +60,7 @@ def index(year_id: int) -> str:
             tab="project_changes.index",
             changes=changes,
             page=page,
-            free=position_of(read.session, year_id).pool.available,
+            free=load_year_position(read.session, year_id).pool.available,
             may_request=bool(requester_of(frame.year, frame.access)),
         )
 
@@ -77,7 +77,7 @@ def new(year_id: int) -> ResponseReturnValue:
         project_id = int_cursor("project")
         earlier_id = int_cursor("again")
         project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
-        earlier = _page(read, earlier_id) if earlier_id else None
+        earlier = _load_change_page(read, earlier_id) if earlier_id else None
         if earlier and not earlier.may_manage:
             abort(403)
         form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
@@ -88,7 +88,9 @@ def new(year_id: int) -> ResponseReturnValue:
             change_request = form.request(project_digest)
             if previewed_digest:
                 change_id = transact(
-                    lambda uow: commands.send(uow, change_request, shown=previewed_digest, replaces=earlier_id).id
+                    lambda uow: (
+                        commands.send_change(uow, change_request, shown=previewed_digest, replaces=earlier_id).id
+                    )
                 )
                 flash(_("The change request is sent."), "done")
                 return redirect(url_for(".show", change_id=change_id), code=303)
@@ -110,14 +112,14 @@ def new(year_id: int) -> ResponseReturnValue:
 def show(change_id: int) -> str:
     """Show a change with its route and decisions."""
     with reading() as read:
-        return render_template("project_changes/show.html", page=_page(read, change_id))
+        return render_template("project_changes/show.html", page=_load_change_page(read, change_id))
 
 
 @blueprint.post("/project-changes/<int:change_id>/withdraw")
 @signed_in
 def withdraw(change_id: int) -> ResponseReturnValue:
     """Withdraw a pending change."""
-    transact(lambda uow: commands.withdraw(uow, change_id, request.form.get("reason", "")))
+    transact(lambda uow: commands.withdraw_change(uow, change_id, request.form.get("reason", "")))
     flash(_("The request is withdrawn, and its funds are no longer reserved."), "done")
     return redirect(url_for(".show", change_id=change_id), code=303)
 
@@ -128,7 +130,7 @@ def withdraw(change_id: int) -> ResponseReturnValue:
 def record(change_id: int) -> ResponseReturnValue:
     """Record from paper the resolution that a change waits for."""
     with reading() as read:
-        page = _page(read, change_id)
+        page = _load_change_page(read, change_id)
         page.access.require_write(page.year.unit)
         tasks = read.tasks.find(TaskFilter(instance_id=page.change.instance_id), limit=20)
         task_ids = [
@@ -139,7 +141,7 @@ def record(change_id: int) -> ResponseReturnValue:
         if not task_ids:
             raise ChangeClosed
         task = read.tasks.get(task_ids[0])
-        if request.method != "POST" and (waiting := waiting_for(read.session, subject_of(task.id))):
+        if request.method != "POST" and (waiting := waiting_request_about(read.session, subject_of(task.id))):
             return redirect(url_for("confirmations.show", number=waiting.id), code=303)
         form = paper_form.form_of(read, task)
     if response := send_for_confirmation(form, form.command):
@@ -147,12 +149,12 @@ def record(change_id: int) -> ResponseReturnValue:
     return form.render("project_changes/record.html", page=page, task=task)
 
 
-def _page(read: Reading, change_id: int) -> ChangePage:
+def _load_change_page(read: Reading, change_id: int) -> ChangePage:
     access = access_of(read, current_user.actor)
     return ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
 
 
-def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
     changes = read.session.scalars(
         queries.readable_changes(frame.year, frame.access, project.uid).limit(PAGE_SIZE)
     ).all()
@@ -162,4 +164,4 @@ def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str,
     return {"changes": changes, "url": url} if changes or url else None
 
 
-add_project_section("project_changes/_section.html", _section)
+add_project_section("project_changes/_section.html", _load_project_section)

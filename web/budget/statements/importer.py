@@ -15,15 +15,15 @@ from engine import UnitOfWork
 from web.budget.layout import writable_frame
 from web.budget.ledger.entry_form import transfers_field
 from web.budget.statements import labels
-from web.budget.statements.comparison import Comparison, statement_label
+from web.budget.statements.comparison import StatementComparison, statement_label
 from web.core.composition import Reading
 from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema, text_field
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.text.formatting import bangkok_date
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import finding_words
+from web.core.text.imports.spreadsheets import describe_import_finding
 from web.imports.flow import ReadingRefused
-from web.imports.importer import Page, TableImporter
+from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
 from workflows.budget.ledger import imports
 from workflows.budget.ledger.command_support import writable_year
@@ -34,7 +34,7 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.findings import Code
 from workflows.imports.store import outcome_of
 
-_REJECTED: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
+_REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 
 
 class BudgetImporter(TableImporter):
@@ -63,9 +63,9 @@ class BudgetImporter(TableImporter):
         return url_for("budget_statements.upload", year_id=self.year_id)
 
     @override
-    def form(self, _read: Reading, /) -> Page:
+    def form(self, _read: Reading, /) -> ImportPage:
         selected_stage = request.form.get("stage") or request.args.get("kind")
-        return Page(
+        return ImportPage(
             "budget/statements/upload.html", {"stages": imports.STAGES, "chosen": selected_stage, "words": labels}
         )
 
@@ -76,7 +76,7 @@ class BudgetImporter(TableImporter):
         return imports.BudgetReader(self.province, self.fiscal_year, options["stage"])
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         stage = imports.stage_of(stored)
         related = imports.related_statements(read.session, self.year_id, stage)
         base = next(
@@ -84,7 +84,7 @@ class BudgetImporter(TableImporter):
             None,
         )
         replaces = base is not None and base.kind == stage
-        compared = Comparison(
+        compared = StatementComparison(
             [assigned.line for assigned in lines_of(read.session, base)] if base else [],
             imports.paired_lines(read.session, stored, related),
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
@@ -95,14 +95,14 @@ class BudgetImporter(TableImporter):
             "compared": compared,
             "base": statement_label(base) if base else "",
             "replaces": replaces,
-            "details": self._details or _details_form(read, asks=has_transfers).open(values),
+            "details": self._details or _details_form(read, has_transfers=has_transfers).open(values),
         }
-        return Page("budget/statements/preview.html", context | _about(stored))
+        return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
     def accepts_details(self, read: Reading) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
         has_transfers = bool(last_transfer(read.session, self.year_id))
-        self._details = _details_form(read, asks=has_transfers).submit({}, request.form.to_dict(flat=False))
+        self._details = _details_form(read, has_transfers=has_transfers).submit({}, request.form.to_dict(flat=False))
         return not self._details.errors
 
     @override
@@ -117,30 +117,33 @@ class BudgetImporter(TableImporter):
         imports.apply_statement(uow, stored, as_of, str(values.get("reference") or ""), includes_transfers=included)
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         current = current_statements(read.session, [self.year_id])[self.year_id].get(imports.stage_of(stored))
         other = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
-        return Page("budget/statements/result.html", {"outcome": outcome_of(stored), "other": other, **_about(stored)})
+        return ImportPage(
+            "budget/statements/result.html",
+            {"outcome": outcome_of(stored), "other": other, **_findings_context(stored)},
+        )
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
-        findings = (finding for finding in imports.file_of(stored).findings if finding.code in _REJECTED)
+        findings = (finding for finding in imports.load_budget_file(stored).findings if finding.code in _REJECTED_CODES)
         return reasons_workbook(
-            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+            (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
 
 
-def _about(stored: StoredImport) -> dict[str, Any]:
-    findings = sorted(imports.file_of(stored).findings, key=lambda finding: finding.code is Code.COLUMN_UNUSED)
+def _findings_context(stored: StoredImport) -> dict[str, Any]:
+    findings = sorted(imports.load_budget_file(stored).findings, key=lambda finding: finding.code is Code.COLUMN_UNUSED)
     return {
         "stage": imports.stage_of(stored),
         "words": labels,
         "notices": notices(findings),
-        "has_rejected": any(finding.code in _REJECTED for finding in findings),
+        "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }
 
 
-def _details_form(read: Reading, *, asks: bool) -> TaskForm:
+def _details_form(read: Reading, *, has_transfers: bool) -> TaskForm:
     day = date_field("as_of", _("Date of the document"), within=UNTIL_TODAY)
     reference = text_field("reference", _("Reference number"), required=False)
-    return page_form(read, schema("statement", day, reference, *([transfers_field()] if asks else [])))
+    return page_form(read, schema("statement", day, reference, *([transfers_field()] if has_transfers else [])))

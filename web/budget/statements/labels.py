@@ -7,17 +7,17 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.labels import KINDS
-from workflows.budget.ledger.matching.pairing import Change
+from workflows.budget.ledger.matching.pairing import LineChange
 from workflows.budget.ledger.matching.suggestions import LineKind
 
 __all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS"]
 
 CHANGES: Final = {
-    Change.DROPPED: (_l("Line dropped"), "chip-late"),
-    Change.CUT: (_l("Amount cut"), "chip-due"),
-    Change.RAISED: (_l("Amount raised"), "chip-done"),
-    Change.NEW: (_l("New budget line"), "chip-brand"),
-    Change.UNCHANGED: (_l("Amount unchanged"), ""),
+    LineChange.DROPPED: (_l("Line dropped"), "chip-late"),
+    LineChange.CUT: (_l("Amount cut"), "chip-due"),
+    LineChange.RAISED: (_l("Amount raised"), "chip-done"),
+    LineChange.NEW: (_l("New budget line"), "chip-brand"),
+    LineChange.UNCHANGED: (_l("Amount unchanged"), ""),
 }
 LINE_KINDS: Final = {LineKind.BUNDLE: _l("Bundle of small works"), LineKind.POOLED: _l("Pooled operating cost")}
 REASONS: Final = {

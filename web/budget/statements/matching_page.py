@@ -15,9 +15,9 @@ from web.core.composition import reading
 from web.core.pagination import int_cursor, offset_page
 from workflows.budget.ledger.imports import STAGES
 from workflows.budget.ledger.lines import current_statements, lines_of
-from workflows.budget.ledger.matching.groups import alternatives, groups_of
-from workflows.budget.ledger.matching.suggestions import targets_of
-from workflows.budget.ledger.states import State, StatementKind
+from workflows.budget.ledger.matching.groups import alternatives, group_lines
+from workflows.budget.ledger.matching.suggestions import load_match_targets
+from workflows.budget.ledger.states import ProjectState, StatementKind
 
 MATCHED_KINDS: Final = (*STAGES, StatementKind.REGISTERED, StatementKind.SPENDING)
 _MATCH: Final = re.compile(r"([0-9]{1,18}(?:,[0-9]{1,18})*):([0-9]{1,18})")
@@ -48,9 +48,9 @@ def matching_page(year_id: int) -> str:
         preferred_kinds = (request.values.get("kind", ""), StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
         statement = next((current[kind] for kind in preferred_kinds if kind in kinds), None)
         lines = lines_of(read.session, statement) if statement else []
-        targets = targets_of(read.session, year_id, lines)
-        offered = [target for target in targets if frame.may_write and target.activity.state == State.ACTIVE]
-        groups = groups_of(lines, offered, int_cursor("edit"))
+        targets = load_match_targets(read.session, year_id, lines)
+        offered = [target for target in targets if frame.may_write and target.activity.state == ProjectState.ACTIVE]
+        groups = group_lines(lines, offered, int_cursor("edit"))
         page = offset_page("page", len(groups))
         latest = max((STAGES.index(kind) for kind in kinds if kind in STAGES), default=len(STAGES))
         return render_template(

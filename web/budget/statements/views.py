@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.budget.layout import writable_frame, year_frame
 from web.budget.statements import labels
-from web.budget.statements.comparison import Comparison, statement_label
+from web.budget.statements.comparison import StatementComparison, statement_label
 from web.budget.statements.importer import BudgetImporter
 from web.budget.statements.matching_page import MATCHED_KINDS, matching_page, sent_matches, sent_versions
 from web.core.composition import Reading, reading, transact
@@ -23,16 +23,16 @@ from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.imports import stage_of, stage_statements
 from workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, lines_of
-from workflows.budget.ledger.matching.commands import add_project_for, confirm_matches, statement_around
+from workflows.budget.ledger.matching.commands import add_project_for, confirm_matches, statement_containing_line
 from workflows.budget.ledger.matching.groups import proposed_shares
-from workflows.budget.ledger.matching.suggestions import Matcher, Target, targets_of
+from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget, load_match_targets
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.money import format_baht
-from workflows.imports.readers.values.amounts import says_nothing, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
 from workflows.imports.readers.vocabulary.budget_names import folded
 
-_MOST_OTHERS: Final = 30
+_MAX_OTHER_ACTIVITIES: Final = 30
 
 blueprint: Final = Blueprint("budget_statements", __name__, url_prefix="/budget/<int:year_id>")
 
@@ -42,40 +42,44 @@ class SplitForm:
 
     def __init__(
         self,
-        one: AssignedLine,
+        assigned: AssignedLine,
         lines: Sequence[AssignedLine],
-        targets: Sequence[Target],
-        sent: Mapping[str, str] | None,
+        targets: Sequence[MatchTarget],
+        form_data: Mapping[str, str] | None,
     ) -> None:
-        self.assigned = one
+        self.assigned = assigned
         self._targets = {target.activity.id: target for target in targets}
         self.reasons: dict[int, Sequence[str]] = {}
-        if sent is None:
-            matcher = Matcher(targets)
+        if form_data is None:
+            matcher = ActivityMatcher(targets)
             self.reasons = {
-                suggestion.target.activity.id: suggestion.reasons for suggestion in matcher.suggest(one.line)
+                suggestion.target.activity.id: suggestion.reasons for suggestion in matcher.suggest(assigned.line)
             }
-            sent = {f"share-{key}": format_baht(satang) for key, satang in proposed_shares(one, lines, targets).items()}
-        self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
-        self.query = sent.get("q", "")[:100]
-        self.version = sent.get("version", str(one.version))
-        amounts = {key: _satang(text, one.line.amount) for key, text in self.typed.items()}
+            form_data = {
+                f"share-{key}": format_baht(satang) for key, satang in proposed_shares(assigned, lines, targets).items()
+            }
+        self.typed = {
+            key: text for key in self._targets if not is_blank_cell(text := form_data.get(f"share-{key}", ""))
+        }
+        self.query = form_data.get("q", "")[:100]
+        self.version = form_data.get("version", str(assigned.version))
+        amounts = {key: _parse_share(text, assigned.line.amount) for key, text in self.typed.items()}
         # The form does not show what an activity has committed and paid, so saving keeps those figures.
         self.shares = {
-            key: one.portions.get(key, Portion(0))._replace(amount=satang)
+            key: assigned.portions.get(key, Portion(0))._replace(amount=satang)
             for key, satang in amounts.items()
-            if satang is not None and (satang or one.shares.get(key) == 0 or not one.line.amount)
+            if satang is not None and (satang or assigned.shares.get(key) == 0 or not assigned.line.amount)
         }
         total = sum(share.amount for share in self.shares.values())
-        self.remainder = one.line.amount - total
-        self.excess = max(0, abs(total) - abs(one.line.amount))
+        self.remainder = assigned.line.amount - total
+        self.excess = max(0, abs(total) - abs(assigned.line.amount))
         invalid_message = _("Enter an amount in baht, such as 1,250,000.50.")
         self.errors = {key: invalid_message for key, satang in amounts.items() if satang is None}
         if self.excess:
             excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=format_baht(self.excess))
             self.errors[max(self.shares, key=lambda key: abs(self.shares[key].amount))] = excess
 
-    def rows(self) -> tuple[list[Target], int]:
+    def rows(self) -> tuple[list[MatchTarget], int]:
         """Return the activities to list, and the number of further matches that are omitted.
 
         The filled and suggested activities come first, followed by others that match the search.
@@ -85,19 +89,21 @@ class SplitForm:
         others = [
             target
             for key, target in self._targets.items()
-            if key not in leading_ids and _has_words(target, search_terms)
+            if key not in leading_ids and _matches_search(target, search_terms)
         ]
         others.sort(key=lambda target: (not target.open, not target.is_planned))
-        return [*(self._targets[key] for key in leading_ids), *others[:_MOST_OTHERS]], len(others[_MOST_OTHERS:])
+        return [*(self._targets[key] for key in leading_ids), *others[:_MAX_OTHER_ACTIVITIES]], len(
+            others[_MAX_OTHER_ACTIVITIES:]
+        )
 
 
-def _has_words(target: Target, search_terms: Sequence[str]) -> bool:
+def _matches_search(target: MatchTarget, search_terms: Sequence[str]) -> bool:
     project = target.project
     text = folded(f"{target.activity.name} {project.name} {project.code} {project.owner_name}") if search_terms else ""
     return all(word in text for word in search_terms)
 
 
-def _satang(text: str, line_amount: int) -> int | None:
+def _parse_share(text: str, line_amount: int) -> int | None:
     """Parse a share in satang, or return None if it is invalid.
 
     The shares of a reversal are always negative, even if typed without a minus sign. Other shares cannot be.
@@ -141,7 +147,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
         if not any(line.remainder for line in lines_of(read.session, statement)):
             return result
         flash(_("The file has been imported. Confirm which activities its lines pay for."), "done")
-        return _to_matching(year_id, statement.kind)
+        return _redirect_to_matching(year_id, statement.kind)
 
 
 @blueprint.get("/comparison")
@@ -158,7 +164,9 @@ def comparison(year_id: int) -> str:
         ]
         if pair[1:]:
             before, after = ([assigned.line for assigned in lines_of(read.session, statement)] for statement in pair)
-            compared = Comparison(before, after, is_instalment=pair[0].kind != pair[1].kind == StatementKind.ALLOTMENT)
+            compared = StatementComparison(
+                before, after, is_instalment=pair[0].kind != pair[1].kind == StatementKind.ALLOTMENT
+            )
         return render_template(
             "budget/statements/comparison.html",
             frame=frame,
@@ -190,7 +198,7 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
         flash(_("Someone changed these lines in the meantime. Check your selection and confirm it again."), "due")
         return matching_page(year_id), 409
     flash(_("Matches confirmed: %(count)s.", count=sum(map(len, matches))), "done" if matches else "due")
-    return _to_matching(year_id, request.form.get("kind", ""))
+    return _redirect_to_matching(year_id, request.form.get("kind", ""))
 
 
 @blueprint.get("/lines/<int:line_id>")
@@ -217,7 +225,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
         flash(_("Someone changed this line in the meantime. Compare the saved shares with yours."), "due")
         return _split_page(year_id, line_id, {key: text for key, text in request.form.items() if key != "version"}), 409
     flash(_("The shares have been saved."), "done")
-    return _to_matching(year_id, kind)
+    return _redirect_to_matching(year_id, kind)
 
 
 @blueprint.post("/lines/<int:line_id>/project")
@@ -228,7 +236,7 @@ def add_project(year_id: int, line_id: int) -> Response:
         kind = _split_form(read, year_id, line_id, {})[1]
     transact(lambda uow: add_project_for(uow, year_id, line_id, request.form.get("name", "")))
     flash(_("The project has been added. Enter its responsible office on its page."), "done")
-    return _to_matching(year_id, kind)
+    return _redirect_to_matching(year_id, kind)
 
 
 def _split_form(
@@ -236,9 +244,9 @@ def _split_form(
 ) -> tuple[SplitForm, str]:
     """Return the form of a line, and the kind of its statement."""
     writable_frame(read, year_id)
-    statement, by_id = statement_around(read.session, year_id, line_id)
+    statement, by_id = statement_containing_line(read.session, year_id, line_id)
     lines = list(by_id.values())
-    return SplitForm(by_id[line_id], lines, targets_of(read.session, year_id, lines), form_data), statement.kind
+    return SplitForm(by_id[line_id], lines, load_match_targets(read.session, year_id, lines), form_data), statement.kind
 
 
 def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None) -> str:
@@ -256,7 +264,7 @@ def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None)
         )
 
 
-def _to_matching(year_id: int, kind: str) -> Response:
+def _redirect_to_matching(year_id: int, kind: str) -> Response:
     return redirect(url_for(".matching", year_id=year_id, kind=kind if kind in MATCHED_KINDS else None), code=303)
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import progress, say, say_json
+from web.cli.output import print_as_json, print_line, progress
 
 if TYPE_CHECKING:
     from engine import AuditReport, PublicKey
@@ -48,20 +48,20 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path,
     completely rewritten, was truncated or has lost whole process instances.
     """
     from engine import AnchorSeries, PublicKey, read_anchors
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
 
     settings = read_settings()
-    keys = [PublicKey.read(path) for path in public_keys] or _own_key(settings)
-    with opened() as engine, AnchorSeries(keys) as series:
+    keys = [PublicKey.read(path) for path in public_keys] or _configured_public_keys(settings)
+    with open_installation() as engine, AnchorSeries(keys) as series:
         series.add(engine.anchors() if anchors is None else read_anchors(anchors))
         if anchors is not None:
             series.compare(engine.anchors())
         with progress("Verifying") as report_progress:
             report = engine.verify_audit(report_progress, anchors=series)
     if as_json:
-        say_json(_as_json(report))
+        print_as_json(_as_json(report))
     else:
-        _tell(report, signed=bool(keys))
+        _print_report(report, signed=bool(keys))
     ctx.exit(0 if report.verified else 1)
 
 
@@ -85,8 +85,8 @@ def keygen(file: Path | None) -> None:
         raise click.ClickException(f"Expected a new file, but {public} is there already.")
     key = SigningKey.create(path)
     public.write_bytes(key.public.pem)
-    say(f"{path}: key {key.id}, for SAANPHAEN_AUDIT_KEY; readable by its owner only.")
-    say(f"{public}: its public half, for those who verify.")
+    print_line(f"{path}: key {key.id}, for SAANPHAEN_AUDIT_KEY; readable by its owner only.")
+    print_line(f"{public}: its public half, for those who verify.")
 
 
 @command.command()
@@ -97,21 +97,21 @@ def anchor() -> None:
     regular intervals.
     """
     from engine import SigningKey
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
 
     path = read_settings().audit_key
     if path is None:
         raise click.ClickException("Expected SAANPHAEN_AUDIT_KEY: `saanphaen audit keygen FILE` makes a key.")
     key = SigningKey.read(path)
-    with opened() as engine:
+    with open_installation() as engine:
         new_anchors = engine.take_anchors(key)
     for signed in new_anchors:
         new_anchor = signed.anchor
-        say(
+        print_line(
             f"anchor {new_anchor.sequence}: {len(new_anchor.chains)} chains, sha256 {signed.hash}, key {new_anchor.key}"
         )
     if not new_anchors:
-        say("Nothing to do: no chain has changed since the last anchor.")
+        print_line("Nothing to do: no chain has changed since the last anchor.")
 
 
 @command.command()
@@ -127,21 +127,21 @@ def export(*, folder: Path, history: bool) -> None:
     """
     from web.administration.audit.anchors.delivery import write_anchor
     from web.administration.audit.anchors.exports import write_guide, write_history
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
 
     settings = read_settings()
-    with opened() as engine:
+    with open_installation() as engine:
         count = len([write_anchor(folder, signed) for signed in engine.anchors()])
         folder.mkdir(parents=True, exist_ok=True)
-        write_guide(folder, _own_key(settings))
+        write_guide(folder, _configured_public_keys(settings))
         if history:
             with progress("Writing the history") as report_progress:
                 entry_count = write_history(engine, folder / "history.txt", report_progress)
-            say(f"{folder / 'history.txt'}: {entry_count} lines.")
-    say(f"{folder}: {count} anchors.")
+            print_line(f"{folder / 'history.txt'}: {entry_count} lines.")
+    print_line(f"{folder}: {count} anchors.")
 
 
-def _own_key(settings: Settings) -> list[PublicKey]:
+def _configured_public_keys(settings: Settings) -> list[PublicKey]:
     from engine import SigningKey
 
     return [SigningKey.read(settings.audit_key).public] if settings.audit_key is not None else []
@@ -165,16 +165,16 @@ def _as_json(report: AuditReport) -> dict[str, object]:
     }
 
 
-def _tell(report: AuditReport, *, signed: bool) -> None:
+def _print_report(report: AuditReport, *, signed: bool) -> None:
     for problem in report.anchor_findings:
-        say(f"anchor {problem.sequence}: {problem.reason}")
+        print_line(f"anchor {problem.sequence}: {problem.reason}")
     for finding in report.findings:
-        say(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
+        print_line(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
     if report.erased:
-        say(f"{report.erased} lines from which something was taken, as later lines of their chains say.")
+        print_line(f"{report.erased} lines from which something was taken, as later lines of their chains say.")
     if report.anchors:
         signature_note = "" if signed else "; their signatures were not checked, since no key was given"
         verdict = f"{len(report.anchor_findings)} things are wrong" if report.anchor_findings else "every anchor holds"
-        say(f"{report.anchors} anchors: {verdict}{signature_note}.")
+        print_line(f"{report.anchors} anchors: {verdict}{signature_note}.")
     verdict = "every chain holds" if not report.findings else f"{len(report.findings)} chains do not hold"
-    say(f"{report.entries} lines in {report.instances} chains: {verdict}.")
+    print_line(f"{report.entries} lines in {report.instances} chains: {verdict}.")

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from web.cli.output import say, say_json, stages
+from web.cli.output import print_as_json, print_line, stages
 
 
 @click.command("backup", short_help="Back up the database and uploads to one file.")
@@ -27,9 +27,9 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
     """
     from engine import SystemClock
     from web.administration.backups.create import make_backup
-    from web.administration.backups.nightly_folder import drop_old, new_place
-    from web.cli.context import become_service, read_settings, tell_database
-    from web.core.config.databases import past_the_pool
+    from web.administration.backups.nightly_folder import drop_old, new_backup_path
+    from web.cli.context import become_service, read_settings, report_database
+    from web.core.config.databases import url_without_pooler
 
     settings = read_settings()
     folder = None
@@ -38,32 +38,34 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
         if folder is None:
             raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
         become_service(settings)
-        file = new_place(folder, SystemClock().now())
-    url = past_the_pool(settings.database_url, settings.database_server)
+        file = new_backup_path(folder, SystemClock().now())
+    url = url_without_pooler(settings.database_url, settings.database_server)
     with stages() as report_progress:
-        backup = make_backup(file.absolute(), database_url=url, data_dir=settings.data_dir, tell=report_progress)
-    tell_database(url)
+        backup = make_backup(
+            file.absolute(), database_url=url, data_dir=settings.data_dir, report_progress=report_progress
+        )
+    report_database(url)
     if as_json:
-        say_json(asdict(backup.manifest))
+        print_as_json(asdict(backup.manifest))
     else:
         audit = backup.manifest.audit
         files = sum(member.name.startswith("files/") for member in backup.manifest.members)
         rows = sum(backup.manifest.counts.values())
         revision = backup.manifest.revision
-        say(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {revision}.")
-        say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
+        print_line(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {revision}.")
+        print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
     for finding in backup.findings:
-        _say_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
+        _print_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
     for name in backup.manifest.missing:
-        _say_problem(f"uploaded file {name}: the database names it, but it is not in the data folder.")
+        _print_problem(f"uploaded file {name}: the database names it, but it is not in the data folder.")
     for name in backup.manifest.altered:
-        _say_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
+        _print_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
     if folder is not None and backup.manifest.is_sound:
         for path in drop_old(folder, keep=settings.backups_kept):
             click.echo(f"Removed, since {settings.backups_kept} later ones are good: {path}", err=True)
     ctx.exit(0 if backup.manifest.is_sound else 1)
 
 
-def _say_problem(message: str) -> None:
+def _print_problem(message: str) -> None:
     """Print a problem to standard error."""
     click.echo(message, err=True)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import say
+from web.cli.output import print_line
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -28,9 +28,9 @@ def upgrade(revision: str) -> None:
     from web.cli.context import read_settings
     from web.core.config.databases import make_folder
 
-    url = _url()
+    url = _database_url()
     make_folder(url)
-    with _opened(url) as database:
+    with _connect(url) as database:
         embedded = has_only_engine_tables(database)
         before = None if embedded else current_revision(database)
         upgrade_schema(database, revision, engine_only=False)
@@ -40,10 +40,10 @@ def upgrade(revision: str) -> None:
 
         upgrade_sign_in(read_settings(), from_revision=before)
     if before == after:
-        say(f"Nothing to do: the database is at {after}.")
+        print_line(f"Nothing to do: the database is at {after}.")
     else:
         without_revision = "engine tables only" if embedded else "empty"
-        say(f"Upgraded: {before or without_revision} → {after}.")
+        print_line(f"Upgraded: {before or without_revision} → {after}.")
 
 
 @command.command(short_help="Downgrade the schema to a revision.")
@@ -60,13 +60,13 @@ def downgrade(revision: str) -> None:
     from engine import downgrade as downgrade_schema
     from web.core.config.databases import ensure_installed
 
-    url = _url()
+    url = _database_url()
     ensure_installed(url)
-    with _opened(url) as database:
+    with _connect(url) as database:
         before = current_revision(database)
         downgrade_schema(database, revision)
         after = current_revision(database)
-    say(f"Downgraded: {before or 'empty'} → {after or 'empty'}.")
+    print_line(f"Downgraded: {before or 'empty'} → {after or 'empty'}.")
 
 
 @command.command(short_help="Show the current and required revisions.")
@@ -76,23 +76,23 @@ def current(ctx: click.Context) -> None:
     from engine import head_revision
     from web.core.config.databases import revision_at
 
-    installed = revision_at(_url())
+    installed = revision_at(_database_url())
     required = head_revision()
-    say(f"database {installed or 'empty'}")
-    say(f"product  {required}")
+    print_line(f"database {installed or 'empty'}")
+    print_line(f"product  {required}")
     ctx.exit(0 if installed == required else 1)
 
 
-def _url() -> str:
-    from web.cli.context import read_settings, tell_database
+def _database_url() -> str:
+    from web.cli.context import read_settings, report_database
 
     url = read_settings().database_url
-    tell_database(url)
+    report_database(url)
     return url
 
 
 @contextmanager
-def _opened(url: str) -> Iterator[Engine]:
+def _connect(url: str) -> Iterator[Engine]:
     from engine import open_database
 
     database = open_database(url)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import click
 
 from web.cli.administration.office_key import certificate_facts, key
-from web.cli.output import say, say_json
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from workflows.plans.seals.errors import SealRefused
@@ -34,15 +34,15 @@ def verify(*, file: Path, as_json: bool, sealed_copy: Path | None) -> None:
 
     The exit status is 1 unless the file is intact and sealed with one of them.
     """
-    from web.cli.context import opened
-    from workflows.plans.seals.verification import LARGEST_PDF, check_file
+    from web.cli.context import open_installation
+    from workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
 
     with file.open("rb") as stream:
-        pdf = stream.read(LARGEST_PDF + 1)
-    with opened() as engine, engine.reading() as read:
+        pdf = stream.read(MAX_PDF_BYTES + 1)
+    with open_installation() as engine, engine.reading() as read:
         document, refusal = check_file(read.session, pdf, read.now)
         if as_json:
-            say_json(_report(document, refusal, read.now))
+            print_as_json(_report(document, refusal, read.now))
         else:
             _describe(document, refusal)
     if document is not None and sealed_copy is not None:
@@ -74,14 +74,16 @@ def _report(document: SealedDocument | None, refusal: SealRefused | None, now: d
 
 
 def _describe(document: SealedDocument | None, refusal: SealRefused | None) -> None:
-    say(f"Not valid ({refusal.code}). {refusal.message}" if refusal else "The office seal is valid.")
+    print_line(f"Not valid ({refusal.code}). {refusal.message}" if refusal else "The office seal is valid.")
     if document is None:
         return
     statement = document.statement
     certificate = document.certificate
-    say(f"Document: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
+    print_line(f"Document: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
     label = "Signed by" if statement.is_signed else "Issued without a signature by"
-    say(f"{label}: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
-    say(f"Key: {document.key_state}, valid from {certificate.valid_from.date()} to {certificate.valid_until.date()}")
-    say(f"Fingerprint: {certificate.fingerprint}")
-    say(f"Later additions, which the seal does not cover: {document.later_changes}")
+    print_line(f"{label}: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
+    print_line(
+        f"Key: {document.key_state}, valid from {certificate.valid_from.date()} to {certificate.valid_until.date()}"
+    )
+    print_line(f"Fingerprint: {certificate.fingerprint}")
+    print_line(f"Later additions, which the seal does not cover: {document.later_changes}")

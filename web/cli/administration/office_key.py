@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import say, say_json, table
+from web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
     from workflows.plans.seals.models import SealCertificate
     from workflows.plans.seals.office_key import OfficeKey
     from workflows.plans.seals.sealing import OfficeSeal
 
-_LARGEST_FILE: Final = 1024**2
+_MAX_FILE_BYTES: Final = 1024**2
 _replace_option = click.option("--replace", is_flag=True, help="Delete the present key. Its documents stay valid.")
 
 
@@ -34,7 +34,7 @@ def create(*, name: str, replace: bool) -> None:
     from web.organization.accounts.account_log import operator_name
 
     with _seal_to_change(replace=replace) as seal:
-        _announce(seal, seal.create(name.strip(), operator=operator_name()))
+        _print_new_key(seal, seal.create(name.strip(), operator=operator_name()))
 
 
 @key.command("import", short_help="Use a key with a certification authority's certificate.")
@@ -46,30 +46,30 @@ def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) ->
     from web.organization.accounts.account_log import operator_name
     from workflows.plans.seals.office_key import OfficeKey
 
-    if any(path.stat().st_size > _LARGEST_FILE for path in files):
+    if any(path.stat().st_size > _MAX_FILE_BYTES for path in files):
         raise click.ClickException("Expected key and certificate files, but one is larger than 1 MB.")
     password = click.prompt("Password", hide_input=True, err=True).encode() if ask_password else None
     body = b"\n".join(path.read_bytes() for path in files)  # The service account may be unable to read them.
     with _seal_to_change(replace=replace) as seal:
         office_key = OfficeKey.parse(body, password)
         seal.install(office_key, operator=operator_name())
-        _announce(seal, office_key)
+        _print_new_key(seal, office_key)
 
 
 @key.command("list", short_help="List our own and the registered certificates.")
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 def list_certificates(*, as_json: bool) -> None:
     """List our own certificates and those of other offices, with their states."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from workflows.plans.seals.register import certificates
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         rows = [certificate_facts(row, read.now) for row in certificates(read.session)]
     if as_json:
-        say_json(rows)
+        print_as_json(rows)
         return
     cells = ((row["unit"] or "own", row["state"], row["valid_until"], row["fingerprint"]) for row in rows)
-    table("", ("Unit", "State", "Valid until", "Fingerprint"), cells)
+    print_table("", ("Unit", "State", "Valid until", "Fingerprint"), cells)
 
 
 @key.command("withdraw", short_help="Stop accepting a stolen key's seals.")
@@ -77,16 +77,16 @@ def list_certificates(*, as_json: bool) -> None:
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def withdraw(*, fingerprint: str, yes: bool) -> None:
     """Withdraw our own or another office's certificate for all its units. This cannot be undone."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts.account_log import operator_name
-    from workflows.plans.seals.register import plain, withdraw_everywhere
+    from workflows.plans.seals.register import normalize_fingerprint, withdraw_everywhere
 
-    with opened() as engine:
+    with open_installation() as engine:
         if not yes:
             click.confirm("Every document with this seal becomes invalid here. Continue?", abort=True, err=True)
         with engine.unit_of_work() as uow:
-            withdraw_everywhere(uow, plain(fingerprint), operator=operator_name())
-    say("The certificate is withdrawn. Tell the other offices that have registered it.")
+            withdraw_everywhere(uow, normalize_fingerprint(fingerprint), operator=operator_name())
+    print_line("The certificate is withdrawn. Tell the other offices that have registered it.")
 
 
 def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[str, object]:
@@ -105,12 +105,12 @@ def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[st
 @contextmanager
 def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
     """Yield the office seal as the service account. Fail if a key exists and `replace` is not set."""
-    from web.cli.context import become_service, opened, read_settings
+    from web.cli.context import become_service, open_installation, read_settings
     from web.plans.seals.office_seal import office_seal
 
     settings = read_settings()
     become_service(settings)
-    with opened() as engine:
+    with open_installation() as engine:
         if settings.office_key_file.exists() and not replace:
             raise click.ClickException(
                 f"The office key {settings.office_key_file} exists. Add --replace to replace it."
@@ -118,9 +118,11 @@ def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
         yield office_seal(engine, settings)
 
 
-def _announce(seal: OfficeSeal, office_key: OfficeKey) -> None:
-    from workflows.plans.seals.register import grouped
+def _print_new_key(seal: OfficeSeal, office_key: OfficeKey) -> None:
+    from workflows.plans.seals.register import format_fingerprint
 
-    say(f"Office key: {seal.key_file}")
-    say(f"Fingerprint: {grouped(office_key.fingerprint)}")
-    say("Administrators download the certificate at /seals, and send it to the offices that receive your documents.")
+    print_line(f"Office key: {seal.key_file}")
+    print_line(f"Fingerprint: {format_fingerprint(office_key.fingerprint)}")
+    print_line(
+        "Administrators download the certificate at /seals, and send it to the offices that receive your documents."
+    )

@@ -8,20 +8,20 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import progress, say, table
+from web.cli.output import print_line, print_table, progress
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from web.administration.privacy.person import Subject
+    from web.administration.privacy.person import DataSubject
 
-_also = click.option(
+_also_option = click.option(
     "--also", multiple=True, metavar="NAME", help="Another spelling of the person's name. May be repeated."
 )
-_named = click.option(
+_named_option = click.option(
     "--named", is_flag=True, help="Treat PERSON as a name that appears in plans, instead of the id of a staff member."
 )
-_person = click.argument("person")
+_person_argument = click.argument("person")
 
 
 @click.group("privacy")
@@ -33,9 +33,9 @@ def command() -> None:
 
 
 @command.command()
-@_person
-@_named
-@_also
+@_person_argument
+@_named_option
+@_also_option
 @click.option("--out", type=click.Path(dir_okay=False, path_type=Path), required=True, help="The JSON file to write.")
 @click.option("--reason", default="", help="Who requested the export and when, for the log of such requests.")
 def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason: str) -> None:
@@ -45,30 +45,30 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
     """
     import os
 
-    from web.administration.privacy.anonymisation import record_act
+    from web.administration.privacy.anonymisation import record_privacy_action
     from web.administration.privacy.exports import counts
     from web.administration.privacy.exports import export as export_chunks
-    from web.cli.context import opened
+    from web.cli.context import open_installation
 
-    find = _finder(person, also, named=named)
-    with opened() as engine, progress("Exporting") as report_progress:
+    find = _subject_finder(person, also, named=named)
+    with open_installation() as engine, progress("Exporting") as report_progress:
         with engine.unit_of_work() as uow:
             subject = find(uow.session)
             row_counts = counts(uow.session, subject)
-            record_act(uow, "export", subject, reason=reason, counts=row_counts)
+            record_privacy_action(uow, "export", subject, reason=reason, counts=row_counts)
         with engine.reading() as read:
             descriptor = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with os.fdopen(descriptor, "w", encoding="utf-8") as file:
                 for chunk in export_chunks(read.session, subject, read.now, texts=True, progress=report_progress):
                     file.write(chunk)
     total_rows = sum(row_counts.values())
-    say(f"{out}: {total_rows} rows of the person in {len(row_counts)} tables, and the texts that name them.")
+    print_line(f"{out}: {total_rows} rows of the person in {len(row_counts)} tables, and the texts that name them.")
 
 
 @command.command()
-@_person
-@_named
-@_also
+@_person_argument
+@_named_option
+@_also_option
 @click.option(
     "--reason",
     required=True,
@@ -83,18 +83,18 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     """
     from web.administration.privacy.anonymisation import anonymise as anonymise_subject
     from web.administration.privacy.anonymisation import preview
-    from web.cli.context import opened
+    from web.cli.context import open_installation
 
-    find = _finder(person, also, named=named)
-    with opened() as engine:
+    find = _subject_finder(person, also, named=named)
+    with open_installation() as engine:
         with engine.reading() as read:
             impact = preview(read, find(read.session))
-        _show(impact)
+        _print_preview(impact)
         if not yes:
             click.confirm("Take the person out? This cannot be undone", abort=True)
         with progress("Taking out") as report_progress, engine.unit_of_work() as uow:
             result = anonymise_subject(uow, find(uow.session), reason=reason, progress=report_progress)
-    say(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
+    print_line(f"Done: the name gave way to {result.reference} in {sum(result.counts.values())} rows.")
 
 
 @command.command()
@@ -105,25 +105,25 @@ def sweep(*, apply: bool) -> None:
     The SAANPHAEN_KEEP_* settings define when data expires. A file is unused if no plan refers to it.
     """
     from web.administration.privacy import retention
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.core.composition import file_store
 
     settings = read_settings()
     store = file_store(settings)
-    with opened() as engine, progress("Sweeping") as report_progress:
+    with open_installation() as engine, progress("Sweeping") as report_progress:
         expired = (
-            retention.sweep(engine, settings, store, progress=report_progress)
+            retention.purge_expired(engine, settings, store, progress=report_progress)
             if apply
-            else retention.look(engine, settings, store)
+            else retention.count_expired(engine, settings, store)
         )
-    table(
+    print_table(
         "",
         ("what", "removed" if apply else "over its time"),
         [(category.kind, category.count) for category in expired],
         right=("removed", "over its time"),
     )
     if not apply and any(category.count for category in expired):
-        say("Nothing was removed: saanphaen privacy sweep --apply does it; the worker does it once a day.")
+        print_line("Nothing was removed: saanphaen privacy sweep --apply does it; the worker does it once a day.")
 
 
 @command.command()
@@ -134,10 +134,10 @@ def inventory() -> None:
     """
     from web.administration.privacy.inventory_page import as_markdown
 
-    say(as_markdown())
+    print_line(as_markdown())
 
 
-def _finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Session], Subject]:
+def _subject_finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Session], DataSubject]:
     """Return a function that finds the data subject, by name if `named` is set and otherwise by ID."""
     from web.administration.privacy.person import find_subject, named_subject
 
@@ -146,10 +146,11 @@ def _finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Ses
     return lambda session: find_subject(session, person, also=also)
 
 
-def _show(impact: Any) -> None:
+def _print_preview(impact: Any) -> None:
     rows = [
-        (share.table, share.rows, "stays by law" if share in impact.stays else share.way) for share in impact.shares
+        (share.table, share.rows, "stays by law" if share in impact.stays else share.treatment)
+        for share in impact.shares
     ]
-    table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
+    print_table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
     if impact.subject.names:
-        say(f"Names looked for: {'; '.join(impact.subject.names)}")
+        print_line(f"Names looked for: {'; '.join(impact.subject.names)}")

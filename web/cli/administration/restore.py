@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from web.cli.output import say, stages
+from web.cli.output import print_line, stages
 
 
 @click.command("restore", short_help="Restore a backup.")
@@ -26,8 +26,8 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
     transaction. After restoring a backup from an older version, run `saanphaen db upgrade`.
     """
     from web.administration.backups.restore import restore_backup
-    from web.cli.context import read_settings, settings_file, tell_database
-    from web.core.config.databases import past_the_pool, sqlite_file
+    from web.cli.context import read_settings, report_database, settings_file
+    from web.core.config.databases import sqlite_file, url_without_pooler
     from web.core.config.settings_file import MACHINE
 
     settings = read_settings()
@@ -38,27 +38,27 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
             f"Expected an installation to restore into, but there is no settings file {MACHINE}: copy the one of the"
             " lost machine there, with anchors.pem, or begin anew by `saanphaen init` and restore with --force."
         )
-    url = past_the_pool(settings.database_url, settings.database_server)
+    url = url_without_pooler(settings.database_url, settings.database_server)
     with stages() as report_progress:
         restored = restore_backup(
             file.absolute(),
             database_url=url,
             data_dir=settings.data_dir,
-            tell=report_progress,
+            report_progress=report_progress,
             force=force,
             despite_audit=despite_audit,
         )
-    tell_database(url)
+    report_database(url)
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
-    say(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
+    print_line(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
     if audit.verified:
-        say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
-    say(
+        print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
+    print_line(
         "All is as it was then: accounts that were closed since are open, passwords are those of then, and letters"
         " that waited then leave once more when a worker starts."
     )
-    if restored.kept:
-        say(restored.kept)
+    if restored.previous_database_note:
+        print_line(restored.previous_database_note)
     if restored.is_outdated:
-        say(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")
+        print_line(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")

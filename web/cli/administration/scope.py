@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -26,19 +26,19 @@ def command(*, serves: str | None, as_json: bool, language: str | None) -> None:
 
     A change does not affect open tasks. Auditors can see each change and the name of the operator who made it.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
 
-    with speaking(language):
+    with use_language(language):
         try:
             new_scope = None if serves is None else read_scope(serves)
         except ValueError as error:
             raise click.BadParameter(str(error), param_hint="--serves") from error
-        with opened() as engine:
+        with open_installation() as engine:
             unit = apply_scope(engine, new_scope)
         if as_json:
-            say_json({"serves": unit})
+            print_as_json({"serves": unit})
         else:
-            say(describe_scope(unit))
+            print_line(describe_scope(unit))
 
 
 def read_scope(text: str) -> str:
@@ -58,12 +58,12 @@ def apply_scope(engine: ProcessEngine, unit: str | None) -> str:
     """Change the scope as the operator if a unit is given, and return the unit that is now served."""
     from engine import SYSTEM, Actor
     from web.organization.accounts.account_log import operator_name
-    from workflows.organization.structure.installation_scope import serve, served
+    from workflows.organization.structure.installation_scope import served_unit_code, set_served_unit
 
     with engine.unit_of_work() as uow:
         if unit is not None:
-            serve(uow.session, unit, actor=Actor(SYSTEM.id, operator_name()), now=uow.now)
-        return served(uow.session)
+            set_served_unit(uow.session, unit, actor=Actor(SYSTEM.id, operator_name()), now=uow.now)
+        return served_unit_code(uow.session)
 
 
 def describe_scope(unit: str) -> str:

@@ -6,10 +6,10 @@ import secrets
 
 import click
 
-from web.cli.output import say
+from web.cli.output import print_line
 
 
 @click.command("secret", short_help="Generate a secret key.")
 def command() -> None:
     """Print a random key for SAANPHAEN_SECRET_KEY. The key is not stored."""
-    say(secrets.token_urlsafe(48))
+    print_line(secrets.token_urlsafe(48))

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import say, say_json, table
+from web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
     from workflows.administration.service_accounts.models import ServiceAccount
 
-_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("service-accounts")
@@ -36,16 +36,16 @@ def command() -> None:
 @click.option("--processes", default="", help="Allow only these process IDs (comma-separated).")
 @click.option("--job-types", default="", help="Allow only these job types (comma-separated).")
 @click.option("--messages", default="", help="Allow only these messages and signals (comma-separated).")
-@_json
+@_json_option
 def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **lists: str) -> None:
     """Create an account and print its token once."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.organization.accounts.account_log import operator_name
     from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, split_names
     from workflows.core.calendar import day_of
     from workflows.organization.geography import NATION
 
-    with opened() as engine, engine.unit_of_work() as uow:
+    with open_installation() as engine, engine.unit_of_work() as uow:
         new_account = AddServiceAccount(
             name=name.strip(),
             unit=unit.strip(),
@@ -54,15 +54,15 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
             **{field: split_names(names) for field, names in lists.items()},
         )
         account, token = add_as_operator(uow, new_account, operator=operator_name())
-        description = _described(account, uow.now)
+        description = _describe_account(account, uow.now)
     if as_json:
-        say_json({"token": token, **description})
+        print_as_json({"token": token, **description})
     else:
-        say(
+        print_line(
             f"Created {new_account.name}, valid through {new_account.last_day}."
             " Store its token now; it is not shown again."
         )
-        say(token)
+        print_line(token)
     if "deploy" in new_account.scopes and new_account.unit != NATION:
         click.echo("This account cannot deploy: all units share the processes, so that needs --unit TH.", err=True)
     settings = read_settings()
@@ -71,51 +71,51 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
 
 
 @command.command("list")
-@_json
+@_json_option
 def list_all(*, as_json: bool) -> None:
     """List all accounts, newest first."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from workflows.administration.service_accounts.queries import list_accounts
 
     accounts: list[dict[str, Any]] = []
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         while page := list_accounts(read.session, limit=500, before=accounts[-1]["id"] if accounts else None):
-            accounts += (_described(account, read.now) for account in page)
+            accounts += (_describe_account(account, read.now) for account in page)
     if as_json:
-        say_json(accounts)
+        print_as_json(accounts)
     else:
         rows = [(row["name"], row["unit"], ", ".join(row["scopes"]), row["last_day"], row["state"]) for row in accounts]
-        table("", ("name", "unit", "scopes", "last day", "state"), rows)
+        print_table("", ("name", "unit", "scopes", "last day", "state"), rows)
 
 
 @command.command()
 @click.argument("name")
-@_json
+@_json_option
 def revoke(*, name: str, as_json: bool) -> None:
     """Revoke the account NAME at once."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts.account_log import operator_name
     from workflows.administration.service_accounts import commands, queries
 
-    with opened() as engine, engine.unit_of_work() as uow:
-        account = queries.active_named(uow.session, name.strip(), uow.now)
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        account = queries.find_active_account(uow.session, name.strip(), uow.now)
         if account is None:
             raise click.ClickException(f"No active account is named {name!r}. See `saanphaen service-accounts list`.")
         commands.revoke(uow, account.id, operator=operator_name())
-        description = _described(account, uow.now)
+        description = _describe_account(account, uow.now)
     if as_json:
-        say_json(description)
+        print_as_json(description)
     else:
-        say(f"Revoked {name}. Its token no longer works.")
+        print_line(f"Revoked {name}. Its token no longer works.")
 
 
-def _described(account: ServiceAccount, now: dt.datetime) -> dict[str, Any]:
-    from workflows.administration.service_accounts.commands import LISTS
+def _describe_account(account: ServiceAccount, now: dt.datetime) -> dict[str, Any]:
+    from workflows.administration.service_accounts.commands import LIST_FIELDS
     from workflows.administration.service_accounts.queries import last_day_of, state_of
 
     return {
         **{name: getattr(account, name) for name in ("id", "name", "unit", "responsible", "created_by", "revoked_by")},
-        **{name: getattr(account, name).splitlines() for name in ("scopes", *LISTS)},
+        **{name: getattr(account, name).splitlines() for name in ("scopes", *LIST_FIELDS)},
         "last_day": last_day_of(account).isoformat(),
         "state": state_of(account, now),
     }

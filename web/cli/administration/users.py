@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import click
 
 from web.cli.administration.users_invite import invite, send_link
-from web.cli.output import say, table
+from web.cli.output import print_line, print_table
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -18,10 +18,12 @@ if TYPE_CHECKING:
 
     from web.organization.accounts.models import Account
 
-_LONGEST_LIST = 1_000
-_LONGEST_HISTORY = 20
-_password = click.option("--password-stdin", "from_stdin", is_flag=True, help="Read the password from standard input.")
-_reason = click.option(
+_MAX_ACCOUNTS = 1_000
+_MAX_ENDED_SESSIONS = 20
+_password_option = click.option(
+    "--password-stdin", "from_stdin", is_flag=True, help="Read the password from standard input."
+)
+_reason_option = click.option(
     "--reason", default="", help="The reason, which is shown to the account's owner and to auditors."
 )
 
@@ -46,13 +48,13 @@ def list_accounts(after: str) -> None:
 
     The list includes the positions that each person holds today.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.core.display.people_directory import OrganizationDirectory
     from web.organization.accounts import service
 
     people = OrganizationDirectory()
-    with opened() as engine, engine.reading() as read:
-        accounts = service.list_accounts(read.session, after=after, limit=_LONGEST_LIST)
+    with open_installation() as engine, engine.reading() as read:
+        accounts = service.list_accounts(read.session, after=after, limit=_MAX_ACCOUNTS)
         names = people.names_of(read.session, [account.person_id for account in accounts])
         rows = [
             (
@@ -62,32 +64,32 @@ def list_accounts(after: str) -> None:
                 "; ".join(
                     capacity.title for capacity in people.capacities_of(read.session, account.person_id, read.now)
                 ),
-                _state(account, read.now),
+                _describe_state(account, read.now),
             )
             for account in accounts
         ]
-    table("", ("account", "person", "name", "positions", "state"), rows)
-    if len(rows) == _LONGEST_LIST:
-        say(f"There may be more: saanphaen users list --after {rows[-1][0]}")
+    print_table("", ("account", "person", "name", "positions", "state"), rows)
+    if len(rows) == _MAX_ACCOUNTS:
+        print_line(f"There may be more: saanphaen users list --after {rows[-1][0]}")
 
 
 @command.command()
 @click.argument("login")
 @click.option("--person", "person_id", required=True, help="The person's id in the staff register.")
-@_password
+@_password_option
 def add(*, login: str, person_id: str, from_stdin: bool) -> None:
     """Create the account LOGIN for a person.
 
     The command prompts for the password.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.core.display.people_directory import OrganizationDirectory
     from web.organization.accounts import service
-    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.credentials.password_hashing import hash_password
     from workflows.organization.positions.capacities import is_active
 
-    with opened() as engine:
+    with open_installation() as engine:
         with engine.reading() as read:
             if person_id not in OrganizationDirectory().names_of(read.session, [person_id]):
                 raise click.ClickException(f"Expected a person of the organisation, but {person_id!r} is none.")
@@ -98,7 +100,7 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
                 raise click.ClickException(
                     f"Expected a new account, but {existing.login!r} of person {existing.person_id!r} is there already."
                 )
-        password_hash = _checked(hash_password, _ask(from_stdin=from_stdin))
+        password_hash = _hash_or_fail(hash_password, _read_password(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
             account = service.create_account(
                 uow.session,
@@ -108,113 +110,115 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
                 must_choose=True,
                 now=uow.now,
             )
-            keep_acts(uow, [person_id], Deed.MADE, by=uow.actor.id)
+            log_account_action(uow, [person_id], AccountActionKind.MADE, by=uow.actor.id)
             name = account.login
-    say(f"{name} may sign in.")
-    say("The first sign-in asks for another password.")
+    print_line(f"{name} may sign in.")
+    print_line("The first sign-in asks for another password.")
 
 
 @command.command("set-password")
 @click.argument("login")
-@_password
-@_reason
+@_password_option
+@_reason_option
 def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
     """Set a new password for LOGIN.
 
     All of the account's sessions end. A disabled account stays disabled.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts import service
     from web.organization.accounts.credentials.password_hashing import hash_password
-    from web.organization.accounts.owner_notifications import note_act
-    from workflows.notifications.kinds import WayIn
+    from web.organization.accounts.owner_notifications import report_account_action
+    from workflows.notifications.kinds import AccountChangeKind
 
-    with opened() as engine:
+    with open_installation() as engine:
         with engine.reading() as read:
-            _find(read.session, login)
-        password_hash = _checked(hash_password, _ask(from_stdin=from_stdin))
+            _require_account(read.session, login)
+        password_hash = _hash_or_fail(hash_password, _read_password(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
-            account = _find(uow.session, login)
-            note_act(uow, account, WayIn.PASSWORD, by=uow.actor.id, reason=reason)
+            account = _require_account(uow.session, login)
+            report_account_action(uow, account, AccountChangeKind.PASSWORD, by=uow.actor.id, reason=reason)
             service.change_password(uow.session, account, password_hash, must_choose=True, now=uow.now)
-    say(f"{login} has a new password; open sessions have ended.")
-    say("The next sign-in asks for another password.")
+    print_line(f"{login} has a new password; open sessions have ended.")
+    print_line("The next sign-in asks for another password.")
 
 
 @command.command()
 @click.argument("login")
-@_reason
+@_reason_option
 def disable(login: str, reason: str) -> None:
     """Disable LOGIN and end its sessions."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.organization.accounts.owner_notifications import set_closed
 
     demo = read_settings().demo
-    with opened() as engine, engine.unit_of_work() as uow:
-        set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason, demo=demo)
-    say(f"{login} may no longer sign in.")
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        set_closed(uow, _require_account(uow.session, login), closed=True, by=uow.actor.id, reason=reason, demo=demo)
+    print_line(f"{login} may no longer sign in.")
 
 
 @command.command()
 @click.argument("login")
-@_reason
+@_reason_option
 def enable(login: str, reason: str) -> None:
     """Allow a disabled account to sign in again."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts.owner_notifications import set_closed
 
-    with opened() as engine, engine.unit_of_work() as uow:
-        account = _find(uow.session, login)
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        account = _require_account(uow.session, login)
         set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         if not account.is_open(uow.now):
             raise click.ClickException(
                 f"Expected somebody who is in office, but the person of {login!r} has left: appoint them again first."
             )
-    say(f"{login} may sign in.")
+    print_line(f"{login} may sign in.")
 
 
 @command.command("make-administrator")
 @click.argument("login")
-@_reason
+@_reason_option
 def make_administrator(login: str, reason: str) -> None:
     """Make the owner of LOGIN an administrator.
 
     If the account is disabled, it is enabled.
     """
-    from web.cli.context import opened
-    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.cli.context import open_installation
+    from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.owner_notifications import set_closed
     from workflows.organization.positions.appointments import appoint
     from workflows.organization.positions.capacities import holders_of
-    from workflows.organization.positions.start_times import first_today
+    from workflows.organization.positions.start_times import earliest_start_today
     from workflows.organization.roles import ADMIN
 
-    with opened() as engine, engine.unit_of_work() as uow:
-        account = _find(uow.session, login)
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        account = _require_account(uow.session, login)
         if account.person_id not in {holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}:
-            start = first_today(uow.session, ADMIN, account.person_id, uow.now)
+            start = earliest_start_today(uow.session, ADMIN, account.person_id, uow.now)
             appoint(uow.session, account.person_id, ADMIN, start=start, actor=uow.actor, now=uow.now)
-            keep_acts(uow, [account.person_id], Deed.ADMINISTRATOR, by=uow.actor.id, reason=reason)
+            log_account_action(
+                uow, [account.person_id], AccountActionKind.ADMINISTRATOR, by=uow.actor.id, reason=reason
+            )
         set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         can_sign_in = account.has_begun
-    say(f"{login} is an administrator.")
+    print_line(f"{login} is an administrator.")
     if not can_sign_in:
-        say(f"There is no password yet: saanphaen users set-password {login}")
+        print_line(f"There is no password yet: saanphaen users set-password {login}")
 
 
 @command.command("sessions")
 @click.argument("login")
 def list_sessions(login: str) -> None:
     """List the active and recent sessions of LOGIN."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.organization.accounts.credentials import sessions
 
     settings = read_settings()
-    with opened() as engine, engine.reading() as read:
-        account = _find(read.session, login)
+    with open_installation() as engine, engine.reading() as read:
+        account = _require_account(read.session, login)
         active_sessions = sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
         ended_sessions = sessions.ended_sessions_of(
-            read.session, account.id, now=read.now, settings=settings, limit=_LONGEST_HISTORY
+            read.session, account.id, now=read.now, settings=settings, limit=_MAX_ENDED_SESSIONS
         )
         rows = [
             (
@@ -227,43 +231,43 @@ def list_sessions(login: str) -> None:
             )
             for row in (*active_sessions, *ended_sessions)
         ]
-    table("", ("session", "since", "last used", "address", "browser", "state"), rows)
+    print_table("", ("session", "since", "last used", "address", "browser", "state"), rows)
 
 
 @command.command("end-sessions")
 @click.argument("login")
 def end_sessions(login: str) -> None:
     """Sign LOGIN out on all devices."""
-    from web.cli.context import opened
-    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.cli.context import open_installation
+    from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.credentials import sessions
 
-    with opened() as engine, engine.unit_of_work() as uow:
-        account = _find(uow.session, login)
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        account = _require_account(uow.session, login)
         count = sessions.end_all_sessions(uow.session, account.id, sessions.EndReason.BY_ADMINISTRATOR, now=uow.now)
-        keep_acts(uow, [account.person_id] if count else [], Deed.SIGNED_OUT, by=uow.actor.id)
-    say(f"{login} is signed out on {count} device{'' if count == 1 else 's'}.")
+        log_account_action(uow, [account.person_id] if count else [], AccountActionKind.SIGNED_OUT, by=uow.actor.id)
+    print_line(f"{login} is signed out on {count} device{'' if count == 1 else 's'}.")
 
 
 @command.command("reset-totp")
 @click.argument("login")
-@_reason
+@_reason_option
 def reset_totp(login: str, reason: str) -> None:
     """Reset two-factor authentication for LOGIN.
 
     This also deletes the recovery codes and ends all sessions. Confirm the identity of the person who asks first.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts import service
-    from web.organization.accounts.owner_notifications import tell_owners
-    from workflows.notifications.kinds import WayIn
+    from web.organization.accounts.owner_notifications import log_and_notify_owners
+    from workflows.notifications.kinds import AccountChangeKind
 
-    with opened() as engine, engine.unit_of_work() as uow:
-        account = _find(uow.session, login)
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        account = _require_account(uow.session, login)
         if not service.reset_second_factor(uow.session, account, now=uow.now):
             raise click.ClickException(f"Expected an account with a second factor, but {login!r} has none.")
-        tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id, reason=reason)
-    say(f"{login} has no second factor any more; open sessions have ended.")
+        log_and_notify_owners(uow, [account.person_id], AccountChangeKind.SECOND_STEP, by=uow.actor.id, reason=reason)
+    print_line(f"{login} has no second factor any more; open sessions have ended.")
 
 
 @command.command("waiting")
@@ -272,10 +276,10 @@ def list_waiting() -> None:
 
     A delay applies to an account name, an IP address or an account's two-factor code.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts.credentials import lockout as throttle
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         rows = [
             (
                 row.key.partition(":")[0],
@@ -283,9 +287,9 @@ def list_waiting() -> None:
                 row.address,
                 throttle.minutes_of(row.free_at - read.now),
             )
-            for row, login in throttle.waiting_now(read.session, read.now)
+            for row, login in throttle.blocked_buckets(read.session, read.now)
         ]
-    table("", ("kind", "account", "address", "minutes left"), rows, right=("minutes left",))
+    print_table("", ("kind", "account", "address", "minutes left"), rows, right=("minutes left",))
 
 
 @command.command("clear-waiting")
@@ -293,20 +297,22 @@ def list_waiting() -> None:
 @click.option("--address", help="Clear the delay for an IP address instead of an account.")
 def clear_waiting(*, login: str | None, address: str | None) -> None:
     """Clear the sign-in delay of LOGIN or an IP address."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.organization.accounts.credentials import lockout as throttle
 
     if (login is None) == (address is None):
         raise click.UsageError("Expected an account name or --address, one of them.")
-    with opened() as engine, engine.unit_of_work() as uow:
+    with open_installation() as engine, engine.unit_of_work() as uow:
         if login is not None:
-            count = throttle.clear(uow.session, account_id=_find(uow.session, login).id)
+            count = throttle.clear(uow.session, account_id=_require_account(uow.session, login).id)
         else:
             count = throttle.clear(uow.session, key=throttle.address_key(address or ""))
-    say(f"{login or address} may try again at once." if count else f"{login or address} had nothing to wait for.")
+    print_line(
+        f"{login or address} may try again at once." if count else f"{login or address} had nothing to wait for."
+    )
 
 
-def _find(session: Session, login: str) -> Account:
+def _require_account(session: Session, login: str) -> Account:
     from engine import SystemClock
     from web.organization.accounts.sign_in_names import find_account
 
@@ -316,7 +322,7 @@ def _find(session: Session, login: str) -> Account:
     return account
 
 
-def _state(account: Account, now: dt.datetime) -> str:
+def _describe_state(account: Account, now: dt.datetime) -> str:
     from workflows.core.calendar import day_of
 
     if account.left_at is not None and account.left_at <= now:
@@ -326,14 +332,14 @@ def _state(account: Account, now: dt.datetime) -> str:
     return "may sign in" if account.has_begun else "no password"
 
 
-def _ask(*, from_stdin: bool) -> str:
+def _read_password(*, from_stdin: bool) -> str:
     if from_stdin:
         return sys.stdin.readline().rstrip("\r\n")
     password: str = click.prompt("Password", hide_input=True, confirmation_prompt=True)
     return password
 
 
-def _checked(make_hash: Callable[[str], str], password: str) -> str:
+def _hash_or_fail(make_hash: Callable[[str], str], password: str) -> str:
     try:
         return make_hash(password)
     except ValueError as error:

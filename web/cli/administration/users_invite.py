@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import progress, say, table
+from web.cli.output import print_line, print_table, progress
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -19,9 +19,9 @@ if TYPE_CHECKING:
     from web.organization.accounts.invites.invitations import Admission
     from web.organization.accounts.invites.invitees import Invitee
 
-_AT_ONCE: Final = 100
-_HEADS: Final = ("name", "position", "account", "address", "until")
-_links = click.option(
+_BATCH_SIZE: Final = 100
+_CSV_HEADINGS: Final = ("name", "position", "account", "address", "until")
+_links_option = click.option(
     "--links",
     "form",
     type=click.Choice(["text", "csv"]),
@@ -40,7 +40,7 @@ _links = click.option(
     help="Select people who have not used their invitation, instead of people without an account.",
 )
 @click.option("--shared", is_flag=True, help="Also send email to addresses that several people share.")
-@_links
+@_links_option
 @click.option("--dry-run", is_flag=True, help="Show who would be invited, without inviting them.")
 def invite(
     *, people: tuple[str, ...], area: str | None, again: bool, shared: bool, form: str | None, dry_run: bool
@@ -50,70 +50,70 @@ def invite(
     Each person gets a link for setting a password. PEOPLE are ids, email addresses or full names from the staff
     register. If anyone cannot be invited, the command prints the reason and exits with status 1.
     """
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
 
     if bool(people) == (area is not None):
         raise click.UsageError("Expected people or --area, one of them.")
     settings = read_settings(signs=form is None and not dry_run)
     if not dry_run:
-        _ensure_way(settings, form)
-    with opened() as engine:
+        _check_delivery_settings(settings, form)
+    with open_installation() as engine:
         with engine.reading() as read:
-            invitees = _find(read, people, area, again=again)
-        reachable = [invitee for invitee in invitees if form is not None or invitee.gets_letter(shared=shared)]
+            invitees = _select_invitees(read, people, area, again=again)
+        reachable = [invitee for invitee in invitees if form is not None or invitee.can_be_emailed(shared=shared)]
         admitted = [] if dry_run else _invite(engine, reachable, settings, by_mail=form is None)
-        _write(engine, admitted, settings, form)
+        _print_links(engine, admitted, settings, form)
     skipped = [invitee for invitee in invitees if invitee not in reachable]
     summary = f"{len(reachable)} of {len(invitees)} people"
     click.echo(f"{summary} {'would be' if dry_run else 'are'} invited.", err=form is not None)
     if skipped:
-        table(
+        print_table(
             "Left out:",
             ("person", "name", "reason"),
-            [(invitee.person_id, invitee.name, _reason(invitee)) for invitee in skipped],
+            [(invitee.person_id, invitee.name, _skip_reason(invitee)) for invitee in skipped],
         )
         raise click.exceptions.Exit(1)
 
 
 @click.command("send-link")
 @click.argument("login")
-@_links
+@_links_option
 def send_link(*, login: str, form: str | None) -> None:
     """Send a password reset link to LOGIN.
 
     The current password stays valid until the link is used.
     """
-    from web.cli.context import opened, read_settings
-    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.cli.context import open_installation, read_settings
+    from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.identities import purpose_of_link
-    from web.organization.accounts.invites.invitations import admit
-    from web.organization.accounts.invites.link_emails import post
-    from web.organization.accounts.owner_notifications import note_act
+    from web.organization.accounts.invites.invitations import issue_links
+    from web.organization.accounts.invites.link_emails import queue_link_emails
+    from web.organization.accounts.owner_notifications import report_account_action
     from web.organization.accounts.sign_in_names import find_account
-    from workflows.notifications.kinds import WayIn
+    from workflows.notifications.kinds import AccountChangeKind
 
     settings = read_settings(signs=form is None)
-    _ensure_way(settings, form)
-    with opened() as engine:
+    _check_delivery_settings(settings, form)
+    with open_installation() as engine:
         with engine.unit_of_work() as uow:
             account = find_account(uow.session, login, now=uow.now)
             if account is None or not account.is_open(uow.now):
                 raise click.ClickException(f"Expected an account that may sign in, but {login!r} is none.")
             purpose = purpose_of_link(account, settings)
-            (admitted,) = admit(uow.session, [account], purpose, now=uow.now, settings=settings)
+            (admitted,) = issue_links(uow.session, [account], purpose, now=uow.now, settings=settings)
             if form is None:
                 if not admitted.email:
                     raise click.ClickException(f"Expected an e-mail address, but {login!r} has none: see --links.")
-                post(uow.session, [admitted], purpose, now=uow.now, settings=settings)
-                keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
+                queue_link_emails(uow.session, [admitted], purpose, now=uow.now, settings=settings)
+                log_account_action(uow, [account.person_id], AccountActionKind.LINK_SENT, by=uow.actor.id)
             else:
-                note_act(uow, account, WayIn.SLIP, by=uow.actor.id, reason="")
-        _write(engine, [admitted], settings, form)
+                report_account_action(uow, account, AccountChangeKind.SLIP, by=uow.actor.id, reason="")
+        _print_links(engine, [admitted], settings, form)
     if form is None:
-        say(f"A letter leaves to {admitted.email}.")
+        print_line(f"A letter leaves to {admitted.email}.")
 
 
-def _ensure_way(settings: Settings, link_format: str | None) -> None:
+def _check_delivery_settings(settings: Settings, link_format: str | None) -> None:
     """Check that links have a site URL, and that email is configured unless they are printed."""
     from web.core.outbound.host_resolution import opens_here_only
     from web.organization.accounts.invites.link_emails import has_mail
@@ -130,7 +130,7 @@ def _ensure_way(settings: Settings, link_format: str | None) -> None:
         )
 
 
-def _find(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: bool) -> Sequence[Invitee]:
+def _select_invitees(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: bool) -> Sequence[Invitee]:
     """Return the people who can be invited, either in an area or from the given names.
 
     Raises:
@@ -142,7 +142,7 @@ def _find(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: b
     if area is not None:
         get_unit(read.session, area)
         return find_invitees(read.session, now=read.now, area=area, invited=again, limit=sys.maxsize)
-    persons = {_person(read.session, identifier): identifier for identifier in people}
+    persons = {_find_person_id(read.session, identifier): identifier for identifier in people}
     invitees = [
         invitee
         for invited in (False, True)
@@ -154,7 +154,7 @@ def _find(read: UnitOfWork, people: Sequence[str], area: str | None, *, again: b
     return invitees
 
 
-def _person(session: Session, identifier: str) -> str:
+def _find_person_id(session: Session, identifier: str) -> str:
     """Return the ID of the only person with this ID, email address or name."""
     from sqlalchemy import or_, select
 
@@ -172,41 +172,43 @@ def _person(session: Session, identifier: str) -> str:
 
 def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[Admission]:
     """Invite people in batches of one transaction each, so that an interrupted command can be run again."""
-    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.credentials.one_time_links import Purpose
     from web.organization.accounts.invites.invitations import invite as admit_all
-    from web.organization.accounts.invites.link_emails import post
+    from web.organization.accounts.invites.link_emails import queue_link_emails
 
     admitted: list[Admission] = []
     with progress("Inviting") as report_progress:
-        for start in range(0, len(people), _AT_ONCE):
+        for start in range(0, len(people), _BATCH_SIZE):
             with engine.unit_of_work() as uow:
-                batch = admit_all(uow.session, people[start : start + _AT_ONCE], now=uow.now, settings=settings)
-                action = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
-                keep_acts(uow, [admission.person_id for admission in batch], action, by=uow.actor.id)
+                batch = admit_all(uow.session, people[start : start + _BATCH_SIZE], now=uow.now, settings=settings)
+                action = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
+                log_account_action(uow, [admission.person_id for admission in batch], action, by=uow.actor.id)
                 if by_mail:
-                    post(uow.session, batch, Purpose.INVITATION, now=uow.now, settings=settings)
+                    queue_link_emails(uow.session, batch, Purpose.INVITATION, now=uow.now, settings=settings)
             admitted += batch
             report_progress(len(admitted), len(people))
     return admitted
 
 
-def _write(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings, form: str | None) -> None:
+def _print_links(
+    engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings, link_format: str | None
+) -> None:
     """Print each person's link and account name. The links cannot be retrieved later."""
-    if form is None or not admitted:
+    if link_format is None or not admitted:
         return
-    rows = list(_lines(engine, admitted, settings))
-    if form == "csv":
+    rows = list(_link_rows(engine, admitted, settings))
+    if link_format == "csv":
         from workflows.core.spreadsheets import csv_lines
 
-        sys.stdout.writelines(csv_lines([_HEADS, *rows]))
+        sys.stdout.writelines(csv_lines([_CSV_HEADINGS, *rows]))
         return
     for name, position, account, url, until in rows:
-        say(f"{name}\n  {position}\n  {url}\n  signs in as {account}; once, until {until}\n")
+        print_line(f"{name}\n  {position}\n  {url}\n  signs in as {account}; once, until {until}\n")
 
 
-def _lines(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings) -> Iterable[tuple[str, ...]]:
-    from web.organization.accounts.credentials.one_time_links import address_of
+def _link_rows(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings) -> Iterable[tuple[str, ...]]:
+    from web.organization.accounts.credentials.one_time_links import one_time_link_url
     from web.organization.accounts.invites.invitees import positions_of
     from workflows.core.calendar import day_of
     from workflows.organization.positions.titles import position_titles
@@ -219,10 +221,16 @@ def _lines(engine: ProcessEngine, admitted: Sequence[Admission], settings: Setti
     for admission in admitted:
         position = ", ".join(titles[code] for code in positions_by_person.get(admission.person_id, ()))
         until = day_of(admission.ends_at).isoformat()
-        yield admission.name, position, admission.lasting_login, address_of(admission.token, settings.site_url), until
+        yield (
+            admission.name,
+            position,
+            admission.lasting_login,
+            one_time_link_url(admission.token, settings.site_url),
+            until,
+        )
 
 
-def _reason(invitee: Invitee) -> str:
+def _skip_reason(invitee: Invitee) -> str:
     from web.organization.accounts.invites.invitees import Hindrance
 
     if invitee.hindrance is Hindrance.NO_ADDRESS:

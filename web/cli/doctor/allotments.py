@@ -8,12 +8,12 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import Finding, warning
+from web.cli.doctor.findings import DoctorFinding, warning
 from workflows.budget.ledger.repeated_letters import Amounts, RepeatedLetter, repeated_letters
 from workflows.core.money import format_baht
 
 
-def allotment_letters(session: Session) -> Iterator[Finding]:
+def allotment_letters(session: Session) -> Iterator[DoctorFinding]:
     """Warn about each repeated entry of a letter. An installation without any has no finding."""
     for repeat in repeated_letters(session):
         yield warning(
@@ -49,19 +49,19 @@ def _message(repeat: RepeatedLetter) -> LazyString:
         "Allotment letter %(number)s of %(unit)s, fiscal year %(year)s, was entered again, which moves %(amount)s "
         "baht between lines a second time. Ask a planner to open the latest allotment, choose “Correct this "
         "statement” and move this amount back.",
-        amount=format_baht(_added(repeat.amounts)),
+        amount=format_baht(_total_added(repeat.amounts)),
         **letter,
     )
 
 
 def _signed_amounts(amounts: Amounts) -> str:
     """Show added and recalled money separately if an entry has both, because their sum can be zero."""
-    added = _added(amounts)
+    added = _total_added(amounts)
     satang = sum(amounts.values())
     if added in {0, satang}:
         return format_baht(satang)
     return f"+{format_baht(added)}/{format_baht(satang - added)}"
 
 
-def _added(amounts: Amounts) -> int:
+def _total_added(amounts: Amounts) -> int:
     return sum(satang for satang in amounts.values() if satang > 0)

@@ -9,14 +9,14 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import Finding, good, warning
+from web.cli.doctor.findings import DoctorFinding, good, warning
 from workflows.core.calendar import day_of
 from workflows.core.calendar.gaps import known_until, new_shipped_holidays
 
 _NOTICE: Final = dt.timedelta(days=60)
 
 
-def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[Finding]:
+def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[DoctorFinding]:
     """Warn when the known holidays are about to run out, or when an upgrade has holidays not yet imported."""
     today = day_of(now)
     last_day = known_until(session, today)

@@ -25,16 +25,16 @@ from web.cli.doctor import (
     sqlite,
     website,
 )
-from web.cli.doctor.findings import Finding, failing
+from web.cli.doctor.findings import DoctorFinding, failing
 from web.cli.doctor.nginx import nginx_logs
 from web.cli.doctor.permissions import certificates
-from web.core.config.service_files import program_of
+from web.core.config.service_files import installation_command
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile
 from web.core.config.system_user import own_account, unreadable_program
 
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
-_MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
+_MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
     machine.secret_key,
     machine.pages,
     website.website,
@@ -50,23 +50,23 @@ _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
 )
 
 
-def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[Finding]:
+def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[DoctorFinding]:
     """Check an installation with the permissions of the current system account."""
     own_file = settings.own_file
-    for finding in _findings(settings, file):
+    for finding in _run_checks(settings, file):
         yield (
             finding
             if own_file is None
-            else replace(finding, message=LazyString(_with_own_commands, finding.message, own_file))
+            else replace(finding, message=LazyString(_add_settings_option, finding.message, own_file))
         )
 
 
-def _with_own_commands(message: LazyString | str, own_file: Path) -> str:
+def _add_settings_option(message: LazyString | str, own_file: Path) -> str:
     """Add the settings file to suggested commands, which would otherwise use the machine's default installation."""
-    return _COMMAND.sub(lambda _match: shlex.join(program_of(own_file)), str(message))
+    return _COMMAND.sub(lambda _match: shlex.join(installation_command(own_file)), str(message))
 
 
-def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding]:
+def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[DoctorFinding]:
     unreadable_path = unreadable_program()
     if unreadable_path is not None:  # no other check can run
         placeholders = {"account": own_account(), "file": str(unreadable_path)}
@@ -74,13 +74,13 @@ def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding
             "program", _l("The account %(account)s may not read %(file)s, a part of the program.", **placeholders)
         )
         return
-    database_findings = list(database.look(settings))
+    database_findings = list(database.check_database(settings))
     yield from database_findings
-    yield from providers.look(settings)
+    yield from providers.check_providers(settings)
     yield from certificates()
     if file is not None:
         yield from nginx_logs()
-    checks = [partial(check, settings) for check in _MACHINE]
+    checks = [partial(check, settings) for check in _MACHINE_CHECKS]
     checks.append(
         partial(mail.mail, settings, knows_receivers=any(finding.check == "told" for finding in database_findings))
     )

@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from web.cli.doctor.findings import Finding
+    from web.cli.doctor.findings import DoctorFinding
     from web.core.config.settings import Settings
 
-_SIGNS: Final = {"good": "✓", "warning": "!", "failing": "✗"}
-_STATUS: Final = {"good": 0, "failing": 1, "warning": 3}
+_STATUS_SYMBOLS: Final = {"good": "✓", "warning": "!", "failing": "✗"}
+_EXIT_CODES: Final = {"good": 0, "failing": 1, "warning": 3}
 
 
 @click.command("doctor", short_help="Check the installation for problems.")
@@ -50,7 +50,7 @@ def command(
 
     Exit status: 0 if all checks pass, 3 if there are only warnings, 1 if a check fails.
     """
-    from web.cli.context import read_settings, settings_file, tell_database
+    from web.cli.context import read_settings, report_database, settings_file
     from web.cli.doctor.checks import examine
     from web.cli.doctor.findings import worst
     from web.core.config.system_user import acting_as, own_account, owner_of_first
@@ -59,16 +59,16 @@ def command(
     file = settings_file()
     service = owner_of_first([settings.data_dir, None if file is None else file.path])
     if not quiet:
-        tell_database(settings.database_url)
-    with acting_as(_chosen(account) if account else service):
+        report_database(settings.database_url)
+    with acting_as(_resolve_account(account) if account else service):
         if not quiet:
             click.echo(f"Account: {own_account()}", err=True)
         findings = list(examine(settings, file))
         if by_mail or always:
-            with speaking(language):
-                _send(settings, findings, always=always)
+            with use_language(language):
+                _email_findings(settings, findings, always=always)
     status = worst(findings)
-    with speaking(language):
+    with use_language(language):
         results = [
             {
                 "check": finding.check,
@@ -80,24 +80,26 @@ def command(
             if not quiet or finding.status != "good"
         ]
     if as_json:
-        say_json({"status": str(status), "checks": results})
+        print_as_json({"status": str(status), "checks": results})
     else:
         for result in results:
-            say(f"{_SIGNS[str(result['status'])]} {result['check']}: {result['message']}")
-    ctx.exit(_STATUS[str(status)])
+            print_line(f"{_STATUS_SYMBOLS[str(result['status'])]} {result['check']}: {result['message']}")
+    ctx.exit(_EXIT_CODES[str(status)])
 
 
-def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None:
+def _email_findings(settings: Settings, findings: Sequence[DoctorFinding], *, always: bool) -> None:
     """Email the administrators if there are problems or `always` is set. If that fails, print the reason."""
     from sqlalchemy.exc import SQLAlchemyError
 
     from engine import DatabaseUnavailable
-    from web.administration.operations.restart_advice import NOBODY_IS_TOLD
+    from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
     from web.cli.doctor.report_email import read_receivers, send_findings
     from web.core.outbound.smtp import MailUnavailable
     from web.core.text.notifications import DELIVERY_TROUBLES
 
-    problems = [f"{_SIGNS[str(finding.status)]} {finding.message}" for finding in found if finding.status != "good"]
+    problems = [
+        f"{_STATUS_SYMBOLS[str(finding.status)]} {finding.message}" for finding in findings if finding.status != "good"
+    ]
     if not settings.smtp_url:
         if always:
             click.echo("No letter has left: no mail server is set, see SAANPHAEN_SMTP_URL.", err=True)
@@ -107,7 +109,7 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     try:
         receivers = read_receivers(settings)
         if not receivers:
-            click.echo(f"No letter has left. {NOBODY_IS_TOLD}", err=True)
+            click.echo(f"No letter has left. {NO_ADMINISTRATOR_EMAIL}", err=True)
             return
         refused = send_findings(settings, receivers, problems)
         for receiver, refusal in refused.items():
@@ -122,7 +124,7 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
         click.echo(f"No letter has left: {error} {explanation}".rstrip(), err=True)
 
 
-def _chosen(name: str) -> struct_passwd:
+def _resolve_account(name: str) -> struct_passwd:
     """Return the system account named by `--as`. Only root may choose another account than its own."""
     from web.core.config.system_user import account_named, own_account
 

@@ -32,62 +32,62 @@ from engine import (
 from web.administration.audit.anchors.delivery import channels_of
 from web.administration.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
 from web.administration.operations.models import WorkerSign
-from web.administration.operations.restart_advice import NOBODY_IS_TOLD, how_to_start_a_worker
+from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
 from web.administration.operations.worker import LATE_AFTER
 from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.calendar import holiday_calendar
-from web.cli.doctor.database_access import shut_out
-from web.cli.doctor.findings import Finding, Status, failing, good, warning
+from web.cli.doctor.database_access import diagnose_access_error
+from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from web.cli.doctor.office_key import office_key
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.core.composition import file_store
 from web.core.config.databases import is_read_only, revision_at
 from web.core.config.settings import Settings
-from web.core.text.notifications import trouble_in_words
-from web.organization.accounts.unattended_tasks import unattended
-from workflows.notifications.delivery.log import count_dead, refusals, waiting_since
-from workflows.notifications.new_tasks.unsignable import unsignable
-from workflows.organization.positions.capacities import filled
+from web.core.text.notifications import describe_delivery_failure
+from web.organization.accounts.unattended_tasks import find_unattended_tasks
+from workflows.notifications.delivery.log import count_dead, count_refused_deliveries, waiting_since
+from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.last_administrator import administrators
-from workflows.organization.safeguards.two_person_rule import lowered
+from workflows.organization.safeguards.two_person_rule import relaxed_actions
 from workflows.plans.content.models import ContentImage
-from workflows.plans.tracking.waiting_for import movers
+from workflows.plans.tracking.waiting_for import find_pending_steps
 
-_FEW_SECONDS: Final = 120
-_SLOW: Final = 0.5  # for `SELECT 1`
-_WAITS: Final = dt.timedelta(minutes=2)
-_WAITS_LONG: Final = dt.timedelta(minutes=15)
-_MESSAGE_WAITS: Final = dt.timedelta(minutes=30)
-_MOST_WORKERS: Final = 100
+_SHOW_SECONDS_BELOW: Final = 120
+_SLOW_SECONDS: Final = 0.5  # for `SELECT 1`
+_SHORT_DELAY: Final = dt.timedelta(minutes=2)
+_LONG_DELAY: Final = dt.timedelta(minutes=15)
+_MAX_MESSAGE_DELAY: Final = dt.timedelta(minutes=30)
+_MAX_WORKERS: Final = 100
 _SKEW: Final = dt.timedelta(seconds=5)
 _SKEW_HARMFUL: Final = dt.timedelta(minutes=1)
 
 
-def look(settings: Settings) -> Iterator[Finding]:
+def check_database(settings: Settings) -> Iterator[DoctorFinding]:
     """Run the database checks. If the database cannot be used, report why and skip the remaining checks."""
     timeout = settings.database_patience.total_seconds()
     try:
-        if revision_at(settings.database_url, patience=timeout) is None:
+        if revision_at(settings.database_url, timeout=timeout) is None:
             yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
             return
         database = open_database(settings.database_url, patience=timeout)
     except (DatabaseUnavailable, DBAPIError) as error:
-        yield shut_out(settings, error)
+        yield diagnose_access_error(settings, error)
         return
     except SQLAlchemyError:
         yield failing("database", _l("The database URL is not valid."))
         return
     try:
-        yield from _look(settings, database)
+        yield from _check_open_database(settings, database)
     except (SQLAlchemyError, DatabaseUnavailable) as error:
-        yield shut_out(settings, error)
+        yield diagnose_access_error(settings, error)
     finally:
         database.dispose()
 
 
-def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
-    connection_finding = _answers(database)
+def _check_open_database(settings: Settings, database: Engine) -> Iterator[DoctorFinding]:
+    connection_finding = _check_connection(database)
     yield connection_finding
     revision = None if has_only_engine_tables(database) else current_revision(database)
     head = head_revision()
@@ -103,20 +103,20 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
         yield failing("migrations", message, database=revision, product=head)
         return
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)
-    yield _clock(database)
-    yield _search(database)
+    yield _check_clock(database)
+    yield _check_search_index(database)
     engine = ProcessEngine.open(settings.database_url)
     try:
         with engine.reading() as read:
             # workers cannot record heartbeats in a read-only database
             if connection_finding.status is not Status.FAILING:
-                yield _heartbeat(read.session, read.now, how=how_to_start_a_worker(settings))
-            yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
-            yield _stuck(read, settings)
-            yield _messages(read.session, read.now)
+                yield _check_heartbeats(read.session, read.now, start_advice=how_to_start_a_worker(settings))
+            yield _check_job_queue(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
+            yield _check_stuck_work(read, settings)
+            yield _check_deliveries(read.session, read.now)
             if settings.smtp_url:
-                yield _who_is_told(read.session, read.now)
-            yield _second_person(read.session, read.now, settings)
+                yield _check_report_recipients(read.session, read.now)
+            yield _report_two_person_approval(read.session, read.now, settings)
             yield office_key(read.session, read.now, settings)
             yield from chapter_images(read.session, settings)
             yield from allotment_letters(read.session)
@@ -125,12 +125,12 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)
             if settings.audit_key is not None:
-                yield _anchors(read.session, read.now, settings)
+                yield _check_anchors(read.session, read.now, settings)
     finally:
         engine.close()
 
 
-def _search(database: Engine) -> Finding:
+def _check_search_index(database: Engine) -> DoctorFinding:
     with database.connect() as connection:
         indexed = words_are_indexed(connection)
     if indexed:
@@ -145,7 +145,7 @@ def _search(database: Engine) -> Finding:
     )
 
 
-def _answers(database: Engine) -> Finding:
+def _check_connection(database: Engine) -> DoctorFinding:
     with database.connect() as connection:
         started = time.perf_counter()
         connection.execute(text("SELECT 1"))
@@ -158,12 +158,12 @@ def _answers(database: Engine) -> Finding:
             "default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or turn that setting off."
         )
         return failing("database", message, cause="read_only", **facts)
-    if elapsed > _SLOW:
+    if elapsed > _SLOW_SECONDS:
         return warning("database", _l("The database is responding slowly."), **facts)
     return good("database", _l("The database is responding."), **facts)
 
 
-def _clock(database: Engine) -> Finding:
+def _check_clock(database: Engine) -> DoctorFinding:
     """Compare this machine's clock with the database server's clock and with the latest heartbeat."""
     from engine import SystemClock
 
@@ -183,59 +183,63 @@ def _clock(database: Engine) -> Finding:
     if latest is not None and latest - answered_at > _SKEW_HARMFUL:
         return failing("clock", _l("The clock went back: a worker's last heartbeat is in the future."), **facts)
     if abs(skew) > _SKEW_HARMFUL:
-        return failing("clock", _differs(seconds), **facts)
+        return failing("clock", _describe_skew(seconds), **facts)
     if abs(skew) > _SKEW:
-        return warning("clock", _differs(seconds), **facts)
+        return warning("clock", _describe_skew(seconds), **facts)
     return good("clock", _l("The clocks of this machine and of the database agree."), **facts)
 
 
-def _differs(seconds: float) -> LazyString:
+def _describe_skew(seconds: float) -> LazyString:
     return _l(
         "The clocks of this machine and of the database differ by %(seconds)s s: set both by NTP.", seconds=seconds
     )
 
 
-def _heartbeat(session: Session, now: dt.datetime, *, how: LazyString) -> Finding:
+def _check_heartbeats(session: Session, now: dt.datetime, *, start_advice: LazyString) -> DoctorFinding:
     """Check for running workers. Heartbeats in the future are ignored, because the clock was set back since."""
     query = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
-    heartbeats = session.scalars(query.limit(_MOST_WORKERS)).all()
+    heartbeats = session.scalars(query.limit(_MAX_WORKERS)).all()
     if not heartbeats:
         return failing(
-            "worker", _l("No worker has sent a heartbeat, so scheduled jobs are not running. %(how)s", how=how)
+            "worker", _l("No worker has sent a heartbeat, so scheduled jobs are not running. %(how)s", how=start_advice)
         )
     age = max(now - heartbeats[0], dt.timedelta())
     alive = sum(now - moment <= LATE_AFTER for moment in heartbeats)
     facts = {"heartbeat_age_seconds": round(age.total_seconds()), "workers": alive}
     if age > LATE_AFTER:
-        message = _l("No worker has sent a heartbeat for %(time)s. %(how)s", time=_time_of(age), how=how)
+        message = _l("No worker has sent a heartbeat for %(time)s. %(how)s", time=_format_age(age), how=start_advice)
         return failing("worker", message, **facts)
     return good("worker", _l("Workers with a recent heartbeat: %(count)s.", count=alive), **facts)
 
 
-def _time_of(age: dt.timedelta) -> LazyString:
+def _format_age(age: dt.timedelta) -> LazyString:
     seconds = int(age.total_seconds())
-    if seconds < _FEW_SECONDS:
+    if seconds < _SHOW_SECONDS_BELOW:
         return _l("%(count)s seconds", count=seconds)
     return _l("%(count)s minutes", count=seconds // 60)
 
 
-def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Finding:
+def _check_job_queue(earliest: dt.datetime | None, due: int, now: dt.datetime) -> DoctorFinding:
     delay = now - earliest if earliest is not None else dt.timedelta()
     facts = {"due": due, "oldest_due_seconds": max(0, round(delay.total_seconds()))}
     placeholders = {"count": due, "minutes": max(0, int(delay.total_seconds() // 60))}
     message = _l("%(count)s jobs are due, the oldest for %(minutes)s minutes.", **placeholders)
-    if delay > _WAITS_LONG:
+    if delay > _LONG_DELAY:
         return failing("oldest_job", message, **facts)
-    if delay > _WAITS:
+    if delay > _SHORT_DELAY:
         return warning("oldest_job", message, **facts)
     return good("oldest_job", _l("No jobs are delayed."), **facts)
 
 
-def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
+def _check_stuck_work(read: UnitOfWork, settings: Settings) -> DoctorFinding:
     incidents = read.incidents.count()
-    blocked_task_ids = [pending_step.task_id for pending_step in movers(read, filled) if pending_step.is_unreported]
-    blocked_task_ids += [task.id for task in unsignable(read)]
-    unattended_count = len(unattended(read, demo=settings.demo, besides=blocked_task_ids))
+    blocked_task_ids = [
+        pending_step.task_id
+        for pending_step in find_pending_steps(read, filter_filled_positions)
+        if pending_step.is_unreported
+    ]
+    blocked_task_ids += [task.id for task in find_unsignable_tasks(read)]
+    unattended_count = len(find_unattended_tasks(read, demo=settings.demo, besides=blocked_task_ids))
     facts = {"incidents": incidents, "plans": len(blocked_task_ids), "unattended": unattended_count}
     if count := incidents + len(blocked_task_ids):
         return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Incidents”.", count=count), **facts)
@@ -248,10 +252,10 @@ def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
     return good("stuck", _l("There are no incidents."), **facts)
 
 
-def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+def _report_two_person_approval(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
     """Report whether two-person approval applies. Turning it off is deliberate, so this is never a warning."""
     has_two = len(administrators(session, now)) > 1
-    single_person_actions = sorted(lowered(session)) if has_two else []
+    single_person_actions = sorted(relaxed_actions(session)) if has_two else []
     if settings.single_administrator and has_two:
         message = _l("Two-person approval is turned off by SAANPHAEN_SINGLE_ADMINISTRATOR.")
     elif single_person_actions:
@@ -265,40 +269,40 @@ def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Fi
     return good("second_person", message, alone=", ".join(single_person_actions))
 
 
-def _who_is_told(session: Session, now: dt.datetime) -> Finding:
+def _check_report_recipients(session: Session, now: dt.datetime) -> DoctorFinding:
     """Check that at least one administrator would receive problem reports by email."""
     count = len(addresses_of_administrators(session, now))
     if not count:
-        return warning("told", NOBODY_IS_TOLD, addresses=0)
+        return warning("told", NO_ADMINISTRATOR_EMAIL, addresses=0)
     message = _l("Administrators who receive problem reports by email: %(count)s.", count=count)
     return good("told", message, addresses=count)
 
 
-def _messages(session: Session, now: dt.datetime) -> Finding:
+def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
     """Check for notifications that are rejected, abandoned or delayed."""
     dead = count_dead(session)
     since = waiting_since(session, now)
     delay = now - since if since is not None else dt.timedelta()
     facts = {"dead_letters": dead, "oldest_waiting_seconds": round(delay.total_seconds())}
-    refused, trouble = refusals(session)
+    refused, trouble = count_refused_deliveries(session)
     if refused:
         message = _l(
             "Rejected messages being retried: %(count)s. %(why)s",
             count=refused,
-            why=LazyString(trouble_in_words, trouble),
+            why=LazyString(describe_delivery_failure, trouble),
         )
         return warning("messages", message, refused=refused, **facts)
     if dead:
         message = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=dead)
         return warning("messages", message, **facts)
-    if delay > _MESSAGE_WAITS:
+    if delay > _MAX_MESSAGE_DELAY:
         minutes = int(delay.total_seconds() // 60)
         message = _l("The oldest message has been queued for %(minutes)s minutes.", minutes=minutes)
         return warning("messages", message, **facts)
     return good("messages", _l("All messages have been delivered or were queued recently."), **facts)
 
 
-def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
     latest = latest_anchor_at(session)
     has_new_entries = is_anything_new(session)
     age = now - latest if latest is not None else None
@@ -310,13 +314,13 @@ def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
             minutes=int(age.total_seconds() // 60),
         )
         return failing("anchors", message, **facts)
-    if waiting and age is not None and age > _WAITS_LONG:
+    if waiting and age is not None and age > _LONG_DELAY:
         message = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
         return warning("anchors", message, **facts)
     return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)
 
 
-def chapter_images(session: Session, settings: Settings) -> Iterator[Finding]:
+def chapter_images(session: Session, settings: Settings) -> Iterator[DoctorFinding]:
     """Count the images that cannot be read. An installation without images has no finding."""
     store = file_store(settings)
     hashes = session.scalars(select(ContentImage.sha256).where(ContentImage.uploaded_at.is_(None)).distinct()).all()

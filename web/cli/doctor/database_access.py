@@ -9,22 +9,22 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import DatabaseUnavailable
-from web.cli.doctor.findings import Finding, failing
+from web.cli.doctor.findings import DoctorFinding, failing
 from web.core.config.databases import sqlite_file
 from web.core.config.settings import Settings
 from web.core.config.system_user import own_account
 
-_HANGS: Final = ("timeout", "Expected an answer")  # from the driver or server, and from the engine
-_SAID_BY_THE_SERVER: Final = "FATAL:"
+_TIMEOUT_MARKERS: Final = ("timeout", "Expected an answer")  # from the driver or server, and from the engine
+_SERVER_ERROR_PREFIX: Final = "FATAL:"
 
 
-def shut_out(settings: Settings, error: Exception) -> Finding:
+def diagnose_access_error(settings: Settings, error: Exception) -> DoctorFinding:
     """Return a finding that explains a database error and how to fix it."""
     path = sqlite_file(settings.database_url)
     if path is None:
         underlying_error = error.__cause__ or error
         driver_error = getattr(underlying_error, "orig", None) or underlying_error
-        cause, message = _of_a_server(str(driver_error))
+        cause, message = _classify_server_error(str(driver_error))
         return failing("database", message, kind=type(error).__name__, cause=cause)
     if not isinstance(error, DatabaseUnavailable) or error.facts.get("reason") != "not_allowed":
         message = _l("The database is not responding: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
@@ -40,16 +40,16 @@ def shut_out(settings: Settings, error: Exception) -> Finding:
     return failing("database", message)
 
 
-def _of_a_server(error_text: str) -> tuple[str, LazyString]:
+def _classify_server_error(error_text: str) -> tuple[str, LazyString]:
     """Return a cause code and advice for a PostgreSQL connection error."""
     if "password" in error_text:
         return "password", _l(
             "The database server rejects the user name or password: correct them in SAANPHAEN_DATABASE_URL."
         )
-    if _SAID_BY_THE_SERVER in error_text:
-        reason = error_text.partition(_SAID_BY_THE_SERVER)[2].strip().partition("\n")[0]
+    if _SERVER_ERROR_PREFIX in error_text:
+        reason = error_text.partition(_SERVER_ERROR_PREFIX)[2].strip().partition("\n")[0]
         return "refused", _l("The database server is running but denies access: %(why)s", why=reason)
-    if any(marker in error_text for marker in _HANGS):
+    if any(marker in error_text for marker in _TIMEOUT_MARKERS):
         return "silent", _l(
             "The database server is not responding: it is hung, overloaded or unreachable. Check its machine and its "
             "log."

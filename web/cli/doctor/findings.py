@@ -18,7 +18,7 @@ class Status(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class DoctorFinding:
     """The result of one check."""
 
     check: str  # the check's stable name
@@ -27,22 +27,22 @@ class Finding:
     facts: Mapping[str, object] = field(default_factory=dict)
 
 
-def good(check: str, message: LazyString | str, **facts: object) -> Finding:
+def good(check: str, message: LazyString | str, **facts: object) -> DoctorFinding:
     """Return the finding of a check that passed."""
-    return Finding(check, Status.GOOD, message, facts)
+    return DoctorFinding(check, Status.GOOD, message, facts)
 
 
-def warning(check: str, message: LazyString | str, **facts: object) -> Finding:
+def warning(check: str, message: LazyString | str, **facts: object) -> DoctorFinding:
     """Return a finding that needs attention."""
-    return Finding(check, Status.WARNING, message, facts)
+    return DoctorFinding(check, Status.WARNING, message, facts)
 
 
-def failing(check: str, message: LazyString | str, **facts: object) -> Finding:
+def failing(check: str, message: LazyString | str, **facts: object) -> DoctorFinding:
     """Return the finding of a check that failed."""
-    return Finding(check, Status.FAILING, message, facts)
+    return DoctorFinding(check, Status.FAILING, message, facts)
 
 
-def worst(findings: Sequence[Finding]) -> Status:
+def worst(findings: Sequence[DoctorFinding]) -> Status:
     """Return the most severe status among the findings."""
     statuses = {finding.status for finding in findings}
     return next((status for status in (Status.FAILING, Status.WARNING) if status in statuses), Status.GOOD)

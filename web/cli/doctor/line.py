@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import Finding, failing, good, warning
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.settings import Settings
 from web.core.text.notifications import DELIVERY_TROUBLES, LINE_QUOTA_ADVICE
 from web.notifications.delivery.line_api import LineApi, LineError
@@ -14,7 +14,7 @@ from web.notifications.delivery.line_api import LineApi, LineError
 _WARN_AT: Final = 0.8  # of the monthly quota
 
 
-def line(settings: Settings) -> Finding:
+def line(settings: Settings) -> DoctorFinding:
     """Ask LINE how many messages the account has sent this month."""
     try:
         quota = LineApi(settings).quota()

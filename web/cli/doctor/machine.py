@@ -15,28 +15,28 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from engine import InvalidArgument, SigningKey, SystemClock
-from web.administration.backups.nightly_folder import kept_in
-from web.cli.doctor.findings import Finding, Status, failing, good, warning
-from web.cli.doctor.permissions import denied
+from web.administration.backups.nightly_folder import list_backups
+from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
+from web.cli.doctor.permissions import check_access
 from web.core.config.databases import sqlite_file
 from web.core.config.service_files import is_for_workers_alone
 from web.core.config.setting_parsers import MIN_SECRET
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile
-from web.core.config.system_user import may, mending, own_account
+from web.core.config.system_user import can_access, own_account, permission_fix_command
 from web.core.http.assets import AssetsMissing, manifest
 from web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
 
 _MEGABYTE: Final = 1_000_000
-_LITTLE: Final = 0.10
-_LITTLE_BYTES: Final = 2_000 * _MEGABYTE
-_ALMOST_NOTHING: Final = 200 * _MEGABYTE
-COPIED: Final = "copied-elsewhere"  # a file in the backup folder that each off-site copy touches
+_LOW_DISK_SHARE: Final = 0.10
+_LOW_DISK_BYTES: Final = 2_000 * _MEGABYTE
+_FULL_DISK_BYTES: Final = 200 * _MEGABYTE
+OFFSITE_MARKER: Final = "copied-elsewhere"  # a file in the backup folder that each off-site copy touches
 _NIGHT_MISSED: Final = dt.timedelta(hours=30)
 _WEEK_MISSED: Final = dt.timedelta(days=7)
 
 
-def secret_key(settings: Settings) -> Finding:
+def secret_key(settings: Settings) -> DoctorFinding:
     """Check that the secret key is set, because `serve` does not start without it."""
     if len(settings.secret_key) < MIN_SECRET:
         return failing(
@@ -45,7 +45,7 @@ def secret_key(settings: Settings) -> Finding:
     return good("secret_key", _l("The secret key is set."))
 
 
-def pages(settings: Settings) -> Finding:
+def pages(settings: Settings) -> DoctorFinding:
     """Check that the front end has been built."""
     del settings
     try:
@@ -55,7 +55,7 @@ def pages(settings: Settings) -> Finding:
     return good("pages", _l("Scripts and styles are built."))
 
 
-def data_dir(settings: Settings) -> Finding:
+def data_dir(settings: Settings) -> DoctorFinding:
     """Check that uploads can be stored, with a test file or, if the folder does not exist yet, by permissions."""
     folder = settings.data_dir / "files"
     placeholders = {"folder": str(folder)}
@@ -64,12 +64,14 @@ def data_dir(settings: Settings) -> Finding:
             with tempfile.NamedTemporaryFile(dir=folder, prefix="incoming-") as file:
                 file.write(b"x")
                 file.flush()
-        elif not may(_existing(folder), os.W_OK | os.X_OK):
+        elif not can_access(_nearest_existing(folder), os.W_OK | os.X_OK):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
         placeholders |= {"account": own_account(), "why": str(error.strerror)}
         message = _l("The account %(account)s cannot store uploaded files in %(folder)s: %(why)s.", **placeholders)
-        if command := mending(folder, own=True) or mending(settings.data_dir, own=True):
+        if command := permission_fix_command(folder, as_owner=True) or permission_fix_command(
+            settings.data_dir, as_owner=True
+        ):
             message = _l(
                 "The account %(account)s cannot store uploaded files in %(folder)s. As root: `%(command)s`",
                 command=command,
@@ -79,10 +81,10 @@ def data_dir(settings: Settings) -> Finding:
     return good("data_dir", _l("Uploaded files can be stored in %(folder)s.", **placeholders))
 
 
-def settings_file(file: SettingsFile) -> Finding:
+def settings_file(file: SettingsFile) -> DoctorFinding:
     """Check that the settings file, which contains keys and passwords, is readable but not world-readable."""
     placeholders = {"file": str(file.path)}
-    if finding := denied("settings_file", file.path, own=True):
+    if finding := check_access("settings_file", file.path, own=True):
         return finding
     if file.path.stat().st_mode & stat.S_IRWXO:
         return failing(
@@ -91,7 +93,7 @@ def settings_file(file: SettingsFile) -> Finding:
     return good("settings_file", _l("The settings are in %(file)s.", **placeholders))
 
 
-def backups(settings: Settings) -> Finding:
+def backups(settings: Settings) -> DoctorFinding:
     """Check the age of the last good backup in the backup folder, and of its off-site copy."""
     folder = settings.backup_dir
     if is_for_workers_alone(settings.own_file):
@@ -99,23 +101,23 @@ def backups(settings: Settings) -> Finding:
     if folder is None:
         message = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
         return warning("backups", message)
-    finding = denied("backups", folder, own=True) or _last_backup(folder)
+    finding = check_access("backups", folder, own=True) or _last_backup(folder)
     if finding.status is not Status.GOOD:
         return finding
-    return _alone(settings, folder) or finding
+    return _check_offsite_copy(settings, folder) or finding
 
 
-def _last_backup(folder: Path) -> Finding:
+def _last_backup(folder: Path) -> DoctorFinding:
     placeholders = {"folder": str(folder)}
     try:
-        good_backups = [backup for backup in kept_in(folder) if backup.is_sound]
+        good_backups = [backup for backup in list_backups(folder) if backup.is_sound]
     except OSError as error:
         message = _l("The backup folder %(folder)s cannot be read: %(why)s.", why=error.strerror, **placeholders)
         return failing("backups", message, good=0)
     if not good_backups:
         message = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **placeholders)
         return failing("backups", message, good=0)
-    age = SystemClock().now() - good_backups[0].made_at
+    age = SystemClock().now() - good_backups[0].created_at
     facts = {"good": len(good_backups), "age_seconds": round(age.total_seconds())}
     if age > _NIGHT_MISSED:
         message = _l(
@@ -130,11 +132,11 @@ def _last_backup(folder: Path) -> Finding:
     )
 
 
-def _alone(settings: Settings, folder: Path) -> Finding | None:
+def _check_offsite_copy(settings: Settings, folder: Path) -> DoctorFinding | None:
     """Warn if the backups are on the same disk as the data and no recent off-site copy is recorded."""
-    marker = folder / COPIED
+    marker = folder / OFFSITE_MARKER
     placeholders = {"folder": str(folder)}
-    if folder.stat().st_dev != _existing(settings.data_dir).stat().st_dev:
+    if folder.stat().st_dev != _nearest_existing(settings.data_dir).stat().st_dev:
         return None
     if not marker.exists():
         message = _l(
@@ -155,32 +157,32 @@ def _alone(settings: Settings, folder: Path) -> Finding | None:
     return warning("backups", message)
 
 
-def disk(settings: Settings) -> Finding:
+def disk(settings: Settings) -> DoctorFinding:
     """Check the free space on the disks of the data folder and of a SQLite database."""
     folders = {settings.data_dir}
     file = sqlite_file(settings.database_url)
     if file is not None:
         folders.add(file.parent)
-    usages = [(shutil.disk_usage(folder), folder) for folder in map(_existing, folders)]
+    usages = [(shutil.disk_usage(folder), folder) for folder in map(_nearest_existing, folders)]
     usage, folder = min(usages, key=lambda usage_and_folder: usage_and_folder[0].free)
     facts = {"free_bytes": usage.free, "total_bytes": usage.total, "folder": str(folder)}
     placeholders = {"megabytes": f"{usage.free // _MEGABYTE:,}", "folder": str(folder)}
-    if usage.free < _ALMOST_NOTHING:
+    if usage.free < _FULL_DISK_BYTES:
         return failing(
             "disk", _l("The disk of %(folder)s is full: %(megabytes)s MB are left.", **placeholders), **facts
         )
-    if usage.free < min(_LITTLE * usage.total, _LITTLE_BYTES):
+    if usage.free < min(_LOW_DISK_SHARE * usage.total, _LOW_DISK_BYTES):
         return warning(
             "disk", _l("The disk of %(folder)s is filling up: %(megabytes)s MB are left.", **placeholders), **facts
         )
     return good("disk", _l("%(megabytes)s MB are free on the disk of %(folder)s.", **placeholders), **facts)
 
 
-def push(settings: Settings) -> Finding:
+def push(settings: Settings) -> DoctorFinding:
     """Check that web push messages can be signed, if a key is configured."""
     if settings.push_key is None:
         return good("push", _l("Web push is not set up."), configured=False)
-    if finding := denied("push", settings.push_key, own=True):
+    if finding := check_access("push", settings.push_key, own=True):
         return finding
     try:
         signer(settings.push_key)
@@ -208,14 +210,14 @@ def push(settings: Settings) -> Finding:
     return good("push", message, configured=True)
 
 
-def anchors_key(settings: Settings) -> Finding:
+def anchors_key(settings: Settings) -> DoctorFinding:
     """Check that the audit signing key is usable and that no other account can read it."""
     if settings.audit_key is None:
         return warning(
             "anchors_key",
             _l("No key for the anchors of the audit trail is set: rewriting the whole history would go undetected."),
         )
-    if finding := denied("anchors_key", settings.audit_key, own=True):
+    if finding := check_access("anchors_key", settings.audit_key, own=True):
         return finding
     placeholders = {"file": str(settings.audit_key)}
     try:
@@ -232,5 +234,5 @@ def anchors_key(settings: Settings) -> Finding:
     return good("anchors_key", _l("The anchors' key can be used."), key=key.id)
 
 
-def _existing(path: Path) -> Path:
+def _nearest_existing(path: Path) -> Path:
     return next(folder for folder in (path.absolute(), *path.absolute().parents) if folder.exists())

@@ -5,15 +5,15 @@ from __future__ import annotations
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import Finding, failing, good, warning
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.cli.doctor.report_email import read_receivers
 from web.core.config.settings import Settings
 from web.core.outbound.smtp import MailUnavailable, check
-from web.core.text.notifications import trouble_in_words
-from workflows.notifications.delivery.log import trouble_of
+from web.core.text.notifications import describe_delivery_failure
+from workflows.notifications.delivery.log import encode_failure
 
 
-def mail(settings: Settings, *, knows_receivers: bool) -> Finding:
+def mail(settings: Settings, *, knows_receivers: bool) -> DoctorFinding:
     """Check the configured mail server. With `knows_receivers`, also check the administrators' addresses."""
     if not settings.smtp_url:
         return good("mail", _l("No mail server is set: nothing is sent by email."), configured=False)
@@ -33,7 +33,7 @@ def mail(settings: Settings, *, knows_receivers: bool) -> Finding:
                 "The mail server %(server)s does not accept name and password: see SAANPHAEN_SMTP_URL.", **placeholders
             )
         if error.reason.startswith(("oauth_", "proxy_")):
-            message = LazyString(trouble_in_words, trouble_of(error.reason, error.answer))
+            message = LazyString(describe_delivery_failure, encode_failure(error.reason, error.answer))
         return failing("mail", message, configured=True, reason=error.reason)
     if not refused:
         return good("mail", _l("The mail server %(server)s is responding.", **placeholders), configured=True)

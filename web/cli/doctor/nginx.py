@@ -9,14 +9,14 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import Finding, good, warning
+from web.cli.doctor.findings import DoctorFinding, good, warning
 
 FOLDER: Final = Path("/etc/nginx")
 _SITE: Final = "conf.d/saanphaen.conf"
 _DEFAULT_SITES: Final = ("sites-enabled/default", "conf.d/default.conf")
 
 
-def nginx_logs() -> Iterator[Finding]:
+def nginx_logs() -> Iterator[DoctorFinding]:
     """Check the files that the deployment guide names. Without Saanphaen's own file, there is no finding."""
     if not (site := _directives(FOLDER / _SITE)):
         return

@@ -9,8 +9,8 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import Finding, good, warning
-from web.cli.doctor.permissions import shown_to_others
+from web.cli.doctor.findings import DoctorFinding, good, warning
+from web.cli.doctor.permissions import check_secret_mode
 from web.core.config.settings import Settings
 from workflows.plans.seals.certificates import certificate_row
 from workflows.plans.seals.errors import KeyRefused
@@ -21,7 +21,7 @@ _CHECK: Final = "office_key"
 _NOTICE: Final = dt.timedelta(days=60)
 
 
-def office_key(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+def office_key(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
     """Warn about a key that cannot seal or expires soon. People can sign without one."""
     path = settings.office_key_file
     if not os.access(path, os.F_OK):
@@ -32,7 +32,7 @@ def office_key(session: Session, now: dt.datetime, settings: Settings) -> Findin
     except KeyRefused:
         message = _l("The office key %(file)s cannot be read. Check its owner, or replace it.", file=str(path))
         return warning(_CHECK, message, state="unreadable")
-    if finding := shown_to_others(_CHECK, path, mode=0o600):
+    if finding := check_secret_mode(_CHECK, path, mode=0o600):
         return finding
     certificate = session.get(SealCertificate, (key.fingerprint, OWN)) or certificate_row(key.certificate, now)
     state = certificate.state(now)

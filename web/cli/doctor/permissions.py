@@ -10,19 +10,19 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import Finding, failing, good
-from web.core.config.system_user import mending, own_account
+from web.cli.doctor.findings import DoctorFinding, failing, good
+from web.core.config.system_user import own_account, permission_fix_command
 
-_CERTIFICATES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY")
+_CERTIFICATE_VARIABLES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY")
 """The environment variables that point libraries to certificate and key files."""
 
 
-def denied(check: str, path: Path, *, own: bool = False) -> Finding | None:
+def check_access(check: str, path: Path, *, own: bool = False) -> DoctorFinding | None:
     """Return a finding if the current account may not use an existing path, and otherwise None.
 
     Set `own` for paths that the account should own: private keys, and folders to which it writes.
     """
-    command = mending(path, own=own)
+    command = permission_fix_command(path, as_owner=own)
     if not command:
         return None
     placeholders = {"account": own_account(), "file": str(path), "command": command}
@@ -33,7 +33,7 @@ def denied(check: str, path: Path, *, own: bool = False) -> Finding | None:
     )
 
 
-def shown_to_others(check: str, path: Path, *, mode: int) -> Finding | None:
+def check_secret_mode(check: str, path: Path, *, mode: int) -> DoctorFinding | None:
     """Return a finding if a secret file gives its group or others more permissions than `mode` allows."""
     if not stat.S_IMODE(path.stat().st_mode) & (stat.S_IRWXG | stat.S_IRWXO) & ~mode:
         return None
@@ -43,13 +43,13 @@ def shown_to_others(check: str, path: Path, *, mode: int) -> Finding | None:
     )
 
 
-def certificates() -> Iterator[Finding]:
+def certificates() -> Iterator[DoctorFinding]:
     """Check the certificate files that the environment names for identity providers and the database."""
-    for name in _CERTIFICATES:
+    for name in _CERTIFICATE_VARIABLES:
         if not (file_name := os.environ.get(name)):
             continue
         path = Path(file_name)
-        finding = denied("certificates", path)
+        finding = check_access("certificates", path)
         if finding is None and not path.exists():
             finding = failing(
                 "certificates", _l("%(name)s names %(file)s, but it is not there.", name=name, file=file_name)

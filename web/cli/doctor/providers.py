@@ -10,27 +10,27 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import Finding, failing, good, warning
-from web.cli.doctor.permissions import denied, shown_to_others
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from web.cli.doctor.permissions import check_access, check_secret_mode
 from web.core.config.providers import Provider
 from web.core.config.settings import Settings
-from web.organization.accounts.authentication.provider_client import PATH_BACK, ProviderSilent, described
+from web.organization.accounts.authentication.provider_client import CALLBACK_PATH, ProviderSilent, discovery_document
 from web.organization.accounts.credentials import auth_time, subject_hashes
 from web.organization.accounts.models import Account
 
 
-def look(settings: Settings) -> Iterator[Finding]:
+def check_providers(settings: Settings) -> Iterator[DoctorFinding]:
     """Check each provider's secret file and discovery document."""
     if not settings.sign_in_providers:
         yield good("providers", _l("No identity provider is set: people sign in with passwords."), configured=False)
     for file in {provider.file for provider in settings.sign_in_providers if provider.file is not None}:
-        if finding := denied("providers", file) or shown_to_others("providers", file, mode=0o640):
+        if finding := check_access("providers", file) or check_secret_mode("providers", file, mode=0o640):
             yield finding
     for provider in settings.sign_in_providers:
-        yield _look(settings, provider)
+        yield _check_discovery(settings, provider)
 
 
-def single_sign_on(session: Session, settings: Settings) -> Iterator[Finding]:
+def single_sign_on(session: Session, settings: Settings) -> Iterator[DoctorFinding]:
     """Report claims that a provider may omit, and links that are not hashed or cannot be used."""
     for provider in settings.sign_in_providers:
         if not auth_time.is_required(session, provider):
@@ -59,7 +59,7 @@ def single_sign_on(session: Session, settings: Settings) -> Iterator[Finding]:
         yield failing("account_links", message, count=count)
 
 
-def emergency_account(session: Session, settings: Settings) -> Finding:
+def emergency_account(session: Session, settings: Settings) -> DoctorFinding:
     """Check that the emergency account can sign in when no provider responds."""
     account = session.scalars(select(Account).where(Account.login == settings.emergency_account)).one_or_none()
     placeholders = {"name": settings.emergency_account}
@@ -71,11 +71,11 @@ def emergency_account(session: Session, settings: Settings) -> Finding:
     return good("emergency_account", _l("The emergency account %(name)s has a password.", **placeholders))
 
 
-def _look(settings: Settings, provider: Provider) -> Finding:
-    redirect_url = settings.site_url + PATH_BACK + provider.key
+def _check_discovery(settings: Settings, provider: Provider) -> DoctorFinding:
+    redirect_url = settings.site_url + CALLBACK_PATH + provider.key
     placeholders = {"name": provider.name, "issuer": provider.issuer}
     try:
-        discovery = described(provider)
+        discovery = discovery_document(provider)
     except ProviderSilent as error:
         message = _l(
             "%(name)s is not responding: %(issuer)s/.well-known/openid-configuration cannot be read.", **placeholders

@@ -15,7 +15,7 @@ from engine import ProcessEngine
 from web.core.config.settings import Settings
 from web.core.outbound.smtp import MailRefused, send
 from web.organization.accounts.models import Account, are_open
-from workflows.organization.models import Holding, Person, covers
+from workflows.organization.models import Person, PositionAppointment, covers
 from workflows.organization.roles import ADMIN
 
 
@@ -24,8 +24,8 @@ def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]
     query = (
         select(Person.email)
         .join(Account, Account.person_id == Person.id)
-        .join(Holding, Holding.person_id == Person.id)
-        .where(Holding.position == ADMIN, covers(Holding, now), are_open(now))
+        .join(PositionAppointment, PositionAppointment.person_id == Person.id)
+        .where(PositionAppointment.position == ADMIN, covers(PositionAppointment, now), are_open(now))
         .where(Person.email.is_not(None))
         .distinct()
         .order_by(Person.email)
@@ -47,20 +47,20 @@ def read_receivers(settings: Settings) -> list[str]:
         engine.close()
 
 
-def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[str]) -> Mapping[str, MailRefused]:
+def send_findings(settings: Settings, receivers: Sequence[str], problems: Sequence[str]) -> Mapping[str, MailRefused]:
     """Email the problems, or a test message if there are none. Return the rejections by recipient.
 
     Raises:
         MailUnavailable: The mail server does not accept the email.
     """
     machine = socket.gethostname()
-    subject = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(lines))
+    subject = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(problems))
     introduction = _("`saanphaen doctor` has found this on the machine %(machine)s:", machine=machine)
-    if not lines:
+    if not problems:
         subject = _("Saanphaen: test email")
         introduction = _(
             "Email from the machine %(machine)s is working. Its problem reports will be sent to this address.",
             machine=machine,
         )
-    text = "\n\n".join([introduction, *lines, settings.site_url]).rstrip() + "\n"
+    text = "\n\n".join([introduction, *problems, settings.site_url]).rstrip() + "\n"
     return send(settings.mail_server, sender=settings.mail_from, receivers=receivers, subject=subject, text=text)

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import Finding, failing, good, warning
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.settings import Settings
 from workflows.core.files.errors import ScannerUnavailable
 from workflows.core.files.virus_scan import ClamAv
-from workflows.core.files.virus_scan_check import Verdict, try_depth, try_size
+from workflows.core.files.virus_scan_check import ScannerVerdict, try_depth, try_size
 
 _MEGABYTE = 1024 * 1024
-_SMALL = 1024  # a scanner that misses the test signature at this size lacks virus definitions
+_SMALL_FILE_BYTES = 1024  # a scanner that misses the test signature at this size lacks virus definitions
 
 
-def virus_scanner(settings: Settings) -> Finding:
+def virus_scanner(settings: Settings) -> DoctorFinding:
     """Ping the scanner, then send it files with a test signature at the size limit and just above it."""
     if not settings.virus_scanner:
         return good(
@@ -22,16 +22,16 @@ def virus_scanner(settings: Settings) -> Finding:
         )
     try:
         ClamAv(settings.virus_scanner, timeout=5).ping()
-        return _try_out(ClamAv(settings.virus_scanner), settings)
+        return _check_detection(ClamAv(settings.virus_scanner), settings)
     except ScannerUnavailable:
         return failing(
             "virus_scanner", _l("The virus scanner is not responding: no file is accepted."), configured=True
         )
 
 
-def _try_out(scanner: ClamAv, settings: Settings) -> Finding:
+def _check_detection(scanner: ClamAv, settings: Settings) -> DoctorFinding:
     limit = settings.largest_file
-    if try_size(scanner, _SMALL) is Verdict.PASSED:
+    if try_size(scanner, _SMALL_FILE_BYTES) is ScannerVerdict.PASSED:
         message = _l(
             "The virus scanner does not detect the standard test file: its virus definitions are missing or old. Run "
             "`freshclam`, then `systemctl restart clamav-daemon`."
@@ -42,17 +42,17 @@ def _try_out(scanner: ClamAv, settings: Settings) -> Finding:
     deep = try_depth(scanner)
     facts = {"configured": True, "limit": limit, "below": str(below), "above": str(above), "deep": str(deep)}
     placeholders = {"size": f"{limit / _MEGABYTE:,.1f}".removesuffix(".0")}
-    if below is not Verdict.FOUND:
+    if below is not ScannerVerdict.FOUND:
         message = _l(
             "The virus scanner does not scan files of %(size)s MB: raise MaxFileSize, MaxScanSize and StreamMaxLength"
             " in clamd.conf, or lower SAANPHAEN_VIRUS_SCANNER_LIMIT.",
             **placeholders,
         )
         return failing("virus_scanner", message, **facts)
-    if deep is Verdict.PASSED:
+    if deep is ScannerVerdict.PASSED:
         message = _l("The virus scanner passes files it has not scanned: set “AlertExceedsMax yes” in clamd.conf.")
         return warning("virus_scanner", message, **facts)
-    if above is Verdict.FOUND and limit == settings.virus_scanner_limit:
+    if above is ScannerVerdict.FOUND and limit == settings.virus_scanner_limit:
         message = _l(
             "The virus scanner scans files of %(size)s MB, and larger ones: SAANPHAEN_VIRUS_SCANNER_LIMIT may be "
             "raised.",

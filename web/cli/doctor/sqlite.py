@@ -7,16 +7,16 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from engine import sqlite3
-from web.cli.doctor.findings import Finding, failing, good, warning
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.databases import sqlite_file
 from web.core.config.disks import is_shared, kind_of_disk
 from web.core.config.settings import Settings
 
 # the fix and its backports: sqlite.org/wal.html#walresetbug
-_MENDED: Final = ((3, 51, 3), (3, 50, 7), (3, 44, 6))
+_FIXED_VERSIONS: Final = ((3, 51, 3), (3, 50, 7), (3, 44, 6))
 
 
-def file_of_sqlite(settings: Settings) -> Finding:
+def file_of_sqlite(settings: Settings) -> DoctorFinding:
     """Check that the database file is on a local disk, and that SQLite does not have the WAL reset bug."""
     file = sqlite_file(settings.database_url)
     if file is None:
@@ -41,4 +41,6 @@ def file_of_sqlite(settings: Settings) -> Finding:
 
 def has_wal_reset_fault(version: tuple[int, ...] = sqlite3.sqlite_version_info) -> bool:
     """Return whether a SQLite version can lose part of its WAL when two connections checkpoint at once."""
-    return version < _MENDED[0] and not any(version[:2] == fixed[:2] and version >= fixed for fixed in _MENDED)
+    return version < _FIXED_VERSIONS[0] and not any(
+        version[:2] == fixed[:2] and version >= fixed for fixed in _FIXED_VERSIONS
+    )

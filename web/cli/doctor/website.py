@@ -10,42 +10,42 @@ from urllib.parse import urlsplit
 
 from flask_babel import lazy_gettext as _l
 
-from web.administration.operations.restart_advice import how_to_start_the_pages
-from web.cli.doctor.findings import Finding, failing, good, warning
+from web.administration.operations.restart_advice import how_to_start_web_server
+from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.service_files import is_for_workers_alone
 from web.core.config.settings import Settings
 from web.core.outbound.host_resolution import opens_here_only
-from web.core.outbound.http_client import Answer, NoAnswer, request
+from web.core.outbound.http_client import HttpResponse, NoAnswer, request
 
-_PATIENCE: Final = 5  # seconds
-_TO_FIND_SILENCE: Final = 15  # extra time for the web server to ping an unresponsive database and reconnect
-_LONGEST: Final = 10_000
-_EVERYWHERE: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - nothing is bound here
+_CONNECT_TIMEOUT: Final = 5  # seconds
+_RECONNECT_SECONDS: Final = 15  # extra time for the web server to ping an unresponsive database and reconnect
+_MAX_RESPONSE_BYTES: Final = 10_000
+_LOOPBACK_FOR_WILDCARD: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - nothing is bound here
 
 
-def website(settings: Settings) -> Finding:
+def website(settings: Settings) -> DoctorFinding:
     """Request the local web server's health endpoint, allowing time for it to detect a hanging database."""
-    host = _EVERYWHERE.get(settings.host, settings.host)
+    host = _LOOPBACK_FOR_WILDCARD.get(settings.host, settings.host)
     url_host = f"[{host}]" if ":" in host else host
     placeholders = {"address": f"http://{url_host}:{settings.port}"}
-    connection = HTTPConnection(host, settings.port, timeout=_PATIENCE)
+    connection = HTTPConnection(host, settings.port, timeout=_CONNECT_TIMEOUT)
     try:
         connection.connect()
-        connection.sock.settimeout(_time_to_answer(settings))
+        connection.sock.settimeout(_response_timeout(settings))
         connection.request("GET", "/healthz")
-        body = connection.getresponse().read(_LONGEST)
+        body = connection.getresponse().read(_MAX_RESPONSE_BYTES)
     except (OSError, HTTPException) as error:
         if is_for_workers_alone(settings.own_file):
             return good("website", _l("This machine only runs workers. The web server runs elsewhere."), **placeholders)
         message = _l(
             "The web server is not responding at %(address)s. %(how)s",
-            how=how_to_start_the_pages(settings),
+            how=how_to_start_web_server(settings),
             **placeholders,
         )
         return failing("website", message, kind=type(error).__name__, **placeholders)
     finally:
         connection.close()
-    if not _is_ours(body):
+    if not _is_health_response(body):
         message = _l(
             "Another program is responding at %(address)s instead of the web server: see SAANPHAEN_PORT.",
             **placeholders,
@@ -61,7 +61,7 @@ def website(settings: Settings) -> Finding:
     return good("website", _l("The web server is responding at %(address)s.", **placeholders), **placeholders)
 
 
-def site_url(settings: Settings) -> Finding:
+def site_url(settings: Settings) -> DoctorFinding:
     """Check that Saanphaen responds at the site URL, which users open and which links point to."""
     placeholders = {"address": settings.site_url}
     if not settings.site_url:
@@ -74,10 +74,10 @@ def site_url(settings: Settings) -> Finding:
     if is_for_workers_alone(settings.own_file):
         return good("site_url", _l("Links lead to %(address)s.", **placeholders))
     try:
-        response = _ask(settings.site_url, _time_to_answer(settings))
+        response = _request_health(settings.site_url, _response_timeout(settings))
     except NoAnswer as error:
-        return _silent(settings.site_url, str(error))
-    if not _is_ours(response.body):
+        return _diagnose_no_response(settings.site_url, str(error))
+    if not _is_health_response(response.body):
         message = _l(
             "Something other than Saanphaen is responding at %(address)s (%(status)s): check nginx.",
             status=response.status,
@@ -87,18 +87,20 @@ def site_url(settings: Settings) -> Finding:
     return good("site_url", _l("Links lead to %(address)s, where the web server is responding.", **placeholders))
 
 
-def _time_to_answer(settings: Settings) -> float:
-    return settings.database_patience.total_seconds() + _TO_FIND_SILENCE
+def _response_timeout(settings: Settings) -> float:
+    return settings.database_patience.total_seconds() + _RECONNECT_SECONDS
 
 
-def _ask(site_url: str, timeout: float) -> Answer:
+def _request_health(site_url: str, timeout: float) -> HttpResponse:
     host = (urlsplit(site_url).hostname or "").rstrip(".")
     url = f"{site_url.rstrip('/')}/healthz"
     # An outbound proxy would hide a refused connection and could replace the certificate.
-    return request("GET", url, allowed={host}, patience=timeout, whole_patience=timeout + _PATIENCE, use_proxy=False)
+    return request(
+        "GET", url, allowed={host}, timeout=timeout, total_timeout=timeout + _CONNECT_TIMEOUT, use_proxy=False
+    )
 
 
-def _silent(url: str, kind: str) -> Finding:
+def _diagnose_no_response(url: str, kind: str) -> DoctorFinding:
     """Distinguish a bad certificate, a refused connection, and a site that may be reachable only from outside."""
     if kind == ssl.SSLCertVerificationError.__name__:
         message = _l(
@@ -120,7 +122,7 @@ def _silent(url: str, kind: str) -> Finding:
     return warning("site_url", message, kind=kind)
 
 
-def _is_ours(body: bytes) -> bool:
+def _is_health_response(body: bytes) -> bool:
     try:
         health = json.loads(body)
     except ValueError:

@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.day_options import Day
+from web.cli.day_options import DateParamType
 from web.cli.importing.choice_options import choice_options_without
-from web.cli.output import progress, say, say_json, table
+from web.cli.output import print_as_json, print_line, print_table, progress
 from workflows.core.fiscal_years import to_buddhist_year
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from engine import ProcessEngine, UnitOfWork
-    from workflows.core.calendar import Change
-    from workflows.core.calendar.queries import HeldHoliday
+    from workflows.core.calendar import CalendarChange
+    from workflows.core.calendar.queries import StoredHoliday
     from workflows.imports.readers.interpretation.choices import Choices
 
 
@@ -35,12 +35,14 @@ class _Year(click.IntRange):
 
 _YEARS: Final = range(2500, 2700)  # Buddhist Era; no current Common Era year is in this range
 _YEAR: Final = _Year(_YEARS[0], _YEARS[-1])
-_NUMBER: Final = click.IntRange(1, 2**63 - 1)
+_HOLIDAY_ID: Final = click.IntRange(1, 2**63 - 1)
 _KINDS: Final = ("annual", "substitution", "special", "regional")
-_NOTE = click.option(
+_NOTE_OPTION = click.option(
     "--note", required=True, help="The reason, such as an announcement. It is recorded with each due date that moves."
 )
-_DRY = click.option("--dry-run", is_flag=True, help="Show which due dates would move, without changing anything.")
+_DRY_RUN_OPTION = click.option(
+    "--dry-run", is_flag=True, help="Show which due dates would move, without changing anything."
+)
 
 
 @click.group("calendar")
@@ -59,7 +61,7 @@ def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
     """List the holidays of a year."""
     holidays = _read_year(year, area, fiscal=fiscal)
     if as_json:
-        say_json([_as_json(holiday) for holiday in holidays])
+        print_as_json([_as_json(holiday) for holiday in holidays])
         return
     headings = ("number", "date", "name", "kind", "area", "source")
     rows = [
@@ -73,11 +75,11 @@ def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
         )
         for holiday in holidays
     ]
-    table("", headings, rows)
+    print_table("", headings, rows)
 
 
 @command.command()
-@click.option("--date", "day", required=True, type=Day(), help="The date of the holiday, as YYYY-MM-DD.")
+@click.option("--date", "day", required=True, type=DateParamType(), help="The date of the holiday, as YYYY-MM-DD.")
 @click.option("--name", required=True, help="The name of the holiday.")
 @click.option("--kind", type=click.Choice(_KINDS), default="special", show_default=True, help="The kind of holiday.")
 @click.option(
@@ -87,9 +89,9 @@ def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
     help="Where it applies: the nation (TH), a region (NORTH) or a province (TH-52).",
 )
 @click.option("--source", help="The number and date of the resolution or announcement, if known.")
-@click.option("--announced-on", type=Day(), help="The date of the announcement, as YYYY-MM-DD.")
-@_NOTE
-@_DRY
+@click.option("--announced-on", type=DateParamType(), help="The date of the announcement, as YYYY-MM-DD.")
+@_NOTE_OPTION
+@_DRY_RUN_OPTION
 def add(
     *,
     day: dt.date,
@@ -102,44 +104,46 @@ def add(
     dry_run: bool,
 ) -> None:
     """Add a holiday."""
-    from workflows.core.calendar import Change, Kind, SeedHoliday
+    from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
 
-    holiday = SeedHoliday(date=day, name=name, kind=Kind(kind), area=area, source=source, announced_on=announced_on)
-    _change(Change(add=[holiday]), note, dry_run=dry_run)
+    holiday = SeedHoliday(
+        date=day, name=name, kind=HolidayKind(kind), area=area, source=source, announced_on=announced_on
+    )
+    _apply_change(CalendarChange(add=[holiday]), note, dry_run=dry_run)
 
 
 @command.command()
-@click.argument("number", type=_NUMBER)
-@_NOTE
-@_DRY
+@click.argument("number", type=_HOLIDAY_ID)
+@_NOTE_OPTION
+@_DRY_RUN_OPTION
 def withdraw(*, number: int, note: str, dry_run: bool) -> None:
     """Turn a holiday back into a working day.
 
     Identify the holiday by the number that `saanphaen calendar list` shows.
     """
-    from workflows.core.calendar import Change
+    from workflows.core.calendar import CalendarChange
 
-    _change(Change(withdraw=[number]), note, dry_run=dry_run)
+    _apply_change(CalendarChange(withdraw=[number]), note, dry_run=dry_run)
 
 
 @command.command()
-@click.argument("day", type=Day())
-@_NOTE
+@click.argument("day", type=DateParamType())
+@_NOTE_OPTION
 def announced(*, day: dt.date, note: str) -> None:
     """Mark the holiday list as complete up to a date.
 
     Due dates before that date are no longer shown as provisional.
     """
-    from workflows.core.calendar import Change
+    from workflows.core.calendar import CalendarChange
 
-    _change(Change(announced_until=day), note, dry_run=False)
+    _apply_change(CalendarChange(announced_until=day), note, dry_run=False)
 
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--area", default="TH", show_default=True, help="The area for rows that do not specify one.")
-@_NOTE
-@_DRY
+@_NOTE_OPTION
+@_DRY_RUN_OPTION
 @choice_options_without("area")
 @click.pass_context
 def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note: str, dry_run: bool) -> None:
@@ -148,39 +152,44 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     The file may be in Excel, LibreOffice, CSV or iCalendar format. Holidays that already exist, and days on which the
     civil service works, are skipped. If some rows cannot be read, the others are imported and the exit status is 1.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.cli.importing.common import begin_import, read_rows
-    from web.cli.language import speaking
+    from web.cli.language import use_language
     from web.core.text.areas import find_area
     from web.core.text.imports.causes import file_notices
-    from workflows.core.calendar import Change
-    from workflows.deadlines.holidays.imports import Trouble, open_holidays
+    from workflows.core.calendar import CalendarChange
+    from workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
     from workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(area)
-    with speaking("en"), opened() as engine, engine.reading() as read:
+    with use_language("en"), open_installation() as engine, engine.reading() as read:
         cells = open_holidays(load_file(file))
         parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
     holiday_list = load_holidays(parsed.content)
     for notice in file_notices(holiday_list.findings):
         click.echo(notice, err=True)
-    known = _known()
+    known = _existing_holidays()
     new_holidays = []
     unreadable_count = 0
     for row in holiday_list.lines:
         holiday = row.holiday
         location = f"{row.sheet}, line {row.number}".lstrip(", ")
         if holiday is None or row.trouble is not None:
-            if row.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}:
+            if row.trouble not in {
+                HolidayProblem.WORKED,
+                HolidayProblem.REPEATED,
+                HolidayProblem.CANCELLED,
+                HolidayProblem.SOME_HOURS,
+            }:
                 unreadable_count += 1
-            say(f"{location}: {str(row.trouble).replace('_', ' ')}: {row.text}")
+            print_line(f"{location}: {str(row.trouble).replace('_', ' ')}: {row.text}")
         elif (holiday.date, holiday.area, holiday.name) in known:
-            say(f"{location}: known already: {holiday.date} {holiday.name}")
+            print_line(f"{location}: known already: {holiday.date} {holiday.name}")
         else:
-            say(f"{location}: {holiday.date} {holiday.name} ({holiday.area})")
+            print_line(f"{location}: {holiday.date} {holiday.name} ({holiday.area})")
             new_holidays.append(holiday)
 
     def record(uow: UnitOfWork, revision: int) -> None:
@@ -189,9 +198,9 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
         uow.session.add(stored)
 
     if new_holidays:
-        _change(Change(add=new_holidays), note, dry_run=dry_run, record=record)
+        _apply_change(CalendarChange(add=new_holidays), note, dry_run=dry_run, record=record)
     else:
-        say("Nothing new.")
+        print_line("Nothing new.")
     ctx.exit(1 if unreadable_count else 0)
 
 
@@ -212,25 +221,25 @@ def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
     is_calendar = file.suffix.lower() == ".ics"
     name = f"วันหยุดราชการ {year}"
     file.write_bytes(as_icalendar(holidays, name=name, now=SystemClock().now()) if is_calendar else as_csv(holidays))
-    say(f"{sum(holiday.until is None for holiday in holidays)} days off in {file}")
+    print_line(f"{sum(holiday.until is None for holiday in holidays)} days off in {file}")
 
 
-def _change(
-    change: Change, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
+def _apply_change(
+    change: CalendarChange, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
 ) -> None:
     """Change the calendar and recalculate the open due dates. A dry run only prints the dates that would move."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from workflows.core.calendar import day_of
     from workflows.deadlines.recalculation import announce, preview
     from workflows.organization.structure.calendar_areas import areas_of
 
-    with opened() as engine:
+    with open_installation() as engine:
         if dry_run:
             with engine.reading() as read:
                 impact = preview(read.session, change, areas_of=areas_of, now=read.now)
             for deadline in impact.moved:
-                say(f"{deadline.unit} {deadline.name}: {day_of(deadline.old_due)} -> {day_of(deadline.due)}")
-            say(f"{len(impact.moved)} of {impact.looked_at} open due dates would move; nothing was changed.")
+                print_line(f"{deadline.unit} {deadline.name}: {day_of(deadline.old_due)} -> {day_of(deadline.due)}")
+            print_line(f"{len(impact.moved)} of {impact.looked_at} open due dates would move; nothing was changed.")
             return
         with engine.unit_of_work() as uow:
             recalculation = announce(uow, change, note=note)
@@ -238,12 +247,12 @@ def _change(
             total = recalculation.total
             if record is not None:
                 record(uow, revision)
-        say(f"{_move(engine, revision, total)} of {total} open due dates moved.")
+        print_line(f"{_recalculate(engine, revision, total)} of {total} open due dates moved.")
 
 
-def _move(engine: ProcessEngine, revision: int, total: int) -> int:
+def _recalculate(engine: ProcessEngine, revision: int, total: int) -> int:
     """Run the recalculation job to its end, and return the number of due dates that moved."""
-    from workflows.deadlines.recalculation.queries import find_recount
+    from workflows.deadlines.recalculation.queries import find_recalculation
     from workflows.install import recounting
 
     scheduled_job = recounting()
@@ -251,36 +260,36 @@ def _move(engine: ProcessEngine, revision: int, total: int) -> int:
         while True:
             with engine.unit_of_work() as uow:
                 processed_count = scheduled_job.run(uow)
-                recalculation = find_recount(uow.session, revision)
+                recalculation = find_recalculation(uow.session, revision)
                 checked, moved = (recalculation.seen, recalculation.moved) if recalculation else (0, 0)
             report_progress(checked, total)
             if not processed_count:
                 return moved
 
 
-def _known() -> set[tuple[dt.date, str, str]]:
-    from web.cli.context import opened
+def _existing_holidays() -> set[tuple[dt.date, str, str]]:
+    from web.cli.context import open_installation
     from workflows.core.calendar.queries import holidays_of
     from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         return {
             (holiday.date, holiday.area, holiday.name) for holiday in holidays_of(read.session, FIRST_DAY, LAST_DAY)
         }
 
 
-def _read_year(year: int, area: str, *, fiscal: bool) -> list[HeldHoliday]:
-    from web.cli.context import opened
+def _read_year(year: int, area: str, *, fiscal: bool) -> list[StoredHoliday]:
+    from web.cli.context import open_installation
     from workflows.core.calendar import year_of
     from workflows.core.calendar.queries import holidays_of
     from workflows.organization.geography import areas_of_place
 
     first, last = year_of(year, fiscal=fiscal)
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         return holidays_of(read.session, first, last, areas_of_place(area) if area else ())
 
 
-def _as_json(holiday: HeldHoliday) -> dict[str, object]:
+def _as_json(holiday: StoredHoliday) -> dict[str, object]:
     return {
         "number": holiday.id,
         "date": None if holiday.until else holiday.date.isoformat(),

@@ -11,8 +11,8 @@ import click
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Sequence
 
-    from workflows.imports.readers.interpretation.choices import Choice
-    from workflows.imports.readers.interpretation.model import Question
+    from workflows.imports.readers.interpretation.choices import InterpretationChoice
+    from workflows.imports.readers.interpretation.model import InterpretationQuestion
 
 _PREFIX: Final = "choice_"
 _OPTIONS: Final = {
@@ -54,7 +54,7 @@ def choice_options_without(*names: str) -> Callable[[Callable[..., None]], Calla
     return partial(choice_options, without=names)
 
 
-def answer_option(choice: Choice, value: str) -> str:
+def answer_option(choice: InterpretationChoice, value: str) -> str:
     """Return the option of the running command that gives a choice this value."""
     context = click.get_current_context(silent=True)
     if context is not None and choice.subject == "measure" and "measure" in context.params:
@@ -66,12 +66,12 @@ def answer_option(choice: Choice, value: str) -> str:
     return f"{_flag(choice.aspect)} {shlex.quote(text if choice.sheet is None else f'{text}@{choice.sheet}')}"
 
 
-def question_lines(question: Question, kind: str) -> list[str]:
+def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     """Return a question, and a line for each answer with the option that gives it."""
     from flask_babel import gettext as _
 
     from web.core.text.imports.interpretation import question_text, value_label
-    from web.imports.sheet_summary import figures
+    from web.imports.sheet_summary import describe_figures
 
     choice = question.choice
     sheet_prefix = f"{choice.sheet}: " if choice.sheet else ""
@@ -81,7 +81,7 @@ def question_lines(question: Question, kind: str) -> list[str]:
         if value == choice.value:
             label = _("%(value)s (proposed)", value=label)
         if outcome := question.differing_outcomes.get(value):
-            label = f"{label}: {figures(kind, outcome.count, outcome.baht)}"
+            label = f"{label}: {describe_figures(kind, outcome.count, outcome.baht)}"
         lines.append(f"    {answer_option(choice, value)}  {label}")
     if not choice.options or choice.aspect in ("area", "period", "context"):
         lines.append(f"    {answer_option(choice, _OPTIONS.get(choice.aspect, ['VALUE'])[0])}")

@@ -14,28 +14,28 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from web.cli.importing.choice_options import question_lines
-from web.core.text.imports.spreadsheets import refusal_words
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from workflows.imports.errors import QuestionsOpen
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import Parsed, new_import
+from workflows.imports.store import ParsedFile, new_import
 
 
 @contextmanager
-def refusing(file: Path) -> Iterator[None]:
+def report_unreadable(file: Path) -> Iterator[None]:
     """Convert `FileUnreadable` into a command-line error that explains the problem."""
     try:
         yield
     except FileUnreadable as error:
-        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+        raise click.ClickException(" ".join(describe_unreadable_spreadsheet(error, file.name))) from error
 
 
 def read_rows(
-    session: Session, reader: TableReader, opened: Opened, choices: Choices, *, office: str = "", dry_run: bool
-) -> Parsed:
+    session: Session, reader: TableReader, opened: OpenedFile, choices: Choices, *, office: str = "", dry_run: bool
+) -> ParsedFile:
     """Read a table. Print its questions with the options that answer them; only a dry run continues after that."""
     parsed = read_table(session, reader, opened, choices, office=office)
     if remembered := [f"{key}={value}" for key, value in parsed.choices.items() if key not in choices]:
@@ -50,7 +50,7 @@ def read_rows(
     return parsed
 
 
-def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: Parsed) -> StoredImport:
+def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: ParsedFile) -> StoredImport:
     """Return the record of an import. Add it to the session if it changes anything, so that it can be undone."""
     sha256 = hashlib.sha256(file.read_bytes()).hexdigest() if file.is_file() else None  # A pipe is read only once.
     return new_import(uow, kind, scope, file.name, replace(parsed, source=None, sha256=sha256))

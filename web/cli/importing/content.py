@@ -10,38 +10,38 @@ from typing import TYPE_CHECKING
 import click
 
 from web.cli.importing.choice_options import choice_options
-from web.cli.language import language_option, speaking
+from web.cli.language import language_option, use_language
 
 if TYPE_CHECKING:
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.plans.content.imports.chapters import TextProposal
-    from workflows.plans.content.imports.preview import Proposal
+    from workflows.plans.content.imports.preview import ListImportProposal
     from workflows.plans.content.queries import EditionContent
     from workflows.plans.documents.errors import NotPrinted
 
 
-def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
+def _validate_plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
     if not key.isprintable():
         raise click.BadParameter(f"Expected the key of a plan, CYCLE/UNIT, but got {key!a}.")
     return key
 
 
-def _side(context: click.Context, parameter: click.Parameter, text: str) -> tuple[str, int | None]:
+def _parse_edition(context: click.Context, parameter: click.Parameter, text: str) -> tuple[str, int | None]:
     """Parse CYCLE/UNIT[@EDITION] into a plan key and an optional edition number."""
-    key, separator, number = _plan_key(context, parameter, text).partition("@")
+    key, separator, number = _validate_plan_key(context, parameter, text).partition("@")
     if separator and not re.fullmatch("[1-9][0-9]{0,5}", number):
         raise click.BadParameter(f"Expected CYCLE/UNIT or CYCLE/UNIT@EDITION, but got {text!r}.")
     return key, int(number) if separator else None
 
 
-_plan = click.argument("plan", callback=_plan_key)
-_edition = click.option(
+_plan_argument = click.argument("plan", callback=_validate_plan_key)
+_edition_option = click.option(
     "--edition",
     type=click.IntRange(1, 1_000_000),
     metavar="N",
     help="The edition (numbered version) of the plan. Default: the newest.",
 )
-_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("content")
@@ -59,7 +59,7 @@ def command() -> None:
     "--plan",
     required=True,
     metavar="KEY",
-    callback=_plan_key,
+    callback=_validate_plan_key,
     help="The plan whose draft receives the content, as CYCLE/UNIT.",
 )
 @click.option(
@@ -75,7 +75,7 @@ def command() -> None:
     help="Accept the guess that an earlier run reported under CODE, or `all` guesses.",
 )
 @choice_options
-@_json
+@_json_option
 @language_option
 def import_(
     *,
@@ -96,69 +96,69 @@ def import_(
 
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
-    from web.cli.importing.common import refusing
-    from web.cli.importing.content_reports import tell_import, tell_text
+    from web.cli.importing.common import report_unreadable
+    from web.cli.importing.content_reports import print_list_import, print_text_import
     from workflows.imports.readers.formats.format_detection import load_file
     from workflows.plans.content.document_reader.reader import is_document
 
-    with speaking(language), refusing(file):
+    with use_language(language), report_unreadable(file):
         content = load_file(file)
-        proposal: Proposal | TextProposal
+        proposal: ListImportProposal | TextProposal
         if kind == "text" or (kind is None and is_document(content, file.name)):
             proposal = _import_text(content, file, plan, dry_run=dry_run)
-            tell_text(plan, proposal, done=not dry_run, as_json=as_json)
+            print_text_import(plan, proposal, done=not dry_run, as_json=as_json)
         else:
-            proposal = _import(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
-            tell_import(proposal, done=not dry_run, as_json=as_json)
+            proposal = _import_list(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
+            print_list_import(proposal, done=not dry_run, as_json=as_json)
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
 
 @command.command()
-@_plan
-@_edition
-@_json
+@_plan_argument
+@_edition_option
+@_json_option
 @language_option
 def show(*, plan: str, edition: int | None, as_json: bool, language: str | None) -> None:
     """Show a plan's content and check results.
 
     A submitted edition is shown as it was submitted. A draft is shown in its current state.
     """
-    from web.cli.context import opened
-    from web.cli.importing.content_reports import tell_edition
+    from web.cli.context import open_installation
+    from web.cli.importing.content_reports import print_edition
     from workflows.plans.content.checks.blocking_rules import open_findings
     from workflows.plans.content.queries import edition_content
     from workflows.plans.registration.queries import find_registered
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         loaded_edition = edition_content(read, plan, edition)
         registered = find_registered(read.session, plan)
         findings = open_findings(read, loaded_edition)
-    with speaking(language):
-        tell_edition(loaded_edition, findings, as_json=as_json, registered=registered)
+    with use_language(language):
+        print_edition(loaded_edition, findings, as_json=as_json, registered=registered)
 
 
 @command.command()
-@click.argument("old", callback=_side)
-@click.argument("new", callback=_side)
-@_json
+@click.argument("old", callback=_parse_edition)
+@click.argument("new", callback=_parse_edition)
+@_json_option
 @language_option
 def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: bool, language: str | None) -> None:
     """Show the differences between two plan editions.
 
     Write each edition as CYCLE/UNIT@NUMBER. Omit @NUMBER for the newest edition.
     """
-    from web.cli.context import opened, read_settings
-    from web.cli.importing.content_differences import tell_differences
+    from web.cli.context import open_installation, read_settings
+    from web.cli.importing.content_differences import print_differences
     from workflows.plans.content.queries import edition_content
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         editions = edition_content(read, *old), edition_content(read, *new)
-    with speaking(language):
-        tell_differences(*editions, read_settings(), as_json=as_json)
+    with use_language(language):
+        print_differences(*editions, read_settings(), as_json=as_json)
 
 
 @command.command()
-@_plan
+@_plan_argument
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 @click.option(
     "--format",
@@ -167,7 +167,7 @@ def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: b
     type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx", "form-pdf", "book-pdf", "book-docx"]),
     help="The output format.",
 )
-@_edition
+@_edition_option
 def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     """Export one edition of a plan.
 
@@ -183,12 +183,12 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     from workflows.plans.content.imports.workbook import tables_of
 
     if form.startswith("book-"):
-        file.write_bytes(_book(plan, edition, form))
+        file.write_bytes(_export_book(plan, edition, form))
         return
     if form not in {"json", "xlsx"}:
-        file.write_bytes(_paper(plan, edition, "xlsx" if form == "form-xlsx" else form))
+        file.write_bytes(_export_forms(plan, edition, "xlsx" if form == "form-xlsx" else form))
         return
-    loaded_edition = _content(plan, edition)
+    loaded_edition = _load_edition(plan, edition)
     if form == "json":
         file.write_bytes(loaded_edition.file)
     else:
@@ -196,7 +196,7 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
 
 
 @command.command("carry-over")
-@_plan
+@_plan_argument
 @language_option
 def carry_over(*, plan: str, language: str | None) -> None:
     """Copy the previous plan into an empty plan.
@@ -205,14 +205,14 @@ def carry_over(*, plan: str, language: str | None) -> None:
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
-    from web.cli.output import say
+    from web.cli.context import open_installation
+    from web.cli.output import print_line
     from workflows.plans.content.new_plan import copying
 
-    with opened() as engine, engine.unit_of_work() as uow:
+    with open_installation() as engine, engine.unit_of_work() as uow:
         count = copying.carry_over(uow, plan)
-    with speaking(language):
-        say(_("Parts that were copied from the last plan: %(count)s", count=count))
+    with use_language(language):
+        print_line(_("Parts that were copied from the last plan: %(count)s", count=count))
 
 
 @command.command()
@@ -224,71 +224,74 @@ def reindex(*, language: str | None) -> None:
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
-    from web.cli.output import say
+    from web.cli.context import open_installation
+    from web.cli.output import print_line
     from workflows.plans.content.projects.project_index import rebuild
 
-    with opened() as engine, engine.unit_of_work() as uow:
+    with open_installation() as engine, engine.unit_of_work() as uow:
         count, broken = rebuild(uow.session)
-    with speaking(language):
-        say(_("Searchable projects in sealed editions: %(count)s", count=count))
+    with use_language(language):
+        print_line(_("Searchable projects in sealed editions: %(count)s", count=count))
     if broken:
         raise click.ClickException(f"Expected what was sealed, but these differ; restore a backup: {' '.join(broken)}")
 
 
-def _content(plan: str, edition: int | None) -> EditionContent:
-    from web.cli.context import opened
+def _load_edition(plan: str, edition: int | None) -> EditionContent:
+    from web.cli.context import open_installation
     from workflows.plans.content.queries import edition_content
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         return edition_content(read, plan, edition)
 
 
-def _paper(plan: str, edition: int | None, form: str) -> bytes:
+def _export_forms(plan: str, edition: int | None, form: str) -> bytes:
     """Return the stored document with the edition's official forms, or render it if there is none."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from workflows.plans.content.queries import content_file
     from workflows.plans.documents.forms import Format
-    from workflows.plans.documents.queries import paper_or_manuscript
+    from workflows.plans.documents.queries import stored_document_or_manuscript
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
-        site = read_settings().site_on_paper
-        document = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+        site = read_settings().printed_site_url
+        document = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
     if isinstance(document, bytes):
         return document
-    return document.print(Format(form), _tell_failed)[0]
+    return document.print(Format(form), _report_render_error)[0]
 
 
-def _book(plan: str, edition: int | None, form: str) -> bytes:
+def _export_book(plan: str, edition: int | None, form: str) -> bytes:
     """Return the edition's stored plan book, or render it if there is none."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.core.composition import file_store
     from workflows.plans.content.queries import content_file
-    from workflows.plans.documents.book_jobs import book_manuscript, kept_book
+    from workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
     from workflows.plans.documents.forms import BookFormat
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
-        site = read_settings().site_on_paper
+        site = read_settings().printed_site_url
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
-        stored_book = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
-    return stored_book or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
+        stored_book = read_stored_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
+    return (
+        stored_book
+        or manuscript.print_book(_report_render_error, files=file_store(read_settings()))[0][BookFormat(form)]
+    )
 
 
-def _tell_failed(version: str, error: NotPrinted) -> None:
+def _report_render_error(version: str, error: NotPrinted) -> None:
     click.echo(f"{version}: {error.message}" if version else error.message, err=True)
 
 
 def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> TextProposal:
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.cli.importing.common import begin_import
     from web.core.composition import file_store
-    from web.core.text.imports.word_documents import refusal_words
+    from web.core.text.imports.word_documents import describe_unreadable_document
     from web.plans.projects.importing.store import apply_text, store_images
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.store import Parsed
+    from workflows.imports.store import ParsedFile
     from workflows.plans.content.document_reader.reader import read_text
     from workflows.plans.content.imports import chapters
     from workflows.plans.content.imports.applying import preview_text
@@ -297,20 +300,20 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
     try:
         text = read_text(content)
     except FileUnreadable as error:
-        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
-    with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
+        raise click.ClickException(" ".join(describe_unreadable_document(error, file.name))) from error
+    with open_installation() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
         if dry_run:
-            return preview_text(uow, plan, text, chapters.Choices())
-        stored = begin_import(uow, ImportKind.TEXT, str(writable(uow, plan).id), file, Parsed())
+            return preview_text(uow, plan, text, chapters.TextImportChoices())
+        stored = begin_import(uow, ImportKind.TEXT, str(writable(uow, plan).id), file, ParsedFile())
         if text.images:
             text = store_images(uow, file_store(read_settings()), plan, text)
-        proposal = apply_text(uow, stored, plan, text, chapters.Choices())
+        proposal = apply_text(uow, stored, plan, text, chapters.TextImportChoices())
         if proposal.changes:
             uow.session.add(stored)
         return proposal
 
 
-def _import(
+def _import_list(
     content: bytes,
     file: Path,
     plan: str,
@@ -319,16 +322,16 @@ def _import(
     confirm: tuple[str, ...],
     choices: Choices,
     dry_run: bool,
-) -> Proposal:
-    from web.cli.context import opened
+) -> ListImportProposal:
+    from web.cli.context import open_installation
     from web.cli.importing.common import begin_import, read_rows
     from web.plans.projects.importing.store import ListReader, apply_list, load_list
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import open_file
-    from workflows.plans.content.imports.applying import frame_for_list, preview
+    from workflows.plans.content.imports.applying import frame_for_list, preview_list_import
     from workflows.plans.content.storage.working_copy import writable
 
-    with opened() as engine:
+    with open_installation() as engine:
         with engine.reading() as read:
             frame = frame_for_list(read, plan)
             reader = ListReader(frame, kind)
@@ -336,10 +339,10 @@ def _import(
         parsed_list = load_list(parsed.content)
         with engine.reading() if dry_run else engine.unit_of_work() as uow:
             if "all" in confirm:
-                confirm = tuple(guess.key for guess, _lines in preview(uow, plan, parsed_list).guesses())
+                confirm = tuple(guess.key for guess, _lines in preview_list_import(uow, plan, parsed_list).guesses())
             parsed_list = replace(parsed_list, confirmed=confirm)
             if dry_run:
-                return preview(uow, plan, parsed_list)
+                return preview_list_import(uow, plan, parsed_list)
             stored = begin_import(uow, ImportKind.CONTENT, str(writable(uow, plan).id), file, parsed)
             proposal = apply_list(uow, stored, plan, parsed_list)
             if proposal.items or proposal.removed:

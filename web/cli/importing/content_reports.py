@@ -12,70 +12,90 @@ from flask_babel import ngettext
 
 from web.cli.importing.read import findings_as_json, show_findings
 from web.cli.importing.read_documents import note_as_json
-from web.cli.output import say, say_json, table
+from web.cli.output import print_as_json, print_line, print_table
 from web.core.text.finding_kinds import by_cause
-from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, place_words, year_words
-from web.core.text.plan_content import KINDS, STATES, cell_words, gap_words, guess_words, lacking_words
+from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location, year_words
+from web.core.text.plan_content import (
+    KINDS,
+    STATES,
+    describe_gap,
+    describe_guess,
+    describe_import_cell,
+    describe_missing_kinds,
+)
 from web.plans.projects.importing.preview import cell_text
-from web.plans.projects.importing.word_preview import CHAPTER_STATES, chapter_words, opening_words, told_of
+from web.plans.projects.importing.word_preview import (
+    CHAPTER_STATES,
+    describe_chapter_import,
+    describe_skipped_opening,
+    summarise_text_import,
+)
 from workflows.core.money import format_baht
-from workflows.plans.content.checks.findings import Finding, by_weight, findings_of
+from workflows.plans.content.checks.findings import ContentFinding, by_weight, findings_of
 from workflows.plans.content.imports.chapters import TextProposal
-from workflows.plans.content.imports.lines import Doubt, Guess, ListKind, State
-from workflows.plans.content.imports.preview import Proposal, ProposedLine
+from workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
+from workflows.plans.content.imports.preview import ListImportProposal, ProposedLine
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import EditionContent
-from workflows.plans.registration.queries import Registered
+from workflows.plans.registration.queries import RegisteredPlan
 from workflows.plans.states import DocumentState
 
 
-def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
+def print_list_import(proposal: ListImportProposal, *, done: bool, as_json: bool) -> None:
     """Print what an imported list changes in each row and cell, and what then needs fixing in the plan."""
     counts = Counter(line.state for line in proposal.lines)
-    counts[State.DOUBTFUL] = sum(cell.state is State.DOUBTFUL for line in proposal.lines for cell in line.cells)
+    counts[ImportOutcomeState.DOUBTFUL] = sum(
+        cell.state is ImportOutcomeState.DOUBTFUL for line in proposal.lines for cell in line.cells
+    )
     if as_json:
-        say_json(
+        print_as_json(
             {
                 "plan": proposal.after.frame.plan,
                 "done": done,
-                "counts": {str(state): counts[state] for state in State},
-                "lines": [_line(line, done=done) for line in proposal.lines],
-                "guesses": [_guess(guess, lines, proposal) for guess, lines in proposal.guesses()],
-                "not_in_plan": list(proposal.lacking),
+                "counts": {str(state): counts[state] for state in ImportOutcomeState},
+                "lines": [_row_as_json(line, done=done) for line in proposal.lines],
+                "guesses": [_guess_as_json(guess, lines, proposal) for guess, lines in proposal.guesses()],
+                "not_in_plan": list(proposal.missing_kinds),
                 "list_findings": findings_as_json(proposal.findings),
-                "findings": list(map(_finding, findings_of(proposal.after))),
+                "findings": list(map(_finding_as_json, findings_of(proposal.after))),
             }
         )
         return
     doubts: defaultdict[str, list[ProposedLine]] = defaultdict(list)
     for line in proposal.lines:
-        if line.state is not State.UNCHANGED:
-            say(f"{place_words(line.at)}: {STATES[line.state]}: {_name(line, proposal.after.frame.unit)}")
+        if line.state is not ImportOutcomeState.UNCHANGED:
+            print_line(
+                f"{describe_row_location(line.at)}: {STATES[line.state]}: {_row_name(line, proposal.after.frame.unit)}"
+            )
         for cell in line.cells:
             if cell.doubt is Doubt.GUESSED:
                 continue
             if cell.doubt is not None:
-                doubts[cell_words(cell, line.kind)].append(line)
-            elif line.state is State.CHANGED and cell.state is not State.UNCHANGED and cell.old != cell.new:
-                say(f"    {cell_words(cell, line.kind)}")
+                doubts[describe_import_cell(cell, line.kind)].append(line)
+            elif (
+                line.state is ImportOutcomeState.CHANGED
+                and cell.state is not ImportOutcomeState.UNCHANGED
+                and cell.old != cell.new
+            ):
+                print_line(f"    {describe_import_cell(cell, line.kind)}")
     for message, lines in doubts.items():
         other_rows = f" (+{len(lines) - 1})" if len(lines) > 1 else ""
-        say(f"{place_words(lines[0].at)}{other_rows}: {message}")
+        print_line(f"{describe_row_location(lines[0].at)}{other_rows}: {message}")
     _show_guesses(proposal)
-    if proposal.lacking:
-        say(lacking_words(proposal.lacking))
+    if proposal.missing_kinds:
+        print_line(describe_missing_kinds(proposal.missing_kinds))
     show_findings(len(proposal.lines), proposal.findings)
-    _show_gaps(proposal.after, findings_of(proposal.after))
+    _print_plan_findings(proposal.after, findings_of(proposal.after))
     summary = ", ".join(f"{label} {counts[state]}" for state, label in STATES.items() if counts[state])
     has_saved = done and (proposal.items or proposal.removed)
     note = "" if has_saved else _("Nothing has been changed.")
-    say(" · ".join(filter(None, (summary, note))))
+    print_line(" · ".join(filter(None, (summary, note))))
 
 
-def _name(line: ProposedLine, unit: str) -> str:
+def _row_name(line: ProposedLine, unit: str) -> str:
     """Return a row's name. An indicator for another area also shows the area, because names can repeat."""
     name = " ".join(line.name.split())
     place = next((cell.new for cell in line.cells if cell.field == "place"), None)
@@ -86,30 +106,38 @@ def _name(line: ProposedLine, unit: str) -> str:
     )
 
 
-def tell_text(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
+def print_text_import(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
     """Print which heading becomes which chapter, what happens to that chapter's text, and what is skipped."""
-    report = told_of(proposal)
+    report = summarise_text_import(proposal)
     if as_json:
         counts = Counter(chapter.state for chapter in proposal.chapters)
         metadata = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
         chapters = [
-            chapter | {"uid": None} if chapter["state"] is State.NEW and not done else chapter
+            chapter | {"uid": None} if chapter["state"] is ImportOutcomeState.NEW and not done else chapter
             for chapter in report["chapters"]
         ]
         notes = list(map(note_as_json, proposal.text.notes))
-        say_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
+        print_as_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
         return
     for chapter in report["chapters"]:
         target = f" → {chapter['number']} {chapter['name']}" if chapter["number"] else ""
-        say(" · ".join((f"{chapter['heading']}{target}: {CHAPTER_STATES[chapter['state']]}", *chapter_words(chapter))))
-    for notice in (*opening_words(report["opening"]), *report["notices"]):
-        say(notice)
+        print_line(
+            " · ".join(
+                (f"{chapter['heading']}{target}: {CHAPTER_STATES[chapter['state']]}", *describe_chapter_import(chapter))
+            )
+        )
+    for notice in (*describe_skipped_opening(report["opening"]), *report["notices"]):
+        print_line(notice)
     if not done or not proposal.changes:
-        say(_("Nothing has been changed."))
+        print_line(_("Nothing has been changed."))
 
 
-def tell_edition(
-    edition: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
+def print_edition(
+    edition: EditionContent,
+    findings: Sequence[ContentFinding],
+    *,
+    as_json: bool,
+    registered: RegisteredPlan | None = None,
 ) -> None:
     """Print a summary of an edition's content, and what needs fixing in it."""
     content = edition.content
@@ -117,30 +145,32 @@ def tell_edition(
     if as_json:
         metadata = {"plan": content.frame.plan, "edition": edition.edition, "sealed": edition.sealed, "sha256": sha256}
         if registered:
-            metadata |= {"registered": _registration(registered)}
-        say_json({**metadata, "content": json.loads(edition.file), "findings": list(map(_finding, findings))})
+            metadata |= {"registered": _registration_as_json(registered)}
+        print_as_json(
+            {**metadata, "content": json.loads(edition.file), "findings": list(map(_finding_as_json, findings))}
+        )
         return
     state = _("Handed in, so it can no longer change.") if edition.sealed else _("Working copy")
     state = registered.document.title if registered else state
-    say(" · ".join((content.frame.plan, _("Edition %(number)s", number=edition.edition), state)))
-    say(f"SHA-256 {sha256}")
+    print_line(" · ".join((content.frame.plan, _("Edition %(number)s", number=edition.edition), state)))
+    print_line(f"SHA-256 {sha256}")
     counts = Counter(content_object.body.kind for content_object in content.items.values())
-    say(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
+    print_line(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
     if money := content.money():
         headings = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
-        table("", headings, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=headings)
+        print_table("", headings, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=headings)
         if unclear_count := unread_amounts(content):
-            say(
+            print_line(
                 ngettext(
                     "excluding %(num)d amount with an unclear number, unit or year",
                     "excluding %(num)d amounts with an unclear number, unit or year",
                     unclear_count,
                 )
             )
-    _show_gaps(content, findings)
+    _print_plan_findings(content, findings)
 
 
-def _registration(registered: Registered) -> Mapping[str, object]:
+def _registration_as_json(registered: RegisteredPlan) -> Mapping[str, object]:
     return {
         "letter": registered.registration.letter,
         "approved_on": registered.registration.approved_on.isoformat(),
@@ -151,47 +181,49 @@ def _registration(registered: Registered) -> Mapping[str, object]:
     }
 
 
-def _show_guesses(proposal: Proposal) -> None:
+def _show_guesses(proposal: ListImportProposal) -> None:
     unconfirmed = [(guess, lines) for guess, lines in proposal.guesses() if guess.key not in proposal.confirmed]
     if not unconfirmed:
         return
-    say(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(unconfirmed)))
+    print_line(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(unconfirmed)))
     for guess, lines in unconfirmed:
-        title, typed, proposed = guess_words(guess, lines[0].kind)
+        title, typed, proposed = describe_guess(guess, lines[0].kind)
         count = ngettext("in %(num)d row", "in %(num)d rows", len(lines))
-        say(f"    {guess.key}  {title}: “{typed}” → “{proposed}” · {count}")
-    say(_("To confirm, import the file again with --confirm CODE for each that is right, or with --confirm all."))
+        print_line(f"    {guess.key}  {title}: “{typed}” → “{proposed}” · {count}")
+    print_line(
+        _("To confirm, import the file again with --confirm CODE for each that is right, or with --confirm all.")
+    )
 
 
-def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> Mapping[str, object]:
-    _title, typed, proposed = guess_words(guess, lines[0].kind)
+def _guess_as_json(guess: Guess, lines: Sequence[ProposedLine], proposal: ListImportProposal) -> Mapping[str, object]:
+    _title, typed, proposed = describe_guess(guess, lines[0].kind)
     fields = {"code": guess.key, "field": guess.field, "typed": typed, "proposed": proposed, "lines": len(lines)}
     return {**fields, "confirmed": guess.key in proposal.confirmed}
 
 
-def _show_gaps(content: Content, findings: Sequence[Finding]) -> None:
+def _print_plan_findings(content: Content, findings: Sequence[ContentFinding]) -> None:
     if findings:
-        say(_("To fix in the plan:"))
+        print_line(_("To fix in the plan:"))
     reported = sorted((finding for finding in findings if finding.is_reported), key=by_weight)
     for group in by_cause(reported, lambda finding: finding):
         if group.are_many:
-            say(f"    {group.words} ({len(group.lines)}) {group.remedy}")
+            print_line(f"    {group.words} ({len(group.lines)}) {group.remedy}")
             continue
         for finding in group.lines:
             body = content.items[finding.uid].body
-            say(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {gap_words(finding)}")
+            print_line(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {describe_gap(finding)}")
 
 
-def _line(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
+def _row_as_json(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
     cells = {
         cell.field: {"state": cell.state, "old": plain(cell.old), "new": plain(cell.new)}
-        | ({"doubt": cell.doubt, "what": cell_words(cell, line.kind)} if cell.doubt else {})
+        | ({"doubt": cell.doubt, "what": describe_import_cell(cell, line.kind)} if cell.doubt else {})
         for cell in line.cells
     }
-    uid = line.uid if done or line.state is not State.NEW else None
+    uid = line.uid if done or line.state is not ImportOutcomeState.NEW else None
     location = {"sheet": line.at.sheet, "row": line.at.row}
     return {"at": location, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
 
 
-def _finding(finding: Finding) -> Mapping[str, object]:
-    return {**plain(finding), "what": gap_words(finding)}
+def _finding_as_json(finding: ContentFinding) -> Mapping[str, object]:
+    return {**plain(finding), "what": describe_gap(finding)}

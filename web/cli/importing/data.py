@@ -9,37 +9,37 @@ from typing import TYPE_CHECKING
 import click
 
 from web.cli.importing.choice_options import choice_options_without
-from web.cli.language import language_option, speaking
+from web.cli.language import language_option, use_language
 from web.cli.output import progress
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
-    from web.cli.importing.data_reports import Report
+    from web.cli.importing.data_reports import FileReport
     from workflows.data.imports.reading import DataReader
     from workflows.imports.readers.interpretation.choices import Choices
 
-_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
-def _area(_context: click.Context, _option: click.Parameter, text: str | None) -> str:
-    from workflows.data.imports.reader.locations import locate, of_code
+def _parse_area(_context: click.Context, _option: click.Parameter, text: str | None) -> str:
+    from workflows.data.imports.reader.locations import locate, locate_code
     from workflows.imports.readers.values.areas import PROVINCE
 
     if text is None:
         return ""
     location = locate(text, (PROVINCE,), ())
-    if code := of_code(text.strip().upper()).area:
+    if code := locate_code(text.strip().upper()).area:
         return code
     if location.is_certain and location.area:
         return location.area
     raise click.BadParameter(f"Expected a code such as TH, TH-52 or 5201, but got '{text}'. [data_area_unknown]")
 
 
-def _catalogue(context: click.Context, option: click.Parameter, text: str | None) -> str:
+def _parse_catalogue(context: click.Context, option: click.Parameter, text: str | None) -> str:
     from workflows.data.permissions import is_catalogue
 
     with suppress(click.BadParameter):
-        code = _area(context, option, text)
+        code = _parse_area(context, option, text)
         if not code or is_catalogue(code):
             return code
     raise click.BadParameter(f"Expected a province or cluster such as TH-52, but got '{text}'. [data_area_unknown]")
@@ -55,14 +55,14 @@ def command() -> None:
     "files", metavar="FILE...", nargs=-1, required=True, type=click.Path(exists=True, dir_okay=False, path_type=Path)
 )
 @click.option(
-    "--province", required=True, metavar="CODE", callback=_catalogue, help="The importing province or cluster."
+    "--province", required=True, metavar="CODE", callback=_parse_catalogue, help="The importing province or cluster."
 )
 @click.option("--source", default="", help="The publisher. Default: the file's source column or note, or its name.")
 @click.option("--measure", default="", metavar="NAME", help="The name of the measure in a table that has only one.")
 @click.option("--unit", default="", help="The unit of the values that state none.")
 @click.option("--accept-jumps", is_flag=True, help="Confirm values that differ more than tenfold from stored ones.")
 @click.option("--dry-run", is_flag=True, help="Print the changes, without saving anything.")
-@_json
+@_json_option
 @language_option
 @choice_options_without("record_start", "money_unit")
 def import_(
@@ -81,16 +81,16 @@ def import_(
     Importing a table again changes nothing, and a revised figure becomes a new version. Each file is a separate
     import. The exit status is 1 if a file was not imported or has unreadable cells.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.cli.importing.data_reports import print_json, print_report
     from workflows.core.thai import tidy
     from workflows.data.imports.reading import DataOptions, DataReader
 
     reader = DataReader(province, DataOptions.of({name: tidy(text) for name, text in texts.items()}))
     reports = []
-    with speaking(language), opened() as engine:
+    with use_language(language), open_installation() as engine:
         for file in files:
-            report = _import(engine, file, reader, choices, confirmed=accept_jumps, dry_run=dry_run)
+            report = _import_file(engine, file, reader, choices, confirmed=accept_jumps, dry_run=dry_run)
             reports.append(report)
             if not as_json:
                 print_report(report)
@@ -103,14 +103,14 @@ def import_(
     click.get_current_context().exit(int(any(report.has_failed for report in reports)))
 
 
-def _import(
+def _import_file(
     engine: ProcessEngine, file: Path, reader: DataReader, choices: Choices, *, confirmed: bool, dry_run: bool
-) -> Report:
+) -> FileReport:
     """Import one file. A dry run, an open question or an unconfirmed jump only compares it with stored values."""
     from flask_babel import gettext as _
 
     from web.cli.importing.common import begin_import, read_rows
-    from web.cli.importing.data_reports import Report, refusal
+    from web.cli.importing.data_reports import FileReport, failure_report
     from workflows.core.errors import DomainError
     from workflows.data.errors import UnconfirmedJump
     from workflows.data.imports.applying import apply_import, compare
@@ -118,7 +118,7 @@ def _import(
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import load_file, open_file
 
-    report = Report(file.name)
+    report = FileReport(file.name)
     try:
         with engine.reading() as read:
             parsed = read_rows(read.session, reader, open_file(load_file(file)), choices, dry_run=True)
@@ -131,29 +131,31 @@ def _import(
                     if applied.has_changes:
                         uow.session.add(stored)
                         uow.session.flush()
-                    return Report(file.name, applied, is_done=True, import_id=stored.id)
+                    return FileReport(file.name, applied, is_done=True, import_id=stored.id)
         except (QuestionsOpen, UnconfirmedJump) as error:
-            report = refusal(file.name, error)
+            report = failure_report(file.name, error)
         with engine.reading() as read:
             comparison = compare(read.session, reader.catalogue, file.name, parsed.content, now=read.now)
     except DomainError as error:
-        return refusal(file.name, error)
+        return failure_report(file.name, error)
     return report._replace(comparison=comparison)
 
 
 @command.command()
-@click.option("--area", metavar="CODE", callback=_area, help="An area such as TH, TH-52 or 5201. Default: all areas.")
+@click.option(
+    "--area", metavar="CODE", callback=_parse_area, help="An area such as TH, TH-52 or 5201. Default: all areas."
+)
 @click.option("--with-districts", is_flag=True, help="Include the districts, tambons and places within the area.")
 @click.option(
-    "--province", metavar="CODE", callback=_catalogue, help="Read only this province's or cluster's catalogue."
+    "--province", metavar="CODE", callback=_parse_catalogue, help="Read only this province's or cluster's catalogue."
 )
-@_json
+@_json_option
 def export(*, area: str, with_districts: bool, province: str, as_json: bool) -> None:
     """Print the current values as CSV, which can be imported again."""
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.cli.importing.data_reports import print_export
     from workflows.data.imports.exporting import exported_rows
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         rows = exported_rows(read.session, area=area, catalogue=province, with_parts=with_districts)
         print_export(area, rows, as_json=as_json)

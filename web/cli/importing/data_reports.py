@@ -14,28 +14,28 @@ from flask_babel import gettext as _
 
 from web import load_error_messages
 from web.cli.importing.read import findings_as_json
-from web.cli.output import say
-from web.core.error_pages.field_errors import own_words
+from web.cli.output import print_line
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
-from web.core.text.imports.spreadsheets import period_words, refusal_words
+from web.core.text.imports.spreadsheets import buddhist_period_label, describe_unreadable_spreadsheet
 from web.data.labels import area_label
 from workflows.core.errors import DomainError
 from workflows.core.spreadsheets import csv_lines
 from workflows.data.errors import UnconfirmedJump
-from workflows.data.imports.applying import Comparison
+from workflows.data.imports.applying import ImportComparison
 from workflows.data.imports.exporting import ExportedRow
 from workflows.data.models import number_text
-from workflows.data.observations import Change
+from workflows.data.observations import ObservationChange
 from workflows.data.periods import is_fiscal, kind_of
 from workflows.imports.errors import QuestionsOpen
 from workflows.imports.readers.errors import FileUnreadable
 
 
-class Report(NamedTuple):
+class FileReport(NamedTuple):
     """The result of importing one file."""
 
     file: str
-    comparison: Comparison | None = None
+    comparison: ImportComparison | None = None
     is_done: bool = False
     import_id: int | None = None
     code: str | None = None
@@ -47,21 +47,21 @@ class Report(NamedTuple):
         return bool(self.error or (self.comparison and self.comparison.counts["rejected"]))
 
 
-def refusal(file: str, error: DomainError) -> Report:
+def failure_report(file: str, error: DomainError) -> FileReport:
     """Return a report that says why a file was not imported and what to do."""
     if isinstance(error, FileUnreadable):
-        message = " ".join(refusal_words(error, file))
+        message = " ".join(describe_unreadable_spreadsheet(error, file))
     elif isinstance(error, UnconfirmedJump):
         message = _("Nothing was imported. Check the unit of the tenfold changes, then repeat with --accept-jumps.")
     elif isinstance(error, QuestionsOpen):
         message = _("Nothing was imported. Answer the question about the file first.")
     else:
         load_error_messages()
-        message = own_words(error) or error.message
-    return Report(file, code=error.code, error=message)
+        message = specific_error_message(error) or error.message
+    return FileReport(file, code=error.code, error=message)
 
 
-def print_report(report: Report, *, err: bool = False) -> None:
+def print_report(report: FileReport, *, err: bool = False) -> None:
     """Print the counts, every change to a stored value, and the notices."""
     if (comparison := report.comparison) is None or report.code == QuestionsOpen.code:
         return
@@ -71,7 +71,7 @@ def print_report(report: Report, *, err: bool = False) -> None:
     click.echo("\n  ".join([f"{report.file}: {counts}", *lines]), err=err)
 
 
-def print_json(catalogue: str, reports: Sequence[Report]) -> None:
+def print_json(catalogue: str, reports: Sequence[FileReport]) -> None:
     """Print one object for a file, or a list of them for several files."""
     for index, report in enumerate(reports):
         if index:
@@ -106,17 +106,17 @@ def print_export(area: str, rows: Iterable[ExportedRow], *, as_json: bool) -> No
 
 def _print_rows(metadata: Mapping[str, object], rows: Iterable[Mapping[str, object]]) -> None:
     """Print an object with `rows`, one on each line, without holding them in memory."""
-    encode = json.JSONEncoder(ensure_ascii=False, default=_number).encode
+    encode = json.JSONEncoder(ensure_ascii=False, default=_to_json_number).encode
     sys.stdout.write(json.dumps(metadata, ensure_ascii=False, indent=2).removesuffix("\n}") + ',\n  "rows": [')
     sys.stdout.writelines(f"{',' if index else ''}\n    {encode(row)}" for index, row in enumerate(rows))
-    say("\n  ]\n}")
+    print_line("\n  ]\n}")
 
 
-def _number(number: Decimal) -> int | float:
+def _to_json_number(number: Decimal) -> int | float:
     return int(number) if number == int(number) else float(number)
 
 
-def _change_row(change: Change, file: str) -> dict[str, object]:
+def _change_row(change: ObservationChange, file: str) -> dict[str, object]:
     observation = change.observation
     kind = kind_of(observation.period, fiscal=observation.fiscal)
     return {
@@ -140,13 +140,13 @@ def _change_row(change: Change, file: str) -> dict[str, object]:
     }
 
 
-def _change_line(change: Change) -> str:
+def _change_line(change: ObservationChange) -> str:
     observation = change.observation
     before, after = ("–" if number is None else number_text(number) for number in (change.before, observation.number))
     parts = [
         observation.label,
         area_label(observation.area, observation.place),
-        period_words(observation.period),
+        buddhist_period_label(observation.period),
         f"{before} → {after}",
     ]
     parts.append(str(COUNT_LABELS[change.outcome]))

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 import click
 
 from web import load_error_messages
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json, table
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("imports")
@@ -26,34 +26,34 @@ def command() -> None:
 
 @command.command("list")
 @click.option("--limit", type=click.IntRange(1, 10_000), default=50, show_default=True, help="How many to list.")
-@_json
+@_json_option
 @language_option
 def list_(*, limit: int, as_json: bool, language: str | None) -> None:
     """List imports and their IDs, newest first."""
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.core.text.formatting import date_time
     from workflows.administration.import_history import applied_imports
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         imports = applied_imports(read.session, limit=limit)
     if as_json:
-        say_json([entry._asdict() | {"at": entry.at.isoformat()} for entry in imports])
+        print_as_json([entry._asdict() | {"at": entry.at.isoformat()} for entry in imports])
         return
-    with speaking(language):
+    with use_language(language):
         states = {"applied": _("imported"), "undone": _("import undone")}
         rows = [
             (entry.id, entry.kind, entry.target, entry.name, date_time(entry.at), states[entry.state])
             for entry in imports
         ]
-        table("", ["ID", _("Kind"), _("Imported into"), _("File"), _("Time"), _("State")], rows)
+        print_table("", ["ID", _("Kind"), _("Imported into"), _("File"), _("Time"), _("State")], rows)
 
 
 @command.command()
 @click.argument("import_id", metavar="ID", type=click.IntRange(1, 2**63 - 1))
 @click.option("--dry-run", is_flag=True, help="Check whether it can be undone, without saving anything.")
-@_json
+@_json_option
 @language_option
 def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) -> None:
     """Undo all of an import.
@@ -63,12 +63,12 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
-    from web.core.error_pages.field_errors import own_words
+    from web.cli.context import open_installation
+    from web.core.error_pages.field_errors import specific_error_message
     from workflows.core.errors import DomainError
     from workflows.imports.undo import ImportInUse
 
-    with speaking(language), opened() as engine:
+    with use_language(language), open_installation() as engine:
         try:
             count = _undo(engine, import_id, dry_run=dry_run)
         except DomainError as error:
@@ -78,14 +78,14 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
                     if isinstance(error, ImportInUse)
                     else []
                 )
-                say_json({"id": import_id, "done": False, "code": error.code, "dependencies": dependencies})
+                print_as_json({"id": import_id, "done": False, "code": error.code, "dependencies": dependencies})
             load_error_messages()
-            raise click.ClickException(own_words(error) or error.message) from error
+            raise click.ClickException(specific_error_message(error) or error.message) from error
         if as_json:
-            say_json({"id": import_id, "done": not dry_run, "changes": count})
+            print_as_json({"id": import_id, "done": not dry_run, "changes": count})
         else:
-            say(_("Changes to undo: %(count)s", count=f"{count:,}"))
-            say(_("Nothing has been changed.") if dry_run else _("The import has been undone."))
+            print_line(_("Changes to undo: %(count)s", count=f"{count:,}"))
+            print_line(_("Nothing has been changed.") if dry_run else _("The import has been undone."))
 
 
 def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:

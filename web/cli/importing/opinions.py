@@ -10,30 +10,30 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from web.cli.importing.choice_options import choice_options
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json, stages, table
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line, print_table, stages
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sqlalchemy.orm import Session
 
-    from web.participation.opinions.import_review import Review
+    from web.participation.opinions.import_review import OpinionImportReview
     from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.participation.opinions.intake.exporting import Exported
+    from workflows.participation.opinions.intake.exporting import ExportedOpinion
     from workflows.participation.opinions.rounds import Round
 
-_FORMS: Final = ("csv", "xlsx", "json")
-_WAYS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
-_NAMED: Final = 20
-_round = click.option(
+_EXPORT_FORMATS: Final = ("csv", "xlsx", "json")
+_SUBMISSION_METHODS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
+_MAX_SUGGESTED_ROUNDS: Final = 20
+_round_option = click.option(
     "--round",
     "key",
     required=True,
     metavar="KEY",
     help="The round, as CYCLE/UNIT/NUMBER. Omit /NUMBER for the plan's newest round.",
 )
-_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 @click.group("opinions")
@@ -46,17 +46,17 @@ def command() -> None:
 
 
 @command.command()
-@_json
+@_json_option
 @language_option
 def rounds(*, as_json: bool, language: str | None) -> None:
     """List consultation rounds and keys, newest first."""
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from workflows.participation.opinions.listing import progress
     from workflows.participation.opinions.rounds import all_rounds
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         consultation_rounds = all_rounds(read.session)
         counts = progress(read.session, [round_.id for round_ in consultation_rounds], [])
         rows = [
@@ -64,26 +64,28 @@ def rounds(*, as_json: bool, language: str | None) -> None:
             for round_ in consultation_rounds
         ]
     if as_json:
-        say_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
+        print_as_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
         return
-    with speaking(language):
+    with use_language(language):
         headings = ["KEY", _("Plan"), _("Open for opinions"), _("Opinions"), _("Opinions answered")]
-        table("", headings, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=headings[3:])
+        print_table(
+            "", headings, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=headings[3:]
+        )
 
 
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@_round
+@_round_option
 @click.option(
     "--way",
-    type=click.Choice(_WAYS),
+    type=click.Choice(_SUBMISSION_METHODS),
     default="paper",
     show_default=True,
     help="How the opinions were received, for rows that do not say.",
 )
 @click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
 @choice_options
-@_json
+@_json_option
 @language_option
 def import_(
     *, file: Path, key: str, way: str, choices: Choices, dry_run: bool, as_json: bool, language: str | None
@@ -96,29 +98,31 @@ def import_(
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
-    from web.cli.importing.common import begin_import, read_rows, refusing
+    from web.cli.context import open_installation
+    from web.cli.importing.common import begin_import, read_rows, report_unreadable
     from web.cli.importing.read import findings_as_json
-    from web.participation.opinions.import_review import Review
+    from web.participation.opinions.import_review import OpinionImportReview
     from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import load_file, open_file
     from workflows.participation.opinions.intake.importing import preview
 
-    with speaking(language):
-        with opened() as engine, stages() as report_progress, refusing(file):
+    with use_language(language):
+        with open_installation() as engine, stages() as report_progress, report_unreadable(file):
             report_progress(_("Reading …"), 0, 0)
             with engine.reading() as read:
                 cells = open_file(load_file(file))
-                office = _found(read.session, key).document.unit
+                office = _require_round(read.session, key).document.unit
                 parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
             opinion_list = load_opinions(parsed.content)
             report_progress(_("Reading …"), 1, 1)
             with engine.reading() if dry_run else engine.unit_of_work() as uow:
-                round_ = _found(uow.session, key)
+                round_ = _require_round(uow.session, key)
                 key = round_.key
                 if dry_run:
-                    review = Review(preview(uow.session, round_, opinion_list.opinions), opinion_list.findings)
+                    review = OpinionImportReview(
+                        preview(uow.session, round_, opinion_list.opinions), opinion_list.findings
+                    )
                 else:
                     stored = begin_import(uow, ImportKind.OPINIONS, str(round_.id), file, parsed)
                     review = apply_opinions(
@@ -127,26 +131,30 @@ def import_(
                     if review.counts["new"]:
                         uow.session.add(stored)
         if as_json:
-            rows = [{"at": asdict(row.line.at), "state": row.fate, "about": row.about} for row in review.lines]
+            rows = [
+                {"at": asdict(row.line.at), "state": row.import_outcome, "about": row.about} for row in review.lines
+            ]
             findings = findings_as_json(opinion_list.findings)
-            say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": rows, "findings": findings})
+            print_as_json(
+                {"round": key, "done": not dry_run, "counts": review.counts, "lines": rows, "findings": findings}
+            )
         else:
-            _tell(review)
+            _print_review(review)
             outcome = _("Nothing has been changed.") if dry_run else _("The list has been imported into the register.")
-            say(f"{key}: {outcome}")
+            print_line(f"{key}: {outcome}")
     click.get_current_context().exit(1 if review.counts["left"] else 0)
 
 
 @command.command()
 @click.argument("file", required=False, type=click.Path(dir_okay=False, allow_dash=True, path_type=Path))
-@_round
+@_round_option
 @click.option(
     "--format",
     "form",
-    type=click.Choice(_FORMS),
+    type=click.Choice(_EXPORT_FORMATS),
     help="The output format. Default: the extension of FILE, or csv without FILE.",
 )
-@_json
+@_json_option
 @click.option(
     "--language",
     type=click.Choice(["th", "en"]),
@@ -162,26 +170,26 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import opened
-    from workflows.participation.opinions.intake.exporting import exported
+    from web.cli.context import open_installation
+    from workflows.participation.opinions.intake.exporting import export_opinions
 
     if as_json:
         form = "json"
     elif not form:
         extension = file.suffix[1:].lower() if file else ""
         form = extension or "csv"
-    if form not in _FORMS:
+    if form not in _EXPORT_FORMATS:
         raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
-    with speaking(language), opened() as engine, engine.reading() as read, stages() as report_progress:
-        round_ = _found(read.session, key)
+    with use_language(language), open_installation() as engine, engine.reading() as read, stages() as report_progress:
+        round_ = _require_round(read.session, key)
         report_progress(_("Reading …"), 0, 0)
-        content = _written(round_.key, list(exported(read.session, round_)), form)
+        content = _serialise_opinions(round_.key, list(export_opinions(read.session, round_)), form)
         report_progress(_("Reading …"), 1, 1)
     with click.open_file(str(file or "-"), "wb") as out:
         out.write(content)
 
 
-def _written(key: str, opinions: Sequence[Exported], export_format: str) -> bytes:
+def _serialise_opinions(key: str, opinions: Sequence[ExportedOpinion], export_format: str) -> bytes:
     from web.participation.opinions.exports import as_sheet
     from workflows.core.spreadsheets import as_csv, as_workbook
 
@@ -192,7 +200,7 @@ def _written(key: str, opinions: Sequence[Exported], export_format: str) -> byte
     return json.dumps({"round": key, "rows": rows}, ensure_ascii=False, indent=2).encode() + b"\n"
 
 
-def _found(session: Session, key: str) -> Round:
+def _require_round(session: Session, key: str) -> Round:
     """Return the round with this key, or fail with a list of keys that begins with the same unit's rounds."""
     from contextlib import suppress
 
@@ -202,7 +210,9 @@ def _found(session: Session, key: str) -> Round:
     with suppress(PlanNotFound):
         if key.isprintable():
             return get_round(session, key.strip().rstrip("/"))
-    suggestions = sorted(all_rounds(session), key=lambda round_: round_.document.unit not in key.upper())[:_NAMED]
+    suggestions = sorted(all_rounds(session), key=lambda round_: round_.document.unit not in key.upper())[
+        :_MAX_SUGGESTED_ROUNDS
+    ]
     hint = (
         f"`saanphaen opinions rounds` lists them: {', '.join(round_.key for round_ in suggestions)}"
         if suggestions
@@ -211,14 +221,14 @@ def _found(session: Session, key: str) -> Round:
     raise click.ClickException(f"Expected the key of a round of consultation, but got {key!r}. {hint}.")
 
 
-def _tell(review: Review) -> None:
-    from web.core.text.imports.spreadsheets import place_words
+def _print_review(review: OpinionImportReview) -> None:
+    from web.core.text.imports.spreadsheets import describe_row_location
     from web.participation.opinions.import_review import COUNTS
 
     for notice in review.notices():
-        say(notice)
+        print_line(notice)
     for row in review.lines:
         if remarks := review.remarks(row):
-            say(f"{place_words(row.line.at)}: {' '.join(remarks)}")
+            print_line(f"{describe_row_location(row.line.at)}: {' '.join(remarks)}")
     for kind, count in review.counts.items():
-        say(f"{COUNTS[kind]}: {count}")
+        print_line(f"{COUNTS[kind]}: {count}")

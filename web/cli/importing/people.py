@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import click
 
 from web.cli.importing.choice_options import choice_options
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
     from web.cli.importing.people_choices import Flags
     from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.imports.store import Parsed
-    from workflows.organization.staff_import.applying import Taken
-    from workflows.organization.staff_import.preview import Choice, Proposal
+    from workflows.imports.store import ParsedFile
+    from workflows.organization.staff_import.applying import StaffImportResult
+    from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
     from workflows.organization.staff_import.reader import StaffList
 
 
@@ -73,48 +73,50 @@ def import_(
     from web.cli.importing.people_choices import Flags, at_terminal
 
     flags = Flags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
-    with speaking(language):
-        proposal, applied, province_code = _import(file, province, flags, choices, dry_run=dry_run)
+    with use_language(language):
+        proposal, applied, province_code = _import_staff(file, province, flags, choices, dry_run=dry_run)
         if returned is not None and proposal.whys:
-            _write_returned(returned, proposal)
+            _write_rejected_rows(returned, proposal)
         if as_json:
-            say_json(_as_json(proposal, province_code, done=applied is not None))
+            print_as_json(_as_json(proposal, province_code, done=applied is not None))
         else:
-            _tell(proposal, applied)
+            _print_proposal(proposal, applied)
     ctx.exit(1 if proposal.whys else 0)
 
 
-def _import(
+def _import_staff(
     file: Path, province: str | None, flags: Flags, choices: Choices, *, dry_run: bool
-) -> tuple[Proposal, Taken | None, str]:
+) -> tuple[StaffImportProposal, StaffImportResult | None, str]:
     """Import a staff list. Return the proposal, the applied changes (None in a dry run) and the province."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.cli.importing.common import begin_import
     from web.core.text.imports.causes import file_notices
     from web.organization.accounts.account_log import operator_name
-    from web.organization.accounts.address_changes import StoredAccounts, readdress
+    from web.organization.accounts.address_changes import StoredAccounts, resend_links_to_new_addresses
     from web.organization.accounts.invites.link_emails import has_mail
-    from web.organization.accounts.owner_notifications import note_addresses, owners_among, tell_owners
-    from web.organization.staffing.staff_import.store import close, earlier_choice, load_staff
+    from web.organization.accounts.owner_notifications import log_and_notify_owners, owners_among, report_email_changes
+    from web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
     from workflows.imports.models import ImportKind
-    from workflows.notifications.kinds import WayIn
-    from workflows.organization.positions.term_history import keep_operator
-    from workflows.organization.staff_import.applying import compare, take
+    from workflows.notifications.kinds import AccountChangeKind
+    from workflows.organization.positions.term_history import record_import_operator
+    from workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
     from workflows.organization.staffing.accounts import connect_accounts
     from workflows.organization.staffing.undo_record import recording_staff
     from workflows.organization.structure.office_listener import announce_offices
 
-    with opened() as engine:
+    with open_installation() as engine:
         with engine.reading() as reading:
-            parsed = _read(reading.session, file, province, choices, dry_run=dry_run)
+            parsed = _read_staff_file(reading.session, file, province, choices, dry_run=dry_run)
         staff_list = load_staff(parsed.content)
         for notice in file_notices(staff_list.findings):
             click.echo(notice, err=True)
         province_code = province or _province_of(staff_list)
 
-        def preview(choice: Choice) -> Proposal:
+        def preview(choice: StaffImportChoices) -> StaffImportProposal:
             with engine.reading() as reading:
-                return compare(reading.session, staff_list, province_code, choice, may=bool, now=reading.now)
+                return preview_staff_import(
+                    reading.session, staff_list, province_code, choice, may=bool, now=reading.now
+                )
 
         with engine.reading() as reading:
             earlier = earlier_choice(reading.session, province_code, staff_list.lines)
@@ -127,7 +129,7 @@ def _import(
         with engine.unit_of_work() as uow:
             stored = begin_import(uow, ImportKind.STAFF, province_code, file, parsed)
             with recording_staff(uow, stored):
-                applied = take(
+                applied = import_staff_list(
                     uow.session,
                     staff_list,
                     province_code,
@@ -139,26 +141,30 @@ def _import(
                 )
             announce_offices(uow, province_code)
             if applied.new or applied.changed or applied.ended:
-                close(stored, choice, applied, now=uow.now)
+                finish_import(stored, choice, applied, now=uow.now)
                 uow.session.add(stored)
-                keep_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
-            tell_owners(uow, owners_among(uow.session, applied.renamed), WayIn.NAME, by=uow.actor.id)
+                record_import_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
+            log_and_notify_owners(
+                uow, owners_among(uow.session, applied.renamed), AccountChangeKind.NAME, by=uow.actor.id
+            )
             if applied.readdressed:
                 settings = read_settings(signs=has_mail(read_settings()))
-                readdress(uow.session, applied.readdressed, now=uow.now, settings=settings)
-                note_addresses(uow, applied.readdressed, by=uow.actor.id)
+                resend_links_to_new_addresses(uow.session, applied.readdressed, now=uow.now, settings=settings)
+                report_email_changes(uow, applied.readdressed, by=uow.actor.id)
     return applied.proposal, applied, province_code
 
 
-def _read(session: Session, file: Path, province: str | None, choices: Choices, *, dry_run: bool) -> Parsed:
-    from web.cli.importing.common import read_rows, refusing
+def _read_staff_file(
+    session: Session, file: Path, province: str | None, choices: Choices, *, dry_run: bool
+) -> ParsedFile:
+    from web.cli.importing.common import read_rows, report_unreadable
     from web.organization.staffing.staff_import.store import StaffReader
     from workflows.imports.readers.formats.format_detection import load_file, open_file
     from workflows.organization.geography import provinces
 
     if province is not None and province not in provinces():
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
-    with refusing(file):
+    with report_unreadable(file):
         reader = StaffReader(province or "", file.name)
         cells = open_file(load_file(file))
         return read_rows(session, reader, cells, choices, office=province or "", dry_run=dry_run)
@@ -173,37 +179,50 @@ def _province_of(staff_list: StaffList) -> str:
     return province_code
 
 
-def _write_returned(file: Path, proposal: Proposal) -> None:
+def _write_rejected_rows(file: Path, proposal: StaffImportProposal) -> None:
     from web.core.text.template_texts import language
-    from web.organization.staffing.staff_import.labels import why_words
+    from web.organization.staffing.staff_import.labels import describe_rejected_line
     from workflows.organization.staff_import.rejected_rows import as_workbook
 
-    reasons = {number: why_words(number, proposal) for number in proposal.whys}
+    reasons = {number: describe_rejected_line(number, proposal) for number in proposal.whys}
     file.write_bytes(as_workbook(proposal.lines, reasons, language=language()))
 
 
-def _tell(found: Proposal, taken: Taken | None) -> None:
+def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | None) -> None:
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import place_words
-    from web.organization.staffing.staff_import.labels import STATES, position_words, question_words, why_words
+    from web.core.text.imports.spreadsheets import describe_row_location
+    from web.organization.staffing.staff_import.labels import (
+        STATES,
+        describe_question,
+        describe_rejected_line,
+        proposed_position_title,
+    )
     from workflows.organization.staff_import.people_matching import written_name
 
-    roles = {number: position_words(term.position, found) for term in found.terms for number in term.lines}
-    for number, line in enumerate(found.lines):
-        detail = why_words(number, found) if number in found.whys else roles.get(number, line.position or "–")
-        say(f"{place_words(line.at)}: {STATES[found.states[number]]}: {written_name(line)}: {detail}")
-    for office in found.offices:
-        say(f"+ {office.name}")
-    for term in found.appointed:
-        say(f"+ {position_words(term.position, found)}: {term.who.name}")
-    for question in found.vacancies:
-        say(f"? {question_words(question, found)} (--{question.asked} NAME)")
-    counts = ", ".join(f"{label} {found.counts[state]}" for state, label in STATES.items() if found.counts[state])
-    say(counts if taken else " · ".join((counts, _("Nothing has been changed."))))
+    roles = {
+        number: proposed_position_title(term.position, proposal) for term in proposal.terms for number in term.lines
+    }
+    for number, line in enumerate(proposal.lines):
+        detail = (
+            describe_rejected_line(number, proposal)
+            if number in proposal.whys
+            else roles.get(number, line.position or "–")
+        )
+        print_line(
+            f"{describe_row_location(line.at)}: {STATES[proposal.states[number]]}: {written_name(line)}: {detail}"
+        )
+    for office in proposal.offices:
+        print_line(f"+ {office.name}")
+    for term in proposal.appointed:
+        print_line(f"+ {proposed_position_title(term.position, proposal)}: {term.who.name}")
+    for question in proposal.vacancies:
+        print_line(f"? {describe_question(question, proposal)} (--{question.asked} NAME)")
+    counts = ", ".join(f"{label} {proposal.counts[state]}" for state, label in STATES.items() if proposal.counts[state])
+    print_line(counts if applied else " · ".join((counts, _("Nothing has been changed."))))
 
 
-def _as_json(proposal: Proposal, province: str, *, done: bool) -> Mapping[str, object]:
+def _as_json(proposal: StaffImportProposal, province: str, *, done: bool) -> Mapping[str, object]:
     from workflows.organization.roles import split_group
 
     positions = {number: split_group(term.position) for term in proposal.terms for number in term.lines}
@@ -217,7 +236,7 @@ def _as_json(proposal: Proposal, province: str, *, done: bool) -> Mapping[str, o
                 "state": str(proposal.states[number]),
                 "role": positions[number][0] if number in positions else None,
                 "office": proposal.names[positions[number][1]] if number in positions else None,
-                "reason": _reason(proposal, number),
+                "reason": _rejection_as_json(proposal, number),
             }
             for number, line in enumerate(proposal.lines)
         ],
@@ -231,7 +250,7 @@ def _as_json(proposal: Proposal, province: str, *, done: bool) -> Mapping[str, o
     }
 
 
-def _reason(proposal: Proposal, number: int) -> Mapping[str, object] | None:
+def _rejection_as_json(proposal: StaffImportProposal, number: int) -> Mapping[str, object] | None:
     rejection = proposal.whys.get(number)
     return (
         {"code": str(rejection.reason), "field": rejection.field or None, "text": rejection.text or None}

@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 
 import click
 
-from web.organization.staffing.staff_import.labels import option_words, question_words
+from web.organization.staffing.staff_import.labels import describe_option, describe_question
 from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.preview import Choice, Proposal
-from workflows.organization.staff_import.questions import grant
+from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
+from workflows.organization.staff_import.questions import grant_role_answer
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.secretary import SECRETARY
 
@@ -26,20 +26,25 @@ class Flags:
     """The people whom the flags name, each by name or email address, and whether the command may prompt."""
 
     planners: Sequence[str]
-    left_out: Sequence[str]
+    skipped_people: Sequence[str]
     secretary: str | None
     prompts: bool
 
-    def choose(self, choice: Choice, lines: Sequence[StaffLine], compare: Callable[[Choice], Proposal]) -> Choice:
+    def choose(
+        self,
+        choice: StaffImportChoices,
+        lines: Sequence[StaffLine],
+        compare: Callable[[StaffImportChoices], StaffImportProposal],
+    ) -> StaffImportChoices:
         """Return the earlier `choice` with the flags and the answers to prompts added."""
-        granted = {number for name in self.planners for number in _lines_of(name, lines, "--planner")}
-        left_out = {number for name in self.left_out for number in _lines_of(name, lines, "--leave-out")}
+        granted = {number for name in self.planners for number in _rows_of_person(name, lines, "--planner")}
+        left_out = {number for name in self.skipped_people for number in _rows_of_person(name, lines, "--leave-out")}
         answers = dict(choice.answers)
         for number in granted:
-            answers |= grant(number)
+            answers |= grant_role_answer(number)
         choice = replace(choice, answers=answers, left_out=({*choice.left_out} - granted) | left_out)
         if self.secretary is not None:
-            answers[SECRETARY] = _secretary(self.secretary, compare(choice))
+            answers[SECRETARY] = _secretary_answer(self.secretary, compare(choice))
         while self.prompts:
             proposal = compare(choice)
             question = next(
@@ -47,23 +52,23 @@ class Flags:
             )
             if question is None:
                 break
-            click.echo(question_words(question, proposal))
+            click.echo(describe_question(question, proposal))
             for number, option in enumerate(question.options, 1):
-                click.echo(f"{number:4}. {option_words(option, proposal, question.asked)}")
+                click.echo(f"{number:4}. {describe_option(option, proposal, question.asked)}")
             last = len(question.options)
             answers[question.key] = question.options[click.prompt("#", type=click.IntRange(1, last), default=last) - 1]
         return choice
 
 
-def _matching(name: str, lines: Sequence[StaffLine]) -> list[int]:
+def _matching_rows(name: str, lines: Sequence[StaffLine]) -> list[int]:
     key = name_key(name)
     email = name.strip().casefold()
     return [number for number, line in enumerate(lines) if line.email == email or name_key(line.name) == key]
 
 
-def _lines_of(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
+def _rows_of_person(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
     """Return the row indexes of the person whom a flag names, or fail unless exactly one person matches."""
-    numbers = _matching(name, lines)
+    numbers = _matching_rows(name, lines)
     count = len({(name_key(lines[number].name), lines[number].email or lines[number].unit) for number in numbers})
     if count != 1:
         raise click.BadParameter(
@@ -73,9 +78,9 @@ def _lines_of(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
     return numbers
 
 
-def _secretary(name: str, proposal: Proposal) -> str:
+def _secretary_answer(name: str, proposal: StaffImportProposal) -> str:
     """Return the answer that appoints the named person as secretary, or an empty string if the post is filled."""
-    numbers = {*_matching(name, proposal.lines)}
+    numbers = {*_matching_rows(name, proposal.lines)}
     terms = [term for term in proposal.terms if not numbers.isdisjoint(term.who.lines)]
     people = {person for person, known_name in proposal.known.items() if name_key(known_name) == name_key(name)}
     people |= {term.who.person.id for term in terms if term.who.person}

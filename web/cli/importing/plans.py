@@ -11,7 +11,7 @@ import click
 
 from web import load_error_messages
 from web.cli.importing.choice_options import choice_options_without, question_lines
-from web.cli.language import speaking
+from web.cli.language import use_language
 from workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
@@ -72,22 +72,22 @@ def register(
     The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
     the imported lists go to standard error. The audit log records your system account.
     """
-    from web.cli.context import become_service, opened, read_settings
-    from web.cli.output import say, say_json
+    from web.cli.context import become_service, open_installation, read_settings
+    from web.cli.output import print_as_json, print_line
     from web.organization.accounts.account_log import operator_name
     from web.plans.registration.labels import list_facts, total_facts
     from workflows.core.errors import DomainError
     from workflows.core.thai import tidy
-    from workflows.imports.readers.sheets import LARGEST
+    from workflows.imports.readers.sheets import MAX_FILE_BYTES
     from workflows.organization.approvals.requests import run_as_operator
     from workflows.plans.content.imports.lines import ListKind
     from workflows.plans.registration.commands import RegisterPlan
     from workflows.plans.registration.lists import read_lists
-    from workflows.plans.registration.period import Period
+    from workflows.plans.registration.period import FiscalYearRange
     from workflows.plans.registration.queries import check_unit, registered_for
 
     unit = unit.strip().upper()
-    day = _date(approved_on)
+    day = _parse_approval_date(approved_on)
     operator = operator_name()
     settings = read_settings()
     paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
@@ -95,13 +95,15 @@ def register(
         ListKind.PROJECTS: choices,
         ListKind.INDICATORS: dict(assignment.rpartition("=")[::2] for assignment in choose_indicators),
     }
-    files = {kind: _read(path, LARGEST)._replace(choices=answers[kind]) for kind, path in paths.items() if path}
-    book_file = _read(book, settings.largest_file) if book else None
+    files = {
+        kind: _read_file(path, MAX_FILE_BYTES)._replace(choices=answers[kind]) for kind, path in paths.items() if path
+    }
+    book_file = _read_file(book, settings.largest_file) if book else None
     if book_file:
         become_service(settings)  # the service must be able to read the stored file
-    with speaking(None), opened() as engine:
+    with use_language(None), open_installation() as engine:
         try:
-            years = Period.parse(period)
+            years = FiscalYearRange.parse(period)
             with engine.reading() as read:
                 check_unit(read, read.actor, unit)
                 lists = read_lists(read.session, unit, years, files)
@@ -112,23 +114,23 @@ def register(
                 letter=tidy(letter),
                 lists=lists,
                 supersedes=supersedes,
-                book=_store(book_file.name, book_file.data) if book_file else None,
+                book=_store_book(book_file.name, book_file.data) if book_file else None,
             )
             with engine.unit_of_work() as uow:
                 run_as_operator(uow, registration, operator=operator)
                 key = registered_for(uow.session, [unit])[0].document.plan_key
         except DomainError as error:
-            raise _refusal(error) from error
+            raise _to_cli_error(error) from error
         for label, text in (*total_facts(registration), *list_facts(registration)):
             for line in text.splitlines():
                 click.echo("".join(filter(str.isprintable, f"{label}: {line}")), err=True)
     if as_json:
-        say_json({"plan": key})
+        print_as_json({"plan": key})
     else:
-        say(key)
+        print_line(key)
 
 
-def _date(text: str) -> dt.date:
+def _parse_approval_date(text: str) -> dt.date:
     if text[:4].isdecimal() and int(text[:4]) in _BUDDHIST_YEARS:
         suggestion = f"{to_common_year(int(text[:4]))}{text[4:]}"
         message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {suggestion}."
@@ -139,14 +141,14 @@ def _date(text: str) -> dt.date:
         raise click.BadParameter("Expected an ISO date, such as 2022-04-05.", param_hint="--approved-on") from error
 
 
-def _read(path: Path, limit: int) -> ListFile:
+def _read_file(path: Path, limit: int) -> ListFile:
     from workflows.plans.registration.lists import ListFile
 
     with path.open("rb") as file:
         return ListFile(path.name, file.read(limit + 1))
 
 
-def _store(name: str, data: bytes) -> Attachment:
+def _store_book(name: str, data: bytes) -> Attachment:
     from io import BytesIO
 
     from web.cli.context import read_settings
@@ -165,9 +167,9 @@ def _store(name: str, data: bytes) -> Attachment:
     return Attachment(clean_name(name, KIND_OF_TYPE[incoming.stored.media_type]), incoming.stored)
 
 
-def _refusal(error: DomainError) -> click.ClickException:
+def _to_cli_error(error: DomainError) -> click.ClickException:
     """Print any open questions, and return an error that names the option to correct."""
-    from web.plans.registration.labels import error_words
+    from web.plans.registration.labels import describe_registration_error
     from workflows.imports.errors import QuestionsOpen
 
     field = str(error.facts.get("field", ""))
@@ -182,6 +184,6 @@ def _refusal(error: DomainError) -> click.ClickException:
         click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
     load_error_messages()
-    message = error_words(error) if "file_name" in error.facts else error.message
+    message = describe_registration_error(error) if "file_name" in error.facts else error.message
     remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
     return click.ClickException(f"{option}{message}{remedy} [{error.code}]")

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from web.cli.importing.choice_options import choice_options, question_lines
-from web.cli.language import language_option, speaking
-from web.cli.output import say, say_json, table
+from web.cli.language import language_option, use_language
+from web.cli.output import print_as_json, print_line, print_table
 from workflows.core.numbers import format_trimmed
 
 if TYPE_CHECKING:
@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     from decimal import Decimal
 
     from workflows.data.imports.reader import IndicatorLine, IndicatorList
-    from workflows.data.imports.reader.series import Figure
+    from workflows.data.imports.reader.series import ValueCell
     from workflows.deadlines.holidays.imports import HolidayList
     from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.findings import Finding, Place
+    from workflows.imports.readers.findings import ReaderFinding, RowLocation
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.imports.readers.interpretation.model import Interpretation
     from workflows.imports.readers.pipeline.driver import Reading
@@ -41,7 +41,7 @@ def command() -> None:
     """
 
 
-def _kind(function: Callable[..., None]) -> click.Command:
+def _list_command(function: Callable[..., None]) -> click.Command:
     """Register a subcommand that previews one kind of list, with the shared options."""
     function = choice_options(function)
     for option in (
@@ -54,7 +54,7 @@ def _kind(function: Callable[..., None]) -> click.Command:
     return command.command()(function)
 
 
-@_kind
+@_list_command
 def staff(*, file: Path, province: str, **options: Any) -> None:
     """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
     from workflows.organization.staff_import.reader import read_staff
@@ -62,10 +62,10 @@ def staff(*, file: Path, province: str, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> StaffList:
         return read_staff(content, province=province, name=file.name, choices=choices)
 
-    _tell("staff", file, province, read=read, fields=_person, show=_show_people, **options)
+    _preview_list("staff", file, province, read=read, fields=_person_as_json, show=_show_people, **options)
 
 
-@_kind
+@_list_command
 def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
     from workflows.organization.geography import provinces_around
@@ -74,10 +74,10 @@ def projects(*, file: Path, province: str, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> ProjectList:
         return read_projects(content, province=province, members=provinces_around(province), choices=choices)
 
-    _tell("projects", file, province, read=read, fields=_project, show=show_projects, **options)
+    _preview_list("projects", file, province, read=read, fields=_project_as_json, show=show_projects, **options)
 
 
-@_kind
+@_list_command
 def budget(*, file: Path, province: str, **options: Any) -> None:
     """Preview the lines of a budget bill, act or allotment.
 
@@ -89,10 +89,10 @@ def budget(*, file: Path, province: str, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_budget(content, province=province, choices=choices)
 
-    _tell("budget", file, province, read=read, fields=line_as_json, show=show_lines, **options)
+    _preview_list("budget", file, province, read=read, fields=line_as_json, show=show_lines, **options)
 
 
-@_kind
+@_list_command
 def progress(*, file: Path, province: str, **options: Any) -> None:
     """Preview an office's sheet of spending and progress by project.
 
@@ -104,10 +104,10 @@ def progress(*, file: Path, province: str, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_progress(content, province=province, choices=choices)
 
-    _tell("progress", file, province, read=read, fields=line_as_json, show=show_lines, **options)
+    _preview_list("progress", file, province, read=read, fields=line_as_json, show=show_lines, **options)
 
 
-@_kind
+@_list_command
 def indicators(*, file: Path, province: str, **options: Any) -> None:
     """Preview indicator values by area and year."""
     from web.core.text.imports.data_imports import example_sentence
@@ -123,12 +123,19 @@ def indicators(*, file: Path, province: str, **options: Any) -> None:
         cells = ((example.cell, example_sentence(example)) for table in tables for example in table.examples)
         return [{"sheet": cell.sheet, "cell": cell.address, "what": sentence} for cell, sentence in cells]
 
-    _tell(
-        "indicators", file, province, read=read, fields=_indicator, show=show_indicators, examples=examples, **options
+    _preview_list(
+        "indicators",
+        file,
+        province,
+        read=read,
+        fields=_indicator_as_json,
+        show=show_indicators,
+        examples=examples,
+        **options,
     )
 
 
-@_kind
+@_list_command
 def opinions(*, file: Path, province: str, **options: Any) -> None:
     """Preview a list of opinions.
 
@@ -139,7 +146,7 @@ def opinions(*, file: Path, province: str, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> OpinionList:
         return read_opinions(content, choices=choices)
 
-    _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **options)
+    _preview_list("opinions", file, province, read=read, fields=_opinion_as_json, show=_show_opinions, **options)
 
 
 @command.command()
@@ -157,7 +164,7 @@ def holidays(*, file: Path, province: str | None, **options: Any) -> None:
     def read(content: bytes, choices: Choices) -> HolidayList:
         return read_holidays(content, area_of=find_area, area=province, choices=choices)
 
-    _tell("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **options)
+    _preview_list("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **options)
 
 
 @command.command()
@@ -170,21 +177,21 @@ def documents(*, file: Path, province: str | None, as_json: bool, language: str 
 
     The output shows its headings, paragraphs, lists and tables.
     """
-    from web.cli.importing.read_documents import as_compared, show_text
-    from web.core.text.imports.word_documents import refusal_words
+    from web.cli.importing.read_documents import show_text, text_as_json
+    from web.core.text.imports.word_documents import describe_unreadable_document
     from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.sheets import LARGEST
+    from workflows.imports.readers.sheets import MAX_FILE_BYTES
     from workflows.plans.content.document_reader.reader import read_text
 
     metadata = {"kind": "documents", "province": province}
-    with speaking(language), file.open("rb") as stream:
+    with use_language(language), file.open("rb") as stream:
         try:
-            text = read_text(stream.read(LARGEST + 1))
+            text = read_text(stream.read(MAX_FILE_BYTES + 1))
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
+            _print_unreadable(error, describe_unreadable_document(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            say_json({**metadata, "outcome": "read", **as_compared(text)})
+            print_as_json({**metadata, "outcome": "read", **text_as_json(text)})
         else:
             show_text(text)
 
@@ -197,25 +204,25 @@ def documents(*, file: Path, province: str | None, as_json: bool, language: str 
 def spending(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
     """Preview the Comptroller General's weekly spending report."""
     from web.cli.importing.read_spending import file_as_json, show_file
-    from web.core.text.imports.spreadsheets import refusal_words
+    from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
     from workflows.budget.readers.spending.reader import read_spending
     from workflows.imports.readers.errors import FileUnreadable
     from workflows.imports.readers.formats.format_detection import load_file
 
     metadata = {"kind": "spending", "province": province}
-    with speaking(language):
+    with use_language(language):
         try:
             parsed = read_spending(load_file(file))
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
+            _print_unreadable(error, describe_unreadable_spreadsheet(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            say_json({**metadata, "outcome": "read", **file_as_json(parsed)})
+            print_as_json({**metadata, "outcome": "read", **file_as_json(parsed)})
         else:
             show_file(parsed)
 
 
-def _tell(
+def _preview_list(
     kind: str,
     file: Path,
     province: str | None,
@@ -232,7 +239,7 @@ def _tell(
 ) -> None:
     """Read a list and print it. `fields` converts a row to JSON, and `show` prints the rows as a table."""
     from web.cli.importing.read_interpretation import show_interpretation
-    from web.core.text.imports.spreadsheets import refusal_words
+    from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
     from workflows.imports.readers.errors import FileUnreadable
     from workflows.imports.readers.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
@@ -240,34 +247,36 @@ def _tell(
     if province is not None:
         areas_of_code(province)
     metadata = {"kind": kind, "province": province}
-    with speaking(language):
+    with use_language(language):
         try:
             parsed = read(load_file(file), choices)
         except FileUnreadable as error:
-            _refuse(error, refusal_words(error, file.name), metadata, as_json=as_json)
+            _print_unreadable(error, describe_unreadable_spreadsheet(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            rows = [{"at": _at(line.at), **fields(line)} for line in parsed.lines]
+            rows = [{"at": _place_as_json(line.at), **fields(line)} for line in parsed.lines]
             example_fields = {"examples": examples(parsed)} if examples else {}
-            say_json(
+            print_as_json(
                 {
                     **metadata,
                     "outcome": "read",
                     **example_fields,
                     "rows": rows,
-                    **_explained(parsed.findings, parsed.interpretation, kind),
+                    **_explanation_as_json(parsed.findings, parsed.interpretation, kind),
                 }
             )
         else:
             if examples:
                 for example in examples(parsed):
-                    say(f"{example['what']} ({example['cell']})")
+                    print_line(f"{example['what']} ({example['cell']})")
             show(parsed.lines)
             show_findings(len(parsed.lines), parsed.findings)
             show_interpretation(parsed.interpretation, kind)
 
 
-def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind: str) -> Mapping[str, object]:
+def _explanation_as_json(
+    findings: Sequence[ReaderFinding], interpretation: Interpretation, kind: str
+) -> Mapping[str, object]:
     """Return the JSON fields `findings` and `interpretation`."""
     from web.cli.importing.read_interpretation import interpretation_as_json, question_as_json
     from workflows.imports.readers.pipeline.driver import question_finding
@@ -282,13 +291,15 @@ def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind
     }
 
 
-def _refuse(error: FileUnreadable, messages: Sequence[str], metadata: Mapping[str, object], *, as_json: bool) -> None:
+def _print_unreadable(
+    error: FileUnreadable, messages: Sequence[str], metadata: Mapping[str, object], *, as_json: bool
+) -> None:
     interpretation = error.interpretation
     kind = str(metadata["kind"])
     if as_json:
-        explained = _explained((), interpretation, kind) if interpretation else {"findings": []}
+        explained = _explanation_as_json((), interpretation, kind) if interpretation else {"findings": []}
         refusal = {"reason": str(error.reason), "says": messages}
-        say_json({**metadata, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
+        print_as_json({**metadata, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
     else:
         questions = interpretation.questions if interpretation else ()
         lines = [line for question in questions for line in question_lines(question, kind)]
@@ -301,59 +312,65 @@ def _show_people(lines: Sequence[StaffLine]) -> None:
     from web.core.text.imports.spreadsheets import FIELDS
 
     headings = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
-    table("", headings, [[cell or "" for cell in (row_label(line.at), *_person(line).values())] for line in lines])
+    print_table(
+        "", headings, [[cell or "" for cell in (row_label(line.at), *_person_as_json(line).values())] for line in lines]
+    )
 
 
 def _show_opinions(lines: Sequence[OpinionLine]) -> None:
     from flask_babel import gettext as _
 
     from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-    from web.core.text.labels import SECTORS, WAYS
+    from web.core.text.labels import OPINION_CHANNELS, SECTORS
 
     def cells(line: OpinionLine) -> list[object]:
-        fields = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
+        fields = {
+            **_opinion_as_json(line),
+            "sector": SECTORS.get(line.sector or ""),
+            "way": OPINION_CHANNELS.get(line.way or ""),
+        }
         return [row_label(line.at), *(cell or "" for cell in fields.values())]
 
-    table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
+    print_table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
 
 
-def show_findings(count: int, findings: Sequence[Finding]) -> None:
+def show_findings(count: int, findings: Sequence[ReaderFinding]) -> None:
     """Print the number of rows that were read, and the warnings about them."""
     from flask_babel import gettext as _
 
     from web.core.text.imports.causes import notices
 
-    say(_("Rows read: %(count)s", count=count))
+    print_line(_("Rows read: %(count)s", count=count))
     for notice in notices(findings):
-        say(notice)
+        print_line(notice)
 
 
-def _person(line: StaffLine) -> Mapping[str, str | None]:
+def _person_as_json(line: StaffLine) -> Mapping[str, str | None]:
     """Return a staff row in normalised form, with Arabic digits and Common Era dates."""
     texts = {"title": line.title, "name": line.name, "position": line.position, "unit": line.unit, "email": line.email}
     return {
-        **_compared(texts),
+        **_normalise_texts(texts),
         "from": line.told.get("from"),
         "to": line.told.get("to"),
     }
 
 
-def _project(line: ProjectLine) -> Mapping[str, object]:
+def _project_as_json(line: ProjectLine) -> Mapping[str, object]:
     texts = ("set", "name", "programme", "issue", "indicator", "unit", "place", "area", "source")
     return {
-        **_compared({field: getattr(line, field) for field in texts}),
+        **_normalise_texts({field: getattr(line, field) for field in texts}),
         "money": {str(year): amount for year, amount in line.money.items()},
         "total": line.total,
     }
 
 
-def _indicator(line: IndicatorLine) -> Mapping[str, object]:
+def _indicator_as_json(line: IndicatorLine) -> Mapping[str, object]:
     return {
-        **_compared({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
-        "values": {figure.period.text: _number(figure.value) for figure in line.in_order()},
+        **_normalise_texts({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
+        "values": {figure.period.text: _to_json_number(figure.value) for figure in line.in_order()},
         "status": {figure.period.text: "provisional" for figure in line.in_order() if figure.is_provisional},
-        **_compared({"name": line.name, "source": line.source}),
-        "dimensions": _compared(line.dimensions),
+        **_normalise_texts({"name": line.name, "source": line.source}),
+        "dimensions": _normalise_texts(line.dimensions),
         "level": line.location.level,
         "within": line.location.within,
         "frequency": line.frequency,
@@ -362,39 +379,41 @@ def _indicator(line: IndicatorLine) -> Mapping[str, object]:
     }
 
 
-def _opinion(line: OpinionLine) -> Mapping[str, str | None]:
+def _opinion_as_json(line: OpinionLine) -> Mapping[str, str | None]:
     day = str(line.received or "")
-    return _compared({"received": day, "sector": line.sector, "about": line.about, "text": line.text, "way": line.way})
+    return _normalise_texts(
+        {"received": day, "sector": line.sector, "about": line.about, "text": line.text, "way": line.way}
+    )
 
 
-def _number(value: Decimal | None) -> int | float | None:
+def _to_json_number(value: Decimal | None) -> int | float | None:
     """Convert a value to a JSON number, which preserves 15 significant digits."""
     if value is None:
         return None
     return int(value) if value == int(value) else float(value)
 
 
-def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
+def _normalise_texts(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
     from workflows.core.thai import canonical
 
     return {field: canonical(text) if text else None for field, text in texts.items()}
 
 
-def findings_as_json(findings: Iterable[Finding]) -> list[Mapping[str, object]]:
+def findings_as_json(findings: Iterable[ReaderFinding]) -> list[Mapping[str, object]]:
     """Return the findings for JSON output, with one entry for each cause."""
-    from web.core.text.imports.causes import cause_as_json, cause_words
+    from web.core.text.imports.causes import cause_as_json, describe_cause
     from workflows.imports.readers.causes import by_cause
 
-    return [cause_as_json(list(map(finding_as_json, cause)), cause_words(cause)) for cause in by_cause(findings)]
+    return [cause_as_json(list(map(finding_as_json, cause)), describe_cause(cause)) for cause in by_cause(findings)]
 
 
-def finding_as_json(finding: Finding) -> Mapping[str, object]:
+def finding_as_json(finding: ReaderFinding) -> Mapping[str, object]:
     """Return one finding about a list for JSON output."""
-    from web.core.text.imports.spreadsheets import finding_words
+    from web.core.text.imports.spreadsheets import describe_import_finding
 
     details = {
-        "at": _at(finding.at),
-        "other": _at(finding.other),
+        "at": _place_as_json(finding.at),
+        "other": _place_as_json(finding.other),
         "sheet": finding.sheet,
         "column": finding.column,
         "field": finding.field,
@@ -405,11 +424,11 @@ def finding_as_json(finding: Finding) -> Mapping[str, object]:
     return {
         "code": str(finding.code),
         **{key: value for key, value in details.items() if value is not None},
-        "what": finding_words(finding),
+        "what": describe_import_finding(finding),
     }
 
 
-def _at(place: Place | None) -> Mapping[str, object] | None:
+def _place_as_json(place: RowLocation | None) -> Mapping[str, object] | None:
     return {"sheet": place.sheet, "row": place.row} if place is not None else None
 
 
@@ -428,16 +447,16 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
         for line in lines
     ]
     headings = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
-    table("", list(map(str, headings)), rows, right=money)
+    print_table("", list(map(str, headings)), rows, right=money)
 
 
 def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     """Print indicators with a column for each period."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, period_words
+    from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, buddhist_period_label
 
-    def format_figure(figure: Figure | None) -> str:
+    def format_figure(figure: ValueCell | None) -> str:
         if figure is None or figure.value is None:
             return ""
         return f"{format_trimmed(figure.value)}{'*' if figure.is_provisional else ''}"
@@ -448,13 +467,13 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
         + [format_figure(line.figures.get(period)) for period in periods]
         for line in lines
     ]
-    labels = [period_words(period.text) for period in periods]
+    labels = [buddhist_period_label(period.text) for period in periods]
     headings = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
-    table("", list(map(str, headings)), rows, right=labels)
+    print_table("", list(map(str, headings)), rows, right=labels)
     if any(figure.is_provisional for line in lines for figure in line.figures.values()):
-        say(_("* provisional"))
+        print_line(_("* provisional"))
 
 
-def row_label(place: Place) -> str:
+def row_label(place: RowLocation) -> str:
     """Return a row's number with its sheet."""
     return str(place.row) if place.sheet is None else f"{place.sheet} · {place.row}"

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from web.cli.output import table
-from web.core.text.imports.spreadsheets import place_words
+from web.cli.output import print_table
+from web.core.text.imports.spreadsheets import describe_row_location
 from workflows.budget.readers.budget.reader import BudgetLine
 from workflows.core.money import format_baht
 from workflows.core.thai import canonical
@@ -22,6 +22,6 @@ def line_as_json(line: BudgetLine) -> Mapping[str, object]:
 def show_lines(lines: Sequence[BudgetLine]) -> None:
     """Print the lines and their total."""
     headings = [_("Row"), _("Baht"), _("Expense category"), _("Budget line")]
-    rows = [[place_words(line.at), format_baht(line.amount), line.category, line.text] for line in lines]
+    rows = [[describe_row_location(line.at), format_baht(line.amount), line.category, line.text] for line in lines]
     total = format_baht(sum(line.amount for line in lines))
-    table("", headings, [*rows, [_("Total"), total, "", ""]], right=headings[1:2])
+    print_table("", headings, [*rows, [_("Total"), total, "", ""]], right=headings[1:2])

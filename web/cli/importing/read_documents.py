@@ -4,39 +4,40 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from web.cli.output import say
+from web.cli.output import print_line
 from web.core.text.imports.causes import cause_as_json
-from web.core.text.imports.word_documents import cause_words, note_words, notes_by_cause, notices_of
+from web.core.text.imports.word_documents import describe_note, describe_note_group, notes_by_cause, notices_of
 from workflows.core.richtext.walk import texts
 from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.grid import one_line
-from workflows.imports.readers.formats.docx.passages import Note, Passage, Shape, Text
+from workflows.imports.readers.formats.docx.grid import flatten_cell_text
+from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, PassageNote, Text
 
 
 def show_text(text: Text) -> None:
     """Print each passage on its own line, marking headings with one `#` per level, and then the warnings."""
     for passage in text.passages:
-        bullet = "-" if passage.shape is Shape.ITEM else ""
+        bullet = "-" if passage.shape is PassageKind.ITEM else ""
         mark = "#" * passage.level or passage.label or bullet
         for line in passage.lines or [" ".join(f"{mark} {passage.text}".split())]:
-            say("  " * passage.form.level + line)
-        for footnote in _texts(passage, "footnote"):
-            say(f"  ^ {footnote}")
-        for link in _texts(passage, "link"):
-            say(f"  → {link}")
+            print_line("  " * passage.form.level + line)
+        for footnote in _texts_with_role(passage, "footnote"):
+            print_line(f"  ^ {footnote}")
+        for link in _texts_with_role(passage, "link"):
+            print_line(f"  → {link}")
     for notice in notices_of(text):
-        say(f"! {notice}")
+        print_line(f"! {notice}")
 
 
-def as_compared(text: Text) -> Mapping[str, object]:
+def text_as_json(text: Text) -> Mapping[str, object]:
     """Return a document for JSON output, normalised to single spaces and Arabic digits."""
     findings = [
-        cause_as_json(list(map(note_as_json, cause)), cause_words(cause, text)) for cause in notes_by_cause(text.notes)
+        cause_as_json(list(map(note_as_json, cause)), describe_note_group(cause, text))
+        for cause in notes_by_cause(text.notes)
     ]
-    return {"rows": list(map(_row, text.passages)), "findings": findings}
+    return {"rows": list(map(_passage_as_json, text.passages)), "findings": findings}
 
 
-def note_as_json(note: Note) -> Mapping[str, object]:
+def note_as_json(note: PassageNote) -> Mapping[str, object]:
     """Return one warning about a document for JSON output."""
     location = {"block": note.block} if note.table is None else {"table": note.table, "row": note.row}
     details = {"text": note.text, "difference": note.difference, "column": note.column, "count": note.count}
@@ -44,14 +45,16 @@ def note_as_json(note: Note) -> Mapping[str, object]:
         "code": note.code,
         "at": location,
         **{key: value for key, value in details.items() if value},
-        "what": note_words(note),
+        "what": describe_note(note),
     }
 
 
-def _row(passage: Passage) -> Mapping[str, object]:
-    extras = {f"{role}s": role_texts for role in ("footnote", "link") if (role_texts := _texts(passage, role))}
-    if passage.shape is Shape.TABLE:
-        cells = [[canonical(one_line(cell)) for cell in row] for row in passage.cells]
+def _passage_as_json(passage: Passage) -> Mapping[str, object]:
+    extras = {
+        f"{role}s": role_texts for role in ("footnote", "link") if (role_texts := _texts_with_role(passage, role))
+    }
+    if passage.shape is PassageKind.TABLE:
+        cells = [[canonical(flatten_cell_text(cell)) for cell in row] for row in passage.cells]
         return {"kind": passage.shape, "header_rows": passage.header_rows, "cells": cells, **extras}
     details = {"level": passage.level, "label": canonical(passage.label), "depth": passage.form.level, **extras}
     return {
@@ -61,7 +64,7 @@ def _row(passage: Passage) -> Mapping[str, object]:
     }
 
 
-def _texts(passage: Passage, role: str) -> list[str]:
+def _texts_with_role(passage: Passage, role: str) -> list[str]:
     return list(
         dict.fromkeys(text.text for block, _label in passage.blocks() for text in texts(block) if text.role == role)
     )

@@ -6,24 +6,24 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from web.cli.output import table
-from web.core.text.imports.spreadsheets import place_words
-from workflows.deadlines.holidays.imports import ReadLine
+from web.cli.output import print_table
+from web.core.text.imports.spreadsheets import describe_row_location
+from workflows.deadlines.holidays.imports import HolidayLine
 
 
-def holiday_as_json(line: ReadLine) -> Mapping[str, str | None]:
+def holiday_as_json(line: HolidayLine) -> Mapping[str, str | None]:
     """Return a row for JSON output. Its holiday fields are None if it contains no holiday."""
     values = {name: getattr(line.holiday, name, None) for name in ("date", "name", "kind", "area", "source")}
     values |= {"trouble": line.trouble, "text": line.text}
     return {name: str(value) if value else None for name, value in values.items()}
 
 
-def show_holidays(lines: Sequence[ReadLine]) -> None:
+def show_holidays(lines: Sequence[HolidayLine]) -> None:
     """Print the days as a table."""
 
-    def cells(line: ReadLine) -> list[str]:
+    def cells(line: HolidayLine) -> list[str]:
         holiday = line.holiday
         values = [str(holiday.date), holiday.name, holiday.area] if holiday else ["", line.text, ""]
-        return [place_words(line.at), *values, (line.trouble or "").replace("_", " ")]
+        return [describe_row_location(line.at), *values, (line.trouble or "").replace("_", " ")]
 
-    table("", [_("Row"), _("Date"), _("Name"), _("Area code"), _("Remark")], map(cells, lines))
+    print_table("", [_("Row"), _("Date"), _("Name"), _("Area code"), _("Remark")], map(cells, lines))

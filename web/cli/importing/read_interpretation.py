@@ -9,12 +9,17 @@ from decimal import Decimal
 from flask_babel import gettext as _
 
 from web.cli.importing.choice_options import answer_option, question_lines
-from web.cli.output import say, table
+from web.cli.output import print_line, print_table
 from web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
-from web.imports.sheet_summary import Summary
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Origin
-from workflows.imports.readers.interpretation.model import Interpretation, Outcome, Question, RowRole
-from workflows.imports.readers.sheets import letters
+from web.imports.sheet_summary import SheetSummary
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from workflows.imports.readers.interpretation.model import (
+    Interpretation,
+    InterpretationOutcome,
+    InterpretationQuestion,
+    RowRole,
+)
+from workflows.imports.readers.sheets import column_to_letters
 
 
 def show_interpretation(interpretation: Interpretation, kind: str) -> None:
@@ -24,23 +29,23 @@ def show_interpretation(interpretation: Interpretation, kind: str) -> None:
             choice_label(choice),
             value_label(choice.aspect, choice.value, kind),
             origin_label(choice, interpretation.questions),
-            _cell(choice.source or CellRef(choice.sheet)),
+            _cell_label(choice.source or CellRef(choice.sheet)),
         ]
         for choice in interpretation.choices
-        if choice.aspect is not Aspect.SHEET or choice.origin is Origin.USER
+        if choice.aspect is not Aspect.SHEET or choice.origin is ChoiceOrigin.USER
     ]
-    say("")
-    table("", [_("Setting"), _("Read as"), _("Source"), _("Cell")], rows)
+    print_line("")
+    print_table("", [_("Setting"), _("Read as"), _("Source"), _("Cell")], rows)
     counts = Counter(interpretation.roles.values())
     roles = ", ".join(f"{value_label(Aspect.ROW, role, kind)} {counts[role]:,}" for role in RowRole if counts[role])
-    say(_("Rows of the file: %(roles)s", roles=roles))
-    summary = Summary(interpretation, kind)
-    say(summary.sentence)
+    print_line(_("Rows of the file: %(roles)s", roles=roles))
+    summary = SheetSummary(interpretation, kind)
+    print_line(summary.sentence)
     for check in summary.other_differences:
-        say(f"{_cell(check.source)}: {summary.difference(check)}")
+        print_line(f"{_cell_label(check.source)}: {summary.difference(check)}")
     for question in interpretation.questions:
         for line in question_lines(question, kind):
-            say(line)
+            print_line(line)
 
 
 def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping[str, object]:
@@ -49,28 +54,33 @@ def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping
     for place, role in sorted(interpretation.roles.items(), key=lambda place_and_role: place_and_role[0].row):
         rows.setdefault(place.sheet, {row_role: [] for row_role in RowRole})[role].append(place.row)
     return {
-        **_outcome(interpretation.outcome),
+        **_outcome_as_json(interpretation.outcome),
         "tables": [
             {
                 "sheet": table_layout.sheet,
-                "range": f"{letters(table_layout.range.first_column)}{table_layout.range.first_row}:"
-                f"{letters(table_layout.range.last_column)}{table_layout.range.last_row}",
+                "range": f"{column_to_letters(table_layout.range.first_column)}{table_layout.range.first_row}:"
+                f"{column_to_letters(table_layout.range.last_column)}{table_layout.range.last_row}",
                 "header_rows": list(table_layout.header_rows),
-                "columns": {letters(column): choice.value for column, choice in table_layout.columns.items()},
+                "columns": {column_to_letters(column): choice.value for column, choice in table_layout.columns.items()},
             }
             for table_layout in interpretation.tables
         ],
         "choices": [
-            {"key": choice.key, "value": choice.value, "origin": choice.origin, "source": _source(choice.source)}
+            {
+                "key": choice.key,
+                "value": choice.value,
+                "origin": choice.origin,
+                "source": _source_as_json(choice.source),
+            }
             for choice in interpretation.choices
         ],
         "roles": [{"sheet": sheet, **roles} for sheet, roles in rows.items()],
         "checks": [
             {
                 "kind": check.kind,
-                "source": _source(check.source),
-                "stated": _number(check.stated),
-                "read": _number(check.read),
+                "source": _source_as_json(check.source),
+                "stated": _to_json_number(check.stated),
+                "read": _to_json_number(check.read),
                 "agrees": check.agrees,
                 "partial": check.is_partial,
             }
@@ -80,31 +90,31 @@ def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping
     }
 
 
-def question_as_json(question: Question, kind: str) -> Mapping[str, object]:
+def question_as_json(question: InterpretationQuestion, kind: str) -> Mapping[str, object]:
     """Return what a script needs to answer a question."""
     choice = question.choice
     return {
         "key": choice.key,
         "proposal": choice.value,
         "options": list(choice.options),
-        "outcomes": {value: _outcome(outcome) for value, outcome in question.outcomes.items()},
+        "outcomes": {value: _outcome_as_json(outcome) for value, outcome in question.outcomes.items()},
         "answers": {value: answer_option(choice, value) for value in (choice.value, *choice.options) if value},
-        "source": _source(choice.source),
+        "source": _source_as_json(choice.source),
         "what": question_text(question, kind),
     }
 
 
-def _outcome(outcome: Outcome) -> Mapping[str, object]:
-    return {"count": outcome.count, "baht": None if outcome.baht is None else _number(outcome.baht)}
+def _outcome_as_json(outcome: InterpretationOutcome) -> Mapping[str, object]:
+    return {"count": outcome.count, "baht": None if outcome.baht is None else _to_json_number(outcome.baht)}
 
 
-def _number(value: Decimal) -> int | float:
+def _to_json_number(value: Decimal) -> int | float:
     return int(value) if value == int(value) else float(value)
 
 
-def _source(cell: CellRef | None) -> Mapping[str, object] | None:
+def _source_as_json(cell: CellRef | None) -> Mapping[str, object] | None:
     return {"sheet": cell.sheet, "cell": cell.address or None} if cell else None
 
 
-def _cell(cell: CellRef) -> str:
+def _cell_label(cell: CellRef) -> str:
     return " · ".join(filter(None, (cell.sheet, cell.address)))

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from web.cli.output import table
-from web.core.text.imports.spreadsheets import place_words
+from web.cli.output import print_table
+from web.core.text.imports.spreadsheets import describe_row_location
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
@@ -36,11 +36,11 @@ def show_lines(lines: Sequence[ProgressLine]) -> None:
     ]
     rows = [
         [
-            place_words(line.at),
+            describe_row_location(line.at),
             *map(format_baht, (line.allotted, line.unpaid, line.paid)),
             "" if line.progress is None else format_trimmed(line.progress),
             line.title,
         ]
         for line in lines
     ]
-    table("", headings, rows, right=headings[1:5])
+    print_table("", headings, rows, right=headings[1:5])

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from flask_babel import gettext as _
 
-from web.cli.output import say, table
+from web.cli.output import print_line, print_table
 from web.core.text.areas import area_name
 from web.core.text.formatting import short_date
 from web.core.text.imports.spending import spending_message
@@ -34,11 +34,11 @@ def show_file(file: SpendingFile) -> None:
     """Print the units, their total and the warnings."""
     headings = [_("Province or cluster"), _("Budget"), _("Committed, not yet paid"), _("Paid")]
     rows = [[area_name(line.unit), *map(format_baht, line.amounts["all"])] for line in file.lines]
-    table("", headings, [*rows, [_("Total"), *map(format_baht, _total(file))]], right=headings[1:])
+    print_table("", headings, [*rows, [_("Total"), *map(format_baht, _total(file))]], right=headings[1:])
     if file.as_of:
-        say(_("Amounts in baht, as of %(date)s.", date=short_date(file.as_of)))
+        print_line(_("Amounts in baht, as of %(date)s.", date=short_date(file.as_of)))
     for code, text in file.notices.items():
-        say(spending_message(code, text))
+        print_line(spending_message(code, text))
 
 
 def _line_as_json(line: SpendingLine) -> Mapping[str, object]:

@@ -9,7 +9,7 @@ import click
 from web.cli.importing.choice_options import choice_options_without
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
-_MOST_NAMED = 20
+_MAX_LISTED_CODES = 20
 
 
 @click.group("references")
@@ -56,19 +56,19 @@ def import_(
     Earlier versions are kept. An imported tree overrides the built-in tree with the same code (strategy, master or
     nesd). If a plan links to a goal that the new version lacks, the plan's content checks report it.
     """
-    from web.cli.context import opened
-    from web.cli.importing.common import begin_import, read_rows, refusing
-    from web.cli.language import speaking
-    from web.cli.output import say
+    from web.cli.context import open_installation
+    from web.cli.importing.common import begin_import, read_rows, report_unreadable
+    from web.cli.language import use_language
+    from web.cli.output import print_line
     from web.core.text.imports.causes import notices
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import load_file, open_file
     from workflows.organization.geography import NATION
-    from workflows.plans.references.importing import Heading, check_heading
+    from workflows.plans.references.importing import TreeHeading, check_heading
     from workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree
 
-    heading = Heading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
-    with speaking("en"), refusing(file), opened() as engine:
+    heading = TreeHeading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
+    with use_language("en"), report_unreadable(file), open_installation() as engine:
         reader = TreeReader(heading)
         content = load_file(file)
         with engine.reading() as read:
@@ -81,28 +81,28 @@ def import_(
         if dry_run:
             for node in parsed_tree.nodes:
                 parent_note = f"below {node.parent}" if node.parent else ""
-                say(" · ".join(filter(None, (node.code, node.name, parent_note, node.kpi))))
-            say("Nothing has been changed.")
+                print_line(" · ".join(filter(None, (node.code, node.name, parent_note, node.kpi))))
+            print_line("Nothing has been changed.")
             return
         with engine.unit_of_work() as uow:
             stored = begin_import(uow, ImportKind.REFERENCES, "", file, parsed)
             result = apply_tree(uow, stored)
             if result.is_new:
                 uow.session.add(stored)
-    say(f"Imported {result.nodes} nodes." if result.is_new else "This version is there already.")
+    print_line(f"Imported {result.nodes} nodes." if result.is_new else "This version is there already.")
     if result.dropped:
-        say(f"Dropped {len(result.dropped)}: {', '.join(result.dropped[:_MOST_NAMED])}")
+        print_line(f"Dropped {len(result.dropped)}: {', '.join(result.dropped[:_MAX_LISTED_CODES])}")
 
 
 @command.command("list")
 def list_() -> None:
     """List the built-in and the imported versions of reference trees."""
-    from web.cli.context import opened
-    from web.cli.output import say
+    from web.cli.context import open_installation
+    from web.cli.output import print_line
     from workflows.plans.references.shipped import shipped_trees
     from workflows.plans.references.trees import all_versions
 
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         built_in = [
             (tree.version, f" · built in, until {to_buddhist_year(tree.last_year)}")
             for tree in shipped_trees().values()
@@ -110,4 +110,4 @@ def list_() -> None:
         imported = [(version, "") for version in all_versions(read.session)]
         for version, note in (*built_in, *imported):
             from_year = to_buddhist_year(version.from_year)
-            say(f"{version.code} · {version.area} · {from_year} · {version.title} · {version.source}{note}")
+            print_line(f"{version.code} · {version.area} · {from_year} · {version.title} · {version.source}{note}")

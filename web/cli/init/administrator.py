@@ -12,16 +12,16 @@ from web.cli.init.errors import InstallationRefused
 from web.core.config.settings import Settings
 from web.organization.accounts import service
 from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.invites.invitations import Admission, issue_links
 from web.organization.accounts.models import Account, are_open
-from workflows.organization.models import Holding, Person, covers
+from workflows.organization.models import Person, PositionAppointment, covers
 from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.start_times import first_today
+from workflows.organization.positions.start_times import earliest_start_today
 from workflows.organization.roles import ADMIN
 
 
 @dataclass(frozen=True, slots=True)
-class Newcomer:
+class FirstAdministrator:
     """The details of the first administrator."""
 
     name: str
@@ -32,34 +32,38 @@ class Newcomer:
 def find_administrator(engine: ProcessEngine) -> str | None:
     """Return the name of an administrator with an account, preferring one who has signed in, or None."""
     with engine.reading() as read:
-        account = _find(read)
+        account = _find_administrator_account(read)
         return None if account is None else read.session.get_one(Person, account.person_id).name
 
 
-def make_administrator(engine: ProcessEngine, who: Newcomer) -> None:
+def make_administrator(engine: ProcessEngine, administrator: FirstAdministrator) -> None:
     """Register a person, appoint them administrator and give them an account without a password.
 
     Raises:
         InstallationRefused: An account with this name exists.
     """
     with engine.unit_of_work() as uow:
-        if _find(uow) is not None:  # another process created an administrator in the meantime
+        if _find_administrator_account(uow) is not None:  # another process created an administrator in the meantime
             return
-        if service.any_account(uow.session, login=who.login) is not None:
-            raise InstallationRefused(f"Expected a new account, but {who.login!r} is there already: name another.")
-        person = register_person(uow.session, who.name, email=who.email or None)
-        start = first_today(uow.session, ADMIN, person.id, uow.now)
+        if service.any_account(uow.session, login=administrator.login) is not None:
+            raise InstallationRefused(
+                f"Expected a new account, but {administrator.login!r} is there already: name another."
+            )
+        person = register_person(uow.session, administrator.name, email=administrator.email or None)
+        start = earliest_start_today(uow.session, ADMIN, person.id, uow.now)
         appoint(uow.session, person.id, ADMIN, start=start, actor=SYSTEM, now=uow.now)
-        service.create_account(uow.session, person_id=person.id, login=who.login, password_hash=None, now=uow.now)
+        service.create_account(
+            uow.session, person_id=person.id, login=administrator.login, password_hash=None, now=uow.now
+        )
 
 
 def invite_administrator(engine: ProcessEngine, settings: Settings) -> Admission | None:
     """Create an invitation link for the administrator. Return None if there is none or one has signed in."""
     with engine.unit_of_work() as uow:
-        account = _find(uow)
+        account = _find_administrator_account(uow)
         if account is None or account.has_begun:
             return None
-        return admit(uow.session, [account], Purpose.INVITATION, now=uow.now, settings=settings)[0]
+        return issue_links(uow.session, [account], Purpose.INVITATION, now=uow.now, settings=settings)[0]
 
 
 def logins_of(engine: ProcessEngine, admission: Admission) -> str:
@@ -71,12 +75,12 @@ def logins_of(engine: ProcessEngine, admission: Admission) -> str:
         return str(_("%(address)s or %(account)s", address=admission.login, account=account.login))
 
 
-def _find(uow: UnitOfWork) -> Account | None:
+def _find_administrator_account(uow: UnitOfWork) -> Account | None:
     """Find an administrator's account, preferring one that can already sign in."""
     query = (
         select(Account)
-        .join(Holding, Holding.person_id == Account.person_id)
-        .where(Holding.position == ADMIN, covers(Holding, uow.now), are_open(uow.now))
+        .join(PositionAppointment, PositionAppointment.person_id == Account.person_id)
+        .where(PositionAppointment.position == ADMIN, covers(PositionAppointment, uow.now), are_open(uow.now))
         .order_by(Account.has_begun.desc(), Account.id)
         .limit(1)
     )

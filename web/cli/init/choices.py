@@ -13,14 +13,14 @@ from urllib.parse import urlsplit
 
 from web.core.config.databases import sqlite_file
 from web.core.config.settings import PREFIX, read_variables
-from web.core.config.settings_file import line_of
+from web.core.config.settings_file import format_setting_line
 from web.core.outbound.host_resolution import is_this_machine
 
-_PORT: Final = 8000
-_HOST_SAID: Final = f"{PREFIX}HOST"
-_PORT_SAID: Final = f"{PREFIX}PORT"
-_MOST_TRIED: Final = 100
-_OF_THE_SYSTEM: Final = 1024
+_DEFAULT_PORT: Final = 8000
+_HOST_VARIABLE: Final = f"{PREFIX}HOST"
+_PORT_VARIABLE: Final = f"{PREFIX}PORT"
+_MAX_PORTS_TRIED: Final = 100
+_FIRST_UNPRIVILEGED_PORT: Final = 1024
 # for these, answers override the environment
 _ANSWERED: Final = {"DATABASE_URL", "DATA_DIR", "SITE_URL", "SMTP_URL"}
 _HEAD: Final = """\
@@ -31,7 +31,7 @@ _HEAD: Final = """\
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Wishes:
+class InstallationChoices:
     """The answers to the questions of `saanphaen init`."""
 
     database_url: str = field(repr=False)
@@ -41,7 +41,7 @@ class Wishes:
     mail_from: str = ""
     backup_dir: Path | None = None
     # The settings from environment variables, which override the defaults.
-    said: Mapping[str, str] = field(default_factory=dict, repr=False)
+    from_environment: Mapping[str, str] = field(default_factory=dict, repr=False)
 
     @property
     def folders(self) -> list[Path]:
@@ -55,9 +55,9 @@ class Wishes:
         return replace(self, database_url=url)
 
 
-def settings_text(choices: Wishes, *, audit_key: Path) -> str:
+def settings_text(choices: InstallationChoices, *, audit_key: Path) -> str:
     """Return the text of the settings file, with a new secret key."""
-    host, port = place_to_listen(choices.site_url)
+    host, port = listen_address(choices.site_url)
     values = {
         "DATABASE_URL": choices.database_url,
         "DATA_DIR": str(choices.data_dir),
@@ -65,7 +65,7 @@ def settings_text(choices: Wishes, *, audit_key: Path) -> str:
         "HOST": host,
         "PORT": str(port),
     }
-    if not serves_itself(choices.site_url):
+    if not is_served_directly(choices.site_url):
         values["TRUSTED_PROXIES"] = "1"
     if choices.site_url.startswith("https:"):
         values["COOKIE_SECURE"] = "1"
@@ -76,11 +76,11 @@ def settings_text(choices: Wishes, *, audit_key: Path) -> str:
         values["BACKUP_DIR"] = str(choices.backup_dir)
     values["SECRET_KEY"] = secrets.token_urlsafe(48)
     values["AUDIT_KEY"] = str(audit_key)
-    values |= {name: value for name, value in choices.said.items() if name not in _ANSWERED}
-    return _HEAD + "".join(f"{line_of(f'SAANPHAEN_{name}', value)}\n" for name, value in values.items())
+    values |= {name: value for name, value in choices.from_environment.items() if name not in _ANSWERED}
+    return _HEAD + "".join(f"{format_setting_line(f'SAANPHAEN_{name}', value)}\n" for name, value in values.items())
 
 
-def said_in(environment: Mapping[str, str]) -> dict[str, str]:
+def settings_from_environment(environment: Mapping[str, str]) -> dict[str, str]:
     """Return the environment's settings in the form of the settings file.
 
     Paths are made absolute, because the services start in another folder.
@@ -96,18 +96,18 @@ def said_in(environment: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def usual_site() -> str:
+def default_site_url() -> str:
     """Return a site URL that works on this machine without further set-up."""
-    return f"http://127.0.0.1:{os.environ.get(_PORT_SAID) or free_port()}"
+    return f"http://127.0.0.1:{os.environ.get(_PORT_VARIABLE) or free_port()}"
 
 
-def serves_itself(site_url: str) -> bool:
+def is_served_directly(site_url: str) -> bool:
     """Return whether a site URL implies no reverse proxy, because it is `http://` on an unprivileged port."""
     parts = urlsplit(site_url)
-    return parts.scheme == "http" and (parts.port or 0) >= _OF_THE_SYSTEM
+    return parts.scheme == "http" and (parts.port or 0) >= _FIRST_UNPRIVILEGED_PORT
 
 
-def place_to_listen(site_url: str) -> tuple[str, int]:
+def listen_address(site_url: str) -> tuple[str, int]:
     """Return the host and port on which `saanphaen serve` listens for a site URL.
 
     The environment takes precedence. Behind a proxy, the default is the loopback interface.
@@ -115,16 +115,16 @@ def place_to_listen(site_url: str) -> tuple[str, int]:
     parts = urlsplit(site_url)
     host = "127.0.0.1"
     port = 0
-    if serves_itself(site_url):
+    if is_served_directly(site_url):
         host = host if is_this_machine(parts.hostname or "") else "0.0.0.0"  # noqa: S104 - the URL is public
-        port = parts.port or _PORT
-    return os.environ.get(_HOST_SAID) or host, int(os.environ.get(_PORT_SAID) or port or free_port())
+        port = parts.port or _DEFAULT_PORT
+    return os.environ.get(_HOST_VARIABLE) or host, int(os.environ.get(_PORT_VARIABLE) or port or free_port())
 
 
 def free_port() -> int:
     """Return the first free port, starting from the default port."""
-    ports = range(_PORT, _PORT + _MOST_TRIED)
-    return next((port for port in ports if is_free("127.0.0.1", port)), _PORT)
+    ports = range(_DEFAULT_PORT, _DEFAULT_PORT + _MAX_PORTS_TRIED)
+    return next((port for port in ports if is_free("127.0.0.1", port)), _DEFAULT_PORT)
 
 
 def is_free(host: str, port: int) -> bool:

@@ -7,8 +7,8 @@ import sys
 
 import click
 
-from web.cli.language import language_option, speaking
-from web.cli.output import say
+from web.cli.language import language_option, use_language
+from web.cli.output import print_line
 
 
 @click.command("init", short_help="Set up a new installation.")
@@ -71,24 +71,24 @@ def command(
     the prompt, or pass them in SAANPHAEN_DATABASE_URL and SAANPHAEN_SMTP_URL.
     """
     from web.cli.context import named_file, read_settings
-    from web.cli.init.folders import usual_account
+    from web.cli.init.folders import default_account
     from web.cli.init.interview import Interview
     from web.cli.init.services import FILES
-    from web.cli.init.steps import begin
-    from web.core.config.settings_file import place_for_new
+    from web.cli.init.steps import set_up_installation
+    from web.core.config.settings_file import new_settings_path
     from web.core.config.system_user import owner_of_first
 
-    path = place_for_new(os.environ, named_file())
+    path = new_settings_path(os.environ, named_file())
     if shown is not None:
         settings = read_settings()
         owner = owner_of_first([settings.data_dir, path])
         if not account:
-            account = usual_account(path) if owner is None else owner.pw_name
-        say(FILES[shown](path, settings, account).rstrip())
+            account = default_account(path) if owner is None else owner.pw_name
+        print_line(FILES[shown](path, settings, account).rstrip())
         return
-    with speaking(language):
+    with use_language(language):
         try:
-            begin(path, Interview(flag_values, asks=not yes), account=account, units=units)
+            set_up_installation(path, Interview(flag_values, asks=not yes), account=account, units=units)
         except click.Abort as abort:
             if sys.stdin.isatty():
                 raise

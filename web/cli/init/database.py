@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from web.cli.init.errors import InstallationRefused
-from web.core.config.databases import is_kept, revision_at, shown, tables_at
+from web.core.config.databases import describe_database, is_persistent, revision_at, tables_at
 from workflows.install import open_engine
 from workflows.simulation.demo.build import is_demo
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
-def ensure_fits(url: str) -> None:
+def check_database_usable(url: str) -> None:
     """Check that a database is empty or already belongs to a real installation.
 
     Raises:
@@ -23,18 +23,20 @@ def ensure_fits(url: str) -> None:
         DatabaseUnavailable: The database has another schema version, or its file is not accessible.
         DBAPIError: The server does not respond or denies access.
     """
-    if not is_kept(url):
+    if not is_persistent(url):
         raise InstallationRefused("Expected a database that is kept, but this one would live in memory only.")
     if revision_at(url) is not None:
-        with begun(url):
+        with open_or_initialise(url):
             return
     tables = tables_at(url) - {"alembic_version"}
     if tables:
-        raise InstallationRefused(f"Expected an empty database, but {shown(url)} holds other tables: make another.")
+        raise InstallationRefused(
+            f"Expected an empty database, but {describe_database(url)} holds other tables: make another."
+        )
 
 
 @contextmanager
-def begun(url: str) -> Iterator[ProcessEngine]:
+def open_or_initialise(url: str) -> Iterator[ProcessEngine]:
     """Open the engine. In an empty database, first create the tables, the country's units and the holidays.
 
     Raises:
@@ -45,7 +47,7 @@ def begun(url: str) -> Iterator[ProcessEngine]:
     try:
         if is_demo(engine):
             raise InstallationRefused(
-                f"Expected a database for real work, but the demo made {shown(url)}: name another one, which may not"
+                f"Expected a database for real work, but the demo made {describe_database(url)}: name another one, which may not"
                 " be there yet."
             )
         yield engine

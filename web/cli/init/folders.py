@@ -18,21 +18,23 @@ from typing import Final
 from engine import SigningKey
 from web.cli.init.errors import InstallationRefused
 from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import account_named, acting_as, may, own_account, owner_of
+from web.core.config.system_user import account_named, acting_as, can_access, own_account, owner_of
 
-_USUAL_ACCOUNT: Final = "saanphaen"
-_FOR_ITSELF: Final = 0o700
-_SECRET: Final = 0o600
+_DEFAULT_ACCOUNT: Final = "saanphaen"
+_PRIVATE_FOLDER_MODE: Final = 0o700
+_PRIVATE_FILE_MODE: Final = 0o600
 # The entries of an installation's own folders.
-_OURS: Final = re.compile(r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found")
+_INSTALLATION_ENTRY: Final = re.compile(
+    r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found"
+)
 
 
-def usual_account(settings: Path) -> str:
+def default_account(settings: Path) -> str:
     """Return the service account to use when root owns all files.
 
     Only the machine's default installation gets a dedicated account. Others run as root.
     """
-    return _USUAL_ACCOUNT if settings == MACHINE else getpwuid(0).pw_name
+    return _DEFAULT_ACCOUNT if settings == MACHINE else getpwuid(0).pw_name
 
 
 def service_account(name: str, home: Path) -> struct_passwd:
@@ -64,8 +66,8 @@ def make_folder(path: Path, account: struct_passwd) -> None:
     """
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.mkdir(_FOR_ITSELF)
-        _give(path, account)
+        path.mkdir(_PRIVATE_FOLDER_MODE)
+        _set_owner(path, account)
     ensure_usable(path, account)
 
 
@@ -76,7 +78,7 @@ def ensure_usable(path: Path, account: struct_passwd) -> None:
         InstallationRefused: The service may not write to it.
     """
     with acting_as(account):
-        if not is_there(path) or (path.is_dir() and may(path, os.R_OK | os.W_OK | os.X_OK)):
+        if not may_exist(path) or (path.is_dir() and can_access(path, os.R_OK | os.W_OK | os.X_OK)):
             return
     raise InstallationRefused(
         f"Expected a folder that {account.pw_name} may write to, but {path} is none: it belongs to {owner_of(path)}"
@@ -93,15 +95,17 @@ def take_over(path: Path, account: struct_passwd) -> bool:
     if os.geteuid() != 0 or account.pw_uid == 0 or not path.exists():
         return False
     is_unclaimed = path.stat().st_uid == 0 or owner_of(path).isdigit()
-    if not is_unclaimed or (path.is_dir() and not all(_OURS.match(entry.name) for entry in path.iterdir())):
+    if not is_unclaimed or (
+        path.is_dir() and not all(_INSTALLATION_ENTRY.match(entry.name) for entry in path.iterdir())
+    ):
         return False
     for entry in (path, *path.rglob("*")):
         os.chown(entry, account.pw_uid, account.pw_gid, follow_symlinks=False)
-    path.chmod(_FOR_ITSELF if path.is_dir() else _SECRET)
+    path.chmod(_PRIVATE_FOLDER_MODE if path.is_dir() else _PRIVATE_FILE_MODE)
     return True
 
 
-def is_there(path: Path) -> bool:
+def may_exist(path: Path) -> bool:
     """Return whether a path exists. A path that this account may not inspect is assumed to exist."""
     try:
         path.stat()
@@ -112,14 +116,14 @@ def is_there(path: Path) -> bool:
     return True
 
 
-def ensure_place(path: Path) -> None:
+def ensure_creatable(path: Path) -> None:
     """Check that a new file could be created at this path.
 
     Raises:
         InstallationRefused: The nearest existing parent folder is not writable.
     """
     folder = next(parent for parent in path.absolute().parents if parent.exists())
-    if not folder.is_dir() or not may(folder, os.W_OK | os.X_OK):
+    if not folder.is_dir() or not can_access(folder, os.W_OK | os.X_OK):
         remedy = ": run the command as root, or name a file of your own by `saanphaen --settings FILE init`"
         raise InstallationRefused(
             f"Expected to write {path}, but {own_account()} may not write to {folder}{remedy if os.geteuid() else ''}."
@@ -134,14 +138,16 @@ def write_settings(path: Path, text: str, account: struct_passwd) -> None:
         OSError: Writing failed, for example on a full disk. No partial file remains.
     """
 
-    def write(new: Path) -> None:
-        with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, _SECRET), "w", encoding="utf-8") as file:
+    def write(temporary_path: Path) -> None:
+        with os.fdopen(
+            os.open(temporary_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, _PRIVATE_FILE_MODE), "w", encoding="utf-8"
+        ) as file:
             file.write(text)
             file.flush()
             os.fsync(file.fileno())
 
     path.parent.mkdir(parents=True, exist_ok=True)
-    _put(path, write, account)
+    _create_atomically(path, write, account)
 
 
 def make_audit_key(path: Path, account: struct_passwd) -> bool:
@@ -153,7 +159,7 @@ def make_audit_key(path: Path, account: struct_passwd) -> bool:
     """
     if path.exists():
         with acting_as(account):
-            if may(path, os.R_OK):
+            if can_access(path, os.R_OK):
                 return False
         raise InstallationRefused(
             f"Expected a key that {account.pw_name} may read, but {path} belongs to {owner_of(path)}"
@@ -161,25 +167,25 @@ def make_audit_key(path: Path, account: struct_passwd) -> bool:
         )
     created_keys: list[SigningKey] = []
     with suppress(FileExistsError):
-        _put(path, lambda temporary_path: created_keys.append(SigningKey.create(temporary_path)), account)
+        _create_atomically(path, lambda temporary_path: created_keys.append(SigningKey.create(temporary_path)), account)
     for key in created_keys:
         public = path.with_name(f"{path.name}.pub")
         public.write_bytes(key.public.pem)
-        _give(public, account)
+        _set_owner(public, account)
     return bool(created_keys)
 
 
-def _put(path: Path, write: Callable[[Path], object], account: struct_passwd) -> None:
+def _create_atomically(path: Path, write: Callable[[Path], object], account: struct_passwd) -> None:
     """Create a file so that it appears complete and with the right owner, or not at all."""
     temporary_path = path.with_name(f".{path.name}-{secrets.token_hex(4)}")
     try:
         write(temporary_path)
-        _give(temporary_path, account)
+        _set_owner(temporary_path, account)
         os.link(temporary_path, path)  # unlike a rename, a link never replaces an existing file
     finally:
         temporary_path.unlink(missing_ok=True)
 
 
-def _give(path: Path, account: struct_passwd) -> None:
+def _set_owner(path: Path, account: struct_passwd) -> None:
     if os.geteuid() == 0:
         os.chown(path, account.pw_uid, account.pw_gid)

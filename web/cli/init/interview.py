@@ -13,31 +13,33 @@ Value = TypeVar("Value")
 class Interview:
     """The source of the operator's answers. Prompts go to standard error, so that they do not mix with results."""
 
-    def __init__(self, given: Mapping[str, str | None], *, asks: bool) -> None:
-        self._given = given
+    def __init__(self, flag_values: Mapping[str, str | None], *, asks: bool) -> None:
+        self._flag_values = flag_values
         self.asks = asks
 
-    def given(self, flag: str) -> str | None:
+    def flag_value(self, flag: str) -> str | None:
         """Return the value of a flag, or None if it was not given."""
-        return self._given.get(flag.replace("-", "_"))
+        return self._flag_values.get(flag.replace("-", "_"))
 
-    def answer(self, flag: str, question: str, why: str, *, usual: str, read: Callable[[str], Value]) -> Value:
+    def answer(
+        self, flag: str, question: str, explanation: str, *, default: str, read: Callable[[str], Value]
+    ) -> Value:
         """Return the answer to a question.
 
         Args:
             flag: The flag that answers the question, without `--`.
             question: The short text of the prompt.
-            why: The text above the prompt, which describes the purpose and the possible answers.
-            usual: The answer to use if the operator gives none.
+            explanation: The text above the prompt, which describes the purpose and the possible answers.
+            default: The answer to use if the operator gives none.
             read: Parses an answer, or raises a `ValueError` that says what was expected.
 
         Raises:
             BadParameter: The flag's value is invalid.
         """
-        flag_text = self.given(flag)
+        flag_text = self.flag_value(flag)
         if flag_text is not None or not self.asks:
             try:
-                return read(usual if flag_text is None else flag_text)
+                return read(default if flag_text is None else flag_text)
             except ValueError as error:
                 raise click.BadParameter(str(error), param_hint=f"--{flag}") from error
 
@@ -47,9 +49,9 @@ class Interview:
             except ValueError as error:
                 raise click.UsageError(str(error)) from error
 
-        click.echo(f"\n{why}", err=True)
+        click.echo(f"\n{explanation}", err=True)
         answer: Value = click.prompt(
-            question, default=usual, show_default=bool(usual), value_proc=parse_input, err=True
+            question, default=default, show_default=bool(default), value_proc=parse_input, err=True
         )
         return answer
 

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 
 from sqlalchemy import make_url
 
-from web.core.config.databases import past_the_pool, sqlite_file
+from web.core.config.databases import sqlite_file, url_without_pooler
 from web.core.config.settings import Settings
 from web.core.error_pages.server_errors import SERVER_ERRORS, ServerError
 from web.core.http.request_limits import MAX_REQUEST_LINE
@@ -127,7 +127,7 @@ def _error_page(error: ServerError) -> str:
 
 def pgbouncer_file(settings: Settings) -> str:
     """Return the configuration of a PgBouncer connection pool for the configured database."""
-    direct = past_the_pool(settings.database_url, settings.database_server)
+    direct = url_without_pooler(settings.database_url, settings.database_server)
     url = make_url(direct if sqlite_file(direct) is None else _POSTGRESQL)
     port = 5432 if "pooler" in url.query else url.port or 5432  # the URL may already have the pool's port
     return _PGBOUNCER.format(database=url.database, host=url.host or "127.0.0.1", port=port)

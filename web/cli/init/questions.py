@@ -15,10 +15,10 @@ from sqlalchemy import make_url
 from sqlalchemy.exc import ArgumentError
 
 from web.cli.administration.scope import read_scope
-from web.cli.init.administrator import Newcomer
-from web.cli.init.choices import Wishes, is_free, place_to_listen, usual_site
+from web.cli.init.administrator import FirstAdministrator
+from web.cli.init.choices import InstallationChoices, default_site_url, is_free, listen_address
 from web.cli.init.interview import Interview
-from web.core.config.databases import is_kept, sqlite_file
+from web.core.config.databases import is_persistent, sqlite_file
 from web.core.config.settings import read_setting
 from web.core.outbound.host_resolution import is_this_machine
 from web.organization.accounts.service import clean_login
@@ -26,18 +26,18 @@ from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.geography import NATION
 
-_KINDS: Final = ("sqlite", "postgresql")
-_LONGEST_NAME: Final = 200
+_DATABASE_KINDS: Final = ("sqlite", "postgresql")
+_MAX_NAME_LENGTH: Final = 200
 _ADMINISTRATOR: Final = "ผู้ดูแลระบบ"
 
 
-def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
+def ask_installation_choices(interview: Interview, *, default_data_dir: Path) -> InstallationChoices:
     """Ask for the data folder, the database, the site URL and the mail server."""
     data_dir = interview.answer(
         "data-dir",
         _("Data folder"),
         _("Uploaded files are kept here, and the database, unless it is on a server."),
-        usual=str(usual_data_dir),
+        default=str(default_data_dir),
         read=_read_folder,
     )
     database = interview.answer(
@@ -47,7 +47,7 @@ def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
             "A SQLite file needs no set-up and is enough for a province on one machine. For several machines or a "
             "whole country, give an existing, empty database: postgresql://user@host/name"
         ),
-        usual=f"sqlite:///{data_dir / 'saanphaen.db'}",
+        default=f"sqlite:///{data_dir / 'saanphaen.db'}",
         read=_read_database,
     )
     site = interview.answer(
@@ -57,7 +57,7 @@ def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
             "The public URL, such as https://plans.example.go.th, used for links in messages. The default is for "
             "trying the system on this machine and can be changed later."
         ),
-        usual=usual_site(),
+        default=default_site_url(),
         read=_read_site,
     )
     server = interview.answer(
@@ -67,46 +67,48 @@ def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
             "Invitations, reminders and forgotten passwords go by email: smtp+starttls://user@host, smtps://… or "
             "smtp://host. Without one (Enter) you hand links over yourself."
         ),
-        usual="",
+        default="",
         read=_read_server,
     )
     if not server:
-        return Wishes(database_url=database, data_dir=data_dir, site_url=site)
+        return InstallationChoices(database_url=database, data_dir=data_dir, site_url=site)
     sender = interview.answer(
         "mail-from",
         _("Sender"),
         _("The address from which its messages come."),
-        usual=f"saanphaen@{_domain(site, server)}",
+        default=f"saanphaen@{_sender_domain(site, server)}",
         read=read_address,
     )
     server = _with_password(interview, server)
-    return Wishes(database_url=database, data_dir=data_dir, site_url=site, smtp_url=server, mail_from=sender)
+    return InstallationChoices(
+        database_url=database, data_dir=data_dir, site_url=site, smtp_url=server, mail_from=sender
+    )
 
 
-def ask_administrator(interview: Interview) -> Newcomer:
+def ask_administrator(interview: Interview) -> FirstAdministrator:
     """Ask who the first administrator is."""
     name = interview.answer(
         "admin-name",
         _("Name of the first administrator"),
         _("Including title, as it should appear in the history. This person invites everyone else."),
-        usual=_ADMINISTRATOR,
+        default=_ADMINISTRATOR,
         read=_read_name,
     )
     email = interview.answer(
         "admin-email",
         _("Email address"),
         _("For messages and a forgotten password; Enter for none."),
-        usual="",
+        default="",
         read=lambda text: read_address(text) if text.strip() else "",
     )
     login = interview.answer(
         "admin-login",
         _("Account name"),
         _("The name this person signs in with."),
-        usual=email.partition("@")[0] or "admin",
+        default=email.partition("@")[0] or "admin",
         read=_read_login,
     )
-    return Newcomer(name, email, login)
+    return FirstAdministrator(name, email, login)
 
 
 def ask_scope(interview: Interview) -> str:
@@ -116,7 +118,7 @@ def ask_scope(interview: Interview) -> str:
             "serves",
             _("Unit that this installation serves"),
             _("A province (TH-55), a cluster (NU2) or the nation (TH), by code or name. It can be changed later."),
-            usual=NATION,
+            default=NATION,
             read=read_scope,
         )
     except click.Abort as abort:
@@ -153,7 +155,7 @@ def _read_database(text: str) -> str:
     except (ArgumentError, ValueError) as error:
         raise ValueError(_("Expected sqlite:///FILE or postgresql://user@host/name.")) from error
     text = url.render_as_string(hide_password=False)
-    if url.get_backend_name() not in _KINDS or not is_kept(text):
+    if url.get_backend_name() not in _DATABASE_KINDS or not is_persistent(text):
         raise ValueError(_("Expected sqlite:///FILE or postgresql://user@host/name."))
     path = sqlite_file(text)
     return text if path is None else url.set(database=str(path.absolute())).render_as_string(hide_password=False)
@@ -166,7 +168,7 @@ def _read_site(text: str) -> str:
         site = ""
     if not site:
         raise ValueError(_("Expected the address of this site with https:// or http:// before it."))
-    host, port = place_to_listen(site)
+    host, port = listen_address(site)
     if not is_free(host, port):
         raise ValueError(_("Expected a port that is free, but another program listens on %(port)s.", port=port))
     return site
@@ -193,7 +195,7 @@ def read_address(text: str) -> str:
 
 def _read_name(text: str) -> str:
     name = tidy(text)
-    if not name or len(name) > _LONGEST_NAME:
+    if not name or len(name) > _MAX_NAME_LENGTH:
         raise ValueError(_("Expected a name."))
     return name
 
@@ -205,7 +207,7 @@ def _read_login(text: str) -> str:
     return login
 
 
-def _domain(site: str, server: str) -> str:
+def _sender_domain(site: str, server: str) -> str:
     """Return the site's host if it is a real domain name, and otherwise the mail server's or this machine's name."""
     host = urlsplit(site).hostname or ""
     if not is_this_machine(host) and not host.replace(".", "").isdigit() and "." in host:

@@ -14,37 +14,43 @@ import click
 from flask_babel import gettext as _
 from sqlalchemy.exc import OperationalError
 
-from web.administration.operations.restart_advice import NOBODY_IS_TOLD
+from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
 from web.cli.administration.scope import apply_scope, describe_scope
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.cli.init import folders
-from web.cli.init.administrator import Newcomer, find_administrator, invite_administrator, logins_of, make_administrator
-from web.cli.init.choices import Wishes, said_in, settings_text
-from web.cli.init.database import begun, ensure_fits
+from web.cli.init.administrator import (
+    FirstAdministrator,
+    find_administrator,
+    invite_administrator,
+    logins_of,
+    make_administrator,
+)
+from web.cli.init.choices import InstallationChoices, settings_from_environment, settings_text
+from web.cli.init.database import check_database_usable, open_or_initialise
 from web.cli.init.errors import InstallationRefused
-from web.cli.init.ignored_options import tell_ignored
+from web.cli.init.ignored_options import report_ignored_options
 from web.cli.init.interview import Interview
-from web.cli.init.questions import ask_administrator, ask_database_password, ask_scope, ask_wishes
+from web.cli.init.questions import ask_administrator, ask_database_password, ask_installation_choices, ask_scope
 from web.cli.init.services import write_services
-from web.core.config.databases import revision_at, shown
+from web.core.config.databases import describe_database, revision_at
 from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE, add_file, read_file
 from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.text.formatting import long_date
 from web.organization.accounts.account_log import operator_name
-from web.organization.accounts.credentials.one_time_links import address_of
+from web.organization.accounts.credentials.one_time_links import one_time_link_url
 from web.plans.seals.office_seal import office_seal
 from workflows.install import deploy_missing
 from workflows.plans.seals.sealing import OfficeSeal
 from workflows.processes.shipped.commands import customised_versions
 
-_DATA: Final = Path("/var/lib/saanphaen")
-_TRIES: Final = 3
-_BACKUPS: Final = Path("/var/backups/saanphaen")
+_DEFAULT_DATA_DIR: Final = Path("/var/lib/saanphaen")
+_PASSWORD_ATTEMPTS: Final = 3
+_DEFAULT_BACKUP_DIR: Final = Path("/var/backups/saanphaen")
 
 
-def begin(path: Path, interview: Interview, *, account: str | None, units: str | None) -> None:
+def set_up_installation(path: Path, interview: Interview, *, account: str | None, units: str | None) -> None:
     """Set up a new installation, or complete one that was set up partly.
 
     Args:
@@ -53,30 +59,36 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
         account: The service account, or None for the default.
         units: The folder for systemd units. None selects the system's folder, and an empty string writes no units.
     """
-    is_new = not folders.is_there(path)
-    from_environment = said_in(os.environ)
+    is_new = not folders.may_exist(path)
+    from_environment = settings_from_environment(os.environ)
     if is_new:
-        folders.ensure_place(path)
+        folders.ensure_creatable(path)
         is_default = path == MACHINE
-        choices = ask_wishes(interview, usual_data_dir=_DATA if is_default else path.parent / "data")
-        backups = from_environment.get("BACKUP_DIR", str(_BACKUPS if is_default else path.parent / "backups"))
-        choices = replace(choices, backup_dir=Path(backups) if backups else None, said=from_environment)
-        service = _service(account, path, choices.data_dir)
-        choices = _let_in(choices, interview, service)
+        choices = ask_installation_choices(
+            interview, default_data_dir=_DEFAULT_DATA_DIR if is_default else path.parent / "data"
+        )
+        backups = from_environment.get(
+            "BACKUP_DIR", str(_DEFAULT_BACKUP_DIR if is_default else path.parent / "backups")
+        )
+        choices = replace(choices, backup_dir=Path(backups) if backups else None, from_environment=from_environment)
+        service = _choose_service_account(account, path, choices.data_dir)
+        choices = _add_database_password(choices, interview, service)
     else:
-        tell_ignored(interview, read_file(path))
+        report_ignored_options(interview, read_file(path))
         settings = _settings_in(path)
-        choices = _wishes_of(settings)
-        service = _service(account, path, choices.data_dir)
+        choices = _choices_from_settings(settings)
+        service = _choose_service_account(account, path, choices.data_dir)
         _take_over([path, settings.audit_key, settings.office_key], service)
     _take_over(choices.folders, service)
     for folder in choices.folders:
         folders.ensure_usable(folder, service)
     with acting_as(service):
-        ensure_fits(choices.database_url)
+        check_database_usable(choices.database_url)
         existing_administrator = _administrator_in(choices.database_url)
     new_administrator = ask_administrator(interview) if existing_administrator is None else None
-    asks_scope = (is_new and existing_administrator is None and interview.asks) or interview.given("serves") is not None
+    asks_scope = (is_new and existing_administrator is None and interview.asks) or interview.flag_value(
+        "serves"
+    ) is not None
     serves = ask_scope(interview) if asks_scope else None
 
     # Writing starts here. Each step is atomic.
@@ -85,29 +97,29 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
     if is_new:
         audit_key = path.with_name("anchors.pem")
         folders.write_settings(path, settings_text(choices, audit_key=audit_key), service)
-    _tell(_("Settings"), path, is_new=is_new)
+    _report_file(_("Settings"), path, is_new=is_new)
     settings = _settings_in(path)
     if settings.audit_key is not None:
         is_new_key = folders.make_audit_key(settings.audit_key, service)
-        _tell(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
-    start_command = write_services(path, settings, account=service.pw_name, units=units, tell=_tell)
-    _begin_work(path, settings, service, new_administrator, start=start_command, serves=serves)
+        _report_file(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
+    start_command = write_services(path, settings, account=service.pw_name, units=units, report_file=_report_file)
+    _initialise_and_invite(path, settings, service, new_administrator, start=start_command, serves=serves)
 
 
-def _begin_work(
+def _initialise_and_invite(
     path: Path,
     settings: Settings,
     service: pwd.struct_passwd,
-    new_administrator: Newcomer | None,
+    new_administrator: FirstAdministrator | None,
     *,
     start: str,
     serves: str | None,
 ) -> None:
     """Initialise the database, invite the administrator if they have never signed in, and print the next steps."""
-    with acting_as(service), _for_nobody_else():
+    with acting_as(service), _private_umask():
         is_new = revision_at(settings.database_url) is None
-        with begun(settings.database_url) as engine:
-            _tell(_("Database"), shown(settings.database_url), is_new=is_new)
+        with open_or_initialise(settings.database_url) as engine:
+            _report_file(_("Database"), describe_database(settings.database_url), is_new=is_new)
             click.echo(describe_scope(apply_scope(engine, serves)))
             _make_office_key(office_seal(engine, settings))
             deployed = deploy_missing(engine)
@@ -152,7 +164,7 @@ def _begin_work(
             )
         )
     if not has_report_recipient:
-        click.echo(NOBODY_IS_TOLD)
+        click.echo(NO_ADMINISTRATOR_EMAIL)
     if admission is None and not has_report_recipient:
         click.echo(_("Administrator: %(name)s, who has signed in before.", name=name))
         return
@@ -164,17 +176,17 @@ def _begin_work(
     click.echo(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
-    click.echo(address_of(admission.token, site))
+    click.echo(one_time_link_url(admission.token, site))
 
 
 def _make_office_key(seal: OfficeSeal) -> None:
     is_new = not seal.key_file.exists()
     if is_new:
         seal.create(operator=operator_name())
-    _tell(_("Office key"), seal.key_file, is_new=is_new)
+    _report_file(_("Office key"), seal.key_file, is_new=is_new)
 
 
-def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
+def _choose_service_account(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
     """Return the account that runs the services, after checking that it can read the program's files."""
     if os.geteuid() != 0:
         service = pwd.getpwuid(os.geteuid())
@@ -182,7 +194,7 @@ def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
             raise InstallationRefused(f"Expected root: only root can begin an installation for {name}.")
     else:
         owner = None if name else owner_of_first([path, data_dir])
-        service = owner or folders.service_account(name or folders.usual_account(path), home=data_dir)
+        service = owner or folders.service_account(name or folders.default_account(path), home=data_dir)
     with acting_as(service):
         unreadable = unreadable_program()
     if unreadable is not None:
@@ -193,9 +205,11 @@ def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
     return service
 
 
-def _let_in(choices: Wishes, interview: Interview, service: pwd.struct_passwd) -> Wishes:
+def _add_database_password(
+    choices: InstallationChoices, interview: Interview, service: pwd.struct_passwd
+) -> InstallationChoices:
     """Prompt for the database password if the server requires one, and return the updated choices."""
-    for attempts_left in reversed(range(_TRIES)):
+    for attempts_left in reversed(range(_PASSWORD_ATTEMPTS)):
         try:
             with acting_as(service):
                 revision_at(choices.database_url)
@@ -204,12 +218,12 @@ def _let_in(choices: Wishes, interview: Interview, service: pwd.struct_passwd) -
                 raise
             if not interview.asks and "no password supplied" not in str(error.orig):
                 raise InstallationRefused(
-                    f"Expected the server to accept the name and password for {shown(choices.database_url)}, but it has"
+                    f"Expected the server to accept the name and password for {describe_database(choices.database_url)}, but it has"
                     " rejected them: correct them in SAANPHAEN_DATABASE_URL, or leave --yes out to be asked."
                 ) from error
             if not interview.asks:
                 raise InstallationRefused(
-                    f"Expected the password of {shown(choices.database_url)}: leave --yes out to be asked for it, or"
+                    f"Expected the password of {describe_database(choices.database_url)}: leave --yes out to be asked for it, or"
                     " put the address with its password into SAANPHAEN_DATABASE_URL for this command."
                 ) from error
             choices = choices.with_database(ask_database_password(interview, choices.database_url))
@@ -221,7 +235,7 @@ def _let_in(choices: Wishes, interview: Interview, service: pwd.struct_passwd) -
 def _administrator_in(url: str) -> str | None:
     if revision_at(url) is None:
         return None
-    with begun(url) as engine:
+    with open_or_initialise(url) as engine:
         return find_administrator(engine)
 
 
@@ -231,8 +245,8 @@ def _settings_in(path: Path) -> Settings:
     return Settings.from_env(add_file(os.environ, file), places=locations)
 
 
-def _wishes_of(settings: Settings) -> Wishes:
-    return Wishes(
+def _choices_from_settings(settings: Settings) -> InstallationChoices:
+    return InstallationChoices(
         database_url=settings.database_url,
         data_dir=settings.data_dir,
         site_url=settings.site_url,
@@ -247,13 +261,13 @@ def _take_over(paths: Sequence[Path | None], service: pwd.struct_passwd) -> None
             click.echo(_("Owner changed to %(account)s: %(file)s", account=service.pw_name, file=path))
 
 
-def _tell(what: str, where: object, *, is_new: bool) -> None:
+def _report_file(label: str, location: object, *, is_new: bool) -> None:
     status = _("created") if is_new else _("already exists, unchanged")
-    click.echo(f"{what}: {where} ({status})")
+    click.echo(f"{label}: {location} ({status})")
 
 
 @contextmanager
-def _for_nobody_else() -> Iterator[None]:
+def _private_umask() -> Iterator[None]:
     previous_umask = os.umask(0o077)
     try:
         yield

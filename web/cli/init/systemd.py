@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.core.config.service_files import program_of
+from web.core.config.service_files import installation_command
 
 BACKUP_AT: Final = "02:15"  # Thai time, whatever the machine's time zone is
 DOCTOR_AT: Final = "07:45"
 _HOMES: Final = ("/home", "/root", "/run/user")
 _TEMPORARY: Final = ("/tmp", "/var/tmp")  # noqa: S108 - only compared with paths
-_WATCHED: Final = "ExecReload=/bin/kill -HUP $MAINPID\nKillMode=mixed"
+_RELOAD_OPTIONS: Final = "ExecReload=/bin/kill -HUP $MAINPID\nKillMode=mixed"
 _UNIT: Final = """\
 [Unit]
 Description={description}
@@ -32,11 +32,11 @@ PrivateTmp={own_temporary}
 ReadWritePaths={folders}
 UMask=0077
 """
-_STAYS: Final = """\
+_RESTART_OPTIONS: Final = """\
 TimeoutStopSec=15
 Restart={restart}
 RestartSec=2"""
-_WITH_THE_MACHINE: Final = """
+_START_AT_BOOT: Final = """
 [Install]
 WantedBy=multi-user.target
 """
@@ -66,19 +66,23 @@ class Service:
 
 def units_of(service: Service) -> dict[str, str]:
     """Return the text of each unit by its name."""
-    program = " ".join(map(_quoted, program_of(service.settings)))
-    web = f"ExecStartPre={program} db current\nExecStart={program} serve\n{_WATCHED}\n"
+    program = " ".join(map(_quote_argument, installation_command(service.settings)))
+    web = f"ExecStartPre={program} db current\nExecStart={program} serve\n{_RELOAD_OPTIONS}\n"
     worker = f"ExecStart={program} worker\n"
     units = {
-        "saanphaen-web.service": _unit(service, "Saanphaen, the pages", web + _STAYS.format(restart="on-failure")),
+        "saanphaen-web.service": _unit(
+            service, "Saanphaen, the pages", web + _RESTART_OPTIONS.format(restart="on-failure")
+        ),
         "saanphaen-worker@.service": _unit(
-            service, "Saanphaen, what falls due (%i)", worker + _STAYS.format(restart="always")
+            service, "Saanphaen, what falls due (%i)", worker + _RESTART_OPTIONS.format(restart="always")
         ),
     }
-    units = {name: text + _WITH_THE_MACHINE for name, text in units.items()}
+    units = {name: text + _START_AT_BOOT for name, text in units.items()}
     if service.backups is not None:
         backup = f"Type=oneshot\nExecStart={program} backup"
-        units["saanphaen-backup.service"] = _unit(service, "Saanphaen, a backup", backup, also=[service.backups])
+        units["saanphaen-backup.service"] = _unit(
+            service, "Saanphaen, a backup", backup, extra_folders=[service.backups]
+        )
         units["saanphaen-backup.timer"] = _TIMER.format(description="a backup every night", time=BACKUP_AT)
     health_check = f"Type=oneshot\nSuccessExitStatus=3\nExecStart={program} doctor --quiet --mail --language th"
     units["saanphaen-doctor.service"] = _unit(service, "Saanphaen, what is wrong", health_check)
@@ -97,17 +101,17 @@ def write_units(folder: Path, service: Service) -> Iterator[tuple[Path, bool]]:
         yield path, is_new
 
 
-def _unit(service: Service, description: str, start: str, *, also: Sequence[Path] = ()) -> str:
-    folders = [*service.folders, *also]
+def _unit(service: Service, description: str, start: str, *, extra_folders: Sequence[Path] = ()) -> str:
+    folders = [*service.folders, *extra_folders]
     used = [service.settings, Path(sys.prefix), *folders]
     return _UNIT.format(
         description=description,
         account=service.account,
-        settings=_plain(service.settings),
+        settings=_escape_specifiers(service.settings),
         start=start,
         hides_homes="no" if _any_below(used, _HOMES) else "yes",
         own_temporary="no" if _any_below(used, _TEMPORARY) else "yes",
-        folders=" ".join(_quoted(str(path)) for path in folders),
+        folders=" ".join(_quote_argument(str(path)) for path in folders),
     )
 
 
@@ -115,11 +119,11 @@ def _any_below(paths: Sequence[Path], roots: Sequence[str]) -> bool:
     return any(path.is_relative_to(root) for path in paths for root in roots)
 
 
-def _plain(path: Path) -> str:
+def _escape_specifiers(path: Path) -> str:
     return str(path).replace("%", "%%")
 
 
-def _quoted(argument: str) -> str:
+def _quote_argument(argument: str) -> str:
     """Quote an argument so that systemd neither splits nor expands it."""
     argument = argument.replace("\\", "\\\\").replace('"', '\\"').replace("%", "%%").replace("$", "$$")
     return f'"{argument}"' if " " in argument else argument

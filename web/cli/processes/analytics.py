@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import say, say_json, table
+from web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -21,7 +21,7 @@ def command() -> None:
     """Measure where time goes in a process."""
 
 
-def _filters(function: Callable[..., None]) -> Callable[..., None]:
+def _filter_options(function: Callable[..., None]) -> Callable[..., None]:
     for option in (
         click.option("--unit", default="", metavar="CODE", help="Use only this province or cluster, such as TH-52."),
         click.option("--region", default="", metavar="CODE", help="Use only this region, such as NORTH."),
@@ -34,7 +34,7 @@ def _filters(function: Callable[..., None]) -> Callable[..., None]:
 
 @command.command()
 @click.argument("process")
-@_filters
+@_filter_options
 @click.option("--json", "as_json", is_flag=True, help="Print the rows as a JSON list.")
 def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     """Show how long each step of PROCESS takes, slowest task first.
@@ -45,18 +45,22 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     from workflows.deadlines.analytics import step_report
     from workflows.organization.translations.custom import current_catalogue
 
-    with _history(process, **filters) as (read, selection):
+    with _open_history(process, **filters) as (read, selection):
         report = step_report(read, selection)
         names = current_catalogue(read.session)
     if as_json:
-        say_json([_json_row(step) for step in report.steps])
+        print_as_json([_json_row(step) for step in report.steps])
     elif not report.steps:
-        say(f"No steps of {process} have run" + (" that match these filters." if any(filters.values()) else " yet."))
+        print_line(
+            f"No steps of {process} have run" + (" that match these filters." if any(filters.values()) else " yet.")
+        )
     else:
         numeric_columns = ("Count", "Median", "P90", "Waiting", "Working")
         rows = (_table_row(step, names.find(step.name) or step.name, process) for step in report.steps)
-        table(f"{process}, in working days", ("Step", "Kind", *numeric_columns, "Notes"), rows, right=numeric_columns)
-        say("Waiting and working times are medians. ≥ marks a lower bound, because steps are unfinished.")
+        print_table(
+            f"{process}, in working days", ("Step", "Kind", *numeric_columns, "Notes"), rows, right=numeric_columns
+        )
+        print_line("Waiting and working times are medians. ≥ marks a lower bound, because steps are unfinished.")
 
 
 @command.command()
@@ -68,7 +72,7 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     type=click.Choice(["xes", "csv"], case_sensitive=False),
     help="The format of the log. Default: the extension of FILE.",
 )
-@_filters
+@_filter_options
 def export(*, process: str, file: Path, file_format: str | None, **filters: Any) -> None:
     """Write the event log of PROCESS to FILE.
 
@@ -79,23 +83,23 @@ def export(*, process: str, file: Path, file_format: str | None, **filters: Any)
     file_format = file_format or file.suffix.lower().removeprefix(".")
     if file_format not in ("xes", "csv"):
         raise click.UsageError("Give --format xes or --format csv, or a FILE that ends in .xes or .csv.")
-    with _history(process, **filters) as (read, selection):
+    with _open_history(process, **filters) as (read, selection):
         chunks = event_log(read, selection, file_format)
         with click.open_file(file, "wb") as output:
             output.writelines(chunk.encode() for chunk in chunks)
     if str(file) != "-":
-        say(f"Wrote the event log of {process} to {file}.")
+        print_line(f"Wrote the event log of {process} to {file}.")
 
 
 @contextmanager
-def _history(
+def _open_history(
     process: str, *, version: int | None, cycle: str, region: str, unit: str
 ) -> Iterator[tuple[UnitOfWork, Selection]]:
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from workflows.deadlines.analytics import Selection, refresh
     from workflows.plans.access.visibility import NATION, Sight
 
-    with opened() as engine:
+    with open_installation() as engine:
         refresh(engine)
         with engine.reading() as read:
             yield read, Selection(process, Sight(NATION), version, cycle, region.upper(), unit.upper())
@@ -129,14 +133,14 @@ def _table_row(step: StepStats, title: str, process: str) -> tuple[object, ...]:
         key if title == step.element_id else f"{title} ({key})",
         step.kind,
         step.total.count,
-        _days(step.total.median, at_least=step.total.median_at_least),
-        _days(step.total.p90, at_least=step.total.p90_at_least),
-        *(_days(spread.median, at_least=spread.median_at_least) for spread in (step.waiting, step.working)),
+        _format_days(step.total.median, at_least=step.total.median_at_least),
+        _format_days(step.total.p90, at_least=step.total.p90_at_least),
+        *(_format_days(spread.median, at_least=spread.median_at_least) for spread in (step.waiting, step.working)),
         ", ".join(f"{name.replace('_', ' ')}: {getattr(step, name)}" for name in notes if getattr(step, name)),
     )
 
 
-def _days(days: float | None, *, at_least: bool) -> str:
+def _format_days(days: float | None, *, at_least: bool) -> str:
     if days is None:
         return "-"
     return f"≥{days}" if at_least else str(days)

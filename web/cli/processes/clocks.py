@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.day_options import Day
-from web.cli.output import say, say_json
+from web.cli.day_options import DateParamType
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -24,7 +24,7 @@ def command() -> None:
 
 
 @command.command()
-@click.option("--start", required=True, type=Day(), help="The date to count from, as YYYY-MM-DD.")
+@click.option("--start", required=True, type=DateParamType(), help="The date to count from, as YYYY-MM-DD.")
 @click.option(
     "--days",
     "number",
@@ -49,7 +49,7 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     a non-working day, it is extended to the next working day. Holidays come from the installation's database, or from
     the built-in list if there is no database.
     """
-    from workflows.core.calendar.breakdown import lines_of
+    from workflows.core.calendar.breakdown import break_down_period
     from workflows.core.calendar.errors import PeriodTooLong
     from workflows.core.calendar.shipped_holidays import FIRST_YEAR
     from workflows.deadlines.due_dates import explain as explain_due_date
@@ -62,32 +62,32 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     except (UnknownUnit, PeriodTooLong) as error:
         raise click.UsageError(error.message) from error
     if as_json:
-        say_json(explanation.as_json())
+        print_as_json(explanation.as_json())
         return
     basis = f"{_UNITS[unit]} of {area}, counted from {start.isoformat()}"
-    say(f"{explanation.due.isoformat()} is day {explanation.counted} ({basis})")
-    for span in lines_of(explanation.start, explanation.due, explanation.skipped):
-        if span.day_off is not None:
-            source = f" ({span.day_off.source})" if span.day_off.source else ""
-            say(f"  not counted: {span.first.isoformat()} {span.day_off.name}{source}")
+    print_line(f"{explanation.due.isoformat()} is day {explanation.counted} ({basis})")
+    for span in break_down_period(explanation.start, explanation.due, explanation.skipped):
+        if span.non_working_day is not None:
+            source = f" ({span.non_working_day.source})" if span.non_working_day.source else ""
+            print_line(f"  not counted: {span.first.isoformat()} {span.non_working_day.name}{source}")
         elif span.numbers is not None:
             first, last = span.numbers
             days = f"day {first}" if first == last else f"days {first}-{last}"
-            say(f"  {days}: {span.first.isoformat()}" + (f" to {span.last.isoformat()}" if last > first else ""))
+            print_line(f"  {days}: {span.first.isoformat()}" + (f" to {span.last.isoformat()}" if last > first else ""))
     if min(explanation.start, explanation.due).year < FIRST_YEAR:
-        say(f"Not certain: the days off before {FIRST_YEAR} are not in the calendar as it is shipped.")
+        print_line(f"Not certain: the days off before {FIRST_YEAR} are not in the calendar as it is shipped.")
     if explanation.provisional:
-        say("Provisional: not all days off of that time are announced yet.")
+        print_line("Provisional: not all days off of that time are announced yet.")
 
 
 @contextmanager
 def installed_calendar() -> Iterator[Session | None]:
     """Yield a session for the installation's calendar, or None for the shipped one if there is no database."""
-    from web.cli.context import opened, read_settings
+    from web.cli.context import open_installation, read_settings
     from web.core.config.databases import revision_at
 
     if revision_at(read_settings().database_url) is None:
         yield None
         return
-    with opened() as engine, engine.reading() as read:
+    with open_installation() as engine, engine.reading() as read:
         yield read.session

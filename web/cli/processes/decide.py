@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.processes.feel_values import read_moment, read_variables, say_value, warn, working_days
+from web.cli.processes.feel_values import print_value, read_moment, read_variables, warn, working_day_functions
 
 if TYPE_CHECKING:
     from engine import Outcome, Problem, TableRecord
 
-_UNREADABLE: Final = 2
-_MOST_FILES: Final = 200
+_EXIT_UNREADABLE: Final = 2
+_MAX_FILES: Final = 200
 
 
 @click.command("decide", short_help="Evaluate a decision in a DMN file.")
@@ -47,66 +47,66 @@ def command(
     from workflows.core.calendar import BANGKOK
 
     limits = Limits()
-    folder_files = _beside(file, limits.max_bytes)
+    folder_files = _read_dmn_folder(file, limits.max_bytes)
     decisions = read_decisions(needed_with(file.name, folder_files, limits), limits)
     errors = [problem for problem in decisions.problems if problem.severity == "error"]
     model = decisions.files.get(file.name)
     if model is None or any(problem.rule not in UNREADABLE_TEXTS for problem in errors):
-        _say(None, decisions.problems, as_json_=as_json_)
-        ctx.exit(_UNREADABLE if model is None else 1)
+        _print_outcome(None, decisions.problems, as_json_=as_json_)
+        ctx.exit(_EXIT_UNREADABLE if model is None else 1)
     element = model.decidable(decision)
     if element is None:
         available = ", ".join(model.decidable_names()) or "none at all"
         raise click.UsageError(f"Expected a decision or decision service {decision!r}, but {file} has {available}.")
     try:
-        with working_days() as functions:
+        with working_day_functions() as functions:
             outcome = decide(element, decisions.files.values(), inputs, now=now, zone=BANGKOK, functions=functions)
     except FeelError as error:
         raise click.ClickException(f"Expected a decision within the limits, but {decision!r}: {error}") from error
-    _say(outcome, decisions.problems, as_json_=as_json_)
+    _print_outcome(outcome, decisions.problems, as_json_=as_json_)
     ctx.exit(1 if outcome.failures else 0)
 
 
-def _beside(file: Path, max_bytes: int) -> dict[str, bytes]:
+def _read_dmn_folder(file: Path, max_bytes: int) -> dict[str, bytes]:
     """Read `file` and then the other DMN files in its folder.
 
     An oversized file is read to one byte past the limit, so that validation rejects it.
     """
     paths = [file, *sorted(path for path in file.parent.glob("*.dmn") if path.name != file.name and path.is_file())]
     contents = {}
-    for path in paths[:_MOST_FILES]:
+    for path in paths[:_MAX_FILES]:
         with path.open("rb") as stream:
             contents[path.name] = stream.read(max_bytes + 1)
     return contents
 
 
-def _say(outcome: Outcome | None, problems: tuple[Problem, ...], *, as_json_: bool) -> None:
+def _print_outcome(outcome: Outcome | None, problems: tuple[Problem, ...], *, as_json_: bool) -> None:
     from engine import as_json
-    from web.cli.processes.validation_problems import in_one_line
+    from web.cli.processes.validation_problems import format_problem
 
     failures = () if outcome is None else outcome.failures
     if not as_json_:
         for problem in problems:
-            warn(in_one_line(problem))
+            warn(format_problem(problem))
         for failure in failures:
             warn(f"{failure.element_id}: {failure.code}: {failure.message}")
         if outcome is not None:
-            say_value(as_json(outcome.value))
+            print_value(as_json(outcome.value))
         return
-    say_value(
+    print_value(
         {
             "value": None if outcome is None else as_json(outcome.value),
-            "tables": [] if outcome is None else [_table(table) for table in outcome.tables],
+            "tables": [] if outcome is None else [_table_as_json(table) for table in outcome.tables],
             "failures": [
                 {"element_id": failure.element_id, "code": failure.code, "message": failure.message}
                 for failure in failures
             ],
-            "problems": [in_one_line(problem) for problem in problems],
+            "problems": [format_problem(problem) for problem in problems],
         }
     )
 
 
-def _table(table: TableRecord) -> Mapping[str, object]:
+def _table_as_json(table: TableRecord) -> Mapping[str, object]:
     from engine import as_json
 
     return {

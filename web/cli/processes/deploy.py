@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import say
+from web.cli.output import print_line
 
 if TYPE_CHECKING:
     from engine import Deployment
-    from workflows.processes.shipped.commands import Kept
+    from workflows.processes.shipped.commands import KeptVersion
 
 _NEXT_STEP: Final[dict[str, str]] = {
     "editing": "They take effect when the draft is proposed and approved.",
@@ -38,53 +38,53 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     changes, for administrators to approve.
     """
     from engine import DeploymentRejected
-    from web.cli.context import opened
+    from web.cli.context import open_installation
     from web.cli.processes.validation_problems import write_problems
     from workflows.install import BINDINGS
     from workflows.processes.bindings.upgrade import adopt_running_cases
-    from workflows.processes.shipped.commands import Kept, upgrade_all
-    from workflows.simulation.test_runs.scenarios import take_over_scenarios
+    from workflows.processes.shipped.commands import KeptVersion, upgrade_all
+    from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
-    with opened() as engine:
+    with open_installation() as engine:
         if not files:
             if note or version_tag:
                 raise click.UsageError("Expected FILES with --note or --version-tag, but there are none.")
-            for result in upgrade_all(engine, on_draft=take_over_scenarios):
-                if isinstance(result, Kept):
-                    _tell_kept(result)
+            for result in upgrade_all(engine, on_draft=inherit_scenarios):
+                if isinstance(result, KeptVersion):
+                    _print_customised(result)
                 else:
-                    _tell(result)
+                    _print_deployment(result)
             adopt_running_cases(engine, BINDINGS)
             return
         try:
-            _tell(engine.deploy(files, note=note, version_tag=version_tag))
+            _print_deployment(engine.deploy(files, note=note, version_tag=version_tag))
         except DeploymentRejected as rejected:
             write_problems(rejected.problems)
             click.echo(f"Nothing was deployed: {rejected.counted}.", err=True)
             ctx.exit(1)
 
 
-def _tell(deployment: Deployment) -> None:
+def _print_deployment(deployment: Deployment) -> None:
     from web.cli.processes.validation_problems import write_problems
 
     write_problems(deployment.warnings)
     for definition in deployment.definitions:
         is_new = definition.id in deployment.new_ids
         status = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-        say(f"{definition.key} version {definition.version}: {status}")
+        print_line(f"{definition.key} version {definition.version}: {status}")
     for decision in deployment.decisions:
         is_new = decision.deployed_at == deployment.at
         status = "deployed" if is_new else "unchanged, the same bytes are deployed already"
-        say(f"decision {decision.key} version {decision.version}: {status}")
+        print_line(f"decision {decision.key} version {decision.version}: {status}")
 
 
-def _tell_kept(customised: Kept) -> None:
+def _print_customised(customised: KeptVersion) -> None:
     definition = customised.definition
-    say(f"{definition.key} version {definition.version}: kept, the office's customised version stays in force")
+    print_line(f"{definition.key} version {definition.version}: kept, the office's customised version stays in force")
     if customised.draft is None:
-        say("  The shipped process has no new changes.")
+        print_line("  The shipped process has no new changes.")
         return
-    say(f"  The shipped changes are in draft {customised.draft.id}: /processes/drafts/{customised.draft.id}")
+    print_line(f"  The shipped changes are in draft {customised.draft.id}: /processes/drafts/{customised.draft.id}")
     if customised.conflicts:
-        say(f"  Resolve the conflicts on that page first: {', '.join(customised.conflicts)}")
-    say(f"  {_NEXT_STEP[customised.draft.state]}")
+        print_line(f"  Resolve the conflicts on that page first: {', '.join(customised.conflicts)}")
+    print_line(f"  {_NEXT_STEP[customised.draft.state]}")

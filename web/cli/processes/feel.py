@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.processes.feel_values import read_moment, read_variables, say_value, warn, working_days
+from web.cli.processes.feel_values import print_value, read_moment, read_variables, warn, working_day_functions
 
 if TYPE_CHECKING:
     from engine import FeelError
@@ -63,23 +63,23 @@ def command(
     try:
         compiled = compile_expression(text)
         unknown = sorted(compiled.names - variables.keys())
-        with working_days() as functions:
+        with working_day_functions() as functions:
             value = as_json(compiled.evaluate(variables, now=now, zone=BANGKOK, functions=functions))
     except FeelError as error:
-        _refuse(ctx, text, error, as_json_=as_json_)
+        _exit_with_error(ctx, text, error, as_json_=as_json_)
         return
     if as_json_:
-        say_value({"value": value, "unknown": unknown, "error": None})
+        print_value({"value": value, "unknown": unknown, "error": None})
         return
     for name in unknown:
         warn(f"{name}: neither in the context nor in the language, so it is null")
-    say_value(value)
+    print_value(value)
 
 
-def _refuse(ctx: click.Context, text: str, error: FeelError, *, as_json_: bool) -> None:
+def _exit_with_error(ctx: click.Context, text: str, error: FeelError, *, as_json_: bool) -> None:
     position = getattr(error, "position", None)
     if as_json_:
-        say_value({"value": None, "unknown": [], "error": {"message": error.message, "position": position}})
+        print_value({"value": None, "unknown": [], "error": {"message": error.message, "position": position}})
     else:
         warn(f"Expected an expression that can be evaluated, but {text!r}: {error}")
     ctx.exit(1)

@@ -13,7 +13,7 @@ from typing import Any, Final, NoReturn
 import click
 
 STANDARD_INPUT: Final = "-"
-_LARGEST: Final = 5_000_000
+_MAX_BYTES: Final = 5_000_000
 _PLAIN_DIGITS: Final = 40  # longer numbers are printed in scientific notation
 _INDENT: Final = 2
 
@@ -23,8 +23,8 @@ def read_variables(ctx: click.Context, parameter: click.Parameter, name: str | N
     if name is None:
         return {}
     try:
-        text = _bytes_of(name).decode("utf-8-sig")
-        variables = json.loads(text, parse_float=Decimal, parse_constant=_no_number)
+        text = _read_limited(name).decode("utf-8-sig")
+        variables = json.loads(text, parse_float=Decimal, parse_constant=_reject_constant)
         _check_depth(variables)
     except OSError as error:
         raise click.BadParameter(f"Expected a file to read, but {name}: {error.strerror or error}.") from error
@@ -62,7 +62,7 @@ def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None
 
 
 @contextmanager
-def working_days() -> Iterator[Mapping[str, Callable[..., Any]]]:
+def working_day_functions() -> Iterator[Mapping[str, Callable[..., Any]]]:
     """Yield the FEEL functions for working days.
 
     They open the installation's calendar on first use, or use the shipped calendar if there is no installation.
@@ -81,7 +81,7 @@ def working_days() -> Iterator[Mapping[str, Callable[..., Any]]]:
         }
 
 
-def say_value(value: object) -> None:
+def print_value(value: object) -> None:
     """Print a value as JSON, with exact numbers and ISO strings for dates, times and durations."""
     import orjson
 
@@ -99,13 +99,13 @@ def warn(text: str) -> None:
     click.echo(" ".join(text.split()), err=True)
 
 
-def _bytes_of(name: str) -> bytes:
+def _read_limited(name: str) -> bytes:
     with click.open_file(name, "rb") as file:
-        data: bytes = file.read(_LARGEST + 1)
-    if len(data) > _LARGEST:
-        raise ValueError(f"it is larger than {_LARGEST} bytes")
+        data: bytes = file.read(_MAX_BYTES + 1)
+    if len(data) > _MAX_BYTES:
+        raise ValueError(f"it is larger than {_MAX_BYTES} bytes")
     return data
 
 
-def _no_number(text: str) -> NoReturn:
+def _reject_constant(text: str) -> NoReturn:
     raise ValueError(f"{text} is no number of JSON")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import say, say_json
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from engine import Instance, MigrationPlan, MigrationVerdict, ProcessEngine
@@ -32,23 +32,23 @@ def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
     The command changes nothing. It assumes that running due dates are kept, that new timers start now, and that
     an instance at a removed step goes to the step that the migration page suggests.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
 
-    with opened() as engine:
+    with open_installation() as engine:
         verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target)))
     if as_json:
-        say_json([_row(instance, verdict) for instance, verdict in verdicts])
+        print_as_json([_verdict_as_json(instance, verdict) for instance, verdict in verdicts])
         return
     if not verdicts:
-        say(f"Nothing is running on version {source} of {process}.")
+        print_line(f"Nothing is running on version {source} of {process}.")
     for instance, verdict in verdicts:
-        say(f"{instance.business_key or instance.id}: {'can' if verdict.moves else 'cannot'} be migrated")
+        print_line(f"{instance.business_key or instance.id}: {'can' if verdict.moves else 'cannot'} be migrated")
         for obstacle in verdict.obstacles:
-            say(f"  {obstacle.code}: {obstacle.message}")
+            print_line(f"  {obstacle.code}: {obstacle.message}")
         for step, destination in verdict.redirected:
-            say(f"  redirected: {step} is cancelled, and {destination} starts")
+            print_line(f"  redirected: {step} is cancelled, and {destination} starts")
         for change in verdict.changes:
-            say(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
+            print_line(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
 
 
 def _verdicts(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[tuple[Instance, MigrationVerdict]]:
@@ -62,7 +62,7 @@ def _verdicts(engine: ProcessEngine, plan: MigrationPlan) -> Iterator[tuple[Inst
                 after = page[-1].id
 
 
-def _row(instance: Instance, verdict: MigrationVerdict) -> dict[str, object]:
+def _verdict_as_json(instance: Instance, verdict: MigrationVerdict) -> dict[str, object]:
     return {
         "instance_id": instance.id,
         "business_key": instance.business_key,

@@ -6,7 +6,7 @@ from typing import Any
 
 import click
 
-from web.cli.output import say
+from web.cli.output import print_line
 from web.cli.processes.feel_values import read_variables
 
 
@@ -24,12 +24,12 @@ def command(*, name: str, variables: dict[str, Any]) -> None:
     Every process instance that waits for the signal receives it, and every process with a matching start event starts.
     Signals are not queued: if nothing receives the signal, the exit status is 1.
     """
-    from web.cli.context import opened
+    from web.cli.context import open_installation
 
-    with opened() as engine:
+    with open_installation() as engine:
         receivers = engine.broadcast(name, variables)
     if not receivers:
         raise click.ClickException(
             f"Expected somebody who waits for the signal {name!r}, but nobody does; write its name as the diagram does."
         )
-    say(f"signal {name}: received {receivers} times" if receivers > 1 else f"signal {name}: received once")
+    print_line(f"signal {name}: received {receivers} times" if receivers > 1 else f"signal {name}: received once")

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import say
+from web.cli.output import print_line
 from web.cli.processes.feel_values import read_variables
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-    from workflows.organization.custom_cases import Matter
+    from workflows.organization.custom_cases import NewCase
 
 
 @click.command("start", short_help="Start a case of a custom process.")
@@ -30,27 +30,27 @@ if TYPE_CHECKING:
 )
 def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
     """Start the newest version of the process with the id PROCESS, and print the status of the new case."""
-    from web.cli.context import opened
-    from workflows.organization.custom_cases import LONGEST_SUBJECT, Matter, start_matter
+    from web.cli.context import open_installation
+    from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, NewCase, start_case
 
-    if not 0 < len(subject.strip()) <= LONGEST_SUBJECT:
+    if not 0 < len(subject.strip()) <= MAX_SUBJECT_LENGTH:
         raise click.BadParameter(
-            f"Expected 1 to {LONGEST_SUBJECT} characters, but got {len(subject.strip())}.", param_hint="--subject"
+            f"Expected 1 to {MAX_SUBJECT_LENGTH} characters, but got {len(subject.strip())}.", param_hint="--subject"
         )
-    case = Matter(process, subject, unit, office)
-    with opened() as engine:
+    case = NewCase(process, subject, unit, office)
+    with open_installation() as engine:
         with engine.unit_of_work() as uow:
-            _check(uow, case)
-            instance = start_matter(uow, case, once=once, values=variables)
+            _validate_case(uow, case)
+            instance = start_case(uow, case, idempotency_key=once, values=variables)
         instance = engine.instance(instance.id)
-        say(f"run {instance.id} of {instance.process_id} version {instance.version}: {instance.state}")
+        print_line(f"run {instance.id} of {instance.process_id} version {instance.version}: {instance.state}")
         for incident in engine.incidents(instance_id=instance.id):
-            say(f"stuck at {incident.element_id}: {incident.message}")
+            print_line(f"stuck at {incident.element_id}: {incident.message}")
 
 
-def _check(uow: UnitOfWork, case: Matter) -> None:
+def _validate_case(uow: UnitOfWork, case: NewCase) -> None:
     """Reject a process, unit or office that the web interface would not offer to an administrator."""
-    from workflows.organization.assignees import UNIT, kinds_of
+    from workflows.organization.assignees import UNIT, unit_kinds_of
     from workflows.organization.custom_cases import areas_for, offices_for
     from workflows.organization.roles import ADMIN
 
@@ -61,7 +61,7 @@ def _check(uow: UnitOfWork, case: Matter) -> None:
             f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
         )
     if case.unit not in areas:
-        kind = kinds_of(process)[UNIT]
+        kind = unit_kinds_of(process)[UNIT]
         raise click.BadParameter(
             f"Expected a {kind} such as {areas[0]}, but got {case.unit!r}: the roles of {process.id} are at a {kind}."
             if kind

@@ -12,17 +12,17 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.output import say, say_json
+from web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from engine import Definitions, GateResult, Limits, Problem
 
 _STANDARD_INPUT: Final = "-"
-_TOLD: Final = ("file", "element_id", "line", "severity", "rule", "clause", "message", "remedy", "facts")
-_NOTHING_IS_BPMN: Final = "no_process_file"
+_JSON_FIELDS: Final = ("file", "element_id", "line", "severity", "rule", "clause", "message", "remedy", "facts")
+_NO_PROCESS_RULE: Final = "no_process_file"
 
 
-class Verdict(IntEnum):
+class ValidationExitStatus(IntEnum):
     """The result of validating a file. The value is the command's exit status."""
 
     DEPLOYABLE = 0
@@ -31,7 +31,7 @@ class Verdict(IntEnum):
 
 
 @dataclass(slots=True)
-class _Given:
+class _InputFiles:
     """The contents of the input files by name, and a problem for each file that cannot be opened."""
 
     contents: dict[str, bytes] = field(default_factory=dict)
@@ -46,7 +46,7 @@ def _list_rules(ctx: click.Context, _option: click.Parameter, is_requested: bool
     for rule in GATE_RULES.values():
         clause = f" (BPMN {rule.clause})" if rule.clause else ""
         warning_note = f", but warning {rule.only_warns}" if rule.only_warns else ""
-        say(f"{rule.code}: {rule.severity.value}{warning_note}{clause}: {rule.message} · {rule.remedy}")
+        print_line(f"{rule.code}: {rule.severity.value}{warning_note}{clause}: {rule.message} · {rule.remedy}")
     ctx.exit()
 
 
@@ -83,9 +83,9 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     from web.cli.processes.validation_problems import write_problems
 
     limits = Limits(max_problems=1_000_000)
-    inputs = _read(dict.fromkeys(files), limits.max_bytes)
-    result = _judge(inputs.contents, limits, together=together)
-    application_problems = list(_asked_by_the_product(result.definitions, inputs.contents))
+    inputs = _read_inputs(dict.fromkeys(files), limits.max_bytes)
+    result = _run_engine_rules(inputs.contents, limits, together=together)
+    application_problems = list(_run_application_rules(result.definitions, inputs.contents))
     if not product:
         application_problems = [replace(problem, severity=Severity.WARNING) for problem in application_problems]
     file_order = {name: index for index, name in enumerate(files)}
@@ -96,24 +96,24 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     verdicts = {name: _verdict(name, result, problems, inputs) for name in dict.fromkeys(files)}
     worst = max(*verdicts.values(), _verdict_of_the_bundle(problems))
     if as_json:
-        say_json(_as_json(verdicts, worst, problems))
+        print_as_json(_as_json(verdicts, worst, problems))
     else:
         write_problems(problems)
     ctx.exit(int(worst))
 
 
-def _read(names: Iterable[str], max_bytes: int) -> _Given:
+def _read_inputs(names: Iterable[str], max_bytes: int) -> _InputFiles:
     """Read each file up to just past the size limit. An unreadable file becomes a problem instead of an exception."""
-    inputs = _Given()
+    inputs = _InputFiles()
     for name in names:
         try:
-            inputs.contents[name] = _bytes_of(name, max_bytes + 1)
+            inputs.contents[name] = _read_limited(name, max_bytes + 1)
         except (OSError, ValueError) as error:
             inputs.problems.append(_cannot_be_opened(name, error))
     return inputs
 
 
-def _bytes_of(name: str, max_bytes: int) -> bytes:
+def _read_limited(name: str, max_bytes: int) -> bytes:
     if name == _STANDARD_INPUT:
         return sys.stdin.buffer.read(max_bytes)
     path = Path(name)
@@ -133,7 +133,7 @@ def _cannot_be_opened(name: str, error: OSError | ValueError) -> Problem:
     return GATE_RULES["file_missing"].problem(file=name, reason=reason)
 
 
-def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> GateResult:
+def _run_engine_rules(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> GateResult:
     from engine import GateResult, validate, validate_each
 
     results = {} if together else validate_each(contents, limits=limits)
@@ -146,7 +146,7 @@ def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> 
     )
 
 
-def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
+def _run_application_rules(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
     """Apply the application's rules.
 
     The application's decision tables are recognised by file name, and are checked even without their process.
@@ -167,31 +167,34 @@ def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[
     return (replace(problem, file=paths.get(problem.file, problem.file)) for problem in problems)
 
 
-def _verdict(name: str, result: GateResult, problems: Iterable[Problem], inputs: _Given) -> Verdict:
+def _verdict(name: str, result: GateResult, problems: Iterable[Problem], inputs: _InputFiles) -> ValidationExitStatus:
     if name not in inputs.contents or name in result.not_bpmn:
-        return Verdict.UNREADABLE
+        return ValidationExitStatus.UNREADABLE
     return (
-        Verdict.REFUSED
-        if any(_refuses(problem) and problem.file == name for problem in problems)
-        else Verdict.DEPLOYABLE
+        ValidationExitStatus.REFUSED
+        if any(_is_error(problem) and problem.file == name for problem in problems)
+        else ValidationExitStatus.DEPLOYABLE
     )
 
 
-def _verdict_of_the_bundle(problems: Iterable[Problem]) -> Verdict:
-    if any(problem.rule == _NOTHING_IS_BPMN for problem in problems):
-        return Verdict.UNREADABLE
-    return Verdict.REFUSED if any(map(_refuses, problems)) else Verdict.DEPLOYABLE
+def _verdict_of_the_bundle(problems: Iterable[Problem]) -> ValidationExitStatus:
+    if any(problem.rule == _NO_PROCESS_RULE for problem in problems):
+        return ValidationExitStatus.UNREADABLE
+    return ValidationExitStatus.REFUSED if any(map(_is_error, problems)) else ValidationExitStatus.DEPLOYABLE
 
 
-def _refuses(problem: Problem) -> bool:
+def _is_error(problem: Problem) -> bool:
     return problem.severity == "error"
 
 
-def _as_json(verdicts: Mapping[str, Verdict], worst: Verdict, problems: Sequence[Problem]) -> dict[str, Any]:
+def _as_json(
+    verdicts: Mapping[str, ValidationExitStatus], worst: ValidationExitStatus, problems: Sequence[Problem]
+) -> dict[str, Any]:
     return {
         "status": worst.name.lower(),
         "files": [{"file": name, "status": verdict.name.lower()} for name, verdict in verdicts.items()],
         "problems": [
-            {"element": fields["element_id"], **{key: fields[key] for key in _TOLD}} for fields in map(asdict, problems)
+            {"element": fields["element_id"], **{key: fields[key] for key in _JSON_FIELDS}}
+            for fields in map(asdict, problems)
         ],
     }

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
-from web.cli.output import say
+from web.cli.output import print_line
 
 if TYPE_CHECKING:
     from engine import Problem
@@ -16,10 +16,10 @@ _NOWHERE: Final = "-"
 def write_problems(problems: Iterable[Problem]) -> None:
     """Print each problem as `file:element: rule: message · remedy`. Warnings have `warning:` before the rule."""
     for problem in problems:
-        say(in_one_line(problem))
+        print_line(format_problem(problem))
 
 
-def in_one_line(problem: Problem) -> str:
+def format_problem(problem: Problem) -> str:
     """Format a problem as one line, even if names or IDs contain line breaks."""
     kind = "" if problem.severity == "error" else f"{problem.severity}: "
     place = f"{problem.file or _NOWHERE}:{problem.element_id or _line(problem)}"

@@ -35,4 +35,4 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
     begin_service(settings)
     if with_parent:
         threading.Thread(target=end_with_parent, daemon=True).start()
-    serve(settings, workers=workers or settings.workers, threads=threads or settings.threads, door=socket)
+    serve(settings, workers=workers or settings.workers, threads=threads or settings.threads, socket_fd=socket)

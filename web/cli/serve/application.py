@@ -13,9 +13,9 @@ from flask import Flask
 from engine import DatabaseUnavailable, head_revision
 from web import create_app
 from web.cli.context import clock_of
-from web.cli.serve.processes import listening, run_processes
+from web.cli.serve.processes import open_listener, run_processes
 from web.cli.serve.warm_up import warm_up
-from web.core.config.databases import revision_at, shown
+from web.core.config.databases import describe_database, revision_at
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.core.http.assets import manifest
@@ -36,23 +36,27 @@ def make_application(settings: Settings) -> Flask:
     return create_app(settings, engine=engine, people=OrganizationDirectory())
 
 
-def serve(settings: Settings, *, workers: int, threads: int, door: int | None = None) -> None:
+def serve(settings: Settings, *, workers: int, threads: int, socket_fd: int | None = None) -> None:
     """Serve until a signal arrives. Errors that would stop every process are raised before the first one starts.
 
-    If `door` is given, it is the file descriptor of a socket that is already listening.
+    If `socket_fd` is given, it is the file descriptor of a socket that is already listening.
     """
     app = make_application(settings)
     warm_up(app)
     gc.freeze()  # scanning the application would only copy its memory pages into each process
     advice = "Stop what uses it, or set SAANPHAEN_PORT."
-    listener = listening(settings.host, settings.port, advice) if door is None else socket.socket(fileno=door)
-    log.info("serving", database=shown(settings.database_url), host=settings.host, port=settings.port)
-    open_app = partial(_opened, app, settings)
-    run_processes(open_app, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
+    listener = (
+        open_listener(settings.host, settings.port, advice) if socket_fd is None else socket.socket(fileno=socket_fd)
+    )
+    log.info("serving", database=describe_database(settings.database_url), host=settings.host, port=settings.port)
+    open_app = partial(_open_in_process, app, settings)
+    run_processes(
+        open_app, listener, settings.database_url, workers=workers, threads=threads, owns_listener=socket_fd is None
+    )
 
 
 @contextmanager
-def _opened(app: Flask, settings: Settings) -> Iterator[Flask]:
+def _open_in_process(app: Flask, settings: Settings) -> Iterator[Flask]:
     _ensure_same_schema(settings)
     yield app
     app.extensions["saanphaen"].engine.close()  # the last process to close merges SQLite's journal
@@ -67,7 +71,7 @@ def _ensure_same_schema(settings: Settings) -> None:
         DatabaseUnavailable: The database does not respond or has another schema revision.
     """
     timeout = settings.database_patience
-    revision = revision_at(settings.database_url, patience=timeout.total_seconds() if timeout else None)
+    revision = revision_at(settings.database_url, timeout=timeout.total_seconds() if timeout else None)
     if revision != head_revision():
         log.error("schema_changed", found=revision, expected=head_revision())
         raise DatabaseUnavailable(

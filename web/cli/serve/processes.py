@@ -22,24 +22,24 @@ from typing import Final
 import click
 from flask import Flask
 
-from web.cli.exit_process import leave
-from web.cli.serve.server import BACKLOG, Server
+from web.cli.exit_process import exit_immediately
+from web.cli.serve.server import BACKLOG, ConnectionLimitingServer
 from web.core.config.databases import sqlite_file
 from web.core.runtime.logs import log
 
-_LONGEST_GOODBYE: Final = 8  # seconds that requests in progress have to finish
-_LONGEST_HANG: Final = 120  # seconds after which a process that no longer polls its connections is killed
-_PULSE: Final = 0.1  # between checks of processes and signals
-_UNDER_WAY: Final = 0.2  # for TCP handshakes in progress to complete
-_AT_ONCE: Final = frozenset({signal.SIGINT, signal.SIGQUIT})
-_STOPS: Final = _AT_ONCE | {signal.SIGTERM}
-_NOT_BEGUN: Final = 3  # the exit status of a process that could not open the application
-_LEFT_LYING: Final = 20_000  # allocations between garbage collections; Python's default is 700
+_SHUTDOWN_TIMEOUT: Final = 8  # seconds that requests in progress have to finish
+_HANG_TIMEOUT: Final = 120  # seconds after which a process that no longer polls its connections is killed
+_POLL_SECONDS: Final = 0.1  # between checks of processes and signals
+_HANDSHAKE_SECONDS: Final = 0.2  # for TCP handshakes in progress to complete
+_IMMEDIATE_SIGNALS: Final = frozenset({signal.SIGINT, signal.SIGQUIT})
+_STOP_SIGNALS: Final = _IMMEDIATE_SIGNALS | {signal.SIGTERM}
+_EXIT_START_FAILED: Final = 3  # the exit status of a process that could not open the application
+_GC_THRESHOLD: Final = 20_000  # allocations between garbage collections; Python's default is 700
 _M_ARENA_MAX: Final = -8  # glibc's malloc.h
 _SO_ATTACH_FILTER: Final = 26  # Linux; Python does not name it
 
 
-def listening(host: str, port: int, advice: str) -> socket.socket:
+def open_listener(host: str, port: int, advice: str) -> socket.socket:
     """Return a socket that listens on a port. If that fails, the error message includes `advice`."""
     listener = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -54,17 +54,17 @@ def listening(host: str, port: int, advice: str) -> socket.socket:
 
 
 def run_processes(
-    opened: Callable[[], AbstractContextManager[Flask]],
+    open_app: Callable[[], AbstractContextManager[Flask]],
     listener: socket.socket,
     database_url: str,
     *,
     workers: int,
     threads: int,
-    owns_door: bool = False,
+    owns_listener: bool = False,
 ) -> None:
     """Serve from `workers` processes, each of which opens the application itself, and exit on a stop signal."""
     signals: set[int] = set()  # each forked process has its own copy
-    for signal_number in (*_STOPS, signal.SIGHUP):
+    for signal_number in (*_STOP_SIGNALS, signal.SIGHUP):
         signal.signal(signal_number, lambda signal_number, _frame: signals.add(signal_number))
     signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by log rotation, but there is no log file to reopen
     with suppress(AttributeError):  # glibc keeps freed memory per thread, which is wasted under the GIL
@@ -73,39 +73,41 @@ def run_processes(
     supervisor_pid = os.getpid()
 
     def work() -> None:
-        status = _NOT_BEGUN
+        status = _EXIT_START_FAILED
         try:
-            with opened() as app:
+            with open_app() as app:
                 status = 1
                 # SQLite requests run one at a time. With a database server, one can compute while another waits.
                 is_sqlite = sqlite_file(database_url) is not None
-                _work(
-                    Server(app, listener, workers=workers, threads=threads, in_turn=is_sqlite), signals, supervisor_pid
+                _serve_until_stopped(
+                    ConnectionLimitingServer(app, listener, workers=workers, threads=threads, in_turn=is_sqlite),
+                    signals,
+                    supervisor_pid,
                 )
         except Exception as error:  # noqa: BLE001 - logged without its message
             log.error("web_process_failed", kind=type(error).__name__, exc_info=error)
             os._exit(status)
-        leave()
+        exit_immediately()
 
     _keep_serving(work, workers, signals)
-    log.info("serving_stops", at_once=bool(signals & _AT_ONCE))
-    if owns_door:
-        _ignore_greetings(listener)
+    log.info("serving_stops", at_once=bool(signals & _IMMEDIATE_SIGNALS))
+    if owns_listener:
+        _drop_new_connections(listener)
     listener.close()
-    _stop(signal.SIGINT if signals & _AT_ONCE else signal.SIGTERM)
-    if not signals & _STOPS:
+    _stop_children(signal.SIGINT if signals & _IMMEDIATE_SIGNALS else signal.SIGTERM)
+    if not signals & _STOP_SIGNALS:
         raise click.ClickException("Expected processes that serve, but one could not begin: the log says why.")
-    leave()
+    exit_immediately()
 
 
 def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> None:
     """Keep `workers` processes running until a stop signal arrives or one of them fails to start."""
     serving: list[BaseProcess] = []
-    while not signals & _STOPS:
+    while not signals & _STOP_SIGNALS:
         alive = multiprocessing.active_children()
         for process in [process for process in serving if process not in alive]:
             log.warning("web_process_ended", status=process.exitcode)
-            if process.exitcode == _NOT_BEGUN:
+            if process.exitcode == _EXIT_START_FAILED:
                 return
             serving.remove(process)
         if signal.SIGHUP in signals:
@@ -116,42 +118,42 @@ def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> 
         while len(serving) < workers:
             serving.append(multiprocessing.get_context("fork").Process(target=work))
             serving[-1].start()
-        time.sleep(_PULSE)
+        time.sleep(_POLL_SECONDS)
 
 
 def tune_collector() -> None:
     """Set up the garbage collector of a process that serves pages."""
     # A request allocates thousands of objects and leaves no cycles, so a high threshold saves about 5% of its work. A
     # full collection delays a request by 30 ms, so it runs for one request in a thousand and skips the frozen program.
-    gc.set_threshold(_LEFT_LYING, 10, 100)
+    gc.set_threshold(_GC_THRESHOLD, 10, 100)
     gc.collect()
     gc.freeze()
 
 
-def _work(server: Server, signals: set[int], supervisor_pid: int) -> None:
+def _serve_until_stopped(server: ConnectionLimitingServer, signals: set[int], supervisor_pid: int) -> None:
     tune_collector()
-    while not signals & _STOPS and os.getppid() == supervisor_pid:
-        signal.alarm(_LONGEST_HANG)  # SIGALRM has no handler, so it kills a hanging process
-        server.look_after_lines()
-    server.close_door()
-    deadline = time.monotonic() + _LONGEST_GOODBYE
-    while server.lines() and time.monotonic() < deadline and not signals & _AT_ONCE:
-        server.look_after_lines()
+    while not signals & _STOP_SIGNALS and os.getppid() == supervisor_pid:
+        signal.alarm(_HANG_TIMEOUT)  # SIGALRM has no handler, so it kills a hanging process
+        server.poll_connections()
+    server.close_listener()
+    deadline = time.monotonic() + _SHUTDOWN_TIMEOUT
+    while server.lines() and time.monotonic() < deadline and not signals & _IMMEDIATE_SIGNALS:
+        server.poll_connections()
 
 
-def _stop(signal_number: int) -> None:
+def _stop_children(signal_number: int) -> None:
     processes = multiprocessing.active_children()
     for process in processes:
         if process.pid is not None:
             os.kill(process.pid, signal_number)
-    deadline = time.monotonic() + _LONGEST_GOODBYE + 1
+    deadline = time.monotonic() + _SHUTDOWN_TIMEOUT + 1
     for process in processes:
         process.join(max(0, deadline - time.monotonic()))
         process.kill()
         process.join()
 
 
-def _ignore_greetings(listener: socket.socket) -> None:
+def _drop_new_connections(listener: socket.socket) -> None:
     """Drop new connection attempts, and wait for handshakes in progress to complete. This works only on Linux.
 
     A client whose handshake completes just as the socket closes would be disconnected. A client whose SYN is dropped
@@ -166,4 +168,4 @@ def _ignore_greetings(listener: socket.socket) -> None:
         filter_program = struct.pack("HL", len(instructions), ctypes.addressof(program))
         with suppress(OSError):
             listener.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, filter_program)
-        time.sleep(_UNDER_WAY)
+        time.sleep(_HANDSHAKE_SECONDS)

@@ -15,20 +15,20 @@ from waitress.receiver import FixedStreamReceiver
 from waitress.task import ErrorTask
 from waitress.utilities import Error, RequestHeaderFieldsTooLarge
 
-from web.core.config.settings import MOST_DISCARDED
+from web.core.config.settings import MAX_DISCARDED_BYTES
 from web.core.error_pages.server_errors import server_error
-from web.core.http.oversized_forms import END, Ends
-from web.core.http.request_limits import API_PATHS, MAX_REQUEST_LINE, ORDINARY
+from web.core.http.oversized_forms import KEPT_BYTES, BodyEnds
+from web.core.http.request_limits import API_PATHS, MAX_ORDINARY_BYTES, MAX_REQUEST_LINE
 from web.core.http.security_headers import SERVER_ERROR_PAGE, headers_of
 from web.core.runtime.logs import log
 
-LONGEST_HEAD: Final = 64 * 1024
+MAX_HEADER_BYTES: Final = 64 * 1024
 _FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
 _FOLDED: Final = re.compile(rb"\r\n[ \t]")
 _CODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
 
 
-class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
+class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
     """A stricter version of waitress's request parser, which stores no more of a body than a view would accept."""
 
     path = ""  # waitress reads this even if the request has no path
@@ -36,11 +36,11 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
     completed: bool
     expect_continue: bool
 
-    def __init__(self, most_taken: Callable[[str], int], adjustments: Any) -> None:
+    def __init__(self, body_limit_for: Callable[[str], int], adjustments: Any) -> None:
         super().__init__(adjustments)
         self.begun_at = time.time()  # noqa: TID251 - the clock that waitress uses
-        self._most_taken = most_taken  # maps a Cookie header to that user's limit in bytes
-        self._most = ORDINARY
+        self._body_limit_for = body_limit_for  # maps a Cookie header to that user's limit in bytes
+        self._body_limit = MAX_ORDINARY_BYTES
 
     @override
     def received(self, data: bytes) -> int:
@@ -55,7 +55,7 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidLineEnd")
         if isinstance(self.error, RequestHeaderFieldsTooLarge) and b"\n" not in self.header_plus[:MAX_REQUEST_LINE]:
             self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
-        if self.body_bytes_received > self._most:
+        if self.body_bytes_received > self._body_limit:
             self._refuse(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, "EndlessBody")
         if self.completed:
             self.expect_continue = False
@@ -74,30 +74,32 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidHeader")
         elif codings and (codings != [b"chunked"] or not self.chunked or "CONTENT_LENGTH" in self.headers):
             self._refuse(HTTPStatus.BAD_REQUEST, "TwoLengths")
-        elif self.chunked or self.content_length > ORDINARY:
-            self._most = self._most_taken(self.headers.get("COOKIE", ""))
-            if self.content_length > self._most:  # the application sees the length and shows its own error
-                self.body_rcv = self._keep_ends() if self._most > ORDINARY and not self.expect_continue else None
+        elif self.chunked or self.content_length > MAX_ORDINARY_BYTES:
+            self._body_limit = self._body_limit_for(self.headers.get("COOKIE", ""))
+            if self.content_length > self._body_limit:  # the application sees the length and shows its own error
+                self.body_rcv = (
+                    self._keep_ends() if self._body_limit > MAX_ORDINARY_BYTES and not self.expect_continue else None
+                )
                 self.headers["CONNECTION"] = "close"
 
     def _keep_ends(self) -> FixedStreamReceiver:
         """Keep the start and end of a signed-in user's oversized body, so that the form can restore their input."""
-        self._most = self.content_length if self.content_length <= MOST_DISCARDED else END
-        return FixedStreamReceiver(self._most, Ends())
+        self._body_limit = self.content_length if self.content_length <= MAX_DISCARDED_BYTES else KEPT_BYTES
+        return FixedStreamReceiver(self._body_limit, BodyEnds())
 
     def _refuse(self, status: HTTPStatus, kind: str) -> None:
-        self.error = _Fault(status, kind)
+        self.error = _RequestFault(status, kind)
         self.completed = True
 
 
-class _Fault(Error):  # type: ignore[misc]  # waitress has no types
+class _RequestFault(Error):  # type: ignore[misc]  # waitress has no types
     def __init__(self, status: HTTPStatus, kind: str) -> None:
         super().__init__("")
         self.code = status.value
         self.kind = kind
 
 
-class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
+class ErrorResponseTask(ErrorTask):  # type: ignore[misc]  # waitress has no types
     """Sends an error response with the standard security headers. It never repeats any part of the request."""
 
     @override

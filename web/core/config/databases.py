@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import Connection, inspect, make_url, text
 
 from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
-from web.core.config.system_user import may, own_account
+from web.core.config.system_user import can_access, own_account
 
 _SECRETS: Final = ("password", "sslpassword")  # libpq also accepts these as query parameters
 
@@ -23,7 +23,7 @@ def make_folder(database_url: str) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
 
 
-def past_the_pool(database_url: str, server: str) -> str:
+def url_without_pooler(database_url: str, server: str) -> str:
     """Return a URL that connects directly to `server` (`HOST:PORT`) instead of to a connection pooler.
 
     The URL is unchanged if it does not use a pooler or if `server` is empty.
@@ -39,16 +39,16 @@ def past_the_pool(database_url: str, server: str) -> str:
 def sqlite_file(database_url: str) -> Path | None:
     """Return the file of a SQLite database, None for one in memory or on a server."""
     url = make_url(database_url)
-    return Path(str(url.database)) if url.get_backend_name() == "sqlite" and is_kept(database_url) else None
+    return Path(str(url.database)) if url.get_backend_name() == "sqlite" and is_persistent(database_url) else None
 
 
-def is_kept(database_url: str) -> bool:
+def is_persistent(database_url: str) -> bool:
     """Return whether a database outlives its process."""
     url = make_url(database_url)
     return url.get_backend_name() != "sqlite" or url.database not in (None, "", ":memory:")
 
 
-def shown(database_url: str) -> str:
+def describe_database(database_url: str) -> str:
     """Return a database's name for display, which is its file path or its URL without passwords."""
     path = sqlite_file(database_url)
     if path is not None:
@@ -56,7 +56,7 @@ def shown(database_url: str) -> str:
     return make_url(database_url).difference_update_query(_SECRETS).render_as_string(hide_password=True)
 
 
-def revision_at(database_url: str, *, patience: float | None = None) -> str | None:
+def revision_at(database_url: str, *, timeout: float | None = None) -> str | None:
     """Return the schema revision, or None for a missing or empty database. Nothing is created or changed.
 
     `timeout` limits the number of seconds that a server may take for each response.
@@ -66,14 +66,14 @@ def revision_at(database_url: str, *, patience: float | None = None) -> str | No
     """
     path = sqlite_file(database_url)
     if path is not None:
-        with _looking(path) as connection:
+        with _inspect_sqlite_file(path) as connection:
             if connection is None or "alembic_version" not in _tables(connection):
                 return None
             row = connection.execute("SELECT version_num FROM alembic_version").fetchone()
             return None if row is None else str(row[0])
-    if not is_kept(database_url):
+    if not is_persistent(database_url):
         return None
-    database = open_database(database_url, patience=patience)
+    database = open_database(database_url, patience=timeout)
     try:
         return current_revision(database)
     finally:
@@ -95,7 +95,7 @@ def tables_at(database_url: str) -> set[str]:
     """
     path = sqlite_file(database_url)
     if path is not None:
-        with _looking(path) as connection:
+        with _inspect_sqlite_file(path) as connection:
             return set() if connection is None else _tables(connection)
     database = open_database(database_url)
     try:
@@ -105,20 +105,20 @@ def tables_at(database_url: str) -> set[str]:
 
 
 @contextmanager
-def _looking(path: Path) -> Iterator[sqlite3.Connection | None]:
+def _inspect_sqlite_file(path: Path) -> Iterator[sqlite3.Connection | None]:
     """Open a SQLite file directly, because `open_database` would change it. Yield None if empty or missing."""
     try:
         is_empty = path.stat().st_size == 0
     except (FileNotFoundError, NotADirectoryError):
         is_empty = True
     except PermissionError as error:
-        raise _not_allowed(path) from error
+        raise _permission_error(path) from error
     if is_empty:
         yield None
         return
     # SQLite keeps its journal beside the file.
-    if not may(path, os.R_OK | os.W_OK) or not may(path.absolute().parent, os.W_OK | os.X_OK):
-        raise _not_allowed(path)
+    if not can_access(path, os.R_OK | os.W_OK) or not can_access(path.absolute().parent, os.W_OK | os.X_OK):
+        raise _permission_error(path)
     with closing(sqlite3.connect(path)) as connection:
         yield connection
 
@@ -135,13 +135,13 @@ def ensure_installed(database_url: str) -> None:
     """
     if revision_at(database_url) is None:
         raise DatabaseUnavailable(
-            f"Expected the database of an installation, but {shown(database_url)} holds none: `saanphaen init` makes"
+            f"Expected the database of an installation, but {describe_database(database_url)} holds none: `saanphaen init` makes"
             " one; where there is one, name it by --settings FILE or SAANPHAEN_DATABASE_URL.",
             reason="empty",
         )
 
 
-def _not_allowed(path: Path) -> DatabaseUnavailable:
+def _permission_error(path: Path) -> DatabaseUnavailable:
     remedy = "run the command as root, or as the account of the service (`sudo -u saanphaen saanphaen …`)"
     if os.getuid() == 0:  # root is already using the service account's permissions
         remedy = f"chown -R {own_account()}: {path.absolute().parent}"

@@ -10,15 +10,15 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from web.core.config.system_user import mending, own_account
+from web.core.config.system_user import own_account, permission_fix_command
 
 HERE: Final = "here"
 BY_PROVIDER: Final = "provider"
 _KEY: Final = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
-_NEEDED: Final = ("name", "issuer", "client_id", "client_secret")
-_GIVEN: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # a client ID or secret (RFC 6749, A.1 and A.2)
-_KINDS: Final[dict[str, type | tuple[type, ...]]] = {
-    **dict.fromkeys((*_NEEDED, "scope"), str),
+_REQUIRED_KEYS: Final = ("name", "issuer", "client_id", "client_secret")
+_CLIENT_CREDENTIAL: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # a client ID or secret (RFC 6749, A.1 and A.2)
+_VALUE_TYPES: Final[dict[str, type | tuple[type, ...]]] = {
+    **dict.fromkeys((*_REQUIRED_KEYS, "scope"), str),
     "match_email": bool,
     "require_auth_time": bool,
     "second_factor": (str, list),
@@ -58,7 +58,7 @@ def read_providers(file: str) -> tuple[Provider, ...]:
     try:
         tables = tomllib.loads(Path(file).read_text("utf-8"))
     except OSError as error:
-        remedy = f"; as root: {mending(Path(file))}" if isinstance(error, PermissionError) else ""
+        remedy = f"; as root: {permission_fix_command(Path(file))}" if isinstance(error, PermissionError) else ""
         raise ValueError(f"a file that the account {own_account()} may read ({error.strerror}{remedy})") from error
     except ValueError as error:  # includes invalid UTF-8
         raise ValueError(f"a file in TOML ({error})") from error
@@ -68,7 +68,7 @@ def read_providers(file: str) -> tuple[Provider, ...]:
     return tuple(_provider(key, table, Path(file)) for key, table in tables.items())
 
 
-def missing_beside(providers: tuple[Provider, ...], site_url: str, emergency_account: str) -> str:
+def describe_missing_setting(providers: tuple[Provider, ...], site_url: str, emergency_account: str) -> str:
     """Return a message if the sign-in settings need another setting that is missing, or an empty string."""
     if providers and not site_url:
         return (
@@ -99,14 +99,16 @@ def _problems(key: str, table: Any) -> Iterator[str]:
         return
     if _KEY.fullmatch(key) is None:
         yield "needs a short name of small letters, digits and -"
-    yield from (f"has no {name}" for name in _NEEDED if not table.get(name))
-    yield from (f"knows no {name}" for name in table if name not in _KINDS)
-    wrong = {name for name, value in table.items() if name in _KINDS and not isinstance(value, _KINDS[name])}
+    yield from (f"has no {name}" for name in _REQUIRED_KEYS if not table.get(name))
+    yield from (f"knows no {name}" for name in table if name not in _VALUE_TYPES)
+    wrong = {
+        name for name, value in table.items() if name in _VALUE_TYPES and not isinstance(value, _VALUE_TYPES[name])
+    }
     yield from (f"has a {name} of another kind" for name in sorted(wrong))
     if wrong:
         return
     for name in ("client_id", "client_secret"):
-        if table.get(name) and _GIVEN.fullmatch(table[name]) is None:
+        if table.get(name) and _CLIENT_CREDENTIAL.fullmatch(table[name]) is None:
             yield f"has a {name} that no provider gives (Thai letters, or blanks at its ends): copy it anew"
     if table.get("issuer") and not _is_issuer(table["issuer"]):
         yield "needs an issuer that begins with https://"

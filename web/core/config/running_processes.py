@@ -21,11 +21,11 @@ from typing import IO, Any, Final
 from web.core.config.settings import Settings
 
 _FOLDER: Final = "running"
-_HELD: Final[list[IO[str]]] = []  # closing a file would release its lock
+_LOCKED_FILES: Final[list[IO[str]]] = []  # closing a file would release its lock
 
 
 @dataclass(frozen=True, slots=True)
-class Running:
+class RunningProcess:
     """A running web or worker process. `process` is its process ID."""
 
     process: int
@@ -38,32 +38,34 @@ def note_running(settings: Settings) -> None:
     with suppress(OSError):
         folder.mkdir(mode=0o700, exist_ok=True)
         for path in folder.glob("[!.]*"):
-            if _ended(path):
+            if _has_ended(path):
                 path.unlink()
         path = folder / f"{_machine()}-{os.getpid()}"
         file = path.with_name(f".{path.name}").open("w", encoding="utf-8")
-        _HELD.append(file)
+        _LOCKED_FILES.append(file)
         fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        file.write(_mark(settings))
+        file.write(_settings_fingerprint(settings))
         file.flush()
         Path(file.name).rename(path)
 
 
 def forget_running() -> None:
     """Unregister this process."""
-    while _HELD:
-        _HELD.pop().close()
+    while _LOCKED_FILES:
+        _LOCKED_FILES.pop().close()
 
 
-def running(settings: Settings) -> Iterator[Running]:
+def find_running_processes(settings: Settings) -> Iterator[RunningProcess]:
     """Yield the registered processes on this machine, each compared with the given settings."""
     for path in sorted((settings.data_dir / _FOLDER).glob(f"{_machine()}-*")):
         with suppress(OSError):
-            if not _ended(path):
-                yield Running(int(path.name.rpartition("-")[2]), path.read_text("utf-8") == _mark(settings))
+            if not _has_ended(path):
+                yield RunningProcess(
+                    int(path.name.rpartition("-")[2]), path.read_text("utf-8") == _settings_fingerprint(settings)
+                )
 
 
-def _ended(path: Path) -> bool:
+def _has_ended(path: Path) -> bool:
     with path.open(encoding="utf-8") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -76,13 +78,13 @@ def _machine() -> str:
     return platform.node().replace("/", "")
 
 
-def _mark(settings: Settings) -> str:
+def _settings_fingerprint(settings: Settings) -> str:
     values = dataclasses.asdict(settings)
     del values["settings"]  # the file that the settings came from is irrelevant
-    serialised = json.dumps(values, default=_plain, sort_keys=True)
+    serialised = json.dumps(values, default=_json_fallback, sort_keys=True)
     return hmac.new(settings.secret_key.encode() or b"none", serialised.encode(), hashlib.sha256).hexdigest()
 
 
-def _plain(value: Any) -> object:
+def _json_fallback(value: Any) -> object:
     """Convert a value that JSON does not support. Sets are sorted, as their order varies by process."""
     return sorted(map(str, value)) if isinstance(value, frozenset) else str(value)

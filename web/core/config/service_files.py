@@ -13,26 +13,26 @@ from typing import Final
 
 from web.core.config.settings_file import MACHINE
 
-SYSTEMD_RUNS: Final = Path("/run/systemd/system")  # exists if systemd is the init process (sd_booted)
+SYSTEMD_RUNTIME_DIR: Final = Path("/run/systemd/system")  # exists if systemd is the init process (sd_booted)
 UNITS: Final = Path("/etc/systemd/system")
 CRON: Final = Path("/etc/cron.d/saanphaen")
-CRON_ITSELF: Final = Path("/etc/init.d/cron")  # /etc/cron.d exists even if cron is not installed
+CRON_INIT_SCRIPT: Final = Path("/etc/init.d/cron")  # /etc/cron.d exists even if cron is not installed
 CRON_PROCESSES: Final = frozenset({"cron", "crond"})  # the names on Debian and on other systems
 BY_CRON: Final = "service cron start"
 UNLESS_SYSTEMD: Final = "test -e /run/systemd/system || "
 _NAMES_SETTINGS: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
 _READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8) ignores file names with a dot
-_CALLED: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
+_SERVICE_COMMAND: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
 
 
-def program_of(settings: Path) -> list[str]:
+def installation_command(settings: Path) -> list[str]:
     """Return the command line that runs `saanphaen` for this installation from any directory."""
     script = Path(sys.executable).with_name("saanphaen")
     start = [str(script)] if script.exists() else [sys.executable, "-m", "web.cli"]
     return [*start, *([] if settings == MACHINE else ["--settings", str(settings)])]
 
 
-def is_of(own_file: Path | None, text: str) -> bool:
+def belongs_to_installation(own_file: Path | None, text: str) -> bool:
     """Return whether a cron line or a systemd unit belongs to the installation with this settings file."""
     if own_file is None and not _NAMES_SETTINGS.search(text):
         return True
@@ -42,20 +42,24 @@ def is_of(own_file: Path | None, text: str) -> bool:
 
 def is_unit_of(own_file: Path | None, name: str) -> bool:
     """Return whether a systemd unit belongs to an installation. An unreadable one counts as system-wide."""
-    return is_of(own_file, _text_of(UNITS / name))
+    return belongs_to_installation(own_file, _text_of(UNITS / name))
 
 
 def cron_lines(own_file: Path | None) -> list[str]:
     """Return an installation's lines from the files in cron's folder."""
     files = [CRON] if own_file is None else sorted(CRON.parent.glob("*"))
     text = "\n".join(_text_of(file) for file in files if _READ_BY_CRON.fullmatch(file.name))
-    return lines_of(own_file, text)
+    return active_cron_lines(own_file, text)
 
 
-def lines_of(own_file: Path | None, table: str) -> list[str]:
+def active_cron_lines(own_file: Path | None, table: str) -> list[str]:
     """Return the lines of a cron table that are in effect and belong to an installation."""
-    lines = [line for line in table.splitlines() if not line.lstrip().startswith("#") and is_of(own_file, line)]
-    return [line for line in lines if not (UNLESS_SYSTEMD in line and SYSTEMD_RUNS.is_dir())]
+    lines = [
+        line
+        for line in table.splitlines()
+        if not line.lstrip().startswith("#") and belongs_to_installation(own_file, line)
+    ]
+    return [line for line in lines if not (UNLESS_SYSTEMD in line and SYSTEMD_RUNTIME_DIR.is_dir())]
 
 
 def cron_file_of(own_file: Path) -> Path:
@@ -65,15 +69,15 @@ def cron_file_of(own_file: Path) -> Path:
 
 def is_for_workers_alone(own_file: Path | None) -> bool:
     """Return whether this machine runs only workers. Other machines then serve pages and make backups."""
-    if SYSTEMD_RUNS.is_dir() and is_unit_of(own_file, "saanphaen-worker@.service"):
+    if SYSTEMD_RUNTIME_DIR.is_dir() and is_unit_of(own_file, "saanphaen-worker@.service"):
         enabled = {path.stem.partition("@")[0] for path in UNITS.glob("*.wants/saanphaen-*")}
         return "saanphaen-worker" in enabled and "saanphaen-web" not in enabled
-    return set(_CALLED.findall("\n".join(cron_lines(own_file)))) == {"worker"}
+    return set(_SERVICE_COMMAND.findall("\n".join(cron_lines(own_file)))) == {"worker"}
 
 
-def start_of_cron() -> str:
+def cron_start_command() -> str:
     """Return the command that starts cron, and first installs it if necessary."""
-    return BY_CRON if CRON_ITSELF.exists() else f"apt-get install --yes cron logrotate && {BY_CRON}"
+    return BY_CRON if CRON_INIT_SCRIPT.exists() else f"apt-get install --yes cron logrotate && {BY_CRON}"
 
 
 def _text_of(file: Path) -> str:

@@ -15,7 +15,7 @@ from workflows.core.files.virus_scan import read_address
 from workflows.organization.roles import find_role
 
 MIN_SECRET = 32
-_LAST_PORT = 65535
+_MAX_PORT = 65535
 
 
 def _flag(text: str) -> bool:
@@ -33,12 +33,12 @@ def _count(text: str) -> int:
 
 
 def _port(text: str) -> int:
-    if not text.isdecimal() or int(text) > _LAST_PORT:
-        raise ValueError(f"the number of a port, at most {_LAST_PORT}")
+    if not text.isdecimal() or int(text) > _MAX_PORT:
+        raise ValueError(f"the number of a port, at most {_MAX_PORT}")
     return int(text)
 
 
-def _some(text: str) -> int:
+def _positive_count(text: str) -> int:
     count = _count(text)
     if count == 0:
         raise ValueError("a whole number above 0")
@@ -62,7 +62,7 @@ def _roles(text: str) -> frozenset[str]:
     return names
 
 
-def _long_enough(text: str) -> str:
+def _secret(text: str) -> str:
     if text and len(text) < MIN_SECRET:
         raise ValueError(f"at least {MIN_SECRET} characters")
     return text
@@ -82,7 +82,7 @@ def _days(text: str) -> timedelta:
     return timedelta(days=count)
 
 
-def _days_of_traffic(text: str) -> timedelta:
+def _traffic_retention_days(text: str) -> timedelta:
     """Parse a retention period for access records, which is at least 90 days (Computer Crime Act, s. 26)."""
     retention = _days(text)
     if retention < timedelta(days=90):
@@ -203,10 +203,10 @@ READERS: dict[str, Callable[[str], object]] = {
     "data_dir": Path,
     "demo": _flag,
     "api": _flag,
-    "api_rate_limit": _some,
+    "api_rate_limit": _positive_count,
     "port": _port,
-    "workers": _some,
-    "threads": _some,
+    "workers": _positive_count,
+    "threads": _positive_count,
     "cookie_secure": _flag,
     "trusted_proxies": _count,
     "session_idle": _minutes,
@@ -219,8 +219,8 @@ READERS: dict[str, Callable[[str], object]] = {
     "sign_in_providers": read_providers,
     "emergency_account": str.lower,
     "second_factor_roles": _roles,
-    "factor_key": _long_enough,
-    "previous_key": _long_enough,
+    "factor_key": _secret,
+    "previous_key": _secret,
     "single_administrator": _flag,
     "governor_reads_drafts": _flag,
     "public_site": _flag,
@@ -230,15 +230,15 @@ READERS: dict[str, Callable[[str], object]] = {
     "substance_projects": _count,
     "upload_limit": _count,
     "file_limit": _count,
-    "upload_files": _some,
+    "upload_files": _positive_count,
     "plan_quota": _count,
     "upload_types": _file_kinds,
     "virus_scanner": _scanner,
-    "virus_scanner_limit": _some,
+    "virus_scanner_limit": _positive_count,
     "keep_notifications": _days,
     "keep_drafts": _days,
-    "keep_sessions": _days_of_traffic,
-    "keep_reads": _days_of_traffic,
+    "keep_sessions": _traffic_retention_days,
+    "keep_reads": _traffic_retention_days,
     "opinion_grace": _minutes,
     "opinions_a_day": _count,
     "opinions_alike": _count,
@@ -255,7 +255,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "line_api": _site,
     "push_key": _optional_path,
     "push_hosts": _hosts,
-    "metrics_token": _long_enough,
+    "metrics_token": _secret,
     "audit_key": _optional_path,
     "office_key": _optional_path,
     "timestamp_url": _timestamp_url,
@@ -263,7 +263,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "audit_export_dir": _optional_path,
     "audit_mail_to": _addresses,
     "backup_dir": _optional_path,
-    "backups_kept": _some,
+    "backups_kept": _positive_count,
     "log_level": _level,
     "log_format": _log_format,
 }

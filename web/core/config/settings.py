@@ -12,17 +12,17 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from web.core.config.providers import Provider, missing_beside
+from web.core.config.providers import Provider, describe_missing_setting
 from web.core.config.setting_parsers import MIN_SECRET, READERS
 from web.core.config.settings_file import MACHINE
 from web.core.config.settings_file import VARIABLE as FILE_VARIABLE
 from web.core.outbound.host_resolution import is_public_name, is_this_machine
-from workflows.core.files.kinds import USUAL
+from workflows.core.files.kinds import DEFAULT_KINDS
 
 if TYPE_CHECKING:
-    from web.core.outbound.smtp import Server
+    from web.core.outbound.smtp import SmtpServer
 
-MOST_DISCARDED = 256 * 1024 * 1024  # the most that is read and discarded of an oversized request
+MAX_DISCARDED_BYTES = 256 * 1024 * 1024  # the most that is read and discarded of an oversized request
 PREFIX = "SAANPHAEN_"
 
 
@@ -157,7 +157,7 @@ class Settings:
     """The maximum number of files in one request."""
     plan_quota: int = 1024 * 1024 * 1024
     """The maximum total size in bytes of one plan's files."""
-    upload_types: tuple[str, ...] = USUAL
+    upload_types: tuple[str, ...] = DEFAULT_KINDS
     """The accepted file types. You can add `pptx`, `odt`, `ods`, `png` and `jpg`. Attachments, files sent with data,
     attendance sheets and opinion forms may always be `png` or `jpg`."""
     virus_scanner: str = ""
@@ -279,7 +279,7 @@ class Settings:
         self._check_smtp_oauth()
         if bool(self.line_token) != bool(self.line_secret):
             raise SettingsError("SAANPHAEN_LINE_TOKEN, SAANPHAEN_LINE_SECRET: expected both or none")
-        if problem := missing_beside(self.sign_in_providers, self.site_url, self.emergency_account):
+        if problem := describe_missing_setting(self.sign_in_providers, self.site_url, self.emergency_account):
             raise SettingsError(problem)
         encrypts_secrets = self.webhook_hosts or self.push_key is not None
         if encrypts_secrets and not (self.demo or self.factor_key or self.secret_key):
@@ -288,7 +288,7 @@ class Settings:
                 " are sealed with it"
             )
         if self.demo and not self.secret_key:
-            return self.with_secret(_kept_secret(self.data_dir / "demo-secret-key"))
+            return self.with_secret(_read_or_create_secret(self.data_dir / "demo-secret-key"))
         if signs and len(self.secret_key) < MIN_SECRET:
             raise SettingsError(
                 f"SAANPHAEN_SECRET_KEY: expected at least {MIN_SECRET} characters; `saanphaen secret` makes one"
@@ -308,7 +308,7 @@ class Settings:
             raise SettingsError("SAANPHAEN_SMTP_URL: expected smtp+starttls:// or smtps://, to encrypt the OAuth token")
 
     @property
-    def mail_server(self) -> Server:
+    def mail_server(self) -> SmtpServer:
         """The server in `smtp_url`, with the credentials that every sender of email uses."""
         from web.core.outbound.smtp import OAuthClient, read_address
 
@@ -329,7 +329,7 @@ class Settings:
         if self.smtp_url:
             return self
         mailbox = f"demo:{quote(str(self.demo_dir.absolute()))}"
-        return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.site_on_paper)
+        return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.printed_site_url)
 
     @property
     def demo_database_url(self) -> str:
@@ -355,7 +355,7 @@ class Settings:
         return min(self.file_limit, self.upload_limit, *scanned)
 
     @property
-    def site_on_paper(self) -> str:
+    def printed_site_url(self) -> str:
         """The site URL for the QR codes of printed forms. The demo uses its local URL by default."""
         return self.site_url or (f"http://127.0.0.1:{self.port}" if self.demo else "")
 
@@ -408,7 +408,7 @@ def read_variables(environment: Mapping[str, str], places: Mapping[str, str] | N
         try:
             values[name] = READERS.get(name, str)(text)
         except ValueError as error:
-            problems.append(f"{variable}{place}: expected {error}, but found {_shown(name, text)}")
+            problems.append(f"{variable}{place}: expected {error}, but found {_masked_value(name, text)}")
     if environment.get("DATABASE_URL"):
         values.setdefault("database_url", environment["DATABASE_URL"])
     if problems:
@@ -416,7 +416,7 @@ def read_variables(environment: Mapping[str, str], places: Mapping[str, str] | N
     return values
 
 
-def _shown(name: str, text: str) -> str:
+def _masked_value(name: str, text: str) -> str:
     return "***" if any(part in name for part in ("secret", "url", "_key", "token")) else repr(text)
 
 
@@ -429,7 +429,7 @@ def _is_loopback(host: str) -> bool:
         return False
 
 
-def _kept_secret(path: Path) -> str:
+def _read_or_create_secret(path: Path) -> str:
     """Return the key in this file. It is written only once, so that all processes and restarts share it."""
     path.parent.mkdir(parents=True, exist_ok=True)
     try:

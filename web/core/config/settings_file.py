@@ -16,12 +16,12 @@ _DATABASE: Final = ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")
 _SPACE: Final = re.compile(r"[ \t\r]*")
 _COMMENT: Final = re.compile(r"[#;][^\n]*")
 _NAME: Final = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)[ \t\r]*=[ \t\r]*")
-_SINGLE: Final = re.compile(r"'([^']*)'")
-_DOUBLE: Final = re.compile(r'"((?:[^"\\]|\\.)*)"', re.DOTALL)
-_PLAIN: Final = re.compile(r"(?:[^\\\n]|\\.)*", re.DOTALL)
+_SINGLE_QUOTED: Final = re.compile(r"'([^']*)'")
+_DOUBLE_QUOTED: Final = re.compile(r'"((?:[^"\\]|\\.)*)"', re.DOTALL)
+_UNQUOTED: Final = re.compile(r"(?:[^\\\n]|\\.)*", re.DOTALL)
 _ESCAPED: Final = re.compile(r"\\(.)", re.DOTALL)
-_SIGNS: Final = re.compile(r"\\.|[^\\]", re.DOTALL)
-_COMMENT_BEHIND: Final = re.compile(r"\s#")
+_CHARACTER_OR_ESCAPE: Final = re.compile(r"\\.|[^\\]", re.DOTALL)
+_TRAILING_COMMENT: Final = re.compile(r"\s#")
 _NEEDS_NO_QUOTES: Final = re.compile(r"[\w./:@%+,=-]*", re.ASCII)
 
 
@@ -74,7 +74,7 @@ def installed_file(environment: Mapping[str, str], named: Path | None = None) ->
         raise
 
 
-def place_for_new(environment: Mapping[str, str], named: Path | None = None) -> Path:
+def new_settings_path(environment: Mapping[str, str], named: Path | None = None) -> Path:
     """Return the path for the settings file of a new installation.
 
     Raises:
@@ -137,7 +137,7 @@ def parse(text: str) -> Iterator[Setting]:
     offset = 0
     line = 1
     while offset < len(text):
-        offset = _end(_SPACE, text, offset)
+        offset = _skip_pattern(_SPACE, text, offset)
         if text[offset : offset + 1] in {"", "\n"}:
             offset = offset + 1
             line = line + 1
@@ -152,7 +152,7 @@ def parse(text: str) -> Iterator[Setting]:
         name = _NAME.match(text, offset)
         if name is None:
             raise _BrokenLine(line, "expected NAME=value, a comment that begins with #, or nothing.")
-        value, offset = _value(text, name.end(), line)
+        value, offset = _parse_value(text, name.end(), line)
         yield Setting(name[1], value, line)
         line += text.count("\n", name.start(), offset)
 
@@ -160,31 +160,31 @@ def parse(text: str) -> Iterator[Setting]:
 class _BrokenLine(Exception):
     """Expected a line `NAME=value`; never tells what stands there: it may be part of a key."""
 
-    def __init__(self, line: int, told: str) -> None:
+    def __init__(self, line: int, problem: str) -> None:
         self.line = line
-        self.problem = told
-        super().__init__(line, told)
+        self.problem = problem
+        super().__init__(line, problem)
 
 
-def _value(text: str, offset: int, line: int) -> tuple[str, int]:
+def _parse_value(text: str, offset: int, line: int) -> tuple[str, int]:
     """Return the value that begins at `offset`, and the offset of its end."""
     quote = text[offset : offset + 1]
     if quote not in {"'", '"'}:
-        match = _PLAIN.match(text, offset)
+        match = _UNQUOTED.match(text, offset)
         assert match is not None  # the pattern also matches an empty value
-        characters = _SIGNS.findall(match[0])
+        characters = _CHARACTER_OR_ESCAPE.findall(match[0])
         while characters and characters[-1].isspace():  # escaped whitespace is part of the value
             characters.pop()
         plain = "".join(characters)
-        if _COMMENT_BEHIND.search(plain):
+        if _TRAILING_COMMENT.search(plain):
             raise _BrokenLine(
                 line, "expected a value alone, but a comment stands behind it: it needs a line of its own."
             )
         return _ESCAPED.sub(lambda escape: "" if escape[1] == "\n" else escape[1], plain), match.end()
-    match = (_SINGLE if quote == "'" else _DOUBLE).match(text, offset)
+    match = (_SINGLE_QUOTED if quote == "'" else _DOUBLE_QUOTED).match(text, offset)
     if match is None:
         raise _BrokenLine(line, f"expected a value that ends in {quote}, but it does not end.")
-    end = _end(_SPACE, text, match.end())
+    end = _skip_pattern(_SPACE, text, match.end())
     if text[end : end + 1] not in {"", "\n"}:
         raise _BrokenLine(line, "expected nothing behind the closing quote; a comment needs a line of its own.")
     if quote == "'":
@@ -198,12 +198,12 @@ def _value(text: str, offset: int, line: int) -> tuple[str, int]:
     return _ESCAPED.sub(unescape, match[1]), end
 
 
-def _end(pattern: re.Pattern[str], text: str, offset: int) -> int:
+def _skip_pattern(pattern: re.Pattern[str], text: str, offset: int) -> int:
     match = pattern.match(text, offset)
     return offset if match is None else match.end()
 
 
-def line_of(name: str, value: str) -> str:
+def format_setting_line(name: str, value: str) -> str:
     """Return a setting as a line that systemd, shells and this module read alike."""
     if _NEEDS_NO_QUOTES.fullmatch(value):
         return f"{name}={value}"

@@ -22,7 +22,7 @@ def account_named(name: str) -> pwd.struct_passwd | None:
 
 def own_account() -> str:
     """Return the name of this process's effective user."""
-    return _name_of(os.geteuid())
+    return _user_name(os.geteuid())
 
 
 def group_of(name: str) -> str:
@@ -33,7 +33,7 @@ def group_of(name: str) -> str:
 
 def owner_of(path: Path) -> str:
     """Return the name of a file's owner."""
-    return _name_of(path.stat().st_uid)
+    return _user_name(path.stat().st_uid)
 
 
 def owner_of_first(paths: Sequence[Path | None]) -> pwd.struct_passwd | None:
@@ -68,7 +68,7 @@ def acting_as(account: pwd.struct_passwd | None) -> Iterator[None]:
             os.environ["HOME"] = home
 
 
-def become(account: pwd.struct_passwd | None) -> bool:
+def switch_to_account(account: pwd.struct_passwd | None) -> bool:
     """Switch permanently to another account, which only root can do. Return whether the account changed."""
     if account is None or os.geteuid() != 0 or account.pw_uid == 0:
         return False
@@ -76,7 +76,7 @@ def become(account: pwd.struct_passwd | None) -> bool:
     os.setgid(account.pw_gid)
     os.setuid(account.pw_uid)
     os.environ |= {"HOME": account.pw_dir, "USER": account.pw_name, "LOGNAME": account.pw_name}
-    if not may(Path.cwd(), os.X_OK):
+    if not can_access(Path.cwd(), os.X_OK):
         os.chdir("/")
     return True
 
@@ -84,15 +84,15 @@ def become(account: pwd.struct_passwd | None) -> bool:
 def unreadable_program() -> Path | None:
     """Return a program file that the current account cannot read, or None if it can read them all."""
     parts = (Path(sys.executable), Path(os.__file__), Path(__file__))
-    return next((path for path in parts if not may(path, os.R_OK)), None)
+    return next((path for path in parts if not can_access(path, os.R_OK)), None)
 
 
-def may(path: Path, mode: int) -> bool:
+def can_access(path: Path, mode: int) -> bool:
     """Return whether the current account has the permissions in `mode` for a path."""
     return os.access(path, mode, effective_ids=os.access in os.supports_effective_ids)
 
 
-def mending(path: Path, *, own: bool = False) -> str:
+def permission_fix_command(path: Path, *, as_owner: bool = False) -> str:
     """Return the command with which root can give the current account access to a file or folder.
 
     The result is empty if the account already has access or the path does not exist. Use `as_owner` for paths that the
@@ -101,7 +101,7 @@ def mending(path: Path, *, own: bool = False) -> str:
     """
     path = path.absolute()
     for folder in reversed(path.parents):
-        if not may(folder, os.X_OK):
+        if not can_access(folder, os.X_OK):
             return f"chgrp {_own_group()} {shlex.quote(str(folder))} && chmod g+x {shlex.quote(str(folder))}"
     if not path.exists():
         return ""
@@ -110,11 +110,11 @@ def mending(path: Path, *, own: bool = False) -> str:
     required_mode = os.R_OK
     if is_folder:
         required_mode |= os.X_OK
-        if own:
+        if as_owner:
             required_mode |= os.W_OK
-    if may(path, required_mode):
+    if can_access(path, required_mode):
         return ""
-    if own:
+    if as_owner:
         flag, rights = ("-R ", "u+rwx") if is_folder else ("", "u+rw")
         return f"chown {flag}{own_account()}: {quoted} && chmod {rights} {quoted}"
     return f"chgrp {_own_group()} {quoted} && chmod {750 if is_folder else 640} {quoted}"
@@ -131,7 +131,7 @@ def _group_name(group_id: int) -> str:
         return str(group_id)
 
 
-def _name_of(user_id: int) -> str:
+def _user_name(user_id: int) -> str:
     try:
         return pwd.getpwuid(user_id).pw_name
     except KeyError:

@@ -18,14 +18,14 @@ from web.core.http.cookies import install_cookie
 from web.core.http.extensions import babel, csrf
 from web.core.http.post_redirect_get import register as install_kept_pages
 from web.core.http.preferences import babel_locale, select_locale
-from web.core.http.request_limits import install_intake
+from web.core.http.request_limits import install_request_limits
 from web.core.http.security_headers import install_security_headers
 from web.core.http.submitted_forms import page_of_forms
 from web.core.navigation import install_navigation
 from web.core.permissions.access_expectations import install_access_expectations
 from web.core.permissions.route_guards import enforce_access, opens
 from web.core.runtime.application import configured_application
-from web.core.runtime.logs import follow_requests
+from web.core.runtime.logs import install_request_logging
 from web.core.search.results import install_search
 from web.core.task_panels.registry import Panels
 from web.core.text.formatting import install_formatting
@@ -46,11 +46,11 @@ def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEng
 
 def _install_request_handling(app: Flask, settings: Settings) -> None:
     install_cookie(app, settings)
-    follow_requests(app)
+    install_request_logging(app)
     install_security_headers(app)
     install_errors(app)
     babel.init_app(app, locale_selector=babel_locale)
-    install_intake(app)
+    install_request_limits(app)
     csrf.init_app(app)
     install_assets(app)
     install_charts(app)

@@ -9,9 +9,9 @@ from typing import Any
 from flask import Blueprint, Flask
 from flask_babel import LazyString
 
-from web.core.navigation import Place
+from web.core.navigation import NavigationPage
 from web.core.permissions.access_terms import Route
-from web.core.search.sources import Source
+from web.core.search.sources import SearchSource
 from web.core.task_panels.registry import Panels
 from workflows.core.hooks import Provider
 from workflows.core.ordering import Ordered, in_order
@@ -39,9 +39,9 @@ class WebArea:
 
     blueprints: Sequence[Blueprint] = ()
     access: Sequence[Ordered[Sequence[Route]]] = ()
-    navigation: Sequence[Place] = ()
+    navigation: Sequence[NavigationPage] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
-    search: Sequence[Source[Any]] = ()
+    search: Sequence[SearchSource[Any]] = ()
     error_messages: Sequence[Mapping[str, LazyString]] = ()
     provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()
@@ -53,7 +53,7 @@ def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
     return [route for routes in features for route in routes]
 
 
-def declared_places(areas: Iterable[WebArea]) -> list[Place]:
+def declared_places(areas: Iterable[WebArea]) -> list[NavigationPage]:
     """Return the navigation entries of these areas in their order."""
     return sorted((place for area in areas for place in area.navigation), key=lambda place: place.order)
 

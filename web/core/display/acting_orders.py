@@ -12,28 +12,28 @@ from engine import SYSTEM, Task
 from web.core.composition import Reading
 from web.core.text.formatting import long_date, period
 from web.core.text.template_texts import language
-from web.core.users.former_names import NamesThen
+from web.core.users.former_names import HistoricalNames
 from workflows.organization.approvals.authors import authors_of
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.positions.acting_orders import signing_kind
 from workflows.organization.positions.capacities import Holder, names_of
-from workflows.organization.positions.corrections import called
-from workflows.organization.positions.titles import acting_title, order_words
-from workflows.plans.queries.substitute_steps import away_during
+from workflows.organization.positions.corrections import name_histories
+from workflows.organization.positions.titles import acting_title, describe_acting_order
+from workflows.plans.queries.substitute_steps import absent_colleagues_by_task
 
 
-def order_in_words(order: ActingOrder | Holder) -> str:
+def acting_order_description(order: ActingOrder | Holder) -> str:
     """Describe an acting order by its kind, and by its number and date if they were entered."""
     kind = signing_kind(order.kind or "", order.position)
     dated = long_date(order.dated) if order.dated else ""
-    return order_words(kind, order.number, dated, language=language())
+    return describe_acting_order(kind, order.number, dated, language=language())
 
 
 def order_with_authors(session: Session, order: ActingOrder) -> str:
     """Describe an acting order, including who entered it and who approved it."""
-    description = order_in_words(order)
+    description = acting_order_description(order)
     ((author, approver),) = authors_of(session, [order])
-    names = NamesThen(called(session, [author, approver]))
+    names = HistoricalNames(name_histories(session, [author, approver]))
     at = order.recorded_at
     issuer = names.at(author, at)
     if order.recorded_by == SYSTEM.id or not issuer:
@@ -42,7 +42,7 @@ def order_with_authors(session: Session, order: ActingOrder) -> str:
     return description if approver in {"", author} else f"{description} {_('Approved by')}: {names.shown(approver, at)}"
 
 
-def acting_words(read: Reading, task: Task, eligible_holders: Sequence[Holder]) -> str:
+def describe_acting_assignee(read: Reading, task: Task, eligible_holders: Sequence[Holder]) -> str:
     """Describe the order or absence under which a task's assignee acts. It is empty for their own position.
 
     `eligible_holders` are the people who may act in one of the task's candidate positions.
@@ -56,7 +56,7 @@ def acting_words(read: Reading, task: Task, eligible_holders: Sequence[Holder]) 
     validity = period(order.valid_from, order.valid_to)
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:
-        return f"{order_in_words(order)} · {validity}"
+        return f"{acting_order_description(order)} · {validity}"
     absent_name = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
     title = acting_title(signing_kind(order.kind, order.position), absent_name, language=language())
     return f"{title} ({absence.reason}) · {validity}"
@@ -64,7 +64,7 @@ def acting_words(read: Reading, task: Task, eligible_holders: Sequence[Holder]) 
 
 def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
     """Return a note by task ID for tasks that were done for an absent colleague in the same position."""
-    away = away_during(read.session, task_ids) if task_ids else {}
+    away = absent_colleagues_by_task(read.session, task_ids) if task_ids else {}
     names = names_of(read.session, set[str]().union(*away.values())) if away else {}
     return {
         task: _("substituting for %(who)s, who was away", who=", ".join(names[person_id] for person_id in people))
@@ -72,7 +72,7 @@ def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
     }
 
 
-def uncovered_words(substitute: str, start: dt.datetime) -> str:
+def cover_gap_message_for_absentee(substitute: str, start: dt.datetime) -> str:
     """Warn a person that part of their absence has no substitute, and explain what to do."""
     message = _(
         "Nobody covers your work from %(date)s, because the term of %(who)s ends before you return. Enter an absence "
@@ -83,7 +83,7 @@ def uncovered_words(substitute: str, start: dt.datetime) -> str:
     return str(message)
 
 
-def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
+def cover_gap_message_for_office(absent: str, substitute: str, start: dt.datetime) -> str:
     """Warn an office that part of a colleague's absence has no substitute, and explain what to do."""
     message = _(
         "Nobody covers the work of %(away)s from %(date)s, because the term of %(who)s ends earlier. Ask for another "
@@ -95,7 +95,7 @@ def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
     return str(message)
 
 
-def unsignable_words(task: str, position: str) -> str:
+def no_signer_message(task: str, position: str) -> str:
     """Explain that nobody at work may sign a task, and how to fix that."""
     message = _(
         "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have written the "
@@ -103,10 +103,10 @@ def unsignable_words(task: str, position: str) -> str:
         task=task,
         position=position,
     )
-    return f"{message} {next_rank_words()}"
+    return f"{message} {other_signer_hint()}"
 
 
-def next_rank_words() -> str:
+def other_signer_hint() -> str:
     """Explain how another person can be named to sign for an absent holder."""
     message = _(
         "The absent person can choose “Name somebody else” under “Out of office”, or an administrator can replace the"

@@ -10,12 +10,12 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM
 from web.core.composition import directory
-from web.core.users.former_names import NamesThen
-from workflows.organization.approvals.authors import Written, writers_of
+from web.core.users.former_names import HistoricalNames
+from workflows.organization.approvals.authors import RecordOrigin, authors_of_records
 from workflows.organization.positions.term_history import operators_at
 
 
-def with_approver(names: NamesThen, author: str, approver: str, at: dt.datetime | None) -> str:
+def with_approver(names: HistoricalNames, author: str, approver: str, at: dt.datetime | None) -> str:
     """Return the author's name, followed by the approver's if that is another person."""
     name = names.shown(author, at)
     return name if approver in {"", author} else f"{name} · {_('Approved by')}: {names.shown(approver, at)}"
@@ -26,12 +26,14 @@ def by_command(operator: str) -> str:
     return str(_("The operator, by command, as “%(name)s”", name=operator))
 
 
-def who_did(session: Session, actions: Collection[str], records: Iterable[Written]) -> dict[Written, str]:
+def describe_authors(
+    session: Session, actions: Collection[str], records: Iterable[RecordOrigin]
+) -> dict[RecordOrigin, str]:
     """Describe the author of each record. `actions` are the actions that can create these records."""
     record_list = list(records)
-    writers = writers_of(session, [(record, actions) for record in record_list])
+    writers = authors_of_records(session, [(record, actions) for record in record_list])
     names = directory().names_then(session, set[str]().union(*writers) - {""})
-    descriptions: dict[Written, str] = {}
+    descriptions: dict[RecordOrigin, str] = {}
     for record, (author, approver) in zip(record_list, writers, strict=True):
         descriptions[record] = with_approver(names, author, approver, record[1])
     system_times = [at for actor, at, _request in record_list if actor == SYSTEM.id and at is not None]

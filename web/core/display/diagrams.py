@@ -33,7 +33,7 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class InstancePosition:
     """An instance's token `marks`, the elements that have tokens (`here`) and those it has passed (`done`)."""
 
     marks: list[dict[str, object]]
@@ -42,7 +42,9 @@ class Standing:
     skipped: Mapping[str, str]  # the elements that a repair skipped, each with a text that names who did so
 
 
-def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), first: str | None = None) -> Standing:
+def find_instance_position(
+    read: Reading, instance_id: str, *, late: Collection[str] = (), first: str | None = None
+) -> InstancePosition:
     """Return an instance's position. `late` elements are marked even if an incident has removed their token.
 
     The viewer opens at the first mark. That is `first` if given, and otherwise a user task rather than an element that
@@ -61,12 +63,15 @@ def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), 
     marks: list[dict[str, object]] = [
         {"element": element, "count": count, "late": element in late} for element, count in counts.items()
     ]
-    return Standing(
-        marks, active_elements, sorted(read.history.entered(instance_id) - active_elements), _skipped(read, instance_id)
+    return InstancePosition(
+        marks,
+        active_elements,
+        sorted(read.history.entered(instance_id) - active_elements),
+        _find_skipped_steps(read, instance_id),
     )
 
 
-def _skipped(read: Reading, instance_id: str) -> dict[str, str]:
+def _find_skipped_steps(read: Reading, instance_id: str) -> dict[str, str]:
     """Return the steps that a repair skipped and that nobody has completed since."""
     skipped: dict[str, HistoryEntry] = {}
     for entry in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):

@@ -6,63 +6,65 @@ from flask import render_template, request
 from flask_login import current_user
 
 from web.core.composition import Reading, directory
-from web.core.text.labels import cycle_date_words
-from workflows.core.calendar import THAT_DAY
-from workflows.core.calendar.breakdown import lines_of
-from workflows.deadlines.due_dates import ClockView, Explanation, find_clock, sum_of
-from workflows.organization.authority import may_read_clocks
+from web.core.text.labels import describe_cycle_date
+from workflows.core.calendar import SAME_DAY
+from workflows.core.calendar.breakdown import break_down_period
+from workflows.deadlines.due_dates import DeadlineView, Explanation, explain_deadline, find_deadline
+from workflows.organization.authority import may_read_all_deadlines
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
-MOVES = frozenset({"moved", "extended", "paused", "resumed"})
+DEADLINE_CHANGE_KINDS = frozenset({"moved", "extended", "paused", "resumed"})
 
 
-def find_sum(read: Reading, task_id: str) -> ClockView | None:
+def find_task_deadline(read: Reading, task_id: str) -> DeadlineView | None:
     """Return the deadline of a task, or None if it has no due date."""
-    return find_clock(read.session, task_id) if task_id.isascii() and task_id.isdecimal() else None
+    return find_deadline(read.session, task_id) if task_id.isascii() and task_id.isdecimal() else None
 
 
-def render_sum(read: Reading, deadline: ClockView | None) -> str:
+def render_due_date_explanation(read: Reading, deadline: DeadlineView | None) -> str:
     """Render the explanation of a due date, as a fragment for htmx requests and otherwise as a full page."""
     template = "due_sum.html" if request.headers.get("HX-Request") else "due_sum_page.html"
-    return render_template(template, **sum_facts(read, deadline))
+    return render_template(template, **due_date_context(read, deadline))
 
 
-def sum_facts(read: Reading, deadline: ClockView | None) -> dict[str, object]:
+def due_date_context(read: Reading, deadline: DeadlineView | None) -> dict[str, object]:
     """Return the template context of due_sum.html, for pages that include it."""
     if deadline is None:
         return {"clock": None}
-    moves = [entry for entry in deadline.history if entry.kind in MOVES]
+    moves = [entry for entry in deadline.history if entry.kind in DEADLINE_CHANGE_KINDS]
     return {
-        **rule_facts(deadline.rule, sum_of(read.session, deadline, areas_of)),
+        **due_rule_context(deadline.rule, explain_deadline(read.session, deadline, areas_of)),
         "clock": deadline,
         "moves": moves,
-        "links_to_clock": _links_to_clock(),
+        "links_to_clock": _links_to_deadline_page(),
         "names": directory().names_then(read.session, {entry.actor for entry in moves}),
     }
 
 
-def _links_to_clock() -> bool:
+def _links_to_deadline_page() -> bool:
     """Return whether to link to the deadline's page.
 
     That page is open to users who can see the task, move due dates or read all orders.
     """
     if request.endpoint in {"tasks.due_sum", "clocks.show"}:
         return request.endpoint == "tasks.due_sum"
-    return may_read_clocks(current_user.actor.groups)
+    return may_read_all_deadlines(current_user.actor.groups)
 
 
-def rule_facts(rule: str, counted: Explanation | None) -> dict[str, object]:
+def due_rule_context(rule: str, explanation: Explanation | None) -> dict[str, object]:
     """Return the part of the context of due_sum.html that describes the rule and the counted days."""
     cycle_date = read_cycle_date(rule)
-    if counted is not None and not counted.days and not counted.skipped:
-        counted = None  # a fixed date on a working day needs no explanation
+    if explanation is not None and not explanation.days and not explanation.skipped:
+        explanation = None  # a fixed date on a working day needs no explanation
     return {
-        "counted": counted,
-        "lines": list(lines_of(counted.start, counted.due, counted.skipped)) if counted else [],
-        "step": cycle_date_words(cycle_date) if cycle_date is not None else None,
+        "counted": explanation,
+        "lines": list(break_down_period(explanation.start, explanation.due, explanation.skipped))
+        if explanation
+        else [],
+        "step": describe_cycle_date(cycle_date) if cycle_date is not None else None,
         "stands": cycle_date is not None and cycle_date.distance is None,
-        "awaited": cycle_date is not None and counted is not None and not _is_by_calendar(cycle_date, counted),
+        "awaited": cycle_date is not None and explanation is not None and not _is_by_calendar(cycle_date, explanation),
     }
 
 
@@ -71,5 +73,5 @@ def _is_by_calendar(cycle_date: CycleDate, explanation: Explanation) -> bool:
 
     A task that began before that calendar was set uses a different period.
     """
-    distance = cycle_date.distance or THAT_DAY
+    distance = cycle_date.distance or SAME_DAY
     return (explanation.days, explanation.unit) == (distance.number, distance.unit)

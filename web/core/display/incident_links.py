@@ -9,11 +9,11 @@ from web.core.composition import Reading
 from web.core.permissions.route_guards import opens
 
 
-def rescue_url(read: Reading, run: Instance | None) -> str:
+def rescue_url(read: Reading, instance: Instance | None) -> str:
     """Return the migration preview of this one instance, if a newer version exists and the user may migrate."""
-    if run is None or run.state is not InstanceState.ACTIVE or not opens("processes.migration"):
+    if instance is None or instance.state is not InstanceState.ACTIVE or not opens("processes.migration"):
         return ""
-    newest = read.deployments.latest(run.process_id).id
-    if newest == run.definition_id:
+    newest = read.deployments.latest(instance.process_id).id
+    if newest == instance.definition_id:
         return ""
-    return url_for("processes.migration", definition_id=run.definition_id, to=newest, only=run.id)
+    return url_for("processes.migration", definition_id=instance.definition_id, to=newest, only=instance.id)

@@ -8,7 +8,7 @@ from engine import HistoryEntry
 from web.core.composition import Reading
 
 
-def read_lines(read: Reading, instance_id: str, kinds: tuple[str, ...]) -> Iterator[HistoryEntry]:
+def iter_history_entries(read: Reading, instance_id: str, kinds: tuple[str, ...]) -> Iterator[HistoryEntry]:
     """Yield an instance's audit entries of the given kinds, oldest first."""
     after = 0
     while page := read.history.of_instance(instance_id, after=after, kinds=kinds):

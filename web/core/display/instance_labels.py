@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Incident, Instance, Process
 from web.core.composition import Reading
 from web.core.text import labels
-from web.core.text.step_names import Placed, placed_names
+from web.core.text.step_names import DiagramStep, step_display_names
 from web.core.text.translated_names import translated
 
 KINDS: Final[dict[str, LazyString]] = {
@@ -55,7 +55,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "error_uncaught": _l("Unhandled error"),
     "escalation_uncaught": _l("Unhandled escalation"),
 }
-TOLD_KINDS: Final = (
+MAIN_HISTORY_KINDS: Final = (
     *labels.HISTORY_KINDS,
     "variables_set",
     "elements_chosen",
@@ -93,7 +93,7 @@ ELEMENTS: Final[dict[str, LazyString]] = {
     "parallelGateway": _l("Parallel paths"),
     "eventBasedGateway": _l("Waiting for the first of several"),
 }
-TROUBLES: Final[dict[str, LazyString]] = {
+INCIDENT_MESSAGES: Final[dict[str, LazyString]] = {
     "expression_error": _l("A formula in the diagram cannot be evaluated with the current data."),
     "mapping_error": _l("A step's input or output mapping failed."),
     "timer_error": _l("A time limit in the diagram cannot be evaluated with the current data."),
@@ -121,19 +121,19 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "internal_error": _l("Something went wrong inside the system."),
 }
 _STEP: Final = _l("Step")
-_TROUBLE: Final = _l("The case cannot continue by itself.")
+_DEFAULT_INCIDENT_MESSAGE: Final = _l("The case cannot continue by itself.")
 
 
 def element_names(process: Process) -> dict[str, str]:
     """Return the display name of each element of a diagram, by ID."""
-    return placed_names(_placed(process))
+    return step_display_names(_elements_with_neighbours(process))
 
 
 def picked_names(process: Process) -> dict[str, str]:
     """Return element names for a selection list. Duplicate names are qualified by the neighbouring steps."""
-    elements = _placed(process)
+    elements = _elements_with_neighbours(process)
     name_counts = Counter((element.kind, element.name) for element in elements.values() if element.name)
-    return placed_names(
+    return step_display_names(
         {
             key: replace(element, name="", kind=element.name)
             if name_counts[element.kind, element.name] > 1
@@ -143,9 +143,9 @@ def picked_names(process: Process) -> dict[str, str]:
     )
 
 
-def _placed(process: Process) -> dict[str, Placed]:
+def _elements_with_neighbours(process: Process) -> dict[str, DiagramStep]:
     return {
-        element.id: Placed(
+        element.id: DiagramStep(
             name=translated(element.name),
             kind=str(ELEMENTS.get(element.kind, _STEP)),
             host=element.attached_to or "",
@@ -157,9 +157,9 @@ def _placed(process: Process) -> dict[str, Placed]:
     }
 
 
-def trouble_of(incident: Incident) -> str:
+def describe_incident(incident: Incident) -> str:
     """Return a message that explains why an incident has stopped its instance."""
-    return str(TROUBLES.get(incident.code, _TROUBLE))
+    return str(INCIDENT_MESSAGES.get(incident.code, _DEFAULT_INCIDENT_MESSAGE))
 
 
 def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
@@ -167,8 +167,8 @@ def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
     return frozenset(incident.element_id for incident in incidents if incident.element_id)
 
 
-def run_title(read: Reading, run: Instance) -> str:
+def instance_title(read: Reading, instance: Instance) -> str:
     """Return a title that identifies an instance that is neither a plan nor a case."""
-    definition = read.deployments.get(run.definition_id)
-    identifier = run.business_key or _("case number %(number)s", number=run.id)
+    definition = read.deployments.get(instance.definition_id)
+    identifier = instance.business_key or _("case number %(number)s", number=instance.id)
     return f"{translated(definition.name) or definition.key} · {identifier}"

@@ -12,23 +12,23 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from web.core.display.acting_orders import order_in_words, order_with_authors
+from web.core.display.acting_orders import acting_order_description, order_with_authors
 from web.core.text.formatting import long_date
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.core.users.current_user import Capacity
-from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
-from web.core.users.former_names import NamesThen
+from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
+from web.core.users.former_names import HistoricalNames
 from workflows.administration.service_accounts.names import account_names
 from workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from workflows.organization import people_search
 from workflows.organization.geography import NATION, areas_or_nation, province_of
 from workflows.organization.models import ActingOrder
-from workflows.organization.people_search import Among, Candidate
+from workflows.organization.people_search import Among, SelectablePerson
 from workflows.organization.positions import capacities
 from workflows.organization.positions.acting_orders import signing_kind
 from workflows.organization.positions.capacities import Holder
-from workflows.organization.positions.corrections import Called, called
+from workflows.organization.positions.corrections import NameHistory, name_histories
 from workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.roles import split_group
 from workflows.organization.units import unit_names
@@ -51,19 +51,19 @@ class OrganizationDirectory(Directory):
         return dict(capacities.names_of(session, person_ids)) | account_names(session, person_ids)
 
     @override
-    def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
-        accounts = {key: Called(name) for key, name in account_names(session, person_ids).items()}
-        return NamesThen(called(session, person_ids) | accounts)
+    def names_then(self, session: Session, person_ids: Collection[str]) -> HistoricalNames:
+        accounts = {key: NameHistory(name) for key, name in account_names(session, person_ids).items()}
+        return HistoricalNames(name_histories(session, person_ids) | accounts)
 
     @override
-    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
+    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> PeopleSearchResults:
         matches = people_search.find_people(session, text, among, at)
-        return FoundPeople(tuple(_named(session, matches.people)), matches.more)
+        return PeopleSearchResults(tuple(_describe_colleagues(session, matches.people)), matches.more)
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
         candidate = people_search.find_choosable(session, person_id, among, at)
-        return next(_named(session, [candidate])) if candidate else None
+        return next(_describe_colleagues(session, [candidate])) if candidate else None
 
     @override
     def group_title(self, session: Session, group: str) -> str:
@@ -90,7 +90,7 @@ class OrganizationDirectory(Directory):
 
         @cache
         def days_off(unit: str) -> DaysOff:
-            return read_calendar(session, areas_or_nation(unit)).days_off
+            return read_calendar(session, areas_or_nation(unit)).non_working_days
 
         def count(due: dt.datetime | None, unit: str = "") -> int | None:
             return abs(days_off(unit or user_unit).between(today, day_of(due))) if due is not None else None
@@ -121,12 +121,12 @@ class OrganizationDirectory(Directory):
         return [DemoUnit(unit_name(units[home], language=language()), tuple(homes[home])) for home in provinces_first]
 
 
-def _named(session: Session, people: Sequence[Candidate]) -> Iterator[Colleague]:
+def _describe_colleagues(session: Session, people: Sequence[SelectablePerson]) -> Iterator[Colleague]:
     """Yield people with their job titles and positions. Identical entries also get their email addresses."""
     titles = position_titles(
         session, {post.position for candidate in people for post in candidate.posts}, language=language()
     )
-    descriptions = [(candidate.name, " · ".join(_standing(candidate, titles))) for candidate in people]
+    descriptions = [(candidate.name, " · ".join(_title_parts(candidate, titles))) for candidate in people]
     for candidate, (name, title) in zip(people, descriptions, strict=True):
         is_ambiguous = descriptions.count((name, title)) > 1
         yield Colleague(
@@ -134,7 +134,7 @@ def _named(session: Session, people: Sequence[Candidate]) -> Iterator[Colleague]
         )
 
 
-def _standing(person: Candidate, titles: Mapping[str, str]) -> Iterator[str]:
+def _title_parts(person: SelectablePerson, titles: Mapping[str, str]) -> Iterator[str]:
     if person.left_at is not None:
         yield str(_("left %(when)s", when=long_date(person.left_at)))
     for post in person.posts:
@@ -151,7 +151,7 @@ def _capacity(holder: Holder, title: str) -> Capacity:
     role, unit = split_group(holder.position)
     acting = in_place = ""
     if holder.kind is not None:
-        acting = order_in_words(holder)
+        acting = acting_order_description(holder)
         in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
     return Capacity(holder.capacity, role, unit, title, acting, groups, in_place, holder.name)

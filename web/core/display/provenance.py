@@ -9,24 +9,24 @@ from flask import Flask, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.text import labels
 from web.core.text.formatting import long_date
-from web.core.users.former_names import NamesThen
+from web.core.users.former_names import HistoricalNames
 from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
-from workflows.organization.bodies import Body
-from workflows.plans.models import PaperKind
-from workflows.plans.queries.provenance import Provenance, paper_ids_of, provenance_around
-from workflows.plans.states import Level
+from workflows.organization.bodies import DecisionBody
+from workflows.plans.models import PaperRecordKind
+from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_around
+from workflows.plans.states import PlanLevel
 
 _CACHE: Final = "provenance"
 _GRANTS: Final = "grants"
 _WARNINGS: Final = "confirmation_warnings"
 
 
-def provenance_words(paper: Provenance, recorder: str) -> str:
+def describe_provenance(paper: Provenance, recorder: str) -> str:
     """Describe the source of a paper record and who entered it."""
     date = long_date(paper.dated)
     number = paper.reference
@@ -34,9 +34,11 @@ def provenance_words(paper: Provenance, recorder: str) -> str:
         facts = {"date": date, "entered": long_date(paper.entered_at), "who": recorder}
         return str(_("Done on %(date)s, before adoption of this system; entered on %(entered)s by %(who)s", **facts))
     letter = str(_("Recorded from letter %(number)s of %(date)s by %(who)s", number=number, date=date, who=recorder))
-    if paper.kind != PaperKind.WET_SIGNATURE:
+    if paper.kind != PaperRecordKind.WET_SIGNATURE:
         return letter
-    signer = labels.label(labels.BODIES, Body.GOVERNOR if paper.level == Level.PROVINCE else Body.CLUSTER_HEAD)
+    signer = labels.label(
+        labels.BODIES, DecisionBody.GOVERNOR if paper.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD
+    )
     if not number:  # a letter that the signer returned has no number
         return str(
             _("%(signer)s decided on paper on %(date)s; recorded by %(who)s", signer=signer, date=date, who=recorder)
@@ -48,13 +50,13 @@ def provenance_label(paper: Provenance) -> str:
     """Name the kind of record where a sentence does not fit."""
     if paper.is_before_adoption:
         return str(_("before adoption"))
-    return str(_("signed on paper") if paper.kind == PaperKind.WET_SIGNATURE else _("recorded from a letter"))
+    return str(_("signed on paper") if paper.kind == PaperRecordKind.WET_SIGNATURE else _("recorded from a letter"))
 
 
 def public_provenance(paper: Provenance) -> str:
     """Describe a paper record for the public. It names the office instead of people and omits the evidence."""
-    return provenance_words(
-        paper, _("the provincial office") if paper.level == Level.PROVINCE else _("the cluster office")
+    return describe_provenance(
+        paper, _("the provincial office") if paper.level == PlanLevel.PROVINCE else _("the cluster office")
     )
 
 
@@ -63,7 +65,7 @@ def staff_provenance(read: Reading, paper_id: int | None) -> str:
     if (loaded := _load(read, paper_id)) is None:
         return ""
     paper, names = loaded
-    parts = [provenance_words(paper, names.shown(paper.recorded_by, paper.entered_at))]
+    parts = [describe_provenance(paper, names.shown(paper.recorded_by, paper.entered_at))]
     if paper.confirmed_by:
         parts.append(_("confirmed by %(who)s", who=names.shown(paper.confirmed_by, paper.entered_at)))
         if warning := confirmation_warning_in(read, paper.request_id):
@@ -92,7 +94,7 @@ def confirmation_warning(request_id: int | None) -> str:
     """Return `confirmation_warning_in` for a template."""
     if request_id is None:
         return ""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return confirmation_warning_in(read, request_id)
 
 
@@ -100,7 +102,7 @@ def paper_record(paper_id: int | None) -> Provenance | None:
     """Return a record for a template."""
     if paper_id is None:
         return None
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         loaded = _load(read, paper_id)
     return loaded[0] if loaded else None
 
@@ -109,7 +111,7 @@ def paper_words(paper_id: int | None) -> str:
     """Return `staff_provenance` for a template."""
     if paper_id is None:
         return ""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return staff_provenance(read, paper_id)
 
 
@@ -121,8 +123,8 @@ def paper_url(paper: Provenance) -> str:
 
 def paper_id_of_task(task_id: str) -> int | None:
     """Return the id of the record that completed a task, if there is one."""
-    with reading_at_hand() as read:
-        return paper_ids_of(read.session, [task_id]).get(task_id)
+    with current_or_new_reading() as read:
+        return paper_record_ids_by_task(read.session, [task_id]).get(task_id)
 
 
 def real_date(paper_id: int | None, entered_at: dt.datetime) -> dt.date:
@@ -136,11 +138,11 @@ def register(app: Flask) -> None:
     app.jinja_env.globals.update({helper.__name__: helper for helper in (*helpers, confirmation_warning)})
 
 
-def _load(read: Reading, paper_id: int | None) -> tuple[Provenance, NamesThen] | None:
+def _load(read: Reading, paper_id: int | None) -> tuple[Provenance, HistoricalNames] | None:
     """Read the records of a plan once for each session."""
     if paper_id is None:
         return None
-    cached: dict[int, tuple[Provenance, NamesThen]] = read.session.info.setdefault(_CACHE, {})
+    cached: dict[int, tuple[Provenance, HistoricalNames]] = read.session.info.setdefault(_CACHE, {})
     if paper_id not in cached:
         papers = provenance_around(read.session, paper_id).values()
         people = {person for paper in papers for person in (paper.recorded_by, paper.confirmed_by) if person}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from markupsafe import Markup
 
 
-def picture_of(address: str) -> Markup:
+def qr_code_svg(address: str) -> Markup:
     """Return a URL's QR code as inline SVG, which is dark on light in every theme."""
     import segno
 

@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from workflows.core.charts import Chart, from_json
 from workflows.core.richtext.blocks import Block, BlockKind, Cell, Run, Table
 from workflows.core.richtext.grid import cell_key
-from workflows.core.richtext.numbering import Caption, Footnote, Numbers, list_labels, number_book
+from workflows.core.richtext.numbering import BookNumbering, Caption, Footnote, list_labels, number_book
 from workflows.core.richtext.validation import is_safe_link
 from workflows.core.richtext.walk import cell_text, has_content
 from workflows.plans.content.objects.kinds import Section
@@ -25,10 +25,10 @@ from workflows.plans.content.objects.tree import Content
 _SHORT_CELL: Final = 14  # characters that stay on one line
 _PHONE_COLUMNS: Final = 2
 _AMOUNT: Final = re.compile(r"[\d,.()%+-]{1,30}")
-_numbers: Final[WeakKeyDictionary[Content, Numbers]] = WeakKeyDictionary()
+_numbers: Final[WeakKeyDictionary[Content, BookNumbering]] = WeakKeyDictionary()
 
 
-class RunView(NamedTuple):
+class TextRunView(NamedTuple):
     """A run with the elements that format it, or with its footnote number."""
 
     text: str
@@ -61,7 +61,7 @@ class BlockView:
     block: Block
     position: int  # from 1, counting empty blocks
     label: str
-    runs: Sequence[RunView]
+    runs: Sequence[TextRunView]
     table: TableView | None
     chart: Chart | None
     caption: Caption | None = None
@@ -93,7 +93,7 @@ def install_richtext(app: App) -> None:
     )
 
 
-def book_numbers(content: Content) -> Numbers:
+def book_numbers(content: Content) -> BookNumbering:
     """Return the numbers of the tables, figures and footnotes of a plan."""
     if content not in _numbers:
         _numbers[content] = number_book((section.uid, section.body.blocks) for section in content.every(Section))
@@ -116,7 +116,7 @@ def block_name(block: Block) -> str:
 
 def block_views(blocks: Sequence[Block], book: Content | None = None, uid: str = "") -> list[BlockView]:
     """Return the visible blocks of the chapter `uid`. Without its `book`, footnotes count from 1."""
-    numbers = book_numbers(book) if book is not None else Numbers()
+    numbers = book_numbers(book) if book is not None else BookNumbering()
     footnote_numbers = (note.number for block in blocks for note in numbers.footnotes.get((uid, block.id), ()))
     builder = _Builder(next(footnote_numbers, 1))
     views = []
@@ -138,18 +138,18 @@ class _Builder:
     def views(self, blocks: Sequence[Block]) -> Iterator[BlockView]:
         for position, (block, label) in enumerate(zip(blocks, list_labels(blocks), strict=True), 1):
             if block.table or has_content(block):
-                runs = [self._run(run) for run in block.runs]
+                runs = [self._build_text_run(run) for run in block.runs]
                 table = self._table(block.id, block.table) if block.table else None
                 chart = from_json(block.chart) if block.chart else None
                 yield BlockView(block=block, position=position, label=label, runs=runs, table=table, chart=chart)
 
-    def _run(self, run: Run) -> RunView:
+    def _build_text_run(self, run: Run) -> TextRunView:
         if run.footnote:
             self.footnotes.append(Footnote(next(self._numbers), run.footnote))
-            return RunView("", (), "", self.footnotes[-1].number)
+            return TextRunView("", (), "", self.footnotes[-1].number)
         tags = {"strong": run.bold, "em": run.italic, "u": run.underline, "sup": run.superscript, "sub": run.subscript}
         link = run.link if run.link and is_safe_link(run.link) else ""
-        return RunView(run.text, [tag for tag, is_set in tags.items() if is_set], link, 0)
+        return TextRunView(run.text, [tag for tag, is_set in tags.items() if is_set], link, 0)
 
     def _table(self, block_id: str, table: Table) -> TableView:
         rows = [[self._cell(cell, cell_key(block_id, row.id, cell.column)) for cell in row.cells] for row in table.rows]

@@ -9,21 +9,21 @@ from dataclasses import dataclass
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from web.core.composition import directory, reading_at_hand
+from web.core.composition import current_or_new_reading, directory
 from web.core.display import provenance
 from web.core.display.acting_orders import order_with_authors
-from web.core.display.skipped_tasks import skipped_decision, skipped_words
+from web.core.display.skipped_tasks import skipped_by_label, skipped_decision
 from web.core.text.template_texts import language
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.models import ActingOrder
 from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.signature_blocks import posts_of
+from workflows.organization.positions.signature_blocks import signature_block_lines
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.queries.skipped_decisions import LeftOutView
 
 
 @dataclass(frozen=True, slots=True)
-class Signature:
+class SignatureBlock:
     """A signer's name and titles. `order` describes a deputy's acting order, shown beside the document."""
 
     name: str
@@ -33,34 +33,34 @@ class Signature:
 
 def skipped_by(skipped_step: LeftOutView) -> str:
     """Return the "Skipped by …" label for a step of a plan."""
-    with reading_at_hand() as read:
-        return skipped_words(read, skipped_step.people, skipped_step.at)
+    with current_or_new_reading() as read:
+        return skipped_by_label(read, skipped_step.people, skipped_step.at)
 
 
 def decision_skipped_by(decision: DecisionView) -> str:
     """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
-    if decision.outcome != Outcome.SKIPPED:
+    if decision.outcome != DecisionOutcome.SKIPPED:
         return ""
     if decision.left_out is not None:
         return skipped_by(decision.left_out)
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return skipped_decision(read, decision.id)
 
 
-def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) -> Signature:
+def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) -> SignatureBlock:
     """Return the signature block of a person in a given capacity at a given time."""
     name = directory().names_then(session, [person]).at(person, at) or person
     order_id = split_capacity(capacity)[1]
     order = session.get(ActingOrder, order_id) if order_id is not None else None
-    posts = posts_of(session, capacity, at, language=language())
-    return Signature(name, posts, "" if order is None else order_with_authors(session, order))
+    posts = signature_block_lines(session, capacity, at, language=language())
+    return SignatureBlock(name, posts, "" if order is None else order_with_authors(session, order))
 
 
-def deputy_of(decision: DecisionView) -> Signature | None:
+def deputy_of(decision: DecisionView) -> SignatureBlock | None:
     """Return the signature of the deputy who decided under an acting order, or None if no deputy did."""
-    if decision.outcome == Outcome.SKIPPED or decision.paper_id or split_capacity(decision.capacity)[1] is None:
+    if decision.outcome == DecisionOutcome.SKIPPED or decision.paper_id or split_capacity(decision.capacity)[1] is None:
         return None
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return signature_of(read.session, decision.actor, decision.capacity, decision.at)
 
 

@@ -8,12 +8,12 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
 from web.core.text.translated_names import translated
-from workflows.plans.queries.omissions import standing_skips
+from workflows.plans.queries.omissions import outstanding_skips
 
 
 def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
     """Return a label by plan key that lists the skipped steps and who skipped them, as named at the time."""
-    skips = standing_skips(read.session, plan_keys)
+    skips = outstanding_skips(read.session, plan_keys)
     if not skips:
         return {}
     people = {person for plan_skips in skips.values() for skip in plan_skips for person in skip.people}

@@ -12,14 +12,14 @@ from sqlalchemy import select
 from engine import SYSTEM, HistoryEntry, Instance, RepairAct, Task, TaskState
 from web.core.composition import Reading, directory
 from workflows.core.form_values import mapping, number, rows, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.models import Decision, Document
-from workflows.plans.queries.skipped_decisions import instead_of_one, left_out_under
+from workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
 
-_MOST_REPAIRS: Final = 1_000
+_MAX_REPAIRS: Final = 1_000
 
 
-def skipped_words(read: Reading, people: Sequence[str], at: dt.datetime) -> str:
+def skipped_by_label(read: Reading, people: Sequence[str], at: dt.datetime) -> str:
     """Return the "Skipped by …" label that replaces a signature, with people's names at that time."""
     names = directory().names_then(read.session, people)
     return str(_("Skipped by %(names)s", names=", ".join(names.at(person, at) or person for person in people)))
@@ -27,38 +27,42 @@ def skipped_words(read: Reading, people: Sequence[str], at: dt.datetime) -> str:
 
 def skipped_decision(read: Reading, decision_id: int | None) -> str:
     """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
-    skip = instead_of_one(read.session, decision_id) if decision_id is not None else None
-    return skipped_words(read, skip.people, skip.at) if skip is not None else ""
+    skip = skip_by_decision_id(read.session, decision_id) if decision_id is not None else None
+    return skipped_by_label(read, skip.people, skip.at) if skip is not None else ""
 
 
 def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
     """Return the "Skipped by …" label for an audit entry that records a decision or reports it to a plan."""
-    if entry.details.get("outcome") == Outcome.SKIPPED:
+    if entry.details.get("outcome") == DecisionOutcome.SKIPPED:
         return skipped_decision(read, number(entry.details, "decision"))
     review = mapping(mapping(entry.details.get("variables")).get("review"))
-    if entry.kind != "message_received" or review.get("outcome") != Outcome.SKIPPED:
+    if entry.kind != "message_received" or review.get("outcome") != DecisionOutcome.SKIPPED:
         return ""
     return _skipped_review(read, entry.instance_id, review, entry.at)
 
 
-def skipped_value(read: Reading, run: Instance, name: str) -> str:
+def skipped_value(read: Reading, instance: Instance, name: str) -> str:
     """Return the "Skipped by …" label for an instance variable whose outcome is "skipped"."""
-    if "body" in (review := mapping(run.variables.get(name))):
-        return _skipped_review(read, run.id, review, read.now)
-    elements = read.deployments.process(run.definition_id).elements
-    skips = [skip for skip in left_out_under(read.session, [run.business_key or ""]) if str(skip.run) == run.id]
+    if "body" in (review := mapping(instance.variables.get(name))):
+        return _skipped_review(read, instance.id, review, read.now)
+    elements = read.deployments.process(instance.definition_id).elements
+    skips = [
+        skip for skip in skips_for_keys(read.session, [instance.business_key or ""]) if str(skip.run) == instance.id
+    ]
     steps = {
         key
         for key, element in elements.items()
         if any(output.target.partition(".")[0] == name for output in element.outputs)
     }
     last_skip = next((skip for skip in skips[::-1] if not steps or skip.element_id in steps), None)
-    return skipped_words(read, last_skip.people, last_skip.at) if last_skip is not None else ""
+    return skipped_by_label(read, last_skip.people, last_skip.at) if last_skip is not None else ""
 
 
 def skipped_in_repair(read: Reading, repair: HistoryEntry) -> str:
     """Return the label for the steps that a repair skipped. The system skips steps when an agenda is empty."""
-    return skipped_words(read, people_of(repair), repair.at) if repair.actor != SYSTEM.id else str(_("Not needed"))
+    return (
+        skipped_by_label(read, repair_authors(repair), repair.at) if repair.actor != SYSTEM.id else str(_("Not needed"))
+    )
 
 
 def skipped_tasks(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
@@ -66,19 +70,21 @@ def skipped_tasks(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
     ended = [task for task in tasks if task.state is TaskState.CANCELLED and task.ended_at is not None]
     if not ended:
         return {}
-    plan_skips = left_out_under(read.session, {task.business_key or "" for task in ended})
+    plan_skips = skips_for_keys(read.session, {task.business_key or "" for task in ended})
     plan_skips_by_task = {task: (skip.people, skip.at) for skip in plan_skips for task in skip.task_ids}
     other_instance_ids = {task.instance_id for task in ended if task.id not in plan_skips_by_task}
-    repaired = {place: people for instance_id in other_instance_ids for place, people in _skipped_in(read, instance_id)}
+    repaired = {
+        place: people for instance_id in other_instance_ids for place, people in _skipped_by_repairs(read, instance_id)
+    }
     skips_by_task = {task.id: plan_skips_by_task[task.id] for task in ended if task.id in plan_skips_by_task}
     for task in ended:
         if task.ended_at and (people := repaired.get((task.instance_id, task.element_id, task.ended_at))):
             skips_by_task.setdefault(task.id, (people, task.ended_at))
-    labels = {skip: skipped_words(read, *skip) for skip in set(skips_by_task.values())}
+    labels = {skip: skipped_by_label(read, *skip) for skip in set(skips_by_task.values())}
     return {task: labels[skip] for task, skip in skips_by_task.items()}
 
 
-def skipped_lines(read: Reading, entries: Collection[HistoryEntry]) -> dict[tuple[str, int], str]:
+def label_skipped_entries(read: Reading, entries: Collection[HistoryEntry]) -> dict[tuple[str, int], str]:
     """Return the "Skipped by …" labels of the entries that cancelled skipped tasks, by instance and sequence."""
     task_ids = {
         (entry.instance_id, entry.seq): text(entry.details, "task")
@@ -89,7 +95,7 @@ def skipped_lines(read: Reading, entries: Collection[HistoryEntry]) -> dict[tupl
     return {entry_key: skipped[task] for entry_key, task in task_ids.items() if task in skipped}
 
 
-def people_of(repair: HistoryEntry) -> tuple[str, ...]:
+def repair_authors(repair: HistoryEntry) -> tuple[str, ...]:
     """Return the requester and the approver of a repair, or one person if they acted alone."""
     return tuple(dict.fromkeys([text(repair.details, "asked_by") or repair.actor, repair.actor]))
 
@@ -99,16 +105,18 @@ def _skipped_review(read: Reading, instance_id: str, review: Mapping[str, object
     body_decisions = decisions.where(
         Document.process_instance_id == int(instance_id), Decision.body == text(review, "body")
     )
-    newest_first = body_decisions.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= until).order_by(
+    newest_first = body_decisions.where(Decision.outcome == DecisionOutcome.SKIPPED, Decision.at <= until).order_by(
         Decision.id.desc()
     )
     return skipped_decision(read, read.session.scalar(newest_first.limit(1)))
 
 
-def _skipped_in(read: Reading, instance_id: str) -> Iterator[tuple[tuple[str, str, dt.datetime], tuple[str, ...]]]:
+def _skipped_by_repairs(
+    read: Reading, instance_id: str
+) -> Iterator[tuple[tuple[str, str, dt.datetime], tuple[str, ...]]]:
     """Yield (instance ID, element ID, time) and the authors for each step that a person's repair skipped."""
-    for repair in read.history.latest(instance_id, limit=_MOST_REPAIRS, kinds=("instance_repaired",)):
+    for repair in read.history.latest(instance_id, limit=_MAX_REPAIRS, kinds=("instance_repaired",)):
         for step in rows(repair.details.get("steps")) if repair.actor != SYSTEM.id else ():
             if step.get("act") in {RepairAct.SKIP, RepairAct.LEAVE_OUT}:
                 for element in cast("Sequence[str]", step.get("at", ())):
-                    yield (instance_id, element, repair.at), people_of(repair)
+                    yield (instance_id, element, repair.at), repair_authors(repair)

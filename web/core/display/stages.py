@@ -11,9 +11,9 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import Element, Process
-from web.core.text.escalation import lane_words, role_words
+from web.core.text.escalation import lane_words, role_display_name
 from web.core.text.translated_names import translated
-from workflows.processes.stages import Stage, stages_of
+from workflows.processes.stages import DiagramStage, stages_of
 
 STAGE_LABELS: Final[Mapping[str, LazyString]] = {
     "work_plan": _l("Prepare"),
@@ -68,7 +68,7 @@ _ROLE: Final = re.compile(r"(\w+)@")
 class LabelledStage:
     """A stage with its label and the roles of its tasks."""
 
-    stage: Stage
+    stage: DiagramStage
     label: str
     roles: Mapping[str, str]  # by element ID
     is_alongside: bool  # whether it is on a branch beside the main path
@@ -102,5 +102,5 @@ def _role(element: Element) -> str:
         return ""
     groups = element.user_task.candidate_groups.text if element.user_task.candidate_groups else ""
     if codes := _ROLE.findall(groups):
-        return " / ".join(map(role_words, dict.fromkeys(codes)))
+        return " / ".join(map(role_display_name, dict.fromkeys(codes)))
     return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_words(element.lane or ""))

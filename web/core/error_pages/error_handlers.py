@@ -30,8 +30,8 @@ from engine import (
 )
 from web.core.composition import has_saved
 from web.core.http.csrf_tokens import is_stale
-from web.core.http.oversized_forms import Remains, read_remains
-from web.core.http.public_site import is_of_public_site
+from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
+from web.core.http.public_site import is_public_site_request
 from web.core.http.submitted_forms import find_sent_form, is_unread, leave_unread, page_of_forms
 from web.core.text.formatting import file_size
 from web.core.text.typed_text import TooMuchText
@@ -40,11 +40,11 @@ from workflows.plans.content.errors import PartHandedIn
 
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
-PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
+PROBLEM_HEADER = "X-Saanphaen-Problem"  # read by sessions.js
 # The key in `app.extensions` of a function from the accounts package that explains why a session ended.
-WHY_SIGNED_OUT = "saanphaen_why_signed_out"
+SIGNED_OUT_TEXT_HOOK = "saanphaen_why_signed_out"
 # The key in `app.extensions` of a function from `web.core.form_redisplay` that returns the page of a rejected form.
-COMES_BACK = "saanphaen_comes_back"
+FORM_REDISPLAY_HOOK = "saanphaen_comes_back"
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,7 +133,9 @@ DATABASE_TEXTS: dict[str, ErrorText] = {
     ),
 }
 _MAY_BE_SAVED = _l("Your last step may or may not have been saved; everything before it is kept.")
-_LOOK_FIRST = _l("Wait a moment, then check in another window whether it was saved. Repeat it only if it was not.")
+_CHECK_BEFORE_RETRY = _l(
+    "Wait a moment, then check in another window whether it was saved. Repeat it only if it was not."
+)
 TOO_MUCH_TEXT = ErrorText(
     _l("The text is too long."),
     _l("Nothing was changed, and nothing was cut."),
@@ -156,11 +158,11 @@ _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (ExpressionError, 422),
     (DeploymentRejected, 422),
 )
-_TOO_LARGE_A_NUMBER = frozenset({"22003"})  # PostgreSQL's SQLSTATE; SQLite's driver raises OverflowError
+_NUMBER_OUT_OF_RANGE = frozenset({"22003"})  # PostgreSQL's SQLSTATE; SQLite's driver raises OverflowError
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND})
 _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
-_HANDED_IN = _l("Your office has handed this part in. It can only be read now.")
-_ASK_FOR_IT_AGAIN = _l("To change it, ask the plan's writers to give it to you again.")
+_PART_SUBMITTED = _l("Your office has handed this part in. It can only be read now.")
+_PART_SUBMITTED_REMEDY = _l("To change it, ask the plan's writers to give it to you again.")
 DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
@@ -211,17 +213,17 @@ def status_of(error: Exception) -> int:
 
 def install_errors(app: Flask) -> None:
     """Register the handlers that respond to every error with an error page."""
-    app.extensions.setdefault(WHY_SIGNED_OUT, lambda: None)
-    app.extensions.setdefault(COMES_BACK, lambda _error, _status: None)
+    app.extensions.setdefault(SIGNED_OUT_TEXT_HOOK, lambda: None)
+    app.extensions.setdefault(FORM_REDISPLAY_HOOK, lambda _error, _status: None)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
     app.register_error_handler(TooMuchText, _on_too_much_text)
     app.register_error_handler(DBAPIError, _on_database)
     app.register_error_handler(CSRFError, _on_csrf)
     app.register_error_handler(HTTPException, _on_http)
-    app.register_error_handler(OverflowError, _on_unfit_number)
-    app.register_error_handler(ValueError, _on_unfit_number)
-    app.register_error_handler(Exception, _on_accident)
+    app.register_error_handler(OverflowError, _on_value_error)
+    app.register_error_handler(ValueError, _on_value_error)
+    app.register_error_handler(Exception, _on_unexpected_error)
 
 
 def _on_rejection(error: Exception) -> Response:
@@ -235,20 +237,20 @@ def _on_rejection(error: Exception) -> Response:
     else:
         log.info("command_rejected", **log_fields)
     text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
-    if text is None and (page := _page_of_form(error, status)):
+    if text is None and (page := _redisplay_form(error, status)):
         return page
     if isinstance(error, PartHandedIn):
-        text = replace(TEXTS[status], happened=_HANDED_IN, todo=_ASK_FOR_IT_AGAIN)
+        text = replace(TEXTS[status], happened=_PART_SUBMITTED, todo=_PART_SUBMITTED_REMEDY)
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 
-def _page_of_form(error: Exception, status: int) -> Response | None:
+def _redisplay_form(error: Exception, status: int) -> Response | None:
     """Return the page that sent a rejected form, with the error and the user's input."""
     if request.method != "POST" or status >= HTTPStatus.INTERNAL_SERVER_ERROR or _wants_json():
         return None
-    if is_of_public_site(request):  # public forms handle their own errors
+    if is_public_site_request(request):  # public forms handle their own errors
         return None
-    page: Response | None = current_app.extensions[COMES_BACK](error, status)
+    page: Response | None = current_app.extensions[FORM_REDISPLAY_HOOK](error, status)
     return page
 
 
@@ -263,25 +265,25 @@ def _on_too_much_text(error: TooMuchText) -> Response:
 
 
 def _on_database(error: DBAPIError) -> Response:
-    if getattr(error.orig, "sqlstate", None) in _TOO_LARGE_A_NUMBER:
-        return _without_such_a_number()
+    if getattr(error.orig, "sqlstate", None) in _NUMBER_OUT_OF_RANGE:
+        return _number_too_large_page()
     is_unavailable = error.connection_invalidated or isinstance(error, OperationalError | InterfaceError)
     if not is_unavailable and not isinstance(error, IntegrityError):
-        return _on_accident(error)  # a bug in our SQL, which waiting will not fix
+        return _on_unexpected_error(error)  # a bug in our SQL, which waiting will not fix
     log.error("database_failed", kind=type(error).__name__, disconnected=error.connection_invalidated)
     if is_unavailable:
         return error_page(503)
-    return _page_of_form(error, 409) or error_page(409)
+    return _redisplay_form(error, 409) or error_page(409)
 
 
-def _on_unfit_number(error: OverflowError | ValueError) -> Response:
+def _on_value_error(error: OverflowError | ValueError) -> Response:
     """Distinguish numbers that are too large for SQLite or Python from unexpected errors."""
     if any(phrase in str(error) for phrase in ("SQLite INTEGER", "integer string conversion")):
-        return _without_such_a_number()
-    return _on_accident(error)
+        return _number_too_large_page()
+    return _on_unexpected_error(error)
 
 
-def _without_such_a_number() -> Response:
+def _number_too_large_page() -> Response:
     """Respond with 404 to a URL whose number is too large to be the ID of any record."""
     log.info("number_too_large", endpoint=request.endpoint)
     return error_page(404)
@@ -289,9 +291,9 @@ def _without_such_a_number() -> Response:
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    form_page = _page_of_form(error, 400) if is_stale() else None
+    form_page = _redisplay_form(error, 400) if is_stale() else None
     response = form_page or error_page(400, CSRF_TEXT)
-    response.headers[PROBLEM] = "session"
+    response.headers[PROBLEM_HEADER] = "session"
     return response
 
 
@@ -302,27 +304,31 @@ def _on_http(error: HTTPException) -> Response:
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        response = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
-        response.headers[PROBLEM] = "session"
+        response = error_page(401, current_app.extensions[SIGNED_OUT_TEXT_HOOK]())
+        response.headers[PROBLEM_HEADER] = "session"
         return response
     if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        leave_unread(read_remains() if _is_over_the_limit() else Remains())
-        return _page_of_form(error, error.code) or error_page(error.code, too_large())
-    if error.code in _REFUSED | _DENIED and request.endpoint is not None and (page := _page_of_form(error, error.code)):
+        leave_unread(recover_oversized_form() if _is_over_the_limit() else RecoveredForm())
+        return _redisplay_form(error, error.code) or error_page(error.code, request_too_large_text())
+    if (
+        error.code in _REFUSED | _DENIED
+        and request.endpoint is not None
+        and (page := _redisplay_form(error, error.code))
+    ):
         return page
     return error_page(error.code)
 
 
-def too_large() -> ErrorText:
+def request_too_large_text() -> ErrorText:
     """Return the error text for an oversized request, which refers to either its text or its files."""
     error_text = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE]
     limit = request.max_content_length
     if request.mimetype == "application/x-www-form-urlencoded":
         return ErrorText(TOO_MUCH_TEXT.happened, error_text.safe, TOO_MUCH_TEXT.todo)
-    return too_large_files(limit) if limit is not None and _is_over_the_limit() else error_text
+    return files_too_large_text(limit) if limit is not None and _is_over_the_limit() else error_text
 
 
-def too_large_files(limit: int) -> ErrorText:
+def files_too_large_text(limit: int) -> ErrorText:
     """Return the error text for files that together exceed `limit` bytes."""
     message = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
     return replace(TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=message)
@@ -332,7 +338,7 @@ def _is_over_the_limit() -> bool:
     return request.max_content_length is not None and (request.content_length or 0) > request.max_content_length
 
 
-def _on_accident(error: Exception) -> Response:
+def _on_unexpected_error(error: Exception) -> Response:
     if isinstance(error, InternalServerError):
         return error_page(500)
     log.error("request_failed", endpoint=request.endpoint, kind=type(error).__name__, exc_info=error)
@@ -351,7 +357,7 @@ def error_page(
     is_server_error = status >= HTTPStatus.INTERNAL_SERVER_ERROR
     may_be_saved = is_server_error and (may_be_saved or has_saved())
     if may_be_saved:
-        error_text = replace(error_text, safe=_MAY_BE_SAVED, todo=_LOOK_FIRST)
+        error_text = replace(error_text, safe=_MAY_BE_SAVED, todo=_CHECK_BEFORE_RETRY)
     reference = g.get("request_id", "-")
     if _wants_json():
         problem = {
@@ -367,9 +373,9 @@ def error_page(
         offers_resubmit = is_server_error or (is_signed_out and text is None) or too_long is not None
         is_refused = status in _REFUSED or (status in _DENIED and request.method == "POST" and page_of_forms() != "")
         submitted_form = find_sent_form() if offers_resubmit or is_signed_out or is_refused else None
-        page = _rendered(
-            "public/error.html" if is_of_public_site(request) else "error.html",
-            words=error_text,
+        page = _render_error_page(
+            "public/error.html" if is_public_site_request(request) else "error.html",
+            error_text=error_text,
             has_own_words=text is not None,
             status=status,
             reference=reference,
@@ -386,12 +392,12 @@ def error_page(
     return response
 
 
-def _rendered(template: str, *, words: ErrorText, reference: str, **values: object) -> str:
+def _render_error_page(template: str, *, error_text: ErrorText, reference: str, **values: object) -> str:
     """Render an error page. If the template fails too, return the error's sentences as minimal HTML."""
     try:
-        return render_template(template, words=words, reference=reference, **values)
+        return render_template(template, words=error_text, reference=reference, **values)
     except Exception:  # otherwise the user would get the server's default page, in English
         log.exception("error_page_failed")
-    lines = "".join(f"<p>{escape(line)}</p>" for line in (words.safe, words.todo, reference))
-    title = escape(words.happened)
+    lines = "".join(f"<p>{escape(line)}</p>" for line in (error_text.safe, error_text.todo, reference))
+    title = escape(error_text.happened)
     return f'<!DOCTYPE html><html lang="th"><meta charset="utf-8"><title>{title}</title><h1>{title}</h1>{lines}</html>'

@@ -13,10 +13,10 @@ from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
-from web.core.error_pages.error_handlers import CSRF_TEXT, TEXTS, too_large
+from web.core.error_pages.error_handlers import CSRF_TEXT, TEXTS, request_too_large_text
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.forms.form_dates import told_notice
-from web.core.forms.page_forms import last_administrator_words
+from web.core.forms.form_dates import notice_period_message
+from web.core.forms.page_forms import last_administrator_message
 from web.core.text.formatting import long_date
 from web.core.text.imports.undo import dependency_sentences
 from web.core.text.labels import BODIES, closed_up, label
@@ -26,16 +26,16 @@ from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.imports.undo import ImportInUse
 
-UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
+INVALID_INPUT_ERRORS: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""
-_REASON: Final = ("comment", "answers", "outcomes", "reason", "note")
+_REASON_FIELDS: Final = ("comment", "answers", "outcomes", "reason", "note")
 _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "notice_too_short": ("meeting_date",),
     "calendar_refused": ("calendar",),
     "observation_required": ("observations", "outcomes"),
     "not_the_ending_body": ("outcomes",),
-    "reason_required": _REASON,
-    "note_required": _REASON,
+    "reason_required": _REASON_FIELDS,
+    "note_required": _REASON_FIELDS,
     "proof_required": ("answer",),
     "edition_cannot_answer": ("edition",),
     "period_refused": ("end", "start"),
@@ -45,7 +45,7 @@ _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "cause_refused": ("cause",),
 }
 """The keys of the fields that can show an error, by error code. The first one that a form has is used."""
-_CHANGED: Final = frozenset(
+_OUTDATED_PAGE_CODES: Final = frozenset(
     {
         "agendas_changed",
         "effect_outdated",
@@ -69,17 +69,17 @@ class Refusal:
     without_form: str = ""  # replaces `words` if the page no longer has the form
 
 
-def fields_of(error: DomainError) -> tuple[str, ...]:
+def error_field_keys(error: DomainError) -> tuple[str, ...]:
     """Return the keys of the fields in which the user may fix an error, the most relevant first."""
     field_key = error.facts.get("field")
     default_keys = _FIELDS.get(error.code, ())
     return (field_key, *default_keys) if isinstance(field_key, str) else default_keys
 
 
-def own_words(error: DomainError | EngineError) -> str:
+def specific_error_message(error: DomainError | EngineError) -> str:
     """Return a message with the violated rule and the remedy, or an empty string if the code has none."""
     if error.code == "notice_too_short":
-        return told_notice(int(str(error.facts["days"])), as_day(error.facts["first"]))
+        return notice_period_message(int(str(error.facts["days"])), as_day(error.facts["first"]))
     if error.code == "opinions_unanswered" and "round" in error.facts:
         opinions_message = _(
             "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
@@ -91,7 +91,7 @@ def own_words(error: DomainError | EngineError) -> str:
     if isinstance(error, ImportInUse):
         return " ".join([str(ERROR_MESSAGES[error.code]), *dependency_sentences(error)])
     if error.code == "administrator_needed":
-        return last_administrator_words()
+        return last_administrator_message()
     if error.code == "not_the_ending_body":
         body = str(error.facts["ending_body"])
         message = _(
@@ -118,15 +118,15 @@ def refusal_of(error: Exception, status: int) -> Refusal:
             f"{CSRF_TEXT.happened} {resubmit_hint}", without_form=f"{CSRF_TEXT.happened} {missing_form_hint}"
         )
     if isinstance(error, RequestEntityTooLarge):
-        error_text = too_large()
+        error_text = request_too_large_text()
         return Refusal(f"{error_text.happened} {error_text.safe} {error_text.todo}")
-    return _of_a_command(error, status)
+    return _command_refusal(error, status)
 
 
-def _of_a_command(error: Exception, status: int) -> Refusal:
-    message = own_words(error) if isinstance(error, DomainError | EngineError) else ""
-    fields = fields_of(error) if isinstance(error, DomainError) else ()
-    is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _CHANGED
+def _command_refusal(error: Exception, status: int) -> Refusal:
+    message = specific_error_message(error) if isinstance(error, DomainError | EngineError) else ""
+    fields = error_field_keys(error) if isinstance(error, DomainError) else ()
+    is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _OUTDATED_PAGE_CODES
     if status == HTTPStatus.NOT_FOUND:
         return Refusal(_("This item no longer exists. Check the current status."), is_outdated=True)
     if message:

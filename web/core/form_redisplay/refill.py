@@ -15,69 +15,75 @@ from lxml.html import HtmlElement
 
 from web.core.error_pages.field_errors import Refusal
 from web.core.http.csrf_tokens import is_stale
-from web.core.http.submitted_forms import CARRIED, SentForm, is_unread, is_written, whole_dates
+from web.core.http.submitted_forms import TRANSIENT_FIELDS, SentForm, is_unread, looks_typed, whole_dates
 from web.core.text.typed_text import with_plain_lines
 from web.core.users.current_user import Capacity
 
-_PARTS: Final = "refused.html"
+_MACRO_TEMPLATE: Final = "refused.html"
 # characters that are invalid in HTML
 _UNWRITABLE: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
-_TICKED: Final = frozenset({"checkbox", "radio"})
-_NOT_TYPED: Final = frozenset({"hidden", "submit", "button", "file", "password"})
+_CHECKABLE_TYPES: Final = frozenset({"checkbox", "radio"})
+_NON_REFILLABLE_TYPES: Final = frozenset({"hidden", "submit", "button", "file", "password"})
 Controls = Mapping[str, Sequence[HtmlElement]]
 Entries = Mapping[str, Sequence[str]]
 
 
 @dataclass(frozen=True, slots=True)
-class WayOn:
+class PositionSwitch:
     """The user's other positions that may allow the denied action, and the page to open after switching."""
 
     positions: Sequence[Capacity]
     page: str
 
 
-def refilled(
-    page: str, address: str, action: str, sent: SentForm, refusal: Refusal, *, way_on: WayOn | None = None
+def refill_page(
+    page: str,
+    page_url: str,
+    action: str,
+    sent: SentForm,
+    refusal: Refusal,
+    *,
+    position_switch: PositionSwitch | None = None,
 ) -> str:
     """Return the HTML of the page at `page_url`, refilled with the form that was submitted to `action`.
 
     Input that no longer has a field, or that would hide somebody else's saved change, is listed below the error.
     """
     root = html.document_fromstring(page, parser=html.HTMLParser(huge_tree=True))
-    _keep_addresses(root, address)
+    _resolve_relative_urls(root, page_url)
     entries: dict[str, list[str]] = defaultdict(list)
     for name, value in sent.entries:
         entries[name].append(_UNWRITABLE.sub("", with_plain_lines(value)))
-    forms = _forms_to(root, action)
-    form = _form_of(forms, entries)
-    controls = _controls(form) if form is not None else {}
+    forms = _find_forms_for_action(root, action)
+    form = _pick_submitted_form(forms, entries)
+    controls = _controls_by_name(form) if form is not None else {}
     unplaced = {
         name: submitted_values
         for name, submitted_values in entries.items()
-        if not _put(controls.get(name, ()), submitted_values, refusal)
+        if not _refill_controls(controls.get(name, ()), submitted_values, refusal)
     }
-    if entries and not (refusal.is_outdated or sent.lacks_text):
-        _untick(controls, entries)
-    field = _marked(controls, refusal)
+    if entries and not (refusal.is_outdated or sent.text_was_lost):
+        _uncheck_missing(controls, entries)
+    field = _mark_error_field(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
     message = refusal.words if forms else refusal.without_form or refusal.words
-    unplaced_rows = list(_told(root, controls, entries, unplaced))
-    summary = _part("summary", message, field, unplaced_rows, files, way_on, sent.lacks_text)
+    unplaced_rows = list(_describe_unplaced_values(root, controls, entries, unplaced))
+    summary = _render_macro("summary", message, field, unplaced_rows, files, position_switch, sent.text_was_lost)
     if is_stale():  # drafts.js then saves the input that could not be saved
         summary.set("data-stale", "")
     if is_unread():  # unsent.js then restores the input that the browser has kept
         summary.set("data-unread", "")
-    has_editable_control = any(_is_typed(control) for group in controls.values() for control in group)
+    has_editable_control = any(_is_editable(control) for group in controls.values() for control in group)
     if form is not None and has_editable_control and _reveal(form):
         form.insert(0, summary)
     else:
         root.get_element_by_id("messages").append(summary)
-    if way_on is not None:  # forms cannot be nested, so the summary's buttons refer to this one
-        root.get_element_by_id("messages").append(_part("other_position", way_on))
+    if position_switch is not None:  # forms cannot be nested, so the summary's buttons refer to this one
+        root.get_element_by_id("messages").append(_render_macro("other_position", position_switch))
     return str(html.tostring(root, encoding="unicode", doctype="<!DOCTYPE html>"))
 
 
-def _keep_addresses(root: HtmlElement, page_url: str) -> None:
+def _resolve_relative_urls(root: HtmlElement, page_url: str) -> None:
     """Point relative links and forms at the original page, because the browser is now at the form's URL."""
     for link in root.iterfind(".//a[@href]"):
         if link.attrib["href"].startswith("?"):
@@ -87,7 +93,7 @@ def _keep_addresses(root: HtmlElement, page_url: str) -> None:
             form.set("action", page_url + form.get("action", ""))
 
 
-def _forms_to(root: HtmlElement, action: str) -> list[HtmlElement]:
+def _find_forms_for_action(root: HtmlElement, action: str) -> list[HtmlElement]:
     """Return the forms of a page that can be submitted to a URL."""
     action_path = urlsplit(action).path
 
@@ -98,114 +104,114 @@ def _forms_to(root: HtmlElement, action: str) -> list[HtmlElement]:
     return [form for form in root.iter("form") if posts_to_action(form)]
 
 
-def _form_of(forms: Sequence[HtmlElement], entries: Entries) -> HtmlElement | None:
+def _pick_submitted_form(forms: Sequence[HtmlElement], entries: Entries) -> HtmlElement | None:
     """Return the submitted form. Among several, choose by their hidden fields, buttons and field names."""
 
     def likeness(form: HtmlElement) -> tuple[int, int]:
-        controls = _controls(form)
+        controls = _controls_by_name(form)
         matching_values = sum(
             control.get("value", "") in entries.get(name, ())
             for name, group in controls.items()
             for control in group
-            if _kind(control) in {"hidden", "submit"}
+            if _control_type(control) in {"hidden", "submit"}
         )
         return matching_values, -len(controls.keys() ^ entries.keys())
 
-    if names := entries.keys() - CARRIED:  # a form that has none of the submitted fields is another form
-        forms = [form for form in forms if names & _controls(form).keys()]
+    if names := entries.keys() - TRANSIENT_FIELDS:  # a form that has none of the submitted fields is another form
+        forms = [form for form in forms if names & _controls_by_name(form).keys()]
     ranked = sorted(((likeness(form), form) for form in forms), key=lambda scored_form: scored_form[0], reverse=True)
     is_sure = len(ranked) == 1 or (len(ranked) > 1 and ranked[0][0] != ranked[1][0])
     return ranked[0][1] if is_sure else None  # on a tie, the input could end up in the wrong form
 
 
-def _controls(form: HtmlElement) -> Controls:
+def _controls_by_name(form: HtmlElement) -> Controls:
     controls = defaultdict(list)
     for control in form.xpath(".//*[@name][not(ancestor::template)] | //*[@name][@form=$id]", id=form.get("id", "")):
-        if control.tag in {"input", "select", "textarea", "button"} and control.get("name") not in CARRIED:
+        if control.tag in {"input", "select", "textarea", "button"} and control.get("name") not in TRANSIENT_FIELDS:
             controls[control.get("name")].append(control)
     return dict(controls)
 
 
-def _kind(control: HtmlElement) -> str:
+def _control_type(control: HtmlElement) -> str:
     if control.tag == "input":
         return control.get("type", "text")
     return "submit" if control.tag == "button" else str(control.tag)
 
 
-def _is_typed(control: HtmlElement) -> bool:
-    return _kind(control) not in _NOT_TYPED
+def _is_editable(control: HtmlElement) -> bool:
+    return _control_type(control) not in _NON_REFILLABLE_TYPES
 
 
-def _put(named_controls: Sequence[HtmlElement], submitted_values: Sequence[str], refusal: Refusal) -> bool:
+def _refill_controls(named_controls: Sequence[HtmlElement], submitted_values: Sequence[str], refusal: Refusal) -> bool:
     """Write the values submitted under one name into its controls. Return whether all of them were placed."""
-    editable_controls = [control for control in named_controls if _is_typed(control)]
+    editable_controls = [control for control in named_controls if _is_editable(control)]
     if not editable_controls:
-        hidden = [control for control in named_controls if _kind(control) == "hidden"]
+        hidden = [control for control in named_controls if _control_type(control) == "hidden"]
         if not refusal.is_outdated and len(hidden) == len(submitted_values):
             for control, value in zip(hidden, submitted_values, strict=True):
                 # keep the original version, so that others' changes are still detected
                 control.set("value", value)
         return bool(named_controls)
-    current_values = _values(editable_controls)
+    current_values = _read_values(editable_controls)
     if not refusal.is_outdated or not current_values:
-        _write(editable_controls, submitted_values)
-        current_values = _values(editable_controls)
-        if current_values and _kind(editable_controls[0]) in {"textarea", "text"}:
+        _write_values(editable_controls, submitted_values)
+        current_values = _read_values(editable_controls)
+        if current_values and _control_type(editable_controls[0]) in {"textarea", "text"}:
             _reveal(editable_controls[0])
     return all(value in current_values for value in submitted_values if value)
 
 
-def _values(editable_controls: Sequence[HtmlElement]) -> list[str]:
+def _read_values(editable_controls: Sequence[HtmlElement]) -> list[str]:
     values = []
     for control in editable_controls:
         if control.tag == "select":
             values += [option.get("value", "") for option in control.iterfind(".//option[@selected]")]
         elif control.tag == "textarea":
             values.append((control.text or "").removeprefix("\n"))
-        elif _kind(control) not in _TICKED:
+        elif _control_type(control) not in _CHECKABLE_TYPES:
             values.append(control.get("value", ""))
         elif "checked" in control.attrib:
             values.append(control.get("value", "on"))
     return [value for value in values if value]
 
 
-def _write(typed: Sequence[HtmlElement], said: Sequence[str]) -> None:
-    texts = iter(said)
-    for control in typed:
-        if _kind(control) in _TICKED:
-            _switch(control, "checked", on=control.get("value", "on") in said)
+def _write_values(editable_controls: Sequence[HtmlElement], submitted_values: Sequence[str]) -> None:
+    texts = iter(submitted_values)
+    for control in editable_controls:
+        if _control_type(control) in _CHECKABLE_TYPES:
+            _toggle_attribute(control, "checked", on=control.get("value", "on") in submitted_values)
         elif control.tag == "select":
-            chosen = said if "multiple" in control.attrib else [next(texts, "")]
+            chosen = submitted_values if "multiple" in control.attrib else [next(texts, "")]
             for option in control.iter("option"):
-                _switch(option, "selected", on=option.get("value", "") in chosen)
+                _toggle_attribute(option, "selected", on=option.get("value", "") in chosen)
         elif control.tag == "textarea":
             control.text = f"\n{next(texts, '')}"  # browsers drop the first line end
         else:
             control.set("value", next(texts, ""))
 
 
-def _switch(element: HtmlElement, name: str, *, on: bool) -> None:
+def _toggle_attribute(element: HtmlElement, name: str, *, on: bool) -> None:
     if on:
         element.set(name, name)
     elif name in element.attrib:
         del element.attrib[name]
 
 
-def _untick(controls: Controls, entries: Entries) -> None:
+def _uncheck_missing(controls: Controls, entries: Entries) -> None:
     """Uncheck the boxes that the user cleared. Browsers submit nothing for an unchecked box."""
     for name, named_controls in controls.items():
         for control in named_controls if name not in entries else ():
-            if _kind(control) == "checkbox" and "disabled" not in control.attrib:
-                _switch(control, "checked", on=False)
+            if _control_type(control) == "checkbox" and "disabled" not in control.attrib:
+                _toggle_attribute(control, "checked", on=False)
 
 
-def _marked(controls: Controls, refusal: Refusal) -> str:
+def _mark_error_field(controls: Controls, refusal: Refusal) -> str:
     """Show the error at its field and return the field's ID, or an empty string if there is no such field."""
     fields = {
         name.removeprefix("v:").partition(":")[0]: named_controls[0]
         for name, named_controls in reversed(list(controls.items()))
     }
-    control = next((fields[key] for key in refusal.fields if key in fields and _is_typed(fields[key])), None)
+    control = next((fields[key] for key in refusal.fields if key in fields and _is_editable(fields[key])), None)
     if control is None:
         return ""
     html_id = control.get("id") or "refused-field"
@@ -218,7 +224,7 @@ def _marked(controls: Controls, refusal: Refusal) -> str:
     inside = next(
         (ancestor for ancestor in control.iterancestors() if box is not None and ancestor.getparent() is box), control
     )
-    inside.addprevious(_part("at_field", refusal.words))
+    inside.addprevious(_render_macro("at_field", refusal.words))
     _reveal(control)
     return html_id
 
@@ -232,7 +238,9 @@ def _reveal(element: HtmlElement) -> bool:
     return not any("hidden" in ancestor.attrib for ancestor in ancestors)
 
 
-def _told(root: HtmlElement, controls: Controls, entries: Entries, unplaced: Entries) -> Iterator[tuple[str, str]]:
+def _describe_unplaced_values(
+    root: HtmlElement, controls: Controls, entries: Entries, unplaced: Entries
+) -> Iterator[tuple[str, str]]:
     """Yield the label and text of each unplaced value. For a removed field, only typed text is included."""
     labels = {
         label_element.get("for"): " ".join(label_element.text_content().split())
@@ -251,18 +259,18 @@ def _told(root: HtmlElement, controls: Controls, entries: Entries, unplaced: Ent
         options |= {
             control.get("value"): labels.get(control.get("id"), "")
             for control in named_controls
-            if _kind(control) in _TICKED
+            if _control_type(control) in _CHECKABLE_TYPES
         }
         label = (
             labels.get(named_controls[0].get("id"), "")
-            if named_controls and _kind(named_controls[0]) not in _TICKED
+            if named_controls and _control_type(named_controls[0]) not in _CHECKABLE_TYPES
             else ""
         )
         for value in submitted_values if name not in dates else ():
-            if value and (is_written(name, value) or (named_controls and not options) or value in options):
+            if value and (looks_typed(name, value) or (named_controls and not options) or value in options):
                 yield label, options.get(value) or value
 
 
-def _part(macro: str, *values: object) -> HtmlElement:
-    markup = str(get_template_attribute(_PARTS, macro)(*values)).strip()
+def _render_macro(macro: str, *values: object) -> HtmlElement:
+    markup = str(get_template_attribute(_MACRO_TEMPLATE, macro)(*values)).strip()
     return html.fragment_fromstring(markup, parser=html.HTMLParser(huge_tree=True))

@@ -20,20 +20,20 @@ from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact, trying
 from web.core.permissions.route_guards import opens
 from web.core.text.areas import area_name
-from web.core.text.escalation import role_words
+from web.core.text.escalation import role_display_name
 from web.core.text.formatting import long_date
 from workflows.core.errors import DomainError
 from workflows.organization.approvals import changes, commands
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import OF_HEADS, Mode, mode_of
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, ApprovalMode, approval_mode_of
 
 Result = TypeVar("Result")
 C = TypeVar("C", bound=ChangeCommand[Any])
 
-ACTS: Final[Mapping[str, LazyString]] = {
+ACTION_LABELS: Final[Mapping[str, LazyString]] = {
     "repair": _l("Repeat, skip, move or end a step"),
     "set_variables": _l("Correct data"),
     "retry_incident": _l("Retry failed work"),
@@ -61,14 +61,14 @@ ACTS: Final[Mapping[str, LazyString]] = {
 class WaitsForAnother(Exception):
     """Expected to apply a command now, but an administrator must approve it first."""
 
-    def __init__(self, asked: ChangeRequest, back: str) -> None:
-        super().__init__(asked.id)
-        self.asked = asked
+    def __init__(self, change_request: ChangeRequest, back: str) -> None:
+        super().__init__(change_request.id)
+        self.asked = change_request
         self.back = back
 
 
-class Row(NamedTuple):
-    """A `Difference` in the reader's language."""
+class TranslatedDifference(NamedTuple):
+    """A `ApprovalDifference` in the reader's language."""
 
     item: str
     before: str
@@ -76,17 +76,17 @@ class Row(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Section:
+class RequestSection:
     """A group of rows on the page of a request."""
 
     title: LazyString | None = None
     routine: bool = False  # whether a long table may start collapsed
 
 
-class Overview(NamedTuple):
+class RequestOverview(NamedTuple):
     """All rows of a request by section, and the lines of text above them."""
 
-    sections: Mapping[Section, Sequence[Difference]]
+    sections: Mapping[RequestSection, Sequence[ApprovalDifference]]
     facts: Sequence[str] = ()
 
 
@@ -96,7 +96,7 @@ class Presentation:
 
     title: Callable[[Reading, Any], str] | None = None
     subject: Callable[[Reading, Any], str] | None = None
-    overview: Callable[[Any, Sequence[Difference]], Overview] | None = None
+    overview: Callable[[Any, Sequence[ApprovalDifference]], RequestOverview] | None = None
     done: Callable[[Any, Any], str | None] | None = None
     refusal: Callable[[DomainError], str] | None = None
     needs_proof: bool = False
@@ -108,8 +108,8 @@ _VALUE_KINDS: Final[dict[str, Callable[[Reading, str], object]]] = {
     "text": lambda _read, text: text,
     "day": lambda _read, date: long_date(dt.date.fromisoformat(date)),
     "area": lambda _read, area: area_name(area),
-    "role": lambda _read, role: role_words(role),
-    "action": lambda _read, action: ACTS[action],
+    "role": lambda _read, role: role_display_name(role),
+    "action": lambda _read, action: ACTION_LABELS[action],
 }
 
 
@@ -118,7 +118,7 @@ def presents(
     *,
     title: Callable[[Reading, C], str] | None = None,
     subject: Callable[[Reading, C], str] | None = None,
-    overview: Callable[[C, Sequence[Difference]], Overview] | None = None,
+    overview: Callable[[C, Sequence[ApprovalDifference]], RequestOverview] | None = None,
     done: Callable[[C, Any], str | None] | None = None,
     refusal: Callable[[DomainError], str] | None = None,
     needs_proof: bool = False,
@@ -153,12 +153,12 @@ def presentation_of(kind: str) -> Presentation:
     return _PRESENTATIONS.get(kind, Presentation())
 
 
-def value_kind(kind: str, words: Callable[[Reading, str], object]) -> None:
-    """Register the function that translates the codes of one kind of `Value`."""
-    _VALUE_KINDS[kind] = words
+def value_kind(kind: str, translate: Callable[[Reading, str], object]) -> None:
+    """Register the function that translates the codes of one kind of `CodedValue`."""
+    _VALUE_KINDS[kind] = translate
 
 
-def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
+def translate_rows(read: Reading, rows: Sequence[ApprovalDifference]) -> list[TranslatedDifference]:
     """Translate the items and the old and new values of some differences into the reader's language."""
     values = {value for row in rows for cell in row for value in cell}
     people = [value.code for value in values if value.kind == "person"]
@@ -169,34 +169,37 @@ def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
     }
 
     @cache
-    def translate_value(value: Value) -> str:
+    def translate_value(value: CodedValue) -> str:
         if value.kind in names:
             return names[value.kind].get(value.code, value.code)
         return str(_VALUE_KINDS[value.kind](read, value.code))
 
-    return [Row(*(" · ".join(filter(None, map(translate_value, cell))) or "–" for cell in row)) for row in rows]
+    return [
+        TranslatedDifference(*(" · ".join(filter(None, map(translate_value, cell))) or "–" for cell in row))
+        for row in rows
+    ]
 
 
-def action_of(asked: ChangeRequest) -> str:
+def action_of(change_request: ChangeRequest) -> str:
     """Return the kind of change that a request asks for."""
-    return str(presentation_of(asked.kind).action or ACTS[asked.act])
+    return str(presentation_of(change_request.kind).action or ACTION_LABELS[change_request.act])
 
 
-def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[Difference]) -> str:
+def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> str:
     """Return the heading of a command in the reader's language. The inbox and notifications also show it."""
     presentation = presentation_of(command.kind)
     if presentation.title is not None:
         return str(presentation.title(read, command))
-    action = str(ACTS[command.covers[0]])
+    action = str(ACTION_LABELS[command.covers[0]])
     if presentation.subject is not None:
         return f"{action}: {presentation.subject(read, command)}"
     return f"{action}: {translate_rows(read, rows[:1])[0].item}" if rows else action
 
 
-def overview_of(command: ChangeCommand[Any] | None, rows: Sequence[Difference]) -> Overview:
+def overview_of(command: ChangeCommand[Any] | None, rows: Sequence[ApprovalDifference]) -> RequestOverview:
     """Return the rows of a command in the sections that its page shows."""
     overview = presentation_of(command.kind).overview if command is not None else None
-    return overview(command, rows) if overview is not None else Overview({Section(): rows})
+    return overview(command, rows) if overview is not None else RequestOverview({RequestSection(): rows})
 
 
 def submit_change(
@@ -214,7 +217,9 @@ def submit_change(
     def build(uow: UnitOfWork) -> ChangeCommand[Result]:
         if isinstance(command, ChangeCommand):
             return command
-        take_turns(uow.session)  # Commands take this lock first, so it must precede the lock on the form's record.
+        lock_administration(
+            uow.session
+        )  # Commands take this lock first, so it must precede the lock on the form's record.
         return command(uow)
 
     # a write conflict does not make the command invalid
@@ -228,7 +233,7 @@ def submit_change(
     return cast("Result", outcome.result)
 
 
-def submit_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.Outcome[Result]:
+def submit_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:
     """Submit a command in an open transaction."""
     return changes.submit(uow, command, summarize=partial(_summary, uow, command))
 
@@ -244,28 +249,31 @@ def done_alone(*actions: str, outside: bool = False) -> bool:
 
     `outside` means that the form fills a position that the head of an office may not fill alone.
     """
-    head_actions = {"account_access", *(OF_HEADS if outside else ())}
+    head_actions = {"account_access", *(HEAD_ACTIONS if outside else ())}
     relevant_actions = actions if opens("operations.answer_act") else head_actions.intersection(actions)
     if not relevant_actions:
         return False
     with reading() as read:
-        return any(mode_of(read.session, action, current_user.actor) is not Mode.TWO for action in relevant_actions)
+        return any(
+            approval_mode_of(read.session, action, current_user.actor) is not ApprovalMode.TWO
+            for action in relevant_actions
+        )
 
 
 def register(app: Flask) -> None:
     """Redirect requesters to their waiting request."""
-    app.register_error_handler(WaitsForAnother, _lead_there)
+    app.register_error_handler(WaitsForAnother, _redirect_to_pending_request)
     app.jinja_env.globals["done_alone"] = done_alone
 
 
-def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Difference]) -> str:
+def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> str:
     lines = [f"{row.item}: {row.before} → {row.after}" for row in translate_rows(read, rows)]
     if reason := getattr(command, "reason", ""):
         lines.append(_("Reason: %(reason)s", reason=reason))
     return "\n".join([title_of(read, command, rows), *lines])
 
 
-def _lead_there(pending: WaitsForAnother) -> Response:
+def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:
     if not opens("operations.asked_act"):  # the head of an office
         flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
         return redirect(pending.back or request.script_root + request.path, code=303)

@@ -25,56 +25,73 @@ from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import UnitNames, unit_names
-from workflows.plans.process.action_preview import Effect, Effects, Fate, Further, Owed, due_before, effects_of, run_on
+from workflows.plans.process.action_preview import (
+    Effect,
+    Effects,
+    ExtraEffects,
+    Owed,
+    SideEffectKind,
+    already_due_jobs,
+    effects_of,
+    run_follow_up_jobs,
+)
 
 log = structlog.get_logger("web")
 Result = TypeVar("Result")
 PAGE: Final = 10
 MARK: Final = "effects"
 """The form field that carries the fingerprint of the effects that the page showed."""
-_LOOKS: Final = ("effects_find", "effects_page")
+_BROWSE_BUTTONS: Final = ("effects_find", "effects_page")
 """The buttons that search or page through the effects without confirming them."""
-_OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought", *_LOOKS})
+_OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought", *_BROWSE_BUTTONS})
 
 
-_BECOMES: Final[Mapping[Fate, LazyString]] = {
-    Fate.OVER: _l("ends in this cycle; the plan in force stays"),
-    Fate.CARRIED: _l("is carried over to the next edition"),
-    Fate.ENDS: _l("ends unfinished"),
-    Fate.CLOSED: _l("is no longer awaited"),
-    Fate.UNANSWERED: _l("has no answer yet"),
-    Fate.LATER: _l("moves to a later batch"),
-    Fate.LEAVES: _l("no longer holds the position"),
-    Fate.ALONE: _l("has no assignee"),
-    Fate.RESTS: _l("is paused"),
-    Fate.AGAIN: _l("is open again"),
+_OUTCOME_TEXTS: Final[Mapping[SideEffectKind, LazyString]] = {
+    SideEffectKind.OVER: _l("ends in this cycle; the plan in force stays"),
+    SideEffectKind.CARRIED: _l("is carried over to the next edition"),
+    SideEffectKind.ENDS: _l("ends unfinished"),
+    SideEffectKind.CLOSED: _l("is no longer awaited"),
+    SideEffectKind.UNANSWERED: _l("has no answer yet"),
+    SideEffectKind.LATER: _l("moves to a later batch"),
+    SideEffectKind.LEAVES: _l("no longer holds the position"),
+    SideEffectKind.ALONE: _l("has no assignee"),
+    SideEffectKind.RESTS: _l("is paused"),
+    SideEffectKind.AGAIN: _l("is open again"),
 }
-_OWED: Final[Mapping[Owed, LazyString]] = {
+_PENDING_WORK_TEXTS: Final[Mapping[Owed, LazyString]] = {
     Owed.SENDING: _l("%(what)s; it is not sent yet"),
     Owed.CORRECTION: _l("%(what)s; it was returned to be corrected"),
     Owed.SCREENING: _l("%(what)s; it is sent, and is waiting for the screening"),
 }
-_SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
-    Fate.OVER: lambda _n: _(
+_SUMMARY_TEXTS: Final[Mapping[SideEffectKind, Callable[[int], object]]] = {
+    SideEffectKind.OVER: lambda _n: _(
         "The plan ends permanently in this cycle. The unit, its offices and the national desk are notified."
     ),
-    Fate.CARRIED: lambda n: ngettext(
+    SideEffectKind.CARRIED: lambda n: ngettext(
         "%(num)d remark or input is carried over to the next edition.",
         "%(num)d remarks or inputs are carried over to the next edition.",
         n,
     ),
-    Fate.ENDS: lambda n: ngettext("%(num)d open task ends unfinished.", "%(num)d open tasks end unfinished.", n),
-    Fate.CLOSED: lambda n: ngettext("%(num)d input is no longer awaited.", "%(num)d inputs are no longer awaited.", n),
-    Fate.UNANSWERED: lambda n: _("Offers without an answer: %(count)s. They can still be answered.", count=n),
-    Fate.LATER: lambda n: ngettext("%(num)d plan moves to a later batch.", "%(num)d plans move to a later batch.", n),
-    Fate.LEAVES: lambda n: ngettext("%(num)d person loses a position.", "%(num)d people lose a position.", n),
-    Fate.ALONE: lambda n: ngettext("%(num)d open task has no assignee.", "%(num)d open tasks have no assignee.", n),
-    Fate.RESTS: lambda n: ngettext("%(num)d open task is paused.", "%(num)d open tasks are paused.", n),
-    Fate.DATE: lambda n: ngettext("%(num)d scheduled date changes.", "%(num)d scheduled dates change.", n),
-    Fate.MOVES: lambda n: ngettext(
+    SideEffectKind.ENDS: lambda n: ngettext(
+        "%(num)d open task ends unfinished.", "%(num)d open tasks end unfinished.", n
+    ),
+    SideEffectKind.CLOSED: lambda n: ngettext(
+        "%(num)d input is no longer awaited.", "%(num)d inputs are no longer awaited.", n
+    ),
+    SideEffectKind.UNANSWERED: lambda n: _("Offers without an answer: %(count)s. They can still be answered.", count=n),
+    SideEffectKind.LATER: lambda n: ngettext(
+        "%(num)d plan moves to a later batch.", "%(num)d plans move to a later batch.", n
+    ),
+    SideEffectKind.LEAVES: lambda n: ngettext("%(num)d person loses a position.", "%(num)d people lose a position.", n),
+    SideEffectKind.ALONE: lambda n: ngettext(
+        "%(num)d open task has no assignee.", "%(num)d open tasks have no assignee.", n
+    ),
+    SideEffectKind.RESTS: lambda n: ngettext("%(num)d open task is paused.", "%(num)d open tasks are paused.", n),
+    SideEffectKind.DATE: lambda n: ngettext("%(num)d scheduled date changes.", "%(num)d scheduled dates change.", n),
+    SideEffectKind.MOVES: lambda n: ngettext(
         "%(num)d open task gets a new due date.", "%(num)d open tasks get a new due date.", n
     ),
-    Fate.AGAIN: lambda n: ngettext("%(num)d task is open again.", "%(num)d tasks are open again.", n),
+    SideEffectKind.AGAIN: lambda n: ngettext("%(num)d task is open again.", "%(num)d tasks are open again.", n),
 }
 
 
@@ -130,10 +147,10 @@ class Shown:
 
 def register(app: Flask) -> None:
     """Handle `NotShown` with a confirmation page that carries the submitted form unchanged."""
-    app.register_error_handler(NotShown, _ask)
+    app.register_error_handler(NotShown, _render_confirmation)
 
 
-def _ask(error: NotShown) -> tuple[str, int]:
+def _render_confirmation(error: NotShown) -> tuple[str, int]:
     question = error.question
     assert question is not None, "a view that asks nothing shows the effects itself"
     with reading() as read:
@@ -153,7 +170,7 @@ def sent_again(changed: Mapping[str, str] | None = None) -> list[tuple[str, str]
 def transact_shown(
     act: Callable[[UnitOfWork], Result],
     *,
-    further: Further | None = None,
+    further: ExtraEffects | None = None,
     question: Question | None = None,
 ) -> Result:
     """Run an action like `transact`, but only if the user has confirmed its effects on others.
@@ -182,7 +199,7 @@ def transact_shown(
 def transact_with_what_follows(
     act: Callable[[UnitOfWork], Result],
     *,
-    further: Further | None = None,
+    further: ExtraEffects | None = None,
     question: Question | None = None,
     always: bool = False,
 ) -> Result:
@@ -202,10 +219,10 @@ def transact_with_what_follows(
     direct: Effects | None = None
     try:
         with trying() as uow:
-            waiting = due_before(uow)
+            waiting = already_due_jobs(uow)
             act(uow)
             direct = effects_of(uow, further=further)
-            run_on(uow, besides=waiting)
+            run_follow_up_jobs(uow, besides=waiting)
             effects = effects_of(uow, further=further)
     except Exception:  # if only a later step fails, the worker retries it, so preview just the direct effects
         if direct is None:
@@ -232,8 +249,8 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
     page = offset_page("effects_page", count, size=PAGE, values=request.form)
     previous_mark = request.form.get(MARK, "")
     return Shown(
-        sums=[_sum(fate, count) for fate, count in effects.counts.items()],
-        lines=page.slice(hits) if search_text else list(_lines(read, page.slice(effects.found))),
+        sums=[_summary_text(fate, count) for fate, count in effects.counts.items()],
+        lines=page.slice(hits) if search_text else list(_describe_effects(read, page.slice(effects.found))),
         found=count,
         total=len(effects.found),
         page=page,
@@ -245,45 +262,53 @@ def told_effects(read: Reading, effects: Effects) -> Shown:
 
 
 def _search(read: Reading, effects: Sequence[Effect], search_text: str) -> list[Line]:
-    return [row for row in _lines(read, effects) if search_text.casefold() in f"{row.whose} {row.what}".casefold()]
+    return [
+        row
+        for row in _describe_effects(read, effects)
+        if search_text.casefold() in f"{row.whose} {row.what}".casefold()
+    ]
 
 
 def confirmed_mark() -> str | None:
     """Return the mark of the confirmed effects: empty if the user only searches them, None if none were shown."""
-    return "" if any(name in request.form for name in _LOOKS) else request.form.get(MARK)
+    return "" if any(name in request.form for name in _BROWSE_BUTTONS) else request.form.get(MARK)
 
 
-def _lines(read: Reading, effects: Sequence[Effect]) -> Iterator[Line]:
+def _describe_effects(read: Reading, effects: Sequence[Effect]) -> Iterator[Line]:
     names = directory().names_of(read.session, {effect.person for effect in effects if effect.person})
     titles = directory().group_titles(read.session, {group for effect in effects for group in effect.groups[:1]})
     units = unit_names(read.session, {effect.unit for effect in effects if not effect.groups})
     for effect in effects:
-        position = titles.get(effect.groups[0], "") if effect.groups else _named(units.get(effect.unit))
+        position = titles.get(effect.groups[0], "") if effect.groups else _unit_label(units.get(effect.unit))
         person = names.get(effect.person or "", "")
-        everybody = str(_("all units without a date of their own")) if effect.fate is Fate.DATE else "–"
-        yield Line(" · ".join(filter(None, [position, person])) or everybody, translated(effect.name), _becomes(effect))
+        everybody = str(_("all units without a date of their own")) if effect.fate is SideEffectKind.DATE else "–"
+        yield Line(
+            " · ".join(filter(None, [position, person])) or everybody,
+            translated(effect.name),
+            _describe_outcome(effect),
+        )
 
 
-def _named(unit: UnitNames | None) -> str:
+def _unit_label(unit: UnitNames | None) -> str:
     return unit_name(unit, language=language()) if unit is not None else ""
 
 
-def _becomes(effect: Effect) -> str:
+def _describe_outcome(effect: Effect) -> str:
     due = short_date(effect.due) if effect.due is not None else ""
-    if effect.fate in {Fate.MOVES, Fate.DATE}:
+    if effect.fate in {SideEffectKind.MOVES, SideEffectKind.DATE}:
         new = short_date(effect.new_due) if effect.new_due is not None else ""
         if effect.new_due is not None and new == due:
             # only the time changes, because the offices close at another hour
             new = f"{new} {clock_time(effect.new_due)}"
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
-    description = str(_BECOMES[effect.fate])
+    description = str(_OUTCOME_TEXTS[effect.fate])
     if effect.is_typed:
         return str(_("%(what)s; what is typed in it is kept on its page", what=description))
     if effect.owed is not None:
-        description = str(_OWED[effect.owed]) % {"what": description}
+        description = str(_PENDING_WORK_TEXTS[effect.owed]) % {"what": description}
         return str(_("%(what)s; its unit has until %(date)s", what=description, date=due)) if due else description
     return str(_("%(what)s; due %(date)s", what=description, date=due)) if due else description
 
 
-def _sum(fate: Fate, count: int) -> str:
-    return str(_SUMS[fate](count))
+def _summary_text(fate: SideEffectKind, count: int) -> str:
+    return str(_SUMMARY_TEXTS[fate](count))

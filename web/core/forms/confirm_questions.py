@@ -13,8 +13,8 @@ from typing_extensions import override
 
 from web.core.forms.confirm_effects import Question, sent_again
 from web.core.task_forms import BoundForm, FormError, TaskForm, told
-from web.core.task_forms.checks import SAID_BEFORE, SURE, confirmed
-from web.core.task_forms.values import Raw
+from web.core.task_forms.checks import CONFIRMED_BEFORE, SURE, read_confirmed_marks
+from web.core.task_forms.values import RawInputs
 from workflows.core.money import format_baht
 
 GO_BACK: Final = "effects_leave"
@@ -44,7 +44,7 @@ class PageForm(TaskForm):
     """The form of a page. Its view does not have to know about the confirmation page."""
 
     @override
-    def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
+    def submit(self, variables: Mapping[str, object], typed: RawInputs) -> BoundForm:
         """Validate a submission. A page cannot carry files, so a form that uploads some asks beside its fields.
 
         Raises:
@@ -59,12 +59,12 @@ class PageForm(TaskForm):
         return bound
 
 
-def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) -> tuple[BoundForm, Questions]:
+def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInputs) -> tuple[BoundForm, Questions]:
     """Validate a submission. If only questions remain, return it as valid, together with these questions.
 
     A submission that goes back to the form is never valid, so no view acts on it.
     """
-    answers = {name: texts for name, texts in typed.items() if name not in {SURE, SAID_BEFORE}}
+    answers = {name: texts for name, texts in typed.items() if name not in {SURE, CONFIRMED_BEFORE}}
     bound = TaskForm.submit(form, variables, answers)
     mark = bound.to_confirm
     questions = Questions()
@@ -76,7 +76,7 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) ->
         notice = FormError(first, _("Not submitted yet. Your input is still below"), filled=True)
         bound.errors = bound.errors or (notice,)
     elif mark and all(error.asked for error in bound.errors):
-        are_open = not confirmed(typed).issuperset(mark.split())
+        are_open = not read_confirmed_marks(typed).issuperset(mark.split())
         questions = Questions([error.message for error in bound.errors], mark, are_open)
         bound = TaskForm.submit(form, variables, {**answers, SURE: [mark]})
     bound.to_confirm = bound.confirmed = ""  # only the confirmation page accepts questions, never the form
@@ -87,7 +87,7 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) ->
 def require_answers(form: BoundForm, texts: Sequence[str], carried: Mapping[str, str] | None = None) -> None:
     """Raise `OpenQuestions` unless the user has confirmed exactly these questions, which quote the doubtful values."""
     mark = hashlib.sha256("\n".join(texts).encode()).hexdigest()[:16]
-    marks = confirmed(request.form.to_dict(flat=False))
+    marks = read_confirmed_marks(request.form.to_dict(flat=False))
     if texts and mark not in marks:
         raise OpenQuestions(form, Questions(texts, " ".join(sorted({*marks, mark})), are_open=True), carried)
 
@@ -103,7 +103,9 @@ def amount_question(name: str, satang: int, reference: int | None = None) -> str
     )
 
 
-def confirming(form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None) -> dict[str, object]:
+def confirmation_context(
+    form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None
+) -> dict[str, object]:
     """Return what `confirm.html` needs to show a form's answers and questions, and to submit them again."""
     sent = sent_again({**(carried or {}), SURE: questions.mark})
     return {"lines": told(form), "questions": questions.texts, "sent": sent}
@@ -111,11 +113,11 @@ def confirming(form: BoundForm, questions: Questions, carried: Mapping[str, str]
 
 def register(app: Flask) -> None:
     """Answer open questions with the confirmation page."""
-    app.register_error_handler(OpenQuestions, ask)
+    app.register_error_handler(OpenQuestions, render_open_questions)
 
 
-def ask(asked: OpenQuestions) -> tuple[str, int]:
+def render_open_questions(error: OpenQuestions) -> tuple[str, int]:
     """Render the confirmation page for open questions."""
     question = Question(_("Nothing has been saved yet."), _("Confirm and continue"))
-    values = confirming(asked.form, asked.questions, asked.carried)
+    values = confirmation_context(error.form, error.questions, error.carried)
     return render_template("confirm.html", question=question, **values), 422

@@ -48,24 +48,24 @@ def day_names() -> dict[str, str]:
 
 def days_of_task(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
     """Return the reference dates for a task's form. They are loaded only when a limit needs them."""
-    return Days(_OfTask(read, task, plans).known, days_off(read, unit_of(task.candidate_groups)))
+    return Days(_TaskDateLookup(read, task, plans).known, holiday_name_lookup(read, unit_of(task.candidate_groups)))
 
 
-class _OfTask:
+class _TaskDateLookup:
     """Looks up the reference dates of one task, and caches each one."""
 
     def __init__(self, read: Reading, task: Task, plans: Collection[str]) -> None:
         self._read = read
         self._task = task
         self._plans = plans
-        self._found: dict[str, KnownDay | None] = {}
+        self._cache: dict[str, KnownDay | None] = {}
         self._days: TaskDays | None = None
 
     def known(self, name: str) -> KnownDay | None:
         """Return the date that a limit refers to, or None if the name is unknown or the date is not set yet."""
-        if name not in self._found:
-            self._found[name] = self._find(name)
-        return self._found[name]
+        if name not in self._cache:
+            self._cache[name] = self._find(name)
+        return self._cache[name]
 
     def _find(self, name: str) -> KnownDay | None:
         description = day_names().get(name)
@@ -79,20 +79,20 @@ class _OfTask:
             return None
         cycle = self._days.cycle
         is_notice = cycle is not None and name == f"{PLAN_DAY}{PlanDay.NOTICE}"
-        return KnownDay(day, description, told_notice(cycle.notice_days, day) if cycle and is_notice else "")
+        return KnownDay(day, description, notice_period_message(cycle.notice_days, day) if cycle and is_notice else "")
 
 
-def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
+def holiday_name_lookup(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
     """Return a function that gives the name of a unit's day off, or an empty string for a working day."""
 
     def name(day: dt.date) -> str:
-        day_off = read_calendar(read.session, areas_or_nation(unit)).days_off.find(day)
+        day_off = read_calendar(read.session, areas_or_nation(unit)).non_working_days.find(day)
         return translated(day_off.name) if day_off is not None else ""
 
     return name
 
 
-def told_notice(days: int, first: dt.date) -> str:
+def notice_period_message(days: int, first: dt.date) -> str:
     """Return a message with the notice that a consultative meeting requires, and its earliest date."""
     if not days:
         return str(

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
-from web.core.forms.form_dates import days_off
+from web.core.forms.form_dates import holiday_name_lookup
 from web.core.forms.people_picker import Offices, People, Positions, anybody
 from web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
 from web.core.task_forms.date_limits import TODAY, YEAR, Days
@@ -21,7 +21,7 @@ from workflows.organization.roles import IN_PROVINCES
 PEOPLE: Final = "people"
 POSITIONS: Final = "positions"
 OFFICES: Final = "offices"
-Within = Mapping[str, object]
+DateRange = Mapping[str, object]
 """The earliest and latest value of a date field, in the format of form schemas."""
 
 
@@ -30,13 +30,13 @@ def years_away(years: int, *, ask: bool = False) -> Mapping[str, object]:
     return {"day": TODAY, "days": years * YEAR, "ask": ask}
 
 
-A_LIFETIME: Final[Within] = {"earliest": years_away(-60), "latest": years_away(60)}
+A_LIFETIME: Final[DateRange] = {"earliest": years_away(-60), "latest": years_away(60)}
 """The limits for a date that may be far in the past or future."""
-ON_A_PAPER: Final[Within] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
+ISSUED_DATE_LIMITS: Final[DateRange] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
 """The limits for the date of an order or announcement that has already been issued."""
-UNTIL_TODAY: Final[Within] = {"earliest": years_away(-60), "latest": TODAY}
+UNTIL_TODAY: Final[DateRange] = {"earliest": years_away(-60), "latest": TODAY}
 """The limits for a date in a search for past events."""
-A_DUE_DATE: Final[Within] = {
+A_DUE_DATE: Final[DateRange] = {
     "earliest": [years_away(-5), years_away(-1, ask=True)],
     "latest": [years_away(10), years_away(2, ask=True)],
 }
@@ -50,7 +50,7 @@ def schema(name: str, *components: Mapping[str, object]) -> FormSchema:
 
 def page_form(
     read: Reading,
-    made: FormSchema,
+    form_schema: FormSchema,
     *,
     people: People | None = None,
     positions: Positions | None = None,
@@ -60,18 +60,18 @@ def page_form(
 
     Args:
         read: The transaction in which the fields look up records.
-        made: The fields.
+        form_schema: The fields.
         people: The people who can be chosen in person fields. The default is everybody.
         positions: The positions that can be chosen in position fields.
         days: The dates that date fields are checked against. The default has only the national days off.
     """
-    records: dict[str, Records] = {PEOPLE: people or anybody(read)} if PEOPLE in made.searched else {}
+    records: dict[str, Records] = {PEOPLE: people or anybody(read)} if PEOPLE in form_schema.searched else {}
     if positions is not None:
         records[POSITIONS] = positions
-    if OFFICES in made.searched:
+    if OFFICES in form_schema.searched:
         records[OFFICES] = Offices(read, IN_PROVINCES)
-    days = days or Days(off=days_off(read))
-    return PageForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
+    days = days or Days(off=holiday_name_lookup(read))
+    return PageForm(form_schema, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
 
 
 def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:
@@ -82,17 +82,17 @@ def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:
 def add_error(bound: BoundForm, key: str, message: str) -> None:
     """Show a domain error in the summary and beside the field with this key, or else the first field."""
     controls = [control for control in bound.walk() if control.field.has_value]
-    mark(bound, next((control for control in controls if control.field.key == key), controls[0]), message)
+    add_control_error(bound, next((control for control in controls if control.field.key == key), controls[0]), message)
 
 
-def mark(bound: BoundForm, control: Control, message: str) -> None:
+def add_control_error(bound: BoundForm, control: Control, message: str) -> None:
     """Show an error in the summary and beside a specific control."""
     control.error = message
     others = (error for error in bound.errors if error.html_id != control.first_input_id)
     bound.errors = (*others, FormError(control.first_input_id, message))
 
 
-def last_administrator_words() -> str:
+def last_administrator_message() -> str:
     """Explain why the last administrator's position or account cannot be ended."""
     return str(
         _(
@@ -114,7 +114,7 @@ def reason_field(label: str, *, hint: str = "") -> dict[str, object]:
 
 
 def date_field(
-    key: str, label: str, *, hint: str = "", required: bool = True, within: Within = A_LIFETIME
+    key: str, label: str, *, hint: str = "", required: bool = True, within: DateRange = A_LIFETIME
 ) -> dict[str, object]:
     """Return a date field with the limits in `within`."""
     validate = {"required": required}
@@ -124,10 +124,10 @@ def date_field(
 
 def folded(field: Mapping[str, object], *, always: bool = False) -> dict[str, object]:
     """Collapse a rarely needed field. With `always`, it stays collapsed even though it has a default value."""
-    return with_own(field, folded="always" if always else True)
+    return with_extensions(field, folded="always" if always else True)
 
 
-def with_own(field: Mapping[str, object], **extensions: object) -> dict[str, object]:
+def with_extensions(field: Mapping[str, object], **extensions: object) -> dict[str, object]:
     """Return a copy of a field with additional properties under its `saanphaen` key."""
     existing = field.get("saanphaen")
     return {**field, "saanphaen": {**(existing if isinstance(existing, dict) else {}), **extensions}}

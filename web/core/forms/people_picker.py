@@ -18,10 +18,10 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading
-from web.core.encryption import SealBroken, present_sealer
+from web.core.encryption import SealBroken, current_cipher
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import Hits, Option, Records
-from web.core.task_forms.record_search import LONGEST, said
+from web.core.task_forms.record_search import LONGEST, describe_hits
 from web.core.task_forms.values import clean_text
 from web.core.text.areas import area_name
 from web.core.text.formatting import long_date
@@ -29,7 +29,7 @@ from web.core.text.translated_names import translated
 from web.core.users.directory_port import Colleague
 from workflows.organization.authority import Authority
 from workflows.organization.directory.office_search import find_offices
-from workflows.organization.directory.position_search import find_places
+from workflows.organization.directory.position_search import search_positions
 from workflows.organization.geography import NATION, clusters, province_of, provinces
 from workflows.organization.models import Unit
 from workflows.organization.people_search import SHOWN, Among, Others
@@ -46,12 +46,12 @@ class People:
 
     read: Reading
     among: Among
-    _found: dict[str, Hits] = field(default_factory=dict)
+    _hits_by_text: dict[str, Hits] = field(default_factory=dict)
 
     @property
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
-        return present_sealer().seal(json.dumps(asdict(self.among)), purpose=_purpose())
+        return current_cipher().seal(json.dumps(asdict(self.among)), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -60,14 +60,14 @@ class People:
 
     def find(self, text: str) -> Hits:
         """Return the eligible people who match a text. The result is cached for all fields of the page."""
-        if text not in self._found:
+        if text not in self._hits_by_text:
             matches = directory().find_people(self.read.session, text, self.among, self.read.now)
             options = self._options(matches.people)
-            left_out = _only_by_rule() if self.among.held and text and not options else ""
-            self._found[text] = Hits(
+            left_out = _no_eligible_substitute_message() if self.among.held and text and not options else ""
+            self._hits_by_text[text] = Hits(
                 options, matches.more, closed=self.among.others is Others.NOBODY, left_out=left_out
             )
-        return self._found[text]
+        return self._hits_by_text[text]
 
     def chosen(self, code: str) -> Option | None:
         """Return the option for a chosen person, or None if that person is not eligible."""
@@ -108,13 +108,13 @@ class Positions:
     read: Reading = field(kw_only=False)
     homes: tuple[str, ...]
     without: tuple[str, ...] = ()
-    _found: dict[str, Hits] = field(default_factory=dict)
+    _hits_by_text: dict[str, Hits] = field(default_factory=dict)
 
     @property
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
         criteria = {"homes": self.homes, "without": self.without}
-        return present_sealer().seal(json.dumps(criteria), purpose=_purpose())
+        return current_cipher().seal(json.dumps(criteria), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -123,25 +123,25 @@ class Positions:
 
     def find(self, text: str) -> Hits:
         """Return the eligible positions that match a text. The result is cached for the page."""
-        if text not in self._found:
-            positions = self._places(text)
+        if text not in self._hits_by_text:
+            positions = self._find_positions(text)
             available = [code for code in positions if code not in self.without]
             already_held = [code for code in positions if code in self.without] if text else []
             titles = directory().group_titles(self.read.session, [*available[:SHOWN], *already_held])
             options = tuple(Option(titles[code], code) for code in available[:SHOWN])
-            left_out = _held_already(", ".join(titles[code] for code in already_held)) if already_held else ""
-            self._found[text] = Hits(options, more=len(available) > SHOWN, closed=True, left_out=left_out)
-        return self._found[text]
+            left_out = _already_held_message(", ".join(titles[code] for code in already_held)) if already_held else ""
+            self._hits_by_text[text] = Hits(options, more=len(available) > SHOWN, closed=True, left_out=left_out)
+        return self._hits_by_text[text]
 
     def chosen(self, code: str) -> Option | None:
         """Return the option for a chosen position, or None if that position is not eligible."""
-        if code in self.without or code not in self._places(""):
+        if code in self.without or code not in self._find_positions(""):
             return None
         return Option(directory().group_title(self.read.session, code), code)
 
-    def _places(self, text: str) -> list[str]:
+    def _find_positions(self, text: str) -> list[str]:
         may_fill = _POLICY.staffing(self.read.session, current_user.actor, self.read.now)
-        return find_places(self.read.session, text, self.homes, may=may_fill)
+        return search_positions(self.read.session, text, self.homes, is_selectable=may_fill)
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,7 +154,7 @@ class Offices:
     @property
     def sealed(self) -> str:
         """The encrypted criteria, which the page's script sends with each search."""
-        return present_sealer().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
+        return current_cipher().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
 
     @property
     def sought(self) -> str:
@@ -165,19 +165,19 @@ class Offices:
         """Return the first offices that match a text. An empty text matches none."""
         text = clean_text(text)
         offices = find_offices(self.read.session, text, self.kinds, limit=SHOWN + 1) if text.strip() else ()
-        return Hits(tuple(map(_office, offices[:SHOWN])), more=len(offices) > SHOWN)
+        return Hits(tuple(map(_office_option, offices[:SHOWN])), more=len(offices) > SHOWN)
 
     def chosen(self, code: str) -> Option | None:
         """Return the option for a chosen office, even if it has since closed, or None if it does not exist."""
         office = self.read.session.get(Unit, code) if code.isascii() and code.isprintable() else None
-        return _office(office) if office is not None and office.kind in self.kinds else None
+        return _office_option(office) if office is not None and office.kind in self.kinds else None
 
 
-def _office(unit: Unit) -> Option:
+def _office_option(unit: Unit) -> Option:
     return Option(translated(unit.name_th), unit.code, explain=area_name(unit.code))
 
 
-def _only_by_rule() -> str:
+def _no_eligible_substitute_message() -> str:
     message = _(
         "No eligible person was found. Only people allowed by “Who may act for whom” are listed. Clear the search to "
         "see them."
@@ -185,7 +185,7 @@ def _only_by_rule() -> str:
     return str(message)
 
 
-def _held_already(positions: str) -> str:
+def _already_held_message(positions: str) -> str:
     message = _(
         "Already holds this position: %(positions)s. To change only the job title, edit it there.",
         positions=positions,
@@ -234,14 +234,14 @@ def holders_of(read: Reading, positions: Collection[str], *, without: Collection
 def search() -> Response:
     """Return the matches for a picker's script. It uses POST to keep names out of URLs."""
     try:
-        among = present_sealer().unseal(request.form.get("among", ""), purpose=_purpose())
+        among = current_cipher().unseal(request.form.get("among", ""), purpose=_purpose())
     except SealBroken:
         abort(422)
     text = request.form.get("text", "")[:LONGEST]
     with reading() as read:
         hits = _records(read, json.loads(among)).find(text)
     options = [{"code": option.code, "label": option.label, "explain": option.explain} for option in hits.options]
-    return jsonify(found=options, said=said(hits, text))
+    return jsonify(found=options, said=describe_hits(hits, text))
 
 
 def _records(read: Reading, criteria: dict[str, Any]) -> Records:

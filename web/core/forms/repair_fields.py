@@ -13,8 +13,8 @@ from werkzeug.datastructures import MultiDict
 from web.core.composition import typed_feel
 from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
 
-LONGEST_REASON: Final = 1_000
-LONGEST_NAME: Final = 200
+MAX_REASON_LENGTH: Final = 1_000
+MAX_NAME_LENGTH: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ class TypedRepair:
 
     def check_entry(self) -> None:
         """Parse the value, and record any errors in the name, kind and value."""
-        if not self.name or len(self.name) > LONGEST_NAME:
+        if not self.name or len(self.name) > MAX_NAME_LENGTH:
             self.refuse("name", _("Enter the name of the value to correct."))
         if self.kind not in set(ValueKind):
             self.refuse("kind", _("Choose what kind of value it is."))
@@ -79,9 +79,9 @@ class TypedRepair:
         if problem := reason_problem(self.reason):
             self.refuse("reason", problem)
 
-    def fill_in(self, known: list[Variable]) -> None:
+    def fill_in(self, variables: list[Variable]) -> None:
         """Prefill the current value of the named variable if the user has not typed a value yet."""
-        chosen = next((variable for variable in known if variable.name == self.name), None)
+        chosen = next((variable for variable in variables if variable.name == self.name), None)
         if chosen is not None and not self.errors and not self.value:
             self.kind = chosen.kind
             self.value = chosen.typed
@@ -96,6 +96,6 @@ def reason_problem(reason: str) -> str:
     """Validate a reason for an instance's history. Return an error message, or an empty string."""
     if not has_words(reason):
         return str(_("Enter a reason. It is kept in the plan's history."))
-    if len(reason) > LONGEST_REASON:
+    if len(reason) > MAX_REASON_LENGTH:
         return str(_("The reason is longer than 1,000 characters: shorten it."))
     return ""

@@ -28,7 +28,7 @@ SECTIONS: Final = {
     "administration": _l("Administration and audit"),
 }
 DEFAULT_ORDER: Final = 1_000
-_READING: Final = Lock()
+_LOAD_LOCK: Final = Lock()
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,9 @@ class Page:
 
 def pages(language: str) -> Mapping[str, Page]:
     """Return the pages of a language by slug, in the order of the index. Each process reads them once."""
-    with _READING:  # The Markdown library fills its URL tables on first use, which fails if two threads do it at once.
+    with (
+        _LOAD_LOCK
+    ):  # The Markdown library fills its URL tables on first use, which fails if two threads do it at once.
         return _read_pages(language)
 
 

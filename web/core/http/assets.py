@@ -11,7 +11,7 @@ from typing import Final
 from flask import Flask, Response, current_app, g, request, send_from_directory
 from markupsafe import Markup, escape
 
-from web.core.http.url_cache import install_addresses, static_address
+from web.core.http.url_cache import install_url_cache, static_url
 
 DIST = Path(__file__).resolve().parents[2] / "static" / "dist"
 _MANIFEST = DIST / "manifest.json"
@@ -31,13 +31,13 @@ def manifest() -> dict[str, str]:
         AssetsMissing: The front end has not been built.
     """
     try:
-        return _read(_MANIFEST.stat().st_mtime_ns)
+        return _read_manifest(_MANIFEST.stat().st_mtime_ns)
     except FileNotFoundError as error:
         raise AssetsMissing("Expected the built front end in web/static/dist; run `make assets`.") from error
 
 
 @lru_cache(maxsize=1)
-def _read(_built_at: int) -> dict[str, str]:
+def _read_manifest(_built_at: int) -> dict[str, str]:
     content = json.loads(_MANIFEST.read_text("utf-8"))
     return {str(name): str(file) for name, file in content.items()}
 
@@ -46,7 +46,7 @@ def asset(name: str) -> str:
     """Return the URL of an asset such as `app.css`. The result is cached for the request."""
     urls: dict[str, str] = g.setdefault("assets", {})
     if name not in urls:
-        urls[name] = static_address(f"dist/{manifest()[name]}")
+        urls[name] = static_url(f"dist/{manifest()[name]}")
     return urls[name]
 
 
@@ -87,7 +87,7 @@ def send_static(filename: str) -> Response:
 
 def install_assets(app: Flask) -> None:
     """Offer `asset()` and `icon()` to templates; hashed files may be cached for a year."""
-    install_addresses(app)
+    install_url_cache(app)
     app.view_functions["static"] = send_static
     app.jinja_env.globals.update(asset=asset, icon=icon, glyph=glyph)
     app.config["SEND_FILE_MAX_AGE_DEFAULT"] = 31_536_000

@@ -13,19 +13,19 @@ from itsdangerous import URLSafeTimedSerializer
 from typing_extensions import override
 
 from web.core.config.settings import Settings
-from web.core.http.https_redirect import lead_to_https
+from web.core.http.https_redirect import install_https_redirect
 from web.core.http.inner_requests import OUTER_SESSION
-from web.core.http.public_site import is_of_public_site
+from web.core.http.public_site import is_public_site_request
 from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
 
 NAME = "saanphaen"
 # Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.
 SECURE_NAME = f"__Host-{NAME}"
-_AS_FLASK: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
+_FLASK_JSON_OPTIONS: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
 
 
-class _Tagged(TaggedJSONSerializer):
+class _FastSessionSerializer(TaggedJSONSerializer):
     """Serialises like Flask, but skips Flask's eight type checks for strings and Booleans."""
 
     @override
@@ -35,7 +35,7 @@ class _Tagged(TaggedJSONSerializer):
     @override
     def dumps(self, value: Any) -> str:
         try:
-            return orjson.dumps(self.tag(value), option=_AS_FLASK).decode()
+            return orjson.dumps(self.tag(value), option=_FLASK_JSON_OPTIONS).decode()
         except orjson.JSONEncodeError:  # a lone surrogate, a date or a lazily translated string
             return super().dumps(value)
 
@@ -43,7 +43,7 @@ class _Tagged(TaggedJSONSerializer):
 class Cookie(SecureCookieSessionInterface):
     """The session interface. It marks the cookie Secure for every TLS request, even if not configured to."""
 
-    serializer = _Tagged()
+    serializer = _FastSessionSerializer()
     # Flask's default, passed directly so that OpenSSL computes the HMAC
     digest_method = staticmethod(hashlib.sha1)
 
@@ -62,11 +62,11 @@ class Cookie(SecureCookieSessionInterface):
         outer: SecureCookieSession | None = request.environ.get(OUTER_SESSION)
         if outer is not None:
             return outer
-        return self.session_class() if is_of_public_site(request) else super().open_session(app, request)
+        return self.session_class() if is_public_site_request(request) else super().open_session(app, request)
 
     @override
     def save_session(self, app: Flask, session: SessionMixin, response: Response) -> None:
-        if has_request_context() and is_of_public_site(present_request()):
+        if has_request_context() and is_public_site_request(present_request()):
             return
         if session.modified and has_request_context() and is_background(app, present_request()):
             session.modified = False  # the response may arrive after a sign-in and would replace its cookie
@@ -96,4 +96,4 @@ def install_cookie(app: Flask, settings: Settings) -> None:
         # Send the cookie only when it changes, so that a late response cannot restore an old token.
         SESSION_REFRESH_EACH_REQUEST=False,
     )
-    lead_to_https(app, settings)
+    install_https_redirect(app, settings)

@@ -14,9 +14,9 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
         try:
             super().protect(*arguments, **options)
         except CSRFError:
-            g.token_is_stale = is_from_here()
+            g.token_is_stale = is_same_origin()
             raise
-        if g.get("csrf_valid") and request.is_secure and not is_from_here():
+        if g.get("csrf_valid") and request.is_secure and not is_same_origin():
             g.csrf_valid = False
             raise CSRFError("Expected a form of this site, but the browser names another, or none.")
 
@@ -26,7 +26,7 @@ def is_stale() -> bool:
     return bool(g.get("token_is_stale"))
 
 
-def is_from_here() -> bool:
+def is_same_origin() -> bool:
     """Return whether a page of this site sent the request, judged by headers that pages cannot set."""
     source = request.referrer or request.origin
     if source and source != "null":  # a browser that hides the referrer sends "null" as the origin

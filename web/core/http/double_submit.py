@@ -9,7 +9,7 @@ from flask_login import current_user
 from web.core.composition import Reading, reading
 
 
-def key_of(*facts: object) -> str:
+def submission_key(*facts: object) -> str:
     """Return an idempotency key for a form, from its input and the state that its page showed."""
     return hashlib.sha256(repr(facts).encode()).hexdigest()
 
@@ -27,7 +27,7 @@ def was_done(instance_id: str, kind: str, **details: object) -> bool:
     return all(latest[0].details.get(name, "") == value for name, value in details.items())
 
 
-def latest_line(read: Reading, instance_id: str) -> str:
+def latest_history_number(read: Reading, instance_id: str) -> str:
     """Return the sequence number of the latest audit entry. A resubmitted form still carries the old one."""
     latest = read.history.latest(instance_id, limit=1)
     return str(latest[0].seq) if latest else ""

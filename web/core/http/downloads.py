@@ -10,7 +10,7 @@ from flask import Response, request
 from werkzeug.wsgi import wrap_file
 
 from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import Sheet, as_csv, as_workbook
+from workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
 
 _UNSAFE: Final = re.compile(r"[^A-Za-z0-9._-]+")
 
@@ -32,7 +32,7 @@ def download(
     return response
 
 
-def download_sheet(sheet: Sheet, file_format: str) -> Response:
+def download_sheet(sheet: ExportSheet, file_format: str) -> Response:
     """Return a table as a CSV download for the format `csv`, and otherwise as XLSX."""
     if file_format == "csv":
         return download(as_csv(sheet), f"{sheet.name}.csv", "text/csv")

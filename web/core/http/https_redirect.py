@@ -11,7 +11,7 @@ from web.core.config.settings import Settings
 from web.core.outbound.host_resolution import is_this_machine
 
 
-def lead_to_https(app: Flask, settings: Settings) -> None:
+def install_https_redirect(app: Flask, settings: Settings) -> None:
     """Redirect page requests to the site's URL, if that uses HTTPS and the cookie is always secure."""
     site = urlsplit(settings.site_url)
     if site.scheme != "https" or not settings.cookie_secure:

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine import Base, UtcDateTime
 
 
-class KeptPage(Base):
+class StoredPage(Base):
     """An encrypted page that a browser fetches after a redirect; see `web.core.http.post_redirect_get`."""
 
     __tablename__ = "web_kept_page"

@@ -11,16 +11,16 @@ from urllib.parse import parse_qsl
 from flask import request
 from werkzeug.http import parse_options_header
 
-from web.core.config.settings import MOST_DISCARDED
+from web.core.config.settings import MAX_DISCARDED_BYTES
 
-END: Final = 1024 * 1024
+KEPT_BYTES: Final = 1024 * 1024
 """The number of bytes that are kept from each end of the body."""
-_MOST_ENTRIES: Final = 10_000  # of each end
-_LONGEST_HEAD: Final = 4096
+_MAX_ENTRIES: Final = 10_000  # of each end
+_MAX_PART_HEADER_BYTES: Final = 4096
 _DISPOSITION: Final = re.compile(r"^content-disposition:(.*)$", re.IGNORECASE | re.MULTILINE)
 
 
-class Ends:
+class BodyEnds:
     """A buffer that keeps only the first and last bytes of a body. A server passes these on as the body."""
 
     def __init__(self) -> None:
@@ -29,10 +29,10 @@ class Ends:
 
     def append(self, data: bytes) -> None:
         """Add the next bytes of the body."""
-        free_space = END - len(self.first)
+        free_space = KEPT_BYTES - len(self.first)
         self.first += data[:free_space]
         self.last += data[free_space:]
-        del self.last[:-END]
+        del self.last[:-KEPT_BYTES]
 
     def getfile(self) -> IO[bytes]:
         """Return both ends joined in one file. Buffering that file again gives the same two ends."""
@@ -45,54 +45,58 @@ class Ends:
 
 
 @dataclass(slots=True)
-class Remains:
+class RecoveredForm:
     """The complete entries and the file names, by field, that were recovered from an oversized form."""
 
     entries: list[tuple[str, str]] = field(default_factory=list)
     files: dict[str, list[str]] = field(default_factory=dict)
-    lacks_text: bool = True
+    text_was_lost: bool = True
 
 
-def read_remains() -> Remains:
+def recover_oversized_form() -> RecoveredForm:
     """Consume an unread request body and recover its input. A browser shows no page while still sending."""
     length = request.content_length or 0
     stream = request.environ["wsgi.input"]
-    ends = Ends()
-    remaining = min(length, MOST_DISCARDED)
-    while remaining > 0 and (chunk := stream.read(min(remaining, END))):
+    ends = BodyEnds()
+    remaining = min(length, MAX_DISCARDED_BYTES)
+    while remaining > 0 and (chunk := stream.read(min(remaining, KEPT_BYTES))):
         ends.append(chunk)
         remaining -= len(chunk)
     first = bytes(ends.first)
-    last = bytes(ends.last) if length <= MOST_DISCARDED else b""
+    last = bytes(ends.last) if length <= MAX_DISCARDED_BYTES else b""
     is_whole = len(first) + len(last) == length
     if is_whole:
         first = first + last
         last = b""
     if request.mimetype == "application/x-www-form-urlencoded":
-        return _of_pairs(first + b"&" if is_whole else first, last, is_whole=is_whole)
+        return _recover_urlencoded(first + b"&" if is_whole else first, last, is_whole=is_whole)
     boundary = request.mimetype_params.get("boundary") if request.mimetype == "multipart/form-data" else None
-    return _of_parts(b"\r\n" + first, last, f"\r\n--{boundary}".encode(), is_whole=is_whole) if boundary else Remains()
+    return (
+        _recover_multipart(b"\r\n" + first, last, f"\r\n--{boundary}".encode(), is_whole=is_whole)
+        if boundary
+        else RecoveredForm()
+    )
 
 
-def _of_pairs(first: bytes, last: bytes, *, is_whole: bool) -> Remains:
-    *early, cut = first.split(b"&", _MOST_ENTRIES)
-    query = b"&".join([*early, *last.rsplit(b"&", _MOST_ENTRIES)[1:]]).decode(errors="replace")
-    return Remains(parse_qsl(query, keep_blank_values=True), lacks_text=bool(cut) or not is_whole)
+def _recover_urlencoded(first: bytes, last: bytes, *, is_whole: bool) -> RecoveredForm:
+    *early, cut = first.split(b"&", _MAX_ENTRIES)
+    query = b"&".join([*early, *last.rsplit(b"&", _MAX_ENTRIES)[1:]]).decode(errors="replace")
+    return RecoveredForm(parse_qsl(query, keep_blank_values=True), text_was_lost=bool(cut) or not is_whole)
 
 
-def _of_parts(first: bytes, last: bytes, delimiter: bytes, *, is_whole: bool) -> Remains:
-    *early, cut = first.split(delimiter, _MOST_ENTRIES)
-    recovered = Remains()
+def _recover_multipart(first: bytes, last: bytes, delimiter: bytes, *, is_whole: bool) -> RecoveredForm:
+    *early, cut = first.split(delimiter, _MAX_ENTRIES)
+    recovered = RecoveredForm()
     for part in early[1:]:
         _read_part(part, recovered)
     is_in_a_file = _read_part(cut, recovered, is_cut=True)
-    rest, *late = last.rsplit(delimiter, _MOST_ENTRIES)
+    rest, *late = last.rsplit(delimiter, _MAX_ENTRIES)
     for part in late[:-1]:
         _read_part(part, recovered)
     if is_whole:
-        recovered.lacks_text = not cut.startswith(b"--")  # the final delimiter ends with "--"
+        recovered.text_was_lost = not cut.startswith(b"--")  # the final delimiter ends with "--"
     else:
-        recovered.lacks_text = not is_in_a_file or _may_be_text(rest)
+        recovered.text_was_lost = not is_in_a_file or _may_be_text(rest)
     return recovered
 
 
@@ -101,9 +105,9 @@ def _may_be_text(rest: bytes) -> bool:
     return "\ufffd" not in rest.decode(errors="replace").lstrip("\ufffd")
 
 
-def _read_part(part: bytes, recovered: Remains, *, is_cut: bool = False) -> bool:
+def _read_part(part: bytes, recovered: RecoveredForm, *, is_cut: bool = False) -> bool:
     """Record a part's file name, or its text if it is complete. Return whether the part is a file."""
-    start = part[:_LONGEST_HEAD] + (b"" if is_cut else b"\r\n")  # an empty value may lack the blank line
+    start = part[:_MAX_PART_HEADER_BYTES] + (b"" if is_cut else b"\r\n")  # an empty value may lack the blank line
     head, separator, _rest = start.partition(b"\r\n\r\n")
     disposition = _DISPOSITION.search(head.decode(errors="replace")) if separator else None
     options = parse_options_header(disposition[1].strip())[1] if disposition else {}

@@ -21,8 +21,8 @@ from sqlalchemy import delete
 
 from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
 from web.core.composition import reading, unit_of_work
-from web.core.encryption import SealBroken, Sealer
-from web.core.http.models import KeptPage
+from web.core.encryption import SealBroken, SecretCipher
+from web.core.http.models import StoredPage
 from web.core.runtime.context_locals import present_request
 
 LIFETIME: Final = dt.timedelta(hours=1)
@@ -34,7 +34,7 @@ _DATABASE_ERRORS: Final = (ConcurrentUpdate, DatabaseUnavailable)
 
 def register(app: Flask) -> None:
     """Install the request hooks. Call this after `enforce_access`, so that the route guards run first."""
-    app.before_request(_show)
+    app.before_request(_serve_kept_page)
     app.after_request(_after_post)
     app.jinja_env.globals["keep_page"] = keep_page
 
@@ -51,7 +51,7 @@ def _after_post(response: Response) -> Response:
     with suppress(*_DATABASE_ERRORS):  # the direct response still contains all the input
         if g.get("csrf_valid") and _KEY in session:
             with unit_of_work(SYSTEM) as uow:
-                uow.session.execute(delete(KeptPage).where(KeptPage.token == session.pop(_KEY)))
+                uow.session.execute(delete(StoredPage).where(StoredPage.token == session.pop(_KEY)))
         if _should_keep(response):
             return _redirect_to(_store(response))
     return response
@@ -73,10 +73,10 @@ def _has_session() -> bool:
 
 def _store(response: Response) -> str:
     token = secrets.token_hex(16)
-    sealed = Sealer(session["csrf_token"]).seal(response.get_data(as_text=True), purpose=_reader())
+    sealed = SecretCipher(session["csrf_token"]).seal(response.get_data(as_text=True), purpose=_encryption_purpose())
     with unit_of_work(SYSTEM) as uow:
-        uow.session.execute(delete(KeptPage).where(KeptPage.created_at < uow.now - LIFETIME))
-        uow.session.add(KeptPage(token=token, status=response.status_code, sealed=sealed, created_at=uow.now))
+        uow.session.execute(delete(StoredPage).where(StoredPage.created_at < uow.now - LIFETIME))
+        uow.session.add(StoredPage(token=token, status=response.status_code, sealed=sealed, created_at=uow.now))
     return token
 
 
@@ -86,7 +86,7 @@ def _redirect_to(token: str) -> Response:
     return make_response(redirect(f"{path}?{query}", HTTPStatus.SEE_OTHER))
 
 
-def _show() -> Response | None:
+def _serve_kept_page() -> Response | None:
     """Respond with a stored page. If there is none, routing continues to the form's live page."""
     current_request = present_request()
     token = (
@@ -94,17 +94,17 @@ def _show() -> Response | None:
     )
     if not _TOKEN.fullmatch(token) or not _has_session():
         return None
-    purpose = _reader()
+    purpose = _encryption_purpose()
     with reading() as read, suppress(SealBroken):
-        stored_page = read.session.get(KeptPage, token)
+        stored_page = read.session.get(StoredPage, token)
         if stored_page is not None and stored_page.created_at >= read.now - LIFETIME:
-            page = Sealer(session["csrf_token"]).unseal(stored_page.sealed, purpose=purpose)
+            page = SecretCipher(session["csrf_token"]).unseal(stored_page.sealed, purpose=purpose)
             if stored_page.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
                 session[_KEY] = token
             return make_response(page, stored_page.status)
     return None
 
 
-def _reader() -> str:
+def _encryption_purpose() -> str:
     """Bind a page to its URL, and to the person and position for which it was rendered."""
     return f"{request.path} {current_user.person_id} {current_user.actor.capacity}"

@@ -29,7 +29,7 @@ def select_locale() -> str:
     return chosen if chosen in LANGUAGES else LANGUAGES[0]
 
 
-def speak(language: str) -> None:
+def set_session_language(language: str) -> None:
     """Set this browser's language, and clear the flag that it still has to be saved to the account."""
     session["language"] = language
     session.pop(JUST_CHOSEN, None)
@@ -62,7 +62,7 @@ def here() -> str:
     return request.full_path.rstrip("?") if request.method == "GET" else "/"
 
 
-def local_address(text: str | None, fallback: str) -> str:
+def safe_local_url(text: str | None, fallback: str) -> str:
     """Return a URL if it is a path on this site, and otherwise `fallback`. This prevents open redirects."""
     if not text or not text.startswith("/") or text[1:2] in {"/", "\\"} or len(text) > MAX_RETURN_URL:
         return fallback
@@ -75,15 +75,17 @@ def local_address(text: str | None, fallback: str) -> str:
     return fallback if parts.scheme or parts.netloc else text
 
 
-_LEADS_NOWHERE: Final = frozenset({"static", "accounts.sign_in", "accounts.second_step", "accounts.ask_sign_out"})
+_EXCLUDED_RETURN_ENDPOINTS: Final = frozenset(
+    {"static", "accounts.sign_in", "accounts.second_step", "accounts.ask_sign_out"}
+)
 
 
-def own_page(text: str | None, fallback: str) -> str:
+def safe_page_url(text: str | None, fallback: str) -> str:
     """Return a URL if it matches a page of this site, and otherwise `fallback`.
 
     The routes act as an allow list, which also rejects malicious URLs that pass the other checks.
     """
-    url = local_address(text, "")
+    url = safe_local_url(text, "")
     if not url:
         return fallback
     parts = urlsplit(url)
@@ -92,7 +94,7 @@ def own_page(text: str | None, fallback: str) -> str:
         endpoint, _arguments = routes.match(unquote(parts.path), method="GET")
     except (HTTPException, RequestRedirect):
         return fallback
-    return fallback if endpoint in _LEADS_NOWHERE else url
+    return fallback if endpoint in _EXCLUDED_RETURN_ENDPOINTS else url
 
 
 @blueprint.post("/language")
@@ -102,13 +104,13 @@ def language() -> Response:
     chosen = request.form.get("language", "")
     user = present_user()
     if chosen in LANGUAGES:
-        speak(chosen)
+        set_session_language(chosen)
         # a visitor may use another person's browser
         if user.is_authenticated and "visitor" not in request.form:
             transact(lambda uow: save_language(uow.session, user.person_id, chosen, now=uow.now))
         else:
             session[JUST_CHOSEN] = True
-    return redirect(own_page(request.form.get("next"), url_for("tasks.inbox")), code=303)
+    return redirect(safe_page_url(request.form.get("next"), url_for("tasks.inbox")), code=303)
 
 
 @blueprint.get("/token")
@@ -123,7 +125,7 @@ def token() -> dict[str, str]:
 def shortcuts() -> Response:
     """Switch single-key shortcuts on or off."""
     session["shortcuts"] = "off" if request.form.get("shortcuts") == "off" else "on"
-    return redirect(own_page(request.form.get("next"), url_for("tasks.inbox")), code=303)
+    return redirect(safe_page_url(request.form.get("next"), url_for("tasks.inbox")), code=303)
 
 
 def install_preferences(app: Flask) -> None:

@@ -9,6 +9,6 @@ from flask import Request
 PREFIX: Final = "/p"
 
 
-def is_of_public_site(request: Request) -> bool:
+def is_public_site_request(request: Request) -> bool:
     """Return whether a request's path is under the public site, even if no such page exists."""
     return f"{request.path}/".startswith(f"{PREFIX}/")

@@ -21,13 +21,13 @@ from web.core.http.form_encoding import FormReader
 from web.core.runtime.context_locals import present_app, present_request
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
-ORDINARY: Final = 4 * 1024 * 1024
+MAX_ORDINARY_BYTES: Final = 4 * 1024 * 1024
 """The size limit of a request without files. Typed input is far smaller."""
-LONG_FORM: Final = 32 * 1024 * 1024
+MAX_TASK_FORM_BYTES: Final = 32 * 1024 * 1024
 """The size limit of a task form, which may have thousands of rows. A Thai character takes nine bytes."""
 MAX_REQUEST_LINE: Final = 16 * 1024
 """The size limit in bytes of the line with the method and URL. It allows about 1,800 Thai characters."""
-_MOST_ENTRIES: Final = 200_000
+_MAX_FORM_ENTRIES: Final = 200_000
 _TAKES_LONG_FORM: Final = "saanphaen_takes_long_form"
 _TAKES_FILES: Final = "saanphaen_takes_files"
 View = TypeVar("View", bound=Callable[..., Any])
@@ -45,13 +45,13 @@ def takes_long_form(view: View) -> View:
     return view
 
 
-def install_intake(app: Flask) -> None:
+def install_request_limits(app: Flask) -> None:
     """Set the size limit of every request before its body is read."""
-    app.request_class = Intake
-    app.before_request(_limit)
+    app.request_class = SanitizedRequest
+    app.before_request(_apply_limits)
 
 
-def most_taken(app: Flask, cookies: str) -> int:
+def max_accepted_bytes(app: Flask, cookies: str) -> int:
     """Return the largest body that any page accepts from a client with these cookies, without a query.
 
     A server that buffers whole requests need not keep a larger body, because the application rejects it unread.
@@ -61,30 +61,30 @@ def most_taken(app: Flask, cookies: str) -> int:
     for name, value in parse_cookie(cookies).items():
         with suppress(BadData):
             if name in {NAME, SECURE_NAME} and signing is not None and "_user_id" in signing.loads(value):
-                return max(LONG_FORM, int(app.config["MAX_CONTENT_LENGTH"]))
-    return ORDINARY
+                return max(MAX_TASK_FORM_BYTES, int(app.config["MAX_CONTENT_LENGTH"]))
+    return MAX_ORDINARY_BYTES
 
 
 def ordinary_limit() -> int:
     """Return the size limit in bytes for a page that accepts neither files nor a task form."""
-    return min(ORDINARY, int(current_app.config["MAX_CONTENT_LENGTH"]))
+    return min(MAX_ORDINARY_BYTES, int(current_app.config["MAX_CONTENT_LENGTH"]))
 
 
-def _limit() -> None:
+def _apply_limits() -> None:
     request = present_request()
     if "\0" in request.path:
         abort(404)  # no record has NUL in its name, and databases reject it in queries
     view = present_app().view_functions.get(request.endpoint or "")
     if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
-        request.max_form_memory_size = LONG_FORM
-        request.max_form_parts = _MOST_ENTRIES
+        request.max_form_memory_size = MAX_TASK_FORM_BYTES
+        request.max_form_parts = _MAX_FORM_ENTRIES
         if not getattr(view, _TAKES_FILES, False):
-            request.max_content_length = LONG_FORM
+            request.max_content_length = MAX_TASK_FORM_BYTES
     elif not getattr(view, _TAKES_FILES, False) or not present_user().is_authenticated:
         request.max_content_length = ordinary_limit()
 
 
-class Entries(ImmutableMultiDict[str, Any]):
+class SanitizedEntries(ImmutableMultiDict[str, Any]):
     """The parameters of a URL or form, with NUL characters removed.
 
     PostgreSQL cannot store NUL. Nobody types it, but text pasted from other programs may contain it.
@@ -92,13 +92,13 @@ class Entries(ImmutableMultiDict[str, Any]):
 
     def __init__(self, mapping: Any = None) -> None:
         pairs = iter_multi_items(mapping) if mapping else ()
-        super().__init__([(_without_nothing(name), _without_nothing(entry)) for name, entry in pairs])
+        super().__init__([(_remove_nul(name), _remove_nul(entry)) for name, entry in pairs])
 
 
-class Intake(Request):
+class SanitizedRequest(Request):
     """A request whose parameters contain no NUL characters, and so can be stored."""
 
-    parameter_storage_class = Entries
+    parameter_storage_class = SanitizedEntries
     form_data_parser_class = FormReader
 
     @cached_property
@@ -109,5 +109,5 @@ class Intake(Request):
         return cast("ImmutableMultiDict[str, str]", parsed_cookies)
 
 
-def _without_nothing(entry: Any) -> Any:
+def _remove_nul(entry: Any) -> Any:
     return entry.replace("\0", "") if isinstance(entry, str) else entry

@@ -20,7 +20,9 @@ POLICY = {
 }
 SERVER_ERROR_PAGE = "server_error"  # fixed text with style attributes, sent before any view runs
 # The diagram editor positions its menus with style attributes. Style sheets and scripts remain same-origin only.
-OF_PAGE = {page: {"style-src-attr": "'unsafe-inline'"} for page in ("processes.edit_draft", SERVER_ERROR_PAGE)}
+POLICY_EXCEPTIONS = {
+    page: {"style-src-attr": "'unsafe-inline'"} for page in ("processes.edit_draft", SERVER_ERROR_PAGE)
+}
 HEADERS = {
     "X-Content-Type-Options": "nosniff",
     "Referrer-Policy": "same-origin",
@@ -30,7 +32,7 @@ HEADERS = {
 }
 
 
-_ALWAYS = (
+_DEFAULT_HEADERS = (
     *HEADERS.items(),
     ("Cache-Control", "no-store"),  # files that may be cached set their own header
 )
@@ -43,7 +45,7 @@ def install_security_headers(app: Flask) -> None:
 
 def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
     """Return the security headers of an endpoint. An empty name gives the defaults."""
-    return ("Content-Security-Policy", _policy(endpoint)), *_ALWAYS
+    return ("Content-Security-Policy", _policy(endpoint)), *_DEFAULT_HEADERS
 
 
 def _add_headers(response: Response) -> Response:
@@ -59,4 +61,4 @@ def _add_headers(response: Response) -> Response:
 
 @cache
 def _policy(endpoint: str) -> str:
-    return "; ".join(f"{name} {value}" for name, value in (POLICY | OF_PAGE.get(endpoint, {})).items())
+    return "; ".join(f"{name} {value}" for name, value in (POLICY | POLICY_EXCEPTIONS.get(endpoint, {})).items())

@@ -12,10 +12,10 @@ from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
-from web.core.http.csrf_tokens import is_from_here, is_stale
-from web.core.http.oversized_forms import Remains
-from web.core.http.preferences import local_address
-from web.core.http.public_site import is_of_public_site
+from web.core.http.csrf_tokens import is_same_origin, is_stale
+from web.core.http.oversized_forms import RecoveredForm
+from web.core.http.preferences import safe_local_url
+from web.core.http.public_site import is_public_site_request
 from web.core.text.formatting import month_names
 from workflows.core.thai import tidy
 
@@ -23,9 +23,9 @@ PROOF = "proof"
 """The field for the password or code that confirms a resubmission (`web.organization.accounts.reauthentication`)."""
 SENT_FROM = "proof_from"
 """The field that holds the URL of the page on which a form was first shown. The `csrf` macro writes it."""
-CARRIED = frozenset({"csrf_token", PROOF, SENT_FROM})
+TRANSIENT_FIELDS = frozenset({"csrf_token", PROOF, SENT_FROM})
 """The fields that are dropped when a form is kept for resubmission."""
-_NOT_KEPT = frozenset(
+_CREDENTIAL_BLUEPRINTS = frozenset(
     {
         "accounts",
         "with_provider",
@@ -38,7 +38,7 @@ _NOT_KEPT = frozenset(
     }
 )
 _ADDRESS_OR_NUMBER = re.compile(r"[^@]+@[^@]+\.\w+|https?://.+|[\d.]+/\d+")
-_OUR_OWN = re.compile(
+_INTERNAL_FIELD = re.compile(
     r"draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next|back_\w+|(was|paste_report|version):.+"
     r"|.+:(row|chosen|pasted-at|ticked|fill|unpaste|set-all|put-together)"
 )
@@ -47,7 +47,7 @@ _OUR_OWN = re.compile(
 The names are listed because a request does not say which fields were hidden, and because some hidden fields carry input
 from the previous page.
 """
-_DATE = ("day", "month", "year", "time")
+_DATE_PARTS = ("day", "month", "year", "time")
 _PASSWORDS = frozenset({"password", "new_password"})
 
 
@@ -57,7 +57,7 @@ class SentForm:
 
     entries: Sequence[tuple[str, str]]
     files: Mapping[str, Sequence[str]]
-    lacks_text: bool = False  # whether text was lost because the form was too large
+    text_was_lost: bool = False  # whether text was lost because the form was too large
 
     @property
     def texts(self) -> list[str]:
@@ -67,7 +67,7 @@ class SentForm:
         listed_date_fields = set()
         for name, value in self.entries:
             if name not in dates:
-                texts.append(value if is_written(name, value) else "")
+                texts.append(value if looks_typed(name, value) else "")
             elif (field := name.rpartition(":")[0]) not in listed_date_fields:
                 listed_date_fields.add(field)
                 texts.append(dates[name])
@@ -86,16 +86,16 @@ def whole_dates(entries: Mapping[str, str]) -> dict[str, str]:
     months = {str(number): name for number, name in enumerate(month_names(), 1)} if fields else {}
     dates: dict[str, str] = {}
     for field in (candidate for candidate in fields if f"{candidate}:year" in entries):
-        day, month, year, time = (entries.get(f"{field}:{part}", "").strip() for part in _DATE)
+        day, month, year, time = (entries.get(f"{field}:{part}", "").strip() for part in _DATE_PARTS)
         whole = " ".join(filter(None, (day, months.get(month, month), year, time)))
         is_fixed = f"{field}:month" not in entries  # a read-only date submits no month
-        dates |= {f"{field}:{part}": "" if is_fixed else whole for part in _DATE}
+        dates |= {f"{field}:{part}": "" if is_fixed else whole for part in _DATE_PARTS}
     return dates
 
 
-def is_written(name: str, value: str) -> bool:
+def looks_typed(name: str, value: str) -> bool:
     """Return whether an entry looks like typed text, and not like an internal field, option code or token."""
-    if _OUR_OWN.fullmatch(name):
+    if _INTERNAL_FIELD.fullmatch(name):
         return False
     return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
 
@@ -105,7 +105,7 @@ def sent_from() -> str:
 
     The URL comes from a hidden field. The referrer is used if that field is missing or the form is too large to read.
     """
-    return _local((None if is_unread() else request.form.get(SENT_FROM)) or request.referrer)
+    return _local_path((None if is_unread() else request.form.get(SENT_FROM)) or request.referrer)
 
 
 def is_unread() -> bool:
@@ -113,12 +113,12 @@ def is_unread() -> bool:
     return g.get("unread_form") is not None
 
 
-def leave_unread(recovered: Remains) -> None:
+def leave_unread(recovered: RecoveredForm) -> None:
     """Record that this request's form was rejected for its size, unless it has already been parsed."""
     g.unread_form = None if "form" in request.__dict__ else recovered
 
 
-def bring_back(sent: SentForm) -> None:
+def remember_rejected_input(sent: SentForm) -> None:
     """Pass a rejected form's input to the page rendered for it. Only that page can recreate added rows."""
     typed: dict[str, list[str]] = {}
     for name, value in sent.entries:
@@ -126,7 +126,7 @@ def bring_back(sent: SentForm) -> None:
     g.brought_back = {request.script_root + request.path: typed}
 
 
-def brought_back(action: str) -> Mapping[str, Sequence[str]] | None:
+def rejected_input_for(action: str) -> Mapping[str, Sequence[str]] | None:
     """Return the input that was submitted to `action`, if the current page is showing its rejection."""
     typed: Mapping[str, Sequence[str]] | None = g.get("brought_back", {}).get(action)
     return typed or None
@@ -135,9 +135,9 @@ def brought_back(action: str) -> Mapping[str, Sequence[str]] | None:
 def page_of_forms() -> str:
     """Return the page URL for the forms being rendered. After a POST, it is that of the submitted form."""
     if request.headers.get("HX-Request"):
-        return _local(request.headers.get("HX-Current-URL"))
+        return _local_path(request.headers.get("HX-Current-URL"))
     if request.method != "POST":
-        return _local(request.script_root + quote(request.path) + _query()) or request.script_root + "/"
+        return _local_path(request.script_root + quote(request.path) + _query()) or request.script_root + "/"
     return sent_from() if "form" in request.__dict__ else ""  # do not parse a body that was rejected unread
 
 
@@ -145,10 +145,10 @@ def _query() -> str:
     return f"?{quote(request.query_string, safe='%&=+:,/@')}" if request.query_string else ""
 
 
-def _local(url: str | None) -> str:
+def _local_path(url: str | None) -> str:
     if url and url.startswith(request.host_url):
         url = url.removeprefix(request.host_url.rstrip("/"))
-    return local_address(url, "").partition("#")[0]
+    return safe_local_url(url, "").partition("#")[0]
 
 
 def find_sent_form() -> SentForm | None:
@@ -157,26 +157,26 @@ def find_sent_form() -> SentForm | None:
     The CSRF token is checked here, because an error may occur before the usual check. Otherwise a form from another
     site could be given a valid token.
     """
-    if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _NOT_KEPT:
+    if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _CREDENTIAL_BLUEPRINTS:
         return None
     if is_unread():
-        return _of_remains(g.unread_form)
-    is_only_shown = is_of_public_site(request)  # the public site never resubmits, and has no session token
+        return _from_recovered_form(g.unread_form)
+    is_only_shown = is_public_site_request(request)  # the public site never resubmits, and has no session token
     if not (is_only_shown or is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in uploads if file.filename] for name, uploads in request.files.lists()}
     return SentForm(
-        [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
+        [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS],
         {name: names for name, names in files.items() if names},
     )
 
 
-def _of_remains(recovered: Remains) -> SentForm | None:
+def _from_recovered_form(recovered: RecoveredForm) -> SentForm | None:
     """Return the recovered part of an oversized form. As with a stale token, it must come from this site."""
-    if not is_from_here() or any(name in _PASSWORDS for name, _value in recovered.entries):
+    if not is_same_origin() or any(name in _PASSWORDS for name, _value in recovered.entries):
         return None
-    entries = [(name, value.replace("\0", "")) for name, value in recovered.entries if name not in CARRIED]
-    return SentForm(entries, recovered.files, recovered.lacks_text)
+    entries = [(name, value.replace("\0", "")) for name, value in recovered.entries if name not in TRANSIENT_FIELDS]
+    return SentForm(entries, recovered.files, recovered.text_was_lost)
 
 
 def _has_token() -> bool:

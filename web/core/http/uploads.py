@@ -18,14 +18,14 @@ from web.core.text.formatting import file_size
 from workflows.core.files.errors import FileRefused, ScannerUnavailable, StoreFull
 from workflows.core.files.kinds import PHOTOGRAPHS, FileKind, chosen_kinds
 from workflows.core.files.store import FileStore, IncomingFile
-from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
+from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole
 
 log = structlog.get_logger("web.plans")
 
-OF_THE_PLAN = ALSO_OF_THE_PLAN | {FileRole.ATTACHMENT}
+PLAN_WIDE_ROLES = PLAN_LEVEL_ROLES | {FileRole.ATTACHMENT}
 """Roles that may be kept with the plan as a whole, for every edition."""
-PHOTOGRAPHED = frozenset({FileRole.ATTENDANCE, FileRole.OPINIONS, FileRole.ATTACHMENT})
+PHOTOGRAPH_ROLES = frozenset({FileRole.ATTENDANCE, FileRole.OPINIONS, FileRole.ATTACHMENT})
 """Roles whose files may always be PNG or JPEG images."""
 
 _REASONS: dict[str, LazyString] = {
@@ -68,7 +68,7 @@ class UploadProblem:
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class UploadOptions:
     """The choices submitted with the files. They stay in the form if the files are rejected."""
 
     role: FileRole | None = FileRole.PLAN
@@ -78,7 +78,7 @@ class Wanted:
     proposed: str = ""  # the role that the form preselected
 
     @classmethod
-    def from_form(cls) -> Wanted:
+    def from_form(cls) -> UploadOptions:
         """Read the options from the submitted form."""
         role = request.form.get("role", "")
         replaces = request.form.get("replaces", "")[:18]
@@ -98,25 +98,25 @@ class Wanted:
     @property
     def whole_plan(self) -> bool:
         """Whether the files belong to the whole plan, which is the default for meeting and survey documents."""
-        by_kind = self.keep != "edition" and self.role in ALSO_OF_THE_PLAN
+        by_kind = self.keep != "edition" and self.role in PLAN_LEVEL_ROLES
         return self.keep == "plan" or by_kind
 
     @property
-    def goes_with_an_answer(self) -> bool:
+    def accompanies_answer(self) -> bool:
         """Whether the files stay with the plan while its unit answers a body, when no new edition is submitted."""
-        return self.keep != "edition" and self.role in OF_THE_PLAN
+        return self.keep != "edition" and self.role in PLAN_WIDE_ROLES
 
-    def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
+    def problems(self, files: Sequence[FileStorage]) -> list[UploadProblem]:
         """Return the errors for missing or incompatible choices."""
         errors = []
         max_files = composition().settings.upload_files
-        if not sent:
+        if not files:
             errors.append(UploadProblem("upload-file", _("Choose a file.")))
-        elif len(sent) > max_files:
+        elif len(files) > max_files:
             errors.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=max_files)))
         if self.role is None:
             errors.append(UploadProblem("upload-role", _("Choose the file type.")))
-        elif self.replaces is None and self.whole_plan and self.role not in OF_THE_PLAN:
+        elif self.replaces is None and self.whole_plan and self.role not in PLAN_WIDE_ROLES:
             errors.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
         return errors
 
@@ -127,13 +127,13 @@ def sent_files() -> list[FileStorage]:
 
 
 @dataclass(slots=True)
-class Reception:
+class ReceivedFiles:
     """The checked files of a request. They enter the store only when `keep` is called."""
 
     files: list[tuple[str, IncomingFile]] = field(default_factory=list)
     problems: list[UploadProblem] = field(default_factory=list)
     unavailable: bool = False  # nothing is wrong with the files, but they cannot be accepted now
-    _stays: bool = False
+    _is_committed: bool = False
 
     @property
     def size(self) -> int:
@@ -147,11 +147,11 @@ class Reception:
 
     def stay(self) -> None:
         """Record that the transaction was committed, so that `end` leaves the files in the store."""
-        self._stays = True
+        self._is_committed = True
 
     def end(self) -> None:
         """Delete the files, unless `stay` was called."""
-        if not self._stays:
+        if not self._is_committed:
             for _name, file in self.files:
                 file.drop()
 
@@ -159,22 +159,22 @@ class Reception:
 @contextmanager
 def receiving(
     store: FileStore,
-    sent: Sequence[FileStorage],
+    files: Sequence[FileStorage],
     role: FileRole | None = None,
     *,
     photographs: bool = False,
     kinds: Sequence[FileKind] = (),
-) -> Iterator[Reception]:
+) -> Iterator[ReceivedFiles]:
     """Receive and check files one by one. They are deleted after the block unless `stay` was called."""
-    received = Reception()
-    also = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPHED else ()))
+    received = ReceivedFiles()
+    also = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPH_ROLES else ()))
     try:
-        for file in sent:
+        for file in files:
             name = file.filename or ""
             try:
                 received.files.append((name, store.receive(file.stream, name=name, declared=file.mimetype, also=also)))
             except FileRefused as refusal:
-                received.problems.append(UploadProblem("upload-file", told_refusal(refusal, name)))
+                received.problems.append(UploadProblem("upload-file", describe_file_refusal(refusal, name)))
             except (ScannerUnavailable, StoreFull) as error:
                 log.warning("upload_not_possible", code=error.code)
                 received.problems.append(UploadProblem("upload-file", str(_UNAVAILABLE[error.code])))
@@ -205,7 +205,7 @@ def _accepted(*, photographs: bool) -> tuple[FileKind, ...]:
     return chosen_kinds((*composition().settings.upload_types, *(PHOTOGRAPHS if photographs else ())))
 
 
-def told_refusal(error: FileRefused, name: str) -> str:
+def describe_file_refusal(error: FileRefused, name: str) -> str:
     """Return why a file was refused, and what to do."""
     reason = str(error.facts.get("reason"))
     limit = error.facts.get("limit")

@@ -14,27 +14,27 @@ _EXTENSION: Final = "saanphaen_addresses"
 _SAFE: Final = "!$'()*,/:;?@"  # as Werkzeug writes a query
 
 
-def address(endpoint: str, **values: Any) -> str:
+def cached_url_for(endpoint: str, **values: Any) -> str:
     """Build a URL like `url_for`, using the cache for static files and endpoints without arguments."""
     if endpoint == "static" and values.keys() == {"filename"}:
-        return static_address(values["filename"])
+        return static_url(values["filename"])
     if values or not has_request_context():
         return url_for(endpoint, **values)
-    return _known(endpoint)
+    return _cached_url(endpoint)
 
 
 def with_query(endpoint: str, /, **query: str | int | None) -> str:
     """Build a URL with a query string, like `url_for`, for a page whose path has no variables."""
     query_string = urlencode({name: value for name, value in query.items() if value is not None}, safe=_SAFE)
-    return f"{address(endpoint)}?{query_string}" if query_string else address(endpoint)
+    return f"{cached_url_for(endpoint)}?{query_string}" if query_string else cached_url_for(endpoint)
 
 
-def static_address(filename: str) -> str:
+def static_url(filename: str) -> str:
     """Return the URL of a static file."""
-    return _known("static", filename) if has_request_context() else url_for("static", filename=filename)
+    return _cached_url("static", filename) if has_request_context() else url_for("static", filename=filename)
 
 
-def _known(endpoint: str, filename: str | None = None) -> str:
+def _cached_url(endpoint: str, filename: str | None = None) -> str:
     urls: dict[tuple[str, str, str | None], str] = present_app().extensions[_EXTENSION]
     key = (present_request().script_root, endpoint, filename)
     url = urls.get(key)
@@ -43,7 +43,7 @@ def _known(endpoint: str, filename: str | None = None) -> str:
     return url
 
 
-def install_addresses(app: Flask) -> None:
+def install_url_cache(app: Flask) -> None:
     """Create the cache, and make templates use it for `url_for`."""
     app.extensions[_EXTENSION] = {}
-    app.jinja_env.globals.update(url_for=address, with_query=with_query, pagination_url=pagination_url)
+    app.jinja_env.globals.update(url_for=cached_url_for, with_query=with_query, pagination_url=pagination_url)

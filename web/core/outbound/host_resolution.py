@@ -11,13 +11,15 @@ from urllib.parse import urlsplit
 _NAME: Final = re.compile(
     r"(?=.{1,253}\Z)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+([a-z]{2,63}|xn--[a-z0-9-]{1,59})", re.IGNORECASE
 )
-_OF_A_HOUSE: Final = frozenset({"internal", "invalid", "lan", "local", "localdomain", "localhost", "test"})
+_PRIVATE_TOP_LEVEL_DOMAINS: Final = frozenset(
+    {"internal", "invalid", "lan", "local", "localdomain", "localhost", "test"}
+)
 """The top-level domains whose names are only meaningful inside one network (RFC 6761, 6762)."""
 
 
 def is_public_name(host: str) -> bool:
     """Return whether a host could be a public DNS name. An IP address is not one."""
-    return _NAME.fullmatch(host) is not None and host.rpartition(".")[2].lower() not in _OF_A_HOUSE
+    return _NAME.fullmatch(host) is not None and host.rpartition(".")[2].lower() not in _PRIVATE_TOP_LEVEL_DOMAINS
 
 
 def is_this_machine(host: str) -> bool:

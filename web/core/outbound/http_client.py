@@ -25,11 +25,11 @@ from web.core.outbound.host_resolution import addresses_of
 from web.core.outbound.proxies import Proxy, authority, parse_proxy, proxy_url_for
 
 ANY_PUBLIC: Final = "*"
-PATIENCE: Final = 10.0  # seconds for each step
-WHOLE_PATIENCE: Final = 20.0  # seconds for the whole request, however slowly the server responds
-LONGEST_ADDRESS: Final = 1_000
-_LONGEST_ANSWER: Final = 64 * 1024
-_TRANSLATED: Final = (IPv6Network("64:ff9b::/96"), IPv6Network("64:ff9b:1::/48"))
+STEP_TIMEOUT: Final = 10.0  # seconds for each step
+TOTAL_TIMEOUT: Final = 20.0  # seconds for the whole request, however slowly the server responds
+MAX_URL_LENGTH: Final = 1_000
+_MAX_RESPONSE_BYTES: Final = 64 * 1024
+_NAT64_NETWORKS: Final = (IPv6Network("64:ff9b::/96"), IPv6Network("64:ff9b:1::/48"))
 _PUSH_SERVICES: Final = re.compile(
     r"(fcm\.googleapis\.com|[a-z0-9.-]+\.(push\.services\.mozilla|push\.apple|notify\.windows)\.com):443"
 )
@@ -85,7 +85,7 @@ class Download:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class HttpResponse:
     """A server's response. Redirects are returned as responses and are never followed."""
 
     status: int
@@ -119,7 +119,7 @@ def check(url: str, allowed: Collection[str]) -> str:
     Raises:
         AddressForbidden: The URL is not allowed.
     """
-    _read(url, allowed)
+    _parse_allowed_url(url, allowed)
     return url
 
 
@@ -129,9 +129,9 @@ def post(
     headers: Mapping[str, str],
     *,
     allowed: Collection[str],
-    patience: float = PATIENCE,
-    whole_patience: float = WHOLE_PATIENCE,
-) -> Answer:
+    timeout: float = STEP_TIMEOUT,
+    total_timeout: float = TOTAL_TIMEOUT,
+) -> HttpResponse:
     """Send a POST request and return the response.
 
     Raises:
@@ -139,7 +139,7 @@ def post(
         NotReached: The host cannot be reached, so nothing was sent.
         NoAnswer: The response is missing or late.
     """
-    return request("POST", url, body, headers, allowed=allowed, patience=patience, whole_patience=whole_patience)
+    return request("POST", url, body, headers, allowed=allowed, timeout=timeout, total_timeout=total_timeout)
 
 
 def request(
@@ -149,12 +149,12 @@ def request(
     headers: Mapping[str, str] | None = None,
     *,
     allowed: Collection[str],
-    patience: float = PATIENCE,
-    whole_patience: float = WHOLE_PATIENCE,
+    timeout: float = STEP_TIMEOUT,
+    total_timeout: float = TOTAL_TIMEOUT,
     trusts: ssl.SSLContext | None = None,
     use_proxy: bool = True,
     download: Download | None = None,
-) -> Answer:
+) -> HttpResponse:
     """Send a request, through the configured proxy if there is one. `trusts` replaces the system's certificates.
 
     Raises:
@@ -162,7 +162,7 @@ def request(
         NotReached: Nothing was sent.
         NoAnswer: The response is missing, incomplete or late.
     """
-    parts, host = _read(url, allowed, download.max_url_length if download else LONGEST_ADDRESS)
+    parts, host = _parse_allowed_url(url, allowed, download.max_url_length if download else MAX_URL_LENGTH)
     is_secure = parts.scheme == "https"
     port = parts.port or (443 if is_secure else 80)
     proxy = _proxy_for(url) if use_proxy else None
@@ -179,16 +179,18 @@ def request(
         target = f"http://{parts.netloc}{target}"
         headers = {**headers, **proxy.headers}
     tls = (trusts or ssl.create_default_context()) if is_secure else None
-    connection = _Line(host, port, routes, patience, tls=tls, proxy=proxy)
-    alarm = threading.Timer(whole_patience, connection.hang_up)
+    connection = _PinnedConnection(host, port, routes, timeout, tls=tls, proxy=proxy)
+    alarm = threading.Timer(total_timeout, connection.hang_up)
     alarm.daemon = True
     alarm.start()
     try:
         connection.connect()
         connection.request(method, target, body, headers)
         with connection.getresponse() as raw_response:
-            content = _whole_body(raw_response, download.max_bytes) if download else raw_response.read(_LONGEST_ANSWER)
-            response = Answer(
+            content = (
+                _whole_body(raw_response, download.max_bytes) if download else raw_response.read(_MAX_RESPONSE_BYTES)
+            )
+            response = HttpResponse(
                 raw_response.status, content, {name.lower(): value for name, value in raw_response.getheaders()}
             )
     except NotReached:
@@ -198,7 +200,7 @@ def request(
     finally:
         alarm.cancel()
         connection.close()
-    if connection.was_ended:  # a response that the timeout cut off may look complete
+    if connection.was_aborted:  # a response that the timeout cut off may look complete
         raise NoAnswer("too slow")
     if proxy is not None and not is_secure and response.status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
         raise ProxyFailed(f"proxy {response.status}")
@@ -213,7 +215,7 @@ def _whole_body(response: http.client.HTTPResponse, max_bytes: int) -> bytes:
     return body
 
 
-def _read(url: str, allowed: Collection[str], max_length: int = LONGEST_ADDRESS) -> tuple[SplitResult, str]:
+def _parse_allowed_url(url: str, allowed: Collection[str], max_length: int = MAX_URL_LENGTH) -> tuple[SplitResult, str]:
     try:
         parts = urlsplit(url)
         host = (parts.hostname or "").encode("idna").decode("ascii").rstrip(".").lower()
@@ -274,12 +276,12 @@ def _is_public(ip: str) -> bool:
     address = ip_address(ip.partition("%")[0])
     if isinstance(address, IPv6Address):
         embeds_ipv4 = address.ipv4_mapped or address.sixtofour or address.teredo
-        if embeds_ipv4 or any(address in network for network in _TRANSLATED):
+        if embeds_ipv4 or any(address in network for network in _NAT64_NETWORKS):
             return False
     return address.is_global and not address.is_multicast and not address.is_reserved
 
 
-class _Line(http.client.HTTPConnection):
+class _PinnedConnection(http.client.HTTPConnection):
     """Connects only to the checked addresses, in order, because a second DNS lookup could return others."""
 
     def __init__(
@@ -287,28 +289,28 @@ class _Line(http.client.HTTPConnection):
         host: str,
         port: int,
         routes: Sequence[_Route],
-        patience: float,
+        timeout: float,
         *,
         tls: ssl.SSLContext | None,
         proxy: Proxy | None,
     ) -> None:
-        super().__init__(host, port, timeout=patience)
+        super().__init__(host, port, timeout=timeout)
         self.default_port = 80 if tls is None else 443
         self._routes = routes
-        self._patience = patience
+        self._step_timeout = timeout
         self._tls = tls
         self._proxy = proxy
         self._socket: socket.socket | None = None  # http.client clears `sock` before the body is read
-        self.was_ended = False
+        self.was_aborted = False
 
     @override
     def connect(self) -> None:
         failure = NotReached("too slow")
         for route in self._routes:
-            if self.was_ended:
+            if self.was_aborted:
                 break
             try:
-                self._open(route, self._patience / len(self._routes))
+                self._open(route, self._step_timeout / len(self._routes))
             except NotReached as error:
                 failure = error
             except (OSError, http.client.HTTPException) as error:
@@ -328,11 +330,11 @@ class _Line(http.client.HTTPConnection):
             secured = self._tls.wrap_socket(self.sock, server_hostname=self.host, do_handshake_on_connect=False)
             self.sock = self._socket = secured  # so that the timeout also ends the handshake
             secured.do_handshake()
-        self.sock.settimeout(self._patience)
+        self.sock.settimeout(self._step_timeout)
 
     def hang_up(self) -> None:
         """Abort the request by shutting down its socket."""
-        self.was_ended = True
+        self.was_aborted = True
         if (sock := self._socket) is not None:
             with suppress(OSError):
                 sock.shutdown(socket.SHUT_RDWR)

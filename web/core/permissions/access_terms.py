@@ -15,7 +15,7 @@ from flask_babel import LazyString
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 
 
-class Answer(StrEnum):
+class ExpectedResponse(StrEnum):
     """The response that a user is expected to get."""
 
     YES = "yes"  # 200, 204 or a 303 redirect
@@ -26,7 +26,7 @@ class Answer(StrEnum):
     SIGN_IN = "sign_in"  # a redirect to the sign-in page
 
 
-class Thing(StrEnum):
+class AccessTarget(StrEnum):
     """The object of a request, relative to an office in Lampang. "Far" objects are in another region."""
 
     NOTHING = "nothing"
@@ -87,34 +87,34 @@ READERS: Final = frozenset({"province_strategy", "province_office_head", "govern
 """The roles that may see who has read a plan's files: its planners and heads, administrators and auditors."""
 NOBODY: Final[frozenset[str]] = frozenset()
 
-SEES: Final[Mapping[Thing, frozenset[str]]] = {
-    Thing.OWN_PLAN: NATION | REGION | CLUSTER | PROVINCE | GUESTS,
-    Thing.FINISHED_PLAN: NATION | REGION | CLUSTER | PROVINCE | GUESTS,
-    Thing.CLUSTERS_PLAN: NATION | REGION | CLUSTER | PROVINCE,
-    Thing.NEIGHBOURS_PLAN: NATION | REGION | CLUSTER,
-    Thing.PLAN_IN_REGION: NATION | REGION,
-    Thing.FAR_PLAN: NATION,
-    Thing.CYCLE: IN_OFFICE | {ELSEWHERE},
-    Thing.FINISHED_CYCLE: IN_OFFICE,
-    Thing.FAR_CYCLE: NATION,
+VISIBLE_TO: Final[Mapping[AccessTarget, frozenset[str]]] = {
+    AccessTarget.OWN_PLAN: NATION | REGION | CLUSTER | PROVINCE | GUESTS,
+    AccessTarget.FINISHED_PLAN: NATION | REGION | CLUSTER | PROVINCE | GUESTS,
+    AccessTarget.CLUSTERS_PLAN: NATION | REGION | CLUSTER | PROVINCE,
+    AccessTarget.NEIGHBOURS_PLAN: NATION | REGION | CLUSTER,
+    AccessTarget.PLAN_IN_REGION: NATION | REGION,
+    AccessTarget.FAR_PLAN: NATION,
+    AccessTarget.CYCLE: IN_OFFICE | {ELSEWHERE},
+    AccessTarget.FINISHED_CYCLE: IN_OFFICE,
+    AccessTarget.FAR_CYCLE: NATION,
 }
 """The roles that can see each kind of plan and cycle (workflows/plans/access/visibility.py)."""
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class AccessLine:
     """The expected responses for one object. Signed-in users who are not in `answers` get `otherwise`."""
 
-    thing: Thing
-    answers: Mapping[Answer, frozenset[str]]
-    otherwise: Answer
+    thing: AccessTarget
+    answers: Mapping[ExpectedResponse, frozenset[str]]
+    otherwise: ExpectedResponse
 
-    def answer(self, standing: str) -> Answer:
+    def answer(self, user_kind: str) -> ExpectedResponse:
         """Return the expected response for a kind of user. By default, anonymous users are sent to sign in."""
         for answer, user_kinds in self.answers.items():
-            if standing in user_kinds:
+            if user_kind in user_kinds:
                 return answer
-        return Answer.SIGN_IN if standing == ANONYMOUS else self.otherwise
+        return ExpectedResponse.SIGN_IN if user_kind == ANONYMOUS else self.otherwise
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,53 +124,61 @@ class Route:
     method: str
     endpoint: str
     does: LazyString
-    lines: tuple[Line, ...]
+    lines: tuple[AccessLine, ...]
     trace: LazyString | None = None
     heading: str = ""
 
 
 PLANS: Final = (
-    Thing.OWN_PLAN,
-    Thing.CLUSTERS_PLAN,
-    Thing.NEIGHBOURS_PLAN,
-    Thing.PLAN_IN_REGION,
-    Thing.FAR_PLAN,
-    Thing.FINISHED_PLAN,
+    AccessTarget.OWN_PLAN,
+    AccessTarget.CLUSTERS_PLAN,
+    AccessTarget.NEIGHBOURS_PLAN,
+    AccessTarget.PLAN_IN_REGION,
+    AccessTarget.FAR_PLAN,
+    AccessTarget.FINISHED_PLAN,
 )
 
 
-def line(thing: Thing, who: Collection[str], otherwise: Answer, *, answer: Answer = Answer.YES) -> Line:
+def line(
+    target: AccessTarget,
+    who: Collection[str],
+    otherwise: ExpectedResponse,
+    *,
+    answer: ExpectedResponse = ExpectedResponse.YES,
+) -> AccessLine:
     """Return a line in which the users in `who` get `answer`, and other signed-in users get `otherwise`."""
-    return Line(thing, {answer: frozenset(who)}, otherwise)
+    return AccessLine(target, {answer: frozenset(who)}, otherwise)
 
 
-def page_lines(who: Collection[str], *, answer: Answer = Answer.YES) -> tuple[Line, ...]:
+def page_lines(who: Collection[str], *, answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[AccessLine, ...]:
     """Return the line for a page that is not about a specific object."""
-    return (line(Thing.NOTHING, who, Answer.FORBIDDEN, answer=answer),)
+    return (line(AccessTarget.NOTHING, who, ExpectedResponse.FORBIDDEN, answer=answer),)
 
 
-def managed_lines(*, who: Collection[str] = ADMINISTRATORS, answer: Answer = Answer.YES) -> tuple[Line, ...]:
+def managed_lines(
+    *, who: Collection[str] = ADMINISTRATORS, answer: ExpectedResponse = ExpectedResponse.YES
+) -> tuple[AccessLine, ...]:
     """Return the lines for an object that only the users in `who` may open, by default administrators."""
-    unknown = Line(Thing.UNKNOWN, {Answer.UNKNOWN: frozenset(who)}, Answer.FORBIDDEN)
-    return (line(Thing.KNOWN, who, Answer.FORBIDDEN, answer=answer), unknown)
+    unknown = AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: frozenset(who)}, ExpectedResponse.FORBIDDEN)
+    return (line(AccessTarget.KNOWN, who, ExpectedResponse.FORBIDDEN, answer=answer), unknown)
 
 
 def task_lines(
     *,
-    own: Answer,
-    open_: Answer,
-    colleague: Answer,
-    next_step: Answer,
-    finished: Answer,
-    repair: Mapping[Thing, Answer] | None = None,
-) -> tuple[Line, ...]:
+    own: ExpectedResponse,
+    open_: ExpectedResponse,
+    colleague: ExpectedResponse,
+    next_step: ExpectedResponse,
+    finished: ExpectedResponse,
+    repair: Mapping[AccessTarget, ExpectedResponse] | None = None,
+) -> tuple[AccessLine, ...]:
     """Return the lines for an action on a task. `repair` overrides the responses for administrators."""
     answers = {
-        Thing.OWN_TASK: own,
-        Thing.OPEN_TASK: open_,
-        Thing.COLLEAGUES_TASK: colleague,
-        Thing.NEXT_STEP: next_step,
-        Thing.FINISHED_TASK: finished,
+        AccessTarget.OWN_TASK: own,
+        AccessTarget.OPEN_TASK: open_,
+        AccessTarget.COLLEAGUES_TASK: colleague,
+        AccessTarget.NEXT_STEP: next_step,
+        AccessTarget.FINISHED_TASK: finished,
     }
     special = repair or {}
     lines = []
@@ -179,23 +187,28 @@ def task_lines(
             roles_by_answer = {special[target]: ADMINISTRATORS, answer: IN_OFFICE - ADMINISTRATORS}
         else:
             roles_by_answer = {answer: IN_OFFICE}
-        lines.append(Line(target, roles_by_answer, Answer.UNKNOWN))
-    hidden = (Thing.OTHER_OFFICES_TASK, Thing.FAR_TASK, Thing.UNKNOWN)
-    return (*lines, *(line(target, NOBODY, Answer.UNKNOWN) for target in hidden))
+        lines.append(AccessLine(target, roles_by_answer, ExpectedResponse.UNKNOWN))
+    hidden = (AccessTarget.OTHER_OFFICES_TASK, AccessTarget.FAR_TASK, AccessTarget.UNKNOWN)
+    return (*lines, *(line(target, NOBODY, ExpectedResponse.UNKNOWN) for target in hidden))
 
 
-def seen_lines(*targets: Thing) -> tuple[Line, ...]:
+def seen_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
     """Return the lines for a page that is open to everybody who can see the plan or cycle."""
-    return tuple(line(target, SEES.get(target, NOBODY), Answer.UNKNOWN) for target in (*targets, Thing.UNKNOWN))
+    return tuple(
+        line(target, VISIBLE_TO.get(target, NOBODY), ExpectedResponse.UNKNOWN)
+        for target in (*targets, AccessTarget.UNKNOWN)
+    )
 
 
-def audited_lines(*targets: Thing) -> tuple[Line, ...]:
+def audited_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
     """Return the lines for a page about a plan that only auditors may read."""
-    unknown = line(Thing.UNKNOWN, AUDITORS, Answer.FORBIDDEN, answer=Answer.UNKNOWN)
-    return (*(line(target, AUDITORS, Answer.FORBIDDEN) for target in targets), unknown)
+    unknown = line(AccessTarget.UNKNOWN, AUDITORS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.UNKNOWN)
+    return (*(line(target, AUDITORS, ExpectedResponse.FORBIDDEN) for target in targets), unknown)
 
 
-def written_lines(may: Mapping[Thing, Collection[str]], *targets: Thing, ends: Answer = Answer.YES) -> tuple[Line, ...]:
+def written_lines(
+    may: Mapping[AccessTarget, Collection[str]], *targets: AccessTarget, ends: ExpectedResponse = ExpectedResponse.YES
+) -> tuple[AccessLine, ...]:
     """Return the lines for an action on a plan that only the roles in `may` can do.
 
     Others who can see the plan get 403. `ends` is the response for a finished plan.
@@ -203,10 +216,14 @@ def written_lines(may: Mapping[Thing, Collection[str]], *targets: Thing, ends: A
     lines = []
     for target in targets:
         allowed_roles = frozenset(may.get(target, NOBODY))
-        viewer_roles = SEES[target]
-        answer = ends if target is Thing.FINISHED_PLAN else Answer.YES
+        viewer_roles = VISIBLE_TO[target]
+        answer = ends if target is AccessTarget.FINISHED_PLAN else ExpectedResponse.YES
         lines.append(
-            Line(target, {answer: allowed_roles, Answer.FORBIDDEN: viewer_roles - allowed_roles}, Answer.UNKNOWN)
+            AccessLine(
+                target,
+                {answer: allowed_roles, ExpectedResponse.FORBIDDEN: viewer_roles - allowed_roles},
+                ExpectedResponse.UNKNOWN,
+            )
         )
     return tuple(lines)
 
@@ -216,23 +233,27 @@ def under(heading: str, *routes: Route) -> tuple[Route, ...]:
     return tuple(replace(route, heading=heading) for route in routes)
 
 
-MOVERS: Final = CYCLE_DESK | ADMINISTRATORS
+DEADLINE_MANAGERS: Final = CYCLE_DESK | ADMINISTRATORS
 """The roles that may open cycles and move the due date of any task."""
 # For task routes that respond with 409 to every visible task in the table.
-NOT_KEPT_LINES: Final = task_lines(
-    own=Answer.CONFLICT,
-    open_=Answer.CONFLICT,
-    colleague=Answer.CONFLICT,
-    next_step=Answer.CONFLICT,
-    finished=Answer.CONFLICT,
+TASK_CONFLICT_ROWS: Final = task_lines(
+    own=ExpectedResponse.CONFLICT,
+    open_=ExpectedResponse.CONFLICT,
+    colleague=ExpectedResponse.CONFLICT,
+    next_step=ExpectedResponse.CONFLICT,
+    finished=ExpectedResponse.CONFLICT,
 )
 PASSED_OVER_LINES: Final = tuple(
-    line(target, SIGNED_IN, Answer.UNKNOWN) for target in (Thing.OWN_RECORD, Thing.FOREIGN_RECORD, Thing.UNKNOWN)
+    line(target, SIGNED_IN, ExpectedResponse.UNKNOWN)
+    for target in (AccessTarget.OWN_RECORD, AccessTarget.FOREIGN_RECORD, AccessTarget.UNKNOWN)
 )
 """For routes that ignore other users' records and unknown ones, with the same response as for one's own."""
-CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=Answer.CHECKED)
+CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=ExpectedResponse.CHECKED)
 WORKING_COPY_LINES: Final = (
-    *written_lines({Thing.OWN_PLAN: PROVINCE, Thing.FINISHED_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER}, *PLANS),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+    *written_lines(
+        {AccessTarget.OWN_PLAN: PROVINCE, AccessTarget.FINISHED_PLAN: PROVINCE, AccessTarget.CLUSTERS_PLAN: CLUSTER},
+        *PLANS,
+    ),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 """For a page that shows a plan's working copy, which only the plan's own unit may read."""

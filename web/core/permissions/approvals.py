@@ -13,15 +13,15 @@ from web.core.composition import Reading, composition, reading, transact
 from workflows.organization.approvals.change_queries import find_changes
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.authority import administers
-from workflows.organization.safeguards.two_person_rule import acts_alone
+from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
 from workflows.processes.repairs import (
     RepairRequested,
     approve_request,
-    as_it_stands,
     ask_for_repair,
+    find_duplicate_request,
     request_of,
     requests,
-    same_request,
+    with_current_state,
 )
 from workflows.simulation.test_runs.scenarios import set_aside
 
@@ -33,7 +33,7 @@ def may_approve(*authors: str | None) -> bool:
 
 def may_approve_repair(read: Reading, author: str) -> bool:
     """Return whether the user may approve a repair. Its requester may do so only if nobody else can."""
-    return author != current_user.person_id or acts_alone(read.session, author)
+    return author != current_user.person_id or is_exempt_from_approval(read.session, author)
 
 
 def approve_draft(
@@ -67,10 +67,10 @@ def waiting_repairs(read: Reading) -> list[RepairRequested]:
     approvable = (
         request for request in requests(read.session, waiting=True) if may_approve_repair(read, request.asked_by)
     )
-    return [request for request in approvable if as_it_stands(read, request).is_waiting]
+    return [request for request in approvable if with_current_state(read, request).is_waiting]
 
 
-def waiting_acts(read: Reading) -> list[ChangeRequest]:
+def waiting_change_requests(read: Reading) -> list[ChangeRequest]:
     """Return the change requests that the user may approve, newest first. Only administrators have any."""
     if not administers(current_user.all_groups):
         return []
@@ -79,7 +79,7 @@ def waiting_acts(read: Reading) -> list[ChangeRequest]:
     ]
 
 
-def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
+def request_repair_approval(plan: RepairPlan, reason: str) -> RepairRequested:
     """Ask another administrator to approve a repair.
 
     If there is no other administrator, the repair is applied at once, and the history records that.
@@ -90,7 +90,7 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
 
     def submit_request(uow: UnitOfWork) -> RepairRequested:
         request = ask_for_repair(uow, plan, reason=reason)
-        if request.is_waiting and acts_alone(uow.session, uow.actor.id):
+        if request.is_waiting and is_exempt_from_approval(uow.session, uow.actor.id):
             approve_request(uow, request.id, revision=plan.revision)
             return request_of(uow.session, request.id)
         return request
@@ -103,7 +103,7 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
         request = transact(submit_request)
     except RepairRefused:  # perhaps because the same form came twice at the same moment
         with reading() as read:
-            earlier_request = same_request(
+            earlier_request = find_duplicate_request(
                 read.session, plan, reason=reason, person=current_user.person_id, now=read.now
             )
         if earlier_request is None:

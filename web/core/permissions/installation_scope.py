@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from web.core.composition import reading_at_hand
+from web.core.composition import current_or_new_reading
 from web.core.text.areas import area_choices
 from workflows.organization.geography import NATION, areas_of_code, provinces
-from workflows.organization.structure.installation_scope import served, staffed_units
+from workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 
 def own_unit() -> str:
     """Return the code of the served province or cluster, or an empty string in a national installation."""
-    with reading_at_hand() as read:
-        unit = served(read.session)
+    with current_or_new_reading() as read:
+        unit = served_unit_code(read.session)
     return "" if unit == NATION else unit
 
 
@@ -25,7 +25,7 @@ def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
 
     The nation stays, because administrators belong to it. Pickers without clusters keep the region for its days off.
     """
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         units = staffed_units(read.session)
     choices = area_choices(clusters_too=clusters_too)
     if units is None:

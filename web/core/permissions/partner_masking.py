@@ -9,31 +9,34 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from workflows.plans.access.edition_access import KNOWS_SPEAKERS, OfAUnit, reader_of
-from workflows.plans.access.partner_masking import Veil, veil_of
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, HasUnit, reader_of
+from workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Document
 
-_Shown = TypeVar("_Shown")
+_Content = TypeVar("_Content")
 
 
-class _Keyed(NamedTuple):
+class _UnitReference(NamedTuple):
     unit: str
 
 
-def is_partner(document: OfAUnit) -> bool:
+def is_partner(document: HasUnit) -> bool:
     """Return whether the user reads a plan as a partner, who may not see who gave opinions."""
-    return reader_of(current_user.actor.capacity, document) not in KNOWS_SPEAKERS
+    return reader_of(current_user.actor.capacity, document) not in SPEAKER_NAME_READERS
 
 
 def is_partner_under(key: str, position: str = "") -> bool:
     """Return whether `position`, by default the user's, reads the plan with this business key as a partner."""
     unit = key.partition("/")[2]
-    return bool(unit) and reader_of(position or current_user.actor.capacity, _Keyed(unit)) not in KNOWS_SPEAKERS
+    return (
+        bool(unit)
+        and reader_of(position or current_user.actor.capacity, _UnitReference(unit)) not in SPEAKER_NAME_READERS
+    )
 
 
-def veil_for(read: Reading, key: str | None, position: str = "") -> Veil | None:
+def partner_mask_for(read: Reading, key: str | None, position: str = "") -> PartnerMask | None:
     """Return the mask for the plan with this business key, or None if the reader is not a partner.
 
     The reader is `position`, or by default the user's current position.
@@ -41,17 +44,17 @@ def veil_for(read: Reading, key: str | None, position: str = "") -> Veil | None:
     if not key or not is_partner_under(key, position):
         return None
     document = find_document(read.session, key)
-    return veil_of(read.session, document.id) if document is not None else None
+    return load_partner_mask(read.session, document.id) if document is not None else None
 
 
-def as_read(read: Reading, document: Document, shown: _Shown) -> _Shown:
+def mask_for_partner(read: Reading, document: Document, content: _Content) -> _Content:
     """Return content from a plan, masked if the user is a partner of that plan."""
-    return veil_of(read.session, document.id).through(shown) if is_partner(document) else shown
+    return load_partner_mask(read.session, document.id).mask_view(content) if is_partner(document) else content
 
 
-def under_key(read: Reading, key: str | None, shown: _Shown) -> _Shown:
-    """Mask content like `as_read`, given a business key. Content that belongs to no plan is unchanged."""
-    return mask.through(shown) if (mask := veil_for(read, key)) else shown
+def mask_for_partner_by_key(read: Reading, key: str | None, content: _Content) -> _Content:
+    """Mask content like `mask_for_partner`, given a business key. Content that belongs to no plan is unchanged."""
+    return mask.mask_view(content) if (mask := partner_mask_for(read, key)) else content
 
 
 def an_invited_office() -> str:
@@ -65,14 +68,14 @@ def is_anothers_opinion(task: Task) -> bool:
     return is_opinion and not task.is_offered_to(current_user.person_id, current_user.all_groups)
 
 
-def hides_giver(task: Task) -> bool:
+def hides_opinion_author(task: Task) -> bool:
     """Return whether to hide a task's person and office, because a partner is viewing another's opinion."""
     return is_anothers_opinion(task) and is_partner_under(task.business_key or "")
 
 
 def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
-    """Apply `hides_giver` to an audit entry's task. The task is loaded only if it asks for an opinion."""
+    """Apply `hides_opinion_author` to an audit entry's task. The task is loaded only if it asks for an opinion."""
     if element_id != OPINING[1] or task_id is None:
         return False
     tasks = read.tasks.named([str(task_id)])  # does not load the instance's state
-    return all(hides_giver(task) for task in tasks.values())
+    return all(hides_opinion_author(task) for task in tasks.values())

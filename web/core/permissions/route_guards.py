@@ -23,16 +23,16 @@ WHILE_CHOOSING = "saanphaen_while_choosing"
 WHILE_ENROLLING = "saanphaen_while_enrolling"
 # The steps that a user may have to complete first, in order. Each has the user's flag, the marker of the views that
 # stay open, and the endpoint to redirect to.
-_OWED = (
+_REQUIRED_STEPS = (
     ("must_choose", WHILE_CHOOSING, "own_password.show"),
     ("must_enrol", WHILE_ENROLLING, "own_factor.show"),
 )
 MAX_RETURN_URL = 2_000  # characters of the URL to which a user returns after signing in or sending a form
-_READS = frozenset({"GET", "HEAD"})
+_READ_METHODS = frozenset({"GET", "HEAD"})
 View = TypeVar("View", bound=Callable[..., Any])
 
 
-class Kind(StrEnum):
+class AccessLevel(StrEnum):
     """The level of access that a view declares."""
 
     PUBLIC = "public"  # anyone, signed in or not
@@ -45,23 +45,23 @@ class Kind(StrEnum):
 class Access:
     """The declaration of one view."""
 
-    kind: Kind
+    kind: AccessLevel
     roles: frozenset[str] = frozenset()
     in_any_position: bool = False  # also for those who hold one of the roles, but act in another position now
 
     def allows(self, user: Any) -> bool:
         """Return whether this user may open the view."""
-        if self.kind is Kind.PUBLIC:
+        if self.kind is AccessLevel.PUBLIC:
             return True
         if not user.is_authenticated:
             return False
-        if self.kind is not Kind.ROLE:
-            return self.kind is Kind.SIGNED_IN
+        if self.kind is not AccessLevel.ROLE:
+            return self.kind is AccessLevel.SIGNED_IN
         return self.fits(user.capacities if self.in_any_position else filter(None, [user.capacity]))
 
     def fits(self, capacities: Iterable[Capacity]) -> bool:
         """Return whether any of these positions satisfies the declaration."""
-        return self.kind is not Kind.ROLE or any(capacity.role in self.roles for capacity in capacities)
+        return self.kind is not AccessLevel.ROLE or any(capacity.role in self.roles for capacity in capacities)
 
 
 class UndeclaredAccess(Exception):
@@ -70,24 +70,24 @@ class UndeclaredAccess(Exception):
 
 def public(view: View) -> View:
     """Declare a view that anyone may open."""
-    return _declare(view, Access(Kind.PUBLIC))
+    return _declare(view, Access(AccessLevel.PUBLIC))
 
 
 def signed_in(view: View) -> View:
     """Declare a view for everyone who has signed in."""
-    return _declare(view, Access(Kind.SIGNED_IN))
+    return _declare(view, Access(AccessLevel.SIGNED_IN))
 
 
 def requires_role(*roles: str) -> Callable[[View], View]:
     """Declare a view for those who act in one of these roles (codes of workflows.organization)."""
     if not roles:
         raise ValueError("Expected at least one role, but none was given.")
-    return lambda view: _declare(view, Access(Kind.ROLE, frozenset(roles)))
+    return lambda view: _declare(view, Access(AccessLevel.ROLE, frozenset(roles)))
 
 
 def concerns_role(*roles: str) -> Callable[[View], View]:
     """Declare a view for those who hold one of these roles, in whatever position they act at the moment."""
-    return lambda view: _declare(view, Access(Kind.ROLE, frozenset(roles), in_any_position=True))
+    return lambda view: _declare(view, Access(AccessLevel.ROLE, frozenset(roles), in_any_position=True))
 
 
 def oversees(view: View) -> View:
@@ -113,16 +113,18 @@ def while_enrolling(view: View) -> View:
     return view
 
 
-def is_background(app: Flask, sent: Request) -> bool:
+def is_background(app: Flask, http_request: Request) -> bool:
     """Return whether a request was sent without a user action, according to its header or its view."""
-    return POLL_HEADER in sent.headers or getattr(app.view_functions.get(sent.endpoint or ""), BACKGROUND, False)
+    return POLL_HEADER in http_request.headers or getattr(
+        app.view_functions.get(http_request.endpoint or ""), BACKGROUND, False
+    )
 
 
 def access_of(app: Flask, endpoint: str) -> Access:
     """Return an endpoint's access declaration. A view without one is closed to everybody."""
     if endpoint == "static":
-        return Access(Kind.PUBLIC)
-    declared: Access = getattr(app.view_functions[endpoint], DECLARATION, Access(Kind.CLOSED))
+        return Access(AccessLevel.PUBLIC)
+    declared: Access = getattr(app.view_functions[endpoint], DECLARATION, Access(AccessLevel.CLOSED))
     return declared
 
 
@@ -165,23 +167,23 @@ def _guard() -> Response | None:
     if endpoint is None:
         return None  # the router responds with 404 to an unknown URL
     access = access_of(app, endpoint)
-    if access.kind is Kind.PUBLIC:
+    if access.kind is AccessLevel.PUBLIC:
         return None
     user = present_user()
-    required_step = next((step for step in _OWED if getattr(user, step[0], False)), None)
+    required_step = next((step for step in _REQUIRED_STEPS if getattr(user, step[0], False)), None)
     if required_step is not None:
         _flag, view_marker, step_endpoint = required_step
         if not getattr(app.view_functions[endpoint], view_marker, False):
-            return _lead_to(step_endpoint)
+            return _redirect_to_required_step(step_endpoint)
     if access.allows(user):
         return None
     if user.is_authenticated:
         abort(403)
     if request.headers.get("HX-Request"):
         abort(401)  # an htmx request, so the page and its input stay in place
-    if request.method not in _READS and "_user_id" in session:
+    if request.method not in _READ_METHODS and "_user_id" in session:
         abort(401)  # the session has ended, and the error page keeps the input
-    return_url = _return_url() if request.method in _READS else None
+    return_url = _return_url() if request.method in _READ_METHODS else None
     return redirect(url_for("accounts.sign_in", next=return_url), code=303)
 
 
@@ -190,8 +192,8 @@ def _return_url() -> str:
     return next(url for url in (request.full_path.rstrip("?"), request.path, "/") if len(url) <= MAX_RETURN_URL)
 
 
-def _lead_to(endpoint: str) -> Response:
+def _redirect_to_required_step(endpoint: str) -> Response:
     """Redirect to a step that the user must complete first. Writes and htmx requests get 403 instead."""
-    if request.method not in _READS or request.headers.get("HX-Request"):
+    if request.method not in _READ_METHODS or request.headers.get("HX-Request"):
         abort(403)
     return redirect(url_for(endpoint, next=_return_url()), code=303)

@@ -14,7 +14,7 @@ from web.core.users.current_user import Capacity, SignedIn
 from workflows.notifications.new_tasks.unsignable import is_barred
 from workflows.organization.geography import province_of
 from workflows.organization.roles import IN_PROVINCES, find_role
-from workflows.organization.safeguards.barred_signers import signs
+from workflows.organization.safeguards.barred_signers import includes_signer
 from workflows.plans.access.visibility import Sight, withheld_keys
 
 GUESTS = frozenset(IN_PROVINCES)
@@ -23,15 +23,15 @@ GUESTS = frozenset(IN_PROVINCES)
 
 def sight() -> Sight:
     """Return the signed-in user's visibility, which determines the plans that they can see."""
-    return sight_of(current_user)
+    return visibility_of_user(current_user)
 
 
-def sight_of(user: SignedIn) -> Sight:
+def visibility_of_user(user: SignedIn) -> Sight:
     """Return a user's visibility in their current capacity. Without a capacity, nothing is visible."""
-    return sight_from(user.capacity)
+    return visibility_of_capacity(user.capacity)
 
 
-def sight_from(capacity: Capacity | None) -> Sight:
+def visibility_of_capacity(capacity: Capacity | None) -> Sight:
     """Return the visibility that a capacity grants."""
     role = find_role(capacity.role) if capacity is not None else None
     if capacity is None or role is None:
@@ -43,14 +43,14 @@ def sight_from(capacity: Capacity | None) -> Sight:
 
 def withheld_from(user: SignedIn) -> Withheld | None:
     """Return the business keys whose tasks are hidden from a user, even if the user once worked on them."""
-    return withheld_keys(sight_of(user))
+    return withheld_keys(visibility_of_user(user))
 
 
 def task_filter(user: SignedIn) -> InboxFilter:
     """Return the inbox filter for a user's current capacity. Without a capacity, the lists are empty."""
     if user.capacity is None:
         return InboxFilter(person="", groups=user.actor.groups, withheld=withheld_from(user))
-    return _filter_in(user.person_id, user.capacity)
+    return _capacity_filter(user.person_id, user.capacity)
 
 
 def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
@@ -59,10 +59,10 @@ def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
     Tasks that are assigned to the person by name appear in every capacity, so they are not counted. Neither are tasks
     that the person may not sign.
     """
-    inbox_filter = _filter_in(person_id, capacity)
+    inbox_filter = _capacity_filter(person_id, capacity)
     counts = read.inbox.counts({TaskList.MINE: PART_LIMIT, TaskList.TAKEABLE: PART_LIMIT}, inbox_filter)
     by_name = read.inbox.count(TaskList.MINE, replace(inbox_filter, groups=frozenset())) if counts[TaskList.MINE] else 0
-    signing_lists = [task_list for task_list, count in counts.items() if count and signs(capacity.groups)]
+    signing_lists = [task_list for task_list, count in counts.items() if count and includes_signer(capacity.groups)]
     tasks = (
         task for task_list in signing_lists for task in read.inbox.page(task_list, inbox_filter, limit=PART_LIMIT).items
     )
@@ -70,8 +70,10 @@ def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
     return max(counts[TaskList.TAKEABLE] + max(counts[TaskList.MINE] - by_name, 0) - barred, 0)
 
 
-def _filter_in(person_id: str, capacity: Capacity) -> InboxFilter:
-    return InboxFilter(person=person_id, groups=capacity.groups, withheld=withheld_keys(sight_from(capacity)))
+def _capacity_filter(person_id: str, capacity: Capacity) -> InboxFilter:
+    return InboxFilter(
+        person=person_id, groups=capacity.groups, withheld=withheld_keys(visibility_of_capacity(capacity))
+    )
 
 
 def visible_task(read: Reading, user: SignedIn, task_id: str) -> Task:

@@ -13,10 +13,10 @@ from sqlalchemy import inspect
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import reading_at_hand, transact
+from web.core.composition import current_or_new_reading, transact
 from web.core.record_forms.field_set import FormField, Rows
 from web.core.record_forms.fields import Checklist
-from web.core.record_forms.form import Act, Form, Result, Saved
+from web.core.record_forms.form import Form, FormAction, Result, Saved
 from web.core.record_forms.versions import (
     VERSION_PREFIX,
     Conflict,
@@ -60,10 +60,10 @@ class EditForm(Form, Generic[Record]):
     def __init__(self, record: Record, initial: Mapping[str, object] | None = None, *, instance: object = "") -> None:
         super().__init__(instance=instance)
         self.record = record
-        self._stored = self._read(record)
+        self._stored = self._read_stored_values(record)
         self._state = digest(self.state_of(record))
         self._typed: dict[str, Any] | None = None
-        self._kept: list[str] = []
+        self._fields_changed_by_others: list[str] = []
         self.initial = {**self._stored, **(initial or {})}
 
     # Methods that a subclass may override
@@ -88,10 +88,10 @@ class EditForm(Form, Generic[Record]):
 
     # Methods that views call
 
-    def submit_unchanged(self, act: Act[Result]) -> Saved[Result] | None:
+    def submit_unchanged(self, act: FormAction[Result]) -> Saved[Result] | None:
         """Run an action that ignores the entries, such as removing the record, unless the record has changed."""
         self.is_submitted = True
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             self.bound = self._decorate(self._task_form(read).open(self._variables(), self.submission()))
 
         def run_if_unchanged(uow: UnitOfWork) -> Result:
@@ -113,8 +113,8 @@ class EditForm(Form, Generic[Record]):
         except EditConflict as conflict:
             self._show_conflicts(conflict.merge)
             return None
-        if saved and self._kept:
-            labels = ", ".join(dict.fromkeys(str(self.fields[key].label) for key in self._kept))
+        if saved and self._fields_changed_by_others:
+            labels = ", ".join(dict.fromkeys(str(self.fields[key].label) for key in self._fields_changed_by_others))
             flash(_("Somebody else changed this in the meantime, and that was kept: %(fields)s", fields=labels), "due")
         return saved
 
@@ -132,13 +132,13 @@ class EditForm(Form, Generic[Record]):
         record = self.lock(uow)
         merge = self._start_merge(record)
         values = dict(self._typed)
-        for key, stored in self._read(record).items():
+        for key, stored in self._read_stored_values(record).items():
             if key in values and key in self._sent_versions:
                 values[key] = self._merge_field(merge, key, values[key], stored)
         if merge.conflicts:
             raise EditConflict(merge)
         self.values = values
-        self._kept = merge.kept
+        self._fields_changed_by_others = merge.preserved_keys
 
     @cached_property
     def _sent_versions(self) -> dict[str, str]:
@@ -155,14 +155,14 @@ class EditForm(Form, Generic[Record]):
                     self._sent_versions.setdefault(field.key, self._version(field.key, []))
         super()._bind()
 
-    def _read(self, record: Record) -> dict[str, Any]:
+    def _read_stored_values(self, record: Record) -> dict[str, Any]:
         values = dict(self.values_of(record))
         for key, field in self.fields.items():
             if not field.control_type or not field.stored:
                 continue
             value = values[key] if key in values else getattr(record, key)
             if isinstance(field, Rows):
-                value = [_cells(row, field.fields) for row in cast("list[object]", value)]
+                value = [_stored_cells(row, field.fields) for row in cast("list[object]", value)]
             values[key] = value
         return values
 
@@ -174,7 +174,7 @@ class EditForm(Form, Generic[Record]):
     def _version(self, key: str, stored: Any) -> str:
         field = self.fields[key]
         if isinstance(field, Rows) and field.id_key:
-            return rows_version([_cells(row, field.fields) for row in stored], field.id_key)
+            return rows_version([_stored_cells(row, field.fields) for row in stored], field.id_key)
         return digest(self._comparable(key, stored))
 
     def _start_merge(self, record: Record) -> Merge:
@@ -195,7 +195,7 @@ class EditForm(Form, Generic[Record]):
 
     def _require_unchanged(self, record: Record) -> None:
         merge = self._start_merge(record)
-        for key, stored in self._read(record).items():
+        for key, stored in self._read_stored_values(record).items():
             if key not in self.fields or key not in self._sent_versions:
                 continue
             version = self._version(key, stored)
@@ -236,7 +236,7 @@ class EditForm(Form, Generic[Record]):
         if self.is_submitted:
             # A redisplayed form keeps the versions that it first showed. An older client's form gets no versions.
             versions = versions | self._sent_versions if self._sent_versions else {}
-        _attach(bound, versions)
+        _attach_versions(bound, versions)
         return bound
 
     def _show_conflicts(self, merge: Merge) -> None:
@@ -319,14 +319,14 @@ def _missing_lines(stored: object, typed: str) -> str:
     return " · ".join(missing) if len(missing) < len(stored_lines) else ""
 
 
-def _cells(row: object, fields: Mapping[str, FormField[Any]]) -> dict[str, Any]:
+def _stored_cells(row: object, fields: Mapping[str, FormField[Any]]) -> dict[str, Any]:
     keys = [key for key, field in fields.items() if field.stored]
     if isinstance(row, Mapping):
         return {key: row[key] for key in keys}
     return {key: getattr(row, key) for key in keys}
 
 
-def _attach(bound: BoundForm, versions: Mapping[str, str]) -> None:
+def _attach_versions(bound: BoundForm, versions: Mapping[str, str]) -> None:
     """Give each control its version, so that no template can show a stored value without it."""
     controls = [
         control for control in bound.walk() if control.field.key and not control.row and not control.field.scope

@@ -16,7 +16,7 @@ from workflows.core.form_values import rows
 
 Value = TypeVar("Value")
 Row = TypeVar("Row", bound="FieldSet")
-Words: TypeAlias = str | LazyString
+DisplayText: TypeAlias = str | LazyString
 Submission: TypeAlias = dict[str, list[str]]
 _INSTANCE_MEMBERS: Final = frozenset({"fields", "values", "initial", "instance", "problems", "refusal", "record"})
 
@@ -25,14 +25,14 @@ _INSTANCE_MEMBERS: Final = frozenset({"fields", "values", "initial", "instance",
 class Group:
     """A heading above neighbouring fields. `hide` is a FEEL condition on the other fields."""
 
-    label: Words = ""
+    label: DisplayText = ""
     hide: str = ""
 
 
 class FieldOptions(TypedDict, total=False):
     """The options that every field accepts."""
 
-    hint: Words
+    hint: DisplayText
     name: str  # the name of the input, if it is not the name of the attribute
     default: object
     stored: bool  # False for an input that is no part of the edited record, such as a reason
@@ -41,7 +41,7 @@ class FieldOptions(TypedDict, total=False):
     hide: str  # a FEEL condition on the other fields
     group: Group
     one_of: bool  # One of several fields is needed, so the label does not call this one optional.
-    unit: Words
+    unit: DisplayText
     checks: Sequence[Check]
     attributes: Mapping[str, str]  # further HTML attributes of a text input, such as `autofocus` or `list`
 
@@ -52,7 +52,7 @@ class FormField(Generic[Value]):
     control_type: ClassVar[FieldType | None] = FieldType.TEXTFIELD  # None if the renderer does not draw the field
     is_text: ClassVar[bool] = False
 
-    def __init__(self, label: Words, *, required: bool = True, **options: Unpack[FieldOptions]) -> None:
+    def __init__(self, label: DisplayText, *, required: bool = True, **options: Unpack[FieldOptions]) -> None:
         self.key = ""
         self.label = label
         self.required = required
@@ -186,7 +186,7 @@ class Rows(FormField[list[Row]]):
     control_type = FieldType.LIST
 
     def __init__(
-        self, label: Words, row_type: type[Row], *, required: bool = True, **options: Unpack[FieldOptions]
+        self, label: DisplayText, row_type: type[Row], *, required: bool = True, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, required=required, **options)
         self.row_type = row_type

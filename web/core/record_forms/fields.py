@@ -13,8 +13,8 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from web.core.forms.confirm_questions import amount_question
-from web.core.forms.page_forms import A_LIFETIME, PEOPLE, Within
-from web.core.record_forms.field_set import FieldOptions, FormField, Submission, Value, Words
+from web.core.forms.page_forms import A_LIFETIME, PEOPLE, DateRange
+from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Submission, Value
 from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.values import Wrong
@@ -36,7 +36,7 @@ class Text(FormField[str]):
 
     def __init__(
         self,
-        label: Words,
+        label: DisplayText,
         *,
         limit: int,
         required: bool = True,
@@ -64,7 +64,7 @@ class LongText(Text):
     control_type = FieldType.TEXTAREA
 
     def __init__(
-        self, label: Words, *, limit: int, required: bool = True, height: int = 4, **options: Unpack[FieldOptions]
+        self, label: DisplayText, *, limit: int, required: bool = True, height: int = 4, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, limit=limit, required=required, **options)
         self.height = height
@@ -80,7 +80,7 @@ class Lines(FormField[tuple[str, ...]]):
     control_type = FieldType.TEXTAREA
 
     def __init__(
-        self, label: Words, *, limit: int, required: bool = True, height: int = 4, **options: Unpack[FieldOptions]
+        self, label: DisplayText, *, limit: int, required: bool = True, height: int = 4, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, required=required, **options)
         self.limit = limit
@@ -108,7 +108,7 @@ class Checkbox(FormField[bool]):
 
     control_type = FieldType.CHECKBOX
 
-    def __init__(self, label: Words, *, required: bool = False, **options: Unpack[FieldOptions]) -> None:
+    def __init__(self, label: DisplayText, *, required: bool = False, **options: Unpack[FieldOptions]) -> None:
         super().__init__(label, required=required, **options)
 
     @override
@@ -131,8 +131,8 @@ class Choice(FormField[Code]):
 
     def __init__(
         self,
-        label: Words,
-        choices: Mapping[Code, Words] | None = None,
+        label: DisplayText,
+        choices: Mapping[Code, DisplayText] | None = None,
         *,
         required: bool = True,
         radio: bool = False,
@@ -165,8 +165,8 @@ class Checklist(FormField[list[Code]]):
 
     def __init__(
         self,
-        label: Words,
-        choices: Mapping[Code, Words] | None = None,
+        label: DisplayText,
+        choices: Mapping[Code, DisplayText] | None = None,
         *,
         required: bool = True,
         **options: Unpack[FieldOptions],
@@ -197,7 +197,7 @@ class Search(FormField[str]):
     control_type = FieldType.SEARCH
 
     def __init__(
-        self, label: Words, among: str = PEOPLE, *, required: bool = True, **options: Unpack[FieldOptions]
+        self, label: DisplayText, among: str = PEOPLE, *, required: bool = True, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, required=required, **options)
         self.among = among
@@ -218,19 +218,24 @@ class Day(FormField[Value]):
 
     @overload
     def __init__(
-        self: Day[dt.date], label: Words, *, within: Within = ..., **options: Unpack[FieldOptions]
+        self: Day[dt.date], label: DisplayText, *, within: DateRange = ..., **options: Unpack[FieldOptions]
     ) -> None: ...
     @overload
     def __init__(
         self: Day[dt.date | None],
-        label: Words,
+        label: DisplayText,
         *,
         required: bool,
-        within: Within = ...,
+        within: DateRange = ...,
         **options: Unpack[FieldOptions],
     ) -> None: ...
     def __init__(
-        self, label: Words, *, required: bool = True, within: Within = A_LIFETIME, **options: Unpack[FieldOptions]
+        self,
+        label: DisplayText,
+        *,
+        required: bool = True,
+        within: DateRange = A_LIFETIME,
+        **options: Unpack[FieldOptions],
     ) -> None:
         super().__init__(label, required=required, **options)
         self.within = within
@@ -306,19 +311,19 @@ class WholeNumber(FormField[Value]):
 
     @overload
     def __init__(
-        self: WholeNumber[int], label: Words, *, within: range | None = ..., **options: Unpack[FieldOptions]
+        self: WholeNumber[int], label: DisplayText, *, within: range | None = ..., **options: Unpack[FieldOptions]
     ) -> None: ...
     @overload
     def __init__(
         self: WholeNumber[int | None],
-        label: Words,
+        label: DisplayText,
         *,
         required: bool,
         within: range | None = ...,
         **options: Unpack[FieldOptions],
     ) -> None: ...
     def __init__(
-        self, label: Words, *, required: bool = True, within: range | None = None, **options: Unpack[FieldOptions]
+        self, label: DisplayText, *, required: bool = True, within: range | None = None, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, required=required, **options)
         self.within = within or range(_LARGEST_INTEGER + 1)
@@ -340,7 +345,7 @@ class Number(FormField[Decimal | None]):
 
     def __init__(
         self,
-        label: Words,
+        label: DisplayText,
         *,
         required: bool = True,
         minimum: Decimal | None = None,
@@ -366,13 +371,20 @@ class Money(FormField[Value]):
     """
 
     @overload
-    def __init__(self: Money[int], label: Words, *, signed: bool = ..., **options: Unpack[FieldOptions]) -> None: ...
+    def __init__(
+        self: Money[int], label: DisplayText, *, signed: bool = ..., **options: Unpack[FieldOptions]
+    ) -> None: ...
     @overload
     def __init__(
-        self: Money[int | None], label: Words, *, required: bool, signed: bool = ..., **options: Unpack[FieldOptions]
+        self: Money[int | None],
+        label: DisplayText,
+        *,
+        required: bool,
+        signed: bool = ...,
+        **options: Unpack[FieldOptions],
     ) -> None: ...
     def __init__(
-        self, label: Words, *, required: bool = True, signed: bool = False, **options: Unpack[FieldOptions]
+        self, label: DisplayText, *, required: bool = True, signed: bool = False, **options: Unpack[FieldOptions]
     ) -> None:
         super().__init__(label, required=required, **options)
         self.signed = signed
@@ -402,5 +414,5 @@ class Money(FormField[Value]):
         return [amount_question(row_name or str(self.label), value, reference)]
 
 
-def _options(choices: Mapping[Any, Words]) -> tuple[Option, ...]:
+def _options(choices: Mapping[Any, DisplayText]) -> tuple[Option, ...]:
     return tuple(Option(str(label), value) for value, label in choices.items())

@@ -12,12 +12,12 @@ from typing import Any, ClassVar, Final, Generic, TypeVar
 from flask import render_template, request
 
 from engine import UnitOfWork
-from web.core.composition import Reading, reading_at_hand, transact
+from web.core.composition import Reading, current_or_new_reading, transact
 from web.core.error_pages.error_handlers import status_of
-from web.core.error_pages.field_errors import fields_of, refusal_of
+from web.core.error_pages.field_errors import error_field_keys, refusal_of
 from web.core.forms.change_commands import submit_change
 from web.core.forms.confirm_questions import require_answers
-from web.core.forms.page_forms import mark, page_form
+from web.core.forms.page_forms import add_control_error, page_form
 from web.core.forms.people_picker import People, Positions
 from web.core.record_forms.field_set import FieldSet, Submission
 from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion
@@ -29,7 +29,7 @@ from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import ChangeCommand
 
 Result = TypeVar("Result")
-Act = Callable[[UnitOfWork], Result]
+FormAction = Callable[[UnitOfWork], Result]
 _SHOWN_IN_THE_FORM: Final = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
 
 
@@ -61,7 +61,9 @@ class Form(FieldSet):
 
     # Methods that views call
 
-    def submit(self, act: Act[Result], *, run: Callable[[Act[Result]], Result] = transact) -> Saved[Result] | None:
+    def submit(
+        self, act: FormAction[Result], *, run: Callable[[FormAction[Result]], Result] = transact
+    ) -> Saved[Result] | None:
         """Validate a POST request and run `act` in one transaction. Call it outside `reading()`.
 
         Args:
@@ -111,7 +113,7 @@ class Form(FieldSet):
         if file is not None:
             file.error = message
         elif control := self._control_for(key, row):
-            mark(self.bound, control, message)
+            add_control_error(self.bound, control, message)
         else:
             self.problems.append(message)
 
@@ -134,7 +136,7 @@ class Form(FieldSet):
         row = error.facts.get("row")
         row = row if isinstance(row, int) else None
         file_keys = {file.key for file in self.files}
-        key = next((key for key in fields_of(error) if key in file_keys or self._control_for(key, row)), "")
+        key = next((key for key in error_field_keys(error) if key in file_keys or self._control_for(key, row)), "")
         self.add_error(key, refusal_of(error, status_of(error)).words, row=row)
 
     def submission(self) -> Submission:
@@ -170,7 +172,7 @@ class Form(FieldSet):
     @cached_property
     def bound(self) -> BoundForm:
         """The controls with their values and errors."""
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             return self._decorate(self._task_form(read).open(self._variables()))
 
     @cached_property
@@ -217,7 +219,7 @@ class Form(FieldSet):
 
     def _bind(self) -> None:
         """Validate the submission, receive its files, convert its values and ask any open questions."""
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             self.bound = self._decorate(self._task_form(read).submit(self._variables(), self.submission()))
         for file in self.files:
             file.receive()
@@ -227,12 +229,12 @@ class Form(FieldSet):
             key: field.to_value(self.bound.values.get(key)) for key, field in self.fields.items() if field.control_type
         }
         self.values |= {file.key: file.value for file in self.files}
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             self.check(read)
             questions = [] if self.errors else self.questions(read)
         require_answers(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
 
-    def _run(self, uow: UnitOfWork, act: Act[Result]) -> Result:
+    def _run(self, uow: UnitOfWork, act: FormAction[Result]) -> Result:
         self.prepare(uow)
         return act(uow)
 

@@ -14,7 +14,7 @@ from werkzeug.datastructures import FileStorage
 
 from web.core.composition import composition
 from web.core.http.uploads import receiving
-from web.core.record_forms.field_set import FormField, Words
+from web.core.record_forms.field_set import DisplayText, FormField
 from workflows.core.files.errors import FileGone
 from workflows.core.files.kinds import KIND_OF_TYPE, FileKind
 from workflows.core.files.names import clean_name
@@ -75,10 +75,10 @@ class Upload(FormField[Attachment | None]):
 
     def __init__(
         self,
-        label: Words,
+        label: DisplayText,
         *,
         required: bool = True,
-        hint: Words = "",
+        hint: DisplayText = "",
         photographs: bool = True,
         accept: str = "",
         receiver: Callable[..., FileField] = FileField,

@@ -48,7 +48,7 @@ class Merge:
 
     merges: bool = True  # If False, every change by a colleague is a conflict.
     conflicts: list[Conflict | RemovedRow] = field(default_factory=list)
-    kept: list[str] = field(default_factory=list)  # the keys of fields that keep a colleague's change
+    preserved_keys: list[str] = field(default_factory=list)  # the keys of fields that keep a colleague's change
     versions: dict[str, str] = field(default_factory=dict)
 
     def value(self, key: str, typed: Any, stored: Any, shown: str) -> Any:
@@ -58,7 +58,7 @@ class Merge:
         if shown == digest(stored):
             return typed
         if self.merges and shown == digest(typed):
-            self.kept.append(key)
+            self.preserved_keys.append(key)
             return stored
         self.conflicts.append(Conflict(key, stored, is_untouched=shown == digest(typed)))
         self.versions[key] = digest(stored)
@@ -75,13 +75,13 @@ class Merge:
             row_id = str(row[id_key])
             if row_id in shown and row_id in remaining:
                 stored_row = remaining.pop(row_id)
-                cells = self._cells(key, position, row, stored_row, seen[row_id])
+                cells = self._merge_cells(key, position, row, stored_row, seen[row_id])
                 merged.append({**cells, id_key: stored_row[id_key]})
             elif not shown.get(row_id):
                 twin = _added_twin(row, id_key, remaining, shown)
                 merged.append({**row, id_key: remaining.pop(twin)[id_key] if twin else None})
             elif self.merges and _is_as_shown(row, shown[row_id]):
-                self.kept.append(key)
+                self.preserved_keys.append(key)
             else:
                 self.conflicts.append(Conflict(key, None, position))
                 seen[row_id] = {}
@@ -92,7 +92,7 @@ class Merge:
                 if adds_rows and f"{_ADDED}{row_id}" not in shown:
                     self.conflicts.append(RemovedRow(key, row, stays=True))
                     seen[f"{_ADDED}{row_id}"] = {}
-                self.kept.append(key)
+                self.preserved_keys.append(key)
                 merged.append(row)
             elif row_id not in shown or not _is_as_shown(row, shown[row_id]):
                 self.conflicts.append(RemovedRow(key, row))
@@ -100,14 +100,14 @@ class Merge:
         self.versions[key] = json.dumps(seen)
         return merged
 
-    def _cells(self, key: str, position: int, typed: Cells, stored: Cells, seen: dict[str, str]) -> Cells:
+    def _merge_cells(self, key: str, position: int, typed: Cells, stored: Cells, seen: dict[str, str]) -> Cells:
         merge = Merge(self.merges)
         cells = dict(typed)
         for cell in seen.keys() & typed.keys() & stored.keys():
             cells[cell] = merge.value(cell, typed[cell], stored[cell], seen[cell])
         self.conflicts += [Conflict(key, conflict.stored, position, conflict.key) for conflict in merge.conflicts]
-        if merge.kept:
-            self.kept.append(key)
+        if merge.preserved_keys:
+            self.preserved_keys.append(key)
         seen |= merge.versions
         return cells
 

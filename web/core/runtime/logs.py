@@ -22,7 +22,7 @@ from web.core.config.settings import Settings
 from web.core.runtime.context_locals import present_globals, present_request
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._-]{8,64}")
-_MOST_INSTANCES = 20
+_MAX_INSTANCES = 20
 log = structlog.get_logger("web")
 
 
@@ -39,11 +39,15 @@ def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:
         renderer = structlog.dev.ConsoleRenderer(colors=target.isatty(), exception_formatter=plain)
     shared: list[structlog.types.Processor] = [
         structlog.contextvars.merge_contextvars,
-        _who,
+        _add_actor,
         structlog.processors.add_log_level,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
     ]
-    ending: list[structlog.types.Processor] = [_in_one_line, structlog.processors.ExceptionRenderer(_frames), renderer]
+    ending: list[structlog.types.Processor] = [
+        _escape_control_characters,
+        structlog.processors.ExceptionRenderer(_format_exception),
+        renderer,
+    ]
     structlog.configure(
         processors=[*shared, *ending],
         wrapper_class=structlog.make_filtering_bound_logger(logging.getLevelNamesMapping()[settings.log_level]),
@@ -62,10 +66,10 @@ def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:
     logging.getLogger("flask_wtf").setLevel(logging.WARNING)  # it duplicates `csrf_rejected`
 
 
-def _frames(exc_info: structlog.typing.ExcInfo) -> str:
+def _format_exception(exc_info: structlog.typing.ExcInfo) -> str:
     """Format an exception and its causes as types and stack frames, with the innermost frame last."""
     _kind, error, _trace = exc_info
-    return "\n".join(line for cause in reversed(list(_causes(error))) for line in _lines(cause))
+    return "\n".join(line for cause in reversed(list(_causes(error))) for line in _traceback_lines(cause))
 
 
 def _causes(error: BaseException | None) -> Iterator[BaseException]:
@@ -76,13 +80,13 @@ def _causes(error: BaseException | None) -> Iterator[BaseException]:
         error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
 
 
-def _lines(error: BaseException) -> Iterator[str]:
+def _traceback_lines(error: BaseException) -> Iterator[str]:
     yield f"{type(error).__module__}.{type(error).__qualname__}"
     for frame in traceback.extract_tb(error.__traceback__):
         yield f"  {frame.filename}:{frame.lineno} in {frame.name}"
 
 
-def _who(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
+def _add_actor(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
     """Add the ID of the requesting account. The user's name stays in the database."""
     if has_request_context():
         account = getattr(present_globals().get("_login_user"), "account_id", None)
@@ -91,7 +95,9 @@ def _who(_logger: object, _name: str, event: structlog.types.EventDict) -> struc
     return event
 
 
-def _in_one_line(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
+def _escape_control_characters(
+    _logger: object, _name: str, event: structlog.types.EventDict
+) -> structlog.types.EventDict:
     """Escape control characters, so that submitted data cannot forge a log line."""
     for key, value in event.items():
         if isinstance(value, str) and not value.isprintable():
@@ -106,13 +112,13 @@ def note_instances(ids: Iterable[int]) -> None:
         g.instances = list(dict.fromkeys([*g.get("instances", ()), *ids]))
 
 
-def follow_requests(app: Flask) -> None:
+def install_request_logging(app: Flask) -> None:
     """Give each request an id and write one line about it."""
-    app.before_request(_open)
-    app.after_request(_close)
+    app.before_request(_start_request)
+    app.after_request(_log_request)
 
 
-def _open() -> None:
+def _start_request() -> None:
     g = present_globals()
     incoming_id = present_request().headers.get("X-Request-ID", "")
     g.request_id = incoming_id if _REQUEST_ID.fullmatch(incoming_id) else secrets.token_hex(8)
@@ -121,7 +127,7 @@ def _open() -> None:
     structlog.contextvars.bind_contextvars(request_id=g.request_id)
 
 
-def _close(response: Response) -> Response:
+def _log_request(response: Response) -> Response:
     g = present_globals()
     request = present_request()
     response.headers.add("X-Request-ID", g.get("request_id", "-"))
@@ -133,6 +139,6 @@ def _close(response: Response) -> Response:
             endpoint=request.endpoint,
             status=response.status_code,
             ms=milliseconds,
-            **({"instances": g.instances[:_MOST_INSTANCES]} if g.get("instances") else {}),
+            **({"instances": g.instances[:_MAX_INSTANCES]} if g.get("instances") else {}),
         )
     return response

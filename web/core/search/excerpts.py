@@ -7,7 +7,7 @@ from typing import Final
 
 from markupsafe import Markup
 
-from workflows.core.search.terms import Terms
+from workflows.core.search.terms import SearchTerms
 
 _ATTACHED: Final = "[\u0e31\u0e33-\u0e3a\u0e47-\u0e4e]"  # characters that must stay with the preceding consonant
 _TRAILING: Final = re.compile(f"{_ATTACHED}*")
@@ -18,7 +18,7 @@ _LEAD: Final = 30
 class Highlighter:
     """Finds the words of one search in displayed texts."""
 
-    def __init__(self, terms: Terms) -> None:
+    def __init__(self, terms: SearchTerms) -> None:
         words = sorted(terms.text.split(), key=len, reverse=True)
         choices = "|".join(re.escape(word).translate(_EITHER_DIGIT) for word in words) or "(?!)"
         self._pattern = re.compile(f"((?:{choices}){_ATTACHED}*)", re.IGNORECASE)

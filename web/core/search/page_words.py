@@ -14,7 +14,7 @@ from flask_babel import LazyString, force_locale, gettext
 from web.core.help import guide
 from web.core.permissions.access_expectations import expected_routes
 from web.core.permissions.access_terms import Route
-from web.core.search.sources import LANGUAGES, Search
+from web.core.search.sources import LANGUAGES, SearchRequest
 from workflows.core.search.terms import Rank
 
 _TITLE: Final = re.compile(r"<h1\b.*?</h1>|{% block title %}.*?{% endblock", re.DOTALL)
@@ -24,21 +24,23 @@ _INCLUDE: Final = re.compile(r'{%-? include "([^"]+\.html)"')
 
 
 @dataclass(frozen=True, slots=True)
-class PageWords:
+class SearchablePageText:
     """The searchable texts of a page in both languages."""
 
     endpoint: str
     titles: tuple[str, ...]
     text: str
 
-    def rank(self, search: Search) -> Rank | None:
+    def rank(self, search: SearchRequest) -> Rank | None:
         """Return how well the page matches, or None if it does not."""
         if search.through_help:
             return Rank.TEXT if self.endpoint in search.shared_matches(_explained_endpoints) else None
         return min(search.terms.rank(*self.titles), Rank.PART_IN_TITLE) if search.terms.match(self.text) else None
 
 
-def page_words(endpoint: str, template: str, names: Iterable[LazyString | str], about: LazyString | str) -> PageWords:
+def read_searchable_text(
+    endpoint: str, template: str, names: Iterable[LazyString | str], about: LazyString | str
+) -> SearchablePageText:
     """Read the words of a page. Callers cache the result."""
     markup = _markup(template) if template else ""
     labels = (*names, page_routes()[endpoint].does)
@@ -49,7 +51,7 @@ def page_words(endpoint: str, template: str, names: Iterable[LazyString | str], 
             titles += (*map(str, labels), *_headings(_TITLE, markup))
             texts += (str(about), *_headings(_SECTION, markup))
         texts += (f"{page.title} {page.summary}" for page in guide.pages(code).values() if endpoint in page.endpoints)
-    return PageWords(endpoint, tuple(dict.fromkeys(titles)), " ".join(dict.fromkeys((*titles, *texts))))
+    return SearchablePageText(endpoint, tuple(dict.fromkeys(titles)), " ".join(dict.fromkeys((*titles, *texts))))
 
 
 @cache
@@ -58,13 +60,13 @@ def page_routes() -> dict[str, Route]:
     return {route.endpoint: route for route in reversed(list(expected_routes())) if route.method == "GET"}
 
 
-def matching_help(search: Search) -> set[str]:
+def matching_help(search: SearchRequest) -> set[str]:
     """Return the slugs of the help pages that match in either language."""
     versions = (page for code in LANGUAGES for page in guide.pages(code).values())
     return {page.slug for page in versions if search.terms.are_in(page.search_text)}
 
 
-def _explained_endpoints(search: Search) -> set[str]:
+def _explained_endpoints(search: SearchRequest) -> set[str]:
     pages = guide.pages("en")
     return {endpoint for slug in search.shared_matches(matching_help) for endpoint in pages[slug].endpoints}
 

@@ -10,47 +10,47 @@ from flask import url_for
 from markupsafe import Markup
 
 from web.core.help import guide
-from web.core.navigation import Place, places
+from web.core.navigation import NavigationPage, places
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import opens
-from web.core.search.page_words import PageWords, matching_help, page_words
-from web.core.search.sources import LANGUAGES, Result, Search, Source
+from web.core.search.page_words import SearchablePageText, matching_help, read_searchable_text
+from web.core.search.sources import LANGUAGES, Result, SearchRequest, SearchSource
 from web.core.text.template_texts import language
 from workflows.core.search.terms import Rank
 
-_plain: Final = lru_cache(maxsize=512)(Markup.striptags)
+_strip_tags: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 
-def is_listed(search: Search, endpoint: str) -> bool:
+def is_listed(search: SearchRequest, endpoint: str) -> bool:
     """Return whether the search already offers an endpoint as a page of the navigation."""
-    return any(place.endpoint == endpoint and _words(place).rank(search) is not None for place in places())
+    return any(place.endpoint == endpoint and _searchable_words(place).rank(search) is not None for place in places())
 
 
-def _find_places(search: Search) -> list[tuple[Rank, Place]]:
+def _find_places(search: SearchRequest) -> list[tuple[Rank, NavigationPage]]:
     """Return the matching pages of the navigation that the user may open."""
     ranked_places = []
     for place in places():
         if place.national_only and own_unit():
             continue
-        rank = _words(place).rank(search)
+        rank = _searchable_words(place).rank(search)
         if rank is not None and opens(place.endpoint):
             ranked_places.append((rank, place))
     return ranked_places
 
 
 @lru_cache(maxsize=512)
-def _words(place: Place) -> PageWords:
-    return page_words(place.endpoint, place.template, [place.label], place.about)
+def _searchable_words(place: NavigationPage) -> SearchablePageText:
+    return read_searchable_text(place.endpoint, place.template, [place.label], place.about)
 
 
-def _describe_pages(_search: Search, matching_places: Sequence[Place]) -> Iterator[Result]:
+def _describe_pages(_search: SearchRequest, matching_places: Sequence[NavigationPage]) -> Iterator[Result]:
     for place in matching_places:
         yield Result(
             title=str(place.label), url=url_for(place.endpoint), icon=place.section.icon, context=[place.about]
         )
 
 
-def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
+def _find_help(search: SearchRequest) -> Iterator[tuple[Rank, guide.Page]]:
     guides = [guide.pages(code) for code in LANGUAGES]
     slugs = search.shared_matches(matching_help)
     for slug, page in guide.pages(language()).items():
@@ -58,10 +58,13 @@ def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
             yield search.terms.rank(*(pages[slug].title for pages in guides if slug in pages)), page
 
 
-def _describe_help(_search: Search, help_pages: Sequence[guide.Page]) -> Iterator[Result]:
+def _describe_help(_search: SearchRequest, help_pages: Sequence[guide.Page]) -> Iterator[Result]:
     for page in help_pages:
         url = url_for("help.show", slug=page.slug)
-        yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_plain(page.body)}")
+        yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_strip_tags(page.body)}")
 
 
-SOURCES: Final = (Source("pages", _find_places, _describe_pages), Source("help", _find_help, _describe_help))
+SOURCES: Final = (
+    SearchSource("pages", _find_places, _describe_pages),
+    SearchSource("help", _find_help, _describe_help),
+)

@@ -11,7 +11,7 @@ from flask import Flask, current_app
 
 from web.core.composition import Reading
 from web.core.search.rewriting import alternatives, significant_terms
-from web.core.search.sources import GROUPS, Result, Search, Source
+from web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
 from web.core.text.template_texts import language
 from workflows.core.search.terms import MAX_LENGTH, Rank, Translate
 
@@ -24,12 +24,12 @@ class Match(NamedTuple):
 
     rank: Rank
     position: int  # Index within its source, used to interleave a group's sources.
-    source: Source[Any]
+    source: SearchSource[Any]
     record: object
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class SearchResultGroup:
     """The matches under one heading."""
 
     key: str
@@ -37,7 +37,7 @@ class Group:
     has_more: bool
 
 
-def install_search(app: Flask, sources: Iterable[Source[Any]]) -> None:
+def install_search(app: Flask, sources: Iterable[SearchSource[Any]]) -> None:
     """Give an application the sources that its areas declare."""
     app.extensions[_SOURCES] = tuple(sources)
 
@@ -47,24 +47,26 @@ def install_search_translation(app: Flask, translate: Translate) -> None:
     app.extensions[_TRANSLATE] = translate
 
 
-def find_groups(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
+def find_groups(read: Reading, query: str, *, only: str, limit: int) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If no page matches by its own words, offer the pages that the matching help explains."""
-    search, groups = _best_reading(read, typed, only=only, limit=limit)
+    search, groups = _search_with_fallbacks(read, query, only=only, limit=limit)
     keys = [group.key for group in groups]
     if search.terms.is_searchable and only in ("", "pages") and "pages" not in keys:
         position = keys.index("help") if "help" in keys else len(keys)
-        groups[position:position] = _groups(replace(search, through_help=True), ["pages"], limit)
+        groups[position:position] = _collect_groups(replace(search, through_help=True), ["pages"], limit)
         groups.sort(key=lambda group: group.matches[0].rank)
     return search, groups
 
 
-def _best_reading(read: Reading, query: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
+def _search_with_fallbacks(
+    read: Reading, query: str, *, only: str, limit: int
+) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If that finds nothing, or only help pages, try rewritten queries."""
     query = query[:MAX_LENGTH]
     keys = [only] if only else list(GROUPS)
-    search = Search(read, significant_terms(query), limit + 1, current_app.extensions.get(_TRANSLATE))
-    groups = _groups(search, keys, limit) if search.terms.is_searchable else []
-    if _is_answer(groups):
+    search = SearchRequest(read, significant_terms(query), limit + 1, current_app.extensions.get(_TRANSLATE))
+    groups = _collect_groups(search, keys, limit) if search.terms.is_searchable else []
+    if _has_useful_match(groups):
         return search, groups
     tried = {search.terms.words}
     for terms in alternatives(query):
@@ -72,18 +74,18 @@ def _best_reading(read: Reading, query: str, *, only: str, limit: int) -> tuple[
             continue
         tried.add(terms.words)
         retry = replace(search, terms=terms)
-        retry_groups = _groups(retry, keys, limit)
-        if _is_answer(retry_groups) or (retry_groups and not groups):
+        retry_groups = _collect_groups(retry, keys, limit)
+        if _has_useful_match(retry_groups) or (retry_groups and not groups):
             return retry, retry_groups
     return search, groups
 
 
-def _is_answer(groups: Sequence[Group]) -> bool:
+def _has_useful_match(groups: Sequence[SearchResultGroup]) -> bool:
     """Return whether there is a match outside the help, or in the title of a help page."""
     return any(group.key != "help" or group.matches[0].rank <= Rank.TITLE for group in groups)
 
 
-def describe(search: Search, matches: Sequence[Match]) -> list[Result]:
+def describe(search: SearchRequest, matches: Sequence[Match]) -> list[Result]:
     """Return the results for some matches, with one call to each source."""
     results = {
         source: iter(source.describe(search, [match.record for match in matches if match.source is source]))
@@ -95,7 +97,7 @@ def describe(search: Search, matches: Sequence[Match]) -> list[Result]:
     return ordered
 
 
-def _groups(search: Search, keys: Iterable[str], limit: int) -> list[Group]:
+def _collect_groups(search: SearchRequest, keys: Iterable[str], limit: int) -> list[SearchResultGroup]:
     matches_by_group: dict[str, list[Match]] = {key: [] for key in keys}
     for source in current_app.extensions[_SOURCES]:
         if source.group in matches_by_group:
@@ -104,7 +106,7 @@ def _groups(search: Search, keys: Iterable[str], limit: int) -> list[Group]:
                 Match(rank, position, source, record) for position, (rank, record) in records
             )
     groups = (
-        Group(key, sorted(matches, key=itemgetter(0, 1))[:limit], len(matches) > limit)
+        SearchResultGroup(key, sorted(matches, key=itemgetter(0, 1))[:limit], len(matches) > limit)
         for key, matches in matches_by_group.items()
         if matches
     )

@@ -7,37 +7,37 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.search.terms import Terms, in_other_layout
-from workflows.organization.structure.abbreviations import in_full
-from workflows.plans.content.diff.word_diff import words_of
+from workflows.core.search.terms import SearchTerms, in_other_layout
+from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.plans.content.diff.word_diff import split_into_tokens
 
 _THAI_RUN: Final = re.compile("[ก-๎]{6,}")
 _PLURAL: Final = re.compile(r"(?<=[a-z]{3})(?:ies|(?<!s)s)$")
-_SMALL_WORDS: Final = frozenset({"an", "and", "for", "of", "or", "the", "และ", "ของ", "หรือ"})
+_STOP_WORDS: Final = frozenset({"an", "and", "for", "of", "or", "the", "และ", "ของ", "หรือ"})
 _FILLER: Final = re.compile(
     "a|my|our|to|in|on|at|by|with|from|about|all|is|are|i|do|can|how|what|where|list|page|การ|ที่|ใน|กับ|หน้า|รายการ"
 )
 _ACRONYMS: Final = {"gpp": "ผลิตภัณฑ์ จังหวัด"}
 
 
-def significant_terms(typed: str) -> Terms:
+def significant_terms(query: str) -> SearchTerms:
     """Return the words of a query without stop words such as "and", unless it has no others."""
-    terms = Terms.parse(typed)
-    shorter = replace(terms, words=tuple(word for word in terms.words if word not in _SMALL_WORDS))
+    terms = SearchTerms.parse(query)
+    shorter = replace(terms, words=tuple(word for word in terms.words if word not in _STOP_WORDS))
     return shorter if shorter.is_searchable else terms
 
 
-def alternatives(typed: str) -> Iterator[Terms]:
+def alternatives(query: str) -> Iterator[SearchTerms]:
     """Yield the search with abbreviations expanded, reduced to its basic words, and in the other keyboard layout."""
-    expanded = significant_terms(in_full(typed))
+    expanded = significant_terms(expand_abbreviations(query))
     yield expanded
     words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not _FILLER.fullmatch(word))
     yield significant_terms(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
-    if any(map(str.isalpha, typed)):
-        yield Terms.parse(in_other_layout(typed))
+    if any(map(str.isalpha, query)):
+        yield SearchTerms.parse(in_other_layout(query))
 
 
 def _with_spaces(thai_match: re.Match[str]) -> str:
     """Split Thai into words. A leftover letter suggests a name or a typing error, which stays whole."""
-    words = words_of(thai_match[0])
+    words = split_into_tokens(thai_match[0])
     return " ".join(words) if min(map(len, words)) > 1 else thai_match[0]

@@ -9,8 +9,8 @@ from typing import Any, Final, Generic, TypeVar
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
-from workflows.core.search.queries import Hit
-from workflows.core.search.terms import Rank, Terms, Translate
+from workflows.core.search.queries import SearchHit
+from workflows.core.search.terms import Rank, SearchTerms, Translate
 
 T = TypeVar("T")
 
@@ -34,25 +34,25 @@ GROUPS: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Search:
+class SearchRequest:
     """One search of the signed-in user. A source need not find more than `limit` records."""
 
     read: Reading
-    terms: Terms
+    terms: SearchTerms
     limit: int
     translate: Translate | None = None
     through_help: bool = False  # whether pages match by the full text of their help instead of their own words
     _shared: dict[object, Any] = field(default_factory=dict)
 
-    def shared(self, load: Callable[[Search], T]) -> T:
+    def shared(self, load: Callable[[SearchRequest], T]) -> T:
         """Return data that several sources need regardless of the query, loading it once per request."""
-        return self._once(load, load)
+        return self._load_once(load, load)
 
-    def shared_matches(self, find: Callable[[Search], T]) -> T:
+    def shared_matches(self, find: Callable[[SearchRequest], T]) -> T:
         """Return matches that several sources need, and find them once for these words."""
-        return self._once((find, self.terms), find)
+        return self._load_once((find, self.terms), find)
 
-    def _once(self, key: object, load: Callable[[Search], T]) -> T:
+    def _load_once(self, key: object, load: Callable[[SearchRequest], T]) -> T:
         if key not in self._shared:
             self._shared[key] = load(self)
         value: T = self._shared[key]
@@ -74,7 +74,7 @@ class Result:
 
 
 @dataclass(frozen=True)
-class Source(Generic[T]):
+class SearchSource(Generic[T]):
     """One kind of record.
 
     Attributes:
@@ -84,10 +84,10 @@ class Source(Generic[T]):
     """
 
     group: str
-    find: Callable[[Search], Iterable[tuple[Rank, T]]]
-    describe: Callable[[Search, Sequence[T]], Iterable[Result]]
+    find: Callable[[SearchRequest], Iterable[tuple[Rank, T]]]
+    describe: Callable[[SearchRequest, Sequence[T]], Iterable[Result]]
 
 
-def ranked(hits: Iterable[Hit]) -> list[tuple[Rank, Hit]]:
-    """Return index hits in the form of `Source.find`."""
+def ranked(hits: Iterable[SearchHit]) -> list[tuple[Rank, SearchHit]]:
+    """Return index hits in the form of `SearchSource.find`."""
     return [(hit.rank, hit) for hit in hits]

@@ -14,11 +14,11 @@ from flask import url_for
 from flask_babel import LazyString
 
 from web.core.composition import present_user
-from web.core.permissions.access_terms import NO_POSITION, Answer
+from web.core.permissions.access_terms import NO_POSITION, ExpectedResponse
 from web.core.permissions.route_guards import opens
-from web.core.search.page_words import PageWords, page_routes, page_words
+from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text
 from web.core.search.pages import is_listed
-from web.core.search.sources import Result, Search, Source
+from web.core.search.sources import Result, SearchRequest, SearchSource
 from web.core.text.areas import area_name
 from workflows.core.search.terms import Rank
 from workflows.organization.geography import clusters, provinces
@@ -44,20 +44,20 @@ class Subpage:
     template: str = ""  # The template whose headings are searched.
 
 
-class Target(NamedTuple):
+class SubpageTarget(NamedTuple):
     """The record for which a subpage opens, such as the user's newest plan."""
 
     arguments: Mapping[str, Any]
     name: str = ""
 
 
-Locate = Callable[[Search], Target | None]
-Found = tuple[Subpage, Target]
+Locate = Callable[[SearchRequest], SubpageTarget | None]
+SubpageMatch = tuple[Subpage, SubpageTarget]
 
 
-def subpages(*pages: Subpage, of: Locate | None = None) -> Source[Found]:
+def subpages(*pages: Subpage, of: Locate | None = None) -> SearchSource[SubpageMatch]:
     """Return the source for some pages. `of` finds their record, and runs only if one of them matches."""
-    return Source("pages", partial(_find, pages, of), _describe)
+    return SearchSource("pages", partial(_find, pages, of), _describe)
 
 
 def position_unit() -> str:
@@ -65,20 +65,22 @@ def position_unit() -> str:
     return split_group(present_user().actor.capacity.partition("#")[0])[1]
 
 
-def own_area(_search: Search) -> Target | None:
+def own_area(_search: SearchRequest) -> SubpageTarget | None:
     """Return the user's own province or cluster."""
     unit = position_unit()
-    return Target({"unit": unit}, area_name(unit)) if unit in provinces() or unit in clusters() else None
+    return SubpageTarget({"unit": unit}, area_name(unit)) if unit in provinces() or unit in clusters() else None
 
 
-def _find(pages: Sequence[Subpage], locate: Locate | None, search: Search) -> Iterator[tuple[Rank, Found]]:
+def _find(
+    pages: Sequence[Subpage], locate: Locate | None, search: SearchRequest
+) -> Iterator[tuple[Rank, SubpageMatch]]:
     for page in pages:
-        rank = _words(page).rank(search)
+        rank = _searchable_words(page).rank(search)
         if rank is None or not _is_offered(page, has_record=locate is not None):
             continue
         if is_listed(search, page.endpoint):
             continue
-        if target := search.shared(locate) if locate else Target({}):
+        if target := search.shared(locate) if locate else SubpageTarget({}):
             yield rank, (page, target)
 
 
@@ -87,7 +89,7 @@ def _is_offered(page: Subpage, *, has_record: bool) -> bool:
     role = capacity.role if capacity else NO_POSITION
     if has_record:
         role = _PROVINCIAL_ROLES.get(role, role)
-    return page_routes()[page.endpoint].lines[0].answer(role) is Answer.YES and opens(page.endpoint)
+    return page_routes()[page.endpoint].lines[0].answer(role) is ExpectedResponse.YES and opens(page.endpoint)
 
 
 def _title(page: Subpage) -> str:
@@ -95,11 +97,11 @@ def _title(page: Subpage) -> str:
 
 
 @lru_cache(maxsize=512)
-def _words(page: Subpage) -> PageWords:
-    return page_words(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
+def _searchable_words(page: Subpage) -> SearchablePageText:
+    return read_searchable_text(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
 
 
-def _describe(_search: Search, matches: Sequence[Found]) -> Iterator[Result]:
+def _describe(_search: SearchRequest, matches: Sequence[SubpageMatch]) -> Iterator[Result]:
     for page, target in matches:
         url = url_for(page.endpoint, **target.arguments, **page.arguments)
         yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name])

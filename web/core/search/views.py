@@ -14,13 +14,13 @@ from web.core.search.results import describe, find_groups
 from web.core.search.rewriting import significant_terms
 from web.core.search.sources import GROUPS
 from workflows.core.search.queries import MAX_RESULTS, has_backlog
-from workflows.core.search.terms import MAX_LENGTH, corrected
+from workflows.core.search.terms import MAX_LENGTH, correct_typing
 
 blueprint = Blueprint("search", __name__)
 
-_SHOWN: Final = 3  # results of each group in the overview
-_SHOWN_IN_ALL: Final = 10  # Divided among the groups when there are only a few.
-_COUNTED: Final = 20
+_RESULTS_PER_GROUP: Final = 3  # results of each group in the overview
+_OVERVIEW_RESULTS: Final = 10  # Divided among the groups when there are only a few.
+_MAX_COUNTED_RESULTS: Final = 20
 _PAGE_SIZE: Final = 25
 _USUAL_BACKLOG: Final = 100
 _PARTS: Final = {"dialog": "search/_dialog.html", "results": "search/_results.html"}
@@ -35,18 +35,18 @@ def index() -> str:
     original_terms = significant_terms(query)
     with reading() as read:
         search, groups = find_groups(
-            read, query, only=selected_group, limit=MAX_RESULTS if selected_group else _COUNTED
+            read, query, only=selected_group, limit=MAX_RESULTS if selected_group else _MAX_COUNTED_RESULTS
         )
         total = sum(len(group.matches) for group in groups)
         page = offset_page("page", total, size=_PAGE_SIZE) if selected_group else None
-        results_per_group = max(_SHOWN, _SHOWN_IN_ALL // (len(groups) or 1))
+        results_per_group = max(_RESULTS_PER_GROUP, _OVERVIEW_RESULTS // (len(groups) or 1))
         sections = [
             (group, describe(search, page.slice(group.matches) if page else group.matches[:results_per_group]))
             for group in groups
         ]
         return render_template(
             _PARTS.get(request.args.get("part", ""), "search/index.html"),
-            query=corrected(query[:MAX_LENGTH]),
+            query=correct_typing(query[:MAX_LENGTH]),
             terms=search.terms,
             is_cut=original_terms.is_cut,
             is_rewritten=search.terms.words != original_terms.words,

@@ -8,50 +8,50 @@ from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import Doubt, Evaluate, Say, doubt_about, questions_about
-from web.core.task_forms.date_limits import TODAY, Days, KnownDay, about_day_off, beyond_limits, day_in
-from web.core.task_forms.field_tree import Node
+from web.core.task_forms.checks import AnswerIssue, Evaluate, RenderText, find_first_issue, questions_about
+from web.core.task_forms.date_limits import TODAY, Days, KnownDay, beyond_limits, day_in, holiday_warning
+from web.core.task_forms.field_tree import FieldNode
 from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import long_date
 
 
 @dataclass(frozen=True, slots=True)
-class Doubter:
+class AnswerChecker:
     """Finds the answers of one form that must be rejected or confirmed by the user."""
 
     schema: FormSchema
     evaluate: Evaluate
-    say: Say
+    render_message: RenderText
     today: dt.date
     days: Days
 
-    def about(self, node: Node, value: object, scope: Mapping[str, object]) -> Doubt | None:
+    def check_answer(self, node: FieldNode, value: object, scope: Mapping[str, object]) -> AnswerIssue | None:
         """Return the first issue that rejects an answer, or else all its warnings combined into one."""
         form_field = node.field
         issues = []
         day = day_in(value) if form_field.limits or form_field.tells_day_off else None
         if day is not None:
             limits = {
-                replace(limit, say=self.say(limit.say, scope)): self._day(limit.day, scope)
+                replace(limit, say=self.render_message(limit.say, scope)): self._reference_day(limit.day, scope)
                 for limit in form_field.limits
             }
             issues += list(beyond_limits(limits, node.id, day, label=form_field.label))[:1]
-        if condition_issue := doubt_about(
-            form_field.checks, node.id, value, scope, evaluate=self.evaluate, say=self.say
+        if condition_issue := find_first_issue(
+            form_field.checks, node.id, value, scope, evaluate=self.evaluate, render_text=self.render_message
         ):
             issues.append(condition_issue)
         issues += questions_about(form_field.key, node.id, scope)
         if refusal := next((issue for issue in issues if issue.refuses), None):
             return refusal
         if day is not None and form_field.tells_day_off and (holiday_name := self.days.off(day)):
-            issues.append(about_day_off(node.id, day, holiday_name))
+            issues.append(holiday_warning(node.id, day, holiday_name))
         if not issues:
             return None
-        return Doubt(
+        return AnswerIssue(
             " ".join(issue.message for issue in issues), refuses=False, mark="".join(issue.mark for issue in issues)
         )
 
-    def _day(self, name: str, scope: Mapping[str, object]) -> KnownDay | None:
+    def _reference_day(self, name: str, scope: Mapping[str, object]) -> KnownDay | None:
         """Return the day from which a limit is counted. If it is unknown (None), the limit does not apply."""
         if name == TODAY:
             return KnownDay(self.today, _("today"))

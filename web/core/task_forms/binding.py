@@ -8,25 +8,25 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from web.core.task_forms.answer_checks import Doubter
+from web.core.task_forms.answer_checks import AnswerChecker
 from web.core.task_forms.bound_form import BoundForm, Control, FormError
 from web.core.task_forms.bulk_entry.fill_rows import answer_several
 from web.core.task_forms.bulk_entry.mark_all import mark_all
 from web.core.task_forms.bulk_entry.outcome_for_all import set_for_all
-from web.core.task_forms.bulk_entry.pasting import Filled, fill_in
-from web.core.task_forms.checks import Doubt, confirmed, to_confirm
+from web.core.task_forms.bulk_entry.pasting import Filled, apply_pastes
+from web.core.task_forms.checks import AnswerIssue, marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.date_limits import Days
-from web.core.task_forms.decisions import asked_by, is_said_beside, needed_for, needs_reason
-from web.core.task_forms.duplicate_rows import said_twice
-from web.core.task_forms.field_tree import MAX_ROWS, Evaluate, Node, Tree
+from web.core.task_forms.decisions import has_pinned_remarks, is_required_by_decision, needed_for, needs_reason
+from web.core.task_forms.duplicate_rows import find_duplicate_texts
+from web.core.task_forms.field_tree import MAX_ROWS, Evaluate, FieldNode, Tree
 from web.core.task_forms.filled_texts import filled_text
 from web.core.task_forms.messages import missing_message, too_many_rows
-from web.core.task_forms.personal_data_check import naming_people
+from web.core.task_forms.personal_data_check import find_personal_data
 from web.core.task_forms.record_search import Lookup, Records, look_up
 from web.core.task_forms.schema import Field, FieldType, FormSchema, Option
 from web.core.task_forms.schema_reader import read_option
 from web.core.task_forms.translation import translated_option
-from web.core.task_forms.values import Raw, Wrong, read_value
+from web.core.task_forms.values import RawInputs, Wrong, read_value
 from web.core.task_forms.widgets import WidgetFinder, Widgets, WidgetState
 from workflows.organization.translations.sources import option_texts
 
@@ -37,15 +37,15 @@ BLANK = "__row__"  # Placeholder for the row ID in the template row that the bro
 
 
 @dataclass(slots=True)
-class _Reading:
+class _FormState:
     """The result of parsing the input once, with values by field key and errors and visibility by node ID."""
 
     tree: Tree
     variables: Mapping[str, object]
-    shown: Raw
+    shown: RawInputs
     values: dict[str, object] = dataclasses.field(default_factory=dict)
     by_node: dict[str, object] = dataclasses.field(default_factory=dict)
-    wrong: dict[str, str] = dataclasses.field(default_factory=dict)
+    errors: dict[str, str] = dataclasses.field(default_factory=dict)
     hidden: frozenset[str] = frozenset()
     lookups: dict[str, Lookup] = dataclasses.field(default_factory=dict)
     filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
@@ -72,8 +72,8 @@ class TaskForm:
         self._widgets = Widgets(schema, widgets)
         self.schema = self._widgets.adapt(schema)
         self._evaluate = evaluate
-        self._text = partial(filled_text, evaluate)
-        self._doubter = Doubter(schema, evaluate, self._text, today, days or Days())
+        self._render_text = partial(filled_text, evaluate)
+        self._answer_checker = AnswerChecker(schema, evaluate, self._render_text, today, days or Days())
         self._references = references or (lambda _kind: ())
         self._records = records or {}
 
@@ -103,7 +103,7 @@ class TaskForm:
     def open(
         self,
         variables: Mapping[str, object],
-        typed: Raw | None = None,
+        typed: RawInputs | None = None,
         *,
         chosen: Mapping[str, str] | None = None,
         proposed: Mapping[str, str] | None = None,
@@ -126,24 +126,24 @@ class TaskForm:
             current_inputs = self._read(variables, typed).shown
             typed = {**current_inputs, **{form_field.name: [chosen[form_field.reference]] for form_field in fields}}
         form_state = self._read(variables, typed)
-        return BoundForm(self.schema, self._controls(form_state, {}))
+        return BoundForm(self.schema, self._build_controls(form_state, {}))
 
-    def answered(self, variables: Mapping[str, object], typed: Raw | None = None) -> BoundForm:
+    def answered(self, variables: Mapping[str, object], typed: RawInputs | None = None) -> BoundForm:
         """Return the form of a finished task.
 
         `variables` holds its answers, and `typed` any input that came too late.
         """
-        return BoundForm(self.schema, self._controls(self._read(variables, typed, answered=True), {}))
+        return BoundForm(self.schema, self._build_controls(self._read(variables, typed, answered=True), {}))
 
-    def values_so_far(self, variables: Mapping[str, object], typed: Raw | None) -> dict[str, object]:
+    def values_so_far(self, variables: Mapping[str, object], typed: RawInputs | None) -> dict[str, object]:
         """Return the values that can be parsed from an unsubmitted form, without validating it."""
         return self._visible_values(self._read(variables, typed))
 
-    def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
+    def submit(self, variables: Mapping[str, object], typed: RawInputs) -> BoundForm:
         """Validate the input and return a form with either errors or the values of all visible fields."""
         declared_inputs = self.keep_declared(typed)
         form_state = self._read(variables, declared_inputs)
-        inputs, bulk_results = fill_in(
+        inputs, bulk_results = apply_pastes(
             form_state.tree, declared_inputs, lambda form_field: self._options(form_field, form_state)
         )
         inputs, outcome_results = set_for_all(
@@ -164,7 +164,9 @@ class TaskForm:
             if widget_state.value is not None and node_id not in form_state.hidden:
                 form_state.values[widget_state.widget.key] = widget_state.value
         outcome = self._outcome(form_state)
-        errors = {node_id: message for node_id, message in form_state.wrong.items() if node_id not in form_state.hidden}
+        errors = {
+            node_id: message for node_id, message in form_state.errors.items() if node_id not in form_state.hidden
+        }
         for node in form_state.tree.walk():
             if node.id in form_state.hidden or node.id in errors or node.row or not node.field.has_value:
                 continue
@@ -174,8 +176,8 @@ class TaskForm:
         if searched:
             search_errors = {node_id: message for node_id, message in errors.items() if node_id in searched}
             return self._with_errors(form_state, search_errors, searched=True)
-        issues = {node_id: issue for node_id, issue in self._doubts(form_state) if node_id not in errors}
-        confirmation_marks = to_confirm(issues.values(), confirmed(typed))
+        issues = {node_id: issue for node_id, issue in self._find_issues(form_state) if node_id not in errors}
+        confirmation_marks = marks_to_confirm(issues.values(), read_confirmed_marks(typed))
         issue_messages = {
             node_id: issue.message for node_id, issue in issues.items() if issue.refuses or confirmation_marks
         }
@@ -184,13 +186,13 @@ class TaskForm:
         bound = self._with_errors(form_state, errors | issue_messages)
         bound.outcome = outcome
         bound.to_confirm = confirmation_marks
-        bound.confirmed = " ".join(sorted(confirmed(typed) & {issue.mark for issue in issues.values()}))
+        bound.confirmed = " ".join(sorted(read_confirmed_marks(typed) & {issue.mark for issue in issues.values()}))
         if not bound.errors:
             bound.values = self._visible_values(form_state)
         return bound
 
-    def _with_errors(self, form_state: _Reading, errors: Mapping[str, str], *, searched: bool = False) -> BoundForm:
-        bound = BoundForm(self.schema, self._controls(form_state, errors), typed=form_state.shown)
+    def _with_errors(self, form_state: _FormState, errors: Mapping[str, str], *, searched: bool = False) -> BoundForm:
+        bound = BoundForm(self.schema, self._build_controls(form_state, errors), typed=form_state.shown)
         if not errors:
             return bound
         summary: list[FormError] = []
@@ -212,32 +214,32 @@ class TaskForm:
         bound.errors = tuple(summary)
         return bound
 
-    def _doubts(self, form_state: _Reading) -> Iterator[tuple[str, Doubt]]:
+    def _find_issues(self, form_state: _FormState) -> Iterator[tuple[str, AnswerIssue]]:
         """Yield the node ID and issue of each answer that is rejected or needs confirmation."""
         yield from (
             (node_id, widget_state.doubt)
             for node_id, widget_state in form_state.widgets.items()
             if widget_state.doubt and node_id not in form_state.hidden
         )
-        yield from naming_people(form_state.tree, form_state.by_node, form_state.variables)
-        yield from said_twice(form_state.tree, form_state.by_node, form_state.variables)
+        yield from find_personal_data(form_state.tree, form_state.by_node, form_state.variables)
+        yield from find_duplicate_texts(form_state.tree, form_state.by_node, form_state.variables)
         for node, scope in form_state.tree.in_scope(form_state.by_node, {**form_state.variables, **form_state.values}):
             value = form_state.by_node.get(node.id)
             if node.row or value is None or node.id in form_state.hidden:
                 continue
-            if (issue := self._doubter.about(node, value, scope)) is not None:
+            if (issue := self._answer_checker.check_answer(node, value, scope)) is not None:
                 yield node.id, issue
 
-    def _read(self, variables: Mapping[str, object], typed: Raw | None, *, answered: bool = False) -> _Reading:
+    def _read(self, variables: Mapping[str, object], typed: RawInputs | None, *, answered: bool = False) -> _FormState:
         tree = Tree(self.schema, evaluate=self._evaluate, variables=variables, typed=typed, answered=answered)
-        form_state = _Reading(tree, variables, tree.known() if typed is None else typed)
+        form_state = _FormState(tree, variables, tree.initial_inputs() if typed is None else typed)
         form_state.widgets = self._widgets.states(typed, variables if answered else None)
         for node in tree.nodes:
             self._read_node(node, form_state, form_state.values)
-        form_state.hidden = self._hidden(form_state)
+        form_state.hidden = self._find_hidden_nodes(form_state)
         return form_state
 
-    def _read_node(self, node: Node, form_state: _Reading, values: dict[str, object]) -> None:
+    def _read_node(self, node: FieldNode, form_state: _FormState, values: dict[str, object]) -> None:
         """Parse a node and its children into `values`, and record any errors in the form state."""
         form_field = node.field
         if node.row:
@@ -257,19 +259,19 @@ class TaskForm:
             ]
             values[form_field.key] = form_state.by_node[node.id] = rows
             if not form_field.fixed_rows and len(node.children) > MAX_ROWS:
-                form_state.wrong[node.id] = too_many_rows(
+                form_state.errors[node.id] = too_many_rows(
                     form_field, len(form_state.shown.get(f"{form_field.name}:row", ()))
                 )
             return
         if form_field.has_value:
             try:
-                values[form_field.key] = form_state.by_node[node.id] = self._value(node, form_state)
+                values[form_field.key] = form_state.by_node[node.id] = self._parse_value(node, form_state)
             except Wrong as error:
-                form_state.wrong[node.id] = str(error)
+                form_state.errors[node.id] = str(error)
         for child in node.children:
             self._read_node(child, form_state, values)
 
-    def _value(self, node: Node, form_state: _Reading) -> object:
+    def _parse_value(self, node: FieldNode, form_state: _FormState) -> object:
         form_field = node.field
         if form_field.type is FieldType.SEARCH and form_field.search in self._records:
             lookup = form_state.lookups[node.id] = look_up(
@@ -278,20 +280,20 @@ class TaskForm:
             return lookup.value
         return read_value(form_field, form_state.shown, self._options(form_field, form_state))
 
-    def _is_empty_row(self, row: Node, form_state: _Reading) -> bool:
+    def _is_empty_row(self, row: FieldNode, form_state: _FormState) -> bool:
         """Return whether the row is a new, optional row in which nothing was entered."""
         if row.base or row.field.fixed_rows:
             return False
         names = {name for child in row.children for name in child.field.names()}
         return not any("".join(form_state.shown.get(name, ())).strip() for name in names)
 
-    def _in_empty_row(self, node: Node, form_state: _Reading) -> bool:
+    def _in_empty_row(self, node: FieldNode, form_state: _FormState) -> bool:
         if not node.field.scope:
             return False
         row = form_state.tree.row_of(node)
         return row is not None and self._is_empty_row(row, form_state)
 
-    def _visible_values(self, form_state: _Reading) -> dict[str, object]:
+    def _visible_values(self, form_state: _FormState) -> dict[str, object]:
         hidden_keys: set[str] = set()
         for node in form_state.tree.walk():
             if node.id in form_state.hidden and node.field.has_value and not node.row:
@@ -301,18 +303,20 @@ class TaskForm:
                     hidden_keys.add(node.field.key)
         return {key: value for key, value in form_state.values.items() if key not in hidden_keys}
 
-    def _drop_from_row(self, node: Node, form_state: _Reading) -> None:
+    def _drop_from_row(self, node: FieldNode, form_state: _FormState) -> None:
         parent = form_state.tree.row_of(node)
         row = form_state.by_node[parent.id] if parent else None
         if isinstance(row, dict):
             row.pop(node.field.key, None)
 
-    def _hidden(self, form_state: _Reading) -> frozenset[str]:
+    def _find_hidden_nodes(self, form_state: _FormState) -> frozenset[str]:
         """Return the IDs of the hidden nodes. A hidden field counts as null in the conditions of other fields."""
         scope: Mapping[str, object] = {**form_state.variables, **form_state.values}
         hidden: frozenset[str] = frozenset()
         for _round in range(8):
-            next_hidden = frozenset(self._hidden_of(form_state.tree.nodes, scope, form_state, within=False))
+            next_hidden = frozenset(
+                self._iter_hidden_ids(form_state.tree.nodes, scope, form_state, parent_hidden=False)
+            )
             if next_hidden == hidden:
                 break
             hidden = next_hidden
@@ -324,26 +328,26 @@ class TaskForm:
             scope = {**scope, **dict.fromkeys(hidden_keys)}
         return hidden
 
-    def _hidden_of(
-        self, nodes: tuple[Node, ...], scope: Mapping[str, object], form_state: _Reading, *, within: bool
+    def _iter_hidden_ids(
+        self, nodes: tuple[FieldNode, ...], scope: Mapping[str, object], form_state: _FormState, *, parent_hidden: bool
     ) -> Iterator[str]:
         for node in nodes:
             rule = "" if node.row else node.field.hide.removeprefix("=")
-            is_hidden = within or (bool(rule) and self._evaluate(rule, scope) is True)
+            is_hidden = parent_hidden or (bool(rule) and self._evaluate(rule, scope) is True)
             if is_hidden:
                 yield node.id
             row = form_state.by_node.get(node.id) if node.row else None
             child_scope = {**scope, **row} if isinstance(row, dict) else scope
-            yield from self._hidden_of(node.children, child_scope, form_state, within=is_hidden)
+            yield from self._iter_hidden_ids(node.children, child_scope, form_state, parent_hidden=is_hidden)
 
-    def _outcome(self, form_state: _Reading) -> Option | None:
+    def _outcome(self, form_state: _FormState) -> Option | None:
         form_field = self.schema.outcome
         if form_field is None:
             return None
         options = self._options(form_field, form_state)
         return next((option for option in options if option.value == form_state.values.get(form_field.key)), None)
 
-    def _is_missing(self, node: Node, form_state: _Reading, outcome: Option | None) -> bool:
+    def _is_missing(self, node: FieldNode, form_state: _FormState, outcome: Option | None) -> bool:
         """Return whether a field is empty although the form or the chosen outcome requires it."""
         form_field = node.field
         value = form_state.by_node.get(node.id)
@@ -352,8 +356,8 @@ class TaskForm:
         answers = form_state.by_node.get(row.id) if row else None
         is_required = form_field.required or form_field.outcome
         row_answers = answers if isinstance(answers, dict) else {}
-        if not is_said_beside(form_field, row_answers, form_state.variables):
-            is_required |= asked_by(form_field, row_answers, outcome.value if outcome else None)
+        if not has_pinned_remarks(form_field, row_answers, form_state.variables):
+            is_required |= is_required_by_decision(form_field, row_answers, outcome.value if outcome else None)
         is_required |= row is not None and isinstance(answers, dict) and needs_reason(form_field, row.field, answers)
         if (
             outcome_field
@@ -366,7 +370,7 @@ class TaskForm:
         is_empty = value is None or value == [] or (form_field.type is FieldType.CHECKBOX and value is False)
         return is_required and is_empty
 
-    def _options(self, form_field: Field, form_state: _Reading) -> tuple[Option, ...]:
+    def _options(self, form_field: Field, form_state: _FormState) -> tuple[Option, ...]:
         """Return the options of a field. They are cached, because they are the same in every row."""
         if form_field.index not in form_state.options:
             form_state.options[form_field.index] = self._find_options(form_field, form_state.variables)
@@ -388,12 +392,14 @@ class TaskForm:
             )
         return form_field.options
 
-    def _controls(self, form_state: _Reading, errors: Mapping[str, str]) -> tuple[Control, ...]:
+    def _build_controls(self, form_state: _FormState, errors: Mapping[str, str]) -> tuple[Control, ...]:
         has_read_only_fields = any(node.field.readonly or node.field.shown for node in form_state.tree.walk())
-        initial_inputs = form_state.tree.known() if has_read_only_fields else {}
-        return tuple(self._control(node, form_state, errors, initial_inputs) for node in form_state.tree.nodes)
+        initial_inputs = form_state.tree.initial_inputs() if has_read_only_fields else {}
+        return tuple(self._build_control(node, form_state, errors, initial_inputs) for node in form_state.tree.nodes)
 
-    def _control(self, node: Node, form_state: _Reading, errors: Mapping[str, str], initial_inputs: Raw) -> Control:
+    def _build_control(
+        self, node: FieldNode, form_state: _FormState, errors: Mapping[str, str], initial_inputs: RawInputs
+    ) -> Control:
         form_field = node.field
         row = form_state.tree.row_of(node)
         choices = (
@@ -403,7 +409,7 @@ class TaskForm:
             form_field,
             options=self._options(form_field, form_state),
             shown=initial_inputs if form_field.readonly or form_field.shown else form_state.shown,
-            text=self._text(form_field.hint, form_state.variables) if form_field.type is FieldType.TEXT else "",
+            text=self._render_text(form_field.hint, form_state.variables) if form_field.type is FieldType.TEXT else "",
             hidden=node.id in form_state.hidden,
             error="" if node.row else errors.get(node.id, ""),
             row=node.row,
@@ -413,8 +419,8 @@ class TaskForm:
             filled=form_state.filled.get(node.id),
             asked=node.id in form_state.asked,
             nearest=form_state.nearest.get(node.id),
-            lookup=form_state.lookups.get(node.id) or self._no_lookup(form_field),
-            children=tuple(self._control(child, form_state, errors, initial_inputs) for child in node.children),
+            lookup=form_state.lookups.get(node.id) or self._empty_lookup(form_field),
+            children=tuple(self._build_control(child, form_state, errors, initial_inputs) for child in node.children),
         )
         if form_field.shown and not form_field.scope:
             control.text = control.describe(form_state.tree.first_value(form_field, form_state.variables))
@@ -425,13 +431,15 @@ class TaskForm:
                     child.text = child.describe(value)
                     child.source_text = child.describe(value, source=True)
         elif form_field.type is FieldType.LIST and not form_field.fixed_rows:
-            blank = Node(
-                form_field, tuple(Node(child.in_row(form_field, BLANK)) for child in form_field.children), row=BLANK
+            blank = FieldNode(
+                form_field,
+                tuple(FieldNode(child.in_row(form_field, BLANK)) for child in form_field.children),
+                row=BLANK,
             )
-            control.blank = self._control(blank, form_state, {}, initial_inputs)
+            control.blank = self._build_control(blank, form_state, {}, initial_inputs)
         return control
 
-    def _no_lookup(self, form_field: Field) -> Lookup | None:
+    def _empty_lookup(self, form_field: Field) -> Lookup | None:
         """Return the state of a search field without input, as in the template row that the browser copies."""
         records = self._records.get(form_field.search) if form_field.type is FieldType.SEARCH else None
         return Lookup(records) if records else None

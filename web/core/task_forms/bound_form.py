@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from web.core.task_forms.bulk_entry.fill_rows import TICKED, common_fields
-from web.core.task_forms.bulk_entry.paste_report import Remark, read_carried
+from web.core.task_forms.bulk_entry.paste_report import Remark, parse_remarks
 from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.decisions import DECISION, LIST, OBSERVATIONS, decides_many, is_decision
-from web.core.task_forms.filled_texts import spoken
+from web.core.task_forms.decisions import DECISION, LIST, OBSERVATIONS, is_decision, is_outcomes_list
+from web.core.task_forms.filled_texts import format_for_display
 from web.core.task_forms.record_search import Lookup
 from web.core.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
 from web.core.task_forms.widgets import WidgetState
@@ -81,7 +81,7 @@ class Control:
             if option.value == value:
                 return option.source_label if source else option.label
         form_field = self.field.untranslated if source else self.field
-        text = translated(spoken(value)) if form_field.holds_name else spoken(value)
+        text = translated(format_for_display(value)) if form_field.holds_name else format_for_display(value)
         return f"{form_field.prefix} {text}".strip() if text else ""
 
     def has(self, option: Option) -> bool:
@@ -97,7 +97,7 @@ class Control:
     @property
     def for_all(self) -> ForAll | None:
         """The outcomes that can be applied to all rows, if this is a list with several decisions."""
-        if self.row or not decides_many(self.field) or len(self.children) <= 1:
+        if self.row or not is_outcomes_list(self.field) or len(self.children) <= 1:
             return None
         first = self.children[0]
         fields = {child.field.key: child for child in first.children}
@@ -120,7 +120,7 @@ class Control:
 
     def remarks(self, carried: str) -> list[Remark]:
         """Return the remarks on the last paste, except those whose inputs have since been filled in or removed."""
-        remarks = self.filled.remarks if self.filled else read_carried(carried)
+        remarks = self.filled.remarks if self.filled else parse_remarks(carried)
         inputs = (name for row in self.children for child in row.children for name in child.field.names())
         empty_inputs = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
         return [remark for remark in remarks if not remark.about or empty_inputs.intersection(remark.about)]

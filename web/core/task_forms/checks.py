@@ -13,12 +13,12 @@ from workflows.plans.rules.meeting_numbers import meeting_number
 
 SURE: Final = "sure"
 """The name of the input with which the user confirms the questioned answers."""
-SAID_BEFORE: Final = "sure_before"
+CONFIRMED_BEFORE: Final = "sure_before"
 """The name of the input that preserves a confirmation when the form is shown again for another reason."""
 QUESTIONS: Final = "questions_of_the_records"
 """The variable through which a package adds warnings from its records to any version of a form. See `question`."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
-Say = Callable[[str, Mapping[str, object]], str]
+RenderText = Callable[[str, Mapping[str, object]], str]
 """Fills in the expressions of a text."""
 
 
@@ -35,7 +35,7 @@ class Check:
 
 
 @dataclass(frozen=True, slots=True)
-class Doubt:
+class AnswerIssue:
     """A problem that rejects an answer (`refuses`) or requires the user to confirm it."""
 
     message: str
@@ -54,13 +54,19 @@ def read_checks(raw_checks: object) -> tuple[Check, ...]:
     )
 
 
-def doubt_about(
-    checks: Sequence[Check], place: str, value: object, scope: Mapping[str, object], *, evaluate: Evaluate, say: Say
-) -> Doubt | None:
+def find_first_issue(
+    checks: Sequence[Check],
+    node_id: str,
+    value: object,
+    scope: Mapping[str, object],
+    *,
+    evaluate: Evaluate,
+    render_text: RenderText,
+) -> AnswerIssue | None:
     """Return the issue for the first true condition. A condition that cannot be evaluated counts as false."""
     for check in checks:
         if evaluate(check.when, scope) is True:
-            return doubt(place, value, say(check.say, scope), refuses=check.refuses)
+            return create_issue(node_id, value, render_text(check.say, scope), refuses=check.refuses)
     return None
 
 
@@ -69,26 +75,28 @@ def question(key: str, message: str, **when: str) -> dict[str, object]:
     return {"key": key, "say": message, "when": when}
 
 
-def questions_about(key: str, place: str, scope: Mapping[str, object]) -> Iterator[Doubt]:
+def questions_about(key: str, node_id: str, scope: Mapping[str, object]) -> Iterator[AnswerIssue]:
     """Yield the warnings in the `QUESTIONS` variable that apply to a field."""
     for warning in rows(scope.get(QUESTIONS)):
         when = mapping(warning.get("when"))
         if warning.get("key") == key and all(meeting_number(text(scope, name)) == when[name] for name in when):
-            yield doubt(place, None, text(warning, "say"), refuses=False)
+            yield create_issue(node_id, None, text(warning, "say"), refuses=False)
 
 
-def doubt(place: str, value: object, message: str, *, refuses: bool) -> Doubt:
+def create_issue(node_id: str, value: object, message: str, *, refuses: bool) -> AnswerIssue:
     """Create an issue whose mark identifies the field, the answer and the message."""
-    fingerprint = f"{place}\n{value!r}\n{message}".encode()
-    return Doubt(message, refuses, hashlib.sha256(fingerprint).hexdigest()[:12])
+    fingerprint = f"{node_id}\n{value!r}\n{message}".encode()
+    return AnswerIssue(message, refuses, hashlib.sha256(fingerprint).hexdigest()[:12])
 
 
-def confirmed(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
+def read_confirmed_marks(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
     """Return the marks of the answers that the user has confirmed."""
-    return frozenset(mark for name in (SURE, SAID_BEFORE) for texts in typed.get(name, ()) for mark in texts.split())
+    return frozenset(
+        mark for name in (SURE, CONFIRMED_BEFORE) for texts in typed.get(name, ()) for mark in texts.split()
+    )
 
 
-def to_confirm(issues: Iterable[Doubt], confirmed_marks: Collection[str]) -> str:
+def marks_to_confirm(issues: Iterable[AnswerIssue], confirmed_marks: Collection[str]) -> str:
     """Return the value that confirms all questioned answers, or "" if all are already confirmed."""
     marks = [issue.mark for issue in issues if not issue.refuses]
     return " ".join(marks) if set(marks) - set(confirmed_marks) else ""

@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.checks import Doubt, doubt
+from web.core.task_forms.checks import AnswerIssue, create_issue
 from web.core.text.formatting import bangkok_date, long_date, weekday_date
 
 EARLIEST: Final = "earliest"
@@ -18,7 +18,7 @@ LATEST: Final = "latest"
 TODAY: Final = "today"
 YEAR: Final = 365
 _CENTURY: Final = 100
-FURTHEST: Final = _CENTURY * YEAR
+MAX_OFFSET_DAYS: Final = _CENTURY * YEAR
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,10 +37,10 @@ NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
 
 @dataclass(frozen=True, slots=True)
 class KnownDay:
-    """A reference day for limits. `what` describes it, and `refusal` replaces the standard error message."""
+    """A reference day for limits. `description` describes it, and `refusal` replaces the standard error message."""
 
     day: dt.date
-    what: str
+    description: str
     refusal: str = ""
 
 
@@ -64,7 +64,7 @@ def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
             definition = raw_limit if isinstance(raw_limit, Mapping) else {"day": raw_limit}
             day = definition.get("day")
             days = definition.get("days", 0)
-            if isinstance(day, str) and day and isinstance(days, int) and abs(days) <= FURTHEST:
+            if isinstance(day, str) and day and isinstance(days, int) and abs(days) <= MAX_OFFSET_DAYS:
                 limits.append(
                     Limit(side, day, days, asks=definition.get("ask") is True, say=str(definition.get("say") or ""))
                 )
@@ -83,7 +83,9 @@ def day_in(value: object) -> dt.date | None:
     return bangkok_date(value) if isinstance(value, dt.date) else None
 
 
-def beyond_limits(limits: Mapping[Limit, KnownDay | None], place: str, day: dt.date, *, label: str) -> Iterator[Doubt]:
+def beyond_limits(
+    limits: Mapping[Limit, KnownDay | None], node_id: str, day: dt.date, *, label: str
+) -> Iterator[AnswerIssue]:
     """Yield an issue for each limit that a day violates.
 
     The strictest rejection is first, so its suggested day is valid.
@@ -102,24 +104,32 @@ def beyond_limits(limits: Mapping[Limit, KnownDay | None], place: str, day: dt.d
         violations, key=lambda violation: (violation[0].asks, -abs(violation[2]), not violation[1].refusal)
     ):
         boundary = day - dt.timedelta(days=excess_days)
-        message = _question(limit, reference, day) if limit.asks else _refusal(limit, reference, boundary, label)
-        yield replace(doubt(place, day, message, refuses=not limit.asks), nearest=None if limit.asks else boundary)
+        message = (
+            _confirmation_message(limit, reference, day)
+            if limit.asks
+            else _rejection_message(limit, reference, boundary, label)
+        )
+        yield replace(
+            create_issue(node_id, day, message, refuses=not limit.asks), nearest=None if limit.asks else boundary
+        )
 
 
-def about_day_off(place: str, day: dt.date, name: str) -> Doubt:
+def holiday_warning(node_id: str, day: dt.date, name: str) -> AnswerIssue:
     """Return the request to confirm a day on which offices are closed."""
     message = _("%(date)s is a holiday (%(name)s). Is the date right?", date=long_date(day), name=name)
-    return doubt(place, day, message, refuses=False)
+    return create_issue(node_id, day, message, refuses=False)
 
 
-def _question(limit: Limit, reference: KnownDay, day: dt.date) -> str:
-    return limit.say or _("%(date)s is %(when)s. Is the date right?", date=long_date(day), when=_when(limit, reference))
+def _confirmation_message(limit: Limit, reference: KnownDay, day: dt.date) -> str:
+    return limit.say or _(
+        "%(date)s is %(when)s. Is the date right?", date=long_date(day), when=_describe_limit(limit, reference)
+    )
 
 
-def _refusal(limit: Limit, reference: KnownDay, boundary: dt.date, label: str) -> str:
+def _rejection_message(limit: Limit, reference: KnownDay, boundary: dt.date, label: str) -> str:
     if reference.refusal and not limit.days and not limit.say:
         return reference.refusal
-    rule = limit.say or _("“%(label)s” must not be %(when)s.", label=label, when=_when(limit, reference))
+    rule = limit.say or _("“%(label)s” must not be %(when)s.", label=label, when=_describe_limit(limit, reference))
     if limit.side == EARLIEST:
         nearest = _("The first possible day is %(day)s.", day=weekday_date(boundary))
     else:
@@ -127,20 +137,20 @@ def _refusal(limit: Limit, reference: KnownDay, boundary: dt.date, label: str) -
     return f"{rule} {nearest}"
 
 
-def _when(limit: Limit, reference: KnownDay) -> str:
+def _describe_limit(limit: Limit, reference: KnownDay) -> str:
     """Return a phrase for the days beyond a limit, such as "before today"."""
     # Thai also needs a space before a quote.
-    return " ".join(_beyond(limit, reference.what.replace("“", " “")).split())
+    return " ".join(_limit_phrase(limit, reference.description.replace("“", " “")).split())
 
 
-def _beyond(limit: Limit, reference_label: str) -> str:
+def _limit_phrase(limit: Limit, reference_label: str) -> str:
     is_earliest = limit.side == EARLIEST
     if not limit.days:
         return str(
             _("before %(what)s", what=reference_label) if is_earliest else _("after %(what)s", what=reference_label)
         )
     years, rest = divmod(abs(limit.days), YEAR)
-    span = ngettext("%(num)d day", "%(num)d days", abs(limit.days)) if rest else _years(years)
+    span = ngettext("%(num)d day", "%(num)d days", abs(limit.days)) if rest else _format_years(years)
     if is_earliest:
         if limit.days < 0:
             return str(_("more than %(span)s before %(what)s", span=span, what=reference_label))
@@ -150,5 +160,5 @@ def _beyond(limit: Limit, reference_label: str) -> str:
     return str(_("more than %(span)s after %(what)s", span=span, what=reference_label))
 
 
-def _years(count: int) -> str:
+def _format_years(count: int) -> str:
     return str(ngettext("%(num)d year", "%(num)d years", count))

@@ -20,20 +20,20 @@ def is_decision(form_field: Field) -> bool:
     return form_field.key == DECISION and form_field.scope.startswith(f"{LIST}:")
 
 
-def decides_many(form_field: Field) -> bool:
+def is_outcomes_list(form_field: Field) -> bool:
     """Return whether a field is the list that has an outcome in each row."""
     is_list = form_field.type is FieldType.LIST and form_field.key == LIST and form_field.fixed_rows
     return is_list and any(child.key == DECISION and child.has_value for child in form_field.children)
 
 
-def asked_by(form_field: Field, row: Mapping[str, object], outcome: object) -> bool:
+def is_required_by_decision(form_field: Field, row: Mapping[str, object], outcome: object) -> bool:
     """Return whether the decision of the field's row, or else the form's outcome, requires this field."""
     if form_field.scope:
         return form_field.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == form_field.key
     return ASKS_FOR.get(str(outcome)) == form_field.key
 
 
-def is_said_beside(form_field: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:
+def has_pinned_remarks(form_field: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:
     """Return whether a field asks for remarks on a plan that already has pinned remarks."""
     pinned = variables.get(PINNED)
     return (
@@ -61,6 +61,6 @@ def needed_for(
         if choice.reason_key or choice.outcome or is_decision(choice)
         for option in options_of(choice)
         if (option.reason_required and choice.reason_key == form_field.key)
-        or (choice.outcome and asked_by(form_field, {}, option.value))
-        or (is_decision(choice) and asked_by(form_field, {DECISION: option.value}, None))
+        or (choice.outcome and is_required_by_decision(form_field, {}, option.value))
+        or (is_decision(choice) and is_required_by_decision(form_field, {DECISION: option.value}, None))
     )

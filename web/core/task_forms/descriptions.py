@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from web.core.task_forms.bound_form import BoundForm, Control
-from web.core.task_forms.bulk_entry.paste_report import short
+from web.core.task_forms.bulk_entry.paste_report import shorten_quote
 from web.core.task_forms.numbers import with_commas
 from web.core.task_forms.schema import FieldType
 from web.core.text.formatting import long_date
 from workflows.core.fiscal_years import from_either_era, to_common_year
 
 _SHORTEST_YEAR = 10
-_SILENT = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})
+_TYPES_WITHOUT_ANSWER = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,33 +30,33 @@ class DifferentLine:
 
 def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
     """Return the label and text of each non-empty field, for storage or comparison."""
-    return [(label, answer) for _control, label, answer in _lines(bound, recorded=recorded)]
+    return [(label, answer) for _control, label, answer in _describe_controls(bound, recorded=recorded)]
 
 
-def _lines(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]]:
+def _describe_controls(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]]:
     lines = []
     rows = {
         id(child): control for control in bound.walk() if control.row and control.row_name for child in control.children
     }
-    read_only = {id(child) for control in bound.walk() if _only_shows(control) for child in control.walk()}
+    read_only = {id(child) for control in bound.walk() if _is_display_only(control) for child in control.walk()}
     for control in bound.walk():
         if state := control.widget:
             lines += [(control, label, answer) for label, answer in state.widget.lines(state)]
-        if control.field.type in _SILENT or id(control) in read_only:
+        if control.field.type in _TYPES_WITHOUT_ANSWER or id(control) in read_only:
             continue
         row = rows.get(id(control))
         if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
             continue  # The row's name is already in the labels of its other fields.
-        if answer := said_in(control, recorded=recorded):
+        if answer := describe_answer(control, recorded=recorded):
             label = control.field.label or control.field.key
             lines.append((control, f"{row.row_name}: {label}" if row is not None else label, answer))
     return lines
 
 
-def told_by_row(bound: BoundForm) -> list[tuple[str, str]]:
+def describe_with_row_numbers(bound: BoundForm) -> list[tuple[str, str]]:
     """Return the same pairs as `told`, naming the row of each table cell for readers who cannot see the form."""
     row_labels = {
-        id(cell): " · ".join(filter(None, [_("Row %(number)s", number=number), about_row(row)]))
+        id(cell): " · ".join(filter(None, [_("Row %(number)s", number=number), describe_row(row)]))
         for control in bound.walk()
         if control.field.table and not control.row
         for number, row in enumerate(control.children, 1)
@@ -64,28 +64,28 @@ def told_by_row(bound: BoundForm) -> list[tuple[str, str]]:
     }
     return [
         (f"{row_labels[id(control)]}: {control.field.label}" if id(control) in row_labels else label, answer)
-        for control, label, answer in _lines(bound, recorded=False)
+        for control, label, answer in _describe_controls(bound, recorded=False)
     ]
 
 
-def about_row(row: Control) -> str:
+def describe_row(row: Control) -> str:
     """Return the name of a row with the beginning of the texts that it shows."""
-    return " · ".join(filter(None, [row.row_name, *(short(control.text) for control in row.row_texts)]))
+    return " · ".join(filter(None, [row.row_name, *(shorten_quote(control.text) for control in row.row_texts)]))
 
 
-def said_in(control: Control, *, recorded: bool = False) -> str:
+def describe_answer(control: Control, *, recorded: bool = False) -> str:
     """Return the answer in one field as text. Numbers are formatted only if `recorded` is true."""
     if recorded and control.field.type is FieldType.NUMBER:
-        return with_commas(" ".join(_texts(control)))
-    texts = _texts(control)
+        return with_commas(" ".join(_input_texts(control)))
+    texts = _input_texts(control)
     option_labels = {option.code: option.label for option in control.options}
     if texts and control.field.type is FieldType.CHECKBOX:
         return str(_("Yes"))
-    date_text = _day(texts) if control.field.type is FieldType.DATETIME else ""
+    date_text = _format_date_parts(texts) if control.field.type is FieldType.DATETIME else ""
     return date_text or " ".join(option_labels.get(text, text) for text in texts)
 
 
-def _texts(control: Control) -> list[str]:
+def _input_texts(control: Control) -> list[str]:
     if control.field.outcome:
         return [control.chosen.code] if control.chosen else []
     # For a search, use the label.
@@ -93,7 +93,7 @@ def _texts(control: Control) -> list[str]:
     return [text for name in names for text in control.shown.get(name, ()) if text]
 
 
-def _day(parts: Sequence[str]) -> str:
+def _format_date_parts(parts: Sequence[str]) -> str:
     """Format a day, month and year, or return "" if they are not a valid date."""
     try:
         day, month, year = map(int, parts)
@@ -102,7 +102,7 @@ def _day(parts: Sequence[str]) -> str:
         return ""
 
 
-def _only_shows(control: Control) -> bool:
+def _is_display_only(control: Control) -> bool:
     """Return whether a control only displays a process value, or is a list of such values."""
     field = control.field
     if field.type is FieldType.LIST:
@@ -112,8 +112,8 @@ def _only_shows(control: Control) -> bool:
 
 def differing(mine: Iterable[tuple[str, str]], theirs: Iterable[tuple[str, str]]) -> list[DifferentLine]:
     """Return the fields in which two states differ; the rows of a list count as one text."""
-    my_answers = _joined(mine)
-    their_answers = _joined(theirs)
+    my_answers = _join_by_label(mine)
+    their_answers = _join_by_label(theirs)
     return [
         DifferentLine(label, my_answers.get(label, ""), their_answers.get(label, ""))
         for label in dict.fromkeys([*my_answers, *their_answers])
@@ -121,7 +121,7 @@ def differing(mine: Iterable[tuple[str, str]], theirs: Iterable[tuple[str, str]]
     ]
 
 
-def _joined(lines: Iterable[tuple[str, str]]) -> dict[str, str]:
+def _join_by_label(lines: Iterable[tuple[str, str]]) -> dict[str, str]:
     texts_by_label: dict[str, list[str]] = {}
     for label, text in lines:
         texts_by_label.setdefault(label, []).append(text)

@@ -7,7 +7,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import Doubt, doubt
+from web.core.task_forms.checks import AnswerIssue, create_issue
 from web.core.task_forms.field_tree import Tree
 from workflows.core.form_values import rows, text
 from workflows.core.thai import canonical
@@ -16,24 +16,26 @@ ON_RECORD: Final = "texts_on_record"
 """The variable through which a package enables duplicate warnings in any version of a form. See `on_record`."""
 
 
-def on_record(path: str, key: str, said: Mapping[str, str]) -> dict[str, object]:
+def on_record(path: str, key: str, senders_by_text: Mapping[str, str]) -> dict[str, object]:
     """Return a rule that the field `key` of the list `path` should not repeat itself or the recorded texts."""
     return {
         "path": path,
         "key": key,
-        "said": [{"text": recorded_text, "by": sender} for recorded_text, sender in said.items()],
+        "said": [{"text": recorded_text, "by": sender} for recorded_text, sender in senders_by_text.items()],
     }
 
 
-def said_twice(tree: Tree, answers: Mapping[str, object], scope: Mapping[str, object]) -> Iterator[tuple[str, Doubt]]:
+def find_duplicate_texts(
+    tree: Tree, answers: Mapping[str, object], scope: Mapping[str, object]
+) -> Iterator[tuple[str, AnswerIssue]]:
     """Yield the node ID and a warning for each repeated text, ignoring spacing and the script of digits."""
     for rule in rows(scope.get(ON_RECORD)):
-        senders_by_text = {_plain(text(record, "text")): text(record, "by") for record in rows(rule.get("said"))}
+        senders_by_text = {_normalize(text(record, "text")): text(record, "by") for record in rows(rule.get("said"))}
         first_row_by_text: dict[str, int] = {}
         list_rows = (node for node in tree.walk() if node.row and node.field.key == rule.get("path"))
         for number, row in enumerate(list_rows, 1):
             cell = next((child for child in row.children if child.field.key == rule.get("key")), None)
-            if cell is None or not (answer := _plain(str(answers.get(cell.id) or ""))):
+            if cell is None or not (answer := _normalize(str(answers.get(cell.id) or ""))):
                 continue
             if answer in senders_by_text:
                 message = _(
@@ -44,8 +46,8 @@ def said_twice(tree: Tree, answers: Mapping[str, object], scope: Mapping[str, ob
                 message = _("Row %(number)s says the same. Remove one, unless it was said twice.", number=first)
             else:
                 continue
-            yield cell.id, doubt(cell.id, answer, message, refuses=False)
+            yield cell.id, create_issue(cell.id, answer, message, refuses=False)
 
 
-def _plain(answer: str) -> str:
+def _normalize(answer: str) -> str:
     return "".join(canonical(answer).casefold().split()).rstrip(".")

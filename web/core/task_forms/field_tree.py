@@ -9,22 +9,22 @@ from dataclasses import dataclass
 
 from web.core.task_forms.decisions import is_decision
 from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
-from web.core.task_forms.values import Raw, show_value
+from web.core.task_forms.values import RawInputs, show_value
 
 MAX_ROWS = 5_000
 """The row limit of an extensible list. A form with more rows is shown again instead of being accepted."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 """Evaluates a FEEL expression (without its `=`) over variables, and returns None if that fails."""
-_MOST_READ = 2 * MAX_ROWS  # Further rows are only counted in the error message.
+_MAX_PARSED_ROWS = 2 * MAX_ROWS  # Further rows are only counted in the error message.
 _ROW = re.compile(r"[sn]\d{1,7}")
 
 
 @dataclass(slots=True)
-class Node:
+class FieldNode:
     """A field, or one row of a list. For a row, `row` is its ID and `base` its initial data."""
 
     field: Field
-    children: tuple[Node, ...] = ()
+    children: tuple[FieldNode, ...] = ()
     row: str = ""
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)
     id: str = dataclasses.field(init=False)  # Unique within the form.
@@ -32,7 +32,7 @@ class Node:
     def __post_init__(self) -> None:
         self.id = f"{self.field.html_id}/{self.row}" if self.row else self.field.html_id
 
-    def walk(self) -> Iterator[Node]:
+    def walk(self) -> Iterator[FieldNode]:
         """Yield this node and all below it."""
         yield self
         for child in self.children:
@@ -48,7 +48,7 @@ class Tree:
         *,
         evaluate: Evaluate,
         variables: Mapping[str, object],
-        typed: Raw | None,
+        typed: RawInputs | None,
         answered: bool = False,
     ) -> None:
         self._answered = answered  # The variables hold the answers of the completed form.
@@ -56,43 +56,43 @@ class Tree:
         self._variables = variables
         self._typed = typed
         self.nodes = self._layout(schema.fields)
-        self._all = [descendant for node in self.nodes for descendant in node.walk()]
-        self._rows_of = {child.id: row for row in self._all if row.row for child in row.children}
+        self._all_nodes = [descendant for node in self.nodes for descendant in node.walk()]
+        self._row_by_child_id = {child.id: row for row in self._all_nodes if row.row for child in row.children}
 
-    def walk(self) -> Iterator[Node]:
+    def walk(self) -> Iterator[FieldNode]:
         """Return all nodes."""
-        return iter(self._all)
+        return iter(self._all_nodes)
 
-    def row_of(self, node: Node) -> Node | None:
+    def row_of(self, node: FieldNode) -> FieldNode | None:
         """Return the row that contains a field, or None if the field is not in a list."""
-        return self._rows_of.get(node.id)
+        return self._row_by_child_id.get(node.id)
 
-    def known(self) -> dict[str, list[str]]:
+    def initial_inputs(self) -> dict[str, list[str]]:
         """Return the values of the inputs before the user has entered anything."""
         inputs: dict[str, list[str]] = {}
         for node in self.nodes:
-            inputs |= self._shown(node, self._variables)
+            inputs |= self._initial_node_inputs(node, self._variables)
         return inputs
 
     def in_scope(
         self, answers: Mapping[str, object], scope: Mapping[str, object]
-    ) -> Iterator[tuple[Node, Mapping[str, object]]]:
+    ) -> Iterator[tuple[FieldNode, Mapping[str, object]]]:
         """Yield each node with its expression scope.
 
         A row adds its own answers, and the preceding row's as `previous`.
         """
         return _in_scope(self.nodes, answers, scope)
 
-    def _layout(self, fields: tuple[Field, ...]) -> tuple[Node, ...]:
+    def _layout(self, fields: tuple[Field, ...]) -> tuple[FieldNode, ...]:
         return tuple(
-            Node(
+            FieldNode(
                 form_field,
                 self._rows(form_field) if form_field.type is FieldType.LIST else self._layout(form_field.children),
             )
             for form_field in fields
         )
 
-    def _rows(self, parent: Field) -> tuple[Node, ...]:
+    def _rows(self, parent: Field) -> tuple[FieldNode, ...]:
         # A row with `row_place` keeps its ID when other rows are removed, so its input stays attached to it.
         base = {f"s{row.get('row_place', index)}": row for index, row in enumerate(self._base_rows(parent))}
         ids = list(base)
@@ -103,9 +103,9 @@ class Tree:
         return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
 
     @staticmethod
-    def _row(parent: Field, row: str, initial_data: Mapping[str, object]) -> Node:
-        return Node(
-            parent, tuple(Node(child.in_row(parent, row)) for child in parent.children), row=row, base=initial_data
+    def _row(parent: Field, row: str, initial_data: Mapping[str, object]) -> FieldNode:
+        return FieldNode(
+            parent, tuple(FieldNode(child.in_row(parent, row)) for child in parent.children), row=row, base=initial_data
         )
 
     def _base_rows(self, parent: Field) -> list[Mapping[str, object]]:
@@ -117,7 +117,7 @@ class Tree:
         rows = source_rows if isinstance(source_rows, (list, tuple)) else []
         return [row if isinstance(row, Mapping) else {} for row in rows]
 
-    def _shown(self, node: Node, scope: Mapping[str, object]) -> dict[str, list[str]]:
+    def _initial_node_inputs(self, node: FieldNode, scope: Mapping[str, object]) -> dict[str, list[str]]:
         form_field = node.field
         inputs: dict[str, list[str]] = {}
         if form_field.type is FieldType.LIST and not node.row:
@@ -129,7 +129,7 @@ class Tree:
         ):
             inputs |= show_value(form_field, self.first_value(form_field, scope))
         for child in node.children:
-            inputs |= self._shown(child, node.base if node.row else scope)
+            inputs |= self._initial_node_inputs(child, node.base if node.row else scope)
         return inputs
 
     def _begins_filled(self, form_field: Field) -> bool:
@@ -146,14 +146,14 @@ class Tree:
         return form_field.default if value is None else value
 
 
-def typed_rows(parent: Field, typed: Raw) -> list[str]:
+def typed_rows(parent: Field, typed: RawInputs) -> list[str]:
     """Return the submitted row IDs of a list."""
-    return [row for row in typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MOST_READ]
+    return [row for row in typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MAX_PARSED_ROWS]
 
 
 def _in_scope(
-    nodes: tuple[Node, ...], answers: Mapping[str, object], scope: Mapping[str, object]
-) -> Iterator[tuple[Node, Mapping[str, object]]]:
+    nodes: tuple[FieldNode, ...], answers: Mapping[str, object], scope: Mapping[str, object]
+) -> Iterator[tuple[FieldNode, Mapping[str, object]]]:
     previous: object = None
     for node in nodes:
         row = answers.get(node.id) if node.row else None

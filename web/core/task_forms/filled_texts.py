@@ -17,11 +17,11 @@ _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 def filled_text(evaluate: Evaluate, text: str, variables: Mapping[str, object]) -> str:
     """Render a text that is an expression or contains expressions in double braces."""
     if text.startswith("="):
-        return spoken(evaluate(text[1:], variables))
-    return _PLACEHOLDER.sub(lambda match: spoken(evaluate(match[1].strip(), variables)), clean_text(text))
+        return format_for_display(evaluate(text[1:], variables))
+    return _PLACEHOLDER.sub(lambda match: format_for_display(evaluate(match[1].strip(), variables)), clean_text(text))
 
 
-def spoken(value: object) -> str:
+def format_for_display(value: object) -> str:
     """Format a value for display, with dates in the Buddhist Era."""
     if isinstance(value, dt.datetime):
         return date_time(value)

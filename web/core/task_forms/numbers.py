@@ -11,47 +11,49 @@ from typing import Final
 from workflows.core.calendar.durations import CALENDAR, UNITS, Duration, read_duration
 from workflows.core.numbers import format_trimmed
 
-_SIGNS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
+_CHARACTER_MAP: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
 BAHT: Final = "บาท"
 SATANG: Final = "สตางค์"
-_TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
-_WORD: Final = f"(?:{'|'.join(_TIMES)})"
+_MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
+_MULTIPLIER_WORD: Final = f"(?:{'|'.join(_MULTIPLIERS)})"
 _FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
-_TERM: Final = re.compile(rf"({_FIGURE}) ?({_WORD}{{1,2}})")
+_TERM: Final = re.compile(rf"({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}})")
 _AMOUNT: Final = re.compile(
     rf"(?<!\d)(?<!\d\.)(?:(?P<terms>{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
     rf"|(?P<baht>{_FIGURE}) ?{BAHT})(?!\d)"
 )
-_SPAN: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
-_MONEY: Final = re.compile(rf"({_WORD}{{0,2}}){BAHT}")
+_RANGE: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
+_MONEY: Final = re.compile(rf"({_MULTIPLIER_WORD}{{0,2}}){BAHT}")
 _NO_SATANG: Final = re.compile(rf"(?:(?<=\d)|(?<={BAHT})) ?\.[-–](?= ?{BAHT}$|$)")  # as in 13,000.-
-_OF_MONEY: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
+_MONEY_LABEL: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
 WORKING_DAYS: Final = "วันทำการ"
 CALENDAR_DAYS: Final = "วันปฏิทิน"
 _UNITS: Final = (WORKING_DAYS, CALENDAR_DAYS, "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ", "ตัวอักษร", "ตำแหน่ง")
-_KNOWN: Final = frozenset({*_UNITS, "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
+_KNOWN_UNITS: Final = frozenset({*_UNITS, "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
 _ENGLISH_DAYS: Final = re.compile(r"\b(?:(?:working|business|calendar) )?days\b")
-_DAY_WORDS: Final = "|".join(word.replace("day", "[ -]?days?") for word in sorted(UNITS, key=len, reverse=True))
-_WORDS_AFTER_NUMBER: Final = re.compile(rf"(?<=\d) ?({_DAY_WORDS})(?![\da-z])", re.IGNORECASE)
-_BEHIND: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
+_DAY_UNITS_PATTERN: Final = "|".join(word.replace("day", "[ -]?days?") for word in sorted(UNITS, key=len, reverse=True))
+_UNIT_AFTER_NUMBER: Final = re.compile(rf"(?<=\d) ?({_DAY_UNITS_PATTERN})(?![\da-z])", re.IGNORECASE)
+_TRAILING_UNIT: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
 
 
-def plain_figures(typed: str, unit: str = "") -> str:
+def normalize_numbers(typed: str, unit: str = "") -> str:
     """Return a text with its numbers in machine-readable form and without their trailing unit."""
-    text = _GROUPED.sub(lambda match: re.sub("[, ]", "", match[0]), " ".join(typed.translate(_SIGNS).split()))
+    text = _GROUPED.sub(lambda match: re.sub("[, ]", "", match[0]), " ".join(typed.translate(_CHARACTER_MAP).split()))
     if money := _MONEY.fullmatch(unit):
-        return _AMOUNT.sub(lambda match: _amount(match, _times(money[1])), _whole_span(_NO_SATANG.sub("", text)))
+        return _AMOUNT.sub(
+            lambda match: _convert_amount(match, _multiplier_of(money[1])), _expand_range_unit(_NO_SATANG.sub("", text))
+        )
     if unit == SATANG and BAHT in text:
-        return _AMOUNT.sub(lambda match: _amount(match, Decimal("0.01")), _whole_span(text))
+        return _AMOUNT.sub(lambda match: _convert_amount(match, Decimal("0.01")), _expand_range_unit(text))
     if _kind_of_days(unit):
         return _in_days(text, unit)
     return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
 
 
-def other_unit(typed: str, unit: str) -> str:
+def mismatched_unit(typed: str, unit: str) -> str:
     """Return the unit typed after a number if it differs from the field's unit, otherwise ""."""
-    match = _BEHIND.fullmatch(plain_figures(typed))
+    match = _TRAILING_UNIT.fullmatch(normalize_numbers(typed))
     typed_unit = match[1].lower() if match else ""
     duration = read_duration(typed)
     kind = _kind_of_days(unit)
@@ -59,19 +61,19 @@ def other_unit(typed: str, unit: str) -> str:
         return "" if duration.kind in {"", kind} and read_duration(typed, exact=True) else typed_unit or typed.strip()
     return (
         typed_unit
-        if unit and (duration or typed_unit in _KNOWN) and typed_unit != unit and not _same_days(typed_unit, unit)
+        if unit and (duration or typed_unit in _KNOWN_UNITS) and typed_unit != unit and not _same_days(typed_unit, unit)
         else ""
     )
 
 
-def unit_in(label: str) -> str:
+def unit_from_label(label: str) -> str:
     """Return the unit that a label implies, such as days for `จำนวนวัน`, or "" if there is none."""
     if money := _MONEY.search(label):
         return money[0]
     if SATANG in label:
         return SATANG
     days = match[0] if (match := _ENGLISH_DAYS.search(label.lower())) else ""
-    return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), days)
+    return BAHT if _MONEY_LABEL.match(label) else next((unit for unit in _UNITS if unit in label), days)
 
 
 def with_commas(text: str) -> str:
@@ -96,24 +98,24 @@ def _in_days(text: str, unit: str) -> str:
     duration = read_duration(text, exact=True)
     if duration and duration.kind in {"", _kind_of_days(unit)}:
         return str(duration.days)
-    return _WORDS_AFTER_NUMBER.sub(lambda match: "" if _same_days(match[1], unit) else match[0], text)
+    return _UNIT_AFTER_NUMBER.sub(lambda match: "" if _same_days(match[1], unit) else match[0], text)
 
 
-def _times(words: str) -> int:
-    return prod(_TIMES[word] for word in re.findall(_WORD, words))
+def _multiplier_of(words: str) -> int:
+    return prod(_MULTIPLIERS[word] for word in re.findall(_MULTIPLIER_WORD, words))
 
 
-def _whole_span(text: str) -> str:
+def _expand_range_unit(text: str) -> str:
     """Apply the unit in `50–100 ล้าน` (million) to both ends, unless the first is larger, as in `500000–2 ล้าน`."""
-    span = _SPAN.fullmatch(text)
+    span = _RANGE.fullmatch(text)
     if span is None or Decimal(span[1]) > Decimal(span[3]):
         return text
     return f"{span[1]}{span[4]}{span[2]}{span[3]}{span[4]}"
 
 
-def _amount(match: re.Match[str], unit: int | Decimal) -> str:
+def _convert_amount(match: re.Match[str], unit: int | Decimal) -> str:
     """Convert an amount such as `2 ล้าน 5 แสน` to the given unit. It is unchanged unless the multipliers descend."""
-    terms = [(Decimal(figure), _times(words)) for figure, words in _TERM.findall(match["terms"] or "")]
+    terms = [(Decimal(figure), _multiplier_of(words)) for figure, words in _TERM.findall(match["terms"] or "")]
     if any(first[1] <= second[1] for first, second in pairwise(terms)):
         return match[0]
     baht = sum((figure * multiplier for figure, multiplier in terms), Decimal(match["baht"] or 0))

@@ -7,13 +7,13 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import Doubt, doubt
+from web.core.task_forms.checks import AnswerIssue, create_issue
 from web.core.task_forms.field_tree import Tree
-from workflows.plans.access.partner_masking import Veil
+from workflows.plans.access.partner_masking import PartnerMask
 
 FOR_PARTNERS: Final = "texts_for_partners"
 """The variable through which a package enables this check in any version of a form. See `for_partners`."""
-_NAMING: Final = frozenset({"speaker", "name"})  # The fields in which the form itself records names.
+_NAME_KEYS: Final = frozenset({"speaker", "name"})  # The fields in which the form itself records names.
 
 
 def for_partners(keys: Collection[str], names: Collection[str], office: str = "") -> dict[str, Collection[str]]:
@@ -21,15 +21,15 @@ def for_partners(keys: Collection[str], names: Collection[str], office: str = ""
     return {"keys": list(keys), "names": list(names), "office": office}
 
 
-def naming_people(
+def find_personal_data(
     tree: Tree, answers: Mapping[str, object], scope: Mapping[str, object]
-) -> Iterator[tuple[str, Doubt]]:
+) -> Iterator[tuple[str, AnswerIssue]]:
     """Yield the node ID and a warning for each text that identifies a person or the author's office."""
     settings = scope.get(FOR_PARTNERS)
     if not isinstance(settings, Mapping):
         return
     text_answers = [(node, answer) for node in tree.walk() if isinstance(answer := answers.get(node.id), str)]
-    mask = Veil([*settings["names"], *(answer for node, answer in text_answers if node.field.key in _NAMING)])
+    mask = PartnerMask([*settings["names"], *(answer for node, answer in text_answers if node.field.key in _NAME_KEYS)])
     for node, answer in text_answers:
         if node.field.key not in settings["keys"]:
             continue
@@ -39,11 +39,11 @@ def naming_people(
                 " it.",
                 office=settings["office"],
             )
-            yield node.id, doubt(node.id, None, message, refuses=False)
-        elif masked_parts := mask.found(answer):
+            yield node.id, create_issue(node.id, None, message, refuses=False)
+        elif masked_parts := mask.find_personal_data(answer):
             message = _(
                 "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
                 "reword it.",
                 found="”, “".join(masked_parts),
             )
-            yield node.id, doubt(node.id, None, message, refuses=False)
+            yield node.id, create_issue(node.id, None, message, refuses=False)

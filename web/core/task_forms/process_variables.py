@@ -25,8 +25,8 @@ from workflows.imports.readers.values.dates import read_date
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # 40 to 99 cannot be a day of the month.
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
-_SHOWN: Final = 200  # Values with more characters are collapsed.
-_CUT: Final = "…"
+_COLLAPSE_LENGTH: Final = 200  # Values with more characters are collapsed.
+_ELLIPSIS: Final = "…"
 _ITEM_COST: Final = 10  # the characters that are counted for the markup of one item
 _ROW_COST: Final = 50  # the characters that are counted for the table row of one variable
 
@@ -81,22 +81,22 @@ class Variable:
     @property
     def text(self) -> str:
         """The value formatted for display."""
-        return _shown(self.value)
+        return _display_text(self.value)
 
     @property
     def is_long(self) -> bool:
         """Whether the page collapses the value."""
-        return len(self.text) > _SHOWN
+        return len(self.text) > _COLLAPSE_LENGTH
 
     @property
     def kind(self) -> ValueKind:
         """The input type for editing the value."""
-        return _as_typed(self.value)[0]
+        return _to_input(self.value)[0]
 
     @property
     def typed(self) -> str:
         """The value as a person would type it."""
-        return _as_typed(self.value)[1]
+        return _to_input(self.value)[1]
 
 
 class Excerpt:
@@ -104,55 +104,58 @@ class Excerpt:
 
     def __init__(self, limit: int) -> None:
         self.is_cut = False
-        self._left = limit
-        self._longest = limit // 3
+        self._remaining = limit
+        self._max_value_length = limit // 3
 
     def variables(self, values: Mapping[str, object]) -> dict[str, object]:
         """Return the variables that fit, with large values shortened."""
-        return self._mapping(values, floor=0, cost=_ROW_COST)
+        return self._shorten_mapping(values, reserve=0, cost=_ROW_COST)
 
     def texts(self, texts: Sequence[str]) -> list[str]:
         """Return the texts that fit, with long ones shortened."""
-        return [str(text) for text in self._list(texts, max(0, self._left - self._longest))]
+        return [str(text) for text in self._shorten_list(texts, max(0, self._remaining - self._max_value_length))]
 
     def text(self, text: str) -> str:
         """Return the beginning of a long text. It does not count towards the limit."""
-        if len(text) <= self._longest:
+        if len(text) <= self._max_value_length:
             return text
         self.is_cut = True
-        return text[: self._longest] + _CUT
+        return text[: self._max_value_length] + _ELLIPSIS
 
-    def _value(self, value: object, reserve: int) -> object:
+    def _shorten_value(self, value: object, reserve: int) -> object:
         """Shorten a value, and stop when only `reserve` characters are left."""
-        self._left -= _ITEM_COST
+        self._remaining -= _ITEM_COST
         if isinstance(value, Mapping):
-            return self._mapping(value, reserve)
+            return self._shorten_mapping(value, reserve)
         if isinstance(value, list | tuple):
-            return self._list(value, reserve)
+            return self._shorten_list(value, reserve)
         if isinstance(value, str):
             value = self.text(value)
-        self._left -= len(_shown(value))
+        self._remaining -= len(_display_text(value))
         return value
 
-    def _mapping(self, values: Mapping[str, object], floor: int, cost: int = _ITEM_COST) -> dict[str, object]:
+    def _shorten_mapping(self, values: Mapping[str, object], reserve: int, cost: int = _ITEM_COST) -> dict[str, object]:
         """Keep the shortest values first, so that long ones cannot displace them. The result has the given order."""
         shortened: dict[str, tuple[str, object]] = {}
-        for name in sorted(values, key=lambda key: len(key) + _size(values[key], self._longest)):
-            if self._left <= floor:
+        for name in sorted(values, key=lambda key: len(key) + _size(values[key], self._max_value_length)):
+            if self._remaining <= reserve:
                 self.is_cut = True
                 break
             short_name = self.text(name)
-            self._left -= len(short_name) + cost
-            shortened[name] = short_name, self._value(values[name], max(floor, self._left - self._longest))
+            self._remaining -= len(short_name) + cost
+            shortened[name] = (
+                short_name,
+                self._shorten_value(values[name], max(reserve, self._remaining - self._max_value_length)),
+            )
         return dict(shortened[name] for name in values if name in shortened)
 
-    def _list(self, items: Sequence[object], reserve: int) -> list[object]:
+    def _shorten_list(self, items: Sequence[object], reserve: int) -> list[object]:
         shortened: list[object] = []
         for item in items:
-            if self._left <= reserve:
+            if self._remaining <= reserve:
                 self.is_cut = True
-                return [*shortened, _CUT]
-            shortened.append(self._value(item, reserve))
+                return [*shortened, _ELLIPSIS]
+            shortened.append(self._shorten_value(item, reserve))
         return shortened
 
 
@@ -174,7 +177,7 @@ def _size(value: object, limit: int) -> int:
     return size
 
 
-def described(variables: Mapping[str, object]) -> list[Variable]:
+def describe_variables(variables: Mapping[str, object]) -> list[Variable]:
     """Return the variables prepared for display, sorted by name."""
     return [_describe(name, variables[name]) for name in sorted(variables)]
 
@@ -191,7 +194,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
     if kind == ValueKind.NOTHING:
         return None
     if kind == ValueKind.NUMBER:
-        return _number(stripped)
+        return _parse_number(stripped)
     if kind == ValueKind.YES_NO:
         if stripped.lower() not in _ANSWERS:
             raise UnreadableValue(_("Write yes or no."))
@@ -211,13 +214,13 @@ def feel_text(value: object) -> str:
     )
 
 
-def _moment(value: dt.datetime | dt.time) -> str:
+def _format_with_zone(value: dt.datetime | dt.time) -> str:
     if isinstance(value.tzinfo, ZoneInfo):
         return f"{value.replace(tzinfo=None).isoformat()}@{value.tzinfo.key}"
     return value.isoformat()
 
 
-def _duration(value: dt.timedelta) -> str:
+def _format_duration(value: dt.timedelta) -> str:
     sign, rest = ("-", -value) if value < dt.timedelta(0) else ("", value)
     seconds = Decimal(rest.seconds) + Decimal(rest.microseconds) / 1_000_000
     return f'duration("{sign}P{rest.days}DT{format_trimmed(seconds, grouped=False)}S")'
@@ -229,10 +232,10 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
     (str, lambda value: json.dumps(value, ensure_ascii=False)),
     ((Decimal, float), format_plain),
     (int, str),
-    (dt.datetime, lambda value: f'date and time("{_moment(value)}")'),
+    (dt.datetime, lambda value: f'date and time("{_format_with_zone(value)}")'),
     (dt.date, lambda value: f'date("{value.isoformat()}")'),
-    (dt.time, lambda value: f'time("{_moment(value)}")'),
-    (dt.timedelta, _duration),
+    (dt.time, lambda value: f'time("{_format_with_zone(value)}")'),
+    (dt.timedelta, _format_duration),
     (
         Mapping,
         lambda value: f"{{{', '.join(f'{feel_text(str(key))}: {feel_text(part)}' for key, part in value.items())}}}",
@@ -248,7 +251,7 @@ def _describe(name: str, value: object) -> Variable:
     return Variable(name, str(type_name), value)
 
 
-def _shown(value: object) -> str:
+def _display_text(value: object) -> str:
     if isinstance(value, bool):
         return str(_("yes") if value else _("no"))
     if isinstance(value, dt.datetime):
@@ -258,13 +261,13 @@ def _shown(value: object) -> str:
     return value if isinstance(value, str) else feel_text(value)
 
 
-def _as_typed(value: object) -> tuple[ValueKind, str]:
+def _to_input(value: object) -> tuple[ValueKind, str]:
     if value is None:
         return ValueKind.NOTHING, ""
     if isinstance(value, str):
         return ValueKind.TEXT, value
     if isinstance(value, bool):
-        return ValueKind.YES_NO, _shown(value)
+        return ValueKind.YES_NO, _display_text(value)
     if isinstance(value, int | float | Decimal):
         return ValueKind.NUMBER, feel_text(value)
     if isinstance(value, dt.date) and not isinstance(value, dt.datetime):
@@ -272,7 +275,7 @@ def _as_typed(value: object) -> tuple[ValueKind, str]:
     return ValueKind.FEEL, feel_text(value)
 
 
-def _number(text: str) -> int | Decimal:
+def _parse_number(text: str) -> int | Decimal:
     ungrouped = text.replace(",", "")
     try:
         number = Decimal(ungrouped)

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.core.task_forms.schema import Option
-from web.core.task_forms.values import Raw, Wrong, clean_text
+from web.core.task_forms.values import RawInputs, Wrong, clean_text
 
 LONGEST = 100
 
@@ -70,14 +70,14 @@ class Lookup:
         return self.chosen.value if self.chosen else None
 
 
-def look_up(records: Records, name: str, typed: Raw, *, label: str) -> Lookup:
+def look_up(records: Records, name: str, typed: RawInputs, *, label: str) -> Lookup:
     """Return the state of the named search field from its submitted inputs."""
     code = next((code for code in reversed(typed.get(name, ())) if code), "")
     text = clean_text("".join(typed.get(f"{name}:text", ())[:1]))[:LONGEST]
     chosen = records.chosen(code) if code else None
     if f"{name}:find" in typed:
         hits = records.find(text)
-        return Lookup(records, text, chosen, hits, said(hits, text), searched=True)
+        return Lookup(records, text, chosen, hits, describe_hits(hits, text), searched=True)
     if chosen:
         return Lookup(records, chosen.label, chosen)
     hits = records.find(text)
@@ -89,17 +89,17 @@ def look_up(records: Records, name: str, typed: Raw, *, label: str) -> Lookup:
     exact_matches = [option for option in hits.options if option.label == text]
     if len(exact_matches) == 1 and not hits.more:
         return Lookup(records, text, exact_matches[0])
-    return Lookup(records, text, None, hits, said(hits, text))
+    return Lookup(records, text, None, hits, describe_hits(hits, text))
 
 
-def said(hits: Hits, text: str) -> str:
+def describe_hits(hits: Hits, text: str) -> str:
     """Return a message about the search results, any unavailable matches and the next step."""
     if hits.left_out:
-        return " ".join([hits.left_out, *([_found(hits, text)] if hits.options else [])])
-    return _found(hits, text)
+        return " ".join([hits.left_out, *([_describe_matches(hits, text)] if hits.options else [])])
+    return _describe_matches(hits, text)
 
 
-def _found(hits: Hits, text: str) -> str:
+def _describe_matches(hits: Hits, text: str) -> str:
     if not hits.options and not text:
         return str(
             _("There is nobody else to choose.") if hits.closed else _("Type part of a name, position or office.")

@@ -15,7 +15,7 @@ from web.core.task_forms.date_limits import Limit
 from web.core.task_forms.patterns import SafePattern
 
 CHOSEN = "chosen"  # The input name suffix that remembers which outcome button was pressed last.
-_APART = 1_000  # Larger than the number of fields in any form.
+_INDEX_OFFSET = 1_000  # Larger than the number of fields in any form.
 
 
 class FormSchemaError(Exception):
@@ -181,16 +181,16 @@ class FormSchema:
 
     def walk(self) -> Iterator[Field]:
         """Return all fields, with groups before their children. Fields inside lists are not included."""
-        return iter(self._all)
+        return iter(self._all_fields)
 
     @cached_property
-    def _all(self) -> tuple[Field, ...]:
+    def _all_fields(self) -> tuple[Field, ...]:
         return tuple(_walk(self.fields))
 
     @cached_property
     def names(self) -> frozenset[str]:
         """The HTML names of all fields outside of lists."""
-        return frozenset(name for field in self._all for name in field.names())
+        return frozenset(name for field in self._all_fields for name in field.names())
 
     @cached_property
     def searched(self) -> frozenset[str]:
@@ -204,12 +204,12 @@ class FormSchema:
         return next((field for field in self.walk() if field.outcome), None)
 
 
-def set_apart(schema: FormSchema) -> FormSchema:
+def with_distinct_ids(schema: FormSchema) -> FormSchema:
     """Return the form with different HTML IDs, so that it can share a page with another form."""
 
     def renumbered(fields: tuple[Field, ...]) -> tuple[Field, ...]:
         return tuple(
-            replace(field, index=field.index + _APART, children=renumbered(field.children)) for field in fields
+            replace(field, index=field.index + _INDEX_OFFSET, children=renumbered(field.children)) for field in fields
         )
 
     return replace(schema, fields=renumbered(schema.fields))

@@ -17,7 +17,7 @@ from workflows.processes.deploy_rules.form_rules import IGNORED_TYPES
 MAX_FIELDS = 300
 MAX_DEPTH = 8
 _ALIASES = {"taglist": FieldType.CHECKLIST}
-_OWN = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
+_EXTENSION_TYPES = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
 
 
 @lru_cache(maxsize=256)  # a form never changes within its version
@@ -33,7 +33,7 @@ def parse_form(content: bytes | str) -> FormSchema:
         raise FormSchemaError(f"Expected JSON, but {error}.") from error
     if not isinstance(document, dict) or not isinstance(document.get("components"), list):
         raise FormSchemaError("Expected an object with a list `components`, but there is none.")
-    reader = _Reader()
+    reader = _ComponentParser()
     fields = reader.fields(document["components"], depth=0)
     extensions = _mapping(document, "saanphaen")
     form = FormSchema(
@@ -42,13 +42,13 @@ def parse_form(content: bytes | str) -> FormSchema:
         submit_label=_text(extensions, "submitLabel"),
         confirm=_text(extensions, "confirm"),
     )
-    _refuse_doubled(tuple(form.walk()))
+    _reject_duplicate_keys(tuple(form.walk()))
     if len([field for field in form.walk() if field.outcome]) > 1:
         raise FormSchemaError("Expected one outcome at most, but found several.")
     return form
 
 
-class _Reader:
+class _ComponentParser:
     """Converts components to fields, numbering them and enforcing the size limits."""
 
     def __init__(self) -> None:
@@ -90,11 +90,11 @@ class _Reader:
             label=_text(component, "label") or _text(component, "dateLabel") or _text(component, "timeLabel"),
             hint=_text(component, "text") if kind is FieldType.TEXT else _text(component, "description"),
             required=validate.get("required") is True,
-            min_length=_whole(validate, "minLength"),
-            max_length=_whole(validate, "maxLength"),
+            min_length=_integer(validate, "minLength"),
+            max_length=_integer(validate, "maxLength"),
             minimum=_decimal(validate, "min"),
             maximum=_decimal(validate, "max"),
-            decimal_digits=_whole(component, "decimalDigits"),
+            decimal_digits=_integer(component, "decimalDigits"),
             pattern=_pattern(validate),
             pattern_message=_text(extensions, "patternMessage"),
             text_kind=_text(validate, "validationType") if validate.get("validationType") in {"email", "phone"} else "",
@@ -149,11 +149,11 @@ class _Reader:
                 raise FormSchemaError(
                     "Expected a list of plain fields, but it has none, or groups, lists or an outcome."
                 )
-            _refuse_doubled(children)
+            _reject_duplicate_keys(children)
         return children
 
 
-def _refuse_doubled(fields: tuple[Field, ...]) -> None:
+def _reject_duplicate_keys(fields: tuple[Field, ...]) -> None:
     keys = [field.key for field in fields if field.type not in WITHOUT_VALUE]
     duplicates = {key for key in keys if keys.count(key) > 1}
     if duplicates:
@@ -168,7 +168,7 @@ def _type_of(component: Mapping[str, object], extensions: Mapping[str, object]) 
         return FieldType.SEARCH
     if name in _ALIASES:
         return _ALIASES[name]
-    if name in _OWN or name not in set(FieldType):
+    if name in _EXTENSION_TYPES or name not in set(FieldType):
         raise FormSchemaError(f"Expected a component type of the subset, but found `{name}`.")
     return FieldType(name)
 
@@ -222,7 +222,7 @@ def _text(component: Mapping[str, object], name: str) -> str:
     return value if isinstance(value, str) else ""
 
 
-def _whole(component: Mapping[str, object], name: str) -> int | None:
+def _integer(component: Mapping[str, object], name: str) -> int | None:
     value = component.get(name)
     if value is None or isinstance(value, bool):
         return None

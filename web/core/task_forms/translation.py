@@ -37,7 +37,7 @@ def translated_form(schema: FormSchema) -> FormSchema:
         return schema
     return replace(
         schema,
-        fields=tuple(_field(field, "") for field in schema.fields),
+        fields=tuple(_translate_field(field, "") for field in schema.fields),
         submit_label=translated(schema.submit_label),
         confirm=translated(schema.confirm),
     )
@@ -48,7 +48,7 @@ def translated_option(option: Option) -> Option:
     return replace(option, label=translated(option.label), explain=translated(option.explain), original=option)
 
 
-def _field(field: Field, parent: str) -> Field:
+def _translate_field(field: Field, parent: str) -> Field:
     return replace(
         field,
         original=field,
@@ -61,5 +61,5 @@ def _field(field: Field, parent: str) -> Field:
         mark_all=translated_option(field.mark_all) if field.mark_all else None,
         checks=tuple(replace(check, say=translated(check.say)) for check in field.checks),
         limits=tuple(replace(limit, say=translated(limit.say)) for limit in field.limits),
-        children=tuple(_field(child, field.key) for child in field.children),
+        children=tuple(_translate_field(child, field.key) for child in field.children),
     )

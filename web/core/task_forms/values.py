@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.numbers import other_unit, plain_figures, unit_in
+from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 from web.core.task_forms.schema import Field, FieldType, Option
 from web.core.text.typed_text import with_closed_marks, with_plain_lines
 from workflows.core.calendar import BANGKOK
@@ -21,7 +21,7 @@ from workflows.core.numbers import format_number, format_plain
 from workflows.core.thai import trimmed
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
-Raw = Mapping[str, Sequence[str]]
+RawInputs = Mapping[str, Sequence[str]]
 
 MAX_TEXTFIELD = 2_000
 MAX_TEXTAREA = 50_000
@@ -30,17 +30,17 @@ _DIGITS = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
 _NUMBER = re.compile(r"[+-]?\d+(\.\d+)?")
 _TIME = re.compile(r"([01]?\d|2[0-3])[:.]([0-5]\d)")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
-_NAMES_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
+_MENTIONS_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
 _ENDS_AS_YEAR = re.compile(r"^ปี.*พ\.ศ\.\)?\s*$")
 _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 
 
 @dataclass(frozen=True, slots=True)
-class Ask:
+class FieldInput:
     """A field together with the submitted inputs and its options."""
 
     field: Field
-    raw: Raw
+    raw: RawInputs
     options: Sequence[Option]
 
 
@@ -54,13 +54,13 @@ def clean_text(text: str) -> str:
     return with_closed_marks(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
 
-def read_value(field: Field, raw: Raw, options: Sequence[Option]) -> object:
+def read_value(field: Field, raw: RawInputs, options: Sequence[Option]) -> object:
     """Return the typed value of a field, None when it was left empty.
 
     Raises:
         Wrong: The input is invalid.
     """
-    return _READERS[field.type](Ask(field, raw, options))
+    return _READERS[field.type](FieldInput(field, raw, options))
 
 
 def show_value(field: Field, value: object) -> dict[str, list[str]]:
@@ -68,7 +68,7 @@ def show_value(field: Field, value: object) -> dict[str, list[str]]:
     if value is None:
         return {}
     if field.type is FieldType.DATETIME:
-        return _show_moment(field, value)
+        return _datetime_inputs(field, value)
     if field.type is FieldType.CHECKLIST:
         items = value if isinstance(value, (list, tuple)) else [value]
         return {field.name: [Option("", item).code for item in items]}
@@ -86,14 +86,14 @@ def plain_digits(text: str) -> str:
     return text.translate(_DIGITS)
 
 
-def _one(raw: Raw, name: str) -> str:
+def _first_input(raw: RawInputs, name: str) -> str:
     values = raw.get(name, ())
     return values[0] if values else ""
 
 
-def _text(field_input: Ask) -> object:
+def _read_text(field_input: FieldInput) -> object:
     field = field_input.field
-    text = clean_text(_one(field_input.raw, field_input.field.name))
+    text = clean_text(_first_input(field_input.raw, field_input.field.name))
     if not text:
         return None
     limit = field.max_length or (MAX_TEXTAREA if field.type is FieldType.TEXTAREA else MAX_TEXTFIELD)
@@ -117,16 +117,16 @@ def _text(field_input: Ask) -> object:
     return field.parse(text) if field.parse else text
 
 
-def _number(field_input: Ask) -> Decimal | None:
+def _read_number(field_input: FieldInput) -> Decimal | None:
     field = field_input.field
-    typed = _one(field_input.raw, field_input.field.name).strip()
+    typed = _first_input(field_input.raw, field_input.field.name).strip()
     if not typed:
         return None
-    unit = field.unit or unit_in(field.untranslated.label)
-    text = plain_figures(typed, unit)
+    unit = field.unit or unit_from_label(field.untranslated.label)
+    text = normalize_numbers(typed, unit)
     if _asks_for_year(field):
-        return _year(field, text)
-    if not _NUMBER.fullmatch(text) and (typed_unit := other_unit(typed, unit)):
+        return _read_year(field, text)
+    if not _NUMBER.fullmatch(text) and (typed_unit := mismatched_unit(typed, unit)):
         placeholders = {"label": field.label, "unit": unit, "other": typed_unit}
         raise Wrong(
             _("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **placeholders)
@@ -156,9 +156,9 @@ def _example(field: Field) -> str:
     return format_number(number if field.minimum is None else max(number, field.minimum))
 
 
-def _year(field: Field, text: str) -> Decimal:
+def _read_year(field: Field, text: str) -> Decimal:
     """Parse a field that holds only a year. Its error messages show years without a thousands separator."""
-    year = _buddhist(field, text)
+    year = _parse_buddhist_year(field, text)
     if field.minimum is not None and year < field.minimum:
         raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_plain(field.minimum)))
     if field.maximum is not None and year > field.maximum:
@@ -166,7 +166,7 @@ def _year(field: Field, text: str) -> Decimal:
     return Decimal(year)
 
 
-def _buddhist(field: Field, text: str) -> int:
+def _parse_buddhist_year(field: Field, text: str) -> int:
     """Read a year of either era, and return it in the Buddhist era."""
     buddhist_year = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
     if not EARLIEST <= buddhist_year <= LATEST:
@@ -182,15 +182,15 @@ def _asks_for_year(field: Field) -> bool:
     caption = f"{field.untranslated.label} {field.untranslated.prefix}"
     if field.unit not in {"", "พ.ศ."}:
         return False
-    return len(limits) > 1 or (_NAMES_YEAR if limits else _ENDS_AS_YEAR).search(caption) is not None
+    return len(limits) > 1 or (_MENTIONS_YEAR if limits else _ENDS_AS_YEAR).search(caption) is not None
 
 
-def _checkbox(field_input: Ask) -> bool:
-    return bool(_one(field_input.raw, field_input.field.name))
+def _read_checkbox(field_input: FieldInput) -> bool:
+    return bool(_first_input(field_input.raw, field_input.field.name))
 
 
-def _choice(field_input: Ask) -> object:
-    code = _one(field_input.raw, field_input.field.name)
+def _read_choice(field_input: FieldInput) -> object:
+    code = _first_input(field_input.raw, field_input.field.name)
     if not code:
         return None
     for option in field_input.options:
@@ -199,22 +199,22 @@ def _choice(field_input: Ask) -> object:
     raise Wrong(_("Choose one of the options for %(label)s.", label=field_input.field.label))
 
 
-def _choices(field_input: Ask) -> list[object]:
+def _read_choices(field_input: FieldInput) -> list[object]:
     chosen = set(field_input.raw.get(field_input.field.name, ()))
     if chosen - {option.code for option in field_input.options}:
         raise Wrong(_("Choose one of the options for %(label)s.", label=field_input.field.label))
     return [option.value for option in field_input.options if option.code in chosen]
 
 
-def _moment(field_input: Ask) -> object:
+def _read_datetime(field_input: FieldInput) -> object:
     field = field_input.field
     if field.subtype == "time":
-        time = _time(field, field_input.raw)
+        time = _read_time(field, field_input.raw)
         return None if time is None else f"{time:%H:%M:%S}"  # as FEEL's time() reads it
-    date = _date(field, field_input.raw)
+    date = _read_date(field, field_input.raw)
     if field.subtype == "date":
         return date
-    time = _time(field, field_input.raw)
+    time = _read_time(field, field_input.raw)
     if date is None and time is None:
         return None
     if date is None or time is None:
@@ -222,16 +222,18 @@ def _moment(field_input: Ask) -> object:
     return dt.datetime.combine(date, time, BANGKOK)
 
 
-def _date(field: Field, raw: Raw) -> dt.date | None:
-    day, month, year = (plain_digits(_one(raw, f"{field.name}:{part}").strip()) for part in ("day", "month", "year"))
+def _read_date(field: Field, raw: RawInputs) -> dt.date | None:
+    day, month, year = (
+        plain_digits(_first_input(raw, f"{field.name}:{part}").strip()) for part in ("day", "month", "year")
+    )
     if not (day or month or year):
         return None
     missing = [name for text, name in ((day, _("day")), (month, _("month")), (year, _("year"))) if not text]
     if missing:
         raise Wrong(_("%(label)s still needs: %(parts)s.", label=field.label, parts=", ".join(missing)))
-    if not all(text.isdecimal() and len(text) <= _MOST_DIGITS for text in (day, month, year)):
+    if not all(text.isdecimal() and len(text) <= _MAX_DATE_PART_DIGITS for text in (day, month, year)):
         raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=field.label))
-    buddhist_year = _buddhist(field, year)
+    buddhist_year = _parse_buddhist_year(field, year)
     try:
         return dt.date(to_common_year(buddhist_year), int(month), int(day))
     except ValueError as error:
@@ -241,11 +243,11 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
 EARLIEST = 2400
 LATEST = 2700
 _YEAR = re.compile(r"\d\d|[12]\d{3}")
-_MOST_DIGITS = 9  # A longer number could overflow the date constructor.
+_MAX_DATE_PART_DIGITS = 9  # A longer number could overflow the date constructor.
 
 
-def _time(field: Field, raw: Raw) -> dt.time | None:
-    typed = plain_digits(_one(raw, f"{field.name}:time").strip().removesuffix("น.").strip())
+def _read_time(field: Field, raw: RawInputs) -> dt.time | None:
+    typed = plain_digits(_first_input(raw, f"{field.name}:time").strip().removesuffix("น.").strip())
     if not typed:
         return None
     match = _TIME.fullmatch(typed)
@@ -254,10 +256,10 @@ def _time(field: Field, raw: Raw) -> dt.time | None:
     return dt.time(int(match[1]), int(match[2]))
 
 
-def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
+def _datetime_inputs(field: Field, value: object) -> dict[str, list[str]]:
     if isinstance(value, str):
         try:
-            value = _moment_of(value, field.subtype)
+            value = _parse_datetime(value, field.subtype)
         except (ValueError, KeyError, OSError):  # The value or its time zone is invalid.
             return {}
     inputs: dict[str, list[str]] = {}
@@ -275,7 +277,7 @@ def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
     return {name: texts for name, texts in inputs.items() if name in field.names()}
 
 
-def _moment_of(text: str, subtype: str) -> dt.datetime | dt.time:
+def _parse_datetime(text: str, subtype: str) -> dt.datetime | dt.time:
     """Parse a FEEL or timer timestamp, with an optional zone such as `…@Asia/Tokyo` or `…[Asia/Tokyo]`."""
     iso_text, _at, zone = text.replace("[", "@").removesuffix("]").partition("@")
     if subtype == "time":
@@ -284,15 +286,15 @@ def _moment_of(text: str, subtype: str) -> dt.datetime | dt.time:
     return moment.replace(tzinfo=ZoneInfo(zone)) if zone and moment.tzinfo is None else moment
 
 
-_READERS: dict[FieldType, Callable[[Ask], object]] = {
-    FieldType.TEXTFIELD: _text,
-    FieldType.TEXTAREA: _text,
-    FieldType.NUMBER: _number,
-    FieldType.CHECKBOX: _checkbox,
-    FieldType.RADIO: _choice,
-    FieldType.SELECT: _choice,
-    FieldType.REFERENCE: _choice,
-    FieldType.SEARCH: _choice,  # Used if no searchable records were supplied.
-    FieldType.CHECKLIST: _choices,
-    FieldType.DATETIME: _moment,
+_READERS: dict[FieldType, Callable[[FieldInput], object]] = {
+    FieldType.TEXTFIELD: _read_text,
+    FieldType.TEXTAREA: _read_text,
+    FieldType.NUMBER: _read_number,
+    FieldType.CHECKBOX: _read_checkbox,
+    FieldType.RADIO: _read_choice,
+    FieldType.SELECT: _read_choice,
+    FieldType.REFERENCE: _read_choice,
+    FieldType.SEARCH: _read_choice,  # Used if no searchable records were supplied.
+    FieldType.CHECKLIST: _read_choices,
+    FieldType.DATETIME: _read_datetime,
 }

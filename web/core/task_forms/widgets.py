@@ -10,9 +10,9 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
-from web.core.task_forms.checks import Doubt, doubt
+from web.core.task_forms.checks import AnswerIssue, create_issue
 from web.core.task_forms.schema import FormSchema
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 
 
 @dataclass(slots=True)
@@ -34,10 +34,10 @@ class WidgetState:
         return texts[0] if (texts := self.inputs.get(name)) else ""
 
     @property
-    def doubt(self) -> Doubt | None:
+    def doubt(self) -> AnswerIssue | None:
         """The error, or else the question, as an issue that the form can display."""
         message = self.error or self.question
-        return doubt(self.widget.key, self.value, message, refuses=bool(self.error)) if message else None
+        return create_issue(self.widget.key, self.value, message, refuses=bool(self.error)) if message else None
 
 
 class Widget(Protocol):
@@ -55,8 +55,8 @@ class Widget(Protocol):
         """Return the inputs before anything is typed."""
         ...
 
-    def submit(self, state: WidgetState, typed: Raw) -> None:
-        """Validate the inputs and put the result into the state. `typed` is the whole submission."""
+    def submit(self, state: WidgetState, form_data: RawInputs) -> None:
+        """Validate the inputs and put the result into the state. `form_data` is the whole submission."""
         ...
 
     def lines(self, state: WidgetState) -> Iterable[tuple[str, str]]:
@@ -85,7 +85,7 @@ class Widgets:
         )
         return replace(schema, fields=tuple(fields)) if keys else schema
 
-    def states(self, typed: Raw | None, answers: Mapping[str, object] | None) -> dict[str, WidgetState]:
+    def states(self, typed: RawInputs | None, answers: Mapping[str, object] | None) -> dict[str, WidgetState]:
         """Return each widget's state from the user's input, else a finished task's answers, else its defaults."""
         states = {}
         for (html_id, widget), prefix in zip(self._widgets.items(), self.prefixes, strict=True):

@@ -28,7 +28,7 @@ class Panel:
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class TaskSubject:
     """The subject of a task as its inbox row shows it, such as "แผนพัฒนาจังหวัดลำปาง" of "จังหวัดลำปาง"."""
 
     title: str
@@ -45,7 +45,7 @@ Contributor = Callable[[Any, Task], Contribution | None]
 class SubjectFinder(Protocol):
     """Looks up the subjects of the business keys that a feature recognises."""
 
-    def __call__(self, reading: Any, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
+    def __call__(self, reading: Any, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:
         """Return the subjects by key, with URLs only if `linked` is true."""
         ...
 
@@ -57,11 +57,11 @@ Proposal = Callable[[Any, Task], str | None]
 """Returns the record to propose for a task, "" to propose no record, or None if it does not apply."""
 
 
-News = Callable[[Any, Task], Mapping[str, object]]
+LiveVariablesFinder = Callable[[Any, Task], Mapping[str, object]]
 """Returns the current values of form variables that may have changed since the task was created."""
 
 
-Inputs = Callable[[Any, Task, Mapping[str, Sequence[str]]], Mapping[str, Sequence[str]]]
+InputsFinder = Callable[[Any, Task, Mapping[str, Sequence[str]]], Mapping[str, Sequence[str]]]
 """Takes the read context, the task and its draft's inputs, and returns inputs filled from stored records."""
 
 
@@ -85,8 +85,8 @@ class Panels:
     _subjects: list[SubjectFinder] = field(default_factory=list)
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
-    _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
-    _inputs: dict[tuple[str, str], Inputs] = field(default_factory=dict)
+    _live_variables: dict[tuple[str, str], list[LiveVariablesFinder]] = field(default_factory=dict)
+    _inputs: dict[tuple[str, str], InputsFinder] = field(default_factory=dict)
     _widgets: dict[str, Callable[[Any, Task], Widget | None]] = field(default_factory=dict)
     _follow_ups: dict[tuple[str, str], Callable[[Task], None]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
@@ -138,11 +138,11 @@ class Panels:
         """Register a function that proposes a record of this kind until the user chooses one."""
         self._proposals[kind] = finder
 
-    def add_news(self, process_id: str, element_id: str, finder: News) -> None:
+    def add_live_variables(self, process_id: str, element_id: str, finder: LiveVariablesFinder) -> None:
         """Let the form of a step show what has changed since its task opened."""
-        self._news.setdefault((process_id, element_id), []).append(finder)
+        self._live_variables.setdefault((process_id, element_id), []).append(finder)
 
-    def add_inputs(self, process_id: str, element_id: str, finder: Inputs) -> None:
+    def add_inputs(self, process_id: str, element_id: str, finder: InputsFinder) -> None:
         """Fill inputs of a step's form from stored records each time it opens, even if it has a draft."""
         self._inputs[process_id, element_id] = finder
 
@@ -170,7 +170,7 @@ class Panels:
 
     def variables(self, reading: Any, task: Task) -> Mapping[str, object]:
         """Return the task's variables, updated with the current values that features supply."""
-        finders = self._news.get((task.process_id, task.element_id), ())
+        finders = self._live_variables.get((task.process_id, task.element_id), ())
         updates = [finder(reading, task) for finder in finders]
         live_variables = {name: value for update in updates for name, value in update.items()}
         if QUESTIONS in live_variables:  # Several features may add questions, so merge them.
@@ -182,7 +182,7 @@ class Panels:
         proposals = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
         return {kind: record for kind, record in proposals.items() if record is not None}
 
-    def of(self, reading: Any, task: Task, detail: str | None = None) -> list[Contribution]:
+    def contributions_for(self, reading: Any, task: Task, detail: str | None = None) -> list[Contribution]:
         """Return what the features contribute to the page of a task, or to one of its details."""
         registrations = (
             registration for registration in self.contributors if detail is None or detail in registration.details
@@ -193,9 +193,9 @@ class Panels:
             if (contribution := registration.contributor(reading, task)) is not None
         ]
 
-    def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, Subject]:
+    def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, TaskSubject]:
         """Return the subjects of the known business keys, with URLs if `linked` is true."""
-        subjects: dict[str, Subject] = {}
+        subjects: dict[str, TaskSubject] = {}
         for finder in self._subjects:
             subjects.update(finder(reading, [key for key in keys if key not in subjects], linked=linked))
         return subjects

@@ -46,7 +46,7 @@ class Contribution:
     load: Callable[[], Mapping[str, Any]] = dict
 
 
-class Action(NamedTuple):
+class ActionLink(NamedTuple):
     """A link to the page on which part of the work is done."""
 
     label: str
@@ -55,7 +55,7 @@ class Action(NamedTuple):
     is_main: bool
 
 
-class Section(NamedTuple):
+class DetailSection(NamedTuple):
     """The content that one feature shows in a detail."""
 
     title: str
@@ -71,7 +71,7 @@ class Slots:
     facts: list[Fact] = field(default_factory=list)
     more_facts: list[Fact] = field(default_factory=list)  # The detail "about" shows those that do not fit.
     concerns: list[Concern] = field(default_factory=list)
-    actions: list[Action] = field(default_factory=list)
+    actions: list[ActionLink] = field(default_factory=list)
     subject: str = ""
     left_to_others: set[str] = field(default_factory=set)
     upload: str = ""
@@ -80,7 +80,7 @@ class Slots:
     form_fold: str = ""  # the title of the collapsed section that holds the form
     is_form_open: bool = False
     suggestions: dict[str, Collection[str]] = field(default_factory=dict)
-    sections: dict[str, list[Section]] = field(default_factory=lambda: {name: [] for name in DETAILS})
+    sections: dict[str, list[DetailSection]] = field(default_factory=lambda: {name: [] for name in DETAILS})
 
     @property
     def details(self) -> dict[str, LazyString]:
@@ -103,7 +103,7 @@ class Slots:
 
     def action(self, label: str, url: str, code: str, *, main: bool = False, replaces_form: bool = False) -> str:
         """Add a link above the form. Only the first main action is emphasized."""
-        self.actions.append(Action(label, url, code, main and not any(action.is_main for action in self.actions)))
+        self.actions.append(ActionLink(label, url, code, main and not any(action.is_main for action in self.actions)))
         self.replaces_form |= replaces_form
         return ""
 
@@ -140,7 +140,7 @@ class Slots:
 
     def detail(self, name: str, code: str, title: str = "", *, opened: bool = False, caller: Body) -> str:
         """Add a section to a detail. Its body runs later, if at all, so do not call this inside a loop or `with`."""
-        self.sections[name].append(Section(title, code, caller))
+        self.sections[name].append(DetailSection(title, code, caller))
         if opened:
             self.opened.add(name)
         return ""

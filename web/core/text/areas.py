@@ -8,7 +8,7 @@ from functools import cache
 from flask_babel import gettext as _
 
 from web.core.text.template_texts import language
-from workflows.organization.geography import NATION, Area, clusters, province_of, provinces, regions
+from workflows.organization.geography import NATION, GeographicArea, clusters, province_of, provinces, regions
 from workflows.organization.name_order import name_order
 
 
@@ -80,7 +80,7 @@ def _in_english() -> bool:
     return language() == "en"
 
 
-def _name(area: Area | None, code: str) -> str:
+def _name(area: GeographicArea | None, code: str) -> str:
     if area is None:
         return code
     return area.name_en if _in_english() else area.name_th

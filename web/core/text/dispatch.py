@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from web.core.text.formatting import long_date
 
 
-def dispatch_words(deadline: dt.datetime | None) -> str:
+def dispatch_instruction(deadline: dt.datetime | None) -> str:
     """Return the instruction, with the submission deadline if there is one."""
     instruction = _(
         "The system sends nothing to the national bodies. Your office sends the signed letter and its enclosures."

@@ -14,9 +14,16 @@ from sqlalchemy.orm import Session
 
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
-from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, Act, Deed, Rung, Until
+from workflows.deadlines.due_dates.escalation_policy import (
+    POSITION,
+    ROLE,
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    Until,
+)
 from workflows.notifications.kinds import Audience
-from workflows.organization.positions.lane_roles import present_name, with_present_names
+from workflows.organization.positions.lane_roles import current_lane_name, with_current_lane_names
 from workflows.organization.positions.role_names import SHIPPED, RoleNames, role_names
 from workflows.organization.translations.sources import translate_diagram
 
@@ -39,25 +46,27 @@ UNTIL: Final[dict[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class SaidRung:
-    """An escalation level as text: its timing, its recipients (`tells`) and further details."""
+class LevelDescription:
+    """An escalation level as text: its timing, its recipients (`recipients`) and further details."""
 
     when: str
-    tells: str
+    recipients: str
     more: tuple[str, ...]
 
 
-def say_rungs(levels: Sequence[Rung]) -> list[SaidRung]:
+def describe_levels(levels: Sequence[EscalationLevel]) -> list[LevelDescription]:
     """Describe the levels of an escalation policy, the earliest first."""
     return [
-        SaidRung(
-            when_words(level.days), ", ".join(audience_words(code) for code in level.tells) or "–", tuple(_more(level))
+        LevelDescription(
+            describe_timing(level.days),
+            ", ".join(describe_audience(code) for code in level.tells) or "–",
+            tuple(_level_details(level)),
         )
         for level in levels
     ]
 
 
-def when_words(days: int) -> str:
+def describe_timing(days: int) -> str:
     """Describe when a level applies, relative to the due date."""
     if days < 0:
         return str(ngettext("%(num)d working day before", "%(num)d working days before", -days))
@@ -66,21 +75,21 @@ def when_words(days: int) -> str:
     return str(_("on the due date"))
 
 
-def audience_words(code: str) -> str:
+def describe_audience(code: str) -> str:
     """Describe the recipients that an audience code denotes."""
     if code.startswith(ROLE):
-        return role_words(code.removeprefix(ROLE))
+        return role_display_name(code.removeprefix(ROLE))
     if code.startswith(POSITION):
         return code.removeprefix(POSITION)
     return str(AUDIENCES.get(code, code))
 
 
-def note_role_names(session: Session) -> None:
+def load_role_names(session: Session) -> None:
     """Load the current role names for this request."""
     g.role_names = role_names(session)
 
 
-def present_names() -> RoleNames:
+def current_role_names() -> RoleNames:
     """Return the role names of this request, or the shipped names if nobody is signed in."""
     names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
     return names
@@ -88,35 +97,35 @@ def present_names() -> RoleNames:
 
 def lane_words(name: str) -> str:
     """Return the translated name of a lane, allowing for a renamed role."""
-    return translated(present_name(name, present_names()))
+    return translated(current_lane_name(name, current_role_names()))
 
 
 def diagram_for_reader(xml: bytes) -> bytes:
     """Return a diagram for the viewer, with the current role names and in the reader's language."""
-    current = with_present_names(xml, present_names())
+    current = with_current_lane_names(xml, current_role_names())
     return current if language() == "th" else translate_diagram(current, translated)
 
 
-def role_words(code: str) -> str:
+def role_display_name(code: str) -> str:
     """Return the name of a role."""
-    role = present_names().roles.get(code)
+    role = current_role_names().roles.get(code)
     if role is None:
         return code
     return role.name_en if language() == "en" else role.name_th
 
 
-def act_words(act: Act) -> str:
+def describe_escalation_action(action: EscalationAction) -> str:
     """Describe an action that a level performs in addition to notifying people."""
-    if act.deed is Deed.PRIORITY:
-        return str(_("raises the priority to %(value)s", value=act.value))
-    if act.deed is Deed.RELEASE:
+    if action.deed is EscalationActionKind.PRIORITY:
+        return str(_("raises the priority to %(value)s", value=action.value))
+    if action.deed is EscalationActionKind.RELEASE:
         return str(_("releases the task to its group"))
-    if act.deed is Deed.OFFER:
-        return str(_("lets others claim the task too: %(whom)s", whom=audience_words(act.value)))
-    return str(_("escalates into the process: %(code)s", code=act.value))
+    if action.deed is EscalationActionKind.OFFER:
+        return str(_("lets others claim the task too: %(whom)s", whom=describe_audience(action.value)))
+    return str(_("escalates into the process: %(code)s", code=action.value))
 
 
-def _more(level: Rung) -> list[str]:
+def _level_details(level: EscalationLevel) -> list[str]:
     details = []
     if level.every and level.times > 1:
         details.append(
@@ -133,4 +142,4 @@ def _more(level: Rung) -> list[str]:
         details.append(str(_("stop notifying when someone claims the task")))
     if level.channels:
         details.append(str(_("by %(ways)s", ways=", ".join(str(CHANNELS[channel]) for channel in level.channels))))
-    return [*details, *(act_words(action) for action in level.acts)]
+    return [*details, *(describe_escalation_action(action) for action in level.acts)]

@@ -10,12 +10,12 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.plan_content import COUNTED_GAPS
-from workflows.plans.content.checks.finding_types import NO_YEARS, OF_CITATIONS
-from workflows.plans.content.checks.findings import Finding, Gap
+from workflows.plans.content.checks.finding_types import CITATION_GAPS, NO_YEARS
+from workflows.plans.content.checks.findings import ContentFinding, Gap
 
 T = TypeVar("T")
 
-_FEW: Final = 3
+_MAX_LISTED_SEPARATELY: Final = 3
 _CAUSES: Final[Mapping[str, LazyString]] = {
     NO_YEARS: _l("Projects with a total but no yearly amounts, which the plan's total leaves out"),
     "unmatched.issue": _l("Entries that name a development issue that the plan does not have"),
@@ -67,7 +67,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
         (Gap.BRIEF_INCOMPLETE, Gap.NO_PLACE, Gap.NO_OFFICE, Gap.NO_MONEY),
         _l("Fill it in on each project's page, or for many at once in the exported workbook."),
     ),
-    **dict.fromkeys(OF_CITATIONS, _l("Update each baseline, or give a reason for keeping it.")),
+    **dict.fromkeys(CITATION_GAPS, _l("Update each baseline, or give a reason for keeping it.")),
     Gap.SUM_MISMATCH: _l("Correct the total or the years of each."),
     **dict.fromkeys(
         (
@@ -88,10 +88,10 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class OfKind(Generic[T]):
+class FindingGroup(Generic[T]):
     """The findings that share a cause."""
 
-    first: Finding
+    first: ContentFinding
     lines: list[T]
 
     @property
@@ -102,12 +102,12 @@ class OfKind(Generic[T]):
     @property
     def are_many(self) -> bool:
         """Whether there are so many findings that they are summarised in one line."""
-        return len(self.lines) > _FEW
+        return len(self.lines) > _MAX_LISTED_SEPARATELY
 
     @property
     def words(self) -> str:
         """The title of the findings' common cause."""
-        return cause_words(self.first)
+        return cause_title(self.first)
 
     @property
     def remedy(self) -> str:
@@ -115,14 +115,14 @@ class OfKind(Generic[T]):
         return str(_REMEDIES[self.code])
 
 
-def cause_words(finding: Finding) -> str:
+def cause_title(finding: ContentFinding) -> str:
     """Return the title of a finding's cause."""
     return str(_CAUSES.get(finding.cause) or COUNTED_GAPS[finding.code])
 
 
-def by_cause(lines: Iterable[T], finding_of: Callable[[T], Finding]) -> list[OfKind[T]]:
+def by_cause(lines: Iterable[T], finding_of: Callable[[T], ContentFinding]) -> list[FindingGroup[T]]:
     """Group findings by cause, in the order in which the causes first appear."""
     causes: dict[str, list[T]] = {}
     for line in lines:
         causes.setdefault(finding_of(line).cause, []).append(line)
-    return [OfKind(finding_of(group[0]), group) for group in causes.values()]
+    return [FindingGroup(finding_of(group[0]), group) for group in causes.values()]

@@ -21,9 +21,9 @@ from web.core.text.form_text import form_text
 from web.core.text.history_folding import repeats
 from web.core.text.template_texts import install_texts, language
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import as_typed, told_too_long, with_whole_places
+from web.core.text.typed_text import as_typed, too_long_message, with_whole_places
 from workflows.core import calendar, fiscal_years
-from workflows.core.calendar import BANGKOK, came_late, end_of
+from workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.form_values import has_marker
 from workflows.core.money import format_baht
@@ -65,7 +65,7 @@ def year_of(day: dt.date) -> int:
 
 
 @lru_cache(maxsize=4_000)
-def _spelled(day: dt.date, pattern: str, locale: str) -> str:
+def _format_date(day: dt.date, pattern: str, locale: str) -> str:
     return babel_date(day, pattern, locale=locale)
 
 
@@ -74,7 +74,7 @@ def short_date(value: dt.datetime | dt.date | None) -> str:
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{_spelled(day, 'd MMM', language())} {year_of(day) % 100:02}"
+    return f"{_format_date(day, 'd MMM', language())} {year_of(day) % 100:02}"
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -82,7 +82,7 @@ def long_date(value: dt.datetime | dt.date | None) -> str:
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{_spelled(day, 'd MMMM', language())} {year_of(day)}"
+    return f"{_format_date(day, 'd MMMM', language())} {year_of(day)}"
 
 
 def weekday_date(value: dt.datetime | dt.date | None) -> str:
@@ -91,7 +91,7 @@ def weekday_date(value: dt.datetime | dt.date | None) -> str:
         return "–"
     day = bangkok_date(value)
     pattern = "EEEE'ที่' d MMMM" if language() == "th" else "EEEE d MMMM"
-    return f"{_spelled(day, pattern, language())} {year_of(day)}"
+    return f"{_format_date(day, pattern, language())} {year_of(day)}"
 
 
 def due_day(due: dt.datetime) -> str:
@@ -110,11 +110,11 @@ def date_time(value: dt.datetime | None) -> str:
 
 def period(start: dt.datetime, end: dt.datetime | None) -> str:
     """Return "1 ต.ค. 67 – 30 ก.ย. 68". A boundary includes its time unless it is at midnight."""
-    last = _("no end date") if end is None else _edge(end, dt.timedelta(days=1))
-    return f"{_edge(start, dt.timedelta())} – {last}"
+    last = _("no end date") if end is None else _format_boundary(end, dt.timedelta(days=1))
+    return f"{_format_boundary(start, dt.timedelta())} – {last}"
 
 
-def _edge(moment: dt.datetime, offset: dt.timedelta) -> str:
+def _format_boundary(moment: dt.datetime, offset: dt.timedelta) -> str:
     """Format a period boundary. At midnight, subtract `offset` so that an exclusive end shows the last day."""
     return short_date(moment - offset) if moment.astimezone(BANGKOK).time() == dt.time() else date_time(moment)
 
@@ -158,12 +158,12 @@ def fiscal_year(value: dt.datetime | dt.date) -> int:
     return fiscal_years.fiscal_year(bangkok_date(value))
 
 
-def urgency(due: dt.datetime | None, now: dt.datetime, came: dt.datetime | None = None) -> Urgency:
+def urgency(due: dt.datetime | None, now: dt.datetime, arrived_at: dt.datetime | None = None) -> Urgency:
     """Return the inbox group of a due moment."""
     if due is None:
         return Urgency.LATER
     if due <= now:
-        return Urgency.CAME_LATE if came_late(due, came) else Urgency.OVERDUE
+        return Urgency.CAME_LATE if was_overdue_on_arrival(due, arrived_at) else Urgency.OVERDUE
     days = (bangkok_date(due) - bangkok_date(now)).days
     if days == 0:
         return Urgency.TODAY
@@ -185,12 +185,12 @@ def due_chip(
     """
     if due is None:
         return DueChip(_("no due date"), "plain", "calendar-event", "")
-    if came_late(due, came):
-        return _came_late_chip(due, working_days or 0, language())
+    if was_overdue_on_arrival(due, came):
+        return _received_overdue_chip(due, working_days or 0, language())
     return _due_chip(due, (bangkok_date(due) - bangkok_date(now)).days, working_days, language(), late=due <= now)
 
 
-def came_late_words(working_days: int) -> str:
+def describe_received_overdue(working_days: int) -> str:
     """Describe a task that was overdue on arrival, with the working days since it arrived."""
     if not working_days:
         return str(_("overdue on arrival"))
@@ -203,10 +203,10 @@ def came_late_words(working_days: int) -> str:
     )
 
 
-def came_late_done_words(working_days: int) -> str:
+def describe_finished_received_overdue(working_days: int) -> str:
     """Describe a finished task that was overdue on arrival, with the working days that it took."""
     if not working_days:
-        return came_late_words(0)
+        return describe_received_overdue(0)
     return str(
         ngettext(
             "arrived overdue, done in %(num)d working day",
@@ -221,8 +221,8 @@ def _due_title(due: dt.datetime) -> str:
 
 
 @lru_cache(maxsize=10_000)  # A list repeats a few due dates many times.
-def _came_late_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
-    return DueChip(came_late_words(working_days), "due", "clock", _due_title(due))
+def _received_overdue_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
+    return DueChip(describe_received_overdue(working_days), "due", "clock", _due_title(due))
 
 
 @lru_cache(maxsize=10_000)
@@ -345,11 +345,11 @@ def install_formatting(app: Flask) -> None:
         weekday_name=weekday_name,
     )
     app.jinja_env.globals.update(
-        told_too_long=told_too_long,
+        told_too_long=too_long_message,
         month_names=month_names,
         due_chip=due_chip,
-        came_late_words=came_late_words,
-        came_late_done_words=came_late_done_words,
+        came_late_words=describe_received_overdue,
+        came_late_done_words=describe_finished_received_overdue,
         period=period,
         label=labels.label,
         labels=labels,

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import Final, Protocol, TypeVar
 
-FEWEST: Final = 3
+MIN_GROUP_SIZE: Final = 3
 
 
 class Repeating(Protocol):
@@ -18,14 +18,14 @@ class Repeating(Protocol):
         ...
 
 
-_Line = TypeVar("_Line", bound=Repeating)
+_Entry = TypeVar("_Entry", bound=Repeating)
 
 
-def repeats(lines: Iterable[_Line]) -> Iterator[list[_Line]]:
+def repeats(entries: Iterable[_Entry]) -> Iterator[list[_Entry]]:
     """Yield the entries in order, grouping consecutive similar ones and yielding every other entry alone."""
-    for shared_text, similar in groupby(lines, key=lambda entry: entry.alike):
+    for shared_text, similar in groupby(entries, key=lambda entry: entry.alike):
         group = list(similar)
-        if shared_text and len(group) >= FEWEST:
+        if shared_text and len(group) >= MIN_GROUP_SIZE:
             yield group
         else:
             yield from ([entry] for entry in group)

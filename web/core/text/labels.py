@@ -16,8 +16,8 @@ from web.core.text.translated_names import translated
 from workflows.core.calendar import Unit
 from workflows.organization.translations.catalogue import has_thai
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.review.agendas import UNITED, WHY_UNITED
-from workflows.plans.states import UPLOADED, Level
+from workflows.plans.review.agendas import MERGE_REASON, UNITED
+from workflows.plans.states import UPLOADED, PlanLevel
 from workflows.plans.tracking.plan_status import Pending
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CycleDate
@@ -100,7 +100,7 @@ DELAY_CAUSES: dict[str, LazyString] = {
     "other": _l("Another cause"),
 }
 COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("overdue on arrival")}
-CLOCK_STATES: dict[str, LazyString] = {
+DEADLINE_STATES: dict[str, LazyString] = {
     "running": _l("open"),
     "paused": _l("Paused by order"),
     "met": _l("Done in time"),
@@ -200,7 +200,7 @@ FILE_ROLES: dict[str, LazyString] = {
     "attachment": _l("Other attachment"),
     "content": _l("Plan content"),
 }
-_OF_A_CLUSTER: dict[str, LazyString] = FILE_ROLES | {"forms": _l("Forms กจ.1 and กจ.1-1")}
+_CLUSTER_FILE_ROLES: dict[str, LazyString] = FILE_ROLES | {"forms": _l("Forms กจ.1 and กจ.1-1")}
 UPLOADED_ROLES: dict[str, LazyString] = {role: FILE_ROLES[role] for role in UPLOADED}
 BODIES: dict[str, LazyString] = {
     "province_committee": _l("Provincial committee (ก.บ.จ.)"),
@@ -266,7 +266,7 @@ GROUNDS: dict[str, LazyString] = {
     "mistake": _l("An official entered it twice, or by mistake"),
     "spam": _l("It is advertising, or was sent by a program"),
 }
-WAYS: dict[str, LazyString] = {
+OPINION_CHANNELS: dict[str, LazyString] = {
     "public": _l("Public website"),
     "invited": _l("Reply of an invited party"),
     "meeting": _l("Said at a meeting"),
@@ -316,7 +316,7 @@ def label(table: dict[str, LazyString], code: object) -> str:
 
 def file_role(role: object, level: str) -> str:
     """Return the label of a file role in a provincial or cluster plan."""
-    return label(_OF_A_CLUSTER if level == Level.CLUSTER else FILE_ROLES, role)
+    return label(_CLUSTER_FILE_ROLES if level == PlanLevel.CLUSTER else FILE_ROLES, role)
 
 
 def file_roles(roles: Iterable[object], level: str) -> str:
@@ -331,7 +331,7 @@ def decision_word(decision: DecisionView) -> str:
     return word_of(decision.body if decision.subject == "plan" else "", decision.outcome, decision.word)
 
 
-def decision_words(decision: DecisionView) -> str:
+def decision_outcome_label(decision: DecisionView) -> str:
     """Return the chosen outcome. If it has no translation, English readers get the standard term before it."""
     chosen = decision_word(decision)
     usual = decision_word(replace(decision, word=""))
@@ -343,19 +343,21 @@ def word_of(body: str, outcome: str, word: str) -> str:
     return translated(word) or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
 
 
-def pending_words(pending: Pending) -> str:
+def pending_step_label(pending: Pending) -> str:
     """Return the name of the step that a plan is waiting for. Other offices' steps use their calendar name."""
     return translated(pending.name or CALENDAR_NAMES.get(pending.step, pending.step))
 
 
-def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
+def history_entry_label(
+    kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = ""
+) -> str:
     """Return the label of a history entry.
 
     The system repairs an instance only when a body withdraws a decision or agendas are merged, so those repairs get
     their own labels.
     """
     if kind == "instance_repaired" and actor == SYSTEM.id:
-        return label(HISTORY_KINDS, UNITED) if reason == WHY_UNITED else str(_("A decision was withdrawn"))
+        return label(HISTORY_KINDS, UNITED) if reason == MERGE_REASON else str(_("A decision was withdrawn"))
     return label(kinds, kind)
 
 
@@ -364,7 +366,7 @@ def is_left_by_caller(reason: object) -> bool:
     return reason == "caller_left"
 
 
-def end_words(state: str, reason: str | None) -> str:
+def describe_instance_end(state: str, reason: str | None) -> str:
     """Describe how a process instance ended."""
     if is_left_by_caller(reason):
         return str(_("This part ended early, because the main process no longer waits for it"))
@@ -380,7 +382,7 @@ def outcome_word(details: Mapping[str, object], step: str = "") -> str:
     return "" if outcome_label == step else outcome_label
 
 
-def cycle_date_words(date: CycleDate) -> str:
+def describe_cycle_date(date: CycleDate) -> str:
     """Describe a date in a cycle's calendar as the name of a step, or as a number of days before or after it."""
     step = translated(CALENDAR_NAMES.get(date.step, date.step))
     distance = date.distance

@@ -109,7 +109,7 @@ MESSAGE_TEXTS: dict[str, LazyString] = {
 """The labels of the message templates: first the shared ones, then an optional one for each kind."""
 
 
-def trouble_in_words(trouble: str) -> str:
+def describe_delivery_failure(trouble: str) -> str:
     """Explain a failed delivery, including any status codes from the mail server."""
     code, _space, server_status = trouble.partition(" ")
     explanation = str(DELIVERY_TROUBLES.get(code, code))

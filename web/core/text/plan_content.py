@@ -11,15 +11,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import number, with_and
-from web.core.text.imports.spreadsheets import field_words
+from web.core.text.imports.spreadsheets import import_field_label
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
 from workflows.imports.readers.findings import Code
 from workflows.imports.readers.values.areas import full_name
-from workflows.plans.content.checks.finding_types import OF_CITATIONS
-from workflows.plans.content.checks.findings import Finding, Gap
-from workflows.plans.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ListKind, State, Value
-from workflows.plans.content.imports.preview import Cell
+from workflows.plans.content.checks.finding_types import CITATION_GAPS
+from workflows.plans.content.checks.findings import ContentFinding, Gap
+from workflows.plans.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ImportOutcomeState, ListKind, Value
+from workflows.plans.content.imports.preview import ProposedCell
 from workflows.plans.content.objects.values import Kind, Likeness
 
 SCHEMES: Final = {
@@ -43,21 +43,21 @@ KINDS: Final[Mapping[str, LazyString]] = {
     Kind.ACTIVITY: _l("Main activity"),
     Kind.ANNUAL_BASIS: _l("Basis of the action plan"),
 }
-ACT_WORDS: Final[Mapping[str, LazyString]] = {
+CHANGE_LABELS: Final[Mapping[str, LazyString]] = {
     "added": _l("new in the plan"),
     "removed": _l("deleted from the plan"),
     "moved": _l("moved elsewhere"),
     "changed": _l("altered"),
 }
 """The labels for how an object changed between two editions."""
-STATES: Final[Mapping[State, LazyString]] = {
-    State.NEW: _l("new in the plan"),
-    State.CHANGED: _l("changed by the list"),
-    State.UNCHANGED: _l("as in the plan"),
-    State.DOUBTFUL: _l("cells to check"),
-    State.LEFT: _l("excluded from import"),
-    State.CONFLICT: _l("in conflict with the plan"),
-    State.REMOVED: _l("removed by the list"),
+STATES: Final[Mapping[ImportOutcomeState, LazyString]] = {
+    ImportOutcomeState.NEW: _l("new in the plan"),
+    ImportOutcomeState.CHANGED: _l("changed by the list"),
+    ImportOutcomeState.UNCHANGED: _l("as in the plan"),
+    ImportOutcomeState.DOUBTFUL: _l("cells to check"),
+    ImportOutcomeState.LEFT: _l("excluded from import"),
+    ImportOutcomeState.CONFLICT: _l("in conflict with the plan"),
+    ImportOutcomeState.REMOVED: _l("removed by the list"),
 }
 _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.KEPT_AS_TYPED: _l("%(field)s: “%(new)s” is not known here; it is kept as typed."),
@@ -172,7 +172,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.ALIKE: _l("Projects with the same works as another, nearby or with a similar name"),
 }
 """The wording of findings that are shown with a count instead of beside an object."""
-ON_A_LISTS_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
+FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
     Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
     Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
@@ -197,7 +197,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
 """The labels of fields that appear in findings but not in imported lists."""
-_OF_INDICATORS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
+_INDICATOR_FIELDS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
     Likeness.SAME: _l("the same project: keep one"),
     Likeness.SERIES: _l("a series: for one set of projects"),
@@ -206,7 +206,7 @@ LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
 }
 
 
-def gap_words(finding: Finding) -> str:
+def describe_gap(finding: ContentFinding) -> str:
     """Return a finding in one line, with the year, the difference or the text that it is about."""
     concerns_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
     details = [field_title(finding.field)] if "." in finding.field or concerns_number else []
@@ -223,7 +223,7 @@ def gap_words(finding: Finding) -> str:
         details.append(
             _("“%(place)s” states %(stated)s, but the rows add up to %(sum)s", place=place, stated=stated, sum=row_sum)
         )
-    elif finding.text and finding.code not in {*OF_CITATIONS, Gap.LESSONS_UNANSWERED}:
+    elif finding.text and finding.code not in {*CITATION_GAPS, Gap.LESSONS_UNANSWERED}:
         details.append(f"“{finding.text}”")
     if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:
         details.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))
@@ -234,11 +234,11 @@ def gap_words(finding: Finding) -> str:
     return " · ".join([str(message), *details])
 
 
-def cell_words(cell: Cell, kind: ListKind) -> str:
+def describe_import_cell(cell: ProposedCell, kind: ListKind) -> str:
     """Describe the problem with an imported cell, or else how its value changes."""
     field = cell_title(cell.field, kind)
-    old = value_words(cell.old)
-    new = value_words(cell.new)
+    old = format_cell_value(cell.old)
+    new = format_cell_value(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
     if (cell.field, cell.doubt) == (REMOVE, Doubt.CONFLICT):
@@ -247,12 +247,12 @@ def cell_words(cell: Cell, kind: ListKind) -> str:
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": other}
 
 
-def guess_words(guess: Guess, kind: ListKind) -> tuple[str, str, str]:
+def describe_guess(guess: Guess, kind: ListKind) -> tuple[str, str, str]:
     """Return the column of a guess, what was typed, and what is proposed."""
-    return cell_title(guess.field, kind), value_words(guess.typed), value_words(full_name(guess.name))
+    return cell_title(guess.field, kind), format_cell_value(guess.typed), format_cell_value(full_name(guess.name))
 
 
-def lacking_words(kinds: Sequence[Kind]) -> str:
+def describe_missing_kinds(kinds: Sequence[Kind]) -> str:
     """Return the notice for a list that refers to kinds of objects which the plan does not have yet."""
     message = _(
         "The plan has none of these yet: %(kinds)s. "
@@ -262,29 +262,31 @@ def lacking_words(kinds: Sequence[Kind]) -> str:
     return str(message)
 
 
-def unknown_words(field: str, kind: ListKind, lines: int) -> str:
+def describe_unknown_names(field: str, kind: ListKind, row_count: int) -> str:
     """Return the notice for the rows of a list that have an unknown name in one column."""
     if (kind, field) == (ListKind.PROJECTS, "unit"):
-        return str(_("In %(count)s rows the office is not in the register of offices.", count=number(lines)))
+        return str(_("In %(count)s rows the office is not in the register of offices.", count=number(row_count)))
     title = cell_title(field, kind)
-    return str(_("In %(count)s rows the name under “%(field)s” is not known here.", count=number(lines), field=title))
+    return str(
+        _("In %(count)s rows the name under “%(field)s” is not known here.", count=number(row_count), field=title)
+    )
 
 
 def cell_title(field: str, kind: ListKind) -> str:
     """Return the title of a column in an imported list."""
     if kind == ListKind.ACTIVITIES and field in ("name", "project"):
         return str(KINDS[Kind.ACTIVITY if field == "name" else Kind.PROJECT])
-    indicator_title = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
+    indicator_title = _INDICATOR_FIELDS.get(field) if kind == ListKind.INDICATORS else None
     return str(indicator_title or field_title(field))
 
 
 def field_title(field: str) -> str:
     """Return the title of an object's field, including its year."""
-    title = str(_FIELDS.get(field) or field_words(field))
+    title = str(_FIELDS.get(field) or import_field_label(field))
     return str(_("Target for %(year)s", year=title)) if field.startswith(f"{TARGETS}.") else title
 
 
-def value_words(value: Value) -> str:
+def format_cell_value(value: Value) -> str:
     """Format a cell's value on one line, with money in baht."""
     if isinstance(value, Decimal):
         return format_trimmed(value)

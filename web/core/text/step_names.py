@@ -12,7 +12,7 @@ from engine import walk_from
 
 
 @dataclass(frozen=True, slots=True)
-class Placed:
+class DiagramStep:
     """A step with the label of its type and the IDs of its neighbours."""
 
     name: str
@@ -23,12 +23,12 @@ class Placed:
     after: Sequence[str] = ()
 
 
-def placed_names(steps: Mapping[str, Placed]) -> dict[str, str]:
+def step_display_names(steps: Mapping[str, DiagramStep]) -> dict[str, str]:
     """Return the display name of each step. An unnamed step gets its type and the nearest named steps."""
     names: dict[str, str] = {}
     name_counts: Counter[str] = Counter()
     for key, step in steps.items():
-        names[key] = step.name or _by_place(key, steps)
+        names[key] = step.name or _name_by_position(key, steps)
         if not step.name:
             name_counts[names[key]] += 1
             if (number := name_counts[names[key]]) > 1:
@@ -36,11 +36,11 @@ def placed_names(steps: Mapping[str, Placed]) -> dict[str, str]:
     return names
 
 
-def _by_place(key: str, steps: Mapping[str, Placed]) -> str:
+def _name_by_position(key: str, steps: Mapping[str, DiagramStep]) -> str:
     step = steps[key]
     host, container = (steps[step_id].name if step_id in steps else "" for step_id in (step.host, step.scope))
-    before = _nearest(key, steps, ahead=True)
-    after = _nearest(key, steps, ahead=False)
+    before = _nearest_name(key, steps, backwards=True)
+    after = _nearest_name(key, steps, backwards=False)
     placeholders = {"kind": step.kind, "before": before, "after": after}
     if host:
         return str(_("%(kind)s (at %(host)s)", host=host, **placeholders))
@@ -53,13 +53,13 @@ def _by_place(key: str, steps: Mapping[str, Placed]) -> str:
     return str(_("%(kind)s (in %(around)s)", around=container, **placeholders)) if container else step.kind
 
 
-def _nearest(start: str, steps: Mapping[str, Placed], *, ahead: bool) -> str:
+def _nearest_name(start: str, steps: Mapping[str, DiagramStep], *, backwards: bool) -> str:
     """Return the name of the nearest named step before or after `start`, or "" if there is none."""
 
     def neighbours(key: str) -> Iterable[str]:
         if key not in steps:
             return ()
-        return steps[key].before if ahead else steps[key].after
+        return steps[key].before if backwards else steps[key].after
 
     names = (steps[key].name for key in walk_from([start], neighbours) if key != start and key in steps)
     return next(filter(None, names), "")

@@ -18,20 +18,20 @@ from markupsafe import Markup, escape
 from workflows.core.numbers import without_exponent
 
 _TH: Final = "th"
-_OF_THIS_REQUEST: Final = g._get_current_object  # noqa: SLF001
+_REQUEST_GLOBALS: Final = g._get_current_object  # noqa: SLF001
 _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
 
 
 def language() -> str:
     """Return the language code of the current request, or Thai outside a request."""
-    locale = _chosen() or get_locale()
+    locale = _cached_locale() or get_locale()
     return _TH if locale is None else locale.language
 
 
-def _chosen() -> Locale | None:
+def _cached_locale() -> Locale | None:
     # This runs hundreds of times per page, and Flask-Babel's own lookup takes four times as long.
     try:
-        locale: Locale | None = _OF_THIS_REQUEST()._flask_babel.babel_locale  # noqa: SLF001
+        locale: Locale | None = _REQUEST_GLOBALS()._flask_babel.babel_locale  # noqa: SLF001
     except (RuntimeError, AttributeError):  # There is no request, or no locale has been selected yet.
         return None
     return locale
@@ -42,7 +42,9 @@ class Catalogues(Domain):  # type: ignore[misc]  # Flask-Babel has no types
 
     def get_translations(self) -> NullTranslations:
         """Return the catalogue of the current language."""
-        translations: NullTranslations = self.cache.get((str(_chosen()), self.domain[0])) or super().get_translations()
+        translations: NullTranslations = (
+            self.cache.get((str(_cached_locale()), self.domain[0])) or super().get_translations()
+        )
         return translations
 
 
@@ -71,7 +73,11 @@ def text(context: EvalContext, message: str, /, **variables: object) -> str:
     if not context.autoescape:
         plain: str = get_translations().ugettext(message) % variables
         return plain
-    return _translated(language(), message) % variables if variables else _whole(language(), message)
+    return (
+        _translated(language(), message) % variables
+        if variables
+        else _translated_without_variables(language(), message)
+    )
 
 
 @lru_cache(maxsize=10_000)
@@ -80,7 +86,7 @@ def _translated(_language: str, message: str) -> Markup:
 
 
 @lru_cache(maxsize=10_000)
-def _whole(language: str, message: str) -> Markup:
+def _translated_without_variables(language: str, message: str) -> Markup:
     return _translated(language, message) % {}
 
 

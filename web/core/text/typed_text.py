@@ -10,10 +10,10 @@ from flask_babel import gettext as _
 from markupsafe import Markup, escape
 
 _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
-_END_OF_RUN = "\u202c"
+_END_OF_EMBEDDING = "\u202c"
 _END_OF_ISOLATE = "\u2069"
 _ISOLATES: Final = "\u2066\u2067\u2068"
-_HAS_SHAPE: Final = re.compile("[\n\t\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069]|  |[^ ]{25}")
+_NEEDS_FORMATTING: Final = re.compile("[\n\t\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069]|  |[^ ]{25}")
 _PLACE_NAME: Final = re.compile("(?<![ก-๎])[ก-ฮเ-ไ][ก-๎]{3,19}(?![ก-๎])")
 _LINE_END: Final = re.compile("\r\n|[\r\x0b\x0c\u2028\u2029]")  # Word ends lines with some of these
 
@@ -21,31 +21,31 @@ _LINE_END: Final = re.compile("\r\n|[\r\x0b\x0c\u2028\u2029]")  # Word ends line
 class TooMuchText(Exception):
     """Expected a text that fits its field, but it is longer; it is shown again, to be shortened."""
 
-    def __init__(self, text: str, longest: int) -> None:
+    def __init__(self, text: str, max_length: int) -> None:
         self.text = text
-        self.longest = longest
-        super().__init__(f"Expected at most {longest} characters, but got {len(text)}.")
+        self.longest = max_length
+        super().__init__(f"Expected at most {max_length} characters, but got {len(text)}.")
 
 
-def whole(text: str, longest: int) -> str:
+def validate_text_length(text: str, max_length: int) -> str:
     """Return the normalised text of a form field. Overlong text is rejected instead of being truncated.
 
     Raises:
         TooMuchText: The text is longer than `max_length`.
     """
     text = with_plain_lines(text)
-    if len(text) > longest:
-        raise TooMuchText(text, longest)
+    if len(text) > max_length:
+        raise TooMuchText(text, max_length)
     return with_closed_marks(text)
 
 
-def told_too_long(length: object, longest: object) -> str:
+def too_long_message(length: object, max_length: object) -> str:
     """Return the error for an overlong text. The arguments may be placeholders that a page's script fills in."""
     return str(
         _(
             "This text is too long: it has %(length)s characters, and the limit is %(limit)s. Please shorten it.",
             length=length,
-            limit=longest,
+            limit=max_length,
         )
     )
 
@@ -62,9 +62,9 @@ def with_closed_marks(text: str) -> str:
         if mark == _END_OF_ISOLATE:
             while _END_OF_ISOLATE in terminators and terminators.pop() != _END_OF_ISOLATE:
                 pass
-        elif mark != _END_OF_RUN:
-            terminators.append(_END_OF_ISOLATE if mark in _ISOLATES else _END_OF_RUN)
-        elif terminators[-1:] == [_END_OF_RUN]:
+        elif mark != _END_OF_EMBEDDING:
+            terminators.append(_END_OF_ISOLATE if mark in _ISOLATES else _END_OF_EMBEDDING)
+        elif terminators[-1:] == [_END_OF_EMBEDDING]:
             terminators.pop()
     return text + "".join(reversed(terminators))
 
@@ -72,7 +72,7 @@ def with_closed_marks(text: str) -> str:
 def as_typed(text: object) -> Markup:
     """Render text as HTML, preserving line breaks and spaces. Tab-separated lines become a table."""
     plain = with_plain_lines("" if text is None else str(text))
-    if not _HAS_SHAPE.search(plain):
+    if not _NEEDS_FORMATTING.search(plain):
         return escape(plain)
     parts = []
     for has_cells, group in groupby(plain.split("\n"), key=lambda line: "\t" in line):

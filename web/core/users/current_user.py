@@ -30,7 +30,7 @@ class Capacity:
 
 
 @dataclass(frozen=True, slots=True)
-class Coming:
+class UpcomingPosition:
     """A position that the person will take up on a later day."""
 
     title: str
@@ -49,7 +49,7 @@ class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login has no types
     name: str
     capacities: tuple[Capacity, ...]
     capacity: Capacity | None
-    coming: Coming | None = None  # Set if the user has no position today, but has a future one.
+    coming: UpcomingPosition | None = None  # Set if the user has no position today, but has a future one.
     unread: int = 0  # The number of unread notifications.
     must_choose: bool = False  # Someone else set the password, so the user must change it first.
     must_enrol: bool = False  # The role requires two-factor authentication, which must be set up first.

@@ -10,9 +10,9 @@ from typing import Protocol
 from sqlalchemy.orm import Session
 
 from web.core.users.current_user import Capacity
-from web.core.users.former_names import NamesThen
+from web.core.users.former_names import HistoricalNames
 from workflows.organization.people_search import Among
-from workflows.organization.positions.corrections import Called
+from workflows.organization.positions.corrections import NameHistory
 
 
 class DayCounter(Protocol):
@@ -36,7 +36,7 @@ class Colleague:
 
 
 @dataclass(frozen=True, slots=True)
-class FoundPeople:
+class PeopleSearchResults:
     """The results of a people search, the likeliest first. `more` is true if there are further matches."""
 
     people: tuple[Colleague, ...]
@@ -72,11 +72,13 @@ class Directory(Protocol):
         """Return people's names by ID, omitting unknown IDs."""
         ...
 
-    def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
+    def names_then(self, session: Session, person_ids: Collection[str]) -> HistoricalNames:
         """Return the names to show for past actions. An implementation that stores former names includes them."""
-        return NamesThen({person: Called(name) for person, name in self.names_of(session, person_ids).items()})
+        return HistoricalNames(
+            {person: NameHistory(name) for person, name in self.names_of(session, person_ids).items()}
+        )
 
-    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
+    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> PeopleSearchResults:
         """Return the selectable people whose name, position, office or email address contains the text."""
         ...
 

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from workflows.organization.positions.corrections import Called
+from workflows.organization.positions.corrections import NameHistory
 
 
 @dataclass(frozen=True, slots=True)
-class NamesThen:
+class HistoricalNames:
     """People's names over time, so that a name change does not alter what they signed earlier."""
 
-    people: Mapping[str, Called]
+    people: Mapping[str, NameHistory]
 
     def at(self, person_id: str | None, moment: dt.datetime | None) -> str:
         """Return the name at that moment, followed by the current name if it differs, or "" for an unknown person."""

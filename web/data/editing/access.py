@@ -6,30 +6,43 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import (
+    CLUSTER_PLANNERS,
+    PLANNERS,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    page_lines,
+    under,
+)
 from web.data.catalogues import PROVINCE_READERS
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
 
 
-def _lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
+def _measure_access(answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[AccessLine, ...]:
     """Return the access table's rows for a measure that a province's planning office owns."""
     return (
-        Line(Thing.KNOWN, {answer: PLANNERS, Answer.FORBIDDEN: PROVINCE_READERS - PLANNERS}, Answer.UNKNOWN),
-        Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+        AccessLine(
+            AccessTarget.KNOWN,
+            {answer: PLANNERS, ExpectedResponse.FORBIDDEN: PROVINCE_READERS - PLANNERS},
+            ExpectedResponse.UNKNOWN,
+        ),
+        AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
     )
 
 
 ROUTES: Final = under(
     "data",
     Route("GET", "data_editing.new", _l("Add a measure"), page_lines(MANAGERS)),
-    Route("POST", "data_editing.add", _l("Add a measure"), page_lines(MANAGERS, answer=Answer.CHECKED)),
-    Route("GET", "data_editing.edit", _l("Edit the measure"), _lines()),
-    Route("POST", "data_editing.save", _l("Edit the measure"), _lines(Answer.CHECKED)),
-    Route("POST", "data_editing.archive", _l("Archive the measure"), _lines()),
-    Route("POST", "data_editing.withdraw", _l("Withdraw this series"), _lines()),
-    Route("GET", "data_editing.value", _l("Enter a value"), _lines()),
-    Route("POST", "data_editing.save_value", _l("Enter a value"), _lines(Answer.CHECKED)),
-    Route("GET", "data_editing.sources", _l("Choose between sources"), _lines()),
-    Route("POST", "data_editing.choose_sources", _l("Choose between sources"), _lines()),
+    Route("POST", "data_editing.add", _l("Add a measure"), page_lines(MANAGERS, answer=ExpectedResponse.CHECKED)),
+    Route("GET", "data_editing.edit", _l("Edit the measure"), _measure_access()),
+    Route("POST", "data_editing.save", _l("Edit the measure"), _measure_access(ExpectedResponse.CHECKED)),
+    Route("POST", "data_editing.archive", _l("Archive the measure"), _measure_access()),
+    Route("POST", "data_editing.withdraw", _l("Withdraw this series"), _measure_access()),
+    Route("GET", "data_editing.value", _l("Enter a value"), _measure_access()),
+    Route("POST", "data_editing.save_value", _l("Enter a value"), _measure_access(ExpectedResponse.CHECKED)),
+    Route("GET", "data_editing.sources", _l("Choose between sources"), _measure_access()),
+    Route("POST", "data_editing.choose_sources", _l("Choose between sources"), _measure_access()),
 )

@@ -22,7 +22,7 @@ from workflows.data.expiry import DEFAULT_DELAY_DAYS
 from workflows.data.measures import (
     MAX_LENGTHS,
     RANGES,
-    Description,
+    MeasureDescription,
     description_of,
     lock_measure,
     possible_owners,
@@ -95,7 +95,7 @@ class NewMeasureForm(MeasureFields):
     """Adds a measure."""
 
     def __init__(self, read: Reading, catalogue: str) -> None:
-        super().__init__(asdict(Description("", owner=catalogue)))
+        super().__init__(asdict(MeasureDescription("", owner=catalogue)))
         self.offer_owners(read, catalogue, catalogue)
 
 
@@ -145,7 +145,7 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
         uow.session.refresh(measure)
         return measure
 
-    def description(self, uow: UnitOfWork) -> Description:
+    def description(self, uow: UnitOfWork) -> MeasureDescription:
         """Return the description to save. Omitted fields and empty `grace_days` keep their stored values."""
         values = {key: value for key, value in self.values.items() if key != "grace_days" or value is not None}
         return replace(description_of(self.lock(uow)), **values)
@@ -164,10 +164,10 @@ def change_log(read: Reading, measure: Measure) -> list[tuple[dt.datetime, str, 
 def change_text(read: Reading, change: MeasureChange) -> str:
     """Return the field that changed, with its old and new value."""
     values = [change.after] if change.field == "created" else [change.before, change.after]
-    return f"{_LABELS[change.field]}: {' → '.join(_shown(read, change.field, value) for value in values)}"
+    return f"{_LABELS[change.field]}: {' → '.join(_format_logged_value(read, change.field, value) for value in values)}"
 
 
-def _shown(read: Reading, field: str, value: str) -> str:
+def _format_logged_value(read: Reading, field: str, value: str) -> str:
     if not value:
         return "–"
     if field == "owner":

@@ -16,16 +16,16 @@ from web.core.forms.page_forms import (
     UNTIL_TODAY,
 )
 from web.core.record_forms import Choice, Day, Form, Hidden, Text
-from web.core.task_forms.checks import confirmed
+from web.core.task_forms.checks import read_confirmed_marks
 from web.core.text.formatting import year_of
 from web.data import labels
 from workflows.data.errors import InvalidPeriod
 from workflows.data.manual_entry import areas_without_series, current_value, offered_series, typed_period
 from workflows.data.models import Batch, Measure
-from workflows.data.observations import Change, Observation, Origin
-from workflows.data.periods import containing, is_fiscal, kind_of, shifted
+from workflows.data.observations import Observation, ObservationChange, ObservationOrigin
+from workflows.data.periods import is_fiscal, kind_of, period_containing, shift_period
 from workflows.data.states import Channel, Missing, Status
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 
 class ValueForm(Form):
@@ -56,13 +56,13 @@ class ValueForm(Form):
         self._targets |= {
             area: f"{labels.area_label(area)} ({kind})" for area in areas_without_series(read.session, measure)
         }
-        initial = self._first_values(read)
+        initial = self._initial_values(read)
         super().__init__(initial | {"shown": initial.get("number", "")})
         self.change("target", choices=self._targets)
         if measure.unit:
             self.change("number", label=f"{_('Numeric value')} ({measure.unit})")
 
-    def _first_values(self, read: Reading) -> dict[str, object]:
+    def _initial_values(self, read: Reading) -> dict[str, object]:
         """Return the value to correct, or else the next period with the source of the last one."""
         target = next(iter(self._targets))
         session = read.session
@@ -73,7 +73,7 @@ class ValueForm(Form):
         if not period and series.latest_period:
             is_leading = series.latest_period == self._measure.latest_period
             expected = self._measure.next_period if is_leading else None
-            period = expected or shifted(series.latest_period, series.period_kind)
+            period = expected or shift_period(series.latest_period, series.period_kind)
         value = current_value(session, series.id, period)
         if last := value or current_value(session, series.id, series.latest_period or ""):
             batch = session.get_one(Batch, last.batch_id)
@@ -81,7 +81,7 @@ class ValueForm(Form):
             if value is not None and value.number is not None:
                 values |= {"number": labels.number_text(value.number), "value_status": value.status}
                 values |= {"url": batch.url, "published_on": batch.published_on}
-        return values | {"period": _as_typed(period) if period else ""}
+        return values | {"period": _format_period_input(period) if period else ""}
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -89,12 +89,12 @@ class ValueForm(Form):
         if self.value_status in labels.STATUSES and read_number(self.number) is None:
             message = _("Enter a number such as 1,234.5, or choose a status that says why there is none.")
             self.add_error("number", message)
-        elif self.value_status in labels.REASONS and not says_nothing(self.number or None):
+        elif self.value_status in labels.REASONS and not is_blank_cell(self.number or None):
             self.add_error("number", _("This status has no figure. Clear the figure or change the status."))
         elif self.value_status == Missing.EXPECTED and not self.expected_on:
             self.add_error("expected_on", _("Enter the day on which the figure is expected."))
 
-    def entered(self) -> tuple[Observation, Origin]:
+    def entered(self) -> tuple[Observation, ObservationOrigin]:
         """Return the observation and origin of a valid form. Raise a domain error if its period does not fit."""
         series = self._series.get(self.target)
         kind = series.period_kind if series else self._measure.period_kind
@@ -109,11 +109,13 @@ class ValueForm(Form):
             observation = observation._replace(missing=self.value_status, expected_on=self.expected_on)
         else:
             observation = observation._replace(number=read_number(self.number), status=self.value_status)
-        origin = Origin(Channel.MANUAL, self.source, self.url, published_on=self.published_on, note=self.note)
+        origin = ObservationOrigin(
+            Channel.MANUAL, self.source, self.url, published_on=self.published_on, note=self.note
+        )
         return observation, origin
 
 
-def require_confirmation(form: ValueForm, change: Change, today: dt.date) -> None:
+def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.date) -> None:
     """Raise `OpenQuestions` about a jump, a future period, or a stored number that the form did not show."""
     observation = change.observation
     questions = []
@@ -123,11 +125,11 @@ def require_confirmation(form: ValueForm, change: Change, today: dt.date) -> Non
         questions.append(_("%(number)s differs more than tenfold from %(last)s. Check the unit.", **numbers))
     if change.before not in {None, observation.number} and form.shown != before:
         questions.append(_("This period already has the value %(number)s. Your entry replaces it.", number=before))
-    is_future = observation.period > containing(today, kind_of(observation.period, fiscal=observation.fiscal))
+    is_future = observation.period > period_containing(today, kind_of(observation.period, fiscal=observation.fiscal))
     if is_future and observation.number is not None and observation.status != Status.ESTIMATE:
         questions.append(_("This period has not begun yet. Check the year."))
     change_hash = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
-    if questions and change_hash not in confirmed(request.form.to_dict(flat=False)):
+    if questions and change_hash not in read_confirmed_marks(request.form.to_dict(flat=False)):
         raise OpenQuestions(
             form.bound, Questions(questions, f"{form.bound.confirmed} {change_hash}".strip(), are_open=True)
         )
@@ -142,7 +144,7 @@ def _requested_period() -> str:
     return period
 
 
-def _as_typed(period: str) -> str:
+def _format_period_input(period: str) -> str:
     """Format a period as a user would type it, such as `12/2567`."""
     year, *parts = period.split("-")
     return "/".join([*reversed(parts), str(year_of(dt.date(int(year), 1, 1)))])

@@ -16,14 +16,14 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.data.catalogues import current_catalogue, visible_measure
 from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
 from web.data.editing.value_form import ValueForm, require_confirmation
 from workflows.core.calendar import day_of
 from workflows.data.decisions import (
-    Choice,
+    VersionChoice,
     choices_for_source,
     choose,
     disagreements,
@@ -31,7 +31,7 @@ from workflows.data.decisions import (
     withdraw_series,
 )
 from workflows.data.measures import (
-    Description,
+    MeasureDescription,
     add_measure,
     archive_measure,
     edit_measure,
@@ -42,8 +42,8 @@ from workflows.data.permissions import DataAccess
 from workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
-_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
-_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
+_CHOICE_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
+_CHOICE_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
 _MAX_NOTE: Final = 1000
@@ -54,7 +54,7 @@ _MAX_NOTE: Final = 1000
 def new() -> str:
     """Show the form for a new measure."""
     with reading() as read:
-        catalogue = _managed(read)
+        catalogue = _require_managed_catalogue(read)
         form = NewMeasureForm(read, catalogue)
         return render_template("data/editing/new.html", form=form, unit=catalogue)
 
@@ -64,15 +64,15 @@ def new() -> str:
 def add() -> Response | tuple[str, int]:
     """Add a measure, and redirect to the form for its first value."""
     with reading() as read:
-        catalogue = _managed(read)
+        catalogue = _require_managed_catalogue(read)
         form = NewMeasureForm(read, catalogue)
 
     def create_measure(uow: UnitOfWork) -> int:
-        return add_measure(uow.session, catalogue, Description(**form.values), actor=uow.actor, now=uow.now).id
+        return add_measure(uow.session, catalogue, MeasureDescription(**form.values), actor=uow.actor, now=uow.now).id
 
     if saved := form.submit(create_measure):
         message = _("The measure was added. You can enter its first value now.")
-        return _done(message, url_for(".value", measure_id=saved.result))
+        return _flash_and_redirect(message, url_for(".value", measure_id=saved.result))
     return form.render("data/editing/new.html", unit=catalogue)
 
 
@@ -81,7 +81,7 @@ def add() -> Response | tuple[str, int]:
 def edit(measure_id: int) -> str:
     """Show a measure's description and recent changes."""
     with reading() as read:
-        measure = _editable(read, measure_id)
+        measure = _require_editable_measure(read, measure_id)
         return _edit_page(read, measure, EditMeasureForm(read, measure))
 
 
@@ -90,16 +90,16 @@ def edit(measure_id: int) -> str:
 def save(measure_id: int) -> Response | tuple[str, int]:
     """Save a measure's description."""
     with reading() as read:
-        form = EditMeasureForm(read, _editable(read, measure_id))
+        form = EditMeasureForm(read, _require_editable_measure(read, measure_id))
 
     def save_description(uow: UnitOfWork) -> None:
         description = form.description(uow)
         edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now, revision=form.revision)
 
     if form.submit(save_description):
-        return _done(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
+        return _flash_and_redirect(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
     with reading() as read:
-        return _edit_page(read, _editable(read, measure_id), form), form.status
+        return _edit_page(read, _require_editable_measure(read, measure_id), form), form.status
 
 
 @blueprint.post("/<int:measure_id>/archive")
@@ -110,7 +110,7 @@ def archive(measure_id: int) -> Response:
     with unit_of_work() as uow:
         archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
     message = _("The measure was archived.") if archived else _("The measure was restored.")
-    return _done(message, url_for(".edit", measure_id=measure_id))
+    return _flash_and_redirect(message, url_for(".edit", measure_id=measure_id))
 
 
 @blueprint.get("/<int:measure_id>/value")
@@ -118,7 +118,7 @@ def archive(measure_id: int) -> Response:
 def value(measure_id: int) -> str:
     """Show the form for one value."""
     with reading() as read:
-        measure = _editable(read, measure_id)
+        measure = _require_editable_measure(read, measure_id)
         return render_template("data/editing/value.html", measure=measure, form=ValueForm(read, measure))
 
 
@@ -127,7 +127,7 @@ def value(measure_id: int) -> str:
 def save_value(measure_id: int) -> Response | tuple[str, int]:
     """Record one value, after asking about anything implausible."""
     with reading() as read:
-        measure = _editable(read, measure_id)
+        measure = _require_editable_measure(read, measure_id)
         form = ValueForm(read, measure)
 
     def record_value(uow: UnitOfWork) -> tuple[bool, str]:
@@ -141,7 +141,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 
     if saved := form.submit(record_value):
         is_written, url = saved.result
-        return _done(_("The value was saved.") if is_written else _("Nothing was changed."), url)
+        return _flash_and_redirect(_("The value was saved.") if is_written else _("Nothing was changed."), url)
     return form.render("data/editing/value.html", measure=measure)
 
 
@@ -150,7 +150,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 def sources(measure_id: int) -> str:
     """List the periods for which sources disagree."""
     with reading() as read:
-        measure = _editable(read, measure_id)
+        measure = _require_editable_measure(read, measure_id)
         page = sources_page(read, measure)
         return render_template("data/editing/sources.html", measure=measure, max_note=_MAX_NOTE, **page)
 
@@ -159,21 +159,21 @@ def sources(measure_id: int) -> str:
 @signed_in
 def choose_sources(measure_id: int) -> Response:
     """Record the chosen sources, and stay on the page while other periods are open."""
-    note = whole(request.form.get("note", ""), _MAX_NOTE)
+    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE)
     with unit_of_work() as uow:
         measure = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
         choices = submitted_choices(uow.session, measure.id)
         count = choose(uow.session, measure.id, choices, actor=uow.actor, now=uow.now, note=note)
         endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
-    return _done(message, url_for(endpoint, measure_id=measure_id))
+    return _flash_and_redirect(message, url_for(endpoint, measure_id=measure_id))
 
 
 @blueprint.post("/<int:measure_id>/series/withdraw")
 @signed_in
 def withdraw(measure_id: int) -> Response:
     """Withdraw the series that the URL names."""
-    note = whole(request.form.get("note", ""), _MAX_NOTE)
+    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE)
     series_id = int_cursor("series", strict=True)
     with unit_of_work() as uow:
         lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
@@ -181,16 +181,16 @@ def withdraw(measure_id: int) -> Response:
             uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=note
         )
     message = _("The series was withdrawn.") if count else _("Nothing was changed.")
-    return _done(message, url_for("data.measure", measure_id=measure_id))
+    return _flash_and_redirect(message, url_for("data.measure", measure_id=measure_id))
 
 
-def _managed(read: Reading) -> str:
+def _require_managed_catalogue(read: Reading) -> str:
     catalogue = current_catalogue(read)
     current_access(DataAccess).require_manage(catalogue)
     return catalogue
 
 
-def _editable(read: Reading, measure_id: int) -> Measure:
+def _require_editable_measure(read: Reading, measure_id: int) -> Measure:
     measure = visible_measure(read, measure_id)
     current_access(DataAccess).require_edit(measure)
     return measure
@@ -201,7 +201,7 @@ def _edit_page(read: Reading, measure: Measure, form: EditMeasureForm) -> str:
     return render_template("data/editing/edit.html", measure=measure, form=form, **page)
 
 
-def _done(message: str, url: str) -> Response:
+def _flash_and_redirect(message: str, url: str) -> Response:
     flash(message, "done")
     return redirect(url, 303)
 
@@ -236,14 +236,14 @@ def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
     }
 
 
-def submitted_choices(session: Session, measure_id: int) -> list[Choice]:
+def submitted_choices(session: Session, measure_id: int) -> list[VersionChoice]:
     """Return the submitted choices. A choice for one period overrides the source chosen for all periods."""
     source = request.form.get("source")
     last_batch_id = request.form.get("last_batch", 0, type=int)
     choices = choices_for_source(session, measure_id, source, last_batch_id) if source else []
     choices += [
-        Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
+        VersionChoice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
         for name, value in request.form.items()
-        if (cell := _FIELD.fullmatch(name)) and (versions := _VALUE.fullmatch(value))
+        if (cell := _CHOICE_FIELD.fullmatch(name)) and (versions := _CHOICE_VALUE.fullmatch(value))
     ]
     return list({(choice.series_id, choice.period): choice for choice in choices}.values())

@@ -20,32 +20,32 @@ from web.core.composition import Reading, current_access, present_user
 from web.core.forms.change_commands import value_kind
 from web.core.pagination import offset_page
 from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
-from web.core.text.imports.spreadsheets import finding_words
+from web.core.text.imports.spreadsheets import describe_import_finding
 from web.data import labels
 from web.data.imports.review import example_fields, review_of
 from web.data.uses import CITING_USES
 from web.imports import pages
-from web.imports.importer import Page, TableImporter, own_office
+from web.imports.importer import ImportPage, TableImporter, current_user_office
 from workflows.data.imports.applying import may_import
 from workflows.data.imports.jobs import ImportRunner, job_key, start_import
 from workflows.data.imports.reading import DataReader
 from workflows.data.imports.table import DataOptions, DataTable
-from workflows.data.models import Measure, Series, Value, is_current
-from workflows.data.observations import Outcome
+from workflows.data.models import Measure, Series, SeriesValue, is_current
+from workflows.data.observations import RecordingOutcome
 from workflows.data.periods import kind_of
 from workflows.data.permissions import DataAccess
 from workflows.data.releases.queries import releases_showing
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import MOST_ROWS
+from workflows.imports.readers.sheets import MAX_ROWS
 from workflows.imports.reading import read_table
-from workflows.imports.store import Parsed, options_of, outcome_of, waiting_imports
+from workflows.imports.store import ParsedFile, options_of, outcome_of, waiting_imports
 from workflows.imports.undo import DataRecord
-from workflows.organization.approvals.undo import record_of
+from workflows.organization.approvals.undo import load_undo_record
 
-MOST_FILES: Final = 30
-_CHANGED: Final = (Outcome.REVISED, Outcome.DISAGREES)
+MAX_FILES: Final = 30
+_CHANGED: Final = (RecordingOutcome.REVISED, RecordingOutcome.DISAGREES)
 
 
 class DataImporter(TableImporter):
@@ -54,7 +54,7 @@ class DataImporter(TableImporter):
     kind = ImportKind.DATA
     title = _l("Import data")
     outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
-    most_rows = MOST_ROWS
+    most_rows = MAX_ROWS
 
     def __init__(self, catalogue: str) -> None:
         access = current_access(DataAccess)
@@ -79,23 +79,23 @@ class DataImporter(TableImporter):
         return url_for("data_imports.files", unit=self.scope, id=ids)
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("data/imports/upload.html", {"most_files": MOST_FILES})
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("data/imports/upload.html", {"most_files": MAX_FILES})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> DataReader:
         return DataReader(self.scope, DataOptions.of(options))
 
     @override
-    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+    def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
         """Ignore the form's fields, so that an upload cannot pose as a subscription."""
-        return read_table(read.session, self.reader(name, {}), open_file(file), {}, office=own_office())
+        return read_table(read.session, self.reader(name, {}), open_file(file), {}, office=current_user_office())
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         job = ImportRunner.find(read.session, job_key(stored))
         if job and job.due_at:
-            return Page("data/imports/running.html", {"job": job})
+            return ImportPage("data/imports/running.html", {"job": job})
         review = review_of(read, stored)
         values = review.values()
         page = offset_page("page", len(values))
@@ -110,7 +110,7 @@ class DataImporter(TableImporter):
             "changed": [change for change in values if change.jump_from is not None or change.outcome in _CHANGED],
         }
         context |= {"example_sentence": example_sentence, "example_fields": example_fields}
-        return Page("data/imports/preview.html", context)
+        return ImportPage("data/imports/preview.html", context)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -119,14 +119,16 @@ class DataImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         form = request.form
-        start_import(uow, stored, seen=form.get("seen", ""), confirmed="confirmed" in form, office=own_office())
+        start_import(
+            uow, stored, seen=form.get("seen", ""), confirmed="confirmed" in form, office=current_user_office()
+        )
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = outcome_of(stored)
         page = offset_page("page", len(outcome["measures"]))
         measures = select(Measure).where(Measure.id.in_(page.slice(outcome["measures"]))).order_by(Measure.id)
-        waiting = waiting_imports(read.session, self.kind, self.scope, by=present_user().actor.id, limit=MOST_FILES)
+        waiting = waiting_imports(read.session, self.kind, self.scope, by=present_user().actor.id, limit=MAX_FILES)
         context = {
             "counts": outcome["counts"],
             "count_labels": COUNT_LABELS,
@@ -135,13 +137,13 @@ class DataImporter(TableImporter):
             "measures": read.session.scalars(measures).all(),
             "notices": import_notices(DataTable.load(stored.content)),
         }
-        return Page("data/imports/result.html", context)
+        return ImportPage("data/imports/result.html", context)
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         findings = DataTable.load(stored.content).findings
         return pages.reasons_workbook(
-            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+            (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
 
     @override
@@ -152,9 +154,13 @@ class DataImporter(TableImporter):
 def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str]]:
     """Yield a sentence and a link for each release and baseline that has a number of this import."""
     session = read.session
-    batches = record_of(stored, DataRecord).batches
-    query = select(Series.measure_id, Series.id, Value.period, Value.number).join(Value, Value.series_id == Series.id)
-    rows = session.execute(query.where(Value.batch_id.in_(batches), Value.number.is_not(None), is_current())).all()
+    batches = load_undo_record(stored, DataRecord).batches
+    query = select(Series.measure_id, Series.id, SeriesValue.period, SeriesValue.number).join(
+        SeriesValue, SeriesValue.series_id == Series.id
+    )
+    rows = session.execute(
+        query.where(SeriesValue.batch_id.in_(batches), SeriesValue.number.is_not(None), is_current())
+    ).all()
     measure_ids = {row.measure_id for row in rows}
     values = {(row.id, row.period, row.number) for row in rows}
     for release in releases_showing(session, batches):

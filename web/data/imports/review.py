@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 
 from engine import NotAuthorized
 from web.core.composition import Reading, present_user
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
 from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import Field
+from web.imports.sheet_fields import ChoiceField
 from workflows.core.errors import DomainError
-from workflows.data.imports.applying import Comparison, compare
+from workflows.data.imports.applying import ImportComparison, compare
 from workflows.data.imports.table import DataTable, TableExamples
-from workflows.data.observations import Change
+from workflows.data.observations import ObservationChange
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
 
@@ -37,10 +37,10 @@ class MeasureSummary:
 
 
 @dataclass(frozen=True, slots=True)
-class Review:
+class DataImportReview:
     """A file compared with the catalogue, or the reason why the catalogue would refuse it."""
 
-    comparison: Comparison | None = None
+    comparison: ImportComparison | None = None
     refusal: str = ""
     measures: Sequence[MeasureSummary] = ()
     notices: Sequence[str] = ()
@@ -51,21 +51,21 @@ class Review:
         """Whether the file only adds values, so that nobody has to review them one by one."""
         return bool(self.comparison and self.comparison.has_changes and not self.comparison.to_review)
 
-    def values(self) -> list[Change]:
+    def values(self) -> list[ObservationChange]:
         """Return all values, with those that need attention first."""
         rank = {key: index for index, key in enumerate(COUNT_LABELS)}
         items = self.comparison.changes.items if self.comparison else ()
         return sorted(items, key=lambda change: rank[change.outcome if change.jump_from is None else "jumps"])
 
 
-def review_of(read: Reading, stored: StoredImport) -> Review:
+def review_of(read: Reading, stored: StoredImport) -> DataImportReview:
     """Compare a preview with its catalogue for the signed-in user."""
     try:
         comparison = compare(
             read.session, stored.scope, stored.name, stored.content, now=read.now, actor=present_user().actor
         )
     except NotAuthorized:
-        return Review(
+        return DataImportReview(
             refusal=_(
                 "This file has measures that your office does not own. Check their names and units, "
                 "or send the file to the planning office."
@@ -73,7 +73,7 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
             examples=DataTable.load(stored.content).examples,
         )
     except DomainError as error:
-        return Review(refusal=own_words(error), examples=DataTable.load(stored.content).examples)
+        return DataImportReview(refusal=specific_error_message(error), examples=DataTable.load(stored.content).examples)
     new = set(comparison.changes.new_measures)
     measures: dict[tuple[str, str], MeasureSummary] = {}
     for series in comparison.table.series:
@@ -82,7 +82,7 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
         summary.areas.add((series.area, series.place))
         summary.periods.update(cell[0] for cell in series.cells)
         summary.sources.add(series.source)
-    return Review(
+    return DataImportReview(
         comparison=comparison,
         measures=list(measures.values()),
         notices=import_notices(comparison.table, comparison.changes),
@@ -90,7 +90,7 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
     )
 
 
-def example_fields(sheet: SheetPreview, table: TableExamples, earlier: Sequence[TableExamples]) -> list[Field]:
+def example_fields(sheet: SheetPreview, table: TableExamples, earlier: Sequence[TableExamples]) -> list[ChoiceField]:
     """Return the fields that correct a table. A choice that it shares with an earlier table appears only there."""
     stated = {choice.key for choice in sheet.interpretation.choices}
     earlier_keys = {key for other in earlier for key in other.keys}

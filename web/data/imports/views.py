@@ -10,18 +10,18 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import background, requires_role, signed_in
 from web.core.text.imports.data_imports import COUNT_LABELS
 from web.core.text.imports.interpretation import question_text
 from web.data.catalogues import current_catalogue
 from web.data.imports.access import IMPORTING_ROLES
-from web.data.imports.importer import MOST_FILES, DataImporter
-from web.data.imports.review import Review, review_of
+from web.data.imports.importer import MAX_FILES, DataImporter
+from web.data.imports.review import DataImportReview, review_of
 from web.imports import flow, pages
 from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import PREFIX, Submitted
+from web.imports.sheet_fields import PREFIX, SubmittedChoices
 from web.imports.sheet_form import submit
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
@@ -52,8 +52,8 @@ def upload() -> Response | tuple[str, int]:
     uploaded = flow.uploaded_files()
     if len(uploaded) <= 1:
         return flow.upload(importer)
-    if len(uploaded) > MOST_FILES:
-        return pages.upload_page(importer, [_("Choose up to %(count)s files at once.", count=MOST_FILES)]), 422
+    if len(uploaded) > MAX_FILES:
+        return pages.upload_page(importer, [_("Choose up to %(count)s files at once.", count=MAX_FILES)]), 422
     ids = []
     errors = []
     for file in uploaded:
@@ -71,7 +71,7 @@ def upload() -> Response | tuple[str, int]:
 def files() -> str | Response:
     """Summarise several files."""
     importer = _importer()
-    return _files_page(importer, ids, []) if (ids := _ids()) else redirect(importer.url(), code=303)
+    return _files_page(importer, ids, []) if (ids := _requested_import_ids()) else redirect(importer.url(), code=303)
 
 
 @blueprint.post("/files")
@@ -81,7 +81,7 @@ def apply_files() -> Response:
     importer = _importer()
     imported = 0
     skipped = 0
-    for import_id in _ids():
+    for import_id in _requested_import_ids():
         if (revision := request.form.get(f"file-{import_id}", type=int)) is not None:
             try:
                 flow.apply_once(importer, import_id, revision)
@@ -91,7 +91,7 @@ def apply_files() -> Response:
     flash(_("Files imported: %(count)s", count=imported), "done" if imported else "due")
     if skipped:
         flash(_("Some files now differ from the stored values. Review each of them."), "due")
-    return redirect(importer.files_url(_ids()), code=303)
+    return redirect(importer.files_url(_requested_import_ids()), code=303)
 
 
 @blueprint.post("/<int:import_id>")
@@ -103,13 +103,13 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         sheet = _corrected_sheet(importer, import_id)
         if sheet and sheet.errors:
             return pages.import_page(importer, import_id, sheet=sheet), 422
-        if _describe(importer, import_id, sheet.submitted if sheet else None) or "refresh" in request.form:
+        if _update_preview(importer, import_id, sheet.submitted if sheet else None) or "refresh" in request.form:
             return redirect(importer.url(import_id), code=303)
         return flow.apply(importer, import_id)
     except flow.ReadingRefused as refused:
         return pages.import_page(importer, import_id, errors=refused.args), 422
     except DomainError as error:
-        return pages.import_page(importer, import_id, errors=[own_words(error)]), 422
+        return pages.import_page(importer, import_id, errors=[specific_error_message(error)]), 422
 
 
 @blueprint.get("/<int:import_id>/progress")
@@ -137,8 +137,8 @@ def _importer_of(import_id: int) -> DataImporter:
     return importer if isinstance(importer, DataImporter) else abort(404)
 
 
-def _ids() -> list[int]:
-    return list(dict.fromkeys(request.args.getlist("id", type=int)))[:MOST_FILES]
+def _requested_import_ids() -> list[int]:
+    return list(dict.fromkeys(request.args.getlist("id", type=int)))[:MAX_FILES]
 
 
 def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | None:
@@ -153,7 +153,7 @@ def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | N
         return replace(sheet, submitted=submit(sheet, entries)) if sheet else None
 
 
-def _describe(importer: DataImporter, import_id: int, corrections: Submitted | None) -> bool:
+def _update_preview(importer: DataImporter, import_id: int, corrections: SubmittedChoices | None) -> bool:
     """Read a preview again if the form changes its options or choices, and return whether it does."""
     typed = {option: tidy(request.form[name]) for name, option in _FIELDS.items() if name in request.form}
     with reading() as read:
@@ -181,14 +181,14 @@ def _files_page(importer: DataImporter, ids: list[int], errors: list[str]) -> st
         return render_template("data/imports/files.html", importer=importer, **context)
 
 
-def _summary(read: Reading, stored: StoredImport) -> Review:
+def _summary(read: Reading, stored: StoredImport) -> DataImportReview:
     """Return the review of a file for the overview, or the reason why it needs its own page."""
     if not stored.is_preview:
-        return Review()
+        return DataImportReview()
     if not stored.content:
-        return Review(refusal=_("No indicators were found in “%(file)s”.", file=stored.name))
+        return DataImportReview(refusal=_("No indicators were found in “%(file)s”.", file=stored.name))
     if questions := interpretation_of(stored).questions:
-        return Review(refusal=question_text(questions[0], stored.table_kind))
+        return DataImportReview(refusal=question_text(questions[0], stored.table_kind))
     if is_large(stored):
-        return Review(refusal=_("This file is large. Import it on its own page."))
+        return DataImportReview(refusal=_("This file is large. Import it on its own page."))
     return review_of(read, stored)

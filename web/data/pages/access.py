@@ -6,11 +6,14 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import NOBODY, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import NOBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 _OWN_CATALOGUE: Final = page_lines(READER_ROLES)
-_MEASURE: Final = (line(Thing.KNOWN, PROVINCE_READERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_MEASURE: Final = (
+    line(AccessTarget.KNOWN, PROVINCE_READERS, ExpectedResponse.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
+)
 
 ROUTES: Final = under(
     "data",

@@ -7,19 +7,19 @@ from sqlalchemy.orm import Session
 
 from web.data import labels
 from web.data.pages.sentences import figure_note
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.data.imports.exporting import ExportedRow, exported_rows
 from workflows.data.models import Measure, Series
 from workflows.data.queries.values import batches_of, history
 
 
-def measure_sheet(session: Session, measure: Measure) -> Sheet:
+def measure_sheet(session: Session, measure: Measure) -> ExportSheet:
     """Return all series of a measure in the format of `saanphaen data export`, which can be imported again."""
     rows = (row.cells() for row in exported_rows(session, measure_id=measure.id))
-    return Sheet(f"measure-{measure.id}", ExportedRow._fields, rows)
+    return ExportSheet(f"measure-{measure.id}", ExportedRow._fields, rows)
 
 
-def series_sheet(session: Session, measure: Measure, series: Series) -> Sheet:
+def series_sheet(session: Session, measure: Measure, series: Series) -> ExportSheet:
     """Return one series for reading. A missing number is an empty cell with its reason in the note."""
     figures = history(session, series, limit=None)
     batches = batches_of(session, figures)
@@ -51,4 +51,4 @@ def series_sheet(session: Session, measure: Measure, series: Series) -> Sheet:
         )
         for figure in figures
     )
-    return Sheet(f"measure-{measure.id}-series-{series.id}", headings, rows)
+    return ExportSheet(f"measure-{measure.id}-series-{series.id}", headings, rows)

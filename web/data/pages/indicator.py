@@ -23,10 +23,10 @@ from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.queries import values
 from workflows.data.queries.charts import SeriesCharts, is_yearly
-from workflows.data.queries.comparisons import AreaFigure, Comparison, breakdown, compare, rows_below
-from workflows.data.queries.series import parts_named, province_around, series_in_area
-from workflows.data.queries.values import Figure
-from workflows.data.states import Level
+from workflows.data.queries.comparisons import AreaComparison, AreaFigure, breakdown, compare, rows_below
+from workflows.data.queries.series import count_partial_dimensions, province_around, series_in_area
+from workflows.data.queries.values import ValueVersion
+from workflows.data.states import AreaLevel
 
 _CHART_PERIODS: Final = 120
 _MAX_BARS: Final = 35  # No province has more districts.
@@ -51,7 +51,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     current = next((figure for figure in figures if figure.period == period), None) or values.figure_at(
         session, series, period
     )
-    cited = _cited(session, series, requested_period)
+    cited = _cited_figure(session, series, requested_period)
     displayed = cited or current
     versions = values.versions(session, series, period)
     batches = values.batches_of(session, [*versions, *filter(None, [displayed])])
@@ -59,7 +59,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     charts = sentences.charts_of(measure, series)
     siblings = series_in_area(session, series)
     comparison = compare(session, series, period)
-    drawn = _around(figures, period)
+    drawn = _chart_window(figures, period)
     has_line = sum(figure.number is not None for figure in drawn) > (0 if plans else 1)
     return {
         "period": period,
@@ -67,7 +67,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "shown": displayed,
         "current": current,
         "lacks_total": len({sibling.dimension_key for sibling in siblings}) > 1
-        and all(parts_named(sibling.dimensions) for sibling in siblings),
+        and all(count_partial_dimensions(sibling.dimensions) for sibling in siblings),
         "is_cited": cited is not None,
         "latest": next((figure for figure in figures if figure.period == series.latest_period), None),
         "awaited": next(
@@ -94,7 +94,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     }
 
 
-def _cited(session: Session, series: Series, period: str) -> Figure | None:
+def _cited_figure(session: Session, series: Series, period: str) -> ValueVersion | None:
     """Return the version that the URL cites. A citation never falls back to another number."""
     version = int_cursor("version", strict=True)
     if version is None:
@@ -105,7 +105,7 @@ def _cited(session: Session, series: Series, period: str) -> Figure | None:
     return figure
 
 
-def _around(figures: list[Figure], period: str) -> list[Figure]:
+def _chart_window(figures: list[ValueVersion], period: str) -> list[ValueVersion]:
     """Return at most `_CHART_PERIODS` figures around a period."""
     position = bisect_left(figures, period, key=lambda figure: figure.period)
     return figures[: max(position + _CHART_PERIODS // 2, _CHART_PERIODS)][-_CHART_PERIODS:]
@@ -124,7 +124,7 @@ def _plans_with_targets(series: Series, uses: Sequence[MeasureUse]) -> list[Meas
     return sorted(plans[:2], key=lambda plan: min(plan.targets))
 
 
-def _target_sentence(figure: Figure | None, plans: list[MeasureUse], unit: str) -> str:
+def _target_sentence(figure: ValueVersion | None, plans: list[MeasureUse], unit: str) -> str:
     targets = {year: target for plan in plans for year, target in plan.targets.items()}
     if not targets or figure is None or figure.number is None:
         return ""
@@ -145,7 +145,7 @@ def _authors(session: Session, batches: list[Batch]) -> dict[int, str]:
     return {batch.id: author(batch) for batch in batches}
 
 
-def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison, period: str) -> list[BarPanel]:
+def _area_panels(session: Session, charts: SeriesCharts, comparison: AreaComparison, period: str) -> list[BarPanel]:
     """Return the bar charts that compare an area with its neighbours and that show its parts."""
     panels = []
     neighbours = comparison.neighbours
@@ -153,15 +153,15 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
     if neighbours and (len(neighbours) > 1 or wider):
         limit = _SAME_SCALE * max(abs(row.figure.number or Decimal()) for row in neighbours)
         fits = all(abs(row.figure.number or Decimal()) <= limit for row in wider)
-        rows = _highest(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
+        rows = _top_rows(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
     series = charts.series
     parts = _labelled(comparison.parts)
-    if not parts and series.level == Level.PROVINCE and not parts_named(series.dimensions):
+    if not parts and series.level == AreaLevel.PROVINCE and not count_partial_dimensions(series.dimensions):
         parts = [(labels.series_label(part), figure) for part, figure in rows_below(session, series, period)]
     if any(figure.number is not None for _label, figure in parts):
-        chart = charts.bars(_("By area"), _("Area"), _highest(parts, series))
+        chart = charts.bars(_("By area"), _("Area"), _top_rows(parts, series))
         panels.append(BarPanel("parts", chart, max(len(parts) - _MAX_BARS, 0)))
     return panels
 
@@ -176,12 +176,12 @@ def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Ser
     return [BarPanel("breakdown", chart, max(len(rows) - _MAX_BARS, 0))]
 
 
-def _highest(rows: list[tuple[str, Figure]], selected: Series) -> list[tuple[str, Figure]]:
+def _top_rows(rows: list[tuple[str, ValueVersion]], selected: Series) -> list[tuple[str, ValueVersion]]:
     """Return the rows with the highest numbers, always including the row of the selected series."""
     ranked = sorted(rows, key=lambda row: (row[1].number is None, -(row[1].number or 0)))
     below = [row for row in ranked[_MAX_BARS:] if row[1].series_id == selected.id]
     return ranked[: _MAX_BARS - len(below)] + below
 
 
-def _labelled(rows: list[AreaFigure]) -> list[tuple[str, Figure]]:
+def _labelled(rows: list[AreaFigure]) -> list[tuple[str, ValueVersion]]:
     return [(labels.area_label(row.area, row.place), row.figure) for row in rows]

@@ -54,12 +54,12 @@ def area_options(session: Session, measure: Measure, series: Series) -> dict[str
     return groups if len(choices) > 1 else {}
 
 
-def series_options(siblings: Sequence[Series], whole: str) -> Options:
+def series_options(siblings: Sequence[Series], total_label: str) -> Options:
     """Name the series of one area by their dimensions, and by their kind of period where that differs."""
     has_kinds = len({sibling.period_kind for sibling in siblings}) > 1
 
     def name(series: Series) -> str:
         parts = (labels.dimensions_label(series.dimensions), labels.kind_label(series.period_kind) if has_kinds else "")
-        return " · ".join(filter(None, parts)) or whole
+        return " · ".join(filter(None, parts)) or total_label
 
     return [(sibling.id, name(sibling)) for sibling in siblings]

@@ -17,33 +17,33 @@ from web.core.text.template_texts import language
 from web.data import labels
 from workflows.data.models import Measure, Series
 from workflows.data.periods import PeriodKind, last_day
-from workflows.data.queries.charts import SeriesCharts, Wording
-from workflows.data.queries.values import Difference, Figure, exact_difference
-from workflows.data.states import Level, Status
+from workflows.data.queries.charts import ChartLabels, SeriesCharts
+from workflows.data.queries.values import ChangeFromPrevious, ValueVersion, exact_difference
+from workflows.data.states import AreaLevel, Status
 from workflows.organization.models import Unit
 
 LEVELS: Final = {
-    Level.NATION: _l("Whole country"),
-    Level.REGION: _l("Region"),
-    Level.CLUSTER: _l("Cluster"),
-    Level.PROVINCE: _l("Province"),
-    Level.DISTRICT: _l("District"),
-    Level.TAMBON: _l("Tambon"),
-    Level.PLACE: _l("Other places"),
+    AreaLevel.NATION: _l("Whole country"),
+    AreaLevel.REGION: _l("Region"),
+    AreaLevel.CLUSTER: _l("Cluster"),
+    AreaLevel.PROVINCE: _l("Province"),
+    AreaLevel.DISTRICT: _l("District"),
+    AreaLevel.TAMBON: _l("Tambon"),
+    AreaLevel.PLACE: _l("Other places"),
 }
 _PERCENT: Final = frozenset({"ร้อยละ", "%", "เปอร์เซ็นต์", "percent", "per cent"})
 _NO_RATIO: Final = re.compile("|".join([*_PERCENT, "อันดับ|ลำดับ|ระดับ|องศา|°|เดซิเบล|rank|level|degree"]), re.IGNORECASE)
 _MONTHS_AS_YEARS: Final = 24
 
 
-def figure_text(figure: Figure, unit: str = "") -> str:
+def figure_text(figure: ValueVersion, unit: str = "") -> str:
     """Return a number with its unit, or the reason why there is none."""
     if figure.number is None:
         return labels.value_text(None, figure.missing, figure.expected_on)
     return labels.with_unit(figure.number, unit)
 
 
-def figure_note(figure: Figure) -> str:
+def figure_note(figure: ValueVersion) -> str:
     """Return why a value has no number, or that its number is not final."""
     if figure.number is None:
         return figure_text(figure)
@@ -63,9 +63,9 @@ def age(period: str, kind: str, today: dt.date) -> str:
     return str(ngettext("%(num)d month old", "%(num)d months old", months) if months else _("Less than a month old"))
 
 
-def change(difference: Difference, unit: str, kind: str) -> str:
+def change(difference: ChangeFromPrevious, unit: str, kind: str) -> str:
     """Return how a number differs from the previous one."""
-    amount = _amount(difference.amount, unit)
+    amount = _format_difference(difference.amount, unit)
     period = labels.period_label(difference.since, kind)
     if difference.needs_check:
         facts = {"before": labels.with_unit(difference.before, unit), "period": period}
@@ -83,7 +83,7 @@ def against_target(number: Decimal, target: Decimal, year: int, unit: str) -> st
     """Return how far a number is from the target of a fiscal year."""
     gap = exact_difference(number, target)
     facts = {
-        "amount": _amount(gap, unit),
+        "amount": _format_difference(gap, unit),
         "target": labels.with_unit(target, unit),
         "period": labels.period_label(str(year), PeriodKind.FISCAL_YEAR),
     }
@@ -109,7 +109,7 @@ def scope(series: Series, catalogue: str) -> str:
 def charts_of(measure: Measure, series: Series) -> SeriesCharts:
     """Return the charts of a series. Each of their numbers links to its source."""
     page = url_for("data.measure", measure_id=measure.id)
-    wording = Wording(
+    wording = ChartLabels(
         period=partial(labels.period_label, short=True),
         area=labels.area_label,
         note=figure_note,
@@ -120,5 +120,5 @@ def charts_of(measure: Measure, series: Series) -> SeriesCharts:
     return SeriesCharts(measure, series, wording)
 
 
-def _amount(difference: Decimal, unit: str) -> str:
+def _format_difference(difference: Decimal, unit: str) -> str:
     return labels.with_unit(difference.copy_abs(), _("percentage points") if unit.casefold() in _PERCENT else unit)

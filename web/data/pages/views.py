@@ -26,7 +26,7 @@ from workflows.data.permissions import DataAccess
 from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
 from workflows.data.queries.comparisons import map_figures, map_periods
 from workflows.data.queries.series import province_around, series_in_area
-from workflows.data.queries.summaries import Summary, summarise
+from workflows.data.queries.summaries import MeasureWithSeries, summarise
 from workflows.data.queries.values import batches_of
 from workflows.data.releases.queries import outdated_measures
 from workflows.organization.models import Unit
@@ -159,10 +159,12 @@ def _owners(read: Reading, catalogue: str) -> dict[str, str]:
     return {office.code: sentences.owner_name(office, catalogue) for office in owners_in(read.session, catalogue)}
 
 
-def _profile_groups(summaries: list[Summary], owners: dict[str, str]) -> list[tuple[str, list[Summary]]]:
+def _profile_groups(
+    summaries: list[MeasureWithSeries], owners: dict[str, str]
+) -> list[tuple[str, list[MeasureWithSeries]]]:
     """Group measures by owner. The planning office is only the default owner, so its measures go by source."""
     wider = str(_("Regional and national figures"))
-    groups: dict[str, list[Summary]] = {}
+    groups: dict[str, list[MeasureWithSeries]] = {}
     for summary in summaries:
         if summary.is_about_wider_area:
             heading = wider

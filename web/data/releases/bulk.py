@@ -17,7 +17,7 @@ from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.data.catalogues import READER_ROLES
 from web.data.releases.forms import BulkReleaseForm
-from web.data.releases.submission import Submission
+from web.data.releases.submission import MeasureSubmission
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.data.releases.preview import default_terms, was_released
@@ -40,10 +40,10 @@ def bulk_release_url(measures: Iterable[Measure]) -> str:
 def show() -> str:
     """Show the form for the measures in the URL whose current data has not been released."""
     with reading() as read:
-        releases = ((measure, find_release(read.session, measure.id)) for measure in _listed(read))
+        releases = ((measure, find_release(read.session, measure.id)) for measure in _requested_measures(read))
         waiting = [measure for measure, last in releases if last is None or last.is_behind(measure)]
-        editable = _editable(waiting)
-        return _page(waiting, BulkReleaseForm(read, editable) if editable else None)
+        editable = _editable_measures(waiting)
+        return _render_form(waiting, BulkReleaseForm(read, editable) if editable else None)
 
 
 @blueprint.post("")
@@ -51,13 +51,13 @@ def show() -> str:
 def release() -> ResponseReturnValue:
     """Preview the selected measures, or release them if the form confirms the preview."""
     with reading() as read:
-        listed = _listed(read)
-        if not (editable := _editable(listed)):
-            return _page(listed, None)
+        listed = _requested_measures(read)
+        if not (editable := _editable_measures(listed)):
+            return _render_form(listed, None)
         form = BulkReleaseForm(read, editable)
         url = bulk_release_url(listed)
         form.validate()
-        submission = Submission(form)
+        submission = MeasureSubmission(form)
         chosen = [measure for measure in editable if form.values.get(f"use_{measure.id}")]
         _name_measures_in_summary(form.bound, editable)
         if not chosen and not form.errors:
@@ -70,13 +70,13 @@ def release() -> ResponseReturnValue:
                 terms = replace(terms, licence=str(form.values["licence"]))
             submission.add(read.session, measure, terms, f"_{measure.id}")
         if form.errors or "back" in request.form:
-            return _page(listed, form), form.status
+            return _render_form(listed, form), form.status
         if not request.form.get("seen"):
             return submission.preview_page(url)
     if submission.release():
         return redirect(url, code=303)
     with reading() as read:
-        return _page(_listed(read), form), form.status
+        return _render_form(_requested_measures(read), form), form.status
 
 
 def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
@@ -91,7 +91,7 @@ def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
     )
 
 
-def _listed(read: Reading) -> list[Measure]:
+def _requested_measures(read: Reading) -> list[Measure]:
     """Return the readable measures of the URL by catalogue, which is the order in which they are locked."""
     ids = [int(digits) for digits in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
     query = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
@@ -99,11 +99,11 @@ def _listed(read: Reading) -> list[Measure]:
     return [measure for measure in measures if current_access(DataAccess).may_read(measure.catalogue)]
 
 
-def _editable(measures: list[Measure]) -> list[Measure]:
+def _editable_measures(measures: list[Measure]) -> list[Measure]:
     return list(filter(current_access(DataAccess).may_edit, measures))[:MAX_MEASURES]
 
 
-def _page(measures: list[Measure], form: BulkReleaseForm | None) -> str:
+def _render_form(measures: list[Measure], form: BulkReleaseForm | None) -> str:
     others = [measure for measure in measures if not current_access(DataAccess).may_edit(measure)]
     later = max(len(measures) - len(others) - MAX_MEASURES, 0)
     return render_template("data/releases/bulk.html", measures=measures, form=form, others=others, later=later)

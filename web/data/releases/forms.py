@@ -19,7 +19,7 @@ from web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, T
 from web.core.record_forms.field_set import FieldOptions
 from workflows.data.measures import MAX_LENGTHS, lock_measure
 from workflows.data.models import Batch, Measure
-from workflows.data.releases.description import LONGEST_LINE, LONGEST_TEXT, OBJECTIVES
+from workflows.data.releases.description import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, OBJECTIVES
 from workflows.data.releases.models import Release
 from workflows.data.releases.preview import default_terms, was_released
 from workflows.data.releases.sources import stated_source, unsourced_batches
@@ -67,7 +67,7 @@ class TermsForm(EditForm[Sequence[Measure]]):
     def add_source_field(self, read: Reading, key: str, batches: frozenset[Batch], options: FieldOptions) -> None:
         """Ask for the publisher of some files, and propose the one that another release gave for them."""
         self.initial[key] = self.initial[key] or stated_source(read.session, batches)
-        self.add(key, Text(_("Source of the values that name none"), limit=LONGEST_LINE, **options))
+        self.add(key, Text(_("Source of the values that name none"), limit=MAX_LINE_LENGTH, **options))
 
     def add_measure_fields(self, read: Reading, measure: Measure, options: FieldOptions) -> None:
         """Add a measure's own fields. A column code such as "HH" is left out, so that the owner types a name."""
@@ -92,10 +92,10 @@ class ReleaseForm(TermsForm):
         self.add_measure_fields(read, measure, {})
         if batches := unsourced_batches(read.session, [measure.id]).get(measure.id):
             self.add_source_field(read, "default_source", batches, {})
-        self.add("notes", LongText(_("Description for the public"), limit=LONGEST_TEXT))
-        self.add("contact_email", _email())
-        self.add("licence", _licence())
-        self.add("keywords", Text(_("Keywords"), limit=LONGEST_LINE, **_PREFILLED))
+        self.add("notes", LongText(_("Description for the public"), limit=MAX_TEXT_LENGTH))
+        self.add("contact_email", _email_field())
+        self.add("licence", _licence_field())
+        self.add("keywords", Text(_("Keywords"), limit=MAX_LINE_LENGTH, **_PREFILLED))
         self.change("keywords", hint=_("Separate them with commas."))
         self.add("objective", Choice(_("Purpose of the data"), {name: name for name in OBJECTIVES}, **_PREFILLED))
 
@@ -106,10 +106,10 @@ class BulkReleaseForm(TermsForm):
     def __init__(self, read: Reading, measures: Sequence[Measure]) -> None:
         super().__init__(measures, {"licence": "cc-by"} | {f"use_{measure.id}": True for measure in measures})
         if not all(self.initial[f"contact_email_{measure.id}"] for measure in measures):
-            self.add("contact_email", _email(stored=False))
+            self.add("contact_email", _email_field(stored=False))
         if not all(was_released(read.session, measure) for measure in measures):
             hint = _("Measures that were released before keep their licence.")
-            self.add("licence", _licence(hint, stored=False))
+            self.add("licence", _licence_field(hint, stored=False))
         self._source_keys: dict[int, str] = {}
         self._add_source_fields(read)
         for measure in measures:
@@ -154,12 +154,12 @@ class BulkReleaseForm(TermsForm):
         super().prepare(uow)
 
 
-def _email(*, stored: bool = True) -> Text:
+def _email_field(*, stored: bool = True) -> Text:
     hint = _("Use the office's address, not a person's.")
-    return Text(_("Public email address"), limit=LONGEST_LINE, kind="email", hint=hint, stored=stored)
+    return Text(_("Public email address"), limit=MAX_LINE_LENGTH, kind="email", hint=hint, stored=stored)
 
 
-def _licence(hint: str = "", *, stored: bool = True) -> Choice[str]:
+def _licence_field(hint: str = "", *, stored: bool = True) -> Choice[str]:
     licences = {
         "cc-by": _("Free to use, with credit (CC BY)"),
         "cc-by-sa": _("With credit, under the same licence (CC BY-SA)"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from web.data.labels import number_text, reason_label, status_label
-from workflows.data.releases.description import Description
+from workflows.data.releases.description import ReleaseDescription
 from workflows.data.releases.queries import PublicValue
 from workflows.data.releases.suppression import HIDDEN
 from workflows.data.states import Status
@@ -24,7 +24,7 @@ def value_text(value: PublicValue) -> str:
     return note if value.number is None else number_text(value.number) + (f" ({note})" if note else "")
 
 
-def facts(about: Description) -> list[tuple[str, str]]:
+def facts(about: ReleaseDescription) -> list[tuple[str, str]]:
     """Return the labels and texts of a description, apart from its title, notes, sources and licence."""
     fields = about.catalog_fields()
     pairs = (

@@ -17,25 +17,25 @@ from web.data.releases.forms import TermsForm
 from workflows.data.errors import InvalidField, MeasureExists
 from workflows.data.measures import name_key
 from workflows.data.models import Measure
-from workflows.data.releases.description import Terms
+from workflows.data.releases.description import ReleaseTerms
 from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
-from workflows.data.releases.preview import Preview
-from workflows.data.releases.proposals import Proposal, propose, release_all
+from workflows.data.releases.preview import ReleasePreview
+from workflows.data.releases.proposals import ProposedRelease, propose, release_all
 
 
-class Submission:
+class MeasureSubmission:
     """The measures of one form. Only one page of each measure's values is kept in memory."""
 
     def __init__(self, form: TermsForm) -> None:
         self._form = form
-        self._proposals: dict[tuple[str, str], Proposal] = {}
-        self._previews: list[tuple[Preview, Page]] = []
-        self._carried = {"seen": ""}
+        self._proposals: dict[tuple[str, str], ProposedRelease] = {}
+        self._previews: list[tuple[ReleasePreview, Page]] = []
+        self._hidden_fields = {"seen": ""}
 
-    def add(self, session: Session, measure: Measure, defaults: Terms, suffix: str = "") -> None:
+    def add(self, session: Session, measure: Measure, defaults: ReleaseTerms, suffix: str = "") -> None:
         """Preview the measure whose fields end in `suffix`, or mark the reason for a refusal in the form."""
         typed: dict[str, Any] = dict(self._form.values)
-        terms = Terms(**{key: typed.get(key + suffix, value) for key, value in asdict(defaults).items()})
+        terms = ReleaseTerms(**{key: typed.get(key + suffix, value) for key, value in asdict(defaults).items()})
         field = f"name{suffix}"
         try:
             proposal, preview = propose(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
@@ -48,13 +48,18 @@ class Submission:
         page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
         self._previews.append((replace(preview, values=page.slice(preview.values)), page))
         # The confirmation carries the derived terms, so that sending it twice gives the same release.
-        self._carried |= {page.parameter: "", f"v:hide_small{suffix}": "true" if proposal.terms.hide_small else ""}
-        self._carried |= {f"v:{key}": getattr(proposal.terms, key) for key in ("notes", "keywords") if key in typed}
+        self._hidden_fields |= {
+            page.parameter: "",
+            f"v:hide_small{suffix}": "true" if proposal.terms.hide_small else "",
+        }
+        self._hidden_fields |= {
+            f"v:{key}": getattr(proposal.terms, key) for key in ("notes", "keywords") if key in typed
+        }
 
     def preview_page(self, action: str) -> str:
         """Render the preview of the data that will become public."""
         seen = " ".join(preview.sha256 for preview, _page in self._previews)
-        context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._carried), "action": action}
+        context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._hidden_fields), "action": action}
         return render_template("data/releases/preview.html", words=labels, **context)
 
     def release(self) -> bool:

@@ -9,30 +9,30 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.core.composition import Reading, current_access, directory, reading, reading_at_hand, transact
+from web.core.composition import Reading, current_access, current_or_new_reading, directory, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.data.catalogues import visible_measure
 from web.data.releases.forms import ReleaseForm
-from web.data.releases.submission import Submission
+from web.data.releases.submission import MeasureSubmission
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.data.releases import commands
-from workflows.data.releases.description import LONGEST_LINE
+from workflows.data.releases.description import MAX_LINE_LENGTH
 from workflows.data.releases.models import Release
 from workflows.data.releases.preview import default_terms
 from workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("data_releases", __name__, url_prefix="/data/measures/<int:measure_id>")
 
-_HISTORY: Final = 10
+_HISTORY_LENGTH: Final = 10
 
 
 @blueprint.app_template_global()
 def current_release(measure: Measure) -> Release | None:
     """Return the public release of a measure, if it has one."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return find_release(read.session, measure.id)
 
 
@@ -41,8 +41,8 @@ def current_release(measure: Measure) -> Release | None:
 def show(measure_id: int) -> str:
     """Show whether a measure is public, and the prefilled form."""
     with reading() as read:
-        measure = _editable(read, measure_id)
-        return _page(read, measure, ReleaseForm(read, measure))
+        measure = _require_editable_measure(read, measure_id)
+        return _render_form(read, measure, ReleaseForm(read, measure))
 
 
 @blueprint.post("/release")
@@ -50,39 +50,39 @@ def show(measure_id: int) -> str:
 def release(measure_id: int) -> ResponseReturnValue:
     """Preview the release, or publish the preview whose hash the form confirms."""
     with reading() as read:
-        measure = _editable(read, measure_id)
+        measure = _require_editable_measure(read, measure_id)
         form = ReleaseForm(read, measure)
-        submission = Submission(form)
+        submission = MeasureSubmission(form)
         if form.validate():
             submission.add(read.session, measure, default_terms(read.session, measure))
         if form.errors or "back" in request.form:
-            return _page(read, measure, form), form.status
+            return _render_form(read, measure, form), form.status
         if not request.form.get("seen"):
             return submission.preview_page(url_for(".release", measure_id=measure_id))
     if submission.release():
         return redirect(url_for(".show", measure_id=measure_id), code=303)
     with reading() as read:
-        return _page(read, _editable(read, measure_id), form), form.status
+        return _render_form(read, _require_editable_measure(read, measure_id), form), form.status
 
 
 @blueprint.post("/withdraw")
 @signed_in
 def withdraw(measure_id: int) -> ResponseReturnValue:
     """Remove a measure from the public site."""
-    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_LINE)
+    reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_LINE_LENGTH)
     transact(lambda uow: commands.withdraw(uow, measure_id, reason))
     flash(_("The data is no longer public."), "done")
     return redirect(url_for(".show", measure_id=measure_id), code=303)
 
 
-def _editable(read: Reading, measure_id: int) -> Measure:
+def _require_editable_measure(read: Reading, measure_id: int) -> Measure:
     measure = visible_measure(read, measure_id)
     current_access(DataAccess).require_edit(measure)
     return measure
 
 
-def _page(read: Reading, measure: Measure, form: ReleaseForm) -> str:
+def _render_form(read: Reading, measure: Measure, form: ReleaseForm) -> str:
     newest = select(Release).filter_by(measure_id=measure.id).order_by(Release.id.desc())
-    history = read.session.scalars(newest.limit(_HISTORY)).all()
+    history = read.session.scalars(newest.limit(_HISTORY_LENGTH)).all()
     names = directory().names_then(read.session, {entry.recorded_by for entry in history})
     return render_template("data/releases/form.html", measure=measure, form=form, history=history, names=names)

@@ -10,22 +10,30 @@ from web.core.permissions.access_terms import (
     CLUSTER_PLANNERS,
     NOBODY,
     PLANNERS,
-    Answer,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     under,
 )
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
-_ONE: Final = (line(Thing.KNOWN, PLANNERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_SUBSCRIPTION_ACCESS: Final = (
+    line(AccessTarget.KNOWN, PLANNERS, ExpectedResponse.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
+)
 
 ROUTES: Final = under(
     "data",
     Route("GET", "data_subscriptions.index", _l("Subscriptions"), page_lines(MANAGERS)),
     Route("GET", "data_subscriptions.progress", _l("The progress of checking subscriptions"), page_lines(MANAGERS)),
-    Route("POST", "data_subscriptions.add", _l("Subscribe to datasets"), page_lines(MANAGERS, answer=Answer.CHECKED)),
-    Route("GET", "data_subscriptions.show", _l("One subscription"), _ONE),
-    Route("POST", "data_subscriptions.change", _l("Check, change or end a subscription"), _ONE),
+    Route(
+        "POST",
+        "data_subscriptions.add",
+        _l("Subscribe to datasets"),
+        page_lines(MANAGERS, answer=ExpectedResponse.CHECKED),
+    ),
+    Route("GET", "data_subscriptions.show", _l("One subscription"), _SUBSCRIPTION_ACCESS),
+    Route("POST", "data_subscriptions.change", _l("Check, change or end a subscription"), _SUBSCRIPTION_ACCESS),
 )

@@ -9,9 +9,9 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from web.core.outbound import http_client
-from workflows.data.subscriptions.ckan import Reply
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
-from workflows.data.subscriptions.urls import LONGEST_ADDRESS
+from workflows.data.subscriptions.ckan import CkanResponse
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 _IDLE_SECONDS: Final = 30.0
 _HEADERS: Final = {"User-Agent": "Saanphaen", "Accept": "*/*"}
@@ -23,7 +23,7 @@ class CheckedTransport:
 
     allowed: Collection[str]
 
-    def __call__(self, url: str, max_bytes: int, seconds: float) -> Reply:
+    def __call__(self, url: str, max_bytes: int, seconds: float) -> CkanResponse:
         """Send one GET request, or raise `CatalogueFailed`."""
         parts = urlsplit(url)
         host = parts.hostname or ""
@@ -35,9 +35,9 @@ class CheckedTransport:
                 url,
                 headers=_HEADERS,
                 allowed=self.allowed,
-                patience=min(seconds, _IDLE_SECONDS),
-                whole_patience=seconds,
-                download=http_client.Download(max_bytes, LONGEST_ADDRESS),
+                timeout=min(seconds, _IDLE_SECONDS),
+                total_timeout=seconds,
+                download=http_client.Download(max_bytes, MAX_URL_LENGTH),
             )
         except (http_client.AddressForbidden, http_client.NoAnswer) as error:
             raise CatalogueFailed(_failure_of(error), host) from error
@@ -45,18 +45,24 @@ class CheckedTransport:
         retry_after = response.headers.get("retry-after", "")
         with suppress(UnicodeError):  # Some servers send a Thai file name as raw UTF-8.
             location = location.encode("latin-1").decode()
-        return Reply(response.status, response.body, location, int(retry_after[:9]) if retry_after.isdecimal() else 0)
+        return CkanResponse(
+            response.status, response.body, location, int(retry_after[:9]) if retry_after.isdecimal() else 0
+        )
 
 
-def _failure_of(error: Exception) -> Failure:
+def _failure_of(error: Exception) -> SubscriptionFailureCode:
     match error:
         case http_client.AddressForbidden():
-            return Failure.ADDRESS_FORBIDDEN
+            return SubscriptionFailureCode.ADDRESS_FORBIDDEN
         case http_client.AnswerTooLarge():
-            return Failure.OVER_LIMIT
+            return SubscriptionFailureCode.OVER_LIMIT
         case http_client.ProxyFailed() | http_client.HostUnchecked():
-            return Failure.PROXY
+            return SubscriptionFailureCode.PROXY
         case http_client.NotReached():
-            return Failure.CERTIFICATE if str(error) == "SSLCertVerificationError" else Failure.UNREACHABLE
+            return (
+                SubscriptionFailureCode.CERTIFICATE
+                if str(error) == "SSLCertVerificationError"
+                else SubscriptionFailureCode.UNREACHABLE
+            )
         case _:
-            return Failure.TIMEOUT
+            return SubscriptionFailureCode.TIMEOUT

@@ -9,12 +9,12 @@ from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, current_access, reading, reading_at_hand, transact
+from web.core.composition import Reading, composition, current_access, current_or_new_reading, reading, transact
 from web.core.http.post_redirect_get import keep_page
 from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
 from web.core.permissions.route_guards import background, requires_role, signed_in
 from web.data.catalogues import current_catalogue
-from web.data.imports.importer import MOST_FILES
+from web.data.imports.importer import MAX_FILES
 from web.data.subscriptions import labels
 from web.data.subscriptions.access import MANAGERS
 from web.data.subscriptions.forms import ScheduleForm
@@ -61,9 +61,9 @@ def add() -> Response | tuple[str, int]:
     selected = {key: form.get(f"title:{key}", "") for key in form.getlist("dataset")}
     try:
         if "subscribe" not in form:
-            return _picker(unit, selected), 200
+            return _render_dataset_picker(unit, selected), 200
         if not selected:
-            return _picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
+            return _render_dataset_picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
         transact(lambda uow: commands.subscribe(uow, unit, form.get("address", ""), selected))
     except CatalogueFailed as error:
         errors = [labels.failure_text(error.failure, error.detail)]
@@ -102,14 +102,14 @@ def change(subscription_id: int) -> Response | tuple[str, int]:
 @blueprint.app_template_global()
 def waiting_subscriptions(unit: str) -> int:
     """Count the subscriptions with changes to review, for the notice on the catalogue."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return queries.count_subscriptions(read.session, unit, waiting=True)
 
 
 @blueprint.app_template_global()
 def subscription_of_import(import_id: int) -> dict[str, object] | None:
     """Return the id and title of the subscription behind a preview."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         subscription = queries.subscription_offering(read.session, import_id)
         return {"id": subscription.id, "title": subscription.title} if subscription else None
 
@@ -130,7 +130,7 @@ def _managed_catalogue(read: Reading) -> str:
     return unit
 
 
-def _picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
+def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
     """Query the CKAN site in the form, and render the datasets to choose from."""
     address = parse_address(request.form.get("address", ""))
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
@@ -163,17 +163,19 @@ def _list_page(template: str, errors: Sequence[str] = ()) -> str:
         unit = _managed_catalogue(read)
         page = offset_page("page", queries.count_subscriptions(read.session, unit))
         rows = queries.list_subscriptions(read.session, unit, offset=page.offset, limit=page.size)
-        return render_template(template, unit=unit, page=page, subscriptions=rows, errors=errors, **_status(read, rows))
+        return render_template(
+            template, unit=unit, page=page, subscriptions=rows, errors=errors, **_status_context(read, rows)
+        )
 
 
 def _subscription_page(template: str, subscription_id: int, form: ScheduleForm | None = None) -> str:
     with reading() as read:
         subscription = queries.managed_subscription(read.session, subscription_id, current_access(DataAccess))
         form = form or ScheduleForm(read, subscription)
-        return render_template(template, subscription=subscription, form=form, **_status(read, [subscription]))
+        return render_template(template, subscription=subscription, form=form, **_status_context(read, [subscription]))
 
 
-def _status(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, Any]:
+def _status_context(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, Any]:
     """Return the template context with the subscriptions' tables, running jobs and waiting previews."""
     ids = [subscription.id for subscription in subscriptions]
     jobs = SubscriptionRefresher.running(read.session, *ids)
@@ -184,4 +186,4 @@ def _status(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, A
         for status in statuses
         if status.stored and status.stored.is_preview
     ]
-    return {"tables": tables, "jobs": jobs, "previews": previews[:MOST_FILES], "words": labels}
+    return {"tables": tables, "jobs": jobs, "previews": previews[:MAX_FILES], "words": labels}

@@ -14,7 +14,7 @@ from web.core.composition import Reading, composition, reading, update_analytics
 from web.core.pagination import PAGE_SIZE, offset_page, page_number
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import area_name
-from web.core.text.escalation import when_words
+from web.core.text.escalation import describe_timing
 from web.core.text.template_texts import language
 from web.deadlines.analytics import labels
 from web.deadlines.analytics.filters import fields_of, read_filters
@@ -25,7 +25,7 @@ from workflows.organization.units import unit_names
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class SelectedFigure:
     """The number that the user chose: its tab, its description, and the query for its cases."""
 
     tab: str
@@ -62,7 +62,7 @@ def cases() -> str:
         )
 
 
-def _figure(read: Reading, selection: Selection) -> Figure:
+def _figure(read: Reading, selection: Selection) -> SelectedFigure:
     query = request.args
     if step := query.get("step"):
         subset = next((member for member in Subset if member == query.get("subset", Subset.MEASURED)), None) or abort(
@@ -70,14 +70,14 @@ def _figure(read: Reading, selection: Selection) -> Figure:
         )
         find = partial(step_cases, read, selection, query.get("of") or selection.process_id, step, subset=subset)
         tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
-        return Figure(tab, str(labels.SUBSETS[subset]), find, is_step=True)
+        return SelectedFigure(tab, str(labels.SUBSETS[subset]), find, is_step=True)
     if text := query.get("level"):
         if not re.fullmatch(r"-?[0-9]{1,6}", text):
             abort(404)
         level = int(text)
         acted = query.get("acted") == "1"
-        label = f"{when_words(level)} · {_('Followed by action') if acted else _('Times fired')}"
-        return Figure("escalations", label, partial(escalation_cases, read, selection, level, acted=acted))
+        label = f"{describe_timing(level)} · {_('Followed by action') if acted else _('Times fired')}"
+        return SelectedFigure("escalations", label, partial(escalation_cases, read, selection, level, acted=acted))
     if path := query.get("path"):
-        return Figure("paths", _("Cases that took this path"), partial(path_cases, read, selection, path))
-    return Figure("heatmap", _("All cases"), partial(path_cases, read, selection))
+        return SelectedFigure("paths", _("Cases that took this path"), partial(path_cases, read, selection, path))
+    return SelectedFigure("heatmap", _("All cases"), partial(path_cases, read, selection))

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 
 from engine import ProcessDefinition
 from web.core.composition import Reading, present_user
-from web.core.http.url_cache import address
+from web.core.http.url_cache import cached_url_for
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import may_open
 from web.core.permissions.visibility import sight
@@ -28,7 +28,7 @@ _FILTERS: Final = ("version", "cycle", "region", "unit")
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class FilterField:
     """One filter, with the label of each value."""
 
     name: str
@@ -53,7 +53,7 @@ class Filters:
     def url(self, page: str = "index", **changes: str | int | None) -> str:
         """Return the URL of an analytics page with these filters. None removes a parameter."""
         query = {"process": self.selection.process_id, **self.active, **changes}
-        return f"{address(f'analytics.{page}')}?{urlencode({k: v for k, v in query.items() if v is not None})}"
+        return f"{cached_url_for(f'analytics.{page}')}?{urlencode({k: v for k, v in query.items() if v is not None})}"
 
 
 def read_filters(read: Reading) -> Filters:
@@ -91,7 +91,7 @@ def read_filters(read: Reading) -> Filters:
     )
 
 
-def fields_of(read: Reading, filters: Filters) -> list[Field]:
+def fields_of(read: Reading, filters: Filters) -> list[FilterField]:
     """Return the filters that are set or that offer a choice."""
     choices = filter_choices(read, filters.selection)
     active = filters.active
@@ -106,7 +106,7 @@ def fields_of(read: Reading, filters: Filters) -> list[Field]:
         if value := active.get(name, ""):
             options.setdefault(value, area_name(value))
         if value or len(options) > 1:
-            fields.append(Field(name, label, value, options))
+            fields.append(FilterField(name, label, value, options))
     return fields
 
 

@@ -14,7 +14,7 @@ from engine import ElementKind, Process
 from web.core.composition import reading, update_analytics
 from web.core.display.stages import labelled_stages
 from web.core.permissions.route_guards import signed_in
-from web.core.text.escalation import when_words
+from web.core.text.escalation import describe_timing
 from web.core.text.translated_names import translated
 from web.deadlines.analytics import labels
 from web.deadlines.analytics.filters import Filters, fields_of, read_filters
@@ -35,7 +35,7 @@ blueprint = Blueprint("analytics", __name__, url_prefix="/analytics")
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class HeatmapRow:
     """One step in a table."""
 
     stats: StepStats
@@ -62,7 +62,7 @@ class Heatmap:
         self._drawn = [row for row in self.rows if row.is_own and row.shape and row.stats.total.count]
 
     @property
-    def longest_wait(self) -> Row | None:
+    def longest_wait(self) -> HeatmapRow | None:
         """The wait with the longest median, if it is longer than the slowest task."""
         task = (self.slowest.stats.total.median if self.slowest else None) or 0
         waits = (row for row in self.others if row.stats.kind is StepKind.WAIT and not self._only_listens(row))
@@ -85,7 +85,7 @@ class Heatmap:
         """The colour and the linked median of each step, for the diagram viewer."""
         return [{"element": row.shape, "marker": f"slow-{row.level}", "badges": [_badge(row)]} for row in self._drawn]
 
-    def _only_listens(self, row: Row) -> bool:
+    def _only_listens(self, row: HeatmapRow) -> bool:
         """Return whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
         flows = self._process.flows.values()
         elements = self._process.elements
@@ -93,11 +93,11 @@ class Heatmap:
         after = {flow.target for flow in flows if flow.source == row.shape}
         return any(elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in before & after)
 
-    def _row(self, step: StepStats, filters: Filters, process: Process) -> Row:
+    def _row(self, step: StepStats, filters: Filters, process: Process) -> HeatmapRow:
         is_own = step.process_id == process.id
         median = step.total.median
-        shape = step.element_id if is_own else _caller(process, step.process_id)
-        return Row(
+        shape = step.element_id if is_own else _call_activity_id(process, step.process_id)
+        return HeatmapRow(
             stats=step,
             name=translated(step.name) or step.element_id,
             url=filters.url("cases", step=step.element_id, of=None if is_own else step.process_id),
@@ -112,7 +112,7 @@ def _is_listed(step: StepStats) -> bool:
     return step.kind is not StepKind.WAIT or step.name not in {"", step.element_id}
 
 
-def _caller(process: Process, called: str) -> str:
+def _call_activity_id(process: Process, called: str) -> str:
     return next(
         (
             element.id
@@ -123,7 +123,7 @@ def _caller(process: Process, called: str) -> str:
     )
 
 
-def _badge(row: Row) -> dict[str, str]:
+def _badge(row: HeatmapRow) -> dict[str, str]:
     median = days(row.stats.total.median, at_least=row.stats.total.median_at_least)
     title = _("%(step)s: median in working days %(days)s", step=row.name, days=median)
     return {"text": median, "title": title, "url": row.url}
@@ -149,7 +149,7 @@ def index() -> str:
             heatmap=Heatmap(report, filters, read.deployments.process(filters.definition.id)),
             paths=common_paths(read, filters.selection) if tab == "paths" else (),
             levels=escalation_levels(read, filters.selection) if tab == "escalations" else (),
-            when_words=when_words,
+            when_words=describe_timing,
             action_days=ACTION_DAYS,
             now=read.now,
         )

@@ -8,44 +8,52 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.permissions.access_terms import (
     AUDITORS,
+    DEADLINE_MANAGERS,
     IN_OFFICE,
-    MOVERS,
     NOBODY,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     under,
 )
 
 _KNOWN_TASKS: Final = (
-    Thing.OWN_TASK,
-    Thing.OPEN_TASK,
-    Thing.COLLEAGUES_TASK,
-    Thing.NEXT_STEP,
-    Thing.FINISHED_TASK,
+    AccessTarget.OWN_TASK,
+    AccessTarget.OPEN_TASK,
+    AccessTarget.COLLEAGUES_TASK,
+    AccessTarget.NEXT_STEP,
+    AccessTarget.FINISHED_TASK,
 )
-_FOREIGN_TASKS: Final = (Thing.OTHER_OFFICES_TASK, Thing.FAR_TASK)
-_CLOCK: Final = (
-    *(line(task_kind, IN_OFFICE, Answer.UNKNOWN) for task_kind in _KNOWN_TASKS),
-    *(line(task_kind, MOVERS | AUDITORS, Answer.UNKNOWN) for task_kind in _FOREIGN_TASKS),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+_FOREIGN_TASKS: Final = (AccessTarget.OTHER_OFFICES_TASK, AccessTarget.FAR_TASK)
+_VIEW_RULES: Final = (
+    *(line(task_kind, IN_OFFICE, ExpectedResponse.UNKNOWN) for task_kind in _KNOWN_TASKS),
+    *(line(task_kind, DEADLINE_MANAGERS | AUDITORS, ExpectedResponse.UNKNOWN) for task_kind in _FOREIGN_TASKS),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
-_CLOCK_ORDER: Final = (
+_ORDER_RULES: Final = (
     *(
-        Line(task_kind, {Answer.CHECKED: MOVERS, Answer.FORBIDDEN: IN_OFFICE - MOVERS}, Answer.UNKNOWN)
+        AccessLine(
+            task_kind,
+            {ExpectedResponse.CHECKED: DEADLINE_MANAGERS, ExpectedResponse.FORBIDDEN: IN_OFFICE - DEADLINE_MANAGERS},
+            ExpectedResponse.UNKNOWN,
+        )
         for task_kind in _KNOWN_TASKS
     ),
     *(
-        Line(task_kind, {Answer.CHECKED: MOVERS, Answer.FORBIDDEN: AUDITORS}, Answer.UNKNOWN)
+        AccessLine(
+            task_kind,
+            {ExpectedResponse.CHECKED: DEADLINE_MANAGERS, ExpectedResponse.FORBIDDEN: AUDITORS},
+            ExpectedResponse.UNKNOWN,
+        )
         for task_kind in _FOREIGN_TASKS
     ),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = under(
     "tasks",
-    Route("GET", "clocks.show", _l("A task's due date and its history"), _CLOCK),
-    Route("POST", "clocks.order", _l("Extend or pause a deadline by order"), _CLOCK_ORDER),
+    Route("GET", "clocks.show", _l("A task's due date and its history"), _VIEW_RULES),
+    Route("POST", "clocks.order", _l("Extend or pause a deadline by order"), _ORDER_RULES),
 )

@@ -11,7 +11,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import A_DUE_DATE, ON_A_PAPER
+from web.core.forms.page_forms import A_DUE_DATE, ISSUED_DATE_LIMITS
 from web.core.record_forms import (
     Choice,
     Day,
@@ -22,21 +22,23 @@ from web.core.record_forms import (
 from web.core.text.formatting import long_date
 from web.deadlines.due_dates.labels import ORDERS
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates import ClockState, ClockView, find_clock
+from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
 from workflows.deadlines.due_dates.errors import OrderRefused
-from workflows.deadlines.due_dates.extensions import FURTHEST, Order, OrderKind, Orders
+from workflows.deadlines.due_dates.extensions import MAX_EXTENSION, Order, OrderKind, Orders
 from workflows.organization.structure.calendar_areas import areas_of
 
-_POSSIBLE: Final = {
-    ClockState.RUNNING: (OrderKind.EXTEND, OrderKind.PAUSE),
-    ClockState.PAUSED: (OrderKind.RESUME,),
-    ClockState.MET: (OrderKind.EXTEND,),
-    ClockState.MISSED: (OrderKind.EXTEND,),
+_ORDERS_BY_STATE: Final = {
+    DeadlineState.RUNNING: (OrderKind.EXTEND, OrderKind.PAUSE),
+    DeadlineState.PAUSED: (OrderKind.RESUME,),
+    DeadlineState.MET: (OrderKind.EXTEND,),
+    DeadlineState.MISSED: (OrderKind.EXTEND,),
 }
-_FIELDS: Final = {name: name for name in ("number", "authority", "reason", "dated", "due")} | {"far": "due"}
+_FIELD_BY_ERROR_REASON: Final = {name: name for name in ("number", "authority", "reason", "dated", "due")} | {
+    "far": "due"
+}
 
 
-class OrderForm(EditForm[ClockView]):
+class OrderForm(EditForm[DeadlineView]):
     """Extends, pauses or resumes a due date. An extension replaces the due date, so the user must have seen it."""
 
     name_prefix = "v:"
@@ -50,16 +52,16 @@ class OrderForm(EditForm[ClockView]):
         stored=False,
     )
     number = Text(_l("Number of the order"), limit=300, hint=_l("For example: ที่ นร 1100/ว 9"), stored=False)
-    dated = Day(_l("Date of the order"), within=ON_A_PAPER, stored=False)
+    dated = Day(_l("Date of the order"), within=ISSUED_DATE_LIMITS, stored=False)
     authority = Text(_l("Who decided it"), limit=300, hint=_l("For example: ก.น.บ., the governor"), stored=False)
     reason = LongText(
         _l("Reason"), limit=2000, hint=_l("It is kept permanently and shown with the date."), stored=False
     )
 
-    def __init__(self, task_id: str, clock: ClockView) -> None:
-        super().__init__(clock)
+    def __init__(self, task_id: str, deadline: DeadlineView) -> None:
+        super().__init__(deadline)
         self.task_id = task_id
-        self.change("act", choices={kind.value: ORDERS[kind] for kind in _POSSIBLE.get(clock.state, ())})
+        self.change("act", choices={kind.value: ORDERS[kind] for kind in _ORDERS_BY_STATE.get(deadline.state, ())})
 
     def record_order(self, uow: UnitOfWork) -> None:
         """Record the order of a valid form."""
@@ -73,13 +75,13 @@ class OrderForm(EditForm[ClockView]):
             orders.resume(uow, self.task_id, order)
 
     @override
-    def state_of(self, deadline: ClockView, /) -> object:
+    def state_of(self, deadline: DeadlineView, /) -> object:
         return deadline.due
 
     @override
-    def lock(self, uow: UnitOfWork) -> ClockView:
+    def lock(self, uow: UnitOfWork) -> DeadlineView:
         """Read the deadline without a lock. The engine rejects a concurrent change to its task."""
-        return find_clock(uow.session, self.task_id) or abort(404)
+        return find_deadline(uow.session, self.task_id) or abort(404)
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -89,13 +91,15 @@ class OrderForm(EditForm[ClockView]):
     @override
     def show_refusal(self, error: DomainError) -> None:
         if isinstance(error, OrderRefused):
-            self.add_error(_FIELDS.get(str(error.facts["why"]), "act"), _refusal(error, self.record))
+            self.add_error(
+                _FIELD_BY_ERROR_REASON.get(str(error.facts["why"]), "act"), _refusal_message(error, self.record)
+            )
         else:
             super().show_refusal(error)
 
 
-def _refusal(error: OrderRefused, deadline: ClockView) -> str:
-    furthest = long_date(deadline.due + FURTHEST)
+def _refusal_message(error: OrderRefused, deadline: DeadlineView) -> str:
+    furthest = long_date(deadline.due + MAX_EXTENSION)
     texts = {
         "due": _("Choose a day after %(date)s.", date=long_date(deadline.due)),
         "far": _("Choose a day up to %(date)s. One order extends by ten years at most.", date=furthest),

@@ -11,16 +11,16 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task
 from web.core.composition import Reading, composition, directory, reading
-from web.core.display.due_date_explanations import sum_facts
+from web.core.display.due_date_explanations import due_date_context
 from web.core.display.skipped_tasks import skipped_tasks
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import opens_task, readable_task
-from web.core.text.escalation import when_words
+from web.core.text.escalation import describe_timing
 from web.deadlines.due_dates.forms import OrderForm
-from web.deadlines.due_dates.labels import STATES, say_history
+from web.deadlines.due_dates.labels import STATES, describe_deadline_history
 from workflows.core.calendar import late_from
-from workflows.deadlines.due_dates import ClockView, find_clock, plan_ahead
-from workflows.organization.authority import Authority, may_read_clocks
+from workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
+from workflows.organization.authority import Authority, may_read_all_deadlines
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.structure.calendar_areas import areas_of
 
@@ -33,9 +33,9 @@ blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")
 def show(task_id: str) -> str:
     """Show when and why a task is due, the history of that date, and the upcoming reminders."""
     with reading() as read:
-        task, may_order = _task(read, task_id)
-        deadline = find_clock(read.session, task.id)
-        return _page(read, task, deadline, OrderForm(task.id, deadline) if may_order and deadline else None)
+        task, may_order = _task_with_permission(read, task_id)
+        deadline = find_deadline(read.session, task.id)
+        return _render_page(read, task, deadline, OrderForm(task.id, deadline) if may_order and deadline else None)
 
 
 @blueprint.post("/<task_id>")
@@ -43,48 +43,52 @@ def show(task_id: str) -> str:
 def order(task_id: str) -> str | tuple[str, int] | Response:
     """Record an order that extends, pauses or resumes a deadline."""
     with reading() as read:
-        task, may_order = _task(read, task_id)
+        task, may_order = _task_with_permission(read, task_id)
         if not may_order:
             abort(403)
-        deadline = find_clock(read.session, task.id)
+        deadline = find_deadline(read.session, task.id)
         if deadline is None:
-            return _page(read, task, None, None), 422
+            return _render_page(read, task, None, None), 422
         form = OrderForm(task.id, deadline)
     if not form.submit(form.record_order):
         with reading() as read:
-            return _page(read, task, find_clock(read.session, task.id), form), form.status
+            return _render_page(read, task, find_deadline(read.session, task.id), form), form.status
     flash(_("The order is recorded. The due date and the reminders follow it."), "done")
     return redirect(url_for("clocks.show", task_id=task_id), code=303)
 
 
-def _task(read: Reading, task_id: str) -> tuple[Task, bool]:
+def _task_with_permission(read: Reading, task_id: str) -> tuple[Task, bool]:
     """Return a task whose deadline the user may see, and whether they may record orders on it."""
     task = read.tasks.get(task_id)
     try:
         _POLICY.check_task(read.session, "set_due", task, current_user.actor, read.now)
     except NotAuthorized:
-        if may_read_clocks(current_user.actor.groups):
+        if may_read_all_deadlines(current_user.actor.groups):
             return task, False  # Auditors may read the orders on any unit's deadlines.
         return readable_task(read, current_user, task_id), False
     return task, True
 
 
-def _page(read: Reading, task: Task, clock: ClockView | None, form: OrderForm | None) -> str:
+def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form: OrderForm | None) -> str:
     subject = (
         composition().panels.subjects(read, [task.business_key]).get(task.business_key) if task.business_key else None
     )
     return render_template(
         "clocks/clock.html",
-        **sum_facts(read, clock),
+        **due_date_context(read, deadline),
         task=task,
         opens_task=opens_task(read, current_user, task.id),
         subject=subject,
-        state=skipped_tasks(read, [task]).get(task.id, STATES[clock.state]) if clock else "",
+        state=skipped_tasks(read, [task]).get(task.id, STATES[deadline.state]) if deadline else "",
         now=read.now,
-        working_days=directory().day_counter(read.session, read.now)(late_from(clock.due, clock.started_at), clock.unit)
-        if clock
+        working_days=directory().day_counter(read.session, read.now)(
+            late_from(deadline.due, deadline.started_at), deadline.unit
+        )
+        if deadline
         else None,
-        history=say_history(read, clock) if clock else [],
-        ahead=[(when_words(step.days), at) for step, at in plan_ahead(read.session, clock, areas_of)] if clock else [],
+        history=describe_deadline_history(read, deadline) if deadline else [],
+        ahead=[(describe_timing(step.days), at) for step, at in upcoming_escalations(read.session, deadline, areas_of)]
+        if deadline
+        else [],
         form=form,
     )

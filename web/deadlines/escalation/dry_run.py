@@ -10,17 +10,17 @@ from flask import render_template, request
 from web.core.composition import Reading, composition, directory, reading
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import oversees
-from web.core.text.escalation import audience_words, when_words
+from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import bangkok_date
 from web.deadlines.escalation.views import blueprint
 from workflows.core.calendar import read_calendar
 from workflows.deadlines.due_dates import OrganizationPositions
-from workflows.deadlines.due_dates.escalation_forecast import who_is_told
+from workflows.deadlines.due_dates.escalation_forecast import forecast_reminders
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.units import unit_names
 
 DAYS_AHEAD: Final = 11
-_FURTHEST: Final = 366
+_MAX_DAYS_AHEAD: Final = 366
 
 
 @blueprint.get("/ahead")
@@ -30,9 +30,9 @@ def ahead() -> str:
     with reading() as read:
         today = bangkok_date(read.now)
         days = _working_days(read)
-        day = _day(request.args.get("day", ""), today, next(day for day in days if day > today))
+        day = _parse_day(request.args.get("day", ""), today, next(day for day in days if day > today))
         unit = request.args.get("unit", "")
-        forecast = who_is_told(
+        forecast = forecast_reminders(
             read.session,
             day,
             positions=OrganizationPositions(),
@@ -52,23 +52,23 @@ def ahead() -> str:
             unit_names=names,
             names=directory().names_of(read.session, people) if people else {},
             subjects=composition().panels.subjects(read, keys),
-            when_words=when_words,
-            audience_words=audience_words,
+            when_words=describe_timing,
+            audience_words=describe_audience,
         )
 
 
 def _working_days(read: Reading) -> list[dt.date]:
     """Return the next working days, for the choice of day. Policies send nothing on other days."""
-    days_off = read_calendar(read.session, (NATION,)).days_off
+    days_off = read_calendar(read.session, (NATION,)).non_working_days
     days = [days_off.next_working(bangkok_date(read.now))]
     while len(days) < DAYS_AHEAD:
         days.append(days_off.next_working(days[-1] + dt.timedelta(days=1)))
     return days
 
 
-def _day(text: str, today: dt.date, default: dt.date) -> dt.date:
+def _parse_day(text: str, today: dt.date, default: dt.date) -> dt.date:
     try:
         day = dt.date.fromisoformat(text)
     except ValueError:
         return default
-    return min(max(day, today), today + dt.timedelta(days=_FURTHEST))
+    return min(max(day, today), today + dt.timedelta(days=_MAX_DAYS_AHEAD))

@@ -23,30 +23,37 @@ from web.core.record_forms import (
     Text,
     WholeNumber,
 )
-from web.core.text.escalation import AUDIENCES, CHANNELS, UNTIL, present_names, role_words, say_rungs
+from web.core.text.escalation import AUDIENCES, CHANNELS, UNTIL, current_role_names, describe_levels, role_display_name
 from web.core.text.translated_names import translated
 from web.deadlines.escalation.page import NEW, step_titles
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.errors import LadderRefused
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from workflows.deadlines.due_dates.escalation_policy import (
-    FURTHEST,
-    MOST_TIMES,
+    MAX_LEVEL_DAYS,
+    MAX_REPETITIONS,
     POSITION,
     ROLE,
-    Act,
-    Deed,
-    Ladder,
-    Rung,
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    EscalationPolicy,
     Until,
 )
 from workflows.deadlines.due_dates.escalation_policy_changes import HIGHEST_PRIORITY
-from workflows.deadlines.due_dates.escalation_policy_lookup import Book, Use
+from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
 from workflows.notifications.kinds import Audience
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 
-TOLD_ROLES: Final = ("province_office_head", "governor", "cluster_office", "cluster_head", "nesdc", "policy_committee")
+LISTED_RECIPIENT_ROLES: Final = (
+    "province_office_head",
+    "governor",
+    "cluster_office",
+    "cluster_head",
+    "nesdc",
+    "policy_committee",
+)
 """The roles that a level offers as recipients. Any other position has to be typed."""
 
 
@@ -55,7 +62,7 @@ class LevelRow(FieldSet):
 
     days = WholeNumber(
         _l("Working days from the due date"),
-        within=range(-FURTHEST, FURTHEST + 1),
+        within=range(-MAX_LEVEL_DAYS, MAX_LEVEL_DAYS + 1),
         hint=_l("−5 means five working days before"),
     )
     tells = Checklist[str](_l("Who to notify"), required=False)
@@ -73,9 +80,11 @@ class LevelRow(FieldSet):
         hint=_l("If none is selected, each person's own settings apply."),
         folded=True,
     )
-    every = WholeNumber(_l("Repeat every … working days"), required=False, within=range(FURTHEST + 1), folded=True)
+    every = WholeNumber(
+        _l("Repeat every … working days"), required=False, within=range(MAX_LEVEL_DAYS + 1), folded=True
+    )
     times = WholeNumber(
-        _l("Maximum number of notifications"), required=False, within=range(MOST_TIMES + 1), folded=True
+        _l("Maximum number of notifications"), required=False, within=range(MAX_REPETITIONS + 1), folded=True
     )
     until = Choice(_l("Stop notifying when"), UNTIL, required=False, folded=True)
     priority = WholeNumber(_l("Raise the priority to"), required=False, within=range(HIGHEST_PRIORITY + 1), folded=True)
@@ -100,8 +109,8 @@ class Levels(Rows[LevelRow]):
 
     @override
     def row_in_words(self, row: Mapping[str, Any]) -> str:
-        (level,) = say_rungs([_rung(row)])
-        return " · ".join((level.when, level.tells, *level.more))
+        (level,) = describe_levels([_level_from_row(row)])
+        return " · ".join((level.when, level.recipients, *level.more))
 
 
 class PolicyFields(Form):
@@ -121,19 +130,19 @@ class PolicyFields(Form):
 
     def offer_roles(self) -> None:
         """List the audiences, and the roles under their present names."""
-        roles = {f"{ROLE}{role}": role_words(role) for role in TOLD_ROLES}
+        roles = {f"{ROLE}{role}": role_display_name(role) for role in LISTED_RECIPIENT_ROLES}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
         self.change("rungs.tells", choices={**AUDIENCES, **roles})
         self.change("rungs.offer", choices={**superiors, **roles})
 
     def command(self, name: str) -> SavePolicy:
         """Return the command that saves the entries as the policy of this name."""
-        return SavePolicy(name, self.title, tuple(map(_rung, self.values["rungs"])), self.reason)
+        return SavePolicy(name, self.title, tuple(map(_level_from_row, self.values["rungs"])), self.reason)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
         if isinstance(error, LadderRefused):
-            self.add_error(_REFUSED_AT.get(str(error.facts["why"]), "rungs"), _refusal_words(error))
+            self.add_error(_FIELD_BY_ERROR_REASON.get(str(error.facts["why"]), "rungs"), _refusal_message(error))
         else:
             super().show_refusal(error)
 
@@ -147,30 +156,30 @@ class NewPolicyForm(PolicyFields):
 
     @override
     def prepare(self, uow: UnitOfWork) -> None:
-        if self.name == NEW or self.name in _locked_book(uow).ladders:
+        if self.name == NEW or self.name in _lock_and_read_policies(uow).policies_by_name:
             raise LadderRefused(f"Expected an unused name, but got {self.name!r}.", why="name", known=True)
 
 
-class EditPolicyForm(PolicyFields, EditForm[Ladder]):
+class EditPolicyForm(PolicyFields, EditForm[EscalationPolicy]):
     """Saves a new version of a policy."""
 
     merges = False
 
-    def __init__(self, policy: Ladder) -> None:
+    def __init__(self, policy: EscalationPolicy) -> None:
         super().__init__(policy)
         self.omit("name")
         self.offer_roles()
 
     @override
-    def values_of(self, policy: Ladder, /) -> Mapping[str, object]:
-        return {"rungs": [_row(level) for level in policy.rungs]}
+    def values_of(self, policy: EscalationPolicy, /) -> Mapping[str, object]:
+        return {"rungs": [_level_to_row(level) for level in policy.levels]}
 
     @override
-    def lock(self, uow: UnitOfWork) -> Ladder:
-        return _locked_book(uow).ladders[self.record.name]
+    def lock(self, uow: UnitOfWork) -> EscalationPolicy:
+        return _lock_and_read_policies(uow).policies_by_name[self.record.name]
 
 
-class AssignmentForm(EditForm[Book]):
+class AssignmentForm(EditForm[EscalationPolicies]):
     """Assigns a policy. That can replace any assignment in the page's table, so the table must be up to date."""
 
     name_prefix = "v:"
@@ -181,41 +190,43 @@ class AssignmentForm(EditForm[Book]):
     reason = LongText(_l("Reason for the change"), limit=2000, stored=False)
 
     def __init__(self, read: Reading) -> None:
-        super().__init__(read_ladders(read.session))
-        policies = {policy.name: translated(policy.title) for policy in self.record.ladders.values()}
+        super().__init__(read_escalation_policies(read.session))
+        policies = {policy.name: translated(policy.title) for policy in self.record.policies_by_name.values()}
         self.change("ladder", choices={**policies, NEW: _("no specific policy")})
         self.change("step", choices=step_titles(read))
-        self.change("role", choices={code: role_words(code) for code in present_names().roles})
+        self.change("role", choices={code: role_display_name(code) for code in current_role_names().roles})
 
     def command(self) -> AssignPolicy:
         """Return the command for a valid form."""
         process, _slash, element = self.step.partition("/")
-        return AssignPolicy(Use(process, element, self.role), "" if self.ladder == NEW else self.ladder, self.reason)
+        return AssignPolicy(
+            PolicyTarget(process, element, self.role), "" if self.ladder == NEW else self.ladder, self.reason
+        )
 
     @override
-    def state_of(self, policies: Book, /) -> object:
+    def state_of(self, policies: EscalationPolicies, /) -> object:
         return policies.uses
 
     @override
-    def lock(self, uow: UnitOfWork) -> Book:
-        return _locked_book(uow)
+    def lock(self, uow: UnitOfWork) -> EscalationPolicies:
+        return _lock_and_read_policies(uow)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
         if isinstance(error, LadderRefused):
-            self.add_error(_REFUSED_AT[str(error.facts["why"])], _refusal_words(error))
+            self.add_error(_FIELD_BY_ERROR_REASON[str(error.facts["why"])], _refusal_message(error))
         else:
             super().show_refusal(error)
 
 
-def _locked_book(uow: UnitOfWork) -> Book:
-    take_turns(uow.session)
-    return read_ladders(uow.session)
+def _lock_and_read_policies(uow: UnitOfWork) -> EscalationPolicies:
+    lock_administration(uow.session)
+    return read_escalation_policies(uow.session)
 
 
-def _row(level: Rung) -> Mapping[str, object]:
+def _level_to_row(level: EscalationLevel) -> Mapping[str, object]:
     actions = {action.deed: action.value for action in level.acts}
-    listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in TOLD_ROLES)}
+    listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in LISTED_RECIPIENT_ROLES)}
     position = next((recipient for recipient in level.tells if recipient not in listed), "")
     return {
         "days": level.days,
@@ -225,40 +236,42 @@ def _row(level: Rung) -> Mapping[str, object]:
         "tells": [recipient for recipient in level.tells if recipient in listed],
         "position": position.removeprefix(POSITION).removeprefix(ROLE),
         "channels": list(level.channels),
-        "priority": int(actions[Deed.PRIORITY]) if Deed.PRIORITY in actions else None,
-        "release": Deed.RELEASE in actions,
-        "offer": actions.get(Deed.OFFER),
-        "escalation": actions.get(Deed.ESCALATION, ""),
+        "priority": int(actions[EscalationActionKind.PRIORITY]) if EscalationActionKind.PRIORITY in actions else None,
+        "release": EscalationActionKind.RELEASE in actions,
+        "offer": actions.get(EscalationActionKind.OFFER),
+        "escalation": actions.get(EscalationActionKind.ESCALATION, ""),
     }
 
 
-def _rung(row: Mapping[str, object]) -> Rung:
+def _level_from_row(row: Mapping[str, object]) -> EscalationLevel:
     actions = [
-        Act(Deed.PRIORITY, str(_whole(row, "priority"))) if row.get("priority") is not None else None,
-        Act(Deed.RELEASE) if row.get("release") is True else None,
-        Act(Deed.OFFER, _text(row, "offer")) if row.get("offer") else None,
-        Act(Deed.ESCALATION, _text(row, "escalation")) if row.get("escalation") else None,
+        EscalationAction(EscalationActionKind.PRIORITY, str(_integer(row, "priority")))
+        if row.get("priority") is not None
+        else None,
+        EscalationAction(EscalationActionKind.RELEASE) if row.get("release") is True else None,
+        EscalationAction(EscalationActionKind.OFFER, _text(row, "offer")) if row.get("offer") else None,
+        EscalationAction(EscalationActionKind.ESCALATION, _text(row, "escalation")) if row.get("escalation") else None,
     ]
     position = _text(row, "position")
     recipients = _texts(row, "tells")
     if position:
         prefix = POSITION if "@" in position else ROLE
         recipients.append(f"{prefix}{position}")
-    interval = _whole(row, "every")
-    days = _whole(row, "days")
-    max_times = min(MOST_TIMES, max(0, FURTHEST - days) // interval + 1) if interval else 1
-    return Rung(
+    interval = _integer(row, "every")
+    days = _integer(row, "days")
+    max_times = min(MAX_REPETITIONS, max(0, MAX_LEVEL_DAYS - days) // interval + 1) if interval else 1
+    return EscalationLevel(
         days=days,
         tells=tuple(recipients),
         channels=tuple(_texts(row, "channels")),
         every=interval,
-        times=(_whole(row, "times") or max_times) if interval else 1,
+        times=(_integer(row, "times") or max_times) if interval else 1,
         until=Until(_text(row, "until") or Until.DONE),
         acts=tuple(action for action in actions if action is not None),
     )
 
 
-def _whole(row: Mapping[str, object], key: str) -> int:
+def _integer(row: Mapping[str, object], key: str) -> int:
     value = row.get(key)
     return int(str(value)) if value is not None else 0
 
@@ -272,7 +285,7 @@ def _texts(row: Mapping[str, object], key: str) -> list[str]:
     return [str(value) for value in values] if isinstance(values, (list, tuple)) else []
 
 
-_REFUSED_AT: Final = {
+_FIELD_BY_ERROR_REASON: Final = {
     "name": "name",
     "title": "title",
     "reason": "reason",
@@ -282,7 +295,7 @@ _REFUSED_AT: Final = {
 }
 
 
-def _refusal_words(error: LadderRefused) -> str:
+def _refusal_message(error: LadderRefused) -> str:
     """Return the message for a rejected policy or assignment."""
     reason = str(error.facts["why"])
     number = error.facts.get("rung", "")

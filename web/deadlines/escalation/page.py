@@ -12,26 +12,26 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from web.core.composition import Reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
 from web.core.record_forms import Form
-from web.core.text.escalation import SaidRung, role_words, say_rungs
+from web.core.text.escalation import LevelDescription, describe_levels, role_display_name
 from web.core.text.translated_names import translated
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
-from workflows.deadlines.due_dates.escalation_policy import Ladder, read_rungs
-from workflows.deadlines.due_dates.escalation_policy_lookup import Book, Use
-from workflows.deadlines.due_dates.models import LadderRevision, LadderVersion
+from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
+from workflows.deadlines.due_dates.models import EscalationPolicyRevision, EscalationPolicyVersion
 
 NEW: Final = "new"
-MOST_VERSIONS: Final = 50
+MAX_VERSIONS: Final = 50
 
 
 @dataclass(frozen=True, slots=True)
-class ShownUse:
+class PolicyAssignmentView:
     """The assignment of a policy to a process, step or role, with display names."""
 
-    use: Use
+    use: PolicyTarget
     process: str
     element: str
     role: str
@@ -39,72 +39,72 @@ class ShownUse:
 
 
 @dataclass(frozen=True, slots=True)
-class Version:
+class PolicyVersionView:
     """A version of an escalation policy, with its levels, its author and the reason for it."""
 
     number: int
     title: str
-    rungs: Sequence[SaidRung]
+    levels: Sequence[LevelDescription]
     at: dt.datetime
-    who: str
+    author_name: str
     reason: str
 
 
 def index_page(read: Reading, form: Form) -> str:
     """Render the list of escalation policies with the assignment form."""
-    policies = read_ladders(read.session)
+    policies = read_escalation_policies(read.session)
     return render_template(
         "ladders/index.html",
-        ladders=[(policy, say_rungs(policy.rungs)) for policy in policies.ladders.values()],
+        ladders=[(policy, describe_levels(policy.levels)) for policy in policies.policies_by_name.values()],
         default=DEFAULT,
-        uses=_uses(read, policies),
+        uses=_assignments(read, policies),
         form=form,
     )
 
 
-def ladder_page(read: Reading, name: str, policy: Ladder | None, form: Form) -> str:
+def render_policy_page(read: Reading, name: str, policy: EscalationPolicy | None, form: Form) -> str:
     """Render the page of an existing or a new escalation policy."""
     versions = _versions(read.session, name) if policy else []
-    levels = say_rungs(policy.rungs) if policy else []
+    levels = describe_levels(policy.levels) if policy else []
     return render_template(
         "ladders/ladder.html", name=name, ladder=policy, present=levels, form=form, versions=versions
     )
 
 
-def _versions(session: Session, name: str) -> list[Version]:
+def _versions(session: Session, name: str) -> list[PolicyVersionView]:
     query = (
-        select(LadderVersion, LadderRevision)
-        .join(LadderRevision, LadderRevision.id == LadderVersion.revision_id)
-        .where(LadderVersion.name == name)
-        .order_by(LadderVersion.version.desc())
-        .limit(MOST_VERSIONS)
+        select(EscalationPolicyVersion, EscalationPolicyRevision)
+        .join(EscalationPolicyRevision, EscalationPolicyRevision.id == EscalationPolicyVersion.revision_id)
+        .where(EscalationPolicyVersion.name == name)
+        .order_by(EscalationPolicyVersion.version.desc())
+        .limit(MAX_VERSIONS)
     )
     rows = session.execute(query).all()
-    names = who_did(
+    names = describe_authors(
         session, ["reminders"], ((revision.actor, revision.at, revision.request_id) for _version, revision in rows)
     )
     return [
-        Version(
+        PolicyVersionView(
             number=version.version,
             title=translated(version.title),
-            rungs=say_rungs(read_rungs(version.rungs)),
+            levels=describe_levels(parse_levels(version.rungs)),
             at=revision.at,
-            who=names[revision.actor, revision.at, revision.request_id],
+            author_name=names[revision.actor, revision.at, revision.request_id],
             reason=revision.reason,
         )
         for version, revision in rows
     ]
 
 
-def _uses(read: Reading, policies: Book) -> list[ShownUse]:
+def _assignments(read: Reading, policies: EscalationPolicies) -> list[PolicyAssignmentView]:
     titles = step_titles(read)
     return [
-        ShownUse(
+        PolicyAssignmentView(
             use,
             titles.get(use.process_id, use.process_id),
             titles.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
-            role_words(use.role) if use.role else "",
-            translated(policies.ladders[name].title) if name in policies.ladders else name,
+            role_display_name(use.role) if use.role else "",
+            translated(policies.policies_by_name[name].title) if name in policies.policies_by_name else name,
         )
         for use, name in sorted(
             policies.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
@@ -115,7 +115,7 @@ def _uses(read: Reading, policies: Book) -> list[ShownUse]:
 def step_titles(read: Reading) -> dict[str, str]:
     """Return the display names of the processes and of their user tasks."""
     titles: dict[str, str] = {}
-    for definition in read.deployments.find(latest_only=True, limit=MOST_VERSIONS):
+    for definition in read.deployments.find(latest_only=True, limit=MAX_VERSIONS):
         name = translated(definition.name) or definition.key
         titles[definition.key] = name
         steps = steps_of(read.deployments.xml(definition.id), definition.key)

@@ -12,14 +12,14 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.forms.change_commands import presents, value_kind
 from web.core.permissions.route_guards import oversees, requires_role
-from web.core.text.escalation import say_rungs, when_words
+from web.core.text.escalation import describe_levels, describe_timing
 from web.core.text.translated_names import translated
 from web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm, NewPolicyForm
-from web.deadlines.escalation.page import NEW, index_page, ladder_page, step_titles
+from web.deadlines.escalation.page import NEW, index_page, render_policy_page, step_titles
 from web.organization.approvals.stored_forms import fill_from_stored
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.due_dates.escalation_policy import Ladder, read_rungs
+from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -52,8 +52,8 @@ def assign() -> str | tuple[str, int] | Response:
 def show(name: str) -> str:
     """Show a policy's edit form and its versions. The name `new` shows an empty form."""
     with reading() as read:
-        policy = _find(read, name)
-        return ladder_page(read, name, policy, EditPolicyForm(policy) if policy else NewPolicyForm())
+        policy = _find_policy(read, name)
+        return render_policy_page(read, name, policy, EditPolicyForm(policy) if policy else NewPolicyForm())
 
 
 @blueprint.post("/<name>")
@@ -61,17 +61,17 @@ def show(name: str) -> str:
 def save(name: str) -> str | tuple[str, int] | Response:
     """Save a new policy or a new version of one. It applies to open tasks from now on."""
     with reading() as read:
-        policy = _find(read, name)
+        policy = _find_policy(read, name)
         form = EditPolicyForm(policy) if policy else NewPolicyForm()
     if not form.submit_change(lambda: form.command(form.name or name)):
         with reading() as read:
-            return ladder_page(read, name, _find(read, name), form), form.status
+            return render_policy_page(read, name, _find_policy(read, name), form), form.status
     flash(_("The escalation policy is saved and now applies to open tasks."), "done")
     return redirect(url_for("ladders.show", name=form.name or name), code=303)
 
 
-def _find(read: Reading, name: str) -> Ladder | None:
-    policy = read_ladders(read.session).ladders.get(name)
+def _find_policy(read: Reading, name: str) -> EscalationPolicy | None:
+    policy = read_escalation_policies(read.session).policies_by_name.get(name)
     if policy is None and name != NEW:
         abort(404)
     return policy
@@ -89,14 +89,14 @@ def _stored_assignment(read: Reading, stored_form: StoredForm) -> AssignPolicy:
     return fill_from_stored(read, AssignmentForm(read), stored_form.form).command()
 
 
-def _level_words(_read: Reading, level_json: str) -> str:
-    (level,) = say_rungs(read_rungs(level_json))
-    return "; ".join((level.tells, *level.more))
+def _describe_level_json(_read: Reading, level_json: str) -> str:
+    (level,) = describe_levels(parse_levels(level_json))
+    return "; ".join((level.recipients, *level.more))
 
 
 presents(SavePolicy, subject=lambda _read, command: translated(command.title))
 value_kind("policy", lambda _read, title: translated(title))
 value_kind("policy_field", lambda _read, _code: _("Title"))
 value_kind("process_step", lambda read, code: step_titles(read).get(code, code))
-value_kind("level_day", lambda _read, days: when_words(int(days)))
-value_kind("level", _level_words)
+value_kind("level_day", lambda _read, days: describe_timing(int(days)))
+value_kind("level", _describe_level_json)

@@ -9,14 +9,14 @@ from flask_babel import lazy_gettext as _l
 from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     SIGNED_IN,
-    Answer,
+    ExpectedResponse,
     Route,
     managed_lines,
     page_lines,
     under,
 )
 
-_MANAGED_CHECKED: Final = page_lines(ADMINISTRATORS, answer=Answer.CHECKED)
+_MANAGED_CHECKED: Final = page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED)
 
 ROUTES: Final = (
     *under(
@@ -30,9 +30,13 @@ ROUTES: Final = (
         Route("GET", "holidays.new", _l("The form for a holiday"), page_lines(ADMINISTRATORS)),
         Route("POST", "holidays.add", _l("Add a holiday"), _MANAGED_CHECKED),
         Route("GET", "holidays.correct", _l("The form for correcting a holiday"), managed_lines()),
-        Route("POST", "holidays.correct_submit", _l("Correct a holiday"), managed_lines(answer=Answer.CHECKED)),
+        Route(
+            "POST", "holidays.correct_submit", _l("Correct a holiday"), managed_lines(answer=ExpectedResponse.CHECKED)
+        ),
         Route("GET", "holidays.withdraw", _l("Preview removing a holiday"), managed_lines()),
-        Route("POST", "holidays.withdraw_submit", _l("Remove a holiday"), managed_lines(answer=Answer.CHECKED)),
+        Route(
+            "POST", "holidays.withdraw_submit", _l("Remove a holiday"), managed_lines(answer=ExpectedResponse.CHECKED)
+        ),
         Route("GET", "holidays.file_form", _l("Holiday import form"), page_lines(ADMINISTRATORS)),
         Route("POST", "holidays.file_submit", _l("Import holidays from a file"), _MANAGED_CHECKED),
         Route("GET", "holidays.hours", _l("View working hours"), page_lines(ADMINISTRATORS)),

@@ -9,20 +9,25 @@ from flask import abort, render_template
 
 from engine import SYSTEM
 from web.core.composition import Reading, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import background, opens, requires_role, signed_in
 from web.core.text.areas import area_name
-from web.deadlines.holidays.moved_due_dates import move_on
+from web.deadlines.holidays.moved_due_dates import recalculate_briefly
 from web.deadlines.holidays.views import blueprint
 from workflows.core.calendar import read_calendar
 from workflows.core.calendar.queries import Revision, changed_in, revisions
-from workflows.deadlines.recalculation.queries import find_recount, moved_clocks, moved_units, recounts_of
+from workflows.deadlines.recalculation.queries import (
+    find_recalculation,
+    list_moved_deadlines,
+    moved_units,
+    recalculations_by_revision,
+)
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMINISTRATOR
 
-LISTED = 20
-PAGE = 50
+REVISIONS_PER_PAGE = 20
+DEADLINES_PER_PAGE = 50
 
 
 @blueprint.get("/changes")
@@ -30,13 +35,13 @@ PAGE = 50
 def changes() -> str:
     """List the changes of the calendar, the newest first."""
     with reading() as read:
-        rows = revisions(read.session, before=int_cursor("before"), limit=LISTED + 1)
-        page_revisions, pagination = cursor_page("before", rows, LISTED, lambda revision: revision.id)
+        rows = revisions(read.session, before=int_cursor("before"), limit=REVISIONS_PER_PAGE + 1)
+        page_revisions, pagination = cursor_page("before", rows, REVISIONS_PER_PAGE, lambda revision: revision.id)
         return render_template(
             "holidays/changes.html",
             revisions=page_revisions,
-            recounts=recounts_of(read.session, [revision.id for revision in page_revisions]),
-            names=_makers(read, page_revisions),
+            recounts=recalculations_by_revision(read.session, [revision.id for revision in page_revisions]),
+            names=_revision_authors(read, page_revisions),
             pagination=pagination,
             may_manage=opens("holidays.change"),
         )
@@ -50,10 +55,14 @@ def change(revision: int) -> str:
         matches = revisions(read.session, only=revision, limit=1)
         if not matches:
             abort(404)
-        recalculation = find_recount(read.session, revision)
+        recalculation = find_recalculation(read.session, revision)
         after = int_cursor("after") or 0
-        moved = moved_clocks(read.session, recalculation.id, after=after, limit=PAGE + 1) if recalculation else []
-        page_moves, pagination = cursor_page("after", moved, PAGE, lambda move: move.clock_id)
+        moved = (
+            list_moved_deadlines(read.session, recalculation.id, after=after, limit=DEADLINES_PER_PAGE + 1)
+            if recalculation
+            else []
+        )
+        page_moves, pagination = cursor_page("after", moved, DEADLINES_PER_PAGE, lambda move: move.clock_id)
         holidays = changed_in(read.session, revision)
         open_from = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
         return render_template(
@@ -68,7 +77,7 @@ def change(revision: int) -> str:
             if recalculation
             else [],
             area_name=area_name,
-            by=_makers(read, matches).get(matches[0].id, ""),
+            by=_revision_authors(read, matches).get(matches[0].id, ""),
         )
 
 
@@ -80,16 +89,16 @@ def go_on(revision: int) -> str:
     with reading() as read:
         if not revisions(read.session, only=revision, limit=1):
             abort(404)
-    move_on()
+    recalculate_briefly()
     with reading() as read:
-        recalculation = find_recount(read.session, revision)
+        recalculation = find_recalculation(read.session, revision)
         return render_template("holidays/_progress.html", revision_id=revision, recount=recalculation)
 
 
-def _makers(read: Reading, calendar_revisions: Sequence[Revision]) -> dict[int, str]:
+def _revision_authors(read: Reading, calendar_revisions: Sequence[Revision]) -> dict[int, str]:
     """Return the author of each revision by ID. Built-in revisions have no author."""
     by_users = [revision for revision in calendar_revisions if revision.by != SYSTEM.id]
-    names = who_did(
+    names = describe_authors(
         read.session, ["days_off"], ((revision.by, revision.at, revision.request_id) for revision in by_users)
     )
     return {revision.id: names[revision.by, revision.at, revision.request_id] for revision in by_users}

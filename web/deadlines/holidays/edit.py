@@ -13,12 +13,12 @@ from web.core.record_forms import (
 )
 from web.core.text.formatting import short_date
 from web.deadlines.holidays.forms import HolidayForm, WithdrawalForm
-from web.deadlines.holidays.moved_due_dates import Moves, carry_out, look
+from web.deadlines.holidays.moved_due_dates import MovedDueDates, apply_calendar_change, preview_moved_due_dates
 from web.deadlines.holidays.views import blueprint
 from web.organization.approvals.stored_forms import fill_from_stored
-from workflows.core.calendar import Change
+from workflows.core.calendar import CalendarChange
 from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
-from workflows.core.calendar.queries import HeldHoliday, get_holiday
+from workflows.core.calendar.queries import StoredHoliday, get_holiday
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
@@ -29,7 +29,7 @@ from workflows.organization.roles import ADMINISTRATOR
 @requires_role(ADMINISTRATOR)
 def new() -> str:
     """Show the form for a new holiday."""
-    return _page(HolidayForm(name=request.args.get("name", "")))
+    return _render_edit_page(HolidayForm(name=request.args.get("name", "")))
 
 
 @blueprint.post("/new")
@@ -45,7 +45,7 @@ def correct(holiday_id: int) -> str:
     """Show the form for correcting a holiday."""
     with reading() as read:
         existing = get_holiday(read.session, holiday_id)
-        return _page(HolidayForm(existing), existing)
+        return _render_edit_page(HolidayForm(existing), existing)
 
 
 @blueprint.post("/<int:holiday_id>")
@@ -58,7 +58,7 @@ def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
         form = HolidayForm()
         form.validate()
         form.problems.append(_("This item no longer exists. Check the current status."))
-        return _page(form), 404
+        return _render_edit_page(form), 404
 
 
 @blueprint.get("/<int:holiday_id>/withdraw")
@@ -67,23 +67,25 @@ def withdraw(holiday_id: int) -> str:
     """Preview the due dates that withdrawing a holiday would move, and ask for a reason."""
     with reading() as read:
         existing = get_holiday(read.session, holiday_id)
-        return _withdrawal(existing, WithdrawalForm(), look(read, Change(withdraw=[existing.id])))
+        return _render_withdrawal_page(
+            existing, WithdrawalForm(), preview_moved_due_dates(read, CalendarChange(withdraw=[existing.id]))
+        )
 
 
 @blueprint.post("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
 def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     """Withdraw a holiday."""
-    change = Change(withdraw=[holiday_id])
+    change = CalendarChange(withdraw=[holiday_id])
     with reading() as read:
         existing = get_holiday(read.session, holiday_id)
         form = WithdrawalForm()
         if not form.validate() or not form.is_confirmed:
-            return _withdrawal(existing, form, look(read, change)), form.status
-    revision = carry_out(change, note=form.note)
+            return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change)), form.status
+    revision = apply_calendar_change(change, note=form.note)
     if revision is None:
         with reading() as read:
-            return _withdrawal(existing, form, look(read, change), changed=True), 409
+            return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change), changed=True), 409
     flash(_("“%(name)s” on %(day)s is a working day again.", name=existing.name, day=short_date(existing.date)), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
@@ -93,18 +95,18 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
         existing = get_holiday(read.session, holiday_id) if holiday_id is not None else None
         form = HolidayForm(existing)
         if not form.validate():
-            return _page(form, existing), form.status
+            return _render_edit_page(form, existing), form.status
         holiday = form.holiday()
         change = form.calendar_change()
         if not form.is_confirmed:
-            return _page(form, existing, look(read, change))
+            return _render_edit_page(form, existing, preview_moved_due_dates(read, change))
     try:
-        revision = carry_out(change, note=form.reason())
+        revision = apply_calendar_change(change, note=form.reason())
     except (HolidayRefused, HolidayNotFound):  # Somebody else changed the calendar first.
         revision = None
     if revision is None:
         with reading() as read:
-            return _page(form, existing, look(read, change), changed=True), 409
+            return _render_edit_page(form, existing, preview_moved_due_dates(read, change), changed=True), 409
     flash(
         _("“%(name)s” on %(day)s has been added to the calendar.", name=holiday.name, day=short_date(holiday.date)),
         "done",
@@ -123,12 +125,14 @@ def _stored_holiday(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
 
 @converts("holidays.withdraw_submit")
 def _stored_withdrawal(_read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    return ChangeCalendar(Change(withdraw=[stored_form.arguments["holiday_id"]]), stored_form.first("v:note"))
+    return ChangeCalendar(CalendarChange(withdraw=[stored_form.arguments["holiday_id"]]), stored_form.first("v:note"))
 
 
-def _page(form: Form, held: HeldHoliday | None = None, moves: Moves | None = None, *, changed: bool = False) -> str:
-    return render_template("holidays/edit.html", form=form, held=held, moves=moves, changed=changed)
+def _render_edit_page(
+    form: Form, existing: StoredHoliday | None = None, moves: MovedDueDates | None = None, *, changed: bool = False
+) -> str:
+    return render_template("holidays/edit.html", form=form, held=existing, moves=moves, changed=changed)
 
 
-def _withdrawal(existing: HeldHoliday, form: Form, moves: Moves, *, changed: bool = False) -> str:
+def _render_withdrawal_page(existing: StoredHoliday, form: Form, moves: MovedDueDates, *, changed: bool = False) -> str:
     return render_template("holidays/withdraw.html", form=form, held=existing, moves=moves, changed=changed)

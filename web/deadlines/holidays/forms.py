@@ -12,7 +12,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import ON_A_PAPER, years_away
+from web.core.forms.page_forms import ISSUED_DATE_LIMITS, years_away
 from web.core.permissions.installation_scope import served_choices
 from web.core.record_forms import (
     Choice,
@@ -24,24 +24,24 @@ from web.core.record_forms import (
     Text,
     TimeOfDay,
 )
-from web.core.record_forms.field_set import Words
+from web.core.record_forms.field_set import DisplayText
 from web.core.text.formatting import short_date
 from web.core.text.labels import HOLIDAY_KINDS
-from workflows.core.calendar import USUAL, Change, Hours, Kind, SeedHoliday
+from workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
 from workflows.core.calendar.commands import announced_until_now
-from workflows.core.calendar.queries import HeldHoliday, holidays_of
+from workflows.core.calendar.queries import StoredHoliday, holidays_of
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.organization.geography import NATION
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 
-LONGEST: Final = 200
-_SOME_YEARS: Final = {
+MAX_TEXT_LENGTH: Final = 200
+_DATE_LIMITS: Final = {
     "earliest": [years_away(-30), years_away(-5, ask=True)],
     "latest": [years_away(30), years_away(5, ask=True)],
 }
 
 
-def _note(label: Words, *, required: bool = True) -> LongText:
+def _note(label: DisplayText, *, required: bool = True) -> LongText:
     hint = _l("It appears in the history of every due date that moves.")
     return LongText(label, limit=1000, required=required, hint=hint, stored=False)
 
@@ -62,27 +62,32 @@ class PreviewedForm(Form):
 class HolidayForm(PreviewedForm):
     """Adds a holiday, optionally replacing an existing one."""
 
-    date = Day(_l("Day"), within=_SOME_YEARS)
-    name = Text(_l("Name"), limit=LONGEST)
-    kind = Choice(_l("Kind"), {str(kind): HOLIDAY_KINDS[kind] for kind in Kind if kind != Kind.AWAITED})
+    date = Day(_l("Day"), within=_DATE_LIMITS)
+    name = Text(_l("Name"), limit=MAX_TEXT_LENGTH)
+    kind = Choice(_l("Kind"), {str(kind): HOLIDAY_KINDS[kind] for kind in HolidayKind if kind != HolidayKind.AWAITED})
     area = Choice[str](_l("Where"))
     source = Text(
         _l("Resolution or announcement"),
-        limit=LONGEST,
+        limit=MAX_TEXT_LENGTH,
         required=False,
         hint=_l("With its number and date. Leave it empty where it is not known."),
     )
-    announced_on = Day(_l("Announced on"), required=False, within=ON_A_PAPER)
+    announced_on = Day(_l("Announced on"), required=False, within=ISSUED_DATE_LIMITS)
     note = _note(_l("Reason for this change"), required=False)
 
-    def __init__(self, held: HeldHoliday | None = None, *, name: str = "") -> None:
-        initial: dict[str, object] = {"kind": str(Kind.SPECIAL), "area": NATION, "name": name}
-        if held is not None:
-            initial = {"kind": str(Kind.ANNUAL), "area": held.area, "name": held.name, "source": held.source}
-            if held.kind is not Kind.AWAITED:
-                initial |= {"kind": str(held.kind), "date": held.date, "announced_on": held.announced_on}
+    def __init__(self, existing: StoredHoliday | None = None, *, name: str = "") -> None:
+        initial: dict[str, object] = {"kind": str(HolidayKind.SPECIAL), "area": NATION, "name": name}
+        if existing is not None:
+            initial = {
+                "kind": str(HolidayKind.ANNUAL),
+                "area": existing.area,
+                "name": existing.name,
+                "source": existing.source,
+            }
+            if existing.kind is not HolidayKind.AWAITED:
+                initial |= {"kind": str(existing.kind), "date": existing.date, "announced_on": existing.announced_on}
         super().__init__(initial)
-        self.replaced = [held.id] if held else []
+        self.replaced = [existing.id] if existing else []
         self.change("area", choices=dict(served_choices()))
 
     def holiday(self) -> SeedHoliday:
@@ -90,15 +95,15 @@ class HolidayForm(PreviewedForm):
         return SeedHoliday(
             self.date,
             " ".join(self.name.split()),
-            Kind(self.kind),
+            HolidayKind(self.kind),
             area=self.area,
             source=self.source or None,
             announced_on=self.announced_on,
         )
 
-    def calendar_change(self) -> Change:
+    def calendar_change(self) -> CalendarChange:
         """Return the calendar change that adds the holiday and withdraws the one that it replaces."""
-        return Change(add=[self.holiday()], withdraw=self.replaced)
+        return CalendarChange(add=[self.holiday()], withdraw=self.replaced)
 
     def reason(self) -> str:
         """Return the note, or else the holiday's name and date."""
@@ -127,7 +132,7 @@ class HoursForm(PreviewedForm):
     """Sets the working hours of one of `areas` from a day on."""
 
     area = Choice[str](_l("Where"))
-    valid_from = Day(_l("From"), within=_SOME_YEARS)
+    valid_from = Day(_l("From"), within=_DATE_LIMITS)
     opens = TimeOfDay(_l("Opening time"))
     closes = TimeOfDay(_l("Closing time"))
     due_at = Choice(
@@ -136,14 +141,16 @@ class HoursForm(PreviewedForm):
     note = _note(_l("Authorising order or announcement"))
 
     def __init__(self, areas: Mapping[str, str]) -> None:
-        super().__init__({"area": NATION, "opens": USUAL.opens, "closes": USUAL.closes, "due_at": "day"})
+        super().__init__(
+            {"area": NATION, "opens": DEFAULT_HOURS.opens, "closes": DEFAULT_HOURS.closes, "due_at": "day"}
+        )
         self.change("area", choices=areas)
 
-    def calendar_change(self) -> Change:
+    def calendar_change(self) -> CalendarChange:
         """Return the change that sets the hours."""
-        due_at = self.closes if self.due_at == "business" else USUAL.due_at
+        due_at = self.closes if self.due_at == "business" else DEFAULT_HOURS.due_at
         hours = Hours(area=self.area, valid_from=self.valid_from, opens=self.opens, closes=self.closes, due_at=due_at)
-        return Change(hours=[hours])
+        return CalendarChange(hours=[hours])
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -157,7 +164,7 @@ class AnnouncedForm(EditForm[dt.date]):
     name_prefix = "v:"
     merges = False
 
-    until = Day(_l("All holidays are announced until"), within=_SOME_YEARS)
+    until = Day(_l("All holidays are announced until"), within=_DATE_LIMITS)
     note = _note(_l("Resolution or announcement"))
 
     def __init__(self, read: Reading) -> None:
@@ -165,7 +172,7 @@ class AnnouncedForm(EditForm[dt.date]):
 
     def command(self) -> ChangeCalendar:
         """Return the command for a valid form."""
-        return ChangeCalendar(Change(announced_until=self.until), self.note)
+        return ChangeCalendar(CalendarChange(announced_until=self.until), self.note)
 
     @override
     def values_of(self, until: dt.date, /) -> Mapping[str, object]:
@@ -173,5 +180,5 @@ class AnnouncedForm(EditForm[dt.date]):
 
     @override
     def lock(self, uow: UnitOfWork) -> dt.date:
-        take_turns(uow.session)
+        lock_administration(uow.session)
         return announced_until_now(uow.session)

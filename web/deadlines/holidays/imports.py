@@ -27,61 +27,63 @@ from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name, find_area
 from web.core.text.imports.causes import file_notices
-from web.core.text.typed_text import whole
-from web.deadlines.holidays.moved_due_dates import look, move_on
+from web.core.text.typed_text import validate_text_length
+from web.deadlines.holidays.moved_due_dates import preview_moved_due_dates, recalculate_briefly
 from web.deadlines.holidays.views import blueprint
 from web.imports import flow, pages
-from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
-from workflows.core.calendar import Change, SeedHoliday
+from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office
+from workflows.core.calendar import CalendarChange, SeedHoliday
 from workflows.core.calendar.errors import HolidayRefused
 from workflows.core.calendar.gaps import new_shipped_holidays
 from workflows.core.calendar.queries import holidays_of
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.deadlines.holidays.exports import as_csv
-from workflows.deadlines.holidays.imports import ReadLine, Trouble, decode, open_holidays, read_lines
+from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays, read_lines
 from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
-from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, LONGEST_NAME
+from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, MAX_NAME_LENGTH
 from workflows.imports.drafts import draft_of, record_keys, update_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import Code
 from workflows.imports.readers.personal_numbers import mask_numbers
 from workflows.imports.reading import read_table
-from workflows.imports.store import Parsed, choices_of, options_of, outcome_of, require_preview
+from workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import NATION, areas_of_code
 from workflows.organization.roles import ADMINISTRATOR
 
-TROUBLES: Mapping[Trouble, LazyString] = {
-    Trouble.NO_DATE: _l("No valid date was found. Write it as 13/4/2570 or 2027-04-13."),
-    Trouble.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
-    Trouble.NO_NAME: _l("The holiday has no name."),
-    Trouble.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
-    Trouble.NO_KIND: _l("The kind is not known. Write annual, substitution, special or regional, or leave it empty."),
-    Trouble.TOO_LONG: _l("The period is too long for a holiday, or ends before it starts."),
-    Trouble.WORKED: _l("The civil service works on this day. Choose it only if that has changed."),
-    Trouble.REPEATED: _l("This holiday appears earlier in the file."),
-    Trouble.CANCELLED: _l("The file says that this holiday is cancelled."),
-    Trouble.OTHER_WEEKDAY: _l("The file names another day of the week for this date. One of the two is wrong."),
-    Trouble.SOME_HOURS: _l(
+PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
+    HolidayProblem.NO_DATE: _l("No valid date was found. Write it as 13/4/2570 or 2027-04-13."),
+    HolidayProblem.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
+    HolidayProblem.NO_NAME: _l("The holiday has no name."),
+    HolidayProblem.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
+    HolidayProblem.NO_KIND: _l(
+        "The kind is not known. Write annual, substitution, special or regional, or leave it empty."
+    ),
+    HolidayProblem.TOO_LONG: _l("The period is too long for a holiday, or ends before it starts."),
+    HolidayProblem.WORKED: _l("The civil service works on this day. Choose it only if that has changed."),
+    HolidayProblem.REPEATED: _l("This holiday appears earlier in the file."),
+    HolidayProblem.CANCELLED: _l("The file says that this holiday is cancelled."),
+    HolidayProblem.OTHER_WEEKDAY: _l("The file names another day of the week for this date. One of the two is wrong."),
+    HolidayProblem.SOME_HOURS: _l(
         "It lasts some hours only, as a meeting does. Choose it only if offices are closed all day."
     ),
-    Trouble.LIMITED: _l("The note limits who it applies to. Select it only if it applies to the whole area."),
-    Trouble.A_PERSON: _l("This looks like a person's name rather than a holiday."),
+    HolidayProblem.LIMITED: _l("The note limits who it applies to. Select it only if it applies to the whole area."),
+    HolidayProblem.A_PERSON: _l("This looks like a person's name rather than a holiday."),
 }
 
-LARGEST: Final = 1_000_000
-LONGEST_NOTE: Final = 1_000
+MAX_FILE_BYTES: Final = 1_000_000
+MAX_NOTE_LENGTH: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class HolidayPreviewRow:
     """A line of the file as the page shows it."""
 
-    read: ReadLine
+    read: HolidayLine
     key: str  # Identifies the holiday independently of its line number.
     is_known: bool  # The holiday is already in the calendar.
     other: str  # The name of another holiday on the same day.
@@ -90,14 +92,14 @@ class Line:
     is_unseen: bool = False
 
 
-def chosen(lines: Sequence[Line]) -> list[SeedHoliday]:
+def selected_holidays(lines: Sequence[HolidayPreviewRow]) -> list[SeedHoliday]:
     """Return the holidays that are to be added."""
     return [line.read.holiday for line in lines if line.chosen and line.read.holiday is not None]
 
 
-def compare(
-    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool] | None = None
-) -> list[Line]:
+def compare_with_calendar(
+    read: Reading, lines: Sequence[HolidayLine], form: MultiDict[str, str], saved: Mapping[str, bool] | None = None
+) -> list[HolidayPreviewRow]:
     """Compare rows with the calendar. The form has the ticks of the days that it shows; `saved` has earlier ones."""
     ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
     days = [line.holiday.date for line in lines if line.holiday is not None]
@@ -108,17 +110,17 @@ def compare(
     for record, line in zip(record_keys(source_line.at for source_line in lines), lines, strict=True):
         holiday = line.holiday
         if holiday is None:
-            rows.append(Line(line, "", is_known=False, other="", chosen=False))
+            rows.append(HolidayPreviewRow(line, "", is_known=False, other="", chosen=False))
             continue
         key = f"{holiday.date}|{holiday.area}|{holiday.name}"
         is_known = (holiday.date, holiday.area, holiday.name) in exact
-        other_name = "" if is_known else _off_already(names_by_day, holiday)
-        fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
+        other_name = "" if is_known else _existing_holiday_name(names_by_day, holiday)
+        fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= MAX_NAME_LENGTH
         default_tick = line.trouble is None and not other_name
         is_ticked = ticks.get(key, (saved or {}).get(record, default_tick))
-        is_addable = fits and not is_known and line.trouble is not Trouble.REPEATED
+        is_addable = fits and not is_known and line.trouble is not HolidayProblem.REPEATED
         rows.append(
-            Line(
+            HolidayPreviewRow(
                 line,
                 key,
                 is_known=is_known,
@@ -131,15 +133,17 @@ def compare(
 
 
 def changed_ticks(
-    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool]
+    read: Reading, lines: Sequence[HolidayLine], form: MultiDict[str, str], saved: Mapping[str, bool]
 ) -> dict[str, bool]:
     """Return the ticks that the user has changed, on this form or earlier, by record key."""
-    before, after = (compare(read, lines, form_data, saved) for form_data in (MultiDict[str, str](), form))
+    before, after = (
+        compare_with_calendar(read, lines, form_data, saved) for form_data in (MultiDict[str, str](), form)
+    )
     rows = zip(record_keys(line.at for line in lines), before, after, strict=True)
     return {**saved, **{record: new.chosen for record, old, new in rows if new.chosen != old.chosen}}
 
 
-def _off_already(names_by_day: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
+def _existing_holiday_name(names_by_day: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
     """Return the name of an existing holiday on the same day in the area, its region or the nation."""
     return next(
         filter(None, (names_by_day.get((holiday.date, area)) for area in areas_of_code(holiday.area)[::-1])), ""
@@ -169,23 +173,25 @@ class HolidayImporter(TableImporter):
         return url_for("imports.show" if import_id else "holidays.file_form", import_id=import_id)
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("holidays/import.html", {"areas": served_choices()})
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("holidays/import.html", {"areas": served_choices()})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
         return HolidayReader(find_area, _area(options), options["text"])
 
     @override
-    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
-        if len(file) > LARGEST:
-            raise FileUnreadable(f"Expected at most {LARGEST} bytes, but there are more.", reason=Reason.TOO_LARGE)
+    def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
+        if len(file) > MAX_FILE_BYTES:
+            raise FileUnreadable(
+                f"Expected at most {MAX_FILE_BYTES} bytes, but there are more.", reason=UnreadableReason.TOO_LARGE
+            )
         reader = self.reader(name, {"area": _area(request.form), "text": mask_numbers(decode(file))})
-        return read_table(read.session, reader, open_holidays(file), {}, office=own_office())
+        return read_table(read.session, reader, open_holidays(file), {}, office=current_user_office())
 
     @override
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
-        if error.reason in {Reason.OLD_FORMAT, Reason.ENCRYPTED, Reason.GARBLED}:
+        if error.reason in {UnreadableReason.OLD_FORMAT, UnreadableReason.ENCRYPTED, UnreadableReason.GARBLED}:
             return super().refusal(error, name)
         return [
             _("No holidays were found. Upload a table (Excel or CSV) with dates and names, or a calendar file (.ics)."),
@@ -193,25 +199,25 @@ class HolidayImporter(TableImporter):
         ]
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         listed = load_holidays(stored.content)
         draft = draft_of(stored)
-        lines = compare(read, listed.lines, request.form, draft.get("ticks"))
-        days = chosen(lines)
+        lines = compare_with_calendar(read, listed.lines, request.form, draft.get("ticks"))
+        days = selected_holidays(lines)
         findings = (finding for finding in listed.findings if finding.code is not Code.ASSUMED or not stored.source)
         context = {
             "lines": lines,
             "chosen": days,
-            "moves": look(read, Change(add=days)) if days else None,
+            "moves": preview_moved_due_dates(read, CalendarChange(add=days)) if days else None,
             "changed": False,
             "notices": file_notices(findings),
             "note": request.form.get("note", draft.get("note", "")),
-            "troubles": TROUBLES,
+            "troubles": PROBLEM_MESSAGES,
             "areas": served_choices(),
             "area_name": area_name,
             "has_rejected": any(line.trouble for line in listed.lines),
         }
-        return Page("holidays/import_preview.html", options_of(stored) | draft | context)
+        return ImportPage("holidays/import_preview.html", options_of(stored) | draft | context)
 
     @override
     def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -224,11 +230,13 @@ class HolidayImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ChangeCalendar | None:
-        lines = compare(uow, load_holidays(stored.content).lines, request.form)
-        if not chosen(lines) or any(line.is_unseen for line in lines):
+        lines = compare_with_calendar(uow, load_holidays(stored.content).lines, request.form)
+        if not selected_holidays(lines) or any(line.is_unseen for line in lines):
             return None
         seen = request.form.get("seen", 0, type=int)
-        return ChangeCalendar(Change(add=chosen(lines)), _note(request.form), seen, stored.id, stored.revision)
+        return ChangeCalendar(
+            CalendarChange(add=selected_holidays(lines)), _note(request.form), seen, stored.id, stored.revision
+        )
 
     @override
     def submit(self, command: ChangeCommand[Any], /) -> None:
@@ -236,18 +244,18 @@ class HolidayImporter(TableImporter):
             super().submit(command)
         except (HolidayRefused, RequestOutdated) as error:
             raise PreviewOutdated(target=True) from error
-        move_on()
+        recalculate_briefly()
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
         context = {"outcome": outcome_of(stored), "has_rejected": bool(load_holidays(stored.content).lines)}
-        return Page("holidays/import_result.html", context)
+        return ImportPage("holidays/import_result.html", context)
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         lines = load_holidays(stored.content).lines
         return pages.reasons_workbook(
-            (line.at, line.text, str(TROUBLES[line.trouble])) for line in lines if line.trouble
+            (line.at, line.text, str(PROBLEM_MESSAGES[line.trouble])) for line in lines if line.trouble
         )
 
 
@@ -272,7 +280,7 @@ def file_submit() -> tuple[str, int] | Response:
         elif request.form.get("act") == "shipped":
             import_id = flow.store_file(importer, _shipped_file())
         else:
-            import_id = flow.store_file(importer, flow.uploaded_file() or _typed(_("Text of the file")))
+            import_id = flow.store_file(importer, flow.uploaded_file() or _typed_text_as_file(_("Text of the file")))
         if request.form.get("act") == "confirm" and (is_unchanged or "import_id" not in request.form):
             flow.apply_once(importer, import_id)
     except flow.ReadingRefused as refusal:
@@ -309,7 +317,7 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
             return import_id, True
         parsed = flow.read_again(read, importer, stored, choices_of(stored), area=area) if is_same_text else None
     if parsed is None:
-        import_id = flow.store_file(importer, _typed(name))
+        import_id = flow.store_file(importer, _typed_text_as_file(name))
         flow.save_draft(importer, import_id)
         return import_id, False
     transact(partial(flow.save_reading, importer=importer, import_id=import_id, parsed=parsed, revision=revision))
@@ -319,10 +327,10 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
 @converts("holidays.file_submit")
 def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
     form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
-    lines = compare(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
-    if not chosen(lines) or any(line.chosen and line.is_unseen for line in lines):
+    lines = compare_with_calendar(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
+    if not selected_holidays(lines) or any(line.chosen and line.is_unseen for line in lines):
         raise RequestOutdated
-    return ChangeCalendar(Change(add=chosen(lines)), _note(form))
+    return ChangeCalendar(CalendarChange(add=selected_holidays(lines)), _note(form))
 
 
 def _shipped_file() -> tuple[str, io.BytesIO]:
@@ -334,7 +342,7 @@ def _shipped_file() -> tuple[str, io.BytesIO]:
     return _("New holidays in this version"), io.BytesIO(as_csv(holidays))
 
 
-def _typed(name: str) -> tuple[str, io.BytesIO]:
+def _typed_text_as_file(name: str) -> tuple[str, io.BytesIO]:
     return name, io.BytesIO(request.form.get("text", "").encode())
 
 
@@ -343,4 +351,4 @@ def _area(form: Mapping[str, str]) -> str:
 
 
 def _note(form: Mapping[str, str]) -> str:
-    return whole(form.get("note", "").strip(), LONGEST_NOTE) or str(_("Import holidays"))
+    return validate_text_length(form.get("note", "").strip(), MAX_NOTE_LENGTH) or str(_("Import holidays"))

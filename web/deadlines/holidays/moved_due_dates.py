@@ -20,19 +20,19 @@ from web.core.text.areas import area_choices, area_name
 from web.core.text.labels import HOLIDAY_KINDS
 from web.core.text.template_texts import language
 from web.imports.undo import present_undo
-from workflows.core.calendar import Change
+from workflows.core.calendar import CalendarChange
 from workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
 from workflows.deadlines.holidays.undo import UndoHolidayImport
-from workflows.deadlines.recalculation import MovedClock, preview
+from workflows.deadlines.recalculation import MovedDeadline, preview
 from workflows.install import recounting
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import unit_names
-from workflows.plans.process.action_preview import Effect, Effects, Fate
+from workflows.plans.process.action_preview import Effect, Effects, SideEffectKind
 from workflows.plans.schedule.rescheduling import dates_on
 
-AT_ONCE = 1.0  # The worker or the next request does the rest.
+INLINE_RECALCULATION_SECONDS = 1.0  # The worker or the next request does the rest.
 _FIELDS = {
     "hours": _l("Working hours"),
     "announced_on": _l("Announced on"),
@@ -42,7 +42,7 @@ _FIELDS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Moves:
+class MovedDueDates:
     """One page of the due dates that a change would move, with totals over all of them."""
 
     total: int
@@ -55,7 +55,7 @@ class Moves:
     seen: int  # The calendar revision on which the preview is based.
 
 
-def look(read: Reading, change: Change) -> Moves:
+def preview_moved_due_dates(read: Reading, change: CalendarChange) -> MovedDueDates:
     """Calculate which due dates a calendar change would move."""
     offices = {hours.area for hours in change.hours}
 
@@ -64,7 +64,7 @@ def look(read: Reading, change: Change) -> Moves:
         return (*areas, unit) if unit in offices and unit not in areas else areas
 
     result = preview(read.session, change, areas_of=areas_with_office, now=read.now)
-    return Moves(
+    return MovedDueDates(
         total=len(result.moved),
         looked_at=result.looked_at,
         late_before=result.late_before,
@@ -76,31 +76,33 @@ def look(read: Reading, change: Change) -> Moves:
     )
 
 
-def _effect(deadline: MovedClock) -> Effect:
-    return Effect(fate=Fate.MOVES, name=deadline.name, unit=deadline.unit, due=deadline.old_due, new_due=deadline.due)
+def _effect(deadline: MovedDeadline) -> Effect:
+    return Effect(
+        fate=SideEffectKind.MOVES, name=deadline.name, unit=deadline.unit, due=deadline.old_due, new_due=deadline.due
+    )
 
 
-def carry_out(change: Change, *, note: str) -> int | None:
+def apply_calendar_change(change: CalendarChange, *, note: str) -> int | None:
     """Apply a change and return its revision, or None if the calendar has changed since the preview."""
     seen = request.form.get("seen", 0, type=int)
     try:
         revision = submit_change(ChangeCalendar(change, note, seen))
     except RequestOutdated:
         return None
-    move_on()
+    recalculate_briefly()
     return revision
 
 
-def move_on() -> None:
+def recalculate_briefly() -> None:
     """Run the recalculation briefly, so that a small one is finished before the next page loads."""
     scheduled_job = recounting()
-    until = monotonic() + AT_ONCE
+    until = monotonic() + INLINE_RECALCULATION_SECONDS
     while monotonic() < until and transact(scheduled_job.run, actor=SYSTEM):
         pass
 
 
 def _approved(_command: ChangeCalendar, _revision: int) -> None:
-    move_on()
+    recalculate_briefly()
     flash(_("Approved and applied."), "done")
 
 
@@ -110,7 +112,7 @@ def _area_or_office(read: Reading, code: str) -> str:
 
 
 presents(ChangeCalendar, done=_approved)
-present_undo(UndoHolidayImport, after=move_on)
+present_undo(UndoHolidayImport, after=recalculate_briefly)
 value_kind("calendar_field", lambda _read, code: _FIELDS[code])
 value_kind("holiday_kind", lambda _read, code: HOLIDAY_KINDS[code])
 value_kind("hours_area", _area_or_office)

@@ -15,9 +15,9 @@ from web.core.permissions.installation_scope import own_unit, served_choices
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
-from workflows.core.calendar import Kind, read_calendar, year_of
+from workflows.core.calendar import HolidayKind, read_calendar, year_of
 from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import HeldHoliday, holidays_of
+from workflows.core.calendar.queries import StoredHoliday, holidays_of
 from workflows.core.calendar.shipped_holidays import FIRST_YEAR
 from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
 from workflows.deadlines.holidays.exports import as_csv, as_icalendar
@@ -28,7 +28,7 @@ blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class HolidayFilter:
     """The year and area whose holidays are requested."""
 
     year: int  # In the Buddhist Era.
@@ -65,17 +65,17 @@ def index() -> str:
     """List the holidays of a year."""
     with reading() as read:
         today = bangkok_date(read.now)
-        criteria = _wish(today)
+        criteria = _filter_from_request(today)
         holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
         calendar = read_calendar(read.session, areas_or_nation(criteria.area or own_unit() or NATION))
-        announced = [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]
+        announced = [holiday for holiday in holidays if holiday.kind is not HolidayKind.AWAITED]
         manages = opens("holidays.new")
         return render_template(
             "holidays/index.html",
             wish=criteria,
             months=_by_month(holidays),
             count=len({holiday.date for holiday in announced if not _is_weekend(holiday.date)}),
-            awaited=[holiday for holiday in holidays if holiday.kind is Kind.AWAITED],
+            awaited=[holiday for holiday in holidays if holiday.kind is HolidayKind.AWAITED],
             announced_until=calendar.announced_until,
             open_from=max(criteria.first, calendar.announced_until + dt.timedelta(days=1)),
             hours=calendar.hours_on(today),
@@ -97,7 +97,7 @@ def download() -> Response:
     """Download the holidays of a year as a CSV or iCalendar file."""
     kind = "ics" if request.args.get("as") == "ics" else "csv"
     with reading() as read:
-        criteria = _wish(bangkok_date(read.now))
+        criteria = _filter_from_request(bangkok_date(read.now))
         holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
         name = _("Holidays %(year)s", year=criteria.year)
         content = as_csv(holidays) if kind == "csv" else as_icalendar(holidays, name=name, now=read.now)
@@ -106,17 +106,17 @@ def download() -> Response:
     )
 
 
-def _wish(today: dt.date) -> Wish:
+def _filter_from_request(today: dt.date) -> HolidayFilter:
     fiscal = request.args.get("by") == "fiscal"
     current_year = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
     year = request.args.get("year", type=int) or current_year
     area = request.args.get("area", "")
     valid_areas = {code for code, _name in served_choices()}
-    return Wish(year if 2500 <= year <= 2699 else current_year, fiscal, area if area in valid_areas else "")  # noqa: PLR2004
+    return HolidayFilter(year if 2500 <= year <= 2699 else current_year, fiscal, area if area in valid_areas else "")  # noqa: PLR2004
 
 
-def _by_month(holidays: Sequence[HeldHoliday]) -> list[tuple[dt.date, list[HeldHoliday]]]:
-    months: dict[dt.date, list[HeldHoliday]] = {}
+def _by_month(holidays: Sequence[StoredHoliday]) -> list[tuple[dt.date, list[StoredHoliday]]]:
+    months: dict[dt.date, list[StoredHoliday]] = {}
     for holiday in holidays:
         months.setdefault(holiday.date.replace(day=1), []).append(holiday)
     return list(months.items())

@@ -15,10 +15,15 @@ from web.core.record_forms import (
 )
 from web.core.text.areas import area_choices, area_name
 from web.deadlines.holidays.forms import AnnouncedForm, HoursForm
-from web.deadlines.holidays.moved_due_dates import Moves, carry_out, look, move_on
+from web.deadlines.holidays.moved_due_dates import (
+    MovedDueDates,
+    apply_calendar_change,
+    preview_moved_due_dates,
+    recalculate_briefly,
+)
 from web.deadlines.holidays.views import blueprint
 from web.organization.approvals.stored_forms import fill_from_stored
-from workflows.core.calendar import USUAL
+from workflows.core.calendar import DEFAULT_HOURS
 from workflows.core.calendar.queries import hours_of
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.organization.approvals.lifecycle import RequestOutdated
@@ -34,7 +39,7 @@ from workflows.organization.units import unit_names, units_below
 def hours() -> str:
     """Show the working hours and the form that changes them."""
     with reading() as read:
-        return _page(read, HoursForm(_areas(read)))
+        return _render_hours_page(read, HoursForm(_areas(read)))
 
 
 @blueprint.post("/hours")
@@ -44,14 +49,14 @@ def hours_submit() -> str | tuple[str, int] | Response:
     with reading() as read:
         form = HoursForm(_areas(read))
         if not form.validate():
-            return _page(read, form), form.status
+            return _render_hours_page(read, form), form.status
         change = form.calendar_change()
         if not form.is_confirmed:
-            return _page(read, form, look(read, change))
-    revision = carry_out(change, note=form.note)
+            return _render_hours_page(read, form, preview_moved_due_dates(read, change))
+    revision = apply_calendar_change(change, note=form.note)
     if revision is None:
         with reading() as read:
-            return _page(read, form, look(read, change), changed=True), 409
+            return _render_hours_page(read, form, preview_moved_due_dates(read, change), changed=True), 409
     flash(_("The working hours are set."), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
@@ -74,7 +79,7 @@ def announced_submit() -> str | tuple[str, int] | Response:
     saved = form.submit_change(form.command)
     if not saved:
         return form.render("holidays/announced.html", until=form.record)
-    move_on()
+    recalculate_briefly()
     flash(_("The announced holiday period has been saved."), "done")
     return redirect(url_for("holidays.change", revision=saved.result), code=303)
 
@@ -93,7 +98,7 @@ def _stored_announcement(read: Reading, stored_form: StoredForm) -> ChangeCalend
     return fill_from_stored(read, AnnouncedForm(read), stored_form.form).command()
 
 
-def _page(read: Reading, form: Form, moves: Moves | None = None, *, changed: bool = False) -> str:
+def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = None, *, changed: bool = False) -> str:
     rows = hours_of(read.session)
     offices = unit_names(read.session, {row.area for row in rows if row.area not in dict(area_choices())})
     names = {code: unit_name(office, language=select_locale()) for code, office in offices.items()}
@@ -101,7 +106,7 @@ def _page(read: Reading, form: Form, moves: Moves | None = None, *, changed: boo
         "holidays/hours.html",
         form=form,
         known=[(names.get(row.area) or area_name(row.area), row) for row in rows],
-        usual=USUAL,
+        usual=DEFAULT_HOURS,
         moves=moves,
         changed=changed,
         of=_province(),

@@ -10,28 +10,34 @@ from web.core.permissions.access_terms import (
     AUDITORS,
     GUESTS,
     NOBODY,
-    SEES,
     SIGNED_IN,
-    Answer,
-    Line,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     seen_lines,
     under,
 )
 
-_DEADLINES: Final = (Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)
+_DEADLINES: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
 
 
-def _from_above(answer: Answer) -> tuple[Line, ...]:
+def _unit_and_superiors_rules(answer: ExpectedResponse) -> tuple[AccessLine, ...]:
     """Return the rules of an action for the responsible unit and the units above it. Auditors may only read."""
     rules = []
     for plan in _DEADLINES:
-        allowed_users = SEES[plan] - GUESTS - AUDITORS
-        rules.append(Line(plan, {answer: allowed_users, Answer.FORBIDDEN: SEES[plan] - allowed_users}, Answer.UNKNOWN))
-    return (*rules, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+        allowed_users = VISIBLE_TO[plan] - GUESTS - AUDITORS
+        rules.append(
+            AccessLine(
+                plan,
+                {answer: allowed_users, ExpectedResponse.FORBIDDEN: VISIBLE_TO[plan] - allowed_users},
+                ExpectedResponse.UNKNOWN,
+            )
+        )
+    return (*rules, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
 ROUTES: Final = under(
@@ -44,6 +50,16 @@ ROUTES: Final = under(
     Route("GET", "deadlines.export", _l("Export deadlines"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.show", _l("A due date with its history"), seen_lines(*_DEADLINES)),
     Route("GET", "deadlines.due_sum", _l("How a step's due date is calculated"), seen_lines(*_DEADLINES)),
-    Route("POST", "deadlines.remind_owner", _l("Remind the owner of a due date"), _from_above(Answer.YES)),
-    Route("POST", "deadlines.give_cause", _l("Record a cause of delay"), _from_above(Answer.CHECKED)),
+    Route(
+        "POST",
+        "deadlines.remind_owner",
+        _l("Remind the owner of a due date"),
+        _unit_and_superiors_rules(ExpectedResponse.YES),
+    ),
+    Route(
+        "POST",
+        "deadlines.give_cause",
+        _l("Record a cause of delay"),
+        _unit_and_superiors_rules(ExpectedResponse.CHECKED),
+    ),
 )

@@ -15,17 +15,17 @@ from web.core.permissions.partner_masking import an_invited_office, is_hidden
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
-from web.deadlines.overview.filters import Asked, days_off_of, own_extent
-from web.deadlines.overview.views import blueprint, choices
+from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.views import area_filter_choices, blueprint
 from workflows.core.calendar import DaysOff, day_of
-from workflows.deadlines.due_dates.states import ClockState
+from workflows.deadlines.due_dates.states import DeadlineState
 from workflows.deadlines.overview import DueDay, DueStep, due_days, month_after, steps_due
-from workflows.deadlines.overview.month import MOST_NAMED
+from workflows.deadlines.overview.month import MAX_LISTED_STEPS
 from workflows.organization.geography import NATION
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
 
-NAMED = 3
+MAX_STEPS_PER_DAY = 3
 """The most due dates that a day in the grid lists. If there are more, it shows their number."""
 _WEEK = 7
 _FRIDAY = 5
@@ -35,13 +35,13 @@ _LAST_YEAR = 2150
 
 
 @dataclass(frozen=True, slots=True)
-class Day:
+class CalendarGridDay:
     """One day of the grid."""
 
     date: dt.date
     is_inside: bool  # Whether the day belongs to the displayed month.
     is_today: bool
-    day_off: str  # why the offices are closed; empty on a working day
+    closure_reason: str  # why the offices are closed; empty on a working day
     is_weekend: bool
     due: DueDay | None
     steps: tuple[DueStep, ...]
@@ -51,15 +51,15 @@ class Day:
 @signed_in
 def calendar() -> str:
     """Show a month with its holidays and the number of steps due each day, and list a selected day's steps."""
-    filters = Asked.from_query(request.args)
+    filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
         today = day_of(read.now)
-        selected_day = _date(request.args.get("day", ""))
-        month = month_asked(request.args, read.now)
+        selected_day = _parse_date(request.args.get("day", ""))
+        month = requested_month(request.args, read.now)
         extent = filters.cut(own_extent(read))
         next_month = month_after(month)
         days = due_days(read.session, extent, month, next_month, now=read.now)
-        can_list_all = sum(day.count for day in days.values()) <= MOST_NAMED
+        can_list_all = sum(day.count for day in days.values()) <= MAX_LISTED_STEPS
         steps = steps_due(read.session, extent, month, next_month, now=read.now) if can_list_all else ()
         selected_steps: Sequence[DueStep] = ()
         if selected_day is not None:
@@ -67,7 +67,7 @@ def calendar() -> str:
                 read.session, extent, selected_day, selected_day + dt.timedelta(days=1), now=read.now
             )
         home = current_user.capacity.unit if current_user.capacity else NATION
-        grid = tuple(_grid(month, today, days, steps, days_off_of(read.session)(home)))
+        grid = tuple(_grid(month, today, days, steps, unit_holidays_lookup(read.session)(home)))
         return render_template(
             "deadlines/calendar.html",
             asked=filters,
@@ -75,16 +75,16 @@ def calendar() -> str:
             before=month_after(month, -1),
             after=next_month,
             weeks=[grid[start : start + _WEEK] for start in range(0, len(grid), _WEEK)],
-            days=[day for day in grid if day.is_inside and (day.due or day.day_off or day.is_today)],
+            days=[day for day in grid if day.is_inside and (day.due or day.closure_reason or day.is_today)],
             due=sum(day.count for day in days.values()),
             late=sum(day.late for day in days.values()),
-            came_late=sum(day.came_late for day in days.values()),
+            came_late=sum(day.arrived_overdue for day in days.values()),
             chosen=selected_day,
             opened=selected_steps,
-            whose=_whose(read, (*selected_steps, *steps)),
-            leads_to=_leads_to(read, (*selected_steps, *steps)),
-            choices=choices(own_extent(read), filters),
-            named=NAMED,
+            whose=_owner_labeller(read, (*selected_steps, *steps)),
+            leads_to=_step_url_builder(read, (*selected_steps, *steps)),
+            choices=area_filter_choices(own_extent(read), filters),
+            named=MAX_STEPS_PER_DAY,
             now=read.now,
             address=lambda **parts: url_for(
                 "deadlines.calendar", **{**filters.query(show=None, step=None, fold=None), **parts}
@@ -92,13 +92,13 @@ def calendar() -> str:
         )
 
 
-def month_asked(query: Mapping[str, str], now: dt.datetime) -> dt.date:
+def requested_month(query: Mapping[str, str], now: dt.datetime) -> dt.date:
     """Return the first day of the month that the URL's `day` or `month` names, or else of the current month."""
-    requested = _date(query.get("day", "")) or _date(f"{query.get('month', '')}-01")
+    requested = _parse_date(query.get("day", "")) or _parse_date(f"{query.get('month', '')}-01")
     return (requested or day_of(now)).replace(day=1)
 
 
-def _whose(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
+def _owner_labeller(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
     """Return a function that names a step's office or, for national work, its subject."""
     offices = unit_names(read.session, {step.unit for step in steps})
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.unit == NATION}))
@@ -113,7 +113,7 @@ def _whose(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
     return owner_label
 
 
-def _leads_to(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
+def _step_url_builder(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
     """Return a function that gives a step's URL: its deadline while that is running, and then its subject.
 
     It does not link to the task, because many users who see a due date may not open its task.
@@ -121,8 +121,8 @@ def _leads_to(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], st
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps} - {""}))
 
     def step_url(step: DueStep) -> str:
-        if step.state is ClockState.RUNNING:
-            return url_for("deadlines.show", clock_id=step.clock_id)
+        if step.state is DeadlineState.RUNNING:
+            return url_for("deadlines.show", clock_id=step.deadline_id)
         return subjects[step.business_key].url if step.business_key in subjects else ""
 
     return step_url
@@ -130,7 +130,7 @@ def _leads_to(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], st
 
 def _grid(
     month: dt.date, today: dt.date, days: Mapping[dt.date, DueDay], steps: Sequence[DueStep], days_off: DaysOff
-) -> Iterator[Day]:
+) -> Iterator[CalendarGridDay]:
     """Yield the days of whole weeks, which begin on Sunday as calendars in Thailand do."""
     by_day: dict[dt.date, list[DueStep]] = {}
     for step in steps:
@@ -140,11 +140,11 @@ def _grid(
     while date < end or date.isoweekday() % _WEEK:
         inside = date.month == month.month
         day_off = days_off.find(date)
-        yield Day(
+        yield CalendarGridDay(
             date=date,
             is_inside=inside,
             is_today=date == today,
-            day_off=translated(day_off.name) if day_off is not None and day_off != _WEEKENDS.find(date) else "",
+            closure_reason=translated(day_off.name) if day_off is not None and day_off != _WEEKENDS.find(date) else "",
             is_weekend=date.isoweekday() > _FRIDAY,
             due=days.get(date) if inside else None,
             steps=tuple(sorted(by_day.get(date, ()), key=lambda step: not step.is_open)),
@@ -152,7 +152,7 @@ def _grid(
         date += dt.timedelta(days=1)
 
 
-def _date(text: str) -> dt.date | None:
+def _parse_date(text: str) -> dt.date | None:
     """Parse a date in the URL. Return None if it is invalid or outside the supported years."""
     try:
         date = dt.date.fromisoformat(text)

@@ -10,11 +10,11 @@ from flask_babel import gettext as _
 from web.core.composition import reading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
-from web.core.text.formatting import came_late_words
-from web.deadlines.overview.filters import Asked, days_off_of, own_extent
-from web.deadlines.overview.views import blueprint, choices, place_name, place_title
+from web.core.text.formatting import describe_received_overdue
+from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
 from workflows.core.charts import Area, AreaMap, Category
-from workflows.deadlines.overview import Extent, Row, deadline_board
+from workflows.deadlines.overview import DeadlineBoardRow, Extent, deadline_board
 from workflows.organization.roles import UnitKind
 
 WEEK = 5
@@ -26,22 +26,22 @@ MONTH = 22
 @signed_in
 def country() -> str:
     """Show which provinces are late, and by how much."""
-    filters = Asked.from_query(request.args)
+    filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
         full_extent = own_extent(read)
         extent = filters.cut(full_extent)
-        board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off_of(read.session))
+        board = deadline_board(read.session, extent, now=read.now, days_off_of=unit_holidays_lookup(read.session))
         rows = {row.place.code: row for row in board.rows}
         province_rows = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
-        province_rows.sort(key=lambda row: (-row.worst, -row.own_late, -row.came_late, row.place.code))
+        province_rows.sort(key=lambda row: (-row.worst, -row.own_late, -row.arrived_overdue, row.place.code))
         return render_template(
             "deadlines/country.html",
             asked=filters,
-            choices=choices(full_extent, filters),
+            choices=area_filter_choices(full_extent, filters),
             lateness=_map(extent, rows),
             rows=province_rows,
             late=[row for row in province_rows if row.own_late],
-            came_late=sum(1 for row in province_rows if row.came_late and not row.own_late),
+            came_late=sum(1 for row in province_rows if row.arrived_overdue and not row.own_late),
             place_name=place_name,
             place_title=place_title,
             cluster_name=cluster_name,
@@ -49,21 +49,21 @@ def country() -> str:
         )
 
 
-def kind_of(row: Row | None) -> str:
+def delay_category(row: DeadlineBoardRow | None) -> str:
     """Return the category of the map's legend for a province's delay."""
     if row is None or not row.open:
         return "none"
     if not row.own_late:
-        return "came-late" if row.came_late else "on-time"
+        return "came-late" if row.arrived_overdue else "on-time"
     if row.worst <= WEEK:
         return "week"
     return "month" if row.worst <= MONTH else "longer"
 
 
-def _map(extent: Extent, rows: Mapping[str, Row]) -> AreaMap:
+def _map(extent: Extent, rows: Mapping[str, DeadlineBoardRow]) -> AreaMap:
     categories = (
         Category("on-time", _("nothing late"), 1, "brand"),
-        Category("came-late", came_late_words(0), 1, "due"),
+        Category("came-late", describe_received_overdue(0), 1, "due"),
         Category("week", _("up to a week"), 2, "late"),
         Category("month", _("up to a month"), 3, "late"),
         Category("longer", _("more than a month"), 4, "late"),
@@ -75,7 +75,7 @@ def _map(extent: Extent, rows: Mapping[str, Row]) -> AreaMap:
             place_name(place),
             None,
             url=url_for("deadlines.index", unit=place.code, _anchor="work"),
-            category=kind_of(rows.get(place.code)),
+            category=delay_category(rows.get(place.code)),
         )
         for place in extent.places
         if place.kind is UnitKind.PROVINCE

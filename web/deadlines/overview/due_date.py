@@ -14,9 +14,9 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
-from web.core.display.due_date_explanations import render_sum
-from web.core.http.preferences import local_address
-from web.core.permissions.partner_masking import under_key
+from web.core.display.due_date_explanations import render_due_date_explanation
+from web.core.http.preferences import safe_local_url
+from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import opens_task
 from web.core.record_forms import (
@@ -26,14 +26,14 @@ from web.core.record_forms import (
     LongText,
 )
 from web.core.text import labels
-from web.deadlines.due_dates.labels import say_history
-from web.deadlines.overview.filters import days_off_of, may_act, own_extent
-from web.deadlines.overview.list_rows import lines_of
-from web.deadlines.overview.views import address_of_steps, blueprint
+from web.deadlines.due_dates.labels import describe_deadline_history
+from web.deadlines.overview.filters import may_act, own_extent, unit_holidays_lookup
+from web.deadlines.overview.list_rows import build_deadline_rows
+from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates import find_clock
+from workflows.deadlines.due_dates import find_deadline
 from workflows.deadlines.overview import Cause, WorkItem, find_item, record_cause, remind
-from workflows.deadlines.overview.delay_causes import LONGEST_NOTE, add_remark, lock_cause
+from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, add_remark, lock_cause
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
 
 
@@ -47,12 +47,12 @@ class CauseForm(EditForm[WorkItem]):
 
     cause = Choice(_l("Cause"), labels.DELAY_CAUSES)
     note = LongText(
-        _l("Note"), limit=LONGEST_NOTE, required=False, height=2, hint=_l("what you are waiting for, and until when")
+        _l("Note"), limit=MAX_NOTE_LENGTH, required=False, height=2, hint=_l("what you are waiting for, and until when")
     )
 
     def write(self, uow: UnitOfWork) -> None:
         """Record the cause."""
-        days_off = days_off_of(uow.session)
+        days_off = unit_holidays_lookup(uow.session)
         record_cause(uow, own_extent(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
 
     @override
@@ -62,7 +62,7 @@ class CauseForm(EditForm[WorkItem]):
     @override
     def lock(self, uow: UnitOfWork) -> WorkItem:
         lock_cause(uow.session, self.record.clock_id)
-        return _item(uow, self.record.clock_id)
+        return _visible_work_item(uow, self.record.clock_id)
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -79,7 +79,7 @@ class RemarkForm(Form):
 
     note = LongText(
         _l("Remark"),
-        limit=LONGEST_NOTE,
+        limit=MAX_NOTE_LENGTH,
         height=2,
         hint=_l("shown under your name; only the responsible office records the cause"),
     )
@@ -90,7 +90,7 @@ class RemarkForm(Form):
 
     def write(self, uow: UnitOfWork) -> None:
         """Add the remark."""
-        add_remark(uow, own_extent(uow), self.clock_id, self.note, days_off_of=days_off_of(uow.session))
+        add_remark(uow, own_extent(uow), self.clock_id, self.note, days_off_of=unit_holidays_lookup(uow.session))
 
     @override
     def show_refusal(self, _error: DomainError) -> None:
@@ -110,7 +110,9 @@ def show(clock_id: int) -> str:
 def due_sum(clock_id: int) -> str:
     """Explain how a due date was calculated."""
     with reading() as read:
-        return render_sum(read, find_clock(read.session, _item(read, clock_id).task_id))
+        return render_due_date_explanation(
+            read, find_deadline(read.session, _visible_work_item(read, clock_id).task_id)
+        )
 
 
 @blueprint.post("/<int:clock_id>/remind")
@@ -118,14 +120,16 @@ def due_sum(clock_id: int) -> str:
 def remind_owner(clock_id: int) -> Response:
     """Remind the owner. A second attempt on the same day only shows a message."""
     try:
-        recipients = transact(lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=days_off_of(uow.session)))
+        recipients = transact(
+            lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=unit_holidays_lookup(uow.session))
+        )
     except AlreadyReminded:
         flash(_("Someone has already sent a reminder today. You can send another tomorrow."), "due")
     except NobodyToRemind:
         flash(_("Nobody holds this position, nor one above it: nobody could be reminded."), "late")
     else:
         flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(recipients)), "done")
-    return redirect(local_address(request.form.get("next"), url_for("deadlines.show", clock_id=clock_id)), code=303)
+    return redirect(safe_local_url(request.form.get("next"), url_for("deadlines.show", clock_id=clock_id)), code=303)
 
 
 @blueprint.post("/<int:clock_id>/cause")
@@ -133,7 +137,7 @@ def remind_owner(clock_id: int) -> Response:
 def give_cause(clock_id: int) -> Response | tuple[str, int]:
     """Record the cause of a delay for the user's own office, or add a remark for another office."""
     with reading() as read:
-        work_item = _item(read, clock_id)
+        work_item = _visible_work_item(read, clock_id)
         is_own = may_act(read, "explain")(work_item.unit)
         if not is_own and not may_act(read, "remark")(work_item.unit):
             abort(403)
@@ -145,31 +149,33 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
 
 
-def _item(read: Reading, clock_id: int) -> WorkItem:
-    work_item = find_item(read.session, own_extent(read), clock_id, now=read.now, days_off_of=days_off_of(read.session))
+def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
+    work_item = find_item(
+        read.session, own_extent(read), clock_id, now=read.now, days_off_of=unit_holidays_lookup(read.session)
+    )
     if work_item is None:
         raise DeadlineNotFound(clock_id=clock_id)
     return work_item
 
 
 def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
-    work_item = _item(read, clock_id)
+    work_item = _visible_work_item(read, clock_id)
     if not (is_own := may_act(read, "explain")(work_item.unit)):
-        work_item = under_key(read, work_item.business_key, work_item)
-    deadline = find_clock(read.session, work_item.task_id)
+        work_item = mask_for_partner_by_key(read, work_item.business_key, work_item)
+    deadline = find_deadline(read.session, work_item.task_id)
     if deadline is None:
         abort(404)
-    (row,) = lines_of(read, [work_item])
+    (row,) = build_deadline_rows(read, [work_item])
     return render_template(
         "deadlines/step.html",
         line=row,
         item=work_item,
         clock=deadline,
-        history=say_history(read, deadline),
+        history=describe_deadline_history(read, deadline),
         form=form or (CauseForm(work_item) if is_own else RemarkForm(clock_id)),
         now=read.now,
         may_act=may_act(read),
         is_own=is_own,
         opens_task=opens_task(read, current_user, work_item.task_id),
-        address_of=address_of_steps(),
+        address_of=deadline_url_prefix(),
     )

@@ -17,18 +17,18 @@ from web.core.permissions.visibility import sight
 from web.core.text.areas import areas_asked
 from workflows.core.calendar import DaysOff, read_calendar
 from workflows.deadlines.overview import COLUMNS, Extent, Lateness, extent_of
-from workflows.deadlines.overview.board import DaysOffOf
+from workflows.deadlines.overview.board import NonWorkingDaysLookup
 from workflows.organization.authority import Authority
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.positions.capacities import Directory
 
-MOST_FOLDS = 60
+MAX_COLLAPSED_GROUPS = 60
 _POLICY = Authority(Directory())
 _COLUMNS = frozenset(column.code for column in COLUMNS)
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class DeadlineFilters:
     """The filters in the URL of a deadline page. Invalid values are ignored."""
 
     region: str = ""
@@ -41,7 +41,7 @@ class Asked:
     folded: tuple[str, ...] = ()
 
     @classmethod
-    def from_query(cls, query: MultiDict[str, str]) -> Asked:
+    def from_query(cls, query: MultiDict[str, str]) -> DeadlineFilters:
         """Parse a query string."""
         show = query.get("show", "")
         step = query.get("step", "")
@@ -53,7 +53,7 @@ class Asked:
             step=step if step in _COLUMNS else "",
             show=show if show in {"soon", "on_time", "all"} else "",
             page=page_number(values=query),
-            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MOST_FOLDS] if code})),
+            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
         )
 
     @property
@@ -96,13 +96,13 @@ def own_extent(read: Reading) -> Extent:
     return extent_of(read.session, sight(), read.now)
 
 
-def may_act(read: Reading, act: str = "remind") -> Callable[[str], bool]:
+def may_act(read: Reading, action: str = "remind") -> Callable[[str], bool]:
     """Return a function that checks whether the user may take an action, such as reminding, for a unit."""
 
     @cache
     def is_allowed(unit: str) -> bool:
         try:
-            _POLICY.check_unit(read.session, act, current_user.actor, read.now, unit=unit)
+            _POLICY.check_unit(read.session, action, current_user.actor, read.now, unit=unit)
         except NotAuthorized:
             return False
         return True
@@ -110,11 +110,11 @@ def may_act(read: Reading, act: str = "remind") -> Callable[[str], bool]:
     return is_allowed
 
 
-def days_off_of(session: Session) -> DaysOffOf:
+def unit_holidays_lookup(session: Session) -> NonWorkingDaysLookup:
     """Return a function that gives a unit's non-working days, reading each area's calendar once."""
 
     @cache
     def of_areas(areas: tuple[str, ...]) -> DaysOff:
-        return read_calendar(session, areas).days_off
+        return read_calendar(session, areas).non_working_days
 
     return cache(lambda unit: of_areas(tuple(areas_or_nation(unit)[:3])))

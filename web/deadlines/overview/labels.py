@@ -13,10 +13,10 @@ from flask_babel import ngettext
 from markupsafe import Markup
 
 from web.core.http.assets import icon
-from web.core.text.formatting import came_late_words
+from web.core.text.formatting import describe_received_overdue
 from web.core.text.template_texts import language
-from workflows.deadlines.overview import Lateness, Rate, Row
-from workflows.plans.rules.steps import Stage
+from workflows.deadlines.overview import DeadlineBoardRow, Lateness, Rate
+from workflows.plans.rules.steps import PlanStage
 
 KINDS: Final = {Lateness.LATE: "late", Lateness.SOON: "due-soon", Lateness.ON_TIME: "on-time"}
 _ICONS: Final = {
@@ -24,12 +24,12 @@ _ICONS: Final = {
     Lateness.SOON: ("clock", _l("due soon")),
     Lateness.ON_TIME: ("hourglass-split", _l("on time")),
 }
-HEAT: Final = (50, 70, 85, 95)
+SHADE_THRESHOLDS: Final = (50, 70, 85, 95)
 """The percentages at which a cell of the heat map takes the next shade."""
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class BoardCellText:
     """A formatted cell of the board: its most urgent state, its step count and its link's query string."""
 
     kind: str
@@ -38,14 +38,14 @@ class Said:
     query: str
 
 
-class BoardWords:
+class BoardCellFormatter:
     """Formats the cells of one board. The texts are cached across requests."""
 
-    def __init__(self, columns: Sequence[Stage]) -> None:
+    def __init__(self, columns: Sequence[PlanStage]) -> None:
         self._columns = [column.code for column in columns]
         self._language = language()
 
-    def __call__(self, row: Row) -> Iterator[Said | None]:
+    def __call__(self, row: DeadlineBoardRow) -> Iterator[BoardCellText | None]:
         """Yield the cells of a row in the order of the columns; None where nothing is open."""
         for column in self._columns:
             cell = row.cells.get(column)
@@ -53,19 +53,21 @@ class BoardWords:
                 yield None
             else:
                 count = cell.late if cell.lateness is Lateness.LATE else cell.open
-                yield _say(self._language, column, cell.lateness, cell.working_days, count, cell.after_date)
+                yield _format_cell(self._language, column, cell.lateness, cell.working_days, count, cell.after_date)
 
 
 @lru_cache(maxsize=20_000)
-def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int) -> Said:
+def _format_cell(
+    _language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int
+) -> BoardCellText:
     """Format one cell. `_language` only serves as part of the cache key."""
     arrived_in_time = count - came_late
     head = (icon(*_ICONS[lateness]) if arrived_in_time else icon("clock")) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
     steps = [_steps(arrived_in_time)] if arrived_in_time else []
     if came_late:
-        steps.append(f"{came_late_words(0)} {_steps(came_late)}")
-    return Said(KINDS[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query)
+        steps.append(f"{describe_received_overdue(0)} {_steps(came_late)}")
+    return BoardCellText(KINDS[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query)
 
 
 def _steps(count: int) -> str:
@@ -78,11 +80,11 @@ def _days(lateness: Lateness, days: int) -> str:
     return str(ngettext("%(num)d day left", "%(num)d days left", days) if days else _("today"))
 
 
-class RateWords:
+class RateCellFormatter:
     """Formats the cells of one heat map as HTML."""
 
     def __init__(self) -> None:
-        self._said: dict[Rate, Markup] = {}
+        self._cache: dict[Rate, Markup] = {}
         self._nothing = Markup('<td class="heat"><span class="visually-hidden">{}</span></td>').format(
             _("nothing was due")
         )
@@ -91,15 +93,15 @@ class RateWords:
         """Return the cell of a rate."""
         if rate is None or not rate.due:
             return self._nothing
-        cell = self._said.get(rate)
+        cell = self._cache.get(rate)
         if cell is None:
             title = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
             template = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
             cell = Markup(template).format(heat(rate), title, rate.percent, title)  # noqa: S704
-            self._said[rate] = cell
+            self._cache[rate] = cell
         return cell
 
 
 def heat(rate: Rate) -> int:
     """Return the shade of a rate: 0 for the worst, 4 for the best."""
-    return sum(rate.percent >= threshold for threshold in HEAT)
+    return sum(rate.percent >= threshold for threshold in SHADE_THRESHOLDS)

@@ -22,12 +22,19 @@ from workflows.organization.geography import NATION
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
 
-ACTS: Final = ("task_created", "task_claimed", "task_released", "task_assigned", "task_completed", "variables_set")
+USER_ACTION_KINDS: Final = (
+    "task_created",
+    "task_claimed",
+    "task_released",
+    "task_assigned",
+    "task_completed",
+    "variables_set",
+)
 """The kinds of audit entry that count as people's actions. Automatic work is excluded."""
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class DeadlineListRow:
     """One row of the deadline list, formatted for display."""
 
     item: WorkItem
@@ -36,7 +43,7 @@ class Line:
     unit: str
     owner: str
     office: str
-    last_act: str
+    last_action: str
     cause: str
     reminded: str
     """The date of the last manual reminder, or empty if there was none."""
@@ -45,9 +52,11 @@ class Line:
     safe: SafeDate | None
 
 
-def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True) -> list[Line]:
+def build_deadline_rows(
+    read: Reading, work_items: Sequence[WorkItem], *, with_last_action: bool = True
+) -> list[DeadlineListRow]:
     """Return the display rows of open steps, optionally with the last action on each."""
-    days_off = read_calendar(read.session, (NATION,)).days_off
+    days_off = read_calendar(read.session, (NATION,)).non_working_days
     outlooks = forecast_steps(read.session, work_items, now=read.now, days_off=days_off)
     safe_dates = task_safe_dates(read, work_items)
     subjects = composition().panels.subjects(
@@ -57,7 +66,9 @@ def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True
         user for work_item in work_items for user in work_item.users
     }
     last_actions = (
-        read.history.latest_of({work_item.instance_id for work_item in work_items}, kinds=ACTS) if acts else {}
+        read.history.latest_of({work_item.instance_id for work_item in work_items}, kinds=USER_ACTION_KINDS)
+        if with_last_action
+        else {}
     )
     names = directory().names_of(read.session, people | {action.actor for action in last_actions.values()})
     offices = directory().group_titles(read.session, {group for work_item in work_items for group in work_item.groups})
@@ -78,14 +89,14 @@ def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True
             is_partner and action is not None and is_hidden(read, action.element_id, action.details.get("task"))
         )
         rows.append(
-            Line(
+            DeadlineListRow(
                 item=work_item,
                 subject=subject.title if subject is not None else work_item.business_key,
                 subject_url=subject.url if subject is not None else "",
                 unit=unit_name(unit, language=select_locale()) if unit is not None else work_item.home,
                 owner=owner,
                 office=office,
-                last_act=_last_act(work_item, action, {} if is_nameless else names),
+                last_action=_describe_last_action(work_item, action, {} if is_nameless else names),
                 cause=labels.label(labels.COUNTED_CAUSES, work_item.cause) if work_item.cause else "",
                 reminded=short_date(work_item.reminded_at) if work_item.reminded_at is not None else "",
                 outlook=outlooks.get(work_item.clock_id),
@@ -97,11 +108,11 @@ def lines_of(read: Reading, work_items: Sequence[WorkItem], *, acts: bool = True
     return rows
 
 
-def _last_act(work_item: WorkItem, action: HistoryEntry | None, names: dict[str, str]) -> str:
+def _describe_last_action(work_item: WorkItem, action: HistoryEntry | None, names: dict[str, str]) -> str:
     """Describe the last action in a task's process instance, noting if it concerned another task."""
     if action is None:
         return ""
-    description = _act_words(action, names)
+    description = _describe_action(action, names)
     return (
         description
         if action.details.get("task") == work_item.task_id
@@ -109,8 +120,8 @@ def _last_act(work_item: WorkItem, action: HistoryEntry | None, names: dict[str,
     )
 
 
-def _act_words(action: HistoryEntry, names: dict[str, str]) -> str:
-    label = labels.history_words(action.kind, action.actor, reason=action.details.get("reason"))
+def _describe_action(action: HistoryEntry, names: dict[str, str]) -> str:
+    label = labels.history_entry_label(action.kind, action.actor, reason=action.details.get("reason"))
     kind = str(_("a step was finished")) if action.kind == "task_completed" else label
     if action.actor not in names:
         return f"{short_date(action.at)} {kind}"

@@ -9,35 +9,45 @@ from web.core.pagination import UncountedPage
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.labels import COUNTED_CAUSES
-from web.deadlines.overview.filters import Asked, days_off_of, own_extent
-from web.deadlines.overview.labels import RateWords
-from web.deadlines.overview.list_rows import lines_of
-from web.deadlines.overview.views import blueprint, choices, place_name, place_title
-from workflows.deadlines.overview import Lateness, Rate, Wish, months_until, on_time_rates, sums_by_cause, worklist
-from workflows.deadlines.overview.on_time_rates import count_came_late
+from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.labels import RateCellFormatter
+from web.deadlines.overview.list_rows import build_deadline_rows
+from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
+from workflows.deadlines.overview import (
+    Lateness,
+    Rate,
+    WorklistFilter,
+    months_until,
+    on_time_rates,
+    sums_by_cause,
+    worklist,
+)
+from workflows.deadlines.overview.on_time_rates import count_arrived_overdue
 
 
 @blueprint.get("/rates")
 @signed_in
 def rates() -> str:
     """Show the share of each month's due dates that each unit met."""
-    filters = Asked.from_query(request.args)
+    filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
         full_extent = own_extent(read)
         months = months_until(read.now)
         unit_rates = on_time_rates(read.session, filters.cut(full_extent), months, now=read.now)
-        came_late = 0 if unit_rates else count_came_late(read.session, filters.cut(full_extent), months, now=read.now)
+        came_late = (
+            0 if unit_rates else count_arrived_overdue(read.session, filters.cut(full_extent), months, now=read.now)
+        )
     sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in unit_rates), Rate(0, 0)) for month in months]
     return render_template(
         "deadlines/rates.html",
         asked=filters,
-        choices=choices(full_extent, filters),
+        choices=area_filter_choices(full_extent, filters),
         months=months,
         units=unit_rates,
         came_late=came_late,
         sums=sums,
         whole=sum(sums, Rate(0, 0)),
-        cell=RateWords(),
+        cell=RateCellFormatter(),
         place_name=place_name,
         place_title=place_title,
         cluster_name=cluster_name,
@@ -49,7 +59,7 @@ def rates() -> str:
 @signed_in
 def causes() -> str:
     """Count the late steps by cause, and list those with the selected cause."""
-    filters = Asked.from_query(request.args)
+    filters = DeadlineFilters.from_query(request.args)
     cause = request.args.get("cause")
     selected_cause = cause if cause in {"", *COUNTED_CAUSES} else None
     with reading() as read:
@@ -59,15 +69,15 @@ def causes() -> str:
         work_page = worklist(
             read.session,
             extent,
-            Wish(lateness=Lateness.LATE, cause=selected_cause),
+            WorklistFilter(lateness=Lateness.LATE, cause=selected_cause),
             now=read.now,
-            days_off_of=days_off_of(read.session),
+            days_off_of=unit_holidays_lookup(read.session),
             page=filters.page,
         )
         return render_template(
             "deadlines/causes.html",
             asked=filters,
-            choices=choices(full_extent, filters),
+            choices=area_filter_choices(full_extent, filters),
             sums=sums,
             late=sum(entry.steps for entry in sums),
             explained=sum(entry.steps for entry in sums if entry.cause),
@@ -75,6 +85,6 @@ def causes() -> str:
             chosen=selected_cause,
             found=work_page,
             pagination=UncountedPage("page", work_page.page, work_page.more),
-            lines=lines_of(read, work_page.items, acts=False),
+            lines=build_deadline_rows(read, work_page.items, with_last_action=False),
             now=read.now,
         )

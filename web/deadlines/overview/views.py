@@ -15,26 +15,34 @@ from web.core.http.preferences import select_locale
 from web.core.pagination import UncountedPage
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, is_within, region_name
-from web.deadlines.overview.filters import Asked, days_off_of, may_act, own_extent
-from web.deadlines.overview.labels import BoardWords
-from web.deadlines.overview.list_rows import lines_of
-from workflows.deadlines.overview import DeadlineBoard, Extent, Place, Row, Wish, deadline_board, worklist
+from web.deadlines.overview.filters import DeadlineFilters, may_act, own_extent, unit_holidays_lookup
+from web.deadlines.overview.labels import BoardCellFormatter
+from web.deadlines.overview.list_rows import build_deadline_rows
+from workflows.deadlines.overview import (
+    DeadlineBoard,
+    DeadlineBoardRow,
+    DeadlineBoardUnit,
+    Extent,
+    WorklistFilter,
+    deadline_board,
+    worklist,
+)
 from workflows.organization.roles import UnitKind
 
 blueprint = Blueprint("deadlines", __name__, url_prefix="/deadlines")
-BOARD_FROM = 2
+MIN_UNITS_FOR_BOARD = 2
 """The number of units from which the board is more informative than the list alone."""
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class BoardGroup:
     """The board's rows for a region or a cluster. A region contains the groups of its clusters."""
 
     code: str
     name: str
     level: str
-    rows: tuple[Row, ...]
-    groups: tuple[Group, ...]
+    rows: tuple[DeadlineBoardRow, ...]
+    groups: tuple[BoardGroup, ...]
     folded: bool
 
     @property
@@ -43,9 +51,11 @@ class Group:
         return sum(row.late for row in self.rows) + sum(group.late for group in self.groups)
 
     @property
-    def came_late(self) -> int:
+    def received_overdue_count(self) -> int:
         """The number of late steps that arrived after their due date."""
-        return sum(row.came_late for row in self.rows) + sum(group.came_late for group in self.groups)
+        return sum(row.arrived_overdue for row in self.rows) + sum(
+            group.received_overdue_count for group in self.groups
+        )
 
     @property
     def open(self) -> int:
@@ -57,13 +67,13 @@ class Group:
 @signed_in
 def index() -> str:
     """Show the board of units and stages, and list the steps, the most overdue first."""
-    filters = Asked.from_query(request.args)
+    filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
         extent = own_extent(read)
-        days_off = days_off_of(read.session)
+        days_off = unit_holidays_lookup(read.session)
         board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off)
-        matching_rows = [row for row in board.rows if _is_asked(row, filters)]
-        criteria = Wish(filters.step, filters.lateness)
+        matching_rows = [row for row in board.rows if _matches_filters(row, filters)]
+        criteria = WorklistFilter(filters.step, filters.lateness)
         work_page = worklist(
             read.session, filters.cut(extent), criteria, now=read.now, days_off_of=days_off, page=filters.page
         )
@@ -72,24 +82,24 @@ def index() -> str:
             asked=filters,
             board=board,
             shown=matching_rows,
-            groups=tuple(_regions(matching_rows, filters)),
-            lines=lines_of(read, work_page.items),
+            groups=tuple(_group_by_region(matching_rows, filters)),
+            lines=build_deadline_rows(read, work_page.items),
             found=work_page,
             pagination=UncountedPage("page", work_page.page, work_page.more),
-            worst=_worst(board),
-            choices=choices(extent, filters),
+            worst=_most_delayed_row(board),
+            choices=area_filter_choices(extent, filters),
             now=read.now,
             place_name=place_name,
-            say=BoardWords(board.columns),
-            unit_address=_unit_address(filters),
+            say=BoardCellFormatter(board.columns),
+            unit_address=_unit_url_prefix(filters),
             place_title=place_title,
             may_act=may_act(read),
-            board_from=BOARD_FROM,
-            address_of=address_of_steps(),
+            board_from=MIN_UNITS_FOR_BOARD,
+            address_of=deadline_url_prefix(),
         )
 
 
-def place_name(place: Place) -> str:
+def place_name(place: DeadlineBoardUnit) -> str:
     """Return a unit's short name for a table row, without the word for province."""
     if place.kind is UnitKind.CLUSTER:
         return str(_("Cluster level"))
@@ -98,34 +108,34 @@ def place_name(place: Place) -> str:
     return place.name_en if select_locale() == "en" else place.name_th.removeprefix("จังหวัด")
 
 
-def place_title(place: Place) -> str:
+def place_title(place: DeadlineBoardUnit) -> str:
     """Return a unit's full name, for use in a sentence."""
     return place.name_en if select_locale() == "en" else place.name_th
 
 
-def choices(extent: Extent, asked: Asked) -> dict[str, list[tuple[str, str]]]:
+def area_filter_choices(extent: Extent, filters: DeadlineFilters) -> dict[str, list[tuple[str, str]]]:
     """Return the filter options: the visible regions, and the clusters of the selected region."""
     regions = dict.fromkeys(place.region for place in extent.places if place.region)
     clusters = dict.fromkeys(place.cluster for place in extent.places if place.cluster)
     return {
         "regions": [(code, region_name(code)) for code in regions],
-        "clusters": [(code, cluster_name(code)) for code in clusters if is_within(code, asked.region)],
+        "clusters": [(code, cluster_name(code)) for code in clusters if is_within(code, filters.region)],
     }
 
 
-def address_of_steps() -> str:
+def deadline_url_prefix() -> str:
     """Return the URL to which a deadline's ID is appended. This avoids building one for every row."""
     return url_for("deadlines.show", clock_id=0).removesuffix("0")
 
 
-def _unit_address(filters: Asked) -> str:
+def _unit_url_prefix(filters: DeadlineFilters) -> str:
     """Return the URL to which a unit's code is appended. This avoids building one for every cell."""
     parts: dict[str, Any] = dict(filters.query(unit=None, step=None, show=None))
     url = url_for("deadlines.index", **parts)
     return f"{url}{'&' if '?' in url else '?'}unit="
 
 
-def _is_asked(row: Row, filters: Asked) -> bool:
+def _matches_filters(row: DeadlineBoardRow, filters: DeadlineFilters) -> bool:
     place = row.place
     return (
         (not filters.region or place.region == filters.region)
@@ -134,25 +144,25 @@ def _is_asked(row: Row, filters: Asked) -> bool:
     )
 
 
-def _regions(rows: Sequence[Row], filters: Asked) -> Iterator[Group]:
+def _group_by_region(rows: Sequence[DeadlineBoardRow], filters: DeadlineFilters) -> Iterator[BoardGroup]:
     for code, rows_in_region in groupby(rows, lambda row: row.place.region):
-        region_rows: list[Row] = []
-        cluster_rows: list[Row] = []
+        region_rows: list[DeadlineBoardRow] = []
+        cluster_rows: list[DeadlineBoardRow] = []
         for row in rows_in_region:
             if row.place.cluster:
                 cluster_rows.append(row)
             else:
                 region_rows.append(row)
         groups = tuple(
-            Group(cluster, cluster_name(cluster), "cluster", tuple(members), (), cluster in filters.folded)
+            BoardGroup(cluster, cluster_name(cluster), "cluster", tuple(members), (), cluster in filters.folded)
             for cluster, members in groupby(cluster_rows, lambda row: row.place.cluster)
         )
-        yield Group(
+        yield BoardGroup(
             code, region_name(code) if code else "", "region", tuple(region_rows), groups, code in filters.folded
         )
 
 
-def _worst(board: DeadlineBoard) -> Row | None:
+def _most_delayed_row(board: DeadlineBoard) -> DeadlineBoardRow | None:
     """Return the unit that is late by the most working days."""
     late = [row for row in board.rows if row.own_late]
     return max(late, key=lambda row: row.worst, default=None)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from web.core.config.settings import Settings
-from web.notifications.delivery.http_transports import Line, Webhook
+from web.notifications.delivery.http_transports import LineTransport, Webhook
 from web.notifications.delivery.transports import Mail, Transport
 from web.notifications.delivery.web_push import Push
 from workflows.notifications.channels import Channel
@@ -14,16 +14,16 @@ from workflows.notifications.channels import Channel
 _READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {
     Channel.EMAIL: (lambda settings: bool(settings.smtp_url), Mail),
     Channel.WEBHOOK: (lambda settings: bool(settings.webhook_hosts), Webhook),
-    Channel.LINE: (lambda settings: bool(settings.line_token), Line),
+    Channel.LINE: (lambda settings: bool(settings.line_token), LineTransport),
     Channel.PUSH: (lambda settings: settings.push_key is not None, Push),
 }
 
 
-def offered(settings: Settings) -> tuple[Channel, ...]:
+def configured_channels(settings: Settings) -> tuple[Channel, ...]:
     """Return the external channels that are configured."""
     return tuple(channel for channel, (is_ready, _make) in _READY.items() if is_ready(settings))
 
 
 def transports_of(settings: Settings) -> dict[Channel, Transport]:
     """Return a transport for each configured channel."""
-    return {channel: _READY[channel][1](settings) for channel in offered(settings)}
+    return {channel: _READY[channel][1](settings) for channel in configured_channels(settings)}

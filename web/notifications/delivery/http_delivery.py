@@ -9,53 +9,53 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import urlsplit
 
-from web.core.outbound.http_client import WHOLE_PATIENCE, AddressForbidden, Answer, NoAnswer, NotReached, post
-from web.notifications.delivery.transports import Refused, Target
-from workflows.notifications.preference_commands import MOST_ADDRESSES
+from web.core.outbound.http_client import TOTAL_TIMEOUT, AddressForbidden, HttpResponse, NoAnswer, NotReached, post
+from web.notifications.delivery.transports import DeliveryTarget, Refused
+from workflows.notifications.preference_commands import MAX_ADDRESSES
 
 log = logging.getLogger("web.notifications.http_delivery")
 
-LONGEST: Final = dt.timedelta(seconds=WHOLE_PATIENCE * MOST_ADDRESSES)
+MAX_SEND_DURATION: Final = dt.timedelta(seconds=TOTAL_TIMEOUT * MAX_ADDRESSES)
 """The longest time that sending one message to all of a person's addresses can take."""
 
 
-class Asker:
+class BatchHttpClient:
     """Sends the requests for a batch of messages. A host that was unreachable once is skipped for the rest."""
 
     def __init__(self, allowed: Collection[str]) -> None:
         self._allowed = allowed
-        self._away: dict[str, str] = {}  # the reason, by host
+        self._unreachable_hosts: dict[str, str] = {}  # the reason, by host
 
-    def __call__(self, url: str, body: bytes, headers: Mapping[str, str]) -> Answer:
+    def __call__(self, url: str, body: bytes, headers: Mapping[str, str]) -> HttpResponse:
         """Send a request.
 
         Raises:
             Refused: The URL is forbidden, or the server did not respond.
         """
         host = urlsplit(url).netloc
-        if host in self._away:
-            raise Refused(self._away[host], reached=False)
+        if host in self._unreachable_hosts:
+            raise Refused(self._unreachable_hosts[host], reached=False)
         try:
             return post(url, body, headers, allowed=self._allowed)
         except AddressForbidden as error:
             raise Refused(error.reason, final=True) from error
         except NotReached as error:
-            self._away[host] = error.reason
+            self._unreachable_hosts[host] = error.reason
             raise Refused(error.reason, reached=False) from error
         except NoAnswer as error:
             raise Refused(error.reason) from error
 
 
-def tell_each(
-    targets: Sequence[Target], send: Callable[[Target], None], *, one_is_enough: bool = False
-) -> Sequence[Target]:
+def send_to_targets(
+    targets: Sequence[DeliveryTarget], send: Callable[[DeliveryTarget], None], *, one_is_enough: bool = False
+) -> Sequence[DeliveryTarget]:
     """Send to every address of a person, even after a failure, and return the addresses that no longer exist.
 
     Raises:
         Refused: No address accepted the message, or one may accept it on a retry. The error lists those that did.
     """
-    delivered: list[Target] = []
-    gone: list[Target] = []
+    delivered: list[DeliveryTarget] = []
+    gone: list[DeliveryTarget] = []
     failures: list[Refused] = []
     for target in targets:
         try:
@@ -74,13 +74,13 @@ def tell_each(
     raise Refused(reported.code, final=not temporary, reached=reached, gone=gone, taken=delivered) from reported
 
 
-def expect_taken(answer: Answer, target: Target) -> None:
+def require_accepted(response: HttpResponse, target: DeliveryTarget) -> None:
     """Check that an HTTP response accepts the message.
 
     Raises:
         Refused: The status is not 2xx.
     """
-    status = answer.status
+    status = response.status
     if HTTPStatus.OK <= status < HTTPStatus.MULTIPLE_CHOICES:
         return
     if status < HTTPStatus.BAD_REQUEST:

@@ -15,12 +15,17 @@ from typing import Any, Final
 
 from engine import Clock, SystemClock
 from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, sealer_of
+from web.core.encryption import SealBroken, cipher_for_settings
 from web.core.text.truncation import truncate, utf16_length
-from web.notifications.delivery.http_delivery import LONGEST, Asker, expect_taken, tell_each
-from web.notifications.delivery.line_api import LONGEST_TEXT, LineApi, LineError, in_external_browser
-from web.notifications.delivery.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
-from web.notifications.messages.email_rendering import Letter
+from web.notifications.delivery.http_delivery import (
+    MAX_SEND_DURATION,
+    BatchHttpClient,
+    require_accepted,
+    send_to_targets,
+)
+from web.notifications.delivery.line_api import MAX_TEXT_LENGTH, LineApi, LineError, in_external_browser
+from web.notifications.delivery.transports import ENCRYPTION_PURPOSES, Deliver, DeliveryTarget, Refused, Unreachable
+from web.notifications.messages.email_rendering import RenderedMessage
 from web.notifications.messages.new_task_texts import reason_of
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
@@ -44,25 +49,25 @@ def sign(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
 class Webhook:
     """Sends messages as signed JSON to the URLs that the recipients have registered."""
 
-    longest = LONGEST
+    longest = MAX_SEND_DURATION
 
     def __init__(self, settings: Settings, clock: Clock | None = None) -> None:
         self._allowed = settings.webhook_hosts
-        self._sealer = sealer_of(settings)
+        self._sealer = cipher_for_settings(settings)
         self._clock = clock or SystemClock()
 
     @contextmanager
     def open(self) -> Iterator[Deliver]:
         """Start a batch. Each message uses its own connection."""
-        client = Asker(self._allowed)
-        yield lambda rendered, targets: tell_each(targets, partial(self._tell, client, rendered))
+        client = BatchHttpClient(self._allowed)
+        yield lambda rendered, targets: send_to_targets(targets, partial(self._send, client, rendered))
 
-    def _tell(self, ask: Asker, letter: Letter, target: Target) -> None:
-        body = json.dumps(as_data(letter), ensure_ascii=False, separators=(",", ":")).encode()
-        key = f"msg_{letter.parcel.key.hex}"
+    def _send(self, client: BatchHttpClient, rendered: RenderedMessage, target: DeliveryTarget) -> None:
+        body = json.dumps(webhook_payload(rendered), ensure_ascii=False, separators=(",", ":")).encode()
+        key = f"msg_{rendered.parcel.key.hex}"
         now = int(self._clock.now().timestamp())
         try:
-            secret = self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.WEBHOOK])
+            secret = self._sealer.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
         except SealBroken as error:
             raise Refused("other_key") from error
         headers = {
@@ -72,13 +77,13 @@ class Webhook:
             "webhook-timestamp": str(now),
             "webhook-signature": sign(secret, key, now, body),
         }
-        expect_taken(ask(target.address, body, headers), target)
+        require_accepted(client(target.address, body, headers), target)
 
 
-class Line:
+class LineTransport:
     """Sends messages as texts from an official LINE account."""
 
-    longest = LONGEST
+    longest = MAX_SEND_DURATION
 
     def __init__(self, settings: Settings) -> None:
         self._api = LineApi(settings)
@@ -91,14 +96,14 @@ class Line:
             self._is_quota_exhausted = False
             with suppress(LineError):  # the first message will show what is wrong
                 self._is_quota_exhausted = self._api.quota().is_exhausted
-        yield lambda rendered, targets: tell_each(targets, partial(self._tell, rendered))
+        yield lambda rendered, targets: send_to_targets(targets, partial(self._send, rendered))
 
-    def _tell(self, letter: Letter, target: Target) -> None:
+    def _send(self, rendered: RenderedMessage, target: DeliveryTarget) -> None:
         if self._is_quota_exhausted:
             raise Refused(QUOTA_EXHAUSTED, final=True)
-        retry_key = str(uuid.uuid5(letter.parcel.key, target.address))
+        retry_key = str(uuid.uuid5(rendered.parcel.key, target.address))
         try:
-            self._api.push(target.address, _line_text(letter), retry_key=retry_key)
+            self._api.push(target.address, _line_text(rendered), retry_key=retry_key)
         except LineError as error:
             self._is_quota_exhausted = error.reason == QUOTA_EXHAUSTED
             if error.reason in {QUOTA_EXHAUSTED, "receiver_refused", "redirected"}:
@@ -107,12 +112,12 @@ class Line:
             raise Unreachable(error.reason, over_letter=error.reason in {"no_answer", "message_refused"}) from error
 
 
-def as_data(letter: Letter) -> dict[str, Any]:
+def webhook_payload(rendered: RenderedMessage) -> dict[str, Any]:
     """Return the JSON payload of a message, with both the recipient's text and the underlying facts."""
     return {
-        "type": "digest" if letter.parcel.digest else f"message.{letter.parcel.messages[0].kind}",
-        "subject": letter.subject,
-        "url": letter.url or None,
+        "type": "digest" if rendered.parcel.digest else f"message.{rendered.parcel.messages[0].kind}",
+        "subject": rendered.subject,
+        "url": rendered.url or None,
         "messages": [
             {
                 "id": str(item.message.id),
@@ -127,14 +132,14 @@ def as_data(letter: Letter) -> dict[str, Any]:
                 "due": item.message.facts.get("due"),
                 "url": item.url or None,
             }
-            for item in letter.items
+            for item in rendered.items
         ],
     }
 
 
-def _line_text(rendered: Letter) -> str:
+def _line_text(rendered: RenderedMessage) -> str:
     """Return the subject, as many details as fit, and the complete link."""
-    subject = truncate(rendered.subject, LONGEST_TEXT // 2)
+    subject = truncate(rendered.subject, MAX_TEXT_LENGTH // 2)
     url = in_external_browser(rendered.url)
-    details = rendered.details(LONGEST_TEXT - utf16_length(f"{subject}\n\n{url}"))
+    details = rendered.details(MAX_TEXT_LENGTH - utf16_length(f"{subject}\n\n{url}"))
     return "\n".join(filter(None, [subject, details, url]))

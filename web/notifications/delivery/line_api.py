@@ -10,11 +10,11 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from web.core.config.settings import Settings
-from web.core.outbound.http_client import PATIENCE, WHOLE_PATIENCE, AddressForbidden, NoAnswer, request
+from web.core.outbound.http_client import STEP_TIMEOUT, TOTAL_TIMEOUT, AddressForbidden, NoAnswer, request
 from web.core.text.truncation import truncate
 from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
 
-LONGEST_TEXT: Final = 5_000  # UTF-16 code units
+MAX_TEXT_LENGTH: Final = 5_000  # UTF-16 code units
 _REPLY_TIMEOUT: Final = 3.0  # seconds; LINE is waiting for the response to its own request
 _EXTERNAL_BROWSER: Final = "openExternalBrowser"
 _REASONS: Final[Mapping[int, str]] = {
@@ -35,7 +35,7 @@ class LineError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Quota:
+class MessageQuota:
     """The messages sent this month. `limit` is None if the account has none."""
 
     used: int
@@ -66,13 +66,13 @@ class LineApi:
         """Answer a user's message."""
         self._call("reply", {"replyToken": reply_token, "messages": _messages(text)}, timeout=_REPLY_TIMEOUT)
 
-    def quota(self) -> Quota:
+    def quota(self) -> MessageQuota:
         """Read this month's limit and usage. This also verifies the token, and sends no message."""
         match self._call("quota"), self._call("quota/consumption"):
             case {"type": "limited", "value": int(limit)}, {"totalUsage": int(used)}:
-                return Quota(used, limit)
+                return MessageQuota(used, limit)
             case {"type": "none"}, {"totalUsage": int(used)}:
-                return Quota(used, None)
+                return MessageQuota(used, None)
         raise LineError("no_answer", HTTPStatus.OK.value)
 
     def _call(
@@ -81,7 +81,7 @@ class LineApi:
         data: Mapping[str, object] | None = None,
         headers: Mapping[str, str] | None = None,
         *,
-        timeout: float = WHOLE_PATIENCE,
+        timeout: float = TOTAL_TIMEOUT,
     ) -> Mapping[str, object]:
         try:
             response = request(
@@ -90,8 +90,8 @@ class LineApi:
                 None if data is None else json.dumps(data).encode(),
                 {"Content-Type": "application/json", "Authorization": f"Bearer {self._token}", **(headers or {})},
                 allowed={urlsplit(self._base_url).hostname or ""},
-                patience=min(timeout, PATIENCE),
-                whole_patience=timeout,
+                timeout=min(timeout, STEP_TIMEOUT),
+                total_timeout=timeout,
             )
         except (AddressForbidden, NoAnswer) as error:
             raise LineError(error.reason, type(error).__name__) from error
@@ -116,4 +116,4 @@ def in_external_browser(url: str) -> str:
 
 
 def _messages(text: str) -> list[dict[str, str]]:
-    return [{"type": "text", "text": truncate(text, LONGEST_TEXT)}]
+    return [{"type": "text", "text": truncate(text, MAX_TEXT_LENGTH)}]

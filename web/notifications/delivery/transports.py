@@ -10,13 +10,13 @@ from email.message import EmailMessage
 from typing import Final, Protocol
 
 from web.core.config.settings import Settings
-from web.core.outbound.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
-from web.notifications.messages.email_rendering import Letter
+from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, compose_email, connected
+from web.notifications.messages.email_rendering import RenderedMessage
 from workflows.notifications.channels import Channel
 
 
 @dataclass(frozen=True, slots=True)
-class Target:
+class DeliveryTarget:
     """A recipient's address on a channel. `secret` is shared with the receiving side."""
 
     address: str
@@ -34,8 +34,8 @@ class Refused(Exception):
         final: bool = False,
         answer: str = "",
         reached: bool = True,
-        gone: Sequence[Target] = (),
-        taken: Sequence[Target] = (),
+        gone: Sequence[DeliveryTarget] = (),
+        taken: Sequence[DeliveryTarget] = (),
     ) -> None:
         self.code = code
         self.final = final
@@ -58,7 +58,7 @@ class Unreachable(Exception):
         super().__init__(code)
 
 
-Deliver = Callable[[Letter, Sequence[Target]], Sequence[Target]]
+Deliver = Callable[[RenderedMessage, Sequence[DeliveryTarget]], Sequence[DeliveryTarget]]
 """Sends a message and returns once it has been accepted. The result lists addresses that no longer exist.
 
 Raises Refused or Unreachable.
@@ -82,7 +82,7 @@ class Transport(Protocol):
 class Mail:
     """Sends emails by SMTP, several over one connection."""
 
-    longest = LONGEST_HAND_IN
+    longest = MAX_SUBMIT_TIME
 
     def __init__(self, settings: Settings) -> None:
         self._server = settings.mail_server
@@ -94,9 +94,9 @@ class Mail:
         try:
             with connected(self._server) as connection:
 
-                def deliver(letter: Letter, targets: Sequence[Target]) -> Sequence[Target]:
+                def deliver(rendered: RenderedMessage, targets: Sequence[DeliveryTarget]) -> Sequence[DeliveryTarget]:
                     try:
-                        connection.hand_in(self._written(letter, targets))
+                        connection.submit_email(self._build_email(rendered, targets))
                     except MailRefused as error:
                         raise Refused(error.code, final=error.final, answer=error.answer) from error
                     except MailUnavailable as error:
@@ -107,8 +107,8 @@ class Mail:
         except MailUnavailable as error:
             raise Unreachable(error.reason, over_letter=error.over_letter, answer=error.answer) from error
 
-    def _written(self, rendered: Letter, targets: Sequence[Target]) -> EmailMessage:
-        return write(
+    def _build_email(self, rendered: RenderedMessage, targets: Sequence[DeliveryTarget]) -> EmailMessage:
+        return compose_email(
             sender=self._sender,
             name=SENDER,
             receivers=[target.address for target in targets],
@@ -121,11 +121,11 @@ class Mail:
 
 
 SENDER: Final = "สานแผน Saanphaen"
-SEALED_FOR: Final = {Channel.WEBHOOK: "webhook", Channel.PUSH: "push"}
+ENCRYPTION_PURPOSES: Final = {Channel.WEBHOOK: "webhook", Channel.PUSH: "push"}
 """The purpose under which the secret of an address is encrypted, by channel."""
 
 
-def _headers(rendered: Letter) -> dict[str, str]:
+def _headers(rendered: RenderedMessage) -> dict[str, str]:
     """Return the headers that suppress out-of-office replies and link to the recipient's settings."""
     headers = {"Auto-Submitted": "auto-generated", "X-Auto-Response-Suppress": "All"}
     if rendered.settings_url:

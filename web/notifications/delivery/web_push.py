@@ -14,17 +14,22 @@ from urllib.parse import urlsplit
 
 from engine import Clock, SystemClock
 from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, sealer_of
+from web.core.encryption import SealBroken, cipher_for_settings
 from web.core.text.truncation import truncate
-from web.notifications.delivery.http_delivery import LONGEST, Asker, expect_taken, tell_each
-from web.notifications.delivery.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
-from web.notifications.messages.email_rendering import Letter
+from web.notifications.delivery.http_delivery import (
+    MAX_SEND_DURATION,
+    BatchHttpClient,
+    require_accepted,
+    send_to_targets,
+)
+from web.notifications.delivery.transports import ENCRYPTION_PURPOSES, Deliver, DeliveryTarget, Refused, Unreachable
+from web.notifications.messages.email_rendering import RenderedMessage
 from workflows.notifications.channels import Channel
 
-LONGEST_TEXT: Final = 500
-_LONGEST_TITLE: Final = 300  # Title and text together fit the 4 kB limit of push services.
+MAX_TEXT_LENGTH: Final = 500
+_MAX_TITLE_LENGTH: Final = 300  # Title and text together fit the 4 kB limit of push services.
 Sign = Callable[[dict[str, object]], dict[str, str]]
-_LIVES: Final = 24 * 60 * 60  # How long a push service keeps a message for an offline browser.
+_TTL_SECONDS: Final = 24 * 60 * 60  # How long a push service keeps a message for an offline browser.
 
 _REASONS: Final[Mapping[int, str]] = {  # These statuses concern the sender, not the browser.
     HTTPStatus.BAD_REQUEST: "push_refused",
@@ -45,13 +50,13 @@ class PushNotInstalled(PushNotReady):
 class Push:
     """Sends a short notification to each of a person's browsers, encrypted separately for each."""
 
-    longest = LONGEST
+    longest = MAX_SEND_DURATION
 
     def __init__(self, settings: Settings, clock: Clock | None = None) -> None:
         self._key_file = settings.push_key
         self._contact = settings.push_contact
         self._allowed = settings.push_hosts
-        self._sealer = sealer_of(settings)
+        self._sealer = cipher_for_settings(settings)
         self._clock = clock or SystemClock()
 
     @contextmanager
@@ -61,19 +66,19 @@ class Push:
             sign = signer(self._key_file or Path())
         except PushNotReady as error:
             raise Unreachable("push_not_ready") from error
-        client = Asker(self._allowed)
-        yield lambda rendered, targets: tell_each(
-            targets, partial(self._tell, client, sign, rendered), one_is_enough=True
+        client = BatchHttpClient(self._allowed)
+        yield lambda rendered, targets: send_to_targets(
+            targets, partial(self._send, client, sign, rendered), one_is_enough=True
         )
 
-    def _tell(self, ask: Asker, sign: Sign, letter: Letter, target: Target) -> None:
+    def _send(self, client: BatchHttpClient, sign: Sign, rendered: RenderedMessage, target: DeliveryTarget) -> None:
         from pywebpush import WebPusher, WebPushException
 
-        title = truncate(letter.subject, _LONGEST_TITLE)
-        body = letter.details(LONGEST_TEXT) or ("" if title == letter.subject else letter.read_on)
-        notice = {"title": title, "body": body, "url": letter.url, "tag": letter.parcel.key.hex}
+        title = truncate(rendered.subject, _MAX_TITLE_LENGTH)
+        body = rendered.details(MAX_TEXT_LENGTH) or ("" if title == rendered.subject else rendered.read_on)
+        notice = {"title": title, "body": body, "url": rendered.url, "tag": rendered.parcel.key.hex}
         try:
-            keys = json.loads(self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.PUSH]))
+            keys = json.loads(self._sealer.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.PUSH]))
             pusher = WebPusher({"endpoint": target.address, "keys": keys})
             content = pusher.encode(json.dumps(notice, ensure_ascii=False).encode(), content_encoding="aes128gcm")
         except SealBroken as error:
@@ -84,22 +89,22 @@ class Push:
         claims = {
             "aud": f"{parts.scheme}://{parts.netloc}",
             **({"sub": self._contact} if self._contact else {}),
-            "exp": int(self._clock.now().timestamp()) + _LIVES // 2,
+            "exp": int(self._clock.now().timestamp()) + _TTL_SECONDS // 2,
         }
         headers = {
             **sign(claims),
             "Content-Encoding": "aes128gcm",
             "Content-Type": "application/octet-stream",
-            "TTL": str(_LIVES),
-            "Topic": letter.parcel.key.hex,  # A repeated message replaces the first.
-            "Urgency": "low" if letter.parcel.digest else "high",
+            "TTL": str(_TTL_SECONDS),
+            "Topic": rendered.parcel.key.hex,  # A repeated message replaces the first.
+            "Urgency": "low" if rendered.parcel.digest else "high",
         }
-        response = ask(target.address, content["body"], headers)
+        response = client(target.address, content["body"], headers)
         if response.status == HTTPStatus.NOT_FOUND:  # Some push services report an ended subscription as 404.
             raise Refused("gone", final=True, gone=[target])
         if response.status in _REASONS:
             raise Refused(_REASONS[response.status])
-        expect_taken(response, target)
+        require_accepted(response, target)
 
 
 def signer(key: Path) -> Sign:

@@ -20,34 +20,34 @@ from typing_extensions import override
 
 from engine import DatabaseUnavailable, ProcessEngine
 from web.core.encryption import SealBroken
-from web.notifications.delivery.transports import Deliver, Refused, Target, Transport, Unreachable
-from web.notifications.messages.account_emails import write_account_letter
-from web.notifications.messages.email_rendering import Letter, write_letter
+from web.notifications.delivery.transports import Deliver, DeliveryTarget, Refused, Transport, Unreachable
+from web.notifications.messages.account_emails import render_account_email
+from web.notifications.messages.email_rendering import RenderedMessage, render_parcel
 from workflows.core.jobs.backoff import Backoff
 from workflows.core.jobs.runner import Runner
-from workflows.notifications.channels import OUTWARD, Channel
+from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.delivery.dispatch import (
     Parcel,
     close_channel,
-    drop,
-    earliest,
-    give_back,
-    hold,
-    note_taken,
-    put_off,
-    sent,
-    take,
-    wait,
+    drop_parcel,
+    extend_lease,
+    lease_due_parcels,
+    mark_sent,
+    next_delivery_time,
+    postpone_unreachable,
+    record_delivery_failure,
+    record_reached_addresses,
+    release_parcels,
 )
 from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED, reroute
-from workflows.notifications.delivery.log import trouble_of
-from workflows.notifications.kinds import reaches_who_left
+from workflows.notifications.delivery.log import encode_failure
+from workflows.notifications.kinds import is_sent_after_departure
 from workflows.notifications.models import Address
 from workflows.organization.models import Person
 
 log = logging.getLogger("web.notifications.worker")
 
-_FOR_THE_DATABASE: Final = 2.0  # seconds
+_DATABASE_RETRY_DELAY: Final = 2.0  # seconds
 _LEASE_MARGIN: Final = dt.timedelta(seconds=30)
 _CHANNEL_BACKOFF: Final = Backoff(first=dt.timedelta(seconds=30), factor=2, longest=dt.timedelta(minutes=15))
 
@@ -72,14 +72,14 @@ class Courier(Runner):
         self._transports = transports
         self._make_app = make_app
         self._app: Flask | None = None
-        self._making = threading.Lock()
+        self._app_lock = threading.Lock()
         self._failures = dict.fromkeys(transports, 0)
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
         """Start delivering due messages on every channel that is not already busy."""
         with self._engine.reading() as read:
-            moments = {channel: earliest(read.session, channel) for channel in OUTWARD}
+            moments = {channel: next_delivery_time(read.session, channel) for channel in EXTERNAL_CHANNELS}
         for channel in [channel for channel, moment in moments.items() if moment is not None and moment <= now]:
             if channel not in self._transports:
                 with self._engine.unit_of_work() as uow:
@@ -90,21 +90,21 @@ class Courier(Runner):
     def deliver(self, channel: Channel) -> int:
         """Deliver everything that is due on a channel, and return the number of parcels sent."""
         sent_count = 0
-        while not self._stopping.is_set() and (parcels := self._take(channel)):
+        while not self._stopping.is_set() and (parcels := self._lease_parcels(channel)):
             batch_count = self._deliver(self._transports[channel], parcels)
             sent_count += batch_count
             if not batch_count and self._failures[channel]:
                 break
         return sent_count
 
-    def _take(self, channel: Channel) -> list[Parcel]:
+    def _lease_parcels(self, channel: Channel) -> list[Parcel]:
         with self._engine.unit_of_work() as uow:
-            return take(uow.session, channel, now=uow.now)
+            return lease_due_parcels(uow.session, channel, now=uow.now)
 
     def _deliver(self, transport: Transport, parcels: Sequence[Parcel]) -> int:
         """Send a batch over one connection, and release the parcels that were not attempted."""
         channel = parcels[0].channel
-        ready = self._ready(parcels)
+        ready = self._render_parcels(parcels)
         current: Parcel | None = None
         waiting: list[Parcel] = []
         sent_count = 0
@@ -112,20 +112,20 @@ class Courier(Runner):
             with transport.open() if ready else nullcontext() as send:
                 while ready and send is not None and not self._stopping.is_set():
                     parcel, rendered, targets = ready.pop(0)
-                    current = self._hold(parcel, transport.longest)
+                    current = self._ensure_lease(parcel, transport.longest)
                     if current is not None:
-                        sent_count += self._hand_over(send, current, rendered, targets)
+                        sent_count += self._send_parcel(send, current, rendered, targets)
                     current = None
             self._failures[channel] = 0
             failure_code = ""
             pause = dt.timedelta()
         except Unreachable as error:
             self._failures[channel] += 1
-            failure_code = trouble_of(str(error), error.answer)
+            failure_code = encode_failure(str(error), error.answer)
             pause = self._pause(channel)
             if current is not None and error.over_letter:
                 with self._engine.unit_of_work() as uow:
-                    put_off(uow.session, current, failure_code, now=uow.now)
+                    record_delivery_failure(uow.session, current, failure_code, now=uow.now)
             elif current is not None:
                 waiting.append(current)
             log.warning("channel_unreachable", extra={"channel": channel, "reason": str(error), "answer": error.answer})
@@ -138,35 +138,37 @@ class Courier(Runner):
             pause = self._pause(channel)
             if current is not None:
                 with self._engine.unit_of_work() as uow:
-                    put_off(uow.session, current, failure_code, now=uow.now)
+                    record_delivery_failure(uow.session, current, failure_code, now=uow.now)
             log.exception("letter_not_sent", extra={"channel": channel}, exc_info=error)
         waiting += [parcel for parcel, _rendered, _targets in ready]
         if waiting:
             with self._engine.unit_of_work() as uow:
-                give_back(uow.session, waiting, at=uow.now + pause, trouble=failure_code)
+                release_parcels(uow.session, waiting, at=uow.now + pause, trouble=failure_code)
         return sent_count
 
-    def _hold(self, parcel: Parcel, longest: dt.timedelta) -> Parcel | None:
+    def _ensure_lease(self, parcel: Parcel, longest: dt.timedelta) -> Parcel | None:
         """Extend the lease if sending could outlast it, so that no other worker sends the parcel meanwhile."""
         now = self._engine.clock.now()
         if parcel.until - now > longest:
             return parcel
         with self._engine.unit_of_work() as uow:
-            return hold(uow.session, parcel, until=uow.now + longest + _LEASE_MARGIN)
+            return extend_lease(uow.session, parcel, until=uow.now + longest + _LEASE_MARGIN)
 
-    def _ready(self, parcels: Sequence[Parcel]) -> list[tuple[Parcel, Letter, Sequence[Target]]]:
+    def _render_parcels(
+        self, parcels: Sequence[Parcel]
+    ) -> list[tuple[Parcel, RenderedMessage, Sequence[DeliveryTarget]]]:
         """Render the parcels. Undeliverable ones are closed, and rendering failures are recorded for a retry."""
-        ready: list[tuple[Parcel, Letter, Sequence[Target]]] = []
+        ready: list[tuple[Parcel, RenderedMessage, Sequence[DeliveryTarget]]] = []
         ended: list[tuple[Parcel, str]] = []
         failed: list[tuple[Parcel, str]] = []
-        with self._pages(), self._engine.reading() as read:
+        with self._request_context(), self._engine.reading() as read:
             for parcel in parcels:
                 targets = _targets(read.session, parcel, read.now)
-                if not targets or _is_over(parcel, read.now):
+                if not targets or _link_has_expired(parcel, read.now):
                     ended.append((parcel, "link_over" if targets else "no_address"))
                     continue
                 try:
-                    render = write_account_letter if parcel.enclosed else write_letter
+                    render = render_account_email if parcel.enclosed else render_parcel
                     ready.append((parcel, render(read, parcel), targets))
                 except SealBroken:
                     failed.append((parcel, "other_key"))
@@ -177,29 +179,31 @@ class Courier(Runner):
             with self._engine.unit_of_work() as uow:
                 for parcel, reason in ended:
                     if parcel.taken_by:  # The failing address was removed, and the others have the message.
-                        sent(uow.session, parcel, now=uow.now)
+                        mark_sent(uow.session, parcel, now=uow.now)
                     else:
-                        drop(uow.session, parcel, reason)
+                        drop_parcel(uow.session, parcel, reason)
                 for parcel, failure_code in failed:
-                    put_off(uow.session, parcel, failure_code, now=uow.now)
+                    record_delivery_failure(uow.session, parcel, failure_code, now=uow.now)
         return ready
 
-    def _hand_over(self, send: Deliver, parcel: Parcel, rendered: Letter, targets: Sequence[Target]) -> bool:
+    def _send_parcel(
+        self, send: Deliver, parcel: Parcel, rendered: RenderedMessage, targets: Sequence[DeliveryTarget]
+    ) -> bool:
         try:
             gone = send(rendered, targets)
         except Refused as error:
-            failure_code = trouble_of(error.code, error.answer)
+            failure_code = encode_failure(error.code, error.answer)
             with self._engine.unit_of_work() as uow:
                 if error.taken:
-                    note_taken(uow.session, parcel, [target.id for target in error.taken])
+                    record_reached_addresses(uow.session, parcel, [target.id for target in error.taken])
                 is_dead = error.code == QUOTA_EXHAUSTED
                 if is_dead:
                     reroute(uow.session, parcel, self._transports.keys(), now=uow.now)
                 elif error.reached:
-                    is_dead = put_off(uow.session, parcel, failure_code, now=uow.now, final=error.final)
+                    is_dead = record_delivery_failure(uow.session, parcel, failure_code, now=uow.now, final=error.final)
                 else:
-                    wait(uow.session, parcel, error.code, now=uow.now)
-                _forget(uow.session, error.gone)
+                    postpone_unreachable(uow.session, parcel, error.code, now=uow.now)
+                _delete_addresses(uow.session, error.gone)
             log.warning(
                 "not_delivered",
                 extra={
@@ -211,19 +215,19 @@ class Courier(Runner):
                 },
             )
             return False
-        self._note_sent(parcel, rendered, gone)
+        self._record_sent(parcel, rendered, gone)
         log.info("delivered", extra={"channel": parcel.channel, "parcel": parcel.id, "count": len(parcel.messages)})
         return True
 
-    def _note_sent(self, parcel: Parcel, rendered: Letter, gone: Sequence[Target]) -> None:
+    def _record_sent(self, parcel: Parcel, rendered: RenderedMessage, gone: Sequence[DeliveryTarget]) -> None:
         """Record a successful delivery, retrying until the database responds so that it is not sent again."""
         while True:
             try:
                 with self._engine.unit_of_work() as uow:
-                    sent(uow.session, parcel, now=uow.now, texts=rendered.version)
-                    _forget(uow.session, gone)
+                    mark_sent(uow.session, parcel, now=uow.now, texts=rendered.version)
+                    _delete_addresses(uow.session, gone)
             except DatabaseUnavailable:
-                if self._stopping.wait(_FOR_THE_DATABASE):
+                if self._stopping.wait(_DATABASE_RETRY_DELAY):
                     raise
             else:
                 return
@@ -231,34 +235,36 @@ class Courier(Runner):
     def _pause(self, channel: Channel) -> dt.timedelta:
         return _CHANNEL_BACKOFF.after(self._failures[channel])
 
-    def _pages(self) -> AbstractContextManager[object]:
+    def _request_context(self) -> AbstractContextManager[object]:
         """Return a Flask request context for rendering messages. The application is created on first use."""
-        with self._making:
+        with self._app_lock:
             if self._app is None:
                 self._app = self._make_app()
         return self._app.test_request_context(base_url=self._site or None)
 
 
-def _forget(session: Session, gone: Sequence[Target]) -> None:
+def _delete_addresses(session: Session, gone: Sequence[DeliveryTarget]) -> None:
     """Delete addresses that no longer exist."""
     if gone:
         session.execute(delete(Address).where(Address.id.in_([target.id for target in gone])))
 
 
-def _is_over(parcel: Parcel, now: dt.datetime) -> bool:
+def _link_has_expired(parcel: Parcel, now: dt.datetime) -> bool:
     """Return whether the confidential link in a parcel expired before it could be sent."""
     until = parcel.messages[-1].facts.get("until") if parcel.enclosed else None
     return isinstance(until, str) and dt.datetime.fromisoformat(until) <= now
 
 
-def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[Target]:
+def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[DeliveryTarget]:
     """Return the recipient's current addresses, or none if they have left or removed the channel."""
     person = session.get(Person, parcel.person)
-    is_departure_notice = all(reaches_who_left(message.kind, message.facts) for message in parcel.messages)
+    is_departure_notice = all(is_sent_after_departure(message.kind, message.facts) for message in parcel.messages)
     if person is None or (person.left_at is not None and person.left_at <= now and not is_departure_notice):
         return []
     if parcel.channel is Channel.EMAIL:
-        return [Target(person.email)] if person.email else []
+        return [DeliveryTarget(person.email)] if person.email else []
     query = select(Address).where(Address.person_id == parcel.person, Address.channel == str(parcel.channel))
     addresses = session.scalars(query.order_by(Address.id))
-    return [Target(entry.address, entry.secret, entry.id) for entry in addresses if entry.id not in parcel.taken_by]
+    return [
+        DeliveryTarget(entry.address, entry.secret, entry.id) for entry in addresses if entry.id not in parcel.taken_by
+    ]

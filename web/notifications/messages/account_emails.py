@@ -13,18 +13,18 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user, login_user
 
 from web.core.composition import Reading, composition, directory
-from web.core.encryption import present_sealer
+from web.core.encryption import current_cipher
 from web.core.text.formatting import long_date, weekday_date
-from web.notifications.messages.email_rendering import Letter, reader_of
-from web.notifications.messages.template_language import Part, Text, fill, parts_of, text_of
-from web.organization.accounts.first_working_day import coming_of
-from web.organization.accounts.invites.sign_in_methods import WaysIn
-from workflows.notifications.delivery.confidential_emails import purpose_of
+from web.notifications.messages.email_rendering import RenderedMessage, recipient_as_user
+from web.notifications.messages.template_language import MessageTemplate, TemplatePart, fill, find_template, parts_of
+from web.organization.accounts.first_working_day import upcoming_position_of
+from web.organization.accounts.invites.sign_in_methods import SignInMethods
+from workflows.notifications.delivery.confidential_emails import encryption_purpose
 from workflows.notifications.delivery.dispatch import Parcel
 from workflows.notifications.kinds import MessageKind
 from workflows.organization.authority import administers
 
-WHY: Final[Mapping[MessageKind, LazyString]] = {
+RECIPIENT_EXPLANATIONS: Final[Mapping[MessageKind, LazyString]] = {
     MessageKind.INVITATION: _l("You are receiving this email because an administrator has created an account for you."),
     MessageKind.NEW_PASSWORD: _l(
         "You are receiving this email because it was requested on the sign-in page or by an administrator. If you did"
@@ -33,20 +33,20 @@ WHY: Final[Mapping[MessageKind, LazyString]] = {
 }
 
 
-def write_account_letter(read: Reading, parcel: Parcel) -> Letter:
+def render_account_email(read: Reading, parcel: Parcel) -> RenderedMessage:
     """Decrypt the link and render the email in the recipient's language.
 
     Raises:
         SealBroken: This process has a different secret key from the one that encrypted the link.
     """
-    url = present_sealer().unseal(parcel.enclosed, purpose=purpose_of(parcel.person))
+    url = current_cipher().unseal(parcel.enclosed, purpose=encryption_purpose(parcel.person))
     with force_locale(parcel.language):
-        login_user(reader_of(read, parcel))
-        text = text_of(read, [str(parcel.messages[0].kind)], parcel.language)
-        return fill_account_letter(read, parcel, text, url=url)
+        login_user(recipient_as_user(read, parcel))
+        text = find_template(read, [str(parcel.messages[0].kind)], parcel.language)
+        return fill_account_template(read, parcel, text, url=url)
 
 
-def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) -> Letter:
+def fill_account_template(read: Reading, parcel: Parcel, text: MessageTemplate, *, url: str) -> RenderedMessage:
     """Render an account email from a template. The subject names the recipient, since offices share addresses.
 
     The email names its sender and a contact, so that the recipient can check that it is genuine.
@@ -54,7 +54,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
     (message,) = parcel.messages
     until = weekday_date(dt.datetime.fromisoformat(str(message.facts["until"])))
     account = str(message.facts["account"])
-    sign_in_methods = WaysIn(
+    sign_in_methods = SignInMethods(
         composition().settings.sign_in_providers,
         may_use_password=bool(message.facts.get("may_use_password", True)),
         has_password=bool(message.facts.get("has_password", message.kind is MessageKind.NEW_PASSWORD)),
@@ -63,7 +63,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         "person": current_user.name,
         "account": account,
         "until": until,
-        "why": str(WHY[message.kind]),
+        "why": str(RECIPIENT_EXPLANATIONS[message.kind]),
         "date": long_date(read.now),
         "sentence": _first_day(read, parcel.person),
         "way_in": sign_in_methods.to_begin()
@@ -89,7 +89,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
         language=parcel.language,
     )
     plain = _plain(parts, {"facts": "\n".join(f"{name}: {value}" for name, value in facts), "link": url})
-    return Letter(
+    return RenderedMessage(
         parcel=parcel,
         subject=subject,
         text=plain,
@@ -105,7 +105,7 @@ def fill_account_letter(read: Reading, parcel: Parcel, text: Text, *, url: str) 
 
 def _first_day(read: Reading, person: str) -> str:
     """Return the sentence that says when the recipient's work starts."""
-    upcoming = coming_of(read, person, current_user.capacities)
+    upcoming = upcoming_position_of(read, person, current_user.capacities)
     if upcoming is None:
         return str(_("You can start right away."))
     day = weekday_date(upcoming.start)
@@ -121,5 +121,5 @@ def _sender(read: Reading, person: str) -> str:
     return " · ".join([name, *titles[:1]])
 
 
-def _plain(parts: Sequence[Part], blocks: Mapping[str, str]) -> str:
+def _plain(parts: Sequence[TemplatePart], blocks: Mapping[str, str]) -> str:
     return "\n\n".join(filter(None, (part.words or blocks.get(part.block, "") for part in parts))) + "\n"

@@ -12,45 +12,45 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
-from web.core.display.acting_orders import gap_words, uncovered_words
+from web.core.display.acting_orders import cover_gap_message_for_absentee, cover_gap_message_for_office
 from web.core.display.provenance import staff_provenance
-from web.core.display.skipped_tasks import skipped_words
-from web.core.permissions.partner_masking import veil_for
+from web.core.display.skipped_tasks import skipped_by_label
+from web.core.permissions.partner_masking import partner_mask_for
 from web.core.text.formatting import date_time, long_date, period
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from workflows.core.form_values import number, text
 from workflows.core.thai import canonical
-from workflows.notifications.kinds import OF_PROCESSES, MessageKind, WayIn
-from workflows.notifications.messages import Message
+from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
+from workflows.notifications.messages import NotificationMessage
 from workflows.organization.models import ActingOrder
 from workflows.organization.positions.acting_orders import ActingKind, signing_kind
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.positions.titles import acting_title
-from workflows.plans.queries.skipped_decisions import instead_of_one, left_out_under
+from workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
 
-IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
-_PEOPLE: Final = ("person", "by", "approved_by", "away")
-_WAYS: Final[Mapping[str, LazyString]] = {
-    WayIn.SLIP: _l("%(who)s has created a sign-in slip for your account."),
-    WayIn.PASSWORD: _l("%(who)s has set a new password for your account."),
-    WayIn.SECOND_STEP: _l("%(who)s has reset your two-factor authentication."),
-    WayIn.ADDRESS: _l("%(who)s has changed the email address to which links for your account go."),
-    WayIn.OFFICE_ACCOUNT: _l("%(who)s has unlinked your work account."),
-    WayIn.CLOSED: _l("%(who)s has closed your account."),
-    WayIn.OPENED: _l("%(who)s has opened your account again."),
-    WayIn.LEFT: _l("%(who)s has recorded that you are leaving the service."),
-    WayIn.STAYS: _l("%(who)s has cancelled the record that you are leaving the service."),
-    WayIn.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
-    WayIn.NAME: _l(
+DELEGATION_KINDS: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
+_PERSON_FACTS: Final = ("person", "by", "approved_by", "away")
+_ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
+    AccountChangeKind.SLIP: _l("%(who)s has created a sign-in slip for your account."),
+    AccountChangeKind.PASSWORD: _l("%(who)s has set a new password for your account."),
+    AccountChangeKind.SECOND_STEP: _l("%(who)s has reset your two-factor authentication."),
+    AccountChangeKind.ADDRESS: _l("%(who)s has changed the email address to which links for your account go."),
+    AccountChangeKind.OFFICE_ACCOUNT: _l("%(who)s has unlinked your work account."),
+    AccountChangeKind.CLOSED: _l("%(who)s has closed your account."),
+    AccountChangeKind.OPENED: _l("%(who)s has opened your account again."),
+    AccountChangeKind.LEFT: _l("%(who)s has recorded that you are leaving the service."),
+    AccountChangeKind.STAYS: _l("%(who)s has cancelled the record that you are leaving the service."),
+    AccountChangeKind.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
+    AccountChangeKind.NAME: _l(
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),
 }
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(
     {
-        *IN_ONES_NAME,
-        *OF_PROCESSES,
+        *DELEGATION_KINDS,
+        *PROCESS_MESSAGE_KINDS,
         MessageKind.DRAFT_COMMENT,
         MessageKind.PLAN_PART,
         MessageKind.PLAN_OFFER,
@@ -62,32 +62,32 @@ _TYPED_NAMES: Final = frozenset(
 """Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
 
 
-def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
+def with_names(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationMessage]:
     """Add the names that the messages' texts need. Only IDs are stored, so that a person can be anonymised."""
-    messages = _after_skips(read, [_with_skip(read, _with_substitute(read, message)) for message in messages])
-    messages = [_with_translations(_as_read(read, _with_provenance(read, message))) for message in messages]
-    all_facts = [message.facts for message in messages if message.kind in IN_ONES_NAME]
+    messages = _with_skipped_steps(read, [_with_skip(read, _with_substitute(read, message)) for message in messages])
+    messages = [_with_translations(_with_masked_reason(read, _with_provenance(read, message))) for message in messages]
+    all_facts = [message.facts for message in messages if message.kind in DELEGATION_KINDS]
     if not all_facts:
         return list(messages)
     names = directory().names_of(
         read.session,
-        {str(message_facts[key]) for message_facts in all_facts for key in _PEOPLE if message_facts.get(key)},
+        {str(message_facts[key]) for message_facts in all_facts for key in _PERSON_FACTS if message_facts.get(key)},
     )
     titles = directory().group_titles(
         read.session, {str(message_facts["group"]) for message_facts in all_facts if message_facts.get("group")}
     )
 
     def add_names(message_facts: Mapping[str, object]) -> Mapping[str, object]:
-        people = {f"{key}_name": names.get(str(message_facts.get(key)), "") for key in _PEOPLE}
+        people = {f"{key}_name": names.get(str(message_facts.get(key)), "") for key in _PERSON_FACTS}
         return {**message_facts, **people, "title": titles.get(str(message_facts.get("group")), "")}
 
     return [
-        replace(message, facts=add_names(message.facts)) if message.kind in IN_ONES_NAME else message
+        replace(message, facts=add_names(message.facts)) if message.kind in DELEGATION_KINDS else message
         for message in messages
     ]
 
 
-def _with_translations(message: Message) -> Message:
+def _with_translations(message: NotificationMessage) -> NotificationMessage:
     """Return a message with the names of steps, outcomes and positions in the reader's language."""
     is_typed = message.kind in _TYPED_NAMES and "confirmation" not in message.facts
     keys = _NAME_FACTS if is_typed else ("name", *_NAME_FACTS)
@@ -95,14 +95,14 @@ def _with_translations(message: Message) -> Message:
     return replace(message, facts={**message.facts, **names})
 
 
-def _as_read(read: Reading, message: Message) -> Message:
+def _with_masked_reason(read: Reading, message: NotificationMessage) -> NotificationMessage:
     """Mask the reason in a message if the recipient's position is a partner of the plan."""
     key, position, reason = (str(message.facts.get(name) or "") for name in ("business_key", "group", "reason"))
-    mask = veil_for(read, key, position) if reason and position else None
-    return replace(message, facts={**message.facts, "reason": mask.over(reason)}) if mask else message
+    mask = partner_mask_for(read, key, position) if reason and position else None
+    return replace(message, facts={**message.facts, "reason": mask.mask_text(reason)}) if mask else message
 
 
-def _with_substitute(read: Reading, message: Message) -> Message:
+def _with_substitute(read: Reading, message: NotificationMessage) -> NotificationMessage:
     """Add the name and capacity of a substitute who decided under an acting order."""
     capacity = message.facts.get("capacity")
     person = str(message.facts.get("by"))
@@ -117,36 +117,36 @@ def _with_substitute(read: Reading, message: Message) -> Message:
     return replace(message, facts={**message.facts, "substitute": substitute})
 
 
-def _with_provenance(read: Reading, message: Message) -> Message:
+def _with_provenance(read: Reading, message: NotificationMessage) -> NotificationMessage:
     """Add a description of the paper record from which a result was entered."""
     if message.kind is not MessageKind.PLAN_RESULT or not (paper_id := number(message.facts, "paper")):
         return message
     return replace(message, facts={**message.facts, "provenance": staff_provenance(read, paper_id)})
 
 
-def _with_skip(read: Reading, message: Message) -> Message:
+def _with_skip(read: Reading, message: NotificationMessage) -> NotificationMessage:
     """Add the people who skipped a decision to a message about it."""
     facts = message.facts
     if message.kind is MessageKind.LEFT_OUT and "asked_by" in facts:
         people = tuple(dict.fromkeys([text(facts, "asked_by"), text(facts, "approved_by")]))
     elif message.kind is MessageKind.PLAN_RESULT and (decision := number(facts, "decision")):
-        skip = instead_of_one(read.session, decision)
+        skip = skip_by_decision_id(read.session, decision)
         people = skip.people if skip is not None else ()
     else:
         return message
-    skipped = skipped_words(read, people, message.created_at) if people else ""
+    skipped = skipped_by_label(read, people, message.created_at) if people else ""
     return replace(message, facts={**facts, "skipped_by": skipped})
 
 
-def _after_skips(read: Reading, messages: Sequence[Message]) -> list[Message]:
+def _with_skipped_steps(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationMessage]:
     """Add the skipped step, and who skipped it, to the new tasks that a skip caused."""
     with_reason = [
         message for message in messages if message.kind is MessageKind.NEW_TASK and message.facts.get("reason")
     ]
     keys = {text(message.facts, "business_key") for message in with_reason}
-    skips = left_out_under(read.session, keys | {key.partition("/")[0] for key in keys}) if with_reason else ()
+    skips = skips_for_keys(read.session, keys | {key.partition("/")[0] for key in keys}) if with_reason else ()
 
-    def add_skipped_step(message: Message) -> Message:
+    def add_skipped_step(message: NotificationMessage) -> NotificationMessage:
         cause = (message.facts.get("by"), message.facts.get("reason"))
         matching_skips = [
             skip for skip in skips if (skip.people[-1], skip.reason) == cause and skip.at <= message.created_at
@@ -154,7 +154,7 @@ def _after_skips(read: Reading, messages: Sequence[Message]) -> list[Message]:
         if not matching_skips or message not in with_reason:
             return message
         last_skip = matching_skips[-1]
-        skipped = f"{translated(last_skip.name)}: {skipped_words(read, last_skip.people, last_skip.at)}"
+        skipped = f"{translated(last_skip.name)}: {skipped_by_label(read, last_skip.people, last_skip.at)}"
         return replace(message, facts={**message.facts, "after_skip": skipped})
 
     return [add_skipped_step(message) for message in messages]
@@ -166,15 +166,15 @@ def _describe_period(start: dt.datetime | None, end: dt.datetime | None) -> str:
     return str(_("never in force")) if start == end else period(start, end)
 
 
-def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
+def describe_substitution(facts: Mapping[str, object], _unit: str) -> str:
     """Describe who acts in a position, in which capacity, for which period and under which order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
     if "absence" in facts and start is not None and end is not None:
         substitute = str(facts.get("person_name") or "–")
         if "away" in facts:
-            return gap_words(str(facts.get("away_name") or "–"), substitute, end)
+            return cover_gap_message_for_office(str(facts.get("away_name") or "–"), substitute, end)
         if facts["lost"]:
-            return uncovered_words(substitute, end)
+            return cover_gap_message_for_absentee(substitute, end)
         return str(
             _(
                 "%(who)s is your substitute again, as you originally entered: %(time)s.",
@@ -203,10 +203,10 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     return " ".join(sentences)
 
 
-def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
+def describe_account_change(facts: Mapping[str, object], _unit: str) -> str:
     """Describe a change to the recipient's account, with who made it and who approved it."""
     author = facts.get("by_name") or _("The operator of the system")
-    sentences = [str(_WAYS[str(facts["what"])]) % {"who": author, "position": facts.get("title")}]
+    sentences = [str(_ACCOUNT_CHANGE_TEXTS[str(facts["what"])]) % {"who": author, "position": facts.get("title")}]
     if facts.get("until"):
         last_day = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
         sentences.append(_("Last day in service: %(date)s", date=long_date(last_day)))

@@ -17,39 +17,46 @@ from flask_login import current_user, login_user
 
 from engine import TaskNotFound
 from web.core.composition import Reading, composition, directory
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.translated_names import load_translations
 from web.core.text.truncation import truncate, utf16_length
 from web.core.users.current_user import SignedIn
-from web.notifications.messages.deputy_texts import IN_ONES_NAME, with_names
-from web.notifications.messages.new_task_texts import name_new_tasks, reason_of, with_number
-from web.notifications.messages.sentences import OWNER, WITH_A_REASON, Said, act_of, due_of, say
-from web.notifications.messages.template_language import Part, Text, fill, parts_of, text_of
+from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_names
+from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_number
+from web.notifications.messages.sentences import (
+    KINDS_WITH_REASON,
+    OWNER,
+    NotificationView,
+    deduplication_key,
+    describe_message,
+    due_of,
+)
+from web.notifications.messages.template_language import MessageTemplate, TemplatePart, fill, find_template, parts_of
 from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.kinds import OF_PROCESSES, Arrival, MessageKind
-from workflows.notifications.messages import Message
+from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
+from workflows.notifications.messages import NotificationMessage
 from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 from workflows.notifications.templates import MESSAGE
 from workflows.organization.approvals.notices import NOT_INDEPENDENT
-from workflows.organization.custom_cases import read_key
+from workflows.organization.custom_cases import parse_case_key
 
-LONGEST_LIST: Final = 100
+MAX_LIST_LINES: Final = 100
 """The maximum number of lines in an email's list. Further items are only counted."""
 
 
 @dataclass(frozen=True, slots=True)
-class Item:
+class EmailItem:
     """One notification in an email, with its text (`said`), its link and its facts as labelled pairs."""
 
-    message: Message
-    said: Said
+    message: NotificationMessage
+    said: NotificationView
     url: str
     facts: Sequence[tuple[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class EmailListLine:
     """A line of an email's list, which represents identical items or counts the omitted ones."""
 
     text: str
@@ -59,31 +66,33 @@ class Line:
     count: int = 1  # The number of items that the line represents.
 
 
-def lines_of(items: Sequence[Item]) -> list[Line]:
+def lines_of(items: Sequence[EmailItem]) -> list[EmailListLine]:
     """Return the list lines for some items, merging identical ones."""
-    items_by_text: dict[tuple[str, ...], list[Item]] = {}
+    items_by_text: dict[tuple[str, ...], list[EmailItem]] = {}
     for item in items:
         items_by_text.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
     groups = list(items_by_text.values())
     lines = [
-        Line(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
-        for first, count in ((group[0], len(group)) for group in groups[:LONGEST_LIST])
+        EmailListLine(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
+        for first, count in ((group[0], len(group)) for group in groups[:MAX_LIST_LINES])
     ]
-    if omitted_count := sum(len(group) for group in groups[LONGEST_LIST:]):
+    if omitted_count := sum(len(group) for group in groups[MAX_LIST_LINES:]):
         lines.append(
-            Line(ngettext("and %(num)d more item", "and %(num)d more items", omitted_count), count=omitted_count)
+            EmailListLine(
+                ngettext("and %(num)d more item", "and %(num)d more items", omitted_count), count=omitted_count
+            )
         )
     return lines
 
 
-def write_plain(lines: Sequence[Line]) -> Iterator[str]:
+def write_plain(lines: Sequence[EmailListLine]) -> Iterator[str]:
     """Yield the lines of a list as plain text."""
     for line in lines:
         yield "\n  ".join(filter(None, (f"• {line.text}", line.note, line.about, line.url)))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Letter:
+class RenderedMessage:
     """A parcel of notifications, rendered as one message for email or another channel."""
 
     parcel: Parcel
@@ -92,11 +101,11 @@ class Letter:
     html: str
     url: str  # Empty if the installation's URL is not configured.
     settings_url: str
-    parts: Sequence[Part]
-    items: Sequence[Item]
+    parts: Sequence[TemplatePart]
+    items: Sequence[EmailItem]
     version: str  # The version of the template.
     facts: Sequence[tuple[str, str]] = ()  # the rows of the `facts` block
-    lines: Sequence[Line] = ()  # The items as a list. Empty for a single message.
+    lines: Sequence[EmailListLine] = ()  # The items as a list. Empty for a single message.
     and_more: str = "+{count}"  # This and `read_on` are the translated endings for truncated text.
     read_on: str = ""
 
@@ -117,34 +126,42 @@ class Letter:
         return f"{truncate(text, limit - utf16_length(ending) - 1)}\n{ending}"
 
 
-def write_letter(read: Reading, parcel: Parcel) -> Letter:
+def render_parcel(read: Reading, parcel: Parcel) -> RenderedMessage:
     """Render a parcel in the recipient's language, showing only what they can see in the application.
 
     This needs a dedicated request context, because it signs the recipient in.
     """
     with force_locale(parcel.language):
-        login_user(reader_of(read, parcel))
-        return fill_in(read, parcel, text_of(read, _texts(parcel), parcel.language, _version(read, parcel.messages)))
+        login_user(recipient_as_user(read, parcel))
+        return render_with_template(
+            read,
+            parcel,
+            find_template(
+                read, _template_names(parcel), parcel.language, _template_process_version(read, parcel.messages)
+            ),
+        )
 
 
-def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str, Subject] | None = None) -> Letter:
+def render_with_template(
+    read: Reading, parcel: Parcel, text: MessageTemplate, *, subjects: Mapping[str, TaskSubject] | None = None
+) -> RenderedMessage:
     """Render a parcel with a template, as the signed-in person would read it. A preview supplies sample `subjects`."""
     load_translations(read.session, parcel.language)
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
     subjects = subjects or composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
     # A task may match two levels.
-    newest = {act_of(message): message for message in with_names(read, parcel.messages)}
+    newest = {deduplication_key(message): message for message in with_names(read, parcel.messages)}
     items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
-    layout = _texts(parcel)[-1]
-    values = _values(read, parcel, items, subjects)
+    layout = _template_names(parcel)[-1]
+    values = _placeholder_values(read, parcel, items, subjects)
     if layout == NEW_TASKS:
         task_subjects = (subjects.get(str(message.facts.get("business_key"))) for message in parcel.messages)
         units = {subject.unit if subject is not None else "" for subject in task_subjects}
-        values["sentence"] = name_new_tasks(parcel.messages, units.pop() if len(units) == 1 else "")
-    url = _leads_to(layout, items)
+        values["sentence"] = summarize_new_tasks(parcel.messages, units.pop() if len(units) == 1 else "")
+    url = _main_link(layout, items)
     lines = [] if layout == MESSAGE else lines_of(items)
-    settings_url = _address("notification_settings.show")
+    settings_url = _external_url("notification_settings.show")
     subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
     parts = list(parts_of(text.body, values))
     subject = fill(text.subject, subject_values)
@@ -158,10 +175,10 @@ def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str,
         settings_url=settings_url,
         language=parcel.language,
     )
-    return Letter(
+    return RenderedMessage(
         parcel=parcel,
         subject=subject,
-        text=_plain(parts, items, lines, url, settings_url),
+        text=_render_plain_text(parts, items, lines, url, settings_url),
         html=html,
         url=url,
         settings_url=settings_url,
@@ -175,25 +192,27 @@ def fill_in(read: Reading, parcel: Parcel, text: Text, *, subjects: Mapping[str,
     )
 
 
-def _texts(parcel: Parcel) -> list[str]:
+def _template_names(parcel: Parcel) -> list[str]:
     """Return the candidate templates for a parcel, the most specific first. The last determines the layout.
 
     A digest with only new tasks uses the new tasks template, and a single new task is named in the subject.
     """
     kinds = {message.kind for message in parcel.messages}
     if kinds == {MessageKind.NEW_TASK}:
-        is_single_task = len({act_of(message) for message in parcel.messages}) == 1
+        is_single_task = len({deduplication_key(message) for message in parcel.messages}) == 1
         return [str(MessageKind.NEW_TASK), MESSAGE] if is_single_task else [NEW_TASKS]
     return [DIGEST] if parcel.digest else [str(parcel.messages[0].kind), MESSAGE]
 
 
-def _leads_to(layout: str, items: Sequence[Item]) -> str:
+def _main_link(layout: str, items: Sequence[EmailItem]) -> str:
     if layout == DIGEST:
-        return _address("notifications.index")
-    return items[0].url if layout == MESSAGE else _address("notifications.follow", message_id=items[0].said.id, all=1)
+        return _external_url("notifications.index")
+    return (
+        items[0].url if layout == MESSAGE else _external_url("notifications.follow", message_id=items[0].said.id, all=1)
+    )
 
 
-def _version(read: Reading, messages: Sequence[Message]) -> int | None:
+def _template_process_version(read: Reading, messages: Sequence[NotificationMessage]) -> int | None:
     """Return the process version whose templates apply, which is the oldest among the messages' tasks.
 
     A digest about several processes gets None and uses the general template.
@@ -211,7 +230,7 @@ def _version_of(read: Reading, task: str) -> int | None:
         return None
 
 
-def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
+def recipient_as_user(read: Reading, parcel: Parcel) -> SignedIn:
     """Return the recipient as a signed-in user, in the capacity to which the first message is addressed."""
     capacities = tuple(directory().capacities_of(read.session, parcel.person, read.now))
     group = parcel.messages[0].facts.get("group")
@@ -231,27 +250,29 @@ def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
     )
 
 
-def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
-    description = say(message, subject, today=today)
-    name = None if message.kind in IN_ONES_NAME or "confirmation" in message.facts else message.facts.get("name")
+def _item(message: NotificationMessage, subject: TaskSubject | None, today: dt.date) -> EmailItem:
+    description = describe_message(message, subject, today=today)
+    name = None if message.kind in DELEGATION_KINDS or "confirmation" in message.facts else message.facts.get("name")
     label = _("Message from the office") if "part" in message.facts else _("Reason")
     pairs = (
-        (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
-        (_("About") if read_key(str(message.facts.get("business_key"))) else _("Plan"), description.about),
+        (_("Process") if message.kind in PROCESS_MESSAGE_KINDS else _("Task"), str(name or "")),
+        (_("About") if parse_case_key(str(message.facts.get("business_key"))) else _("Plan"), description.about),
         (_("Unit"), subject.unit if subject is not None else ""),
         (_("Due"), due_of(message.facts)),
         (_("Step that was skipped"), str(message.facts.get("after_skip") or "")),
-        (label, reason_of(message.facts) if message.kind in WITH_A_REASON else ""),
+        (label, reason_of(message.facts) if message.kind in KINDS_WITH_REASON else ""),
     )
-    return Item(
+    return EmailItem(
         message,
         description,
-        _address("notifications.follow", message_id=message.id),
+        _external_url("notifications.follow", message_id=message.id),
         [pair for pair in pairs if pair[1]],
     )
 
 
-def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapping[str, Subject]) -> dict[str, str]:
+def _placeholder_values(
+    read: Reading, parcel: Parcel, items: Sequence[EmailItem], subjects: Mapping[str, TaskSubject]
+) -> dict[str, str]:
     first = parcel.messages[0]
     subject = subjects.get(str(first.facts.get("business_key")))
     return {
@@ -261,13 +282,13 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
         "about": items[0].said.about,
         "unit": subject.unit if subject is not None else "",
         "due": due_of(first.facts),
-        "why": _why(read, first),
+        "why": _explain_recipient(read, first),
         "count": str(len(items)),
         "date": long_date(read.now),
     }
 
 
-def _why(read: Reading, message: Message) -> str:
+def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
     """Return the sentence that explains why the recipient is getting this message."""
     by_kind = {
         MessageKind.PROPOSAL_WAITS: _(
@@ -289,7 +310,9 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.DATA_SUBSCRIPTION: _("You are receiving this because you review this dataset for your office."),
         MessageKind.OWN_MATTER: _("You are receiving this because you have started this case."),
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
-        **dict.fromkeys(IN_ONES_NAME, _("You are receiving this because this lets somebody else act in your name.")),
+        **dict.fromkeys(
+            DELEGATION_KINDS, _("You are receiving this because this lets somebody else act in your name.")
+        ),
     }
     if message.facts.get("result") == NOT_INDEPENDENT:
         by_kind[message.kind] = _("You are receiving this because you head the unit that this record belongs to.")
@@ -306,7 +329,7 @@ def _why(read: Reading, message: Message) -> str:
     if message.kind in by_kind:
         return str(by_kind[message.kind])
     actor_id = str(message.facts.get("by") or "")
-    if message.facts.get("how") == Arrival.HANDED_OVER and (
+    if message.facts.get("how") == NewTaskCause.HANDED_OVER and (
         name := directory().names_of(read.session, [actor_id]).get(actor_id)
     ):
         return str(_("You are receiving this because %(name)s has reassigned this task to you.", name=name))
@@ -321,13 +344,19 @@ def _why(read: Reading, message: Message) -> str:
     return str(_("You are receiving this because this task is assigned to you."))
 
 
-def _address(endpoint: str, **values: Any) -> str:
+def _external_url(endpoint: str, **values: Any) -> str:
     if not composition().settings.site_url:
         return ""
     return url_for(endpoint, _external=True, **values)
 
 
-def _plain(parts: Sequence[Part], items: Sequence[Item], lines: Sequence[Line], url: str, settings_url: str) -> str:
+def _render_plain_text(
+    parts: Sequence[TemplatePart],
+    items: Sequence[EmailItem],
+    lines: Sequence[EmailListLine],
+    url: str,
+    settings_url: str,
+) -> str:
     open_label = _("Open")
     settings_label = _("Your notification settings")
     blocks = {

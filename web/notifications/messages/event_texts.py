@@ -12,34 +12,38 @@ from flask_babel import lazy_gettext as _l
 from web.core.text import labels
 from web.core.text.areas import area_name
 from web.core.text.formatting import weekday_date
-from web.notifications.messages.new_task_texts import in_short
+from web.notifications.messages.new_task_texts import shorten_to_line
 from workflows.core.form_values import as_day, mapping, number, text
-from workflows.notifications.kinds import Loss
-from workflows.plans.content.offers.queries import State
-from workflows.plans.content.storage.removed_offers import Fate
-from workflows.plans.review.agendas import WHY_UNITED
+from workflows.notifications.kinds import TaskRemoval
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.storage.removed_offers import OfferFate
+from workflows.plans.review.agendas import MERGE_REASON
 
-_LOST: Final[Mapping[str, LazyString]] = {
-    Loss.WITHDRAWN: _l("%(task)s was withdrawn. No further action is needed."),
-    Loss.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
-    Loss.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
+_REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
+    TaskRemoval.WITHDRAWN: _l("%(task)s was withdrawn. No further action is needed."),
+    TaskRemoval.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
+    TaskRemoval.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
 }
-_OF_OFFERS: Final[Mapping[str, LazyString]] = {
-    State.OPEN: _l("The province %(province)s offers “%(name)s”."),
-    State.WITHDRAWN: _l("The province %(province)s has withdrawn its offer “%(name)s”."),
-    State.TAKEN: _l("The cluster has accepted “%(name)s” into its plan."),
-    State.MERGED: _l("The cluster has merged “%(name)s” into its project “%(into)s”."),
-    State.DECLINED: _l("The cluster has declined “%(name)s”."),
-    Fate.REMOVED: _l("The cluster has removed “%(name)s” from its plan."),
-    Fate.PARTS_REMOVED: _l("The cluster has removed activities of “%(name)s”, with their budget, from “%(into)s”."),
-    Fate.RESTORED: _l("The cluster has restored the parts of “%(name)s” that it had removed."),
+_OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
+    OfferState.OPEN: _l("The province %(province)s offers “%(name)s”."),
+    OfferState.WITHDRAWN: _l("The province %(province)s has withdrawn its offer “%(name)s”."),
+    OfferState.TAKEN: _l("The cluster has accepted “%(name)s” into its plan."),
+    OfferState.MERGED: _l("The cluster has merged “%(name)s” into its project “%(into)s”."),
+    OfferState.DECLINED: _l("The cluster has declined “%(name)s”."),
+    OfferFate.REMOVED: _l("The cluster has removed “%(name)s” from its plan."),
+    OfferFate.PARTS_REMOVED: _l(
+        "The cluster has removed activities of “%(name)s”, with their budget, from “%(into)s”."
+    ),
+    OfferFate.RESTORED: _l("The cluster has restored the parts of “%(name)s” that it had removed."),
 }
-_BARE: Final = _l("The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and budget.")
+_MERGED_WITHOUT_BUDGET: Final = _l(
+    "The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and budget."
+)
 _ALL_IN: Final = _l("%(task)s has closed automatically: all plans are in, and those that passed have moved on.")
 _NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
 
 
-def say_answered(facts: Mapping[str, object], unit: str) -> str:
+def describe_answered_opinions(facts: Mapping[str, object], unit: str) -> str:
     """Return how the opinions of the reader's office were answered."""
     if facts.get("withdrawn"):
         return str(_("%(unit)s has withdrawn its answers to your opinions, and will answer again.", unit=unit))
@@ -48,7 +52,7 @@ def say_answered(facts: Mapping[str, object], unit: str) -> str:
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
 
 
-def say_unread(facts: Mapping[str, object], _unit: str) -> str:
+def describe_waiting_opinions(facts: Mapping[str, object], _unit: str) -> str:
     """Describe how many opinions need the recipient's attention, without quoting any of them."""
     if lost := number(facts, "lost"):
         return str(
@@ -65,7 +69,7 @@ def say_unread(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("Opinions waiting to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
 
 
-def say_comment(facts: Mapping[str, object], _unit: str) -> str:
+def describe_draft_comment(facts: Mapping[str, object], _unit: str) -> str:
     """Describe a comment on a step of a process draft, or its answer."""
     placeholders = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
     if facts.get("result") == "answered":
@@ -73,7 +77,7 @@ def say_comment(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("A comment at “%(step)s” of “%(draft)s” is waiting for an answer: %(note)s", **placeholders))
 
 
-def say_part(facts: Mapping[str, object], _unit: str) -> str:
+def describe_plan_part(facts: Mapping[str, object], _unit: str) -> str:
     """Describe who submitted a part of a plan, or that the part was recalled from the recipient's office."""
     office = text(facts, "office")
     if unanswered_count := number(facts, "left"):
@@ -89,7 +93,7 @@ def say_part(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-def say_cut(facts: Mapping[str, object], _unit: str) -> str:
+def describe_budget_cut(facts: Mapping[str, object], _unit: str) -> str:
     """Describe a budget cut that someone else made to projects of the recipient's office."""
     if (count := number(facts, "count") or 1) > 1:
         return str(
@@ -100,14 +104,14 @@ def say_cut(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-def say_subscription(facts: Mapping[str, object], _unit: str) -> str:
+def describe_subscription(facts: Mapping[str, object], _unit: str) -> str:
     """Return which subscribed dataset needs the reader's attention."""
     if facts.get("failed"):
         return str(_("The dataset “%(name)s” could not be checked. Its page says why.", name=text(facts, "name")))
     return str(_("The dataset “%(name)s” has changes for you to review.", name=text(facts, "name")))
 
 
-def say_offer(facts: Mapping[str, object], _unit: str) -> str:
+def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
     """Describe a province's new or withdrawn offer, or the cluster's answer to it."""
     placeholders = {
         "province": area_name(text(facts, "province")),
@@ -117,16 +121,21 @@ def say_offer(facts: Mapping[str, object], _unit: str) -> str:
     if (count := number(facts, "count") or 1) > 1:
         return str(_("The province %(name)s offers %(count)s projects.", name=placeholders["province"], count=count))
     sentence = (
-        str(_BARE if facts.get("bare") else _OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % placeholders
+        str(
+            _MERGED_WITHOUT_BUDGET
+            if facts.get("bare")
+            else _OFFER_TEXTS.get(text(facts, "how"), _OFFER_TEXTS[OfferState.OPEN])
+        )
+        % placeholders
     )
     if origin := text(facts, "into_from"):
         sentence += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
     return sentence
 
 
-def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
+def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:
     """Describe a comment on an object in a plan, or how it was resolved."""
-    placeholders = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
+    placeholders = {"part": text(facts, "name") or "–", "note": shorten_to_line(text(facts, "note"))}
     if facts.get("result") == "answered":
         return str(_("Your comment on “%(part)s” is resolved with this answer: %(note)s", **placeholders))
     if facts.get("result"):
@@ -134,7 +143,7 @@ def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **placeholders))
 
 
-def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
+def describe_removed_tasks(facts: Mapping[str, object], _unit: str) -> str:
     """Describe which tasks were removed from the recipient, and how."""
     task = f"“{text(facts, 'name')}”"
     other_count = (number(facts, "count") or 1) - 1
@@ -142,10 +151,10 @@ def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
         task = ngettext(
             "%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", other_count, task=task
         )
-    if text(facts, "reason") == WHY_UNITED:
+    if text(facts, "reason") == MERGE_REASON:
         return str(
             _("%(task)s has become part of one task for the meeting; all its plans are still pending.", task=task)
         )
-    if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # A manual withdrawal has a reason.
+    if text(facts, "how") == TaskRemoval.WITHDRAWN and not text(facts, "reason"):  # A manual withdrawal has a reason.
         return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
-    return str(_LOST[text(facts, "how")]) % {"task": task}
+    return str(_REMOVAL_TEXTS[text(facts, "how")]) % {"task": task}

@@ -13,35 +13,37 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import due_day
 from web.core.text.truncation import truncate
-from workflows.notifications.kinds import Arrival
-from workflows.notifications.messages import Message
+from workflows.notifications.kinds import NewTaskCause
+from workflows.notifications.messages import NotificationMessage
 
-LONGEST_REASON: Final = 160
+MAX_REASON_LENGTH: Final = 160
 """Lists truncate a reason to this length with an ellipsis. The email contains the full reason."""
 
-MOST_NAMES: Final = 2
+MAX_TASK_NAMES: Final = 2
 
-_COME: Final[Mapping[str, LazyString]] = {
-    Arrival.OPENED: _l("New task: %(task)s"),
-    Arrival.RETURNED: _l("Returned for changes: %(task)s"),
-    Arrival.REJECTED: _l("The plan was not approved: %(task)s"),
-    Arrival.HANDED_OVER: _l("Reassigned to you: %(task)s"),
-    Arrival.GIVEN_BACK: _l("Released, available to claim: %(task)s"),
-    Arrival.REOPENED: _l("Reopened: %(task)s"),
-    Arrival.WAITING: _l("Waiting for you: %(task)s"),
+_HEADLINES: Final[Mapping[str, LazyString]] = {
+    NewTaskCause.OPENED: _l("New task: %(task)s"),
+    NewTaskCause.RETURNED: _l("Returned for changes: %(task)s"),
+    NewTaskCause.REJECTED: _l("The plan was not approved: %(task)s"),
+    NewTaskCause.HANDED_OVER: _l("Reassigned to you: %(task)s"),
+    NewTaskCause.GIVEN_BACK: _l("Released, available to claim: %(task)s"),
+    NewTaskCause.REOPENED: _l("Reopened: %(task)s"),
+    NewTaskCause.WAITING: _l("Waiting for you: %(task)s"),
 }
 
 
-def name_new_task(facts: Mapping[str, object], unit: str) -> str:
+def new_task_headline(facts: Mapping[str, object], unit: str) -> str:
     """Return a subject line with how the task arrived, its name and its unit."""
-    headline = _COME.get(str(facts.get("how")), _COME[Arrival.OPENED]) % {"task": str(facts.get("name") or "")}
+    headline = _HEADLINES.get(str(facts.get("how")), _HEADLINES[NewTaskCause.OPENED]) % {
+        "task": str(facts.get("name") or "")
+    }
     return f"{headline} – {unit}" if unit else headline
 
 
-def say_new_task(message: Message, unit: str) -> str:
+def describe_new_task(message: NotificationMessage, unit: str) -> str:
     """Return the headline of a new task followed by its due date."""
     facts = message.facts
-    headline = name_new_task(message.facts, unit)
+    headline = new_task_headline(message.facts, unit)
     due = facts.get("due")
     if isinstance(due, str):
         moment = dt.datetime.fromisoformat(due)
@@ -53,28 +55,28 @@ def say_new_task(message: Message, unit: str) -> str:
     return headline
 
 
-def say_reason(facts: Mapping[str, object]) -> str:
+def format_reason_note(facts: Mapping[str, object]) -> str:
     """Return the reason for a message in one line, or "" if none was given."""
-    reason = in_short(reason_of(facts))
+    reason = shorten_to_line(reason_of(facts))
     note = _("Reason: %(reason)s", reason=reason) if reason else ""
     if reason and "part" in facts:  # The text sent with a submitted part is a message, not a reason.
         note = ": ".join((_("Message from the office"), reason))
     return " · ".join(filter(None, (str(facts.get("after_skip") or ""), note)))
 
 
-def in_short(text: str) -> str:
+def shorten_to_line(text: str) -> str:
     """Shorten a user's text to one line for a list."""
-    return truncate(" ".join(text.split()), LONGEST_REASON)
+    return truncate(" ".join(text.split()), MAX_REASON_LENGTH)
 
 
-def name_new_tasks(messages: Sequence[Message], unit: str = "") -> str:
+def summarize_new_tasks(messages: Sequence[NotificationMessage], unit: str = "") -> str:
     """Return the number and names of several new tasks, followed by their unit if they share one."""
     oldest_first = sorted(messages, key=lambda message: message.id)
     tasks = {message.facts.get("task_id"): str(message.facts.get("name") or "") for message in oldest_first}
     counts_by_name = Counter(tasks.values())
     names = [with_number(name, count) if len(counts_by_name) > 1 else name for name, count in counts_by_name.items()]
-    task_list = ", ".join(names[:MOST_NAMES])
-    if len(names) > MOST_NAMES:
+    task_list = ", ".join(names[:MAX_TASK_NAMES])
+    if len(names) > MAX_TASK_NAMES:
         task_list = str(_("%(tasks)s and others", tasks=task_list))
     headline = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", len(tasks), tasks=task_list))
     return f"{headline} – {unit}" if unit else headline

@@ -10,55 +10,61 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text import labels
 from web.core.text.formatting import weekday_date
-from web.notifications.messages.new_task_texts import in_short, say_reason
+from web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
 from workflows.core.form_values import day, number, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.states import DocumentState, InputState
-from workflows.plans.tracking.decision_notifications import Beside, Closed, Next
+from workflows.plans.tracking.decision_notifications import MissedCutoff, NextAction, RelatedPlanAction
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s has been announced."),
     DocumentState.UNCHANGED: _l("The plan of %(unit)s will not be revised this year."),
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
-    Outcome.OBJECT: _l("%(unit)s has asked for the decision not to approve its plan to be reconsidered."),
+    DecisionOutcome.OBJECT: _l("%(unit)s has asked for the decision not to approve its plan to be reconsidered."),
     InputState.ACCEPTED: _l("%(unit)s has accepted your province's late input for this edition."),
     InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
-    Closed.INPUTS: _l("%(unit)s has closed input collection without your province's input."),
-    Closed.INTAKE: _l("The national desk has closed the intake without the plan of %(unit)s."),
+    MissedCutoff.INPUTS: _l("%(unit)s has closed input collection without your province's input."),
+    MissedCutoff.INTAKE: _l("The national desk has closed the intake without the plan of %(unit)s."),
 }
-_NEXT: dict[str, LazyString] = {
-    Next.REVISE: _l("The unit starts the revised edition."),
-    Next.SIGN_UNCHANGED: _l("The letter stating this needs to be signed."),
-    Next.SIGN: _l("The plan now needs to be signed and handed in."),
-    Next.CORRECT: _l("The unit has to correct the plan and send it again."),
-    Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
-    Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
-    Next.DECIDES_AGAIN: _l("The body will decide again; until then the unit need not do anything."),
-    Next.NEXT_BODY: _l("The plan moves on to the next body; it need not be sent again."),
-    Next.CIRCULATE: _l("The national desk announces the resolution by circular; then the unit announces the plan."),
-    Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
-    Next.ANNOUNCE_NOW: _l("The unit can now announce the plan."),
-    Next.FOLLOW: _l("Please align projects and budget requests with it."),
-    Next.KEEP: _l("Please continue with the plan in force."),
-    Next.WATCH_REMARKS: _l("Follow them under “Open remarks” on the cycle page."),
-    Next.SEND_ADDENDUM: _l("You can still send it; the cluster will accept it or keep it for an addendum."),
-    Next.OFFERS_ANSWERED: _l("The cluster responds separately to each project offered from your plan."),
-    Next.NEXT_BUNDLE: _l(
+_NEXT_STEP_TEXTS: dict[str, LazyString] = {
+    NextAction.REVISE: _l("The unit starts the revised edition."),
+    NextAction.SIGN_UNCHANGED: _l("The letter stating this needs to be signed."),
+    NextAction.SIGN: _l("The plan now needs to be signed and handed in."),
+    NextAction.CORRECT: _l("The unit has to correct the plan and send it again."),
+    NextAction.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
+    NextAction.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
+    NextAction.DECIDES_AGAIN: _l("The body will decide again; until then the unit need not do anything."),
+    NextAction.NEXT_BODY: _l("The plan moves on to the next body; it need not be sent again."),
+    NextAction.CIRCULATE: _l(
+        "The national desk announces the resolution by circular; then the unit announces the plan."
+    ),
+    NextAction.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
+    NextAction.ANNOUNCE_NOW: _l("The unit can now announce the plan."),
+    NextAction.FOLLOW: _l("Please align projects and budget requests with it."),
+    NextAction.KEEP: _l("Please continue with the plan in force."),
+    NextAction.WATCH_REMARKS: _l("Follow them under “Open remarks” on the cycle page."),
+    NextAction.SEND_ADDENDUM: _l("You can still send it; the cluster will accept it or keep it for an addendum."),
+    NextAction.OFFERS_ANSWERED: _l("The cluster responds separately to each project offered from your plan."),
+    NextAction.NEXT_BUNDLE: _l(
         "The plan will join a later batch once it is handed in and screened. Its due dates do not change."
     ),
-    Next.NOTHING: _l("No action is needed."),
+    NextAction.NOTHING: _l("No action is needed."),
 }
-_BESIDE: dict[str, LazyString] = {
-    Beside.CHECK_SHARED: _l("Please check with that unit whether projects that your plans share are affected."),
-    Beside.GO_ON: _l("Your own plan continues as before. No action is needed."),
+_RELATED_PLAN_TEXTS: dict[str, LazyString] = {
+    RelatedPlanAction.CHECK_SHARED: _l(
+        "Please check with that unit whether projects that your plans share are affected."
+    ),
+    RelatedPlanAction.GO_ON: _l("Your own plan continues as before. No action is needed."),
 }
-_OF_SEVERAL: dict[str, LazyString] = {
-    **_BESIDE,
-    Beside.CHECK_SHARED: _l("Where a plan is sent back or not approved, please check the projects that you share."),
+_SEVERAL_RELATED_PLANS_TEXTS: dict[str, LazyString] = {
+    **_RELATED_PLAN_TEXTS,
+    RelatedPlanAction.CHECK_SHARED: _l(
+        "Where a plan is sent back or not approved, please check the projects that you share."
+    ),
 }
 
 
-def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
+def result_headline(facts: Mapping[str, object], unit: str, *, substitute: str = "") -> str:
     """Return the result as an email subject. `substitute` names a person who decided on the body's behalf."""
     body = text(facts, "body")
     outcome = text(facts, "outcome")
@@ -67,35 +73,35 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
             "%(body)s has decided on %(num)d provincial plan in your cluster.",
             "%(body)s has decided on %(num)d provincial plans in your cluster.",
             len(results),
-            body=who or labels.label(labels.BODIES, body),
+            body=substitute or labels.label(labels.BODIES, body),
         )
-        return str(sentence) if who else labels.closed_up(sentence, body)
+        return str(sentence) if substitute else labels.closed_up(sentence, body)
     if text(facts, "check") or text(facts, "signed"):
-        return _name_step(facts, unit, who)
+        return _step_headline(facts, unit, substitute)
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
-    if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
+    if (body, outcome, text(facts, "next")) == (DecisionBody.CENTRAL_TEAM, DecisionOutcome.NOTE, NextAction.NOTHING):
         return str(
             _(
                 "The system has recorded the receipt of the letter stating that %(unit)s will not revise its plan.",
                 unit=unit,
             )
         )
-    placeholders = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
+    placeholders = {"body": substitute or labels.label(labels.BODIES, body), "unit": unit}
     placeholders["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
-    if outcome == Outcome.SKIPPED:
+    if outcome == DecisionOutcome.SKIPPED:
         placeholders["outcome"] = text(facts, "skipped_by") or placeholders["outcome"]
         return str(_("The plan of %(unit)s continues without the decision of %(body)s: %(outcome)s.", **placeholders))
-    if outcome == Outcome.RECALLED:
+    if outcome == DecisionOutcome.RECALLED:
         sentence = _("%(body)s has withdrawn its result on the plan of %(unit)s.", **placeholders)
     elif facts.get("corrected"):
         sentence = _("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **placeholders)
     else:
         sentence = _("Decision by %(body)s on the plan of %(unit)s: “%(outcome)s”.", **placeholders)
-    return str(sentence) if who else labels.closed_up(sentence, body)
+    return str(sentence) if substitute else labels.closed_up(sentence, body)
 
 
-def _name_step(facts: Mapping[str, object], unit: str, substitute: str) -> str:
+def _step_headline(facts: Mapping[str, object], unit: str, substitute: str) -> str:
     """Describe a result that is not stored as a decision: an added step, or a task done for the recipient."""
     outcome = text(facts, "outcome")
     outcome_label = labels.word_of("", outcome, text(facts, "word")) if outcome else ""
@@ -111,14 +117,14 @@ def _name_step(facts: Mapping[str, object], unit: str, substitute: str) -> str:
     return " ".join([sentence, _("Result: “%(outcome)s”.", outcome=outcome_label)]) if outcome_label else sentence
 
 
-def say_result(facts: Mapping[str, object], unit: str) -> str:
+def describe_plan_result(facts: Mapping[str, object], unit: str) -> str:
     """Describe a result together with its consequences."""
     edition = number(facts, "edition")
     related_advice = text(facts, "beside")
-    headline = name_result(facts, unit, who=text(facts, "substitute"))
+    headline = result_headline(facts, unit, substitute=text(facts, "substitute"))
     if results := rows(facts.get("results")):
-        result_list = " · ".join(_of_one(text(facts, "body"), result) for result in results)
-        return f"{headline} {result_list} · {_OF_SEVERAL[related_advice]}"
+        result_list = " · ".join(_describe_meeting_result(text(facts, "body"), result) for result in results)
+        return f"{headline} {result_list} · {_SEVERAL_RELATED_PLANS_TEXTS[related_advice]}"
     if (text(facts, "check") or text(facts, "signed")) and facts.get("withdrawn"):
         return f"{headline} {_('This result has since been withdrawn.')}"
     sentences = [
@@ -127,43 +133,47 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
         f"({source})" if (source := text(facts, "provenance")) else "",
         _("This was done in your name.") if facts.get("for_you") else "",
         _("A review step was skipped.") if facts.get("review_skipped") else "",
-        _left_open(facts),
-        _handed_in(facts) or _next_words(facts),
-        *([_BESIDE[related_advice]] if related_advice else _owed(facts)),
+        _describe_open_remarks(facts),
+        _describe_submission(facts) or _describe_next_step(facts),
+        *([_RELATED_PLAN_TEXTS[related_advice]] if related_advice else _describe_obligations(facts)),
     ]
     return " ".join(str(part) for part in sentences if part)
 
 
-def _next_words(facts: Mapping[str, object]) -> LazyString:
+def _describe_next_step(facts: Mapping[str, object]) -> LazyString:
     """Describe the next step. After a skipped decision, there is no resolution to circulate."""
     next_step = text(facts, "next")
-    return _NEXT[Next.ANNOUNCE if (next_step, facts.get("outcome")) == (Next.CIRCULATE, Outcome.SKIPPED) else next_step]
+    return _NEXT_STEP_TEXTS[
+        NextAction.ANNOUNCE
+        if (next_step, facts.get("outcome")) == (NextAction.CIRCULATE, DecisionOutcome.SKIPPED)
+        else next_step
+    ]
 
 
-def _handed_in(facts: Mapping[str, object]) -> str:
+def _describe_submission(facts: Mapping[str, object]) -> str:
     """Describe a submission by signature, with the number of the official letter, or return ""."""
     if letter := text(facts, "letter"):
         return str(_("The plan was submitted under letter no. %(number)s.", number=letter))
     return str(_("The plan was submitted.")) if "letter" in facts else ""
 
 
-def _of_one(body: str, result: Mapping[str, object]) -> str:
+def _describe_meeting_result(body: str, result: Mapping[str, object]) -> str:
     """Return one of the results of a meeting."""
     outcome_label = labels.word_of(body, text(result, "outcome"), text(result, "word"))
-    reason = say_reason(result)
+    reason = format_reason_note(result)
     return f"{text(result, 'unit')} “{outcome_label}”" + (f" ({reason})" if reason else "")
 
 
-def _quoted(facts: Mapping[str, object], count: int) -> str:
+def _quote_remarks(facts: Mapping[str, object], count: int) -> str:
     """Quote the beginning of the first few remarks, or return "" if the message includes none."""
     remarks = facts.get("named")
-    quotes = [f"“{in_short(str(remark))}”" for remark in remarks] if isinstance(remarks, list) else []
+    quotes = [f"“{shorten_to_line(str(remark))}”" for remark in remarks] if isinstance(remarks, list) else []
     if quotes and count > len(quotes):
         quotes.append(ngettext("and %(num)d more remark", "and %(num)d more remarks", count - len(quotes)))
     return " ".join(quotes)
 
 
-def _left_open(facts: Mapping[str, object]) -> str:
+def _describe_open_remarks(facts: Mapping[str, object]) -> str:
     """Describe how many remarks are still open at the announcement, quoting the first few."""
     count = number(facts, "stay_open")
     if not count:
@@ -173,26 +183,26 @@ def _left_open(facts: Mapping[str, object]) -> str:
             "%(num)d remark stays open: %(remarks)s.",
             "%(num)d remarks stay open: %(remarks)s.",
             count,
-            remarks=_quoted(facts, count),
+            remarks=_quote_remarks(facts, count),
         )
     )
 
 
-def _owed(facts: Mapping[str, object]) -> Iterator[str]:
+def _describe_obligations(facts: Mapping[str, object]) -> Iterator[str]:
     """Yield what the unit has to send or answer, and by when."""
     count = number(facts, "remarks")
     due_day = day(facts, "fix_by")
-    is_postponed = text(facts, "next") == Next.NEXT_MEETING
+    is_postponed = text(facts, "next") == NextAction.NEXT_MEETING
     if due_day and not is_postponed:
         yield _("It must be handed in again by %(date)s.", date=weekday_date(due_day))
     if count:
         yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
-        yield _quoted(facts, count)
+        yield _quote_remarks(facts, count)
     if count and is_postponed and due_day:
         yield _("The unit answers on the plan page by %(date)s.", date=weekday_date(due_day))
     elif count and is_postponed:
         yield _("The unit answers on the plan page before that meeting.")
-    elif count and text(facts, "next") == Next.CORRECT:
+    elif count and text(facts, "next") == NextAction.CORRECT:
         yield _("The answer is due in the corrected edition.")
     elif year := number(facts, "due_year"):
         yield _("The answer is due in the edition for fiscal year %(year)s.", year=year)

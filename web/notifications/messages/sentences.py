@@ -10,33 +10,38 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.display.acting_orders import unsignable_words
-from web.core.display.instance_labels import TROUBLES
-from web.core.task_panels.registry import Subject
-from web.core.text.formatting import bangkok_date, came_late_words, due_day, weekday_date
+from web.core.display.acting_orders import no_signer_message
+from web.core.display.instance_labels import INCIDENT_MESSAGES
+from web.core.task_panels.registry import TaskSubject
+from web.core.text.formatting import bangkok_date, describe_received_overdue, due_day, weekday_date
 from web.core.text.notifications import LINE_QUOTA_ADVICE
-from web.notifications.messages.deputy_texts import say_acted_for, say_way_in
+from web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
 from web.notifications.messages.event_texts import (
-    say_answered,
-    say_comment,
-    say_content_comment,
-    say_cut,
-    say_offer,
-    say_part,
-    say_subscription,
-    say_taken_back,
-    say_unread,
+    describe_answered_opinions,
+    describe_budget_cut,
+    describe_content_comment,
+    describe_draft_comment,
+    describe_offer,
+    describe_plan_part,
+    describe_removed_tasks,
+    describe_subscription,
+    describe_waiting_opinions,
 )
-from web.notifications.messages.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
-from web.notifications.messages.result_texts import name_result, say_result
+from web.notifications.messages.new_task_texts import (
+    describe_new_task,
+    format_reason_note,
+    new_task_headline,
+    summarize_new_tasks,
+)
+from web.notifications.messages.result_texts import describe_plan_result, result_headline
 from workflows.core.numbers import without_exponent
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Message
+from workflows.notifications.messages import NotificationMessage
 from workflows.organization.approvals.notices import NOT_INDEPENDENT
 
 OWNER = "owner"
-WITH_A_REASON = frozenset(
+KINDS_WITH_REASON = frozenset(
     {
         MessageKind.NEW_TASK,
         MessageKind.PLAN_RESULT,
@@ -47,13 +52,13 @@ WITH_A_REASON = frozenset(
         MessageKind.PLAN_OFFER,
     }
 )
-_OF_A_TASK = frozenset(
+_TASK_KINDS = frozenset(
     {MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW},
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class NotificationView:
     """A notification prepared for display."""
 
     id: int
@@ -72,7 +77,9 @@ Sentence = Callable[[Mapping[str, object], str], str]
 """Builds a sentence from a message's facts and the name of the unit."""
 
 
-def say(message: Message, subject: Subject | None, *, today: dt.date | None = None) -> Said:
+def describe_message(
+    message: NotificationMessage, subject: TaskSubject | None, *, today: dt.date | None = None
+) -> NotificationView:
     """Prepare a message for display. `subject` is the plan or cycle that it concerns.
 
     `today` is the day on which it is read. If the message is from another day, its outdated day count is omitted.
@@ -80,17 +87,19 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
     is_reminder = message.kind in {MessageKind.DUE_SOON, MessageKind.DUE_TODAY}
     unit = subject.unit if subject is not None else ""
     if message.kind is MessageKind.NEW_TASK:
-        text = say_new_task(message, unit)
+        text = describe_new_task(message, unit)
     else:
-        text = _say_ahead(message, today) if is_reminder else _TEXTS[message.kind](message.facts, unit)
-    late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (is_reminder and _was_over(message))
+        text = _describe_reminder(message, today) if is_reminder else _TEXTS[message.kind](message.facts, unit)
+    late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (
+        is_reminder and _was_already_overdue(message)
+    )
     if late:
         icon = "exclamation-circle-fill"
     elif message.kind is MessageKind.NEW_TASK:
         icon = "inbox"
     else:
         icon = "clock"
-    return Said(
+    return NotificationView(
         id=message.id,
         text=text,
         about=subject.title if subject is not None else "",
@@ -98,12 +107,14 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
         icon=icon,
         at=message.created_at,
         unread=message.read_at is None,
-        note=say_reason(message.facts) if message.kind in WITH_A_REASON else "",
+        note=format_reason_note(message.facts) if message.kind in KINDS_WITH_REASON else "",
         brief=_BRIEF[message.kind](message.facts, unit) if message.kind in _BRIEF else "",
     )
 
 
-def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -> Said:
+def describe_task_group(
+    messages: Sequence[NotificationMessage], subjects: Mapping[str, TaskSubject]
+) -> NotificationView:
     """Summarise a group of new tasks, given newest first, in one line. `subjects` is keyed by business key.
 
     Tasks that are done or now belong to someone else are omitted as long as others are still waiting.
@@ -111,11 +122,11 @@ def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -
     waiting = still_waiting(messages)
     subject = subjects.get(_text(waiting[0].facts, "business_key"))
     if len(waiting) == 1:
-        return say(waiting[0], subject)
+        return describe_message(waiting[0], subject)
     is_one_plan = subject is not None and len({message.facts.get("business_key") for message in waiting}) == 1
-    return Said(
+    return NotificationView(
         id=waiting[0].id,
-        text=name_new_tasks(waiting, subject.unit if subject is not None and is_one_plan else ""),
+        text=summarize_new_tasks(waiting, subject.unit if subject is not None and is_one_plan else ""),
         about=subject.title if subject is not None and is_one_plan else "",
         kind="due",
         icon="inbox",
@@ -125,47 +136,47 @@ def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -
     )
 
 
-def still_waiting(messages: Sequence[Message]) -> Sequence[Message]:
+def still_waiting(messages: Sequence[NotificationMessage]) -> Sequence[NotificationMessage]:
     """Return the unread messages of a group, or all of them if none is unread."""
     return [message for message in messages if message.read_at is None] or messages
 
 
-def act_of(message: Message) -> str:
+def deduplication_key(message: NotificationMessage) -> str:
     """Return a key that all reminders about one task share. Every other message has its own key."""
     task = message.facts.get("task_id")
-    return f"task:{task}" if task and message.kind in _OF_A_TASK else f"message:{message.id}"
+    return f"task:{task}" if task and message.kind in _TASK_KINDS else f"message:{message.id}"
 
 
-def is_owner(message: Message) -> bool:
+def is_owner(message: NotificationMessage) -> bool:
     """Return whether the message is for someone who can do the task, rather than for a superior."""
     return message.facts.get("as", OWNER) == OWNER
 
 
 def due_of(facts: Mapping[str, object]) -> str:
     """Return the formatted due date of a message, or "" if it has none."""
-    due = _moment(facts)
+    due = _parse_due(facts)
     return due_day(due) if due is not None else ""
 
 
-def _moment(facts: Mapping[str, object]) -> dt.datetime | None:
+def _parse_due(facts: Mapping[str, object]) -> dt.datetime | None:
     due = facts.get("due")
     return dt.datetime.fromisoformat(due) if isinstance(due, str) else None
 
 
-def _was_over(message: Message) -> bool:
-    due = _moment(message.facts)
+def _was_already_overdue(message: NotificationMessage) -> bool:
+    due = _parse_due(message.facts)
     return due is not None and message.created_at > due
 
 
-def _say_ahead(message: Message, today: dt.date | None) -> str:
+def _describe_reminder(message: NotificationMessage, today: dt.date | None) -> str:
     """Describe a due date as of the day of the reminder, which may differ from that of its escalation level.
 
     For example, a task that arrives with three days left is reminded of at once, and an outage delays reminders.
     """
     facts = message.facts
-    due = _moment(message.facts)
+    due = _parse_due(message.facts)
     created_on = bangkok_date(message.created_at)
-    if _was_over(message):
+    if _was_already_overdue(message):
         return _overdue(facts, "")
     is_fresh = today in {None, created_on}
     if due is not None and bangkok_date(due) == created_on and is_fresh:
@@ -187,7 +198,7 @@ def _say_ahead(message: Message, today: dt.date | None) -> str:
 def _overdue(facts: Mapping[str, object], _unit: str) -> str:
     days = _number(facts, "working_days_late")
     if facts.get("came_late"):
-        return _came_late(facts, "")
+        return _describe_received_overdue(facts, "")
     if days == 0:
         return str(_("“%(task)s” is late; it was due on %(date)s.", task=_text(facts, "name"), date=_date(facts)))
     return str(
@@ -201,15 +212,15 @@ def _overdue(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-def _came_late(facts: Mapping[str, object], unit: str) -> str:
+def _describe_received_overdue(facts: Mapping[str, object], unit: str) -> str:
     task = " – ".join(filter(None, (f"“{_text(facts, 'name')}”", unit)))
-    lateness = came_late_words(_number(facts, "working_days_late"))
+    lateness = describe_received_overdue(_number(facts, "working_days_late"))
     return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=lateness, date=_date(facts)))
 
 
 def _overdue_below(facts: Mapping[str, object], unit: str) -> str:
     if facts.get("came_late"):
-        return _came_late(facts, unit or _text(facts, "unit"))
+        return _describe_received_overdue(facts, unit or _text(facts, "unit"))
     days = _number(facts, "working_days_late")
     return str(
         ngettext(
@@ -265,7 +276,7 @@ def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
     if "confirmation" in facts:
         return str(_CONFIRMATIONS[result]) % {"plan": _text(facts, "name"), "reason": note}
     if "act" in facts:
-        request_sentence = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
+        request_sentence = str(_REQUEST_RESULTS[result]) % {"act": _text(facts, "name"), "reason": note}
         return f"{request_sentence} ({note})" if note and result == "outdated" else request_sentence
     if "request" in facts:
         return str(_REPAIRS[result]) % {"reason": note}
@@ -289,7 +300,7 @@ _CONFIRMATIONS: dict[str, LazyString] = {
     "approved": _l("Your paper record was confirmed: %(plan)s"),
     "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),
 }
-_ACTS: dict[str, LazyString] = {
+_REQUEST_RESULTS: dict[str, LazyString] = {
     "approved": _l("Your request was approved and applied: %(act)s"),
     "refused": _l("Your request was rejected: %(act)s (%(reason)s)"),
     "outdated": _l("Your request is out of date and was not applied: %(act)s"),
@@ -304,19 +315,19 @@ _RESULTS: dict[str, LazyString] = {
 }
 
 
-def _left_out(facts: Mapping[str, object], _unit: str) -> str:
+def _skipped_decision(facts: Mapping[str, object], _unit: str) -> str:
     placeholders = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
     sentence = _("The plan continues without your decision at “%(task)s”: %(reason)s (%(basis)s).", **placeholders)
     return " ".join(filter(None, [sentence, _text(facts, "skipped_by")]))
 
 
-def _reaches_nobody(facts: Mapping[str, object], unit: str) -> str:
+def _blocked_task(facts: Mapping[str, object], unit: str) -> str:
     if facts.get("unsignable"):
-        return unsignable_words(_text(facts, "name"), _text(facts, "title"))
-    return _nobodys_task(facts, unit)
+        return no_signer_message(_text(facts, "name"), _text(facts, "title"))
+    return _unassignable_task(facts, unit)
 
 
-def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
+def _unassignable_task(facts: Mapping[str, object], _unit: str) -> str:
     placeholders = {"task": _text(facts, "name"), "position": _text(facts, "title")}
     if facts.get("shut_out") and facts.get("position"):
         sentence = _(
@@ -351,7 +362,7 @@ def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-def _stuck(facts: Mapping[str, object], _unit: str) -> str:
+def _incident(facts: Mapping[str, object], _unit: str) -> str:
     if "line_quota" in facts:
         return str(LINE_QUOTA_ADVICE)
     if "seal" in facts:
@@ -362,12 +373,12 @@ def _stuck(facts: Mapping[str, object], _unit: str) -> str:
         )
         return str(broken)
     step = _text(facts, "name")
-    trouble = str(TROUBLES.get(_text(facts, "code"), ""))
+    trouble = str(INCIDENT_MESSAGES.get(_text(facts, "code"), ""))
     sentence = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
     return " ".join(filter(None, (sentence, trouble, _("Fix it under “Incidents”."))))
 
 
-def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
+def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     how = _text(facts, "how")
     step = ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
     if how == "returned":
@@ -383,7 +394,7 @@ def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
     return f"{sentence} ({step})" if step else str(sentence)
 
 
-def _of_account(facts: Mapping[str, object], _unit: str) -> str:
+def _account_link_sent(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
             "A link for your account was sent to your email address; you sign in as %(name)s.",
@@ -392,31 +403,34 @@ def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-_BRIEF: dict[MessageKind, Sentence] = {MessageKind.NEW_TASK: name_new_task, MessageKind.PLAN_RESULT: name_result}
+_BRIEF: dict[MessageKind, Sentence] = {
+    MessageKind.NEW_TASK: new_task_headline,
+    MessageKind.PLAN_RESULT: result_headline,
+}
 _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OVERDUE: _overdue,
     MessageKind.OVERDUE_BELOW: _overdue_below,
     MessageKind.DUE_MOVED: _due_moved,
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
-    MessageKind.DRAFT_COMMENT: say_comment,
-    MessageKind.LEFT_OUT: _left_out,
-    MessageKind.NOBODYS_TASK: _reaches_nobody,
-    MessageKind.PLAN_RESULT: say_result,
-    MessageKind.OPINION_ANSWERED: say_answered,
-    MessageKind.STUCK: _stuck,
-    MessageKind.PLAN_PART: say_part,
-    MessageKind.PLAN_OFFER: say_offer,
-    MessageKind.OPINIONS_WAIT: say_unread,
-    MessageKind.DATA_SUBSCRIPTION: say_subscription,
-    MessageKind.PLAN_CUT: say_cut,
-    MessageKind.PLAN_COMMENT: say_content_comment,
-    MessageKind.OWN_MATTER: _own_matter,
-    MessageKind.TAKEN_BACK: say_taken_back,
-    MessageKind.ACTED_FOR: say_acted_for,
-    MessageKind.WAY_IN: say_way_in,
-    MessageKind.INVITATION: _of_account,
-    MessageKind.NEW_PASSWORD: _of_account,
+    MessageKind.DRAFT_COMMENT: describe_draft_comment,
+    MessageKind.LEFT_OUT: _skipped_decision,
+    MessageKind.NOBODYS_TASK: _blocked_task,
+    MessageKind.PLAN_RESULT: describe_plan_result,
+    MessageKind.OPINION_ANSWERED: describe_answered_opinions,
+    MessageKind.STUCK: _incident,
+    MessageKind.PLAN_PART: describe_plan_part,
+    MessageKind.PLAN_OFFER: describe_offer,
+    MessageKind.OPINIONS_WAIT: describe_waiting_opinions,
+    MessageKind.DATA_SUBSCRIPTION: describe_subscription,
+    MessageKind.PLAN_CUT: describe_budget_cut,
+    MessageKind.PLAN_COMMENT: describe_content_comment,
+    MessageKind.OWN_MATTER: _case_update,
+    MessageKind.TAKEN_BACK: describe_removed_tasks,
+    MessageKind.ACTED_FOR: describe_substitution,
+    MessageKind.WAY_IN: describe_account_change,
+    MessageKind.INVITATION: _account_link_sent,
+    MessageKind.NEW_PASSWORD: _account_link_sent,
 }
 
 

@@ -23,7 +23,7 @@ from web.core.composition import Reading
 from workflows.notifications.template_syntax import BLOCK_LINE, PLACEHOLDER, InvalidTemplate, check_template
 from workflows.notifications.templates import newest_wording
 
-WORDS: Final[Mapping[str, LazyString]] = {
+INLINE_PLACEHOLDERS: Final[Mapping[str, LazyString]] = {
     "person": _l("the recipient's name"),
     "sentence": _l("the message in one sentence (shortened in the subject)"),
     "task": _l("the task"),
@@ -45,7 +45,7 @@ BLOCKS: Final[Mapping[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Text:
+class MessageTemplate:
     """A subject and a body with their version, such as `message/th/3`. The shipped template is version 0."""
 
     subject: str
@@ -54,14 +54,14 @@ class Text:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class TemplatePart:
     """Either a paragraph of text (`words`) or the name of a block placeholder."""
 
     words: str = ""
     block: str = ""
 
 
-def text_of(read: Reading, names: Sequence[str], language: str, definition: int | None = None) -> Text:
+def find_template(read: Reading, names: Sequence[str], language: str, definition: int | None = None) -> MessageTemplate:
     """Return the first existing template, trying the process version's, then the saved one, then the shipped one."""
     for name in names:
         process_template = None if definition is None else _text_in_version(read, definition, name, language)
@@ -69,19 +69,19 @@ def text_of(read: Reading, names: Sequence[str], language: str, definition: int 
             return process_template
         saved = newest_wording(read.session, name, language)
         if saved is not None and saved.body:
-            return Text(saved.subject, saved.body, f"{name}/{language}/{saved.version}")
+            return MessageTemplate(saved.subject, saved.body, f"{name}/{language}/{saved.version}")
     return shipped_text(names[-1], language)
 
 
-def file_of(name: str, language: str) -> str:
+def template_file_name(name: str, language: str) -> str:
     """Return the name of a template's file in a process version."""
     return f"{name}.{language}.txt"
 
 
-def read_text(content: bytes, version: str = "") -> Text:
+def read_text(content: bytes, version: str = "") -> MessageTemplate:
     """Parse a template from the content of its file."""
     subject, _blank, body = content.decode("utf-8", "replace").replace("\r\n", "\n").partition("\n\n")
-    return Text(subject.strip(), body.strip(), version)
+    return MessageTemplate(subject.strip(), body.strip(), version)
 
 
 def write_text(subject: str, body: str) -> bytes:
@@ -89,10 +89,10 @@ def write_text(subject: str, body: str) -> bytes:
     return f"{subject}\n\n{body}\n".encode()
 
 
-def _text_in_version(read: Reading, definition: int, name: str, language: str) -> Text | None:
+def _text_in_version(read: Reading, definition: int, name: str, language: str) -> MessageTemplate | None:
     """Return a process version's template. An invalid one is ignored, so that the message is still sent."""
     try:
-        content = read.deployments.resource(definition, file_of(name, language))
+        content = read.deployments.resource(definition, template_file_name(name, language))
         text = read_text(content, f"{name}/{language}/#{definition}")
         check_template(text.subject, text.body)
     except (NotFound, InvalidTemplate):
@@ -101,9 +101,9 @@ def _text_in_version(read: Reading, definition: int, name: str, language: str) -
 
 
 @cache
-def shipped_text(name: str, language: str) -> Text:
+def shipped_text(name: str, language: str) -> MessageTemplate:
     """Return a template as it is shipped. Kinds without their own template use the shared one."""
-    content = (files("web.notifications") / "texts" / file_of(name, language)).read_bytes()
+    content = (files("web.notifications") / "texts" / template_file_name(name, language)).read_bytes()
     return read_text(content, f"{name}/{language}/0")
 
 
@@ -123,7 +123,7 @@ def fill(text: str, values: Mapping[str, str]) -> str:
     return PLACEHOLDER.sub(lambda match: values.get(match[1], ""), text)
 
 
-def parts_of(body: str, values: Mapping[str, str]) -> Iterator[Part]:
+def parts_of(body: str, values: Mapping[str, str]) -> Iterator[TemplatePart]:
     """Yield the paragraphs of a body, filled in, and its blocks, in their order."""
     paragraph_lines: list[str] = []
     for line in [*body.splitlines(), ""]:
@@ -133,7 +133,7 @@ def parts_of(body: str, values: Mapping[str, str]) -> Iterator[Part]:
             paragraph_lines.append(fill(line, values))
             continue
         if paragraph := "\n".join(paragraph_lines).strip():
-            yield Part(words=paragraph)
+            yield TemplatePart(words=paragraph)
         paragraph_lines = []
         if block is not None and is_block:
-            yield Part(block=block[1])
+            yield TemplatePart(block=block[1])

@@ -18,10 +18,10 @@ from web.core.http.preferences import select_locale
 from web.core.http.prefetch import prefetch_for_view
 from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
-from web.core.text.escalation import note_role_names
+from web.core.text.escalation import load_role_names
 from web.core.text.translated_names import load_translations
 from web.core.users.current_user import Capacity, SignedIn
-from web.organization.accounts.account_log import opened_by_others
+from web.organization.accounts.account_log import access_by_others_query
 from web.organization.accounts.address_changes import StoredAccounts
 from web.organization.accounts.admin_views import blueprint as users
 from web.organization.accounts.authentication.forgotten_password import blueprint as forgotten
@@ -29,24 +29,24 @@ from web.organization.accounts.authentication.provider_sign_in import blueprint 
 from web.organization.accounts.authentication.set_password import blueprint as beginning
 from web.organization.accounts.authentication.sign_in import blueprint as signing_in
 from web.organization.accounts.credentials import sessions
-from web.organization.accounts.credentials.permissions_stamp import needs_second_factor, stamp_of, usual_of
-from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, Stage
-from web.organization.accounts.first_working_day import coming_of
+from web.organization.accounts.credentials.permissions_stamp import default_capacity_of, needs_second_factor, stamp_of
+from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
+from web.organization.accounts.first_working_day import upcoming_position_of
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.invites.views import blueprint as inviting
-from web.organization.accounts.models import who_signs_in, whose_is_closed
+from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
 from web.organization.accounts.my_account.identities import blueprint as own_identities
 from web.organization.accounts.my_account.password import blueprint as own_password
 from web.organization.accounts.my_account.sessions import blueprint as own_sessions
 from web.organization.accounts.my_account.two_factor import blueprint as own_factor
-from web.organization.accounts.security_log import note
-from workflows.notifications.messages import ask_unread_ahead, unread_count
-from workflows.organization.positions.successions import has_moved, written_since
-from workflows.organization.safeguards.closed_accounts import know_closed
-from workflows.organization.safeguards.last_administrator import keep_administrator
+from web.organization.accounts.security_log import log_security_event
+from workflows.notifications.messages import prefetch_unread_count, unread_count
+from workflows.organization.positions.successions import has_moved, positions_recorded_since
+from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
+from workflows.organization.safeguards.last_administrator import protect_last_administrator
 from workflows.organization.safeguards.two_person_rule import set_single_administrator
 from workflows.organization.staffing.accounts import connect_accounts
-from workflows.plans.signing.account_access import know_openings
+from workflows.plans.signing.account_access import register_access_event_query
 
 log = structlog.get_logger("web.accounts")
 _STAFFING: Final = "staffing"
@@ -67,21 +67,21 @@ BLUEPRINTS = (
 
 def install_accounts(app: Flask) -> None:
     """Register the user loader with Flask-Login, and connect the accounts to the engine."""
-    login_manager.user_loader(_load)
+    login_manager.user_loader(_load_user)
     login_manager.init_app(app, add_context_processor=False)
     # A global is evaluated only if a template uses it. Error pages must not query an unavailable database.
     app.jinja_env.globals["current_user"] = current_user
     app.jinja_env.globals["office_accounts"] = lambda: bool(composition().settings.sign_in_providers)
     parts: Composition = app.extensions[EXTENSION]
     connect_accounts(parts.engine, StoredAccounts(parts.settings))
-    keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))
+    protect_last_administrator(parts.engine, can_sign_in_query(demo=parts.settings.demo))
     set_single_administrator(parts.engine, enabled=parts.settings.single_administrator)
-    know_closed(parts.engine, whose_is_closed())
-    know_openings(parts.engine, opened_by_others())
-    app.after_request(_work_on)
+    register_closed_accounts_query(parts.engine, closed_accounts_query())
+    register_access_event_query(parts.engine, access_by_others_query())
+    app.after_request(_keep_session_after_own_change)
 
 
-def _load(token: str) -> SignedIn | None:
+def _load_user(token: str) -> SignedIn | None:
     """Return the user of a session token, or None if the session is invalid or their permissions have changed."""
     settings = composition().settings
     with reading(hand_on=True) as read:
@@ -89,12 +89,12 @@ def _load(token: str) -> SignedIn | None:
         if web_session is None:
             return None
         prefetch_for_view(read)
-        ask_unread_ahead(read.session, web_session.person_id)
+        prefetch_unread_count(read.session, web_session.person_id)
         capacities = tuple(directory().capacities_of(read.session, web_session.person_id, read.now))
-        note_role_names(read.session)
+        load_role_names(read.session)
         load_translations(read.session, select_locale())
         stamp = stamp_of(capacities, settings)
-        stays_valid = stamp == web_session.authority or _has_moved(read, web_session, capacities)
+        stays_valid = stamp == web_session.authority or _survives_transfer(read, web_session, capacities)
         user = SignedIn(
             token=token,
             session_id=web_session.id,
@@ -104,12 +104,13 @@ def _load(token: str) -> SignedIn | None:
             name=(capacities and capacities[0].holder) or _name_of(read, web_session),
             capacities=capacities,
             capacity=next(
-                (capacity for capacity in capacities if capacity.id == web_session.capacity), usual_of(capacities)
+                (capacity for capacity in capacities if capacity.id == web_session.capacity),
+                default_capacity_of(capacities),
             ),
-            coming=coming_of(read, web_session.person_id, capacities),
+            coming=upcoming_position_of(read, web_session.person_id, capacities),
             unread=unread_count(read.session, web_session.person_id),
             must_choose=web_session.must_choose and may_use_password(web_session.login, settings),
-            must_enrol=web_session.stage is Stage.ENROL,
+            must_enrol=web_session.stage is SignInStage.ENROL,
             confirmed=settings.demo or read.now - web_session.confirmed_at <= CONFIRMED_FOR,
         )
         is_last_use_stale = read.now - web_session.last_seen_at >= sessions.USE_WRITTEN_EVERY
@@ -118,7 +119,7 @@ def _load(token: str) -> SignedIn | None:
         return None
     if stamp != web_session.authority:
         with unit_of_work(SYSTEM) as uow:
-            sessions.keep_authority(uow.session, web_session.id, stamp)
+            sessions.update_permissions_stamp(uow.session, web_session.id, stamp)
     if is_last_use_stale and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
         g.session_use_recorded = True
         _record_use(web_session)
@@ -129,7 +130,7 @@ def _name_of(read: Reading, web_session: OpenSession) -> str:
     return directory().names_of(read.session, [web_session.person_id]).get(web_session.person_id, web_session.login)
 
 
-def _has_moved(read: Reading, web_session: OpenSession, capacities: Sequence[Capacity]) -> bool:
+def _survives_transfer(read: Reading, web_session: OpenSession, capacities: Sequence[Capacity]) -> bool:
     """Return whether the person was transferred directly to a position that needs no stronger sign-in.
 
     Governors change provinces on 1 October. They stay signed in, with the rights of the new position.
@@ -138,13 +139,13 @@ def _has_moved(read: Reading, web_session: OpenSession, capacities: Sequence[Cap
     settings = composition().settings
     if not capacities or not has_moved(session, web_session.person_id, web_session.created_at, read.now):
         return False
-    recorded_later = written_since(session, web_session.person_id, web_session.created_at)
+    recorded_later = positions_recorded_since(session, web_session.person_id, web_session.created_at)
     at_sign_in = directory().capacities_of(session, web_session.person_id, web_session.created_at)
     original_capacities = [capacity for capacity in at_sign_in if capacity.id.partition("#")[0] not in recorded_later]
     return needs_second_factor(original_capacities, settings) or not needs_second_factor(capacities, settings)
 
 
-def _work_on(response: Response) -> Response:
+def _keep_session_after_own_change(response: Response) -> Response:
     """Keep users signed in after they change their own positions, for example by importing a list that names them.
 
     If the new positions require two-factor authentication and the old ones did not, the session ends as usual.
@@ -165,7 +166,7 @@ def _work_on(response: Response) -> Response:
         and needs_second_factor(capacities, settings) <= needs_second_factor(current_user.capacities, settings)
     ):
         with unit_of_work(SYSTEM) as uow:
-            sessions.keep_authority(uow.session, current_user.session_id, stamp_of(capacities, settings))
+            sessions.update_permissions_stamp(uow.session, current_user.session_id, stamp_of(capacities, settings))
     return response
 
 
@@ -175,7 +176,9 @@ def _end_lapsed(web_session: OpenSession) -> None:
         sessions.end_session(
             uow.session, web_session.id, web_session.account_id, EndReason.AUTHORITY_CHANGED, now=uow.now
         )
-    note("session_ended", account=web_session.account_id, session=web_session.id, reason=EndReason.AUTHORITY_CHANGED)
+    log_security_event(
+        "session_ended", account=web_session.account_id, session=web_session.id, reason=EndReason.AUTHORITY_CHANGED
+    )
 
 
 def _record_use(web_session: OpenSession) -> None:

@@ -15,28 +15,28 @@ from web.core.permissions.access_terms import (
     NOBODY,
     PASSED_OVER_LINES,
     SIGNED_IN,
-    Answer,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     managed_lines,
     page_lines,
     under,
 )
 
-_PROVIDER: Final = (line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),)
+_PROVIDER: Final = (line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),)
 """The responses of an installation without identity providers. The sign-in page lists any that exist."""
-_OWN_PROVIDER: Final = (line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),)
+_OWN_PROVIDER: Final = (line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),)
 # Signed-in users are redirected onwards, and others back to sign-in.
-_FIRST_STEP_FIRST: Final = page_lines(SIGNED_IN)
+_TWO_FACTOR_LINES: Final = page_lines(SIGNED_IN)
 
 ROUTES: Final = (
     *under(
         "everybody",
         Route("GET", "accounts.sign_in", _l("Sign-in page"), page_lines(EVERYBODY)),
-        Route("POST", "accounts.sign_in_submit", _l("Sign in"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
-        Route("GET", "accounts.second_step", _l("Two-factor sign-in page"), _FIRST_STEP_FIRST),
-        Route("POST", "accounts.second_step_submit", _l("Verify a two-factor code"), _FIRST_STEP_FIRST),
+        Route("POST", "accounts.sign_in_submit", _l("Sign in"), page_lines(EVERYBODY, answer=ExpectedResponse.CHECKED)),
+        Route("GET", "accounts.second_step", _l("Two-factor sign-in page"), _TWO_FACTOR_LINES),
+        Route("POST", "accounts.second_step_submit", _l("Verify a two-factor code"), _TWO_FACTOR_LINES),
         Route("POST", "with_provider.start", _l("Sign in with an identity provider"), _PROVIDER),
         Route("GET", "with_provider.back", _l("Return from an identity provider"), _PROVIDER),
         Route("GET", "with_provider.leave", _l("Sign out of a provider, too"), _PROVIDER),
@@ -45,7 +45,7 @@ ROUTES: Final = (
             "POST",
             "beginning.go_on",
             _l("Set the password of the account that a one-time link is for"),
-            page_lines(EVERYBODY, answer=Answer.CHECKED),
+            page_lines(EVERYBODY, answer=ExpectedResponse.CHECKED),
         ),
         Route("GET", "forgotten.show", _l("Forgotten password page"), page_lines(EVERYBODY)),
         Route("POST", "forgotten.ask", _l("Request a password reset email"), page_lines(EVERYBODY)),
@@ -60,8 +60,8 @@ ROUTES: Final = (
             "accounts.capacity",
             _l("Switch to another of your positions"),
             (
-                line(Thing.OWN_RECORD, IN_OFFICE | {ELSEWHERE}, Answer.FORBIDDEN),
-                line(Thing.FOREIGN_RECORD, NOBODY, Answer.FORBIDDEN),
+                line(AccessTarget.OWN_RECORD, IN_OFFICE | {ELSEWHERE}, ExpectedResponse.FORBIDDEN),
+                line(AccessTarget.FOREIGN_RECORD, NOBODY, ExpectedResponse.FORBIDDEN),
             ),
         ),
         Route("GET", "own_sessions.show", _l("Your active sessions"), page_lines(SIGNED_IN)),
@@ -94,7 +94,7 @@ ROUTES: Final = (
             "users.set_closed",
             _l("Close an account, or open it again"),
             managed_lines(
-                answer=Answer.CHECKED,
+                answer=ExpectedResponse.CHECKED,
             ),
         ),
         Route("POST", "users.take_identity_off", _l("Unlink a user's work account"), managed_lines()),

@@ -13,15 +13,15 @@ from typing import Final
 from sqlalchemy import Select, select
 
 from engine import SYSTEM, UnitOfWork
-from web.organization.accounts.models import Account, AccountAct, OneTimeLink
-from workflows.notifications.kinds import WayIn
+from web.organization.accounts.models import Account, AccountAction, OneTimeLink
+from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.change_queries import approver_of
 
-LONGEST_REASON: Final = 1_000
+MAX_REASON_LENGTH: Final = 1_000
 
 
-class Deed(StrEnum):
-    """The logged actions other than those in `WayIn`, of which the account's owner is also notified.
+class AccountActionKind(StrEnum):
+    """The logged actions other than those in `AccountChangeKind`, of which the account's owner is also notified.
 
     A slip is a printed page with a one-time link.
     """
@@ -39,56 +39,82 @@ class Deed(StrEnum):
     READDRESSED_USED = "readdressed_used"  # Attributed to the people who changed the address.
 
 
-USE_OF: Final[dict[str, Deed]] = {WayIn.SLIP: Deed.SLIP_USED, Deed.INVITED_BY_SLIP: Deed.INVITATION_USED}
-FIRST_WAYS: Final = (Deed.INVITATION_USED, Deed.MADE, Deed.READDRESSED, Deed.READDRESSED_USED)
+SLIP_USE_ACTIONS: Final[dict[str, AccountActionKind]] = {
+    AccountChangeKind.SLIP: AccountActionKind.SLIP_USED,
+    AccountActionKind.INVITED_BY_SLIP: AccountActionKind.INVITATION_USED,
+}
+FIRST_ACCESS_ACTIONS: Final = (
+    AccountActionKind.INVITATION_USED,
+    AccountActionKind.MADE,
+    AccountActionKind.READDRESSED,
+    AccountActionKind.READDRESSED_USED,
+)
 """The actions that give access to an account that nobody has used yet."""
-_OPENING: Final = (*FIRST_WAYS, Deed.SLIP_USED, WayIn.PASSWORD, WayIn.ADDRESS, WayIn.SECOND_STEP, WayIn.OFFICE_ACCOUNT)
+_ACCESS_ACTIONS: Final = (
+    *FIRST_ACCESS_ACTIONS,
+    AccountActionKind.SLIP_USED,
+    AccountChangeKind.PASSWORD,
+    AccountChangeKind.ADDRESS,
+    AccountChangeKind.SECOND_STEP,
+    AccountChangeKind.OFFICE_ACCOUNT,
+)
 
 
-def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, by: str, reason: str = "") -> None:
+def log_account_action(
+    uow: UnitOfWork, persons: Collection[str], kind: AccountChangeKind | AccountActionKind, *, by: str, reason: str = ""
+) -> None:
     """Log an action on these people's accounts, with who performed it and who approved it."""
     approver = approver_of(uow.session) or uow.actor.id
     operator = operator_name() if by == SYSTEM.id else ""
     uow.session.add_all(
-        AccountAct(
-            person_id=person_id, kind=what, actor=by, approved_by=approver, operator=operator, reason=reason, at=uow.now
+        AccountAction(
+            person_id=person_id, kind=kind, actor=by, approved_by=approver, operator=operator, reason=reason, at=uow.now
         )
         for person_id in sorted(set(persons))
     )
 
 
-def keep_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
+def log_link_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
     """Log the use of a link that was printed on a slip or sent to a changed address.
 
     The link's own row is eventually purged, so it cannot serve as the record.
     """
     issued_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
     latest_action = (
-        select(AccountAct).where(AccountAct.person_id == account.person_id).order_by(AccountAct.id.desc()).limit(1)
+        select(AccountAction)
+        .where(AccountAction.person_id == account.person_id)
+        .order_by(AccountAction.id.desc())
+        .limit(1)
     )
-    issues_link = AccountAct.kind.in_([*USE_OF, Deed.INVITED, Deed.LINK_SENT])
-    issuing_action = uow.session.scalar(latest_action.where(AccountAct.at == issued_at, issues_link))
-    if issuing_action is not None and issuing_action.kind in USE_OF:
-        _keep_sequel(uow, issuing_action, USE_OF[issuing_action.kind])
+    issues_link = AccountAction.kind.in_([*SLIP_USE_ACTIONS, AccountActionKind.INVITED, AccountActionKind.LINK_SENT])
+    issuing_action = uow.session.scalar(latest_action.where(AccountAction.at == issued_at, issues_link))
+    if issuing_action is not None and issuing_action.kind in SLIP_USE_ACTIONS:
+        _log_follow_up(uow, issuing_action, SLIP_USE_ACTIONS[issuing_action.kind])
         return
     previous_access = uow.session.scalar(
-        latest_action.where(AccountAct.kind.in_([*FIRST_WAYS, Deed.SLIP_USED, WayIn.ADDRESS]))
+        latest_action.where(
+            AccountAction.kind.in_([*FIRST_ACCESS_ACTIONS, AccountActionKind.SLIP_USED, AccountChangeKind.ADDRESS])
+        )
     )
-    if previous_access is not None and previous_access.kind == Deed.READDRESSED:
-        _keep_sequel(uow, previous_access, Deed.READDRESSED_USED)
+    if previous_access is not None and previous_access.kind == AccountActionKind.READDRESSED:
+        _log_follow_up(uow, previous_access, AccountActionKind.READDRESSED_USED)
 
 
-def _keep_sequel(uow: UnitOfWork, earlier: AccountAct, kind: Deed) -> None:
+def _log_follow_up(uow: UnitOfWork, earlier: AccountAction, kind: AccountActionKind) -> None:
     """Log an action under the names of the people who performed and approved an earlier one."""
     attribution = {"actor": earlier.actor, "approved_by": earlier.approved_by, "operator": earlier.operator}
-    uow.session.add(AccountAct(person_id=earlier.person_id, kind=kind, reason="", at=uow.now, **attribution))
+    uow.session.add(AccountAction(person_id=earlier.person_id, kind=kind, reason="", at=uow.now, **attribution))
 
 
-def opened_by_others() -> Select[str, str, str, str, dt.datetime]:
+def access_by_others_query() -> Select[str, str, str, str, dt.datetime]:
     """Return a query for the actions that could have given somebody other than its owner access to an account."""
-    actions = select(AccountAct.person_id, AccountAct.kind, AccountAct.actor, AccountAct.approved_by, AccountAct.at)
-    by_another = (AccountAct.actor != AccountAct.person_id) | (AccountAct.approved_by != AccountAct.person_id)
-    return actions.where(AccountAct.kind.in_(_OPENING), by_another)
+    actions = select(
+        AccountAction.person_id, AccountAction.kind, AccountAction.actor, AccountAction.approved_by, AccountAction.at
+    )
+    by_another = (AccountAction.actor != AccountAction.person_id) | (
+        AccountAction.approved_by != AccountAction.person_id
+    )
+    return actions.where(AccountAction.kind.in_(_ACCESS_ACTIONS), by_another)
 
 
 def operator_name() -> str:

@@ -13,12 +13,12 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.one_time_links import Purpose, end_links
-from web.organization.accounts.invites.invitations import Admission, admit
-from web.organization.accounts.invites.link_emails import has_mail, post
+from web.organization.accounts.invites.invitations import Admission, issue_links
+from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.models import Account, OneTimeLink, are_open
-from web.organization.accounts.owner_notifications import note_addresses, owners_among, tell_owners
-from web.organization.accounts.sign_in_names import names_of
-from workflows.notifications.kinds import WayIn
+from web.organization.accounts.owner_notifications import log_and_notify_owners, owners_among, report_email_changes
+from web.organization.accounts.sign_in_names import sign_in_names_of
+from workflows.notifications.kinds import AccountChangeKind
 from workflows.notifications.models import Delivery
 from workflows.organization.staffing.accounts import AccountUpdates, connected_accounts
 
@@ -41,11 +41,13 @@ class StoredAccounts:
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses."""
         if renamed:
-            tell_owners(uow, owners_among(uow.session, renamed), WayIn.NAME, by=uow.actor.id)
+            log_and_notify_owners(uow, owners_among(uow.session, renamed), AccountChangeKind.NAME, by=uow.actor.id)
         if not readdressed:
             return AccountUpdates()
-        admissions = readdress(uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id)
-        note_addresses(uow, readdressed, by=uow.actor.id)
+        admissions = resend_links_to_new_addresses(
+            uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id
+        )
+        report_email_changes(uow, readdressed, by=uow.actor.id)
         return AccountUpdates(
             resent_to=[admission.email for admission in admissions if admission.email],
             unreachable=[admission.name for admission in admissions if not admission.email],
@@ -62,10 +64,10 @@ def account_settings(session: Session) -> Settings:
 
 def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
     account = uow.session.scalars(select(Account).where(Account.person_id.in_(persons), are_open(uow.now))).first()
-    return names_of(uow.session, [account], now=uow.now)[account.id] if account else ""
+    return sign_in_names_of(uow.session, [account], now=uow.now)[account.id] if account else ""
 
 
-def readdress(
+def resend_links_to_new_addresses(
     session: Session, persons: Collection[str], *, now: dt.datetime, settings: Settings, by: str = ""
 ) -> list[Admission]:
     """Revoke the open links that were emailed to these people, and send new ones to their current addresses.
@@ -74,17 +76,19 @@ def readdress(
     """
     session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
     admissions = []
-    for purpose, accounts in _lying_elsewhere(session, persons, now).items():
-        admitted = admit(session, accounts, purpose, now=now, settings=settings)
+    for purpose, accounts in _accounts_with_emailed_links(session, persons, now).items():
+        admitted = issue_links(session, accounts, purpose, now=now, settings=settings)
         reached = [admission for admission in admitted if admission.email and has_mail(settings)]
-        post(session, reached, purpose, now=now, settings=settings, by=by)
+        queue_link_emails(session, reached, purpose, now=now, settings=settings, by=by)
         unreached = [replace(admission, email="") for admission in admitted if admission not in reached]
         end_links(session, [admission.account_id for admission in unreached], purpose, now=now)
         admissions += [*reached, *unreached]
     return admissions
 
 
-def _lying_elsewhere(session: Session, persons: Collection[str], now: dt.datetime) -> dict[Purpose, list[Account]]:
+def _accounts_with_emailed_links(
+    session: Session, persons: Collection[str], now: dt.datetime
+) -> dict[Purpose, list[Account]]:
     """Return the accounts with an open link that was sent by email, grouped by the link's purpose."""
     deliveries = (
         select(Delivery.id)

@@ -25,9 +25,9 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.forms.change_commands import submit_change
 from web.core.pagination import cursor_page
 from web.core.permissions.route_guards import requires_role
-from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.organization.accounts import identities, service
-from web.organization.accounts.account_log import Deed, keep_acts
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.command_texts import refusal, report
 from web.organization.accounts.commands import (
     AccountChangeRefused,
@@ -41,18 +41,18 @@ from web.organization.accounts.commands import (
 from web.organization.accounts.credentials import lockout, sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.invites.invitations import Admission, issue_links
 from web.organization.accounts.invites.invitees import Invitee, find_invitees
-from web.organization.accounts.invites.link_emails import has_mail, post
-from web.organization.accounts.invites.views import LONGEST_CODE, ask_about_address
+from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
 from web.organization.accounts.models import Account
-from web.organization.accounts.my_account.sessions import ENDED_SHOWN, LARGEST_ID, REASONS
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import note
-from web.organization.accounts.sign_in_names import address_of_person, names_of
+from web.organization.accounts.my_account.sessions import MAX_ID, MAX_LISTED_ENDED_SESSIONS, REASONS
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_event
+from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.log import facts_of
-from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 from workflows.organization.approvals.stored_forms import converts
@@ -60,10 +60,10 @@ from workflows.organization.errors import AdministratorNeeded
 from workflows.organization.people_search import Among, Others
 from workflows.organization.positions.capacities import capacities_of_any
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import is_appointed
-from workflows.organization.search_index import LONGEST
+from workflows.organization.safeguards.last_administrator import is_appointed_administrator
+from workflows.organization.search_index import MAX_QUERY_LENGTH
 
-SHOWN: Final = 5
+MAX_EMAILS_SHOWN: Final = 5
 _REMEDIES: Final[dict[DeliveryState, LazyString]] = {
     DeliveryState.WAITING: _l(
         "It will be sent within a few minutes. If not, check the “Health” page: the worker may have stopped."
@@ -76,44 +76,44 @@ _REMEDIES: Final[dict[DeliveryState, LazyString]] = {
     DeliveryState.DROPPED: _l("Send a new link, or print a slip."),
 }
 
-PAGE: Final = 50
+PAGE_SIZE: Final = 50
 blueprint = Blueprint("users", __name__, url_prefix="/users")
 
 
 @dataclass(frozen=True, slots=True)
-class SentLetter:
+class SentEmail:
     """An email with a link, prepared for display."""
 
     kind: LazyString | str
     address: str  # empty if it is no longer known
     at: dt.datetime  # when it was sent or, if it has not been sent, when it was created
     state: DeliveryState
-    state_words: LazyString
-    trouble: LazyString | str
+    state_label: LazyString
+    error_description: LazyString | str
 
 
-def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
+def recent_link_emails(session: Session, person_id: str) -> Sequence[SentEmail]:
     """Return the latest emails with links to a person's account, newest first."""
-    is_account_email = Delivery.kind.in_([str(kind) for kind in OF_ACCOUNTS])
+    is_account_email = Delivery.kind.in_([str(kind) for kind in ACCOUNT_MESSAGE_KINDS])
     query = select(Delivery).where(
         Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), is_account_email
     )
-    rows = session.scalars(query.order_by(Delivery.id.desc()).limit(SHOWN)).all()
+    rows = session.scalars(query.order_by(Delivery.id.desc()).limit(MAX_EMAILS_SHOWN)).all()
     facts = facts_of(session, rows)
     return [
-        SentLetter(
+        SentEmail(
             kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
             address=str(facts[row.notification_id].get("to") or ""),
             at=row.sent_at or row.created_at,
             state=DeliveryState(row.state),
-            state_words=DELIVERY_STATES[DeliveryState(row.state)],
-            trouble=trouble_in_words(row.trouble),
+            state_label=DELIVERY_STATES[DeliveryState(row.state)],
+            error_description=describe_delivery_failure(row.trouble),
         )
         for row in rows
     ]
 
 
-def remedy_of(emails: Sequence[SentLetter]) -> LazyString:
+def missing_email_advice(emails: Sequence[SentEmail]) -> LazyString:
     """Return advice for helping a person who says that no email has arrived."""
     if not emails:
         return _l("No link has been emailed to this person. Send one now, or print a slip.")
@@ -124,22 +124,22 @@ def remedy_of(emails: Sequence[SentLetter]) -> LazyString:
 @requires_role(ADMINISTRATOR)
 def index() -> str | Response:
     """List a page of accounts by name. With the `person` argument, redirect to that person's account."""
-    if person := request.args.get("person", "")[:LONGEST_CODE]:
-        return _lead_to(person)
+    if person := request.args.get("person", "")[:MAX_CODE_LENGTH]:
+        return _redirect_to_person(person)
     with reading() as read:
-        return _list(read)
+        return _render_account_list(read)
 
 
 @blueprint.get("/<int:account_id>")
 @requires_role(ADMINISTRATOR)
 def show(account_id: int) -> str:
     """Show an account with its owner, sessions, two-factor authentication and lockouts."""
-    return _page(account_id)
+    return _render_account(account_id)
 
 
 @blueprint.post("/<int:account_id>/sessions/end")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def end_sessions(account_id: int) -> Response:
     """End one session of an account, or all of them."""
     session_id = request.form.get("session", "")
@@ -147,27 +147,27 @@ def end_sessions(account_id: int) -> Response:
     def end(uow: UnitOfWork, account: Account) -> int:
         if not session_id:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
-        if not session_id.isdecimal() or int(session_id) > LARGEST_ID:
+        if not session_id.isdecimal() or int(session_id) > MAX_ID:
             return 0
         return int(
             sessions.end_session(uow.session, int(session_id), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
         )
 
     def end_and_log(uow: UnitOfWork) -> int:
-        account = _account(uow, account_id)
+        account = _account_or_404(uow, account_id)
         if ended := end(uow, account):
-            keep_acts(uow, [account.person_id], Deed.SIGNED_OUT, by=uow.actor.id)
+            log_account_action(uow, [account.person_id], AccountActionKind.SIGNED_OUT, by=uow.actor.id)
         return ended
 
     count = transact(end_and_log)
-    note("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
+    log_security_event("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
     flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
-    return _back(account_id)
+    return _redirect_to_account(account_id)
 
 
 @blueprint.post("/<int:account_id>/second-factor/reset")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
     """Reset two-factor authentication for a person who has lost their authenticator, and end all their sessions."""
     return _submit(ResetSecondFactor(account_id))
@@ -175,62 +175,62 @@ def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
 
 @blueprint.post("/<int:account_id>/closed")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def set_closed(account_id: int) -> str | Response | tuple[str, int]:
     """Close or reopen an account with a reason. Closing ends all its sessions. Nobody can close their own."""
-    return _submit(_closing(account_id, request.form))
+    return _submit(_close_command(account_id, request.form))
 
 
 @blueprint.post("/<int:account_id>/office-accounts/take-off")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
     """Unlink a work account from this account, and end all its sessions."""
-    return _submit(_unlinking(account_id, request.form))
+    return _submit(_unlink_command(account_id, request.form))
 
 
 @blueprint.post("/<int:account_id>/link")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def send_link(account_id: int) -> str | Response | tuple[str, int]:
     """Give a person a link to set a password, by email or on paper. The old password works until it is used."""
     with reading() as read:
-        _account(read, account_id)
-    if question := ask_about_address():
+        _account_or_404(read, account_id)
+    if question := confirm_local_links():
         return question
     if request.form.get("way") != "mail":
         return _submit(IssueSignInSlip(account_id))
     settings = composition().settings
 
     def email_link(uow: UnitOfWork) -> Admission | None:
-        account = _account(uow, account_id)
+        account = _account_or_404(uow, account_id)
         if not account.is_open(uow.now) or not address_of_person(uow.session, account.person_id):
             return None
         purpose = identities.purpose_of_link(account, settings)
-        (admitted,) = admit(
+        (admitted,) = issue_links(
             uow.session, [account], purpose, now=uow.now, settings=settings, made_by=current_user.account_id
         )
-        post(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
-        keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
+        queue_link_emails(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
+        log_account_action(uow, [account.person_id], AccountActionKind.LINK_SENT, by=uow.actor.id)
         return admitted
 
     admitted = transact(email_link) if has_mail(settings) else None
     if admitted is None:
         flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
-        return _back(account_id)
-    note("link_given", account=account_id, by=current_user.account_id, way="mail")
+        return _redirect_to_account(account_id)
+    log_security_event("link_given", account=account_id, by=current_user.account_id, way="mail")
     flash(_("A link is being emailed to %(address)s.", address=admitted.email), "done")
-    return _back(account_id)
+    return _redirect_to_account(account_id)
 
 
 @blueprint.post("/<int:account_id>/waiting/clear")
 @requires_role(ADMINISTRATOR)
 def clear_waiting(account_id: int) -> Response:
     """Unblock an account that is locked out after too many failed attempts."""
-    transact(lambda uow: lockout.clear(uow.session, account_id=_account(uow, account_id).id))
-    note("waiting_cleared", account=account_id, by=current_user.account_id)
+    transact(lambda uow: lockout.clear(uow.session, account_id=_account_or_404(uow, account_id).id))
+    log_security_event("waiting_cleared", account=account_id, by=current_user.account_id)
     flash(_("The account is unblocked."), "done")
-    return _back(account_id)
+    return _redirect_to_account(account_id)
 
 
 @blueprint.post("/waiting/clear")
@@ -239,18 +239,20 @@ def clear_bucket() -> Response:
     """Unblock one IP address or sign-in name."""
     key = request.form.get("key", "")[:120]
     transact(lambda uow: lockout.clear(uow.session, key=key))
-    note("waiting_cleared", by=current_user.account_id)
+    log_security_event("waiting_cleared", by=current_user.account_id)
     flash(_("The block has been removed."), "done")
     return redirect(url_for("users.index"), code=303)
 
 
-def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
+def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> str:
     settings = composition().settings
     with reading() as read:
-        account = _account(read, account_id)
+        account = _account_or_404(read, account_id)
         capacities = directory().capacities_of(read.session, account.person_id, read.now)
-        emails = letters_of(read.session, account.person_id)
-        ended = sessions.ended_sessions_of(read.session, account.id, now=read.now, settings=settings, limit=ENDED_SHOWN)
+        emails = recent_link_emails(read.session, account.person_id)
+        ended = sessions.ended_sessions_of(
+            read.session, account.id, now=read.now, settings=settings, limit=MAX_LISTED_ENDED_SESSIONS
+        )
         return render_template(
             "accounts/user.html",
             account=account,
@@ -265,56 +267,54 @@ def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
             factor=two_factor.find(read.session, account.id),
             needed=needs_second_factor(capacities, settings),
             left=two_factor.recovery_codes_left(read.session, account.id),
-            waiting=_waiting(read, account.id),
-            identities=identities.of_account(read.session, account),
+            waiting=_active_lockouts(read, account.id),
+            identities=identities.linked_identities(read.session, account),
             passwords=identities.may_use_password(account.login, settings),
-            sign_in_name=names_of(read.session, [account], now=read.now)[account.id],
+            sign_in_name=sign_in_names_of(read.session, [account], now=read.now)[account.id],
             address=address_of_person(read.session, account.person_id),
             mail=has_mail(settings),
             letters=emails,
-            remedy=remedy_of(emails),
+            remedy=missing_email_advice(emails),
             reason=reason,
             problem=problem,
             takes_two=bool(closing_actions(read, account, closes=account.disabled_at is None)),
-            is_administrator=is_appointed(read.session, account.person_id, read.now),
+            is_administrator=is_appointed_administrator(read.session, account.person_id, read.now),
         )
 
 
 def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
     with reading() as read:
-        _account(read, command.account)
+        _account_or_404(read, command.account)
     try:
         result = submit_change(command)
     except (AccountChangeRefused, AdministratorNeeded) as error:
         if isinstance(command, SetAccountClosed) and error.facts.get("why") == "reason":
-            return _page(command.account, reason=command.reason, problem=refusal(error)), 422
+            return _render_account(command.account, reason=command.reason, problem=refusal(error)), 422
         flash(refusal(error), "due")
-        return _back(command.account)
-    return report(command, result) or _back(command.account)
+        return _redirect_to_account(command.account)
+    return report(command, result) or _redirect_to_account(command.account)
 
 
-def _closing(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
+def _close_command(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
     return SetAccountClosed(account_id, form.get("closed") == "1", form.get("reason", "").strip())
 
 
-def _unlinking(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
+def _unlink_command(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
     identity_id = form.get("identity", "")
-    return UnlinkIdentity(
-        account_id, int(identity_id) if identity_id.isdecimal() and int(identity_id) <= LARGEST_ID else 0
-    )
+    return UnlinkIdentity(account_id, int(identity_id) if identity_id.isdecimal() and int(identity_id) <= MAX_ID else 0)
 
 
-converts("users.set_closed")(lambda _uow, form: _closing(form.arguments["account_id"], form.fields))
-converts("users.take_identity_off")(lambda _uow, form: _unlinking(form.arguments["account_id"], form.fields))
+converts("users.set_closed")(lambda _uow, form: _close_command(form.arguments["account_id"], form.fields))
+converts("users.take_identity_off")(lambda _uow, form: _unlink_command(form.arguments["account_id"], form.fields))
 converts("users.reset_second_factor")(lambda _uow, form: ResetSecondFactor(form.arguments["account_id"]))
 converts("users.send_link")(lambda _uow, form: IssueSignInSlip(form.arguments["account_id"]))
 
 
-def _list(read: Reading) -> str:
-    text = request.args.get("q", "")[:LONGEST]
+def _render_account_list(read: Reading) -> str:
+    text = request.args.get("q", "")[:MAX_QUERY_LENGTH]
     after = service.clean_login(request.args.get("after", ""))
-    accounts = service.list_accounts(read.session, after=after, limit=PAGE + 1, text=text)
-    page, pagination = cursor_page("after", accounts, PAGE, lambda account: account.login)
+    accounts = service.list_accounts(read.session, after=after, limit=PAGE_SIZE + 1, text=text)
+    page, pagination = cursor_page("after", accounts, PAGE_SIZE, lambda account: account.login)
     people = {account.person_id for account in page}
     return render_template(
         "accounts/users.html",
@@ -323,7 +323,7 @@ def _list(read: Reading) -> str:
         names=directory().names_of(read.session, people),
         idle=people - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
         uninvited=_uninvited(read, text) if text.strip() and not after else (),
-        waiting=_waiting(read),
+        waiting=_active_lockouts(read),
         q=text.strip(),
         pagination=pagination,
     )
@@ -335,14 +335,14 @@ def _uninvited(read: Reading, text: str) -> Sequence[Invitee]:
     return find_invitees(read.session, now=read.now, persons=[person.id for person in matches.people])
 
 
-def _account(read: Reading, account_id: int) -> Account:
-    account = service.get_account(read.session, account_id) if account_id <= LARGEST_ID else None
+def _account_or_404(read: Reading, account_id: int) -> Account:
+    account = service.get_account(read.session, account_id) if account_id <= MAX_ID else None
     if account is None:
         abort(404)
     return account
 
 
-def _waiting(read: Reading, account_id: int | None = None) -> list[dict[str, object]]:
+def _active_lockouts(read: Reading, account_id: int | None = None) -> list[dict[str, object]]:
     """Return the current lockouts in the form that the templates display."""
     return [
         {
@@ -353,16 +353,20 @@ def _waiting(read: Reading, account_id: int | None = None) -> list[dict[str, obj
             "address": row.address,
             "minutes": lockout.minutes_of(row.free_at - read.now),
         }
-        for row, login in lockout.waiting_now(read.session, read.now, account_id=account_id)
+        for row, login in lockout.blocked_buckets(read.session, read.now, account_id=account_id)
     ]
 
 
-def _lead_to(person: str) -> Response:
+def _redirect_to_person(person: str) -> Response:
     """Redirect to a person's account or, if they have none, to the page for inviting them."""
     with reading() as read:
         account = service.any_account(read.session, person_id=person)
-    return redirect(url_for("inviting.show", person=person), code=303) if account is None else _back(account.id)
+    return (
+        redirect(url_for("inviting.show", person=person), code=303)
+        if account is None
+        else _redirect_to_account(account.id)
+    )
 
 
-def _back(account_id: int) -> Response:
+def _redirect_to_account(account_id: int) -> Response:
     return redirect(url_for("users.show", account_id=account_id), code=303)

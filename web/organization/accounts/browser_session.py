@@ -16,14 +16,14 @@ from flask_wtf.csrf import generate_csrf
 
 from engine import UnitOfWork
 from web.core.composition import composition, directory
-from web.core.http.preferences import JUST_CHOSEN, settle_language, speak
+from web.core.http.preferences import JUST_CHOSEN, set_session_language, settle_language
 from web.core.permissions.visibility import count_work
 from web.core.users.current_user import Capacity
 from web.organization.accounts.credentials import sessions, two_factor
-from web.organization.accounts.credentials.permissions_stamp import needs_second_factor, stamp_of, usual_of
-from web.organization.accounts.credentials.sessions import EndReason, Stage
+from web.organization.accounts.credentials.permissions_stamp import default_capacity_of, needs_second_factor, stamp_of
+from web.organization.accounts.credentials.sessions import EndReason, SignInStage
 from web.organization.accounts.models import Account
-from web.organization.accounts.sign_in_names import keep_address
+from web.organization.accounts.sign_in_names import reserve_email_for_sign_in
 from workflows.organization.authority import administers
 
 # The order matters, because most browsers also name the browsers that they derive from.
@@ -52,35 +52,37 @@ _SYSTEMS: Final = (
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
-CAME_WITH = "provider"  # the provider at which the browser may still be signed in, whoever signs in here
-_KEPT = ("language", JUST_CHOSEN, "shortcuts", CAME_WITH)
+LAST_PROVIDER_KEY = "provider"  # the provider at which the browser may still be signed in, whoever signs in here
+_PRESERVED_KEYS = ("language", JUST_CHOSEN, "shortcuts", LAST_PROVIDER_KEY)
 
 
 @dataclass(frozen=True, slots=True)
-class Entrance:
+class NewSession:
     """A session that has been opened but not yet given to the browser."""
 
     session_id: int
     token: str
-    stage: Stage
+    stage: SignInStage
     language: str | None  # None until two-factor authentication has succeeded
 
 
-def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_enough: bool = False) -> Entrance:
+def open_browser_session(
+    uow: UnitOfWork, account: Account, *, capacity: str = "", skip_two_factor: bool = False
+) -> NewSession:
     """Open a session for this browser, replacing its current one.
 
     Callers skip two-factor authentication for the demo's one-click sign-in, or if a provider has already done it.
     """
     settings = composition().settings
     capacities = directory().capacities_of(uow.session, account.person_id, uow.now)
-    chosen = _begin_in(uow, account, capacities, capacity)
-    stage = Stage.FULL
-    if not is_enough:
+    chosen = _initial_capacity(uow, account, capacities, capacity)
+    stage = SignInStage.FULL
+    if not skip_two_factor:
         if two_factor.find(uow.session, account.id) is not None:
-            stage = Stage.CODE
+            stage = SignInStage.CODE
         elif needs_second_factor(capacities, settings):
-            stage = Stage.ENROL
-    keep_address(uow.session, account, now=uow.now)
+            stage = SignInStage.ENROL
+    reserve_email_for_sign_in(uow.session, account, now=uow.now)
     _end_present(uow, EndReason.REPLACED)
     session_id, token = sessions.open_session(
         uow.session,
@@ -89,30 +91,32 @@ def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_e
         capacity=chosen.id if chosen else "",
         authority=stamp_of(capacities, settings),
         address=request.remote_addr or "",
-        browser=browser_in_words(request.user_agent.string),
+        browser=describe_browser(request.user_agent.string),
         now=uow.now,
         settings=settings,
     )
-    return Entrance(session_id, token, stage, None if stage is Stage.CODE else settle_language(uow, account.person_id))
+    return NewSession(
+        session_id, token, stage, None if stage is SignInStage.CODE else settle_language(uow, account.person_id)
+    )
 
 
-def give(entrance: Entrance) -> None:
+def store_in_cookie(entrance: NewSession) -> None:
     """Put a committed session into the browser's cookie, and discard the previous user's data."""
-    _start_over()
+    _reset_cookie()
     if entrance.language is not None:
-        speak(entrance.language)
-    session[_SECOND_STEP if entrance.stage is Stage.CODE else _TOKEN] = entrance.token
+        set_session_language(entrance.language)
+    session[_SECOND_STEP if entrance.stage is SignInStage.CODE else _TOKEN] = entrance.token
 
 
-def give_renewed(token: str) -> None:
+def store_renewed_token(token: str) -> None:
     """Put the session's new token into the cookie. Forms on pages that are already open stay usable."""
     session[_TOKEN] = token
 
 
-def give_up(uow: UnitOfWork) -> None:
+def end_browser_session(uow: UnitOfWork) -> None:
     """End the session that this browser has."""
     _end_present(uow, EndReason.SIGNED_OUT)
-    _start_over()
+    _reset_cookie()
 
 
 def present_token() -> str | None:
@@ -127,9 +131,11 @@ def second_step_token() -> str | None:
     return token if isinstance(token, str) else None
 
 
-def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], requested: str) -> Capacity | None:
+def _initial_capacity(
+    uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], requested: str
+) -> Capacity | None:
     """Return the capacity to start in: the requested one, else the last one used, else the one with most work."""
-    default = usual_of(capacities)
+    default = default_capacity_of(capacities)
     if default is None or len(capacities) == 1:
         return default
     by_id = {capacity.id: capacity for capacity in capacities}
@@ -145,15 +151,15 @@ def _end_present(uow: UnitOfWork, reason: EndReason) -> None:
             sessions.end_by_token(uow.session, token, reason, now=uow.now)
 
 
-def _start_over() -> None:
-    preserved = {name: session[name] for name in _KEPT if name in session}
+def _reset_cookie() -> None:
+    preserved = {name: session[name] for name in _PRESERVED_KEYS if name in session}
     session.clear()
     session.update(preserved)
     session.permanent = True
     generate_csrf()  # Do this now, so that two pages opened at once do not each create their own token.
 
 
-def browser_in_words(user_agent: str) -> str:
+def describe_browser(user_agent: str) -> str:
     """Return the names of the browser and operating system, or an empty string if neither is known."""
     names = (next((name for marker, name in table if marker in user_agent), "") for table in (_BROWSERS, _SYSTEMS))
     return ", ".join(name for name in names if name)

@@ -14,8 +14,8 @@ from flask_login import current_user
 from web.core.composition import Reading
 from web.core.display.people import with_positions
 from web.core.forms.change_commands import presents, value_kind
-from web.core.forms.page_forms import last_administrator_words
-from web.organization.accounts.account_log import LONGEST_REASON
+from web.core.forms.page_forms import last_administrator_message
+from web.organization.accounts.account_log import MAX_REASON_LENGTH
 from web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
@@ -26,7 +26,7 @@ from web.organization.accounts.commands import (
 )
 from web.organization.accounts.invites.invitations import Admission
 from web.organization.accounts.invites.views import slips_page
-from web.organization.accounts.security_log import note
+from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.service import get_account
 from workflows.core.errors import DomainError
 from workflows.organization.errors import AdministratorNeeded
@@ -51,10 +51,10 @@ _LABELS: Final[Mapping[str, LazyString]] = {
 def refusal(error: DomainError) -> str:
     """Return why an account command was refused, or an empty string for the usual message."""
     if isinstance(error, AdministratorNeeded):
-        return last_administrator_words()
+        return last_administrator_message()
     messages = {
         "own": _("This is your own account: another administrator can close it."),
-        "reason": _("Write the reason, in at most %(num)s characters.", num=LONGEST_REASON),
+        "reason": _("Write the reason, in at most %(num)s characters.", num=MAX_REASON_LENGTH),
         "no_factor": _("This account has no two-factor authentication."),
         "not_linked": _("It has already been unlinked."),
         "closed": _("The account is closed. Open it before you create a sign-in slip."),
@@ -67,20 +67,20 @@ def report(command: AccountCommand[Any], result: Admission | None) -> str | None
     account = command.account
     by = current_user.account_id
     if result is not None:
-        note("link_given", account=account, by=by, way="paper")
+        log_security_event("link_given", account=account, by=by, way="paper")
         return slips_page([result])
     match command:
         case SetAccountClosed(closed=True):
-            note("account_closed", account=account, by=by)
+            log_security_event("account_closed", account=account, by=by)
             flash(_("The account is closed, and all devices are signed out."), "done")
         case SetAccountClosed():
-            note("account_opened", account=account, by=by)
+            log_security_event("account_opened", account=account, by=by)
             flash(_("The account is open."), "done")
         case ResetSecondFactor():
-            note("second_factor_reset", account=account, by=by)
+            log_security_event("second_factor_reset", account=account, by=by)
             flash(_("Two-factor authentication is reset, and all devices are signed out."), "done")
         case UnlinkIdentity():
-            note("identity_removed", account=account, by=by)
+            log_security_event("identity_removed", account=account, by=by)
             flash(_("The work account is unlinked, and all devices are signed out."), "done")
     return None
 
@@ -100,10 +100,10 @@ def _title(read: Reading, command: AccountCommand[Any]) -> str:
     return str(_("Create a sign-in slip for %(name)s", name=name))
 
 
-def _present(*commands: type[AccountCommand[Any]]) -> None:
+def _register_presentation(*commands: type[AccountCommand[Any]]) -> None:
     for command in commands:
         presents(command, title=_title, done=report, refusal=refusal, needs_proof=True)
 
 
 value_kind("account_label", lambda _read, code: _LABELS[code])
-_present(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)
+_register_presentation(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)

@@ -11,18 +11,18 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.organization.accounts import identities, owner_notifications, service
-from web.organization.accounts.account_log import LONGEST_REASON, Deed, keep_acts
+from web.organization.accounts.account_log import MAX_REASON_LENGTH, AccountActionKind, log_account_action
 from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.invites.invitations import Admission, issue_links
 from web.organization.accounts.models import Account
 from workflows.core.errors import DomainError
-from workflows.notifications.kinds import WayIn
+from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.positions.capacities import capacities_of_any
-from workflows.organization.safeguards.last_administrator import is_appointed
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import is_appointed_administrator
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 Result = TypeVar("Result")
 
@@ -43,7 +43,7 @@ def closing_actions(read: UnitOfWork, account: Account, *, closes: bool) -> Sequ
     if not closes:
         return ("account_access",) if account.has_begun else ()
     capacities = capacities_of_any(read.session, [account.person_id], read.now)
-    return ("dismiss",) if capacities or is_appointed(read.session, account.person_id, read.now) else ()
+    return ("dismiss",) if capacities or is_appointed_administrator(read.session, account.person_id, read.now) else ()
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ class SetAccountClosed(AccountCommand[None]):
         super().check(uow)
         if self.closed and self.row(uow.session).person_id == uow.actor.id:
             raise AccountChangeRefused(why="own")
-        if not 0 < len(self.reason.strip()) <= LONGEST_REASON:
+        if not 0 < len(self.reason.strip()) <= MAX_REASON_LENGTH:
             raise AccountChangeRefused(why="reason")
 
     @override
@@ -85,7 +85,7 @@ class SetAccountClosed(AccountCommand[None]):
         return closing_actions(uow, self.row(uow.session), closes=self.closed)
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         before = "open" if self.row(uow.session).disabled_at is None else "closed"
         return [_row("account", before, "closed"), _signed_out()] if self.closed else [_row("account", before, "open")]
 
@@ -110,15 +110,17 @@ class ResetSecondFactor(AccountCommand[None]):
             raise AccountChangeRefused(why="no_factor")
 
     @override
-    def differences(self, _uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return [_row("second_factor", "set_up", "removed"), _signed_out()]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        guard(uow.session, uow.actor, *self.actions(uow))
+        enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
         account = self.row(uow.session)
         service.reset_second_factor(uow.session, account, now=uow.now)
-        owner_notifications.tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id)
+        owner_notifications.log_and_notify_owners(
+            uow, [account.person_id], AccountChangeKind.SECOND_STEP, by=uow.actor.id
+        )
 
 
 @dataclass(frozen=True)
@@ -132,21 +134,25 @@ class UnlinkIdentity(AccountCommand[None]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if all(identity.id != self.identity for identity in identities.of_account(uow.session, self.account)):
+        if all(identity.id != self.identity for identity in identities.linked_identities(uow.session, self.account)):
             raise AccountChangeRefused(why="not_linked")
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         (linked,) = (
-            identity for identity in identities.of_account(uow.session, self.account) if identity.id == self.identity
+            identity
+            for identity in identities.linked_identities(uow.session, self.account)
+            if identity.id == self.identity
         )
-        return [Difference(_label("identity"), (text(linked.issuer),), _label("removed")), _signed_out()]
+        return [ApprovalDifference(_label("identity"), (text(linked.issuer),), _label("removed")), _signed_out()]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        guard(uow.session, uow.actor, *self.actions(uow))
-        identities.take_off(uow.session, self.account, self.identity, now=uow.now)
-        owner_notifications.tell_owners(uow, [self.row(uow.session).person_id], WayIn.OFFICE_ACCOUNT, by=uow.actor.id)
+        enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
+        identities.unlink_identity(uow.session, self.account, self.identity, now=uow.now)
+        owner_notifications.log_and_notify_owners(
+            uow, [self.row(uow.session).person_id], AccountChangeKind.OFFICE_ACCOUNT, by=uow.actor.id
+        )
 
 
 @dataclass(frozen=True)
@@ -166,20 +172,25 @@ class IssueSignInSlip(AccountCommand[Admission]):
         return self.covers if self.row(uow.session).has_begun else ()
 
     @override
-    def differences(self, _uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference(_label("slip"), (), _label("slip_effect")), _row("earlier_links", "valid", "revoked")]
+    def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [
+            ApprovalDifference(_label("slip"), (), _label("slip_effect")),
+            _row("earlier_links", "valid", "revoked"),
+        ]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Admission:
-        guard(uow.session, uow.actor, *self.actions(uow))
+        enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
         account = self.row(uow.session)
         settings = account_settings(uow.session)
         purpose = identities.purpose_of_link(account, settings)
-        (admitted,) = admit(uow.session, [account], purpose, now=uow.now, settings=settings, made_by=own_account(uow))
+        (admitted,) = issue_links(
+            uow.session, [account], purpose, now=uow.now, settings=settings, made_by=own_account(uow)
+        )
         if account.has_begun:
-            owner_notifications.tell_owners(uow, [account.person_id], WayIn.SLIP, by=uow.actor.id)
+            owner_notifications.log_and_notify_owners(uow, [account.person_id], AccountChangeKind.SLIP, by=uow.actor.id)
         else:
-            keep_acts(uow, [account.person_id], Deed.INVITED_BY_SLIP, by=uow.actor.id)
+            log_account_action(uow, [account.person_id], AccountActionKind.INVITED_BY_SLIP, by=uow.actor.id)
         return admitted
 
 
@@ -189,13 +200,13 @@ def own_account(uow: UnitOfWork) -> int | None:
     return account.id if account else None
 
 
-def _label(code: str) -> tuple[Value]:
-    return (Value("account_label", code),)
+def _label(code: str) -> tuple[CodedValue]:
+    return (CodedValue("account_label", code),)
 
 
-def _row(subject: str, before: str, after: str) -> Difference:
-    return Difference(_label(subject), _label(before), _label(after))
+def _row(subject: str, before: str, after: str) -> ApprovalDifference:
+    return ApprovalDifference(_label(subject), _label(before), _label(after))
 
 
-def _signed_out() -> Difference:
+def _signed_out() -> ApprovalDifference:
     return _row("sessions", "valid", "revoked")

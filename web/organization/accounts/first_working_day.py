@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from web.core.composition import Reading, directory
-from web.core.users.current_user import Capacity, Coming
-from workflows.organization.directory.staff import next_holding
+from web.core.users.current_user import Capacity, UpcomingPosition
+from workflows.organization.directory.staff import next_appointment_of
 
 
-def coming_of(read: Reading, person_id: str, capacities: Sequence[Capacity]) -> Coming | None:
+def upcoming_position_of(read: Reading, person_id: str, capacities: Sequence[Capacity]) -> UpcomingPosition | None:
     """Return a person's future position and its start, or None if they hold a position today or will get none."""
-    appointment = None if capacities else next_holding(read.session, person_id, read.now)
+    appointment = None if capacities else next_appointment_of(read.session, person_id, read.now)
     if appointment is None:
         return None
-    return Coming(directory().group_title(read.session, appointment.position), appointment.valid_from)
+    return UpcomingPosition(directory().group_title(read.session, appointment.position), appointment.valid_from)

@@ -15,9 +15,9 @@ from web.organization.accounts.credentials.sessions import EndReason, end_all_se
 from web.organization.accounts.credentials.subject_hashes import stored_forms
 from web.organization.accounts.models import Account, Identity
 from web.organization.accounts.service import create_account
-from web.organization.accounts.sign_in_names import is_there, new_names
+from web.organization.accounts.sign_in_names import has_not_left, new_names
 from workflows.organization.models import Person
-from workflows.organization.safeguards.last_administrator import shut_out
+from workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -48,13 +48,15 @@ def account_of(session: Session, visitor: Visitor, settings: Settings, *, now: d
     return session.get_one(Account, identity.account_id)
 
 
-def account_by_address(session: Session, visitor: Visitor, settings: Settings, *, now: dt.datetime) -> Account | None:
+def link_account_by_email(
+    session: Session, visitor: Visitor, settings: Settings, *, now: dt.datetime
+) -> Account | None:
     """Link a visitor to the only person in the register with their email address, creating an account if needed.
 
     If the account already has another subject from the same provider, the visitor is treated as a different person,
     because email addresses get reassigned.
     """
-    with_email = select(Person.id).where(Person.email == visitor.email.lower(), is_there(now)).limit(2)
+    with_email = select(Person.id).where(Person.email == visitor.email.lower(), has_not_left(now)).limit(2)
     persons = session.scalars(with_email).all() if visitor.email else []
     if len(persons) != 1:
         return None
@@ -63,14 +65,16 @@ def account_by_address(session: Session, visitor: Visitor, settings: Settings, *
         (name,) = new_names(session, 1)
         account = create_account(session, person_id=persons[0], login=name, password_hash=None, now=now)
     elif not account.is_open(now) or any(
-        identity.issuer == visitor.issuer for identity in of_account(session, account)
+        identity.issuer == visitor.issuer for identity in linked_identities(session, account)
     ):
         return None
-    tie(session, account, visitor, settings, now=now)
+    link_identity(session, account, visitor, settings, now=now)
     return account
 
 
-def tie(session: Session, account: Account, visitor: Visitor, settings: Settings, *, now: dt.datetime) -> bool:
+def link_identity(
+    session: Session, account: Account, visitor: Visitor, settings: Settings, *, now: dt.datetime
+) -> bool:
     """Link a visitor's work account to an account, replacing an earlier link with the same provider.
 
     Return False if the work account is already linked to another account.
@@ -93,7 +97,7 @@ def tie(session: Session, account: Account, visitor: Visitor, settings: Settings
     return True
 
 
-def take_off(
+def unlink_identity(
     session: Session, account_id: int, identity_id: int, *, now: dt.datetime, keeping: int | None = None
 ) -> bool:
     """Unlink a work account and end the account's sessions. Return whether it was linked."""
@@ -104,12 +108,12 @@ def take_off(
         return False
     without_credentials = select(Account.person_id).where(Account.id == account_id, ~Account.has_begun)
     if (person := session.scalar(without_credentials)) is not None:
-        shut_out(session, person)
+        record_loss_of_sign_in(session, person)
     end_all_sessions(session, account_id, EndReason.IDENTITY_REMOVED, now=now, keeping=keeping)
     return True
 
 
-def of_account(session: Session, account: Account | int) -> Sequence[Identity]:
+def linked_identities(session: Session, account: Account | int) -> Sequence[Identity]:
     """Return the work accounts that are linked to an account, oldest first. There is at most one per provider."""
     account_id = account if isinstance(account, int) else account.id
     return session.scalars(select(Identity).where(Identity.account_id == account_id).order_by(Identity.id)).all()

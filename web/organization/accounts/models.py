@@ -22,7 +22,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base, UtcDateTime
-from workflows.organization.models import At, Person
+from workflows.organization.models import MomentExpression, Person
 
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 
@@ -95,19 +95,19 @@ class Account(Base):
         return self.disabled_at is None and (self.left_at is None or self.left_at > now)
 
 
-def are_open(now: At) -> ColumnElement[bool]:
+def are_open(now: MomentExpression) -> ColumnElement[bool]:
     """Return the condition that an account is open: it was not closed, and its person has not left."""
     return and_(Account.disabled_at.is_(None), or_(Account.left_at.is_(None), Account.left_at > now))
 
 
 @cache
-def who_signs_in(*, demo: bool) -> Select[str]:
+def can_sign_in_query(*, demo: bool) -> Select[str]:
     """Return a query for the people who can sign in. In a demo, nobody needs a password."""
     usable = select(Account.person_id).where(Account.disabled_at.is_(None))
     return usable if demo else usable.where(Account.has_begun)
 
 
-def whose_is_closed() -> Select[str]:
+def closed_accounts_query() -> Select[str]:
     """Return a query for the people whose account is closed."""
     return select(Account.person_id).where(Account.disabled_at.is_not(None))
 
@@ -212,7 +212,7 @@ class Throttle(Base):
     free_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
 
 
-class AccountAct(Base):
+class AccountAction(Base):
     """An audit entry for an action on another person's account.
 
     Triggers protect the row. The only permitted change is the removal of names from its texts.
@@ -222,7 +222,7 @@ class AccountAct(Base):
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     person_id: Mapped[str] = mapped_column(String(64), index=True)  # the account's owner
-    kind: Mapped[str] = mapped_column(String(20))  # a `WayIn`, or an action kind from account_log.py
+    kind: Mapped[str] = mapped_column(String(20))  # a `AccountChangeKind`, or an action kind from account_log.py
     actor: Mapped[str] = mapped_column(String(64), index=True)
     approved_by: Mapped[str] = mapped_column(String(64), index=True)  # the actor, if there was no second person
     operator: Mapped[str] = mapped_column(Text())  # for the command line: who was logged in to the server

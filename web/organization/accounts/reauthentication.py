@@ -17,20 +17,20 @@ from flask_login import current_user
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.encryption import SealBroken, present_sealer
-from web.core.http.preferences import own_page
-from web.core.http.submitted_forms import CARRIED, PROOF, sent_from
+from web.core.encryption import SealBroken, current_cipher
+from web.core.http.preferences import safe_page_url
+from web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, sent_from
 from web.core.runtime.cpu_slots import computing
 from web.organization.accounts import browser_session, identities, service
 from web.organization.accounts.credentials import lockout, sessions, two_factor
 from web.organization.accounts.credentials.lockout import minutes_of
 from web.organization.accounts.credentials.password_hashing import is_password
-from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 View = TypeVar("View", bound=Callable[..., Any])
 
 
-def confirmed(view: View) -> View:
+def requires_reauthentication(view: View) -> View:
     """Decorate a view so that users who have not confirmed their identity recently are asked to do so first."""
 
     @wraps(view)
@@ -38,11 +38,11 @@ def confirmed(view: View) -> View:
         if current_user.confirmed:
             return view(*arguments, **keywords)
         if request.method in {"GET", "HEAD"}:
-            return redirect(url_for("own_password.confirm", next=_page()), code=303)
+            return redirect(url_for("own_password.confirm", next=_return_url()), code=303)
         if PROOF not in request.form:
-            return confirm_page("", _page(), holds_act=True)
+            return confirm_page("", _return_url(), resubmits_form=True)
         if problem := prove(request.form[PROOF]):
-            return confirm_page(problem, _page(), holds_act=True), 422
+            return confirm_page(problem, _return_url(), resubmits_form=True), 422
         return view(*arguments, **keywords)
 
     return guarded  # type: ignore[return-value]  # the same signature
@@ -59,21 +59,23 @@ def prove(typed: str) -> str:
         return str(_("Type the code.") if has_factor else _("Type your password."))
     problem = check(password="", code=typed) if has_factor else check(password=typed)
     if not problem:
-        browser_session.give_renewed(renew_confirmed())
+        browser_session.store_renewed_token(renew_confirmed())
     return problem
 
 
-def confirm_page(problem: str, next_url: str, *, holds_act: bool = False) -> str:
+def confirm_page(problem: str, next_url: str, *, resubmits_form: bool = False) -> str:
     """Render the page that asks the user to confirm their identity.
 
     Args:
         problem: The error message for the previous attempt.
         next_url: The page to go to afterwards.
-        holds_act: Whether the page holds the submitted form and sends it again with the password or code.
+        resubmits_form: Whether the page holds the submitted form and sends it again with the password or code.
     """
     with reading() as read:
         has_factor = two_factor.find(read.session, current_user.account_id) is not None
-        linked_issuers = {identity.issuer for identity in identities.of_account(read.session, current_user.account_id)}
+        linked_issuers = {
+            identity.issuer for identity in identities.linked_identities(read.session, current_user.account_id)
+        }
     providers = [provider for provider in composition().settings.sign_in_providers if provider.issuer in linked_issuers]
     credential_field = "code" if has_factor else "password"
     return render_template(
@@ -83,9 +85,11 @@ def confirm_page(problem: str, next_url: str, *, holds_act: bool = False) -> str
         has_password=has_password(),
         providers=[] if has_factor else providers,
         wanted=next_url,
-        act=request.full_path.rstrip("?") if holds_act else "",
-        kept=[field for field in request.form.items(multi=True) if field[0] not in CARRIED] if holds_act else (),
-        proof=PROOF if holds_act else credential_field,
+        act=request.full_path.rstrip("?") if resubmits_form else "",
+        kept=[field for field in request.form.items(multi=True) if field[0] not in TRANSIENT_FIELDS]
+        if resubmits_form
+        else (),
+        proof=PROOF if resubmits_form else credential_field,
     )
 
 
@@ -106,18 +110,18 @@ def check(*, password: str, code: str = "") -> str:
     buckets = lockout.confirm_buckets(person.account_id, settings=composition().settings)
     wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
-        warn("confirmation_throttled", account=person.account_id, session=person.session_id)
-        return wait_words(wait)
+        log_security_warning("confirmation_throttled", account=person.account_id, session=person.session_id)
+        return lockout_message(wait)
     problem = _check_code(person.account_id, code) if code else _check_password(password)
     if problem:
-        warn("confirmation_failed", account=person.account_id, session=person.session_id)
+        log_security_warning("confirmation_failed", account=person.account_id, session=person.session_id)
         return problem
     transact(lambda uow: lockout.refund(uow.session, buckets), actor=SYSTEM)
-    note("confirmed", account=person.account_id, session=person.session_id)
+    log_security_event("confirmed", account=person.account_id, session=person.session_id)
     return ""
 
 
-def wait_words(wait: dt.timedelta) -> str:
+def lockout_message(wait: dt.timedelta) -> str:
     """Return the message that there were too many attempts, with the time to wait."""
     return str(
         ngettext(
@@ -147,11 +151,11 @@ def renew_confirmed() -> str:
     return transact(renew_session)
 
 
-def _page() -> str:
+def _return_url() -> str:
     """Return the user's current page: the requested one, or the one that sent the form."""
     if request.method == "GET":
         return request.full_path.rstrip("?")
-    return own_page(sent_from(), url_for("own_sessions.show"))
+    return safe_page_url(sent_from(), url_for("own_sessions.show"))
 
 
 def _check_password(password: str) -> str:
@@ -161,7 +165,7 @@ def _check_password(password: str) -> str:
 def _check_code(account_id: int, code: str) -> str:
     try:
         with reading() as read:
-            proof = two_factor.find_proof(read.session, account_id, code, present_sealer(), read.now)
+            proof = two_factor.find_proof(read.session, account_id, code, current_cipher(), read.now)
     except SealBroken:
         return str(_("The authenticator cannot be checked at the moment. Use a recovery code."))
     if proof is None or not transact(

@@ -11,19 +11,19 @@ from flask import request
 from web.core.composition import composition
 
 log = structlog.get_logger("web.security")
-_SHOWN: Final = 16
+_HASH_LENGTH: Final = 16
 
 
-def note(event: str, **facts: Any) -> None:
+def log_security_event(event: str, **facts: Any) -> None:
     """Log an event. Its `source` distinguishes IP addresses without revealing them."""
     log.info(event, source=_source(), **facts)
 
 
-def warn(event: str, **facts: Any) -> None:
+def log_security_warning(event: str, **facts: Any) -> None:
     """Log an event that may need attention."""
     log.warning(event, source=_source(), **facts)
 
 
 def _source() -> str:
     key = f"source of {composition().settings.secret_key}".encode()
-    return hmac.new(key, (request.remote_addr or "").encode(), "sha256").hexdigest()[:_SHOWN]
+    return hmac.new(key, (request.remote_addr or "").encode(), "sha256").hexdigest()[:_HASH_LENGTH]

@@ -12,20 +12,20 @@ from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.one_time_links import end_links
 from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
 from web.organization.accounts.models import Account, are_open
-from workflows.organization.models import Person, Words
-from workflows.organization.people_search import kept_with
+from workflows.organization.models import Person, SearchableText
+from workflows.organization.people_search import index_contains_words
 from workflows.organization.positions.role_names import role_names
-from workflows.organization.safeguards.last_administrator import shut_out
-from workflows.organization.search_index import typed_words
+from workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
+from workflows.organization.search_index import split_search_words
 
-_LONGEST_LOGIN = 100
+_MAX_LOGIN_LENGTH = 100
 AS_NUMBER = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789", " ")
 """Converts a printed or spoken account number to its stored form."""
 
 
 def clean_login(text: str) -> str:
     """Return an account name as it is stored."""
-    return "".join(character for character in text if character.isprintable()).strip().lower()[:_LONGEST_LOGIN]
+    return "".join(character for character in text if character.isprintable()).strip().lower()[:_MAX_LOGIN_LENGTH]
 
 
 def create_account(
@@ -72,7 +72,7 @@ def change_password(
 def disable_account(session: Session, account: Account, *, now: dt.datetime) -> None:
     """Close an account and end all its sessions."""
     account.disabled_at = now
-    shut_out(session, account.person_id)
+    record_loss_of_sign_in(session, account.person_id)
     end_all_sessions(session, account.id, EndReason.DISABLED, now=now)
 
 
@@ -104,9 +104,11 @@ def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -
     if after and (cursor := session.execute(cursor_query).first()) is not None:
         query = query.where(tuple_(*sort_columns) > tuple_(*cursor))
     if login := clean_login(text):
-        words = typed_words(text)
-        index_matches = kept_with(words, tuple(role_names(session).roles.values()))
-        has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), index_matches))
+        words = split_search_words(text)
+        index_matches = index_contains_words(words, tuple(role_names(session).roles.values()))
+        has_words = Account.person_id.in_(
+            select(SearchableText.person_id).where(SearchableText.person_id.is_not(None), index_matches)
+        )
         prefixes = (login, login.translate(AS_NUMBER))
         login_matches = or_(
             *(and_(Account.login >= prefix, Account.login < prefix + "\U0010ffff") for prefix in sorted(set(prefixes)))

@@ -22,8 +22,8 @@ from web.organization.accounts.service import AS_NUMBER, clean_login
 from workflows.organization.models import Person
 
 # no leading zero, because spreadsheets remove it
-_FEWEST = 100_000
-_MOST = 999_999
+_MIN_NUMBER = 100_000
+_MAX_NUMBER = 999_999
 _NUMBER: Final = re.compile(r"[0-9]{6}")
 
 
@@ -47,9 +47,9 @@ def find_accounts(session: Session, typed: str, *, now: dt.datetime, limit: int)
     login_variants = [as_stored, compact, number if _NUMBER.fullmatch(number) else compact]
     by_name = select(Account.id).where(Account.login.in_(login_variants))
     by_address = select(Account.id).join(Person, Person.id == Account.person_id)
-    matching_ids = union_all(by_name, by_address.where(Person.email == compact, is_there(now)))
+    matching_ids = union_all(by_name, by_address.where(Person.email == compact, has_not_left(now)))
     query = select(Account).where(Account.id.in_(matching_ids))
-    has_reserved_address = func.coalesce(Account.address_mark, "") == _mark_of(compact)
+    has_reserved_address = func.coalesce(Account.address_mark, "") == _hash_address(compact)
     order = (
         (Account.login == as_stored).desc(),
         Account.login.in_(login_variants).desc(),
@@ -60,12 +60,12 @@ def find_accounts(session: Session, typed: str, *, now: dt.datetime, limit: int)
     open_accounts = [account for account in accounts if account.is_open(now)]
     if accounts and accounts[0].login in login_variants:
         return accounts[:1]
-    if open_accounts and open_accounts[0].address_mark == _mark_of(compact):
+    if open_accounts and open_accounts[0].address_mark == _hash_address(compact):
         return open_accounts[:1]
     return open_accounts or accounts[:1]
 
 
-def names_of(session: Session, accounts: Collection[Account], *, now: dt.datetime) -> Mapping[int, str]:
+def sign_in_names_of(session: Session, accounts: Collection[Account], *, now: dt.datetime) -> Mapping[int, str]:
     """Return the sign-in name to show to each account's owner, by account id."""
     persons = {account.person_id for account in accounts}
     emails = {email for email in session.scalars(select(Person.email).where(Person.id.in_(persons))) if email}
@@ -74,13 +74,13 @@ def names_of(session: Session, accounts: Collection[Account], *, now: dt.datetim
     with_same_email = (
         select(Person.email, Person.id, Account.address_mark)
         .outerjoin(Account, and_(Account.person_id == Person.id, are_open(now)))
-        .where(Person.email.in_(emails), is_there(now))
+        .where(Person.email.in_(emails), has_not_left(now))
         .order_by(Account.id.desc())
     )
     for email, person, address_hash in session.execute(with_same_email):
         address = str(email)
         holders.setdefault(address, set()).add(person)
-        if address_hash == _mark_of(address):
+        if address_hash == _hash_address(address):
             reserved_by[address] = person
     logins_like_emails = select(Account.login, Account.person_id).where(Account.login.in_(emails))
     for address, person in session.execute(logins_like_emails):
@@ -91,13 +91,13 @@ def names_of(session: Session, accounts: Collection[Account], *, now: dt.datetim
         for address, people in holders.items()
         if address in reserved_by or len(people) == 1
     }
-    return {account.id: address_by_person.get(account.person_id, spoken(account.login)) for account in accounts}
+    return {account.id: address_by_person.get(account.person_id, format_login(account.login)) for account in accounts}
 
 
-def keep_address(session: Session, account: Account, *, now: dt.datetime) -> None:
+def reserve_email_for_sign_in(session: Session, account: Account, *, now: dt.datetime) -> None:
     """Reserve an email address that identifies only this account, so that it still does if it is shared later."""
     address = address_of_person(session, account.person_id)
-    address_hash = _mark_of(address)
+    address_hash = _hash_address(address)
     if address and account.address_mark != address_hash and find_account(session, address, now=now) is account:
         account.address_mark = address_hash
 
@@ -111,21 +111,21 @@ def new_names(session: Session, count: int) -> Sequence[str]:
     """Return random six-digit numbers that no account has as its name."""
     names: dict[str, None] = {}
     while len(names) < count:
-        drawn = {str(_FEWEST + secrets.randbelow(_MOST - _FEWEST + 1)) for _ in range(count - len(names))}
+        drawn = {str(_MIN_NUMBER + secrets.randbelow(_MAX_NUMBER - _MIN_NUMBER + 1)) for _ in range(count - len(names))}
         taken = set(session.scalars(select(Account.login).where(Account.login.in_(drawn))))
         names |= dict.fromkeys(drawn - taken)
     return list(names)
 
 
-def spoken(login: str) -> str:
+def format_login(login: str) -> str:
     """Return an account's name for display. A number is split into two groups of three digits."""
     return f"{login[:3]} {login[3:]}" if _NUMBER.fullmatch(login) else login
 
 
-def _mark_of(address: str) -> str:
+def _hash_address(address: str) -> str:
     return hashlib.sha256(address.encode(errors="surrogatepass")).hexdigest()
 
 
-def is_there(now: dt.datetime) -> ColumnElement[bool]:
+def has_not_left(now: dt.datetime) -> ColumnElement[bool]:
     """Return the condition that a person of the register has not left."""
     return or_(Person.left_at.is_(None), Person.left_at > now)

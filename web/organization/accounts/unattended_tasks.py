@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import TaskFilter
-from web.organization.accounts.models import Account, who_signs_in
+from web.organization.accounts.models import Account, can_sign_in_query
 from workflows.notifications.new_tasks.unassignable import (
     is_before_any_plan,
-    may_come_on_paper,
+    may_be_answered_on_paper,
+    notify_locked_out_tasks,
     persons_of,
-    tell_of_shut_out,
 )
-from workflows.organization.directory.vacancies import existing
+from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.positions.capacities import active_among, capacities_of, holders_of_any
 
 if TYPE_CHECKING:
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
 
     from engine import Task, UnitOfWork
 
-PAGE: Final = 500  # positions or tasks per query
+BATCH_SIZE: Final = 500  # positions or tasks per query
 
 
 @dataclass(frozen=True, slots=True)
-class Unattended:
+class UnattendedTask:
     """An open task that nobody can do."""
 
     task_id: str
@@ -45,77 +45,83 @@ class Unattended:
     persons: tuple[str, ...] = ()  # the assignee or the only named candidates, who cannot sign in
 
 
-def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -> list[Unattended]:
+def find_unattended_tasks(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -> list[UnattendedTask]:
     """Return the unattended tasks, oldest first, except those whose ids are in `besides`.
 
     A vacant national body does not concern a province until its plan waits there and so cannot proceed.
     """
-    by_id: dict[str, Unattended] = {}
+    by_id: dict[str, UnattendedTask] = {}
     filters = [TaskFilter(without_candidates=True)]
     after = ""
-    while groups := read.tasks.waiting_groups(limit=PAGE, after=after):
-        unreached = set(groups) - _People(read, groups, demo=demo).reached
+    while groups := read.tasks.waiting_groups(limit=BATCH_SIZE, after=after):
+        unreached = set(groups) - _PositionCoverage(read, groups, demo=demo).reached
         if unreached:
             filters.append(TaskFilter(candidate_groups=unreached, unassigned=True))
         after = groups[-1]
     after = ""
-    while persons := read.tasks.awaited_persons(limit=PAGE, after=after):
-        for person in sorted(set(persons) - _who_can_come(read, persons, demo=demo)):
+    while persons := read.tasks.awaited_persons(limit=BATCH_SIZE, after=after):
+        for person in sorted(set(persons) - _active_users_among(read, persons, demo=demo)):
             filters += [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
         after = persons[-1]
-    for tasks in (page for task_filter in filters for page in _waiting(read, task_filter)):
-        by_id |= {task.task_id: task for task in _among(read, tasks, demo=demo) if task.task_id not in besides}
+    for tasks in (page for task_filter in filters for page in _task_batches(read, task_filter)):
+        by_id |= {
+            task.task_id: task for task in _unattended_among(read, tasks, demo=demo) if task.task_id not in besides
+        }
     return sorted(by_id.values(), key=lambda task: (task.since, int(task.task_id)))
 
 
-def unattended_in(read: UnitOfWork, instance_id: str, *, demo: bool) -> list[Unattended]:
+def unattended_in(read: UnitOfWork, instance_id: str, *, demo: bool) -> list[UnattendedTask]:
     """Return the unattended tasks of one process instance."""
-    pages = _waiting(read, TaskFilter(instance_id=instance_id))
-    return [task for tasks in pages for task in _among(read, tasks, demo=demo)]
+    pages = _task_batches(read, TaskFilter(instance_id=instance_id))
+    return [task for tasks in pages for task in _unattended_among(read, tasks, demo=demo)]
 
 
-def tell_of_left_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> None:
+def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> None:
     """Notify the people who can appoint staff of the tasks that closing a person's account left unattended."""
     positions = {capacity.position for capacity in capacities_of(uow.session, person, uow.now)}
     filters = [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
-    if unreached := positions - _People(uow, positions, demo=demo).reached:
+    if unreached := positions - _PositionCoverage(uow, positions, demo=demo).reached:
         filters.append(TaskFilter(candidate_groups=unreached, unassigned=True))
-    for tasks in (page for task_filter in filters for page in _waiting(uow, task_filter)):
-        unattended_ids = {task.task_id for task in _among(uow, tasks, demo=demo)}
-        tell_of_shut_out(uow.session, [task for task in tasks if task.id in unattended_ids], [person], uow.now)
+    for tasks in (page for task_filter in filters for page in _task_batches(uow, task_filter)):
+        unattended_ids = {task.task_id for task in _unattended_among(uow, tasks, demo=demo)}
+        notify_locked_out_tasks(uow.session, [task for task in tasks if task.id in unattended_ids], [person], uow.now)
 
 
-def _who_can_come(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:
+def _active_users_among(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:
     """Return the given people who have not left and can sign in."""
     active = active_among(read.session, persons, read.now)
-    return set(read.session.scalars(who_signs_in(demo=demo).where(Account.person_id.in_(active)))) if active else active
+    return (
+        set(read.session.scalars(can_sign_in_query(demo=demo).where(Account.person_id.in_(active))))
+        if active
+        else active
+    )
 
 
-class _People:
+class _PositionCoverage:
     """Which of some positions have a holder (`held`), and which have one who can sign in (`reached`)."""
 
     def __init__(self, read: UnitOfWork, groups: Collection[str], *, demo: bool) -> None:
         holders = holders_of_any(read.session, groups, read.now)
         belongs_to_holder = Account.person_id.in_({holder.person for holder in holders})
-        active_users = set(read.session.scalars(who_signs_in(demo=demo).where(belongs_to_holder)))
+        active_users = set(read.session.scalars(can_sign_in_query(demo=demo).where(belongs_to_holder)))
         accounts = dict(read.session.execute(select(Account.person_id, Account.id).where(belongs_to_holder)).all())
         self.held = {holder.position for holder in holders}
         self.reached = {holder.position for holder in holders if holder.person in active_users}
         self.accounts = {holder.position: accounts[holder.person] for holder in holders if holder.person in accounts}
 
 
-def _waiting(read: UnitOfWork, wanted: TaskFilter) -> Iterator[Sequence[Task]]:
+def _task_batches(read: UnitOfWork, task_filter: TaskFilter) -> Iterator[Sequence[Task]]:
     last = None
-    while tasks := read.tasks.find(wanted, limit=PAGE, after=last):
+    while tasks := read.tasks.find(task_filter, limit=BATCH_SIZE, after=last):
         yield tasks
         last = tasks[-1]
 
 
-def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[Unattended]:
+def _unattended_among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[UnattendedTask]:
     candidate_groups = {group for task in tasks for group in task.candidate_groups}
-    coverage = _People(read, candidate_groups, demo=demo)
-    known_positions = existing(read.session, candidate_groups)
-    active_users = _who_can_come(read, {person for task in tasks for person in persons_of(task)}, demo=demo)
+    coverage = _PositionCoverage(read, candidate_groups, demo=demo)
+    known_positions = filter_existing_positions(read.session, candidate_groups)
+    active_users = _active_users_among(read, {person for task in tasks for person in persons_of(task)}, demo=demo)
     for task in tasks:
         groups = tuple(task.candidate_groups)
         is_vacant = coverage.held.isdisjoint(groups)
@@ -123,11 +129,11 @@ def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[U
         if by_position or not active_users.isdisjoint(persons_of(task)) or (is_vacant and is_before_any_plan(task)):
             continue
         account = next((coverage.accounts[group] for group in groups if group in coverage.accounts), None)
-        if account is None and may_come_on_paper(read.session, task):
+        if account is None and may_be_answered_on_paper(read.session, task):
             continue
         exists = not known_positions.isdisjoint(groups)
         persons = persons_of(task) if task.assignee or not groups else ()
-        yield Unattended(
+        yield UnattendedTask(
             task_id=task.id,
             name=task.name,
             groups=groups,

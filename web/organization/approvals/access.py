@@ -12,10 +12,10 @@ from web.core.permissions.access_terms import (
     OVERSEERS,
     PROVINCE,
     SIGNED_IN,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     under,
@@ -24,10 +24,14 @@ from web.core.permissions.access_terms import (
 _READERS: Final = PROVINCE | OVERSEERS
 
 
-def _lines(allowed: frozenset[str]) -> tuple[Line, ...]:
+def _lines(allowed: frozenset[str]) -> tuple[AccessLine, ...]:
     """Return the expected responses for a request that a colleague in the user's own province has made."""
-    known = Line(Thing.KNOWN, {Answer.YES: allowed, Answer.FORBIDDEN: _READERS - allowed}, Answer.UNKNOWN)
-    return (known, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    known = AccessLine(
+        AccessTarget.KNOWN,
+        {ExpectedResponse.YES: allowed, ExpectedResponse.FORBIDDEN: _READERS - allowed},
+        ExpectedResponse.UNKNOWN,
+    )
+    return (known, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
 ROUTES: Final = under(

@@ -16,7 +16,7 @@ C = TypeVar("C", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class Description:
+class CommandDescription:
     """Everything that a command will record."""
 
     facts: Sequence[tuple[str, str]]
@@ -28,15 +28,15 @@ class Description:
 
 
 HEADINGS: Final[dict[str, LazyString]] = {}
-_DESCRIBERS: Final[dict[str, Callable[[Reading, Any], Description]]] = {}
+_DESCRIBERS: Final[dict[str, Callable[[Reading, Any], CommandDescription]]] = {}
 
 
-def describes(command: type[C], heading: LazyString, describer: Callable[[Reading, C], Description]) -> None:
+def describes(command: type[C], heading: LazyString, describer: Callable[[Reading, C], CommandDescription]) -> None:
     """Register the heading and the description of a kind of command."""
     HEADINGS[command.kind] = heading
     _DESCRIBERS[command.kind] = describer
 
 
-def describe(read: Reading, command: Command) -> Description:
+def describe(read: Reading, command: Command) -> CommandDescription:
     """Return the description of a command."""
     return _DESCRIBERS[command.kind](read, command)

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, reading, transact, trying
-from web.core.error_pages.field_errors import UNFIT, fields_of
+from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS, error_field_keys
 from web.core.record_forms import Form
 from web.organization.approvals.descriptions import describe
 from web.organization.approvals.refusals import MARK_REFUSAL
@@ -65,7 +65,7 @@ def _send(form: Form, build: Callable[[], Command]) -> Response | None:
     except DomainError as error:
         show_refusal(form, error)
         return None
-    except UNFIT as error:
+    except INVALID_INPUT_ERRORS as error:
         form.problems += MARK_REFUSAL.get()(error, None)
         return None
     if state == RequestState.WAITING:
@@ -79,7 +79,7 @@ def show_refusal(form: Form, error: DomainError) -> None:
     """Show a domain error at the field that it names, with the message that a task's page uses for it."""
     keys = {file.key for file in form.files}
     keys |= {control.field.key for control in form.bound.walk() if control.field.has_value and not control.hidden}
-    if key := next((key for key in fields_of(error) if key in keys), ""):
+    if key := next((key for key in error_field_keys(error) if key in keys), ""):
         form.add_error(key, " ".join(MARK_REFUSAL.get()(error, None)))
     else:
         form.problems += MARK_REFUSAL.get()(error, form.bound)

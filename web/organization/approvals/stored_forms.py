@@ -8,13 +8,13 @@ from web.core.composition import Reading
 from web.core.forms.confirm_questions import read_answers
 from web.core.forms.page_forms import page_form
 from web.core.record_forms import Form
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from workflows.organization.approvals.lifecycle import RequestOutdated
 
 AnyForm = TypeVar("AnyForm", bound=Form)
 
 
-def fill_from_stored(read: Reading, form: AnyForm, submission: Raw) -> AnyForm:
+def fill_from_stored(read: Reading, form: AnyForm, submission: RawInputs) -> AnyForm:
     """Give a form the values of a stored submission. Its plausibility questions are not asked again.
 
     Raises:

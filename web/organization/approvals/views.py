@@ -12,7 +12,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.organization.approvals.descriptions import HEADINGS, describe
 from web.organization.approvals.refusals import MARK_REFUSAL
 from workflows.administration.exchange.submissions import corrected_entries
@@ -34,12 +34,12 @@ blueprint.add_app_template_test(queries.is_from_system, "from_system")
 def index() -> str:
     """List the requests that the signed-in person may read."""
     with reading() as read:
-        page = queries.readable(read.session, current_user.actor.groups, before=int_cursor("before"))
+        page = queries.readable_requests(read.session, current_user.actor.groups, before=int_cursor("before"))
         return render_template(
             "approvals/index.html",
             found=page,
             names=directory().names_then(read.session, {approval_request.asked_by for approval_request in page}),
-            pagination=CursorPage("before", page[-1].id if len(page) == queries.PAGE else None),
+            pagination=CursorPage("before", page[-1].id if len(page) == queries.PAGE_SIZE else None),
         )
 
 
@@ -55,12 +55,12 @@ def show(number: int) -> str:
 def download(number: int, file_id: int) -> Response:
     """Send an attachment. With `show=1`, a PDF opens in the browser."""
     with reading() as read:
-        files = queries.files_of(read.session, _readable(read, number))
+        files = queries.files_of(read.session, _readable_request_or_404(read, number))
     file = next((attachment for attachment in files if attachment.id == file_id), None) or abort(404)
     opened = open_stored(file)
     if opened is None:
-        return not_as_hashed(file.sha256)
-    return send_bytes(file, *opened, name=file.name, shown=file.media_type == PDF and request.args.get("show") == "1")
+        return damaged_file_response(file.sha256)
+    return send_bytes(file, *opened, name=file.name, inline=file.media_type == PDF and request.args.get("show") == "1")
 
 
 @blueprint.post("/<int:number>/confirm")
@@ -68,7 +68,7 @@ def download(number: int, file_id: int) -> Response:
 def confirm(number: int) -> Response | tuple[str, int]:
     """Confirm a request, and go to its result."""
     with reading() as read:
-        approval_request = _readable(read, number)
+        approval_request = _readable_request_or_404(read, number)
         if not queries.may_confirm(read.session, approval_request, current_user.actor, read.now):
             abort(403)
     try:
@@ -95,7 +95,7 @@ def confirm(number: int) -> Response | tuple[str, int]:
 def refuse(number: int) -> Response:
     """Refuse a request with a reason."""
     with reading() as read:
-        _readable(read, number)
+        _readable_request_or_404(read, number)
     transact(lambda uow: requests.refuse(uow, number, request.form.get("note", "")))
     return redirect(url_for(".show", number=number), code=303)
 
@@ -105,19 +105,19 @@ def refuse(number: int) -> Response:
 def withdraw(number: int) -> Response:
     """Withdraw a request that the signed-in user made."""
     with reading() as read:
-        _readable(read, number)
+        _readable_request_or_404(read, number)
     transact(lambda uow: requests.withdraw(uow, number))
     return redirect(url_for(".show", number=number), code=303)
 
 
-def _readable(read: Reading, number: int) -> ApprovalRequest:
+def _readable_request_or_404(read: Reading, number: int) -> ApprovalRequest:
     approval_request = queries.get_request(read.session, number)
     return approval_request if queries.may_read(current_user.actor.groups, approval_request.unit) else abort(404)
 
 
 def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
     with reading() as read:
-        approval_request = _readable(read, number)
+        approval_request = _readable_request_or_404(read, number)
         waits = approval_request.state == RequestState.WAITING
         confirmers = (
             sorted(can_sign_in(read.session, queries.confirmers(read.session, approval_request, read.now)))

@@ -11,29 +11,29 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import order_in_words
+from web.core.display.acting_orders import acting_order_description
 from web.core.permissions.visibility import opens_task
-from web.core.task_panels.registry import Subject
-from workflows.organization.delegation.absences import orders_of
+from web.core.task_panels.registry import TaskSubject
+from workflows.organization.delegation.absences import orders_for_absences
 from workflows.organization.directory.staff import terms_of
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.queries.acting_steps import DoneByOrder, done_by_order
 from workflows.plans.queries.letters import letter_of
 
-SHOWN: Final = 20
+MAX_STEPS_SHOWN: Final = 20
 _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 
 
 @dataclass(frozen=True, slots=True)
 class DoneStep:
-    """A completed step, with who did it and its plan. `papers` names its edition, official letter and order, if any."""
+    """A completed step, with who did it and its plan. `document_names` names its edition, official letter and order, if any."""
 
     step: DoneByOrder
-    who: str
-    subject: Subject | None
-    papers: Sequence[str]
+    actor_name: str
+    subject: TaskSubject | None
+    document_names: Sequence[str]
     opens: bool  # whether the reader may open the step's task
 
 
@@ -54,7 +54,7 @@ def done_meanwhile(
 
     A position without any steps is included if one of these absences or orders has begun for it.
     """
-    all_orders = [*orders, *orders_of(read.session, [absence.id for absence in absences])]
+    all_orders = [*orders, *orders_for_absences(read.session, [absence.id for absence in absences])]
     covered_positions = {
         order.position for order in all_orders if order.valid_from <= read.now and order.valid_to != order.valid_from
     }
@@ -63,7 +63,7 @@ def done_meanwhile(
     titles = directory().group_titles(read.session, appointments)
     activities = []
     for position, title in sorted(titles.items()):
-        steps = done_by_order(read.session, position, limit=SHOWN + 1, skip=0, holder=appointments[position])
+        steps = done_by_order(read.session, position, limit=MAX_STEPS_SHOWN + 1, skip=0, holder=appointments[position])
         if not steps and position not in covered_positions:
             continue
         names = directory().names_then(read.session, [step.actor for step in steps])
@@ -71,25 +71,25 @@ def done_meanwhile(
         done_steps = [
             DoneStep(
                 step=step,
-                who=names.at(step.actor, step.at),
+                actor_name=names.at(step.actor, step.at),
                 subject=subjects.get(step.business_key),
-                papers=_papers(read, step),
+                document_names=_document_references(read, step),
                 opens=opens_task(read, current_user, step.task_id),
             )
-            for step in steps[:SHOWN]
+            for step in steps[:MAX_STEPS_SHOWN]
         ]
-        activities.append(DoneMeanwhile(position, title, done_steps, len(steps) > SHOWN))
+        activities.append(DoneMeanwhile(position, title, done_steps, len(steps) > MAX_STEPS_SHOWN))
     return activities
 
 
-def _papers(read: Reading, step: DoneByOrder) -> list[str]:
+def _document_references(read: Reading, step: DoneByOrder) -> list[str]:
     task = read.tasks.get(step.task_id)
     order = split_capacity(step.capacity)[1]
     references = []
-    if edition := editions_before(read.session, task).get(step.business_key):
+    if edition := editions_for_task(read.session, task).get(step.business_key):
         references.append(_("Edition %(number)s", number=edition))
     if letter := letter_of(read, task):
         references.append(_("letter no. %(number)s", number=letter))
     if order is not None:
-        references.append(order_in_words(read.session.get_one(ActingOrder, order)))
+        references.append(acting_order_description(read.session.get_one(ActingOrder, order)))
     return references

@@ -15,9 +15,9 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
-from web.core.display.acting_orders import uncovered_words
+from web.core.display.acting_orders import cover_gap_message_for_absentee
 from web.core.forms.page_forms import (
-    ON_A_PAPER,
+    ISSUED_DATE_LIMITS,
     years_away,
 )
 from web.core.forms.people_picker import People, holders_of
@@ -32,34 +32,34 @@ from web.core.record_forms import (
 from web.core.task_forms.date_limits import YEAR
 from web.core.text.formatting import bangkok_date
 from web.organization.staffing.absence_activity import done_meanwhile
-from web.organization.staffing.absence_notices import lately, substitute_words
-from web.organization.staffing.barred_signers import barred_choices, barred_words
-from web.organization.staffing.forms import LONGEST_REASON, beyond_words, in_place_words
+from web.organization.staffing.absence_notices import describe_substitute, recent_absences
+from web.organization.staffing.barred_signers import barred_choices, barred_signer_warnings
+from web.organization.staffing.forms import MAX_REASON_LENGTH, conflicting_order_message, eligibility_end_message
 from web.organization.staffing.permissions import may_staff
-from web.organization.staffing.substitutes import who_acts
+from web.organization.staffing.substitutes import describe_acting_order
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.core.thai import canonical
-from workflows.notifications.acting_orders import tell_of_end, tell_of_order
+from workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
 from workflows.organization.delegation.absences import (
     absences_of,
-    come_back,
-    go_away,
-    held_by,
-    left_alone,
-    lost_days,
-    orders_of,
-    others_orders,
-    uncovered,
+    end_absence,
+    first_uncovered_period,
+    orders_for_absences,
+    orders_without_absence,
+    period_cut_from_absence,
+    positions_held_by,
+    record_absence,
+    uncovered_positions,
 )
 from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
 from workflows.organization.models import Absence
-from workflows.organization.positions.dates import begins, ends, last_day
-from workflows.organization.positions.substitutes import able_from_now_on
+from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
+from workflows.organization.positions.substitutes import eligible_now_or_later
 from workflows.organization.positions.term_history import cut_of
 from workflows.organization.roles import role_of, split_group
 
-_FIELDS: Final = {
+_FIELD_BY_REASON: Final = {
     "period": "end",
     "beyond": "end",
     "twice": "start",
@@ -95,15 +95,17 @@ class AbsenceForm(Form):
         ),
     )
     reason = LongText(
-        _l("Reason"), limit=LONGEST_REASON, hint=_l("Colleagues may read it; for example: leave, training, field work.")
+        _l("Reason"),
+        limit=MAX_REASON_LENGTH,
+        hint=_l("Colleagues may read it; for example: leave, training, field work."),
     )
     number = Text(_l("Number of the order"), limit=100, required=False, folded=True)
-    dated = Day(_l("Date of the order"), required=False, within=ON_A_PAPER, folded=True)
+    dated = Day(_l("Date of the order"), required=False, within=ISSUED_DATE_LIMITS, folded=True)
 
     def __init__(self, read: Reading, initial: Mapping[str, object] | None = None) -> None:
         super().__init__(initial)
-        self.held = held_by(read.session, current_user.person_id, read.now)
-        if _signs(self.held):
+        self.held = positions_held_by(read.session, current_user.person_id, read.now)
+        if _heads_office(self.held):
             self.change("substitute", label=_("Who acts in your place"))
             self.change("number", required=True, folded=False)
             self.change("dated", folded=False)
@@ -112,7 +114,7 @@ class AbsenceForm(Form):
     def people(self, read: Reading, /) -> People:
         person_id = current_user.person_id
         return holders_of(
-            read, able_from_now_on(read.session, self.held, read.now, without=[person_id]), without=[person_id]
+            read, eligible_now_or_later(read.session, self.held, read.now, without=[person_id]), without=[person_id]
         )
 
     @override
@@ -121,8 +123,8 @@ class AbsenceForm(Form):
             super().show_refusal(error)
             return
         reason = str(error.facts.get("why", "period" if isinstance(error, PeriodRefused) else "substitute"))
-        describe = {"beyond": beyond_words, "taken": in_place_words}.get(reason)
-        self.add_error(_FIELDS.get(reason, "substitute"), describe(error) if describe else _refusal(reason))
+        describe = {"beyond": eligibility_end_message, "taken": conflicting_order_message}.get(reason)
+        self.add_error(_FIELD_BY_REASON.get(reason, "substitute"), describe(error) if describe else _refusal(reason))
 
 
 @blueprint.get("/away")
@@ -130,10 +132,10 @@ class AbsenceForm(Form):
 def away() -> str:
     """Show the user's absences and substitutes, with the form for a new absence."""
     with reading() as read:
-        previous = _replaced(read) or _asked(read, "gap")
+        previous = _absence_to_replace(read) or _absence_from_request(read, "gap")
         if previous is None:
             return _page(read, AbsenceForm(read))
-        gap = uncovered(read.session, previous, read.now) if "gap" in request.args else None
+        gap = first_uncovered_period(read.session, previous, read.now) if "gap" in request.args else None
         start, end = gap or (previous.valid_from, previous.valid_to)
         if end is None or end <= read.now:
             return _page(read, AbsenceForm(read))
@@ -150,35 +152,37 @@ def go() -> str | tuple[str, int] | Response:
     person_id = current_user.person_id
 
     def save_absence(uow: UnitOfWork) -> tuple[bool, str, list[str]]:
-        start = begins(form.start)
-        if start <= uow.now < ends(form.start):
+        start = start_of_day(form.start)
+        if start <= uow.now < end_of_day(form.start):
             start = uow.now  # Lets a user who returned earlier today leave again.
-        if (previous := _replaced(uow)) is not None:
+        if (previous := _absence_to_replace(uow)) is not None:
             end_reason = str(_("another substitute was named"))
             until = min(max(start, uow.now), previous.valid_to or start)
-            _end(uow, previous, until, end_reason)
-        absence = go_away(
+            _end_and_notify(uow, previous, until, end_reason)
+        absence = record_absence(
             uow.session,
             person_id,
             form.substitute,
             start=start,
-            end=ends(form.end),
+            end=end_of_day(form.end),
             reason=form.reason,
             number=form.number,
             dated=form.dated,
             actor=current_user.actor,
             now=uow.now,
         )
-        for order in orders_of(uow.session, [absence.id]):
-            tell_of_order(uow.session, order, now=uow.now)
+        for order in orders_for_absences(uow.session, [absence.id]):
+            notify_of_order(uow.session, order, now=uow.now)
         cover_start = max(start, uow.now)
-        warnings = barred_words(uow, held_by(uow.session, person_id, cover_start), [absence.substitute_id])
-        if unstaffed := left_alone(uow.session, absence, cover_start):
+        warnings = barred_signer_warnings(
+            uow, positions_held_by(uow.session, person_id, cover_start), [absence.substitute_id]
+        )
+        if unstaffed := uncovered_positions(uow.session, absence, cover_start):
             titles = ", ".join(directory().group_titles(uow.session, unstaffed).values())
             warnings.append(
                 _("Nobody covers your work as %(positions)s, because your colleague is not eligible.", positions=titles)
             )
-        return start <= uow.now, substitute_words(uow, absence), warnings
+        return start <= uow.now, describe_substitute(uow, absence), warnings
 
     handed_over = form.submit(save_absence)
     if not handed_over:
@@ -213,8 +217,8 @@ def back(absence_id: int) -> Response:
         earlier = [absence for absence in shortened if absence.valid_from <= now] if ending.valid_from <= now else []
         # After a return, shortened absences need no substitute either.
         for absence in dict.fromkeys([ending, *earlier]):
-            _end(uow, absence, now, str(_("came back")))
-        return bool(others_orders(session, held_by(session, person_id, now), now))
+            _end_and_notify(uow, absence, now, str(_("came back")))
+        return bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
 
     try:
         has_other_orders = transact(record_return)
@@ -227,24 +231,24 @@ def back(absence_id: int) -> Response:
     return redirect(url_for("staffing.away"), code=303)
 
 
-def _end(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: str) -> None:
+def _end_and_notify(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: str) -> None:
     """End an absence, and notify the substitute if that shortens their period."""
     planned = absence.valid_to
-    come_back(uow.session, absence.id, at=at, reason=reason, actor=current_user.actor, now=uow.now)
+    end_absence(uow.session, absence.id, at=at, reason=reason, actor=current_user.actor, now=uow.now)
     if absence.valid_to != planned:
-        tell_of_end(uow.session, absence, by=current_user.person_id, now=uow.now)
+        notify_of_early_end(uow.session, absence, by=current_user.person_id, now=uow.now)
 
 
-def _asked(read: Reading, key: str) -> Absence | None:
+def _absence_from_request(read: Reading, key: str) -> Absence | None:
     """Return the user's absence whose id is in the URL or form under a key."""
     absence_id = request.values.get(key)
     absences = absences_of(read.session, current_user.person_id) if absence_id else ()
     return next((absence for absence in absences if str(absence.id) == absence_id), None)
 
 
-def _replaced(read: Reading) -> Absence | None:
+def _absence_to_replace(read: Reading) -> Absence | None:
     """Return the user's unexpired absence for which the request names another substitute."""
-    absence = _asked(read, "instead")
+    absence = _absence_from_request(read, "instead")
     return (
         absence
         if absence and absence.valid_to is not None and absence.valid_to > max(read.now, absence.valid_from)
@@ -255,7 +259,8 @@ def _replaced(read: Reading) -> Absence | None:
 def _planned_ends(read: Reading, absences: Sequence[Absence]) -> dict[int, dt.datetime]:
     """Return the planned end of each absence whose planned period is not over, even if its substitute has left."""
     planned = {
-        absence.id: (lost_days(read.session, absence) or (absence.valid_from, absence.valid_to)) for absence in absences
+        absence.id: (period_cut_from_absence(read.session, absence) or (absence.valid_from, absence.valid_to))
+        for absence in absences
     }
     return {key: end for key, (start, end) in planned.items() if end is not None and end > max(start, read.now)}
 
@@ -270,17 +275,17 @@ def _current(read: Reading, lasting: Sequence[Absence]) -> Absence | None:
 def _page(read: Reading, form: AbsenceForm) -> str:
     person_id = current_user.person_id
     absences = absences_of(read.session, person_id)
-    positions = held_by(read.session, person_id, read.now)
-    orders = others_orders(read.session, positions, read.now)
+    positions = positions_held_by(read.session, person_id, read.now)
+    orders = orders_without_absence(read.session, positions, read.now)
     names = directory().names_of(read.session, {absence.substitute_id for absence in absences}) if absences else {}
     gaps = {
-        absence.id: (*days, uncovered_words(names.get(absence.substitute_id, "–"), days[0]))
+        absence.id: (*days, cover_gap_message_for_absentee(names.get(absence.substitute_id, "–"), days[0]))
         for absence in absences
-        if (days := uncovered(read.session, absence, read.now))
+        if (days := first_uncovered_period(read.session, absence, read.now))
     }
     planned = _planned_ends(read, absences)
     activities = done_meanwhile(read, person_id, absences, orders)
-    absence_orders = orders_of(read.session, [absence.id for absence in absences])
+    absence_orders = orders_for_absences(read.session, [absence.id for absence in absences])
     return render_template(
         "staffing/away.html",
         absences=absences,
@@ -288,19 +293,22 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         now=read.now,
         form=form,
         done=activities,
-        has_news=bool(lately(absences, read.now)) and any(activity.steps for activity in activities),
+        has_news=bool(recent_absences(absences, read.now)) and any(activity.steps for activity in activities),
         numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
-        signs=_signs(positions),
+        signs=_heads_office(positions),
         gaps=gaps,
         planned=planned,
         current=_current(read, [absence for absence in absences if absence.id in planned]),
-        orders=[(order, who_acts(read, order), may_staff(read, order.position, delegating=True)) for order in orders],
+        orders=[
+            (order, describe_acting_order(read, order), may_staff(read, order.position, delegating=True))
+            for order in orders
+        ],
         barred=barred_choices(read, positions, without=[person_id]),
-        replaced=_replaced(read),
+        replaced=_absence_to_replace(read),
     )
 
 
-def _signs(positions: Sequence[str]) -> bool:
+def _heads_office(positions: Sequence[str]) -> bool:
     """Return whether these positions include the head of an office, whose substitute needs an acting order."""
     return any(role_of(split_group(position)[0]).sole for position in positions)
 

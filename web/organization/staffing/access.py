@@ -15,20 +15,27 @@ from web.core.permissions.access_terms import (
     OVERSEERS,
     PLANNERS,
     SIGNED_IN,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     under,
 )
 
 _HEADS: Final = ADMINISTRATORS | {"governor", "province_office_head"}
-_NO_OFFICE: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS}, Answer.FORBIDDEN)
-_STAFFED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN), _NO_OFFICE)
-_NONE_TO_READ: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: OVERSEERS}, Answer.FORBIDDEN)
-_STAFFED_CHECKED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN, answer=Answer.CHECKED), _NO_OFFICE)
+_NO_OFFICE: Final = AccessLine(
+    AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: ADMINISTRATORS}, ExpectedResponse.FORBIDDEN
+)
+_STAFFED: Final = (line(AccessTarget.KNOWN, _HEADS, ExpectedResponse.FORBIDDEN), _NO_OFFICE)
+_NONE_TO_READ: Final = AccessLine(
+    AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: OVERSEERS}, ExpectedResponse.FORBIDDEN
+)
+_STAFFED_CHECKED: Final = (
+    line(AccessTarget.KNOWN, _HEADS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.CHECKED),
+    _NO_OFFICE,
+)
 
 ROUTES: Final = (
     *under(
@@ -40,8 +47,8 @@ ROUTES: Final = (
             "staffing.back",
             _l("Come back earlier"),
             (
-                line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                line(AccessTarget.FOREIGN_RECORD, NOBODY, ExpectedResponse.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
         ),
         Route(
@@ -49,8 +56,8 @@ ROUTES: Final = (
             "staffing.withdraw",
             _l("Withdraw the request"),
             (
-                line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN),
-                line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+                line(AccessTarget.FOREIGN_RECORD, NOBODY, ExpectedResponse.UNKNOWN),
+                line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
             ),
         ),
         Route("GET", "staffing.index", _l("The positions of your office"), page_lines(SIGNED_IN)),
@@ -62,7 +69,7 @@ ROUTES: Final = (
             "staffing.show",
             _l("Who holds a position and acts in it"),
             (
-                line(Thing.KNOWN, _HEADS | AUDITORS | PLANNERS, Answer.FORBIDDEN),
+                line(AccessTarget.KNOWN, _HEADS | AUDITORS | PLANNERS, ExpectedResponse.FORBIDDEN),
                 _NONE_TO_READ,
             ),
         ),
@@ -79,7 +86,7 @@ ROUTES: Final = (
             "staffing.person",
             _l("A person with every position"),
             (
-                line(Thing.KNOWN, _HEADS | AUDITORS, Answer.FORBIDDEN),
+                line(AccessTarget.KNOWN, _HEADS | AUDITORS, ExpectedResponse.FORBIDDEN),
                 _NONE_TO_READ,
             ),
         ),
@@ -93,8 +100,12 @@ ROUTES: Final = (
             "staffing.vacant",
             _l("The vacant positions"),
             (
-                line(Thing.KNOWN, _HEADS | CYCLE_DESK, Answer.FORBIDDEN),
-                Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS | CYCLE_DESK}, Answer.FORBIDDEN),
+                line(AccessTarget.KNOWN, _HEADS | CYCLE_DESK, ExpectedResponse.FORBIDDEN),
+                AccessLine(
+                    AccessTarget.UNKNOWN,
+                    {ExpectedResponse.UNKNOWN: ADMINISTRATORS | CYCLE_DESK},
+                    ExpectedResponse.FORBIDDEN,
+                ),
             ),
         ),
         Route("GET", "staffing.list_form", _l("The form for a staff list of a province"), _STAFFED),

@@ -8,11 +8,11 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
 from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.substitutes import able_from_now_on
-from workflows.organization.safeguards.barred_signers import barred_among, signs
+from workflows.organization.positions.substitutes import eligible_now_or_later
+from workflows.organization.safeguards.barred_signers import barred_among, includes_signer
 
 
-def barred_words(read: Reading, positions: Collection[str], people: Collection[str]) -> list[str]:
+def barred_signer_warnings(read: Reading, positions: Collection[str], people: Collection[str]) -> list[str]:
     """Return a warning for each of these people who could not sign a plan in one of these positions."""
     barred = {
         person_and_plan
@@ -28,7 +28,7 @@ def barred_words(read: Reading, positions: Collection[str], people: Collection[s
 
 def barred_choices(read: Reading, positions: Collection[str], *, without: Collection[str]) -> list[str]:
     """Return the warnings about barred signers for everybody who is eligible to substitute in these positions."""
-    signing = [position for position in positions if signs([position])]
-    eligible = able_from_now_on(read.session, signing, read.now, without=without) if signing else ()
+    signing = [position for position in positions if includes_signer([position])]
+    eligible = eligible_now_or_later(read.session, signing, read.now, without=without) if signing else ()
     people = {holder.person for holder in holders_of_any(read.session, eligible, read.now) if holder.order is None}
-    return barred_words(read, signing, people.difference(without))
+    return barred_signer_warnings(read, signing, people.difference(without))

@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
 from web.core.display.people import with_positions
-from web.core.forms.change_commands import Overview, Section, presents, value_kind
+from web.core.forms.change_commands import RequestOverview, RequestSection, presents, value_kind
 from web.core.text import labels
 from web.core.text.areas import area_name
 from web.core.text.formatting import long_date, number
@@ -24,10 +24,10 @@ from web.core.text.template_texts import language
 from web.organization.staffing import confirmations
 from web.organization.staffing.confirmations import name_of, title_of
 from web.organization.staffing.edit_conflicts import changed_since_request
-from web.organization.staffing.forms import refusal
+from web.organization.staffing.forms import staffing_field_error
 from web.organization.staffing.staff_import.command import ImportStaffList
 from workflows.core.errors import DomainError
-from workflows.organization.approvals.differences import Difference
+from workflows.organization.approvals.differences import ApprovalDifference
 from workflows.organization.errors import (
     AdministratorNeeded,
     OfficeRefused,
@@ -38,7 +38,7 @@ from workflows.organization.errors import (
 )
 from workflows.organization.models import Unit
 from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import get_holding
+from workflows.organization.positions.appointments import get_appointment
 from workflows.organization.positions.titles import acting_title, unit_name
 from workflows.organization.roles import DECIDING, split_group
 from workflows.organization.staff_import.applying import ListChanged
@@ -47,21 +47,21 @@ from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
 from workflows.organization.staffing.preview import Cell, StaffingCommand, label
 from workflows.organization.staffing.term_commands import (
+    AppointmentCommand,
     CloseOffice,
     CorrectTerm,
     EndTerm,
-    HoldingCommand,
     TransferPerson,
     UndoAppointment,
     UndoEnd,
 )
 
-_ENDINGS: Final = Section(_l("Terms and service that end or are shortened"))
-_SENIOR: Final = Section(_l("Heads, deputies and committee secretaries"))
-_CHANGES: Final = Section(_l("Other changes to existing records"))
-_OFFICES: Final = Section(_l("Offices added"), routine=True)
-_APPOINTMENTS: Final = Section(_l("Other appointments"), routine=True)
-_NAMESAKES: Final = Section(_l("New people who share a name"))
+_ENDINGS: Final = RequestSection(_l("Terms and service that end or are shortened"))
+_SENIOR: Final = RequestSection(_l("Heads, deputies and committee secretaries"))
+_CHANGES: Final = RequestSection(_l("Other changes to existing records"))
+_OFFICES: Final = RequestSection(_l("Offices added"), routine=True)
+_APPOINTMENTS: Final = RequestSection(_l("Other appointments"), routine=True)
+_NAMESAKES: Final = RequestSection(_l("New people who share a name"))
 _SENIOR_ROLES: Final = DECIDING | {"deputy_governor", "province_office_head"}
 _NEW_PERSON: Final = label("new_person")
 
@@ -90,19 +90,19 @@ _LABELS: Final[Mapping[str, LazyString]] = {
 }
 
 
-def import_overview(command: ImportStaffList, rows: Sequence[Difference]) -> Overview:
+def import_overview(command: ImportStaffList, rows: Sequence[ApprovalDifference]) -> RequestOverview:
     """Return the file name, the number of new people and every row in its section."""
     order = (_ENDINGS, _SENIOR, _CHANGES, _OFFICES, _APPOINTMENTS, _NAMESAKES)
-    sections: dict[Section, list[Difference]] = {section: [] for section in order}
+    sections: dict[RequestSection, list[ApprovalDifference]] = {section: [] for section in order}
     for row in _merge_new_people(rows):
         sections[_section_of(row)].append(row)
     facts = [_("Imported file: %(name)s", name=command.file_name)] if command.file_name else []
     if people := sum(row.item[0] == _NEW_PERSON for row in rows):
         facts.append(_("New people: %(count)s", count=number(people)))
-    return Overview({section: section_rows for section, section_rows in sections.items() if section_rows}, facts)
+    return RequestOverview({section: section_rows for section, section_rows in sections.items() if section_rows}, facts)
 
 
-def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
+def _merge_new_people(rows: Sequence[ApprovalDifference]) -> list[ApprovalDifference]:
     """Show a new person's email address in the rows of their terms. Rows link by name, so namesakes stay separate."""
     people = [row.after for row in rows if row.item[0] == _NEW_PERSON]
     counts = Counter(person[0] for person in people)
@@ -115,7 +115,7 @@ def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
     ]
 
 
-def _section_of(row: Difference) -> Section:
+def _section_of(row: ApprovalDifference) -> RequestSection:
     if row.before and _last_day(row.after) < _last_day(row.before):
         return _ENDINGS
     if any(value.kind == "position" and split_group(value.code)[0] in _SENIOR_ROLES for value in row.item):
@@ -146,7 +146,7 @@ def _order(_read: Reading, code: str) -> str:
 
 
 def _succeeds(read: Reading, appointment_id: str) -> str:
-    predecessor = get_holding(read.session, int(appointment_id)).person_id
+    predecessor = get_appointment(read.session, int(appointment_id)).person_id
     return str(_("Takes over the open work of %(name)s", name=name_of(read, predecessor)))
 
 
@@ -183,8 +183,8 @@ def _order_title(read: Reading, command: IssueActingOrder) -> str:
     return str(_("Record an order for %(name)s: %(position)s", name=name_of(read, command.person), position=position))
 
 
-def _term_title(action: LazyString) -> Callable[[Reading, EndTerm | HoldingCommand[Any]], str]:
-    def title(read: Reading, command: EndTerm | HoldingCommand[Any]) -> str:
+def _term_title(action: LazyString) -> Callable[[Reading, EndTerm | AppointmentCommand[Any]], str]:
+    def title(read: Reading, command: EndTerm | AppointmentCommand[Any]) -> str:
         row = command.row(read.session)
         return f"{action}: {name_of(read, row.person_id)} · {title_of(read, row.position)}"
 
@@ -221,7 +221,7 @@ def _refusal(error: DomainError) -> str:
     if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused):
         return str(_("Someone has changed this item since the request was made."))
     has_message = AdministratorNeeded | OfficeRefused | OrderRefused | PositionTaken | StaffingRefused
-    return refusal(error)[1] if isinstance(error, has_message) else ""
+    return staffing_field_error(error)[1] if isinstance(error, has_message) else ""
 
 
 def _present(command: type[C], title: Callable[[Reading, C], str], done: Callable[[C, Any], None]) -> None:

@@ -12,19 +12,19 @@ from flask_babel import ngettext
 from web.core.composition import Reading, directory, reading
 from web.core.forms.change_commands import presentation_of, submit_change
 from web.core.text.formatting import long_date
-from web.organization.staffing.barred_signers import barred_words
+from web.organization.staffing.barred_signers import barred_signer_warnings
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.staffing.accounts import AccountUpdates
 from workflows.organization.staffing.appointments import (
     AddMember,
-    Appointed,
+    AppointmentResult,
     AppointPerson,
     IssueActingOrder,
     NameSuccessor,
 )
 from workflows.organization.staffing.people import (
-    Corrected,
     CorrectPerson,
+    PersonCorrectionResult,
     RecordDeparture,
     UndoDeparture,
     leaves_tonight,
@@ -62,7 +62,7 @@ def title_of(read: Reading, *positions: str) -> str:
     return ", ".join(directory().group_titles(read.session, positions).values())
 
 
-def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerson, result: Appointed) -> None:
+def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerson, result: AppointmentResult) -> None:
     """Flash the start date of an appointment, and what happens to the person's other positions."""
     date = long_date(result.start)
     with reading() as read:
@@ -80,11 +80,11 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
             flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
 
 
-def order_issued(command: IssueActingOrder, result: Appointed) -> None:
+def order_issued(command: IssueActingOrder, result: AppointmentResult) -> None:
     """Flash the start date of an acting order, and which plans the substitute cannot sign."""
     with reading() as read:
         name = name_of(read, command.person)
-        barred = barred_words(read, [command.position], [command.person])
+        barred = barred_signer_warnings(read, [command.position], [command.person])
     message = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(result.start))
     flash(" ".join([message, *barred]), "done")
 
@@ -129,7 +129,7 @@ def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> No
     flash(" ".join(sentences), "done")
 
 
-def person_corrected(command: CorrectPerson, result: Corrected) -> None:
+def person_corrected(command: CorrectPerson, result: PersonCorrectionResult) -> None:
     """Flash whether the name, the email address or both changed."""
     if result.name:
         flash(_("Name and address are corrected.") if result.email else _("The name is corrected."), "done")

@@ -14,12 +14,12 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.record_forms import EditForm, conflict_message
 from web.core.record_forms.versions import Conflict, RemovedRow, digest
 from web.core.text.formatting import long_date
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, plain
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 
 FIELD: Final = "shown"
 Record = TypeVar("Record")
@@ -47,14 +47,14 @@ class RegisterEditForm(EditForm[Record], ABC):
 
     def author_of(self, key: str) -> str:
         """Return the name of the person who last changed a field."""
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             return _name_of(read, self.changed_by(read, key))
 
     @override
     def lock(self, uow: UnitOfWork) -> Record:
-        take_turns(uow.session)  # Staffing commands take this lock before any other.
+        lock_administration(uow.session)  # Staffing commands take this lock before any other.
         record = self.lock_record(uow)
-        self.shown = {key: plain(value) for key, value in self.values_of(record).items()}
+        self.shown = {key: comparable_text(value) for key, value in self.values_of(record).items()}
         return record
 
     @cached_property
@@ -63,8 +63,8 @@ class RegisterEditForm(EditForm[Record], ABC):
         """Add the versions of the values that an older client sends as `shown`."""
         stored = self._stored
         older = {
-            key: digest(stored[key] if value == plain(stored[key]) else value)
-            for key, value in was_shown(request.form).items()
+            key: digest(stored[key] if value == comparable_text(stored[key]) else value)
+            for key, value in shown_values_of(request.form).items()
             if key in stored
         }
         return older | super()._sent_versions
@@ -75,7 +75,7 @@ class RegisterEditForm(EditForm[Record], ABC):
         self.add_error(conflict.key, conflict_message(value, self.author_of(conflict.key)))
 
 
-def was_shown(form: Mapping[str, str]) -> Mapping[str, str]:
+def shown_values_of(form: Mapping[str, str]) -> Mapping[str, str]:
     """Return the values that a submitted form says it displayed, or an empty mapping."""
     try:
         values = json.loads(form.get(FIELD, "{}"))
@@ -86,10 +86,14 @@ def was_shown(form: Mapping[str, str]) -> Mapping[str, str]:
 
 def changed_since_request(error: ChangedMeanwhile) -> str:
     """Return a message for an approver about who has changed which value since the request was made."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         authors = _authors(read, error)
     return " ".join(
-        _("Since this was requested, %(who)s has changed it to “%(value)s”.", who=authors[key], value=_in_words(value))
+        _(
+            "Since this was requested, %(who)s has changed it to “%(value)s”.",
+            who=authors[key],
+            value=_format_value(value),
+        )
         for key, value in error.theirs.items()
     )
 
@@ -102,7 +106,7 @@ def _name_of(read: Reading, person: str | None) -> str:
     return directory().names_of(read.session, [person] if person else []).get(person or "", str(_("Somebody else")))
 
 
-def _in_words(value: object) -> str:
+def _format_value(value: object) -> str:
     if isinstance(value, dt.date):
         return long_date(value)
     if isinstance(value, bool):

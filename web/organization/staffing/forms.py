@@ -13,8 +13,8 @@ from typing_extensions import override
 
 from web.core.composition import Reading, directory, reading
 from web.core.forms.page_forms import (
-    ON_A_PAPER,
-    last_administrator_words,
+    ISSUED_DATE_LIMITS,
+    last_administrator_message,
 )
 from web.core.forms.people_picker import People, anybody, holders_of
 from web.core.record_forms import (
@@ -27,8 +27,8 @@ from web.core.record_forms import (
 )
 from web.core.text.formatting import bangkok_date, long_date, period
 from web.organization.staffing.confirmations import confirm_applied
-from web.organization.staffing.periods import FirstDay, known_days, open_end_field
-from web.organization.staffing.substitutes import who_acts
+from web.organization.staffing.periods import FirstDay, date_check_variables, open_end_field
+from web.organization.staffing.substitutes import describe_acting_order
 from workflows.core.errors import DomainError
 from workflows.organization.errors import (
     AdministratorNeeded,
@@ -38,16 +38,16 @@ from workflows.organization.errors import (
     PositionTaken,
     StaffingRefused,
 )
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.substitutes import able_from_now_on, holders_at
+from workflows.organization.positions.substitutes import eligible_now_or_later, holders_at
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.term_commands import EndTerm
 
-LONGEST_REASON: Final = 2000
+MAX_REASON_LENGTH: Final = 2000
 
 
 class StaffingForm(Form, ABC):
@@ -68,7 +68,7 @@ class StaffingForm(Form, ABC):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        self.add_error(*refusal(error))
+        self.add_error(*staffing_field_error(error))
 
 
 def title_field() -> Text:
@@ -79,7 +79,7 @@ def title_field() -> Text:
 
 def reason_field(*, required: bool = True) -> LongText:
     """Return the field for the reason of a change."""
-    return LongText(_l("Reason"), limit=LONGEST_REASON, required=required, stored=False)
+    return LongText(_l("Reason"), limit=MAX_REASON_LENGTH, required=required, stored=False)
 
 
 class AppointmentForm(StaffingForm):
@@ -91,7 +91,7 @@ class AppointmentForm(StaffingForm):
     end = open_end_field()
 
     def __init__(self, read: Reading, position: str, person: str | None = None) -> None:
-        super().__init__({**known_days(read), "start": bangkok_date(read.now), "person": person})
+        super().__init__({**date_check_variables(read), "start": bangkok_date(read.now), "person": person})
         self.position = position
 
     @override
@@ -120,7 +120,7 @@ class ActingOrderForm(StaffingForm):
         radio=True,
     )
     number = Text(_l("Number of the order"), limit=100, hint=_l("For example: 2145/2567"))
-    dated = Day(_l("Date of the order"), within=ON_A_PAPER)
+    dated = Day(_l("Date of the order"), within=ISSUED_DATE_LIMITS)
     start = FirstDay(_l("From"))
     end = open_end_field()
 
@@ -128,11 +128,13 @@ class ActingOrderForm(StaffingForm):
         self.position = position
         self.holders = holders_at(read.session, position, read.now)
         kind = None if self.holders else ActingKind.IN_PLACE.value  # the only kind for a vacant position
-        super().__init__({**known_days(read), "start": bangkok_date(read.now), "kind": kind}, instance="order")
+        super().__init__(
+            {**date_check_variables(read), "start": bangkok_date(read.now), "kind": kind}, instance="order"
+        )
 
     @override
     def people(self, read: Reading, /) -> People:
-        eligible = able_from_now_on(read.session, [self.position], read.now, without=self.holders)
+        eligible = eligible_now_or_later(read.session, [self.position], read.now, without=self.holders)
         return holders_of(read, eligible, without=self.holders)
 
     @override
@@ -154,7 +156,7 @@ class EndTermForm(StaffingForm):
 
     reason = reason_field()
 
-    def __init__(self, term: Holding | ActingOrder) -> None:
+    def __init__(self, term: PositionAppointment | ActingOrder) -> None:
         super().__init__(instance="end")
         self.term_id = term.id
         self.is_order = isinstance(term, ActingOrder)
@@ -164,18 +166,20 @@ class EndTermForm(StaffingForm):
         return EndTerm(self.term_id, self.reason, is_order=self.is_order)
 
 
-def refusal(error: DomainError) -> tuple[str, str]:
+def staffing_field_error(error: DomainError) -> tuple[str, str]:
     """Return the field at which to show an error, and the message for it."""
     if isinstance(error, AdministratorNeeded):
-        return "reason", last_administrator_words()
+        return "reason", last_administrator_message()
     if isinstance(error, PositionTaken):
-        return "person", taken_words(error)
+        return "person", position_taken_message(error)
     if isinstance(error, PeriodRefused):
         if request.form.get("act") == "end":
             return "reason", str(_("This has ended already."))
         return "end", str(_("The last day must not come before the first."))
     if isinstance(error, OrderRefused):
-        return ("end", beyond_words(error)) if error.facts.get("why") == "beyond" else _refusal_of_order(error)
+        return (
+            ("end", eligibility_end_message(error)) if error.facts.get("why") == "beyond" else _refusal_of_order(error)
+        )
     messages = {
         StaffingRefused: _(
             "This transferred the person to another office. Only someone in charge of both offices can undo it."
@@ -201,7 +205,7 @@ def _refusal_of_order(error: OrderRefused) -> tuple[str, str]:
             )
         )
     if error.facts.get("why") == "taken":
-        return "start", in_place_words(error)
+        return "start", conflicting_order_message(error)
     if error.facts.get("why") == "there":
         return "person", str(
             _("This person holds this position or acts in it in that time already. Choose another, or other days.")
@@ -209,15 +213,15 @@ def _refusal_of_order(error: OrderRefused) -> tuple[str, str]:
     return "number", str(_("An order needs its number."))
 
 
-def in_place_words(error: DomainError) -> str:
+def conflicting_order_message(error: DomainError) -> str:
     """Return the message that somebody else already acts in the holder's place on the chosen days."""
     with reading() as read:
-        order_description = who_acts(read, read.session.get_one(ActingOrder, error.facts["order"]))
+        order_description = describe_acting_order(read, read.session.get_one(ActingOrder, error.facts["order"]))
     message = _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
     return f"{message} ({order_description})"
 
 
-def beyond_words(error: DomainError) -> str:
+def eligibility_end_message(error: DomainError) -> str:
     """Return the message that the substitute's own position ends before the chosen last day."""
     until = dt.datetime.fromisoformat(str(error.facts["until"]))
     message = _(
@@ -228,7 +232,7 @@ def beyond_words(error: DomainError) -> str:
     return str(message)
 
 
-def taken_words(error: PositionTaken) -> str:
+def position_taken_message(error: PositionTaken) -> str:
     """Return the message that says who holds a position in the chosen period, and for how long."""
     holder_id, since, until = (error.facts.get(fact) for fact in ("by", "since", "until"))
     with reading() as read:

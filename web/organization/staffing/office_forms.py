@@ -13,7 +13,7 @@ from flask_login import current_user
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import Reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading
 from web.core.record_forms import (
     Checkbox,
     Choice,
@@ -22,14 +22,14 @@ from web.core.record_forms import (
 )
 from web.core.record_forms.versions import Merge, digest
 from web.core.text import labels
-from web.organization.staffing.edit_conflicts import RegisterEditForm, was_shown
+from web.organization.staffing.edit_conflicts import RegisterEditForm, shown_values_of
 from web.organization.staffing.forms import reason_field
 from workflows.core.errors import DomainError
 from workflows.organization.errors import OfficeExists
 from workflows.organization.models import Unit
 from workflows.organization.positions.corrections import last_corrected_by
 from workflows.organization.roles import IN_PROVINCES, UnitKind
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, plain
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 from workflows.organization.staffing.rules import POLICY
 from workflows.organization.staffing.term_commands import CloseOffice
 from workflows.organization.structure.office_listener import announce_offices
@@ -51,7 +51,7 @@ class OfficeFields(Form):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        self.add_error("name_th", _refusal(error))
+        self.add_error("name_th", _error_message(error))
 
 
 class NewOfficeForm(OfficeFields):
@@ -127,16 +127,18 @@ class ClosingForm(_OfficeEditForm):
 
     @override
     def state_of(self, office: Unit, /) -> object:
-        return plain(office.closed_at)
+        return comparable_text(office.closed_at)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        self.add_error("reason", self._change_in_words() if isinstance(error, ChangedMeanwhile) else _refusal(error))
+        self.add_error(
+            "reason", self._describe_conflict() if isinstance(error, ChangedMeanwhile) else _error_message(error)
+        )
 
     @cached_property
     @override
     def _sent_versions(self) -> dict[str, str]:
-        displayed_values = was_shown(request.form)
+        displayed_values = shown_values_of(request.form)
         return (
             {"*": digest(displayed_values["closed_at"])} if "closed_at" in displayed_values else super()._sent_versions
         )
@@ -145,10 +147,10 @@ class ClosingForm(_OfficeEditForm):
     def _show_conflicts(self, merge: Merge) -> None:
         super()._show_conflicts(merge)
         self.problems.clear()
-        self.add_error("reason", self._change_in_words())
+        self.add_error("reason", self._describe_conflict())
 
-    def _change_in_words(self) -> str:
-        with reading_at_hand() as read:
+    def _describe_conflict(self) -> str:
+        with current_or_new_reading() as read:
             is_closed = read.session.get_one(Unit, self.record.code).closed_at is not None
         author = self.author_of("closed_at")
         if is_closed:
@@ -162,7 +164,7 @@ def require_head(read: Reading, unit: str) -> None:
         abort(403)
 
 
-def _refusal(error: DomainError) -> str:
+def _error_message(error: DomainError) -> str:
     if isinstance(error, OfficeExists):
         return str(_("The province has an office of this name already."))
     return str(_("This cannot be done: the office was changed in the meantime. Open its page again."))

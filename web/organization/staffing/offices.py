@@ -22,7 +22,7 @@ from web.core.text.template_texts import language
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import office_closed
 from web.organization.staffing.office_forms import ClosingForm, EditOfficeForm, NewOfficeForm, require_head
-from web.organization.staffing.offices_page import view_of
+from web.organization.staffing.offices_page import load_office_view
 from web.organization.staffing.views import blueprint
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.models import Unit
@@ -32,7 +32,7 @@ from workflows.organization.staffing.rules import POLICY
 from workflows.organization.staffing.term_commands import CloseOffice
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.offices import add_districts
-from workflows.plans.process.action_preview import of_closed_office
+from workflows.plans.process.action_preview import closed_office_effects
 
 
 @blueprint.get("/offices")
@@ -52,7 +52,7 @@ def offices() -> Response:
 def office(unit: str) -> str:
     """Show an office with its people and the offices in it."""
     with reading() as read:
-        return _page(read, headed(read, unit))
+        return _render_office(read, get_headed_unit(read, unit))
 
 
 @blueprint.post("/offices/<unit>")
@@ -60,14 +60,14 @@ def office(unit: str) -> str:
 def change_office(unit: str) -> str | tuple[str, int] | Response:
     """Correct an office, close it or open it again, or add the districts of a province."""
     with reading() as read:
-        office_record = headed(read, unit)
+        office_record = get_headed_unit(read, unit)
         form = EditOfficeForm(office_record) if request.form.get("act") == "correct" else ClosingForm(office_record)
     if request.form.get("act") == "districts":
         added = transact(lambda uow: _add_districts(uow, unit))
         flash(ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added), "done")
     elif not _save(form):
         with reading() as read:
-            return _page(read, headed(read, unit), form), form.status
+            return _render_office(read, get_headed_unit(read, unit), form), form.status
     return redirect(url_for("staffing.office", unit=unit), code=303)
 
 
@@ -76,7 +76,7 @@ def change_office(unit: str) -> str | tuple[str, int] | Response:
 def new_office(unit: str) -> str:
     """Show the form that adds an office to a province."""
     with reading() as read:
-        return _new_page(headed(read, unit), NewOfficeForm())
+        return _render_new_office(get_headed_unit(read, unit), NewOfficeForm())
 
 
 @blueprint.post("/offices/<unit>/new")
@@ -84,11 +84,11 @@ def new_office(unit: str) -> str:
 def create_office(unit: str) -> str | tuple[str, int] | Response:
     """Add an office to a province. Its code is generated automatically."""
     with reading() as read:
-        province = headed(read, unit)
+        province = get_headed_unit(read, unit)
     form = NewOfficeForm()
     saved = form.submit(lambda uow: form.add_to(uow, unit))
     if not saved:
-        return _new_page(province, form), form.status
+        return _render_new_office(province, form), form.status
     flash(_("The office is in the register. Now add its staff."), "done")
     return redirect(url_for("staffing.office", unit=saved.result), code=303)
 
@@ -127,7 +127,7 @@ def _close_office(form: ClosingForm) -> None:
         submit_change(prepare_command, back=back_url)
     else:
         question = Question(str(_("Close this office?")), str(_("Close the office now")), back_url)
-        effects = partial(of_closed_office, command.unit)
+        effects = partial(closed_office_effects, command.unit)
         outcome = transact_shown(lambda uow: submit_in(uow, prepare_command(uow)), further=effects, question=question)
         if outcome.request is not None and outcome.waits:
             raise WaitsForAnother(outcome.request, back_url)
@@ -141,31 +141,31 @@ def _stored_closing(uow: UnitOfWork, stored_form: StoredForm) -> CloseOffice:
     return fill_from_stored(uow, ClosingForm(office), stored_form.form).closing()
 
 
-def headed(read: Reading, unit: str) -> Unit:
+def get_headed_unit(read: Reading, unit: str) -> Unit:
     """Return a unit that the signed-in user heads. Others get 403 whether or not the unit exists."""
     require_head(read, unit)
-    return get_or_unknown(read, unit)
+    return get_unit_or_404(read, unit)
 
 
-def get_or_unknown(read: Reading, unit: str) -> Unit:
+def get_unit_or_404(read: Reading, unit: str) -> Unit:
     """Return a unit, or abort with 404."""
     return read.session.get(Unit, unit) or abort(404)
 
 
-def _page(read: Reading, unit: Unit, refused: EditOfficeForm | ClosingForm | None = None) -> str:
+def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | ClosingForm | None = None) -> str:
     return render_template(
         "staffing/office.html",
-        view=view_of(read, unit),
+        view=load_office_view(read, unit),
         now=read.now,
         named=lambda listed_unit: unit_name(listed_unit, language=language()),
         kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
-        correcting=refused if isinstance(refused, EditOfficeForm) else EditOfficeForm(unit),
-        closing=refused if isinstance(refused, ClosingForm) else ClosingForm(unit),
+        correcting=rejected_form if isinstance(rejected_form, EditOfficeForm) else EditOfficeForm(unit),
+        closing=rejected_form if isinstance(rejected_form, ClosingForm) else ClosingForm(unit),
         choosing=served_choices(clusters_too=True) if heads_country(read) else (),
     )
 
 
-def _new_page(province: Unit, form: NewOfficeForm) -> str:
+def _render_new_office(province: Unit, form: NewOfficeForm) -> str:
     return render_template(
         "staffing/new_office.html", home=province, name=unit_name(province, language=language()), form=form
     )

@@ -11,22 +11,22 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.pagination import PAGE_SIZE, Page, offset_page
-from web.core.text.escalation import present_names
-from web.organization.staffing.substitutes import StandIn, stand_ins
-from web.organization.staffing.terms import Corrected, as_corrected
-from workflows.organization.approvals.authors import OF_STAFF, Written
+from web.core.text.escalation import current_role_names
+from web.organization.staffing.substitutes import SubstitutionNotice, list_substitutions
+from web.organization.staffing.terms import CorrectionView, describe_corrections
+from workflows.organization.approvals.authors import STAFFING_ACTIONS, RecordOrigin
 from workflows.organization.directory.staff import (
-    Member,
     OfficeFilter,
+    OfficeMember,
     count_members,
     count_offices,
     count_people,
     members_of,
     offices_below,
 )
-from workflows.organization.directory.vacancies import UNNEEDED, count_vacancies, places_of, vacant_among
+from workflows.organization.directory.vacancies import OPTIONAL_ROLES, count_vacancies, units_in_area, vacant_among
 from workflows.organization.geography import NATION
 from workflows.organization.models import Position, Unit
 from workflows.organization.positions.corrections import corrections_of
@@ -35,7 +35,7 @@ from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.districts import districts_of
 from workflows.organization.structure.installation_scope import is_external, offered_positions
 
-_LONGEST_SEARCH: Final = 100
+_MAX_QUERY_LENGTH: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,17 +48,17 @@ class OfficeView:
     titles: Mapping[str, str]
     may: Collection[str]  # The positions that the user may fill.
     vacant: Collection[str]
-    people: Sequence[Member]
+    people: Sequence[OfficeMember]
     people_part: Page
-    stand_ins: Sequence[StandIn]
+    substitutes: Sequence[SubstitutionNotice]
     offices: Sequence[Unit]
     offices_part: Page
-    wanted: OfficeFilter
+    office_filter: OfficeFilter
     counts: Mapping[str, int]  # Staff counts of this unit and each listed office, including their sub-offices.
     missing_districts: int
     vacancies: int  # Includes all subordinate units.
-    corrections: Sequence[Corrected]
-    names: Mapping[Written, str]  # The names of the authors of the corrections.
+    corrections: Sequence[CorrectionView]
+    names: Mapping[RecordOrigin, str]  # The names of the authors of the corrections.
 
     @property
     def is_office(self) -> bool:
@@ -76,7 +76,7 @@ class OfficeView:
         return self.unit.kind == UnitKind.PROVINCE
 
 
-def view_of(read: Reading, unit: Unit) -> OfficeView:
+def load_office_view(read: Reading, unit: Unit) -> OfficeView:
     """Load an office with the filter and page numbers from the query string."""
     session = read.session
     now = read.now
@@ -84,18 +84,18 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
     position_codes = session.scalars(
         select(Position.code).where(Position.unit == unit.code, offered_positions(session, now))
     )
-    role_order = list(present_names().roles)
+    role_order = list(current_role_names().roles)
     positions = sorted(position_codes, key=lambda code: role_order.index(split_group(code)[0]))
     people_page = offset_page("people", count_members(session, positions, now))
-    office_filter = _wanted()
+    office_filter = _read_office_filter()
     offices_page = offset_page("page", count_offices(session, unit.code, office_filter))
     sub_offices = offices_below(session, unit.code, office_filter, limit=PAGE_SIZE, skip=offices_page.offset)
     corrections = corrections_of(session, unit, limit=20)
     parent = session.get(Unit, unit.parent) if unit.parent else None
     if parent is not None and parent.kind == UnitKind.REGION and is_external(session, parent.code, now):
         parent = session.get(Unit, NATION)
-    required_positions = [position for position in positions if split_group(position)[0] not in UNNEEDED]
-    areas = places_of(session, unit.code, now)
+    required_positions = [position for position in positions if split_group(position)[0] not in OPTIONAL_ROLES]
+    areas = units_in_area(session, unit.code, now)
     return OfficeView(
         unit=unit,
         parent=parent if parent is not None and POLICY.heads(session, parent.code, actor, now) else None,
@@ -105,24 +105,26 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
         vacant=() if is_external(session, unit.code, now) else vacant_among(session, required_positions, now),
         people=members_of(session, positions, now, limit=PAGE_SIZE, skip=people_page.offset),
         people_part=people_page,
-        stand_ins=stand_ins(read, positions),
+        substitutes=list_substitutions(read, positions),
         offices=sub_offices,
         offices_part=offices_page,
-        wanted=office_filter,
+        office_filter=office_filter,
         counts=count_people(session, [unit.code, *(office.code for office in sub_offices)], now),
         missing_districts=_missing_districts(read, unit),
         vacancies=0 if unit.kind in IN_PROVINCES else sum(count_vacancies(session, areas, now).values()),
-        corrections=as_corrected(corrections),
-        names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)),
+        corrections=describe_corrections(corrections),
+        names=describe_authors(
+            session, STAFFING_ACTIONS, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)
+        ),
     )
 
 
-def _wanted() -> OfficeFilter:
+def _read_office_filter() -> OfficeFilter:
     """Return the office filter from the query string."""
     kind = request.args.get("kind", "")
     return OfficeFilter(
         kind=UnitKind(kind) if kind in set(IN_PROVINCES) else None,
-        text=request.args.get("q", "")[:_LONGEST_SEARCH].strip(),
+        text=request.args.get("q", "")[:_MAX_QUERY_LENGTH].strip(),
         closed=request.args.get("closed") == "1",
     )
 

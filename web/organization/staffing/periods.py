@@ -22,26 +22,28 @@ from web.core.text.formatting import bangkok_date
 _YEAR: Final = dt.timedelta(days=365)
 _LONG_AGO = 10 * _YEAR
 _FAR_AHEAD = _YEAR
-_LONGEST = 40 * _YEAR
+_MAX_TERM_LENGTH = 40 * _YEAR
 
 
-def known_days(read: Reading, *, start: dt.date | None = None, end: dt.date | None = None) -> dict[str, object]:
+def date_check_variables(
+    read: Reading, *, start: dt.date | None = None, end: dt.date | None = None
+) -> dict[str, object]:
     """Return the variables for the date checks. An unchanged `start` or `end` needs no confirmation."""
     today = bangkok_date(read.now)
     return {
         "today": today,
         "long_ago": today - _LONG_AGO,
         "far_ahead": today + _FAR_AHEAD,
-        "longest": today + _LONGEST,
+        "longest": today + _MAX_TERM_LENGTH,
         "start_was": start,
         "end_was": end,
     }
 
 
 class FirstDay(Day[dt.date]):
-    """The field `start` of a term. Its form's initial values have to include the `known_days`."""
+    """The field `start` of a term. Its form's initial values have to include the `date_check_variables`."""
 
-    def checks_in_words(self) -> list[Check]:
+    def translated_checks(self) -> list[Check]:
         """Return the checks in the reader's language."""
         return [
             Check(
@@ -54,20 +56,20 @@ class FirstDay(Day[dt.date]):
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        return replace(super().schema_field(numbers, name_prefix), checks=tuple(self.checks_in_words()))
+        return replace(super().schema_field(numbers, name_prefix), checks=tuple(self.translated_checks()))
 
 
 class TransferDay(FirstDay):
     """A start date that also ends a position that was held before."""
 
     @override
-    def checks_in_words(self) -> list[Check]:
+    def translated_checks(self) -> list[Check]:
         past = _("{{start}} is past: the position that was held before ends immediately. Is the date right?")
-        return [*super().checks_in_words(), Check("start < today", past)]
+        return [*super().translated_checks(), Check("start < today", past)]
 
 
 class LastDay(Day[dt.date | None]):
-    """The field `end` of a term. Its form's initial values have to include the `known_days`."""
+    """The field `end` of a term. Its form's initial values have to include the `date_check_variables`."""
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:

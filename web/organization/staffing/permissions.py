@@ -8,7 +8,7 @@ from flask import abort
 from flask_login import current_user
 
 from web.core.composition import Reading, directory
-from workflows.organization.authority import appointing
+from workflows.organization.authority import appointing_positions
 from workflows.organization.errors import (
     UnknownRole,
 )
@@ -32,9 +32,9 @@ def may_staff(read: Reading, position: str, *, delegating: bool = False) -> bool
     return POLICY.may_staff(read.session, position, current_user.actor, read.now, delegating=delegating)
 
 
-def who_staffs(read: Reading, positions: Collection[str]) -> dict[str, str]:
+def describe_appointers(read: Reading, positions: Collection[str]) -> dict[str, str]:
     """Return, for each position, the titles of the positions that may appoint its holder."""
-    appointers = {position: [*appointing(position), ADMIN] for position in positions}
+    appointers = {position: [*appointing_positions(position), ADMIN] for position in positions}
     titles = directory().group_titles(read.session, {group for groups in appointers.values() for group in groups})
     return {
         position: ", ".join(dict.fromkeys(titles[group] for group in groups)) for position, groups in appointers.items()

@@ -12,21 +12,21 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, reading_at_hand, transact
-from web.core.http.preferences import own_page
+from web.core.composition import Reading, current_or_new_reading, transact
+from web.core.http.preferences import safe_page_url
 from web.core.http.submitted_forms import sent_from
 from web.core.permissions.route_guards import opens, signed_in
-from web.organization.staffing.views import LONGEST_ID, blueprint
+from web.organization.staffing.views import ID_DIGIT_LIMIT, blueprint
 from workflows.organization.approvals.change_queries import find_changes, get_change
 from workflows.organization.approvals.changes import close
 from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.approvals.stored_forms import StoredForm
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment
 
-_NAMING: Final = ("v:person", "v:same", "v:position")
-_TERMS: Final = ("which", "after", "v:holding")
+_SUBJECT_INPUTS: Final = ("v:person", "v:same", "v:position")
+_TERM_INPUTS: Final = ("which", "after", "v:holding")
 
 
 @blueprint.app_template_global()
@@ -37,8 +37,8 @@ def own_requests(about: str = "") -> list[ChangeRequest]:
     """
     if opens("operations.asked_acts"):
         return []
-    with reading_at_hand() as read:
-        waiting = find_changes(read.session, waiting=True, of=current_user.person_id)
+    with current_or_new_reading() as read:
+        waiting = find_changes(read.session, waiting=True, requester=current_user.person_id)
         return [change for change in waiting if not about or about in _subjects(read, change)]
 
 
@@ -48,14 +48,14 @@ def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
         return command_of(request).subjects(read.session)
     stored_form = StoredForm(*json.loads(request.payload))  # from an earlier release
     inputs = stored_form.fields
-    subjects = {*map(str, stored_form.arguments.values()), *(inputs.get(name, "") for name in _NAMING)}
-    for name in _TERMS:
+    subjects = {*map(str, stored_form.arguments.values()), *(inputs.get(name, "") for name in _SUBJECT_INPUTS)}
+    for name in _TERM_INPUTS:
         kind, _colon, number = inputs.get(name, "").rpartition(":")
-        if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID:
+        if number.isascii() and number.isdecimal() and len(number) < ID_DIGIT_LIMIT:
             term = (
                 read.session.get(ActingOrder, int(number))
                 if kind == "order"
-                else read.session.get(Holding, int(number))
+                else read.session.get(PositionAppointment, int(number))
             )
             if term is not None:
                 subjects |= {term.person_id, term.position}
@@ -80,4 +80,4 @@ def withdraw(number: int) -> Response:
         flash(_("Someone else has already acted on this. Check the current status."), "due")
     else:
         flash(_("Request withdrawn."), "done")
-    return redirect(own_page(sent_from(), url_for("staffing.offices")), code=303)
+    return redirect(safe_page_url(sent_from(), url_for("staffing.offices")), code=303)

@@ -8,25 +8,25 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
-from web.core.display.acting_orders import gap_words
+from web.core.display.acting_orders import cover_gap_message_for_office
 from web.core.text.formatting import period
 from web.core.text.template_texts import language
 from workflows.core.thai import canonical
-from workflows.organization.delegation.absences import absences_in, others_orders, uncovered
+from workflows.organization.delegation.absences import absences_in, first_uncovered_period, orders_without_absence
 from workflows.organization.models import ActingOrder
 from workflows.organization.positions.acting_orders import signing_kind
 from workflows.organization.positions.titles import acting_title
 
 
 @dataclass(frozen=True, slots=True)
-class StandIn:
+class SubstitutionNotice:
     """The description of an absence, an acting order, or a period without a substitute (`is_gap`)."""
 
     words: str
     is_gap: bool = False
 
 
-def stand_ins(read: Reading, positions: Collection[str]) -> list[StandIn]:
+def list_substitutions(read: Reading, positions: Collection[str]) -> list[SubstitutionNotice]:
     """Return the current and future absences and other acting orders for some positions."""
     absences = absences_in(read.session, positions, read.now)
     names = directory().names_of(
@@ -39,14 +39,22 @@ def stand_ins(read: Reading, positions: Collection[str]) -> list[StandIn]:
         if absence.valid_to is not None and absence.valid_to > max(absence.valid_from, read.now):
             dates = period(absence.valid_from, absence.valid_to)
             notices.append(
-                StandIn(_("%(away)s is away, %(time)s; named: %(who)s.", away=absent, time=dates, who=substitute))
+                SubstitutionNotice(
+                    _("%(away)s is away, %(time)s; named: %(who)s.", away=absent, time=dates, who=substitute)
+                )
             )
-        if gap := uncovered(read.session, absence, read.now):
-            notices.append(StandIn(gap_words(absent, substitute, gap[0]), is_gap=True))
-    return [*notices, *(StandIn(who_acts(read, order)) for order in others_orders(read.session, positions, read.now))]
+        if gap := first_uncovered_period(read.session, absence, read.now):
+            notices.append(SubstitutionNotice(cover_gap_message_for_office(absent, substitute, gap[0]), is_gap=True))
+    return [
+        *notices,
+        *(
+            SubstitutionNotice(describe_acting_order(read, order))
+            for order in orders_without_absence(read.session, positions, read.now)
+        ),
+    ]
 
 
-def who_acts(read: Reading, order: ActingOrder) -> str:
+def describe_acting_order(read: Reading, order: ActingOrder) -> str:
     """Describe who acts under an order, in which capacity and for which period."""
     name = directory().names_of(read.session, [order.person_id])[order.person_id]
     title = directory().group_title(read.session, order.position)

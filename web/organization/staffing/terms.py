@@ -11,17 +11,17 @@ from flask_babel import gettext as _
 
 from engine import SYSTEM
 from web.core.composition import Reading, directory
-from web.core.display.acting_orders import order_in_words
+from web.core.display.acting_orders import acting_order_description
 from web.core.display.change_authors import with_approver
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, long_date, short_date
-from web.core.users.former_names import NamesThen
-from workflows.organization.approvals.authors import authors_of, enders_of
-from workflows.organization.models import ActingOrder, Correction, Holding
-from workflows.organization.positions.corrections import UNTOLD
+from web.core.users.former_names import HistoricalNames
+from workflows.organization.approvals.authors import authors_of, authors_of_endings
+from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
+from workflows.organization.positions.corrections import UNLOGGED_COLUMNS
 
-_ENDS: Final = frozenset({"valid_to", "left_at"})
-_MOMENTS: Final = _ENDS | {"valid_from", "closed_at"}
+_END_FIELDS: Final = frozenset({"valid_to", "left_at"})
+_TIMESTAMP_FIELDS: Final = _END_FIELDS | {"valid_from", "closed_at"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +29,7 @@ class Term:
     """An appointment or an acting order, prepared for display."""
 
     id: int
-    act: str  # The kind of term, as the form that ends it names it: `holding` or `order`.
+    term_kind: str  # The kind of term, as the form that ends it names it: `holding` or `order`.
     person_id: str
     person: str
     position: str
@@ -45,10 +45,10 @@ class Term:
     by: Sequence[str]  # Who entered, approved and ended the term.
 
 
-def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]:
+def as_terms(read: Reading, rows: Sequence[PositionAppointment | ActingOrder]) -> list[Term]:
     """Prepare appointments and orders for display, with current ones first, then future ones, then past ones."""
     authors = authors_of(read.session, rows)
-    enders = enders_of(read.session, rows)
+    enders = authors_of_endings(read.session, rows)
     person_ids = {row.person_id for row in rows}.union(*authors, *enders)
     names = directory().names_then(read.session, person_ids)
     terms = []
@@ -56,7 +56,7 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
         never_started = row.valid_to is not None and row.valid_to <= row.valid_from
         is_over = never_started or (row.valid_to is not None and row.valid_to <= read.now)
         is_order = isinstance(row, ActingOrder)
-        description = order_in_words(row) if isinstance(row, ActingOrder) else row.title
+        description = acting_order_description(row) if isinstance(row, ActingOrder) else row.title
         # Orders and past appointments show the name that the person had at the time.
         name_date: dt.datetime | None = None
         if is_order:
@@ -66,7 +66,7 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
         terms.append(
             Term(
                 id=row.id,
-                act="order" if is_order else "holding",
+                term_kind="order" if is_order else "holding",
                 person_id=row.person_id,
                 person=names.shown(row.person_id, name_date),
                 position=row.position,
@@ -78,14 +78,14 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
                 reason=row.end_reason,
                 never=never_started,
                 ended=row.ended_by is not None,
-                noted=() if never_started else tuple(_noted(row)),
-                by=tuple(_by(row, author, approver, ender, names)),
+                noted=() if never_started else tuple(_backdating_notes(row)),
+                by=tuple(_authorship_notes(row, author, approver, ender, names)),
             )
         )
     return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
 
 
-def _noted(row: Holding | ActingOrder) -> Iterator[str]:
+def _backdating_notes(row: PositionAppointment | ActingOrder) -> Iterator[str]:
     """Yield notes on dates that were entered retroactively, before which the register showed something else."""
     if bangkok_date(row.recorded_at) > bangkok_date(row.valid_from):
         yield str(_("beginning entered on %(date)s", date=short_date(row.recorded_at)))
@@ -93,8 +93,8 @@ def _noted(row: Holding | ActingOrder) -> Iterator[str]:
         yield str(_("end entered on %(date)s", date=short_date(row.acted_until)))
 
 
-def _by(
-    row: Holding | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: NamesThen
+def _authorship_notes(
+    row: PositionAppointment | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: HistoricalNames
 ) -> Iterator[str]:
     has_second_approver = approver not in {"", author}
     if has_second_approver or (isinstance(row, ActingOrder) and author != SYSTEM.id):
@@ -106,10 +106,10 @@ def _by(
 
 
 @dataclass(frozen=True, slots=True)
-class Corrected:
-    """A correction of the field `what`, prepared for display."""
+class CorrectionView:
+    """A correction of the field `field_name`, prepared for display."""
 
-    what: str
+    field_name: str
     before: str
     after: str  # Like `before`, this is empty if the value is not stored.
     recorded_at: dt.datetime
@@ -118,13 +118,13 @@ class Corrected:
     request_id: int | None
 
 
-def as_corrected(rows: Sequence[Correction]) -> list[Corrected]:
+def describe_corrections(rows: Sequence[RegisterCorrection]) -> list[CorrectionView]:
     """Prepare corrections for display, formatting timestamps as dates."""
     return [
-        Corrected(
-            what=row.what,
-            before=_value(row.what, row.before),
-            after=_value(row.what, row.after),
+        CorrectionView(
+            field_name=row.what,
+            before=_format_stored_value(row.what, row.before),
+            after=_format_stored_value(row.what, row.after),
             recorded_at=row.recorded_at,
             recorded_by=row.recorded_by,
             reason=row.reason,
@@ -134,15 +134,15 @@ def as_corrected(rows: Sequence[Correction]) -> list[Corrected]:
     ]
 
 
-def _value(field_name: str, stored: str | None) -> str:
+def _format_stored_value(field_name: str, stored: str | None) -> str:
     """Format a stored value of the register, or return "" if it is no longer known."""
-    if stored is None or field_name in UNTOLD:
+    if stored is None or field_name in UNLOGGED_COLUMNS:
         return ""
     if field_name == "owes_data":
         return str(_("yes") if stored == str(True) else _("no"))
     if field_name == "sector":
         return str(labels.SECTORS.get(stored) or _("not invited"))
-    if field_name not in _MOMENTS or not stored:
+    if field_name not in _TIMESTAMP_FIELDS or not stored:
         return stored or "–"
     moment = dt.datetime.fromisoformat(stored)
-    return long_date(moment - dt.timedelta(microseconds=1) if field_name in _ENDS else moment)
+    return long_date(moment - dt.timedelta(microseconds=1) if field_name in _END_FIELDS else moment)

@@ -16,11 +16,11 @@ from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.template_texts import language
-from web.organization.staffing.offices import get_or_unknown, headed
+from web.organization.staffing.offices import get_headed_unit, get_unit_or_404
 from web.organization.staffing.views import blueprint
-from workflows.organization.authority import may
-from workflows.organization.directory.vacancies import count_vacancies, places_of, vacancies
-from workflows.organization.positions.dates import begins
+from workflows.organization.authority import may_perform
+from workflows.organization.directory.vacancies import count_vacancies, units_in_area, vacancies
+from workflows.organization.positions.dates import start_of_day
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.installation_scope import is_own_planner
@@ -33,15 +33,15 @@ MONTHS_AHEAD: Final = 12
 def vacant(unit: str) -> str:
     """Show the vacancies in a unit and its sub-units on a day. Users who open cycles can see those of every unit."""
     with reading() as read:
-        opens_cycles = may("start", current_user.actor.groups)
+        opens_cycles = may_perform("start", current_user.actor.groups)
         area = (
-            get_or_unknown(read, unit)
+            get_unit_or_404(read, unit)
             if opens_cycles or is_own_planner(read.session, current_user.actor.groups)
-            else headed(read, unit)
+            else get_headed_unit(read, unit)
         )
-        day = _day(read)
-        moment = max(begins(day), read.now)
-        places = places_of(read.session, unit, moment)
+        day = _selected_day(read)
+        moment = max(start_of_day(day), read.now)
+        places = units_in_area(read.session, unit, moment)
         is_future = moment > read.now
         counts = count_vacancies(read.session, places, moment, ahead=is_future)
         page = offset_page("page", sum(counts.values()))
@@ -53,7 +53,7 @@ def vacant(unit: str) -> str:
             area_name=unit_name(area, language=language()),
             on=day,
             today=day <= bangkok_date(read.now),
-            days=_days(read),
+            days=_selectable_days(read),
             choosing=served_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
             found=vacant_positions,
             part=page,
@@ -62,13 +62,13 @@ def vacant(unit: str) -> str:
         )
 
 
-def _day(read: Reading) -> dt.date:
+def _selected_day(read: Reading) -> dt.date:
     today = bangkok_date(read.now)
     requested = request.args.get("on", "")
-    return next((day for day, _label in _days(read) if day.isoformat() == requested), today)
+    return next((day for day, _label in _selectable_days(read) if day.isoformat() == requested), today)
 
 
-def _days(read: Reading) -> list[tuple[dt.date, str]]:
+def _selectable_days(read: Reading) -> list[tuple[dt.date, str]]:
     """Return the selectable days, which are today and the first day of each coming month."""
     day = bangkok_date(read.now)
     days = [(day, str(_("today")))]

@@ -22,8 +22,8 @@ from web.core.http.preferences import select_locale
 from web.core.pagination import PAGE_SIZE, Page, offset_page
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import Subject
-from web.core.text.escalation import present_names
+from web.core.task_panels.registry import TaskSubject
+from web.core.text.escalation import current_role_names
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.barred_signers import barred_choices
 from web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
@@ -31,9 +31,9 @@ from web.organization.staffing.permissions import check_position, may_staff, own
 from web.organization.staffing.terms import Term, as_terms
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
-from workflows.organization.directory.staff import count_terms, present_in, terms_in
+from workflows.organization.directory.staff import count_terms, current_terms_in, terms_in
 from workflows.organization.geography import NATION, province_of
-from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from workflows.organization.positions.substitutes import holders_at
 from workflows.organization.roles import IN_PROVINCES, role_of, split_group
 from workflows.organization.staffing.preview import StaffingCommand
@@ -42,26 +42,26 @@ from workflows.organization.structure.installation_scope import offered_position
 from workflows.organization.units import unit_names
 from workflows.plans.queries.acting_steps import DoneByOrder, count_done_by_order, done_by_order
 
-LONGEST_PERSON: Final = 64
+MAX_PERSON_ID_LENGTH: Final = 64
 
-MOST_NAMES: Final = 5
+MAX_HOLDERS_SHOWN: Final = 5
 """The maximum number of current holders that the list names for each position."""
-LONGEST_ID: Final = 19
+ID_DIGIT_LIMIT: Final = 19
 blueprint = Blueprint("staffing", __name__)
 
 
 @dataclass(frozen=True, slots=True)
-class DoneLine:
+class SubstituteStep:
     """A step that a substitute completed, with its plan and the acting order."""
 
     step: DoneByOrder
-    subject: Subject | None  # None if the user cannot see the subject.
-    who: str
+    subject: TaskSubject | None  # None if the user cannot see the subject.
+    substitute_name: str
     order: str
-    for_whom: str  # Set if a colleague covered an absence, which needs no order.
+    absent_person_name: str  # Set if a colleague covered an absence, which needs no order.
 
 
-def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Page]:
+def done_by_others(read: Reading, position: str) -> tuple[Sequence[SubstituteStep], Page]:
     """Return the requested page of the steps that substitutes completed in a position."""
     pagination = offset_page("done", count_done_by_order(read.session, position))
     if not pagination.total:
@@ -74,12 +74,12 @@ def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Pa
     }
     absences = substitutions(read, [step.task_id for step in steps])
     lines = [
-        DoneLine(
+        SubstituteStep(
             step=step,
             subject=subjects.get(step.business_key),
-            who=names.shown(step.actor, step.at),
+            substitute_name=names.shown(step.actor, step.at),
             order=orders[step.capacity],
-            for_whom=absences.get(step.task_id, ""),
+            absent_person_name=absences.get(step.task_id, ""),
         )
         for step in steps
     ]
@@ -115,18 +115,19 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
         may_order=may_staff(read, position, delegating=True),
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
-        appointing=rejected_forms.get("appoint") or AppointmentForm(read, position, _chosen(read)),
+        appointing=rejected_forms.get("appoint") or AppointmentForm(read, position, _preselected_person(read)),
         ordering=rejected_forms.get("order") or ActingOrderForm(read, position),
         ending=rejected_forms.get("end"),
         failed=next(iter(rejected_forms), ""),
         which=term_key,
-        too_late="end" in rejected_forms and all(term.over for term in terms if term_key == f"{term.act}:{term.id}"),
+        too_late="end" in rejected_forms
+        and all(term.over for term in terms if term_key == f"{term.term_kind}:{term.id}"),
     )
 
 
-def _chosen(read: Reading) -> str | None:
+def _preselected_person(read: Reading) -> str | None:
     """Return the registered person whom the URL proposes for appointment, if any."""
-    person = request.args.get("appoint", "")[:LONGEST_PERSON]
+    person = request.args.get("appoint", "")[:MAX_PERSON_ID_LENGTH]
     return person if person in directory().names_of(read.session, [person]) else None
 
 
@@ -151,11 +152,11 @@ def index() -> str:
         # The unit's positions sort first.
         query = select(Position.code).where(in_scope).order_by(Position.unit, Position.code)
         codes = read.session.scalars(query.offset(pagination.offset).limit(PAGE_SIZE)).all()
-        current_terms, counts = present_in(read.session, codes, read.now, most=MOST_NAMES)
+        current_terms, counts = current_terms_in(read.session, codes, read.now, limit_per_position=MAX_HOLDERS_SHOWN)
         terms: dict[str, list[Term]] = {}
         for term in as_terms(read, current_terms):
             terms.setdefault(term.position, []).append(term)
-        roles = list(present_names().roles)
+        roles = list(current_role_names().roles)
         return render_template(
             "staffing/index.html",
             unit=unit,
@@ -185,7 +186,7 @@ def show(position: str) -> str:
 @signed_in
 def change(position: str) -> str | tuple[str, int] | Response:
     """Add an appointment or an acting order, or end one."""
-    action = _act(request.form)
+    action = _read_action(request.form)
     with reading() as read:
         check_position(read, position)
         if action in {"appoint", "order"} and not may_staff(read, position, delegating=action == "order"):
@@ -206,19 +207,19 @@ def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[
     return fill_from_stored(uow, form, stored_form.form).command()
 
 
-def _act(form: Mapping[str, str]) -> str:
+def _read_action(form: Mapping[str, str]) -> str:
     return form["act"] if form.get("act") in {"appoint", "order"} else "end"
 
 
 def _form(read: Reading, position: str, submitted: Mapping[str, str]) -> StaffingForm | None:
     """Return the form that was sent, or None if it names a term that this position does not have."""
-    if _act(submitted) == "appoint":
+    if _read_action(submitted) == "appoint":
         return AppointmentForm(read, position)
-    if _act(submitted) == "order":
+    if _read_action(submitted) == "order":
         return ActingOrderForm(read, position)
     term_kind, _colon, number = submitted.get("which", "").partition(":")
-    key = int(number) if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID else 0
-    term = read.session.get(Holding, key) if term_kind == "holding" else read.session.get(ActingOrder, key)
+    key = int(number) if number.isascii() and number.isdecimal() and len(number) < ID_DIGIT_LIMIT else 0
+    term = read.session.get(PositionAppointment, key) if term_kind == "holding" else read.session.get(ActingOrder, key)
     return EndTermForm(term) if term is not None and term.position == position else None
 
 

@@ -17,12 +17,12 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import presents, value_kind
 from web.core.forms.page_forms import years_away
 from web.core.permissions.route_guards import oversees, requires_role
 from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
-from web.core.text.escalation import present_names, role_words
+from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.errors import DomainError
@@ -31,17 +31,17 @@ from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
     Substitutes,
     SubstitutesChanged,
-    able_roles,
     changes_after,
+    possible_substitute_roles,
     read_rule,
     rules_for,
     substitutes_at,
 )
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.substitutes import ChangeSubstitutes
 
-MOST_RULES: Final = 50
+MAX_RULES: Final = 50
 blueprint = Blueprint("substitutes", __name__, url_prefix="/substitutes")
 _FIELDS: Final = {
     "office": _l("People of the office who may act, besides other holders"),
@@ -49,11 +49,11 @@ _FIELDS: Final = {
     "start": _l("Effective from (or from the day of approval, if that is later)"),
 }
 
-presents(ChangeSubstitutes, subject=lambda _read, command: _("For %(role)s", role=role_words(command.role)))
+presents(ChangeSubstitutes, subject=lambda _read, command: _("For %(role)s", role=role_display_name(command.role)))
 value_kind("substitute_field", lambda _read, code: _FIELDS[code])
 
 
-class May(StrEnum):
+class Eligibility(StrEnum):
     """Whether somebody of one role may act for another."""
 
     NOT = "not"
@@ -61,15 +61,15 @@ class May(StrEnum):
     ABOVE = "above"
 
 
-_WAYS: Final = {
-    May.NOT.value: _l("may not"),
-    May.OFFICE.value: _l("may, as people of the office"),
-    May.ABOVE.value: _l("may where the office has nobody else"),
+_ELIGIBILITY_LABELS: Final = {
+    Eligibility.NOT.value: _l("may not"),
+    Eligibility.OFFICE.value: _l("may, as people of the office"),
+    Eligibility.ABOVE.value: _l("may where the office has nobody else"),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class RuleDescription:
     """The names of the roles that may act for a role. `start` is when a saved or future rule takes effect."""
 
     role: str
@@ -80,7 +80,7 @@ class Said:
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class SubstitutionRuleView:
     """The roles that may act for a role today. `newest` is the ID of its newest rule, which may begin later."""
 
     role: str
@@ -88,7 +88,7 @@ class Rule:
     newest: int
 
 
-class RuleForm(EditForm[Rule]):
+class RuleForm(EditForm[SubstitutionRuleView]):
     """Saves a new rule for a role, with one choice for each role that could act for it."""
 
     name_prefix = "v:"
@@ -104,34 +104,34 @@ class RuleForm(EditForm[Rule]):
     seen = LegacyRevision()
 
     def __init__(self, read: Reading, role: str) -> None:
-        self.others = able_roles(role, present_names())
+        self.others = possible_substitute_roles(role, current_role_names())
         super().__init__(_rule(read, role), {"start": bangkok_date(read.now)})
         declared = self.fields
         self.fields = {}
         for other_role in self.others:
-            self.add(other_role, Choice(role_words(other_role), _WAYS))
+            self.add(other_role, Choice(role_display_name(other_role), _ELIGIBILITY_LABELS))
         self.fields |= declared
 
     def command(self, seen: int | None) -> ChangeSubstitutes:
         """Return the command for a valid form. Without `seen`, the form's own version check covers the newest rule."""
         office, above = (
             tuple(other_role for other_role in self.others if self.values[other_role] == eligibility)
-            for eligibility in (May.OFFICE, May.ABOVE)
+            for eligibility in (Eligibility.OFFICE, Eligibility.ABOVE)
         )
         newest = self.record.newest if seen is None else seen
         return ChangeSubstitutes(self.record.role, Substitutes(office, above), self.start, newest, self.reason)
 
     @override
-    def values_of(self, rule: Rule, /) -> Mapping[str, object]:
-        return {other_role: _may(rule.able, other_role) for other_role in self.others}
+    def values_of(self, rule: SubstitutionRuleView, /) -> Mapping[str, object]:
+        return {other_role: _eligibility_of(rule.able, other_role) for other_role in self.others}
 
     @override
-    def state_of(self, rule: Rule, /) -> object:
+    def state_of(self, rule: SubstitutionRuleView, /) -> object:
         return rule.newest
 
     @override
-    def lock(self, uow: UnitOfWork) -> Rule:
-        take_turns(uow.session)
+    def lock(self, uow: UnitOfWork) -> SubstitutionRuleView:
+        lock_administration(uow.session)
         return _rule(uow, self.record.role)
 
     @override
@@ -150,18 +150,18 @@ def index() -> str:
     """Show who may act for whom, both now and after upcoming changes."""
     with reading() as read:
         current = [
-            _said(role, substitutes)
-            for role, substitutes in substitutes_at(read.session, present_names().roles, read.now).items()
+            _describe_substitutes(role, substitutes)
+            for role, substitutes in substitutes_at(read.session, current_role_names().roles, read.now).items()
         ]
-        upcoming = changes_after(read.session, present_names().roles, read.now)
-    return render_template("substitutes/index.html", now=current, later=[_said_of(rule) for rule in upcoming])
+        upcoming = changes_after(read.session, current_role_names().roles, read.now)
+    return render_template("substitutes/index.html", now=current, later=[_describe_rule(rule) for rule in upcoming])
 
 
 @blueprint.get("/<role>")
 @oversees
 def show(role: str) -> str:
     """Show the form for a role's rule, together with its earlier rules."""
-    _check(role)
+    _require_known_role(role)
     with reading() as read:
         return _page(read, RuleForm(read, role))
 
@@ -170,7 +170,7 @@ def show(role: str) -> str:
 @requires_role(ADMINISTRATOR)
 def change(role: str) -> Response | tuple[str, int]:
     """Save who may act for a role from a given day."""
-    _check(role)
+    _require_known_role(role)
     with reading() as read:
         form = RuleForm(read, role)
     saved = form.submit_change(lambda: form.command(form.seen))
@@ -192,44 +192,46 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeSubstitut
     )
 
 
-def _rule(read: Reading, role: str) -> Rule:
+def _rule(read: Reading, role: str) -> SubstitutionRuleView:
     newest = next((rule.id for rule in rules_for(read.session, role, limit=1)), 0)
-    return Rule(role, substitutes_at(read.session, [role], read.now)[role], newest)
+    return SubstitutionRuleView(role, substitutes_at(read.session, [role], read.now)[role], newest)
 
 
 def _page(read: Reading, form: RuleForm) -> str:
     role = form.record.role
-    rules = rules_for(read.session, role, limit=MOST_RULES)
+    rules = rules_for(read.session, role, limit=MAX_RULES)
     return render_template(
         "substitutes/role.html",
         role=role,
-        present=_said(role, form.record.able),
-        fixed=not able_roles(role),
+        present=_describe_substitutes(role, form.record.able),
+        fixed=not possible_substitute_roles(role),
         form=form,
-        rules=[(_said_of(rule), rule) for rule in rules],
-        names=who_did(
+        rules=[(_describe_rule(rule), rule) for rule in rules],
+        names=describe_authors(
             read.session, ["substitutes"], ((rule.saved_by, rule.saved_at, rule.request_id) for rule in rules)
         ),
     )
 
 
-def _check(role: str) -> None:
-    if role not in present_names().roles:
+def _require_known_role(role: str) -> None:
+    if role not in current_role_names().roles:
         abort(404)
 
 
-def _may(substitutes: Substitutes, other_role: str) -> May:
+def _eligibility_of(substitutes: Substitutes, other_role: str) -> Eligibility:
     if other_role in substitutes.office:
-        return May.OFFICE
-    return May.ABOVE if other_role in substitutes.above else May.NOT
+        return Eligibility.OFFICE
+    return Eligibility.ABOVE if other_role in substitutes.above else Eligibility.NOT
 
 
-def _said(role: str, substitutes: Substitutes, start: dt.datetime | None = None) -> Said:
+def _describe_substitutes(role: str, substitutes: Substitutes, start: dt.datetime | None = None) -> RuleDescription:
     office, above = (
-        [role_words(other_role) for other_role in others] for others in (substitutes.office, substitutes.above)
+        [role_display_name(other_role) for other_role in others] for others in (substitutes.office, substitutes.above)
     )
-    return Said(role, role_words(role), [str(_("other holders of this position")), *office], above, start)
+    return RuleDescription(
+        role, role_display_name(role), [str(_("other holders of this position")), *office], above, start
+    )
 
 
-def _said_of(rule: SubstituteRule) -> Said:
-    return _said(rule.role, read_rule(rule), rule.valid_from)
+def _describe_rule(rule: SubstituteRule) -> RuleDescription:
+    return _describe_substitutes(rule.role, read_rule(rule), rule.valid_from)

@@ -6,25 +6,28 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import PROVINCE, Answer, Line, Route, Thing, under
+from web.core.permissions.access_terms import PROVINCE, AccessLine, AccessTarget, ExpectedResponse, Route, under
 from web.participation.stakeholders.access import READ_LINES, write_lines
 
-_OWN_STAFF: Final = (Line(Thing.KNOWN, {Answer.YES: PROVINCE}, Answer.UNKNOWN), READ_LINES[1])
+_OWN_STAFF: Final = (
+    AccessLine(AccessTarget.KNOWN, {ExpectedResponse.YES: PROVINCE}, ExpectedResponse.UNKNOWN),
+    READ_LINES[1],
+)
 ROUTES: Final = under(
     "participation",
     Route("GET", "committees.index", _l("Meetings"), READ_LINES),
     Route("GET", "committees.seats", _l("Seats and rules"), write_lines()),
-    Route("POST", "committees.seats", _l("Seats and rules"), write_lines(Answer.CHECKED)),
+    Route("POST", "committees.seats", _l("Seats and rules"), write_lines(ExpectedResponse.CHECKED)),
     Route("GET", "committees.new", _l("Plan a meeting"), write_lines()),
-    Route("POST", "committees.new", _l("Plan a meeting"), write_lines(Answer.CHECKED)),
+    Route("POST", "committees.new", _l("Plan a meeting"), write_lines(ExpectedResponse.CHECKED)),
     Route("GET", "committees.show", _l("Open the meeting"), READ_LINES),
-    Route("POST", "committees.change", _l("Meeting agenda"), write_lines(Answer.CHECKED)),
+    Route("POST", "committees.change", _l("Meeting agenda"), write_lines(ExpectedResponse.CHECKED)),
     Route("GET", "committees.schedule", _l("Postpone or cancel"), write_lines()),
-    Route("POST", "committees.schedule", _l("Postpone or cancel"), write_lines(Answer.CHECKED)),
+    Route("POST", "committees.schedule", _l("Postpone or cancel"), write_lines(ExpectedResponse.CHECKED)),
     Route("GET", "committees.attendance", _l("Record who attends"), write_lines()),
-    Route("POST", "committees.attendance", _l("Record who attends"), write_lines(Answer.CONFLICT)),
+    Route("POST", "committees.attendance", _l("Record who attends"), write_lines(ExpectedResponse.CONFLICT)),
     Route("GET", "committees.item", _l("Meeting agenda"), READ_LINES),
-    Route("POST", "committees.item", _l("Agreed without objection"), write_lines(Answer.CONFLICT)),
+    Route("POST", "committees.item", _l("Agreed without objection"), write_lines(ExpectedResponse.CONFLICT)),
     Route("GET", "committees.notice", _l("Meeting notice"), READ_LINES),
     Route("GET", "committees.minutes", _l("Meeting minutes"), READ_LINES),
     Route("GET", "committees.pack", _l("Meeting pack"), _OWN_STAFF),

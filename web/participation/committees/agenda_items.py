@@ -13,22 +13,22 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.translated_names import translated
 from web.participation.committees import forms
 from web.participation.committees.labels import OUTCOMES
-from web.participation.committees.page import render, saved
+from web.participation.committees.page import redirect_after_save, render
 from web.participation.committees.session_forms import ItemForm
 from web.participation.stakeholders.layout import writable_frame
 from web.processes.tasks.form_drafts.store import drop_draft
 from web.processes.tasks.inbox_page.other_positions import position_for
-from web.processes.tasks.page_sections.newer_drafts import ensure_told, newer_beside
+from web.processes.tasks.page_sections.newer_drafts import ensure_newer_draft_was_shown, newer_draft_for_task
 from workflows.core.calendar import day_of
-from workflows.participation.committees.agenda import present_current
+from workflows.participation.committees.agenda import refresh_item_versions
 from workflows.participation.committees.errors import NotWaiting
 from workflows.participation.committees.models import OPEN, Meeting
-from workflows.participation.committees.pending_items import Matter, matters_of, version_of
+from workflows.participation.committees.pending_items import PendingItem, pending_items_of, version_of
 from workflows.participation.committees.permissions import item_of, readable_meeting
 from workflows.participation.committees.process import HOLD, MEETING
 from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.processes.bindings.waiting import waiting_of
 from workflows.processes.claiming import can_work_on
 
@@ -39,25 +39,27 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         notes = ItemForm(meeting, item_id)
-        pending_item = matters_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
+        pending_item = pending_items_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
         form = forms.ResolutionForm(read, meeting, pending_item) if pending_item else None
         if request.method != "POST":
-            return _page(read, meeting, notes, pending_item, form)
+            return _render_item(read, meeting, notes, pending_item, form)
         writable_frame(meeting.unit)
         answers = form.submit() if form and notes.resolves else None
     is_valid = notes.validate() and not (form and form.bound.errors)
     if is_valid and (submission := notes.submit(lambda uow: _save(uow, notes, pending_item, answers))):
         if submission.result:
-            return saved(meeting_id, _("The resolution is recorded."))
+            return redirect_after_save(meeting_id, _("The resolution is recorded."))
         no_quorum = _("The recusals are saved. Without a quorum, nothing is resolved.")
         flash(no_quorum if notes.resolves else _("The meeting is saved."), "done")
         return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
     with reading() as read:
-        page = _page(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)
+        page = _render_item(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)
     return page, notes.status if notes.errors else 422
 
 
-def _save(uow: UnitOfWork, notes: ItemForm, pending_item: Matter | None, answers: dict[str, object] | None) -> bool:
+def _save(
+    uow: UnitOfWork, notes: ItemForm, pending_item: PendingItem | None, answers: dict[str, object] | None
+) -> bool:
     """Save the notes, run the action of the pressed button, and return whether the item was resolved."""
     meeting_id = notes.record.id
     item_id = notes.item_id
@@ -70,24 +72,30 @@ def _save(uow: UnitOfWork, notes: ItemForm, pending_item: Matter | None, answers
         if not meeting.quorum(agenda_item).is_met:
             return False
         if pending_item.task:
-            ensure_told(uow, pending_item.task, read_shown(agenda_item.shown), notes.newer or "")
+            ensure_newer_draft_was_shown(
+                uow, pending_item.task, parse_shown_editions(agenda_item.shown), notes.newer or ""
+            )
             drop_draft(uow.session, pending_item.task.id)
         resolve(uow, meeting_id, item_id, answers, notes.votes())
     elif notes.refresh:
-        present_current(uow, meeting_id, item_id)
+        refresh_item_versions(uow, meeting_id, item_id)
     elif notes.correct:
         correct_vote(uow, meeting_id, item_id, notes.notes(), notes.votes())
     return notes.resolves
 
 
-def _page(
-    read: Reading, meeting: Meeting, notes: ItemForm, matter: Matter | None, form: forms.ResolutionForm | None
+def _render_item(
+    read: Reading,
+    meeting: Meeting,
+    notes: ItemForm,
+    pending_item: PendingItem | None,
+    form: forms.ResolutionForm | None,
 ) -> str:
     agenda_item = item_of(meeting, notes.item_id)
-    task = matter.task if matter else None
-    presented_editions = read_shown(agenda_item.shown)
+    task = pending_item.task if pending_item else None
+    presented_editions = parse_shown_editions(agenda_item.shown)
     recorder = ""
-    if task and matter and matter.fields and not can_work_on(read, task, present_user().actor):
+    if task and pending_item and pending_item.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}
         recorder = ", ".join((holder or directory().group_titles(read.session, task.candidate_groups)).values())
     return render(
@@ -101,22 +109,23 @@ def _page(
         shown=presented_editions,
         is_open=meeting.stage in OPEN,
         in_session=waiting_of(read, MEETING, [meeting])[0].at(HOLD) is not None,
-        version=version_of(read, matter) if matter else None,
-        newer=newer_beside(read, task, presented_editions) if task else None,
+        version=version_of(read, pending_item) if pending_item else None,
+        newer=newer_draft_for_task(read, task, presented_editions) if task else None,
         recorder=recorder,
         switch_to=position_for(read, present_user(), task) if recorder else None,
-        url=_url(matter) if matter else "",
+        url=_source_url(pending_item) if pending_item else "",
         outcomes={
-            code: translated(label) if matter.fields else OUTCOMES[code] for code, label in matter.outcomes.items()
+            code: translated(label) if pending_item.fields else OUTCOMES[code]
+            for code, label in pending_item.outcomes.items()
         }
-        if matter
+        if pending_item
         else {},
     )
 
 
-def _url(matter: Matter) -> str:
-    if matter.scope:
-        return scope_url(matter.scope)
-    if matter.change:
-        return url_for("project_changes.show", change_id=matter.change.id)
-    return url_for("tasks.show", task_id=matter.task.id) if matter.task else ""
+def _source_url(pending_item: PendingItem) -> str:
+    if pending_item.scope:
+        return scope_url(pending_item.scope)
+    if pending_item.change:
+        return url_for("project_changes.show", change_id=pending_item.change.id)
+    return url_for("tasks.show", task_id=pending_item.task.id) if pending_item.task else ""

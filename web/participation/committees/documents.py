@@ -7,7 +7,7 @@ from flask import Response, abort, render_template
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import background, signed_in
-from web.plans.documents.reports import ONE_AT_A_TIME, download_report, requested_format
+from web.plans.documents.reports import RENDERING_LOCK, download_report, requested_format
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import PackJob
 from workflows.participation.committees.minutes_format import format_of
@@ -18,7 +18,7 @@ from workflows.participation.documents.meetings.notice import notice_of
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.documents.forms import MEDIA_TYPES
 from workflows.plans.documents.official_letters.printing import SUFFIXES
-from workflows.plans.documents.rendering.letter_kinds import SORTS
+from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
 
 
 @signed_in
@@ -30,9 +30,9 @@ def notice(meeting_id: int) -> Response:
         number = meeting.number.replace("/", "-")
     if (suffix := requested_format()) not in SUFFIXES:
         abort(404)
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         body = order.print(suffix)[0][suffix]
-    name = f"{SORTS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
+    name = f"{LETTER_DEFINITIONS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
     return download(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")
 
 
@@ -42,7 +42,7 @@ def minutes(meeting_id: int) -> Response:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         minutes_format = format_of(read.session, meeting)
-        report = documents.minutes(read.session, meeting, day_of(read.now), minutes_format)
+        report = documents.build_minutes(read.session, meeting, day_of(read.now), minutes_format)
     return download_report(report, minutes_format.style)
 
 

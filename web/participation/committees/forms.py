@@ -41,7 +41,7 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN, Committee, Meeting
-from workflows.participation.committees.pending_items import Matter
+from workflows.participation.committees.pending_items import PendingItem
 from workflows.participation.committees.permissions import writable_meeting
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import supplied_answers
@@ -154,8 +154,8 @@ class SeatsForm(EditForm[Committee | None]):
 class ResolutionForm:
     """The waiting task's own form, without the fields that the meeting fills in."""
 
-    def __init__(self, read: Reading, meeting: Meeting, matter: Matter) -> None:
-        task = read.tasks.get(matter.task.id) if matter.task and matter.fields else None
+    def __init__(self, read: Reading, meeting: Meeting, pending_item: PendingItem) -> None:
+        task = read.tasks.get(pending_item.task.id) if pending_item.task and pending_item.fields else None
         comment = {"type": "textarea", "key": "comment", "label": _("Wording of the resolution")}
         self._form = (task and read_form(read, task)) or page_form(read, schema("resolution", folded(comment)))
         self._variables = composition().panels.variables(read, task) if task else {}

@@ -6,16 +6,16 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.participation.committees.models import AgendaSection, Stage
+from workflows.participation.committees.models import AgendaSection, MeetingStage
 from workflows.participation.committees.quorum_and_votes import Presence, Share
 
 STAGES: Final = {
-    Stage.DRAFT: (_l("Agenda in preparation"), ""),
-    Stage.CALLED: (_l("Notice issued"), "chip-due"),
-    Stage.SIGNING: (_l("Minutes submitted"), "chip-due"),
-    Stage.SIGNED: (_l("Minutes signed"), "chip-done"),
-    Stage.CONCLUDED: (_l("Minutes final"), "chip-done"),
-    Stage.CANCELLED: (_l("Meeting cancelled"), ""),
+    MeetingStage.DRAFT: (_l("Agenda in preparation"), ""),
+    MeetingStage.CALLED: (_l("Notice issued"), "chip-due"),
+    MeetingStage.SIGNING: (_l("Minutes submitted"), "chip-due"),
+    MeetingStage.SIGNED: (_l("Minutes signed"), "chip-done"),
+    MeetingStage.CONCLUDED: (_l("Minutes final"), "chip-done"),
+    MeetingStage.CANCELLED: (_l("Meeting cancelled"), ""),
 }
 RETURNED: Final = (_l("Minutes returned for correction"), "chip-late")
 SECTIONS: Final = {

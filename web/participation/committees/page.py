@@ -24,7 +24,7 @@ def render(template: str, unit: str, **values: object) -> str:
     return render_template(f"committees/{template}.html", **shared, **values)
 
 
-def saved(meeting_id: int, message: str = "") -> Response:
+def redirect_after_save(meeting_id: int, message: str = "") -> Response:
     """Report a change and return to the meeting's page."""
     flash(message or _("The meeting is saved."), "done")
     return redirect(url_for("committees.show", meeting_id=meeting_id), 303)

@@ -16,7 +16,7 @@ from workflows.participation.committees.models import Committee
 from workflows.participation.committees.seat_holders import held_seats
 from workflows.participation.committees.seats import save_committee
 from workflows.participation.stakeholders.office_holders import posts_at
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders
 
 
 @signed_in
@@ -24,7 +24,7 @@ def seats(unit: str) -> ResponseReturnValue:
     """Edit the seats as a list, and add organisations from the register."""
     writable_frame(unit)
     with reading() as read:
-        offices = {entry.code: entry.name for entry in stakeholders(read.session, unit, read.now)}
+        offices = {entry.code: entry.name for entry in list_stakeholders(read.session, unit, read.now)}
         committee = read.session.get(Committee, unit)
         current_seats = held_seats(read.session, committee, day_of(read.now)) if committee else []
         posts = [] if committee else posts_at(read.session, unit, read.now)

@@ -27,7 +27,7 @@ from web.core.record_forms.field_set import Submission
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.permissions import item_of
-from workflows.participation.committees.process import HOLD, meeting_at
+from workflows.participation.committees.process import HOLD, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence, Votes
 from workflows.participation.committees.resolutions import Attendance, Notes
 from workflows.participation.committees.seats import MAX_LINE, MAX_SEATS
@@ -71,7 +71,7 @@ class AttendanceForm(EditForm[Meeting]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Meeting:
-        return meeting_at(uow, self.record.id, HOLD)
+        return lock_meeting_at_step(uow, self.record.id, HOLD)
 
     def attendance(self) -> Attendance:
         """Return the entries for the command."""
@@ -119,7 +119,7 @@ class ItemForm(EditForm[Meeting]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Meeting:
-        return meeting_at(uow, self.record.id, HOLD)
+        return lock_meeting_at_step(uow, self.record.id, HOLD)
 
     @override
     def submission(self) -> Submission:

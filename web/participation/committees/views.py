@@ -14,7 +14,7 @@ from web.core.composition import current_access, present_user, reading, unit_of_
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.committees import agenda_items, documents, forms, seats
-from web.participation.committees.page import render, saved
+from web.participation.committees.page import redirect_after_save, render
 from web.participation.committees.session_forms import AttendanceForm
 from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
 from web.processes.tasks.waiting_block import waiting_block
@@ -22,7 +22,7 @@ from workflows.core.calendar import BANGKOK, day_of
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.meeting_list import count_meetings, list_meetings
 from workflows.participation.committees.models import OPEN, AgendaSection, Committee, Meeting
-from workflows.participation.committees.pending_items import matters_of, version_of, waiting
+from workflows.participation.committees.pending_items import list_pending_items, pending_items_of, version_of
 from workflows.participation.committees.permissions import readable_meeting, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.resolutions import record_attendance
@@ -32,9 +32,9 @@ blueprint = Blueprint("committees", __name__)
 add_tab("committees.index", _l("Meetings"), 20)
 _UNIT = "/participation/<unit>/meetings"
 _MEETING = "/meetings/<int:meeting_id>"
-_BOTH = ("GET", "POST")
-blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_BOTH)
-blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_BOTH)
+_GET_AND_POST = ("GET", "POST")
+blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_GET_AND_POST)
+blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_GET_AND_POST)
 for _view in (documents.notice, documents.minutes, documents.pack, documents.progress):
     blueprint.add_url_rule(f"{_MEETING}/{_view.__name__}", view_func=_view)
 
@@ -48,10 +48,12 @@ def index(unit: str) -> str:
         page = offset_page("page", count_meetings(read.session, unit))
         rows = list_meetings(read.session, unit, offset=page.offset, limit=page.size)
         committee = read.session.get(Committee, unit)
-        return render("index", unit, committee=committee, meetings=rows, page=page, waiting=waiting(read, unit))
+        return render(
+            "index", unit, committee=committee, meetings=rows, page=page, waiting=list_pending_items(read, unit)
+        )
 
 
-@blueprint.route(f"{_UNIT}/new", methods=_BOTH)
+@blueprint.route(f"{_UNIT}/new", methods=_GET_AND_POST)
 @signed_in
 def new(unit: str) -> tuple[str, int] | Response:
     """Plan a meeting with the selected pending items as its agenda."""
@@ -61,13 +63,13 @@ def new(unit: str) -> tuple[str, int] | Response:
 
     def plan(uow: UnitOfWork) -> int:
         meeting_id = meetings.plan_meeting(uow, unit, form.number, form.schedule()).id
-        agenda.add_waiting(uow, meeting_id, request.form.getlist("matter"))
+        agenda.add_pending_items(uow, meeting_id, request.form.getlist("matter"))
         return meeting_id
 
     if planned := form.submit(plan):
-        return saved(planned.result)
+        return redirect_after_save(planned.result)
     with reading() as read:
-        return render("schedule", unit, form=form, meeting=None, waiting=waiting(read, unit)), form.status
+        return render("schedule", unit, form=form, meeting=None, waiting=list_pending_items(read, unit)), form.status
 
 
 @blueprint.get(_MEETING)
@@ -79,7 +81,7 @@ def show(meeting_id: int) -> str:
         is_open = meeting.stage in OPEN
         block = waiting_block(read, MEETING, meeting)
         may_edit = current_access(ParticipationAccess).may_write(meeting.unit)
-        pending_items = matters_of(read, meeting) if is_open else {}
+        pending_items = pending_items_of(read, meeting) if is_open else {}
         agenda_keys = {item.source for item in meeting.items}
         return render(
             "show",
@@ -89,7 +91,9 @@ def show(meeting_id: int) -> str:
             is_due=meeting.day <= day_of(read.now),
             versions={key: version_of(read, pending_item) for key, pending_item in pending_items.items()},
             waiting=[
-                pending_item for pending_item in waiting(read, meeting.unit) if pending_item.key not in agenda_keys
+                pending_item
+                for pending_item in list_pending_items(read, meeting.unit)
+                if pending_item.key not in agenda_keys
             ]
             if is_open
             else [],
@@ -97,12 +101,12 @@ def show(meeting_id: int) -> str:
             may_call=may_edit and block.case.offers(CALL, present_user().actor),
             may_record=may_edit and block.case.at(HOLD) is not None,
             may_close=may_edit and block.case.offers(HOLD, present_user().actor),
-            ends=meeting.ends or _time_in_session(meeting, read.now),
+            ends=meeting.ends or _suggested_closing_time(meeting, read.now),
             **documents.pack_state(read, meeting),
         )
 
 
-def _time_in_session(meeting: Meeting, now: dt.datetime) -> dt.time | None:
+def _suggested_closing_time(meeting: Meeting, now: dt.datetime) -> dt.time | None:
     """Suggest the present time as the closing time, but only on the meeting's day."""
     time = now.astimezone(BANGKOK).time().replace(second=0, microsecond=0)
     return time if meeting.day == day_of(now) and time > meeting.starts else None
@@ -118,7 +122,7 @@ def change(meeting_id: int) -> Response:
         meeting = writable_meeting(uow, meeting_id, *OPEN)
         match form.get("act"):
             case "add":
-                agenda.add_waiting(uow, meeting_id, form.getlist("matter"))
+                agenda.add_pending_items(uow, meeting_id, form.getlist("matter"))
                 if form.get("title") or form.get("summary") or "matter" not in form:
                     section = int_cursor("section", form) or AgendaSection.DECISION
                     agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""), section)
@@ -137,10 +141,10 @@ def change(meeting_id: int) -> Response:
             case _:
                 abort(422)
         is_called = form["act"] == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
-    return saved(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
+    return redirect_after_save(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
 
 
-@blueprint.route(f"{_MEETING}/schedule", methods=_BOTH)
+@blueprint.route(f"{_MEETING}/schedule", methods=_GET_AND_POST)
 @signed_in
 def schedule(meeting_id: int) -> tuple[str, int] | Response:
     """Postpone or move a meeting."""
@@ -149,11 +153,11 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
         writable_frame(meeting.unit)
         form = forms.RescheduleForm(meeting)
     if form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
-        return saved(meeting_id)
+        return redirect_after_save(meeting_id)
     return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=()), form.status
 
 
-@blueprint.route(f"{_MEETING}/attendance", methods=_BOTH)
+@blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)
 @signed_in
 def attendance(meeting_id: int) -> tuple[str, int] | Response:
     """Record who attends, in person or through a representative."""
@@ -162,5 +166,5 @@ def attendance(meeting_id: int) -> tuple[str, int] | Response:
         writable_frame(meeting.unit)
         form = AttendanceForm(meeting, all_ticked="all" in request.args)
     if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance(), seen=form.seen)):
-        return saved(meeting_id)
+        return redirect_after_save(meeting_id)
     return render("attendance", meeting.unit, meeting=meeting, form=form), form.status

@@ -11,7 +11,7 @@ from flask_babel import force_locale
 from typing_extensions import override
 
 from engine import ProcessEngine, UnitOfWork
-from web.budget.evaluation.page import load
+from web.budget.evaluation.page import load_evaluation
 from web.budget.evaluation.report import evaluation_report
 from web.budget.project_changes.reports import request_report
 from web.core.composition import Reading, file_store
@@ -23,13 +23,13 @@ from workflows.core.jobs.queue import Progress
 from workflows.participation.committees.agenda import PackJob, PackOrder
 from workflows.participation.committees.errors import ItemChanged
 from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import Item, Meeting, Pack
-from workflows.participation.committees.pending_items import Matter, matters_of, version_of
-from workflows.participation.documents.meetings.minutes import introduction
+from workflows.participation.committees.models import AgendaItem, Meeting, Pack
+from workflows.participation.committees.pending_items import PendingItem, pending_items_of, version_of
+from workflows.participation.documents.meetings.minutes import introduce_item
 from workflows.participation.documents.meetings.notice import notice_of
-from workflows.participation.documents.meetings.pack import Enclosure, Section, edition_documents, join
-from workflows.plans.documents.rendering.style import Style
-from workflows.plans.documents.reports.model import Report
+from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack, edition_documents
+from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import print_report
 
 
@@ -48,7 +48,7 @@ class PackMaker(PackJob):
             mark = meeting.agenda_mark
             sections = [*self._sections(read, meeting)]
             notice = notice_of(read, meeting)
-        body, omitted = join(notice.print("pdf")[0]["pdf"], sections, progress)
+        body, omitted = build_pack(notice.print("pdf")[0]["pdf"], sections, progress)
 
         def save(uow: UnitOfWork) -> None:
             names = "\n".join(omitted)
@@ -58,29 +58,31 @@ class PackMaker(PackJob):
 
         return save
 
-    def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
+    def _sections(self, read: Reading, meeting: Meeting) -> Iterator[PackSection]:
         today = day_of(read.now)
-        pending_items = matters_of(read, meeting)
+        pending_items = pending_items_of(read, meeting)
         minutes_format = current_format(read.session, meeting)
-        style = minutes_format.style or Style()
+        style = minutes_format.style or DocumentStyle()
         for item in meeting.items:
             pending_item = pending_items.get(item.id)
             title = f"ระเบียบวาระที่ {meeting.number_of(item)}"
-            blocks = [*introduction(item, minutes_format)] if pending_item else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
-            cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
-            yield Section(
+            blocks = [*introduce_item(item, minutes_format)] if pending_item else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
+            cover = PrintableReport(title=title, subtitle=item.title, day=today, blocks=blocks)
+            yield PackSection(
                 f"{title} {item.title}", cover, self._documents(read, item, pending_item) if pending_item else (), style
             )
 
-    def _documents(self, read: Reading, item: Item, pending_item: Matter) -> list[Enclosure]:
+    def _documents(self, read: Reading, item: AgendaItem, pending_item: PendingItem) -> list[PackDocument]:
         if version_of(read, pending_item) != item.shown:
             raise ItemChanged
         if pending_item.scope:
-            report = evaluation_report(load(read, pending_item.scope, latest=bool(pending_item.task)), day_of(read.now))
+            report = evaluation_report(
+                load_evaluation(read, pending_item.scope, latest=bool(pending_item.task)), day_of(read.now)
+            )
         elif pending_item.change:
             report = request_report(read, pending_item.change.id, BudgetAccess(frozenset(), system=True))
         else:
             store = file_store(self._settings)
-            site = self._settings.site_on_paper
+            site = self._settings.printed_site_url
             return [*edition_documents(read.session, item, store, site=site, now=read.now)]
-        return [Enclosure(report.title, partial(print_report, replace(report, numbered=False), "pdf"))]
+        return [PackDocument(report.title, partial(print_report, replace(report, numbered=False), "pdf"))]

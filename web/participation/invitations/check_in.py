@@ -14,7 +14,7 @@ from web.core.http.security_headers import HEADERS
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations.labels import PRESENCES
-from web.participation.invitations.page import MEETING, Meeting, blueprint, open_meeting
+from web.participation.invitations.page import MEETING, MeetingPage, blueprint, open_meeting
 from workflows.core.calendar import day_of
 from workflows.participation.invitations import check_in, queries
 from workflows.participation.invitations.errors import MeetingClosed
@@ -24,9 +24,9 @@ from workflows.plans.states import Presence
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_WITH_CAMERA: Final = {"Permissions-Policy": HEADERS["Permissions-Policy"].replace("camera=()", "camera=(self)")}
-_TICK: Final = re.compile(r"presence-([0-9]{1,18})")
-_SHOWN: Final = re.compile(r"([0-9]{1,18}):([a-z]{1,20})")
+_CAMERA_HEADERS: Final = {"Permissions-Policy": HEADERS["Permissions-Policy"].replace("camera=()", "camera=(self)")}
+_PRESENCE_FIELD: Final = re.compile(r"presence-([0-9]{1,18})")
+_SHOWN_PRESENCE: Final = re.compile(r"([0-9]{1,18}):([a-z]{1,20})")
 _LIST_PAGE: Final = 500
 _MAX_SEARCH: Final = 300
 
@@ -36,23 +36,23 @@ _MAX_SEARCH: Final = 300
 def door(unit: str, round_id: int) -> Response:
     """Show the check-in desk."""
     with reading() as read:
-        return _desk(read, _open(read, unit, round_id))
+        return _render_desk(read, _load_open_meeting(read, unit, round_id))
 
 
 @blueprint.post(f"{MEETING}/door")
 @signed_in
 def arrive(unit: str, round_id: int) -> Response:
     """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
-    return _arrive(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
+    return _check_in_or_search(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
 
 
-def _arrive(unit: str, round_id: int, text: str) -> Response:
+def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
     code = scanned_code(text)
     invitation_id = int_cursor("invitation", request.form)
     if not (code or invitation_id):
         with reading() as read:
-            meeting = _open(read, unit, round_id)
-            return _desk(read, meeting, matches=queries.invitees(read.session, round_id, text))
+            meeting = _load_open_meeting(read, unit, round_id)
+            return _render_desk(read, meeting, matches=queries.list_invitees(read.session, round_id, text))
 
     def record_arrival(uow: UnitOfWork) -> Response:
         meeting = open_meeting(uow, unit, round_id)
@@ -61,7 +61,7 @@ def _arrive(unit: str, round_id: int, text: str) -> Response:
         else:
             result = check_in.mark(uow, meeting.round, invitation_id or 0, request.form.get("presence", ""))
         uow.session.flush()
-        return _desk(uow, meeting, done=result)
+        return _render_desk(uow, meeting, done=result)
 
     return transact(record_arrival)
 
@@ -71,7 +71,7 @@ def _arrive(unit: str, round_id: int, text: str) -> Response:
 def walk_in(unit: str, round_id: int) -> Response:
     """Add or remove somebody who has no invitation."""
     if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
-        return _arrive(unit, round_id, code)
+        return _check_in_or_search(unit, round_id, code)
 
     def save_walk_in(uow: UnitOfWork) -> str:
         round_ = open_meeting(uow, unit, round_id).round
@@ -91,8 +91,8 @@ def walk_in(unit: str, round_id: int) -> Response:
 def tick_list(unit: str, round_id: int) -> str:
     """Show the invitees with the numbers that they have on the printed list."""
     with reading() as read:
-        meeting = _open(read, unit, round_id)
-        invitees = queries.invitees(read.session, round_id)
+        meeting = _load_open_meeting(read, unit, round_id)
+        invitees = queries.list_invitees(read.session, round_id)
         page = offset_page("page", len(invitees), size=_LIST_PAGE)
         return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
 
@@ -102,11 +102,11 @@ def tick_list(unit: str, round_id: int) -> str:
 def save_list(unit: str, round_id: int) -> Response:
     """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
     changed_fields = ((name, value) for name, value in request.form.items() if value != "unchanged")
-    changes = {int(match[1]): value for name, value in changed_fields if (match := _TICK.fullmatch(name))}
+    changes = {int(match[1]): value for name, value in changed_fields if (match := _PRESENCE_FIELD.fullmatch(name))}
     numbers = request.form.get("numbers", "")
     shown = None
     if "shown" in request.form:
-        shown = {int(number): presence for number, presence in _SHOWN.findall(request.form["shown"])}
+        shown = {int(number): presence for number, presence in _SHOWN_PRESENCE.findall(request.form["shown"])}
     conflicts = transact(
         lambda uow: check_in.mark_many(uow, open_meeting(uow, unit, round_id).round, changes, numbers, shown)
     )
@@ -122,17 +122,17 @@ def save_list(unit: str, round_id: int) -> Response:
     return redirect(url_for("invitations.show", unit=unit, round_id=round_id), 303)
 
 
-def _open(read: Reading, unit: str, round_id: int) -> Meeting:
+def _load_open_meeting(read: Reading, unit: str, round_id: int) -> MeetingPage:
     meeting = open_meeting(read, unit, round_id)
     if not queries.is_open(read.session, meeting.round):
         raise MeetingClosed
     return meeting
 
 
-def _desk(read: Reading, meeting: Meeting, **context: object) -> Response:
+def _render_desk(read: Reading, meeting: MeetingPage, **context: object) -> Response:
     context["count"] = queries.headcount(read.session, meeting.round.id)
     context["today"] = day_of(read.now)
     if request.headers.get("X-Fragment"):
         return Response(meeting.render("_result", **context), mimetype="text/html")
-    page = meeting.render("door", walk_ins=queries.walk_ins(read.session, meeting.round.id), **context)
-    return Response(page, headers=_WITH_CAMERA, mimetype="text/html")
+    page = meeting.render("door", walk_ins=queries.list_walk_ins(read.session, meeting.round.id), **context)
+    return Response(page, headers=_CAMERA_HEADERS, mimetype="text/html")

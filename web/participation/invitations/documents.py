@@ -8,12 +8,12 @@ from typing import Final
 from engine import Task
 from web.core.composition import Reading, present_user
 from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.letter_page import Row, readable_letters
+from web.plans.documents.letter_page import LetterRow, readable_letters
 from web.plans.plan_page.page import may_draft
 from workflows.core.form_values import text
 from workflows.core.personal_data.masking import STAFF
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.processes.claiming import can_work_on
 
@@ -24,22 +24,22 @@ _NOTICE: Final = (LetterKind.INVITATION, LetterKind.AGENDA, LetterKind.INVITED)
 class MeetingDocuments:
     """The documents of a meeting that the user may read. `task` is set if the user can record its minutes now."""
 
-    notice: list[Row]
-    minutes: Row | None
+    notice: list[LetterRow]
+    minutes: LetterRow | None
     task: Task | None
-    unnumbered: Occasion | None  # the signed invitation, until it has its number
+    unnumbered: LetterContext | None  # the signed invitation, until it has its number
     number_form: LetterNumberForm | None
 
     def recorded(self, key: str) -> str:
         """Return one text of the final minutes."""
-        return STAFF.mask(text(self.minutes.letter.given, key)) if self.minutes else ""
+        return STAFF.mask(text(self.minutes.letter.form_values, key)) if self.minutes else ""
 
 
 def documents_of(read: Reading, round_: Round) -> MeetingDocuments:
     """Return the latest document of each kind that belongs to this round."""
     instance_id = str(round_.consultation.process_instance_id)
     letters = readable_letters(read, round_.document)
-    rows = {letter.kind: Row(letter, None) for letter in letters if letter.task.instance_id == instance_id}
+    rows = {letter.kind: LetterRow(letter, None) for letter in letters if letter.task.instance_id == instance_id}
     minutes = rows.get(LetterKind.MINUTES)
     task = minutes.letter.task if minutes and minutes.letter.is_draft else None
     unnumbered = next((row.letter for row in rows.values() if row.letter.takes_number and not row.letter.number), None)

@@ -17,21 +17,21 @@ from web.participation.invitations import labels
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING,
-    Meeting,
-    address_of,
+    MeetingPage,
     blueprint,
     chart_of,
     open_meeting,
+    personal_url,
 )
-from web.plans.documents.reports import ONE_AT_A_TIME, download_report
+from web.plans.documents.reports import RENDERING_LOCK, download_report
 from workflows.core.calendar import day_of
-from workflows.participation.documents.invitation_letters import Recipient, original_of
-from workflows.participation.invitations.queries import get_invitee, invitees
-from workflows.participation.invitations.report import by_sector, total_of
-from workflows.plans.documents.official_letters.context import day_words
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.participation.documents.invitation_letters import Recipient, build_master_letter
+from workflows.participation.invitations.queries import get_invitee, list_invitees
+from workflows.participation.invitations.report import count_by_sector, total_of
+from workflows.plans.documents.official_letters.context import format_date_or_blank
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
-_TO_WRITE_IN = "\u00a0\n" + "." * 44  # two lines high, for handwriting
+_HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 
 
 @blueprint.get(f"{MEETING}/letters.pdf")
@@ -43,19 +43,21 @@ def letters(unit: str, round_id: int) -> Response:
     with reading() as read:
         meeting = open_meeting(read, unit, round_id)
         selected = (
-            [get_invitee(read.session, round_id, invitation_id)] if invitation_id else invitees(read.session, round_id)
+            [get_invitee(read.session, round_id, invitation_id)]
+            if invitation_id
+            else list_invitees(read.session, round_id)
         )
         selected = offset_page("page", len(selected), size=LETTERS_PER_FILE).slice(selected)
         recipients = [
-            Recipient(invitee.invitation.name, address_of(invitee))
+            Recipient(invitee.invitation.name, personal_url(invitee))
             for invitee in selected
             if invitee.link.is_valid(read.now)
         ]
         if not recipients:
             flash(_("The link and its QR code no longer work."), "late")
             return redirect(meeting.url("show"), 303)
-        original = original_of(read, meeting.round, settings.site_on_paper)
-    with ONE_AT_A_TIME:
+        original = build_master_letter(read, meeting.round, settings.printed_site_url)
+    with RENDERING_LOCK:
         body = original.print_for(recipients, online=settings.public_site)
     return download(body, f"{original.letter.forms.imprint.title}.pdf", "application/pdf", ascii_name="invitations.pdf")
 
@@ -67,13 +69,18 @@ def sign_in_list(unit: str, round_id: int) -> Response:
     with reading() as read:
         meeting = open_meeting(read, unit, round_id)
         rows: list[list[Value]] = [
-            [number, invitee.invitation.name, invitee.representative or _TO_WRITE_IN, _TO_WRITE_IN]
-            for number, invitee in enumerate(invitees(read.session, round_id), 1)
+            [number, invitee.invitation.name, invitee.representative or _HANDWRITING_SPACE, _HANDWRITING_SPACE]
+            for number, invitee in enumerate(list_invitees(read.session, round_id), 1)
         ]
-        columns = [Column("ที่", 4), Column("หน่วยงาน", 26), Column("ชื่อผู้แทน (ถ้ามี)", 17), Column("ลายมือชื่อ", 14)]
-        spare = Grid(columns, [[number, *[_TO_WRITE_IN] * 3] for number in range(1, 21)])
-        blocks: list[Block] = [Grid(columns, rows), Heading("ผู้มาประชุมที่ไม่ได้รับเชิญ"), spare]
-        document = _report(read, meeting, "ใบลงทะเบียนการประชุมปรึกษาหารือ", blocks)
+        columns = [
+            ReportColumn("ที่", 4),
+            ReportColumn("หน่วยงาน", 26),
+            ReportColumn("ชื่อผู้แทน (ถ้ามี)", 17),
+            ReportColumn("ลายมือชื่อ", 14),
+        ]
+        spare = ReportTable(columns, [[number, *[_HANDWRITING_SPACE] * 3] for number in range(1, 21)])
+        blocks: list[Block] = [ReportTable(columns, rows), Heading("ผู้มาประชุมที่ไม่ได้รับเชิญ"), spare]
+        document = _build_report(read, meeting, "ใบลงทะเบียนการประชุมปรึกษาหารือ", blocks)
     return download_report(document)
 
 
@@ -83,18 +90,20 @@ def report(unit: str, round_id: int) -> Response:
     """Print the figures by sector."""
     with reading() as read, force_locale("th"):
         meeting = open_meeting(read, unit, round_id, to_write=False)
-        sectors = by_sector(read.session, meeting.round)
-        grid = Grid(
-            [Column(_("Sector"), 24), *(Column(str(label)) for label in labels.FIGURES)],
+        sectors = count_by_sector(read.session, meeting.round)
+        grid = ReportTable(
+            [ReportColumn(_("Sector"), 24), *(ReportColumn(str(label)) for label in labels.FIGURES)],
             [[str(labels.SECTORS[sector]), *figures] for sector, figures in sectors.items()],
             [_("Total"), *total_of(sectors.values())],
         )
         shares = chart_of(sectors)
-        document = _report(read, meeting, _("Participation by sector"), [grid, Heading(shares.title), shares])
+        document = _build_report(read, meeting, _("Participation by sector"), [grid, Heading(shares.title), shares])
     return download_report(document)
 
 
-def _report(read: Reading, meeting: Meeting, title: str, blocks: Sequence[Block]) -> Report:
+def _build_report(read: Reading, meeting: MeetingPage, title: str, blocks: Sequence[Block]) -> PrintableReport:
     consultation = meeting.round.consultation
-    subtitle = f"{meeting.round.document.title}\n{day_words(consultation.held_on or consultation.meeting_date)}"
-    return Report(title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks)
+    subtitle = (
+        f"{meeting.round.document.title}\n{format_date_or_blank(consultation.held_on or consultation.meeting_date)}"
+    )
+    return PrintableReport(title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks)

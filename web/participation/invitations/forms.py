@@ -10,20 +10,20 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.record_forms import Choice, EditForm, Text
 from web.participation.invitations.labels import REPLIES
-from workflows.participation.invitations.queries import Invitee, get_invitee
-from workflows.participation.invitations.rules import MAX_NAME, begin_staff_work
+from workflows.participation.invitations.queries import InviteeRecords, get_invitee
+from workflows.participation.invitations.rules import MAX_NAME, lock_meeting_for_staff
 from workflows.participation.opinions.rounds import round_of
 
 
-class InviteeForm(EditForm[Invitee]):
+class InviteeForm(EditForm[InviteeRecords]):
     """A form about one invitee, who may reply by their link at any time."""
 
     merges = False
 
     @override
-    def lock(self, uow: UnitOfWork) -> Invitee:
+    def lock(self, uow: UnitOfWork) -> InviteeRecords:
         invitation = self.record.invitation
-        begin_staff_work(uow, round_of(uow.session, invitation.consultation_id))
+        lock_meeting_for_staff(uow, round_of(uow.session, invitation.consultation_id))
         return get_invitee(uow.session, invitation.consultation_id, invitation.id)
 
 
@@ -34,7 +34,7 @@ class ReplyForm(InviteeForm):
     representative = Text(_l("Representative's name and position"), limit=MAX_NAME, required=False)
 
     @override
-    def values_of(self, invitee: Invitee, /) -> Mapping[str, object]:
+    def values_of(self, invitee: InviteeRecords, /) -> Mapping[str, object]:
         return {"reply": invitee.participation.reply}
 
 
@@ -44,5 +44,5 @@ class EmailForm(InviteeForm):
     email = Text(_l("Email"), limit=MAX_NAME, attributes={"inputmode": "email"})
 
     @override
-    def values_of(self, invitee: Invitee, /) -> Mapping[str, object]:
+    def values_of(self, invitee: InviteeRecords, /) -> Mapping[str, object]:
         return {"email": invitee.contact.email if invitee.contact else ""}

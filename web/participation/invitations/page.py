@@ -17,8 +17,8 @@ from web.participation.invitations import labels
 from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
 from workflows.core.charts.specs import Bar, BarChart
 from workflows.participation.invitations.links import code_of
-from workflows.participation.invitations.queries import Invitee, get_meeting
-from workflows.participation.invitations.report import Figures
+from workflows.participation.invitations.queries import InviteeRecords, get_meeting
+from workflows.participation.invitations.report import SectorCounts
 from workflows.participation.opinions.rounds import Round
 
 MEETING: Final = "/<int:round_id>"
@@ -27,7 +27,7 @@ blueprint = Blueprint("invitations", __name__, url_prefix="/participation/<unit>
 
 
 @dataclass(frozen=True, slots=True)
-class Meeting:
+class MeetingPage:
     """A consultation meeting as the user may see it."""
 
     frame: UnitFrame
@@ -43,9 +43,11 @@ class Meeting:
         return render_template(f"invitations/{template}.html", **shared, **context)
 
 
-def open_meeting(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> Meeting:
+def open_meeting(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> MeetingPage:
     """Return the meeting of a URL. By default, the user must be allowed to edit its records."""
-    return Meeting(writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id))
+    return MeetingPage(
+        writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id)
+    )
 
 
 def sends_email(settings: Settings) -> bool:
@@ -53,7 +55,7 @@ def sends_email(settings: Settings) -> bool:
     return has_mail(settings) and settings.public_site
 
 
-def address_of(invitee: Invitee) -> str:
+def personal_url(invitee: InviteeRecords) -> str:
     """Return an invitee's personal URL, or only the code if the public site is switched off."""
     settings = composition().settings
     code = code_of(invitee.link, settings.secret_key)
@@ -61,7 +63,7 @@ def address_of(invitee: Invitee) -> str:
     return (settings.site_url or request.url_root).rstrip("/") + path if settings.public_site else code
 
 
-def chart_of(sectors: Mapping[str, Figures]) -> BarChart:
+def chart_of(sectors: Mapping[str, SectorCounts]) -> BarChart:
     """Draw each sector's share of invitees who came or, before anybody has, who replied."""
     has_begun = any(counts.came for counts in sectors.values())
     bars = tuple(

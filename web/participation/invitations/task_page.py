@@ -13,15 +13,22 @@ from web.core.composition import Reading, current_access
 from web.core.task_forms.checks import QUESTIONS, question
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.participation.invitations.page import Meeting
+from web.participation.invitations.page import MeetingPage
 from web.participation.stakeholders.layout import unit_frame
-from web.processes.tasks.form_drafts.store import Typed
+from web.processes.tasks.form_drafts.store import DraftAnswers
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import mapping, time_of_day
 from workflows.core.thai import shortened
-from workflows.participation.invitations.queries import Invitee, check_in_day, headcount, invitees, name_key, walk_ins
-from workflows.participation.opinions.rounds import Round, find_round_of_run
+from workflows.participation.invitations.queries import (
+    InviteeRecords,
+    check_in_day,
+    headcount,
+    list_invitees,
+    list_walk_ins,
+    name_key,
+)
+from workflows.participation.opinions.rounds import Round, find_round_of_instance
 from workflows.participation.stakeholders.office_holders import posts_at
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.consultation.consultations import attendance_row
@@ -35,13 +42,13 @@ _START = "v:began_at:time"
 def install_panels(panels: Panels) -> None:
     """Register the contributions to the task for the minutes."""
     panels.contribute(_slots, order=2, details=[])
-    panels.add_news(*MINUTES, _current_invitees)
-    panels.add_inputs(*MINUTES, _checked_in)
+    panels.add_live_variables(*MINUTES, _current_invitees)
+    panels.add_inputs(*MINUTES, _inputs_from_check_in)
 
 
 def _round_of(read: Reading, task: Task) -> Round | None:
     is_minutes = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
-    return find_round_of_run(read.session, task.instance_id) if is_minutes else None
+    return find_round_of_instance(read.session, task.instance_id) if is_minutes else None
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
@@ -52,7 +59,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         or not current_access(ParticipationAccess).may_write(round_.document.unit)
     ):
         return None
-    url = Meeting(unit_frame(round_.document.unit), round_).url("show")
+    url = MeetingPage(unit_frame(round_.document.unit), round_).url("show")
     posts = posts_at(read.session, round_.document.unit, read.now)
     chairs = [f"{name} {post.title}" for post in posts for name in post.names]
     context = {"url": url, "chairs": chairs, **headcount(read.session, round_.id)._asdict()}
@@ -62,24 +69,24 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
 def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the form's rows, and a question if the submitted form contradicts the check-in."""
     round_ = _round_of(read, task)
-    if round_ is None or not (invited := invitees(read.session, round_.id)):
+    if round_ is None or not (invited := list_invitees(read.session, round_.id)):
         return {}
     form_data = request.form.to_dict(flat=False) if has_request_context() else {}
     rows = [attendance_row(invitee.invitation) for invitee in invited]
     for index, (row, invitee) in enumerate(zip(rows, invited, strict=True)):
-        if invitee.representative and form_data.get(_status(index)) in (None, [Presence.REPRESENTED]):
+        if invitee.representative and form_data.get(_status_field(index)) in (None, [Presence.REPRESENTED]):
             row["representative"] = invitee.representative  # the minutes keep only the names of those who came
     variables: dict[str, object] = {"invited": rows}
-    if _status(0) not in form_data:
+    if _status_field(0) not in form_data:
         return variables
     differing = [
         invitee.invitation.name
-        for invitee, (name, presence) in zip(invited, _statuses(invited).items(), strict=False)
+        for invitee, (name, presence) in zip(invited, _presence_inputs(invited).items(), strict=False)
         if form_data.get(name) != presence
     ]
-    listed_names = _uninvited(form_data)
+    listed_names = _uninvited_names(form_data)
     differing += [
-        walk_in.name for walk_in in walk_ins(read.session, round_.id) if name_key(walk_in.name) not in listed_names
+        walk_in.name for walk_in in list_walk_ins(read.session, round_.id) if name_key(walk_in.name) not in listed_names
     ]
     if differing:
         message = _(
@@ -90,15 +97,15 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
     return variables
 
 
-def _checked_in(read: Reading, task: Task, draft: Typed) -> Typed:
+def _inputs_from_check_in(read: Reading, task: Task, draft: DraftAnswers) -> DraftAnswers:
     """Return the inputs that the check-in fills. An arrival replaces "absent" in an earlier draft, and nothing else."""
     round_ = _round_of(read, task)
     if round_ is None:
         return {}
-    invited = invitees(read.session, round_.id)
+    invited = list_invitees(read.session, round_.id)
     inputs = {
         name: presence
-        for name, presence in _statuses(invited).items()
+        for name, presence in _presence_inputs(invited).items()
         if set(draft.get(name, ())) <= {"", Presence.ABSENT}
     }
     if not any(draft.get("v:held_on:day", ())) and (day := check_in_day(invited)):
@@ -108,34 +115,38 @@ def _checked_in(read: Reading, task: Task, draft: Typed) -> Typed:
     start = time_of_day(mapping(task.variables.get("meeting")), "time")
     if start and is_as_planned and not any(draft.get(_START, ())):
         inputs[_START] = [f"{start:%H:%M}"]
-    listed_names = _uninvited(draft)
-    rows = [row for row in draft.get(_ROWS, ()) if any(draft.get(_cell(row, "name"), ()))]
+    listed_names = _uninvited_names(draft)
+    rows = [row for row in draft.get(_ROWS, ()) if any(draft.get(_uninvited_field(row, "name"), ()))]
     unused_row_ids = (f"n{number}" for number in count() if f"n{number}" not in rows)
-    for walk_in in walk_ins(read.session, round_.id):
+    for walk_in in list_walk_ins(read.session, round_.id):
         if name_key(walk_in.name) not in listed_names:
             row = next(unused_row_ids)
             rows.append(row)
-            inputs |= {_ROWS: rows, _cell(row, "name"): [walk_in.name], _cell(row, "sector"): [walk_in.sector]}
+            inputs |= {
+                _ROWS: rows,
+                _uninvited_field(row, "name"): [walk_in.name],
+                _uninvited_field(row, "sector"): [walk_in.sector],
+            }
     return inputs
 
 
-def _statuses(invited: Sequence[Invitee]) -> dict[str, list[str]]:
+def _presence_inputs(invited: Sequence[InviteeRecords]) -> dict[str, list[str]]:
     """Return the presence input of each row, or nothing if the office did not check anybody in."""
     presences = [invitee.participation.presence for invitee in invited]
     return (
-        {_status(row): [presence or Presence.ABSENT.value] for row, presence in enumerate(presences)}
+        {_status_field(row): [presence or Presence.ABSENT.value] for row, presence in enumerate(presences)}
         if any(presences)
         else {}
     )
 
 
-def _uninvited(draft: Typed) -> set[str]:
-    return {name_key(name) for row in draft.get(_ROWS, ()) for name in draft.get(_cell(row, "name"), ())}
+def _uninvited_names(draft: DraftAnswers) -> set[str]:
+    return {name_key(name) for row in draft.get(_ROWS, ()) for name in draft.get(_uninvited_field(row, "name"), ())}
 
 
-def _status(row: int) -> str:
+def _status_field(row: int) -> str:
     return f"v:attendance:s{row}:status"
 
 
-def _cell(row: str, key: str) -> str:
+def _uninvited_field(row: str, key: str) -> str:
     return f"v:uninvited:{row}:{key}"

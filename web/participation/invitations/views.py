@@ -18,17 +18,17 @@ from web.participation.invitations.forms import EmailForm, ReplyForm
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING,
-    Meeting,
-    address_of,
+    MeetingPage,
     blueprint,
     chart_of,
     open_meeting,
+    personal_url,
 )
 from web.participation.stakeholders.layout import unit_frame
 from workflows.participation.invitations import issuing, queries
-from workflows.participation.invitations.queries import Invitee
+from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.invitations.replies import record_reply
-from workflows.participation.invitations.report import by_sector, total_of
+from workflows.participation.invitations.report import count_by_sector, total_of
 from workflows.participation.opinions.rounds import Round
 
 if TYPE_CHECKING:
@@ -49,10 +49,10 @@ def show(unit: str, round_id: int) -> str:
     with reading() as read:
         meeting = open_meeting(read, unit, round_id, to_write=False)
         session = read.session
-        matches = queries.invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
+        matches = queries.list_invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
         if (reply := request.args.get("reply")) in {*labels.REPLIES, "none"}:
             matches = [match for match in matches if (match.participation.reply or "none") == reply]
-        sectors = by_sector(session, meeting.round)
+        sectors = count_by_sector(session, meeting.round)
         page = offset_page("page", len(matches))
         return meeting.render(
             "show",
@@ -115,14 +115,16 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
 
     if action == "revoke":
         transact(lambda uow: issuing.revoke_link(uow, round_in(uow), invitation_id))
-        return _done(invitee_url, _("The link and its QR code no longer work."))
+        return _flash_and_redirect(invitee_url, _("The link and its QR code no longer work."))
     if action == "reissue":
         transact(lambda uow: issuing.reissue_link(uow, round_in(uow), invitation_id))
-        return _done(invitee_url, _("The old link no longer works. Send the new letter or link to the invitee."))
+        return _flash_and_redirect(
+            invitee_url, _("The old link no longer works. Send the new letter or link to the invitee.")
+        )
     if action == "reply" and reply_form.submit(save_reply):
-        return _done(meeting.url("show"), _("The reply to the invitation is saved."))
+        return _flash_and_redirect(meeting.url("show"), _("The reply to the invitation is saved."))
     if action == "email" and email_form.submit(send_link):
-        return _done(invitee_url, _("The email will be sent shortly."))
+        return _flash_and_redirect(invitee_url, _("The email will be sent shortly."))
     with reading() as read:
         page = _invitee_page(read, open_meeting(read, unit, round_id), invited, reply_form, email_form)
     return page, (reply_form if action == "reply" else email_form).status
@@ -130,21 +132,21 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
 
 def _invitee_page(
     read: Reading,
-    meeting: Meeting,
-    invited: Invitee,
+    meeting: MeetingPage,
+    invited: InviteeRecords,
     reply_form: ReplyForm | None = None,
     email_form: EmailForm | None = None,
 ) -> str:
     return meeting.render(
         "invitee",
         one=invited,
-        address=address_of(invited) if invited.link.is_valid(read.now) else "",
+        address=personal_url(invited) if invited.link.is_valid(read.now) else "",
         is_open=queries.is_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),
         email_form=email_form or EmailForm(invited),
     )
 
 
-def _done(target: str, message: str) -> Response:
+def _flash_and_redirect(target: str, message: str) -> Response:
     flash(message, "done")
     return redirect(target, 303)

@@ -15,15 +15,15 @@ from typing_extensions import override
 
 from engine import ProcessEngine, UnitOfWork
 from web.core.config.settings import Settings
-from web.core.outbound.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
-from web.participation.invitations.page import address_of, sends_email
+from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, compose_email, connected
+from web.participation.invitations.page import personal_url, sends_email
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from workflows.core.jobs.runner import Runner
 from workflows.participation.invitations.contacts import has_due_email, lease_email, settle_email
-from workflows.participation.invitations.queries import Invitee
+from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.opinions.public_queries import as_public
 from workflows.participation.opinions.rounds import round_of
-from workflows.plans.documents.official_letters.context import weekday_words, when_words
+from workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
 from workflows.plans.queries.letters import invitation_of
 
 log = structlog.get_logger("web.invitations")
@@ -54,7 +54,7 @@ class InvitationMailer(Runner):
     def _send_next(self) -> bool:
         """Send one email, and return whether to continue with the next."""
         with self._engine.unit_of_work() as uow:
-            lease = uow.now + 2 * LONGEST_HAND_IN
+            lease = uow.now + 2 * MAX_SUBMIT_TIME
             invitee = lease_email(uow.session, uow.now, lease)
             if invitee is None or invitee.contact is None:
                 return False
@@ -66,7 +66,7 @@ class InvitationMailer(Runner):
         is_reachable = True
         try:
             with connected(self._settings.mail_server) as connection:
-                for refusal in connection.hand_in(message).values():
+                for refusal in connection.submit_email(message).values():
                     log.warning("invitee_address_refused", invitation=invitation_id, reason=refusal.code)
         except MailUnavailable as error:
             reason = error.reason
@@ -82,21 +82,25 @@ class InvitationMailer(Runner):
             settle_email(uow.session, invitation_id, lease, sent=None if reason else uow.now, retry=retry)
         return is_reachable
 
-    def _message(self, uow: UnitOfWork, invitee: Invitee, receivers: list[str]) -> EmailMessage:
+    def _message(self, uow: UnitOfWork, invitee: InviteeRecords, receivers: list[str]) -> EmailMessage:
         round_ = as_public(uow.session, round_of(uow.session, invitee.invitation.consultation_id), now=uow.now)
         consultation = round_.consultation
         subject = _("Invitation to the consultation on the draft of %(plan)s", plan=round_.document.title)
         time = invitation_of(uow, consultation).time
-        when = when_words(consultation.meeting_date, time) if time else weekday_words(consultation.meeting_date)
+        when = (
+            format_meeting_time(consultation.meeting_date, time)
+            if time
+            else format_date_with_weekday(consultation.meeting_date)
+        )
         paragraphs = (
             _("To the invitee %(name)s", name=invitee.invitation.name),
             f"{subject}\n{when}\n{consultation.place}",
             _("Open your personal link to reply, read the draft, comment and get your QR code for the door."),
-            address_of(invitee),
+            personal_url(invitee),
             _("Share this link only with your representative. Whoever has it can reply and comment in your name."),
             round_.unit.name_th,
         )
-        return write(
+        return compose_email(
             sender=self._settings.mail_from,
             name=round_.unit.name_th,
             receivers=receivers,

@@ -12,8 +12,8 @@ from sqlalchemy import ColumnElement, select
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading
 from web.participation.opinions import labels
-from web.plans.plan_page.page import may_draft, visible
-from web.plans.working_copy import place_of
+from web.plans.plan_page.page import may_draft, require_visible_plan
+from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions.errors import AnswersFinal
 from workflows.participation.opinions.intake.manual_entry import ensure_open
 from workflows.participation.opinions.listing import progress
@@ -25,7 +25,7 @@ from workflows.plans.schedule.cycles import plan_key
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
+class RoundPage:
     """A round with the current user's permissions, for rendering its pages. Commands check permissions again."""
 
     round: Round
@@ -51,7 +51,7 @@ class Opened:
     @property
     def place(self) -> dict[str, Any]:
         """The URL parameters `cycle`, `unit` and `number` of the round."""
-        return {**place_of(self.round.document.plan_key), "number": self.round.consultation.round}
+        return {**plan_url_arguments(self.round.document.plan_key), "number": self.round.consultation.round}
 
     def within(self, uow: UnitOfWork) -> Round:
         """Return the round, loaded in this unit of work."""
@@ -70,7 +70,7 @@ class Opened:
         return render_template(f"opinions/{template}", opened=self, words=labels, **context)
 
 
-def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> Opened:
+def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> RoundPage:
     """Return a round to its unit, reviewers and auditors, and with `or_owner` also to an assigned office.
 
     Raises:
@@ -86,14 +86,14 @@ def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: b
         assigned_positions = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
         owner = read.session.scalar(assigned_positions.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
     if not owner:
-        visible(read, current_user, document)
+        require_visible_plan(read, current_user, document)
         if reader is Reader.PARTNER:
             raise NotAuthorized
     round_ = read_as(read.session, round_, actor.groups, is_partner=bool(owner))
-    return Opened(round_, may_draft(current_user, document), reads_held_opinions(actor.capacity, document), owner)
+    return RoundPage(round_, may_draft(current_user, document), reads_held_opinions(actor.capacity, document), owner)
 
 
-def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
+def open_round_for_editing(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> RoundPage:
     """Return a round to one of its drafters. The errors of `open_round` can also be raised.
 
     Raises:
@@ -108,11 +108,11 @@ def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended:
     return round_page
 
 
-def open_to_bring(read: Reading, cycle: str, unit: str, number: int) -> Opened:
+def open_round_for_entry(read: Reading, cycle: str, unit: str, number: int) -> RoundPage:
     """Return a round that still accepts opinions to one of its drafters.
 
-    The errors of `open_to_work` and `ensure_open` can be raised.
+    The errors of `open_round_for_editing` and `ensure_open` can be raised.
     """
-    round_page = open_to_work(read, cycle, unit, number)
+    round_page = open_round_for_editing(read, cycle, unit, number)
     ensure_open(round_page.round)
     return round_page

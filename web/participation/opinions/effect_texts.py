@@ -10,8 +10,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.participation.opinions.answers.effect_status import EffectStatus, Standing
-from workflows.participation.opinions.answers.report import Row
+from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
+from workflows.participation.opinions.answers.report import AnswerRow
 from workflows.plans.states import EffectKind
 
 NO_TOPIC: Final = _l("Opinions on the draft plan")
@@ -23,13 +23,13 @@ EFFECTS: Final = {
 }
 
 
-def status_lines(row: Row, status: EffectStatus) -> list[str]:
+def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     """Describe the status of an effect. A lost effect also gets the reason, and what the edition says instead."""
     if status.is_approved:
         plan = _("the final plan") if row.has_skipped_review else _("the plan as approved")
     else:
         plan = _("draft edition %(number)s", number=status.edition)
-    lines = [_sentence(status.standing, plan).strip()]
+    lines = [_describe_state(status.state, plan).strip()]
     if status.needs_reason:
         lines.append(_("The planners have not given a reason yet."))
     elif status.loss:
@@ -40,18 +40,20 @@ def status_lines(row: Row, status: EffectStatus) -> list[str]:
     return lines
 
 
-def _sentence(state: Standing, plan: str) -> str:
+def _describe_state(state: EffectState, plan: str) -> str:
     sentences = {
-        Standing.STANDS: _l("This change is in %(plan)s.", plan=plan),
-        Standing.REVERTED: _l("This change was reverted in %(plan)s.", plan=plan),
-        Standing.ALTERED: _l("This item was changed again in %(plan)s, so it differs from the answer.", plan=plan),
-        Standing.GONE: _l("This item is not in %(plan)s.", plan=plan),
-        Standing.REINSTATED: _l("The removed item is back in %(plan)s.", plan=plan),
-        Standing.UNCHANGED: _l("The project had this budget before the consultation, so this is not a change."),
-        Standing.PRESENT: _l("This item is in %(plan)s. The system cannot check whether it is new.", plan=plan),
-        Standing.SAME_BOOK: _l("The cited book is part of %(plan)s. The system has not checked its text.", plan=plan),
-        Standing.OTHER_BOOK: _l("The system cannot check whether this change is still in %(plan)s.", plan=plan),
-        Standing.AWAITED: _l("This is waiting for next year's plan."),
-        Standing.ANSWERED: _l("The planners have answered this in a later plan."),
+        EffectState.STANDS: _l("This change is in %(plan)s.", plan=plan),
+        EffectState.REVERTED: _l("This change was reverted in %(plan)s.", plan=plan),
+        EffectState.ALTERED: _l("This item was changed again in %(plan)s, so it differs from the answer.", plan=plan),
+        EffectState.GONE: _l("This item is not in %(plan)s.", plan=plan),
+        EffectState.REINSTATED: _l("The removed item is back in %(plan)s.", plan=plan),
+        EffectState.UNCHANGED: _l("The project had this budget before the consultation, so this is not a change."),
+        EffectState.PRESENT: _l("This item is in %(plan)s. The system cannot check whether it is new.", plan=plan),
+        EffectState.SAME_BOOK: _l(
+            "The cited book is part of %(plan)s. The system has not checked its text.", plan=plan
+        ),
+        EffectState.OTHER_BOOK: _l("The system cannot check whether this change is still in %(plan)s.", plan=plan),
+        EffectState.AWAITED: _l("This is waiting for next year's plan."),
+        EffectState.ANSWERED: _l("The planners have answered this in a later plan."),
     }
     return str(sentences[state])

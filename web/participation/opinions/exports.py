@@ -14,14 +14,14 @@ from web.core.composition import reading
 from web.core.http.downloads import download_sheet
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-from web.core.text.labels import DISPOSITIONS, SECTORS, WAYS
+from web.core.text.labels import DISPOSITIONS, OPINION_CHANNELS, SECTORS
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_to_work
+from web.participation.opinions.current_round import open_round, open_round_for_editing
 from web.participation.opinions.labels import STATES
-from workflows.core.spreadsheets import Sheet, Value
-from workflows.participation.opinions.intake.exporting import Exported, exported
+from workflows.core.spreadsheets import ExportSheet, Value
+from workflows.participation.opinions.intake.exporting import ExportedOpinion, export_opinions
 
-_CODES: Final = {"sector": SECTORS, "way": WAYS, "state": STATES, "disposition": DISPOSITIONS}
+_LABELS_BY_FIELD: Final = {"sector": SECTORS, "way": OPINION_CHANNELS, "state": STATES, "disposition": DISPOSITIONS}
 
 
 @blueprint.get(f"{ROUND}/export")
@@ -30,7 +30,9 @@ def export(cycle: str, unit: str, number: int) -> Response:
     """Download all opinions with their answers, as a workbook or CSV file."""
     with reading() as read:
         round_ = open_round(read, cycle, unit, number).round
-        return download_sheet(as_sheet(round_.key, exported(read.session, round_)), request.args.get("format", ""))
+        return download_sheet(
+            as_sheet(round_.key, export_opinions(read.session, round_)), request.args.get("format", "")
+        )
 
 
 @blueprint.get(f"{ROUND}/template")
@@ -38,13 +40,17 @@ def export(cycle: str, unit: str, number: int) -> Response:
 def template(cycle: str, unit: str, number: int) -> Response:
     """Download an empty list with drop-down choices for the sector and the channel."""
     with reading() as read:
-        open_to_work(read, cycle, unit, number, or_ended=True)
-    labels_by_column = {column: _CODES[field] for column, field in enumerate(FIELDS_OF_OPINIONS) if field in _CODES}
+        open_round_for_editing(read, cycle, unit, number, or_ended=True)
+    labels_by_column = {
+        column: _LABELS_BY_FIELD[field] for column, field in enumerate(FIELDS_OF_OPINIONS) if field in _LABELS_BY_FIELD
+    }
     choices = {column: f'"{",".join(map(str, names.values()))}"' for column, names in labels_by_column.items()}
-    return download_sheet(Sheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], offered=choices), "xlsx")
+    return download_sheet(
+        ExportSheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], offered=choices), "xlsx"
+    )
 
 
-def as_sheet(key: str, opinions: Iterable[Exported]) -> Sheet:
+def as_sheet(key: str, opinions: Iterable[ExportedOpinion]) -> ExportSheet:
     """Return a round's opinions as a sheet, with labels instead of codes."""
     answer_headings = (
         _("Topic of the answer"),
@@ -54,8 +60,11 @@ def as_sheet(key: str, opinions: Iterable[Exported]) -> Sheet:
         _("Reply of that office"),
     )
     headings = [_("Register ID"), *map(str, FIELDS_OF_OPINIONS.values()), _("State"), *answer_headings]
-    return Sheet(f"{_('Opinions')} {key.replace('/', ' ')}", headings, [*map(_row, opinions)])
+    return ExportSheet(f"{_('Opinions')} {key.replace('/', ' ')}", headings, [*map(_row, opinions)])
 
 
-def _row(opinion: Exported) -> list[Value]:
-    return [str(_CODES[name].get(cell, cell)) if name in _CODES else cell for name, cell in asdict(opinion).items()]
+def _row(opinion: ExportedOpinion) -> list[Value]:
+    return [
+        str(_LABELS_BY_FIELD[name].get(cell, cell)) if name in _LABELS_BY_FIELD else cell
+        for name, cell in asdict(opinion).items()
+    ]

@@ -23,35 +23,39 @@ from web.core.record_forms import (
     Text,
     TypedDay,
 )
-from web.core.text.labels import FORUM_NOTES, SECTORS, WAYS
-from web.participation.opinions.current_round import Opened
+from web.core.text.labels import FORUM_NOTES, OPINION_CHANNELS, SECTORS
+from web.participation.opinions.current_round import RoundPage
 from workflows.participation.opinions import forums
-from workflows.participation.opinions.answers.groups import LONGEST_NAME
-from workflows.participation.opinions.intake.importing import LONGEST_SUBJECT
-from workflows.participation.opinions.intake.manual_entry import KEYED_WAYS, Heard, get_brought
-from workflows.participation.opinions.register import LONGEST
-from workflows.participation.opinions.rounds import begin_work
+from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH
+from workflows.participation.opinions.intake.importing import MAX_SUBJECT_LENGTH
+from workflows.participation.opinions.intake.manual_entry import (
+    MANUAL_ENTRY_CHANNELS,
+    EnteredOpinion,
+    get_staff_entered,
+)
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.rounds import lock_round_for_editing
 from workflows.plans.models import Opinion
 
 
-def _note(key: str, example: LazyString) -> LongText:
-    return LongText(FORUM_NOTES[key], limit=forums.LONGEST, required=False, height=2, hint=example)
+def _note_field(key: str, example: LazyString) -> LongText:
+    return LongText(FORUM_NOTES[key], limit=forums.MAX_NOTE_LENGTH, required=False, height=2, hint=example)
 
 
 class ForumForm(EditForm[Mapping[str, str]]):
     """The form for the unit's public notes about its forum."""
 
-    for_whom = _note("for_whom", _l("For example: everybody, no registration"))
-    joining = _note("joining", _l("For example: a bus from the district office, or the link of a live stream"))
-    assistance = _note("assistance", _l("For example: sign language, a Karen interpreter, a ramp"))
-    other_ways = _note(
+    for_whom = _note_field("for_whom", _l("For example: everybody, no registration"))
+    joining = _note_field("joining", _l("For example: a bus from the district office, or the link of a live stream"))
+    assistance = _note_field("assistance", _l("For example: sign language, a Karen interpreter, a ramp"))
+    other_ways = _note_field(
         "other_ways", _l("For example: on paper at each district office, or the telephone of the office")
     )
     revision = LegacyRevision()
 
-    def __init__(self, opened: Opened, notes: Mapping[str, str]) -> None:
+    def __init__(self, round_page: RoundPage, notes: Mapping[str, str]) -> None:
         super().__init__(notes)
-        self.opened = opened
+        self.opened = round_page
 
     @override
     def values_of(self, notes: Mapping[str, str], /) -> Mapping[str, object]:
@@ -60,30 +64,30 @@ class ForumForm(EditForm[Mapping[str, str]]):
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, str]:
         round_ = self.opened.within(uow)
-        begin_work(uow, round_)
+        lock_round_for_editing(uow, round_)
         return forums.notes_of(uow.session, round_)[0]
 
 
 class OpinionFields(Form):
     """An opinion that came on paper, in person, by LINE or by letter."""
 
-    text = LongText(_l("Opinion or suggestion"), limit=LONGEST, attributes={"autofocus": ""})
+    text = LongText(_l("Opinion or suggestion"), limit=MAX_OPINION_LENGTH, attributes={"autofocus": ""})
     on_what = Text(
         _l("Part of the draft"),
-        limit=LONGEST_SUBJECT,
+        limit=MAX_SUBJECT_LENGTH,
         required=False,
         one_of=True,
         hint=_l("Choose, type or leave empty. Enter saves."),
         attributes={"list": "subjects"},
     )
-    way = Choice(_l("Received via"), {way: WAYS[way] for way in KEYED_WAYS})
+    way = Choice(_l("Received via"), {way: OPINION_CHANNELS[way] for way in MANUAL_ENTRY_CHANNELS})
     sector = Choice(_l("Sector"), SECTORS, required=False, empty="")
     day = TypedDay(_l("Date of receipt"))
-    office = Text(_l("Agency or group that gave it, if any"), limit=LONGEST_NAME, required=False, one_of=True)
+    office = Text(_l("Agency or group that gave it, if any"), limit=MAX_NAME_LENGTH, required=False, one_of=True)
 
-    def heard(self) -> Heard:
+    def to_received_opinion(self) -> EnteredOpinion:
         """Return the entries for the command."""
-        return Heard(**self.values)
+        return EnteredOpinion(**self.values)
 
 
 class NewOpinionForm(OpinionFields):
@@ -92,7 +96,7 @@ class NewOpinionForm(OpinionFields):
     seen = Hidden(str)  # a random text, so that a form that is sent twice adds one opinion
     slip = Button()
 
-    def __init__(self, suggested: Heard | None = None) -> None:
+    def __init__(self, suggested: EnteredOpinion | None = None) -> None:
         super().__init__({**(asdict(suggested) if suggested else {}), "seen": secrets.token_hex(12)})
 
 
@@ -101,17 +105,17 @@ class CorrectOpinionForm(OpinionFields, EditForm[Opinion]):
 
     seen = LegacyVersion()
 
-    def __init__(self, opened: Opened, opinion: Opinion) -> None:
+    def __init__(self, round_page: RoundPage, opinion: Opinion) -> None:
         super().__init__(opinion)
-        self.opened = opened
-        self.change("way", choices={way: WAYS[way] for way in (*KEYED_WAYS, opinion.way)})
+        self.opened = round_page
+        self.change("way", choices={way: OPINION_CHANNELS[way] for way in (*MANUAL_ENTRY_CHANNELS, opinion.way)})
 
     @override
     def values_of(self, opinion: Opinion, /) -> Mapping[str, object]:
-        return asdict(Heard.of(opinion))
+        return asdict(EnteredOpinion.of(opinion))
 
     @override
     def lock(self, uow: UnitOfWork) -> Opinion:
         round_ = self.opened.within(uow)
-        begin_work(uow, round_)
-        return get_brought(uow.session, round_, self.record.id)
+        lock_round_for_editing(uow, round_)
+        return get_staff_entered(uow.session, round_, self.record.id)

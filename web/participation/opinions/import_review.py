@@ -10,11 +10,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import finding_words
+from web.core.text.imports.spreadsheets import describe_import_finding
 from workflows.core.personal_data.masking import NO_NAME
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.participation.opinions.intake.importing import LONGEST_SUBJECT, NOT_TAKEN, Fate, Proposed
-from workflows.participation.opinions.register import LONGEST
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.participation.opinions.intake.importing import (
+    MAX_SUBJECT_LENGTH,
+    REJECTED_OUTCOMES,
+    PreviewRow,
+    RowOutcome,
+)
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
 
 COUNTS: Final = {
     "new": _l("New opinions"),
@@ -26,36 +31,36 @@ COUNTS: Final = {
 }
 
 
-class Review:
+class OpinionImportReview:
     """The rows of an imported list, with their counts and findings."""
 
-    def __init__(self, lines: Sequence[Proposed], findings: Sequence[Finding]) -> None:
+    def __init__(self, lines: Sequence[PreviewRow], findings: Sequence[ReaderFinding]) -> None:
         self.lines = lines
         places = {row.line.at for row in lines}
-        self._of: defaultdict[Place | None, list[Finding]] = defaultdict(list)
+        self._findings_by_place: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
         for finding in findings:
             if finding.code is not Code.QUESTION:
-                self._of[finding.at if finding.at in places else None].append(finding)
+                self._findings_by_place[finding.at if finding.at in places else None].append(finding)
         totals = Counter(kind for row in lines for kind in self.kinds(row))
         self.counts = {kind: totals[kind] for kind in COUNTS}
 
-    def kinds(self, row: Proposed) -> list[str]:
+    def kinds(self, row: PreviewRow) -> list[str]:
         """Return the keys of the `COUNTS` that include a row."""
-        if row.fate is not Fate.NEW:
-            return ["left" if row.fate in NOT_TAKEN else "known"]
+        if row.import_outcome is not RowOutcome.NEW:
+            return ["left" if row.import_outcome in REJECTED_OUTCOMES else "known"]
         kinds = ["new"]
         if row.is_repeated:
             kinds.append("repeated")
-        if any(finding.code is Code.PERSONAL_DATA for finding in self._of[row.line.at]):
+        if any(finding.code is Code.PERSONAL_DATA for finding in self._findings_by_place[row.line.at]):
             kinds.append("marked")
         if row.line.heard.on_what and not row.about:
             kinds.append("unmatched")
         return kinds
 
-    def remarks(self, row: Proposed) -> list[str]:
+    def remarks(self, row: PreviewRow) -> list[str]:
         """Return the messages that say why a row is not imported, or what the user should check."""
-        if row.fate is Fate.TOO_LONG:
-            limits = {"text": f"{LONGEST:,}", "subject": f"{LONGEST_SUBJECT:,}"}
+        if row.import_outcome is RowOutcome.TOO_LONG:
+            limits = {"text": f"{MAX_OPINION_LENGTH:,}", "subject": f"{MAX_SUBJECT_LENGTH:,}"}
             return [
                 _(
                     "Not imported: the limit is %(text)s characters for the text and %(subject)s for the subject. "
@@ -63,13 +68,13 @@ class Review:
                     **limits,
                 )
             ]
-        if row.fate is not Fate.NEW:
-            return [_("Not imported: the row has no text.")] if row.fate is Fate.NO_TEXT else []
+        if row.import_outcome is not RowOutcome.NEW:
+            return [_("Not imported: the row has no text.")] if row.import_outcome is RowOutcome.NO_TEXT else []
         redaction_notes = (
             [_("A name from the names column was redacted from the text.")] if NO_NAME in row.line.heard.text else []
         )
-        return [*map(finding_words, self._of[row.line.at]), *redaction_notes]
+        return [*map(describe_import_finding, self._findings_by_place[row.line.at]), *redaction_notes]
 
     def notices(self) -> list[str]:
         """Return the messages about the whole file, and about rows that are not opinions."""
-        return notices(self._of[None])
+        return notices(self._findings_by_place[None])

@@ -8,25 +8,32 @@ from dataclasses import dataclass
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.participation.opinions.import_review import Review
+from web.participation.opinions.import_review import OpinionImportReview
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied
-from workflows.participation.opinions.intake.importing import NOT_TAKEN, Fate, Line, lines_of, take, undo_record
+from workflows.imports.store import ParsedFile, mark_applied
+from workflows.participation.opinions.intake.importing import (
+    REJECTED_OUTCOMES,
+    OpinionImportRow,
+    RowOutcome,
+    import_opinions,
+    import_rows_of,
+    undo_record,
+)
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
 
 @dataclass(frozen=True, slots=True)
 class StoredOpinions:
     """The content of an import of opinions."""
 
-    opinions: Sequence[Line]
-    findings: Sequence[Finding] = ()
+    opinions: Sequence[OpinionImportRow]
+    findings: Sequence[ReaderFinding] = ()
 
 
 class OpinionReader(TableReader):
@@ -35,20 +42,20 @@ class OpinionReader(TableReader):
     kinds = (ImportKind.OPINIONS.value,)
 
     def __init__(self, way: str | None) -> None:
-        self.way = next((channel for channel in Way if channel == way), Way.PAPER)
+        self.way = next((channel for channel in OpinionChannel if channel == way), OpinionChannel.PAPER)
         self.options = {"way": self.way}
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         from workflows.participation.readers.opinions import read_opinions
 
         source = self.mask(opened, choices)
         opinion_list = read_opinions(source, choices=choices)
-        content = dump(StoredOpinions(lines_of(opinion_list, self.way), opinion_list.findings))
-        return Parsed(content, opinion_list.interpretation, source, rows=len(opinion_list.lines))
+        content = dump(StoredOpinions(import_rows_of(opinion_list, self.way), opinion_list.findings))
+        return ParsedFile(content, opinion_list.interpretation, source, rows=len(opinion_list.lines))
 
     @override
-    def mask(self, opened: Opened, choices: Choices, /) -> Opened:
+    def mask(self, opened: OpenedFile, choices: Choices, /) -> OpenedFile:
         from workflows.participation.readers.opinions import mask_opinions
 
         return mask_opinions(opened, choices)
@@ -64,12 +71,14 @@ def apply_opinions(
     stored: StoredImport,
     round_: Round,
     report_progress: Callable[[int, int], None] = lambda _done, _total: None,
-) -> Review:
+) -> OpinionImportReview:
     """Import the new opinions and record the outcome."""
     opinion_list = load_opinions(stored.content)
-    review = Review(take(uow, round_, opinion_list.opinions, report_progress), opinion_list.findings)
-    rejected = StoredOpinions([row.line for row in review.lines if row.fate in NOT_TAKEN])
+    review = OpinionImportReview(
+        import_opinions(uow, round_, opinion_list.opinions, report_progress), opinion_list.findings
+    )
+    rejected = StoredOpinions([row.line for row in review.lines if row.import_outcome in REJECTED_OUTCOMES])
     stored.undo = dump(undo_record(uow.session, round_, review.lines))
-    keys = [row.line.known_by.partition(" ")[0] for row in review.lines if row.fate is Fate.KNOWN]
+    keys = [row.line.known_by.partition(" ")[0] for row in review.lines if row.import_outcome is RowOutcome.KNOWN]
     mark_applied(stored, outcome=review.counts, rejected=dump(rejected), now=uow.now, item_keys=keys)
     return review

@@ -16,20 +16,25 @@ from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import place_words
+from web.core.text.imports.spreadsheets import describe_row_location
 from web.imports import flow, pages
-from web.imports.importer import Page, TableImporter
+from web.imports.importer import ImportPage, TableImporter
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_to_bring
-from web.participation.opinions.import_review import COUNTS, Review
+from web.participation.opinions.current_round import open_round_for_entry
+from web.participation.opinions.import_review import COUNTS, OpinionImportReview
 from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
-from web.participation.opinions.topics.forms import sent_number
-from web.plans.working_copy import place_of
+from web.participation.opinions.topics.forms import submitted_number
+from web.plans.working_copy import plan_url_arguments
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
-from workflows.participation.opinions.intake.importing import NOT_TAKEN, imports_without_file, preview, take_back
-from workflows.participation.opinions.intake.manual_entry import begin_bringing
+from workflows.participation.opinions.intake.importing import (
+    REJECTED_OUTCOMES,
+    imports_without_file,
+    preview,
+    withhold_imported_opinions,
+)
+from workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
 from workflows.participation.opinions.rounds import round_of
 
 _LIST: Final = f"{ROUND}/import/<int:sent_id>"
@@ -43,7 +48,7 @@ class OpinionImporter(TableImporter):
     most_rows = 20_000
 
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
-        round_page = open_to_bring(read, cycle, unit, number)
+        round_page = open_round_for_entry(read, cycle, unit, number)
         self.scope = str(round_page.round.id)
         self.place = round_page.place
 
@@ -51,28 +56,28 @@ class OpinionImporter(TableImporter):
     @override
     def for_scope(cls, read: Reading, scope: str, /) -> Self:
         round_ = round_of(read.session, int(scope))
-        return cls(read, **place_of(round_.document.plan_key), number=round_.consultation.round)
+        return cls(read, **plan_url_arguments(round_.document.plan_key), number=round_.consultation.round)
 
     @override
     def url(self, import_id: int | None = None, /) -> str:
         return url_for("opinions.list_show" if import_id else "opinions.bring", sent_id=import_id, **self.place)
 
     @override
-    def form(self, read: Reading, /) -> Page:
-        round_page = open_to_bring(read, **self.place)
+    def form(self, read: Reading, /) -> ImportPage:
+        round_page = open_round_for_entry(read, **self.place)
         earlier = imports_without_file(read.session, round_page.round)
-        return Page("opinions/bring.html", {"opened": round_page, "words": labels, "earlier": earlier})
+        return ImportPage("opinions/bring.html", {"opened": round_page, "words": labels, "earlier": earlier})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> OpinionReader:
         return OpinionReader(options.get("way"))
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review = self._review(read, stored)
         show = request.args.get("show", "")
         lines = [row for row in review.lines if show not in COUNTS or show in review.kinds(row)]
-        lines.sort(key=lambda row: (row.fate not in NOT_TAKEN, not review.remarks(row)))
+        lines.sort(key=lambda row: (row.import_outcome not in REJECTED_OUTCOMES, not review.remarks(row)))
         page = offset_page("page", len(lines))
         context = {
             "place": self.place,
@@ -82,33 +87,33 @@ class OpinionImporter(TableImporter):
             "show": show,
             "part": page,
             "lines": page.slice(lines),
-            "place_words": place_words,
+            "place_words": describe_row_location,
         }
-        return Page("opinions/list_review.html", context)
+        return ImportPage("opinions/list_review.html", context)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        begin_bringing(uow, round_of(uow.session, int(self.scope)))
+        lock_round_for_entry(uow, round_of(uow.session, int(self.scope)))
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        apply_opinions(uow, stored, open_to_bring(uow, **self.place).round)
+        apply_opinions(uow, stored, open_round_for_entry(uow, **self.place).round)
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         return self.preview(read, stored)
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         review = self._review(read, stored)
-        rejected_rows = (row for row in review.lines if row.fate in NOT_TAKEN)
+        rejected_rows = (row for row in review.lines if row.import_outcome in REJECTED_OUTCOMES)
         return pages.reasons_workbook(
             (row.line.at, row.line.heard.text, " ".join(review.remarks(row))) for row in rejected_rows
         )
 
-    def _review(self, read: Reading, stored: StoredImport) -> Review:
+    def _review(self, read: Reading, stored: StoredImport) -> OpinionImportReview:
         opinion_list = load_opinions(stored.content)
-        return Review(
+        return OpinionImportReview(
             preview(read.session, round_of(read.session, int(self.scope)), opinion_list.opinions), opinion_list.findings
         )
 
@@ -125,8 +130,8 @@ def bring(cycle: str, unit: str, number: int) -> str:
 def list_undo(cycle: str, unit: str, number: int) -> Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
-    count = transact(lambda uow: take_back(uow, round_page.within(uow), sent_number("act")))
+        round_page = open_round_for_entry(read, cycle, unit, number)
+    count = transact(lambda uow: withhold_imported_opinions(uow, round_page.within(uow), submitted_number("act")))
     flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
     return redirect(round_page.url("bring"), code=303)
 

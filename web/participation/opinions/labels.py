@@ -16,7 +16,7 @@ STATES: Final = {
     "withdrawn": _l("withdrawn by its sender"),
     "next": _l("waiting for the next round"),
 }
-TOPIC_ACTS: Final = {
+TOPIC_ACTIONS: Final = {
     "sorted": _l("added opinions to it"),
     "renamed": _l("renamed it"),
     "merged": _l("merged a topic into it"),
@@ -29,7 +29,7 @@ TOPIC_ACTS: Final = {
     "replied": _l("recorded the office's reply"),
 }
 """The labels of the actions on a topic, other than answering it."""
-READING_ACTS: Final = {
+MODERATION_ACTIONS: Final = {
     "let_in": _l("Admit"),
     **{f"withheld_{ground}": STATES["withheld"] for ground in GROUNDS},
     "released": _l("Show on the site"),

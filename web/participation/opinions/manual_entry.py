@@ -16,21 +16,21 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
-from web.core.display.qr_codes import picture_of
+from web.core.display.qr_codes import qr_code_svg
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import Opened, open_to_bring, open_to_work
+from web.participation.opinions.current_round import RoundPage, open_round_for_editing, open_round_for_entry
 from web.participation.opinions.forms import CorrectOpinionForm, NewOpinionForm
 from workflows.participation.opinions.intake import manual_entry
-from workflows.participation.opinions.intake.manual_entry import Heard
-from workflows.participation.opinions.intake.subjects import Subjects
+from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
+from workflows.participation.opinions.intake.subjects import SubjectMatcher
 from workflows.plans.models import Opinion
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
-_AT_ONCE: Final = 40
-_LATEST: Final = 5
+_PAGE_SIZE: Final = 40
+_MAX_RECENT: Final = 5
 
 
 @blueprint.get(f"{ROUND}/key")
@@ -38,13 +38,13 @@ _LATEST: Final = 5
 def key(cycle: str, unit: str, number: int) -> str:
     """Show the form for an opinion. In a series, it repeats the channel, day and sector of the user's last entry."""
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
-        latest = _own_latest(read, round_page)
-        entry = Heard(text="", way=Way.PAPER, day=None)
+        round_page = open_round_for_entry(read, cycle, unit, number)
+        latest = _recent_entries_of_user(read, round_page)
+        entry = EnteredOpinion(text="", way=OpinionChannel.PAPER, day=None)
         if latest and "further" in request.args:
-            last = Heard.of(latest[0])
-            entry = replace(last, text="", on_what="", office=last.office if last.way == Way.AGENCY else "")
-        return _page(read, round_page, NewOpinionForm(entry), latest=latest)
+            last = EnteredOpinion.of(latest[0])
+            entry = replace(last, text="", on_what="", office=last.office if last.way == OpinionChannel.AGENCY else "")
+        return _render_entry_form(read, round_page, NewOpinionForm(entry), latest=latest)
 
 
 @blueprint.post(f"{ROUND}/key")
@@ -52,20 +52,22 @@ def key(cycle: str, unit: str, number: int) -> str:
 def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save an opinion, and redirect to the next entry or to the receipt."""
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
+        round_page = open_round_for_entry(read, cycle, unit, number)
     form = NewOpinionForm()
 
     def save_opinion(uow: UnitOfWork) -> str:
-        in_transaction = open_to_bring(uow, cycle, unit, number)
-        opinion = manual_entry.key_in(uow, in_transaction.round, form.heard(), form=form.seen or "")
-        return _to_slips(uow, in_transaction, [opinion]) if form.slip else round_page.url("key", further=1)
+        in_transaction = open_round_for_entry(uow, cycle, unit, number)
+        opinion = manual_entry.enter_manually(
+            uow, in_transaction.round, form.to_received_opinion(), form=form.seen or ""
+        )
+        return _issue_receipts(uow, in_transaction, [opinion]) if form.slip else round_page.url("key", further=1)
 
     if saved := form.submit(save_opinion):
         flash(_("The opinion is in the register."), "done")
         return redirect(saved.result, code=303)
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
-        return _page(read, round_page, form, latest=_own_latest(read, round_page)), form.status
+        round_page = open_round_for_entry(read, cycle, unit, number)
+        return _render_entry_form(read, round_page, form, latest=_recent_entries_of_user(read, round_page)), form.status
 
 
 @blueprint.get(f"{ROUND}/keyed")
@@ -73,11 +75,11 @@ def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
 def keyed(cycle: str, unit: str, number: int) -> str:
     """List the opinions that were entered by hand or imported, newest first."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
-        query = manual_entry.brought(round_page.round)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        query = manual_entry.staff_entered_query(round_page.round)
         count = read.session.scalars(select(func.count()).select_from(query.subquery())).one()
-        page = offset_page("page", count, size=_AT_ONCE)
-        opinions = read.session.scalars(query.order_by(Opinion.id.desc()).offset(page.offset).limit(_AT_ONCE)).all()
+        page = offset_page("page", count, size=_PAGE_SIZE)
+        opinions = read.session.scalars(query.order_by(Opinion.id.desc()).offset(page.offset).limit(_PAGE_SIZE)).all()
         return round_page.render("keyed.html", lines=opinions, part=page)
 
 
@@ -86,9 +88,9 @@ def keyed(cycle: str, unit: str, number: int) -> str:
 def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
     """Show the form for correcting an entry."""
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
-        opinion = manual_entry.get_brought(read.session, round_page.round, opinion_id)
-        return _page(read, round_page, CorrectOpinionForm(round_page, opinion), opinion=opinion)
+        round_page = open_round_for_entry(read, cycle, unit, number)
+        opinion = manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
+        return _render_entry_form(read, round_page, CorrectOpinionForm(round_page, opinion), opinion=opinion)
 
 
 @blueprint.post(f"{ROUND}/keyed/<int:opinion_id>")
@@ -96,15 +98,21 @@ def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
 def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> ResponseReturnValue:
     """Save a correction."""
     with reading() as read:
-        round_page = open_to_bring(read, cycle, unit, number)
-        form = CorrectOpinionForm(round_page, manual_entry.get_brought(read.session, round_page.round, opinion_id))
+        round_page = open_round_for_entry(read, cycle, unit, number)
+        form = CorrectOpinionForm(
+            round_page, manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
+        )
     if form.submit(
-        lambda uow: manual_entry.correct(uow, round_page.within(uow), opinion_id, form.heard(), seen=form.seen)
+        lambda uow: manual_entry.correct(
+            uow, round_page.within(uow), opinion_id, form.to_received_opinion(), seen=form.seen
+        )
     ):
         flash(_("The opinion is corrected; its receipt stays the same."), "done")
         return redirect(round_page.url("key", further=1), code=303)
     with reading() as read:
-        return _page(read, open_to_bring(read, cycle, unit, number), form, opinion=form.record), form.status
+        return _render_entry_form(
+            read, open_round_for_entry(read, cycle, unit, number), form, opinion=form.record
+        ), form.status
 
 
 @blueprint.post(f"{ROUND}/slips")
@@ -113,8 +121,8 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
     """Issue receipts for the selected opinions, and redirect to the page that prints them."""
 
     def issue_receipts(uow: UnitOfWork) -> str:
-        round_page = open_to_work(uow, cycle, unit, number, or_ended=True)
-        return _to_slips(uow, round_page, _chosen(uow, round_page))
+        round_page = open_round_for_editing(uow, cycle, unit, number, or_ended=True)
+        return _issue_receipts(uow, round_page, _selected_opinions(uow, round_page))
 
     return redirect(transact(issue_receipts), code=303)
 
@@ -124,38 +132,40 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
 def slips(cycle: str, unit: str, number: int) -> str:
     """Show receipts to be printed and cut apart."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
         secret = composition().settings.secret_key
         receipts = [
             (opinion, code)
-            for opinion in _chosen(read, round_page)
-            if (code := manual_entry.slip_of(read.session, opinion, secret))
+            for opinion in _selected_opinions(read, round_page)
+            if (code := manual_entry.paper_receipt_of(read.session, opinion, secret))
         ]
-        return round_page.render("slips.html", slips=receipts, picture_of=picture_of)
+        return round_page.render("slips.html", slips=receipts, picture_of=qr_code_svg)
 
 
-def _own_latest(read: Reading, round_page: Opened) -> Sequence[Opinion]:
-    query = manual_entry.brought(round_page.round).filter_by(
+def _recent_entries_of_user(read: Reading, round_page: RoundPage) -> Sequence[Opinion]:
+    query = manual_entry.staff_entered_query(round_page.round).filter_by(
         channel=manual_entry.KEYED, entered_by=current_user.actor.id
     )
-    return read.session.scalars(query.order_by(Opinion.id.desc()).limit(_LATEST)).all()
+    return read.session.scalars(query.order_by(Opinion.id.desc()).limit(_MAX_RECENT)).all()
 
 
-def _page(
-    read: Reading, opened: Opened, form: Form, *, opinion: Opinion | None = None, latest: Sequence[Opinion] = ()
+def _render_entry_form(
+    read: Reading, round_page: RoundPage, form: Form, *, opinion: Opinion | None = None, latest: Sequence[Opinion] = ()
 ) -> str:
-    subjects = Subjects(read.session, opened.round).names
-    return opened.render("key.html", form=form, one=opinion, latest=latest, subjects=subjects)
+    subjects = SubjectMatcher(read.session, round_page.round).names
+    return round_page.render("key.html", form=form, one=opinion, latest=latest, subjects=subjects)
 
 
-def _chosen(read: Reading, round_page: Opened) -> list[Opinion]:
-    ids = [*map(int, re.findall("[0-9]{1,18}", request.values.get("of", ""))[:_AT_ONCE])]
+def _selected_opinions(read: Reading, round_page: RoundPage) -> list[Opinion]:
+    ids = [*map(int, re.findall("[0-9]{1,18}", request.values.get("of", ""))[:_PAGE_SIZE])]
     return list(
-        read.session.scalars(manual_entry.brought(round_page.round).where(Opinion.id.in_(ids)).order_by(Opinion.id))
+        read.session.scalars(
+            manual_entry.staff_entered_query(round_page.round).where(Opinion.id.in_(ids)).order_by(Opinion.id)
+        )
     )
 
 
-def _to_slips(uow: UnitOfWork, round_page: Opened, opinions: list[Opinion]) -> str:
+def _issue_receipts(uow: UnitOfWork, round_page: RoundPage, opinions: list[Opinion]) -> str:
     """Issue the missing receipts, and return the URL of the page that prints them."""
-    manual_entry.give_slips(uow, round_page.round, opinions, composition().settings.secret_key)
+    manual_entry.issue_paper_receipts(uow, round_page.round, opinions, composition().settings.secret_key)
     return round_page.url("slips", of="-".join(str(opinion.id) for opinion in opinions))

@@ -18,10 +18,10 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import Opened, open_round, open_to_work
-from web.participation.opinions.queue import open_next
-from web.participation.opinions.register import asked_for
-from web.participation.opinions.topics.forms import sent_number, sent_text
+from web.participation.opinions.current_round import RoundPage, open_round, open_round_for_editing
+from web.participation.opinions.queue import redirect_to_next_step
+from web.participation.opinions.register import requested_filter
+from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import SCREENING
 from workflows.core.personal_data.patterns import THREAT
@@ -31,17 +31,17 @@ from workflows.participation.opinions.intake import moderation, public_text
 from workflows.participation.opinions.intake.moderation_queue import (
     THREATS,
     UNREAD_THREAT,
-    Queue,
+    ModerationQueue,
     due_on,
     held_for,
     was_read,
 )
-from workflows.participation.opinions.models import OpinionAct
-from workflows.participation.opinions.rounds import Round, lock
+from workflows.participation.opinions.models import OpinionHistoryEntry
+from workflows.participation.opinions.rounds import Round, lock_round
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionState
 
-AT_ONCE: Final = 25
+MODERATION_PAGE_SIZE: Final = 25
 _VIEWS: Final = {
     **{state.value: Opinion.state == state for state in (OpinionState.HELD, OpinionState.WITHHELD, OpinionState.IN)},
     "threats": THREATS,
@@ -56,7 +56,7 @@ def held(cycle: str, unit: str, number: int) -> str:
         round_page = open_round(read, cycle, unit, number)
         if not round_page.reads_held:
             raise NotAuthorized
-        return _page(read, round_page)
+        return _render_queue(read, round_page)
 
 
 @blueprint.post(f"{ROUND}/held")
@@ -64,10 +64,10 @@ def held(cycle: str, unit: str, number: int) -> str:
 def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Admit or withhold the ticked rows, or all matching opinions, unless they have changed."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
-        return_url = round_page.url("held", page=request.args.get("page"), **_query())
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        return_url = round_page.url("held", page=request.args.get("page"), **_requested_filters())
     try:
-        flash(transact(lambda uow: _judge(uow, round_page.within(uow))), "done")
+        flash(transact(lambda uow: _apply_decision(uow, round_page.within(uow))), "done")
     except NothingChosen:
         error_message = _("Select at least one row.")
         status = 422
@@ -82,37 +82,39 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
         status = 409
     else:
         with reading() as read:
-            query = _query()
+            query = _requested_filters()
             is_done = (
                 query["state"] == OpinionState.HELD
-                and not listing.count(read.session, round_page.round, *_which(read.session, round_page.round, query))[0]
+                and not listing.count_opinions(
+                    read.session, round_page.round, *_filter_conditions(read.session, round_page.round, query)
+                )[0]
             )
-            return open_next(read, round_page) if is_done else redirect(return_url, 303)
+            return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
     with reading() as read:
-        return _page(read, open_round(read, cycle, unit, number), error_message), status
+        return _render_queue(read, open_round(read, cycle, unit, number), error_message), status
 
 
-def for_reading(read: Reading, round_: Round) -> dict[str, Callable[..., object]]:
+def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., object]]:
     """Return the template helpers that highlight sensitive text, propose public texts and calculate due dates."""
     return {
-        "pieces": SCREENING.pieces,
-        "proposed": public_text.proposer(read.session, round_),
+        "pieces": SCREENING.split_by_data_kind,
+        "proposed": public_text.public_text_masker(read.session, round_),
         "due_on": partial(due_on, read.session, round_, days=composition().settings.release_days),
         "is_over": day_of(read.now).__gt__,
     }
 
 
-def _query() -> dict[str, str]:
+def _requested_filters() -> dict[str, str]:
     filters = {name: request.args.get(name, "").replace("\0", "") for name in ("state", "why", "burst", "same")}
     filters |= {
-        "q": asked_for().q,
+        "q": requested_filter().q,
         "state": filters["state"] if filters["state"] in _VIEWS else OpinionState.HELD.value,
     }
     return {name: value for name, value in filters.items() if value}
 
 
-def _which(session: Session, round_: Round, query: dict[str, str]) -> list[ColumnElement[bool]]:
-    _state, *text_conditions = listing.Sought(q=query.get("q", ""), same=query.get("same", "")).conditions(
+def _filter_conditions(session: Session, round_: Round, query: dict[str, str]) -> list[ColumnElement[bool]]:
+    _state, *text_conditions = listing.OpinionFilter(q=query.get("q", ""), same=query.get("same", "")).conditions(
         session, round_
     )
     conditions: list[ColumnElement[bool]] = [_VIEWS[query["state"]], *text_conditions]
@@ -123,23 +125,25 @@ def _which(session: Session, round_: Round, query: dict[str, str]) -> list[Colum
     return conditions
 
 
-def _swept(query: dict[str, str]) -> ColumnElement[bool]:
+def _select_all_condition(query: dict[str, str]) -> ColumnElement[bool]:
     """Return the condition for "select all". It includes unread threats only if the user has filtered for them."""
     return true() if query.get("why") == THREAT else ~UNREAD_THREAT
 
 
-def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
+def _render_queue(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
     session = read.session
-    round_ = opened.round
-    query = _query()
-    conditions = _which(session, round_, query)
-    count, newest = listing.count(session, round_, *conditions)
+    round_ = round_page.round
+    query = _requested_filters()
+    conditions = _filter_conditions(session, round_, query)
+    count, newest = listing.count_opinions(session, round_, *conditions)
     conditions.append(Opinion.id <= newest)
-    queue = Queue(session, round_, *conditions, apart="burst" in query)
-    page = offset_page("page", queue.count_lines(), size=AT_ONCE)
-    actions = listing.acts(session, round_, OpinionAct.act.in_(labels.READING_ACTS), limit=AT_ONCE)
-    counts = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*conditions, _swept(query))})
-    return opened.render(
+    queue = ModerationQueue(session, round_, *conditions, apart="burst" in query)
+    page = offset_page("page", queue.count_lines(), size=MODERATION_PAGE_SIZE)
+    actions = listing.list_actions(
+        session, round_, OpinionHistoryEntry.act.in_(labels.MODERATION_ACTIONS), limit=MODERATION_PAGE_SIZE
+    )
+    counts = listing.count_each(session, round_, {**_VIEWS, "swept": and_(*conditions, _select_all_condition(query))})
+    return round_page.render(
         "held.html",
         query=query,
         count=count,
@@ -147,39 +151,45 @@ def _page(read: Reading, opened: Opened, wrong: str = "") -> str:
         swept=counts.pop("swept"),
         views=counts,
         part=page,
-        lines=queue.lines(skip=page.offset, limit=AT_ONCE),
+        lines=queue.lines(skip=page.offset, limit=MODERATION_PAGE_SIZE),
         was_read=was_read,
-        wrong=wrong,
-        reason=sent_text("reason"),
+        wrong=error_message,
+        reason=submitted_text("reason"),
         acts=actions,
         names=directory().names_of(session, {action.actor for action in actions}),
-        **for_reading(read, round_),
+        **moderation_helpers(read, round_),
     )
 
 
-def _judge(uow: UnitOfWork, round_: Round) -> str:
+def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
     """Apply the submitted decision to the selected opinions, and return the message for the user."""
-    lock(uow.session, round_)
-    query = _query()
+    lock_round(uow.session, round_)
+    query = _requested_filters()
     action = request.form.get("act")
-    was_shown = Opinion.id <= sent_number("newest")
-    queue = Queue(uow.session, round_, *_which(uow.session, round_, query), was_shown, apart="burst" in query)
+    was_shown = Opinion.id <= submitted_number("newest")
+    queue = ModerationQueue(
+        uow.session, round_, *_filter_conditions(uow.session, round_, query), was_shown, apart="burst" in query
+    )
     ticks = {tick.replace("\0", "") for tick in request.form.getlist("line")}
-    select_all_count = sent_number("all")
-    if action not in {"in", "release", "withhold"} or len(ticks) > AT_ONCE or not (ticks or select_all_count):
+    select_all_count = submitted_number("all")
+    if (
+        action not in {"in", "release", "withhold"}
+        or len(ticks) > MODERATION_PAGE_SIZE
+        or not (ticks or select_all_count)
+    ):
         raise NothingChosen
     ids_by_tick = queue.ticked(ticks)
-    select_all_ids = queue.ids(_swept(query)) if select_all_count else []
+    select_all_ids = queue.ids(_select_all_condition(query)) if select_all_count else []
     if len(ids_by_tick) != len(ticks) or len(select_all_ids) != select_all_count:
         raise OpinionChanged
     ids = sorted(set(select_all_ids).union(*ids_by_tick.values()))
     if action == "withhold":
         read_individually = [row_ids[0] for row_ids in ids_by_tick.values() if len(row_ids) == 1]
         count = moderation.withhold(
-            uow, round_, ids, sent_text("ground"), sent_text("reason"), singly=read_individually
+            uow, round_, ids, submitted_text("ground"), submitted_text("reason"), read_individually=read_individually
         )
         return str(_("Opinions withheld: %(count)s.", count=f"{count:,}"))
-    count = moderation.let_in(uow, round_, ids)
+    count = moderation.admit_opinions(uow, round_, ids)
     read_counts = {
         row_ids[0]: len(row_ids) for tick, row_ids in ids_by_tick.items() if action == "release" and was_read(tick)
     }

@@ -15,21 +15,27 @@ from web.core.composition import reading, transact
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_to_work
-from web.participation.opinions.queue import open_next
-from web.participation.opinions.topics.forms import MOST_CHOICES, chosen_group, sent_number, tell_joined, topic_choices
+from web.participation.opinions.current_round import open_round, open_round_for_editing
+from web.participation.opinions.queue import redirect_to_next_step
+from web.participation.opinions.topics.forms import (
+    MAX_CHOICES,
+    chosen_group,
+    flash_moved_opinions,
+    submitted_number,
+    topic_choices,
+)
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.group_commands import group_by_object
 from workflows.participation.opinions.answers.groups import sort_into
 from workflows.participation.opinions.errors import GroupChanged, NothingChosen
-from workflows.participation.opinions.listing import NONE, Sought, as_id
-from workflows.participation.opinions.rounds import Round, begin_work
+from workflows.participation.opinions.listing import NONE, OpinionFilter, as_id
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionState
 
-_LONGEST_SEARCH: Final = 100
+_MAX_SEARCH_LENGTH: Final = 100
 
 
 @blueprint.get(f"{ROUND}/register")
@@ -38,22 +44,24 @@ def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
         round_page = open_round(read, cycle, unit, number)
-        criteria = asked_for()
+        criteria = requested_filter()
         if criteria.state != OpinionState.IN and not round_page.reads_held:
             raise NotAuthorized
         session = read.session
         round_ = round_page.round
         conditions = criteria.conditions(read.session, round_page.round)
-        count, newest = listing.count(session, round_, *conditions)
+        count, newest = listing.count_opinions(session, round_, *conditions)
         page = offset_page("page", count)
         return round_page.render(
             "register.html",
             sought=criteria,
-            query=_query(criteria),
+            query=_url_arguments(criteria),
             part=page,
             newest=newest,
-            lines=listing.opinions(session, round_, *conditions, skip=page.offset, limit=PAGE_SIZE) if count else [],
-            subjects=listing.subjects(session, round_, criteria.state, limit=MOST_CHOICES),
+            lines=listing.list_opinions(session, round_, *conditions, skip=page.offset, limit=PAGE_SIZE)
+            if count
+            else [],
+            subjects=listing.list_subjects(session, round_, criteria.state, limit=MAX_CHOICES),
             choices=topic_choices(read, round_page),
         )
 
@@ -63,16 +71,16 @@ def register(cycle: str, unit: str, number: int) -> str:
 def put(cycle: str, unit: str, number: int) -> Response:
     """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number)
-        criteria = asked_for()
-        return_url = round_page.url("register", page=request.args.get("page"), **_query(criteria))
+        round_page = open_round_for_editing(read, cycle, unit, number)
+        criteria = requested_filter()
+        return_url = round_page.url("register", page=request.args.get("page"), **_url_arguments(criteria))
 
     def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
         round_ = round_page.within(uow)
-        begin_work(uow, round_)
-        conditions = _as_shown(uow, round_, criteria)
-        is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != sent_number("into"))
-        already_answered = listing.count(uow.session, round_, is_answered_elsewhere, *conditions)[0]
+        lock_round_for_editing(uow, round_)
+        conditions = _selection_conditions(uow, round_, criteria)
+        is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != submitted_number("into"))
+        already_answered = listing.count_opinions(uow.session, round_, is_answered_elsewhere, *conditions)[0]
         if request.form.get("into") == NONE and not request.form.get("topic", "").strip():
             return sort_into(uow, round_, None, *conditions), None, False, 0
         group = chosen_group(uow, round_)
@@ -92,7 +100,7 @@ def put(cycle: str, unit: str, number: int) -> Response:
             ),
             "due",
         )
-    tell_joined(moved, topic, is_answered=is_answered)
+    flash_moved_opinions(moved, topic, is_answered=is_answered)
     return redirect(return_url, 303)
 
 
@@ -101,28 +109,28 @@ def put(cycle: str, unit: str, number: int) -> Response:
 def by_object(cycle: str, unit: str, number: int) -> Response:
     """Group all unsorted opinions by their subject."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number)
+        round_page = open_round_for_editing(read, cycle, unit, number)
     moved, topic_count = transact(lambda uow: group_by_object(uow, round_page.within(uow)))
     flash(
         _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=f"{moved:,}", topics=f"{topic_count:,}"),
         "done",
     )
     with reading() as read:
-        return open_next(read, round_page)
+        return redirect_to_next_step(read, round_page)
 
 
-def asked_for() -> Sought:
+def requested_filter() -> OpinionFilter:
     """Return the filters in the URL."""
-    arguments = {field.name: request.args.get(field.name, "").replace("\0", "") for field in fields(Sought)}
-    arguments["q"] = whole(clean_text(arguments["q"]), _LONGEST_SEARCH)
-    return Sought(**{name: value for name, value in arguments.items() if value})
+    arguments = {field.name: request.args.get(field.name, "").replace("\0", "") for field in fields(OpinionFilter)}
+    arguments["q"] = validate_text_length(clean_text(arguments["q"]), _MAX_SEARCH_LENGTH)
+    return OpinionFilter(**{name: value for name, value in arguments.items() if value})
 
 
-def _query(criteria: Sought) -> dict[str, str]:
-    return {name: value for name, value in asdict(criteria).items() if value != getattr(Sought(), name)}
+def _url_arguments(criteria: OpinionFilter) -> dict[str, str]:
+    return {name: value for name, value in asdict(criteria).items() if value != getattr(OpinionFilter(), name)}
 
 
-def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnElement[bool]]:
+def _selection_conditions(uow: UnitOfWork, round_: Round, criteria: OpinionFilter) -> list[ColumnElement[bool]]:
     """Return the conditions for the selected opinions, without any that arrived after the page was shown.
 
     The value of each checkbox consists of an opinion's ID and its group's ID.
@@ -132,8 +140,8 @@ def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnEl
         GroupChanged: A colleague has moved some of the opinions.
     """
     if request.form.get("all"):
-        conditions = [*criteria.conditions(uow.session, round_), Opinion.id <= sent_number("newest")]
-        expected_count = sent_number("all")
+        conditions = [*criteria.conditions(uow.session, round_), Opinion.id <= submitted_number("newest")]
+        expected_count = submitted_number("all")
     else:
         ticks = {
             tuple(as_id(part_text) or 0 for part_text in tick.partition(":")[::2])
@@ -143,6 +151,6 @@ def _as_shown(uow: UnitOfWork, round_: Round, criteria: Sought) -> list[ColumnEl
             raise NothingChosen
         conditions = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)]
         expected_count = len(ticks)
-    if listing.count(uow.session, round_, *conditions)[0] != expected_count:
+    if listing.count_opinions(uow.session, round_, *conditions)[0] != expected_count:
         raise GroupChanged
     return conditions

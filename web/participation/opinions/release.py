@@ -14,15 +14,15 @@ from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import Opened, open_to_work
-from web.participation.opinions.moderation import AT_ONCE, for_reading
-from web.participation.opinions.queue import open_next
-from web.participation.opinions.register import asked_for
-from web.participation.opinions.topics.forms import sent_number, sent_text
+from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.moderation import MODERATION_PAGE_SIZE, moderation_helpers
+from web.participation.opinions.queue import redirect_to_next_step
+from web.participation.opinions.register import requested_filter
+from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.intake import public_text
-from workflows.participation.opinions.intake.public_text import UNREAD, Release
+from workflows.participation.opinions.intake.public_text import UNREAD, TextRelease
 from workflows.plans.models import Opinion
 
 _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden": Opinion.public_text == ""}
@@ -33,7 +33,7 @@ _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden":
 def release(cycle: str, unit: str, number: int) -> str:
     """Show a page of texts, with sensitive parts highlighted and with the proposed public texts."""
     with reading() as read:
-        return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), {})
+        return _render_texts(read, open_round_for_editing(read, cycle, unit, number, or_ended=True), {})
 
 
 @blueprint.post(f"{ROUND}/release")
@@ -42,19 +42,25 @@ def release(cycle: str, unit: str, number: int) -> str:
 def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Apply the decisions. Texts that cannot be released are shown again as they were typed."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
-        return_url = round_page.url("release", view=_view(), q=asked_for().q or None, page=request.args.get("page"))
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        return_url = round_page.url(
+            "release", view=_requested_view(), q=requested_filter().q or None, page=request.args.get("page")
+        )
     decisions = []
     problems = {}
-    for opinion_id in filter(None, map(listing.as_id, request.form.getlist("opinion")[:AT_ONCE])):
-        choice = sent_text(f"do-{opinion_id}")
-        text = sent_text(f"text-{opinion_id}")
+    for opinion_id in filter(None, map(listing.as_id, request.form.getlist("opinion")[:MODERATION_PAGE_SIZE])):
+        choice = submitted_text(f"do-{opinion_id}")
+        text = submitted_text(f"text-{opinion_id}")
         if choice == "hide" or (choice == "show" and text):
-            decisions.append(Release(opinion_id, sent_text(f"seen-{opinion_id}"), text if choice == "show" else ""))
-        elif choice == "show" or (not choice and digest_of(text) != sent_text(f"was-{opinion_id}")):
+            decisions.append(
+                TextRelease(opinion_id, submitted_text(f"seen-{opinion_id}"), text if choice == "show" else "")
+            )
+        elif choice == "show" or (not choice and digest_of(text) != submitted_text(f"was-{opinion_id}")):
             problems[opinion_id] = "empty" if choice else "undecided"
     result = transact(
-        lambda uow: public_text.release(uow, round_page.within(uow), decisions, Opinion.id <= sent_number("newest"))
+        lambda uow: public_text.release_texts(
+            uow, round_page.within(uow), decisions, Opinion.id <= submitted_number("newest")
+        )
     )
     message = _(
         "Published: %(shown)s. Reviewed and hidden: %(hidden)s.", shown=f"{result.shown:,}", hidden=f"{result.hidden:,}"
@@ -64,28 +70,28 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     problems |= result.refused
     if problems:
         with reading() as read:
-            return _page(read, open_to_work(read, cycle, unit, number, or_ended=True), problems), 422
+            return _render_texts(read, open_round_for_editing(read, cycle, unit, number, or_ended=True), problems), 422
     with reading() as read:
-        is_done = _view() == "unread" and not public_text.count_texts(read.session, round_page.round, UNREAD)
-        return open_next(read, round_page) if is_done else redirect(return_url, 303)
+        is_done = _requested_view() == "unread" and not public_text.count_texts(read.session, round_page.round, UNREAD)
+        return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
 
 
-def _view() -> str:
+def _requested_view() -> str:
     return view if (view := request.args.get("view", "")) in _VIEWS else "unread"
 
 
-def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
+def _render_texts(read: Reading, round_page: RoundPage, problems: dict[int, str]) -> str:
     session = read.session
-    round_ = opened.round
-    criteria = listing.Sought(q=asked_for().q)
-    conditions = [*criteria.conditions(session, round_), _VIEWS[_view()]]
-    if wrong:
-        conditions = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(wrong)).correlate(None))]
-    newest = listing.count(session, round_)[1]
-    page = offset_page("page", public_text.count_texts(session, round_, *conditions), size=AT_ONCE)
-    return opened.render(
+    round_ = round_page.round
+    criteria = listing.OpinionFilter(q=requested_filter().q)
+    conditions = [*criteria.conditions(session, round_), _VIEWS[_requested_view()]]
+    if problems:
+        conditions = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(problems)).correlate(None))]
+    newest = listing.count_opinions(session, round_)[1]
+    page = offset_page("page", public_text.count_texts(session, round_, *conditions), size=MODERATION_PAGE_SIZE)
+    return round_page.render(
         "release.html",
-        view=_view(),
+        view=_requested_view(),
         q=criteria.q,
         views=listing.count_each(
             session,
@@ -94,10 +100,12 @@ def _page(read: Reading, opened: Opened, wrong: dict[int, str]) -> str:
         ),
         part=page,
         newest=newest,
-        lines=public_text.texts(session, round_, *conditions, Opinion.id <= newest, skip=page.offset, limit=AT_ONCE),
-        wrong=wrong,
-        typed=sent_text,
+        lines=public_text.list_texts(
+            session, round_, *conditions, Opinion.id <= newest, skip=page.offset, limit=MODERATION_PAGE_SIZE
+        ),
+        wrong=problems,
+        typed=submitted_text,
         stamp_of=public_text.stamp_of,
         digest_of=digest_of,
-        **for_reading(read, round_),
+        **moderation_helpers(read, round_),
     )

@@ -12,17 +12,17 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import effect_texts
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_to_work
-from web.participation.opinions.report_files import FILE, file_of, forms_of
+from web.participation.opinions.current_round import open_round, open_round_for_editing
+from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from workflows.core.personal_data.masking import SCREENING
-from workflows.participation.opinions.answers.report import index_of, rows_of
+from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
 from workflows.participation.opinions.process.closing import publish_later
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.opinions.public_queries import as_public
-from workflows.plans.content.diff.word_diff import in_one
+from workflows.plans.content.diff.word_diff import inline_diff
 from workflows.plans.models import OpinionGroup
 
-blueprint.add_app_template_global(in_one, "redline_of")
+blueprint.add_app_template_global(inline_diff, "redline_of")
 blueprint.add_app_template_global(lambda: effect_texts, "report_words")
 
 
@@ -32,10 +32,10 @@ def report(cycle: str, unit: str, number: int) -> str:
     """Show the answers as the public sees them, with a warning on each that may contain personal data."""
     with reading() as read:
         round_page = open_round(read, cycle, unit, number)
-        index = index_of(read.session, round_page.round)
+        index = answer_row_index(read.session, round_page.round)
         page = offset_page("page", len(index))
         is_on_page = OpinionGroup.id.in_([entry[0] for entry in page.slice(index)])
-        rows = rows_of(read.session, round_page.round, is_on_page)
+        rows = answer_rows(read.session, round_page.round, is_on_page)
         groups = select(OpinionGroup).where(is_on_page)
         flagged_ids = {
             group.id
@@ -48,20 +48,20 @@ def report(cycle: str, unit: str, number: int) -> str:
             rows=rows,
             part=page,
             doubtful=flagged_ids,
-            counted=tally(read.session, round_page.round),
+            counted=tally_opinions(read.session, round_page.round),
             now=read.now,
         )
 
 
-@blueprint.get(f"{ROUND}/{FILE}")
+@blueprint.get(f"{ROUND}/{REPORT_FILE_RULE}")
 @signed_in
 def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
         round_page = open_round(read, cycle, unit, number)
-        forms = forms_of(read, round_page.round)
+        forms = load_report_content(read, round_page.round)
         waiting_page = round_page.render("report_coming.html")
-    return file_of(forms, suffix) or make_response(waiting_page, 202, {"Refresh": "3"})
+    return report_download(forms, suffix) or make_response(waiting_page, 202, {"Refresh": "3"})
 
 
 @blueprint.post(f"{ROUND}/report")
@@ -69,7 +69,7 @@ def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
 def publish(cycle: str, unit: str, number: int) -> Response:
     """Publish a round that ended without being published."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
     transact(lambda uow: publish_later(uow, round_page.within(uow)))
     flash(_("The answers are published."), "done")
     return redirect(round_page.url("report"), 303)

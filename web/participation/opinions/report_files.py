@@ -19,20 +19,20 @@ from web.core.composition import Reading
 from web.core.http.downloads import download, download_sheet
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import Sheet, Value, as_workbook
+from workflows.core.spreadsheets import ExportSheet, Value, as_workbook
 from workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, sheet_of
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.documents.rendering.filled_forms import Forms, Imprint
 from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
 log = structlog.get_logger("web")
-FILE: Final = "report.<any(pdf, xlsx, csv):suffix>"
-PATIENCE: Final = 4  # seconds that the first request waits for the file
-_MOST_KEPT: Final = 100
+REPORT_FILE_RULE: Final = "report.<any(pdf, xlsx, csv):suffix>"
+RENDER_TIMEOUT: Final = 4  # seconds that the first request waits for the file
+_CACHE_SIZE: Final = 100
 
 
-def forms_of(read: Reading, round_: Round) -> Forms:
+def load_report_content(read: Reading, round_: Round) -> Forms:
     """Load the report's content, so that no transaction is open while the file is rendered."""
     consultation = round_.consultation
     imprint = Imprint(
@@ -45,55 +45,59 @@ def forms_of(read: Reading, round_: Round) -> Forms:
     return Forms(imprint=imprint, foot=[round_.document.title], summary=[sheet_of(read.session, round_)], briefs=[])
 
 
-def file_of(forms: Forms, suffix: str) -> Response | None:
+def report_download(forms: Forms, suffix: str) -> Response | None:
     """Return the file as a download, or None while it is still being rendered."""
     if suffix == "csv":
-        return download_sheet(_rows(forms), suffix)
-    content = current_app.extensions.setdefault(__name__, _Shelf()).get(forms, suffix)
+        return download_sheet(_as_sheet(forms), suffix)
+    content = current_app.extensions.setdefault(__name__, _ReportCache()).get(forms, suffix)
     if content is None:
         return None
     media_type = "application/pdf" if suffix == "pdf" else XLSX
     return download(content, f"{TITLE}.{suffix}", media_type)
 
 
-def _rows(forms: Forms) -> Sheet:
+def _as_sheet(forms: Forms) -> ExportSheet:
     table = forms.summary[0].tables[0]
     rows: list[list[Value]] = [
         [cell.text if cell.value is None else int(cell.value) for cell in row] for row in table.rows
     ]
     padding = [""] * (len(table.head[0]) - 2)
     rows += [["", f"{label}: {text}", *padding] for label, text in forms.summary[0].lines if label == CLOSED_EARLY]
-    return Sheet(TITLE, [cell.text for cell in table.head[0]], rows)
+    return ExportSheet(TITLE, [cell.text for cell in table.head[0]], rows)
 
 
-def _make(forms: Forms, suffix: str) -> bytes:
-    return as_pdf(forms, Style(digits=Digits.ARABIC), b"{}") if suffix == "pdf" else as_workbook([_rows(forms)])
+def _render_file(forms: Forms, suffix: str) -> bytes:
+    return (
+        as_pdf(forms, DocumentStyle(digits=Digits.ARABIC), b"{}")
+        if suffix == "pdf"
+        else as_workbook([_as_sheet(forms)])
+    )
 
 
-class _Shelf:
+class _ReportCache:
     """A cache of report files, which renders one file at a time in a background thread."""
 
     def __init__(self) -> None:
-        self._kept: Cache[bytes, Future[bytes]] = Cache(_MOST_KEPT)
+        self._futures: Cache[bytes, Future[bytes]] = Cache(_CACHE_SIZE)
         self._latest: Future[bytes] | None = None
-        self._thread = ThreadPoolExecutor(1, "report")
-        self._turn = threading.Lock()
+        self._executor = ThreadPoolExecutor(1, "report")
+        self._lock = threading.Lock()
 
     def get(self, forms: Forms, suffix: str) -> bytes | None:
         """Return a file, or None if it is not ready or the thread is busy with another file."""
         key = hashlib.sha256(orjson.dumps([forms, suffix], default=str)).digest()
-        with self._turn:
-            future = self._kept.get(key)
+        with self._lock:
+            future = self._futures.get(key)
             is_new = future is None
             if future is None:
                 if self._latest is not None and not self._latest.done():
                     return None
-                future = self._latest = self._thread.submit(_make, forms, suffix)
-                self._kept.put(key, future)
-        if not wait([future], PATIENCE if is_new else 0).done:
+                future = self._latest = self._executor.submit(_render_file, forms, suffix)
+                self._futures.put(key, future)
+        if not wait([future], RENDER_TIMEOUT if is_new else 0).done:
             return None
         if error := future.exception():
-            self._kept.discard(key)
+            self._futures.discard(key)
             log.error("notice_not_printed", exc_info=error)
             abort(503)
         return future.result()

@@ -9,54 +9,54 @@ from typing import Final, NamedTuple
 from flask_login import current_user
 
 from engine import NotAuthorized, Task
-from web.core.composition import Reading, composition, reading_at_hand
+from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import Opened, open_round
+from web.participation.opinions.current_round import RoundPage, open_round
 from web.participation.opinions.queue import steps_left
 from web.plans.attachments.personal_data import book_concerns
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.plan_page.page import may_draft
-from web.processes.tasks.page_sections.required_files import Lacking
+from web.processes.tasks.page_sections.required_files import EditionCheck
 from workflows.core.form_values import mapping, text
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
-from workflows.participation.opinions.answers.effect_status import Standing, current_edition
+from workflows.participation.opinions.answers.effect_status import EffectState, current_edition
 from workflows.participation.opinions.answers.lost_effects import (
-    Loss,
+    LostEffect,
     losses_in,
-    rounds_in_doubt,
     rounds_with_effects,
+    rounds_with_possible_losses,
     statuses_in,
 )
-from workflows.participation.opinions.answers.report import Row, rows_of
+from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
 from workflows.participation.opinions.process.closing import open_rounds
-from workflows.participation.opinions.process.guards import GATED
-from workflows.participation.opinions.process.unanswered_check import tally
-from workflows.participation.opinions.process.waivers import goes_unpublished
+from workflows.participation.opinions.process.guards import GUARDED_TASKS
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
+from workflows.participation.opinions.process.waivers import is_publication_waived
 from workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
 from workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.content.public_editions import sealed_files
 from workflows.plans.editions.lifecycle import find_document, last_edition
 from workflows.plans.editions.required_files import AMENDING, ANSWERING, INVITING, MEETING, MINUTES, PUBLISHING, SIGNING
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, OpinionGroup, PlanFile
 from workflows.plans.states import FileRole
 
-_IN_A_ROUND: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
-_MOST_QUOTED: Final = 3
+_ROUND_STEPS: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
+_MAX_QUOTED_TOPICS: Final = 3
 
 
 class LostTopics(NamedTuple):
     """The topics of one round that have lost an effect in an edition."""
 
-    opened: Opened
+    opened: RoundPage
     edition: int
     topics: int
     unexplained: Sequence[int]
-    rows: Sequence[Row]  # the first few
+    rows: Sequence[AnswerRow]  # the first few
 
 
 def install_panels(panels: Panels) -> None:
@@ -64,7 +64,7 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(register_slots, order=1, details=[])
     panels.contribute(books_slots, order=1, details=[])
     panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1, details=[])
-    panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
+    panels.add_live_variables(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
 
 
 def books_slots(read: Reading, task: Task) -> Contribution | None:
@@ -93,7 +93,7 @@ def _edition_to_publish(read: Reading, task: Task) -> tuple[Document, int | None
     document = find_document(read.session, task.business_key or "") if task.element_id == SIGNING else None
     if document is None or document.is_action_plan:
         return None
-    return document, editions_before(read.session, task).get(document.plan_key)
+    return document, editions_for_task(read.session, task).get(document.plan_key)
 
 
 def _may_read(read: Reading, document: Document, book: PlanFile) -> bool:
@@ -108,17 +108,19 @@ def register_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that shows the progress of the answers and the remaining steps."""
     step = (task.process_id, task.element_id)
     key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
-    if step in _IN_A_ROUND and (round_ := find_round_of_task(read.session, task)):
+    if step in _ROUND_STEPS and (round_ := find_round_of_task(read.session, task)):
         key = round_.key
-    elif task.element_id in GATED and task.ended_at is None:
-        key = _holding_up(read, task.business_key or "")
-    if (round_page := _find(read, key)) is None:
+    elif task.element_id in GUARDED_TASKS and task.ended_at is None:
+        key = _blocking_round_key(read, task.business_key or "")
+    if (round_page := _find_readable_round(read, key)) is None:
         return None
     is_due = task.ended_at is None and step != MINUTES and (round_page.is_drafter or round_page.may_answer)
     context = {
         "opened": round_page,
         "done": round_page.progress(read),
-        "steps": steps_left(read, round_page, None if round_page.owner else tally(read.session, round_page.round))
+        "steps": steps_left(
+            read, round_page, None if round_page.owner else tally_opinions(read.session, round_page.round)
+        )
         if is_due
         else [],
         "request": text(masked_variables(task.process_id, task.variables), "request"),
@@ -129,24 +131,24 @@ def register_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 @blueprint.app_template_global()
-def register_of(plan_key: str, number: int) -> Opened | None:
+def register_of(plan_key: str, number: int) -> RoundPage | None:
     """Return a round if the current user may open its register."""
-    with reading_at_hand() as read:
-        return _find(read, f"{plan_key}/{number}")
+    with current_or_new_reading() as read:
+        return _find_readable_round(read, f"{plan_key}/{number}")
 
 
 @blueprint.app_template_global()
-def lost_effects(task: Task, chosen: Lacking | None) -> tuple[list[LostTopics], list[Opened]]:
+def lost_effects(task: Task, submission: EditionCheck | None) -> tuple[list[LostTopics], list[RoundPage]]:
     """Return the lost effects in an open task's editions and, for approvers, the rounds that cannot be checked."""
     lost_topics = []
     unchecked = []
-    submits = chosen and chosen.field
-    with reading_at_hand() as read:
-        for round_, edition in _rounds_to_check(read, task, chosen):
+    submits = submission and submission.field
+    with current_or_new_reading() as read:
+        for round_, edition in _rounds_to_check(read, task, submission):
             statuses = statuses_in(read.session, round_, edition=edition)
-            losses = [Loss(effect, status) for effect, status in statuses if status.loss]
-            is_unchecked = not submits and any(status.standing is Standing.OTHER_BOOK for _effect, status in statuses)
-            round_page = _find(read, round_.key) if losses or is_unchecked else None
+            losses = [LostEffect(effect, status) for effect, status in statuses if status.loss]
+            is_unchecked = not submits and any(status.state is EffectState.OTHER_BOOK for _effect, status in statuses)
+            round_page = _find_readable_round(read, round_.key) if losses or is_unchecked else None
             if round_page is None or round_page.owner:
                 continue
             if is_unchecked:
@@ -160,13 +162,13 @@ def lost_effects(task: Task, chosen: Lacking | None) -> tuple[list[LostTopics], 
 def lost_in_edition(plan_key: str, edition: int) -> list[LostTopics]:
     """Return the lost effects in an edition. An older edition has lost none, unless the plan went back to it."""
     lost_topics = []
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         for round_ in rounds_with_effects(read.session, [plan_key]):
             is_older = edition < (round_.consultation.amended_number or round_.consultation.edition_number or 0)
             if is_older and edition != current_edition(read.session, round_.document):
                 continue
             losses = losses_in(read.session, round_, edition=edition)
-            if losses and (round_page := _find(read, round_.key)) and not round_page.owner:
+            if losses and (round_page := _find_readable_round(read, round_.key)) and not round_page.owner:
                 lost_topics.append(_lost_topics(read, round_page, losses))
     return lost_topics
 
@@ -174,19 +176,21 @@ def lost_in_edition(plan_key: str, edition: int) -> list[LostTopics]:
 @blueprint.app_template_global()
 def round_as_public(round_id: int) -> PublicRound:
     """Return the public details of a round."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return as_public(read.session, round_of(read.session, round_id), now=read.now)
 
 
-def _lost_topics(read: Reading, round_page: Opened, losses: Sequence[Loss]) -> LostTopics:
+def _lost_topics(read: Reading, round_page: RoundPage, losses: Sequence[LostEffect]) -> LostTopics:
     unexplained = [loss.effect.group_id for loss in losses if loss.status.needs_reason]
     topics = list(dict.fromkeys([*unexplained, *(loss.effect.group_id for loss in losses)]))
     edition = losses[0].status.edition
-    rows = rows_of(read.session, round_page.round, OpinionGroup.id.in_(topics[:_MOST_QUOTED]), edition=edition)
+    rows = answer_rows(
+        read.session, round_page.round, OpinionGroup.id.in_(topics[:_MAX_QUOTED_TOPICS]), edition=edition
+    )
     return LostTopics(round_page, edition, len(topics), unexplained, rows)
 
 
-def _rounds_to_check(read: Reading, task: Task, submission: Lacking | None) -> Iterator[tuple[Round, int | None]]:
+def _rounds_to_check(read: Reading, task: Task, submission: EditionCheck | None) -> Iterator[tuple[Round, int | None]]:
     session = read.session
     key = task.business_key
     if task.ended_at is not None or not key:
@@ -196,21 +200,25 @@ def _rounds_to_check(read: Reading, task: Task, submission: Lacking | None) -> I
             if newest := last_edition(session, round_.document):
                 requested_edition = min(submission.edition or newest.number, newest.number)
                 yield round_, requested_edition if may_draft(current_user, round_.document) else None
-    elif task.element_id in GATED:
+    elif task.element_id in GUARDED_TASKS:
         yield from ((round_, None) for round_ in rounds_with_effects(session, [key]))
-    elif editions := editions_before(session, task):
-        yield from ((round_, editions[round_.document.plan_key]) for round_ in rounds_in_doubt(session, editions))
+    elif editions := editions_for_task(session, task):
+        yield from (
+            (round_, editions[round_.document.plan_key]) for round_ in rounds_with_possible_losses(session, editions)
+        )
 
 
-def _holding_up(read: Reading, plan_key: str) -> str:
+def _blocking_round_key(read: Reading, plan_key: str) -> str:
     """Return the key of the unfinished round that is most likely to block a plan, or an empty string."""
-    rounds = (round_ for round_ in open_rounds(read.session, plan_key) if not goes_unpublished(read.session, round_))
-    counts_by_key = {round_.key: tally(read.session, round_) for round_ in rounds}
+    rounds = (
+        round_ for round_ in open_rounds(read.session, plan_key) if not is_publication_waived(read.session, round_)
+    )
+    counts_by_key = {round_.key: tally_opinions(read.session, round_) for round_ in rounds}
     candidates = [key for key, counts in counts_by_key.items() if counts.to_account_for]
     return max(candidates, key=lambda key: counts_by_key[key].held + counts_by_key[key].unanswered, default="")
 
 
-def _find(read: Reading, key: str) -> Opened | None:
+def _find_readable_round(read: Reading, key: str) -> RoundPage | None:
     match key.split("/"):
         case [cycle, unit, number] if number.isdecimal():
             try:

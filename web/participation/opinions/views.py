@@ -12,12 +12,12 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import open_round
-from web.participation.opinions.queue import by_when, steps_left, task_of
-from web.plans.working_copy import place_of
+from web.participation.opinions.queue import steps_left, task_of, with_due_date
+from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.agency_tasks import owners_of
-from workflows.participation.opinions.process.unanswered_check import tally
-from workflows.plans.access.edition_access import looks_from_above
+from workflows.participation.opinions.answers.agency_tasks import assigned_offices
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
+from workflows.plans.access.edition_access import is_regional_or_national
 from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
 
 
@@ -30,7 +30,7 @@ def index() -> str:
     is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
     is_own_plan = (
         visibility.of_units()
-        if looks_from_above(actor.capacity)
+        if is_regional_or_national(actor.capacity)
         else Document.unit == (visibility.seat or visibility.home)
     )
     query = (
@@ -48,7 +48,7 @@ def index() -> str:
             read.session, [consultation.id for consultation, _plan, is_own in rounds if not is_own], actor.groups
         )
         context = {"rounds": rounds, "part": page, "done": progress, "now": read.now}
-        return render_template("opinions/index.html", place_of=place_of, **context)
+        return render_template("opinions/index.html", place_of=plan_url_arguments, **context)
 
 
 @blueprint.get(ROUND)
@@ -59,7 +59,7 @@ def desk(cycle: str, unit: str, number: int) -> str:
         round_page = open_round(read, cycle, unit, number, or_owner=True)
         session = read.session
         round_ = round_page.round
-        counts = None if round_page.owner else tally(session, round_)
+        counts = None if round_page.owner else tally_opinions(session, round_)
         task = task_of(read, round_page)
         steps = steps_left(read, round_page, counts)
         next_step = min(steps, key=lambda step: step.is_delegated, default=None)
@@ -67,14 +67,14 @@ def desk(cycle: str, unit: str, number: int) -> str:
         is_offered = task and task.is_offered_to(current_user.person_id, current_user.actor.groups)
         return round_page.render(
             "desk.html",
-            heading=by_when(next_step.words, round_page, task) if next_step else "",
+            heading=with_due_date(next_step.words, round_page, task) if next_step else "",
             first=next_step,
             steps=steps,
             counted=counts,
             done=round_page.progress(read),
-            topics=listing.topics(session, round_, *round_page.own_groups, skip=page.offset, limit=PAGE_SIZE),
+            topics=listing.list_topics(session, round_, *round_page.own_groups, skip=page.offset, limit=PAGE_SIZE),
             part=page,
-            owners={} if round_page.owner else owners_of(read, round_),
+            owners={} if round_page.owner else assigned_offices(read, round_),
             task=task,
             task_url=url_for("tasks.show", task_id=task.id) if task and is_offered else "",
             now=read.now,

@@ -10,7 +10,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import A_DUE_DATE, ON_A_PAPER, years_away
+from web.core.forms.page_forms import A_DUE_DATE, ISSUED_DATE_LIMITS, years_away
 from web.core.record_forms import (
     Checkbox,
     Choice,
@@ -31,11 +31,11 @@ from web.core.text.labels import SECTORS
 from web.participation.partnerships.labels import KINDS
 from workflows.core.calendar import day_of
 from workflows.organization.models import Unit
-from workflows.participation.partnerships.choices import Target, owners_of, targets_of
-from workflows.participation.partnerships.command_support import Proof, locked
+from workflows.participation.partnerships.choices import CommitmentTarget, owners_of, targets_of
+from workflows.participation.partnerships.command_support import Proof, lock_partnership
 from workflows.participation.partnerships.models import Commitment, Offer, Partnership
-from workflows.participation.partnerships.states import Kind, State
-from workflows.participation.partnerships.terms import Pledge, Terms
+from workflows.participation.partnerships.states import AgreementKind, State
+from workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 _LARGE_PLEDGE = 5_000_000_00  # A new pledge of ten times this amount needs confirmation.
 _PROOF_HINT = _l("Name the document, attach it, or both.")
@@ -90,7 +90,7 @@ class AgreementFields(Form):
 
     title = Text(_l("Title of the agreement"), limit=1000)
     kind = Choice(_l("Kind of agreement"), KINDS)
-    day = Day(_l("Date of signature"), within=ON_A_PAPER)
+    day = Day(_l("Date of signature"), within=ISSUED_DATE_LIMITS)
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
     commitments = Rows(_l("Partners' commitments"), CommitmentRow)
@@ -99,7 +99,13 @@ class AgreementFields(Form):
     ends_on = Day(_l("End of the agreement"), required=False, folded=True)
 
     def adapt(
-        self, read: Reading, unit: str, known: Mapping[str, Target], *, is_signed: bool, owners: Sequence[Unit] = ()
+        self,
+        read: Reading,
+        unit: str,
+        extra_targets: Mapping[str, CommitmentTarget],
+        *,
+        is_signed: bool,
+        owners: Sequence[Unit] = (),
     ) -> None:
         """Offer a unit's issues, projects and offices as choices.
 
@@ -107,7 +113,7 @@ class AgreementFields(Form):
         """
         self.change("commitments.amount", usual=_LARGE_PLEDGE)
         offices = [*owners_of(read.session, unit).values(), *owners]
-        targets = {**known, **targets_of(read.session, unit)}
+        targets = {**extra_targets, **targets_of(read.session, unit)}
         choices = {
             "commitments.about": {uid: _target_label(target) for uid, target in targets.items()},
             "commitments.owner": {office.code: office.name_th for office in offices},
@@ -120,11 +126,11 @@ class AgreementFields(Form):
         if not is_signed:
             self.omit("day", "reference", "proof")
 
-    def terms(self) -> Terms:
+    def terms(self) -> AgreementTerms:
         """Return the terms for the command."""
         pledges = [row.pledge() for row in self.commitments]
         texts = self.texts_except("title", "purpose", "reference")
-        return Terms(self.title, self.kind, pledges, self.purpose, self.ends_on, self.is_public, texts)
+        return AgreementTerms(self.title, self.kind, pledges, self.purpose, self.ends_on, self.is_public, texts)
 
     def signature(self) -> Proof:
         """Return the proof of the signature."""
@@ -139,13 +145,17 @@ class NewAgreementForm(AgreementFields):
 
     def __init__(self, read: Reading, unit: str, offer: Offer | None, about: str | None, *, is_signed: bool) -> None:
         row: dict[str, object] = {"gives": "cash", "about": about}
-        initial: dict[str, object] = {"kind": Kind.MOU, "commitments": [row], "propose": "" if is_signed else "1"}
+        initial: dict[str, object] = {
+            "kind": AgreementKind.MOU,
+            "commitments": [row],
+            "propose": "" if is_signed else "1",
+        }
         extra_targets = {}
         if offer:
-            extra_targets = {offer.about: Target(offer.about_name)}
+            extra_targets = {offer.about: CommitmentTarget(offer.about_name)}
             row |= {"partner": offer.organisation, "description": " ".join(offer.text.split()), "about": offer.about}
             row |= {"amount": offer.amount} if offer.amount else {"gives": "kind"}
-            kind = Kind.CO_INVESTMENT if offer.amount else Kind.IN_KIND
+            kind = AgreementKind.CO_INVESTMENT if offer.amount else AgreementKind.IN_KIND
             initial |= {"title": offer.about_name, "kind": kind, "offer": offer.id}
         super().__init__(initial)
         self.adapt(read, unit, extra_targets, is_signed=is_signed)
@@ -160,7 +170,7 @@ class EditAgreementForm(AgreementFields, EditForm[Partnership]):
     def __init__(self, read: Reading, partnership: Partnership) -> None:
         super().__init__(partnership)
         self.is_signed = partnership.state == State.ACTIVE
-        extra_targets = {row.about: Target(row.about_name) for row in partnership.commitments if row.about}
+        extra_targets = {row.about: CommitmentTarget(row.about_name) for row in partnership.commitments if row.about}
         owners = [row.owner for row in partnership.commitments if row.owner]
         self.adapt(read, partnership.unit, extra_targets, is_signed=self.is_signed, owners=owners)
         if not self.is_signed:
@@ -168,7 +178,10 @@ class EditAgreementForm(AgreementFields, EditForm[Partnership]):
 
     @override
     def values_of(self, partnership: Partnership, /) -> Mapping[str, object]:
-        return {"day": partnership.signed_on, "commitments": [_cells(row) for row in partnership.commitments]}
+        return {
+            "day": partnership.signed_on,
+            "commitments": [_commitment_values(row) for row in partnership.commitments],
+        }
 
     @override
     def state_of(self, partnership: Partnership, /) -> object:
@@ -176,7 +189,7 @@ class EditAgreementForm(AgreementFields, EditForm[Partnership]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Partnership:
-        return locked(uow, self.record.id)
+        return lock_partnership(uow, self.record.id)
 
 
 class SignatureForm(Form):
@@ -184,7 +197,7 @@ class SignatureForm(Form):
 
     name_prefix = "v:"
 
-    day = Day(_l("Date of signature"), within=ON_A_PAPER)
+    day = Day(_l("Date of signature"), within=ISSUED_DATE_LIMITS)
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
 
@@ -200,7 +213,7 @@ class DeliveryForm(Form):
 
     extent = Choice(_l("What was delivered"), {"all": _l("All that remains"), "part": _l("Only a part")}, radio=True)
     amount = Money(_l("Amount received (baht)"), required=True)
-    day = Day(_l("Date of delivery"), within=ON_A_PAPER)
+    day = Day(_l("Date of delivery"), within=ISSUED_DATE_LIMITS)
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
     seen = Hidden(str)  # the commitment's mark, so that a form that is sent twice records one delivery
@@ -225,7 +238,7 @@ class DeliveryForm(Form):
         return None if self.extent == "all" else self.amount or 0
 
 
-def _cells(commitment: Commitment) -> dict[str, object]:
+def _commitment_values(commitment: Commitment) -> dict[str, object]:
     columns = {name: getattr(commitment, name) for name in Commitment.__mapper__.columns.keys()}  # noqa: SIM118
     return columns | {
         "partner": commitment.partner.name_th,
@@ -235,7 +248,7 @@ def _cells(commitment: Commitment) -> dict[str, object]:
     }
 
 
-def _target_label(target: Target) -> str:
+def _target_label(target: CommitmentTarget) -> str:
     if target.is_issue:
         return f"{_('Development issue')}: {target.name}"
     return f"{target.name} ({target.fiscal_year})" if target.fiscal_year else target.name

@@ -6,12 +6,12 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.participation.partnerships.states import Kind, OfferState, State
+from workflows.participation.partnerships.states import AgreementKind, OfferState, State
 
 KINDS: Final = {
-    Kind.MOU: _l("Memorandum of understanding (MOU)"),
-    Kind.CO_INVESTMENT: _l("Co-investment"),
-    Kind.IN_KIND: _l("Help in kind"),
+    AgreementKind.MOU: _l("Memorandum of understanding (MOU)"),
+    AgreementKind.CO_INVESTMENT: _l("Co-investment"),
+    AgreementKind.IN_KIND: _l("Help in kind"),
 }
 STATES: Final = {
     State.PROPOSED: (_l("Agreement proposed"), "due"),

@@ -23,7 +23,7 @@ from workflows.participation.partnerships.tasks import COMMITMENT
 def install_panels(panels: Panels) -> None:
     """Register the partnership panel for task pages, and the section for budget projects."""
     panels.contribute(_slots, order=0, details=["about", "documents"])
-    add_project_section("partnerships/_section.html", _section)
+    add_project_section("partnerships/_section.html", _project_section)
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
@@ -59,9 +59,9 @@ def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None
     return Contribution("partnerships/slots/offer.html", context)
 
 
-def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    condition = queries.signed(frame.year.unit, [project.uid])
+def _project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    condition = queries.in_signed_agreement(frame.year.unit, [project.uid])
     if not (totals := queries.totals_of(read.session, condition)):
         return None
-    rows = read.session.scalars(queries.commitments(condition).limit(PAGE_SIZE)).all()
+    rows = read.session.scalars(queries.commitments_query(condition).limit(PAGE_SIZE)).all()
     return {"totals": totals, "rows": rows, "today": day_of(read.now), "about": project.uid}

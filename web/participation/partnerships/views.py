@@ -18,7 +18,7 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
-from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.users.current_user import Capacity
 from web.participation.partnerships import labels
 from web.participation.partnerships.forms import DeliveryForm, EditAgreementForm, NewAgreementForm, SignatureForm
@@ -35,8 +35,8 @@ from workflows.participation.partnerships.states import OfferState
 from workflows.participation.partnerships.tasks import COMMITMENT
 
 Row = TypeVar("Row", Commitment, Offer, Partnership, PartnershipEvent)
-_UNIT: Final = "/participation/<unit>/partnerships"
-_ONE: Final = "/partnerships/<int:partnership_id>"
+_UNIT_PATH: Final = "/participation/<unit>/partnerships"
+_PARTNERSHIP_PATH: Final = "/partnerships/<int:partnership_id>"
 
 blueprint = Blueprint("partnerships", __name__)
 blueprint.add_app_template_global(lambda: labels, "partnership_words")
@@ -44,7 +44,7 @@ blueprint.add_app_template_global(queries.may_deliver, "may_deliver")
 add_tab("partnerships.index", _l("Partnerships"), 50)
 
 
-@blueprint.get(_UNIT)
+@blueprint.get(_UNIT_PATH)
 @signed_in
 def index(unit: str) -> str:
     """List a unit's agreements, with the totals of the signed ones."""
@@ -53,21 +53,21 @@ def index(unit: str) -> str:
         session = read.session
         today = day_of(read.now)
         query = select(Partnership).filter_by(unit=unit).options(selectinload(Partnership.all_commitments))
-        rows, page = _page(read, Partnership, query)
+        rows, page = _paginate(read, Partnership, query)
         return render_template(
             "partnerships/index.html",
             frame=frame,
             rows=rows,
             page=page,
             today=today,
-            totals=queries.totals_of(session, queries.signed(unit)),
+            totals=queries.totals_of(session, queries.in_signed_agreement(unit)),
             late=queries.late_count(session, unit, today),
             offers=sum(offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)),
             may_write=current_access(PlanningOfficeAccess).may_write(unit),
         )
 
 
-@blueprint.get(f"{_UNIT}/commitments")
+@blueprint.get(f"{_UNIT_PATH}/commitments")
 @signed_in
 def commitments(unit: str) -> str:
     """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
@@ -76,18 +76,18 @@ def commitments(unit: str) -> str:
     if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
         abort(404)
     with reading() as read:
-        condition = queries.signed(unit, request.args.getlist("about")[:1] or None)
+        condition = queries.in_signed_agreement(unit, request.args.getlist("about")[:1] or None)
         today = day_of(read.now)
         if year:
             condition &= queries.in_year(unit, year)
         if request.args.get("late"):
             condition &= queries.is_late(today)
-        rows, page = _page(read, Commitment, queries.commitments(condition))
+        rows, page = _paginate(read, Commitment, queries.commitments_query(condition))
         context = {"rows": rows, "page": page, "totals": queries.totals_of(read.session, condition)}
         return render_template("partnerships/commitments.html", frame=frame, today=today, year=year, **context)
 
 
-@blueprint.route(f"{_UNIT}/new", methods=["GET", "POST"])
+@blueprint.route(f"{_UNIT_PATH}/new", methods=["GET", "POST"])
 @signed_in
 @takes_files
 def new(unit: str) -> ResponseReturnValue:
@@ -108,7 +108,7 @@ def new(unit: str) -> ResponseReturnValue:
         return commands.create(uow, unit, form.terms(), signature, offer_id=offer_id).id
 
     if saved := form.submit(create):
-        return _saved(saved.result)
+        return _redirect_after_save(saved.result)
     return form.render(
         "partnerships/form.html",
         back=(url_for(".index", unit=unit), _("Partnerships")),
@@ -117,7 +117,7 @@ def new(unit: str) -> ResponseReturnValue:
     )
 
 
-@blueprint.get(_ONE)
+@blueprint.get(_PARTNERSHIP_PATH)
 @signed_in
 def show(partnership_id: int) -> str:
     """Show an agreement with its commitments, deliveries and history."""
@@ -125,7 +125,9 @@ def show(partnership_id: int) -> str:
         session = read.session
         access = current_access(PlanningOfficeAccess)
         partnership = queries.readable_partnership(session, partnership_id, access)
-        events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
+        events, page = _paginate(
+            read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id)
+        )
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
         block = waiting_block(read, AGREEMENT, partnership)
         return render_template(
@@ -152,13 +154,13 @@ def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | 
     return position_for(read, present_user(), next(iter(tasks), None))
 
 
-@blueprint.route(f"{_ONE}/edit", methods=["GET", "POST"])
+@blueprint.route(f"{_PARTNERSHIP_PATH}/edit", methods=["GET", "POST"])
 @signed_in
 @takes_files
 def edit(partnership_id: int) -> ResponseReturnValue:
     """Correct a signed agreement, or propose changed terms again."""
     with reading() as read:
-        partnership = _writable(read, partnership_id)
+        partnership = _writable_partnership(read, partnership_id)
         form = EditAgreementForm(read, partnership)
 
     def change(uow: UnitOfWork) -> None:
@@ -168,11 +170,11 @@ def edit(partnership_id: int) -> ResponseReturnValue:
             commands.resubmit(uow, partnership_id, form.terms(), seen=form.seen)
 
     if form.submit(change):
-        return _saved(partnership_id)
+        return _redirect_after_save(partnership_id)
     return _form_page(form, partnership, heading=_("Edit the agreement"), proposes=not form.is_signed)
 
 
-@blueprint.route(f"{_ONE}/signature", methods=["GET", "POST"])
+@blueprint.route(f"{_PARTNERSHIP_PATH}/signature", methods=["GET", "POST"])
 @signed_in
 @takes_files
 def sign(partnership_id: int) -> ResponseReturnValue:
@@ -184,11 +186,11 @@ def sign(partnership_id: int) -> ResponseReturnValue:
         approval = queries.approval_of(read.session, partnership)
     form = SignatureForm()
     if form.submit(lambda uow: commands.sign(uow, partnership_id, form.signature())):
-        return _saved(partnership_id)
+        return _redirect_after_save(partnership_id)
     return _form_page(form, partnership, heading=_("Record the signatures"), approval=approval)
 
 
-@blueprint.route(f"{_ONE}/commitments/<int:commitment_id>", methods=["GET", "POST"])
+@blueprint.route(f"{_PARTNERSHIP_PATH}/commitments/<int:commitment_id>", methods=["GET", "POST"])
 @signed_in
 @takes_files
 def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
@@ -202,28 +204,28 @@ def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
         deliveries.deliver(uow, partnership_id, commitment_id, form.receipt(), form.part(), seen=form.seen or "")
 
     if form.submit(record):
-        return _saved(partnership_id)
+        return _redirect_after_save(partnership_id)
     return _form_page(form, partnership, heading=_("Record a delivery"), commitment=commitment)
 
 
-@blueprint.post(f"{_ONE}/deliveries/<int:entry_id>/withdraw")
+@blueprint.post(f"{_PARTNERSHIP_PATH}/deliveries/<int:entry_id>/withdraw")
 @signed_in
 def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue:
     """Withdraw a delivery that was recorded wrongly."""
     transact(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, request.form.get("reason", "")))
-    return _saved(partnership_id)
+    return _redirect_after_save(partnership_id)
 
 
-@blueprint.post(f"{_ONE}/<any(close, reopen, withdraw):transition>")
+@blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen, withdraw):transition>")
 @signed_in
 def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
     """Close an agreement with its result, or reopen or withdraw it with a reason."""
     command = {"close": commands.close, "reopen": commands.reopen, "withdraw": commands.withdraw}[transition]
     transact(lambda uow: command(uow, partnership_id, request.form.get("reason", "")))
-    return _saved(partnership_id)
+    return _redirect_after_save(partnership_id)
 
 
-@blueprint.get(f"{_ONE}/files/<int:proof_id>")
+@blueprint.get(f"{_PARTNERSHIP_PATH}/files/<int:proof_id>")
 @signed_in
 def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
     """Send the signed agreement or a proof."""
@@ -233,10 +235,10 @@ def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
         if file is None:
             abort(404)
     opened = open_stored(file)
-    return send_bytes(file, *opened, name=file.name, shown=False) if opened else not_as_hashed(file.sha256)
+    return send_bytes(file, *opened, name=file.name, inline=False) if opened else damaged_file_response(file.sha256)
 
 
-@blueprint.route(f"{_UNIT}/offers", methods=["GET", "POST"])
+@blueprint.route(f"{_UNIT_PATH}/offers", methods=["GET", "POST"])
 @signed_in
 def offer_list(unit: str) -> ResponseReturnValue:
     """List the offers from the public site, and decline the held ones together."""
@@ -247,7 +249,7 @@ def offer_list(unit: str) -> ResponseReturnValue:
         return redirect(url_for(".offer_list", unit=unit), code=303)
     with reading() as read:
         condition = Offer.decided_at.is_not(None) if request.args.get("decided") else Offer.decided_at.is_(None)
-        rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(condition))
+        rows, page = _paginate(read, Offer, select(Offer).filter_by(unit=unit).where(condition))
         return render_template(
             "partnerships/offers.html",
             frame=unit_frame(unit),
@@ -258,7 +260,7 @@ def offer_list(unit: str) -> ResponseReturnValue:
         )
 
 
-def _page(read: Reading, model: type[Row], query: Select[Row]) -> tuple[list[Row], CursorPage]:
+def _paginate(read: Reading, model: type[Row], query: Select[Row]) -> tuple[list[Row], CursorPage]:
     if before := int_cursor("before"):
         query = query.where(model.id < before)
     fetched = read.session.scalars(query.order_by(None).order_by(model.id.desc()).limit(PAGE_SIZE + 1)).all()
@@ -270,7 +272,7 @@ def _require_planner(unit: str) -> None:
     current_access(PlanningOfficeAccess).require_write(unit_frame(unit).unit)
 
 
-def _writable(read: Reading, partnership_id: int) -> Partnership:
+def _writable_partnership(read: Reading, partnership_id: int) -> Partnership:
     partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
     current_access(PlanningOfficeAccess).require_write(partnership.unit)
     return partnership
@@ -281,6 +283,6 @@ def _form_page(form: Form, partnership: Partnership, **context: object) -> Respo
     return form.render("partnerships/form.html", back=back, **context)
 
 
-def _saved(partnership_id: int) -> ResponseReturnValue:
+def _redirect_after_save(partnership_id: int) -> ResponseReturnValue:
     flash(_("The record is saved."), "done")
     return redirect(url_for(".show", partnership_id=partnership_id), code=303)

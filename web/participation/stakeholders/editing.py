@@ -55,7 +55,7 @@ def remove(unit: str, office: str) -> Response:
     """Remove an organisation from the register."""
     with unit_of_work() as uow:
         commands.remove(uow, unit, office, reason=request.form.get("reason", ""))
-    return _done(unit, _("Removed from the register"))
+    return _redirect_to_register(unit, _("Removed from the register"))
 
 
 @signed_in
@@ -67,7 +67,7 @@ def merge(unit: str) -> ResponseReturnValue:
     with reading() as read:
         form = MergeForm(read, unit, request.args.get("office", ""))
     if form.submit(lambda uow: merge_offices(uow, unit, form.duplicate, form.kept)):
-        return _done(unit, _("The two entries are merged."))
+        return _redirect_to_register(unit, _("The two entries are merged."))
     return form.render("stakeholders/merge.html", frame=frame)
 
 
@@ -88,16 +88,16 @@ def _new_entry(unit: str) -> ResponseReturnValue:
     with reading() as read:
         form = NewOrganisationForm(provinces_of(read.session, unit, read.now))
     if saved := form.submit(lambda uow: commands.add(uow, unit, form.values)):
-        return _done(unit, _("“%(name)s” is in the register.", name=saved.result.name))
+        return _redirect_to_register(unit, _("“%(name)s” is in the register.", name=saved.result.name))
     return form.render("stakeholders/entry.html", frame=frame, entry=None)
 
 
 def _edit_entry(unit: str, office: str) -> ResponseReturnValue:
     frame = writable_frame(unit)
     with reading() as read:
-        form = EditOrganisationForm(read, unit, commands.editable(read.session, unit, office))
+        form = EditOrganisationForm(read, unit, commands.get_editable_entry(read.session, unit, office))
     if form.submit(lambda uow: commands.edit(uow, unit, office, form.values, shown=form.version)):
-        return _done(unit, _("Saved."))
+        return _redirect_to_register(unit, _("Saved."))
     return form.render("stakeholders/entry.html", frame=frame, entry=form.record)
 
 
@@ -106,10 +106,10 @@ def _edit_quotas(unit: str) -> ResponseReturnValue:
     with reading() as read:
         form = QuotasForm(unit, quotas_of(read.session, unit))
     if form.submit(lambda uow: set_quotas(uow, unit, form.quotas())):
-        return _done(unit, _("Saved."))
+        return _redirect_to_register(unit, _("Saved."))
     return form.render("stakeholders/quotas.html", frame=frame)
 
 
-def _done(unit: str, message: str) -> Response:
+def _redirect_to_register(unit: str, message: str) -> Response:
     flash(message, "done")
     return redirect(url_for(".register", unit=unit), 303)

@@ -20,7 +20,7 @@ from workflows.organization.structure.similar_offices import similar_offices
 from workflows.participation.office_merging import can_merge, merge_counts, possible_duplicates
 from workflows.participation.stakeholders.commands import lock_entry, may_rename
 from workflows.participation.stakeholders.errors import StakeholderExists
-from workflows.participation.stakeholders.queries import Stakeholder, stakeholders
+from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
 from workflows.participation.stakeholders.quotas import MAX_QUOTA, lock_quotas
 from workflows.participation.stakeholders.register import MAX_LENGTH
 
@@ -94,7 +94,9 @@ class MergeForm(Form):
 
     def __init__(self, read: Reading, unit: str, office: str) -> None:
         duplicates = possible_duplicates(read.session, unit, read.now)
-        entries = {entry.code: entry for entry in stakeholders(read.session, unit, read.now) if entry.is_kept_by(unit)}
+        entries = {
+            entry.code: entry for entry in list_stakeholders(read.session, unit, read.now) if entry.is_editable_by(unit)
+        }
         names = {code: entry.name for code, entry in entries.items()}
         initial = {}
         if entry := entries.get(office):

@@ -17,19 +17,19 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import finding_words, place_words
+from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.imports import flow, pages
-from web.imports.importer import Page, TableImporter
+from web.imports.importer import ImportPage, TableImporter
 from web.participation.stakeholders import labels
 from web.participation.stakeholders.layout import writable_frame
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.store import outcome_of
 from workflows.organization.geography import provinces
 from workflows.participation.stakeholders import imports
-from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, Review
+from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, StakeholderImportReview
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.register import Register
+from workflows.participation.stakeholders.register import StakeholderRegister
 
 
 class StakeholderImporter(TableImporter):
@@ -59,19 +59,24 @@ class StakeholderImporter(TableImporter):
         )
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("stakeholders/upload.html")
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("stakeholders/upload.html")
 
     @override
     def reader(self, _name: str, _options: Mapping[str, Any], /) -> imports.ListReader:
         return imports.ListReader()
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review, findings = self._review(read, stored)
         rows = sorted(review.rows, key=lambda row: STATUSES.index(row.status))
-        context = {"review": review, "rows": rows, "page": offset_page("page", len(rows)), "place": place_words}
-        return Page("stakeholders/preview.html", context | {"notices": notices(findings)})
+        context = {
+            "review": review,
+            "rows": rows,
+            "page": offset_page("page", len(rows)),
+            "place": describe_row_location,
+        }
+        return ImportPage("stakeholders/preview.html", context | {"notices": notices(findings)})
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -89,26 +94,26 @@ class StakeholderImporter(TableImporter):
         )
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
         remainder = imports.file_of(stored)
         has_rejected = bool(remainder.lines) or any(map(_is_loss, remainder.findings))
-        return Page("stakeholders/result.html", {"outcome": outcome_of(stored), "has_rejected": has_rejected})
+        return ImportPage("stakeholders/result.html", {"outcome": outcome_of(stored), "has_rejected": has_rejected})
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
         review, findings = self._review(read, stored)
         rows = [(row.at, row.name, str(labels.STATUSES[row.status])) for row in review.rows if row.status in REJECTED]
         rows += [
-            (finding.at, finding.text, finding_words(finding))
+            (finding.at, finding.text, describe_import_finding(finding))
             for finding in findings
             if finding.at and _is_loss(finding)
         ]
         return pages.reasons_workbook(rows)
 
-    def _review(self, read: Reading, stored: StoredImport) -> tuple[Review, list[Finding]]:
+    def _review(self, read: Reading, stored: StoredImport) -> tuple[StakeholderImportReview, list[ReaderFinding]]:
         """Return the review, and all findings with their fields' labels."""
         file = imports.file_of(stored)
-        review = Review(Register(read.session, self.scope), file.lines)
+        review = StakeholderImportReview(StakeholderRegister(read.session, self.scope), file.lines)
         findings = dict.fromkeys([*file.findings, *review.findings])
         return review, [
             replace(finding, field=str(labels.FIELDS[finding.field])) if finding.field in labels.FIELDS else finding
@@ -116,7 +121,7 @@ class StakeholderImporter(TableImporter):
         ]
 
 
-def _is_loss(finding: Finding) -> bool:
+def _is_loss(finding: ReaderFinding) -> bool:
     return finding.code in (Code.UNREADABLE, Code.ROW_UNUSED)
 
 

@@ -21,16 +21,16 @@ from web.processes.tasks.page import read_form
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.thai import tidy
 from workflows.participation.opinions.rounds import find_round_of_task
-from workflows.participation.stakeholders.coverage import Names, coverage_of, previous_consultation
+from workflows.participation.stakeholders.coverage import InviteeMatcher, coverage_of, previous_consultation
 from workflows.participation.stakeholders.errors import InviteesFixed, StakeholderChanged
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders
 from workflows.plans.consultation.consultations import invitations_of
 from workflows.plans.editions.required_files import INVITING, MEETING
 from workflows.plans.models import Consultation, Document
 from workflows.processes.claiming import can_work_on, claim_for_work
 
-_LIST: Final = "v:invitations:"
+_INVITATIONS_PREFIX: Final = "v:invitations:"
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -41,7 +41,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 def install_panels(panels: Panels) -> None:
     """Register the panels that suggest invitees from the register and show who is missing."""
-    panels.add_news(*MEETING, _suggested)
+    panels.add_live_variables(*MEETING, _suggested_invitees)
     panels.contribute(_slots, order=40, details=[])
 
 
@@ -50,12 +50,12 @@ def invitees(unit: str, consultation_id: int) -> str:
     """Compare the invitees with the register. The person who plans the meeting can also choose them."""
     frame = unit_frame(unit)
     with reading() as read:
-        consultation, task = _find(read, unit, consultation_id)
-        names = Names(read.session, unit, read.now)
+        consultation, task = _find_consultation_and_task(read, unit, consultation_id)
+        names = InviteeMatcher(read.session, unit, read.now)
         previous = previous_consultation(read.session, consultation)
         issued = {invitation.name: invitation.sector for invitation in invitations_of(read.session, consultation)}
-        invited = _invited(read, task) if task else issued
-        planning = task if task and frame.may_write and _plans(read, task) else None
+        invited = _invitees_of_task(read, task) if task else issued
+        planning = task if task and frame.may_write and _may_plan_meeting(read, task) else None
         draft = find_draft(read.session, planning.id) if planning else None
         return render_template(
             "stakeholders/invitees.html",
@@ -75,11 +75,11 @@ def choose(unit: str, consultation_id: int) -> Response:
     """Put the ticked organisations into the task's draft. Invitees from outside the register stay."""
     writable_frame(unit)
     with unit_of_work() as uow:
-        task = _find(uow, unit, consultation_id)[1]
+        task = _find_consultation_and_task(uow, unit, consultation_id)[1]
         if task is None or task.element_id == INVITING:
             raise InviteesFixed
         task = claim_for_work(uow, task.id)
-        names = Names(uow.session, unit, uow.now)
+        names = InviteeMatcher(uow.session, unit, uow.now)
         ticked = set(request.form.getlist("office"))
         added = request.form.get("all")
         cleared = request.form.get("none")
@@ -88,16 +88,16 @@ def choose(unit: str, consultation_id: int) -> Response:
             for entry in names.entries
             if entry.sector == added or (entry.code in ticked and entry.sector != cleared)
         )
-        others = {name: sector for name, sector in _invited(uow, task).items() if not names.find(name)}
+        others = {name: sector for name, sector in _invitees_of_task(uow, task).items() if not names.find(name)}
         invited = {entry.name: entry.sector for entry in chosen} | others
-        _save(uow, task, invited)
+        _save_invitees_in_draft(uow, task, invited)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
     if sector := added or cleared:
         return redirect(url_for(".invitees", unit=unit, consultation_id=consultation_id, _anchor=sector[:20]), 303)
     return redirect(url_for("tasks.show", task_id=task.id), 303)
 
 
-def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
+def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
     form = read_form(uow, task)
     draft = find_draft(uow.session, task.id)
     if form is None:
@@ -107,10 +107,13 @@ def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
         panels.variables(uow, task), draft.typed if draft else None, proposed=panels.proposed(uow, task)
     )
     inputs = form.keep_declared(next(bound_form.walk()).shown)
-    draft_values = {name: values for name, values in inputs.items() if not name.startswith(_LIST)}
+    draft_values = {name: values for name, values in inputs.items() if not name.startswith(_INVITATIONS_PREFIX)}
     for number, (name, sector) in enumerate(invited.items()):
-        draft_values.setdefault(f"{_LIST}row", []).append(f"n{number}")
-        draft_values |= {f"{_LIST}n{number}:name": [name], f"{_LIST}n{number}:sector": [sector]}
+        draft_values.setdefault(f"{_INVITATIONS_PREFIX}row", []).append(f"n{number}")
+        draft_values |= {
+            f"{_INVITATIONS_PREFIX}n{number}:name": [name],
+            f"{_INVITATIONS_PREFIX}n{number}:sector": [sector],
+        }
     try:
         save_draft(
             uow.session,
@@ -125,7 +128,7 @@ def _save(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
         raise StakeholderChanged from error
 
 
-def _find(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation, Task | None]:
+def _find_consultation_and_task(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation, Task | None]:
     """Return a unit's consultation, and the open task that plans its meeting or signs its invitation."""
     consultation = read.session.get(Consultation, consultation_id) if consultation_id < 2**63 else None
     if consultation is None or read.session.get_one(Document, consultation.document_id).unit != unit:
@@ -138,22 +141,24 @@ def _find(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation,
     return consultation, None
 
 
-def _plans(read: Reading, task: Task) -> bool:
+def _may_plan_meeting(read: Reading, task: Task) -> bool:
     return task.element_id != INVITING and can_work_on(read, task, present_user().actor)
 
 
-def _invited(read: Reading, task: Task) -> dict[str, str]:
+def _invitees_of_task(read: Reading, task: Task) -> dict[str, str]:
     """Return each invitee's sector by name, from the planner's draft or else the submitted or suggested list."""
-    if _plans(read, task) and (draft := find_draft(read.session, task.id)):
-        draft_values = {name.removeprefix(_LIST): tidy(values[0]) for name, values in draft.typed.items() if values}
-        numbers = draft.typed.get(f"{_LIST}row", ())
+    if _may_plan_meeting(read, task) and (draft := find_draft(read.session, task.id)):
+        draft_values = {
+            name.removeprefix(_INVITATIONS_PREFIX): tidy(values[0]) for name, values in draft.typed.items() if values
+        }
+        numbers = draft.typed.get(f"{_INVITATIONS_PREFIX}row", ())
         return {
             name: draft_values.get(f"{row}:sector", "") for row in numbers if (name := draft_values.get(f"{row}:name"))
         }
     if meeting := mapping(task.variables.get("meeting")):
         listed = meeting.get("invitations")
     else:
-        listed = _suggested(read, task).get("suggested")
+        listed = _suggested_invitees(read, task).get("suggested")
     return {text(row, "name"): text(row, "sector") for row in rows(listed) if text(row, "name")}
 
 
@@ -162,13 +167,13 @@ def _consultation(read: Reading, task: Task) -> tuple[Consultation, str] | None:
     return (round_.consultation, round_.document.unit) if round_ else None
 
 
-def _suggested(read: Reading, task: Task) -> dict[str, object]:
+def _suggested_invitees(read: Reading, task: Task) -> dict[str, object]:
     if (consultation_and_unit := _consultation(read, task)) is None:
         return {}
     return {
         "suggested": [
             {"sector": entry.sector, "name": entry.name}
-            for entry in stakeholders(read.session, consultation_and_unit[1], read.now)
+            for entry in list_stakeholders(read.session, consultation_and_unit[1], read.now)
         ]
     }
 
@@ -178,11 +183,11 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     if consultation_and_unit is None or not current_access(ParticipationAccess).may_read(consultation_and_unit[1]):
         return None
     consultation, unit = consultation_and_unit
-    names = Names(read.session, unit, read.now)
+    names = InviteeMatcher(read.session, unit, read.now)
     previous = previous_consultation(read.session, consultation)
     context = {
-        "coverage": coverage_of(read.session, names, _invited(read, task), previous),
+        "coverage": coverage_of(read.session, names, _invitees_of_task(read, task), previous),
         "url": url_for("stakeholders.invitees", unit=unit, consultation_id=consultation.id),
-        "plans": _plans(read, task),
+        "plans": _may_plan_meeting(read, task),
     }
     return Contribution("stakeholders/slots/missing.html", context)

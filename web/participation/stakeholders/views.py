@@ -20,11 +20,11 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from web.participation.stakeholders import editing, imports, invitees, labels
 from web.participation.stakeholders.access import READERS
 from web.participation.stakeholders.layout import add_tab, unit_frame
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.organization.roles import split_group
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
+from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
 from workflows.participation.stakeholders.register import CONTACT_FIELDS
 
 blueprint: Final = Blueprint("stakeholders", __name__, url_prefix="/participation")
@@ -81,19 +81,19 @@ def export(unit: str, form: str) -> Response:
     with reading() as read:
         entries = _filtered(_entries(read, unit))
     rows = [[labels.value_label(field, getattr(entry, field)) for field in fields] for entry in entries]
-    return download_sheet(Sheet(_("Stakeholders"), [str(labels.FIELDS[field]) for field in fields], rows), form)
+    return download_sheet(ExportSheet(_("Stakeholders"), [str(labels.FIELDS[field]) for field in fields], rows), form)
 
 
 def _entries(read: Reading, unit: str) -> list[Stakeholder]:
-    return stakeholders(read.session, unit, read.now, removed=bool(request.args.get("removed")))
+    return list_stakeholders(read.session, unit, read.now, removed=bool(request.args.get("removed")))
 
 
 def _filtered(entries: Sequence[Stakeholder]) -> list[Stakeholder]:
-    search_terms = fold(in_full(request.args.get("q", "")[:100])).split()
+    search_terms = fold(expand_abbreviations(request.args.get("q", "")[:100])).split()
     filters = {field: value for field in ("sector", "kind", "district") if (value := request.args.get(field))}
     return [
         entry
         for entry in entries
         if all(getattr(entry, field) == value for field, value in filters.items())
-        and all(word in fold(in_full(entry.name)) for word in search_terms)
+        and all(word in fold(expand_abbreviations(entry.name)) for word in search_terms)
     ]

@@ -30,7 +30,7 @@ def open_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[
     return survey, (writable_frame if write else unit_frame)(survey.unit)
 
 
-def back_to(page: str, survey_id: int) -> Response:
+def redirect_to_survey(page: str, survey_id: int) -> Response:
     """Redirect to one of a survey's pages."""
     return redirect(url_for(f"surveys.{page}", survey_id=survey_id), code=303)
 

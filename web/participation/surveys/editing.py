@@ -11,7 +11,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.participation.surveys import labels
-from web.participation.surveys.blueprint import SURVEY, back_to, blueprint, open_survey
+from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, redirect_to_survey
 from web.participation.surveys.forms import QuestionForm, SettingsForm
 from workflows.participation.surveys import commands
 
@@ -30,8 +30,10 @@ def save_settings(survey_id: int) -> ResponseReturnValue:
     """Save the title, the introduction and the smallest group."""
     with reading() as read:
         form = SettingsForm(open_survey(read, survey_id, write=True)[0])
-    if form.submit(lambda uow: commands.describe(commands.lock_survey(uow, survey_id, form.revision), **form.values)):
-        return _saved(survey_id)
+    if form.submit(
+        lambda uow: commands.update_settings(commands.lock_survey(uow, survey_id, form.revision), **form.values)
+    ):
+        return _redirect_after_save(survey_id)
     with reading() as read:
         return _questions_page(read, survey_id, form)
 
@@ -53,7 +55,7 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
         survey, frame = open_survey(read, survey_id, write=True)
         form = QuestionForm(survey, key)
     if form.remove and form.is_removed:
-        return _saved(survey_id)
+        return _redirect_after_save(survey_id)
 
     def save(uow: UnitOfWork) -> None:
         commands.save_question(
@@ -70,7 +72,7 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
 
     saved = form.submit_unchanged(remove) if form.remove else form.submit(save)
     if saved:
-        return _saved(survey_id)
+        return _redirect_after_save(survey_id)
     return form.render("surveys/question.html", frame=frame, survey=survey)
 
 
@@ -91,6 +93,6 @@ def _questions_page(read: Reading, survey_id: int, form: SettingsForm | None = N
     return form.render("surveys/questions.html", frame=frame, survey=survey, words=labels, has_replies=has_replies)
 
 
-def _saved(survey_id: int) -> Response:
+def _redirect_after_save(survey_id: int) -> Response:
     flash(_("The questionnaire is saved."), "done")
-    return back_to("questions", survey_id)
+    return redirect_to_survey("questions", survey_id)

@@ -19,18 +19,18 @@ from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, 
 from web.participation.surveys.labels import AUDIENCES, group_tables
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import Sheet, Value, as_workbook
+from workflows.core.spreadsheets import ExportSheet, Value, as_workbook
 from workflows.participation.documents.surveys import printed_form
 from workflows.participation.surveys.imports.mapping import SECTOR_ORDER
 from workflows.participation.surveys.imports.reading import NUMBER_HEADING
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import districts_of, written_answers
-from workflows.participation.surveys.questions import Question, QuestionKind
-from workflows.participation.surveys.results import Results
-from workflows.plans.documents.posters import Notice, NoticeKind, printed_notice
+from workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
+from workflows.participation.surveys.results import SurveyResults
+from workflows.plans.documents.posters import Notice, NoticeKind, render_notice
 
 
-def last_day_words(survey: Survey) -> str:
+def describe_last_day(survey: Survey) -> str:
     """Return the sentence that names a survey's last day, if it has one."""
     return str(_("Open for replies until %(day)s", day=long_date(survey.last_day))) if survey.last_day else ""
 
@@ -44,9 +44,9 @@ def poster(survey_id: int) -> Response:
         day = day_of(read.now)
         url = printed_url(url_for("public.survey", survey_id=survey.id))
         scan = _("Scan with LINE or the camera of your telephone")
-        notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, last_day_words(survey), url, scan)
+        notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, describe_last_day(survey), url, scan)
     with computing():
-        return download(printed_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
+        return download(render_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
 
 
 @blueprint.get(f"{SURVEY}/form.pdf")
@@ -66,7 +66,7 @@ def typing_sheet(survey_id: int) -> Response:
     with reading() as read, force_locale("th"):
         questions = _paper_questions(open_survey(read, survey_id)[0])
     headings = [NUMBER_HEADING, *(f"{number}. {question.text}" for number, question in enumerate(questions, 1))]
-    return download_sheet(Sheet(f"survey-{survey_id}-paper", headings, []), "xlsx")
+    return download_sheet(ExportSheet(f"survey-{survey_id}-paper", headings, []), "xlsx")
 
 
 @blueprint.get(f"{SURVEY}/results.xlsx")
@@ -88,18 +88,20 @@ def export(survey_id: int) -> Response:
     with reading() as read:
         survey = open_survey(read, survey_id)[0]
         for invited, name in AUDIENCES.items():
-            results = Results(read.session, survey, invited=invited)
-            sheets.append(Sheet(str(name), headings, list(_rows(survey, results))))
+            results = SurveyResults(read.session, survey, invited=invited)
+            sheets.append(ExportSheet(str(name), headings, list(_result_rows(survey, results))))
             for question in filter(results.total, results.questions):
                 texts += (
                     [str(name), question.text, *row]
                     for row in read.session.execute(written_answers(survey, question.key, invited=invited))
                 )
-    sheets.append(Sheet(_("Written answers"), [_("Group"), _("Question"), _("Answer given"), _("Times given")], texts))
+    sheets.append(
+        ExportSheet(_("Written answers"), [_("Group"), _("Question"), _("Answer given"), _("Times given")], texts)
+    )
     return download(as_workbook(sheets), f"survey-{survey_id}-results.xlsx", XLSX)
 
 
-def _rows(survey: Survey, results: Results) -> Iterator[list[Value]]:
+def _result_rows(survey: Survey, results: SurveyResults) -> Iterator[list[Value]]:
     for question in results.questions:
         if total := results.total(question):
             for heading, rows in [("", [(_("All"), total)]), *group_tables(survey, results.breakdown(question))]:
@@ -109,9 +111,9 @@ def _rows(survey: Survey, results: Results) -> Iterator[list[Value]]:
                         yield [question.text, heading, name, tally.answered, question.label(option), *figures]
 
 
-def _paper_questions(survey: Survey) -> list[Question]:
+def _paper_questions(survey: Survey) -> list[SurveyQuestion]:
     return [
         *survey.questions,
-        Question(0, _("District"), QuestionKind.SINGLE, tuple(districts_of(survey.unit).values())),
-        Question(0, _("Sector"), QuestionKind.SINGLE, tuple(str(SECTORS[sector]) for sector in SECTOR_ORDER)),
+        SurveyQuestion(0, _("District"), QuestionKind.SINGLE, tuple(districts_of(survey.unit).values())),
+        SurveyQuestion(0, _("Sector"), QuestionKind.SINGLE, tuple(str(SECTORS[sector]) for sector in SECTOR_ORDER)),
     ]

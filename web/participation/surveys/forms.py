@@ -32,7 +32,7 @@ from workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, loc
 from workflows.participation.surveys.errors import QuestionRemoved
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import get_question
-from workflows.participation.surveys.questions import MAX_ANSWER, MAX_LABEL, MAX_OPTIONS, Question, QuestionKind
+from workflows.participation.surveys.questions import MAX_ANSWER, MAX_LABEL, MAX_OPTIONS, QuestionKind, SurveyQuestion
 
 _USUAL_PERIOD: Final = dt.timedelta(days=30)
 
@@ -91,7 +91,7 @@ class QuestionForm(SurveyForm):
     @override
     def values_of(self, survey: Survey, /) -> Mapping[str, object]:
         if not self.key or self.is_removed:
-            return {**asdict(Question(0, "", QuestionKind.SINGLE)), "position": None}
+            return {**asdict(SurveyQuestion(0, "", QuestionKind.SINGLE)), "position": None}
         question = get_question(survey, self.key)
         return {**asdict(question), "position": survey.questions.index(question) + 1}
 
@@ -110,9 +110,11 @@ class QuestionForm(SurveyForm):
         """
         return self.revision is None and self.key not in {0, *(question.key for question in survey.questions)}
 
-    def question(self) -> Question:
+    def question(self) -> SurveyQuestion:
         """Return the question as it was entered."""
-        return Question(0 if self.is_removed else self.key, tidy(self.text), self.kind, self.options, self.has_other)
+        return SurveyQuestion(
+            0 if self.is_removed else self.key, tidy(self.text), self.kind, self.options, self.has_other
+        )
 
 
 class PeriodForm(SurveyForm):

@@ -17,15 +17,15 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
-from web.imports.importer import Importer, Page
+from web.imports.importer import Importer, ImportPage
 from web.participation.stakeholders.layout import writable_frame
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import UNIT, blueprint
 from workflows.core.thai import shortened, tidy
 from workflows.imports.drafts import draft_of
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import Parsed, outcome_of
-from workflows.participation.surveys.imports.applying import Preview, apply_replies, read_file, save_choices
+from workflows.imports.store import ParsedFile, outcome_of
+from workflows.participation.surveys.imports.applying import ReplyImportPreview, apply_replies, read_file, save_choices
 from workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
 from workflows.participation.surveys.queries import surveys_of
 
@@ -51,12 +51,12 @@ class ReplyImporter(Importer):
         return url_for("imports.show", import_id=import_id) if import_id else url_for("surveys.upload", unit=self.scope)
 
     @override
-    def form(self, read: Reading, /) -> Page:
+    def form(self, read: Reading, /) -> ImportPage:
         surveys = read.session.scalars(surveys_of(self.scope).limit(PAGE_SIZE)).all()
-        return Page("surveys/upload.html", {"surveys": surveys, "chosen": int_cursor("survey", request.values)})
+        return ImportPage("surveys/upload.html", {"surveys": surveys, "chosen": int_cursor("survey", request.values)})
 
     @override
-    def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
+    def read(self, read: Reading, _name: str, file: bytes, /) -> ParsedFile:
         survey_id = int_cursor("survey", request.form)
         survey = None
         if survey_id:
@@ -64,15 +64,15 @@ class ReplyImporter(Importer):
         return read_file(read.session, file, self.scope, survey)
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         title = re.sub(r" ?\((?:การตอบกลับ|Responses)\).*|(?:\.csv)?\.\w+$", "", stored.name)
         draft = {"title": title} | draft_of(stored)
-        preview = Preview(read.session, stored)
+        preview = ReplyImportPreview(read.session, stored)
         targets = {"": _("Skip this column"), DISTRICT: _("District"), SECTOR: _("Sector")}
         targets |= {kind.value: f"{_('Add a question')}: {name}" for kind, name in labels.KINDS.items()}
         for number, question in enumerate(preview.survey.questions if preview.survey else (), 1):
             targets[str(question.key)] = f"{_('Question number')} {number}: {shortened(question.text, 80)}"
-        return Page("surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets})
+        return ImportPage("surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets})
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -88,8 +88,8 @@ class ReplyImporter(Importer):
             apply_replies(uow, stored, revision=form.get("survey_revision", type=int), with_known="with_known" in form)
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
-        return Page("surveys/imported.html", {"outcome": outcome_of(stored)})
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
+        return ImportPage("surveys/imported.html", {"outcome": outcome_of(stored)})
 
 
 @blueprint.get(f"{UNIT}/import")

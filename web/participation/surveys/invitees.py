@@ -16,15 +16,15 @@ from web.core.http.downloads import download, download_sheet
 from web.core.pagination import int_cursor, offset_page, page_number
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import computing
-from web.participation.surveys.blueprint import SURVEY, back_to, blueprint, open_survey, printed_url
-from web.participation.surveys.exports import last_day_words
+from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, printed_url, redirect_to_survey
+from web.participation.surveys.exports import describe_last_day
 from workflows.core.calendar import day_of
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.participation.documents.surveys import printed_slips
 from workflows.participation.invitations.links import code_of
-from workflows.participation.stakeholders.queries import by_code, stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders, stakeholders_by_code
 from workflows.participation.surveys.invitees import change_link, invite, invitees_of
-from workflows.participation.surveys.models import Invitee
+from workflows.participation.surveys.models import SurveyInvitee
 
 _PAGE_SIZE: Final = 100
 
@@ -35,9 +35,11 @@ def invitees(survey_id: int) -> str:
     """List the invitees, and offer the sectors that have further stakeholders."""
     with reading() as read:
         survey, frame = open_survey(read, survey_id, write=True)
-        states = read.session.execute(select(Invitee.unit, Invitee.has_replied).filter_by(survey_id=survey.id))
+        states = read.session.execute(
+            select(SurveyInvitee.unit, SurveyInvitee.has_replied).filter_by(survey_id=survey.id)
+        )
         replied = {row.unit: row.has_replied for row in states}
-        register = stakeholders(read.session, survey.unit, read.now)
+        register = list_stakeholders(read.session, survey.unit, read.now)
         page = offset_page("page", len(replied), size=_PAGE_SIZE)
         return render_template(
             "surveys/invitees.html",
@@ -45,7 +47,7 @@ def invitees(survey_id: int) -> str:
             survey=survey,
             page=page,
             replied=sum(replied.values()),
-            link_of=_url,
+            link_of=_personal_url,
             rows=read.session.scalars(invitees_of(survey).offset(page.offset).limit(page.size)).all(),
             now=read.now,
             waiting=Counter(entry.sector for entry in register if entry.code not in replied),
@@ -63,7 +65,7 @@ def change_invitees(survey_id: int) -> Response:
     else:
         count = transact(lambda uow: invite(uow, survey_id, form.getlist("sector")))
         flash(_("Personal links created: %(count)s.", count=count), "done")
-    return back_to("invitees", survey_id)
+    return redirect_to_survey("invitees", survey_id)
 
 
 @blueprint.get(f"{SURVEY}/links.xlsx")
@@ -75,9 +77,14 @@ def links(survey_id: int) -> Response:
         survey_invitees = [
             invitee for invitee in read.session.scalars(invitees_of(survey)) if not invitee.link.revoked_at
         ]
-        register = by_code(read.session, [invitee.unit for invitee in survey_invitees])
-        rows = [(invitee.office.name_th, register[invitee.unit].email, _url(invitee)) for invitee in survey_invitees]
-    return download_sheet(Sheet(f"survey-{survey_id}-links", [_("Name"), _("Email"), _("Personal link")], rows), "xlsx")
+        register = stakeholders_by_code(read.session, [invitee.unit for invitee in survey_invitees])
+        rows = [
+            (invitee.office.name_th, register[invitee.unit].email, _personal_url(invitee))
+            for invitee in survey_invitees
+        ]
+    return download_sheet(
+        ExportSheet(f"survey-{survey_id}-links", [_("Name"), _("Email"), _("Personal link")], rows), "xlsx"
+    )
 
 
 @blueprint.get(f"{SURVEY}/slips.pdf")
@@ -90,12 +97,14 @@ def slips(survey_id: int) -> Response:
             invitees_of(survey).offset((page_number() - 1) * _PAGE_SIZE).limit(_PAGE_SIZE)
         )
         named_links = [
-            (invitee.office.name_th, _url(invitee)) for invitee in survey_invitees if not invitee.link.revoked_at
+            (invitee.office.name_th, _personal_url(invitee))
+            for invitee in survey_invitees
+            if not invitee.link.revoked_at
         ]
-        note = f"{_('This link is yours alone, and accepts one reply.')} {last_day_words(survey)}"
+        note = f"{_('This link is yours alone, and accepts one reply.')} {describe_last_day(survey)}"
         pdf = printed_slips(survey, named_links, note, day_of(read.now))
     return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
 
 
-def _url(invitee: Invitee) -> str:
+def _personal_url(invitee: SurveyInvitee) -> str:
     return printed_url(url_for("public.invited_survey", code=code_of(invitee.link, composition().settings.secret_key)))

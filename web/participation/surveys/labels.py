@@ -14,7 +14,7 @@ from workflows.core.charts import Bar, BarChart
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import districts_of
 from workflows.participation.surveys.questions import QuestionKind
-from workflows.participation.surveys.results import Breakdown, Tally
+from workflows.participation.surveys.results import SurveyBreakdown, Tally
 
 KINDS: Final = {
     QuestionKind.SINGLE: _l("One option"),
@@ -25,7 +25,7 @@ KINDS: Final = {
 AUDIENCES: Final = {False: _l("Open replies"), True: _l("Invited replies")}
 
 
-def group_tables(survey: Survey, breakdown: Breakdown) -> Iterator[tuple[str, list[tuple[str, Tally]]]]:
+def group_tables(survey: Survey, breakdown: SurveyBreakdown) -> Iterator[tuple[str, list[tuple[str, Tally]]]]:
     """Yield the heading and the named rows of the district table and of the sector table."""
     names: Mapping[str, object] = {**districts_of(survey.unit), **SECTORS, "": _("Remaining groups and not stated")}
     for heading, tallies in zip((_("District"), _("Sector")), breakdown, strict=True):

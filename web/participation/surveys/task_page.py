@@ -16,7 +16,7 @@ from web.core.composition import Reading, composition, current_access, reading, 
 from web.core.runtime.cpu_slots import computing
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.processes.tasks.form_drafts.unsent_answers import FINISHED_STEPS
+from web.processes.tasks.form_drafts.unsent_answers import MAX_COMPLETIONS_READ
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.form_values import mapping, number, text
@@ -26,25 +26,25 @@ from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import answered_results, task_answers
 from workflows.participation.surveys.queries import current_surveys, held_batches
 from workflows.plans.commands import attach_file
-from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.submission_package import kept_with
+from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.states import FileRole
 
 log = structlog.get_logger("web.surveys")
 _STEP: Final = ("provincial-plan", "survey")
-_REPORT: Final = "รายงานผลการสำรวจจากระบบ.pdf"
+_REPORT_FILE_NAME: Final = "รายงานผลการสำรวจจากระบบ.pdf"
 
 
 def install_panels(panels: Panels) -> None:
     """Register the task's links, proposed answers and report."""
     panels.contribute(_slots, order=10, details=[])
-    panels.add_news(*_STEP, _answers)
+    panels.add_live_variables(*_STEP, _proposed_answers)
     panels.add_follow_up(*_STEP, _attach_report)
 
 
-def _unit(task: Task) -> str:
+def _readable_unit(task: Task) -> str:
     """Return the unit of an open survey task if the user may read its surveys, or else an empty string."""
     unit = (task.business_key or "").partition("/")[2]
     is_open = (task.process_id, task.element_id) == _STEP and not task.ended_at
@@ -52,7 +52,7 @@ def _unit(task: Task) -> str:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
-    if not (unit := _unit(task)):
+    if not (unit := _readable_unit(task)):
         return None
     surveys = _surveys(read, task)
     context = {
@@ -68,16 +68,16 @@ def _surveys(read: Reading, task: Task) -> Sequence[Survey]:
     return current_surveys(read.session, plan, read.now) if plan else ()
 
 
-def _answers(read: Reading, task: Task) -> Mapping[str, object]:
-    surveys = _surveys(read, task) if _unit(task) else ()
+def _proposed_answers(read: Reading, task: Task) -> Mapping[str, object]:
+    surveys = _surveys(read, task) if _readable_unit(task) else ()
     return task_answers(read.session, surveys) if surveys else {}
 
 
-def _report(read: Reading, task: Task, plan_title: str) -> Report | None:
+def _build_report(read: Reading, task: Task, plan_title: str) -> PrintableReport | None:
     """Return the report of the unit's surveys, or else of the task's answers. Without respondents there is none."""
     if surveys := _surveys(read, task):
         return results_report(plan_title, answered_results(read.session, surveys), day_of(read.now))
-    completions = read.history.latest(task.instance_id, limit=FINISHED_STEPS, kinds=("task_completed",))
+    completions = read.history.latest(task.instance_id, limit=MAX_COMPLETIONS_READ, kinds=("task_completed",))
     recorded = (entry.details.get("variables") for entry in completions if entry.element_id == task.element_id)
     answers = mapping(next(recorded, None))
     if not (respondents := number(answers, "respondents")):
@@ -90,15 +90,20 @@ def _attach_report(task: Task) -> None:
     key = task.business_key or ""
     with reading() as read:
         plan = get_document(read.session, key)
-        if any(file.role == FileRole.SURVEY and file.name != _REPORT for file in kept_with(read.session, plan)):
+        if any(
+            file.role == FileRole.SURVEY and file.name != _REPORT_FILE_NAME
+            for file in plan_level_files(read.session, plan)
+        ):
             return
-        if (report := _report(read, task, plan.title)) is None:
+        if (report := _build_report(read, task, plan.title)) is None:
             return
     try:
         with computing():
             pdf = print_report(report, "pdf")
         stored = composition().files.put(BytesIO(pdf))
-        transact(lambda uow: attach_file(uow, key, stored, name=_REPORT, role=FileRole.SURVEY, to_edition=False))
+        transact(
+            lambda uow: attach_file(uow, key, stored, name=_REPORT_FILE_NAME, role=FileRole.SURVEY, to_edition=False)
+        )
     except (DomainError, EngineError, HTTPException) as error:
         log.warning("survey_report_not_attached", task_id=task.id, code=error.code)
         flash(

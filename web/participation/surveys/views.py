@@ -10,19 +10,19 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading, transact
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.participation.stakeholders.layout import unit_frame
 from web.participation.surveys import labels
-from web.participation.surveys.blueprint import SURVEY, UNIT, back_to, blueprint, open_survey
+from web.participation.surveys.blueprint import SURVEY, UNIT, blueprint, open_survey, redirect_to_survey
 from web.participation.surveys.forms import PeriodForm
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
 from workflows.participation.surveys.questions import MAX_LABEL
 from workflows.participation.surveys.replies import review_held
-from workflows.participation.surveys.results import Results
+from workflows.participation.surveys.results import SurveyResults
 from workflows.plans.content.editing.agency_needs import need_uids
 
 
@@ -44,7 +44,7 @@ def index(unit: str) -> str:
 @signed_in
 def create(unit: str) -> Response:
     """Create a survey with the default questions."""
-    return back_to("show", transact(lambda uow: commands.create_survey(uow, unit).id))
+    return redirect_to_survey("show", transact(lambda uow: commands.create_survey(uow, unit).id))
 
 
 @blueprint.get(SURVEY)
@@ -66,7 +66,7 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
     elif not form.submit(lambda uow: commands.open_until(uow, survey_id, form.last_day)):
         with reading() as read:
             return _overview(read, survey_id, form), form.status
-    return back_to("show", survey_id)
+    return redirect_to_survey("show", survey_id)
 
 
 @blueprint.post(f"{SURVEY}/held")
@@ -78,7 +78,7 @@ def review(survey_id: int) -> Response:
     transact(
         lambda uow: review_held(uow, survey_id, form.get("batch", ""), accept="delete" not in form, shown=shown_count)
     )
-    return back_to("show", survey_id)
+    return redirect_to_survey("show", survey_id)
 
 
 @blueprint.get(f"{SURVEY}/results/<int:key>")
@@ -90,7 +90,7 @@ def result(survey_id: int, key: int) -> str:
     with reading() as read:
         survey, frame = open_survey(read, survey_id)
         question = queries.get_question(survey, key)
-        results = Results(read.session, survey, invited=invited)
+        results = SurveyResults(read.session, survey, invited=invited)
         tally = results.total(question)
         texts = queries.written_answers(survey, key, invited=invited)
         if tally and (option not in tally.counts or not question.options):
@@ -128,14 +128,14 @@ def make_need(survey_id: int, key: int) -> Response:
         page = int_cursor("page")
         back = url_for(".result", survey_id=survey_id, key=key, invited=int(invited), page=page, _anchor=answer)
         return redirect(back, code=303)
-    texts = {"district": form.get("district", ""), "name": whole(form.get("name", ""), MAX_LABEL)}
+    texts = {"district": form.get("district", ""), "name": validate_text_length(form.get("name", ""), MAX_LABEL)}
     plan_key, uid = transact(
         lambda uow: add_need(
             uow, survey_id, key, int_cursor("option", form), invited=form.get("invited") == "1", **texts
         )
     )
     flash(_("The need is in the plan, with the survey as its source."), "done")
-    place = place_of(plan_key)
+    place = plan_url_arguments(plan_key)
     return redirect(url_for("writing.part", uid=uid, cycle=place["cycle"], unit=place["unit"]), code=303)
 
 
@@ -150,7 +150,7 @@ def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> 
         counts=counts,
         words=labels,
         now=read.now,
-        results=Results(read.session, survey, invited=invited),
+        results=SurveyResults(read.session, survey, invited=invited),
         held=queries.held_batches(read.session, survey),
         form=form or PeriodForm(survey, read.now),
     )

@@ -15,18 +15,18 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.http.uploads import Wanted, receiving, sent_files, told_refusal
+from web.core.http.uploads import UploadOptions, describe_file_refusal, receiving, sent_files
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_panels.slots import Contribution
-from web.plans.attachments.files import answer_file
+from web.plans.attachments.files import serve_file
 from web.plans.plan_page.page import visible_document
 from workflows.core.files.errors import FileRefused
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.data_requests import agency_files
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import DataReturn
-from workflows.plans.queries.registers import owed_to
+from workflows.plans.queries.registers import agencies_asked_for_data
 from workflows.plans.schedule.cycles import plan_key
 from workflows.processes.claiming import can_work_on, claim_for_work
 
@@ -36,7 +36,7 @@ returns = Blueprint("returns", __name__)
 def attached_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with an agency's own files in its task, or with all agencies' files in other tasks."""
     key = task.business_key or ""
-    data_return = agency_files.return_of(read.session, task)
+    data_return = agency_files.find_data_return(read.session, task)
     if data_return is not None and task.is_offered_to(current_user.person_id, current_user.actor.groups):
         context = _context(read, task, data_return)
         if not context["files"] and task.ended_at is not None:
@@ -45,10 +45,10 @@ def attached_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, key) if key else None
     if document is None:
         return None
-    agency_uploads = agency_files.sent_to(read.session, document, current_user.actor)
+    agency_uploads = agency_files.list_sent_files(read.session, document, current_user.actor)
     is_own_unit = reader_of(current_user.actor.capacity, document) is Reader.OWN
     senders = {file.unit for file in agency_uploads}
-    agencies = owed_to(read.session, document) if is_own_unit or senders else ()
+    agencies = agencies_asked_for_data(read.session, document) if is_own_unit or senders else ()
     returned = [row for row in agencies if row.returned_at and (is_own_unit or row.unit in senders)]
     if not returned:
         return None
@@ -64,17 +64,17 @@ def attached_slots(read: Reading, task: Task) -> Contribution | None:
 def attach(task_id: str) -> AnyResponse:
     """Attach files to an agency's data. Either all files are stored or none."""
     with reading() as read:
-        _owed(read, visible_task(read, current_user, task_id))
+        _editable_data_return(read, visible_task(read, current_user, task_id))
     uploads = sent_files()
-    if problems := Wanted().problems(uploads):
-        return _answer(task_id, wrong=[problem.message for problem in problems])
+    if problems := UploadOptions().problems(uploads):
+        return _respond(task_id, errors=[problem.message for problem in problems])
     with receiving(composition().files, uploads, photographs=True) as incoming:
         if incoming.problems:
             errors = [problem.message for problem in incoming.problems]
-            return _answer(task_id, wrong=errors, status=503 if incoming.unavailable else 422)
+            return _respond(task_id, errors=errors, status=503 if incoming.unavailable else 422)
 
         def store_files(uow: UnitOfWork) -> None:
-            data_return = _owed(uow, claim_for_work(uow, task_id))
+            data_return = _editable_data_return(uow, claim_for_work(uow, task_id))
             quota = composition().settings.plan_quota
             for name, file in incoming.files:
                 agency_files.attach(
@@ -85,10 +85,10 @@ def attach(task_id: str) -> AnyResponse:
         try:
             transact(store_files)
         except FileRefused as refused:
-            return _answer(task_id, wrong=[told_refusal(refused, "")])
+            return _respond(task_id, errors=[describe_file_refusal(refused, "")])
         incoming.stay()
     confirmation = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(uploads))
-    return _answer(task_id, told=confirmation)
+    return _respond(task_id, confirmation=confirmation)
 
 
 @returns.post("/data/<task_id>/detach")
@@ -97,13 +97,13 @@ def detach(task_id: str) -> AnyResponse:
     """Remove a file from an agency's data."""
 
     def remove_file(uow: UnitOfWork) -> str | None:
-        _owed(uow, visible_task(uow, current_user, task_id))
+        _editable_data_return(uow, visible_task(uow, current_user, task_id))
         return agency_files.detach(
-            uow.session, _owed(uow, claim_for_work(uow, task_id)), request.form.get("attached", "")
+            uow.session, _editable_data_return(uow, claim_for_work(uow, task_id)), request.form.get("attached", "")
         )
 
     name = transact(remove_file)
-    return _answer(task_id, told=_("“%(name)s” was removed.", name=name) if name else "")
+    return _respond(task_id, confirmation=_("“%(name)s” was removed.", name=name) if name else "")
 
 
 @returns.get("/<cycle>/<unit>/data/<int:file_id>")
@@ -113,12 +113,12 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         file = agency_files.readable_file(read.session, document, file_id, current_user.actor)
-    return answer_file(file)
+    return serve_file(file)
 
 
-def _owed(read: Reading, task: Task) -> DataReturn:
+def _editable_data_return(read: Reading, task: Task) -> DataReturn:
     """Return the task's data return, after checking that the user may still work on it."""
-    data_return = agency_files.return_of(read.session, task)
+    data_return = agency_files.find_data_return(read.session, task)
     if data_return is None:
         raise StateConflict("Expected a task by which an agency sends its data, but it is another.")
     if task.ended_at is not None:
@@ -139,13 +139,17 @@ def _context(read: Reading, task: Task, data_return: DataReturn) -> Mapping[str,
     }
 
 
-def _answer(task_id: str, *, told: str = "", wrong: Sequence[str] = (), status: int = 422) -> AnyResponse:
+def _respond(task_id: str, *, confirmation: str = "", errors: Sequence[str] = (), status: int = 422) -> AnyResponse:
     """Render only the file list for htmx, which preserves the task form's input. Otherwise redirect."""
     if not request.headers.get("HX-Request"):
-        for message in filter(None, (told, *wrong)):
-            flash(message, "due" if wrong else "done")
+        for message in filter(None, (confirmation, *errors)):
+            flash(message, "due" if errors else "done")
         return redirect(url_for("tasks.show", task_id=task_id), code=303)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        context = {**_context(read, task, _owed(read, task)), "told": told, "wrong": " ".join(wrong)}
-        return make_response(render_template("plans/_attached.html", context=context), status if wrong else 200)
+        context = {
+            **_context(read, task, _editable_data_return(read, task)),
+            "told": confirmation,
+            "wrong": " ".join(errors),
+        }
+        return make_response(render_template("plans/_attached.html", context=context), status if errors else 200)

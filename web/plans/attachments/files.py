@@ -18,36 +18,36 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.error_handlers import RETRY_AFTER
-from web.core.http.preferences import local_address
+from web.core.http.preferences import safe_local_url
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import (
+    UploadOptions,
     UploadProblem,
-    Wanted,
     accepted_endings,
+    describe_file_refusal,
     kinds_in_words,
     largest_file,
     receiving,
     sent_files,
-    told_refusal,
 )
 from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.translated_names import translated
-from web.plans.attachments.integrity_alerts import alarm
+from web.plans.attachments.integrity_alerts import report_broken_seal
 from web.plans.attachments.personal_data import start_check
 from web.plans.attachments.read_permissions import readable_file
-from web.plans.attachments.upload_notices import told_readers, told_still_open
+from web.plans.attachments.upload_notices import describe_partner_access, describe_readable_copies
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import PDF
 from workflows.plans import commands
-from workflows.plans.access.read_log import ReadingWay, keep_reading
-from workflows.plans.commands import Uploaded, Vacated
+from workflows.plans.access.read_log import FileAccessMethod, record_file_read
+from workflows.plans.commands import AttachedFile, ReplacementSlot
 from workflows.plans.editions.download_names import with_edition
 from workflows.plans.editions.files import get_file
 from workflows.plans.editions.resubmission import is_answering
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
-from workflows.plans.handover.shown_content import offered_of, write_shown
+from workflows.plans.handover.shown_content import selectable_editions, serialise_shown_editions
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.schedule.cycles import plan_key
@@ -69,9 +69,9 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     key = plan_key(cycle, unit)
     with reading() as read:
         document = visible_document(read, current_user, key)
-        _to_draft(document)
+        _ensure_may_draft(document)
         is_answering_body = is_answering(read.session, document)
-        upload_options = Wanted.from_form()
+        upload_options = UploadOptions.from_form()
         uploads = sent_files()
         old_file = read.session.get(PlanFile, upload_options.replaces) if upload_options.replaces is not None else None
         replacement_role = (
@@ -81,18 +81,22 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         )
     problems = upload_options.problems(uploads)
     if problems or upload_options.role is None:
-        return _refused(key, upload_options, problems)
+        return _upload_error_response(key, upload_options, problems)
     role = replacement_role or upload_options.role
-    for_whole_plan = upload_options.whole_plan or (is_answering_body and upload_options.goes_with_an_answer)
+    for_whole_plan = upload_options.whole_plan or (is_answering_body and upload_options.accompanies_answer)
     with receiving(composition().files, uploads, role) as incoming:
         if incoming.problems:
-            return _refused(key, upload_options, incoming.problems, status=503 if incoming.unavailable else 422)
+            return _upload_error_response(
+                key, upload_options, incoming.problems, status=503 if incoming.unavailable else 422
+            )
 
-        def attach(uow: UnitOfWork) -> tuple[list[Uploaded], str]:
-            commands.ensure_room(uow, key, coming=incoming.size, quota=composition().settings.plan_quota)
-            destination = Vacated("", to_edition=not for_whole_plan)
+        def attach(uow: UnitOfWork) -> tuple[list[AttachedFile], str]:
+            commands.ensure_within_quota(
+                uow, key, incoming_bytes=incoming.size, quota=composition().settings.plan_quota
+            )
+            destination = ReplacementSlot("", to_edition=not for_whole_plan)
             if upload_options.replaces is not None:
-                destination = commands.give_way(uow, key, upload_options.replaces)
+                destination = commands.remove_for_replacement(uow, key, upload_options.replaces)
             uploaded = [
                 commands.attach_file(
                     uow,
@@ -112,17 +116,19 @@ def upload(cycle: str, unit: str) -> AnyResponse:
             uploaded, replaced = transact(attach)
         except PlanClosed:
             message = _("This plan is finished and no longer accepts files.")
-            return _refused(key, upload_options, [UploadProblem("upload-file", message)])
+            return _upload_error_response(key, upload_options, [UploadProblem("upload-file", message)])
         except PlanNotFound:
             message = _("The file that was to be replaced no longer exists. Choose again.")
-            return _refused(key, upload_options, [UploadProblem("upload-replaces", message)])
+            return _upload_error_response(key, upload_options, [UploadProblem("upload-replaces", message)])
         except FileRefused as refused:
-            return _refused(key, upload_options, [UploadProblem("upload-file", told_refusal(refused, ""))])
+            return _upload_error_response(
+                key, upload_options, [UploadProblem("upload-file", describe_file_refusal(refused, ""))]
+            )
         incoming.stay()
         if role is FileRole.PLAN and composition().settings.public_site:
             for _name, file in incoming.files:
                 start_check(file.stored)
-    return _accepted(key, uploaded, replaced)
+    return _upload_success_response(key, uploaded, replaced)
 
 
 @files.post("/<cycle>/<unit>/editions")
@@ -131,7 +137,7 @@ def begin(cycle: str, unit: str) -> AnyResponse:
     """Begin the next edition as a copy of the last one."""
     key = plan_key(cycle, unit)
     with reading() as read:
-        _to_draft(visible_document(read, current_user, key))
+        _ensure_may_draft(visible_document(read, current_user, key))
     try:
         number = transact(lambda uow: commands.begin_edition(uow, key))
     except PlanClosed:
@@ -140,8 +146,8 @@ def begin(cycle: str, unit: str) -> AnyResponse:
         flash(_("There is no edition yet; the first file starts one."), "due")
     else:
         flash(_("Edition %(number)s has been started. Replace the files that need to change.", number=number), "done")
-        return redirect(_back(key, number), code=303)
-    return redirect(_back(key), code=303)
+        return redirect(_return_url(key, number), code=303)
+    return redirect(_return_url(key), code=303)
 
 
 @files.get("/<cycle>/<unit>/files/<int:file_id>")
@@ -150,23 +156,23 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Log the access and send a file. Only a PDF can be shown inline, and other files are downloaded."""
     with reading() as read:
         _document, file = readable_file(read, plan_key(cycle, unit), file_id)
-    return answer_file(file)
+    return serve_file(file)
 
 
-def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
+def respond_to_damaged_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Return the error response for a file that does not match its hash."""
     if isinstance(file, PlanFile) and file.role in WRITTEN:
-        alarm(file)
-    return not_as_hashed(file.sha256)
+        report_broken_seal(file)
+    return damaged_file_response(file.sha256)
 
 
-def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
+def serve_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Send a file to a user whose permission has already been checked."""
     opened = open_stored(file)
-    return damaged(file) if opened is None else answer_bytes(file, *opened)
+    return respond_to_damaged_file(file) if opened is None else serve_verified_bytes(file, *opened)
 
 
-def answer_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> AnyResponse:
+def serve_verified_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> AnyResponse:
     """Log the access, then send a file's bytes, which have already been verified."""
     name = file.name
     is_inline = file.media_type == PDF and request.args.get("show") == "1"
@@ -175,11 +181,13 @@ def answer_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> An
         if isinstance(file, PlanFile):
             with reading() as read:
                 name = with_edition(read.session, name, file.edition_id)
-        write_down(file, ReadingWay.SHOWN if is_inline else ReadingWay.SAVED, goes_on=bool(range_start))
+        log_file_access(
+            file, FileAccessMethod.SHOWN if is_inline else FileAccessMethod.SAVED, is_continuation=bool(range_start)
+        )
     except BaseException:
         stream.close()
         raise
-    return send_bytes(file, stream, size, name=name, shown=is_inline)
+    return send_bytes(file, stream, size, name=name, inline=is_inline)
 
 
 @files.post("/<cycle>/<unit>/files/<int:file_id>/remove")
@@ -190,7 +198,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
 
     def detach(uow: UnitOfWork) -> tuple[str, bool]:
         document = visible_document(uow, current_user, key)
-        _to_draft(document)
+        _ensure_may_draft(document)
         file = get_file(uow.session, file_id)
         if file.document_id != document.id:
             raise PlanNotFound(f"Expected a file of {key}, but {file_id} is another's.", file=file_id)
@@ -205,24 +213,26 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     else:
         draft_message = _("“%(name)s” was removed from the draft.", name=name)
         flash(_("“%(name)s” was removed from the plan.", name=name) if was_plan_level else draft_message, "done")
-    return redirect(_back(key), code=303)
+    return redirect(_return_url(key), code=303)
 
 
-def write_down(file: PlanFile | ReturnFile, access_mode: ReadingWay, *, goes_on: bool) -> None:
+def log_file_access(file: PlanFile | ReturnFile, access_mode: FileAccessMethod, *, is_continuation: bool) -> None:
     """Log that the user reads a file, in a separate transaction. If logging fails, the file is not sent."""
     if request.method == "HEAD":
         return
     transact(
-        lambda uow: keep_reading(uow.session, file, way=access_mode, goes_on=goes_on, actor=uow.actor, now=uow.now)
+        lambda uow: record_file_read(
+            uow.session, file, way=access_mode, is_continuation=is_continuation, actor=uow.actor, now=uow.now
+        )
     )
 
 
-def _to_draft(document: Document) -> None:
+def _ensure_may_draft(document: Document) -> None:
     if not may_draft(current_user, document):
         raise NotAuthorized
 
 
-def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyResponse:
+def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replaced: str) -> AnyResponse:
     edition = uploaded[-1].edition
     names = ", ".join(file.name for file in uploaded)
     if edition is None and replaced:
@@ -240,11 +250,11 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
             len(uploaded),
             edition=edition,
         )
-    message = " ".join([message, *(_told_namesake(file) for file in uploaded if file.replaced or file.doubles)])
+    message = " ".join([message, *(_describe_name_clash(file) for file in uploaded if file.replaced or file.doubles)])
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
-        message = f"{message} {told_readers(view.page, uploaded[-1].file_id)}"
-        still_open = told_still_open(view.page, {file.file_id for file in uploaded}, replaced)
+        message = f"{message} {describe_partner_access(view.page, uploaded[-1].file_id)}"
+        still_open = describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)
         submitted = view.at_the_centre
     if not request.headers.get("HX-Request"):
         if submitted is not None and edition is not None:
@@ -253,9 +263,9 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
             flash(message, "done")
         if still_open:
             flash(still_open, "due")
-        return redirect(_back(key, edition), code=303)
+        return redirect(_return_url(key, edition), code=303)
     with reading() as read:
-        response = make_response(_part(key, told=message, still_open=still_open))
+        response = make_response(_render_documents(key, message=message, still_open=still_open))
         labels = dict(edition_choices(read.session, key))
     if edition is not None:
         added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}
@@ -263,38 +273,42 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
     return response
 
 
-def _told_namesake(file: Uploaded) -> str:
+def _describe_name_clash(file: AttachedFile) -> str:
     if file.replaced:
         return str(_("“%(name)s” has replaced the file of the same name.", name=file.name))
     message = _("Another “%(name)s” stays beside it: it is of another kind, or was submitted already.", name=file.name)
     return str(message)
 
 
-def _refused(key: str, upload_options: Wanted, problems: Sequence[UploadProblem], *, status: int = 422) -> AnyResponse:
+def _upload_error_response(
+    key: str, upload_options: UploadOptions, problems: Sequence[UploadProblem], *, status: int = 422
+) -> AnyResponse:
     log.info("upload_refused", plan=key, count=len(problems))
     if request.headers.get("HX-Request"):
-        response = make_response(_part(key, wanted=upload_options, problems=problems), status)
+        response = make_response(_render_documents(key, upload_options=upload_options, problems=problems), status)
     else:
         with reading() as read:
             document = visible_document(read, current_user, key)
             view = PlanView(read, current_user, document)
-            page = render_page(read, document, view, tab="documents", wanted=upload_options, problems=problems)
+            page = render_page(read, document, view, tab="documents", upload_choice=upload_options, problems=problems)
         response = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:
         response.headers["Retry-After"] = RETRY_AFTER
     return response
 
 
-def _part(
+def _render_documents(
     key: str,
     *,
-    wanted: Wanted | None = None,
+    upload_options: UploadOptions | None = None,
     problems: Sequence[UploadProblem] = (),
-    told: str = "",
+    message: str = "",
     still_open: str = "",
 ) -> str:
     with reading() as read:
-        offered = write_shown(offered_of(read.session, key))  # Read first, so the list is at least as recent.
+        offered = serialise_shown_editions(
+            selectable_editions(read.session, key)
+        )  # Read first, so the list is at least as recent.
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         return render_template(
             "plans/_documents.html",
@@ -302,19 +316,19 @@ def _part(
             view=view,
             plan=view.page.summary,
             limit=composition().settings.upload_limit,
-            wanted=wanted or view.usual_upload(Wanted.from_form().step),
+            wanted=upload_options or view.usual_upload(UploadOptions.from_form().step),
             problems=problems,
-            told=told,
+            told=message,
             still_open=still_open,
             beside=bool(request.form.get("beside")),
-            back=local_address(request.form.get("next"), ""),
+            back=safe_local_url(request.form.get("next"), ""),
         )
 
 
-def _back(key: str, edition: int | None = None) -> str:
+def _return_url(key: str, edition: int | None = None) -> str:
     """Return the URL of the user's task, with the new edition selected, or else of the plan's documents."""
     cycle, _slash, unit = key.partition("/")
-    back = local_address(request.form.get("next"), "")
+    back = safe_local_url(request.form.get("next"), "")
     if not back:
         return url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts")
     if edition is None:

@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import composition
 from web.core.http.downloads import download
-from web.core.stored_files import not_as_hashed
+from web.core.stored_files import damaged_file_response
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.reencoding import media_type_of
 from workflows.plans.content.annual.requests import evidence_files
@@ -26,8 +26,8 @@ def send_image(sha256: str, cache_control: str) -> Response:
     try:
         data = image_bytes(composition().files, sha256)
     except SealBroken:
-        return not_as_hashed(sha256)
-    response = download(data, _name(sha256, data), media_type_of(data), inline=True)
+        return damaged_file_response(sha256)
+    response = download(data, _image_file_name(sha256, data), media_type_of(data), inline=True)
     response.headers["Cache-Control"] = cache_control
     response.set_etag(sha256)
     response.make_conditional(request)
@@ -47,11 +47,11 @@ def send_archive(content: bytes, name: str) -> Response:
             archive.writestr("content.json", content, zipfile.ZIP_DEFLATED)
             for sha256 in sorted(hashes_in(content.decode())):
                 data = image_bytes(composition().files, sha256)
-                archive.writestr(evidence.get(sha256) or f"images/{_name(sha256, data)}", data)
+                archive.writestr(evidence.get(sha256) or f"images/{_image_file_name(sha256, data)}", data)
         file.seek(0)
         cleanup.pop_all()  # the response closes the file
     return download(file, name, "application/zip")
 
 
-def _name(sha256: str, data: bytes) -> str:
+def _image_file_name(sha256: str, data: bytes) -> str:
     return sha256 + KIND_OF_TYPE[media_type_of(data)].ending

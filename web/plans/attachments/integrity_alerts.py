@@ -9,13 +9,13 @@ from flask import Response, after_this_request
 
 from engine import Actor, EngineError
 from web.core.composition import is_prefetch, transact
-from workflows.plans.content.storage.seal_monitor import tell_administrators
+from workflows.plans.content.storage.seal_monitor import notify_broken_seal
 from workflows.plans.models import PlanFile
 
 log = structlog.get_logger("web.plans")
 
 
-def alarm(file: PlanFile, actor: Actor | None = None) -> None:
+def report_broken_seal(file: PlanFile, actor: Actor | None = None) -> None:
     """Notify the administrators after the request, at most once a day.
 
     This needs its own transaction, because the request that found the file is rejected or read-only.
@@ -29,7 +29,7 @@ def alarm(file: PlanFile, actor: Actor | None = None) -> None:
         if is_prefetch():  # A prefetch may not write. The click requests the page again and sends the alert.
             return Response(status=HTTPStatus.NO_CONTENT)
         try:
-            transact(lambda uow: tell_administrators(uow, file_id), actor=actor)
+            transact(lambda uow: notify_broken_seal(uow, file_id), actor=actor)
         except EngineError:  # The error page must still be sent. The next reader triggers the alert.
             log.exception("seal_alarm_failed", sha256=sha256)
         return answer

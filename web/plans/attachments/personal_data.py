@@ -15,12 +15,12 @@ from engine import Cache
 from web.core.composition import composition
 from web.core.task_panels.briefing import Concern, Severity
 from workflows.core.files.store import StoredFile
-from workflows.core.personal_data.documents import DocumentCheck, Finding, check_document
+from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding, check_document
 from workflows.plans.models import PlanFile
 
-PATIENCE = 1.0
+WAIT_SECONDS = 1.0
 """The seconds for which the page that starts a check waits for it. Later pages do not wait."""
-_MOST_LISTED: Final = 10
+_MAX_LISTED: Final = 10
 
 log = structlog.get_logger("web.plans")
 _checks: Final = Cache[Path, Future[DocumentCheck]](200)
@@ -36,7 +36,9 @@ def start_check(file: PlanFile | StoredFile) -> Future[DocumentCheck]:
         if check is None:
             check = Future()
             _checks.put(path, check)
-            threading.Thread(target=_run, args=(check, path, file.media_type), name="book-check", daemon=True).start()
+            threading.Thread(
+                target=_run_document_check, args=(check, path, file.media_type), name="book-check", daemon=True
+            ).start()
     return check
 
 
@@ -46,14 +48,14 @@ def book_concerns(name: str, file: PlanFile | StoredFile) -> list[Concern]:
         return []
     is_new = _checks.get(composition().files.path_of(file.sha256)) is None
     check = start_check(file)
-    wait([check], timeout=PATIENCE if is_new else 0)
+    wait([check], timeout=WAIT_SECONDS if is_new else 0)
     if not check.done():
         text = _("“%(name)s” is still being checked for personal data. Reload this page in a minute.", name=name)
         return [Concern(Severity.WARNING, text, code="book-pending")]
     return list(_concerns(name, check.result()))
 
 
-def _run(check: Future[DocumentCheck], path: Path, media_type: str) -> None:
+def _run_document_check(check: Future[DocumentCheck], path: Path, media_type: str) -> None:
     result = DocumentCheck()
     try:
         with _running:
@@ -70,7 +72,7 @@ def _concerns(name: str, check: DocumentCheck) -> Iterator[Concern]:
         text = _(
             "“%(name)s” is published unaltered, and may contain personal data: %(found)s",
             name=name,
-            found=_listed([_located(finding) for finding in check.findings]),
+            found=_join_truncated([_describe_finding(finding) for finding in check.findings]),
         )
         yield Concern(Severity.WARNING, text, code="book-findings")
     if not check.is_read:
@@ -80,7 +82,7 @@ def _concerns(name: str, check: DocumentCheck) -> Iterator[Concern]:
         text = _(
             "These pages of “%(name)s” have no readable text, so check them for personal data yourself: %(pages)s",
             name=name,
-            pages=_listed([str(page) for page in check.unread_pages]),
+            pages=_join_truncated([str(page) for page in check.unread_pages]),
         )
         yield Concern(Severity.WARNING, text, code="book-unread")
     if check.is_read:
@@ -88,13 +90,13 @@ def _concerns(name: str, check: DocumentCheck) -> Iterator[Concern]:
         yield Concern(Severity.NOTE, text, code="book-checked")
 
 
-def _located(finding: Finding) -> str:
+def _describe_finding(finding: PersonalDataFinding) -> str:
     if finding.page is None:
         return finding.text
     return str(_("%(text)s (page %(page)s)", text=finding.text, page=finding.page))
 
 
-def _listed(texts: list[str]) -> str:
-    listed = ", ".join(texts[:_MOST_LISTED])
-    more = len(texts) - _MOST_LISTED
+def _join_truncated(texts: list[str]) -> str:
+    listed = ", ".join(texts[:_MAX_LISTED])
+    more = len(texts) - _MAX_LISTED
     return f"{listed} {_('and %(count)s more', count=more)}" if more > 0 else listed

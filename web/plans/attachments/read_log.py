@@ -12,11 +12,11 @@ from web.core.composition import directory, reading
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import may_see_readers, visible_document
-from workflows.plans.access.read_log import editions_holding, readings_of
+from workflows.plans.access.read_log import editions_containing_files, readings_of
 from workflows.plans.schedule.cycles import plan_key
 
 readers = Blueprint("readers", __name__)
-ON_A_PAGE: Final = 50
+READINGS_PER_PAGE: Final = 50
 
 
 @readers.get("/<cycle>/<unit>/files/readers")
@@ -28,8 +28,8 @@ def index(cycle: str, unit: str) -> str:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_see_readers(current_user, document):
             raise NotAuthorized
-        records = readings_of(read.session, document.id, limit=ON_A_PAGE + 1, before=before)
-        page_records, pagination = cursor_page("before", records, ON_A_PAGE, lambda record: record.id)
+        records = readings_of(read.session, document.id, limit=READINGS_PER_PAGE + 1, before=before)
+        page_records, pagination = cursor_page("before", records, READINGS_PER_PAGE, lambda record: record.id)
         people = directory()
         return render_template(
             "plans/readers.html",
@@ -38,7 +38,7 @@ def index(cycle: str, unit: str) -> str:
             unit=unit,
             readings=page_records,
             pagination=pagination,
-            editions=editions_holding(read.session, [document.id]),
+            editions=editions_containing_files(read.session, [document.id]),
             names=people.names_then(read.session, sorted({record.person_id for record in records})),
             capacities={
                 capacity: people.capacity_title(read.session, capacity)

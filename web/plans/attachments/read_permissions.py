@@ -5,8 +5,13 @@ from __future__ import annotations
 from flask_login import current_user
 
 from web.core.composition import Reading
-from web.plans.plan_page.page import in_hand, is_kept_from_drafts, visible, visible_document
-from workflows.plans.access.edition_access import Reader, readable, reader_of, reads_file
+from web.plans.plan_page.page import (
+    are_drafts_hidden_from,
+    editions_of_user_tasks,
+    require_visible_plan,
+    visible_document,
+)
+from workflows.plans.access.edition_access import Reader, find_readable_editions, may_read_file, reader_of
 from workflows.plans.content.storage import sealing
 from workflows.plans.editions.files import get_file
 from workflows.plans.errors import PlanNotFound
@@ -35,11 +40,13 @@ def ensure_readable(read: Reading, document: Document, file: PlanFile) -> None:
     Raises:
         PlanNotFound: The person may not read the plan or the file.
     """
-    visible(read, current_user, document)
+    require_visible_plan(read, current_user, document)
     reader = _reader(document, of_edition=file.edition_id is not None)
-    if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
+    if not find_readable_editions(
+        read.session, document, reader, lambda: editions_of_user_tasks(read, current_user, document)
+    ).has(file.edition_id):
         raise PlanNotFound(f"Expected a file that was sent on, but {file.id} is a working copy.", file=file.id)
-    if not reads_file(reader, file.role, withheld=file.withheld):
+    if not may_read_file(reader, file.role, withheld=file.withheld):
         raise PlanNotFound(f"Expected a file for partners, but {file.id} is withheld from them.", file=file.id)
 
 
@@ -61,15 +68,17 @@ def readable_among(
 ) -> list[tuple[Edition, PlanFile]]:
     """Filter a visible plan's editions and files to the ones that the signed-in person may read."""
     reader = _reader(document, of_edition=True)
-    readable_editions = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
+    readable_editions = find_readable_editions(
+        read.session, document, reader, lambda: editions_of_user_tasks(read, current_user, document)
+    )
     return [
         (edition, file)
         for edition, file in edition_files
-        if readable_editions.has(edition.id) and reads_file(reader, file.role, withheld=file.withheld)
+        if readable_editions.has(edition.id) and may_read_file(reader, file.role, withheld=file.withheld)
     ]
 
 
 def _reader(document: Document, *, of_edition: bool) -> Reader:
-    if of_edition and is_kept_from_drafts(current_user, document):
+    if of_edition and are_drafts_hidden_from(current_user, document):
         return Reader.WATCHER  # A watcher reads everything that was submitted.
     return reader_of(current_user.actor.capacity, document)

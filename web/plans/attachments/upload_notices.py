@@ -12,7 +12,7 @@ from workflows.plans.queries.registers import FileView
 from workflows.plans.states import WITHHOLDABLE
 
 
-def told_readers(page: PlanPage, file_id: int) -> str:
+def describe_partner_access(page: PlanPage, file_id: int) -> str:
     """Return a message that states a file's role and whether partners can read it."""
     file = next((candidate for candidate in _files(page) if candidate.id == file_id), None)
     if file is None:
@@ -27,7 +27,7 @@ def told_readers(page: PlanPage, file_id: int) -> str:
     return str(_("It is kept as “%(kind)s”: partners do not read it.", kind=kind))
 
 
-def told_still_open(page: PlanPage, file_ids: Collection[int], replaced: str) -> str:
+def describe_readable_copies(page: PlanPage, file_ids: Collection[int], replaced: str) -> str:
     """Return a warning if partners can still read an earlier copy of a file that is closed to them.
 
     A copy has the same bytes or name as one of the new files, or the name of the file that they replaced.

@@ -14,14 +14,14 @@ from web.core.composition import reading, transact
 from web.core.http.uploads import UploadProblem
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from workflows.plans.access.withheld_files import set_withheld, withholdable
+from workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.schedule.cycles import plan_key
 
 withholding = Blueprint("withholding", __name__)
-LONGEST_REASON: Final = 1000
+MAX_REASON_LENGTH: Final = 1000
 
 
 @withholding.post("/<cycle>/<unit>/files/<int:file_id>/partners")
@@ -34,8 +34,8 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
         document = visible_document(read, current_user, key)
         if not may_draft(current_user, document):
             raise NotAuthorized
-        name = withholdable(read.session, document, file_id).name
-        reason = whole(clean_text(request.form.get("reason", "")), LONGEST_REASON)
+        name = get_withholdable_file(read.session, document, file_id).name
+        reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_REASON_LENGTH)
         if not reason:
             problems = [UploadProblem(f"withhold-{file_id}", _("Enter a short reason."))]
             view = PlanView(read, current_user, document)

@@ -11,14 +11,14 @@ from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     CLUSTER_PLANNERS,
     NOBODY,
-    NOT_KEPT_LINES,
     OVERSEERS,
     PLANNERS,
     PLANS,
+    TASK_CONFLICT_ROWS,
     WORKING_COPY_LINES,
-    Answer,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     under,
@@ -26,42 +26,54 @@ from web.core.permissions.access_terms import (
 )
 from web.plans.access import READ_LINES
 
-_WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
-_WRITE: Final = (
+_WRITERS: Final = {
+    AccessTarget.OWN_PLAN: PLANNERS,
+    AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS,
+    AccessTarget.FINISHED_PLAN: PLANNERS,
+}
+_VALIDATED_WRITE_LINES: Final = (
     *(
         replace(
             row,
             answers={
-                Answer.CHECKED if answer is Answer.YES else answer: users for answer, users in row.answers.items()
+                ExpectedResponse.CHECKED if answer is ExpectedResponse.YES else answer: users
+                for answer, users in row.answers.items()
             },
         )
-        for row in written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT)
+        for row in written_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT)
     ),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 """Rows for routes whose forms refer to a content object, which is validated."""
 WRITE_LINES: Final = (
-    *written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+    *written_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 _TRACE: Final = _l("File access is logged.")
 
 ROUTES: Final = (
     *under(
         "tasks",
-        Route("GET", "findings.pins", _l("The parts of a plan, for whoever reviews it"), NOT_KEPT_LINES, trace=_TRACE),
-        Route("POST", "findings.pin", _l("Pin a remark to a part of a plan"), NOT_KEPT_LINES),
+        Route(
+            "GET", "findings.pins", _l("The parts of a plan, for whoever reviews it"), TASK_CONFLICT_ROWS, trace=_TRACE
+        ),
+        Route("POST", "findings.pin", _l("Pin a remark to a part of a plan"), TASK_CONFLICT_ROWS),
     ),
     *under(
         "plans",
         Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
-        Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _WRITE),
+        Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _VALIDATED_WRITE_LINES),
         Route("GET", "findings.fix_form", _l("Fix all findings of one cause"), WORKING_COPY_LINES),
-        Route("POST", "findings.fix_cause", _l("Fix all findings of one cause"), _WRITE),
+        Route("POST", "findings.fix_cause", _l("Fix all findings of one cause"), _VALIDATED_WRITE_LINES),
         Route("GET", "findings.names", _l("Match typed names"), WORKING_COPY_LINES),
         Route("POST", "findings.match_names", _l("Match typed names"), WRITE_LINES),
         Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
-        Route("POST", "findings.align", _l("Link a part of a plan to a regional or national target"), _WRITE),
+        Route(
+            "POST",
+            "findings.align",
+            _l("Link a part of a plan to a regional or national target"),
+            _VALIDATED_WRITE_LINES,
+        ),
         Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_TRACE),
         Route("GET", "findings.compare_newest", _l("What has changed in a working copy"), WORKING_COPY_LINES),
         Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_TRACE),

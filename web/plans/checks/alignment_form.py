@@ -19,7 +19,7 @@ from workflows.plans.content.commands import version_of
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Alignment
 
-LONGEST_REASON: Final = 1_000
+MAX_REASON_LENGTH: Final = 1_000
 
 
 class AlignmentForm(EditForm[Sequence[Alignment]]):
@@ -28,7 +28,7 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
     judgement = Choice[str](
         _l("How well it supports them (a rating needs a reason)"), required=False, empty="", stored=False
     )
-    reason = LongText(_l("Reason"), limit=LONGEST_REASON, required=False, stored=False)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, stored=False)
     seen = Parameter(str.split)  # the versions that an older client sends
 
     def __init__(self, content: Content, uid: str) -> None:

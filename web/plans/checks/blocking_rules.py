@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import submit_change, value_kind
 from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.route_guards import oversees, requires_role
@@ -21,7 +21,7 @@ from web.plans.checks.blueprint import blueprint
 from web.plans.required_files.views import step_titles
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.content.checks.blocking_rules import HANDING_OVER, rules_at
+from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
 from workflows.plans.content.checks.findings import Gap
 from workflows.plans.editions.required_files import STEPS, Demand, RuleChanged, SendingStep
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
@@ -34,7 +34,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.FREE: _l("warning only"),
 }
 """The labels of the blocking levels, strictest first."""
-_ACT: Final = "findings"
+_ACTION: Final = "findings"
 _STEPS: Final = {"/".join(step): step for step in STEPS}
 
 value_kind("findings", lambda _read, code: GAPS[Gap(code)])
@@ -77,7 +77,7 @@ def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> Chang
         if after in set(Demand) and before in set(Demand) and after != before:
             step_changes.append(RuleChange(step, str(gap), Demand(before), Demand(after)))
     rules_by_step = {
-        other: rules_at(read.session, other) for other in HANDING_OVER if other != step and "everywhere" in form
+        other: rules_at(read.session, other) for other in SUBMISSION_STEPS if other != step and "everywhere" in form
     }
     other_changes = [
         RuleChange(other, rule.code, present[Gap(rule.code)].demand, rule.demand)
@@ -96,12 +96,14 @@ def _step(values: Mapping[str, str]) -> SendingStep:
     return _STEPS.get(values.get("step", ""), STEPS[0])
 
 
-def _page(typed: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:
+def _page(chosen_demands: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:
     step = _step(request.values)
     with reading() as read:
         step_rules = rules_at(read.session, step)
-        names = who_did(
-            read.session, [_ACT], {(rule.changed_by, rule.changed_at, rule.request_id) for rule in step_rules.values()}
+        names = describe_authors(
+            read.session,
+            [_ACTION],
+            {(rule.changed_by, rule.changed_at, rule.request_id) for rule in step_rules.values()},
         )
         return render_template(
             "findings/rules.html",
@@ -111,7 +113,7 @@ def _page(typed: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -
             gaps=GAPS,
             demands=DEMANDS,
             names=names,
-            typed=typed,
+            typed=chosen_demands,
             reason=reason,
             problem=problem,
             trees=[*(tree.version for tree in shipped_trees().values()), *all_versions(read.session)],

@@ -19,30 +19,30 @@ from web.core.forms.confirm_questions import GO_BACK, amount_question, require_a
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
-from web.core.text.finding_kinds import cause_words
+from web.core.text.finding_kinds import cause_title
 from web.core.text.formatting import number
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.plan_content import KINDS, LIKENESSES, field_title
 from web.plans.checks.blueprint import blueprint
-from web.plans.checks.display import Shown
-from web.plans.editions.object_descriptions import told
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.checks.display import FindingView
+from web.plans.editions.object_descriptions import describe_object
+from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.core.money import is_implausible
 from workflows.core.thai import shortened
 from workflows.imports.readers.values.amounts import read_money
 from workflows.plans.content.checks.finding_responses import FindingGone
-from workflows.plans.content.checks.findings import OF_A_BRIEF, Gap
-from workflows.plans.content.checks.fixes.command import FixRefused, fix, rows_to_fix
-from workflows.plans.content.checks.fixes.edits import Action, Problem
-from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, Row
+from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap
+from workflows.plans.content.checks.fixes.command import FixRefused, apply_bulk_fix, rows_to_fix
+from workflows.plans.content.checks.fixes.edits import FixAction, FixInputProblem
+from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, FixRow
 
-PROBLEMS: Final[Mapping[Problem, LazyString]] = {
-    Problem.AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
-    Problem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
-    Problem.YEAR: _l("Enter a year, such as 2571."),
-    Problem.CHOICE: _l("This option is no longer available. Choose another."),
-    Problem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
-    Problem.LENGTH: _l("Shorten the text to 10,000 characters."),
+PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
+    FixInputProblem.AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
+    FixInputProblem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
+    FixInputProblem.YEAR: _l("Enter a year, such as 2571."),
+    FixInputProblem.CHOICE: _l("This option is no longer available. Choose another."),
+    FixInputProblem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
+    FixInputProblem.LENGTH: _l("Shorten the text to 10,000 characters."),
 }
 _AMOUNT_COLUMN: Final = re.compile(r"total|money\.[0-9]{4}")
 _COLUMNS: Final[Mapping[str, LazyString]] = {
@@ -54,19 +54,19 @@ _COLUMNS: Final[Mapping[str, LazyString]] = {
 }
 _CHOICES: Final[Mapping[str, LazyString]] = {
     **{str(likeness): label for likeness, label in LIKENESSES.items()},
-    Action.REMOVE: _l("Remove this value"),
-    Action.SWAP: _l("Swap the two values"),
-    Action.USE_SUM: _l("Use the sum of the years as the total"),
-    Action.SPREAD: _l("Spread the total evenly over the plan's years"),
-    Action.FOLLOW_GUIDELINE: _l("Move the project to its guideline's issue"),
+    FixAction.REMOVE: _l("Remove this value"),
+    FixAction.SWAP: _l("Swap the two values"),
+    FixAction.USE_SUM: _l("Use the sum of the years as the total"),
+    FixAction.SPREAD: _l("Spread the total evenly over the plan's years"),
+    FixAction.FOLLOW_GUIDELINE: _l("Move the project to its guideline's issue"),
 }
-_LONGEST_OPTION: Final = 120
+_MAX_OPTION_LENGTH: Final = 120
 
 _SHARED: Final = "shared"
 """The row key of the inputs that apply to several rows. An input is named `ROW:COLUMN`."""
 _INDIVIDUAL: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
 """The causes for which one value cannot suit several rows."""
-_MOST_OPTIONS: Final = 5_000
+_MAX_OPTIONS: Final = 5_000
 
 
 @blueprint.get("/plans/<cycle>/<unit>/findings/fix")
@@ -98,7 +98,9 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
     require_answers(Form().bound, _amount_questions(values))
     try:
         saved = transact(
-            lambda uow: fix(uow, plan, request.args.get("cause", ""), values, seen=set(seen_versions.values()))
+            lambda uow: apply_bulk_fix(
+                uow, plan, request.args.get("cause", ""), values, seen=set(seen_versions.values())
+            )
         )
     except FindingGone:
         error = _("Somebody has changed some of this in the meantime. Review it again, then save.")
@@ -141,7 +143,7 @@ def _entered() -> dict[str, dict[str, str]]:
     return dict(entered)
 
 
-def _shared_columns(rows: Sequence[Row]) -> dict[str, Mapping[str, str] | None]:
+def _shared_columns(rows: Sequence[FixRow]) -> dict[str, Mapping[str, str] | None]:
     """Return each column with the choices that all its rows offer, or None for free text."""
     if len(rows) <= 1 or rows[0].findings[0].code in _INDIVIDUAL:
         return {}
@@ -154,15 +156,15 @@ def _shared_columns(rows: Sequence[Row]) -> dict[str, Mapping[str, str] | None]:
     return columns
 
 
-def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "") -> str:
+def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error: str = "") -> str:
     cause = request.args.get("cause", "")
     entered = _entered()
     with reading() as read:
-        space = workspace(read, cycle, unit)
+        space = load_workspace(read, cycle, unit)
         rows = rows_to_fix(read.session, space.document, space.content, cause)
         options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
         url = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
-        pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MOST_OPTIONS // options)))
+        pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MAX_OPTIONS // options)))
         selected = set(request.form.getlist("row"))
         shared = _shared_columns(rows)
         visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
@@ -174,10 +176,12 @@ def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "
             "findings/fix.html",
             space=space,
             cause=cause,
-            title=cause_words(rows[0].findings[0]) if rows else _("Content findings"),
+            title=cause_title(rows[0].findings[0]) if rows else _("Content findings"),
             action=f"{url}&page={pagination.number}",
             rows=[
-                (row, [Shown(finding, space.content) for finding in row.findings]) for row in rows if row.key in visible
+                (row, [FindingView(finding, space.content) for finding in row.findings])
+                for row in rows
+                if row.key in visible
             ],
             part=pagination,
             shared=shared,
@@ -193,10 +197,10 @@ def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "
             error=error,
             problems=problems,
             messages=PROBLEMS,
-            long_columns=OF_A_BRIEF,
+            long_columns=REQUIRED_BRIEF_FIELDS,
             column_label=column_label,
             choice_label=choice_label,
-            told=lambda uid: told(space.content, space.content.items[uid]),
+            told=lambda uid: describe_object(space.content, space.content.items[uid]),
         )
 
 
@@ -208,7 +212,7 @@ def column_label(column: str) -> str:
 def choice_label(column: str, value: str, name: str) -> str:
     """Return the label of an option."""
     if name:
-        return shortened(name, _LONGEST_OPTION)
+        return shortened(name, _MAX_OPTION_LENGTH)
     if value in _CHOICES:
         return str(_CHOICES[value])
     if column == CORRECTION:

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from web.core.text.finding_kinds import OfKind, by_cause
+from web.core.text.finding_kinds import FindingGroup, by_cause
 from web.core.text.formatting import number
 from workflows.plans.content.checks.causes import by_seriousness
-from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
 
 
-def causes_of(findings: Iterable[Finding]) -> list[OfKind[Finding]]:
+def causes_of(findings: Iterable[ContentFinding]) -> list[FindingGroup[ContentFinding]]:
     """Group findings by cause, most serious first."""
     return by_cause(sorted(findings, key=by_seriousness), lambda finding: finding)
 
 
-def cause_lines(findings: Iterable[Finding]) -> list[str]:
+def cause_lines(findings: Iterable[ContentFinding]) -> list[str]:
     """Return one translated line with a count for each cause, most serious first. The caller filters the findings."""
     return [
-        cause.words if cause.code in OF_THE_PLAN else f"{cause.words.removesuffix('.')}: {number(len(cause.lines))}"
+        cause.words if cause.code in PLAN_LEVEL_GAPS else f"{cause.words.removesuffix('.')}: {number(len(cause.lines))}"
         for cause in causes_of(findings)
     ]

@@ -11,32 +11,32 @@ from typing import Final
 from flask import g, url_for
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading_at_hand
-from web.core.text.finding_kinds import OfKind, by_cause
-from web.core.text.plan_content import KINDS, LIKENESSES, gap_words
+from web.core.composition import Reading, current_or_new_reading, directory
+from web.core.text.finding_kinds import FindingGroup, by_cause
+from web.core.text.plan_content import KINDS, LIKENESSES, describe_gap
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.unreleased_data import NEEDS_RELEASE, plan_release_url
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import content_address, place_of
+from web.plans.working_copy import content_address, plan_url_arguments
 from workflows.core.calendar import BANGKOK
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.content.checks.alignment import trees_of
-from workflows.plans.content.checks.blocking_rules import blocking, rules_at, rules_on_the_way
+from workflows.plans.content.checks.blocking_rules import filter_blocking, rules_at, strictest_rules
 from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings, by_weight
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.merged import strays_in
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import Demand, Rule, signing_of
+from workflows.plans.editions.required_files import Demand, FileRequirement, signing_of
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.rules.plan_types import kind_of
 
-_ADDED_AT: Final = {
+_ADD_PART_ANCHORS: Final = {
     Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",
     Gap.ISSUE_WITHOUT_INDICATOR: f"below-{Kind.INDICATOR}",
     Gap.PROJECT_WITHOUT_ACTIVITY: "money-title",
@@ -45,24 +45,24 @@ _ADDED_AT: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class FindingView:
     """One finding on a page."""
 
-    finding: Finding
+    finding: ContentFinding
     content: Content
     blocks: bool = False
-    must_be_mended: bool = False  # dismissing the finding does not unblock the step
+    must_be_fixed: bool = False  # dismissing the finding does not unblock the step
     by: str = ""  # the name of the person who answered the finding
 
     @property
     def words(self) -> str:
         """The description of the problem."""
-        return gap_words(self.finding)
+        return describe_gap(self.finding)
 
     @property
     def name(self) -> str:
         """The kind and name of the finding's object, or the kind of object that the plan lacks."""
-        if lacking := OF_THE_PLAN.get(self.finding.code):
+        if lacking := PLAN_LEVEL_GAPS.get(self.finding.code):
             return str(KINDS[lacking])
         content_object = self.content.items[self.finding.uid]
         parent = self.content.above(content_object)
@@ -76,17 +76,19 @@ class Shown:
         if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
             return plan_release_url(self.content)
         if self.finding.code is Gap.LESSONS_UNANSWERED:
-            return url_for("previous_plan.show", **place_of(self.content.frame.plan))
+            return url_for("previous_plan.show", **plan_url_arguments(self.content.frame.plan))
         if self.finding.field == "alignments":
-            return url_for("findings.above", **place_of(self.content.frame.plan), uid=self.finding.uid)
-        if lacking := OF_THE_PLAN.get(self.finding.code):
-            return url_for("writing.index", **place_of(self.content.frame.plan), list=lacking)
-        return content_address(self.content, self.finding.uid, _ADDED_AT.get(self.finding.code, self.finding.field))
+            return url_for("findings.above", **plan_url_arguments(self.content.frame.plan), uid=self.finding.uid)
+        if lacking := PLAN_LEVEL_GAPS.get(self.finding.code):
+            return url_for("writing.index", **plan_url_arguments(self.content.frame.plan), list=lacking)
+        return content_address(
+            self.content, self.finding.uid, _ADD_PART_ANCHORS.get(self.finding.code, self.finding.field)
+        )
 
     @property
     def answered_at(self) -> str:
         """The URL at which the finding is dismissed, or possible duplicates are reviewed."""
-        place = place_of(self.content.frame.plan)
+        place = plan_url_arguments(self.content.frame.plan)
         return url_for("findings.index", **place, about=self.finding.uid, _anchor=f"finding-{self.finding.key}")
 
     @property
@@ -96,36 +98,41 @@ class Shown:
         return str(LIKENESSES[answer.likeness]) if answer is not None and answer.likeness else ""
 
 
-def shown(
-    read: Reading, content: Content, findings: Sequence[Finding], rules: Mapping[Gap, Rule] | None = None
-) -> list[Shown]:
+def build_finding_views(
+    read: Reading,
+    content: Content,
+    findings: Sequence[ContentFinding],
+    rules: Mapping[Gap, FileRequirement] | None = None,
+) -> list[FindingView]:
     """Return views of findings, with blocking ones first and then those that can change the total."""
-    blocked = set(blocking(findings, rules)) if rules else set()
+    blocked = set(filter_blocking(findings, rules)) if rules else set()
     people = {finding.answer.by for finding in findings if finding.answer is not None}
     names = directory().names_then(read.session, people) if people else None
-    views: list[Shown] = []
+    views: list[FindingView] = []
     for finding in findings:
         must_be_fixed = rules is not None and rules[finding.code].demand is Demand.REQUIRED
         answered_by = ""
         if names and (answer := finding.answer):
             answered_by = names.shown(answer.by, dt.datetime.combine(answer.on, dt.time.max, BANGKOK))
-        views.append(Shown(finding, content, blocks=finding in blocked, must_be_mended=must_be_fixed, by=answered_by))
+        views.append(
+            FindingView(finding, content, blocks=finding in blocked, must_be_fixed=must_be_fixed, by=answered_by)
+        )
     return sorted(views, key=lambda view: () if view.blocks else by_weight(view.finding))
 
 
-def counted_twice(content: Content, findings: Sequence[Finding]) -> list[Shown]:
+def counted_twice(content: Content, findings: Sequence[ContentFinding]) -> list[FindingView]:
     """Return the pairs confirmed as the same project, whose budget every total counts twice."""
-    return [Shown(finding, content) for finding in findings if finding.counts_twice]
+    return [FindingView(finding, content) for finding in findings if finding.counts_twice]
 
 
-def of_working_copy(
+def working_copy_findings(
     read: Reading, content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
-) -> list[Shown]:
+) -> list[FindingView]:
     """Return the findings of a working copy. Consequences of other findings are included only if they block a step.
 
     Without `with_projects`, findings on projects and project sets are omitted unless they can block.
     """
-    rules = rules_on_the_way(read.session, get_document(read.session, content.frame.plan))
+    rules = strictest_rules(read.session, get_document(read.session, content.frame.plan))
     project_gaps = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
     trees = trees_of(read.session, content)
@@ -134,44 +141,50 @@ def of_working_copy(
     findings = all_findings(
         content, trees, of_projects=project_gaps, among=among, strays=strays, baselines=baselines, live=live
     )
-    return [view for view in shown(read, content, findings, rules) if view.blocks or not view.finding.is_consequence]
+    return [
+        view
+        for view in build_finding_views(read, content, findings, rules)
+        if view.blocks or not view.finding.is_consequence
+    ]
 
 
-def waiting_in(content: Content, *, with_projects: bool = True, among: Collection[str] | None = None) -> list[Shown]:
+def unresolved_findings(
+    content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
+) -> list[FindingView]:
     """Return a working copy's open or blocking findings. With `among`, other projects may be omitted."""
-    with reading_at_hand() as read:
-        findings = of_working_copy(read, content, with_projects=with_projects, among=among)
+    with current_or_new_reading() as read:
+        findings = working_copy_findings(read, content, with_projects=with_projects, among=among)
     return [view for view in findings if view.finding.is_open or view.blocks]
 
 
 @blueprint.app_template_global()
-def findings_at(content: Content, uid: str | None = None, field: str | None = None) -> list[Shown]:
+def findings_at(content: Content, uid: str | None = None, field: str | None = None) -> list[FindingView]:
     """Return the open findings of a working copy, of one object with its parts, or of one field."""
-    cached: dict[Content, list[Shown]] = g.setdefault("findings_of_contents", {})
+    cached: dict[Content, list[FindingView]] = g.setdefault("findings_of_contents", {})
     if content not in cached:
-        cached[content] = waiting_in(content)
+        cached[content] = unresolved_findings(content)
     if uid is None or uid not in content.items:
         return cached[content] if uid is None else []
     if field is not None:
         object_views = (view for view in cached[content] if view.finding.uid == uid)
         return [view for view in object_views if field in {view.finding.field, view.finding.field.partition(".")[0]}]
     within = {part.uid for part in content.within(uid)}
-    return [view for view in cached[content] if view.finding.uid in within and view.finding.code not in OF_THE_PLAN]
+    return [view for view in cached[content] if view.finding.uid in within and view.finding.code not in PLAN_LEVEL_GAPS]
 
 
 @blueprint.app_template_global()
-def kinds_among(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
+def kinds_among(views: Sequence[FindingView]) -> list[FindingGroup[FindingView]]:
     """Group findings by cause."""
-    return by_cause(lines, lambda view: view.finding)
+    return by_cause(views, lambda view: view.finding)
 
 
 @blueprint.app_template_global()
-def answer_groups(lines: Sequence[Shown]) -> list[OfKind[Shown]]:
+def answer_groups(views: Sequence[FindingView]) -> list[FindingGroup[FindingView]]:
     """Group answered findings by cause, verdict and reason."""
-    groups: defaultdict[tuple[str, str, str], list[Shown]] = defaultdict(list)
-    for view in lines:
+    groups: defaultdict[tuple[str, str, str], list[FindingView]] = defaultdict(list)
+    for view in views:
         groups[view.finding.cause, view.verdict, view.finding.answer.reason if view.finding.answer else ""].append(view)
-    return [OfKind(group[0].finding, group) for group in groups.values()]
+    return [FindingGroup(group[0].finding, group) for group in groups.values()]
 
 
 @blueprint.app_template_global()
@@ -183,8 +196,8 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
     cached: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
     if content not in cached:
         cached[content] = defaultdict(list)
-        with reading_at_hand() as read:
-            if is_own(document := get_document(read.session, content.frame.plan)):
+        with current_or_new_reading() as read:
+            if is_own_plan(document := get_document(read.session, content.frame.plan)):
                 kind = kind_of(read.session, document)
                 for remark in observations(read.session, document.unit, kind=kind, only_open=True):
                     if not remark.is_promised_after(to_buddhist_year(content.frame.fiscal_year)):
@@ -196,11 +209,13 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
     )
 
 
-def before_signature(read: Reading, document: Document, findings: Sequence[Finding]) -> int | None:
+def count_blocking_signature(read: Reading, document: Document, findings: Sequence[ContentFinding]) -> int | None:
     """Return how many findings block a plan's signature, or None if the user is not in the plan's unit."""
-    return len(blocking(findings, rules_at(read.session, signing_of(document)))) if is_own(document) else None
+    return (
+        len(filter_blocking(findings, rules_at(read.session, signing_of(document)))) if is_own_plan(document) else None
+    )
 
 
-def is_own(document: Document) -> bool:
+def is_own_plan(document: Document) -> bool:
     """Return whether the signed-in person belongs to the unit that writes a plan."""
     return reader_of(current_user.actor.capacity, document) is Reader.OWN

@@ -10,23 +10,23 @@ from flask import request, url_for
 from flask_login import current_user
 
 from engine import Task, TaskFilter
-from web.core.composition import reading_at_hand
+from web.core.composition import current_or_new_reading
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.pinned_remarks import pinning_body
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.storage.sealing import files_of_content
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import DocumentState, EditionState
 
-_MOST_TASKS: Final = 200  # per cycle: one screening for each province and cluster, plus the meetings
+_MAX_TASKS: Final = 200  # per cycle: one screening for each province and cluster, plus the meetings
 
 
 @dataclass(frozen=True, slots=True)
-class Replacing:
+class ReplacingEdition:
     """The edition that was submitted in place of another."""
 
     number: int
@@ -34,7 +34,7 @@ class Replacing:
 
 
 @dataclass(frozen=True, slots=True)
-class Deciding:
+class DecisionTask:
     """The reader's open task on an edition."""
 
     task: Task
@@ -42,12 +42,12 @@ class Deciding:
 
 
 @blueprint.app_template_global()
-def replacing(document: Document, edition: Edition) -> Replacing | None:
+def replacing(document: Document, edition: Edition) -> ReplacingEdition | None:
     """Return the last submitted edition if it is not this sealed edition."""
     if edition.state == EditionState.DRAFT:
         return None
-    with reading_at_hand() as read:
-        number = sent_last(read.session, document)
+    with current_or_new_reading() as read:
+        number = last_submitted_number(read.session, document)
         key = document.plan_key
         url = ""
         if number is None or number == edition.number:
@@ -56,12 +56,12 @@ def replacing(document: Document, edition: Edition) -> Replacing | None:
             with suppress(PlanNotFound):
                 readable_file(read, key, file.id)
                 page = request.endpoint if request.method == "GET" else None
-                url = url_for(page or "papers.show", **place_of(key), file_id=file.id)
-        return Replacing(number, url)
+                url = url_for(page or "papers.show", **plan_url_arguments(key), file_id=file.id)
+        return ReplacingEdition(number, url)
 
 
 @blueprint.app_template_global()
-def deciding_on(document: Document, edition: Edition) -> Deciding | None:
+def deciding_on(document: Document, edition: Edition) -> DecisionTask | None:
     """Return the user's open task that decides on an edition, in its plan or in national review."""
     if edition.state == EditionState.DRAFT:
         return None
@@ -69,18 +69,18 @@ def deciding_on(document: Document, edition: Edition) -> Deciding | None:
     key = document.plan_key
     keys = [key]
     if document.state == DocumentState.SUBMITTED:
-        keys.append(place_of(key)["cycle"])
-    with reading_at_hand() as read:
+        keys.append(plan_url_arguments(key)["cycle"])
+    with current_or_new_reading() as read:
         open_tasks = (
             candidate
             for business_key in keys
-            for candidate in read.tasks.find(TaskFilter(business_key=business_key), limit=_MOST_TASKS)
+            for candidate in read.tasks.find(TaskFilter(business_key=business_key), limit=_MAX_TASKS)
         )
         offered = (
             candidate for candidate in open_tasks if candidate.is_offered_to(person_id, current_user.actor.groups)
         )
         for candidate in sorted(offered, key=lambda candidate: candidate.assignee != person_id):
             task = read.tasks.get(candidate.id)
-            if editions_before(read.session, task).get(key) == edition.number:
-                return Deciding(task, pins=bool(pinning_body(task)))
+            if editions_for_task(read.session, task).get(key) == edition.number:
+                return DecisionTask(task, pins=bool(pinning_body(task)))
     return None

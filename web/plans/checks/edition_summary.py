@@ -13,29 +13,34 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.display.skipped_tasks import skipped_decision
-from web.core.permissions.partner_masking import as_read
+from web.core.permissions.partner_masking import mask_for_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import KINDS
-from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.causes import causes_of
-from web.plans.checks.comparison.changes import MOST, differences, left_untouched, returns_before
-from web.plans.checks.comparison.earlier_editions import Sides
-from web.plans.checks.comparison.substance_changes import proposed_of
-from web.plans.checks.display import counted_twice, is_own, shown
-from web.plans.checks.edition_context import Deciding, deciding_on, replacing
-from web.plans.editions.object_descriptions import name_of, only_typed
-from web.plans.plan_page.edition_panel import sent_without, short_notices, unheard_sectors, went_unsigned
-from web.plans.plan_page.page import sent_as
-from workflows.plans.access.read_log import ReadingWay
-from workflows.plans.content.checks.blocking_rules import blocking, examined, rules_at
-from workflows.plans.content.diff.file_comparison import side_by_side
-from workflows.plans.content.diff.substance import is_of_the_plan
+from web.plans.checks.comparison.changes import MAX_SUMMARY_ROWS, differences, left_untouched, returns_before
+from web.plans.checks.comparison.earlier_editions import BaselineFinder
+from web.plans.checks.comparison.substance_changes import assess_edition
+from web.plans.checks.display import build_finding_views, counted_twice, is_own_plan
+from web.plans.checks.edition_context import DecisionTask, deciding_on, replacing
+from web.plans.editions.object_descriptions import mark_unmatched, name_of
+from web.plans.plan_page.edition_panel import (
+    sendings_with_missing_files,
+    short_notices,
+    unheard_sectors,
+    was_signature_skipped,
+)
+from web.plans.plan_page.page import sender_positions
+from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.checks.blocking_rules import check_content_file, filter_blocking, rules_at
+from workflows.plans.content.diff.file_comparison import compare_content_files
+from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
 from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
-from workflows.plans.content.storage.outdated_books import old_books
+from workflows.plans.content.storage.outdated_books import find_outdated_books
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.editions.required_files import SIGNING, signing_of
@@ -55,24 +60,24 @@ class Shortfalls(NamedTuple):
     # submissions without required files, each with its sender's positions
     waived: Sequence[tuple[SendingView, str]]
     unsigned: Sequence[FileRole]  # the files that were missing when the edition went ahead unsigned
-    lacks: Sequence[FileRole]  # the files that are missing while the user is asked to sign
+    missing_files: Sequence[FileRole]  # the files that are missing while the user is asked to sign
 
 
-def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deciding | None) -> Shortfalls:
+def shortfalls_of(read: Reading, document: Document, number: int, deciding: DecisionTask | None) -> Shortfalls:
     """Return the shortfalls of an edition that the signed-in person may read."""
     session = read.session
     rounds = consultations_of(session, document)
-    waived = as_read(read, document, sent_without(sendings_of(session, document), number))
-    is_unsigned = went_unsigned(decisions_of(session, document), number)
+    waived = mask_for_partner(read, document, sendings_with_missing_files(sendings_of(session, document), number))
+    is_unsigned = was_signature_skipped(decisions_of(session, document), number)
     signs = deciding is not None and deciding.task.element_id == SIGNING
     editions = editions_of(session, document) if is_unsigned or signs else ()
     missing = next((edition.missing for edition in editions if edition.number == number), ())
     return Shortfalls(
         short=short_notices(rounds, number),
         unheard=unheard_sectors(rounds, number),
-        waived=[(submission, sent_as(read, submission)) for submission in waived],
+        waived=[(submission, sender_positions(read, submission)) for submission in waived],
         unsigned=missing if is_unsigned else (),
-        lacks=missing if signs else (),
+        missing_files=missing if signs else (),
     )
 
 
@@ -86,27 +91,29 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         try:
             content_bytes = bytes_of(read.session, file)
         except SealBroken:
-            return damaged(file)
-        content, findings = examined(read.session, file, content_bytes)
-        earlier = Sides(read, document, edition, file).earlier()
+            return respond_to_damaged_file(file)
+        content, findings = check_content_file(read.session, file, content_bytes)
+        earlier = BaselineFinder(read, document, edition, file).earlier()
         money = dict.fromkeys(content.frame.years, 0) | content.money()
-        compared = side_by_side(earlier.written, content_bytes, known=content) if earlier else None
+        compared = compare_content_files(earlier.written, content_bytes, known=content) if earlier else None
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
-        blocked = set(blocking(findings, rules_at(read.session, signing_of(document))) if is_own(document) else ())
+        blocked = set(
+            filter_blocking(findings, rules_at(read.session, signing_of(document))) if is_own_plan(document) else ()
+        )
         waiting = [
             finding for finding in findings if finding.is_open and finding.bears_on_decision and finding not in blocked
         ]
-        remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own(document) else []
-        indicators = [indicator.body for indicator in content.every(Indicator) if is_of_the_plan(content, indicator)]
+        remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own_plan(document) else []
+        indicators = [indicator.body for indicator in content.every(Indicator) if is_plan_level(content, indicator)]
         targeted = [indicator for indicator in indicators if any(year.target is not None for year in indicator.values)]
         page = render_template(
             "findings/summary.html",
             document=document,
             edition=edition,
             file=file,
-            most=MOST,
+            most=MAX_SUMMARY_ROWS,
             earlier=earlier,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id),
             name_of=name_of,
@@ -114,26 +121,26 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             satang=sum(money.values()),
             kinds=KINDS,
             by_year=sorted(money.items()),
-            by_issue=money_by_issues(content, only_typed),
+            by_issue=money_by_issues(content, mark_unmatched),
             targets=content.every(Target),
             all_changes=url_for("findings.compare", cycle=cycle, unit=unit, file_id=file_id),
             changes=changes,
             by_source=money_by_source(content),
-            old_books=old_books(read.session, file),
-            blocks=len(causes_of(blocked)) if is_own(document) else None,
+            old_books=find_outdated_books(read.session, file),
+            blocks=len(causes_of(blocked)) if is_own_plan(document) else None,
             untouched=left_untouched(document, edition.number),
             skipped=skipped_decision(read, signature.id) if signature else "",
             deciding=deciding,
             unread=unread_amounts(content),
             twice=counted_twice(content, findings),
-            proposed=None if replacing(document, edition) else proposed_of(read, document, edition),
+            proposed=None if replacing(document, edition) else assess_edition(read, document, edition),
             returns=returns_before(read, document, edition.number),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=targeted,
             untargeted=len(indicators) - len(targeted),
             waiting=[*causes_of(blocked), *causes_of(waiting)],
-            aside=shown(read, content, [finding for finding in findings if not finding.is_open]),
+            aside=build_finding_views(read, content, [finding for finding in findings if not finding.is_open]),
             remarks=remarks,
         )
-    write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.args))
     return make_response(page)

@@ -19,14 +19,14 @@ from web.core.task_forms.values import clean_text
 from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.checks.alignment import suggested_nodes, trees_of
 from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.project_issues import issue_ids_of
-from workflows.plans.references.trees import MOST_FOUND, choices
+from workflows.plans.references.trees import MAX_CHOICES, search_nodes
 
-_LONGEST_SEARCH = 200
+_MAX_SEARCH_LENGTH = 200
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +46,9 @@ def above(cycle: str, unit: str) -> tuple[str, int]:
 
 
 def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[str, int]:
-    search_text = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+    search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
     with reading() as read:
-        space = workspace(read, cycle, unit)
+        space = load_workspace(read, cycle, unit)
         content = space.content
         selected = space.content.items.get(request.args.get("uid", ""))
         trees = trees_of(read.session, content)
@@ -59,7 +59,7 @@ def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[
                 if node and not node.is_reused(alignment.name):
                     served[alignment.tree, alignment.node].append(name_of(content_object, content))
         versions = sorted(trees.versions.values(), key=lambda tree: tree.code in trees.of_level(national=True))
-        offered = [(version, choices(read.session, version, search_text)) for version in versions]
+        offered = [(version, search_nodes(read.session, version, search_text)) for version in versions]
         form = refused or AlignmentForm(content, selected.uid if selected else "")
         return form.render(
             "findings/above.html",
@@ -70,7 +70,7 @@ def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[
             offered=offered,
             words=search_text,
             chains=_chains(content, [selected] if selected else [*content.every(Issue), *content.every(ProjectSet)]),
-            most=MOST_FOUND,
+            most=MAX_CHOICES,
             suggested=suggested_nodes(read.session, content, selected, versions)
             if selected and not search_text
             else [],
@@ -83,7 +83,7 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to goals, or remove a link."""
     with reading() as read:
         plan_to_write(read, cycle, unit)
-        form = AlignmentForm(workspace(read, cycle, unit).content, request.args.get("uid", ""))
+        form = AlignmentForm(load_workspace(read, cycle, unit).content, request.args.get("uid", ""))
     if not form.submit(form.save):
         return _page(cycle, unit, form)
     flash(_("The link has been removed.") if form.removes else _("The link is saved."), "done")
@@ -93,12 +93,12 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
 def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
     project_counts = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
     return [
-        Chain(content_object, name_of(content_object, content), _links(content, content_object, project_counts))
+        Chain(content_object, name_of(content_object, content), _count_related(content, content_object, project_counts))
         for content_object in items
     ]
 
 
-def _links(content: Content, issue: Item[Body], project_counts: Counter[str]) -> list[tuple[str, int]]:
+def _count_related(content: Content, issue: Item[Body], project_counts: Counter[str]) -> list[tuple[str, int]]:
     if not isinstance(issue.body, Issue):
         return []
     within = content.within(issue.uid)

@@ -12,11 +12,11 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import field_title
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.number_question import NumberQuestion
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.editing import name_resolution
 from workflows.plans.content.editing.office_registration import missing_offices
 from workflows.plans.content.editing.shared_numbers import match_with_answers
-from workflows.plans.content.objects.unmatched_names import best_guess, typed_names, without_issue
+from workflows.plans.content.objects.unmatched_names import best_guess, count_without_issue, typed_names
 
 
 @blueprint.get("/plans/<cycle>/<unit>/names")
@@ -24,7 +24,7 @@ from workflows.plans.content.objects.unmatched_names import best_guess, typed_na
 def names(cycle: str, unit: str) -> str:
     """List each unmatched name once, with its possible matches."""
     with reading() as read:
-        space = workspace(read, cycle, unit)
+        space = load_workspace(read, cycle, unit)
         field_filter = request.args.get("field") or None
         unmatched = [
             typed_name for typed_name in typed_names(space.content) if field_filter in {None, typed_name.field}
@@ -32,7 +32,7 @@ def names(cycle: str, unit: str) -> str:
         pagination = offset_page("page", len(unmatched))
         page_names = pagination.slice(unmatched)
         meanings = {
-            name: name_resolution.meanings(read.session, space.content, name)
+            name: name_resolution.match_candidates(read.session, space.content, name)
             for name in {typed_name.field for typed_name in page_names}
         }
         return render_template(
@@ -51,10 +51,10 @@ def names(cycle: str, unit: str) -> str:
                 for typed_name in page_names
             },
             meanings=meanings,
-            makings={name: name_resolution.makings(space.content, name) for name in meanings},
-            same=name_resolution.same_names(read.session, space.content, page_names),
+            makings={name: name_resolution.creation_choices(space.content, name) for name in meanings},
+            same=name_resolution.find_certain_matches(read.session, space.content, page_names),
             guesses={typed_name.key: best_guess(typed_name, meanings[typed_name.field]) for typed_name in page_names},
-            without_issue=without_issue(unmatched),
+            without_issue=count_without_issue(unmatched),
             title_of=field_title,
         )
 
@@ -70,7 +70,7 @@ def match_names(cycle: str, unit: str) -> Response | str:
         key, _equals, choice = addition.partition("=")
         chosen[key] = chosen.get(key) or choice
     with reading() as read:
-        question = NumberQuestion(workspace(read, cycle, unit), chosen)
+        question = NumberQuestion(load_workspace(read, cycle, unit), chosen)
         if question.is_open:
             return question.render()
     matched_count, stale = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))

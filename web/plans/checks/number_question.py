@@ -9,7 +9,7 @@ from flask import render_template
 from web.plans.working_copy import Workspace
 from workflows.plans.content.editing.name_resolution import NEW
 from workflows.plans.content.editing.shared_numbers import labels_if_separate, shared_numbers
-from workflows.plans.content.objects.unmatched_names import as_named
+from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 
 
 class NumberQuestion:
@@ -36,6 +36,10 @@ class NumberQuestion:
             answers=self.answers,
             separate=NEW,
             was_asked="asked" in self._chosen,
-            choices={name.key: self._chosen[name.key] for name in as_named(content) if self._chosen.get(name.key)},
+            choices={
+                name.key: self._chosen[name.key]
+                for name in typed_names_in_plan_order(content)
+                if self._chosen.get(name.key)
+            },
             issues=labels_if_separate(content, self._chosen),
         )

@@ -22,41 +22,41 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.values import clean_text
 from web.core.text.plan_content import KINDS
-from web.core.text.typed_text import told_too_long, with_closed_marks, with_plain_lines
-from web.plans.attachments.files import damaged, write_down
+from web.core.text.typed_text import too_long_message, with_closed_marks, with_plain_lines
+from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison.changes import remarks_until
-from web.plans.checks.display import shown
-from web.plans.editions.object_descriptions import name_of, told
+from web.plans.checks.display import build_finding_views
+from web.plans.editions.object_descriptions import describe_object, name_of
 from web.plans.panels.review_dossiers import deciding_body
 from workflows.core.thai import canonical, shortened
-from workflows.imports.readers.values.amounts import read_money, says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell, read_money
 from workflows.imports.readers.values.areas import DISTRICT, full_name
-from workflows.plans.access.read_log import ReadingWay
-from workflows.plans.content.checks.blocking_rules import examined
-from workflows.plans.content.diff.comparison import asked_for
+from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.checks.blocking_rules import check_content_file
+from workflows.plans.content.diff.comparison import requested_satang
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.storage.sealing import bytes_of, files_of_content
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Pin, PlanFile
-from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, pending
+from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins
 from workflows.plans.states import NATIONAL
 from workflows.processes.claiming import can_work_on, claim_for_work
 
-ASKED: Final = ("q", "kind", "area", "least", "most", "about")
+FILTER_PARAMETERS: Final = ("q", "kind", "area", "least", "most", "about")
 
-LONGEST: Final = 2_000
-_LONGEST_NAME: Final = 200
-_ASKED: Final = ("plan", *ASKED, "page")
+MAX_REMARK_LENGTH: Final = 2_000
+_MAX_NAME_LENGTH: Final = 200
+_URL_PARAMETERS: Final = ("plan", *FILTER_PARAMETERS, "page")
 
 
 @dataclass(frozen=True, slots=True)
-class Reviewed:
+class ReviewedEdition:
     """The edition that a body is reviewing, with its content file."""
 
     document: Document
@@ -85,18 +85,18 @@ def pin(task_id: str) -> Response:
     uid = request.form.get("uid", "")
     text = with_plain_lines(clean_text(request.form.get("text", ""))).strip()
     removes = request.form.get("remove")
-    if removes is None and not 0 < len(text) <= LONGEST:
-        problem = told_too_long(len(text), LONGEST) if text else _("Write the observation.")
+    if removes is None and not 0 < len(text) <= MAX_REMARK_LENGTH:
+        problem = too_long_message(len(text), MAX_REMARK_LENGTH) if text else _("Write the observation.")
         return _page(task_id, refused=uid, text=text, problem=problem)
 
     def save(uow: UnitOfWork) -> None:
-        _reviewed(uow, visible_task(uow, current_user, task_id))
+        _reviewed_edition(uow, visible_task(uow, current_user, task_id))
         if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
             raise NotAuthorized
         task = claim_for_work(uow, task_id)
-        reviewed = _reviewed(uow, task)
+        reviewed = _reviewed_edition(uow, task)
         if removes is not None:
-            for pending_pin in pending(uow.session, reviewed.document, reviewed.edition, reviewed.body):
+            for pending_pin in find_pending_pins(uow.session, reviewed.document, reviewed.edition, reviewed.body):
                 if str(pending_pin.id) == removes:
                     uow.session.delete(pending_pin)
             return
@@ -108,7 +108,7 @@ def pin(task_id: str) -> Response:
             body=reviewed.body,
             task_id=task.id,
             uid=uid,
-            name=shortened(name_of(content_object), _LONGEST_NAME),
+            name=shortened(name_of(content_object), _MAX_NAME_LENGTH),
             text=with_closed_marks(text),
             actor=uow.actor.id,
             capacity=uow.actor.capacity,
@@ -123,42 +123,44 @@ def pin(task_id: str) -> Response:
         else _("The remark has been removed."),
         "done",
     )
-    return redirect(_address(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)
+    return redirect(_pins_url(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)
 
 
-def _reviewed(read: Reading, task: Task) -> Reviewed:
+def _reviewed_edition(read: Reading, task: Task) -> ReviewedEdition:
     body = pinning_body(task)
-    editions = editions_before(read.session, task) if body else {}
+    editions = editions_for_task(read.session, task) if body else {}
     key = request.args.get("plan", next(iter(editions), ""))
     file = files_of_content(read.session, {key: editions[key]}).get(key) if key in editions else None
     if file is None:
         raise NothingToPin
-    return Reviewed(readable_file(read, key, file.id)[0], editions[key], file, body)
+    return ReviewedEdition(readable_file(read, key, file.id)[0], editions[key], file, body)
 
 
-def _address(task_id: str, **extra: Any) -> str:
-    return url_for("findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _ASKED} | extra)
+def _pins_url(task_id: str, **extra: Any) -> str:
+    return url_for(
+        "findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _URL_PARAMETERS} | extra
+    )
 
 
 def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "") -> Response:
-    filters = {name: clean_text(request.args.get(name, ""))[:_LONGEST_NAME] for name in ASKED}
+    filters = {name: clean_text(request.args.get(name, ""))[:_MAX_NAME_LENGTH] for name in FILTER_PARAMETERS}
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        reviewed = _reviewed(read, task)
+        reviewed = _reviewed_edition(read, task)
         try:
-            content, findings = examined(read.session, reviewed.file)
+            content, findings = check_content_file(read.session, reviewed.file)
         except SealBroken:
-            return damaged(reviewed.file)
+            return respond_to_damaged_file(reviewed.file)
         findings_by_uid = defaultdict(list)
         pinned = defaultdict(list)
-        for pending_pin in pending(read.session, reviewed.document, reviewed.edition, reviewed.body):
+        for pending_pin in find_pending_pins(read.session, reviewed.document, reviewed.edition, reviewed.body):
             pinned[pending_pin.uid].append(pending_pin)
         earlier = remarks_until(reviewed.document, reviewed.edition)
-        folded = namesakes(content, but={*pinned, *earlier, refused})
-        objects = sifted(content, filters, without={activity.uid for activity in folded.values()})
+        folded = activities_named_like_project(content, excluded={*pinned, *earlier, refused})
+        objects = filter_objects(content, filters, without={activity.uid for activity in folded.values()})
         pagination = offset_page("page", len(objects))
         objects = pagination.slice(objects)
-        for view in shown(
+        for view in build_finding_views(
             read, content, [finding for finding in findings if finding.bears_on_decision or finding.answer]
         ):
             findings_by_uid[view.finding.uid].append(view)
@@ -166,7 +168,7 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             "findings/pins.html",
             task=task,
             its=reviewed,
-            objects=[told(content, content_object) for content_object in objects],
+            objects=[describe_object(content, content_object) for content_object in objects],
             part=pagination,
             found=findings_by_uid,
             pinned=pinned,
@@ -174,7 +176,7 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             kinds=KINDS,
             asked=filters,
             folded={
-                content_object.uid: told(content, folded[content_object.uid])
+                content_object.uid: describe_object(content, folded[content_object.uid])
                 for content_object in objects
                 if content_object.uid in folded
             },
@@ -186,16 +188,16 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             refused=refused,
             text=text,
             problem=problem,
-            longest=LONGEST,
-            action=_address(task_id),
+            longest=MAX_REMARK_LENGTH,
+            action=_pins_url(task_id),
         )
-    write_down(reviewed.file, ReadingWay.SHOWN, goes_on=True)
+    log_file_access(reviewed.file, FileAccessMethod.SHOWN, is_continuation=True)
     return make_response(page, 422 if problem else 200)
 
 
-def limits_of(asked: Mapping[str, str]) -> dict[str, int | None]:
+def limits_of(filters: Mapping[str, str]) -> dict[str, int | None]:
     """Return the entered budget limits in satang, with None for text that is not an amount."""
-    return {name: read_money(asked[name]) for name in ("least", "most") if not says_nothing(asked[name])}
+    return {name: read_money(filters[name]) for name in ("least", "most") if not is_blank_cell(filters[name])}
 
 
 def districts_in(content: Content) -> list[tuple[str, str]]:
@@ -204,36 +206,36 @@ def districts_in(content: Content) -> list[tuple[str, str]]:
     return sorted(((code, full_name(code)) for code in codes), key=lambda district: district[1])
 
 
-def namesakes(content: Content, but: Collection[str]) -> dict[str, Item[Activity]]:
+def activities_named_like_project(content: Content, excluded: Collection[str]) -> dict[str, Item[Activity]]:
     """Map projects to their only activity if it has no name of its own, so both are shown as one entry."""
     return {
         project.uid: parts[0]
         for project in content.every(Project)
         if len(parts := content.parts(project.uid, Activity)) == 1
         and parts[0].body.name.strip() in {"", project.body.name.strip()}
-        and parts[0].uid not in but
+        and parts[0].uid not in excluded
     }
 
 
-def sifted(content: Content, asked: Mapping[str, str], without: Collection[str]) -> list[Item[Body]]:
+def filter_objects(content: Content, filters: Mapping[str, str], without: Collection[str]) -> list[Item[Body]]:
     """Return the objects that match the filters. A district or amount implies projects, unless a kind is chosen."""
-    if asked["about"] in content.items:
-        return [candidate for candidate in content.within(asked["about"]) if candidate.uid not in without]
-    search_words = canonical(asked["q"]).lower().split()
-    limits = limits_of(asked)
+    if filters["about"] in content.items:
+        return [candidate for candidate in content.within(filters["about"]) if candidate.uid not in without]
+    search_words = canonical(filters["q"]).lower().split()
+    limits = limits_of(filters)
     minimum = limits.get("least")
     maximum = limits.get("most")
     by_money = minimum is not None or maximum is not None
-    kind = asked["kind"] or (Project.kind if asked["area"] or by_money else "")
+    kind = filters["kind"] or (Project.kind if filters["area"] or by_money else "")
 
     def fits(candidate: Item[Body]) -> bool:
         if not all(word in canonical(candidate.body.called).lower() for word in search_words):
             return False
-        if asked["area"] and asked["area"] not in _districts(content, candidate):
+        if filters["area"] and filters["area"] not in _districts(content, candidate):
             return False
         if not by_money:
             return True
-        satang = asked_for(content, candidate.uid)
+        satang = requested_satang(content, candidate.uid)
         return satang is not None and (minimum or 0) <= satang and (maximum is None or satang <= maximum)
 
     of_kind = (

@@ -16,15 +16,15 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, composition, reading_at_hand
+from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.permissions.visibility import sight
 from web.core.task_forms.checks import QUESTIONS, question
 from web.core.task_forms.decisions import DECISION, PINNED
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.core.text.plan_content import gap_words
+from web.core.text.plan_content import describe_gap
 from web.core.text.translated_names import translated
-from web.plans.attachments.integrity_alerts import alarm
+from web.plans.attachments.integrity_alerts import report_broken_seal
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.causes import cause_lines
@@ -35,20 +35,26 @@ from web.plans.checks.comparison.changes import (
     is_untouched,
     left_untouched,
     readable_bytes,
-    summary_address,
+    summary_url,
 )
-from web.plans.checks.comparison.earlier_editions import SEEN, Sides
-from web.plans.checks.comparison.substance_changes import proposed_of
-from web.plans.checks.display import Shown, before_signature, counted_twice, is_own, shown
+from web.plans.checks.comparison.earlier_editions import SEEN, BaselineFinder
+from web.plans.checks.comparison.substance_changes import assess_edition
+from web.plans.checks.display import (
+    FindingView,
+    build_finding_views,
+    count_blocking_signature,
+    counted_twice,
+    is_own_plan,
+)
 from web.plans.checks.pinned_remarks import pinning_body
 from web.plans.panels.review_dossiers import contents_seen_before
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.visibility import seen_plans
-from workflows.plans.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
+from workflows.plans.content.checks.blocking_rules import check_content_file, comments_block, filter_blocking, rules_at
 from workflows.plans.content.checks.cited_baselines import part_year_indicators
-from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
 from workflows.plans.content.checks.signer_concerns import concerns_signer
 from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
@@ -57,7 +63,7 @@ from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import unseen_parts
 from workflows.plans.content.storage.images import damaged_among
-from workflows.plans.content.storage.outdated_books import old_books
+from workflows.plans.content.storage.outdated_books import find_outdated_books
 from workflows.plans.content.storage.sealing import bytes_of, files_of_content
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import (
@@ -69,30 +75,35 @@ from workflows.plans.editions.required_files import (
     SendingStep,
     signing_of,
 )
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.handover.seal_on_send import stays_in_consultation
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.queries.remarks import RemarkStatus, remarks_in
 from workflows.plans.records import ROUNDS
-from workflows.plans.review.pinned_remarks import pending_in, pinned_in
+from workflows.plans.review.pinned_remarks import pending_pins_by_plan, pinned_in
 from workflows.plans.states import EditionState
 from workflows.plans.tracking.waiting_for import REVIEW
 
-_PLAIN: Final = (Outcome.APPROVE, Outcome.AGREE, Outcome.AGREE_IN_PRINCIPLE, Outcome.NOTE)
+_UNCONDITIONAL_OUTCOMES: Final = (
+    DecisionOutcome.APPROVE,
+    DecisionOutcome.AGREE,
+    DecisionOutcome.AGREE_IN_PRINCIPLE,
+    DecisionOutcome.NOTE,
+)
 
 
 @dataclass(frozen=True, slots=True)
-class InTheWay:
+class SubmissionObstacles:
     """The findings and other problems that block an edition at a task's step, or that deserve a warning."""
 
     # the findings that block this step
-    lines: Sequence[Shown] = ()
+    lines: Sequence[FindingView] = ()
     later: int = 0  # further findings that will block the signature
-    twice: Sequence[Shown] = ()  # pairs of projects confirmed as duplicates
+    twice: Sequence[FindingView] = ()  # pairs of projects confirmed as duplicates
     warnings: int = 0  # open findings that do not block
-    lacks: Sequence[str] = ()  # the warnings about the whole plan
+    plan_warnings: Sequence[str] = ()  # the warnings about the whole plan
     on_total: int = 0  # the warnings that can change the total
     doubles: int = 0  # the warnings about possible duplicate projects
     clerical: Sequence[str] = ()  # one line for each cause that is not shown to the signer
@@ -123,23 +134,23 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(content_slots, order=2, details=["proof", "remarks"])
     panels.contribute(content_links, order=2, details=["comparison", "documents"])
     for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
-        panels.add_news(REVIEW, element, about_pins)
+        panels.add_live_variables(REVIEW, element, pin_confirmations)
     for step in SENDING_STEPS:
-        panels.add_news(step.process_id, step.element_id, about_answers)
+        panels.add_live_variables(step.process_id, step.element_id, answer_confirmations)
 
 
 @blueprint.app_template_global()
-def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
+def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles | None:
     """Return the obstacles for the edition that a task submits or signs, or None if it has no content."""
     step = SendingStep(task.process_id, task.element_id)
     if number is None or step not in STEPS or not task.business_key:
         return None
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         if not has_content(read.session, task.business_key):
             return None
         file = files_of_content(read.session, {task.business_key: number}).get(task.business_key)
         document = find_document(read.session, task.business_key) if file is not None else None
-        if file is None or document is None or not is_own(document):
+        if file is None or document is None or not is_own_plan(document):
             return None
         edition = find_edition(read.session, document, number)
         if edition is None or stays_in_consultation(read.session, step, document, edition):
@@ -147,19 +158,19 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         try:
             content, findings = _examined(read.session, file)
         except SealBroken:
-            alarm(file)
-            return InTheWay(is_broken=step.element_id != SIGNING)  # The signer sees this in the panel above.
+            report_broken_seal(file)
+            return SubmissionObstacles(is_broken=step.element_id != SIGNING)  # The signer sees this in the panel above.
         rules = rules_at(read.session, step)
-        blockers = blocking(findings, rules)
+        blockers = filter_blocking(findings, rules)
         blocked = set(blockers)
-        warnings = [finding for finding in _to_weigh(findings) if finding not in blocked]
+        warnings = [finding for finding in _findings_for_decision(findings) if finding not in blocked]
         is_sealed = edition.state != EditionState.DRAFT
-        return InTheWay(
-            lines=shown(read, content, blockers, rules),
-            later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
+        return SubmissionObstacles(
+            lines=build_finding_views(read, content, blockers, rules),
+            later=len(set(filter_blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
             twice=counted_twice(content, findings),
             warnings=len(warnings),
-            lacks=[gap_words(finding) for finding in warnings if finding.code in OF_THE_PLAN],
+            plan_warnings=[describe_gap(finding) for finding in warnings if finding.code in PLAN_LEVEL_GAPS],
             on_total=sum(finding.bears_on_total for finding in warnings),
             doubles=sum(finding.other is not None for finding in warnings),
             clerical=cause_lines(
@@ -173,11 +184,11 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             unread=unread_amounts(content),
             unseen=0 if is_sealed else unseen_parts(read, document.plan_key),
             is_sealed=is_sealed,
-            address=url_for("findings.index", **place_of(document.plan_key)),
-            old_books=old_books(read.session, file),
+            address=url_for("findings.index", **plan_url_arguments(document.plan_key)),
+            old_books=find_outdated_books(read.session, file),
             comments=len(open_comments(read.session, document.id)) if comments_block(rules) or not is_sealed else 0,
             comments_block=comments_block(rules),
-            comments_address=url_for("writing.comments", **place_of(document.plan_key)),
+            comments_address=url_for("writing.comments", **plan_url_arguments(document.plan_key)),
         )
 
 
@@ -188,20 +199,22 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
     if not contents:
         return None
     editions = {content.document.id: content.edition for content in contents}
-    pins = pending_in(read.session, editions, body) if body else {}
+    pins = pending_pins_by_plan(read.session, editions, body) if body else {}
     hashes = {content.file.sha256 for content in contents if not content.is_only}
     damaged = damaged_among(read.session, composition().files, hashes) if hashes else set()
     plans = [
         {
             "title": translated(document.title),
-            "summary": summary_address(document.plan_key, file.id),
-            "old_books": old_books(read.session, file),
+            "summary": summary_url(document.plan_key, file.id),
+            "old_books": find_outdated_books(read.session, file),
             "pinning": url_for("findings.pins", task_id=task.id, plan=document.plan_key) if body else "",
             "pins": pins.get(document.id, ()),
             "edition": number,
-            "compared": partial(_compared, read, task, document, file),
+            "compared": partial(_comparison_context, read, task, document, file),
             **(
-                _found(read, task, document, file, number) if is_only else _seal(file, is_broken=file.sha256 in damaged)
+                _findings_context(read, task, document, file, number)
+                if is_only
+                else _integrity_context(file, is_broken=file.sha256 in damaged)
             ),
         }
         for document, file, number, is_only in contents
@@ -216,11 +229,11 @@ def content_links(read: Reading, task: Task) -> Contribution | None:
         {
             "title": translated(document.title),
             "is_only": is_only,
-            "summary": partial(summary_address, document.plan_key, file.id),
-            "projects": partial(url_for, "project_search.index", **place_of(document.plan_key), whose="all"),
-            "compare": partial(url_for, "findings.compare", **place_of(document.plan_key), file_id=file.id),
+            "summary": partial(summary_url, document.plan_key, file.id),
+            "projects": partial(url_for, "project_search.index", **plan_url_arguments(document.plan_key), whose="all"),
+            "compare": partial(url_for, "findings.compare", **plan_url_arguments(document.plan_key), file_id=file.id),
             "seen": partial(_seen_in, seen_before, document),
-            "compared": partial(_compared, read, task, document, file),
+            "compared": partial(_comparison_context, read, task, document, file),
             "since_seen": partial(_since_seen, read, document, file),
         }
         for document, file, _number, is_only in _decided_contents(read, task)
@@ -233,7 +246,7 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     """Return the contents of an open task that the user may read."""
     if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
         return []
-    editions = editions_before(read.session, task)
+    editions = editions_for_task(read.session, task)
     files = files_of_content(read.session, editions)
     if len(files) > 1:  # Whether a file may be read depends on these two, which an agenda reads for all plans at once.
         ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
@@ -246,22 +259,22 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     return contents
 
 
-_examined = once_per_reading(examined)
+_examined = once_per_reading(check_content_file)
 
 
-def _to_weigh(findings: Sequence[Finding]) -> list[Finding]:
+def _findings_for_decision(findings: Sequence[ContentFinding]) -> list[ContentFinding]:
     return [
         finding for finding in findings if finding.answer is None and finding.is_reported and finding.bears_on_decision
     ]
 
 
-def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
+def _findings_context(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
     try:
         content, findings = _examined(read.session, file)
     except SealBroken:
-        alarm(file)
+        report_broken_seal(file)
         return {"is_broken": True}
-    to_weigh = _to_weigh(findings) if (task.process_id, task.element_id) != OPINING else []
+    to_weigh = _findings_for_decision(findings) if (task.process_id, task.element_id) != OPINING else []
     dismissed = [finding for finding in findings if not finding.is_open]
     is_signature = task.element_id in {INVITING, SIGNING}
     for_planner = [finding for finding in to_weigh if is_signature and not concerns_signer(finding)]
@@ -277,8 +290,8 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         "on_total": cause_lines(finding for finding in to_weigh if finding.bears_on_total),
         "causes": cause_lines(finding for finding in to_weigh if not finding.bears_on_total),
         "is_signed_here": task.element_id == SIGNING,
-        "blocks": partial(before_signature, read, document, findings),
-        "aside": shown(read, content, dismissed),
+        "blocks": partial(count_blocking_signature, read, document, findings),
+        "aside": build_finding_views(read, content, dismissed),
         # Signers see these by the button.
         "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),
         "sha256": file.sha256,
@@ -291,16 +304,16 @@ def _seen_in(seen_before: Callable[[], Mapping[str, int]], document: Document) -
 
 def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
     """Return the key of the comparison with what the user opened last, if that was another content."""
-    last_access = Sides(read, document, read.session.get_one(Edition, file.edition_id), file).look
+    last_access = BaselineFinder(read, document, read.session.get_one(Edition, file.edition_id), file).look
     return SEEN if last_access is not None and last_access.sha256 != file.sha256 else ""
 
 
-def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
+def _comparison_context(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     """Compare an edition with the one that the body saw before, or else with the last announced plan."""
     edition = read.session.get_one(Edition, file.edition_id)
-    sides = Sides(read, document, edition, file)
+    sides = BaselineFinder(read, document, edition, file)
     seen = contents_seen_before(read, task).get(document.plan_key)
-    context: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
+    context: dict[str, object] = {"proposed": assess_edition(read, document, edition)}
     if seen is not None:
         context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
     elif (last_plan := sides.of(announced_last(read.session, document))) and (current := readable_bytes(read, edition)):
@@ -319,13 +332,13 @@ def _is_broken(read: Reading, file: PlanFile) -> bool:
     return False
 
 
-def _seal(file: PlanFile, *, is_broken: bool) -> dict[str, object]:
+def _integrity_context(file: PlanFile, *, is_broken: bool) -> dict[str, object]:
     if is_broken:
-        alarm(file)
+        report_broken_seal(file)
     return {"is_broken": is_broken}
 
 
-def about_pins(read: Reading, task: Task) -> dict[str, object]:
+def pin_confirmations(read: Reading, task: Task) -> dict[str, object]:
     """Return the plans with remarks pinned in a task, and the confirmations for approving them anyway."""
     plans = pinned_in(read.session, task.id)
     if not plans:
@@ -335,15 +348,17 @@ def about_pins(read: Reading, task: Task) -> dict[str, object]:
         "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
     )
     if task.variables.get("arrival"):
-        questions = [question("outcome", warning, outcome=outcome.value) for outcome in _PLAIN]
+        questions = [question("outcome", warning, outcome=outcome.value) for outcome in _UNCONDITIONAL_OUTCOMES]
     else:
         questions = [
-            question(DECISION, warning, plan_key=key, decision=outcome.value) for key in plans for outcome in _PLAIN
+            question(DECISION, warning, plan_key=key, decision=outcome.value)
+            for key in plans
+            for outcome in _UNCONDITIONAL_OUTCOMES
         ]
     return {PINNED: plans, QUESTIONS: questions}
 
 
-def about_answers(read: Reading, task: Task) -> dict[str, object]:
+def answer_confirmations(read: Reading, task: Task) -> dict[str, object]:
     """Return the confirmations for marking a remark as answered although its object is unchanged."""
     key = task.business_key or ""
     plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
@@ -352,9 +367,9 @@ def about_answers(read: Reading, task: Task) -> dict[str, object]:
         "not in your answer."
     )
     questions = [
-        question("how", warning, how=RemarkStanding.ANSWERED.value, id=str(remark.id))
+        question("how", warning, how=RemarkStatus.ANSWERED.value, id=str(remark.id))
         for plan in plans
-        for remark in plan.that_are(RemarkStanding.OPEN)
+        for remark in plan.that_are(RemarkStatus.OPEN)
         if is_untouched(remark, key)
     ]
     return {QUESTIONS: questions} if questions else {}

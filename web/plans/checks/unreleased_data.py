@@ -6,7 +6,7 @@ from typing import Final
 
 from flask import g
 
-from web.core.composition import reading_at_hand
+from web.core.composition import current_or_new_reading
 from web.data.releases.bulk import bulk_release_url
 from web.plans.checks.blueprint import blueprint
 from workflows.plans.content.checks.finding_types import Gap
@@ -24,7 +24,7 @@ def plan_release_url(content: Content) -> str:
     cached_urls: dict[Content, str] = g.setdefault("release_urls", {})
     if content not in cached_urls:
         ids = {measure_of(block.live) for section in content.every(Section) for block in section.body.blocks}
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             cited = cited_measures(read.session, content.frame.unit, ids)
         cached_urls[content] = bulk_release_url(
             cited[key].measure for key in sorted(cited) if not cited[key].is_current

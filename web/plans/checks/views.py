@@ -19,21 +19,21 @@ from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.finding_kinds import OfKind
+from web.core.text.finding_kinds import FindingGroup
 from web.core.text.formatting import number
 from web.core.text.plan_content import LIKENESSES
 from web.plans.checks.blueprint import blueprint
-from web.plans.checks.display import Shown, kinds_among, of_working_copy
+from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
-from web.plans.editions.object_descriptions import told
-from web.plans.working_copy import content_address, place_of, plan_to_write, workspace
+from web.plans.editions.object_descriptions import describe_object
+from web.plans.working_copy import content_address, load_workspace, plan_to_write, plan_url_arguments
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.causes import by_seriousness
-from workflows.plans.content.checks.findings import OF_THE_PLAN, Gap
-from workflows.plans.content.checks.fixes.table import Tables
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
+from workflows.plans.content.checks.fixes.table import FixTableBuilder
 from workflows.plans.content.commands import version_of
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import as_named
+from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 from workflows.plans.content.objects.values import Likeness
 
 
@@ -41,28 +41,28 @@ from workflows.plans.content.objects.values import Likeness
 class Cause:
     """A group of findings, with the label and URL of its fix."""
 
-    group: OfKind[Shown]
+    group: FindingGroup[FindingView]
     label: str
     url: str
 
 
-def causes_with_fixes(session: Session, content: Content, findings: Sequence[Shown]) -> list[Cause]:
+def causes_with_fixes(session: Session, content: Content, findings: Sequence[FindingView]) -> list[Cause]:
     """Return the causes, starting with the ones that block submission."""
-    tables = Tables(session, content)
-    names = Counter(name.field for name in as_named(content))
+    tables = FixTableBuilder(session, content)
+    names = Counter(name.field for name in typed_names_in_plan_order(content))
     groups = kinds_among(sorted(findings, key=lambda view: (not view.blocks, by_seriousness(view.finding))))
     return [Cause(group, *_fix_of(group, tables, names)) for group in groups]
 
 
-def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> tuple[str, str]:
+def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Mapping[str, int]) -> tuple[str, str]:
     first = group.first
-    url_values = place_of(group.lines[0].content.frame.plan)
+    url_values = plan_url_arguments(group.lines[0].content.frame.plan)
     if first.code in {Gap.UNMATCHED, Gap.PROJECT_WITHOUT_INDICATOR} and names[first.field]:
         label = _("Match names (%(count)s)", count=number(names[first.field]))
         return label, url_for("findings.names", **url_values, field=first.field)
     if first.code is Gap.EMPTY_CHAPTER:
         return _("Import text from Word"), url_for("projects.text_form", **url_values)
-    if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
+    if first.code in {*PLAN_LEVEL_GAPS, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
         label = _("Release the data together") if first.code in NEEDS_RELEASE else _("Add what is missing")
         return label, group.lines[0].address
     if first.field == "alignments":
@@ -78,7 +78,7 @@ def index(cycle: str, unit: str) -> str | Response:
     """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
     if uid := request.args.get("to"):
         with reading() as read:
-            return redirect(content_address(workspace(read, cycle, unit).content, uid))
+            return redirect(content_address(load_workspace(read, cycle, unit).content, uid))
     return _page(cycle, unit)
 
 
@@ -93,12 +93,12 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     likeness_code = request.form.get("likeness", "")
     likeness = Likeness(likeness_code) if likeness_code in set(Likeness) else None
     if "reopen" in request.form:
-        transact(lambda uow: finding_responses.reopen(uow, plan, key, seen=request.form.get("seen")))
+        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen=request.form.get("seen")))
         flash(_("The finding is open again."), "done")
     elif (reason or likeness is None) and (problem := reason_problem(reason)):
         return _page(cycle, unit, refused=key, reason=reason, problem=problem), 422
     else:
-        transact(lambda uow: finding_responses.answer(uow, plan, key, reason=reason, likeness=likeness))
+        transact(lambda uow: finding_responses.answer_finding(uow, plan, key, reason=reason, likeness=likeness))
         if likeness is Likeness.SAME:
             message = _(
                 "Saved under your name. Both projects are still in the plan, and the budget counts twice until you "
@@ -115,8 +115,8 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
     about = request.args.get("about", "")
     kind = request.args.get("kind", "")
     with reading() as read:
-        space = workspace(read, cycle, unit)
-        findings = of_working_copy(read, space.content)
+        space = load_workspace(read, cycle, unit)
+        findings = working_copy_findings(read, space.content)
         if not (about or kind):  # Show the finding whose answer was rejected, instead of the list of causes.
             about = next((view.finding.uid for view in findings if view.finding.key == refused), "")
         waiting = [view for view in findings if view.finding.is_open or view.blocks]
@@ -147,7 +147,7 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
             about=about,
             likenesses=LIKENESSES,
             version_of=version_of,
-            told=lambda uid: told(space.content, space.content.items[uid]),
+            told=lambda uid: describe_object(space.content, space.content.items[uid]),
             refused=refused,
             is_listed=any(view.finding.key == refused for view in page_findings),
             reason=reason,

@@ -7,22 +7,22 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.permissions.access_terms import (
-    MOVERS,
+    DEADLINE_MANAGERS,
     SIGNED_IN,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     seen_lines,
     under,
 )
 
-_CYCLES: Final = (Thing.CYCLE, Thing.FINISHED_CYCLE, Thing.FAR_CYCLE)
+_CYCLES: Final = (AccessTarget.CYCLE, AccessTarget.FINISHED_CYCLE, AccessTarget.FAR_CYCLE)
 _CYCLE_DATES: Final = (
-    line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN),
-    Line(Thing.UNKNOWN, {Answer.UNKNOWN: MOVERS}, Answer.FORBIDDEN),
+    line(AccessTarget.CYCLE, DEADLINE_MANAGERS, ExpectedResponse.FORBIDDEN),
+    AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: DEADLINE_MANAGERS}, ExpectedResponse.FORBIDDEN),
 )
 
 ROUTES: Final = under(
@@ -33,8 +33,8 @@ ROUTES: Final = under(
     Route("GET", "cycles.calendar", _l("The calendar of a cycle"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.decisions", _l("What was decided in a cycle"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.remarks", _l("The open remarks of a cycle"), seen_lines(*_CYCLES)),
-    Route("GET", "cycles.new", _l("The form for opening a cycle"), page_lines(MOVERS)),
-    Route("POST", "cycles.create", _l("Open a cycle"), page_lines(MOVERS)),
+    Route("GET", "cycles.new", _l("The form for opening a cycle"), page_lines(DEADLINE_MANAGERS)),
+    Route("POST", "cycles.create", _l("Open a cycle"), page_lines(DEADLINE_MANAGERS)),
     Route("GET", "cycles.reissue", _l("Rescheduling form"), _CYCLE_DATES),
     Route("POST", "cycles.reissue_submit", _l("Reschedule a step"), _CYCLE_DATES),
     Route("GET", "cycles.withdraw", _l("Form for undoing a schedule change"), _CYCLE_DATES),
@@ -43,7 +43,7 @@ ROUTES: Final = under(
         "cycles.withdraw_submit",
         _l("Undo a date change"),
         (
-            line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED),
+            line(AccessTarget.CYCLE, DEADLINE_MANAGERS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.CHECKED),
             _CYCLE_DATES[1],
         ),
     ),
@@ -53,7 +53,7 @@ ROUTES: Final = under(
         "cycles.join",
         _l("Add units to the cycle"),
         (
-            line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED),
+            line(AccessTarget.CYCLE, DEADLINE_MANAGERS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.CHECKED),
             _CYCLE_DATES[1],
         ),
     ),

@@ -67,7 +67,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
         if bound.errors:
             return _page(joinable, bound, chosen), 422
         if previewed != chosen:
-            return _page(joinable, bound, chosen, **_foreseen(read, joinable, chosen))
+            return _page(joinable, bound, chosen, **_joining_preview(read, joinable, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
     try:
         transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
@@ -97,7 +97,7 @@ def _joinable(read: Reading, code: str) -> Joinable:
     return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
 
 
-def _foreseen(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[str, object]:
+def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[str, object]:
     """Return the preview, with the units' vacancies and the members that a joining cluster will not ask."""
     started_units = units_of(read.session, joinable.cycle) if joinable.variables["calendar"] else ()
     return {
@@ -109,13 +109,13 @@ def _foreseen(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[
     }
 
 
-def _page(found: Joinable, bound: BoundForm, chosen: Collection[str], **preview: object) -> str:
+def _page(joinable: Joinable, bound: BoundForm, chosen: Collection[str], **preview: object) -> str:
     return render_template(
         "cycles/join.html",
-        cycle=found.cycle,
-        country=found.country,
-        refusal=found.refusal,
-        begins=bool(found.variables["calendar"]),
+        cycle=joinable.cycle,
+        country=joinable.country,
+        refusal=joinable.refusal,
+        begins=bool(joinable.variables["calendar"]),
         form=bound,
         chosen=frozenset(chosen),
         units_id=UNITS_ID,

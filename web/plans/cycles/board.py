@@ -9,32 +9,32 @@ from itertools import groupby
 from werkzeug.datastructures import MultiDict
 
 from web.core.text.areas import areas_asked
-from workflows.plans.queries import Board, BoardRow, CellState, Standing, tally
+from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, tally
 
-MOST_FOLDS = 40
+MAX_COLLAPSED_GROUPS = 40
 Namer = Callable[[str], str]
 """Names a region or cluster by its code."""
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class BoardFilter:
     """The filters and collapsed groups in the URL. Invalid values are ignored."""
 
     region: str
     cluster: str
-    standing: Standing | None
+    status: UnitBoardStatus | None
     folded: tuple[str, ...]
 
     @classmethod
-    def from_query(cls, query: MultiDict[str, str]) -> Wish:
+    def from_query(cls, query: MultiDict[str, str]) -> BoardFilter:
         """Read the filter from the query string."""
         status = query.get("state", "")
         region, cluster = areas_asked(query)
         return cls(
             region=region,
             cluster=cluster,
-            standing=Standing(status) if status in set(Standing) else None,
-            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MOST_FOLDS] if code})),
+            status=UnitBoardStatus(status) if status in set(UnitBoardStatus) else None,
+            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
         )
 
     def query(self, **changes: str | Sequence[str] | None) -> dict[str, str | Sequence[str]]:
@@ -42,7 +42,7 @@ class Wish:
         parts: dict[str, str | Sequence[str] | None] = {
             "region": self.region,
             "cluster": self.cluster,
-            "state": self.standing.value if self.standing else None,
+            "state": self.status.value if self.status else None,
             "fold": self.folded,
             **changes,
         }
@@ -55,7 +55,7 @@ class Wish:
     @property
     def filters(self) -> bool:
         """Whether any filter is active."""
-        return bool(self.region or self.cluster or self.standing)
+        return bool(self.region or self.cluster or self.status)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ class ClusterGroup:
 
     code: str
     name: str
-    tally: Mapping[Standing, int]
+    tally: Mapping[UnitBoardStatus, int]
     rows: tuple[BoardRow, ...]
     folded: bool
 
@@ -75,7 +75,7 @@ class RegionGroup:
 
     code: str
     name: str
-    tally: Mapping[Standing, int]
+    tally: Mapping[UnitBoardStatus, int]
     clusters: tuple[ClusterGroup, ...]
     folded: bool
 
@@ -85,9 +85,9 @@ class BoardView:
     """The board with its groups, and the choices of the filter."""
 
     board: Board
-    wish: Wish
+    board_filter: BoardFilter
     regions: tuple[RegionGroup, ...]
-    whole: Mapping[Standing, int]  # counts for all visible units, regardless of the filter
+    whole: Mapping[UnitBoardStatus, int]  # counts for all visible units, regardless of the filter
     shown: int
     region_choices: tuple[tuple[str, str], ...]
     cluster_choices: tuple[tuple[str, str], ...]
@@ -98,10 +98,10 @@ class BoardView:
         return len(self.board.rows)
 
 
-def arrange(board: Board, criteria: Wish, *, region_name: Namer, cluster_name: Namer) -> BoardView:
+def arrange(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_name: Namer) -> BoardView:
     """Filter the rows, and group them by region and cluster."""
     board = _without_empty_columns(board)
-    rows = [row for row in board.rows if _asked(row, criteria)]
+    rows = [row for row in board.rows if _matches_filter(row, criteria)]
     regions = tuple(
         RegionGroup(
             code=code,
@@ -110,12 +110,12 @@ def arrange(board: Board, criteria: Wish, *, region_name: Namer, cluster_name: N
             clusters=tuple(_clusters(group_rows, criteria, cluster_name)),
             folded=code in criteria.folded,
         )
-        for code, group_rows in _by(rows, lambda row: row.region)
+        for code, group_rows in _group_rows(rows, lambda row: row.region)
     )
     cluster_regions = dict.fromkeys((row.cluster or "", row.region) for row in board.rows if row.cluster)
     return BoardView(
         board=board,
-        wish=criteria,
+        board_filter=criteria,
         regions=regions,
         whole=tally(board.rows),
         shown=len(rows),
@@ -130,12 +130,14 @@ def arrange(board: Board, criteria: Wish, *, region_name: Namer, cluster_name: N
 
 def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
     """Return the clusters with their counts, for the overview."""
-    return tuple(_clusters(board.rows, Wish("", "", None, ()), cluster_name))
+    return tuple(_clusters(board.rows, BoardFilter("", "", None, ()), cluster_name))
 
 
-def standings_shown(board: Board) -> list[Standing]:
+def visible_statuses(board: Board) -> list[UnitBoardStatus]:
     """Return the statuses that get a column and a filter. Skipped reviews appear only if they occur."""
-    return [status for status, count in tally(board.rows).items() if count or status is not Standing.REVIEW_SKIPPED]
+    return [
+        status for status, count in tally(board.rows).items() if count or status is not UnitBoardStatus.REVIEW_SKIPPED
+    ]
 
 
 def _without_empty_columns(board: Board) -> Board:
@@ -144,20 +146,20 @@ def _without_empty_columns(board: Board) -> Board:
     return replace(board, stages=tuple(stage for stage in board.stages if stage.code in used), rows=tuple(rows))
 
 
-def _asked(row: BoardRow, criteria: Wish) -> bool:
+def _matches_filter(row: BoardRow, criteria: BoardFilter) -> bool:
     return (
         (not criteria.region or row.region == criteria.region)
         and (not criteria.cluster or row.cluster == criteria.cluster)
-        and (criteria.standing is None or row.standing is criteria.standing)
+        and (criteria.status is None or row.overall_status is criteria.status)
     )
 
 
-def _clusters(rows: Iterable[BoardRow], criteria: Wish, cluster_name: Namer) -> Iterable[ClusterGroup]:
-    for code, group_rows in _by(rows, lambda row: row.cluster or ""):
+def _clusters(rows: Iterable[BoardRow], criteria: BoardFilter, cluster_name: Namer) -> Iterable[ClusterGroup]:
+    for code, group_rows in _group_rows(rows, lambda row: row.cluster or ""):
         yield ClusterGroup(code, cluster_name(code), tally(group_rows), tuple(group_rows), code in criteria.folded)
 
 
-def _by(rows: Iterable[BoardRow], key: Callable[[BoardRow], str]) -> Iterable[tuple[str, list[BoardRow]]]:
+def _group_rows(rows: Iterable[BoardRow], key: Callable[[BoardRow], str]) -> Iterable[tuple[str, list[BoardRow]]]:
     """Group rows that the board has already put in order."""
     for code, group_rows in groupby(rows, key):
         yield code, list(group_rows)

@@ -10,19 +10,19 @@ from flask import render_template, request
 
 from web.core.composition import reading
 from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions.partner_masking import under_key
+from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.plans.cycles.views import blueprint, frame_of, read_board
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.queries.rejection_answers import answer_to_rejection
 from workflows.plans.queries.review.circulars import circular_of, circulars_to
-from workflows.plans.queries.review.meetings import Listed, decided_in_cycle
-from workflows.plans.queries.review.open_remarks import standings_by_decision
+from workflows.plans.queries.review.meetings import ListedDecision, decided_in_cycle
+from workflows.plans.queries.review.open_remarks import remark_statuses_by_decision
 from workflows.plans.rules.meeting_numbers import meeting_number
 from workflows.plans.schedule.cycles import get_cycle, plan_key
 
-PAGE: Final = 100
+DECISIONS_PER_PAGE: Final = 100
 
 
 @blueprint.get("/<code>/decisions")
@@ -31,13 +31,13 @@ def decisions(code: str) -> str:
     """List the valid decisions of all bodies or of one, most recently recorded first."""
     body_code = request.args.get("body", "")
     before = int_cursor("before")
-    body = Body(body_code) if body_code in set(Body) else None
+    body = DecisionBody(body_code) if body_code in set(DecisionBody) else None
     with reading() as read:
         read_board(read, code)
         cycle = get_cycle(read.session, code)
-        entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=PAGE + 1)
-        entries, pagination = cursor_page("before", entries, PAGE, lambda entry: entry.decision.id)
-        entries = [under_key(read, plan_key(code, entry.unit), entry) for entry in entries]
+        entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=DECISIONS_PER_PAGE + 1)
+        entries, pagination = cursor_page("before", entries, DECISIONS_PER_PAGE, lambda entry: entry.decision.id)
+        entries = [mask_for_partner_by_key(read, plan_key(code, entry.unit), entry) for entry in entries]
         return render_template(
             "cycles/decisions.html",
             **frame_of(read, code),
@@ -45,29 +45,29 @@ def decisions(code: str) -> str:
             circulars={
                 entry.decision.id: circular_of(entry.decision, circulars_to(read, entry.instance_id))
                 for entry in entries
-                if entry.decision.body == Body.CABINET
+                if entry.decision.body == DecisionBody.CABINET
             },
             answers={
-                entry.decision.id: under_key(
+                entry.decision.id: mask_for_partner_by_key(
                     read,
                     plan_key(code, entry.unit),
                     answer_to_rejection(read, entry.instance_id, recorded_in=entry.task_id),
                 )
                 for entry in entries
-                if entry.decision.outcome == Outcome.REJECT and entry.instance_id
+                if entry.decision.outcome == DecisionOutcome.REJECT and entry.instance_id
             },
-            standings=standings_by_decision(
+            standings=remark_statuses_by_decision(
                 read.session, {entry.unit for entry in entries}, [entry.decision.id for entry in entries]
             ),
-            bodies=list(Body),
+            bodies=list(DecisionBody),
             body=body,
             pagination=pagination,
         )
 
 
-def _by_meeting(entries: Iterable[Listed]) -> list[list[Listed]]:
+def _by_meeting(entries: Iterable[ListedDecision]) -> list[list[ListedDecision]]:
     """Group decisions by meeting, even if other decisions were recorded between them."""
-    meetings: dict[tuple[object, ...], list[Listed]] = defaultdict(list)
+    meetings: dict[tuple[object, ...], list[ListedDecision]] = defaultdict(list)
     for entry in entries:
         decision = entry.decision
         day = decision.meeting_date or decision.at.date()

@@ -17,7 +17,7 @@ from web.core.forms.page_forms import (
     reason_field,
     schema,
     text_field,
-    with_own,
+    with_extensions,
     years_away,
 )
 from web.core.http.preferences import select_locale
@@ -27,7 +27,7 @@ from web.core.task_forms.schema import FormSchema
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
 from workflows.plans.schedule.local_calendar import own_steps
 from workflows.plans.states import CycleKind
@@ -37,7 +37,7 @@ EVERYONE = "*"
 # fiscal years in the Buddhist era
 EARLIEST = 2500
 LATEST = 2699
-LONGEST_NOTICE = 90
+MAX_NOTICE_DAYS = 90
 ANNOUNCED = "announced"
 DRAFTED = "drafted"
 """The two sources of a cycle's criteria."""
@@ -45,7 +45,7 @@ DRAFTED = "drafted"
 
 def opening_form(read: Reading) -> TaskForm:
     """Return the form for a new cycle's settings. The units are chosen in a separate picker."""
-    return page_form(read, _opening(select_locale(), served(read.session)))
+    return page_form(read, _opening(select_locale(), served_unit_code(read.session)))
 
 
 def withdrawal_form(read: Reading) -> TaskForm:
@@ -58,9 +58,9 @@ def joining_form(read: Reading) -> TaskForm:
     return page_form(read, _joining(select_locale()))
 
 
-def reissue_form(read: Reading) -> TaskForm:
+def build_reschedule_form(read: Reading) -> TaskForm:
     """Return the form that reschedules a step. The lists of steps and units are form variables."""
-    return page_form(read, _reissue(select_locale()))
+    return page_form(read, _reschedule_schema(select_locale()))
 
 
 @cache
@@ -117,7 +117,7 @@ def _opening(_locale: str, unit: str) -> FormSchema:
             "key": "notice_days",
             "label": _("Minimum notice for the consultative meeting"),
             "saanphaen": {"folded": "always"},
-            "validate": {"required": True, "min": 0, "max": LONGEST_NOTICE},
+            "validate": {"required": True, "min": 0, "max": MAX_NOTICE_DAYS},
             "decimalDigits": 0,
             "appearance": {"suffixAdorner": _("days")},
         },
@@ -136,7 +136,10 @@ def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, obj
         "type": "dynamiclist",
         "path": "calendar",
         "label": label,
-        "components": [with_own(text_field("label", _("Step")), shown=True), with_own(due, checks=[too_early])],
+        "components": [
+            with_extensions(text_field("label", _("Step")), shown=True),
+            with_extensions(due, checks=[too_early]),
+        ],
         "allowAddRemove": False,
         "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
     }
@@ -158,7 +161,7 @@ def _withdrawal(_locale: str) -> FormSchema:
 
 
 @cache
-def _reissue(_locale: str) -> FormSchema:
+def _reschedule_schema(_locale: str) -> FormSchema:
     return schema(
         "cycle-reissue",
         {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},

@@ -14,16 +14,16 @@ from web.core.display.provenance import provenance_label
 from web.core.display.signers import skipped_by
 from web.core.http.assets import icon
 from web.core.text import labels
-from web.core.text.formatting import came_late_done_words, came_late_words, short_date
+from web.core.text.formatting import describe_finished_received_overdue, describe_received_overdue, short_date
 from web.core.text.translated_names import translated
-from web.notifications.messages.new_task_texts import say_reason
-from workflows.organization.bodies import Outcome
-from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
+from web.notifications.messages.new_task_texts import format_reason_note
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW, SET_BACK
 
-NAMED = 3  # per line of text
+MAX_NAMED_UNITS = 3  # per line of text
 ICONS = {
     CellState.LATE: "exclamation-circle-fill",
     CellState.DUE_SOON: "clock",
@@ -34,30 +34,30 @@ ICONS = {
     CellState.DONE: "check-lg",
     CellState.DONE_LATE: "check-lg",
 }
-STANDING_ICONS = {
-    Standing.LATE: "exclamation-circle-fill",
-    Standing.CAME_LATE: "exclamation-triangle",
-    Standing.DUE_SOON: "clock",
-    Standing.ON_TIME: "hourglass-split",
-    Standing.WAITING: "three-dots",
-    Standing.REVIEW_SKIPPED: "exclamation-triangle",
-    Standing.DONE: "check-lg",
-    Standing.REJECTED: "x-lg",
+STATUS_ICONS = {
+    UnitBoardStatus.LATE: "exclamation-circle-fill",
+    UnitBoardStatus.CAME_LATE: "exclamation-triangle",
+    UnitBoardStatus.DUE_SOON: "clock",
+    UnitBoardStatus.ON_TIME: "hourglass-split",
+    UnitBoardStatus.WAITING: "three-dots",
+    UnitBoardStatus.REVIEW_SKIPPED: "exclamation-triangle",
+    UnitBoardStatus.DONE: "check-lg",
+    UnitBoardStatus.REJECTED: "x-lg",
 }
 CHIPS = {
-    Standing.LATE: "chip-late",
-    Standing.CAME_LATE: "chip-due",
-    Standing.DUE_SOON: "chip-due",
-    Standing.ON_TIME: "chip-brand",
-    Standing.REVIEW_SKIPPED: "chip-due text-wrap",
-    Standing.DONE: "chip-done",
-    Standing.WAITING: "",
-    Standing.REJECTED: "",
+    UnitBoardStatus.LATE: "chip-late",
+    UnitBoardStatus.CAME_LATE: "chip-due",
+    UnitBoardStatus.DUE_SOON: "chip-due",
+    UnitBoardStatus.ON_TIME: "chip-brand",
+    UnitBoardStatus.REVIEW_SKIPPED: "chip-due text-wrap",
+    UnitBoardStatus.DONE: "chip-done",
+    UnitBoardStatus.WAITING: "",
+    UnitBoardStatus.REJECTED: "",
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class CellLabel:
     """The style, icon and text of a board cell."""
 
     kind: str
@@ -66,40 +66,42 @@ class Said:
     text: str  # the days, or the date
 
 
-class CellWords:
+class CellLabeller:
     """Builds the labels of one page's cells, reusing the label for identical cells."""
 
     def __init__(self) -> None:
-        self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str, object], Said] = {}
+        self._labels: dict[tuple[CellState, int, bool, dt.datetime | None, str, object], CellLabel] = {}
         self._icons = {state: icon(name) for state, name in ICONS.items()}
 
-    def __call__(self, cell: BoardCell) -> Said:
+    def __call__(self, cell: BoardCell) -> CellLabel:
         """Return the label of a cell."""
         key = (
             cell.state,
             cell.working_days,
-            cell.came_late,
+            cell.arrived_overdue,
             cell.due if cell.state is CellState.UPCOMING else None,
             cell.body,
-            cell.left_out or cell.paper,
+            cell.skipped_step or cell.paper,
         )
-        label = self._said.get(key)
+        label = self._labels.get(key)
         if label is None:
-            head, text = _say(cell)
+            head, text = _cell_texts(cell)
             if cell.paper is not None:
                 text = " · ".join(filter(None, [text, provenance_label(cell.paper)]))
-            display_state = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
-            label = Said(display_state.value.replace("_", "-"), self._icons.get(display_state, Markup()), head, text)
-            self._said[key] = label
+            display_state = CellState.DUE_SOON if cell.arrived_overdue and cell.state is CellState.LATE else cell.state
+            label = CellLabel(
+                display_state.value.replace("_", "-"), self._icons.get(display_state, Markup()), head, text
+            )
+            self._labels[key] = label
         return label
 
 
-def present_words(row: BoardRow) -> str:
+def current_step_label(row: BoardRow) -> str:
     """Return a plan's current step for display by its name, because the step's column may be out of view."""
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
     first = next((wait for wait in row.pending if wait.stage == REVIEW), row.pending[0])
-    step = labels.pending_words(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
+    step = labels.pending_step_label(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
     return str(_("Waiting for: %(step)s", step=step))
 
 
@@ -120,7 +122,7 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
     for step, names in waits:
         if names:
             count = ngettext("%(num)d plan", "%(num)d plans", len(names))
-            name_list = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
+            name_list = ", ".join(names[:MAX_NAMED_UNITS]) + (" …" if len(names) > MAX_NAMED_UNITS else "")
             heading = _("Waiting for: %(step)s", step=step)
             lines.append(f"{heading} ({count}) · {name_list}")
     return lines + [_rejection_line(row, cell) for row in rows for cell in row.cells if cell.body]
@@ -129,9 +131,9 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
 def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
     parts = [
         translated(row.name),
-        f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}",
+        f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, DecisionOutcome.REJECT, '')}",
     ]
-    return " · ".join(filter(None, [*parts, say_reason({"reason": cell.reason})]))
+    return " · ".join(filter(None, [*parts, format_reason_note({"reason": cell.reason})]))
 
 
 def _owes_answer(row: BoardRow) -> bool:
@@ -139,19 +141,19 @@ def _owes_answer(row: BoardRow) -> bool:
     return row.plan_state == DEFERRED and any(wait.stage == REVIEW and wait.task_id for wait in row.pending)
 
 
-def _say(cell: BoardCell) -> tuple[str, str]:
+def _cell_texts(cell: BoardCell) -> tuple[str, str]:
     """Return the heading and the detail text of a cell."""
     days = cell.working_days
-    if cell.came_late and cell.state is CellState.DONE:
-        return _("Complete"), came_late_done_words(days)
-    if cell.came_late:
-        heading = came_late_words(0)
+    if cell.arrived_overdue and cell.state is CellState.DONE:
+        return _("Complete"), describe_finished_received_overdue(days)
+    if cell.arrived_overdue:
+        heading = describe_received_overdue(0)
         detail = ngettext("here for %(num)d working day", "here for %(num)d working days", days) if days else ""
         return heading, detail
     texts_by_state: dict[CellState, Callable[[], tuple[str, str]]] = {
-        CellState.LATE: lambda: (_("Late"), _late(days)),
-        CellState.DUE_SOON: lambda: (_("Due soon"), _left(days)),
-        CellState.ON_TIME: lambda: (_("On time"), _left(days) if cell.due is not None else _("no due date")),
+        CellState.LATE: lambda: (_("Late"), _days_late_text(days)),
+        CellState.DUE_SOON: lambda: (_("Due soon"), _days_left_text(days)),
+        CellState.ON_TIME: lambda: (_("On time"), _days_left_text(days) if cell.due is not None else _("no due date")),
         CellState.DONE: lambda: (_("Complete"), ""),
         CellState.DONE_LATE: lambda: (
             _("Complete"),
@@ -159,11 +161,11 @@ def _say(cell: BoardCell) -> tuple[str, str]:
             if days
             else _("after the due date"),
         ),
-        CellState.LEFT_OUT: lambda: ("", skipped_by(cell.left_out) if cell.left_out else _("Skipped")),
+        CellState.LEFT_OUT: lambda: ("", skipped_by(cell.skipped_step) if cell.skipped_step else _("Skipped")),
         CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.REFUSED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.REJECTED: lambda: (
-            labels.word_of(cell.body, Outcome.REJECT, ""),
+            labels.word_of(cell.body, DecisionOutcome.REJECT, ""),
             labels.label(labels.BODIES, cell.body),
         ),
         CellState.CLOSED: lambda: (_("The cluster has closed its inputs"), _("can be sent as an addendum")),
@@ -174,13 +176,13 @@ def _say(cell: BoardCell) -> tuple[str, str]:
     return texts_by_state[cell.state]()
 
 
-def _late(days: int) -> str:
+def _days_late_text(days: int) -> str:
     if days == 0:
         return str(_("less than one working day"))
     return str(ngettext("%(num)d working day", "%(num)d working days", days))
 
 
-def _left(days: int) -> str:
+def _days_left_text(days: int) -> str:
     if days == 0:
         return str(_("today"))
     return str(ngettext("%(num)d working day left", "%(num)d working days left", days))

@@ -27,11 +27,11 @@ from web.plans.cycles.forms import ANNOUNCED, DRAFTED, opening_form
 from web.plans.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
 from web.plans.cycles.vacancies import vacant_by_cluster, without_offices
 from web.plans.cycles.views import blueprint
-from web.processes.tasks.assignees import NAMED, whom, with_the_rest
+from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions, join_with_remaining_count
 from workflows.install import units_for_cycle
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import CYCLE_DESK
 from workflows.organization.structure.installation_scope import is_own_planner
 from workflows.plans import commands
@@ -41,7 +41,7 @@ from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import NewCycle, find_cycle
 from workflows.plans.schedule.periods import nearest_period
-from workflows.plans.states import CycleKind, CycleState, Level
+from workflows.plans.states import CycleKind, CycleState, PlanLevel
 
 PLAN_YEARS = 5
 PERIOD_START = 2566
@@ -54,7 +54,7 @@ NOTHING = "nothing"
 
 
 @dataclass(frozen=True, slots=True)
-class Start:
+class CycleDefaults:
     """The form's initial values, and the cycle from which they were taken."""
 
     values: Mapping[str, object]
@@ -67,9 +67,9 @@ class Start:
 def new() -> str:
     """Show the form for a new cycle, with defaults from the last one."""
     with reading() as read:
-        _only_those_who_may(read)
+        _ensure_may_open(read)
         country = read_country(read.session, read.now)
-        start = _start(read, request.args.get("from", ""))
+        start = _form_defaults(read, request.args.get("from", ""))
         bound = opening_form(read).open(start.values)
         return _page(country, bound, chosen=start.units, start=start)
 
@@ -80,16 +80,18 @@ def create() -> str | tuple[str, int] | Response:
     """Validate the form and show the preview, or open the cycle."""
     form_data = request.form.to_dict(flat=False)
     with reading() as read:
-        _only_those_who_may(read)
+        _ensure_may_open(read)
         country = read_country(read.session, read.now)
         chosen = country.chosen(form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ()))
         form = opening_form(read)
         if request.form.get("act") == "edit":
             return _page(country, form.open({}, form_data), chosen=frozenset(chosen))
         bound = form.submit({}, form_data)
-        values = _described(read.session, bound, chosen)
+        values = _validated_values(read.session, bound, chosen)
         if values is None:
-            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 422
+            return _page(
+                country, bound, chosen=frozenset(chosen), running=_joinable_cycle_code(read.session, bound)
+            ), 422
         new_cycle = _new_cycle(read, values, chosen)
         if request.form.get("act") != "open":
             return _review(read, country, new_cycle, form.keep_declared(form_data))
@@ -107,9 +109,11 @@ def _open(
     except CycleRefused:
         with reading() as read:  # somebody else has opened it meanwhile
             bound = opening_form(read).submit({}, form_data)
-            _described(read.session, bound, chosen)
-            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 409
-    flash(_opened(code, new_cycle), "done")
+            _validated_values(read.session, bound, chosen)
+            return _page(
+                country, bound, chosen=frozenset(chosen), running=_joinable_cycle_code(read.session, bound)
+            ), 409
+    flash(_success_message(code, new_cycle), "done")
     with reading() as read:
         if is_own_planner(read.session, current_user.actor.groups):
             for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
@@ -118,15 +122,19 @@ def _open(
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
 
-def _opened(code: str, new_cycle: NewCycle) -> str:
+def _success_message(code: str, new_cycle: NewCycle) -> str:
     with reading() as read:
         task_filter = TaskFilter(business_key=code)
         step_names = [
-            _("%(step)s (with %(whom)s)", step=translated(task.name), whom=whom(read, task.candidate_groups))
-            for task in read.tasks.find(task_filter, limit=NAMED)
+            _(
+                "%(step)s (with %(whom)s)",
+                step=translated(task.name),
+                whom=describe_candidate_positions(read, task.candidate_groups),
+            )
+            for task in read.tasks.find(task_filter, limit=MAX_NAMED)
             if task.candidate_groups
         ]
-        steps = with_the_rest(read, step_names, task_filter)
+        steps = join_with_remaining_count(read, step_names, task_filter)
     return str(
         _(
             "The cycle %(name)s is open under the code %(code)s. Next: %(steps)s.",
@@ -137,38 +145,40 @@ def _opened(code: str, new_cycle: NewCycle) -> str:
     )
 
 
-def _only_those_who_may(read: Reading) -> None:
+def _ensure_may_open(read: Reading) -> None:
     if not may_open_cycle(read.session, current_user.actor.groups):
         abort(403)
 
 
-def _start(read: Reading, asked: str) -> Start:
+def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     """Derive the form's defaults from the cycle `source_code`, or else from the latest cycle."""
     criteria = {"criteria": _usual_criteria(read)}
     earlier_cycles = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
     last = next(
-        (cycle for cycle in earlier_cycles if cycle.code == asked), earlier_cycles[0] if earlier_cycles else None
+        (cycle for cycle in earlier_cycles if cycle.code == source_code), earlier_cycles[0] if earlier_cycles else None
     )
-    if last is None or asked == NOTHING:
+    if last is None or source_code == NOTHING:
         year = fiscal_year(read.now) + 1
         if own_unit():
             first, final = _period_of(read.session, year)
             kind = CycleKind.REVISION if first < year <= final else CycleKind.NEW_PLAN
-            return Start(_likely(year, kind, first, final), frozenset(), None)
-        return Start(criteria | _likely(year, CycleKind.NEW_PLAN, year, year + PLAN_YEARS - 1), frozenset(), None)
+            return CycleDefaults(_default_values(year, kind, first, final), frozenset(), None)
+        return CycleDefaults(
+            criteria | _default_values(year, CycleKind.NEW_PLAN, year, year + PLAN_YEARS - 1), frozenset(), None
+        )
     row = read.session.scalars(select(Cycle).where(Cycle.code == last.code)).one()
     year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
     if year <= last.plan_to:
-        values = _likely(year, CycleKind.REVISION, last.plan_from, last.plan_to)
+        values = _default_values(year, CycleKind.REVISION, last.plan_from, last.plan_to)
     else:
-        values = _likely(year, CycleKind.NEW_PLAN, last.plan_to + 1, last.plan_to + PLAN_YEARS)
+        values = _default_values(year, CycleKind.NEW_PLAN, last.plan_to + 1, last.plan_to + PLAN_YEARS)
     values |= criteria | {
         "cabinet_verb": row.cabinet_verb,
         "notice_days": row.notice_days,
         "ending_body": row.ending_body,
     }
     units = read.session.scalars(select(CycleUnit.unit).where(CycleUnit.cycle_id == row.id))
-    return Start(values, frozenset(units), last)
+    return CycleDefaults(values, frozenset(units), last)
 
 
 def _period_of(session: Session, year: int) -> tuple[int, int]:
@@ -197,22 +207,22 @@ def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
 
 def _usual_criteria(read: Reading) -> str:
     """Return the default source of the criteria, which is a circular unless all deciding positions are filled."""
-    deciding = filled(read.session, DECIDING, read.now)
+    deciding = filter_filled_positions(read.session, DECIDING, read.now)
     return DRAFTED if deciding == set(DECIDING) else ANNOUNCED
 
 
-def _likely(year: int, kind: CycleKind, first: int, last: int) -> dict[str, object]:
+def _default_values(year: int, kind: CycleKind, first: int, last: int) -> dict[str, object]:
     return {
         "fiscal_year": str(year),
         "kind": kind.value,
         **({} if own_unit() else {"plan_from": str(first), "plan_to": str(last)}),
-        "cabinet_verb": Outcome.APPROVE_WITH_OBSERVATIONS.value,
+        "cabinet_verb": DecisionOutcome.APPROVE_WITH_OBSERVATIONS.value,
         "notice_days": str(NOTICE_DAYS),
-        "ending_body": Body.CABINET.value,
+        "ending_body": DecisionBody.CABINET.value,
     }
 
 
-def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dict[str, object] | None:
+def _validated_values(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dict[str, object] | None:
     """Return the validated values, or None after adding errors to the form."""
     values = dict(bound.values)
     if values:
@@ -242,7 +252,7 @@ def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
     return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
 
 
-def _running(session: Session, bound: BoundForm) -> str:
+def _joinable_cycle_code(session: Session, bound: BoundForm) -> str:
     """Return the code of an existing cycle of the same year and kind that units can still join, or ""."""
     existing = _same_cycle(session, bound.values) if bound.values else None
     return existing.code if existing is not None and not own_unit() and existing.state != CycleState.CLOSED else ""
@@ -255,16 +265,21 @@ def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str
         plan_from=int(str(values["plan_from"])),
         plan_to=int(str(values["plan_to"])),
         units=units_for_cycle(read.session, chosen, read.now),
-        cabinet_verb=Outcome(str(values["cabinet_verb"])),
+        cabinet_verb=DecisionOutcome(str(values["cabinet_verb"])),
         notice_days=int(str(values["notice_days"])),
-        ending_body=Body(str(values.get("ending_body") or Body.CABINET)),
+        ending_body=DecisionBody(str(values.get("ending_body") or DecisionBody.CABINET)),
         announced=values.get("criteria") == ANNOUNCED or bool(own_unit()),
         first_step=str(values.get("first_step") or ""),
     )
 
 
 def _page(
-    country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None, running: str = ""
+    country: Country,
+    bound: BoundForm,
+    *,
+    chosen: Collection[str],
+    start: CycleDefaults | None = None,
+    running: str = "",
 ) -> str:
     return render_template(
         "cycles/new.html",
@@ -281,12 +296,12 @@ def _page(
 def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: Mapping[str, Sequence[str]]) -> str:
     """Render the preview of the new cycle."""
     chosen = {unit.unit for unit in new_cycle.units}
-    provinces = sum(unit.level is Level.PROVINCE for unit in new_cycle.units)
-    recorders = commands.recorders(read.session, new_cycle, read.now) if new_cycle.announced else []
+    provinces = sum(unit.level is PlanLevel.PROVINCE for unit in new_cycle.units)
+    recorders = commands.criteria_recorder_groups(read.session, new_cycle, read.now) if new_cycle.announced else []
     return render_template(
         "cycles/new_review.html",
         wanted=new_cycle,
-        recorders=whom(read, recorders) if recorders else "",
+        recorders=describe_candidate_positions(read, recorders) if recorders else "",
         kind=labels.label(labels.CYCLE_KINDS, new_cycle.kind),
         verb=labels.label(labels.CABINET_OUTCOMES, new_cycle.cabinet_verb),
         ending=labels.label(labels.BODIES, new_cycle.ending_body),

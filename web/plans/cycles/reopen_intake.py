@@ -8,7 +8,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import transact
 from web.core.permissions.route_guards import signed_in
-from web.plans.cycles.views import blueprint, may_run
+from web.plans.cycles.views import blueprint, may_manage_all_cycles
 from workflows.plans import commands
 from workflows.plans.errors import IntakeOpen
 
@@ -17,7 +17,7 @@ from workflows.plans.errors import IntakeOpen
 @signed_in
 def open_intake(code: str) -> Response:
     """Open the next batch for plans that are still expected."""
-    if not may_run():
+    if not may_manage_all_cycles():
         abort(403)
     try:
         transact(lambda uow: commands.reopen_intake(uow, code))

@@ -14,30 +14,30 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.forms.confirm_effects import NotShown, told_effects, transact_with_what_follows
-from web.core.forms.confirm_questions import confirming, read_answers
+from web.core.forms.confirm_questions import confirmation_context, read_answers
 from web.core.forms.page_forms import add_error, choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
-from web.plans.cycles.forms import EVERYONE, reissue_form
+from web.plans.cycles.forms import EVERYONE, build_reschedule_form
 from web.plans.cycles.views import blueprint, may_manage
 from workflows.core.form_values import as_day
 from workflows.plans import commands
 from workflows.plans.models import Cycle
-from workflows.plans.process.action_preview import of_reissue
+from workflows.plans.process.action_preview import rescheduling_effects
 from workflows.plans.queries import CyclePage, cycle_page
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import Preview, preview
+from workflows.plans.schedule.rescheduling import ReschedulingPreview, preview
 from workflows.plans.states import CycleState
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class RequestedDateChange:
     """The validated values of the rescheduling form, with their preview."""
 
     values: Mapping[str, object]
-    preview: Preview
+    preview: ReschedulingPreview
 
     @property
     def unit(self) -> str:
@@ -50,9 +50,9 @@ class Wanted:
 def reissue(code: str) -> str:
     """Show the form for rescheduling a step."""
     with reading() as read:
-        cycle, page = open_cycle(read, code)
+        cycle, page = load_reschedulable_cycle(read, code)
         initial = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or EVERYONE}
-        bound = reissue_form(read).open(_choices(page) | initial)
+        bound = build_reschedule_form(read).open(_choices(page) | initial)
         return _page(cycle, page, bound)
 
 
@@ -62,16 +62,16 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
     """Preview the rescheduling, or apply it once it is confirmed."""
     form_data = request.form.to_dict(flat=False)
     with reading() as read:
-        cycle, page = open_cycle(read, code)
-        bound, questions = read_answers(reissue_form(read), _choices(page), form_data)
-        change = _wanted(read, cycle, bound)
+        cycle, page = load_reschedulable_cycle(read, code)
+        bound, questions = read_answers(build_reschedule_form(read), _choices(page), form_data)
+        change = _validated_change(read, cycle, bound)
         if change is None:
             return _page(cycle, page, bound), 422
     try:
-        moved = _carry_out(code, change)
+        moved = _apply_change(code, change)
     except NotShown as unseen:
         with reading() as read:
-            cycle, page = open_cycle(read, code)
+            cycle, page = load_reschedulable_cycle(read, code)
             effects = told_effects(read, unseen.effects)
             confirmation = render_template(
                 "cycles/confirm_reissue.html",
@@ -81,17 +81,17 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
                 seen=change.preview,
                 shown=effects,
                 titles={unit.unit: translated(unit.title) for unit in page.units},
-                **confirming(bound, questions),
+                **confirmation_context(bound, questions),
             )
             if effects.changed:
                 return confirmation, 409
             return confirmation, 422 if questions.are_open else 200
-    flash(_done(change.preview, moved), "done")
+    flash(_success_message(change.preview, moved), "done")
     anchor = f"due-{change.preview.step}-{change.unit}" if change.unit else f"due-{change.preview.step}"
     return redirect(url_for("cycles.calendar", code=code, _anchor=anchor), code=303)
 
 
-def _carry_out(code: str, change: Wanted) -> int:
+def _apply_change(code: str, change: RequestedDateChange) -> int:
     """Reschedule the step and return how many tasks moved.
 
     Raises:
@@ -106,11 +106,11 @@ def _carry_out(code: str, change: Wanted) -> int:
         order = str(values["order_ref"])
         commands.reissue_due(uow, code, step=step, due=due, reason=reason, order_ref=order, unit=change.unit)
 
-    transact_with_what_follows(reschedule, further=partial(of_reissue, code), always=True)
+    transact_with_what_follows(reschedule, further=partial(rescheduling_effects, code), always=True)
     return len(change.preview.moved)
 
 
-def open_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage]:
+def load_reschedulable_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage]:
     """Return a cycle whose dates this person may change now."""
     if not may_manage(read, code):
         abort(403)
@@ -138,7 +138,7 @@ def _choices(page: CyclePage) -> dict[str, object]:
     }
 
 
-def _wanted(read: Reading, cycle: Cycle, bound: BoundForm) -> Wanted | None:
+def _validated_change(read: Reading, cycle: Cycle, bound: BoundForm) -> RequestedDateChange | None:
     """Return the requested change, or None if the form has errors."""
     if bound.errors:
         return None
@@ -151,18 +151,18 @@ def _wanted(read: Reading, cycle: Cycle, bound: BoundForm) -> Wanted | None:
             bound, "due", _("The new date is the same as the current one: %(date)s.", date=long_date(result.old_due))
         )
         return None
-    return Wanted(values, result)
+    return RequestedDateChange(values, result)
 
 
 def _unit(values: Mapping[str, object]) -> str:
     return "" if values["unit"] == EVERYONE else str(values["unit"])
 
 
-def _page(row: Cycle, page: CyclePage, bound: BoundForm) -> str:
-    return render_template("cycles/reissue.html", cycle=page.summary, code=row.code, form=bound)
+def _page(cycle: Cycle, page: CyclePage, bound: BoundForm) -> str:
+    return render_template("cycles/reissue.html", cycle=page.summary, code=cycle.code, form=bound)
 
 
-def _done(result: Preview, moved: int) -> str:
+def _success_message(result: ReschedulingPreview, moved: int) -> str:
     return " ".join(
         (
             _(

@@ -20,7 +20,7 @@ UNITS_ID: Final = "units"
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
+class UnitOption:
     """A unit that can be chosen."""
 
     code: str
@@ -33,7 +33,7 @@ class ClusterChoice:
 
     code: str
     name: str
-    provinces: tuple[Choice, ...]
+    provinces: tuple[UnitOption, ...]
     has_plan: bool = True  # its own plan can be chosen
 
     @property
@@ -41,10 +41,10 @@ class ClusterChoice:
         """The codes of the cluster's selectable units."""
         return frozenset([self.code] if self.has_plan else []) | {province.code for province in self.provinces}
 
-    def without(self, taken: Collection[str]) -> ClusterChoice:
+    def without(self, excluded: Collection[str]) -> ClusterChoice:
         """Return the cluster without the excluded units."""
-        remaining = tuple(province for province in self.provinces if province.code not in taken)
-        return replace(self, provinces=remaining, has_plan=self.has_plan and self.code not in taken)
+        remaining = tuple(province for province in self.provinces if province.code not in excluded)
+        return replace(self, provinces=remaining, has_plan=self.has_plan and self.code not in excluded)
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,11 +85,11 @@ class Country:
                     selected |= cluster.codes
         return [code for code in self._in_order() if code in selected]
 
-    def without(self, taken: Collection[str]) -> Country:
+    def without(self, excluded: Collection[str]) -> Country:
         """Return the choices without the excluded units, dropping clusters and regions that become empty."""
         regions = []
         for region in self.regions:
-            clusters = (cluster.without(taken) for cluster in region.clusters)
+            clusters = (cluster.without(excluded) for cluster in region.clusters)
             regions.append(replace(region, clusters=tuple(cluster for cluster in clusters if cluster.codes)))
         return Country(tuple(region for region in regions if region.clusters))
 
@@ -117,7 +117,7 @@ def read_country(session: Session, at: dt.datetime) -> Country:
                     ClusterChoice(
                         cluster.unit.code,
                         _name(cluster.unit),
-                        tuple(Choice(province.code, _name(province)) for province in cluster.provinces),
+                        tuple(UnitOption(province.code, _name(province)) for province in cluster.provinces),
                     )
                     for cluster in region.clusters
                 ),

@@ -16,12 +16,12 @@ from workflows.organization.directory.vacancies import count_vacancies, vacancie
 from workflows.organization.geography import NATION
 from workflows.organization.units import owing_data
 
-NAMED: Final = 6
+MAX_NAMED_POSITIONS: Final = 6
 """The number of positions listed for each cluster. The linked page shows all of them."""
 
 
 @dataclass(frozen=True, slots=True)
-class Gap:
+class AreaVacancies:
     """The vacant positions of a cluster, or of the bodies above all clusters."""
 
     area: str
@@ -35,7 +35,7 @@ class Gap:
         return self.count - len(self.titles)
 
 
-def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) -> list[Gap]:
+def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) -> list[AreaVacancies]:
     """Return by area the positions that these units' plans need and that have no holder or substitute."""
     higher_units = [NATION, *(region.code for region in country.regions if region.codes & set(chosen))]
     clusters = [cluster for region in country.regions for cluster in region.clusters if cluster.codes & set(chosen)]
@@ -48,9 +48,11 @@ def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) 
     for area, name, units in areas:
         count = sum(counts.get(unit, 0) for unit in units)
         if count:
-            positions = [vacancy.position for vacancy in vacancies(read.session, units, read.now, limit=NAMED)]
+            positions = [
+                vacancy.position for vacancy in vacancies(read.session, units, read.now, limit=MAX_NAMED_POSITIONS)
+            ]
             titles = directory().group_titles(read.session, positions)
-            gaps.append(Gap(area, name, count, [titles[position] for position in positions]))
+            gaps.append(AreaVacancies(area, name, count, [titles[position] for position in positions]))
     return gaps
 
 

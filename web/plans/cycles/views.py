@@ -11,16 +11,16 @@ from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skip_marks
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.translated_names import translated
-from web.plans.cycles.board import Wish, arrange, by_cluster, standings_shown
-from web.plans.cycles.labels import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
-from web.processes.tasks.assignees import whom
-from workflows.organization.authority import may
+from web.plans.cycles.board import BoardFilter, arrange, by_cluster, visible_statuses
+from web.plans.cycles.labels import CHIPS, STATUS_ICONS, CellLabeller, current_step_label, set_back_lines
+from web.processes.tasks.assignees import describe_candidate_positions
+from workflows.organization.authority import may_perform
 from workflows.organization.structure.installation_scope import served_units
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
@@ -32,8 +32,8 @@ from workflows.plans.queries import (
     CycleSummary,
     DueView,
     NextDue,
-    Standing,
     StepView,
+    UnitBoardStatus,
     board,
     cycle_page,
     cycles,
@@ -43,41 +43,41 @@ from workflows.plans.queries import (
 from workflows.plans.queries.board import tallies
 from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
-from workflows.plans.states import CycleState, Level, is_action_key
+from workflows.plans.states import CycleState, PlanLevel, is_action_key
 from workflows.plans.tracking.plan_status import SET_BACK
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
-MOST_LISTED = 20
+MAX_LISTED_CYCLES = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Listed:
+class ListedCycle:
     """A cycle in the list."""
 
     cycle: CycleSummary
-    counts: Mapping[Standing, int] | None  # units by status; None unless the cycle is running
+    counts: Mapping[UnitBoardStatus, int] | None  # units by status; None unless the cycle is running
     next: NextDue | None
 
 
 @dataclass(frozen=True, slots=True)
-class Waiting:
-    """An open national step. Tasks of the same step for many plans are combined. `came` is when it opened."""
+class AwaitedStep:
+    """An open national step. Tasks of the same step for many plans are combined. `opened_at` is when it opened."""
 
     name: str
     groups: Sequence[str]
     count: int
     due: dt.datetime | None
     working_days: int
-    came: dt.datetime
+    opened_at: dt.datetime
 
 
 @blueprint.app_template_global()
 def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
     """Return whether the user may open a cycle and, with `only_if_idle`, none is running."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         if not may_open_cycle(read.session, current_user.actor.groups):
             return False
-        recent = cycles(read.session, sight=sight(), limit=MOST_LISTED) if only_if_idle else ()
+        recent = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES) if only_if_idle else ()
         return all(cycle.state == CycleState.CLOSED for cycle in recent)
 
 
@@ -86,19 +86,19 @@ def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
 def index() -> str:
     """List the cycles, newest first, with the number of units in each status."""
     with reading() as read:
-        summaries = cycles(read.session, sight=sight(), limit=MOST_LISTED)
+        summaries = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES)
         running = [cycle.code for cycle in summaries if cycle.state == CycleState.ISSUED]
         dues = next_dues(read.session, running, now=read.now)
-        counts = tallies(read.session, running, now=read.now, working_days=directory().working_days, sight=sight())
-        listed = [Listed(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in summaries]
+        counts = tallies(read.session, running, now=read.now, working_days=directory().working_days, visibility=sight())
+        listed = [ListedCycle(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in summaries]
         return render_template(
             "cycles/index.html",
             listed=listed,
-            late=sum(count[Standing.LATE] for count in counts.values()),
+            late=sum(count[UnitBoardStatus.LATE] for count in counts.values()),
             running=len(running),
             may_run=may_open_cycle(read.session, current_user.actor.groups),
             now=read.now,
-            standing_icons=STANDING_ICONS,
+            standing_icons=STATUS_ICONS,
             chips=CHIPS,
             until=directory().day_counter(read.session, read.now),
         )
@@ -108,7 +108,7 @@ def index() -> str:
 @signed_in
 def show(code: str) -> str:
     """Show a cycle's board, with the progress and delays of each unit."""
-    criteria = Wish.from_query(request.args)
+    criteria = BoardFilter.from_query(request.args)
     with reading() as read:
         cycle_board = read_board(read, code)
         view = arrange(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
@@ -116,17 +116,17 @@ def show(code: str) -> str:
             "cycles/board.html",
             **frame_of(read, code),
             view=view,
-            say=CellWords(),
-            present=present_words,
+            say=CellLabeller(),
+            present=current_step_label,
             skipped=skip_marks(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
             set_back=SET_BACK,
             set_back_lines=set_back_lines(cycle_board.rows),
             active=ACTIVE,
-            standings=standings_shown(cycle_board),
-            standing_icons=STANDING_ICONS,
+            standings=visible_statuses(cycle_board),
+            standing_icons=STATUS_ICONS,
             chips=CHIPS,
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
-            province=Level.PROVINCE,
+            province=PlanLevel.PROVINCE,
             no_stage=_("The unit has no such step."),
             stage_names={stage.code: translated(stage.name) for stage in cycle_board.stages},
         )
@@ -147,8 +147,8 @@ def overview(code: str) -> str:
             most=max(len(group.rows) for group in groups),
             units=len(cycle_board.rows),
             whole=tally(cycle_board.rows),
-            standings=standings_shown(cycle_board),
-            standing_icons=STANDING_ICONS,
+            standings=visible_statuses(cycle_board),
+            standing_icons=STATUS_ICONS,
         )
 
 
@@ -166,7 +166,7 @@ def calendar(code: str) -> str:
         return render_template(
             "cycles/calendar.html",
             **frame,
-            dues=_alike_together(dues),
+            dues=_group_equal_dues(dues),
             reissues=sum(len(due.reissues) for due in dues),
             may_reissue=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
             titles={unit.unit: translated(unit.title) for unit in page.units},
@@ -176,7 +176,7 @@ def calendar(code: str) -> str:
         )
 
 
-def _alike_together(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]]:
+def _group_equal_dues(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]]:
     """Return due dates with their units. Units that joined with the same date and still have it share a row."""
     rows: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
     for due in dues:
@@ -197,14 +197,14 @@ def read_board(read: Reading, code: str) -> Board:
     return cycle_board
 
 
-def may_run() -> bool:
+def may_manage_all_cycles() -> bool:
     """Return whether the signed-in person may manage every cycle."""
-    return may("start", current_user.actor.groups)
+    return may_perform("start", current_user.actor.groups)
 
 
 def may_manage(read: Reading, code: str) -> bool:
     """Return whether the signed-in person may reschedule this cycle's steps and add units to it."""
-    if may_run():
+    if may_manage_all_cycles():
         return True
     cycle = find_cycle(read.session, code)
     return cycle is not None and is_own_cycle(read.session, current_user.actor.groups, cycle)
@@ -222,18 +222,18 @@ def frame_of(read: Reading, code: str) -> dict[str, object]:
         and (served is None or bool(served - {member.unit for member in page.units})),
         "is_national": served is None,
         "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
-        "waiting": _waiting(page.waiting if sight().is_national else _of_all(page.waiting)),
-        "whom": cache(partial(whom, read)),
-        "intake_closed": may_run() and commands.is_intake_closed(read, get_cycle(read.session, code)),
+        "waiting": _awaited_steps(page.waiting if sight().is_national else _cycle_wide_steps(page.waiting)),
+        "whom": cache(partial(describe_candidate_positions, read)),
+        "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, get_cycle(read.session, code)),
     }
 
 
-def _of_all(steps: Sequence[StepView]) -> list[StepView]:
+def _cycle_wide_steps(steps: Sequence[StepView]) -> list[StepView]:
     """Return the steps that concern all units. Only national users may see how many plans are in review."""
     return [step for step in steps if step.process_id == CYCLE_PROCESS]
 
 
-def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
+def _awaited_steps(steps: Sequence[StepView]) -> list[AwaitedStep]:
     """Combine the open national steps by name and positions, most urgent first."""
     steps_by_key: dict[tuple[str, Sequence[str]], list[StepView]] = {}
     for step in steps:
@@ -244,13 +244,13 @@ def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
         first = min(grouped_steps, key=lambda step: step.due or latest)
         days = first.working_days_late or first.working_days_left
         awaited.append(
-            Waiting(
+            AwaitedStep(
                 name=name,
                 groups=groups,
                 count=len(grouped_steps),
                 due=first.due,
                 working_days=days,
-                came=first.opened_at,
+                opened_at=first.opened_at,
             )
         )
     return sorted(awaited, key=lambda waiting: waiting.due or latest)

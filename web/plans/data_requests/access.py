@@ -6,14 +6,17 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import NOBODY, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import NOBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
-_ONE: Final = (line(Thing.KNOWN, PROVINCE_READERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_REQUEST_LINES: Final = (
+    line(AccessTarget.KNOWN, PROVINCE_READERS, ExpectedResponse.UNKNOWN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
+)
 
 ROUTES: Final = under(
     "data",
     Route("GET", "data_requests.index", _l("Data requests"), page_lines(READER_ROLES)),
-    Route("GET", "data_requests.show", _l("View the answers to a data request"), _ONE),
-    Route("GET", "data_requests.workbook", _l("Download the table for Excel"), _ONE),
+    Route("GET", "data_requests.show", _l("View the answers to a data request"), _REQUEST_LINES),
+    Route("GET", "data_requests.workbook", _l("Download the table for Excel"), _REQUEST_LINES),
 )

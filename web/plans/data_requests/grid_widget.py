@@ -14,10 +14,10 @@ from flask_babel import ngettext
 
 from engine import SYSTEM
 from web.core.composition import Reading, composition
-from web.core.error_pages.field_errors import own_words
-from web.core.task_forms.values import Raw
+from web.core.error_pages.field_errors import specific_error_message
+from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
-from web.core.text.imports.spreadsheets import refusal_words
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from web.data import labels as words
 from web.plans.data_requests.notes import note_text
 from web.plans.data_requests.tables import tables_of
@@ -27,17 +27,17 @@ from workflows.core.files.errors import FileGone
 from workflows.core.files.kinds import XLSX
 from workflows.core.form_values import mapping, text
 from workflows.data import recording
-from workflows.data.observations import Origin
+from workflows.data.observations import ObservationOrigin
 from workflows.data.states import Channel
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.sheets import listed
-from workflows.plans.data_requests.answers import Problem, Reply, observations_of, read_reply
+from workflows.imports.readers.sheets import join_truncated
+from workflows.plans.data_requests.answers import AnswerProblem, GridReply, observations_of, read_reply
 from workflows.plans.data_requests.errors import NotTheGrid
 from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.plausibility import unusual_answers
 from workflows.plans.data_requests.process import VARIABLE
-from workflows.plans.data_requests.workbook import Loaded, Skipped, read_workbook
+from workflows.plans.data_requests.workbook import LoadedGrid, SkipReason, read_workbook
 from workflows.plans.models import ReturnFile
 
 PREFIX: Final = f"v:{VARIABLE}:"
@@ -48,16 +48,18 @@ _ATTACHED: Final = f"{PREFIX}all:attached"  # the hashes of the attachments that
 _MAX_ATTACHED_BYTES: Final = 1_000_000  # larger attachments are not opened to look for the grid
 _MAX_NAMED: Final = 5
 _PROBLEMS: Final = {
-    Problem.UNREADABLE: _l("Enter a number such as 1,250.5, or one of the answers listed above the table."),
-    Problem.NO_LAST_VALUE: _l("There is no earlier number to repeat. Enter the number."),
-    Problem.DATE: _l("Give a date with its year, between today and five years from now."),
+    AnswerProblem.UNREADABLE: _l("Enter a number such as 1,250.5, or one of the answers listed above the table."),
+    AnswerProblem.NO_LAST_VALUE: _l("There is no earlier number to repeat. Enter the number."),
+    AnswerProblem.DATE: _l("Give a date with its year, between today and five years from now."),
 }
 _SKIPPED: Final = {
-    Skipped.NOT_REQUESTED: _l("Not loaded, because the row has no code of this request or the period is not requested"),
-    Skipped.CONFLICT: _l("Not loaded, because rows with the same code have different answers"),
-    Skipped.MISPLACED: _l("Not loaded, because the code belongs to another row. Sort all columns together"),
-    Skipped.UNCOMPUTED: _l("Not loaded, because the formula has no result. Open the file in Excel and save it"),
-    Skipped.STRUCK: _l("Not loaded, because the cell is struck out"),
+    SkipReason.NOT_REQUESTED: _l(
+        "Not loaded, because the row has no code of this request or the period is not requested"
+    ),
+    SkipReason.CONFLICT: _l("Not loaded, because rows with the same code have different answers"),
+    SkipReason.MISPLACED: _l("Not loaded, because the code belongs to another row. Sort all columns together"),
+    SkipReason.UNCOMPUTED: _l("Not loaded, because the formula has no result. Open the file in Excel and save it"),
+    SkipReason.STRUCK: _l("Not loaded, because the cell is struck out"),
 }
 
 
@@ -105,7 +107,7 @@ class GridWidget:
         if state.text(_PROVISIONAL):
             yield _("These figures are provisional"), _("Yes")
 
-    def attached_grids(self) -> dict[str, Loaded]:
+    def attached_grids(self) -> dict[str, LoadedGrid]:
         """Return the attachments that are this request's workbook, by their hash."""
         grids = {}
         for file in self._attached:
@@ -114,9 +116,9 @@ class GridWidget:
                     grids[file.sha256] = self._read_file(stream.read())
         return grids
 
-    def submit(self, state: WidgetState, typed: Raw) -> None:
+    def submit(self, state: WidgetState, form_data: RawInputs) -> None:
         """Load a chosen or newly attached workbook, or else check the answers."""
-        if self._load(state, typed):
+        if self._load(state, form_data):
             return
         cells = self._cells(state)
         rest = state.text(_REST).strip()
@@ -124,7 +126,7 @@ class GridWidget:
         if reply.problems:
             state.entries = self._mark_problems(state, reply)
             state.error = _("Check the marked cells.")
-        elif not reply.answers and not "".join(typed.get("v:summary", ())).strip():
+        elif not reply.answers and not "".join(form_data.get("v:summary", ())).strip():
             state.error = _("Answer at least one cell. If you have no figures, say when you expect them.")
         elif rest and state.text(_SHOWN) not in {"", self.fingerprint}:
             state.error = _("The requested figures have changed since you opened the page. Check them and send again.")
@@ -136,19 +138,19 @@ class GridWidget:
                 state.entries = list(self._questions(state, reply))
                 state.question = _("Check the marked cells.") if state.notes else "".join(dict(state.entries).values())
             except DomainError as refused:
-                state.error = own_words(refused)
+                state.error = specific_error_message(refused)
 
     def _cells(self, state: WidgetState) -> dict[str, str]:
         return {key: answer for key in self._labels if (answer := state.text(PREFIX + key).strip())}
 
-    def _questions(self, state: WidgetState, reply: Reply) -> Iterator[tuple[str, str]]:
+    def _questions(self, state: WidgetState, reply: GridReply) -> Iterator[tuple[str, str]]:
         read = self._read
         observations = observations_of(self._rows, reply, self._request.office)
         changes = recording.preview(
             read.session,
             self._request.catalogue,
             observations.values(),
-            Origin(Channel.REQUEST),
+            ObservationOrigin(Channel.REQUEST),
             actor=SYSTEM,
             now=read.now,
         )
@@ -173,7 +175,7 @@ class GridWidget:
         state.notes = {PREFIX + key: note for key, note in notes.items()}
         return [(f"cell-{key}", f"{self._labels[key]}: {note}") for key, note in notes.items()]
 
-    def _mark_problems(self, state: WidgetState, reply: Reply) -> list[tuple[str, str]]:
+    def _mark_problems(self, state: WidgetState, reply: GridReply) -> list[tuple[str, str]]:
         """Mark the cells that cannot be read. A mistake in the answer for all empty cells is listed once."""
         cells = self._cells(state)
         label = _("Answer for all empty cells")
@@ -187,7 +189,7 @@ class GridWidget:
                 summary["figures-rest"] = f"{label}: {notes[key]}"
         return list(summary.items())
 
-    def _load(self, state: WidgetState, typed: Raw) -> bool:
+    def _load(self, state: WidgetState, typed: RawInputs) -> bool:
         """Fill the inputs from a file, and return whether the submission stops there."""
         file = http.files.get(_FILE)
         load_requested = _LOAD in typed or any(typed.get(_FILE, ()))
@@ -200,9 +202,9 @@ class GridWidget:
             try:
                 state.remarks = self._fill(state, [self._read_file(file.read())], {})
             except FileUnreadable as error:
-                state.remarks = [" ".join(refusal_words(error, file.filename or ""))]
+                state.remarks = [" ".join(describe_unreadable_spreadsheet(error, file.filename or ""))]
             except NotTheGrid as error:
-                state.remarks = [own_words(error)]
+                state.remarks = [specific_error_message(error)]
         elif new:
             # Without JavaScript, this happens only on sending, when the typed cells may be newer than the file.
             state.remarks = self._fill(state, new, {} if load_requested else self._cells(state))
@@ -211,14 +213,16 @@ class GridWidget:
             state.notice = _("No new file was chosen. Your input is still below.")
         return True
 
-    def _read_file(self, content: bytes) -> Loaded:
+    def _read_file(self, content: bytes) -> LoadedGrid:
         names = {row.code: name for table in self.tables for row, name in table.lines}
         return read_workbook(content, self._labels, names)
 
-    def _fill(self, state: WidgetState, files: Sequence[Loaded], protected: Collection[str]) -> Sequence[str]:
+    def _fill(self, state: WidgetState, files: Sequence[LoadedGrid], protected: Collection[str]) -> Sequence[str]:
         """Copy the files' answers into the inputs, except the `protected` cells, and return any warnings."""
         remarks = [
-            f"{_SKIPPED[problem]}: {listed(places)}" for file in files for problem, places in file.skipped.items()
+            f"{_SKIPPED[problem]}: {join_truncated(places)}"
+            for file in files
+            for problem, places in file.skipped.items()
         ]
         if not any(file.cells for file in files):
             return remarks or [_("The answer columns of this file are empty. Save the file and choose it again.")]

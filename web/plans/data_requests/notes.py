@@ -5,10 +5,10 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from web.data import labels
-from workflows.plans.data_requests.answers import Note, NoteKind
+from workflows.plans.data_requests.answers import AnswerNote, NoteKind
 
 
-def note_text(note: Note) -> str:
+def note_text(note: AnswerNote) -> str:
     """Return a note in the user's language."""
     number = labels.number_text(note.number)
     texts: dict[NoteKind, str] = {

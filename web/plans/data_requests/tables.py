@@ -10,41 +10,41 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from web.data import labels as words
-from workflows.core.spreadsheets import Sheet
-from workflows.plans.data_requests.grid import Row
-from workflows.plans.data_requests.workbook import NOT_ASKED, heading
+from workflows.core.spreadsheets import ExportSheet
+from workflows.plans.data_requests.grid import GridRow
+from workflows.plans.data_requests.workbook import NOT_ASKED, period_heading
 
 
-class Line(NamedTuple):
+class NamedRow(NamedTuple):
     """A row with the name that people read."""
 
-    row: Row
+    row: GridRow
     name: str
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class PeriodTable:
     """The rows with one kind of period."""
 
     title: str
     periods: Mapping[str, str]  # the label of each period
-    lines: Sequence[Line]
+    lines: Sequence[NamedRow]
 
 
-def tables_of(rows: Sequence[Row]) -> list[Table]:
+def tables_of(rows: Sequence[GridRow]) -> list[PeriodTable]:
     """Group rows by their kind of period."""
-    kinds: dict[str, list[Line]] = defaultdict(list)
+    kinds: dict[str, list[NamedRow]] = defaultdict(list)
     for row in rows:
-        kinds[row.kind].append(Line(row, _name(row)))
+        kinds[row.kind].append(NamedRow(row, _name(row)))
     tables = []
     for kind, lines in kinds.items():
         periods = sorted({period for line in lines for period in line.row.periods})
         labels = {period: words.period_label(period, kind, short=True) for period in periods}
-        tables.append(Table(words.kind_label(kind), labels, lines))
+        tables.append(PeriodTable(words.kind_label(kind), labels, lines))
     return tables
 
 
-def sheets_of(tables: Sequence[Table]) -> Iterator[Sheet]:
+def sheets_of(tables: Sequence[PeriodTable]) -> Iterator[ExportSheet]:
     """Yield the sheets of the workbook, in which only the answers can be edited."""
     fixed = [_("Code"), _("Figure"), _("Unit of measure"), _("Last period"), _("Last value")]
     for table in tables:
@@ -59,12 +59,14 @@ def sheets_of(tables: Sequence[Table]) -> Iterator[Sheet]:
             ]
             for row, name in table.lines
         ]
-        headings = [*fixed, *(heading(label, period) for period, label in table.periods.items())]
+        headings = [*fixed, *(period_heading(label, period) for period, label in table.periods.items())]
         offered = dict.fromkeys(range(len(fixed), len(headings)), '"{},{}"'.format(_("unchanged"), _("not collected")))
-        yield Sheet(table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed)))
+        yield ExportSheet(
+            table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed))
+        )
 
 
-def _name(row: Row) -> str:
+def _name(row: GridRow) -> str:
     if (series := row.series) is None:
         return row.measure.name
     is_own = series.area == row.measure.catalogue and not series.place

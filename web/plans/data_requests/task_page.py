@@ -11,25 +11,25 @@ from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, current_access, present_user
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
-from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
 from web.plans.data_requests.grid_widget import GridWidget
 from workflows.core.form_values import mapping
 from workflows.core.thai import canonical
 from workflows.data.permissions import DataAccess
-from workflows.organization.custom_cases import read_key
-from workflows.plans.data_requests.agency_files import files_of, return_of
+from workflows.organization.custom_cases import parse_case_key
+from workflows.plans.data_requests.agency_files import files_of, find_data_return
 from workflows.plans.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
 from workflows.plans.data_requests.process import PLAN_REQUESTS
 from workflows.plans.data_requests.queries import request_of_task, requests_of_plan
-from workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_offices, suggestions
+from workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_offices, suggest_measures
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.process_contracts import REQUEST_DATA
 
-_SHOWN: Final = f"v:{VARIABLE}:all:shown"  # distinguishes an empty choice from a form without the widget
+_WIDGET_MARKER_FIELD: Final = f"v:{VARIABLE}:all:shown"  # distinguishes an empty choice from a form without the widget
 
 _USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
 
@@ -44,7 +44,7 @@ class ChoiceWidget:
     def __init__(self, read: Reading, catalogue: str) -> None:
         self.catalogue = catalogue
         self.offices = asked_offices(read.session, catalogue, read.now)
-        self.suggestions = suggestions(read.session, catalogue, self.offices)
+        self.suggestions = suggest_measures(read.session, catalogue, self.offices)
         self._codes = {canonical(name): code for code, name in self.offices.items()}
         self.by_office: dict[str, list[Suggestion]] = defaultdict(list)
         for suggestion in self.suggestions:
@@ -68,9 +68,9 @@ class ChoiceWidget:
         """Return the inputs that show a submitted choice."""
         return {self.name(measure): [str(office)] for measure, office in mapping(value).items()}
 
-    def submit(self, state: WidgetState, typed: Raw) -> None:
+    def submit(self, state: WidgetState, form_data: RawInputs) -> None:
         """Read the choice. An API client that omits the widget's inputs requests no measures."""
-        if _SHOWN not in typed:
+        if _WIDGET_MARKER_FIELD not in form_data:
             return
         choice = {}
         for suggestion, office in self._chosen(state):
@@ -116,12 +116,12 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("tasks/slots/record.html", {"label": _("Open the data request"), "url": url})
 
 
-def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:  # noqa: ARG001
     """Translate the subject of expiry tasks. Other cases have a subject typed by a user, which is left as it is."""
     return {
-        key: Subject(*map(translated, key_parts))
+        key: TaskSubject(*map(translated, key_parts))
         for key in keys
-        if (key_parts := read_key(key)) and key_parts[0] == SUBJECT
+        if (key_parts := parse_case_key(key)) and key_parts[0] == SUBJECT
     }
 
 
@@ -140,7 +140,7 @@ def grid_of(read: Reading, task: Task) -> GridWidget | None:
     if request is None:
         return None
     if task.is_offered_to(user.person_id, user.actor.groups):
-        data_return = return_of(read.session, task)
+        data_return = find_data_return(read.session, task)
         return GridWidget(read, request, files_of(read.session, data_return) if data_return else ())
     return GridWidget(read, request) if current_access(DataAccess).may_read(request.catalogue) else None
 

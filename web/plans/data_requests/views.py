@@ -6,7 +6,7 @@ from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, current_access, present_user, reading, reading_at_hand
+from web.core.composition import Reading, current_access, current_or_new_reading, present_user, reading
 from web.core.http.downloads import download
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import requires_role, signed_in
@@ -19,7 +19,7 @@ from workflows.core.files.kinds import XLSX
 from workflows.core.spreadsheets import as_workbook
 from workflows.data.permissions import DataAccess
 from workflows.organization.units import get_unit
-from workflows.plans.data_requests.answers import Answer
+from workflows.plans.data_requests.answers import CellAnswer
 from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import (
@@ -56,7 +56,7 @@ def show(request_id: int) -> str:
             asked=data_request,
             office=get_unit(read.session, data_request.office).name_th,
             tables=tables_of(load_grid(read.session, data_request)),
-            answers={key: Answer.stored(text) for key, text in data_request.answers.items()},
+            answers={key: CellAnswer.stored(text) for key, text in data_request.answers.items()},
             disputed=disputed_numbers(read.session, data_request),
             note_text=note_text,
             may_edit=current_access(DataAccess).may_edit,
@@ -83,7 +83,7 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
     """Return the id and counts of the request that an office answered for a plan, if the user may read it."""
     by_plan: dict[str, dict[str, dict[str, int]]] = g.setdefault("answered_requests", {})
     if plan_key not in by_plan:
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             by_plan[plan_key] = {
                 data_request.office: {
                     "id": data_request.id,
@@ -99,7 +99,7 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
 @blueprint.app_template_global()
 def attached_grids(task: Task) -> list[str]:
     """Return the hashes of a task's attachments that are the workbook of its request."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         grid = grid_of(read, task)
         return list(grid.attached_grids()) if grid else []
 

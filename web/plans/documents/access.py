@@ -14,11 +14,11 @@ from web.core.permissions.access_terms import (
     PLANNERS,
     PLANS,
     PROVINCE,
-    SEES,
-    Answer,
-    Line,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     page_lines,
     seen_lines,
@@ -27,9 +27,9 @@ from web.core.permissions.access_terms import (
 )
 from web.plans.access import READ_LINES
 
-_OF_OTHERS: Final = (
-    *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
-    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+_OTHER_PLAN_LINES: Final = (
+    *written_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
+    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = (
@@ -49,9 +49,9 @@ ROUTES: Final = (
             "papers.mend",
             _l("Print the forms again, or continue without them"),
             (
-                line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
-                *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
-                *(row for row in READ_LINES if row.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
+                line(AccessTarget.OWN_PLAN, PROVINCE, ExpectedResponse.UNKNOWN),
+                *written_lines({AccessTarget.FINISHED_PLAN: PROVINCE}, AccessTarget.FINISHED_PLAN),
+                *(row for row in READ_LINES if row.thing not in {AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN}),
             ),
         ),
         Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
@@ -63,10 +63,10 @@ ROUTES: Final = (
             _l("A letter of a plan as a file"),
             (
                 # The letter of an open task is a draft, which only the plan's own unit reads.
-                line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+                line(AccessTarget.OWN_PLAN, PROVINCE, ExpectedResponse.UNKNOWN),
                 *(
-                    line(target, NOBODY, Answer.UNKNOWN)
-                    for target in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)
+                    line(target, NOBODY, ExpectedResponse.UNKNOWN)
+                    for target in (AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN, AccessTarget.UNKNOWN)
                 ),
             ),
             trace=_l("It is stored on first request. File access is logged."),
@@ -77,8 +77,12 @@ ROUTES: Final = (
             _l("Regenerate a letter"),
             (
                 # This plan has no finished letter, so its planners get "not found".
-                Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
-                *_OF_OTHERS,
+                AccessLine(
+                    AccessTarget.OWN_PLAN,
+                    {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS},
+                    ExpectedResponse.UNKNOWN,
+                ),
+                *_OTHER_PLAN_LINES,
             ),
         ),
         Route(
@@ -86,8 +90,12 @@ ROUTES: Final = (
             "papers.save_number",
             _l("Enter the registry's number"),
             (
-                Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
-                *_OF_OTHERS,
+                AccessLine(
+                    AccessTarget.OWN_PLAN,
+                    {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS},
+                    ExpectedResponse.UNKNOWN,
+                ),
+                *_OTHER_PLAN_LINES,
             ),
         ),
         Route(
@@ -95,19 +103,24 @@ ROUTES: Final = (
             "papers.save_letterhead",
             _l("Change the letterhead of a unit"),
             (
-                *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN),
-                *_OF_OTHERS,
+                *written_lines({AccessTarget.OWN_PLAN: PLANNERS}, AccessTarget.OWN_PLAN),
+                *_OTHER_PLAN_LINES,
             ),
         ),
         Route("GET", "papers.ask_code", _l("Check a document"), page_lines(EVERYBODY)),
-        Route("POST", "papers.check_seal", _l("Check the office seal"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
+        Route(
+            "POST",
+            "papers.check_seal",
+            _l("Check the office seal"),
+            page_lines(EVERYBODY, answer=ExpectedResponse.CHECKED),
+        ),
         Route(
             "GET",
             "papers.check",
             _l("Check a printed form by its code"),
             (
-                line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
-                line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+                line(AccessTarget.KNOWN, EVERYBODY, ExpectedResponse.UNKNOWN),
+                line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),
             ),
         ),
     ),
@@ -118,8 +131,13 @@ ROUTES: Final = (
             "POST",
             "papers.save",
             _l("Put a new version of the forms in force"),
-            page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
+            page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED),
         ),
-        Route("POST", "papers.add_font", _l("Add a font file"), page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+        Route(
+            "POST",
+            "papers.add_font",
+            _l("Add a font file"),
+            page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED),
+        ),
     ),
 )

@@ -13,17 +13,17 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, reading, reading_at_hand, transact
-from web.core.display.change_authors import who_did
-from web.core.error_pages.field_errors import own_words
+from web.core.composition import Reading, current_or_new_reading, reading, transact
+from web.core.display.change_authors import describe_authors
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import presents, submit_change, value_kind
 from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import oversees, requires_role
 from web.core.text.areas import area_name
-from web.plans.documents.page import trouble_words
+from web.plans.documents.page import describe_rendering_error
 from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
-from web.plans.documents.reports import ONE_AT_A_TIME
+from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import from_either_era, to_buddhist_year
@@ -34,12 +34,12 @@ from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.documents import form_versions
-from workflows.plans.documents.errors import OF_LAYOUT, FontRefused, FormsChanged, NotPrinted
-from workflows.plans.documents.form_commands import LONGEST_SOURCE, YEARS, AddFormVersion
+from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, FontRefused, FormsChanged, NotPrinted
+from workflows.plans.documents.form_commands import MAX_SOURCE_LENGTH, YEARS, AddFormVersion
 from workflows.plans.documents.models import Template
 from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import fields_by_letter, letters_of
+from workflows.plans.documents.rendering.letter_layout import fields_by_letter, parse_letter_layout
 from workflows.plans.documents.rendering.pdf import family_of
 from workflows.plans.documents.rendering.style import (
     BUNDLED_FONT,
@@ -70,7 +70,7 @@ _LABELS: Final = {
     "source": _l("PDF template"),
 }
 
-presents(AddFormVersion, subject=lambda read, command: _described(command.template(read.now)))
+presents(AddFormVersion, subject=lambda read, command: _describe_version(command.template(read.now)))
 value_kind("form_field", lambda _read, name: _LABELS[name])
 value_kind("form_years", lambda _read, years: _years(*years.split("-")))
 value_kind("digits", lambda _read, code: _DIGITS[code])
@@ -83,7 +83,7 @@ value_kind("line", lambda _read, number: _("line %(number)s", number=number))
 def index() -> str:
     """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
     if (number := request.args.get("asked", type=int)) is None:
-        return _page(_beginning(), {})
+        return _page(_initial_fields(), {})
     with reading() as read:
         change = get_change(read.session, number)
         command = command_of_change(read, change) if change.act == "forms" else None
@@ -94,7 +94,7 @@ def index() -> str:
 
 
 def _fields_of(version: Template) -> dict[str, str]:
-    fields = _typed({name: str(getattr(version, name) or "") for name in _FIELDS})
+    fields = _normalize_fields({name: str(getattr(version, name) or "") for name in _FIELDS})
     return fields | {name: getattr(version, name) or shipped() for name, shipped in _SHIPPED.items()}
 
 
@@ -117,18 +117,18 @@ def _command(fields: Mapping[str, str]) -> AddFormVersion:
 
 @converts("papers.save")
 def _from_stored_form(_read: Reading, stored_form: StoredForm) -> AddFormVersion:
-    return _command(_typed(stored_form.fields))
+    return _command(_normalize_fields(stored_form.fields))
 
 
-def _typed(submitted: Mapping[str, str]) -> dict[str, str]:
+def _normalize_fields(submitted: Mapping[str, str]) -> dict[str, str]:
     defaults = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
     names = (*_FIELDS, "plan", "letter", "asked", "seen")
     return {name: submitted.get(name, defaults.get(name, "")).replace("\r\n", "\n") for name in names}
 
 
-def _beginning() -> dict[str, str]:
+def _initial_fields() -> dict[str, str]:
     with reading() as read:
-        versions = form_versions.versions(read.session)
+        versions = form_versions.list_versions(read.session)
         year = to_buddhist_year(day_of(read.now).year)
     source_id = request.args.get("from")
     default = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
@@ -143,7 +143,7 @@ def _beginning() -> dict[str, str]:
 @requires_role(ADMINISTRATOR)
 def save() -> Response:
     """Test a new version, then preview a document with it or put it in force. Errors name the faulty line."""
-    fields = _typed(request.form)
+    fields = _normalize_fields(request.form)
     sample = next((form for form in SAMPLES if request.form.get("sample") == form), None)
     with reading() as read:
         if problems := _problems(read, fields, needs_note=sample is None):
@@ -152,38 +152,38 @@ def save() -> Response:
         style = form_versions.style_of(read.session, command.template(read.now))
         day = day_of(read.now)
     try:
-        letters_of(style.letters)
+        parse_letter_layout(style.letters)
     except NotPrinted as error:
-        return _faulty(fields, "letters", error)
+        return _template_error_response(fields, "letters", error)
     try:
         if sample is not None:
             result = preview(style, sample, plan=fields["plan"], kind=LetterKind(fields["letter"]), day=day)
             return make_response(_page(fields, {"plan": result}), 422) if isinstance(result, str) else result
-        with ONE_AT_A_TIME:
+        with RENDERING_LOCK:
             form_versions.check_prints(style, day)
     except NotPrinted as error:
-        return _faulty(fields, "layout" if error.trouble in OF_LAYOUT else "source", error)
+        return _template_error_response(fields, "layout" if error.trouble in LAYOUT_ERROR_PREFIXES else "source", error)
     try:
-        submit_change(lambda uow: _unless_overtaken(uow, command))
+        submit_change(lambda uow: _ensure_latest_seen(uow, command))
     except FormsChanged as changed:
-        return make_response(_page(fields | {"seen": ""}, {"versions": own_words(changed)}), 409)
+        return make_response(_page(fields | {"seen": ""}, {"versions": specific_error_message(changed)}), 409)
     flash(_("Saved. It applies to editions that are submitted, and tasks that are finished, from now on."), "done")
     return redirect(url_for("papers.index"), code=303)
 
 
-def _unless_overtaken(uow: UnitOfWork, command: AddFormVersion) -> AddFormVersion:
+def _ensure_latest_seen(uow: UnitOfWork, command: AddFormVersion) -> AddFormVersion:
     """Return the command, after checking that its author has seen any version that a colleague added.
 
     A new version replaces the earlier one entirely.
     """
     if (seen := request.form.get("seen", type=int)) is not None:
-        form_versions.require_seen(uow.session, seen, by=uow.actor.id)
+        form_versions.require_no_newer_version(uow.session, seen, by=uow.actor.id)
     return command
 
 
-def _faulty(fields: Mapping[str, str], name: str, error: NotPrinted) -> Response:
+def _template_error_response(fields: Mapping[str, str], name: str, error: NotPrinted) -> Response:
     line = "".join(fields[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
-    message = trouble_words(error.trouble, error.said, error.line, of_letters=name == "letters")
+    message = describe_rendering_error(error.trouble, error.said, error.line, of_letters=name == "letters")
     return make_response(_page(fields, {name: message}, line), 422)
 
 
@@ -192,21 +192,21 @@ def _faulty(fields: Mapping[str, str], name: str, error: NotPrinted) -> Response
 def add_font() -> Response:
     """Store a font file, so that a version can use it."""
     try:
-        family = _keep_font()
+        family = _store_font()
     except FontRefused as refused:
-        return make_response(_page(_beginning(), {"file": own_words(refused)}), 422)
+        return make_response(_page(_initial_fields(), {"file": specific_error_message(refused)}), 422)
     flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
     return redirect(url_for("papers.index"), code=303)
 
 
-def _keep_font() -> str:
+def _store_font() -> str:
     upload = request.files.get("file")
-    body = upload.read(form_versions.LARGEST_FONT + 1) if upload is not None else b""
-    if not 0 < len(body) <= form_versions.LARGEST_FONT:
+    body = upload.read(form_versions.MAX_FONT_BYTES + 1) if upload is not None else b""
+    if not 0 < len(body) <= form_versions.MAX_FONT_BYTES:
         raise FontRefused
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         family = family_of(body)
-    transact(lambda uow: form_versions.keep_font(uow.session, body, family, now=uow.now))
+    transact(lambda uow: form_versions.store_font(uow.session, body, family, now=uow.now))
     return family
 
 
@@ -214,7 +214,7 @@ def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
     units = {
         code: name for code, name in served_choices(clusters_too=True) if code in provinces() or code in clusters()
     }
-    fonts = {name: name for name in form_versions.families(read.session)}
+    fonts = {name: name for name in form_versions.list_font_families(read.session)}
     style_choices = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
     return {
         "unit": {"": _("the whole country"), **units},
@@ -237,7 +237,7 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
     elif last and (last not in _YEARS or last < first):
         problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
     for name in _SHIPPED:
-        if not fields[name].strip() or len(fields[name]) > LONGEST_SOURCE:
+        if not fields[name].strip() or len(fields[name]) > MAX_SOURCE_LENGTH:
             problems[name] = _("A template has between 1 and 100,000 characters.")
     if needs_note and (problem := reason_problem(fields["note"].strip())):
         problems["note"] = problem
@@ -256,7 +256,7 @@ def _years(first: object, last: object) -> str:
     return str(_("from the cycles of fiscal year %(year)s", year=first))
 
 
-def _described(version: Template) -> str:
+def _describe_version(version: Template) -> str:
     parts = (
         area_name(version.unit) if version.unit else _("the whole country"),
         _years(version.from_year, version.to_year),
@@ -270,25 +270,29 @@ def _described(version: Template) -> str:
     return " · ".join(filter(None, map(str, parts)))
 
 
-def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "") -> str:
-    with reading_at_hand() as read:
-        versions = form_versions.versions(read.session)
-        names = who_did(
+def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty: str = "") -> str:
+    with current_or_new_reading() as read:
+        versions = form_versions.list_versions(read.session)
+        names = describe_authors(
             read.session, ["forms"], {(version.actor, version.at, version.request_id) for version in versions}
         )
         listed = [
-            (version, _described(version), names.get((version.actor, version.at, version.request_id), version.actor))
+            (
+                version,
+                _describe_version(version),
+                names.get((version.actor, version.at, version.request_id), version.actor),
+            )
             for version in versions
         ]
         choices = _choices(read)
-        cycles = form_versions.cycles_held(read.session, versions)
+        cycles = form_versions.cycle_names_by_version(read.session, versions)
     return render_template(
         "papers/index.html",
         versions=listed,
         shipped=SHIPPED,
         choices=choices,
-        typed=typed,
-        seen=typed["seen"] or max((version.id for version in versions), default=0),
+        typed=fields,
+        seen=fields["seen"] or max((version.id for version in versions), default=0),
         problems=problems,
         faulty=faulty,
         formats=SAMPLES,

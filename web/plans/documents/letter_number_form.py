@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 
 from web.core.record_forms import Form, Parameter, Text
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.context import LetterContext
 
 
 class LetterNumberForm(Form):
@@ -14,5 +14,5 @@ class LetterNumberForm(Form):
     number = Text(_l("Letter number"), limit=80)
     previous = Parameter(str)
 
-    def __init__(self, letter: Occasion) -> None:
+    def __init__(self, letter: LetterContext) -> None:
         super().__init__({"number": letter.number}, instance=letter.task.id)

@@ -18,29 +18,29 @@ from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
 from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letterhead_form import LetterheadForm
-from web.plans.documents.views import answer_paper
+from web.plans.documents.views import serve_document
 from web.plans.plan_page.page import may_draft
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.organization.positions.titles import position_title
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.documents.models import KeptLetter
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.models import StoredLetter
+from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.printing import (
+    current_version_and_letterhead,
     file_name,
+    find_current_print,
     letters_in,
     letters_of_task,
-    made_of_today,
-    prints_of,
-    reads_letter,
+    list_stored_letters,
+    may_read_letter,
     slips_of,
-    standing,
 )
 from workflows.plans.documents.rendering.filled_forms import DRAFT
 from workflows.plans.documents.rendering.letter_kinds import LetterKind, kinds_at
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.editions.required_files import OPINING
-from workflows.plans.models import Document, PaperKind, PlanFile
+from workflows.plans.models import Document, PaperRecordKind, PlanFile
 from workflows.plans.queries.provenance import provenance_in
 from workflows.plans.seals.register import own_certificate
 
@@ -63,16 +63,16 @@ _RECEIVED: Final = {
     OPINING: (LetterKind.INVITATION, LetterKind.AGENDA),
 }
 """The letters that the assignee of each of these steps has received."""
-KNOWS_ALL: Final = frozenset({Reader.OWN, Reader.WATCHER})
+FULL_ACCESS_READERS: Final = frozenset({Reader.OWN, Reader.WATCHER})
 """The readers who may also read superseded copies of letters."""
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
-    """A letter in a list. `kept` is its stored copy, which is None until somebody first requests it."""
+class LetterRow:
+    """A letter in a list. `stored_copy` is its stored copy, which is None until somebody first requests it."""
 
-    letter: Occasion
-    kept: KeptLetter | None
+    letter: LetterContext
+    stored_copy: StoredLetter | None
     meeting: CommitteeMeeting | None = None  # Its notice and minutes are listed in place of the task's own agenda.
 
     @property
@@ -86,7 +86,7 @@ class Row:
     def address(self, suffix: str, *, show: bool = False) -> str:
         """Return the URL of the letter in one file format."""
         letter = self.letter
-        url_values = place_of(letter.document.plan_key)
+        url_values = plan_url_arguments(letter.document.plan_key)
         return url_for(
             "papers.letter",
             **url_values,
@@ -97,19 +97,19 @@ class Row:
         )
 
 
-def my_reader(document: Document) -> Reader:
+def current_reader(document: Document) -> Reader:
     """Return the signed-in person's kind of read access to a plan."""
     return reader_of(current_user.actor.capacity, document)
 
 
-def readable_letters(read: Reading, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
+def readable_letters(read: Reading, document: Document, kind: LetterKind | None = None) -> list[LetterContext]:
     """Return the letters of a visible plan that the signed-in person may read."""
-    return [letter for letter in letters_in(read, document, kind) if reads_letter(my_reader(document), letter)]
+    return [letter for letter in letters_in(read, document, kind) if may_read_letter(current_reader(document), letter)]
 
 
 def letters_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the letters that a task produces, or that requested the task."""
-    if slips := [letter for letter in slips_of(read, task) if reads_letter(my_reader(letter.document), letter)]:
+    if slips := [letter for letter in slips_of(read, task) if may_read_letter(current_reader(letter.document), letter)]:
         return _slots({"rows": _rows(read, slips, ()), "of_plans": True})
     received = _RECEIVED.get((task.process_id, task.element_id), ())
     has_any = received or kinds_at(task.process_id, task.element_id)
@@ -123,16 +123,18 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
         letters = [replace(letter, kind=kind) for letter in sent[-1:] for kind in received]
     else:
         letters = [
-            letter for letter in letters_of_task(read, document, task) if reads_letter(my_reader(document), letter)
+            letter
+            for letter in letters_of_task(read, document, task)
+            if may_read_letter(current_reader(document), letter)
         ]
     if not letters:
         return None
-    prints = () if letters[0].is_draft or received else prints_of(read.session, document)
+    prints = () if letters[0].is_draft or received else list_stored_letters(read.session, document)
     context = {
         "rows": _rows(read, letters, prints),
         "is_own": not received,
         "writes": may_draft(current_user, document),
-        "page": url_for("papers.letters", **place_of(document.plan_key)),
+        "page": url_for("papers.letters", **plan_url_arguments(document.plan_key)),
     }
     return _slots(context)
 
@@ -150,49 +152,57 @@ def letters_page(
     refused_number: LetterNumberForm | None = None,
 ) -> str:
     """Render a plan's letters page. Planners also get the letterhead form, which is `form` after an error."""
-    prints = prints_of(read.session, document)
+    prints = list_stored_letters(read.session, document)
     may_edit = may_draft(current_user, document)
     rows = _rows(read, readable_letters(read, document), prints)
-    current_copies = {row.kept for row in rows}
-    papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
+    current_copies = {row.stored_copy for row in rows}
+    papers = (
+        provenance_in(read.session, [document.id]).values() if current_reader(document) in FULL_ACCESS_READERS else ()
+    )
     number_forms = {row.letter.task.id: LetterNumberForm(row.letter) for row in rows if row.letter.takes_number}
     if refused_number is not None:
         number_forms[refused_number.instance] = refused_number
     return render_template(
         "papers/letters.html",
         document=document,
-        place=place_of(document.plan_key),
+        place=plan_url_arguments(document.plan_key),
         rows=rows,
         replaced=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
-        if my_reader(document) in KNOWS_ALL
+        if current_reader(document) in FULL_ACCESS_READERS
         else (),
         names=NAMES,
         number_forms=number_forms,
-        scans=[paper for paper in papers if paper.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
+        scans=[
+            paper
+            for paper in papers
+            if paper.kind not in {PaperRecordKind.BEFORE_ADOPTION, PaperRecordKind.AGENCY_REPLY}
+        ],
         writes=may_edit,
         own_certificate=own_certificate(read.session, read.now),
-        today=made_of_today(read.session, document, read.now) if may_edit else None,
-        writers=position_title(read.session, drafters_of(document)) if my_reader(document) in KNOWS_ALL else "",
+        today=current_version_and_letterhead(read.session, document, read.now) if may_edit else None,
+        writers=position_title(read.session, drafters_of(document))
+        if current_reader(document) in FULL_ACCESS_READERS
+        else "",
         form=form or LetterheadForm(read, document),
         problems={"emblem": emblem_problem} if emblem_problem else {},
     )
 
 
-def answer_letter(document: Document, kind: LetterKind, suffix: str, made: bytes, *, is_draft: bool) -> Response:
+def serve_letter(document: Document, kind: LetterKind, suffix: str, body: bytes, *, is_draft: bool) -> Response:
     """Send a letter's file and log the access."""
     name = file_name(kind, suffix)
     if is_draft:
         name = DRAFT + name
-    return answer_paper(PlanFile(id=0, document_id=document.id), name, suffix, made)
+    return serve_document(PlanFile(id=0, document_id=document.id), name, suffix, body)
 
 
-def _rows(read: Reading, letters: Sequence[Occasion], prints: Sequence[KeptLetter]) -> list[Row]:
+def _rows(read: Reading, letters: Sequence[LetterContext], prints: Sequence[StoredLetter]) -> list[LetterRow]:
     agenda = LetterKind.COMMITTEE_AGENDA
     plans = {letter.document.id for letter in letters if letter.kind is agenda}
     meetings = {meeting.task_id: meeting for meeting in committee_meetings(read.session, plans)} if plans else {}
     return [
-        Row(letter, None, meetings[letter.task.id])
+        LetterRow(letter, None, meetings[letter.task.id])
         if letter.kind is agenda and letter.task.id in meetings
-        else Row(letter, standing(prints, letter))
+        else LetterRow(letter, find_current_print(prints, letter))
         for letter in letters
     ]

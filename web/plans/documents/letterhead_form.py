@@ -11,17 +11,17 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
-from web.core.record_forms.field_set import FieldOptions, Words
-from web.plans.documents.reports import ONE_AT_A_TIME
+from web.core.record_forms.field_set import DisplayText, FieldOptions
+from web.plans.documents.reports import RENDERING_LOCK
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
 from workflows.plans.documents.errors import EmblemRefused
 from workflows.plans.documents.models import Letterhead
 from workflows.plans.documents.official_letters.letterheads import (
-    LARGEST_EMBLEM,
-    TEXTS,
+    MAX_EMBLEM_BYTES,
+    TEXT_FIELDS,
     check_emblem,
     letterhead_of,
     locked_letterhead,
@@ -29,22 +29,22 @@ from workflows.plans.documents.official_letters.letterheads import (
 from workflows.plans.documents.rendering.style import Digits
 from workflows.plans.models import Document
 
-_LONGEST: Final = 300
-_MOST_LINES: Final = 4
-_LONGEST_INPUT: Final = 10_000  # before spaces and empty lines are dropped
+_MAX_LENGTH: Final = 300
+_MAX_LINES: Final = 4
+_MAX_INPUT_LENGTH: Final = 10_000  # before spaces and empty lines are dropped
 
 
-def _printed(text: str | None) -> str:
+def _tidy_lines(text: str | None) -> str:
     return "\n".join(filter(None, map(tidy, (text or "").splitlines())))
 
 
 class _PrintedLines(LongText):
-    def __init__(self, label: Words, *, required: bool = False, **options: Unpack[FieldOptions]) -> None:
-        super().__init__(label, limit=_LONGEST_INPUT, required=required, height=2, **options)
+    def __init__(self, label: DisplayText, *, required: bool = False, **options: Unpack[FieldOptions]) -> None:
+        super().__init__(label, limit=_MAX_INPUT_LENGTH, required=required, height=2, **options)
 
     @override
     def to_value(self, answer: Any) -> object:
-        return _printed(answer)
+        return _tidy_lines(answer)
 
 
 class LetterheadForm(EditForm[Letterhead]):
@@ -53,7 +53,7 @@ class LetterheadForm(EditForm[Letterhead]):
     address = _PrintedLines(_l("Office and address, beside the emblem"), required=True)
     prefix = Text(
         _l("Letter number prefix"),
-        limit=_LONGEST_INPUT,
+        limit=_MAX_INPUT_LENGTH,
         required=False,
         hint=_l(
             "Such as ลป 0017.2/. It is put before a running number that is typed alone; without one, room is left to "
@@ -64,7 +64,7 @@ class LetterheadForm(EditForm[Letterhead]):
     contact = _PrintedLines(_l("Its telephone and email"))
     signer = Text(
         _l("Who signs on paper"),
-        limit=_LONGEST_INPUT,
+        limit=_MAX_INPUT_LENGTH,
         required=False,
         hint=_l(
             "Leave it empty for the head of the unit. A letter that is signed in a task always names who has signed "
@@ -102,28 +102,28 @@ class LetterheadForm(EditForm[Letterhead]):
     @override
     def check(self, _read: Reading, /) -> None:
         for key, text in self.texts().items():
-            if len(text) > _LONGEST or text.count("\n") >= _MOST_LINES:
+            if len(text) > _MAX_LENGTH or text.count("\n") >= _MAX_LINES:
                 message = _(
                     "Write at most %(lines)s lines with %(signs)s characters in total.",
-                    lines=_MOST_LINES,
-                    signs=_LONGEST,
+                    lines=_MAX_LINES,
+                    signs=_MAX_LENGTH,
                 )
                 self.add_error(key, message)
 
     def receive_emblem(self) -> str:
         """Read an uploaded emblem, and return why it cannot be printed, or an empty text."""
         if upload := request.files.get("emblem"):
-            self.picture = upload.read(LARGEST_EMBLEM + 1)
+            self.picture = upload.read(MAX_EMBLEM_BYTES + 1)
             try:
-                with ONE_AT_A_TIME:
+                with RENDERING_LOCK:
                     check_emblem(self.picture, self.today)
             except EmblemRefused as refused:
-                return own_words(refused)
+                return specific_error_message(refused)
         return ""
 
     def texts(self) -> dict[str, str]:
         """Return the texts as they are printed."""
-        return {key: _printed(self.values[key]) for key in TEXTS}
+        return {key: _tidy_lines(self.values[key]) for key in TEXT_FIELDS}
 
     def settings(self) -> dict[str, str | None]:
         """Return everything that is stored besides the emblem."""

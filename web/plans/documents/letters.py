@@ -15,32 +15,38 @@ from engine import NotAuthorized
 from web.core.composition import Reading, composition, reading, transact
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import not_as_hashed
+from web.core.stored_files import damaged_file_response
 from web.core.task_forms import FormSchemaError
 from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
-from web.plans.documents.page import trouble_words
-from web.plans.documents.reports import ONE_AT_A_TIME
+from web.plans.documents.letter_page import (
+    FULL_ACCESS_READERS,
+    current_reader,
+    letters_page,
+    readable_letters,
+    serve_letter,
+)
+from web.plans.documents.page import describe_rendering_error
+from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from web.plans.plan_page.page import may_draft, visible_document
 from web.plans.seals.office_seal import office_seal
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from web.processes.tasks.form_drafts.store import find_draft
 from web.processes.tasks.page import read_form
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.models import KeptLetter
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.models import StoredLetter
+from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.numbering import number_letter
 from workflows.plans.documents.official_letters.printing import (
     SUFFIXES,
-    bytes_kept,
-    keep_letter,
-    order_of,
-    prints_of,
+    build_letter_order,
+    find_current_print,
+    list_stored_letters,
+    read_stored_letter,
     resealing_order,
-    standing,
+    store_letter,
 )
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Document
@@ -67,20 +73,20 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if suffix not in SUFFIXES:
             abort(404)
-        prints = prints_of(read.session, document)
+        prints = list_stored_letters(read.session, document)
     if "print" in request.args:
-        requested_key = (request.args["print"], kind) if my_reader(document) in KNOWS_ALL else None
+        requested_key = (request.args["print"], kind) if current_reader(document) in FULL_ACCESS_READERS else None
         requested_copy = next(
             (candidate for candidate in prints if (str(candidate.id), candidate.kind) == requested_key), None
         ) or abort(404)
-        return _answer_kept(document, requested_copy.id, suffix)
+        return _serve_stored_letter(document, requested_copy.id, suffix)
     with reading() as read:
-        occasion = _asked(read, document, kind, request.args.get("task", ""))
+        occasion = _requested_letter(read, document, kind, request.args.get("task", ""))
     try:
         if occasion.is_draft:
-            return _answer_draft(occasion, suffix)
-        stored = standing(prints, occasion)
-        return _answer_kept(document, stored.id if stored else _print(occasion), suffix)
+            return _serve_draft(occasion, suffix)
+        stored = find_current_print(prints, occasion)
+        return _serve_stored_letter(document, stored.id if stored else _render_and_store(occasion), suffix)
     except NotPrinted as error:
         return _failed(document, error)
 
@@ -93,11 +99,13 @@ def renew_letter(cycle: str, unit: str) -> Response:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):
             raise NotAuthorized
-        occasion = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+        occasion = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
     if occasion.is_draft:
         abort(404)
     try:
-        _print(occasion, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form)
+        _render_and_store(
+            occasion, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form
+        )
     except NotPrinted as error:
         return _failed(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
@@ -112,7 +120,7 @@ def save_number(cycle: str, unit: str) -> Response:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):
             raise NotAuthorized
-        signed = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+        signed = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
         if not signed.takes_number:
             abort(404)
         form = LetterNumberForm(signed)
@@ -125,22 +133,22 @@ def save_number(cycle: str, unit: str) -> Response:
         return make_response(letters_page(read, document, refused_number=form), form.status)
 
 
-def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasion:
+def _requested_letter(read: Reading, document: Document, kind: str, task_id: str) -> LetterContext:
     occasions = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
     return next((occasion for occasion in reversed(occasions) if task_id in {"", occasion.task.id}), None) or abort(404)
 
 
-def _answer_draft(occasion: Occasion, suffix: str) -> Response:
+def _serve_draft(occasion: LetterContext, suffix: str) -> Response:
     with reading() as read:
-        order = order_of(read, _as_typed(read, occasion), site=composition().settings.site_on_paper)
+        order = build_letter_order(read, _with_form_input(read, occasion), site=composition().settings.printed_site_url)
         if is_signature(occasion.task, occasion.document) and are_allowed(read.session, occasion.document, read.now):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         body = order.print(suffix)[0][suffix]
-    return answer_letter(occasion.document, occasion.kind, suffix, body, is_draft=order.facts.is_draft)
+    return serve_letter(occasion.document, occasion.kind, suffix, body, is_draft=order.facts.is_draft)
 
 
-def _as_typed(read: Reading, occasion: Occasion) -> Occasion:
+def _with_form_input(read: Reading, occasion: LetterContext) -> LetterContext:
     """Fill a draft letter from the task's form. Only the person who typed unsent input gets to see it."""
     task = read.tasks.get(occasion.task.id)
     user = current_user
@@ -155,33 +163,35 @@ def _as_typed(read: Reading, occasion: Occasion) -> Occasion:
                 typed = {**(typed or {}), **{name: list(texts) for name, texts in recorded.items()}}
             values = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
     is_candidate = task.is_offered_to(user.person_id, user.actor.groups)
-    return replace(occasion, task=task, given=values, by=user.actor if is_candidate else None)
+    return replace(occasion, task=task, form_values=values, by=user.actor if is_candidate else None)
 
 
-def _print(occasion: Occasion, *, replaces: int | None = None, only_seal: bool = False) -> int:
+def _render_and_store(occasion: LetterContext, *, replaces: int | None = None, only_seal: bool = False) -> int:
     """Render a letter in all formats, store it, and return the id of the stored copy."""
-    site = composition().settings.site_on_paper
+    site = composition().settings.printed_site_url
     with reading() as read:
         if only_seal:
             order = resealing_order(read, occasion, site=site)
         else:
-            order = order_of(read, occasion, anew=replaces is not None, site=site)
+            order = build_letter_order(read, occasion, anew=replaces is not None, site=site)
     sealer = office_seal(composition().engine, composition().settings).sealer() if occasion.takes_seal else None
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         files, style = order.print(*SUFFIXES, sealer=sealer)
-    return transact(lambda uow: keep_letter(uow, occasion, files, (style.version, order.letterhead), replaces=replaces))
+    return transact(
+        lambda uow: store_letter(uow, occasion, files, (style.version, order.letterhead), replaces=replaces)
+    )
 
 
-def _answer_kept(document: Document, copy_id: int, suffix: str) -> Response:
+def _serve_stored_letter(document: Document, copy_id: int, suffix: str) -> Response:
     with reading() as read:
-        stored = read.session.get_one(KeptLetter, copy_id)
+        stored = read.session.get_one(StoredLetter, copy_id)
         try:
-            body = bytes_kept(stored, suffix)
+            body = read_stored_letter(stored, suffix)
         except SealBroken:
-            return not_as_hashed(stored.hashes[suffix])
-    return answer_letter(document, LetterKind(stored.kind), suffix, body, is_draft=False)
+            return damaged_file_response(stored.hashes[suffix])
+    return serve_letter(document, LetterKind(stored.kind), suffix, body, is_draft=False)
 
 
 def _failed(document: Document, error: NotPrinted) -> Response:
-    flash(trouble_words(error.trouble, error.said, error.line, of_letters=True), "late")
-    return redirect(url_for("papers.letters", **place_of(document.plan_key)), code=303)
+    flash(describe_rendering_error(error.trouble, error.said, error.line, of_letters=True), "late")
+    return redirect(url_for("papers.letters", **plan_url_arguments(document.plan_key)), code=303)

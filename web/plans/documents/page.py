@@ -19,13 +19,13 @@ from web.core.task_panels.slots import Contribution
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import clusters
 from workflows.plans.content.storage.sealing import file_of
-from workflows.plans.documents.errors import OF_LAYOUT, Trouble
+from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
 from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.models import Job, Paper, Printing, PrintState
-from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, papers_of
+from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
+from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import DECIDING, RESOLVING
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.states import is_action_key
 
 FORMATS: Final[Mapping[str, str | LazyString]] = {
@@ -35,44 +35,52 @@ FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.XLSX: "Excel",
 }
 _WITH_DETAILS: Final = frozenset(
-    {Trouble.TEMPLATE, Trouble.CHARACTER, Trouble.NOT_ARCHIVAL, Trouble.SMALL_TABLE, Trouble.MENTION}
+    {
+        PrintProblem.TEMPLATE,
+        PrintProblem.CHARACTER,
+        PrintProblem.NOT_ARCHIVAL,
+        PrintProblem.SMALL_TABLE,
+        PrintProblem.MENTION,
+    }
 )
 _TROUBLES: Final[Mapping[str, LazyString]] = {
-    Trouble.TEMPLATE: _l("The template has an error."),
-    Trouble.IMPORTS: _l("A template must not import anything."),
-    Trouble.WORD: _l("Unknown word. The closest matches are:"),
-    Trouble.SHAPE: _l("It cannot be read. Write it like this:"),
-    Trouble.LACKS: _l("This is missing:"),
-    Trouble.TOO_OFTEN: _l("There are too many of these. At most:"),
-    Trouble.TIME: _l("Printing took too long."),
-    Trouble.MEMORY: _l("Printing needed too much memory."),
-    Trouble.SEAL: _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
-    Trouble.MACHINE: _l("The server could not finish the printing."),
-    Trouble.CHARACTER: _l(
+    PrintProblem.TEMPLATE: _l("The template has an error."),
+    PrintProblem.IMPORTS: _l("A template must not import anything."),
+    PrintProblem.WORD: _l("Unknown word. The closest matches are:"),
+    PrintProblem.SHAPE: _l("It cannot be read. Write it like this:"),
+    PrintProblem.LACKS: _l("This is missing:"),
+    PrintProblem.TOO_OFTEN: _l("There are too many of these. At most:"),
+    PrintProblem.TIME: _l("Printing took too long."),
+    PrintProblem.MEMORY: _l("Printing needed too much memory."),
+    PrintProblem.SEAL: _l(
+        "This content is no longer the one that was submitted. Ask the operator to restore a backup."
+    ),
+    PrintProblem.MACHINE: _l("The server could not finish the printing."),
+    PrintProblem.CHARACTER: _l(
         "The PDF shows a code for these characters, because no font has them. The Word file keeps them."
     ),
-    Trouble.OLD_TEMPLATE: _l(
+    PrintProblem.OLD_TEMPLATE: _l(
         "The built-in PDF template was used, because your office's template cannot print this book's formatting."
     ),
-    Trouble.SMALL_TABLE: _l(
+    PrintProblem.SMALL_TABLE: _l(
         "These tables are so wide that their text is smaller than 8 pt. Split them or remove columns."
     ),
-    Trouble.MENTION: _l("These mentions do not match the tables or figures near them. Check their numbers."),
-    Trouble.NOT_ARCHIVAL: _l(
+    PrintProblem.MENTION: _l("These mentions do not match the tables or figures near them. Check their numbers."),
+    PrintProblem.NOT_ARCHIVAL: _l(
         "The PDF is not in the archival format PDF/A. Ask an administrator to check the template and font."
     ),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Shelf:
+class GeneratedDocuments:
     """The documents generated from one content file. Without a `printing` job, they are made on request."""
 
     cycle: str
     unit: str
     file_id: int
     printing: Printing | None
-    papers: Sequence[Paper]
+    generated_documents: Sequence[GeneratedDocument]
     formats = FORMATS
     book_formats = tuple(BookFormat)
 
@@ -102,30 +110,34 @@ class Shelf:
 
 
 @once_per_reading
-def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
+def load_generated_documents(session: Session, cycle: str, unit: str, file_id: int) -> GeneratedDocuments:
     """Return the generated documents of a content file."""
     printing = next(iter(PRINTINGS.of(session, file_id)), None)
     is_ready = printing is not None and printing.state == PrintState.READY
-    return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
+    return GeneratedDocuments(
+        cycle, unit, file_id, printing, list_generated_documents(session, file_id) if is_ready else ()
+    )
 
 
-def troubles_of(job: Job | None) -> list[tuple[str, str]]:
+def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     """Return each template version that failed in a job, with its error message."""
     failures = orjson.loads(job.troubles) if job is not None else ()
     return [
-        (failure["version"], trouble_words(failure["trouble"], failure["said"], failure["line"]))
+        (failure["version"], describe_rendering_error(failure["trouble"], failure["said"], failure["line"]))
         for failure in failures
     ]
 
 
-def trouble_words(trouble: str, said: str, line: int | None, *, of_letters: bool = False) -> str:
+def describe_rendering_error(trouble: str, detail: str, line: int | None, *, of_letters: bool = False) -> str:
     """Return the error message for a failed version. Typst's own message is not translated."""
-    if trouble in OF_LAYOUT:
+    if trouble in LAYOUT_ERROR_PREFIXES:
         in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
         location = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
-        return f"{location} {_TROUBLES[trouble]} {said}"
+        return f"{location} {_TROUBLES[trouble]} {detail}"
     location = _("Line %(number)s of the template:", number=line) if line else ""
-    return " ".join(filter(None, (location, str(_TROUBLES[trouble]), f"({said})" if trouble in _WITH_DETAILS else "")))
+    return " ".join(
+        filter(None, (location, str(_TROUBLES[trouble]), f"({detail})" if trouble in _WITH_DETAILS else ""))
+    )
 
 
 def waiting_slots(read: Reading, task: Task) -> Contribution | None:
@@ -134,7 +146,7 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
     may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # That step decides on a draft.
     document = find_document(read.session, key) if may_wait else None
-    number = sent_last(read.session, document) if document is not None else None
+    number = last_submitted_number(read.session, document) if document is not None else None
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
     file = file_of(read.session, edition) if edition is not None else None
     if document is None or file is None:
@@ -142,5 +154,5 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     printing = next(iter(PRINTINGS.of(read.session, file.id)), None)
     if printing is None or printing.state in SETTLED:
         return None
-    documents = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
+    documents = load_generated_documents(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
     return Contribution("papers/slots/waiting.html", {"shelf": documents})

@@ -9,12 +9,12 @@ from flask import Response, abort, request
 
 from web.core.http.downloads import download
 from workflows.plans.documents.forms import MEDIA_TYPES
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.digits import report_in_digits
-from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import SUFFIXES, print_report
 
-ONE_AT_A_TIME: Final = threading.Lock()
+RENDERING_LOCK: Final = threading.Lock()
 """Held while a request prints: each printer may take much memory."""
 
 
@@ -26,10 +26,10 @@ def requested_format() -> str:
     return suffix
 
 
-def download_report(report: Report, style: Style | None = None) -> Response:
+def download_report(report: PrintableReport, style: DocumentStyle | None = None) -> Response:
     """Print a report in the requested format. Call this after the database session has closed."""
     suffix = requested_format()
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         body = print_report(report_in_digits(report, style) if style else report, suffix, style)
     name = " ".join(f"{report.title} {report.subtitle}".replace("/", "-").split())
     name = name.encode()[:230].decode(errors="ignore")  # file systems allow 255 bytes

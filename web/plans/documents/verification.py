@@ -16,11 +16,11 @@ from web.plans.documents.views import blueprint
 from web.plans.seals import labels as seal_labels
 from web.plans.seals.error_messages import MESSAGES
 from workflows.core.thai import canonical
-from workflows.plans.documents.print_orders import CODE
-from workflows.plans.documents.queries import checked
-from workflows.plans.seals.verification import LARGEST_PDF, check_file
+from workflows.plans.documents.print_orders import CODE_LENGTH
+from workflows.plans.documents.queries import find_editions_by_code
+from workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
 
-_ONE_FILE_AT_A_TIME: Final = threading.Lock()  # Anybody can send files, and a check may take much memory.
+_VERIFICATION_LOCK: Final = threading.Lock()  # Anybody can send files, and a check may take much memory.
 _WAIT_SECONDS: Final = 3
 
 
@@ -41,15 +41,15 @@ def ask_code() -> Response | tuple[str, int]:
 def check_seal() -> tuple[str, int]:
     """Check the office seal on an uploaded PDF, which is not stored."""
     upload = request.files.get("file")
-    if not _ONE_FILE_AT_A_TIME.acquire(timeout=_WAIT_SECONDS):
+    if not _VERIFICATION_LOCK.acquire(timeout=_WAIT_SECONDS):
         abort(429)
     try:
         with reading() as read:
-            sealed, refusal = check_file(read.session, upload.read(LARGEST_PDF + 1) if upload else b"", read.now)
+            sealed, refusal = check_file(read.session, upload.read(MAX_PDF_BYTES + 1) if upload else b"", read.now)
             is_ours = sealed is not None and sealed.is_own and refusal is None
             page = render_template(
                 "papers/check.html",
-                found=checked(read.session, sealed.statement.edition_hash) if sealed and is_ours else (),
+                found=find_editions_by_code(read.session, sealed.statement.edition_hash) if sealed and is_ours else (),
                 sealed=sealed,
                 refusal=refusal,
                 refusal_message=MESSAGES[refusal.code] if refusal else "",
@@ -57,7 +57,7 @@ def check_seal() -> tuple[str, int]:
                 typed="",
             )
     finally:
-        _ONE_FILE_AT_A_TIME.release()
+        _VERIFICATION_LOCK.release()
     return page, 422 if refusal else 200
 
 
@@ -66,7 +66,7 @@ def largest_checked_file() -> int:
     """Return the size in bytes of the largest file that this visitor can check."""
     if not present_user().is_authenticated:
         return ordinary_limit()
-    return min(LARGEST_PDF, composition().settings.upload_limit)
+    return min(MAX_PDF_BYTES, composition().settings.upload_limit)
 
 
 @blueprint.get("/check/<mark>")
@@ -74,11 +74,11 @@ def largest_checked_file() -> int:
 def check(mark: str) -> tuple[str, int]:
     """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:
-        matches = checked(read.session, canonical(mark).lower())
+        matches = find_editions_by_code(read.session, canonical(mark).lower())
         return render_template("papers/check.html", found=matches, typed=mark), 200 if matches else 404
 
 
 @blueprint.app_template_filter()
 def paper_code(sha256: str) -> str:
     """Return the verification code printed on the documents generated from a content file."""
-    return sha256[:CODE]
+    return sha256[:CODE_LENGTH]

@@ -12,116 +12,118 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading, reading_at_hand, transact
+from web.core.composition import Reading, composition, current_or_new_reading, reading, transact
 from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.route_guards import background, signed_in
-from web.plans.attachments.files import answer_bytes, damaged
+from web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
 from web.plans.attachments.read_permissions import readable_content, readable_contents
-from web.plans.documents.page import Shelf, shelf_of, trouble_words, troubles_of
-from web.plans.documents.reports import ONE_AT_A_TIME, requested_format
+from web.plans.documents.page import GeneratedDocuments, describe_rendering_error, load_generated_documents, troubles_of
+from web.plans.documents.reports import RENDERING_LOCK, requested_format
 from web.plans.plan_page.page import may_draft
 from web.plans.seals.office_seal import office_seal
 from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents import print_orders
-from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.book_jobs import (
-    Bindery,
+    BookRenderer,
     ask_for_book,
-    book_beside,
     book_bytes,
     book_manuscript,
     can_be_sealed,
     earlier_books,
-    kept_book,
+    find_book_job,
+    read_stored_book,
 )
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
 from workflows.plans.documents.models import BookPrinting, EarlierBook
 from workflows.plans.documents.print_data import file_name
-from workflows.plans.documents.queries import paper_or_manuscript
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.queries import stored_document_or_manuscript
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.editions.lifecycle import last_number
 from workflows.plans.models import Document, Edition, PlanFile
 
-_PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
+_GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
 blueprint = Blueprint("papers", __name__)
 blueprint.add_app_template_global(troubles_of)
 
 
-@blueprint.get(_PAPERS)
+@blueprint.get(_GENERATED_DOCUMENTS_URL)
 @signed_in
 def show(cycle: str, unit: str, file_id: int) -> str:
     """Show the book and the forms, or why there are none and what can be done."""
     return _page(cycle, unit, file_id)
 
 
-@blueprint.get(f"{_PAPERS}/progress")
+@blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/progress")
 @signed_in
 @background
 def progress(cycle: str, unit: str, file_id: int) -> str:
     """Render the progress of the print job, for a page that polls it."""
     with reading() as read:
         readable_content(read, cycle, unit, file_id)
-        return render_template("papers/progress.html", shelf=shelf_of(read.session, cycle, unit, file_id))
+        return render_template(
+            "papers/progress.html", shelf=load_generated_documents(read.session, cycle, unit, file_id)
+        )
 
 
-@blueprint.get(f"{_PAPERS}/<form>")
+@blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/<form>")
 @signed_in
 def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     """Send a stored document or, for a working copy, one that is generated now."""
     if form in set(BookFormat):
-        return _book(cycle, unit, file_id, BookFormat(form))
-    if form == AnnualPaper.BOOK:
+        return _serve_book(cycle, unit, file_id, BookFormat(form))
+    if form == AnnualDocument.BOOK:
         form = requested_format()
-    elif form in set(AnnualPaper):
-        return _annual(cycle, unit, file_id, AnnualPaper(form))
+    elif form in set(AnnualDocument):
+        return _serve_annual_document(cycle, unit, file_id, AnnualDocument(form))
     if form not in set(Format):
         abort(404)
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
-        documents = shelf_of(read.session, cycle, unit, file_id)
-        if documents.state and not documents.papers:
+        documents = load_generated_documents(read.session, cycle, unit, file_id)
+        if documents.state and not documents.generated_documents:
             return redirect(documents.address(), code=303)
         try:
-            site = composition().settings.site_on_paper
-            output = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+            site = composition().settings.printed_site_url
+            output = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
         except SealBroken:
             output = None
     if output is None:
-        return damaged(file)
+        return respond_to_damaged_file(file)
     name = file_name(document.level, Format(form), annual=document.is_action_plan)
     if not isinstance(output, bytes):
         try:
-            with ONE_AT_A_TIME:
+            with RENDERING_LOCK:
                 output = output.print(Format(form))[0]
         except NotPrinted as error:
-            flash(trouble_words(error.trouble, error.said, error.line), "late")
+            flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
             return redirect(documents.address(), code=303)
-    return answer_paper(file, name, Format(form).suffix, output)
+    return serve_document(file, name, Format(form).suffix, output)
 
 
-def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response:
+def _serve_annual_document(cycle: str, unit: str, file_id: int, paper: AnnualDocument) -> Response:
     """Print a list or the briefs of an action plan, with the results and answers that are known today."""
     suffix = requested_format()
     project = request.args.get("project", "")
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
-        source = book_manuscript(read.session, file, site=composition().settings.site_on_paper, now=read.now)
+        source = book_manuscript(read.session, file, site=composition().settings.printed_site_url, now=read.now)
         if source.annual is None:
             abort(404)
         edition = read.session.get_one(Edition, file.edition_id)
         annual = source.annual.with_replies(read.session, edition, day_of(read.now))
-    with ONE_AT_A_TIME:
+    with RENDERING_LOCK:
         body, _style = source.print_annual(annual, lambda printer: printer.print(paper, suffix, project))
-    return answer_paper(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
+    return serve_document(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
 
 
 @blueprint.app_template_global()
 def annual_place(document: Document, number: int | None) -> dict[str, object] | None:
     """Return the URL arguments for an edition's documents, by default the last one's, if the user may read it."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         files = {edition.number: file.id for edition, file in readable_contents(read, document)}
         file_id = files.get(number or last_number(read.session, document)[0])
     return (
@@ -129,7 +131,7 @@ def annual_place(document: Document, number: int | None) -> dict[str, object] | 
     )
 
 
-def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
+def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
     body: bytes | None
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
@@ -137,30 +139,32 @@ def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
             if "print" in request.args:
                 prints = {str(book.id): book for book in _earlier_books(read, file)}
                 body = book_bytes(prints.get(request.args["print"]) or abort(404), form)
-            elif (body := kept_book(read.session, file, form)) is None:
-                return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
+            elif (body := read_stored_book(read.session, file, form)) is None:
+                return redirect(
+                    load_generated_documents(read.session, cycle, unit, file_id).address(_anchor="book"), code=303
+                )
         except SealBroken:
             body = None
-    return damaged(file) if body is None else answer_paper(file, form.file_name, form.suffix, body)
+    return respond_to_damaged_file(file) if body is None else serve_document(file, form.file_name, form.suffix, body)
 
 
-def answer_paper(file: PlanFile, name: str, suffix: str, body: bytes) -> Response:
+def serve_document(file: PlanFile, name: str, suffix: str, body: bytes) -> Response:
     """Send a document generated from a content file, and log the access."""
     metadata = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(body).hexdigest()}
-    return answer_bytes(
+    return serve_verified_bytes(
         PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **metadata),
         io.BytesIO(body),
         len(body),
     )
 
 
-@blueprint.post(_PAPERS)
+@blueprint.post(_GENERATED_DOCUMENTS_URL)
 @signed_in
 def mend(cycle: str, unit: str, file_id: int) -> Response:
     """Print failed or stalled documents in this request, or let the edition continue without them."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        return_url = shelf_of(read.session, cycle, unit, file_id).address()
+        return_url = load_generated_documents(read.session, cycle, unit, file_id).address()
     if request.form.get("act") == "waive":
         reason = request.form.get("reason", "").strip()
         if problem := reason_problem(reason):
@@ -168,60 +172,60 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
         transact(lambda uow: print_orders.waive(uow, file, reason))
         flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
     else:
-        transact(lambda uow: print_orders.ask_again(uow, file))
-        with ONE_AT_A_TIME:
-            Press(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
+        transact(lambda uow: print_orders.retry_printing(uow, file))
+        with RENDERING_LOCK:
+            FormRenderer(composition().engine, site=composition().settings.printed_site_url).print_due(file_id)
     return redirect(return_url, code=303)
 
 
-@blueprint.post(f"{_PAPERS}/book")
+@blueprint.post(f"{_GENERATED_DOCUMENTS_URL}/book")
 @signed_in
 def ask_book(cycle: str, unit: str, file_id: int) -> Response:
     """Queue the plan book for printing, or print it in this request if no worker picks it up."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        return_url = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
+        return_url = load_generated_documents(read.session, cycle, unit, file_id).address(_anchor="book")
     if request.form.get("act") == "now":
-        with ONE_AT_A_TIME:
+        with RENDERING_LOCK:
             app = composition()
             seal = office_seal(app.engine, app.settings)
-            Bindery(app.engine, site=app.settings.site_on_paper, files=app.files, seal=seal).print_due(file_id)
+            BookRenderer(app.engine, site=app.settings.printed_site_url, files=app.files, seal=seal).print_due(file_id)
     else:
         transact(lambda uow: ask_for_book(uow, file))
     return redirect(return_url, code=303)
 
 
-@blueprint.get(f"{_PAPERS}/book/progress")
+@blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/book/progress")
 @signed_in
 @background
 def book_progress(cycle: str, unit: str, file_id: int) -> str:
     """Render the progress of the plan book, for a page that polls it."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        documents = shelf_of(read.session, cycle, unit, file_id)
-        book = book_beside(read.session, file)
+        documents = load_generated_documents(read.session, cycle, unit, file_id)
+        book = find_book_job(read.session, file)
         return render_template("papers/_book.html", shelf=documents, book=book, content=file)
 
 
 @blueprint.app_template_global()
-def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
+def papers_beside(cycle: str, unit: str, file_id: int) -> GeneratedDocuments:
     """Return the generated documents to show next to a listed content file."""
-    with reading_at_hand() as read:
-        return shelf_of(read.session, cycle, unit, file_id)
+    with current_or_new_reading() as read:
+        return load_generated_documents(read.session, cycle, unit, file_id)
 
 
 @blueprint.app_template_global()
 def book_of_file(file_id: int) -> BookPrinting | None:
     """Return the book of a listed content file, if one was ordered."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         file = read.session.get(PlanFile, file_id)
-        return book_beside(read.session, file) if file else None
+        return find_book_job(read.session, file) if file else None
 
 
 @blueprint.app_template_global()
 def book_can_be_sealed(file_id: int) -> bool:
     """Return whether printing a book again would give it the current office seal."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         file = read.session.get(PlanFile, file_id)
         return file is not None and can_be_sealed(read.session, file, current_user.actor, read.now)
 
@@ -229,7 +233,7 @@ def book_can_be_sealed(file_id: int) -> bool:
 @blueprint.app_template_global()
 def readable_earlier_books(file_id: int) -> Sequence[EarlierBook]:
     """Return the replaced prints of a book that the user may download."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         file = read.session.get(PlanFile, file_id)
         return _earlier_books(read, file) if file else ()
 
@@ -244,8 +248,8 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
         document, file = readable_content(read, cycle, unit, file_id)
         return render_template(
             "papers/show.html",
-            shelf=shelf_of(read.session, cycle, unit, file_id),
-            book=book_beside(read.session, file),
+            shelf=load_generated_documents(read.session, cycle, unit, file_id),
+            book=find_book_job(read.session, file),
             content=file,
             document=document,
             edition=read.session.get_one(Edition, file.edition_id),

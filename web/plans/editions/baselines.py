@@ -5,14 +5,14 @@ from __future__ import annotations
 from flask import g, url_for
 from flask_babel import gettext as _
 
-from web.core.composition import current_access, reading_at_hand
+from web.core.composition import current_access, current_or_new_reading
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.periods import period_label
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.plans.content.baselines.choices import equal_value, series_by_name
-from workflows.plans.content.checks.cited_baselines import Updates, baseline_updates
-from workflows.plans.content.checks.finding_types import OF_CITATIONS, Finding
+from workflows.plans.content.checks.cited_baselines import BaselineUpdates, baseline_updates
+from workflows.plans.content.checks.finding_types import CITATION_GAPS, ContentFinding
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Baseline, Citation
@@ -57,22 +57,22 @@ def baseline_url(unit: str, body: Indicator) -> str:
     if body.measure or body.baseline is None or not _may_read(unit):
         return ""
     cached: dict[tuple[str, str], dict[str, set[int]]] = g.setdefault("series_by_name", {})
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         if (cache_key := (unit, body.area or unit)) not in cached:
             cached[cache_key] = series_by_name(read.session, *cache_key)
         match = equal_value(read.session, cached[cache_key], body)
         return value_url(match.measure.id, match.citation) if match else ""
 
 
-def baseline_update(content: Content, finding: Finding) -> CatalogueValue | None:
+def baseline_update(content: Content, finding: ContentFinding) -> CatalogueValue | None:
     """Return the value that would fix a finding of a working copy, if the person may see it."""
-    if finding.code not in OF_CITATIONS:
+    if finding.code not in CITATION_GAPS:
         return None
-    cached: dict[Content, Updates] = g.setdefault("baseline_updates", {})
+    cached: dict[Content, BaselineUpdates] = g.setdefault("baseline_updates", {})
     if content not in cached:
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             cached[content] = baseline_updates(read.session, content)
-    value = cached[content].get(Finding(finding.code, finding.uid, finding.field, finding.text))
+    value = cached[content].get(ContentFinding(finding.code, finding.uid, finding.field, finding.text))
     return value if value and _may_read(value.measure.catalogue) else None
 
 

@@ -14,7 +14,7 @@ from workflows.core.richtext.blocks import TEXT_KINDS, Block
 from workflows.core.richtext.plain_text import describe
 from workflows.core.thai import shortened
 from workflows.plans.content.diff.block_text import SHORT_HASH
-from workflows.plans.content.diff.blocks import Axis, Difference, block_changes
+from workflows.plans.content.diff.blocks import BlockDifference, TableAxis, block_changes
 from workflows.plans.content.live.building import View
 
 LIVE_VIEWS: Final[Mapping[str, LazyString]] = {
@@ -35,7 +35,7 @@ LIVE_QUERIES: Final[Mapping[str, LazyString]] = {
     "money_by_district": _l("Budget by district"),
     "projects": _l("List of projects"),
 }
-_LONGEST_NAME: Final = 40
+_MAX_NAME_LENGTH: Final = 40
 
 
 def readable_lines(block: Block) -> list[str]:
@@ -51,17 +51,17 @@ def readable_lines(block: Block) -> list[str]:
     return [line for line in (block.caption, name, block.source) if line]
 
 
-def place_name(block: Block, row: Axis | None = None, column: Axis | None = None) -> str:
+def place_name(block: Block, row: TableAxis | None = None, column: TableAxis | None = None) -> str:
     """Return the name of a table or figure, or of a row or cell in it."""
     parts = [block_name(block)]
     if row:
-        parts.append(_named(_("Row %(number)s", number=row.number), row))
+        parts.append(_with_axis_name(_("Row %(number)s", number=row.number), row))
     if column:
-        parts.append(_named(_("Column %(number)s", number=column.number), column))
+        parts.append(_with_axis_name(_("Column %(number)s", number=column.number), column))
     return " · ".join(parts)
 
 
-def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[tuple[str, Difference]]:
+def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[tuple[str, BlockDifference]]:
     """Yield the differences between two versions of a chapter, each with a title that says where it is."""
     for change in block_changes(old, new):
         for difference in change.differences:
@@ -78,8 +78,8 @@ def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[t
             yield title, difference._replace(old=before, new=after) if before != after else difference
 
 
-def _named(number: str, axis: Axis) -> str:
-    return f"{number} ({shortened(axis.name, _LONGEST_NAME)})" if axis.name else number
+def _with_axis_name(number: str, axis: TableAxis) -> str:
+    return f"{number} ({shortened(axis.name, _MAX_NAME_LENGTH)})" if axis.name else number
 
 
 def _aspect_name(aspect: str) -> str:

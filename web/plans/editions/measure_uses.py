@@ -14,12 +14,12 @@ from web.data.uses import MeasureUse
 from web.plans.attachments.read_permissions import readable_among
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
-from web.plans.plan_page.page import visible
-from web.plans.working_copy import place_of
+from web.plans.plan_page.page import require_visible_plan
+from web.plans.working_copy import plan_url_arguments
 from workflows.data.models import Measure
 from workflows.data.periods import PeriodKind
-from workflows.data.queries.series import leading_series, parts_named
-from workflows.plans.content.baselines.uses import indicators_using, name_keys, recent_plans, rests_on
+from workflows.data.queries.series import count_partial_dimensions, leading_series
+from workflows.plans.content.baselines.uses import indicators_using, is_based_on, name_keys, recent_plans
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Item
@@ -44,7 +44,7 @@ def citing_uses(
     return [
         _use(plan, edition, file, indicator, cited.series)
         for plan, edition, file, indicator in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
-        if (cited := indicator.body.citation) and rests_on(read.session, cited, values)
+        if (cited := indicator.body.citation) and is_based_on(read.session, cited, values)
     ]
 
 
@@ -53,7 +53,9 @@ def _indicators(
 ) -> Iterator[tuple[Document, Edition, PlanFile, Item[Indicator]]]:
     for document, contents in recent_plans(read.session, catalogue).items():
         try:
-            for edition, file in readable_among(read, visible(read, current_user, document), contents)[-1:]:
+            for edition, file in readable_among(read, require_visible_plan(read, current_user, document), contents)[
+                -1:
+            ]:
                 for measure_id, names in names_by_measure.items():
                     own_names = names if document.unit == catalogue else ()
                     for indicator in indicators_using(read.session, edition, file, measure_id, own_names):
@@ -68,7 +70,8 @@ def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
     area = body.area or measure.catalogue
     candidates = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
     return next(
-        (series.id for series in candidates if series.area == area and not parts_named(series.dimensions)), None
+        (series.id for series in candidates if series.area == area and not count_partial_dimensions(series.dimensions)),
+        None,
     )
 
 
@@ -77,7 +80,7 @@ def _use(
 ) -> MeasureUse:
     is_draft = edition.state == EditionState.DRAFT
     base = indicator.body.baseline
-    url_values = place_of(document.plan_key)
+    url_values = plan_url_arguments(document.plan_key)
     return MeasureUse(
         plan_title=translated(document.title),
         indicator=name_of(indicator),

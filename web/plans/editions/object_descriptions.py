@@ -13,7 +13,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading_at_hand
+from web.core.composition import current_or_new_reading
 from web.core.text.annual_requests import request_facts
 from web.core.text.areas import area_name
 from web.core.text.formatting import number, short_date
@@ -38,7 +38,7 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.tree import Content, Item, Origin
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
 from workflows.plans.content.objects.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.projects.served_provinces import provinces_in, provinces_served
@@ -47,7 +47,7 @@ from workflows.plans.schedule.cycles import find_cycle
 
 _Fact = tuple[str | LazyString, str]
 
-WORDS: Final[Mapping[str | None, LazyString]] = {
+VALUE_LABELS: Final[Mapping[str | None, LazyString]] = {
     Horizon.TWENTY_YEARS: _l("Twenty years"),
     Horizon.FIVE_YEARS: _l("Five years"),
     Direction.UP: _l("The higher, the better"),
@@ -68,7 +68,7 @@ _STAGES: Final[Mapping[Stage, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ObjectDescription:
     """A content object prepared for display."""
 
     uid: str
@@ -80,27 +80,27 @@ class Told:
     facts: Sequence[_Fact]
     figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # a heading with its values by year
     blocks: Sequence[Block]
-    parts: Sequence[Told]  # a project's activities and indicators
+    parts: Sequence[ObjectDescription]  # a project's activities and indicators
     unit: str = ""  # the plan's unit
     indicator: Indicator | None = None
     book: Content | None = None  # the content across which a chapter's tables and figures are numbered
     evidence: Sequence[Evidence] = ()
 
 
-def only_typed(name: str) -> str:
+def mark_unmatched(name: str) -> str:
     """Label a free-text name that matches no object in the plan."""
     return str(_("%(name)s (unmatched name)", name=name))
 
 
-def name_of(item: Item[Body], content: Content | None = None) -> str:
+def name_of(content_object: Item[Body], content: Content | None = None) -> str:
     """Return an item's name, or else its kind. An issue has its number only if the plan's `content` is given."""
-    name = item.body.called
-    if isinstance(item.body, Issue):
-        name = label_of(content, item) if content else without_number(name)
-    return name.strip() or str(KINDS[item.body.kind])
+    name = content_object.body.called
+    if isinstance(content_object.body, Issue):
+        name = label_of(content, content_object) if content else without_number(name)
+    return name.strip() or str(KINDS[content_object.body.kind])
 
 
-def origin_words(origin: Origin) -> str:
+def origin_words(origin: ObjectOrigin) -> str:
     """Describe the plan and edition from which an object was copied."""
     cycle, _slash, unit = origin.plan.partition("/")
     source = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
@@ -113,7 +113,7 @@ def _cycle_name(code: str) -> str:
         return code
     names: dict[str, str] = g.setdefault("cycle_names", {})
     if code not in names:
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             cycle = find_cycle(read.session, code)
             names[code] = cycle.name if cycle is not None else code
     return names[code]
@@ -124,26 +124,30 @@ def province_words(areas: Iterable[str]) -> str:
     return _joined(*map(area_name, provinces_in(areas)))
 
 
-def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
+def describe_object(content: Content, content_object: Item[Body], *, with_parts: bool = True) -> ObjectDescription:
     """Describe an object fully. A project's description includes its activities and indicators."""
-    body = item.body
-    parent = content.above(item)
-    parts = content.within(item.uid)[1:] if with_parts and isinstance(body, Project) else ()
-    return Told(
-        uid=item.uid,
+    body = content_object.body
+    parent = content.above(content_object)
+    parts = content.within(content_object.uid)[1:] if with_parts and isinstance(body, Project) else ()
+    return ObjectDescription(
+        uid=content_object.uid,
         kind=str(KINDS[body.kind]),
-        name=name_of(item, content),
+        name=name_of(content_object, content),
         above=name_of(parent, content) if parent is not None else "",
-        satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
-        unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
-        facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
+        satang=sum(content.money(content_object.uid).values()) if isinstance(body, Project | ProjectSet) else None,
+        unread=unread_amounts(content, content_object.uid) if isinstance(body, Project | ProjectSet) else 0,
+        facts=[
+            (title, text)
+            for title, text in (*_kind_specific_facts(body), *_common_facts(content, content_object))
+            if text
+        ],
         figures=[
             (title, [(year_words(year), text) for year, (_value, text) in years.items()])
             for title, years in figures_of(body)
             if years
         ],
         blocks=body.blocks if isinstance(body, Section) else (),
-        parts=[told(content, part) for part in parts],
+        parts=[describe_object(content, part) for part in parts],
         unit=content.frame.unit,
         book=content,
         evidence=request_of(body).evidence if isinstance(body, Project) else (),
@@ -151,14 +155,14 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
     )
 
 
-def said_by(content: Content, body: Body) -> list[str]:
+def describe_as_lines(content: Content, body: Body) -> list[str]:
     """Describe an object as plain text, with one line for each fact or paragraph."""
     content_object = Item(uid="", body=body)
     linked = filter(None, map(content.linked, body.links))
     facts = [
         (_("Name"), body.name),
-        *_own(body),
-        *_of_any(Content(content.frame, [content_object, *linked]), content_object),
+        *_kind_specific_facts(body),
+        *_common_facts(Content(content.frame, [content_object, *linked]), content_object),
     ]
     for title, years in figures_of(body):
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
@@ -172,24 +176,24 @@ def said_by(content: Content, body: Body) -> list[str]:
     ]
 
 
-def _own(body: Body) -> Iterator[_Fact]:
+def _kind_specific_facts(body: Body) -> Iterator[_Fact]:
     match body:
         case Need():
             yield _("Area concerned"), _places([body.place])
             yield _("Urgency ranking"), "" if body.urgency is None else str(body.urgency)
             yield _("Who can act on it"), body.who_can_act
-            yield _("Where it was raised"), str(WORDS.get(body.source, ""))
+            yield _("Where it was raised"), str(VALUE_LABELS.get(body.source, ""))
         case Target():
-            yield _("Time frame"), str(WORDS[body.horizon])
+            yield _("Time frame"), str(VALUE_LABELS[body.horizon])
         case Issue():
             yield _("Objectives"), body.objectives
         case Indicator():
-            yield from _of_indicator(body)
+            yield from _indicator_facts(body)
         case Project():
-            yield from _of_project(body)
+            yield from _project_facts(body)
             yield from request_facts(body.request) if body.request else ()
         case AnnualBasis():
-            source = Origin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
+            source = ObjectOrigin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
             yield _("Based on"), origin_words(source) if source.plan else ""
             yield _("Envelope (baht)"), format_baht(body.envelope)
     if isinstance(body, Project | Activity):
@@ -198,10 +202,10 @@ def _own(body: Body) -> Iterator[_Fact]:
         yield _("Participating offices"), _offices(party for party in body.parties if party.part is not Part.LEADS)
 
 
-def _of_indicator(body: Indicator) -> Iterator[_Fact]:
+def _indicator_facts(body: Indicator) -> Iterator[_Fact]:
     yield _("Unit of measure"), body.unit
     yield _("Area concerned"), _places([body.place])
-    yield _("Desired direction"), str(WORDS.get(body.direction, ""))
+    yield _("Desired direction"), str(VALUE_LABELS.get(body.direction, ""))
     yield _("How it is computed"), body.formula
     yield _("Source of the data"), body.source
     yield _("Office in charge"), _offices([body.owner] if body.owner else [])
@@ -214,7 +218,7 @@ def _of_indicator(body: Indicator) -> Iterator[_Fact]:
         yield _("Measure in the data catalogue"), _joined(body.measure.name, version)
 
 
-def _of_project(body: Project) -> Iterator[_Fact]:
+def _project_facts(body: Project) -> Iterator[_Fact]:
     yield _("Total stated in the list (baht)"), format_baht(body.stated_total)
     yield _("Rationale"), body.reason
     yield _("Objectives"), body.objectives
@@ -225,7 +229,7 @@ def _of_project(body: Project) -> Iterator[_Fact]:
     yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
 
 
-def _of_any(content: Content, content_object: Item[Body]) -> Iterator[_Fact]:
+def _common_facts(content: Content, content_object: Item[Body]) -> Iterator[_Fact]:
     body = content_object.body
     parent = content.above(content_object)
     if isinstance(body, Project):

@@ -13,10 +13,10 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.pagination import PAGE_SIZE, Page, offset_page
 from web.core.text.imports.spreadsheets import year_words
-from web.core.text.plan_content import KINDS, gap_words
-from web.plans.editions.object_descriptions import Told, name_of, only_typed, told
-from web.plans.working_copy import place_of
-from workflows.plans.content.checks.findings import ON_THE_TOTAL, Finding, Gap
+from web.core.text.plan_content import KINDS, describe_gap
+from web.plans.editions.object_descriptions import ObjectDescription, describe_object, mark_unmatched, name_of
+from web.plans.working_copy import plan_url_arguments
+from workflows.plans.content.checks.findings import GAPS_AFFECTING_TOTAL, ContentFinding, Gap
 from workflows.plans.content.objects.kinds import Body, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
@@ -35,13 +35,13 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
 }
 """For each list's query parameter, its title and the kinds of top-level object that it contains."""
 _PAGED: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")
-_FIRST: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
+_DOUBTFUL_TOTAL_GAPS: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
 """The findings that make the totals doubtful. They are listed first."""
-_ORDER: Final = tuple(dict.fromkeys((*_FIRST, *ON_THE_TOTAL, *Gap)))
+_ORDER: Final = tuple(dict.fromkeys((*_DOUBTFUL_TOTAL_GAPS, *GAPS_AFFECTING_TOTAL, *Gap)))
 
 
 @dataclass(frozen=True)
-class Listed(Generic[T]):
+class PagedList(Generic[T]):
     """One page of a list, with its entries."""
 
     page: Page
@@ -49,10 +49,10 @@ class Listed(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class FindingLink:
     """A finding with its description and a link to its object."""
 
-    finding: Finding
+    finding: ContentFinding
     content: Content
 
     @property
@@ -63,12 +63,12 @@ class Found:
     @property
     def words(self) -> str:
         """The description of the problem."""
-        return gap_words(self.finding)
+        return describe_gap(self.finding)
 
     @property
     def address(self) -> str:
         """The URL of the object on the content page."""
-        return _address(*_places(self.content)[self.finding.uid], f"object-{self.finding.uid}")
+        return _anchor_url(*_object_locations(self.content)[self.finding.uid], f"object-{self.finding.uid}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,53 +78,55 @@ class ContentPage:
     projects: int
     satang: int
     by_year: Sequence[tuple[str, int]]
-    by_set: Listed[tuple[str | None, int]] | None
-    by_issue: Listed[tuple[str | None, int]] | None
-    by_source: Listed[tuple[str | None, int]] | None
-    lists: Sequence[tuple[LazyString, Listed[Told]]]
-    findings: Sequence[Found]
-    of_kind: Listed[Found] | None  # the findings that the `kind` parameter selects
+    by_set: PagedList[tuple[str | None, int]] | None
+    by_issue: PagedList[tuple[str | None, int]] | None
+    by_source: PagedList[tuple[str | None, int]] | None
+    lists: Sequence[tuple[LazyString, PagedList[ObjectDescription]]]
+    findings: Sequence[FindingLink]
+    of_kind: PagedList[FindingLink] | None  # the findings that the `kind` parameter selects
     doubts: int  # findings that make the sums doubtful
 
 
-def page_of(content: Content, all_findings: Sequence[Finding]) -> ContentPage:
+def page_of(content: Content, all_findings: Sequence[ContentFinding]) -> ContentPage:
     """Build the content page for the current request's query parameters."""
-    lists: list[tuple[LazyString, Listed[Told]]] = []
+    lists: list[tuple[LazyString, PagedList[ObjectDescription]]] = []
     for name, (title, kinds) in _LISTS.items():
         if entries := _entries(content, kinds):
-            paged = _listed(name, entries)
-            lists.append((title, Listed(paged.page, [told(content, entry) for entry in paged.lines])))
+            paged = _paginate(name, entries)
+            lists.append((title, PagedList(paged.page, [describe_object(content, entry) for entry in paged.lines])))
     findings = sorted(all_findings, key=lambda finding: _ORDER.index(finding.code))
     of_kind = [
-        Found(finding, content) for finding in findings if request.args.get("kind") in {finding.code, finding.cause}
+        FindingLink(finding, content)
+        for finding in findings
+        if request.args.get("kind") in {finding.code, finding.cause}
     ]
     money = dict.fromkeys(content.frame.years, 0) | content.money()
     return ContentPage(
         projects=len(content.every(Project)),
         satang=sum(money.values()),
         by_year=[(year_words(year), money[year]) for year in sorted(money)],
-        by_set=_shares("by_set", money_by_set(content)),
-        by_issue=_shares("by_issue", money_by_issues(content, only_typed)),
-        by_source=_shares("by_source", money_by_source(content)),
+        by_set=_paginate_breakdown("by_set", money_by_set(content)),
+        by_issue=_paginate_breakdown("by_issue", money_by_issues(content, mark_unmatched)),
+        by_source=_paginate_breakdown("by_source", money_by_source(content)),
         lists=lists,
-        findings=[Found(finding, content) for finding in findings],
-        of_kind=_listed("findings", of_kind) if of_kind else None,
+        findings=[FindingLink(finding, content) for finding in findings],
+        of_kind=_paginate("findings", of_kind) if of_kind else None,
         doubts=sum(
-            finding.code in _FIRST and finding.field.partition(".")[0] in {"money", "total", "name"}
+            finding.code in _DOUBTFUL_TOTAL_GAPS and finding.field.partition(".")[0] in {"money", "total", "name"}
             for finding in findings
         ),
     )
 
 
-def address_in(content: Content, file_id: int, uid: str) -> str:
+def object_url_in_edition(content: Content, file_id: int, uid: str) -> str:
     """Return the URL of an object on the page of a content file."""
-    name, page = _places(content)[uid]
-    parameters = place_of(content.frame.plan) | ({name: page} if page > 1 else {})
+    name, page = _object_locations(content)[uid]
+    parameters = plan_url_arguments(content.frame.plan) | ({name: page} if page > 1 else {})
     return url_for("plans.content.show", file_id=file_id, _anchor=f"object-{uid}", **parameters)
 
 
 @lru_cache(maxsize=1)
-def _places(content: Content) -> Mapping[str, tuple[str, int]]:
+def _object_locations(content: Content) -> Mapping[str, tuple[str, int]]:
     """Return the list and the page of each object."""
     return {
         part.uid: (name, number // PAGE_SIZE + 1)
@@ -141,17 +143,17 @@ def _entries(content: Content, kinds: Sequence[Kind]) -> list[Item[Body]]:
     return [part for part in objects if part.body.kind in kinds] if Kind.PROJECT in kinds else objects
 
 
-def _listed(name: str, entries: Sequence[T]) -> Listed[T]:
+def _paginate(name: str, entries: Sequence[T]) -> PagedList[T]:
     pagination = offset_page(name, len(entries))
-    return Listed(pagination, pagination.slice(entries))
+    return PagedList(pagination, pagination.slice(entries))
 
 
-def _shares(name: str, sums: Sequence[tuple[str | None, int]]) -> Listed[tuple[str | None, int]] | None:
+def _paginate_breakdown(name: str, sums: Sequence[tuple[str | None, int]]) -> PagedList[tuple[str | None, int]] | None:
     """Paginate a budget breakdown, or return None if no amount belongs to a named group."""
-    return _listed(name, sums) if any(group is not None for group, _satang in sums) else None
+    return _paginate(name, sums) if any(group is not None for group, _satang in sums) else None
 
 
-def _address(name: str, page: int, anchor: str) -> str:
+def _anchor_url(name: str, page: int, anchor: str) -> str:
     parameters = {key: request.args[key] for key in _PAGED if key in request.args}
     if parameters.get(name, "1") == str(page):
         return f"#{anchor}"

@@ -5,20 +5,20 @@ from __future__ import annotations
 from flask import Blueprint, make_response, redirect, render_template, request
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import reading, reading_at_hand
+from web.core.composition import current_or_new_reading, reading
 from web.core.display.richtext import install_richtext
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import year_words
-from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
 from web.plans.editions.object_descriptions import origin_words, province_words
-from web.plans.editions.page import address_in, page_of
-from workflows.plans.access.read_log import ReadingWay
-from workflows.plans.content.checks.blocking_rules import examined
+from web.plans.editions.page import object_url_in_edition, page_of
+from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from workflows.plans.content.projects.budget_totals import Totals, totals_of, unread_amounts
 from workflows.plans.content.storage.image_uses import hashes_in
 from workflows.plans.content.storage.sealing import bytes_of
@@ -45,19 +45,19 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         edition = read.session.get_one(Edition, file.edition_id)
         try:
             content_bytes = bytes_of(read.session, file)
-            content, findings = examined(read.session, file, content_bytes)
+            content, findings = check_content_file(read.session, file, content_bytes)
         except SealBroken:
-            return damaged(file)
+            return respond_to_damaged_file(file)
     if request.args.get("part") == "archive":
-        write_down(file, ReadingWay.SAVED, goes_on=False)
+        log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
         return send_archive(content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
-    write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.args))
     if (uid := request.args.get("to", "")) in content.items:
-        return redirect(address_in(content, file_id, uid))
+        return redirect(object_url_in_edition(content, file_id, uid))
     context = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if request.args.get("part") == "chapters":
         return make_response(
-            render_template("plans/chapters.html", chapters=list(numbered(content)), book=content, **context)
+            render_template("plans/chapters.html", chapters=list(numbered_chapters(content)), book=content, **context)
         )
     context["has_images"] = bool(hashes_in(content_bytes.decode()))
     context["content"] = content
@@ -68,5 +68,5 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
 @contents.app_template_global()
 def content_totals(file_id: int, sha256: str) -> Totals | None:
     """Return the totals to show next to a listed content file."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return totals_of(read.session, file_id, sha256)

@@ -12,8 +12,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import composition, reading_at_hand
-from web.core.error_pages.field_errors import own_words
+from web.core.composition import composition, current_or_new_reading
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.uploads import largest_file
 from web.core.record_forms import Button, Choice, Day, FileField, Form, Text
 from web.organization.approvals.forms import ApprovalForm
@@ -75,10 +75,10 @@ class SealedFileField(FileField):
 
     def _verify(self, pdf: bytes) -> None:
         try:
-            with reading_at_hand() as read:
+            with current_or_new_reading() as read:
                 self.verified = verify_file(read, self.plan_key, pdf, limit=largest_file())
         except DomainError as error:
-            self.error = f"{own_words(error)} {_detail(error)}".strip()
+            self.error = f"{specific_error_message(error)} {_detail(error)}".strip()
 
 
 class ImportForm(ApprovalForm):

@@ -10,29 +10,29 @@ from flask_babel import lazy_gettext as _l
 from web.core.composition import Reading
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.plans.editions.object_descriptions import province_words
 from web.plans.exchange.labels import incoming_label
 from web.plans.paper_records.letter_fields import plan_url
-from web.plans.projects.cluster_offers.page import STATES
+from web.plans.projects.cluster_offers.page import OFFER_STATE_LABELS
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import from_file, read_file
-from workflows.plans.content.offers.queries import State
+from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.answers import unknown_answers
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
-from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, Official, Package
+from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, ExchangePackage, Official
 from workflows.plans.paper_records.exchange.queries import is_newest
-from workflows.plans.seals.register import grouped
+from workflows.plans.seals.register import format_fingerprint
 
 Fact = tuple[str, str]
 
 
-def describe_import(read: Reading, command: ImportSealedFile) -> Description:
+def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescription:
     """Describe a file's contents and the effect of importing it."""
     package = command.package
     document = get_document(read.session, command.plan_key)
@@ -43,7 +43,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> Description:
         (_("Letter number"), package.letter_number),
         (_("Date of the letter"), long_date(package.letter_date)),
         (_("File issued by"), _official(package.issuer)),
-        (_("Registered certificate of the seal"), grouped(command.fingerprint)),
+        (_("Registered certificate of the seal"), format_fingerprint(command.fingerprint)),
     ]
     if package.edition:
         facts += _edition_facts(package.edition)
@@ -57,7 +57,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> Description:
         effect = _("Once the import is confirmed, these answers replace any earlier ones at the offers.")
     if is_pending and (task := command.waiting_task(read)):
         facts.append((_("Task that the import completes"), translated(task.name)))
-    return Description(
+    return CommandDescription(
         facts,
         effect,
         result_url=plan_url("plan_exchange.index", command.plan_key),
@@ -65,7 +65,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> Description:
     )
 
 
-def _offer_facts(package: Package, changes: OfferChanges) -> Iterator[Fact]:
+def _offer_facts(package: ExchangePackage, changes: OfferChanges) -> Iterator[Fact]:
     new = {offer.reference for offer in changes.new}
     for offer in package.offers:
         content = read_file(offer.content.encode())
@@ -76,9 +76,9 @@ def _offer_facts(package: Package, changes: OfferChanges) -> Iterator[Fact]:
         yield _("Withdrawn offer"), withdrawn.name
 
 
-def _answer_facts(package: Package, skipped: list[AnswerEntry]) -> Iterator[Fact]:
+def _answer_facts(package: ExchangePackage, skipped: list[AnswerEntry]) -> Iterator[Fact]:
     for answer in package.answers:
-        outcome = str(STATES[State(answer.outcome)])
+        outcome = str(OFFER_STATE_LABELS[OfferState(answer.outcome)])
         lines = [answer.name, f"{outcome}: {answer.into_name}" if answer.into_name else outcome, answer.reason]
         label = _("Skipped answer to an offer that this plan does not have") if answer in skipped else _("Project")
         yield label, "\n".join(lines).strip()

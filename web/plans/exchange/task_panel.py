@@ -11,7 +11,7 @@ from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
 from web.plans.paper_records.letter_fields import plan_url
 from workflows.core.form_values import mapping, text
-from workflows.organization.approvals.queries import waiting_for
+from workflows.organization.approvals.queries import waiting_request_about
 from workflows.plans.editions.lifecycle import drafts_for, find_document
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.importing import subject_of
@@ -30,7 +30,7 @@ def exchange_slots(read: Reading, task: Task) -> Contribution | None:
         return _link(_("Offer projects in a sealed file"), plan_url("projects.offers", document.plan_key))
     member = text(mapping(task.variables.get("member")), "unit")
     for kind in (PackageKind.OFFERS, PackageKind.EDITION):
-        if waiting := waiting_for(read.session, subject_of(document, kind, member)):
+        if waiting := waiting_request_about(read.session, subject_of(document, kind, member)):
             url = url_for("confirmations.show", number=waiting.id)
             return _link(_("See the record that is waiting for confirmation"), url)
     return _link(_("Import a sealed file"), plan_url("plan_exchange.import_file", document.plan_key))

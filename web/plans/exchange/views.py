@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import ConcurrentUpdate, UnitOfWork
-from web.core.composition import Reading, composition, reading, reading_at_hand, transact, trying
+from web.core.composition import Reading, composition, current_or_new_reading, reading, transact, trying
 from web.core.http.downloads import download
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.request_limits import takes_files
@@ -19,7 +19,7 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
 from web.organization.approvals.forms import send_for_confirmation
-from web.plans.editions.object_descriptions import told
+from web.plans.editions.object_descriptions import describe_object
 from web.plans.exchange.error_messages import job_failure
 from web.plans.exchange.forms import ImportForm, IssueForm
 from web.plans.exchange.labels import incoming_label, outgoing_label
@@ -31,7 +31,7 @@ from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.queries import homes_in, offers_to
+from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
 from workflows.plans.content.offers.received_editions import received_edition
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.editions.lifecycle import drafts_for, get_document
@@ -41,7 +41,7 @@ from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 from workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<unit>/exchange")
 
@@ -49,7 +49,7 @@ blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<uni
 @blueprint.app_template_global()
 def exchange_partners(key: str) -> list[str]:
     """Return the units with which a plan exchanges sealed files."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return queries.partners_of(read.session, get_document(read.session, key), read.now)
 
 
@@ -62,7 +62,7 @@ def exchanges_files() -> bool:
 @blueprint.app_template_global()
 def awaits_file(offer: Offer) -> bool:
     """Return whether an offer, its withdrawal or its answer still has to go into a sealed file."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return offer.id in unsent_offers(read.session, offer.document_id, read.now)
 
 
@@ -154,14 +154,20 @@ def edition(cycle: str, unit: str) -> str:
         file, content = received_edition(read.session, document, request.args.get("sender", ""))
         projects = content.every(Project)
         page = offset_page("page", len(projects))
-        may_copy = document.level == Level.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
-        copies = homes_in(content_of(read.session, document), offers_to(read.session, document)) if may_copy else {}
+        may_copy = (
+            document.level == PlanLevel.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
+        )
+        copies = (
+            cluster_project_uids(content_of(read.session, document), offers_to(read.session, document))
+            if may_copy
+            else {}
+        )
         return render_template(
             "plan_exchange/edition.html",
             heading=incoming_label(file.kind, file.edition, file.sender),
             file=file,
             source=content.frame.plan,
-            projects=[told(content, project) for project in page.slice(projects)],
+            projects=[describe_object(content, project) for project in page.slice(projects)],
             page=page,
             may_copy=may_copy,
             copies=copies,
@@ -181,7 +187,7 @@ def _rehearse(form: ImportForm) -> int | None:
 def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
     page = offset_page("page", queries.count_issued(read.session, document))
     files = queries.issued_files(read.session, document, offset=page.offset, limit=PAGE_SIZE)
-    clusters = queries.partners_of(read.session, document, read.now) if document.level == Level.PROVINCE else []
+    clusters = queries.partners_of(read.session, document, read.now) if document.level == PlanLevel.PROVINCE else []
     latest = queries.latest_serials(read.session, document)
     return {
         "issued": files,

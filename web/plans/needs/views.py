@@ -9,7 +9,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading, transact
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.editing.agency_needs import adopt_agency_need, agency_needs
 
 blueprint = Blueprint("needs", __name__)
@@ -20,7 +20,7 @@ blueprint = Blueprint("needs", __name__)
 def index(cycle: str, unit: str) -> str:
     """Show each need, and whether the plan has it."""
     with reading() as read:
-        space = workspace(read, cycle, unit)
+        space = load_workspace(read, cycle, unit)
         needs = agency_needs(read.session, space.document)
         page = offset_page("page", len(needs))
         return render_template("plans/agency_needs.html", space=space, needs=page.slice(needs), page=page)

@@ -19,7 +19,7 @@ from web.core.task_panels.slots import Contribution
 from web.processes.tasks.assignees import holders_of
 from workflows.core.form_values import mapping, rows, text
 from workflows.plans.editions.required_files import COMMITTEE
-from workflows.plans.queries.review.meetings import Meeting, last_meeting, met_on
+from workflows.plans.queries.review.meetings import Meeting, last_meeting, plan_titles_by_meeting
 from workflows.plans.review import agendas
 from workflows.plans.review.batches import missing_in
 from workflows.plans.schedule.cycles import get_cycle
@@ -27,7 +27,7 @@ from workflows.plans.tracking.waiting_for import REVIEW
 
 
 @dataclass(frozen=True, slots=True)
-class Other:
+class OtherAgenda:
     """Another agenda of the same body. `holder` names the colleague who claimed it, which prevents merging."""
 
     task: Task
@@ -38,22 +38,26 @@ class Other:
 def register(panels: Panels) -> None:
     """Register the agenda panel and the form variables about meetings."""
     panels.contribute(agenda_slots, order=2, details=[])
-    for element in agendas.WITH_AGENDA:
+    for element in agendas.AGENDA_STEPS:
         if element != agendas.CIRCULAR:
-            panels.add_news(REVIEW, element, _as_it_stands)
+            panels.add_live_variables(REVIEW, element, _current_agenda_variables)
     for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
-        panels.add_news(process_id, COMMITTEE, lambda read, task: _asked(read, task, [task.business_key or ""]))
+        panels.add_live_variables(
+            process_id, COMMITTEE, lambda read, task: _meeting_questions(read, task, [task.business_key or ""])
+        )
 
 
 def agenda_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the body's other open agendas and its latest meeting."""
-    is_agenda = task.process_id == REVIEW and task.element_id in agendas.WITH_AGENDA and task.ended_at is None
+    is_agenda = task.process_id == REVIEW and task.element_id in agendas.AGENDA_STEPS and task.ended_at is None
     if not is_agenda or not _may_do(read, task):
         return None
-    other_tasks = agendas.beside(read, task)
+    other_tasks = agendas.parallel_agenda_tasks(read, task)
     assignees = holders_of(read, [other for other in other_tasks if not _may_do(read, other)])
     others = [
-        Other(other, [text(row, "name") for row in rows(other.variables.get("plans"))], assignees.get(other.id, ""))
+        OtherAgenda(
+            other, [text(row, "name") for row in rows(other.variables.get("plans"))], assignees.get(other.id, "")
+        )
         for other in other_tasks
     ]
     is_circular = task.element_id == agendas.CIRCULAR
@@ -74,7 +78,7 @@ def _last_meeting(read: Reading, task: Task) -> Meeting | None:
     return last_meeting(read.session, position, agendas.plans_of(task))
 
 
-def _met(number: str, plans: Sequence[str]) -> str:
+def _same_meeting_question(number: str, plans: Sequence[str]) -> str:
     message = _(
         "Meeting %(number)s has decided on %(plans)s already. Is this a further decision of that same meeting?",
         number=number,
@@ -83,23 +87,24 @@ def _met(number: str, plans: Sequence[str]) -> str:
     return str(message)
 
 
-def _asked(read: Reading, task: Task, plan_keys: Collection[str]) -> dict[str, object]:
+def _meeting_questions(read: Reading, task: Task, plan_keys: Collection[str]) -> dict[str, object]:
     """Return the questions about meetings at which the body of a task has decided on these plans already."""
-    plans_by_meeting = met_on(read.session, next(iter(task.candidate_groups), ""), plan_keys)
+    plans_by_meeting = plan_titles_by_meeting(read.session, next(iter(task.candidate_groups), ""), plan_keys)
     return {
         QUESTIONS: [
-            question("meeting_no", _met(number, plans), meeting_no=number) for number, plans in plans_by_meeting.items()
+            question("meeting_no", _same_meeting_question(number, plans), meeting_no=number)
+            for number, plans in plans_by_meeting.items()
         ]
     }
 
 
-def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
+def _current_agenda_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the proposed meeting, the questions about earlier meetings, and the plans that a region still lacks."""
     meeting = _last_meeting(read, task)
     variables: dict[str, object] = {}
     if meeting is not None and meeting.can_be_it:
         variables = {"meeting_no": meeting.number, "meeting_date": meeting.day}
-    variables |= _asked(read, task, agendas.plans_of(task))
+    variables |= _meeting_questions(read, task, agendas.plans_of(task))
     if region := mapping(task.variables.get("region")):
         missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
         variables["region"] = {**region, "missing": missing}

@@ -21,7 +21,7 @@ from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle
-from workflows.plans.queries.registers import owed_to
+from workflows.plans.queries.registers import agencies_asked_for_data
 from workflows.plans.schedule.cycles import due_row
 
 _ASSIGNING: Final = ("provincial-plan", "work_plan")
@@ -85,7 +85,9 @@ def owing_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
         return None
-    names = sorted((row.name for row in owed_to(read.session, document) if not row.returned_at), key=name_order)
+    names = sorted(
+        (row.name for row in agencies_asked_for_data(read.session, document) if not row.returned_at), key=name_order
+    )
     if not names:
         return None
     title = ngettext("%(num)d office still owes its data.", "%(num)d offices still owe their data.", len(names))

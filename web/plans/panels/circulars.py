@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 
 from engine import Task, TaskState
 from web.core.composition import Reading
-from web.core.display.instance_history import read_lines
+from web.core.display.instance_history import iter_history_entries
 from web.core.permissions.visibility import sight
 from web.core.task_panels.slots import Contribution
 from workflows.core.form_values import rows, text
@@ -18,7 +18,7 @@ from workflows.plans.queries.review.dossiers import resolutions_on
 from workflows.plans.tracking.waiting_for import REVIEW
 
 _CIRCULATES: Final = "circulate"
-_TELLS: Final = "tell_cabinet"  # the next step, which sends a message to each plan
+_NOTIFY_STEP: Final = "tell_cabinet"  # the next step, which sends a message to each plan
 _KINDS: Final = ("task_completed", "message_thrown")
 
 
@@ -26,7 +26,7 @@ def circular_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the plans that a circular covers."""
     if (task.process_id, task.element_id) != (REVIEW, _CIRCULATES):
         return None
-    keys = _told_by(read, task) if task.state is TaskState.COMPLETED else _to_be_told(task)
+    keys = _notified_plans(read, task) if task.state is TaskState.COMPLETED else _plans_to_notify(task)
     plans = resolutions_on(read.session, seen_plans(read.session, sight(), keys))
     if not plans:
         return None
@@ -34,16 +34,16 @@ def circular_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/circular.html", {"plans": plans}, title)
 
 
-def _to_be_told(task: Task) -> list[str]:
+def _plans_to_notify(task: Task) -> list[str]:
     """Return the plan keys of an open task. Earlier process versions store them in the variable `told`."""
     reviewed_rows = [row for row in rows(task.variables.get("plans")) if "review" in row]
     return [text(row, "plan_key") for row in reviewed_rows or rows(task.variables.get("told"))]
 
 
-def _told_by(read: Reading, task: Task) -> list[str]:
+def _notified_plans(read: Reading, task: Task) -> list[str]:
     """Return the plan keys of a finished task from the messages that followed it, as it keeps no variables."""
     from_completion = dropwhile(
-        lambda entry: entry.details.get("task") != task.id, read_lines(read, task.instance_id, _KINDS)
+        lambda entry: entry.details.get("task") != task.id, iter_history_entries(read, task.instance_id, _KINDS)
     )
     messages = takewhile(lambda entry: entry.kind == "message_thrown", islice(from_completion, 1, None))
-    return [text(entry.details, "key") for entry in messages if entry.element_id == _TELLS]
+    return [text(entry.details, "key") for entry in messages if entry.element_id == _NOTIFY_STEP]

@@ -8,13 +8,19 @@ from sqlalchemy import ColumnElement
 
 from web.core.composition import Reading, reading
 from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions.partner_masking import as_read, is_partner
+from web.core.permissions.partner_masking import is_partner, mask_for_partner
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.models import Document, Opinion
-from workflows.plans.queries.consultation_opinions import FROM_TASKS, PAGE, OpinionView, for_a_partner, spoken_in
+from workflows.plans.queries.consultation_opinions import (
+    FROM_TASKS,
+    PAGE,
+    OpinionView,
+    list_round_opinions,
+    redact_for_partner,
+)
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
 from workflows.plans.schedule.cycles import plan_key
 
@@ -30,19 +36,19 @@ def spoken(cycle: str, unit: str) -> str:
         round_ = next(
             (candidate for candidate in consultations_of(read.session, document) if candidate.round == number), None
         )
-        opinions = spoken_as_read(read, document, round_, Opinion.id > after, most=PAGE + 1) if round_ else ()
+        opinions = opinions_for_reader(read, document, round_, Opinion.id > after, limit=PAGE + 1) if round_ else ()
         page_opinions, pagination = cursor_page("after", opinions, PAGE, lambda opinion: opinion.id)
         context = {"cycle": cycle, "unit": unit, "round": number, "pagination": pagination}
         return render_template("plans/spoken.html", document=document, opinions=page_opinions, **context)
 
 
-def spoken_as_read(
-    read: Reading, document: Document, round_: ConsultationView, *conditions: ColumnElement[bool], most: int
+def opinions_for_reader(
+    read: Reading, document: Document, round_: ConsultationView, *conditions: ColumnElement[bool], limit: int
 ) -> tuple[OpinionView, ...]:
     """Return a round's matching opinions, masked as required for the signed-in person."""
-    opinions = spoken_in(read.session, round_.id, round_.offices, FROM_TASKS, *conditions, most=most)
+    opinions = list_round_opinions(read.session, round_.id, round_.offices, FROM_TASKS, *conditions, limit=limit)
     if is_partner(document):
-        opinions = for_a_partner(
+        opinions = redact_for_partner(
             opinions, split_capacity(current_user.actor.capacity)[0], is_answered=round_.is_answered
         )
-    return as_read(read, document, opinions)
+    return mask_for_partner(read, document, opinions)

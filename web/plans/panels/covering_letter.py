@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
-from web.core.text.dispatch import dispatch_words
+from web.core.text.dispatch import dispatch_instruction
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import SIGNINGS
 
@@ -18,5 +18,5 @@ def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "") if is_open_signature else None
     if document is None:
         return None
-    dispatch = dispatch_words(task.due_at) if served(read.session) != NATION else ""
+    dispatch = dispatch_instruction(task.due_at) if served_unit_code(read.session) != NATION else ""
     return Contribution("plans/slots/covering.html", {"dispatch": dispatch})

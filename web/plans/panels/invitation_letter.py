@@ -12,34 +12,34 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from engine import Task, TaskState
-from web.core.composition import Reading, directory, reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.provenance import staff_provenance
-from web.core.display.signers import Signature, signature_of
+from web.core.display.signers import SignatureBlock, signature_of
 from web.core.display.skipped_tasks import skipped_tasks
 from web.core.permissions.partner_masking import is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.slots import Contribution
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
-from web.processes.tasks.form_drafts.unsent_answers import given_in
+from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
 from workflows.core.form_values import rows, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.facts import printed_number
 from workflows.plans.documents.official_letters.printing import letters_of_task, wording_of
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.required_files import INVITING, MEETING, MINUTES
-from workflows.plans.models import Document, Step
-from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
+from workflows.plans.models import Document, PlanStep
+from workflows.plans.queries.letters import InvitationDetails, invitation_signed_in, read_invitation_details
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.rules.paper_source import is_before_adoption
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Sector
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
-_WRITTEN_IN: Final = "th"  # regardless of the user's language
+_LETTER_LOCALE: Final = "th"  # regardless of the user's language
 
 
 @blueprint.get("/<cycle>/<unit>/invitation")
@@ -55,12 +55,12 @@ def invitation(cycle: str, unit: str) -> str:
 
 
 @blueprint.app_template_global()
-def invitation_of(round_: ConsultationView) -> Called | None:
+def invitation_of(round_: ConsultationView) -> InvitationDetails | None:
     """Return the details of a round's invitation, or None until it has been sent."""
     if round_.instance_id is None or round_.meeting_date is None or round_.paper_id is not None:
         return None
-    with reading_at_hand() as read:
-        return called_in(read, round_.instance_id)
+    with current_or_new_reading() as read:
+        return read_invitation_details(read, round_.instance_id)
 
 
 @blueprint.app_template_global()
@@ -68,7 +68,7 @@ def invitation_number(key: str, round_: ConsultationView) -> str:
     """Return the number of a round's letter as it is printed."""
     if not round_.letter_number:
         return ""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         document = get_document(read.session, key)
         task = invitation_signed_in(read, document, round_.round)
         at = task.ended_at if task is not None and task.ended_at else round_.opened_at
@@ -81,7 +81,9 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "") if applies else None
     if document is None:
         return None
-    meeting_call = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
+    meeting_call = read_invitation_details(
+        read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None
+    )
     planned = meeting_call.planned
     if not planned or (task.completed_by and is_before_adoption(read.session, task.id)):
         return None
@@ -95,19 +97,21 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _letter(
-    read: Reading, task: Task, document: Document, meeting_call: Called, invited: dict[str, str]
+    read: Reading, task: Task, document: Document, meeting_call: InvitationDetails, invited: dict[str, str]
 ) -> dict[str, object]:
     """Return the context of `plans/_letter.html`."""
     signed_letter = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
-    signer_answers = signed_letter.given if signed_letter else given_in(read, task) or {}
-    signer_answers = {} if signer_answers.get("outcome") == Outcome.RETURN else signer_answers
-    with force_locale(_WRITTEN_IN):
+    signer_answers = signed_letter.form_values if signed_letter else submitted_variables(read, task) or {}
+    signer_answers = {} if signer_answers.get("outcome") == DecisionOutcome.RETURN else signer_answers
+    with force_locale(_LETTER_LOCALE):
         signature = _signature(read, task)
     at = task.ended_at or read.now
-    occasion = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signer_answers, by=None, at=at)
+    occasion = LetterContext(
+        kind=LetterKind.INVITATION, document=document, task=task, form_values=signer_answers, by=None, at=at
+    )
     fields, blocks = wording_of(read, occasion)
     return {
-        "spoken": _WRITTEN_IN,
+        "spoken": _LETTER_LOCALE,
         "number": fields["เลขที่"] if text(signer_answers, "document_number") else "",
         "dated": meeting_call.dated if signer_answers else None,
         "sender": fields["ส่วนราชการ"],
@@ -134,19 +138,19 @@ def posting_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/posting.html", context)
 
 
-def _signature(read: Reading, task: Task) -> Signature:
+def _signature(read: Reading, task: Task) -> SignatureBlock:
     """Return the signature block, naming who signed and in what position, who skipped it, or who is to sign."""
     if skipped := skipped_tasks(read, [task]):
-        return Signature(skipped[task.id])
-    step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
+        return SignatureBlock(skipped[task.id])
+    step = read.session.scalar(select(PlanStep).where(PlanStep.task_id == task.id)) if task.completed_by else None
     if step is not None and step.paper_id is not None:
-        return Signature(staff_provenance(read, step.paper_id))
+        return SignatureBlock(staff_provenance(read, step.paper_id))
     signed = None
     is_mine = task.ended_at is None and task.assignee in {None, current_user.person_id}
-    if step is not None and step.outcome != Outcome.RETURN:
+    if step is not None and step.outcome != DecisionOutcome.RETURN:
         signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
     elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):
         signed = signature_of(read.session, current_user.person_id, current_user.actor.capacity, read.now)
     if signed is not None and signed.posts:
         return signed
-    return Signature("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))
+    return SignatureBlock("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))

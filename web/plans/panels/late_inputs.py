@@ -13,13 +13,13 @@ from workflows.core.form_values import mapping, text
 from workflows.plans.data_requests.inputs import ACCEPT
 from workflows.plans.editions.lifecycle import find_edition, get_document
 from workflows.plans.editions.required_files import DECIDING, MEETING, SENDING_STEPS, SendingStep
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import InputView
 from workflows.plans.states import InputState
 
 
-def taken_in_slots(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Contribution | None:
+def accepted_inputs_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Contribution | None:
     """Return the panel for an open task, naming the inputs that were accepted after its edition was sealed."""
     accepted = [row for row in page.inputs if row.state == InputState.ACCEPTED]
     writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
@@ -28,10 +28,12 @@ def taken_in_slots(read: Reading, task: Task, page: PlanPage, decides_on: int | 
     if not accepted or task.ended_at is not None or not (writes or decides):
         return None
     document = get_document(read.session, page.summary.plan_key)
-    number = decides_on if decides_on is not None else sent_last(read.session, document)
+    number = decides_on if decides_on is not None else last_submitted_number(read.session, document)
     edition = find_edition(read.session, document, number) if number is not None else None
     sealed_at = edition.sealed_at if edition is not None else None
-    accepted_after_seal = [row.name for row in accepted if sealed_at is not None and _taken_at(row, page) > sealed_at]
+    accepted_after_seal = [
+        row.name for row in accepted if sealed_at is not None and _accepted_at(row, page) > sealed_at
+    ]
     if not accepted_after_seal and is_national:
         return None  # National bodies find these inputs in the edition itself.
     context = {
@@ -49,7 +51,7 @@ def sender_of(task: Task) -> str:
     return text(mapping(task.variables.get("cluster_input")), "unit")
 
 
-def _taken_at(row: InputView, page: PlanPage) -> dt.datetime:
+def _accepted_at(row: InputView, page: PlanPage) -> dt.datetime:
     """Return when an input was accepted in a task that names its province, or else when it arrived."""
     received_at = row.received_at
     assert received_at is not None

@@ -11,17 +11,17 @@ from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.task_panels.slots import Contribution
 from workflows.core.form_values import mapping, rows, text
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.roles import split_group
 from workflows.plans.access.visibility import seen_plans
 from workflows.plans.editions.lifecycle import drafts_for, find_document
 from workflows.plans.editions.required_files import SENDING_STEPS
-from workflows.plans.editions.task_edition import editions_before
-from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.editions.task_edition import editions_for_task
+from workflows.plans.queries.remarks import RemarkStatus, remarks_in
 from workflows.processes.definitions import stage_of
 
-_UNANSWERED = (RemarkStanding.OPEN, RemarkStanding.CARRIED, RemarkStanding.NEW)
-_BODIES = frozenset(Body)
+_UNANSWERED = (RemarkStatus.OPEN, RemarkStatus.CARRIED, RemarkStatus.NEW)
+_BODIES = frozenset(DecisionBody)
 
 
 def remarks_slots(read: Reading, task: Task) -> Contribution | None:
@@ -31,7 +31,7 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     drafts = document is not None and drafts_for(current_user.actor.groups, document.level, document.unit)
     if not decides and not drafts:
         return None
-    keys = seen_plans(read.session, sight(), [document.plan_key] if document is not None else _before_the_body(task))
+    keys = seen_plans(read.session, sight(), [document.plan_key] if document is not None else _plans_under_review(task))
     plans = [plan for plan in remarks_in(read.session, keys) if plan.remarks] if keys else []
     stage = stage_of(task.process_id, task.element_id)
     announces = stage == "announcement"
@@ -47,10 +47,10 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     is_pinned = any(entry.remark.about for plan in plans for entry in plan.remarks)
     context = {
         "plans": plans,
-        "editions": editions_before(read.session, task) if is_pinned else {},
+        "editions": editions_for_task(read.session, task) if is_pinned else {},
         "due": sum(len(plan.unanswered) for plan in plans),
         "matters": task.ended_at is None and (decides or (task.process_id, task.element_id) in SENDING_STEPS),
-        "standings": _UNANSWERED if announces else tuple(RemarkStanding),
+        "standings": _UNANSWERED if announces else tuple(RemarkStatus),
         "are_many": len(keys) > 1,
         "announces": announces,
         "may_keep": stage == "review_decision" or task.element_id == "sign_unchanged",
@@ -59,7 +59,7 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/remarks.html", context, title)
 
 
-def _before_the_body(task: Task) -> list[str]:
+def _plans_under_review(task: Task) -> list[str]:
     """Return the key of the plan being screened, or else the keys of all plans on the agenda."""
     screened_key = text(mapping(task.variables.get("plan")), "plan_key")
     return [screened_key] if screened_key else [text(row, "plan_key") for row in rows(task.variables.get("plans"))]

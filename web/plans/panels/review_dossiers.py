@@ -13,14 +13,14 @@ from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.task_panels.slots import Contribution
 from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.roles import split_group
 from workflows.plans.access.visibility import seen_plans
-from workflows.plans.documents.print_orders import PAPERS, PRINTINGS
+from workflows.plans.documents.print_orders import GENERATED_DOCUMENTS, PRINTINGS
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.shown_content import shown_by
+from workflows.plans.handover.shown_content import editions_shown_by_task
 from workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
-from workflows.plans.queries.review.custom_step_results import checks_of
+from workflows.plans.queries.review.custom_step_results import custom_step_results_of
 from workflows.plans.queries.review.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole
@@ -34,7 +34,9 @@ def dossier_slots(read: Reading, task: Task) -> Contribution | None:
     if not deciding_body(task) or _has_rows(task):
         return None
     for dossier in _dossiers(read, task):
-        return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier), "body": deciding_body(task)})
+        return Contribution(
+            _TEMPLATE, {"plan": dossier, "answer": _unit_responses(read, dossier), "body": deciding_body(task)}
+        )
     document = find_document(read.session, task.business_key or "")
     in_force = plan_in_force(read.session, document) if document is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
@@ -51,9 +53,12 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     render_row = get_template_attribute("plans/_dossier.html", "in_row")
     dossiers = _dossiers(read, task)
     contents = [file.id for dossier in dossiers for file in dossier.files if file.role == FileRole.CONTENT]
-    for register in (PRINTINGS, PAPERS):  # Each row links to its printed forms, so read them for all rows at once.
+    for register in (
+        PRINTINGS,
+        GENERATED_DOCUMENTS,
+    ):  # Each row links to its printed forms, so read them for all rows at once.
         register.of_each(read.session, contents)
-    return {dossier.plan_key: render_row(dossier, _answer(read, dossier)) for dossier in dossiers}
+    return {dossier.plan_key: render_row(dossier, _unit_responses(read, dossier)) for dossier in dossiers}
 
 
 def contents_seen_before(read: Reading, task: Task) -> dict[str, int]:
@@ -70,7 +75,7 @@ def deciding_body(task: Task) -> str:
     """Return the body that decides in an open task, or "" if there is none."""
     roles = (split_group(group)[0] for group in task.candidate_groups)
     is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
-    return next((role for role in roles if role in set(Body)), "") if is_open else ""
+    return next((role for role in roles if role in set(DecisionBody)), "") if is_open else ""
 
 
 def _has_rows(task: Task) -> bool:
@@ -78,7 +83,7 @@ def _has_rows(task: Task) -> bool:
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
-    editions = ((presented.plan_key, presented.edition) for presented in shown_by(read.session, task))
+    editions = ((presented.plan_key, presented.edition) for presented in editions_shown_by_task(read.session, task))
     # A custom step may ask a partner.
     capacity = None if task.process_id == REVIEW else current_user.actor.capacity
     return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
@@ -90,14 +95,18 @@ def _read_dossiers(
 ) -> list[Dossier]:
     visible_keys = seen_plans(session, sight(), dict(editions))
     visible_editions = {key: number for key, number in editions if key in visible_keys}
-    return dossiers_of(session, visible_editions, body, checks_of(read, visible_keys), capacity) if visible_keys else []
+    return (
+        dossiers_of(session, visible_editions, body, custom_step_results_of(read, visible_keys), capacity)
+        if visible_keys
+        else []
+    )
 
 
-def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:
+def _unit_responses(read: Reading, dossier: Dossier) -> dict[str, str]:
     """Return the unit's objection to a rejection and its explanation after a postponement."""
     last = dossier.decisions[-1] if dossier.decisions else None
     explanation = ""
-    if last is not None and last.outcome == Outcome.DEFER and dossier.instance_id is not None:
+    if last is not None and last.outcome == DecisionOutcome.DEFER and dossier.instance_id is not None:
         explanation = explanation_since(read, str(dossier.instance_id), last.at)
     return {"objection": _objection(read, dossier), "explanation": explanation}
 
@@ -107,4 +116,4 @@ def _objection(read: Reading, dossier: Dossier) -> str:
         return ""
     answer = answer_to_rejection(read, str(dossier.instance_id))
     details = answer.details if answer is not None else {}
-    return str(details.get("comment") or "") if details.get("outcome") == Outcome.OBJECT else ""
+    return str(details.get("comment") or "") if details.get("outcome") == DecisionOutcome.OBJECT else ""

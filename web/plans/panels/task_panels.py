@@ -20,37 +20,37 @@ from web.core.task_forms import Option
 from web.core.task_forms.checks import QUESTIONS, question
 from web.core.task_forms.duplicate_rows import ON_RECORD, on_record
 from web.core.task_forms.translation import translated_option
-from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
 from web.plans.panels.asked_offices import asked_slots, owing_slots, passed_date_slots
-from web.plans.panels.consultation_opinions import spoken_as_read
-from web.plans.panels.late_inputs import sender_of, taken_in_slots
+from web.plans.panels.consultation_opinions import opinions_for_reader
+from web.plans.panels.late_inputs import accepted_inputs_panel, sender_of
 from web.plans.panels.remarks import remarks_slots
 from web.plans.panels.review_dossiers import deciding_body
-from web.plans.plan_page.edition_panel import Decided, decided_in
+from web.plans.plan_page.edition_panel import EditionPanel, build_edition_panel
 from web.plans.plan_page.forecast import safe_date_of
 from web.plans.plan_page.page import PlanView, visible_document
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import Outcome
-from workflows.participation.opinions.rounds import find_round_of_run
+from workflows.organization.bodies import DecisionOutcome
+from workflows.participation.opinions.rounds import find_round_of_instance
 from workflows.plans.access.visibility import seen_plans
-from workflows.plans.consultation.consultations import BEFORE, TAKEN
-from workflows.plans.consultation.unamended_drafts import unamended_in
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, BEFORE
+from workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import drafters_of, find_document, get_document, newest_draft
 from workflows.plans.editions.required_files import AMENDING, MEETING, MINUTES, OPINING, SENDING_STEPS, SendingStep
 from workflows.plans.editions.resubmission import left_in_draft
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.custom_steps import is_sent_back
-from workflows.plans.handover.seal_on_send import has_newer_draft, sent_last, standing_return
+from workflows.plans.handover.seal_on_send import find_pending_return, has_newer_draft, last_submitted_number
 from workflows.plans.models import Opinion
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
-from workflows.plans.queries.consultation_opinions import spoken_in
+from workflows.plans.queries.consultation_opinions import list_round_opinions
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.review.national_review import intake_now
 from workflows.plans.review.remark_answers import remarks_to_answer
@@ -59,7 +59,7 @@ from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole, InputState
 from workflows.plans.tracking.waiting_for import REVIEW
 
-_MOST_WRITTEN: Final = 1000  # twice the rows that an office's form takes
+_MAX_WRITTEN_OPINIONS: Final = 1000  # twice the rows that an office's form takes
 
 
 def register(panels: Panels) -> None:
@@ -70,17 +70,17 @@ def register(panels: Panels) -> None:
     )
     panels.add_reference("file", _files_to_choose)
     panels.add_proposal("edition", propose_edition)
-    panels.add_news(REVIEW, "close_intake", _intake_now)
-    panels.add_news("cluster-plan", "settle_addendum", _signed_now)
-    panels.add_news("cluster-plan", "consolidate", _missing_now)
-    panels.add_news(*MINUTES, _sent_online)
-    panels.add_news(*AMENDING, _unamended_now)
-    panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
+    panels.add_live_variables(REVIEW, "close_intake", _intake_variables)
+    panels.add_live_variables("cluster-plan", "settle_addendum", _addendum_variables)
+    panels.add_live_variables("cluster-plan", "consolidate", _missing_input_variables)
+    panels.add_live_variables(*MINUTES, _online_opinion_variables)
+    panels.add_live_variables(*AMENDING, _unamended_questions)
+    panels.add_live_variables(MEETING.process_id, MEETING.element_id, _newer_draft_question)
     for step in SENDING_STEPS:
-        panels.add_news(step.process_id, step.element_id, _remarks_now)
+        panels.add_live_variables(step.process_id, step.element_id, _remark_variables)
     for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
-        panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
-        panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
+        panels.add_live_variables(process_id, ANSWERS_POSTPONEMENT, _answer_variables)
+        panels.add_live_variables(process_id, ANSWERS_REJECTION, _answer_variables)
     panels.contribute(draft_slots, order=1, details=[])
     panels.contribute(answered_slots, order=1, details=["remarks"])
     panels.contribute(decided_slots, order=3, details=["documents", "proof"])
@@ -93,7 +93,7 @@ def register(panels: Panels) -> None:
     panels.contribute(asked_slots, order=7, details=["documents"])
     panels.contribute(owing_slots, order=7, details=[])
     panels.contribute(inputs_slots, order=8, details=["documents"])
-    panels.contribute(standing_slots, order=10, details=["diagram"])
+    panels.contribute(plan_status_slots, order=10, details=["diagram"])
     panels.contribute(documents_slots, order=20, details=["documents"])
     panels.contribute(remarks_slots, order=30, details=["remarks"])
     panels.contribute(safe_date_slots, order=40, details=["about"])
@@ -103,24 +103,26 @@ def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
     return _options(partial(file_choices, capacity=current_user.actor.capacity), read, task)
 
 
-def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _intake_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the current status of each plan, which changes while the intake task is open."""
     cycle = find_cycle(read.session, task.business_key or "")
     return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
 
 
-def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
+def _online_opinion_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the opinions received so far, so that the minutes do not repeat them."""
-    round_ = find_round_of_run(read.session, task.instance_id)
+    round_ = find_round_of_instance(read.session, task.instance_id)
     sent_before_meeting = Opinion.channel == BEFORE
     opinions = (
-        spoken_in(read.session, round_.id, {}, sent_before_meeting, most=_MOST_WRITTEN, masked=False) if round_ else ()
+        list_round_opinions(read.session, round_.id, {}, sent_before_meeting, limit=_MAX_WRITTEN_OPINIONS, masked=False)
+        if round_
+        else ()
     )
     speaker_by_text = {opinion.text: opinion.speaker for opinion in opinions}
     return {ON_RECORD: [on_record("opinions", "text", speaker_by_text)]}
 
 
-def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _unamended_questions(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the question about each edition in which the accepted opinions have changed nothing."""
     warning = _(
         "Opinions were accepted, but the draft in this edition is unchanged. Should it go to the committee as it is?"
@@ -128,20 +130,20 @@ def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
     document = find_document(read.session, task.business_key or "")
     numbers = [
         number
-        for number in unamended_in(read.session, task.instance_id)
+        for number in find_unamended_editions(read.session, task.instance_id)
         # That case requires a reason.
         if document is not None and not has_newer_draft(read.session, document, number)
     ]
     return {QUESTIONS: [question("edition", warning, edition=str(number)) for number in numbers]}
 
 
-def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _newer_draft_question(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the confirmation for consulting on the last submitted edition although a newer draft exists.
 
     Choosing any other edition over the draft requires a reason instead.
     """
     document = find_document(read.session, task.business_key or "")
-    number = sent_last(read.session, document) if document is not None else None
+    number = last_submitted_number(read.session, document) if document is not None else None
     if document is None or not has_newer_draft(read.session, document, number):
         return {}
     warning = _(
@@ -152,13 +154,13 @@ def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
     return {QUESTIONS: [question("edition", warning, edition=str(number))]}
 
 
-def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _remark_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks that an edition still has to answer."""
     is_postponed = task.element_id == ANSWERS_POSTPONEMENT
     return {"open_remarks": remarks_to_answer(read.session, task.business_key or "", before_meeting=is_postponed)}
 
 
-def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _missing_input_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the provinces whose input is still missing. A late input counts only once it is accepted."""
     cluster = find_document(read.session, task.business_key or "")
     if cluster is None:
@@ -176,7 +178,7 @@ def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
     return {"missing": [{"unit": unit, "name": name} for unit, name in names.items() if unit not in listed]}
 
 
-def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _answer_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks of a postponement, and the question about files that would not go with an answer."""
     document = find_document(read.session, task.business_key or "")
     names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
@@ -186,12 +188,12 @@ def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
         names=names,
     )
     if task.element_id == ANSWERS_REJECTION:
-        return {QUESTIONS: [question("comment", warning, outcome=Outcome.OBJECT.value)] if names else []}
+        return {QUESTIONS: [question("comment", warning, outcome=DecisionOutcome.OBJECT.value)] if names else []}
     questions = [question(key, warning) for key in ("comment", "remark_answers")]  # the form shows one of them
-    return {**_remarks_now(read, task), QUESTIONS: questions if names else []}
+    return {**_remark_variables(read, task), QUESTIONS: questions if names else []}
 
 
-def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _addendum_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return whether the cluster has signed in the meantime, because a late input may wait for days."""
     cluster = find_document(read.session, task.business_key or "")
     if cluster is None:
@@ -199,14 +201,14 @@ def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
     return {"cluster_input": {**mapping(task.variables.get("cluster_input")), "signed": is_signed(cluster)}}
 
 
-def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
+def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:
     """Return the titles of plans and cycles, with links to the pages that the user may see."""
     names = {
         key: replace(name, title=translated(name.title), unit=translated(name.unit))
         for key, name in subjects(read.session, keys).items()
     }
     if not linked:
-        return {key: Subject(name.title, name.unit) for key, name in names.items()}
+        return {key: TaskSubject(name.title, name.unit) for key, name in names.items()}
     visible_keys = seen_plans(read.session, sight(), [key for key, name in names.items() if name.plan_key])
     return {key: _linked(name, visible_keys) for key, name in names.items()}
 
@@ -221,7 +223,7 @@ def propose_edition(read: Reading, task: Task) -> str | None:
     newest = newest_draft(read.session, document)
     if newest is not None:
         return str(newest)
-    is_returned = standing_return(read.session, document) is not None or is_sent_back(read.session, document)
+    is_returned = find_pending_return(read.session, document) is not None or is_sent_back(read.session, document)
     return "" if is_returned else None
 
 
@@ -247,7 +249,10 @@ def returned_slots(read: Reading, task: Task) -> Contribution | None:
 def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
     """Return the panel that shows, in the task that plans the meeting, why the invitation was returned."""
     signer_decision = mapping(task.variables.get("invitation"))
-    if SendingStep(task.process_id, task.element_id) != MEETING or signer_decision.get("outcome") != Outcome.RETURN:
+    if (
+        SendingStep(task.process_id, task.element_id) != MEETING
+        or signer_decision.get("outcome") != DecisionOutcome.RETURN
+    ):
         return None
     title = str(_("The signer returned the invitation"))
     return Contribution("plans/slots/invitation.html", {"reason": text(signer_decision, "comment")}, title)
@@ -262,14 +267,16 @@ def accepted_slots(read: Reading, task: Task) -> Contribution | None:
         if view is not None
         else []
     )
-    count = sum(rounds[-1].answers.get(disposition, 0) for disposition in TAKEN) if rounds else 0
+    count = sum(rounds[-1].answers.get(disposition, 0) for disposition in ACCEPTING_DISPOSITIONS) if rounds else 0
     if view is None or not count:
         return None
-    opinions: Sequence[object] = [opinion for opinion in rounds[-1].opinions if opinion.disposition in TAKEN]
+    opinions: Sequence[object] = [
+        opinion for opinion in rounds[-1].opinions if opinion.disposition in ACCEPTING_DISPOSITIONS
+    ]
     if view.may_draft:
-        accepted = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
+        accepted = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(ACCEPTING_DISPOSITIONS))
         first_of_each_group = select(func.min(Opinion.id)).where(*accepted).group_by(Opinion.group_id).correlate(None)
-        opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first_of_each_group))
+        opinions = list_round_opinions(read.session, rounds[-1].id, {}, Opinion.id.in_(first_of_each_group))
     title = str(_("Accepted opinions to incorporate (%(count)s)", count=count))
     context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count, "code": "accepted"}
     return Contribution("plans/slots/answered.html", context, title)
@@ -283,7 +290,7 @@ def draft_slots(read: Reading, task: Task) -> Contribution | None:
     content = next((file for file in files if file.role == FileRole.CONTENT), None)
     if content is None:
         return None
-    url = url_for("plans.content.show", **place_of(task.business_key or ""), file_id=content.id)
+    url = url_for("plans.content.show", **plan_url_arguments(task.business_key or ""), file_id=content.id)
     title = str(_("Read the draft: its chapters and projects"))
     return Contribution("plans/slots/draft.html", {"address": url}, title)
 
@@ -302,7 +309,7 @@ def answered_slots(read: Reading, task: Task) -> Contribution | None:
         [name for name, office in rounds[-1].offices.items() if office in task.candidate_groups]
     )
     document = get_document(read.session, task.business_key or "")
-    office_opinions = spoken_as_read(read, document, rounds[-1], from_this_office, most=_MOST_WRITTEN)
+    office_opinions = opinions_for_reader(read, document, rounds[-1], from_this_office, limit=_MAX_WRITTEN_OPINIONS)
     opinions = [opinion for opinion in office_opinions if opinion.disposition and opinion.office]
     if not opinions:
         return None
@@ -332,10 +339,12 @@ def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
     view = _view(read, task)
     if view is None or not view.page.inputs:
         return None
-    return taken_in_slots(read, task, view.page, editions_before(read.session, task).get(view.page.summary.plan_key))
+    return accepted_inputs_panel(
+        read, task, view.page, editions_for_task(read.session, task).get(view.page.summary.plan_key)
+    )
 
 
-def standing_slots(read: Reading, task: Task) -> Contribution | None:
+def plan_status_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the plan's status."""
     view = _view(read, task)
     if view is None:
@@ -381,9 +390,9 @@ def documents_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/documents.html", context, str(_("Editions and files")))
 
 
-def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
-    number = editions_before(read.session, task).get(view.page.summary.plan_key)
-    return decided_in(view.page, task, number) if number is not None else None
+def _decided(read: Reading, task: Task, view: PlanView) -> EditionPanel | None:
+    number = editions_for_task(read.session, task).get(view.page.summary.plan_key)
+    return build_edition_panel(view.page, task, number) if number is not None else None
 
 
 def _view(read: Reading, task: Task) -> PlanView | None:
@@ -404,7 +413,7 @@ def _plan_of(read: Reading, task: Task) -> str:
     """Return the key of the task's plan or, in national review, of the only plan that the task concerns."""
     if task.business_key and find_document(read.session, task.business_key) is not None:
         return task.business_key
-    editions = editions_before(read.session, task)
+    editions = editions_for_task(read.session, task)
     return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(editions)) if len(editions) == 1 else "")
 
 
@@ -415,10 +424,10 @@ def _options(
     return [Option(label, number) for number, label in choices(read.session, key)] if key else []
 
 
-def _linked(name: SubjectName, visible_keys: Collection[str]) -> Subject:
+def _linked(name: SubjectName, visible_keys: Collection[str]) -> TaskSubject:
     if not name.plan_key:
-        return Subject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
+        return TaskSubject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
     if name.plan_key not in visible_keys:
-        return Subject(name.title, name.unit)
+        return TaskSubject(name.title, name.unit)
     page = partial(url_for, "plans.plan", cycle=name.cycle, unit=name.plan_key.removeprefix(f"{name.cycle}/"))
-    return Subject(name.title, name.unit, page(), page(tab="history"))
+    return TaskSubject(name.title, name.unit, page(), page(tab="history"))

@@ -19,7 +19,7 @@ from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import MINUTES, OPINING, SENDING_STEPS
 
 _NOTE: Final = (("comment",), _l("Partners, reviewers and auditors will read your note on this edition."))
-_READ: Final = {
+_PARTNER_VISIBLE_FIELDS: Final = {
     OPINING: (
         ("on_what", "text"),
         _l(
@@ -44,21 +44,21 @@ _READ: Final = {
 def register(panels: Panels) -> None:
     """Register the notice and the check for personal data."""
     panels.contribute(_readers, order=40, details=[])
-    for step in _READ:
-        panels.add_news(*step, _names_now)
+    for step in _PARTNER_VISIBLE_FIELDS:
+        panels.add_live_variables(*step, _name_check_variables)
 
 
 def _readers(_read: Reading, task: Task) -> Contribution | None:
-    fields_and_notice = _READ.get((task.process_id, task.element_id))
+    fields_and_notice = _PARTNER_VISIBLE_FIELDS.get((task.process_id, task.element_id))
     return Contribution("plans/slots/readers.html", {"told": fields_and_notice[1]}) if fields_and_notice else None
 
 
-def _names_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _name_check_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the names to check for. A partner's form gets only their own, as a warning would reveal others."""
     step = (task.process_id, task.element_id)
     if step == OPINING:
         office = text(mapping(task.variables.get("participant")), "name")
-        return {FOR_PARTNERS: for_partners(_READ[step][0], [current_user.name], office)}
+        return {FOR_PARTNERS: for_partners(_PARTNER_VISIBLE_FIELDS[step][0], [current_user.name], office)}
     document = find_document(read.session, task.business_key or "")
     names = names_on_record(read.session, document.id) if document is not None else []
-    return {FOR_PARTNERS: for_partners(_READ[step][0], names)}
+    return {FOR_PARTNERS: for_partners(_PARTNER_VISIBLE_FIELDS[step][0], names)}

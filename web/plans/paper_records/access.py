@@ -11,29 +11,38 @@ from web.core.permissions.access_terms import (
     OVERSEERS,
     PLANNERS,
     PROVINCE,
-    SEES,
-    Answer,
-    Line,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     line,
     under,
 )
 
 
 def plan_lines(
-    own_plan_users: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY
-) -> tuple[Line, ...]:
+    own_plan_users: frozenset[str],
+    answer: ExpectedResponse = ExpectedResponse.YES,
+    *,
+    anywhere: frozenset[str] = NOBODY,
+) -> tuple[AccessLine, ...]:
     """Return the access rows for the user's own plan and for the plans of other provinces."""
-    allowed = {Thing.OWN_PLAN: own_plan_users | anywhere, Thing.NEIGHBOURS_PLAN: anywhere, Thing.FAR_PLAN: anywhere}
+    allowed = {
+        AccessTarget.OWN_PLAN: own_plan_users | anywhere,
+        AccessTarget.NEIGHBOURS_PLAN: anywhere,
+        AccessTarget.FAR_PLAN: anywhere,
+    }
     plans = (
-        Line(plan, {answer: users, Answer.FORBIDDEN: SEES[plan] - users}, Answer.UNKNOWN)
+        AccessLine(
+            plan, {answer: users, ExpectedResponse.FORBIDDEN: VISIBLE_TO[plan] - users}, ExpectedResponse.UNKNOWN
+        )
         for plan, users in allowed.items()
     )
-    return (*plans, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+    return (*plans, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
-_NO_SUCH_TASK: Final = plan_lines(PROVINCE, Answer.UNKNOWN, anywhere=OVERSEERS)
+_NO_SUCH_TASK: Final = plan_lines(PROVINCE, ExpectedResponse.UNKNOWN, anywhere=OVERSEERS)
 _ORDERING: Final = frozenset({"governor", "province_committee"})
 ROUTES: Final = under(
     "plans",
@@ -48,8 +57,16 @@ ROUTES: Final = under(
     Route("POST", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
     Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_ORDERING)),
     Route(
-        "POST", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_ORDERING, Answer.CHECKED)
+        "POST",
+        "paper_records.closing_order",
+        _l("Shorten the comment period"),
+        plan_lines(_ORDERING, ExpectedResponse.CHECKED),
     ),
     Route("GET", "paper_records.earlier_work", _l("Work done before adoption"), plan_lines(PLANNERS)),
-    Route("POST", "paper_records.earlier_work", _l("Work done before adoption"), plan_lines(PLANNERS, Answer.CHECKED)),
+    Route(
+        "POST",
+        "paper_records.earlier_work",
+        _l("Work done before adoption"),
+        plan_lines(PLANNERS, ExpectedResponse.CHECKED),
+    ),
 )

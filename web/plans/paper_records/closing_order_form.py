@@ -13,12 +13,12 @@ from web.core.record_forms import Day, LongText, Text
 from web.core.task_forms import told
 from web.core.task_forms.date_limits import TODAY
 from web.core.text.formatting import long_date
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.paper_records.letter_fields import RECENT_PAST, letter_facts, letter_in, letter_values, scan_field
-from web.plans.working_copy import place_of
+from web.plans.paper_records.letter_fields import RECENT_PAST, letter_facts, letter_from_form, letter_values, scan_field
+from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
-from workflows.participation.opinions.early_closing import LONGEST_NUMBER, Order, check_order, shortenings_of
+from workflows.participation.opinions.early_closing import MAX_NUMBER_LENGTH, ClosingOrder, check_order, shortenings_of
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.paper_records.recording import DATE
 
@@ -28,7 +28,7 @@ class ClosingOrderForm(ApprovalForm):
 
     last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": years_away(1)})
     reason = LongText(_l("Reason"), limit=2000)
-    document_number = Text(_l("Number of the order"), limit=LONGEST_NUMBER)
+    document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
 
@@ -39,13 +39,13 @@ class ClosingOrderForm(ApprovalForm):
         if not on_paper:
             self.omit(DATE, "scan")
 
-    def order(self) -> Order:
+    def order(self) -> ClosingOrder:
         """Return the order of a valid form."""
-        return Order(self.last_day, self.document_number, self.reason)
+        return ClosingOrder(self.last_day, self.document_number, self.reason)
 
     def command(self, round_key: str) -> RecordClosingOrder:
         """Return the command that records the order from paper."""
-        return RecordClosingOrder(round_key, letter_in(self), self.last_day, self.reason)
+        return RecordClosingOrder(round_key, letter_from_form(self), self.last_day, self.reason)
 
 
 def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
@@ -66,11 +66,11 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
 
 def round_url(endpoint: str, round_: Round) -> str:
     """Return the URL of a page of a round."""
-    url_values = place_of(round_.document.plan_key)
+    url_values = plan_url_arguments(round_.document.plan_key)
     return url_for(endpoint, cycle=url_values["cycle"], unit=url_values["unit"], number=round_.consultation.round)
 
 
-def _describe(read: Reading, command: RecordClosingOrder) -> Description:
+def _describe(read: Reading, command: RecordClosingOrder) -> CommandDescription:
     round_ = get_round(read.session, command.round_key)
     advertised_days = (
         shortening.advertised_day
@@ -83,7 +83,7 @@ def _describe(read: Reading, command: RecordClosingOrder) -> Description:
         (_("Reason"), command.reason),
         *letter_facts(command.letter),
     ]
-    return Description(
+    return CommandDescription(
         facts,
         _("When you confirm, the comment period is shortened, the order is published and the signer is notified."),
         result_url=round_url("opinions.announce", round_),

@@ -15,19 +15,19 @@ from web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
 from web.core.text.formatting import long_date
 from web.core.text.labels import BODIES, label
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
 from web.plans.paper_records.letter_fields import (
-    LONGEST_COPIED_TEXT,
-    LONGEST_NUMBER,
+    MAX_COPIED_TEXT_LENGTH,
+    MAX_NUMBER_LENGTH,
     RECENT_PAST,
     letter_facts,
-    letter_in,
+    letter_from_form,
     letter_values,
     plan_url,
     scan_field,
 )
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
 from workflows.plans.paper_records.errors import PaperIncomplete
@@ -46,7 +46,7 @@ _PARTS = ("outcome", "date", "observations", "reason", "meeting")
 class DecisionsForm(ApprovalForm):
     """A letter, with a section for each body that has not passed the plan yet."""
 
-    document_number = Text(_l("Letter number"), limit=LONGEST_NUMBER)
+    document_number = Text(_l("Letter number"), limit=MAX_NUMBER_LENGTH)
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
     fix_by = Day(
@@ -67,26 +67,26 @@ class DecisionsForm(ApprovalForm):
     def command(self, task: Task) -> RecordDecisions:
         """Return the command of a valid form. Raises `PaperIncomplete` for a section that is partly filled in."""
         reported = []
-        for body in Body:
+        for body in DecisionBody:
             answers = {part: self.values.get(f"{body}_{part}") for part in _PARTS}
             if not any(answers.values()):
                 continue
             if missing := [part for part in ("outcome", "date") if not answers[part]]:
                 raise PaperIncomplete(field=f"{body}_{missing[0]}")
             outcome, *details = (self.values[f"{body}_{part}"] for part in _PARTS)
-            reported.append(ReportedDecision(body, Outcome(outcome), *details))
-        return RecordDecisions(task.id, letter_in(self), tuple(reported), self.fix_by)
+            reported.append(ReportedDecision(body, DecisionOutcome(outcome), *details))
+        return RecordDecisions(task.id, letter_from_form(self), tuple(reported), self.fix_by)
 
-    def _add_section(self, body: Body, outcome_labels: Mapping[Outcome, str]) -> None:
+    def _add_section(self, body: DecisionBody, outcome_labels: Mapping[DecisionOutcome, str]) -> None:
         group = Group(label(BODIES, body))
         outcomes = {str(outcome): translated(outcome_label) for outcome, outcome_label in outcome_labels.items()}
         fields: dict[str, FormField[Any]] = {
             "outcome": Choice(_("Outcome"), outcomes, required=False, one_of=True),
             "date": Day(_("Date of the decision"), required=False, within=RECENT_PAST, one_of=True),
             "meeting": Text(_("Meeting number"), limit=40, required=False),
-            "observations": LongText(_("Observations, one per line"), limit=LONGEST_COPIED_TEXT, required=False),
+            "observations": LongText(_("Observations, one per line"), limit=MAX_COPIED_TEXT_LENGTH, required=False),
             "reason": LongText(
-                _("Reason, if the plan did not pass"), limit=LONGEST_COPIED_TEXT, required=False, one_of=True
+                _("Reason, if the plan did not pass"), limit=MAX_COPIED_TEXT_LENGTH, required=False, one_of=True
             ),
         }
         for part, field in fields.items():
@@ -108,7 +108,7 @@ def _values(command: RecordDecisions) -> dict[str, object]:
     return values
 
 
-def _describe(read: Reading, command: RecordDecisions) -> Description:
+def _describe(read: Reading, command: RecordDecisions) -> CommandDescription:
     document = get_document(read.session, read.tasks.get(command.task_id).business_key or "")
     facts = letter_facts(command.letter)
     for decision in command.decisions:
@@ -125,7 +125,7 @@ def _describe(read: Reading, command: RecordDecisions) -> Description:
         facts.append((str(label(BODIES, decision.body)), "\n".join(lines)))
     if command.fix_by is not None:
         facts.append((_("Deadline for corrections"), long_date(command.fix_by)))
-    return Description(
+    return CommandDescription(
         facts,
         _effect(command.decisions[-1]),
         result_url=plan_url("plans.plan", document.plan_key),
@@ -134,9 +134,9 @@ def _describe(read: Reading, command: RecordDecisions) -> Description:
 
 
 def _effect(last: ReportedDecision) -> str:
-    if last.outcome in {Outcome.RETURN, Outcome.REJECT}:
+    if last.outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT}:
         return str(_("When you confirm, the plan goes back to its planners."))
-    if last.body is Body.CABINET and last.outcome in FORWARD:
+    if last.body is DecisionBody.CABINET and last.outcome in FORWARD:
         return str(_("When you confirm, the plan can be announced."))
     return str(_("When you confirm, the plan waits for the next letter."))
 

@@ -11,10 +11,10 @@ from flask_babel import lazy_gettext as _l
 from web.core.composition import Reading
 from web.core.record_forms import Day, Group, Text, Upload
 from web.core.text.formatting import date_time, long_date
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
 from web.plans.attachments.personal_data import book_concerns
-from web.plans.paper_records.letter_fields import LONGEST_NUMBER, RECENT_PAST, plan_url
+from web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
 from workflows.plans.paper_records.before_adoption import NEEDS_FILE, DoneStage, RecordEarlierWork
 from workflows.plans.paper_records.errors import StageMissing
 
@@ -78,14 +78,14 @@ class EarlierWorkForm(ApprovalForm):
             label = _("The plan book that the committee approved, if it was amended")
             self.add(_AMENDED, Upload(label, required=False, photographs=False))
         if stage == "submission":
-            number = Text(_("Letter number"), limit=LONGEST_NUMBER, required=False, one_of=True, group=group)
+            number = Text(_("Letter number"), limit=MAX_NUMBER_LENGTH, required=False, one_of=True, group=group)
             self.add(f"{stage}_reference", number)
         elif stage not in NEEDS_FILE:
             label = _("Evidence, such as the number of an order or the title of a report")
             self.add(f"{stage}_reference", Text(label, limit=300, required=False, one_of=True, group=group))
 
 
-def _describe(read: Reading, command: RecordEarlierWork) -> Description:
+def _describe(read: Reading, command: RecordEarlierWork) -> CommandDescription:
     facts = []
     for stage in command.stages:
         parts = (long_date(stage.done_on), stage.reference, stage.file.name if stage.file else "")
@@ -96,7 +96,7 @@ def _describe(read: Reading, command: RecordEarlierWork) -> Description:
         lines = (f"{file.name} · {date_time(file.uploaded_at)}" for file in files)
         facts.append((_("Files now in the plan"), "\n".join(lines)))
     books = [*(done.file for done in command.stages if done.stage == "draft"), command.amended_book]
-    return Description(
+    return CommandDescription(
         facts,
         _("When you confirm, these stages are marked as done before adoption and the next task opens."),
         result_url=plan_url("plans.plan", command.plan_key),

@@ -11,8 +11,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import reading_at_hand
-from web.core.forms.page_forms import Within, years_away
+from web.core.composition import current_or_new_reading
+from web.core.forms.page_forms import DateRange, years_away
 from web.core.http.uploads import largest_file
 from web.core.record_forms import FileField, Form, Upload
 from web.core.task_forms.date_limits import TODAY
@@ -22,10 +22,10 @@ from workflows.core.form_values import as_day, text
 from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
 from workflows.plans.seals.verification import check_file
 
-RECENT_PAST: Final[Within] = {"earliest": years_away(-5), "latest": TODAY}
+RECENT_PAST: Final[DateRange] = {"earliest": years_away(-5), "latest": TODAY}
 """The allowed range for the date on a paper document."""
-LONGEST_NUMBER: Final = 80
-LONGEST_COPIED_TEXT: Final = 20_000
+MAX_NUMBER_LENGTH: Final = 80
+MAX_COPIED_TEXT_LENGTH: Final = 20_000
 
 
 class ScanField(FileField):
@@ -38,7 +38,7 @@ class ScanField(FileField):
     def store(self, upload: FileStorage) -> None:
         body = upload.stream.read(largest_file() + 1)
         upload.stream.seek(0)
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             sealed, refusal = check_file(read.session, body, read.now)
         if sealed is not None and sealed.data is not None and refusal is None:
             self.store_as(FileStorage(io.BytesIO(sealed.sealed_bytes), upload.filename), [SEALED_PDF])
@@ -57,7 +57,7 @@ def letter_values(letter: Letter) -> dict[str, object]:
     return {NUMBER: letter.number, DATE: letter.dated, "scan": letter.scan}
 
 
-def letter_in(form: Form) -> Letter:
+def letter_from_form(form: Form) -> Letter:
     """Return the letter of a valid form."""
     return Letter(text(form.bound.values, NUMBER), as_day(form.bound.values[DATE]), form.values["scan"])
 

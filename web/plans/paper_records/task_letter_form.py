@@ -21,20 +21,20 @@ from web.core.task_panels.briefing import Concern
 from web.core.task_panels.slots import fill_slots
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
 from web.plans.paper_records.letter_fields import (
-    LONGEST_COPIED_TEXT,
-    LONGEST_NUMBER,
+    MAX_COPIED_TEXT_LENGTH,
+    MAX_NUMBER_LENGTH,
     RECENT_PAST,
-    letter_in,
+    letter_from_form,
     plan_url,
     scan_field,
 )
 from workflows.core.form_values import rows
 from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.editions.lifecycle import get_document, get_edition
-from workflows.plans.handover.shown_content import Shown, read_shown
+from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
 from workflows.plans.paper_records.errors import PaperIncomplete
 from workflows.plans.paper_records.recording import DATE, NUMBER
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
@@ -52,9 +52,9 @@ class TaskLetterForm(ApprovalForm):
         self.task = task
         self.kind = kind
         variables = composition().panels.variables(read, task)
-        self._known = dict(task_form(read, task, kind).without_decision(variables))
+        self._initial_variables = dict(task_form(read, task, kind).without_decision(variables))
         if earlier := earlier_command(read, kind):
-            self._known |= earlier.variables
+            self._initial_variables |= earlier.variables
             self.initial["scan"] = earlier.letter.scan
 
     def command(self) -> TaskLetter:
@@ -66,9 +66,9 @@ class TaskLetterForm(ApprovalForm):
             raise PaperIncomplete(field=DATE)
         answers = {key: value for key, value in self.bound.values.items() if key not in {NUMBER, DATE}}
         if self.kind is not RecordSignature:
-            return self.kind(self.task.id, letter_in(self), answers)
+            return self.kind(self.task.id, letter_from_form(self), answers)
         outcome = str(self.bound.outcome.value) if self.bound.outcome else None
-        return RecordSignature(self.task.id, letter_in(self), answers, outcome, self.shown or "")
+        return RecordSignature(self.task.id, letter_from_form(self), answers, outcome, self.shown or "")
 
     @cached_property
     @override
@@ -81,7 +81,7 @@ class TaskLetterForm(ApprovalForm):
 
     @override
     def _variables(self) -> dict[str, object]:
-        return self._known
+        return self._initial_variables
 
     @override
     def _decorate(self, bound: BoundForm) -> BoundForm:
@@ -91,14 +91,14 @@ class TaskLetterForm(ApprovalForm):
         return bound
 
 
-def title_of(read: Reading, task: Task, kind: type[object]) -> str:
+def format_task_title(read: Reading, task: Task, kind: type[object]) -> str:
     """Return the name of a task, prefixed with the agency if the task is an agency's reply."""
     if kind is not RecordReply:
         return translated(task.name)
     return f"{directory().group_title(read.session, task.candidate_groups[0])}: {translated(task.name)}"
 
 
-def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, str]]:
+def edition_facts(read: Reading, shown: Sequence[ShownEdition]) -> Iterator[tuple[str, str]]:
     """Yield the signed edition with its hash, and the code to compare with the scan."""
     for signed in shown:
         edition = get_edition(read.session, get_document(read.session, signed.plan_key), signed.edition)
@@ -108,20 +108,22 @@ def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, 
 
 def signer_warnings(read: Reading, task: Task) -> list[Concern]:
     """Return the warnings that the signer of an open task would see online."""
-    return fill_slots(task, composition().panels.of(read, task)).concerns if task.ended_at is None else []
+    return (
+        fill_slots(task, composition().panels.contributions_for(read, task)).concerns if task.ended_at is None else []
+    )
 
 
 def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     """Return the fields of a task together with those of a letter."""
     task_fields: Sequence[Mapping[str, object]] = []
     if kind is RecordClusterLetter:
-        projects = _copied_text("projects", _("Projects in the letter, one per line"), required=True)
-        task_fields = [projects, _copied_text("summary", _("Shared benefit and other details"))]
+        projects = _textarea_field("projects", _("Projects in the letter, one per line"), required=True)
+        task_fields = [projects, _textarea_field("summary", _("Shared benefit and other details"))]
     elif task.form_id:
         task_fields = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
-    task_field_keys = set(_keys(task_fields))
+    task_field_keys = set(_field_keys(task_fields))
     letter_fields = [
-        text_field(NUMBER, _("Letter number"), longest=LONGEST_NUMBER),
+        text_field(NUMBER, _("Letter number"), longest=MAX_NUMBER_LENGTH),
         date_field(DATE, _("Date of the letter"), within=RECENT_PAST),
     ]
     return TaskForm(
@@ -136,29 +138,29 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     )
 
 
-def _copied_text(key: str, label: str, *, required: bool = False) -> dict[str, object]:
-    return {**text_field(key, label, longest=LONGEST_COPIED_TEXT, required=required), "type": "textarea"}
+def _textarea_field(key: str, label: str, *, required: bool = False) -> dict[str, object]:
+    return {**text_field(key, label, longest=MAX_COPIED_TEXT_LENGTH, required=required), "type": "textarea"}
 
 
-def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
+def _field_keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
     """Yield the keys of form components, including those inside groups."""
     for component in components:
         yield component.get("key")
         if component.get("type") == "group":
-            yield from _keys(rows(component.get("components")))
+            yield from _field_keys(rows(component.get("components")))
 
 
-def _describe(read: Reading, command: TaskLetter) -> Description:
+def _describe_task_letter(read: Reading, command: TaskLetter) -> CommandDescription:
     """Describe a recorded letter to the person who must confirm it."""
     task = read.tasks.get(command.task_id)
     kind = type(command)
     answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
-    facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]
+    facts = [(_("Task"), format_task_title(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")
     if isinstance(command, RecordSignature):
-        facts += edition_facts(read, read_shown(command.shown))
+        facts += edition_facts(read, parse_shown_editions(command.shown))
         effect = _("When you confirm, the task is completed from this letter and the signer is notified.")
-    return Description(
+    return CommandDescription(
         facts,
         effect,
         result_url=plan_url("paper_records.index" if kind is RecordReply else "plans.plan", task.business_key),
@@ -167,6 +169,6 @@ def _describe(read: Reading, command: TaskLetter) -> Description:
     )
 
 
-describes(RecordReply, _l("An agency's reply on paper"), _describe)
-describes(RecordClusterLetter, _l("A province's letter to its cluster"), _describe)
-describes(RecordSignature, _l("A signature on paper"), _describe)
+describes(RecordReply, _l("An agency's reply on paper"), _describe_task_letter)
+describes(RecordClusterLetter, _l("A province's letter to its cluster"), _describe_task_letter)
+describes(RecordSignature, _l("A signature on paper"), _describe_task_letter)

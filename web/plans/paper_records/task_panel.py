@@ -14,9 +14,9 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.plans.paper_records.letter_fields import plan_url
 from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.queries import latest_about
+from workflows.organization.approvals.queries import latest_request_about
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.lifecycle import drafts_for, find_document
 from workflows.plans.models import Document
 from workflows.plans.paper_records import before_adoption
@@ -26,23 +26,23 @@ from workflows.plans.paper_records.wet_signatures import RecordSignature, are_al
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
 _FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
-_COLLECTING: Final = "close_collection"
+_CLOSE_COLLECTION_STEP: Final = "close_collection"
 
 
 def install_panels(panels: Panels) -> None:
     """Register the link."""
-    panels.contribute(_slots, order=0, details=["about"])
+    panels.contribute(_contribute_link, order=0, details=["about"])
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _contribute_link(read: Reading, task: Task) -> Contribution | None:
     """Return the link for an open task, or None if the user can record nothing from paper there."""
-    if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _COLLECTING}:
+    if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _CLOSE_COLLECTION_STEP}:
         return None
     document = find_document(read.session, task.business_key or "")
-    if document is None or (link := _link(read, task, document)) is None:
+    if document is None or (link := _choose_link(read, task, document)) is None:
         return None
     title, url, subject = link
-    latest_request = latest_about(read.session, subject) if subject else None
+    latest_request = latest_request_about(read.session, subject) if subject else None
     if latest_request is not None and latest_request.state == RequestState.WAITING:
         title = _("See the record that is waiting for confirmation")
     elif (
@@ -57,7 +57,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("paper_records/slots/link.html", context, title)
 
 
-def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
+def _choose_link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
     """Return the text and URL of the link, and the subject of its approval requests."""
     key = document.plan_key
     groups = current_user.actor.groups
@@ -66,9 +66,9 @@ def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str]
         return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)
     if task.element_id in LETTER_TASKS or not drafts_for(groups, document.level, document.unit):
         return None
-    if task.element_id == _COLLECTING and not document.is_action_plan:
+    if task.element_id == _CLOSE_COLLECTION_STEP and not document.is_action_plan:
         return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
-    if served(read.session) == NATION or not before_adoption.stages_ahead(read, document):
+    if served_unit_code(read.session) == NATION or not before_adoption.stages_ahead(read, document):
         return None
     title = _("Already done? Record the work done before adoption")
     return title, plan_url("paper_records.earlier_work", key), before_adoption.subject_of(document)

@@ -23,16 +23,16 @@ from web.plans.paper_records.letter_fields import plan_url
 from web.plans.plan_page.page import visible_document
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import Command
-from workflows.organization.approvals.queries import may_read, waiting_for
+from workflows.organization.approvals.queries import may_read, waiting_request_about
 from workflows.organization.structure.installation_scope import adopted_on
 from workflows.participation.opinions import closing_orders
 from workflows.participation.opinions.comment_period import open_until
-from workflows.participation.opinions.early_closing import may_order, shorten
+from workflows.participation.opinions.early_closing import may_order, shorten_comment_period
 from workflows.participation.opinions.errors import WindowClosed
 from workflows.participation.opinions.process.closing import open_rounds
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.editions.lifecycle import drafts_for
-from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.plans.models import Document
 from workflows.plans.paper_records import before_adoption, wet_signatures
 from workflows.plans.paper_records.errors import PlanMovedOn
@@ -50,11 +50,11 @@ blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<uni
 def index(cycle: str, unit: str) -> str:
     """List what the signed-in person can record for a plan, and what is on record."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _readable_plan(read, cycle, unit)
         actor = current_user.actor
         allowed = wet_signatures.are_allowed(read.session, document, read.now)
         options = [
-            (task_letter_form.title_of(read, task, kind), plan_url(".record", document.plan_key, task.id))
+            (task_letter_form.format_task_title(read, task, kind), plan_url(".record", document.plan_key, task.id))
             for task, kind in recordable(read, document, actor.groups)
             if allowed or kind is not RecordSignature
         ]
@@ -78,7 +78,7 @@ def index(cycle: str, unit: str) -> str:
 def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
     """Let the signer allow or forbid wet signatures."""
     allowed = request.form.get("allowed") == "1"
-    transact(lambda uow: wet_signatures.allow(uow, _plan(uow, cycle, unit), allowed=allowed))
+    transact(lambda uow: wet_signatures.allow(uow, _readable_plan(uow, cycle, unit), allowed=allowed))
     flash(_("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed."), "done")
     return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
 
@@ -90,7 +90,7 @@ def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
 def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
     """Record the letter that completes a task."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _readable_plan(read, cycle, unit)
         task = read.tasks.get(task_id)
         belongs_to_plan = task.business_key == document.plan_key
         kind = command_for(task, document, current_user.actor.groups) if belongs_to_plan else None
@@ -98,7 +98,7 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
             abort(404)
         if request.method != "POST" and task.ended_at is not None:
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
-        if waiting := _to_waiting(read, subject_of(task.id)):
+        if waiting := _redirect_to_pending_request(read, subject_of(task.id)):
             return waiting
         form: Form
         build_command: Callable[[], Command]
@@ -108,13 +108,13 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
         else:
             form = decisions_form.DecisionsForm(read, document)
             build_command = partial(form.command, task)
-        shown = shown_by(read.session, task) if kind is RecordSignature else ()
+        shown = editions_shown_by_task(read.session, task) if kind is RecordSignature else ()
         context = {
-            "task_title": task_letter_form.title_of(read, task, kind),
-            "shown": write_shown(shown),
+            "task_title": task_letter_form.format_task_title(read, task, kind),
+            "shown": serialise_shown_editions(shown),
             "edition": list(task_letter_form.edition_facts(read, shown)),
         }
-    return _answer(form, build_command, document, kind, context, signed=task if shown else None)
+    return _submit_or_render_form(form, build_command, document, kind, context, signed=task if shown else None)
 
 
 @blueprint.route("/before-adoption", methods=["GET", "POST"])
@@ -123,10 +123,10 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
 def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
     """Record the stages that were done before adoption."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _readable_plan(read, cycle, unit)
         if not drafts_for(current_user.actor.groups, document.level, unit):
             abort(403)
-        if waiting := _to_waiting(read, before_adoption.subject_of(document)):
+        if waiting := _redirect_to_pending_request(read, before_adoption.subject_of(document)):
             return waiting
         if not (stages := [stage.code for stage in before_adoption.stages_ahead(read, document)]):
             raise PlanMovedOn
@@ -134,7 +134,9 @@ def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
         edition_hash = before_adoption.present_hash(read, document)
         adopted = adopted_on(read.session, unit, read.now)
     build_command = partial(form.command, document.plan_key, edition_hash)
-    return _answer(form, build_command, document, before_adoption.RecordEarlierWork, {"adopted": adopted})
+    return _submit_or_render_form(
+        form, build_command, document, before_adoption.RecordEarlierWork, {"adopted": adopted}
+    )
 
 
 @blueprint.route("/rounds/<int:number>/closing-order", methods=["GET", "POST"])
@@ -143,14 +145,14 @@ def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
 def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Shorten a comment period: the signer gives the order, or the secretary records it from paper."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _readable_plan(read, cycle, unit)
         on_paper = not may_order(read, document, current_user.actor)
         if on_paper and wet_signatures.secretary_of(document) not in current_user.actor.groups:
             abort(403)
         round_ = get_round(read.session, f"{document.plan_key}/{number}")
         if request.method != "POST" and open_until(round_, read.now) is None:
             raise WindowClosed
-        if on_paper and (waiting := _to_waiting(read, closing_orders.subject_of(round_))):
+        if on_paper and (waiting := _redirect_to_pending_request(read, closing_orders.subject_of(round_))):
             return waiting
         form = closing_order_form.ClosingOrderForm(read, on_paper=on_paper)
         key = round_.key
@@ -158,7 +160,7 @@ def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
         try:
             if page := closing_order_form.confirmation_page(form, key):
                 return page
-            transact(lambda uow: shorten(uow, get_round(uow.session, key), form.order()))
+            transact(lambda uow: shorten_comment_period(uow, get_round(uow.session, key), form.order()))
         except DomainError as error:
             show_refusal(form, error)
         else:
@@ -168,22 +170,22 @@ def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
         "button": "" if on_paper else _("Review the order"),
     }
     build_command = partial(form.command, key)
-    return _answer(form, build_command, document, closing_orders.RecordClosingOrder, context)
+    return _submit_or_render_form(form, build_command, document, closing_orders.RecordClosingOrder, context)
 
 
-def _plan(read: Reading, cycle: str, unit: str) -> Document:
+def _readable_plan(read: Reading, cycle: str, unit: str) -> Document:
     """Return the plan, or abort if the user may not read its paper records."""
     document = visible_document(read, current_user, plan_key(cycle, unit))
     return document if may_read(current_user.actor.groups, document.unit) else abort(403)
 
 
-def _to_waiting(read: Reading, subject: str) -> ResponseReturnValue | None:
+def _redirect_to_pending_request(read: Reading, subject: str) -> ResponseReturnValue | None:
     """Redirect to the pending approval request on a subject, if any, instead of showing an empty form."""
-    waiting = waiting_for(read.session, subject) if request.method != "POST" else None
+    waiting = waiting_request_about(read.session, subject) if request.method != "POST" else None
     return redirect(url_for("confirmations.show", number=waiting.id), code=303) if waiting else None
 
 
-def _answer(
+def _submit_or_render_form(
     form: Form,
     build_command: Callable[[], Command],
     document: Document,

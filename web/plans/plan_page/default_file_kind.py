@@ -7,7 +7,7 @@ from typing import Final
 from workflows.plans.queries import PlanPage
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, StepState
 
-_ABOUT: Final = {
+_FILE_ROLE_BY_STEP: Final = {
     "survey": FileRole.SURVEY,
     **dict.fromkeys(("hold_meeting", "answer", "publish_answers"), FileRole.MINUTES),
     **dict.fromkeys(
@@ -16,18 +16,20 @@ _ABOUT: Final = {
 }
 
 
-def usual_kind(page: PlanPage, step: str) -> FileRole:
+def default_file_role(page: PlanPage, step: str) -> FileRole:
     """Return the kind of file that belongs to a step, or else one that the draft still lacks.
 
     `step` is empty on the plan's page. There, the report of an open survey or meeting step comes first.
     """
-    if step in _ABOUT:
-        return _ABOUT[step]
+    if step in _FILE_ROLE_BY_STEP:
+        return _FILE_ROLE_BY_STEP[step]
     newest = page.editions[0] if page.editions else None
     draft = newest if newest is not None and newest.state == EditionState.DRAFT else None
     if not step:
         open_step_roles = {
-            _ABOUT.get(plan_step.element_id) for plan_step in page.steps if plan_step.state == StepState.OPEN
+            _FILE_ROLE_BY_STEP.get(plan_step.element_id)
+            for plan_step in page.steps
+            if plan_step.state == StepState.OPEN
         }
         for report in (FileRole.SURVEY, FileRole.MINUTES):
             if report in open_step_roles:

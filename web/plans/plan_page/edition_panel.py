@@ -8,22 +8,22 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from engine import Task
-from workflows.organization.bodies import SIGNERS, Body, Outcome
-from workflows.plans.consultation.consultations import TAKEN
-from workflows.plans.consultation.unamended_drafts import with_the_draft_of
+from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from workflows.plans.consultation.unamended_drafts import editions_with_same_draft
 from workflows.plans.editions.required_files import COMMITTEE, DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice_period import MeetingNotice
-from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
+from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, latest_valid_decision
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.rules.steps import CORRECTING
-from workflows.plans.states import NATIONAL, Sector, Subject, uninvited
+from workflows.plans.states import NATIONAL, DecisionSubject, Sector, uninvited
 
-_COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
+_COMMITTEES: Final = frozenset({DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE})
 
 
 @dataclass(frozen=True, slots=True)
-class Decided:
+class EditionPanel:
     """The edition that a task decides on. For an ended task, the facts are as of its end."""
 
     number: int
@@ -43,7 +43,7 @@ class Decided:
     """The sectors that were not consulted, by round. Only the signer of the submission sees them."""
     unsigned: DecisionView | None
     """The record that the edition's signature was skipped."""
-    wanted_back: tuple[str, dt.date] | None
+    correction_request: tuple[str, dt.date] | None
     """The body that returned the plan, and the deadline for the corrections."""
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
@@ -51,7 +51,7 @@ class Decided:
     """Whether a decision was made on the edition after the task ended."""
 
 
-def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
+def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel:
     """Build the panel for an edition from the facts that were known while the task was open."""
     ended_at = task.ended_at
     decisions = [
@@ -67,12 +67,12 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     signatures = [
         decision.at
         for decision in decisions
-        if decision.body in SIGNERS and decision.edition == number and decision.outcome != Outcome.RETURN
+        if decision.body in SIGNERS and decision.edition == number and decision.outcome != DecisionOutcome.RETURN
     ]
     leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key
     edition = next((candidate for candidate in page.editions if candidate.number == number), None)
-    latest_resolution = last_resolved(decisions) if leaves_the_unit else None
-    passed_over = _skipped_last(decisions, number) if leaves_the_unit else None
+    latest_resolution = last_unskipped_resolution(decisions) if leaves_the_unit else None
+    passed_over = _latest_committee_skip(decisions, number) if leaves_the_unit else None
     resolution = (
         latest_resolution
         if latest_resolution
@@ -80,24 +80,26 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         else None
     )
     explained = [
-        sending for sending in _last_way(sendings) if sending.missing or (sending.reason and resolution is not None)
+        sending
+        for sending in _sendings_of_last_pass(sendings)
+        if sending.missing or (sending.reason and resolution is not None)
     ]
     if task.element_id == SIGNING and ended_at is None and edition is not None and not edition.missing:
         explained = [sending for sending in explained if sending.element_id != COMMITTEE]
-    signed = last_word([decision for decision in decisions if decision.edition == number], SIGNERS)
-    is_unsigned = signed is not None and signed.outcome == Outcome.SKIPPED and task.element_id != SIGNING
-    return Decided(
+    signed = latest_valid_decision([decision for decision in decisions if decision.edition == number], SIGNERS)
+    is_unsigned = signed is not None and signed.outcome == DecisionOutcome.SKIPPED and task.element_id != SIGNING
+    return EditionPanel(
         number=number,
         edition=edition,
         others=tuple(other_edition for other_edition in page.editions if other_edition.number != number),
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
         passed_over=passed_over,
-        unchanged=_unchanged(page, task) if edition is not None else None,
-        unamended=_unamended(page, task, number),
+        unchanged=_unchanged_sending(page, task) if edition is not None else None,
+        unamended=_count_unapplied_opinions(page, task, number),
         unheard=unheard_sectors(page.consultations, number) if task.element_id == SIGNING else {},
         unsigned=signed if is_unsigned and leaves_the_unit else None,
-        wanted_back=_wanted_back(page, task, decisions),
+        correction_request=_returning_body_and_deadline(page, task, decisions),
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended_at,
         has_gone_on=ended_at is not None
@@ -105,10 +107,10 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     )
 
 
-def sent_without(sendings: Sequence[SendingView], number: int) -> list[SendingView]:
+def sendings_with_missing_files(sendings: Sequence[SendingView], number: int) -> list[SendingView]:
     """Return the submissions that lacked required files in an edition's last pass towards signing."""
     edition_sendings = [sending for sending in sendings if sending.edition == number]
-    return [sending for sending in _last_way(edition_sendings) if sending.missing]
+    return [sending for sending in _sendings_of_last_pass(edition_sendings) if sending.missing]
 
 
 def short_notices(consultations: Sequence[ConsultationView], number: int) -> list[MeetingNotice]:
@@ -132,26 +134,26 @@ def unheard_sectors(consultations: Sequence[ConsultationView], number: int) -> d
     }
 
 
-def went_unsigned(decisions: Sequence[DecisionView], number: int) -> bool:
+def was_signature_skipped(decisions: Sequence[DecisionView], number: int) -> bool:
     """Return whether the signature of an edition was skipped.
 
     In that case, no signer has recorded which required files the edition lacks.
     """
-    last_decision = last_word([decision for decision in decisions if decision.edition == number], SIGNERS)
-    return last_decision is not None and last_decision.outcome == Outcome.SKIPPED
+    last_decision = latest_valid_decision([decision for decision in decisions if decision.edition == number], SIGNERS)
+    return last_decision is not None and last_decision.outcome == DecisionOutcome.SKIPPED
 
 
-def sent_unresolved(page: PlanPage) -> int | None:
+def edition_sent_without_resolution(page: PlanPage) -> int | None:
     """Return the number of the last submitted edition if the unit's committee has not approved it."""
     valid_decisions = [
         decision
         for decision in page.decisions
-        if decision.edition and decision.stands and decision.subject != Subject.REVIEW
+        if decision.edition and decision.stands and decision.subject != DecisionSubject.REVIEW
     ]
     signatures = [
         decision
         for decision in valid_decisions
-        if decision.body in SIGNERS and decision.outcome in (Outcome.SIGN, Outcome.SKIPPED)
+        if decision.body in SIGNERS and decision.outcome in (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
     ]
     if not signatures:
         return None
@@ -160,34 +162,35 @@ def sent_unresolved(page: PlanPage) -> int | None:
         for decision in valid_decisions
         if decision.body in _COMMITTEES and decision.edition == signatures[-1].edition
     ]
-    is_resolved = resolutions and resolutions[-1].consents and resolutions[-1].outcome != Outcome.SKIPPED
+    is_resolved = resolutions and resolutions[-1].consents and resolutions[-1].outcome != DecisionOutcome.SKIPPED
     return None if is_resolved else signatures[-1].edition
 
 
 def last_resolution(page: PlanPage) -> DecisionView | None:
     """Return the last decision of the unit's committee on any edition."""
-    return last_word(
-        [decision for decision in page.decisions if decision.edition and decision.subject != Subject.REVIEW],
+    return latest_valid_decision(
+        [decision for decision in page.decisions if decision.edition and decision.subject != DecisionSubject.REVIEW],
         _COMMITTEES,
     )
 
 
-def last_resolved(decisions: Sequence[DecisionView]) -> DecisionView | None:
+def last_unskipped_resolution(decisions: Sequence[DecisionView]) -> DecisionView | None:
     """Return the last decision that the unit's committee itself made on an edition, ignoring skips."""
-    return last_word(
-        [decision for decision in decisions if decision.edition and decision.outcome != Outcome.SKIPPED], _COMMITTEES
+    return latest_valid_decision(
+        [decision for decision in decisions if decision.edition and decision.outcome != DecisionOutcome.SKIPPED],
+        _COMMITTEES,
     )
 
 
 def committee_skipped(decisions: Sequence[DecisionView], edition: int | None) -> DecisionView | None:
     """Return the record that the committee's resolution on an edition was skipped, if it was."""
-    last_decision = last_word(
+    last_decision = latest_valid_decision(
         [decision for decision in decisions if decision.edition and decision.edition == edition], _COMMITTEES
     )
-    return last_decision if last_decision is not None and last_decision.outcome == Outcome.SKIPPED else None
+    return last_decision if last_decision is not None and last_decision.outcome == DecisionOutcome.SKIPPED else None
 
 
-def _skipped_last(decisions: Sequence[DecisionView], number: int) -> DecisionView | None:
+def _latest_committee_skip(decisions: Sequence[DecisionView], number: int) -> DecisionView | None:
     """Return the skip record, if any, of the last edition up to `number` that reached the committee."""
     edition_numbers = [
         decision.edition
@@ -197,15 +200,19 @@ def _skipped_last(decisions: Sequence[DecisionView], number: int) -> DecisionVie
     return committee_skipped(decisions, max(edition_numbers, default=None))
 
 
-def _wanted_back(page: PlanPage, task: Task, decisions: list[DecisionView]) -> tuple[str, dt.date] | None:
+def _returning_body_and_deadline(
+    page: PlanPage, task: Task, decisions: list[DecisionView]
+) -> tuple[str, dt.date] | None:
     """Return the national body that returned the plan, and the deadline for the corrections.
 
     The result is None except for open tasks of the plan's own unit.
     """
     last_decision = (
-        last_word(decisions, NATIONAL) if task.business_key == page.summary.plan_key and not task.ended_at else None
+        latest_valid_decision(decisions, NATIONAL)
+        if task.business_key == page.summary.plan_key and not task.ended_at
+        else None
     )
-    if last_decision is None or last_decision.outcome != Outcome.RETURN:
+    if last_decision is None or last_decision.outcome != DecisionOutcome.RETURN:
         return None
     due_dates = (
         step.due for step in page.steps if step.element_id == CORRECTING and step.opened_at >= last_decision.at
@@ -214,7 +221,7 @@ def _wanted_back(page: PlanPage, task: Task, decisions: list[DecisionView]) -> t
     return (last_decision.body, deadline) if deadline else None
 
 
-def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
+def _unchanged_sending(page: PlanPage, task: Task) -> SendingView | None:
     """Return the submission that brought a custom step the same files as before, if any.
 
     The steps of deciding bodies are excluded because they have their own dossier.
@@ -230,13 +237,13 @@ def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
         if step.task_id != task.id and step.done_at and step.done_at <= task.created_at
     ]
     sendings = [sending for sending in page.sendings if sending.element_id != SIGNING and sending.at <= task.created_at]
-    sendings = _by_writers(sendings)
+    sendings = _sendings_by_planners(sendings)
     if not earlier_completions or not sendings[1:] or sendings[-1].at < earlier_completions[-1]:
         return None
     return sendings[-1] if sendings[-1].hash == sendings[-2].hash else None
 
 
-def _unamended(page: PlanPage, task: Task, number: int) -> int:
+def _count_unapplied_opinions(page: PlanPage, task: Task, number: int) -> int:
     """Count the opinions that were accepted in closed rounds on the draft that an edition still has.
 
     The result is 0 except for tasks of the plan's own unit.
@@ -248,20 +255,20 @@ def _unamended(page: PlanPage, task: Task, number: int) -> int:
         for consultation in page.consultations
         if consultation.closed_at is not None and consultation.closed_at <= task.created_at
     )
-    same_draft_editions = with_the_draft_of(
+    same_draft_editions = editions_with_same_draft(
         number, ((edition.number, file) for edition in page.editions for file in edition.files)
     )
     return sum(
         consultation.answers.get(answer_kind, 0)
         for consultation in closed
         if consultation.edition in same_draft_editions
-        for answer_kind in TAKEN
+        for answer_kind in ACCEPTING_DISPOSITIONS
     )
 
 
-def _last_way(sendings: list[SendingView]) -> list[SendingView]:
+def _sendings_of_last_pass(sendings: list[SendingView]) -> list[SendingView]:
     """Return the submissions of an edition's last pass from its planners to the signer."""
-    by_writers = _by_writers(sendings)
+    by_writers = _sendings_by_planners(sendings)
     start = next((index for index, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
     last_pass = sendings[start:]
     if (
@@ -275,7 +282,7 @@ def _last_way(sendings: list[SendingView]) -> list[SendingView]:
     return last_pass
 
 
-def _by_writers(sendings: list[SendingView]) -> list[SendingView]:
+def _sendings_by_planners(sendings: list[SendingView]) -> list[SendingView]:
     """Return the submissions other than signatures and the secretary's explanations.
 
     Those at the committee step are kept if there are no others, because only its committee submits an action plan.

@@ -29,7 +29,7 @@ def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
 
 def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
     """Return the forecast's template values. A plan that is kept unchanged has no forecast."""
-    days_off = read_calendar(read.session, areas_or_nation(document.unit)).days_off
+    days_off = read_calendar(read.session, areas_or_nation(document.unit)).non_working_days
     dates = plan_safe_dates(read, document.plan_key)
     # A step that is itself the milestone comes last, because its due date gives the same information.
     main_safe_date = min(

@@ -11,18 +11,18 @@ from flask_babel import gettext as _
 from web.core.text import labels
 from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.required_files import SIGNINGS
-from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage, StepView
+from workflows.plans.queries import DueView, LeftOutView, PlanPage, PlanSubmission, StepView
 from workflows.plans.queries.registers import SendingView
 from workflows.plans.queries.rejection_answers import ANSWERS
 from workflows.plans.queries.review.circulars import Circular
-from workflows.plans.queries.review.custom_step_results import Check
-from workflows.plans.states import StepState, Subject
+from workflows.plans.queries.review.custom_step_results import CustomStepResult
+from workflows.plans.states import DecisionSubject, StepState
 
 
 @dataclass(frozen=True, slots=True)
-class Happening:
+class PlanEvent:
     """One event in a plan's history. Fields that do not apply are empty."""
 
     at: dt.datetime
@@ -30,7 +30,7 @@ class Happening:
     text: str
     actor: str = ""
     capacity: str = ""
-    for_whom: str = ""  # The colleague for whom the actor was substituting.
+    on_behalf_of: str = ""  # The colleague for whom the actor was substituting.
     outcome: str = ""
     word: str = ""  # The label of the outcome, if a body chose it.
     remarks: Sequence[str] = ()
@@ -41,8 +41,8 @@ class Happening:
     hash: str = ""
     missing: str = ""  # The names of the required files that a submission lacked.
     late_days: int = 0
-    came_late: bool = False  # If true, `late_days` counts from the task's arrival.
-    left_out: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
+    arrived_overdue: bool = False  # If true, `late_days` counts from the task's arrival.
+    skipped_step: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
     weighty: bool = False  # True for a major event: a decision, submission or publication.
     paper_id: int | None = None  # Set for a paper record, which `actor` entered at the time `at`.
 
@@ -52,38 +52,38 @@ class Happening:
 
         It is empty for events that are shown separately, such as decisions, comments and submissions.
         """
-        is_distinct = self.weighty or self.outcome or self.comment or self.edition or self.for_whom or self.paper_id
+        is_distinct = self.weighty or self.outcome or self.comment or self.edition or self.on_behalf_of or self.paper_id
         return "" if is_distinct else self.text
 
 
-def history_of(
+def build_plan_history(
     page: PlanPage,
     calendar: Sequence[DueView],
-    submissions: Sequence[HandedIn],
+    submissions: Sequence[PlanSubmission],
     circulars: Sequence[Circular],
     answers: Mapping[str, tuple[str, str]],
     *,
     substitutions: Mapping[str, str],
-    checks: Sequence[Check],
-    of_runs: Sequence[Happening],
-) -> list[Happening]:
+    checks: Sequence[CustomStepResult],
+    instance_events: Sequence[PlanEvent],
+) -> list[PlanEvent]:
     """Return a plan's events, newest first. `answers` holds the outcome label and reason by task ID."""
-    decision_events = [*_circulars(page, circulars), *_decisions(page), *_left_out(page)]
-    submission_events = _submissions(page, submissions)
-    step_events = [*_steps(page, page.steps, answers, checks), *of_runs, *_repairs(page)]
+    decision_events = [*_circular_events(page, circulars), *_decision_events(page), *_skipped_step_events(page)]
+    submission_events = _submission_events(page, submissions)
+    step_events = [*_completed_step_events(page, page.steps, answers, checks), *instance_events, *_repair_events(page)]
     events = [
         *decision_events,
-        *_inputs(page),
+        *_cluster_input_events(page),
         *step_events,
-        *_editions(page),
+        *_edition_events(page),
         *submission_events,
-        *_moved_dates(calendar),
+        *_rescheduling_events(calendar),
     ]
     absent_colleagues = {
         (step.done_at, step.actor): substitutions[step.task_id] for step in page.steps if step.task_id in substitutions
     }
     events = [
-        replace(event, for_whom=absent_colleagues[key])
+        replace(event, on_behalf_of=absent_colleagues[key])
         if (key := (event.at, event.actor)) in absent_colleagues
         else event
         for event in events
@@ -95,28 +95,31 @@ def history_of(
     return sorted(events, key=lambda event: (event.at, event.paper_id or 0), reverse=True)
 
 
-def between_decisions(
+def events_between_decisions(
     page: PlanPage, circulars: Sequence[Circular], answers: Mapping[str, tuple[str, str]]
-) -> list[Happening]:
+) -> list[PlanEvent]:
     """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
     answering = [step for step in page.steps if step.element_id in ANSWERS]
-    return sorted([*_steps(page, answering, answers), *_circulars(page, circulars)], key=lambda event: event.at)
+    return sorted(
+        [*_completed_step_events(page, answering, answers), *_circular_events(page, circulars)],
+        key=lambda event: event.at,
+    )
 
 
-def _decisions(page: PlanPage) -> Iterator[Happening]:
+def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
     for decision in page.decisions:
         if decision.is_receipt:
             text = _("The system has recorded the receipt of the letter that the plan is not revised")
-            yield Happening(at=decision.at, icon="check-lg", text=str(text))
+            yield PlanEvent(at=decision.at, icon="check-lg", text=str(text))
             continue
         body = labels.label(labels.BODIES, decision.body)
-        text = _("%(body)s: whether to revise", body=body) if decision.subject == Subject.REVIEW else body
+        text = _("%(body)s: whether to revise", body=body) if decision.subject == DecisionSubject.REVIEW else body
         if decision.meeting_date and not decision.meeting_no:
             text = f"{text} · {short_date(decision.meeting_date)}"
         elif decision.meeting_no:
             day = f" {short_date(decision.meeting_date)}" if decision.meeting_date else ""
             text = _("%(body)s, meeting %(number)s", body=text, number=f"{decision.meeting_no}{day}".strip())
-        yield Happening(
+        yield PlanEvent(
             at=decision.at,
             icon="check-circle-fill" if decision.consents else "exclamation-triangle",
             text=str(text),
@@ -130,25 +133,25 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             comment=decision.comment,
             edition=decision.edition,
             hash=decision.hash or "",
-            left_out=decision.left_out,
+            skipped_step=decision.left_out,
             paper_id=decision.paper_id,
             weighty=True,
         )
 
 
-def _circulars(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[Happening]:
+def _circular_events(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[PlanEvent]:
     if any(stage.paper for stage in page.stages if stage.code == "review"):
         return  # Decisions recorded from paper already cite the letter.
     for circular in circulars:
         text = _("Cabinet's resolution was announced by circular %(number)s", number=circular.number)
-        if circular.outcome == Outcome.SKIPPED:
+        if circular.outcome == DecisionOutcome.SKIPPED:
             text = _("Circular %(number)s was sent without a resolution of cabinet", number=circular.number)
-        yield Happening(
+        yield PlanEvent(
             at=circular.at, icon="send", text=str(text), actor=circular.actor, capacity=circular.capacity, weighty=True
         )
 
 
-def _inputs(page: PlanPage) -> Iterator[Happening]:
+def _cluster_input_events(page: PlanPage) -> Iterator[PlanEvent]:
     """Yield the closing of a cluster's intake, naming any missing provinces, and each input received."""
     is_from_paper = any(stage.paper for stage in page.stages if stage.code == "cluster_inputs")
     if page.inputs_closed_at is not None and not is_from_paper:
@@ -162,14 +165,14 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
         text = _("The intake was closed with the input of all provinces")
         if missing_names:
             text = _("The intake was closed without the input of %(names)s", names=", ".join(missing_names))
-        yield Happening(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
+        yield PlanEvent(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
     for member in page.inputs:
         if member.received_at is not None:
             text = _("Input received from %(name)s province", name=translated(member.name))
             late = f" · {_('after the cut-off date')}" if member.late else ""
             if member.in_time_but_closed:
                 late = f" · {labels.IN_TIME_BUT_CLOSED}"
-            yield Happening(
+            yield PlanEvent(
                 at=member.received_at,
                 icon="clock" if late else "check-lg",
                 text=f"{text}{late}",
@@ -177,25 +180,28 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
             )
 
 
-def _left_out(page: PlanPage) -> Iterator[Happening]:
+def _skipped_step_events(page: PlanPage) -> Iterator[PlanEvent]:
     """Yield the skipped steps that are not already listed as decisions on the plan."""
     already_listed = {decision.left_out for decision in page.decisions}
     for skip in page.left_out:
         if skip not in already_listed:
-            yield Happening(
+            yield PlanEvent(
                 at=skip.at,
                 icon="exclamation-triangle",
                 text=translated(skip.name),
-                outcome=Outcome.SKIPPED,
+                outcome=DecisionOutcome.SKIPPED,
                 comment=skip.reason,
-                left_out=skip,
+                skipped_step=skip,
                 weighty=True,
             )
 
 
-def _steps(
-    page: PlanPage, steps: Sequence[StepView], answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()
-) -> Iterator[Happening]:
+def _completed_step_events(
+    page: PlanPage,
+    steps: Sequence[StepView],
+    answers: Mapping[str, tuple[str, str]],
+    checks: Sequence[CustomStepResult] = (),
+) -> Iterator[PlanEvent]:
     # A decision step is completed in the transaction that records the decision. List only the decision.
     decision_keys = {(decision.at, decision.actor, decision.paper_id) for decision in page.decisions}
     sendings = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
@@ -209,38 +215,38 @@ def _steps(
             continue
         sending = sendings.get((step.done_at, step.actor or "", step.element_id))
         outcome_label, reason = answers.get(step.task_id, ("", ""))
-        event = Happening(
+        event = PlanEvent(
             at=step.done_at,
             icon="check-lg" if sending is None else "send",
             text=translated(step.name),
             actor=step.actor or "",
             capacity=step.capacity or "",
             # The name of a signing step already says that it was signed.
-            outcome="" if step.outcome in {None, Outcome.SIGN} else str(step.outcome),
+            outcome="" if step.outcome in {None, DecisionOutcome.SIGN} else str(step.outcome),
             late_days=step.working_days_late,
-            came_late=step.came_late,
+            arrived_overdue=step.came_late,
             word=outcome_label,
             comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
-            missing=_names(page, sending),
+            missing=_missing_file_names(page, sending),
             paper_id=step.paper_id if step.actor else None,
         )
-        yield _as_checked(event, checks_by_task[step.task_id]) if step.task_id in checks_by_task else event
+        yield _with_custom_step_result(event, checks_by_task[step.task_id]) if step.task_id in checks_by_task else event
 
 
-def _as_checked(event: Happening, check: Check) -> Happening:
+def _with_custom_step_result(event: PlanEvent, check: CustomStepResult) -> PlanEvent:
     """Add a custom step's result and edition to its event. With an outcome, it is shown like a decision."""
     event_with_result = replace(event, word=check.word, comment=check.comment, edition=check.edition, hash=check.hash)
     if check.is_return:
-        return replace(event_with_result, icon="exclamation-triangle", outcome=Outcome.RETURN, weighty=True)
+        return replace(event_with_result, icon="exclamation-triangle", outcome=DecisionOutcome.RETURN, weighty=True)
     return replace(event_with_result, weighty=bool(check.outcome))
 
 
-def _repairs(page: PlanPage) -> Iterator[Happening]:
+def _repair_events(page: PlanPage) -> Iterator[PlanEvent]:
     for sending in page.sendings:
         if not sending.element_id:
-            yield Happening(
+            yield PlanEvent(
                 at=sending.at,
                 icon="send",
                 text=str(_("An administrator put another edition before the body that decides")),
@@ -252,13 +258,13 @@ def _repairs(page: PlanPage) -> Iterator[Happening]:
             )
 
 
-def _names(page: PlanPage, sending: SendingView | None) -> str:
+def _missing_file_names(page: PlanPage, sending: SendingView | None) -> str:
     return labels.file_roles(sending.missing, page.summary.level) if sending is not None else ""
 
 
-def _editions(page: PlanPage) -> Iterator[Happening]:
+def _edition_events(page: PlanPage) -> Iterator[PlanEvent]:
     for edition in page.editions:
-        yield Happening(
+        yield PlanEvent(
             at=edition.created_at,
             icon="file-earmark-text",
             text=str(_("Edition %(number)s started", number=edition.number)),
@@ -268,10 +274,12 @@ def _editions(page: PlanPage) -> Iterator[Happening]:
         )
 
 
-def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Happening]:
+def _submission_events(page: PlanPage, submissions: Sequence[PlanSubmission]) -> Iterator[PlanEvent]:
     for submission in submissions:
         text = _("Handed in, letter %(number)s", number=submission.letter) if submission.letter else _("Handed in")
-        missing_names = next((_names(page, sending) for sending in page.sendings if sending.at == submission.at), "")
+        missing_names = next(
+            (_missing_file_names(page, sending) for sending in page.sendings if sending.at == submission.at), ""
+        )
         paper_id = next(
             (
                 step.paper_id
@@ -280,12 +288,12 @@ def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Ha
             ),
             None,
         )
-        yield Happening(
+        yield PlanEvent(
             at=submission.at, icon="send", text=str(text), missing=missing_names, weighty=True, paper_id=paper_id
         )
 
 
-def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:
+def _rescheduling_events(calendar: Iterable[DueView]) -> Iterator[PlanEvent]:
     for due in calendar:
         for change in due.reissues:
             text = _(
@@ -294,7 +302,7 @@ def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:
                 new=long_date(change.new_due),
                 old=long_date(change.old_due),
             )
-            yield Happening(
+            yield PlanEvent(
                 at=change.at,
                 icon="calendar-event",
                 text=str(text),

@@ -9,15 +9,15 @@ from flask import url_for
 
 from web.core.composition import Reading
 from web.core.display.incident_links import rescue_url
-from web.core.display.instance_labels import element_names, trouble_of
+from web.core.display.instance_labels import describe_incident, element_names
 from web.core.permissions.route_guards import opens
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES, DocumentState
-from workflows.plans.tracking.incidents import stuck_run
+from workflows.plans.tracking.incidents import find_stuck_instance
 
-_NAMED: Final = 3
+_MAX_ADMINISTRATORS_SHOWN: Final = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,15 +34,17 @@ class StuckNotice:
 def stuck_notice(read: Reading, document: Document, *, has_tasks: bool) -> StuckNotice | None:
     """Return the notice for a plan, or None if the plan is not stuck."""
     is_elsewhere = document.state in {DocumentState.SUBMITTED, *FINAL_STATES}
-    stuck = stuck_run(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
+    stuck = find_stuck_instance(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
     if stuck is None:
         return None
     process = read.deployments.process(stuck.instance.definition_id)
     incident = stuck.incident
     return StuckNotice(
         step=element_names(process).get(stuck.element_id) or process.name or process.id,
-        cause=trouble_of(incident) if incident else "",
-        administrators=sorted({holder.name for holder in holders_of_any(read.session, {ADMIN}, read.now)})[:_NAMED],
+        cause=describe_incident(incident) if incident else "",
+        administrators=sorted({holder.name for holder in holders_of_any(read.session, {ADMIN}, read.now)})[
+            :_MAX_ADMINISTRATORS_SHOWN
+        ],
         incident_url=url_for("operations.show", incident_id=incident.id)
         if incident and opens("operations.show")
         else "",

@@ -15,17 +15,17 @@ from flask_babel import gettext as _
 
 from engine import HistoryEntry
 from web.core.composition import Reading
-from web.core.display.instance_history import read_lines
+from web.core.display.instance_history import iter_history_entries
 from web.core.text import labels
 from web.core.text.translated_names import translated
-from web.plans.plan_page.history import Happening
+from web.plans.plan_page.history import PlanEvent
 from workflows.core.form_values import rows, text
-from workflows.plans.access.edition_access import KNOWS_SPEAKERS, Reader, reads_file
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
 from workflows.plans.access.withheld_files import withholdings_of
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Document, Withholding
 from workflows.plans.queries import PlanPage
-from workflows.plans.signing.document_evidence import KEPT_CHANGED, SUPERSEDED_BY
+from workflows.plans.signing.document_evidence import PLAN_FILES_CHANGED, SUPERSEDED_BY
 
 DONE: Final = "task_completed"
 REOPENED: Final = "task_reopened"
@@ -35,37 +35,37 @@ UNDONE: Final = "migration_undone"
 CANCELLED: Final = "task_cancelled"
 
 
-def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[Happening]:
+def read_instance_events(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[PlanEvent]:
     """Return events for withheld files, changed files, reopened steps and migrations.
 
     The events of each kind are listed newest first.
     """
     stored_ids = (page.summary.instance_id, *(round_.instance_id for round_ in page.rounds))
     instance_ids = {str(instance_id) for instance_id in stored_ids if instance_id}
-    affected_ids = sorted(read.history.latest_of(instance_ids, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
-    kinds = (DONE, REOPENED, KEPT_CHANGED, MIGRATED, UNDONE, CANCELLED)
-    entries = [entry for instance_id in affected_ids for entry in read_lines(read, instance_id, kinds)]
+    affected_ids = sorted(read.history.latest_of(instance_ids, kinds=(REOPENED, PLAN_FILES_CHANGED, MIGRATED)))
+    kinds = (DONE, REOPENED, PLAN_FILES_CHANGED, MIGRATED, UNDONE, CANCELLED)
+    entries = [entry for instance_id in affected_ids for entry in iter_history_entries(read, instance_id, kinds)]
     withholdings = withholdings_of(read.session, document)
     latest_by_file = {withholding.sha256: withholding for withholding in reversed(withholdings)}
     withheld = {sha256 for sha256, withholding in latest_by_file.items() if withholding.withholds}
-    file_events = kept_changes(entries, reader, withheld) if page.files or reader is Reader.OWN else []
-    if reader not in KNOWS_SPEAKERS:  # The entries of opinion tasks would reveal who gave an opinion.
+    file_events = file_change_events(entries, reader, withheld) if page.files or reader is Reader.OWN else []
+    if reader not in SPEAKER_NAME_READERS:  # The entries of opinion tasks would reveal who gave an opinion.
         entries = [entry for entry in entries if entry.element_id != OPINING[1]]
     step_names = {step.task_id: translated(step.name) for step in page.steps}
-    step_events = taken_back(entries, step_names)
+    step_events = reopened_task_events(entries, step_names)
     if reader is not Reader.PARTNER:
-        step_events += migrations(entries, step_names)
-    withholding_events = _withholdings(withholdings, page) if reader in KNOWS_SPEAKERS else []
+        step_events += migration_events(entries, step_names)
+    withholding_events = _withholding_events(withholdings, page) if reader in SPEAKER_NAME_READERS else []
     return [*withholding_events, *file_events, *step_events]
 
 
-def _withholdings(withholdings: Iterable[Withholding], page: PlanPage) -> list[Happening]:
+def _withholding_events(withholdings: Iterable[Withholding], page: PlanPage) -> list[PlanEvent]:
     """Return an event for each withholding or release of a file that the reader sees on the page."""
     visible_hashes = {
         file.sha256 for files in (page.files, *(edition.files for edition in page.editions)) for file in files
     }
     return [
-        Happening(
+        PlanEvent(
             at=withholding.at,
             icon="shield-lock",
             text=_("Withheld from partners: %(name)s", name=withholding.name)
@@ -81,10 +81,10 @@ def _withholdings(withholdings: Iterable[Withholding], page: PlanPage) -> list[H
     ]
 
 
-def kept_changes(lines: Iterable[HistoryEntry], reader: Reader, withheld: Collection[str]) -> list[Happening]:
+def file_change_events(entries: Iterable[HistoryEntry], reader: Reader, withheld: Collection[str]) -> list[PlanEvent]:
     """Return the changes to files after a decision, newest first, naming only files the reader may read."""
     return [
-        Happening(
+        PlanEvent(
             at=entry.at,
             icon="file-earmark-text",
             text=str(_("Files kept with the plan changed after a decision")),
@@ -93,17 +93,18 @@ def kept_changes(lines: Iterable[HistoryEntry], reader: Reader, withheld: Collec
             remarks=files,
             weighty=True,
         )
-        for entry in lines
-        if entry.kind == KEPT_CHANGED and (files := tuple(_files(entry.details, reader, withheld)))
+        for entry in entries
+        if entry.kind == PLAN_FILES_CHANGED
+        and (files := tuple(_describe_file_changes(entry.details, reader, withheld)))
     ][::-1]
 
 
-def _files(details: Mapping[str, object], reader: Reader, withheld: Collection[str]) -> Iterator[str]:
+def _describe_file_changes(details: Mapping[str, object], reader: Reader, withheld: Collection[str]) -> Iterator[str]:
     def readable_files(name: str) -> list[Mapping[str, object]]:
         return [
             file
             for file in rows(details.get(name))
-            if reads_file(reader, text(file, "role"), withheld=text(file, "sha256") in withheld)
+            if may_read_file(reader, text(file, "role"), withheld=text(file, "sha256") in withheld)
         ]
 
     for file in readable_files("added"):
@@ -118,10 +119,10 @@ def _files(details: Mapping[str, object], reader: Reader, withheld: Collection[s
         yield _("File removed: %(name)s", name=text(file, "name"))
 
 
-def migrations(lines: Sequence[HistoryEntry], names: Mapping[str, str]) -> list[Happening]:
+def migration_events(entries: Sequence[HistoryEntry], step_names: Mapping[str, str]) -> list[PlanEvent]:
     """Return each migration and undo with its reason, newest first. `step_names` is keyed by task ID."""
     return [
-        Happening(
+        PlanEvent(
             at=entry.at,
             icon="diagram-3",
             text=str(labels.HISTORY_KINDS[entry.kind]),
@@ -131,19 +132,19 @@ def migrations(lines: Sequence[HistoryEntry], names: Mapping[str, str]) -> list[
             remarks=[
                 _("From version %(old)s to version %(new)s", old=entry.details["from"], new=entry.details["to"]),
                 *(
-                    _("Cancelled task: %(step)s", step=names[task])
-                    for task in _cancelled(lines, index)
-                    if task in names
+                    _("Cancelled task: %(step)s", step=step_names[task])
+                    for task in _cancelled_task_ids(entries, index)
+                    if task in step_names
                 ),
             ],
             weighty=True,
         )
-        for index, entry in enumerate(lines)
+        for index, entry in enumerate(entries)
         if entry.kind in (MIGRATED, UNDONE)
     ][::-1]
 
 
-def _cancelled(entries: Sequence[HistoryEntry], index: int) -> list[str]:
+def _cancelled_task_ids(entries: Sequence[HistoryEntry], index: int) -> list[str]:
     """Return the IDs of cancelled tasks. The engine records them right after a migration, or right before an undo."""
     entry = entries[index]
     adjacent = entries[index + 1 :] if entry.kind == MIGRATED else entries[:index][::-1]
@@ -154,12 +155,12 @@ def _cancelled(entries: Sequence[HistoryEntry], index: int) -> list[str]:
     return [text(cancellation.details, "task") for cancellation in cancellations]
 
 
-def taken_back(lines: Iterable[HistoryEntry], names: Mapping[str, str]) -> list[Happening]:
+def reopened_task_events(entries: Iterable[HistoryEntry], step_names: Mapping[str, str]) -> list[PlanEvent]:
     """Return the completion and the reopening of each reopened task in `step_names`, newest first."""
-    return list(_in_order(lines, names))[::-1]
+    return list(_reopenings_oldest_first(entries, step_names))[::-1]
 
 
-def _in_order(entries: Iterable[HistoryEntry], step_names: Mapping[str, str]) -> Iterator[Happening]:
+def _reopenings_oldest_first(entries: Iterable[HistoryEntry], step_names: Mapping[str, str]) -> Iterator[PlanEvent]:
     completions: dict[str, HistoryEntry] = {}
     for entry in entries:
         task_id = text(entry.details, "task")
@@ -170,14 +171,14 @@ def _in_order(entries: Iterable[HistoryEntry], step_names: Mapping[str, str]) ->
             and task_id in step_names
             and (completion := completions.pop(task_id, None)) is not None
         ):
-            yield Happening(
+            yield PlanEvent(
                 at=completion.at,
                 icon="check-lg",
                 text=step_names[task_id],
                 actor=completion.actor,
                 capacity=completion.capacity,
             )
-            yield Happening(
+            yield PlanEvent(
                 at=entry.at,
                 icon="arrow-return-left",
                 text=str(_("Reopened or withdrawn: %(step)s", step=step_names[task_id])),

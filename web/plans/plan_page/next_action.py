@@ -11,11 +11,11 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
-from web.core.text.dispatch import dispatch_words
+from web.core.text.dispatch import dispatch_instruction
 from web.plans.plan_page.status import Wait
 from workflows.core.hooks import Hook
 from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.queries import latest_about
+from workflows.organization.approvals.queries import latest_request_about
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Document
 from workflows.plans.paper_records.options import LETTER_TASKS
@@ -23,7 +23,7 @@ from workflows.plans.paper_records.recording import subject_of
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
-_LEAST_REMINDER: Final = dt.timedelta(days=7)
+_MIN_REMINDER_PERIOD: Final = dt.timedelta(days=7)
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,19 +44,19 @@ MEETING_ACTION: Final = Hook[Callable[[Reading, Document, PlanPage, StepView | N
 
 def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -> NextAction | None:
     """Return what the plan's own office has to do before the step for which the plan waits."""
-    step = next((step for step in page.waiting if step.task_id == wait.clock_of), None)
+    step = next((step for step in page.waiting if step.task_id == wait.deadline_task_id), None)
     if step is None or step.element_id not in LETTER_TASKS:
         return MEETING_ACTION.get()(read, document, page, step)
-    record = latest_about(read.session, subject_of(step.task_id))
+    record = latest_request_about(read.session, subject_of(step.task_id))
     if record is not None and record.state == RequestState.WAITING:
         text = _("The letter is recorded. The plan continues once a second person has confirmed the record.")
         return NextAction(_("Confirm the recorded letter"), text)
     if record is None and (step.process_id, step.element_id) == RECORD_LETTER:
-        return _dispatch(document, page, read.now)
+        return _dispatch_reminder(document, page, read.now)
     return None
 
 
-def _dispatch(document: Document, page: PlanPage, now: dt.datetime) -> NextAction | None:
+def _dispatch_reminder(document: Document, page: PlanPage, now: dt.datetime) -> NextAction | None:
     """Return a reminder to send the signed plan.
 
     Nobody records the dispatch, so the reminder stays until the deadline has passed or a reply is recorded.
@@ -65,14 +65,14 @@ def _dispatch(document: Document, page: PlanPage, now: dt.datetime) -> NextActio
     if not completed_steps or completed_steps[-1].element_id not in SIGNINGS:
         return None
     signature = completed_steps[-1]
-    is_recent = signature.finished_at is not None and now <= signature.finished_at + _LEAST_REMINDER
+    is_recent = signature.finished_at is not None and now <= signature.finished_at + _MIN_REMINDER_PERIOD
     if not is_recent and (signature.due is None or signature.due < now):
         return None
     cycle, unit = document.plan_key.split("/", 1)
     afterwards = _("If it has been sent, wait for the reply and record it.")
     return NextAction(
         _("Send the signed plan"),
-        f"{dispatch_words(signature.due)} {afterwards}",
+        f"{dispatch_instruction(signature.due)} {afterwards}",
         url_for("papers.letters", cycle=cycle, unit=unit),
         _("Open the letters"),
     )

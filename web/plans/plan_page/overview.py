@@ -10,15 +10,15 @@ from sqlalchemy.orm import Session
 
 from web.core.composition import current_access
 from workflows.data.permissions import DataAccess
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.baselines.catalogue import catalogues_for
 from workflows.plans.content.baselines.trends import trends_of
 from workflows.plans.content.overview import find_overview
-from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import secretary_of
 from workflows.plans.queries import PlanPage, StepView
@@ -26,9 +26,9 @@ from workflows.plans.queries.registers import EditionView, FileView
 from workflows.plans.states import EditionState, FileRole, StepState
 
 
-def shown_edition(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:
+def edition_to_display(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:
     """Return the newest edition that the user may read or, if `is_sent`, the one submitted last."""
-    number = sent_last(session, document) if is_sent and len(page.editions) > 1 else None
+    number = last_submitted_number(session, document) if is_sent and len(page.editions) > 1 else None
     return min(page.editions, key=lambda edition: edition.number != number, default=None)
 
 
@@ -67,14 +67,15 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
     signed = {
         step.element_id: step
         for step in page.steps
-        if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
+        if step.outcome == DecisionOutcome.SKIPPED
+        or (step.state == StepState.DONE and step.outcome != DecisionOutcome.RETURN)
     }
     unnumbered_step_ids = [] if page.submission_number or page.announced_on else list(SIGNINGS)
     if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.rounds[-1:]):
         unnumbered_step_ids.append(INVITING)
     for element_id in unnumbered_step_ids:
         step = signed.get(element_id)
-        if step is not None and step.paper_id is None and step.outcome != Outcome.SKIPPED:
+        if step is not None and step.paper_id is None and step.outcome != DecisionOutcome.SKIPPED:
             yield step
 
 
@@ -88,5 +89,5 @@ def _book_url(document: Document, edition: EditionView) -> str:
     # A draft's stored book may be out of date, and this page warns of that.
     if edition.state == EditionState.DRAFT:
         return url_for("papers.show", cycle=cycle, unit=unit, file_id=content.id)
-    form = AnnualPaper.BOOK if document.is_action_plan else BookFormat.PDF
+    form = AnnualDocument.BOOK if document.is_action_plan else BookFormat.PDF
     return url_for("papers.download", cycle=cycle, unit=unit, file_id=content.id, form=form, show=1)

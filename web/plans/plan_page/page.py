@@ -16,37 +16,37 @@ from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import substitutions
 from web.core.display.signers import signature_of
 from web.core.display.stages import STAGE_LABELS
-from web.core.http.uploads import UploadProblem, Wanted
-from web.core.permissions.partner_masking import as_read, hides_giver
-from web.core.permissions.visibility import sight_of
+from web.core.http.uploads import UploadOptions, UploadProblem
+from web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
+from web.core.permissions.visibility import visibility_of_user
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
-from web.core.users.former_names import NamesThen
-from web.plans.plan_page.analysis_results import findings_of
-from web.plans.plan_page.default_file_kind import usual_kind
-from web.plans.plan_page.edition_panel import sent_without, went_unsigned
+from web.core.users.former_names import HistoricalNames
+from web.plans.plan_page.analysis_results import read_analysis_results
+from web.plans.plan_page.default_file_kind import default_file_role
+from web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
 from web.plans.plan_page.forecast import outlook_values
-from web.plans.plan_page.history import history_of
+from web.plans.plan_page.history import build_plan_history
 from web.plans.plan_page.incidents import stuck_notice
-from web.plans.plan_page.instance_history import told_by_runs
+from web.plans.plan_page.instance_history import read_instance_events
 from web.plans.plan_page.next_action import next_action
-from web.plans.plan_page.overview import committee_meeting_on, edition_values, shown_edition, unnumbered_letters
-from web.plans.plan_page.process_instances import chosen_run, repair_url, runs_of
-from web.plans.plan_page.rejections import open_objection, said_in_steps
+from web.plans.plan_page.overview import committee_meeting_on, edition_to_display, edition_values, unnumbered_letters
+from web.plans.plan_page.process_instances import list_plan_instances, repair_url, select_instance
+from web.plans.plan_page.rejections import open_objection, read_step_answers
 from web.plans.plan_page.status import (
-    Onlooker,
     Wait,
+    WaitContext,
+    describe_plan_status,
+    external_waits,
     headline_waits,
-    owed_waits,
-    pressing_first,
-    sentence_of,
-    standing_words,
+    plan_status_label,
+    sort_waits_by_urgency,
     waits_of,
 )
-from web.plans.plan_page.submitted_edition import AtTheCentre, at_the_centre
-from web.plans.plan_page.tabs import Part, parts_of
-from web.plans.plan_page.vacant_positions import vacant_in
-from web.processes.tasks.assignees import read_positions, waited_for, whom
+from web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
+from web.plans.plan_page.tabs import PlanPagePart, parts_of
+from web.plans.plan_page.vacant_positions import build_vacancy_notice
+from web.processes.tasks.assignees import describe_awaited_position, describe_candidate_positions, prefetch_positions
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import number
@@ -55,26 +55,26 @@ from workflows.organization.authority import is_head_of
 from workflows.organization.roles import split_group
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.access.visibility import sees_document
-from workflows.plans.data_requests.agency_files import sent_to
+from workflows.plans.data_requests.agency_files import list_sent_files
 from workflows.plans.documents.official_letters.facts import printed_number
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import drafts_for, get_document
 from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.editions.resubmission import is_answering
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import Document
-from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in
+from workflows.plans.queries import DueView, ObservationView, PlanPage, PlanSubmission, list_plan_submissions
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.phases import Phase, phases_of
-from workflows.plans.queries.reader_view import read_by
+from workflows.plans.queries.reader_view import filter_page_for_reader
 from workflows.plans.queries.registers import EditionView, SendingView, input_from
 from workflows.plans.queries.review.circulars import circulars_to
-from workflows.plans.queries.review.custom_step_results import checks_of
+from workflows.plans.queries.review.custom_step_results import custom_step_results_of
 from workflows.plans.queries.rounds import RoundView
-from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.states import (
     FINAL_STATES,
     DocumentState,
@@ -92,12 +92,12 @@ CONTENT_TABS = ("chapters", "projects")
 """The tabs that lead to the content of an edition."""
 
 _HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
-MOST_TASKS = 200
-MOST_HAPPENINGS = 200
+MAX_TASKS = 200
+MAX_HISTORY_EVENTS = 200
 
 
 @dataclass(frozen=True, slots=True)
-class Closing:
+class RemarkClosingInput:
     """The values entered to close a remark, which the form shows again after an error."""
 
     observation: int
@@ -107,12 +107,12 @@ class Closing:
 
 
 @dataclass(frozen=True, slots=True)
-class LiesWith:
+class PendingDecision:
     """An edition that awaits a decision in the plan's own unit, with the step and the person who decides."""
 
     edition: int
     step: str
-    whom: str
+    decider_name: str
 
 
 class PlanView:
@@ -125,10 +125,12 @@ class PlanView:
         session = read.session
         people = directory()
         capacity = user.actor.capacity
-        hides_drafts = is_kept_from_drafts(user, document)
-        self._whole = PlanPage(session, document, now=read.now, working_days=people.working_days)
-        find_task_editions = partial(in_hand, read, user, document)
-        self.page = read_by(session, document, self._whole, capacity, find_task_editions, hides_drafts=hides_drafts)
+        hides_drafts = are_drafts_hidden_from(user, document)
+        self._unfiltered_page = PlanPage(session, document, now=read.now, working_days=people.working_days)
+        find_task_editions = partial(editions_of_user_tasks, read, user, document)
+        self.page = filter_page_for_reader(
+            session, document, self._unfiltered_page, capacity, find_task_editions, hides_drafts=hides_drafts
+        )
         self.now = read.now
         self.may_draft = may_draft(user, document)
         self.may_see_readers = may_see_readers(user, document)
@@ -137,10 +139,10 @@ class PlanView:
         self.is_closed = document.state in FINAL_STATES
         self.title_of = cache(partial(people.group_title, session))
         self.capacity_of = cache(partial(people.capacity_title, session))
-        self.signed_as = partial(sent_as, read)
+        self.signed_as = partial(sender_positions, read)
 
     @lazy_property
-    def submissions(self) -> list[HandedIn]:
+    def submissions(self) -> list[PlanSubmission]:
         """The plan's submissions, each with the number of its letter as printed."""
         session = self._read.session
         document = self._document
@@ -149,55 +151,59 @@ class PlanView:
                 submission,
                 letter=printed_number(session, document, LetterKind.SUBMISSION, submission.letter, submission.at),
             )
-            for submission in handed_in(self._read, self.page)
+            for submission in list_plan_submissions(self._read, self.page)
         ]
 
     @lazy_property
     def waits(self) -> list[Wait]:
         """The steps that the plan is waiting for, the most urgent first."""
-        return _waits(self._read, self._user, self._document, self.page)
+        return _read_waits(self._read, self._user, self._document, self.page)
 
     @lazy_property
     def sentence(self) -> str:
         """The sentence that describes the plan's status."""
-        return sentence_of(self.page, self.waits, now=self.now)
+        return describe_plan_status(self.page, self.waits, now=self.now)
 
     @lazy_property
     def dates(self) -> tuple[DueView, ...]:
         """The dates of the cycle's calendar as they apply to this unit."""
         document = self._document
-        return as_read(self._read, document, calendar_of(self._read.session, document.cycle_id, document.unit))
+        return mask_for_partner(self._read, document, calendar_of(self._read.session, document.cycle_id, document.unit))
 
     @lazy_property
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[PlanPagePart]:
         """The parts of the page that have their own URL."""
         return parts_of(self.page, len(self.waits))
 
     @lazy_property
     def hides_editions(self) -> bool:
         """Whether the plan has editions that this user may not read yet."""
-        return len(self.page.editions) < len(self._whole.editions)
+        return len(self.page.editions) < len(self._unfiltered_page.editions)
 
     @lazy_property
     def may_copy(self) -> bool:
         """Whether there is no draft yet and the user can start one by copying an edition."""
-        return self.may_draft and _has_model(self._read, self._document, self.page)
+        return self.may_draft and _has_edition_to_copy(self._read, self._document, self.page)
 
     @lazy_property
-    def names(self) -> NamesThen:
+    def names(self) -> HistoricalNames:
         """The names of everybody who has acted on the plan."""
-        return directory().names_then(self._read.session, _people(self.page, self.dates))
+        return directory().names_then(self._read.session, _actor_ids(self.page, self.dates))
 
     @lazy_property
-    def uploaders(self) -> NamesThen:
+    def uploaders(self) -> HistoricalNames:
         """The names of the people who uploaded the plan's files, for lists that need no other names."""
         files = [*self.page.files, *(file for edition in self.page.editions for file in edition.files)]
         return directory().names_then(self._read.session, sorted({file.uploaded_by for file in files}))
 
     @lazy_property
-    def lies_with(self) -> LiesWith | None:
+    def pending_decision(self) -> PendingDecision | None:
         """The pending decision on an edition. Only the plan's planners see it."""
-        return _lies_with(self._read, _tasks_of(self._read, self._document)) if self.may_draft else None
+        return (
+            _find_pending_decision(self._read, _open_tasks_of_plan(self._read, self._document))
+            if self.may_draft
+            else None
+        )
 
     @lazy_property
     def is_answering(self) -> bool:
@@ -206,15 +212,17 @@ class PlanView:
 
     def sent_without(self, edition: int) -> list[SendingView]:
         """Return the submissions of an edition that lacked required files, with their reasons."""
-        return sent_without(self.page.sendings, edition)
+        return sendings_with_missing_files(self.page.sendings, edition)
 
     def unsigned_without(self, edition: EditionView) -> tuple[FileRole, ...]:
         """Return the required files that an edition lacks, if its signature was skipped."""
-        return edition.missing if went_unsigned(self.page.decisions, edition.number) else ()
+        return edition.missing if was_signature_skipped(self.page.decisions, edition.number) else ()
 
-    def usual_upload(self, step: str = "") -> Wanted:
+    def usual_upload(self, step: str = "") -> UploadOptions:
         """Return the defaults of the upload form, for a step's task page or for the plan's page."""
-        return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
+        return UploadOptions(
+            FileRole.ATTACHMENT if self.is_answering else default_file_role(self.page, step), step=step
+        )
 
     @lazy_property
     def next_step(self) -> Wait | None:
@@ -222,9 +230,9 @@ class PlanView:
         return next(iter(headline_waits(self.waits)), None)
 
     @property
-    def standing(self) -> str:
+    def status_text(self) -> str:
         """The plan's status in a few words."""
-        return standing_words(self.page.summary.standing, self.current_stage)
+        return plan_status_label(self.page.summary.standing, self.current_stage)
 
     @property
     def phases(self) -> list[Phase]:
@@ -271,7 +279,7 @@ class PlanView:
         return [remark for remark in self.page.observations if remark.state == ObservationState.CLOSED]
 
     @property
-    def is_out_of_hand(self) -> bool:
+    def is_past_drafting(self) -> bool:
         """Whether the plan is submitted, approved or closed, so that nobody is waiting for a draft."""
         return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
 
@@ -279,7 +287,7 @@ class PlanView:
     def sent_first(self) -> list[EditionView]:
         """The editions to choose from. After the plan is submitted or closed, an unsent draft comes last."""
         return sorted(
-            self.page.editions, key=lambda edition: self.is_out_of_hand and edition.state == EditionState.DRAFT
+            self.page.editions, key=lambda edition: self.is_past_drafting and edition.state == EditionState.DRAFT
         )
 
     @property
@@ -288,9 +296,9 @@ class PlanView:
         return self.sent_first if self.is_closed or not self.may_draft else self.page.editions
 
     @property
-    def at_the_centre(self) -> AtTheCentre | None:
+    def at_the_centre(self) -> UnsentDraftNotice | None:
         """The notice for planners who have started a new draft after the submission."""
-        return at_the_centre(self.page) if self.may_draft else None
+        return unsent_draft_notice(self.page) if self.may_draft else None
 
     @property
     def next_edition(self) -> int:
@@ -316,38 +324,42 @@ def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
     Raises:
         PlanNotFound: The plan does not exist or the user may not see it. Both cases look the same.
     """
-    return visible(read, user, get_document(read.session, plan_key))
+    return require_visible_plan(read, user, get_document(read.session, plan_key))
 
 
-def visible(read: Reading, user: SignedIn, document: Document) -> Document:
+def require_visible_plan(read: Reading, user: SignedIn, document: Document) -> Document:
     """Return an already loaded plan if the user may see it, or raise `PlanNotFound`."""
-    if not (sees_document(read.session, sight_of(user), document) or in_hand(read, user, document)):
+    if not (
+        sees_document(read.session, visibility_of_user(user), document) or editions_of_user_tasks(read, user, document)
+    ):
         key = document.plan_key
         raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
     return document
 
 
-def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
+def editions_of_user_tasks(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
     """Return the numbers of the editions that the user's open tasks of a plan are about."""
-    return _in_hand(read.session, read, document, user.person_id, user.actor.groups)
+    return _editions_of_user_tasks(read.session, read, document, user.person_id, user.actor.groups)
 
 
 @once_per_reading
-def _in_hand(
+def _editions_of_user_tasks(
     session: Session, read: Reading, document: Document, person: str, groups: frozenset[str]
 ) -> frozenset[int]:
-    user_tasks = (read.tasks.get(task.id) for task in _tasks_of(read, document) if task.is_offered_to(person, groups))
-    edition_numbers = (editions_before(session, task).get(document.plan_key) for task in user_tasks)
+    user_tasks = (
+        read.tasks.get(task.id) for task in _open_tasks_of_plan(read, document) if task.is_offered_to(person, groups)
+    )
+    edition_numbers = (editions_for_task(session, task).get(document.plan_key) for task in user_tasks)
     return frozenset(number for number in edition_numbers if number is not None)
 
 
-def _tasks_of(read: Reading, document: Document) -> list[Task]:
+def _open_tasks_of_plan(read: Reading, document: Document) -> list[Task]:
     return _open_tasks(read.session, read, document.plan_key)
 
 
 @once_per_reading
 def _open_tasks(_session: Session, read: Reading, plan_key: str) -> list[Task]:
-    return read.tasks.find(TaskFilter(business_key=plan_key), limit=MOST_TASKS)
+    return read.tasks.find(TaskFilter(business_key=plan_key), limit=MAX_TASKS)
 
 
 def may_draft(user: SignedIn, document: Document) -> bool:
@@ -355,7 +367,7 @@ def may_draft(user: SignedIn, document: Document) -> bool:
     return drafts_for(user.actor.groups, document.level, document.unit)
 
 
-def is_kept_from_drafts(user: SignedIn, document: Document) -> bool:
+def are_drafts_hidden_from(user: SignedIn, document: Document) -> bool:
     """Return whether the user heads the plan's unit and the settings hide working copies from heads."""
     role, unit = split_group(user.actor.capacity.partition("#")[0])
     return not composition().settings.governor_reads_drafts and unit == document.unit and role in _HEADS
@@ -367,25 +379,25 @@ def may_see_readers(user: SignedIn, document: Document) -> bool:
     return may_draft(user, document) or is_watcher or is_head_of(user.actor.groups, document.unit)
 
 
-def sent_as(read: Reading, sending: SendingView) -> str:
+def sender_positions(read: Reading, sending: SendingView) -> str:
     """Return the titles of the positions in which a person submitted an edition."""
     return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
 
 
-def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) -> list[Wait]:
+def _read_waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) -> list[Wait]:
     """Return the steps that a plan is waiting for, the most urgent first."""
 
     def count_working_days(start: dt.datetime, end: dt.datetime) -> int:
         return directory().working_days(read.session, start, end, document.unit)
 
-    tasks = _tasks_of(read, document)
+    tasks = _open_tasks_of_plan(read, document)
     user_task_ids = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
     members = (f"province_strategy@{row.province}" for row in page.inputs)
     awaited = [step.groups for step in page.waiting] + [pending.groups for pending in page.pending]
-    read_positions(read, set(members).union(*awaited))
+    prefetch_positions(read, set(members).union(*awaited))
     # Also names vacancies and substitutes.
-    describe_group = cache(lambda group: waited_for(read, group, tasks))
-    assigned_tasks = [task for task in tasks if task.assignee and not hides_giver(task)]
+    describe_group = cache(lambda group: describe_awaited_position(read, group, tasks))
+    assigned_tasks = [task for task in tasks if task.assignee and not hides_opinion_author(task)]
     # `tasks` is limited in length, so load tasks for any step that it misses. One task represents its step.
     listed = {(task.process_id, task.element_id) for task in tasks}
     unlisted = [step.task_id for step in page.waiting if (step.process_id, step.element_id) not in listed]
@@ -393,15 +405,15 @@ def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) ->
     side_ids = side_task_ids(read, examples)
     side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
     side_steps |= _early_closings(page, read.now)
-    context = Onlooker(
+    context = WaitContext(
         now=read.now,
         title_of=describe_group,
         days=count_working_days,
-        holders=_holders(read, assigned_tasks),
+        holders=_assignee_names(read, assigned_tasks),
         doable=user_task_ids,
         side_steps=side_steps,
     )
-    return pressing_first([*waits_of(page.waiting, context), *owed_waits(page, context)], context.now)
+    return sort_waits_by_urgency([*waits_of(page.waiting, context), *external_waits(page, context)], context.now)
 
 
 def render_page(
@@ -410,13 +422,13 @@ def render_page(
     view: PlanView,
     *,
     tab: str,
-    run: str = "",
-    wanted: Wanted | None = None,
-    closing: Closing | None = None,
+    instance_id: str = "",
+    upload_choice: UploadOptions | None = None,
+    closing: RemarkClosingInput | None = None,
     problems: Sequence[UploadProblem] = (),
 ) -> str:
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
-    edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
+    edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
     edition_context = edition_values(
         read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL}
     )
@@ -428,19 +440,19 @@ def render_page(
     shown_parts = [part for part in view.parts if tab in (ALL, part.code)]
     codes = {part.code for part in shown_parts}
     is_overview = sections.get(tab, "overview") == "overview"
-    instances = runs_of(read, document) if "diagram" in codes else []
+    instances = list_plan_instances(read, document) if "diagram" in codes else []
     circulars = circulars_to(read, view.page.summary.instance_id) if document.submitted_at else ()
     events = []
     if "history" in codes:
-        answers = said_in_steps(read, view.page)
+        answers = read_step_answers(read, view.page)
         absent_colleagues = substitutions(read, [step.task_id for step in view.page.steps])
-        checks = checks_of(read, [document.plan_key])[document.plan_key]
+        checks = custom_step_results_of(read, [document.plan_key])[document.plan_key]
         reader = reader_of(current_user.actor.capacity, document)
         # `view.names` lacks these actors.
-        if instance_events := told_by_runs(read, document, view.page, reader):
+        if instance_events := read_instance_events(read, document, view.page, reader):
             actor_names = directory().names_then(read.session, sorted({event.actor for event in instance_events}))
-            view.names = NamesThen({**view.names.people, **actor_names.people})
-        events = history_of(
+            view.names = HistoricalNames({**view.names.people, **actor_names.people})
+        events = build_plan_history(
             view.page,
             view.dates,
             view.submissions,
@@ -448,10 +460,10 @@ def render_page(
             answers,
             substitutions=absent_colleagues,
             checks=checks,
-            of_runs=instance_events,
+            instance_events=instance_events,
         )
-    analysis_results = findings_of(read, document, view.page) if "data" in codes else None
-    events, analysis_results, objection = as_read(
+    analysis_results = read_analysis_results(read, document, view.page) if "data" in codes else None
+    events, analysis_results, objection = mask_for_partner(
         read, document, (events, analysis_results, open_objection(read, view.page))
     )
     return render_template(
@@ -459,8 +471,8 @@ def render_page(
         document=document,
         circular=circulars[-1] if circulars else None,
         objection=objection,
-        vacant=vacant_in(read, view.waits, current_user.person_id),
-        answerers=answerers_in(read.session, document) if "observations" in codes else None,
+        vacant=build_vacancy_notice(read, view.waits, current_user.person_id),
+        answerers=find_answering_editions(read.session, document) if "observations" in codes else None,
         view=view,
         plan=view.page.summary,
         open_tab=tab,
@@ -472,17 +484,17 @@ def render_page(
         unnumbered=list(unnumbered_letters(view.page)) if view.may_draft else [],
         shown=shown_parts,
         happenings=events,
-        most=MOST_HAPPENINGS,
-        sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
+        most=MAX_HISTORY_EVENTS,
+        sent_files=list_sent_files(read.session, document, current_user.actor) if "data" in codes else [],
         findings=analysis_results,
         own_input=input_from(read.session, document) if "dates" in codes else None,
         runs=instances,
         stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
         repair_url=repair_url(read, document),
-        run=chosen_run(instances, run),
+        run=select_instance(instances, instance_id),
         limit=composition().settings.upload_limit,
-        wanted=wanted or view.usual_upload(),
-        closing=closing or Closing(0),
+        wanted=upload_choice or view.usual_upload(),
+        closing=closing or RemarkClosingInput(0),
         problems=problems,
         told="",
         beside=False,
@@ -502,7 +514,7 @@ def _early_closings(page: PlanPage, now: dt.datetime) -> set[tuple[str, str]]:
     return {(step.process_id, "close_collection") for step in replies if step.due is None or step.due > now}
 
 
-def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
+def _has_edition_to_copy(read: Reading, document: Document, page: PlanPage) -> bool:
     """Return whether a new draft can be started as a copy of an existing edition."""
     if document.state in FINAL_STATES:
         return False
@@ -511,24 +523,28 @@ def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
     return edition_in_force(read.session, document) is not None
 
 
-def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
+def _find_pending_decision(read: Reading, tasks: Iterable[Task]) -> PendingDecision | None:
     task = next((task for task in tasks if task.element_id in DECIDING and task.ended_at is None), None)
     edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
     if task is None or edition is None or (task.process_id, task.element_id) == RESOLVING:
         return None
     groups = task.candidate_groups
-    group_title = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)
-    return LiesWith(edition, translated(task.name), _holders(read, [task]).get(task.id) or group_title)
+    group_title = (
+        describe_awaited_position(read, groups[0], [task])
+        if len(groups) == 1
+        else describe_candidate_positions(read, groups)
+    )
+    return PendingDecision(edition, translated(task.name), _assignee_names(read, [task]).get(task.id) or group_title)
 
 
-def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
+def _assignee_names(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
     """Return the name of each task's assignee, by task ID."""
     assignees = {task.id: task.assignee for task in tasks if task.assignee}
     names = directory().names_of(read.session, sorted(set(assignees.values())))
     return {task_id: names[person] for task_id, person in assignees.items() if person in names}
 
 
-def _people(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
+def _actor_ids(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
     """Return the IDs of all people who have acted on a plan."""
     files = [*page.files, *(file for edition in page.editions for file in edition.files)]
     person_ids: Iterable[str | None] = (

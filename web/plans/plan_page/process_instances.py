@@ -8,7 +8,7 @@ from flask import url_for
 
 from engine import Instance, InstanceState, TaskFilter
 from web.core.composition import Reading
-from web.core.display.diagrams import Standing, Step, standing_of, steps_of
+from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.permissions.route_guards import opens
 from web.core.text.translated_names import translated
@@ -16,10 +16,10 @@ from workflows.core.lazy_property import lazy_property
 from workflows.plans.models import Document
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
-MOST_RUNS = 50
+MAX_INSTANCES = 50
 
 
-class Run:
+class PlanInstanceView:
     """A process instance, for its diagram and list of steps. Its position is read only when needed."""
 
     def __init__(self, read: Reading, instance: Instance) -> None:
@@ -32,9 +32,9 @@ class Run:
         self.is_running = instance.state is InstanceState.ACTIVE
 
     @lazy_property
-    def standing(self) -> Standing:
+    def current_position(self) -> InstancePosition:
         """The instance's current position, and the steps that it has completed or skipped."""
-        return standing_of(self._read, self.id)
+        return find_instance_position(self._read, self.id)
 
     @property
     def steps(self) -> tuple[Step, ...]:
@@ -47,7 +47,7 @@ class Run:
         return labelled_stages(self._process)
 
 
-def runs_of(read: Reading, document: Document) -> list[Run]:
+def list_plan_instances(read: Reading, document: Document) -> list[PlanInstanceView]:
     """Return the plan's instance, then the instances that it called, newest first.
 
     The list is empty if the plan has not started.
@@ -57,12 +57,12 @@ def runs_of(read: Reading, document: Document) -> list[Run]:
     plan_instance_id = str(document.process_instance_id)
     instances = (
         *read.instances.get_many([plan_instance_id]).values(),
-        *read.instances.find(parent_id=plan_instance_id, limit=MOST_RUNS),
+        *read.instances.find(parent_id=plan_instance_id, limit=MAX_INSTANCES),
     )
-    return [Run(read, instance) for instance in instances]
+    return [PlanInstanceView(read, instance) for instance in instances]
 
 
-def chosen_run(instances: Sequence[Run], instance_id: str) -> Run | None:
+def select_instance(instances: Sequence[PlanInstanceView], instance_id: str) -> PlanInstanceView | None:
     """Return the instance with the requested ID, or else the plan's own instance."""
     return next((instance for instance in instances if instance.id == instance_id), instances[0] if instances else None)
 

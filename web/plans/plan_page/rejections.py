@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from web.core.composition import Reading
 from web.core.text import labels
 from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import last_word
-from workflows.plans.queries.rejection_answers import ANSWERS, answer_to_rejection, done_in
+from workflows.plans.queries.registers import latest_valid_decision
+from workflows.plans.queries.rejection_answers import ANSWERS, answer_to_rejection, recent_task_completions
 from workflows.plans.states import NATIONAL, DocumentState
 
 
@@ -26,22 +26,22 @@ class Objection:
 
 def open_objection(read: Reading, page: PlanPage) -> Objection | None:
     """Return the objection on which no body has decided yet."""
-    last_decision = last_word(page.decisions, NATIONAL)
+    last_decision = latest_valid_decision(page.decisions, NATIONAL)
     plan = page.summary
     if (
         last_decision is None
-        or last_decision.outcome != Outcome.REJECT
+        or last_decision.outcome != DecisionOutcome.REJECT
         or plan.state != DocumentState.SUBMITTED
         or not plan.instance_id
     ):
         return None
     answer = answer_to_rejection(read, plan.instance_id)
-    if answer is None or answer.details.get("outcome") != Outcome.OBJECT:
+    if answer is None or answer.details.get("outcome") != DecisionOutcome.OBJECT:
         return None
     return Objection(last_decision.body, answer.at, str(answer.details.get("comment") or ""))
 
 
-def said_in_steps(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
+def read_step_answers(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
     """Return the outcome label and the comment of each completed task, by task ID.
 
     Only answers to a rejection or postponement have a label.
@@ -49,7 +49,7 @@ def said_in_steps(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
     instance_id = page.summary.instance_id
     answers = {}
     # The latest completion wins.
-    for entry in reversed(done_in(read, instance_id) if instance_id is not None else ()):
+    for entry in reversed(recent_task_completions(read, instance_id) if instance_id is not None else ()):
         comment = entry.details.get("comment") or text(mapping(entry.details.get("variables")), "comment")
         outcome_label = labels.outcome_word(entry.details) if entry.element_id in ANSWERS else ""
         answers[str(entry.details.get("task"))] = (outcome_label, str(comment))

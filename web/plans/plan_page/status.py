@@ -11,12 +11,12 @@ from flask_babel import ngettext
 
 from web.core.display.signers import decision_skipped_by, skipped_by
 from web.core.text import labels
-from web.core.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
+from web.core.text.formatting import bangkok_date, clock_time, describe_received_overdue, long_date, weekday_date
 from web.core.text.translated_names import translated
-from workflows.core.calendar import came_late, how_pressing
-from workflows.organization.bodies import Body
+from workflows.core.calendar import urgency_sort_key, was_overdue_on_arrival
+from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.queries.registers import last_word
+from workflows.plans.queries.registers import latest_valid_decision
 from workflows.plans.states import DocumentState, InputState
 from workflows.plans.tracking.plan_status import INTAKE, REVIEW, WINDOW
 
@@ -34,7 +34,7 @@ class Wait:
     stage: str
     name: str
     groups: tuple[str, ...]
-    whom: tuple[str, ...]
+    assignee_names: tuple[str, ...]
     holder: str  # The assignee's name. It is empty if there is none or the step has several tasks.
     since: dt.datetime
     due: dt.datetime | None
@@ -42,22 +42,22 @@ class Wait:
     late_days: int
     left_days: int
     task_id: str  # The ID of a task that the user may complete, or empty.
-    clock_of: str = ""  # The ID of the task to which `due` belongs.
+    deadline_task_id: str = ""  # The ID of the task to which `due` belongs.
     is_side: bool = False  # Whether the plan can continue without this step.
 
     @property
-    def came_late(self) -> bool:
+    def arrived_overdue(self) -> bool:
         """Whether the task was already overdue on arrival. If so, `late_days` counts from its arrival."""
-        return came_late(self.due, self.since)
+        return was_overdue_on_arrival(self.due, self.since)
 
     @property
     def is_late(self) -> bool:
         """Whether the task arrived in time and is now at least one working day overdue."""
-        return bool(self.late_days) and not self.came_late
+        return bool(self.late_days) and not self.arrived_overdue
 
 
 @dataclass(frozen=True, slots=True)
-class Onlooker:
+class WaitContext:
     """The time, names and calendar that are needed to describe pending steps to one user."""
 
     now: dt.datetime
@@ -68,15 +68,17 @@ class Onlooker:
     side_steps: Collection[tuple[str, str]] = ()  # Pairs of process ID and element ID.
 
 
-def waits_of(steps: Sequence[StepView], context: Onlooker) -> list[Wait]:
+def waits_of(steps: Sequence[StepView], context: WaitContext) -> list[Wait]:
     """Group open tasks into one wait for each step, the most urgent first."""
     tasks_by_step: dict[tuple[str, str], list[StepView]] = {}
     for step in steps:
         tasks_by_step.setdefault((step.process_id, step.element_id), []).append(step)
-    return pressing_first((_wait(step_tasks, context) for step_tasks in tasks_by_step.values()), context.now)
+    return sort_waits_by_urgency(
+        (_combine_into_wait(step_tasks, context) for step_tasks in tasks_by_step.values()), context.now
+    )
 
 
-def owed_waits(page: PlanPage, context: Onlooker) -> Iterator[Wait]:
+def external_waits(page: PlanPage, context: WaitContext) -> Iterator[Wait]:
     """Yield the waits outside a plan's own tasks, such as for a national body or for members' input."""
     owing = (member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED)
     members = tuple(f"province_strategy@{member.province}" for member in owing)
@@ -86,9 +88,9 @@ def owed_waits(page: PlanPage, context: Onlooker) -> Iterator[Wait]:
         if pending.step == WINDOW or (pending.step and groups):
             yield Wait(
                 stage=pending.stage,
-                name=labels.pending_words(pending),
+                name=labels.pending_step_label(pending),
                 groups=groups,
-                whom=tuple(context.title_of(group) for group in groups),
+                assignee_names=tuple(context.title_of(group) for group in groups),
                 holder="",
                 since=pending.since,
                 due=pending.due,
@@ -99,9 +101,9 @@ def owed_waits(page: PlanPage, context: Onlooker) -> Iterator[Wait]:
             )
 
 
-def pressing_first(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
+def sort_waits_by_urgency(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
     """Return waits in the order of urgency, with side tasks last."""
-    return sorted(waits, key=lambda wait: (wait.is_side, how_pressing(wait.due, wait.since, now)))
+    return sorted(waits, key=lambda wait: (wait.is_side, urgency_sort_key(wait.due, wait.since, now)))
 
 
 def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
@@ -113,11 +115,13 @@ def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
     return [*waits[:1], *(wait for wait in waits[1:] if wait.stage == REVIEW == waits[0].stage)]
 
 
-def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
+def describe_plan_status(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
     """Return the sentence that describes the plan's status."""
     if headline_waits(waits):
-        waiting = " ".join(sentence_of_wait(wait, now=now) for wait in headline_waits(waits))
-        cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
+        waiting = " ".join(describe_wait(wait, now=now) for wait in headline_waits(waits))
+        cabinet = (
+            latest_valid_decision(page.decisions, {DecisionBody.CABINET}) if page.summary.awaits_circular else None
+        )
         if cabinet is None or not cabinet.consents:
             return waiting
         if skip_note := decision_skipped_by(cabinet):
@@ -125,10 +129,10 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         return str(
             _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
         )
-    return _sentence_at_rest(page)
+    return _describe_idle_plan(page)
 
 
-def _sentence_at_rest(page: PlanPage) -> str:
+def _describe_idle_plan(page: PlanPage) -> str:
     """Describe the status of a plan that is not waiting for anybody."""
     if rejection := next((stage.rejection for stage in page.stages if stage.rejection), None):
         placeholders = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
@@ -158,29 +162,29 @@ def _sentence_at_rest(page: PlanPage) -> str:
     )
 
 
-def sentence_of_wait(wait: Wait, *, now: dt.datetime) -> str:
+def describe_wait(wait: Wait, *, now: dt.datetime) -> str:
     """Return a sentence such as “Waiting for X by Y, for 3 working days, due tomorrow”."""
-    if len(wait.whom) > 1:
+    if len(wait.assignee_names) > 1:
         subject = ngettext(
             "Waiting for “%(step)s” by %(num)d office",
             "Waiting for “%(step)s” by %(num)d offices",
-            len(wait.whom),
+            len(wait.assignee_names),
             step=wait.name,
         )
-    elif wait.whom:
-        subject = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.whom[0])
+    elif wait.assignee_names:
+        subject = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.assignee_names[0])
     else:
         subject = _("Waiting for “%(step)s”", step=wait.name)
     since = waited_words(wait.since, wait.waited_days, now)
-    return str(_("%(what)s, %(since)s, %(due)s.", what=subject, since=since, due=due_words(wait, now=now)))
+    return str(_("%(what)s, %(since)s, %(due)s.", what=subject, since=since, due=describe_wait_due_date(wait, now=now)))
 
 
-def due_words(wait: Wait, *, now: dt.datetime) -> str:
+def describe_wait_due_date(wait: Wait, *, now: dt.datetime) -> str:
     """Return the due date of a wait as the end of a sentence."""
     if wait.due is None:
         return str(_("without a due date"))
-    if wait.came_late:
-        return came_late_words(0)  # The sentence has already given the days since the task arrived.
+    if wait.arrived_overdue:
+        return describe_received_overdue(0)  # The sentence has already given the days since the task arrived.
     days = (bangkok_date(wait.due) - bangkok_date(now)).days
     if wait.due <= now and wait.late_days:
         return str(ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days))
@@ -200,7 +204,7 @@ def waited_words(since: dt.datetime, working_days: int, now: dt.datetime) -> str
     return str(ngettext("for %(num)d working day", "for %(num)d working days", working_days))
 
 
-def standing_words(standing: str, stage: str) -> str:
+def plan_status_label(standing: str, stage: str) -> str:
     """Return a plan's status. The stored state "drafting" lasts until the submission, so its stage refines it."""
     by_stage = {
         "consultation": _("in consultation"),
@@ -212,9 +216,9 @@ def standing_words(standing: str, stage: str) -> str:
     return labels.label(labels.PLAN_STANDINGS, standing)
 
 
-def _wait(step_tasks: Sequence[StepView], context: Onlooker) -> Wait:
+def _combine_into_wait(step_tasks: Sequence[StepView], context: WaitContext) -> Wait:
     """Combine the open tasks of one step into a wait that has the dates of the most urgent task."""
-    most_urgent = min(step_tasks, key=lambda step: how_pressing(step.due, step.opened_at, context.now))
+    most_urgent = min(step_tasks, key=lambda step: urgency_sort_key(step.due, step.opened_at, context.now))
     since = most_urgent.opened_at
     groups = tuple(dict.fromkeys(group for step in step_tasks for group in step.groups))
     user_task_ids = [step.task_id for step in step_tasks if step.task_id in context.doable]
@@ -222,7 +226,7 @@ def _wait(step_tasks: Sequence[StepView], context: Onlooker) -> Wait:
         stage=most_urgent.stage,
         name=translated(most_urgent.name),
         groups=groups,
-        whom=tuple(context.title_of(group) for group in groups),
+        assignee_names=tuple(context.title_of(group) for group in groups),
         holder=context.holders.get(most_urgent.task_id, "") if len(step_tasks) == 1 else "",
         since=since,
         due=most_urgent.due,
@@ -230,6 +234,6 @@ def _wait(step_tasks: Sequence[StepView], context: Onlooker) -> Wait:
         late_days=most_urgent.working_days_late,
         left_days=most_urgent.working_days_left,
         task_id=user_task_ids[0] if user_task_ids else "",
-        clock_of=most_urgent.task_id,
+        deadline_task_id=most_urgent.task_id,
         is_side=(most_urgent.process_id, most_urgent.element_id) in context.side_steps,
     )

@@ -11,7 +11,7 @@ from workflows.plans.states import DocumentState, EditionState
 
 
 @dataclass(frozen=True, slots=True)
-class AtTheCentre:
+class UnsentDraftNotice:
     """The numbers of the edition that the national level has and of the draft that receives changes."""
 
     edition: int
@@ -42,7 +42,7 @@ class AtTheCentre:
         return str(message)
 
 
-def at_the_centre(page: PlanPage) -> AtTheCentre | None:
+def unsent_draft_notice(page: PlanPage) -> UnsentDraftNotice | None:
     """Return the notice for a submitted plan that has a newer draft, or None for any other plan."""
     summary = page.summary
     sealed = [edition.number for edition in page.editions if edition.state != EditionState.DRAFT]
@@ -52,4 +52,4 @@ def at_the_centre(page: PlanPage) -> AtTheCentre | None:
         return None
     submitted_number = page.sendings[-1].edition if page.sendings else sealed[0]
     has_passed = summary.awaits_circular or summary.state == DocumentState.APPROVED
-    return AtTheCentre(submitted_number, page.editions[0].number, has_passed)
+    return UnsentDraftNotice(submitted_number, page.editions[0].number, has_passed)

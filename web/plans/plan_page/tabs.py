@@ -12,11 +12,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from workflows.plans.queries import PlanPage
-from workflows.plans.states import Level, ObservationState, is_action_key
+from workflows.plans.states import ObservationState, PlanLevel, is_action_key
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class PlanPagePart:
     """A part of the plan's page that has its own URL."""
 
     code: str
@@ -43,7 +43,7 @@ def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, 
     ]
 
 
-def parts_of(page: PlanPage, waits: int = 0) -> list[Part]:
+def parts_of(page: PlanPage, waits: int = 0) -> list[PlanPagePart]:
     """Return the parts, each with the number of its entries."""
 
     def count_files() -> int:
@@ -55,26 +55,31 @@ def parts_of(page: PlanPage, waits: int = 0) -> list[Part]:
     def count_opinions() -> int:
         return sum(sum(consultation.answers.values()) for consultation in page.consultations)
 
-    is_cluster = page.summary.level == Level.CLUSTER
+    is_cluster = page.summary.level == PlanLevel.CLUSTER
     is_action_plan = is_action_key(page.summary.plan_key)
     parts = [
-        Part("documents", _l("Editions and files"), "documents", count_files),
-        *([Part("tasks", _l("Open tasks"), "overview", lambda: waits)] if waits else []),
-        Part("history", _l("History"), "overview"),
-        Part("consultations", _l("Consultation"), "opinions", count_opinions),
-        Part("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", count_open_remarks),
-        Part("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview", partial(_sent, page)),
-        Part("diagram", _l("Diagram"), "overview"),
-        Part("dates", _l("Due dates"), "overview"),
-        Part("proof", _l("Evidence"), "documents"),
+        PlanPagePart("documents", _l("Editions and files"), "documents", count_files),
+        *([PlanPagePart("tasks", _l("Open tasks"), "overview", lambda: waits)] if waits else []),
+        PlanPagePart("history", _l("History"), "overview"),
+        PlanPagePart("consultations", _l("Consultation"), "opinions", count_opinions),
+        PlanPagePart("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", count_open_remarks),
+        PlanPagePart(
+            "data",
+            _l("Provincial input") if is_cluster else _l("Data requests"),
+            "overview",
+            partial(_describe_reply_count, page),
+        ),
+        PlanPagePart("diagram", _l("Diagram"), "overview"),
+        PlanPagePart("dates", _l("Due dates"), "overview"),
+        PlanPagePart("proof", _l("Evidence"), "documents"),
     ]
     unused = {"consultations", "data"} if is_action_plan else set()
     return [part for part in parts if part.code not in unused]
 
 
-def _sent(page: PlanPage) -> str | None:
+def _describe_reply_count(page: PlanPage) -> str | None:
     """Return how many of the offices or provinces that were asked have replied."""
-    is_cluster = page.summary.level == Level.CLUSTER
+    is_cluster = page.summary.level == PlanLevel.CLUSTER
     if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
         return None  # The replies were collected before adoption, so their number is unknown.
     # A province may also have sent addenda.

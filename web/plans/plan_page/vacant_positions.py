@@ -8,15 +8,15 @@ from typing import Final
 
 from web.core.composition import Reading, directory
 from web.plans.plan_page.status import Wait
-from workflows.organization.authority import appointing
-from workflows.organization.positions.capacities import filled, holders_of_any
+from workflows.organization.authority import appointing_positions
+from workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
 from workflows.organization.roles import ADMIN
 
-_NAMED: Final = 4
+_MAX_CONTACTS_SHOWN: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
-class Vacant:
+class VacancyNotice:
     """The vacant positions that a plan is waiting for, and some people who can fill them.
 
     `ask` lists heads first, then administrators.
@@ -27,17 +27,19 @@ class Vacant:
     own: str  # The user's own position, if it lets them fill the vacancies without asking anybody.
 
 
-def vacant_in(read: Reading, waits: Iterable[Wait], reader: str) -> Vacant | None:
+def build_vacancy_notice(read: Reading, waits: Iterable[Wait], reader: str) -> VacancyNotice | None:
     """Return the notice about the vacant positions that a plan is waiting for, or None if there are none."""
     awaited = {group for wait in waits for group in wait.groups}
-    vacant = frozenset(awaited - filled(read.session, awaited, read.now)) if awaited else frozenset()
+    vacant = frozenset(awaited - filter_filled_positions(read.session, awaited, read.now)) if awaited else frozenset()
     if not vacant:
         return None
-    heads = set.intersection(*(set(appointing(position)) for position in vacant))
+    heads = set.intersection(*(set(appointing_positions(position)) for position in vacant))
     appointers = holders_of_any(read.session, {ADMIN, *heads}, read.now)
-    contacts = sorted(appointers, key=lambda holder: (holder.position == ADMIN, holder.position, holder.name))[:_NAMED]
+    contacts = sorted(appointers, key=lambda holder: (holder.position == ADMIN, holder.position, holder.name))[
+        :_MAX_CONTACTS_SHOWN
+    ]
     title = directory().capacity_title
     user_capacity = next((title(read.session, holder.capacity) for holder in appointers if holder.person == reader), "")
-    return Vacant(
+    return VacancyNotice(
         vacant, tuple(f"{holder.name} ({title(read.session, holder.capacity)})" for holder in contacts), user_capacity
     )

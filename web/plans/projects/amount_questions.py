@@ -12,9 +12,9 @@ from typing_extensions import override
 from web.core.forms.confirm_questions import amount_question
 from web.plans.projects.choices import read_amount
 from workflows.core.money import is_implausible
-from workflows.imports.readers.values.amounts import SMALL
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 from workflows.plans.content.imports.lines import MONEY, TOTAL
-from workflows.plans.content.objects.merging import Clash, Merged
+from workflows.plans.content.objects.merging import Clash, MergeResult
 
 
 class AmountQuestion(Clash[str]):
@@ -25,36 +25,38 @@ class AmountQuestion(Clash[str]):
         """Return an answer that is valid only for the amount that the question quoted."""
         return Clash(f"{self.key}={self.yours}", self.yours, self.theirs).choice(side)
 
-    def in_words(self, label: str) -> str:
+    def question_text(self, label: str) -> str:
         """Return the question about the field with this label."""
-        return amount_question(label, _satang(self.yours), _reference(self.theirs))
+        return amount_question(label, _total_satang(self.yours), _reference_amount(self.theirs))
 
 
-def hold_implausible(changed: Mapping[str, str], stored: Mapping[str, str], chosen: Collection[str]) -> Merged[str]:
+def hold_implausible(
+    changed: Mapping[str, str], stored: Mapping[str, str], chosen: Collection[str]
+) -> MergeResult[str]:
     """Return the changed fields with the stored value in place of each unconfirmed amount, and the open questions."""
     values_to_save = dict(changed)
     questions: list[Clash[str]] = []
     for name, text in changed.items():
         is_amount = name == TOTAL or name.rpartition(":")[2].startswith(MONEY)
-        if not is_amount or not is_implausible(_satang(text), _reference(stored[name])):
+        if not is_amount or not is_implausible(_total_satang(text), _reference_amount(stored[name])):
             continue
         question = AmountQuestion(name, text, stored[name])
         if not question.is_chosen("yours", chosen):
             values_to_save[name] = stored[name]
             if not question.is_chosen("theirs", chosen):
                 questions.append(question)
-    return Merged(values_to_save, questions)
+    return MergeResult(values_to_save, questions)
 
 
-def _satang(text: str | None) -> int:
+def _total_satang(text: str | None) -> int:
     """Return the sum in satang of the amounts in a field, which has one amount on each line."""
     return sum(read_amount(line) or 0 for line in (text or "").splitlines())
 
 
-def _reference(text: str | None) -> int | None:
+def _reference_amount(text: str | None) -> int | None:
     """Return the stored amount with which a new one is compared.
 
     A tiny amount is ignored, because the page also saves the first digits of an unfinished number.
     """
-    satang = _satang(text)
-    return satang if satang >= SMALL else None
+    satang = _total_satang(text)
+    return satang if satang >= MIN_PROJECT_SATANG else None

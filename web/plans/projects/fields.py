@@ -14,7 +14,7 @@ from web.plans.projects.choices import read_amount
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.thai import canonical
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.values.dates import read_date
 from workflows.imports.readers.values.years import read_typed_year
@@ -27,7 +27,7 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
 from workflows.plans.content.project_reader.headings import BRIEF
-from workflows.plans.content.projects.coordinates import point_words, read_point
+from workflows.plans.content.projects.coordinates import format_coordinates, read_point
 
 TEXTS: Final = BRIEF
 PERIOD: Final = ("first_year", "last_year")
@@ -36,19 +36,21 @@ PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
 PLACE = "place"
 SET = "set"
-SERVED: Final = "province."
+SERVED_PROVINCE_PREFIX: Final = "province."
 """The prefix of a province's checkbox, which is ticked if a cluster's project serves that province."""
-OF_MONEY: Final = (SOURCE, EXPENSE)
+FUNDING_FIELDS: Final = (SOURCE, EXPENSE)
 """The fields that are entered once and apply to all amounts that an activity requests."""
 EXPENSES: Final = ("งบดำเนินงาน", "งบลงทุน", "งบเงินอุดหนุน", "งบรายจ่ายอื่น", "งบบุคลากร")
 """The expense categories of the national budget. Users may also enter another."""
-AS_TYPED: Final = "?"
+UNMATCHED_LINK_PREFIX: Final = "?"
 """The prefix of a link's name if the link has no target yet."""
 
-_AT: Final = " @ "
-_OF_BOTH: Final = ("name", PLACE, *PARTIES)
-_OF_PROJECT: Final = frozenset({*_OF_BOTH, *TEXTS, *PERIOD, *LINKED, *CODES, SET, TOTAL})
-_OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH + OF_MONEY)}|{MONEY}\.(?P<year>[0-9]{{4}}))")
+_ENTRY_SEPARATOR: Final = " @ "
+_COMMON_FIELDS: Final = ("name", PLACE, *PARTIES)
+_PROJECT_FIELDS: Final = frozenset({*_COMMON_FIELDS, *TEXTS, *PERIOD, *LINKED, *CODES, SET, TOTAL})
+_ACTIVITY_FIELD_PATTERN: Final = re.compile(
+    rf"[\w-]{{1,64}}:(?:{'|'.join(_COMMON_FIELDS + FUNDING_FIELDS)}|{MONEY}\.(?P<year>[0-9]{{4}}))"
+)
 
 
 def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
@@ -57,33 +59,39 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
     Imported amounts that could not be parsed go to the first activity, or to the UID `blank` if there is none.
     """
     body = project.body
-    fields = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
+    fields = {name: getattr(body, name) for name in TEXTS} | _common_fields(body)
     fields |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
-    fields |= {str(kind): _lines(token_of(link) for link in body.links if link.kind is kind) for kind in LINKED}
     fields |= {
-        name: _lines(code_line(code) for code in body.codes if code.scheme == scheme) for name, scheme in CODES.items()
+        str(kind): _join_unique_lines(format_link_entry(link) for link in body.links if link.kind is kind)
+        for kind in LINKED
     }
-    fields |= {SERVED + code: TICKED for code in body.provinces}
+    fields |= {
+        name: _join_unique_lines(format_code_entry(code) for code in body.codes if code.scheme == scheme)
+        for name, scheme in CODES.items()
+    }
+    fields |= {SERVED_PROVINCE_PREFIX + code: TICKED for code in body.provinces}
     fields |= {SET: project.parent or "", TOTAL: format_baht(body.stated_total)}
     activities = content.parts(project.uid, Activity)
     for activity in activities:
-        fields |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
+        fields |= {f"{activity.uid}:{name}": text for name, text in _activity_fields(activity.body).items()}
     first_activity_uid = activities[0].uid if activities else blank
     for unparsed in body.typed:
-        field_name = unparsed.field if unparsed.field in _OF_PROJECT else f"{first_activity_uid}:{unparsed.field}"
+        field_name = unparsed.field if unparsed.field in _PROJECT_FIELDS else f"{first_activity_uid}:{unparsed.field}"
         fields[field_name] = unparsed.text
-    return {name: spelt(name, text.split("\n")) for name, text in fields.items() if text and is_field(name)}
+    return {
+        name: normalise_field_text(name, text.split("\n")) for name, text in fields.items() if text and is_field(name)
+    }
 
 
 def is_field(name: str) -> bool:
     """Return whether a project or an activity has a field of this name."""
-    if name.startswith(SERVED):
-        return name.removeprefix(SERVED) in provinces()
-    match = _OF_ACTIVITY.fullmatch(name)
-    return name in _OF_PROJECT or (match is not None and (not match["year"] or int(match["year"]) in YEARS))
+    if name.startswith(SERVED_PROVINCE_PREFIX):
+        return name.removeprefix(SERVED_PROVINCE_PREFIX) in provinces()
+    match = _ACTIVITY_FIELD_PATTERN.fullmatch(name)
+    return name in _PROJECT_FIELDS or (match is not None and (not match["year"] or int(match["year"]) in YEARS))
 
 
-def spelt(name: str, entries: Iterable[str]) -> str:
+def normalise_field_text(name: str, entries: Iterable[str]) -> str:
     """Return entered text as the form shows it, with money in baht and years in the Buddhist Era."""
     field = name.rpartition(":")[2]
     texts = [entry and clean(entry) for entry in entries]
@@ -91,89 +99,94 @@ def spelt(name: str, entries: Iterable[str]) -> str:
         return "\n".join(texts).strip()
     texts = [" ".join(text.split()) for text in texts]
     if field == TOTAL or field.startswith(MONEY):
-        amounts = ["" if says_nothing(text) else format_baht(read_amount(text)) or text for text in texts]
+        amounts = ["" if is_blank_cell(text) else format_baht(read_amount(text)) or text for text in texts]
         return "\n".join(amount or "0" for amount in amounts) if any(amounts) else ""
     if field in PERIOD:
-        return _lines(str(to_buddhist_year(year)) if (year := read_typed_year(text)) else text for text in texts)
+        return _join_unique_lines(
+            str(to_buddhist_year(year)) if (year := read_typed_year(text)) else text for text in texts
+        )
     if field in CODES:
-        return _lines(code_line(code_in(CODES[field], text)) if has_its_day(text) else text for text in texts)
+        return _join_unique_lines(
+            format_code_entry(parse_code_entry(CODES[field], text)) if is_valid_code_entry(text) else text
+            for text in texts
+        )
     if field == PLACE:
-        return _lines(place_line(place_in(text)) for text in texts if text)
-    return " ".join(filter(None, texts)) if field in ("name", *OF_MONEY) else _lines(texts)
+        return _join_unique_lines(format_place_entry(parse_place_entry(text)) for text in texts if text)
+    return " ".join(filter(None, texts)) if field in ("name", *FUNDING_FIELDS) else _join_unique_lines(texts)
 
 
-def token_of(link: Link) -> str:
+def format_link_entry(link: Link) -> str:
     """Return the form entry of a link: its target's UID, or its name with a prefix if it has no target."""
-    return link.uid or AS_TYPED + " ".join(link.typed.split())
+    return link.uid or UNMATCHED_LINK_PREFIX + " ".join(link.typed.split())
 
 
-def party_line(party: Party) -> str:
+def format_office_entry(party: Party) -> str:
     """Return the form entry of an office."""
     return " ".join((party.name or party.unit or "").split())
 
 
-def place_line(place: Place) -> str:
+def format_place_entry(place: Place) -> str:
     """Return the form entry of a place: its name followed by its coordinates."""
     name = " ".join((place.text or full_name(place.area or "")).split())
-    return joined_halves(name, point_words(place)).strip()
+    return join_entry(name, format_coordinates(place)).strip()
 
 
-def code_line(code: Code) -> str:
+def format_code_entry(code: Code) -> str:
     """Return the form entry of a code: its value followed by its date."""
     day = code.since
-    return joined_halves(code.value, f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" if day else "")
+    return join_entry(code.value, f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" if day else "")
 
 
-def code_in(scheme: str, line: str) -> Code:
+def parse_code_entry(scheme: str, line: str) -> Code:
     """Parse the entry of a code. A date that cannot be parsed is omitted."""
-    value, day = halves(line)
+    value, day = split_entry(line)
     return Code(scheme=scheme, value=canonical(value), since=read_date(day))
 
 
-def has_its_day(line: str) -> bool:
+def is_valid_code_entry(line: str) -> bool:
     """Return whether a code's entry has either no date, or both a code and a valid date."""
-    value, day = halves(line)
+    value, day = split_entry(line)
     return not day or bool(value and read_date(day))
 
 
-def joined_halves(first: str, second: str) -> str:
+def join_entry(first: str, second: str) -> str:
     """Return the entry of a place or a code from its two inputs."""
-    return f"{first}{_AT}{second}" if second.strip() else first
+    return f"{first}{_ENTRY_SEPARATOR}{second}" if second.strip() else first
 
 
-def halves(line: str) -> tuple[str, str]:
+def split_entry(line: str) -> tuple[str, str]:
     """Split an entry into a place's name and coordinates, or into a code and its date."""
-    name, _at, point = f" {line}".partition(_AT)
+    name, _at, point = f" {line}".partition(_ENTRY_SEPARATOR)
     return name.strip(), point
 
 
-def place_in(line: str) -> Place:
+def parse_place_entry(line: str) -> Place:
     """Parse the entry of a place, without resolving its area. Invalid coordinates stay in the text."""
-    name, point = halves(line)
+    name, point = split_entry(line)
     coordinates = read_point(point)
     return Place(text=name, latitude=coordinates[0], longitude=coordinates[1]) if coordinates else Place(text=line)
 
 
-def _of_both(body: Project | Activity) -> dict[str, str]:
+def _common_fields(body: Project | Activity) -> dict[str, str]:
     """Return the fields that both projects and activities have."""
     parties = {
-        name: _lines(party_line(party) for party in body.parties if party.part is part)
+        name: _join_unique_lines(format_office_entry(party) for party in body.parties if party.part is part)
         for name, part in PARTIES.items()
     }
-    return {"name": body.name, PLACE: _lines(map(place_line, body.places)), **parties}
+    return {"name": body.name, PLACE: _join_unique_lines(map(format_place_entry, body.places)), **parties}
 
 
-def _of_activity(body: Activity) -> Mapping[str, str]:
+def _activity_fields(body: Activity) -> Mapping[str, str]:
     requested = [amount for amount in body.money if amount.stage is Stage.ASKED]
     money: dict[str, str] = {}
     for year in dict.fromkeys(amount.year for amount in requested):
         money[f"{MONEY}.{year}"] = "\n".join(format_baht(amount.satang) for amount in requested if amount.year == year)
     funding: dict[str, str] = {}
-    for name in OF_MONEY:
+    for name in FUNDING_FIELDS:
         texts = (getattr(amount, name) for amount in requested)
         funding[name] = " · ".join(dict.fromkeys(filter(None, texts)))
-    return _of_both(body) | money | funding | {unparsed.field: unparsed.text for unparsed in body.typed}
+    return _common_fields(body) | money | funding | {unparsed.field: unparsed.text for unparsed in body.typed}
 
 
-def _lines(entries: Iterable[str]) -> str:
+def _join_unique_lines(entries: Iterable[str]) -> str:
     return "\n".join(dict.fromkeys(filter(None, entries)))

@@ -23,27 +23,27 @@ from web.core.text.imports.spreadsheets import year_words
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.grid.bulk_form import BulkForm
 from web.plans.projects.grid.cells import FieldError, Refused, submitted_edits
-from web.plans.projects.grid.listing import Listing, facets_of, grid_url, issue_name
+from web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
 from web.plans.projects.views import grid_page
-from web.plans.projects.working_copy import plan_for_lists, project_space
-from web.plans.writing.views import plan_of
+from web.plans.projects.working_copy import project_space, require_writable_plan_share
+from web.plans.writing.views import visible_plan_key
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects import bulk_changes
 from workflows.plans.content.projects.amounts import total_of
-from workflows.plans.content.projects.batches import Saved
+from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import unread_by_project
 from workflows.plans.content.projects.bulk_changes import (
+    BulkChangePreview,
     Change,
     MoveToIssue,
     MoveToSet,
-    Preview,
     Reassign,
-    Scale,
+    ScaleAmounts,
     Shift,
 )
-from workflows.plans.content.projects.cell_edits import Edit, Problem, implausible_amount, save_cells
+from workflows.plans.content.projects.cell_edits import CellEdit, CellProblem, implausible_amount, save_cells
 
 
 @blueprint.post("/project-cells")
@@ -51,18 +51,18 @@ from workflows.plans.content.projects.cell_edits import Edit, Problem, implausib
 @takes_long_form
 def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the edited cells, or return all of them to the grid with their errors."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     edits = submitted_edits()
     if GO_BACK in request.form:
         return grid_page(cycle, unit, Refused(edits)), HTTPStatus.UNPROCESSABLE_ENTITY
     _ask_about_amounts(cycle, unit, edits)
     result = transact(lambda uow: save_cells(uow, key, edits))
     if isinstance(result, dict):
-        status = HTTPStatus.CONFLICT if Problem.CONFLICT in result.values() else HTTPStatus.UNPROCESSABLE_ENTITY
+        status = HTTPStatus.CONFLICT if CellProblem.CONFLICT in result.values() else HTTPStatus.UNPROCESSABLE_ENTITY
         return grid_page(cycle, unit, Refused(edits, result)), status
     if result is None:
         flash(_("The plan already has these values."), "done")
-    return _to_grid(result)
+    return _redirect_to_grid(result)
 
 
 @blueprint.post("/project-changes")
@@ -72,12 +72,12 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     token = request.form.get("token")
     uids = request.form.get("selected", "").split() if token else request.form.getlist("uid")
     with reading() as read:
-        share = plan_for_lists(read, cycle, unit)[1]
+        share = require_writable_plan_share(read, cycle, unit)[1]
         space, office = project_space(read, cycle, unit)
         form = BulkForm(read.session, space.content, is_office=share is not None)
         change = form.change()
         if not token and not isinstance(change, FieldError):
-            uids = uids or [project.uid for project in Listing(space, office).found]
+            uids = uids or [project.uid for project in ProjectListing(space, office).found]
             preview = bulk_changes.preview(space.content, share, uids, change)
             return render_template(
                 "projects/grid/preview.html",
@@ -86,18 +86,18 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
                 preview=preview,
                 grid_url=grid_url,
                 unavailable=len(set(uids)) - len(preview.selected),
-                **describe(preview, change),
+                **bulk_preview_context(preview, change),
             )
     if isinstance(change, FieldError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
     if "back" in request.form:
         return grid_page(cycle, unit, Refused())
     result = transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token or ""))
-    if isinstance(result, Saved):
-        return _to_grid(result)
+    if isinstance(result, SavedStep):
+        return _redirect_to_grid(result)
     if result is bulk_changes.NotApplied.ALREADY_DONE:
         flash(_("This change has already been made. It was not applied again."), "done")
-        return _to_grid(None)
+        return _redirect_to_grid(None)
     message = _(
         "These projects have changed since the preview, so nothing was applied this time. "
         "Check whether the change is still needed before you preview it again."
@@ -105,13 +105,13 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     return grid_page(cycle, unit, Refused(bulk_error=FieldError("project-grid", message))), HTTPStatus.CONFLICT
 
 
-def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[Edit]) -> None:
+def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[CellEdit]) -> None:
     """Show the confirmation page for implausible amounts that the user has not confirmed."""
     implausible = {edit: amounts for edit in edits if (amounts := implausible_amount(edit))}
     if not implausible:
         return
     with reading() as read:
-        plan_for_lists(read, cycle, unit)
+        require_writable_plan_share(read, cycle, unit)
         items = project_space(read, cycle, unit)[0].content.items
     questions = [
         amount_question(f"{items[edit.uid].body.name} ({year_words(int(edit.column))})", *amounts)
@@ -121,30 +121,30 @@ def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[Edit]) -> None:
     require_answers(Form().bound, questions)
 
 
-def _to_grid(saved: Saved | None) -> Response:
+def _redirect_to_grid(saved: SavedStep | None) -> Response:
     return redirect(grid_url("projects.index", **(saved._asdict() if saved else {})), code=HTTPStatus.SEE_OTHER)
 
 
-def describe(preview: Preview, change: Change) -> dict[str, Any]:
+def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str, Any]:
     """Return the variables of the preview's template."""
     sides = (preview.before, preview.after)
     years = preview.before.frame.years
     before = Counter[int]()
     after = Counter[int]()
     outside = Counter[str]()
-    if isinstance(change, Scale | Shift):
+    if isinstance(change, ScaleAmounts | Shift):
         for uid in preview.selected:
             before.update(preview.before.money(uid))
             money = preview.after.money(uid)
             after.update(money)
             outside[uid] = sum(satang for year, satang in money.items() if year not in years)
-    unread = unread_by_project(preview.before) if isinstance(change, Scale) else Counter()
+    unread = unread_by_project(preview.before) if isinstance(change, ScaleAmounts) else Counter()
     unchanged = set(preview.selected) - set(preview.changed)
-    scaled_year = change.year if isinstance(change, Scale) else None
+    scaled_year = change.year if isinstance(change, ScaleAmounts) else None
     unfunded = sum(
         not total_of(preview.before.parts(uid, Activity), scaled_year)
         for uid in unchanged
-        if isinstance(change, Scale | Shift)
+        if isinstance(change, ScaleAmounts | Shift)
     )
     return {
         "unfunded": unfunded,
@@ -154,18 +154,19 @@ def describe(preview: Preview, change: Change) -> dict[str, Any]:
         "largest": max((before | after).values(), default=0),
         "outside": outside,
         "unread": sum(unread[uid] for uid in preview.selected),
-        "percent": abs(change.percent) if isinstance(change, Scale) else None,
+        "percent": abs(change.percent) if isinstance(change, ScaleAmounts) else None,
         "rows": [
-            (preview.before.items[uid], *(_value(side, uid, change) for side in sides)) for uid in preview.changed
+            (preview.before.items[uid], *(_format_affected_value(side, uid, change) for side in sides))
+            for uid in preview.changed
         ],
     }
 
 
-def _value(content: Content, uid: str, change: Change) -> str:
+def _format_affected_value(content: Content, uid: str, change: Change) -> str:
     """Return the value of a project that a bulk change affects, as the preview shows it."""
     project = cast("Item[Project]", content.items[uid])
     match change:
-        case Scale():
+        case ScaleAmounts():
             return format_baht(sum(content.money(uid).values()))
         case Shift():
             years = [*content.money(uid)] or [project.body.first_year or 0, project.body.last_year or 0]

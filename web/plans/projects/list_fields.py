@@ -8,26 +8,26 @@ from typing import Final
 
 from web.plans.projects.fields import (
     CODES,
+    FUNDING_FIELDS,
     LINKED,
-    OF_MONEY,
     PARTIES,
     PERIOD,
     PLACE,
-    SERVED,
+    SERVED_PROVINCE_PREFIX,
     SET,
     TEXTS,
-    halves,
     is_field,
-    joined_halves,
-    spelt,
+    join_entry,
+    normalise_field_text,
+    split_entry,
 )
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 
-POINT: Final = "/at"
+SECOND_INPUT_SUFFIX: Final = "/at"
 """The suffix of the input for the coordinates of a place or the date of a code."""
 _LISTS: Final = (PLACE, *PARTIES)
-_SPARE: Final = 5
+_SPARE_INPUTS: Final = 5
 """The number of empty inputs for each list. The page shows one at a time."""
 
 Slots = dict[str, list[str]]
@@ -42,11 +42,14 @@ def slots_for(
     def numbered_inputs(name: str, spare: int) -> list[str]:
         return [f"{name}/{n}" for n in range(max(1, len(fields.get(name, "").splitlines()) + spare))]
 
-    slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD, *(SERVED + code for code in provinces))}
-    slots |= {str(name): numbered_inputs(name, _SPARE) for name in (*_LISTS, *LINKED, *CODES)}
+    slots = {
+        name: [name]
+        for name in ("name", SET, TOTAL, *TEXTS, *PERIOD, *(SERVED_PROVINCE_PREFIX + code for code in provinces))
+    }
+    slots |= {str(name): numbered_inputs(name, _SPARE_INPUTS) for name in (*_LISTS, *LINKED, *CODES)}
     for uid in activities:
-        slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *OF_MONEY)}
-        slots |= {f"{uid}:{name}": numbered_inputs(f"{uid}:{name}", _SPARE) for name in _LISTS}
+        slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *FUNDING_FIELDS)}
+        slots |= {f"{uid}:{name}": numbered_inputs(f"{uid}:{name}", _SPARE_INPUTS) for name in _LISTS}
         slots |= {f"{uid}:{MONEY}.{year}": numbered_inputs(f"{uid}:{MONEY}.{year}", 0) for year in years}
     return slots
 
@@ -63,17 +66,17 @@ def slots_in(keys: Iterable[str]) -> Slots:
         if not is_field(name):
             raise ContentRefused(f"Expected a field of a project, but got {key[:60]!a}.", field="base")
         field_inputs = slots[name]  # Registers the field even if only its second input was sent.
-        if not key.endswith(POINT):
+        if not key.endswith(SECOND_INPUT_SUFFIX):
             field_inputs.append(key)
     return dict(slots)
 
 
-def gathered(slots: Slots, inputs: Mapping[str, str]) -> dict[str, str]:
+def inputs_to_fields(slots: Slots, inputs: Mapping[str, str]) -> dict[str, str]:
     """Combine the values of inputs into normalised field texts."""
-    return {name: spelt(name, _entries(name, keys, inputs)) for name, keys in slots.items()}
+    return {name: normalise_field_text(name, _entries(name, keys, inputs)) for name, keys in slots.items()}
 
 
-def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | None = None) -> dict[str, str]:
+def fields_to_inputs(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | None = None) -> dict[str, str]:
     """Split field texts into the values of their inputs.
 
     A list that still equals what was `typed` keeps its gaps, so that entries do not move while the user types.
@@ -81,25 +84,27 @@ def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | N
     inputs: dict[str, str] = {}
     for name, keys in slots.items():
         text = fields.get(name, "")
-        has_two_inputs = _has_halves(name)
+        has_two_inputs = _has_two_inputs(name)
         entries = [text] if keys == [name] else text.splitlines()
         if len(keys) > 1 and MONEY not in name:
             typed_entries = _entries(name, keys, typed or {})
-            if spelt(name, typed_entries) == text:
-                entries = [spelt(name, [typed_entry]) if typed_entry else "" for typed_entry in typed_entries]
+            if normalise_field_text(name, typed_entries) == text:
+                entries = [
+                    normalise_field_text(name, [typed_entry]) if typed_entry else "" for typed_entry in typed_entries
+                ]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
             if has_two_inputs:
-                inputs[key], inputs[key + POINT] = halves(entry)
+                inputs[key], inputs[key + SECOND_INPUT_SUFFIX] = split_entry(entry)
             else:
                 inputs[key] = entry
     return inputs
 
 
 def _entries(name: str, keys: Sequence[str], inputs: Mapping[str, str]) -> list[str]:
-    if _has_halves(name):
-        return [joined_halves(inputs.get(key, ""), inputs.get(key + POINT, "")) for key in keys]
+    if _has_two_inputs(name):
+        return [join_entry(inputs.get(key, ""), inputs.get(key + SECOND_INPUT_SUFFIX, "")) for key in keys]
     return [inputs.get(key, "") for key in keys]
 
 
-def _has_halves(name: str) -> bool:
+def _has_two_inputs(name: str) -> bool:
     return name.rpartition(":")[2] in (PLACE, *CODES)

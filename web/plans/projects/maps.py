@@ -11,13 +11,13 @@ from typing import Final
 from workflows.core.charts.geometry import Position, outlines, point_of, rings, seats, spread
 from workflows.imports.readers.values.areas import DISTRICT
 
-_LEEWAY: Final = 20
+_BORDER_TOLERANCE: Final = 20
 """About six kilometres. The tolerance is needed because the outlines are simplified."""
 _MARGIN: Final = 0.06
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class MapMarker:
     """A dot on the map; `size` is its radius in hundredths of the map."""
 
     at: Position
@@ -28,12 +28,12 @@ class Mark:
 
 
 @dataclass(frozen=True, slots=True)
-class Drawing:
+class MapDrawing:
     """A map for a template: outlines with a shade from 0 to 4 and a title, and dots."""
 
     box: tuple[float, float, float, float]
     shapes: Sequence[tuple[str, int, str]]
-    marks: Sequence[Mark]
+    marks: Sequence[MapMarker]
     names: Sequence[tuple[Position, str]] = ()
 
     @property
@@ -42,18 +42,20 @@ class Drawing:
         return max(self.box[2:]) / 100
 
 
-def drawing(shades: Mapping[str, tuple[int, str]], marks: Sequence[Mark], *, with_strays: bool = False) -> Drawing:
+def draw_provinces(
+    shades: Mapping[str, tuple[int, str]], marks: Sequence[MapMarker], *, with_strays: bool = False
+) -> MapDrawing:
     """Return a map of provinces; `with_strays` widens it to the dots that lie outside of them."""
     points = [point for code in shades for ring in rings(code) for point in ring]
     xs, ys = zip(*points, *(mark.at for mark in marks if with_strays), strict=True)
     margin = _MARGIN * max(max(xs) - min(xs), max(ys) - min(ys))
     box = (min(xs) - margin, min(ys) - margin, max(xs) - min(xs) + 2 * margin, max(ys) - min(ys) + 2 * margin)
     shapes = [(outlines()[code], shade, title) for code, (shade, title) in shades.items()]
-    numbered = _apart([mark for mark in marks if mark.label], max(box[2:]) / 100)
-    return Drawing(box, shapes, [*(mark for mark in marks if not mark.label), *numbered])
+    numbered = _separate_marks([mark for mark in marks if mark.label], max(box[2:]) / 100)
+    return MapDrawing(box, shapes, [*(mark for mark in marks if not mark.label), *numbered])
 
 
-def middle_of(province: str, marks: Sequence[Mark], unit: float) -> Position:
+def province_label_position(province: str, marks: Sequence[MapMarker], unit: float) -> Position:
     """Return where to put a province's name: at its centroid, or above or below it to avoid dots."""
     ring = max(rings(province), key=len)
     # The shoelace formula gives the centroid of the polygon.
@@ -61,7 +63,7 @@ def middle_of(province: str, marks: Sequence[Mark], unit: float) -> Position:
     weight = 3 * sum(edge[2] for edge in edges)
     x, y = (round(sum(edge[axis] * edge[2] for edge in edges) / weight, 1) for axis in (0, 1))
     candidates = [(x, round(y + offset * 4 * unit, 1)) for offset in (0, -1, 1, -2, 2)]
-    inside = [candidate for candidate in candidates if _holds(ring, candidate)]
+    inside = [candidate for candidate in candidates if _ring_contains(ring, candidate)]
 
     def count_covered_marks(at: Position) -> int:
         return sum(abs(mark.at[0] - at[0]) < 8 * unit and abs(mark.at[1] - at[1]) < 3 * unit for mark in marks)
@@ -74,20 +76,23 @@ def seat_of(area: str) -> Position | None:
     return seats().get(area[:DISTRICT])
 
 
-def lies_in(provinces: Collection[str], latitude: float, longitude: float) -> bool:
+def is_within_provinces(provinces: Collection[str], latitude: float, longitude: float) -> bool:
     """Return whether coordinates lie in one of these provinces or close to its border."""
     point = point_of(latitude, longitude)
     borders = [ring for code in provinces for ring in rings(code)]
-    return any(_holds(ring, point) or any(math.dist(point, corner) <= _LEEWAY for corner in ring) for ring in borders)
+    return any(
+        _ring_contains(ring, point) or any(math.dist(point, corner) <= _BORDER_TOLERANCE for corner in ring)
+        for ring in borders
+    )
 
 
-def _apart(marks: Sequence[Mark], unit: float) -> list[Mark]:
+def _separate_marks(marks: Sequence[MapMarker], unit: float) -> list[MapMarker]:
     """Move dots just far enough apart that none covers the number of another."""
     positions = spread([mark.at for mark in marks], [mark.size * unit for mark in marks])
     return [replace(mark, at=position) for mark, position in zip(marks, positions, strict=True)]
 
 
-def _holds(ring: Sequence[Position], point: Position) -> bool:
+def _ring_contains(ring: Sequence[Position], point: Position) -> bool:
     """Return whether a point is inside a polygon, by counting the edges that a ray from it crosses."""
     x, y = point
     crossing = ((a, b) for a, b in pairwise((*ring, ring[0])) if (a[1] > y) != (b[1] > y))

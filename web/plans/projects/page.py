@@ -11,11 +11,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.areas import area_name
-from web.core.text.plan_content import KINDS, SCHEMES, field_title, value_words
+from web.core.text.plan_content import KINDS, SCHEMES, field_title, format_cell_value
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
-from web.plans.projects.fields import AS_TYPED, CODES, LINKED, SERVED, SET, place_line
-from web.plans.projects.maps import Drawing, Mark, drawing, lies_in, seat_of
+from web.plans.projects.fields import (
+    CODES,
+    LINKED,
+    SERVED_PROVINCE_PREFIX,
+    SET,
+    UNMATCHED_LINK_PREFIX,
+    format_place_entry,
+)
+from web.plans.projects.maps import MapDrawing, MapMarker, draw_provinces, is_within_provinces, seat_of
 from workflows.core.charts.geometry import point_of
 from workflows.core.money import format_baht
 from workflows.organization.geography import provinces, provinces_around
@@ -42,15 +49,15 @@ LABELS: Final[Mapping[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Whereabouts:
+class ProjectMap:
     """The map of a project's places, with questions about doubtful coordinates."""
 
-    drawing: Drawing
+    drawing: MapDrawing
     questions: Sequence[str]
 
 
 @dataclass(frozen=True, slots=True)
-class ClashWords:
+class ConflictLabels:
     """Labels for fields that two users changed at once, with the interface that the editor's template expects."""
 
     content: Content
@@ -70,7 +77,9 @@ class ClashWords:
             for text in (conflict.yours, conflict.theirs)
         )
         ids = versions if name in (*LINKED, SET) else ()
-        return {text: "\n".join(entry_words(self.content, entry) for entry in text.splitlines()) for text in ids}
+        return {
+            text: "\n".join(describe_form_entry(self.content, entry) for entry in text.splitlines()) for text in ids
+        }
 
 
 def label_of(name: str) -> str:
@@ -80,14 +89,14 @@ def label_of(name: str) -> str:
         return str(_("Name"))
     if field == "money":
         return str(_("Budget by year"))
-    if field.startswith(SERVED):
-        return f"{field_title('provinces')}: {area_name(field.removeprefix(SERVED))}"
+    if field.startswith(SERVED_PROVINCE_PREFIX):
+        return f"{field_title('provinces')}: {area_name(field.removeprefix(SERVED_PROVINCE_PREFIX))}"
     if field in CODES:
         return SCHEMES[CODES[field]]
     return str(LABELS.get(field) or field_title(field))
 
 
-def choices(content: Content, kind: Kind) -> dict[str, str]:
+def link_choices(content: Content, kind: Kind) -> dict[str, str]:
     """Return the labels of the objects of a kind that a project can link to, by UID.
 
     A label includes the parent's name, to distinguish objects with the same name.
@@ -99,24 +108,26 @@ def choices(content: Content, kind: Kind) -> dict[str, str]:
         if parent is None or not isinstance(parent.body, Project | Activity):
             parent_name = name_of(parent, content) if parent is not None and place is None else ""
             label = f"{name_of(target, content)} ({parent_name})" if parent_name else name_of(target, content)
-            labels[target.uid] = label + (_aim(target.body) if isinstance(target.body, Indicator) else "")
+            labels[target.uid] = label + (
+                _baseline_and_target(target.body) if isinstance(target.body, Indicator) else ""
+            )
     return labels
 
 
-def _aim(indicator: Indicator) -> str:
+def _baseline_and_target(indicator: Indicator) -> str:
     """Return an indicator's baseline and last target, which distinguish indicators with similar names."""
     last_value = next((year_value for year_value in reversed(indicator.values) if year_value.target is not None), None)
     if last_value is None:
         return ""
     baseline = indicator.baseline
-    start = f"{value_words(baseline.value)} ({baseline_period(baseline)}) " if baseline else ""
-    return f": {start}→ {value_words(last_value.target)} {indicator.unit}".rstrip()
+    start = f"{format_cell_value(baseline.value)} ({baseline_period(baseline)}) " if baseline else ""
+    return f": {start}→ {format_cell_value(last_value.target)} {indicator.unit}".rstrip()
 
 
-def entry_words(content: Content, token: str) -> str:
+def describe_form_entry(content: Content, token: str) -> str:
     """Return the display text for the form entry of a link or a set."""
-    if token.startswith(AS_TYPED):
-        return str(_("as typed: %(text)s", text=token.removeprefix(AS_TYPED)))
+    if token.startswith(UNMATCHED_LINK_PREFIX):
+        return str(_("as typed: %(text)s", text=token.removeprefix(UNMATCHED_LINK_PREFIX)))
     return name_of(content.items[token], content) if token in content.items else str(_("removed from the plan"))
 
 
@@ -135,40 +146,45 @@ def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
     return {key: format_baht(satang) for key, satang in (parts | years | {"all": sum(money.values())}).items()}
 
 
-def whereabouts(content: Content, project: Item[Project]) -> Whereabouts:
+def build_project_map(content: Content, project: Item[Project]) -> ProjectMap:
     """Return the map, with each place at its coordinates or else at the seat of its district."""
     plan_provinces = provinces_around(content.frame.unit)
     bodies: tuple[Project | Activity, ...] = (
         project.body,
         *(activity.body for activity in content.parts(project.uid, Activity)),
     )
-    marks: list[Mark] = []
+    marks: list[MapMarker] = []
     questions: list[str] = []
     for place in dict.fromkeys(place for body in bodies for place in body.places):
         if place.latitude is None or place.longitude is None:
             if seat := seat_of(place.area or ""):
-                marks.append(Mark(seat, place_line(place), size=2))
+                marks.append(MapMarker(seat, format_place_entry(place), size=2))
             continue
         latitude = float(place.latitude)
         longitude = float(place.longitude)
-        question = _question(place, plan_provinces, latitude, longitude)
-        is_swapped = lies_in(plan_provinces, longitude, latitude)
+        question = _coordinates_question(place, plan_provinces, latitude, longitude)
+        is_swapped = is_within_provinces(plan_provinces, longitude, latitude)
         point = point_of(longitude, latitude) if is_swapped else point_of(latitude, longitude)
-        is_near = not question or is_swapped or lies_in(provinces(), latitude, longitude)
+        is_near = not question or is_swapped or is_within_provinces(provinces(), latitude, longitude)
         if is_near:
-            marks.append(Mark(point, place_line(place), size=1.6, kind="doubt" if question else "point"))
+            marks.append(MapMarker(point, format_place_entry(place), size=1.6, kind="doubt" if question else "point"))
         if question:
             questions.append(question)
-    return Whereabouts(
-        drawing({code: (0, area_name(code)) for code in plan_provinces}, marks, with_strays=True), questions
+    return ProjectMap(
+        draw_provinces({code: (0, area_name(code)) for code in plan_provinces}, marks, with_strays=True), questions
     )
 
 
-def _question(place: Place, plan_provinces: Sequence[str], latitude: float, longitude: float) -> str:
-    if lies_in(plan_provinces, latitude, longitude):
+def _coordinates_question(place: Place, plan_provinces: Sequence[str], latitude: float, longitude: float) -> str:
+    if is_within_provinces(plan_provinces, latitude, longitude):
         return ""
-    if lies_in(plan_provinces, longitude, latitude):
+    if is_within_provinces(plan_provinces, longitude, latitude):
         return str(
-            _("%(place)s: are latitude and longitude swapped? The map shows them that way.", place=place_line(place))
+            _(
+                "%(place)s: are latitude and longitude swapped? The map shows them that way.",
+                place=format_place_entry(place),
+            )
         )
-    return str(_("%(place)s lies outside the area of the plan. Are the coordinates right?", place=place_line(place)))
+    return str(
+        _("%(place)s lies outside the area of the plan. Are the coordinates right?", place=format_place_entry(place))
+    )

@@ -16,33 +16,41 @@ from web.core.composition import Reading, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.plans.projects.amount_questions import AmountQuestion
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.page import offers_at
-from web.plans.projects.fields import CODES, EXPENSES, LINKED, SERVED, TEXTS, fields_of
-from web.plans.projects.list_fields import slots_for, slots_in, spread
-from web.plans.projects.office_notices import alike_elsewhere
-from web.plans.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
-from web.plans.projects.working_copy import Office, plan_for_lists, space_around
+from web.plans.projects.cluster_offers.page import project_offers_context
+from web.plans.projects.fields import CODES, EXPENSES, LINKED, SERVED_PROVINCE_PREFIX, TEXTS, fields_of
+from web.plans.projects.list_fields import fields_to_inputs, slots_for, slots_in
+from web.plans.projects.office_notices import similar_projects_of_other_offices
+from web.plans.projects.page import (
+    ConflictLabels,
+    build_project_map,
+    describe_form_entry,
+    label_of,
+    link_choices,
+    sums_of,
+    years_of,
+)
+from web.plans.projects.working_copy import AssignedOffice, require_writable_plan_share, single_project_space
 from web.plans.working_copy import Workspace
 from web.plans.writing.offices import office_names
-from web.plans.writing.removing import remove_as_seen, say_it_stays
-from web.plans.writing.views import rival
+from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
+from web.plans.writing.views import last_other_editor
 from workflows.imports.readers.values.areas import names_within
 from workflows.organization.geography import provinces_around
 from workflows.plans.content import commands
-from workflows.plans.content.checks.findings import OF_A_BRIEF
+from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
 from workflows.plans.content.editing.chapter_text import differences
-from workflows.plans.content.editing.merging_save import Outcome
-from workflows.plans.content.history.changes_by_others import done_by_others
+from workflows.plans.content.editing.merging_save import SaveOutcome
+from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import held_in
+from workflows.plans.content.offers.queries import offers_in_projects
 from workflows.plans.content.projects.served_provinces import offered_by, provinces_served
 from workflows.plans.content.storage.working_copy import new_uid
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
-_BLANK: Final = 4
+_BLANK_ACTIVITIES: Final = 4
 """The number of empty activities in the form. The page shows one at a time."""
 
 
@@ -51,15 +59,15 @@ _BLANK: Final = 4
 def show(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:
-        space, office = space_around(read, cycle, unit, uid)
+        space, office = single_project_space(read, cycle, unit, uid)
         if office is not None and uid not in space.content.items:
-            changes = done_by_others(read.session, space.document, space.whole, office.reads)
+            changes = find_changes_by_others(read.session, space.document, space.whole, office.reads)
             if any(change.uid == uid for change in changes):
                 flash(_("This project is no longer among those of your office. The list says why."), "due")
                 return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
         if space.document.is_action_plan:
             return redirect(url_for("proposals.show", document_id=space.document.id, uid=uid), code=303)
-        return page(read, space, office, project_of(space, uid), focus=uid)
+        return render_project_page(read, space, office, project_of(space, uid), focus=uid)
 
 
 @blueprint.get("/projects/<uid>/remove")
@@ -67,10 +75,10 @@ def show(cycle: str, unit: str, uid: str) -> str | Response:
 def remove_form(cycle: str, unit: str, uid: str) -> str:
     """Ask the user to confirm removing a project or an activity with all its money."""
     with reading() as read:
-        space = _to_remove(read, cycle, unit, uid)
+        space = _workspace_for_removal(read, cycle, unit, uid)
         satang = sum(space.content.money(uid).values())
         item = space.content.items[uid]
-        contained_offers = held_in(read.session, space.document, [item]) if space.may_write else ()
+        contained_offers = offers_in_projects(read.session, space.document, [item]) if space.may_write else ()
         return render_template("projects/remove.html", space=space, item=item, satang=satang, held=contained_offers)
 
 
@@ -80,14 +88,14 @@ def remove(cycle: str, unit: str, uid: str) -> Response:
     """Remove a project or an activity. The change log keeps its content."""
 
     def remove_object(uow: UnitOfWork) -> str:
-        space = _to_remove(uow, cycle, unit, uid)
-        remove_as_seen(uow, space.key, uid)
+        space = _workspace_for_removal(uow, cycle, unit, uid)
+        remove_if_unchanged(uow, space.key, uid)
         return project_of(space, uid).uid
 
     try:
         project_uid = transact(remove_object)
     except commands.StaleRevision:
-        say_it_stays()
+        flash_removal_conflict()
         return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
     flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
     if project_uid == uid:
@@ -104,14 +112,14 @@ def project_of(space: Workspace, uid: str) -> Item[Project]:
     return cast("Item[Project]", item)
 
 
-def page(
+def render_project_page(
     read: Reading,
     space: Workspace,
-    office: Office | None,
+    office: AssignedOffice | None,
     project: Item[Project],
     *,
     focus: str,
-    left: Outcome | None = None,
+    left: SaveOutcome | None = None,
     clashing: Mapping[str, Any] | None = None,
     template: str = "projects/project.html",
     **context: Any,
@@ -119,17 +127,19 @@ def page(
     """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
     content = space.content
     plan_provinces = provinces_around(space.document.unit)
-    options = {kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
+    options = {kind: link_choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
     if office is not None:
         space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
         options[Kind.PROJECT_SET] = {uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.fills(uid)}
     if left is None:
-        blank_uids = [new_uid() for _index in range(_BLANK)]
+        blank_uids = [new_uid() for _index in range(_BLANK_ACTIVITIES)]
         fields = fields_of(content, project, blank=blank_uids[0])
         activities = [*(activity.uid for activity in content.parts(project.uid, Activity)), *blank_uids]
-        members = sorted({*plan_provinces, *project.body.provinces}) if space.document.level == Level.CLUSTER else ()
+        members = (
+            sorted({*plan_provinces, *project.body.provinces}) if space.document.level == PlanLevel.CLUSTER else ()
+        )
         slots = slots_for(fields, activities, years_of(content, fields), members)
-        values = base = spread(slots, fields)
+        values = base = fields_to_inputs(slots, fields)
     else:
         slots = slots_in(left.base)
         values = left.values
@@ -150,42 +160,46 @@ def page(
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         offered=options,
         office=office,
-        needed=OF_A_BRIEF,
+        needed=REQUIRED_BRIEF_FIELDS,
         codes=CODES,
         expenses=EXPENSES,
         measures=[part.body.called for part in content.within(project.uid) if isinstance(part.body, Indicator)],
         areas=names_within(plan_provinces),
         register=office_names(read, space.document.unit),
         sums=sums_of(content, project),
-        where=whereabouts(content, project),
+        where=build_project_map(content, project),
         label_of=label_of,
-        members=[(name, name.removeprefix(SERVED)) for name in slots if name.startswith(SERVED)],
+        members=[
+            (name, name.removeprefix(SERVED_PROVINCE_PREFIX))
+            for name in slots
+            if name.startswith(SERVED_PROVINCE_PREFIX)
+        ],
         served=provinces_served(content, project.uid),
-        offers=None if office else offers_at(read, space, project.uid),
+        offers=None if office else project_offers_context(read, space, project.uid),
         whose=offered_by(content, project.uid),
-        entry_words=entry_words,
-        alike=alike_elsewhere(space, office).get(project.uid, ()),
+        entry_words=describe_form_entry,
+        alike=similar_projects_of_other_offices(space, office).get(project.uid, ()),
     )
 
 
-def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[str, Any]:
+def conflicts_context(read: Reading, space: Workspace, outcome: SaveOutcome) -> dict[str, Any]:
     """Return the conflicts and the questions about amounts, for `projects/_questions.html`."""
     first_conflict_uid = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
-    formatters = {"words": ClashWords(space.content, outcome.clashes), "differences": differences}
+    formatters = {"words": ConflictLabels(space.content, outcome.clashes), "differences": differences}
     amounts = [clash for clash in outcome.clashes if isinstance(clash, AmountQuestion)]
     clashes = [clash for clash in outcome.clashes if clash not in amounts]
     return {
         "clashes": clashes,
         "amounts": amounts,
         "kind": outcome.kind,
-        "rival": rival(read, space.key, first_conflict_uid),
+        "rival": last_other_editor(read, space.key, first_conflict_uid),
         **formatters,
     }
 
 
-def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
+def _workspace_for_removal(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
     """Return the workspace, after checking that the user may edit the plan and that the object exists."""
-    plan_for_lists(read, cycle, unit)
-    space, _office = space_around(read, cycle, unit, uid)
+    require_writable_plan_share(read, cycle, unit)
+    space, _office = single_project_space(read, cycle, unit, uid)
     project_of(space, uid)
     return space

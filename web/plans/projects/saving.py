@@ -26,34 +26,34 @@ from web.plans.projects.amount_questions import hold_implausible
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.choices import read_amount
 from web.plans.projects.fields import (
-    AS_TYPED,
     CODES,
+    FUNDING_FIELDS,
     LINKED,
-    OF_MONEY,
     PARTIES,
     PERIOD,
     PLACE,
-    SERVED,
+    SERVED_PROVINCE_PREFIX,
     SET,
     TEXTS,
-    code_in,
+    UNMATCHED_LINK_PREFIX,
     fields_of,
-    has_its_day,
-    party_line,
-    place_in,
-    place_line,
-    token_of,
+    format_link_entry,
+    format_office_entry,
+    format_place_entry,
+    is_valid_code_entry,
+    parse_code_entry,
+    parse_place_entry,
 )
-from web.plans.projects.list_fields import gathered, slots_in, spread
-from web.plans.projects.project_views import clashes_in_words, page, project_of
-from web.plans.projects.working_copy import space_around
-from web.plans.writing.views import gone, plan_of
+from web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields, slots_in
+from web.plans.projects.project_views import conflicts_context, project_of, render_project_page
+from web.plans.projects.working_copy import single_project_space
+from web.plans.writing.views import removed_object_response, visible_plan_key
 from workflows.imports.readers.values.years import read_typed_year
-from workflows.plans.content.editing.merging_save import Outcome, Sent, but
+from workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.imports.project_money import SOURCE
 from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.merging import Clash, Merged, merge, years_conflict
+from workflows.plans.content.objects.merging import Clash, MergeResult, merge, years_conflict
 from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Money, Part, Party, Place, Stage
@@ -61,7 +61,7 @@ from workflows.plans.content.storage.working_copy import WorkingCopy, writing_pa
 from workflows.plans.errors import PlanNotFound
 
 B = TypeVar("B", Project, Activity)
-_Around = Callable[[], Surroundings]  # Called only if a place or an office was entered.
+_LoadSurroundings = Callable[[], Surroundings]  # Called only if a place or an office was entered.
 
 
 @blueprint.post("/projects/<uid>")
@@ -69,20 +69,22 @@ _Around = Callable[[], Surroundings]  # Called only if a place or an office was 
 @takes_long_form
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save the form. The page's script gets the result as JSON, and a plain form submission gets the page."""
-    key = plan_of(cycle, unit)
-    submitted = Sent.of(request.form)
-    outcome, now = transact(lambda uow: (_saved(uow, key, uid, submitted), uow.now))
+    key = visible_plan_key(cycle, unit)
+    submitted = SubmittedForm.of(request.form)
+    outcome, now = transact(lambda uow: (_save_project(uow, key, uid, submitted), uow.now))
     is_script = request.accept_mimetypes.best == "application/json"
     message = _("Saved at %(time)s", time=clock_time(now))
     if outcome is None:
-        return gone(cycle, unit, submitted, is_script=is_script)
+        return removed_object_response(cycle, unit, submitted, is_script=is_script)
     questions_html = ""
     if outcome.clashes:
         with reading() as read:
-            space, office = space_around(read, cycle, unit, uid)
-            clashing = clashes_in_words(read, space, outcome)
+            space, office = single_project_space(read, cycle, unit, uid)
+            clashing = conflicts_context(read, space, outcome)
             if not is_script:
-                html = page(read, space, office, project_of(space, uid), focus=uid, left=outcome, clashing=clashing)
+                html = render_project_page(
+                    read, space, office, project_of(space, uid), focus=uid, left=outcome, clashing=clashing
+                )
                 return make_response(html, HTTPStatus.CONFLICT)
             questions_html = render_template("projects/_questions.html", clashing=clashing)
     if is_script:
@@ -93,7 +95,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
 
 
-def _saved(uow: UnitOfWork, plan_key: str, uid: str, submitted: Sent) -> Outcome | None:
+def _save_project(uow: UnitOfWork, plan_key: str, uid: str, submitted: SubmittedForm) -> SaveOutcome | None:
     """Save every field that has no conflict. Return None if the project has been removed."""
     with writing_parts(uow, plan_key) as copy:
         item = copy.find(uid)
@@ -104,41 +106,43 @@ def _saved(uow: UnitOfWork, plan_key: str, uid: str, submitted: Sent) -> Outcome
         content = copy.part(uid)
         blank = next((name.partition(":")[0] for name in slots if ":" in name), "")
         theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=blank)
-        base = gathered(slots, submitted.base)
-        yours = gathered(slots, submitted.values)
-        for name in _names(slots):  # Typing over a name that was copied from the project is no conflict.
+        base = inputs_to_fields(slots, submitted.base)
+        yours = inputs_to_fields(slots, submitted.values)
+        for name in _activity_name_fields(slots):  # Typing over a name that was copied from the project is no conflict.
             if not base[name] and yours[name] and theirs[name] == theirs.get("name"):
                 base[name] = theirs[name]
         # A budget proposal's page asks its own question, which compares the amount with the envelope.
         merge_fields = _merge if copy.document.is_action_plan else _merge_plausible
         merged, questions = merge_fields(base, yours, theirs, submitted.chosen)
-        merged = replace(merged, kept={**merged.kept, **_lent_name(merged.kept, theirs)})
+        merged = replace(merged, kept={**merged.kept, **_default_activity_name(merged.kept, theirs)})
         if changed := {name: text for name, text in merged.kept.items() if text != theirs[name]}:
-            write(copy, content, project, changed, cache(lambda: Surroundings.of(uow.session, copy.frame.unit)))
-    return Outcome(
+            write_project_fields(
+                copy, content, project, changed, cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
+            )
+    return SaveOutcome(
         uid,
         Kind.PROJECT,
-        values=spread(slots, but(merged.kept, yours, merged.clashes), submitted.values),
-        base=spread(slots, but(merged.kept, base, merged.clashes), submitted.values),
-        behind=spread(slots, but(yours, base, merged.clashes), submitted.values),
+        values=fields_to_inputs(slots, override_conflicts(merged.kept, yours, merged.clashes), submitted.values),
+        base=fields_to_inputs(slots, override_conflicts(merged.kept, base, merged.clashes), submitted.values),
+        behind=fields_to_inputs(slots, override_conflicts(yours, base, merged.clashes), submitted.values),
         clashes=questions,
     )
 
 
 def _merge_plausible(
     base: Mapping[str, str], yours: Mapping[str, str], theirs: Mapping[str, str], chosen: Collection[str]
-) -> tuple[Merged[str], list[Clash[str]]]:
+) -> tuple[MergeResult[str], list[Clash[str]]]:
     """Merge, and ask about implausible amounts. Choosing an amount in a conflict already confirms it."""
     merged, questions = _merge(base, yours, theirs, chosen)
     contested = {clash.key for clash in _merge(base, yours, theirs, ())[0].clashes}
     changed = {name: text for name, text in merged.kept.items() if text != theirs[name] and name not in contested}
     checked = hold_implausible(changed, theirs, chosen)
-    return Merged(merged.kept | checked.kept, merged.clashes + checked.clashes), questions + checked.clashes
+    return MergeResult(merged.kept | checked.kept, merged.clashes + checked.clashes), questions + checked.clashes
 
 
 def _merge(
     base: Mapping[str, str], yours: Mapping[str, str], theirs: Mapping[str, str], chosen: Collection[str]
-) -> tuple[Merged[str], list[Clash[str]]]:
+) -> tuple[MergeResult[str], list[Clash[str]]]:
     """Return the merged fields and the questions to ask.
 
     An activity whose money has moved between years gets one question for all years.
@@ -151,32 +155,36 @@ def _merge(
         names = sorted(name for name in theirs if name.startswith(f"{key}."))
         original, submitted, saved = ({name: side.get(name, "") for name in names} for side in (base, yours, theirs))
         if years_conflict(original, submitted, saved):
-            clash = Clash(key, _by_year(submitted), _by_year(saved))
+            clash = Clash(key, _format_amounts_by_year(submitted), _format_amounts_by_year(saved))
             questions = [question for question in questions if question.key not in names]
             merged_fields |= submitted if clash.is_chosen("yours", chosen) else saved
             if not any(clash.is_chosen(side, chosen) for side in ("yours", "theirs")):
                 questions.append(clash)
                 unsaved += [Clash(name, submitted[name], saved[name]) for name in names]
-    return Merged(merged_fields, [*questions, *unsaved]), questions
+    return MergeResult(merged_fields, [*questions, *unsaved]), questions
 
 
-def _by_year(money: Mapping[str, str]) -> str:
+def _format_amounts_by_year(money: Mapping[str, str]) -> str:
     return "\n".join(f"{year_words(int(name.rpartition('.')[2]))}: {text}" for name, text in money.items() if text)
 
 
-def _lent_name(fields: Mapping[str, str], before: Mapping[str, str]) -> dict[str, str]:
+def _default_activity_name(fields: Mapping[str, str], before: Mapping[str, str]) -> dict[str, str]:
     """Return the field that gives a project's only activity the project's name, if it has had no name."""
     used_name_fields = {f"{name.partition(':')[0]}:name" for name, text in fields.items() if ":" in name and text}
     nameless = [name for name in used_name_fields if name in fields and not fields[name] and not before[name]]
     return dict.fromkeys(nameless, fields.get("name", "")) if len(used_name_fields) == 1 else {}
 
 
-def _names(fields: Iterable[str]) -> list[str]:
+def _activity_name_fields(fields: Iterable[str]) -> list[str]:
     return [name for name in fields if name.endswith(":name")]
 
 
-def write(
-    copy: WorkingCopy, content: Content, project: Item[Project], changed: Mapping[str, str], load_surroundings: _Around
+def write_project_fields(
+    copy: WorkingCopy,
+    content: Content,
+    project: Item[Project],
+    changed: Mapping[str, str],
+    load_surroundings: _LoadSurroundings,
 ) -> None:
     """Write changed fields to a project and its activities. A new activity is created once it has a value."""
     by_object: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -184,7 +192,7 @@ def write(
         uid, _colon, field = name.rpartition(":")
         by_object[uid][field] = text
     project_fields = by_object.pop("", {})
-    body = _project(_of_both(project.body, project_fields, load_surroundings), project_fields)
+    body = _apply_project_fields(_apply_common_fields(project.body, project_fields, load_surroundings), project_fields)
     activities = {part.uid: part.body for part in content.parts(project.uid, Activity)}
     for uid, fields in by_object.items():
         if uid not in activities and copy.find(uid) is not None:
@@ -196,7 +204,9 @@ def write(
                 body, typed=tuple(unparsed for unparsed in body.typed if unparsed.field not in {*fields, *moved})
             )
             fields.update(moved | fields)
-        activity = _activity(_of_both(activities.get(uid, Activity()), fields, load_surroundings), fields)
+        activity = _apply_money_fields(
+            _apply_common_fields(activities.get(uid, Activity()), fields, load_surroundings), fields
+        )
         if uid in activities:
             copy.change(uid, activity)
         elif activity != Activity():
@@ -206,73 +216,83 @@ def write(
         copy.move(project.uid, project_fields[SET] if copy.find(project_fields[SET]) is not None else None)
 
 
-def _of_both(body: B, fields: Mapping[str, str], load_surroundings: _Around) -> B:
+def _apply_common_fields(body: B, fields: Mapping[str, str], load_surroundings: _LoadSurroundings) -> B:
     """Return a project or an activity with its name, places and offices updated from the fields."""
     body = replace(body, name=fields.get("name", body.name))
     if PLACE in fields:
-        known_places = {place_line(place): place for place in body.places if place.area}
-        areas = {place_in(line).text: place.area for line, place in known_places.items()}
+        known_places = {format_place_entry(place): place for place in body.places if place.area}
+        areas = {parse_place_entry(line).text: place.area for line, place in known_places.items()}
         places = (
-            known_places.get(line) or _place(place_in(line), areas, load_surroundings)
+            known_places.get(line) or _resolve_area(parse_place_entry(line), areas, load_surroundings)
             for line in fields[PLACE].splitlines()
         )
         body = replace(body, places=tuple(places))
     for name, part in PARTIES.items():
         if name in fields:
-            units = {party_line(party): party.unit for party in body.parties}
+            units = {format_office_entry(party): party.unit for party in body.parties}
             lines = fields[name].splitlines()
             parties = [
                 Party(name=line, unit=units.get(line) or load_surroundings().office(line), part=part) for line in lines
             ]
-            body = replace(body, parties=_instead(body.parties, part, parties))
+            body = replace(body, parties=_replace_parties(body.parties, part, parties))
     return body
 
 
-def _instead(existing: Sequence[Party], part: Part, replacements: Sequence[Party]) -> tuple[Party, ...]:
+def _replace_parties(existing: Sequence[Party], part: Part, replacements: Sequence[Party]) -> tuple[Party, ...]:
     """Replace the offices that have the role `part`, and keep the others."""
     return tuple(
         sorted((*replacements, *(party for party in existing if party.part is not part)), key=lambda party: party.part)
     )
 
 
-def _place(place: Place, areas_by_name: Mapping[str, str | None], load_surroundings: _Around) -> Place:
+def _resolve_area(place: Place, areas_by_name: Mapping[str, str | None], load_surroundings: _LoadSurroundings) -> Place:
     return replace(place, area=areas_by_name.get(place.text) or load_surroundings().sure_place(place.text).area)
 
 
-def _project(body: Project, fields: Mapping[str, str]) -> Project:
+def _apply_project_fields(body: Project, fields: Mapping[str, str]) -> Project:
     updates: dict[str, Any] = {name: fields[name] for name in TEXTS if name in fields}
-    ticks = {name.removeprefix(SERVED): text for name, text in fields.items() if name.startswith(SERVED)}
+    ticks = {
+        name.removeprefix(SERVED_PROVINCE_PREFIX): text
+        for name, text in fields.items()
+        if name.startswith(SERVED_PROVINCE_PREFIX)
+    }
     updates["provinces"] = tuple(code for code in sorted({*body.provinces, *ticks}) if ticks.get(code, code))
     for name in sorted(fields.keys() & {*PERIOD, TOTAL}):
         value = read_amount(fields[name]) if name == TOTAL else read_typed_year(fields[name])
         updates["stated_total" if name == TOTAL else name] = value
-        body = body.keeping(name, fields[name] if value is None else "")
+        body = body.with_typed_text(name, fields[name] if value is None else "")
     for kind in (kind for kind in LINKED if kind in fields):
-        existing_links = {token_of(link): link for link in body.links if link.kind is kind}
-        links = (existing_links.get(token) or _link(kind, token) for token in fields[kind].splitlines())
+        existing_links = {format_link_entry(link): link for link in body.links if link.kind is kind}
+        links = (existing_links.get(token) or _parse_link_entry(kind, token) for token in fields[kind].splitlines())
         body = replace(body, links=(*(link for link in body.links if link.kind is not kind), *links))
     for name, scheme in CODES.items():
         if name not in fields:
             continue
         lines = fields[name].splitlines()
-        codes = (code for line in lines if (code := code_in(scheme, line)).value)
-        body = body.keeping(name, "" if all(map(has_its_day, lines)) else fields[name])
+        codes = (code for line in lines if (code := parse_code_entry(scheme, line)).value)
+        body = body.with_typed_text(name, "" if all(map(is_valid_code_entry, lines)) else fields[name])
         body = replace(body, codes=(*(existing for existing in body.codes if existing.scheme != scheme), *codes))
     return replace(body, **updates)
 
 
-def _link(kind: Kind, token: str) -> Link:
-    return Link(kind=kind, typed=token.removeprefix(AS_TYPED)) if token[0] == AS_TYPED else Link(kind=kind, uid=token)
+def _parse_link_entry(kind: Kind, token: str) -> Link:
+    return (
+        Link(kind=kind, typed=token.removeprefix(UNMATCHED_LINK_PREFIX))
+        if token[0] == UNMATCHED_LINK_PREFIX
+        else Link(kind=kind, uid=token)
+    )
 
 
-def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
+def _apply_money_fields(body: Activity, fields: Mapping[str, str]) -> Activity:
     """Return an activity with its requested amounts, funding source and expense category updated."""
     requested = [amount for amount in body.money if amount.stage is Stage.ASKED]
-    funding: dict[str, Any] = {name: fields.get(name, _known(body, name, requested)) for name in OF_MONEY}
+    funding: dict[str, Any] = {
+        name: fields.get(name, _default_funding_value(body, name, requested)) for name in FUNDING_FIELDS
+    }
     for name in (name for name in fields if name.startswith(MONEY)):
         year = int(name.partition(".")[2])
         amounts = [read_amount(text) for text in fields[name].splitlines()]
-        body = body.keeping(name, fields[name] if None in amounts else "")
+        body = body.with_typed_text(name, fields[name] if None in amounts else "")
         existing = [amount for amount in requested if amount.year == year]
         if None in amounts and len(existing) > 1:
             continue
@@ -283,7 +303,7 @@ def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
         requested = [*(amount for amount in requested if amount.year != year), *updated]
     for name, text in funding.items():
         requested = [replace(amount, **{name: text}) for amount in requested] if name in fields else requested
-        body = body.keeping(name, "" if requested else text)
+        body = body.with_typed_text(name, "" if requested else text)
     money = sorted(
         (*requested, *(amount for amount in body.money if amount.stage is not Stage.ASKED)),
         key=lambda amount: amount.year,
@@ -291,7 +311,7 @@ def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
     return replace(body, money=tuple(money))
 
 
-def _known(body: Activity, name: str, requested: Sequence[Money]) -> str:
+def _default_funding_value(body: Activity, name: str, requested: Sequence[Money]) -> str:
     """Return the funding source or expense category for a new amount.
 
     That is the text entered before the activity had any money, or else the value of its first amount.

@@ -19,37 +19,37 @@ from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
 from web.plans.projects.blueprint import sealed
 from web.plans.projects.choices import districts_of, read_amount
-from web.plans.projects.maps import Drawing, Mark, drawing, middle_of, seat_of
-from web.plans.working_copy import place_of
+from web.plans.projects.maps import MapDrawing, MapMarker, draw_provinces, province_label_position, seat_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.core.charts.geometry import point_of
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import provinces, provinces_around
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.projects.project_search import (
-    MOST_POINTS,
-    Search,
-    Source,
-    Tally,
-    Wish,
-    not_indexed,
-    searched_by,
+    MAX_POINTS,
+    ProjectFilter,
+    ProjectSearch,
+    ProjectTally,
+    SearchSource,
+    find_unindexed_editions,
+    get_search_scope,
 )
 
-_ASKED: Final = ("q", "area", "least", "most", "cycle", "unit", "whose")
-_AREA: Final = re.compile(r"(?:[0-9]{2}){1,3}")
-_LONGEST: Final = 200
+_QUERY_PARAMETERS: Final = ("q", "area", "least", "most", "cycle", "unit", "whose")
+_AREA_CODE_PATTERN: Final = re.compile(r"(?:[0-9]{2}){1,3}")
+_MAX_PARAMETER_LENGTH: Final = 200
 _SHADES: Final = 4
-_MOST_NAMED: Final = 9
+_MAX_PROVINCE_LABELS: Final = 9
 """The names of more provinces would cover one another."""
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class ProjectSearchResults:
     """A project search, with the editions that it covers and the template values of its form."""
 
-    search: Search
-    among: Mapping[str, Source]
+    search: ProjectSearch
+    among: Mapping[str, SearchSource]
     provinces: Sequence[str]  # The provinces of the searched plans.
     province: str  # The province that is shown, or empty if there are several.
     form: Mapping[str, Any]
@@ -60,13 +60,15 @@ class Found:
 def index() -> str:
     """List the matching projects. By default, an agency sees only its own."""
     with reading() as read:
-        results = _found(read)
+        results = _search_from_request(read)
         page = offset_page("page", results.search.total().projects)
         rows = [
             (project, results.among[project.sha256])
             for project in results.search.page(skip=page.offset, limit=PAGE_SIZE)
         ]
-        return render_template("projects/search.html", lines=rows, part=page, address=address_of, **results.form)
+        return render_template(
+            "projects/search.html", lines=rows, part=page, address=sealed_project_url, **results.form
+        )
 
 
 @sealed.get("/map")
@@ -74,30 +76,34 @@ def index() -> str:
 def on_map() -> str:
     """Show the matching projects on a map: by province or, within one province, by district."""
     with reading() as read:
-        results = _found(read)
+        results = _search_from_request(read)
         tallies = results.search.by_area(results.province.removeprefix("TH-"))
-        rows = [(area, _name(area), tallies[area]) for area in sorted(tallies, key=lambda area: not area)]
+        rows = [(area, _area_label(area), tallies[area]) for area in sorted(tallies, key=lambda area: not area)]
         points = results.search.points()
-        map_drawing = _drawing(results, tallies, points[:MOST_POINTS]) if results.provinces else None
-        context = {"province": results.province, "most": MOST_POINTS if points[MOST_POINTS:] else 0}
+        map_drawing = _draw_search_map(results, tallies, points[:MAX_POINTS]) if results.provinces else None
+        context = {"province": results.province, "most": MAX_POINTS if points[MAX_POINTS:] else 0}
         return render_template("projects/map.html", rows=rows, drawing=map_drawing, **context, **results.form)
 
 
-def _found(read: Reading) -> Found:
+def _search_from_request(read: Reading) -> ProjectSearchResults:
     visibility = sight()
-    query = {name: text for name in _ASKED if (text := request.args.get(name, "").strip()[:_LONGEST])}
-    searched = searched_by(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
+    query = {
+        name: text for name in _QUERY_PARAMETERS if (text := request.args.get(name, "").strip()[:_MAX_PARAMETER_LENGTH])
+    }
+    searched = get_search_scope(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
     sources = {
         key: source for key, source in searched.sources.items() if query.get("unit") in {None, source.document.unit}
     }
     searched_provinces = sorted(
         {code for source in sources.values() for code in provinces_around(source.document.unit)}
     )
-    area = query["area"] if _AREA.fullmatch(query.get("area", "")) else ""
-    money = {name: read_amount(query[name]) for name in ("least", "most") if not says_nothing(query.get(name))}
+    area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""
+    money = {name: read_amount(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
     office = visibility.seat if query.get("whose") != "all" else ""
-    criteria = Wish(text=query.get("q", ""), area=area, office=office, least=money.get("least"), most=money.get("most"))
-    search = Search(read.session, sources, criteria)
+    criteria = ProjectFilter(
+        text=query.get("q", ""), area=area, office=office, least=money.get("least"), max_amount=money.get("most")
+    )
+    search = ProjectSearch(read.session, sources, criteria)
     province = ""
     if area:
         province = f"TH-{area[:PROVINCE]}"
@@ -112,53 +118,60 @@ def _found(read: Reading) -> Found:
         "has_office": bool(visibility.seat),
         "is_own": bool(office),
         "unreadable": [query[name] for name, amount in money.items() if amount is None],
-        "missing": not_indexed(read.session, sources),
+        "missing": find_unindexed_editions(read.session, sources),
         "cycles": searched.cycles,
         "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(searched_provinces, key=area_name)],
         "districts": [(area_name(province), districts_of(province))] if province else (),
     }
-    return Found(search, sources, searched_provinces, province, form)
+    return ProjectSearchResults(search, sources, searched_provinces, province, form)
 
 
-def _drawing(results: Found, tallies: Mapping[str, Tally], points: Sequence[tuple[str, float, float]]) -> Drawing:
+def _draw_search_map(
+    results: ProjectSearchResults, tallies: Mapping[str, ProjectTally], points: Sequence[tuple[str, float, float]]
+) -> MapDrawing:
     max_count = max((tally.projects for area, tally in tallies.items() if area), default=1)
-    marks = [Mark(point_of(*position), name, size=0.9, kind="point") for name, *position in points]
+    marks = [MapMarker(point_of(*position), name, size=0.9, kind="point") for name, *position in points]
     if not results.province:
         province_codes = {*results.provinces, *(f"TH-{area}" for area in tallies if f"TH-{area}" in provinces())}
-        counts = {code: tallies.get(code.removeprefix("TH-"), Tally(0, 0)).projects for code in sorted(province_codes)}
+        counts = {
+            code: tallies.get(code.removeprefix("TH-"), ProjectTally(0, 0)).projects for code in sorted(province_codes)
+        }
         shades = {
             code: (math.ceil(_SHADES * count / max_count), f"{area_name(code)}: {count}")
             for code, count in counts.items()
         }
-        map_drawing = drawing(shades, marks)
-        labelled_codes = counts if len(counts) <= _MOST_NAMED else ()
+        map_drawing = draw_provinces(shades, marks)
+        labelled_codes = counts if len(counts) <= _MAX_PROVINCE_LABELS else ()
         return replace(
-            map_drawing, names=[(middle_of(code, marks, map_drawing.unit), area_name(code)) for code in labelled_codes]
+            map_drawing,
+            names=[
+                (province_label_position(code, marks, map_drawing.unit), area_name(code)) for code in labelled_codes
+            ],
         )
     seats = [
-        Mark(
+        MapMarker(
             position,
-            f"{_name(area)}: {tally.projects}",
+            f"{_area_label(area)}: {tally.projects}",
             str(tally.projects),
             1.8 + 1.2 * math.sqrt(tally.projects / max_count),
         )
         for area, tally in tallies.items()
         if (position := seat_of(area)) is not None
     ]
-    return drawing({results.province: (0, area_name(results.province))}, [*seats, *marks])
+    return draw_provinces({results.province: (0, area_name(results.province))}, [*seats, *marks])
 
 
-def _name(area: str) -> str:
+def _area_label(area: str) -> str:
     if not area:
         return str(_("No more specific location given"))
     return full_name(area) if len(area) == DISTRICT else area_name(f"TH-{area}")
 
 
-def address_of(project: SealedProject, source: Source) -> str:
+def sealed_project_url(project: SealedProject, source: SearchSource) -> str:
     """Return the URL of a project on the page of its edition."""
     return url_for(
         "plans.content.show",
-        **place_of(source.document.plan_key),
+        **plan_url_arguments(source.document.plan_key),
         file_id=source.file_id,
         _anchor=f"object-{project.uid}",
         projects=page if (page := project.position // PAGE_SIZE + 1) > 1 else None,

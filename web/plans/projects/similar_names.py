@@ -9,11 +9,11 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint, sealed
-from web.plans.projects.search import address_of
+from web.plans.projects.search import sealed_project_url
 from web.plans.projects.working_copy import project_space
-from workflows.plans.content.projects.project_search import searched_by
+from workflows.plans.content.projects.project_search import get_search_scope
 from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.similarity.similar_names import in_plan, in_sealed
+from workflows.plans.content.similarity.similar_names import find_similar_in_plan, find_similar_in_sealed
 
 
 @blueprint.get("/similar-projects")
@@ -22,7 +22,7 @@ def similar(cycle: str, unit: str) -> str:
     """List the similar projects that the user may see in the working copy, except the one being named."""
     with reading() as read:
         content = project_space(read, cycle, unit)[0].content
-    matches = in_plan(content, request.args.get("name", ""), but=request.args.get("but", ""))
+    matches = find_similar_in_plan(content, request.args.get("name", ""), but=request.args.get("but", ""))
     summaries = content.of_projects(summary_of) if matches else {}
     rows = [(summaries[match.uid], url_for(".show", cycle=cycle, unit=unit, uid=match.uid), "") for match in matches]
     return render_template("projects/_similar.html", lines=rows, is_own=True)
@@ -38,10 +38,14 @@ def similar_elsewhere() -> str:
     name = request.args.get("name") or request.args.get("q", "")
     excluded_unit = request.args.get("but")
     with reading() as read:
-        sources = searched_by(read.session, sight(), current_user.actor.capacity).sources
+        sources = get_search_scope(read.session, sight(), current_user.actor.capacity).sources
         other_sources = {sha256: source for sha256, source in sources.items() if source.document.unit != excluded_unit}
         rows = [
-            (project, address_of(project, other_sources[project.sha256]), other_sources[project.sha256].document.title)
-            for project in in_sealed(read.session, other_sources, name)
+            (
+                project,
+                sealed_project_url(project, other_sources[project.sha256]),
+                other_sources[project.sha256].document.title,
+            )
+            for project in find_similar_in_sealed(read.session, other_sources, name)
         ]
         return render_template("projects/_similar.html", lines=rows, is_own=False)

@@ -16,30 +16,30 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import year_words
-from web.plans.checks.display import waiting_in
+from web.plans.checks.display import unresolved_findings
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.page import in_cluster
+from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
 from web.plans.projects.grid.bulk_form import BulkForm
-from web.plans.projects.grid.cells import Grid, Refused
-from web.plans.projects.grid.listing import Listing, grid_url
-from web.plans.projects.office_notices import alike_elsewhere, done_words
+from web.plans.projects.grid.cells import ProjectGrid, Refused
+from web.plans.projects.grid.listing import ProjectListing, grid_url
+from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import project_space
-from web.plans.working_copy import Workspace, workspace
-from web.plans.writing.offices import AssignmentForm, give_part
+from web.plans.working_copy import Workspace, load_workspace
+from web.plans.writing.offices import AssignmentForm, submit_assignment_form
 from workflows.plans.content import commands
-from workflows.plans.content.checks.findings import OF_THE_PLAN, Gap
-from workflows.plans.content.history.changes_by_others import done_by_others
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
+from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Project, ProjectSet
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.projects.batches import Saved
+from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import unread_by_project
-from workflows.plans.content.projects.summaries import Summary
+from workflows.plans.content.projects.summaries import ProjectSummary
 from workflows.plans.content.storage.working_copy import writable
 
-_SETS = ContentObject.kind == Kind.PROJECT_SET
+_ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
 
 @blueprint.get("/projects")
@@ -54,24 +54,28 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
     with reading() as read:
         space, office = project_space(read, cycle, unit)
         sets = {project_set.uid: project_set for project_set in space.content.every(ProjectSet)}
-        listing = Listing(space, office)
+        listing = ProjectListing(space, office)
         selected_set = request.args.get("set", "")
         projects = listing.found
-        by_year, by_set = _sums(projects, space.content.frame.years)
+        by_year, by_set = _totals_by_year_and_set(projects, space.content.frame.years)
         unread = unread_by_project(space.whole)
         unread_count = sum(unread[project.uid] for project in projects) if unread else 0
         project_page = offset_page("page", len(projects))
         set_page = offset_page("sets", len(by_set))
         shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
-        changes_by_others = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
+        changes_by_others = (
+            find_changes_by_others(read.session, space.document, space.whole, office.reads) if office else []
+        )
         page_projects = project_page.slice(projects)
-        grid = Grid(space.content, list(by_year), refused)
+        grid = ProjectGrid(space.content, list(by_year), refused)
         ticked = set(request.form.getlist("uid"))
         first = int_cursor("first")
         last = int_cursor("last")
         moved = sorted((grid.edited | ticked) - {project.uid for project in page_projects})
         page_projects += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
-        marks = _marks(space.content, [project.uid for project in page_projects if project.uid in space.content.items])
+        marks = _finding_badges(
+            space.content, [project.uid for project in page_projects if project.uid in space.content.items]
+        )
         return render_template(
             "projects/index.html",
             space=space,
@@ -90,23 +94,27 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             ticked=ticked,
             bulk_error=refused.bulk_error,
             bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,
-            saved=Saved(first, last) if first and last else None,
+            saved=SavedStep(first, last) if first and last else None,
             marks=marks,
             office=office,
-            alike=alike_elsewhere(space, office),
-            in_cluster={} if office else in_cluster(read, space.document),
+            alike=similar_projects_of_other_offices(space, office),
+            in_cluster={} if office else offers_in_cluster_plan(read, space.document),
             done=[
                 (change, description)
                 for change in changes_by_others
-                if (description := done_words(change, space.whole))
+                if (description := describe_change_by_others(change, space.whole))
             ],
-            giving=None if office or selected_set not in sets else _giving(read, space, selected_set, assignment),
+            giving=None
+            if office or selected_set not in sets
+            else _assignment_context(read, space, selected_set, assignment),
             by_year=[(year_words(year), by_year[year]) for year in grid.years],
             by_set=set_page.slice(shares) if sets and not selected_set else (),
         )
 
 
-def _sums(projects: Iterable[Summary], years: range) -> tuple[Counter[int], Counter[str | None]]:
+def _totals_by_year_and_set(
+    projects: Iterable[ProjectSummary], years: range
+) -> tuple[Counter[int], Counter[str | None]]:
     """Return the satang by year and by set. Adding in plain dictionaries is three times as fast."""
     by_year = dict.fromkeys(years, 0)
     by_set: dict[str | None, int] = {}
@@ -120,7 +128,7 @@ def _sums(projects: Iterable[Summary], years: range) -> tuple[Counter[int], Coun
     return Counter(by_year), Counter(by_set)
 
 
-def _marks(content: Content, project_uids: list[str]) -> dict[str, Any]:
+def _finding_badges(content: Content, project_uids: list[str]) -> dict[str, Any]:
     """Return each project's number of open findings, and the projects that block or seem to be duplicates.
 
     The findings on a project's parts count towards the project.
@@ -128,8 +136,8 @@ def _marks(content: Content, project_uids: list[str]) -> dict[str, Any]:
     counts: Counter[str] = Counter()
     duplicate_uids: set[str | None] = set()
     blocked: set[str] = set()
-    for open_finding in waiting_in(content, among=project_uids):
-        if open_finding.finding.code in OF_THE_PLAN:
+    for open_finding in unresolved_findings(content, among=project_uids):
+        if open_finding.finding.code in PLAN_LEVEL_GAPS:
             continue
         finding = open_finding.finding
         owner = content.items[open_finding.finding.uid]
@@ -143,7 +151,9 @@ def _marks(content: Content, project_uids: list[str]) -> dict[str, Any]:
     return {"findings": counts, "doubles": duplicate_uids, "blocked": blocked}
 
 
-def _giving(read: Reading, space: Workspace, uid: str, rejected_form: AssignmentForm | None) -> dict[str, Any]:
+def _assignment_context(
+    read: Reading, space: Workspace, uid: str, rejected_form: AssignmentForm | None
+) -> dict[str, Any]:
     """Return the office to which a set is assigned, and the form that assigns it."""
     assignment = assigned_parts(read, space.document).get(uid)
     title = directory().group_titles(read.session, {assignment.position})[assignment.position] if assignment else ""
@@ -162,7 +172,7 @@ def add(cycle: str, unit: str) -> Response:
     is_set = request.form.get("kind") == Kind.PROJECT_SET
 
     def add_object(uow: UnitOfWork) -> str:
-        space, _office = project_space(uow, cycle, unit, _SETS)
+        space, _office = project_space(uow, cycle, unit, _ONLY_SETS)
         if is_set:
             return commands.add(uow, space.key, ProjectSet(name=name)).item.uid
         parent = request.form.get("set") if request.form.get("set") in space.content.items else None
@@ -183,7 +193,7 @@ def change_set(cycle: str, unit: str) -> Response:
     removes = request.form.get("act") == "remove"
 
     def rename_or_remove(uow: UnitOfWork) -> None:
-        space = workspace(uow, cycle, unit, _SETS)
+        space = load_workspace(uow, cycle, unit, _ONLY_SETS)
         writable(uow, space.key)
         project_set = space.content.items.get(uid) or abort(404)
         if removes:
@@ -202,6 +212,6 @@ def change_set(cycle: str, unit: str) -> Response:
 def assign_set(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Assign a set to an office, which then writes its projects."""
     uid = request.args.get("set", "")
-    if (rejected_form := give_part(cycle, unit, uid)) is not None:
+    if (rejected_form := submit_assignment_form(cycle, unit, uid)) is not None:
         return grid_page(cycle, unit, Refused(), rejected_form), rejected_form.status
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)

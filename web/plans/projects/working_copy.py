@@ -9,27 +9,27 @@ from flask import url_for
 from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
-from web.core.composition import Reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading
 from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint
-from web.plans.working_copy import Workspace, place_of, workspace, written_plan
+from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
 from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import Assigned, assigned_parts
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.working_copy import writable_share
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
 
-_MOST_PLANS: Final = 5
+_MAX_PLANS: Final = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Office:
+class AssignedOffice:
     """An office to which parts of a plan are assigned, with the shares that it may read and edit."""
 
-    reads: Share
-    writes: Share | None  # None once the office has submitted all its parts.
-    open: list[Assigned]
+    reads: OfficeShare
+    writes: OfficeShare | None  # None once the office has submitted all its parts.
+    open: list[AssignedPart]
 
     def fills(self, uid: str) -> bool:
         """Return whether the office may put projects into a set."""
@@ -38,12 +38,12 @@ class Office:
 
 def project_space(
     read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool]
-) -> tuple[Workspace, Office | None]:
+) -> tuple[Workspace, AssignedOffice | None]:
     """Return a plan's working copy and, if the user sees only an office's share, that office.
 
-    Raises the same errors as `workspace`.
+    Raises the same errors as `load_workspace`.
     """
-    space = workspace(read, cycle, unit, *conditions, or_parts=True)
+    space = load_workspace(read, cycle, unit, *conditions, or_parts=True)
     if space.content is space.whole:
         return space, None
     document = space.document
@@ -53,17 +53,17 @@ def project_space(
         for uid, assignment in assignments.items()
         if assignment.task and document.state not in FINAL_STATES
     }
-    reads = Share.of(read.session, space.whole, assignments)
-    writes: Share | None = None
+    reads = OfficeShare.of(read.session, space.whole, assignments)
+    writes: OfficeShare | None = None
     if open_assignments == assignments:
         writes = reads
     elif open_assignments:
-        writes = Share.of(read.session, space.whole, open_assignments)
+        writes = OfficeShare.of(read.session, space.whole, open_assignments)
     space = replace(space, content=reads.to_choose_from(space.whole), may_write=writes is not None)
-    return space, Office(reads, writes, list(open_assignments.values()))
+    return space, AssignedOffice(reads, writes, list(open_assignments.values()))
 
 
-def space_around(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Workspace, Office | None]:
+def single_project_space(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Workspace, AssignedOffice | None]:
     """Return `project_space` for the page of one project or activity.
 
     For users of the plan's own unit, the content omits all other projects.
@@ -75,9 +75,13 @@ def space_around(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Worksp
     return space, office
 
 
-def plan_for_lists(read: Reading, cycle: str, unit: str, *, holds: bool = False) -> tuple[Document, Share | None]:
+def require_writable_plan_share(
+    read: Reading, cycle: str, unit: str, *, holds: bool = False
+) -> tuple[Document, OfficeShare | None]:
     """Return a plan that the user may edit and, for an office, its share. Raises as `writable_share` does."""
-    return writable_share(read, written_plan(read, cycle, unit)[0].plan_key, holds=holds, actor=current_user.actor)
+    return writable_share(
+        read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=holds, actor=current_user.actor
+    )
 
 
 @blueprint.app_template_global()
@@ -92,7 +96,7 @@ def projects_at_hand() -> list[tuple[str | None, str]]:
         ContentAssignment.position.in_(current_user.actor.groups)
     )
     query = select(Document.title, Document.plan_key).where(Document.id.in_(assigned_plan_ids))
-    with reading_at_hand() as read:
-        plans = read.session.execute(query.order_by(Document.id.desc()).limit(_MOST_PLANS)).all()
-    drafts = [(title, url_for("projects.index", **place_of(key))) for title, key in plans]
+    with current_or_new_reading() as read:
+        plans = read.session.execute(query.order_by(Document.id.desc()).limit(_MAX_PLANS)).all()
+    drafts = [(title, url_for("projects.index", **plan_url_arguments(key))) for title, key in plans]
     return [*drafts, (None, url_for("project_search.index"))]

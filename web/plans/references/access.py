@@ -6,9 +6,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import ADMINISTRATORS, Answer, Route, page_lines, under
+from web.core.permissions.access_terms import ADMINISTRATORS, ExpectedResponse, Route, page_lines, under
 
-_CHECKED: Final = page_lines(ADMINISTRATORS, answer=Answer.CHECKED)
+_CHECKED: Final = page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED)
 
 ROUTES: Final = under(
     "administration",

@@ -14,27 +14,27 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import finding_words
+from web.core.text.imports.spreadsheets import describe_import_finding
 from web.imports import flow, pages
-from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
+from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office
 from workflows.core.thai import tidy
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.imports.reading import read_table
-from workflows.imports.store import Parsed, outcome_of
+from workflows.imports.store import ParsedFile, outcome_of
 from workflows.organization.geography import NATION, regions
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.references.importing import (
-    MOST_NODES,
+    MAX_NODES,
     TREE_CODE,
-    Heading,
+    TreeHeading,
     TreeRefused,
     current_version,
     is_stored_as,
@@ -46,7 +46,7 @@ from workflows.plans.references.trees import all_versions
 
 blueprint = Blueprint("references", __name__)
 
-_LONGEST: Final = 500
+_MAX_TEXT_LENGTH: Final = 500
 _REGIONAL: Final = "region"
 
 
@@ -57,7 +57,7 @@ class TreeImporter(TableImporter):
     title = _l("Import national or regional goals")
     outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
     endings = (*TABLE_ENDINGS, ".json")
-    most_rows = MOST_NODES
+    most_rows = MAX_NODES
     scope = ""
 
     def __init__(self) -> None:
@@ -74,7 +74,7 @@ class TreeImporter(TableImporter):
         return url_for("imports.show" if import_id else "references.tree_form", import_id=import_id)
 
     @override
-    def form(self, read: Reading, /) -> Page:
+    def form(self, read: Reading, /) -> ImportPage:
         versions = all_versions(read.session)
         shipped = shipped_trees().values()
         kinds = {"nesd": _("the national economic and social development plan")}
@@ -86,23 +86,23 @@ class TreeImporter(TableImporter):
         for version, _last in trees:
             kinds.setdefault(version.code, version.title)
         areas = {code: area_name(code) for code in (NATION, *regions())}
-        return Page("references/import.html", {"kinds": kinds, "trees": trees, "areas": areas})
+        return ImportPage("references/import.html", {"kinds": kinds, "trees": trees, "areas": areas})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> TreeReader:
-        return TreeReader(Heading(**options["heading"]))
+        return TreeReader(TreeHeading(**options["heading"]))
 
     @override
-    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
-        reader = TreeReader(_heading(request.form))
+    def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
+        reader = TreeReader(_heading_from_form(request.form))
         try:
             parsed = reader.read_json(name, file)
         except TreeRefused as error:
-            raise flow.ReadingRefused(own_words(error), error.message) from error
-        return parsed or read_table(read.session, reader, open_file(file), {}, office=own_office())
+            raise flow.ReadingRefused(specific_error_message(error), error.message) from error
+        return parsed or read_table(read.session, reader, open_file(file), {}, office=current_user_office())
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         tree = load_tree(stored.content)
         current = current_version(read.session, tree.heading)
         before = nodes_of(read.session, current)
@@ -125,7 +125,7 @@ class TreeImporter(TableImporter):
             "goals": page.slice(rows),
             "page": page,
         }
-        return Page("references/preview.html", context)
+        return ImportPage("references/preview.html", context)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -139,15 +139,15 @@ class TreeImporter(TableImporter):
         apply_tree(uow, stored)
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
         context = {"tree": load_tree(stored.content).heading, "outcome": outcome_of(stored)}
-        return Page("references/result.html", context)
+        return ImportPage("references/result.html", context)
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
         findings = load_tree(stored.content).findings
         return pages.reasons_workbook(
-            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+            (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
 
 
@@ -167,7 +167,7 @@ def upload_tree() -> Response | tuple[str, int]:
     return flow.apply(importer, import_id) if import_id else flow.upload(importer)
 
 
-def _heading(form: Mapping[str, str]) -> Heading:
+def _heading_from_form(form: Mapping[str, str]) -> TreeHeading:
     code = (form.get("other", "").strip() or form.get("tree", "")).lower()
     area = form.get("area", NATION)
     title = tidy(form.get("title", ""))
@@ -176,8 +176,10 @@ def _heading(form: Mapping[str, str]) -> Heading:
     errors = []
     if not TREE_CODE.fullmatch(code):
         errors.append(_("Give the other list a short code in English letters, such as sdg."))
-    if not all(0 < len(text) <= _LONGEST and text.isprintable() for text in (title, source)):
-        errors.append(_("Enter the title and the source, each with at most %(most)s characters.", most=_LONGEST))
+    if not all(0 < len(text) <= _MAX_TEXT_LENGTH and text.isprintable() for text in (title, source)):
+        errors.append(
+            _("Enter the title and the source, each with at most %(most)s characters.", most=_MAX_TEXT_LENGTH)
+        )
     if year is None:
         errors.append(_("Enter the first fiscal year, such as 2571."))
     allowed: list[str] = []
@@ -189,4 +191,4 @@ def _heading(form: Mapping[str, str]) -> Heading:
         errors.append(_("Choose a region for regional goals, and the whole country for national goals."))
     if errors or year is None:
         raise flow.ReadingRefused(*errors)
-    return Heading(code=code, title=title, from_year=year, source=source, area=area)
+    return TreeHeading(code=code, title=title, from_year=year, source=source, area=area)

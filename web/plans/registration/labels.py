@@ -7,18 +7,18 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import place_words, refusal_words, year_words
+from web.core.text.imports.spreadsheets import describe_row_location, describe_unreadable_spreadsheet, year_words
 from web.plans.registration.questions import answer_text
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.plans.registration.commands import RegisterPlan
 
-_MOST_ROWS: Final = 20
+_MAX_ROWS_NAMED: Final = 20
 
 
 def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
@@ -51,13 +51,15 @@ def list_label(kind: str) -> str:
     return str(_("Project list") if kind == "projects" else _("Indicator list"))
 
 
-def error_words(error: DomainError) -> str:
+def describe_registration_error(error: DomainError) -> str:
     """Return what is wrong and how to correct it."""
     if isinstance(error, FileUnreadable):
-        return " ".join(refusal_words(error, str(error.facts["file_name"])))
-    return _with_rows(own_words(error) or error.message, cast("Sequence[Place]", error.facts.get("rows", ())))
+        return " ".join(describe_unreadable_spreadsheet(error, str(error.facts["file_name"])))
+    return _with_rows(
+        specific_error_message(error) or error.message, cast("Sequence[RowLocation]", error.facts.get("rows", ()))
+    )
 
 
-def _with_rows(message: str, rows: Sequence[Place]) -> str:
-    more = f" +{len(rows) - _MOST_ROWS}" if len(rows) > _MOST_ROWS else ""
-    return f"{message} ({', '.join(map(place_words, rows[:_MOST_ROWS]))}{more})" if rows else message
+def _with_rows(message: str, rows: Sequence[RowLocation]) -> str:
+    more = f" +{len(rows) - _MAX_ROWS_NAMED}" if len(rows) > _MAX_ROWS_NAMED else ""
+    return f"{message} ({', '.join(map(describe_row_location, rows[:_MAX_ROWS_NAMED]))}{more})" if rows else message

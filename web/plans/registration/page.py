@@ -9,12 +9,12 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.display.change_authors import by_command
 from web.core.display.provenance import confirmation_warning_in
 from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description
+from web.organization.approvals.descriptions import CommandDescription
 from web.plans.attachments.personal_data import book_concerns
 from web.plans.registration.labels import list_facts, total_facts
 from workflows.core.form_values import as_day, text
@@ -22,7 +22,13 @@ from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.units import get_unit
 from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.queries import Registered, find_registered, registered_for, successor_of, units_for
+from workflows.plans.registration.queries import (
+    RegisteredPlan,
+    find_registered,
+    registered_for,
+    successor_of,
+    units_for,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +44,7 @@ class RegistrationView:
 
 def registration_view(plan_key: str) -> RegistrationView:
     """Return the source and totals of a registered plan, with the links that the reader may follow."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         registration = find_registered(read.session, plan_key)
         assert registration is not None
         request = registration.request
@@ -63,11 +69,11 @@ def registration_view(plan_key: str) -> RegistrationView:
         )
 
 
-def describe_registration(read: Reading, command: RegisterPlan) -> Description:
+def describe_registration(read: Reading, command: RegisterPlan) -> CommandDescription:
     """Return the facts that the confirming person compares with the letter and the book."""
     current = registered_for(read.session, [command.unit])
     result = next((registration for registration in current if command_of(registration.request) == command), None)
-    return Description(
+    return CommandDescription(
         facts=[*_letter_facts(read, command), *total_facts(command), *list_facts(command)],
         effect=_("The plan is sealed, and its book and projects appear on the public site."),
         result_url=_plan_url(result) if result else "",
@@ -96,5 +102,5 @@ def _letter_facts(read: Reading, command: RegisterPlan) -> Iterator[tuple[str, s
         yield _("Supersedes"), translated(earlier.document.title)
 
 
-def _plan_url(registered: Registered) -> str:
+def _plan_url(registered: RegisteredPlan) -> str:
     return url_for("plans.plan", cycle=registered.cycle.code, unit=registered.document.unit)

@@ -9,8 +9,8 @@ from flask import request
 
 from web.core.text.areas import find_area
 from web.core.text.imports.interpretation import choice_label, question_text, value_label
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, split_key
-from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, split_key
+from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
 
 
@@ -21,7 +21,7 @@ class ListQuestions:
     kind: str
     sha256: str
     answers: dict[str, str] = field(default_factory=dict)
-    question: Question | None = None
+    question: InterpretationQuestion | None = None
 
     def name(self, key: str) -> str:
         """Return the name of the field for a choice."""
@@ -70,5 +70,5 @@ class ListQuestions:
 def answer_text(key: str, value: str, kind: str) -> str:
     """Return a choice as `label: value`."""
     aspect, subject, sheet = split_key(key)
-    label = choice_label(Choice(aspect=aspect, subject=subject, sheet=sheet, value=value))
+    label = choice_label(InterpretationChoice(aspect=aspect, subject=subject, sheet=sheet, value=value))
     return f"{label}: {value_label(aspect, value, kind)}"

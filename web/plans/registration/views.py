@@ -15,14 +15,14 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, file_store, reading
 from web.core.forms.page_forms import UNTIL_TODAY
-from web.core.http.uploads import told_refusal
+from web.core.http.uploads import describe_file_refusal
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, Day, FileField, Text, Upload
 from web.core.text.translated_names import translated
 from web.imports.importer import TABLE_ENDINGS
 from web.organization.approvals.descriptions import describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command, send_for_confirmation, show_refusal
-from web.plans.registration.labels import error_words, list_label
+from web.plans.registration.labels import describe_registration_error, list_label
 from web.plans.registration.page import describe_registration, registration_view
 from web.plans.registration.questions import ListQuestions
 from workflows.core.errors import DomainError
@@ -35,9 +35,9 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.content.imports.lines import FILE_KINDS
 from workflows.plans.content.objects.codec import clean
-from workflows.plans.registration.commands import LONGEST_LETTER, RegisterPlan
+from workflows.plans.registration.commands import MAX_LETTER_NUMBER_LENGTH, RegisterPlan
 from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.registration.queries import REGISTERING_ROLES, check_unit, registered_for, units_for
 
 _LIST_ENDINGS: Final = ",".join(TABLE_ENDINGS)
@@ -65,9 +65,9 @@ class ListField(FileField):
         try:
             self.value = Attachment(name, file_store(composition().settings).put_opaque(upload.stream))
         except FileRefused as error:
-            self.error = told_refusal(error, name)
+            self.error = describe_file_refusal(error, name)
         except StoreFull as error:
-            self.error = error_words(error)
+            self.error = describe_registration_error(error)
 
 
 class RegistrationForm(ApprovalForm):
@@ -76,7 +76,7 @@ class RegistrationForm(ApprovalForm):
     unit = Choice[str](_l("Plan of"))
     period = Text(_l("Plan period"), hint=_l("For example 2566-2570 or 2023-2027."), limit=40)
     approved_on = Day(_l("Approval date"), within=UNTIL_TODAY)
-    letter = Text(_l("Number of the approval letter"), limit=LONGEST_LETTER)
+    letter = Text(_l("Number of the approval letter"), limit=MAX_LETTER_NUMBER_LENGTH)
     scan = Upload(_l("Scan of the approval letter"))
     supersedes = Choice(
         _l("Supersedes"),
@@ -121,11 +121,11 @@ class RegistrationForm(ApprovalForm):
                     files[kind] = ListFile(attached.name, opened.read(), questions_by_kind[kind].answers)
         try:
             check_unit(read, current_user.actor, self.unit)
-            period = Period.parse(self.period)
+            period = FiscalYearRange.parse(self.period)
             lists = read_lists(read.session, self.unit, period, files)
         except DomainError as error:
             if file := next((file for file in self.files if file.key == error.facts.get("field")), None):
-                file.error = error_words(error)
+                file.error = describe_registration_error(error)
                 if isinstance(error, QuestionsOpen):
                     questions_by_kind[file.key].question = error.questions[0]
             else:
@@ -154,10 +154,10 @@ class RegistrationForm(ApprovalForm):
         for report in earlier.lists.reports:
             attachments[report.kind] = Attachment(report.name, StoredFile(report.sha256, report.size, OPAQUE))
         for file in self.files:
-            _keep(file, attachments.get(file.key))
+            _reattach_if_stored(file, attachments.get(file.key))
 
 
-def _keep(file: FileField, attached: Attachment | None) -> None:
+def _reattach_if_stored(file: FileField, attached: Attachment | None) -> None:
     if attached is None:
         return
     try:

@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
 from web.core.forms.change_commands import submit_change, value_kind
 from web.core.forms.repair_fields import reason_problem
@@ -24,12 +24,12 @@ from web.core.text.labels import FILE_ROLES
 from web.core.text.translated_names import translated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.editions.required_files import STEPS, Demand, Rule, RuleChanged, SendingStep, rules_of
+from workflows.plans.editions.required_files import STEPS, Demand, FileRequirement, RuleChanged, SendingStep, rules_of
 from workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
 from workflows.plans.states import UPLOADED, FileRole
 from workflows.processes.definitions import bundle
 
-DEMANDS: Final[dict[Demand, LazyString]] = {
+REQUIREMENT_LABELS: Final[dict[Demand, LazyString]] = {
     Demand.REQUIRED: _l("mandatory"),
     Demand.REASON: _l("may be omitted with a reason"),
     Demand.FREE: _l("not required"),
@@ -45,17 +45,17 @@ blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
 
 value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
 value_kind("enclosures", lambda _read, code: FILE_ROLES[FileRole(code)])
-value_kind("enclosures_demand", lambda _read, code: DEMANDS[Demand(code)])
+value_kind("enclosures_demand", lambda _read, code: REQUIREMENT_LABELS[Demand(code)])
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class StepFileRules:
     """A step with its file requirements. `changed_at` and `changed_by` describe the last change."""
 
     key: str
     process: LazyString
     name: str
-    rules: dict[FileRole, Rule]
+    rules: dict[FileRole, FileRequirement]
     changed_at: dt.datetime | None
     changed_by: str
 
@@ -64,23 +64,23 @@ class Asked:
 @oversees
 def index() -> str:
     """Show the files that each step requires."""
-    return _page({})
+    return _render_page({})
 
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
 def save() -> Response | tuple[str, int]:
     """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
-    command = _command(request.form)
+    command = _command_from_form(request.form)
     unsaved = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}
     reason = command.reason
     if (command.relaxes or reason) and (problem := reason_problem(reason)):
-        return _page(unsaved, reason=reason, problem=problem), 422
+        return _render_page(unsaved, reason=reason, problem=problem), 422
     try:
         changed = submit_change(command)
     except RuleChanged:
         flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-        return _page(unsaved, reason=reason), 409
+        return _render_page(unsaved, reason=reason), 409
     if changed:
         flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
     else:
@@ -88,11 +88,11 @@ def save() -> Response | tuple[str, int]:
     return redirect(url_for("enclosures.index"), code=303)
 
 
-def _command(form: Mapping[str, str]) -> ChangeRequiredFiles:
+def _command_from_form(form: Mapping[str, str]) -> ChangeRequiredFiles:
     rules: list[RuleChange] = []
     for step in STEPS:
         for role in UPLOADED:
-            name = f"ask:{_key(step)}:{role}"
+            name = f"ask:{_step_key(step)}:{role}"
             before = form.get(f"was:{name}", "")
             after = form.get(name, "")
             if after in set(Demand) and before in set(Demand) and after != before:
@@ -102,27 +102,34 @@ def _command(form: Mapping[str, str]) -> ChangeRequiredFiles:
 
 @converts("enclosures.save")
 def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeRequiredFiles:
-    return _command(stored_form.fields)
+    return _command_from_form(stored_form.fields)
 
 
-def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
+def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
     """Render the requirements of each step, with the user's unsaved choices."""
     with reading() as read:
-        by_process = [(process, list(steps)) for process, steps in groupby(_asked(read), lambda step: step.process)]
-    typed = {f"ask:{_key(step)}:{role}": demand for (step, role), demand in chosen.items()}
+        by_process = [
+            (process, list(steps)) for process, steps in groupby(_read_step_rules(read), lambda step: step.process)
+        ]
+    typed = {f"ask:{_step_key(step)}:{role}": demand for (step, role), demand in unsaved.items()}
     return render_template(
-        "enclosures/index.html", processes=by_process, demands=DEMANDS, typed=typed, reason=reason, problem=problem
+        "enclosures/index.html",
+        processes=by_process,
+        demands=REQUIREMENT_LABELS,
+        typed=typed,
+        reason=reason,
+        problem=problem,
     )
 
 
-def _asked(read: Reading) -> list[Asked]:
+def _read_step_rules(read: Reading) -> list[StepFileRules]:
     rules_by_step = {step: rules_of(read.session, step) for step in STEPS}
     changes = {
         (rule.changed_by, rule.changed_at, rule.request_id)
         for rules in rules_by_step.values()
         for rule in rules.values()
     }
-    authors = who_did(read.session, ["enclosures"], changes)
+    authors = describe_authors(read.session, ["enclosures"], changes)
     names_by_step = step_names()
     steps = []
     for step, rules in rules_by_step.items():
@@ -130,8 +137,8 @@ def _asked(read: Reading) -> list[Asked]:
         last_change = max(changed, key=lambda change: (change[1], change[2] or 0)) if changed else None
         changed_at, changed_by = (last_change[1], authors[last_change]) if last_change else (None, "")
         steps.append(
-            Asked(
-                key=_key(step),
+            StepFileRules(
+                key=_step_key(step),
                 process=PROCESSES[step.process_id],
                 name=names_by_step[step],
                 rules=rules,
@@ -157,5 +164,5 @@ def step_titles() -> dict[SendingStep, str]:
     return {step: f"{PROCESSES[step.process_id]} · {translated(names[step])}" for step in STEPS}
 
 
-def _key(step: SendingStep) -> str:
+def _step_key(step: SendingStep) -> str:
     return f"{step.process_id}/{step.element_id}"

@@ -17,7 +17,7 @@ from workflows.organization.geography import clusters, provinces
 from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from workflows.plans.seals.errors import CertificateRefused
 from workflows.plans.seals.models import SealCertificate
-from workflows.plans.seals.register import grouped, plain
+from workflows.plans.seals.register import format_fingerprint, normalize_fingerprint
 
 
 class RegisterForm(Form):
@@ -52,7 +52,7 @@ class RegisterForm(Form):
 
     @override
     def check(self, _read: Reading, /) -> None:
-        if self.certificate is not None and plain(self.fingerprint) != self.certificate.fingerprint:
+        if self.certificate is not None and normalize_fingerprint(self.fingerprint) != self.certificate.fingerprint:
             self.add_error("fingerprint", _("The file has another fingerprint. Check both with the sender."))
 
     def command(self) -> RegisterCertificate:
@@ -72,7 +72,7 @@ class WithdrawForm(Form):
     def __init__(self, certificates: Sequence[SealCertificate]) -> None:
         super().__init__()
         self.in_use = {
-            f"{row.unit}:{row.fingerprint}": f"{unit_label(row.unit)} · {grouped(row.fingerprint[:12])}"
+            f"{row.unit}:{row.fingerprint}": f"{unit_label(row.unit)} · {format_fingerprint(row.fingerprint[:12])}"
             for row in certificates
             if row.withdrawn_at is None
         }

@@ -30,8 +30,8 @@ def _request_timestamp(url: str, query: bytes) -> bytes:
             query,
             {"Content-Type": "application/timestamp-query"},
             allowed={urlsplit(url).hostname or ""},
-            patience=_TIMEOUT_SECONDS,
-            whole_patience=_TIMEOUT_SECONDS,
+            timeout=_TIMEOUT_SECONDS,
+            total_timeout=_TIMEOUT_SECONDS,
         )
     except (AddressForbidden, NoAnswer) as error:
         raise ConnectionError(error.reason) from error

@@ -17,10 +17,10 @@ from web.plans.seals.office_seal import office_seal
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from workflows.plans.seals.models import SealCertificate
-from workflows.plans.seals.register import certificates, grouped, own_certificate
+from workflows.plans.seals.register import certificates, format_fingerprint, own_certificate
 
 blueprint = Blueprint("seals", __name__, url_prefix="/seals")
-blueprint.add_app_template_filter(grouped, "grouped_fingerprint")
+blueprint.add_app_template_filter(format_fingerprint, "grouped_fingerprint")
 
 _REGISTER = _l("Register a certificate")
 _WITHDRAW = _l("Withdraw a certificate")
@@ -45,7 +45,7 @@ def index() -> ResponseReturnValue:
     if request.args.get("format") == "pem" and (certificate := _current_certificate()):
         name = f"office-seal-{certificate.fingerprint[:8]}.pem"
         return download(certificate.pem.encode(), name, "application/x-pem-file", ascii_name=name)
-    return _page()
+    return _render_page()
 
 
 @blueprint.post("")
@@ -56,7 +56,7 @@ def add() -> ResponseReturnValue:
     with reading() as read:
         form.receive(read)
     if not form.submit_change(form.command):
-        return _page(register_form=form), form.status
+        return _render_page(register_form=form), form.status
     flash(_("The certificate is registered."), "done")
     return redirect(url_for(".index"), code=303)
 
@@ -68,7 +68,7 @@ def withdraw() -> ResponseReturnValue:
     with reading() as read:
         form = WithdrawForm(certificates(read.session))
     if not form.submit_change(form.command):
-        return _page(withdraw_form=form), form.status
+        return _render_page(withdraw_form=form), form.status
     flash(_("The certificate is withdrawn."), "done")
     return redirect(url_for(".index"), code=303)
 
@@ -80,7 +80,7 @@ def _current_certificate() -> SealCertificate | None:
         return own_certificate(read.session, read.now)
 
 
-def _page(*, register_form: RegisterForm | None = None, withdraw_form: WithdrawForm | None = None) -> str:
+def _render_page(*, register_form: RegisterForm | None = None, withdraw_form: WithdrawForm | None = None) -> str:
     current = _current_certificate()
     with reading() as read:
         rows = certificates(read.session)

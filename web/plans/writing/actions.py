@@ -12,9 +12,9 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import transact
 from web.core.permissions.route_guards import signed_in
-from web.plans.writing.offices import give_part
-from web.plans.writing.removing import remove_as_seen, say_it_stays
-from web.plans.writing.views import blueprint, part_page, plan_of
+from web.plans.writing.offices import submit_assignment_form
+from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
+from web.plans.writing.views import blueprint, part_page, visible_plan_key
 from workflows.plans.content import commands
 from workflows.plans.content.assignments import assign_parts
 from workflows.plans.content.editing import form_fields
@@ -34,22 +34,24 @@ if TYPE_CHECKING:
 @signed_in
 def begin(cycle: str, unit: str) -> Response:
     """Start a plan from last year's content or from the template's chapters."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     create_content = carry_over if request.form.get("from") == "last_year" else begin_with_chapters
     count = transact(lambda uow: create_content(uow, key))
     flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
-    return _to(cycle, unit, None)
+    return _redirect_to_part(cycle, unit, None)
 
 
 @blueprint.post("/add")
 @signed_in
 def add(cycle: str, unit: str) -> Response:
     """Add an object with a name. Submitting the same form twice adds only one."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     form = request.form
-    kind = next((editable_kind for editable_kind in form_fields.OWN if editable_kind == form.get("kind")), None)
+    kind = next(
+        (editable_kind for editable_kind in form_fields.FIELDS_BY_KIND if editable_kind == form.get("kind")), None
+    )
     parent = form.get("parent") or None
-    name = form_fields.normal("name", form.get("name", ""))
+    name = form_fields.normalize_input("name", form.get("name", ""))
     uid = uid_of(key, form.get("ticket"), kind, parent, name)
 
     def add_once(uow: UnitOfWork) -> None:
@@ -60,43 +62,47 @@ def add(cycle: str, unit: str) -> Response:
                 copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
 
     transact(add_once)
-    return _to(cycle, unit, parent, anchor=f"add-{kind}") if kind is Kind.GUIDELINE else _to(cycle, unit, uid)
+    return (
+        _redirect_to_part(cycle, unit, parent, anchor=f"add-{kind}")
+        if kind is Kind.GUIDELINE
+        else _redirect_to_part(cycle, unit, uid)
+    )
 
 
 @blueprint.post("/arrange")
 @signed_in
 def arrange(cycle: str, unit: str) -> Response:
     """Move an object before another, or to the end of a parent's children."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     form = request.form
     uid = form.get("uid", "")
     parent = form.get("parent") or None
     before = form.get("before") or None
     transact(lambda uow: commands.move(uow, key, uid, parent=parent, before=before))
-    return _to(cycle, unit, form.get("page"), anchor=f"part-{uid}")
+    return _redirect_to_part(cycle, unit, form.get("page"), anchor=f"part-{uid}")
 
 
 @blueprint.post("/remove")
 @signed_in
 def remove(cycle: str, unit: str) -> Response:
     """Remove an object with its descendants, unless they have changed since the user saw them."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     form = request.form
     uid = form.get("uid", "")
     try:
-        transact(lambda uow: remove_as_seen(uow, key, uid))
+        transact(lambda uow: remove_if_unchanged(uow, key, uid))
     except commands.StaleRevision as stale:
-        say_it_stays()
-        return _to(cycle, unit, stale.theirs.uid if stale.theirs else uid)
+        flash_removal_conflict()
+        return _redirect_to_part(cycle, unit, stale.theirs.uid if stale.theirs else uid)
     flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
-    return _to(cycle, unit, form.get("page"))
+    return _redirect_to_part(cycle, unit, form.get("page"))
 
 
 @blueprint.post("/seen")
 @signed_in
 def seen(cycle: str, unit: str) -> Response:
     """Mark objects as reviewed without changes, and redirect to the next one."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
 
     def mark(uow: UnitOfWork) -> None:
         with writing_parts(uow, key) as copy:
@@ -104,7 +110,7 @@ def seen(cycle: str, unit: str) -> Response:
                 copy.mark_seen(uid)
 
     transact(mark)
-    return _to(cycle, unit, request.form.get("page"))
+    return _redirect_to_part(cycle, unit, request.form.get("page"))
 
 
 @blueprint.post("/assign")
@@ -112,23 +118,23 @@ def seen(cycle: str, unit: str) -> Response:
 def assign(cycle: str, unit: str) -> Response:
     """Assign a part to an office."""
     uid = request.form.get("uid", "")
-    if (form := give_part(cycle, unit, uid)) is not None:
+    if (form := submit_assignment_form(cycle, unit, uid)) is not None:
         return part_page(cycle, unit, uid, assignment=form, status=HTTPStatus(form.status))
-    return _to(cycle, unit, uid)
+    return _redirect_to_part(cycle, unit, uid)
 
 
 @blueprint.post("/take-back")
 @signed_in
 def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     uid = request.form.get("uid", "")
-    transact(lambda uow: assign_parts.take_back(uow, key, uid, position=request.form.get("position")))
+    transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=request.form.get("position")))
     flash(_("The office no longer has this part. What it wrote stays."), "done")
-    return _to(cycle, unit, uid)
+    return _redirect_to_part(cycle, unit, uid)
 
 
-def _to(cycle: str, unit: str, uid: str | None, *, anchor: str | None = None) -> Response:
+def _redirect_to_part(cycle: str, unit: str, uid: str | None, *, anchor: str | None = None) -> Response:
     """Redirect to a part's page or, without a UID, to the list from which the form was sent."""
     if uid:
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid, _anchor=anchor), code=303)

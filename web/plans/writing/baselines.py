@@ -11,14 +11,14 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
-from web.core.composition import reading, reading_at_hand
+from web.core.composition import current_or_new_reading, reading
 from web.core.pagination import Page, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.plans.editions.baselines import usable_catalogues
-from web.plans.working_copy import workspace
+from web.plans.working_copy import load_workspace
 from web.plans.writing.baseline_form import BaselineForm
-from web.plans.writing.page import Desk
-from web.plans.writing.views import blueprint, id_asked, plan_of
+from web.plans.writing.page import WorkspaceView
+from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
 from workflows.core.calendar import day_of
 from workflows.data.calculations.formulas import Formula
 from workflows.data.models import Measure
@@ -33,7 +33,7 @@ _PAGE_SIZE: Final = 20
 blueprint.add_app_template_global(BaselineForm)
 
 
-class _Offer(NamedTuple):
+class _BaselineOptions(NamedTuple):
     """One page of catalogue values from which to choose a baseline."""
 
     level: str  # measures, series or periods
@@ -46,14 +46,14 @@ class _Offer(NamedTuple):
 @signed_in
 def baseline_form(cycle: str, unit: str) -> ResponseReturnValue:
     """List values for the indicator `uid`, or for a new one below `parent`."""
-    return _page(cycle, unit, request.args.get("uid", ""), request.args.get("parent") or None)
+    return _render_baseline_picker(cycle, unit, request.args.get("uid", ""), request.args.get("parent") or None)
 
 
 @blueprint.post("/baseline")
 @signed_in
 def baseline(cycle: str, unit: str) -> ResponseReturnValue:
     """Set a baseline from the catalogue, add an indicator with such a baseline, or unlink a baseline."""
-    plan = plan_of(cycle, unit)
+    plan = visible_plan_key(cycle, unit)
     form = BaselineForm(plan)
     parent = form.parent or None
 
@@ -69,7 +69,7 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
 
     saved = form.submit(save)
     if saved is None:
-        return _page(cycle, unit, form.uid, parent, form)
+        return _render_baseline_picker(cycle, unit, form.uid, parent, form)
     if form.unlink:
         flash(_("The link is removed. Enter the source of the baseline."), "done")
     else:
@@ -83,22 +83,22 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.app_template_global()
 def suggested_baselines(unit: str, body: Indicator) -> list[CatalogueValue]:
     """Return the values to offer for an indicator whose baseline is typed or missing."""
-    with reading_at_hand() as read:
-        return choices.suggestions(read.session, usable_catalogues(unit), body, body.area or unit)
+    with current_or_new_reading() as read:
+        return choices.suggest_baselines(read.session, usable_catalogues(unit), body, body.area or unit)
 
 
-def _page(
-    cycle: str, unit: str, uid: str, parent: str | None, refused: BaselineForm | None = None
+def _render_baseline_picker(
+    cycle: str, unit: str, uid: str, parent: str | None, rejected_form: BaselineForm | None = None
 ) -> ResponseReturnValue:
     with reading() as read:
-        desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        desk = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
         item = desk.content.items.get(uid or parent or "")
         body = item.body if uid and item else Indicator()
         if ((uid or parent) and item is None) or not isinstance(body, Indicator):
             flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
-        options = _offer(read.session, desk.space.document.unit, body)
-        form = refused or BaselineForm(desk.space.document.plan_key, body.baseline)
+        options = _baseline_options(read.session, desk.space.document.unit, body)
+        form = rejected_form or BaselineForm(desk.space.document.plan_key, body.baseline)
         return form.render(
             "writing/baseline.html",
             desk=desk,
@@ -110,24 +110,28 @@ def _page(
         )
 
 
-def _offer(session: Session, unit: str, body: Indicator) -> _Offer:
+def _baseline_options(session: Session, unit: str, body: Indicator) -> _BaselineOptions:
     """Return the measures, a measure's series or a series' periods, depending on what the URL selects."""
     catalogues = usable_catalogues(unit)
     area = body.area or unit
-    measure = session.get(Measure, id_asked("measure"))
+    measure = session.get(Measure, id_from_request("measure"))
     if measure is None or measure.catalogue not in catalogues:
         measures = choices.ranked_measures(session, catalogues, body, request.args.get("q", "")[:200])
         page = offset_page("page", len(measures), size=_PAGE_SIZE)
         latest = choices.first_choices(session, page.slice(measures), area)
-        return _Offer("measures", page, choices.fitted(session, [(body, value) for value in latest]))
+        return _BaselineOptions(
+            "measures", page, choices.fit_values_to_indicators(session, [(body, value) for value in latest])
+        )
     series = choices.ranked_series(session, measure.id, area)
-    series_id = series[0] if len(series) == 1 else id_asked("series")
+    series_id = series[0] if len(series) == 1 else id_from_request("series")
     if series_id in series:
         by_formula = choices.values_by_formula(session, measure, series_id)
         by_code = {formula.code if formula else "published": values for formula, values in by_formula.items()}
         values = by_code.get(request.args.get("calculation", "")) or next(iter(by_formula.values()))
         page = offset_page("page", len(values), size=_PAGE_SIZE)
-        return _Offer("periods", page, page.slice(values), list(by_formula))
+        return _BaselineOptions("periods", page, page.slice(values), list(by_formula))
     page = offset_page("page", len(series), size=_PAGE_SIZE)
     latest = choices.latest_of(session, page.slice(series))
-    return _Offer("series", page, choices.fitted(session, [(body, value) for value in latest]))
+    return _BaselineOptions(
+        "series", page, choices.fit_values_to_indicators(session, [(body, value) for value in latest])
+    )

@@ -13,9 +13,9 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.plans.editions.block_labels import place_name
-from web.plans.working_copy import workspace
+from web.plans.working_copy import load_workspace
 from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint, id_asked
+from web.plans.writing.views import blueprint, id_from_request
 from workflows.core.thai import shortened
 from workflows.plans.content.editing import comments as commenting
 from workflows.plans.content.editing.anchors import cell_anchor, figures_in, find_anchor
@@ -31,14 +31,14 @@ def comments(cycle: str, unit: str) -> str:
     actor = current_user.actor
     about = request.args.get("about", "")
     with reading() as read:
-        space = workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, or_parts=True)
         whole = space.whole
         share = office_share(read, space)
         visible_objects = {
             uid: content_object for uid, content_object in whole.items.items() if share is None or share.has(whole, uid)
         }
         query = select(ContentComment).filter_by(document_id=space.document.id)
-        query = query.where(commenting.seen_by(actor.groups if share else None))
+        query = query.where(commenting.comment_visibility(actor.groups if share else None))
         if item := visible_objects.get(about):
             commented_objects = [item] if isinstance(item.body, Section) else whole.within(about)
             query = query.where(ContentComment.uid.in_([content_object.uid for content_object in commented_objects]))
@@ -46,7 +46,11 @@ def comments(cycle: str, unit: str) -> str:
         order = (commenting.IS_OPEN.desc(), ContentComment.id.desc())
         rows = read.session.scalars(query.order_by(*order).offset(page.offset).limit(PAGE_SIZE)).all()
         is_open = space.document.state not in FINAL_STATES
-        owners = commenting.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
+        owners = (
+            commenting.owners_for(read, space.document, whole, about, office_actor=actor if share else None)
+            if item
+            else []
+        )
         people = {person_id for row in rows for person_id in (row.owner, row.asked_by, row.settled_by) if person_id}
         return render_template(
             "writing/comments.html",
@@ -60,13 +64,15 @@ def comments(cycle: str, unit: str) -> str:
             titles=directory().group_titles(read.session, {owner.position for owner in owners}),
             names=directory().names_of(read.session, people),
             is_office=share is not None,
-            longest=commenting.LONGEST,
+            longest=commenting.MAX_COMMENT_LENGTH,
             settles={row.id for row in rows if commenting.may_settle(row, space.document, actor.id, actor.groups)},
-            quote=shortened(clean_text(request.args.get("quote", "")), commenting.LONGEST_QUOTE),
+            quote=shortened(clean_text(request.args.get("quote", "")), commenting.MAX_QUOTE_LENGTH),
             places={
-                row.id: _place(visible_objects[row.uid].body, row.anchor) for row in rows if row.uid in visible_objects
+                row.id: _anchor_label(visible_objects[row.uid].body, row.anchor)
+                for row in rows
+                if row.uid in visible_objects
             },
-            anchors=_anchors(item.body) if item else {},
+            anchors=_anchor_choices(item.body) if item else {},
         )
 
 
@@ -78,12 +84,12 @@ def comment(cycle: str, unit: str) -> Response:
     position, _gap, owner = request.form.get("owner", "").partition(" ")
 
     def write(uow: Reading) -> None:
-        space = workspace(uow, cycle, unit, or_parts=True)
+        space = load_workspace(uow, cycle, unit, or_parts=True)
         anchor = request.form.get("anchor", "")
         if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
             body = space.content.items[uid].body
-            anchor = cell_anchor(body, anchor.partition("/")[0], id_asked("row"), id_asked("column"))
-        commenting.comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
+            anchor = cell_anchor(body, anchor.partition("/")[0], id_from_request("row"), id_from_request("column"))
+        commenting.add_comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
 
     transact(write)
     flash(_("The comment is saved, and its owner is notified."), "done")
@@ -94,19 +100,23 @@ def comment(cycle: str, unit: str) -> Response:
 @signed_in
 def settle(cycle: str, unit: str) -> Response:
     """Resolve a comment, optionally with a reply."""
-    comment_id = id_asked("comment")
+    comment_id = id_from_request("comment")
     answer = clean_text(request.form.get("answer", ""))
-    transact(lambda uow: commenting.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer))
+    transact(
+        lambda uow: commenting.settle_comment(
+            uow, load_workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer
+        )
+    )
     flash(_("The comment is resolved."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
 
 
-def _place(body: Body, anchor: str) -> str:
+def _anchor_label(body: Body, anchor: str) -> str:
     target = find_anchor(body, anchor)
     return place_name(*target) if target else ""
 
 
-def _anchors(body: Body) -> dict[str, str]:
+def _anchor_choices(body: Body) -> dict[str, str]:
     """Return the places that a comment can refer to: tables, figures and the cell selected in the editor."""
-    names = {anchor: _place(body, anchor) for anchor in (*figures_in(body), request.args.get("anchor", ""))}
+    names = {anchor: _anchor_label(body, anchor) for anchor in (*figures_in(body), request.args.get("anchor", ""))}
     return {anchor: name for anchor, name in names.items() if name}

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from flask import url_for
 
 from engine import Task
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from web.plans.writing.images import refusal_text
 from web.plans.writing.views import blueprint
 from workflows.core.files.errors import ImageRefused
@@ -45,4 +45,4 @@ def submitted_plan_url(task: Task, *, seals: bool) -> str:
         key = text(task.variables, "plan")
     elif seals:
         key = task.business_key
-    return url_for("plans.plan", **place_of(key)) if key else ""
+    return url_for("plans.plan", **plan_url_arguments(key)) if key else ""

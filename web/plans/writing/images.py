@@ -11,28 +11,28 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.http.uploads import told_refusal
+from web.core.http.uploads import describe_file_refusal
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import file_size
 from web.plans.attachments.images import send_image
 from web.plans.attachments.read_permissions import readable_contents
-from web.plans.plan_page.page import visible
-from web.plans.working_copy import reads_working_copy, written_plan
-from web.plans.writing.views import blueprint, plan_of
+from web.plans.plan_page.page import require_visible_plan
+from web.plans.working_copy import reads_working_copy, resolve_plan_access
+from web.plans.writing.views import blueprint, visible_plan_key
 from workflows.core.files.errors import FileRefused, ImageRefused
 from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
 from workflows.plans.content.queries import whole_and_parts
 from workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
-    UPLOADS_KEPT,
+    UPLOAD_RETENTION,
     add_image,
     is_in_editions,
     is_in_working_copy,
-    verify_images_in,
+    register_store_finder,
 )
 from workflows.plans.content.storage.working_copy import writable_share
 
-verify_images_in(lambda: composition().files if has_request_context() else None)
+register_store_finder(lambda: composition().files if has_request_context() else None)
 
 
 @blueprint.post("/images")
@@ -40,7 +40,7 @@ verify_images_in(lambda: composition().files if has_request_context() else None)
 @takes_files
 def upload_image(cycle: str, unit: str) -> Response:
     """Store an image for the editor, which then inserts it into a chapter."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     with reading() as read:
         writable_share(read, key, actor=current_user.actor)
     file = request.files.get("file")
@@ -49,7 +49,7 @@ def upload_image(cycle: str, unit: str) -> Response:
         added = transact(lambda uow: add_image(uow, composition().files, key, encoded))
     except (ImageRefused, FileRefused) as error:
         name = file.filename if file is not None else None
-        message = refusal_text(error) if isinstance(error, ImageRefused) else told_refusal(error, name or "")
+        message = refusal_text(error) if isinstance(error, ImageRefused) else describe_file_refusal(error, name or "")
         return make_response(jsonify(code=error.code, message=message), HTTPStatus.UNPROCESSABLE_ENTITY)
     url = url_for(".image", cycle=cycle, unit=unit, sha256=added.sha256)
     return jsonify(sha256=added.sha256, pixel_width=added.pixel_width, pixel_height=added.pixel_height, url=url)
@@ -80,7 +80,7 @@ def refusal_text(error: ImageRefused) -> str:
         "quota": _(
             "A plan accepts %(size)s of images in %(days)s days. Use smaller images, or try again later.",
             size=file_size(MAX_UPLOADED_BYTES),
-            days=UPLOADS_KEPT.days,
+            days=UPLOAD_RETENTION.days,
         ),
     }
     return str(texts[str(error.facts["reason"])])
@@ -88,12 +88,12 @@ def refusal_text(error: ImageRefused) -> str:
 
 def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
     """Return whether an image is in a working copy or an edition that the user may read."""
-    document, has_parts = written_plan(read, cycle, unit)
+    document, has_parts = resolve_plan_access(read, cycle, unit)
     actor = current_user.actor
     parts = whole_and_parts(read, document.plan_key, actor)[1].items if has_parts else None
     if (has_parts or reads_working_copy(read, document)) and is_in_working_copy(
         read.session, document, sha256, actor, parts
     ):
         return True
-    editions = readable_contents(read, visible(read, current_user, document))
+    editions = readable_contents(read, require_visible_plan(read, current_user, document))
     return is_in_editions(read.session, reversed(editions), sha256)

@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.plan_content import KINDS, field_title
-from web.plans.editions.object_descriptions import WORDS
+from web.plans.editions.object_descriptions import VALUE_LABELS
 from workflows.plans.content.imports.lines import VALUES
 from workflows.plans.content.objects.values import Direction, Horizon, Kind, NeedSource
 
@@ -56,4 +56,4 @@ def label_of(kind: Kind, key: str) -> str:
 
 def choices_of(kind: Kind, key: str) -> dict[str, str]:
     """Return the labels of a select field's options. A text field has none."""
-    return {value: str(WORDS.get(value, "–")) for value in _CHOICES.get((kind, key), ())}
+    return {value: str(VALUE_LABELS.get(value, "–")) for value in _CHOICES.get((kind, key), ())}

@@ -14,31 +14,31 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_forms.values import clean_text
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.working_copy import load_workspace, plan_to_write
 from web.plans.writing.views import blueprint
-from workflows.plans.content.objects.tree import Origin
-from workflows.plans.content.offers.answering import derive
-from workflows.plans.content.offers.queries import homes_in, offers_to
-from workflows.plans.content.projects.project_search import Search, Wish, searched_by
-from workflows.plans.states import Level
+from workflows.plans.content.objects.tree import ObjectOrigin
+from workflows.plans.content.offers.answering import take_from_edition
+from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
+from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, get_search_scope
+from workflows.plans.states import PlanLevel
 
-_LONGEST: Final = 200
+_MAX_QUERY_LENGTH: Final = 200
 
 
 @blueprint.get("/members")
 @signed_in
 def members(cycle: str, unit: str) -> str:
     """List the projects in each province's newest edition that the cluster may read."""
-    query = clean_text(request.args.get("q", ""))[:_LONGEST]
+    query = clean_text(request.args.get("q", ""))[:_MAX_QUERY_LENGTH]
     with reading() as read:
-        space = workspace(read, cycle, unit)
-        sources = searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
+        space = load_workspace(read, cycle, unit)
+        sources = get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
         province_sources = {
             sha256: source
             for sha256, source in sources.items()
-            if (space.document.level, source.document.level) == (Level.CLUSTER, Level.PROVINCE)
+            if (space.document.level, source.document.level) == (PlanLevel.CLUSTER, PlanLevel.PROVINCE)
         }
-        search = Search(read.session, province_sources, Wish(text=query))
+        search = ProjectSearch(read.session, province_sources, ProjectFilter(text=query))
         page = offset_page("page", search.total().projects)
         rows = [
             (project, province_sources[project.sha256]) for project in search.page(skip=page.offset, limit=PAGE_SIZE)
@@ -50,7 +50,7 @@ def members(cycle: str, unit: str) -> str:
             paged=page,
             sought=query,
             plans=len(province_sources),
-            homes=homes_in(space.content, offers_to(read.session, space.document)),
+            homes=cluster_project_uids(space.content, offers_to(read.session, space.document)),
             unread_of=search.unread,
         )
 
@@ -64,7 +64,7 @@ def copy_project(cycle: str, unit: str) -> Response:
         form = request.form
     plan = clean_text(form.get("plan", ""))
     number = form.get("edition", 0, type=int)
-    origin = Origin(plan=plan, edition=number, uid=form.get("uid", ""))
-    uid = transact(lambda uow: derive(uow, key, origin))
+    origin = ObjectOrigin(plan=plan, edition=number, uid=form.get("uid", ""))
+    uid = transact(lambda uow: take_from_edition(uow, key, origin))
     flash(_("The project is copied. Choose what it serves in this plan; that of the province stays as it is."), "done")
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)

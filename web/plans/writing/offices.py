@@ -17,22 +17,22 @@ from web.core.forms.page_forms import years_away
 from web.core.record_forms import Choice, Day, EditForm, LongText, Parameter
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_panels.slots import Contribution
-from web.plans.checks.display import is_own, shown
-from web.plans.working_copy import place_of, plan_to_write
+from web.plans.checks.display import build_finding_views, is_own_plan
+from web.plans.working_copy import plan_to_write, plan_url_arguments
 from workflows.core.form_values import day, text
 from workflows.organization.assignees import PART_OF_A_PLAN
 from workflows.organization.geography import provinces_around
 from workflows.organization.structure.offices import offices_by_name
-from workflows.plans.content.assignments.assign_parts import assign, offices_to_ask
-from workflows.plans.content.assignments.submit_parts import part_of_run
-from workflows.plans.content.ownership.assigned_parts import Assigned, assigned_parts
+from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
+from workflows.plans.content.assignments.submit_parts import find_part_submission
+from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.storage.working_copy import writable
 from workflows.plans.editions.lifecycle import find_document, has_content
 from workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
 from workflows.plans.models import Document
 
-_DUE: Final = {"earliest": TODAY, "latest": years_away(2)}
+_DUE_DATE_RANGE: Final = {"earliest": TODAY, "latest": years_away(2)}
 
 
 class AssignmentForm(EditForm[Mapping[str, object]]):
@@ -42,17 +42,17 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
     merges = False  # Saving starts a new task.
 
     position = Choice[str](_l("Office that writes it"))
-    due = Day(_l("To be written by"), within=_DUE)
+    due = Day(_l("To be written by"), within=_DUE_DATE_RANGE)
     note = LongText(_l("Instructions for the office"), limit=2000, required=False)
     instead_of = Parameter(str)
 
-    def __init__(self, read: Reading, document: Document, uid: str, given: Assigned | None) -> None:
-        super().__init__(_terms(read, given))
+    def __init__(self, read: Reading, document: Document, uid: str, assignment: AssignedPart | None) -> None:
+        super().__init__(_assignment_terms(read, assignment))
         self.initial = {}
         self.plan_key = document.plan_key
         self.uid = uid
-        self.given = given
-        self.change("position", choices=offices_to_ask(read.session, document.unit, read.now))
+        self.given = assignment
+        self.change("position", choices=assignable_offices(read.session, document.unit, read.now))
 
     @override
     def values_of(self, terms: Mapping[str, object], /) -> Mapping[str, object]:
@@ -60,8 +60,8 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, object]:
-        document = writable(uow, self.plan_key, holds=True)
-        return _terms(uow, assigned_parts(uow, document).get(self.uid))
+        document = writable(uow, self.plan_key, lock=True)
+        return _assignment_terms(uow, assigned_parts(uow, document).get(self.uid))
 
     @override
     def check(self, read: Reading, /) -> None:
@@ -73,14 +73,14 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
             self.add_error("position", message)
 
 
-def _terms(read: Reading, assignment: Assigned | None) -> Mapping[str, object]:
+def _assignment_terms(read: Reading, assignment: AssignedPart | None) -> Mapping[str, object]:
     if assignment is None:
         return {"position": None, "due": None, "note": ""}
     variables = read.instances.get(assignment.run).variables
     return {"position": assignment.position, "due": day(variables, "due"), "note": text(variables, "request")}
 
 
-def give_part(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
+def submit_assignment_form(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
     """Assign a part to the office that the submitted form names. Return the form if it is rejected."""
     with reading() as read:
         document = plan_to_write(read, cycle, unit)
@@ -93,7 +93,7 @@ def give_part(cycle: str, unit: str, uid: str) -> AssignmentForm | None:
     return None
 
 
-def said_on_handing_in(read: Reading, assignment: Assigned | None) -> str:
+def submission_comment(read: Reading, assignment: AssignedPart | None) -> str:
     """Return the comment with which an office submitted its part."""
     return (
         (text(read.instances.get(assignment.run).variables, "comment") or "")
@@ -108,18 +108,22 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
     uid = text(task.variables, "part")
     if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
         return None
-    context: dict[str, object] = {"address": url_for("writing.part", **place_of(plan), uid=uid)}
-    context["projects"] = url_for("projects.index", **place_of(plan))
-    context["workbook"] = url_for("projects.list_form", **place_of(plan))
+    context: dict[str, object] = {"address": url_for("writing.part", **plan_url_arguments(plan), uid=uid)}
+    context["projects"] = url_for("projects.index", **plan_url_arguments(plan))
+    context["workbook"] = url_for("projects.list_form", **plan_url_arguments(plan))
     context["request"] = text(task.variables, "request") or ""
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
-    if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
+    if is_offered and (part := find_part_submission(read.session, task.instance_id)) is not None:
         satang = sum(sum(part.whole.money(project_uid).values()) for project_uid in part.share.projects)
-        context |= {"count": len(part.share.projects), "satang": satang, "others": shown(read, part.whole, part.others)}
+        context |= {
+            "count": len(part.share.projects),
+            "satang": satang,
+            "others": build_finding_views(read, part.whole, part.others),
+        }
         context["unread"] = sum(unread_amounts(part.whole, project_uid) for project_uid in part.share.projects)
         context |= {"comments": part.comments, "comments_block": part.comments_block}
-        context["comments_address"] = url_for("writing.comments", **place_of(plan))
-        context["lines"] = shown(read, part.whole, part.in_the_way)
+        context["comments_address"] = url_for("writing.comments", **plan_url_arguments(plan))
+        context["lines"] = build_finding_views(read, part.whole, part.blocking_findings)
     return Contribution("writing/slots/part.html", context)
 
 
@@ -129,13 +133,13 @@ def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or SendingStep(task.process_id, task.element_id) not in SENDING_STEPS:
         return None
     document = find_document(read.session, key) if has_content(read.session, key) else None
-    if document is None or not is_own(document):
+    if document is None or not is_own_plan(document):
         return None
     waiting = {assignment.position for assignment in assigned_parts(read, document).values() if assignment.task}
     if not waiting:
         return None
     offices = sorted(directory().group_titles(read.session, waiting).values())
-    context = {"offices": offices, "address": url_for("writing.index", **place_of(key))}
+    context = {"offices": offices, "address": url_for("writing.index", **plan_url_arguments(key))}
     template = "writing/slots/open_parts.html"
     return Contribution(template, context)
 

@@ -19,33 +19,33 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.bulk_changes import step_title
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
-from web.plans.editions.object_descriptions import name_of, said_by
-from web.plans.working_copy import content_address, workspace, written_plan
+from web.plans.editions.object_descriptions import describe_as_lines, name_of
+from web.plans.working_copy import content_address, load_workspace, resolve_plan_access
 from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint, id_asked, plan_of
+from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
 from workflows.core.money import format_baht
 from workflows.core.richtext.blocks import Block
 from workflows.core.thai import shortened
 from workflows.plans.content.history import undo as undoing
 from workflows.plans.content.history.budgets import budget_of
 from workflows.plans.content.history.change_units import body_of
-from workflows.plans.content.history.own_changes import Touched, own_steps
+from workflows.plans.content.history.own_changes import TouchedObject, own_steps
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.codec import read as read_value
 from workflows.plans.content.objects.kinds import Activity, Body
-from workflows.plans.content.objects.rows import item_in
+from workflows.plans.content.objects.rows import item_from_entry
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.working_copy import writable_share
 
-_LONGEST_SHOWN: Final = 3_000
+_MAX_DIFF_LENGTH: Final = 3_000
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ChangeDescription:
     """The description of a change to one object: the action, the object, and its old and new text."""
 
-    act: str
+    action: str
     name: str
     address: str = ""
     old: str = ""
@@ -58,8 +58,8 @@ def changes(cycle: str, unit: str) -> str:
     """List the user's own changes, newest first. `about` limits them to one object and its parts."""
     actor = current_user.actor
     with reading() as read:
-        writable_share(read, written_plan(read, cycle, unit)[0].plan_key, actor=actor)
-        space = workspace(read, cycle, unit, or_parts=True)
+        writable_share(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=actor)
+        space = load_workspace(read, cycle, unit, or_parts=True)
         whole = space.whole
         share = office_share(read, space)
         visible_content = share.to_choose_from(whole) if share else whole
@@ -69,7 +69,8 @@ def changes(cycle: str, unit: str) -> str:
             read.session, space.document, actor, about=about, before=int_cursor("before") or None
         )
         described_steps = [
-            (step, [_told(whole, visible_content, touched) for touched in step.touched[:5]]) for step in steps
+            (step, [_describe_change(whole, visible_content, touched) for touched in step.touched[:5]])
+            for step in steps
         ]
         return render_template(
             "writing/changes.html",
@@ -85,20 +86,21 @@ def changes(cycle: str, unit: str) -> str:
 @signed_in
 def undo(cycle: str, unit: str) -> Response:
     """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
-    key = plan_of(cycle, unit)
-    first = id_asked("first")
-    last = id_asked("last")
+    key = visible_plan_key(cycle, unit)
+    first = id_from_request("first")
+    last = id_from_request("last")
     result = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
     return_url = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
-    if isinstance(result, undoing.Question):
+    if isinstance(result, undoing.UndoQuestion):
         with reading() as read:
             return make_response(
-                _asked(read, cycle, unit, result, first=first, last=last, back=return_url), HTTPStatus.CONFLICT
+                _render_undo_question(read, cycle, unit, result, first=first, last=last, back=return_url),
+                HTTPStatus.CONFLICT,
             )
     if result and "grid" in request.form:  # the query string of the project grid
         return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
     if isinstance(result, undoing.PartlyUndone):
-        flash(_partly_undone(result), "due")
+        flash(_partial_undo_message(result), "due")
     elif result and "grid" in request.form:
         flash(_("The change is undone."), "done")
     elif result:
@@ -108,8 +110,8 @@ def undo(cycle: str, unit: str) -> Response:
     return redirect(return_url, code=303)
 
 
-def _partly_undone(result: undoing.PartlyUndone) -> str:
-    remaining = list({obstacle.uid: obstacle.item for obstacle in result.kept}.values())
+def _partial_undo_message(result: undoing.PartlyUndone) -> str:
+    remaining = list({obstacle.uid: obstacle.item for obstacle in result.obstacles}.values())
     names = [
         f"“{shortened(name_of(content_object), 60)}”" if content_object else _("a part that is no longer here")
         for content_object in remaining[:3]
@@ -125,29 +127,29 @@ def _partly_undone(result: undoing.PartlyUndone) -> str:
     )
 
 
-def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **form: object) -> str:
-    space = workspace(read, cycle, unit, or_parts=True)
+def _render_undo_question(read: Reading, cycle: str, unit: str, question: undoing.UndoQuestion, **form: object) -> str:
+    space = load_workspace(read, cycle, unit, or_parts=True)
     share = office_share(read, space)
     visible_content = share.to_choose_from(space.whole) if share else space.whole
     names = directory().names_of(read.session, {person for obstacle in question.obstacles for person in obstacle.by})
-    rows = [(obstacle, *_versions(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
-    answers = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
+    rows = [(obstacle, *_current_and_undone_text(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
+    answers = {"sparing": question.answer(undoing.KEEP_LATER), "over": question.answer(undoing.OVERWRITE_LATER)}
     return render_template(
         "writing/undo.html", space=space, question=question, lines=rows, names=names, ways=answers, **form
     )
 
 
-def _versions(content: Content, obstacle: undoing.Obstacle) -> Sequence[str]:
+def _current_and_undone_text(content: Content, obstacle: undoing.UndoConflict) -> Sequence[str]:
     if obstacle.budgets:
-        return [_budget(content, side) for side in obstacle.budgets]
+        return [_describe_budget(content, side) for side in obstacle.budgets]
     return (
-        _both(content, obstacle.item.body.kind, obstacle.present, obstacle.undone)
+        _differing_text(content, obstacle.item.body.kind, obstacle.present, obstacle.undone)
         if obstacle.item and obstacle.present
         else ("", "")
     )
 
 
-def _budget(content: Content, bodies: Sequence[Body]) -> str:
+def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
     """Describe the yearly amounts of a project and its activities, with their total."""
     lines: list[str] = []
     total = 0
@@ -157,22 +159,24 @@ def _budget(content: Content, bodies: Sequence[Body]) -> str:
             total += sum(amount.satang for amount in budget.money)
             if body.name != bodies[0].name:
                 lines.append(body.name)
-        lines += said_by(content, budget)
+        lines += describe_as_lines(content, budget)
     title = _("Total (baht)")
     return "\n".join([*lines, f"{title}: {format_baht(total)}"])
 
 
-def _told(whole: Content, visible_content: Content, touched: Touched) -> Told:
+def _describe_change(whole: Content, visible_content: Content, touched: TouchedObject) -> ChangeDescription:
     item = visible_content.items.get(touched.uid)
     url = content_address(whole, touched.uid) if item else ""
-    subject = item or (item_in(touched.whole) if touched.whole else None)
+    subject = item or (item_from_entry(touched.whole) if touched.whole else None)
     if subject is None:
-        return Told(touched.act, _("a part that is no longer here"))
+        return ChangeDescription(touched.action, _("a part that is no longer here"))
     name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)
-    return Told(touched.act, name, url, *_both(visible_content, subject.body.kind, touched.old, touched.new))
+    return ChangeDescription(
+        touched.action, name, url, *_differing_text(visible_content, subject.body.kind, touched.old, touched.new)
+    )
 
 
-def _both(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str, Any]) -> tuple[str, str]:
+def _differing_text(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str, Any]) -> tuple[str, str]:
     """Return the texts of two versions of an object's fields, without the lines and cells that they share."""
     tables = [
         key for key in old if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (old, new))
@@ -183,11 +187,11 @@ def _both(content: Content, kind: Kind, old: Mapping[str, Any], new: Mapping[str
     if cells:
         old = {key: old[key] for key in old if key not in tables}
         new = {key: new[key] for key in new if key not in tables}
-    old_lines = said_by(content, body_of(kind, old)) if old else []
-    new_lines = said_by(content, body_of(kind, new)) if new else []
+    old_lines = describe_as_lines(content, body_of(kind, old)) if old else []
+    new_lines = describe_as_lines(content, body_of(kind, new)) if new else []
     shared_lines = set(old_lines) & set(new_lines)
     removed = [line for line in old_lines if line not in shared_lines]
     added = [line for line in new_lines if line not in shared_lines]
     removed += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
     added += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
-    return "\n".join(removed)[:_LONGEST_SHOWN], "\n".join(added)[:_LONGEST_SHOWN]
+    return "\n".join(removed)[:_MAX_DIFF_LENGTH], "\n".join(added)[:_MAX_DIFF_LENGTH]

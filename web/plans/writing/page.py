@@ -10,25 +10,25 @@ from flask_login import current_user
 from engine import Task, TaskFilter
 from web.core.composition import Reading, directory
 from web.core.text.translated_names import translated
-from web.plans.checks.display import Shown, remarks_at, waiting_in
+from web.plans.checks.display import FindingView, remarks_at, unresolved_findings
 from web.plans.editions.object_descriptions import name_of
-from web.plans.plan_page.page import MOST_TASKS
-from web.plans.working_copy import OF_PROJECTS, Workspace
-from workflows.plans.content.assignments.submit_parts import is_for_an_office
+from web.plans.plan_page.page import MAX_TASKS
+from web.plans.working_copy import PROJECT_PAGE_KINDS, Workspace
+from workflows.plans.content.assignments.submit_parts import is_fixable_by_office
 from workflows.plans.content.editing import form_fields
-from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from workflows.plans.content.objects.kinds import BODIES, Body, Issue, Project, Section, Target
 from workflows.plans.content.objects.linked_goals import links_chapter
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import Assigned, assigned_parts
+from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.editions.required_files import SENDING_STEPS
 from workflows.plans.queries.names import subjects
 from workflows.plans.queries.remarks import ObservationView
 from workflows.plans.states import FINAL_STATES
 
 
-class Desk:
+class WorkspaceView:
     """A working copy, prepared for the templates of one request."""
 
     def __init__(self, read: Reading, space: Workspace) -> None:
@@ -43,7 +43,7 @@ class Desk:
         self.offices = directory().group_titles(
             read.session, {assignment.position for assignment in self.given.values()}
         )
-        self.sending = _sending(read, space.key) if space.may_write else None
+        self.sending = _find_submission_task(read, space.key) if space.may_write else None
 
     @property
     def may_undo(self) -> bool:
@@ -60,7 +60,7 @@ class Desk:
 
     def is_written_here(self, item: Item[Body]) -> bool:
         """Return whether an object is edited in the writing workspace rather than on the project pages."""
-        return all(part.body.kind not in OF_PROJECTS for part in (item, *self.path(item)))
+        return all(part.body.kind not in PROJECT_PAGE_KINDS for part in (item, *self.path(item)))
 
     def path(self, item: Item[Body]) -> list[Item[Body]]:
         """Return an object's ancestors, starting from the top."""
@@ -75,9 +75,9 @@ class Desk:
         """Return whether the user may edit an object and its descendants. None means the plan itself."""
         if not self.is_office or self.is_closed or item is None:
             return self.space.may_write
-        return any(assignment.task is not None for assignment in self.given_around(item))
+        return any(assignment.task is not None for assignment in self.applicable_assignments(item))
 
-    def given_around(self, item: Item[Body]) -> list[Assigned]:
+    def applicable_assignments(self, item: Item[Body]) -> list[AssignedPart]:
         """Return the assignments of an object and of its ancestors, the nearest first."""
         return [self.given[part.uid] for part in (item, *self.path(item)[::-1]) if part.uid in self.given]
 
@@ -87,12 +87,12 @@ class Desk:
 
     def kinds_below(self, item: Item[Body]) -> list[Kind]:
         """Return the kinds of object that can be added below an object."""
-        return [kind for kind in form_fields.OWN if item.body.kind in BODIES[kind].below]
+        return [kind for kind in form_fields.FIELDS_BY_KIND if item.body.kind in BODIES[kind].below]
 
     def homes(self, item: Item[Body]) -> list[Item[Body]]:
         """Return the other parents to which an object can be moved."""
         excluded_uids = {item.parent, *(part.uid for part in self.content.within(item.uid))}
-        candidates = (parent for parent in self.content.beside_projects if parent.body.kind in item.body.below)
+        candidates = (parent for parent in self.content.non_project_objects if parent.body.kind in item.body.below)
         return [parent for parent in candidates if parent.uid not in excluded_uids and self.may_change(parent)]
 
     def unseen(self, item: Item[Body]) -> bool:
@@ -105,7 +105,7 @@ class Desk:
 
     def chapters(self) -> Iterator[tuple[str, Item[Section]]]:
         """Return the chapters in their order, each with its number."""
-        return numbered(self.content)
+        return numbered_chapters(self.content)
 
     @property
     def writes_chapters(self) -> bool:
@@ -124,12 +124,12 @@ class Desk:
     @cached_property
     def to_look_at(self) -> list[Item[Body]]:
         """The objects outside the projects that nobody has reviewed yet."""
-        return [part for part in self.content.beside_projects if part.unseen]
+        return [part for part in self.content.non_project_objects if part.unseen]
 
     @cached_property
     def blocking(self) -> int:
         """The number of causes that block the submission of the plan."""
-        return len({open_finding.finding.cause for open_finding in self._waiting if open_finding.blocks})
+        return len({open_finding.finding.cause for open_finding in self._open_findings if open_finding.blocks})
 
     def remarks(self, item: Item[Body] | None) -> list[ObservationView]:
         """Return the open remarks on the objects of one page, or all open remarks if `item` is None."""
@@ -137,23 +137,23 @@ class Desk:
             return remarks_at(self.space.whole)
         return [remark for part in self.on_page_of(item) for remark in remarks_at(self.space.whole, part.uid)]
 
-    def findings(self, items: Collection[Item[Body]] | None) -> list[Shown]:
+    def findings(self, items: Collection[Item[Body]] | None) -> list[FindingView]:
         """Return the open findings of some objects, or else all that the person sees. Blocking ones come first."""
         if items is None and not self.is_office:
-            return waiting_in(self.space.whole)
-        parts = self.content.beside_projects if items is None else items
+            return unresolved_findings(self.space.whole)
+        parts = self.content.non_project_objects if items is None else items
         uids = {part.uid for part in parts}
-        open_findings = [open_finding for open_finding in self._waiting if open_finding.finding.uid in uids]
+        open_findings = [open_finding for open_finding in self._open_findings if open_finding.finding.uid in uids]
         if not self.is_office:
             return open_findings
-        return [open_finding for open_finding in open_findings if is_for_an_office(open_finding.finding)]
+        return [open_finding for open_finding in open_findings if is_fixable_by_office(open_finding.finding)]
 
     @cached_property
-    def _waiting(self) -> list[Shown]:
-        return waiting_in(self.space.whole, with_projects=False)
+    def _open_findings(self) -> list[FindingView]:
+        return unresolved_findings(self.space.whole, with_projects=False)
 
 
-def _sending(read: Reading, key: str) -> Task | None:
+def _find_submission_task(read: Reading, key: str) -> Task | None:
     """Return the open task with which the planners submit a plan."""
-    tasks = read.tasks.find(TaskFilter(business_key=key), limit=MOST_TASKS)
+    tasks = read.tasks.find(TaskFilter(business_key=key), limit=MAX_TASKS)
     return next((task for task in tasks if (task.process_id, task.element_id) in SENDING_STEPS), None)

@@ -10,37 +10,45 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, reading_at_hand, transact
+from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.permissions.route_guards import background, signed_in
-from web.plans.working_copy import Workspace, workspace
+from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.views import blueprint
-from workflows.plans.content.editing.comments import share_read
-from workflows.plans.content.editing.presence import Together, Waiting, Writer, note_presence, together
+from workflows.plans.content.editing.comments import readable_share
+from workflows.plans.content.editing.presence import (
+    Collaboration,
+    CommentPreview,
+    Writer,
+    load_collaboration,
+    note_presence,
+)
 from workflows.plans.content.objects.codec import clean
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 
 
 @dataclass(frozen=True, slots=True)
-class Others:
+class CollaboratorActivity:
     """The other writers and the open comments that a page shows."""
 
     writers: list[Writer]
-    comments: list[Waiting]
+    comments: list[CommentPreview]
     stamp: str
 
 
 @blueprint.app_template_global()
-def others_at(space: Workspace, uids: Collection[str] | None = None, *, is_office: bool = False) -> Others:
+def others_at(
+    space: Workspace, uids: Collection[str] | None = None, *, is_office: bool = False
+) -> CollaboratorActivity:
     """Return the writers and comments at some objects.
 
     Without `uids`, return the writers in all content that the user may see, and all comments.
     """
     if "others_in_content" not in g:
-        with reading_at_hand() as read:
-            g.others_in_content = _together(read, space, is_office=is_office)
-    activity: Together = g.others_in_content
+        with current_or_new_reading() as read:
+            g.others_in_content = _read_activity(read, space, is_office=is_office)
+    activity: Collaboration = g.others_in_content
     writers = [writer for writer in activity.writers if writer.uid in (space.content.items if uids is None else uids)]
-    return Others(
+    return CollaboratorActivity(
         writers, [comment for comment in activity.comments if uids is None or comment.uid in uids], activity.stamp
     )
 
@@ -53,9 +61,9 @@ def present(cycle: str, unit: str) -> Response:
     uid = request.form.get("uid", "")
     spot = None if "left" in request.form else clean(request.form.get("spot", ""))
     with reading() as read:
-        space = workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, or_parts=True)
         share = office_share(read, space)
-        activity = _together(read, space, is_office=share is not None)
+        activity = _read_activity(read, space, is_office=share is not None)
     may_report = share.has(space.whole, uid) if share else space.may_write and uid in space.whole.items
     if may_report:
         transact(lambda uow: note_presence(uow, space.document.id, uid, spot))
@@ -67,11 +75,15 @@ def present(cycle: str, unit: str) -> Response:
     return jsonify(stamp=activity.stamp, marks=marks)
 
 
-def office_share(read: Reading, space: Workspace) -> Share | None:
+def office_share(read: Reading, space: Workspace) -> OfficeShare | None:
     """Return the share of a working copy that the user's office may read, or None for the plan's own unit."""
-    return None if space.content is space.whole else share_read(read, space.document, space.whole, current_user.actor)
+    return (
+        None if space.content is space.whole else readable_share(read, space.document, space.whole, current_user.actor)
+    )
 
 
-def _together(read: Reading, space: Workspace, *, is_office: bool) -> Together:
+def _read_activity(read: Reading, space: Workspace, *, is_office: bool) -> Collaboration:
     actor = current_user.actor
-    return together(read.session, space.document.id, actor.id, read.now, office=actor.groups if is_office else None)
+    return load_collaboration(
+        read.session, space.document.id, actor.id, read.now, office=actor.groups if is_office else None
+    )

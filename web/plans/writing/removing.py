@@ -12,21 +12,23 @@ from workflows.plans.content import commands
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_BELOW: Final = "below:"
+_PART_REVISION_PREFIX: Final = "below:"
 """This prefix and a part's UID name the field that holds the part's revision (macros/removing.html)."""
 
 
-def remove_as_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
+def remove_if_unchanged(uow: UnitOfWork, plan_key: str, uid: str) -> None:
     """Remove an object at the revisions that the form showed. Raises the errors of `commands.remove`."""
     form = request.form
     part_revisions = {
-        name.removeprefix(_BELOW): form.get(name, 0, type=int) for name in form if name.startswith(_BELOW)
+        name.removeprefix(_PART_REVISION_PREFIX): form.get(name, 0, type=int)
+        for name in form
+        if name.startswith(_PART_REVISION_PREFIX)
     }
     commands.remove(
         uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, below=part_revisions
     )
 
 
-def say_it_stays() -> None:
+def flash_removal_conflict() -> None:
     """Show a message that explains why nothing was removed."""
     flash(_("Nothing was removed: somebody has just written in this part. Read it as it is now, then decide."), "due")

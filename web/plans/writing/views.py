@@ -26,10 +26,10 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import content_address, workspace, written_plan
+from web.plans.working_copy import content_address, load_workspace, resolve_plan_access
 from web.plans.writing import labels
-from web.plans.writing.offices import AssignmentForm, office_names, said_on_handing_in
-from web.plans.writing.page import Desk
+from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
+from web.plans.writing.page import WorkspaceView
 from workflows.core.charts import Line, LineChart, Point
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.richtext.plain_text import as_lines
@@ -40,7 +40,7 @@ from workflows.plans.content.baselines.listing import all_indicators
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.editing import chapter_text, form_fields, merging_save
 from workflows.plans.content.editing.form_fields import BLOCKS
-from workflows.plans.content.editing.merging_save import Outcome
+from workflows.plans.content.editing.merging_save import SaveOutcome
 from workflows.plans.content.errors import ChapterTooLarge, ImageUnavailable
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.new_plan.copying import can_carry_over, follows_earlier_period
@@ -49,7 +49,7 @@ from workflows.plans.content.objects.kinds import BODIES, Body, Indicator, Issue
 from workflows.plans.content.objects.merging import Clash
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Block, Kind, Link
-from workflows.plans.content.offers.queries import held_in
+from workflows.plans.content.offers.queries import offers_in_projects
 from workflows.plans.content.queries import last_writer
 from workflows.plans.content.storage.working_copy import new_uid
 
@@ -60,7 +60,7 @@ blueprint.add_app_template_global(content_address)
 
 
 @dataclass(frozen=True, slots=True)
-class Tick:
+class LinkCheckbox:
     """A checkbox for an object to which the edited object can be linked."""
 
     key: str  # The field name. It is empty if the link is stored on the other object.
@@ -76,7 +76,7 @@ class PartForm:
     prefix: str  # The prefix of the fields' HTML IDs. It is empty for the page's main object.
     values: Mapping[str, str]
     base: str
-    ticks: Sequence[Tick]
+    ticks: Sequence[LinkCheckbox]
     clashes: Sequence[Clash[Any]]
 
     @property
@@ -94,34 +94,34 @@ class PartForm:
         return sorted((key, int(key.partition(".")[2])) for key in self.values if key.startswith(f"{row}."))
 
 
-def whole_form(content: Content, whole: Content, item: Item[Body], conflict: Outcome | None) -> PartForm:
+def whole_form(content: Content, whole: Content, item: Item[Body], conflict: SaveOutcome | None) -> PartForm:
     """Return the form with all fields of an object. After a conflicting save, it has that save's values."""
     body = item.body
-    ticks = _ticks(content, whole, item)
-    keys = [*form_fields.OWN[body.kind], *(checkbox.key for checkbox in ticks if checkbox.key)]
+    ticks = _link_checkboxes(content, whole, item)
+    keys = [*form_fields.FIELDS_BY_KIND[body.kind], *(checkbox.key for checkbox in ticks if checkbox.key)]
     if isinstance(body, Indicator):
         fiscal_year = content.frame.fiscal_year
         keys += [
-            *_years(body, TARGETS, content.frame.years),
-            *_years(body, VALUES, range(fiscal_year - _YEARS_BEFORE, fiscal_year)),
+            *_year_fields(body, TARGETS, content.frame.years),
+            *_year_fields(body, VALUES, range(fiscal_year - _YEARS_BEFORE, fiscal_year)),
         ]
-    return _form(item, "", keys, ticks, conflict if conflict and conflict.uid == item.uid else None)
+    return _build_form(item, "", keys, ticks, conflict if conflict and conflict.uid == item.uid else None)
 
 
 def short_form(content: Content, item: Item[Body]) -> PartForm:
     """Return an object's form on its parent's page: an indicator's targets, or else only the name."""
     body = item.body
-    keys = _years(body, TARGETS, content.frame.years) if isinstance(body, Indicator) else ["name"]
-    return _form(item, f"{item.uid}-", keys, (), None)
+    keys = _year_fields(body, TARGETS, content.frame.years) if isinstance(body, Indicator) else ["name"]
+    return _build_form(item, f"{item.uid}-", keys, (), None)
 
 
-def _form(
-    item: Item[Body], prefix: str, keys: Sequence[str], ticks: Sequence[Tick], conflict: Outcome | None
+def _build_form(
+    item: Item[Body], prefix: str, keys: Sequence[str], ticks: Sequence[LinkCheckbox], conflict: SaveOutcome | None
 ) -> PartForm:
-    stored = {key: form_fields.shown(item.body, key) for key in keys if key != BLOCKS}
+    stored = {key: form_fields.format_field(item.body, key) for key in keys if key != BLOCKS}
     if isinstance(item.body, Section) and BLOCKS in keys:
         stored[BLOCKS] = chapter_text.as_json(chapter_text.tidied(item.body.blocks))
-    values, base = ({key: side.get(key, stored[key]) for key in stored} for side in _sides(conflict))
+    values, base = ({key: side.get(key, stored[key]) for key in stored} for side in _values_and_base(conflict))
     return PartForm(
         item=item,
         prefix=prefix,
@@ -132,11 +132,11 @@ def _form(
     )
 
 
-def _sides(conflict: Outcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
+def _values_and_base(conflict: SaveOutcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
     return (conflict.values, conflict.base) if conflict else ({}, {})
 
 
-def _years(body: Indicator, row: str, usual: range) -> list[str]:
+def _year_fields(body: Indicator, row: str, usual: range) -> list[str]:
     """Return the field names for a row of targets or actual values: the usual years and any with a value."""
     filled_years = (
         year_value.year
@@ -151,7 +151,7 @@ def _years(body: Indicator, row: str, usual: range) -> list[str]:
     return sorted({*(f"{row}.{year}" for year in (*usual, *filled_years)), *typed})
 
 
-def _ticks(content: Content, whole: Content, item: Item[Body]) -> list[Tick]:
+def _link_checkboxes(content: Content, whole: Content, item: Item[Body]) -> list[LinkCheckbox]:
     """Return a checkbox for each possible link target, then one for each link that has no target."""
     kind = form_fields.LINKS_TO.get(item.body.kind)
     if kind is None:
@@ -161,10 +161,14 @@ def _ticks(content: Content, whole: Content, item: Item[Body]) -> list[Tick]:
     for other in content.every(BODIES[kind]):
         is_reverse_link = other.uid not in linked_uids and any(link.uid == item.uid for link in other.body.links)
         key = "" if is_reverse_link else form_fields.link_key(Link(kind=kind, uid=other.uid))
-        ticks.append(Tick(key, name_of(other, whole), other.uid))
+        ticks.append(LinkCheckbox(key, name_of(other, whole), other.uid))
     return [
         *ticks,
-        *(Tick(form_fields.link_key(link), link.typed) for link in item.body.links if whole.linked(link) is None),
+        *(
+            LinkCheckbox(form_fields.link_key(link), link.typed)
+            for link in item.body.links
+            if whole.linked(link) is None
+        ),
     ]
 
 
@@ -179,7 +183,7 @@ def _for_templates() -> dict[str, Any]:
 def index(cycle: str, unit: str) -> str | Response:
     """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
     with reading() as read:
-        desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        desk = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
         if desk.space.document.is_action_plan:
             return redirect(url_for("proposals.index", document_id=desk.space.document.id), code=303)
         kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
@@ -213,8 +217,8 @@ def part(cycle: str, unit: str, uid: str) -> Response:
 @takes_long_form
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save a form. The page's script gets the result as JSON, and a plain form submission gets the page."""
-    key = plan_of(cycle, unit)
-    submitted = merging_save.Sent.of(request.form)
+    key = visible_plan_key(cycle, unit)
+    submitted = merging_save.SubmittedForm.of(request.form)
     is_script = request.accept_mimetypes.best == "application/json"
     try:
         outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, submitted), uow.now))
@@ -223,16 +227,16 @@ def save(cycle: str, unit: str, uid: str) -> Response:
             raise
         return make_response(jsonify(title=str(ERROR_MESSAGES[error.code])), HTTPStatus.UNPROCESSABLE_ENTITY)
     if outcome is None:
-        return gone(cycle, unit, submitted, is_script=is_script)
+        return removed_object_response(cycle, unit, submitted, is_script=is_script)
     if not is_script and outcome.clashes:
-        return part_page(cycle, unit, uid, refused=outcome, status=HTTPStatus.CONFLICT)
+        return part_page(cycle, unit, uid, conflict=outcome, status=HTTPStatus.CONFLICT)
     if not is_script:
         flash(_("Saved at %(time)s", time=clock_time(now)), "done")
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=request.form.get("page") or uid), code=303)
     conflicts_html = ""
     if outcome.clashes:
         with reading() as read:
-            editor_name = rival(read, key, uid)
+            editor_name = last_other_editor(read, key, uid)
             conflicts_html = render_template(
                 "writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=editor_name
             )
@@ -246,15 +250,15 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     )
 
 
-def id_asked(name: str) -> int:
+def id_from_request(name: str) -> int:
     """Return the ID in a request field, limited to the database's integer range, or 0 if there is none."""
     return min(max(request.values.get(name, 0, type=int), 0), 2**63 - 1)
 
 
-def plan_of(cycle: str, unit: str) -> str:
+def visible_plan_key(cycle: str, unit: str) -> str:
     """Return the key of the plan that a URL names. Raises `PlanNotFound` if the user may not see it."""
     with reading() as read:
-        return written_plan(read, cycle, unit)[0].plan_key
+        return resolve_plan_access(read, cycle, unit)[0].plan_key
 
 
 def part_page(
@@ -262,15 +266,15 @@ def part_page(
     unit: str,
     uid: str,
     *,
-    refused: merging_save.Outcome | None = None,
+    conflict: merging_save.SaveOutcome | None = None,
     assignment: AssignmentForm | None = None,
     status: HTTPStatus = HTTPStatus.OK,
 ) -> Response:
     """Render the page of an object. Redirect if the object is missing, hidden or edited elsewhere."""
     with reading() as read:
-        space = workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, or_parts=True)
         basis = basis_of(space.whole)
-        desk = Desk(read, replace(space, may_write=False) if basis and basis.source_plan else space)
+        desk = WorkspaceView(read, replace(space, may_write=False) if basis and basis.source_plan else space)
         content = desk.content
         item = desk.content.items.get(uid)
         if item is None or item.body is basis or not desk.is_written_here(item):
@@ -284,22 +288,24 @@ def part_page(
             "writing/part.html",
             desk=desk,
             item=item,
-            form=whole_form(content, desk.space.whole, item, refused),
-            rival=rival(read, desk.space.key, uid) if refused else "",
+            form=whole_form(content, desk.space.whole, item, conflict),
+            rival=last_other_editor(read, desk.space.key, uid) if conflict else "",
             short={child.uid: short_form(content, child) for child in page_objects[1:]},
             findings=desk.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
-            said=said_on_handing_in(read, desk.given.get(uid)),
+            said=submission_comment(read, desk.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
-            offered=_offered(read, desk, item),
-            held=held_in(read.session, desk.space.document, content.within(uid)) if desk.space.may_write else (),
+            offered=_field_suggestions(read, desk, item),
+            held=offers_in_projects(read.session, desk.space.document, content.within(uid))
+            if desk.space.may_write
+            else (),
             nodes=trees_of(read.session, content).nodes if item.body.alignments else {},
             loose=desk.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
         )
     return make_response(page, status)
 
 
-def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]]:
+def _field_suggestions(read: Reading, desk: WorkspaceView, item: Item[Body]) -> dict[str, list[str]]:
     """Return the suggested names for each field that takes a place or an office."""
     unit = desk.space.document.unit
     if not isinstance(item.body, Need | Indicator) or not desk.may_change(item):
@@ -308,18 +314,20 @@ def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]
     return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}
 
 
-def rival(read: Reading, key: str, uid: str) -> str:
+def last_other_editor(read: Reading, key: str, uid: str) -> str:
     """Return the name of the last person, other than the user, who changed an object."""
     person = last_writer(read, key, uid, but=current_user.person_id)
     return directory().names_of(read.session, [person]).get(person, "") if person else ""
 
 
-def gone(cycle: str, unit: str, sent: merging_save.Sent, *, is_script: bool) -> Response:
+def removed_object_response(
+    cycle: str, unit: str, submitted: merging_save.SubmittedForm, *, is_script: bool
+) -> Response:
     """Respond that the object was removed, showing the entered text so that it is not lost."""
     message = _("Somebody has removed this part. What you typed is below: copy it into another part.")
     texts = (
         chapter_text.as_text(tuple(chapter_text.from_json(text))) if key == form_fields.BLOCKS else text
-        for key, text in sent.values.items()
+        for key, text in submitted.values.items()
     )
     typed = "\n".join(filter(None, texts))
     if is_script:

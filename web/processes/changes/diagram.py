@@ -11,10 +11,10 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Change, ChangeKind
 from web.processes.text.expressions.diagram_values import read_due, read_wait
-from web.processes.text.versions import VersionWords, fact_words, value_words
+from web.processes.text.versions import VersionDescriber, describe_setting_value, setting_label
 
 # Keyed by the kind of change and by whether it concerns a sequence flow.
-_WORDS: Final = {
+_CHANGE_MESSAGES: Final = {
     (ChangeKind.ADDED, False): _l("New step “%(step)s”"),
     (ChangeKind.ADDED, True): _l("New path from “%(step)s” to “%(to)s”"),
     (ChangeKind.REMOVED, False): _l("“%(step)s” is removed"),
@@ -23,23 +23,23 @@ _WORDS: Final = {
     (ChangeKind.CHANGED, True): _l("From “%(step)s” to “%(to)s”: %(what)s was %(before)s, is now %(after)s"),
 }
 # Keyed by whether the duration became shorter.
-_TERMS: Final = {
+_DURATION_MESSAGES: Final = {
     True: _l("Less time for “%(step)s”: %(after)s instead of %(before)s"),
     False: _l("More time for “%(step)s”: %(after)s instead of %(before)s"),
 }
 _MAPPING: Final = re.compile(r"(?P<side>inputs|outputs|keeps)\.(?P<name>.+)\.(?P<half>source|target)", re.DOTALL)
 # Keyed by whether the mapping is an input and by whether it is new.
-_MAPPINGS: Final = {
+_MAPPING_MESSAGES: Final = {
     (True, True): _l("“%(step)s” is also given “%(what)s”"),
     (True, False): _l("“%(step)s” is no longer given “%(what)s”"),
     (False, True): _l("“%(step)s” also passes “%(what)s” on to later steps"),
     (False, False): _l("“%(step)s” no longer passes “%(what)s” on to later steps"),
 }
-_OVER: Final = _l("The path from “%(step)s” to “%(to)s” now passes through “%(over)s”")
+_REROUTED_MESSAGE: Final = _l("The path from “%(step)s” to “%(to)s” now passes through “%(over)s”")
 
 
 @dataclass(frozen=True, slots=True)
-class Sentence:
+class ChangeDescription:
     """A sentence that describes one difference, and the element that it concerns."""
 
     kind: ChangeKind
@@ -48,17 +48,23 @@ class Sentence:
     near: str = ""  # A step that both versions have and from which a path leads to the change.
 
 
-def sentences(changes: Sequence[Change], before: VersionWords, after: VersionWords) -> list[Sentence]:
+def describe_diagram_changes(
+    changes: Sequence[Change], before: VersionDescriber, after: VersionDescriber
+) -> list[ChangeDescription]:
     """Describe each change in one sentence, using the names from the version that it refers to."""
     real_changes = (
-        change for change in (*changes, *after.ways_of_new_steps(before)) if not _is_same_way(change, before, after)
+        change
+        for change in (*changes, *after.paths_of_new_steps(before))
+        if not _is_same_default_flow(change, before, after)
     )
     return [
-        _sentence(change, before, after) for change in real_changes if not _is_told_elsewhere(change, before, after)
+        _describe_change(change, before, after)
+        for change in real_changes
+        if not _is_described_elsewhere(change, before, after)
     ]
 
 
-def _is_told_elsewhere(change: Change, before: VersionWords, after: VersionWords) -> bool:
+def _is_described_elsewhere(change: Change, before: VersionDescriber, after: VersionDescriber) -> bool:
     """Return whether a change is a mapping's target, or an output added or removed together with its form field."""
     match = _MAPPING.fullmatch(change.fact)
     if match is None or match["half"] == "target":
@@ -74,7 +80,7 @@ def _is_told_elsewhere(change: Change, before: VersionWords, after: VersionWords
     )
 
 
-def _mapping(change: Change, before: VersionWords, after: VersionWords) -> str:
+def _describe_mapping(change: Change, before: VersionDescriber, after: VersionDescriber) -> str:
     """Describe a change to a step's input or output mapping. Return an empty string for any other change."""
     match = _MAPPING.fullmatch(change.fact)
     if match is None:
@@ -84,76 +90,88 @@ def _mapping(change: Change, before: VersionWords, after: VersionWords) -> str:
     label = after.answers(step).get(name) or before.answers(step).get(name) or name
     facts = {"step": after.name(step), "what": label}
     if change.before is None or change.after is None:
-        message = str(_MAPPINGS[match["side"] == "inputs", change.before is None]) % facts
-        return message if change.after in (None, f"={name}") else f"{message}: {value_words(change.after or '')}"
-    facts |= {"before": value_words(change.before), "after": value_words(change.after)}
-    return str(_WORDS[ChangeKind.CHANGED, False]) % (facts | {"what": f"{fact_words(change.fact)} “{label}”"})
+        message = str(_MAPPING_MESSAGES[match["side"] == "inputs", change.before is None]) % facts
+        return (
+            message
+            if change.after in (None, f"={name}")
+            else f"{message}: {describe_setting_value(change.after or '')}"
+        )
+    facts |= {"before": describe_setting_value(change.before), "after": describe_setting_value(change.after)}
+    return str(_CHANGE_MESSAGES[ChangeKind.CHANGED, False]) % (
+        facts | {"what": f"{setting_label(change.fact)} “{label}”"}
+    )
 
 
-def _is_same_way(change: Change, before: VersionWords, after: VersionWords) -> bool:
+def _is_same_default_flow(change: Change, before: VersionDescriber, after: VersionDescriber) -> bool:
     """Return whether a default flow has only changed its ID and still has the same target."""
     old_target = before.target(change.before) if change.fact == "default_flow" else ""
     return old_target != "" and old_target == after.target(change.after)
 
 
-def _sentence(change: Change, before: VersionWords, after: VersionWords) -> Sentence:
+def _describe_change(change: Change, before: VersionDescriber, after: VersionDescriber) -> ChangeDescription:
     """Describe one change. A flow into which steps were inserted is described as rerouted, not as removed."""
-    near = _near(change, before, after)
+    near = _nearest_common_step(change, before, after)
     if (
         change.kind is ChangeKind.REMOVED
         and change.target
-        and (inserted_step := after.over(change.source, change.target, before))
+        and (inserted_step := after.first_inserted_step(change.source, change.target, before))
     ):
         names = {
             "step": before.name(change.source),
             "to": before.name(change.target),
             "over": after.name(inserted_step),
         }
-        return Sentence(ChangeKind.CHANGED, change.element_id, str(_OVER) % names, near)
+        return ChangeDescription(ChangeKind.CHANGED, change.element_id, str(_REROUTED_MESSAGE) % names, near)
     element_id = "" if change.element_kind == "process" else change.element_id
-    return Sentence(change.kind, element_id, _mapping(change, before, after) or _told(change, before, after), near)
+    return ChangeDescription(
+        change.kind, element_id, _describe_mapping(change, before, after) or _change_text(change, before, after), near
+    )
 
 
-def _near(change: Change, before: VersionWords, after: VersionWords) -> str:
+def _nearest_common_step(change: Change, before: VersionDescriber, after: VersionDescriber) -> str:
     element_id = change.source or change.element_id
-    return before.near(element_id, after) if change.kind is ChangeKind.REMOVED else after.near(element_id, before)
+    return (
+        before.nearest_shared_step(element_id, after)
+        if change.kind is ChangeKind.REMOVED
+        else after.nearest_shared_step(element_id, before)
+    )
 
 
-def _told(change: Change, before: VersionWords, after: VersionWords) -> str:
+def _change_text(change: Change, before: VersionDescriber, after: VersionDescriber) -> str:
     version = before if change.kind is ChangeKind.REMOVED else after
     element_id = change.source or change.element_id
     step = version.name(element_id)
-    old_duration = _term(change.before or "")
-    new_duration = _term(change.after or "")
+    old_duration = _parse_duration(change.before or "")
+    new_duration = _parse_duration(change.after or "")
     if old_duration and new_duration:
         old_length, *old_unit = old_duration
         new_length, *new_unit = new_duration
         if old_unit == new_unit and old_length != new_length:
             is_shorter = new_length < old_length
-            return str(_TERMS[is_shorter]) % {
+            return str(_DURATION_MESSAGES[is_shorter]) % {
                 "step": step,
                 "before": old_length,
-                "after": value_words(change.after or ""),
+                "after": describe_setting_value(change.after or ""),
             }
     facts = {"step": step, "to": version.name(change.target)}
     if change.fact:
         facts |= {
-            "what": fact_words(change.fact),
+            "what": setting_label(change.fact),
             "before": before.value(change.fact, change.before, element_id),
             "after": after.value(change.fact, change.after, element_id),
         }
         if facts["before"] == facts["after"]:  # Both values have the same description, so show their raw text.
             facts |= {"before": f"“{change.before}”", "after": f"“{change.after}”"}
-    message = str(_WORDS[change.kind, bool(change.target)]) % facts
+    message = str(_CHANGE_MESSAGES[change.kind, bool(change.target)]) % facts
     if change.kind is not ChangeKind.ADDED:
         return message
     details = version.when(change.element_id) if change.target else version.task(element_id)
     return f"{message} · {details}" if details else message
 
 
-def _term(text: str) -> tuple[int, str, str] | None:
+def _parse_duration(text: str) -> tuple[int, str, str] | None:
     """Return a duration's length and two values that identify its unit, or None if the text is no duration."""
     if wait := read_wait(text):
         return wait[0], "wait", str(wait[1])
     due = read_due(text)
-    return (int(due.value), due.kind, due.whose) if due.kind.endswith("-days") else None
+    return (int(due.value), due.kind, due.calendar_unit) if due.kind.endswith("-days") else None

@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 
 from engine import ChangeKind, DeploymentRejected, ElementKind, Touch, differences, form_ids, touched_parts
 from web.core.composition import Reading
-from web.processes.changes.diagram import Sentence, sentences
-from web.processes.changes.versions import within_file
+from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
+from web.processes.changes.versions import describe_file_changes
 from web.processes.text.diagrams import diagrams_in, names_in, used_at
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.forms import form_title
-from web.processes.text.versions import VersionWords
+from web.processes.text.versions import VersionDescriber
 
 Files = Mapping[str, bytes]
-MOST_TOLD: Final = 4
+MAX_LISTED_CHANGES: Final = 4
 _STEPS: Final = frozenset(map(str, ElementKind))
-_WRITTEN: Final = frozenset({*_STEPS, "sequenceFlow", "lane", "participant", "textAnnotation", "messageFlow"})
+_LABELLED_KINDS: Final = frozenset({*_STEPS, "sequenceFlow", "lane", "participant", "textAnnotation", "messageFlow"})
 
 
-def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> list[Sentence]:
+def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> list[ChangeDescription]:
     """Describe the changes between two states of a draft's files. A file on only one side was added or removed."""
     changed = [name for name in {**before, **after} if before.get(name) != after.get(name)]
     diagrams = [name for name in diagrams_in(changed) if name in before and name in after]
@@ -31,43 +31,49 @@ def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> lis
         {bundle.process.id: bundle for bundle in read.drafts.bundles(draft_id, instead=files)}
         for files in (before, after)
     )
-    changes: list[Sentence] = []
+    changes: list[ChangeDescription] = []
     for key, new_bundle in new_bundles.items():
         if key in old_bundles and (process_changes := differences(old_bundles[key].process, new_bundle.process)):
-            changes += sentences(process_changes, VersionWords(read, old_bundles[key]), VersionWords(read, new_bundle))
+            changes += describe_diagram_changes(
+                process_changes, VersionDescriber(read, old_bundles[key]), VersionDescriber(read, new_bundle)
+            )
     for name in diagrams:
         with suppress(DeploymentRejected):
-            changes += _drawn(touched_parts(before[name], after[name], name), changes, {name: after[name]})
+            changes += _describe_drawing_changes(
+                touched_parts(before[name], after[name], name), changes, {name: after[name]}
+            )
     known_values = KnownValues([bundle.process for bundle in new_bundles.values()], after)
     for name in (name for name in changed if name not in diagrams):
-        texts = within_file(
+        texts = describe_file_changes(
             name,
             _form_name(name, after if name in after else before),
             before.get(name),
             after.get(name),
             lambda decision: {value.name: value for value in known_values.before_decision(decision)},
         )
-        changes += [Sentence(ChangeKind.CHANGED, "", text) for text in texts]
+        changes += [ChangeDescription(ChangeKind.CHANGED, "", text) for text in texts]
     return changes
 
 
-def in_short(changes: Sequence[Sentence]) -> str:
+def summarise_changes(changes: Sequence[ChangeDescription]) -> str:
     """Summarise changes in one line. If there are many, list the first few and count the rest."""
-    texts = [change.text for change in changes[:MOST_TOLD]]
-    if len(changes) > MOST_TOLD:
-        texts.append(_("%(number)s more changes", number=len(changes) - MOST_TOLD))
+    texts = [change.text for change in changes[:MAX_LISTED_CHANGES]]
+    if len(changes) > MAX_LISTED_CHANGES:
+        texts.append(_("%(number)s more changes", number=len(changes) - MAX_LISTED_CHANGES))
     return " · ".join(texts) or str(_("Only the layout has changed, not the behaviour."))
 
 
-def _drawn(touched: Sequence[Touch], described: Sequence[Sentence], files: Files) -> list[Sentence]:
+def _describe_drawing_changes(
+    touched: Sequence[Touch], described: Sequence[ChangeDescription], files: Files
+) -> list[ChangeDescription]:
     """Describe changes that the engine ignores, such as to pools, lanes and notes.
 
     Steps that were only moved or otherwise touched are described only if there is no other change.
     """
     names = names_in(files)
     described_ids = {sentence.element_id for sentence in described}
-    remaining = [part for part in touched if part.id not in described_ids and part.kind in _WRITTEN]
-    changes = list(_written(remaining))
+    remaining = [part for part in touched if part.id not in described_ids and part.kind in _LABELLED_KINDS]
+    changes = list(_describe_label_changes(remaining))
     if described or changes:
         return changes
     for part in remaining:
@@ -76,21 +82,21 @@ def _drawn(touched: Sequence[Touch], described: Sequence[Sentence], files: Files
                 text = _("“%(name)s” was moved in the diagram", name=name)
             else:
                 text = _("“%(name)s” is changed", name=name)
-            changes.append(Sentence(ChangeKind.CHANGED, part.id, text))
+            changes.append(ChangeDescription(ChangeKind.CHANGED, part.id, text))
     return changes
 
 
-def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:
+def _describe_label_changes(touched: Sequence[Touch]) -> Iterator[ChangeDescription]:
     for part in touched:
         if part.before is not None and part.after is not None and part.before != part.after:
             text = _("“%(before)s” is now called “%(after)s”", before=part.before, after=part.after)
-            yield Sentence(ChangeKind.CHANGED, part.id, text)
+            yield ChangeDescription(ChangeKind.CHANGED, part.id, text)
         elif part.kind == "sequenceFlow":  # A flow is added or removed together with its step.
             continue
         elif part.before is None and part.after:
-            yield Sentence(ChangeKind.ADDED, part.id, _("“%(name)s” was added", name=part.after))
+            yield ChangeDescription(ChangeKind.ADDED, part.id, _("“%(name)s” was added", name=part.after))
         elif part.after is None and part.before:
-            yield Sentence(ChangeKind.REMOVED, part.id, _("“%(step)s” is removed", step=part.before))
+            yield ChangeDescription(ChangeKind.REMOVED, part.id, _("“%(step)s” is removed", step=part.before))
 
 
 def _form_name(file: str, files: Files) -> str:

@@ -8,13 +8,13 @@ from flask_babel import gettext as _
 
 from web.core.task_forms import Field
 from web.core.task_forms.numbers import with_commas
-from web.processes.text.forms import asked_in
+from web.processes.text.forms import input_fields_in
 from workflows.core.numbers import without_exponent
 
 
 def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
     """Describe the changes to a form's fields, or else say that its wording or validation has changed."""
-    old, new = ({field.key: field for field in asked_in(content)} for content in (before, after))
+    old, new = ({field.key: field for field in input_fields_in(content)} for content in (before, after))
     added = ", ".join(field.label or key for key, field in new.items() if key not in old)
     removed = ", ".join(field.label or key for key, field in old.items() if key not in new)
     messages = []
@@ -55,18 +55,18 @@ def _differences(old: Field, new: Field) -> Iterator[str]:
         (_("the maximum length"), old.max_length, new.max_length),
     ):
         if before != after:
-            limits = {"before": _limit(before), "after": _limit(after)}
+            limits = {"before": _format_limit(before), "after": _format_limit(after)}
             yield _("%(what)s was %(before)s, is now %(after)s", what=limit_name, **limits)
-    yield from _behaviour(old, new)
+    yield from _behaviour_differences(old, new)
     if [child.key for child in old.children] != [child.key for child in new.children]:
         yield _("its rows have different fields")
 
 
-def _limit(number: object) -> str:
+def _format_limit(number: object) -> str:
     return str(_("none")) if number is None else with_commas(str(without_exponent(number)))
 
 
-def _behaviour(old: Field, new: Field) -> Iterator[str]:
+def _behaviour_differences(old: Field, new: Field) -> Iterator[str]:
     if old.hide != new.hide:
         yield _("has a different display condition")
     if old.checks != new.checks:

@@ -9,11 +9,13 @@ from flask_babel import gettext as _
 from engine import DecisionGrids, DeploymentRejected, Grid, GridRule
 from web.core.text.labels import HIT_POLICIES, label
 from web.core.text.translated_names import translated
-from web.processes.text.expressions.known_values import Known
-from web.processes.text.tables.cells import told_cells
+from web.processes.text.expressions.known_values import KnownValuesByName
+from web.processes.text.tables.cells import describe_cells
 
 
-def table_sentences(name: str, before: bytes | None, after: bytes | None, known: Callable[[str], Known]) -> list[str]:
+def table_sentences(
+    name: str, before: bytes | None, after: bytes | None, known: Callable[[str], KnownValuesByName]
+) -> list[str]:
     """Describe the changes to the tables in a decision file. The content is None where the file does not exist.
 
     `known` returns the variables that are available to a decision, given its ID.
@@ -38,7 +40,7 @@ def _grids(name: str, content: bytes | None) -> Sequence[Grid]:
     return () if content is None else DecisionGrids(content, name).grids()
 
 
-def _differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
+def _differences(old: Grid, new: Grid, known: KnownValuesByName) -> Iterator[str]:
     policies = [f"{grid.hit_policy} {grid.aggregation}".strip() for grid in (old, new)]
     if policies[0] != policies[1]:
         yield _("when several rules match, now: %(policy)s", policy=label(HIT_POLICIES, policies[1]))
@@ -47,35 +49,35 @@ def _differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
         yield _("new column %(columns)s", columns=", ".join(added))
     if removed := [text for text in old_columns if text not in new_columns]:
         yield _("column %(columns)s is removed", columns=", ".join(removed))
-    before, after = (told_cells(grid.outputs, [column.otherwise for column in grid.outputs]) for grid in (old, new))
+    before, after = (describe_cells(grid.outputs, [column.otherwise for column in grid.outputs]) for grid in (old, new))
     if before != after:
         yield _("when no rule matches, now: %(result)s", result=" · ".join(after))
     yield from _rule_differences(old, new, known)
 
 
-def _rule_differences(old: Grid, new: Grid, known: Known) -> Iterator[str]:
+def _rule_differences(old: Grid, new: Grid, known: KnownValuesByName) -> Iterator[str]:
     old_rules = {rule.id: (number, rule) for number, rule in enumerate(old.rules, start=1)}
     for number, rule in enumerate(new.rules, start=1):
         if rule.id not in old_rules:
-            yield _("rule %(number)s is new: %(rule)s", number=number, rule=_told(new, rule, known))
-        elif _told(old, old_rules[rule.id][1], known) != _told(new, rule, known):
+            yield _("rule %(number)s is new: %(rule)s", number=number, rule=_describe_rule(new, rule, known))
+        elif _describe_rule(old, old_rules[rule.id][1], known) != _describe_rule(new, rule, known):
             facts = {
                 "number": number,
-                "before": _told(old, old_rules[rule.id][1], known),
-                "after": _told(new, rule, known),
+                "before": _describe_rule(old, old_rules[rule.id][1], known),
+                "after": _describe_rule(new, rule, known),
             }
             yield _("rule %(number)s was “%(before)s”, is now “%(after)s”", **facts)
     new_ids = {rule.id for rule in new.rules}
     for number, rule in old_rules.values():
         if rule.id not in new_ids:
-            yield _("rule %(number)s is removed: %(rule)s", number=number, rule=_told(old, rule, known))
+            yield _("rule %(number)s is removed: %(rule)s", number=number, rule=_describe_rule(old, rule, known))
     old_order = [rule.id for rule in old.rules if rule.id in new_ids]
     if old_order != [rule.id for rule in new.rules if rule.id in old_rules]:
         yield _("the rules were reordered")
 
 
-def _told(grid: Grid, rule: GridRule, known: Known) -> str:
+def _describe_rule(grid: Grid, rule: GridRule, known: KnownValuesByName) -> str:
     """Return a rule's conditions and results as readable text."""
-    conditions = told_cells(grid.inputs, rule.inputs, known)
-    results = told_cells(grid.outputs, rule.outputs)
+    conditions = describe_cells(grid.inputs, rule.inputs, known)
+    results = describe_cells(grid.outputs, rule.outputs)
     return f"{' · '.join(conditions)} → {' · '.join(results)}"

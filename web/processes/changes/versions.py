@@ -9,22 +9,22 @@ from flask_babel import gettext as _
 from engine import Bundle, BundleFile, ChangeKind, differences
 from web.core.composition import Reading
 from web.core.text.notifications import MESSAGE_TEXTS
-from web.processes.changes.diagram import Sentence, sentences
+from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
 from web.processes.changes.forms import form_sentences
 from web.processes.changes.tables import table_sentences
-from web.processes.text.expressions.known_values import Known
-from web.processes.text.versions import VersionWords
+from web.processes.text.expressions.known_values import KnownValuesByName
+from web.processes.text.versions import VersionDescriber
 
 
-def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Sentence]:
+def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[ChangeDescription]:
     """Describe each change from one version to another in one sentence."""
-    old_version = VersionWords(read, before)
-    new_version = VersionWords(read, after)
-    diagram_changes = sentences(differences(before.process, after.process), old_version, new_version)
-    return [*diagram_changes, *_of_files(before, after, old_version, new_version)]
+    old_version = VersionDescriber(read, before)
+    new_version = VersionDescriber(read, after)
+    diagram_changes = describe_diagram_changes(differences(before.process, after.process), old_version, new_version)
+    return [*diagram_changes, *_file_changes(before, after, old_version, new_version)]
 
 
-def marks_of(changes: Sequence[Sentence]) -> dict[str, list[str]]:
+def marks_of(changes: Sequence[ChangeDescription]) -> dict[str, list[str]]:
     """Return the IDs of the changed elements, grouped by the kind of change."""
     ids_by_kind: dict[str, list[str]] = {}
     for change in changes:
@@ -33,8 +33,8 @@ def marks_of(changes: Sequence[Sentence]) -> dict[str, list[str]]:
     return ids_by_kind
 
 
-def within_file(
-    file: str, form: str, before: bytes | None, now: bytes | None, known: Callable[[str], Known]
+def describe_file_changes(
+    file: str, form: str, before: bytes | None, after: bytes | None, known: Callable[[str], KnownValuesByName]
 ) -> list[str]:
     """Describe the changes to a file that is not a diagram.
 
@@ -48,21 +48,23 @@ def within_file(
     message_key, _dot, language = file.removesuffix(".txt").partition(".")
     if file.endswith(".txt") and language and message_key in MESSAGE_TEXTS:
         about = f"{MESSAGE_TEXTS[message_key]} ({language})"
-        if now is None:
+        if after is None:
             return [_("Messages “%(about)s” use the shared template again", about=about)]
         return [_("Messages “%(about)s” were reworded", about=about)]
-    if file.lower().endswith(".dmn") and (table_changes := table_sentences(file, before, now, known)):
+    if file.lower().endswith(".dmn") and (table_changes := table_sentences(file, before, after, known)):
         return table_changes
     if before is None:
         return [_("Form “%(name)s” is new", name=form) if form else _("File “%(name)s” is new", name=file)]
-    if now is None:
+    if after is None:
         return [_("Form “%(name)s” is removed", name=form) if form else _("File “%(name)s” is removed", name=file)]
-    return form_sentences(form, before, now) if form else [_("File “%(name)s” is changed", name=file)]
+    return form_sentences(form, before, after) if form else [_("File “%(name)s” is changed", name=file)]
 
 
-def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: VersionWords) -> Iterator[Sentence]:
-    old = _beside(before)
-    new = _beside(after)
+def _file_changes(
+    before: Bundle, after: Bundle, earlier: VersionDescriber, later: VersionDescriber
+) -> Iterator[ChangeDescription]:
+    old = _supporting_files(before)
+    new = _supporting_files(after)
     for key in sorted(old.keys() | new.keys()):
         old_file = old.get(key)
         new_file = new.get(key)
@@ -76,13 +78,17 @@ def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: Versi
             kind = ChangeKind.REMOVED
         else:
             kind = ChangeKind.CHANGED
-        texts = within_file(
-            key, form, old_file.content if old_file else None, new_file.content if new_file else None, later.looked_at
+        texts = describe_file_changes(
+            key,
+            form,
+            old_file.content if old_file else None,
+            new_file.content if new_file else None,
+            later.decision_inputs,
         )
-        yield from (Sentence(kind, "", text) for text in texts)
+        yield from (ChangeDescription(kind, "", text) for text in texts)
 
 
-def _beside(bundle: Bundle) -> dict[str, BundleFile]:
+def _supporting_files(bundle: Bundle) -> dict[str, BundleFile]:
     """Return a bundle's files except its diagram. Forms are keyed by form ID, and other files by name."""
     return {file.form_id or name: file for name, file in bundle.files.items() if file.kind != "diagram"}
 

@@ -17,15 +17,15 @@ from flask_babel import gettext as _
 from engine import Bundle, Problem, Severity, StuckProblem
 from web.core.composition import Reading
 from web.core.permissions.visibility import sight
-from web.processes.deadline_impact.verdicts import Level, Summary, has_changed, not_calculable, summarise
+from web.processes.deadline_impact.verdicts import AttentionLevel, ImpactSummary, has_changed, not_calculable, summarise
 from workflows.deadlines.impact.impact import bundles_impact, draft_impact
 from workflows.deadlines.impact.results import (
     Basis,
-    Comparison,
     CriticalPath,
+    DurationSource,
     MilestoneChange,
     ProcessImpact,
-    Source,
+    ScheduleComparison,
     StepDates,
 )
 
@@ -35,7 +35,7 @@ _LABEL_MARGIN: Final = 12
 
 
 @dataclass(frozen=True, slots=True)
-class Axis:
+class TimelineAxis:
     """A range of days, drawn from left to right."""
 
     first: dt.date
@@ -67,7 +67,7 @@ class Point:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class MilestoneRow:
     """One row of the chart and of its table."""
 
     code: str
@@ -82,10 +82,10 @@ class ComparisonView:
     """A comparison of the current version with the draft, based on one kind of step duration."""
 
     basis: Basis
-    summary: Summary
-    rows: Sequence[Row]  # The milestones that change, or else the end of the process.
-    unchanged: Sequence[Row]
-    axis: Axis
+    summary: ImpactSummary
+    rows: Sequence[MilestoneRow]  # The milestones that change, or else the end of the process.
+    unchanged: Sequence[MilestoneRow]
+    axis: TimelineAxis
     path: CriticalPath
     observed: int  # The number of steps whose duration comes from past cases.
     steps: int
@@ -107,7 +107,7 @@ class ProcessView:
     comparisons: Sequence[ComparisonView]
 
     @property
-    def level(self) -> Level:
+    def level(self) -> AttentionLevel:
         """The most serious result of its comparisons."""
         return max(comparison.summary.level for comparison in self.comparisons)
 
@@ -116,7 +116,7 @@ class ProcessView:
 class ImpactView:
     """The verdict on a draft, and the processes whose dates it changes."""
 
-    summary: Summary
+    summary: ImpactSummary
     basis: Basis = Basis.DUE  # The kind of duration on which the summary is based.
     processes: Sequence[ProcessView] = ()
     undated: Sequence[str] = ()  # names of steps whose duration the draft leaves unknown
@@ -129,20 +129,22 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
     if any(isinstance(problem, StuckProblem) and problem.severity is Severity.ERROR for problem in problems):
-        return ImpactView(Summary(Level.WARNING, _("The deadline impact is unknown, because a case can get stuck.")))
+        return ImpactView(
+            ImpactSummary(AttentionLevel.WARNING, _("The deadline impact is unknown, because a case can get stuck."))
+        )
     processes = [
         ProcessView(process, [_comparison(comparison, process.start) for comparison in process.comparisons])
         for process in impact.processes
     ]
     if not processes:
-        return ImpactView(Summary(Level.UNCHANGED, _("This draft changes no milestone date.")))
+        return ImpactView(ImpactSummary(AttentionLevel.UNCHANGED, _("This draft changes no milestone date.")))
     processes.sort(key=lambda process: process.level, reverse=True)
     main = max((comparison for process in processes for comparison in process.comparisons), key=_importance)
     undated = (step.name for process in impact.processes for step in _newly_undated(process.comparisons[0]))
     return ImpactView(
         summary=main.summary,
         basis=main.basis,
-        processes=[process for process in processes if process.level is not Level.UNCHANGED],
+        processes=[process for process in processes if process.level is not AttentionLevel.UNCHANGED],
         undated=list(dict.fromkeys(undated)),
         cycle_name=impact.cycle_name,
     )
@@ -154,7 +156,7 @@ def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) 
         return ""
     summaries = (summarise(process.comparisons[0]) for process in draft_impact(read, draft_id).processes)
     worst = max(summaries, key=lambda summary: summary.level, default=None)
-    return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= Level.WARNING else ""
+    return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= AttentionLevel.WARNING else ""
 
 
 def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:
@@ -170,17 +172,17 @@ def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequen
     return urls
 
 
-def _importance(comparison: ComparisonView) -> tuple[bool, bool, Level]:
+def _importance(comparison: ComparisonView) -> tuple[bool, bool, AttentionLevel]:
     """Rank by due dates first, unless only the observed durations show a change."""
     level = comparison.summary.level
-    return level is not Level.UNCHANGED, comparison.basis is Basis.DUE, level
+    return level is not AttentionLevel.UNCHANGED, comparison.basis is Basis.DUE, level
 
 
-def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
+def _comparison(comparison: ScheduleComparison, start: dt.date) -> ComparisonView:
     summary = summarise(comparison)
     before = comparison.before
     after = comparison.after
-    end = Row("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
+    end = MilestoneRow("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
     rows = [_row(change) for change in comparison.milestones if has_changed(change)] or [end]
     days = [start, *(row.deadline for row in rows if row.deadline)]
     days += [point.date for row in rows for point in (row.before, row.after) if point]
@@ -189,24 +191,24 @@ def _comparison(comparison: Comparison, start: dt.date) -> ComparisonView:
         summary=summary,
         rows=rows,
         unchanged=[_row(change) for change in comparison.milestones if not has_changed(change)],
-        axis=Axis(min(days), max(days)),
+        axis=TimelineAxis(min(days), max(days)),
         path=(summary.milestone or after).path,
-        observed=sum(step.source is Source.OBSERVED for step in after.steps),
+        observed=sum(step.source is DurationSource.OBSERVED for step in after.steps),
         steps=len(after.steps),
         cases=comparison.cases,
     )
 
 
-def _row(change: MilestoneChange) -> Row:
+def _row(change: MilestoneChange) -> MilestoneRow:
     old, new = (
         Point(milestone.earliest, milestone.slack, milestone.missed, milestone.at_risk) if milestone else None
         for milestone in (change.before, change.after)
     )
-    return Row(change.code, change.name, change.deadline, old, new)
+    return MilestoneRow(change.code, change.name, change.deadline, old, new)
 
 
-def _newly_undated(comparison: Comparison) -> list[StepDates]:
+def _newly_undated(comparison: ScheduleComparison) -> list[StepDates]:
     earlier = comparison.before.steps if comparison.before else ()
-    already_undated = {(step.process_id, step.element_id) for step in earlier if step.source is Source.UNKNOWN}
-    undated = (step for step in comparison.after.steps if step.source is Source.UNKNOWN)
+    already_undated = {(step.process_id, step.element_id) for step in earlier if step.source is DurationSource.UNKNOWN}
+    undated = (step for step in comparison.after.steps if step.source is DurationSource.UNKNOWN)
     return [step for step in undated if (step.process_id, step.element_id) not in already_undated]

@@ -11,12 +11,19 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.core.text.translated_names import translated
-from workflows.deadlines.impact.results import Comparison, Milestone, MilestoneChange, Reason, Source, Verdict
+from workflows.deadlines.impact.results import (
+    DurationSource,
+    Milestone,
+    MilestoneChange,
+    MilestoneVerdict,
+    NoScheduleReason,
+    ScheduleComparison,
+)
 
 SUBMISSION: Final = "submission"
 
 
-class Level(IntEnum):
+class AttentionLevel(IntEnum):
     """How much attention a result needs."""
 
     UNCHANGED = 0
@@ -26,31 +33,33 @@ class Level(IntEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Summary:
+class ImpactSummary:
     """One sentence, and the milestone that it is about."""
 
-    level: Level
+    level: AttentionLevel
     text: str
     milestone: Milestone | None = None
     advice: str = ""
 
 
-def summarise(comparison: Comparison) -> Summary:
+def summarise(comparison: ScheduleComparison) -> ImpactSummary:
     """Return the most serious effect of a draft. A delay that the version in force already has raises no alarm."""
     changed = [change for change in comparison.milestones if has_changed(change)]
-    if missed := _main(change for change in changed if change.verdict in {Verdict.NEWLY_MISSED, Verdict.LATER}):
-        return Summary(Level.MISSED, _missed(missed), missed.after, _days_that_fit(comparison))
-    if skipped := _main(change for change in changed if change.after is None):
+    if missed := _main_milestone(
+        change for change in changed if change.verdict in {MilestoneVerdict.NEWLY_MISSED, MilestoneVerdict.LATER}
+    ):
+        return ImpactSummary(AttentionLevel.MISSED, _describe_missed(missed), missed.after, _days_that_fit(comparison))
+    if skipped := _main_milestone(change for change in changed if change.after is None):
         text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
-        return Summary(Level.WARNING, text)
-    if late := _main(change for change in changed if change.verdict is Verdict.ALREADY_LATE):
-        return Summary(Level.WARNING, _missed(late), late.after)
-    if tight := _main(change for change in changed if _same_day_step(change)):
+        return ImpactSummary(AttentionLevel.WARNING, text)
+    if late := _main_milestone(change for change in changed if change.verdict is MilestoneVerdict.ALREADY_LATE):
+        return ImpactSummary(AttentionLevel.WARNING, _describe_missed(late), late.after)
+    if tight := _main_milestone(change for change in changed if _same_day_step(change)):
         advice = _("“%(name)s” must be done on the day that it arrives.", name=translated(_same_day_step(tight)))
-        return Summary(Level.WARNING, _met(tight), tight.after, advice)
-    if met := _main(changed):
-        return Summary(Level.CHANGED, _met(met), met.after)
-    return _duration(comparison)
+        return ImpactSummary(AttentionLevel.WARNING, _describe_met(tight), tight.after, advice)
+    if met := _main_milestone(changed):
+        return ImpactSummary(AttentionLevel.CHANGED, _describe_met(met), met.after)
+    return _summarise_duration(comparison)
 
 
 def has_changed(change: MilestoneChange) -> bool:
@@ -62,19 +71,25 @@ def has_changed(change: MilestoneChange) -> bool:
     return (before.date, before.slack, before.at_risk) != (after.date, after.slack, after.at_risk)
 
 
-def not_calculable(reason: Reason, element: str) -> Summary:
+def not_calculable(reason: NoScheduleReason, element: str) -> ImpactSummary:
     """Return a summary that explains why a draft's schedule cannot be calculated."""
     causes = {
-        Reason.NO_PROCESS: _("The deadline impact is unknown, because the draft has no readable diagram."),
-        Reason.BROKEN_PATH: _("The deadline impact is unknown, because the path does not lead from start to end."),
-        Reason.UNKNOWN_CALL: _("The deadline impact is unknown, because a called process is missing or calls itself."),
-        Reason.TOO_LARGE: _("The deadline impact is unknown, because the process has too many or too long steps."),
+        NoScheduleReason.NO_PROCESS: _("The deadline impact is unknown, because the draft has no readable diagram."),
+        NoScheduleReason.BROKEN_PATH: _(
+            "The deadline impact is unknown, because the path does not lead from start to end."
+        ),
+        NoScheduleReason.UNKNOWN_CALL: _(
+            "The deadline impact is unknown, because a called process is missing or calls itself."
+        ),
+        NoScheduleReason.TOO_LARGE: _(
+            "The deadline impact is unknown, because the process has too many or too long steps."
+        ),
     }
     remedy = _("Check the step “%(name)s”.", name=translated(element)) if element else ""
-    return Summary(Level.WARNING, f"{causes[reason]} {remedy}".strip())
+    return ImpactSummary(AttentionLevel.WARNING, f"{causes[reason]} {remedy}".strip())
 
 
-def _main(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
+def _main_milestone(changes: Iterable[MilestoneChange]) -> MilestoneChange | None:
     """Choose the milestone to report: the submission, or else the one with the earliest deadline.
 
     The submission comes first because a plan that misses it also misses the national review.
@@ -91,16 +106,18 @@ def _step_without_days(milestone: Milestone) -> str:
     if not milestone.path.steps:
         return ""
     last = milestone.path.steps[-1]
-    return last.name if last.source is Source.FIXED_DATE and not last.days else ""
+    return last.name if last.source is DurationSource.FIXED_DATE and not last.days else ""
 
 
-def _days_that_fit(comparison: Comparison) -> str:
+def _days_that_fit(comparison: ScheduleComparison) -> str:
     """Return advice on how long a step may take, if it is the only new or longer step that causes the delay."""
     before = comparison.before
     if before is None or any(milestone.missed for milestone in before.milestones):
         return ""
-    days = {(step.process_id, step.element_id): step.days for step in before.steps if step.source is Source.PERIOD}
-    late = [step for step in comparison.after.steps if step.source is Source.PERIOD and (step.slack or 0) < 0]
+    days = {
+        (step.process_id, step.element_id): step.days for step in before.steps if step.source is DurationSource.PERIOD
+    }
+    late = [step for step in comparison.after.steps if step.source is DurationSource.PERIOD and (step.slack or 0) < 0]
     new = [step for step in late if (step.process_id, step.element_id) not in days]
     causes = new or [step for step in late if step.days > days[step.process_id, step.element_id]]
     if len(causes) != 1:
@@ -131,7 +148,7 @@ def _deadline_name(change: MilestoneChange) -> str:
     return str(_("the date for “%(name)s”", name=translated(change.name)))
 
 
-def _missed(change: MilestoneChange) -> str:
+def _describe_missed(change: MilestoneChange) -> str:
     assert change.after is not None
     text: str = ngettext(
         "With this draft, plans miss %(deadline)s by %(num)d working day.",
@@ -149,7 +166,7 @@ def _missed(change: MilestoneChange) -> str:
     return f"{text} {already}"
 
 
-def _met(change: MilestoneChange) -> str:
+def _describe_met(change: MilestoneChange) -> str:
     assert change.after is not None
     if change.after.at_risk:
         name = _deadline_name(change)
@@ -163,12 +180,12 @@ def _met(change: MilestoneChange) -> str:
     return text
 
 
-def _duration(comparison: Comparison) -> Summary:
+def _summarise_duration(comparison: ScheduleComparison) -> ImpactSummary:
     before = comparison.before
     after = comparison.after
     if before is None:
         text = ngettext("The process takes %(num)d working day.", "The process takes %(num)d working days.", after.days)
-        return Summary(Level.CHANGED, text)
+        return ImpactSummary(AttentionLevel.CHANGED, text)
     if before.end != after.end:
         text = ngettext(
             "With this draft, the process takes %(num)d working day instead of %(before)s.",
@@ -176,7 +193,7 @@ def _duration(comparison: Comparison) -> Summary:
             after.days,
             before=before.days,
         )
-        return Summary(Level.CHANGED, text)
+        return ImpactSummary(AttentionLevel.CHANGED, text)
     if comparison.milestones:
-        return Summary(Level.UNCHANGED, _("This draft changes no milestone date."))
-    return Summary(Level.UNCHANGED, _("This draft does not change how long the process takes."))
+        return ImpactSummary(AttentionLevel.UNCHANGED, _("This draft changes no milestone date."))
+    return ImpactSummary(AttentionLevel.UNCHANGED, _("This draft does not change how long the process takes."))

@@ -16,7 +16,7 @@ from workflows.organization.safeguards.last_administrator import can_sign_in
 
 
 @dataclass(frozen=True, slots=True)
-class SecondPeople:
+class DraftApprovers:
     """The names of the administrators who may approve a draft, and of those who may not as its authors."""
 
     names: Sequence[str]
@@ -31,7 +31,7 @@ def approves_alone() -> bool:
     return composition().settings.single_administrator
 
 
-def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | None:
+def find_draft_approvers(read: Reading, draft: Draft | None = None) -> DraftApprovers | None:
     """Return who may approve a draft, or a change that the current user is about to propose.
 
     The result is None in an installation with a single administrator.
@@ -46,7 +46,7 @@ def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | N
     names = directory().names_of(read.session, administrators)
     approver_names = sorted(names[person_id] for person_id in administrators - authors)
     author_names = sorted(names[person_id] for person_id in administrators & authors)
-    return SecondPeople(approver_names, author_names, is_last_approver)
+    return DraftApprovers(approver_names, author_names, is_last_approver)
 
 
 def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
@@ -56,7 +56,7 @@ def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> D
         DraftChanged: The draft now has a possible approver.
         InvalidArgument: The author has not confirmed reading the changes.
     """
-    possible_approvers = second_people(uow, uow.drafts.get(draft_id))
+    possible_approvers = find_draft_approvers(uow, uow.drafts.get(draft_id))
     if possible_approvers is None or possible_approvers.names:
         raise DraftChanged(revision=revision)
     if not has_read:

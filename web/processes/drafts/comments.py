@@ -17,16 +17,16 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.values import clean_text
 from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import by_itself
+from web.processes.drafts.file_pages import is_background_request
 from web.processes.models import DraftComment
 from web.processes.text.diagrams import steps_by_file
-from workflows.notifications.approval_requests import settle_proposal, tell_of_proposal
+from workflows.notifications.approval_requests import notify_of_proposal, settle_proposal
 from workflows.notifications.kinds import MessageKind
 from workflows.organization.approvals.notices import approvers
 from workflows.organization.roles import ADMINISTRATOR
 
-MOST_COMMENTS: Final = 200
-LONGEST: Final = 2000
+MAX_COMMENTS: Final = 200
+MAX_COMMENT_LENGTH: Final = 2000
 _OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED)
 
 
@@ -60,7 +60,7 @@ class Comments:
 
 def comments_of(read: Reading, draft_id: int) -> Comments:
     """Return the comments of a draft."""
-    rows = sorted(_rows(read, draft_id), key=lambda row: row.answered_at is not None)
+    rows = sorted(_load_comments(read, draft_id), key=lambda row: row.answered_at is not None)
     people = directory().names_of(
         read.session, {person_id for row in rows for person_id in (row.asked_by, row.answered_by) if person_id}
     )
@@ -73,14 +73,14 @@ def require_answers(uow: UnitOfWork, draft_id: int) -> None:
     Raises:
         CommentsOpen: A comment has no answer.
     """
-    if any(row.answered_at is None for row in _rows(uow, draft_id)):
+    if any(row.answered_at is None for row in _load_comments(uow, draft_id)):
         raise CommentsOpen
 
 
 def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
     """Copy a draft's comments to its copy."""
     names = [column.name for column in DraftComment.__table__.c if column.name not in ("id", "draft_id")]
-    for row in _rows(uow, draft_id):
+    for row in _load_comments(uow, draft_id):
         uow.session.add(DraftComment(draft_id=copy_id, **{name: getattr(row, name) for name in names}))
 
 
@@ -88,7 +88,7 @@ def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
 @requires_role(ADMINISTRATOR)
 def draft_comments(draft_id: int) -> str:
     """Show the comments of a draft."""
-    return _shown(draft_id, {"step": request.args.get("step", "")})
+    return _render_comments(draft_id, {"step": request.args.get("step", "")})
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/comments")
@@ -100,12 +100,12 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
 
     def write(uow: UnitOfWork) -> None:
         uow.drafts.get(draft_id)
-        if not text or len(text) > LONGEST:
+        if not text or len(text) > MAX_COMMENT_LENGTH:
             raise _Refused(_("Write something, in at most 2,000 characters."))
         if "comment" in request.form:
-            _answer(uow, draft_id, request.form["comment"], text)
+            _answer_comment(uow, draft_id, request.form["comment"], text)
         else:
-            _pin(uow, draft_id, step, text)
+            _add_comment(uow, draft_id, step, text)
         uow.session.flush()  # The insert waits for a concurrent approval, so the check below sees its result.
         if uow.drafts.get(draft_id).state not in _OPEN:
             raise _Refused(_("This draft has been decided and is closed to comments."))
@@ -113,23 +113,23 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
     try:
         transact(write)
     except _Refused as error:
-        return _shown(draft_id, request.form, str(error)), 422
-    if by_itself():
-        return _shown(draft_id, {"step": step})
+        return _render_comments(draft_id, request.form, str(error)), 422
+    if is_background_request():
+        return _render_comments(draft_id, {"step": step})
     flash(_("Saved."), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="comments"), code=303)
 
 
-def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
+def _add_comment(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     with force_locale("th"):  # the step's name is stored
-        rows = _rows(uow, draft_id)
+        rows = _load_comments(uow, draft_id)
         steps = steps_by_file(uow.drafts.files(draft_id))
     if step not in steps:
         raise _Refused(_("Choose the step that it is about."))
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
         return  # The same form was submitted twice.
-    if len(rows) >= MOST_COMMENTS:
-        raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MOST_COMMENTS))
+    if len(rows) >= MAX_COMMENTS:
+        raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MAX_COMMENTS))
     comment = DraftComment(
         draft_id=draft_id,
         element_id=step,
@@ -141,11 +141,13 @@ def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     )
     uow.session.add(comment)
     uow.session.flush()
-    _tell(uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text)
+    _notify_about_comment(
+        uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text
+    )
 
 
-def _answer(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
-    row = next((row for row in _rows(uow, draft_id) if str(row.id) == comment_id), None)
+def _answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
+    row = next((row for row in _load_comments(uow, draft_id) if str(row.id) == comment_id), None)
     if row is not None and (row.answer, row.answered_by) == (text, uow.actor.id):
         return
     update_unanswered = (
@@ -157,36 +159,42 @@ def _answer(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
         raise _Refused(
             _("Somebody has answered this comment in the meantime. Your words appear below as a new comment.")
         )
-    about = _about(row)
+    about = _notification_key(row)
     settle_proposal(
-        uow.session, approvers(uow.session, uow.now), about=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT
+        uow.session, approvers(uow.session, uow.now), key_prefix=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT
     )
-    _tell(uow, row, {row.asked_by}, "answered", text)
+    _notify_about_comment(uow, row, {row.asked_by}, "answered", text)
 
 
-def _tell(uow: UnitOfWork, comment: DraftComment, people: set[str], what: str, text: str) -> None:
+def _notify_about_comment(uow: UnitOfWork, comment: DraftComment, people: set[str], event: str, text: str) -> None:
     """Notify the specified people if they can still open the draft. The actor is never notified."""
     recipients = (people & approvers(uow.session, uow.now)) - {uow.actor.id}
     draft = uow.drafts.get(comment.draft_id)
-    facts = {"draft": draft.id, "name": draft.title, "step": comment.step, "note": text, "result": what}
-    tell_of_proposal(
-        uow.session, MessageKind.DRAFT_COMMENT, recipients, facts, about=_about(comment), what=what, now=uow.now
+    facts = {"draft": draft.id, "name": draft.title, "step": comment.step, "note": text, "result": event}
+    notify_of_proposal(
+        uow.session,
+        MessageKind.DRAFT_COMMENT,
+        recipients,
+        facts,
+        key_prefix=_notification_key(comment),
+        key_suffix=event,
+        now=uow.now,
     )
 
 
-def _about(comment: DraftComment) -> str:
+def _notification_key(comment: DraftComment) -> str:
     return f"comment:{comment.id}:"
 
 
-def _shown(draft_id: int, form_values: Mapping[str, str], error_message: str = "") -> str:
-    page = "processes/_comments.html" if by_itself() else "processes/comments.html"
+def _render_comments(draft_id: int, form_values: Mapping[str, str], error_message: str = "") -> str:
+    page = "processes/_comments.html" if is_background_request() else "processes/comments.html"
     with reading() as read:
         return render_template(
             page, comments=comments_of(read, draft_id), typed=form_values, comment_refused=error_message
         )
 
 
-def _rows(read: Reading, draft_id: int) -> Sequence[DraftComment]:
+def _load_comments(read: Reading, draft_id: int) -> Sequence[DraftComment]:
     query = select(DraftComment).filter_by(draft_id=draft_id).order_by(DraftComment.id)
     # Concurrent comments can exceed the limit.
-    return read.session.scalars(query.limit(2 * MOST_COMMENTS)).all()
+    return read.session.scalars(query.limit(2 * MAX_COMMENTS)).all()

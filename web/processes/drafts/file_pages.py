@@ -19,7 +19,7 @@ Files = Mapping[str, bytes]
 Changes = Mapping[str, bytes | None]
 _ATTEMPTS: Final = 3
 _ORIGIN: Final = ("step", "file", "editor")
-_LONGEST: Final = 300
+_MAX_ORIGIN_LENGTH: Final = 300
 
 
 class ChangedMeanwhile(Exception):
@@ -45,29 +45,29 @@ def with_steps(files: Files, setting: str, value: str, change: Callable[[Diagram
     return changed
 
 
-def assigned_to(files: Files, came: Mapping[str, str], setting: str) -> str:
+def assigned_to(files: Files, origin_params: Mapping[str, str], setting: str) -> str:
     """Return the form or decision that is assigned to the step from which the user came, or an empty text."""
-    name = _diagram_of(files, came)
-    if "step" not in came or name not in diagrams_in(files):
+    name = _diagram_of(files, origin_params)
+    if "step" not in origin_params or name not in diagrams_in(files):
         return ""
     try:
         steps = DiagramSteps(files[name], name).steps()
     except DeploymentRejected:
         return ""
-    return next((step.settings.get(setting, "") for step in steps if step.id == came["step"]), "")
+    return next((step.settings.get(setting, "") for step in steps if step.id == origin_params["step"]), "")
 
 
 def _diagram_of(files: Files, origin_params: Mapping[str, str]) -> str:
     return origin_params.get("file") or next(iter(diagrams_in(files)), "")
 
 
-def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) -> dict[str, bytes]:
+def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], setting: str, value: str) -> dict[str, bytes]:
     """Assign a form or decision to the step from which the user came, and return the changed diagram.
 
     Raises:
         StepReassigned: Someone assigned a different form or decision after the page was opened.
     """
-    assigned = assigned_to(files, came, setting)
+    assigned = assigned_to(files, origin_params, setting)
     if assigned and request.form.get("assigned", assigned) != assigned:
         raise StepReassigned(
             _(
@@ -75,8 +75,8 @@ def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) ->
                 name=assigned,
             )
         )
-    name = _diagram_of(files, came)
-    step = came.get("step", "")
+    name = _diagram_of(files, origin_params)
+    step = origin_params.get("step", "")
     if not step or name not in diagrams_in(files):
         return {}
     try:
@@ -89,22 +89,22 @@ def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) ->
 
 def origin() -> dict[str, Any]:
     """Return the URL parameters that identify the step, diagram and editor from which the user came."""
-    return {name: value[:_LONGEST] for name in _ORIGIN if (value := request.values.get(name, ""))}
+    return {name: value[:_MAX_ORIGIN_LENGTH] for name in _ORIGIN if (value := request.values.get(name, ""))}
 
 
-def by_itself() -> bool:
+def is_background_request() -> bool:
     """Return whether the page's script sent this request, as it does to autosave while the user types or leaves."""
     return "HX-Request" in request.headers or "leaving" in request.args
 
 
-def beside(form: str, content: str = "", **event_details: object) -> Response:
+def autosave_response(form: str, content: str = "", **event_details: object) -> Response:
     """Return the HTML to update beside an autosaved form, with an event that reports the saved state."""
     response = make_response(content)
     response.headers["HX-Trigger"] = json.dumps({"draft-saved": {"form": form, "hidden": [], **event_details}})
     return response
 
 
-def keep(
+def save_file_changes(
     draft_id: int,
     change: Callable[[Files], Changes],
     *,

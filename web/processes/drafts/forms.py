@@ -22,7 +22,7 @@ from web.core.text.formatting import bangkok_date
 from workflows.core.calendar import BANGKOK
 
 
-class Said(TypedDict):
+class ProposalDetails(TypedDict):
     """The details of a proposal, as keyword arguments for the engine."""
 
     note: str
@@ -54,7 +54,7 @@ def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
     }
 
 
-def said_in(form: BoundForm) -> Said:
+def proposal_details(form: BoundForm) -> ProposalDetails:
     """Return the details from a valid proposal form."""
     return {
         "note": str(form.values["note"]),

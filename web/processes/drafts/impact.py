@@ -7,15 +7,15 @@ from dataclasses import dataclass
 
 from engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
 from web.core.composition import Reading
-from web.processes.changes.diagram import Sentence
+from web.processes.changes.diagram import ChangeDescription
 from web.processes.changes.versions import changes_between, marks_of
 from web.processes.text.choices import choices_of
 from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.step_rows import StepLine, step_lines
+from web.processes.text.step_rows import StepRow, build_step_rows
 
 
 @dataclass(frozen=True, slots=True)
-class RunsOfVersion:
+class VersionUsage:
     """A process version and the number of its active or suspended instances."""
 
     definition: ProcessDefinition
@@ -23,16 +23,16 @@ class RunsOfVersion:
 
 
 @dataclass(frozen=True, slots=True)
-class Touched:
+class AffectedProcess:
     """A process in a draft, compared with the version that new instances currently use."""
 
     name: str
     file: str  # The name of the diagram file in the draft.
     newest: ProcessDefinition | None
-    changes: Sequence[Sentence]
-    staying: Sequence[RunsOfVersion]  # Versions of this process whose running instances stay on them.
-    calling: Sequence[RunsOfVersion]  # Versions of other processes, which will call the new version.
-    steps: Sequence[StepLine]  # All steps, for a new process that has no version to compare with.
+    changes: Sequence[ChangeDescription]
+    staying: Sequence[VersionUsage]  # Versions of this process whose running instances stay on them.
+    calling: Sequence[VersionUsage]  # Versions of other processes, which will call the new version.
+    steps: Sequence[StepRow]  # All steps, for a new process that has no version to compare with.
 
     @property
     def marks(self) -> dict[str, list[str]]:
@@ -40,27 +40,27 @@ class Touched:
         return marks_of(self.changes)
 
 
-def touched_by(read: Reading, bundles: Sequence[Bundle]) -> list[Touched]:
+def affected_processes(read: Reading, bundles: Sequence[Bundle]) -> list[AffectedProcess]:
     """Return every process that a draft would deploy, with the effect on running instances."""
-    counts = under_way(read) if bundles else {}
+    counts = count_running_instances(read) if bundles else {}
     versions = [
-        (RunsOfVersion(read.deployments.get(version), counts[version]), read.deployments.process(version))
+        (VersionUsage(read.deployments.get(version), counts[version]), read.deployments.process(version))
         for version in sorted(counts, reverse=True)
     ]
-    return [_touched(read, bundle, versions) for bundle in bundles]
+    return [_affected_process(read, bundle, versions) for bundle in bundles]
 
 
-def left_behind(read: Reading, versions: Sequence[ProcessDefinition]) -> list[RunsOfVersion]:
+def older_versions_in_use(read: Reading, versions: Sequence[ProcessDefinition]) -> list[VersionUsage]:
     """Return the versions older than these that still have running instances, newest first."""
     return [
-        RunsOfVersion(earlier, count)
+        VersionUsage(earlier, count)
         for version in versions
-        for definition_id, count in sorted(under_way(read, version.key).items(), reverse=True)
+        for definition_id, count in sorted(count_running_instances(read, version.key).items(), reverse=True)
         if (earlier := read.deployments.get(definition_id)).version < version.version
     ]
 
 
-def under_way(read: Reading, process_id: str | None = None) -> Mapping[int, int]:
+def count_running_instances(read: Reading, process_id: str | None = None) -> Mapping[int, int]:
     """Count the active and suspended instances of each version that has any."""
     running_states = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
     counts = read.instances.count_by_version(process_id)
@@ -68,11 +68,13 @@ def under_way(read: Reading, process_id: str | None = None) -> Mapping[int, int]
     return {version: count for version, count in totals.items() if count}
 
 
-def _touched(read: Reading, bundle: Bundle, versions: Sequence[tuple[RunsOfVersion, Process]]) -> Touched:
+def _affected_process(
+    read: Reading, bundle: Bundle, versions: Sequence[tuple[VersionUsage, Process]]
+) -> AffectedProcess:
     key = bundle.process.id
     deployed = read.deployments.find(process_id=key, limit=1)
     newest = deployed[0] if deployed else None
-    return Touched(
+    return AffectedProcess(
         name=bundle.process.name or key,
         file=bundle.file,
         newest=newest,
@@ -83,12 +85,12 @@ def _touched(read: Reading, bundle: Bundle, versions: Sequence[tuple[RunsOfVersi
     )
 
 
-def _steps(read: Reading, bundle: Bundle) -> list[StepLine]:
+def _steps(read: Reading, bundle: Bundle) -> list[StepRow]:
     files = {name: file.content for name, file in bundle.files.items()}
     steps = [
         step for step in DiagramSteps(files[bundle.file], bundle.file).steps() if step.id in bundle.process.elements
     ]
-    return step_lines(steps, (), choices_of(read, files), KnownValues([bundle.process], files))
+    return build_step_rows(steps, (), choices_of(read, files), KnownValues([bundle.process], files))
 
 
 def _calls(process: Process, key: str) -> bool:

@@ -20,7 +20,7 @@ from web.core.text.translated_names import translated
 from web.processes.drafts.approvers import approves_alone
 from web.processes.drafts.comments import CommentsOpen
 from web.processes.test_runs.scenarios import ScenariosChanged
-from web.processes.text.findings import ToldProblem
+from web.processes.text.findings import DescribedProblem
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.simulation.test_runs.scenarios import SET_ASIDE
 
@@ -52,7 +52,7 @@ EVENTS: Final[dict[str, LazyString]] = {
     "restored": _l("Editing resumed"),
     SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
 }
-_MISSING: Final[dict[str, LazyString]] = {
+_MISSING_INPUT_MESSAGES: Final[dict[str, LazyString]] = {
     "note": _l("Write in one sentence what changes and why."),
     "merge": _l("Nothing is approved yet: merge the draft with the version in force first."),
     "keep": _l("Nothing has changed yet: choose whose change is kept, and confirm what is undone."),
@@ -60,7 +60,7 @@ _MISSING: Final[dict[str, LazyString]] = {
 }
 _WITHOUT: Final = _l("omits “%(step)s”")
 _BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
-_TO_THE_STEP: Final[dict[str, LazyString]] = {
+_VIOLATION_PHRASES: Final[dict[str, LazyString]] = {
     "out": _WITHOUT,
     "required_step_avoided": _WITHOUT,
     "doer": _BY_ANOTHER,
@@ -71,13 +71,13 @@ _TO_THE_STEP: Final[dict[str, LazyString]] = {
 _WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
 
 
-def law_words(finding: ToldProblem) -> str:
+def describe_violation(finding: DescribedProblem) -> str:
     """Return a phrase that describes what a draft does to a legally required step."""
-    phrase = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
+    phrase = _VIOLATION_PHRASES.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
     return str(phrase) % {"step": translated(finding.facts["name"])}
 
 
-def refusal_words(error: Exception) -> str:
+def refusal_message(error: Exception) -> str:
     """Return why a draft was not proposed, approved or returned."""
     if isinstance(error, DeploymentRejected):
         if all(problem.rule in NEED_GROUNDS for problem in error.problems if problem.severity is Severity.ERROR):
@@ -89,11 +89,11 @@ def refusal_words(error: Exception) -> str:
         return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
     if isinstance(error, NotAuthorized):
         return str(_("Another administrator has to approve it: you cannot approve what you proposed or edited."))
-    return str(_MISSING[_lacking(error)])
+    return str(_MISSING_INPUT_MESSAGES[_missing_input(error)])
 
 
-def _lacking(error: Exception) -> str:
+def _missing_input(error: Exception) -> str:
     if isinstance(error, DraftOvertaken):
         return "merge"
     field = error.facts.get("field") if isinstance(error, InvalidArgument) else None
-    return str(field) if field in _MISSING else "note"
+    return str(field) if field in _MISSING_INPUT_MESSAGES else "note"

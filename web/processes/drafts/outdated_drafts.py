@@ -12,25 +12,25 @@ from flask_babel import gettext as _
 
 from engine import Draft, InvalidArgument, Overtaken, ProcessDefinition, UnitOfWork, form_ids
 from web.core.composition import Reading
-from web.processes.changes.diagram import Sentence
+from web.processes.changes.diagram import ChangeDescription
 from web.processes.changes.drafts import changes_of
 from web.processes.changes.versions import changes_between
 from web.processes.text.diagrams import names_in, used_at
 from web.processes.text.forms import form_title
-from workflows.simulation.test_runs.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 
 @dataclass(frozen=True, slots=True)
-class Meanwhile:
+class NewerVersion:
     """The changes in a version that is newer than a draft's base, and their conflicts with the draft."""
 
     newer: ProcessDefinition
-    brought: Sequence[Sentence]
+    brought: Sequence[ChangeDescription]
     same: Sequence[str]  # The names of the parts that both have changed.
-    undone_there: Sequence[Sentence]  # The effect on the newer version if the draft wins the conflicts.
+    overwritten_changes: Sequence[ChangeDescription]  # The effect on the newer version if the draft wins the conflicts.
 
 
-def meanwhile_of(read: Reading, draft_id: int) -> Meanwhile | None:
+def describe_newer_version(read: Reading, draft_id: int) -> NewerVersion | None:
     """Describe the version that was deployed after a draft was started, or return None if there is none."""
     overtaken = read.proposals.overtaken(draft_id)
     if overtaken is None:
@@ -41,39 +41,40 @@ def meanwhile_of(read: Reading, draft_id: int) -> Meanwhile | None:
         before = next((bundle for bundle in bundles if bundle.process.id == overtaken.base.key), before)
     newer_changes = changes_between(read, before, read.deployments.bundle(overtaken.newer.id))
     if not overtaken.clashes:
-        return Meanwhile(overtaken.newer, newer_changes, (), ())
+        return NewerVersion(overtaken.newer, newer_changes, (), ())
     undone = changes_of(read, draft_id, overtaken.merged, overtaken.own_first)
-    return Meanwhile(overtaken.newer, newer_changes, _same(overtaken), undone)
+    return NewerVersion(overtaken.newer, newer_changes, _conflict_names(overtaken), undone)
 
 
-def catch_up(uow: UnitOfWork, draft_id: int, revision: int, said: Mapping[str, str]) -> Draft:
+def catch_up(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str, str]) -> Draft:
     """Update a draft to the current version as the user chose, and record any undone changes in its history.
 
     Raises:
         InvalidArgument: The user has not chosen how to resolve a conflict, or has not confirmed undoing changes.
     """
-    keep = said.get("keep", "")
-    newer = said.get("newer", "")
-    newer_version = meanwhile_of(uow, draft_id)
+    keep = answers.get("keep", "")
+    newer = answers.get("newer", "")
+    newer_version = describe_newer_version(uow, draft_id)
     note = ""
     newer_id = 0
     if newer_version is not None and newer == str(newer_version.newer.id):
         note = _("version %(number)s", number=newer_version.newer.version)
         newer_id = newer_version.newer.id
         if keep == "whole" or (keep == "own" and newer_version.same):
-            if not said.get("undo"):
+            if not answers.get("undo"):
                 raise InvalidArgument("Expected a confirmation of what is undone, but there is none.", field="keep")
             lines = [
-                change.text for change in (newer_version.brought if keep == "whole" else newer_version.undone_there)
+                change.text
+                for change in (newer_version.brought if keep == "whole" else newer_version.overwritten_changes)
             ]
             note = "\n".join([note, *(lines or newer_version.same)])
     draft = uow.proposals.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
     if keep != "whole":
-        take_over_scenarios(uow, draft)
+        inherit_scenarios(uow, draft)
     return draft
 
 
-def _same(overtaken: Overtaken) -> list[str]:
+def _conflict_names(overtaken: Overtaken) -> list[str]:
     files = {**overtaken.merged, **overtaken.own_first}
     names = names_in(overtaken.merged) | names_in(overtaken.own_first)
     forms = {file: form_title(key, used_at(files, "form").get(key, ())) for key, file in form_ids(files).items()}

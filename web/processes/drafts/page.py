@@ -22,23 +22,23 @@ from web.core.permissions.approvals import may_approve
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm
 from web.processes.deadline_impact.page import diagram_urls, impact_view
-from web.processes.drafts.approvers import SecondPeople, second_people
+from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
 from web.processes.drafts.comments import comments_of
 from web.processes.drafts.forms import proposal_form
-from web.processes.drafts.impact import RunsOfVersion, Touched, left_behind, touched_by
-from web.processes.drafts.labels import EVENTS, STATES, law_words
-from web.processes.drafts.outdated_drafts import Meanwhile, meanwhile_of
+from web.processes.drafts.impact import AffectedProcess, VersionUsage, affected_processes, older_versions_in_use
+from web.processes.drafts.labels import EVENTS, STATES, describe_violation
+from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
 from web.processes.drafts.presence import editors_of
 from web.processes.drafts.step_notes import step_notes
-from web.processes.test_runs.scenario_labels import ScenarioLine, scenario_lines
+from web.processes.test_runs.scenario_labels import ScenarioRow, scenario_lines
 from web.processes.text.diagrams import diagrams_in
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import lanes_of
-from web.processes.text.tables.decision_tables import told_decisions
+from web.processes.text.tables.decision_tables import describe_decisions
 from workflows.organization.assignees import PLANNING
 
-DRAFTS_OF_PAGE: Final = 50
+DRAFTS_PER_PAGE: Final = 50
 _WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
 _ORDER: Final = (*_WAITING, DraftState.DEPLOYED, DraftState.DISCARDED)
 
@@ -49,24 +49,24 @@ class DraftPage:
 
     draft: Draft
     base: ProcessDefinition | None
-    came_of_it: Sequence[ProcessDefinition]  # The versions that deploying the draft created.
-    left_behind: Sequence[RunsOfVersion]  # Older versions that still have running instances.
+    deployed_versions: Sequence[ProcessDefinition]  # The versions that deploying the draft created.
+    left_behind: Sequence[VersionUsage]  # Older versions that still have running instances.
     names: dict[str, str]
     events: Sequence[DraftEvent]
-    problems: Sequence[ToldProblem]
+    problems: Sequence[DescribedProblem]
     # For display: grouped by cause for the author, and in full for the approver.
-    findings: Sequence[ToldProblem]
+    findings: Sequence[DescribedProblem]
     may_approve: bool
     approver: str  # The name of the current user.
-    second: SecondPeople | None
+    second: DraftApprovers | None
     grounds: str  # The legal change that the proposal cites.
     files: Sequence[str]
     form: BoundForm
-    touched: Sequence[Touched]  # The draft's processes. Empty once the draft is deployed.
+    touched: Sequence[AffectedProcess]  # The draft's processes. Empty once the draft is deployed.
     decisions: Sequence[WrittenDecision]
-    scenarios: Sequence[ScenarioLine]
-    goes_back_to: ProcessDefinition | None  # The earlier version that the draft restores unchanged.
-    meanwhile: Meanwhile | None  # The version deployed since the draft was started.
+    scenarios: Sequence[ScenarioRow]
+    restored_version: ProcessDefinition | None  # The earlier version that the draft restores unchanged.
+    meanwhile: NewerVersion | None  # The version deployed since the draft was started.
     is_update: bool  # Whether an upgrade created the draft from a shipped process.
 
     @property
@@ -97,7 +97,7 @@ class DraftPage:
         return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
 
     @property
-    def against_the_law(self) -> dict[str, ToldProblem]:
+    def against_the_law(self) -> dict[str, DescribedProblem]:
         """The findings about legally required steps, by step name."""
         return {problem.facts["name"]: problem for problem in self.problems if problem.needs_grounds}
 
@@ -108,8 +108,8 @@ def list_page(refused: str = "") -> str:
     show_all = request.args.get("all") == "1"
     states = () if show_all else _WAITING
     with reading() as read:
-        drafts = read.drafts.find(states=states, limit=DRAFTS_OF_PAGE + 1, after=after)
-        page, pagination = cursor_page("after", drafts, DRAFTS_OF_PAGE, lambda draft: draft.id)
+        drafts = read.drafts.find(states=states, limit=DRAFTS_PER_PAGE + 1, after=after)
+        page, pagination = cursor_page("after", drafts, DRAFTS_PER_PAGE, lambda draft: draft.id)
         names = directory().names_of(
             read.session, {person_id for draft in page for person_id in (draft.created_by, draft.changed_by)}
         )
@@ -135,7 +135,7 @@ def draft_page(
     people = {draft.created_by, draft.changed_by, *(event.actor for event in events)}
     files = read.drafts.files(draft_id)
     validated = read.drafts.problems(draft_id)
-    problems = told_all(validated, files)
+    problems = describe_problems(validated, files)
     names = directory().names_of(read.session, {*people, current_user.person_id})
     bundles = read.drafts.bundles(draft_id)
     processes = [bundle.process for bundle in bundles]
@@ -143,23 +143,23 @@ def draft_page(
     page = DraftPage(
         draft=draft,
         base=read.deployments.get(draft.base_id) if draft.base_id else None,
-        came_of_it=deployed_versions,
-        left_behind=left_behind(read, deployed_versions),
+        deployed_versions=deployed_versions,
+        left_behind=older_versions_in_use(read, deployed_versions),
         names=names,
         events=events,
         problems=problems,
         findings=grouped_findings(read, validated, files) if draft.state is DraftState.EDITING else problems,
         may_approve=may_approve(*read.drafts.authors(draft_id)),
         approver=names.get(current_user.person_id, ""),
-        second=second_people(read, draft),
+        second=find_draft_approvers(read, draft),
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
         form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems), draft=draft),
-        touched=touched_by(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
-        decisions=told_decisions(processes, files),
+        touched=affected_processes(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
+        decisions=describe_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),
-        goes_back_to=read.proposals.goes_back_to(draft_id),
-        meanwhile=meanwhile_of(read, draft_id),
+        restored_version=read.proposals.goes_back_to(draft_id),
+        meanwhile=describe_newer_version(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
     deadlines = impact_view(read, bundles, validated) if draft.state in _WAITING else None
@@ -173,7 +173,7 @@ def draft_page(
         page=page,
         states=STATES,
         events=EVENTS,
-        law_words=law_words,
+        law_words=describe_violation,
         form=page.form,
         refused=refused,
         note=note,

@@ -17,7 +17,7 @@ from web.processes.blueprint import blueprint
 from web.processes.models import DraftPresence
 from workflows.organization.roles import ADMINISTRATOR
 
-STAYS: Final = dt.timedelta(seconds=60)
+PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their last heartbeat. Pages send one every 20 seconds."""
 
 
@@ -28,7 +28,7 @@ def present_at_draft(draft_id: int) -> str:
 
     def record_presence(uow: UnitOfWork) -> list[str]:
         uow.drafts.get(draft_id)
-        uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - STAYS))
+        uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - PRESENCE_TIMEOUT))
         presence_key = {"draft_id": draft_id, "person_id": current_user.actor.id}
         presence = uow.session.scalars(select(DraftPresence).filter_by(**presence_key)).first()
         if presence is None:
@@ -44,7 +44,7 @@ def editors_of(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]
     """Return the names of the other users who have each draft open."""
     rows = read.session.execute(
         select(DraftPresence.draft_id, DraftPresence.person_id)
-        .where(DraftPresence.draft_id.in_(draft_ids), DraftPresence.seen_at >= read.now - STAYS)
+        .where(DraftPresence.draft_id.in_(draft_ids), DraftPresence.seen_at >= read.now - PRESENCE_TIMEOUT)
         .where(DraftPresence.person_id != current_user.actor.id)
         .order_by(DraftPresence.draft_id, DraftPresence.person_id)
         .distinct()  # somebody who has it open twice is one person

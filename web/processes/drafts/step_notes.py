@@ -11,33 +11,33 @@ from flask_babel import gettext as _
 from engine import Bundle, Process
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
-from web.processes.roles import vacancy_words
+from web.processes.roles import describe_role_vacancies
 from workflows.organization.roles import is_added
 from workflows.processes.deploy_rules.added_roles import roles_of
 from workflows.processes.deploy_rules.added_steps import Bypass, bypasses
 
 
 @dataclass(frozen=True, slots=True)
-class Note:
+class StepNote:
     """A sentence. If it is about a vacant role, `url` is the page from which to appoint somebody."""
 
     text: str
     url: str = ""
 
 
-def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[Note]:
+def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[StepNote]:
     """Return the notes on all new steps, or on the step `only`."""
-    notes = list[Note]()
+    notes = list[StepNote]()
     roles = set[str]()
     for process in (bundle.process for bundle in bundles):
         deployed = read.deployments.find(process_id=process.id, limit=1)
         for bypass in bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):
             if only in ("", bypass.step.id):
-                notes += map(Note, _sentences(bypass, process))
+                notes += map(StepNote, _sentences(bypass, process))
         steps = (step for step in process.elements.values() if only in ("", step.id))
         roles.update(role for step in steps for role in roles_of(step) if is_added(role))
-    vacant = ((role, vacancy_words(read, role)) for role in sorted(roles))
-    return notes + [Note(message, url_for("processes.role", role=role)) for role, message in vacant if message]
+    vacant = ((role, describe_role_vacancies(read, role)) for role in sorted(roles))
+    return notes + [StepNote(message, url_for("processes.role", role=role)) for role, message in vacant if message]
 
 
 def _sentences(bypass: Bypass, process: Process) -> Iterator[str]:

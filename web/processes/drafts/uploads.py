@@ -12,15 +12,15 @@ from werkzeug.datastructures import FileStorage
 
 from engine import EngineConfig, in_utf_8, with_layout
 from web.core.task_forms import FormError
-from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpacked
+from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpack_archive
 from web.processes.text.diagrams import diagrams_in
 
-LONGEST_NAME = 200
-MOST_FILES = 100
+MAX_FILE_NAME_LENGTH = 200
+MAX_FILES = 100
 
 
 @dataclass(slots=True)
-class Upload:
+class VersionUpload:
     """The files of a new version by name, and what is wrong with them."""
 
     seen: int = 0  # the newest version of any process when the page was opened
@@ -33,25 +33,25 @@ class Upload:
         return {name: hashlib.sha256(content).hexdigest() for name, content in self.files.items()}
 
 
-def read_upload(sent: Iterable[FileStorage], *, seen: int, config: EngineConfig) -> Upload:
+def read_upload(uploaded_files: Iterable[FileStorage], *, seen: int, config: EngineConfig) -> VersionUpload:
     """Read uploaded files and unpack archives. An oversized file is read only far enough to fail validation."""
-    upload = Upload(seen=seen)
-    for number, (name, content) in enumerate(_files(sent, upload, config.max_file_bytes)):
-        if number >= MOST_FILES:
-            upload.errors.append(_wrong(_("Choose at most %(num)s files at once.", num=MOST_FILES)))
+    upload = VersionUpload(seen=seen)
+    for number, (name, content) in enumerate(_files(uploaded_files, upload, config.max_file_bytes)):
+        if number >= MAX_FILES:
+            upload.errors.append(_upload_error(_("Choose at most %(num)s files at once.", num=MAX_FILES)))
             break
-        if len(name) > LONGEST_NAME:
-            upload.errors.append(_wrong(_("The name of a file is longer than 200 characters: shorten it.")))
+        if len(name) > MAX_FILE_NAME_LENGTH:
+            upload.errors.append(_upload_error(_("The name of a file is longer than 200 characters: shorten it.")))
         elif name in upload.files:
-            upload.errors.append(_wrong(_("Two files are called %(name)s. Rename one of them.", name=name)))
+            upload.errors.append(_upload_error(_("Two files are called %(name)s. Rename one of them.", name=name)))
         else:
             upload.files[name] = content
     if not upload.files and not upload.errors:
-        upload.errors.append(_wrong(_("Choose the diagram (.bpmn) and the forms (.form) that belong to it.")))
+        upload.errors.append(_upload_error(_("Choose the diagram (.bpmn) and the forms (.form) that belong to it.")))
     return upload
 
 
-def drawn_in(files: Mapping[str, bytes]) -> dict[str, bytes]:
+def diagrams_for_editor(files: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return the diagrams among the files, with a layout and in UTF-8, as the editor requires.
 
     Raises:
@@ -60,7 +60,7 @@ def drawn_in(files: Mapping[str, bytes]) -> dict[str, bytes]:
     return {name: in_utf_8(with_layout(files[name], name), name) for name in diagrams_in(files)}
 
 
-def _files(uploaded_files: Iterable[FileStorage], upload: Upload, max_bytes: int) -> Iterator[tuple[str, bytes]]:
+def _files(uploaded_files: Iterable[FileStorage], upload: VersionUpload, max_bytes: int) -> Iterator[tuple[str, bytes]]:
     """Yield the name and content of each file, replacing an archive with the files in it."""
     for storage in uploaded_files:
         # Some browsers send a path, of which only the last part is the file's name.
@@ -73,10 +73,12 @@ def _files(uploaded_files: Iterable[FileStorage], upload: Upload, max_bytes: int
             yield name, content
             continue
         try:
-            yield from unpacked(content, most=MOST_FILES, largest=max_bytes)
+            yield from unpack_archive(content, max_files=MAX_FILES, max_bytes=max_bytes)
         except UnreadableArchive:
-            upload.errors.append(_wrong(_("“%(name)s” cannot be opened as a ZIP archive, or is too large.", name=name)))
+            upload.errors.append(
+                _upload_error(_("“%(name)s” cannot be opened as a ZIP archive, or is too large.", name=name))
+            )
 
 
-def _wrong(message: str) -> FormError:
+def _upload_error(message: str) -> FormError:
     return FormError("files", message)

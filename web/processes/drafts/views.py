@@ -37,24 +37,24 @@ from web.core.http.request_limits import takes_files
 from web.core.permissions.approvals import approve_draft
 from web.core.permissions.route_guards import requires_role
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import adopt
 from web.processes.drafts.comments import CommentsOpen, require_answers
-from web.processes.drafts.forms import proposal_form, said_in
-from web.processes.drafts.labels import refusal_words
+from web.processes.drafts.forms import proposal_details, proposal_form
+from web.processes.drafts.labels import refusal_message
 from web.processes.drafts.outdated_drafts import catch_up
 from web.processes.drafts.page import draft_page, list_page
-from web.processes.drafts.uploads import drawn_in, read_upload
+from web.processes.drafts.uploads import diagrams_for_editor, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
-from web.processes.text.findings import told_all
+from web.processes.text.findings import describe_problems
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.simulation.test_runs.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 _OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
-_MOST_TOLD: Final = 3
+_MAX_OTHER_DRAFTS: Final = 3
 
 _DIAGRAM: Final = """<?xml version="1.0" encoding="UTF-8"?>
 <bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" \
@@ -79,10 +79,10 @@ modeler:executionPlatformVersion="8.6.0">
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
 
 
-LONGEST_TITLE = 200  # The engine's limit.
+MAX_TITLE_LENGTH = 200  # The engine's limit.
 
 
-def own_title(read: Reading, version: ProcessDefinition) -> str:
+def unused_draft_title(read: Reading, version: ProcessDefinition) -> str:
     """Return a name for a draft of a version that none of the latest drafts of its process has."""
     taken = {draft.title for draft in read.drafts.find(process_id=version.key)}
     placeholders = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
@@ -93,9 +93,9 @@ def own_title(read: Reading, version: ProcessDefinition) -> str:
     return next(title for title in numbered_titles if title not in taken) if plain_title in taken else plain_title
 
 
-def others_open(read: Reading, draft: Draft) -> list[str]:
+def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
     """Return a message about each other open draft of the same process and its author, newest first."""
-    open_drafts = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MOST_TOLD, after=draft.id)
+    open_drafts = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MAX_OTHER_DRAFTS, after=draft.id)
     others = open_drafts if draft.process_id else []
     names = directory().names_of(read.session, {other.created_by for other in others})
     return [
@@ -127,16 +127,16 @@ def drafts() -> str:
 def begin_draft() -> Response | tuple[str, int]:
     """Begin a draft of a version, of files drawn elsewhere, or of an empty diagram, and open it in the editor."""
     base_id = request.form.get("definition", type=int)
-    title = whole(request.form.get("title", "").strip(), LONGEST_TITLE)
+    title = validate_text_length(request.form.get("title", "").strip(), MAX_TITLE_LENGTH)
 
     uploaded_files = [file for file in request.files.getlist("files") if file.filename]
     upload = read_upload(uploaded_files, seen=0, config=composition().engine.config)
     if uploaded_files and upload.errors:
         return list_page(upload.errors[0].message), 422
     try:
-        diagrams = drawn_in(upload.files)
+        diagrams = diagrams_for_editor(upload.files)
     except DeploymentRejected as error:
-        return list_page(told_all(error.problems)[0].with_line), 422
+        return list_page(describe_problems(error.problems)[0].with_line), 422
 
     if uploaded_files and not diagrams:
         return list_page(str(_NO_DIAGRAM)), 422
@@ -147,8 +147,8 @@ def begin_draft() -> Response | tuple[str, int]:
         if base_id is None:
             return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
         definition = uow.deployments.get(base_id)
-        new_draft = uow.drafts.begin_from(base_id, title=title or own_title(uow, definition))
-        take_over_scenarios(uow, new_draft)
+        new_draft = uow.drafts.begin_from(base_id, title=title or unused_draft_title(uow, definition))
+        inherit_scenarios(uow, new_draft)
         return new_draft
 
     try:
@@ -156,7 +156,7 @@ def begin_draft() -> Response | tuple[str, int]:
     except (InvalidArgument, LimitExceeded):
         return list_page(str(_NO_DIAGRAM)), 422
     with reading() as read:
-        for message in others_open(read, draft):
+        for message in describe_other_drafts(read, draft):
             flash(message, "due")
     return redirect(url_for("processes.edit_draft", draft_id=draft.id), code=303)
 
@@ -170,48 +170,48 @@ def draft(draft_id: int) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
+class DraftAction:
     """An action on a draft, and the message that confirms it."""
 
     do: Callable[[UnitOfWork, int, int, str], Draft]
     done: LazyString
 
 
-ACTS: Final[dict[str, Act]] = {
-    "withdraw": Act(
+DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
+    "withdraw": DraftAction(
         lambda uow, draft_id, revision, note: uow.proposals.withdraw(draft_id, revision=revision, note=note),
         _l("Withdrawn. It can be edited again."),
     ),
-    "give_back": Act(
+    "give_back": DraftAction(
         lambda uow, draft_id, revision, note: uow.proposals.give_back(draft_id, revision=revision, note=note),
         _l("Returned to its author with your reason."),
     ),
-    "approve": Act(
+    "approve": DraftAction(
         lambda uow, draft_id, revision, note: approve_draft(
             uow, draft_id, revision=revision, note=note, confirmed=request.form.getlist("confirmed")
         ),
         APPROVED,
     ),
-    "merge": Act(
+    "merge": DraftAction(
         lambda uow, draft_id, revision, _note: catch_up(uow, draft_id, revision, request.form),
         _l("The draft is now based on the version in force. Review the changes again."),
     ),
-    "adopt": Act(
+    "adopt": DraftAction(
         lambda uow, draft_id, revision, _note: adopt(uow, draft_id, revision, has_read=bool(request.form.get("read"))),
         _l("You are now responsible for the whole draft. Propose it, and another administrator can approve it."),
     ),
-    "discard": Act(
+    "discard": DraftAction(
         lambda uow, draft_id, revision, _note: uow.drafts.discard(draft_id, revision=revision),
         _l("Set aside. It stays in the list of all drafts and can be resumed."),
     ),
-    "restore": Act(
+    "restore": DraftAction(
         lambda uow, draft_id, revision, _note: uow.drafts.restore(draft_id, revision=revision),
         _l("Editing resumed."),
     ),
 }
 
 
-@blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(ACTS)}):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(DRAFT_ACTIONS)}):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Perform an action on a draft, or show why it is not possible."""
@@ -219,7 +219,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     note = request.form.get("note", "")
 
     def perform(uow: UnitOfWork) -> None:
-        ACTS[act].do(uow, draft_id, revision, note)
+        DRAFT_ACTIONS[act].do(uow, draft_id, revision, note)
         if act == "approve":
             require_answers(uow, draft_id)
 
@@ -228,7 +228,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
             require_scenarios(draft_id)
         transact(perform)
     except (DraftChanged, DraftNotEditable):
-        return _look_again(draft_id)
+        return _redirect_after_conflict(draft_id)
     except (
         InvalidArgument,
         DeploymentRejected,
@@ -238,8 +238,8 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         ScenariosChanged,
     ) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_words(error), note=note), 422
-    flash(str(ACTS[act].done), "done")
+            return draft_page(read, draft_id, refused=refusal_message(error), note=note), 422
+    flash(str(DRAFT_ACTIONS[act].done), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
 
@@ -253,19 +253,19 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
         form = proposal_form(read, request.form.to_dict(flat=False), grounds=needs_grounds)
         if form.errors:
             return draft_page(read, draft_id, form=form), 422
-    details = said_in(form)
+    details = proposal_details(form)
     try:
         require_scenarios(draft_id)
         transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
     except (DraftChanged, DraftNotEditable):
-        return _look_again(draft_id)
+        return _redirect_after_conflict(draft_id)
     except (InvalidArgument, DeploymentRejected, ScenariosChanged) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_words(error), form=form), 422
+            return draft_page(read, draft_id, refused=refusal_message(error), form=form), 422
     flash(str(PROPOSED), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
 
-def _look_again(draft_id: int) -> Response:
+def _redirect_after_conflict(draft_id: int) -> Response:
     flash(_("This draft has changed since you opened the page: check the current status, then decide again."), "due")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)

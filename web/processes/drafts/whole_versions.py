@@ -15,7 +15,7 @@ from web.core.composition import composition, reading, transact
 from web.core.permissions.approvals import approve_draft
 from web.core.permissions.visibility import sight
 from web.processes.deadline_impact.page import impact_view
-from web.processes.deadline_impact.verdicts import Level
+from web.processes.deadline_impact.verdicts import AttentionLevel
 from web.processes.drafts.approvers import approves_alone
 from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
 from workflows.deadlines.impact.impact import meets_all_milestones
@@ -24,14 +24,14 @@ _FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has revie
 _FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
 PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
 APPROVED: Final = _l("Approved. Running cases stay on their version; new ones use this one from its effective date.")
-_ANSWERS: Final[dict[DraftState, LazyString]] = {
+_STATE_MESSAGES: Final[dict[DraftState, LazyString]] = {
     DraftState.PROPOSED: PROPOSED,
     DraftState.APPROVED: APPROVED,
     DraftState.DEPLOYED: APPROVED,
 }
 
 
-def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
+def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
     """Propose a version and run its scenarios.
 
     With a single administrator, the version is approved immediately if all scenarios pass and it needs no review.
@@ -53,8 +53,8 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
             return draft
         if composition().settings.single_administrator and not _needs_review(draft):
             draft = _approve_alone(draft)
-    if draft.state in _ANSWERS:
-        flash(str(_ANSWERS[draft.state]), "done")
+    if draft.state in _STATE_MESSAGES:
+        flash(str(_STATE_MESSAGES[draft.state]), "done")
     return draft
 
 
@@ -66,7 +66,7 @@ def _needs_review(draft: Draft) -> bool:
         bundles = read.drafts.bundles(draft.id)
         if meets_all_milestones(read, bundles, sight()):
             return False
-        return impact_view(read, bundles).summary.level is Level.MISSED
+        return impact_view(read, bundles).summary.level is AttentionLevel.MISSED
 
 
 def _approve_alone(draft: Draft) -> Draft:

@@ -14,7 +14,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import EventKind, with_layout
-from workflows.processes.definitions import ready_piece
+from workflows.processes.definitions import building_block_files
 
 _FILE: Final = (
     '<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"'
@@ -25,7 +25,7 @@ _FILE: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
+class BuildingBlock:
     """A BPMN fragment and its label in the editor."""
 
     label: LazyString
@@ -33,16 +33,16 @@ class Piece:
     forms: Mapping[str, bytes] = field(default_factory=dict)  # The form files that the block needs, by name.
 
 
-def _step(label: LazyString, step: str, element_xml: str) -> Piece:
+def _single_step_block(label: LazyString, step: str, element_xml: str) -> BuildingBlock:
     """Return a building block with one step and its outgoing flow."""
     onward = f'<bpmn:endEvent id="next" /><bpmn:sequenceFlow id="way" sourceRef="{step}" targetRef="next" />'
-    return Piece(label, _FILE.format(step, element_xml + onward).encode())
+    return BuildingBlock(label, _FILE.format(step, element_xml + onward).encode())
 
 
-def _ready(name: str, label: LazyString) -> Piece:
+def _shipped_block(name: str, label: LazyString) -> BuildingBlock:
     """Return a shipped building block, which can run without further settings."""
-    diagram, *forms = ready_piece(name).items()
-    return Piece(label, diagram[1], dict(forms))
+    diagram, *forms = building_block_files(name).items()
+    return BuildingBlock(label, diagram[1], dict(forms))
 
 
 _SHIPPED: Final = {
@@ -53,56 +53,60 @@ _SHIPPED: Final = {
     "consolidate": _l("Consolidating what was sent"),
     "publication": _l("Signing and publishing"),
 }
-READY: Final = {name: _ready(name, label) for name, label in _SHIPPED.items()}
+READY_BLOCKS: Final = {name: _shipped_block(name, label) for name, label in _SHIPPED.items()}
 """The blocks that need no further settings, keyed by the value that forms submit."""
-STEPS: Final[dict[str, Piece]] = {
-    "task": _step(
+STEPS: Final[dict[str, BuildingBlock]] = {
+    "task": _single_step_block(
         _l("A task for a person"),
         "task",
         '<bpmn:userTask id="task"><bpmn:extensionElements><zeebe:userTask /></bpmn:extensionElements></bpmn:userTask>',
     ),
-    "work": _step(_l("An automatic step"), "work", '<bpmn:serviceTask id="work" />'),
-    "wait": _step(
+    "work": _single_step_block(_l("An automatic step"), "work", '<bpmn:serviceTask id="work" />'),
+    "wait": _single_step_block(
         _l("Waiting for a number of days"),
         "wait",
         '<bpmn:intermediateCatchEvent id="wait"><bpmn:timerEventDefinition id="time">'
         "<bpmn:timeDuration>P7D</bpmn:timeDuration></bpmn:timerEventDefinition></bpmn:intermediateCatchEvent>",
     ),
-    "choice": _step(_l("A choice between several paths"), "choice", '<bpmn:exclusiveGateway id="choice" />'),
-    "decide": _step(
+    "choice": _single_step_block(
+        _l("A choice between several paths"), "choice", '<bpmn:exclusiveGateway id="choice" />'
+    ),
+    "decide": _single_step_block(
         _l("A decision table"),
         "decide",
         '<bpmn:businessRuleTask id="decide"><bpmn:extensionElements><zeebe:calledDecision resultVariable="decision" />'
         "</bpmn:extensionElements></bpmn:businessRuleTask>",
     ),
-    "together": _step(
+    "together": _single_step_block(
         _l("Parallel paths that join again"),
         "together",
         '<bpmn:parallelGateway id="together" />',
     ),
-    "call": _step(_l("Another process"), "call", '<bpmn:callActivity id="call" />'),
-    "part": _step(
+    "call": _single_step_block(_l("Another process"), "call", '<bpmn:callActivity id="call" />'),
+    "part": _single_step_block(
         _l("A sub-process"),
         "part",
         '<bpmn:subProcess id="part"><bpmn:startEvent id="first" /><bpmn:endEvent id="last" />'
         '<bpmn:sequenceFlow id="inside" sourceRef="first" targetRef="last" /></bpmn:subProcess>',
     ),
-    "send": _step(
+    "send": _single_step_block(
         _l("Sending a message to another process"),
         "send",
         '<bpmn:intermediateThrowEvent id="send"><bpmn:messageEventDefinition id="sent" />'
         "</bpmn:intermediateThrowEvent>",
     ),
-    "receive": _step(
+    "receive": _single_step_block(
         _l("Waiting for a message"),
         "receive",
         '<bpmn:intermediateCatchEvent id="receive"><bpmn:messageEventDefinition id="received" />'
         "</bpmn:intermediateCatchEvent>",
     ),
-    "end": Piece(_l("The end of a path"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
+    "end": BuildingBlock(_l("The end of a path"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
 }
 """The single steps, which the user must configure after inserting them."""
-PIECES: Final = STEPS | READY | {"decision": STEPS["decide"]}  # Forms may submit either name for a decision.
+BUILDING_BLOCKS: Final = (
+    STEPS | READY_BLOCKS | {"decision": STEPS["decide"]}
+)  # Forms may submit either name for a decision.
 EVENTS: Final = {
     EventKind.TIMER: _l("After a number of days"),
     EventKind.MESSAGE: _l("When a message arrives"),
@@ -111,12 +115,12 @@ EVENTS: Final = {
 
 
 @cache
-def drawn_pieces() -> dict[str, dict[str, object]]:
+def blocks_for_editor() -> dict[str, dict[str, object]]:
     """Return the ready-made blocks for the diagram editor, with a layout and with their forms as text."""
     return {
         name: {
             "xml": with_layout(block.content).decode(),
             "forms": {form: content.decode() for form, content in block.forms.items()},
         }
-        for name, block in READY.items()
+        for name, block in READY_BLOCKS.items()
     }

@@ -13,39 +13,45 @@ from typing import Final
 from web.core.task_forms import BoundForm, DifferentLine, differing, told
 
 Inputs = Mapping[str, Sequence[str]]
-Part = Callable[[str], str]
+PartOfInput = Callable[[str], str]
 """Maps an input's name to its part: a group of inputs that is merged as a whole, such as the rows of a list.
 
 The result is empty for an input that is not merged.
 """
-BEGAN: Final = "began"
+BASELINE_INPUT: Final = "began"
 """The hidden input with a page's baseline: each part's hash on the page and, if different, in the draft."""
 _EMPTY: Final = ("", "")
 
 
 @dataclass(frozen=True, slots=True)
-class Together:
+class MergedInputs:
     """The result of merging submitted inputs with the draft's current values."""
 
     inputs: Inputs  # Conflicting parts have the submitted values.
     clashes: frozenset[str]  # The parts that both users changed, to different values.
     taken: frozenset[str]  # The parts that only the other user changed.
-    part: Part
+    part: PartOfInput
     typed: Mapping[str, str]
     before: Mapping[str, tuple[str, str]]
 
-    def kept(self, now: Inputs) -> str:
+    def baseline_after_save(self, current: Inputs) -> str:
         """Return the new baseline for a page that stays open after a save, and so lacks the other user's changes."""
-        stored = _marks(now, self.part) | {_short(part_name): self._was(part_name)[1] for part_name in self.taken}
-        return _written({key: (self.typed.get(key, ""), stored.get(key, "")) for key in {**self.typed, **stored}})
+        stored = _hash_parts(current, self.part) | {
+            _short_hash(part_name): self._baseline_of(part_name)[1] for part_name in self.taken
+        }
+        return _encode_baseline(
+            {key: (self.typed.get(key, ""), stored.get(key, "")) for key in {**self.typed, **stored}}
+        )
 
-    def still_asking(self, now: Inputs) -> str:
+    def baseline_with_conflicts(self, current: Inputs) -> str:
         """Return the baseline for a page that is rendered again with its conflicts still unresolved."""
-        hashes = {key: (digest, digest) for key, digest in _marks(now, self.part).items()}
-        return _written(hashes | {_short(part_name): self._was(part_name) for part_name in self.clashes})
+        hashes = {key: (digest, digest) for key, digest in _hash_parts(current, self.part).items()}
+        return _encode_baseline(
+            hashes | {_short_hash(part_name): self._baseline_of(part_name) for part_name in self.clashes}
+        )
 
-    def _was(self, part: str) -> tuple[str, str]:
-        return self.before.get(_short(part), _EMPTY)
+    def _baseline_of(self, part: str) -> tuple[str, str]:
+        return self.before.get(_short_hash(part), _EMPTY)
 
 
 def field_of(name: str) -> str:
@@ -58,22 +64,22 @@ def inputs_of(form: BoundForm) -> Inputs:
     return form.controls[0].shown if form.controls else {}
 
 
-def began_with(shown: Inputs, part: Part = field_of) -> str:
+def baseline_for(shown: Inputs, part: PartOfInput = field_of) -> str:
     """Return the baseline that a page submits to record its inputs' initial values."""
-    return _written({key: (digest, digest) for key, digest in _marks(shown, part).items()})
+    return _encode_baseline({key: (digest, digest) for key, digest in _hash_parts(shown, part).items()})
 
 
-def put_together(baseline: str, typed: Inputs, now: Inputs, part: Part = field_of) -> Together:
+def merge_inputs(baseline: str, typed: Inputs, current: Inputs, part: PartOfInput = field_of) -> MergedInputs:
     """Merge submitted inputs with the draft's current values, which replace every part that the user left alone."""
     entries = (entry.split(".") for entry in baseline.split())
     before = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
-    submitted_hashes = _marks(typed, part)
-    current_hashes = _marks(now, part)
+    submitted_hashes = _hash_parts(typed, part)
+    current_hashes = _hash_parts(current, part)
     touched = set[str]()
     changed = set[str]()
     identical = set[str]()
-    for part_name in {part(name) for name in (*typed, *now)} - {""}:
-        key = _short(part_name)
+    for part_name in {part(name) for name in (*typed, *current)} - {""}:
+        key = _short_hash(part_name)
         submitted_hash = submitted_hashes.get(key, "")
         current_hash = current_hashes.get(key, "")
         page_baseline, draft_baseline = before.get(key, _EMPTY)
@@ -84,10 +90,10 @@ def put_together(baseline: str, typed: Inputs, now: Inputs, part: Part = field_o
         if submitted_hash == current_hash:
             identical.add(part_name)
     inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in touched}
-    inputs |= {name: values for name, values in now.items() if part(name) not in touched}
+    inputs |= {name: values for name, values in current.items() if part(name) not in touched}
     clashes = (touched & changed) - identical
     taken = changed - touched
-    return Together(
+    return MergedInputs(
         inputs=inputs,
         clashes=frozenset(clashes),
         taken=frozenset(taken),
@@ -109,19 +115,19 @@ def both_values(submitted: BoundForm, stored: BoundForm, fields: frozenset[str])
     return differing(labelled_values(submitted), labelled_values(stored))
 
 
-def _marks(inputs: Inputs, part: Part) -> dict[str, str]:
+def _hash_parts(inputs: Inputs, part: PartOfInput) -> dict[str, str]:
     """Return a hash of each non-empty part. Line breaks are normalised, because browsers change them."""
     inputs_by_part: dict[str, list[tuple[str, list[str]]]] = {}
     for name in sorted(inputs):
         texts = [text.replace("\r\n", "\n").strip() for text in inputs[name] if text.strip()]
         if texts and part(name):
             inputs_by_part.setdefault(part(name), []).append((name, texts))
-    return {_short(part_name): _short(repr(part_inputs)) for part_name, part_inputs in inputs_by_part.items()}
+    return {_short_hash(part_name): _short_hash(repr(part_inputs)) for part_name, part_inputs in inputs_by_part.items()}
 
 
-def _short(text: str) -> str:
+def _short_hash(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:10]
 
 
-def _written(hashes: Mapping[str, tuple[str, str]]) -> str:
+def _encode_baseline(hashes: Mapping[str, tuple[str, str]]) -> str:
     return " ".join(".".join([key, *dict.fromkeys(hash_pair)]) for key, hash_pair in hashes.items())

@@ -13,18 +13,18 @@ from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.changes.diagram import Sentence
-from web.processes.changes.drafts import changes_of, in_short
+from web.processes.changes.diagram import ChangeDescription
+from web.processes.changes.drafts import changes_of, summarise_changes
 from web.processes.changes.versions import marks_of
 from web.processes.editor.views import chosen_diagram, sent_files
 from workflows.organization.roles import ADMINISTRATOR
 
 
 @dataclass(frozen=True, slots=True)
-class Side:
+class UserEdits:
     """One user's changes since both users had the same diagram."""
 
-    changes: list[Sentence]
+    changes: list[ChangeDescription]
     xml: str
 
     @property
@@ -40,9 +40,9 @@ def compare_meanwhile(draft_id: int) -> str:
     """Show the user's diagram edits beside those that someone else has saved. Nothing is stored."""
     with reading() as read:
         stored_files = read.drafts.files(draft_id)
-        file, original, edited = _sent(stored_files)
+        file, original, edited = _read_submitted_diagram(stored_files)
         their_edits, own_edits = (
-            _side(read, draft_id, file, original, content) for content in (stored_files[file], edited)
+            _describe_edits(read, draft_id, file, original, content) for content in (stored_files[file], edited)
         )
         return render_template("processes/_meanwhile.html", theirs=their_edits, own=own_edits)
 
@@ -53,11 +53,11 @@ def compare_meanwhile(draft_id: int) -> str:
 def tell_drawn(draft_id: int) -> Response:
     """Summarise a diagram change in one line, for the user who has undone it. Nothing is stored."""
     with reading() as read:
-        file, original, edited = _sent(read.drafts.files(draft_id))
-        return jsonify(told=in_short(_side(read, draft_id, file, original, edited).changes))
+        file, original, edited = _read_submitted_diagram(read.drafts.files(draft_id))
+        return jsonify(told=summarise_changes(_describe_edits(read, draft_id, file, original, edited).changes))
 
 
-def _sent(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
+def _read_submitted_diagram(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
     """Return the file name, the original content and the edited content of the diagram that the editor sent."""
     _revision, files = sent_files()
     before = request.files.get("before")
@@ -68,5 +68,5 @@ def _sent(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
     return file, original, files.get(file, original)
 
 
-def _side(read: Reading, draft_id: int, file: str, before: bytes, after: bytes) -> Side:
-    return Side(changes_of(read, draft_id, {file: before}, {file: after}), after.decode("utf-8", "replace"))
+def _describe_edits(read: Reading, draft_id: int, file: str, before: bytes, after: bytes) -> UserEdits:
+    return UserEdits(changes_of(read, draft_id, {file: before}, {file: after}), after.decode("utf-8", "replace"))

@@ -13,9 +13,9 @@ from web.core.composition import composition, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.drafts.uploads import drawn_in, read_upload
+from web.processes.drafts.uploads import diagrams_for_editor, read_upload
 from web.processes.editor.quick_fixes import is_of_a_file
-from web.processes.text.findings import told_all
+from web.processes.text.findings import describe_problems
 from web.processes.text.grouped_findings import grouped_findings
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -40,9 +40,9 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
         if upload.errors:
             return _page(draft_id, upload.errors[0].message), 422
         try:
-            changes = {**upload.files, **drawn_in(upload.files)}
+            changes = {**upload.files, **diagrams_for_editor(upload.files)}
         except DeploymentRejected as error:
-            return _page(draft_id, told_all(error.problems)[0].with_line), 422
+            return _page(draft_id, describe_problems(error.problems)[0].with_line), 422
     revision = request.form.get("revision", 0, type=int)
     try:
         transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))

@@ -9,24 +9,31 @@ from flask_babel import gettext as _
 from engine import FEEL_FUNCTIONS
 
 
-class Parameter(TypedDict):
+class FunctionParameter(TypedDict):
     """A parameter of a function."""
 
     name: str
 
 
-class ToldFunction(TypedDict):
+class FunctionHelp(TypedDict):
     """A function's description in the format that the expression editor expects."""
 
     name: str
     type: str
-    params: list[Parameter]
+    params: list[FunctionParameter]
     info: str
 
 
-def told_functions() -> list[ToldFunction]:
+def describe_functions() -> list[FunctionHelp]:
     """Return a description of exactly the functions that the engine supports."""
-    descriptions = {**_of_lists(), **_of_values(), **_of_numbers(), **_of_text(), **_of_time(), **_of_ranges()}
+    descriptions = {
+        **_list_functions(),
+        **_value_functions(),
+        **_number_functions(),
+        **_text_functions(),
+        **_time_functions(),
+        **_range_functions(),
+    }
     return [
         {
             "name": name,
@@ -38,7 +45,7 @@ def told_functions() -> list[ToldFunction]:
     ]
 
 
-def _of_lists() -> dict[str, str]:
+def _list_functions() -> dict[str, str]:
     return {
         "count": _("How many entries a list has"),
         "min": _("The smallest of several values"),
@@ -70,7 +77,7 @@ def _of_lists() -> dict[str, str]:
     }
 
 
-def _of_values() -> dict[str, str]:
+def _value_functions() -> dict[str, str]:
     return {
         "get value": _("The value stored under a name in a group"),
         "get entries": _("The names and values of a group, as a list"),
@@ -87,7 +94,7 @@ def _of_values() -> dict[str, str]:
     }
 
 
-def _of_numbers() -> dict[str, str]:
+def _number_functions() -> dict[str, str]:
     return {
         "number": _("The number parsed from text"),
         "decimal": _("A number rounded to a given number of places; a half goes to the even digit"),
@@ -107,7 +114,7 @@ def _of_numbers() -> dict[str, str]:
     }
 
 
-def _of_text() -> dict[str, str]:
+def _text_functions() -> dict[str, str]:
     return {
         "string": _("A value as text"),
         "to base64": _("A text in Base64"),
@@ -131,7 +138,7 @@ def _of_text() -> dict[str, str]:
     }
 
 
-def _of_time() -> dict[str, str]:
+def _time_functions() -> dict[str, str]:
     return {
         "date": _("A date, from a text or from year, month and day; the year is of the Christian era"),
         "time": _("A time of day, from a text or from hour, minute and second"),
@@ -153,7 +160,7 @@ def _of_time() -> dict[str, str]:
     }
 
 
-def _of_ranges() -> dict[str, str]:
+def _range_functions() -> dict[str, str]:
     return {
         "range": _("A span, from a text such as [1..10]"),
         "before": _("Whether one value or span is over before the other starts"),

@@ -8,10 +8,10 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import Final
 
-from web.processes.text.findings import ToldProblem
+from web.processes.text.findings import DescribedProblem
 
 
-class Act(StrEnum):
+class FixAction(StrEnum):
     """The kinds of quick-fix buttons. The editor's script implements each of them."""
 
     FIELD = "field"  # Opens the first of the listed fields that exists.
@@ -29,12 +29,12 @@ class Act(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Remedy:
-    """A quick fix, consisting of the action `act` and its arguments `of`.
+    """A quick fix, consisting of the action `action` and its arguments `of`.
 
     `at` and `part` are keys in the finding's facts. They supply the element to fix and the setting concerned.
     """
 
-    act: Act
+    action: FixAction
     of: tuple[str, ...] = ()
     at: str = ""
     part: str = ""
@@ -43,38 +43,38 @@ class Remedy:
 
 
 def _field(*fields: str, at: str = "") -> Remedy:
-    return Remedy(Act.FIELD, fields, at)
+    return Remedy(FixAction.FIELD, fields, at)
 
 
-_CHANGE: Final = Remedy(Act.CHANGE)
-_REMOVE: Final = Remedy(Act.REMOVE)
-_FLOW: Final = Remedy(Act.REMOVE, at="flow")
-_GO_ON: Final = Remedy(Act.CONNECT, ("to",), other=Remedy(Act.DRAW, ("end",)))
-_LEAD_HERE: Final = Remedy(Act.CONNECT, ("from",), other=_REMOVE)
-_FILES: Final = Remedy(Act.FILES)
-_CLEAN: Final = Remedy(Act.CLEAN, part="name")
+_CHANGE: Final = Remedy(FixAction.CHANGE)
+_REMOVE: Final = Remedy(FixAction.REMOVE)
+_REMOVE_FLOW: Final = Remedy(FixAction.REMOVE, at="flow")
+_CONNECT_ONWARD: Final = Remedy(FixAction.CONNECT, ("to",), other=Remedy(FixAction.DRAW, ("end",)))
+_CONNECT_INCOMING: Final = Remedy(FixAction.CONNECT, ("from",), other=_REMOVE)
+_FILES: Final = Remedy(FixAction.FILES)
+_CLEAN: Final = Remedy(FixAction.CLEAN, part="name")
 _MESSAGE: Final = _field("message")
 _KEY: Final = _field("message-key", "message")
 _TIME: Final = _field("timerEventDefinitionValue", "wait-kind")
 _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
-_SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
-_BY_PLACE: Final = Remedy(Act.FIELD, part="place")
-_OWN_WAY: Final = Remedy(Act.DRAW, ("outcome",))
-_OTHER_WAYS: Final = Remedy(Act.DRAW, ("gather",))
-_BY_ROW: Final = Remedy(Act.FIELD, part="row")
+_SCRIPT: Final = Remedy(FixAction.MEND, ("script",), then=("scriptExpression",))
+_BY_PLACE: Final = Remedy(FixAction.FIELD, part="place")
+_DRAW_OUTCOME_FLOW: Final = Remedy(FixAction.DRAW, ("outcome",))
+_REDIRECT_BYPASSES: Final = Remedy(FixAction.DRAW, ("gather",))
+_BY_ROW: Final = Remedy(FixAction.FIELD, part="row")
 
 
 def _draw(name: str, *then: str, at: str = "") -> Remedy:
-    return Remedy(Act.DRAW, (name,), at, then=then)
+    return Remedy(FixAction.DRAW, (name,), at, then=then)
 
 
 def _clean(*parts: str) -> Remedy:
-    return Remedy(Act.CLEAN, parts)
+    return Remedy(FixAction.CLEAN, parts)
 
 
-def _mend(name: str, *, at: str = "") -> Remedy:
-    return Remedy(Act.MEND, (name,), at)
+def _fix(name: str, *, at: str = "") -> Remedy:
+    return Remedy(FixAction.MEND, (name,), at)
 
 
 REMEDIES: Final[Mapping[str, Remedy]] = {
@@ -108,19 +108,19 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
         ),
         _FILES,
     ),
-    "too_many_problems": Remedy(Act.NONE),
-    "too_many_warnings": Remedy(Act.NONE),
+    "too_many_problems": Remedy(FixAction.NONE),
+    "too_many_warnings": Remedy(FixAction.NONE),
     "name_too_long": _field("name"),
     "duplicate_id": _FILES,  # The editor reads only one of the two elements.
-    "duplicate_process": _mend("id"),
+    "duplicate_process": _fix("id"),
     "missing_id": _FILES,  # The editor does not draw an element without an ID.
-    "bad_attribute": Remedy(Act.CLEAN, part="attribute"),
-    "dangling_reference": Remedy(Act.CLEAN, part="attribute"),
-    "empty_reference": Remedy(Act.CLEAN, part="attribute"),
-    "lane_reference": _mend("again"),
-    "lane_twice": _mend("lane", at="reference"),
-    "flow_mismatch": _mend("ends"),
-    "doubled_setting": Remedy(Act.CLEAN, part="setting"),
+    "bad_attribute": Remedy(FixAction.CLEAN, part="attribute"),
+    "dangling_reference": Remedy(FixAction.CLEAN, part="attribute"),
+    "empty_reference": Remedy(FixAction.CLEAN, part="attribute"),
+    "lane_reference": _fix("again"),
+    "lane_twice": _fix("lane", at="reference"),
+    "flow_mismatch": _fix("ends"),
+    "doubled_setting": Remedy(FixAction.CLEAN, part="setting"),
     "flow_between_pools": _REMOVE,
     "message_flow_inside": _REMOVE,
     "message_flow_end": _REMOVE,
@@ -129,14 +129,14 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "setting_without_effect": _CLEAN,
     "said_otherwise": _CLEAN,
     "not_drawn": _FILES,
-    "assumed_executable": _mend("executable"),
-    "not_executable": _mend("executable"),
-    "pool_not_executed": _mend("executable"),
+    "assumed_executable": _fix("executable"),
+    "not_executable": _fix("executable"),
+    "pool_not_executed": _fix("executable"),
     # Element types
-    "multiple_event": Remedy(Act.CLEAN, part="event"),
+    "multiple_event": Remedy(FixAction.CLEAN, part="event"),
     "event_position": _draw("ordinary"),
     "sub_process_start": _draw("ordinary"),
-    "error_non_interrupting": _mend("interrupting"),
+    "error_non_interrupting": _fix("interrupting"),
     "not_executed": _CLEAN,
     "data_association": _CLEAN,
     "correlation": _CLEAN,
@@ -144,7 +144,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "listener": _clean("taskListeners", "executionListeners", "taskListener", "executionListener", "eventListener"),
     "foreign_script": _SCRIPT,
     "foreign_extension": _CLEAN,
-    "foreign_code": Remedy(Act.CLEAN, part="name", then=("work-type",)),
+    "foreign_code": Remedy(FixAction.CLEAN, part="name", then=("work-type",)),
     "unknown_extension": _CLEAN,
     "misplaced_setting": _CLEAN,
     "embedded_form": _clean("userTaskForm"),
@@ -162,41 +162,41 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "ad_hoc_empty": _draw("step"),
     "gateway_idle": _draw("dissolve"),
     "gateway_direction": _clean("gatewayDirection"),
-    "implicit_start": _LEAD_HERE,
+    "implicit_start": _CONNECT_INCOMING,
     "start_with_incoming": _draw("past", at="flow"),
     "start_passed": _draw("past", at="flow"),
     "end_with_outgoing": _draw("onward", at="flow"),
     "boundary_with_incoming": _draw("past", at="flow"),
-    "event_without_outgoing": _GO_ON,
+    "event_without_outgoing": _CONNECT_ONWARD,
     "boundary_host": _REMOVE,
     "flow_crosses": _REMOVE,
-    "unreachable": _LEAD_HERE,
+    "unreachable": _CONNECT_INCOMING,
     "cannot_end": _draw("way out"),
     "join_never_fires": _draw("merge"),
     "condition_missing": _field("way", at="flow"),
-    "condition_not_allowed": _mend("always"),
-    "condition_ignored": _mend("always"),
+    "condition_not_allowed": _fix("always"),
+    "condition_ignored": _fix("always"),
     "activation_missing": _draw("merge"),
-    "case_missing": _mend("otherwise"),
-    "default_missing": _mend("otherwise"),
-    "default_with_condition": _mend("always", at="flow"),
+    "case_missing": _fix("otherwise"),
+    "default_missing": _fix("otherwise"),
+    "default_with_condition": _fix("always", at="flow"),
     "default_not_outgoing": _clean("default"),
     "default_not_allowed": _clean("default"),
     "event_gateway_successor": _draw("wait", "wait-kind", at="target"),
-    "event_gateway_shared": _mend("own way", at="target"),
+    "event_gateway_shared": _fix("own way", at="target"),
     "event_gateway_few": _draw("dissolve"),
     "event_gateway_one": _draw("dissolve"),
     "event_gateway_mixed": _draw("events"),
     "event_gateway_plain": _draw("events"),
     "event_sub_process_start": _draw("start"),
-    "event_sub_process_plain": _mend("plain"),
+    "event_sub_process_plain": _fix("plain"),
     "link_name_missing": _field("linkName"),
     "link_dangling": _field("linkName"),
     "link_doubled": _draw("twin"),
-    "link_flow": _FLOW,
+    "link_flow": _REMOVE_FLOW,
     "event_condition_missing": _field("more-0"),
     "compensation_handler": _draw("undoing"),
-    "compensation_flow": _FLOW,
+    "compensation_flow": _REMOVE_FLOW,
     "compensation_unused": _REMOVE,
     "compensation_target": _clean("activityRef"),
     "compensation_scope": _draw("handler"),
@@ -253,14 +253,14 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "call_missing": _field("called-process"),
     "unknown_process": _draw("unbound", "called-process"),
     "call_without_start": _field("called-process"),
-    "call_recursion": _mend("calls"),
+    "call_recursion": _fix("calls"),
     "unknown_binding": _clean("bindingType"),
     "version_tag_missing": _clean("bindingType"),
     "version_missing": _clean("bindingType"),
     "multi_instance_source": _field("multiInstance-inputCollection"),
-    "multi_instance_pair": Remedy(Act.CLEAN, part="one"),
+    "multi_instance_pair": Remedy(FixAction.CLEAN, part="one"),
     "multi_instance_both": _clean("loopCardinality"),
-    "cardinality": Remedy(Act.CLEAN, ("loopCardinality",), then=("multiInstance-inputCollection",)),
+    "cardinality": Remedy(FixAction.CLEAN, ("loopCardinality",), then=("multiInstance-inputCollection",)),
     "loop_endless": _field("more-0"),
     "behavior_event_missing": _clean("behavior"),
     "behavior_event": _clean("behavior"),
@@ -276,35 +276,35 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "role_not_there": _field("unit", "role"),
     "outcomes_alike": _FORM,
     "outcome_not_recordable": _FORM,
-    "outcome_without_way": _OWN_WAY,
+    "outcome_without_way": _DRAW_OUTCOME_FLOW,
     "roles_alike": _field("role-1", "role"),
-    "required_step_gone": Remedy(Act.LAW),
-    "required_step_avoided": Remedy(Act.LAW),
-    "required_step_decided_anew": Remedy(Act.LAW),
-    "required_step_exempted": Remedy(Act.LAW),
-    "required_step_moved": Remedy(Act.LAW),
-    "required_step_unit": Remedy(Act.LAW),
-    "needed_step_missing": Remedy(Act.NONE),  # The editor's undo brings it back.
-    "needed_step_skipped": Remedy(Act.NONE),
-    "needed_step_skipped_to_end": Remedy(Act.NONE),
-    "refusal_ignored": Remedy(Act.NONE),
-    "step_too_late": Remedy(Act.NONE),
+    "required_step_gone": Remedy(FixAction.LAW),
+    "required_step_avoided": Remedy(FixAction.LAW),
+    "required_step_decided_anew": Remedy(FixAction.LAW),
+    "required_step_exempted": Remedy(FixAction.LAW),
+    "required_step_moved": Remedy(FixAction.LAW),
+    "required_step_unit": Remedy(FixAction.LAW),
+    "needed_step_missing": Remedy(FixAction.NONE),  # The editor's undo brings it back.
+    "needed_step_skipped": Remedy(FixAction.NONE),
+    "needed_step_skipped_to_end": Remedy(FixAction.NONE),
+    "refusal_ignored": Remedy(FixAction.NONE),
+    "step_too_late": Remedy(FixAction.NONE),
     "role_fixed": _field("role"),
     "action_unknown": _field("action"),
     "action_answer_missing": _FORM,
     "action_outcome_unknown": _FORM,
     "action_repeated": _CHANGE,
     "process_closed": _REMOVE,
-    "stuck_in_other_process": Remedy(Act.NONE),  # It is fixed in a draft of the other process.
-    "step_with_basis_gone": Remedy(Act.NONE),  # This only informs the approver.
-    "step_on_one_way": _OTHER_WAYS,
+    "stuck_in_other_process": Remedy(FixAction.NONE),  # It is fixed in a draft of the other process.
+    "step_with_basis_gone": Remedy(FixAction.NONE),  # This only informs the approver.
+    "step_on_one_way": _REDIRECT_BYPASSES,
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
     "answers_not_collected": _field("multiInstance-outputCollection"),
     "result_gone": _BY_PLACE,
     "answer_gone": _FORM,
-    "way_stops": _GO_ON,
+    "way_stops": _CONNECT_ONWARD,
     "nobody_may_take_it": _field("role"),
     "answer_without_role": _BY_ROW,
     "other_answer_without_role": _field("role-else", "role"),
@@ -314,7 +314,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
 }
 """The remedy of every rule that a draft can break, by its code."""
-_PLACES: Final[Mapping[str, tuple[str, ...]]] = {
+_FIELDS_BY_PLACE: Final[Mapping[str, tuple[str, ...]]] = {
     "condition": ("condition",),
     "completion condition": ("condition",),
     "loop condition": ("condition",),
@@ -351,7 +351,7 @@ def is_of_a_file(rule: str) -> bool:
     return REMEDIES.get(rule) is _FILES
 
 
-def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
+def with_remedies(problems: Iterable[DescribedProblem]) -> list[dict[str, object]]:
     """Return findings in the editor's format, each with its quick-fix buttons."""
     findings: list[dict[str, object]] = []
     for problem in problems:
@@ -367,34 +367,34 @@ def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
     return findings
 
 
-def _button(problem: ToldProblem, remedy: Remedy) -> dict[str, object]:
+def _button(problem: DescribedProblem, remedy: Remedy) -> dict[str, object]:
     """Return a quick-fix button for the editor, with its arguments taken from the finding's facts."""
-    action = remedy.act
+    action = remedy.action
     arguments = remedy.of
     facts = problem.facts
     if remedy is _BY_PLACE:
         place = facts.get("place", "")
-        arguments = _PLACES.get(place, ("name",))
+        arguments = _FIELDS_BY_PLACE.get(place, ("name",))
         if mapping := _MAPPING.fullmatch(place):
             kind, target = mapping.groups()
-            action = Act.MAPPING
+            action = FixAction.MAPPING
             arguments = (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
     elif remedy is _BY_ROW:
         arguments = (f"role-{facts.get('row')}", "role")
-    elif remedy is _OTHER_WAYS:
+    elif remedy is _REDIRECT_BYPASSES:
         arguments = (*arguments, *facts["flows"].split(", "))
     elif "join" in facts:
         arguments = (*arguments, facts["join"])
     elif remedy.part:
         setting = facts.get(remedy.part, "")
         arguments = (_SETTINGS.get(setting, setting),)
-    elif remedy is _OWN_WAY and "condition" not in facts:
-        action = Act.NONE
+    elif remedy is _DRAW_OUTCOME_FLOW and "condition" not in facts:
+        action = FixAction.NONE
         arguments = ()
-    elif remedy is _OWN_WAY:
+    elif remedy is _DRAW_OUTCOME_FLOW:
         flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
-        action = action if facts["condition"] else _FORM.act
+        action = action if facts["condition"] else _FORM.action
         arguments = flow_arguments if facts["condition"] else _FORM.of
     if problem.file.endswith((".dmn", ".form")):
-        action = Act.FILES
+        action = FixAction.FILES
     return {"act": action, "of": arguments, "then": remedy.then, "at": facts.get(remedy.at) or problem.element_id}

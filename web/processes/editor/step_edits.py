@@ -13,13 +13,13 @@ from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftSta
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import requires_role
-from web.core.text.escalation import note_role_names, present_names, role_words
+from web.core.text.escalation import current_role_names, load_role_names, role_display_name
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
 from web.processes.editor.steps.actions import REFUSALS
 from web.processes.editor.views import chosen_diagram, diagram_translations, sent_files
-from web.processes.roles import LEVELS, role_error_words
+from web.processes.roles import LEVELS, describe_role_error
 from web.processes.text.choices import choices_of
 from web.processes.text.expressions.diagram_values import CYCLE
 from workflows.core.calendar.durations import read_duration
@@ -34,7 +34,7 @@ from workflows.processes.step_edits import (
     MAX_NAME,
     Edit,
     NewStep,
-    Outline,
+    SelectedStep,
     StepEditRefused,
     insert_step,
     remove_step,
@@ -53,19 +53,19 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         files = read.drafts.files(draft_id)
     before = request.args.get("act") == "before"
     try:
-        outline = Outline(files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", ""))
+        outline = SelectedStep(files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", ""))
         targets = outline.return_targets(before=before)
     except (ChangeRefused, DeploymentRejected) as error:
-        return _refused(error)
+        return _error_response(error)
     names = {key: translated(element.name) or _("an unnamed step") for key, element in outline.process.elements.items()}
     levels = role_levels(outline)
-    roles = [code for level in levels for code, role in present_names().roles.items() if role.level is level]
+    roles = [code for level in levels for code, role in current_role_names().roles.items() if role.level is level]
     html = render_template(
         "processes/_step_fields.html",
         before=before,
         selected=names[outline.step.id],
         has_assignee=bool(same_assignee(outline)),
-        roles={code: role_words(code) for code in roles if code not in WITHOUT_TASKS},
+        roles={code: role_display_name(code) for code in roles if code not in WITHOUT_TASKS},
         shared=outline.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: label for level, label in LEVELS.items() if level in levels},
@@ -85,7 +85,7 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     try:
         edit = transact(lambda uow: _edit(uow, draft_id, edited_files, file))
     except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
-        return _refused(error)
+        return _error_response(error)
     files = edit.files
     forms = edit.changes.keys() - {file}
     with reading() as read:
@@ -97,7 +97,7 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
             added={name: files[name].decode() for name in forms if name in files},
             removed={name: edit.original[name].decode(errors="replace") for name in forms if name not in files},
             choices=choices_of(read, files, read.drafts.get(draft_id).process_id),
-            levels={code: str(role.level) for code, role in present_names().roles.items()},
+            levels={code: str(role.level) for code, role in current_role_names().roles.items()},
             translations=diagram_translations(files[file]),
             html=render_template("processes/_step_notes.html", notes=notes, removed=removed).strip(),
         )
@@ -121,7 +121,7 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
     if role == NEW_ROLE:
         thai, english, level = (form_data.get(key, "") for key in ("name_th", "name_en", "level"))
         role = add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now)
-        note_role_names(uow.session)
+        load_role_names(uow.session)
     new_step = NewStep(
         name=form_data.get("name", ""),
         role=role,
@@ -131,7 +131,7 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
     )
     before = step if action == "before" else ""
     after = step if action == "after" else ""
-    return insert_step(files, file, new_step, before=before, after=after, names=present_names())
+    return insert_step(files, file, new_step, before=before, after=after, names=current_role_names())
 
 
 def _due(form_data: Mapping[str, str]) -> str:
@@ -144,7 +144,7 @@ def _due(form_data: Mapping[str, str]) -> str:
     return f"{duration.kind or kind}:{duration.days}"
 
 
-def _refused(
+def _error_response(
     error: ChangeRefused | DeploymentRejected | DraftNotEditable | StepEditRefused | RoleInvalid | RoleNameTaken,
 ) -> tuple[Response, int]:
     field = str(error.facts.get("field", ""))
@@ -162,5 +162,5 @@ def _refused(
             "return_to": _("Work cannot be returned to this step. Choose another one."),
         }[field]
     else:
-        message = role_error_words(error)
+        message = describe_role_error(error)
     return jsonify(code=error.code, field=field, message=message), 409 if isinstance(error, DraftNotEditable) else 422

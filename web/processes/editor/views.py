@@ -37,36 +37,36 @@ from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.permissions.route_guards import requires_role
-from web.core.text.escalation import diagram_for_reader, present_names
+from web.core.text.escalation import current_role_names, diagram_for_reader
 from web.core.text.formatting import date_time
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import deadline_warning
-from web.processes.drafts.archives import packed
+from web.processes.drafts.archives import pack_archive
 from web.processes.drafts.comments import comments_of, copy_comments
-from web.processes.editor.building_blocks import READY, drawn_pieces
-from web.processes.editor.function_help import told_functions
+from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor
+from web.processes.editor.function_help import describe_functions
 from web.processes.editor.quick_fixes import with_remedies
 from web.processes.text.choices import choices_of
 from web.processes.text.diagrams import diagrams_in, lane_names, names_in
-from web.processes.text.editor_labels import editor_words
-from web.processes.text.expressions.editor_values import ToldValues
-from web.processes.text.expressions.known_values import known_in
+from web.processes.text.editor_labels import editor_translations
+from web.processes.text.expressions.editor_values import EditorValues
+from web.processes.text.expressions.known_values import known_values_of_draft
 from web.processes.text.fixed_steps import editor_contract
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import Lanes, lanes_of
-from web.processes.versions.exports import answer_file
+from web.processes.versions.exports import send_process_file
 from workflows.core.calendar.durations import UNITS
 from workflows.organization.assignees import BOTH_LEVELS, PLANNING
-from workflows.organization.positions.lane_roles import with_present_names
+from workflows.organization.positions.lane_roles import with_current_lane_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.organization.translations.sources import source_texts
-from workflows.processes.definitions import ready_piece
+from workflows.processes.definitions import building_block_files
 from workflows.processes.step_edits import unused_forms
 from workflows.simulation.test_runs.scenarios import copy_scenarios
 
-_BESIDE: Final = ("form", "forms", "decision", "decisions")
+_LINKED_PAGES: Final = ("form", "forms", "decision", "decisions")
 """The form and decision pages to which the editor links."""
 
 
@@ -127,9 +127,9 @@ def edit_draft(draft_id: int) -> str:
             "file": file,
             "revision": draft.revision,
             "editable": draft.state is DraftState.EDITING,
-            "words": editor_words(),
+            "words": editor_translations(),
             "durations": UNITS,
-            "functions": told_functions(),
+            "functions": describe_functions(),
             "choices": choices_of(read, files, draft.process_id),
             "contract": editor_contract(read, draft.process_id or ""),
             "shared": draft.process_id in BOTH_LEVELS,
@@ -137,18 +137,18 @@ def edit_draft(draft_id: int) -> str:
                 "url": url_for("picking.search"),
                 "among": {kind: Offices(read, (kind,)).sealed for kind in IN_PROVINCES},
             },
-            "levels": {code: str(role.level) for code, role in present_names().roles.items()},
-            "known": known_in(read, draft_id).told(),
-            "pieces": drawn_pieces(),
+            "levels": {code: str(role.level) for code, role in current_role_names().roles.items()},
+            "known": known_values_of_draft(read, draft_id).for_editor(),
+            "pieces": blocks_for_editor(),
             "translations": diagram_translations(files[file]),
             "step": request.args.get("step", ""),  # The step from whose form or table the user returns.
             "finding": request.args.get("finding", ""),  # The finding that the user wants to fix.
-            "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
+            "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _LINKED_PAGES},
             "problems": with_remedies(grouped_findings(read, problems, files)),
             "deadline": deadline_warning(read, draft_id, problems),
             "lanes": _lanes(read, draft_id, files),
             "stages": _stage_buttons(read, draft_id, file),
-            "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
+            "xml": with_current_lane_names(files[file], current_role_names()).decode("utf-8", "replace"),
         }
         return render_template(
             "processes/edit.html",
@@ -156,7 +156,7 @@ def edit_draft(draft_id: int) -> str:
             diagrams=diagrams,
             file=file,
             settings=settings,
-            pieces=READY,
+            pieces=READY_BLOCKS,
             is_for_all=draft.process_id in PLANNING and not serves_one_province(),
             comments=comments_of(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,
@@ -173,7 +173,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     base_upload = request.files.get("before")
     before = base_upload.stream.read() if base_upload is not None else None
 
-    def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues, Lanes]:
+    def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], EditorValues, Lanes]:
         if before is None or uow.drafts.get(draft_id).revision == revision:
             draft = uow.drafts.save(draft_id, files, revision=revision)
         else:  # The user's choice of winner applies only to the revision that they saw.
@@ -189,7 +189,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
             draft,
             uow.drafts.problems(draft_id),
             saved_files,
-            known_in(uow, draft_id).told(),
+            known_values_of_draft(uow, draft_id).for_editor(),
             _lanes(uow, draft_id, saved_files),
         )
 
@@ -197,7 +197,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
         draft, problems, current_files, known, lanes = transact(save)
     except (DraftChanged, DraftNotEditable, SameSteps) as error:
         with reading() as read:
-            conflict = _standing(read, read.drafts.get(draft_id))
+            conflict = _conflict_details(read, read.drafts.get(draft_id))
         if isinstance(error, SameSteps):
             steps = ", ".join(f"“{name}”" for name in error.names) or _("the same part of the diagram")
             conflict["same"] = _("Both of you have changed %(steps)s. Everything else has been merged.", steps=steps)
@@ -251,7 +251,7 @@ def draft_diagram(draft_id: int) -> Response:
         diagram = files[name]
         with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
             diagram = in_utf_8(with_layout(diagram, name), name)
-        return answer_file(diagram_for_reader(diagram), name)
+        return send_process_file(diagram_for_reader(diagram), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
@@ -259,7 +259,7 @@ def draft_diagram(draft_id: int) -> Response:
 def draft_archive(draft_id: int) -> Response:
     """Download all files of a draft as an archive, which can be uploaded again as a new version."""
     with reading() as read:
-        return answer_file(packed(read.drafts.files(draft_id)), f"draft-{draft_id}.zip")
+        return send_process_file(pack_archive(read.drafts.files(draft_id)), f"draft-{draft_id}.zip")
 
 
 def chosen_diagram(files: Iterable[str], requested_name: str = "") -> str:
@@ -274,7 +274,10 @@ def diagram_translations(diagram: bytes) -> dict[str, str]:
     """Return the English translations of the texts in a diagram and in the building blocks."""
     if language() == "th":
         return {}
-    bundles = [{"diagram.bpmn": with_present_names(diagram, present_names())}, *map(ready_piece, READY)]
+    bundles = [
+        {"diagram.bpmn": with_current_lane_names(diagram, current_role_names())},
+        *map(building_block_files, READY_BLOCKS),
+    ]
     return {text: english for files in bundles for text in source_texts(files) if (english := translated(text)) != text}
 
 
@@ -285,14 +288,14 @@ def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
 
 
 def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
-    diagrams = {name: with_present_names(files[name], present_names()) for name in diagrams_in(files)}
+    diagrams = {name: with_current_lane_names(files[name], current_role_names()) for name in diagrams_in(files)}
     return lanes_of(
         (bundle.process for bundle in read.drafts.bundles(draft_id, instead=diagrams)), lane_names(diagrams)
     )
 
 
-def _standing(read: Reading, draft: Draft) -> dict[str, object]:
-    if _is_own(draft):
+def _conflict_details(read: Reading, draft: Draft) -> dict[str, object]:
+    if _was_changed_by_current_user(draft):
         title = _("You have changed this draft in another window")
     else:
         title = _("Somebody else has changed this draft")
@@ -307,12 +310,12 @@ def _standing(read: Reading, draft: Draft) -> dict[str, object]:
 
 def changed_by(read: Reading, draft: Draft) -> str:
     """Return the name of a draft's last editor, or a phrase saying that it was the user in another window."""
-    if _is_own(draft):
+    if _was_changed_by_current_user(draft):
         return str(_("You, in another window,"))
     return directory().names_of(read.session, {draft.changed_by}).get(draft.changed_by, draft.changed_by)
 
 
-def _is_own(draft: Draft) -> bool:
+def _was_changed_by_current_user(draft: Draft) -> bool:
     return draft.changed_by == str(current_user.actor.id)
 
 

@@ -12,22 +12,24 @@ from web.core.display.instance_labels import element_names
 from web.core.task_panels.slots import Contribution
 from web.core.text.formatting import date_time
 from web.core.text.labels import outcome_word
-from workflows.organization.custom_cases import is_done_by_several, is_matter
+from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step
 
-_LOOKED_AT: Final = 50
+_MAX_ENTRIES_READ: Final = 50
 
 
-def standing_slots(read: Reading, task: Task) -> Contribution | None:
+def case_status_slots(read: Reading, task: Task) -> Contribution | None:
     """Describe the current status of a case, because a completed task shows only an earlier state."""
-    if task.state is not TaskState.COMPLETED or not is_matter(task.process_id, task.business_key):
+    if task.state is not TaskState.COMPLETED or not is_custom_case(task.process_id, task.business_key):
         return None
     instance = read.instances.get(task.instance_id)
     root = instance if instance.parent_id is None else read.instances.get(instance.root_id)
-    completions = read.history.latest(instance.id, limit=_LOOKED_AT, kinds=("task_completed",))
+    completions = read.history.latest(instance.id, limit=_MAX_ENTRIES_READ, kinds=("task_completed",))
     was_repeated = any(
         entry.element_id == task.element_id and int(str(entry.details["task"])) > int(task.id) for entry in completions
     )
-    is_replaced = was_repeated and not is_done_by_several(read.deployments.process(task.definition_id), task.element_id)
+    is_replaced = was_repeated and not is_multi_instance_step(
+        read.deployments.process(task.definition_id), task.element_id
+    )
     last_outcome = ""
     if root.ended_at is None:
         title = _("This case is under way.")
@@ -38,7 +40,7 @@ def standing_slots(read: Reading, task: Task) -> Contribution | None:
         root_completions = (
             completions
             if root is instance
-            else read.history.latest(root.id, limit=_LOOKED_AT, kinds=("task_completed",))
+            else read.history.latest(root.id, limit=_MAX_ENTRIES_READ, kinds=("task_completed",))
         )
         if decision := next((entry for entry in root_completions if entry.details.get("outcome")), None):
             step = element_names(read.deployments.process(root.definition_id)).get(decision.element_id or "", "")

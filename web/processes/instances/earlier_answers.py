@@ -21,28 +21,33 @@ from engine import HistoryEntry, Process, Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.display.instance_labels import element_names
 from web.core.task_panels.slots import Contribution
-from web.core.text.labels import history_words
-from web.processes.repairs.values import RunValues
-from web.processes.text.expressions.instance_data import ToldData, ToldLine, told_data, words_in
-from web.processes.text.repairs import done_words
+from web.core.text.labels import history_entry_label
+from web.processes.repairs.values import InstanceValues
+from web.processes.text.expressions.instance_data import (
+    DescribedData,
+    LabelledValue,
+    describe_instance_data,
+    known_values_of_bundle,
+)
+from web.processes.text.repairs import describe_applied_repair
 from workflows.core.process_ids import ORDER
-from workflows.organization.custom_cases import is_done_by_several
+from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.processes import definitions
 from workflows.processes.deploy_rules.lost_results import answers_in
 
-MOST_SHOWN: Final = 50
+MAX_ENTRIES_SHOWN: Final = 50
 _DONE = "task_completed"
 _REPAIRED = "instance_repaired"
 
 
 @dataclass(frozen=True, slots=True)
-class Earlier:
+class EarlierStep:
     """An earlier step with its answers, or a repair with its changes."""
 
     title: str
-    who: str
+    actor_name: str
     at: dt.datetime
-    data: ToldData
+    data: DescribedData
     mark: str = ""  # A label for answers from an earlier round.
 
 
@@ -60,36 +65,38 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     if is_shipped and not added_steps(process):
         return None
     entries = read.history.latest(
-        task.instance_id, limit=MOST_SHOWN + 1, kinds=(_DONE,) if is_shipped else (_DONE, _REPAIRED)
+        task.instance_id, limit=MAX_ENTRIES_SHOWN + 1, kinds=(_DONE,) if is_shipped else (_DONE, _REPAIRED)
     )
-    earlier_entries = list(_before(read, task, entries[:MOST_SHOWN]))
-    shown_entries = (of_the_office(process, task, earlier_entries) if is_shipped else earlier_entries)[::-1]
+    earlier_entries = list(_entries_before_task(read, task, entries[:MAX_ENTRIES_SHOWN]))
+    shown_entries = (entries_of_additions(process, task, earlier_entries) if is_shipped else earlier_entries)[::-1]
     if not shown_entries:
         return None
-    known_values = words_in(read.deployments.bundle(task.definition_id))
+    known_values = known_values_of_bundle(read.deployments.bundle(task.definition_id))
     names = element_names(process)
     latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _DONE}
     people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
-    steps: list[Earlier] = []
-    previous_round: list[Earlier] = []
-    replaced_steps: list[Earlier] = []
+    steps: list[EarlierStep] = []
+    previous_round: list[EarlierStep] = []
+    replaced_steps: list[EarlierStep] = []
     for entry in shown_entries:
         answers = added_answers(process, entry) if is_shipped else entry.details.get("variables")
         if entry.kind == _REPAIRED:
-            title = history_words(entry.kind, entry.actor)
-            describe_value = RunValues(known_values.everywhere(), {}).said
-            repairs_line = ToldLine(_("Repairs made"), [done_words(entry.details, names, describe_value)])
-            lines = [repairs_line, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
+            title = history_entry_label(entry.kind, entry.actor)
+            describe_value = InstanceValues(known_values.everywhere(), {}).describe
+            repairs_line = LabelledValue(
+                _("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]
+            )
+            lines = [repairs_line, LabelledValue(_("Reason"), [str(entry.details.get("reason") or "–")])]
         else:
             title = names.get(entry.element_id or "", "")
             lines = list(
-                told_data(
+                describe_instance_data(
                     answers if isinstance(answers, Mapping) else {}, known_values.asked_at(entry.element_id)
                 ).lines
             )
         section = steps
         mark = ""
-        if entry.kind == _DONE and not is_done_by_several(process, entry.element_id or ""):
+        if entry.kind == _DONE and not is_multi_instance_step(process, entry.element_id or ""):
             if latest[entry.element_id] is not entry:
                 section = replaced_steps
                 mark = _("replaced since")
@@ -97,16 +104,18 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
                 section = previous_round
                 mark = _("previous round")
         if lines:
-            section.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
+            section.append(
+                EarlierStep(title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), mark)
+            )
     last = shown_entries[-1]
     is_returned = last is earlier_entries[0] and last.details.get("outcome") == "return"
     context = {
         "steps": [*steps, *previous_round],
         "past": replaced_steps,
-        "is_cut": len(entries) > MOST_SHOWN,
+        "is_cut": len(entries) > MAX_ENTRIES_SHOWN,
         "is_returned": is_returned,
     }
-    title = _title(last if last is earlier_entries[0] else None, people.at(last.actor, last.at), names)
+    title = _panel_title(last if last is earlier_entries[0] else None, people.at(last.actor, last.at), names)
     return (
         Contribution("processes/slots/earlier.html", context, title)
         if steps or previous_round or replaced_steps
@@ -114,14 +123,14 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     )
 
 
-def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str:
-    if last is None or last.details.get("outcome") != "return":
+def _panel_title(last_entry: HistoryEntry | None, actor_name: str, names: Mapping[str, str]) -> str:
+    if last_entry is None or last_entry.details.get("outcome") != "return":
         return str(_("Answers from earlier steps"))
-    step = names.get(last.element_id or "", "")
-    return str(_("%(who)s returned this for correction at “%(step)s”", who=who, step=step))
+    step = names.get(last_entry.element_id or "", "")
+    return str(_("%(who)s returned this for correction at “%(step)s”", who=actor_name, step=step))
 
 
-def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
+def _entries_before_task(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
     """Yield the repairs and the last answer of each task completed before `task` began, newest first."""
     tasks = read.tasks.named({str(entry.details["task"]) for entry in entries if entry.kind == _DONE})
     for entry in entries:
@@ -149,7 +158,7 @@ def added_steps(process: Process) -> frozenset[str]:
     )
 
 
-def of_the_office(process: Process, task: Task, done: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+def entries_of_additions(process: Process, task: Task, entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
     """Return the entries before a task that no panel of the plan shows, newest first.
 
     A shipped step gets the added steps that directly precede it. An added step gets every entry with answers from an
@@ -157,8 +166,8 @@ def of_the_office(process: Process, task: Task, done: Sequence[HistoryEntry]) ->
     """
     added = added_steps(process)
     if task.element_id not in added:
-        return list(takewhile(lambda entry: entry.element_id in added, done))
-    return [entry for entry in done if added_answers(process, entry)]
+        return list(takewhile(lambda entry: entry.element_id in added, entries))
+    return [entry for entry in entries if added_answers(process, entry)]
 
 
 def added_answers(process: Process, entry: HistoryEntry) -> Mapping[str, object]:

@@ -20,24 +20,26 @@ from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
 from web.core.display.instance_labels import KINDS
 from web.core.display.provenance import confirmation_warning_in, staff_provenance
-from web.core.display.skipped_tasks import skipped_lines, skipped_outcome
+from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome
 from web.core.pagination import CursorPage, cursor_page
-from web.core.task_forms.process_variables import Excerpt, described
+from web.core.task_forms.process_variables import Excerpt, describe_variables
 from web.core.text import labels
 from web.core.text.formatting import date_time
-from web.core.users.former_names import NamesThen
-from web.processes.repairs.values import RunValues
-from web.processes.text.expressions.instance_data import ToldData, ToldLine, told_data
+from web.core.users.former_names import HistoricalNames
+from web.processes.repairs.values import InstanceValues
+from web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
 from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.repairs import done_words, history_details
+from web.processes.text.repairs import describe_applied_repair, history_details
 from workflows.core.form_values import mapping
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.queries.provenance import paper_ids_in
+from workflows.plans.queries.provenance import paper_record_ids_for_entries
 from workflows.plans.signing.document_evidence import DECIDED
 
-_QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
+_OMITTED_DETAILS: Final = frozenset(
+    {"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"}
+)
 """The details that are not listed: those that the row already shows, and database IDs."""
 _LABELS: Final[Mapping[str, LazyString]] = {
     "due_at": _l("Due date"),
@@ -52,122 +54,136 @@ _ENTRY_CHARACTERS: Final = 6_000
 
 
 @dataclass(frozen=True, slots=True)
-class RunLine:
+class HistoryRow:
     """An audit entry, described for display."""
 
     seq: int
     at: dt.datetime
     text: str
-    who: str
+    actor_name: str
     outcome: str
     comment: str
-    more: ToldData
+    more: DescribedData
     hash: str
     alike: str  # The title shared with rows that repeat this one for other offices.
 
 
 @dataclass(frozen=True, slots=True)
-class RunHistory:
+class InstanceHistory:
     """A page of an instance's history, oldest entry first."""
 
-    lines: Sequence[RunLine]
+    lines: Sequence[HistoryRow]
     pagination: CursorPage
 
 
 @dataclass(frozen=True, slots=True)
-class _Known:
+class _HistoryLookups:
     """The names for the IDs in a page of audit entries, loaded in bulk."""
 
     steps: Mapping[str, str]
-    then: NamesThen
+    former_names: HistoricalNames
     people: Mapping[str, str]
     offices: Mapping[str, str]
     holders: Mapping[str, Sequence[str]]  # The groups that could claim a task, by task ID.
-    words: KnownValues
+    known_values: KnownValues
     capacities: Mapping[str, str]
     skipped: Mapping[tuple[str, int], str]  # Says who skipped a task, for each entry that ended a skipped task.
-    instead: Callable[[HistoryEntry], str]  # Says the same for an entry that attests or reports a decision.
+    describe_skip: Callable[[HistoryEntry], str]  # Says the same for an entry that attests or reports a decision.
 
 
-def run_history(
+def describe_history(
     read: Reading,
     entries: Sequence[HistoryEntry],
     names: Mapping[str, str],
-    words: KnownValues,
+    known_values: KnownValues,
     *,
     process_id: str,
     limit: int,
-) -> RunHistory:
+) -> InstanceHistory:
     """Describe a page of the history. An entry beyond `limit` shows that another page follows."""
     page_entries, pagination = cursor_page("after", entries, limit, lambda entry: entry.seq)
     page_entries = [replace(entry, details=masked_variables(process_id, entry.details)) for entry in page_entries]
     tasks = read.tasks.named({str(entry.details["task"]) for entry in page_entries if "task" in entry.details})
     holders = {task.id: task.candidate_groups for task in tasks.values()}
-    offered = [group for entry in page_entries for group in _texts(entry.details.get("groups"))]
+    offered = [group for entry in page_entries for group in _strings_in(entry.details.get("groups"))]
     groups = {*offered, *(group for task_groups in holders.values() for group in task_groups)}
     mentioned_people = [
         entry.details.get(name) for entry in page_entries for name in ("asked_by", "assignee", "previous")
     ]
     former_names = directory().names_then(
-        read.session, {entry.actor for entry in page_entries} | {*_texts(mentioned_people)}
+        read.session, {entry.actor for entry in page_entries} | {*_strings_in(mentioned_people)}
     )
     capacities = {entry.capacity for entry in page_entries if entry.actor != SYSTEM.id}
-    lookups = _Known(
+    lookups = _HistoryLookups(
         steps=names,
-        then=former_names,
+        former_names=former_names,
         people={person: person_record.name for person, person_record in former_names.people.items()},
         offices=directory().group_titles(read.session, groups) if groups else {},
         holders=holders,
         capacities={capacity: directory().capacity_title(read.session, capacity) for capacity in capacities},
-        words=words,
-        skipped=skipped_lines(read, page_entries),
-        instead=partial(skipped_outcome, read),
+        known_values=known_values,
+        skipped=label_skipped_entries(read, page_entries),
+        describe_skip=partial(skipped_outcome, read),
     )
-    rows = [_line(entry, lookups) for entry in page_entries]
-    sources = (staff_provenance(read, paper_id) for paper_id in paper_ids_in(read.session, page_entries))
-    rows = [replace(row, who=source, alike="") if source else row for row, source in zip(rows, sources, strict=True)]
-    return RunHistory([_flagged(read, *pair) for pair in zip(rows, page_entries, strict=True)], pagination)
+    rows = [_describe_entry(entry, lookups) for entry in page_entries]
+    sources = (
+        staff_provenance(read, paper_id) for paper_id in paper_record_ids_for_entries(read.session, page_entries)
+    )
+    rows = [
+        replace(row, actor_name=source, alike="") if source else row for row, source in zip(rows, sources, strict=True)
+    ]
+    return InstanceHistory(
+        [_add_confirmation_warning(read, *pair) for pair in zip(rows, page_entries, strict=True)], pagination
+    )
 
 
-def _flagged(read: Reading, row: RunLine, entry: HistoryEntry) -> RunLine:
+def _add_confirmation_warning(read: Reading, row: HistoryRow, entry: HistoryEntry) -> HistoryRow:
     """Add any confirmation warning to the row of a registration or of a project change decided on paper."""
     paper = mapping(mapping(entry.details.get("variables")).get("paper"))
     request_id = (entry.details if "confirmed_by" in entry.details else paper).get("request")
     if not isinstance(request_id, int) or not 0 < request_id <= _LARGEST_ID:
         return row
     warning = confirmation_warning_in(read, request_id)
-    return row if warning in row.who else replace(row, who=f"{row.who} · {warning}", alike="")
+    return row if warning in row.actor_name else replace(row, actor_name=f"{row.actor_name} · {warning}", alike="")
 
 
-def _line(entry: HistoryEntry, lookups: _Known) -> RunLine:
-    text = labels.history_words(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
+def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow:
+    text = labels.history_entry_label(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
     text = lookups.skipped.get((entry.instance_id, entry.seq), text)
-    subject = _BY_HAND[entry.kind](entry.details, lookups) if entry.kind in _BY_HAND else _place(entry, lookups)
-    if entry.kind == DECIDED and entry.details.get("outcome") == Outcome.SKIPPED:
+    subject = (
+        _MANUAL_ACTION_DESCRIBERS[entry.kind](entry.details, lookups)
+        if entry.kind in _MANUAL_ACTION_DESCRIBERS
+        else _describe_step(entry, lookups)
+    )
+    if entry.kind == DECIDED and entry.details.get("outcome") == DecisionOutcome.SKIPPED:
         text = _("Papers at the time of a skip")
         subject = labels.label(labels.BODIES, str(entry.details.get("body")))
     # The reason is then an engine code, not a comment.
     has_internal_reason = entry.kind == "instance_completed"
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):
-        text = labels.end_words("cancelled", str(reason))
+        text = labels.describe_instance_end("cancelled", str(reason))
         has_internal_reason = True
     step = lookups.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(name) for name in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)
     title = f"{text}: {subject}" if subject else text
-    if entry.kind not in _BY_HAND:  # a repair's title quotes what an administrator typed, such as its basis
+    if (
+        entry.kind not in _MANUAL_ACTION_DESCRIBERS
+    ):  # a repair's title quotes what an administrator typed, such as its basis
         title = excerpt.text(title)
-    outcome = excerpt.text(lookups.instead(entry) or labels.outcome_word(entry.details, step))
+    outcome = excerpt.text(lookups.describe_skip(entry) or labels.outcome_word(entry.details, step))
     comment = "" if has_internal_reason else str(entry.details.get("comment") or entry.details.get("reason") or "")
-    details = _more(entry, lookups, excerpt)
+    details = _describe_details(entry, lookups, excerpt)
     if excerpt.is_cut:
         url = url_for("processes.download_data", instance_id=entry.instance_id, entry=entry.seq)
         details = replace(details, complete_url=url)
-    return RunLine(
+    return HistoryRow(
         seq=entry.seq,
         at=entry.at,
         text=title,
-        who=" · ".join(part for part in (_who(entry, lookups.then), _capacity(entry, lookups)) if part),
+        actor_name=" · ".join(
+            part for part in (_actor_name(entry, lookups.former_names), _capacity_title(entry, lookups)) if part
+        ),
         outcome=outcome,
         comment=comment,
         more=details,
@@ -176,7 +192,7 @@ def _line(entry: HistoryEntry, lookups: _Known) -> RunLine:
     )
 
 
-def _place(entry: HistoryEntry, lookups: _Known) -> str:
+def _describe_step(entry: HistoryEntry, lookups: _HistoryLookups) -> str:
     """Return the step's name and, unless the actor belongs to them, the offices that have the task.
 
     The offices distinguish parallel tasks that have the same name.
@@ -189,50 +205,58 @@ def _place(entry: HistoryEntry, lookups: _Known) -> str:
     return " · ".join(part for part in (step, offices) if part)
 
 
-def _more(entry: HistoryEntry, lookups: _Known, excerpt: Excerpt) -> ToldData:
-    if entry.kind in _BY_HAND:
+def _describe_details(entry: HistoryEntry, lookups: _HistoryLookups, excerpt: Excerpt) -> DescribedData:
+    if entry.kind in _MANUAL_ACTION_DESCRIBERS:
         labelled_texts = history_details(entry.details, lookups.steps, lookups.people, by=entry.actor)
-        return ToldData([ToldLine(label, excerpt.texts(texts)) for label, texts in labelled_texts], [])
-    values = {name: value for name, value in entry.details.items() if name not in _QUIET and value}
+        return DescribedData([LabelledValue(label, excerpt.texts(texts)) for label, texts in labelled_texts], [])
+    values = {name: value for name, value in entry.details.items() if name not in _OMITTED_DETAILS and value}
     variables = values.pop("variables", None)
     values = excerpt.variables(values)
-    data = ToldData([], [])
+    data = DescribedData([], [])
     if isinstance(variables, Mapping):
         variables = excerpt.variables(variables)
-        data = told_data(variables, lookups.words.asked_at(entry.element_id), lambda _name: lookups.instead(entry))
-    lines = [ToldLine(str(_LABELS[name]), _words(value, lookups)) for name, value in values.items() if name in _LABELS]
-    unlabelled = described({name: value for name, value in values.items() if name not in _LABELS})
-    return ToldData([*lines, *data.lines], [*unlabelled, *data.rest])
+        data = describe_instance_data(
+            variables, lookups.known_values.asked_at(entry.element_id), lambda _name: lookups.describe_skip(entry)
+        )
+    lines = [
+        LabelledValue(str(_LABELS[name]), _describe_value(value, lookups))
+        for name, value in values.items()
+        if name in _LABELS
+    ]
+    unlabelled = describe_variables({name: value for name, value in values.items() if name not in _LABELS})
+    return DescribedData([*lines, *data.lines], [*unlabelled, *data.rest])
 
 
-def _words(value: object, lookups: _Known) -> list[str]:
+def _describe_value(value: object, lookups: _HistoryLookups) -> list[str]:
     if isinstance(value, dt.datetime):
         return [date_time(value)]
-    return [lookups.people.get(text) or lookups.offices.get(text) or text for text in _texts(value)]
+    return [lookups.people.get(text) or lookups.offices.get(text) or text for text in _strings_in(value)]
 
 
-def _texts(value: object) -> list[str]:
+def _strings_in(value: object) -> list[str]:
     """Return the strings in a list, or a single string as a list."""
     return [member for member in (value if isinstance(value, list | tuple) else [value]) if isinstance(member, str)]
 
 
-def _repaired(details: Mapping[str, Any], lookups: _Known) -> str:
-    return done_words(details, lookups.steps, RunValues(lookups.words.everywhere(), {}).said)
+def _describe_repair(details: Mapping[str, Any], lookups: _HistoryLookups) -> str:
+    return describe_applied_repair(
+        details, lookups.steps, InstanceValues(lookups.known_values.everywhere(), {}).describe
+    )
 
 
-def _versions(details: Mapping[str, Any], _lookups: _Known) -> str:
+def _describe_migration(details: Mapping[str, Any], _lookups: _HistoryLookups) -> str:
     return str(_("From version %(old)s to version %(new)s", old=details.get("from"), new=details.get("to")))
 
 
-_BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], _Known], str]]] = {
-    "instance_repaired": _repaired,
-    "instance_migrated": _versions,
-    "migration_undone": _versions,
+_MANUAL_ACTION_DESCRIBERS: Final[Mapping[str, Callable[[Mapping[str, Any], _HistoryLookups], str]]] = {
+    "instance_repaired": _describe_repair,
+    "instance_migrated": _describe_migration,
+    "migration_undone": _describe_migration,
 }
 """The functions that describe an administrator's manual action on an instance, by entry kind."""
 
 
-def _who(entry: HistoryEntry, names: NamesThen) -> str:
+def _actor_name(entry: HistoryEntry, names: HistoricalNames) -> str:
     if entry.actor == SYSTEM.id:
         return str(_("the system"))
     asked_by = entry.details.get("asked_by")
@@ -241,5 +265,5 @@ def _who(entry: HistoryEntry, names: NamesThen) -> str:
     return names.at(entry.actor, entry.at) or entry.actor
 
 
-def _capacity(entry: HistoryEntry, lookups: _Known) -> str:
+def _capacity_title(entry: HistoryEntry, lookups: _HistoryLookups) -> str:
     return "" if entry.actor == SYSTEM.id else lookups.capacities[entry.capacity]

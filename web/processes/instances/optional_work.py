@@ -10,11 +10,11 @@ from werkzeug.wrappers import Response
 from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
 from web.core.composition import reading
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
-from web.core.http.double_submit import key_of
+from web.core.http.double_submit import submission_key
 from web.core.permissions.route_guards import opens, signed_in
 from web.processes.blueprint import blueprint
-from workflows.organization.authority import may, may_choose
-from workflows.plans.process.action_preview import own_ended
+from workflows.organization.authority import may_choose, may_perform
+from workflows.plans.process.action_preview import own_cancelled_tasks
 
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
@@ -25,10 +25,10 @@ def choose(instance_id: str) -> Response:
     The form names the audit entry that was the latest when it was rendered, so a repeated submission counts once. The
     user first sees which tasks would end.
     """
-    if not may("activate", current_user.actor.groups) and not _has_a_part(instance_id):
+    if not may_perform("activate", current_user.actor.groups) and not _may_choose_work(instance_id):
         abort(403)
     ad_hoc, element, seen_entry = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
-    key = key_of(instance_id, ad_hoc, element, seen_entry)
+    key = submission_key(instance_id, ad_hoc, element, seen_entry)
     back_url = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     if opens("processes.instance") and not request.form.get("inbox"):
         back_url = url_for("processes.instance", instance_id=instance_id)
@@ -41,7 +41,7 @@ def choose(instance_id: str) -> Response:
 
     question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back_url)
     try:
-        transact_with_what_follows(apply_choice, further=own_ended, question=question)
+        transact_with_what_follows(apply_choice, further=own_cancelled_tasks, question=question)
     except (InstanceNotActive, InvalidArgument, StateConflict):
         flash(_("Nothing was started: this work can no longer be chosen."), "late")
     else:
@@ -50,7 +50,7 @@ def choose(instance_id: str) -> Response:
     return redirect(back_url, code=303)
 
 
-def _has_a_part(instance_id: str) -> bool:
+def _may_choose_work(instance_id: str) -> bool:
     """Return whether the user's current position may choose optional work in an instance.
 
     An unknown instance also gives False, so that other users cannot learn which instances exist.

@@ -34,45 +34,45 @@ from engine import (
     write_variables,
 )
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.display.diagrams import Step, standing_of, steps_of
-from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, TOLD_KINDS, element_names, stuck_elements
+from web.core.display.diagrams import Step, find_instance_position, steps_of
+from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, MAIN_HISTORY_KINDS, element_names, stuck_elements
 from web.core.display.skipped_tasks import skipped_value
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.forms.repair_fields import reason_problem
-from web.core.http.double_submit import latest_line, was_done
+from web.core.http.double_submit import latest_history_number, was_done
 from web.core.http.downloads import download
 from web.core.pagination import int_cursor
-from web.core.permissions.approvals import ask_second_person
+from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import oversees, requires_role
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.instances.history import RunHistory, run_history
+from web.processes.instances.history import InstanceHistory, describe_history
 from web.processes.tasks.assignees import holders_of
-from web.processes.text.expressions.instance_data import ToldData, instance_data, words_in
-from web.processes.text.instance_rows import RunLine, run_lines
+from web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
+from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.core.calendar import late_from
-from workflows.deadlines.due_dates.queries import when_they_came
+from workflows.deadlines.due_dates.queries import task_arrival_times
 from workflows.organization.roles import ADMINISTRATOR, unit_of
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second
+from workflows.processes.repairs import needs_second_approver
 
-LINES_OF_PAGE: Final = 50
-MOST_SHOWN: Final = 100
+ENTRIES_PER_PAGE: Final = 50
+MAX_SHOWN: Final = 100
 _LAST_ENTRY: Final = 2**31 - 1  # the largest number that the column holds
 
 
 @dataclass(frozen=True, slots=True)
-class RunPage:
+class InstancePage:
     """Everything that the page of an instance shows."""
 
     instance: Instance
-    subject: Subject | None
+    subject: TaskSubject | None
     process_name: str
     started_by: str
     parent: Instance | None
-    children: Sequence[tuple[RunLine, str]]  # Each child instance with the name of its process.
+    children: Sequence[tuple[InstanceRow, str]]  # Each child instance with the name of its process.
     steps: Sequence[Step]
     step_names: Mapping[str, str]
     tokens: Sequence[Mapping[str, object]]
@@ -80,14 +80,14 @@ class RunPage:
     done: Sequence[str]
     skipped: Mapping[str, str]
     here: frozenset[str]
-    data: ToldData
+    data: DescribedData
     # Each task with its assignees, the working days to or since its due date, and when it arrived.
     tasks: Sequence[tuple[Task, str, int | None, dt.datetime]]
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
     choices: Sequence[AdHocChoice]  # The ad-hoc sub-processes, with the steps that can be started.
     seen: str  # The latest audit entry when the page was rendered.
-    history: RunHistory
+    history: InstanceHistory
     job_kinds: Mapping[str, LazyString]
     job_states: Mapping[str, LazyString]
 
@@ -103,28 +103,28 @@ class RunPage:
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
+class InstanceAction:
     """An administrator's action on an instance, with its success message."""
 
     do: Callable[[UnitOfWork, str, str], object]
     kind: str  # The kind of audit entry that the action writes.
-    done: LazyString
+    success_message: LazyString
     needs_reason: bool = True
 
 
-ACTS: Final[dict[str, Act]] = {
-    "suspend": Act(
+INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
+    "suspend": InstanceAction(
         lambda uow, instance_id, reason: uow.instances.suspend(instance_id, reason=reason),
         "instance_suspended",
         _l("Paused: nobody can finish a step, and no time limit takes effect, until you resume it."),
     ),
-    "resume": Act(
+    "resume": InstanceAction(
         lambda uow, instance_id, _reason: uow.instances.resume(instance_id),
         "instance_resumed",
         _l("Resumed. Anything that fell due during the pause is processed now."),
         needs_reason=False,
     ),
-    "cancel": Act(
+    "cancel": InstanceAction(
         lambda uow, instance_id, reason: uow.instances.cancel(instance_id, reason=reason),
         "instance_cancelled",
         _l("Ended permanently. What was done is kept in the history."),
@@ -161,33 +161,33 @@ def download_data(instance_id: str) -> Response:
 def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
     """Pause, resume or end an instance, and record the reason in its history."""
     reason = request.form.get("reason", "").strip()
-    action = ACTS.get(act) or abort(404)
+    action = INSTANCE_ACTIONS.get(act) or abort(404)
     problem = reason_problem(reason) if action.needs_reason else ""
     if not problem:
         plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
         with reading() as read:
-            needs_approval = act == "cancel" and needs_second(read.session, plan)
+            needs_approval = act == "cancel" and needs_second_approver(read.session, plan)
         if needs_approval:
-            approval_request = ask_second_person(plan, reason)
+            approval_request = request_repair_approval(plan, reason)
             return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
         try:
             if act == "resume":
                 transact(lambda uow: action.do(uow, instance_id, reason))
             else:
                 transact_with_what_follows(
-                    lambda uow: action.do(uow, instance_id, reason), question=_question(act, instance_id)
+                    lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
                 )
         except InstanceNotActive:
             details = {"reason": reason} if action.needs_reason else {}
             if not was_done(instance_id, action.kind, **details):
                 raise
-        flash(str(action.done), "done")
+        flash(str(action.success_message), "done")
         return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
     with reading() as read:
         return _render(read, instance_id, refused=act, reason=reason, problem=problem), 422
 
 
-def _question(action: str, instance_id: str) -> Question:
+def _confirmation_question(action: str, instance_id: str) -> Question:
     """Return the question that is asked before other users' work is cancelled or paused."""
     back_url = url_for("processes.instance", instance_id=instance_id)
     if action == "cancel":
@@ -198,13 +198,13 @@ def _question(action: str, instance_id: str) -> Question:
 def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
     after = int_cursor("after") or 0
     lines = request.args.get("lines")
-    page = build_page(read, instance_id, after=after, every_line=lines == "all")
+    page = build_page(read, instance_id, after=after, all_entries=lines == "all")
     return render_template(
         "processes/run.html", page=page, now=read.now, refused=refused, reason=reason, problem=problem
     )
 
 
-def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool) -> RunPage:
+def build_page(read: Reading, instance_id: str, *, after: int, all_entries: bool) -> InstancePage:
     """Collect the data for the page of an instance.
 
     Raises:
@@ -213,14 +213,14 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
     process_instance = read.instances.get(instance_id)
     definition = read.deployments.get(process_instance.definition_id)
     steps = steps_of(read.deployments.xml(process_instance.definition_id), process_instance.process_id)
-    incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
-    progress = standing_of(read, instance_id, late=stuck_elements(incidents))
+    incidents = read.incidents.find(instance_id=instance_id, limit=MAX_SHOWN)
+    progress = find_instance_position(read, instance_id, late=stuck_elements(incidents))
     process = read.deployments.process(process_instance.definition_id)
     names = element_names(process)
     key = process_instance.business_key
-    known_values = words_in(read.deployments.bundle(process_instance.definition_id))
-    entries = _lines(read, instance_id, after, every_line=every_line)
-    return RunPage(
+    known_values = known_values_of_bundle(read.deployments.bundle(process_instance.definition_id))
+    entries = _load_history(read, instance_id, after, all_entries=all_entries)
+    return InstancePage(
         instance=process_instance,
         subject=composition().panels.subjects(read, [key]).get(key) if key else None,
         process_name=translated(definition.name) or definition.key,
@@ -228,7 +228,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         .names_of(read.session, [process_instance.started_by])
         .get(process_instance.started_by, ""),
         parent=read.instances.get(process_instance.parent_id) if process_instance.parent_id else None,
-        children=_parts(read, instance_id),
+        children=_child_instances(read, instance_id),
         steps=steps,
         step_names=names,
         tokens=progress.marks,
@@ -238,35 +238,35 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         here=progress.here,
         data=instance_data(process_instance, known_values.everywhere(), partial(skipped_value, read, process_instance)),
         tasks=_open_tasks(read, instance_id),
-        jobs=read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN),
+        jobs=read.jobs.find(instance_id=instance_id, limit=MAX_SHOWN),
         incidents=incidents,
         choices=read.optional_work.choices(instance_id),
-        seen=latest_line(read, instance_id),
-        history=run_history(
-            read, entries, names, known_values, process_id=process_instance.process_id, limit=LINES_OF_PAGE
+        seen=latest_history_number(read, instance_id),
+        history=describe_history(
+            read, entries, names, known_values, process_id=process_instance.process_id, limit=ENTRIES_PER_PAGE
         ),
         job_kinds=JOB_KINDS,
         job_states=JOB_STATES,
     )
 
 
-def _parts(read: Reading, instance_id: str) -> list[tuple[RunLine, str]]:
-    children = run_lines(read, read.instances.find(parent_id=instance_id, limit=MOST_SHOWN))
+def _child_instances(read: Reading, instance_id: str) -> list[tuple[InstanceRow, str]]:
+    children = build_instance_rows(read, read.instances.find(parent_id=instance_id, limit=MAX_SHOWN))
     definition_ids = {child.instance.definition_id for child in children}
     names = {definition_id: translated(read.deployments.get(definition_id).name) for definition_id in definition_ids}
     return [(child, names[child.instance.definition_id] or child.instance.process_id) for child in children]
 
 
-def _lines(read: Reading, instance_id: str, after: int, *, every_line: bool) -> list[HistoryEntry]:
-    kinds = None if every_line else TOLD_KINDS
-    return read.history.of_instance(instance_id, limit=LINES_OF_PAGE + 1, after=after, kinds=kinds)
+def _load_history(read: Reading, instance_id: str, after: int, *, all_entries: bool) -> list[HistoryEntry]:
+    kinds = None if all_entries else MAIN_HISTORY_KINDS
+    return read.history.of_instance(instance_id, limit=ENTRIES_PER_PAGE + 1, after=after, kinds=kinds)
 
 
 def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | None, dt.datetime]]:
     count_days = directory().day_counter(read.session, read.now)
-    tasks = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MOST_SHOWN)
+    tasks = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MAX_SHOWN)
     holders = holders_of(read, tasks)
-    arrival_times = when_they_came(read.session, tasks)
+    arrival_times = task_arrival_times(read.session, tasks)
     days = {
         task.id: count_days(late_from(task.due_at, arrival_times[task.id]), unit_of(task.candidate_groups))
         for task in tasks

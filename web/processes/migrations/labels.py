@@ -10,7 +10,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
 from web.core.text.translated_names import translated
-from web.processes.text.repairs import time_words
+from web.processes.text.repairs import describe_deadline_change
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("“%(step)s”, or the step that was chosen for it, is not in the diagram."),
@@ -63,7 +63,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.CANCELS_STEP: _l("The case has reached “%(step)s” since the preview. Migrating would cancel it."),
     ObstacleCode.BECOMES_OVERDUE: _l("The new deadline of “%(step)s” has passed, which the preview did not show."),
 }
-_OF_TIMES: Final = frozenset(
+_DEADLINE_OBSTACLES: Final = frozenset(
     {
         ObstacleCode.TIME_UNDECIDED,
         ObstacleCode.NOTHING_TO_KEEP,
@@ -72,7 +72,7 @@ _OF_TIMES: Final = frozenset(
         ObstacleCode.DATE_WAS_SET,
     }
 )
-_AT_ONCE: Final = _l("%(time)s. This has passed, so the timeout takes effect immediately.")
+_ALREADY_DUE: Final = _l("%(time)s. This has passed, so the timeout takes effect immediately.")
 CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
     TimeChoice.KEEP: _l("Keep the date"),
     TimeChoice.REBASE: _l("New period, from the original start"),
@@ -125,7 +125,7 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
     return [line for line in (cancelled, starts, resumes, *lines.values()) if line.steps]
 
 
-def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
+def describe_obstacle(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
     """Describe an obstacle. `old` and `new` are the step names of the two versions.
 
     A step has its name from the plan's current version. A deadline has its name from the new version, as in the field
@@ -133,14 +133,16 @@ def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -
     """
     old_name = old.get(obstacle.element_id)
     new_name = new.get(obstacle.to)
-    step = (new_name or old_name) if obstacle.code in _OF_TIMES else (old_name or new_name)
+    step = (new_name or old_name) if obstacle.code in _DEADLINE_OBSTACLES else (old_name or new_name)
     return str(OBSTACLES[obstacle.code]) % {"step": step or obstacle.element_id}
 
 
-def told_times(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
+def describe_deadline_changes(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
     """Describe what happens to each deadline, in one sentence each."""
     sentences = []
     for time in times:
-        sentence = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
-        sentences.append(str(_AT_ONCE) % {"time": sentence} if time.at_once and time.after != time.before else sentence)
+        sentence = describe_deadline_change(new.get(time.element_id, time.element_id), time.before, time.after)
+        sentences.append(
+            str(_ALREADY_DUE) % {"time": sentence} if time.at_once and time.after != time.before else sentence
+        )
     return sentences

@@ -10,22 +10,25 @@ from flask_babel import gettext as _
 from engine import MigrationPromise, MigrationVerdict, Process
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
-from web.processes.text.expressions.instance_data import words_in
+from web.processes.text.expressions.instance_data import known_values_of_bundle
 from workflows.organization.assignees import OFFICE
-from workflows.processes.deploy_rules.lost_results import Given, expressions_read, names_read
+from workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 
 
-class Lacking:
+class MissingValueCheck:
     """Checks the variables that only the new version reads to choose assignees, paths and due dates."""
 
     def __init__(self, read: Reading, source: int, target: int) -> None:
-        self._process, files = _version(read, target)
+        self._process, files = _load_version(read, target)
         old_expressions = {
-            (element_id, place, text) for element_id, _line, place, text in expressions_read(*_version(read, source))
+            (element_id, place, text)
+            for element_id, _line, place, text in expressions_read(*_load_version(read, source))
         }
-        supplied = Given(self._process, files)
-        self._gives = supplied.outwards
-        labels = {value.name: value.label for value in words_in(read.deployments.bundle(target)).everywhere()}
+        supplied = StepResults(self._process, files)
+        self._supplied_by_step = supplied.outwards
+        labels = {
+            value.name: value.label for value in known_values_of_bundle(read.deployments.bundle(target)).everywhere()
+        }
         self._labels = {name: labels.get(name, name) for name in supplied.everywhere}
         self._labels[OFFICE] = _("Office that owns the case")
         self._names = element_names(self._process)
@@ -38,12 +41,12 @@ class Lacking:
             for name in sorted(names_read(text) & self._labels.keys())
         ]
 
-    def of(self, read: Reading, verdict: MigrationVerdict) -> list[str]:
+    def describe_missing(self, read: Reading, verdict: MigrationVerdict) -> list[str]:
         """Describe the values that an instance would lack, if it can be migrated."""
         if not (self._needs and verdict.moves):
             return []
-        ahead = _ahead(self._process, (place for _step, place in verdict.steps))
-        supplied_later = {name for step in ahead for name in self._gives[step]}
+        ahead = _reachable_steps(self._process, (place for _step, place in verdict.steps))
+        supplied_later = {name for step in ahead for name in self._supplied_by_step[step]}
         variables = read.instances.variables(verdict.instance_id)
         return [
             _(
@@ -60,18 +63,20 @@ class Lacking:
         """Return the preview's promise, including the needed values that the case's later steps supply."""
         if not self._needs:
             return verdict.promise
-        ahead = _ahead(self._process, (place for _step, place in verdict.steps))
+        ahead = _reachable_steps(self._process, (place for _step, place in verdict.steps))
         needed = sorted({name for step, name in self._needs if step in ahead})
-        sources = {name: tuple(sorted(step for step in ahead if name in self._gives[step])) for name in needed}
+        sources = {
+            name: tuple(sorted(step for step in ahead if name in self._supplied_by_step[step])) for name in needed
+        }
         return replace(verdict.promise, variables={name: steps for name, steps in sources.items() if steps})
 
 
-def _version(read: Reading, definition_id: int) -> tuple[Process, dict[str, bytes]]:
+def _load_version(read: Reading, definition_id: int) -> tuple[Process, dict[str, bytes]]:
     files = read.deployments.bundle(definition_id).files
     return read.deployments.process(definition_id), {name: file.content for name, file in files.items()}
 
 
-def _ahead(process: Process, places: Iterable[str]) -> set[str]:
+def _reachable_steps(process: Process, places: Iterable[str]) -> set[str]:
     """Return the steps that an instance can still reach from `places`, including those places."""
     reachable = set[str]()
     pending = [(place, True) for place in places]

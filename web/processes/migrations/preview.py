@@ -13,33 +13,33 @@ from web.core.composition import Reading, reading
 from web.core.display.instance_labels import element_names
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.drafts.impact import under_way
-from web.processes.migrations.labels import StepLine, reason, step_lines
-from web.processes.text.instance_rows import RunLine, run_lines
+from web.processes.drafts.impact import count_running_instances
+from web.processes.migrations.labels import StepLine, describe_obstacle, step_lines
+from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.organization.roles import ADMINISTRATOR
 
-AT_ONCE: Final = 25
+PLANS_PER_REQUEST: Final = 25
 """The number of plans that one request checks. The page requests more until all are checked."""
-_GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+_RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
 @dataclass(frozen=True, slots=True)
-class HeldBack:
+class AffectedPlan:
     """A plan that could not be migrated, or whose steps a migration would change."""
 
-    run: RunLine
+    run: InstanceRow
     reasons: Sequence[str]
     steps: Sequence[StepLine]
 
 
 @dataclass(frozen=True, slots=True)
-class Stretch:
+class PreviewBatch:
     """The totals of the preview so far, and the affected plans of the latest batch."""
 
     total: int
     tried: int
     count: int  # The number of plans that could not be migrated, in all batches so far.
-    plans: Sequence[HeldBack]
+    plans: Sequence[AffectedPlan]
     next: str  # The URL of the next batch, or empty when all plans are checked.
 
 
@@ -49,24 +49,24 @@ def held_back(draft_id: int) -> str:
     """Show which running plans could not be migrated to a draft, without changing them."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        return render_template("processes/held_back.html", draft=draft, stretch=_stretch(read, draft))
+        return render_template("processes/held_back.html", draft=draft, stretch=_check_next_batch(read, draft))
 
 
-def _stretch(read: Reading, draft: Draft) -> Stretch:
+def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:
     """Check the next plans. The URL holds the position and totals of the previous batch."""
     migrations = read.drafts.migrations(draft.id)
-    lists = [(migration, state) for migration in migrations for state in _GOING]
+    lists = [(migration, state) for migration in migrations for state in _RUNNING_STATES]
     list_index = max(0, request.args.get("list", 0, type=int))
     last_id = request.args.get("after")
     tried, count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
-    affected_plans: list[HeldBack] = []
-    remaining = AT_ONCE
+    affected_plans: list[AffectedPlan] = []
+    remaining = PLANS_PER_REQUEST
     while list_index < len(lists) and remaining:
         migration, state = lists[list_index]
         instances = read.instances.find(process_id=migration.process.id, state=state, limit=remaining, after=last_id)
         verdicts = [(instance, migration.try_out(instance)) for instance in instances]
         names = element_names(migration.process)
-        affected_plans += _told(
+        affected_plans += _describe_affected_plans(
             read,
             [
                 (instance, verdict)
@@ -85,8 +85,10 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
         remaining -= len(instances)
     count += sum(bool(plan.reasons) for plan in affected_plans)
     next_arguments: dict[str, Any] = {"list": list_index, "after": last_id, "tried": tried, "found": count}
-    return Stretch(
-        total=max(tried, sum(sum(under_way(read, migration.process.id).values()) for migration in migrations)),
+    return PreviewBatch(
+        total=max(
+            tried, sum(sum(count_running_instances(read, migration.process.id).values()) for migration in migrations)
+        ),
         tried=tried,
         count=count,
         plans=affected_plans,
@@ -94,11 +96,13 @@ def _stretch(read: Reading, draft: Draft) -> Stretch:
     )
 
 
-def _told(read: Reading, verdicts: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
-    rows = run_lines(read, [instance for instance, _verdict in verdicts])
+def _describe_affected_plans(
+    read: Reading, verdicts: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]
+) -> list[AffectedPlan]:
+    rows = build_instance_rows(read, [instance for instance, _verdict in verdicts])
     plans = []
     for row, (instance, verdict) in zip(rows, verdicts, strict=True):
         old = element_names(read.deployments.process(instance.definition_id))
-        reasons = list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles))
-        plans.append(HeldBack(row, reasons, step_lines(verdict, old, new)))
+        reasons = list(dict.fromkeys(describe_obstacle(obstacle, old, new) for obstacle in verdict.obstacles))
+        plans.append(AffectedPlan(row, reasons, step_lines(verdict, old, new)))
     return plans

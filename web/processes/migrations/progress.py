@@ -28,11 +28,11 @@ from web.core.display.instance_labels import element_names
 from web.core.pagination import CursorPage, cursor_page
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.migrations.labels import reason
-from web.processes.text.instance_rows import RunLine, run_lines
+from web.processes.migrations.labels import describe_obstacle
+from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.organization.roles import ADMINISTRATOR
 
-ITEMS_OF_PAGE: Final = 50
+ITEMS_PER_PAGE: Final = 50
 STATES: Final[dict[MigrationState, LazyString]] = {
     MigrationState.WAITING: _l("queued for migration"),
     MigrationState.MOVED: _l("running on the new version"),
@@ -45,7 +45,7 @@ STATES: Final[dict[MigrationState, LazyString]] = {
 class MovedPlan:
     """The result for one plan. `reasons` explain why it was not migrated."""
 
-    run: RunLine
+    run: InstanceRow
     state: MigrationState
     reasons: Sequence[str]
     can_preview: bool  # The plan was not migrated and still runs on the old version.
@@ -98,7 +98,7 @@ def moved(definition_id: int) -> str:
         batches = read.migration_batches.find(definition_id)
         batch_id = request.args.get("batch", type=int)
         batch = next((candidate for candidate in batches if batch_id in (None, candidate.id)), None)
-        page = _page(read, source, batch, batches, state) if batch is not None else None
+        page = _build_page(read, source, batch, batches, state) if batch is not None else None
         return render_template("processes/moved.html", page=page, source=source, states=STATES)
 
 
@@ -117,16 +117,16 @@ def move_back(definition_id: int) -> Response:
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 
-def _page(
+def _build_page(
     read: Reading, source: ProcessDefinition, batch: MigrationBatch, batches: Sequence[MigrationBatch], state: str
 ) -> MovedPage:
     batch_items = read.migration_batches.items(
         batch.id,
         state=MigrationState(state) if state else None,
-        limit=ITEMS_OF_PAGE + 1,
+        limit=ITEMS_PER_PAGE + 1,
         after=request.args.get("after"),
     )
-    page_items, pagination = cursor_page("after", batch_items, ITEMS_OF_PAGE, lambda item: item.instance_id)
+    page_items, pagination = cursor_page("after", batch_items, ITEMS_PER_PAGE, lambda item: item.instance_id)
     target = read.deployments.get(batch.target)
     names = directory().names_of(read.session, [batch.asked_by])
     return MovedPage(
@@ -135,34 +135,36 @@ def _page(
         target=target,
         asked_by=names.get(batch.asked_by, batch.asked_by),
         counts=read.migration_batches.count(batch.id),
-        plans=_plans(read, page_items, source, target),
+        plans=_describe_plans(read, page_items, source, target),
         state=state,
         pagination=pagination,
         others=[other for other in batches if other.id != batch.id],
     )
 
 
-def _plans(
+def _describe_plans(
     read: Reading, items: Sequence[MigrationItem], source: ProcessDefinition, target: ProcessDefinition
 ) -> list[MovedPlan]:
     old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
-    rows = run_lines(read, [read.instances.get(item.instance_id) for item in items])
+    rows = build_instance_rows(read, [read.instances.get(item.instance_id) for item in items])
     return [
-        MovedPlan(row, item.state, list(dict.fromkeys(_reasons(item, old, new))), _can_preview(item, row, source))
+        MovedPlan(
+            row, item.state, list(dict.fromkeys(_reasons_for_staying(item, old, new))), _can_preview(item, row, source)
+        )
         for row, item in zip(rows, items, strict=True)
     ]
 
 
-def _can_preview(item: MigrationItem, row: RunLine, source: ProcessDefinition) -> bool:
+def _can_preview(item: MigrationItem, row: InstanceRow, source: ProcessDefinition) -> bool:
     is_under_way = row.instance.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
     return item.state is MigrationState.STAYS and is_under_way and row.instance.definition_id == source.id
 
 
-def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
+def _reasons_for_staying(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
     if item.state is MigrationState.STAYS and not item.obstacles:
         yield str(_("It has moved on since."))
     for obstacle in item.obstacles:
         if obstacle.code is ObstacleCode.CANNOT_TELL and NotAuthorized.code in obstacle.message:
             yield str(_("The requester no longer has permission to migrate cases."))
         else:
-            yield reason(obstacle, old, new)
+            yield describe_obstacle(obstacle, old, new)

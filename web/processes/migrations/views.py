@@ -38,26 +38,26 @@ from web.core.composition import Reading, reading, transact
 from web.core.display.instance_labels import element_names, picked_names
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import reason_problem
-from web.core.http.double_submit import key_of
+from web.core.http.double_submit import submission_key
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.drafts.impact import under_way
-from web.processes.migrations.labels import CHOICES, StepLine, reason, step_lines, told_times
-from web.processes.migrations.missing_values import Lacking
-from web.processes.text.instance_rows import RunLine, run_lines
+from web.processes.drafts.impact import count_running_instances
+from web.processes.migrations.labels import CHOICES, StepLine, describe_deadline_changes, describe_obstacle, step_lines
+from web.processes.migrations.missing_values import MissingValueCheck
+from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.organization.roles import ADMINISTRATOR
 
-RUNS_SHOWN: Final = 100
+MAX_INSTANCES_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50
 _PLACE = "place:"
 _TIME = "time:"
 _PROMISE = "promise:"
 _UNPLACED: Final = frozenset({ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED})
-_GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+_RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
 @dataclass(frozen=True, slots=True)
-class Pick:
+class MigrationChoice:
     """A field that chooses the target of an old step, or the handling of a deadline in the new version."""
 
     field: str
@@ -72,16 +72,16 @@ class Pick:
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class PlanPreview:
     """Describes what the migration would do to one running plan."""
 
-    run: RunLine
+    run: InstanceRow
     moves: bool
     reasons: Sequence[str] = ()
     times: Sequence[str] = ()
     steps: Sequence[StepLine] = ()
     asks: bool = False  # Only unanswered questions prevent the migration.
-    lacks: Sequence[str] = ()  # The missing values that steps of the new version need.
+    missing_values: Sequence[str] = ()  # The missing values that steps of the new version need.
     promise: str = ""  # what this preview says, which the confirmation sends back
 
 
@@ -92,9 +92,9 @@ class MigrationPage:
     source: ProcessDefinition
     target: ProcessDefinition | None
     versions: Sequence[ProcessDefinition]
-    places: Sequence[Pick] = ()
-    times: Sequence[Pick] = ()
-    verdicts: Sequence[Verdict] = ()
+    places: Sequence[MigrationChoice] = ()
+    times: Sequence[MigrationChoice] = ()
+    verdicts: Sequence[PlanPreview] = ()
     rest: int = 0  # The number of plans on this version that are not shown.
     seen: int = 0  # The ID of the latest batch. A resubmitted form has the same ID, so it counts once.
     suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
@@ -115,8 +115,10 @@ class MigrationPage:
 def migration(definition_id: int) -> str:
     """Show the migration choices for a version, and whether each running plan can be migrated."""
     with reading() as read:
-        page = _build(read, read.deployments.get(definition_id), request.args)
-        return render_template("processes/migration.html", page=page, sent=_sent(request.args), problem="", reason="")
+        page = _build_page(read, read.deployments.get(definition_id), request.args)
+        return render_template(
+            "processes/migration.html", page=page, sent=_submitted_choices(request.args), problem="", reason=""
+        )
 
 
 @blueprint.post("/processes/<int:definition_id>/migrate")
@@ -129,17 +131,17 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
     justification = request.form.get("reason", "").strip()
     with reading() as read:
         source = read.deployments.get(definition_id)
-        target = _target(read, source, request.form)
-        problem = _problem(target, justification, is_any=includes_rest or bool(chosen_ids))
+        target = _target_version(read, source, request.form)
+        problem = _validate_form(target, justification, has_selection=includes_rest or bool(chosen_ids))
         if target is None or problem:
-            page = _build(read, source, request.form)
-            choices = _sent(request.form)
+            page = _build_page(read, source, request.form)
+            choices = _submitted_choices(request.form)
             return render_template(
                 "processes/migration.html", page=page, sent=choices, problem=problem, reason=justification
             ), 422
-        plan = _plan(read, source, target, request.form)
-        promises = _promises(read, plan, chosen_ids, request.form)
-    key = key_of(
+        plan = _build_plan(read, source, target, request.form)
+        promises = _read_promises(read, plan, chosen_ids, request.form)
+    key = submission_key(
         "migrate",
         current_user.person_id,
         plan.id,
@@ -175,19 +177,19 @@ def undo_migration(instance_id: str) -> Response:
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
-def _problem(target: ProcessDefinition | None, why: str, *, is_any: bool) -> str:
+def _validate_form(target: ProcessDefinition | None, justification: str, *, has_selection: bool) -> str:
     """Return the first error in the submitted form, or an empty string."""
     checks = {
         _("Choose a different target version."): target is None,
-        _("Choose at least one case that can be migrated."): not is_any,
+        _("Choose at least one case that can be migrated."): not has_selection,
     }
-    return next((str(message) for message, has_failed in checks.items() if has_failed), reason_problem(why))
+    return next((str(message) for message, has_failed in checks.items() if has_failed), reason_problem(justification))
 
 
 # -- the plan -------------------------------------------------------------------------------------------------------
 
 
-def _target(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> ProcessDefinition | None:
+def _target_version(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> ProcessDefinition | None:
     """Return the chosen version, by default the newest, or None if that is the source version."""
     target_id = form.get("to", type=int)
     target = read.deployments.latest(source.key) if target_id is None else read.deployments.get(target_id)
@@ -196,7 +198,7 @@ def _target(read: Reading, source: ProcessDefinition, form: MultiDict[str, str])
     return None if target.id == source.id else target
 
 
-def _plan(
+def _build_plan(
     read: Reading, source: ProcessDefinition, target: ProcessDefinition, form: MultiDict[str, str]
 ) -> MigrationPlan:
     """Return the proposed migration plan with the user's choices applied."""
@@ -215,7 +217,7 @@ def _plan(
     return read.migrations.propose(source.id, target.id).edited(places, times)
 
 
-def _promises(
+def _read_promises(
     read: Reading, plan: MigrationPlan, instance_ids: Iterable[str], form: MultiDict[str, str]
 ) -> dict[str, MigrationPromise]:
     """Return the previewed result of each chosen case. If the form has none, use a fresh preview."""
@@ -234,7 +236,7 @@ def _promises(
     return promises
 
 
-def _sent(form: MultiDict[str, str]) -> list[tuple[str, str]]:
+def _submitted_choices(form: MultiDict[str, str]) -> list[tuple[str, str]]:
     """Return the user's choices, which the next form must submit again."""
     return [(name, value) for name, value in form.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
 
@@ -242,16 +244,16 @@ def _sent(form: MultiDict[str, str]) -> list[tuple[str, str]]:
 # -- the page -------------------------------------------------------------------------------------------------------
 
 
-def _build(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> MigrationPage:
+def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> MigrationPage:
     versions = read.deployments.find(process_id=source.key, limit=VERSIONS_SHOWN)
     others = [version for version in versions if version.id != source.id]
-    target = _target(read, source, form)
+    target = _target_version(read, source, form)
     if target is None:
         return MigrationPage(source, None, others)
-    plan = _plan(read, source, target, form)
-    instances = _runs(read, source, form.get("only", ""))
+    plan = _build_plan(read, source, target, form)
+    instances = _running_instances(read, source, form.get("only", ""))
     verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
-    steps = list(_asked_steps(plan, verdicts, form))
+    steps = list(_steps_to_map(plan, verdicts, form))
     following = read.migrations.successors(source.id, target.id)
     destinations = read.migrations.suggested_destinations(plan, verdicts)
     if suggested := {step: destination for step, destination in destinations.items() if f"{_PLACE}{step}" not in form}:
@@ -264,41 +266,44 @@ def _build(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) 
         source=source,
         target=target,
         versions=others,
-        places=_places((old, new), plan, steps, same=same, following=following),
-        times=_times(new, plan, verdicts, form),
-        verdicts=_told(
+        places=_step_choices((old, new), plan, steps, same=same, following=following),
+        times=_deadline_choices(new, plan, verdicts, form),
+        verdicts=_describe_verdicts(
             read,
             instances,
             verdicts,
             (element_names(old), element_names(new)),
             form,
-            lacking=Lacking(read, source.id, target.id),
+            missing_values=MissingValueCheck(read, source.id, target.id),
         ),
-        rest=max(0, under_way(read, source.key).get(source.id, 0) - len(instances)),
+        rest=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
         suggested=[(f"{_PLACE}{step}", destination) for step, destination in suggested.items()],
     )
 
 
-def _runs(read: Reading, source: ProcessDefinition, only_id: str) -> list[Instance]:
+def _running_instances(read: Reading, source: ProcessDefinition, only_id: str) -> list[Instance]:
     """Return the running plans of a version, or only the one whose page has linked here."""
     if only_id:
         instance = read.instances.get(only_id)
         if instance.process_id != source.key:
             abort(404)
         return [instance]
-    pages = (read.instances.find(definition_id=source.id, state=state, limit=RUNS_SHOWN) for state in _GOING)
-    return [instance for page in pages for instance in page][:RUNS_SHOWN]
+    pages = (
+        read.instances.find(definition_id=source.id, state=state, limit=MAX_INSTANCES_SHOWN)
+        for state in _RUNNING_STATES
+    )
+    return [instance for page in pages for instance in page][:MAX_INSTANCES_SHOWN]
 
 
-def _places(
+def _step_choices(
     versions: tuple[Process, Process],
     plan: MigrationPlan,
     steps: Iterable[str],
     *,
     same: Mapping[str, str],
     following: Mapping[str, str],
-) -> list[Pick]:
+) -> list[MigrationChoice]:
     """Return the choices for these steps. Only a removed step can go to another step that both versions have."""
     old, new = versions
     names = picked_names(old)
@@ -315,11 +320,13 @@ def _places(
             or (element.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
         }
         options = {"": _("nowhere: do not migrate cases at this step"), **offered}
-        choices.append(Pick(f"{_PLACE}{step.id}", names[step.id], chosen, options))
+        choices.append(MigrationChoice(f"{_PLACE}{step.id}", names[step.id], chosen, options))
     return choices
 
 
-def _asked_steps(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]) -> Iterator[str]:
+def _steps_to_map(
+    plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
+) -> Iterator[str]:
     """Yield the steps that already have a choice, so that a refused one can be changed, and those where plans wait."""
     yield from (name.removeprefix(_PLACE) for name in form if name.startswith(_PLACE))
     for verdict in verdicts:
@@ -327,9 +334,9 @@ def _asked_steps(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form
         yield from (obstacle.element_id for obstacle in verdict.obstacles if obstacle.code in _UNPLACED)
 
 
-def _times(
+def _deadline_choices(
     new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
-) -> list[Pick]:
+) -> list[MigrationChoice]:
     """Return a choice for each running deadline that the new version changes. All others are kept."""
     element_ids = {
         obstacle.to: None
@@ -341,20 +348,20 @@ def _times(
     names = element_names(new)
     options = {str(choice): label for choice, label in CHOICES.items()}
     return [
-        Pick(f"{_TIME}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options)
+        MigrationChoice(f"{_TIME}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options)
         for element_id in element_ids
     ]
 
 
-def _told(
+def _describe_verdicts(
     read: Reading,
     instances: Sequence[Instance],
     verdicts: Sequence[MigrationVerdict],
     names: tuple[Mapping[str, str], Mapping[str, str]],
     form: MultiDict[str, str],
     *,
-    lacking: Lacking,
-) -> list[Verdict]:
+    missing_values: MissingValueCheck,
+) -> list[PlanPreview]:
     old, new = names
 
     def is_question(obstacle: Obstacle) -> bool:
@@ -362,15 +369,15 @@ def _told(
         return is_unplaced or obstacle.code is ObstacleCode.TIME_UNDECIDED
 
     return [
-        Verdict(
+        PlanPreview(
             run=row,
             moves=verdict.moves,
-            reasons=list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
-            times=told_times(verdict.times, new),
+            reasons=list(dict.fromkeys(describe_obstacle(obstacle, old, new) for obstacle in verdict.obstacles)),
+            times=describe_deadline_changes(verdict.times, new),
             steps=step_lines(verdict, old, new),
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
-            lacks=lacking.of(read, verdict),
-            promise=lacking.promise(verdict).to_text() if verdict.moves else "",
+            missing_values=missing_values.describe_missing(read, verdict),
+            promise=missing_values.promise(verdict).to_text() if verdict.moves else "",
         )
-        for row, verdict in zip(run_lines(read, instances), verdicts, strict=True)
+        for row, verdict in zip(build_instance_rows(read, instances), verdicts, strict=True)
     ]

@@ -10,19 +10,19 @@ from flask_babel import gettext as _
 from werkzeug.datastructures import MultiDict
 
 from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
-from web.core.forms.repair_fields import LONGEST_REASON, EntryError, TypedRepair, has_words
-from web.core.http.double_submit import key_of
-from web.processes.repairs.skipped_answers import Unsaid
+from web.core.forms.repair_fields import MAX_REASON_LENGTH, EntryError, TypedRepair, has_words
+from web.core.http.double_submit import submission_key
+from web.processes.repairs.skipped_answers import SkippedStepForm
 from workflows.processes.repairs import RepairRequested
 
-TIME: Final = "time:"
-GOES_SOMEWHERE: Final = frozenset({RepairAct.MOVE, RepairAct.REPEAT})
-ENDS_SOMETHING: Final = GOES_SOMEWHERE | {RepairAct.SKIP, RepairAct.DROP}
+TIME_FIELD_PREFIX: Final = "time:"
+ACTIONS_WITH_TARGET: Final = frozenset({RepairAct.MOVE, RepairAct.REPEAT})
+ACTIONS_ENDING_STEPS: Final = ACTIONS_WITH_TARGET | {RepairAct.SKIP, RepairAct.DROP}
 _LARGEST_ID: Final = 2**63 - 1
 
 
 @dataclass(slots=True, kw_only=True)
-class TypedRun(TypedRepair):
+class InstanceRepairForm(TypedRepair):
     """The choices and text that an administrator entered to repair an instance."""
 
     act: RepairAct | None = None
@@ -31,12 +31,12 @@ class TypedRun(TypedRepair):
     incident: int = 0
     times: dict[str, TimeChoice] = field(default_factory=dict)
     usual: TimeChoice | None = None  # The default for deadlines that have no choice of their own.
-    said: Mapping[str, object] = field(default_factory=dict)  # The answers to record for a skipped step.
+    skipped_answers: Mapping[str, object] = field(default_factory=dict)  # The answers to record for a skipped step.
     basis: str = ""  # The law or rule that allows a decision to be skipped.
     leaves_out: bool = False  # The skipped step is a decision step.
 
     @classmethod
-    def sent(cls, form: MultiDict[str, str]) -> TypedRun:
+    def from_form_data(cls, form: MultiDict[str, str]) -> InstanceRepairForm:
         """Read a submitted form."""
         repair = cls()
         repair.take(form)
@@ -50,14 +50,14 @@ class TypedRun(TypedRepair):
         repair.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
         repair.incident = min(form.get("incident", 0, type=int), _LARGEST_ID)
         repair.times = {
-            name.removeprefix(TIME): TimeChoice(value)
+            name.removeprefix(TIME_FIELD_PREFIX): TimeChoice(value)
             for name, value in form.items()
-            if name.startswith(TIME) and value in set(TimeChoice)
+            if name.startswith(TIME_FIELD_PREFIX) and value in set(TimeChoice)
         }
         return repair
 
     @classmethod
-    def again(cls, request: RepairRequested, current_tokens: Iterable[Token]) -> TypedRun:
+    def from_request(cls, request: RepairRequested, current_tokens: Iterable[Token]) -> InstanceRepairForm:
         """Fill in the form from an earlier request, matching its steps to the instance's current tokens."""
         step = request.plan.steps[0]
         places = {request.places.get(token) for token in step.tokens}
@@ -67,23 +67,23 @@ class TypedRun(TypedRepair):
             repair.act = RepairAct.SKIP
             repair.basis = step.basis
         elif step.act is RepairAct.SKIP:
-            repair.said = step.variables
+            repair.skipped_answers = step.variables
         else:
             repair.name = next(iter(step.variables), "")
         return repair
 
-    def look_at(self, current_tokens: Iterable[Token], decided: Collection[str]) -> None:
+    def detect_skipped_decision(self, current_tokens: Iterable[Token], decision_steps: Collection[str]) -> None:
         """Set `leaves_out` if the repair skips one of the `decision_steps`."""
         chosen_steps = (token.element_id for token in current_tokens if token.id in self.tokens)
-        self.leaves_out = self.act is RepairAct.SKIP and any(step in decided for step in chosen_steps)
+        self.leaves_out = self.act is RepairAct.SKIP and any(step in decision_steps for step in chosen_steps)
 
     def check(self) -> None:
         """Record an error for each missing or invalid input."""
         if self.act is None:
             self.refuse("act", _("Choose an action."))
-        if self.act in ENDS_SOMETHING and not self.tokens:
+        if self.act in ACTIONS_ENDING_STEPS and not self.tokens:
             self.refuse("token", _("Choose the case's current step."))
-        if self.act in GOES_SOMEWHERE and not self.to:
+        if self.act in ACTIONS_WITH_TARGET and not self.to:
             self.refuse("to", _("Choose the step where it continues."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
@@ -91,22 +91,22 @@ class TypedRun(TypedRepair):
             self.refuse("basis", _("Write by which law or rule the case continues without this decision."))
         if self.leaves_out and self.name:
             self.refuse("name", _("Only this step's decision makers can enter its data. Leave this empty."))
-        if len(self.basis) > LONGEST_REASON:
+        if len(self.basis) > MAX_REASON_LENGTH:
             self.refuse("basis", _("The reason is longer than 1,000 characters: shorten it."))
         if self.act is RepairAct.RETRY and not self.incident:
             self.refuse("incident", _("Choose what is to be tried again."))
 
-    def answer(self, asked: Mapping[str, Unsaid]) -> None:
+    def answer(self, asked: Mapping[str, SkippedStepForm]) -> None:
         """Copy the answers and errors from the forms of the skipped steps, which are keyed by step ID."""
         if self.act is not RepairAct.SKIP:
             return
         self.errors += [
             EntryError(error.html_id, error.message) for step_form in asked.values() for error in step_form.form.errors
         ]
-        answered = [step_form.said for step_form in asked.values() if step_form.said]
+        answered = [step_form.answers for step_form in asked.values() if step_form.answers]
         if len(answered) > 1:
             self.refuse("token", _("You have answered for several steps: skip them one after the other."))
-        self.said = next(iter(answered), {})
+        self.skipped_answers = next(iter(answered), {})
 
     def plan(self, instance_id: str, revision: int | None = None) -> RepairPlan:
         """Return the repair plan. Call this only after `check` has found no errors."""
@@ -116,17 +116,17 @@ class TypedRun(TypedRepair):
             return RepairPlan(instance_id, (left_out,), self.times, revision)
         step = RepairStep(
             self.act,
-            tuple(self.tokens) if self.act in ENDS_SOMETHING else (),
-            self.to if self.act in GOES_SOMEWHERE else "",
+            tuple(self.tokens) if self.act in ACTIONS_ENDING_STEPS else (),
+            self.to if self.act in ACTIONS_WITH_TARGET else "",
             self._variables(),
             incident=self.incident if self.act is RepairAct.RETRY else 0,
         )
         return RepairPlan(instance_id, (step,), self.times, revision)
 
     def _variables(self) -> dict[str, object]:
-        variables_by_action = {RepairAct.SET: self.changes, RepairAct.SKIP: {**self.said, **self.changes}}
+        variables_by_action = {RepairAct.SET: self.changes, RepairAct.SKIP: {**self.skipped_answers, **self.changes}}
         return variables_by_action.get(self.act or RepairAct.END, {})
 
-    def seal(self, instance_id: str) -> str:
+    def preview_key(self, instance_id: str) -> str:
         """Return a key that identifies the repair, to check that it is the one that was previewed."""
-        return key_of(self.plan(instance_id).written())
+        return submission_key(self.plan(instance_id).written())

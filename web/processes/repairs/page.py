@@ -20,29 +20,29 @@ from engine import (
     Token,
 )
 from web.core.composition import Reading, composition
-from web.core.display.diagrams import Standing, Step, standing_of, steps_of
-from web.core.display.instance_labels import element_names, picked_names, stuck_elements, trouble_of
-from web.core.task_forms.process_variables import KIND_NAMES, Variable, described
+from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
+from web.core.display.instance_labels import describe_incident, element_names, picked_names, stuck_elements
+from web.core.task_forms.process_variables import KIND_NAMES, Variable, describe_variables
 from web.core.text.formatting import date_time
 from web.processes.migrations.labels import CHOICES
-from web.processes.migrations.views import Pick
-from web.processes.repairs.forms import TIME, TypedRun
-from web.processes.repairs.preview import MOST_SHOWN, Told, told
+from web.processes.migrations.views import MigrationChoice
+from web.processes.repairs.forms import TIME_FIELD_PREFIX, InstanceRepairForm
+from web.processes.repairs.preview import MAX_SHOWN, RepairSummary, summarize_repair
 from web.processes.repairs.signatures import Signer, awaited_signers
-from web.processes.repairs.skipped_answers import Unsaid, unsaid_at
-from web.processes.repairs.values import RunValues, ValueLine
+from web.processes.repairs.skipped_answers import SkippedStepForm, build_skipped_step_forms
+from web.processes.repairs.values import EditableValue, InstanceValues
 from web.processes.tasks.assignees import holders_of
-from web.processes.text.repairs import ACTS, place_words
-from workflows.organization.safeguards.two_person_rule import acts_alone
+from web.processes.text.repairs import REPAIR_ACTION_LABELS, describe_token_position
+from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.signing.decision_steps import BodiesDecide
 from workflows.processes.definitions import legal_bases
 from workflows.processes.deploy_rules.required_steps import lawful_steps
-from workflows.processes.repairs import needs_second
+from workflows.processes.repairs import needs_second_approver
 
 
 @dataclass(frozen=True, slots=True)
-class TokenLine:
+class TokenOption:
     """A token of the instance, as an option that the administrator can select."""
 
     token: Token
@@ -57,15 +57,15 @@ class RepairPage:
     instance: Instance
     title: str
     names: Mapping[str, str]
-    places: Mapping[str, Sequence[TokenLine]]  # by step
-    unsaid: Mapping[str, Unsaid]
+    places: Mapping[str, Sequence[TokenOption]]  # by step
+    unsaid: Mapping[str, SkippedStepForm]
     steps: Sequence[Step]
-    standing: Standing
+    current_position: InstancePosition
     incidents: Sequence[tuple[Incident, str]]
     variables: Sequence[Variable]
-    values: Sequence[ValueLine]
-    times: Sequence[Pick]
-    told: Told | None
+    values: Sequence[EditableValue]
+    times: Sequence[MigrationChoice]
+    repair_description: RepairSummary | None
     revision: int
     asks_second: bool
     is_alone: bool  # No second administrator is available.
@@ -73,7 +73,7 @@ class RepairPage:
     signers: Sequence[Signer]
 
 
-def title_of(read: Reading, instance: Instance) -> str:
+def instance_title(read: Reading, instance: Instance) -> str:
     """Return the title of an instance's plan, or else its business key or the name of its process."""
     subjects = composition().panels.subjects(read, [instance.business_key]) if instance.business_key else {}
     if instance.business_key and instance.business_key in subjects:
@@ -82,41 +82,43 @@ def title_of(read: Reading, instance: Instance) -> str:
     return instance.business_key or definition.name or definition.key
 
 
-def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdict | None = None) -> str:
+def repair_page(read: Reading, instance_id: str, form: InstanceRepairForm, verdict: RepairVerdict | None = None) -> str:
     """Render the repair page with the user's input and, given a verdict, the preview."""
     instance = read.instances.get(instance_id)
     process = read.deployments.process(instance.definition_id)
     names = picked_names(process)
     tokens = read.instances.tokens(instance_id)
-    incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
+    incidents = read.incidents.find(instance_id=instance_id, limit=MAX_SHOWN)
     tasks = read.tasks.named([token.task for token in tokens if token.task])
     page = RepairPage(
         instance=instance,
-        title=title_of(read, instance),
+        title=instance_title(read, instance),
         names=names,
-        places=_places(_token_lines(process, tokens, holders_of(read, list(tasks.values())), names)),
-        unsaid=unsaid_in(read, instance_id, typed),
+        places=_group_by_step(_token_options(process, tokens, holders_of(read, list(tasks.values())), names)),
+        unsaid=forms_of_skippable_steps(read, instance_id, form),
         steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
-        standing=standing_of(read, instance_id, late=stuck_elements(incidents)),
-        incidents=_failed(read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN), incidents, tokens, names),
-        variables=described(masked_variables(instance.process_id, instance.variables)),
-        values=RunValues.of(read, instance).lines(read, typed),
-        times=_times(typed, verdict, names),
-        told=told(read, typed.plan(instance_id), verdict) if verdict is not None else None,
+        current_position=find_instance_position(read, instance_id, late=stuck_elements(incidents)),
+        incidents=_retryable_incidents(
+            read.jobs.find(instance_id=instance_id, limit=MAX_SHOWN), incidents, tokens, names
+        ),
+        variables=describe_variables(masked_variables(instance.process_id, instance.variables)),
+        values=InstanceValues.of(read, instance).lines(read, form),
+        times=_deadline_choices(form, verdict, names),
+        repair_description=summarize_repair(read, form.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
-        asks_second=verdict is not None and needs_second(read.session, typed.plan(instance_id)),
-        is_alone=acts_alone(read.session, current_user.person_id),
+        asks_second=verdict is not None and needs_second_approver(read.session, form.plan(instance_id)),
+        is_alone=is_exempt_from_approval(read.session, current_user.person_id),
         signers=awaited_signers(read, instance_id),
         decided=[
             names[step] for step in sorted(deciding_steps(read, instance_id) & {token.element_id for token in tokens})
         ],
     )
-    previewed_key = typed.seal(instance_id) if verdict is not None else ""
+    previewed_key = form.preview_key(instance_id) if verdict is not None else ""
     return render_template(
         "processes/repair.html",
         page=page,
-        typed=typed,
-        acts=ACTS,
+        typed=form,
+        acts=REPAIR_ACTION_LABELS,
         kinds=KIND_NAMES,
         time_choices=CHOICES,
         seen=previewed_key,
@@ -125,7 +127,7 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
     )
 
 
-def _failed(
+def _retryable_incidents(
     jobs: Sequence[Job], incidents: Sequence[Incident], tokens: Sequence[Token], names: Mapping[str, str]
 ) -> list[tuple[Incident, str]]:
     """Return the incidents that can be retried, each with a label naming its step, item and error."""
@@ -134,14 +136,14 @@ def _failed(
     retryable: list[tuple[Incident, str]] = []
     for incident in incidents:
         if incident.job_id is not None:
-            place = place_words(incident.element_id or "", items_by_job.get(incident.job_id, ()), names)
-            retryable.append((incident, f"{place}: {trouble_of(incident)}"))
+            place = describe_token_position(incident.element_id or "", items_by_job.get(incident.job_id, ()), names)
+            retryable.append((incident, f"{place}: {describe_incident(incident)}"))
     return retryable
 
 
-def _token_lines(
+def _token_options(
     process: Process, tokens: Sequence[Token], holders: Mapping[str, str], names: Mapping[str, str]
-) -> list[TokenLine]:
+) -> list[TokenOption]:
     """Return the tokens that a repair can act on.
 
     Boundary events and event sub-processes are omitted, because they follow the step that they belong to.
@@ -151,7 +153,7 @@ def _token_lines(
         element = process.elements[token.element_id]
         if element.kind is ElementKind.BOUNDARY_EVENT or element.triggered_by_event:
             continue
-        place = place_words(token.element_id, token.items, names)
+        place = describe_token_position(token.element_id, token.items, names)
         name = _("%(step)s (all of them)", step=place) if token.whole else place
         details = [_("part of “%(step)s”", step=names[element.scope])] if element.scope in names else []
         holder = holders.get(token.task or "", "")
@@ -159,28 +161,32 @@ def _token_lines(
             details.append(holder)
         if token.since:
             details.append(_("since %(when)s", when=date_time(token.since)))
-        options.append(TokenLine(token, name, details))
+        options.append(TokenOption(token, name, details))
     return options
 
 
-def _places(options: Sequence[TokenLine]) -> dict[str, list[TokenLine]]:
-    options_by_step: dict[str, list[TokenLine]] = {}
+def _group_by_step(options: Sequence[TokenOption]) -> dict[str, list[TokenOption]]:
+    options_by_step: dict[str, list[TokenOption]] = {}
     for option in options:
         options_by_step.setdefault(option.token.element_id, []).append(option)
     return options_by_step
 
 
-def unsaid_in(read: Reading, instance_id: str, typed: TypedRun, *, only_chosen: bool = False) -> dict[str, Unsaid]:
+def forms_of_skippable_steps(
+    read: Reading, instance_id: str, form: InstanceRepairForm, *, only_chosen: bool = False
+) -> dict[str, SkippedStepForm]:
     """Return the answer forms for skipping an instance's current steps, except decision steps."""
     instance = read.instances.get(instance_id)
     decision_steps = deciding_steps(read, instance_id)
     tokens = [
         token
         for token in read.instances.tokens(instance_id)
-        if token.element_id not in decision_steps and (not only_chosen or token.id in typed.tokens)
+        if token.element_id not in decision_steps and (not only_chosen or token.id in form.tokens)
     ]
     names = element_names(read.deployments.process(instance.definition_id))
-    return unsaid_at(read, instance, tokens, names, typed=typed.answers, known=typed.said)
+    return build_skipped_step_forms(
+        read, instance, tokens, names, submitted=form.answers, earlier_answers=form.skipped_answers
+    )
 
 
 def deciding_steps(read: Reading, instance_id: str) -> frozenset[str]:
@@ -194,12 +200,16 @@ def undecided_times(verdict: RepairVerdict) -> list[str]:
     return [obstacle.element_id for obstacle in verdict.obstacles if obstacle.code is ObstacleCode.TIME_UNDECIDED]
 
 
-def _times(form: TypedRun, verdict: RepairVerdict | None, names: Mapping[str, str]) -> list[Pick]:
+def _deadline_choices(
+    form: InstanceRepairForm, verdict: RepairVerdict | None, names: Mapping[str, str]
+) -> list[MigrationChoice]:
     """Return a choice for each deadline that the repair would restart."""
     steps = dict.fromkeys(form.times)
     if verdict is not None:
         steps = dict.fromkeys([*(step for step in steps if step in names), *undecided_times(verdict)])
     options = {str(choice): label for choice, label in CHOICES.items()}
     return [
-        Pick(f"{TIME}{step}", names[step], str(form.times.get(step, "")), options) for step in steps if step in names
+        MigrationChoice(f"{TIME_FIELD_PREFIX}{step}", names[step], str(form.times.get(step, "")), options)
+        for step in steps
+        if step in names
     ]

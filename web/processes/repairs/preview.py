@@ -34,28 +34,28 @@ from web.core.display.instance_labels import element_names
 from web.core.text import labels
 from web.core.text.formatting import short_date
 from web.core.text.translated_names import translated
-from web.processes.migrations.labels import told_times
-from web.processes.repairs.signatures import Signer, awaited_signers, goes_unsigned
-from web.processes.repairs.values import RunValues
-from web.processes.text.expressions.instance_data import told_data, words_in
-from web.processes.text.repairs import obstacle_words, place_words, waiting_words
+from web.processes.migrations.labels import describe_deadline_changes
+from web.processes.repairs.signatures import Signer, awaited_signers, describe_unsigned_submission
+from web.processes.repairs.values import InstanceValues
+from web.processes.text.expressions.instance_data import describe_instance_data, known_values_of_bundle
+from web.processes.text.repairs import describe_repair_obstacle, describe_token_position, describe_waiting
 from web.processes.text.step_order import steps_before
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import split_group
 from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.paper_records.external_decisions import bodies_ahead
-from workflows.plans.queries.registers import DecisionView, decisions_of, last_word
+from workflows.plans.queries.registers import DecisionView, decisions_of, latest_valid_decision
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
-MOST_TASKS = 200
+MAX_TASKS = 200
 Values = Mapping[str, object]
 
-MOST_SHOWN: Final = 100
+MAX_SHOWN: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class RepairSummary:
     """The effects of a planned or completed repair, as text."""
 
     possible: bool
@@ -76,52 +76,56 @@ def preview(plan: RepairPlan) -> RepairVerdict:
     return composition().engine.preview_repair(plan)
 
 
-def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
+def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> RepairSummary:
     """Describe a repair: whose work ends and begins, the due dates, and the data that changes."""
     instance = read.instances.get(plan.instance_id)
     names = element_names(read.deployments.process(instance.definition_id))
-    groups = {group for waiting in (*verdict.ended, *verdict.opened) for group in _groups(waiting)}
+    groups = {group for waiting in (*verdict.ended, *verdict.opened) for group in _candidate_groups(waiting)}
     group_titles = directory().group_titles(read.session, groups) if groups else {}
     timed_steps = {time.element_id for time in verdict.times}
     leaves_out = any(step.act is RepairAct.LEAVE_OUT for step in plan.steps)
     bypasses_decision = leaves_out or any(obstacle.code is ObstacleCode.DECIDED_THERE for obstacle in verdict.obstacles)
     tasks = [read.tasks.get(waiting.task.id) for waiting in verdict.ended if waiting.task is not None]
-    skipped_decisions = [message for task in tasks for message in undecided(read, task)] if leaves_out else []
+    skipped_decisions = (
+        [message for task in tasks for message in describe_skipped_decision(read, task)] if leaves_out else []
+    )
     finishes = not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"}
     ends = finishes and _is_whole_plan(read, instance)
-    follows = [_what_follows(instance, leaves_out=leaves_out)] if finishes and not ends else []
+    follows = [_describe_continuation(instance, leaves_out=leaves_out)] if finishes and not ends else []
 
     def describe_wait(waiting: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
             [
-                waiting_words(waiting.kind, place_words(waiting.element_id, waiting.items, names), due),
-                *(group_titles[group] for group in _groups(waiting)),
+                describe_waiting(waiting.kind, describe_token_position(waiting.element_id, waiting.items, names), due),
+                *(group_titles[group] for group in _candidate_groups(waiting)),
             ]
         )
 
-    return Told(
+    return RepairSummary(
         possible=verdict.possible,
-        reasons=list(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in verdict.obstacles)),
+        reasons=list(dict.fromkeys(describe_repair_obstacle(obstacle, names) for obstacle in verdict.obstacles)),
         ended=[
             *(describe_wait(waiting, waiting.due_at) for waiting in verdict.ended),
-            *_cancelled_inside(read, instance, verdict),
+            *_describe_cancelled_child_tasks(read, instance, verdict),
         ],
         opened=[
             describe_wait(waiting, None if waiting.element_id in timed_steps else waiting.due_at)
             for waiting in verdict.opened
         ]
         + follows,
-        times=told_times(verdict.times, names),
-        data=[message for step in plan.steps for message in _data(read, instance, step, verdict)],
+        times=describe_deadline_changes(verdict.times, names),
+        data=[message for step in plan.steps for message in _describe_data_changes(read, instance, step, verdict)],
         ends=ends,
-        stays=what_stays(read, plan),
-        unsigned=goes_unsigned(read, instance, {waiting.element_id for waiting in verdict.ended}) if leaves_out else (),
+        stays=correction_warnings(read, plan),
+        unsigned=describe_unsigned_submission(read, instance, {waiting.element_id for waiting in verdict.ended})
+        if leaves_out
+        else (),
         signers=awaited_signers(read, instance.id) if bypasses_decision else (),
-        at_stake=[*skipped_decisions, *taken_by(read, tasks)],
+        at_stake=[*skipped_decisions, *describe_claims(read, tasks)],
     )
 
 
-def _what_follows(instance: Instance, *, leaves_out: bool) -> str:
+def _describe_continuation(instance: Instance, *, leaves_out: bool) -> str:
     """Describe what follows the end of a called process. The verdict covers only the repaired instance."""
     if leaves_out and instance.process_id == RECORD_LETTER[0]:
         return str(_("The planners get the task to announce the plan."))
@@ -133,42 +137,44 @@ def _is_whole_plan(read: Reading, instance: Instance) -> bool:
     return instance.parent_id is None or (document is not None and str(document.process_instance_id) == instance.id)
 
 
-def _cancelled_inside(read: Reading, instance: Instance, verdict: RepairVerdict) -> Iterator[str]:
+def _describe_cancelled_child_tasks(read: Reading, instance: Instance, verdict: RepairVerdict) -> Iterator[str]:
     """Describe the tasks that are cancelled in called processes, for call steps whose children all end."""
     calls = Counter(waiting.element_id for waiting in verdict.ended if waiting.kind == "child")
-    children = read.instances.find(parent_id=instance.id, state=InstanceState.ACTIVE, limit=MOST_SHOWN) if calls else []
+    children = read.instances.find(parent_id=instance.id, state=InstanceState.ACTIVE, limit=MAX_SHOWN) if calls else []
     running = Counter(child.parent_element_id for child in children)
     for child in children:
         if calls[child.parent_element_id or ""] >= running[child.parent_element_id]:
-            for task in read.tasks.open_in(child.id, limit=MOST_SHOWN):
+            for task in read.tasks.open_in(child.id, limit=MAX_SHOWN):
                 offices = ", ".join(directory().group_titles(read.session, task.candidate_groups).values())
                 yield " · ".join(filter(None, (_("The task “%(task)s” is cancelled", task=task.name), offices)))
 
 
-def what_stays(read: Reading, plan: RepairPlan) -> list[str]:
+def correction_warnings(read: Reading, plan: RepairPlan) -> list[str]:
     """Describe what the instance has derived from the values that a repair corrects, and will keep."""
     corrected = {name: new for step in plan.steps if step.act is RepairAct.SET for name, new in step.variables.items()}
-    return left_as_it_is(read, read.instances.get(plan.instance_id), corrected) if corrected else []
+    return describe_derived_state(read, read.instances.get(plan.instance_id), corrected) if corrected else []
 
 
-def _data(read: Reading, instance: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:
+def _describe_data_changes(read: Reading, instance: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:
     """Describe the data that a repair step changes. A skipped step's answers use the labels of its form."""
     if not step.variables:
         return []
-    values = RunValues.of(read, instance)
+    values = InstanceValues.of(read, instance)
     if step.act is not RepairAct.SKIP:
         return values.changes(step.variables)
     skipped = next((waiting.element_id for waiting in verdict.ended), None)
-    answers = told_data(step.variables, words_in(read.deployments.bundle(instance.definition_id)).asked_at(skipped))
+    answers = describe_instance_data(
+        step.variables, known_values_of_bundle(read.deployments.bundle(instance.definition_id)).asked_at(skipped)
+    )
     unlabelled = {variable.name: step.variables[variable.name] for variable in answers.rest}
     return [*(f"{line.label}: {', '.join(line.texts)}" for line in answers.lines), *values.changes(unlabelled)]
 
 
-def _groups(waiting: Waiting) -> Sequence[str]:
+def _candidate_groups(waiting: Waiting) -> Sequence[str]:
     return waiting.task.candidate_groups if waiting.task is not None else ()
 
 
-def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
+def describe_claims(read: Reading, tasks: Sequence[Task]) -> list[str]:
     """Describe who has claimed any of these tasks."""
     claims = [(task.name, task.assignee) for task in tasks if task.assignee]
     names = directory().names_then(read.session, {assignee for _name, assignee in claims})
@@ -178,7 +184,7 @@ def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
     ]
 
 
-def undecided(read: Reading, task: Task) -> Iterator[str]:
+def describe_skipped_decision(read: Reading, task: Task) -> Iterator[str]:
     """Describe the editions that a skipped task would have decided on, and its body's last decisions.
 
     For an agenda of several plans, only those that the body did not consent to are listed.
@@ -188,26 +194,27 @@ def undecided(read: Reading, task: Task) -> Iterator[str]:
         names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)
         yield _("The review of each of these bodies is recorded as skipped: %(bodies)s", bodies=names)
         return
-    editions = editions_before(read.session, task)
+    editions = editions_for_task(read.session, task)
     bodies = {split_group(group)[0] for group in task.candidate_groups}
     plans = composition().panels.subjects(read, sorted(editions))
     for key, number in editions.items():
         decisions = decisions_of(read.session, get_document(read.session, key))
-        last_decision = last_word(
-            [decision for decision in decisions if decision.edition and decision.outcome != Outcome.SKIPPED], bodies
+        last_decision = latest_valid_decision(
+            [decision for decision in decisions if decision.edition and decision.outcome != DecisionOutcome.SKIPPED],
+            bodies,
         )
         if len(editions) == 1 or (last_decision is not None and not last_decision.consents):
             prefix = f"{plans[key].title}: " if key != task.business_key else ""
             yield prefix + _("Edition %(number)s continues without “%(task)s”.", number=number, task=task.name)
             if last_decision is not None:
-                yield _said(last_decision)
+                yield _describe_last_decision(last_decision)
 
 
-def _said(decision: DecisionView) -> str:
+def _describe_last_decision(decision: DecisionView) -> str:
     sentence = _(
         "The last decision of %(body)s on this plan was “%(outcome)s”, on edition %(number)s (%(date)s).",
         body=labels.label(labels.BODIES, decision.body),
-        outcome=labels.decision_words(decision),
+        outcome=labels.decision_outcome_label(decision),
         number=decision.edition,
         date=short_date(decision.meeting_date or decision.at),
     )
@@ -216,22 +223,25 @@ def _said(decision: DecisionView) -> str:
     )
 
 
-def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
+def describe_derived_state(read: Reading, instance: Instance, corrected: Values) -> list[str]:
     """Describe what would have differed with the corrected values, and how to fix it."""
-    process = read.deployments.process(run.definition_id)
-    current_steps = list(dict.fromkeys(token.element_id for token in read.instances.tokens(run.id)))
-    warnings = [*_read_by_nothing(read, run, process, corrected), *_written_anew(process, current_steps, corrected)]
-    for listed_task in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
+    process = read.deployments.process(instance.definition_id)
+    current_steps = list(dict.fromkeys(token.element_id for token in read.instances.tokens(instance.id)))
+    warnings = [
+        *_warn_of_unread_values(read, instance, process, corrected),
+        *_warn_of_overwritten_values(process, current_steps, corrected),
+    ]
+    for listed_task in read.tasks.find(TaskFilter(instance_id=instance.id), limit=MAX_TASKS):
         settings = process.elements[listed_task.element_id].user_task
         if settings is None:
             continue
         expressions = (settings.candidate_groups, settings.candidate_users, settings.assignee, settings.due_date)
-        if any(_reads(expression, corrected) for expression in expressions):
+        if any(_reads_any(expression, corrected) for expression in expressions):
             task = read.tasks.get(listed_task.id)
-            changed = [_changes(expression, task.variables, corrected) for expression in expressions]
+            changed = [_result_changes(expression, task.variables, corrected) for expression in expressions]
             # The last expression is the due date. The others choose the assignees.
             if any(changed[:-1]):
-                warnings += _of_doers(read, task, settings.candidate_groups, corrected)
+                warnings += _describe_assignee_effect(read, task, settings.candidate_groups, corrected)
             if changed[-1]:
                 warnings.append(
                     _("The due date of “%(step)s” was taken from this value, and stays.", step=translated(task.name))
@@ -239,7 +249,7 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
     names = element_names(process)
     for step in dict.fromkeys(earlier for current in current_steps for earlier in steps_before(process, current)[1:]):
         conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
-        if any(_changes(expression, run.variables, corrected) for expression in conditions):
+        if any(_result_changes(expression, instance.variables, corrected) for expression in conditions):
             warning = _(
                 "The path at “%(step)s” depends on this value. A path that was taken there stays; to change it, move "
                 "the case to another step afterwards.",
@@ -249,7 +259,7 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
     return list(dict.fromkeys(warnings))
 
 
-def _read_by_nothing(read: Reading, instance: Instance, process: Process, corrected: Values) -> Iterator[str]:
+def _warn_of_unread_values(read: Reading, instance: Instance, process: Process, corrected: Values) -> Iterator[str]:
     """Warn of new variables that the version never names, unless a called process gets all variables."""
     if any(element.call and element.call.propagate_all_parent_variables for element in process.elements.values()):
         return
@@ -265,18 +275,18 @@ def _read_by_nothing(read: Reading, instance: Instance, process: Process, correc
             )
 
 
-def _written_anew(process: Process, current_steps: Sequence[str], corrected: Values) -> Iterator[str]:
+def _warn_of_overwritten_values(process: Process, current_steps: Sequence[str], corrected: Values) -> Iterator[str]:
     names = element_names(process)
     for step in current_steps:
         for output in process.elements[step].outputs:
-            if output.target in corrected and not _reads(output.source, corrected):
+            if output.target in corrected and not _reads_any(output.source, corrected):
                 yield _(
                     "Completing “%(step)s” will overwrite this correction.",
                     step=names.get(step, step),
                 )
 
 
-def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:
+def _describe_assignee_effect(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:
     """Describe who has a task, and who would have it with the corrected values."""
     evaluated = (
         evaluate(groups.text, {**task.variables, **corrected}) if groups is not None and groups.is_feel else None
@@ -284,7 +294,7 @@ def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: V
     new_groups = [
         group for group in (evaluated if isinstance(evaluated, list) else [evaluated]) if isinstance(group, str)
     ]
-    if set(new_groups) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
+    if set(new_groups) == set(task.candidate_groups) and not _result_changes(groups, task.variables, corrected):
         new_groups = []
     titles = directory().group_titles(read.session, {*new_groups, *task.candidate_groups})
     if new_groups and not (task.candidate_groups or task.candidate_users or task.assignee):
@@ -304,11 +314,11 @@ def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: V
     )
 
 
-def _reads(expression: Expression | None, values: Values) -> bool:
+def _reads_any(expression: Expression | None, values: Values) -> bool:
     return expression is not None and expression.is_feel and any(name in expression.text for name in values)
 
 
-def _changes(expression: Expression | None, variables: Values, corrected: Values) -> bool:
-    if expression is None or not _reads(expression, corrected):
+def _result_changes(expression: Expression | None, variables: Values, corrected: Values) -> bool:
+    if expression is None or not _reads_any(expression, corrected):
         return False
     return evaluate(expression.text, variables) != evaluate(expression.text, {**variables, **corrected})

@@ -16,43 +16,49 @@ from werkzeug.wrappers import Response
 from engine import ObstacleCode, RepairRefused, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.instance_labels import element_names
-from web.core.forms.change_commands import ACTS, presents, value_kind
-from web.core.forms.repair_fields import LONGEST_REASON, reason_problem
+from web.core.forms.change_commands import ACTION_LABELS, presents, value_kind
+from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.approvals import may_approve_repair
 from web.core.permissions.route_guards import opens, oversees, requires_role
 from web.core.record_forms import Checklist, EditForm, LongText
 from web.core.record_forms.field_set import Submission
 from web.processes.blueprint import blueprint
-from web.processes.repairs.page import title_of
-from web.processes.repairs.preview import Told, preview, told
-from web.processes.repairs.values import RunValues
-from web.processes.text.repairs import obstacle_words, plan_words
+from web.processes.repairs.page import instance_title
+from web.processes.repairs.preview import RepairSummary, preview, summarize_repair
+from web.processes.repairs.values import InstanceValues
+from web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import stands_alone, take_turns
-from workflows.organization.safeguards.two_person_rule import FOR_TWO, acts_for_two, lowered, not_agreed, rules
+from workflows.organization.safeguards.last_administrator import is_only_administrator, lock_administration
+from workflows.organization.safeguards.two_person_rule import (
+    TWO_PERSON_DEFAULTS,
+    actions_needing_approval,
+    pending_rule_removals,
+    relaxed_actions,
+    saved_rule_versions,
+)
 from workflows.processes.repairs import (
     RepairRequested,
     approve_request,
-    as_it_stands,
     close_request,
     request_of,
     requests,
+    with_current_state,
 )
 
-REQUESTS_OF_PAGE: Final = 25
+REQUESTS_PER_PAGE: Final = 25
 RULES_SHOWN: Final = 10
 
-presents(ChangeApprovalRule, title=lambda _read, _command: str(ACTS["lower_rule"]))
+presents(ChangeApprovalRule, title=lambda _read, _command: str(ACTION_LABELS["lower_rule"]))
 value_kind("approval", lambda _read, code: _("Two-person approval") if code == "two" else _("No approval needed"))
 
 
 @dataclass(frozen=True, slots=True)
-class RequestLine:
+class RepairRequestRow:
     """A repair request with the title of its instance and a description of the repair."""
 
     request: RepairRequested
@@ -66,9 +72,13 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
     merges = False  # Saving also agrees to removing every action that is not ticked.
 
     acts = Checklist(
-        _l("Two-person approval settings"), {act: ACTS[act] for act in FOR_TWO}, required=False, one_of=True, name="act"
+        _l("Two-person approval settings"),
+        {act: ACTION_LABELS[act] for act in TWO_PERSON_DEFAULTS},
+        required=False,
+        one_of=True,
+        name="act",
     )
-    reason = LongText(_l("Reason"), limit=LONGEST_REASON, height=2, stored=False)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2, stored=False)
 
     @override
     def values_of(self, acts: frozenset[str], /) -> Mapping[str, object]:
@@ -76,14 +86,14 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 
     @override
     def lock(self, uow: UnitOfWork) -> frozenset[str]:
-        take_turns(uow.session)
-        return acts_for_two(uow.session)
+        lock_administration(uow.session)
+        return actions_needing_approval(uow.session)
 
     @override
     def submission(self) -> Submission:
         """Ignore actions that this version does not know."""
         submission = super().submission()
-        return submission | {"act": [act for act in submission.get("act", ()) if act in FOR_TWO]}
+        return submission | {"act": [act for act in submission.get("act", ()) if act in TWO_PERSON_DEFAULTS]}
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -96,7 +106,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 def repair_requests() -> str:
     """List the repair requests, newest first, with the two-person approval settings."""
     with reading() as read:
-        return _list(read, ApprovalRuleForm(acts_for_two(read.session)))
+        return _render_list(read, ApprovalRuleForm(actions_needing_approval(read.session)))
 
 
 @blueprint.post("/processes/repairs/rule")
@@ -104,11 +114,11 @@ def repair_requests() -> str:
 def save_repair_rule() -> Response | tuple[str, int]:
     """Save which actions need two-person approval. Removing an action needs approval itself."""
     with reading() as read:
-        form = ApprovalRuleForm(acts_for_two(read.session))
+        form = ApprovalRuleForm(actions_needing_approval(read.session))
     saved = form.submit_change(lambda: ChangeApprovalRule(tuple(form.acts), form.reason))
     if saved is None:
         with reading() as read:
-            return _list(read, form), form.status
+            return _render_list(read, form), form.status
     if saved.result:
         flash(_("Removing a requirement takes effect only after a second administrator agrees."), "due")
     else:
@@ -125,7 +135,7 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApproval
 @oversees
 def repair_request(request_id: int) -> str:
     """Show a request: who asks for what and why, and what would happen now."""
-    return _show(request_id)
+    return _render_request(request_id)
 
 
 @blueprint.post("/processes/repairs/<int:request_id>/<any(approved, refused, withdrawn):answer>")
@@ -138,9 +148,9 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
         requested_repair = request_of(read.session, request_id)
         may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and (problem := reason_problem(note)):
-        return _show(request_id, note=note, problem=problem), 422
+        return _render_request(request_id, note=note, problem=problem), 422
     if state is RequestState.APPROVED and not may_approve:
-        return _show(
+        return _render_request(
             request_id, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
@@ -167,10 +177,12 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
         verdict = preview(requested_repair.plan)
         if verdict.possible or ObstacleCode.SUSPENDED in {obstacle.code for obstacle in verdict.obstacles}:
             problem = _("The case has moved on since you looked. This is what would happen now.")
-            return _show(requested_repair.id, problem=problem if verdict.possible else ""), 409
+            return _render_request(requested_repair.id, problem=problem if verdict.possible else ""), 409
         with reading() as read:
-            names = _names(read, requested_repair)
-        explanation = " ".join(dict.fromkeys(obstacle_words(obstacle, names) for obstacle in verdict.obstacles))
+            names = _step_names(read, requested_repair)
+        explanation = " ".join(
+            dict.fromkeys(describe_repair_obstacle(obstacle, names) for obstacle in verdict.obstacles)
+        )
         transact(lambda uow: close_request(uow, requested_repair.id, RequestState.OUTDATED, note=explanation))
         flash(_("The request is out of date, and nothing was changed: %(why)s", why=explanation), "late")
     else:
@@ -178,27 +190,27 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
     return redirect(url_for("processes.repair_request", request_id=requested_repair.id), code=303)
 
 
-def _list(read: Reading, form: ApprovalRuleForm) -> str:
+def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     before = int_cursor("before", strict=True)
     show_all = request.args.get("all") == "1"
-    repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_OF_PAGE + 1, before=before)
-    page_repairs, pagination = cursor_page("before", repairs, REQUESTS_OF_PAGE, lambda repair: repair.id)
-    saved_rules = rules(read.session, limit=RULES_SHOWN)
-    alone = stands_alone(read.session, current_user.person_id, read.now)
+    repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_PER_PAGE + 1, before=before)
+    page_repairs, pagination = cursor_page("before", repairs, REQUESTS_PER_PAGE, lambda repair: repair.id)
+    saved_rules = saved_rule_versions(read.session, limit=RULES_SHOWN)
+    alone = is_only_administrator(read.session, current_user.person_id, read.now)
     single = composition().settings.single_administrator and not alone
     people = {person_id or "" for repair in repairs for person_id in (repair.asked_by, repair.answered_by)} | {
         rule.saved_by for rule in saved_rules
     }
-    rows = [_line(read, repair) for repair in page_repairs]
+    rows = [_describe_request(read, repair) for repair in page_repairs]
     return render_template(
         "processes/repairs.html",
         lines=[row for row in rows if show_all or row.request.is_waiting],
         pagination=pagination,
         every=show_all,
         names=directory().names_then(read.session, people),
-        for_two={act: ACTS[act] for act in FOR_TWO},
-        not_agreed=not_agreed(read.session),
-        lowered=lowered(read.session),
+        for_two={act: ACTION_LABELS[act] for act in TWO_PERSON_DEFAULTS},
+        not_agreed=pending_rule_removals(read.session),
+        lowered=relaxed_actions(read.session),
         single=single,
         chosen=form.record,
         rules=saved_rules,
@@ -206,7 +218,7 @@ def _list(read: Reading, form: ApprovalRuleForm) -> str:
     )
 
 
-def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
+def _render_request(request_id: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
         requested_repair = request_of(read.session, request_id)
     verdict = (
@@ -215,13 +227,13 @@ def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
         else None
     )
     with reading() as read:
-        outcome: Told | None = None
+        outcome: RepairSummary | None = None
         if verdict is not None:
-            outcome = told(read, requested_repair.plan, verdict)
+            outcome = summarize_repair(read, requested_repair.plan, verdict)
         people = {requested_repair.asked_by, requested_repair.answered_by or ""}
         return render_template(
             "processes/repair_request.html",
-            line=_line(read, requested_repair),
+            line=_describe_request(read, requested_repair),
             asked=requested_repair,
             told=outcome,
             revision=verdict.revision if verdict is not None else 0,
@@ -234,18 +246,20 @@ def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
         )
 
 
-def _names(read: Reading, requested_repair: RepairRequested) -> Mapping[str, str]:
+def _step_names(read: Reading, requested_repair: RepairRequested) -> Mapping[str, str]:
     return element_names(read.deployments.process(read.instances.get(requested_repair.instance_id).definition_id))
 
 
-def _line(read: Reading, requested_repair: RepairRequested) -> RequestLine:
-    title = title_of(read, read.instances.get(requested_repair.instance_id))
+def _describe_request(read: Reading, requested_repair: RepairRequested) -> RepairRequestRow:
+    title = instance_title(read, read.instances.get(requested_repair.instance_id))
 
     def describe_values(values: Mapping[str, object]) -> str:
-        return RunValues.of(read, read.instances.get(requested_repair.instance_id)).said(values)
+        return InstanceValues.of(read, read.instances.get(requested_repair.instance_id)).describe(values)
 
-    return RequestLine(
-        as_it_stands(read, requested_repair),
+    return RepairRequestRow(
+        with_current_state(read, requested_repair),
         title,
-        plan_words(requested_repair.plan, requested_repair.places, _names(read, requested_repair), describe_values),
+        describe_repair_plan(
+            requested_repair.plan, requested_repair.places, _step_names(read, requested_repair), describe_values
+        ),
     )

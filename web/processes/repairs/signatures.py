@@ -18,9 +18,9 @@ from workflows.organization.roles import split_group
 from workflows.organization.staffing.rules import POLICY
 from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING, SIGNINGS, missing_at, signing_of
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 
-_MOST_TASKS: Final = 100
+_MAX_TASKS: Final = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class Signer:
 
 def awaited_signers(read: Reading, instance_id: str) -> list[Signer]:
     """Return the awaited signers, for whom a substitute could sign under an acting order."""
-    tasks = read.tasks.open_in(instance_id, limit=_MOST_TASKS)
+    tasks = read.tasks.open_in(instance_id, limit=_MAX_TASKS)
     groups = {group for task in tasks for group in task.candidate_groups if split_group(group)[0] in SIGNERS}
     if not groups:
         return []
@@ -47,15 +47,15 @@ def awaited_signers(read: Reading, instance_id: str) -> list[Signer]:
     ]
 
 
-def goes_unsigned(read: Reading, run: Instance, skipped: Collection[str]) -> list[str]:
+def describe_unsigned_submission(read: Reading, instance: Instance, skipped: Collection[str]) -> list[str]:
     """Describe what the national level receives if these steps are skipped.
 
     The list is empty if none of the steps submits a plan.
     """
-    document = None if SIGNINGS.isdisjoint(skipped) else find_document(read.session, run.business_key or "")
+    document = None if SIGNINGS.isdisjoint(skipped) else find_document(read.session, instance.business_key or "")
     if document is None:
         return []
-    number = sent_last(read.session, document) if SIGNING in skipped else None
+    number = last_submitted_number(read.session, document) if SIGNING in skipped else None
     if number is None:
         return [_("It goes to the national level immediately, unsigned and without a letter of submission.")]
     edition = find_edition(read.session, document, number)

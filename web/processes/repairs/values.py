@@ -18,18 +18,18 @@ from web.core.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import bangkok_date
-from web.processes.text.expressions.instance_data import in_words, words_in
-from web.processes.text.expressions.known_values import KnownValue, is_of_cycles
+from web.processes.text.expressions.instance_data import format_known_value, known_values_of_bundle
+from web.processes.text.expressions.known_values import KnownValue, is_cycle_value
 from workflows.organization.assignees import OFFICE, UNIT
-from workflows.organization.custom_cases import is_matter, offices_for
+from workflows.organization.custom_cases import is_custom_case, offices_for
 from workflows.organization.roles import ADMIN
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.signing.decision_steps import BodiesDecide
 
 Values = Mapping[str, object]
-_FIRST_NUMBER: Final = 1_000_000  # so that no field of a step has the same id on the page
+_FIRST_FIELD_INDEX: Final = 1_000_000  # so that no field of a step has the same id on the page
 _NEW: Final = "new:"
-_LONGEST: Final = 200
+_MAX_TEXT_LENGTH: Final = 200
 _TYPES: Final = {
     "text": FieldType.TEXTAREA,
     "number": FieldType.NUMBER,
@@ -49,7 +49,7 @@ _KINDS: Final[tuple[tuple[type | tuple[type, ...], str], ...]] = (
 
 
 @dataclass(frozen=True, slots=True)
-class ValueLine:
+class EditableValue:
     """A value that can be corrected, with its current text and the control for the new value."""
 
     path: str
@@ -59,49 +59,60 @@ class ValueLine:
     is_usual: bool  # The instance has the value, and a form has a label for it.
 
 
-class RunValues:
+class InstanceValues:
     """The variables of an instance, with the labels from its process version."""
 
     def __init__(
-        self, known: Iterable[KnownValue], present: Values, of_bodies: Collection[str] = (), process_id: str = ""
+        self,
+        known_values: Iterable[KnownValue],
+        variables: Values,
+        protected_names: Collection[str] = (),
+        process_id: str = "",
     ) -> None:
         self._process_id = process_id
         # Variables that only a body writes, or that it decides on. They are shown but cannot be edited.
-        self._of_bodies = of_bodies
-        self._known = {value.name: value for value in known}
-        self._variables = present
-        self._present = dict(self._parts(present))
+        self._protected_names = protected_names
+        self._known = {value.name: value for value in known_values}
+        self._variables = variables
+        self._present = dict(self._flatten(variables))
 
     @classmethod
-    def of(cls, read: Reading, run: Instance) -> RunValues:
+    def of(cls, read: Reading, instance: Instance) -> InstanceValues:
         """Load the current values of an instance."""
-        process = read.deployments.process(run.definition_id)
+        process = read.deployments.process(instance.definition_id)
         bodies = BodiesDecide()
         protected_names = {
             name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names
         }
-        known_values = words_in(read.deployments.bundle(run.definition_id)).everywhere()
-        if is_matter(run.process_id, run.business_key):  # A case has no planning cycle.
+        known_values = known_values_of_bundle(read.deployments.bundle(instance.definition_id)).everywhere()
+        if is_custom_case(instance.process_id, instance.business_key):  # A case has no planning cycle.
             known_values = tuple(
                 known_value
                 for known_value in known_values
-                if not is_of_cycles(known_value) or known_value.name in run.variables
+                if not is_cycle_value(known_value) or known_value.name in instance.variables
             )
-        return cls((*known_values, *_office(read, process, run)), run.variables, protected_names, run.process_id)
+        return cls(
+            (*known_values, *_owning_office_value(read, process, instance)),
+            instance.variables,
+            protected_names,
+            instance.process_id,
+        )
 
     def label(self, path: str) -> str:
         """Return the label of a value, or its path if no form labels it."""
         return self._known[path].label if path in self._known else path
 
-    def lines(self, read: Reading, typed: TypedRepair) -> list[ValueLine]:
+    def lines(self, read: Reading, repair: TypedRepair) -> list[EditableValue]:
         """Return all values that have a control. The selected value's control holds the user's input."""
         editable = []
         for path, form in self._forms(read):
             current = self._masked(self._present.get(path))
-            is_typed = path == typed.entry and typed.answers is not None
-            bound = form.submit({}, typed.answers or {}) if is_typed else form.open({_NEW + path: current})
+            is_typed = path == repair.entry and repair.answers is not None
+            bound = form.submit({}, repair.answers or {}) if is_typed else form.open({_NEW + path: current})
             is_usual = (current is not None or path == OFFICE) and self.label(path) != path
-            editable.append(ValueLine(path, self.label(path), self._words(path, current), bound.controls[0], is_usual))
+            editable.append(
+                EditableValue(path, self.label(path), self._format_value(path, current), bound.controls[0], is_usual)
+            )
         return editable
 
     def check(self, read: Reading, typed: TypedRepair) -> None:
@@ -115,44 +126,46 @@ class RunValues:
             return
         bound = form.submit({}, typed.answers or {})
         typed.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
-        typed.picked = _with(self._variables, typed.entry.split("."), bound.values.get(_NEW + typed.entry))
+        typed.picked = _with_value_at(self._variables, typed.entry.split("."), bound.values.get(_NEW + typed.entry))
 
-    def are_free(self, variables: Values) -> bool:
+    def are_unprotected(self, variables: Values) -> bool:
         """Return whether none of the variables holds a body's decision or the subject of a decision."""
-        return not any(name.partition(".")[0] in self._of_bodies for name in variables)
+        return not any(name.partition(".")[0] in self._protected_names for name in variables)
 
-    def pick(self, read: Reading, typed: TypedRepair, asked: Values | None = None) -> None:
+    def pick(self, read: Reading, repair: TypedRepair, requested_values: Values | None = None) -> None:
         """Select the value that a link names or that an earlier request changes, if it is editable."""
-        changed = [path for path, value in self._parts(asked or {}) if value != self._present.get(path)]
-        selected_path = next(iter(changed), typed.name)
+        changed = [path for path, value in self._flatten(requested_values or {}) if value != self._present.get(path)]
+        selected_path = next(iter(changed), repair.name)
         if (
-            typed.answers is None
+            repair.answers is None
             and self.label(selected_path) != selected_path
             and selected_path in dict(self._forms(read))
         ):
-            typed.entry = selected_path
-            typed.name = ""
+            repair.entry = selected_path
+            repair.name = ""
 
     def changes(self, variables: Values) -> list[str]:
         """Describe each value that a repair changes, beside its current value."""
-        parts = dict(self._parts(variables))
+        parts = dict(self._flatten(variables))
         gone = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
         changed = {path: value for path, value in (parts | gone).items() if value != self._present.get(path, ...)}
         descriptions: list[str] = []
         for path, value in (changed or parts).items():
-            facts = {"name": self.label(path), "after": self._words(path, value)}
+            facts = {"name": self.label(path), "after": self._format_value(path, value)}
             if path in self._present:
-                before = self._words(path, self._present[path])
+                before = self._format_value(path, self._present[path])
                 descriptions.append(_("%(name)s: %(after)s instead of %(before)s", before=before, **facts))
             else:
                 descriptions.append(_("%(name)s: %(after)s. The case has no such entry yet.", **facts))
         return descriptions
 
-    def said(self, variables: Values) -> str:
+    def describe(self, variables: Values) -> str:
         """Describe variables in one line of text."""
-        return ", ".join(f"{self.label(path)} = {self._words(path, value)}" for path, value in self._parts(variables))
+        return ", ".join(
+            f"{self.label(path)} = {self._format_value(path, value)}" for path, value in self._flatten(variables)
+        )
 
-    def _parts(self, variables: Values, prefix: str = "") -> Iterator[tuple[str, object]]:
+    def _flatten(self, variables: Values, prefix: str = "") -> Iterator[tuple[str, object]]:
         """Yield values with their paths. A structure is expanded if a form labels any of its members."""
         for name, value in variables.items():
             path = prefix + name
@@ -161,25 +174,25 @@ class RunValues:
                 and value
                 and any(known_path.startswith(f"{path}.") for known_path in self._known)
             ):
-                yield from self._parts(value, f"{path}.")
+                yield from self._flatten(value, f"{path}.")
             else:
                 yield path, value
 
     def _masked(self, value: object) -> object:
         return masked_variables(self._process_id, {"value": value})["value"]
 
-    def _words(self, path: str, value: object) -> str:
+    def _format_value(self, path: str, value: object) -> str:
         known_value = self._known.get(path, KnownValue(path, path))
-        text = ", ".join(in_words(self._masked(value), known_value))
-        short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
+        text = ", ".join(format_known_value(self._masked(value), known_value))
+        short = text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}…"
         if not text:
             return str(_("empty"))
         return f"“{short}”" if isinstance(value, str) else short
 
     def _forms(self, read: Reading) -> Iterator[tuple[str, TaskForm]]:
         """Yield the path of each editable value, with a one-field form for it."""
-        for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_NUMBER):
-            if path.partition(".")[0] in self._of_bodies:
+        for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_FIELD_INDEX):
+            if path.partition(".")[0] in self._protected_names:
                 continue
             known_value = self._known.get(path, KnownValue(path, path))
             current = self._present.get(path)
@@ -203,7 +216,7 @@ class RunValues:
                 )
 
 
-def _office(read: Reading, process: Process, instance: Instance) -> Iterator[KnownValue]:
+def _owning_office_value(read: Reading, process: Process, instance: Instance) -> Iterator[KnownValue]:
     """Yield a case's owning office as a choice of its province's offices, if any step is for that office."""
     offices = offices_for(read.session, process, [ADMIN], str(instance.variables.get(UNIT)))
     if offices is not None:
@@ -217,9 +230,9 @@ def _options(kind: str, choices: Iterable[tuple[str, str]]) -> tuple[Option, ...
     return tuple(Option(label, code) for code, label in choices)
 
 
-def _with(variables: Values, path: Sequence[str], value: object) -> dict[str, object]:
+def _with_value_at(variables: Values, path: Sequence[str], value: object) -> dict[str, object]:
     """Return the top-level variable with a value set at a path, keeping the rest of its structure."""
     name, *rest = path
     inner = variables.get(name)
     structure = inner if isinstance(inner, Mapping) else {}
-    return {name: {**structure, **_with(structure, rest, value)} if rest else value}
+    return {name: {**structure, **_with_value_at(structure, rest, value)} if rest else value}

@@ -16,20 +16,20 @@ from engine import (
     UnitOfWork,
 )
 from web.core.composition import reading, transact
-from web.core.forms.repair_fields import LONGEST_NAME
+from web.core.forms.repair_fields import MAX_NAME_LENGTH
 from web.core.http.double_submit import was_done
-from web.core.permissions.approvals import ask_second_person
+from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms.process_variables import described
+from web.core.task_forms.process_variables import describe_variables
 from web.processes.blueprint import blueprint
-from web.processes.repairs.forms import ENDS_SOMETHING, TypedRun
-from web.processes.repairs.page import deciding_steps, repair_page, undecided_times, unsaid_in
-from web.processes.repairs.preview import preview, what_stays
-from web.processes.repairs.values import RunValues
+from web.processes.repairs.forms import ACTIONS_ENDING_STEPS, InstanceRepairForm
+from web.processes.repairs.page import deciding_steps, forms_of_skippable_steps, repair_page, undecided_times
+from web.processes.repairs.preview import correction_warnings, preview
+from web.processes.repairs.values import InstanceValues
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second, request_of
-from workflows.processes.repairs.task_reassignment import offer_anew
+from workflows.processes.repairs import needs_second_approver, request_of
+from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 
 @blueprint.get("/processes/runs/<instance_id>/repair")
@@ -39,27 +39,31 @@ def repair(instance_id: str) -> str:
     with reading() as read:
         earlier_request_id = request.args.get("again", type=int)
         incident_id = request.args.get("incident", 0, type=int)
-        form = TypedRun(act=RepairAct.RETRY if incident_id else None, incident=incident_id)
-        if missing_name := request.args.get("value", "")[:LONGEST_NAME]:
+        form = InstanceRepairForm(act=RepairAct.RETRY if incident_id else None, incident=incident_id)
+        if missing_name := request.args.get("value", "")[:MAX_NAME_LENGTH]:
             form.act = RepairAct.SET
             form.name = missing_name
-            RunValues.of(read, read.instances.get(instance_id)).pick(read, form)
+            InstanceValues.of(read, read.instances.get(instance_id)).pick(read, form)
         if earlier_request_id is not None:
             tokens = read.instances.tokens(instance_id)
             earlier_request = request_of(read.session, earlier_request_id)
-            form = TypedRun.again(earlier_request, tokens)
+            form = InstanceRepairForm.from_request(earlier_request, tokens)
             if form.act is RepairAct.SET:
-                RunValues.of(read, read.instances.get(instance_id)).pick(
+                InstanceValues.of(read, read.instances.get(instance_id)).pick(
                     read, form, earlier_request.plan.steps[0].variables
                 )
-            form.look_at(tokens, deciding_steps(read, instance_id))
-        if form.said:
+            form.detect_skipped_decision(tokens, deciding_steps(read, instance_id))
+        if form.skipped_answers:
             field_names = {
-                name for step_form in unsaid_in(read, instance_id, form).values() for name in step_form.names
+                name
+                for step_form in forms_of_skippable_steps(read, instance_id, form).values()
+                for name in step_form.names
             }
-            form.name = next((name for name in form.said if name not in field_names), "")
+            form.name = next((name for name in form.skipped_answers if name not in field_names), "")
         instance = read.instances.get(instance_id)
-        form.fill_in(described(masked_variables(instance.process_id, {**instance.variables, **form.said})))
+        form.fill_in(
+            describe_variables(masked_variables(instance.process_id, {**instance.variables, **form.skipped_answers}))
+        )
         return repair_page(read, instance_id, form)
 
 
@@ -67,34 +71,34 @@ def repair(instance_id: str) -> str:
 @requires_role(ADMINISTRATOR)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     """Preview a repair, apply it, or request a second person's approval."""
-    form = TypedRun.sent(request.form)
+    form = InstanceRepairForm.from_form_data(request.form)
     is_confirmed = request.form.get("do") == "repair"
     with reading() as read:
-        form.look_at(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
+        form.detect_skipped_decision(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
         form.check()
         if form.act is RepairAct.SET:
-            RunValues.of(read, read.instances.get(instance_id)).check(read, form)
-        form.answer(unsaid_in(read, instance_id, form, only_chosen=True))
+            InstanceValues.of(read, read.instances.get(instance_id)).check(read, form)
+        form.answer(forms_of_skippable_steps(read, instance_id, form, only_chosen=True))
         if form.errors:
             return repair_page(read, instance_id, form), 422
-    if form.usual is not None and form.act in ENDS_SOMETHING:
+    if form.usual is not None and form.act in ACTIONS_ENDING_STEPS:
         form.times |= dict.fromkeys(undecided_times(preview(form.plan(instance_id))), form.usual)
     plan = form.plan(instance_id, request.form.get("revision", type=int))
     if is_confirmed:
         form.check_reason()
-    if not is_confirmed or form.errors or request.form.get("seen") != form.seal(instance_id):
-        return _preview(instance_id, form, changed=is_confirmed and not form.errors)
+    if not is_confirmed or form.errors or request.form.get("seen") != form.preview_key(instance_id):
+        return _render_preview(instance_id, form, changed=is_confirmed and not form.errors)
     with reading() as read:
-        needs_approval = needs_second(read.session, plan)
-        warnings = what_stays(read, plan)
+        needs_approval = needs_second_approver(read.session, plan)
+        warnings = correction_warnings(read, plan)
     try:
         if needs_approval:
-            approval_request = ask_second_person(plan, form.reason)
+            approval_request = request_repair_approval(plan, form.reason)
             return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
         transact(lambda uow: _carry_out(uow, plan, form.reason))
     except RepairRefused as refused:
-        if not _was_done(plan, form.reason):
-            return _preview(instance_id, form, refused=refused.verdict)
+        if not _was_already_applied(plan, form.reason):
+            return _render_preview(instance_id, form, refused=refused.verdict)
     flash(_("Done. See the history for details."), "done")
     for warning in warnings:
         flash(warning, "due")
@@ -103,10 +107,10 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
 
 def _carry_out(uow: UnitOfWork, plan: RepairPlan, reason: str) -> None:
     uow.repairs.carry_out(plan, reason=reason)
-    offer_anew(uow, plan.instance_id, reason=reason)
+    offer_unassignable_tasks(uow, plan.instance_id, reason=reason)
 
 
-def _was_done(plan: RepairPlan, reason: str) -> bool:
+def _was_already_applied(plan: RepairPlan, reason: str) -> bool:
     """Return whether this repair was applied after its page was rendered, by a repeated submission."""
     (step,) = plan.steps
     if step.act is RepairAct.END:
@@ -120,8 +124,8 @@ def _was_done(plan: RepairPlan, reason: str) -> bool:
     return latest.seq > (plan.revision or 0) and applied_steps == [(step.act, step.to)]
 
 
-def _preview(
-    instance_id: str, form: TypedRun, *, changed: bool = False, refused: RepairVerdict | None = None
+def _render_preview(
+    instance_id: str, form: InstanceRepairForm, *, changed: bool = False, refused: RepairVerdict | None = None
 ) -> str | tuple[str, int]:
     """Render the preview of a repair for the instance's current state.
 

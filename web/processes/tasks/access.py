@@ -7,18 +7,22 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.permissions.access_terms import (
-    NOT_KEPT_LINES,
     SIGNED_IN,
-    Answer,
+    TASK_CONFLICT_ROWS,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     page_lines,
     task_lines,
     under,
 )
 
 _READ_TASK: Final = task_lines(
-    own=Answer.YES, open_=Answer.YES, colleague=Answer.YES, next_step=Answer.YES, finished=Answer.YES
+    own=ExpectedResponse.YES,
+    open_=ExpectedResponse.YES,
+    colleague=ExpectedResponse.YES,
+    next_step=ExpectedResponse.YES,
+    finished=ExpectedResponse.YES,
 )
 
 ROUTES: Final = under(
@@ -34,11 +38,11 @@ ROUTES: Final = under(
         "tasks.claim",
         _l("Claim a task"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.YES,
-            colleague=Answer.CONFLICT,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.CONFLICT,
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.YES,
+            colleague=ExpectedResponse.CONFLICT,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.CONFLICT,
         ),
     ),
     Route(
@@ -46,12 +50,15 @@ ROUTES: Final = under(
         "tasks.release",
         _l("Release a task to the group"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.CONFLICT,
-            colleague=Answer.FORBIDDEN,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.CONFLICT,
-            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CONFLICT},
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.CONFLICT,
+            colleague=ExpectedResponse.FORBIDDEN,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.CONFLICT,
+            repair={
+                AccessTarget.COLLEAGUES_TASK: ExpectedResponse.YES,
+                AccessTarget.NEXT_STEP: ExpectedResponse.CONFLICT,
+            },
         ),
     ),
     Route(
@@ -59,12 +66,12 @@ ROUTES: Final = under(
         "tasks.choose_colleague",
         _l("Choose a colleague for a task"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.YES,
-            colleague=Answer.FORBIDDEN,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.CONFLICT,
-            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.YES},
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.YES,
+            colleague=ExpectedResponse.FORBIDDEN,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.CONFLICT,
+            repair={AccessTarget.COLLEAGUES_TASK: ExpectedResponse.YES, AccessTarget.NEXT_STEP: ExpectedResponse.YES},
         ),
     ),
     Route(
@@ -72,12 +79,15 @@ ROUTES: Final = under(
         "tasks.hand_over",
         _l("Reassign a task to a colleague"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.YES,
-            colleague=Answer.FORBIDDEN,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.CONFLICT,
-            repair={Thing.COLLEAGUES_TASK: Answer.YES, Thing.NEXT_STEP: Answer.CHECKED},
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.YES,
+            colleague=ExpectedResponse.FORBIDDEN,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.CONFLICT,
+            repair={
+                AccessTarget.COLLEAGUES_TASK: ExpectedResponse.YES,
+                AccessTarget.NEXT_STEP: ExpectedResponse.CHECKED,
+            },
         ),
     ),
     Route(
@@ -85,11 +95,11 @@ ROUTES: Final = under(
         "tasks.draft",
         _l("Save a task draft"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.YES,
-            colleague=Answer.FORBIDDEN,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.YES,  # An autosave still in transit when the user submitted is not a conflict.
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.YES,
+            colleague=ExpectedResponse.FORBIDDEN,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.YES,  # An autosave still in transit when the user submitted is not a conflict.
         ),
     ),
     Route(
@@ -97,16 +107,16 @@ ROUTES: Final = under(
         "tasks.complete",
         _l("Complete a task"),
         task_lines(
-            own=Answer.YES,
-            open_=Answer.YES,
-            colleague=Answer.CONFLICT,
-            next_step=Answer.FORBIDDEN,
-            finished=Answer.CONFLICT,
+            own=ExpectedResponse.YES,
+            open_=ExpectedResponse.YES,
+            colleague=ExpectedResponse.CONFLICT,
+            next_step=ExpectedResponse.FORBIDDEN,
+            finished=ExpectedResponse.CONFLICT,
         ),
     ),
     Route("GET", "tasks.ask_take_back", _l("Check whether a completed task can be reopened"), _READ_TASK),
-    Route("POST", "tasks.take_back", _l("Reopen a task you completed"), NOT_KEPT_LINES),
-    Route("POST", "tasks.unite", _l("Combine plans awaiting your committee into one task"), NOT_KEPT_LINES),
+    Route("POST", "tasks.take_back", _l("Reopen a task you completed"), TASK_CONFLICT_ROWS),
+    Route("POST", "tasks.unite", _l("Combine plans awaiting your committee into one task"), TASK_CONFLICT_ROWS),
     Route("GET", "tasks.ask_correction", _l("Ask whether what a body has recorded can be corrected"), _READ_TASK),
-    Route("POST", "tasks.make_correction", _l("Correct or withdraw your committee's decision"), NOT_KEPT_LINES),
+    Route("POST", "tasks.make_correction", _l("Correct or withdraw your committee's decision"), TASK_CONFLICT_ROWS),
 )

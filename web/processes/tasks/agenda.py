@@ -23,7 +23,7 @@ from workflows.core.form_values import rows, text
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.review import agendas
 
-_IN_ROW: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
+_ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
 
 
 @blueprint.post("/tasks/<task_id>/agenda")
@@ -34,7 +34,7 @@ def unite(task_id: str) -> tuple[str, int] | Response:
     try:
         with unit_of_work() as uow:
             visible_task(uow, current_user, task_id)
-            combined_task, source_tasks = agendas.unite(uow, task_id, other_ids)
+            combined_task, source_tasks = agendas.merge_agendas(uow, task_id, other_ids)
             _move_drafts(uow, source_tasks, combined_task)
     except (AgendasChanged, NotAuthorized, RepairRefused, StateConflict):
         conflict_message = _("Nothing was combined: a task has ended, a colleague has it, or the review is paused.")
@@ -61,7 +61,7 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
         plans = enumerate(rows(source_task.variables.get("plans")))
         new_indexes = {str(row.get("row_place", index)): row_indexes[text(row, "plan_key")] for index, row in plans}
         for name, values in draft.typed.items() if draft else ():
-            match = _IN_ROW.fullmatch(name)
+            match = _ROW_FIELD_NAME.fullmatch(name)
             if match is None:
                 answers[name] = values if any(values) else answers.get(name, values)
             elif match[2] in new_indexes:

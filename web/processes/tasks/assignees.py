@@ -11,21 +11,21 @@ from flask_babel import ngettext
 from engine import Task, TaskFilter, TaskState
 from web.core.composition import Reading, directory
 from web.core.display.skipped_tasks import skipped_tasks
-from web.core.permissions.partner_masking import an_invited_office, hides_giver
+from web.core.permissions.partner_masking import an_invited_office, hides_opinion_author
 from web.core.text.template_texts import language
 from web.core.users.current_user import SignedIn
-from workflows.organization.delegation.absences import away
+from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions.acting_orders import signing_kind
-from workflows.organization.positions.capacities import filled, holders_of_any
+from workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
 from workflows.organization.positions.titles import acting_title
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 
-NAMED: Final = 3
+MAX_NAMED: Final = 3
 """The maximum number of positions, or of following tasks, that a message names."""
 
 
-class Holder(NamedTuple):
+class AssigneeLabel(NamedTuple):
     """The text that tells a reader who has a task."""
 
     words: str = ""
@@ -40,58 +40,61 @@ def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None 
         tasks: The tasks to describe.
         reader: The user whose own tasks are described as "with you", or None to name everybody.
     """
-    return {task_id: label.words for task_id, label in held_by(read, tasks, reader=reader).items()}
+    return {task_id: label.words for task_id, label in assignee_labels(read, tasks, reader=reader).items()}
 
 
-def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) -> dict[str, Holder]:
+def assignee_labels(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) -> dict[str, AssigneeLabel]:
     """Describe who has each task, by task ID, and mark the assignees that are hidden from the reader."""
     reader_id = reader.person_id if reader else None
     people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)}
     people = people - {reader_id}
     offered = {task.id: task.candidate_groups for task in tasks if not task.assignee}
-    staffed = _able(read, offered)
+    staffed = _without_vacant_positions(read, offered)
     names = directory().names_of(read.session, people) if people else {}
-    groups = {group for positions in staffed.values() for group in positions[:NAMED]}
+    groups = {group for positions in staffed.values() for group in positions[:MAX_NAMED]}
     titles = _titles(read, groups) if groups else {}
     labels = {
-        task.id: _holder(task, reader_id, names, told_positions(staffed.get(task.id, ()), titles)) for task in tasks
+        task.id: _describe_assignee(task, reader_id, names, abbreviate_positions(staffed.get(task.id, ()), titles))
+        for task in tasks
     }
-    hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(task)}
+    hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_opinion_author(task)}
     labels |= {task_id: an_invited_office() for task_id in hidden} | skipped_tasks(read, tasks)
-    return {task_id: Holder(label, is_hidden=task_id in hidden) for task_id, label in labels.items()}
+    return {task_id: AssigneeLabel(label, is_hidden=task_id in hidden) for task_id, label in labels.items()}
 
 
-def whom(read: Reading, positions: Sequence[str]) -> str:
+def describe_candidate_positions(read: Reading, positions: Sequence[str]) -> str:
     """Name the positions whose holders could claim a task or, if all are vacant, name them as vacant."""
-    (staffed,) = _able(read, {"": positions}).values()
-    return ", ".join(told_positions(staffed, _titles(read, staffed[:NAMED])))
+    (staffed,) = _without_vacant_positions(read, {"": positions}).values()
+    return ", ".join(abbreviate_positions(staffed, _titles(read, staffed[:MAX_NAMED])))
 
 
-def read_positions(read: Reading, positions: Collection[str]) -> None:
-    """Load the holders of many positions, so that `waited_for` and `whom` need no query for each."""
-    filled(read.session, positions, read.now)
-    holders = holders_of_any(read.session, [position for position in positions if _is_sole(position)], read.now)
+def prefetch_positions(read: Reading, positions: Collection[str]) -> None:
+    """Load the holders of many positions, so that `describe_awaited_position` and `describe_candidate_positions` need no query for each."""
+    filter_filled_positions(read.session, positions, read.now)
+    holders = holders_of_any(
+        read.session, [position for position in positions if _has_single_holder(position)], read.now
+    )
     if any(holder.order for holder in holders):
-        away(read.session, {holder.person for holder in holders}, read.now)
+        substitutes_of_absent(read.session, {holder.person for holder in holders}, read.now)
     directory().group_titles(read.session, positions)
 
 
-def _is_sole(position: str) -> bool:
+def _has_single_holder(position: str) -> bool:
     role = ROLES.get(split_group(position)[0])
     return role is not None and role.sole
 
 
-def waited_for(read: Reading, position: str, tasks: Sequence[Task]) -> str:
+def describe_awaited_position(read: Reading, position: str, tasks: Sequence[Task]) -> str:
     """Name a position that tasks wait for, or its substitutes if its sole holder is absent or missing."""
-    holders = holders_of_any(read.session, [position], read.now) if _is_sole(position) else []
+    holders = holders_of_any(read.session, [position], read.now) if _has_single_holder(position) else []
     absent = (
-        away(read.session, {holder.person for holder in holders}, read.now)
+        substitutes_of_absent(read.session, {holder.person for holder in holders}, read.now)
         if any(holder.order for holder in holders)
         else {}
     )
     present = [holder for holder in holders if holder.person not in absent]
     if not present or any(holder.order is None for holder in present):
-        return whom(read, [position])
+        return describe_candidate_positions(read, [position])
     assignees = {task.assignee for task in tasks if task.assignee and position in task.candidate_groups}
     barred = barred_among(read.session, position, {holder.person for holder in present})
     title = directory().group_title(read.session, position)
@@ -103,10 +106,10 @@ def waited_for(read: Reading, position: str, tasks: Sequence[Task]) -> str:
     return ", ".join(acting) or title
 
 
-def _able(read: Reading, offered: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+def _without_vacant_positions(read: Reading, offered: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
     """Remove the vacant positions from each task's candidates, unless all of them are vacant."""
     shared_positions = {position for positions in offered.values() if len(positions) > 1 for position in positions}
-    staffed = filled(read.session, shared_positions, read.now)
+    staffed = filter_filled_positions(read.session, shared_positions, read.now)
     return {
         task_id: [position for position in positions if position in staffed] or list(positions)
         for task_id, positions in offered.items()
@@ -115,7 +118,7 @@ def _able(read: Reading, offered: Mapping[str, Sequence[str]]) -> dict[str, Sequ
 
 def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
     """Return the titles of positions, with vacant ones marked as such."""
-    staffed = filled(read.session, positions, read.now)
+    staffed = filter_filled_positions(read.session, positions, read.now)
     titles = directory().group_titles(read.session, positions)
     return {
         position: title if position in staffed else str(_("%(position)s (vacant)", position=title))
@@ -123,25 +126,25 @@ def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
     }
 
 
-def with_the_rest(read: Reading, descriptions: Sequence[str], criteria: TaskFilter) -> str:
+def join_with_remaining_count(read: Reading, descriptions: Sequence[str], criteria: TaskFilter) -> str:
     """Join the descriptions of the first open tasks, and add how many more there are."""
-    remaining = read.tasks.count(criteria) - len(descriptions) if len(descriptions) >= NAMED else 0
+    remaining = read.tasks.count(criteria) - len(descriptions) if len(descriptions) >= MAX_NAMED else 0
     parts = list(descriptions)
     if remaining > 0:
         parts.append(str(ngettext("and %(num)d more", "and %(num)d more", remaining)))
     return ", ".join(parts)
 
 
-def told_positions(positions: Sequence[str], titles: Mapping[str, str]) -> list[str]:
+def abbreviate_positions(positions: Sequence[str], titles: Mapping[str, str]) -> list[str]:
     """Return the titles of the first positions, and how many more there are."""
-    remaining = len(positions) - NAMED
-    labels = [titles[position] for position in positions[:NAMED]]
+    remaining = len(positions) - MAX_NAMED
+    labels = [titles[position] for position in positions[:MAX_NAMED]]
     if remaining > 0:
         labels.append(str(ngettext("and %(num)d more position", "and %(num)d more positions", remaining)))
     return labels
 
 
-def _holder(task: Task, reader_id: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:
+def _describe_assignee(task: Task, reader_id: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:
     if task.state is TaskState.COMPLETED:
         return str(_("done"))
     if task.state is TaskState.CANCELLED:

@@ -12,12 +12,12 @@ from web.core.composition import composition, directory, unit_of_work
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
-from web.processes.tasks.concurrent_edits import meet
+from web.processes.tasks.concurrent_edits import merge_with_stored_draft
 from web.processes.tasks.form_drafts import store
-from web.processes.tasks.form_drafts.merging import base_of
-from web.processes.tasks.form_drafts.others_drafts import is_anothers
-from web.processes.tasks.form_drafts.rows import rows_of
-from web.processes.tasks.form_drafts.unsent_answers import keep_unsent, told_end, went_with_it
+from web.processes.tasks.form_drafts.merging import merge_base_of
+from web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
+from web.processes.tasks.form_drafts.rows import identify_answered_rows
+from web.processes.tasks.form_drafts.unsent_answers import describe_task_end, keep_unsent, was_submitted_with_task
 from web.processes.tasks.page import read_form
 from web.processes.tasks.views import blueprint
 from workflows.processes.claiming import claim_for_work
@@ -39,18 +39,18 @@ def draft(task_id: str) -> Response:
         except TaskNotActive:
             task = uow.tasks.get(task_id)
         if task.ended_at is not None:
-            return _keep_after_the_end(uow, task)
+            return _save_after_task_ended(uow, task)
         form = read_form(uow, task)
         if form is None:
             return make_response("")
         answers = form.keep_declared(request.form.to_dict(flat=False))
         variables = composition().panels.variables(uow, task)
         bound = form.open(variables, answers)
-        rows = rows_of(bound)
+        rows = identify_answered_rows(bound)
         person = current_user.person_id
         merge = None
         version = store.sent_version(request.form)
-        overwrite = is_anothers(uow, task, form, store.find_draft(uow.session, task_id), person)
+        overwrite = is_others_decision_draft(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:
             try:
                 saved = store.save_draft(
@@ -64,7 +64,7 @@ def draft(task_id: str) -> Response:
                     rows=rows,
                 )
             except store.StaleDraft as stale:
-                merge = meet(uow, task, form, answers, stale.present, keep="mine" if force else "")
+                merge = merge_with_stored_draft(uow, task, form, answers, stale.present, keep="mine" if force else "")
                 if merge.lines:
                     return make_response(render_template("tasks/_draft_state.html", difference=merge, task=task))
                 saved = store.save_draft(
@@ -82,7 +82,7 @@ def draft(task_id: str) -> Response:
         hidden = bound.hidden_boxes
         now = uow.now
     unseen_merge = merge if merge is not None and merge.brings_news else None
-    state = {"draft": saved, "joined": unseen_merge, "base": base_of(answers), "claimed": not was_mine}
+    state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": not was_mine}
     response = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
     # A page that does not show the whole draft keeps its old version, so its next save is merged again.
     event = {"form": f"task-form-{task_id}", "version": version if unseen_merge else saved.version, "hidden": hidden}
@@ -98,14 +98,14 @@ def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
     return response
 
 
-def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
+def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     """Save the input for a task that has ended elsewhere, and warn the user before they type more."""
     person_id = current_user.person_id
     if person_id != task.completed_by and not task.is_offered_to(person_id, current_user.actor.groups):
         raise TaskNotActive
     form = read_form(uow, task)
     answers = form.keep_declared(request.form.to_dict(flat=False)) if form else {}
-    if form is None or went_with_it(uow, task, form, answers):
+    if form is None or was_submitted_with_task(uow, task, form, answers):
         return make_response("")
     try:
         is_saved = keep_unsent(uow, task, answers, 0)
@@ -113,5 +113,5 @@ def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
         abort(413)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
     return make_response(
-        render_template("tasks/_draft_state.html", ended=told_end(uow, task, person_id), task=task, **state)
+        render_template("tasks/_draft_state.html", ended=describe_task_end(uow, task, person_id), task=task, **state)
     )

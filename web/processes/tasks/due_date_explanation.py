@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_login import current_user
 
 from web.core.composition import reading
-from web.core.display.due_date_explanations import find_sum, render_sum
+from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import readable_task
 from web.processes.tasks.views import blueprint
@@ -16,4 +16,6 @@ from web.processes.tasks.views import blueprint
 def due_sum(task_id: str) -> str:
     """Explain how the due date of a task was calculated."""
     with reading() as read:
-        return render_sum(read, find_sum(read, readable_task(read, current_user, task_id).id))
+        return render_due_date_explanation(
+            read, find_task_deadline(read, readable_task(read, current_user, task_id).id)
+        )

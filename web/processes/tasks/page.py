@@ -14,55 +14,60 @@ from markupsafe import Markup
 
 from engine import EngineError, Task, TaskAlreadyClaimed, TaskFilter, TaskState
 from web.core.composition import Reading, composition, directory, evaluate
-from web.core.display.acting_orders import acting_words
+from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
 from web.core.forms import people_picker
 from web.core.forms.form_dates import days_of_task
 from web.core.help.task_guides import guide_url
-from web.core.http.submitted_forms import brought_back
-from web.core.permissions.partner_masking import an_invited_office, is_anothers_opinion, veil_for
+from web.core.http.submitted_forms import rejected_input_for
+from web.core.permissions.partner_masking import an_invited_office, is_anothers_opinion, partner_mask_for
 from web.core.task_forms import BoundForm, FormSchemaError, Option, TaskForm, parse_form, told
 from web.core.task_forms.record_search import Lookup
 from web.core.task_forms.translation import translated_form
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 from web.core.task_panels.slots import Contribution, Slots, fill_slots
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity, SignedIn
 from web.processes.tasks.assignees import holders_of
-from web.processes.tasks.form_drafts.merging import base_of_form
-from web.processes.tasks.form_drafts.others_drafts import OthersDraft, is_anothers, offer_of
-from web.processes.tasks.form_drafts.rows import Earlier, brought_along, earlier_draft, left_behind
+from web.processes.tasks.form_drafts.merging import merge_base_of_form
+from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
+from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, restore_row_answers, unrestored_row_names
 from web.processes.tasks.form_drafts.store import Draft, find_draft
-from web.processes.tasks.form_drafts.unsent_answers import given_in, is_unsent, not_recorded
+from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
 from web.processes.tasks.page_sections.answers import Answers, answers_of
-from web.processes.tasks.page_sections.case_numbers import matter_numbers
+from web.processes.tasks.page_sections.case_numbers import case_numbers_of
 from web.processes.tasks.page_sections.handover_forms import for_handover
-from web.processes.tasks.page_sections.history_and_diagram import own_slots
-from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_beside, with_new_editions
+from web.processes.tasks.page_sections.history_and_diagram import history_and_diagram_slots
+from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
 from web.processes.tasks.page_sections.older_forms import schema_of
-from web.processes.tasks.page_sections.other_signers import before_own_work, own_work_elsewhere, who_else_signs
-from web.processes.tasks.page_sections.panel_answers import without_answers_beside, without_words_of_others
-from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, recorded_of
-from web.processes.tasks.page_sections.required_files import Lacking, edition_choice, lacking_of
+from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
+from web.processes.tasks.page_sections.panel_answers import without_others_comments, without_parallel_answers
+from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
+from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, edition_choice
 from web.processes.tasks.page_sections.substance_question import with_substance_question
-from web.processes.tasks.page_sections.withdrawn import after_a_skip, why_withdrawn
+from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
 from workflows.core.calendar import late_from
 from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.due_dates import is_paused
-from workflows.deadlines.due_dates.queries import when_they_came
+from workflows.deadlines.due_dates.queries import task_arrival_times
 from workflows.organization.authority import OwnWork
 from workflows.organization.positions.capacities import Holder, holders_of_any
 from workflows.organization.roles import unit_of
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.access.partner_masking import Veil
+from workflows.plans.access.partner_masking import PartnerMask
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import MINUTES
-from workflows.plans.handover.shown_content import Shown, offered_of, shown_by, write_shown
+from workflows.plans.handover.shown_content import (
+    ShownEdition,
+    editions_shown_by_task,
+    selectable_editions,
+    serialise_shown_editions,
+)
 from workflows.plans.records import STEPS
 
 log = structlog.get_logger("web.tasks")
-Typed = Mapping[str, Sequence[str]]
+FormInputs = Mapping[str, Sequence[str]]
 
 
 class TaskPageView:
@@ -83,12 +88,12 @@ class TaskPageView:
         self._user = user
         self._bound = bound
         self._chosen = chosen
-        self._does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
+        self._is_candidate = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
         self.task = task
         self.now = read.now
         self.is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
         self.is_done = task.state is TaskState.COMPLETED
-        self._has_it = self.is_open and task.assignee == user.person_id
+        self._is_assignee = self.is_open and task.assignee == user.person_id
         self.once = secrets.token_urlsafe(16)
         self.back = back  # the list from which the task was opened
         self.back_fields = back_fields(back)
@@ -104,48 +109,48 @@ class TaskPageView:
         """Return the contributions to the slots of the whole page, or of one detail section."""
         read = self._read
         task = self.task
-        mask = self._veil
-        contributions = composition().panels.of(read, task, detail)
+        mask = self._mask
+        contributions = composition().panels.contributions_for(read, task, detail)
         # On a partner's own task, each feature does its own masking.
-        if mask is not None and not self._does_it:
+        if mask is not None and not self._is_candidate:
             contributions = [_masked(contribution, mask) for contribution in contributions]
-        if detail is None and self.lacking:
+        if detail is None and self.unmet_requirements:
             contributions.append(Contribution("tasks/slots/edition.html"))
-        return [*contributions, own_slots(read, task, mask)]
+        return [*contributions, history_and_diagram_slots(read, task, mask)]
 
     @lazy_property
-    def _veil(self) -> Veil | None:
+    def _mask(self) -> PartnerMask | None:
         """The mask for the texts that a partner reads."""
-        return veil_for(self._read, self.task.business_key)
+        return partner_mask_for(self._read, self.task.business_key)
 
     @lazy_property
-    def _hides_giver(self) -> bool:
+    def _hides_author(self) -> bool:
         """Whether a partner is looking at another office's opinion."""
-        return is_anothers_opinion(self.task) and self._veil is not None
+        return is_anothers_opinion(self.task) and self._mask is not None
 
     @lazy_property
     def _refusal(self) -> EngineError | None:
         """Why the user may not do the open task."""
         if not self.is_open:
             return None
-        if not self._does_it:
+        if not self._is_candidate:
             return own_work_elsewhere(self._read, self.task, self._user)
-        return self._read.tasks.refusal("complete" if self._has_it else "claim", self.task, self._user.actor)
+        return self._read.tasks.refusal("complete" if self._is_assignee else "claim", self.task, self._user.actor)
 
     @property
     def can_act(self) -> bool:
         """Whether the user may fill in and submit the form, with or without having claimed the task."""
-        return self.is_open and self._does_it and self._refusal is None
+        return self.is_open and self._is_candidate and self._refusal is None
 
     @property
     def is_mine(self) -> bool:
         """Whether the user has claimed the task and may do it."""
-        return self._has_it and self.can_act
+        return self._is_assignee and self.can_act
 
     @property
     def can_claim(self) -> bool:
         """Whether the user may claim the task."""
-        return self.can_act and not self._has_it
+        return self.can_act and not self._is_assignee
 
     @property
     def can_release(self) -> bool:
@@ -155,17 +160,17 @@ class TaskPageView:
     @lazy_property
     def seat(self) -> Capacity | None:
         """The other position in which the user may do the task."""
-        return _other_seat(self._user, self.task, self._refusal)
+        return _other_position(self._user, self.task, self._refusal)
 
     @lazy_property
     def refused(self) -> str:
         """The message that explains why the user may not do their task now."""
-        return _refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
+        return _explain_refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
 
     @lazy_property
     def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
         """The saved drafts. A user who only waits for the task may not read them."""
-        return _drafts(self._read, self.task, self._user) if self._does_it else (None, None)
+        return _load_drafts(self._read, self.task, self._user) if self._is_candidate else (None, None)
 
     @property
     def draft(self) -> Draft | None:
@@ -183,21 +188,23 @@ class TaskPageView:
         return self.draft.version if self.draft else 0
 
     @lazy_property
-    def kept(self) -> list[tuple[str, str]]:
+    def unrecorded_answers(self) -> list[tuple[str, str]]:
         """The user's draft answers that were not recorded when the task ended."""
         is_own = self.draft is not None and self.draft.person_id == self._user.person_id
-        return _kept(self._read, self.task, self.draft) if self.draft and is_own else []
+        return _unsent_answers(self._read, self.task, self.draft) if self.draft and is_own else []
 
     @lazy_property
-    def _earlier(self) -> Earlier | None:
+    def _earlier(self) -> EarlierDraft | None:
         """The user's draft from an earlier, withdrawn task of this step."""
-        return earlier_draft(self._read, self.task, self._user.person_id) if self.is_open and self._does_it else None
+        return (
+            earlier_draft(self._read, self.task, self._user.person_id) if self.is_open and self._is_candidate else None
+        )
 
     @lazy_property
-    def earlier(self) -> Earlier | None:
+    def earlier(self) -> EarlierDraft | None:
         """The user's draft from a withdrawn task, with the rows that could not be restored."""
         if self._earlier is not None and self.form is not None:
-            self._earlier.left = left_behind(self.form, self._earlier)
+            self._earlier.left = unrestored_row_names(self.form, self._earlier)
         return self._earlier
 
     @lazy_property
@@ -207,14 +214,14 @@ class TaskPageView:
         task = self.task
         form = self._bound
         # Others' forms contain names.
-        if form is None and self.is_open and (self._does_it or self._veil is None):
+        if form is None and self.is_open and (self._is_candidate or self._mask is None):
             try:
-                form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._does_it)
+                form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._is_candidate)
             except FormSchemaError:
                 log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
                 return None, True
         if form is not None and self.is_open:
-            _note_rows(read, task, form)
+            _add_row_notes(read, task, form)
         return form, False
 
     @property
@@ -230,26 +237,26 @@ class TaskPageView:
     @property
     def explained_choices(self) -> list[Option]:
         """The outcomes that have an explanation. The form is bound only if it has outcomes."""
-        declared = _readable(self._read, self.task)
+        declared = _read_form_or_none(self._read, self.task)
         control = self.form.outcome_control if declared and declared.schema.outcome and self.form else None
         return [option for option in control.options if option.explain] if control else []
 
     @lazy_property
-    def subject(self) -> Subject | None:
+    def subject(self) -> TaskSubject | None:
         """The plan or case that the task is about."""
         key = self.task.business_key
         return composition().panels.subjects(self._read, [key]).get(key) if key else None
 
     @lazy_property
-    def came(self) -> dt.datetime:
+    def arrived_at(self) -> dt.datetime:
         """When the task arrived."""
-        return when_they_came(self._read.session, [self.task])[self.task.id]
+        return task_arrival_times(self._read.session, [self.task])[self.task.id]
 
     @lazy_property
     def working_days(self) -> int | None:
         """The working days that are left, or by which the task is late."""
         count_days = directory().day_counter(self._read.session, self.now)
-        return count_days(late_from(self.task.due_at, self.came), unit_of(self.task.candidate_groups))
+        return count_days(late_from(self.task.due_at, self.arrived_at), unit_of(self.task.candidate_groups))
 
     @lazy_property
     def holder(self) -> str:
@@ -259,25 +266,31 @@ class TaskPageView:
     @lazy_property
     def completed_by(self) -> str:
         """The name of the person who completed the task."""
-        if self._hides_giver:
+        if self._hides_author:
             return an_invited_office()
         person = self.task.completed_by
         return directory().names_then(self._read.session, [person] if person else []).at(person, self.task.ended_at)
 
     @lazy_property
-    def _able(self) -> list[Holder]:
+    def _position_holders(self) -> list[Holder]:
         """The people who may act in one of the open task's positions."""
         return holders_of_any(self._read.session, self.task.candidate_groups, self.now) if self.is_open else []
 
     @lazy_property
     def acting(self) -> str:
         """The acting order under which the assignee acts, or whom they substitute for."""
-        return acting_words(self._read, self.task, self._able) if self.task.assignee and not self._hides_giver else ""
+        return (
+            describe_acting_assignee(self._read, self.task, self._position_holders)
+            if self.task.assignee and not self._hides_author
+            else ""
+        )
 
     @lazy_property
     def is_alone(self) -> bool:
         """Whether nobody else may do the task."""
-        return {*self.task.candidate_users, *(holder.person for holder in self._able)} <= {self._user.person_id}
+        return {*self.task.candidate_users, *(holder.person for holder in self._position_holders)} <= {
+            self._user.person_id
+        }
 
     @lazy_property
     def handing(self) -> Lookup | None:
@@ -300,72 +313,72 @@ class TaskPageView:
         return guide_url(self.task.process_id, self.task.element_id)
 
     @lazy_property
-    def shown(self) -> tuple[Shown, ...]:
+    def shown(self) -> tuple[ShownEdition, ...]:
         """The editions on which the task decides."""
-        return shown_by(self._read.session, self.task) if self.is_open else ()
+        return editions_shown_by_task(self._read.session, self.task) if self.is_open else ()
 
     @lazy_property
-    def _sends(self) -> bool:
+    def _submits_edition(self) -> bool:
         """Whether the user chooses and submits an edition in this task."""
         return self.can_act and not self.shown and edition_choice(self.form) is not None
 
     @lazy_property
-    def offered(self) -> tuple[Shown, ...]:
+    def offered(self) -> tuple[ShownEdition, ...]:
         """The editions from which the user chooses one to submit."""
-        return offered_of(self._read.session, self.task.business_key or "") if self._sends else ()
+        return selectable_editions(self._read.session, self.task.business_key or "") if self._submits_edition else ()
 
     @lazy_property
     def newer(self) -> NewerDraft | None:
         """A draft that is newer than the edition on which the task decides."""
-        return newer_beside(self._read, self.task, self.shown) if self.can_act else None
+        return newer_draft_for_task(self._read, self.task, self.shown) if self.can_act else None
 
     @lazy_property
-    def lacking(self) -> Lacking | None:
+    def unmet_requirements(self) -> EditionCheck | None:
         """What the edition still needs before it can be submitted."""
-        return lacking_of(self._read, self.task, self.form) if self.can_act else None
+        return check_task_edition(self._read, self.task, self.form) if self.can_act else None
 
     @lazy_property
     def will_not_sign(self) -> str:
         """The warning that the user cannot sign, in another position, what they submit here."""
-        return before_own_work(self._read, self.task, self._user) if self._sends else ""
+        return own_work_warning(self._read, self.task, self._user) if self._submits_edition else ""
 
     @lazy_property
-    def can_take_back(self) -> bool:
+    def can_reopen(self) -> bool:
         """Whether the user can reopen the task that they completed."""
-        return _can_take_back(self._read, self._user, self.task)
+        return _can_reopen(self._read, self._user, self.task)
 
     @lazy_property
     def recorded(self) -> RecordedInTask | None:
         """The decisions that a body has recorded in the task."""
-        return recorded_of(self._read, self._user, self.task) if self._does_it else None
+        return decisions_recorded_by(self._read, self._user, self.task) if self._is_candidate else None
 
     @lazy_property
     def answers(self) -> Answers | None:
         """The completed task's answers, which its candidates and the plan's unit may read."""
-        if self.recorded or not (self._does_it or _reads_answers(self._read, self._user, self.task)):
+        if self.recorded or not (self._is_candidate or _may_read_answers(self._read, self._user, self.task)):
             return None
-        return _answers(self._read, self.task, masked=not self._does_it)
+        return _load_answers(self._read, self.task, masked=not self._is_candidate)
 
     @lazy_property
     def minutes(self) -> Task | None:
         """The minutes that led to this task, while the user can reopen them."""
-        return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._does_it else None
+        return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._is_candidate else None
 
     @lazy_property
     def withdrawn(self) -> str:
         """Why the task is no longer needed."""
         explanation = why_withdrawn(self._read, self.task)
-        return self._veil.over(explanation) if explanation and self._veil else explanation
+        return self._mask.mask_text(explanation) if explanation and self._mask else explanation
 
     @lazy_property
     def recourse(self) -> Sequence[str]:
         """Advice for the user if the task was skipped."""
-        return after_a_skip(self._read, self.task)
+        return advice_after_skip(self._read, self.task)
 
     @lazy_property
-    def matter(self) -> str:
+    def case_number(self) -> str:
         """The number of the task's case."""
-        return matter_numbers(self._read, [self.task]).get(self.task.id, "")
+        return case_numbers_of(self._read, [self.task]).get(self.task.id, "")
 
     @property
     def mark(self) -> str:
@@ -373,12 +386,12 @@ class TaskPageView:
         newer_draft_marks = [self.newer.mark] if self.newer else []
         if self.looked_at:
             return with_new_editions(self.looked_at, self.offered)
-        return " ".join([write_shown(self.shown or self.offered), *newer_draft_marks])
+        return " ".join([serialise_shown_editions(self.shown or self.offered), *newer_draft_marks])
 
     @property
     def draft_base(self) -> str:
         """The merge base: hashes of the page's initial answers, which later reveal what the user changed."""
-        return base_of_form(self.form) if self.sent_base is None else self.sent_base
+        return merge_base_of_form(self.form) if self.sent_base is None else self.sent_base
 
 
 def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
@@ -427,29 +440,29 @@ def build_detail(read: Reading, user: SignedIn, task: Task, name: str, *, back: 
     return page
 
 
-def _masked(contribution: Contribution, mask: Veil) -> Contribution:
-    return replace(mask.through(contribution), load=lambda: mask.through(dict(contribution.load())))
+def _masked(contribution: Contribution, mask: PartnerMask) -> Contribution:
+    return replace(mask.mask_view(contribution), load=lambda: mask.mask_view(dict(contribution.load())))
 
 
-def _drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
+def _load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
     """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
     draft = find_draft(read.session, task.id)
     if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
         return draft, None
-    form = _readable(read, task)
-    if form is not None and is_anothers(read, task, form, draft, user.person_id):
-        return None, offer_of(read, task, form, draft)
+    form = _read_form_or_none(read, task)
+    if form is not None and is_others_decision_draft(read, task, form, draft, user.person_id):
+        return None, describe_others_draft(read, task, form, draft)
     return draft, None
 
 
-def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
+def _add_row_notes(read: Reading, task: Task, form: BoundForm) -> None:
     rows = [control for control in form.walk() if control.row and control.base.get("plan_key")]
     notes = composition().panels.row_notes(read, task) if rows else {}
     for row in rows:
         row.note = notes.get(str(row.base["plan_key"]), "")
 
 
-def _reads_answers(read: Reading, user: SignedIn, task: Task) -> bool:
+def _may_read_answers(read: Reading, user: SignedIn, task: Task) -> bool:
     """Return whether the user completed the task or belongs to the plan's unit, which may read everything."""
     if task.completed_by in {None, user.person_id}:
         return task.completed_by is not None
@@ -457,21 +470,21 @@ def _reads_answers(read: Reading, user: SignedIn, task: Task) -> bool:
     return document is not None and reader_of(user.actor.capacity, document) is Reader.OWN
 
 
-def _answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
-    submitted = given_in(read, task)
-    form = _readable(read, task) if submitted is not None else None
+def _load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
+    submitted = submitted_variables(read, task)
+    form = _read_form_or_none(read, task) if submitted is not None else None
     variables = {**task.variables, **(submitted or {})}
     if not form:
         return None
     return answers_of(form.answered(masked_variables(task.process_id, variables) if masked else variables))
 
 
-def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
-    form = _readable(read, task) if is_unsent(task, draft) else None
-    return not_recorded(read, task, form, draft) if form else []
+def _unsent_answers(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
+    form = _read_form_or_none(read, task) if is_unsent(task, draft) else None
+    return unrecorded_answers(read, task, form, draft) if form else []
 
 
-def _readable(read: Reading, task: Task) -> TaskForm | None:
+def _read_form_or_none(read: Reading, task: Task) -> TaskForm | None:
     try:
         return read_form(read, task)
     except FormSchemaError:
@@ -479,7 +492,7 @@ def _readable(read: Reading, task: Task) -> TaskForm | None:
         return None
 
 
-def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:
+def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
     if task.state is not TaskState.COMPLETED or task.completed_by != user.person_id:
         return False
     return read.reopenings.refusal(task.id, user.actor) is None
@@ -493,7 +506,7 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
         return None
     criteria = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
     latest = read.tasks.find(criteria, order="ended", limit=1)
-    return next((minutes for minutes in latest if _can_take_back(read, user, minutes)), None)
+    return next((minutes for minutes in latest if _can_reopen(read, user, minutes)), None)
 
 
 def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
@@ -501,13 +514,13 @@ def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.Peopl
     return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
 
 
-def _refusal(read: Reading, task: Task, error: EngineError, other_position: Capacity | None) -> str:
+def _explain_refusal(read: Reading, task: Task, error: EngineError, other_position: Capacity | None) -> str:
     """Explain why the user may not do a task that is offered to them, and what to do instead."""
     if isinstance(error, TaskAlreadyClaimed):
         return ""  # The page already shows who has the task.
     if isinstance(error, OwnWork):
         explanation = _("You wrote this, so you cannot sign it.")
-        return f"{explanation} {who_else_signs(read, task)}"
+        return f"{explanation} {describe_other_signers(read, task)}"
     if other_position is not None:
         return str(
             _("You have this task as %(position)s. Switch to that position to continue.", position=other_position.title)
@@ -515,16 +528,16 @@ def _refusal(read: Reading, task: Task, error: EngineError, other_position: Capa
     return str(_("You no longer have permission to do this task. It returns to those who do."))
 
 
-def _other_seat(user: SignedIn, task: Task, error: EngineError | None) -> Capacity | None:
+def _other_position(user: SignedIn, task: Task, error: EngineError | None) -> Capacity | None:
     """Return another position in which the user may do a task that the current position does not allow."""
     if error is None or isinstance(error, TaskAlreadyClaimed | OwnWork):
         return None
     return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 
 
-def describe_typed(form: TaskForm, variables: Mapping[str, object], typed: Typed | None) -> list[tuple[str, str]]:
+def describe_typed(form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None) -> list[tuple[str, str]]:
     """Return the input as pairs of label and text, for display and comparison."""
-    return told(form.open(variables, typed))
+    return told(form.open(variables, inputs))
 
 
 def back_fields(back: Mapping[str, str]) -> Markup:
@@ -540,7 +553,7 @@ def _open_form(
     task: Task,
     draft: Draft | None,
     chosen: Mapping[str, str] | None,
-    earlier: Earlier | None,
+    earlier: EarlierDraft | None,
     *,
     masked: bool,
 ) -> BoundForm | None:
@@ -549,18 +562,18 @@ def _open_form(
     if form is None:
         return _empty_form()
     proposed = composition().panels.proposed(read, task)
-    variables = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
-    variables = without_words_of_others(read, task, form.written_keys(), variables)
+    variables = form.without_decision(without_parallel_answers(read, task, composition().panels.variables(read, task)))
+    variables = without_others_comments(read, task, form.written_keys(), variables)
     variables = masked_variables(task.process_id, variables) if masked else variables
-    rejected_submission = brought_back(url_for("tasks.complete", task_id=task.id))
-    inputs: Typed | None = None
+    rejected_submission = rejected_input_for(url_for("tasks.complete", task_id=task.id))
+    inputs: FormInputs | None = None
     if rejected_submission:
         inputs = form.keep_declared(rejected_submission)
     elif draft:
         inputs = draft.typed
     if inputs is None and earlier is not None:
         fresh = form.open(variables, chosen=chosen, proposed=proposed)
-        restored = brought_along(fresh, earlier)
+        restored = restore_row_answers(fresh, earlier)
         inputs = {**fresh.controls[0].shown, **restored} if restored else None
     opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
     shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})

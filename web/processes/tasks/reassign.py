@@ -17,21 +17,21 @@ from web.core.http.double_submit import was_done
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.record_search import Lookup, look_up
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.processes.tasks.page import colleagues
 from web.processes.tasks.views import blueprint
 
 log = structlog.get_logger("web.tasks")
-LONGEST_REASON = 1_000
+MAX_REASON_LENGTH = 1_000
 
 
 @blueprint.get("/tasks/<task_id>/hand-over")
 @signed_in
 def choose_colleague(task_id: str) -> str:
     """Ask for the new assignee of a task, and for the reason."""
-    with _as_oneself() as read:
-        task = _task(read, task_id)
-        return _page(task, _lookup(read, task))
+    with _reading_as_user() as read:
+        task = _reassignable_task(read, task_id)
+        return _render_page(task, _look_up_colleague(read, task))
 
 
 @blueprint.post("/tasks/<task_id>/hand-over")
@@ -41,19 +41,21 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         instance_id = visible_task(read, current_user, task_id).instance_id
     colleague = request.form.get("colleague", "")
-    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
+    reason = validate_text_length(request.form.get("reason", "").strip(), MAX_REASON_LENGTH)
     try:
-        with _as_oneself() as read:
-            task = _task(read, task_id)
-            lookup = _lookup(read, task)
+        with _reading_as_user() as read:
+            task = _reassignable_task(read, task_id)
+            lookup = _look_up_colleague(read, task)
             if lookup.searched or lookup.chosen is None or not reason:
                 # Only colleagues are offered, but one may have left since.
                 if colleague and lookup.chosen is None:
                     log.warning("access_denied", endpoint=request.endpoint, code="no_colleague", task_id=task_id)
-                return _page(task, lookup, reason=reason, sent=not lookup.searched), 422
+                return _render_page(task, lookup, reason=reason, sent=not lookup.searched), 422
             if read.tasks.refusal("assign", task, current_user.actor, assignee=lookup.chosen.code) is not None:
                 error_message = _("%(name)s may not do this task. Choose another colleague.", name=lookup.chosen.label)
-                return _page(task, replace(lookup, chosen=None, wrong=error_message), reason=reason, sent=True), 422
+                return _render_page(
+                    task, replace(lookup, chosen=None, wrong=error_message), reason=reason, sent=True
+                ), 422
         with unit_of_work() as uow:
             uow.tasks.assign(task_id, lookup.chosen.code, reason=reason)
         name = lookup.chosen.label
@@ -66,12 +68,12 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     return redirect(url_for("tasks.inbox"), code=303)
 
 
-def _as_oneself() -> AbstractContextManager[Reading]:
+def _reading_as_user() -> AbstractContextManager[Reading]:
     """Open a read transaction as the current user, so that permission checks apply to that user."""
     return composition().engine.reading(current_user.actor)
 
 
-def _task(read: Reading, task_id: str) -> Task:
+def _reassignable_task(read: Reading, task_id: str) -> Task:
     """Return a task that the current user may reassign, which needs the permission to release it."""
     task = visible_task(read, current_user, task_id)
     if task.completed_by is not None:
@@ -80,12 +82,12 @@ def _task(read: Reading, task_id: str) -> Task:
     return task
 
 
-def _lookup(read: Reading, task: Task) -> Lookup:
+def _look_up_colleague(read: Reading, task: Task) -> Lookup:
     return look_up(
         colleagues(read, task, current_user), "colleague", request.form.to_dict(flat=False), label=_("Colleague")
     )
 
 
-def _page(task: Task, found: Lookup, *, reason: str = "", sent: bool = False) -> str:
-    alone = not found.text and not found.chosen and not found.hits.options
-    return render_template("tasks/hand_over.html", task=task, found=found, reason=reason, sent=sent, alone=alone)
+def _render_page(task: Task, lookup: Lookup, *, reason: str = "", sent: bool = False) -> str:
+    alone = not lookup.text and not lookup.chosen and not lookup.hits.options
+    return render_template("tasks/hand_over.html", task=task, found=lookup, reason=reason, sent=sent, alone=alone)

@@ -15,7 +15,7 @@ from engine import (
 
 def to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
     """Redirect to a task, either beside the list from which the form was submitted or as a full page."""
-    back = back_sent()
+    back = list_from_form()
     if back.pop("pane", None):
         if tab:
             back["tab"] = tab.value
@@ -24,15 +24,15 @@ def to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
-BACK = ("pane", "tab", "q", "process", "due")
+LIST_PARAMETERS = ("pane", "tab", "q", "process", "due")
 
 
-def back_asked(query: Mapping[str, str]) -> dict[str, str]:
+def list_from_query(query: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters that identify the inbox list in a URL."""
-    return {name: query[name] for name in BACK if query.get(name)}
+    return {name: query[name] for name in LIST_PARAMETERS if query.get(name)}
 
 
-def back_sent() -> dict[str, str]:
+def list_from_form() -> dict[str, str]:
     """Return the parameters that identify the inbox list in the submitted form."""
     form = request.form
-    return {name: form[key] for name in BACK if (key := f"back_{name}") in form and form[key]}
+    return {name: form[key] for name in LIST_PARAMETERS if (key := f"back_{name}") in form and form[key]}

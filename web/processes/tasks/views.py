@@ -18,29 +18,29 @@ from engine import (
     TaskNotFound,
 )
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
-from web.core.forms.change_commands import ACTS
+from web.core.forms.change_commands import ACTION_LABELS
 from web.core.http.double_submit import was_done
-from web.core.permissions.approvals import waiting_acts, waiting_proposals, waiting_repairs
+from web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.permissions.visibility import readable_task, visible_task
 from web.core.task_panels.slots import DETAILS
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.formatting import Urgency
-from web.organization.staffing.absence_notices import absent
-from web.processes.tasks.assignees import held_by
-from web.processes.tasks.inbox_page.awaited_inputs import counted_with, owed_inputs
-from web.processes.tasks.inbox_page.lists import TABS, Wish, read_inbox
+from web.organization.staffing.absence_notices import absence_notice_for
+from web.processes.tasks.assignees import assignee_labels
+from web.processes.tasks.inbox_page.awaited_inputs import add_to_tab_counts, owed_inputs
+from web.processes.tasks.inbox_page.lists import TABS, InboxCriteria, read_inbox
 from web.processes.tasks.inbox_page.open_consultations import open_consultations
 from web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
 from web.processes.tasks.inbox_page.other_positions import administrator_position, confirmations_for, offered_position
-from web.processes.tasks.inbox_page.rows import row_writer
-from web.processes.tasks.inbox_page.submitted_plans import plans_above
+from web.processes.tasks.inbox_page.rows import make_row_renderer
+from web.processes.tasks.inbox_page.submitted_plans import find_submitted_plans
 from web.processes.tasks.page import (
     TaskPageView,
     build_detail,
     build_page,
 )
-from web.processes.tasks.return_url import back_asked, to_task
+from web.processes.tasks.return_url import list_from_query, to_task
 from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
@@ -71,7 +71,7 @@ def home() -> AnyResponse:
 @signed_in
 def inbox() -> str:
     """Show one list, and beside it the opened task."""
-    criteria = Wish.from_query(request.args)
+    criteria = InboxCriteria.from_query(request.args)
     with reading() as read:
         count_days = directory().day_counter(read.session, read.now)
         listing = read_inbox(
@@ -80,26 +80,26 @@ def inbox() -> str:
             criteria,
             panels=composition().panels,
             count_days=count_days,
-            holders=lambda tasks: held_by(read, tasks, reader=present_user()),
+            holders=lambda tasks: assignee_labels(read, tasks, reader=present_user()),
         )
         owed = [] if listing.searched else owed_inputs(read, current_user)
-        submitted_plans = [] if listing.searched else plans_above(read, current_user)
+        submitted_plans = [] if listing.searched else find_submitted_plans(read, current_user)
         rounds = [] if listing.searched else open_consultations(read, current_user)
-        shows_to_do = listing.wish.shown_tab is TaskList.TO_DO
-        shows_waiting = listing.wish.tab is TaskList.WAITING and not (listing.filtered or listing.wish.after)
+        shows_to_do = listing.criteria.active_tab is TaskList.TO_DO
+        shows_waiting = listing.criteria.tab is TaskList.WAITING and not (listing.filtered or listing.criteria.after)
         optional = OptionalPage()
-        if shows_to_do and not (listing.filtered or listing.wish.after):
+        if shows_to_do and not (listing.filtered or listing.criteria.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
         proposals = waiting_proposals(read)
         repairs = waiting_repairs(read)
-        actions = waiting_acts(read)
+        actions = waiting_change_requests(read)
         confirmations = confirmations_for(read, present_user())
         approvals = 0 if listing.searched else len(proposals) + len(repairs) + len(actions) + len(confirmations)
         open_id = request.args.get("task", "")
-        page = _pane(read, open_id, listing.wish) if open_id else None
+        page = _build_task_pane(read, open_id, listing.criteria) if open_id else None
         return render_template(
             "tasks/inbox.html",
-            inbox=counted_with(
+            inbox=add_to_tab_counts(
                 listing, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(submitted_plans)}
             ),
             rounds=rounds if shows_to_do else (),
@@ -113,14 +113,14 @@ def inbox() -> str:
             task=page.task if page else None,
             now=read.now,
             part_limit=PART_LIMIT,
-            written=row_writer(present_user(), listing.wish.tab, open_id if page else "", read.now),
-            pane_query=urlencode({"pane": 1, **listing.wish.query()}),
+            written=make_row_renderer(present_user(), listing.criteria.tab, open_id if page else "", read.now),
+            pane_query=urlencode({"pane": 1, **listing.criteria.query()}),
             proposals=proposals if shows_to_do else (),
             repairs=repairs if shows_to_do else (),
-            action_labels=ACTS,
+            action_labels=ACTION_LABELS,
             acts=actions if shows_to_do else (),
             confirmations=confirmations if shows_to_do else (),
-            absent=absent(read, current_user.person_id),
+            absent=absence_notice_for(read, current_user.person_id),
             administrator=administrator_position(present_user()),
         )
 
@@ -141,10 +141,12 @@ def show(task_id: str) -> str:
         query = request.args
         detail = request.args.get("detail", "")
         if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
-            page = build_detail(read, present_user(), task, detail, back=back_asked(query))
+            page = build_detail(read, present_user(), task, detail, back=list_from_query(query))
             return render_template("tasks/_detail.html", page=page, task=task, name=detail)
         opened = [name for name in DETAILS if detail in {name, "all"}]
-        page = build_page(read, present_user(), task, back=back_asked(query), chosen=_chosen(query), opened=opened)
+        page = build_page(
+            read, present_user(), task, back=list_from_query(query), chosen=_preselected_records(query), opened=opened
+        )
         return _render(read, page)
 
 
@@ -186,7 +188,7 @@ def diagram(task_id: str) -> Response:
     return response
 
 
-def _pane(read: Reading, task_id: str, criteria: Wish) -> TaskPageView | None:
+def _build_task_pane(read: Reading, task_id: str, criteria: InboxCriteria) -> TaskPageView | None:
     try:
         task = readable_task(read, current_user, task_id)
     except TaskNotFound:
@@ -203,6 +205,6 @@ def _render(read: Reading, page: TaskPageView) -> str:
     return render_template(template, page=page, task=page.task, draft=draft, draft_by=author, now=read.now, level=2)
 
 
-def _chosen(query: Mapping[str, str]) -> dict[str, str]:
+def _preselected_records(query: Mapping[str, str]) -> dict[str, str]:
     """Return the record to preselect in the form, by kind, after the user created it beside the form."""
     return {"edition": query["edition"][:20]} if query.get("edition") else {}

@@ -16,7 +16,7 @@ from workflows.processes.claiming import can_work_on
 
 
 @dataclass(frozen=True, slots=True)
-class StepLine:
+class OpenStepRow:
     """An open step as the signed-in person sees it."""
 
     step: OpenStep
@@ -29,7 +29,7 @@ class WaitingBlock:
     """The steps that a record waits for, with the user's own steps first."""
 
     case: Waiting
-    lines: Sequence[StepLine]
+    lines: Sequence[OpenStepRow]
     now: dt.datetime
     switch_to: Capacity | None = None  #: The person's other position, if only that one can do a step.
     decisions: Sequence[tuple[AddedDecision, str]] = ()  #: Each with the name of the person who decided.
@@ -56,11 +56,11 @@ def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Re
     names = directory().names_of(read.session, {person for task in tasks for person in _people(task)})
     actor = present_user().actor
 
-    def describe_step(step: OpenStep) -> StepLine:
+    def describe_step(step: OpenStep) -> OpenStepRow:
         if step.task is None:
-            return StepLine(step, "", can_work=False)
+            return OpenStepRow(step, "", can_work=False)
         can_work = step.is_for(actor) and can_work_on(read, step.task, actor)
-        return StepLine(step, _holder(step.task, names, titles), can_work)
+        return OpenStepRow(step, _holder(step.task, names, titles), can_work)
 
     return [
         WaitingBlock(case, sorted(map(describe_step, case.steps), key=lambda row: not row.can_work), read.now)

@@ -28,7 +28,7 @@ from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchema
 from web.core.task_forms.binding import BLANK
 from web.core.task_forms.checks import SURE
 from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, described, read_value
+from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
 from web.core.task_forms.schema import FormSchema
 from web.core.task_forms.translation import translated_form
 from web.core.task_forms.values import show_value
@@ -42,44 +42,44 @@ from workflows.simulation.test_runs.runner import Trial
 from workflows.simulation.test_runs.script import Script
 from workflows.simulation.test_runs.start_data import planning_data
 
-Typed = Mapping[str, Sequence[str]]
-_ROUNDS: Final = 4
+FormInputs = Mapping[str, Sequence[str]]
+_MAX_EXAMPLE_ROUNDS: Final = 4
 """How often examples are filled in, because one answer can reveal more required fields."""
-_FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # The example URL in a field's error message.
-_ROW: Final = "n0"
+_EXAMPLE_URL: Final = re.compile(r"เช่น (https?://\S+)")  # The example URL in a field's error message.
+_NEW_ROW_ID: Final = "n0"
 
 
 # -- Starting a test run --
 
 
-def begin_form(read: Reading, known: Script | None, typed: Typed | None = None) -> BoundForm:
+def begin_form(read: Reading, earlier_script: Script | None, inputs: FormInputs | None = None) -> BoundForm:
     """Return the start form of a test run, prefilled from an earlier run or bound to submitted input."""
-    form = page_form(read, _beginning(select_locale()))
-    offered = _offered(read)
-    if typed is not None:
-        return form.submit(offered, typed)
+    form = page_form(read, _start_schema(select_locale()))
+    offered = _start_choices(read)
+    if inputs is not None:
+        return form.submit(offered, inputs)
     newest = next((cycle.code for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN), None)
     data: Mapping[str, object] = {}
-    if known is not None:
-        data = known.variables
+    if earlier_script is not None:
+        data = earlier_script.variables
     elif newest:
         data = {"cycle": newest}
     unit = data.get("unit") or _first_province()
     cycle = data.get("cycle")
-    day = bangkok_date(known.begins if known is not None else read.now)
+    day = bangkok_date(earlier_script.begins if earlier_script is not None else read.now)
     standard_data = planning_data(read.session, str(unit), str(cycle or ""), day)
     extra_data = {name: value for name, value in data.items() if name not in standard_data}
-    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": rows_of(extra_data)})
+    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": variables_as_rows(extra_data)})
 
 
-def beginning_of(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, object]]:
+def read_start_form(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, object]]:
     """Return the chosen start date and variables. Unreadable values add errors to the form."""
     day, unit, cycle = (bound.values[name] for name in ("day", "unit", "cycle"))
     assert isinstance(day, dt.date)
-    return day, planning_data(read.session, str(unit), str(cycle or ""), day) | data_of(bound)
+    return day, planning_data(read.session, str(unit), str(cycle or ""), day) | read_variable_rows(bound)
 
 
-def _offered(read: Reading) -> dict[str, object]:
+def _start_choices(read: Reading) -> dict[str, object]:
     cycle_names = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
     return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(cycle_names)}
 
@@ -89,7 +89,7 @@ def _first_province() -> str:
 
 
 @cache
-def _beginning(_locale: str) -> FormSchema:
+def _start_schema(_locale: str) -> FormSchema:
     return schema(
         "trial",
         date_field("day", _("The process starts on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
@@ -108,24 +108,25 @@ def _beginning(_locale: str) -> FormSchema:
 # -- Variables --
 
 
-def message_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
+def message_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
     """Return the form for the data of a message."""
-    return _data_form(read, str(_("Message data")), values, typed)
+    return _data_form(read, str(_("Message data")), values, inputs)
 
 
-def system_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
+def system_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
     """Return the form for the data that an automatic step returns."""
-    return _data_form(read, str(_("Response data")), values, typed)
+    return _data_form(read, str(_("Response data")), values, inputs)
 
 
-def rows_of(values: Mapping[str, object]) -> list[dict[str, str]]:
+def variables_as_rows(values: Mapping[str, object]) -> list[dict[str, str]]:
     """Return values as rows of a form."""
     return [
-        {"name": variable.name, "kind": str(variable.kind), "value": variable.typed} for variable in described(values)
+        {"name": variable.name, "kind": str(variable.kind), "value": variable.typed}
+        for variable in describe_variables(values)
     ]
 
 
-def data_of(bound: BoundForm) -> dict[str, object]:
+def read_variable_rows(bound: BoundForm) -> dict[str, object]:
     """Return the variables in the rows of a form. Unreadable values add errors to the form."""
     variables: dict[str, object] = {}
     rows: Any = bound.values.get("data") or ()
@@ -137,9 +138,9 @@ def data_of(bound: BoundForm) -> dict[str, object]:
     return variables
 
 
-def _data_form(read: Reading, label: str, values: Mapping[str, object], inputs: Typed | None) -> BoundForm:
+def _data_form(read: Reading, label: str, values: Mapping[str, object], inputs: FormInputs | None) -> BoundForm:
     form = page_form(read, _data_schema(select_locale(), label))
-    return form.open({"data": rows_of(values)}) if inputs is None else form.submit({}, inputs)
+    return form.open({"data": variables_as_rows(values)}) if inputs is None else form.submit({}, inputs)
 
 
 @cache
@@ -164,14 +165,14 @@ def _data_list(label: str) -> dict[str, object]:
 # -- Advancing time --
 
 
-def day_form(trial_run: Trial, typed: Typed | None = None) -> BoundForm:
+def day_form(trial_run: Trial, inputs: FormInputs | None = None) -> BoundForm:
     """Return the form that asks for the date to advance to."""
-    form = TaskForm(_day(select_locale()), evaluate=evaluate, today=bangkok_date(trial_run.now))
-    return form.open({}) if typed is None else form.submit({}, typed)
+    form = TaskForm(_day_schema(select_locale()), evaluate=evaluate, today=bangkok_date(trial_run.now))
+    return form.open({}) if inputs is None else form.submit({}, inputs)
 
 
 @cache
-def _day(_locale: str) -> FormSchema:
+def _day_schema(_locale: str) -> FormSchema:
     within = {"earliest": TODAY, "latest": years_away(10)}  # "Today" is the test run's simulated date.
     return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
 
@@ -192,44 +193,50 @@ def task_form(trial_run: Trial, task: Task) -> TaskForm:
     )
 
 
-def answered(form: TaskForm, variables: Mapping[str, object], typed: Typed | None, today: dt.date) -> BoundForm:
+def submit_with_examples(
+    form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None, today: dt.date
+) -> BoundForm:
     """Submit a form, filling in examples for the required fields that were left empty.
 
     Args:
         form: The task's form.
         variables: The variables that the task sees.
-        typed: The user's input, or None to use the form's initial values.
+        inputs: The user's input, or None to use the form's initial values.
         today: The date to use in examples.
     """
-    if typed is None:
+    if inputs is None:
         opened = form.open(variables)
-        typed = opened.controls[0].shown if opened.controls else {}
-    bound = form.submit(variables, typed)
-    original_inputs = typed
-    for _round in range(_ROUNDS):
+        inputs = opened.controls[0].shown if opened.controls else {}
+    bound = form.submit(variables, inputs)
+    original_inputs = inputs
+    for _round in range(_MAX_EXAMPLE_ROUNDS):
         missing = {
             name: texts
             for control in bound.walk()
             if control.error
-            for name, texts in _example(control, today).items()
-            if not any((original_inputs if control.nearest else typed).get(name, ()))
+            for name, texts in _example_inputs(control, today).items()
+            if not any((original_inputs if control.nearest else inputs).get(name, ()))
         }
         if not missing:
             break
-        typed = {**typed, **missing}
-        bound = form.submit(variables, typed)
+        inputs = {**inputs, **missing}
+        bound = form.submit(variables, inputs)
     if bound.to_confirm:  # Example answers are confirmed automatically.
-        bound = form.submit(variables, {**typed, SURE: [bound.to_confirm]})
+        bound = form.submit(variables, {**inputs, SURE: [bound.to_confirm]})
     return bound
 
 
-def _example(control: Control, today: dt.date) -> dict[str, list[str]]:
+def _example_inputs(control: Control, today: dt.date) -> dict[str, list[str]]:
     """Return example input for a field."""
     field = control.field
     if field.type is FieldType.LIST:
         row = control.blank.children if control.blank is not None else ()
-        inputs = {name.replace(BLANK, _ROW): texts for child in row for name, texts in _example(child, today).items()}
-        return {f"{field.name}:row": [_ROW], **inputs}
+        inputs = {
+            name.replace(BLANK, _NEW_ROW_ID): texts
+            for child in row
+            for name, texts in _example_inputs(child, today).items()
+        }
+        return {f"{field.name}:row": [_NEW_ROW_ID], **inputs}
     if control.options:
         return {field.name: [control.options[0].code]}
     if field.type is FieldType.DATETIME:
@@ -244,7 +251,7 @@ def _example_text(field: Field) -> str:
         return format_plain(field.minimum or 1)
     if field.pattern and (hinted_example := next(filter(field.pattern.matches, field.hint.split()), None)):
         return hinted_example  # the example that the form itself gives
-    if url_match := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):
+    if url_match := next(filter(None, (_EXAMPLE_URL.search(check.say) for check in field.checks)), None):
         return url_match[1]
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))

@@ -14,43 +14,43 @@ from flask_babel import lazy_gettext as _l
 import engine
 from engine import AdHocChoice, Awaited, Draft, Instance, Task
 from web.core.composition import Reading, directory
-from web.core.display.diagrams import Standing, Step, standing_of, steps_of
-from web.core.display.due_date_explanations import rule_facts
-from web.core.display.instance_labels import TROUBLES, element_names, stuck_elements, trouble_of
+from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
+from web.core.display.due_date_explanations import due_rule_context
+from web.core.display.instance_labels import INCIDENT_MESSAGES, describe_incident, element_names, stuck_elements
 from web.core.task_forms import BoundForm
 from web.core.text import labels
-from web.core.text.escalation import audience_words, when_words
+from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import weekday_date
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.processes.tasks.assignees import holders_of
 from web.processes.test_runs.forms import day_form
-from web.processes.text.expressions.instance_data import ToldData, told_data
+from web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates import sum_of_rule
+from workflows.deadlines.due_dates import explain_period_rule
 from workflows.organization.roles import unit_of
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.simulation.test_runs.reminders import reminders
-from workflows.simulation.test_runs.runner import Done, Hindrance, MoveRefused, Trial
-from workflows.simulation.test_runs.script import Answer, Choice, LastDay, Message
-from workflows.simulation.test_runs.storage import Kept
+from workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
+from workflows.simulation.test_runs.script import LastDay, MessageMove, OptionalStepMove, TaskAnswer
+from workflows.simulation.test_runs.storage import StoredTrialRun
 
-LONGEST_LIST: Final = 100
-HINDRANCES: Final[dict[Hindrance, LazyString]] = {
-    Hindrance.NO_TASK: _l("This task is no longer open."),
-    Hindrance.NO_RECEIVER: _l("Nothing is waiting for this message any more."),
-    Hindrance.PAST: _l("Time only moves forward: choose a later day, or go back a step."),
-    Hindrance.TOO_FAR: _l("A test run can cover at most ten years."),
-    Hindrance.TOO_MANY: _l("A test run has two hundred steps at most."),
-    Hindrance.TOO_LONG: _l("This is taking too long. The process may be in a loop."),
-    Hindrance.NO_CHOICE: _l("This step cannot be started any more."),
-    Hindrance.OWN_ANSWER: _l("No example fits the next form: answer it yourself, then continue."),
-    Hindrance.REFUSED: _l("The process cannot handle this."),
+MAX_MESSAGES_SHOWN: Final = 100
+HINDRANCES: Final[dict[RefusalReason, LazyString]] = {
+    RefusalReason.NO_TASK: _l("This task is no longer open."),
+    RefusalReason.NO_RECEIVER: _l("Nothing is waiting for this message any more."),
+    RefusalReason.PAST: _l("Time only moves forward: choose a later day, or go back a step."),
+    RefusalReason.TOO_FAR: _l("A test run can cover at most ten years."),
+    RefusalReason.TOO_MANY: _l("A test run has two hundred steps at most."),
+    RefusalReason.TOO_LONG: _l("This is taking too long. The process may be in a loop."),
+    RefusalReason.NO_CHOICE: _l("This step cannot be started any more."),
+    RefusalReason.OWN_ANSWER: _l("No example fits the next form: answer it yourself, then continue."),
+    RefusalReason.REFUSED: _l("The process cannot handle this."),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class TaskLine:
+class TrialTaskRow:
     """A task that would appear in a user's inbox."""
 
     key: str
@@ -62,16 +62,16 @@ class TaskLine:
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class OutgoingMessage:
     """A reminder or message that would be sent."""
 
     at: dt.datetime
     text: str
-    whom: str
+    recipient_names: str
 
 
 @dataclass(frozen=True, slots=True)
-class DoneLine:
+class MoveRow:
     """A move that the tester has made."""
 
     at: dt.datetime
@@ -80,12 +80,12 @@ class DoneLine:
 
 
 @dataclass(frozen=True, slots=True)
-class SystemLine:
+class AutomaticStepRow:
     """An automatic step with the data that it returned."""
 
     element_id: str
     name: str
-    data: ToldData
+    data: DescribedData
     is_chosen: bool  # The tester chose the data instead of using the example.
 
 
@@ -98,30 +98,32 @@ class TrialPage:
     run: Instance | None
     is_over: bool
     is_changed: bool  # The draft was edited after the test run began.
-    standing: Standing
+    current_position: InstancePosition
     steps: Sequence[Step]
-    tasks: Sequence[TaskLine]
+    tasks: Sequence[TrialTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
-    system: Sequence[SystemLine]
+    system: Sequence[AutomaticStepRow]
     awaited: Sequence[Awaited]
     troubles: Sequence[tuple[str, str]]  # Each incident's step and error.
     next_moment: dt.datetime | None
-    told: Sequence[Told]
-    done: Sequence[DoneLine]
+    outgoing_messages: Sequence[OutgoingMessage]
+    done: Sequence[MoveRow]
     lost: int  # The number of moves that could not be replayed.
     refused: str
     day: BoundForm
 
 
-def trial_page(read: Reading, draft: Draft, kept: Kept, trial_run: Trial, *, day: BoundForm | None = None) -> TrialPage:
+def trial_page(
+    read: Reading, draft: Draft, stored_run: StoredTrialRun, trial_run: Trial, *, day: BoundForm | None = None
+) -> TrialPage:
     """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
     instance = trial_run.run
     incidents = trial_run.incidents
-    progress = Standing([], frozenset(), [], {})
+    progress = InstancePosition([], frozenset(), [], {})
     steps: Sequence[Step] = ()
     if instance is not None:
         with trial_run.reading() as trial_read:
-            progress = standing_of(trial_read, instance.id, late=stuck_elements(incidents))
+            progress = find_instance_position(trial_read, instance.id, late=stuck_elements(incidents))
             steps = steps_of(trial_read.deployments.xml(instance.definition_id), instance.process_id)
     names = {element: name for process in trial_run.processes for element, name in element_names(process).items()}
     known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), all_asked=True).everywhere()
@@ -133,96 +135,103 @@ def trial_page(read: Reading, draft: Draft, kept: Kept, trial_run: Trial, *, day
         now=trial_run.now,
         run=instance,
         is_over=trial_run.is_over,
-        is_changed=read.drafts.is_edited_since(draft.id, kept.revision),
-        standing=progress,
+        is_changed=read.drafts.is_edited_since(draft.id, stored_run.revision),
+        current_position=progress,
         steps=steps,
-        tasks=[_task_line(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
+        tasks=[_task_row(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
         choices=[choice for _instance, choice in trial_run.choices],
         system=[
-            SystemLine(
-                element, names.get(element, element), told_data(values, known_values), element in kept.script.answers
+            AutomaticStepRow(
+                element,
+                names.get(element, element),
+                describe_instance_data(values, known_values),
+                element in stored_run.script.answers,
             )
             for element, values in trial_run.answered.items()
         ],
         awaited=trial_run.awaited,
         troubles=[
-            (names.get(incident.element_id or "", incident.element_id or ""), trouble_of(incident))
+            (names.get(incident.element_id or "", incident.element_id or ""), describe_incident(incident))
             for incident in incidents
         ],
         next_moment=next_move[0] if next_move else None,
-        told=told_in(read, trial_run)[-LONGEST_LIST:],
-        done=[_done_line(done) for done in trial_run.done],
-        lost=len(kept.script.moves) - len(trial_run.done),
-        refused=why_not(trial_run.refused) if trial_run.refused else "",
+        outgoing_messages=outgoing_messages(read, trial_run)[-MAX_MESSAGES_SHOWN:],
+        done=[_move_row(done) for done in trial_run.done],
+        lost=len(stored_run.script.moves) - len(trial_run.done),
+        refused=explain_refused_move(trial_run.refused) if trial_run.refused else "",
         day=day or day_form(trial_run),
     )
 
 
-def key_of(answer: Answer) -> str:
+def key_of(answer: TaskAnswer) -> str:
     """Return the key that identifies an open task in a URL."""
     return f"{answer.place}:{answer.element_id}"
 
 
-def read_key(text: str) -> Answer:
+def read_key(text: str) -> TaskAnswer:
     """Return an empty answer for the task that a key identifies."""
     place, _separator, element = text.partition(":")
-    return Answer(element_id=element, place=int(place) if place.isdecimal() and len(place) <= len("999") else 0)
+    return TaskAnswer(element_id=element, place=int(place) if place.isdecimal() and len(place) <= len("999") else 0)
 
 
-def why_not(refused: MoveRefused) -> str:
+def explain_refused_move(refused: MoveRefused) -> str:
     """Explain why a move cannot be made."""
-    return str(TROUBLES.get(refused.code, HINDRANCES[refused.why]))
+    return str(INCIDENT_MESSAGES.get(refused.code, HINDRANCES[refused.why]))
 
 
-def told_in(read: Reading, trial_run: Trial) -> list[Told]:
+def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
     """Return the reminders, and the messages to other processes, that would have been sent by now."""
-    events = trial_run.heard
+    events = trial_run.recorded_events
     messages = []
     for task_id, task in events.tasks.items():
         for reminder in reminders(read.session, task, min(trial_run.now, events.ended.get(task_id, trial_run.now))):
-            recipients = ", ".join(audience_words(audience) for audience in reminder.tells)
-            text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=when_words(reminder.days))
-            messages.append(Told(reminder.at, str(text), recipients))
+            recipients = ", ".join(describe_audience(audience) for audience in reminder.audiences)
+            text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=describe_timing(reminder.days))
+            messages.append(OutgoingMessage(reminder.at, str(text), recipients))
     for message in trial_run.sent:
         text = _("Message “%(name)s”", name=label(PROCESS_MESSAGES, message.name))
-        messages.append(Told(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key))))
+        messages.append(
+            OutgoingMessage(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key)))
+        )
     return sorted(messages, key=lambda message: message.at)
 
 
-def _task_line(read: Reading, trial_run: Trial, answer: Answer, task: Task, holder: str) -> TaskLine:
-    return TaskLine(
+def _task_row(read: Reading, trial_run: Trial, answer: TaskAnswer, task: Task, holder: str) -> TrialTaskRow:
+    return TrialTaskRow(
         key=key_of(answer),
         task=task,
         holder=holder,
         working_days=directory().day_counter(read.session, trial_run.now)(task.due_at),
-        due=_due_facts(read, task, trial_run.heard.tasks[task.id]) if task.due_at else {},
+        due=_due_facts(read, task, trial_run.recorded_events.tasks[task.id]) if task.due_at else {},
     )
 
 
 def _due_facts(read: Reading, task: Task, created: engine.events.TaskCreated) -> dict[str, object]:
     rule = created.due_date
-    calculation = sum_of_rule(read.session, rule, day_of(created.at), unit_of(created.candidate_groups), areas_of)
+    calculation = explain_period_rule(
+        read.session, rule, day_of(created.at), unit_of(created.candidate_groups), areas_of
+    )
     # A test run's deadline has no history and no page of its own.
     deadline = {"state": "running", "due": task.due_at, "task_id": ""}
     return {
-        **rule_facts(rule if isinstance(rule, str) else "", calculation),
+        **due_rule_context(rule if isinstance(rule, str) else "", calculation),
         "clock": deadline,
         "moves": [],
         "names": {},
     }
 
 
-def _done_line(done: Done) -> DoneLine:
+def _move_row(done: AppliedMove) -> MoveRow:
     move = done.move
-    if isinstance(move, Answer):
+    if isinstance(move, TaskAnswer):
         outcome = labels.label(labels.OUTCOMES, move.outcome) if move.outcome else ""
-        return DoneLine(done.at, str(_("“%(step)s” is done", step=done.step)), outcome)
-    if isinstance(move, Message):
-        return DoneLine(done.at, str(_("Message “%(name)s” has arrived", name=label(PROCESS_MESSAGES, move.name))), "")
-    if isinstance(move, Choice) and not move.chosen:
-        return DoneLine(done.at, str(_("“%(step)s” is done", step=done.step)), "")
-    if isinstance(move, Choice):
-        return DoneLine(done.at, str(_("“%(step)s” was started by choice", step=done.step)), "")
+        return MoveRow(done.at, str(_("“%(step)s” is done", step=done.step)), outcome)
+    if isinstance(move, MessageMove):
+        return MoveRow(done.at, str(_("Message “%(name)s” has arrived", name=label(PROCESS_MESSAGES, move.name))), "")
+    if isinstance(move, OptionalStepMove) and not move.chosen:
+        return MoveRow(done.at, str(_("“%(step)s” is done", step=done.step)), "")
+    if isinstance(move, OptionalStepMove):
+        return MoveRow(done.at, str(_("“%(step)s” was started by choice", step=done.step)), "")
     if isinstance(move, LastDay):
-        return DoneLine(done.at, str(_("Time advanced to the last day of “%(step)s”", step=done.step)), "")
-    return DoneLine(done.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")
+        return MoveRow(done.at, str(_("Time advanced to the last day of “%(step)s”", step=done.step)), "")
+    return MoveRow(done.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")

@@ -12,25 +12,25 @@ from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import own_words
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.permissions.route_guards import requires_role
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
-from web.processes.test_runs.views import in_hand, look_again
+from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.environment import lend
-from workflows.simulation.test_runs.runner import played
+from workflows.simulation.test_runs.environment import environment_for_draft
+from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.scenarios import (
-    LONGEST_NAME,
+    MAX_NAME_LENGTH,
     ScenarioNameTaken,
     accept_outcome,
-    name_of_files,
-    note_outcomes,
+    hash_files,
     outcome_of,
     play_scenarios,
     remove_scenario,
     save_scenario,
     scenarios_of,
+    store_outcomes,
 )
 from workflows.simulation.test_runs.storage import begin_trial
 
@@ -50,11 +50,11 @@ def require_scenarios(draft_id: int) -> None:
     with reading() as read:
         if not scenarios_of(read.session, draft_id):
             return
-        files = name_of_files(read.drafts.files(draft_id))
+        files = hash_files(read.drafts.files(draft_id))
         outcomes = play_scenarios(read, draft_id)
 
     def record_outcomes(uow: UnitOfWork) -> bool:
-        note_outcomes(uow.session, outcomes, files)
+        store_outcomes(uow.session, outcomes, files)
         changed = any(scenario.differences for scenario in scenarios_of(uow.session, draft_id))
         return changed and uow.proposals.goes_back_to(draft_id) is None
 
@@ -66,19 +66,19 @@ def require_scenarios(draft_id: int) -> None:
 @requires_role(ADMINISTRATOR)
 def keep_scenario(draft_id: int) -> Response:
     """Save the current test run and its result as a named scenario."""
-    name = whole(" ".join(request.form.get("name", "").split()), LONGEST_NAME)
+    name = validate_text_length(" ".join(request.form.get("name", "").split()), MAX_NAME_LENGTH)
     person = current_user.person_id
     back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
-        stored_run = in_hand(read, draft_id)
+        stored_run = find_unchanged_trial_run(read, draft_id)
         if stored_run is None:
-            return look_again(draft_id)
+            return redirect_to_changed_trial_run(draft_id)
         if not name:
             flash(_("Nothing was saved: give the scenario a name."), "due")
             return back
-        files = name_of_files(read.drafts.files(draft_id))
+        files = hash_files(read.drafts.files(draft_id))
         try:
-            with played(lend(read, draft_id), stored_run.script) as trial_run:
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
                 script = stored_run.script.upto(len(trial_run.done))
                 outcome = outcome_of(trial_run, script)
         except DeploymentRejected:
@@ -88,7 +88,7 @@ def keep_scenario(draft_id: int) -> Response:
             lambda uow: save_scenario(uow.session, draft_id, name, script, outcome, files=files, by=person, now=uow.now)
         )
     except ScenarioNameTaken as error:
-        flash(f"“{name}”: {own_words(error)}", "due")
+        flash(f"“{name}”: {specific_error_message(error)}", "due")
         return back
     if is_saved:
         flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
@@ -109,7 +109,7 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
             (scenario for scenario in scenarios_of(read.session, draft_id) if scenario.id == scenario_id), None
         )
     if act == "play":
-        _play(draft_id)
+        _replay_and_report(draft_id)
     elif chosen is not None and act == "accept":
         seen_version = request.form.get("seen")
         if not transact(
@@ -126,7 +126,7 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
 
 
-def _play(draft_id: int) -> None:
+def _replay_and_report(draft_id: int) -> None:
     try:
         require_scenarios(draft_id)
     except ScenariosChanged:

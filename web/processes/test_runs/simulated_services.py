@@ -17,12 +17,12 @@ from web.core.display.instance_labels import element_names
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.processes.blueprint import blueprint
-from web.processes.test_runs.forms import data_of, system_form
-from web.processes.test_runs.views import in_hand, look_again
+from web.processes.test_runs.forms import read_variable_rows, system_form
+from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.environment import lend
-from workflows.simulation.test_runs.runner import Trial, played
-from workflows.simulation.test_runs.storage import Kept, change_trial, find_trial
+from workflows.simulation.test_runs.environment import environment_for_draft
+from workflows.simulation.test_runs.runner import Trial, play_script
+from workflows.simulation.test_runs.storage import StoredTrialRun, change_trial, find_trial
 
 _NAME: Final = re.compile(r"[^\W\d]\w*")
 
@@ -34,10 +34,10 @@ def system_answer(draft_id: int, element_id: str) -> str | Response:
     with reading() as read:
         read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
         stored_run = find_trial(read.session, draft_id, current_user.person_id)
-        step_result = _asked(read, stored_run, element_id) if stored_run is not None else None
+        step_result = _replay_step_result(read, stored_run, element_id) if stored_run is not None else None
         if stored_run is None or step_result is None:
-            return _to_trial(draft_id)
-        return _page(stored_run, element_id, step_result[0], system_form(read, step_result[1]))
+            return _redirect_to_trial_run(draft_id)
+        return _render_page(stored_run, element_id, step_result[0], system_form(read, step_result[1]))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/system/<element_id>")
@@ -45,40 +45,42 @@ def system_answer(draft_id: int, element_id: str) -> str | Response:
 def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tuple[str, int]:
     """Save the data that an automatic step returns, or reset it to the example."""
     with reading() as read:
-        stored_run = in_hand(read, draft_id)
+        stored_run = find_unchanged_trial_run(read, draft_id)
         if stored_run is None:
-            return look_again(draft_id)
+            return redirect_to_changed_trial_run(draft_id)
         answers = {**stored_run.script.answers}
         if request.form.get("usual"):
             answers.pop(element_id, None)
         else:
             form = system_form(read, {}, request.form.to_dict(flat=False))
-            values = {} if form.errors else data_of(form)
+            values = {} if form.errors else read_variable_rows(form)
             if form.errors:
-                step_result = _asked(read, stored_run, element_id)
-                return _page(stored_run, element_id, step_result[0] if step_result else element_id, form), 422
+                step_result = _replay_step_result(read, stored_run, element_id)
+                return _render_page(stored_run, element_id, step_result[0] if step_result else element_id, form), 422
             answers[element_id] = values
     script = dataclasses.replace(stored_run.script, answers=answers)
     if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
-        return look_again(draft_id)
-    return _to_trial(draft_id)
+        return redirect_to_changed_trial_run(draft_id)
+    return _redirect_to_trial_run(draft_id)
 
 
-def _page(kept: Kept, element_id: str, name: str, form: BoundForm) -> str:
-    facts = {"draft_id": kept.draft_id, "mark": kept.mark, "element_id": element_id, "name": name}
+def _render_page(stored_run: StoredTrialRun, element_id: str, name: str, form: BoundForm) -> str:
+    facts = {"draft_id": stored_run.draft_id, "mark": stored_run.mark, "element_id": element_id, "name": name}
     return render_template("processes/try_system.html", form=form, **facts)
 
 
-def _asked(read: Reading, stored_run: Kept, element_id: str) -> tuple[str, Mapping[str, object]] | None:
+def _replay_step_result(
+    read: Reading, stored_run: StoredTrialRun, element_id: str
+) -> tuple[str, Mapping[str, object]] | None:
     """Return a step's name and result, or None if the test run has not reached the step."""
     try:
-        with played(lend(read, stored_run.draft_id), stored_run.script) as trial_run:
-            return _proposal(trial_run, element_id) if element_id in trial_run.answered else None
+        with play_script(environment_for_draft(read, stored_run.draft_id), stored_run.script) as trial_run:
+            return _step_result(trial_run, element_id) if element_id in trial_run.answered else None
     except DeploymentRejected:
         return None
 
 
-def _proposal(trial_run: Trial, element_id: str) -> tuple[str, Mapping[str, object]]:
+def _step_result(trial_run: Trial, element_id: str) -> tuple[str, Mapping[str, object]]:
     """Return a step's name and result. For an empty result, list the variables that its outputs read."""
     result = trial_run.answered[element_id]
     process = next(process for process in trial_run.processes if element_id in process.elements)
@@ -86,5 +88,5 @@ def _proposal(trial_run: Trial, element_id: str) -> tuple[str, Mapping[str, obje
     return element_names(process)[element_id], result or {match[0]: None for match in matches if match}
 
 
-def _to_trial(draft_id: int) -> Response:
+def _redirect_to_trial_run(draft_id: int) -> Response:
     return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)

@@ -23,61 +23,77 @@ from web.core.task_forms import BoundForm
 from web.core.text.formatting import bangkok_date
 from web.processes.blueprint import blueprint
 from web.processes.tasks.assignees import holders_of
-from web.processes.test_runs.forms import answered, begin_form, beginning_of, data_of, day_form, message_form, task_form
-from web.processes.test_runs.page import key_of, read_key, trial_page, why_not
+from web.processes.test_runs.forms import (
+    begin_form,
+    day_form,
+    message_form,
+    read_start_form,
+    read_variable_rows,
+    submit_with_examples,
+    task_form,
+)
+from web.processes.test_runs.page import explain_refused_move, key_of, read_key, trial_page
 from workflows.core.calendar import OFFICE_OPENS, moment_of
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.environment import lend
-from workflows.simulation.test_runs.runner import MOST_MOVES, Hindrance, MoveRefused, Trial, noon_of, played
-from workflows.simulation.test_runs.script import Answer, Choice, Date, LastDay, Message, Move, Script
-from workflows.simulation.test_runs.storage import Kept, begin_trial, change_trial, find_trial
+from workflows.simulation.test_runs.environment import environment_for_draft
+from workflows.simulation.test_runs.runner import MAX_MOVES, MoveRefused, RefusalReason, Trial, noon_of, play_script
+from workflows.simulation.test_runs.script import (
+    AdvanceClock,
+    LastDay,
+    MessageMove,
+    Move,
+    OptionalStepMove,
+    Script,
+    TaskAnswer,
+)
+from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial, change_trial, find_trial
 from workflows.simulation.test_runs.stubs import MESSAGES
 
-Answered = str | Response | tuple[str, int]
-Act = Callable[[Reading, Trial, Kept], str | None]
+ViewResponse = str | Response | tuple[str, int]
+TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
 """An action in a test run. It returns a page if the input has errors, and otherwise None."""
 
 
-def go_on(trial_run: Trial) -> None:
+def play_automatically(trial_run: Trial) -> None:
     """Continue until the instance ends or waits for something that only the tester can supply.
 
     Raises:
         MoveRefused: The next move is not possible.
     """
-    for _move in range(MOST_MOVES):
-        move = None if trial_run.is_over else _next(trial_run)
+    for _move in range(MAX_MOVES):
+        move = None if trial_run.is_over else _next_automatic_move(trial_run)
         if move is None:
             return
         trial_run.do(move)
 
 
-def _next(trial_run: Trial) -> Move | None:
+def _next_automatic_move(trial_run: Trial) -> Move | None:
     """Return the next move, assuming that everybody uses all their time, or None if there is none."""
     if waiting := trial_run.tasks:
         answer, task = min(waiting, key=lambda answer_and_task: answer_and_task[1].due_at or trial_run.now)
         if task.due_at is not None and noon_of(task.due_at) > trial_run.now:
             return LastDay(element_id=answer.element_id, place=answer.place)
-        return _by_example(trial_run, answer)
+        return _answer_with_examples(trial_run, answer)
     if expected := trial_run.expected:
         first = expected[0]
         values = MESSAGES.get(first.name, {})
-        return Message(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
+        return MessageMove(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
     following = trial_run.next_move
     return following[1] if following else None
 
 
-def _by_example(trial_run: Trial, answer: Answer) -> Answer:
+def _answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
     task = trial_run.task(answer)
-    bound = answered(task_form(trial_run, task), task.variables, None, bangkok_date(trial_run.now))
+    bound = submit_with_examples(task_form(trial_run, task), task.variables, None, bangkok_date(trial_run.now))
     if bound.errors:
-        raise MoveRefused(Hindrance.OWN_ANSWER)
+        raise MoveRefused(RefusalReason.OWN_ANSWER)
     outcome = str(bound.outcome.value) if bound.outcome else None
     return dataclasses.replace(answer, values=dict(bound.values), outcome=outcome)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
-def try_draft(draft_id: int) -> Answered:
+def try_draft(draft_id: int) -> ViewResponse:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
@@ -86,7 +102,7 @@ def try_draft(draft_id: int) -> Answered:
             form = begin_form(read, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
-            with played(lend(read, draft_id), stored_run.script) as trial_run:
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
                 if "task" in request.args:
                     return _show_task(read, trial_run, stored_run)
                 if "message" in request.args:
@@ -94,86 +110,86 @@ def try_draft(draft_id: int) -> Answered:
                 page = trial_page(read, draft, stored_run, trial_run)
                 return render_template("processes/try.html", page=page, mark=stored_run.mark)
         except MoveRefused as refused:
-            flash(why_not(refused), "due")
-            return _to_trial(draft_id)
+            flash(explain_refused_move(refused), "due")
+            return _redirect_to_trial_run(draft_id)
         except DeploymentRejected:
-            return _to_be_mended(draft_id)
+            return _redirect_to_draft_errors(draft_id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
-def begin_draft_trial(draft_id: int) -> Answered:
+def begin_draft_trial(draft_id: int) -> ViewResponse:
     """Start a test run with the chosen date and data, replacing the previous one."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
         form = begin_form(read, None, request.form.to_dict(flat=False))
-        script = None if form.errors else _beginning(read, form)
+        script = None if form.errors else _initial_script(read, form)
         if script is None or form.errors:
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
     person = current_user.person_id
     revision = draft.revision
     transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
-    return _to_trial(draft_id)
+    return _redirect_to_trial_run(draft_id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):act>")
 @requires_role(ADMINISTRATOR)
-def play_trial(draft_id: int, act: str) -> Answered:
+def play_trial(draft_id: int, act: str) -> ViewResponse:
     """Complete a task, start optional work, advance time, deliver a message, or continue automatically."""
     with reading() as read:
-        stored_run = in_hand(read, draft_id)
+        stored_run = find_unchanged_trial_run(read, draft_id)
         if stored_run is None:
-            return look_again(draft_id)
+            return redirect_to_changed_trial_run(draft_id)
         try:
-            with played(lend(read, draft_id), stored_run.script) as trial_run:
+            with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
                 moves_before = len(trial_run.done)
-                error_page = _do(ACTS[act], read, trial_run, stored_run)
+                error_page = _perform(TRIAL_ACTIONS[act], read, trial_run, stored_run)
                 moves = tuple(played_move.move for played_move in trial_run.done)
         except DeploymentRejected:
-            return _to_be_mended(draft_id)
+            return _redirect_to_draft_errors(draft_id)
     if error_page is not None:
         return error_page, 422
     # Moves that could not be replayed are discarded only when a new move is made.
     if len(moves) == moves_before:
-        return _to_trial(draft_id)
-    return _keep(draft_id, stored_run, dataclasses.replace(stored_run.script, moves=moves))
+        return _redirect_to_trial_run(draft_id)
+    return _save_script(draft_id, stored_run, dataclasses.replace(stored_run.script, moves=moves))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/back")
 @requires_role(ADMINISTRATOR)
-def turn_trial_back(draft_id: int) -> Answered:
+def turn_trial_back(draft_id: int) -> ViewResponse:
     """Undo the last moves of a test run, or all of them."""
     with reading() as read:
-        stored_run = in_hand(read, draft_id)
+        stored_run = find_unchanged_trial_run(read, draft_id)
     if stored_run is None:
-        return look_again(draft_id)
-    return _keep(draft_id, stored_run, stored_run.script.upto(request.form.get("moves", 0, type=int)))
+        return redirect_to_changed_trial_run(draft_id)
+    return _save_script(draft_id, stored_run, stored_run.script.upto(request.form.get("moves", 0, type=int)))
 
 
-def _beginning(read: Reading, form: BoundForm) -> Script:
-    day, data = beginning_of(read, form)
+def _initial_script(read: Reading, form: BoundForm) -> Script:
+    day, data = read_start_form(read, form)
     return Script(begins=moment_of(day, OFFICE_OPENS), variables=data)
 
 
 # -- Actions --
 
 
-def _do(act: Act, read: Reading, trial: Trial, kept: Kept) -> str | None:
+def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     """Perform an action. If a move is rejected, show why and keep the moves made until then."""
     try:
-        return act(read, trial, kept)
+        return action(read, trial_run, stored_run)
     except MoveRefused as refused:
-        flash(why_not(refused), "due")
+        flash(explain_refused_move(refused), "due")
         return None
 
 
-def _answer(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
+def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     answer = read_key(request.form.get("task", ""))
     task = trial_run.task(answer)
     form = task_form(trial_run, task)
     inputs = form.keep_declared(request.form.to_dict(flat=False))
     if request.form.get("examples"):
-        bound = answered(form, task.variables, inputs, bangkok_date(trial_run.now))
+        bound = submit_with_examples(form, task.variables, inputs, bangkok_date(trial_run.now))
     else:
         bound = form.submit(task.variables, inputs)
     if bound.errors:
@@ -183,11 +199,11 @@ def _answer(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
     return None
 
 
-def _wait(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
+def _advance_time(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     if request.form.get("next"):
         following = trial_run.next_move
         if following is None:
-            raise MoveRefused(Hindrance.PAST)
+            raise MoveRefused(RefusalReason.PAST)
         trial_run.do(following[1])
         return None
     form = day_form(trial_run, request.form.to_dict(flat=False))
@@ -196,36 +212,42 @@ def _wait(read: Reading, trial_run: Trial, stored_run: Kept) -> str | None:
         return render_template("processes/try.html", page=page, mark=stored_run.mark)
     day = form.values["day"]
     assert isinstance(day, dt.date)
-    trial_run.do(Date(until=moment_of(day, OFFICE_OPENS)))
+    trial_run.do(AdvanceClock(until=moment_of(day, OFFICE_OPENS)))
     return None
 
 
-def _send(read: Reading, trial: Trial, kept: Kept) -> str | None:
+def _deliver_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     form = message_form(read, {}, request.form.to_dict(flat=False))
-    values = {} if form.errors else data_of(form)
+    values = {} if form.errors else read_variable_rows(form)
     if form.errors:
-        return _show_message(read, trial, kept, form)
-    awaited = _awaited(trial)
+        return _show_message(read, trial_run, stored_run, form)
+    awaited = _requested_message(trial_run)
     signal = awaited.kind == "signal"
-    trial.do(Message(name=awaited.name, key=awaited.correlation_key, values=values, signal=signal))
+    trial_run.do(MessageMove(name=awaited.name, key=awaited.correlation_key, values=values, signal=signal))
     return None
 
 
-def _choose(_read: Reading, trial_run: Trial, _stored_run: Kept) -> None:
-    trial_run.do(Choice(element_id=request.form.get("ad_hoc", ""), chosen=request.form.get("element", "")))
+def _choose_optional_work(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
+    trial_run.do(OptionalStepMove(element_id=request.form.get("ad_hoc", ""), chosen=request.form.get("element", "")))
 
 
-def _go_on(_read: Reading, trial_run: Trial, _stored_run: Kept) -> None:
-    go_on(trial_run)
+def _continue_automatically(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
+    play_automatically(trial_run)
 
 
-ACTS: Final[dict[str, Act]] = {"answer": _answer, "wait": _wait, "send": _send, "choose": _choose, "go_on": _go_on}
+TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
+    "answer": _complete_task,
+    "wait": _advance_time,
+    "send": _deliver_message,
+    "choose": _choose_optional_work,
+    "go_on": _continue_automatically,
+}
 
 
 # -- Pages --
 
 
-def _show_task(read: Reading, trial_run: Trial, stored_run: Kept, bound: BoundForm | None = None) -> str:
+def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
     """Show a task as its assignee would see it."""
     answer = read_key(request.values.get("task", ""))
     task = trial_run.task(answer)
@@ -247,9 +269,9 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: Kept, bound: BoundFo
     )
 
 
-def _show_message(read: Reading, trial_run: Trial, stored_run: Kept, bound: BoundForm | None = None) -> str:
+def _show_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
     """Show the data of a message, which the tester can edit before delivering it."""
-    awaited = _awaited(trial_run)
+    awaited = _requested_message(trial_run)
     return render_template(
         "processes/try_message.html",
         draft_id=stored_run.draft_id,
@@ -260,43 +282,43 @@ def _show_message(read: Reading, trial_run: Trial, stored_run: Kept, bound: Boun
     )
 
 
-def _awaited(trial_run: Trial) -> Awaited:
+def _requested_message(trial_run: Trial) -> Awaited:
     """Return the awaited message that the request names."""
     name_and_key = (request.values.get("message", ""), request.values.get("key", ""))
     message = next(
         (awaited for awaited in trial_run.awaited if (awaited.name, awaited.correlation_key) == name_and_key), None
     )
     if message is None:
-        raise MoveRefused(Hindrance.NO_RECEIVER)
+        raise MoveRefused(RefusalReason.NO_RECEIVER)
     return message
 
 
 # -- Storage and redirects --
 
 
-def in_hand(read: Reading, draft_id: int) -> Kept | None:
+def find_unchanged_trial_run(read: Reading, draft_id: int) -> StoredTrialRun | None:
     """Return the test run that the submitted page showed, or None if it has changed since."""
     read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
     stored_run = find_trial(read.session, draft_id, current_user.person_id)
     return stored_run if stored_run is not None and stored_run.mark == request.form.get("mark") else None
 
 
-def _keep(draft_id: int, stored_run: Kept, script: Script) -> Response:
+def _save_script(draft_id: int, stored_run: StoredTrialRun, script: Script) -> Response:
     if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
-        return look_again(draft_id)
-    return _to_trial(draft_id)
+        return redirect_to_changed_trial_run(draft_id)
+    return _redirect_to_trial_run(draft_id)
 
 
-def _to_trial(draft_id: int) -> Response:
+def _redirect_to_trial_run(draft_id: int) -> Response:
     return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
 
 
-def look_again(draft_id: int) -> Response:
+def redirect_to_changed_trial_run(draft_id: int) -> Response:
     """Redirect to a test run with a warning that it changed after the page was rendered."""
     flash(_("The test run has changed in another window: check the current status."), "due")
-    return _to_trial(draft_id)
+    return _redirect_to_trial_run(draft_id)
 
 
-def _to_be_mended(draft_id: int) -> Response:
+def _redirect_to_draft_errors(draft_id: int) -> Response:
     flash(_("Fix the errors before starting a test run."), "due")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)

@@ -12,13 +12,13 @@ from flask_babel import lazy_gettext as _l
 from engine import Limits, ProcessDefinition, form_ids, read_decisions
 from web.core.composition import Reading
 from web.core.text.areas import area_choices
-from web.core.text.escalation import present_names, role_words
+from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.core.text.translated_names import translated
 from web.processes.text.diagrams import used_at
 from web.processes.text.named_offices import note_offices
 from workflows.core.process_ids import ORDER, SHIPPED
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.listener import BASIS
 from workflows.install import known_work
 from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE
@@ -27,8 +27,8 @@ from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, 
 from workflows.processes.calendar_steps import EVERY_STEP
 from workflows.processes.definitions import legal_bases, messages
 
-MOST_CHOICES: Final = 500
-WORK: Final[dict[str, LazyString]] = {
+MAX_CHOICES: Final = 500
+SERVICE_TASK_LABELS: Final[dict[str, LazyString]] = {
     "cycle.set_calendar": _l("Set the calendar of the cycle"),
     "cycle.record_decision": _l("Record the criteria that were decided"),
     "cycle.issue": _l("Issue the circular and open the plans"),
@@ -74,7 +74,7 @@ WORK: Final[dict[str, LazyString]] = {
 """The labels of the automatic steps, by the task type that diagrams use."""
 
 
-KEYS: Final[dict[str, LazyString]] = {
+CORRELATION_KEY_LABELS: Final[dict[str, LazyString]] = {
     "=plan_key": _l("the same plan"),
     "=cluster_key": _l("the plan of the same cluster"),
     "=cycle": _l("the same cycle"),
@@ -82,20 +82,20 @@ KEYS: Final[dict[str, LazyString]] = {
 """The labels of the correlation keys, with which a message finds the instance that waits for it."""
 
 
-class Choice(TypedDict):
+class PickerOption(TypedDict):
     """One entry of a picker."""
 
     value: str
     label: str
 
 
-Choices = dict[str, list[Choice]]
+Choices = dict[str, list[PickerOption]]
 """The options of all pickers, by picker name. Units are listed by kind, for example `unit-province`."""
 
 
 def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None = None) -> Choices:
     """Return the options of every picker for a draft with these files."""
-    deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+    deployed = read.deployments.find(latest_only=True, limit=MAX_CHOICES)
     # The other shipped processes need a record of their feature, which a call activity cannot give them.
     callees = [version for version in deployed if version.key in ORDER or version.key not in SHIPPED]
     return {
@@ -103,16 +103,17 @@ def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None
         **_units(),
         "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
-        "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
+        "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in known_work()],
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
         "processes": [_choice(callee.key, translated(callee.name) or callee.key) for callee in callees],
         "decisions": _decisions(files),
         "ladders": [
-            _choice(policy.name, translated(policy.title)) for policy in read_ladders(read.session).ladders.values()
+            _choice(policy.name, translated(policy.title))
+            for policy in read_escalation_policies(read.session).policies_by_name.values()
         ],
         "laws": _laws(read, deployed, files),
         "messages": [_choice(name, label(PROCESS_MESSAGES, name)) for name in sorted(messages())],
-        "keys": [_choice(key, str(key_label)) for key, key_label in KEYS.items()],
+        "keys": [_choice(key, str(key_label)) for key, key_label in CORRELATION_KEY_LABELS.items()],
     }
 
 
@@ -121,12 +122,14 @@ def level_of(role: str) -> str:
     return str(role_of(role).level) if find_role(role) is not None else ""
 
 
-def _roles(process_id: str | None) -> list[Choice]:
+def _roles(process_id: str | None) -> list[PickerOption]:
     """Return the roles that can get a task. A feature's process knows only its own province or cluster."""
     levels = {UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.NATION} if process_id in FEATURE_PROCESSES else {*UnitKind}
-    roles = present_names().roles.items()
+    roles = current_role_names().roles.items()
     return [
-        _choice(code, role_words(code)) for code, role in roles if code not in WITHOUT_TASKS and role.level in levels
+        _choice(code, role_display_name(code))
+        for code, role in roles
+        if code not in WITHOUT_TASKS and role.level in levels
     ]
 
 
@@ -141,13 +144,13 @@ def _units() -> Choices:
     return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **units_by_kind}
 
 
-def _forms(files: Mapping[str, bytes]) -> list[Choice]:
+def _forms(files: Mapping[str, bytes]) -> list[PickerOption]:
     """Return the forms, labelled with the steps that use them, because users know those and not the IDs."""
     used = used_at(files, "form")
     return [_choice(form, " · ".join([*used.get(form, ()), form])) for form in sorted(form_ids(files))]
 
 
-def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[str, bytes]) -> list[Choice]:
+def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[str, bytes]) -> list[PickerOption]:
     """Return the legal bases cited in the shipped processes, the newest versions and this draft."""
     elements = (
         element for definition in deployed for element in read.deployments.process(definition.id).elements.values()
@@ -156,11 +159,11 @@ def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[s
     return [_choice(law, translated(law)) for law in sorted(laws - {""})]
 
 
-def _decisions(files: Mapping[str, bytes]) -> list[Choice]:
+def _decisions(files: Mapping[str, bytes]) -> list[PickerOption]:
     tables = {name: content for name, content in files.items() if name.endswith(".dmn")}
     decisions = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
     return [_choice(element.id, translated(element.name) or element.id) for element in decisions]
 
 
-def _choice(value: str, label: str) -> Choice:
+def _choice(value: str, label: str) -> PickerOption:
     return {"value": value, "label": label}

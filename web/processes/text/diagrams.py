@@ -13,18 +13,18 @@ from web.core.text.translated_names import translated
 from web.processes.text.step_names import names_of
 from workflows.processes.definitions import TABLES
 
-DIAGRAMS: Final = (".bpmn", ".xml")
+DIAGRAM_SUFFIXES: Final = (".bpmn", ".xml")
 
 
 def diagrams_in(files: Iterable[str]) -> list[str]:
     """Return the names of the files that are diagrams."""
-    return [name for name in files if name.lower().endswith(DIAGRAMS)]
+    return [name for name in files if name.lower().endswith(DIAGRAM_SUFFIXES)]
 
 
 def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the display names of the processes, steps and paths in all readable diagrams, by ID."""
     names: dict[str, str] = {}
-    for diagram in _readable(files):
+    for diagram in _readable_diagrams(files):
         names |= {key: translated(name) for key, name in diagram.processes().items()} | names_of(diagram.steps())
     return names
 
@@ -33,7 +33,7 @@ def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
     """Return the file and display name of each step in all readable diagrams, by step ID."""
     files_and_names: dict[str, tuple[str, str]] = {}
     for file in diagrams_in(files):
-        for diagram in _readable({file: files[file]}):
+        for diagram in _readable_diagrams({file: files[file]}):
             steps = diagram.steps()
             names = names_of(steps)
             files_and_names |= {step.id: (file, names[step.id]) for step in steps}
@@ -45,20 +45,20 @@ def empty_diagrams(files: Mapping[str, bytes]) -> list[str]:
     return [
         file
         for file in diagrams_in(files)
-        for diagram in _readable({file: files[file]})
+        for diagram in _readable_diagrams({file: files[file]})
         if all(step.kind is ElementKind.START_EVENT for step in diagram.steps())
     ]
 
 
 def lane_names(files: Mapping[str, bytes]) -> list[str]:
     """Return the names of the lanes in all readable diagrams."""
-    return [name for diagram in _readable(files) for name in diagram.lanes().values()]
+    return [name for diagram in _readable_diagrams(files) for name in diagram.lanes().values()]
 
 
 def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
     """Return the names of the steps that use each form (`form`) or decision (`decision`) of a draft."""
     step_names: dict[str, list[str]] = {}
-    for diagram in _readable(files):
+    for diagram in _readable_diagrams(files):
         steps = diagram.steps()
         names = names_of(steps)
         for step in steps:
@@ -70,7 +70,7 @@ def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
     return step_names
 
 
-def _readable(files: Mapping[str, bytes]) -> Iterator[DiagramSteps]:
+def _readable_diagrams(files: Mapping[str, bytes]) -> Iterator[DiagramSteps]:
     for name in diagrams_in(files):
         with suppress(DeploymentRejected):
             yield DiagramSteps(files[name], name)

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-OURS: Final = (
+CUSTOM_PANEL: Final = (
     "Other details",
     "Begins a stage named",
     "Basic details",
@@ -393,9 +393,9 @@ EXPRESSIONS: Final = (
     "Save and close",
 )
 """The texts of the expression editor, without grammar names as in `Incomplete <Expression>`."""
-TEXTS: Final = tuple(dict.fromkeys((*OURS, *DRAWING, *PANEL, *EXPRESSIONS)))
+TEXTS: Final = tuple(dict.fromkeys((*CUSTOM_PANEL, *DRAWING, *PANEL, *EXPRESSIONS)))
 
 
-def editor_words() -> dict[str, str]:
+def editor_translations() -> dict[str, str]:
     """Return every text of the editor with its translation."""
     return {text: _(text) for text in TEXTS}

@@ -18,12 +18,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import GATE_RULES, ElementKind, PathAnswer, PathStep, Problem, Rule, Severity, StuckProblem
-from web.core.http.double_submit import key_of
-from web.core.text.escalation import role_words
+from web.core.http.double_submit import submission_key
+from web.core.text.escalation import role_display_name
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.text.diagrams import names_in
-from web.processes.text.parser_reasons import reason_words
+from web.processes.text.parser_reasons import translate_parser_reason
 from workflows.core.numbers import without_exponent
 from workflows.organization.translations.catalogue import has_thai
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
@@ -31,12 +31,12 @@ from workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 _EVENTS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT})
 _WORK: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY})
-_SHOWN: Final = 6
+_MAX_PATH_LINES: Final = 6
 
 log = structlog.get_logger("web.processes")
 
 # Phrases that the validator itself uses as facts. Text quoted from a file is not translated.
-_WORDS: Final[dict[str, LazyString]] = {
+_VALIDATOR_PHRASES: Final[dict[str, LazyString]] = {
     "a date or a cycle": _l("a date or a cycle"),
     "a date or a duration": _l("a date or a duration"),
     "an ISO 8601 duration": _l("an ISO 8601 duration"),
@@ -129,13 +129,13 @@ _VERBATIM: Final = frozenset({"allowed", "form", "function", "handler", "id", "k
 """Facts that quote a file, where the reader has to find or type them. Any other fact is translated if it is a name."""
 _FREE_FACTS: Final = _VERBATIM | {"name", "reference", "process", "law", "outcomes"}
 
-_NAMED: Final = frozenset(
+_ELEMENT_ID_FACTS: Final = frozenset(
     {
         *("activity", "element", "elements", "flow", "flows", "host", "other", "reference", "source", "starts"),
         *("process", "processes", "scope", "target"),
     }
 )
-_SHAPES: Final = frozenset({"kind", "event"})
+_SHAPE_FACTS: Final = frozenset({"kind", "event"})
 # The validator quotes a file's text in backticks, for terminals and logs.
 _QUOTED: Final = re.compile(r"`([^`]*)`")
 _CAPITAL: Final = re.compile(r"(?<=[a-z])[A-Z]")
@@ -160,31 +160,34 @@ def stuck_path(problem: Problem, names: Mapping[str, str]) -> StuckPath | None:
     ids = [
         element_id for step in path if step.process_id == process_id for element_id in (step.element_id, *step.flows)
     ]
-    lines = [*_lines(path[:-1], names), _("The case gets stuck at “%(step)s”.", step=_line(last, names))]
-    collapsed_count = len(lines) - _SHOWN if len(lines) > _SHOWN + 1 else 0
+    lines = [
+        *_describe_path(path[:-1], names),
+        _("The case gets stuck at “%(step)s”.", step=_describe_step(last, names)),
+    ]
+    collapsed_count = len(lines) - _MAX_PATH_LINES if len(lines) > _MAX_PATH_LINES + 1 else 0
     return StuckPath(
         lines[:collapsed_count], lines[collapsed_count:], {"kind": "stuck", "path": ids, "focus": problem.element_id}
     )
 
 
-def _lines(path: Sequence[PathStep], names: Mapping[str, str]) -> Iterator[str]:
+def _describe_path(path: Sequence[PathStep], names: Mapping[str, str]) -> Iterator[str]:
     """Yield people's tasks, events and choices. A gateway that only follows the answer before it is left out."""
     answered = False
     for step in path:
         is_work = step.kind in _WORK and bool(step.flows)
         if step.answers or is_work or step.kind in _EVENTS or (step.choices and not answered):
-            yield _line(step, names)
+            yield _describe_step(step, names)
         if is_work or step.choices:
             answered = bool(step.answers)
 
 
-def _line(step: PathStep, names: Mapping[str, str]) -> str:
+def _describe_step(step: PathStep, names: Mapping[str, str]) -> str:
     name = translated(step.name) or names.get(step.element_id) or step.element_id
-    choices = [*map(_answer, step.answers)] or [*map(translated, step.choices)]
+    choices = [*map(_describe_answer, step.answers)] or [*map(translated, step.choices)]
     return f"{name} → {', '.join(choices)}" if choices else name
 
 
-def _answer(answer: PathAnswer) -> str:
+def _describe_answer(answer: PathAnswer) -> str:
     if answer.value is None:
         value = _("left blank")
     elif isinstance(answer.value, bool):
@@ -195,7 +198,7 @@ def _answer(answer: PathAnswer) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class ToldProblem:
+class DescribedProblem:
     """A problem as the page shows it."""
 
     rule: str
@@ -226,16 +229,16 @@ class ToldProblem:
     @property
     def mark(self) -> str:
         """A key that identifies this finding within its diagram across requests."""
-        return key_of(self.rule, self.element_id, sorted(self.facts.items()))[:16]
+        return submission_key(self.rule, self.element_id, sorted(self.facts.items()))[:16]
 
 
-def told_all(problems: Iterable[Problem], files: Mapping[str, bytes] | None = None) -> list[ToldProblem]:
+def describe_problems(problems: Iterable[Problem], files: Mapping[str, bytes] | None = None) -> list[DescribedProblem]:
     """Describe problems, errors first and then by file and line.
 
     If the checked files are passed, processes and steps appear with their names instead of their generated IDs.
     """
     names = names_in(files or {})
-    descriptions = [told_problem(problem, names) for problem in problems]
+    descriptions = [describe_problem(problem, names) for problem in problems]
     return sorted(descriptions, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
 
 
@@ -245,42 +248,42 @@ def rules() -> dict[str, Rule]:
     return {**GATE_RULES, **DOMAIN_RULES}
 
 
-def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
+def _format_fact(name: str, value: str, names: Mapping[str, str]) -> str:
     """Format a fact for the page. Kinds of shape get the names that the editor's menus use."""
     if not value.strip():
-        return str(_WORDS["nothing"])
-    element_ids = value.split(", ") if name in _NAMED else []
+        return str(_VALIDATOR_PHRASES["nothing"])
+    element_ids = value.split(", ") if name in _ELEMENT_ID_FACTS else []
     if not names.keys().isdisjoint(element_ids):
         return ", ".join(f"“{names[key]}”" if key in names else key for key in element_ids)
     if name == "role_name":
-        return role_words(value)
+        return role_display_name(value)
     if name not in _VERBATIM and has_thai(value):
         value = _QUOTED.sub(lambda quoted: f"`{translated(quoted[1])}`", translated(value))
-    return value if name in _FREE_FACTS else _own_words(name, value)
+    return value if name in _FREE_FACTS else _translate_phrase(name, value)
 
 
-def _own_words(name: str, value: str) -> str:
+def _translate_phrase(name: str, value: str) -> str:
     """Translate a fact that the validator has phrased itself."""
-    if value in _WORDS:
-        return str(_WORDS[value])
+    if value in _VALIDATOR_PHRASES:
+        return str(_VALIDATOR_PHRASES[value])
     if name in {"reason", "encoding"}:
-        return reason_words(value)
+        return translate_parser_reason(value)
     if name == "place" and value.startswith("rule "):
         return str(_("rule %(number)s", number=value.removeprefix("rule ")))
-    if name in _SHAPES:
+    if name in _SHAPE_FACTS:
         shape_name = _CAPITAL.sub(lambda capital: f" {capital[0].lower()}", value)
         return str(_(shape_name[:1].upper() + shape_name[1:]))
     mapping, _to, variable = value.partition(" to ")
-    return f"{_WORDS[mapping]} “{variable}”" if variable and mapping in _WORDS else value
+    return f"{_VALIDATOR_PHRASES[mapping]} “{variable}”" if variable and mapping in _VALIDATOR_PHRASES else value
 
 
-def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
+def describe_problem(problem: Problem, names: Mapping[str, str]) -> DescribedProblem:
     """Describe one problem. `names` are the names of the elements, by ID."""
     message = problem.message
     remedy = problem.remedy
     rule = rules().get(problem.rule)
     if rule is not None:
-        facts = {name: _fact(name, value, names) for name, value in problem.facts.items()}
+        facts = {name: _format_fact(name, value, names) for name, value in problem.facts.items()}
         if "why_th" in facts and language() == "th":
             facts["why"] = facts["why_th"]
         try:
@@ -288,7 +291,7 @@ def told_problem(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
             message, remedy = _(rule.message).format(**facts), _(rule.remedy).format(**facts)
         except (KeyError, IndexError, ValueError):  # The translation names a fact that does not exist.
             log.exception("gate_text_unusable", rule=problem.rule)
-    return ToldProblem(
+    return DescribedProblem(
         rule=problem.rule,
         refuses=problem.severity is Severity.ERROR,
         file=problem.file,

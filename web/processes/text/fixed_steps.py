@@ -17,7 +17,7 @@ from workflows.processes.deploy_rules.required_steps import laws_of
 if TYPE_CHECKING:
     from engine import Process
 
-_MOST_NAMES: Final = 3
+_MAX_NAMES: Final = 3
 
 
 class FixedNote(TypedDict):
@@ -45,12 +45,12 @@ class EditorContract(TypedDict):
     laws: dict[str, FixedNote]
 
 
-def requirement_words(requirement: Requirement, title: Callable[[Action], str], *, brief: bool = False) -> str:
+def describe_requirement(requirement: Requirement, title: Callable[[Action], str], *, brief: bool = False) -> str:
     """Describe how a requirement restricts its step. `title` names other steps. `brief` shortens lists."""
 
     def list_steps(actions: Sequence[Action]) -> str:
         names = [f"“{title(action)}”" for action in actions]
-        if brief and len(names) > _MOST_NAMES:
+        if brief and len(names) > _MAX_NAMES:
             return str(_("%(step)s and %(count)s other steps", step=names[0], count=len(names) - 1))
         return ", ".join(names)
 
@@ -78,7 +78,7 @@ def requirement_words(requirement: Requirement, title: Callable[[Action], str], 
     return " ".join(sentences)
 
 
-def law_words() -> str:
+def describe_legal_requirement() -> str:
     """Explain the restriction on a step that the law requires."""
     return str(_("To remove, bypass or reassign it to another role or unit, the proposal must cite the legal change."))
 
@@ -113,15 +113,15 @@ def fixed_notes(read: Reading, process: Process) -> dict[str, list[FixedNote]]:
 def _action_notes(contract: Contract, action: Action) -> list[FixedNote]:
     return [
         FixedNote(
-            what=requirement_words(requirement, lambda other: translated(contract.title(other)), brief=True),
-            why=_reason_words(requirement.reason),
+            what=describe_requirement(requirement, lambda other: translated(contract.title(other)), brief=True),
+            why=_localized_reason(requirement.reason),
         )
         for requirement in contract.requirements
         if requirement.action == action
     ]
 
 
-def _reason_words(reason: Reason) -> str:
+def _localized_reason(reason: Reason) -> str:
     return reason.thai if language() == "th" else reason.english
 
 
@@ -130,6 +130,8 @@ def _law_notes(read: Reading, process_id: str) -> dict[str, FixedNote]:
     in_force = read.deployments.find(process_id=process_id, limit=1) if process_id else ()
     laws = laws_of(read.deployments.process(in_force[0].id)) if in_force else {}
     return {
-        step: FixedNote(what=_("The law requires this step: %(law)s.", law=translated(law)), why=law_words())
+        step: FixedNote(
+            what=_("The law requires this step: %(law)s.", law=translated(law)), why=describe_legal_requirement()
+        )
         for step, law in laws.items()
     }

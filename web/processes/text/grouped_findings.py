@@ -13,14 +13,14 @@ from engine import NotFound, Problem, ProblemGroup, group_by_cause
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
 from web.processes.text.diagrams import empty_diagrams, names_in
-from web.processes.text.findings import ToldProblem, told_problem
+from web.processes.text.findings import DescribedProblem, describe_problem
 from workflows.processes.deploy_rules.lost_results import RESULT_GONE
 from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
 
 _NOT_DRAWN_YET: Final = frozenset({"event_without_outgoing", "no_end"})
 
 
-def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[str, bytes]) -> list[ToldProblem]:
+def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[str, bytes]) -> list[DescribedProblem]:
     """Describe a draft's problems, errors first, with the other effects of each cause as `consequences`.
 
     A diagram without steps gets a hint on how to begin in place of the problems that only say that it is empty.
@@ -41,8 +41,8 @@ def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[
     return [*map(_first_step_hint, empty), *findings]
 
 
-def _first_step_hint(file: str) -> ToldProblem:
-    return ToldProblem(
+def _first_step_hint(file: str) -> DescribedProblem:
+    return DescribedProblem(
         rule="empty_diagram",
         refuses=False,
         file=file,
@@ -58,10 +58,10 @@ def _first_step_hint(file: str) -> ToldProblem:
     )
 
 
-def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:
+def _finding(group: ProblemGroup, names: Mapping[str, str]) -> DescribedProblem:
     """Lead with the problem that is best fixed first. The finding blocks the draft if any of its problems does."""
 
-    def rank(problem: ToldProblem) -> tuple[bool, ...]:
+    def rank(problem: DescribedProblem) -> tuple[bool, ...]:
         at_gap = problem.element_id in group.beside and not problem.needs_grounds
         return (
             problem.path is not None,
@@ -73,7 +73,7 @@ def _finding(group: ProblemGroup, names: Mapping[str, str]) -> ToldProblem:
             problem.rule != "gateway_idle",  # That rule's fix button would delete the gateway too.
         )
 
-    problems = sorted((told_problem(problem, names) for problem in group.problems), key=rank, reverse=True)
+    problems = sorted((describe_problem(problem, names) for problem in group.problems), key=rank, reverse=True)
     first, *others = problems
     if not others:
         return first

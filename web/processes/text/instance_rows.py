@@ -8,21 +8,21 @@ from typing import Final
 
 from engine import Instance
 from web.core.composition import Reading, composition
-from web.core.task_panels.registry import Subject
+from web.core.task_panels.registry import TaskSubject
 
-RUNS_OF_PAGE: Final = 25
+INSTANCES_PER_PAGE: Final = 25
 
 
 @dataclass(frozen=True, slots=True)
-class RunLine:
+class InstanceRow:
     """An instance with its subject."""
 
     instance: Instance
-    subject: Subject | None
+    subject: TaskSubject | None
 
 
-def run_lines(read: Reading, instances: Sequence[Instance]) -> list[RunLine]:
+def build_instance_rows(read: Reading, instances: Sequence[Instance]) -> list[InstanceRow]:
     """Return the instances with their subjects, which are loaded together."""
     keys = [instance.business_key for instance in instances if instance.business_key]
     subjects = composition().panels.subjects(read, keys)
-    return [RunLine(instance, subjects.get(instance.business_key or "")) for instance in instances]
+    return [InstanceRow(instance, subjects.get(instance.business_key or "")) for instance in instances]

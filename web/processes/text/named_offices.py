@@ -16,7 +16,7 @@ _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")
 
 
 def note_offices(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
-    """Return the names of the offices in these files by code, and cache them for `unit_words`."""
+    """Return the names of the offices in these files by code, and cache them for `office_or_area_name`."""
     diagrams = (content for name, content in files.items() if name.endswith(".bpmn"))
     codes = {code.decode() for content in diagrams for code in _OFFICE.findall(content)}
     office_names = {code: names[0] for code, names in unit_names(read.session, codes).items()}
@@ -25,7 +25,7 @@ def note_offices(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
     return office_names
 
 
-def unit_words(code: str) -> str:
+def office_or_area_name(code: str) -> str:
     """Return the cached name of an office, or else the name of the area with this code."""
     office_names: Mapping[str, str] = g.get("named_offices", {}) if has_app_context() else {}
     return office_names.get(code) or area_name(code)

@@ -70,20 +70,20 @@ REASONS: Final = (
 """The parsers' exact messages, with placeholders in braces. The first match is used."""
 
 # Other placeholders hold the file's text or numbers.
-_SAID_BY_THE_PARSER: Final = frozenset({"reason", "expected"})
-_FACT: Final = re.compile(r"\\\{(\w+)\\\}")  # in an escaped text
+_NESTED_MESSAGES: Final = frozenset({"reason", "expected"})
+_PLACEHOLDER: Final = re.compile(r"\\\{(\w+)\\\}")  # in an escaped text
 
 
-def reason_words(said: str) -> str:
+def translate_parser_reason(message: str) -> str:
     """Translate a parser's message. An unknown message is returned unchanged."""
     for reason in REASONS:
-        if match := _pattern(reason).fullmatch(said):
+        if match := _pattern(reason).fullmatch(message):
             facts = match.groupdict()
-            facts.update({name: reason_words(facts[name]) for name in _SAID_BY_THE_PARSER & facts.keys()})
+            facts.update({name: translate_parser_reason(facts[name]) for name in _NESTED_MESSAGES & facts.keys()})
             return str(_(reason)).format(**facts)
-    return said
+    return message
 
 
 @cache
 def _pattern(reason: str) -> re.Pattern[str]:
-    return re.compile(_FACT.sub(r"(?P<\1>.+?)", re.escape(reason)), re.DOTALL)
+    return re.compile(_PLACEHOLDER.sub(r"(?P<\1>.+?)", re.escape(reason)), re.DOTALL)

@@ -19,7 +19,7 @@ from web.core.text.translated_names import translated
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 
-ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
+REPAIR_ACTION_LABELS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.REPEAT: (_l("Repeat a step"), _l("The case goes back to a step where it has been before.")),
     RepairAct.SKIP: (_l("Skip a step"), _l("The case continues after it, and shows who has skipped the step.")),
     RepairAct.MOVE: (_l("Move it to another step"), _l("The case continues at a step that you choose.")),
@@ -81,7 +81,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.NOT_ALONE: _l("Ending the case cannot be combined with other actions."),
 }
-_OF_THE_GATE: Final = {error.__name__: error.code for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
+_PRECONDITION_CODES: Final = {error.__name__: error.code for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
 """The codes of precondition errors, by the class name with which a failed job's message begins."""
 _KINDS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
@@ -95,32 +95,32 @@ _KINDS: Final[dict[str, LazyString]] = {
 
 Names = Mapping[str, str]
 """The display names of elements, by ID."""
-Say = Callable[[Mapping[str, object]], str]
+ValueDescriber = Callable[[Mapping[str, object]], str]
 """A function that describes variables as text."""
 
 
-def obstacle_words(obstacle: Obstacle, names: Names) -> str:
+def describe_repair_obstacle(obstacle: Obstacle, names: Names) -> str:
     """Return why a repair cannot be done, and what can be done instead."""
     element = obstacle.element_id or obstacle.to
-    if error_code := _OF_THE_GATE.get(obstacle.message.partition(":")[0]):
+    if error_code := _PRECONDITION_CODES.get(obstacle.message.partition(":")[0]):
         return str(ERROR_MESSAGES[error_code])
     return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
 
 
-def place_words(element_id: str, items: Iterable[str], names: Names) -> str:
+def describe_token_position(element_id: str, items: Iterable[str], names: Names) -> str:
     """Return the name of a step and, for a multi-instance step, of the items."""
     step = names.get(element_id, element_id)
-    item_names = " › ".join(_item(item) for item in items)
+    item_names = " › ".join(_item_name(item) for item in items)
     return f"{step}: {item_names}" if item_names else step
 
 
-def waiting_words(kind: str, place: str, due: dt.datetime | None) -> str:
+def describe_waiting(kind: str, place: str, due: dt.datetime | None) -> str:
     """Describe what an instance waits for at a step, with the due date if there is one."""
     description = f"{place} ({label(_KINDS, kind)})"
     return str(_("%(what)s, due on %(date)s", what=description, date=short_date(due))) if due else description
 
 
-def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None) -> str:
+def describe_deadline_change(step: str, before: dt.datetime | None, after: dt.datetime | None) -> str:
     """Describe how a step's deadline changes."""
     old, new = (short_date(moment) if moment is not None else "" for moment in (before, after))
     if not new:
@@ -132,10 +132,12 @@ def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None)
     return str(_("%(step)s: %(after)s instead of %(before)s", step=step, after=new, before=old))
 
 
-def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, describe_values: Say) -> list[str]:
+def describe_repair_plan(
+    plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, describe_values: ValueDescriber
+) -> list[str]:
     """Describe each step of a repair in a sentence. `places` maps each token to its element ID and items."""
     return [
-        _step(
+        _describe_repair_step(
             action=str(step.act),
             positions=[places[token] for token in step.tokens if token in places],
             target_id=step.to,
@@ -147,13 +149,13 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
     ]
 
 
-def done_words(details: Mapping[str, Any], names: Names, describe_values: Say) -> str:
+def describe_applied_repair(details: Mapping[str, Any], names: Names, describe_values: ValueDescriber) -> str:
     """Describe a repair from the details of its audit entry."""
     steps = details.get("steps", ())
     return "; ".join(
-        _step(
+        _describe_repair_step(
             action=step["act"],
-            positions=_places(step),
+            positions=_recorded_positions(step),
             target_id=step.get("to", ""),
             data=describe_values(step.get("variables", {})),
             names=names,
@@ -175,14 +177,20 @@ def history_details(
         if waits:
             yield (
                 str(title),
-                [waiting_words(kind, place_words(step, items, names), due) for kind, step, due, *items in waits],
+                [
+                    describe_waiting(kind, describe_token_position(step, items, names), due)
+                    for kind, step, due, *items in waits
+                ],
             )
     if times := details.get("times"):
-        changes = [time_words(names.get(element_id, element_id), old, new) for element_id, _choice, old, new in times]
+        changes = [
+            describe_deadline_change(names.get(element_id, element_id), old, new)
+            for element_id, _choice, old, new in times
+        ]
         yield str(_("Due date")), changes
 
 
-def _item(item: str) -> str:
+def _item_name(item: str) -> str:
     """Return the display name of a multi-instance item: an area's name, a number, or the item itself."""
     if item.isdigit():
         return str(_("no. %(number)s", number=item))
@@ -190,7 +198,7 @@ def _item(item: str) -> str:
     return area_name(unit) if unit in {**regions(), **clusters(), **provinces()} else item
 
 
-def _places(step: Mapping[str, Any]) -> list[Sequence[str]]:
+def _recorded_positions(step: Mapping[str, Any]) -> list[Sequence[str]]:
     element_ids = step.get("at", ())
     return [
         (element_id, *items)
@@ -198,10 +206,12 @@ def _places(step: Mapping[str, Any]) -> list[Sequence[str]]:
     ]
 
 
-def _step(
+def _describe_repair_step(
     action: str, positions: Sequence[Sequence[str]], target_id: str, data: str, names: Names, *, basis: str
 ) -> str:
-    sources = ", ".join(dict.fromkeys(f"“{place_words(element_id, items, names)}”" for element_id, *items in positions))
+    sources = ", ".join(
+        dict.fromkeys(f"“{describe_token_position(element_id, items, names)}”" for element_id, *items in positions)
+    )
     target = f"“{names.get(target_id, target_id)}”"
     sentence = {
         RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=sources, there=target),

@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import ElementKind, EventKind, Step
-from web.core.text.step_names import Placed, placed_names
+from web.core.text.step_names import DiagramStep, step_display_names
 from web.core.text.translated_names import translated
 from web.processes.text.editor_labels import TEXTS
 
@@ -59,7 +59,7 @@ def kind_of(step: Step) -> str:
     return str(_(text)) if text in TEXTS else text
 
 
-def kind_words(kind: str) -> str:
+def element_kind_label(kind: str) -> str:
     """Return the editor's label for an element kind. For an event, the label omits the trigger."""
     labels = {**KINDS, **{event: plain.capitalize() for event, plain in _EVENTS.items()}}
     return str(_(labels[ElementKind(kind)]))
@@ -71,9 +71,9 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
     for step in steps:
         for path in step.ways:
             predecessors.setdefault(path.target, []).append(step.id)
-    names = placed_names(
+    names = step_display_names(
         {
-            step.id: Placed(
+            step.id: DiagramStep(
                 name=translated(step.name),
                 kind=kind_of(step),
                 host=step.attached_to,
@@ -85,12 +85,12 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
         }
     )
     path_names = {
-        path.id: _way(translated(path.name), names[step.id], names.get(path.target, path.target))
+        path.id: _path_name(translated(path.name), names[step.id], names.get(path.target, path.target))
         for step in steps
         for path in step.ways
     }
     return path_names | names
 
 
-def _way(name: str, source: str, target: str) -> str:
+def _path_name(name: str, source: str, target: str) -> str:
     return f"{name} ({source} → {target})" if name else f"{source} → {target}"

@@ -15,11 +15,11 @@ class StepOrder:
     """
 
     def __init__(self, process: Process) -> None:
-        predecessors = {name: _ahead(process, element) for name, element in process.elements.items()}
-        self.steps = _in_order(predecessors)
+        predecessors = {name: _direct_predecessors(process, element) for name, element in process.elements.items()}
+        self.steps = _topological_order(predecessors)
         self._bits = {name: 1 << index for index, name in enumerate(self.steps)}
         bits_with_children = {
-            name: sum(self._bits[step] for step in (name, *_inside(process, name))) for name in predecessors
+            name: sum(self._bits[step] for step in (name, *_nested_steps(process, name))) for name in predecessors
         }
         self._before = dict.fromkeys(predecessors, 0)
         changed = True
@@ -37,7 +37,7 @@ class StepOrder:
         return self._before[step] & ~sum(self._bits[excluded] for excluded in {step, *but})
 
 
-def _in_order(predecessors: dict[str, list[str]]) -> list[str]:
+def _topological_order(predecessors: dict[str, list[str]]) -> list[str]:
     """Sort the steps so that each comes after its predecessors, ignoring paths that loop back."""
     successors: dict[str, list[str]] = {name: [] for name in predecessors}
     for name, earlier in predecessors.items():
@@ -69,14 +69,14 @@ def walk_back(process: Process, element_id: str) -> Iterator[str]:
         name = queue.popleft()
         if name in visited:
             continue
-        for step in (name, *(_inside(process, name) if name != element_id else ())):
+        for step in (name, *(_nested_steps(process, name) if name != element_id else ())):
             if step not in visited:
                 visited.add(step)
                 yield step
-        queue.extend(_ahead(process, process.elements[name]))
+        queue.extend(_direct_predecessors(process, process.elements[name]))
 
 
-def _ahead(process: Process, element: Element) -> list[str]:
+def _direct_predecessors(process: Process, element: Element) -> list[str]:
     """Return the steps directly before an element.
 
     A boundary event gets the predecessors of its host, because the host has not completed yet.
@@ -89,7 +89,7 @@ def _ahead(process: Process, element: Element) -> list[str]:
     return [process.flows[flow_id].source for flow_id in element.incoming if flow_id in process.flows]
 
 
-def _inside(process: Process, scope: str) -> Iterator[str]:
+def _nested_steps(process: Process, scope: str) -> Iterator[str]:
     """Yield the steps inside a sub-process, except in multi-instance ones, whose results stay local."""
     stack = [scope]
     while stack:

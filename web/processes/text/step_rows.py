@@ -10,15 +10,15 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import ElementKind, Step, Way
-from web.processes.text.choices import Choice, Choices
-from web.processes.text.expressions.condition_form import condition_words
+from web.processes.text.choices import Choices, PickerOption
+from web.processes.text.expressions.condition_form import describe_condition
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.expressions.result_roles import read_by_result
-from web.processes.text.findings import ToldProblem
+from web.processes.text.findings import DescribedProblem
 from web.processes.text.step_names import KINDS, kind_of, name_of
-from web.processes.text.versions import by_result_words, value_words
+from web.processes.text.versions import describe_assignment_by_result, describe_setting_value
 
-_FACTS: Final = {
+_SETTING_LABELS: Final = {
     "role": "Assigned to",
     "form": "Form",
     "due": "Due",
@@ -29,12 +29,12 @@ _FACTS: Final = {
     "time": "Timer",
     "law": "Legal basis",
 }
-_MOST_FIELDS: Final = 3
-WAITING: Final = {"condition": "Continue when", "until": "Complete when", "again": "Repeat while"}
+_MAX_FIELDS_NAMED: Final = 3
+STEP_CONDITION_LABELS: Final = {"condition": "Continue when", "until": "Complete when", "again": "Repeat while"}
 """The labels of the conditions that a step itself can have, by setting name."""
-CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
+CONDITIONAL_GATEWAYS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 """The kinds of step whose outgoing paths have conditions."""
-TAKES_TIME: Final = frozenset(KINDS) - {
+ACTIVITY_KINDS: Final = frozenset(KINDS) - {
     ElementKind.EXCLUSIVE_GATEWAY,
     ElementKind.PARALLEL_GATEWAY,
     ElementKind.INCLUSIVE_GATEWAY,
@@ -42,10 +42,10 @@ TAKES_TIME: Final = frozenset(KINDS) - {
     ElementKind.EVENT_BASED_GATEWAY,
 }
 """The kinds of step during which an event can occur."""
-BEFORE: Final = "before:"
+BEFORE_PREFIX: Final = "before:"
 """The prefix of a step's ID that means "insert before this step"."""
 _JOINING: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
-_BRANCHING: Final = CHOOSING | {
+_BRANCHING: Final = CONDITIONAL_GATEWAYS | {
     ElementKind.PARALLEL_GATEWAY,
     ElementKind.EVENT_BASED_GATEWAY,
     ElementKind.COMPLEX_GATEWAY,
@@ -53,16 +53,16 @@ _BRANCHING: Final = CHOOSING | {
 
 
 @dataclass(frozen=True, slots=True)
-class WayLine:
+class PathRow:
     """An outgoing path with the name of its target and a description of its condition."""
 
-    way: Way
+    path: Way
     target: str
     when: str
 
 
 @dataclass(frozen=True, slots=True)
-class StepLine:
+class StepRow:
     """One step as the list shows it."""
 
     number: int
@@ -73,21 +73,21 @@ class StepLine:
     # The step to which a boundary event is attached.
     hangs_at: str
     facts: Sequence[tuple[str, str]]
-    ways: Sequence[WayLine]
-    problems: Sequence[ToldProblem]
+    outgoing_paths: Sequence[PathRow]
+    problems: Sequence[DescribedProblem]
 
 
-def step_lines(
-    steps: Sequence[Step], problems: Sequence[ToldProblem], choices: Choices, known: KnownValues
-) -> list[StepLine]:
+def build_step_rows(
+    steps: Sequence[Step], problems: Sequence[DescribedProblem], choices: Choices, known_values: KnownValues
+) -> list[StepRow]:
     """Return a numbered row for each step. A finding about a path is listed at the path's source."""
     names = {step.id: f"{number}. {name_of(step)}" for number, step in enumerate(steps, start=1)}
     owners = {path.id: step.id for step in steps for path in step.ways}
-    problems_by_step: dict[str, list[ToldProblem]] = {}
+    problems_by_step: dict[str, list[DescribedProblem]] = {}
     for problem in problems:
         problems_by_step.setdefault(owners.get(problem.element_id, problem.element_id), []).append(problem)
     return [
-        StepLine(
+        StepRow(
             number=number,
             step=step,
             name=name_of(step),
@@ -95,74 +95,77 @@ def step_lines(
             inside=names.get(step.scope, ""),
             hangs_at=names.get(step.attached_to, ""),
             facts=[
-                (_(_FACTS[name]), _fact(name, value, choices, known))
+                (_(_SETTING_LABELS[name]), _describe_setting(name, value, choices, known_values))
                 for name, value in step.settings.items()
-                if name in _FACTS
+                if name in _SETTING_LABELS
             ]
             + [
-                (_(label), condition_words(step.settings[name], known.at(step.id)))
-                for name, label in WAITING.items()
+                (_(label), describe_condition(step.settings[name], known_values.at(step.id)))
+                for name, label in STEP_CONDITION_LABELS.items()
                 if step.settings.get(name)
             ],
-            ways=[WayLine(path, names.get(path.target, path.target), _when(path, step, known)) for path in step.ways],
+            outgoing_paths=[
+                PathRow(path, names.get(path.target, path.target), _describe_path_condition(path, step, known_values))
+                for path in step.ways
+            ],
             problems=problems_by_step.get(step.id, ()),
         )
         for number, step in enumerate(steps, start=1)
     ]
 
 
-def places_after(line: StepLine) -> list[Choice]:
+def places_after(row: StepRow) -> list[PickerOption]:
     """Return where a step can be inserted after this one: on each outgoing path, or on a new path."""
-    places: list[Choice] = [
-        {"value": path.way.id, "label": _("before “%(step)s”", step=path.target)} for path in line.ways
+    places: list[PickerOption] = [
+        {"value": path.path.id, "label": _("before “%(step)s”", step=path.target)} for path in row.outgoing_paths
     ]
-    if is_open(line.step):
-        places.append({"value": line.step.id, "label": _("on a new path")})
+    if accepts_new_path(row.step):
+        places.append({"value": row.step.id, "label": _("on a new path")})
     return places
 
 
-def places_before(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
+def places_before(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
     """Return the insertion point before a step. It has none if no path leads to it or it joins several."""
-    incoming_count = sum(path.target == line.step.id for other in lines for path in other.step.ways)
-    if not incoming_count or (incoming_count > 1 and line.step.kind in _JOINING):
+    incoming_count = sum(path.target == row.step.id for other in rows for path in other.step.ways)
+    if not incoming_count or (incoming_count > 1 and row.step.kind in _JOINING):
         return []
-    return [{"value": BEFORE + line.step.id, "label": _("before this step, on all incoming paths except loops")}]
+    return [{"value": BEFORE_PREFIX + row.step.id, "label": _("before this step, on all incoming paths except loops")}]
 
 
-def places_for(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
+def places_for(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
     """Return where a step can be moved: onto a path between two other steps, or onto a new path."""
-    places: list[Choice] = []
-    for other in lines:
-        if other is line or other.step.scope != line.step.scope or other.step.attached_to == line.step.id:
+    places: list[PickerOption] = []
+    for other in rows:
+        if other is row or other.step.scope != row.step.scope or other.step.attached_to == row.step.id:
             continue
         name = f"{other.number}. {other.name}"
-        for path in other.ways:
-            if path.way.target != line.step.id and line.step.kind is not ElementKind.END_EVENT:
+        for path in other.outgoing_paths:
+            if path.path.target != row.step.id and row.step.kind is not ElementKind.END_EVENT:
                 label = _("between “%(before)s” and “%(after)s”", before=name, after=path.target)
-                places.append({"value": path.way.id, "label": label})
-        if is_open(other.step):
+                places.append({"value": path.path.id, "label": label})
+        if accepts_new_path(other.step):
             places.append({"value": other.step.id, "label": _("after “%(step)s”, on a new path", step=name)})
     return places
 
 
-def is_open(step: Step) -> bool:
+def accepts_new_path(step: Step) -> bool:
     """Return whether a new path may start at a step, which must have none yet or be a gateway."""
     return step.kind is not ElementKind.END_EVENT and (not step.ways or step.kind in _BRANCHING)
 
 
-def _fact(name: str, value: str, choices: Choices, known_values: KnownValues) -> str:
-    if name == "form" and (field_labels := known_values.filled_in(value)):
-        remaining = len(field_labels) - _MOST_FIELDS
+def _describe_setting(name: str, value: str, choices: Choices, known_values: KnownValues) -> str:
+    if name == "form" and (field_labels := known_values.field_labels(value)):
+        remaining = len(field_labels) - _MAX_FIELDS_NAMED
         suffix = ngettext("and %(num)d more field", "and %(num)d more fields", remaining) if remaining > 0 else ""
-        return f"{', '.join(field_labels[:_MOST_FIELDS])} {suffix}".strip()
+        return f"{', '.join(field_labels[:_MAX_FIELDS_NAMED])} {suffix}".strip()
     if name == "role" and (assignment := read_by_result(value)) is not None:
-        return by_result_words(assignment, known_values.everywhere())
+        return describe_assignment_by_result(assignment, known_values.everywhere())
     pickers: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages", "law": "laws"}
     labels = {choice["value"]: choice["label"] for choice in choices.get(pickers.get(name, ""), ())}
-    return labels.get(value) or value_words(value)
+    return labels.get(value) or describe_setting_value(value)
 
 
-def _when(path: Way, step: Step, known_values: KnownValues) -> str:
+def _describe_path_condition(path: Way, step: Step, known_values: KnownValues) -> str:
     if path.otherwise:
         return str(_("When no other condition is met"))
-    return condition_words(path.condition, known_values.at(step.id)) if path.condition else ""
+    return describe_condition(path.condition, known_values.at(step.id)) if path.condition else ""

@@ -13,19 +13,19 @@ from flask_babel import lazy_gettext as _l
 from engine import Bundle, Change, ChangeKind, form_ids, walk_from
 from web.core.composition import Reading
 from web.core.text.areas import area_name
-from web.core.text.escalation import role_words
-from web.core.text.labels import PROCESS_MESSAGES, cycle_date_words
+from web.core.text.escalation import role_display_name
+from web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
 from web.core.text.translated_names import translated
-from web.processes.text.choices import KEYS, WORK
+from web.processes.text.choices import CORRELATION_KEY_LABELS, SERVICE_TASK_LABELS
 from web.processes.text.decisions import decisions_in
 from web.processes.text.diagrams import names_in
-from web.processes.text.expressions.condition_form import condition_words, quoted_expression
-from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, read_wait, read_who
-from web.processes.text.expressions.known_values import Known, KnownValue, KnownValues
-from web.processes.text.expressions.result_roles import ByResult, answers_of, read_by_result
+from web.processes.text.expressions.condition_form import describe_condition, quoted_expression
+from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_assignee, read_due, read_wait
+from web.processes.text.expressions.known_values import KnownValue, KnownValues, KnownValuesByName
+from web.processes.text.expressions.result_roles import AssignmentByResult, answers_of, read_by_result
 from web.processes.text.forms import form_title, labels_in
-from web.processes.text.named_offices import note_offices, unit_words
-from web.processes.text.step_names import kind_words
+from web.processes.text.named_offices import note_offices, office_or_area_name
+from web.processes.text.step_names import element_kind_label
 from web.processes.text.step_order import steps_before
 from workflows.install import CONTRACTS
 from workflows.organization.assignees import OFFICE, role_at_level
@@ -34,7 +34,7 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import ACTION
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
-_FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
+_SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),
     (r"documentation", _l("the explanation")),
     (r"properties\.saanphaen:legalBasis", _l("the legal basis")),
@@ -66,12 +66,12 @@ _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
 _CONDITIONS: Final = re.compile(
     r"(events\.\d+\.|standard_loop\.)?condition|(multi_instance|ad_hoc)\.completion_condition|activation"
 )
-_NAMED: Final = frozenset({"default_flow", "attached_to", "scope"})
+_ELEMENT_REFERENCES: Final = frozenset({"default_flow", "attached_to", "scope"})
 _GROUP: Final = re.compile(r'=?"?(\w+)@[^"]*"?(?: \+ \w+)?')
-_LONGEST: Final = 200
+_MAX_TEXT_LENGTH: Final = 200
 
 
-class VersionWords:
+class VersionDescriber:
     """Describes the elements and settings of one process version for readers."""
 
     def __init__(self, read: Reading, bundle: Bundle) -> None:
@@ -79,7 +79,7 @@ class VersionWords:
         self._read = read
         self._process = bundle.process
         self._files = files
-        self._known = KnownValues([bundle.process], files)
+        self._known_values = KnownValues([bundle.process], files)
         note_offices(read, self._files)
         self._names = names_in(files)
 
@@ -107,7 +107,7 @@ class VersionWords:
         file = form_ids(self._files).get(form_id or "")
         return labels_in(self._files[file]) if file else {}
 
-    def near(self, element_id: str, other: VersionWords) -> str:
+    def nearest_shared_step(self, element_id: str, other: VersionDescriber) -> str:
         """Return the nearest step, at or before this one, that the other version also has, or ""."""
         both = self._process.elements.keys() & other._process.elements.keys()
         earlier = steps_before(self._process, element_id) if element_id in self._process.elements else ()
@@ -124,84 +124,85 @@ class VersionWords:
         for fact, expression in settings.items():
             if expression is not None:
                 text = f"={expression.text}" if expression.is_feel else expression.text
-                descriptions.append(f"{fact_words(fact)}: {self.value(fact, text, element_id)}")
+                descriptions.append(f"{setting_label(fact)}: {self.value(fact, text, element_id)}")
         return " · ".join(descriptions)
 
-    def over(self, source: str, target: str, other: VersionWords) -> str:
+    def first_inserted_step(self, source: str, target: str, other: VersionDescriber) -> str:
         """Return the first step of a route from `source` to `target` whose steps the other version lacks."""
         new = self._process.elements.keys() - other._process.elements.keys()
-        for first in self._after(source):
-            beyond = self._after(first) if first in new else []
-            if target in walk_from(beyond, lambda step: self._after(step) if step in new else ()):
+        for first in self._successors(source):
+            beyond = self._successors(first) if first in new else []
+            if target in walk_from(beyond, lambda step: self._successors(step) if step in new else ()):
                 return first
         return ""
 
-    def ways_of_new_steps(self, other: VersionWords) -> list[Change]:
+    def paths_of_new_steps(self, other: VersionDescriber) -> list[Change]:
         """Return the paths to and from new steps, except those that only insert a step into an existing path."""
         old = other._process.elements
         return [
             Change(ChangeKind.ADDED, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
             for flow in self._process.flows.values()
             if not (flow.source in old and flow.target in old)
-            if (len(self._after(flow.source)) > 1 and not self._is_led_over(flow.id, other))
-            or (flow.target in old and not self._goes_on(flow.target, flow.source, other))
+            if (len(self._successors(flow.source)) > 1 and not self._is_rerouted(flow.id, other))
+            or (flow.target in old and not self._rejoins_original_path(flow.target, flow.source, other))
         ]
 
-    def _is_led_over(self, flow_id: str, other: VersionWords) -> bool:
+    def _is_rerouted(self, flow_id: str, other: VersionDescriber) -> bool:
         """Return whether a path is one of the other version's, with the same condition, now through new steps."""
         flow = self._process.flows[flow_id]
         return any(
-            self.over(old.source, old.target, other) == flow.target and other._taken(old.id) == self._taken(flow_id)
+            self.first_inserted_step(old.source, old.target, other) == flow.target
+            and other._path_condition(old.id) == self._path_condition(flow_id)
             for old in other._process.flows.values()
-            if old.source == flow.source and old.target not in self._after(flow.source)
+            if old.source == flow.source and old.target not in self._successors(flow.source)
         )
 
-    def _taken(self, flow_id: str) -> tuple[bool, str]:
+    def _path_condition(self, flow_id: str) -> tuple[bool, str]:
         """Return whether a path is the default, and the text of its condition."""
         flow = self._process.flows[flow_id]
         is_default = self._process.elements[flow.source].default_flow == flow_id
         return is_default, flow.condition.text if flow.condition else ""
 
-    def _goes_on(self, target: str, new: str, other: VersionWords) -> bool:
+    def _rejoins_original_path(self, target: str, new: str, other: VersionDescriber) -> bool:
         """Return whether a new step leads to the original target of the path into which it was inserted."""
-        source = self.near(new, other)
-        return target in other._after(source) and target not in self._after(source)
+        source = self.nearest_shared_step(new, other)
+        return target in other._successors(source) and target not in self._successors(source)
 
     def when(self, flow_id: str) -> str:
         """Describe when a path is taken. The result is empty if it has no condition."""
         flow = self._process.flows[flow_id]
         if self._process.elements[flow.source].default_flow == flow_id:
-            return fact_words("default_flow")
+            return setting_label("default_flow")
         if flow.condition is None:
             return ""
         expression = f"={flow.condition.text}" if flow.condition.is_feel else flow.condition.text
-        return f"{fact_words('condition')}: {self.value('condition', expression, flow.source)}"
+        return f"{setting_label('condition')}: {self.value('condition', expression, flow.source)}"
 
-    def _after(self, step: str) -> list[str]:
+    def _successors(self, step: str) -> list[str]:
         element = self._process.elements.get(step)
         return [self.target(flow) for flow in element.outgoing] if element is not None else []
 
-    def looked_at(self, decision_id: str) -> Known:
+    def decision_inputs(self, decision_id: str) -> KnownValuesByName:
         """Return the values that are available to a decision, by name."""
-        return {value.name: value for value in self._known.before_decision(decision_id)}
+        return {value.name: value for value in self._known_values.before_decision(decision_id)}
 
     def value(self, fact: str, text: str | None, element_id: str) -> str:
         """Describe the value of a setting of a step, or of a path that leaves the step."""
         if not text:
             return str(_("nothing"))
         if _CONDITIONS.fullmatch(fact):
-            return condition_words(text, self._known.at(element_id))
+            return describe_condition(text, self._known_values.at(element_id))
         if (assignment := read_by_result(text)) is not None:
-            return by_result_words(assignment, self._known.everywhere())
-        named = self._action(text) if fact == f"properties.{ACTION}" else self._named(fact, text)
-        return named or value_words(text)
+            return describe_assignment_by_result(assignment, self._known_values.everywhere())
+        named = self._action(text) if fact == f"properties.{ACTION}" else self._referenced_name(fact, text)
+        return named or describe_setting_value(text)
 
-    def _named(self, fact: str, text: str) -> str:
+    def _referenced_name(self, fact: str, text: str) -> str:
         """Return the name of the thing that a setting refers to, or an empty string if there is none."""
-        if fact in _NAMED:
+        if fact in _ELEMENT_REFERENCES:
             return self.name(text)
         if fact == "kind":
-            return kind_words(text)
+            return element_kind_label(text)
         if fact == "user_task.form_id":
             title = self.form(text)
             return f"“{title}”" if title == text else str(_("that of “%(steps)s”", steps=title))
@@ -218,41 +219,48 @@ class VersionWords:
         return f"“{translated(contract.title(action))}”" if contract and action else ""
 
 
-def fact_words(path: str) -> str:
+def setting_label(path: str) -> str:
     """Return the label of a diagram setting, given its attribute path."""
-    label = next((text for pattern, text in _FACTS if re.fullmatch(pattern, path)), None)
+    label = next((text for pattern, text in _SETTING_LABELS if re.fullmatch(pattern, path)), None)
     return str(label) if label is not None else _("the setting “%(name)s”", name=path)
 
 
-def value_words(text: str) -> str:
+def describe_setting_value(text: str) -> str:
     """Describe a setting's value. An unrecognised expression is quoted, and other text is only shortened."""
-    if description := _wait(text) or _due(read_due(text)) or _who(text):
+    if description := _describe_timer(text) or _describe_due_date(read_due(text)) or _describe_assignee(text):
         return description
-    labels: Mapping[str, LazyString] = {**WORK, **PROCESS_MESSAGES, **KEYS, "True": _l("yes")}
+    labels: Mapping[str, LazyString] = {
+        **SERVICE_TASK_LABELS,
+        **PROCESS_MESSAGES,
+        **CORRELATION_KEY_LABELS,
+        "True": _l("yes"),
+    }
     if text in labels:
         return str(labels[text])
-    short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
+    short = text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}…"
     return quoted_expression(short) if text.startswith("=") else short
 
 
-def by_result_words(chosen: ByResult, known: Iterable[KnownValue]) -> str:
+def describe_assignment_by_result(assignment: AssignmentByResult, known_values: Iterable[KnownValue]) -> str:
     """Describe which role gets a task for each answer."""
     value = next(
-        (candidate for candidate in known if candidate.name == chosen.value), KnownValue(chosen.value, chosen.value)
+        (candidate for candidate in known_values if candidate.name == assignment.value),
+        KnownValue(assignment.value, assignment.value),
     )
     answers = answers_of(value)
     nobody = _("nothing")
     pairs = [
-        (answers.get(answer, answer).strip(), _who(assignee) or nobody) for answer, assignee in chosen.cases.items()
+        (answers.get(answer, answer).strip(), _describe_assignee(assignee) or nobody)
+        for answer, assignee in assignment.cases.items()
     ]
     cases = [f"{answer} → {assignee}" for answer, assignee in pairs if answer != assignee]
     if role_answers := [answer for answer, assignee in pairs if answer == assignee]:
         cases.insert(0, _("whom it names: %(roles)s", roles=", ".join(role_answers)))
-    cases.append(f"{_('For any other answer, or none')} → {_who(chosen.otherwise) or nobody}")
+    cases.append(f"{_('For any other answer, or none')} → {_describe_assignee(assignment.otherwise) or nobody}")
     return f"{_('From a result: %(value)s', value=value.label)} ({'; '.join(cases)})"
 
 
-def _wait(text: str) -> str:
+def _describe_timer(text: str) -> str:
     """Describe a timer's period, or return an empty string if the text is not a number of days."""
     wait = read_wait(text)
     if wait is None:
@@ -263,7 +271,7 @@ def _wait(text: str) -> str:
     return str(ngettext("%(num)d day", "%(num)d days", days))
 
 
-def _due(due: Due) -> str:
+def _describe_due_date(due: Due) -> str:
     """Describe a due date, or return an empty string if it is not of a kind that the editor offers."""
     if due.kind == CYCLE:
         cycle_date = read_cycle_date(
@@ -271,7 +279,7 @@ def _due(due: Due) -> str:
         )
         if cycle_date is None:
             return ""
-        description = cycle_date_words(cycle_date)
+        description = describe_cycle_date(cycle_date)
         return description if due.distance else str(_("the cycle's date of “%(step)s”", step=description))
     if due.kind in {"", OTHER}:
         return ""
@@ -281,22 +289,24 @@ def _due(due: Due) -> str:
     else:
         days = str(ngettext("%(num)d day", "%(num)d days", number))
     return (
-        str(_("%(days)s using the holidays of %(area)s", days=days, area=area_name(due.whose))) if due.whose else days
+        str(_("%(days)s using the holidays of %(area)s", days=days, area=area_name(due.calendar_unit)))
+        if due.calendar_unit
+        else days
     )
 
 
-def _who(text: str) -> str:
+def _describe_assignee(text: str) -> str:
     """Describe a role, with its unit if the diagram names one. Return "" if the text is not a role."""
     if code := role_at_level(text):
-        return str(_("%(role)s (in plans of another level: the secretariat)", role=role_words(code)))
+        return str(_("%(role)s (in plans of another level: the secretariat)", role=role_display_name(code)))
     group = _GROUP.fullmatch(text)
-    assignee = read_who(text)
+    assignee = read_assignee(text)
     role = find_role(group[1]) if group else None
     if role is None:
         return ""
-    name = role_words(role.code)
+    name = role_display_name(role.code)
     if assignee and assignee[1] == OFFICE:
         return f"{name} ({_('Office that owns the case')})"
     if assignee and assignee[1] and role.level is not UnitKind.NATION:
-        return f"{name} ({unit_words(assignee[1])})"
+        return f"{name} ({office_or_area_name(assignee[1])})"
     return name

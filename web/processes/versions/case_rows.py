@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from engine import Incident, WaitingInstance
 from web.core.composition import Reading, directory
-from web.core.display.instance_labels import trouble_of
+from web.core.display.instance_labels import describe_incident
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import holders_of
-from web.processes.text.instance_rows import RunLine, run_lines
+from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.core.calendar import late_from
-from workflows.deadlines.due_dates.queries import when_they_came
+from workflows.deadlines.due_dates.queries import task_arrival_times
 from workflows.organization.roles import unit_of
 
 
@@ -21,7 +21,7 @@ from workflows.organization.roles import unit_of
 class CaseRow:
     """A case with its most urgent step."""
 
-    run: RunLine
+    run: InstanceRow
     step: str
     incident: Incident | None = None
     holder: str = ""
@@ -32,17 +32,17 @@ class CaseRow:
     @property
     def cause(self) -> str:
         """Why the case is stuck."""
-        return trouble_of(self.incident) if self.incident else ""
+        return describe_incident(self.incident) if self.incident else ""
 
 
 def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mapping[str, str]) -> list[CaseRow]:
     """Add the subject, assignee and due date to each case."""
     tasks = read.tasks.named([case.task_id for case in cases if case.task_id])
     holders = holders_of(read, list(tasks.values()))
-    received = when_they_came(read.session, list(tasks.values()))
+    received = task_arrival_times(read.session, list(tasks.values()))
     count_days = directory().day_counter(read.session, read.now)
     rows = []
-    for case, instance_row in zip(cases, run_lines(read, [case.instance for case in cases]), strict=True):
+    for case, instance_row in zip(cases, build_instance_rows(read, [case.instance for case in cases]), strict=True):
         task = tasks.get(case.task_id or "")
         if task is None:
             rows.append(CaseRow(instance_row, step_names.get(case.element_id or "", ""), case.incident))

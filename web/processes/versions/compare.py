@@ -21,9 +21,9 @@ def compare(definition_id: int) -> str:
     """Show how a version differs from another, which by default is the version before it."""
     with reading() as read:
         definition = read.deployments.get(definition_id)
-        after = _chosen(read, "after", definition) or definition
+        after = _chosen_version(read, "after", definition) or definition
         earlier = read.deployments.find(process_id=definition.key, after=after.id, limit=1)
-        before = _chosen(read, "before", definition) or (earlier[0] if earlier else after)
+        before = _chosen_version(read, "before", definition) or (earlier[0] if earlier else after)
         changes = changes_between(read, read.deployments.bundle(before.id), read.deployments.bundle(after.id))
         return render_template(
             "processes/compare.html",
@@ -35,7 +35,7 @@ def compare(definition_id: int) -> str:
         )
 
 
-def _chosen(read: Reading, side: str, definition: ProcessDefinition) -> ProcessDefinition | None:
+def _chosen_version(read: Reading, side: str, definition: ProcessDefinition) -> ProcessDefinition | None:
     """Return the version that the user chose for one side of the comparison, or None."""
     version_id = request.args.get(side, type=int)
     if version_id is None:

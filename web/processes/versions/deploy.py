@@ -11,23 +11,23 @@ from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
-from web.core.http.double_submit import key_of
+from web.core.http.double_submit import submission_key
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.drafts.approvers import second_people
-from web.processes.drafts.forms import proposal_form, said_in
-from web.processes.drafts.uploads import Upload, read_upload
-from web.processes.drafts.whole_versions import hand_in
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.drafts.approvers import find_draft_approvers
+from web.processes.drafts.forms import proposal_details, proposal_form
+from web.processes.drafts.uploads import VersionUpload, read_upload
+from web.processes.drafts.whole_versions import submit_version
+from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.versions.page import author_of
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.simulation.test_runs.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
-_OTHERS_TOLD = 20
+_MAX_CONCURRENT_VERSIONS = 20
 
 
 @blueprint.get("/processes/deploy")
@@ -35,7 +35,7 @@ _OTHERS_TOLD = 20
 def deploy() -> str:
     """Ask for the files of a new version."""
     with reading() as read:
-        return _page(read, Upload(seen=_newest(read)), proposal_form(read))
+        return _render_page(read, VersionUpload(seen=_newest_definition_id(read)), proposal_form(read))
 
 
 @blueprint.post("/processes/deploy")
@@ -52,10 +52,12 @@ def deploy_submit() -> tuple[str, int] | Response:
         form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
         if upload.errors or form.errors:
             is_refused = any(problem.severity is Severity.ERROR for problem in problems)
-            return _page(read, upload, form, told_all(problems, upload.files) if is_refused else ()), 422
-    proposal_fields = said_in(form)
+            return _render_page(
+                read, upload, form, describe_problems(problems, upload.files) if is_refused else ()
+            ), 422
+    proposal_fields = proposal_details(form)
     key = (
-        key_of("upload", current_user.person_id, seen_version_id, proposal_fields, upload.hashes)
+        submission_key("upload", current_user.person_id, seen_version_id, proposal_fields, upload.hashes)
         if seen_version_id is not None
         else None
     )
@@ -63,16 +65,16 @@ def deploy_submit() -> tuple[str, int] | Response:
     def submit(uow: UnitOfWork) -> Draft:
         proposal = uow.proposals.submit(upload.files, **proposal_fields, idempotency_key=key)
         if not uow.replayed:
-            take_over_scenarios(uow, proposal)  # The approver sees whether the scenarios still pass.
+            inherit_scenarios(uow, proposal)  # The approver sees whether the scenarios still pass.
         return proposal
 
     try:
-        draft = hand_in(submit)
+        draft = submit_version(submit)
     except DeploymentRejected as rejected:
         with reading() as read:
-            return _page(read, upload, form, told_all(rejected.problems, upload.files)), 422
+            return _render_page(read, upload, form, describe_problems(rejected.problems, upload.files)), 422
     with reading() as read:
-        for other, author in _meanwhile(read, draft, upload):
+        for other, author in _concurrent_deployments(read, draft, upload):
             facts = {"name": translated(other.name) or other.key, "version": other.version, "by": author}
             flash(
                 _("While you were working, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
@@ -81,7 +83,9 @@ def deploy_submit() -> tuple[str, int] | Response:
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
 
 
-def _page(read: Reading, upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ()) -> str:
+def _render_page(
+    read: Reading, upload: VersionUpload, form: BoundForm, problems: Sequence[DescribedProblem] = ()
+) -> str:
     services = composition()
     return render_template(
         "processes/deploy.html",
@@ -90,17 +94,17 @@ def _page(read: Reading, upload: Upload, form: BoundForm, problems: Sequence[Tol
         problems=problems,
         config=services.engine.config,
         limit=services.settings.upload_limit,
-        second=second_people(read),
+        second=find_draft_approvers(read),
         alone=services.settings.single_administrator,
     )
 
 
-def _meanwhile(read: Reading, draft: Draft, upload: Upload) -> list[tuple[ProcessDefinition, str]]:
+def _concurrent_deployments(read: Reading, draft: Draft, upload: VersionUpload) -> list[tuple[ProcessDefinition, str]]:
     """Return the versions of the same processes that others deployed since the page was opened."""
     others = [
         version
         for bundle in read.drafts.bundles(draft.id)
-        for version in read.deployments.find(process_id=bundle.process.id, limit=_OTHERS_TOLD)
+        for version in read.deployments.find(process_id=bundle.process.id, limit=_MAX_CONCURRENT_VERSIONS)
         if version.id > upload.seen
         and version.deployment_id != draft.deployment_id
         and version.author != current_user.person_id
@@ -109,6 +113,6 @@ def _meanwhile(read: Reading, draft: Draft, upload: Upload) -> list[tuple[Proces
     return [(other, author_of(other, names)) for other in others]
 
 
-def _newest(read: Reading) -> int:
+def _newest_definition_id(read: Reading) -> int:
     versions = read.deployments.find(limit=1)
     return versions[0].id if versions else 0

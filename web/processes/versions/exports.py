@@ -9,7 +9,7 @@ from web.core.http.downloads import download
 from web.core.permissions.route_guards import oversees
 from web.core.text.escalation import diagram_for_reader
 from web.processes.blueprint import blueprint
-from web.processes.drafts.archives import packed
+from web.processes.drafts.archives import pack_archive
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
@@ -18,7 +18,7 @@ def diagram(definition_id: int) -> Response:
     """Send a version's diagram for display, with an automatic layout if its file has none."""
     with reading() as read:
         drawing = diagram_for_reader(read.deployments.drawing(definition_id))
-        return answer_file(drawing, read.deployments.get(definition_id).file)
+        return send_process_file(drawing, read.deployments.get(definition_id).file)
 
 
 @blueprint.get("/processes/<int:definition_id>/files/<path:name>")
@@ -26,7 +26,7 @@ def diagram(definition_id: int) -> Response:
 def file(definition_id: int, name: str) -> Response:
     """Send a file of a version's bundle, as it was deployed."""
     with reading() as read:
-        return answer_file(read.deployments.resource(definition_id, name), name)
+        return send_process_file(read.deployments.resource(definition_id, name), name)
 
 
 @blueprint.get("/processes/<int:definition_id>/version.zip")
@@ -36,10 +36,10 @@ def archive(definition_id: int) -> Response:
     with reading() as read:
         definition = read.deployments.get(definition_id)
         files = read.deployments.files(definition_id)
-        return answer_file(packed(files), f"{definition.key}-{definition.version}.zip")
+        return send_process_file(pack_archive(files), f"{definition.key}-{definition.version}.zip")
 
 
-def answer_file(content: bytes, name: str) -> Response:
+def send_process_file(content: bytes, name: str) -> Response:
     """Send a process file as a download, so that the browser never shows it as a page."""
     kind = "application/xml" if name.endswith((".bpmn", ".dmn", ".xml")) else "application/octet-stream"
     return download(content, name.rpartition("/")[2], kind)

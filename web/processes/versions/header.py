@@ -14,7 +14,7 @@ _VERSIONS_IN_MENU: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Header:
+class VersionHeader:
     """The version shown, with the newest versions of its process for the menu."""
 
     definition: ProcessDefinition
@@ -23,11 +23,13 @@ class Header:
     may_start: bool
 
 
-def read_header(read: Reading, definition: ProcessDefinition) -> Header:
+def read_header(read: Reading, definition: ProcessDefinition) -> VersionHeader:
     """Return the header of a version."""
     versions = read.deployments.find(process_id=definition.key, limit=_VERSIONS_IN_MENU)
     running = {
         definition_id: count.get(InstanceState.ACTIVE, 0) + count.get(InstanceState.SUSPENDED, 0)
         for definition_id, count in read.instances.count_by_version(definition.key).items()
     }
-    return Header(definition, versions, running, definition.id == versions[0].id and bool(startable(read, definition)))
+    return VersionHeader(
+        definition, versions, running, definition.id == versions[0].id and bool(startable(read, definition))
+    )

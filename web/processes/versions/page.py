@@ -21,20 +21,20 @@ from engine import (
 from web.core.composition import Reading, directory
 from web.core.pagination import CursorPage, cursor_page, int_cursor
 from web.core.text.translated_names import translated
-from web.processes.drafts.approvers import second_people
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.drafts.approvers import find_draft_approvers
+from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_fields
-from web.processes.text.instance_rows import RUNS_OF_PAGE, RunLine, run_lines
-from web.processes.text.tables.decision_tables import told_decisions
+from web.processes.text.instance_rows import INSTANCES_PER_PAGE, InstanceRow, build_instance_rows
+from web.processes.text.tables.decision_tables import describe_decisions
 from web.processes.versions.header import read_header
 from workflows.simulation.test_runs.scenarios import scenarios_of
 
-VERSIONS_OF_PAGE = 20
-COMING = (DraftState.PROPOSED, DraftState.APPROVED)
+VERSIONS_PER_PAGE = 20
+UPCOMING_STATES = (DraftState.PROPOSED, DraftState.APPROVED)
 
 
 @dataclass(frozen=True, slots=True)
-class VersionLine:
+class VersionRow:
     """A version with the names of its author and approver, and its instance counts."""
 
     definition: ProcessDefinition
@@ -47,13 +47,13 @@ class VersionLine:
     stuck: int
 
     @property
-    def under_way(self) -> int:
+    def open_instance_count(self) -> int:
         """The number of running or paused instances."""
         return self.running + self.paused
 
 
 @dataclass(frozen=True, slots=True)
-class FormLine:
+class FormRow:
     """A form of the bundle, with the steps that use it and the labels of its fields."""
 
     form_id: str
@@ -65,16 +65,16 @@ class FormLine:
 class VersionPage:
     """Everything that the page of a version shows."""
 
-    line: VersionLine
+    line: VersionRow
     newest: ProcessDefinition
     back: ProcessDefinition | None  # The version that can be restored: this one, or the one before the newest.
-    forms: Sequence[FormLine]
+    forms: Sequence[FormRow]
     decisions: Sequence[WrittenDecision]
     files: Sequence[str]
-    warnings: Sequence[ToldProblem]
-    runs: Sequence[RunLine]
-    runs_page: CursorPage
-    versions: Sequence[VersionLine]
+    warnings: Sequence[DescribedProblem]
+    instance_rows: Sequence[InstanceRow]
+    instances_page: CursorPage
+    versions: Sequence[VersionRow]
     versions_page: CursorPage
     has_moved: bool  # Plans have been migrated from this version to another.
     scenarios: Sequence[str]  # The scenarios that the version passed before it came into force.
@@ -86,11 +86,11 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
     page = _version_page(
         read,
         read.deployments.get(definition_id),
-        state=_state(request.args.get("state", "")),
-        runs_after=request.args.get("after"),
+        state=_parse_state(request.args.get("state", "")),
+        instances_after=request.args.get("after"),
         versions_after=int_cursor("versions_after"),
     )
-    approvers = second_people(read) if page.back else None
+    approvers = find_draft_approvers(read) if page.back else None
     return render_template(
         "processes/history.html",
         page=page,
@@ -102,9 +102,9 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
     )
 
 
-def version_lines(
+def build_version_rows(
     read: Reading, definitions: Sequence[ProcessDefinition], counts: Mapping[int, Mapping[str, int]] | None = None
-) -> list[VersionLine]:
+) -> list[VersionRow]:
     """Return a row for each version. Pass the result of `count_by_version` as `counts` if it is loaded."""
     approvals = read.drafts.approvals({definition.deployment_id for definition in definitions})
     people = {definition.author for definition in definitions} | {
@@ -117,7 +117,7 @@ def version_lines(
             version_id: count for key in keys for version_id, count in read.instances.count_by_version(key).items()
         }
     return [
-        _line(definition, names, approvals.get(definition.deployment_id), counts.get(definition.id, {}))
+        _version_row(definition, names, approvals.get(definition.deployment_id), counts.get(definition.id, {}))
         for definition in definitions
     ]
 
@@ -129,10 +129,10 @@ def author_of(definition: ProcessDefinition, names: Mapping[str, str]) -> str:
     return names.get(definition.author, definition.author)
 
 
-def _line(
+def _version_row(
     definition: ProcessDefinition, names: Mapping[str, str], approval: Approval | None, count: Mapping[str, int]
-) -> VersionLine:
-    return VersionLine(
+) -> VersionRow:
+    return VersionRow(
         definition,
         author_of(definition, names),
         approved_by=names.get(approval.approved_by, approval.approved_by) if approval is not None else "",
@@ -149,53 +149,57 @@ def _version_page(
     definition: ProcessDefinition,
     *,
     state: InstanceState | None,
-    runs_after: str | None,
+    instances_after: str | None,
     versions_after: int | None,
 ) -> VersionPage:
     newest = read.deployments.latest(definition.key)
     bundle = read.deployments.bundle(definition.id)
     process = bundle.process
     contents = {name: file.content for name, file in bundle.files.items()}
-    instances = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
-    versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_OF_PAGE + 1, after=versions_after)
-    instances, instances_page = cursor_page("after", instances, RUNS_OF_PAGE, lambda instance: instance.id)
-    versions, versions_page = cursor_page("versions_after", versions, VERSIONS_OF_PAGE, lambda version: version.id)
-    row = version_lines(read, [definition])[0]
+    instances = read.instances.find(
+        definition_id=definition.id, state=state, limit=INSTANCES_PER_PAGE + 1, after=instances_after
+    )
+    versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_PER_PAGE + 1, after=versions_after)
+    instances, instances_page = cursor_page("after", instances, INSTANCES_PER_PAGE, lambda instance: instance.id)
+    versions, versions_page = cursor_page("versions_after", versions, VERSIONS_PER_PAGE, lambda version: version.id)
+    row = build_version_rows(read, [definition])[0]
     return VersionPage(
         line=row,
         newest=newest,
-        back=_way_back(read, definition, newest),
-        forms=list(_form_lines(read, definition, process)),
-        decisions=told_decisions([process], contents),
+        back=_restorable_version(read, definition, newest),
+        forms=list(_form_rows(read, definition, process)),
+        decisions=describe_decisions([process], contents),
         files=list(contents),
-        warnings=told_all(read.deployments.warnings(definition.id), contents),
-        runs=run_lines(read, instances),
-        runs_page=instances_page,
-        versions=version_lines(read, versions),
+        warnings=describe_problems(read.deployments.warnings(definition.id), contents),
+        instance_rows=build_instance_rows(read, instances),
+        instances_page=instances_page,
+        versions=build_version_rows(read, versions),
         versions_page=versions_page,
         scenarios=[scenario.name for scenario in scenarios_of(read.session, row.draft_id)] if row.draft_id else (),
         has_moved=bool(read.migration_batches.find(definition.id, limit=1)),
-        coming=read.drafts.find(states=COMING, process_id=definition.key),
+        coming=read.drafts.find(states=UPCOMING_STATES, process_id=definition.key),
     )
 
 
-def _way_back(read: Reading, definition: ProcessDefinition, newest: ProcessDefinition) -> ProcessDefinition | None:
+def _restorable_version(
+    read: Reading, definition: ProcessDefinition, newest: ProcessDefinition
+) -> ProcessDefinition | None:
     if definition.id != newest.id:
         return definition if definition.bundle_hash != newest.bundle_hash else None
     earlier = read.deployments.find(process_id=definition.key, after=newest.id, limit=1)
     return earlier[0] if earlier else None
 
 
-def _form_lines(read: Reading, definition: ProcessDefinition, process: Process) -> Iterable[FormLine]:
+def _form_rows(read: Reading, definition: ProcessDefinition, process: Process) -> Iterable[FormRow]:
     steps_by_form: dict[str, list[str]] = {}
     for element in process.elements.values():
         if element.user_task is not None and element.user_task.form_id:
             steps_by_form.setdefault(element.user_task.form_id, []).append(translated(element.name) or element.id)
     for form_id in sorted(steps_by_form):
-        yield FormLine(form_id, steps_by_form[form_id], form_fields(read.deployments.form(definition.id, form_id)))
+        yield FormRow(form_id, steps_by_form[form_id], form_fields(read.deployments.form(definition.id, form_id)))
 
 
-def _state(text: str) -> InstanceState | None:
+def _parse_state(text: str) -> InstanceState | None:
     if not text:
         return None
     if text not in set(InstanceState):

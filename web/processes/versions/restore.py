@@ -9,20 +9,20 @@ from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
 from web.core.composition import reading
-from web.core.http.double_submit import key_of
+from web.core.http.double_submit import submission_key
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between
 from web.processes.deadline_impact.page import impact_view
-from web.processes.drafts.approvers import second_people
-from web.processes.drafts.whole_versions import hand_in
+from web.processes.drafts.approvers import find_draft_approvers
+from web.processes.drafts.whole_versions import submit_version
 from web.processes.test_runs.scenario_labels import undone_lines
-from web.processes.text.findings import told_all
+from web.processes.text.findings import describe_problems
 from web.processes.versions.page import show_history
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
-LONGEST_REASON = 1_000
+MAX_REASON_LENGTH = 1_000
 
 
 @blueprint.get("/processes/<int:definition_id>/put-back")
@@ -35,7 +35,7 @@ def undone(definition_id: int) -> str:
         bundle = read.deployments.bundle(definition_id)
         changes = changes_between(read, read.deployments.bundle(newest.id), bundle)
         files = read.deployments.files(definition_id)
-        problems = told_all(read.deployments.check_proposed(files, goes_back=True), files)
+        problems = describe_problems(read.deployments.check_proposed(files, goes_back=True), files)
         try:
             scenarios = undone_lines(read, definition_id)
         except DeploymentRejected:  # Submitting the form reports this error.
@@ -48,7 +48,7 @@ def undone(definition_id: int) -> str:
             deadlines=impact_view(read, [bundle]) if changes else None,
             scenarios=scenarios,
             problems=problems,
-            second=second_people(read),
+            second=find_draft_approvers(read),
         )
 
 
@@ -58,31 +58,31 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version. A repeated submission counts once."""
     reason = request.form.get("reason", "").strip()
     seen = request.form.get("seen", "")
-    key = key_of("put back", current_user.person_id, definition_id, seen, reason)
+    key = submission_key("put back", current_user.person_id, definition_id, seen, reason)
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
         title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
         proposal = uow.proposals.roll_back(definition_id, title=title, note=reason, idempotency_key=key)
         if not uow.replayed:
-            take_over_scenarios(uow, proposal, back_to=version.deployment_id)
+            inherit_scenarios(uow, proposal, back_to=version.deployment_id)
         return proposal
 
     if not reason:
-        return _refused(definition_id, _("Write in one sentence what changes and why."))
-    if len(reason) > LONGEST_REASON:
-        return _refused(definition_id, _("The reason is longer than 1,000 characters: shorten it."), reason)
+        return _render_error(definition_id, _("Write in one sentence what changes and why."))
+    if len(reason) > MAX_REASON_LENGTH:
+        return _render_error(definition_id, _("The reason is longer than 1,000 characters: shorten it."), reason)
     try:
-        draft = hand_in(propose)
+        draft = submit_version(propose)
     except StateConflict:
         flash(_("New cases use this version already; nothing was proposed."), "due")
         return redirect(url_for("processes.version", definition_id=definition_id), code=303)
     except DeploymentRejected:
         problem = _("This version fails the current validation rules. Start a draft from it and fix it there.")
-        return _refused(definition_id, problem, reason)
+        return _render_error(definition_id, problem, reason)
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
 
 
-def _refused(definition_id: int, problem: str, reason: str = "") -> tuple[str, int]:
+def _render_error(definition_id: int, problem: str, reason: str = "") -> tuple[str, int]:
     with reading() as read:
         return show_history(read, definition_id, problem=problem, reason=reason), 422

@@ -11,7 +11,7 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import background, oversees
 from web.processes.blueprint import blueprint
 from web.processes.versions.header import read_header
-from web.processes.versions.stage_page import FILTERS, Diagram, StagePage
+from web.processes.versions.stage_page import FILTERS, StagedDiagram, StagePage
 
 _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 
@@ -47,7 +47,7 @@ def plans_at_step(definition_id: int, element_id: str) -> Response:
     """Redirect to the stage of a step, with the cases at that step."""
     only = request.args.get("only", "")
     with reading() as read:
-        stage = Diagram(read, read.deployments.get(definition_id)).stage_codes.get(element_id)
+        stage = StagedDiagram(read, read.deployments.get(definition_id)).stage_codes.get(element_id)
     if stage is None or only not in FILTERS:
         abort(404)
     query: dict[str, Any] = {"stage": stage, "call": "", "step": element_id, "only": only or None}

@@ -15,19 +15,19 @@ from web.core.display.instance_labels import element_names
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.pagination import offset_page
 from web.core.text.translated_names import translated
-from web.processes.text.instance_rows import RUNS_OF_PAGE
+from web.processes.text.instance_rows import INSTANCES_PER_PAGE
 from web.processes.versions.case_rows import case_rows
 from workflows.processes.stages.calls import called_processes, sole_call
 
 FILTERS: Final = ("", "late", "stuck")
 _NO_CASES: Final = StepCount(0, 0, 0)
-_EXPLAINED: Final = frozenset(
+_MAIN_STEP_KINDS: Final = frozenset(
     {ElementKind.USER_TASK, ElementKind.MANUAL_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY}
 )
 _LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
 
-class Diagram:
+class StagedDiagram:
     """A process version divided into stages."""
 
     def __init__(self, read: Reading, definition: ProcessDefinition) -> None:
@@ -40,7 +40,7 @@ class Diagram:
     def main_steps(self, stage: LabelledStage) -> list[Element]:
         """Return the steps that explain a stage. Automatic steps count only if it has no others."""
         elements = [self.process.elements[key] for key in stage.stage.elements]
-        return [step for step in elements if step.kind in _EXPLAINED] or [step for step in elements if step.name]
+        return [step for step in elements if step.kind in _MAIN_STEP_KINDS] or [step for step in elements if step.name]
 
     def condition(self, step: Element) -> str:
         """Return the gateway's question and answer for a step that only one conditional branch leads to."""
@@ -61,9 +61,9 @@ class StagePage:
     """
 
     def __init__(self, read: Reading, definition_id: int, query: Mapping[str, str]) -> None:
-        self.own = Diagram(read, read.deployments.get(definition_id))
+        self.own = StagedDiagram(read, read.deployments.get(definition_id))
         self.called = {
-            element_id: Diagram(read, newest)
+            element_id: StagedDiagram(read, newest)
             for element_id, key in called_processes(self.own.process).items()
             for newest in read.deployments.find(process_id=key, limit=1)
         }
@@ -139,12 +139,12 @@ class StagePage:
             elements = self.stage.stage.elements
             self.listed = self.counts.get(self.stage.code, _NO_CASES)
         total = {"": self.listed.runs, "late": self.listed.late, "stuck": self.listed.stuck}[self.only]
-        self.pagination = offset_page("page", total, size=RUNS_OF_PAGE)
+        self.pagination = offset_page("page", total, size=INSTANCES_PER_PAGE)
         cases = (self._shown_overview if self.step else self._overview).most_urgent(
             elements,
             late=self.only == "late",
             stuck=self.only == "stuck",
-            limit=RUNS_OF_PAGE,
+            limit=INSTANCES_PER_PAGE,
             offset=self.pagination.offset,
         )
         self.rows = case_rows(read, cases, (self.shown if self.step else self.own).names)

@@ -20,32 +20,32 @@ from web.core.permissions.approvals import waiting_proposals
 from web.core.permissions.route_guards import oversees
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.versions.page import VersionLine, show_history, version_lines
-from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, Area
+from web.processes.versions.page import VersionRow, build_version_rows, show_history
+from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, ProcessArea
 
-OWN_PROCESSES_OF_PAGE: Final = 50
-_TITLES: Final[Mapping[Area, LazyString]] = {
-    Area.STATUTORY_PLAN: _l("Statutory plan"),
-    Area.PLAN: _l("Writing and registering plans"),
-    Area.BUDGET: _l("Action plan and budget"),
-    Area.MONITORING: _l("Monitoring"),
-    Area.PARTICIPATION: _l("Participation"),
-    Area.DATA: _l("Data"),
+CUSTOM_PROCESSES_PER_PAGE: Final = 50
+_TITLES: Final[Mapping[ProcessArea, LazyString]] = {
+    ProcessArea.STATUTORY_PLAN: _l("Statutory plan"),
+    ProcessArea.PLAN: _l("Writing and registering plans"),
+    ProcessArea.BUDGET: _l("Action plan and budget"),
+    ProcessArea.MONITORING: _l("Monitoring"),
+    ProcessArea.PARTICIPATION: _l("Participation"),
+    ProcessArea.DATA: _l("Data"),
 }
 _OWN_TITLE: Final = _l("Your office's own processes")
 
 
 @dataclass(frozen=True, slots=True)
-class ProcessLine:
+class ProcessRow:
     """A process with the version in force, and the earlier versions on which cases are still under way."""
 
-    newest: VersionLine
-    earlier: Sequence[VersionLine]
+    newest: VersionRow
+    earlier: Sequence[VersionRow]
 
     @property
-    def under_way(self) -> int:
+    def open_instance_count(self) -> int:
         """The number of running or paused cases on all versions."""
-        return sum(version.under_way for version in (self.newest, *self.earlier))
+        return sum(version.open_instance_count for version in (self.newest, *self.earlier))
 
     @property
     def stuck(self) -> int:
@@ -59,11 +59,11 @@ class ProcessGroup:
 
     code: str
     title: LazyString
-    lines: Sequence[ProcessLine]
+    lines: Sequence[ProcessRow]
 
 
 @dataclass(frozen=True, slots=True)
-class Overview:
+class ProcessListPage:
     """One page of the list. Only the office's own processes continue on further pages."""
 
     groups: Sequence[ProcessGroup]
@@ -71,21 +71,21 @@ class Overview:
     pagination: CursorPage
 
 
-def read_overview(read: Reading, after: int | None) -> Overview:
+def read_overview(read: Reading, after: int | None) -> ProcessListPage:
     """Return the first page, or the office's own processes that follow the version `after`."""
-    latest = read.deployments.find(latest_only=True, limit=len(SHIPPED) + OWN_PROCESSES_OF_PAGE + 1, after=after)
+    latest = read.deployments.find(latest_only=True, limit=len(SHIPPED) + CUSTOM_PROCESSES_PER_PAGE + 1, after=after)
     custom = [version for version in latest if version.key not in SHIPPED]
-    custom, pagination = cursor_page("after", custom, OWN_PROCESSES_OF_PAGE, lambda version: version.id)
+    custom, pagination = cursor_page("after", custom, CUSTOM_PROCESSES_PER_PAGE, lambda version: version.id)
     custom.sort(key=lambda version: translated(version.name) or version.key)
     counts = read.instances.count_by_version()
-    rows = _lines(read, [*(_shipped(read, latest) if after is None else ()), *custom], counts)
+    rows = _process_rows(read, [*(_shipped(read, latest) if after is None else ()), *custom], counts)
     groups = [
         ProcessGroup(area, _TITLES[area], [rows[key] for key in keys if key in rows])
         for area, keys in PROCESSES_BY_AREA.items()
     ]
     groups.append(ProcessGroup("own", _OWN_TITLE, [rows[version.key] for version in custom]))
     running = sum(count.get(InstanceState.ACTIVE, 0) for count in counts.values())
-    return Overview([group for group in groups if group.lines], running, pagination)
+    return ProcessListPage([group for group in groups if group.lines], running, pagination)
 
 
 def _shipped(read: Reading, latest: Iterable[ProcessDefinition]) -> list[ProcessDefinition]:
@@ -96,19 +96,19 @@ def _shipped(read: Reading, latest: Iterable[ProcessDefinition]) -> list[Process
     ]
 
 
-def _lines(
+def _process_rows(
     read: Reading, newest: Sequence[ProcessDefinition], counts: Mapping[int, Mapping[str, int]]
-) -> dict[str, ProcessLine]:
+) -> dict[str, ProcessRow]:
     in_use = {
         definition_id
         for definition_id, count in counts.items()
         if count.get(InstanceState.ACTIVE) or count.get(InstanceState.SUSPENDED)
     }
     earlier_ids = sorted(in_use - {version.id for version in newest}, reverse=True)
-    earlier = version_lines(read, [read.deployments.get(definition_id) for definition_id in earlier_ids], counts)
+    earlier = build_version_rows(read, [read.deployments.get(definition_id) for definition_id in earlier_ids], counts)
     return {
-        row.definition.key: ProcessLine(row, [old for old in earlier if old.definition.key == row.definition.key])
-        for row in version_lines(read, newest, counts)
+        row.definition.key: ProcessRow(row, [old for old in earlier if old.definition.key == row.definition.key])
+        for row in build_version_rows(read, newest, counts)
     }
 
 

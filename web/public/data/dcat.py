@@ -12,12 +12,12 @@ from sqlalchemy import select
 from web.core.composition import reading
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
-from web.public.blueprint import blueprint, shared
+from web.public.blueprint import blueprint, cacheable_response
 from web.public.data.views import requested_unit
 from workflows.data.releases.queries import count_releases, list_releases
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 
 PAGE_SIZE: Final = 100
 _CKAN_TAG: Final = re.compile(r"[\w .-]{2,100}")
@@ -40,12 +40,12 @@ def data_catalogue() -> Response:
             unit=unit,
             releases=releases,
             page=page,
-            owner=unit or read.session.get(Unit, served(read.session)),
+            owner=unit or read.session.get(Unit, served_unit_code(read.session)),
             nation=NATION,
             english_names={area.code: area.name_en for area in read.session.execute(areas)},
             ckan_tags=_ckan_tags,
         )
-    return shared(Response(_INVALID_IN_XML.sub("", text), mimetype="application/rdf+xml"))
+    return cacheable_response(Response(_INVALID_IN_XML.sub("", text), mimetype="application/rdf+xml"))
 
 
 def _ckan_tags(keywords: Iterable[str]) -> list[str]:

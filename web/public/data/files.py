@@ -19,12 +19,12 @@ from werkzeug.http import is_resource_modified
 from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import public
-from web.public.blueprint import KEPT_SECONDS, blueprint
+from web.public.blueprint import CACHE_SECONDS, blueprint
 from web.public.gate import masked, public_on_purpose
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.spreadsheets import Value, csv_lines
 from workflows.data.models import number_text
-from workflows.data.releases.description import Description
+from workflows.data.releases.description import ReleaseDescription
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
 
@@ -47,34 +47,34 @@ def dataset_json(measure_id: int) -> Response:
 
 
 def _send(
-    measure_id: int, write: Callable[[Session, Release], Iterator[bytes]], ending: str, media_type: str
+    measure_id: int, write: Callable[[Session, Release], Iterator[bytes]], suffix: str, media_type: str
 ) -> Response:
     """Write the whole file before sending it, so that a slow client holds no database connection."""
     with reading() as read, ExitStack() as on_failure:
         release = find_release(read.session, measure_id) or abort(404)
         etag = f"{release.id}-{release.sha256}"
-        name = f"data-{measure_id}.{ending}"
+        name = f"data-{measure_id}.{suffix}"
         if is_resource_modified(request.environ, etag, last_modified=release.recorded_at):
             file = on_failure.enter_context(SpooledTemporaryFile(_IN_MEMORY))
             size = sum(map(file.write, write(read.session, release)))
             file.seek(0)
-            response = download(file, name, media_type, inline=ending == "json")
+            response = download(file, name, media_type, inline=suffix == "json")
             response.content_length = size
             on_failure.pop_all()
         else:
             response = Response(status=HTTPStatus.NOT_MODIFIED)
         response.set_etag(etag, weak=True)
         response.last_modified = release.recorded_at
-    response.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    response.headers["Cache-Control"] = f"public, max-age={CACHE_SECONDS}"
     return response
 
 
-def _description(release: Release) -> Description:
+def _masked_description(release: Release) -> ReleaseDescription:
     public_on_purpose(release.description.terms.contact_email, "dataset_contact")
     return masked(release.description)
 
 
-def _values(session: Session, release: Release) -> Iterator[PublicValue]:
+def _masked_values(session: Session, release: Release) -> Iterator[PublicValue]:
     """Yield a release's values, masking each series and source once.
 
     They are masked on reading because a release can be older than the detector's patterns.
@@ -98,7 +98,7 @@ def _cells(value: PublicValue) -> tuple[Value, ...]:
 
 
 def _csv(session: Session, release: Release) -> Iterator[bytes]:
-    description = _description(release)
+    description = _masked_description(release)
     names = dimension_names(session, release)
     fixed = ("measure", "unit", *_COLUMNS, "is_total", "invented")
     headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else masked(name) for name in names))
@@ -111,14 +111,14 @@ def _csv(session: Session, release: Release) -> Iterator[bytes]:
             str(description.invented).lower(),
             *map(data_point.series.dimensions.get, names),
         )
-        for data_point in _values(session, release)
+        for data_point in _masked_values(session, release)
     )
     yield codecs.BOM_UTF8
     yield from (line.encode() for line in csv_lines(chain([headings], rows)))
 
 
 def _json(session: Session, release: Release) -> Iterator[bytes]:
-    description = _description(release)
+    description = _masked_description(release)
     head = {
         "id": release.measure_id,
         "measure": description.title,
@@ -134,15 +134,15 @@ def _json(session: Session, release: Release) -> Iterator[bytes]:
     }
     headings = {name: masked(name) for name in dimension_names(session, release)}
     yield orjson.dumps(head).removesuffix(b"]}")
-    for index, data_point in enumerate(_values(session, release)):
+    for index, data_point in enumerate(_masked_values(session, release)):
         row = dict(zip(_COLUMNS, _cells(data_point), strict=True))
         series_fields = {
             "is_total": data_point.series.is_total,
             "dimensions": {headings[name]: label for name, label in data_point.series.dimensions.items()},
         }
-        yield (b",\n" if index else b"\n") + orjson.dumps(row | series_fields, default=_exact)
+        yield (b",\n" if index else b"\n") + orjson.dumps(row | series_fields, default=_exact_json_number)
     yield b"\n]}\n"
 
 
-def _exact(number: Decimal) -> orjson.Fragment:
+def _exact_json_number(number: Decimal) -> orjson.Fragment:
     return orjson.Fragment(number_text(number))

@@ -17,11 +17,11 @@ from web.core.permissions.route_guards import public
 from web.core.task_forms.values import clean_text
 from web.data.labels import kind_label, period_label
 from web.data.releases import labels
-from web.public.blueprint import blueprint, shared
+from web.public.blueprint import blueprint, cacheable_response
 from web.public.gate import public_on_purpose
-from web.public.paging import MOST_ROWS
+from web.public.paging import MAX_ROWS
 from workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
-from workflows.data.periods import containing, first_day
+from workflows.data.periods import first_day, period_containing
 from workflows.data.releases import queries
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue
@@ -29,8 +29,8 @@ from workflows.data.states import Status
 from workflows.organization.models import Unit
 from workflows.participation.opinions.public_queries import public_unit
 
-_MOST_PERIODS: Final = 120
-_LONGEST_SEARCH: Final = 100
+_MAX_PERIODS: Final = 120
+_MAX_SEARCH_LENGTH: Final = 100
 
 
 def requested_unit(session: Session) -> Unit | None:
@@ -45,11 +45,11 @@ def datasets() -> Response:
     """List the released measures."""
     with reading() as read:
         unit = requested_unit(read.session)
-        search_text = _sought()
+        search_text = _requested_search()
         code = unit.code if unit else ""
-        page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MOST_ROWS)
+        page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MAX_ROWS)
         releases = queries.list_releases(read.session, code, search_text, offset=page.offset, limit=page.size)
-        return shared(
+        return cacheable_response(
             render_template("public/datasets.html", unit=unit, releases=releases, page=page, sought=search_text)
         )
 
@@ -60,16 +60,16 @@ def dataset(measure_id: int) -> Response:
     """Show the history of one series, and all series in its latest period."""
     with reading() as read:
         session = read.session
-        search_text = _sought()
+        search_text = _requested_search()
         release = queries.find_release(session, measure_id) or abort(404)
         public_on_purpose(release.description.terms.contact_email, "dataset_contact")
         if (series_id := int_cursor("series")) is None:
             series = queries.main_series(session, release)
         else:
             series = session.get(ReleasedSeries, (release.id, series_id)) or abort(404)
-        values = list(deque(queries.released_values(session, release, series=[series]), _MOST_PERIODS + 1))
+        values = list(deque(queries.released_values(session, release, series=[series]), _MAX_PERIODS + 1))
         latest = next((data_point for data_point in reversed(values) if data_point.number is not None), values[-1])
-        page = offset_page("page", queries.count_series(session, release, search_text), size=MOST_ROWS)
+        page = offset_page("page", queries.count_series(session, release, search_text), size=MAX_ROWS)
         listed = queries.largest_series(session, release, latest, search_text, offset=page.offset, limit=page.size)
         peers = queries.released_values(session, release, series=listed, period=latest.period)
         context = {
@@ -77,18 +77,20 @@ def dataset(measure_id: int) -> Response:
             "release": release,
             "series": series,
             "latest": latest,
-            "history": _history(release, values[-_MOST_PERIODS:]) if len(values) > 1 else None,
-            "is_cut": len(values) > _MOST_PERIODS,
-            "others": _comparison(release, series, listed, peers),
+            "history": _history_chart(release, values[-_MAX_PERIODS:]) if len(values) > 1 else None,
+            "is_cut": len(values) > _MAX_PERIODS,
+            "others": _comparison_chart(release, series, listed, peers),
         }
-        return shared(render_template("public/dataset.html", page=page, sought=search_text, words=labels, **context))
+        return cacheable_response(
+            render_template("public/dataset.html", page=page, sought=search_text, words=labels, **context)
+        )
 
 
-def _sought() -> str:
-    return clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+def _requested_search() -> str:
+    return clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
 
 
-def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
+def _history_chart(release: Release, values: Sequence[PublicValue]) -> LineChart:
     series = values[0].series
     points = tuple(
         Point(
@@ -102,13 +104,16 @@ def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
     )
     causes = {"method": _("The method changed"), "area": _("The boundary changed")}
     breaks = tuple(
-        Break(first_day(containing(dt.date.fromisoformat(day), series.period_kind), series.period_kind), causes[cause])
+        Break(
+            first_day(period_containing(dt.date.fromisoformat(day), series.period_kind), series.period_kind),
+            causes[cause],
+        )
         for day, cause in series.breaks.items()
     )
     return LineChart(release.title, (Line(series.label, points),), unit=release.description.unit, breaks=breaks)
 
 
-def _comparison(
+def _comparison_chart(
     release: Release, selected: ReleasedSeries, listed: Sequence[ReleasedSeries], peers: Iterable[PublicValue]
 ) -> BarChart:
     values = {

@@ -14,23 +14,23 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
 from web.core.task_forms.values import clean_text
 from web.plans.attachments.images import send_image
-from web.public.blueprint import KEPT_SECONDS, blueprint, shared
+from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
 from web.public.gate import masked
-from web.public.paging import paged
+from web.public.paging import paginate_by_length
 from web.public.support.queries import support_of
-from workflows.budget.monitoring.releases.queries import Released, find_released, released_years
-from workflows.budget.monitoring.releases.snapshot import Project
+from workflows.budget.monitoring.releases.queries import ReleasedYear, find_released, released_years
+from workflows.budget.monitoring.releases.snapshot import ReleasedProject
 from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
 from workflows.core.short_names import short_names
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.plans.content.objects.name_matching import key_of
 
 YEAR: Final = "/<unit>/delivery/<int:fiscal_year>"
-_LONGEST_SEARCH: Final = 100
-_PHOTOS: Final = 6
+_MAX_SEARCH_LENGTH: Final = 100
+_PHOTOS_PER_PAGE: Final = 6
 
 
-def requested_release(session: Session, unit: str, fiscal_year: int) -> Released:
+def requested_release(session: Session, unit: str, fiscal_year: int) -> ReleasedYear:
     """Return a released year, or respond with 404."""
     return find_released(session, public_unit(session, unit).code, fiscal_year) or abort(404)
 
@@ -43,7 +43,7 @@ def delivery(unit: str, fiscal_year: int) -> Response:
         release = requested_release(read.session, unit, fiscal_year)
         districts = release.snapshot.districts
         district = requested if (requested := request.args.get("district", "")) in districts else ""
-        search_text = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+        search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
         terms = [key_of(word) for word in search_text.split()]
         projects = [project for project in release.snapshot.projects if not district or district in project.districts]
         matches = [project for project in projects if _matches(project, terms)] if terms else projects
@@ -56,10 +56,10 @@ def delivery(unit: str, fiscal_year: int) -> Response:
             sought=search_text,
             projects=projects,
             names=_short_names(projects),
-            page=paged(matches, lambda project: len(project.name)),
+            page=paginate_by_length(matches, lambda project: len(project.name)),
             years=released_years(read.session, release.unit),
         )
-        return shared(page)
+        return cacheable_response(page)
 
 
 @blueprint.get(f"{YEAR}/projects/<int:project_id>")
@@ -78,9 +78,9 @@ def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
             heading=_short_names(list(release.snapshot.projects))[project.id],
             photos=photos,
             support=support_of(read.session, release.unit, project.uid),
-            page=offset_page("page", len(photos), size=_PHOTOS),
+            page=offset_page("page", len(photos), size=_PHOTOS_PER_PAGE),
         )
-        return shared(page)
+        return cacheable_response(page)
 
 
 @blueprint.get(f"{YEAR}/photos/<int:photo_id>")
@@ -93,17 +93,17 @@ def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
         if photo is None or release.snapshot.project(photo.project_id) is None:
             abort(404)
     sha256 = photo.small_sha256 if "small" in request.args else photo.sha256
-    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
+    return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 
-def _short_names(projects: list[Project]) -> dict[int, str]:
+def _short_names(projects: list[ReleasedProject]) -> dict[int, str]:
     """Mask the names before shortening them, because the output masking may not recognise part of a person's name."""
     names = {project.id: masked(project.name) for project in projects}
     short = short_names(names.values())
     return {project_id: short[name] for project_id, name in names.items()}
 
 
-def _matches(project: Project, terms: list[str]) -> bool:
+def _matches(project: ReleasedProject, terms: list[str]) -> bool:
     texts = (
         project.name,
         project.owner,

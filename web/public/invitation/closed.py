@@ -6,9 +6,9 @@ from http import HTTPStatus
 
 from flask import Response, render_template
 
-from web.public.blueprint import personal
+from web.public.blueprint import private_response
 
 
 def link_closed() -> Response:
     """Return the same page for an unknown, expired or revoked link, with any comment that was submitted."""
-    return personal(render_template("public/link_closed.html"), HTTPStatus.NOT_FOUND)
+    return private_response(render_template("public/link_closed.html"), HTTPStatus.NOT_FOUND)

@@ -10,13 +10,13 @@ from werkzeug import Response
 
 from engine import SYSTEM
 from web.core.composition import composition, reading, transact
-from web.core.display.qr_codes import picture_of
+from web.core.display.qr_codes import qr_code_svg
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.participation.invitations import labels
-from web.participation.invitations.page import address_of
-from web.public.blueprint import blueprint, personal
+from web.participation.invitations.page import personal_url
+from web.public.blueprint import blueprint, private_response
 from web.public.forms import Form
 from web.public.invitation.closed import link_closed
 from workflows.participation.invitations import replies
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 @public
 def invitation(code: str) -> Response:
     """Show the invitation of a valid link."""
-    return _page(code, Form(), HTTPStatus.OK, outcome=request.args.get("done", ""))
+    return _render_invitation(code, Form(), HTTPStatus.OK, outcome=request.args.get("done", ""))
 
 
 @blueprint.post("/i/<code>")
@@ -57,24 +57,26 @@ def answer_invitation(code: str) -> Response:
         if invitee and (values.answer or "comment" not in submitted):
             has_newer_reply = replies.change_reply(uow.session, invitee, values, shown)
         if invitee and text:
-            replies.comment(uow.session, invitee, text, submitted.get("subject", ""), uow.now)
+            replies.add_comment(uow.session, invitee, text, submitted.get("subject", ""), uow.now)
         return invitee is not None
 
     try:
         if not form.errors and transact(save, actor=SYSTEM):
             outcome = "kept" if has_newer_reply else "reply"
             if not text and (submitted.get("text", "") + submitted.get("subject", "")).strip():
-                return _page(code, form, HTTPStatus.OK, outcome=outcome, has_unsent=True)
+                return _render_invitation(code, form, HTTPStatus.OK, outcome=outcome, has_unsent=True)
             target = url_for("public.invitation", code=code, done="comment" if text else outcome)
             return redirect(target, HTTPStatus.SEE_OTHER)
     except MeetingClosed:
-        return _page(code, form, HTTPStatus.CONFLICT)
+        return _render_invitation(code, form, HTTPStatus.CONFLICT)
     except (InvalidEntry, TooManyComments) as error:
         form.errors[str(error.facts["field"])] = str(ERROR_MESSAGES[error.code])
-    return _page(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
+    return _render_invitation(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
-def _page(code: str, form: Form, status: HTTPStatus, *, outcome: str = "", has_unsent: bool = False) -> Response:
+def _render_invitation(
+    code: str, form: Form, status: HTTPStatus, *, outcome: str = "", has_unsent: bool = False
+) -> Response:
     settings = composition().settings
     with reading() as read:
         invitee = replies.open_link(read.session, code, settings.secret_key, read.now)
@@ -89,11 +91,11 @@ def _page(code: str, form: Form, status: HTTPStatus, *, outcome: str = "", has_u
             called=invitation_of(read, round_.consultation),
             is_open=is_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
-            qr=picture_of(address_of(invitee)),
+            qr=qr_code_svg(personal_url(invitee)),
             words=labels,
             outcome=outcome,
             has_unsent=has_unsent,
             errors=form.errors,
             days=settings.keep_contacts.days,
         )
-    return personal(page, status)
+    return private_response(page, status)

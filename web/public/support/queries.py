@@ -11,7 +11,12 @@ from sqlalchemy.orm import Session
 from web.core.pagination import Page, offset_page
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.partnerships.queries import Total, commitments, signed, totals_of
+from workflows.participation.partnerships.queries import (
+    CommitmentTotal,
+    commitments_query,
+    in_signed_agreement,
+    totals_of,
+)
 
 _PAGE_SIZE: Final = 20
 
@@ -19,21 +24,21 @@ _PAGE_SIZE: Final = 20
 class Support(NamedTuple):
     """The totals, and a page of commitments with their masked descriptions."""
 
-    totals: Sequence[Total]
+    totals: Sequence[CommitmentTotal]
     rows: Sequence[tuple[Commitment, str]]
     page: Page
 
 
 def support_of(session: Session, unit: str, uid: str | None = None) -> Support:
     """Return the public support of a project, or else of the whole unit."""
-    condition = signed(unit, None if uid is None else [uid], public=True)
+    condition = in_signed_agreement(unit, None if uid is None else [uid], public=True)
     totals = totals_of(session, condition)
     page = offset_page("partners", sum(total.commitments for total in totals), size=_PAGE_SIZE)
-    rows = session.scalars(commitments(condition).offset((page.number - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
+    rows = session.scalars(commitments_query(condition).offset((page.number - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
     return Support(totals, [(commitment, PUBLIC.mask(commitment.description)) for commitment in rows], page)
 
 
-def supported(session: Session, unit: str) -> set[str]:
+def supported_uids(session: Session, unit: str) -> set[str]:
     """Return the UIDs of the objects that have public support. An empty UID means the plan as a whole."""
-    query = select(Commitment.about).join(Partnership).where(signed(unit, public=True))
+    query = select(Commitment.about).join(Partnership).where(in_signed_agreement(unit, public=True))
     return set(session.scalars(query.distinct()))

@@ -18,8 +18,8 @@ from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.organization.accounts.credentials.lockout import network_of
-from web.public.blueprint import blueprint, personal, shared
-from web.public.form_tokens import Shown, Tickets
+from web.public.blueprint import blueprint, cacheable_response, private_response
+from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.forms import Form
 from web.public.support.queries import support_of
 from workflows.budget.monitoring.releases.queries import released_name
@@ -29,7 +29,7 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.values.amounts import typed_money
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.models import Unit
-from workflows.participation.opinions.intake.rate_limits import Doubt, Source
+from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.participation.partnerships.choices import approved_project
 from workflows.participation.partnerships.errors import InvalidAmount, TooManyOffers
@@ -37,7 +37,7 @@ from workflows.participation.partnerships.models import Offer
 from workflows.participation.partnerships.offers import receive
 
 _OFFERS_A_DAY: Final = 5
-_LONGEST_LINE: Final = 200
+_MAX_LINE_LENGTH: Final = 200
 _PHONE_DIGITS: Final = 9
 
 
@@ -48,14 +48,14 @@ def support(unit: str) -> Response:
     with reading() as read:
         owner = public_unit(read.session, unit)
         unit_support = support_of(read.session, owner.code)
-        return shared(render_template("public/support/index.html", unit=owner, support=unit_support))
+        return cacheable_response(render_template("public/support/index.html", unit=owner, support=unit_support))
 
 
 @blueprint.get("/<unit>/support/project/<path:about>")
 @public
 def support_project(unit: str, about: str) -> Response:
     """Show a public project's support, with the form for an offer."""
-    return personal(_page(unit, about, Form()))
+    return private_response(_render_project(unit, about, Form()))
 
 
 @blueprint.post("/<unit>/support/project/<path:about>")
@@ -66,7 +66,7 @@ def offer_support(unit: str, about: str) -> Response:
     form = Form()
     with reading() as read:
         owner, name = _project(read.session, unit, about)
-    values = _answers(form) | {"unit": owner.code, "about": about, "about_name": name}
+    values = _read_offer_fields(form) | {"unit": owner.code, "about": about, "about_name": name}
     if not form.errors:
         try:
             reference = transact(lambda uow: _store(uow, values), actor=SYSTEM)
@@ -75,7 +75,7 @@ def offer_support(unit: str, about: str) -> Response:
             )
         except TooManyOffers as error:
             form.errors["text"] = str(ERROR_MESSAGES[error.code])
-    return personal(_page(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
+    return private_response(_render_project(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
 def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
@@ -83,11 +83,11 @@ def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
     return owner, released_name(session, owner.code, uid) or approved_project(session, owner, uid) or abort(404)
 
 
-def _page(unit: str, uid: str, form: Form) -> str:
+def _render_project(unit: str, uid: str, form: Form) -> str:
     reference = request.args.get("sent", "")
     with reading() as read:
         owner, name = _project(read.session, unit, uid)
-        tickets, ticket_check = _ticket(read.now)
+        tickets, ticket_check = _check_ticket(read.now)
         return render_template(
             "public/support/project.html",
             unit=owner,
@@ -100,37 +100,39 @@ def _page(unit: str, uid: str, form: Form) -> str:
         )
 
 
-def _answers(form: Form) -> dict[str, str | int]:
+def _read_offer_fields(form: Form) -> dict[str, str | int]:
     organisation, contact, amount_text = (
         tidy(request.form.get(name, "")) for name in ("organisation", "contact", "amount")
     )
-    if not 1 < len(organisation) <= _LONGEST_LINE:
+    if not 1 < len(organisation) <= _MAX_LINE_LENGTH:
         form.errors["organisation"] = _("Enter the organisation's name, in at most 200 characters.")
-    if len(contact) > _LONGEST_LINE or not (find_addresses(contact) or sum(map(str.isdigit, contact)) >= _PHONE_DIGITS):
+    if len(contact) > _MAX_LINE_LENGTH or not (
+        find_addresses(contact) or sum(map(str.isdigit, contact)) >= _PHONE_DIGITS
+    ):
         form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
     if not (text := form.text()):
         form.errors["text"] = _("Describe what you can offer.")
-    amount = typed_money(amount_text or "0") if len(amount_text) <= _LONGEST_LINE else None
+    amount = typed_money(amount_text or "0") if len(amount_text) <= _MAX_LINE_LENGTH else None
     if amount is None or not 0 <= amount <= MAX_SATANG:
         form.errors["amount"] = str(ERROR_MESSAGES[InvalidAmount.code])
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
 
 
-def _ticket(now: dt.datetime) -> tuple[Tickets, Shown]:
-    tickets = Tickets(f"support:{composition().settings.secret_key}", 0)
+def _check_ticket(now: dt.datetime) -> tuple[TicketIssuer, TicketCheck]:
+    tickets = TicketIssuer(f"support:{composition().settings.secret_key}", 0)
     return tickets, tickets.check(request.form.get("form_token", ""), "", now)
 
 
 def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:
-    tickets, ticket_check = _ticket(uow.now)
+    tickets, ticket_check = _check_ticket(uow.now)
 
     def daily_hash(purpose: str, *facts: str | int) -> str:
         return tickets.mark(purpose, str(day_of(uow.now)), *facts)[:16].hex()
 
     network = network_of(request.remote_addr or "")
     sender = daily_hash("sender", network, request.user_agent.string)
-    source = Source(sender, daily_hash("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
+    source = SubmissionSource(sender, daily_hash("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
     offer = Offer(key=daily_hash("once", *values.values()), **values)
     return receive(
-        uow, offer, source, words=daily_hash("words", offer.text), has_ticket=ticket_check.doubt != Doubt.NO_FORM
+        uow, offer, source, text_key=daily_hash("words", offer.text), has_ticket=ticket_check.doubt != Doubt.NO_FORM
     ).reference

@@ -21,19 +21,19 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.core.text.labels import SECTORS
-from web.core.text.typed_text import told_too_long
-from web.public.blueprint import blueprint, personal
-from web.public.form_tokens import Shown, Tickets
+from web.core.text.typed_text import too_long_message
+from web.public.blueprint import blueprint, private_response
+from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.gate import masked, public_on_purpose
 from web.public.invitation.closed import link_closed
 from web.public.opinion_form import grace_of, source_of
 from workflows.core.thai import tidy
 from workflows.participation.opinions.intake.rate_limits import Doubt
 from workflows.participation.opinions.public_queries import public_unit
-from workflows.participation.stakeholders.queries import by_code
+from workflows.participation.stakeholders.queries import stakeholders_by_code
 from workflows.participation.surveys.errors import SurveyClosed
 from workflows.participation.surveys.invitees import find_invitee, send_invited_reply
-from workflows.participation.surveys.models import Invitee, Survey
+from workflows.participation.surveys.models import Survey, SurveyInvitee
 from workflows.participation.surveys.queries import districts_of, get_survey
 from workflows.participation.surveys.questions import (
     MAX_ANSWER,
@@ -41,8 +41,8 @@ from workflows.participation.surveys.questions import (
     OTHER,
     OTHER_LABEL,
     Answer,
-    Question,
     QuestionKind,
+    SurveyQuestion,
     changed_questions,
 )
 from workflows.participation.surveys.replies import NewReply, send_reply
@@ -55,7 +55,7 @@ _VERSION_FIELD: Final = re.compile(r"q([0-9]{1,9})-version")
 def show_survey(survey_id: int) -> Response:
     """Show the open form, or thank its sender."""
     with reading() as read:
-        return _page(read, _published(read, survey_id), None, {})
+        return _render_survey(read, _published_survey(read, survey_id), None, {})
 
 
 @blueprint.post("/survey/<int:survey_id>")
@@ -64,7 +64,7 @@ def show_survey(survey_id: int) -> Response:
 def send_survey(survey_id: int) -> Response:
     """Receive an open reply."""
     confirmation_url = url_for("public.survey", survey_id=survey_id, sent=1)
-    return transact(lambda uow: _receive(uow, _published(uow, survey_id), None, confirmation_url), actor=SYSTEM)
+    return transact(lambda uow: _receive(uow, _published_survey(uow, survey_id), None, confirmation_url), actor=SYSTEM)
 
 
 @blueprint.get("/survey/invited/<code>")
@@ -77,7 +77,7 @@ def invited_survey(code: str) -> Response:
         # A reply that was sent during the grace period still gets its confirmation.
         if invitee is None or not invitee.link.is_valid(read.now - settings.opinion_grace):
             return link_closed()
-        return _page(read, get_survey(read.session, invitee.survey_id), invitee, {})
+        return _render_survey(read, get_survey(read.session, invitee.survey_id), invitee, {})
 
 
 @blueprint.post("/survey/invited/<code>")
@@ -90,22 +90,24 @@ def send_invited_survey(code: str) -> Response:
         invitee = find_invitee(uow.session, code, composition().settings.secret_key)
         if invitee is None:
             return link_closed()
-        return _receive(uow, _published(uow, invitee.survey_id), invitee, url_for("public.invited_survey", code=code))
+        return _receive(
+            uow, _published_survey(uow, invitee.survey_id), invitee, url_for("public.invited_survey", code=code)
+        )
 
     return transact(receive, actor=SYSTEM)
 
 
-def _published(read: Reading, survey_id: int) -> Survey:
+def _published_survey(read: Reading, survey_id: int) -> Survey:
     survey = get_survey(read.session, survey_id)
     return survey if survey.closes_at else abort(404)
 
 
-def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, confirmation_url: str) -> Response:
+def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, confirmation_url: str) -> Response:
     uow.session.refresh(survey, with_for_update=True)
     reply, errors = read_reply(survey)
-    tickets, ticket_check = _ticket(uow, survey)
+    tickets, ticket_check = _check_ticket(uow, survey)
     if errors:
-        return _page(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
+        return _render_survey(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         if invitee:
             send_invited_reply(uow, survey, invitee, reply, grace_of(ticket_check))
@@ -117,25 +119,25 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: Invitee | None, confirmat
             )
     except SurveyClosed:
         errors = {"content": _("This survey has closed, so your answers were not recorded.")}
-        return _page(uow, survey, invitee, errors, HTTPStatus.CONFLICT)
+        return _render_survey(uow, survey, invitee, errors, HTTPStatus.CONFLICT)
     return redirect(confirmation_url, HTTPStatus.SEE_OTHER)
 
 
-def _ticket(read: Reading, survey: Survey) -> tuple[Tickets, Shown]:
-    tickets = Tickets(f"{composition().settings.secret_key}:survey", survey.id)
+def _check_ticket(read: Reading, survey: Survey) -> tuple[TicketIssuer, TicketCheck]:
+    tickets = TicketIssuer(f"{composition().settings.secret_key}:survey", survey.id)
     return tickets, tickets.check(request.form.get("form_token", ""), "", read.now)
 
 
-def _page(
+def _render_survey(
     read: Reading,
     survey: Survey,
-    invitee: Invitee | None,
+    invitee: SurveyInvitee | None,
     errors: Mapping[str, str],
     status: HTTPStatus = HTTPStatus.OK,
 ) -> Response:
-    tickets, ticket_check = _ticket(read, survey)
+    tickets, ticket_check = _check_ticket(read, survey)
     is_open = survey.is_open(read.now)
-    entry = by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
+    entry = stakeholders_by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
     page = render_template(
         "public/survey.html",
         unit=public_unit(read.session, survey.unit),
@@ -148,7 +150,7 @@ def _page(
         districts=districts_of(survey.unit),
         district=request.form.get("district", entry.district.rpartition("-")[2] if entry else ""),
     )
-    return personal(page, status)
+    return private_response(page, status)
 
 
 @blueprint.app_template_global()
@@ -179,7 +181,7 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
             if text:
                 chosen.add("")
         if len(text) > MAX_ANSWER:
-            errors[name] = told_too_long(len(text), MAX_ANSWER)
+            errors[name] = too_long_message(len(text), MAX_ANSWER)
         elif not chosen <= numbers.keys() or ("" in chosen and not question.has_other):
             errors[name] = _("This question has changed. Answer it again.")
         elif len(chosen) > 1 and question.kind is not QuestionKind.MULTIPLE:
@@ -196,7 +198,7 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
     ), errors
 
 
-def _outdated_answers(questions: Sequence[Question]) -> dict[str, str]:
+def _outdated_answers(questions: Sequence[SurveyQuestion]) -> dict[str, str]:
     """Return an error, which repeats the answer, for each answered question that has changed or is gone."""
     form = request.form
     fields = [match for name in form if (match := _VERSION_FIELD.fullmatch(name))][:MAX_QUESTIONS]

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Final
 
-from web.cli.language import speaking
+from web.cli.language import use_language
 from web.release.reference import commands, error_codes, log_events, roles, routes, settings, what_may_change
 
 _BLOCK: Final = re.compile(
@@ -19,7 +19,7 @@ _LINK: Final = re.compile(r"(?<=\]\()docs/[^)#]+")
 
 def generated_blocks() -> dict[str, str]:
     """Return the Markdown of each block by its name. Its links are relative to the repository's root."""
-    with speaking("en"):
+    with use_language("en"):
         return {
             **{f"settings, {section}": text for section, text in settings.markdown_by_section().items()},
             "commands": commands.markdown(),

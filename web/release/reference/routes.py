@@ -12,7 +12,7 @@ from web import installed_areas
 from web.administration.access_table.labels import HEADINGS
 from web.core.declarations.web_area import declared_routes
 from web.core.http import preferences
-from web.core.permissions.access_terms import ANONYMOUS, Answer, Route
+from web.core.permissions.access_terms import ANONYMOUS, ExpectedResponse, Route
 from web.release.reference.tables import code, table
 
 
@@ -28,7 +28,7 @@ def markdown() -> str:
 
 
 def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
-    needs_sign_in = all(line.answer(ANONYMOUS) is Answer.SIGN_IN for line in route.lines)
+    needs_sign_in = all(line.answer(ANONYMOUS) is ExpectedResponse.SIGN_IN for line in route.lines)
     for rule in urls.iter_rules(route.endpoint):
         if route.method in (rule.methods or ()):
             path = re.sub(r"<(?:[^>]*:)?(\w+)>", r"{\1}", rule.rule)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from web.processes.text.fixed_steps import requirement_words
+from web.processes.text.fixed_steps import describe_requirement
 from workflows.core.process_ids import PROCESSES_BY_AREA
 from workflows.install import CONTRACTS
 from workflows.organization.translations.catalogue import SHIPPED
@@ -40,7 +40,7 @@ def _rows(contract: Contract, process: Process) -> Iterator[str]:
         fixed = [f"**Required by law:** {_english(laws[step.id])}."] if step.id in laws else []
         for requirement in contract.requirements:
             if requirement.action == action:
-                description = requirement_words(requirement, lambda other: _english(contract.title(other)))
+                description = describe_requirement(requirement, lambda other: _english(contract.title(other)))
                 fixed.append(f"**{description}** {requirement.reason.english}")
         if step.user_task or action or fixed:
             yield f"| {_name(step)} | {f'`{action.name}`' if action else ''} | {'<br>'.join(fixed) or 'Nothing.'} |"

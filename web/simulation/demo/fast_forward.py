@@ -16,17 +16,17 @@ from web.notifications.delivery.transports import Mail
 from web.notifications.delivery.worker import Courier
 from web.organization.accounts.models import WebSession
 from workflows.core.calendar import day_of, read_calendar
-from workflows.deadlines.due_dates.models import LADDERED, Clock
+from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import earliest
+from workflows.notifications.delivery.dispatch import next_delivery_time
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.geography import NATION
 
 # Long enough for morning summaries to be sent, and for the lease on an email that the worker claimed to expire.
 _DELIVERY_TIME: Final = dt.timedelta(hours=1)
-_SHORTEST_STEP: Final = dt.timedelta(minutes=1)
-_LONGEST_JUMP: Final = dt.timedelta(days=90)
+_MIN_STEP: Final = dt.timedelta(minutes=1)
+_MAX_JUMP: Final = dt.timedelta(days=90)
 
 
 class FastForward:
@@ -43,17 +43,17 @@ class FastForward:
     def to_next_working_day(self) -> None:
         """Advance to the morning of the next working day."""
         with self._engine.reading() as read:
-            calendar = read_calendar(read.session, (NATION,)).days_off
+            calendar = read_calendar(read.session, (NATION,)).non_working_days
             opening = calendar.opening(calendar.next_working(day_of(read.now) + dt.timedelta(days=1)))
         self._run_until(opening + _DELIVERY_TIME)
 
     def to_next_escalation(self) -> bool:
         """Advance until a superior is notified of an overdue task. Return whether that happened."""
         before = self._last_escalation()
-        limit = self._clock.now() + _LONGEST_JUMP
+        limit = self._clock.now() + _MAX_JUMP
         while self._last_escalation() == before:
             with self._engine.reading() as read:
-                due = read.session.scalar(select(func.min(Clock.next_at)).where(LADDERED))
+                due = read.session.scalar(select(func.min(TaskDeadline.next_at)).where(HAS_NEXT_ESCALATION))
             if due is None or max(due, self._clock.now()) > limit:
                 return False
             self._run_until(max(due, self._clock.now()) + _DELIVERY_TIME)
@@ -73,9 +73,9 @@ class FastForward:
             if now >= end:
                 return
             with self._engine.reading() as read:
-                next_email = earliest(read.session, Channel.EMAIL)
+                next_email = next_delivery_time(read.session, Channel.EMAIL)
             next_event = min(next_job or end, next_email or end, end)
-            self._jump(max(next_event - self._clock.now(), _SHORTEST_STEP))
+            self._jump(max(next_event - self._clock.now(), _MIN_STEP))
 
     def _jump(self, by: dt.timedelta) -> None:
         """Move the clock. Skipped time does not count towards the timeouts of sessions and workers."""

@@ -7,7 +7,7 @@ from typing import Final
 from engine import ProcessEngine
 from web.plans.projects.importing.store import ListReader
 from workflows.imports.models import ImportKind
-from workflows.imports.readers.sheets import Area, Opened, Row, Sheet, Value
+from workflows.imports.readers.sheets import CellRange, OpenedFile, Sheet, SheetRow, Value
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 from workflows.plans.content.imports.lines import ListKind
@@ -29,8 +29,8 @@ _ROWS: Final[list[list[Value]]] = [
 
 def add_sample_import(engine: ProcessEngine) -> None:
     """Upload the list as the planner of the province that is still writing its plan."""
-    rows = [Row(number, values) for number, values in enumerate(_ROWS, 1)]
-    opened = Opened([Sheet(name="โครงการ", rows=rows, merged=[Area(1, 0, 1, 5)])])
+    rows = [SheetRow(number, values) for number, values in enumerate(_ROWS, 1)]
+    opened = OpenedFile([Sheet(name="โครงการ", rows=rows, merged=[CellRange(1, 0, 1, 5)])])
     planner = office_holder(engine, f"province_strategy@{_PROVINCE}", engine.clock.now())
     with engine.unit_of_work(planner.actor) as uow:
         plan = find_document(uow.session, f"{CYCLE}/{_PROVINCE}")

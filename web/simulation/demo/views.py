@@ -21,7 +21,7 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.http.preferences import LANGUAGES, own_page, select_locale, speak
+from web.core.http.preferences import LANGUAGES, safe_page_url, select_locale, set_session_language
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
@@ -99,7 +99,9 @@ def read_email(read: Reading, file: Path) -> Email:
 def _split_links(text: str) -> list[Span]:
     site = composition().settings.site_url
     pieces = re.split(rf"(?:{re.escape(site)}|{_ANY_LOCAL_PORT})(/\S*)", text)
-    return [Span(site + piece, own_page(piece, "")) if index % 2 else Span(piece) for index, piece in enumerate(pieces)]
+    return [
+        Span(site + piece, safe_page_url(piece, "")) if index % 2 else Span(piece) for index, piece in enumerate(pieces)
+    ]
 
 
 def install_demo(app: Flask) -> None:
@@ -121,7 +123,7 @@ def _share_language() -> None:
     """Apply the visitor's language to all invented people before it matters for a page or an email."""
     if request.method == "POST" and request.endpoint in _SHARE_LANGUAGE and is_demo_visitor():
         if (chosen := request.form.get("language", "")) in LANGUAGES:
-            speak(chosen)
+            set_session_language(chosen)
         transact(lambda uow: set_language(uow, select_locale()), actor=SYSTEM)
 
 

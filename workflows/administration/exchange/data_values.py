@@ -19,8 +19,8 @@ from workflows.core.errors import DomainError
 from workflows.data import recording
 from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
 from workflows.data.models import Measure, Series
-from workflows.data.observations import Changes, Observation, Origin, Outcome
-from workflows.data.periods import containing, is_fiscal, require_fit
+from workflows.data.observations import Changes, Observation, ObservationOrigin, RecordingOutcome
+from workflows.data.periods import is_fiscal, period_containing, require_fit
 from workflows.data.states import Channel, Status
 from workflows.data.versions import lock_catalogue, source_key
 from workflows.organization.approvals.models import ApprovalRequest
@@ -88,18 +88,18 @@ class SubmitValues(Submission):
                 raise MeasureNotFound(f"entries.{index}: {error.message}", **error.facts) from error
             except (InvalidPeriod, PeriodMismatch) as error:
                 raise InvalidSubmission(f"entries.{index}.period: {error.message}") from error
-            if entry.status != Status.ESTIMATE and entry.period > containing(day_of(uow.now), kind):
+            if entry.status != Status.ESTIMATE and entry.period > period_containing(day_of(uow.now), kind):
                 raise InvalidSubmission(f"entries.{index}.period: A future period needs the status `estimate`.")
         if len(catalogues := {measure.catalogue for measure in measures.values()}) > 1:
             raise InvalidSubmission("The measures belong to several units. Send one submission for each unit.")
         for index, change in enumerate(self.preview(uow).items):
-            if change.outcome is Outcome.DUPLICATE:
+            if change.outcome is RecordingOutcome.DUPLICATE:
                 raise InvalidSubmission(f"entries.{index}: An earlier entry has another number for this period.")
         return catalogues.pop()
 
     def preview(self, uow: UnitOfWork) -> Changes:
         """Return the changes that recording the entries would make now. No permission is checked."""
-        origin = Origin(channel=Channel.API, source=self.source)
+        origin = ObservationOrigin(channel=Channel.API, source=self.source)
         measure_ids = {entry.measure_id for entry in self.entries}
         catalogue, observations = self._observations(uow.session)
         return recording.preview(
@@ -120,7 +120,9 @@ class SubmitValues(Submission):
 
     @override
     def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
-        origin = Origin(channel=Channel.API, source=self.source, reference=str(request.id), note=request.title)
+        origin = ObservationOrigin(
+            channel=Channel.API, source=self.source, reference=str(request.id), note=request.title
+        )
         catalogue, observations = self._observations(uow.session)
         to_record = [observation for index, observation in enumerate(observations) if index not in skipped]
         recording.record(uow.session, catalogue, to_record, origin, actor=uow.actor, now=uow.now, confirmed=True)

@@ -18,11 +18,11 @@ from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.follow_up import first_day
 from workflows.budget.ledger.permissions import readable_project, readable_year
-from workflows.budget.monitoring.reports.form_input import problems_of
-from workflows.budget.monitoring.reports.queries import progress_of
+from workflows.budget.monitoring.reports.form_input import find_report_problems
+from workflows.budget.monitoring.reports.queries import funded_project_progress
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import Milestone, Source
-from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, HALFWAY, Status, statuses_of
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, HALFWAY, ReportedStatus, reported_statuses
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.models import ApprovalRequest
 
@@ -72,7 +72,8 @@ class SubmitProgress(Submission):
         if not first_day(year) <= self.as_of <= day_of(uow.now):
             raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
         unreported = {
-            progress.project.id: progress.status for progress in progress_of(uow.session, year.id, self.as_of)
+            progress.project.id: progress.status
+            for progress in funded_project_progress(uow.session, year.id, self.as_of)
         }
         for index, report in self._reports(skipped).items():
             try:
@@ -92,7 +93,7 @@ class SubmitProgress(Submission):
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
-        statuses = statuses_of(uow.session, [self.year_id], day_of(uow.now))
+        statuses = reported_statuses(uow.session, [self.year_id], day_of(uow.now))
         current_statuses = (statuses.get(entry.project_id) for entry in self.entries)
         return [
             str([getattr(status, name) for name in ("report_id", *FIELDS)]) if status else ""
@@ -105,13 +106,13 @@ class SubmitProgress(Submission):
 
     def _reports(self, skipped: Collection[int]) -> dict[int, NewReport]:
         return {
-            index: NewReport(as_of=self.as_of, source=Source.API, **asdict(entry))
+            index: NewReport(as_of=self.as_of, source=ReportSource.API, **asdict(entry))
             for index, entry in enumerate(self.entries)
             if index not in skipped
         }
 
 
-def _remedy(report: NewReport, last_status: Status | None) -> str:
+def _remedy(report: NewReport, last_status: ReportedStatus | None) -> str:
     """Return how the sender must correct an invalid report, or an empty string if the report is valid."""
     if report.percent is not None and (report.percent == COMPLETE) != (report.milestone == Milestone.FINISHED):
         return "Report 100 percent for finished work, and less for other work."
@@ -122,4 +123,4 @@ def _remedy(report: NewReport, last_status: Status | None) -> str:
     if report.expected_end and report.milestone == Milestone.STOPPED:
         return "Leave out the expected end of work that has stopped."
     report = replace(report, note=(report.note or "").strip())
-    return " ".join(_REMEDIES[code] for code in problems_of(report, last_status).values() if code)
+    return " ".join(_REMEDIES[code] for code in find_report_problems(report, last_status).values() if code)

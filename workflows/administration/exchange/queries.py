@@ -21,9 +21,9 @@ from workflows.deadlines.overview.visibility import Extent, extent_of, home_of
 from workflows.deadlines.overview.worklist import WorkItem
 from workflows.organization.geography import province_of, regions
 from workflows.organization.roles import group
-from workflows.plans.access.edition_access import KNOWS_SPEAKERS, readable, reader_of, reads_file
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, find_readable_editions, may_read_file, reader_of
 from workflows.plans.access.visibility import Sight
-from workflows.plans.content.projects.project_search import Source, searched_by
+from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
 from workflows.plans.content.storage.sealing import contents_of
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.errors import PlanNotFound
@@ -35,7 +35,7 @@ def plans_of(caller: Caller) -> Select[Document]:
     """Return the query for the account's plans, joined with their cycles."""
     is_plan_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
     query = select(Document).join(Cycle, Cycle.id == Document.cycle_id).join(CycleUnit, is_plan_unit)
-    return query.where(_sight(caller).of_units())
+    return query.where(_plan_visibility(caller).of_units())
 
 
 def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
@@ -47,12 +47,12 @@ def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
 
 def editions_of(session: Session, caller: Caller, document: Document) -> dict[int, tuple[Edition, PlanFile | None]]:
     """Return the readable sealed editions of a visible plan by number, each with its content file if it has one."""
-    reader = reader_of(_position(caller), document)
-    edition_ids = readable(session, document, reader, tuple).editions
+    reader = reader_of(_equivalent_position(caller), document)
+    edition_ids = find_readable_editions(session, document, reader, tuple).editions
     files = {
         edition.id: file
         for edition, file in contents_of(session, document)
-        if reads_file(reader, file.role, withheld=file.withheld)
+        if may_read_file(reader, file.role, withheld=file.withheld)
     }
     sealed_query = (
         select(Edition).where(Edition.id.in_(edition_ids), Edition.state != EditionState.DRAFT).order_by(Edition.number)
@@ -60,9 +60,9 @@ def editions_of(session: Session, caller: Caller, document: Document) -> dict[in
     return {edition.number: (edition, files.get(edition.id)) for edition in session.scalars(sealed_query)}
 
 
-def searchable(session: Session, caller: Caller, cycle: str) -> dict[str, Source]:
+def searchable_editions(session: Session, caller: Caller, cycle: str) -> dict[str, SearchSource]:
     """Return the editions in which the account searches for projects."""
-    return searched_by(session, _sight(caller), _position(caller), cycle=cycle).sources
+    return get_search_scope(session, _plan_visibility(caller), _equivalent_position(caller), cycle=cycle).sources
 
 
 def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str = "") -> Extent:
@@ -71,20 +71,20 @@ def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str =
         raise InvalidArgument("unit: Name a province or cluster. Its offices are included.")
     if _is_office(caller):
         return Extent((), frozenset({caller.unit} if unit in {"", home_of(caller.unit)} else ()))
-    return extent_of(session, _sight(caller), now).cut(unit=unit)
+    return extent_of(session, _plan_visibility(caller), now).cut(unit=unit)
 
 
 def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
     """Hide from a plan's partner which other office is asked for its opinion, by naming only the province."""
     if (work_item.process_id, work_item.element_id) != OPINING or work_item.unit == caller.unit:
         return work_item
-    reader = reader_of(_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2]))
-    return work_item if reader in KNOWS_SPEAKERS else replace(work_item, unit=work_item.home)
+    reader = reader_of(_equivalent_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2]))
+    return work_item if reader in SPEAKER_NAME_READERS else replace(work_item, unit=work_item.home)
 
 
 def budget_access(caller: Caller) -> BudgetAccess:
     """Return which ledgers the account reads. An office reads only the projects that it owns."""
-    return BudgetAccess(frozenset({_position(caller)}))
+    return BudgetAccess(frozenset({_equivalent_position(caller)}))
 
 
 def measures_of(caller: Caller) -> ColumnElement[bool]:
@@ -107,12 +107,12 @@ def _is_office(caller: Caller) -> bool:
     return province_of(caller.unit) not in {None, caller.unit}
 
 
-def _sight(caller: Caller) -> Sight:
+def _plan_visibility(caller: Caller) -> Sight:
     # No invitation names an account, so a consultation never opens another unit's plan to it.
     return Sight(caller.unit, upward=False, seat=caller.actor.id)
 
 
-def _position(caller: Caller) -> str:
+def _equivalent_position(caller: Caller) -> str:
     """Return a position that the reading rules treat like the account. It is never used to act."""
     if caller.is_national or caller.unit in regions():
         return group("nesdc", caller.unit)

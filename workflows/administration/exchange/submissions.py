@@ -15,11 +15,11 @@ from engine import Actor, UnitOfWork
 from workflows.administration.service_accounts.authentication import Caller, caller_of
 from workflows.core.errors import DomainError
 from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment, Command, Target, command_of
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from workflows.organization.approvals.lifecycle import RequestNotFound
 from workflows.organization.approvals.models import ApprovalRequest, RequestState
-from workflows.organization.approvals.queries import latest_about
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.approvals.queries import latest_request_about
+from workflows.organization.safeguards.last_administrator import lock_administration
 
 MAX_ENTRIES: Final = 200
 MAX_WAITING: Final = 20
@@ -67,14 +67,14 @@ class Submission(Command):
         return f"{actor.id}:{hashlib.sha256(self.key.encode()).hexdigest()}"
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         caller = caller_of(uow.session, uow.actor, uow.now)
         caller.require("submit")
         if not 0 < len(self.entries) <= MAX_ENTRIES:
             raise InvalidSubmission(f"Send between 1 and {MAX_ENTRIES} entries.")
-        stored = latest_about(uow.session, self.subject(uow.actor))
+        stored = latest_request_about(uow.session, self.subject(uow.actor))
         skipped = corrected_entries(uow.session, stored) if stored else []
-        return Target(self.validate(uow, caller, skipped), self.subject(uow.actor), caller.name)
+        return ApprovalTarget(self.validate(uow, caller, skipped), self.subject(uow.actor), caller.name)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -90,8 +90,8 @@ class Submission(Command):
 
 def submit(uow: UnitOfWork, submission: Submission) -> ApprovalRequest:
     """Store a draft. If the same draft was submitted before, return the existing request."""
-    take_turns(uow.session)
-    if (earlier := latest_about(uow.session, submission.subject(uow.actor))) is not None:
+    lock_administration(uow.session)
+    if (earlier := latest_request_about(uow.session, submission.subject(uow.actor))) is not None:
         if command_of(earlier) != submission:
             raise SubmissionKeyReused
         return earlier
@@ -115,22 +115,22 @@ def corrected_entries(session: Session, request: ApprovalRequest) -> list[int]:
         state=RequestState.APPROVED, unit=request.unit, kind=request.kind
     )
     later_requests = session.scalars(approved_query.where(ApprovalRequest.id > request.id))
-    corrected_keys = {key for later_request in later_requests for key in _keys(session, later_request)}
-    return [index for index, key in enumerate(_keys(session, request)) if key in corrected_keys]
+    corrected_keys = {key for later_request in later_requests for key in _entry_keys_of(session, later_request)}
+    return [index for index, key in enumerate(_entry_keys_of(session, request)) if key in corrected_keys]
 
 
 def _close_corrected(uow: UnitOfWork, confirmed: ApprovalRequest) -> None:
     """Close the earlier drafts that have nothing left to record."""
     session = uow.session
-    recorded_keys = set(_keys(uow.session, confirmed))
+    recorded_keys = set(_entry_keys_of(uow.session, confirmed))
     waiting = select(ApprovalRequest).filter_by(state=RequestState.WAITING, unit=confirmed.unit, kind=confirmed.kind)
     for earlier_request in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
-        keys = _keys(session, earlier_request)
+        keys = _entry_keys_of(session, earlier_request)
         if not recorded_keys.isdisjoint(keys) and len(corrected_entries(session, earlier_request)) == len(keys):
             requests.expire(session, earlier_request.subject, uow.now)
 
 
-def _keys(session: Session, request: ApprovalRequest) -> Sequence[Hashable]:
+def _entry_keys_of(session: Session, request: ApprovalRequest) -> Sequence[Hashable]:
     submission = command_of(request)
     assert isinstance(submission, Submission)
     return submission.entry_keys(session)

@@ -19,10 +19,12 @@ SCOPES: Final = ("read", "start", "jobs", "messages", "tasks", "operate", "deplo
 ACTOR_PREFIX: Final = "service:"
 TOKEN_PREFIX: Final = "spn_"  # noqa: S105 (it lets secret scanners recognise a token)
 
-_A: Final = ServiceAccount.__table__.c
-_ACTIVE: Final = select(ServiceAccount.__table__).where(_A.revoked_at.is_(None), _A.expires_at > bindparam("at"))
-_BY_ID: Final = _ACTIVE.where(_A.id == bindparam("id"))
-_BY_HASH: Final = _ACTIVE.where(_A.token_hash == bindparam("hash"))
+_COLUMNS: Final = ServiceAccount.__table__.c
+_ACTIVE: Final = select(ServiceAccount.__table__).where(
+    _COLUMNS.revoked_at.is_(None), _COLUMNS.expires_at > bindparam("at")
+)
+_BY_ID: Final = _ACTIVE.where(_COLUMNS.id == bindparam("id"))
+_BY_HASH: Final = _ACTIVE.where(_COLUMNS.token_hash == bindparam("hash"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +78,7 @@ def hash_of(token: str) -> str:
 def find_caller(session: Session, token_hash: str, at: dt.datetime) -> Caller | None:
     """Return the active account that has a token with this hash."""
     row = session.connection().execute(_BY_HASH, {"hash": token_hash, "at": at}).first()
-    return _caller(row) if row else None
+    return _caller_from_row(row) if row else None
 
 
 def caller_of(session: Session, actor: Actor, at: dt.datetime) -> Caller:
@@ -84,7 +86,7 @@ def caller_of(session: Session, actor: Actor, at: dt.datetime) -> Caller:
     row = session.connection().execute(_BY_ID, {"id": account_id_of(actor.id), "at": at}).first()
     if row is None:
         raise NotAuthorized("The service account has expired or was revoked. Ask an administrator for a new one.")
-    return _caller(row)
+    return _caller_from_row(row)
 
 
 def units_of(session: Session, caller: Caller) -> frozenset[str] | None:
@@ -98,12 +100,12 @@ def units_of(session: Session, caller: Caller) -> frozenset[str] | None:
     return frozenset(session.scalars(select(Unit.code).where(or_(Unit.code.in_(areas), Unit.parent.in_(areas)))))
 
 
-def sees(session: Session, caller: Caller, unit: str | None) -> bool:
+def can_see_unit(session: Session, caller: Caller, unit: str | None) -> bool:
     """Return whether an account sees a unit's records. Only national accounts see records without a unit."""
     return unit == caller.unit or (units := units_of(session, caller)) is None or unit in units
 
 
-def _caller(row: Row[Any]) -> Caller:
+def _caller_from_row(row: Row[Any]) -> Caller:
     return Caller(
         id=row.id,
         name=row.name,

@@ -13,16 +13,16 @@ from typing_extensions import override
 from engine import SYSTEM, NotAuthorized, NotFound, StateConflict
 from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_of
 from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.administration.service_accounts.queries import OPERATOR_PREFIX, active_named, state_of
+from workflows.administration.service_accounts.queries import OPERATOR_PREFIX, find_active_account, state_of
 from workflows.core.calendar import day_of, moment_of
 from workflows.core.job_types import is_built_in
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.commands import ChangeCommand, InvalidChange
-from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
 from workflows.organization.authority import administers
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -32,7 +32,7 @@ DEFAULT_DAYS: Final = 365
 MAX_DAYS: Final = 730
 MAX_TEXT: Final = 200
 MAX_ENTRIES: Final = 100
-LISTS: Final = ("processes", "job_types", "messages")
+LIST_FIELDS: Final = ("processes", "job_types", "messages")
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,8 +55,8 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
     def check(self, uow: UnitOfWork) -> None:
         _require_administrator(uow)
         for field in ("name", "unit", "responsible"):
-            _expect(field, _is_line(getattr(self, field)), f"one line of 1 to {MAX_TEXT} characters")
-        if active_named(uow.session, self.name, uow.now):
+            _expect(field, _is_valid_line(getattr(self, field)), f"one line of 1 to {MAX_TEXT} characters")
+        if find_active_account(uow.session, self.name, uow.now):
             message = f"An account named {self.name!r} already exists. Choose another name, or revoke it first."
             raise InvalidChange(message, field="name")
         unit = uow.session.get(Unit, self.unit)
@@ -64,28 +64,30 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
         _expect("scopes", self.scopes and set(self.scopes) <= set(SCOPES), f"some of {', '.join(SCOPES)}")
         days = (self.last_day - day_of(uow.now)).days
         _expect("last_day", 0 <= days <= MAX_DAYS, f"a day within the next {MAX_DAYS} days")
-        for field in LISTS:
+        for field in LIST_FIELDS:
             names = getattr(self, field)
-            is_valid = len(names) <= MAX_ENTRIES and all(map(_is_line, names))
+            is_valid = len(names) <= MAX_ENTRIES and all(map(_is_valid_line, names))
             _expect(field, is_valid, f"at most {MAX_ENTRIES} names of 1 to {MAX_TEXT} characters")
         _expect("job_types", not any(map(is_built_in, self.job_types)), "types that are not built in, like send-letter")
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        unlimited = (Value("service_field", "unlimited"),)
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
+        unlimited = (CodedValue("service_field", "unlimited"),)
         after = {
             "name": (text(self.name),),
-            "unit": (Value("service_unit", self.unit),),
+            "unit": (CodedValue("service_unit", self.unit),),
             "responsible": (text(self.responsible),),
-            "scopes": tuple(Value("service_scope", scope) for scope in self.scopes),
+            "scopes": tuple(CodedValue("service_scope", scope) for scope in self.scopes),
             "last_day": (day(self.last_day),),
-            **{field: tuple(map(text, getattr(self, field))) or unlimited for field in LISTS},
+            **{field: tuple(map(text, getattr(self, field))) or unlimited for field in LIST_FIELDS},
         }
-        return [Difference((Value("service_field", field),), (), values) for field, values in after.items()]
+        return [
+            ApprovalDifference((CodedValue("service_field", field),), (), values) for field, values in after.items()
+        ]
 
     @override
     def apply(self, uow: UnitOfWork) -> ServiceAccount:
-        guard(uow.session, uow.actor, ACTION)
+        enforce_two_person_rule(uow.session, uow.actor, ACTION)
         account = ServiceAccount(
             name=self.name,
             unit=self.unit,
@@ -93,7 +95,7 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
             created_at=uow.now,
             created_by=uow.actor.id,
             expires_at=moment_of(self.last_day + dt.timedelta(days=1), dt.time()),
-            **{field: "\n".join(getattr(self, field)) for field in ("scopes", *LISTS)},
+            **{field: "\n".join(getattr(self, field)) for field in ("scopes", *LIST_FIELDS)},
         )
         uow.session.add(account)
         uow.session.flush()
@@ -116,7 +118,7 @@ def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: st
 
 def issue_token(uow: UnitOfWork, account_id: int) -> str:
     """Give the administrator who requested an account its token. This works once, and only a hash is stored."""
-    account = _locked(uow, account_id)
+    account = _lock_account(uow, account_id)
     if state_of(account, uow.now) != "no_token":
         raise StateConflict("This account's token cannot be issued any more. Create another account.")
     if account.created_by != uow.actor.id:
@@ -128,13 +130,13 @@ def issue_token(uow: UnitOfWork, account_id: int) -> str:
 
 def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> None:
     """Revoke an account at once. This needs no two-person approval, because a leaked token is urgent."""
-    account = _locked(uow, account_id)
+    account = _lock_account(uow, account_id)
     if account.revoked_at is None:
         account.revoked_at = uow.now
         account.revoked_by = OPERATOR_PREFIX + operator if uow.actor.id == SYSTEM.id else uow.actor.id
 
 
-def _locked(uow: UnitOfWork, account_id: int) -> ServiceAccount:
+def _lock_account(uow: UnitOfWork, account_id: int) -> ServiceAccount:
     _require_administrator(uow)
     account = uow.session.get(ServiceAccount, account_id, with_for_update=True)
     if account is None:
@@ -147,7 +149,7 @@ def _require_administrator(uow: UnitOfWork) -> None:
         raise NotAuthorized("Only administrators manage service accounts.", act=ACTION)
 
 
-def _is_line(line: str) -> bool:
+def _is_valid_line(line: str) -> bool:
     visible = line.replace("\u200b", "").replace("\xa0", " ")  # Pasted Thai text often has these spaces.
     return bool(visible.strip()) and len(line) <= MAX_TEXT and visible.isprintable()
 

@@ -22,15 +22,15 @@ from workflows.administration.service_accounts.authentication import (
     Caller,
     account_id_of,
     caller_of,
+    can_see_unit,
     is_service,
-    sees,
     units_of,
 )
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
 from workflows.organization.assignees import OFFICE, UNIT, first_positions
 from workflows.organization.authority import HEADS, Authority
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION, containing_units
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
@@ -52,7 +52,7 @@ _SCOPE_OF: Final = {
     **dict.fromkeys(("assign", "release", "complete"), "tasks"),
     **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
 }
-_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, Body)})
+_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, DecisionBody)})
 _RESERVED: Final = BodiesDecide(lawful_steps)
 
 
@@ -129,7 +129,7 @@ class ServiceAuthority(Authority):
         if roles & _DECIDING_ROLES:
             raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
         caller = caller_of(session, actor, at)
-        if units and not any(sees(session, caller, unit) for unit in units):
+        if units and not any(can_see_unit(session, caller, unit) for unit in units):
             raise NotAuthorized(
                 f"This task belongs to the unit {min(units)}, whose staff can do it on the pages.", act=act
             )
@@ -178,7 +178,7 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
         is_unit = session.get(Unit, code) is not None
-        if not sees(session, caller, code) and is_unit and not caller.unit.startswith(f"{code}-"):
+        if not can_see_unit(session, caller, code) and is_unit and not caller.unit.startswith(f"{code}-"):
             raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
 
 
@@ -206,7 +206,11 @@ def _check_job(caller: Caller, action: str, target: CommandTarget) -> None:
         raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
     element = target.processes[0].elements.get(target.element_id)
     is_mapped = action == "finish_job" and element is not None and element.outputs and not element.brings_all
-    if target.variables and not is_mapped and _refusal(target.processes, target, statutory_processes.shipped_events()):
+    if (
+        target.variables
+        and not is_mapped
+        and _statutory_refusal(target.processes, target, statutory_processes.shipped_events())
+    ):
         raise DecidedByOthers("A job in statutory work returns variables only through its task's output mappings.")
 
 
@@ -247,11 +251,11 @@ def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Pro
 
 
 def _check_processes(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> None:
-    if refusal := _refusal(processes, target, events):
+    if refusal := _statutory_refusal(processes, target, events):
         raise NotAuthorized(refusal)
 
 
-def _refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
+def _statutory_refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
     """Return how the processes or the business key could affect statutory work, or an empty string."""
     for process in statutory_processes.with_called(processes, target.versions):
         if refusal := statutory_processes.process_refusal(process, events, isolated=target.isolated):

@@ -21,7 +21,7 @@ def list_accounts(session: Session, *, limit: int, before: int | None = None) ->
     return session.scalars(newest.where(ServiceAccount.id < before) if before else newest).all()
 
 
-def active_named(session: Session, name: str, at: dt.datetime) -> ServiceAccount | None:
+def find_active_account(session: Session, name: str, at: dt.datetime) -> ServiceAccount | None:
     """Return the account of this name that is neither revoked nor expired."""
     query = select(ServiceAccount).filter_by(name=name, revoked_at=None)
     return session.scalar(query.where(ServiceAccount.expires_at > at))

@@ -83,7 +83,7 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
     if is_statutory(process.id):
         return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
     for job_type in (element.work.type for element in process.elements.values() if element.work):
-        prefix, is_whole = _known_part(job_type)
+        prefix, is_whole = _fixed_prefix(job_type)
         if is_whole and (refusal := job_type_refusal(prefix)):
             return f"{subject} uses work that only Saanphaen does. {refusal}"
         if not (is_whole or isolated) and may_become_built_in(prefix):
@@ -92,17 +92,17 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
                 f"{subject} can compute a built-in job type. Begin the type with your own text, as in `{suggestion}`."
             )
     for name in events_of(process):
-        prefix, is_whole = _known_part(name)
+        prefix, is_whole = _fixed_prefix(name)
         if any(event_name == prefix if is_whole else event_name.startswith(prefix) for event_name in events):
             remedy = "Rename it" if is_whole else 'Begin the name with your own text, as in `="order-" + id`'
             return f"{subject} has the message or signal {name.text!r}, which can match a statutory one. {remedy}."
     for call in calls_of(process):
-        if names_in([call]) & STATUTORY or not (isolated or _known_part(call)[1]):
+        if names_in([call]) & STATUTORY or not (isolated or _fixed_prefix(call)[1]):
             return f"{subject} can call a statutory process ({call.text!r}). Call one of your own by its ID instead."
     return ""
 
 
-def _known_part(name: Expression) -> tuple[str, bool]:
+def _fixed_prefix(name: Expression) -> tuple[str, bool]:
     """Return the text with which a name always begins, and whether that is the whole name."""
     if not name.is_feel:
         return name.text.strip(), True

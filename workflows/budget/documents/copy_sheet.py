@@ -10,22 +10,22 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.balances import BudgetPosition, load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.projects_from_plan import brief_of
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import Sheet, as_workbook
+from workflows.core.spreadsheets import ExportSheet, as_workbook
 from workflows.imports.readers.values.areas import full_name
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.rendering.fields import PROJECT, Subject
-from workflows.plans.documents.rendering.style import Digits, Style
-from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.documents.rendering.fields import PROJECT, FieldSubject
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from workflows.plans.documents.rendering.wording import ContentFormatter
 from workflows.plans.documents.reports.layout import PROVISIONAL
 
 Fields = dict[str, str | int | Decimal | None]
 _NAME: Final = "ชื่อโครงการ"
-_OF_BRIEF: Final = (
+_BRIEF_FIELDS: Final = (
     "ยุทธศาสตร์",
     "แผนชาติ",
     "เป้าหมายภาค",
@@ -48,10 +48,10 @@ class CopyEntry:
     activities: list[Fields]
 
 
-def entries_of(session: Session, year: BudgetYear, projects: Sequence[YearProject]) -> list[CopyEntry]:
+def build_copy_entries(session: Session, year: BudgetYear, projects: Sequence[YearProject]) -> list[CopyEntry]:
     """Return projects as they are now, after screening and changes. The caller checks the permission."""
-    position = position_of(session, year.id)
-    style = Style(digits=Digits.ARABIC)
+    position = load_year_position(session, year.id)
+    style = DocumentStyle(digits=Digits.ARABIC)
     entries = {}
     for project in projects:
         fields: Fields = {
@@ -60,18 +60,18 @@ def entries_of(session: Session, year: BudgetYear, projects: Sequence[YearProjec
             "ลำดับความสำคัญ": project.rank,
             "หน่วยงานรับผิดชอบ": project.owner_name,
             "ประเด็นการพัฒนา": project.issue_name,
-            **dict.fromkeys(_OF_BRIEF),
+            **dict.fromkeys(_BRIEF_FIELDS),
             **_amounts(position.projects.get(project.id)),
             "รหัสโครงการ": project.code,
             "รหัส e-Budgeting": project.codes.get("ebudgeting"),
             "รหัส eMENSCR": project.codes.get("emenscr"),
         }
         if content := brief_of(project):
-            subject = Subject(Wording(content, style, ""), item=content.every(Project)[0])
-            fields |= {name: PROJECT[name](subject) for name in _OF_BRIEF}
+            subject = FieldSubject(ContentFormatter(content, style, ""), item=content.every(Project)[0])
+            fields |= {name: PROJECT[name](subject) for name in _BRIEF_FIELDS}
         fields["พื้นที่"] = fields["พื้นที่"] or full_name(project.district)
         entries[project.id] = CopyEntry(fields, [])
-    active = select(YearActivity).filter_by(year_id=year.id, state=State.ACTIVE).order_by(YearActivity.position)
+    active = select(YearActivity).filter_by(year_id=year.id, state=ProjectState.ACTIVE).order_by(YearActivity.position)
     for activity in session.scalars(active.where(YearActivity.project_id.in_(entries))):
         entries[activity.project_id].activities.append(
             {"ชื่อกิจกรรม": activity.name, **_amounts(position.activities.get(activity.id))}
@@ -86,12 +86,12 @@ def copy_workbook(entries: Sequence[CopyEntry]) -> bytes:
         "กิจกรรม": [{_NAME: entry.fields[_NAME], **activity} for entry in entries for activity in entry.activities],
     }
     sheets = [
-        Sheet(name, list(rows[0]) if rows else [_NAME], [list(row.values()) for row in rows])
+        ExportSheet(name, list(rows[0]) if rows else [_NAME], [list(row.values()) for row in rows])
         for name, rows in tables.items()
     ]
-    return as_workbook([*sheets, Sheet("รูปแบบชั่วคราว", [PROVISIONAL], [])])
+    return as_workbook([*sheets, ExportSheet("รูปแบบชั่วคราว", [PROVISIONAL], [])])
 
 
-def _amounts(money: Position | None) -> Fields:
+def _amounts(money: BudgetPosition | None) -> Fields:
     labels = {"requested": "วงเงินที่ขอ", "supported": "วงเงิน Y1", "standby": "วงเงิน Y2", "budget": "งบประมาณปัจจุบัน"}
     return {f"{label} (บาท)": to_fixed_baht(getattr(money, name)) if money else None for name, label in labels.items()}

@@ -9,8 +9,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import ProjectResult, Result
-from workflows.budget.evaluation.queries import results_of
+from workflows.budget.evaluation.figures import DeliveryResult, ProjectResult
+from workflows.budget.evaluation.queries import planned_project_results
 from workflows.budget.evaluation.scopes import previous_scope
 from workflows.budget.monitoring.indicators import indicators_of_plans
 from workflows.budget.monitoring.project_status import ProjectStatus
@@ -21,8 +21,8 @@ from workflows.plans.content.objects.rule_facts import Works
 from workflows.plans.content.objects.values import Baseline
 from workflows.plans.models import Cycle, Document
 
-_FINISHED: Final = (Result.FINISHED, Result.FINISHED_LATE)
-_DONE_ONCE: Final = (Works.CONSTRUCTION, Works.EQUIPMENT, Works.STUDY)
+_FINISHED: Final = (DeliveryResult.FINISHED, DeliveryResult.FINISHED_LATE)
+_ONE_OFF_WORKS: Final = (Works.CONSTRUCTION, Works.EQUIPMENT, Works.STUDY)
 
 
 def previous_results(
@@ -30,7 +30,7 @@ def previous_results(
 ) -> dict[str, ProjectResult]:
     """Return today's results of the previous plan's projects by uid, or only those of `uids`."""
     scope = previous_scope(session, document)
-    return results_of(session, scope, today, uids) if scope else {}
+    return planned_project_results(session, scope, today, uids) if scope else {}
 
 
 def is_finished_one_off(project: ProjectResult) -> bool:
@@ -47,7 +47,7 @@ def is_finished_one_off(project: ProjectResult) -> bool:
         return True
     stages = [year.result for year in project.years if year.fiscal_year in project.planned_years]
     is_complete = not project.unlisted_years and all(result in _FINISHED for result in (project.result, *stages))
-    return is_complete and works_named(project.name) in _DONE_ONCE
+    return is_complete and works_named(project.name) in _ONE_OFF_WORKS
 
 
 def is_contracted_one_off(project: ProjectResult, first_year: int) -> bool:
@@ -63,8 +63,8 @@ def is_contracted_one_off(project: ProjectResult, first_year: int) -> bool:
         return False
     if any(year.expected_end and fiscal_year(year.expected_end) >= first_year for year in running):
         return False
-    years = [replace(year, result=Result.FINISHED) if year in running else year for year in project.years]
-    return is_finished_one_off(replace(project, result=Result.FINISHED, years=years))
+    years = [replace(year, result=DeliveryResult.FINISHED) if year in running else year for year in project.years]
+    return is_finished_one_off(replace(project, result=DeliveryResult.FINISHED, years=years))
 
 
 def funded_one_offs(session: Session, document: Document, today: dt.date) -> set[str]:

@@ -8,28 +8,28 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result, YearResult
-from workflows.budget.evaluation.models import Note
+from workflows.budget.evaluation.figures import OVERALL, DeliveryResult, IndicatorResult, IssueResult, Money, YearResult
+from workflows.budget.evaluation.models import EvaluationNote
 from workflows.budget.evaluation.next_plan import lessons_for
 from workflows.budget.evaluation.planned_results import public_values
-from workflows.budget.evaluation.queries import figures_of, judgements_by_issue, notes_of
+from workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes, judgements_by_issue
 from workflows.budget.evaluation.scopes import previous_scope
-from workflows.budget.ledger.breakdown import Breakdown
+from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.releases.preview import preview
+from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release, snapshot_of
-from workflows.budget.monitoring.releases.snapshot import Snapshot
+from workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
-from workflows.plans.content.new_plan.previous_results import Line
+from workflows.plans.content.new_plan.previous_results import ResultParagraph
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.values import BlockKind
 from workflows.plans.models import Document
 
 # A plan is always in Thai. A test checks that these labels equal those of the web pages.
-PART_WORDS: Final = {
+PART_LABELS: Final = {
     "paid": "เบิกจ่ายแล้ว",
     "committed": "ก่อหนี้แล้ว ยังไม่เบิกจ่าย",
     "uncommitted": "ยังไม่ก่อหนี้",
@@ -37,7 +37,7 @@ PART_WORDS: Final = {
     "lapsed": "เงินพับ",
     "unreported": "ไม่มีข้อมูลการเบิกจ่าย",
 }
-OUTCOME_WORDS: Final[Mapping[str, str]] = {
+OUTCOME_LABELS: Final[Mapping[str, str]] = {
     ProjectStatus.LATE: "ช้ากว่าแผน",
     ProjectStatus.STALE: "พ้นกำหนดแต่ยังไม่ทราบผล",
     ProjectStatus.NO_CONTRACT: "ยังไม่ทำสัญญา",
@@ -52,23 +52,25 @@ OUTCOME_WORDS: Final[Mapping[str, str]] = {
     ProjectStatus.DEFUNDED: "คืนหรือโอนงบทั้งหมดแล้ว",
     ProjectStatus.NOT_FUNDED: "ไม่ได้รับงบประมาณนี้",
     ProjectStatus.DROPPED: "ไม่อยู่ในแผนแล้ว",
-    Result.NOT_DUE: "ยังไม่ถึงปีดำเนินการ",
-    Result.NO_LEDGER: "ไม่มีข้อมูลงบประมาณ",
+    DeliveryResult.NOT_DUE: "ยังไม่ถึงปีดำเนินการ",
+    DeliveryResult.NO_LEDGER: "ไม่มีข้อมูลงบประมาณ",
 }
-_AMOUNTS: Final = {"planned": "วงเงินตามแผน", "budget": "ได้รับงบประมาณ", **PART_WORDS}
+_AMOUNT_LABELS: Final = {"planned": "วงเงินตามแผน", "budget": "ได้รับงบประมาณ", **PART_LABELS}
 _LEDGER_AMOUNTS: Final = ("budget", "paid", "committed")
 
 
-def result_lines(session: Session, document: Document, today: dt.date) -> list[Line]:
+def result_lines(session: Session, document: Document, today: dt.date) -> list[ResultParagraph]:
     """Return a heading and the results by issue, or nothing if no result is recorded at all."""
     if (scope := previous_scope(session, document)) is None:
         return []
-    figures = figures_of(session, scope, today, latest=True)
+    figures = evaluation_figures(session, scope, today, latest=True)
     judgements = judgements_by_issue(
-        (note for note in notes_of(session, scope) if note.evaluation.concluded_on), figures
+        (note for note in evaluation_notes(session, scope) if note.evaluation.concluded_on), figures
     )
     lessons = list(_used_lessons(session, document))
-    has_values = any(_values(indicator) for issue in figures.issues for indicator in _indicators(issue))
+    has_values = any(
+        _describe_values(indicator) for issue in figures.issues for indicator in _reported_indicators(issue)
+    )
     if not (any(judgements.values()) or lessons or figures.money or has_values):
         return []
     day = figures.as_of
@@ -81,8 +83,8 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
         if (indicator.key, measured.year, measured.actual) not in public
     }
     unreleased = [str(year.fiscal_year) for year in figures.years if not _is_released(session, year, today)]
-    amounts = ("planned",) if unreleased else tuple(_AMOUNTS)
-    projects = _projects(figures.counts, figures.money, amounts)
+    amounts = ("planned",) if unreleased else tuple(_AMOUNT_LABELS)
+    projects = _describe_projects(figures.counts, figures.money, amounts)
     summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {projects}"]
     if unreleased:
         summary.append(f"ยังไม่เผยแพร่ยอดงบประมาณและการเบิกจ่ายล่าสุดของปี พ.ศ. {', '.join(unreleased)}")
@@ -90,12 +92,15 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
         if missing := [str(year.fiscal_year) for year in figures.years if name not in year.money]:
             summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
     lines = [(BlockKind.HEADING, f"ผลการดำเนินงานตามแผน พ.ศ. {scope.first}–{scope.last}")]
-    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgements(judgements[OVERALL], ""))]
+    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgement_lines(judgements[OVERALL], ""))]
     for issue in figures.issues:
         lines.append((BlockKind.PARAGRAPH, f"ประเด็นการพัฒนา: {issue.name or 'ไม่ระบุ'}"))
         lines += [
             (BlockKind.BULLET, text)
-            for text in (*_of_issue(issue, private, amounts), *_judgements(judgements[issue.key], issue.name))
+            for text in (
+                *_describe_issue(issue, private, amounts),
+                *_judgement_lines(judgements[issue.key], issue.name),
+            )
         ]
     if lessons:
         lines += [(BlockKind.PARAGRAPH, "บทเรียนที่นำมาใช้ในแผนนี้"), *((BlockKind.BULLET, text) for text in lessons)]
@@ -112,14 +117,16 @@ def _is_released(session: Session, year: YearResult, today: dt.date) -> bool:
     # The figures of a concluded evaluation can be older than the ledger, so both are compared.
     if any(year.money.get(name, 0) != (getattr(public.total, name) or 0) for name in ("budget", "paid")):
         return False
-    return _money(public) == _money(preview(session, session.get_one(BudgetYear, year.year_id), today))
+    return _snapshot_money(public) == _snapshot_money(
+        build_snapshot(session, session.get_one(BudgetYear, year.year_id), today)
+    )
 
 
-def _money(snapshot: Snapshot) -> tuple[Breakdown, dict[int, Breakdown]]:
+def _snapshot_money(snapshot: ReleaseSnapshot) -> tuple[BudgetBreakdown, dict[int, BudgetBreakdown]]:
     return snapshot.outside, {project.id: project.money() for project in snapshot.projects}
 
 
-def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
+def _judgement_lines(notes: Iterable[EvaluationNote], issue_name: str) -> Iterator[str]:
     for note in notes:
         year = note.evaluation.first_year
         is_named_above = without_number(note.about_name) in ("", without_number(issue_name))
@@ -135,21 +142,21 @@ def _used_lessons(session: Session, document: Document) -> Iterator[str]:
             yield " ".join((offered.text + use).split())
 
 
-def _indicators(issue: IssueResult) -> list[IndicatorResult]:
+def _reported_indicators(issue: IssueResult) -> list[IndicatorResult]:
     return [
         *issue.indicators,
-        *(indicator for project in issue.projects for indicator in project.indicators if _values(indicator)),
+        *(indicator for project in issue.projects for indicator in project.indicators if _describe_values(indicator)),
     ]
 
 
-def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
-    for indicator in _indicators(issue):
+def _describe_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
+    for indicator in _reported_indicators(issue):
         unit = f" ({indicator.unit})" if indicator.unit else ""
-        yield f"{indicator.name}{unit}: {_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
-    yield _projects(issue.counts, issue.money, amounts)
+        yield f"{indicator.name}{unit}: {_describe_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
+    yield _describe_projects(issue.counts, issue.money, amounts)
 
 
-def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
+def _describe_values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
     descriptions: list[str] = []
     for year, target, actual in indicator.values:
         if actual is None:
@@ -164,7 +171,7 @@ def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = (
     return ", ".join(descriptions)
 
 
-def _projects(counts: Mapping[str, int], money: Money, amount_names: Iterable[str]) -> str:
-    results = ", ".join(f"{OUTCOME_WORDS[result]} {count:,}" for result, count in counts.items())
-    amounts = (f"{_AMOUNTS[name]} {format_baht(money[name])} บาท" for name in amount_names if name in money)
+def _describe_projects(counts: Mapping[str, int], money: Money, amount_names: Iterable[str]) -> str:
+    results = ", ".join(f"{OUTCOME_LABELS[result]} {count:,}" for result, count in counts.items())
+    amounts = (f"{_AMOUNT_LABELS[name]} {format_baht(money[name])} บาท" for name in amount_names if name in money)
     return " ".join((f"รวม {sum(counts.values()):,} โครงการ ({results})" if counts else "ไม่มีโครงการ", *amounts))

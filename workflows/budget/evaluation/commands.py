@@ -12,71 +12,73 @@ import engine
 from engine import UnitOfWork
 from workflows.budget.evaluation.errors import EvaluationChanged, EvaluationConcluded, InvalidText
 from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import Evaluation, Note, Revised
-from workflows.budget.evaluation.queries import figures_of, find_evaluation
-from workflows.budget.evaluation.scopes import Scope, scopes_of, years_of
+from workflows.budget.evaluation.models import Evaluation, EvaluationNote, RevisedRow
+from workflows.budget.evaluation.queries import evaluation_figures, find_evaluation
+from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope, evaluation_scopes
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import EVALUATE, YEAR, hold_process
+from workflows.budget.ledger.follow_up import EVALUATE, YEAR, lock_year_process
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import access_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.payloads import dump_payload
 from workflows.organization.models import Unit
-from workflows.processes.bindings.binding import Effects
+from workflows.processes.bindings.binding import ActionEffects
 
 
-def save_judgement(uow: Context, scope: Scope, issue: str, text: str, *, seen: int = 0) -> None:
+def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str, *, seen: int = 0) -> None:
     """Save the judgement of an issue, or the `OVERALL` one. `seen` is the revision that the writer started from."""
-    _save(uow, scope, Note(is_lesson=False, key=issue, about=issue, text=text), seen)
+    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text), seen)
 
 
-def save_lesson(uow: Context, scope: Scope, key: str, about: str, text: str, *, seen: int = 0) -> int:
+def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str, *, seen: int = 0) -> int:
     """Add or change a lesson and return its id. An empty text removes it.
 
     The caller chooses the key, so that a form that is sent twice adds one lesson.
     """
     if not re.fullmatch(r"[\w-]{1,64}", key):
         raise EvaluationChanged
-    return _save(uow, scope, Note(is_lesson=True, key=key, about=about, text=text), seen)
+    return _save_note(uow, scope, EvaluationNote(is_lesson=True, key=key, about=about, text=text), seen)
 
 
-def lock_note(uow: Context, scope: Scope, key: str, *, is_lesson: bool) -> Note | None:
+def lock_note(uow: Context, scope: EvaluationScope, key: str, *, is_lesson: bool) -> EvaluationNote | None:
     """Lock the evaluation, and return a judgement or lesson if it exists."""
-    evaluation = _writable(uow, scope)
-    return uow.session.scalar(select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=is_lesson, key=key))
+    evaluation = _authorize_and_lock(uow, scope)
+    return uow.session.scalar(
+        select(EvaluationNote).filter_by(evaluation_id=evaluation.id, is_lesson=is_lesson, key=key)
+    )
 
 
-def conclude(uow: UnitOfWork, scope: Scope) -> None:
+def conclude_evaluation(uow: UnitOfWork, scope: EvaluationScope) -> None:
     """Freeze today's figures and the texts, and close the year's task if it is open."""
-    years = years_of(uow.session, scope) if scope.is_year else []
+    years = budget_years_in_scope(uow.session, scope) if scope.is_year else []
     for year in years:
-        hold_process(uow, year.id)
-    _freeze(uow, scope, _writable(uow, scope))
+        lock_year_process(uow, year.id)
+    _freeze_figures(uow, scope, _authorize_and_lock(uow, scope))
     with uow.as_system():
         for year in years:
             if YEAR.open_task(uow, year, EVALUATE):
                 uow.messages.correlate("year-evaluated", f"budget-{year.id}")
 
 
-def reopen(uow: Context, scope: Scope) -> None:
+def reopen_evaluation(uow: Context, scope: EvaluationScope) -> None:
     """Discard the frozen figures and allow changes again."""
-    evaluation = _writable(uow, scope)
+    evaluation = _authorize_and_lock(uow, scope)
     evaluation.concluded_on = evaluation.figures = None
-    store(uow, evaluation)
+    save_revision(uow, evaluation)
 
 
-def _conclude_with_task(acting: Acting, year: BudgetYear, _event: engine.events.TaskCompleted) -> None:
-    scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)
-    _freeze(acting, scope, _locked(acting, scope))
+def _conclude_with_task(acting: ActorContext, year: BudgetYear, _event: engine.events.TaskCompleted) -> None:
+    scope = EvaluationScope(year.unit, year.fiscal_year, year.fiscal_year)
+    _freeze_figures(acting, scope, _lock_evaluation(acting, scope))
 
 
-YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: Effects(completed=_conclude_with_task)})
+YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: ActionEffects(completed=_conclude_with_task)})
 
 
-def store(uow: Context, row: Revised) -> None:
+def save_revision(uow: Context, row: RevisedRow) -> None:
     """Save a row with the next revision number, and record the actor as its author."""
     row.revision = (row.revision or 0) + 1
     row.recorded_by = uow.actor.id
@@ -86,7 +88,7 @@ def store(uow: Context, row: Revised) -> None:
     uow.session.flush()
 
 
-def checked(text: str, field: str, *, required: bool) -> str:
+def validate_text(text: str, field: str, *, required: bool) -> str:
     """Return a tidied text, or raise `InvalidText`."""
     text = "\n".join(text.replace("\0", "").splitlines()).strip()
     if len(text) > MAX_TEXT or (required and not text):
@@ -94,13 +96,13 @@ def checked(text: str, field: str, *, required: bool) -> str:
     return text
 
 
-def _save(uow: Context, scope: Scope, new_note: Note, seen: int) -> int:
-    evaluation = _writable(uow, scope)
+def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote, seen: int) -> int:
+    evaluation = _authorize_and_lock(uow, scope)
     if evaluation.concluded_on:
         raise EvaluationConcluded
-    text = checked(new_note.text, "text", required=not seen)
+    text = validate_text(new_note.text, "text", required=not seen)
     old_note = uow.session.scalar(
-        select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=new_note.is_lesson, key=new_note.key)
+        select(EvaluationNote).filter_by(evaluation_id=evaluation.id, is_lesson=new_note.is_lesson, key=new_note.key)
     )
     if old_note and (old_note.text, old_note.about) == (text, new_note.about):
         return old_note.id
@@ -112,15 +114,15 @@ def _save(uow: Context, scope: Scope, new_note: Note, seen: int) -> int:
     note.about = new_note.about
     note.about_name = name
     note.text = text
-    store(uow, note)
+    save_revision(uow, note)
     return note.id
 
 
-def _subject_name(uow: Context, scope: Scope, note: Note) -> str:
+def _subject_name(uow: Context, scope: EvaluationScope, note: EvaluationNote) -> str:
     """Return the name of the issue, indicator or project that a note is about."""
     if note.about == OVERALL:
         return ""
-    figures = figures_of(uow.session, scope, day_of(uow.now))
+    figures = evaluation_figures(uow.session, scope, day_of(uow.now))
     names = {issue.key: issue.name for issue in figures.issues}
     if note.is_lesson:
         names |= {indicator.key: indicator.name for indicator in figures.indicators} | {
@@ -131,22 +133,22 @@ def _subject_name(uow: Context, scope: Scope, note: Note) -> str:
     return names[note.about]
 
 
-def _freeze(uow: Context, scope: Scope, evaluation: Evaluation) -> None:
+def _freeze_figures(uow: Context, scope: EvaluationScope, evaluation: Evaluation) -> None:
     """Store today's figures, unless the evaluation was already concluded after its period had ended."""
     if evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on):
-        evaluation.figures = dump_payload(figures_of(uow.session, scope, day_of(uow.now), latest=True))
+        evaluation.figures = dump_payload(evaluation_figures(uow.session, scope, day_of(uow.now), latest=True))
         evaluation.concluded_on = day_of(uow.now)
-        store(uow, evaluation)
+        save_revision(uow, evaluation)
 
 
-def _writable(uow: Context, scope: Scope) -> Evaluation:
+def _authorize_and_lock(uow: Context, scope: EvaluationScope) -> Evaluation:
     access_of(uow).require_write(scope.unit)
-    if scope not in scopes_of(uow.session, scope.unit):
+    if scope not in evaluation_scopes(uow.session, scope.unit):
         raise BudgetNotFound
-    return _locked(uow, scope)
+    return _lock_evaluation(uow, scope)
 
 
-def _locked(uow: Context, scope: Scope) -> Evaluation:
+def _lock_evaluation(uow: Context, scope: EvaluationScope) -> Evaluation:
     """Return the evaluation, creating it if necessary.
 
     The lock is taken on the unit's row, because the evaluation's row may not exist yet.
@@ -154,5 +156,5 @@ def _locked(uow: Context, scope: Scope) -> Evaluation:
     uow.session.get_one(Unit, scope.unit, with_for_update={"key_share": True})
     if (evaluation := find_evaluation(uow.session, scope)) is None:
         evaluation = Evaluation(unit=scope.unit, first_year=scope.first, last_year=scope.last)
-        store(uow, evaluation)
+        save_revision(uow, evaluation)
     return evaluation

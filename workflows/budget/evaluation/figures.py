@@ -13,8 +13,8 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final, NamedTuple, TypeAlias
 
-from workflows.budget.ledger.breakdown import PARTS, Breakdown
-from workflows.budget.monitoring.indicators import State
+from workflows.budget.ledger.breakdown import PARTS, BudgetBreakdown
+from workflows.budget.monitoring.indicators import IndicatorState
 from workflows.budget.monitoring.project_status import ProjectStatus
 
 OVERALL: Final = "overall"
@@ -24,7 +24,7 @@ Money: TypeAlias = dict[str, int]
 """Satang by the names in `AMOUNTS`. Unknown amounts are omitted, and carried money also counts in a part."""
 
 
-class Result(StrEnum):
+class DeliveryResult(StrEnum):
     """A coarse form of a project's status, used to combine the statuses of several years."""
 
     FINISHED = "finished"
@@ -41,25 +41,25 @@ class Result(StrEnum):
     @property
     def is_gap(self) -> bool:
         """Whether missing data hides the real result."""
-        return self in {Result.UNREPORTED, Result.NO_LEDGER}
+        return self in {DeliveryResult.UNREPORTED, DeliveryResult.NO_LEDGER}
 
 
 RESULT_STATUSES: Final = {
-    Result.FINISHED: ProjectStatus.FINISHED,
-    Result.FINISHED_LATE: ProjectStatus.FINISHED,
-    Result.RUNNING: ProjectStatus.IN_PROGRESS,
-    Result.LATE: ProjectStatus.LATE,
-    Result.DROPPED: ProjectStatus.DROPPED,
-    Result.NOT_FUNDED: ProjectStatus.NOT_FUNDED,
-    Result.ADMINISTRATION: ProjectStatus.ADMINISTRATION,
-    Result.UNREPORTED: ProjectStatus.UNREPORTED,
+    DeliveryResult.FINISHED: ProjectStatus.FINISHED,
+    DeliveryResult.FINISHED_LATE: ProjectStatus.FINISHED,
+    DeliveryResult.RUNNING: ProjectStatus.IN_PROGRESS,
+    DeliveryResult.LATE: ProjectStatus.LATE,
+    DeliveryResult.DROPPED: ProjectStatus.DROPPED,
+    DeliveryResult.NOT_FUNDED: ProjectStatus.NOT_FUNDED,
+    DeliveryResult.ADMINISTRATION: ProjectStatus.ADMINISTRATION,
+    DeliveryResult.UNREPORTED: ProjectStatus.UNREPORTED,
 }
 """The status to show for a result when no single budget year of the project has that result."""
-OUTCOMES: Final[tuple[str, ...]] = (*ProjectStatus, Result.NOT_DUE, Result.NO_LEDGER)
+OUTCOMES: Final[tuple[str, ...]] = (*ProjectStatus, DeliveryResult.NOT_DUE, DeliveryResult.NO_LEDGER)
 """The statuses, and the two reasons why a project of the plan has none."""
 
 
-class Measured(NamedTuple):
+class YearMeasurement(NamedTuple):
     """An indicator's values in one year."""
 
     year: int
@@ -74,17 +74,17 @@ class IndicatorResult:
     key: str
     name: str
     unit: str
-    state: State
-    values: list[Measured]
+    state: IndicatorState
+    values: list[YearMeasurement]
     removed: bool = False  # Whether a revision of the plan removed the indicator.
 
     @property
     def is_gap(self) -> bool:
         """Whether missing data prevents a comparison with the target."""
-        return self.state not in {State.ON_TRACK, State.BEHIND}
+        return self.state not in {IndicatorState.ON_TRACK, IndicatorState.BEHIND}
 
 
-class Check(NamedTuple):
+class CompletionCheckResult(NamedTuple):
     """A check of a project some years after its completion. The verdict is empty until the check is done."""
 
     years: int
@@ -100,12 +100,12 @@ class ProjectYear:
     fiscal_year: int
     year_id: int
     project_id: int
-    result: Result
+    result: DeliveryResult
     reported_on: dt.date | None
     outputs: str
     obstacles: list[str] = field(default_factory=list)
     risks: list[str] = field(default_factory=list)
-    checks: list[Check] = field(default_factory=list)
+    checks: list[CompletionCheckResult] = field(default_factory=list)
     owner: str = ""
     first_end: dt.date | None = None
     expected_end: dt.date | None = None  # Set only while the work is in progress.
@@ -120,7 +120,7 @@ class ProjectResult:
 
     key: str
     name: str
-    result: Result = Result.NO_LEDGER
+    result: DeliveryResult = DeliveryResult.NO_LEDGER
     money: Money = field(default_factory=dict)
     planned_years: list[int] = field(default_factory=list)
     years: list[ProjectYear] = field(default_factory=list)
@@ -150,7 +150,7 @@ class ProjectResult:
         return bool(self.money.get("budget")) and "paid" not in self.money
 
     @property
-    def checks(self) -> list[Check]:
+    def checks(self) -> list[CompletionCheckResult]:
         """The checks after completion, from all of the project's years."""
         return [check for year in self.years for check in year.checks]
 
@@ -167,12 +167,12 @@ class IssueResult:
     @property
     def counts(self) -> dict[str, int]:
         """The number of projects by outcome."""
-        return _counts(self.projects)
+        return _count_by_outcome(self.projects)
 
     @property
     def money(self) -> Money:
         """The total money of the issue's projects."""
-        return total(project.money for project in self.projects)
+        return sum_money(project.money for project in self.projects)
 
 
 @dataclass(slots=True)
@@ -187,7 +187,7 @@ class YearResult:
 
 
 @dataclass(slots=True)
-class Figures:
+class EvaluationFigures:
     """All figures of an evaluation, as they were known on one day."""
 
     as_of: dt.date
@@ -208,33 +208,33 @@ class Figures:
     @property
     def counts(self) -> dict[str, int]:
         """The number of projects by outcome."""
-        return _counts(self.projects)
+        return _count_by_outcome(self.projects)
 
     @property
     def money(self) -> Money:
         """The money of all years."""
-        return total(year.money for year in self.years)
+        return sum_money(year.money for year in self.years)
 
     @property
     def outside_projects(self) -> Money:
         """The free funds and unmatched lines, which are the years' total minus the issues' total."""
-        assigned = total(issue.money for issue in self.issues)
+        assigned = sum_money(issue.money for issue in self.issues)
         rest = {name: satang - assigned.get(name, 0) for name, satang in self.money.items()}
         return rest if any(rest.values()) else {}
 
 
-def amounts_of(breakdown: Breakdown) -> Money:
+def amounts_of(breakdown: BudgetBreakdown) -> Money:
     """Return the known amounts of a breakdown."""
     amounts = {"budget": breakdown.budget, **breakdown.parts}
     return {name: satang for name, satang in amounts.items() if satang is not None}
 
 
-def breakdown_from(money: Money) -> Breakdown:
+def breakdown_from(money: Money) -> BudgetBreakdown:
     """Return the breakdown that stored amounts describe."""
-    return Breakdown(**{part.name: money[part.name] for part in fields(Breakdown) if part.name in money})
+    return BudgetBreakdown(**{part.name: money[part.name] for part in fields(BudgetBreakdown) if part.name in money})
 
 
-def total(parts: Iterable[Money]) -> Money:
+def sum_money(parts: Iterable[Money]) -> Money:
     """Add up amounts. A sum is unknown only if all its parts are."""
     sums: Counter[str] = Counter()
     for part in parts:
@@ -242,6 +242,6 @@ def total(parts: Iterable[Money]) -> Money:
     return {name: sums[name] for name in AMOUNTS if name in sums}
 
 
-def _counts(projects: Iterable[ProjectResult]) -> dict[str, int]:
+def _count_by_outcome(projects: Iterable[ProjectResult]) -> dict[str, int]:
     counts = Counter(project.outcome for project in projects)
     return {outcome: counts[outcome] for outcome in OUTCOMES if counts[outcome]}

@@ -8,17 +8,23 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import RESULT_STATUSES, Figures, ProjectYear, Result, breakdown_from
-from workflows.budget.ledger.breakdown import Breakdown
+from workflows.budget.evaluation.figures import (
+    RESULT_STATUSES,
+    DeliveryResult,
+    EvaluationFigures,
+    ProjectYear,
+    breakdown_from,
+)
+from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.project_status import ProjectStatus, decide_status
 from workflows.core.database.payloads import load_payload
 
 
-def read_frozen(session: Session, stored: str) -> Figures:
+def read_frozen(session: Session, stored: str) -> EvaluationFigures:
     """Return stored figures in which every project year has a status, and the parts add up to each budget."""
-    figures = load_payload(stored, Figures)
+    figures = load_payload(stored, EvaluationFigures)
     for money in [*(year.money for year in figures.years), *(project.money for project in figures.projects)]:
         money.pop("unreported", None)
         if unreported := breakdown_from(money).unreported:
@@ -28,20 +34,22 @@ def read_frozen(session: Session, stored: str) -> Figures:
         query = select(YearProject).where(YearProject.year_id.in_({year.year_id for _project, year in without_status}))
         states = {project.id: project.state for project in session.scalars(query)}
         for project, year in without_status:
-            year.status = _status(year, breakdown_from(project.money), states.get(year.project_id, State.ACTIVE))
+            year.status = _derive_status(
+                year, breakdown_from(project.money), states.get(year.project_id, ProjectState.ACTIVE)
+            )
     return figures
 
 
-def _status(year: ProjectYear, money: Breakdown, state: str) -> ProjectStatus:
+def _derive_status(year: ProjectYear, money: BudgetBreakdown, state: str) -> ProjectStatus:
     """Derive a status from the frozen result and money.
 
     The project's current `state` is used only to decide why it was dropped.
     """
-    if year.result == Result.DROPPED:
+    if year.result == DeliveryResult.DROPPED:
         status = decide_status(state, money, None)
-        if status.is_running or (year.stop_reason and state == State.ACTIVE):
+        if status.is_running or (year.stop_reason and state == ProjectState.ACTIVE):
             return ProjectStatus.STOPPED
         return ProjectStatus.DEFUNDED if status == ProjectStatus.NOT_FUNDED else status
-    if year.result in {Result.UNREPORTED, Result.NOT_DUE} and money.budget:
-        return ProjectStatus.STALE if year.reported_on else decide_status(State.ACTIVE, money, None)
+    if year.result in {DeliveryResult.UNREPORTED, DeliveryResult.NOT_DUE} and money.budget:
+        return ProjectStatus.STALE if year.reported_on else decide_status(ProjectState.ACTIVE, money, None)
     return RESULT_STATUSES.get(year.result, ProjectStatus.AWAITING_BUDGET)

@@ -11,7 +11,7 @@ from workflows.organization.models import Unit
 from workflows.plans.models import Document
 
 
-class Revised(Base):
+class RevisedRow(Base):
     """The base of rows that have a revision number and record who changed them last."""
 
     __abstract__ = True
@@ -23,7 +23,7 @@ class Revised(Base):
     recorded_at: Mapped[Moment]
 
 
-class Evaluation(Revised):
+class Evaluation(RevisedRow):
     """The evaluation of one fiscal year or of a plan's period. It is created when someone first writes in it."""
 
     __tablename__ = "evaluation"
@@ -36,7 +36,7 @@ class Evaluation(Revised):
     figures: Mapped[Txt | None] = mapped_column(deferred=True)  # as of `concluded_on`
 
 
-class Note(Revised):
+class EvaluationNote(RevisedRow):
     """A judgement or a lesson. Removing a note empties its text."""
 
     __tablename__ = "evaluation_note"
@@ -52,13 +52,13 @@ class Note(Revised):
     evaluation: Mapped[Evaluation] = relationship()
 
 
-class LessonAnswer(Revised):
+class LessonAnswer(RevisedRow):
     """Whether a plan uses a lesson."""
 
     __tablename__ = "evaluation_answer"
     __table_args__ = (UniqueConstraint("note_id", "document_id"),)
 
-    note_id: Mapped[Ref] = mapped_column(ForeignKey(Note.id))
+    note_id: Mapped[Ref] = mapped_column(ForeignKey(EvaluationNote.id))
     document_id: Mapped[Ref] = mapped_column(ForeignKey(Document.id), index=True)
     lesson: Mapped[Txt]  # the wording that was answered
     used: Mapped[bool]

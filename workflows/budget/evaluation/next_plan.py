@@ -9,9 +9,9 @@ from sqlalchemy import Select, bindparam, select
 from sqlalchemy.orm import Session, aliased, contains_eager
 
 from engine import UnitOfWork
-from workflows.budget.evaluation.commands import checked, store
+from workflows.budget.evaluation.commands import save_revision, validate_text
 from workflows.budget.evaluation.errors import EvaluationChanged
-from workflows.budget.evaluation.models import Evaluation, LessonAnswer, Note
+from workflows.budget.evaluation.models import Evaluation, EvaluationNote, LessonAnswer
 from workflows.budget.evaluation.scopes import PLAN_YEARS
 from workflows.plans.content.storage.working_copy import writable
 from workflows.plans.models import Cycle, Document
@@ -19,10 +19,10 @@ from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import FINAL_STATES, DocumentState
 
 
-class Offered(NamedTuple):
+class OfferedLesson(NamedTuple):
     """A lesson with a plan's answer."""
 
-    lesson: Note
+    lesson: EvaluationNote
     answer: LessonAnswer | None
     is_pending: bool  # False once the plan has ended or the lesson is removed
 
@@ -43,7 +43,7 @@ class Offered(NamedTuple):
 
 
 @cache
-def _offered() -> Select[Note, LessonAnswer, bool]:
+def _offered_lessons_query() -> Select[EvaluationNote, LessonAnswer, bool]:
     answer = aliased(LessonAnswer)
     plan = aliased(Document)
     cycle = aliased(Cycle)
@@ -51,27 +51,29 @@ def _offered() -> Select[Note, LessonAnswer, bool]:
         select(answer.id)
         .join(plan, plan.id == answer.document_id)
         .join(cycle, cycle.id == plan.cycle_id)
-        .where(answer.note_id == Note.id, answer.lesson == Note.text)
+        .where(answer.note_id == EvaluationNote.id, answer.lesson == EvaluationNote.text)
         .where(plan.state == DocumentState.ANNOUNCED, cycle.plan_from == Cycle.plan_from)
     )
     recent = (Evaluation.last_year >= Cycle.plan_from - PLAN_YEARS) & (Evaluation.first_year < Cycle.fiscal_year)
-    pending = (Note.text != "") & Document.state.not_in(FINAL_STATES)
+    pending = (EvaluationNote.text != "") & Document.state.not_in(FINAL_STATES)
     return (
-        select(Note, LessonAnswer, pending)
-        .join_from(Note, Evaluation)
+        select(EvaluationNote, LessonAnswer, pending)
+        .join_from(EvaluationNote, Evaluation)
         .join(Document, Document.unit == Evaluation.unit)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .outerjoin(LessonAnswer, (LessonAnswer.note_id == Note.id) & (LessonAnswer.document_id == Document.id))
-        .where(Document.plan_key == bindparam("plan"), DEVELOPMENT_CYCLE, Note.is_lesson)
+        .outerjoin(
+            LessonAnswer, (LessonAnswer.note_id == EvaluationNote.id) & (LessonAnswer.document_id == Document.id)
+        )
+        .where(Document.plan_key == bindparam("plan"), DEVELOPMENT_CYCLE, EvaluationNote.is_lesson)
         .where(LessonAnswer.id.is_not(None) | (pending & recent & ~settled.exists()))
-        .options(contains_eager(Note.evaluation))
-        .order_by(Note.id)
+        .options(contains_eager(EvaluationNote.evaluation))
+        .order_by(EvaluationNote.id)
     )
 
 
-def lessons_for(session: Session, plan_key: str) -> list[Offered]:
+def lessons_for(session: Session, plan_key: str) -> list[OfferedLesson]:
     """Return the lessons since the previous period began, except those that an earlier revision has answered."""
-    return [Offered(*row) for row in session.execute(_offered(), {"plan": plan_key})]
+    return [OfferedLesson(*row) for row in session.execute(_offered_lessons_query(), {"plan": plan_key})]
 
 
 def open_lessons(session: Session, plan_key: str) -> int:
@@ -83,15 +85,15 @@ def answer_lesson(
     uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen: int | None = None
 ) -> None:
     """Use a lesson, or decline it with a reason. `seen` is the `version` that the plan's writer saw."""
-    document = writable(uow, plan_key, holds=True)
+    document = writable(uow, plan_key, lock=True)
     offered = next((offer for offer in lessons_for(uow.session, plan_key) if offer.lesson.id == lesson_id), None)
     if offered is None or not offered.is_pending:
         raise EvaluationChanged
-    values = (offered.text, used, checked(reason, "reason", required=not used))
+    values = (offered.text, used, validate_text(reason, "reason", required=not used))
     answer = offered.answer or LessonAnswer(note_id=lesson_id, document_id=document.id)
     if (answer.lesson, answer.used, answer.reason) == values:
         return
     if seen not in {None, offered.version}:
         raise EvaluationChanged
     answer.lesson, answer.used, answer.reason = values
-    store(uow, answer)
+    save_revision(uow, answer)

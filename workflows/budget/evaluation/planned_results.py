@@ -10,10 +10,16 @@ from decimal import Decimal
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import NO_ISSUE, IndicatorResult, IssueResult, Measured, ProjectResult
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.figures import NO_ISSUE, IndicatorResult, IssueResult, ProjectResult, YearMeasurement
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.origins import match_projects
-from workflows.budget.monitoring.indicators import IndicatorStatus, Point, State, indicators_of_plans, plans_in_force
+from workflows.budget.monitoring.indicators import (
+    IndicatorPoint,
+    IndicatorState,
+    IndicatorStatus,
+    indicators_of_plans,
+    plans_in_force,
+)
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.core.thai import canonical
 from workflows.plans.content.linking.issues import with_issues
@@ -30,7 +36,7 @@ from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState
 
 
-class Outline:
+class PlanOutline:
     """Issues and projects, matched by uid or else by name, because imported lists have their own uids."""
 
     def __init__(self) -> None:
@@ -42,8 +48,8 @@ class Outline:
 
     def issue(self, uid: str, name: str) -> IssueResult:
         """Return an issue, adding it if it is new."""
-        normalized_name = _plain(name)
-        title = _plain(without_number(name))
+        normalized_name = _normalize_name(name)
+        title = _normalize_name(without_number(name))
         if (issue := self.issues.get(uid) or self._issue_names.get(title)) is None:
             key = uid
             if not key:
@@ -88,10 +94,12 @@ class Outline:
         return missing
 
 
-def read_plans(session: Session, scope: Scope, current_year: int, *, with_indicators: bool = True) -> Outline:
+def read_plans(
+    session: Session, scope: EvaluationScope, current_year: int, *, with_indicators: bool = True
+) -> PlanOutline:
     """Return an outline of the latest revision, followed by the content that only earlier revisions had."""
-    outline = Outline()
-    plans = _plans(session, scope)
+    outline = PlanOutline()
+    plans = _plans_in_scope(session, scope)
     indicators = indicators_of_plans(session, plans, scope.last) if plans and with_indicators else {}
     seen: set[str] = set()
     for plan in plans:
@@ -103,13 +111,13 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
         for issue in content.every(Issue):
             outline.issue(issue.uid, label_of(content, issue))
         for row in indicators.get(plan.id, ()):
-            if seen.isdisjoint((row.uid, _plain(row.body.called))):
+            if seen.isdisjoint((row.uid, _normalize_name(row.body.called))):
                 # Years that are still to come must not make a recent value look outdated.
                 status = replace(row, year=min(row.year, to_common_year(current_year)))
                 outline.issue(row.issue_uid, row.issue_name).indicators.append(
-                    _indicator(status, scope, removed=removed)
+                    _indicator_result(status, scope, removed=removed)
                 )
-        seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _plain(row.body.called)))
+        seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _normalize_name(row.body.called)))
         for item in outline.missing_projects(content):
             first_issue = next(iter(issues_of(content, item)), "")
             if isinstance(first_issue, str):
@@ -118,20 +126,20 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
             else:
                 uid = first_issue.uid
                 name = label_of(content, first_issue)
-            outline.add(_project(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
+            outline.add(_project_result(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
         if not removed:
             outline.latest_uids = set(outline.projects)
     return outline
 
 
-def public_values(session: Session, scope: Scope) -> set[tuple[str, int, Decimal]]:
+def public_values(session: Session, scope: EvaluationScope) -> set[tuple[str, int, Decimal]]:
     """Return the indicator uid, year and value of each actual that is released or is in an announced plan."""
-    plans = indicators_of_plans(session, _plans(session, scope), scope.last, released=True)
+    plans = indicators_of_plans(session, _plans_in_scope(session, scope), scope.last, released=True)
     rows = [row for plan_rows in plans.values() for row in plan_rows]
     return {(row.uid, to_buddhist_year(point.year), point.value) for row in rows for point in row.actuals}
 
 
-def _plans(session: Session, scope: Scope) -> Collection[Document]:
+def _plans_in_scope(session: Session, scope: EvaluationScope) -> Collection[Document]:
     if scope.is_year:
         return plans_in_force(session, [scope.unit], scope.first).values()
     query = select(Document).join(Cycle).where(Document.unit == scope.unit, Document.state == DocumentState.ANNOUNCED)
@@ -139,7 +147,9 @@ def _plans(session: Session, scope: Scope) -> Collection[Document]:
     return session.scalars(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())).all()
 
 
-def _project(content: Content, item: Item[Project], scope: Scope, current_year: int, *, removed: bool) -> ProjectResult:
+def _project_result(
+    content: Content, item: Item[Project], scope: EvaluationScope, current_year: int, *, removed: bool
+) -> ProjectResult:
     planned_by_year = {to_buddhist_year(year): satang for year, satang in content.money(item.uid).items() if satang}
     years = [year for year in scope.years if year in planned_by_year]
     project = ProjectResult(item.uid, item.body.name, planned_years=years, removed=removed)
@@ -149,25 +159,27 @@ def _project(content: Content, item: Item[Project], scope: Scope, current_year: 
         if isinstance(body := part.body, Indicator):
             values = (year_value for year_value in body.values if to_buddhist_year(year_value.year) <= scope.last)
             actuals = sorted(
-                Point(year_value.year, year_value.actual) for year_value in values if year_value.actual is not None
+                IndicatorPoint(year_value.year, year_value.actual)
+                for year_value in values
+                if year_value.actual is not None
             )
             year = to_common_year(min(scope.last, current_year))
             status = IndicatorStatus(part.uid, body, "", "", content.frame.first_year, year, actuals)
-            project.indicators.append(_indicator(status, scope, removed=removed))
+            project.indicators.append(_indicator_result(status, scope, removed=removed))
     return project
 
 
-def _indicator(status: IndicatorStatus, scope: Scope, *, removed: bool) -> IndicatorResult:
+def _indicator_result(status: IndicatorStatus, scope: EvaluationScope, *, removed: bool) -> IndicatorResult:
     """Return an indicator's result for the scope's years. A value from an earlier year does not count."""
     actuals = {point.year: point.value for point in status.actuals}
     values = [
-        Measured(year, status.targets.get(to_common_year(year)), actuals.get(to_common_year(year)))
+        YearMeasurement(year, status.targets.get(to_common_year(year)), actuals.get(to_common_year(year)))
         for year in scope.years
     ]
-    missing = State.NOT_YEARLY if status.shorter_series_id else State.NO_ACTUAL
+    missing = IndicatorState.NOT_YEARLY if status.shorter_series_id else IndicatorState.NO_ACTUAL
     state = status.state if any(measured.actual is not None for measured in values) else missing
     return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)
 
 
-def _plain(name: str) -> str:
+def _normalize_name(name: str) -> str:
     return "".join(canonical(name).split())

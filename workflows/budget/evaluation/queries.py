@@ -16,71 +16,73 @@ from sqlalchemy.orm import Session, contains_eager
 from workflows.budget.evaluation.figures import (
     NO_ISSUE,
     OVERALL,
-    Check,
-    Figures,
+    CompletionCheckResult,
+    DeliveryResult,
+    EvaluationFigures,
     IssueResult,
     Money,
     ProjectResult,
     ProjectYear,
-    Result,
     YearResult,
     amounts_of,
-    total,
+    sum_money,
 )
 from workflows.budget.evaluation.frozen import read_frozen
-from workflows.budget.evaluation.models import Evaluation, Note
-from workflows.budget.evaluation.planned_results import Outline, read_plans
-from workflows.budget.evaluation.scopes import Scope, years_of
-from workflows.budget.ledger.balances import Position, YearPosition, positions_of
+from workflows.budget.evaluation.models import Evaluation, EvaluationNote
+from workflows.budget.evaluation.planned_results import PlanOutline, read_plans
+from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
 from workflows.budget.ledger.breakdown import breakdown_of
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import REPORT_ORDER, Status, in_force, statuses_of
-from workflows.budget.monitoring.visits.checks import checks_of
+from workflows.budget.monitoring.reports.status import REPORT_ORDER, ReportedStatus, reported_statuses, reports_in_force
+from workflows.budget.monitoring.visits.checks import load_completion_checks
 from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.name_matching import key_of
 
-_RESULTS: Final = {
-    ProjectStatus.LATE: Result.LATE,
-    ProjectStatus.STALE: Result.UNREPORTED,
-    ProjectStatus.NO_CONTRACT: Result.RUNNING,
-    ProjectStatus.UNREPORTED: Result.UNREPORTED,
-    ProjectStatus.IN_PROGRESS: Result.RUNNING,
-    ProjectStatus.LAPSED: Result.DROPPED,
-    ProjectStatus.STOPPED: Result.DROPPED,
-    ProjectStatus.FINISHED: Result.FINISHED,
-    ProjectStatus.ADMINISTRATION: Result.ADMINISTRATION,
-    ProjectStatus.AWAITING_BUDGET: Result.NO_LEDGER,
-    ProjectStatus.CANCELLED: Result.DROPPED,
-    ProjectStatus.DEFUNDED: Result.DROPPED,
-    ProjectStatus.NOT_FUNDED: Result.NOT_FUNDED,
-    ProjectStatus.DROPPED: Result.DROPPED,
+_RESULT_BY_STATUS: Final = {
+    ProjectStatus.LATE: DeliveryResult.LATE,
+    ProjectStatus.STALE: DeliveryResult.UNREPORTED,
+    ProjectStatus.NO_CONTRACT: DeliveryResult.RUNNING,
+    ProjectStatus.UNREPORTED: DeliveryResult.UNREPORTED,
+    ProjectStatus.IN_PROGRESS: DeliveryResult.RUNNING,
+    ProjectStatus.LAPSED: DeliveryResult.DROPPED,
+    ProjectStatus.STOPPED: DeliveryResult.DROPPED,
+    ProjectStatus.FINISHED: DeliveryResult.FINISHED,
+    ProjectStatus.ADMINISTRATION: DeliveryResult.ADMINISTRATION,
+    ProjectStatus.AWAITING_BUDGET: DeliveryResult.NO_LEDGER,
+    ProjectStatus.CANCELLED: DeliveryResult.DROPPED,
+    ProjectStatus.DEFUNDED: DeliveryResult.DROPPED,
+    ProjectStatus.NOT_FUNDED: DeliveryResult.NOT_FUNDED,
+    ProjectStatus.DROPPED: DeliveryResult.DROPPED,
 }
 _PRECEDENCE: Final = (
-    Result.LATE,
-    Result.UNREPORTED,
-    Result.RUNNING,
-    Result.FINISHED_LATE,
-    Result.FINISHED,
-    Result.ADMINISTRATION,
-    Result.DROPPED,
-    Result.NO_LEDGER,
-    Result.NOT_DUE,
-    Result.NOT_FUNDED,
+    DeliveryResult.LATE,
+    DeliveryResult.UNREPORTED,
+    DeliveryResult.RUNNING,
+    DeliveryResult.FINISHED_LATE,
+    DeliveryResult.FINISHED,
+    DeliveryResult.ADMINISTRATION,
+    DeliveryResult.DROPPED,
+    DeliveryResult.NO_LEDGER,
+    DeliveryResult.NOT_DUE,
+    DeliveryResult.NOT_FUNDED,
 )
 """A project that spans several years gets the first result in this list that any of its years has."""
 
 
-def find_evaluation(session: Session, scope: Scope) -> Evaluation | None:
+def find_evaluation(session: Session, scope: EvaluationScope) -> Evaluation | None:
     """Return the stored evaluation, if anyone has written in it."""
     return session.scalar(select(Evaluation).filter_by(unit=scope.unit, first_year=scope.first, last_year=scope.last))
 
 
-def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool = False) -> Figures:
+def evaluation_figures(
+    session: Session, scope: EvaluationScope, today: dt.date, *, latest: bool = False
+) -> EvaluationFigures:
     """Return the frozen figures of a concluded evaluation, or else the current figures.
 
     With `latest`, figures that were frozen before the period ended are ignored.
@@ -88,10 +90,10 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
     evaluation = find_evaluation(session, scope)
     if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):
         return with_checks(session, read_frozen(session, evaluation.figures or ""), today)
-    figures = gather(session, scope, today)
+    figures = gather_figures(session, scope, today)
     judged_names = {
         note.about: note.about_name
-        for note in notes_of(session, scope)
+        for note in evaluation_notes(session, scope)
         if note.text and not note.is_lesson and note.evaluation is evaluation
     }
     # A judgement stays visible when its issue gets another key or disappears, as after a plan is registered.
@@ -104,11 +106,11 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
     return figures
 
 
-def judgements_by_issue(notes: Iterable[Note], figures: Figures) -> dict[str, list[Note]]:
+def judgements_by_issue(notes: Iterable[EvaluationNote], figures: EvaluationFigures) -> dict[str, list[EvaluationNote]]:
     """Group judgements by issue key. A judgement that matches no issue by key or name goes under `OVERALL`."""
     keys = {OVERALL, *(issue.key for issue in figures.issues)}
     by_name = {without_number(issue.name): issue.key for issue in figures.issues}
-    judgements: dict[str, list[Note]] = {key: [] for key in keys}
+    judgements: dict[str, list[EvaluationNote]] = {key: [] for key in keys}
     for note in sorted(notes, key=lambda note: (note.evaluation.first_year, -note.evaluation.last_year)):
         if note.text and not note.is_lesson:
             judgements[
@@ -117,22 +119,29 @@ def judgements_by_issue(notes: Iterable[Note], figures: Figures) -> dict[str, li
     return judgements
 
 
-def notes_of(session: Session, scope: Scope) -> list[Note]:
+def evaluation_notes(session: Session, scope: EvaluationScope) -> list[EvaluationNote]:
     """Return the judgements and lessons of an evaluation, and for a plan also those of its years."""
-    query = select(Note).join(Evaluation).options(contains_eager(Note.evaluation)).order_by(Note.id)
+    query = (
+        select(EvaluationNote)
+        .join(Evaluation)
+        .options(contains_eager(EvaluationNote.evaluation))
+        .order_by(EvaluationNote.id)
+    )
     in_scope = (Evaluation.first_year >= scope.first) & (Evaluation.last_year <= scope.last)
     return list(session.scalars(query.where(Evaluation.unit == scope.unit, in_scope)))
 
 
-def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
+def gather_figures(session: Session, scope: EvaluationScope, today: dt.date) -> EvaluationFigures:
     """Return the current figures. The number of queries does not depend on the number of projects."""
     current_year = fiscal_year(today)
     outline = read_plans(session, scope, current_year)
     has_plan = bool(outline.issues)
-    fiscal_years_by_id = {budget_year.id: budget_year.fiscal_year for budget_year in years_of(session, scope)}
-    statuses = statuses_of(session, fiscal_years_by_id, today)
+    fiscal_years_by_id = {
+        budget_year.id: budget_year.fiscal_year for budget_year in budget_years_in_scope(session, scope)
+    }
+    statuses = reported_statuses(session, fiscal_years_by_id, today)
     years = {year: YearResult(year) for year in scope.years if year <= current_year}
-    years |= _add_results(session, outline, scope, fiscal_years_by_id, statuses=statuses, current=current_year)
+    years |= _add_results(session, outline, scope, fiscal_years_by_id, statuses=statuses, current_year=current_year)
     project_years = {
         project_year.project_id: project_year for project in outline.projects.values() for project_year in project.years
     }
@@ -142,32 +151,37 @@ def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
             project for project in issue.projects if project.years or project.planned_years or not scope.is_year
         ]
     issues = [issue for issue in outline.issues.values() if issue.name or issue.projects or issue.indicators]
-    figures = Figures(today, has_plan, list(years.values()), sorted(issues, key=lambda issue: issue.key == NO_ISSUE))
+    figures = EvaluationFigures(
+        today, has_plan, list(years.values()), sorted(issues, key=lambda issue: issue.key == NO_ISSUE)
+    )
     return with_checks(session, figures, today, statuses)
 
 
-def results_of(
-    session: Session, scope: Scope, today: dt.date, uids: Collection[str] | None = None
+def planned_project_results(
+    session: Session, scope: EvaluationScope, today: dt.date, uids: Collection[str] | None = None
 ) -> dict[str, ProjectResult]:
     """Return the results of all planned projects, or of `uids`. The result is empty without a budget year.
 
     This reads no problems, checks or catalogue values, and only the budget years that concern these projects.
     """
-    fiscal_years_by_id = {year.id: year.fiscal_year for year in years_of(session, scope)}
+    fiscal_years_by_id = {year.id: year.fiscal_year for year in budget_years_in_scope(session, scope)}
     if not fiscal_years_by_id:
         return {}
     current_year = fiscal_year(today)
     outline = read_plans(session, scope, current_year, with_indicators=False)
     projects = {uid: project for uid, project in outline.projects.items() if uids is None or uid in uids}
     if projects:
-        fiscal_years_by_id = _years_concerning(session, scope, fiscal_years_by_id, projects)
-        statuses = statuses_of(session, fiscal_years_by_id, today)
-        _add_results(session, outline, scope, fiscal_years_by_id, statuses=statuses, current=current_year)
+        fiscal_years_by_id = _relevant_years(session, scope, fiscal_years_by_id, projects)
+        statuses = reported_statuses(session, fiscal_years_by_id, today)
+        _add_results(session, outline, scope, fiscal_years_by_id, statuses=statuses, current_year=current_year)
     return projects
 
 
-def _years_concerning(
-    session: Session, scope: Scope, fiscal_years_by_id: Mapping[int, int], projects: Mapping[str, ProjectResult]
+def _relevant_years(
+    session: Session,
+    scope: EvaluationScope,
+    fiscal_years_by_id: Mapping[int, int],
+    projects: Mapping[str, ProjectResult],
 ) -> dict[int, int]:
     """Return the recorded years for which these projects are planned, or which may list them."""
     planned = {year for project in projects.values() for year in project.planned_years or scope.years}
@@ -180,27 +194,27 @@ def _years_concerning(
 
 def _add_results(
     session: Session,
-    outline: Outline,
-    scope: Scope,
+    outline: PlanOutline,
+    scope: EvaluationScope,
     fiscal_years_by_id: Mapping[int, int],
     *,
-    statuses: Mapping[int, Status],
-    current: int,
+    statuses: Mapping[int, ReportedStatus],
+    current_year: int,
 ) -> dict[int, YearResult]:
     """Set the budget years and the result of each project in the outline, and return totals by fiscal year."""
-    positions = positions_of(session, fiscal_years_by_id)
+    positions = load_year_positions(session, fiscal_years_by_id)
     years = {}
     for year_id, year in fiscal_years_by_id.items():
         ledger = positions[year_id]
         years[year] = YearResult(
             fiscal_year=year,
             year_id=year_id,
-            money=_money(ledger, ledger.total),
+            money=_position_money(ledger, ledger.total),
             budget_on=ledger.dates.get("budget"),
             paid_on=ledger.dates.get("paid"),
         )
         query = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.state, YearProject.id)
-        rows = [row for row in session.scalars(query) if _counts(row, ledger, statuses)]
+        rows = [row for row in session.scalars(query) if _is_evaluated(row, ledger, statuses)]
         matches = outline.match({row.uid: row.name for row in rows})
         for row in rows:
             project = matches.get(row.uid) or outline.add(
@@ -209,22 +223,24 @@ def _add_results(
             progress = statuses.get(row.id)
             status = status_of(row, ledger, progress)
             result = _year_result(status, progress, year)
-            result = Result.NOT_DUE if result.is_gap and year > current else result
+            result = DeliveryResult.NOT_DUE if result.is_gap and year > current_year else result
             project_year = _project_year(row, year, result, progress)
             project_year.status = status
             project.years.append(project_year)
-            project.money = total([project.money, _money(ledger, ledger.projects.get(row.id, Position()))])
+            project.money = sum_money(
+                [project.money, _position_money(ledger, ledger.projects.get(row.id, BudgetPosition()))]
+            )
     budgeted = {year for year, totals in years.items() if "budget" in totals.money}
     for project in outline.projects.values():
         unlisted = budgeted - {project_year.fiscal_year for project_year in project.years}
         project.unlisted_years = [year for year in project.planned_years if year in unlisted]
-        project.result = _result(project, scope, budgeted, current)
+        project.result = _combined_result(project, scope, budgeted, current_year)
     return years
 
 
 def with_checks(
-    session: Session, figures: Figures, today: dt.date, statuses: Mapping[int, Status] | None = None
-) -> Figures:
+    session: Session, figures: EvaluationFigures, today: dt.date, statuses: Mapping[int, ReportedStatus] | None = None
+) -> EvaluationFigures:
     """Add the checks after completion that are done or due.
 
     Frozen figures get them too, because these checks take place years later.
@@ -234,16 +250,18 @@ def with_checks(
     }
     for project_year in project_years.values():
         project_year.checks = []
-    for check in checks_of(session, {project_year.year_id for project_year in project_years.values()}, today, statuses):
+    for check in load_completion_checks(
+        session, {project_year.year_id for project_year in project_years.values()}, today, statuses
+    ):
         project_checks = project_years[check.project.id].checks if check.project.id in project_years else []
         if visit := check.visit:
-            project_checks.append(Check(check.years, visit.visited_on, visit.verdict, visit.finding))
+            project_checks.append(CompletionCheckResult(check.years, visit.visited_on, visit.verdict, visit.finding))
         elif check.is_due(today):
-            project_checks.append(Check(check.years, check.anniversary))
+            project_checks.append(CompletionCheckResult(check.years, check.anniversary))
     return figures
 
 
-def _project_year(row: YearProject, year: int, result: Result, status: Status | None) -> ProjectYear:
+def _project_year(row: YearProject, year: int, result: DeliveryResult, status: ReportedStatus | None) -> ProjectYear:
     project_year = ProjectYear(
         fiscal_year=year,
         year_id=row.year_id,
@@ -258,52 +276,66 @@ def _project_year(row: YearProject, year: int, result: Result, status: Status | 
         project_year.outputs = status.current_outputs
         project_year.first_end = status.first_end
         project_year.finished_on = status.finished_on
-        project_year.expected_end = status.expected_end if result in {Result.RUNNING, Result.LATE} else None
+        project_year.expected_end = (
+            status.expected_end if result in {DeliveryResult.RUNNING, DeliveryResult.LATE} else None
+        )
         project_year.stop_reason = status.stop_reason if status.milestone == Milestone.STOPPED else ""
     return project_year
 
 
-def _counts(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -> bool:
+def _is_evaluated(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -> bool:
     """Return False for a project that an undo or a resubmission dropped before it had money or reports."""
-    return row.state != State.DROPPED or row.id in statuses or bool(ledger.projects.get(row.id, Position()).budget)
+    return (
+        row.state != ProjectState.DROPPED
+        or row.id in statuses
+        or bool(ledger.projects.get(row.id, BudgetPosition()).budget)
+    )
 
 
-def _money(ledger: YearPosition, position: Position) -> Money:
+def _position_money(ledger: YearPosition, position: BudgetPosition) -> Money:
     carried = {"carried": position.carried} if position.carried else {}
     return amounts_of(breakdown_of(ledger, position)) | carried
 
 
-def _year_result(status: ProjectStatus, progress: Status | None, year: int) -> Result:
+def _year_result(status: ProjectStatus, progress: ReportedStatus | None, year: int) -> DeliveryResult:
     if status == ProjectStatus.FINISHED and progress and (end := progress.finished_on):
         is_late = fiscal_year(end) > year or end > (progress.first_end or end)
-        return Result.FINISHED_LATE if is_late else Result.FINISHED
+        return DeliveryResult.FINISHED_LATE if is_late else DeliveryResult.FINISHED
     if status == ProjectStatus.NO_CONTRACT and progress is None:
-        return Result.UNREPORTED
-    return _RESULTS[status]
+        return DeliveryResult.UNREPORTED
+    return _RESULT_BY_STATUS[status]
 
 
-def _result(project: ProjectResult, scope: Scope, budgeted: Collection[int], current_year: int) -> Result:
+def _combined_result(
+    project: ProjectResult, scope: EvaluationScope, budgeted: Collection[int], current_year: int
+) -> DeliveryResult:
     """Combine the results of a project's years, including planned years in which the ledger lacks it."""
     results = {project_year.result for project_year in project.years}
     expected_years = project.planned_years or ([] if results else scope.years)
     if project.removed:
-        results.add(Result.DROPPED)
+        results.add(DeliveryResult.DROPPED)
     else:
         for year in set(expected_years) - {project_year.fiscal_year for project_year in project.years}:
             if year in budgeted:
-                results.add(Result.NOT_FUNDED)
+                results.add(DeliveryResult.NOT_FUNDED)
             elif year > current_year:
-                results.add(Result.NOT_DUE)
+                results.add(DeliveryResult.NOT_DUE)
             else:
-                results.add(Result.NO_LEDGER)
+                results.add(DeliveryResult.NO_LEDGER)
     result = min(results, key=_PRECEDENCE.index)
-    return Result.RUNNING if result in {Result.FINISHED, Result.FINISHED_LATE} and Result.NOT_DUE in results else result
+    return (
+        DeliveryResult.RUNNING
+        if result in {DeliveryResult.FINISHED, DeliveryResult.FINISHED_LATE} and DeliveryResult.NOT_DUE in results
+        else result
+    )
 
 
 def _add_problems(session: Session, year_ids: Collection[int], project_years: Mapping[int, ProjectYear]) -> None:
     """Add every obstacle and risk once, including those that were later resolved."""
-    query = select(Report.project_id, Report.obstacles, Report.risks).order_by(*REPORT_ORDER)
-    for row in session.execute(query.where(in_force(year_ids), (Report.obstacles != "") | (Report.risks != ""))):
+    query = select(ProgressReport.project_id, ProgressReport.obstacles, ProgressReport.risks).order_by(*REPORT_ORDER)
+    for row in session.execute(
+        query.where(reports_in_force(year_ids), (ProgressReport.obstacles != "") | (ProgressReport.risks != ""))
+    ):
         if project_year := project_years.get(row.project_id):
             for texts, text in ((project_year.obstacles, row.obstacles), (project_year.risks, row.risks)):
                 if text and text not in texts:

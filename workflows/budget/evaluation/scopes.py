@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.handover.file_copies import announced_last
@@ -19,7 +19,7 @@ from workflows.plans.states import DocumentState
 PLAN_YEARS: Final = 5
 
 
-class Scope(NamedTuple):
+class EvaluationScope(NamedTuple):
     """A unit and a range of fiscal years in the Buddhist era."""
 
     unit: str
@@ -46,16 +46,16 @@ class Scope(NamedTuple):
         return fiscal_year(day) > self.last
 
 
-def years_of(session: Session, scope: Scope) -> list[BudgetYear]:
+def budget_years_in_scope(session: Session, scope: EvaluationScope) -> list[BudgetYear]:
     """Return the recorded budget years, the oldest first."""
     query = select(BudgetYear).where(BudgetYear.unit == scope.unit, BudgetYear.fiscal_year.in_(scope.years))
-    return list(session.scalars(query.where(is_in_use()).order_by(BudgetYear.fiscal_year)))
+    return list(session.scalars(query.where(year_is_in_use()).order_by(BudgetYear.fiscal_year)))
 
 
-def scopes_of(session: Session, unit: str) -> list[Scope]:
+def evaluation_scopes(session: Session, unit: str) -> list[EvaluationScope]:
     """Return all years and plan periods that a unit can evaluate, oldest first."""
-    years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit, is_in_use())).all()
-    scopes = {Scope(unit, year, year) for year in years}
+    years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit, year_is_in_use())).all()
+    scopes = {EvaluationScope(unit, year, year) for year in years}
     plans = select(Cycle, Document.state).join(Document).where(Document.unit == unit, DEVELOPMENT_CYCLE)
     for cycle, state in session.execute(plans):
         plan_period, previous_period = _periods(unit, cycle)
@@ -67,7 +67,7 @@ def scopes_of(session: Session, unit: str) -> list[Scope]:
     return sorted(scopes)
 
 
-def previous_scope(session: Session, document: Document) -> Scope | None:
+def previous_scope(session: Session, document: Document) -> EvaluationScope | None:
     """Return the period whose results a development plan builds on.
 
     If no earlier plan was announced, the recorded budget years determine the period.
@@ -79,11 +79,13 @@ def previous_scope(session: Session, document: Document) -> Scope | None:
         return _periods(document.unit, cycle)[0]
     cycle = session.get_one(Cycle, document.cycle_id)
     for scope in _periods(document.unit, cycle):
-        if any(year.fiscal_year < cycle.fiscal_year for year in years_of(session, scope)):
+        if any(year.fiscal_year < cycle.fiscal_year for year in budget_years_in_scope(session, scope)):
             return scope
     return None
 
 
-def _periods(unit: str, cycle: Cycle) -> tuple[Scope, Scope]:
+def _periods(unit: str, cycle: Cycle) -> tuple[EvaluationScope, EvaluationScope]:
     """Return the period of the cycle's plan, and the five years before it."""
-    return Scope(unit, cycle.plan_from, cycle.plan_to), Scope(unit, cycle.plan_from - PLAN_YEARS, cycle.plan_from - 1)
+    return EvaluationScope(unit, cycle.plan_from, cycle.plan_to), EvaluationScope(
+        unit, cycle.plan_from - PLAN_YEARS, cycle.plan_from - 1
+    )

@@ -14,19 +14,19 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.lines import AssignedLine, assigned_lines, current_statements
-from workflows.budget.ledger.models import BudgetYear, Movement, Reservation, Statement, YearActivity
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Movement, Reservation, YearActivity
 from workflows.budget.ledger.reconciliation import (
     Disagreement,
-    Figure,
-    Unattributed,
+    SpendingFigure,
+    UnattributedSpending,
     deduct_overlap,
-    disagree,
+    figures_disagree,
     imported_figures,
-    is_overtaken,
+    is_report_outdated,
     reconcile,
     reported_figures,
 )
-from workflows.budget.ledger.states import MovementKind, Outcome, State, StatementKind
+from workflows.budget.ledger.states import MovementKind, ProjectState, ScreeningOutcome, StatementKind
 from workflows.core.calendar import day_of
 
 STAGES: Final[Mapping[str, str]] = {
@@ -44,11 +44,11 @@ MARKS: Final[Mapping[str, str]] = {
     MovementKind.CONTRACT_LAPSE: "lapsed",
     MovementKind.RETURN: "returned",
 }
-"""The movements that do not change the budget, each with the field of `Position` that it adds to."""
+"""The movements that do not change the budget, each with the field of `BudgetPosition` that it adds to."""
 
 
 @dataclass(slots=True)
-class Position:
+class BudgetPosition:
     """The financial position of an activity, a project or a year, in satang. None means unknown."""
 
     requested: int | None = None
@@ -94,23 +94,23 @@ class Position:
         return None if self.budget is None else self.budget - used
 
 
-_AMOUNTS: Final = attrgetter(*(amount_field.name for amount_field in fields(Position)))
+_GET_AMOUNTS: Final = attrgetter(*(amount_field.name for amount_field in fields(BudgetPosition)))
 
 
 @dataclass(slots=True)
 class YearPosition:
     """A year's money. For each ledger amount, the activities, `pool` and `unassigned` add up to `total`."""
 
-    statements: Mapping[str, Statement]  # The current statement of each kind.
+    statements: Mapping[str, LedgerStatement]  # The current statement of each kind.
     lines: Mapping[str, Sequence[AssignedLine]]  # The lines of the current statements, by kind.
-    activities: dict[int, Position] = field(default_factory=dict)
-    projects: dict[int, Position] = field(default_factory=dict)
-    pool: Position = field(default_factory=Position)  # money that activities have given up
-    unassigned: Position = field(default_factory=Position)  # The parts of lines that no activity has.
-    total: Position = field(default_factory=Position)
+    activities: dict[int, BudgetPosition] = field(default_factory=dict)
+    projects: dict[int, BudgetPosition] = field(default_factory=dict)
+    pool: BudgetPosition = field(default_factory=BudgetPosition)  # money that activities have given up
+    unassigned: BudgetPosition = field(default_factory=BudgetPosition)  # The parts of lines that no activity has.
+    total: BudgetPosition = field(default_factory=BudgetPosition)
     dates: dict[str, dt.date] = field(default_factory=dict)  # The date of each amount, by its field name.
     spending_days: list[dt.date] = field(default_factory=list)  # Sorted. Partial sheets cause several dates.
-    basis: Statement | None = None
+    basis: LedgerStatement | None = None
     shortfalls: dict[int | None, int] = field(default_factory=dict)  # Commands reject changes that cause one.
     # Shortfalls of skipped bases, by kind.
     skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)
@@ -118,11 +118,11 @@ class YearPosition:
     extended_until: dt.date | None = None  # the last day of an extended carry-over
     project_activities: dict[int, list[int]] = field(default_factory=dict)  # activity ids by project id
     activity_names: dict[int, str] = field(default_factory=dict)
-    reported: Mapping[int, Sequence[Figure]] = field(default_factory=dict)  # by activity id, oldest first
-    imported: Mapping[int, Figure] = field(default_factory=dict)  # from the current spending statement
-    figures: dict[int, Figure] = field(default_factory=dict)  # The reported or imported figure that counts.
+    reported: Mapping[int, Sequence[SpendingFigure]] = field(default_factory=dict)  # by activity id, oldest first
+    imported: Mapping[int, SpendingFigure] = field(default_factory=dict)  # from the current spending statement
+    figures: dict[int, SpendingFigure] = field(default_factory=dict)  # The reported or imported figure that counts.
     # The spending of each imported line that `figures` does not explain.
-    unattributed: Sequence[Unattributed] = ()
+    unattributed: Sequence[UnattributedSpending] = ()
     disagreements: dict[int, Disagreement] = field(default_factory=dict)
 
     @property
@@ -132,9 +132,9 @@ class YearPosition:
         return {key for key, activity_ids in self.project_activities.items() if not disputed.isdisjoint(activity_ids)}
 
     @property
-    def outside_activities(self) -> Position:
+    def outside_activities(self) -> BudgetPosition:
         """The pool plus the unassigned money, which are settled together at the year end."""
-        return summed((self.pool, self.unassigned))
+        return sum_positions((self.pool, self.unassigned))
 
     @property
     def balanced(self) -> bool:
@@ -155,28 +155,28 @@ class YearPosition:
         """Return the date of some activities' oldest spending figure."""
         return min((self.figures[key].as_of for key in activity_ids if key in self.figures), default=None)
 
-    def of(self, activity_id: int | None) -> Position:
+    def of(self, activity_id: int | None) -> BudgetPosition:
         """Return the position of an activity, or of the pool for None."""
         return self.pool if activity_id is None else self.activities[activity_id]
 
 
-def summed(positions: Iterable[Position]) -> Position:
+def sum_positions(positions: Iterable[BudgetPosition]) -> BudgetPosition:
     """Add up positions. A sum is unknown only if all its parts are."""
-    rows = list(map(_AMOUNTS, positions))
+    rows = list(map(_GET_AMOUNTS, positions))
     if len(rows) == 1:
-        return Position(*rows[0])
+        return BudgetPosition(*rows[0])
     sums: list[Any] = [
         None if column.count(None) == len(column) else sum(filter(None, column)) for column in zip(*rows, strict=True)
     ]
-    return Position(*sums)
+    return BudgetPosition(*sums)
 
 
-def position_of(session: Session, year_id: int) -> YearPosition:
+def load_year_position(session: Session, year_id: int) -> YearPosition:
     """Return the position of one year."""
-    return positions_of(session, [year_id])[year_id]
+    return load_year_positions(session, [year_id])[year_id]
 
 
-def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearPosition]:
+def load_year_positions(session: Session, year_ids: Collection[int]) -> dict[int, YearPosition]:
     """Return the positions of any number of years, with a fixed number of queries."""
     session.flush()
     current = current_statements(session, year_ids)
@@ -197,34 +197,34 @@ def positions_of(session: Session, year_ids: Collection[int]) -> dict[int, YearP
         years[year_id].of(activity_id).reserved = int(amount)
     transfers = defaultdict(list)
     for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids)).order_by(Movement.id)):
-        _count(years[move.year_id], move)
+        _apply_movement(years[move.year_id], move)
         if move.kind in TRANSFERS:
             transfers[move.year_id].append(move)
     for year_id, year in years.items():
         for kind in STAGES.keys() & year.statements.keys():
-            _distribute(year, kind, STAGES[kind])
+            _distribute_statement(year, kind, STAGES[kind])
         _set_budget(year, transfers[year_id])
         year.reported = reported[year_id]
         _set_spending(year)
         _set_year_end(year)
         _set_unreported(year)
         _set_unknown_contracts(year)
-        year.total = summed([*year.activities.values(), year.pool, year.unassigned])
+        year.total = sum_positions([*year.activities.values(), year.pool, year.unassigned])
         for project_id, activity_ids in year.project_activities.items():
-            year.projects[project_id] = summed(map(year.of, activity_ids))
+            year.projects[project_id] = sum_positions(map(year.of, activity_ids))
     return years
 
 
-def _add(position: Position, name: str, amount: int | None) -> None:
+def _add_amount(position: BudgetPosition, name: str, amount: int | None) -> None:
     if amount is not None:
         setattr(position, name, (getattr(position, name) or 0) + amount)
 
 
-def _count(year: YearPosition, move: Movement) -> None:
+def _apply_movement(year: YearPosition, move: Movement) -> None:
     """Apply a movement to the year-end and leftover amounts. `_apply_basis` applies transfers to budgets."""
     source = year.of(move.source_id)
     if move.kind in MARKS:
-        _add(source, MARKS[move.kind], move.amount)
+        _add_amount(source, MARKS[move.kind], move.amount)
         source.lapsed_contract += move.amount if move.kind == MovementKind.CONTRACT_LAPSE else 0
     elif move.kind == MovementKind.EXTENSION:
         year.extended_until = move.until
@@ -243,32 +243,32 @@ def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> Non
     activities = select(YearActivity.__table__).where(YearActivity.year_id.in_(years))
     for row in session.execute(activities.order_by(YearActivity.position, YearActivity.id)).all():
         year = years[row.year_id]
-        position = year.activities[row.id] = Position()
+        position = year.activities[row.id] = BudgetPosition()
         year.project_activities.setdefault(row.project_id, []).append(row.id)
         year.activity_names[row.id] = row.name
-        if row.state == State.DROPPED:
+        if row.state == ProjectState.DROPPED:
             continue
         position.requested = row.requested
         if row.outcome:
-            position.supported = row.supported if row.outcome == Outcome.Y1 else 0
-            position.standby = row.supported if row.outcome == Outcome.Y2 else 0
+            position.supported = row.supported if row.outcome == ScreeningOutcome.Y1 else 0
+            position.standby = row.supported if row.outcome == ScreeningOutcome.Y2 else 0
         if row.screened_on:
             year.dates["supported"] = max(row.screened_on, year.dates.get("supported", dt.date.min))
 
 
-def _distribute(year: YearPosition, kind: str, name: str) -> None:
+def _distribute_statement(year: YearPosition, kind: str, name: str) -> None:
     """Set the field `name` of every position from the statement of one kind.
 
     The amount of an activity without a share stays unknown until every line is assigned, and is then 0.
     """
     year.dates[name] = year.statements[kind].as_of
     for line in year.lines[kind]:
-        _add(year.unassigned, name, line.remainder)
+        _add_amount(year.unassigned, name, line.remainder)
         for activity_id, portion in line.portions.items():
-            _add(year.activities[activity_id], name, portion.amount)
+            _add_amount(year.activities[activity_id], name, portion.amount)
     if not getattr(year.unassigned, name):
         for position in year.activities.values():
-            _add(position, name, 0)
+            _add_amount(position, name, 0)
 
 
 def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
@@ -276,7 +276,7 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
 
     An act that is recorded late may not cover that money until its lines have been matched with activities.
     """
-    bases: list[Statement | None] = [year.statements[kind] for kind in BASES if kind in year.statements]
+    bases: list[LedgerStatement | None] = [year.statements[kind] for kind in BASES if kind in year.statements]
     for basis in bases or [None]:
         _apply_basis(year, basis, transfers)
         missing: Counter[int | None] = Counter()
@@ -294,13 +294,13 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
         year.skipped[basis.kind] = year.shortfalls
 
 
-def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequence[Movement]) -> None:
+def _apply_basis(year: YearPosition, basis: LedgerStatement | None, transfers: Sequence[Movement]) -> None:
     """Set every budget to the statement's amount plus the transfers that the statement does not include."""
     for position in (*year.activities.values(), year.pool, year.unassigned):
         position.budget = None
     year.basis = basis
     if basis:
-        _distribute(year, basis.kind, "budget")
+        _distribute_statement(year, basis.kind, "budget")
         year.pool.budget = 0
     freed = []
     for move in transfers:
@@ -308,10 +308,10 @@ def _apply_basis(year: YearPosition, basis: Statement | None, transfers: Sequenc
         year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
         for activity_id, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
             if not included:
-                _add(year.of(activity_id), "budget", amount)
+                _add_amount(year.of(activity_id), "budget", amount)
             elif activity_id is None:  # a statement shows the pool as money without an activity
-                _add(year.pool, "budget", amount)
-                _add(year.unassigned, "budget", -amount)
+                _add_amount(year.pool, "budget", amount)
+                _add_amount(year.unassigned, "budget", -amount)
         if included and move.target_id is None:
             freed.append(move)
     _deduct_unused(year, freed)
@@ -327,8 +327,8 @@ def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
         freed_by_activity[move.source_id] += move.amount
     for activity_id, amount in freed_by_activity.items():
         if (deduction := min(amount, -(year.unassigned.budget or 0))) > 0:
-            _add(year.of(activity_id), "budget", -deduction)
-            _add(year.unassigned, "budget", deduction)
+            _add_amount(year.of(activity_id), "budget", -deduction)
+            _add_amount(year.unassigned, "budget", deduction)
 
 
 def _date_spending(year: YearPosition) -> dt.date | None:
@@ -361,22 +361,22 @@ def _set_spending(year: YearPosition) -> None:
     day = _date_spending(year)
     for name in ("committed", "paid"):
         for remainder in year.unattributed:
-            _add(year.unassigned, name, getattr(remainder, name))
+            _add_amount(year.unassigned, name, getattr(remainder, name))
         if day and getattr(year.unassigned, name) is not None:
             year.dates[name] = day
 
 
-def _apply_reports(year: YearPosition, remainders: Sequence[Unattributed]) -> None:
+def _apply_reports(year: YearPosition, remainders: Sequence[UnattributedSpending]) -> None:
     """Reconcile each activity's latest report with its imported figure, and record disagreements."""
     year.unassigned.committed = year.unassigned.paid = 0
     for activity_id, history in sorted(year.reported.items()):
         reported = history[-1]
         imported = year.imported.get(activity_id)
-        if is_overtaken(remainders, activity_id, reported, imported):
+        if is_report_outdated(remainders, activity_id, reported, imported):
             continue
         year.figures[activity_id] = reconcile(reported, imported)
         deduct_overlap(remainders, activity_id, year.figures[activity_id], imported)
-        if imported and disagree(reported, imported, has_lapsed=bool(year.activities[activity_id].lapsed)):
+        if imported and figures_disagree(reported, imported, has_lapsed=bool(year.activities[activity_id].lapsed)):
             year.disagreements[activity_id] = Disagreement(reported, imported)
 
 
@@ -385,8 +385,8 @@ def _set_year_end(year: YearPosition) -> None:
     pool = year.pool
     for name in ("lapsed", "returned"):
         excess = min(getattr(pool, name), max(0, -(pool.available or 0)))
-        _add(pool, name, -excess)
-        _add(year.unassigned, name, excess)
+        _add_amount(pool, name, -excess)
+        _add_amount(year.unassigned, name, excess)
     year.leftover = max(0, min(year.leftover - pool.reserved, pool.available or 0))
     for position in (*year.activities.values(), year.unassigned):
         position.stated_committed = position.committed

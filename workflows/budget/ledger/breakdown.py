@@ -8,14 +8,14 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
-    from workflows.budget.ledger.balances import Position, YearPosition
+    from workflows.budget.ledger.balances import BudgetPosition, YearPosition
 
 MAIN_PARTS: Final = ("paid", "committed", "uncommitted")
 PARTS: Final = (*MAIN_PARTS, "returned", "lapsed", "unreported")
 
 
 @dataclass(frozen=True, slots=True)
-class Breakdown:
+class BudgetBreakdown:
     """A budget and its parts in satang. The parts add up to the budget, and None means that no source states one."""
 
     budget: int | None = None
@@ -63,7 +63,7 @@ class Breakdown:
         return Decimal(satang) * 100 / self.budget
 
 
-def breakdown_of(ledger: YearPosition, position: Position | None = None) -> Breakdown:
+def breakdown_of(ledger: YearPosition, position: BudgetPosition | None = None) -> BudgetBreakdown:
     """Return the breakdown of a whole year, or of one of its positions. The positions add up to the year.
 
     A source that states only payments says nothing about contracts, so the rest of the budget is then unreported.
@@ -74,23 +74,23 @@ def breakdown_of(ledger: YearPosition, position: Position | None = None) -> Brea
         rest = position.outstanding - (position.committed or 0) - position.unreported - position.unknown_contracts
         if rest or None not in (position.paid, position.committed):
             uncommitted = rest
-    return Breakdown(
+    return BudgetBreakdown(
         position.budget, position.paid, position.committed, uncommitted, position.returned, position.lapsed
     )
 
 
-def project_breakdown(ledger: YearPosition, project_id: int) -> Breakdown:
+def project_breakdown(ledger: YearPosition, project_id: int) -> BudgetBreakdown:
     """Return a project's breakdown. It is empty if the project has no activities."""
     position = ledger.projects.get(project_id)
-    return breakdown_of(ledger, position) if position else Breakdown()
+    return breakdown_of(ledger, position) if position else BudgetBreakdown()
 
 
-def total_of(breakdowns: Iterable[Breakdown]) -> Breakdown:
+def sum_breakdowns(breakdowns: Iterable[BudgetBreakdown]) -> BudgetBreakdown:
     """Add up breakdowns. A sum is unknown only if all its terms are."""
     rows = list(breakdowns)
     sums: dict[str, Any] = {}
-    for field in fields(Breakdown):
+    for field in fields(BudgetBreakdown):
         known = [satang for row in rows if (satang := getattr(row, field.name)) is not None]
         if known:
             sums[field.name] = sum(known)
-    return Breakdown(**sums)
+    return BudgetBreakdown(**sums)

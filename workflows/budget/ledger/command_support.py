@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearEvent
 from workflows.budget.ledger.permissions import access_of
-from workflows.budget.ledger.states import Action
+from workflows.budget.ledger.states import LedgerAction
 from workflows.core.database.command_context import Context
 from workflows.core.money import MAX_SATANG
 
@@ -33,15 +33,17 @@ def writable_year(uow: Context, year_id: int) -> BudgetYear:
     return year
 
 
-def stamp(uow: Context, year_id: int) -> dict[str, object]:
+def audit_columns(uow: Context, year_id: int) -> dict[str, object]:
     """Return the columns that every ledger entry has."""
     actor = uow.actor
     return {"year_id": year_id, "recorded_by": actor.id, "capacity": actor.capacity or "", "recorded_at": uow.now}
 
 
-def log(uow: Context, year_id: int, action: Action, detail: str = "", amount: int | None = None) -> None:
+def log_year_event(
+    uow: Context, year_id: int, action: LedgerAction, detail: str = "", amount: int | None = None
+) -> None:
     """Append to a year's audit trail."""
-    uow.session.add(YearEvent(**stamp(uow, year_id), action=action, detail=detail, amount=amount))
+    uow.session.add(YearEvent(**audit_columns(uow, year_id), action=action, detail=detail, amount=amount))
     uow.session.flush()
 
 
@@ -65,11 +67,11 @@ def activity_name(uow: Context, activity_id: int | None) -> str:
 
 
 @contextmanager
-def keeping_funds(uow: Context, year_id: int) -> Iterator[None]:
+def protect_funds_in_use(uow: Context, year_id: int) -> Iterator[None]:
     """Raise `FundsInUse` if the block leaves less money than is reserved or moved. The caller must then roll back."""
-    basis = position_of(uow.session, year_id).basis
+    basis = load_year_position(uow.session, year_id).basis
     yield
-    after = position_of(uow.session, year_id)
+    after = load_year_position(uow.session, year_id)
     shortfalls = after.shortfalls or (after.skipped.get(basis.kind) if basis else None)
     if shortfalls:
         activity_id, missing = next(iter(shortfalls.items()))

@@ -8,11 +8,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, log, writable_year
+from workflows.budget.ledger.command_support import checked_text, log_year_event, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, InvalidEntry
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import access_of, readable_project
-from workflows.budget.ledger.states import Action
+from workflows.budget.ledger.states import LedgerAction
 from workflows.data.measures import possible_owners
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.geography import provinces_around
@@ -20,7 +20,7 @@ from workflows.organization.structure.districts import districts_of
 
 
 @dataclass(frozen=True, slots=True)
-class Details:
+class ProjectDetails:
     """The correctable fields of a `YearProject`."""
 
     owner: str
@@ -41,7 +41,9 @@ def issues_in(session: Session, year_id: int) -> dict[str, str]:
     return {name: uid for name, uid in sorted(session.execute(query)) if name}
 
 
-def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Details, *, revision: int | None) -> None:
+def correct_project(
+    uow: UnitOfWork, year_id: int, project_id: int, details: ProjectDetails, *, revision: int | None
+) -> None:
     """Save corrected details. Later submissions of the action plan do not overwrite them."""
     session = uow.session
     year = writable_year(uow, year_id)
@@ -62,15 +64,17 @@ def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Det
         changes["owner_name"] = owners.get(details.owner, "")
     if "issue_name" in changes:
         changes["issue_uid"] = issues_in(session, year_id).get(details.issue_name, "")
-    before = _texts(project)
+    before = _details_for_log(project)
     for name, value in changes.items():
         setattr(project, name, value)
     project.corrected = sorted({*project.corrected, *changes})
     project.revision += 1
-    pairs = (f"{old or '–'} → {new or '–'}" for old, new in zip(before, _texts(project), strict=True) if old != new)
-    log(uow, year_id, Action.PROJECT_CORRECTED, f"{project.name}: {'; '.join(pairs)}")
+    pairs = (
+        f"{old or '–'} → {new or '–'}" for old, new in zip(before, _details_for_log(project), strict=True) if old != new
+    )
+    log_year_event(uow, year_id, LedgerAction.PROJECT_CORRECTED, f"{project.name}: {'; '.join(pairs)}")
 
 
-def _texts(project: YearProject) -> tuple[str, ...]:
+def _details_for_log(project: YearProject) -> tuple[str, ...]:
     codes = ", ".join(f"{scheme} {code}" for scheme, code in sorted(project.codes.items()))
     return project.owner_name, project.issue_name, full_name(project.district), codes

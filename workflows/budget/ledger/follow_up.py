@@ -11,9 +11,9 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import Prepared, UnitOfWork
-from workflows.budget.ledger.balances import YearPosition, position_of
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.calendar import day_of
@@ -24,15 +24,15 @@ from workflows.processes.bindings.binding import Binding
 from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
-_MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
+_DOCUMENTS_COVERED_BY: Final[dict[str, tuple[StatementKind, ...]]] = {
     StatementKind.BILL: DOCUMENTS[:1],
     StatementKind.ACT: DOCUMENTS[:2],
     StatementKind.ALLOTMENT: DOCUMENTS,
     StatementKind.REGISTERED: DOCUMENTS,
 }
-_UNSTARTED: Final = (
+_NEXT_UNSTARTED_YEAR: Final = (
     select(BudgetYear.opened_at, BudgetYear.id)
-    .where(BudgetYear.process_instance_id.is_(None), is_in_use())
+    .where(BudgetYear.process_instance_id.is_(None), year_is_in_use())
     .order_by(BudgetYear.opened_at)
     .limit(1)
 )
@@ -44,12 +44,12 @@ RECORD_YEAR_END: Final = tuple(
 EVALUATE: Final = Action("year.evaluate", "evaluate")
 _REQUEST_REPORTS: Final = Action("progress.request", "request_reports")
 _AWAIT_MONTH: Final = Action("year.await_month", "month_over")
-_ENDLESS: Final = Reason(
+_ENDLESS_LOOP_REASON: Final = Reason(
     Ground.RECORD,
     "Without this wait, the process would ask for reports in an endless loop.",
     "หากไม่มีการรอนี้ ระบบจะขอรายงานซ้ำไม่รู้จบ",
 )
-_LEDGER: Final = Reason(
+_LEDGER_ROLE_REASON: Final = Reason(
     Ground.MONEY,
     "Only the planning office may write in the budget ledger.",
     "เฉพาะหน่วยจัดทำแผนเท่านั้นที่บันทึกทะเบียนงบประมาณได้",
@@ -58,8 +58,8 @@ CONTRACT: Final = Contract(
     FOLLOW_UP_YEAR,
     (*RECORD_DOCUMENT, *RECORD_YEAR_END, EVALUATE, _REQUEST_REPORTS, _AWAIT_MONTH),
     (
-        *(FixedRole(action, _LEDGER) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
-        Required(_AWAIT_MONTH, _ENDLESS, before=(_REQUEST_REPORTS,), after=_REQUEST_REPORTS),
+        *(FixedRole(action, _LEDGER_ROLE_REASON) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
+        Required(_AWAIT_MONTH, _ENDLESS_LOOP_REASON, before=(_REQUEST_REPORTS,), after=_REQUEST_REPORTS),
     ),
 )
 YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
@@ -68,13 +68,13 @@ YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance
 class StartFollowUp(TimedDuty):
     """Starts the process of a year that a service task opened, because a handler cannot start one."""
 
-    next_due = Prepared(_UNSTARTED)
+    next_due = Prepared(_NEXT_UNSTARTED_YEAR)
 
     def run(self, uow: UnitOfWork) -> int:
         """Start the process of one year."""
-        row = uow.session.execute(_UNSTARTED).first()
+        row = uow.session.execute(_NEXT_UNSTARTED_YEAR).first()
         if row is not None:
-            synchronize(uow, lock_year(uow, row.id))
+            synchronize_year_process(uow, lock_year(uow, row.id))
         return int(row is not None)
 
 
@@ -99,7 +99,7 @@ def is_closed(year: BudgetYear, position: YearPosition, today: dt.date) -> bool:
     return today > last_day(year) and position.balanced
 
 
-def hold_process(uow: UnitOfWork, year_id: int) -> None:
+def lock_year_process(uow: UnitOfWork, year_id: int) -> None:
     """Lock a year's process instance.
 
     The steps of the process lock the instance before the year, so commands that advance it must use the same order.
@@ -108,10 +108,10 @@ def hold_process(uow: UnitOfWork, year_id: int) -> None:
         uow.instances.hold(str(instance_id))
 
 
-def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
+def synchronize_year_process(uow: UnitOfWork, year: BudgetYear) -> None:
     """Start a locked year's process if it has none, and notify it of the steps that are already done."""
     key = f"budget-{year.id}"
-    position = position_of(uow.session, year.id)
+    position = load_year_position(uow.session, year.id)
     with uow.as_system():
         if year.process_instance_id is None:
             variables = {"year_key": key, "year_starts": f"{first_day(year)}T08:30:00+07:00"}
@@ -119,14 +119,14 @@ def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
         message_id = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
         for kind in _needless_documents(position):
             uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=message_id)
-        for step in _year_end_steps(uow, year, position):
+        for step in _completed_year_end_steps(uow, year, position):
             uow.messages.correlate(f"budget-{step}-recorded", key, message_id=message_id)
 
 
 def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
     """Cancel the process and the tasks of a locked year that is empty after an undo."""
     if year.process_instance_id and not uow.session.scalar(
-        select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())
+        select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())
     ):
         YEAR.stop(uow, year, reason)
         year.process_instance_id = None
@@ -136,10 +136,10 @@ def _needless_documents(position: YearPosition) -> tuple[StatementKind, ...]:
     """Return the documents that are recorded or superseded. Money that is being spent has been allotted."""
     if position.basis and (position.total.paid or position.total.committed or position.settled):
         return DOCUMENTS
-    return max((_MAKES_NEEDLESS.get(kind, ()) for kind in position.statements), key=len, default=())
+    return max((_DOCUMENTS_COVERED_BY.get(kind, ()) for kind in position.statements), key=len, default=())
 
 
-def _year_end_steps(uow: UnitOfWork, year: BudgetYear, position: YearPosition) -> list[str]:
+def _completed_year_end_steps(uow: UnitOfWork, year: BudgetYear, position: YearPosition) -> list[str]:
     if day_of(uow.now) <= last_day(year):
         return []
     done = {

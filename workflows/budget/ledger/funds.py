@@ -14,11 +14,18 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import TRANSFERS, YearPosition, position_of
-from workflows.budget.ledger.command_support import activity_name, check_amount, checked_text, lock_year, log, stamp
+from workflows.budget.ledger.balances import TRANSFERS, YearPosition, load_year_position
+from workflows.budget.ledger.command_support import (
+    activity_name,
+    audit_columns,
+    check_amount,
+    checked_text,
+    lock_year,
+    log_year_event,
+)
 from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
 from workflows.budget.ledger.models import Movement, Reservation
-from workflows.budget.ledger.states import Action, MovementKind
+from workflows.budget.ledger.states import LedgerAction, MovementKind
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 
@@ -40,34 +47,34 @@ def reserved_for(session: Session, year_id: int, reference: str) -> dict[int | N
     return {activity_id: int(amount) for activity_id, amount in rows if amount}
 
 
-def reserve(uow: Context, year_id: int, reference: str, amounts: Mapping[int | None, int]) -> None:
+def reserve_funds(uow: Context, year_id: int, reference: str, amounts: Mapping[int | None, int]) -> None:
     """Set a reference's reservations to these amounts, or raise `InsufficientFunds` and write nothing."""
     lock_year(uow, year_id)
     for amount in amounts.values():
         check_amount(amount)
     needed = Counter(amounts)
     needed.subtract(reserved_for(uow.session, year_id, reference))
-    _require(uow, position_of(uow.session, year_id), needed)
+    _require_available_funds(uow, load_year_position(uow.session, year_id), needed)
     for activity_id, amount in needed.items():
         if amount:
             uow.session.add(
-                Reservation(**stamp(uow, year_id), reference=reference, activity_id=activity_id, amount=amount)
+                Reservation(**audit_columns(uow, year_id), reference=reference, activity_id=activity_id, amount=amount)
             )
-            log(
+            log_year_event(
                 uow,
                 year_id,
-                Action.RESERVED if amount > 0 else Action.FREED,
+                LedgerAction.RESERVED if amount > 0 else LedgerAction.FREED,
                 activity_name(uow, activity_id),
                 abs(amount),
             )
 
 
-def free(uow: Context, year_id: int, reference: str) -> None:
+def free_reservation(uow: Context, year_id: int, reference: str) -> None:
     """Free all money that is reserved under a reference."""
-    reserve(uow, year_id, reference, {})
+    reserve_funds(uow, year_id, reference, {})
 
 
-def move(
+def move_funds(
     uow: Context,
     year_id: int,
     moves: Sequence[Move],
@@ -89,8 +96,8 @@ def move(
         needed[movement.source_id] += movement.amount
         needed[movement.target_id] -= movement.amount
     needed.subtract(reserved_for(uow.session, year_id, reference))
-    _require(uow, position_of(uow.session, year_id), needed)
-    free(uow, year_id, reference)
+    _require_available_funds(uow, load_year_position(uow.session, year_id), needed)
+    free_reservation(uow, year_id, reference)
     append_moves(uow, year_id, moves, reference=reference, basis=basis, on=on)
 
 
@@ -98,14 +105,24 @@ def append_moves(
     uow: Context, year_id: int, moves: Iterable[Move], *, basis: str, reference: str = "", on: dt.date | None = None
 ) -> None:
     """Write movements that the caller has checked under the year's lock."""
-    common = stamp(uow, year_id) | {"reference": reference, "basis": basis, "effective_on": on or day_of(uow.now)}
+    common = audit_columns(uow, year_id) | {
+        "reference": reference,
+        "basis": basis,
+        "effective_on": on or day_of(uow.now),
+    }
     for movement in moves:
         uow.session.add(Movement(**common, **movement._asdict()))
         source, target = (activity_name(uow, activity_id) for activity_id in (movement.source_id, movement.target_id))
         if movement.kind == MovementKind.TRANSFER:
-            log(uow, year_id, Action.MOVED, f"{source} → {target}".strip(), movement.amount)
+            log_year_event(uow, year_id, LedgerAction.MOVED, f"{source} → {target}".strip(), movement.amount)
         else:
-            log(uow, year_id, Action(movement.kind), " · ".join(filter(None, (source, basis))), movement.amount or None)
+            log_year_event(
+                uow,
+                year_id,
+                LedgerAction(movement.kind),
+                " · ".join(filter(None, (source, basis))),
+                movement.amount or None,
+            )
 
 
 def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
@@ -114,7 +131,7 @@ def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) 
     return session.scalar(query.where(Movement.effective_on <= until)) or 0
 
 
-def _require(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
+def _require_available_funds(uow: Context, position: YearPosition, needed: Mapping[int | None, int]) -> None:
     for activity_id, amount in needed.items():
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)

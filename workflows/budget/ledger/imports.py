@@ -15,9 +15,9 @@ from typing_extensions import override
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import writable_year
 from workflows.budget.ledger.funds import last_transfer
-from workflows.budget.ledger.lines import current_statements, is_valid, lines_of
-from workflows.budget.ledger.matching.pairing import with_keys
-from workflows.budget.ledger.models import Statement
+from workflows.budget.ledger.lines import current_statements, lines_of, statement_is_valid
+from workflows.budget.ledger.matching.pairing import assign_pairing_keys
+from workflows.budget.ledger.models import LedgerStatement
 from workflows.budget.ledger.statements import NewLine, NewStatement, duplicate_of, record_statement
 from workflows.budget.ledger.states import Expense, StatementKind
 from workflows.budget.readers.budget.reader import BudgetLine, read_budget
@@ -25,15 +25,15 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.cells.editing import values_at, with_values
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.masking import mask_cells
 from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.readers.vocabulary.budget_headings import CODE, TABLE_KIND
 from workflows.imports.readers.vocabulary.budget_names import CAPITAL, CATEGORIES
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied, options_of, require_ready
+from workflows.imports.store import ParsedFile, mark_applied, options_of, require_ready
 
 STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 _ITEM_COUNT: Final = re.compile(r"รวม ?(\d{1,4}) ?รายการ")
@@ -45,7 +45,7 @@ class BudgetFile:
     """The parsed content of a budget file, as an import stores it."""
 
     lines: Sequence[BudgetLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,17 +66,17 @@ class BudgetReader(TableReader):
         self.options = {"stage": stage}
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         reading = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
         content = dump(BudgetFile(reading.lines, reading.findings))
-        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
+        return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
-    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+    def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
         return mask_except_codes(opened, TABLE_KIND)
 
 
-def mask_except_codes(opened: Opened, kind: TableKind) -> Opened:
+def mask_except_codes(opened: OpenedFile, kind: TableKind) -> OpenedFile:
     """Mask personal data in a file, except in budget codes, which can look like personal numbers."""
     sheets = []
     for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
@@ -91,7 +91,7 @@ def mask_except_codes(opened: Opened, kind: TableKind) -> Opened:
     return replace(opened, sheets=sheets)
 
 
-def file_of(stored: StoredImport) -> BudgetFile:
+def load_budget_file(stored: StoredImport) -> BudgetFile:
     """Return the lines and findings of an import."""
     return build(parse(stored.content), BudgetFile)
 
@@ -101,26 +101,28 @@ def stage_of(stored: StoredImport) -> StatementKind:
     return StatementKind(options_of(stored)["stage"])
 
 
-def stage_statements(session: Session, year_id: int) -> list[Statement]:
+def stage_statements(session: Session, year_id: int) -> list[LedgerStatement]:
     """Return a year's valid bill, act and allotments in that order."""
-    query = select(Statement).where(Statement.year_id == year_id, Statement.kind.in_(STAGES), is_valid())
+    query = select(LedgerStatement).where(
+        LedgerStatement.year_id == year_id, LedgerStatement.kind.in_(STAGES), statement_is_valid()
+    )
     return sorted(
         session.scalars(query),
         key=lambda statement: (STAGES.index(StatementKind(statement.kind)), statement.as_of, statement.id),
     )
 
 
-def related_statements(session: Session, year_id: int, stage: StatementKind) -> list[Statement]:
+def related_statements(session: Session, year_id: int, stage: StatementKind) -> list[LedgerStatement]:
     """Return the current statements to pair lines with: the same stage first, then earlier stages, then others."""
     current = current_statements(session, [year_id])[year_id]
     order = dict.fromkeys([*STAGES[STAGES.index(stage) :: -1], *STAGES, StatementKind.REGISTERED])
     return [current[kind] for kind in order if kind in current]
 
 
-def paired_lines(session: Session, stored: StoredImport, statements: Sequence[Statement]) -> list[NewLine]:
+def paired_lines(session: Session, stored: StoredImport, statements: Sequence[LedgerStatement]) -> list[NewLine]:
     """Return the file's lines with the keys through which they inherit confirmed shares."""
     earlier = ([assigned.line for assigned in lines_of(session, statement)] for statement in statements)
-    return with_keys([_new_line(line) for line in file_of(stored).lines], earlier)
+    return assign_pairing_keys([_new_line(line) for line in load_budget_file(stored).lines], earlier)
 
 
 def apply_statement(
@@ -143,7 +145,7 @@ def apply_statement(
         )
     statement, created = record_statement(uow, year_id, new_statement)
     outcome = {"created": created, "lines": len(lines), "total": statement.total}
-    mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
+    mark_applied(stored, outcome=outcome, rejected=dump(replace(load_budget_file(stored), lines=())), now=uow.now)
     stored.undo = dump(StatementRecord(statement.id if created else None))
 
 

@@ -11,8 +11,8 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.models import BudgetYear, Line, Share, Statement, Withdrawal, YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Share, StatementLine, Withdrawal, YearProject
+from workflows.budget.ledger.states import ProjectState
 
 
 class Portion(NamedTuple):
@@ -27,7 +27,7 @@ class Portion(NamedTuple):
 class AssignedLine:
     """A line with its shares by activity id."""
 
-    line: Line
+    line: StatementLine
     portions: Mapping[int, Portion]
     version: int  # The version of the line's own confirmed shares, or 0 if it has none.
     previous: Mapping[int, int]  # the shares of a paired line, even if they no longer fit
@@ -50,44 +50,50 @@ class _Confirmation(NamedTuple):
 
 
 @cache
-def is_valid() -> ColumnElement[bool]:
+def statement_is_valid() -> ColumnElement[bool]:
     """Return the condition for statements that are neither withdrawn nor superseded."""
-    later = aliased(Statement)
+    later = aliased(LedgerStatement)
     withdrawn = select(Withdrawal.statement_id)
-    superseded = exists().where(later.supersedes_id == Statement.id, later.id.not_in(withdrawn))
-    return Statement.id.not_in(withdrawn) & ~superseded
+    superseded = exists().where(later.supersedes_id == LedgerStatement.id, later.id.not_in(withdrawn))
+    return LedgerStatement.id.not_in(withdrawn) & ~superseded
 
 
 @cache
-def is_in_use() -> ColumnElement[bool]:
+def year_is_in_use() -> ColumnElement[bool]:
     """Return the SQL condition that excludes years whose registration was undone.
 
     Such years stay in the database, because the ledger keeps their history.
     """
     projects = select(YearProject.id).where(YearProject.year_id == BudgetYear.id).correlate(BudgetYear)
-    statements = select(Statement.id).where(Statement.year_id == BudgetYear.id, is_valid()).correlate(BudgetYear)
-    has_current_projects = projects.where(YearProject.state != State.DROPPED).exists()
+    statements = (
+        select(LedgerStatement.id)
+        .where(LedgerStatement.year_id == BudgetYear.id, statement_is_valid())
+        .correlate(BudgetYear)
+    )
+    has_current_projects = projects.where(YearProject.state != ProjectState.DROPPED).exists()
     return BudgetYear.document_id.is_not(None) | has_current_projects | statements.exists() | ~projects.exists()
 
 
-def current_statements(session: Session, year_ids: Collection[int]) -> dict[int, dict[str, Statement]]:
+def current_statements(session: Session, year_ids: Collection[int]) -> dict[int, dict[str, LedgerStatement]]:
     """Return the latest valid statement of each kind, by year id and kind."""
-    query = select(Statement.year_id, Statement.kind, Statement.id).where(Statement.year_id.in_(year_ids), is_valid())
-    rows = session.execute(query.order_by(Statement.as_of, Statement.id))
+    query = select(LedgerStatement.year_id, LedgerStatement.kind, LedgerStatement.id).where(
+        LedgerStatement.year_id.in_(year_ids), statement_is_valid()
+    )
+    rows = session.execute(query.order_by(LedgerStatement.as_of, LedgerStatement.id))
     latest = {(year_id, kind): statement_id for year_id, kind, statement_id in rows}
-    statements: dict[int, dict[str, Statement]] = {year_id: {} for year_id in year_ids}
-    for statement in session.scalars(select(Statement).where(Statement.id.in_(latest.values()))):
+    statements: dict[int, dict[str, LedgerStatement]] = {year_id: {} for year_id in year_ids}
+    for statement in session.scalars(select(LedgerStatement).where(LedgerStatement.id.in_(latest.values()))):
         statements[statement.year_id][statement.kind] = statement
     return statements
 
 
-def lines_of(session: Session, statement: Statement) -> list[AssignedLine]:
+def lines_of(session: Session, statement: LedgerStatement) -> list[AssignedLine]:
     """Return the lines of a statement in their order."""
     return assigned_lines(session, [statement])[statement.id]
 
 
 def assigned_lines(
-    session: Session, statements: Sequence[Statement], *, activity_ids: Collection[int] | None = None
+    session: Session, statements: Sequence[LedgerStatement], *, activity_ids: Collection[int] | None = None
 ) -> dict[int, list[AssignedLine]]:
     """Return the lines of several statements by statement id, in two queries.
 
@@ -95,14 +101,18 @@ def assigned_lines(
     """
     conditions = []
     if activity_ids is not None:
-        keys = select(Line.key).join(Share).where(Share.activity_id.in_(activity_ids)).correlate(None)
-        conditions.append(Line.key.in_(keys.where(Share.year_id.in_({statement.year_id for statement in statements}))))
+        keys = select(StatementLine.key).join(Share).where(Share.activity_id.in_(activity_ids)).correlate(None)
+        conditions.append(
+            StatementLine.key.in_(keys.where(Share.year_id.in_({statement.year_id for statement in statements})))
+        )
     years = {statement.id: statement.year_id for statement in statements}
     confirmed = _confirmations(session, set(years.values()), *conditions)
     lines_by_statement: dict[int, list[AssignedLine]] = {statement_id: [] for statement_id in years}
-    for line in session.scalars(select(Line).where(Line.statement_id.in_(years), *conditions).order_by(Line.position)):
+    for line in session.scalars(
+        select(StatementLine).where(StatementLine.statement_id.in_(years), *conditions).order_by(StatementLine.position)
+    ):
         lines_by_statement[line.statement_id].append(
-            _assign(line, confirmed.get((years[line.statement_id], line.key), {}))
+            _resolve_shares(line, confirmed.get((years[line.statement_id], line.key), {}))
         )
     return lines_by_statement
 
@@ -111,8 +121,15 @@ def _confirmations(
     session: Session, year_ids: Collection[int], *conditions: ColumnElement[bool]
 ) -> dict[tuple[int, str], dict[int, _Confirmation]]:
     """Return the last confirmation of each line, grouped by year and pairing key."""
-    columns = (Share.year_id, Line.key, Line.id, Line.amount, Share.version, Share.activity_id)
-    query = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, Line)
+    columns = (
+        Share.year_id,
+        StatementLine.key,
+        StatementLine.id,
+        StatementLine.amount,
+        Share.version,
+        Share.activity_id,
+    )
+    query = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, StatementLine)
     confirmations: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
     for row in session.execute(query.where(Share.year_id.in_(year_ids), *conditions).order_by(Share.id)).all():
         year_id, key, line_id, line_amount, version, activity_id, amount, committed, paid = row
@@ -124,7 +141,7 @@ def _confirmations(
     return confirmations
 
 
-def _assign(line: Line, paired: Mapping[int, _Confirmation]) -> AssignedLine:
+def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) -> AssignedLine:
     """Return a line with its confirmed shares, or else with a paired line's shares if they need no prorating."""
     if confirmed := paired.get(line.id):
         return AssignedLine(line, confirmed.portions, confirmed.version, {})

@@ -9,14 +9,14 @@ from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import AlreadyRecorded, InvalidEntry, TotalMismatch
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.models import Statement
+from workflows.budget.ledger.models import LedgerStatement
 from workflows.budget.ledger.repeated_letters import repeats_counted_letter
 from workflows.budget.ledger.statements import NewLine, NewStatement
-from workflows.budget.ledger.states import Expense, Outcome, State, StatementKind
+from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import activities_of
 from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.core.letter_numbers import letter_number_key
@@ -59,7 +59,7 @@ def large_amounts(
 
     If `adds` is true, the lines add to the recorded amounts. Otherwise they replace them.
     """
-    year = position_of(session, year_id).total
+    year = load_year_position(session, year_id).total
     budget = max(amount or 0 for amount in (year.requested, year.supported, year.bill, year.act, year.budget))
     known = {row.line.key: max(row.expected or 0, row.recorded or 0) for row in rows}
     suspicious = []
@@ -80,33 +80,35 @@ def is_far_from_year(day: dt.date, fiscal_year: int) -> bool:
     return not fiscal_year_start(fiscal_year - 1) <= day <= fiscal_year_end(fiscal_year + 1)
 
 
-def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Statement | None, list[EntryRow]]:
+def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[LedgerStatement | None, list[EntryRow]]:
     """Return the current statement of a kind, and the rows of its entry form.
 
     The rows combine the statement's lines with those of the previous stage, or with the activities if no earlier stage
     is recorded.
     """
-    position = position_of(session, year_id)
+    position = load_year_position(session, year_id)
     stages = (StatementKind.BILL, StatementKind.REGISTERED, *DOCUMENTS[1:])
     earlier_stage = next((stage for stage in reversed(stages[: stages.index(kind)]) if stage in position.lines), "")
     rows = {
-        assigned.line.key: EntryRow(_copy(assigned), assigned.line.amount)
+        assigned.line.key: EntryRow(_copy_line(assigned), assigned.line.amount)
         for assigned in position.lines.get(earlier_stage, ())
     }
     recorded_lines = position.lines.get(kind, ())
     for activity in () if earlier_stage else activities_of(session, year_id).values():
-        if activity.state == State.ACTIVE:
+        if activity.state == ProjectState.ACTIVE:
             key = f"activity-{activity.id}"
-            expected = {None: activity.requested, Outcome.Y1.value: activity.supported}.get(activity.outcome)
+            expected = {None: activity.requested, ScreeningOutcome.Y1.value: activity.supported}.get(activity.outcome)
             rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
     for assigned in recorded_lines:
         paired = rows.get(assigned.line.key)
-        rows[assigned.line.key] = EntryRow(_copy(assigned), paired.expected if paired else None, assigned.line.amount)
+        rows[assigned.line.key] = EntryRow(
+            _copy_line(assigned), paired.expected if paired else None, assigned.line.amount
+        )
     return position.statements.get(kind), list(rows.values())
 
 
-def after_letter(
-    session: Session, previous: Statement | None, rows: Sequence[EntryRow], letter: NewStatement
+def totals_after_letter(
+    session: Session, previous: LedgerStatement | None, rows: Sequence[EntryRow], letter: NewStatement
 ) -> NewStatement:
     """Add the amounts of one allotment letter to the earlier allotments. A negative amount recalls money."""
     if not letter.lines:
@@ -129,13 +131,13 @@ def after_letter(
     return totals
 
 
-def ensure_counted_once(session: Session, previous: Statement, totals: NewStatement) -> None:
+def ensure_counted_once(session: Session, previous: LedgerStatement, totals: NewStatement) -> None:
     """Refuse a letter or a correction of an allotment if the current totals already count its number."""
     if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
         raise AlreadyRecorded(field="reference")
 
 
-def _copy(assigned: AssignedLine) -> NewLine:
+def _copy_line(assigned: AssignedLine) -> NewLine:
     line = assigned.line
     names = ("text", "amount", "umbrella", "category", "code", "item_count", "key")
     return NewLine(

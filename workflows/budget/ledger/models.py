@@ -8,7 +8,7 @@ from sqlalchemy import JSON, BigInteger, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.organization.models import Unit
 from workflows.plans.models import Document
@@ -51,7 +51,7 @@ class YearProject(Base):
     part: Mapped[int | None]
     flagship: Mapped[bool]
     administration: Mapped[bool]
-    state: Mapped[Txt] = mapped_column(default=State.ACTIVE)
+    state: Mapped[Txt] = mapped_column(default=ProjectState.ACTIVE)
     brief: Mapped[Txt] = mapped_column(deferred=True)  # a content file with the project and its parts, or empty
     codes: Mapped[dict[str, str]] = mapped_column(JSON)  # The project's code in each external system.
     corrected: Mapped[list[str]] = mapped_column(JSON, default=list)  # Fields that a resubmission must keep.
@@ -71,7 +71,7 @@ class YearActivity(Base):
     uid: Mapped[Txt]
     name: Mapped[Txt]
     position: Mapped[int]
-    state: Mapped[Txt] = mapped_column(default=State.ACTIVE)
+    state: Mapped[Txt] = mapped_column(default=ProjectState.ACTIVE)
     requested: Mapped[Amount | None]
     outcome: Mapped[Txt | None]
     supported: Mapped[Amount | None]
@@ -79,7 +79,7 @@ class YearActivity(Base):
     district: Mapped[Txt] = mapped_column(server_default="")  # From the activity's row in a registered sheet.
 
 
-class Entry(Base):
+class LedgerRecord(Base):
     """The base of ledger rows, which store who recorded them and when. Triggers make the tables append-only."""
 
     __abstract__ = True
@@ -91,7 +91,7 @@ class Entry(Base):
     recorded_at: Mapped[Moment]
 
 
-class Statement(Entry):
+class LedgerStatement(LedgerRecord):
     """A document that lists a year's money up to a date, such as the bill, the act or an allotment."""
 
     __tablename__ = "budget_statement"
@@ -108,23 +108,23 @@ class Statement(Entry):
     last_movement: Mapped[Ref]  # The id of the last transfer up to `as_of` that the lines include, or 0.
 
 
-class Withdrawal(Entry):
+class Withdrawal(LedgerRecord):
     """Marks a statement as recorded in error."""
 
     __tablename__ = "budget_withdrawal"
 
-    statement_id: Mapped[Ref] = mapped_column(ForeignKey(Statement.id), unique=True)
+    statement_id: Mapped[Ref] = mapped_column(ForeignKey(LedgerStatement.id), unique=True)
     reason: Mapped[Txt]
 
 
-class Line(Base):
+class StatementLine(Base):
     """A line of a statement. Append-only by trigger."""
 
     __tablename__ = "budget_line"
     __table_args__ = (Index("ix_budget_line_statement", "statement_id", "position"),)
 
     id: Mapped[Key]
-    statement_id: Mapped[Ref] = mapped_column(ForeignKey(Statement.id))
+    statement_id: Mapped[Ref] = mapped_column(ForeignKey(LedgerStatement.id))
     position: Mapped[int]
     key: Mapped[Txt]  # the same for paired lines in a year's statements
     text: Mapped[Txt]
@@ -139,12 +139,12 @@ class Line(Base):
     paid: Mapped[Amount | None]
 
 
-class Share(Entry):
+class Share(LedgerRecord):
     """The part of a line that a person assigned to an activity. A line's highest `version` counts."""
 
     __tablename__ = "budget_share"
 
-    line_id: Mapped[Ref] = mapped_column(ForeignKey(Line.id), index=True)
+    line_id: Mapped[Ref] = mapped_column(ForeignKey(StatementLine.id), index=True)
     version: Mapped[int]
     activity_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))  # None clears the line
     amount: Mapped[Amount]
@@ -171,7 +171,7 @@ class ReportedSpending(Base):
         return ReportedSpending(**{name: getattr(self, name) for name in names}, is_withdrawal=True)
 
 
-class Movement(Entry):
+class Movement(LedgerRecord):
     """Money that moves after it is budgeted. A negative amount reverses an earlier movement."""
 
     __tablename__ = "budget_movement"
@@ -186,7 +186,7 @@ class Movement(Entry):
     basis: Mapped[Txt]
 
 
-class Reservation(Entry):
+class Reservation(LedgerRecord):
     """Money that is held for a pending change. A negative amount frees it."""
 
     __tablename__ = "budget_reservation"
@@ -196,7 +196,7 @@ class Reservation(Entry):
     amount: Mapped[Amount]
 
 
-class YearEvent(Entry):
+class YearEvent(LedgerRecord):
     """An entry of a year's audit trail."""
 
     __tablename__ = "budget_event"

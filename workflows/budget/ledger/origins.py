@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.core.calendar import day_of
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Project
@@ -103,7 +103,7 @@ def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
         if is_listed:
             uid = project.uid
         elif not is_action_plan:
-            uid = _namesake(session, project, sha256)
+            uid = _find_uid_by_name(session, project, sha256)
         if not uid:
             return None
         submitted = day_of(document.submitted_at) if document.submitted_at and not document.is_registered else None
@@ -138,7 +138,9 @@ def ledger_entries(
         select(BudgetYear.fiscal_year, YearProject)
         .join_from(BudgetYear, YearProject)
         .join(Cycle, in_period)
-        .where(Cycle.id == document.cycle_id, BudgetYear.unit == document.unit, YearProject.state != State.DROPPED)
+        .where(
+            Cycle.id == document.cycle_id, BudgetYear.unit == document.unit, YearProject.state != ProjectState.DROPPED
+        )
         .order_by(BudgetYear.fiscal_year)
     )
     years: defaultdict[int, list[YearProject]] = defaultdict(list)
@@ -157,8 +159,10 @@ def ledger_entries(
     return dict(entries)
 
 
-def _namesake(session: Session, project: YearProject, sha256: str) -> str | None:
+def _find_uid_by_name(session: Session, project: YearProject, sha256: str) -> str | None:
     recorded = select(YearProject.uid, YearProject.name).filter_by(year_id=project.year_id)
-    ledger_names = {row.uid: row.name for row in session.execute(recorded.where(YearProject.state != State.DROPPED))}
+    ledger_names = {
+        row.uid: row.name for row in session.execute(recorded.where(YearProject.state != ProjectState.DROPPED))
+    }
     planned = session.execute(select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256))
     return match_projects(ledger_names, {row.uid: row.name for row in planned}).get(project.uid)

@@ -8,12 +8,12 @@ from contextlib import suppress
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.command_support import lock_year, log
+from workflows.budget.ledger.command_support import lock_year, log_year_event
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.origins import match_projects
 from workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
 from workflows.budget.ledger.projects_from_plan import project_row
-from workflows.budget.ledger.states import Action, State
+from workflows.budget.ledger.states import LedgerAction, ProjectState
 from workflows.budget.ledger.years import ProjectRow
 from workflows.core.database.command_context import Context
 from workflows.organization.geography import provinces_around
@@ -86,7 +86,9 @@ def _follow_merges(uow: Context, year_id: int) -> None:
 def _match_owners(uow: Context, year_id: int) -> None:
     """Update the projects' owner codes after offices were added, renamed or removed by an undo."""
     session = uow.session
-    named = select(YearProject).filter_by(year_id=year_id, state=State.ACTIVE).where(YearProject.owner_name != "")
+    named = (
+        select(YearProject).filter_by(year_id=year_id, state=ProjectState.ACTIVE).where(YearProject.owner_name != "")
+    )
     rows = session.execute(named.with_only_columns(YearProject.owner_name, YearProject.owner, YearProject.corrected))
     links = {(name, code) for name, code, corrected in rows if "owner" not in corrected}
     if not links or not (codes := changed_codes(session, session.get_one(BudgetYear, year_id).unit, links)):
@@ -103,7 +105,7 @@ def _match_owners(uow: Context, year_id: int) -> None:
 def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
     """Fill in the projects' missing or outdated issues and owners from the development plan."""
     session = uow.session
-    active = select(YearProject).filter_by(year_id=year_id, state=State.ACTIVE, administration=False)
+    active = select(YearProject).filter_by(year_id=year_id, state=ProjectState.ACTIVE, administration=False)
     incomplete = active.where((YearProject.issue_uid == "") | (YearProject.owner_name == ""))
     if not is_superseded and session.scalar(incomplete.limit(1)) is None:
         return
@@ -119,7 +121,7 @@ def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
         row = rows.get(project.uid) or ProjectRow(project.uid, project.name, [])
         outdated = fields_from_plan(project) if is_superseded else ()
         if "issue_name" in outdated or not (project.issue_name or "issue_name" in project.corrected):
-            _take_issue(uow, project, row)
+            _copy_issue_from_plan(uow, project, row)
         elif (
             content
             and project.issue_name
@@ -128,7 +130,7 @@ def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
         ):
             _set_issue(uow, project, issue.uid, label_of(content, issue))
         if "owner_name" in outdated or not (project.owner or project.owner_name or "owner" in project.corrected):
-            _take_owner(uow, project, row)
+            _copy_owner_from_plan(uow, project, row)
     session.flush()
 
 
@@ -139,13 +141,13 @@ def _planned_rows(content: Content, projects: Sequence[YearProject]) -> dict[str
     return {uid: project_row(content, planned[plan_uid]) for uid, plan_uid in matches.items()}
 
 
-def _take_issue(uow: Context, project: YearProject, planned: ProjectRow) -> None:
+def _copy_issue_from_plan(uow: Context, project: YearProject, planned: ProjectRow) -> None:
     if planned.issue_uid or project.issue_name:
         _set_issue(uow, project, planned.issue_uid, planned.issue_name)
         set_fields_from_plan(project, {*fields_from_plan(project), "issue_name"})
 
 
-def _take_owner(uow: Context, project: YearProject, planned: ProjectRow) -> None:
+def _copy_owner_from_plan(uow: Context, project: YearProject, planned: ProjectRow) -> None:
     if project.owner_name != planned.owner_name:
         _record_change(uow, project, project.owner_name, planned.owner_name)
         project.owner = planned.owner
@@ -162,4 +164,4 @@ def _set_issue(uow: Context, project: YearProject, uid: str, name: str) -> None:
 
 def _record_change(uow: Context, project: YearProject, old: str, new: str) -> None:
     project.revision += 1
-    log(uow, project.year_id, Action.PROJECT_CORRECTED, f"{project.name}: {old or '–'} → {new or '–'}")
+    log_year_event(uow, project.year_id, LedgerAction.PROJECT_CORRECTED, f"{project.name}: {old or '–'} → {new or '–'}")

@@ -8,7 +8,7 @@ from typing_extensions import override
 
 from engine import Actor, NotAuthorized
 from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.core.database.command_context import Context
 from workflows.organization.geography import clusters, provinces
@@ -35,7 +35,7 @@ class BudgetAccess(PlanningOfficeAccess):
         """Return the SQL condition for the years that the user may read in whole or in part."""
         units = [unit for unit in (*provinces(), *clusters()) if self.may_read(unit)]
         owned = select(YearProject.year_id).where(YearProject.owner.in_(self.offices))
-        return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned)) & is_in_use()
+        return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned)) & year_is_in_use()
 
     def projects(self, year: BudgetYear) -> ColumnElement[bool]:
         """Return the SQL condition for the projects of a year that the user may read."""

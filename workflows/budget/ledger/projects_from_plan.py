@@ -11,7 +11,7 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.plans.content.annual.requests import request_of, requested_by_activity
 from workflows.plans.content.linking.offices import with_offices
 from workflows.plans.content.objects.issue_numbers import label_of
@@ -31,7 +31,7 @@ def open_from_edition(uow: Context, document: Document, edition_number: int) -> 
     file = file_of(session, edition)
     rows = project_rows(with_offices(session, from_file(bytes_of(session, file)))) if file else []
     fiscal_year = session.get_one(Cycle, document.cycle_id).fiscal_year
-    year = open_year(Acting(session, SYSTEM, uow.now), document.unit, fiscal_year, rows)
+    year = open_year(ActorContext(session, SYSTEM, uow.now), document.unit, fiscal_year, rows)
     if year.edition_number not in (None, edition_number):  # Screening results belong to one edition.
         set_screening(uow, year.id, dict.fromkeys(activities_of(session, year.id)), on=day_of(uow.now))
     year.document_id = document.id

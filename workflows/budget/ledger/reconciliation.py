@@ -17,7 +17,7 @@ from workflows.budget.ledger.lines import AssignedLine
 from workflows.budget.ledger.models import ReportedSpending
 
 
-class Figure(NamedTuple):
+class SpendingFigure(NamedTuple):
     """An activity's spending up to a day according to one source, in satang. None means not stated."""
 
     as_of: dt.date
@@ -40,12 +40,12 @@ class Figure(NamedTuple):
 class Disagreement(NamedTuple):
     """Two figures for an activity that cannot both be right."""
 
-    reported: Figure
-    imported: Figure
+    reported: SpendingFigure
+    imported: SpendingFigure
 
 
 @dataclass(slots=True)
-class Unattributed:
+class UnattributedSpending:
     """The spending of an imported line that belongs to no single activity."""
 
     line: AssignedLine
@@ -59,29 +59,33 @@ def known_sum(amounts: Iterable[int | None]) -> int | None:
     return sum(known) if known else None
 
 
-def reported_figures(session: Session, year_ids: Collection[int]) -> dict[int, dict[int, list[Figure]]]:
+def reported_figures(session: Session, year_ids: Collection[int]) -> dict[int, dict[int, list[SpendingFigure]]]:
     """Return the figures of the reports in force by year and activity id, oldest first, with one query."""
     query = select(ReportedSpending.__table__).where(ReportedSpending.year_id.in_(year_ids))
     rows = session.execute(query.order_by(ReportedSpending.as_of, ReportedSpending.report_id)).all()
     withdrawn = {(row.report_id, row.activity_id) for row in rows if row.is_withdrawal}
-    figures: dict[int, dict[int, list[Figure]]] = {year_id: {} for year_id in year_ids}
+    figures: dict[int, dict[int, list[SpendingFigure]]] = {year_id: {} for year_id in year_ids}
     for row in rows:
         if (row.report_id, row.activity_id) not in withdrawn:
-            figure = Figure(row.as_of, max(0, row.contracted - row.paid), row.paid, row.report_id, row.contracted)
+            figure = SpendingFigure(
+                row.as_of, max(0, row.contracted - row.paid), row.paid, row.report_id, row.contracted
+            )
             figures[row.year_id].setdefault(row.activity_id, []).append(figure)
     return figures
 
 
-def imported_figures(lines: Sequence[AssignedLine], as_of: dt.date) -> tuple[dict[int, Figure], list[Unattributed]]:
+def imported_figures(
+    lines: Sequence[AssignedLine], as_of: dt.date
+) -> tuple[dict[int, SpendingFigure], list[UnattributedSpending]]:
     """Return a statement's figures by activity id, and each line's remaining spending.
 
     The spending of a shared line is never prorated.
     """
-    figures: dict[int, Figure] = {}
+    figures: dict[int, SpendingFigure] = {}
     remainders = []
     for assigned in lines:
         line = assigned.line
-        remainder = Unattributed(assigned, line.committed, line.paid)
+        remainder = UnattributedSpending(assigned, line.committed, line.paid)
         is_sole = len(assigned.portions) == 1 and not assigned.remainder
         for activity_id, portion in assigned.portions.items():
             committed = paid = None
@@ -91,23 +95,23 @@ def imported_figures(lines: Sequence[AssignedLine], as_of: dt.date) -> tuple[dic
             if remainder.paid is not None:
                 paid = remainder.paid if is_sole else portion.paid
                 remainder.paid -= paid or 0
-            figure = Figure(line.as_of or as_of, committed, paid)
-            figures[activity_id] = _joined(figures[activity_id], figure) if activity_id in figures else figure
+            figure = SpendingFigure(line.as_of or as_of, committed, paid)
+            figures[activity_id] = _add_figures(figures[activity_id], figure) if activity_id in figures else figure
         remainders.append(remainder)
     return figures, remainders
 
 
-def reconcile(reported: Figure, imported: Figure | None) -> Figure:
+def reconcile(reported: SpendingFigure, imported: SpendingFigure | None) -> SpendingFigure:
     """Return the newer figure, or the report if both have the same date. The report fills the gaps of a newer sheet."""
     if imported is None or imported.as_of <= reported.as_of or (imported.paid is None and imported.committed is None):
         return reported
     paid = reported.paid if imported.paid is None else imported.paid
     committed = max(0, reported.used - (paid or 0)) if imported.committed is None else imported.committed
     is_paid_in_full = paid == reported.contracted
-    return Figure(imported.as_of, committed, paid, reported_contract=paid if is_paid_in_full else None)
+    return SpendingFigure(imported.as_of, committed, paid, reported_contract=paid if is_paid_in_full else None)
 
 
-def disagree(reported: Figure, imported: Figure, *, has_lapsed: bool) -> bool:
+def figures_disagree(reported: SpendingFigure, imported: SpendingFigure, *, has_lapsed: bool) -> bool:
     """Return whether two figures differ on the same day, or the newer total is lower.
 
     After a lapse only payments are compared, because a lapse ends a commitment.
@@ -122,8 +126,11 @@ def disagree(reported: Figure, imported: Figure, *, has_lapsed: bool) -> bool:
     return min(differences) < 0 if reported.as_of > imported.as_of else max(differences) > 0
 
 
-def is_overtaken(
-    remainders: Sequence[Unattributed], activity_id: int, reported: Figure, imported: Figure | None
+def is_report_outdated(
+    remainders: Sequence[UnattributedSpending],
+    activity_id: int,
+    reported: SpendingFigure,
+    imported: SpendingFigure | None,
 ) -> bool:
     """Return whether a newer shared line shows that a reported contract has been paid since the report.
 
@@ -140,7 +147,10 @@ def is_overtaken(
 
 
 def deduct_overlap(
-    remainders: Sequence[Unattributed], activity_id: int, counted: Figure, imported: Figure | None
+    remainders: Sequence[UnattributedSpending],
+    activity_id: int,
+    counted: SpendingFigure,
+    imported: SpendingFigure | None,
 ) -> None:
     """Subtract the spending that a report adds to an activity from the imported lines that may contain it.
 
@@ -164,6 +174,6 @@ def deduct_overlap(
         used -= used_overlap
 
 
-def _joined(first: Figure, second: Figure) -> Figure:
+def _add_figures(first: SpendingFigure, second: SpendingFigure) -> SpendingFigure:
     committed = known_sum((first.committed, second.committed))
-    return Figure(min(first.as_of, second.as_of), committed, known_sum((first.paid, second.paid)))
+    return SpendingFigure(min(first.as_of, second.as_of), committed, known_sum((first.paid, second.paid)))

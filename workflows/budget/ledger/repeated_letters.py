@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, Line, Statement, Withdrawal
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
 from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
@@ -28,7 +28,7 @@ class RepeatedLetter:
     """A later entry of a letter number that was already counted."""
 
     year: BudgetYear
-    statement: Statement  # the entry, or the correction that gave it this number
+    statement: LedgerStatement  # the entry, or the correction that gave it this number
     amounts: Amounts
     earlier_amounts: Amounts
     is_certain: bool  # whether both entries have the same number and the same amounts
@@ -38,7 +38,7 @@ class RepeatedLetter:
 class _Letter:
     """One entry of an allotment letter, with its corrections."""
 
-    statement: Statement
+    statement: LedgerStatement
     key: str  # empty if the letter has no number, or if its money has left the totals
     versions: list[Amounts]  # The amounts as entered, and after each correction.
     former_keys: set[str] = field(default_factory=set)
@@ -63,15 +63,15 @@ class _Letter:
 
 def repeated_letters(session: Session) -> Iterator[RepeatedLetter]:
     """Yield the repeated entries of all budget years that nobody has reversed."""
-    year_ids = select(Statement.year_id).filter_by(kind=StatementKind.ALLOTMENT)
+    year_ids = select(LedgerStatement.year_id).filter_by(kind=StatementKind.ALLOTMENT)
     for year in session.scalars(select(BudgetYear).where(BudgetYear.id.in_(year_ids)).order_by(BudgetYear.id)).all():
         letters, _totals = _counted_letters(session, year.id)
-        for repeat, earlier in _repeats(letters).items():
+        for repeat, earlier in _find_repeats(letters).items():
             is_certain = _is_exact_repeat(repeat, earlier)
             yield RepeatedLetter(year, repeat.statement, repeat.amounts, earlier.amounts, is_certain)
 
 
-def repeats_counted_letter(session: Session, previous: Statement, new: NewStatement) -> bool:
+def repeats_counted_letter(session: Session, previous: LedgerStatement, new: NewStatement) -> bool:
     """Return whether a new statement repeats a letter that the totals already include.
 
     A correction is a repeat if it gives the corrected letter the number of another included letter.
@@ -82,19 +82,23 @@ def repeats_counted_letter(session: Session, previous: Statement, new: NewStatem
     letters, totals = _counted_letters(session, previous.year_id)
     amounts = _difference(_amounts_of(new.lines), totals)
     if new.supersedes_id and letters:
-        amounts = _sum([letters.pop().amounts, amounts])
+        amounts = _sum_amounts([letters.pop().amounts, amounts])
     return any(letter.is_repeated_by(key, amounts) for letter in letters)
 
 
 def _counted_letters(session: Session, year_id: int) -> tuple[list[_Letter], Amounts]:
     """Return the letters of a year in the order of their entry, and the current totals."""
-    allotments = select(Statement).filter_by(year_id=year_id, kind=StatementKind.ALLOTMENT).order_by(Statement.id)
+    allotments = (
+        select(LedgerStatement).filter_by(year_id=year_id, kind=StatementKind.ALLOTMENT).order_by(LedgerStatement.id)
+    )
     statements = session.scalars(allotments).all()
     withdrawals = session.scalars(select(Withdrawal).filter_by(year_id=year_id))
     withdrawn_at = {withdrawal.statement_id: withdrawal.recorded_at for withdrawal in withdrawals}
     counted = _counted_statements(statements, withdrawn_at)
-    lines: defaultdict[int, list[Line]] = defaultdict(list)
-    for line in session.scalars(select(Line).where(Line.statement_id.in_([statement.id for statement in counted]))):
+    lines: defaultdict[int, list[StatementLine]] = defaultdict(list)
+    for line in session.scalars(
+        select(StatementLine).where(StatementLine.statement_id.in_([statement.id for statement in counted]))
+    ):
         lines[line.statement_id].append(line)
     letters = _older_files([statement for statement in statements if statement.id not in withdrawn_at], counted)
     totals: Amounts = {}
@@ -113,22 +117,24 @@ def _counted_letters(session: Session, year_id: int) -> tuple[list[_Letter], Amo
     return letters, totals
 
 
-def _counted_statements(statements: Sequence[Statement], withdrawn_at: Mapping[int, dt.datetime]) -> list[Statement]:
+def _counted_statements(
+    statements: Sequence[LedgerStatement], withdrawn_at: Mapping[int, dt.datetime]
+) -> list[LedgerStatement]:
     """Return the current statement and those that it builds on, oldest first.
 
     A statement that was withdrawn after a later one had built on it is still part of the later totals.
     """
     counted = []
-    statement = _current(statements, set(withdrawn_at))
+    statement = _current_statement(statements, set(withdrawn_at))
     while statement is not None:
         counted.append(statement)
         earlier = statements[: statements.index(statement)]
         withdrawn = {key for key, moment in withdrawn_at.items() if moment <= statement.recorded_at}
-        statement = _current(earlier, withdrawn)
+        statement = _current_statement(earlier, withdrawn)
     return counted[::-1]
 
 
-def _current(statements: Sequence[Statement], withdrawn: set[int]) -> Statement | None:
+def _current_statement(statements: Sequence[LedgerStatement], withdrawn: set[int]) -> LedgerStatement | None:
     """Return the statement that counts among these, by the same rule as `current_statements`."""
     not_withdrawn = [statement for statement in statements if statement.id not in withdrawn]
     superseded = {statement.supersedes_id for statement in not_withdrawn}
@@ -136,7 +142,7 @@ def _current(statements: Sequence[Statement], withdrawn: set[int]) -> Statement 
     return max(valid, key=lambda statement: (statement.as_of, statement.id), default=None)
 
 
-def _older_files(not_withdrawn: Sequence[Statement], counted: Sequence[Statement]) -> list[_Letter]:
+def _older_files(not_withdrawn: Sequence[LedgerStatement], counted: Sequence[LedgerStatement]) -> list[_Letter]:
     """Return the files that were imported out of order. The totals of a file with a later date include them."""
     newest = max((statement.as_of for statement in counted if _is_file(statement)), default=dt.date.min)
     return [
@@ -146,18 +152,18 @@ def _older_files(not_withdrawn: Sequence[Statement], counted: Sequence[Statement
     ]
 
 
-def _add_letter(letters: list[_Letter], statement: Statement, change: Amounts) -> None:
+def _add_letter(letters: list[_Letter], statement: LedgerStatement, change: Amounts) -> None:
     letter = _Letter(statement, letter_number_key(statement.reference), [change])
     if _is_file(statement):  # A file replaces all totals.
         letters[:] = [earlier for earlier in letters if not earlier.is_withdrawn]
         for settled in (*letters, letter):
             settled.is_settled = True
     else:
-        letter.is_settled = _take_back(_removable_groups(letters), change)
+        letter.is_settled = _remove_cancelled_group(_removable_groups(letters), change)
     letters.append(letter)
 
 
-def _correct_number(letter: _Letter, correction: Statement, previous_number: str) -> None:
+def _correct_number(letter: _Letter, correction: LedgerStatement, previous_number: str) -> None:
     """Renumber a letter. A correction without a number leaves the number in use while the letter has amounts."""
     key = letter_number_key(correction.reference)
     if not letter.amounts and key != letter.key:
@@ -176,12 +182,12 @@ def _correct_amounts(letters: Sequence[_Letter], change: Amounts) -> None:
     """
     letter = letters[-1]
     groups = _removable_groups(letters)
-    if _take_back(groups, change):
+    if _remove_cancelled_group(groups, change):
         return
-    corrected = _sum([letter.amounts, change])
+    corrected = _sum_amounts([letter.amounts, change])
     other_groups = [group for group in groups if letter not in group]
     for version in reversed(letter.versions):
-        if _take_back(other_groups, _difference(corrected, version)):
+        if _remove_cancelled_group(other_groups, _difference(corrected, version)):
             corrected = version
             break
     letter.versions.append(corrected)
@@ -189,17 +195,17 @@ def _correct_amounts(letters: Sequence[_Letter], change: Amounts) -> None:
 
 def _removable_groups(letters: Sequence[_Letter]) -> list[list[_Letter]]:
     """Return the groups of entries that a planner has a reason to take out of the totals, the likeliest first."""
-    repeats = _repeats(letters)
+    repeats = _find_repeats(letters)
     exact = [repeat for repeat, earlier in repeats.items() if _is_exact_repeat(repeat, earlier)]
     doubtful = [earlier for repeat, earlier in repeats.items() if repeat not in exact]
     withdrawn = [letter for letter in letters if letter.is_withdrawn and letter.key]
     return [*([letter] for letter in (*reversed(repeats), *doubtful, *withdrawn)), exact, list(repeats)]
 
 
-def _take_back(groups: Iterable[Sequence[_Letter]], change: Amounts) -> bool:
+def _remove_cancelled_group(groups: Iterable[Sequence[_Letter]], change: Amounts) -> bool:
     """Stop counting the first group whose amounts a change cancels exactly, and return whether there was one."""
     for group in groups:
-        if change and not _sum([change, *(letter.amounts for letter in group)]):
+        if change and not _sum_amounts([change, *(letter.amounts for letter in group)]):
             for letter in group:
                 letter.release_numbers()
                 letter.versions = [{}]
@@ -207,7 +213,7 @@ def _take_back(groups: Iterable[Sequence[_Letter]], change: Amounts) -> bool:
     return False
 
 
-def _repeats(letters: Sequence[_Letter]) -> dict[_Letter, _Letter]:
+def _find_repeats(letters: Sequence[_Letter]) -> dict[_Letter, _Letter]:
     """Map each repeated entry to the earlier entry of its letter, preferably one with the same amounts."""
     repeats = {}
     for position, letter in enumerate(letters):
@@ -221,20 +227,22 @@ def _is_exact_repeat(repeat: _Letter, earlier: _Letter) -> bool:
     return repeat.key == earlier.key and repeat.amounts in earlier.versions
 
 
-def _is_file(statement: Statement) -> bool:
+def _is_file(statement: LedgerStatement) -> bool:
     return bool(statement.file_name or statement.file_sha256)
 
 
-def _amounts_of(lines: Iterable[Line | NewLine]) -> Amounts:
+def _amounts_of(lines: Iterable[StatementLine | NewLine]) -> Amounts:
     """Return the satang by line text. Pairing keys are unsuitable, because a new line typed twice gets two."""
-    return _sum({"".join(f"{line.umbrella}|{line.category}|{line.text}".split()): line.amount} for line in lines)
+    return _sum_amounts(
+        {"".join(f"{line.umbrella}|{line.category}|{line.text}".split()): line.amount} for line in lines
+    )
 
 
 def _difference(later: Amounts, earlier: Amounts) -> Amounts:
-    return _sum([later, {line: -satang for line, satang in earlier.items()}])
+    return _sum_amounts([later, {line: -satang for line, satang in earlier.items()}])
 
 
-def _sum(parts: Iterable[Amounts]) -> Amounts:
+def _sum_amounts(parts: Iterable[Amounts]) -> Amounts:
     total: Counter[str] = Counter()
     for amounts in parts:
         total.update(amounts)

@@ -6,11 +6,17 @@ from collections.abc import Mapping
 
 from sqlalchemy import func, select
 
-from workflows.budget.ledger.command_support import check_amount, keeping_funds, log, stamp, writable_year
+from workflows.budget.ledger.command_support import (
+    audit_columns,
+    check_amount,
+    log_year_event,
+    protect_funds_in_use,
+    writable_year,
+)
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, SharesExceedLine
-from workflows.budget.ledger.lines import Portion, assigned_lines, is_valid
-from workflows.budget.ledger.models import Line, Share, Statement, YearActivity
-from workflows.budget.ledger.states import Action
+from workflows.budget.ledger.lines import Portion, assigned_lines, statement_is_valid
+from workflows.budget.ledger.models import LedgerStatement, Share, StatementLine, YearActivity
+from workflows.budget.ledger.states import LedgerAction
 from workflows.core.database.command_context import Context
 
 Shares = Mapping[int, int | Portion]
@@ -24,8 +30,12 @@ def confirm_shares(
     `versions` holds the `AssignedLine.version` that the person saw, to detect simultaneous edits.
     """
     writable_year(uow, year_id)
-    statement_ids = select(Line.statement_id).where(Line.id.in_([line_id for line_id in shares if 0 < line_id < 2**63]))
-    query = select(Statement).where(Statement.year_id == year_id, Statement.id.in_(statement_ids), is_valid())
+    statement_ids = select(StatementLine.statement_id).where(
+        StatementLine.id.in_([line_id for line_id in shares if 0 < line_id < 2**63])
+    )
+    query = select(LedgerStatement).where(
+        LedgerStatement.year_id == year_id, LedgerStatement.id.in_(statement_ids), statement_is_valid()
+    )
     by_statement = assigned_lines(uow.session, uow.session.scalars(query).all())
     lines_by_id = {assigned.line.id: assigned for lines in by_statement.values() for assigned in lines}
     if not shares.keys() <= lines_by_id.keys():
@@ -37,20 +47,20 @@ def confirm_shares(
     }
     if versions and any(versions.get(line.id) not in {None, lines_by_id[line.id].version} for line in changed):
         raise BudgetChanged
-    with keeping_funds(uow, year_id):
+    with protect_funds_in_use(uow, year_id):
         append_shares(uow, year_id, changed)
     for line, new_shares in changed.items():
-        log(
+        log_year_event(
             uow,
             year_id,
-            Action.SHARES_CONFIRMED,
+            LedgerAction.SHARES_CONFIRMED,
             line.text,
             sum(portion.amount for portion in _portions(new_shares).values()),
         )
     return len(changed)
 
 
-def append_shares(uow: Context, year_id: int, shares: Mapping[Line, Shares]) -> None:
+def append_shares(uow: Context, year_id: int, shares: Mapping[StatementLine, Shares]) -> None:
     """Check and store shares. The caller holds the year's lock."""
     session = uow.session
     activities = set(session.scalars(select(YearActivity.id).where(YearActivity.year_id == year_id)))
@@ -59,8 +69,8 @@ def append_shares(uow: Context, year_id: int, shares: Mapping[Line, Shares]) -> 
         portions = _portions(new_shares)
         if not portions.keys() <= activities:
             raise BudgetNotFound(line_id=line.id)
-        _check(line, portions)
-        common = stamp(uow, year_id) | {"line_id": line.id, "version": version}
+        _validate_portions(line, portions)
+        common = audit_columns(uow, year_id) | {"line_id": line.id, "version": version}
         rows = [
             Share(**common, activity_id=activity_id, **portion._asdict()) for activity_id, portion in portions.items()
         ]
@@ -73,7 +83,7 @@ def _portions(shares: Shares) -> dict[int, Portion]:
     }
 
 
-def _check(line: Line, portions: Mapping[int, Portion]) -> None:
+def _validate_portions(line: StatementLine, portions: Mapping[int, Portion]) -> None:
     for name in Portion._fields:
         whole = getattr(line, name) or 0
         sign = -1 if whole < 0 else 1  # the shares of a reversal are negative too

@@ -11,9 +11,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.lines import assigned_lines, is_valid
-from workflows.budget.ledger.models import Statement, YearProject
-from workflows.budget.ledger.reconciliation import Figure, imported_figures, known_sum, reconcile
+from workflows.budget.ledger.lines import assigned_lines, statement_is_valid
+from workflows.budget.ledger.models import LedgerStatement, YearProject
+from workflows.budget.ledger.reconciliation import SpendingFigure, imported_figures, known_sum, reconcile
 from workflows.budget.ledger.states import StatementKind
 
 
@@ -33,8 +33,8 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
     for activity_id in activity_ids:
         for figure in position.reported.get(activity_id, ()):
             updates[figure.as_of, None][activity_id] = figure
-    imported: dict[int, Figure] = {}
-    reported: dict[int, Figure] = {}
+    imported: dict[int, SpendingFigure] = {}
+    reported: dict[int, SpendingFigure] = {}
     events = []
     for day, statement_id in sorted(updates, key=lambda source: (source[0], source[1] is None)):
         source_figures = imported if statement_id else reported
@@ -49,20 +49,20 @@ def spending_history(session: Session, position: YearPosition, project: YearProj
 
 def _imported_updates(
     session: Session, position: YearPosition, activity_ids: Collection[int]
-) -> defaultdict[tuple[dt.date, int | None], dict[int, Figure]]:
+) -> defaultdict[tuple[dt.date, int | None], dict[int, SpendingFigure]]:
     """Return the figures by day and statement id, without those that a statement only carries forward."""
-    updates: defaultdict[tuple[dt.date, int | None], dict[int, Figure]] = defaultdict(dict)
+    updates: defaultdict[tuple[dt.date, int | None], dict[int, SpendingFigure]] = defaultdict(dict)
     current = position.statements.get(StatementKind.SPENDING)
     if current is None:
         return updates
-    query = select(Statement).filter_by(year_id=current.year_id, kind=current.kind).where(is_valid())
-    statements = session.scalars(query.order_by(Statement.as_of, Statement.id)).all()
+    query = select(LedgerStatement).filter_by(year_id=current.year_id, kind=current.kind).where(statement_is_valid())
+    statements = session.scalars(query.order_by(LedgerStatement.as_of, LedgerStatement.id)).all()
     lines = (
         assigned_lines(session, statements, activity_ids=activity_ids)
         if statements[1:]
         else {current.id: position.lines[current.kind]}
     )
-    latest: dict[int, Figure] = {}
+    latest: dict[int, SpendingFigure] = {}
     for statement in statements:
         figures, _remainders = imported_figures(lines[statement.id], statement.as_of)
         for activity_id in activity_ids:

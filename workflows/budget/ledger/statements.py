@@ -15,12 +15,19 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import check_amount, checked_text, keeping_funds, log, stamp, writable_year
+from workflows.budget.ledger.command_support import (
+    audit_columns,
+    check_amount,
+    checked_text,
+    log_year_event,
+    protect_funds_in_use,
+    writable_year,
+)
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
-from workflows.budget.ledger.lines import is_valid
-from workflows.budget.ledger.models import Line, Statement, Withdrawal
+from workflows.budget.ledger.lines import statement_is_valid
+from workflows.budget.ledger.models import LedgerStatement, StatementLine, Withdrawal
 from workflows.budget.ledger.shares import Shares, append_shares
-from workflows.budget.ledger.states import Action, Expense, StatementKind
+from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
 
 MAX_LINES: Final = 10_000
 
@@ -55,7 +62,7 @@ class NewStatement:
     file_sha256: str = ""
     stated_total: int | None = None
     supersedes_id: int | None = None
-    last_movement: int = 0  # see `Statement.last_movement`
+    last_movement: int = 0  # see `LedgerStatement.last_movement`
 
     @property
     def sha256(self) -> str:
@@ -64,65 +71,69 @@ class NewStatement:
         return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
 
-class Recorded(NamedTuple):
+class RecordedStatement(NamedTuple):
     """A statement, and whether this call stored it."""
 
-    statement: Statement
+    statement: LedgerStatement
     created: bool
 
 
-def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement | None:
+def duplicate_of(session: Session, year_id: int, new: NewStatement) -> LedgerStatement | None:
     """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored."""
-    query = select(Statement).where(Statement.year_id == year_id, Statement.kind == new.kind, is_valid())
+    query = select(LedgerStatement).where(
+        LedgerStatement.year_id == year_id, LedgerStatement.kind == new.kind, statement_is_valid()
+    )
     if new.supersedes_id:
-        query = query.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
+        query = query.where(
+            (LedgerStatement.id == new.supersedes_id) | (LedgerStatement.supersedes_id == new.supersedes_id)
+        )
         # The number is compared as typed, because a correction may change only its spelling.
-        query = query.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
-        query = query.where(Statement.last_movement == new.last_movement)
+        query = query.where(LedgerStatement.as_of == new.as_of, LedgerStatement.reference == new.reference.strip())
+        query = query.where(LedgerStatement.last_movement == new.last_movement)
     elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
-        query = query.where(Statement.as_of == new.as_of)
-    last = session.scalar(query.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
+        query = query.where(LedgerStatement.as_of == new.as_of)
+    last = session.scalar(query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).limit(1))
     return last if last and last.sha256 == new.sha256 else None
 
 
-def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Recorded:
+def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> RecordedStatement:
     """Append a statement, unless the ledger already has it."""
-    follow_up.hold_process(uow, year_id)
+    follow_up.lock_year_process(uow, year_id)
     session = uow.session
     year = writable_year(uow, year_id)
     total = _checked_total(new)
     if duplicate := duplicate_of(session, year_id, new):
-        return Recorded(duplicate, created=False)
-    superseded_kind = select(Statement.kind).where(
-        Statement.year_id == year_id, Statement.id == new.supersedes_id, is_valid()
+        return RecordedStatement(duplicate, created=False)
+    superseded_kind = select(LedgerStatement.kind).where(
+        LedgerStatement.year_id == year_id, LedgerStatement.id == new.supersedes_id, statement_is_valid()
     )
     if new.supersedes_id and session.scalar(superseded_kind) != new.kind:
         raise BudgetChanged
-    statement = Statement(
-        **stamp(uow, year_id),
+    statement = LedgerStatement(
+        **audit_columns(uow, year_id),
         **{name: checked_text(getattr(new, name), name) for name in ("reference", "file_name", "file_sha256")},
         **{name: getattr(new, name) for name in ("kind", "as_of", "sha256", "stated_total", "supersedes_id")},
         total=total,
         last_movement=new.last_movement,
     )
-    with keeping_funds(uow, year_id):
+    with protect_funds_in_use(uow, year_id):
         session.add(statement)
         session.flush()
         lines = {
-            Line(statement_id=statement.id, position=position, key=key, **_columns(line)): line.shares
-            for position, (line, key) in enumerate(zip(new.lines, _keys(new.lines), strict=True), 1)
+            StatementLine(statement_id=statement.id, position=position, key=key, **_columns(line)): line.shares
+            for position, (line, key) in enumerate(zip(new.lines, _pairing_keys(new.lines), strict=True), 1)
         }
         session.add_all(lines)
         session.flush()
         append_shares(uow, year_id, {line: shares for line, shares in lines.items() if shares is not None})
-    log(uow, year_id, Action.STATEMENT_RECORDED, statement.kind, total)
-    follow_up.synchronize(uow, year)
-    return Recorded(statement, created=True)
+    log_year_event(uow, year_id, LedgerAction.STATEMENT_RECORDED, statement.kind, total)
+    follow_up.synchronize_year_process(uow, year)
+    return RecordedStatement(statement, created=True)
 
 
-def statement_of(session: Session, year_id: int, statement_id: int) -> Statement:
+def statement_of(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
     """Return a statement of a year, or raise `BudgetNotFound`."""
-    statement = session.get(Statement, statement_id) if 0 < statement_id < 2**63 else None
+    statement = session.get(LedgerStatement, statement_id) if 0 < statement_id < 2**63 else None
     if statement is None or statement.year_id != year_id:
         raise BudgetNotFound(statement_id=statement_id)
     return statement
@@ -135,9 +146,9 @@ def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason:
     reason = checked_text(reason, "reason", required=True)
     if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
         return
-    with keeping_funds(uow, year_id):
-        uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=reason))
-    log(uow, year_id, Action.STATEMENT_WITHDRAWN, statement.kind, statement.total)
+    with protect_funds_in_use(uow, year_id):
+        uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
+    log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)
 
 
 def _checked_total(new: NewStatement) -> int:
@@ -160,7 +171,7 @@ def _columns(line: NewLine) -> dict[str, object]:
     }
 
 
-def _keys(lines: Sequence[NewLine]) -> list[str]:
+def _pairing_keys(lines: Sequence[NewLine]) -> list[str]:
     """Return each line's pairing key. Lines with identical texts are numbered in their order."""
     existing_keys = {line.key for line in lines}
     counts: Counter[str] = Counter()

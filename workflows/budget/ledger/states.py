@@ -34,7 +34,7 @@ class MovementKind(StrEnum):
     RETURN = "return"
 
 
-class Outcome(StrEnum):
+class ScreeningOutcome(StrEnum):
     """The result of screening an activity."""
 
     Y1 = "Y1"
@@ -42,7 +42,7 @@ class Outcome(StrEnum):
     UNSUPPORTED = "unsupported"
 
 
-class State(StrEnum):
+class ProjectState(StrEnum):
     """Whether a project or activity belongs to the plan in force."""
 
     ACTIVE = "active"
@@ -50,7 +50,7 @@ class State(StrEnum):
     DROPPED = "dropped"  # absent from a later submission or list
 
 
-class Action(StrEnum):
+class LedgerAction(StrEnum):
     """The actions that a year's audit trail records."""
 
     PROJECTS_SET = "projects_set"

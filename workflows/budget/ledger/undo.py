@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.budget.ledger.command_support import keeping_funds, stamp, writable_year
+from workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use, writable_year
 from workflows.budget.ledger.imports import StatementRecord
-from workflows.budget.ledger.lines import is_valid
-from workflows.budget.ledger.models import Statement, Withdrawal
+from workflows.budget.ledger.lines import statement_is_valid
+from workflows.budget.ledger.models import LedgerStatement, Withdrawal
 from workflows.budget.ledger.statements import withdraw_statement
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import Difference, dry_run, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, dry_run, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -36,13 +36,13 @@ class UndoBudgetImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        valid = select(Statement.id).where(Statement.id == _statement_id(uow, stored), is_valid())
+        valid = select(LedgerStatement.id).where(LedgerStatement.id == _statement_id(uow, stored), statement_is_valid())
         if not uow.session.scalar(valid):
             return [Dependency(Use.EDITED, stored.name)]
         year_id = int(stored.scope)
         statement_id = _statement_id(uow, stored)
-        with dry_run(uow), keeping_funds(uow, year_id):  # Raises `FundsInUse` before the user confirms.
-            uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
+        with dry_run(uow), protect_funds_in_use(uow, year_id):  # Raises `FundsInUse` before the user confirms.
+            uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
         return []
 
     @override
@@ -50,8 +50,8 @@ class UndoBudgetImport(UndoImport):
         return {}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -59,7 +59,7 @@ class UndoBudgetImport(UndoImport):
 
 
 def _statement_id(uow: UnitOfWork, stored: StoredImport) -> int:
-    statement_id = record_of(stored, StatementRecord).statement_id
+    statement_id = load_undo_record(stored, StatementRecord).statement_id
     if statement_id is None or uow.session.scalar(select(Withdrawal.id).filter_by(statement_id=statement_id)):
         raise NothingToUndo
     return statement_id

@@ -12,12 +12,12 @@ from sqlalchemy.orm import Session, undefer
 
 from engine import UnitOfWork
 from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import check_amount, lock_year, log
+from workflows.budget.ledger.command_support import check_amount, lock_year, log_year_event
 from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import access_of
 from workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
-from workflows.budget.ledger.states import Action, Outcome, State
+from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
 from workflows.core.database.command_context import Context
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.models import Unit
@@ -87,22 +87,24 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
     lock_year(uow, year.id)
     if year.process_instance_id is None:
         year.opened_at = uow.now
-    _store(session, year.id, rows, amending=False)
-    log(uow, year.id, Action.PROJECTS_SET)
+    _store_projects(session, year.id, rows, amending=False)
+    log_year_event(uow, year.id, LedgerAction.PROJECTS_SET)
     if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
-        follow_up.synchronize(uow, year)
+        follow_up.synchronize_year_process(uow, year)
     return year
 
 
-def amend_project(uow: Context, year_id: int, row: ProjectRow, *, state: State = State.ACTIVE) -> YearProject:
+def amend_project(
+    uow: Context, year_id: int, row: ProjectRow, *, state: ProjectState = ProjectState.ACTIVE
+) -> YearProject:
     """Add, replace or cancel a project after an approved change. The caller checks the permission."""
     lock_year(uow, year_id)
-    project = _store(uow.session, year_id, [row], amending=True, state=state)[row.uid]
-    log(uow, year_id, Action.PROJECTS_SET, row.name)
+    project = _store_projects(uow.session, year_id, [row], amending=True, state=state)[row.uid]
+    log_year_event(uow, year_id, LedgerAction.PROJECTS_SET, row.name)
     return project
 
 
-def row_of(session: Session, project: YearProject) -> ProjectRow:
+def load_project_row(session: Session, project: YearProject) -> ProjectRow:
     """Return a stored project with its activities in force, as a starting point for `amend_project`."""
     query = select(YearActivity).where(YearActivity.project_id == project.id, YearActivity.state == project.state)
     stored = session.scalars(query.order_by(YearActivity.position))
@@ -114,7 +116,7 @@ def row_of(session: Session, project: YearProject) -> ProjectRow:
 
 
 def set_screening(
-    uow: Context, year_id: int, results: Mapping[str, tuple[Outcome, int] | None], *, on: dt.date
+    uow: Context, year_id: int, results: Mapping[str, tuple[ScreeningOutcome, int] | None], *, on: dt.date
 ) -> None:
     """Copy screening results by activity uid, where None clears one. The caller checks the permission."""
     lock_year(uow, year_id)
@@ -131,8 +133,13 @@ _COLUMNS: Final = tuple(
 )
 
 
-def _store(
-    session: Session, year_id: int, rows: Sequence[ProjectRow], *, amending: bool, state: State = State.ACTIVE
+def _store_projects(
+    session: Session,
+    year_id: int,
+    rows: Sequence[ProjectRow],
+    *,
+    amending: bool,
+    state: ProjectState = ProjectState.ACTIVE,
 ) -> dict[str, YearProject]:
     """Insert or update projects, and return them by uid.
 
@@ -150,7 +157,7 @@ def _store(
     projects = {project.uid: project for project in stored if project.uid not in amended_uids}
     rows = [row for row in rows if row.uid not in amended_uids]
     for project in projects.values():
-        project.state = State.DROPPED
+        project.state = ProjectState.DROPPED
     for row in rows:
         project = projects.setdefault(row.uid, YearProject(year_id=year_id, corrected=[], revision=0))
         unchanged = [name for name in row.from_plan if getattr(project, name) in {None, getattr(row, name)}]
@@ -163,7 +170,7 @@ def _store(
         if session.is_modified(project):
             project.revision += 1
         session.add(project)
-    _store_activities(session, year_id, rows, projects, State.CANCELLED if amending else State.DROPPED)
+    _store_activities(session, year_id, rows, projects, ProjectState.CANCELLED if amending else ProjectState.DROPPED)
     return projects
 
 
@@ -173,12 +180,16 @@ def _activity_rows(row: ProjectRow) -> Sequence[ActivityRow]:
 
 
 def _store_activities(
-    session: Session, year_id: int, rows: Sequence[ProjectRow], projects: Mapping[str, YearProject], absent_state: State
+    session: Session,
+    year_id: int,
+    rows: Sequence[ProjectRow],
+    projects: Mapping[str, YearProject],
+    absent_state: ProjectState,
 ) -> None:
     activities = activities_of(session, year_id)
     replaced = {project.id for project in projects.values()}
     for activity in activities.values():
-        if activity.project_id in replaced and activity.state == State.ACTIVE:
+        if activity.project_id in replaced and activity.state == ProjectState.ACTIVE:
             activity.state = absent_state
     for row in rows:
         project = projects[row.uid]

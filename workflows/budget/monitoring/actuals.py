@@ -11,8 +11,8 @@ from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.permissions import access_of
 from workflows.budget.monitoring.indicators import (
+    IndicatorPoint,
     IndicatorStatus,
-    Point,
     catalogue_area,
     catalogue_name,
     indicators_for,
@@ -25,7 +25,7 @@ from workflows.data.calculations.arithmetic import calculate
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import load_inputs
 from workflows.data.models import Measure
-from workflows.data.observations import Observation, Origin
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.periods import PeriodKind
 from workflows.data.recording import record
 from workflows.data.states import Aggregation, Channel, Status
@@ -81,7 +81,7 @@ def open_years(context: Context, indicator: IndicatorStatus) -> range:
 
 
 def record_actual(
-    uow: Context, unit: str, fiscal_year: int, uid: str, point: Point, *, confirmed: bool = False
+    uow: Context, unit: str, fiscal_year: int, uid: str, point: IndicatorPoint, *, confirmed: bool = False
 ) -> None:
     """Add or correct a value. An indicator without a measure in the unit's catalogue gets one.
 
@@ -107,5 +107,5 @@ def record_actual(
         series_id=indicator.series_id if is_in_unit_catalogue else None,
         by_owner=True,
     )
-    origin = Origin(Channel.MANUAL, checked_text(point.source, "source"))
+    origin = ObservationOrigin(Channel.MANUAL, checked_text(point.source, "source"))
     record(uow.session, unit, [observation], origin, actor=uow.actor, now=uow.now, confirmed=confirmed)

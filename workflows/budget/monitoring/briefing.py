@@ -7,11 +7,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from workflows.plans.documents.rendering.pdf import as_own_page
+from workflows.plans.documents.rendering.pdf import render_builtin_template
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class BriefingEntry:
     """A text with its value. `colour` names a part of the budget, or is late, due or done."""
 
     text: str
@@ -25,7 +25,7 @@ class EntryList:
     """A heading with its entries and a closing line."""
 
     heading: str
-    entries: Sequence[Entry]
+    entries: Sequence[BriefingEntry]
     footer: str
 
 
@@ -35,7 +35,7 @@ class ProjectLine:
 
     name: str
     note: str
-    status: Entry
+    status: BriefingEntry
     budget: str
     paid: str
     bar: Mapping[str, float]
@@ -48,14 +48,14 @@ class Briefing:
     title: str
     subtitle: str
     day: dt.date
-    spending: Entry
-    rank: Entry | None
+    spending: BriefingEntry
+    rank: BriefingEntry | None
     bar: Mapping[str, float]
     target: float | None
-    parts: Sequence[Entry]
-    facts: Sequence[Entry]
+    parts: Sequence[BriefingEntry]
+    facts: Sequence[BriefingEntry]
     decisions: EntryList
-    counts: Entry
+    counts: BriefingEntry
     columns: Sequence[str]
     projects: Sequence[ProjectLine]
     project_count: int
@@ -66,4 +66,4 @@ class Briefing:
 def print_briefing(briefing: Briefing, suffix: str) -> bytes:
     """Return the briefing as `pdf` or `png`, or raise `NotPrinted`."""
     source = Path(__file__).with_suffix(".typ").read_text("utf-8")
-    return as_own_page(source, {"briefing": briefing}, suffix, briefing.day)
+    return render_builtin_template(source, {"briefing": briefing}, suffix, briefing.day)

@@ -21,7 +21,7 @@ from engine import Cache
 from workflows.core.fiscal_years import to_common_year
 from workflows.data.calculations.queries import figures_of
 from workflows.data.measures import name_key
-from workflows.data.models import Batch, Measure, MeasureName, Series, Value, is_current
+from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
 from workflows.data.periods import YEARLY
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import find_release
@@ -30,7 +30,7 @@ from workflows.plans.content.baselines.catalogue import catalogues_for, formula_
 from workflows.plans.content.linking.issues import placed_under_issue
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import cut_up, item_in
+from workflows.plans.content.objects.rows import item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
@@ -38,11 +38,11 @@ from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-_MAX_AGE: Final = 2  # Provincial statistics are often published this late.
+_MAX_AGE_YEARS: Final = 2  # Provincial statistics are often published this late.
 _SIGNS: Final = {"up": 1, "down": -1}
 
 
-class State(StrEnum):
+class IndicatorState(StrEnum):
     """Whether an indicator is on track. Each state after the first two names the data that is missing."""
 
     ON_TRACK = "on_track"
@@ -55,7 +55,7 @@ class State(StrEnum):
     NO_BASELINE = "no_baseline"
 
 
-class Point(NamedTuple):
+class IndicatorPoint(NamedTuple):
     """A value in a year."""
 
     year: int
@@ -74,7 +74,7 @@ class IndicatorStatus:
     issue_name: str
     first_year: int  # The plan's first year.
     year: int
-    actuals: Sequence[Point]  # up to `year`, the oldest first
+    actuals: Sequence[IndicatorPoint]  # up to `year`, the oldest first
     measure_id: int | None = None
     series_id: int | None = None
     measure_direction: str = ""
@@ -86,27 +86,27 @@ class IndicatorStatus:
         return {year_value.year: year_value.target for year_value in self.body.values if year_value.target is not None}
 
     @property
-    def actual(self) -> Point | None:
+    def actual(self) -> IndicatorPoint | None:
         """The latest value that was measured since the plan began."""
         return self.actuals[-1] if self.actuals and self.actuals[-1].year >= self.first_year else None
 
     @property
-    def target(self) -> Point | None:
+    def target(self) -> IndicatorPoint | None:
         """The target for the year of `actual` (without one, for `year`), or else the next or the last target."""
         since = self.actual.year if self.actual else self.year
         year = min((target_year for target_year in self.targets if target_year >= since), default=None)
-        return Point(year, self.targets[year]) if year else self.final_target
+        return IndicatorPoint(year, self.targets[year]) if year else self.final_target
 
     @property
-    def final_target(self) -> Point | None:
+    def final_target(self) -> IndicatorPoint | None:
         """The last target of the plan."""
-        return Point(*max(self.targets.items())) if self.targets else None
+        return IndicatorPoint(*max(self.targets.items())) if self.targets else None
 
     @property
-    def start(self) -> Point | None:
+    def start(self) -> IndicatorPoint | None:
         """The dated baseline, or else the last value before the plan, or else the first value."""
         if (base := self.body.baseline) and base.year:
-            return Point(base.year, base.value)
+            return IndicatorPoint(base.year, base.value)
         earlier = [point for point in self.actuals if point.year < self.first_year]
         return earlier[-1] if earlier else next(iter(self.actuals), None)
 
@@ -139,30 +139,30 @@ class IndicatorStatus:
         return Decimal(0) if pace and pace * self.sign < 0 else pace
 
     @cached_property
-    def state(self) -> State:
+    def state(self) -> IndicatorState:
         """The result of comparing the actual value with its year's target, or else with the needed pace."""
         actual = self.actual
         target = self.target
         if target is None or actual is None:
-            missing = State.NOT_YEARLY if self.shorter_series_id else State.NO_ACTUAL
-            return missing if target else State.NO_TARGET
-        if min(self.year, max(self.targets)) - actual.year > _MAX_AGE:
-            return State.OUTDATED
+            missing = IndicatorState.NOT_YEARLY if self.shorter_series_id else IndicatorState.NO_ACTUAL
+            return missing if target else IndicatorState.NO_TARGET
+        if min(self.year, max(self.targets)) - actual.year > _MAX_AGE_YEARS:
+            return IndicatorState.OUTDATED
         if not self.sign and actual.value != target.value:
-            return State.NO_DIRECTION
+            return IndicatorState.NO_DIRECTION
         lead = actual.value - target.value
         if lead * self.sign < 0 and (needed := _pace(actual, target)) is not None:
             if self.achieved_pace is None:
-                return State.NO_BASELINE
+                return IndicatorState.NO_BASELINE
             lead = self.achieved_pace - needed
-        return State.BEHIND if lead * self.sign < 0 else State.ON_TRACK
+        return IndicatorState.BEHIND if lead * self.sign < 0 else IndicatorState.ON_TRACK
 
     @property
     def off_pace(self) -> bool:
         """Whether the indicator is behind, and its pace so far would also miss the final target."""
         achieved = self.achieved_pace
         needed = self.needed_pace
-        if self.state != State.BEHIND or achieved is None or needed is None:
+        if self.state != IndicatorState.BEHIND or achieved is None or needed is None:
             return False
         return (achieved - needed) * self.sign < 0
 
@@ -174,7 +174,7 @@ class PlanIndicators(NamedTuple):
     rows: list[IndicatorStatus]
 
 
-class _Planned(NamedTuple):
+class _PlannedIndicator(NamedTuple):
     uid: str
     body: Indicator
     issue_uid: str
@@ -190,7 +190,7 @@ class _Series(NamedTuple):
     is_yearly: bool
 
 
-_PLANNED: Final = Cache[str, list[_Planned]](50_000, weigh=lambda rows: 1 + len(rows))
+_PLANNED_INDICATOR_CACHE: Final = Cache[str, list[_PlannedIndicator]](50_000, weigh=lambda rows: 1 + len(rows))
 
 
 def plans_in_force(session: Session, units: Collection[str], fiscal_year: int) -> dict[str, Document]:
@@ -229,17 +229,19 @@ def indicators_of_plans(
         .order_by(Edition.number)
     )
     editions = {plan: (to_common_year(first), sha256) for plan, first, sha256 in files}
-    planned = {plan: _planned(session, sha256) for plan, (_, sha256) in editions.items()}
-    series = _series(session, planned)
+    planned = {plan: _planned_indicators(session, sha256) for plan, (_, sha256) in editions.items()}
+    series = _find_series(session, planned)
     yearly = {source for indicator_series in series.values() for source in indicator_series if source.is_yearly}
-    values = _released(session, yearly) if released else _values(session, {source.id for source in yearly})
-    calculated = _calculated(session, planned, released=released)
+    values = (
+        _released_values(session, yearly) if released else _current_values(session, {source.id for source in yearly})
+    )
+    calculated = _calculated_values(session, planned, released=released)
     year = to_common_year(fiscal_year)
     statuses: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
         for row in rows:
             points = {
-                year_value.year: Point(year_value.year, year_value.actual, "", year_value.provisional)
+                year_value.year: IndicatorPoint(year_value.year, year_value.actual, "", year_value.provisional)
                 for year_value in row.body.values
                 if year_value.actual is not None
             }
@@ -269,18 +271,18 @@ def indicators_of_plans(
     return statuses
 
 
-def _pace(start: Point | None, end: Point | None) -> Decimal | None:
+def _pace(start: IndicatorPoint | None, end: IndicatorPoint | None) -> Decimal | None:
     return (end.value - start.value) / (end.year - start.year) if start and end and end.year > start.year else None
 
 
-def _planned(session: Session, sha256: str) -> list[_Planned]:
-    return _PLANNED.get_or_load(sha256, lambda: _parse(sealed_bytes(session, sha256)))
+def _planned_indicators(session: Session, sha256: str) -> list[_PlannedIndicator]:
+    return _PLANNED_INDICATOR_CACHE.get_or_load(sha256, lambda: _parse_indicators(sealed_bytes(session, sha256)))
 
 
-def _parse(content: bytes) -> list[_Planned]:
+def _parse_indicators(content: bytes) -> list[_PlannedIndicator]:
     kinds = {Kind.INDICATOR, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE}
-    frame, cuts = cut_up(content)
-    outline = Content(frame, (item_in(cut.entry()) for cut in cuts.values() if cut.kind in kinds))
+    frame, cuts = split_entries(content)
+    outline = Content(frame, (item_from_entry(cut.entry()) for cut in cuts.values() if cut.kind in kinds))
     items = outline.items
     indicators = []
     for item in items.values():
@@ -293,7 +295,7 @@ def _parse(content: bytes) -> list[_Planned]:
         while ancestor and ancestor.body.kind != Kind.ISSUE:
             ancestor = items.get(ancestor.parent or "")
         issue = (ancestor.uid, label_of(outline, ancestor)) if ancestor else ("", "")
-        indicators.append(_Planned(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
+        indicators.append(_PlannedIndicator(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
     return indicators
 
 
@@ -307,7 +309,9 @@ def catalogue_area(body: Indicator, unit: str) -> str:
     return (body.place.area if body.place else None) or unit
 
 
-def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dict[tuple[int, str], list[_Series]]:
+def _find_series(
+    session: Session, planned: Mapping[Document, list[_PlannedIndicator]]
+) -> dict[tuple[int, str], list[_Series]]:
     """Return each indicator's series: one with the same name, unit and area, then the linked one."""
     rows = [(plan, row) for plan, plan_rows in planned.items() for row in plan_rows]
     is_yearly = Series.period_kind.in_(YEARLY)
@@ -340,9 +344,9 @@ def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dic
     return series_by_indicator
 
 
-def _calculated(
-    session: Session, planned: Mapping[Document, list[_Planned]], *, released: bool
-) -> dict[tuple[int, str], list[Point]]:
+def _calculated_values(
+    session: Session, planned: Mapping[Document, list[_PlannedIndicator]], *, released: bool
+) -> dict[tuple[int, str], list[IndicatorPoint]]:
     """Return the values of the indicators that a formula calculates, for complete years only."""
     formulas = {
         (plan.id, row.uid): formula
@@ -353,7 +357,7 @@ def _calculated(
     figures = figures_of(session, set(formulas.values()), released=released)
     return {
         key: [
-            Point(int(figure.year), figure.number, figure.source, figure.provisional)
+            IndicatorPoint(int(figure.year), figure.number, figure.source, figure.provisional)
             for figure in figures[formula]
             if figure.is_complete
         ]
@@ -361,25 +365,32 @@ def _calculated(
     }
 
 
-def _released(session: Session, series: Collection[_Series]) -> dict[int, list[Point]]:
+def _released_values(session: Session, series: Collection[_Series]) -> dict[int, list[IndicatorPoint]]:
     points_by_series = defaultdict(list)
     for source in series:
         if release := find_release(session, source.measure_id):
             values = session.scalars(select(ReleasedValue).filter_by(release_id=release.id, series_id=source.id))
             points_by_series[source.id] = [
-                Point(int(value.period), value.number) for value in values if value.number is not None
+                IndicatorPoint(int(value.period), value.number) for value in values if value.number is not None
             ]
     return points_by_series
 
 
-def _values(session: Session, series_ids: Collection[int]) -> dict[int, list[Point]]:
+def _current_values(session: Session, series_ids: Collection[int]) -> dict[int, list[IndicatorPoint]]:
     query = (
-        select(Value.series_id, Value.period, Value.number, Value.status, Batch.source, Batch.file_name)
-        .join(Batch, Batch.id == Value.batch_id)
-        .where(Value.series_id.in_(series_ids), is_current(), Value.number.is_not(None))
+        select(
+            SeriesValue.series_id,
+            SeriesValue.period,
+            SeriesValue.number,
+            SeriesValue.status,
+            Batch.source,
+            Batch.file_name,
+        )
+        .join(Batch, Batch.id == SeriesValue.batch_id)
+        .where(SeriesValue.series_id.in_(series_ids), is_current(), SeriesValue.number.is_not(None))
     )
     points_by_series = defaultdict(list)
     for row in session.execute(query):
-        point = Point(int(row.period), row.number, row.source or row.file_name, row.status != Status.FINAL)
+        point = IndicatorPoint(int(row.period), row.number, row.source or row.file_name, row.status != Status.FINAL)
         points_by_series[row.series_id].append(point)
     return points_by_series

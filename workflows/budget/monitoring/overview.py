@@ -10,30 +10,30 @@ from dataclasses import asdict, dataclass, field
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, positions_of
-from workflows.budget.ledger.breakdown import Breakdown, breakdown_of
+from workflows.budget.ledger.balances import YearPosition, load_year_positions
+from workflows.budget.ledger.breakdown import BudgetBreakdown, breakdown_of
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.follow_up import carry_over_limits, last_day
-from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.indicators import PlanIndicators, State, indicators_for
-from workflows.budget.monitoring.national.figures import Report, compare, latest_reports
+from workflows.budget.monitoring.indicators import IndicatorState, PlanIndicators, indicators_for
+from workflows.budget.monitoring.national.figures import NationalReport, compare_with_control, latest_reports
 from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.budget.monitoring.project_rows import ProjectRow
+from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.reports.status import Status, statuses_of
-from workflows.budget.monitoring.year_end.settlement import Row
+from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from workflows.budget.monitoring.year_end.settlement import SettlementRow
 from workflows.organization.geography import NATION, clusters, containing_units, provinces
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Money(Breakdown):
+class UnitMoney(BudgetBreakdown):
     """A unit's breakdown according to one source."""
 
     as_of: dt.date
-    report: Report | None = None  # The Comptroller General's report, or None for the unit's own records.
+    report: NationalReport | None = None  # The Comptroller General's report, or None for the unit's own records.
     days: Sequence[dt.date] = ()  # The sorted dates of the unit's own figures.
     without_source: int = 0  # The budget that the source does not cover at all.
 
@@ -48,7 +48,7 @@ class CarryOver:
 
 
 @dataclass(slots=True)
-class Overview:
+class MonitoringOverview:
     """The money, progress and indicators of one unit in a fiscal year.
 
     `own` comes from the unit's ledger, and `control` from the Comptroller General's report.
@@ -56,20 +56,20 @@ class Overview:
 
     unit: str
     fiscal_year: int
-    control: Money | None
+    control: UnitMoney | None
     indicators: PlanIndicators | None
     year: BudgetYear | None = None
-    own: Money | None = None
+    own: UnitMoney | None = None
     carry_over: CarryOver | None = None
     awaits_year_end: bool = False  # the year is over, and nobody has decided on its unpaid money
     is_settled: bool = False  # the year is over, and its year end is recorded
     outdated_lapses: int = 0  # the number of year-end rows that later figures contradict
     lapsed_contract: int = 0  # the satang that lapsed while under contract
     disputed: set[int] = field(default_factory=set)  # the ids of the projects whose figures disagree
-    projects: dict[int, ProjectRow] = field(default_factory=dict)  # by id
+    projects: dict[int, ProjectSummary] = field(default_factory=dict)  # by id
 
     @property
-    def money(self) -> Money | None:
+    def money(self) -> UnitMoney | None:
         """The unit's own records if they cover at least half its budget, or else the Comptroller General's report."""
         if self.own and self.own.paid is not None and 2 * self.own.without_source <= (self.own.budget or 0):
             return self.own
@@ -80,11 +80,11 @@ class Overview:
         """The unit's own amounts less the Comptroller General's, where both are known and differ."""
         if self.own is None or self.control is None or self.control.report is None:
             return {}
-        compared = compare(self.own, self.control.report.units[self.unit])
+        compared = compare_with_control(self.own, self.control.report.units[self.unit])
         return {name: amounts.difference for name, amounts in compared.items() if amounts.difference}
 
     @property
-    def funded(self) -> list[ProjectRow]:
+    def funded(self) -> list[ProjectSummary]:
         """The funded and cancelled projects, which a release lists too. Those that need attention come first."""
         rows = (row for row in self.projects.values() if row.status != ProjectStatus.ADMINISTRATION)
         funded = (row for row in rows if row.money.has_money or row.status == ProjectStatus.CANCELLED)
@@ -96,7 +96,7 @@ class Overview:
         return Counter(row.status for row in self.funded)
 
     @property
-    def reported(self) -> list[Status]:
+    def reported(self) -> list[ReportedStatus]:
         """The progress of the funded projects that have a report."""
         return [row.progress for row in self.funded if row.progress]
 
@@ -116,17 +116,19 @@ class Overview:
     def indicator_counts(self) -> tuple[int, int]:
         """The number of indicators that are on track, and the number that have enough data to be judged."""
         states = [indicator.state for indicator in self.indicators.rows] if self.indicators else []
-        return states.count(State.ON_TRACK), states.count(State.ON_TRACK) + states.count(State.BEHIND)
+        return states.count(IndicatorState.ON_TRACK), states.count(IndicatorState.ON_TRACK) + states.count(
+            IndicatorState.BEHIND
+        )
 
     @property
-    def late(self) -> list[ProjectRow]:
+    def late(self) -> list[ProjectSummary]:
         """The late projects, the longest delay first."""
         return [row for row in self.funded if row.status == ProjectStatus.LATE]
 
 
 def readable_units(session: Session, access: BudgetAccess) -> list[str]:
     """Return the units that the installation serves and the person may read."""
-    area = served(session)
+    area = served_unit_code(session)
     units = (unit for unit in (*clusters(), *provinces()) if area in containing_units(unit))
     return [unit for unit in units if access.may_read(unit)]
 
@@ -134,13 +136,13 @@ def readable_units(session: Session, access: BudgetAccess) -> list[str]:
 def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
     """Return the fiscal years for which any of the units has a budget year or a national report."""
     reports = select(SpendingReport.fiscal_year).filter_by(withdrawn_at=None)
-    years = select(BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
+    years = select(BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units), year_is_in_use())
     return set(session.scalars(years.union(reports.where(SpendingReport.scope.in_([*units, NATION])))))
 
 
 def overviews_of(
     session: Session, access: BudgetAccess, units: Sequence[str], fiscal_year: int, today: dt.date, *, scope: str = ""
-) -> list[Overview]:
+) -> list[MonitoringOverview]:
     """Return an overview for each unit. The national report that `scope` sees is preferred, so that dates agree.
 
     Raises:
@@ -152,19 +154,19 @@ def overviews_of(
     plans = indicators_for(session, units, fiscal_year)
     shared = reports.get(scope) if scope else None
     overviews = {
-        unit: Overview(
+        unit: MonitoringOverview(
             unit, fiscal_year, control_money(shared, unit) or control_money(reports.get(unit), unit), plans.get(unit)
         )
         for unit in units
     }
-    query = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), is_in_use())
+    query = select(BudgetYear).filter_by(fiscal_year=fiscal_year).where(BudgetYear.unit.in_(units), year_is_in_use())
     years = session.scalars(query).all()
     by_year_id = {}
     for year in years:
         by_year_id[year.id] = overviews[year.unit]
         overviews[year.unit].year = year
-    positions = positions_of(session, by_year_id)
-    statuses = statuses_of(session, by_year_id, today)
+    positions = load_year_positions(session, by_year_id)
+    statuses = reported_statuses(session, by_year_id, today)
     for year in years:
         overview = by_year_id[year.id]
         position = positions[year.id]
@@ -178,26 +180,26 @@ def overviews_of(
     for project in session.scalars(
         select(YearProject).where(YearProject.year_id.in_(by_year_id)).order_by(YearProject.id)
     ):
-        row = ProjectRow.of(project, positions[project.year_id], statuses.get(project.id))
+        row = ProjectSummary.of(project, positions[project.year_id], statuses.get(project.id))
         by_year_id[project.year_id].projects[project.id] = row
     return list(overviews.values())
 
 
-def control_money(report: Report | None, unit: str) -> Money | None:
+def control_money(report: NationalReport | None, unit: str) -> UnitMoney | None:
     """Return a unit's money according to a report of the Comptroller General."""
     if report is None or (figures := report.units.get(unit)) is None:
         return None
-    return Money(
+    return UnitMoney(
         figures.budget, figures.paid, figures.committed, figures.uncommitted, as_of=report.as_of, report=report
     )
 
 
-def own_money(position: YearPosition) -> Money | None:
+def own_money(position: YearPosition) -> UnitMoney | None:
     """Return a unit's money according to its own ledger."""
     dates = position.dates
     if (day := dates.get("paid") or dates.get("committed") or dates.get("budget")) is None:
         return None
-    return Money(
+    return UnitMoney(
         **asdict(breakdown_of(position)),
         as_of=day,
         days=position.spending_days,
@@ -206,7 +208,7 @@ def own_money(position: YearPosition) -> Money | None:
 
 
 def _outdated_lapses(position: YearPosition) -> int:
-    lapsed = (Row(key, money, expired=False) for key, money in position.activities.items() if money.lapsed)
+    lapsed = (SettlementRow(key, money, expired=False) for key, money in position.activities.items() if money.lapsed)
     return sum(row.is_outdated for row in lapsed)
 
 

@@ -10,12 +10,12 @@ from typing import Final, Self
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position, YearPosition
-from workflows.budget.ledger.breakdown import Breakdown, project_breakdown
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
-from workflows.budget.monitoring.reports.status import COMPLETE, Status
+from workflows.budget.monitoring.reports.status import COMPLETE, ReportedStatus
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.areas import full_name
 
@@ -23,19 +23,19 @@ _URGENCY: Final = {status: index for index, status in enumerate(ProjectStatus)}
 
 
 @dataclass(frozen=True, slots=True)
-class ProjectRow:
+class ProjectSummary:
     """A project with its money, progress and status in one year."""
 
     project: YearProject
-    position: Position
-    money: Breakdown
-    progress: Status | None
+    position: BudgetPosition
+    money: BudgetBreakdown
+    progress: ReportedStatus | None
     status: ProjectStatus
 
     @classmethod
-    def of(cls, project: YearProject, ledger: YearPosition, progress: Status | None) -> Self:
+    def of(cls, project: YearProject, ledger: YearPosition, progress: ReportedStatus | None) -> Self:
         """Return the row of a project."""
-        position = ledger.projects.get(project.id, Position())
+        position = ledger.projects.get(project.id, BudgetPosition())
         money = project_breakdown(ledger, project.id)
         return cls(project, position, money, progress, status_of(project, ledger, progress))
 
@@ -70,14 +70,14 @@ class ProjectRow:
 
 
 def project_rows(
-    session: Session, condition: ColumnElement[bool], ledger: YearPosition, progress: Mapping[int, Status]
-) -> list[ProjectRow]:
+    session: Session, condition: ColumnElement[bool], ledger: YearPosition, progress: Mapping[int, ReportedStatus]
+) -> list[ProjectSummary]:
     """Return one year's projects in order of rank. A dropped project is listed only while it has money."""
-    order = (YearProject.state == State.DROPPED, YearProject.rank.nulls_last(), YearProject.id)
+    order = (YearProject.state == ProjectState.DROPPED, YearProject.rank.nulls_last(), YearProject.id)
     projects = session.scalars(select(YearProject).where(condition).order_by(*order))
-    rows = (ProjectRow.of(project, ledger, progress.get(project.id)) for project in projects)
-    return [row for row in rows if row.project.state != State.DROPPED or _has_amounts(row)]
+    rows = (ProjectSummary.of(project, ledger, progress.get(project.id)) for project in projects)
+    return [row for row in rows if row.project.state != ProjectState.DROPPED or _has_amounts(row)]
 
 
-def _has_amounts(row: ProjectRow) -> bool:
+def _has_amounts(row: ProjectSummary) -> bool:
     return row.money.has_money or any((row.position.bill, row.position.act, row.position.allotted))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
-from workflows.budget.ledger.breakdown import Breakdown, project_breakdown
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ class ProjectStatus(StrEnum):
         }
 
 
-class Progress(Protocol):
+class ReportedProgress(Protocol):
     """A project's reported progress, either today or in a released snapshot."""
 
     @property
@@ -64,7 +64,7 @@ class Progress(Protocol):
         """Whether the expected end has passed since the last report."""
 
 
-def status_of(project: YearProject, ledger: YearPosition, progress: Progress | None) -> ProjectStatus:
+def status_of(project: YearProject, ledger: YearPosition, progress: ReportedProgress | None) -> ProjectStatus:
     """Return the status of a project in the ledger."""
     if project.administration:
         return ProjectStatus.ADMINISTRATION
@@ -78,12 +78,12 @@ def status_of(project: YearProject, ledger: YearPosition, progress: Progress | N
     return ProjectStatus.AWAITING_BUDGET if ledger.basis is None or may_get_a_line else status
 
 
-def decide_status(state: str, money: Breakdown, progress: Progress | None) -> ProjectStatus:
+def decide_status(state: str, money: BudgetBreakdown, progress: ReportedProgress | None) -> ProjectStatus:
     """Return the status for these facts. Finished work stays finished, whatever happens to its money."""
     milestone = progress.milestone if progress else None
     if milestone == Milestone.FINISHED:
         return ProjectStatus.FINISHED
-    if state != State.ACTIVE:
+    if state != ProjectState.ACTIVE:
         return ProjectStatus(state)
     if not money.budget:
         return ProjectStatus.NOT_FUNDED
@@ -94,7 +94,7 @@ def decide_status(state: str, money: Breakdown, progress: Progress | None) -> Pr
     return _running_status(money, progress)
 
 
-def _running_status(money: Breakdown, progress: Progress | None) -> ProjectStatus:
+def _running_status(money: BudgetBreakdown, progress: ReportedProgress | None) -> ProjectStatus:
     if progress and progress.late:
         has_run_out = money.lapsed and (money.paid or 0) + money.returned + money.lapsed >= (money.budget or 0)
         return ProjectStatus.LAPSED if has_run_out else ProjectStatus.LATE
@@ -105,7 +105,7 @@ def _running_status(money: Breakdown, progress: Progress | None) -> ProjectStatu
     return ProjectStatus.IN_PROGRESS if progress else ProjectStatus.UNREPORTED
 
 
-def _lacks_contract(money: Breakdown, progress: Progress | None) -> bool:
+def _lacks_contract(money: BudgetBreakdown, progress: ReportedProgress | None) -> bool:
     """Return whether a source states that nothing is contracted, and no other source contradicts it."""
     if money.paid or money.committed or (progress and progress.percent):
         return False

@@ -9,22 +9,22 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.budget.ledger.command_support import keeping_funds, stamp
+from workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use
 from workflows.budget.ledger.follow_up import stop_if_unused
-from workflows.budget.ledger.lines import is_in_use, is_valid
-from workflows.budget.ledger.models import BudgetYear, Statement, Withdrawal, YearProject
+from workflows.budget.ledger.lines import statement_is_valid, year_is_in_use
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearProject
 from workflows.budget.ledger.statements import withdraw_statement
-from workflows.budget.ledger.years import open_year, row_of
+from workflows.budget.ledger.years import load_project_row, open_year
 from workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
-from workflows.budget.monitoring.progress_sheet.matching import Targets
+from workflows.budget.monitoring.progress_sheet.matching import RowTargets
 from workflows.budget.monitoring.releases.commands import withdraw_year
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import withdraw_reports
-from workflows.budget.monitoring.reports.status import in_force
+from workflows.budget.monitoring.reports.status import reports_in_force
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import Difference, dry_run, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, dry_run, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -44,11 +44,13 @@ class UndoProgressImport(UndoImport):
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
         session = uow.session
-        record = record_of(stored, SheetRecord)
+        record = load_undo_record(stored, SheetRecord)
         if not (record.projects or record.statements or record.reports):
             raise NothingToUndo
-        targets = Targets(session, record.year_id)
-        imported = session.scalars(select(Statement).where(Statement.id.in_(record.statements), is_valid())).all()
+        targets = RowTargets(session, record.year_id)
+        imported = session.scalars(
+            select(LedgerStatement).where(LedgerStatement.id.in_(record.statements), statement_is_valid())
+        ).all()
         later = {
             kind: statement for kind, statement in targets.position.statements.items() if statement not in imported
         }
@@ -61,12 +63,15 @@ class UndoProgressImport(UndoImport):
             for target in targets.by_key.values()
             if any(activity.id in funded for activity in target.activities)
         }
-        reported = select(Report.project_id).where(in_force([record.year_id]), Report.id.not_in(record.reports))
+        reported = select(ProgressReport.project_id).where(
+            reports_in_force([record.year_id]), ProgressReport.id.not_in(record.reports)
+        )
         used |= {*session.scalars(reported), *(project.id for project in targets.projects if project.amended)}
         used &= set(record.projects)
-        with dry_run(uow), keeping_funds(uow, record.year_id):  # Raises `FundsInUse` before the user confirms.
+        with dry_run(uow), protect_funds_in_use(uow, record.year_id):  # Raises `FundsInUse` before the user confirms.
             session.add_all(
-                Withdrawal(**stamp(uow, record.year_id), statement_id=statement.id, reason="") for statement in imported
+                Withdrawal(**audit_columns(uow, record.year_id), statement_id=statement.id, reason="")
+                for statement in imported
             )
         return [Dependency(Use.EDITED, session.get_one(YearProject, key).name) for key in sorted(used)]
 
@@ -75,20 +80,22 @@ class UndoProgressImport(UndoImport):
         return {}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        record = record_of(stored, SheetRecord)
+        record = load_undo_record(stored, SheetRecord)
         for statement_id in reversed(record.statements):
             withdraw_statement(uow, record.year_id, statement_id, UNDO_REASON)
         if added := set(record.projects):
             remaining = (
-                project for project in Targets(uow.session, record.year_id).projects if project.id not in added
+                project for project in RowTargets(uow.session, record.year_id).projects if project.id not in added
             )
-            year = open_year(uow, *split_scope(stored.scope), [row_of(uow.session, project) for project in remaining])
+            year = open_year(
+                uow, *split_scope(stored.scope), [load_project_row(uow.session, project) for project in remaining]
+            )
             stop_if_unused(uow, year, UNDO_REASON)
-            if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())):
+            if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())):
                 withdraw_year(uow, year.id)
         withdraw_reports(uow, record.year_id, record.reports)

@@ -13,8 +13,8 @@ from workflows.budget.monitoring.national.imports import ReportRecord
 from workflows.budget.monitoring.national.models import SpendingReport
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,7 +33,7 @@ class UndoSpendingImport(UndoImport):
 
     @override
     def dependencies(self, _uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        if record_of(stored, ReportRecord).report_id is None:
+        if load_undo_record(stored, ReportRecord).report_id is None:
             raise NothingToUndo
         return []
 
@@ -42,9 +42,9 @@ class UndoSpendingImport(UndoImport):
         return {}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        uow.session.get_one(SpendingReport, record_of(stored, ReportRecord).report_id).withdrawn_at = uow.now
+        uow.session.get_one(SpendingReport, load_undo_record(stored, ReportRecord).report_id).withdrawn_at = uow.now

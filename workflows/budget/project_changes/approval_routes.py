@@ -7,12 +7,18 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.budget.project_changes.errors import NoAuthorityRule
 from workflows.budget.project_changes.projects import level_of
-from workflows.budget.project_changes.values import BODIES, Case, Difference, Proposal, Step
+from workflows.budget.project_changes.values import (
+    BODIES,
+    Case,
+    ProjectChangeProposal,
+    ProjectChangeStep,
+    ProjectDifference,
+)
 from workflows.organization.assignees import PROJECT_CHANGE
-from workflows.organization.roles import near
+from workflows.organization.roles import position_for_unit
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.decision_tables.evaluation import compiled, latest_version, table
 from workflows.processes.definitions import bundle
@@ -21,7 +27,7 @@ _TABLE: Final = "saanphaen-change-authority"
 _BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
 
 
-def cases_of(proposal: Proposal) -> set[Case]:
+def cases_of(proposal: ProjectChangeProposal) -> set[Case]:
     """Return every case that applies. Taking all of a project's money counts as cancelling it."""
     differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
     leaves_plan = any(map(_is_outside_plan, differences))
@@ -39,9 +45,10 @@ def cases_of(proposal: Proposal) -> set[Case]:
     return cases
 
 
-def _is_outside_plan(difference: Difference) -> bool:
+def _is_outside_plan(difference: ProjectDifference) -> bool:
     return difference.is_new or any(
-        old.outcome == Outcome.UNSUPPORTED and new.budget and not old.budget for old, new in difference.activities
+        old.outcome == ScreeningOutcome.UNSUPPORTED and new.budget and not old.budget
+        for old, new in difference.activities
     )
 
 
@@ -50,7 +57,9 @@ def table_inputs(unit: str, case: Case, amount: int) -> dict[str, object]:
     return {"change_case": int(case), "amount": amount, "level": level_of(unit)}
 
 
-def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) -> tuple[Case, tuple[Step, ...]]:
+def route_of(
+    session: Session, unit: str, cases: Collection[Case], amount: int
+) -> tuple[Case, tuple[ProjectChangeStep, ...]]:
     """Return the case that needs the highest body, with all its steps."""
     if latest_version(session, PROJECT_CHANGE):
         rules = table(session, _TABLE)
@@ -63,16 +72,16 @@ def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) 
             raise NoAuthorityRule(case=int(case))
         answers.append((_BODY_COUNTS[rows[0]["authority"]], case))
     count, case = max(answers)
-    return case, (Step.OPINION, *BODIES[:count], Step.TRANSFER)
+    return case, (ProjectChangeStep.OPINION, *BODIES[:count], ProjectChangeStep.TRANSFER)
 
 
-def authority_of(route: Collection[Step]) -> str:
+def authority_of(route: Collection[ProjectChangeStep]) -> str:
     """Return the decision table's name for the highest body of a route."""
     count = sum(body in route for body in BODIES)
     return next(name for name, bodies in _BODY_COUNTS.items() if bodies == count)
 
 
-def position_for(step: Step, unit: str) -> str:
+def position_for(step: ProjectChangeStep, unit: str) -> str:
     """Return the position that may record a step, regardless of the assignment in the diagram."""
     roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))
-    return (near(roles[step], unit) or "") if step in roles else planner_of(unit)
+    return (position_for_unit(roles[step], unit) or "") if step in roles else planner_of(unit)

@@ -15,11 +15,11 @@ from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.budget.project_changes.models import ChangedProject, ProjectChange
 from workflows.budget.project_changes.notifications import subject_of
-from workflows.budget.project_changes.proposals import Request, propose, requester_of
+from workflows.budget.project_changes.proposals import ChangeRequest, propose, requester_of
 from workflows.budget.project_changes.queries import readable_change
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.database.payloads import dump_payload
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external, planner_of
 
@@ -29,7 +29,9 @@ def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) ->
     return access.may_write(year.unit) or change.requester in access.groups
 
 
-def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | None = None) -> ProjectChange:
+def send_change(
+    uow: UnitOfWork, request: ChangeRequest, *, shown: str = "", replaces: int | None = None
+) -> ProjectChange:
     """Seal a request, reserve its funds and start its process.
 
     `shown` is the digest of the previewed proposal. Sending the same preview twice makes one change.
@@ -38,7 +40,7 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
     session = uow.session
     access = access_of(uow)
     if replaces:
-        earlier = _managed(uow, replaces)
+        earlier = _lock_managed_change(uow, replaces)
         if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
             raise BudgetNotFound(change_id=replaces)
         CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
@@ -68,14 +70,14 @@ def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | 
     session.flush()
     session.add_all(ChangedProject(change_id=change.id, uid=difference.after.uid) for difference in proposal.projects)
     funding.reserve(uow, change)
-    _start(uow, year, change)
+    _start_process(uow, year, change)
     session.flush()
     return change
 
 
-def withdraw(uow: UnitOfWork, change_id: int, reason: str) -> None:
+def withdraw_change(uow: UnitOfWork, change_id: int, reason: str) -> None:
     """Withdraw a pending change and free its funds."""
-    change = _managed(uow, change_id)
+    change = _lock_managed_change(uow, change_id)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
     reason = checked_text(reason, "reason", required=True)
@@ -83,7 +85,7 @@ def withdraw(uow: UnitOfWork, change_id: int, reason: str) -> None:
     CHANGE.stop(uow, change, reason)
 
 
-def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
+def _lock_managed_change(uow: UnitOfWork, change_id: int) -> ProjectChange:
     """Check that the actor may manage a change, lock its instance and its year, and return it."""
     access = access_of(uow)
     change, year = readable_change(uow.session, change_id, access)
@@ -95,7 +97,7 @@ def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
     return change
 
 
-def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
+def _start_process(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
     """Start the approval process. The planners get the tasks of bodies that have no staff in this installation."""
     planner = planner_of(year.unit)
     proposal = change.proposal
@@ -104,6 +106,6 @@ def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
     for step in BODIES:
         position = position_for(step, year.unit)
         is_served = not is_external(uow.session, split_group(position)[1], uow.now)
-        works_here = is_served and filled(uow.session, [position], uow.now)
+        works_here = is_served and filter_filled_positions(uow.session, [position], uow.now)
         variables[f"{step.name.lower()}_position"] = position if works_here else planner
     CHANGE.start(uow, change, year.unit, subject_of(year, change), variables)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import positions_of
+from workflows.budget.ledger.balances import load_year_positions
 from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import MovementKind
@@ -81,7 +81,7 @@ def lapsed_contracts(
     rows = session.execute(query.order_by(BudgetYear.fiscal_year, YearActivity.id)).all()
     if not rows:
         return {}
-    positions = positions_of(session, {project.year_id for _year, project, _activity in rows})
+    positions = load_year_positions(session, {project.year_id for _year, project, _activity in rows})
     compensated = compensations(session, year.unit, rows[0].fiscal_year)
     return {
         activity.id: LapsedContract(fiscal_year, project, activity, amount)

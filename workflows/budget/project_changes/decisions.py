@@ -19,40 +19,40 @@ from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes import funding
 from workflows.budget.project_changes.approval_routes import position_for
-from workflows.budget.project_changes.contract import CONTRACT, RECORDED, REVISE
+from workflows.budget.project_changes.contract import ACTIONS_BY_STEP, CONTRACT, REVISE
 from workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from workflows.budget.project_changes.proposals import ensure_not_pending
 from workflows.budget.project_changes.queries import decisions_of, is_paper_decision
-from workflows.budget.project_changes.values import BODIES, ChangeState, Step
+from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import day, text
 from workflows.organization.approvals.requests import expire
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.errors import LetterRequired
 from workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
 from workflows.plans.paper_records.recording import DATE, NUMBER, subject_of
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import APPROVE, Action
 
 _REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
 _NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจารณาแล้ว"
-_STEPS: Final = {action: step for step, action in RECORDED.items()}
+_STEPS_BY_ACTION: Final = {action: step for step, action in ACTIONS_BY_STEP.items()}
 
 
-def step_of(read: UnitOfWork, task: Task) -> Step | None:
+def step_of(read: UnitOfWork, task: Task) -> ProjectChangeStep | None:
     """Return the step under which a task's decision is stored, if it has one."""
     action = CHANGE.action_of(read, task)
-    return _STEPS.get(action) if action else None
+    return _STEPS_BY_ACTION.get(action) if action else None
 
 
-def record(
-    uow: Context, change: ProjectChange, step: Step, task_id: str, answers: Mapping[str, object]
+def record_decision(
+    uow: Context, change: ProjectChange, step: ProjectChangeStep, task_id: str, answers: Mapping[str, object]
 ) -> ChangeDecision:
     """Store the result of a step, and close or apply the change accordingly. The caller checks the permission."""
-    year = _lock(uow, change)
+    year = _lock_change(uow, change)
     if change.state != ChangeState.PENDING:
         raise ChangeClosed
     decision = ChangeDecision(
@@ -67,26 +67,26 @@ def record(
         capacity=uow.actor.capacity or "",
         recorded_at=uow.now,
     )
-    _check(uow, decision)
+    _validate_decision(uow, decision)
     if decision.outcome == APPROVE:
         _ensure_order(uow.session, change, decision)
         funding.ensure_current(uow, change)
     uow.session.add(decision)
     if decision.outcome in _REFUSALS:
         funding.close(uow, change, _REFUSALS[decision.outcome], decision.comment)
-    elif step == Step.TRANSFER and decision.outcome == APPROVE:
+    elif step == ProjectChangeStep.TRANSFER and decision.outcome == APPROVE:
         funding.apply(uow, year, change, decision)
     return decision
 
 
-def _lock(uow: Context, change: ProjectChange) -> BudgetYear:
+def _lock_change(uow: Context, change: ProjectChange) -> BudgetYear:
     """Lock the change's budget year, reload the change and return the year."""
     year = lock_year(uow, change.year_id)
     uow.session.refresh(change)
     return year
 
 
-def _check(uow: Context, decision: ChangeDecision) -> None:
+def _validate_decision(uow: Context, decision: ChangeDecision) -> None:
     for field, value in ((NUMBER, decision.reference), (DATE, decision.dated), ("outcome", decision.outcome)):
         if not value:
             raise PaperIncomplete(field=field)
@@ -96,17 +96,25 @@ def _check(uow: Context, decision: ChangeDecision) -> None:
         raise InvalidEntry(field="comment")
 
 
-def _earlier_steps(change: ProjectChange, step: Step, decisions: Mapping[str, ChangeDecision]) -> list[Step]:
+def _earlier_steps(
+    change: ProjectChange, step: ProjectChangeStep, decisions: Mapping[str, ChangeDecision]
+) -> list[ProjectChangeStep]:
     """Return the steps whose approval a step needs. A body may decide before the opinion is given.
 
     A body outside the sealed route counts too, once the diagram has asked it.
     """
-    order = list(Step)
+    order = list(ProjectChangeStep)
     earlier = [other for other in order[: order.index(step)] if other in change.proposal.route or other in decisions]
-    return earlier if step == Step.TRANSFER else [other for other in earlier if other != Step.OPINION]
+    return (
+        earlier
+        if step == ProjectChangeStep.TRANSFER
+        else [other for other in earlier if other != ProjectChangeStep.OPINION]
+    )
 
 
-def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | None:
+def _first_unapproved_step(
+    session: Session, change: ProjectChange, step: ProjectChangeStep
+) -> ProjectChangeStep | None:
     decisions = decisions_of(session, change.id)
     for earlier in _earlier_steps(change, step, decisions):
         if earlier not in decisions or decisions[earlier].outcome != APPROVE:
@@ -116,22 +124,24 @@ def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | N
 
 def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
     """Refuse an approval if an earlier step is not approved or has a later date."""
-    step = Step(decision.step)
-    if missing := _unapproved(session, change, step):
-        raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(RECORDED[missing]))
+    step = ProjectChangeStep(decision.step)
+    if missing := _first_unapproved_step(session, change, step):
+        raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(ACTIONS_BY_STEP[missing]))
     decisions = decisions_of(session, change.id)
     for earlier in _earlier_steps(change, step, decisions):
         if decision.dated < decisions[earlier].dated:
             raise DateOutOfOrder(field=DATE, limit=decisions[earlier].dated)
 
 
-def _missing(session: Session, change: ProjectChange, action: Action) -> Action | None:
+def _missing_approval(session: Session, change: ProjectChange, action: Action) -> Action | None:
     """Return the first action that must still be approved before `action`, if there is one."""
-    missing = _unapproved(session, change, _STEPS[action]) if action in _STEPS else None
-    return RECORDED[missing] if missing else None
+    missing = _first_unapproved_step(session, change, _STEPS_BY_ACTION[action]) if action in _STEPS_BY_ACTION else None
+    return ACTIONS_BY_STEP[missing] if missing else None
 
 
-def _decide(step: Step, acting: Acting, change: ProjectChange, event: engine.events.TaskCompleted) -> None:
+def _decide(
+    step: ProjectChangeStep, acting: ActorContext, change: ProjectChange, event: engine.events.TaskCompleted
+) -> None:
     """Store the decision of a completed task. Only a body's own position may decide without a letter."""
     session = acting.session
     if is_paper_decision(session, event.task_id):  # The confirmed paper record has already stored the decision.
@@ -141,15 +151,15 @@ def _decide(step: Step, acting: Acting, change: ProjectChange, event: engine.eve
     if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
         raise LetterRequired
     task_result = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
-    record(acting, change, step, event.task_id, {**task_result, **event.variables})
+    record_decision(acting, change, step, event.task_id, {**task_result, **event.variables})
 
 
-def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
+def _expire_paper_record(acting: ActorContext, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
     if not is_paper_decision(acting.session, event.task_id):
         expire(acting.session, subject_of(event.task_id), acting.now)
 
 
-def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
+def _return_to_requester(acting: ActorContext, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
     """Mark a change as returned if its revision task opens without a recorded refusal.
 
     This happens when an approval step that an office added to the diagram returns the change.
@@ -158,7 +168,7 @@ def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.e
         funding.close(acting, change, ChangeState.RETURNED, "")
 
 
-def _end(acting: Acting, change: ProjectChange, event: engine.events.InstanceEnded) -> None:
+def _stop_pending_change(acting: ActorContext, change: ProjectChange, event: engine.events.InstanceEnded) -> None:
     if change.state == ChangeState.PENDING:
         funding.close(acting, change, ChangeState.STOPPED, event.reason or "")
 
@@ -169,7 +179,7 @@ def _stop_deciding(uow: UnitOfWork, change: ProjectChange) -> None:
         CHANGE.stop(uow, change, _NOTHING_TO_DECIDE)
 
 
-def _undo_decision(acting: Acting, change: ProjectChange, event: engine.events.TaskReopened) -> None:
+def _undo_decision(acting: ActorContext, change: ProjectChange, event: engine.events.TaskReopened) -> None:
     """Remove the decision of a reopened task. The audit trail keeps it."""
     _reinstate(acting, change)
     if change.state != ChangeState.PENDING:
@@ -178,7 +188,7 @@ def _undo_decision(acting: Acting, change: ProjectChange, event: engine.events.T
         acting.session.delete(decision)
 
 
-def _reinstate(acting: Acting, change: ProjectChange) -> None:
+def _reinstate(acting: ActorContext, change: ProjectChange) -> None:
     """Reserve the funds again if the step that is undone has closed the change."""
     if change.state in _REFUSALS.values():
         ensure_not_pending(acting.session, change.year_id, change.proposal.projects)
@@ -187,13 +197,13 @@ def _reinstate(acting: Acting, change: ProjectChange) -> None:
         funding.reserve(acting, change)
 
 
-def _undo_own_step(_acting: Acting, change: ProjectChange, _event: engine.events.TaskReopened) -> None:
+def _undo_custom_step(_acting: ActorContext, change: ProjectChange, _event: engine.events.TaskReopened) -> None:
     """Refuse to undo a custom step of a change that was closed. The requester can submit it again."""
     if change.state not in (ChangeState.PENDING, ChangeState.APPLIED):
         raise ChangeClosed
 
 
-def _refuse_undo(_acting: Acting, _change: ProjectChange, _event: engine.events.TaskReopened) -> None:
+def _refuse_undo(_acting: ActorContext, _change: ProjectChange, _event: engine.events.TaskReopened) -> None:
     raise ChangeClosed
 
 
@@ -202,14 +212,16 @@ CHANGE: Final[Binding[ProjectChange]] = Binding(
     ProjectChange.instance_id,
     {
         **{
-            action: Effects(completed=partial(_decide, step), cancelled=_expire_paper_record, undone=_undo_decision)
-            for step, action in RECORDED.items()
+            action: ActionEffects(
+                completed=partial(_decide, step), cancelled=_expire_paper_record, undone=_undo_decision
+            )
+            for step, action in ACTIONS_BY_STEP.items()
         },
-        REVISE: Effects(opened=_return_to_requester, undone=_refuse_undo),
-        None: Effects(undone=_undo_own_step),
+        REVISE: ActionEffects(opened=_return_to_requester, undone=_refuse_undo),
+        None: ActionEffects(undone=_undo_custom_step),
     },
-    lock=_lock,
-    ended=_end,
-    missing=_missing,
+    lock=_lock_change,
+    ended=_stop_pending_change,
+    missing=_missing_approval,
     moved=_stop_deciding,
 )

@@ -12,7 +12,7 @@ from workflows.budget.ledger.balances import TRANSFERS
 from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import ChangeState, FundSource, Proposal
+from workflows.budget.project_changes.values import ChangeState, FundSource, ProjectChangeProposal
 
 
 def trace_sources(session: Session, year_id: int, amount: int, preferred: Collection[str]) -> tuple[FundSource, ...]:
@@ -32,11 +32,11 @@ def trace_sources(session: Session, year_id: int, amount: int, preferred: Collec
         unused[project.uid] += released
     _deduct_other_changes(session, year_id, unused)
     unused = Counter({uid: unused[uid] for uid in sorted(donors, key=lambda uid: uid not in preferred)})
-    shares = _take(unused, amount)
+    shares = _allocate_in_order(unused, amount)
     return tuple(FundSource(uid, donors[uid].name, donors[uid].owner, satang) for uid, satang in shares.items())
 
 
-def readable_sources(proposal: Proposal, year: BudgetYear, access: BudgetAccess) -> list[tuple[str, int]]:
+def readable_sources(proposal: ProjectChangeProposal, year: BudgetYear, access: BudgetAccess) -> list[tuple[str, int]]:
     """Return the names and amounts of the sources that a user may read.
 
     Money from unknown or hidden sources is added up in a last entry with an empty name.
@@ -56,10 +56,10 @@ def _deduct_other_changes(session: Session, year_id: int, unused: Counter[str]) 
         for source in change.proposal.sources:
             unused[source.uid] -= source.amount
             untraced -= source.amount
-    unused.subtract(_take(unused, untraced))
+    unused.subtract(_allocate_in_order(unused, untraced))
 
 
-def _take(unused: Counter[str], amount: int) -> dict[str, int]:
+def _allocate_in_order(unused: Counter[str], amount: int) -> dict[str, int]:
     """Spread an amount over the projects' unused money in order, and return each project's share."""
     shares = {}
     for uid, available in unused.items():

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Iterator, Mapping
 
 from workflows.budget.ledger import funds
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.years import activities_of
@@ -15,12 +15,17 @@ from workflows.budget.project_changes.errors import ChangeOutdated
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from workflows.budget.project_changes.notifications import notify_requester
 from workflows.budget.project_changes.projects import find_project, snapshot_of, store_difference
-from workflows.budget.project_changes.values import ChangeState, Difference, Proposal, Snapshot
+from workflows.budget.project_changes.values import (
+    ChangeState,
+    ProjectChangeProposal,
+    ProjectDifference,
+    ProjectSnapshot,
+)
 from workflows.core.database.command_context import Context
 from workflows.plans.content.errors import SealBroken
 
 
-def hold_contract(uow: Context, year: BudgetYear, proposal: Proposal) -> None:
+def hold_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:
     """Lock the earlier year of a compensation and check it again, just before its change becomes pending."""
     if compensation := proposal.compensation:
         lock_year(uow, compensation.year_id)
@@ -29,8 +34,8 @@ def hold_contract(uow: Context, year: BudgetYear, proposal: Proposal) -> None:
 
 def reserve(uow: Context, change: ProjectChange) -> None:
     """Make a change pending, and hold all the money that it takes."""
-    losses = {activity_id: -gain for activity_id, gain in _by_id(uow, change).items() if gain < 0}
-    funds.reserve(uow, change.year_id, change.reference, losses)
+    losses = {activity_id: -gain for activity_id, gain in _gains_by_activity_id(uow, change).items() if gain < 0}
+    funds.reserve_funds(uow, change.year_id, change.reference, losses)
     change.state = ChangeState.PENDING
     change.note = ""
 
@@ -39,7 +44,7 @@ def close(uow: Context, change: ProjectChange, state: ChangeState, note: str) ->
     """End a change without effect."""
     change.state = state
     change.note = note
-    funds.free(uow, change.year_id, change.reference)
+    funds.free_reservation(uow, change.year_id, change.reference)
     notify_requester(uow, change)
 
 
@@ -49,8 +54,8 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDe
         store_difference(uow, year, difference)
     change.state = ChangeState.APPLIED
     change.effective_on = order.dated
-    moves = list(_moves(_by_id(uow, change)))
-    funds.move(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
+    moves = list(_plan_transfers(_gains_by_activity_id(uow, change)))
+    funds.move_funds(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
     notify_requester(uow, change)
 
 
@@ -58,14 +63,14 @@ def ensure_current(uow: Context, change: ProjectChange) -> None:
     """Refuse a change whose seal is broken, or that edits something that has since been altered."""
     if hashlib.sha256(change.content.encode()).hexdigest() != change.sha256:
         raise SealBroken
-    position = position_of(uow.session, change.year_id)
+    position = load_year_position(uow.session, change.year_id)
     for difference in change.proposal.projects:
         project = find_project(uow.session, change.year_id, difference.after.uid)
         if project and _conflicts(difference, snapshot_of(uow.session, project, position)):
             raise ChangeOutdated
 
 
-def _conflicts(difference: Difference, snapshot: Snapshot) -> bool:
+def _conflicts(difference: ProjectDifference, snapshot: ProjectSnapshot) -> bool:
     """Return whether the project was altered, since the request, in a way that affects the change."""
     before = difference.before
     current = {activity.uid: (activity.name, activity.budget or 0) for activity in snapshot.activities}
@@ -77,7 +82,7 @@ def _conflicts(difference: Difference, snapshot: Snapshot) -> bool:
     )
 
 
-def _by_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
+def _gains_by_activity_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
     """Return the gains and losses of the free funds and of the activities that exist."""
     ids: dict[str | None, int | None] = {
         uid: activity.id for uid, activity in activities_of(uow.session, change.year_id).items()
@@ -86,7 +91,7 @@ def _by_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
     return {ids[uid]: gain for uid, gain in change.proposal.amounts.items() if uid in ids}
 
 
-def _moves(amounts: Mapping[int | None, int]) -> Iterator[funds.Move]:
+def _plan_transfers(amounts: Mapping[int | None, int]) -> Iterator[funds.Move]:
     """Pair the losses with the gains in order, and yield a transfer for each pair."""
     needs = {activity_id: gain for activity_id, gain in amounts.items() if gain > 0}
     for source, gain in amounts.items():

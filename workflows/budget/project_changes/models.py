@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes.values import Proposal
+from workflows.budget.project_changes.values import ProjectChangeProposal
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.database.payloads import load_payload
 from workflows.organization.approvals.models import ApprovalRequest
@@ -35,9 +35,9 @@ class ProjectChange(Base):
     effective_on: Mapped[Day | None]
 
     @cached_property
-    def proposal(self) -> Proposal:
+    def proposal(self) -> ProjectChangeProposal:
         """The parsed content."""
-        return load_payload(self.content, Proposal)
+        return load_payload(self.content, ProjectChangeProposal)
 
     @property
     def reference(self) -> str:

@@ -12,7 +12,7 @@ from workflows.budget.project_changes.values import ChangeState
 from workflows.core.database.command_context import Context
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.custom_cases import matter_key
+from workflows.organization.custom_cases import case_business_key
 from workflows.organization.models import Person
 from workflows.organization.units import get_unit
 
@@ -27,7 +27,7 @@ def subject_of(year: BudgetYear, change: ProjectChange) -> str:
 def business_key(session: Session, change: ProjectChange) -> str:
     """Return the name of a change in tasks and notifications."""
     year = session.get_one(BudgetYear, change.year_id)
-    return matter_key(subject_of(year, change), get_unit(session, year.unit).name_th)
+    return case_business_key(subject_of(year, change), get_unit(session, year.unit).name_th)
 
 
 def notify_requester(uow: Context, change: ProjectChange) -> None:

@@ -9,12 +9,12 @@ from typing_extensions import override
 from engine import Task, TaskNotActive, UnitOfWork
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes.approval_routes import position_for
-from workflows.budget.project_changes.decisions import CHANGE, record, step_of
+from workflows.budget.project_changes.decisions import CHANGE, record_decision, step_of
 from workflows.budget.project_changes.errors import ChangeClosed
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import BODIES, Step
+from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
 from workflows.core.form_values import text
-from workflows.organization.approvals.commands import Target
+from workflows.organization.approvals.commands import ApprovalTarget
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.plans.paper_records import recording
@@ -31,24 +31,24 @@ class RecordChangeDecision(TaskLetter):
     kind = "change_decision"
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
-        task, change, step = self._open(uow)
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
+        task, change, step = self._lock_decision_task(uow)
         unit = uow.session.get_one(BudgetYear, change.year_id).unit
         recording.ensure_position(uow, planner_of(unit))
-        if step != Step.COMMITTEE and planner_of(unit) not in task.candidate_groups:
+        if step != ProjectChangeStep.COMMITTEE and planner_of(unit) not in task.candidate_groups:
             recording.ensure_external(uow, position_for(step, unit), field=recording.NUMBER)
-        return Target(unit, recording.subject_of(task.id), task.business_key or "")
+        return ApprovalTarget(unit, recording.subject_of(task.id), task.business_key or "")
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        task, change, step = self._open(uow)
-        decision = record(uow, change, step, task.id, self.variables)
+        task, change, step = self._lock_decision_task(uow)
+        decision = record_decision(uow, change, step, task.id, self.variables)
         decision.request_id = request.id
         uow.session.flush()
         evidence = {"scan": self.letter.scan.stored.sha256, "request": request.id}
         uow.tasks.complete(task.id, self.variables | {"paper": evidence}, outcome=text(self.answers, "outcome"))
 
-    def _open(self, uow: UnitOfWork) -> tuple[Task, ProjectChange, Step]:
+    def _lock_decision_task(self, uow: UnitOfWork) -> tuple[Task, ProjectChange, ProjectChangeStep]:
         """Lock the task and return it with its change and step, if it still awaits a body's resolution."""
         try:
             task = uow.tasks.hold(self.task_id)

@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.projects_from_plan import brief_of
-from workflows.budget.ledger.states import State
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, row_of
-from workflows.budget.project_changes.values import ActivityState, Brief, Difference, Snapshot
+from workflows.budget.ledger.states import ProjectState
+from workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, load_project_row
+from workflows.budget.project_changes.values import ActivityState, Brief, ProjectDifference, ProjectSnapshot
 from workflows.core.database.command_context import Context
 from workflows.core.fiscal_years import to_common_year
 from workflows.imports.readers.values.areas import full_name
@@ -23,7 +23,7 @@ from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import Money, Part, Party, Place
 
-TEXTS: Final = ("reason", "objectives", "output", "outcome", "target_group")
+BRIEF_TEXT_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_group")
 _COLUMNS: Final = ("name", "district", "owner", "owner_name")
 
 
@@ -38,11 +38,11 @@ def find_project(session: Session, year_id: int, uid: str) -> YearProject | None
     return session.scalar(query.execution_options(populate_existing=True))
 
 
-def snapshot_of(session: Session, project: YearProject, position: YearPosition) -> Snapshot:
+def snapshot_of(session: Session, project: YearProject, position: YearPosition) -> ProjectSnapshot:
     """Return a project with the activities that are in force or still hold money."""
     values = {name: getattr(project, name) for name in _COLUMNS}
     if content := brief_of(project):
-        values |= {name: getattr(content.every(Project)[0].body, name) for name in TEXTS}
+        values |= {name: getattr(content.every(Project)[0].body, name) for name in BRIEF_TEXT_FIELDS}
         places = (place for item in content.items.values() for place in getattr(item.body, "places", ()))
         values["place"] = "\n".join(dict.fromkeys(filter(None, map(_place_name, places))))
     stored_activities = session.scalars(
@@ -53,14 +53,16 @@ def snapshot_of(session: Session, project: YearProject, position: YearPosition) 
         for activity in stored_activities
         if activity.state == project.state or position.of(activity.id).budget
     )
-    return Snapshot(project.uid, Brief(**values), activities, project.flagship, project.state == State.ACTIVE)
+    return ProjectSnapshot(
+        project.uid, Brief(**values), activities, project.flagship, project.state == ProjectState.ACTIVE
+    )
 
 
-def store_difference(uow: Context, year: BudgetYear, difference: Difference) -> None:
+def store_difference(uow: Context, year: BudgetYear, difference: ProjectDifference) -> None:
     """Write only what the change edits, so that corrections of other fields survive."""
     after = difference.after
     project = find_project(uow.session, year.id, after.uid)
-    row = row_of(uow.session, project) if project else ProjectRow(after.uid, "", ())
+    row = load_project_row(uow.session, project) if project else ProjectRow(after.uid, "", ())
     activities = {activity.uid: activity for activity in row.activities}
     for _old, new in difference.activities:
         if new.uid in activities or new.budget:
@@ -68,7 +70,7 @@ def store_difference(uow: Context, year: BudgetYear, difference: Difference) -> 
     edited: dict[str, Any] = {name: new for name, (_old, new) in difference.texts.items() if name in _COLUMNS}
     content = (brief_of(project) if project else None) or _first_brief(year, difference.before)
     row = replace(row, activities=list(activities.values()), brief=_edited_brief(content, difference), **edited)
-    amend_project(uow, year.id, row, state=State.ACTIVE if after.active else State.CANCELLED)
+    amend_project(uow, year.id, row, state=ProjectState.ACTIVE if after.active else ProjectState.CANCELLED)
 
 
 def _place_name(place: Place) -> str:
@@ -80,12 +82,12 @@ def _activity_uid(project_uid: str, uid: str) -> str:
     return f"{uid}-activity" if uid == project_uid else uid
 
 
-def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
+def _first_brief(year: BudgetYear, project: ProjectSnapshot) -> Content:
     """Return a brief for a new or registered project, which has none."""
     common_year = to_common_year(year.fiscal_year)
     brief = project.brief
     years = {"first_year": common_year, "last_year": common_year, "fiscal_year": common_year}
-    items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead(brief)))]
+    items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead_parties(brief)))]
     for activity in project.activities:
         body = Activity(
             name=activity.name, money=(Money(year=common_year, satang=activity.budget),) if activity.budget else ()
@@ -94,11 +96,11 @@ def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
     return Content(Frame(plan="", unit=year.unit, level=level_of(year.unit), **years), items)
 
 
-def _lead(brief: Brief) -> tuple[Party, ...]:
+def _lead_parties(brief: Brief) -> tuple[Party, ...]:
     return (Party(name=brief.owner_name, unit=brief.owner or None),) if brief.owner_name else ()
 
 
-def _edited_brief(content: Content, difference: Difference) -> str:
+def _edited_brief(content: Content, difference: ProjectDifference) -> str:
     """Apply a change to the content of a project brief, and return the serialised result."""
     items: dict[str, Item[Any]] = dict(content.items)
     uid = content.every(Project)[0].uid
@@ -108,7 +110,7 @@ def _edited_brief(content: Content, difference: Difference) -> str:
     def edit(key: str, **values: object) -> None:
         items[key] = replace(items[key], body=replace(items[key].body, **values))
 
-    edit(uid, **{name: new for name, (_old, new) in texts.items() if name in {"name", *TEXTS}})
+    edit(uid, **{name: new for name, (_old, new) in texts.items() if name in {"name", *BRIEF_TEXT_FIELDS}})
     item_uids = [uid, *(activity.uid for activity in content.every(Activity))]
     if "place" in texts:
         old_lines, lines = (text.splitlines() for text in texts["place"])
@@ -119,7 +121,7 @@ def _edited_brief(content: Content, difference: Difference) -> str:
     if "owner_name" in texts:
         for key in item_uids:
             edit(key, parties=tuple(party for party in items[key].body.parties if party.part != Part.LEADS))
-        edit(uid, parties=(*_lead(brief), *items[uid].body.parties))
+        edit(uid, parties=(*_lead_parties(brief), *items[uid].body.parties))
     year = content.frame.fiscal_year
     for old, new in difference.activities:
         key = _activity_uid(uid, new.uid)

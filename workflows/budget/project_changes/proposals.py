@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import NotAuthorized
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.command_support import check_amount, checked_text
 from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear
@@ -22,7 +22,15 @@ from workflows.budget.project_changes.errors import ChangePending, FormOutdated,
 from workflows.budget.project_changes.fund_sources import trace_sources
 from workflows.budget.project_changes.projects import find_project, snapshot_of
 from workflows.budget.project_changes.queries import pending_changes, standby_projects
-from workflows.budget.project_changes.values import ActivityState, Brief, Case, Difference, Proposal, Snapshot, digest
+from workflows.budget.project_changes.values import (
+    ActivityState,
+    Brief,
+    Case,
+    ProjectChangeProposal,
+    ProjectDifference,
+    ProjectSnapshot,
+    digest,
+)
 from workflows.organization.geography import provinces_around
 from workflows.organization.roles import split_group
 from workflows.organization.structure.districts import districts_of
@@ -34,7 +42,7 @@ MAX_BRIEF_TEXT: Final = 20_000
 
 
 @dataclass(frozen=True, slots=True)
-class Edit:
+class ProjectEdit:
     """The requested edits to one project. An edit without a uid adds a project outside the plan."""
 
     uid: str = ""
@@ -47,20 +55,20 @@ class Edit:
 
 
 @dataclass(frozen=True, slots=True)
-class Request:
+class ChangeRequest:
     """A request for a change. The year's free funds supply or receive what its edits leave unbalanced."""
 
     year_id: int
-    edits: Sequence[Edit]
+    edits: Sequence[ProjectEdit]
     reason: str
     skip_reason: str = ""
     compensates: int | None = None  # the id of an earlier year's activity, whose lapsed contract the last edit pays
 
 
-def continuation(contract: LapsedContract, amount: int | None = None) -> Edit:
+def continuation_edit(contract: LapsedContract, amount: int | None = None) -> ProjectEdit:
     """Return the edit that continues a lapsed contract as a project of a later year, by default in full."""
     texts = {name: getattr(contract.project, name) for name in ("name", "owner", "owner_name", "district")}
-    return Edit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
+    return ProjectEdit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
 
 
 def requester_of(year: BudgetYear, access: BudgetAccess) -> str:
@@ -82,12 +90,12 @@ def district_codes(unit: str) -> list[str]:
     ]
 
 
-def propose(session: Session, access: BudgetAccess, request: Request) -> Proposal:
+def propose(session: Session, access: BudgetAccess, request: ChangeRequest) -> ProjectChangeProposal:
     """Return the proposal that submitting a request would seal, or raise an error if it is invalid."""
     year = readable_year(session, request.year_id, access, whole=False)
     if not requester_of(year, access):
         raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
-    builder = _Builder(session, year, access)
+    builder = _ProposalBuilder(session, year, access)
     differences = tuple(
         difference for difference in map(builder.difference, request.edits) if difference.before != difference.after
     )
@@ -96,7 +104,7 @@ def propose(session: Session, access: BudgetAccess, request: Request) -> Proposa
     if len({difference.after.uid for difference in differences}) < len(differences):
         raise InvalidEntry(field="target")
     ensure_not_pending(session, year.id, differences)
-    draft = Proposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
+    draft = ProjectChangeProposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
     if request.compensates is not None:
         amount = sum(differences[-1].amounts.values()) if differences[-1].is_new else 0
         draft = replace(draft, compensation=checked_compensation(session, year, request.compensates, amount, access))
@@ -111,7 +119,7 @@ def propose(session: Session, access: BudgetAccess, request: Request) -> Proposa
     return replace(draft, case=case, route=route, skipped=skipped, skip_reason=skip_reason)
 
 
-def ensure_not_pending(session: Session, year_id: int, differences: Sequence[Difference]) -> None:
+def ensure_not_pending(session: Session, year_id: int, differences: Sequence[ProjectDifference]) -> None:
     """Allow one pending change per project, so that no body decides on values that another change replaces."""
     pending = pending_changes(session, year_id)
     for difference in differences:
@@ -119,7 +127,7 @@ def ensure_not_pending(session: Session, year_id: int, differences: Sequence[Dif
             raise ChangePending(change_id=pending[difference.after.uid])
 
 
-class _Builder:
+class _ProposalBuilder:
     """Checks requested edits against the current projects and balances of a budget year."""
 
     def __init__(self, session: Session, year: BudgetYear, access: BudgetAccess) -> None:
@@ -127,18 +135,18 @@ class _Builder:
         self.year = year
         self.access = access
         self.activities = activities_of(session, year.id)
-        self.position = position_of(session, year.id)
+        self.position = load_year_position(session, year.id)
 
-    def difference(self, edit: Edit) -> Difference:
+    def difference(self, edit: ProjectEdit) -> ProjectDifference:
         """Validate an edit, and return the project as it is before and after the edit."""
-        before = self._before(edit)
+        before = self._snapshot_before(edit)
         if edit.cancel and edit.uid:
             # A cancelled project gives up its available money and keeps the rest.
             remaining_activities = (
                 replace(activity, budget=activity.budget and activity.budget - self._available(activity.uid))
                 for activity in before.activities
             )
-            return Difference(before, replace(before, activities=tuple(remaining_activities), active=False))
+            return ProjectDifference(before, replace(before, activities=tuple(remaining_activities), active=False))
         if not before.active or not {*edit.budgets, *edit.names} <= {activity.uid for activity in before.activities}:
             raise FormOutdated
         for amount in (*edit.budgets.values(), *(amount for _name, amount in edit.added)):
@@ -146,7 +154,7 @@ class _Builder:
         activities = [
             replace(
                 activity,
-                name=_edited(activity.name, edit.names.get(activity.uid) or activity.name),
+                name=_edited_text(activity.name, edit.names.get(activity.uid) or activity.name),
                 budget=edit.budgets.get(activity.uid, activity.budget),
             )
             for activity in before.activities
@@ -156,7 +164,9 @@ class _Builder:
             activities.append(ActivityState(uid, checked_text(clean(name), "added_name", required=True), amount))
         if not activities or not all(amount for _name, amount in edit.added):
             raise InvalidEntry(field="added_budget" if edit.uid else "amount")
-        return Difference(before, replace(before, brief=self._brief(before.brief, edit), activities=tuple(activities)))
+        return ProjectDifference(
+            before, replace(before, brief=self._validated_brief(before.brief, edit), activities=tuple(activities))
+        )
 
     def check_funds(self, amounts: Mapping[str | None, int]) -> None:
         """Raise `InsufficientFunds` if an activity or the free funds would lose more than is available."""
@@ -187,13 +197,13 @@ class _Builder:
         """
         return str(uuid.uuid5(uuid.NAMESPACE_OID, f"{self.year.id}/{len(self.activities)}/{name}"))
 
-    def _before(self, edit: Edit) -> Snapshot:
+    def _snapshot_before(self, edit: ProjectEdit) -> ProjectSnapshot:
         """Return the project's current state, after checking the permission and that the form is current."""
         is_planner = self.access.may_write(self.year.unit)
         if not edit.uid:
             if not is_planner and edit.texts.get("owner") not in self.access.offices:
                 raise InvalidEntry(field="new_owner")
-            return Snapshot(self._new_uid("/".join((edit.texts.get("name", ""), *dict(edit.added)))), Brief())
+            return ProjectSnapshot(self._new_uid("/".join((edit.texts.get("name", ""), *dict(edit.added)))), Brief())
         project = find_project(self.session, self.year.id, edit.uid)
         if project is None or not (is_planner or project.owner in self.access.offices):
             raise BudgetNotFound(uid=edit.uid)
@@ -202,9 +212,9 @@ class _Builder:
             raise FormOutdated
         return before
 
-    def _brief(self, old: Brief, edit: Edit) -> Brief:
+    def _validated_brief(self, old: Brief, edit: ProjectEdit) -> Brief:
         prefix = "brief_" if edit.uid else "new_"
-        new = replace(old, **{name: _edited(getattr(old, name), text) for name, text in edit.texts.items()})
+        new = replace(old, **{name: _edited_text(getattr(old, name), text) for name, text in edit.texts.items()})
         offices = offices_of(self.session, self.year.unit)
         valid = {
             name: getattr(new, name) == getattr(old, name) or len(text) <= MAX_BRIEF_TEXT
@@ -221,7 +231,7 @@ class _Builder:
         return new
 
 
-def _edited(old: str, typed: str) -> str:
+def _edited_text(old: str, typed: str) -> str:
     """Keep the stored text if a form only changed its white space."""
     new = clean(typed).strip()
     return old if new.split() == clean(old).split() else new

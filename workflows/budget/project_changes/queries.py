@@ -12,13 +12,13 @@ from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import Outcome, State
+from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
 from workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
-from workflows.budget.project_changes.values import ChangeState, Difference
+from workflows.budget.project_changes.values import ChangeState, ProjectDifference
 
 
 @dataclass(frozen=True, slots=True)
-class Standby:
+class StandbyProject:
     """A Y2 project with the amounts that its activities still need, by activity uid."""
 
     project: YearProject
@@ -67,7 +67,7 @@ def readable_change(session: Session, change_id: int, access: BudgetAccess) -> t
     raise BudgetNotFound(change_id=change_id)
 
 
-def readable_projects(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> list[Difference]:
+def readable_projects(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> list[ProjectDifference]:
     """Return the differences of a change that a user may read. An office sees only its own projects."""
     reads_all = access.may_read(year.unit)
     return [
@@ -95,26 +95,32 @@ def is_paper_decision(session: Session, task_id: str) -> bool:
     return session.scalar(select(ChangeDecision.request_id).filter_by(task_id=task_id)) is not None
 
 
-def standby_projects(session: Session, year_id: int, position: YearPosition) -> list[Standby]:
+def standby_projects(session: Session, year_id: int, position: YearPosition) -> list[StandbyProject]:
     """Return the Y2 projects that need funds in rank order, counting what pending changes will give them."""
     pending = session.scalars(select(ProjectChange).filter_by(year_id=year_id, state=ChangeState.PENDING))
     promised = {uid: gain for change in pending for uid, gain in change.proposal.amounts.items() if gain > 0}
     query = (
         select(YearProject, YearActivity)
         .join(YearActivity, YearActivity.project_id == YearProject.id)
-        .where(YearActivity.year_id == year_id, YearActivity.outcome == Outcome.Y2, YearActivity.state == State.ACTIVE)
+        .where(
+            YearActivity.year_id == year_id,
+            YearActivity.outcome == ScreeningOutcome.Y2,
+            YearActivity.state == ProjectState.ACTIVE,
+        )
         .order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position)
     )
-    standby_by_id: dict[int, Standby] = {}
+    standby_by_id: dict[int, StandbyProject] = {}
     for project, activity in session.execute(query):
         money = position.of(activity.id)
         need = (activity.supported or 0) - (money.budget or 0) - money.released - promised.get(activity.uid, 0)
         if need > 0:
-            standby_by_id.setdefault(project.id, Standby(project, {})).needs[activity.uid] = need
+            standby_by_id.setdefault(project.id, StandbyProject(project, {})).needs[activity.uid] = need
     return list(standby_by_id.values())
 
 
-def report(session: Session, year_id: int, states: Collection[ChangeState] = tuple(ChangeState)) -> list[ReportEntry]:
+def report_entries(
+    session: Session, year_id: int, states: Collection[ChangeState] = tuple(ChangeState)
+) -> list[ReportEntry]:
     """Return a year's changes in the order of their numbers. The caller checks the permission."""
     conditions = (ProjectChange.year_id == year_id, ProjectChange.state.in_(states))
     changes = session.scalars(select(ProjectChange).where(*conditions).order_by(ProjectChange.number))

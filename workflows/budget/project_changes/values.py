@@ -24,7 +24,7 @@ class Case(IntEnum):
     LAPSE = 6
 
 
-class Step(StrEnum):
+class ProjectChangeStep(StrEnum):
     """The recorded steps in their order. Decisions are stored under these values."""
 
     OPINION = "bureau_opinion"
@@ -34,7 +34,7 @@ class Step(StrEnum):
     TRANSFER = "record_transfer"
 
 
-BODIES: Final = (Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL)
+BODIES: Final = (ProjectChangeStep.COMMITTEE, ProjectChangeStep.REGIONAL, ProjectChangeStep.NATIONAL)
 
 
 class ChangeState(StrEnum):
@@ -75,7 +75,7 @@ class ActivityState:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class ProjectSnapshot:
     """A project at one moment."""
 
     uid: str
@@ -91,11 +91,11 @@ class Snapshot:
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class ProjectDifference:
     """One project before and after a change. A new project has an empty `before`."""
 
-    before: Snapshot
-    after: Snapshot
+    before: ProjectSnapshot
+    after: ProjectSnapshot
 
     @property
     def is_new(self) -> bool:
@@ -147,13 +147,13 @@ class FundSource:
 
 
 @dataclass(frozen=True, slots=True)
-class Proposal:
+class ProjectChangeProposal:
     """The sealed content of a change. A field that a later release adds needs a default."""
 
-    projects: tuple[Difference, ...]
+    projects: tuple[ProjectDifference, ...]
     reason: str
     case: Case
-    route: tuple[Step, ...]
+    route: tuple[ProjectChangeStep, ...]
     skipped: tuple[int, ...] = ()  # The ranks of the Y2 projects that the change skips.
     skip_reason: str = ""
     leftover: int = 0  # The released money that the change uses.
@@ -179,6 +179,6 @@ class Proposal:
         return sum(gain for gain in self.amounts.values() if gain > 0)
 
 
-def digest(value: Proposal | Snapshot) -> str:
+def digest(value: ProjectChangeProposal | ProjectSnapshot) -> str:
     """Return the SHA-256 of a value's stored form."""
     return hashlib.sha256(dump_payload(value).encode()).hexdigest()

@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from workflows.core.calendar.area_calendar import AwaitedDay, Calendar
-from workflows.core.calendar.commands import Change, add_holidays, change_calendar, seed_holidays, withdraw_holiday
+from workflows.core.calendar.commands import (
+    CalendarChange,
+    add_holidays,
+    change_calendar,
+    seed_holidays,
+    withdraw_holiday,
+)
 from workflows.core.calendar.counting import Count, Unit, count, end_of_period
 from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
-from workflows.core.calendar.lateness import came_late, how_pressing, late_from
+from workflows.core.calendar.lateness import late_from, urgency_sort_key, was_overdue_on_arrival
 from workflows.core.calendar.local_time import (
     BANGKOK,
     OFFICE_OPENS,
@@ -17,36 +23,36 @@ from workflows.core.calendar.local_time import (
     moment_of,
     year_of,
 )
-from workflows.core.calendar.period_changes import days_left, extend, go_on
-from workflows.core.calendar.periods import THAT_DAY, CountedDate, Period, read_period
-from workflows.core.calendar.reader import own_hours, read_calendar, shipped_calendar
-from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
-from workflows.core.calendar.working_days import DayOff, DaysOff
-from workflows.core.calendar.working_hours import USUAL, Hours
+from workflows.core.calendar.period_changes import days_left, extend, resume_period
+from workflows.core.calendar.periods import SAME_DAY, CalendarPeriod, CountedDate, read_period
+from workflows.core.calendar.reader import areas_with_own_hours, read_calendar, shipped_calendar
+from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
+from workflows.core.calendar.working_hours import DEFAULT_HOURS, Hours
 
 __all__ = [
     "BANGKOK",
+    "DEFAULT_HOURS",
     "OFFICE_OPENS",
-    "THAT_DAY",
-    "USUAL",
+    "SAME_DAY",
     "AreasOf",
     "AwaitedDay",
     "Calendar",
-    "Change",
+    "CalendarChange",
+    "CalendarPeriod",
     "Count",
     "CountedDate",
-    "DayOff",
     "DaysOff",
     "DueDates",
+    "HolidayKind",
     "Hours",
-    "Kind",
-    "Period",
+    "NonWorkingDay",
     "SeedHoliday",
     "Unit",
     "UnitCalendar",
     "WorkingDaysBetween",
     "add_holidays",
-    "came_late",
+    "areas_with_own_hours",
     "change_calendar",
     "count",
     "day_of",
@@ -56,16 +62,16 @@ __all__ = [
     "end_of_business",
     "end_of_period",
     "extend",
-    "go_on",
-    "how_pressing",
     "is_in_time",
     "late_from",
     "moment_of",
-    "own_hours",
     "read_calendar",
     "read_period",
+    "resume_period",
     "seed_holidays",
     "shipped_calendar",
+    "urgency_sort_key",
+    "was_overdue_on_arrival",
     "withdraw_holiday",
     "year_of",
 ]

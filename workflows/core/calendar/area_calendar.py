@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from workflows.core.calendar.local_time import moment_of
-from workflows.core.calendar.working_days import DayOff, DaysOff
+from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
 from workflows.core.calendar.working_hours import Hours, hours_on
 
 
@@ -24,7 +24,7 @@ class AwaitedDay:
 class Calendar:
     """The holidays and working hours that apply to some areas in one calendar revision."""
 
-    days_off: DaysOff
+    non_working_days: DaysOff
     announced_until: dt.date
     awaited: tuple[AwaitedDay, ...] = ()
     hours: tuple[Hours, ...] = ()
@@ -50,7 +50,7 @@ class Calendar:
 
 def calendar_of(
     areas: Sequence[str],
-    days_off: Iterable[DayOff],
+    days_off: Iterable[NonWorkingDay],
     announced_until: dt.date,
     awaited: Iterable[AwaitedDay],
     hours: Iterable[Hours],

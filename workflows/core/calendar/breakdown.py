@@ -6,20 +6,20 @@ import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from workflows.core.calendar.working_days import DayOff
+from workflows.core.calendar.working_days import NonWorkingDay
 
 
 @dataclass(frozen=True, slots=True)
-class SumLine:
-    """A range of counted days with their first and last `numbers`, or one skipped `day_off`."""
+class BreakdownRow:
+    """A range of counted days with their first and last `numbers`, or one skipped `non_working_day`."""
 
     first: dt.date
     last: dt.date
     numbers: tuple[int, int] | None
-    day_off: DayOff | None
+    non_working_day: NonWorkingDay | None
 
 
-def lines_of(start: dt.date, due: dt.date, skipped: Sequence[DayOff]) -> Iterator[SumLine]:
+def break_down_period(start: dt.date, due: dt.date, skipped: Sequence[NonWorkingDay]) -> Iterator[BreakdownRow]:
     """Yield the rows in counting order, which is backwards if the due date is before the start."""
     step = dt.timedelta(days=1 if due >= start else -1)
     days_off = {day_off.date: day_off for day_off in skipped}
@@ -33,12 +33,12 @@ def lines_of(start: dt.date, due: dt.date, skipped: Sequence[DayOff]) -> Iterato
     while (due - day) / step >= 0:
         if day in days_off:
             if range_start is not None:
-                yield SumLine(range_start[0], day - step, numbers=(range_start[1], number), day_off=None)
+                yield BreakdownRow(range_start[0], day - step, numbers=(range_start[1], number), non_working_day=None)
                 range_start = None
-            yield SumLine(day, day, numbers=None, day_off=days_off[day])
+            yield BreakdownRow(day, day, numbers=None, non_working_day=days_off[day])
         else:
             number += 1
             range_start = range_start or (day, number)
         day += step
     if range_start is not None:
-        yield SumLine(range_start[0], due, numbers=(range_start[1], number), day_off=None)
+        yield BreakdownRow(range_start[0], due, numbers=(range_start[1], number), non_working_day=None)

@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.reader import forget
+from workflows.core.calendar.reader import clear_cached_revision
 from workflows.core.calendar.shipped_holidays import (
     ANNOUNCED_UNTIL,
-    Kind,
+    HolidayKind,
     SeedHoliday,
     shipped_awaited,
     shipped_holidays,
@@ -29,11 +29,11 @@ if TYPE_CHECKING:
 
 SHIPPED: Final = "as shipped"
 _SEEDER: Final = "system"
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(4921830056112)")
+_REVISION_LOCK: Final = text("SELECT pg_advisory_xact_lock(4921830056112)")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Change:
+class CalendarChange:
     """The changes of one revision. To correct a holiday, withdraw it and add the correct one."""
 
     add: Sequence[SeedHoliday] = ()
@@ -50,7 +50,7 @@ class Change:
         return frozenset((day.date, day.area) for day in self.add if day.until is None)
 
 
-CALENDAR_GUARD: Final = Hook[Callable[[Session, Change, str], None]]("calendar guard")
+CALENDAR_GUARD: Final = Hook[Callable[[Session, CalendarChange, str], None]]("calendar guard")
 """A permission check that receives every change and its actor. The calendar does not know about users."""
 
 
@@ -59,16 +59,16 @@ def seed_holidays(session: Session, now: dt.datetime) -> int:
 
     A calendar that has any revision is left unchanged, so that administrators' corrections are not undone.
     """
-    _wait_for_turn(session)
+    _lock_revisions(session)
     if session.scalar(select(func.count()).select_from(CalendarRevision)):
         return 0
     holidays = (*shipped_holidays(), *shipped_awaited())
-    revision = _revise(session, ANNOUNCED_UNTIL, actor=_SEEDER, note=SHIPPED, now=now)
-    _add(session, holidays, revision)
+    revision = _create_revision(session, ANNOUNCED_UNTIL, actor=_SEEDER, note=SHIPPED, now=now)
+    _insert_holidays(session, holidays, revision)
     return len(holidays)
 
 
-def change_calendar(session: Session, change: Change, *, actor: str, note: str, now: dt.datetime) -> int:
+def change_calendar(session: Session, change: CalendarChange, *, actor: str, note: str, now: dt.datetime) -> int:
     """Save a change as one revision, and return the revision's ID.
 
     Args:
@@ -84,17 +84,17 @@ def change_calendar(session: Session, change: Change, *, actor: str, note: str, 
     """
     if (guard := CALENDAR_GUARD.find()) is not None:
         guard(session, change, actor)
-    _wait_for_turn(session)
+    _lock_revisions(session)
     until = change.announced_until or announced_until_now(session)
-    revision = _revise(session, until, actor=actor, note=note, now=now)
+    revision = _create_revision(session, until, actor=actor, note=note, now=now)
     for table, row_ids in ((Holiday, change.withdraw), (WorkingHours, change.withdraw_hours)):
         for row_id in row_ids:
             _withdraw(session, table, row_id, revision)
     seen: set[tuple[dt.date, str, str]] = set()
     for holiday in change.add:
-        _check(session, holiday, seen)
-    _add(session, change.add, revision)
-    for row_id in awaited_among(session, change.add):
+        _validate_holiday(session, holiday, seen)
+    _insert_holidays(session, change.add, revision)
+    for row_id in find_settled_awaited_ids(session, change.add):
         _withdraw(session, Holiday, row_id, revision)
     if change.hours:
         session.execute(insert(WorkingHours), [asdict(hours) | {"added_in": revision} for hours in change.hours])
@@ -115,7 +115,7 @@ def add_holidays(
     Raises:
         HolidayRefused: A holiday has no name or is already in the calendar.
     """
-    change = Change(add=holidays, announced_until=announced_until)
+    change = CalendarChange(add=holidays, announced_until=announced_until)
     change_calendar(session, change, actor=actor, note=note, now=now)
     return len(holidays)
 
@@ -126,7 +126,7 @@ def withdraw_holiday(session: Session, holiday_id: int, *, actor: str, note: str
     Raises:
         HolidayNotFound: No holiday in force has this ID.
     """
-    change_calendar(session, Change(withdraw=[holiday_id]), actor=actor, note=note, now=now)
+    change_calendar(session, CalendarChange(withdraw=[holiday_id]), actor=actor, note=note, now=now)
 
 
 def announced_until_now(session: Session) -> dt.date:
@@ -135,18 +135,18 @@ def announced_until_now(session: Session) -> dt.date:
     return newest or ANNOUNCED_UNTIL
 
 
-def _add(session: Session, holidays: Sequence[SeedHoliday], revision: int) -> None:
+def _insert_holidays(session: Session, holidays: Sequence[SeedHoliday], revision: int) -> None:
     rows = [asdict(holiday) | {"kind": str(holiday.kind), "added_in": revision} for holiday in holidays]
     if rows:
         session.execute(insert(Holiday), rows)
 
 
-def awaited_among(session: Session, added: Sequence[SeedHoliday]) -> list[int]:
+def find_settled_awaited_ids(session: Session, added: Sequence[SeedHoliday]) -> list[int]:
     """Return the IDs of the unannounced holidays that get their date from the added holidays.
 
     A partial match of the name is enough, because other programs use longer names.
     """
-    awaited = select(Holiday).where(Holiday.kind == str(Kind.AWAITED), Holiday.withdrawn_in.is_(None))
+    awaited = select(Holiday).where(Holiday.kind == str(HolidayKind.AWAITED), Holiday.withdrawn_in.is_(None))
     days = [day for day in added if day.until is None]
     rows = session.scalars(awaited).all() if days else ()
     return [row.id for row in rows if any(settles(day, row) for day in days)]
@@ -171,11 +171,11 @@ def _withdraw(session: Session, table: type[Holiday | WorkingHours], row_id: int
         raise HolidayNotFound(f"Expected a holiday in force with number {row_id}, but there is none.", id=row_id)
 
 
-def _check(session: Session, holiday: SeedHoliday, seen: set[tuple[dt.date, str, str]]) -> None:
+def _validate_holiday(session: Session, holiday: SeedHoliday, seen: set[tuple[dt.date, str, str]]) -> None:
     """Reject an invalid or duplicate holiday, and add a valid one to `seen`."""
     if not holiday.name.strip():
         raise HolidayRefused(f"Expected a name for the day off on {holiday.date}, but there is none.")
-    if (holiday.kind is Kind.AWAITED) != (holiday.until is not None and holiday.until >= holiday.date):
+    if (holiday.kind is HolidayKind.AWAITED) != (holiday.until is not None and holiday.until >= holiday.date):
         raise HolidayRefused(
             f"Expected first and last day of what is awaited, and of nothing else, but not so for {holiday.name!r}.",
             date=holiday.date.isoformat(),
@@ -191,11 +191,11 @@ def _check(session: Session, holiday: SeedHoliday, seen: set[tuple[dt.date, str,
     seen.add(key)
 
 
-def _revise(session: Session, announced_until: dt.date, *, actor: str, note: str, now: dt.datetime) -> int:
+def _create_revision(session: Session, announced_until: dt.date, *, actor: str, note: str, now: dt.datetime) -> int:
     revision = CalendarRevision(stamp=uuid.uuid4().hex, at=now, by=actor, note=note, announced_until=announced_until)
     session.add(revision)
     session.flush()
-    forget(session)
+    clear_cached_revision(session)
     return revision.id
 
 
@@ -209,7 +209,7 @@ def _is_known(session: Session, holiday: SeedHoliday) -> bool:
     return session.scalar(query) is not None
 
 
-def _wait_for_turn(session: Session) -> None:
+def _lock_revisions(session: Session) -> None:
     """Make revisions commit in the order of their IDs. SQLite has only one writer and needs no lock."""
     if session.connection().dialect.name == "postgresql":
-        session.execute(_ONE_AT_A_TIME)
+        session.execute(_REVISION_LOCK)

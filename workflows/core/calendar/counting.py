@@ -16,14 +16,14 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.core.calendar.errors import PeriodTooLong
-from workflows.core.calendar.working_days import DayOff, DaysOff
+from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
 
-LONGEST: Final = 36_525
+MAX_PERIOD_DAYS: Final = 36_525
 """The number of days in the longest supported period, which is a hundred years."""
 
-_ONE: Final = dt.timedelta(days=1)
+_ONE_DAY: Final = dt.timedelta(days=1)
 _MONTHS_A_YEAR: Final = 12
-_LONGER_BY: Final = dt.timedelta(days=3)
+_MAX_MONTH_LENGTH_DIFFERENCE: Final = dt.timedelta(days=3)
 
 
 class Unit(StrEnum):
@@ -35,9 +35,9 @@ class Unit(StrEnum):
     YEARS = "years"
 
 
-_LONGEST_IN: Final = {
-    Unit.WORKING: LONGEST,
-    Unit.CALENDAR: LONGEST,
+_MAX_PERIOD_BY_UNIT: Final = {
+    Unit.WORKING: MAX_PERIOD_DAYS,
+    Unit.CALENDAR: MAX_PERIOD_DAYS,
     Unit.MONTHS: 100 * _MONTHS_A_YEAR,
     Unit.YEARS: 100,
 }
@@ -54,7 +54,7 @@ class Count:
     due: dt.date
     counted: int
     """The number of days that counted towards the period. It is never negative."""
-    skipped: tuple[DayOff, ...]
+    skipped: tuple[NonWorkingDay, ...]
     """The days off that were not counted or that moved the due date, in counting order."""
 
 
@@ -72,7 +72,7 @@ def count(start: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:
     Raises:
         PeriodTooLong: The period exceeds a hundred years or the range of supported dates.
     """
-    if abs(days) > _LONGEST_IN[unit]:
+    if abs(days) > _MAX_PERIOD_BY_UNIT[unit]:
         raise PeriodTooLong(
             "Expected a period of at most a hundred years, but it is longer.", days=days, unit=str(unit)
         )
@@ -109,17 +109,17 @@ def count(start: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:
 def end_of_period(start: dt.date, number: int, unit: Unit) -> dt.date:
     """Return the last day of a period that is not in working days, whether offices are open then or not."""
     if unit is Unit.CALENDAR:
-        return start + number * _ONE
+        return start + number * _ONE_DAY
     months = number * _MONTHS_A_YEAR if unit is Unit.YEARS else number
     return _months_after(start, months) if months >= 0 else _months_before(start, -months)
 
 
 def _months_after(start: dt.date, months: int) -> dt.date:
-    first_day = start + _ONE  # the day after the event is the first that counts
-    year, month = _month(first_day, months)
+    first_day = start + _ONE_DAY  # the day after the event is the first that counts
+    year, month = _shift_month(first_day, months)
     month_length = calendar.monthrange(year, month)[1]
     return (
-        dt.date(year, month, first_day.day) - _ONE
+        dt.date(year, month, first_day.day) - _ONE_DAY
         if first_day.day <= month_length
         else dt.date(year, month, month_length)
     )
@@ -127,14 +127,14 @@ def _months_after(start: dt.date, months: int) -> dt.date:
 
 def _months_before(end: dt.date, months: int) -> dt.date:
     """Return the latest start date from which a period of `months` ends on or before `end`."""
-    year, month = _month(end, -months)
-    day = dt.date(year, month, min(end.day, calendar.monthrange(year, month)[1])) + _LONGER_BY
+    year, month = _shift_month(end, -months)
+    day = dt.date(year, month, min(end.day, calendar.monthrange(year, month)[1])) + _MAX_MONTH_LENGTH_DIFFERENCE
     while _months_after(day, months) > end:
-        day -= _ONE
+        day -= _ONE_DAY
     return day
 
 
-def _month(day: dt.date, months: int) -> tuple[int, int]:
+def _shift_month(day: dt.date, months: int) -> tuple[int, int]:
     """Return the year and month that are `months` after a day's month."""
     years, month = divmod(day.month - 1 + months, _MONTHS_A_YEAR)
     return day.year + years, month + 1

@@ -8,20 +8,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
-from workflows.core.calendar.commands import Change, announced_until_now
+from workflows.core.calendar.commands import CalendarChange, announced_until_now
 from workflows.core.calendar.models import Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import SeedHoliday
-from workflows.core.calendar.working_days import DayOff
+from workflows.core.calendar.working_days import NonWorkingDay
 from workflows.core.calendar.working_hours import Hours
 
 
-class Draft:
+class CalendarPreview:
     """Reads calendars as if an unsaved change had been applied."""
 
-    def __init__(self, session: Session, change: Change) -> None:
+    def __init__(self, session: Session, change: CalendarChange) -> None:
         self._session = session
         self._change = change
-        self._held = session.scalars(
+        self._remaining_holidays = session.scalars(
             select(Holiday)
             .where(Holiday.withdrawn_in.is_(None), Holiday.id.not_in(change.withdraw))
             .order_by(Holiday.date, Holiday.id)
@@ -31,20 +31,20 @@ class Draft:
             .where(WorkingHours.withdrawn_in.is_(None), WorkingHours.id.not_in(change.withdraw_hours))
             .order_by(WorkingHours.id)
         )
-        self._hours = (*(_hours(row) for row in hours), *change.hours)
+        self._hours = (*(_hours_from_row(row) for row in hours), *change.hours)
 
     def calendar_of(self, areas: Sequence[str]) -> Calendar:
         """Return the calendar that these areas would have after the change."""
-        all_holidays: tuple[Holiday | SeedHoliday, ...] = (*self._held, *self._change.add)
+        all_holidays: tuple[Holiday | SeedHoliday, ...] = (*self._remaining_holidays, *self._change.add)
         days = [day for day in all_holidays if day.area in areas]
         return calendar_of(
             areas,
-            (DayOff(day.date, day.name, day.source) for day in days if day.until is None),
+            (NonWorkingDay(day.date, day.name, day.source) for day in days if day.until is None),
             self._change.announced_until or announced_until_now(self._session),
             (AwaitedDay(day.date, day.until, day.name) for day in days if day.until is not None),
             (hours for hours in self._hours if hours.area in areas),
         )
 
 
-def _hours(row: WorkingHours) -> Hours:
+def _hours_from_row(row: WorkingHours) -> Hours:
     return Hours(area=row.area, valid_from=row.valid_from, opens=row.opens, closes=row.closes, due_at=row.due_at)

@@ -14,7 +14,7 @@ from workflows.core.calendar.area_calendar import Calendar
 from workflows.core.calendar.counting import count
 from workflows.core.calendar.errors import PeriodTooLong
 from workflows.core.calendar.local_time import BANGKOK, day_of
-from workflows.core.calendar.periods import Period, read_period
+from workflows.core.calendar.periods import CalendarPeriod, read_period
 from workflows.core.calendar.reader import read_calendar, shipped_calendar
 from workflows.core.calendar.working_days import DaysOff
 
@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 AreasOf = Callable[[Session, str], Sequence[str]]
 """Returns the areas that contain a unit (`TH-52` → `TH`, `NORTH`, `TH-52`), or the nation for an unknown unit."""
 
-_UNIT: Final = "unit"
-_A_DAY: Final = re.compile(r"\d{4}-\d{2}-\d{2}", re.ASCII)
+_UNIT_VARIABLE: Final = "unit"
+_ISO_DATE: Final = re.compile(r"\d{4}-\d{2}-\d{2}", re.ASCII)
 
 
 class DueDates:
@@ -47,10 +47,10 @@ class DueDates:
             ValueError: The value is not a date, moment, duration or period.
         """
         period = read_period(value)
-        day = _whole_day(value)
+        day = _parse_date_only(value)
         if period is None and day is None:
             return self._iso.resolve(session, value, now=now, variables=variables)
-        unit_code = (period.whose if period is not None else "") or str(variables.get(_UNIT) or "")
+        unit_code = (period.calendar_unit if period is not None else "") or str(variables.get(_UNIT_VARIABLE) or "")
         calendar = read_calendar(session, self._areas_of(session, unit_code))
         if period is None:
             assert day is not None
@@ -65,23 +65,23 @@ class DueDates:
         period = read_period(value)
         if period is None:
             return value
-        return str(replace(period, whose=period.whose or str(variables.get(_UNIT) or "")))
+        return str(replace(period, calendar_unit=period.calendar_unit or str(variables.get(_UNIT_VARIABLE) or "")))
 
 
-def _whole_day(value: object) -> dt.date | None:
+def _parse_date_only(value: object) -> dt.date | None:
     """Return the value as a date, or None if it includes a time or is not a date."""
-    if isinstance(value, str) and _A_DAY.fullmatch(value.strip()):
+    if isinstance(value, str) and _ISO_DATE.fullmatch(value.strip()):
         return dt.date.fromisoformat(value.strip())
     return value if isinstance(value, dt.date) and not isinstance(value, dt.datetime) else None
 
 
-def due_of(period: Period, start: dt.date, calendar: Calendar) -> dt.datetime:
+def due_of(period: CalendarPeriod, start: dt.date, calendar: Calendar) -> dt.datetime:
     """Return the moment, in UTC, at which a period that is counted from `start` ends.
 
     Raises:
         PeriodTooLong: The period exceeds a hundred years.
     """
-    return calendar.due_moment(count(start, period.number, period.unit, calendar.days_off).due)
+    return calendar.due_moment(count(start, period.number, period.unit, calendar.non_working_days).due)
 
 
 class WorkingDaysBetween:
@@ -96,7 +96,7 @@ class WorkingDaysBetween:
         last = day_of(end)
         if last <= first:
             return 0
-        return read_calendar(session, self._areas_of(session, unit)).days_off.between(first, last)
+        return read_calendar(session, self._areas_of(session, unit)).non_working_days.between(first, last)
 
 
 class UnitCalendar:
@@ -107,12 +107,12 @@ class UnitCalendar:
 
     def add(self, session: Session | None, day: dt.date, count: int, unit: str) -> dt.date:
         """Return the date `count` working days after a day, or before it if `count` is negative."""
-        return self._days_off(session, unit).shift(day, count)
+        return self._non_working_days(session, unit).shift(day, count)
 
     def between(self, session: Session | None, start: dt.date, end: dt.date, unit: str) -> int:
         """Count a unit's working days after `start`, up to and including `end`. Backwards counts are negative."""
-        return self._days_off(session, unit).between(start, end)
+        return self._non_working_days(session, unit).between(start, end)
 
-    def _days_off(self, session: Session | None, unit: str) -> DaysOff:
+    def _non_working_days(self, session: Session | None, unit: str) -> DaysOff:
         areas = tuple(self._areas_of(unit))
-        return (shipped_calendar(areas) if session is None else read_calendar(session, areas)).days_off
+        return (shipped_calendar(areas) if session is None else read_calendar(session, areas)).non_working_days

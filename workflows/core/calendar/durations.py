@@ -26,11 +26,11 @@ UNITS: Final[dict[str, tuple[int, str]]] = {
 }
 """The number and kind of days in each unit. The keys are singular and have no spaces or hyphens."""
 
-_PLAIN: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
+_NORMALIZED_CHARACTERS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _ISO: Final = re.compile(r"p(?:(\d+)y)?(?:(\d+)m)?(?:(\d+)w)?(?:(\d+)d)?", re.ASCII)
 _ISO_UNITS: Final = ("year", "month", "week", "calendarday")
 _TERM: Final = re.compile(r"(\d{1,3}(?:[, ]\d{3})+|\d+)(?:\.0+)?(\D*)", re.ASCII)
-_LONGEST: Final = 80
+_MAX_TEXT_LENGTH: Final = 80
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,9 +48,9 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     With `exact`, also return None for months and years, whose lengths vary.
     """
     # Some keyboards and PDF files write the vowel of ทำ as two characters.
-    text = " ".join(typed.translate(_PLAIN).replace("\u0e4d\u0e32", "\u0e33").lower().split())
+    text = " ".join(typed.translate(_NORMALIZED_CHARACTERS).replace("\u0e4d\u0e32", "\u0e33").lower().split())
     sign = -1 if text.startswith("-") else 1
-    terms = _terms(re.sub(r"^[-+] ?", "", text)) if len(text) <= _LONGEST else []
+    terms = _split_terms(re.sub(r"^[-+] ?", "", text)) if len(text) <= _MAX_TEXT_LENGTH else []
     if len(terms) == 1 and not terms[0][1]:
         return Duration(sign * terms[0][0])
     if not terms or any(unit not in UNITS for _count, unit in terms):
@@ -65,7 +65,7 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     return Duration(sign * days, kind)
 
 
-def _terms(text: str) -> list[tuple[int, str]]:
+def _split_terms(text: str) -> list[tuple[int, str]]:
     """Split a text into numbers and their units."""
     if iso := _ISO.fullmatch(text):
         return [(int(count), unit) for count, unit in zip(iso.groups(), _ISO_UNITS, strict=True) if count]

@@ -9,7 +9,7 @@ import datetime as dt
 from typing import overload
 
 
-def came_late(due: dt.datetime | None, received_at: dt.datetime | None) -> bool:
+def was_overdue_on_arrival(due: dt.datetime | None, received_at: dt.datetime | None) -> bool:
     """Return whether the work was already overdue when it was received."""
     return due is not None and received_at is not None and received_at > due
 
@@ -20,10 +20,10 @@ def late_from(due: dt.datetime, received_at: dt.datetime | None) -> dt.datetime:
 def late_from(due: dt.datetime | None, received_at: dt.datetime | None) -> dt.datetime | None: ...
 def late_from(due: dt.datetime | None, received_at: dt.datetime | None) -> dt.datetime | None:
     """Return the moment from which a delay is counted: the later of `due` and `received_at`."""
-    return received_at if came_late(due, received_at) else due
+    return received_at if was_overdue_on_arrival(due, received_at) else due
 
 
-def how_pressing(
+def urgency_sort_key(
     due: dt.datetime | None, received_at: dt.datetime, now: dt.datetime
 ) -> tuple[int, dt.datetime, dt.datetime]:
     """Return a key that sorts work by urgency.

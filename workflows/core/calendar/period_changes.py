@@ -19,7 +19,9 @@ def days_left(due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *
     return max(0, ((ends or due) - paused_on).days) if paused_on <= due else (due - paused_on).days
 
 
-def go_on(resumed_on: dt.date, remaining_days: int, unit: Unit, days_off: DaysOff, *, late: bool = False) -> Count:
+def resume_period(
+    resumed_on: dt.date, remaining_days: int, unit: Unit, days_off: DaysOff, *, late: bool = False
+) -> Count:
     """Count the rest of a paused period from the day on which it resumes. That day is not counted.
 
     A period that was overdue stays overdue by the same number of days. `late` means that the due date had passed when

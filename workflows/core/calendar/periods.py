@@ -14,31 +14,31 @@ from typing_extensions import override
 
 from workflows.core.calendar.counting import Unit
 
-WORDS: Final = {
+PERIOD_PREFIXES: Final = {
     Unit.WORKING: "working-days",
     Unit.CALENDAR: "calendar-days",
     Unit.MONTHS: "months",
     Unit.YEARS: "years",
 }
-_UNITS: Final = {prefix: unit for unit, prefix in WORDS.items()}
-_A_PERIOD: Final = re.compile(rf"({'|'.join(_UNITS)}):\s*([+-]?[0-9]{{1,9}})(?:@([\w-]+))?", re.ASCII)
+_UNITS_BY_PREFIX: Final = {prefix: unit for unit, prefix in PERIOD_PREFIXES.items()}
+_PERIOD_PATTERN: Final = re.compile(rf"({'|'.join(_UNITS_BY_PREFIX)}):\s*([+-]?[0-9]{{1,9}})(?:@([\w-]+))?", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class Period:
+class CalendarPeriod:
     """A number of days, months or years. A negative number counts backwards."""
 
     number: int
     unit: Unit
-    whose: str = ""
+    calendar_unit: str = ""
     """The code of the unit whose calendar applies, or empty if the context determines the unit."""
 
     @override
     def __str__(self) -> str:
-        return f"{WORDS[self.unit]}:{self.number}" + (f"@{self.whose}" if self.whose else "")
+        return f"{PERIOD_PREFIXES[self.unit]}:{self.number}" + (f"@{self.calendar_unit}" if self.calendar_unit else "")
 
 
-THAT_DAY: Final = Period(0, Unit.CALENDAR)
+SAME_DAY: Final = CalendarPeriod(0, Unit.CALENDAR)
 """A period that ends on its start date, or on the next working day if the offices are closed then."""
 
 
@@ -46,10 +46,10 @@ class CountedDate(str):
     """The text of a diagram's due date rule, with the period and start date that the rule evaluated to."""
 
     __slots__ = ("period", "since")
-    period: Period
+    period: CalendarPeriod
     since: dt.date
 
-    def __new__(cls, rule: str, period: Period, since: dt.date) -> Self:
+    def __new__(cls, rule: str, period: CalendarPeriod, since: dt.date) -> Self:
         """Attach the period and start date to the text of a rule."""
         counted_date = super().__new__(cls, rule)
         counted_date.period = period
@@ -62,7 +62,7 @@ class CountedDate(str):
         return CountedDate, (str(self), self.period, self.since)
 
 
-def read_period(text: object) -> Period | None:
+def read_period(text: object) -> CalendarPeriod | None:
     """Parse a period. Return None for anything else, such as a date."""
-    match = _A_PERIOD.fullmatch(text) if isinstance(text, str) else None
-    return Period(int(match[2]), _UNITS[match[1]], match[3] or "") if match else None
+    match = _PERIOD_PATTERN.fullmatch(text) if isinstance(text, str) else None
+    return CalendarPeriod(int(match[2]), _UNITS_BY_PREFIX[match[1]], match[3] or "") if match else None

@@ -12,20 +12,20 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar.errors import HolidayNotFound
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.shipped_holidays import UNCONFIRMED, Kind
+from workflows.core.calendar.shipped_holidays import UNCONFIRMED, HolidayKind
 
-MOST: Final = 10_000
+MAX_ROWS: Final = 10_000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class HeldHoliday:
+class StoredHoliday:
     """A holiday as it is stored in the calendar."""
 
     id: int
     date: dt.date
     until: dt.date | None
     name: str
-    kind: Kind
+    kind: HolidayKind
     area: str
     source: str | None
     announced_on: dt.date | None
@@ -52,19 +52,19 @@ class Revision:
     request_id: int | None = None
 
 
-def holidays_of(session: Session, first: dt.date, last: dt.date, areas: Sequence[str] = ()) -> list[HeldHoliday]:
+def holidays_of(session: Session, first: dt.date, last: dt.date, areas: Sequence[str] = ()) -> list[StoredHoliday]:
     """Return the holidays in force in a date range, ordered by date. Empty `areas` means all areas."""
     query = (
         select(Holiday.__table__)
         .where(Holiday.withdrawn_in.is_(None), Holiday.date.between(first, last))
         .order_by(Holiday.date, Holiday.area, Holiday.id)
-        .limit(MOST)
+        .limit(MAX_ROWS)
     )
     rows = session.execute(query.where(Holiday.area.in_(areas)) if areas else query)
-    return [_held(row) for row in rows]
+    return [_holiday_from_row(row) for row in rows]
 
 
-def get_holiday(session: Session, holiday_id: int) -> HeldHoliday:
+def get_holiday(session: Session, holiday_id: int) -> StoredHoliday:
     """Return a holiday that is in force.
 
     Raises:
@@ -76,20 +76,20 @@ def get_holiday(session: Session, holiday_id: int) -> HeldHoliday:
         raise HolidayNotFound(
             f"Expected a holiday in force with number {holiday_id}, but there is none.", id=holiday_id
         )
-    return _held(row)
+    return _holiday_from_row(row)
 
 
-def changed_in(session: Session, revision: int, *, limit: int = 500) -> list[HeldHoliday]:
+def changed_in(session: Session, revision: int, *, limit: int = 500) -> list[StoredHoliday]:
     """Return the holidays that a revision added or withdrew."""
     query = select(Holiday.__table__).where(or_(Holiday.added_in == revision, Holiday.withdrawn_in == revision))
-    return [_held(row) for row in session.execute(query.order_by(Holiday.date, Holiday.id).limit(limit))]
+    return [_holiday_from_row(row) for row in session.execute(query.order_by(Holiday.date, Holiday.id).limit(limit))]
 
 
 def hours_of(session: Session) -> Sequence[WorkingHours]:
     """Return the working hours that are set, by area and day."""
     query = select(WorkingHours).where(WorkingHours.withdrawn_in.is_(None))
     return session.scalars(
-        query.order_by(WorkingHours.area, WorkingHours.valid_from, WorkingHours.id).limit(MOST)
+        query.order_by(WorkingHours.area, WorkingHours.valid_from, WorkingHours.id).limit(MAX_ROWS)
     ).all()
 
 
@@ -104,8 +104,8 @@ def revisions(
         query = query.where(CalendarRevision.id == only)
     rows = session.scalars(query).all()
     revision_ids = [row.id for row in rows]
-    added = _counts(session, Holiday.added_in, revision_ids)
-    withdrawn = _counts(session, Holiday.withdrawn_in, revision_ids)
+    added = _count_by_revision(session, Holiday.added_in, revision_ids)
+    withdrawn = _count_by_revision(session, Holiday.withdrawn_in, revision_ids)
     return [
         Revision(
             id=row.id,
@@ -121,11 +121,11 @@ def revisions(
     ]
 
 
-def _counts(session: Session, column: Any, revision_ids: Sequence[int]) -> dict[int, int]:
+def _count_by_revision(session: Session, column: Any, revision_ids: Sequence[int]) -> dict[int, int]:
     query = select(column, func.count()).where(column.in_(revision_ids)).group_by(column)
     return {row[0]: row[1] for row in session.execute(query)}
 
 
-def _held(row: Row[Any]) -> HeldHoliday:
-    values = {field.name: getattr(row, field.name) for field in fields(HeldHoliday)}
-    return HeldHoliday(**values | {"kind": Kind(row.kind)})
+def _holiday_from_row(row: Row[Any]) -> StoredHoliday:
+    values = {field.name: getattr(row, field.name) for field in fields(StoredHoliday)}
+    return StoredHoliday(**values | {"kind": HolidayKind(row.kind)})

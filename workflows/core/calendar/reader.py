@@ -15,10 +15,10 @@ from engine import Cache, Prepared
 from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
-from workflows.core.calendar.working_days import DayOff, DaysOff
+from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
 from workflows.core.calendar.working_hours import Hours
 
-_IN_SESSION: Final = "workflows.core.calendar"
+_SESSION_CACHE_KEY: Final = "workflows.core.calendar"
 _NEWEST: Final = Prepared(
     select(CalendarRevision.id, CalendarRevision.stamp, CalendarRevision.announced_until)
     .order_by(CalendarRevision.id.desc())
@@ -38,17 +38,17 @@ def read_calendar(session: Session, areas: Sequence[str]) -> Calendar:
 
     The shipped calendar is used if the database has no revision yet.
     """
-    revision = _newest(session)
+    revision = _load_newest_revision(session)
     if revision is None:
         return shipped_calendar(tuple(areas))
-    content = _content(session, revision)
+    content = _load_content(session, revision)
     key = (revision.stamp, tuple(area for area in areas if area in content.areas))
-    return _calendars.get_or_load(key, lambda: _of_areas(content, revision, key[1]))
+    return _calendars.get_or_load(key, lambda: _build_calendar(content, revision, key[1]))
 
 
-def own_hours(session: Session) -> frozenset[str]:
+def areas_with_own_hours(session: Session) -> frozenset[str]:
     """Return the areas and offices that have their own working hours. The result is cached per revision."""
-    revision = _newest(session)
+    revision = _load_newest_revision(session)
     if revision is None:
         return frozenset()
     area_codes = _with_hours.get(revision.stamp)
@@ -63,7 +63,7 @@ def own_hours(session: Session) -> frozenset[str]:
 def shipped_calendar(areas: tuple[str, ...]) -> Calendar:
     """Return the shipped calendar of these areas, without using the database."""
     return Calendar(
-        DaysOff(holiday.as_day_off() for holiday in shipped_holidays() if holiday.area in areas),
+        DaysOff(holiday.as_non_working_day() for holiday in shipped_holidays() if holiday.area in areas),
         ANNOUNCED_UNTIL,
         tuple(AwaitedDay(day.date, day.until, day.name) for day in shipped_awaited() if day.until),
         areas=areas,
@@ -89,26 +89,26 @@ _contents: Final = Cache[str, _Content](4)
 _calendars: Final = Cache[tuple[str, tuple[str, ...]], Calendar](256)
 
 
-def _newest(session: Session) -> _Revision | None:
+def _load_newest_revision(session: Session) -> _Revision | None:
     """Return the newest revision, which is queried only once per transaction."""
     connection = session.connection()
     transaction = connection.get_transaction()
-    cached: tuple[RootTransaction | None, _Revision | None] | None = session.info.get(_IN_SESSION)
+    cached: tuple[RootTransaction | None, _Revision | None] | None = session.info.get(_SESSION_CACHE_KEY)
     if cached is not None and cached[0] is transaction:
         return cached[1]
     session.flush()
     row = _NEWEST.row(connection, {})
     revision = _Revision(**row) if row is not None else None
-    session.info[_IN_SESSION] = (transaction, revision)
+    session.info[_SESSION_CACHE_KEY] = (transaction, revision)
     return revision
 
 
-def forget(session: Session) -> None:
+def clear_cached_revision(session: Session) -> None:
     """Clear the cached revision after the current transaction has changed the calendar."""
-    session.info.pop(_IN_SESSION, None)
+    session.info.pop(_SESSION_CACHE_KEY, None)
 
 
-def _content(session: Session, revision: _Revision) -> _Content:
+def _load_content(session: Session, revision: _Revision) -> _Content:
     content = _contents.get(revision.stamp)
     if content is None:
         days: Sequence[Any] = session.execute(
@@ -129,11 +129,11 @@ def _content(session: Session, revision: _Revision) -> _Content:
     return content
 
 
-def _of_areas(content: _Content, revision: _Revision, areas: Sequence[str]) -> Calendar:
+def _build_calendar(content: _Content, revision: _Revision, areas: Sequence[str]) -> Calendar:
     holidays = [row for row in content.days if row.area in areas]
     return calendar_of(
         areas,
-        (DayOff(row.date, row.name, row.source) for row in holidays if row.until is None),
+        (NonWorkingDay(row.date, row.name, row.source) for row in holidays if row.until is None),
         revision.announced_until,
         (AwaitedDay(row.date, row.until, row.name) for row in holidays if row.until is not None),
         (hours for hours in content.hours if hours.area in areas),

@@ -16,7 +16,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.calendar.working_days import DayOff
+from workflows.core.calendar.working_days import NonWorkingDay
 
 NATION: Final = "TH"
 FIRST_YEAR: Final = 2017
@@ -28,7 +28,7 @@ UNCONFIRMED: Final = "ยังไม่ได้ยืนยันกับป�
 """A source begins with these words if nobody has compared the date with an official announcement."""
 
 
-class Kind(StrEnum):
+class HolidayKind(StrEnum):
     """The kind of a holiday."""
 
     ANNUAL = "annual"
@@ -44,43 +44,43 @@ class SeedHoliday:
 
     date: dt.date
     name: str
-    kind: Kind
+    kind: HolidayKind
     area: str = NATION
     source: str | None = None
     announced_on: dt.date | None = None
     until: dt.date | None = None
     """For an unannounced holiday, the last possible date. `date` is then the first possible date."""
 
-    def as_day_off(self) -> DayOff:
+    def as_non_working_day(self) -> NonWorkingDay:
         """Convert the holiday to the form that is used for counting days."""
-        return DayOff(self.date, self.name, self.source)
+        return NonWorkingDay(self.date, self.name, self.source)
 
 
-_WORKED: Final = re.compile(r"วันแรงงาน|วันเด็ก|\b(?:labou?r|children.?s) day\b", re.IGNORECASE)
+_NON_GOVERNMENT_HOLIDAYS: Final = re.compile(r"วันแรงงาน|วันเด็ก|\b(?:labou?r|children.?s) day\b", re.IGNORECASE)
 
 
 @cache
 def shipped_holidays() -> tuple[SeedHoliday, ...]:
     """Return the days off of the civil service from B.E. 2560 to 2575, by date and area."""
-    return tuple(holiday for holiday in _read_file() if holiday.kind is not Kind.AWAITED)
+    return tuple(holiday for holiday in _read_file() if holiday.kind is not HolidayKind.AWAITED)
 
 
 @cache
 def shipped_awaited() -> tuple[SeedHoliday, ...]:
     """Return the holidays whose date has not been announced, such as the Ploughing Days of later years."""
-    return tuple(holiday for holiday in _read_file() if holiday.kind is Kind.AWAITED)
+    return tuple(holiday for holiday in _read_file() if holiday.kind is HolidayKind.AWAITED)
 
 
 def _read_file() -> list[SeedHoliday]:
     with Path(__file__).with_name("shipped_holidays.csv").open(encoding="utf-8", newline="") as file:
-        return [_holiday(row) for row in csv.DictReader(file)]
+        return [_parse_holiday(row) for row in csv.DictReader(file)]
 
 
-def _holiday(row: Mapping[str, str]) -> SeedHoliday:
+def _parse_holiday(row: Mapping[str, str]) -> SeedHoliday:
     return SeedHoliday(
         date=dt.date.fromisoformat(row["date"]),
         name=row["name"],
-        kind=Kind(row["kind"]),
+        kind=HolidayKind(row["kind"]),
         area=row["area"],
         source=row["source"] or None,
         announced_on=dt.date.fromisoformat(row["announced_on"]) if row["announced_on"] else None,
@@ -90,4 +90,4 @@ def _holiday(row: Mapping[str, str]) -> SeedHoliday:
 
 def is_worked(name: str) -> bool:
     """Return whether the civil service works on the named holiday, such as Labour Day or its substitute."""
-    return all(_WORKED.search(part) for part in name.split(";"))
+    return all(_NON_GOVERNMENT_HOLIDAYS.search(part) for part in name.split(";"))

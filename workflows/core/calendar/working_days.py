@@ -10,7 +10,7 @@ from typing import Final
 
 from workflows.core.calendar.local_time import NIGHT_BEGINS, OFFICE_OPENS, day_of, moment_of
 
-_ONE: Final = dt.timedelta(days=1)
+_ONE_DAY: Final = dt.timedelta(days=1)
 _WEEK: Final = 7
 _WORKING_DAYS_A_WEEK: Final = 5
 _SATURDAY: Final = 5  # as `date.weekday` counts
@@ -18,7 +18,7 @@ _WEEKEND: Final = {5: "วันเสาร์", 6: "วันอาทิต�
 
 
 @dataclass(frozen=True, slots=True)
-class DayOff:
+class NonWorkingDay:
     """A day on which the offices are closed. `source` cites the announcement, or is None if unknown."""
 
     date: dt.date
@@ -32,24 +32,24 @@ class DaysOff:
     __slots__ = ("_named", "_opens_at", "_weekdays")
 
     def __init__(
-        self, holidays: Iterable[DayOff] = (), *, opens_at: Callable[[dt.date], dt.time] | None = None
+        self, holidays: Iterable[NonWorkingDay] = (), *, opens_at: Callable[[dt.date], dt.time] | None = None
     ) -> None:
         self._opens_at = opens_at
-        holidays_by_date: dict[dt.date, DayOff] = {}
+        holidays_by_date: dict[dt.date, NonWorkingDay] = {}
         for holiday in holidays:
             existing = holidays_by_date.get(holiday.date)
-            holidays_by_date[holiday.date] = holiday if existing is None else _both(existing, holiday)
-        self._named: Mapping[dt.date, DayOff] = holidays_by_date
+            holidays_by_date[holiday.date] = holiday if existing is None else _merge_holidays(existing, holiday)
+        self._named: Mapping[dt.date, NonWorkingDay] = holidays_by_date
         # A holiday on a weekend does not reduce the number of working days.
         self._weekdays = sorted(day.toordinal() for day in holidays_by_date if day.weekday() < _SATURDAY)
 
-    def find(self, day: dt.date) -> DayOff | None:
+    def find(self, day: dt.date) -> NonWorkingDay | None:
         """Return the day off on a date, or None for a working day. A holiday takes priority over a weekend."""
         holiday = self._named.get(day)
         if holiday is not None:
             return holiday
         weekend = _WEEKEND.get(day.weekday())
-        return DayOff(day, weekend) if weekend is not None else None
+        return NonWorkingDay(day, weekend) if weekend is not None else None
 
     def opening(self, day: dt.date) -> dt.datetime:
         """Return the moment at which the offices open on a working day, in UTC."""
@@ -68,36 +68,36 @@ class DaysOff:
 
     def between(self, start: dt.date, end: dt.date) -> int:
         """Count the working days after `start`, up to and including `end`. Backwards counts are negative."""
-        return self._upto(end.toordinal()) - self._upto(start.toordinal())
+        return self._count_through(end.toordinal()) - self._count_through(start.toordinal())
 
     def next_working(self, day: dt.date) -> dt.date:
         """Return the first working day on or after a day."""
         while not self.is_working(day):
-            day += _ONE
+            day += _ONE_DAY
         return day
 
     def last_working(self, day: dt.date) -> dt.date:
         """Return the last working day on or before a day."""
         while not self.is_working(day):
-            day -= _ONE
+            day -= _ONE_DAY
         return day
 
     def shift(self, day: dt.date, working_days: int) -> dt.date:
         """Move a date by a number of working days, backwards if negative. Zero returns the date itself."""
         if working_days > 0:
-            return self._at(self._upto(day.toordinal()) + working_days)
+            return self._nth_working_day(self._count_through(day.toordinal()) + working_days)
         if working_days < 0:
-            return self._at(self._upto(day.toordinal() - 1) + 1 + working_days)
+            return self._nth_working_day(self._count_through(day.toordinal() - 1) + 1 + working_days)
         return day
 
-    def _upto(self, ordinal: int) -> int:
+    def _count_through(self, ordinal: int) -> int:
         """Count the working days from ordinal 1, which is a Monday, up to and including `ordinal`."""
         weeks, rest = divmod(ordinal, _WEEK)
         weekdays = weeks * _WORKING_DAYS_A_WEEK + min(rest, _WORKING_DAYS_A_WEEK)
         return weekdays - bisect_right(self._weekdays, ordinal)
 
-    def _at(self, rank: int) -> dt.date:
-        """Return the working day for which `_upto` returns `rank`."""
+    def _nth_working_day(self, rank: int) -> dt.date:
+        """Return the working day for which `_count_through` returns `rank`."""
         holidays_skipped = 0
         while True:
             # Each earlier holiday moves the result by one weekday. Repeat until no further holiday is passed.
@@ -109,7 +109,7 @@ class DaysOff:
             holidays_skipped = holidays_passed
 
 
-def _both(first: DayOff, second: DayOff) -> DayOff:
+def _merge_holidays(first: NonWorkingDay, second: NonWorkingDay) -> NonWorkingDay:
     """Merge the names and sources of two holidays that fall on the same date."""
     sources = [source for source in (first.source, second.source) if source]
-    return DayOff(first.date, f"{first.name}; {second.name}", "; ".join(dict.fromkeys(sources)) or None)
+    return NonWorkingDay(first.date, f"{first.name}; {second.name}", "; ".join(dict.fromkeys(sources)) or None)

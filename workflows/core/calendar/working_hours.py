@@ -22,7 +22,9 @@ class Hours:
     """The latest time at which work due that day is on time, either closing time or the end of the day."""
 
 
-USUAL: Final = Hours(area="TH", valid_from=dt.date.min, opens=OFFICE_OPENS, closes=OFFICE_CLOSES, due_at=END_OF_DAY)
+DEFAULT_HOURS: Final = Hours(
+    area="TH", valid_from=dt.date.min, opens=OFFICE_OPENS, closes=OFFICE_CLOSES, due_at=END_OF_DAY
+)
 """The default follows the announcement of the Prime Minister's Office on working hours and holidays."""
 
 
@@ -39,4 +41,4 @@ def hours_on(day: dt.date, settings: Sequence[Hours], areas: Sequence[str]) -> H
         if applicable:
             # If two settings start on the same date, the one that was created later applies.
             return max(reversed(applicable), key=lambda hours: hours.valid_from)
-    return USUAL
+    return DEFAULT_HOURS

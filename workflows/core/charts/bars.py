@@ -6,33 +6,33 @@ from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.figure import WIDE, Cell, Drawing, Figure, Row, link, value_cell, with_unit
-from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrapped
+from workflows.core.charts.figure import WIDE, Drawing, Figure, FigureTableCell, Row, link, value_cell, with_unit
+from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
 from workflows.core.charts.numbers import label_text
 from workflows.core.charts.specs import BarChart, Progress
 from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text
-from workflows.core.charts.texts import Words
+from workflows.core.charts.texts import ChartTexts
 
-_THINNEST: Final = 0.4
+_MIN_BAR_WIDTH: Final = 0.4
 """The least width of a bar in per cent, so that a small value does not look like zero."""
 
 
 def bar_svg(value: Decimal | float, most: Decimal | float, least: Decimal | float = 0, colour: Colour = "brand") -> str:
     """Return one bar for a table cell. Its scale includes zero, `least` and `most`; the row must show the number."""
     low, high = _extent(map(Decimal, (value, least, most)))
-    parts = [_bar(Decimal(value), low, high, y=0, height=10)]
+    parts = [_draw_bar(Decimal(value), low, high, y=0, height=10)]
     if low < 0:
-        parts.append(_rule(_share(Decimal(0), low, high), 0, 10, stroke=paint("ink")))
+        parts.append(_draw_vertical_line(_percent_of_scale(Decimal(0), low, high), 0, 10, stroke=paint("ink")))
     return element("svg", *parts, class_="chart-bar", width="100%", height=10, fill=paint(colour), aria_hidden="true")
 
 
-def bar_figure(chart: BarChart, texts: Words) -> Figure:
+def bar_figure(chart: BarChart, texts: ChartTexts) -> Figure:
     """Return a table with a bar in each row, so that the browser wraps long labels."""
     low, high = _extent(bar.value for bar in chart.bars)
     default_colour: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
     rows: list[Row] = []
     for bar in chart.bars:
-        heading = Cell(bar.label, url=link(bar.url))
+        heading = FigureTableCell(bar.label, url=link(bar.url))
         cell = value_cell(bar.value, texts, bar.note)
         colour: Colour = "brand" if bar.highlighted else default_colour
         svg = "" if bar.value is None else bar_svg(bar.value, high, low, colour)
@@ -53,8 +53,8 @@ def bar_drawing(figure: Figure) -> Drawing:
     top = 0
     width = WIDE - value_width - 16
     for label, value, bold, bar in rows:
-        left = wrapped(label, width)
-        right = wrapped(value, value_width)
+        left = wrap_text(label, width)
+        right = wrap_text(value, value_width)
         weight = 600 if bold else None
         for lines, x, anchor in ((left, 0, None), (right, WIDE, "end")):
             for index, line in enumerate(lines):
@@ -66,26 +66,29 @@ def bar_drawing(figure: Figure) -> Drawing:
     return Drawing(canvas(WIDE, top, *parts), WIDE, top)
 
 
-def progress_figure(chart: Progress, texts: Words) -> Figure:
+def progress_figure(chart: Progress, texts: ChartTexts) -> Figure:
     """Return a bar with marks for the target and the baseline. The legend gives all of its numbers."""
     low, high = _extent((chart.value, chart.target, chart.baseline))
     parts = [element("rect", y=6, width="100%", height=12, rx=2, fill=paint("edge"), fill_opacity=0.2)]
     entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=paint("brand")), texts.latest, chart.value)]
     notes = []
     if chart.value is not None:
-        parts.append(_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
+        parts.append(_draw_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
         gap = chart.value - chart.target if chart.lower_is_better else chart.target - chart.value
         notes.append(
             texts.remaining.format(f"{label_text(gap, texts)} {chart.unit}".strip()) if gap > 0 else texts.reached
         )
     for name, value, dashes in ((texts.target, chart.target, None), (texts.baseline, chart.baseline, "3 2")):
         if value is not None:
-            position = min(99.6, max(0.4, _share(value, low, high)))
+            position = min(99.6, max(0.4, _percent_of_scale(value, low, high)))
             style = {"stroke": paint("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
-            parts += [_rule(position, 6, 18, stroke=paint("surface"), stroke_width=5), _rule(position, 0, 24, **style)]
-            entries.append((_rule(50, 0, 16, **style), name, value))
+            parts += [
+                _draw_vertical_line(position, 6, 18, stroke=paint("surface"), stroke_width=5),
+                _draw_vertical_line(position, 0, 24, **style),
+            ]
+            entries.append((_draw_vertical_line(50, 0, 16, **style), name, value))
     svg = element("svg", *parts, width="100%", height=24, role="img", aria_label=chart.title)
-    rows = [Row(Cell(name), [value_cell(value, texts)]) for _symbol, name, value in entries]
+    rows = [Row(FigureTableCell(name), [value_cell(value, texts)]) for _symbol, name, value in entries]
     legend = [
         (swatch(symbol), f"{name}: {value_cell(value, texts).text} {'' if value is None else chart.unit}".strip())
         for symbol, name, value in entries
@@ -106,15 +109,15 @@ def _extent(values: Iterable[Decimal | None]) -> tuple[Decimal, Decimal]:
     return min(known), max(known)
 
 
-def _share(value: Decimal, low: Decimal, high: Decimal) -> float:
+def _percent_of_scale(value: Decimal, low: Decimal, high: Decimal) -> float:
     return float(100 * (value - low) / (high - low or 1))
 
 
-def _bar(value: Decimal, low: Decimal, high: Decimal, **attributes: str | float) -> str:
-    zero = _share(Decimal(0), low, high)
-    width = max(_THINNEST, abs(_share(value, low, high) - zero)) if value else 0
+def _draw_bar(value: Decimal, low: Decimal, high: Decimal, **attributes: str | float) -> str:
+    zero = _percent_of_scale(Decimal(0), low, high)
+    width = max(_MIN_BAR_WIDTH, abs(_percent_of_scale(value, low, high) - zero)) if value else 0
     return element("rect", x=f"{zero - width if value < 0 else zero:.2f}%", width=f"{width:.2f}%", rx=2, **attributes)
 
 
-def _rule(share: float, top: float, bottom: float, **attributes: str | float | None) -> str:
+def _draw_vertical_line(share: float, top: float, bottom: float, **attributes: str | float | None) -> str:
     return element("line", x1=f"{share:.2f}%", x2=f"{share:.2f}%", y1=top, y2=bottom, **attributes)

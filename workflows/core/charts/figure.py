@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.texts import Words
+from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
 WIDE: Final = 640
@@ -15,7 +15,7 @@ NARROW: Final = 330
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class FigureTableCell:
     """A table cell in plain text."""
 
     text: str
@@ -27,8 +27,8 @@ class Cell:
 class Row:
     """A table row; `bar` is SVG markup."""
 
-    heading: Cell
-    cells: Sequence[Cell]
+    heading: FigureTableCell
+    cells: Sequence[FigureTableCell]
     highlighted: bool = False
     bar: str = ""
 
@@ -54,11 +54,11 @@ class Figure:
     notes: Sequence[str] = ()
 
 
-def value_cell(value: Decimal | None, texts: Words, note: str = "", url: str = "") -> Cell:
+def value_cell(value: Decimal | None, texts: ChartTexts, note: str = "", url: str = "") -> FigureTableCell:
     """Return the cell of a value. Without a value, the note says why there is none."""
     if value is None:
-        return Cell(note or texts.no_data, url=link(url))
-    return Cell(format_trimmed(value), note, link(url))
+        return FigureTableCell(note or texts.no_data, url=link(url))
+    return FigureTableCell(format_trimmed(value), note, link(url))
 
 
 def link(url: str) -> str:

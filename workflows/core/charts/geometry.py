@@ -27,21 +27,21 @@ _NORTH = 20.4634
 _WIDTH = 2798
 _SCALE: Final = _WIDTH / math.radians(_EAST - _WEST)
 _ECCENTRICITY: Final = 0.0818192  # of WGS 84; a sphere would put the south 10 km off the outlines
-_POLE: Final = 85
-_ROUNDS: Final = 12
+_MAX_LATITUDE: Final = 85
+_SPREAD_ITERATIONS: Final = 12
 _MARGIN: Final = 16  # grid steps
 
 
 @cache
 def outlines() -> Mapping[str, str]:
     """Return the SVG paths of the provinces and Bangkok by ISO code."""
-    return {row["province"]: row["path"] for row in _rows("province_outlines.csv")}
+    return {row["province"]: row["path"] for row in _read_csv("province_outlines.csv")}
 
 
 @cache
 def seats() -> Mapping[str, Position]:
     """Return the positions of districts by four-digit code. Bangkok's districts and a few others are missing."""
-    rows = _rows("district_seats.csv")
+    rows = _read_csv("district_seats.csv")
     return {row["district"]: point_of(float(row["latitude"]), float(row["longitude"])) for row in rows}
 
 
@@ -73,7 +73,7 @@ def coarse_outline(province: str, cell: int) -> str:
 def point_of(latitude: float, longitude: float) -> Position:
     """Return the position of coordinates on the grid."""
     x = math.radians(longitude - _WEST)
-    y = _mercator(_NORTH) - _mercator(max(-_POLE, min(_POLE, latitude)))
+    y = _mercator(_NORTH) - _mercator(max(-_MAX_LATITUDE, min(_MAX_LATITUDE, latitude)))
     return round(x * _SCALE, 1), round(y * _SCALE, 1)
 
 
@@ -89,7 +89,7 @@ def is_in_province(province: str, latitude: float, longitude: float) -> bool:
 def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:
     """Move circles just far enough apart that they do not cover each other."""
     positions = [complex(*centre) for centre in centres]
-    for _round in range(_ROUNDS):
+    for _round in range(_SPREAD_ITERATIONS):
         for first, second in combinations(range(len(positions)), 2):
             offset = positions[second] - positions[first] or 1
             overlap = radii[first] + radii[second] - abs(offset)
@@ -105,5 +105,5 @@ def _mercator(latitude: float) -> float:
     return math.atanh(sine) - _ECCENTRICITY * math.atanh(_ECCENTRICITY * sine)
 
 
-def _rows(name: str) -> Iterable[dict[str, str]]:
+def _read_csv(name: str) -> Iterable[dict[str, str]]:
     return csv.DictReader(files("workflows.core.charts").joinpath(name).read_text("utf-8").splitlines())

@@ -30,11 +30,11 @@ def text_width(content: str) -> float:
     )
 
 
-def wrapped(content: str, width: float) -> list[str]:
+def wrap_text(content: str, width: float) -> list[str]:
     """Split a text into lines that fit a width."""
     rest = " ".join(content.split())
     lines = []
-    while (end := _fitting(rest, width)) < len(rest):
+    while (end := _count_fitting_characters(rest, width)) < len(rest):
         breaks = [match.start() for match in _BREAKS.finditer(rest, end // 2, end) if match.start()]
         end = max(breaks, key=lambda position: (rest[position - 1] == " ", position), default=end)
         lines.append(rest[:end].rstrip())
@@ -42,12 +42,16 @@ def wrapped(content: str, width: float) -> list[str]:
     return [*lines, rest]
 
 
-def clipped(content: str, width: float) -> str:
+def clip_text(content: str, width: float) -> str:
     """Return a text that fits a width, with an ellipsis if it was cut."""
-    return content if text_width(content) <= width else f"{content[: _fitting(content, width - FONT_SIZE)]}…"
+    return (
+        content
+        if text_width(content) <= width
+        else f"{content[: _count_fitting_characters(content, width - FONT_SIZE)]}…"
+    )
 
 
-def _fitting(content: str, width: float) -> int:
+def _count_fitting_characters(content: str, width: float) -> int:
     widths = accumulate(map(text_width, content))
     return next((max(1, index) for index, used in enumerate(widths) if used > width), len(content))
 

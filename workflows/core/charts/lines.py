@@ -10,12 +10,12 @@ from itertools import pairwise
 from statistics import median_low
 from typing import Final
 
-from workflows.core.charts.figure import NARROW, WIDE, Cell, Drawing, Figure, Row, value_cell, with_unit
-from workflows.core.charts.labels import Labels, clipped, label_layer, text_width
+from workflows.core.charts.figure import NARROW, WIDE, Drawing, Figure, FigureTableCell, Row, value_cell, with_unit
+from workflows.core.charts.labels import Labels, clip_text, label_layer, text_width
 from workflows.core.charts.numbers import axis_ticks, label_text, tick_texts
 from workflows.core.charts.specs import Break, Line, LineChart, Point, Sparkline
 from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text, tooltip
-from workflows.core.charts.texts import Words
+from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
 _HEIGHT = 270
@@ -25,7 +25,7 @@ _AXIS = 244
 _INSET: Final = 20
 _MARKER_SPACE: Final = 9
 _MANY_YEARS: Final = 4
-_MOST_LABELS: Final = 20
+_MAX_LABELS: Final = 20
 _STYLES: Final[Sequence[tuple[Colour, str | None]]] = (
     ("brand", None),
     ("due", "1 4"),
@@ -36,7 +36,7 @@ _STYLES: Final[Sequence[tuple[Colour, str | None]]] = (
 )
 _TARGET_DASHES: Final = "5 6"
 
-_Known = tuple[Point, Decimal]
+_PointWithValue = tuple[Point, Decimal]
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,12 +44,12 @@ class _Series:
     """A chart line, split into segments of connected points. The rank selects its colour and dashes."""
 
     line: Line
-    runs: Sequence[Sequence[_Known]]
+    segments: Sequence[Sequence[_PointWithValue]]
     rank: int  # among the measured lines, or among the targets
 
     @property
-    def known(self) -> list[_Known]:
-        return [pair for segment in self.runs for pair in segment]
+    def points_with_values(self) -> list[_PointWithValue]:
+        return [pair for segment in self.segments for pair in segment]
 
     def stroke(self, path: str) -> str:
         colour, dashes = _STYLES[self.rank]
@@ -84,47 +84,49 @@ class _Scale:
 
     def x(self, day: dt.date) -> float:
         first, last = self.days
-        return _between(self.xs, (day - first) / (last - first) if first != last else 0.5)
+        return _interpolate(self.xs, (day - first) / (last - first) if first != last else 0.5)
 
     def y(self, value: Decimal) -> float:
         low, high = self.values
-        return _between(self.ys, float((value - low) / (high - low)) if low != high else 0.5)
+        return _interpolate(self.ys, float((value - low) / (high - low)) if low != high else 0.5)
 
     def path(self, series: _Series) -> str:
         subpaths: list[str] = []
-        for segment in series.runs:
+        for segment in series.segments:
             coordinates = " ".join(f"{self.x(point.at):g},{self.y(value):g}" for point, value in segment)
             subpaths.append("M" + coordinates)
         return "".join(subpaths)
 
 
-def line_figure(chart: LineChart, texts: Words) -> Figure:
+def line_figure(chart: LineChart, texts: ChartTexts) -> Figure:
     """Return a line chart in two widths, with its legend and its table."""
     lines = [line for line in chart.lines if line.points]
     headings = [texts.period, *(with_unit(line.name or texts.value, chart.unit) for line in lines)]
     ranked = [
-        _Series(line, _runs(line, chart.breaks), rank)
+        _Series(line, _split_into_segments(line, chart.breaks), rank)
         for target in (False, True)
         for rank, line in enumerate(line for line in lines if line.target == target)
     ]
-    drawn_series = [series for series in ranked if series.runs and series.rank < len(_STYLES)]
-    rows = _rows(lines, chart.breaks, texts)
+    drawn_series = [series for series in ranked if series.segments and series.rank < len(_STYLES)]
+    rows = _build_table_rows(lines, chart.breaks, texts)
     if not drawn_series:
         return Figure("line", headings, rows, notes=[texts.no_data])
     periods = sorted(
         {point.at: point.label for series in reversed(drawn_series) for point in series.line.points}.items()
     )
     breaks = [change for change in chart.breaks if periods[0][0] < change.at <= periods[-1][0]]
-    drawings = [_drawing(chart, drawn_series, periods, breaks, words=texts, width=width) for width in (WIDE, NARROW)]
+    drawings = [
+        _draw_line_chart(chart, drawn_series, periods, breaks, texts=texts, width=width) for width in (WIDE, NARROW)
+    ]
     omitted_names = ", ".join(str(series.line.name) for series in ranked if series.rank >= len(_STYLES))
     legend = [(swatch(series.stroke("M1 8H27"), series.marker(14, 8)), series.line.name) for series in drawn_series]
     if len(lines) == 1 and not lines[0].target:
         legend = []
-    if any(point.provisional for series in drawn_series for point, _value in series.known):
+    if any(point.provisional for series in drawn_series for point, _value in series.points_with_values):
         legend.append((swatch(drawn_series[0].marker(14, 8, provisional=True)), texts.provisional))
-    if _missing(drawn_series[0]):
+    if _dates_without_value(drawn_series[0]):
         reasons = (str(point.note or texts.no_data) for point in drawn_series[0].line.points if point.value is None)
-        legend.append((swatch(_crosses([14], 8)), " / ".join(dict.fromkeys(reasons))))
+        legend.append((swatch(_draw_crosses([14], 8)), " / ".join(dict.fromkeys(reasons))))
     legend += [
         (swatch(_break_line(14, 0, 16)), change.label) for change in sorted(breaks, key=lambda change: change.at)
     ]
@@ -137,9 +139,9 @@ def sparkline_figure(chart: Sparkline) -> Figure:
     width = 96
     height = 28
     line = Line(chart.title, chart.points)
-    series = _Series(line, _runs(line, ()), 0)
+    series = _Series(line, _split_into_segments(line, ()), 0)
     targets = [(point, point.value) for point in chart.targets if point.value is not None]
-    points_with_values = [*series.known, *targets]
+    points_with_values = [*series.points_with_values, *targets]
     if not points_with_values:
         return Figure("sparkline", [], [], [])
     days = [point.at for point in (*chart.points, *chart.targets)]
@@ -149,14 +151,16 @@ def sparkline_figure(chart: Sparkline) -> Figure:
     )
     parts = []
     if targets:
-        target_series = _Series(Line(chart.title, chart.targets, target=True), [[*series.known[-1:], *targets]], 0)
+        target_series = _Series(
+            Line(chart.title, chart.targets, target=True), [[*series.points_with_values[-1:], *targets]], 0
+        )
         last, target = targets[-1]
         parts += [
             target_series.stroke(scale.path(target_series)),
             target_series.marker(scale.x(last.at), scale.y(target)),
         ]
     parts.append(series.stroke(scale.path(series)))
-    marked = [*(segment[0] for segment in series.runs[:-1] if len(segment) == 1), *series.known[-1:]]
+    marked = [*(segment[0] for segment in series.segments[:-1] if len(segment) == 1), *series.points_with_values[-1:]]
     parts += [
         series.marker(scale.x(point.at), scale.y(value), provisional=point.provisional) for point, value in marked
     ]
@@ -167,13 +171,13 @@ def sparkline_figure(chart: Sparkline) -> Figure:
     return Figure("sparkline", [], [], [Drawing(svg, width, height)])
 
 
-def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:
+def _split_into_segments(line: Line, breaks: Sequence[Break]) -> list[list[_PointWithValue]]:
     """Split a line at missing values, at changes of method, and where it skips its usual interval."""
     points = sorted(line.points, key=lambda point: point.at)
     usual_interval = median_low(
         [(later.at - earlier.at).days for earlier, later in pairwise(points) if earlier.at != later.at] or [0]
     )
-    segments: list[list[_Known]] = []
+    segments: list[list[_PointWithValue]] = []
     for previous, point in zip([None, *points], points, strict=False):
         if point.value is None:
             continue
@@ -187,7 +191,7 @@ def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:
     return segments
 
 
-def _rows(lines: Sequence[Line], breaks: Sequence[Break], texts: Words) -> list[Row]:
+def _build_table_rows(lines: Sequence[Line], breaks: Sequence[Break], texts: ChartTexts) -> list[Row]:
     columns = [{(point.at, point.label): point for point in line.points} for line in lines]
     periods = sorted({period for column in columns for period in column})
     rows = []
@@ -195,33 +199,35 @@ def _rows(lines: Sequence[Line], breaks: Sequence[Break], texts: Words) -> list[
         changes = "; ".join(
             str(change.label) for change in breaks if index and periods[index - 1][0] < change.at <= day
         )
-        rows.append(Row(Cell(label, changes), [_cell(column.get((day, label)), texts) for column in columns]))
+        rows.append(
+            Row(FigureTableCell(label, changes), [_point_cell(column.get((day, label)), texts) for column in columns])
+        )
     return rows
 
 
-def _cell(point: Point | None, texts: Words) -> Cell:
+def _point_cell(point: Point | None, texts: ChartTexts) -> FigureTableCell:
     if point is None:
-        return Cell("–")
+        return FigureTableCell("–")
     status = texts.provisional if point.provisional and point.value is not None else ""
     return value_cell(point.value, texts, point.note or status, point.url)
 
 
-def _drawing(
+def _draw_line_chart(
     chart: LineChart,
     drawn_series: Sequence[_Series],
     periods: Sequence[tuple[dt.date, str]],
     breaks: Sequence[Break],
     *,
-    words: Words,
+    texts: ChartTexts,
     width: int,
 ) -> Drawing:
-    ticks = axis_ticks([value for series in drawn_series for _point, value in series.known])
-    tick_labels = tick_texts(ticks, words)
+    ticks = axis_ticks([value for series in drawn_series for _point, value in series.points_with_values])
+    tick_labels = tick_texts(ticks, texts)
     left = max(map(text_width, tick_labels)) + 8
-    overhang = [text_width(clipped(periods[end][1], width / 3)) / 2 for end in (0, -1)]
+    overhang = [text_width(clip_text(periods[end][1], width / 3)) / 2 for end in (0, -1)]
     xs = (max(left + _INSET, overhang[0]), width - max(_INSET, overhang[1]))
     scale = _Scale(days=(periods[0][0], periods[-1][0]), values=(ticks[0], ticks[-1]), xs=xs, ys=(_BOTTOM, _TOP))
-    parts = [text(clipped(chart.unit, width), 0, 15, "muted")] if chart.unit else []
+    parts = [text(clip_text(chart.unit, width), 0, 15, "muted")] if chart.unit else []
     for tick, content in zip(ticks, tick_labels, strict=True):
         y = scale.y(tick)
         rule = element("line", x1=left, x2=width, y1=y, y2=y, stroke=paint("line" if tick else "edge"))
@@ -232,13 +238,13 @@ def _drawing(
     for change in breaks:
         before = max(day for day, _label in periods if day < change.at)
         parts.append(_break_line((scale.x(before) + scale.x(change.at)) / 2, _TOP - 12, _AXIS))
-    if missing := _missing(drawn_series[0]):
-        parts.append(_crosses([scale.x(day) for day in missing], _AXIS - 9))
+    if missing := _dates_without_value(drawn_series[0]):
+        parts.append(_draw_crosses([scale.x(day) for day in missing], _AXIS - 9))
     labels = Labels((left, 19.5, width, _AXIS))
     for series in reversed(drawn_series):
         marks = _markers(series, scale, labels)
         parts.append(element("g", series.stroke(scale.path(series)), *marks, data_line=series.line.name))
-    parts.append(label_layer(_value_labels(drawn_series, scale, labels, words)))
+    parts.append(label_layer(_value_labels(drawn_series, scale, labels, texts)))
     return Drawing(canvas(width, _HEIGHT, *parts, role="img", aria_label=chart.title), width, _HEIGHT)
 
 
@@ -247,7 +253,7 @@ def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int
     same_month = [period for period in periods if period[0].month == periods[-1][0].month]
     if len({day.year for day, _label in same_month}) >= _MANY_YEARS and len(periods) > 2 * len(same_month):
         periods = same_month
-    names = [(scale.x(day), clipped(label, width / 3)) for day, label in periods]
+    names = [(scale.x(day), clip_text(label, width / 3)) for day, label in periods]
     space = max(text_width(name) for _x, name in names) + 6
     last = float("inf")
     for x, name in reversed(names):
@@ -259,9 +265,9 @@ def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int
 
 def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
     """Mark every point if there is space, and otherwise only the last, isolated and provisional ones."""
-    points = series.known
+    points = series.points_with_values
     spacious = scale.x(points[-1][0].at) - scale.x(points[0][0].at) >= _MARKER_SPACE * (len(points) - 1)
-    for segment in series.runs:
+    for segment in series.segments:
         for point, value in segment:
             x = scale.x(point.at)
             y = scale.y(value)
@@ -272,12 +278,12 @@ def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
                 yield series.marker(x, y, *tips, provisional=point.provisional)
 
 
-def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels, texts: Words) -> Iterator[str]:
+def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels, texts: ChartTexts) -> Iterator[str]:
     """Label the last value of the main line and of its targets, and the others if there is space between them."""
 
-    def label(known: Sequence[_Known], index: int, *, bold: bool = False) -> str:
-        point, value = known[index]
-        around = [other for _point, other in known[max(0, index - 1) : index + 2]]
+    def label(points: Sequence[_PointWithValue], index: int, *, bold: bool = False) -> str:
+        point, value = points[index]
+        around = [other for _point, other in points[max(0, index - 1) : index + 2]]
         offset = 14.5 if value == min(around) < max(around) else -14.5
         x = scale.x(point.at)
         y = scale.y(value)
@@ -285,10 +291,10 @@ def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels
 
     main = [series for series in drawn_series if not series.rank]
     for series in main:
-        yield label(series.known, len(series.known) - 1, bold=not series.line.target)
+        yield label(series.points_with_values, len(series.points_with_values) - 1, bold=not series.line.target)
     for series in main:
-        points = series.known
-        if len(points) > _MOST_LABELS or (len(main) < len(drawn_series) and not series.line.target):
+        points = series.points_with_values
+        if len(points) > _MAX_LABELS or (len(main) < len(drawn_series) and not series.line.target):
             continue  # between several lines, a label could belong to any of them
         space = max(text_width(label_text(value, texts)) for _point, value in points) + 4
         if all(scale.x(later.at) - scale.x(earlier.at) >= space for (earlier, _), (later, _) in pairwise(points)):
@@ -297,11 +303,11 @@ def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels
             yield label(points, 0)
 
 
-def _missing(series: _Series) -> list[dt.date]:
+def _dates_without_value(series: _Series) -> list[dt.date]:
     return [point.at for point in series.line.points if point.value is None and not series.line.target]
 
 
-def _crosses(xs: Sequence[float], y: float) -> str:
+def _draw_crosses(xs: Sequence[float], y: float) -> str:
     path = "".join(f"M{x - 3:g} {y - 3:g}l6 6m0-6l-6 6" for x in xs)
     return element("path", d=path, stroke=paint("muted"), stroke_width=1.4, class_="chart-missing")
 
@@ -310,5 +316,5 @@ def _break_line(x: float, top: float, bottom: float) -> str:
     return element("path", d=f"M{x - 1.5:g} {top}V{bottom}m3 0V{top}", stroke=paint("edge"), class_="chart-break")
 
 
-def _between(ends: tuple[float, float], share: float) -> float:
+def _interpolate(ends: tuple[float, float], share: float) -> float:
     return round(ends[0] + share * (ends[1] - ends[0]), 1)

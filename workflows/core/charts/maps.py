@@ -8,13 +8,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.charts.figure import Cell, Drawing, Figure, Row, link, value_cell
+from workflows.core.charts.figure import Drawing, Figure, FigureTableCell, Row, link, value_cell
 from workflows.core.charts.geometry import coarse_outline, outlines, rings, seats, spread
 from workflows.core.charts.labels import Labels, label_layer, text_width
 from workflows.core.charts.numbers import CLASSES, class_ranges, label_text
 from workflows.core.charts.specs import Area, AreaMap, Category
 from workflows.core.charts.svg import canvas, element, paint, swatch, text, tooltip
-from workflows.core.charts.texts import Words
+from workflows.core.charts.texts import ChartTexts
 
 _WIDTH = 360
 _COUNTRY_HEIGHT = 652
@@ -34,11 +34,15 @@ class _Layout(NamedTuple):
     notes: Sequence[str] = ()
 
 
-def map_figure(chart: AreaMap, texts: Words) -> Figure:
+def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
     """Return a map with its legend, and a table that begins with the highest value."""
     category_labels = {category.key: category.label for category in chart.categories}
     rows = [
-        Row(Cell(area.label, url=link(area.url)), [_cell(area, category_labels, texts)], area.highlighted)
+        Row(
+            FigureTableCell(area.label, url=link(area.url)),
+            [_area_cell(area, category_labels, texts)],
+            area.highlighted,
+        )
         for area in sorted(chart.areas, key=lambda area: (area.value is None, -(area.value or 0)))
     ]
     headings = [texts.area, chart.unit or texts.value]
@@ -53,21 +57,23 @@ def map_figure(chart: AreaMap, texts: Words) -> Figure:
     if category_labels:
         categories = chart.categories
     else:
-        categories, areas = _classified(areas, texts)
+        categories, areas = _classify_areas(areas, texts)
 
     prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
     ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
-    shapes, overlay, height, district_notes = _districts(chart.province, areas) if chart.province else _provinces(areas)
+    shapes, overlay, height, district_notes = (
+        _lay_out_districts(chart.province, areas) if chart.province else _lay_out_provinces(areas)
+    )
     scale = 1 if chart.province else _COUNTRY_SCALE
     shaded = []
     for code, area in sorted(areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in ids)):
         if area.highlighted:  # the frame lies under the area, so that a small one keeps its colour
-            shaded.append(_frame(shapes[code], 5 / scale))
-        shaded.append(_shaded(area, shapes[code], ids, _cell(area, category_labels, texts)))
+            shaded.append(_draw_highlight_frame(shapes[code], 5 / scale))
+        shaded.append(_draw_area(area, shapes[code], ids, _area_cell(area, category_labels, texts)))
     svg = canvas(
         _WIDTH,
         height,
-        element("defs", *(_pattern(category, ids[category.key], 1 / scale) for category in categories)),
+        element("defs", *(_fill_pattern(category, ids[category.key], 1 / scale) for category in categories)),
         element(
             "g",
             shapes.get(chart.province, ""),
@@ -82,10 +88,12 @@ def map_figure(chart: AreaMap, texts: Words) -> Figure:
         role="group",
         aria_label=chart.title,
     )
-    legend = [(_symbol(category, f"{ids[category.key]}-key"), category.label) for category in categories]
+    legend = [(_legend_symbol(category, f"{ids[category.key]}-key"), category.label) for category in categories]
     if any(area.category not in ids for area in areas.values()):
-        legend.append((swatch(_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), texts.no_data))
-    frame = swatch(_box("none", stroke=paint("ink"), stroke_width=2))
+        legend.append(
+            (swatch(_legend_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), texts.no_data)
+        )
+    frame = swatch(_legend_box("none", stroke=paint("ink"), stroke_width=2))
     legend += [(frame, area.label) for area in areas.values() if area.highlighted]
     unit = [texts.unit.format(chart.unit)] if chart.unit and not category_labels else []
     sources = [texts.seats, texts.outlines] if chart.province else [texts.outlines]
@@ -99,11 +107,11 @@ def map_figure(chart: AreaMap, texts: Words) -> Figure:
     )
 
 
-def _cell(area: Area, category_labels: Mapping[str, str], texts: Words) -> Cell:
+def _area_cell(area: Area, category_labels: Mapping[str, str], texts: ChartTexts) -> FigureTableCell:
     return value_cell(area.value, texts, area.note or category_labels.get(area.category, ""))
 
 
-def _classified(areas: Mapping[str, Area], texts: Words) -> tuple[Sequence[Category], dict[str, Area]]:
+def _classify_areas(areas: Mapping[str, Area], texts: ChartTexts) -> tuple[Sequence[Category], dict[str, Area]]:
     """Create a category for each range of values, and assign the areas to these categories."""
     ranges = class_ranges([area.value for area in areas.values() if area.value is not None])
     categories = []
@@ -122,7 +130,7 @@ def _classified(areas: Mapping[str, Area], texts: Words) -> tuple[Sequence[Categ
     return categories, classified
 
 
-def _provinces(areas: Mapping[str, Area]) -> _Layout:
+def _lay_out_provinces(areas: Mapping[str, Area]) -> _Layout:
     shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
     highlighted_codes = [code for code, area in areas.items() if area.highlighted]
     labels = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10))
@@ -137,7 +145,7 @@ def _provinces(areas: Mapping[str, Area]) -> _Layout:
     return _Layout(shapes, label_group, _COUNTRY_HEIGHT)
 
 
-def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
+def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
     positions = [seats()[code] for code in areas]
     xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
@@ -182,7 +190,7 @@ def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     return _Layout(shapes, label_layer(names), height, [" ".join(numbered)] if numbered else [])
 
 
-def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
+def _draw_area(area: Area, shape: str, ids: Mapping[str, str], cell: FigureTableCell) -> str:
     """Return an area with its tooltip. Keyboard users follow its link from the table."""
     pattern = ids.get(area.category)
     url = link(area.url)
@@ -199,12 +207,12 @@ def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
     )
 
 
-def _frame(shape: str, width: float) -> str:
+def _draw_highlight_frame(shape: str, width: float) -> str:
     halo = element("g", shape, stroke=paint("surface"), stroke_width=1.5 * width)
     return element("g", halo, shape, fill="none", stroke=paint("ink"), stroke_width=width)
 
 
-def _pattern(category: Category, name: str, scale: float = 1) -> str:
+def _fill_pattern(category: Category, name: str, scale: float = 1) -> str:
     colour = paint(category.colour)
     parts = [
         element("rect", width=6, height=6, fill=paint("surface")),
@@ -223,9 +231,9 @@ def _pattern(category: Category, name: str, scale: float = 1) -> str:
     )
 
 
-def _symbol(category: Category, name: str) -> str:
-    return swatch(_pattern(category, name), _box(f"url(#{name})", stroke=paint("edge")))
+def _legend_symbol(category: Category, name: str) -> str:
+    return swatch(_fill_pattern(category, name), _legend_box(f"url(#{name})", stroke=paint("edge")))
 
 
-def _box(fill: str, **attributes: str | float) -> str:
+def _legend_box(fill: str, **attributes: str | float) -> str:
     return element("rect", x=1, y=1, width=26, height=14, fill=fill, **attributes)

@@ -8,21 +8,21 @@ from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.texts import Words
+from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
 CLASSES: Final = 5
 _STEPS: Final = 5
-_LONGEST_LABEL: Final = 12
+_MAX_LABEL_LENGTH: Final = 12
 _LABEL_DECIMALS: Final = 4
 
 
-def label_text(value: Decimal, texts: Words) -> str:
+def label_text(value: Decimal, texts: ChartTexts) -> str:
     """Return a number for a drawing. A long one is shortened, with a tilde if that rounds it."""
     exact = format_trimmed(value)
-    if len(exact) <= _LONGEST_LABEL and len(exact.partition(".")[2]) <= _LABEL_DECIMALS:
+    if len(exact) <= _MAX_LABEL_LENGTH and len(exact.partition(".")[2]) <= _LABEL_DECIMALS:
         return exact
-    power, pattern = _scale(Decimal(value), texts)
+    power, pattern = _choose_scale(Decimal(value), texts)
     scaled = Decimal(value).scaleb(-power)
     shortened = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
     label = pattern.format(format_trimmed(shortened))
@@ -30,7 +30,7 @@ def label_text(value: Decimal, texts: Words) -> str:
     return f"~{label}" if is_rounded else label
 
 
-def _scale(value: Decimal, texts: Words) -> tuple[int, str]:
+def _choose_scale(value: Decimal, texts: ChartTexts) -> tuple[int, str]:
     """Return the power of ten by which to shorten a number, and the format that names that scale."""
     scales = ((12, texts.trillions), (6, texts.millions))
     return next((scale for scale in scales if value.adjusted() >= scale[0]), (0, "{}"))
@@ -52,9 +52,9 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     return [step * index for index in range(first, max(first + 1, math.ceil(high / step)) + 1)]
 
 
-def tick_texts(ticks: Sequence[Decimal], texts: Words) -> list[str]:
+def tick_texts(ticks: Sequence[Decimal], texts: ChartTexts) -> list[str]:
     """Return short, exact labels for ticks, all on the same scale."""
-    power, pattern = _scale(max(abs(tick) for tick in ticks), texts)
+    power, pattern = _choose_scale(max(abs(tick) for tick in ticks), texts)
     scaled = [format_trimmed(tick.scaleb(-power)) for tick in ticks]
     return [number if number == "0" else pattern.format(number) for number in scaled]
 

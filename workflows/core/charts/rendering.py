@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from workflows.core.charts.bars import bar_drawing, bar_figure, progress_figure
 from workflows.core.charts.figure import WIDE, Drawing, Figure
-from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrapped
+from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
 from workflows.core.charts.lines import line_figure, sparkline_figure
 from workflows.core.charts.maps import map_figure
 from workflows.core.charts.specs import AreaMap, BarChart, Chart, LineChart, Progress, Sparkline
@@ -17,19 +17,21 @@ from workflows.core.charts.texts import ENGLISH, THAI
 
 def render(chart: Chart, language: str = "th") -> Figure:
     """Return the drawings, legend and table of a chart."""
-    figure = _figure(chart, language)
+    figure = _build_figure(chart, language)
     if isinstance(chart, Sparkline) or not chart.unit.lower().startswith(("บาท", "baht")):
         return figure
-    rows = [replace(row, cells=[replace(cell, text=_satang(cell.text)) for cell in row.cells]) for row in figure.rows]
+    rows = [
+        replace(row, cells=[replace(cell, text=_pad_satang(cell.text)) for cell in row.cells]) for row in figure.rows
+    ]
     return replace(figure, rows=rows)
 
 
-def _satang(cell: str) -> str:
+def _pad_satang(cell: str) -> str:
     """Write a fraction of a baht with both of its digits."""
     return f"{cell}0" if re.fullmatch(r"-?[\d,]+\.\d", cell) else cell
 
 
-def _figure(chart: Chart, language: str) -> Figure:
+def _build_figure(chart: Chart, language: str) -> Figure:
     texts = ENGLISH if language == "en" else THAI
     match chart:
         case LineChart():
@@ -58,13 +60,13 @@ def standalone_svg(chart: Chart, language: str = "th") -> str:
         if x + needed > width:
             x = 0
             top = bottom + 4
-        lines = wrapped(label, width - 34)
+        lines = wrap_text(label, width - 34)
         parts.append(element("g", symbol, transform=f"translate({x:g} {top + 3:g})"))
         parts += [text(line, x + 34, top + 16 + index * LINE_HEIGHT) for index, line in enumerate(lines)]
         x = x + needed + 12
         bottom = top + len(lines) * LINE_HEIGHT
     for note in figure.notes:
-        for line in wrapped(note, width):
+        for line in wrap_text(note, width):
             parts.append(text(line, 0, bottom + 17, "muted", font_size=12))
             bottom += LINE_HEIGHT
     svg = canvas(width, bottom, *parts, xmlns="http://www.w3.org/2000/svg", font_family="Sarabun")

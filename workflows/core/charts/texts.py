@@ -7,7 +7,7 @@ from typing import Final
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
+class ChartTexts:
     """The texts in one language."""
 
     no_data: str = "No data"
@@ -30,8 +30,8 @@ class Words:
     seats: str = "Circles show the approximate locations of districts (GeoNames, CC BY 4.0)."
 
 
-ENGLISH: Final = Words()
-THAI: Final = Words(
+ENGLISH: Final = ChartTexts()
+THAI: Final = ChartTexts(
     no_data="ไม่มีข้อมูล",
     provisional="ข้อมูลเบื้องต้น",
     period="ช่วงเวลา",

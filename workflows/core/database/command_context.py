@@ -5,6 +5,6 @@ from __future__ import annotations
 from typing import TypeAlias
 
 from engine import UnitOfWork
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 
-Context: TypeAlias = UnitOfWork | Acting
+Context: TypeAlias = UnitOfWork | ActorContext

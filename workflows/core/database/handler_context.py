@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 
 
-class Acting(NamedTuple):
+class ActorContext(NamedTuple):
     """Replaces the unit of work in actions and service task handlers, which have none."""
 
     session: Session

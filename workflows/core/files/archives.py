@@ -12,13 +12,13 @@ from typing import IO, Final
 from typing_extensions import Buffer
 
 from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import CHUNK, Budget, too_much
+from workflows.core.files.limits import CHUNK, UnpackBudget, oversized_file_error
 
 START: Final = b"PK\x03\x04"
-_END: Final = b"PK\x05\x06"
-_END_SIZE: Final = 22
-_LONGEST_COMMENT: Final = 65_535
-_LOCAL: Final = struct.Struct("<4s5H3I2H")
+_END_RECORD_SIGNATURE: Final = b"PK\x05\x06"
+_END_RECORD_SIZE: Final = 22
+_MAX_COMMENT_BYTES: Final = 65_535
+_LOCAL_HEADER: Final = struct.Struct("<4s5H3I2H")
 _ENCRYPTED: Final = 0x1 | 0x40 | 0x2000
 _SLACK: Final = 4_096  # unlisted bytes allowed between entries, such as data descriptors and padding
 _METHODS: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
@@ -27,7 +27,7 @@ _METHODS: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
 class Archive:
     """The entries of a ZIP archive. The constructor rejects features that no document needs."""
 
-    def __init__(self, file: IO[bytes], budget: Budget) -> None:
+    def __init__(self, file: IO[bytes], budget: UnpackBudget) -> None:
         """Read and check the table of contents.
 
         Raises:
@@ -37,15 +37,15 @@ class Archive:
         self._file = file
         self._budget = budget
         size = file.seek(0, 2)
-        budget.enter(_promised(file, size))
+        budget.count_entries(_declared_entry_count(file, size))
         try:
-            with zipfile.ZipFile(_Guarded(file, budget.limits.directory_bytes)) as package:
+            with zipfile.ZipFile(_ReadLimitedFile(file, budget.limits.directory_bytes)) as package:
                 self.entries = package.infolist()
                 start_of_directory = package.start_dir
         except (zipfile.BadZipFile, NotImplementedError, OSError, EOFError, ValueError, struct.error) as error:
-            raise broken("its table of contents cannot be read") from error
+            raise broken_file_error("its table of contents cannot be read") from error
         if len(self.entries) > budget.limits.entries:
-            raise too_much(f"it has {len(self.entries)} parts")
+            raise oversized_file_error(f"it has {len(self.entries)} parts")
         self._check_entries()
         self._check_layout(start_of_directory)
 
@@ -58,18 +58,18 @@ class Archive:
         """
         size = checksum = 0
         try:
-            for chunk in self._pieces(entry):
+            for chunk in self._unpack_chunks(entry):
                 self._budget.unpack(len(chunk))
                 size += len(chunk)
                 checksum = zlib.crc32(chunk, checksum)
                 yield chunk
         except (zlib.error, struct.error) as error:
-            raise broken(f"its part {entry.filename!r} cannot be unpacked") from error
+            raise broken_file_error(f"its part {entry.filename!r} cannot be unpacked") from error
         if size != entry.file_size or checksum != entry.CRC:
-            raise broken(f"its part {entry.filename!r} is not what the archive says")
+            raise broken_file_error(f"its part {entry.filename!r} is not what the archive says")
 
-    def _pieces(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-        offset = self._data_of(entry)
+    def _unpack_chunks(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
+        offset = self._data_offset(entry)
         remaining = entry.compress_size
         inflate = zlib.decompressobj(-zlib.MAX_WBITS)
         is_uncompressed = entry.compress_type == zipfile.ZIP_STORED
@@ -81,7 +81,7 @@ class Archive:
                 offset = offset + len(pending)
                 remaining = remaining - len(pending)
                 if not pending:
-                    raise broken(f"its part {entry.filename!r} ends in the middle")
+                    raise broken_file_error(f"its part {entry.filename!r} ends in the middle")
             if is_uncompressed:
                 yield pending
                 pending = b""
@@ -92,27 +92,31 @@ class Archive:
                 yield chunk
                 chunk = b"" if pending else inflate.decompress(b"", CHUNK)
             if inflate.eof and (remaining or inflate.unused_data):
-                raise broken(f"its part {entry.filename!r} goes on after its end")
+                raise broken_file_error(f"its part {entry.filename!r} goes on after its end")
 
-    def _data_of(self, entry: zipfile.ZipInfo) -> int:
+    def _data_offset(self, entry: zipfile.ZipInfo) -> int:
         """Check an entry's local header, and return the offset at which its data begins."""
         self._file.seek(entry.header_offset)
-        raw = self._file.read(_LOCAL.size)
-        header = _LOCAL.unpack(raw) if len(raw) == _LOCAL.size else (b"",)
+        raw = self._file.read(_LOCAL_HEADER.size)
+        header = _LOCAL_HEADER.unpack(raw) if len(raw) == _LOCAL_HEADER.size else (b"",)
         if header[0] != START:
-            raise broken(f"its part {entry.filename!r} is not where the archive says")
+            raise broken_file_error(f"its part {entry.filename!r} is not where the archive says")
         # Header fields 2 and 3 are the flags and the method. Fields 9 and 10 are the lengths of the name and extra
         # data.
         if header[2] & _ENCRYPTED or header[3] != entry.compress_type:
-            raise broken(f"its part {entry.filename!r} contradicts the table of contents")
-        return entry.header_offset + _LOCAL.size + int(header[9]) + int(header[10])
+            raise broken_file_error(f"its part {entry.filename!r} contradicts the table of contents")
+        return entry.header_offset + _LOCAL_HEADER.size + int(header[9]) + int(header[10])
 
     def _check_entries(self) -> None:
         seen: set[str] = set()
         for entry in self.entries:
             name = entry.orig_filename
             parts = name.removesuffix("/").split("/")
-            if not name or any(part in ("", ".", "..") for part in parts) or any(_is_odd(char) for char in name):
+            if (
+                not name
+                or any(part in ("", ".", "..") for part in parts)
+                or any(_is_forbidden_character(char) for char in name)
+            ):
                 raise FileRefused("Expected plain names in the archive, but one leads out of it.", reason="names")
             if name.lower() in seen:
                 raise FileRefused("Expected each part once in the archive, but one is there twice.", reason="names")
@@ -122,7 +126,7 @@ class Archive:
             if entry.flag_bits & _ENCRYPTED:
                 raise FileRefused("Expected a document without a password, but it has one.", reason="encrypted")
             if entry.compress_type not in _METHODS:
-                raise broken(f"its part {entry.filename!r} is packed by an unknown method")
+                raise broken_file_error(f"its part {entry.filename!r} is packed by an unknown method")
 
     def _check_layout(self, start_of_directory: int) -> None:
         """Reject overlapping entries, and bytes outside all entries, which could hide another type of file."""
@@ -130,41 +134,41 @@ class Archive:
         for entry in sorted(self.entries, key=lambda entry: entry.header_offset):
             hidden += entry.header_offset - end
             if entry.header_offset < end:
-                raise too_much("several of its parts are the same bytes")
+                raise oversized_file_error("several of its parts are the same bytes")
             if end == 0 and hidden:
-                raise mixed()
-            end = self._data_of(entry) + entry.compress_size
+                raise mixed_file_error()
+            end = self._data_offset(entry) + entry.compress_size
         if end > start_of_directory:
-            raise broken("its parts do not fit into it")
+            raise broken_file_error("its parts do not fit into it")
         if hidden + start_of_directory - end > _SLACK + 24 * len(self.entries):
-            raise mixed()
+            raise mixed_file_error()
 
 
-class _Guarded:
+class _ReadLimitedFile:
     """Limits the size of each read, and so of the table of contents, which `zipfile` reads all at once."""
 
-    def __init__(self, file: IO[bytes], most: int) -> None:
+    def __init__(self, file: IO[bytes], max_bytes: int) -> None:
         self._file = file
-        self._most = max(most, _LONGEST_COMMENT + _END_SIZE)
+        self._max_bytes = max(max_bytes, _MAX_COMMENT_BYTES + _END_RECORD_SIZE)
         self.seek = file.seek
         self.tell = file.tell
         self.seekable = file.seekable
 
     def read(self, size: int = -1) -> bytes:
-        if size > self._most:
-            raise too_much(f"its table of contents has {size} bytes")
+        if size > self._max_bytes:
+            raise oversized_file_error(f"its table of contents has {size} bytes")
         return self._file.read(size)
 
 
-def _promised(file: IO[bytes], size: int) -> int:
+def _declared_entry_count(file: IO[bytes], size: int) -> int:
     """Return the number of entries in the archive's end record. No data may follow that record."""
-    file.seek(max(0, size - _END_SIZE - _LONGEST_COMMENT))
-    tail = file.read(_END_SIZE + _LONGEST_COMMENT)
-    end = tail.rfind(_END)
-    if end < 0 or len(tail) - end < _END_SIZE:
-        raise broken("it has no end")
-    if len(tail) - end != _END_SIZE:
-        raise mixed()
+    file.seek(max(0, size - _END_RECORD_SIZE - _MAX_COMMENT_BYTES))
+    tail = file.read(_END_RECORD_SIZE + _MAX_COMMENT_BYTES)
+    end = tail.rfind(_END_RECORD_SIGNATURE)
+    if end < 0 or len(tail) - end < _END_RECORD_SIZE:
+        raise broken_file_error("it has no end")
+    if len(tail) - end != _END_RECORD_SIZE:
+        raise mixed_file_error()
     (count,) = struct.unpack_from("<H", tail, end + 10)
     return int(count)
 
@@ -172,18 +176,18 @@ def _promised(file: IO[bytes], size: int) -> int:
 def ends_as_archive(tail: Buffer) -> bool:
     """Return whether a file of another type could also be opened as a ZIP archive."""
     tail_bytes = bytes(tail)
-    return _END in tail_bytes and b"PK\x01\x02" in tail_bytes
+    return _END_RECORD_SIGNATURE in tail_bytes and b"PK\x01\x02" in tail_bytes
 
 
-def broken(problem: str) -> FileRefused:
+def broken_file_error(problem: str) -> FileRefused:
     """Return the error for an archive that cannot be read."""
     return FileRefused(f"Expected a readable document, but {problem}.", reason="broken")
 
 
-def mixed() -> FileRefused:
+def mixed_file_error() -> FileRefused:
     """Return the error for a file that is valid as two different file types."""
     return FileRefused("Expected one kind of file, but it is two at once.", reason="mixed")
 
 
-def _is_odd(char: str) -> bool:
+def _is_forbidden_character(char: str) -> bool:
     return char in "\\:" or not char.isprintable()

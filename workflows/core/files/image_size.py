@@ -5,12 +5,12 @@ from __future__ import annotations
 import struct
 from typing import Final
 
-from workflows.core.files.limits import Limits, too_much
+from workflows.core.files.limits import Limits, oversized_file_error
 
 PNG_START: Final = b"\x89PNG\r\n\x1a\n"
 JPEG_START: Final = b"\xff\xd8\xff"
-_SIZES: Final = frozenset(range(0xC0, 0xD0)) - {0xC4, 0xC8, 0xCC}  # JPEG frame headers contain the dimensions
-_ALONE: Final = frozenset({0x01, *range(0xD0, 0xD8)})
+_FRAME_MARKERS: Final = frozenset(range(0xC0, 0xD0)) - {0xC4, 0xC8, 0xCC}  # JPEG frame headers contain the dimensions
+_MARKERS_WITHOUT_LENGTH: Final = frozenset({0x01, *range(0xD0, 0xD8)})
 
 
 def check_pixels(start: bytes, limits: Limits) -> None:
@@ -21,7 +21,7 @@ def check_pixels(start: bytes, limits: Limits) -> None:
     """
     size = size_of(start)
     if size is not None and size[0] * size[1] > limits.pixels:
-        raise too_much(f"a picture has {size[0]} × {size[1]} pixels")
+        raise oversized_file_error(f"a picture has {size[0]} × {size[1]} pixels")
 
 
 def size_of(start: bytes) -> tuple[int, int] | None:
@@ -37,10 +37,10 @@ def _size_of_jpeg(start: bytes) -> tuple[int, int] | None:
     offset = 2
     while offset + 9 <= len(start) and start[offset] == 0xFF:  # noqa: PLR2004 (the prefix of every marker)
         marker = start[offset + 1]
-        if marker in _SIZES:
+        if marker in _FRAME_MARKERS:
             height, width = struct.unpack_from(">HH", start, offset + 5)
             return width, height
-        if marker == 0xFF or marker in _ALONE:  # noqa: PLR2004 (a padding byte)
+        if marker == 0xFF or marker in _MARKERS_WITHOUT_LENGTH:  # noqa: PLR2004 (a padding byte)
             offset += 1 if marker == 0xFF else 2  # noqa: PLR2004
             continue
         offset += 2 + struct.unpack_from(">H", start, offset + 2)[0]

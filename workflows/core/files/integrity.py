@@ -12,8 +12,8 @@ from typing import Final, cast
 from workflows.core.files.errors import FileGone
 from workflows.core.files.store import FileStore
 
-_REMEMBERED: Final = 1_024
-_AT_ONCE: Final = 1024 * 1024
+_CACHE_SIZE: Final = 1_024
+_READ_BYTES: Final = 1024 * 1024
 
 
 class Damage(StrEnum):
@@ -28,7 +28,7 @@ def damage_of(store: FileStore, sha256: str) -> Damage | None:
     try:
         with store.open(sha256) as stored:
             digest = hashlib.sha256()
-            while chunk := stored.read(_AT_ONCE):
+            while chunk := stored.read(_READ_BYTES):
                 digest.update(chunk)
     except (FileGone, OSError):
         return Damage.GONE
@@ -51,7 +51,7 @@ def is_intact(store: FileStore, sha256: str) -> bool:
     return True
 
 
-@lru_cache(maxsize=_REMEMBERED)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _expect_intact(store: FileStore, sha256: str, _state: tuple[int, ...]) -> None:
     """Raise `FileGone` for a damaged file, so that only intact files are cached."""
     if damage := damage_of(store, sha256):

@@ -17,12 +17,12 @@ ODS: Final = f"{_ODF}.spreadsheet"
 PNG: Final = "image/png"
 JPEG: Final = "image/jpeg"
 
-_UNDECIDED: Final = frozenset(
+_GENERIC_MEDIA_TYPES: Final = frozenset(
     {"", "application/octet-stream", "binary/octet-stream", "application/force-download", "application/x-download"}
 )
 """The media types that browsers send when they do not recognise a file."""
 _ZIPPED: Final = frozenset({"application/zip", "application/x-zip", "application/x-zip-compressed"})
-_ENDING: Final = re.compile(r"\.([A-Za-z][A-Za-z0-9]{0,9})$")
+_EXTENSION: Final = re.compile(r"\.([A-Za-z][A-Za-z0-9]{0,9})$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,13 +42,13 @@ class FileKind:
 
     def fits_name(self, name: str) -> bool:
         """Return whether a file name has one of this type's extensions, or no extension at all."""
-        match = _ENDING.search(name.rstrip(" ."))
+        match = _EXTENSION.search(name.rstrip(" ."))
         return match is None or f".{match[1].lower()}" in self.endings
 
     def fits_declaration(self, declared: str) -> bool:
         """Return whether the media type that a browser sent is compatible with this file type."""
         media_type = declared.partition(";")[0].strip().lower()
-        return media_type == self.media_type or media_type in _UNDECIDED or media_type in self.declared_as
+        return media_type == self.media_type or media_type in _GENERIC_MEDIA_TYPES or media_type in self.declared_as
 
 
 KINDS: Final = tuple(
@@ -66,7 +66,7 @@ KINDS: Final = tuple(
 )
 KIND_OF_TYPE: Final = {kind.media_type: kind for kind in KINDS}
 KIND_NAMES: Final = tuple(kind.name for kind in KINDS)
-USUAL: Final = ("pdf", "docx", "xlsx")
+DEFAULT_KINDS: Final = ("pdf", "docx", "xlsx")
 """The file types that are accepted unless an installation configures others."""
 SEALED_PDF: Final = FileKind("sealed-pdf", PDF, (".pdf",), "PDF")
 """A PDF that may embed data. A caller accepts it only after it has verified the seal."""

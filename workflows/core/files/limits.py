@@ -28,7 +28,7 @@ class Limits:
 
 
 @dataclass(slots=True)
-class Budget:
+class UnpackBudget:
     """Counts the bytes and entries unpacked from one file, including its nested archives."""
 
     limits: Limits
@@ -45,9 +45,9 @@ class Budget:
         self.unpacked += size
         too_large = self.unpacked > self.limits.unpacked_bytes
         if too_large or (self.unpacked > self.limits.ratio_from and self.unpacked > self.packed * self.limits.ratio):
-            raise too_much(f"it unpacks to more than {self.unpacked - 1} bytes")
+            raise oversized_file_error(f"it unpacks to more than {self.unpacked - 1} bytes")
 
-    def enter(self, count: int) -> None:
+    def count_entries(self, count: int) -> None:
         """Count entries of an archive.
 
         Raises:
@@ -55,9 +55,9 @@ class Budget:
         """
         self.entries += count
         if self.entries > self.limits.entries:
-            raise too_much(f"it has {self.entries} parts")
+            raise oversized_file_error(f"it has {self.entries} parts")
 
 
-def too_much(problem: str) -> FileRefused:
+def oversized_file_error(problem: str) -> FileRefused:
     """Return the error for content that is far larger than any document needs."""
     return FileRefused(f"Expected a document of ordinary size, but {problem}.", reason="unpacks_too_large")

@@ -7,8 +7,8 @@ from typing import Final
 
 from workflows.core.files.kinds import FileKind
 
-LONGEST: Final = 200
-_NOT_IN_NAMES: Final = frozenset('<>:"|?*')
+MAX_NAME_LENGTH: Final = 200
+_FORBIDDEN_CHARACTERS: Final = frozenset('<>:"|?*')
 _DEVICES: Final = frozenset(
     {"CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"}
     | {f"{port}{number}" for port in ("COM", "LPT") for number in (*range(10), "¹", "²", "³")}
@@ -23,7 +23,7 @@ def clean_name(name: str, kind: FileKind) -> str:
     names get a leading underscore. A name that is too long is shortened before its extension.
     """
     base = unicodedata.normalize("NFC", name).replace("\\", "/").rpartition("/")[2]
-    base = "".join(char for char in base if char.isprintable() and char not in _NOT_IN_NAMES).rstrip(" .")
+    base = "".join(char for char in base if char.isprintable() and char not in _FORBIDDEN_CHARACTERS).rstrip(" .")
     stem = base
     for extension in kind.endings:
         if base.lower().endswith(extension):
@@ -32,4 +32,4 @@ def clean_name(name: str, kind: FileKind) -> str:
     stem = stem.strip(" .") or "file"
     if stem.partition(".")[0].strip().upper() in _DEVICES:
         stem = f"_{stem}"
-    return f"{stem[: LONGEST - len(kind.ending)].rstrip(' .')}{kind.ending}"
+    return f"{stem[: MAX_NAME_LENGTH - len(kind.ending)].rstrip(' .')}{kind.ending}"

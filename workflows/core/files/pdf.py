@@ -6,26 +6,26 @@ import re
 import zlib
 from typing import IO, Final
 
-from workflows.core.files.archives import ends_as_archive, mixed
+from workflows.core.files.archives import ends_as_archive, mixed_file_error
 from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, too_much
+from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, oversized_file_error
 
 START: Final = b"%PDF-"
-_PIECE: Final = MEGABYTE
-_DICTIONARY: Final = 4_096  # how far an object stream's dictionary may extend on each side of its type
-_OVERLAP: Final = 3 * _DICTIONARY
+_READ_BYTES: Final = MEGABYTE
+_MAX_DICTIONARY_BYTES: Final = 4_096  # how far an object stream's dictionary may extend on each side of its type
+_OVERLAP: Final = 3 * _MAX_DICTIONARY_BYTES
 _TAIL: Final = 70_000
-_MOST_OBJECT_BYTES: Final = 64 * MEGABYTE  # unpacked, of all object streams together
+_MAX_OBJECT_BYTES: Final = 64 * MEGABYTE  # unpacked, of all object streams together
 
 
-def _spelled(name: str) -> str:
+def _name_pattern(name: str) -> str:
     """Return a pattern for a PDF name, in which any character may be escaped as # and two hex digits."""
     character_patterns = (f"(?:{re.escape(char)}|#{ord(char):02x}|#{ord(char):02X})" for char in name)
     return "/" + "".join(character_patterns) + r"(?=[\x00\t\n\f\r ()<>\[\]{}/%]|$)"
 
 
 def _any_of(*names: str) -> re.Pattern[bytes]:
-    return re.compile("|".join(_spelled(name) for name in names).encode("ascii"))
+    return re.compile("|".join(_name_pattern(name) for name in names).encode("ascii"))
 
 
 _HARMFUL: Final = (
@@ -35,9 +35,9 @@ _HARMFUL: Final = (
 )
 _EMBEDDING: Final = _any_of("EmbeddedFile", "EmbeddedFiles")
 _OBJECT_STREAM: Final = _any_of("ObjStm")
-_BEGIN: Final = re.compile(rb"[0-9]\s+obj\b")
-_PACKED: Final = re.compile(rb"/Filter\s*\[?\s*/(?:FlateDecode|Fl)\s*\]?\s*(?=[/>])")
-_FORBIDDEN_THERE: Final = re.compile(rb"[()%#]|/DecodeParms|/DP\b|/F\s")
+_OBJECT_START: Final = re.compile(rb"[0-9]\s+obj\b")
+_FLATE_FILTER: Final = re.compile(rb"/Filter\s*\[?\s*/(?:FlateDecode|Fl)\s*\]?\s*(?=[/>])")
+_FORBIDDEN_IN_DICTIONARY: Final = re.compile(rb"[()%#]|/DecodeParms|/DP\b|/F\s")
 
 
 def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = False) -> None:
@@ -55,40 +55,42 @@ def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = F
     if b"%%EOF" not in tail:
         raise FileRefused("Expected a whole PDF file, but its end is missing.", reason="broken")
     if ends_as_archive(tail):
-        raise mixed()
+        raise mixed_file_error()
     bytes_read = searched_until = unpacked = 0
     window = b""
     while bytes_read < size:
         file.seek(bytes_read)
-        chunk = file.read(_PIECE)
+        chunk = file.read(_READ_BYTES)
         if not chunk:
             break
         window = window[-_OVERLAP:] + chunk
         bytes_read += len(chunk)
         _refuse_harmful(_EMBEDDING.sub(b" ", window) if may_embed else window)
         window_start = bytes_read - len(window)
-        search_end = len(window) if bytes_read >= size else len(window) - _DICTIONARY
+        search_end = len(window) if bytes_read >= size else len(window) - _MAX_DICTIONARY_BYTES
         for match in _OBJECT_STREAM.finditer(window, max(0, searched_until - window_start), max(0, search_end)):
-            unpacked += _check_object_stream(file, window_start + _data_of(window, match.start()), limits)
-            if unpacked > _MOST_OBJECT_BYTES:
-                raise too_much("its objects unpack to far too much")
+            unpacked += _check_object_stream(file, window_start + _stream_data_offset(window, match.start()), limits)
+            if unpacked > _MAX_OBJECT_BYTES:
+                raise oversized_file_error("its objects unpack to far too much")
         searched_until = window_start + max(0, search_end)
 
 
-def _data_of(window: bytes, type_offset: int) -> int:
+def _stream_data_offset(window: bytes, type_offset: int) -> int:
     """Return the offset of the data of the object stream whose type name is at `type_offset`.
 
     The stream's dictionary must not contain strings or comments, because they could fake its start, end or filter.
     """
-    before = window[max(0, type_offset - _DICTIONARY) : type_offset]
-    object_starts = [match.end() for match in _BEGIN.finditer(before)]
-    end = window.find(b"stream", type_offset, type_offset + _DICTIONARY)
+    before = window[max(0, type_offset - _MAX_DICTIONARY_BYTES) : type_offset]
+    object_starts = [match.end() for match in _OBJECT_START.finditer(before)]
+    end = window.find(b"stream", type_offset, type_offset + _MAX_DICTIONARY_BYTES)
     if not object_starts or end < 0:
-        raise _hidden()
+        raise _hidden_objects_error()
     dictionary = before[object_starts[-1] :] + window[type_offset:end]
-    is_plain = dictionary.count(b"/Filter") == 1 and _PACKED.search(dictionary)
-    if not is_plain or _FORBIDDEN_THERE.search(dictionary.replace(window[type_offset : type_offset + 7], b"", 1)):
-        raise _hidden()
+    is_plain = dictionary.count(b"/Filter") == 1 and _FLATE_FILTER.search(dictionary)
+    if not is_plain or _FORBIDDEN_IN_DICTIONARY.search(
+        dictionary.replace(window[type_offset : type_offset + 7], b"", 1)
+    ):
+        raise _hidden_objects_error()
     return end + len(b"stream")
 
 
@@ -102,15 +104,15 @@ def _check_object_stream(file: IO[bytes], start: int, limits: Limits) -> int:
     while not inflate.eof:
         pending = pending or file.read(CHUNK)
         if not pending:
-            raise _hidden()
+            raise _hidden_objects_error()
         try:
             chunk = inflate.decompress(pending, CHUNK)
         except zlib.error as error:
-            raise _hidden() from error
+            raise _hidden_objects_error() from error
         pending = inflate.unconsumed_tail
         size += len(chunk)
-        if size > min(_MOST_OBJECT_BYTES, limits.unpacked_bytes):
-            raise too_much("its objects unpack to far too much")
+        if size > min(_MAX_OBJECT_BYTES, limits.unpacked_bytes):
+            raise oversized_file_error("its objects unpack to far too much")
         _refuse_harmful(overlap + chunk)
         overlap = (overlap + chunk)[-128:]
     return size
@@ -122,5 +124,5 @@ def _refuse_harmful(text: bytes) -> None:
             raise FileRefused(f"Expected {expectation}, but it has some.", reason=reason)
 
 
-def _hidden() -> FileRefused:
+def _hidden_objects_error() -> FileRefused:
     return FileRefused("Expected a PDF that can be looked into, but objects of it are hidden.", reason="hidden")

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from workflows.core.files.errors import ImageRefused
 from workflows.core.files.image_size import JPEG_START
 from workflows.core.files.kinds import JPEG
-from workflows.core.files.reencoding import DAMAGED, FORMATS, MAX_PIXELS, EncodedImage, decoding, in_srgb
+from workflows.core.files.reencoding import DECODING_ERRORS, FORMATS, MAX_PIXELS, EncodedImage, decoding, in_srgb
 from workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ _TAKEN = 0x9003
 _BUDDHIST_FROM: Final = 2500
 _POLE = 90
 _DATE_LINE = 180
-_BAD_METADATA: Final = (*DAMAGED, ZeroDivisionError, UserWarning)
+_BAD_METADATA: Final = (*DECODING_ERRORS, ZeroDivisionError, UserWarning)
 
 
 class Photograph(NamedTuple):
@@ -45,7 +45,7 @@ def read_photograph(data: bytes, original_exif: bytes = b"") -> Photograph:
     from PIL import Image as Pillow
     from PIL import ImageOps
 
-    with decoding(data), _opened(data) as source:
+    with decoding(data), _open_image(data) as source:
         source.load()
         exif = Pillow.Exif()
         with suppress(*_BAD_METADATA):
@@ -55,10 +55,15 @@ def read_photograph(data: bytes, original_exif: bytes = b"") -> Photograph:
         pixels = in_srgb(source)
         image = Pillow.new("RGB", pixels.size, "white")
         image.paste(pixels, mask=pixels if pixels.mode == "RGBA" else None)
-        return Photograph(_shrunk(image, LONGEST_SIDE), _shrunk(image, _SMALL_SIDE), _place(exif), _day(exif))
+        return Photograph(
+            _shrink_to_jpeg(image, LONGEST_SIDE),
+            _shrink_to_jpeg(image, _SMALL_SIDE),
+            _read_coordinates(exif),
+            _read_date_taken(exif),
+        )
 
 
-def _opened(data: bytes) -> Image:
+def _open_image(data: bytes) -> Image:
     from PIL import Image as Pillow
     from PIL.JpegImagePlugin import JpegImageFile
 
@@ -74,14 +79,14 @@ def _opened(data: bytes) -> Image:
     return image
 
 
-def _shrunk(image: Image, side: int) -> EncodedImage:
+def _shrink_to_jpeg(image: Image, side: int) -> EncodedImage:
     image.thumbnail((side, side))
     output = io.BytesIO()
     image.save(output, "JPEG", quality=80)
     return EncodedImage(output.getvalue(), JPEG, *image.size)
 
 
-def _place(exif: Exif) -> Coordinates | None:
+def _read_coordinates(exif: Exif) -> Coordinates | None:
     """Return the GPS position, or None. Phones that lack or hide the position write zeros."""
     with suppress(*_BAD_METADATA):
         gps = exif.get_ifd(_GPS)
@@ -94,7 +99,7 @@ def _place(exif: Exif) -> Coordinates | None:
     return None
 
 
-def _day(exif: Exif) -> dt.date | None:
+def _read_date_taken(exif: Exif) -> dt.date | None:
     """Return the date on which the photograph was taken. The recorded year may be in the Buddhist Era."""
     with suppress(*_BAD_METADATA):
         year, month, day = map(int, re.findall(r"\d+", exif.get_ifd(_EXIF)[_TAKEN])[:3])

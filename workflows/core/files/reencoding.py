@@ -30,7 +30,16 @@ _JPEG_HEADER: Final = b"\xff\xd8\xff\xe0\0\x10JFIF\0\x01\x01\0\0\x01\0\x01\0\0"
 _JPEG_SEGMENTS: Final = frozenset({b"\xff\xdb", b"\xff\xc0", b"\xff\xc4", b"\xff\xda"})
 _JPEG_MARKER: Final = re.compile(rb"\xff[^\0]")
 _PLAIN_MODES: Final = frozenset({"1", "L", "P", "RGB", "RGBA"})
-DAMAGED: Final = (OSError, ValueError, SyntaxError, EOFError, TypeError, LookupError, OverflowError, struct.error)
+DECODING_ERRORS: Final = (
+    OSError,
+    ValueError,
+    SyntaxError,
+    EOFError,
+    TypeError,
+    LookupError,
+    OverflowError,
+    struct.error,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +75,7 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
     with decoding(data), Pillow.open(io.BytesIO(data), formats=FORMATS) as image:
         if image.width * image.height > MAX_PIXELS:
             raise ImageRefused(reason="too_many_pixels")
-        return _converted(image, data, edit)
+        return _convert_image(image, data, edit)
 
 
 @contextmanager
@@ -83,11 +92,11 @@ def decoding(data: bytes) -> Iterator[None]:
         raise ImageRefused(reason="too_many_pixels") from error
     except UnidentifiedImageError as error:
         raise ImageRefused(reason="broken" if data.startswith((PNG_START, JPEG_START)) else "other_type") from error
-    except DAMAGED as error:
+    except DECODING_ERRORS as error:
         raise ImageRefused(reason="broken") from error
 
 
-def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None) -> EncodedImage:
+def _convert_image(image: Image, data: bytes, edit: Callable[[Image], Image] | None) -> EncodedImage:
     from PIL import ImageOps
 
     is_lossy = data.startswith(JPEG_START) or (image.format == "WEBP" and b"VP8L" not in data[:4096])
@@ -99,12 +108,12 @@ def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None)
     if edit:
         image = edit(image)
     else:
-        with suppress(*DAMAGED):  # damaged metadata does not spoil the pixels
+        with suppress(*DECODING_ERRORS):  # damaged metadata does not spoil the pixels
             ImageOps.exif_transpose(image, in_place=True)
     image = in_srgb(image)
-    encoded = _encoded(image, media_type)
+    encoded = _encode_image(image, media_type)
     if len(encoded.data) > MAX_BYTES and not image.has_transparency_data:
-        encoded = _encoded(image.convert("RGB"), JPEG)
+        encoded = _encode_image(image.convert("RGB"), JPEG)
     if len(encoded.data) > MAX_BYTES:
         raise ImageRefused(reason="too_large")
     return encoded
@@ -126,7 +135,7 @@ def in_srgb(image: Image) -> Image:
     return image if image.mode in _PLAIN_MODES else image.convert("RGB")
 
 
-def _encoded(image: Image, media_type: str) -> EncodedImage:
+def _encode_image(image: Image, media_type: str) -> EncodedImage:
     from PIL.Image import Resampling
 
     if max(image.size) > (side := LONGEST_SIDE[media_type]):

@@ -17,14 +17,14 @@ from typing import IO, BinaryIO, Final, Protocol
 from typing_extensions import override
 
 from workflows.core.files.errors import FileGone, FileRefused, StoreFull
-from workflows.core.files.kinds import USUAL, FileKind, chosen_kinds
+from workflows.core.files.kinds import DEFAULT_KINDS, FileKind, chosen_kinds
 from workflows.core.files.limits import CHUNK, Limits
 from workflows.core.files.type_detection import recognise
 from workflows.core.files.virus_scan import NoScanner, Scanner
 
 OPAQUE: Final = "application/octet-stream"
 _INCOMING: Final = "incoming-"
-_FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
+_DISK_FULL_ERRORS: Final = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class DirectoryStore:
         root: Path,
         *,
         limits: Limits | None = None,
-        kinds: Sequence[FileKind] = chosen_kinds(USUAL),
+        kinds: Sequence[FileKind] = chosen_kinds(DEFAULT_KINDS),
         scanner: Scanner | None = None,
     ) -> None:
         self._root = root
@@ -118,7 +118,7 @@ class DirectoryStore:
         return incoming.stored
 
     def _receive(self, source: IO[bytes], inspect: Callable[[Path], str]) -> IncomingFile:
-        with _room(self._root) as target:
+        with _open_temporary_file(self._root) as target:
             path = Path(target.name)
             try:
                 sha256, size = self._copy(source, target)
@@ -127,7 +127,7 @@ class DirectoryStore:
                 media_type = inspect(path)
             except OSError as error:
                 path.unlink(missing_ok=True)
-                if error.errno in _FULL:
+                if error.errno in _DISK_FULL_ERRORS:
                     raise StoreFull("Expected room on the disk of the files, but it is full.") from error
                 raise
             except BaseException:
@@ -156,7 +156,7 @@ class DirectoryStore:
         """Return the path of the file with this hash."""
         return self._root / sha256[:2] / sha256[2:4] / sha256
 
-    def held(self) -> Iterator[Path]:
+    def stored_paths(self) -> Iterator[Path]:
         """Yield the paths of all stored files, ordered by hash."""
         for folder in sorted(self._root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
             yield from sorted(folder.iterdir())
@@ -211,7 +211,7 @@ class _Incoming(IncomingFile):
         self._store = store
         self._path: Path | None = path
         self._stored = stored
-        self._brought: int | None = None  # set only if this upload added the file to the store
+        self._added_mtime_ns: int | None = None  # set only if this upload added the file to the store
 
     @property
     @override
@@ -232,7 +232,7 @@ class _Incoming(IncomingFile):
                 self._path.replace(final)
                 os.utime(final)
                 _sync(final.parent)
-                self._brought = final.stat().st_mtime_ns
+                self._added_mtime_ns = final.stat().st_mtime_ns
         self._path = None
 
     @override
@@ -240,17 +240,17 @@ class _Incoming(IncomingFile):
         if self._path is not None:
             self._path.unlink(missing_ok=True)
             self._path = None
-        if self._brought is None:
+        if self._added_mtime_ns is None:
             return
         final = self._store.path_of(self._stored.sha256)
         with self._store.locked(), suppress(FileNotFoundError):
-            if final.stat().st_mtime_ns == self._brought:
+            if final.stat().st_mtime_ns == self._added_mtime_ns:
                 final.unlink()
-        self._brought = None
+        self._added_mtime_ns = None
 
 
 @contextmanager
-def _room(root: Path) -> Iterator[IO[bytes]]:
+def _open_temporary_file(root: Path) -> Iterator[IO[bytes]]:
     root.mkdir(parents=True, exist_ok=True)
     with tempfile.NamedTemporaryFile(dir=root, prefix=_INCOMING, delete=False) as target:
         yield target

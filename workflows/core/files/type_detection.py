@@ -12,13 +12,13 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.core.files.active_content import watcher_of
+from workflows.core.files.active_content import choose_scanner
 from workflows.core.files.archives import START as ARCHIVE_START
-from workflows.core.files.archives import Archive, broken
+from workflows.core.files.archives import Archive, broken_file_error
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
 from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, SEALED_PDF, XLSX, FileKind
-from workflows.core.files.limits import CHUNK, Budget, Limits, too_much
+from workflows.core.files.limits import CHUNK, Limits, UnpackBudget, oversized_file_error
 from workflows.core.files.pdf import START as PDF_START
 from workflows.core.files.pdf import check_pdf
 
@@ -26,11 +26,11 @@ _CONTENT_TYPES: Final = "[Content_Types].xml"
 _MAIN_PARTS: Final = {"word/document": DOCX, "xl/workbook": XLSX, "ppt/presentation": PPTX}
 _MACRO_PARTS: Final = ("vbaproject.bin", "vbadata.xml")
 _MACRO_FOLDERS: Final = ("xl/macrosheets/", "word/activex/", "xl/activex/", "ppt/activex/", "basic/", "scripts/")
-_PROGRAMS: Final = (
+_PROGRAM_EXTENSIONS: Final = (
     *(".exe", ".dll", ".scr", ".com", ".msi", ".jar", ".lnk", ".hta", ".bat", ".cmd", ".ps1"),
     *(".js", ".jse", ".vbs", ".vbe", ".wsf", ".html", ".htm", ".sh", ".py"),
 )
-_LONGEST_TYPE: Final = 100
+_MAX_MEDIA_TYPE_LENGTH: Final = 100
 _MAY_BE_EMPTY: Final = "Configurations2/"
 """LibreOffice writes empty XML files in this folder."""
 
@@ -47,9 +47,9 @@ def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind]
     size = path.stat().st_size
     if size == 0:
         raise FileRefused("Expected a file with content, but it is empty.", reason="empty")
-    kind = _kind(path, size, limits, sealed=SEALED_PDF in kinds)
+    kind = _detect_kind(path, size, limits, sealed=SEALED_PDF in kinds)
     if kind not in kinds:
-        raise _other()
+        raise _unaccepted_type_error()
     if not kind.fits_name(name) or not kind.fits_declaration(declared):
         raise FileRefused(
             f"Expected name, declared type and content to agree, but the content is {kind.name}.",
@@ -60,7 +60,7 @@ def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind]
     return kind
 
 
-def _kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
+def _detect_kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
     with path.open("rb") as file:
         start = file.read(CHUNK)
         if start.startswith(PDF_START) and _is_known_as("pdf", start):
@@ -73,7 +73,7 @@ def _kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
             return KIND_OF_TYPE[PNG if start.startswith(PNG_START) else JPEG]
     if start.startswith(_OLD_OFFICE):
         raise FileRefused("Expected a document of today's form, but it is of an old one, or encrypted.", reason="old")
-    raise _other()
+    raise _unaccepted_type_error()
 
 
 def _is_known_as(extension: str, start: bytes) -> bool:
@@ -85,7 +85,7 @@ def _is_known_as(extension: str, start: bytes) -> bool:
         return False
 
 
-def _other() -> FileRefused:
+def _unaccepted_type_error() -> FileRefused:
     return FileRefused("Expected a file of an accepted kind, but the content is something else.", reason="other_type")
 
 
@@ -95,12 +95,12 @@ def check_document(file: IO[bytes], size: int, limits: Limits) -> str:
     Raises:
         FileRefused: The file is not an office document, is damaged, exceeds the limits or has harmful content.
     """
-    return _check(file, Budget(limits, size), 1)
+    return _check_archive(file, UnpackBudget(limits, size), 1)
 
 
-def _check(file: IO[bytes], budget: Budget, depth: int) -> str:
+def _check_archive(file: IO[bytes], budget: UnpackBudget, depth: int) -> str:
     if depth > budget.limits.depth:
-        raise too_much(f"documents stand in it in more than {budget.limits.depth} layers")
+        raise oversized_file_error(f"documents stand in it in more than {budget.limits.depth} layers")
     archive = Archive(file, budget)
     names = [entry.filename for entry in archive.entries]
     _check_names(names)
@@ -115,7 +115,7 @@ def _check_names(names: list[str]) -> None:
         lower = name.lower()
         if lower.endswith(_MACRO_PARTS) or lower.startswith(_MACRO_FOLDERS):
             raise FileRefused("Expected a document without macros, but it holds some.", reason="macros")
-        if lower.endswith(_PROGRAMS):
+        if lower.endswith(_PROGRAM_EXTENSIONS):
             raise FileRefused("Expected a document without programs, but it holds one.", reason="program")
 
 
@@ -131,34 +131,38 @@ def _media_type(archive: Archive, names: list[str]) -> str:
         if len(media_types) == 1:
             return media_types.pop()
     elif names and names[0] == "mimetype":
-        declared_type = _start(archive.content(archive.entries[0]))[:_LONGEST_TYPE].decode("ascii", "replace").strip()
+        declared_type = (
+            _read_first_bytes(archive.content(archive.entries[0]))[:_MAX_MEDIA_TYPE_LENGTH]
+            .decode("ascii", "replace")
+            .strip()
+        )
         if declared_type in (ODT, ODS) and "content.xml" in names:
             return declared_type
     raise FileRefused("Expected a document, but the archive holds something else.", reason="other_type")
 
 
-def _check_part(archive: Archive, entry: zipfile.ZipInfo, budget: Budget, depth: int) -> None:
+def _check_part(archive: Archive, entry: zipfile.ZipInfo, budget: UnpackBudget, depth: int) -> None:
     chunks = archive.content(entry)
-    start = _start(chunks)
+    start = _read_first_bytes(chunks)
     if entry.is_dir() and start:
-        raise broken("a folder of it has content")
+        raise broken_file_error("a folder of it has content")
     if not start and entry.filename.startswith(_MAY_BE_EMPTY):
         return
 
     def check_nested(document: io.BytesIO) -> None:
-        _check(document, budget, depth + 1)
+        _check_archive(document, budget, depth + 1)
 
-    scanner = watcher_of(entry.filename, start, budget.limits, check_nested)
+    scanner = choose_scanner(entry.filename, start, budget.limits, check_nested)
     scanner.feed(start)
     for chunk in chunks:
         scanner.feed(chunk)
     scanner.close()
 
 
-def _start(pieces: Iterator[bytes]) -> bytes:
+def _read_first_bytes(chunks: Iterator[bytes]) -> bytes:
     """Return the first bytes of a part, enough to know what it is."""
     start = b""
-    for chunk in pieces:
+    for chunk in chunks:
         start += chunk
         if len(start) >= CHUNK // 2:
             break

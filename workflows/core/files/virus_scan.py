@@ -11,10 +11,10 @@ from typing import Final, Protocol
 from workflows.core.files.errors import FileRefused, ScannerUnavailable
 from workflows.core.files.limits import CHUNK
 
-_LONGEST_ANSWER: Final = 4_096
+_MAX_REPLY_BYTES: Final = 4_096
 _ADDRESS: Final = re.compile(r"tcp://(?P<host>\[[0-9a-fA-F:.]+\]|[^:/\[\]]+):(?P<port>[0-9]{1,5})")
-_NOT_LOOKED: Final = "Heuristics.Limits.Exceeded"  # reported for skipped content if AlertExceedsMax is set
-_MOST_PORT: Final = 65_535
+_NOT_SCANNED: Final = "Heuristics.Limits.Exceeded"  # reported for skipped content if AlertExceedsMax is set
+_MAX_PORT: Final = 65_535
 
 
 class Scanner(Protocol):
@@ -53,10 +53,10 @@ class ClamAv:
             ScannerUnavailable: The scanner cannot be reached, or its reply is not understood.
         """
         try:
-            reply = self._ask(path)
+            reply = self._stream_file(path)
         except OSError as error:
             raise ScannerUnavailable(f"Expected the virus scanner to answer, but: {error}.") from error
-        if "size limit exceeded" in reply or _NOT_LOOKED in reply:
+        if "size limit exceeded" in reply or _NOT_SCANNED in reply:
             raise FileRefused("Expected a file that the scanner takes, but it is too large for it.", reason="unscanned")
         if reply.endswith(" FOUND"):
             raise FileRefused("Expected a clean file, but the scanner found something.", reason="infected")
@@ -70,16 +70,16 @@ class ClamAv:
             ScannerUnavailable: The daemon cannot be reached or does not reply with PONG.
         """
         try:
-            with self._connected() as connection:
+            with self._connect() as connection:
                 connection.sendall(b"zPING\0")
-                reply = _answer(connection)
+                reply = _read_reply(connection)
         except OSError as error:
             raise ScannerUnavailable(f"Expected the virus scanner to answer, but: {error}.") from error
         if reply != "PONG":
             raise ScannerUnavailable(f"Expected the virus scanner to say PONG, but it said {reply!r}.")
 
-    def _ask(self, path: Path) -> str:
-        with self._connected() as connection, path.open("rb") as file:
+    def _stream_file(self, path: Path) -> str:
+        with self._connect() as connection, path.open("rb") as file:
             try:
                 connection.sendall(b"zINSTREAM\0")
                 while chunk := file.read(CHUNK):
@@ -87,10 +87,10 @@ class ClamAv:
                 connection.sendall(struct.pack(">I", 0))
             except (BrokenPipeError, ConnectionResetError):
                 # The daemon closes the connection early when a limit is reached. Its reply gives the reason.
-                return _answer(connection) or "nothing"
-            return _answer(connection)
+                return _read_reply(connection) or "nothing"
+            return _read_reply(connection)
 
-    def _connected(self) -> socket.socket:
+    def _connect(self) -> socket.socket:
         if not isinstance(self._target, str):  # a host may have several addresses, which are tried in their order
             return socket.create_connection(self._target, self._timeout)
         connection = socket.socket(self._family, socket.SOCK_STREAM)
@@ -112,7 +112,7 @@ def read_address(address: str) -> tuple[socket.AddressFamily, str | tuple[str, i
     if address.startswith("unix:///"):
         return socket.AF_UNIX, address.removeprefix("unix://")
     match = _ADDRESS.fullmatch(address)
-    if match is None or not 0 < int(match["port"]) <= _MOST_PORT:
+    if match is None or not 0 < int(match["port"]) <= _MAX_PORT:
         raise ValueError("unix:///path/of/the/socket or tcp://host:port")
     host = match["host"].strip("[]")
     return (socket.AF_INET6 if ":" in host else socket.AF_INET), (host, int(match["port"]))
@@ -123,10 +123,10 @@ def scanner_at(address: str) -> Scanner:
     return ClamAv(address) if address else NoScanner()
 
 
-def _answer(connection: socket.socket) -> str:
+def _read_reply(connection: socket.socket) -> str:
     reply = b""
-    while len(reply) < _LONGEST_ANSWER and not reply.endswith(b"\0"):
-        chunk = connection.recv(_LONGEST_ANSWER)
+    while len(reply) < _MAX_REPLY_BYTES and not reply.endswith(b"\0"):
+        chunk = connection.recv(_MAX_REPLY_BYTES)
         if not chunk:
             break
         reply += chunk

@@ -17,13 +17,13 @@ from workflows.core.files.errors import FileRefused
 from workflows.core.files.limits import CHUNK
 from workflows.core.files.virus_scan import Scanner
 
-_SIGN: Final = "*H+H$!ELIF-TSET-SURIVITNA-DRADNATS-RACIE$}7)CC7)^P(45XZP\\4[PA@%P!O5X"[::-1].encode()
+_EICAR_SIGNATURE: Final = "*H+H$!ELIF-TSET-SURIVITNA-DRADNATS-RACIE$}7)CC7)^P(45XZP\\4[PA@%P!O5X"[::-1].encode()
 """The signature is written backwards, so that scanners do not flag this source file."""
 
 _LAYERS: Final = 40  # ClamAV opens 17 by default
 
 
-class Verdict(StrEnum):
+class ScannerVerdict(StrEnum):
     """A scanner's result for a file that contains the test signature."""
 
     FOUND = "found"
@@ -31,19 +31,19 @@ class Verdict(StrEnum):
     PASSED = "passed"
 
 
-def try_size(scanner: Scanner, size: int) -> Verdict:
+def try_size(scanner: Scanner, size: int) -> ScannerVerdict:
     """Scan a test archive of `size` bytes."""
     smallest = io.BytesIO()
-    _pack(smallest, 0)
+    _write_test_archive(smallest, 0)
     with tempfile.NamedTemporaryFile(suffix=".zip") as file:
-        _pack(file, size - len(smallest.getvalue()))
+        _write_test_archive(file, size - len(smallest.getvalue()))
         file.flush()
-        return _ask(scanner, Path(file.name))
+        return _scan(scanner, Path(file.name))
 
 
-def try_depth(scanner: Scanner) -> Verdict:
+def try_depth(scanner: Scanner) -> ScannerVerdict:
     """Scan a small test file whose archives are nested more deeply than any scanner opens."""
-    content = _SIGN
+    content = _EICAR_SIGNATURE
     for _ in range(_LAYERS):
         layer = io.BytesIO()
         with zipfile.ZipFile(layer, "w", zipfile.ZIP_STORED) as archive:
@@ -52,20 +52,20 @@ def try_depth(scanner: Scanner) -> Verdict:
     with tempfile.NamedTemporaryFile(suffix=".zip") as file:
         file.write(content)
         file.flush()
-        return _ask(scanner, Path(file.name))
+        return _scan(scanner, Path(file.name))
 
 
-def _ask(scanner: Scanner, path: Path) -> Verdict:
+def _scan(scanner: Scanner, path: Path) -> ScannerVerdict:
     try:
         scanner.check(path)
     except FileRefused as error:
-        return Verdict.FOUND if error.facts.get("reason") == "infected" else Verdict.NOT_LOOKED
-    return Verdict.PASSED
+        return ScannerVerdict.FOUND if error.facts.get("reason") == "infected" else ScannerVerdict.NOT_LOOKED
+    return ScannerVerdict.PASSED
 
 
-def _pack(file: IO[bytes], padding: int) -> None:
+def _write_test_archive(file: IO[bytes], padding: int) -> None:
     with zipfile.ZipFile(file, "w", zipfile.ZIP_STORED) as archive:
         with archive.open("padding", "w") as padding_entry:
             for begin in range(0, padding, CHUNK):
                 padding_entry.write(bytes(min(CHUNK, padding - begin)))
-        archive.writestr("sign", _SIGN)
+        archive.writestr("sign", _EICAR_SIGNATURE)

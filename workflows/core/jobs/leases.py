@@ -18,7 +18,7 @@ from workflows.core.jobs.models import LeasedRow
 from workflows.core.jobs.runner import Runner
 
 LEASE: Final = dt.timedelta(minutes=5)
-ATTEMPTS: Final = 3
+MAX_ATTEMPTS: Final = 3
 
 Save: TypeAlias = Callable[[UnitOfWork], object]
 """Stores a job's result, in the transaction that ends the job."""
@@ -49,34 +49,34 @@ class LeasedRunner(Runner):
     def __init__(self, engine: ProcessEngine) -> None:
         super().__init__(engine)
         self._id: ColumnElement[Any] = self.table.__mapper__.primary_key[0]
-        self._held: Lease | None = None
+        self._current_lease: Lease | None = None
 
     @override
     def __call__(self, now: dt.datetime, /) -> None:
-        if self._next(now) is not None:
+        if self._find_due_job(now) is not None:
             self._start(self.run_due)
 
     @override
     def stop(self, *, timeout: float = 0) -> None:
         """Stop, and release an unfinished job for another runner without using up an attempt."""
         super().stop(timeout=timeout)
-        if (lease := self._held) is not None:
+        if (lease := self._current_lease) is not None:
             self._release(lease, dt.timedelta(), attempts=lease.attempt - 1)
 
     def run_due(self, *where: ColumnElement[bool]) -> int:
         """Run the due jobs that match `where` in this thread, and return how many were claimed."""
         claimed = 0
         while not self._stopping.is_set():
-            previous_lease = self._next(self._engine.clock.now(), *where)
+            previous_lease = self._find_due_job(self._engine.clock.now(), *where)
             if previous_lease is None:
                 break
             lease = self._claim(previous_lease)
             if lease is not None:
-                self._held = lease
+                self._current_lease = lease
                 try:
                     self._attempt(lease)
                 finally:
-                    self._held = None
+                    self._current_lease = None
                 claimed += 1
         return claimed
 
@@ -100,7 +100,7 @@ class LeasedRunner(Runner):
         """End the job and store its result."""
         self._write(lease, {**values, "due_at": None}, save=save)
 
-    def _next(self, now: dt.datetime, *where: ColumnElement[bool]) -> Lease | None:
+    def _find_due_job(self, now: dt.datetime, *where: ColumnElement[bool]) -> Lease | None:
         """Return the latest lease of the job that has been due the longest, or None if no job is due."""
         table = self.table
         due = select(self._id, table.turn, table.attempts).where(table.due_at <= now, self._scope(), *where)
@@ -116,8 +116,8 @@ class LeasedRunner(Runner):
         return lease if self._write(previous_lease, values, self.table.due_at <= now) else None
 
     def _attempt(self, lease: Lease) -> None:
-        if lease.attempt > ATTEMPTS:
-            exhausted = AttemptsExhaustedError(f"begun {ATTEMPTS} times and never ended")
+        if lease.attempt > MAX_ATTEMPTS:
+            exhausted = AttemptsExhaustedError(f"begun {MAX_ATTEMPTS} times and never ended")
             self._log_failure(exhausted)
             self._fail(lease, exhausted)
             return
@@ -127,7 +127,7 @@ class LeasedRunner(Runner):
             raise
         except Exception as error:  # noqa: BLE001 (one job must not hold up the others)
             self._log_failure(error)
-            if isinstance(error, self.retry_on) and lease.attempt < ATTEMPTS:
+            if isinstance(error, self.retry_on) and lease.attempt < MAX_ATTEMPTS:
                 self._release(lease, DEFAULT_BACKOFF.after(lease.attempt))
             else:
                 self._fail(lease, error)

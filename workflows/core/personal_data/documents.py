@@ -18,9 +18,9 @@ from workflows.core.personal_data.masking import DOCUMENT
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})
 _CPU_SECONDS: Final = 180
 _MEMORY: Final = 768 * 1024**2
-_MOST_CHARACTERS: Final = 5_000_000
-_MOST_FINDINGS: Final = 1_000
-_LEAST_LETTERS: Final = 20  # A scanned page may still carry its page number as text.
+_MAX_CHARACTERS: Final = 5_000_000
+_MAX_FINDINGS: Final = 1_000
+_MIN_LETTERS: Final = 20  # A scanned page may still carry its page number as text.
 _LETTERS: Final = re.compile("[ก-๙a-zA-Z0-9]+")
 _NOT_FILLERS: Final = re.compile(r"[^\s.…_-]+")
 # Older Thai fonts draw shifted letters and marks from the private use area, and PDFs keep those codes.
@@ -29,7 +29,7 @@ _SHIFTED_GLYPHS: Final = dict(enumerate("ฐิีึื่้๊๋์่้๊
 _UNMAPPED_MARK: Final = re.compile(r"(?<=[ก-๎])[^ก-๙ \n\d.(+]{1,2}(?=[ก-๎ \n]|\Z)")
 
 
-class Finding(NamedTuple):
+class PersonalDataFinding(NamedTuple):
     """A phone number, an ID number or a name. Only a PDF has page numbers."""
 
     text: str
@@ -40,7 +40,7 @@ class Finding(NamedTuple):
 class DocumentCheck:
     """The personal data found in a document, and the pages that could not be read. Images are never read."""
 
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[PersonalDataFinding, ...] = ()
     unread_pages: tuple[int, ...] = ()
     is_read: bool = False  # whether the search found text and reached the end of the file
 
@@ -50,16 +50,16 @@ def check_document(path: Path, media_type: str) -> DocumentCheck:
     if media_type not in _TYPES_WITH_TEXT:
         return DocumentCheck()
     pages, is_complete = _extract(path)
-    findings: dict[str, Finding] = {}
+    findings: dict[str, PersonalDataFinding] = {}
     unread = []
     for number, text in enumerate(pages, start=1):
         if not _is_legible(text):
             unread.append(number)
-        if len(findings) > _MOST_FINDINGS:
+        if len(findings) > _MAX_FINDINGS:
             is_complete = False
             break
         for piece in _personal_data(_UNMAPPED_MARK.sub("", text) if media_type == PDF else text):
-            findings.setdefault(piece, Finding(piece, number if media_type == PDF else None))
+            findings.setdefault(piece, PersonalDataFinding(piece, number if media_type == PDF else None))
     is_read = is_complete and len(unread) < len(pages)
     return DocumentCheck(tuple(findings.values()), tuple(unread) if is_read else (), is_read)
 
@@ -71,7 +71,7 @@ def _extract(path: Path) -> tuple[list[str], bool]:
     script = Path(__file__).with_name("text_process.py")
     with path.open("rb") as file:
         process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MEMORY), str(_MOST_CHARACTERS), packages],
+            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MEMORY), str(_MAX_CHARACTERS), packages],
             stdin=file,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
@@ -85,9 +85,9 @@ def _extract(path: Path) -> tuple[list[str], bool]:
 def _is_legible(text: str) -> bool:
     """Return whether a page has real text. A font without a character map yields only symbols."""
     letters = sum(len(match[0]) for match in _LETTERS.finditer(text))
-    return letters >= _LEAST_LETTERS and 2 * letters > sum(len(match[0]) for match in _NOT_FILLERS.finditer(text))
+    return letters >= _MIN_LETTERS and 2 * letters > sum(len(match[0]) for match in _NOT_FILLERS.finditer(text))
 
 
 def _personal_data(text: str) -> Iterator[str]:
     for line in text.split("\n"):
-        yield from (piece for piece, kind in DOCUMENT.pieces(line) if kind)
+        yield from (piece for piece, kind in DOCUMENT.split_by_data_kind(line) if kind)

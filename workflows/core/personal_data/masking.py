@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from engine import mended
-from workflows.core.personal_data.numbers import Kind, find_numbers, keyboard_form
+from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, keyboard_form
 from workflows.core.personal_data.patterns import NAME, THREAT, patterns_of
 
 NO_NAME: Final = "[ไม่แสดงชื่อ]"
 NO_NUMBER: Final = "[ไม่แสดงหมายเลข]"
 _PLACEHOLDERS: Final = {
-    Kind.ID_NUMBER.value: NO_NUMBER,
-    Kind.PHONE.value: NO_NUMBER,
+    PersonalNumberKind.ID_NUMBER.value: NO_NUMBER,
+    PersonalNumberKind.PHONE.value: NO_NUMBER,
     "email": "[ไม่แสดงอีเมล]",
     "link": "[ไม่แสดงลิงก์]",
     "line_id": "[ไม่แสดงไอดี]",
@@ -37,7 +37,7 @@ class Profile:
     known_names: re.Pattern[str] | None = None
     strict: bool = False  # whether doubtful names and LINE IDs stay, as official text requires
 
-    def pieces(self, text: str) -> list[tuple[str, str]]:
+    def split_by_data_kind(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
         cleaned = mended(text)
         position = 0
@@ -65,7 +65,8 @@ class Profile:
     def replacements(self, text: str, *, keep: Collection[str] = ()) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the text that `mask` shows for it."""
         return [
-            (piece, piece if piece in keep else _PLACEHOLDERS.get(kind, piece)) for piece, kind in self.pieces(text)
+            (piece, piece if piece in keep else _PLACEHOLDERS.get(kind, piece))
+            for piece, kind in self.split_by_data_kind(text)
         ]
 
     def mask_all(self, value: Any) -> Any:

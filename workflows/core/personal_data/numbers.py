@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class Kind(StrEnum):
+class PersonalNumberKind(StrEnum):
     """The kinds of personal number. Passport and bank account numbers count as identification numbers."""
 
     ID_NUMBER = "id_number"
@@ -19,7 +19,7 @@ class Kind(StrEnum):
 NO_AMOUNT: Final = r"(?!\d|,\d{3}| ?(?:บาท|ล้าน|ไร่|คน|ราย|แห่ง|คัน|ปี|วัน|เมตร|กม|กิโล|ครั้ง|หลัง|ตัว|ชั้น|ล้อ|เลน|%))"
 
 _FLAGS: Final = re.IGNORECASE | re.ASCII
-_ODD: Final = re.compile("[^ -~ก-๎]")
+_NON_KEYBOARD_CHARACTER: Final = re.compile("[^ -~ก-๎]")
 _GAP: Final = r"[\s\-._/()*]{0,3}"
 _SHORT_GAP: Final = r"[ \-.]?"
 _SPOKEN: Final = "ศูนย์(?:[ -]?(?:ศูนย์|หนึ่ง|สอง|โท|สาม|สี่|ห้า|หก|เจ็ด|แปด|เก้า)){8,9}"
@@ -29,11 +29,14 @@ _MAY_HAVE_NUMBER: Final = re.compile(rf"\d(?:\D{{0,3}}[\do]){{5}}|{_SPOKEN}", _F
 _LABELLED: Final = tuple(
     (kind, re.compile(pattern, _FLAGS))
     for kind, pattern in (
-        (Kind.ID_NUMBER, rf"(?:บัตร|ประจำตัว|ปชช)\D{{0,20}}(\d(?:{_GAP}\d){{12}}|\d{{12,14}})(?!\d)"),
-        (Kind.ID_NUMBER, r"(?:เลข(?:ที่)?บัญชี|บัญชีเลขที่|พร้อมเพย์)\D{0,20}(\d(?:[ -]?\d){9,14})(?!\d)"),
-        (Kind.ID_NUMBER, r"(?:หนังสือเดินทาง|พาสปอร์ต|passport)\D{0,20}?\b([a-z]{1,2}\d{6,8})\b"),
-        (Kind.PHONE, rf"(?:โทร(?!ม|ทัศน์|คมนาคม)|เบอร์|มือถือ|\btel|phone)[^\d+(]{{0,10}}([+(]?\d(?:{_GAP}\d){{8,19}})"),
-        (Kind.PHONE, f"({_SPOKEN})"),
+        (PersonalNumberKind.ID_NUMBER, rf"(?:บัตร|ประจำตัว|ปชช)\D{{0,20}}(\d(?:{_GAP}\d){{12}}|\d{{12,14}})(?!\d)"),
+        (PersonalNumberKind.ID_NUMBER, r"(?:เลข(?:ที่)?บัญชี|บัญชีเลขที่|พร้อมเพย์)\D{0,20}(\d(?:[ -]?\d){9,14})(?!\d)"),
+        (PersonalNumberKind.ID_NUMBER, r"(?:หนังสือเดินทาง|พาสปอร์ต|passport)\D{0,20}?\b([a-z]{1,2}\d{6,8})\b"),
+        (
+            PersonalNumberKind.PHONE,
+            rf"(?:โทร(?!ม|ทัศน์|คมนาคม)|เบอร์|มือถือ|\btel|phone)[^\d+(]{{0,10}}([+(]?\d(?:{_GAP}\d){{8,19}})",
+        ),
+        (PersonalNumberKind.PHONE, f"({_SPOKEN})"),
     )
 )
 _THIRTEEN_DIGITS: Final = re.compile(rf"(?<!\d)(?=(\d(?:{_SHORT_GAP}\d){{12}})(?!\d))")
@@ -73,10 +76,10 @@ _CONTEXT: Final = 24  # characters before a number
 
 def keyboard_form(text: str) -> str:
     """Replace digits of any script, dashes, spaces and wide letters with ASCII ones. Positions do not change."""
-    return _ODD.sub(lambda match: _keyboard_character(match[0]), text)
+    return _NON_KEYBOARD_CHARACTER.sub(lambda match: _keyboard_character(match[0]), text)
 
 
-def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, Kind]]:
+def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, PersonalNumberKind]]:
     """Yield the start, end and kind of each personal number in a text in `keyboard_form`. They may overlap.
 
     With `mistyped`, 13 plain digits count as an ID number even if the check digit is wrong.
@@ -84,12 +87,15 @@ def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, Kind
     if _MAY_HAVE_NUMBER.search(plain) is None:
         return
     candidates = [(kind, match) for kind, pattern in _LABELLED for match in pattern.finditer(plain)]
-    candidates += [(Kind.ID_NUMBER, match) for match in _id_numbers(plain, mistyped=mistyped)]
+    candidates += [(PersonalNumberKind.ID_NUMBER, match) for match in _id_numbers(plain, mistyped=mistyped)]
     candidates += [
-        (Kind.PHONE, match) for pattern in _PHONES for match in pattern.finditer(plain) if not _is_fragment(match)
+        (PersonalNumberKind.PHONE, match)
+        for pattern in _PHONES
+        for match in pattern.finditer(plain)
+        if not _is_fragment(match)
     ]
     for kind, match in candidates:
-        is_code = _CODE_LABEL.search(_before(match)) or _is_letter_number(match)
+        is_code = _CODE_LABEL.search(_text_before(match)) or _is_letter_number(match)
         is_amount = _MONEY.match(plain, match.end(1)) or _THOUSANDS.match(plain, match.end(1))
         if not (is_code or is_amount or _DATE_OR_FIGURES.fullmatch(match[1].lstrip("("))):
             yield *match.span(1), kind
@@ -108,20 +114,20 @@ def _id_numbers(plain: str, *, mistyped: bool) -> Iterator[re.Match[str]]:
 
 def _is_fragment(match: re.Match[str]) -> bool:
     """Return whether a match continues a longer figure or code, and is not the next phone number in a list."""
-    before = _before(match)
+    before = _text_before(match)
     continues = _INSIDE_NUMBER.search(before) and not _IN_A_LIST.search(before)
     return bool(continues) and (_is_fraction(match) or not _SURELY_PHONE.fullmatch(match[1]))
 
 
 def _is_letter_number(match: re.Match[str]) -> bool:
-    return bool(_LETTER_NUMBER.fullmatch(match[1]) and _LETTER_PREFIX.search(_before(match)))
+    return bool(_LETTER_NUMBER.fullmatch(match[1]) and _LETTER_PREFIX.search(_text_before(match)))
 
 
 def _is_fraction(match: re.Match[str]) -> bool:
-    return match[1].isdigit() and _INTEGER_PART.search(_before(match)) is not None
+    return match[1].isdigit() and _INTEGER_PART.search(_text_before(match)) is not None
 
 
-def _before(match: re.Match[str]) -> str:
+def _text_before(match: re.Match[str]) -> str:
     return match.string[max(0, match.start(1) - _CONTEXT) : match.start(1)]
 
 

@@ -38,15 +38,15 @@ def _office_text(file: IO[bytes]) -> str:
 
     with ZipFile(file) as package:
         parts = filter(_TEXT_PART.fullmatch, package.namelist())
-        return "".join(text for part in parts for text in _texts(fromstring(package.read(part))))
+        return "".join(text for part in parts for text in _element_texts(fromstring(package.read(part))))
 
 
-def _texts(element: Any) -> Iterator[str]:
+def _element_texts(element: Any) -> Iterator[str]:
     name = element.tag.rpartition("}")[2]
     if name not in _COORDINATES:
         yield element.text or ""
     for child in element:
-        yield from _texts(child)
+        yield from _element_texts(child)
     yield _SEPARATORS.get(name, "") + (element.tail or "")
 
 

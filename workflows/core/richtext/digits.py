@@ -38,7 +38,7 @@ def text_in_digits(text: str, *, thai: bool) -> str:
     return "".join(parts)
 
 
-def runs_in_digits(runs: Sequence[Run], *, thai: bool) -> tuple[Run, ...]:
+def convert_run_digits(runs: Sequence[Run], *, thai: bool) -> tuple[Run, ...]:
     """Convert the runs as one text, because a format may change in the middle of a code or an address."""
     typed = "".join(run.text for run in runs)
     converted = text_in_digits(typed, thai=thai)
@@ -59,7 +59,7 @@ def block_in_digits(block: Block, *, thai: bool) -> Block:
         counts_in_digits = part.number_format in {NumberFormat.DECIMAL, NumberFormat.THAI_DIGITS}
         return replace(
             part,
-            runs=runs_in_digits(part.runs, thai=thai),
+            runs=convert_run_digits(part.runs, thai=thai),
             caption=text_in_digits(part.caption, thai=thai),
             source=text_in_digits(part.source, thai=thai),
             number_format=digits if part.kind is BlockKind.NUMBERED and counts_in_digits else part.number_format,

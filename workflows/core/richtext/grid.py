@@ -9,7 +9,7 @@ from typing import NamedTuple
 from workflows.core.richtext.blocks import Block, Cell, Column, Row, Run, Table
 
 
-class Placed(NamedTuple):
+class PlacedCell(NamedTuple):
     """A cell with the indexes of its first row and column."""
 
     row: int
@@ -18,19 +18,19 @@ class Placed(NamedTuple):
     cell: Cell
 
 
-def placed(table: Table) -> Iterator[Placed]:
+def iter_placed_cells(table: Table) -> Iterator[PlacedCell]:
     """Yield each cell once, in reading order."""
     columns = {column.id: index for index, column in enumerate(table.columns)}
     for index, row in enumerate(table.rows):
         for cell in row.cells:
-            yield Placed(index, columns[cell.column], row.id, cell)
+            yield PlacedCell(index, columns[cell.column], row.id, cell)
 
 
-def grid(table: Table) -> list[list[Placed]]:
+def grid(table: Table) -> list[list[PlacedCell]]:
     """Return the cell that covers each position, by row and column. A merged cell appears at all its positions."""
     covering = {
         (placed_cell.row + down, placed_cell.column + across): placed_cell
-        for placed_cell in placed(table)
+        for placed_cell in iter_placed_cells(table)
         for down in range(placed_cell.cell.rowspan)
         for across in range(placed_cell.cell.colspan)
     }
@@ -64,10 +64,10 @@ def table_of(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widt
             column += cell.colspan
     count = max(free_from, default=0) + 1
     columns = [Column(id=f"c{index + 1}", width=widths[index] if index < len(widths) else 0) for index in range(count)]
-    return fitted([f"r{index + 1}" for index in range(len(rows) or 1)], columns, cells, header_rows)
+    return fit_table([f"r{index + 1}" for index in range(len(rows) or 1)], columns, cells, header_rows)
 
 
-def fitted(
+def fit_table(
     row_ids: Sequence[str], columns: Sequence[Column], cells: Mapping[tuple[int, int], Cell], header_rows: int
 ) -> Table:
     """Build a consistent table with all the cells at their (row, column) indexes.

@@ -50,7 +50,7 @@ class Footnote(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Numbers:
+class BookNumbering:
     """The numbers of a book, by (section uid, block id). A block's footnotes are in reading order."""
 
     captions: dict[tuple[str, str], Caption] = field(default_factory=dict)
@@ -104,7 +104,7 @@ def list_items(blocks: Iterable[Block]) -> list[ListItem]:
             counters = {level: counters.get(level, (1, block.number_format)) for level in range(block.level)}
             counters[block.level] = (number if block.start is None else block.start, block.number_format)
             interrupted = {level for level in interrupted if level < block.level}
-            item = _numbered(pattern_of(block), list(counters.values()))
+            item = _numbered_item(pattern_of(block), list(counters.values()))
         items.append(item)
     return items
 
@@ -114,9 +114,9 @@ def list_labels(blocks: Iterable[Block]) -> list[str]:
     return [item.label for item in list_items(blocks)]
 
 
-def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> Numbers:
+def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> BookNumbering:
     """Number the footnotes, and the tables and figures that have a caption, through (uid, blocks) in book order."""
-    numbers = Numbers()
+    numbers = BookNumbering()
     footnotes = 0
     for uid, blocks in sections:
         for block in blocks:
@@ -140,6 +140,6 @@ def with_pending_caption(block: Block) -> Block:
     return replace(block, caption=block.id) if block.live and not block.caption else block
 
 
-def _numbered(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
+def _numbered_item(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
     label = _PLACEHOLDER.sub(lambda match: format_number(*counters[min(int(match[1]), len(counters)) - 1]), pattern)
     return ListItem(label, tuple(number for number, _format in counters))

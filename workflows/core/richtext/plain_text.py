@@ -13,8 +13,8 @@ from workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind, Row, Ru
 from workflows.core.richtext.ordering import merged_order
 from workflows.core.richtext.walk import once_per_row
 
-_SIGNS: Final = {BlockKind.HEADING: "#", BlockKind.BULLET: "-", BlockKind.NUMBERED: "+"}
-_KINDS: Final = {character: kind for kind, character in _SIGNS.items()}
+_PREFIX_CHARACTERS: Final = {BlockKind.HEADING: "#", BlockKind.BULLET: "-", BlockKind.NUMBERED: "+"}
+_KINDS: Final = {character: kind for kind, character in _PREFIX_CHARACTERS.items()}
 _PREFIX: Final = re.compile(r"([#+-])\1{0,8} ")
 _MARKED: Final = re.compile(r"\*\*([^*]+)\*\*|__([^_]+)__")
 _FORMATS: Final = {"u": "underline", "sup": "superscript", "sub": "subscript"}
@@ -24,13 +24,13 @@ _BREAK: Final = "[[br]]"
 
 def as_lines(blocks: Iterable[Block]) -> str:
     """Return one line for each block. A table, figure or section break is a placeholder with its caption."""
-    return "\n".join(map(_line, blocks))
+    return "\n".join(map(_format_block, blocks))
 
 
 def describe(block: Block) -> list[str]:
     """Return everything in a block as lines for a person to read, one for each table row."""
     if block.kind in TEXT_KINDS:
-        return [_line(block)]
+        return [_format_block(block)]
     lines = [block.caption]
     if block.table:
         lines += map(_row_line, block.table.rows)
@@ -49,7 +49,7 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
     base_hash = hashlib.sha256(" ".join(base_block.id for base_block in base).encode()).hexdigest()
     latest = {(base_block.kind, base_block.level): base_block for base_block in reversed(base)}
     blocks: dict[str, Block] = {}
-    for tag, start, end, first, last in SequenceMatcher(None, [*map(_line, base)], lines).get_opcodes():
+    for tag, start, end, first, last in SequenceMatcher(None, [*map(_format_block, base)], lines).get_opcodes():
         if tag == "equal":
             blocks.update((base_block.id, base_block) for base_block in base[start:end])
             latest.update(((base_block.kind, base_block.level), base_block) for base_block in base[start:end])
@@ -66,7 +66,7 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
                 new_id = hashlib.sha256(f"{base_hash} {index} {line}".encode()).hexdigest()[
                     :12
                 ]  # the same if sent twice
-                block = _block(line, next(replaced, Block(id=new_id)), latest)
+                block = _parse_line(line, next(replaced, Block(id=new_id)), latest)
                 blocks[block.id] = latest[block.kind, block.level] = block
     blocks_by_id = {base_block.id: base_block for base_block in objects.values()} | blocks
     base_order = [base_block.id for base_block in base if base_block.id in blocks_by_id]
@@ -82,14 +82,14 @@ def _placeholder(block: Block) -> str:
     return f"[[{block.kind} {block.id}]]"
 
 
-def _line(block: Block) -> str:
+def _format_block(block: Block) -> str:
     if block.kind not in TEXT_KINDS:
         return f"{_placeholder(block)} {block.caption}".strip().replace("\n", _BREAK)
-    prefix = f"{_SIGNS[block.kind] * (block.level + 1)} " if block.kind in _SIGNS else ""
-    return prefix + "".join(map(_marked, block.runs)).replace("\n", _BREAK)
+    prefix = f"{_PREFIX_CHARACTERS[block.kind] * (block.level + 1)} " if block.kind in _PREFIX_CHARACTERS else ""
+    return prefix + "".join(map(_format_run, block.runs)).replace("\n", _BREAK)
 
 
-def _marked(run: Run) -> str:
+def _format_run(run: Run) -> str:
     if run.footnote:
         return f"[[note]]{run.footnote}[[/note]]"
     marks = ""
@@ -104,7 +104,7 @@ def _marked(run: Run) -> str:
     return f"[[link {run.link.replace(']', '%5D')}]]{text}[[/link]]" if run.link else text
 
 
-def _block(line: str, old: Block, latest: dict[tuple[BlockKind, int], Block]) -> Block:
+def _parse_line(line: str, old: Block, latest: dict[tuple[BlockKind, int], Block]) -> Block:
     """Read a line. It keeps the format of the block that it replaces, or is numbered like its neighbours."""
     kind = BlockKind.PARAGRAPH
     level = 0
@@ -117,10 +117,10 @@ def _block(line: str, old: Block, latest: dict[tuple[BlockKind, int], Block]) ->
         old = Block(
             id=old.id, kind=kind, level=level, number_format=similar_block.number_format, pattern=similar_block.pattern
         )
-    return replace(old, runs=tuple(_tagged(line.replace(_BREAK, "\n"))))
+    return replace(old, runs=tuple(_parse_tags(line.replace(_BREAK, "\n"))))
 
 
-def _tagged(line: str) -> Iterator[Run]:
+def _parse_tags(line: str) -> Iterator[Run]:
     parts = ["", *_TAG.split(line)]
     formats: dict[str, Any] = {}
     for tag, text in zip(parts[::2], parts[1::2], strict=True):
@@ -129,13 +129,15 @@ def _tagged(line: str) -> Iterator[Run]:
             formats["link"] = url
         elif name in _FORMATS:
             formats[_FORMATS[name]] = tag == name
-        yield from [Run(footnote=text)] if tag == "note" else _runs(text, Run(**formats))
+        yield from [Run(footnote=text)] if tag == "note" else _parse_emphasis(text, Run(**formats))
 
 
-def _runs(text: str, style: Run) -> Iterator[Run]:
+def _parse_emphasis(text: str, style: Run) -> Iterator[Run]:
     offset = 0
     for match in _MARKED.finditer(text):
         yield replace(style, text=text[offset : match.start()])
-        yield from _runs(match[1] or match[2], replace(style, bold=True) if match[1] else replace(style, italic=True))
+        yield from _parse_emphasis(
+            match[1] or match[2], replace(style, bold=True) if match[1] else replace(style, italic=True)
+        )
         offset = match.end()
     yield replace(style, text=text[offset:])

@@ -9,7 +9,7 @@ from itertools import product
 from typing import TypeVar
 
 from workflows.core.richtext.blocks import Block, Cell, Column, Row, Table
-from workflows.core.richtext.grid import fitted, placed
+from workflows.core.richtext.grid import fit_table, iter_placed_cells
 from workflows.core.richtext.ordering import merged_order
 from workflows.core.richtext.walk import once_per_row
 
@@ -18,7 +18,7 @@ Position = tuple[str, str]  # row id, column id
 Blocks = tuple[Block, ...]
 
 
-class Version:
+class TableVersion:
     """One version of a table, by position. Empty and covered positions have no content."""
 
     def __init__(self, table: Table) -> None:
@@ -32,7 +32,7 @@ class Version:
         self.content: dict[Position, Blocks] = {}
         self.spans: dict[Position, tuple[list[str], list[str]]] = {}
         self.covered: dict[Position, Position] = {}  # maps to the first position of the merged cell
-        for row, column, row_id, cell in placed(table):
+        for row, column, row_id, cell in iter_placed_cells(table):
             position = row_id, cell.column
             if cell.blocks:
                 self.content[position] = cell.blocks
@@ -42,15 +42,15 @@ class Version:
                     (spanned, position) for spanned in product(*self.spans[position]) if spanned != position
                 )
 
-    def has(self, at: Position) -> bool:
+    def has(self, position: Position) -> bool:
         """Return whether this version has both the row and the column of a position."""
-        return at[0] in self.axes[0] and at[1] in self.axes[1]
+        return position[0] in self.axes[0] and position[1] in self.axes[1]
 
     def span(self, position: Position) -> tuple[list[str], list[str]]:
         """Return the rows and columns of the cell that begins at a position."""
         return self.spans.get(position) or ([position[0]], [position[1]])
 
-    def moves(self, base: Version) -> dict[Position, Position]:
+    def moves(self, base: TableVersion) -> dict[Position, Position]:
         """Return where the text of cells has moved, through merging cells or through cut and paste."""
         removed = _only_in(base, self)
         added = _only_in(self, base)
@@ -64,9 +64,9 @@ class TableMerge:
     """Finds the conflicts between two versions, and builds the table in which one version wins them."""
 
     def __init__(self, base: Table, yours: Table, theirs: Table) -> None:
-        self.base = Version(base)
-        self.yours = Version(yours)
-        self.theirs = Version(theirs)
+        self.base = TableVersion(base)
+        self.yours = TableVersion(yours)
+        self.theirs = TableVersion(theirs)
         self._versions = (self.base, self.yours, self.theirs)
         self.cell_conflicts: list[Position] = []  # both wrote in the cell
         moves = self.yours.moves(self.base)
@@ -96,12 +96,12 @@ class TableMerge:
                 conflicts = self.cell_conflicts if is_same_shape else self.layout_conflicts
                 conflicts.append(position)
 
-    def table(self, winner: Version) -> Table | None:
+    def table(self, winner: TableVersion) -> Table | None:
         """Return the merged table, in which `winner` decides conflicts, or None if no row or column is left."""
         loser = self.theirs if winner is self.yours else self.yours
-        region, restored = self._region(winner, loser)
-        rows = {row_id: index for index, row_id in enumerate(self._axis(0, restored[0]))}
-        columns = {column_id: index for index, column_id in enumerate(self._axis(1, restored[1]))}
+        region, restored = self._conflict_region(winner, loser)
+        rows = {row_id: index for index, row_id in enumerate(self._merge_axis(0, restored[0]))}
+        columns = {column_id: index for index, column_id in enumerate(self._merge_axis(1, restored[1]))}
         if not rows or not columns:
             return None
         cells = {}
@@ -128,12 +128,12 @@ class TableMerge:
             )
             for column_id in columns
         ]
-        table = fitted(list(rows), widths, cells, self._header_rows(rows))
+        table = fit_table(list(rows), widths, cells, self._header_rows(rows))
         stored = self.theirs.rows  # unchanged rows keep their cached results
         return replace(table, rows=tuple(stored[row.id] if stored.get(row.id) == row else row for row in table.rows))
 
     def _header_rows(self, rows: Mapping[str, int]) -> int:
-        headers = _members(*(list(version.axes[0])[: version.header_rows] for version in self._versions))
+        headers = _merge_ids(*(list(version.axes[0])[: version.header_rows] for version in self._versions))
         return max((rows[row_id] + 1 for row_id in headers if row_id in rows), default=0)
 
     def _is_deleted(self, position: Position) -> bool:
@@ -143,13 +143,15 @@ class TableMerge:
             for version in (self.yours, self.theirs)
         )
 
-    def _axis(self, axis: int, restored: set[str]) -> list[str]:
+    def _merge_axis(self, axis: int, restored: set[str]) -> list[str]:
         """Return the merged row IDs (axis 0) or column IDs (axis 1), in order."""
         ids = [list(version.axes[axis]) for version in self._versions]
-        remaining_ids = _members(*ids) | restored
+        remaining_ids = _merge_ids(*ids) | restored
         return [axis_id for axis_id in merged_order(*ids) if axis_id in remaining_ids]
 
-    def _region(self, winner: Version, loser: Version) -> tuple[set[Position], tuple[set[str], set[str]]]:
+    def _conflict_region(
+        self, winner: TableVersion, loser: TableVersion
+    ) -> tuple[set[Position], tuple[set[str], set[str]]]:
         """Return the positions that the winner decides, and the deleted rows and columns that its text needs.
 
         Merging cells moves text between positions, so a merged cell is always decided as a whole.
@@ -200,7 +202,7 @@ def prefer(base: T, winner: T, loser: T) -> T:
     return loser if winner == base else winner
 
 
-def with_content(table: Table, source: Version, positions: Collection[Position]) -> Table:
+def with_content(table: Table, source: TableVersion, positions: Collection[Position]) -> Table:
     """Return a table in which some cells have the content of another version."""
     replaced_positions = set(positions)
     row_ids = {row for row, _column in positions}
@@ -216,7 +218,7 @@ def with_content(table: Table, source: Version, positions: Collection[Position])
     return replace(table, rows=tuple(rows))
 
 
-def _only_in(version: Version, other: Version) -> dict[Block, list[Position]]:
+def _only_in(version: TableVersion, other: TableVersion) -> dict[Block, list[Position]]:
     """Return the positions at which `version` has a block that `other` lacks, grouped by block."""
     positions_by_block: dict[Block, list[Position]] = {}
     for position, blocks in version.content.items():
@@ -227,12 +229,12 @@ def _only_in(version: Version, other: Version) -> dict[Block, list[Position]]:
     return positions_by_block
 
 
-def _members(base: Collection[str], first: Collection[str], second: Collection[str]) -> set[str]:
+def _merge_ids(base: Collection[str], first: Collection[str], second: Collection[str]) -> set[str]:
     """Return the ids that both kept or that either added."""
     return ({*first} & {*second}) | ({*first, *second} - {*base})
 
 
-def _extent(versions: Sequence[Version], position: Position, axis: int, indexes: Mapping[str, int]) -> int:
+def _extent(versions: Sequence[TableVersion], position: Position, axis: int, indexes: Mapping[str, int]) -> int:
     """Return how many rows (axis 0) or columns (axis 1) a cell spans in the merged table."""
-    members = _members(*(version.span(position)[axis] for version in versions))
+    members = _merge_ids(*(version.span(position)[axis] for version in versions))
     return max(indexes.get(axis_id, 0) for axis_id in members) - indexes[position[axis]] + 1

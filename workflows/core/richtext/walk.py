@@ -11,7 +11,7 @@ from workflows.core.richtext.blocks import Block, Cell, Image, Row, Table
 T = TypeVar("T")
 
 
-class Text(NamedTuple):
+class BlockText(NamedTuple):
     """One text of a block. In a table, `row` and `column` are the ids of its cell."""
 
     text: str
@@ -44,26 +44,26 @@ def cell_text(cell: Cell) -> str:
     return "\n".join(map(run_text, cell.blocks))
 
 
-def texts(block: Block, row: str = "", column: str = "") -> Iterator[Text]:
+def texts(block: Block, row: str = "", column: str = "") -> Iterator[BlockText]:
     """Yield every text that a person wrote in a block. A paragraph is one text, however it is formatted."""
     if block.caption:
-        yield Text(block.caption, "caption", row, column)
+        yield BlockText(block.caption, "caption", row, column)
     if text := run_text(block):
-        yield Text(text, "text", row, column)
+        yield BlockText(text, "text", row, column)
     for run in block.runs:
         if run.footnote:
-            yield Text(run.footnote, "footnote", row, column)
+            yield BlockText(run.footnote, "footnote", row, column)
         if run.link:
-            yield Text(run.link, "link", row, column)
+            yield BlockText(run.link, "link", row, column)
     if block.image and block.image.alt:
-        yield Text(block.image.alt, "alt", row, column)
+        yield BlockText(block.image.alt, "alt", row, column)
     for table_row in block.table.rows if block.table else ():
         for cell in table_row.cells:
             yield from (
                 block_text for cell_block in cell.blocks for block_text in texts(cell_block, table_row.id, cell.column)
             )
     if block.source:
-        yield Text(block.source, "source", row, column)
+        yield BlockText(block.source, "source", row, column)
 
 
 def full_text(block: Block) -> str:

@@ -15,15 +15,15 @@ from typing_extensions import override
 from engine import fold
 from workflows.core.jobs.runner import Runner
 from workflows.core.search.models import SearchChange, SearchEntry
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Translate, corrected, normalised
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import Translate, correct_typing, normalised
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
 _LOCK: Final = 0x5EA2C4  # the key of the PostgreSQL advisory lock that lets one worker write at a time
 _MAX_CHANGES: Final = 1_000
-Row = dict[str, object]
+EntryValues = dict[str, object]
 
 
 class Indexer(Runner):
@@ -50,11 +50,11 @@ class Indexer(Runner):
                     return
                 source = self._sources[name]
                 change_ids, changes = _next_batch(read.session, source)
-                rows = self._rows(read, source, changes)
+                rows = self._build_rows(read, source, changes)
             with self._engine.unit_of_work() as uow:
                 _save(uow.session, name, change_ids, changes, rows)
 
-    def _rows(self, read: UnitOfWork, source: IndexSource, changes: Changes) -> list[Row]:
+    def _build_rows(self, read: UnitOfWork, source: IndexSource, changes: Changes) -> list[EntryValues]:
         """Build the rows of the changed records. After an error, retry each record and skip those that fail."""
         try:
             return [row_of(source.name, entry, self._translate) for entry in source.entries(read, changes)]
@@ -62,15 +62,17 @@ class Indexer(Runner):
             raise
         except Exception as error:  # noqa: BLE001 (a damaged record must not block the queue)
             if len(changes) > 1:
-                return [row for record, parts in changes.items() for row in self._rows(read, source, {record: parts})]
+                return [
+                    row for record, parts in changes.items() for row in self._build_rows(read, source, {record: parts})
+                ]
             self._log_failure(error, kind=f"search_{source.name}")
             return []
 
 
-def row_of(source: str, entry: Entry, translate: Translate | None = None) -> Row:
+def row_of(source: str, entry: IndexableEntry, translate: Translate | None = None) -> EntryValues:
     """Return the column values of an entry."""
-    title = corrected(entry.title)
-    text = corrected(entry.text)
+    title = correct_typing(entry.title)
+    text = correct_typing(entry.text)
     titles = [title]
     texts = [text]
     if translate:
@@ -87,12 +89,12 @@ def row_of(source: str, entry: Entry, translate: Translate | None = None) -> Row
         "title": title,
         "title_words": "\n".join(map(fold, titles)),
         "facts": orjson.dumps(entry.facts).decode(),
-        "words": fold(" ".join((*titles, corrected(entry.keywords), *texts))),
+        "words": fold(" ".join((*titles, correct_typing(entry.keywords), *texts))),
         "text": text,
     }
 
 
-def insert_entries(session: Session, rows: list[Row]) -> None:
+def insert_entries(session: Session, rows: list[EntryValues]) -> None:
     """Insert entries. RETURNING makes SQLAlchemy send them in one statement, so that FTS5 writes only one segment."""
     session.connection().execute(insert(SearchEntry).returning(SearchEntry.id), rows).close()
 
@@ -123,7 +125,7 @@ def _next_batch(session: Session, source: IndexSource) -> tuple[list[int], Chang
     return [change.id for change in batch], changes
 
 
-def _save(session: Session, source: str, change_ids: list[int], changes: Changes, rows: list[Row]) -> None:
+def _save(session: Session, source: str, change_ids: list[int], changes: Changes, rows: list[EntryValues]) -> None:
     """Replace the entries of a batch, and remove its changes from the queue."""
     connection = session.connection()
     if connection.dialect.name == "postgresql":

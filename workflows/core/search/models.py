@@ -17,7 +17,7 @@ INDEXED_CATEGORIES: Final = ("agreement", "budget", "letter", "measure", "meetin
 
 
 class SearchEntry(Base):
-    """A searchable record, or a part of one. `sources.Entry` explains the columns."""
+    """A searchable record, or a part of one. `sources.IndexableEntry` explains the columns."""
 
     __tablename__ = "search_entry"
     __table_args__ = (

@@ -26,7 +26,7 @@ from sqlalchemy.orm import Session, defer
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchChange, SearchEntry
-from workflows.core.search.terms import ACRONYMS, TRIGRAM, Rank, Terms
+from workflows.core.search.terms import ACRONYMS, TRIGRAM, Rank, SearchTerms
 
 MAX_RESULTS: Final = 200
 NEAR_SCOPES: Final = 10
@@ -37,7 +37,7 @@ _FTS: Final = table(FTS_TABLE, column("rowid"))
 _has_fts: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 
-class Hit(NamedTuple):
+class SearchHit(NamedTuple):
     """A matching entry, without its text."""
 
     rank: Rank
@@ -50,13 +50,13 @@ class Hit(NamedTuple):
 
 def find_entries(
     session: Session,
-    terms: Terms,
+    terms: SearchTerms,
     category: str,
     scopes: Iterable[str | int],
     *conditions: ColumnElement[bool],
     limit: int,
-    distinct: Callable[[list[Hit]], list[Hit]] = list,
-) -> list[Hit]:
+    distinct: Callable[[list[SearchHit]], list[SearchHit]] = list,
+) -> list[SearchHit]:
     """Return the best entries of a category. `scopes` lists what the reader may see, the most relevant first.
 
     `distinct` removes hits that repeat others.
@@ -69,27 +69,27 @@ def find_entries(
         return []
     connection = session.connection()
     entries = _HITS.where(*conditions, *(_begins_word(connection, word) for word in terms.prefixes))
-    entries = entries.where(*(_has(connection, word) for word in terms.words if word not in terms.long_words))
+    entries = entries.where(*(_contains_word(connection, word) for word in terms.words if word not in terms.long_words))
     if rare is None:
         rows = _nearest_rows(connection, entries, terms, category, list(distances), limit=limit)
     else:
         visible = [entry_id for entry_id, scope in rare[category] if scope in distances]
         rows = list(connection.execute(entries.where(SearchEntry.id.in_(visible)))) if visible else []
     hits = (
-        Hit(terms.rank_normalised(title), distances[scope], key, record, kind, title)
+        SearchHit(terms.rank_normalised(title), distances[scope], key, record, kind, title)
         for title, scope, key, record, kind in rows
     )
     return distinct(sorted(hits))[:limit]
 
 
-def may_match(session: Session, terms: Terms, category: str) -> bool:
+def may_match(session: Session, terms: SearchTerms, category: str) -> bool:
     """Return False if an indexed category surely has no match, so that a caller need not work out its scopes."""
     rare = _rare_matches(session, terms)
     return rare is None or category in rare
 
 
 @once_per_reading
-def _rare_matches(session: Session, terms: Terms) -> dict[str, list[tuple[int, str]]] | None:
+def _rare_matches(session: Session, terms: SearchTerms) -> dict[str, list[tuple[int, str]]] | None:
     """Return the ID and scope of all matches by category, or None if there are many or FTS5 is unusable."""
     connection = session.connection()
     if not terms.long_words or not _uses_fts(connection):
@@ -105,13 +105,13 @@ def _rare_matches(session: Session, terms: Terms) -> dict[str, list[tuple[int, s
 
 
 def _nearest_rows(
-    connection: Connection, entries: _Hits, terms: Terms, category: str, scopes: list[str], *, limit: int
+    connection: Connection, entries: _Hits, terms: SearchTerms, category: str, scopes: list[str], *, limit: int
 ) -> list[Row[str, str, int, int, str]]:
     """Scan the first scopes. The trigram index is slow for common words, so use it only if that finds too little."""
     split = NEAR_SCOPES if category in INDEXED_CATEGORIES else len(scopes)
     # PostgreSQL uses a partial index only for a literal.
     in_category = SearchEntry.category == literal(category, literal_execute=True)
-    scans = (_has(connection, word) for word in terms.long_words)
+    scans = (_contains_word(connection, word) for word in terms.long_words)
     rows = list(connection.execute(entries.where(in_category, SearchEntry.scope.in_(scopes[:split]), *scans)).all())
     if len(rows) >= limit or not scopes[split:] or not terms.long_words:
         return rows
@@ -130,7 +130,7 @@ def _nearest_rows(
     return [*rows, *connection.execute(distant.limit(limit * 3))]  # more than needed, to let matching titles go first
 
 
-def load_entries(session: Session, hits: Sequence[Hit]) -> list[SearchEntry]:
+def load_entries(session: Session, hits: Sequence[SearchHit]) -> list[SearchEntry]:
     """Return the entries of some hits in the same order."""
     query = select(SearchEntry).where(SearchEntry.id.in_([hit.id for hit in hits])).options(defer(SearchEntry.words))
     entries = {entry.id: entry for entry in session.scalars(query)}
@@ -142,7 +142,7 @@ def has_backlog(session: Session, *, more_than: int) -> bool:
     return session.scalar(select(SearchChange.id).offset(more_than).limit(1)) is not None
 
 
-def _has(connection: Connection, word: str) -> ColumnElement[bool]:
+def _contains_word(connection: Connection, word: str) -> ColumnElement[bool]:
     position = func.instr if connection.dialect.name == "sqlite" else func.strpos
     return position(SearchEntry.words, word) > 0
 
@@ -152,8 +152,8 @@ def _begins_word(connection: Connection, letters: str) -> ColumnElement[bool]:
     words = literal(" ") + SearchEntry.words + " "
     pattern = f"[^a-z]{letters}[^a-z]" if letters in ACRONYMS else f"[^a-z]{letters}"
     if connection.dialect.name == "sqlite":
-        return _has(connection, letters) & words.bool_op("GLOB")(f"*{pattern}*")
-    return _has(connection, letters) & words.regexp_match(pattern)
+        return _contains_word(connection, letters) & words.bool_op("GLOB")(f"*{pattern}*")
+    return _contains_word(connection, letters) & words.regexp_match(pattern)
 
 
 def _is_among(connection: Connection, value: ColumnElement[str], choices: list[str]) -> ColumnElement[bool]:
@@ -163,7 +163,7 @@ def _is_among(connection: Connection, value: ColumnElement[str], choices: list[s
     return value == any_(func.string_to_array(",".join(choices), ","))
 
 
-def _fts_match(terms: Terms, *filters: str) -> ColumnElement[bool]:
+def _fts_match(terms: SearchTerms, *filters: str) -> ColumnElement[bool]:
     phrases = ('words:"' + word.replace('"', '""') + '"' for word in terms.long_words)
     return literal_column(FTS_TABLE).bool_op("MATCH")(" AND ".join((*filters, *phrases)))
 

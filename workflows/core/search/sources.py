@@ -14,7 +14,7 @@ Changes = Mapping[int, set[str]]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Entry:
+class IndexableEntry:
     """The indexed data of a record, or of one part of it."""
 
     record: int
@@ -34,5 +34,5 @@ class IndexSource:
     """Turns changed records into entries. Triggers queue the records under `name`."""
 
     name: str
-    entries: Callable[[UnitOfWork, Changes], Iterable[Entry]]
+    entries: Callable[[UnitOfWork, Changes], Iterable[IndexableEntry]]
     batch_size: int = 200  # changes in one transaction

@@ -40,7 +40,7 @@ class Rank(IntEnum):
     TEXT = 3
 
 
-def corrected(text: str) -> str:
+def correct_typing(text: str) -> str:
     """Return a text on one line, with Thai marks in their proper order and without repeated marks."""
     text = _TONE_BEFORE_VOWEL.sub(r"\2\1", mended(_CONTROLS.sub("", text)))
     text = _TONE_AFTER_AM.sub("\\1\u0e33", text)
@@ -49,7 +49,7 @@ def corrected(text: str) -> str:
 
 def normalised(text: str) -> str:
     """Return a text in the form in which searches compare it."""
-    return fold(corrected(text))
+    return fold(correct_typing(text))
 
 
 _normalised_name: Final = lru_cache(maxsize=8_192)(normalised)
@@ -67,7 +67,7 @@ def _word_start(word: str) -> re.Pattern[str]:
 
 
 @dataclass(frozen=True)
-class Terms:
+class SearchTerms:
     """The normalised words of a search. A record must contain all of them."""
 
     words: tuple[str, ...]

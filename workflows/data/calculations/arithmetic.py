@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from workflows.data.calculations.formulas import Formula, Result
 from workflows.data.models import Measure, Series
-from workflows.data.periods import containing, first_day, last_day, ordinal
+from workflows.data.periods import first_day, last_day, ordinal, period_containing
 from workflows.data.series_breaks import comparable
 from workflows.data.states import Aggregation
 
@@ -39,7 +39,7 @@ class InputSeries(NamedTuple):
         """Group the numbers by the year in which their periods end."""
         years = defaultdict(list)
         for value in self.inputs:
-            years[containing(last_day(value.period, self.series.period_kind), year_kind)].append(value)
+            years[period_containing(last_day(value.period, self.series.period_kind), year_kind)].append(value)
         return years
 
     def spans_break(self, first: Input, last: Input) -> bool:
@@ -78,22 +78,22 @@ class YearFigure:
 def calculate(formula: Formula, values: InputSeries, population: InputSeries | None = None) -> list[YearFigure]:
     """Return the figures of a formula, oldest first. Only quotients are rounded, and only at the end."""
     with localcontext(prec=_PRECISION):
-        figures = _yearly(formula, values)
+        figures = _aggregate_by_year(formula, values)
         if formula.result == Result.GROWTH:
-            figures = _growth(figures, values)
+            figures = _calculate_growth(figures, values)
         elif formula.result != Result.VALUE:
-            figures = _per_head(figures, formula, population)
+            figures = _divide_by_population(figures, formula, population)
         elif formula.aggregation != Aggregation.MEAN:
             return list(figures)
-        return [replace(figure, number=_rounded(figure.number)) for figure in figures]
+        return [replace(figure, number=_round_quotient(figure.number)) for figure in figures]
 
 
-def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
+def _aggregate_by_year(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
     """Yield a figure for each year. A sum or mean is skipped if the series has a break in that year."""
     kind = values.series.period_kind
     for year, inputs in values.by_year(formula.year_kind).items():
-        first = containing(first_day(year, formula.year_kind), kind)
-        last = containing(last_day(year, formula.year_kind), kind)
+        first = period_containing(first_day(year, formula.year_kind), kind)
+        last = period_containing(last_day(year, formula.year_kind), kind)
         expected = ordinal(last, kind) - ordinal(first, kind) + 1
         if formula.aggregation == Aggregation.LAST:
             yield YearFigure(
@@ -117,7 +117,7 @@ def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
             )
 
 
-def _growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[YearFigure]:
+def _calculate_growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[YearFigure]:
     """Yield the percentage growth between consecutive years that are complete and comparable."""
     for before, after in pairwise(figure for figure in figures if figure.is_complete):
         is_consecutive = int(after.year) == int(before.year) + 1
@@ -126,7 +126,9 @@ def _growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[Year
             yield replace(after, number=percent, inputs=[*before.inputs, *after.inputs])
 
 
-def _per_head(figures: Iterator[YearFigure], formula: Formula, population: InputSeries | None) -> Iterator[YearFigure]:
+def _divide_by_population(
+    figures: Iterator[YearFigure], formula: Formula, population: InputSeries | None
+) -> Iterator[YearFigure]:
     """Yield each figure per head or per 100,000 people, using the year's last population count."""
     counts = population.by_year(formula.year_kind) if population else {}
     scale = 100_000 if formula.result == Result.PER_100_000 else 1
@@ -135,6 +137,6 @@ def _per_head(figures: Iterator[YearFigure], formula: Formula, population: Input
             yield replace(figure, number=figure.number * scale / people.number, inputs=[*figure.inputs, people])
 
 
-def _rounded(number: Decimal) -> Decimal:
+def _round_quotient(number: Decimal) -> Decimal:
     """Round to two decimal places, or to three significant digits for a number below 1."""
     return number.quantize(Decimal(1).scaleb(min(-2, number.adjusted() - 2)), ROUND_HALF_UP)

@@ -22,7 +22,7 @@ class Result(StrEnum):
 _CODE: Final = re.compile(
     rf"(year|fiscal_year)\.({'|'.join(Aggregation)}|)\.({'|'.join(Result)})\.(0|[1-9]\d{{0,8}})", re.ASCII
 )
-_THAI: Final[dict[str, str]] = {
+_THAI_STEP_NAMES: Final[dict[str, str]] = {
     Aggregation.SUM: "ผลรวมทั้งปี",
     Aggregation.MEAN: "ค่าเฉลี่ยทั้งปี",
     Aggregation.LAST: "ค่า ณ สิ้นปี",
@@ -57,12 +57,12 @@ class Formula(NamedTuple):
     @property
     def thai_name(self) -> str:
         """The steps of the calculation, in Thai."""
-        return " ".join(_THAI[step] for step in (self.aggregation, self.result) if step in _THAI)
+        return " ".join(_THAI_STEP_NAMES[step] for step in (self.aggregation, self.result) if step in _THAI_STEP_NAMES)
 
     def name_from(self, name: str) -> str:
         """Return the name of the result. A yearly figure keeps the measure's name, but a rate is another quantity."""
-        return name if self.result == Result.VALUE else f"{name} · {_THAI[self.result]}"
+        return name if self.result == Result.VALUE else f"{name} · {_THAI_STEP_NAMES[self.result]}"
 
     def unit_from(self, unit: str) -> str:
         """Return the unit of the result for a measure with this unit."""
-        return "ร้อยละ" if self.result == Result.GROWTH else unit + _THAI.get(self.result, "")
+        return "ร้อยละ" if self.result == Result.GROWTH else unit + _THAI_STEP_NAMES.get(self.result, "")

@@ -13,9 +13,9 @@ from sqlalchemy.orm import Session
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
 from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import YEARLY
-from workflows.data.queries.series import parts_named
+from workflows.data.queries.series import count_partial_dimensions
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import public_releases
 from workflows.data.states import Aggregation, Status
@@ -27,7 +27,7 @@ _POPULATION: Final = re.compile(
     r"(?: \((?:.*ทะเบียน(?:ราษฎร์?)?|ประชากร(?:(?: |และ).*)?)\))?",
     re.IGNORECASE,
 )
-_PEOPLE: Final = ("", "คน", "ราย", "people", "persons")
+_POPULATION_UNITS: Final = ("", "คน", "ราย", "people", "persons")
 
 
 def figures_of(
@@ -42,7 +42,7 @@ def figures_of(
     figures: dict[Formula, list[YearFigure]] = {formula: [] for formula in formulas}
     for formula in formulas:
         values = inputs_by_series.get(formula.series_id)
-        if values and formula.aggregation in _aggregations(values.measure, values.series):
+        if values and formula.aggregation in _allowed_aggregations(values.measure, values.series):
             figures[formula] = calculate(formula, values, inputs_by_series.get(formula.population_id))
     return figures
 
@@ -50,7 +50,11 @@ def figures_of(
 def load_inputs(session: Session, series_ids: Collection[int], *, released: bool = False) -> dict[int, InputSeries]:
     """Return the numbers of the given series, by series id."""
     rows = session.execute(select(Measure, Series).join_from(Series, Measure).where(Series.id.in_(series_ids))).all()
-    inputs = _released(session, [series for _, series in rows]) if released else _current(session, series_ids)
+    inputs = (
+        _load_released_inputs(session, [series for _, series in rows])
+        if released
+        else _load_current_inputs(session, series_ids)
+    )
     return {series.id: InputSeries(measure, series, inputs[series.id]) for measure, series in rows}
 
 
@@ -61,7 +65,7 @@ def populations_for(
     query = (
         select(Measure.catalogue, Measure.name, Series.area, Series.id, Series.dimensions)
         .join_from(Series, Measure)
-        .where(Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.unit.in_(_PEOPLE))
+        .where(Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.unit.in_(_POPULATION_UNITS))
         .where(Measure.name.contains("ประชากร") | Measure.name.icontains("pop"))
         .where(Series.area.in_(areas), Series.area != "", Series.latest_period.is_not(None))
         .order_by(Series.latest_period, Series.id)
@@ -69,7 +73,7 @@ def populations_for(
     return {
         (row.catalogue, row.area): row.id
         for row in session.execute(query)
-        if _POPULATION.fullmatch(row.name) and not parts_named(row.dimensions)
+        if _POPULATION.fullmatch(row.name) and not count_partial_dimensions(row.dimensions)
     }
 
 
@@ -82,7 +86,7 @@ def offered_formulas(session: Session, measure: Measure, series: Series) -> list
 def formulas_for(measure: Measure, series: Series, population_id: int) -> list[Formula]:
     """Return the formulas that suit a series, fiscal years first. A rate is not divided by the population again."""
     is_yearly = series.period_kind in YEARLY
-    aggregations = _aggregations(measure, series)
+    aggregations = _allowed_aggregations(measure, series)
     default_aggregation = aggregation_of(measure)
     formulas = []
     for year_kind in [series.period_kind] if is_yearly else YEARLY:
@@ -97,19 +101,27 @@ def formulas_for(measure: Measure, series: Series, population_id: int) -> list[F
     return formulas
 
 
-def _aggregations(measure: Measure, series: Series) -> list[str]:
+def _allowed_aggregations(measure: Measure, series: Series) -> list[str]:
     """Return the aggregations that suit a series, with the default first. A yearly series needs none."""
     if series.period_kind in YEARLY:
         return [""]
     return list(dict.fromkeys([aggregation_of(measure) or Aggregation.MEAN, Aggregation.MEAN]))
 
 
-def _current(session: Session, series_ids: Collection[int]) -> dict[int, list[Input]]:
+def _load_current_inputs(session: Session, series_ids: Collection[int]) -> dict[int, list[Input]]:
     query = (
-        select(Value.series_id, Value.period, Value.number, Value.status, Value.version, Batch.source, Batch.file_name)
-        .join(Batch, Batch.id == Value.batch_id)
-        .where(Value.series_id.in_(series_ids), is_current(), Value.number.is_not(None))
-        .order_by(Value.period)
+        select(
+            SeriesValue.series_id,
+            SeriesValue.period,
+            SeriesValue.number,
+            SeriesValue.status,
+            SeriesValue.version,
+            Batch.source,
+            Batch.file_name,
+        )
+        .join(Batch, Batch.id == SeriesValue.batch_id)
+        .where(SeriesValue.series_id.in_(series_ids), is_current(), SeriesValue.number.is_not(None))
+        .order_by(SeriesValue.period)
     )
     inputs = defaultdict(list)
     for row in session.execute(query):
@@ -118,7 +130,7 @@ def _current(session: Session, series_ids: Collection[int]) -> dict[int, list[In
     return inputs
 
 
-def _released(session: Session, series_list: Collection[Series]) -> dict[int, list[Input]]:
+def _load_released_inputs(session: Session, series_list: Collection[Series]) -> dict[int, list[Input]]:
     releases = public_releases(session, {series.measure_id for series in series_list})
     sources = {release.id: release.description.sources for release in releases}
     query = select(ReleasedValue).where(

@@ -16,7 +16,7 @@ from engine import SYSTEM, Actor, UnitOfWork
 from workflows.data import recording
 from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.table import DataOptions, DataTable
-from workflows.data.observations import Change, Changes, Origin, Outcome
+from workflows.data.observations import Changes, ObservationChange, ObservationOrigin, RecordingOutcome
 from workflows.data.permissions import DataAccess
 from workflows.data.states import Channel
 from workflows.imports.codec import dump
@@ -26,12 +26,12 @@ from workflows.imports.store import mark_applied, require_ready
 from workflows.imports.undo import DataRecord
 from workflows.organization.geography import province_of
 
-WRITTEN: Final = frozenset({Outcome.NEW, Outcome.REVISED, Outcome.DISAGREES})
-_CHANGING: Final = WRITTEN - {Outcome.NEW}
+WRITTEN: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
+_CHANGING: Final = WRITTEN - {RecordingOutcome.NEW}
 
 
 @dataclass(frozen=True)
-class Comparison:
+class ImportComparison:
     """A file's values and their effect on the catalogue."""
 
     table: DataTable
@@ -39,10 +39,10 @@ class Comparison:
 
     @cached_property
     def counts(self) -> dict[str, int]:
-        """The number of values with each `Outcome`, of tenfold jumps and of rejected cells."""
+        """The number of values with each `RecordingOutcome`, of tenfold jumps and of rejected cells."""
         counts = self.changes.counts
         others = {"jumps": len(self.changes.jumps), "rejected": len(self.table.rejected)}
-        return {outcome.value: counts[outcome] for outcome in Outcome} | others
+        return {outcome.value: counts[outcome] for outcome in RecordingOutcome} | others
 
     @property
     def has_changes(self) -> bool:
@@ -50,7 +50,7 @@ class Comparison:
         return any(self.counts[outcome] for outcome in WRITTEN)
 
     @cached_property
-    def to_review(self) -> list[Change]:
+    def to_review(self) -> list[ObservationChange]:
         """The values that replace, contradict or jump from a stored one."""
         return [change for change in self.changes.items if change.outcome in _CHANGING or change.jump_from is not None]
 
@@ -69,12 +69,12 @@ def may_import(access: DataAccess, catalogue: str) -> bool:
 @collector_paused()
 def compare(
     session: Session, catalogue: str, file_name: str, content: str, *, now: dt.datetime, actor: Actor = SYSTEM
-) -> Comparison:
+) -> ImportComparison:
     """Return what importing the content of a preview would do."""
     table = DataTable.load(content)
     observations = list(table.observations())
-    origin = _origin(table.options, file_name)
-    return Comparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
+    origin = _build_origin(table.options, file_name)
+    return ImportComparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
 
 
 @collector_paused()
@@ -85,11 +85,11 @@ def apply_import(
     seen: str | None = None,
     confirmed: bool = False,
     progress: Callable[[int, int], None] | None = None,
-) -> Comparison:
+) -> ImportComparison:
     """Record the values of an import. `seen` is the fingerprint of its preview, and `confirmed` accepts its jumps."""
     require_ready(stored)
     table = DataTable.load(stored.content)
-    origin = replace(_origin(table.options, stored.name), reference=str(stored.id or ""))
+    origin = replace(_build_origin(table.options, stored.name), reference=str(stored.id or ""))
     changes = recording.record(
         uow.session,
         stored.scope,
@@ -100,7 +100,7 @@ def apply_import(
         confirmed=confirmed,
         progress=progress,
     )
-    comparison = Comparison(table, changes)
+    comparison = ImportComparison(table, changes)
     if seen is not None and seen != comparison.fingerprint:
         raise PreviewOutdated(target=True)  # This rolls the values back, which saves comparing them twice.
     written = Counter(change.observation.name for change in changes.items if change.outcome in WRITTEN)
@@ -110,13 +110,13 @@ def apply_import(
         outcome={"counts": comparison.counts, "measures": changes.measure_ids},
         rejected=replace(table, series=(), examples=()).dump(),
         now=uow.now,
-        item_keys=(change.observation.name for change in changes.items if change.outcome is Outcome.UNCHANGED),
+        item_keys=(change.observation.name for change in changes.items if change.outcome is RecordingOutcome.UNCHANGED),
     )
     return comparison
 
 
-def _origin(options: DataOptions, file_name: str) -> Origin:
+def _build_origin(options: DataOptions, file_name: str) -> ObservationOrigin:
     day = dt.date.fromisoformat(options.published_on[:10]) if options.published_on else None
-    return Origin(
+    return ObservationOrigin(
         Channel(options.how), url=options.url, file_name=file_name, published_on=day, invented=options.invented
     )

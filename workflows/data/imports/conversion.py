@@ -13,22 +13,28 @@ from workflows.core.province_table import NATION
 from workflows.data.areas import ESTABLISHED
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.locations import Level, Location, members_of
+from workflows.data.imports.reader.locations import Location, LocationLevel, members_of
 from workflows.data.imports.reader.missing_values import missing_reason
-from workflows.data.imports.reader.periods import Period
-from workflows.data.imports.reader.series import Figure
+from workflows.data.imports.reader.periods import ParsedPeriod
+from workflows.data.imports.reader.series import ValueCell
 from workflows.data.imports.sources import SourceNotes
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from workflows.data.periods import kind_of
 from workflows.data.states import Status
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
-from workflows.imports.readers.interpretation.model import Interpretation, Question
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+)
+from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 REPEAT: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""
-_FEWEST_REGIONS: Final = 3  # Fewer regions do not show how a table divides the country.
+_MIN_REGIONS: Final = 3  # Fewer regions do not show how a table divides the country.
 
 
 def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions) -> DataTable:
@@ -43,9 +49,9 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
         for figure in line.figures.values():
             if figure.at is not position:
                 position = figure.at
-                stated = "" if says_nothing(figure.source) else figure.source
-                source = options.source or stated or notes.of(position) or options.default_source
-            if cell := _cell(figure, findings):
+                stated = "" if is_blank_cell(figure.source) else figure.source
+                source = options.source or stated or notes.source_of(position) or options.default_source
+            if cell := _convert_figure(figure, findings):
                 by_source[source].append(cell)
         area, _level, place, within, _guessed = line.location
         series += (
@@ -73,8 +79,10 @@ def with_repeat_question(interpretation: Interpretation, table: DataTable, choic
     if 2 * len(repeats) <= len(table.series) or Aspect.MISMATCH in choices:
         return interpretation
     source = CellRef(repeats[0].sheet, repeats[0].row, 0)
-    choice = Choice(aspect=Aspect.MISMATCH, value="", origin=Origin.ASSUMED, source=source, options=("accept",))
-    questions = [*interpretation.questions, Question(choice=choice, reason="repeated_labels")]
+    choice = InterpretationChoice(
+        aspect=Aspect.MISMATCH, value="", origin=ChoiceOrigin.ASSUMED, source=source, options=("accept",)
+    )
+    questions = [*interpretation.questions, InterpretationQuestion(choice=choice, reason="repeated_labels")]
     return replace(interpretation, choices=[*interpretation.choices, choice], questions=questions)
 
 
@@ -84,17 +92,17 @@ def with_province_notice(table: DataTable, catalogue: str) -> DataTable:
     province_codes = [f"TH-{prefix}" for prefix in prefixes if prefix.isdecimal()]
     if len(province_codes) != 1 or province_codes[0] in (catalogue, *members_of(catalogue)):
         return table
-    notice = Finding(code=Code.OTHER_CATALOGUE, kind="area", text=province_codes[0])
+    notice = ReaderFinding(code=Code.OTHER_CATALOGUE, kind="area", text=province_codes[0])
     return replace(table, findings=[notice, *table.findings])
 
 
-def _early_zeros(line: IndicatorLine) -> Iterator[Figure]:
+def _early_zeros(line: IndicatorLine) -> Iterator[ValueCell]:
     """Yield the zeros from before an area existed, which the catalogue stores as no data."""
     year = ESTABLISHED[line.area or ""].year
     return (figure for figure in line.figures.values() if figure.value == 0 and figure.period.year <= year)
 
 
-def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
+def _is_resolved(finding: ReaderFinding, early_zeros: set[RowLocation]) -> bool:
     """Return whether the conversion handles a finding of the reader, so the user need not see it."""
     if finding.code is Code.CHOICE_UNUSED:
         return finding.text == "mismatch=accept"  # the answer to `with_repeat_question`
@@ -103,12 +111,12 @@ def _is_resolved(finding: Finding, early_zeros: set[Place]) -> bool:
     return finding.code is Code.DUPLICATE or (finding.code is Code.UNREADABLE and bool(missing_reason(finding.text)))
 
 
-def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
+def _convert_figure(figure: ValueCell, findings: list[ReaderFinding]) -> Cell | None:
     """Return the cell for a figure, or None if it is unusable. An invalid period is added to `findings`."""
     period = _period_text(figure.period)
     if not period:
         if figure.period.year:  # The reader asks for a missing year.
-            findings.append(Finding(code=Code.UNREADABLE, at=figure.at, field="year", text=figure.period.text))
+            findings.append(ReaderFinding(code=Code.UNREADABLE, at=figure.at, field="year", text=figure.period.text))
         return None
     if figure.value is None:
         reason = missing_reason(figure.text)
@@ -123,7 +131,7 @@ def _cell(figure: Figure, findings: list[Finding]) -> Cell | None:
 
 
 @lru_cache(maxsize=4_096)
-def _period_text(period: Period) -> str:
+def _period_text(period: ParsedPeriod) -> str:
     """Return the text of a period, or an empty string if the catalogue does not accept it."""
     try:
         kind_of(period.text)
@@ -132,36 +140,38 @@ def _period_text(period: Period) -> str:
     return period.text
 
 
-def _separate_regions(lines: Sequence[IndicatorLine], findings: list[Finding]) -> Sequence[IndicatorLine]:
+def _separate_regions(lines: Sequence[IndicatorLine], findings: list[ReaderFinding]) -> Sequence[IndicatorLine]:
     """Remove the code from regions that only share their name with a planning region.
 
     The statistical office counts the East as Central and the southern border provinces as South. The national
     accounts separate the West from the Central region.
     """
     regions = {
-        line.area or line.place or "": line.at for line in reversed(lines) if line.location.level is Level.REGION
+        line.area or line.place or "": line.at
+        for line in reversed(lines)
+        if line.location.level is LocationLevel.REGION
     }
-    if len(regions) < _FEWEST_REGIONS or "SOUTHERN_BORDER" in regions:
+    if len(regions) < _MIN_REGIONS or "SOUTHERN_BORDER" in regions:
         return lines
     differing_regions = {"SOUTH": "ภาคใต้"}
     if "EAST" not in regions or any(re.search("ตะวันตก|west|ปริมณฑล", name.lower()) for name in regions):
         differing_regions["CENTRAL"] = "ภาคกลาง"
     findings += (
-        Finding(code=Code.OTHER_REGION, at=regions[region], text=differing_regions[region])
+        ReaderFinding(code=Code.OTHER_REGION, at=regions[region], text=differing_regions[region])
         for region in differing_regions
         if region in regions
     )
     return [
-        replace(line, location=Location(None, Level.REGION, differing_regions[line.area], NATION))
+        replace(line, location=Location(None, LocationLevel.REGION, differing_regions[line.area], NATION))
         if line.area in differing_regions
         else line
         for line in lines
     ]
 
 
-def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -> Iterator[IndicatorLine]:
+def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[ReaderFinding]) -> Iterator[IndicatorLine]:
     """Keep a second number with the same labels and source in its own series, because either may be mislabelled."""
-    figures_by_key: dict[object, dict[Period, Figure]] = {}
+    figures_by_key: dict[object, dict[ParsedPeriod, ValueCell]] = {}
     repeats: defaultdict[object, int] = defaultdict(lambda: 1)
     for line in lines:
         location = (line.area, line.place, line.location.within)
@@ -172,7 +182,7 @@ def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -
             continue
         earlier = figures_by_key[key]
         accepted = {}
-        conflicts: dict[Period, Figure] = {}
+        conflicts: dict[ParsedPeriod, ValueCell] = {}
         for period, figure in line.figures.items():
             first = earlier.get(period)
             if first is None or first.value is None:
@@ -190,6 +200,6 @@ def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[Finding]) -
             label = f"{line.measure} {mark}"
             dimensions = {**line.dimensions, REPEAT: mark}
             findings.append(
-                Finding(code=Code.REPEATED_LABEL, at=figure.at, other=earlier[figure.period].at, text=label)
+                ReaderFinding(code=Code.REPEATED_LABEL, at=figure.at, other=earlier[figure.period].at, text=label)
             )
             yield replace(line, measure=label, dimensions=dimensions, is_total=False, figures=conflicts)

@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.core.spreadsheets import unescape
 from workflows.data.errors import InvalidPeriod
-from workflows.data.imports.reader.locations import of_code
+from workflows.data.imports.reader.locations import locate_code
 from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.periods import split_period
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
@@ -17,15 +17,15 @@ from workflows.data.periods import kind_of
 from workflows.data.states import Missing, Status
 from workflows.imports.readers.cells.preparation import prepare
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.hidden_data import file_findings
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Opened, Row, shown
+from workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.values.dates import read_date
 
 _HEADINGS: Final = frozenset({"measure", "area", "period", "value"})
-_OWN_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.
+_EXPORT_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.
 _TITLE_ROWS: Final = 10
 
 
@@ -33,9 +33,9 @@ class _UnreadableError(Exception):
     """The cell below the heading in the first argument is invalid."""
 
 
-def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
+def read_export(opened: OpenedFile, options: DataOptions) -> DataTable | None:
     """Return the values of an export, or None for any other file."""
-    if not any(_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
+    if not any(_read_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
         return None
     prepared, skipped = prepare(opened, Interpreter(), keeps_status=True)
     series = []
@@ -43,43 +43,43 @@ def read_export(opened: Opened, options: DataOptions) -> DataTable | None:
     for sheet in prepared.sheets:
         headings: list[str] = []
         for row in sheet.rows:
-            if row_headings := _headings(row):
+            if row_headings := _read_headings(row):
                 headings = row_headings
             elif headings:
-                texts = (unescape(shown(value).strip()) for value in row.values)
+                texts = (unescape(format_cell_value(value).strip()) for value in row.values)
                 empty_cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "")
                 cells = empty_cells | dict(zip(headings, texts, strict=False))
                 if _is_true(cells, "invented"):
                     options = replace(options, invented=True)
                 try:
-                    series.append(_series(cells, options))
+                    series.append(_read_series(cells, options))
                 except _UnreadableError as error:
-                    at = Place(sheet.name, row.number)
+                    at = RowLocation(sheet.name, row.number)
                     field = error.args[0]
-                    findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=cells.get(field, "")))
+                    findings.append(ReaderFinding(code=Code.UNREADABLE, at=at, field=field, text=cells.get(field, "")))
         if sheet.rows and not headings:
-            findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+            findings.append(ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name))
     if not series and not findings:
         raise no_table("indicators", ())
     return DataTable(series, findings, options)
 
 
-def _headings(row: Row) -> list[str]:
+def _read_headings(row: SheetRow) -> list[str]:
     """Return the headings in a row, or an empty list if it is not the header of an export."""
-    headings = [shown(value).strip().lower() for value in row.values]
-    return headings if _HEADINGS.issubset(headings) and any(heading in headings for heading in _OWN_HEADINGS) else []
+    headings = [format_cell_value(value).strip().lower() for value in row.values]
+    return headings if _HEADINGS.issubset(headings) and any(heading in headings for heading in _EXPORT_HEADINGS) else []
 
 
 def _is_true(cells: Mapping[str, str], field: str) -> bool:
     return cells.get(field, "").lower() in ("true", "1")
 
 
-def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
-    dimensions = _dimensions(cells.get("dimensions", ""))
+def _read_series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
+    dimensions = _read_dimensions(cells.get("dimensions", ""))
     name = cells["name"] if "dimensions" in cells else ""  # Without dimensions, only the full name separates series.
     name = name or cells["measure"].removesuffix(" ".join(dimensions.values())).strip()
     place = cells.get("place", "")
-    area = of_code(cells["area"]).area
+    area = locate_code(cells["area"]).area
     if not name:
         raise _UnreadableError("measure")
     if not area and (cells["area"] or not place):
@@ -97,18 +97,18 @@ def _series(cells: Mapping[str, str], options: DataOptions) -> TableSeries:
         fiscal=_is_true(cells, "fiscal"),
         is_total=_is_true(cells, "is_total"),
         source=options.source or source or options.default_source,
-        cells=[_cell(cells)],
+        cells=[_read_cell(cells)],
     )
 
 
-def _dimensions(text: str) -> dict[str, str]:
+def _read_dimensions(text: str) -> dict[str, str]:
     try:
         return {key: str(value) for key, value in json.loads(text or "{}").items()}
     except (ValueError, AttributeError, RecursionError):
         raise _UnreadableError("dimensions") from None
 
 
-def _cell(cells: Mapping[str, str]) -> Cell:
+def _read_cell(cells: Mapping[str, str]) -> Cell:
     stated = split_period(cells["period"])[0]
     # Excel turns months into dates.
     period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text

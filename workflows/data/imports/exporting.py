@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.data.measures import name_key
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import is_fiscal
 
 
@@ -49,28 +49,35 @@ def exported_rows(
     session: Session, *, area: str = "", catalogue: str = "", with_parts: bool = False, measure_id: int | None = None
 ) -> Iterator[ExportedRow]:
     """Yield the current values for an operator. `with_parts` includes the areas within a province or district."""
-    home_catalogue = _home(area)
+    home_catalogue = _catalogue_of_area(area)
     query = (
         select(
             *(Measure.name, Measure.unit, Measure.invented, Measure.catalogue, Batch.source, Batch.file_name),
             *(Series.label, Series.area, Series.place, Series.within, Series.dimensions, Series.period_kind),
-            *(Series.is_total, Value.period, Value.number, Value.status, Value.version, Value.missing),
-            Value.expected_on,
+            *(
+                Series.is_total,
+                SeriesValue.period,
+                SeriesValue.number,
+                SeriesValue.status,
+                SeriesValue.version,
+                SeriesValue.missing,
+            ),
+            SeriesValue.expected_on,
         )
         .join_from(Measure, Series)
-        .join(Value, Value.series_id == Series.id)
-        .join(Batch, Batch.id == Value.batch_id)
+        .join(SeriesValue, SeriesValue.series_id == Series.id)
+        .join(Batch, Batch.id == SeriesValue.batch_id)
         .where(is_current(), Measure.id == measure_id if measure_id else Measure.archived_at.is_(None))
         .order_by(
             *([Measure.catalogue != home_catalogue] if area else []),
             Measure.id,
             Series.area != area,
             Series.id,
-            Value.period,
+            SeriesValue.period,
         )
     )
     if area:
-        query = query.where(_lies_in(area) if with_parts else Series.area == area)
+        query = query.where(_series_within_area(area) if with_parts else Series.area == area)
     if catalogue:
         query = query.where(Measure.catalogue == catalogue)
     rows = (
@@ -101,7 +108,7 @@ def exported_rows(
     yield from _without_copies(rows, home_catalogue) if area and not catalogue else rows
 
 
-def _home(area: str) -> str:
+def _catalogue_of_area(area: str) -> str:
     """Return an area's own catalogue. Districts and tambons use the catalogue of their province."""
     return f"TH-{area[:2]}" if area.isdecimal() else area
 
@@ -125,7 +132,7 @@ def _without_copies(rows: Iterator[ExportedRow], home_catalogue: str) -> Iterato
             yield row
 
 
-def _lies_in(area: str) -> ColumnElement[bool]:
+def _series_within_area(area: str) -> ColumnElement[bool]:
     """Return the SQL condition for the series of an area and of the areas within it."""
     digits = area.removeprefix("TH-")
     if not digits.isdecimal():

@@ -18,7 +18,7 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.remembered_choices import remember
 from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, source_of
 
-MOST_IN_REQUEST: Final = 20_000
+MAX_VALUES_IN_REQUEST: Final = 20_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +65,7 @@ def job_key(stored: StoredImport) -> str:
 @collector_paused()
 def is_large(stored: StoredImport) -> bool:
     """Return whether a preview has too many values to record them during a request."""
-    return DataTable.load(stored.content).size > MOST_IN_REQUEST
+    return DataTable.load(stored.content).size > MAX_VALUES_IN_REQUEST
 
 
 def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed: bool, office: str = "") -> None:

@@ -9,9 +9,16 @@ from workflows.data.imports.reader import IndicatorLine, IndicatorList
 from workflows.data.imports.reader.headings import MEASURE, PART
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.table import DataOptions
-from workflows.imports.readers.findings import Code, Finding
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
-from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.findings import Code, ReaderFinding
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    get_chosen_value,
+)
+from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.pipeline.driver import question_finding
 from workflows.imports.readers.pipeline.validation import NONE
 
@@ -21,7 +28,7 @@ def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices
     findings = [finding for finding in indicators.findings if (finding.code, finding.field) != (Code.MISSING, MEASURE)]
     names = {line.name for line in indicators.lines}
     if options.measure and len(names) > 1 and None not in names:
-        findings.append(Finding(code=Code.CHOICE_UNUSED, text=f"{MEASURE}={options.measure}"))
+        findings.append(ReaderFinding(code=Code.CHOICE_UNUSED, text=f"{MEASURE}={options.measure}"))
     sheets: defaultdict[str | None, list[IndicatorLine]] = defaultdict(list)
     for line in indicators.lines:
         sheets[line.at.sheet].append(line)
@@ -29,31 +36,31 @@ def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices
     lines = []
     questions = []
     for sheet, sheet_lines in sheets.items():
-        answer = chosen(choices, Aspect.CONTEXT, MEASURE, sheet)
+        answer = get_chosen_value(choices, Aspect.CONTEXT, MEASURE, sheet)
         user_name = answer if answer and answer != NONE else options.measure
         if any(not line.measure for line in sheet_lines) or all(
             PART.fullmatch(line.name or line.measure or "") for line in sheet_lines
         ):
             user_name = user_name or options.default_measure
-            choice = Choice(
+            choice = InterpretationChoice(
                 aspect=Aspect.CONTEXT,
                 subject=MEASURE,
                 sheet=sheet,
                 value=user_name,
-                origin=Origin.USER if user_name else Origin.ASSUMED,
+                origin=ChoiceOrigin.USER if user_name else ChoiceOrigin.ASSUMED,
                 source=CellRef(sheet, sheet_lines[0].at.row, 0),
             )
             choices_by_key[choice.key] = choice
             if not user_name:
-                questions.append(Question(choice=choice, reason="measure_unstated"))
+                questions.append(InterpretationQuestion(choice=choice, reason="measure_unstated"))
                 continue
-        lines += [_named(line, user_name if len(names) == 1 or not line.name else "") for line in sheet_lines]
+        lines += [_apply_name(line, user_name if len(names) == 1 or not line.name else "") for line in sheet_lines]
     all_questions = [*indicators.interpretation.questions, *questions]
     interpretation = replace(indicators.interpretation, choices=list(choices_by_key.values()), questions=all_questions)
     return IndicatorList(lines, [*findings, *map(question_finding, questions)], interpretation, indicators.tables)
 
 
-def _named(line: IndicatorLine, user_name: str) -> IndicatorLine:
+def _apply_name(line: IndicatorLine, user_name: str) -> IndicatorLine:
     """Give a series the user's name. Without one, an unnamed series is named after its full label."""
     if not user_name:
         return line if line.name else replace(line, name=line.measure, dimensions={})

@@ -18,7 +18,7 @@ from workflows.core.jobs.queue import Progress
 @contextmanager
 def shared_progress(session: Session, key: str, progress: Progress) -> Iterator[Callable[[int, int], None]]:
     """Yield the function that reports progress. The import continues if the file cannot be written."""
-    if (path := _path(session)) is None:
+    if (path := _progress_file(session)) is None:
         yield progress.report
         return
 
@@ -36,7 +36,7 @@ def shared_progress(session: Session, key: str, progress: Progress) -> Iterator[
 
 def progress_of(session: Session, job: QueuedJob) -> Progress:
     """Return how many values a running import has written."""
-    if path := _path(session):
+    if path := _progress_file(session):
         with suppress(OSError, ValueError):
             key, done, total = path.read_text(encoding="ascii").split()
             if key == job.key:
@@ -44,7 +44,7 @@ def progress_of(session: Session, job: QueuedJob) -> Progress:
     return Progress(job.done, job.total)
 
 
-def _path(session: Session) -> Path | None:
+def _progress_file(session: Session) -> Path | None:
     """Return the path of the progress file, or None if the database is not an SQLite file."""
     url = session.get_bind().engine.url
     is_file = url.get_backend_name() == "sqlite" and Path(url.database or "").is_file()

@@ -14,16 +14,16 @@ from workflows.data.imports.table import DataOptions
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import Aspect, Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import Parsed
+from workflows.imports.store import ParsedFile
 
 if TYPE_CHECKING:
     from workflows.data.imports.reader import IndicatorList
 
 __all__ = ["DataOptions", "DataReader", "read_file"]
 
-MOST_ROWS_IN_FULL: Final = 20_000
+MAX_ROWS_READ_IN_FULL: Final = 20_000
 """From a longer table, only the rows of the catalogue's area are imported by default."""
 _ANSWERED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
 
@@ -45,7 +45,7 @@ class DataReader(TableReader):
 
     @override
     @collector_paused()
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from workflows.data.imports.exported_file import read_export
         from workflows.data.imports.reader.examples import examples_of
@@ -53,26 +53,26 @@ class DataReader(TableReader):
         from workflows.data.imports.sources import SourceNotes
 
         if table := read_export(opened, self._options):
-            return Parsed(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
+            return ParsedFile(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
         source = self.mask(opened, choices)
-        indicators = self._compared(source, choices)
+        indicators = self._read_and_compare(source, choices)
         table = convert(indicators, SourceNotes(source, indicators.interpretation), self._options)
         examples = examples_of(indicators.lines, indicators.tables, members_of(self.catalogue) or [self.catalogue])
         table = with_province_notice(replace(table, examples=examples), self.catalogue)
         interpretation = with_repeat_question(indicators.interpretation, table, choices)
-        return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in indicators.lines}))
+        return ParsedFile(table.dump(), interpretation, source, rows=len({line.at for line in indicators.lines}))
 
-    def _compared(self, source: Opened, choices: Choices) -> IndicatorList:
+    def _read_and_compare(self, source: OpenedFile, choices: Choices) -> IndicatorList:
         """Read the series, and add the choices and questions that a comparison with the catalogue raises."""
         from workflows.data.imports.stored_figures import StoredFigures
 
-        indicators = self._series(source, choices)
+        indicators = self._read_series(source, choices)
         if self._session is None:
             return indicators
         interpreter = Interpreter(choices)
         stored = StoredFigures(self._session, self.catalogue, self._options.unit, interpreter)
         if continued := stored.continued_subjects(indicators):
-            indicators = self._series(source, choices, continued)
+            indicators = self._read_series(source, choices, continued)
         stored.check(indicators.lines)
         interpretation = indicators.interpretation
         added = interpreter.result(interpretation.outcome)
@@ -83,13 +83,15 @@ class DataReader(TableReader):
         )
         return replace(indicators, interpretation=merged)
 
-    def _series(self, source: Opened, choices: Choices, without_subject: Collection[str] = ()) -> IndicatorList:
+    def _read_series(
+        self, source: OpenedFile, choices: Choices, without_subject: Collection[str] = ()
+    ) -> IndicatorList:
         from workflows.data.imports.naming import with_names
         from workflows.data.imports.reader import read_indicators
         from workflows.data.imports.reader.locations import members_of
         from workflows.data.imports.unit_questions import with_unit_questions
 
-        is_large = sum(len(sheet.rows) for sheet in source.sheets) > MOST_ROWS_IN_FULL
+        is_large = sum(len(sheet.rows) for sheet in source.sheets) > MAX_ROWS_READ_IN_FULL
         indicators = read_indicators(
             source,
             province=self.catalogue,
@@ -103,6 +105,6 @@ class DataReader(TableReader):
 
 def read_file(
     session: Session, catalogue: str, content: bytes, options: DataOptions, choices: Choices | None = None
-) -> Parsed:
+) -> ParsedFile:
     """Read the bytes of a file, or raise `FileUnreadable`."""
     return read_table(session, DataReader(catalogue, options), open_file(content), choices or {})

@@ -7,49 +7,49 @@ from bisect import bisect_left
 from typing import Final
 
 from workflows.core.thai import tidy
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.sheets import Opened, shown
+from workflows.imports.readers.sheets import OpenedFile, format_cell_value
 
 _NOTE: Final = re.compile(
     r"(?:^[*( ]*|(?<= )(?=\S+ ?:))(?:(?:แหล่ง)?ที่มา(?:ของ)?(?:ข้อมูล)?|แหล่งข้อมูล|(?P<english>(?:data )?sources?))"
     r"(?:จาก[ :]*|[ :]+)(?P<name>[^ :].*?)(?: หมายเหตุ.*| source ?:.*)?$",
     re.IGNORECASE,
 )
-_LONGEST: Final = 300
+_MAX_NOTE_LENGTH: Final = 300
 
 
 class SourceNotes:
     """The source notes of a file. Thai notes take precedence over their English translations."""
 
-    def __init__(self, opened: Opened, interpretation: Interpretation) -> None:
-        headers = {Place(table.sheet, row) for table in interpretation.tables for row in table.header_rows}
+    def __init__(self, opened: OpenedFile, interpretation: Interpretation) -> None:
+        headers = {RowLocation(table.sheet, row) for table in interpretation.tables for row in table.header_rows}
         self._notes: dict[str | None, list[tuple[int, str]]] = {}
-        self._stand_above: set[str | None] = set()
+        self._sheets_with_notes_above: set[str | None] = set()
         for sheet in opened.sheets:
             notes = []
             has_data = False
             for row in sheet.rows:
-                place = Place(sheet.name, row.number)
+                place = RowLocation(sheet.name, row.number)
                 if interpretation.roles.get(place) in (RowRole.DATA, RowRole.TOTAL):
                     has_data = True
                 elif place not in headers:
-                    text = tidy(" ".join(dict.fromkeys(map(shown, row.values))))
-                    if note := _NOTE.search(text[:_LONGEST]):
+                    text = tidy(" ".join(dict.fromkeys(map(format_cell_value, row.values))))
+                    if note := _NOTE.search(text[:_MAX_NOTE_LENGTH]):
                         notes.append((row.number, note))
                         if not has_data:
-                            self._stand_above.add(sheet.name)
+                            self._sheets_with_notes_above.add(sheet.name)
             thai = [(number, note) for number, note in notes if not note["english"]]
-            self._notes[sheet.name] = [(number, _name(note)) for number, note in thai or notes]
+            self._notes[sheet.name] = [(number, _source_name(note)) for number, note in thai or notes]
 
-    def of(self, place: Place) -> str:
+    def source_of(self, place: RowLocation) -> str:
         """Return the source of a row, or an empty string."""
         notes = self._notes[place.sheet]
         index = bisect_left(notes, (place.row, ""))
-        if place.sheet in self._stand_above:
+        if place.sheet in self._sheets_with_notes_above:
             index -= 1
         return notes[max(0, min(index, len(notes) - 1))][1] if notes else ""
 
 
-def _name(note: re.Match[str]) -> str:
+def _source_name(note: re.Match[str]) -> str:
     return note["name"].removesuffix(")" if note[0].startswith("(") else "").strip()

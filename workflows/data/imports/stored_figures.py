@@ -16,29 +16,35 @@ from workflows.core.numbers import format_trimmed
 from workflows.data.comparison import is_jump
 from workflows.data.imports.reader import IndicatorLine, IndicatorList
 from workflows.data.imports.reader.examples import lines_by_table
-from workflows.data.imports.reader.series import Figure
+from workflows.data.imports.reader.series import ValueCell
 from workflows.data.matching import Matching
 from workflows.data.measures import find_measure
 from workflows.data.observations import Observation
-from workflows.data.versions import History, current_of
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, split_key
+from workflows.data.versions import SeriesVersionHistory, current_of
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+    split_key,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import VALUES
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 
-_MOST_SERIES: Final = 200
-_MOST_NAMES: Final = 20  # per table
+_MAX_SERIES_COMPARED: Final = 200
+_MAX_NAME_LOOKUPS: Final = 20  # per table
 # Two numbers are far apart if they differ by more than these factors, in the same period or in nearby years.
 _FAR_IN_PERIOD = Decimal("1.5")
 _FAR_IN_YEARS = Decimal(4)
 _NEAR_YEARS: Final = 3
-_FEWEST: Final = 2  # Fewer figures do not show a pattern.
+_MIN_FIGURES: Final = 2  # Fewer figures do not show a pattern.
 
 
-class _Pair(NamedTuple):
+class _FigurePair(NamedTuple):
     """A figure of the file, and the stored number of its series for the same or a nearby period."""
 
     line: IndicatorLine
-    figure: Figure
+    figure: ValueCell
     number: Decimal
     stored: Decimal
     is_same_period: bool
@@ -46,7 +52,9 @@ class _Pair(NamedTuple):
     @property
     def is_far(self) -> bool:
         small, large = sorted((abs(self.number), abs(self.stored)))
-        return large > small * (_FAR_IN_PERIOD if self.is_same_period else _FAR_IN_YEARS) and large - small > _FEWEST
+        return (
+            large > small * (_FAR_IN_PERIOD if self.is_same_period else _FAR_IN_YEARS) and large - small > _MIN_FIGURES
+        )
 
 
 class StoredFigures:
@@ -83,25 +91,25 @@ class StoredFigures:
 
         Tenfold changes raise no question here, because the user confirms them separately.
         """
-        by_name: defaultdict[object, list[_Pair]] = defaultdict(list)
+        by_name: defaultdict[object, list[_FigurePair]] = defaultdict(list)
         for pair in self._pairs(lines):
             by_name[pair.line.name, pair.line.unit].append(pair)
         for pairs in filter(_are_far, by_name.values()):
             unconfirmed = [pair for pair in pairs if pair.is_far and not is_jump(pair.number, pair.stored)]
-            if len(unconfirmed) >= _FEWEST:
+            if len(unconfirmed) >= _MIN_FIGURES:
                 line, figure, number, stored, _is_same_period = unconfirmed[0]
-                proposal = Choice(
+                proposal = InterpretationChoice(
                     aspect=Aspect.STORED_FIGURES,
                     value="accept",
-                    origin=Origin.ASSUMED,
+                    origin=ChoiceOrigin.ASSUMED,
                     source=CellRef(figure.at.sheet, figure.at.row, figure.column),
-                    options=VALUES[Aspect.STORED_FIGURES],
+                    options=ALLOWED_VALUES[Aspect.STORED_FIGURES],
                 )
                 numbers = {"read": format_trimmed(number), "stated": format_trimmed(stored)}
                 self._interpreter.ask(proposal, "stored_figures", text=line.name or "", **numbers)
                 return
 
-    def _continues(self, subject: Choice, lines: Sequence[IndicatorLine]) -> bool:
+    def _continues(self, subject: InterpretationChoice, lines: Sequence[IndicatorLine]) -> bool:
         """Return whether series continue a measure that was stored without this subject.
 
         The figures of shared periods decide. If they are inconclusive, the user is asked.
@@ -109,7 +117,7 @@ class StoredFigures:
         renamed = [line for line in lines if line.label and line.label != line.name]
         names = {(line.name or "", line.label, line.unit or self._default_unit): None for line in renamed}
         older = None
-        for name, label, unit in islice(names, _MOST_NAMES):
+        for name, label, unit in islice(names, _MAX_NAME_LOOKUPS):
             if find_measure(self._session, self._catalogue, name, unit):
                 return False
             measure = older is None and find_measure(self._session, self._catalogue, label, unit)
@@ -120,36 +128,38 @@ class StoredFigures:
         pairs = [
             pair for pair in self._pairs(replace(line, name=line.label) for line in renamed) if pair.is_same_period
         ]
-        is_same = len(pairs) >= _FEWEST and all(pair.number == pair.stored for pair in pairs)
-        proposal = Choice(
+        is_same = len(pairs) >= _MIN_FIGURES and all(pair.number == pair.stored for pair in pairs)
+        proposal = InterpretationChoice(
             aspect=Aspect.OLDER_NAME,
             subject=split_key(subject.key)[1],
             sheet=subject.sheet,
             value="same" if is_same else "new",
             source=subject.source,
-            options=VALUES[Aspect.OLDER_NAME],
+            options=ALLOWED_VALUES[Aspect.OLDER_NAME],
             basis=subject.basis,
         )
         if is_same or _are_far(pairs):
             return self._interpreter.decide(proposal).value == "same"
-        return self._interpreter.ask(replace(proposal, origin=Origin.ASSUMED), "older_name", **older).value == "same"
+        return (
+            self._interpreter.ask(replace(proposal, origin=ChoiceOrigin.ASSUMED), "older_name", **older).value == "same"
+        )
 
-    def _pairs(self, lines: Iterable[IndicatorLine]) -> Iterator[_Pair]:
+    def _pairs(self, lines: Iterable[IndicatorLine]) -> Iterator[_FigurePair]:
         """Yield the figures that have a stored counterpart. The series of the catalogue's own area come first."""
         dated = (line for line in lines if line.name and next(iter(line.figures), (0,))[0])
-        sample = sorted(dated, key=lambda line: line.location.province != self._catalogue)[:_MOST_SERIES]
+        sample = sorted(dated, key=lambda line: line.location.province != self._catalogue)[:_MAX_SERIES_COMPARED]
         try:
             targets = Matching(self._session, self._catalogue, list(map(self._observation, sample))).targets
         except DomainError:
             return  # The preview reports what the catalogue would refuse.
-        history = History(self._session, {target.id for target in targets if target.id})
+        history = SeriesVersionHistory(self._session, {target.id for target in targets if target.id})
         for line, target in zip(sample, targets, strict=True):
             current = filter(None, map(current_of, history.series[target.id].values()))
             stored = {version.period: Decimal(version.number) for version in current if version.number}
             for figure in line.figures.values() if stored else ():
-                period = next((candidate for candidate in _nearby(figure) if candidate in stored), "")
+                period = next((candidate for candidate in _nearby_periods(figure) if candidate in stored), "")
                 if figure.value and period and stored[period]:
-                    yield _Pair(line, figure, figure.value, stored[period], period == figure.period.text)
+                    yield _FigurePair(line, figure, figure.value, stored[period], period == figure.period.text)
 
     def _observation(self, line: IndicatorLine) -> Observation:
         return Observation(
@@ -164,7 +174,7 @@ class StoredFigures:
         )
 
 
-def _nearby(figure: Figure) -> Iterator[str]:
+def _nearby_periods(figure: ValueCell) -> Iterator[str]:
     """Yield the period of a figure, and then the same part of the years around it."""
     period = figure.period
     for distance in range(_NEAR_YEARS + 1):
@@ -172,8 +182,8 @@ def _nearby(figure: Figure) -> Iterator[str]:
         yield period._replace(year=period.year + distance).text
 
 
-def _are_far(pairs: Sequence[_Pair]) -> bool:
+def _are_far(pairs: Sequence[_FigurePair]) -> bool:
     """Return whether most figures are far off. Only shared periods count if there are enough of them."""
     shared = [pair for pair in pairs if pair.is_same_period]
-    compared = shared if len(shared) >= _FEWEST else pairs
-    return len(compared) >= _FEWEST and 2 * sum(pair.is_far for pair in compared) > len(compared)
+    compared = shared if len(shared) >= _MIN_FIGURES else pairs
+    return len(compared) >= _MIN_FIGURES and 2 * sum(pair.is_far for pair in compared) > len(compared)

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Self, TypeAlias
 from workflows.data.observations import Observation
 from workflows.data.states import Channel, Missing
 from workflows.imports.codec import build, dump, parse
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import CellRef
 
 Cell: TypeAlias = tuple[str, str | None, str]
@@ -84,7 +84,7 @@ class DataTable:
     """The content of an import."""
 
     series: Sequence[TableSeries]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
     options: DataOptions
     examples: Sequence[TableExamples] = ()
 
@@ -94,7 +94,7 @@ class DataTable:
         return sum(len(series.cells) for series in self.series)
 
     @property
-    def rejected(self) -> list[Finding]:
+    def rejected(self) -> list[ReaderFinding]:
         """The cells that could not be read, and are not imported."""
         return [finding for finding in self.findings if finding.code is Code.UNREADABLE]
 
@@ -136,7 +136,7 @@ class DataTable:
     def load(cls, content: str) -> Self:
         """Return the table that `dump` has written."""
         parts = json.loads(content)
-        findings = build(parse(parts["findings"]), list[Finding])
+        findings = build(parse(parts["findings"]), list[ReaderFinding])
         examples = build(parse(parts.get("examples", "[]")), list[TableExamples])
         return cls(
             [TableSeries(*series) for series in parts["series"]], findings, DataOptions.of(parts["options"]), examples

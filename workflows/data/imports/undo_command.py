@@ -10,15 +10,15 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from workflows.data import decisions
-from workflows.data.models import Measure, Series, Value
+from workflows.data.models import Measure, Series, SeriesValue
 from workflows.data.permissions import access_of
 from workflows.data.releases.queries import releases_showing
 from workflows.data.versions import Version, lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
-from workflows.organization.approvals.differences import Difference
-from workflows.organization.approvals.differences import Value as Cell
-from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.approvals.differences import ApprovalDifference
+from workflows.organization.approvals.differences import CodedValue as Cell
+from workflows.organization.approvals.undo import UndoImport, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -35,7 +35,7 @@ class UndoDataImport(UndoImport):
 
     @override
     def with_withdrawal(self, uow: UnitOfWork, /) -> UndoImport | None:
-        is_public = releases_showing(uow.session, record_of(self.stored(uow), DataRecord).batches)
+        is_public = releases_showing(uow.session, load_undo_record(self.stored(uow), DataRecord).batches)
         return replace(self, withdraws_releases=True) if is_public else None
 
     @override
@@ -43,32 +43,38 @@ class UndoDataImport(UndoImport):
         lock_catalogue(uow.session, stored.scope)
         access = access_of(uow.session, uow.actor, uow.now)
         if not access.may_manage(stored.scope):
-            series = select(Value.series_id).where(Value.batch_id.in_(record_of(stored, DataRecord).batches))
+            series = select(SeriesValue.series_id).where(
+                SeriesValue.batch_id.in_(load_undo_record(stored, DataRecord).batches)
+            )
             for measure in uow.session.scalars(select(Measure).join(Series).where(Series.id.in_(series)).distinct()):
                 access.require_edit(measure)
 
     @override
     def dependencies(self, _uow: UnitOfWork, stored: StoredImport, /) -> Sequence[Dependency]:
-        if not record_of(stored, DataRecord).batches:
+        if not load_undo_record(stored, DataRecord).batches:
             raise NothingToUndo
         return ()
 
     @override
     def written_items(self, _uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        return {name: name for name, _count in record_of(stored, DataRecord).measures}
+        return {name: name for name, _count in load_undo_record(stored, DataRecord).measures}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        changes = decisions.undo_changes(uow.session, record_of(self.stored(uow), DataRecord).batches)
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        changes = decisions.undo_changes(uow.session, load_undo_record(self.stored(uow), DataRecord).batches)
         changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
         return [
-            Difference((Cell("data_cell", f"{before.series_id}:{before.period}"),), _shown(before), _shown(after))
+            ApprovalDifference(
+                (Cell("data_cell", f"{before.series_id}:{before.period}"),),
+                _display_value(before),
+                _display_value(after),
+            )
             for before, after in changes
         ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        batches = record_of(stored, DataRecord).batches
+        batches = load_undo_record(stored, DataRecord).batches
         if self.withdraws_releases:
             from workflows.data.releases.commands import withdraw  # Opening the engine does not need it.
 
@@ -77,5 +83,5 @@ class UndoDataImport(UndoImport):
         decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
 
 
-def _shown(version: Version) -> tuple[Cell]:
+def _display_value(version: Version) -> tuple[Cell]:
     return (Cell("data_number", version.number) if version.number else Cell("data_missing", version.missing or ""),)

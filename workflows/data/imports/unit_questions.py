@@ -8,8 +8,8 @@ from typing import Final
 
 from workflows.data.imports.reader import IndicatorList
 from workflows.data.imports.table import DataOptions
-from workflows.imports.readers.interpretation.choices import Aspect, Origin
-from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import NONE
 
 _UNSTATED: Final = re.compile(rf"(\d+/)?{NONE}")
@@ -25,7 +25,9 @@ def with_unit_questions(indicators: IndicatorList, options: DataOptions) -> Indi
     questions = list(indicators.interpretation.questions)
     for choice in indicators.interpretation.choices:
         is_unstated = choice.aspect is Aspect.UNIT and _UNSTATED.fullmatch(choice.subject)
-        if is_unstated and choice.sheet in sheets and choice.origin is not Origin.USER:
+        if is_unstated and choice.sheet in sheets and choice.origin is not ChoiceOrigin.USER:
             proposal = replace(choice, value=candidates[0], options=tuple(candidates))
-            questions.append(Question(choice=proposal, reason="unit_ambiguous", facts={"text": " / ".join(candidates)}))
+            questions.append(
+                InterpretationQuestion(choice=proposal, reason="unit_ambiguous", facts={"text": " / ".join(candidates)})
+            )
     return replace(indicators, interpretation=replace(indicators.interpretation, questions=questions))

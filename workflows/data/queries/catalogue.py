@@ -15,7 +15,7 @@ from workflows.data.permissions import DataAccess
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
-from workflows.organization.structure.installation_scope import served, staffed_units
+from workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +34,7 @@ def readable_catalogues(session: Session, access: DataAccess) -> list[str]:
     if not access.reads_all:
         catalogues = access.catalogues
         return [*catalogues[:1], *session.scalars(with_measures.where(Unit.code.in_(catalogues[1:])))]
-    home = served(session)
+    home = served_unit_code(session)
     with_data = set(session.scalars(with_measures))
     units = with_data.union(staffed_units(session) or (*provinces(), *clusters()))
     return sorted(units, key=lambda unit: (unit != home, unit not in with_data, unit in clusters(), unit))

@@ -8,21 +8,21 @@ from decimal import Decimal
 
 from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Sparkline
 from workflows.data.models import Measure, Series
-from workflows.data.periods import PeriodKind, containing, first_day
+from workflows.data.periods import PeriodKind, first_day, period_containing
 from workflows.data.queries.comparisons import AreaFigure
-from workflows.data.queries.values import Figure
+from workflows.data.queries.values import ValueVersion
 from workflows.data.series_breaks import breaks_of, comparable
 from workflows.data.states import Status
 
 
 @dataclass(frozen=True, slots=True)
-class Wording:
+class ChartLabels:
     """The texts and links of charts, in the reader's language."""
 
     period: Callable[[str, str], str]  # takes a period and its kind
     area: Callable[[str, str], str]  # takes an area code and the name of a place
-    note: Callable[[Figure], str]
-    url: Callable[[Figure], str]
+    note: Callable[[ValueVersion], str]
+    url: Callable[[ValueVersion], str]
     break_label: Callable[[str], str]  # takes the cause of a break
     target: str
 
@@ -38,9 +38,9 @@ class SeriesCharts:
 
     measure: Measure
     series: Series
-    wording: Wording
+    wording: ChartLabels
 
-    def history(self, figures: Sequence[Figure], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
+    def history(self, figures: Sequence[ValueVersion], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
         """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
         kind = self.series.period_kind
         wording = self.wording
@@ -61,7 +61,7 @@ class SeriesCharts:
             years = "–".join(dict.fromkeys((target_points[0].label, target_points[-1].label)))
             lines.append(Line(f"{wording.target} {years}", target_points, target=True))
         breaks = (
-            Break(first_day(containing(series_break.on, kind), kind), wording.break_label(series_break.cause))
+            Break(first_day(period_containing(series_break.on, kind), kind), wording.break_label(series_break.cause))
             for series_break in breaks_of(self.measure, self.series)
         )
         visible_breaks = tuple(
@@ -69,7 +69,7 @@ class SeriesCharts:
         )
         return LineChart(self.measure.name, tuple(lines), self.measure.unit, visible_breaks)
 
-    def trend(self, figures: Sequence[Figure]) -> Sparkline | None:
+    def trend(self, figures: Sequence[ValueVersion]) -> Sparkline | None:
         """Draw the values since the last break as a small line, if they include at least two numbers."""
         since_break = figures
         if not comparable(self.measure, self.series, figures[0].period, figures[-1].period):
@@ -80,7 +80,7 @@ class SeriesCharts:
             return None
         return Sparkline(self.measure.name, tuple(self._point(figure.period, figure.number) for figure in since_break))
 
-    def bars(self, title: str, heading: str, figures: Sequence[tuple[str, Figure]]) -> BarChart:
+    def bars(self, title: str, heading: str, figures: Sequence[tuple[str, ValueVersion]]) -> BarChart:
         """Draw labelled values in the given order, and highlight this series."""
         wording = self.wording
         bars = tuple(

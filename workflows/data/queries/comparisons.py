@@ -9,14 +9,14 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Series, Value, is_current
+from workflows.data.models import Series, SeriesValue, is_current
 from workflows.data.queries.series import MAX_CHOICES, inside, province_around, same_area, wider_areas
-from workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, Figure
-from workflows.data.states import Level
+from workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, ValueVersion
+from workflows.data.states import AreaLevel
 from workflows.organization.geography import NATION, cluster_of, provinces_around
 
-_SMALL: Final = (Level.DISTRICT, Level.TAMBON, Level.PLACE)
-_IS_LARGE: Final = Series.level.not_in(_SMALL) | (Series.within == NATION)
+_BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
+_IS_LARGE: Final = Series.level.not_in(_BELOW_PROVINCE) | (Series.within == NATION)
 STATISTICAL_REGIONS: Final = {"CENTRAL": "ภาคกลาง", "EAST": "ภาคกลาง", "SOUTH": "ภาคใต้", "SOUTHERN_BORDER": "ภาคใต้"}
 """The place under which an import stores a planning region that the source draws differently."""
 
@@ -28,11 +28,11 @@ class AreaFigure(NamedTuple):
     place: str
     level: str
     within: str
-    figure: Figure
+    figure: ValueVersion
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
+class AreaComparison:
     """The values of other areas for the same period and dimensions."""
 
     neighbours: list[AreaFigure]  # the area and its peers, such as the provinces of its cluster
@@ -43,7 +43,7 @@ class Comparison:
     has_districts: bool
 
 
-def compare(session: Session, series: Series, period: str) -> Comparison:
+def compare(session: Session, series: Series, period: str) -> AreaComparison:
     """Return what other areas reported for a period."""
     province = province_around(series)
     near = inside([province]) if province else Series.within == series.within
@@ -51,19 +51,19 @@ def compare(session: Session, series: Series, period: str) -> Comparison:
     rows = [row._replace(level=_level(row)) if row.place else row for row in figures]
     by_area = {row.area or row.place: row for row in rows if row.figure.number is not None}
     peers = [row for row in rows if row.level == _level(series)]
-    if series.level == Level.PROVINCE and (cluster := cluster_of(series.area)):
+    if series.level == AreaLevel.PROVINCE and (cluster := cluster_of(series.area)):
         peers = [row for row in peers if cluster_of(row.area) == cluster]
-    elif series.level == Level.TAMBON:
+    elif series.level == AreaLevel.TAMBON:
         peers = [row for row in peers if row.within == series.within]
     wider = dict.fromkeys([series.within, province, *published_wider(province or series.area, by_area)])
-    provinces = [row for row in by_area.values() if row.level == Level.PROVINCE]
-    return Comparison(
+    provinces = [row for row in by_area.values() if row.level == AreaLevel.PROVINCE]
+    return AreaComparison(
         neighbours=peers if len(peers) > 1 else [row for row in peers if row.figure.series_id == series.id],
         wider=[by_area[code] for code in wider if code in by_area and code != series.area],
         parts=_parts(series, rows),
         rank=_rank(series, provinces),
         has_provinces=len(provinces) > 1,
-        has_districts=sum(row.level == Level.DISTRICT for row in by_area.values()) > 1,
+        has_districts=sum(row.level == AreaLevel.DISTRICT for row in by_area.values()) > 1,
     )
 
 
@@ -73,27 +73,27 @@ def published_wider(area: str, published: Collection[str]) -> list[str]:
     return [code for code in codes if code in published]
 
 
-def breakdown(session: Session, series: Series, period: str) -> list[Figure]:
+def breakdown(session: Session, series: Series, period: str) -> list[ValueVersion]:
     """Return the values of all dimensions in the same area and period."""
     query = (
         select(*FIGURE_COLUMNS)
-        .join(Series, Series.id == Value.series_id)
-        .where(same_area(series), Series.period_kind == series.period_kind, Value.period == period, is_current())
+        .join(Series, Series.id == SeriesValue.series_id)
+        .where(same_area(series), Series.period_kind == series.period_kind, SeriesValue.period == period, is_current())
     )
-    return list(map(Figure._make, session.execute(query.order_by(Series.id).limit(MAX_CHOICES))))
+    return list(map(ValueVersion._make, session.execute(query.order_by(Series.id).limit(MAX_CHOICES))))
 
 
-def rows_below(session: Session, series: Series, period: str) -> list[tuple[Series, Figure]]:
+def rows_below(session: Session, series: Series, period: str) -> list[tuple[Series, ValueVersion]]:
     """Return the values inside a province with any dimensions, for tables that have no subtotals by district."""
     query = (
         select(Series, *FIGURE_COLUMNS)
-        .join(Value, Value.series_id == Series.id)
+        .join(SeriesValue, SeriesValue.series_id == Series.id)
         .where(Series.measure_id == series.measure_id, Series.period_kind == series.period_kind, inside([series.area]))
-        .where(Value.period == period, is_current())
+        .where(SeriesValue.period == period, is_current())
         .order_by(Series.id)
         .limit(MAX_CHOICES)
     )
-    return [(row[0], Figure._make(row[1:])) for row in session.execute(query).all()]
+    return [(row[0], ValueVersion._make(row[1:])) for row in session.execute(query).all()]
 
 
 def map_figures(session: Session, series: Series, period: str, province: str = "") -> list[AreaFigure]:
@@ -104,13 +104,15 @@ def map_figures(session: Session, series: Series, period: str, province: str = "
 def map_periods(session: Session, series: Series, province: str = "") -> list[str]:
     """Return the periods for which a map has at least one number, newest first."""
     mapped = select(Series.id).where(_peers(series), _on_map(province))
-    query = select(Value.period).where(Value.series_id.in_(mapped), Value.number.is_not(None), is_current())
-    return list(session.scalars(query.distinct().order_by(Value.period.desc()).limit(MAX_PERIODS)))
+    query = select(SeriesValue.period).where(
+        SeriesValue.series_id.in_(mapped), SeriesValue.number.is_not(None), is_current()
+    )
+    return list(session.scalars(query.distinct().order_by(SeriesValue.period.desc()).limit(MAX_PERIODS)))
 
 
 def _level(row: Series | AreaFigure) -> str:
     """Treat the regions of a source, which have no code, like planning regions."""
-    return Level.REGION if row.within == NATION else row.level
+    return AreaLevel.REGION if row.within == NATION else row.level
 
 
 def _peers(series: Series) -> ColumnElement[bool]:
@@ -121,31 +123,31 @@ def _peers(series: Series) -> ColumnElement[bool]:
 
 def _on_map(province: str) -> ColumnElement[bool]:
     """Return the SQL condition for a province's districts, or for all provinces if `province` is empty."""
-    return (Series.level == Level.DISTRICT) & inside([province]) if province else Series.level == Level.PROVINCE
+    return (Series.level == AreaLevel.DISTRICT) & inside([province]) if province else Series.level == AreaLevel.PROVINCE
 
 
 def _area_figures(session: Session, series: Series, period: str, areas: ColumnElement[bool]) -> list[AreaFigure]:
     query = (
         select(Series.area, Series.place, Series.level, Series.within, *FIGURE_COLUMNS)
-        .join(Value, Value.series_id == Series.id)
-        .where(_peers(series), areas, Value.period == period, is_current())
-        .order_by(Series.level.in_(_SMALL), Series.level, Series.id)  # The limit drops small areas first.
+        .join(SeriesValue, SeriesValue.series_id == Series.id)
+        .where(_peers(series), areas, SeriesValue.period == period, is_current())
+        .order_by(Series.level.in_(_BELOW_PROVINCE), Series.level, Series.id)  # The limit drops small areas first.
         .limit(MAX_CHOICES)
     )
-    return [AreaFigure._make((*row[:4], Figure._make(row[4:]))) for row in session.execute(query).all()]
+    return [AreaFigure._make((*row[:4], ValueVersion._make(row[4:]))) for row in session.execute(query).all()]
 
 
 def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
     """Return the figures of the largest areas within the area of a series."""
-    if series.level == Level.NATION:
-        return [row for row in rows if row.level == Level.REGION]
+    if series.level == AreaLevel.NATION:
+        return [row for row in rows if row.level == AreaLevel.REGION]
     if not series.area:
         return []
-    if series.level in {Level.REGION, Level.CLUSTER}:
+    if series.level in {AreaLevel.REGION, AreaLevel.CLUSTER}:
         members = provinces_around(series.area)
         return [row for row in rows if row.area in members]
-    within = [row for row in rows if series.level == Level.PROVINCE or row.within == series.area]
-    return next(filter(None, ([row for row in within if row.level == level] for level in _SMALL)), [])
+    within = [row for row in rows if series.level == AreaLevel.PROVINCE or row.within == series.area]
+    return next(filter(None, ([row for row in within if row.level == level] for level in _BELOW_PROVINCE)), [])
 
 
 def _rank(series: Series, provinces: list[AreaFigure]) -> tuple[int, int] | None:

@@ -14,13 +14,13 @@ from sqlalchemy.orm import Session, aliased
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure, Series, is_in_use
 from workflows.data.periods import PeriodKind
-from workflows.data.states import Level
+from workflows.data.states import AreaLevel
 from workflows.organization.geography import NATION, cluster_of, clusters, provinces_around
 
 MAX_CHOICES: Final = 1_000
-LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(Level)}
+LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(AreaLevel)}
 _CANDIDATES: Final = 50  # series per measure that are ranked in Python
-_BELOW_PROVINCE: Final = (Level.DISTRICT, Level.TAMBON, Level.PLACE)
+_BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
 _KIND_ORDER: Final = {kind.value: position for position, kind in enumerate(PeriodKind)}
 _TOTAL: Final = re.compile(r"(?:ยอด|ภาพ|ผล)?รวม.*|ทั้งหมด|ทั้งสิ้น|(?:grand )?total|all|", re.IGNORECASE)
 
@@ -55,7 +55,7 @@ def inside(provinces: Sequence[str]) -> ColumnElement[bool]:
     return or_(Series.within.in_(provinces), func.substr(Series.within, 1, 2).in_(digits))
 
 
-def parts_named(dimensions: Mapping[str, str]) -> int:
+def count_partial_dimensions(dimensions: Mapping[str, str]) -> int:
     """Count the dimensions in which a series is a part, such as "women", and not the total."""
     return sum(not _TOTAL.fullmatch(value) for value in dimensions.values())
 
@@ -63,7 +63,7 @@ def parts_named(dimensions: Mapping[str, str]) -> int:
 def dimensions_label(dimensions: Mapping[str, str]) -> str:
     """Return the values of a series' dimensions; empty if it has none. A grand total says "total" once."""
     values = list(filter(None, dimensions.values()))
-    return " · ".join(values if parts_named(dimensions) else dict.fromkeys(values))
+    return " · ".join(values if count_partial_dimensions(dimensions) else dict.fromkeys(values))
 
 
 def default_series(session: Session, measure: Measure) -> Series | None:
@@ -83,13 +83,13 @@ def leading_series(
     if not measures:
         return leading
     kinds = {measure.id: kind or measure.period_kind for measure in measures}
-    for query in _searches(area or measures[0].catalogue):
+    for query in _leading_series_queries(area or measures[0].catalogue):
         if missing := sorted(kinds.keys() - leading.keys()):
             candidates = defaultdict(list)
             for series in session.scalars(query, {"measures": missing}):
                 candidates[series.measure_id].append(series)
             leading |= {
-                measure_id: _best(measure_series, kinds[measure_id])
+                measure_id: _best_ranked(measure_series, kinds[measure_id])
                 for measure_id, measure_series in candidates.items()
             }
     return leading
@@ -132,7 +132,7 @@ def counterpart(session: Session, series: Series, elsewhere: Series) -> Series:
         return series
     candidates = series_in_area(session, elsewhere)
     alike = [candidate for candidate in candidates if candidate.dimension_key == series.dimension_key]
-    return _best(alike or candidates, series.period_kind)[0]
+    return _best_ranked(alike or candidates, series.period_kind)[0]
 
 
 def area_choices(session: Session, measure: Measure, current: Series) -> list[AreaChoice]:
@@ -159,7 +159,7 @@ def same_area(series: Series) -> ColumnElement[bool]:
 
 
 @cache
-def _searches(home: str) -> list[Select[Series]]:
+def _leading_series_queries(home: str) -> list[Select[Series]]:
     """Return the queries for a catalogue's leading series, from the most to the least relevant area."""
     members = provinces_around(home)
     has_number = Series.latest_period.is_not(None)
@@ -171,10 +171,10 @@ def _searches(home: str) -> list[Select[Series]]:
         is_in_use() & (Series.area == home),
         is_in_use(),
     )
-    return [_candidates(condition) for condition in conditions]
+    return [_candidates_query(condition) for condition in conditions]
 
 
-def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
+def _candidates_query(condition: ColumnElement[bool]) -> Select[Series]:
     """Return the query for each measure's first matching series, largest areas and totals first."""
     order = (case(LEVEL_ORDER, value=Series.level), Series.dimension_key != "", Series.is_total.desc(), Series.id)
     position = func.row_number().over(partition_by=Series.measure_id, order_by=order).label("position")
@@ -185,12 +185,12 @@ def _candidates(condition: ColumnElement[bool]) -> Select[Series]:
 
 def _rank(series: Series, kind: str) -> tuple[int, ...]:
     """Return a sort key that prefers large areas, totals and this kind of period."""
-    is_part_of_places = series.level == Level.PLACE and not series.is_total
+    is_part_of_places = series.level == AreaLevel.PLACE and not series.is_total
     kinds = (series.period_kind != kind, _KIND_ORDER[series.period_kind])
-    return LEVEL_ORDER[series.level], is_part_of_places, parts_named(series.dimensions), *kinds
+    return LEVEL_ORDER[series.level], is_part_of_places, count_partial_dimensions(series.dimensions), *kinds
 
 
-def _best(candidates: Sequence[Series], kind: str) -> list[Series]:
+def _best_ranked(candidates: Sequence[Series], kind: str) -> list[Series]:
     """Return the series that share the best rank, with the most recent data first."""
     best = min(_rank(series, kind) for series in candidates)
     equals = (series for series in candidates if _rank(series, kind) == best)

@@ -10,10 +10,10 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider
 from workflows.data.queries.series import leading_series, wider_areas
-from workflows.data.queries.values import FIGURE_COLUMNS, Difference, Figure, batches_of, change_of
+from workflows.data.queries.values import FIGURE_COLUMNS, ChangeFromPrevious, ValueVersion, batches_of, change_of
 
 RECENT_PERIODS: Final = 12
 
@@ -23,19 +23,21 @@ class SeriesSummary:
     """The latest number of a series, with its context."""
 
     series: Series
-    recent: list[Figure]  # ends with the latest number, or with the latest reason if there has never been a number
+    recent: list[
+        ValueVersion
+    ]  # ends with the latest number, or with the latest reason if there has never been a number
     source: Batch
-    change: Difference | None
-    wider: dict[str, Figure]  # the same period in the cluster, region and nation, by code or name
+    change: ChangeFromPrevious | None
+    wider: dict[str, ValueVersion]  # the same period in the cluster, region and nation, by code or name
 
     @property
-    def latest(self) -> Figure:
+    def latest(self) -> ValueVersion:
         """The value that the summary is about."""
         return self.recent[-1]
 
 
 @dataclass(frozen=True, slots=True)
-class Summary:
+class MeasureWithSeries:
     """A measure with the series that represent it."""
 
     measure: Measure
@@ -48,15 +50,17 @@ class Summary:
         return any(line.series.area in wider_areas(self.measure.catalogue) for line in self.lines)
 
 
-def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False) -> list[Summary]:
+def summarise(
+    session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False
+) -> list[MeasureWithSeries]:
     """Summarise one page of a catalogue's measures in the given order, each with up to `lines` series."""
     by_id = {measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
     measures = [by_id[measure_id] for measure_id in measure_ids]
     leading = leading_series(session, measures)
     ids = [series.id for equals in leading.values() for series in equals[:lines]]
-    recent = _recent(session, ids)
+    recent = _load_recent_figures(session, ids)
     sources = batches_of(session, (figures[-1] for figures in recent.values()))
-    wider = _wider(session, measures, ids) if compared and ids else {}
+    wider = _load_wider_figures(session, measures, ids) if compared and ids else {}
 
     def summarise_series(measure: Measure, series: Series) -> SeriesSummary:
         figures = recent[series.id]
@@ -66,7 +70,7 @@ def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, c
         return SeriesSummary(series, figures, sources[figures[-1].batch_id], change, ordered)
 
     return [
-        Summary(
+        MeasureWithSeries(
             measure,
             [
                 summarise_series(measure, series)
@@ -79,23 +83,27 @@ def summarise(session: Session, measure_ids: Sequence[int], *, lines: int = 1, c
     ]
 
 
-def _recent(session: Session, series_ids: list[int]) -> dict[int, list[Figure]]:
-    position = func.row_number().over(partition_by=Value.series_id, order_by=Value.period.desc()).label("position")
+def _load_recent_figures(session: Session, series_ids: list[int]) -> dict[int, list[ValueVersion]]:
+    position = (
+        func.row_number().over(partition_by=SeriesValue.series_id, order_by=SeriesValue.period.desc()).label("position")
+    )
     ranked = (
         select(*FIGURE_COLUMNS, position)
-        .join(Series, Series.id == Value.series_id)
+        .join(Series, Series.id == SeriesValue.series_id)
         .where(Series.id.in_(series_ids), is_current())
-        .where(Series.latest_period.is_(None) | (Value.period <= Series.latest_period))
+        .where(Series.latest_period.is_(None) | (SeriesValue.period <= Series.latest_period))
         .subquery()
     )
     figures = defaultdict(list)
     query = select(ranked).where(ranked.c.position <= RECENT_PERIODS).order_by(ranked.c.period)
     for row in session.execute(query).all():
-        figures[row[0]].append(Figure._make(row[:-1]))
+        figures[row[0]].append(ValueVersion._make(row[:-1]))
     return figures
 
 
-def _wider(session: Session, measures: list[Measure], series_ids: list[int]) -> dict[int, dict[str, Figure]]:
+def _load_wider_figures(
+    session: Session, measures: list[Measure], series_ids: list[int]
+) -> dict[int, dict[str, ValueVersion]]:
     """Return the figures of the cluster, region and nation for the latest period of each series."""
     areas = wider_areas(measures[0].catalogue)
     places = [STATISTICAL_REGIONS[area] for area in areas if area in STATISTICAL_REGIONS]
@@ -104,13 +112,15 @@ def _wider(session: Session, measures: list[Measure], series_ids: list[int]) -> 
         select(summarised.c.id, Series.area, Series.place, *FIGURE_COLUMNS)
         .select_from(summarised)
         .join(Series, (Series.measure_id == summarised.c.measure_id) & Series.area.in_([*areas, ""]))
-        .join(Value, (Value.series_id == Series.id) & (Value.period == summarised.c.latest_period))
-        .where(summarised.c.id.in_(series_ids), Series.id != summarised.c.id, Value.number.is_not(None), is_current())
+        .join(SeriesValue, (SeriesValue.series_id == Series.id) & (SeriesValue.period == summarised.c.latest_period))
+        .where(
+            summarised.c.id.in_(series_ids), Series.id != summarised.c.id, SeriesValue.number.is_not(None), is_current()
+        )
         .where((Series.area != "") | Series.place.in_(places))
         # The concatenation stops the databases from using `ix_data_series_peers`, which would read every area.
         .where(Series.dimension_key + "" == summarised.c.dimension_key, Series.period_kind == summarised.c.period_kind)
     )
-    figures: dict[int, dict[str, Figure]] = defaultdict(dict)
+    figures: dict[int, dict[str, ValueVersion]] = defaultdict(dict)
     for series_id, area, place, *columns in session.execute(query).all():
-        figures[series_id][area or place] = Figure._make(columns)
+        figures[series_id][area or place] = ValueVersion._make(columns)
     return figures

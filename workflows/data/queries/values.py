@@ -11,15 +11,15 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.data.comparison import is_jump
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.series_breaks import comparable
 
 MAX_PERIODS: Final = 1_000
 MAX_VERSIONS: Final = 50
 
 
-class Figure(NamedTuple):
-    """One version of a value. It is much cheaper to load than a `Value`."""
+class ValueVersion(NamedTuple):
+    """One version of a value. It is much cheaper to load than a `SeriesValue`."""
 
     series_id: int
     period: str
@@ -34,10 +34,10 @@ class Figure(NamedTuple):
     decision_id: int | None
 
 
-FIGURE_COLUMNS: Final = tuple(getattr(Value, name) for name in Figure._fields)
+FIGURE_COLUMNS: Final = tuple(getattr(SeriesValue, name) for name in ValueVersion._fields)
 
 
-class Difference(NamedTuple):
+class ChangeFromPrevious(NamedTuple):
     """How much a number differs from the previous one."""
 
     amount: Decimal
@@ -55,26 +55,28 @@ class Difference(NamedTuple):
         return abs(self.amount) * 100 / self.before if self.before > 0 and self.before + self.amount >= 0 else None
 
 
-def history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[Figure]:
+def history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[ValueVersion]:
     """Return the current values of the last periods, oldest first."""
-    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, is_current())
-    return list(map(Figure._make, session.execute(query.order_by(Value.period.desc()).limit(limit))))[::-1]
+    query = select(*FIGURE_COLUMNS).where(SeriesValue.series_id == series.id, is_current())
+    return list(map(ValueVersion._make, session.execute(query.order_by(SeriesValue.period.desc()).limit(limit))))[::-1]
 
 
-def figure_at(session: Session, series: Series, period: str, version: int | None = None) -> Figure | None:
+def figure_at(session: Session, series: Series, period: str, version: int | None = None) -> ValueVersion | None:
     """Return one version of a value, by default the current one."""
-    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, Value.period == period)
-    row = session.execute(query.where(is_current() if version is None else Value.version == version)).first()
-    return Figure._make(row) if row else None
+    query = select(*FIGURE_COLUMNS).where(SeriesValue.series_id == series.id, SeriesValue.period == period)
+    row = session.execute(query.where(is_current() if version is None else SeriesValue.version == version)).first()
+    return ValueVersion._make(row) if row else None
 
 
-def versions(session: Session, series: Series, period: str) -> list[Figure]:
+def versions(session: Session, series: Series, period: str) -> list[ValueVersion]:
     """Return the last `MAX_VERSIONS` versions of a value, newest first."""
-    query = select(*FIGURE_COLUMNS).where(Value.series_id == series.id, Value.period == period)
-    return list(map(Figure._make, session.execute(query.order_by(Value.version.desc()).limit(MAX_VERSIONS))))
+    query = select(*FIGURE_COLUMNS).where(SeriesValue.series_id == series.id, SeriesValue.period == period)
+    return list(
+        map(ValueVersion._make, session.execute(query.order_by(SeriesValue.version.desc()).limit(MAX_VERSIONS)))
+    )
 
 
-def batches_of(session: Session, figures: Iterable[Figure]) -> dict[int, Batch]:
+def batches_of(session: Session, figures: Iterable[ValueVersion]) -> dict[int, Batch]:
     """Return the sources of some values, and the choices and undos behind them, by ID."""
     ids = {batch_id for figure in figures for batch_id in (figure.batch_id, figure.decision_id) if batch_id is not None}
     return {batch.id: batch for batch in session.scalars(select(Batch).where(Batch.id.in_(ids)))}
@@ -86,11 +88,13 @@ def exact_difference(first: Decimal, second: Decimal) -> Decimal:
         return first - second
 
 
-def change_of(measure: Measure, series: Series, figure: Figure, figures: Sequence[Figure]) -> Difference | None:
+def change_of(
+    measure: Measure, series: Series, figure: ValueVersion, figures: Sequence[ValueVersion]
+) -> ChangeFromPrevious | None:
     """Return the change since the previous number, unless the method or the area changed in between."""
     for earlier in reversed(figures):
         if earlier.period < figure.period and earlier.number is not None:
             if figure.number is None or not comparable(measure, series, earlier.period, figure.period):
                 return None
-            return Difference(exact_difference(figure.number, earlier.number), earlier.period, earlier.number)
+            return ChangeFromPrevious(exact_difference(figure.number, earlier.number), earlier.period, earlier.number)
     return None

@@ -8,23 +8,23 @@ from engine import UnitOfWork
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
 from workflows.data.permissions import access_of, readable_measure
-from workflows.data.releases.description import LONGEST_LINE, Terms
+from workflows.data.releases.description import MAX_LINE_LENGTH, ReleaseTerms
 from workflows.data.releases.errors import ReleaseOutdated
 from workflows.data.releases.listeners import notify
 from workflows.data.releases.models import Release, ReleasedValue
 from workflows.data.releases.preview import preview_release
 from workflows.data.releases.queries import find_release
 from workflows.imports.codec import dump
-from workflows.organization.positions.acting_orders import lock
+from workflows.organization.positions.acting_orders import lock_rows
 
 
-def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None = None) -> Release:
+def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, seen: str | None = None) -> Release:
     """Publish a copy of the current values. Later changes stay private until the next release.
 
     `seen` is the hash of the preview that the owner confirmed. Repeating a release changes nothing.
     """
     session = uow.session
-    measure = _lock(uow, measure_id)
+    measure = _lock_measure(uow, measure_id)
     preview = preview_release(session, measure, terms)
     if seen is not None and seen != preview.sha256:
         raise ReleaseOutdated
@@ -32,7 +32,7 @@ def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None 
     if current and current.sha256 == preview.sha256 and not current.is_behind(measure):
         return current
     description = preview.description
-    row = _record(
+    row = _add_release_row(
         uow, measure, withdrawn=False, title=description.title, body=dump(description), sha256=preview.sha256, reason=""
     )
     for series in dict.fromkeys(value.series for value in preview.values):
@@ -58,24 +58,26 @@ def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None 
 
 def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
     """Remove a measure from the public site. Nothing happens if it is not public."""
-    measure = _lock(uow, measure_id)
-    if len(reason) > LONGEST_LINE:
+    measure = _lock_measure(uow, measure_id)
+    if len(reason) > MAX_LINE_LENGTH:
         raise InvalidField(field="reason")
     if last := find_release(uow.session, measure_id):
-        _record(uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason)
+        _add_release_row(
+            uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason
+        )
         notify(uow.session, measure.catalogue, uow.now)
 
 
-def _lock(uow: UnitOfWork, measure_id: int) -> Measure:
+def _lock_measure(uow: UnitOfWork, measure_id: int) -> Measure:
     """Lock a measure's catalogue and return the measure, if the actor may edit it."""
-    lock(uow.session, select(Measure.catalogue).where(Measure.id == measure_id))
+    lock_rows(uow.session, select(Measure.catalogue).where(Measure.id == measure_id))
     access = access_of(uow.session, uow.actor, uow.now)
     measure = readable_measure(uow.session, measure_id, access)
     access.require_edit(measure)
     return measure
 
 
-def _record(uow: UnitOfWork, measure: Measure, **columns: object) -> Release:
+def _add_release_row(uow: UnitOfWork, measure: Measure, **columns: object) -> Release:
     audit_columns = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity, "recorded_at": uow.now}
     row = Release(measure_id=measure.id, catalogue=measure.catalogue, **audit_columns, **columns)
     uow.session.add(row)

@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 from workflows.data.errors import InvalidField
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
-LONGEST_TEXT: Final = 4_000
-LONGEST_LINE: Final = 300
+MAX_TEXT_LENGTH: Final = 4_000
+MAX_LINE_LENGTH: Final = 300
 INVENTED: Final = "ข้อมูลสมมติ"
 OBJECTIVES: Final = (
     "แผนระดับที่ 3 (มติครม. 4 ธ.ค. 2560)",  # provincial plans are plans of the third level
@@ -52,7 +52,7 @@ LICENCES: Final = {
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Terms:
+class ReleaseTerms:
     """The settings that the owner chooses for a release. Everything else is derived from the measure."""
 
     notes: str
@@ -72,12 +72,12 @@ class Terms:
     def check(self) -> None:
         """Raise `InvalidField` for the first field that is missing or wrong."""
         valid = {
-            "notes": 0 < len(self.notes.strip()) <= LONGEST_TEXT,
-            "keywords": self.tags and len(self.keywords) <= LONGEST_LINE,
+            "notes": 0 < len(self.notes.strip()) <= MAX_TEXT_LENGTH,
+            "keywords": self.tags and len(self.keywords) <= MAX_LINE_LENGTH,
             "contact_email": EMAIL_ADDRESS.fullmatch(self.contact_email),
             "licence": self.licence in LICENCES,
             "objective": self.objective in OBJECTIVES,
-            "default_source": len(self.default_source) <= LONGEST_LINE,
+            "default_source": len(self.default_source) <= MAX_LINE_LENGTH,
         }
         for name, is_valid in valid.items():
             if not is_valid:
@@ -85,7 +85,7 @@ class Terms:
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class ReleaseSource:
     """The publisher of some values."""
 
     name: str
@@ -93,10 +93,10 @@ class Source:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Description:
+class ReleaseDescription:
     """Everything that the public reads about a release, apart from its values. It names offices, never people."""
 
-    terms: Terms
+    terms: ReleaseTerms
     name: str
     unit: str
     method: str
@@ -107,7 +107,7 @@ class Description:
     level: str  # the level of the smallest areas that have a code
     first_day: str  # ISO dates
     last_day: str
-    sources: tuple[Source, ...]
+    sources: tuple[ReleaseSource, ...]
     values: int
     hidden: int
 

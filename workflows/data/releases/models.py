@@ -14,7 +14,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine import Base
 from workflows.core.database.columns import Key, Moment, Ref, Txt
 from workflows.data.models import ExactDecimal, Measure
-from workflows.data.releases.description import Description
+from workflows.data.releases.description import ReleaseDescription
 from workflows.imports.codec import build, parse
 
 
@@ -32,7 +32,7 @@ class Release(Base):
     catalogue: Mapped[Txt]
     withdrawn: Mapped[bool]
     title: Mapped[Txt]
-    body: Mapped[Txt]  # the `Description` as JSON
+    body: Mapped[Txt]  # the `ReleaseDescription` as JSON
     sha256: Mapped[Txt]  # the hash of the description, series and values
     reason: Mapped[Txt]  # why the measure was withdrawn; never public
     recorded_by: Mapped[Txt]
@@ -40,9 +40,9 @@ class Release(Base):
     recorded_at: Mapped[Moment]
 
     @cached_property
-    def description(self) -> Description:
+    def description(self) -> ReleaseDescription:
         """The stored description."""
-        return build(parse(self.body), Description)
+        return build(parse(self.body), ReleaseDescription)
 
     def is_behind(self, measure: Measure) -> bool:
         """Return whether the measure's description or values changed after this release."""

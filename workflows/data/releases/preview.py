@@ -16,50 +16,57 @@ from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
 from workflows.core.personal_data.masking import NO_NAME, PUBLIC_OUTPUT, Profile
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import first_day, last_day
 from workflows.data.queries.series import dimensions_label, series_order
-from workflows.data.releases.description import LONGEST_TEXT, Description, Source, Terms
+from workflows.data.releases.description import MAX_TEXT_LENGTH, ReleaseDescription, ReleaseSource, ReleaseTerms
 from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue, find_release, released_values
-from workflows.data.releases.suppression import HIDDEN, THRESHOLD, Cell, are_individuals, cells_to_hide, revealing_rates
+from workflows.data.releases.suppression import (
+    HIDDEN,
+    THRESHOLD,
+    SuppressionCell,
+    are_individuals,
+    cells_to_hide,
+    revealing_rates,
+)
 from workflows.data.series_breaks import breaks_of
-from workflows.data.states import Level, Status
+from workflows.data.states import AreaLevel, Status
 from workflows.data.versions import text_key
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
 from workflows.organization.models import Person, Unit
 
-MOST_VALUES: Final = 200_000
+MAX_VALUES: Final = 200_000
 _PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)
 _RATE: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|อัตรา|สัดส่วน|ต่อ.*(?:พัน|หมื่น|แสน|00)|percent|\brate\b", re.IGNORECASE)
 _PLAIN_URL: Final = re.compile(r"https?://[^\s@?#]+")  # a query or a user name may contain a key
-_LONGEST_TAG: Final = 100  # CKAN's limit
-_LEVELS: Final[list[str]] = list(Level)
+_MAX_TAG_LENGTH: Final = 100  # CKAN's limit
+_LEVELS: Final[list[str]] = list(AreaLevel)
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class ReleasePreview:
     """The exact description and values that a release would make public."""
 
-    description: Description
+    description: ReleaseDescription
     values: Sequence[PublicValue]
-    left_out: int  # the number of provisional values and estimates that are excluded
+    excluded_count: int  # the number of provisional values and estimates that are excluded
     sha256: str
     # the titles of public measures of the same table that reveal hidden numbers
     revealed_by: Sequence[str] = ()
 
 
-def default_terms(session: Session, measure: Measure) -> Terms:
+def default_terms(session: Session, measure: Measure) -> ReleaseTerms:
     """Return the terms of the measure's last release, or else derive them. The office's last contact is reused."""
     newest = select(Release).filter_by(catalogue=measure.catalogue).order_by(Release.id.desc()).limit(1)
     if last := session.scalar(newest.filter_by(measure_id=measure.id)):
         return last.description.terms
     office_release = session.scalar(newest.join(Measure).where(Measure.owner == measure.owner))
-    return Terms(
-        notes=(measure.meaning or measure.name)[:LONGEST_TEXT],
+    return ReleaseTerms(
+        notes=(measure.meaning or measure.name)[:MAX_TEXT_LENGTH],
         keywords=f"{keyword_of(measure.name)}, {_area_name(session, measure.catalogue)}",
         contact_email=office_release.description.terms.contact_email if office_release else "",
         hide_small=counts_people(measure.unit),
@@ -68,7 +75,7 @@ def default_terms(session: Session, measure: Measure) -> Terms:
 
 def keyword_of(name: str) -> str:
     """Return a measure's name as a keyword."""
-    return " ".join(re.findall(r"[\wก-๎.-]+", name))[:_LONGEST_TAG]
+    return " ".join(re.findall(r"[\wก-๎.-]+", name))[:_MAX_TAG_LENGTH]
 
 
 def counts_people(unit: str) -> bool:
@@ -81,7 +88,9 @@ def was_released(session: Session, measure: Measure) -> bool:
     return session.scalar(select(Release.id).filter_by(measure_id=measure.id).limit(1)) is not None
 
 
-def preview_release(session: Session, measure: Measure, terms: Terms, *, name: str = "", unit: str = "") -> Preview:
+def preview_release(
+    session: Session, measure: Measure, terms: ReleaseTerms, *, name: str = "", unit: str = ""
+) -> ReleasePreview:
     """Return the public form of a measure's current values. The caller checks who may see it.
 
     `name` and `unit` are those that the measure will get with the release.
@@ -89,17 +98,19 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
     Raises:
         InvalidField: The terms are incomplete.
         NothingToRelease: No number would become public.
-        ReleaseTooLarge: The measure has more than `MOST_VALUES` values.
+        ReleaseTooLarge: The measure has more than `MAX_VALUES` values.
         RowsAreIndividuals: The labels name single people.
     """
     terms.check()
-    rows = session.execute(_current(measure).order_by(Value.series_id, Value.period).limit(MOST_VALUES + 1)).all()
-    if len(rows) > MOST_VALUES:
-        raise ReleaseTooLarge(most=MOST_VALUES)
+    rows = session.execute(
+        _current_values_query(measure).order_by(SeriesValue.series_id, SeriesValue.period).limit(MAX_VALUES + 1)
+    ).all()
+    if len(rows) > MAX_VALUES:
+        raise ReleaseTooLarge(most=MAX_VALUES)
     series_by_id = {series.id: series for series in session.scalars(select(Series).filter_by(measure_id=measure.id))}
     _refuse_individuals(name or measure.name, [series_by_id[key] for key in {row.series_id for row in rows}])
     # Values that are left out are protected too, because a released total may include them.
-    hidden_by_measure = _hidden(session, measure, hide_small=terms.hide_small)
+    hidden_by_measure = _values_to_hide(session, measure, hide_small=terms.hide_small)
     hidden = hidden_by_measure.pop(measure.id, set())
     texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
     texts += {row.source for row in rows} | {
@@ -108,12 +119,12 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
     names = _staff_names(session, texts)
     label_profile = replace(PUBLIC_OUTPUT, known_names=names)
     prose_profile = replace(label_profile, mistyped=True)
-    copies = _copies(session, measure, series_by_id.values(), label_profile)
+    copies = _public_copies(session, measure, series_by_id.values(), label_profile)
 
     @cache
-    def source(name: str, url: str) -> Source:
+    def source(name: str, url: str) -> ReleaseSource:
         stated = prose_profile.mask(name or terms.default_source)
-        return Source(stated or "ไม่ระบุ", url if _PLAIN_URL.fullmatch(url) else "")
+        return ReleaseSource(stated or "ไม่ระบุ", url if _PLAIN_URL.fullmatch(url) else "")
 
     values = []
     for row in rows:
@@ -126,9 +137,9 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
     values.sort(key=lambda value: value.series.position)
     periods = {(value.period, value.series.period_kind) for value in values}
     released_series = {value.series for value in values}
-    levels = {series_by_id[series.series_id].level for series in released_series} - {Level.PLACE}
+    levels = {series_by_id[series.series_id].level for series in released_series} - {AreaLevel.PLACE}
     office = _area_name(session, measure.owner)
-    description = Description(
+    description = ReleaseDescription(
         terms=replace(terms, notes=prose_profile.mask(terms.notes), keywords=label_profile.mask(terms.keywords)),
         name=label_profile.mask(name or measure.name),
         unit=label_profile.mask(unit or measure.unit),
@@ -137,7 +148,7 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         publisher=_area_name(session, measure.catalogue),
         maintainer=f"สำนักงาน{office}" if measure.owner in provinces() else office,
         frequency="never" if measure.discontinued else measure.period_kind.removeprefix("fiscal_"),
-        level=max(levels, key=_LEVELS.index, default=Level.PLACE.value),
+        level=max(levels, key=_LEVELS.index, default=AreaLevel.PLACE.value),
         first_day=min(first_day(*period) for period in periods).isoformat(),
         last_day=max(last_day(*period) for period in periods).isoformat(),
         sources=tuple(dict.fromkeys(value.source for value in values)),
@@ -145,12 +156,20 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         hidden=sum(value.status == HIDDEN for value in values),
     )
     revealed_by = _revealing_releases(session, hidden_by_measure) if hidden else []
-    return Preview(description, values, len(rows) - len(values), _hash(description, values), revealed_by)
+    return ReleasePreview(description, values, len(rows) - len(values), _hash(description, values), revealed_by)
 
 
-def _current(measure: Measure) -> Select[*tuple[Any, ...]]:
-    query = select(Value.series_id, Value.period, Value.number, Value.missing, Value.status, Batch.source, Batch.url)
-    query = query.join(Series, Series.id == Value.series_id).join(Batch, Batch.id == Value.batch_id)
+def _current_values_query(measure: Measure) -> Select[*tuple[Any, ...]]:
+    query = select(
+        SeriesValue.series_id,
+        SeriesValue.period,
+        SeriesValue.number,
+        SeriesValue.missing,
+        SeriesValue.status,
+        Batch.source,
+        Batch.url,
+    )
+    query = query.join(Series, Series.id == SeriesValue.series_id).join(Batch, Batch.id == SeriesValue.batch_id)
     return query.where(Series.measure_id == measure.id, is_current())
 
 
@@ -167,15 +186,23 @@ def _refuse_individuals(name: str, all_series: Iterable[Series]) -> None:
 
 def _siblings(session: Session, measure: Measure) -> Sequence[Measure]:
     """Return the other measures that came from the same file or answer, which are the other columns of its table."""
-    batch_ids = select(Value.batch_id).join(Series, Series.id == Value.series_id).where(Series.measure_id == measure.id)
+    batch_ids = (
+        select(SeriesValue.batch_id)
+        .join(Series, Series.id == SeriesValue.series_id)
+        .where(Series.measure_id == measure.id)
+    )
     origins = select(Batch.channel, Batch.reference).where(Batch.id.in_(batch_ids), Batch.reference != "")
     same_origin = Batch.id.in_(batch_ids) | tuple_(Batch.channel, Batch.reference).in_(origins)
     batches = select(Batch.id).where(Batch.catalogue == measure.catalogue, same_origin)
-    measures = select(Series.measure_id).join(Value, Series.id == Value.series_id).where(Value.batch_id.in_(batches))
+    measures = (
+        select(Series.measure_id)
+        .join(SeriesValue, Series.id == SeriesValue.series_id)
+        .where(SeriesValue.batch_id.in_(batches))
+    )
     return session.scalars(select(Measure).where(Measure.id.in_(measures), Measure.id != measure.id)).all()
 
 
-def _hidden(session: Session, measure: Measure, *, hide_small: bool) -> dict[int, set[tuple[int, str]]]:
+def _values_to_hide(session: Session, measure: Measure, *, hide_small: bool) -> dict[int, set[tuple[int, str]]]:
     """Return the series and periods to hide, for a measure and for the other columns of its table."""
     siblings = _siblings(session, measure)
     is_rate = not hide_small and not counts_people(measure.unit) and _RATE.search(f"{measure.name} {measure.unit}")
@@ -190,41 +217,47 @@ def _hidden(session: Session, measure: Measure, *, hide_small: bool) -> dict[int
             counts.add(sibling.id)
     if not hide_small and not _has_small_count(session, protected):
         return {}
-    keys, cells = _cells(session, counts if _has_small_count(session, protected) else {measure.id})
+    keys, cells = _load_cells(session, counts if _has_small_count(session, protected) else {measure.id})
     indexes = cells_to_hide(cells, protected)
     hidden = defaultdict(set)
     for index in indexes:
         hidden[cells[index].column].add(keys[index])
     if is_rate:
-        keys, rates = _cells(session, {measure.id})
+        keys, rates = _load_cells(session, {measure.id})
         hidden[measure.id] = {keys[index] for index in revealing_rates(rates, cells, indexes)}
     return hidden
 
 
 def _has_small_count(session: Session, measure_ids: Collection[int]) -> bool:
-    small = Value.number.in_([Decimal(count) for count in range(1, THRESHOLD)])
-    query = select(Series.id).join(Value, Series.id == Value.series_id).where(Series.measure_id.in_(measure_ids))
+    small = SeriesValue.number.in_([Decimal(count) for count in range(1, THRESHOLD)])
+    query = (
+        select(Series.id)
+        .join(SeriesValue, Series.id == SeriesValue.series_id)
+        .where(Series.measure_id.in_(measure_ids))
+    )
     return bool(measure_ids) and session.scalar(query.where(small, is_current()).limit(1)) is not None
 
 
-def _cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tuple[int, str]], list[Cell]]:
+def _load_cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tuple[int, str]], list[SuppressionCell]]:
     """Return the series and period of each current number of some measures, and its cell."""
     of_measures = Series.measure_id.in_(measure_ids)
     places = {
         series.id: (
             series.period_kind,
             series.area + text_key(series.place),
-            _parents(series),
+            _parent_areas(series),
             series.level,
-            _pairs(series),
+            _dimension_pairs(series),
             series.is_total,
         )
         for series in session.scalars(select(Series).where(of_measures))
     }
-    query = select(Value.series_id, Value.period, Value.number, Series.measure_id)
-    query = query.join(Series, Series.id == Value.series_id).where(of_measures, is_current())
-    rows = session.execute(query.where(Value.number.is_not(None)).order_by(Value.series_id, Value.period)).all()
-    cells = [Cell(row.number, row.period, *places[row.series_id], row.measure_id) for row in rows]
+    query = select(SeriesValue.series_id, SeriesValue.period, SeriesValue.number, Series.measure_id)
+    query = query.join(Series, Series.id == SeriesValue.series_id).where(of_measures, is_current())
+    rows = session.execute(
+        query.where(SeriesValue.number.is_not(None)).order_by(SeriesValue.series_id, SeriesValue.period)
+    ).all()
+    cells = [SuppressionCell(row.number, row.period, *places[row.series_id], row.measure_id) for row in rows]
     return [(row.series_id, row.period) for row in rows], cells
 
 
@@ -239,11 +272,11 @@ def _revealing_releases(session: Session, hidden: Mapping[int, Collection[tuple[
     return titles
 
 
-def _pairs(series: Series) -> frozenset[tuple[str, str]]:
+def _dimension_pairs(series: Series) -> frozenset[tuple[str, str]]:
     return frozenset((text_key(name), text_key(value)) for name, value in series.dimensions.items() if value.strip())
 
 
-def _parents(series: Series) -> tuple[str, ...]:
+def _parent_areas(series: Series) -> tuple[str, ...]:
     """Return the codes of the areas that contain the area of a series."""
     code = series.area or series.within
     local = [code, code[:DISTRICT]] if code.isdecimal() else []
@@ -252,7 +285,7 @@ def _parents(series: Series) -> tuple[str, ...]:
     return tuple(area for area in dict.fromkeys(around) if area and area != series.area)
 
 
-def _copies(
+def _public_copies(
     session: Session, measure: Measure, all_series: Iterable[Series], label_profile: Profile
 ) -> dict[int, ReleasedSeries]:
     """Return an unsaved public copy of each series by id, with personal data masked."""
@@ -294,7 +327,7 @@ def _staff_names(session: Session, texts: Iterable[str]) -> re.Pattern[str] | No
     return re.compile("|".join(sorted(patterns, reverse=True))) if patterns else None
 
 
-def _hash(description: Description, values: Iterable[PublicValue]) -> str:
+def _hash(description: ReleaseDescription, values: Iterable[PublicValue]) -> str:
     digest = hashlib.sha256(orjson.dumps(description))
     for series, *value in values:
         digest.update(orjson.dumps([series.series_id, series.label, series.breaks, value], default=str))

@@ -10,29 +10,33 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.data.errors import MeasureExists
-from workflows.data.measures import checked, description_of, edit_measure, find_measure, lock_measure
+from workflows.data.measures import description_of, edit_measure, find_measure, lock_measure, validate_description
 from workflows.data.models import Measure
 from workflows.data.releases.commands import release
-from workflows.data.releases.description import Terms
+from workflows.data.releases.description import ReleaseTerms
 from workflows.data.releases.errors import ReleaseOutdated
-from workflows.data.releases.preview import Preview, counts_people, keyword_of, preview_release
+from workflows.data.releases.preview import ReleasePreview, counts_people, keyword_of, preview_release
 
 
-class Proposal(NamedTuple):
+class ProposedRelease(NamedTuple):
     """A release that is not confirmed yet."""
 
     measure_id: int
     name: str
     unit: str
-    terms: Terms
+    terms: ReleaseTerms
 
 
-def propose(session: Session, measure: Measure, name: str, unit: str, terms: Terms) -> tuple[Proposal, Preview]:
+def propose(
+    session: Session, measure: Measure, name: str, unit: str, terms: ReleaseTerms
+) -> tuple[ProposedRelease, ReleasePreview]:
     """Preview a release without storing anything.
 
     Terms that were derived from the old name or unit are updated to match the new ones.
     """
-    renamed = checked(replace(description_of(measure), name=name, unit=measure.unit or unit), measure.catalogue)
+    renamed = validate_description(
+        replace(description_of(measure), name=name, unit=measure.unit or unit), measure.catalogue
+    )
     if (other := find_measure(session, measure.catalogue, renamed.name, renamed.unit)) and other.id != measure.id:
         raise MeasureExists(field="name", name=other.name)
     if renamed.name != measure.name:
@@ -43,10 +47,10 @@ def propose(session: Session, measure: Measure, name: str, unit: str, terms: Ter
     if not measure.unit and counts_people(renamed.unit):
         terms = replace(terms, hide_small=True)
     preview = preview_release(session, measure, terms, name=renamed.name, unit=renamed.unit)
-    return Proposal(measure.id, renamed.name, renamed.unit, terms), preview
+    return ProposedRelease(measure.id, renamed.name, renamed.unit, terms), preview
 
 
-def release_all(uow: UnitOfWork, proposals: Sequence[Proposal], seen: Sequence[str]) -> None:
+def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], seen: Sequence[str]) -> None:
     """Rename and release all the measures or none. `seen` has the hash of each confirmed preview."""
     if len(seen) != len(proposals):
         raise ReleaseOutdated

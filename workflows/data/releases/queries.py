@@ -9,13 +9,13 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Numeric, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from workflows.data.models import Measure, Series, Value, is_current
-from workflows.data.releases.description import Source
+from workflows.data.models import Measure, Series, SeriesValue, is_current
+from workflows.data.releases.description import ReleaseSource
 from workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 
-_BATCH: Final = 1_000
-_SERIES: Final = 200
-_MOST_WORDS: Final = 8
+_BATCH_SIZE: Final = 1_000
+_SERIES_PER_QUERY: Final = 200
+_MAX_SEARCH_WORDS: Final = 8
 _LATER: Final = Release.__table__.alias("later").c
 _IS_PUBLIC: Final = ~Release.withdrawn & ~exists().where(
     _LATER.measure_id == Release.measure_id, _LATER.id > Release.id
@@ -29,7 +29,7 @@ class PublicValue(NamedTuple):
     period: str
     number: Decimal | None
     status: str  # a `Status` with a number; otherwise a `Missing` or `hidden`
-    source: Source
+    source: ReleaseSource
 
 
 def find_release(session: Session, measure_id: int) -> Release | None:
@@ -51,36 +51,50 @@ def unwithdrawn_releases(session: Session, measure_ids: Collection[int]) -> Sequ
 
 def count_releases(session: Session, catalogue: str = "", words: str = "") -> int:
     """Count the public measures, optionally of one catalogue and with all these words in their title."""
-    return session.execute(select(func.count(Release.id)).where(*_listed(catalogue, words))).scalar_one()
+    return session.execute(select(func.count(Release.id)).where(*_listing_conditions(catalogue, words))).scalar_one()
 
 
 def list_releases(
     session: Session, catalogue: str = "", words: str = "", *, offset: int = 0, limit: int
 ) -> Sequence[Release]:
     """Return a page of the public measures, in an order that a new release of a measure does not change."""
-    query = select(Release).where(*_listed(catalogue, words)).order_by(Release.measure_id)
+    query = select(Release).where(*_listing_conditions(catalogue, words)).order_by(Release.measure_id)
     return session.scalars(query.offset(offset).limit(limit)).all()
 
 
 def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
     """Return the public measures that have changed since their release, the latest change first. For staff only."""
-    query = select(Measure).join(Release).where(*_listed(catalogue, ""), Measure.updated_at > Release.recorded_at)
-    return session.scalars(query.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH)).all()
+    query = (
+        select(Measure)
+        .join(Release)
+        .where(*_listing_conditions(catalogue, ""), Measure.updated_at > Release.recorded_at)
+    )
+    return session.scalars(query.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH_SIZE)).all()
 
 
 def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
     """Return the public releases that contain a number from one of these batches. For staff only."""
     public = ReleasedValue
-    same = (Value.series_id == public.series_id) & (Value.period == public.period) & (Value.number == public.number)
-    showing = select(public.release_id).join(Value, same).where(Value.batch_id.in_(batch_ids), is_current())
+    same = (
+        (SeriesValue.series_id == public.series_id)
+        & (SeriesValue.period == public.period)
+        & (SeriesValue.number == public.number)
+    )
+    showing = select(public.release_id).join(SeriesValue, same).where(SeriesValue.batch_id.in_(batch_ids), is_current())
     query = select(Release).where(_IS_PUBLIC, showing.where(public.release_id == Release.id).exists())
-    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).where(Value.batch_id.in_(batch_ids))
+    measures = (
+        select(Series.measure_id)
+        .join(SeriesValue, SeriesValue.series_id == Series.id)
+        .where(SeriesValue.batch_id.in_(batch_ids))
+    )
     return session.scalars(query.where(Release.measure_id.in_(measures)).order_by(Release.measure_id)).all()
 
 
 def count_series(session: Session, release: Release, words: str = "") -> int:
     """Count the series of a release that have all these words in their label."""
-    query = select(func.count()).where(ReleasedSeries.release_id == release.id, *_with(ReleasedSeries.label, words))
+    query = select(func.count()).where(
+        ReleasedSeries.release_id == release.id, *_contains_words(ReleasedSeries.label, words)
+    )
     return session.execute(query).scalar_one()
 
 
@@ -108,14 +122,14 @@ def largest_series(
         ReleasedValue.period == reference.period,
         ReleasedSeries.period_kind == reference.series.period_kind,
     )
-    query = select(ReleasedSeries).filter_by(release_id=release.id).where(*_with(ReleasedSeries.label, words))
+    query = select(ReleasedSeries).filter_by(release_id=release.id).where(*_contains_words(ReleasedSeries.label, words))
     query = query.order_by(number.scalar_subquery().desc().nulls_last(), ReleasedSeries.position)
     return session.scalars(query.offset(offset).limit(limit)).all()
 
 
 def dimension_names(session: Session, release: Release) -> list[str]:
     """Return the sorted names of the dimensions that any series of a release has."""
-    query = select(ReleasedSeries.dimensions).filter_by(release_id=release.id).execution_options(yield_per=_BATCH)
+    query = select(ReleasedSeries.dimensions).filter_by(release_id=release.id).execution_options(yield_per=_BATCH_SIZE)
     return sorted({name for dimensions in session.scalars(query) for name in dimensions})
 
 
@@ -129,7 +143,9 @@ def released_values(
     query = query.where(value.release_id == release.id, *([value.period == period] if period else []))
     all_series = select(ReleasedSeries).filter_by(release_id=release.id).order_by(ReleasedSeries.position)
     groups = (
-        session.scalars(all_series.execution_options(yield_per=_SERIES)).partitions() if series is None else [series]
+        session.scalars(all_series.execution_options(yield_per=_SERIES_PER_QUERY)).partitions()
+        if series is None
+        else [series]
     )
     # A join would depend on table statistics, which are outdated just after a release.
     for group in filter(None, groups):
@@ -137,14 +153,18 @@ def released_values(
         order = case({member.series_id: member.position for member in group}, value=value.series_id)
         rows = query.where(value.series_id.in_(by_id)).order_by(order, value.period)
         for series_id, value_period, number, status, source in session.execute(
-            rows.execution_options(yield_per=_BATCH)
+            rows.execution_options(yield_per=_BATCH_SIZE)
         ):
             yield PublicValue(by_id[series_id], value_period, number, status, sources[source])
 
 
-def _listed(catalogue: str, words: str) -> list[ColumnElement[bool]]:
-    return [_IS_PUBLIC, *([Release.catalogue == catalogue] if catalogue else []), *_with(Release.title, words)]
+def _listing_conditions(catalogue: str, words: str) -> list[ColumnElement[bool]]:
+    return [
+        _IS_PUBLIC,
+        *([Release.catalogue == catalogue] if catalogue else []),
+        *_contains_words(Release.title, words),
+    ]
 
 
-def _with(column: InstrumentedAttribute[str], words: str) -> list[ColumnElement[bool]]:
-    return [column.icontains(word, autoescape=True) for word in words.split()[:_MOST_WORDS]]
+def _contains_words(column: InstrumentedAttribute[str], words: str) -> list[ColumnElement[bool]]:
+    return [column.icontains(word, autoescape=True) for word in words.split()[:_MAX_SEARCH_WORDS]]

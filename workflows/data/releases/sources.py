@@ -8,7 +8,7 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Batch, Series, Value, is_current
+from workflows.data.models import Batch, Series, SeriesValue, is_current
 from workflows.data.releases.queries import public_releases
 
 
@@ -16,8 +16,8 @@ def unsourced_batches(session: Session, measure_ids: Collection[int]) -> dict[in
     """Return, by measure, the batches of current values that name no publisher."""
     query = (
         select(Series.measure_id, Batch)
-        .join_from(Series, Value, Value.series_id == Series.id)
-        .join(Batch, Batch.id == Value.batch_id)
+        .join_from(Series, SeriesValue, SeriesValue.series_id == Series.id)
+        .join(Batch, Batch.id == SeriesValue.batch_id)
         .where(Series.measure_id.in_(measure_ids), Batch.source == "", is_current())
     )
     batches = defaultdict(set)
@@ -28,7 +28,7 @@ def unsourced_batches(session: Session, measure_ids: Collection[int]) -> dict[in
 
 def stated_source(session: Session, batches: Collection[Batch]) -> str:
     """Return the source that was last entered for a public measure from these batches."""
-    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
-    measure_ids = session.scalars(measures.where(Value.batch_id.in_([batch.id for batch in batches]))).all()
+    measures = select(Series.measure_id).join(SeriesValue, SeriesValue.series_id == Series.id).distinct()
+    measure_ids = session.scalars(measures.where(SeriesValue.batch_id.in_([batch.id for batch in batches]))).all()
     sources = (release.description.terms.default_source for release in public_releases(session, measure_ids))
     return next(filter(None, sources), "")

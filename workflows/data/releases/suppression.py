@@ -16,7 +16,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_OUTPUT
 from workflows.core.personal_data.patterns import NAME, NO_PERSON
-from workflows.data.periods import containing, first_day, last_day
+from workflows.data.periods import first_day, last_day, period_containing
 from workflows.imports.readers.values.name_titles import split_title
 
 THRESHOLD: Final = 5
@@ -42,7 +42,7 @@ _TOTAL_LABEL: Final = re.compile(r"(?:ยอด|ผล)?รวม|ทั้ง�
 _Numbers: TypeAlias = Sequence[Decimal | int]
 
 
-class Cell(NamedTuple):
+class SuppressionCell(NamedTuple):
     """A number and its place in the table."""
 
     number: Decimal
@@ -74,20 +74,20 @@ def are_individuals(heading: str, labels: Collection[str]) -> bool:
 
 def _is_person(label: str) -> bool:
     """Return whether a label begins with a titled full name, or was masked when it was imported."""
-    if label in {NO_NAME, NO_NUMBER} or PUBLIC_OUTPUT.pieces(label)[0][1] == NAME:
+    if label in {NO_NAME, NO_NUMBER} or PUBLIC_OUTPUT.split_by_data_kind(label)[0][1] == NAME:
         return True
     title, name = split_title(_REMARK.sub("", label))
     is_full_name = _FULL_NAME.fullmatch(name) is not None
     return title in _CHILD_TITLES and is_full_name and not any(map(_GROUP_WORDS.match, name.split()))
 
 
-def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0,)) -> set[int]:
+def cells_to_hide(cells: Sequence[SuppressionCell], protected_columns: Collection[int] = (0,)) -> set[int]:
     """Return the indexes of the counts above zero and below the threshold, and of the cells that protect them."""
     small = (index for index, cell in enumerate(cells) if 0 < cell.number < THRESHOLD)
     hidden = {index for index in small if cells[index].column in protected_columns}
     if not hidden:
         return hidden
-    groups = _groups(cells) + [(members, False) for members in _sums_across_columns(cells)]
+    groups = _sum_groups(cells) + [(members, False) for members in _sums_across_columns(cells)]
     groups_of = defaultdict(list)
     for group_index, (members, _is_one_dimension) in enumerate(groups):
         for index in members:
@@ -99,15 +99,17 @@ def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0
             if group_index not in protected:
                 protected.add(group_index)  # hiding more cells later cannot expose this group again
                 members, is_one_dimension = groups[group_index]
-                complement = _complement(cells, members, hidden, is_line=is_one_dimension)
+                complement = _complementary_cells(cells, members, hidden, is_one_dimension=is_one_dimension)
                 hidden.update(complement)
                 waiting.extend(complement)
     return hidden
 
 
-def revealing_rates(rates: Sequence[Cell], counts: Sequence[Cell], hidden: Collection[int]) -> set[int]:
+def revealing_rates(
+    rates: Sequence[SuppressionCell], counts: Sequence[SuppressionCell], hidden: Collection[int]
+) -> set[int]:
     """Return the indexes of the rates that are calculated from a hidden count and another count of their row."""
-    rows = _rows(counts)
+    rows = _index_by_row(counts)
     revealing = set()
     for index, rate in enumerate(rates):
         pairs = permutations(rows.get(rate.row, {}).values(), 2)
@@ -124,7 +126,7 @@ def _is_rate(rate: Decimal, part: Decimal, whole: Decimal) -> bool:
     return any(abs(base * part / whole - rate) < last_digit for base in _RATE_BASES)
 
 
-def _rows(cells: Sequence[Cell]) -> dict[Hashable, dict[int, int]]:
+def _index_by_row(cells: Sequence[SuppressionCell]) -> dict[Hashable, dict[int, int]]:
     """Return the index of each cell by row and column."""
     rows: dict[Hashable, dict[int, int]] = {}
     for index, cell in enumerate(cells):
@@ -132,26 +134,26 @@ def _rows(cells: Sequence[Cell]) -> dict[Hashable, dict[int, int]]:
     return rows
 
 
-def _sums_across_columns(cells: Sequence[Cell]) -> Iterator[list[int]]:
+def _sums_across_columns(cells: Sequence[SuppressionCell]) -> Iterator[list[int]]:
     """Yield the cells of each row that are a total and its parts. A workbook's tables have different columns."""
     tables = defaultdict(list)
-    for row in _rows(cells).values():
+    for row in _index_by_row(cells).values():
         if len(row) > 1:
             tables[frozenset(row)].append(row)
     for table, rows in tables.items():
         columns = sorted(table)
         indexes = [[row[column] for column in columns] for row in rows]
-        numbers = [[_simplest(cells[index].number) for index in row] for row in indexes]
-        for positions in _adding_columns([row for row in numbers if any(row)]):
+        numbers = [[_int_if_whole(cells[index].number) for index in row] for row in indexes]
+        for positions in _find_column_sums([row for row in numbers if any(row)]):
             yield from ([row[position] for position in positions] for row in indexes)
 
 
-def _simplest(number: Decimal) -> Decimal | int:
+def _int_if_whole(number: Decimal) -> Decimal | int:
     """Return a whole number as an integer, which is much faster to add and to look up."""
     return int(number) if number == int(number) else number
 
 
-def _adding_columns(rows: Sequence[_Numbers]) -> Iterator[tuple[int, ...]]:
+def _find_column_sums(rows: Sequence[_Numbers]) -> Iterator[tuple[int, ...]]:
     """Yield the position of each total with those of its parts. Headings do not say which these are."""
     if not rows:
         return
@@ -205,7 +207,9 @@ def _possible_parts(columns: Sequence[int]) -> Iterable[tuple[int, ...]]:
     return {*combinations(columns, 2), *spaced}
 
 
-def _complement(cells: Sequence[Cell], members: list[int], hidden: set[int], *, is_line: bool) -> list[int]:
+def _complementary_cells(
+    cells: Sequence[SuppressionCell], members: list[int], hidden: set[int], *, is_one_dimension: bool
+) -> list[int]:
     """Return the further cells to hide, so that a group's hidden numbers cannot be worked out.
 
     The group needs two hidden numbers whose sum can be split in several ways. The smallest cells are chosen.
@@ -215,19 +219,19 @@ def _complement(cells: Sequence[Cell], members: list[int], hidden: set[int], *, 
     is_ambiguous = len(numbers) > 1 and sum(numbers) >= THRESHOLD and set(numbers) != {THRESHOLD - 1}
     to_hide = [] if is_ambiguous else [index for index in visible[:1] if cells[index].number or len(numbers) == 1]
     totals = sorted((index for index in members if cells[index].is_total), key=lambda index: cells[index].number)
-    if is_line and len(totals) < len(members):
+    if is_one_dimension and len(totals) < len(members):
         # A table does not say which rows a subtotal covers, so only the largest total stays visible.
         to_hide += [index for index in totals[:-1] if index not in hidden]
     return to_hide
 
 
-def _groups(cells: Sequence[Cell]) -> list[tuple[list[int], bool]]:
+def _sum_groups(cells: Sequence[SuppressionCell]) -> list[tuple[list[int], bool]]:
     """Return the sets of parts with their total, and whether each runs along a single dimension."""
     index_of = {(cell.column, cell.row): index for index, cell in enumerate(cells)}
     kinds = tuple(sorted({cell.kind for cell in cells}))
     groups: dict[Hashable, tuple[list[int], bool]] = {}
     for index, cell in enumerate(cells):
-        for axis, detail, row in _sums(cell, kinds):
+        for axis, detail, row in _possible_totals(cell, kinds):
             total = cell.column, row
             # The total of a dimension or of the nearest area is often published elsewhere.
             if total in index_of or axis in {"dimension", "table", "nearest"}:
@@ -236,8 +240,8 @@ def _groups(cells: Sequence[Cell]) -> list[tuple[list[int], bool]]:
     return [group for group in groups.values() if len(group[0]) > 1]
 
 
-def _sums(
-    cell: Cell, kinds: tuple[str, ...]
+def _possible_totals(
+    cell: SuppressionCell, kinds: tuple[str, ...]
 ) -> Iterator[tuple[str, str, tuple[str, frozenset[tuple[str, str]], str, str]]]:
     """Yield each direction in which a cell can be added up, with the place that the total would have."""
     area = cell.area
@@ -259,5 +263,5 @@ def _periods_around(period: str, kind: str, kinds: tuple[str, ...]) -> list[tupl
     """Return the kind and the period of each period of another kind that fully contains this one."""
     first = first_day(period, kind)
     last = last_day(period, kind)
-    others = ((other, containing(first, other)) for other in kinds if other != kind)
-    return [(other, around) for other, around in others if around == containing(last, other)]
+    others = ((other, period_containing(first, other)) for other in kinds if other != kind)
+    return [(other, around) for other, around in others if around == period_containing(last, other)]

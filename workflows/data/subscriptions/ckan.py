@@ -14,9 +14,9 @@ from typing import Any, Final, TypeAlias
 from urllib.parse import urlencode, urljoin
 
 from workflows.data.subscriptions.datasets import Dataset, Resource, objects_of, read_dataset, text_of
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.urls import encode_url
-from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 PAGE_ROWS: Final = 1_000
 MAX_PAGES: Final = 500
@@ -24,19 +24,22 @@ MAX_REDIRECTS: Final = 5
 MAX_JSON_BYTES: Final = 20_000_000
 _REDIRECTS: Final = frozenset({301, 302, 303, 307, 308})
 _BY_STATUS: Final = {
-    401: Failure.NOT_PUBLIC,
-    403: Failure.NOT_PUBLIC,
-    404: Failure.NOT_FOUND,
-    408: Failure.TIMEOUT,
-    410: Failure.NOT_FOUND,
-    429: Failure.RATE_LIMITED,
+    401: SubscriptionFailureCode.NOT_PUBLIC,
+    403: SubscriptionFailureCode.NOT_PUBLIC,
+    404: SubscriptionFailureCode.NOT_FOUND,
+    408: SubscriptionFailureCode.TIMEOUT,
+    410: SubscriptionFailureCode.NOT_FOUND,
+    429: SubscriptionFailureCode.RATE_LIMITED,
 }
-_BY_ERROR_TYPE: Final = {"Authorization Error": Failure.NOT_PUBLIC, "Not Found Error": Failure.NOT_FOUND}
+_BY_ERROR_TYPE: Final = {
+    "Authorization Error": SubscriptionFailureCode.NOT_PUBLIC,
+    "Not Found Error": SubscriptionFailureCode.NOT_FOUND,
+}
 _HTML: Final = re.compile(rb"(\xef\xbb\xbf)?\s*<(!doctype|html|head|body|!--)", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
-class Reply:
+class CkanResponse:
     """An HTTP response."""
 
     status: int
@@ -45,7 +48,7 @@ class Reply:
     retry_after: int = 0  # seconds
 
 
-Transport: TypeAlias = Callable[[str, int, float], Reply]
+Transport: TypeAlias = Callable[[str, int, float], CkanResponse]
 """Checks a URL and sends one GET request, limited in bytes and seconds. Raises `CatalogueFailed`."""
 
 
@@ -56,13 +59,13 @@ class Ckan:
         self._site = site
         self._transport = transport
         self._deadline = time.monotonic() + seconds
-        self._bytes_left = LARGEST
+        self._bytes_left = MAX_FILE_BYTES
 
     def dataset(self, name: str) -> Dataset:
         """Return a dataset by its name or id."""
-        package = self._action("package_show", id=name)
+        package = self._call_action("package_show", id=name)
         if package.get("state") == "deleted":
-            raise CatalogueFailed(Failure.NOT_FOUND)
+            raise CatalogueFailed(SubscriptionFailureCode.NOT_FOUND)
         return read_dataset(self._site, package)
 
     def search(self, words: str, fq: str, *, start: int, rows: int) -> tuple[list[Dataset], int]:
@@ -70,11 +73,11 @@ class Ckan:
         datasets: list[Dataset] = []
         while True:
             paging = {"start": start + len(datasets), "rows": rows - len(datasets), "sort": "score desc, name asc"}
-            result = self._action("package_search", q=words, fq=fq, **paging)
+            result = self._call_action("package_search", q=words, fq=fq, **paging)
             count = result.get("count")
             packages = objects_of(result.get("results"))
             if not isinstance(count, int):
-                raise CatalogueFailed(Failure.NOT_CKAN)
+                raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)
             datasets += [read_dataset(self._site, package) for package in packages[: rows - len(datasets)]]
             if not packages or len(datasets) >= min(rows, count - start):
                 return datasets, count
@@ -85,19 +88,22 @@ class Ckan:
             try:
                 return self._download(resource)
             except CatalogueFailed as error:
-                if not resource.has_datastore or error.failure in {Failure.RATE_LIMITED, Failure.OVER_LIMIT}:
+                if not resource.has_datastore or error.failure in {
+                    SubscriptionFailureCode.RATE_LIMITED,
+                    SubscriptionFailureCode.OVER_LIMIT,
+                }:
                     raise
         file = io.StringIO()
         csv.writer(file).writerows(self._datastore_rows(resource.id))
         return file.getvalue().encode("utf-8-sig", "replace")
 
     def _download(self, resource: Resource) -> bytes:
-        reply = self._get(resource.url, LARGEST)
+        reply = self._get(resource.url, MAX_FILE_BYTES)
         if reply.status != HTTPStatus.OK:
             raise _failure(reply)
         # Reporting systems often export an HTML table under the name .xls.
         if _HTML.match(reply.body) and not (resource.format == "xls" and b"<table" in reply.body.lower()):
-            raise CatalogueFailed(Failure.WEB_PAGE)
+            raise CatalogueFailed(SubscriptionFailureCode.WEB_PAGE)
         return reply.body
 
     def _datastore_rows(self, resource_id: str) -> Iterator[list[Any]]:
@@ -106,28 +112,30 @@ class Ckan:
         first_shape = None
         last_id = None
         for _page in range(MAX_PAGES):
-            page = self._action("datastore_search", resource_id=resource_id, limit=PAGE_ROWS, offset=offset, sort="_id")
+            page = self._call_action(
+                "datastore_search", resource_id=resource_id, limit=PAGE_ROWS, offset=offset, sort="_id"
+            )
             names = [str(field.get("id")) for field in objects_of(page.get("fields"))]
             names = [name for name in names if name not in {"_id", "_full_text"}]
             records = objects_of(page.get("records"))
             is_exact = isinstance(page.get("total"), int) and not page.get("total_was_estimated")
             total = page["total"] if is_exact else None
             offset += len(records)
-            if max(total or 0, offset) > MOST_ROWS or len(names) > MOST_COLUMNS:
+            if max(total or 0, offset) > MAX_ROWS or len(names) > MAX_COLUMNS:
                 break
             if first_shape is None:
                 first_shape = names, total
                 yield names
             is_repeated = last_id is not None and any(record.get("_id") == last_id for record in records)
             if (names, total) != first_shape or is_repeated or (not records and offset < (total or 0)):
-                raise CatalogueFailed(Failure.INCOMPLETE)
+                raise CatalogueFailed(SubscriptionFailureCode.INCOMPLETE)
             yield from ([record.get(name) for name in names] for record in records)
             if not records or offset == total:
                 return
             last_id = records[-1].get("_id")
-        raise CatalogueFailed(Failure.OVER_LIMIT)
+        raise CatalogueFailed(SubscriptionFailureCode.OVER_LIMIT)
 
-    def _action(self, action: str, **parameters: object) -> dict[str, Any]:
+    def _call_action(self, action: str, **parameters: object) -> dict[str, Any]:
         """Call an API action and return its result, or raise `CatalogueFailed`."""
         query = urlencode({name: value for name, value in parameters.items() if value != ""})
         reply = self._get(f"api/3/action/{action}?{query}", MAX_JSON_BYTES)
@@ -136,34 +144,41 @@ class Ckan:
         except (ValueError, RecursionError):
             body = None
         if not isinstance(body, dict) or "success" not in body:
-            raise _failure(reply, Failure.NOT_CKAN if reply.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else None)
+            raise _failure(
+                reply,
+                SubscriptionFailureCode.NOT_CKAN if reply.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else None,
+            )
         if body["success"] is not True or reply.status != HTTPStatus.OK:
             kind = "".join(text_of(error.get("__type"), 60) for error in objects_of([body.get("error")]))
             raise _failure(reply, _BY_ERROR_TYPE.get(kind), kind)
         if not isinstance(result := body.get("result"), dict):
-            raise CatalogueFailed(Failure.NOT_CKAN)
+            raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)
         return result
 
-    def _get(self, target: str, max_bytes: int) -> Reply:
+    def _get(self, target: str, max_bytes: int) -> CkanResponse:
         """Send a GET request. Redirects are followed here, so that the transport checks every URL."""
         url = f"{self._site}/"
         for _request in range(MAX_REDIRECTS + 1):
             if (seconds := self._deadline - time.monotonic()) <= 0:
-                raise CatalogueFailed(Failure.TIMEOUT)
+                raise CatalogueFailed(SubscriptionFailureCode.TIMEOUT)
             try:
                 url = encode_url(urljoin(url, target))
             except (ValueError, CatalogueFailed) as error:
-                raise CatalogueFailed(Failure.ADDRESS_FORBIDDEN) from error
+                raise CatalogueFailed(SubscriptionFailureCode.ADDRESS_FORBIDDEN) from error
             reply = self._transport(url, min(max_bytes, self._bytes_left), seconds)
             self._bytes_left -= len(reply.body)
             if reply.status not in _REDIRECTS or not reply.location:
                 return reply
             target = reply.location
-        raise CatalogueFailed(Failure.REDIRECTS)
+        raise CatalogueFailed(SubscriptionFailureCode.REDIRECTS)
 
 
-def _failure(reply: Reply, failure: Failure | None = None, detail: str = "") -> CatalogueFailed:
+def _failure(reply: CkanResponse, failure: SubscriptionFailureCode | None = None, detail: str = "") -> CatalogueFailed:
     """Return the error for a failed response. Unless `failure` is given, the HTTP status decides."""
-    other = Failure.SERVER_ERROR if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR else Failure.REJECTED
+    other = (
+        SubscriptionFailureCode.SERVER_ERROR
+        if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+        else SubscriptionFailureCode.REJECTED
+    )
     failure = failure or _BY_STATUS.get(reply.status, other)
     return CatalogueFailed(failure, f"HTTP {reply.status} {detail}".strip(), retry_after=reply.retry_after)

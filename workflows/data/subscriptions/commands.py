@@ -43,12 +43,12 @@ def subscribe(uow: UnitOfWork, catalogue: str, address: str, titles: Mapping[str
 
 def refresh_now(uow: UnitOfWork, subscription_id: int) -> None:
     """Queue a refresh."""
-    SubscriptionRefresher.request(uow, _managed(uow, subscription_id, lock=False).id)
+    SubscriptionRefresher.request(uow, _load_subscription(uow, subscription_id, lock=False).id)
 
 
 def configure(uow: UnitOfWork, subscription_id: int, *, interval_days: int, owner_id: str) -> None:
     """Change the schedule and the owner."""
-    subscription = _managed(uow, subscription_id)
+    subscription = _load_subscription(uow, subscription_id)
     if interval_days not in INTERVALS:
         raise InvalidField(field="interval_days")
     if owner_id not in possible_owners(uow.session, subscription.catalogue, uow.now):
@@ -61,7 +61,7 @@ def configure(uow: UnitOfWork, subscription_id: int, *, interval_days: int, owne
 
 def decline(uow: UnitOfWork, subscription_id: int, import_id: int) -> None:
     """Discard a preview. The same changes are not offered again."""
-    subscription = _managed(uow, subscription_id)
+    subscription = _load_subscription(uow, subscription_id)
     waiting = {
         table.import_id: table for table in sync_decisions(uow, subscription) if table.state == TableState.WAITING
     }
@@ -84,7 +84,7 @@ def offer_again(uow: UnitOfWork, subscription_id: int, table_id: int) -> None:
 
 def unsubscribe(uow: UnitOfWork, subscription_id: int) -> str:
     """Delete a subscription with its previews, and return its catalogue. Imported values stay."""
-    subscription = _managed(uow, subscription_id)
+    subscription = _load_subscription(uow, subscription_id)
     for table in sync_decisions(uow, subscription):
         close_preview(uow, table, TableState.IGNORED)
         uow.session.delete(table)
@@ -94,14 +94,14 @@ def unsubscribe(uow: UnitOfWork, subscription_id: int) -> str:
     return subscription.catalogue
 
 
-def _managed(uow: UnitOfWork, subscription_id: int, *, lock: bool = True) -> Subscription:
+def _load_subscription(uow: UnitOfWork, subscription_id: int, *, lock: bool = True) -> Subscription:
     return managed_subscription(uow.session, subscription_id, access_of(uow.session, uow.actor, uow.now), lock=lock)
 
 
 def _reset_table(uow: UnitOfWork, subscription_id: int, table_id: int) -> SubscribedTable:
     """Queue a refresh, and clear a table's hashes and failure so that it counts as never read."""
     refresh_now(uow, subscription_id)
-    for table in sync_decisions(uow, _managed(uow, subscription_id)):
+    for table in sync_decisions(uow, _load_subscription(uow, subscription_id)):
         if table.id == table_id:
             table.sha256 = table.fingerprint = table.failure = ""
             return table

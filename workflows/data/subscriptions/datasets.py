@@ -10,9 +10,9 @@ from typing import Any, Final
 from urllib.parse import quote, unquote
 
 from workflows.core.calendar import BANGKOK
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.units import FIELDS, published_unit
-from workflows.data.subscriptions.urls import LONGEST_ADDRESS
+from workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 FORMATS: Final = ("csv", "xlsx", "xls", "ods", "tsv", "xlsm")
 """The file formats that are downloaded, in order of preference."""
@@ -73,13 +73,13 @@ class Dataset:
 def read_dataset(site: str, package: object) -> Dataset:
     """Read a result of `package_show` or `package_search`."""
     if not isinstance(package, dict) or not (key := text_of(package.get("id")) or text_of(package.get("name"))):
-        raise CatalogueFailed(Failure.NOT_CKAN)
+        raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)
     fields = {text_of(extra.get("key")): extra.get("value") for extra in objects_of(package.get("extras"))} | package
     name = text_of(fields.get("name")) or key
-    modified_on = _day(fields.get("metadata_modified"))
+    modified_on = _bangkok_date(fields.get("metadata_modified"))
     organisation = "".join(text_of(entry.get("title")) for entry in objects_of([fields.get("organization")]))
     active = [entry for entry in objects_of(fields.get("resources")) if entry.get("state") != "deleted"]
-    resources = {resource.id: resource for resource in (_resource(entry, fields) for entry in active)}
+    resources = {resource.id: resource for resource in (_read_resource(entry, fields) for entry in active)}
     tables = _select_tables(list(resources.values()))
     return Dataset(
         id=key,
@@ -106,8 +106,8 @@ def objects_of(value: object) -> list[dict[str, Any]]:
     return [element for element in value if isinstance(element, dict)] if isinstance(value, list) else []
 
 
-def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Resource:
-    url = text_of(fields.get("url"), LONGEST_ADDRESS + 1)
+def _read_resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Resource:
+    url = text_of(fields.get("url"), MAX_URL_LENGTH + 1)
     file_name = text_of(unquote(url.partition("?")[0].rpartition("/")[2]))
     hints = (file_name, text_of(fields.get("format")), text_of(fields.get("mimetype")))
     words = (_ALIASES.get(word, word) for word in (re.split(r"\W", hint.lower())[-1] for hint in hints))
@@ -121,7 +121,7 @@ def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Re
         format=file_format if url and file_format in FORMATS and not is_datastore else "",
         has_datastore=is_datastore or str(fields.get("datastore_active")).lower() == "true",
         # CKAN sets `last_modified` only for uploads. Its own pages show `created` for a link.
-        modified_on=_day(fields.get("last_modified")) or _day(fields.get("created")),
+        modified_on=_bangkok_date(fields.get("last_modified")) or _bangkok_date(fields.get("created")),
         unit=unit.certain,
         unit_candidates=unit.candidates,
     )
@@ -146,7 +146,7 @@ def _unit_fields(fields: Mapping[str, object], prefix: str) -> dict[str, str]:
     return {name: text_of(fields.get(prefix + name)) for name in FIELDS}
 
 
-def _day(value: object) -> dt.date | None:
+def _bangkok_date(value: object) -> dt.date | None:
     """Return the day in Thailand. CKAN's timestamps are in UTC and have no offset."""
     try:
         moment = dt.datetime.fromisoformat(text_of(value))

@@ -8,7 +8,7 @@ from typing import Final
 from workflows.core.errors import DomainError
 
 
-class Failure(StrEnum):
+class SubscriptionFailureCode(StrEnum):
     """The stored code of a failure."""
 
     INVALID_ADDRESS = "invalid_address"
@@ -34,13 +34,13 @@ class Failure(StrEnum):
 
 TEMPORARY: Final = frozenset(
     {
-        Failure.UNREACHABLE,
-        Failure.PROXY,
-        Failure.TIMEOUT,
-        Failure.NOT_CKAN,
-        Failure.RATE_LIMITED,
-        Failure.SERVER_ERROR,
-        Failure.INCOMPLETE,
+        SubscriptionFailureCode.UNREACHABLE,
+        SubscriptionFailureCode.PROXY,
+        SubscriptionFailureCode.TIMEOUT,
+        SubscriptionFailureCode.NOT_CKAN,
+        SubscriptionFailureCode.RATE_LIMITED,
+        SubscriptionFailureCode.SERVER_ERROR,
+        SubscriptionFailureCode.INCOMPLETE,
     }
 )
 """The failures that are retried before the owner is notified. A maintenance page gives `NOT_CKAN`."""
@@ -51,7 +51,7 @@ class CatalogueFailed(DomainError):
 
     code = "ckan_failed"
 
-    def __init__(self, failure: Failure, detail: str = "", *, retry_after: int = 0) -> None:
+    def __init__(self, failure: SubscriptionFailureCode, detail: str = "", *, retry_after: int = 0) -> None:
         super().__init__(failure=failure.value)
         self.failure = failure
         self.detail = detail

@@ -15,13 +15,13 @@ from workflows.data.imports.reading import DataOptions, read_file
 from workflows.data.states import Channel
 from workflows.data.subscriptions.ckan import Ckan, Transport
 from workflows.data.subscriptions.datasets import Dataset, Resource
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.models import Subscription, TableState
 from workflows.data.subscriptions.queries import TableStatus, tables_of
 from workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.store import Parsed
+from workflows.imports.store import ParsedFile
 
 MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50
@@ -41,7 +41,7 @@ class FetchedTable:
     is_ignored: bool = False
     sha256: str = ""
     answers: Answers = field(default_factory=Answers)
-    parsed: Parsed | None = None
+    parsed: ParsedFile | None = None
     """None if the file has not changed or was not read."""
     fingerprint: str = ""
     """A hash of the changes that the owner has to review, or an empty string if there are none."""
@@ -61,9 +61,11 @@ def fetch(
     ckan = Ckan(site, transport, seconds=MAX_SECONDS)
     dataset = ckan.dataset(name)
     if not 0 < len(dataset.tables) <= MAX_TABLES:
-        raise CatalogueFailed(Failure.OVER_LIMIT if dataset.tables else Failure.NO_TABLES)
+        raise CatalogueFailed(
+            SubscriptionFailureCode.OVER_LIMIT if dataset.tables else SubscriptionFailureCode.NO_TABLES
+        )
     with engine.reading() as read:
-        tables = _match(tables_of(read.session, subscription_id)[subscription_id], dataset.tables)
+        tables = _match_known_tables(tables_of(read.session, subscription_id)[subscription_id], dataset.tables)
     active = [table for table in tables if not table.is_ignored]
     for done, table in enumerate(active):
         progress.report(done, len(active))
@@ -72,17 +74,17 @@ def fetch(
             if (sha256 := hashlib.sha256(content).hexdigest()) != table.sha256:
                 table.sha256 = sha256
                 with engine.reading() as read:
-                    _read(read, catalogue, dataset, table, content)
+                    _read_table(read, catalogue, dataset, table, content)
         except FileUnreadable as error:
-            table.error = CatalogueFailed(Failure.UNREADABLE, error.reason.value)
+            table.error = CatalogueFailed(SubscriptionFailureCode.UNREADABLE, error.reason.value)
         except CatalogueFailed as error:
-            if error.failure is Failure.RATE_LIMITED:
+            if error.failure is SubscriptionFailureCode.RATE_LIMITED:
                 raise
             table.error = error
     return dataset, tables
 
 
-def _match(known: list[TableStatus], resources: Sequence[Resource]) -> list[FetchedTable]:
+def _match_known_tables(known: list[TableStatus], resources: Sequence[Resource]) -> list[FetchedTable]:
     """Recognise each table by its id or its name, or as the replacement of a dataset's only table."""
     pairs: dict[Resource, TableStatus] = {}
     if len(known) == len(resources) == 1 and known[0].state is not TableState.IGNORED:
@@ -118,7 +120,7 @@ def _forget_outdated_unit(table: FetchedTable) -> None:
         table.sha256 = ""
 
 
-def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
+def _read_table(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
     """Parse a file with the owner's saved answers, and store the result and its fingerprint in `table`."""
     resource = table.resource
     answers = table.answers
@@ -138,7 +140,7 @@ def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTabl
     if answers.choices and set(answers.headings) <= set(headings):
         with suppress(InvalidChoice):  # The preview then asks again.
             parsed = read_file(read.session, catalogue, content, options, answers.choices)
-    lines, rejected = _to_review(read, catalogue, resource.name, parsed)
+    lines, rejected = _changes_to_review(read, catalogue, resource.name, parsed)
     if not lines and rejected > answers.rejected:  # New figures that cannot be read must not look like no change.
         lines = [f"{rejected} rejected"]
     table.parsed = replace(parsed, sha256=table.sha256)
@@ -154,7 +156,7 @@ def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTabl
     )
 
 
-def _to_review(read: UnitOfWork, catalogue: str, name: str, parsed: Parsed) -> tuple[list[str], int]:
+def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: ParsedFile) -> tuple[list[str], int]:
     """Return a line for each change, regardless of the file's format, and the number of rejected cells."""
     if parsed.refusal or parsed.interpretation.questions:
         sheets = parsed.source.sheets if parsed.source else ()

@@ -15,7 +15,7 @@ from workflows.core.jobs.leases import Lease, Save
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.data.subscriptions.ckan import Transport
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.fetching import fetch
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
@@ -74,7 +74,7 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
             with self._engine.unit_of_work() as uow:
                 if subscription_id in due and not self.running(uow.session, subscription_id):
                     self.request(uow, subscription_id)
-                if subscription := _locked(uow, subscription_id):
+                if subscription := _lock_subscription(uow, subscription_id):
                     sync_decisions(uow, subscription)
                     if subscription_id in due:
                         subscription.next_at = next_refresh(subscription, now)
@@ -87,7 +87,7 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
             return _save_failure(payload.subscription_id, error)
 
         def save(uow: UnitOfWork) -> None:
-            if fetched and (subscription := _locked(uow, payload.subscription_id)):
+            if fetched and (subscription := _lock_subscription(uow, payload.subscription_id)):
                 save_refresh(uow, subscription, *fetched)
 
         return save
@@ -97,16 +97,18 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
         with self._engine.reading() as read:
             subscription_id = int(read.session.get_one(QueuedJob, lease.job_id).key)
         name = type(error).__name__
-        self._finish(lease, _save_failure(subscription_id, CatalogueFailed(Failure.INTERNAL, name)), error=name)
+        self._finish(
+            lease, _save_failure(subscription_id, CatalogueFailed(SubscriptionFailureCode.INTERNAL, name)), error=name
+        )
 
 
-def _locked(uow: UnitOfWork, subscription_id: int) -> Subscription | None:
+def _lock_subscription(uow: UnitOfWork, subscription_id: int) -> Subscription | None:
     return uow.session.get(Subscription, subscription_id, with_for_update=True)
 
 
 def _save_failure(subscription_id: int, error: CatalogueFailed) -> Save:
     def save(uow: UnitOfWork) -> None:
-        if subscription := _locked(uow, subscription_id):
+        if subscription := _lock_subscription(uow, subscription_id):
             finish_refresh(uow, subscription, error)
 
     return save

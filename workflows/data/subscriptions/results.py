@@ -21,8 +21,8 @@ from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER
 from workflows.organization.structure.installation_scope import planner_of
 
 RETRY_DELAYS: Final = (dt.timedelta(hours=1), dt.timedelta(hours=6))
-_LONGEST_RETRY_AFTER: Final = dt.timedelta(days=1)
-_SKIPPED_SHOWN: Final = 50
+_MAX_RETRY_AFTER: Final = dt.timedelta(days=1)
+_MAX_SKIPPED_NAMES: Final = 50
 
 
 def save_refresh(
@@ -32,7 +32,7 @@ def save_refresh(
     subscription.title = dataset.title
     subscription.url = dataset.url
     subscription.publisher = dataset.publisher
-    subscription.skipped = "\n".join(dataset.skipped[:_SKIPPED_SHOWN])
+    subscription.skipped = "\n".join(dataset.skipped[:_MAX_SKIPPED_NAMES])
     known = {table.id: table for table in sync_decisions(uow, subscription)}
     tables = [
         known.pop(fetched.table_id) if fetched.table_id in known else _new_table(uow, subscription, fetched)
@@ -45,7 +45,7 @@ def save_refresh(
     for table, fetched in zip(tables, fetched_tables, strict=True):
         table.resource = fetched.resource.id
         table.name = fetched.resource.name
-        table.failure, table.failure_detail = _columns(fetched.error)
+        table.failure, table.failure_detail = _failure_columns(fetched.error)
         if fetched.parsed is None or table.state == TableState.IGNORED:
             continue
         table.sha256 = fetched.sha256
@@ -70,7 +70,7 @@ def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: Catalogue
     """Schedule the next refresh. Retry a temporary failure, and report a lasting one once."""
     subscription.checked_at = uow.now
     subscription.next_at = next_refresh(subscription, uow.now)
-    subscription.failure, subscription.failure_detail = _columns(error)
+    subscription.failure, subscription.failure_detail = _failure_columns(error)
     if error is None:
         subscription.failures = 0
         subscription.reported_failure = ""
@@ -78,7 +78,7 @@ def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: Catalogue
     subscription.failures += 1
     cause = "temporary" if error.failure in TEMPORARY else error.failure.value
     if error.failure in TEMPORARY and subscription.failures <= len(RETRY_DELAYS):
-        requested_delay = min(dt.timedelta(seconds=error.retry_after), _LONGEST_RETRY_AFTER)
+        requested_delay = min(dt.timedelta(seconds=error.retry_after), _MAX_RETRY_AFTER)
         subscription.next_at = uow.now + max(RETRY_DELAYS[subscription.failures - 1], requested_delay)
     elif subscription.reported_failure != cause:
         subscription.reported_failure = cause
@@ -123,7 +123,7 @@ def _new_table(uow: UnitOfWork, subscription: Subscription, fetched: FetchedTabl
     return table
 
 
-def _columns(error: CatalogueFailed | None) -> tuple[str, str]:
+def _failure_columns(error: CatalogueFailed | None) -> tuple[str, str]:
     return (error.failure.value, error.detail) if error else ("", "")
 
 

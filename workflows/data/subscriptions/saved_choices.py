@@ -10,10 +10,10 @@ from workflows.data.subscriptions.queries import TableStatus
 from workflows.imports.layouts import header_layouts
 from workflows.imports.models import ImportState
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
-from workflows.imports.readers.tables import OF_YEAR
-from workflows.imports.store import Parsed, choices_of, options_of
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from workflows.imports.store import ParsedFile, choices_of, options_of
 
-_ONE_VERSION_ONLY: Final = frozenset(
+_VERSION_SPECIFIC_CHOICES: Final = frozenset(
     {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.STORED_FIGURES, Aspect.PERIOD}
 )
 """The choices that are not carried over.
@@ -55,7 +55,7 @@ def answers_of(status: TableStatus) -> Answers:
     choices = {
         key: value
         for key, value in choices_of(stored).items()
-        if split_key(key)[0] not in _ONE_VERSION_ONLY and not value.startswith(OF_YEAR)
+        if split_key(key)[0] not in _VERSION_SPECIFIC_CHOICES and not value.startswith(YEAR_FIELD_PREFIX)
     }
     entered = options_of(stored)
     defaults = {"source": "", "measure": "", "unit": answers.published_unit}
@@ -63,7 +63,7 @@ def answers_of(status: TableStatus) -> Answers:
     return replace(answers, choices=choices, options=options)
 
 
-def headings_of(parsed: Parsed) -> list[str]:
+def headings_of(parsed: ParsedFile) -> list[str]:
     """Identify each column by its letters and the hash of its heading."""
     layouts = header_layouts(parsed.source, parsed.interpretation).values() if parsed.source else ()
     return [f"{letters}:{heading[:16]}" for layout in layouts for letters, heading in layout.headings.items()]

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import Final
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
 
-from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 
-LONGEST_ADDRESS: Final = 4_000  # Percent-encoding makes nine characters of each Thai letter.
+MAX_URL_LENGTH: Final = 4_000  # Percent-encoding makes nine characters of each Thai letter.
 _PAGES: Final = frozenset({"dataset", "organization", "group", "api", "about"})
 _TABS: Final = frozenset({"activity", "groups", "resources", "edit", "about"})
 _LOCALE: Final = re.compile(r"th|en|[a-z]{2}_[A-Z]{2}")
@@ -33,7 +33,7 @@ def parse_address(text: str) -> Address:
     text = text.strip().strip('<>"\u200b\ufeff')
     parts = urlsplit(encode_url(text if "://" in text else f"https://{text}"))
     if parts.scheme not in {"http", "https"} or "@" in parts.netloc or ("://" not in text and "." not in parts.netloc):
-        raise CatalogueFailed(Failure.INVALID_ADDRESS)
+        raise CatalogueFailed(SubscriptionFailureCode.INVALID_ADDRESS)
     segments = [segment for segment in parts.path.split("/") if segment]
     query = dict(parse_qsl(parts.query))
     start = next((index for index, segment in enumerate(segments) if segment in _PAGES), len(segments))
@@ -65,8 +65,8 @@ def encode_url(url: str) -> str:
         path, query = (quote(component, safe="%/:?@!$&'()*+,;=") for component in (parts.path, parts.query))
         is_valid = parts.hostname and parts.port != 0 and host.isprintable() and " " not in host
     except ValueError as error:
-        raise CatalogueFailed(Failure.INVALID_ADDRESS) from error
+        raise CatalogueFailed(SubscriptionFailureCode.INVALID_ADDRESS) from error
     encoded = parts._replace(netloc=host, path=path, query=query, fragment="").geturl()
-    if not is_valid or len(encoded) > LONGEST_ADDRESS:
-        raise CatalogueFailed(Failure.INVALID_ADDRESS)
+    if not is_valid or len(encoded) > MAX_URL_LENGTH:
+        raise CatalogueFailed(SubscriptionFailureCode.INVALID_ADDRESS)
     return encoded

@@ -10,7 +10,7 @@ from engine import read_variables
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from workflows.deadlines.analytics.owners import area_of, task_unit
 from workflows.deadlines.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
-from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 from workflows.deadlines.analytics.sources import INSTANCES, TASKS
 from workflows.deadlines.analytics.working_days import WorkingDays
 from workflows.plans.access.visibility import Sight
@@ -19,7 +19,7 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LARGEST_PAGE: Final = 500
+_MAX_PAGE_SIZE: Final = 500
 _MEASURED: Final = StepFact.state.in_(MEASURED_STATES)
 _SUBSETS: Final[dict[Subset, ColumnElement[bool]]] = {
     **{state: StepFact.state == state for state in (*MEASURED_STATES, Subset.CANCELLED, Subset.PAPER)},
@@ -47,7 +47,7 @@ def step_cases(
     limit: int = 50,
 ) -> CasePage:
     """List a step's executions: first the open ones, oldest first, and then the others, slowest first."""
-    scope = Scope(read, selection)
+    scope = AnalyticsScope(read, selection)
     if not (process_id + element_id).isprintable():
         return CasePage((), 0)
     query = select(StepFact.__table__).where(
@@ -60,7 +60,7 @@ def escalation_cases(
     read: UnitOfWork, selection: Selection, level: int, *, acted: bool = False, offset: int = 0, limit: int = 50
 ) -> CasePage:
     """List the task of each firing of an escalation level. `acted` keeps only those that action followed."""
-    scope = Scope(read, selection)
+    scope = AnalyticsScope(read, selection)
     if abs(level) >= 2**31:
         return CasePage((), 0)
     query = select(StepFact.__table__).where(
@@ -74,14 +74,18 @@ def escalation_cases(
 
 def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset: int = 0, limit: int = 50) -> CasePage:
     """List the instances that took a path, or all selected instances, newest first."""
-    query = select(CaseFact.__table__).where(Scope(read, selection).own_cases).order_by(CaseFact.instance_id.desc())
+    query = (
+        select(CaseFact.__table__)
+        .where(AnalyticsScope(read, selection).own_cases)
+        .order_by(CaseFact.instance_id.desc())
+    )
     if not key.isprintable():
         return CasePage((), 0)
     rows, total = _page(read, query.where(CaseFact.path_key == key) if key else query, offset, limit)
     days = WorkingDays(read.session)
     cases = (
         CaseRow(
-            **_identity(row, case),
+            **_identifying_fields(row, case),
             started_at=case.started_at,
             ended_at=case.ended_at,
             total_days=days.between(case.unit, case.started_at, case.ended_at or read.now),
@@ -91,7 +95,7 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
     return CasePage(tuple(cases), total)
 
 
-def _step_page(read: UnitOfWork, scope: Scope, query: Select[Any], offset: int, limit: int) -> CasePage:
+def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offset: int, limit: int) -> CasePage:
     rows, count = _page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
     days = WorkingDays(read.session)
     cases = []
@@ -106,7 +110,7 @@ def _step_page(read: UnitOfWork, scope: Scope, query: Select[Any], offset: int, 
         )
         cases.append(
             CaseRow(
-                **_identity(row, case),
+                **_identifying_fields(row, case),
                 started_at=row.started_at,
                 ended_at=row.ended_at,
                 total_days=total,
@@ -134,14 +138,12 @@ def _offices(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[in
     }
 
 
-def _page(
-    read: UnitOfWork, wanted: Select[Any], offset: int, limit: int
-) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
+def _page(read: UnitOfWork, query: Select[Any], offset: int, limit: int) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
     """Return a page of rows, each with the row of its instance, and the number of rows on all pages."""
     session = read.session
     instance = INSTANCES.c
-    total = session.execute(select(func.count()).select_from(wanted.order_by(None).subquery())).scalar_one()
-    rows = session.execute(wanted.offset(max(0, min(offset, total))).limit(max(0, min(limit, _LARGEST_PAGE)))).all()
+    total = session.execute(select(func.count()).select_from(query.order_by(None).subquery())).scalar_one()
+    rows = session.execute(query.offset(max(0, min(offset, total))).limit(max(0, min(limit, _MAX_PAGE_SIZE)))).all()
     case_rows = session.execute(
         select(CaseFact.unit, CaseFact.cycle_id, Document.plan_key)
         .add_columns(instance.id, instance.business_key, instance.started_at, instance.ended_at)
@@ -153,7 +155,7 @@ def _page(
     return [(row, cases[row.instance_id]) for row in rows], total
 
 
-def _identity(row: Row[Any], case: Row[Any]) -> dict[str, Any]:
+def _identifying_fields(row: Row[Any], case: Row[Any]) -> dict[str, Any]:
     return {
         "instance_id": str(case.id),
         "process_id": row.process_id,

@@ -15,11 +15,11 @@ from workflows.deadlines.analytics.sources import DEFINITIONS
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_ONCE_PER_BUNDLE: Final = ("national-review", "close_intake")
+_ONCE_PER_BATCH: Final = ("national-review", "close_intake")
 """A step whose loop is not rework. Each pass concerns different plans, which the diagram cannot show."""
 
 
-class Diagram:
+class AnalyticsDiagram:
     """One version of a process."""
 
     def __init__(self, process: Process) -> None:
@@ -42,8 +42,8 @@ class Diagram:
     @cached_property
     def _in_loops(self) -> frozenset[str]:
         graph = self._with_boundaries
-        looping = (key for key, after in graph.items() if key in _reach(graph, after, set()))
-        return frozenset(key for key in looping if (self.process.id, key) != _ONCE_PER_BUNDLE)
+        looping = (key for key, after in graph.items() if key in _reachable(graph, after, set()))
+        return frozenset(key for key in looping if (self.process.id, key) != _ONCE_PER_BATCH)
 
     @cached_property
     def waits(self) -> frozenset[str]:
@@ -63,8 +63,8 @@ class Diagram:
             return False
         elements = self.process.elements
         step_and_scopes = {element.id for element in self.enclosing(step_id)}
-        before_waiting = _reach(self._following, [flow.target], step_and_scopes | self.waits | {flow.source})
-        comes_back = not step_and_scopes.isdisjoint(_reach(self._following, [flow.target], set()))
+        before_waiting = _reachable(self._following, [flow.target], step_and_scopes | self.waits | {flow.source})
+        comes_back = not step_and_scopes.isdisjoint(_reachable(self._following, [flow.target], set()))
         return comes_back and any(self._has_work(elements[key]) for key in before_waiting)
 
     def corrections(self, flow: SequenceFlow, visited: Iterable[str]) -> set[str]:
@@ -75,7 +75,7 @@ class Diagram:
             for key, element in elements.items()
             if len(element.outgoing) > 1 and element.kind is ElementKind.EXCLUSIVE_GATEWAY
         }
-        added = _reach(self._following, [flow.target], {*visited, *choices}) & self._in_loops
+        added = _reachable(self._following, [flow.target], {*visited, *choices}) & self._in_loops
         return {key for key in elements if any(element.id in added for element in self.enclosing(key))}
 
     def _has_work(self, element: Element) -> bool:
@@ -89,14 +89,14 @@ class Diagram:
         following = self._following
         targets = {target for after in following.values() for target in after}
         starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
-        reached_without = {key: _reach(self._with_boundaries, starts, {key}) for key in following}
+        reached_without = {key: _reachable(self._with_boundaries, starts, {key}) for key in following}
         loop_flows = set()
         for flow in process.flows.values():
             source = process.elements[flow.source]
             if len(source.outgoing) == 1 or source.kind is ElementKind.PARALLEL_GATEWAY:
                 continue
             dominators = {key for key, reached in reached_without.items() if source.id not in reached}
-            if all(following[key] for key in _reach(following, [flow.target], dominators)):
+            if all(following[key] for key in _reachable(following, [flow.target], dominators)):
                 loop_flows.add(flow.id)
         # If every outgoing flow leads back, the gateway only selects how the loop continues.
         return frozenset(
@@ -117,7 +117,7 @@ class Diagram:
         }
 
 
-def _reach(graph: dict[str, list[str]], starts: Iterable[str], avoided: set[str]) -> set[str]:
+def _reachable(graph: dict[str, list[str]], starts: Iterable[str], avoided: set[str]) -> set[str]:
     return set(walk_from(starts, lambda key: () if key in avoided else graph[key])) - avoided
 
 
@@ -127,7 +127,7 @@ class Diagrams:
     def __init__(self, read: UnitOfWork) -> None:
         self._read = read
         self._versions: dict[str, dict[int, int]] = {}
-        self._loaded: dict[int, Diagram] = {}
+        self._loaded: dict[int, AnalyticsDiagram] = {}
         self._names: dict[tuple[str, int], dict[str, str | None]] = {}
 
     def versions(self, process_id: str) -> dict[int, int]:
@@ -138,11 +138,11 @@ class Diagrams:
             self._versions[process_id] = {row.version: row.id for row in rows}
         return self._versions[process_id]
 
-    def get(self, process_id: str, version: int) -> Diagram:
+    def get(self, process_id: str, version: int) -> AnalyticsDiagram:
         """Return a version that exists."""
         definition_id = self.versions(process_id)[version]
         if definition_id not in self._loaded:
-            self._loaded[definition_id] = Diagram(self._read.deployments.process(definition_id))
+            self._loaded[definition_id] = AnalyticsDiagram(self._read.deployments.process(definition_id))
         return self._loaded[definition_id]
 
     def name(self, process_id: str, element_id: str, version: int | None = None) -> str:

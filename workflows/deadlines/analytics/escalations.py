@@ -9,7 +9,7 @@ from sqlalchemy import func, select
 
 from workflows.deadlines.analytics.models import EscalationFact
 from workflows.deadlines.analytics.results import EscalationStats
-from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 def escalation_levels(read: UnitOfWork, selection: Selection) -> list[EscalationStats]:
     """Return the levels that have fired for the selected tasks, earliest first."""
     groups = (EscalationFact.level, EscalationFact.acted)
-    query = select(*groups, func.count()).where(Scope(read, selection).includes(EscalationFact)).group_by(*groups)
+    query = (
+        select(*groups, func.count()).where(AnalyticsScope(read, selection).includes(EscalationFact)).group_by(*groups)
+    )
     counts = Counter({(level, acted): count for level, acted, count in read.session.execute(query)})
     return [
         EscalationStats(level, fired=counts[level, True] + counts[level, False], acted=counts[level, True])

@@ -16,7 +16,7 @@ from workflows.core.calendar import BANGKOK
 from workflows.core.spreadsheets import csv_lines
 from workflows.deadlines.analytics.models import StepFact
 from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 from workflows.plans.models import Cycle
 
 if TYPE_CHECKING:
@@ -76,12 +76,12 @@ def event_log(
     """
     if file_format not in ("xes", "csv"):
         raise InvalidArgument(f"There is no format {file_format!r}. Use xes or csv.")
-    traces = _traces(read, Scope(read, selection), selection.version, cache(translate))
+    traces = _traces(read, AnalyticsScope(read, selection), selection.version, cache(translate))
     return _xes(traces) if file_format == "xes" else csv_lines(chain([_Event._fields], chain.from_iterable(traces)))
 
 
 def _traces(
-    read: UnitOfWork, scope: Scope, version: int | None, translate: Callable[[str], str]
+    read: UnitOfWork, scope: AnalyticsScope, version: int | None, translate: Callable[[str], str]
 ) -> Iterator[list[_Event]]:
     tree = scope.tree.c
     query = (

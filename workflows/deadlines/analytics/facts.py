@@ -15,9 +15,16 @@ from engine import Base
 from workflows.core.calendar import day_of
 from workflows.deadlines.analytics.diagrams import Diagrams
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, PathFact, StepFact
-from workflows.deadlines.analytics.owners import Owner, Owners, Papers, area_of, read_papers, task_unit
+from workflows.deadlines.analytics.owners import (
+    Owner,
+    Owners,
+    PaperEntries,
+    area_of,
+    read_paper_record_tasks,
+    task_unit,
+)
 from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.sources import Source, read_sources
+from workflows.deadlines.analytics.sources import InstanceRecords, read_sources
 from workflows.deadlines.analytics.trace import Execution, Trace, state_of
 from workflows.deadlines.analytics.working_days import WorkingDays
 
@@ -26,7 +33,7 @@ if TYPE_CHECKING:
 
 ACTION_DAYS: Final = 3
 """The working days after an escalation within which an action counts as following it."""
-_COPIED: Final = ("element_id", "version", "task_id", "child_id", "started_at", "claimed_at", "ended_at")
+_COPIED_FIELDS: Final = ("element_id", "version", "task_id", "child_id", "started_at", "claimed_at", "ended_at")
 
 
 def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> None:
@@ -43,7 +50,7 @@ def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> Non
     for table in (CaseFact, StepFact, EscalationFact):
         session.connection().execute(delete(table).where(table.instance_id.in_(ids)))
     calls = select(StepFact.child_id, StepFact.is_rework, StepFact.state).where(StepFact.child_id.in_(ids))
-    batch = _Batch(WorkingDays(session), read_papers(session, owners), session.execute(calls).all())
+    batch = _Batch(WorkingDays(session), read_paper_record_tasks(session, owners), session.execute(calls).all())
     for source, trace, owner in zip(sources, traces, owners, strict=True):
         batch.add_case(source, trace, owner, calendar_revision)
         batch.add_steps(source, trace, owner)
@@ -61,7 +68,7 @@ def _task_area(step: Execution) -> str | None:
 class _Batch:
     """Collects the rows to insert."""
 
-    def __init__(self, days: WorkingDays, papers: Papers, calls: Sequence[Row[int | None, bool, str]]) -> None:
+    def __init__(self, days: WorkingDays, papers: PaperEntries, calls: Sequence[Row[int | None, bool, str]]) -> None:
         self.rows: defaultdict[type[Base], list[dict[str, object]]] = defaultdict(list)
         self.paths: dict[str, dict[str, object]] = {}
         self._days = days
@@ -69,7 +76,7 @@ class _Batch:
         self._repeated_calls = {call.child_id for call in calls if call.is_rework}
         self._timed_out_calls = {call.child_id for call in calls if call.state == Subset.TIMED_OUT}
 
-    def add_case(self, source: Source, trace: Trace, owner: Owner, calendar_revision: int) -> None:
+    def add_case(self, source: InstanceRecords, trace: Trace, owner: Owner, calendar_revision: int) -> None:
         instance = source.instance
         flows = sorted(trace.flows)
         state = str(state_of(instance.state))
@@ -99,7 +106,7 @@ class _Batch:
             }
         )
 
-    def add_steps(self, source: Source, trace: Trace, owner: Owner) -> None:
+    def add_steps(self, source: InstanceRecords, trace: Trace, owner: Owner) -> None:
         instance_id = source.instance.id
         process_id = source.instance.process_id
         fired = defaultdict(list)
@@ -121,7 +128,7 @@ class _Batch:
             self.rows[StepFact].append(
                 {
                     **key,
-                    **{name: getattr(step, name) for name in _COPIED},
+                    **{name: getattr(step, name) for name in _COPIED_FIELDS},
                     "process_id": process_id,
                     "kind": str(step.kind),
                     "state": str(state),

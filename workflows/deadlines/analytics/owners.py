@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
 from workflows.deadlines.analytics.models import CaseFact
-from workflows.deadlines.analytics.sources import Source
+from workflows.deadlines.analytics.sources import InstanceRecords
 from workflows.deadlines.overview.visibility import home_of
 from workflows.organization.assignees import UNIT
 from workflows.organization.geography import NATION, areas_or_nation
-from workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, Step
+from workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, PlanStep
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +28,7 @@ class Owner:
 
 
 @dataclass(frozen=True, slots=True)
-class Papers:
+class PaperEntries:
     """The tasks that were recorded from paper, and the days on which a paper was entered for each cycle and unit."""
 
     tasks: set[str] = field(default_factory=set)
@@ -48,12 +48,12 @@ def task_unit(groups: Sequence[str]) -> str:
 class Owners:
     """Finds the owners of a batch of instances. Look up callers before the instances that they called."""
 
-    def __init__(self, session: Session, sources: Sequence[Source]) -> None:
+    def __init__(self, session: Session, sources: Sequence[InstanceRecords]) -> None:
         instances = [source.instance for source in sources]
         keys = {instance.business_key for instance in instances} - {None}
         callers = CaseFact.instance_id.in_({instance.parent_id for instance in instances} - {None})
         caller_facts = select(CaseFact.instance_id, CaseFact.unit, CaseFact.region, CaseFact.cycle_id).where(callers)
-        self._known = {
+        self._by_instance = {
             row.instance_id: Owner(row.unit, row.region, row.cycle_id) for row in session.execute(caller_facts)
         }
         cycles = session.execute(select(Cycle.code, Cycle.id).where(Cycle.code.in_(keys)))
@@ -75,20 +75,20 @@ class Owners:
             if key is not None
         }
 
-    def of(self, source: Source, task_areas: Collection[str]) -> Owner:
+    def of(self, source: InstanceRecords, task_areas: Collection[str]) -> Owner:
         """Return the owner of an instance's plan, caller or cycle, or else the unit that it names."""
         instance = source.instance
-        owner = self._known[instance.id] = (
+        owner = self._by_instance[instance.id] = (
             self._plans.get(instance.business_key)
             or self._plans.get(instance.id)
-            or self._known.get(instance.parent_id)
+            or self._by_instance.get(instance.parent_id)
             or self._cycles.get(instance.business_key)
             or _named_owner(source, task_areas)
         )
         return owner
 
 
-def _named_owner(source: Source, task_areas: Collection[str]) -> Owner:
+def _named_owner(source: InstanceRecords, task_areas: Collection[str]) -> Owner:
     """Use the start variable `unit`, or else the one area in which all tasks are done."""
     unit = source.history[0].details.get("variables", {}).get(UNIT) if source.history else None
     if not isinstance(unit, str):
@@ -97,20 +97,20 @@ def _named_owner(source: Source, task_areas: Collection[str]) -> Owner:
     return Owner(area_of(unit), within[0] if within else "")
 
 
-def read_papers(session: Session, owners: Collection[Owner]) -> Papers:
+def read_paper_record_tasks(session: Session, owners: Collection[Owner]) -> PaperEntries:
     """Return the tasks and days with paper records in the cycles of these owners."""
     cycles = {owner.cycle_id for owner in owners} - {None}
     if not cycles:
-        return Papers()
+        return PaperEntries()
     plans = select(Document.id).where(
         Document.cycle_id.in_(cycles), Document.unit.in_({owner.unit for owner in owners})
     )
-    steps = or_(Step.document_id.in_(plans), Step.document_id.is_(None))
-    tasks = select(Step.task_id).where(steps, Step.paper_id.is_not(None))
+    steps = or_(PlanStep.document_id.in_(plans), PlanStep.document_id.is_(None))
+    tasks = select(PlanStep.task_id).where(steps, PlanStep.paper_id.is_not(None))
     entered = select(Document.cycle_id, Document.unit, PaperRecord.entered_at).where(
         Document.id == PaperRecord.document_id, Document.id.in_(plans.correlate(None))
     )
-    return Papers(
+    return PaperEntries(
         set(session.scalars(tasks)),
         {(cycle, unit, day_of(entered_at)) for cycle, unit, entered_at in session.execute(entered)},
     )

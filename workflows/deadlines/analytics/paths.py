@@ -9,7 +9,7 @@ from sqlalchemy import func, select
 
 from workflows.deadlines.analytics.models import CaseFact, PathFact
 from workflows.deadlines.analytics.results import PathStats, Subset
-from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 def common_paths(read: UnitOfWork, selection: Selection, limit: int = 10) -> list[PathStats]:
     """Return the most frequent paths. The path of an open instance is what it has done so far."""
-    scope = Scope(read, selection)
+    scope = AnalyticsScope(read, selection)
     counts = (
         select(CaseFact.path_key, CaseFact.state, func.count().label("cases"))
         .where(scope.own_cases)

@@ -20,7 +20,7 @@ from workflows.core.calendar.models import CalendarRevision, Holiday
 from workflows.deadlines.analytics.facts import derive
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from workflows.deadlines.analytics.sources import INSTANCES, LEVEL_FIRED
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -29,11 +29,11 @@ PAGE_BATCHES: Final = 10
 """How many batches a page or one round of the worker may derive."""
 _BATCH_INSTANCES: Final = 200
 _BATCH_ENTRIES: Final = 5_000  # keeps SQLite's write lock short
-_EVERY: Final = dt.timedelta(minutes=2)
+_REFRESH_INTERVAL: Final = dt.timedelta(minutes=2)
 _OUTDATED: Final = -1
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170044)")
+_ADVISORY_LOCK: Final = text("SELECT pg_advisory_xact_lock(5170044)")
 _REVISION: Final = select(func.coalesce(func.max(CalendarRevision.id), 0))
-_I: Final = INSTANCES.c
+_INSTANCE: Final = INSTANCES.c
 
 
 def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
@@ -71,7 +71,7 @@ class Refresher:
 
     def __call__(self, now: dt.datetime) -> None:
         """Refresh the tables if a refresh is due."""
-        if self._finished is not None and self._finished <= now < self._finished + _EVERY:
+        if self._finished is not None and self._finished <= now < self._finished + _REFRESH_INTERVAL:
             return
         self._finished = now  # A refresh that fails is not repeated in every round.
         with suppress(DatabaseUnavailable):  # The worker reports outages itself.
@@ -82,7 +82,7 @@ class Refresher:
 def _lock(session: Session) -> int:
     """Wait for other refreshes, and return the calendar's revision. SQLite has only one writer anyway."""
     if session.connection().dialect.name == "postgresql":
-        session.execute(_ONE_AT_A_TIME)
+        session.execute(_ADVISORY_LOCK)
     return int(session.execute(_REVISION).scalar_one())
 
 
@@ -111,33 +111,37 @@ def _outdated(session: Session, batches: int | None = None, *, among: list[int] 
     The query reads one instance more than the batches can hold, so that the caller sees whether any remain.
     """
     limit = None if batches is None else batches * _BATCH_INSTANCES + 1
-    instances = select(_I.id, _I.history_count).limit(limit)
+    instances = select(_INSTANCE.id, _INSTANCE.history_count).limit(limit)
     if among is not None:
-        instances = instances.where(_I.id.in_(among))
-    with_cases = instances.outerjoin(CaseFact, CaseFact.instance_id == _I.id).order_by(_I.id)
-    changed = session.execute(with_cases.where(CaseFact.history_count.is_distinct_from(_I.history_count))).all()
+        instances = instances.where(_INSTANCE.id.in_(among))
+    with_cases = instances.outerjoin(CaseFact, CaseFact.instance_id == _INSTANCE.id).order_by(_INSTANCE.id)
+    changed = session.execute(with_cases.where(CaseFact.history_count.is_distinct_from(_INSTANCE.history_count))).all()
     derived = select(EscalationFact.event_id).where(
-        EscalationFact.instance_id == Clock.instance_id, EscalationFact.event_id == ClockEvent.id
+        EscalationFact.instance_id == TaskDeadline.instance_id, EscalationFact.event_id == DeadlineEvent.id
     )
     new_events = select(func.count()).where(
-        ClockEvent.clock_id == Clock.id,
+        DeadlineEvent.clock_id == TaskDeadline.id,
         LEVEL_FIRED,
-        ~derived.correlate(Clock, ClockEvent).exists(),
+        ~derived.correlate(TaskDeadline, DeadlineEvent).exists(),
     )
-    escalated = select(Clock.instance_id).where(
-        Clock.ended_at.is_(None), Clock.climbed.is_not(None), new_events.scalar_subquery() > 0
+    escalated = select(TaskDeadline.instance_id).where(
+        TaskDeadline.ended_at.is_(None), TaskDeadline.climbed.is_not(None), new_events.scalar_subquery() > 0
     )
-    notified = session.execute(instances.where(_I.id.in_(escalated))).all()
+    notified = session.execute(instances.where(_INSTANCE.id.in_(escalated))).all()
     return {row.id: row.history_count for row in (*changed, *notified)}
 
 
 def _outdated_callers(session: Session, ids: list[int]) -> list[int]:
     """Find the callers whose rows miss the start or the end of a call, neither of which changes their own history."""
     recorded_call = select(StepFact.child_id).where(
-        StepFact.child_id == _I.id, StepFact.ended_at.is_not_distinct_from(_I.ended_at)
+        StepFact.child_id == _INSTANCE.id, StepFact.ended_at.is_not_distinct_from(_INSTANCE.ended_at)
     )
     return list(
-        session.scalars(select(_I.parent_id).where(_I.id.in_(ids), _I.parent_id.is_not(None), ~recorded_call.exists()))
+        session.scalars(
+            select(_INSTANCE.parent_id).where(
+                _INSTANCE.id.in_(ids), _INSTANCE.parent_id.is_not(None), ~recorded_call.exists()
+            )
+        )
     )
 
 

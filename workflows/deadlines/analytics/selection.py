@@ -53,7 +53,7 @@ def visible_processes(read: UnitOfWork, visibility: Sight) -> list[str]:
     return sorted(read.session.scalars(select(CaseFact.process_id).where(visible_cases(read, visibility)).distinct()))
 
 
-class Scope:
+class AnalyticsScope:
     """A validated selection, with the SQL conditions for it.
 
     Raises:
@@ -70,7 +70,7 @@ class Scope:
             message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
             raise ProcessNotFound(message, process_id=selection.process_id)
         self._allowed = and_(visible_cases(read, selection.sight), *self._filters())
-        self._own = CaseFact.process_id == selection.process_id
+        self._is_selected_process = CaseFact.process_id == selection.process_id
         self.tree = self._tree()
         """The selected instances and those that they called, each with the `top_id` of its outermost caller."""
 
@@ -78,7 +78,9 @@ class Scope:
     def own_cases(self) -> ColumnElement[bool]:
         """The condition on `CaseFact` for the instances of the process itself."""
         version = self._selection.version
-        return and_(self._own, self._allowed, true() if version is None else CaseFact.version == version)
+        return and_(
+            self._is_selected_process, self._allowed, true() if version is None else CaseFact.version == version
+        )
 
     def processes(self) -> list[str]:
         """Return the processes that the selected instances belong to."""
@@ -91,7 +93,7 @@ class Scope:
         ids = select(self.tree.c.instance_id)
         if self._selection.version is None:
             return instance.in_(ids)
-        called = select(literal(1)).where(CaseFact.instance_id == table.instance_id, ~self._own)
+        called = select(literal(1)).where(CaseFact.instance_id == table.instance_id, ~self._is_selected_process)
         return instance.in_(ids) & or_(table.version == self._selection.version, called.exists())
 
     def name(self, process_id: str, element_id: str) -> str:
@@ -100,10 +102,10 @@ class Scope:
         return self.diagrams.name(process_id, element_id, version)
 
     def _tree(self) -> CTE:
-        top = select(CaseFact.instance_id, CaseFact.instance_id.label("top_id")).where(self._own)
+        top = select(CaseFact.instance_id, CaseFact.instance_id.label("top_id")).where(self._is_selected_process)
         calls = top.cte("calls", recursive=True)
         called = select(CaseFact.instance_id, calls.c.top_id).where(
-            CaseFact.parent_id == calls.c.instance_id, ~self._own
+            CaseFact.parent_id == calls.c.instance_id, ~self._is_selected_process
         )
         if (version := self._selection.version) is not None:
             in_version = select(literal(1)).where(
@@ -122,30 +124,32 @@ class Scope:
         conditions = []
         versions = self.diagrams.versions(selection.process_id)
         if selection.version is not None and selection.version not in versions:
-            raise _unknown("version", selection.version, f"The latest version is {max(versions)}.")
+            raise _unknown_filter("version", selection.version, f"The latest version is {max(versions)}.")
         if selection.cycle:
             cycles = {row.code: row.id for row in self._read.session.execute(select(Cycle.code, Cycle.id))}
             if selection.cycle not in cycles:
-                raise _unknown("cycle", selection.cycle, f"Existing cycles: {', '.join(sorted(cycles)) or 'none'}.")
+                raise _unknown_filter(
+                    "cycle", selection.cycle, f"Existing cycles: {', '.join(sorted(cycles)) or 'none'}."
+                )
             conditions.append(CaseFact.cycle_id == cycles[selection.cycle])
         if selection.region:
             if selection.region not in regions():
-                raise _unknown("region", selection.region, f"Use one of {', '.join(regions())}.")
+                raise _unknown_filter("region", selection.region, f"Use one of {', '.join(regions())}.")
             conditions.append(CaseFact.region == selection.region)
         if selection.unit:
             if area_of(selection.unit) != selection.unit:
-                raise _unknown("unit", selection.unit, "Use the code of a province or cluster, such as TH-52.")
+                raise _unknown_filter("unit", selection.unit, "Use the code of a province or cluster, such as TH-52.")
             conditions.append(CaseFact.unit == selection.unit)
         return conditions
 
 
-def _unknown(name: str, value: object, remedy: str) -> UnknownFilter:
+def _unknown_filter(name: str, value: object, remedy: str) -> UnknownFilter:
     return UnknownFilter(f"There is no {name} {value!r}. {remedy}", field=name)
 
 
 def filter_choices(read: UnitOfWork, selection: Selection) -> FilterChoices:
     """Return the values that a reader can filter by, whichever filters are set now."""
-    scope = Scope(read, Selection(selection.process_id, selection.sight))
+    scope = AnalyticsScope(read, Selection(selection.process_id, selection.sight))
     rows = read.session.execute(select(scope.tree.c.cycle_id, scope.tree.c.region, scope.tree.c.unit).distinct()).all()
     cycles = select(Cycle.code, Cycle.name).where(Cycle.id.in_({row.cycle_id for row in rows} - {None}))
     return FilterChoices(

@@ -12,16 +12,16 @@ from sqlalchemy import Executable, Row, case, or_, select, text
 from sqlalchemy.orm import Session
 
 from engine import Base, JobKind, read_variables
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
-from workflows.deadlines.due_dates.states import ClockEventKind
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind
 
 INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
 DEFINITIONS: Final = Base.metadata.tables["bpm_process_definition"]
 TASKS: Final = Base.metadata.tables["bpm_task"]
-_I = INSTANCES.c
-_D = DEFINITIONS.c
-_T = TASKS.c
-_H, _J = (Base.metadata.tables[name].c for name in ("bpm_history", "bpm_job"))
+_INSTANCE = INSTANCES.c
+_DEFINITION = DEFINITIONS.c
+_TASK = TASKS.c
+_HISTORY, _JOB = (Base.metadata.tables[name].c for name in ("bpm_history", "bpm_job"))
 
 WAIT_ENDINGS: Final = ("message_received", "signal_received", "timer_fired", "job_finished", "job_threw_error")
 MIGRATIONS: Final = ("instance_migrated", "migration_undone")
@@ -32,8 +32,8 @@ _WITH_DETAILS: Final = (
     *MIGRATIONS,
     *ACTIONS,
 )
-LEVEL_FIRED: Final = (ClockEvent.kind == ClockEventKind.RUNG) & or_(
-    ClockEvent.planned_at > Clock.started_at, ClockEvent.told != "{}"
+LEVEL_FIRED: Final = (DeadlineEvent.kind == DeadlineEventKind.RUNG) & or_(
+    DeadlineEvent.planned_at > TaskDeadline.started_at, DeadlineEvent.told != "{}"
 )
 """The condition for an escalation level that really fired.
 
@@ -43,7 +43,7 @@ _OPEN_JOB: Final = text("state IN ('waiting', 'locked', 'failed')")  # as in the
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class SourceHistoryEntry:
     """An entry of an instance's history."""
 
     kind: str
@@ -54,18 +54,18 @@ class Entry:
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class InstanceRecords:
     """The stored rows of one instance, oldest first."""
 
     instance: Row[Any]
-    history: list[Entry]
+    history: list[SourceHistoryEntry]
     tasks: list[Row[Any]]
     children: list[Row[Any]]
     open_jobs: list[Row[Any]]
     escalations: list[Row[Any]]
 
 
-def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
+def read_sources(session: Session, ids: Collection[int]) -> list[InstanceRecords]:
     """Return the sources of instances, callers first.
 
     The instance rows are read first. An instance that changes meanwhile therefore looks outdated and is read again.
@@ -77,39 +77,52 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
             rows_by_instance[row[0]].append(row)
         return rows_by_instance
 
-    lifetime = (_I.id, _I.state, _I.started_at, _I.ended_at)
+    lifetime = (_INSTANCE.id, _INSTANCE.state, _INSTANCE.started_at, _INSTANCE.ended_at)
     instances = by_instance(
-        select(*lifetime, _I.parent_id, _I.business_key, _I.history_count, _D.key.label("process_id"), _D.version)
+        select(
+            *lifetime,
+            _INSTANCE.parent_id,
+            _INSTANCE.business_key,
+            _INSTANCE.history_count,
+            _DEFINITION.key.label("process_id"),
+            _DEFINITION.version,
+        )
         .join_from(INSTANCES, DEFINITIONS)
-        .where(_I.id.in_(ids))
-        .order_by(_I.id)
+        .where(_INSTANCE.id.in_(ids))
+        .order_by(_INSTANCE.id)
     )
-    details = case((_H.kind.in_(_WITH_DETAILS), _H.details), else_="{}")
+    details = case((_HISTORY.kind.in_(_WITH_DETAILS), _HISTORY.details), else_="{}")
     history = by_instance(
-        select(_H.instance_id, _H.kind, _H.element_id, _H.at, _H.actor != "system", details)
-        .where(_H.instance_id.in_(ids))
-        .order_by(_H.instance_id, _H.seq)
+        select(
+            _HISTORY.instance_id, _HISTORY.kind, _HISTORY.element_id, _HISTORY.at, _HISTORY.actor != "system", details
+        )
+        .where(_HISTORY.instance_id.in_(ids))
+        .order_by(_HISTORY.instance_id, _HISTORY.seq)
     )
     tasks = by_instance(
-        select(_T.instance_id, _T.id, _T.element_id, _T.part, _T.state, _T.candidate_groups)
-        .add_columns(_T.created_at, _T.claimed_at, _T.ended_at, _D.version)
-        .where(_T.instance_id.in_(ids), _D.id == _T.definition_id)
-        .order_by(_T.id)
+        select(_TASK.instance_id, _TASK.id, _TASK.element_id, _TASK.part, _TASK.state, _TASK.candidate_groups)
+        .add_columns(_TASK.created_at, _TASK.claimed_at, _TASK.ended_at, _DEFINITION.version)
+        .where(_TASK.instance_id.in_(ids), _DEFINITION.id == _TASK.definition_id)
+        .order_by(_TASK.id)
     )
     children = by_instance(
-        select(_I.parent_id, _I.parent_element_id, *lifetime).where(_I.parent_id.in_(ids)).order_by(_I.id)
+        select(_INSTANCE.parent_id, _INSTANCE.parent_element_id, *lifetime)
+        .where(_INSTANCE.parent_id.in_(ids))
+        .order_by(_INSTANCE.id)
     )
     jobs = by_instance(
-        select(_J.instance_id, _J.element_id).where(_J.instance_id.in_(ids), _OPEN_JOB, _J.kind == JobKind.EXTERNAL)
+        select(_JOB.instance_id, _JOB.element_id).where(
+            _JOB.instance_id.in_(ids), _OPEN_JOB, _JOB.kind == JobKind.EXTERNAL
+        )
     )
     escalations = by_instance(
-        select(_T.instance_id, Clock.task_id, ClockEvent.id, ClockEvent.at, ClockEvent.rung)
-        .where(_T.instance_id.in_(ids), Clock.task_id == _T.id, ClockEvent.clock_id == Clock.id)
+        select(_TASK.instance_id, TaskDeadline.task_id, DeadlineEvent.id, DeadlineEvent.at, DeadlineEvent.rung)
+        .where(_TASK.instance_id.in_(ids), TaskDeadline.task_id == _TASK.id, DeadlineEvent.clock_id == TaskDeadline.id)
         .where(LEVEL_FIRED)
-        .order_by(ClockEvent.id)
+        .order_by(DeadlineEvent.id)
     )
     return [
-        Source(
+        InstanceRecords(
             instance=row,
             history=[_entry(history_row) for history_row in history[key]],
             tasks=tasks[key],
@@ -121,6 +134,6 @@ def read_sources(session: Session, ids: Collection[int]) -> list[Source]:
     ]
 
 
-def _entry(row: Sequence[Any]) -> Entry:
+def _entry(row: Sequence[Any]) -> SourceHistoryEntry:
     _instance, kind, element_id, at, by_person, details = row
-    return Entry(kind, element_id or "", at, by_person, read_variables(details))
+    return SourceHistoryEntry(kind, element_id or "", at, by_person, read_variables(details))

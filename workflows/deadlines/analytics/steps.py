@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, func, select
 
 from workflows.deadlines.analytics.models import HISTOGRAM, CaseFact, StepFact
 from workflows.deadlines.analytics.results import MEASURED_STATES, Spread, StepKind, StepReport, StepStats, Subset
-from workflows.deadlines.analytics.selection import Scope, Selection, visible_cases
+from workflows.deadlines.analytics.selection import AnalyticsScope, Selection, visible_cases
 from workflows.deadlines.analytics.working_days import WorkingDays
 from workflows.plans.access.visibility import Sight
 from workflows.plans.rules.steps import CLOSING
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 def step_report(read: UnitOfWork, selection: Selection) -> StepReport:
     """Return the figures of every step that has run in the selected instances or in the processes that they called."""
-    scope = Scope(read, selection)
+    scope = AnalyticsScope(read, selection)
     tallies = _tally(read, scope.processes(), scope.includes(StepFact))
     steps = [tally.stats(*key, scope.name(*key)) for key, tally in sorted(tallies.items())]
     steps.sort(key=lambda step: (step.total.median or 0, step.total.p90 or 0, step.total.count), reverse=True)

@@ -11,8 +11,8 @@ from typing import Final
 from engine import Element, ElementKind, read_variables
 from workflows.deadlines.analytics.diagrams import Diagrams
 from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, Entry, Source
-from workflows.organization.bodies import Outcome
+from workflows.deadlines.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, InstanceRecords, SourceHistoryEntry
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.rules.steps import CLOSING
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
@@ -50,7 +50,7 @@ class Execution:
 class Trace:
     """The trace of an instance: its `executions` in order of start, and its path of `steps` and `flows`."""
 
-    def __init__(self, source: Source, diagrams: Diagrams) -> None:
+    def __init__(self, source: InstanceRecords, diagrams: Diagrams) -> None:
         self.steps: list[str] = []
         self.flows: set[str] = set()
         self._source = source
@@ -145,7 +145,7 @@ class Trace:
                 task.state = Subset.COMPLETED
                 task.closed_itself = True
 
-    def _note_cause(self, entry: Entry) -> None:
+    def _note_cause(self, entry: SourceHistoryEntry) -> None:
         """Remember whether the next entries follow from a signal or a timeout."""
         if entry.kind not in ("element_entered", "element_cancelled"):
             self._flows_before_signal = set(self.flows) if entry.kind == "signal_received" else None
@@ -153,11 +153,11 @@ class Trace:
             closes = entry.kind == "task_completed" and (self._source.instance.process_id, entry.element_id) in CLOSING
             self._timeout = entry.at if closes or entry.kind == "timer_fired" else None
 
-    def _follow(self, entry: Entry) -> None:
+    def _follow(self, entry: SourceHistoryEntry) -> None:
         self._note_cause(entry)
         if entry.kind == "element_entered":
             for flow in entry.details.get("flows", ()):
-                self._take(flow, entry.at)
+                self._take_flow(flow, entry.at)
             if element := self._diagram.process.elements.get(entry.element_id):
                 self._enter(element, entry.at)
         elif task := self._tasks.get(entry.details.get("task", "")):
@@ -173,7 +173,7 @@ class Trace:
         elif entry.kind in MIGRATIONS:
             self._migrate(entry)
 
-    def _cancel(self, entry: Entry) -> None:
+    def _cancel(self, entry: SourceHistoryEntry) -> None:
         wait = self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
         if entry.at == self._timeout:
             self._timed_out.add((entry.element_id, entry.at))
@@ -181,7 +181,7 @@ class Trace:
                 if step.element_id == entry.element_id and step.started_at <= entry.at <= (step.ended_at or entry.at):
                     step.timed_out = True
 
-    def _take(self, flow_id: str, at: dt.datetime) -> None:
+    def _take_flow(self, flow_id: str, at: dt.datetime) -> None:
         if (flow := self._diagram.process.flows.get(flow_id)) is None:
             return
         self.flows.add(flow_id)
@@ -243,7 +243,7 @@ class Trace:
         self._flows_before_signal = self._last = None
         return True
 
-    def _follow_task(self, task: Execution, entry: Entry) -> None:
+    def _follow_task(self, task: Execution, entry: SourceHistoryEntry) -> None:
         completed = self._completed[task.element_id]
         if entry.kind == "task_created":
             key = entry.element_id
@@ -257,7 +257,10 @@ class Trace:
                 self._returned_by = ""
         elif entry.kind == "task_completed":
             completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
-            if entry.details.get("outcome", entry.details.get("variables", {}).get("outcome")) == Outcome.RETURN:
+            if (
+                entry.details.get("outcome", entry.details.get("variables", {}).get("outcome"))
+                == DecisionOutcome.RETURN
+            ):
                 task.is_return = True
                 self._returned_by = entry.element_id
             self._last = task
@@ -271,14 +274,14 @@ class Trace:
 
     def _round(self, element_id: str) -> int:
         """Count how often the instance has reached the outermost multi-instance activity around an element."""
-        return self._arrivals[self._multi_instance(element_id)]
+        return self._arrivals[self._outermost_multi_instance(element_id)]
 
-    def _multi_instance(self, element_id: str) -> str:
+    def _outermost_multi_instance(self, element_id: str) -> str:
         activities = [element.id for element in self._diagram.enclosing(element_id) if element.multi_instance]
         return activities[-1] if activities else ""
 
     def _is_later_round(self, element_id: str, current_round: int, other_round: int) -> bool:
-        return other_round < current_round and self._can_repeat(self._multi_instance(element_id))
+        return other_round < current_round and self._can_repeat(self._outermost_multi_instance(element_id))
 
     def _can_repeat(self, element_id: str) -> bool:
         """Return whether a loop or a repair can repeat a step. An event or a second branch brings new work."""
@@ -303,7 +306,7 @@ class Trace:
         self._has_new_work = False
         return wait
 
-    def _migrate(self, entry: Entry) -> None:
+    def _migrate(self, entry: SourceHistoryEntry) -> None:
         self._version = int(entry.details["to"])
         self._diagram = self._diagrams.get(self._source.instance.process_id, self._version)
         renamed = entry.details.get("renamed", {})
@@ -333,7 +336,7 @@ class Trace:
         return waits[::-1]
 
 
-def _without_reopened_calls(source: Source) -> Iterator[Entry]:
+def _without_reopened_calls(source: InstanceRecords) -> Iterator[SourceHistoryEntry]:
     """Skip what followed the end of a called instance whose last task was later reopened."""
     reopened = {str(row.id) for row in source.children if state_of(row.state) is not Subset.COMPLETED}
     last_end = {entry.details.get("child"): entry for entry in source.history if entry.kind == "child_completed"}
@@ -348,9 +351,9 @@ def _without_reopened_calls(source: Source) -> Iterator[Entry]:
             yield entry
 
 
-def _without_undone(history: Iterable[Entry]) -> list[Entry]:
+def _without_undone(history: Iterable[SourceHistoryEntry]) -> list[SourceHistoryEntry]:
     """Remove each completion that was undone, together with the steps that it caused."""
-    entries: list[Entry] = []
+    entries: list[SourceHistoryEntry] = []
     completions: dict[str | None, int] = {}
     for entry in history:
         task = entry.details.get("task")

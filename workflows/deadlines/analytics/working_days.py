@@ -20,7 +20,7 @@ class WorkingDays:
     def between(self, area: str, start: dt.datetime, end: dt.datetime) -> int:
         """Count the working days after the day of `start`, up to and including the day of `end`."""
         if area not in self._days_off:
-            self._days_off[area] = read_calendar(self._session, areas_or_nation(area)).days_off
+            self._days_off[area] = read_calendar(self._session, areas_or_nation(area)).non_working_days
         return max(0, self._days_off[area].between(day_of(start), day_of(end)))
 
     def of_step(self, area: str, start: dt.datetime, claim: dt.datetime | None, end: dt.datetime) -> tuple[int, int]:

@@ -1,49 +1,49 @@
 """Statutory deadlines: a record with a history for every due date, and the escalation policies.
 
-`workflows.install` adds the listener `ClockKeeper` and the scheduled jobs `LadderSweep` and `Deeds` to the engine.
-Pages use `find_clock` and `sum_of`. `explain` implements `saanphaen clocks explain`.
+`workflows.install` adds the listener `DeadlineListener` and the scheduled jobs `EscalationJob` and `EscalationActionJob` to the engine.
+Pages use `find_deadline` and `explain_deadline`. `explain` implements `saanphaen clocks explain`.
 """
 
 from __future__ import annotations
 
-from workflows.deadlines.due_dates.counting_rules import keep_counts
-from workflows.deadlines.due_dates.escalation_actions import Deeds
-from workflows.deadlines.due_dates.escalation_job import LadderSweep
-from workflows.deadlines.due_dates.escalation_policy import Ladder, Rung
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.counting_rules import store_calculations
+from workflows.deadlines.due_dates.escalation_actions import EscalationActionJob
+from workflows.deadlines.due_dates.escalation_job import EscalationJob
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel, EscalationPolicy
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.explanation import Explanation, explain
-from workflows.deadlines.due_dates.listener import ClockKeeper
+from workflows.deadlines.due_dates.listener import DeadlineListener
 from workflows.deadlines.due_dates.queries import (
-    ClockLine,
-    ClockView,
-    find_clock,
+    DeadlineHistoryEntry,
+    DeadlineView,
+    explain_deadline,
+    explain_period_rule,
+    find_deadline,
     is_paused,
-    plan_ahead,
-    sum_of,
-    sum_of_rule,
+    upcoming_escalations,
 )
-from workflows.deadlines.due_dates.states import ClockEventKind, ClockState
-from workflows.organization.directory.position_holders import OrganizationPositions, Positions
+from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
+from workflows.organization.directory.position_holders import OrganizationPositions, PositionLookup
 
 __all__ = [
-    "ClockEventKind",
-    "ClockKeeper",
-    "ClockLine",
-    "ClockState",
-    "ClockView",
-    "Deeds",
+    "DeadlineEventKind",
+    "DeadlineHistoryEntry",
+    "DeadlineListener",
+    "DeadlineState",
+    "DeadlineView",
+    "EscalationActionJob",
+    "EscalationJob",
+    "EscalationLevel",
+    "EscalationPolicy",
     "Explanation",
-    "Ladder",
-    "LadderSweep",
     "OrganizationPositions",
-    "Positions",
-    "Rung",
+    "PositionLookup",
     "explain",
-    "find_clock",
+    "explain_deadline",
+    "explain_period_rule",
+    "find_deadline",
     "is_paused",
-    "keep_counts",
-    "plan_ahead",
-    "read_ladders",
-    "sum_of",
-    "sum_of_rule",
+    "read_escalation_policies",
+    "store_calculations",
+    "upcoming_escalations",
 ]

@@ -11,27 +11,27 @@ from sqlalchemy import bindparam, update
 from sqlalchemy.orm import Session
 
 from engine import Prepared
-from workflows.core.calendar import CountedDate, Period, day_of, read_period
-from workflows.deadlines.due_dates.models import Clock
+from workflows.core.calendar import CalendarPeriod, CountedDate, day_of, read_period
+from workflows.deadlines.due_dates.models import TaskDeadline
 
-_COUNT: Final = Prepared(
-    update(Clock)
-    .where(Clock.task_id == bindparam("task"))
+_UPDATE_PERIOD: Final = Prepared(
+    update(TaskDeadline)
+    .where(TaskDeadline.task_id == bindparam("task"))
     .values(period=bindparam("new_period"), period_from=bindparam("new_from"))
 )
 
 
-def counted_by(rule: str, since: dt.datetime) -> dict[str, Any]:
+def calculation_columns(rule: str, since: dt.datetime) -> dict[str, Any]:
     """Return a deadline's rule, period and start day as column values. A fixed date has no period."""
-    calculation = read_count(rule, day_of(since))
+    calculation = read_period_and_start(rule, day_of(since))
     if calculation is None:
         return {"rule": rule, "period": None, "period_from": None}
     period, start = calculation
-    rule_text = str(rule) if isinstance(rule, CountedDate) else str(replace(period, whose=""))
+    rule_text = str(rule) if isinstance(rule, CountedDate) else str(replace(period, calendar_unit=""))
     return {"rule": rule_text, "period": str(period), "period_from": start}
 
 
-def read_count(rule: object, since: dt.date) -> tuple[Period, dt.date] | None:
+def read_period_and_start(rule: object, since: dt.date) -> tuple[CalendarPeriod, dt.date] | None:
     """Return a rule's period and the day from which it is counted, or None for a fixed date.
 
     The start is the day on which the deadline began, unless the rule has its own, such as a day in a cycle's calendar.
@@ -42,7 +42,9 @@ def read_count(rule: object, since: dt.date) -> tuple[Period, dt.date] | None:
     return (period, since) if period is not None else None
 
 
-def keep_counts(session: Session, calculations: Iterable[tuple[str, Period | str | None, dt.date]]) -> None:
+def store_calculations(
+    session: Session, calculations: Iterable[tuple[str, CalendarPeriod | str | None, dt.date]]
+) -> None:
     """Record how newly set due dates were calculated, as task ID, period and the day before the period.
 
     Setting a due date stores it as a fixed date, so code that calculated the date calls this afterwards. A period of
@@ -52,4 +54,4 @@ def keep_counts(session: Session, calculations: Iterable[tuple[str, Period | str
         {"task": int(task_id), "new_period": str(period) if period else None, "new_from": since if period else None}
         for task_id, period, since in calculations
     )
-    _COUNT.put(session.connection(), *rows)
+    _UPDATE_PERIOD.put(session.connection(), *rows)

@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from workflows.deadlines.due_dates.escalation_policy import Ladder, Rung, written
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel, EscalationPolicy, serialize_levels
 from workflows.deadlines.due_dates.escalation_policy_changes import (
-    assign_ladder,
-    check_rungs,
+    assign_escalation_policy,
+    check_levels,
     removes_reminders,
     replaced_by,
-    save_ladder,
+    save_escalation_policy,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import Use, read_ladders
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,29 +33,31 @@ class SavePolicy(ChangeCommand[int]):
 
     name: str
     title: str
-    levels: tuple[Rung, ...]
+    levels: tuple[EscalationLevel, ...]
     reason: str
 
     @override
     def check(self, uow: UnitOfWork) -> None:
         ChangeCommand.check(self, uow)
-        check_rungs(self.levels)
+        check_levels(self.levels)
 
     @override
     def actions(self, uow: UnitOfWork) -> Sequence[str]:
-        before = read_ladders(uow.session).ladders.get(self.name)
-        return self.covers if removes_reminders(before, Ladder(self.name, self.title, self.levels)) else ()
+        before = read_escalation_policies(uow.session).policies_by_name.get(self.name)
+        return self.covers if removes_reminders(before, EscalationPolicy(self.name, self.title, self.levels)) else ()
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        before = read_ladders(uow.session).ladders.get(self.name)
-        title = Difference((Value("policy_field", "title"),), _title(before), (Value("policy", self.title.strip()),))
-        levels = _level_rows((), before.rungs if before else (), self.levels)
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
+        before = read_escalation_policies(uow.session).policies_by_name.get(self.name)
+        title = ApprovalDifference(
+            (CodedValue("policy_field", "title"),), _title(before), (CodedValue("policy", self.title.strip()),)
+        )
+        levels = _level_rows((), before.levels if before else (), self.levels)
         return [row for row in (title, *levels) if row.before != row.after]
 
     @override
     def apply(self, uow: UnitOfWork) -> int:
-        return save_ladder(
+        return save_escalation_policy(
             uow.session, self.name, self.title, self.levels, actor=uow.actor, reason=self.reason, now=uow.now
         )
 
@@ -67,7 +69,7 @@ class AssignPolicy(ChangeCommand[None]):
     kind: ClassVar[str] = "assign_policy"
     covers: ClassVar[tuple[str, ...]] = ("reminders",)
 
-    use: Use
+    use: PolicyTarget
     name: str
     reason: str
 
@@ -77,31 +79,35 @@ class AssignPolicy(ChangeCommand[None]):
         return self.covers if any(removes_reminders(*pair) for pair in pairs) else ()
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        policies = read_ladders(uow.session)
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
+        policies = read_escalation_policies(uow.session)
         use = self.use
         step = "/".join(filter(None, (use.process_id, use.element_id)))
-        before, after = (_title(policies.ladders.get(name)) for name in (policies.uses.get(use, ""), self.name))
-        rows = [Difference((Value("process_step", step), Value("role", use.role)), before, after)]
+        before, after = (
+            _title(policies.policies_by_name.get(name)) for name in (policies.uses.get(use, ""), self.name)
+        )
+        rows = [ApprovalDifference((CodedValue("process_step", step), CodedValue("role", use.role)), before, after)]
         for old, new in replaced_by(uow.session, use, self.name):
-            rows += _level_rows(_title(old), old.rungs, new.rungs)
+            rows += _level_rows(_title(old), old.levels, new.levels)
         return rows
 
     @override
     def apply(self, uow: UnitOfWork) -> None:
-        assign_ladder(uow.session, self.use, self.name, actor=uow.actor, reason=self.reason, now=uow.now)
+        assign_escalation_policy(uow.session, self.use, self.name, actor=uow.actor, reason=self.reason, now=uow.now)
 
 
-def _title(policy: Ladder | None) -> tuple[Value, ...]:
-    return () if policy is None else (Value("policy", policy.title),)
+def _title(policy: EscalationPolicy | None) -> tuple[CodedValue, ...]:
+    return () if policy is None else (CodedValue("policy", policy.title),)
 
 
-def _level_rows(prefix: tuple[Value, ...], before: Sequence[Rung], after: Sequence[Rung]) -> Iterator[Difference]:
+def _level_rows(
+    prefix: tuple[CodedValue, ...], before: Sequence[EscalationLevel], after: Sequence[EscalationLevel]
+) -> Iterator[ApprovalDifference]:
     """Yield one row for each day on which the levels differ in any field."""
     for days in sorted({level.days for level in (*before, *after)}):
         old, new = (
-            tuple(Value("level", written([level])) for level in levels if level.days == days)
+            tuple(CodedValue("level", serialize_levels([level])) for level in levels if level.days == days)
             for levels in (before, after)
         )
         if old != new:
-            yield Difference((*prefix, Value("level_day", str(days))), old, new)
+            yield ApprovalDifference((*prefix, CodedValue("level_day", str(days))), old, new)

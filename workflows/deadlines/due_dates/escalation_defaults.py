@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.deadlines.due_dates.escalation_policy import ROLE, Ladder, Rung
+from workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationLevel, EscalationPolicy
 from workflows.notifications.kinds import Audience
 from workflows.organization.assignees import COMMITTEE_MEETING, PARTNER_COMMITMENT, PARTNERSHIP, SUPPORT_OFFER
 
@@ -14,26 +14,26 @@ INVITED: Final = "invited"
 LOCAL: Final = "local"
 
 _REMINDERS: Final = (
-    Rung(days=-5, tells=(Audience.OWNER,)),
-    Rung(days=-1, tells=(Audience.OWNER, Audience.GROUP)),
-    Rung(days=0, tells=(Audience.OWNER,)),
+    EscalationLevel(days=-5, tells=(Audience.OWNER,)),
+    EscalationLevel(days=-1, tells=(Audience.OWNER, Audience.GROUP)),
+    EscalationLevel(days=0, tells=(Audience.OWNER,)),
 )
 _UP_TO_GOVERNOR: Final = (
     *_REMINDERS,
-    Rung(days=1, tells=(Audience.OWNER, Audience.SUPERIOR)),
-    Rung(days=3, tells=(f"{ROLE}governor",)),
+    EscalationLevel(days=1, tells=(Audience.OWNER, Audience.SUPERIOR)),
+    EscalationLevel(days=3, tells=(f"{ROLE}governor",)),
 )
-LADDERS: Final[Mapping[str, Ladder]] = {
+SHIPPED_POLICIES: Final[Mapping[str, EscalationPolicy]] = {
     policy.name: policy
     for policy in (
-        Ladder(
+        EscalationPolicy(
             DEFAULT,
             "การแจ้งเตือนมาตรฐาน",
-            (*_UP_TO_GOVERNOR, Rung(days=5, tells=(f"{ROLE}cluster_head", f"{ROLE}nesdc"))),
+            (*_UP_TO_GOVERNOR, EscalationLevel(days=5, tells=(f"{ROLE}cluster_head", f"{ROLE}nesdc"))),
         ),
-        Ladder(LOCAL, "การแจ้งเตือนภายในจังหวัด", _UP_TO_GOVERNOR),
+        EscalationPolicy(LOCAL, "การแจ้งเตือนภายในจังหวัด", _UP_TO_GOVERNOR),
         # Invited organisations have no superior to escalate to, so a late opinion causes only reminders.
-        Ladder(INVITED, "ผู้ได้รับเชิญให้ความเห็น", (*_REMINDERS, Rung(days=1, tells=(Audience.OWNER,)))),
+        EscalationPolicy(INVITED, "ผู้ได้รับเชิญให้ความเห็น", (*_REMINDERS, EscalationLevel(days=1, tells=(Audience.OWNER,)))),
     )
 }
 FOR_ROLES: Final[Mapping[str, str]] = {"civil_society": INVITED, "business": INVITED}

@@ -16,10 +16,10 @@ from typing import Any, Final
 
 from workflows.core.calendar import DaysOff, day_of
 
-FURTHEST: Final = 250
+MAX_LEVEL_DAYS: Final = 250
 """The maximum number of working days between a due date and a level, which is about a year."""
-MOST_RUNGS: Final = 20
-MOST_TIMES: Final = 60
+MAX_LEVELS: Final = 20
+MAX_REPETITIONS: Final = 60
 
 
 ROLE: Final = "role:"
@@ -35,7 +35,7 @@ class Until(StrEnum):
     TAKEN = "taken"  # Somebody has claimed the task.
 
 
-class Deed(StrEnum):
+class EscalationActionKind(StrEnum):
     """The actions that an escalation level can take besides notifying people."""
 
     PRIORITY = "priority"  # Raises the task's priority to a number.
@@ -45,15 +45,15 @@ class Deed(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
+class EscalationAction:
     """An escalation action with its argument: a priority, an audience or a code."""
 
-    deed: Deed
+    deed: EscalationActionKind
     value: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Rung:
+class EscalationLevel:
     """One level of an escalation policy."""
 
     days: int
@@ -67,54 +67,54 @@ class Rung:
     times: int = 1
     """The maximum number of times that the level fires."""
     until: Until = Until.DONE
-    acts: tuple[Act, ...] = ()
+    acts: tuple[EscalationAction, ...] = ()
     """The actions to perform when the level first fires."""
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class EscalationStep:
     """The levels that fire `days` working days from the due date, each with its count of earlier firings."""
 
     days: int
-    rungs: tuple[tuple[Rung, int], ...]
+    levels: tuple[tuple[EscalationLevel, int], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Planned:
+class PlannedStep:
     """An escalation step with the moment, in UTC, at which it fires for a deadline."""
 
-    step: Step
+    step: EscalationStep
     at: dt.datetime
 
 
 @dataclass(frozen=True, slots=True)
-class Ladder:
-    """A version of a named escalation policy. `rungs` are its levels."""
+class EscalationPolicy:
+    """A version of a named escalation policy. `levels` are its levels."""
 
     name: str
     title: str
-    rungs: tuple[Rung, ...]
+    levels: tuple[EscalationLevel, ...]
     version: int = 0
     """Version 0 is the shipped policy."""
-    steps: tuple[Step, ...] = field(init=False, compare=False)
+    steps: tuple[EscalationStep, ...] = field(init=False, compare=False)
 
     def __post_init__(self) -> None:
-        by_day: dict[int, list[tuple[Rung, int]]] = {}
-        for level in self.rungs:
+        by_day: dict[int, list[tuple[EscalationLevel, int]]] = {}
+        for level in self.levels:
             for repetition in range(level.times if level.every else 1):
                 by_day.setdefault(level.days + repetition * level.every, []).append((level, repetition))
-        object.__setattr__(self, "steps", tuple(Step(days, tuple(by_day[days])) for days in sorted(by_day)))
+        object.__setattr__(self, "steps", tuple(EscalationStep(days, tuple(by_day[days])) for days in sorted(by_day)))
 
 
 @lru_cache(4_096)  # Each morning, thousands of deadlines need the same few results.
-def moment_of_rung(days: int, due: dt.datetime, days_off: DaysOff) -> dt.datetime:
+def moment_of_level(days: int, due: dt.datetime, days_off: DaysOff) -> dt.datetime:
     """Return when a level fires, in UTC, counted from the last working day on or before the due date."""
     return days_off.opening(days_off.shift(days_off.last_working(day_of(due)), days))
 
 
 def next_step(
-    steps: Iterable[Step], due: dt.datetime, days_off: DaysOff, *, climbed: int | None, since: dt.datetime
-) -> Planned | None:
+    steps: Iterable[EscalationStep], due: dt.datetime, days_off: DaysOff, *, climbed: int | None, since: dt.datetime
+) -> PlannedStep | None:
     """Return a policy's next step, or None if none is left. A step whose time has passed is still returned.
 
     Args:
@@ -125,18 +125,18 @@ def next_step(
         since: When the deadline got this due date and policy. Of the steps that had passed by then, only the latest
             fires, immediately. A user who gets an overdue task therefore gets one notification, not all earlier ones.
     """
-    newest: Planned | None = None
+    newest: PlannedStep | None = None
     for step in steps:
         if climbed is not None and step.days <= climbed:
             continue
-        moment = moment_of_rung(step.days, due, days_off)
+        moment = moment_of_level(step.days, due, days_off)
         if moment > since:
-            return newest or Planned(step, moment)
-        newest = Planned(step, since)
+            return newest or PlannedStep(step, moment)
+        newest = PlannedStep(step, since)
     return newest
 
 
-def written(levels: Iterable[Rung]) -> str:
+def serialize_levels(levels: Iterable[EscalationLevel]) -> str:
     """Return escalation levels as the JSON that is stored."""
     rows = [
         {
@@ -153,18 +153,18 @@ def written(levels: Iterable[Rung]) -> str:
     return json.dumps(rows, ensure_ascii=False, separators=(",", ":"))
 
 
-def read_rungs(stored: str) -> tuple[Rung, ...]:
+def parse_levels(stored: str) -> tuple[EscalationLevel, ...]:
     """Parse the stored JSON of escalation levels."""
-    return tuple(_rung(row) for row in json.loads(stored))
+    return tuple(_parse_level(row) for row in json.loads(stored))
 
 
-def _rung(row: Mapping[str, Any]) -> Rung:
-    return Rung(
+def _parse_level(row: Mapping[str, Any]) -> EscalationLevel:
+    return EscalationLevel(
         days=row["days"],
         tells=tuple(row["tells"]),
         channels=tuple(row["channels"]),
         every=row["every"],
         times=row["times"],
         until=Until(row["until"]),
-        acts=tuple(Act(Deed(kind), value) for kind, value in row["acts"]),
+        acts=tuple(EscalationAction(EscalationActionKind(kind), value) for kind, value in row["acts"]),
     )

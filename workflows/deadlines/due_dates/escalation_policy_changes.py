@@ -14,54 +14,71 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.deadlines.due_dates.errors import LadderRefused
 from workflows.deadlines.due_dates.escalation_policy import (
-    FURTHEST,
-    MOST_RUNGS,
-    MOST_TIMES,
+    MAX_LEVEL_DAYS,
+    MAX_LEVELS,
+    MAX_REPETITIONS,
     POSITION,
     ROLE,
-    Act,
-    Deed,
-    Ladder,
-    Rung,
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    EscalationPolicy,
     Until,
-    written,
+    serialize_levels,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import Book, Use, forget, read_ladders
-from workflows.deadlines.due_dates.models import Clock, LadderRevision, LadderUse, LadderVersion
-from workflows.deadlines.due_dates.states import ClockState
+from workflows.deadlines.due_dates.escalation_policy_lookup import (
+    EscalationPolicies,
+    PolicyTarget,
+    forget_cached_policies,
+    read_escalation_policies,
+)
+from workflows.deadlines.due_dates.models import (
+    EscalationPolicyAssignment,
+    EscalationPolicyRevision,
+    EscalationPolicyVersion,
+    TaskDeadline,
+)
+from workflows.deadlines.due_dates.states import DeadlineState
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import Audience
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import find_role, split_group
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 HIGHEST_PRIORITY: Final = 100
-_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(4921830056113)")
+_ADVISORY_LOCK: Final = text("SELECT pg_advisory_xact_lock(4921830056113)")
 _NAME: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
 _CODE: Final = re.compile(r"\S{1,100}")
-_C: Final = Clock.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
 _OPEN: Final = text("ended_at IS NULL")  # Written exactly as in the partial index.
-_LOOK_AGAIN: Final = (
-    update(Clock)
+_REPLAN: Final = (
+    update(TaskDeadline)
     .where(
         _OPEN,
-        _C.process_id == bindparam("of_process"),
-        _C.element_id == bindparam("of_element"),
-        _C.role == bindparam("of_role"),
-        _C.ladder == bindparam("named"),
-        _C.state == ClockState.RUNNING,
+        _DEADLINE.process_id == bindparam("of_process"),
+        _DEADLINE.element_id == bindparam("of_element"),
+        _DEADLINE.role == bindparam("of_role"),
+        _DEADLINE.ladder == bindparam("named"),
+        _DEADLINE.state == DeadlineState.RUNNING,
     )
     .values(
         # Levels that are overdue because no worker ran still fire. Of the new policy's past levels, only the latest
         # does.
-        laddered_since=case((_C.next_at <= bindparam("now"), _C.laddered_since), else_=bindparam("now")),
+        laddered_since=case((_DEADLINE.next_at <= bindparam("now"), _DEADLINE.laddered_since), else_=bindparam("now")),
         next_at=bindparam("now"),
     )
 )
 
 
-def save_ladder(
-    session: Session, name: str, title: str, rungs: Sequence[Rung], *, actor: Actor, reason: str, now: dt.datetime
+def save_escalation_policy(
+    session: Session,
+    name: str,
+    title: str,
+    levels: Sequence[EscalationLevel],
+    *,
+    actor: Actor,
+    reason: str,
+    now: dt.datetime,
 ) -> int:
     """Save a new policy or a new version of one, and return its number. Open deadlines follow it at once.
 
@@ -72,21 +89,29 @@ def save_ladder(
         raise LadderRefused(f"Expected a name of small letters, digits and hyphens, but got {name!r}.", why="name")
     if not title.strip():
         raise LadderRefused("Expected a title, but there is none.", why="title")
-    check_rungs(rungs)
-    if removes_reminders(read_ladders(session).ladders.get(name), Ladder(name, title, tuple(rungs))):
-        guard(session, actor, "reminders")
-    before, revision = _revise(session, actor, reason, now)
-    newest = session.scalar(select(func.max(LadderVersion.version)).where(LadderVersion.name == name))
-    version = (newest or 0) + 1
-    ordered = sorted(rungs, key=lambda level: level.days)
-    session.add(
-        LadderVersion(revision_id=revision, name=name, version=version, title=title.strip(), rungs=written(ordered))
+    check_levels(levels)
+    if removes_reminders(
+        read_escalation_policies(session).policies_by_name.get(name), EscalationPolicy(name, title, tuple(levels))
+    ):
+        enforce_two_person_rule(session, actor, "reminders")
+    before, revision = _begin_revision(session, actor, reason, now)
+    newest = session.scalar(
+        select(func.max(EscalationPolicyVersion.version)).where(EscalationPolicyVersion.name == name)
     )
-    _follow(session, before, now)
+    version = (newest or 0) + 1
+    ordered = sorted(levels, key=lambda level: level.days)
+    session.add(
+        EscalationPolicyVersion(
+            revision_id=revision, name=name, version=version, title=title.strip(), rungs=serialize_levels(ordered)
+        )
+    )
+    _replan_affected_deadlines(session, before, now)
     return version
 
 
-def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reason: str, now: dt.datetime) -> None:
+def assign_escalation_policy(
+    session: Session, use: PolicyTarget, policy_name: str, *, actor: Actor, reason: str, now: dt.datetime
+) -> None:
     """Assign a policy to a process, step or role. Open deadlines follow it at once.
 
     An empty name removes the assignment.
@@ -94,32 +119,36 @@ def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reas
     Raises:
         LadderRefused: The policy does not exist, the assignment has no valid target, or the reason is missing.
     """
-    if ladder and ladder not in read_ladders(session).ladders:
-        raise LadderRefused(f"Expected a ladder that exists, but {ladder!r} is none.", why="ladder")
-    if use == Use() or (use.element_id and not use.process_id):
+    if policy_name and policy_name not in read_escalation_policies(session).policies_by_name:
+        raise LadderRefused(f"Expected a ladder that exists, but {policy_name!r} is none.", why="ladder")
+    if use == PolicyTarget() or (use.element_id and not use.process_id):
         raise LadderRefused("Expected a process, a step of one or a role, but got none.", why="use")
     if use.role and use.role not in role_names(session).roles:
         raise LadderRefused(f"Expected a role of the table of roles, but got {use.role!r}.", why="role")
-    if any(removes_reminders(*pair) for pair in replaced_by(session, use, ladder)):
-        guard(session, actor, "reminders")
-    before, revision = _revise(session, actor, reason, now)
+    if any(removes_reminders(*pair) for pair in replaced_by(session, use, policy_name)):
+        enforce_two_person_rule(session, actor, "reminders")
+    before, revision = _begin_revision(session, actor, reason, now)
     session.add(
-        LadderUse(
-            revision_id=revision, process_id=use.process_id, element_id=use.element_id, role=use.role, ladder=ladder
+        EscalationPolicyAssignment(
+            revision_id=revision,
+            process_id=use.process_id,
+            element_id=use.element_id,
+            role=use.role,
+            ladder=policy_name,
         )
     )
-    _follow(session, before, now)
+    _replan_affected_deadlines(session, before, now)
 
 
 def open_steps(session: Session) -> list[tuple[str, str, str, str]]:
     """Return the steps with open deadlines, as process, element, role and the policy the diagram names."""
-    kinds = select(_C.process_id, _C.element_id, _C.role, _C.ladder).where(_OPEN).distinct()
+    kinds = select(_DEADLINE.process_id, _DEADLINE.element_id, _DEADLINE.role, _DEADLINE.ladder).where(_OPEN).distinct()
     return [
         (process, element, role, diagram_policy) for process, element, role, diagram_policy in session.execute(kinds)
     ]
 
 
-def removes_reminders(before: Ladder | None, after: Ladder) -> bool:
+def removes_reminders(before: EscalationPolicy | None, after: EscalationPolicy) -> bool:
     """Return whether anybody loses a reminder, including through fewer repetitions or an earlier end."""
     new_reminders = _reminders(after)
     old_reminders = _reminders(before) if before is not None else set()
@@ -129,41 +158,43 @@ def removes_reminders(before: Ladder | None, after: Ladder) -> bool:
     )
 
 
-def replaced_by(session: Session, use: Use, name: str) -> list[tuple[Ladder, Ladder]]:
+def replaced_by(session: Session, use: PolicyTarget, name: str) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
     """Return each policy that an assignment replaces or hides, with the policy that applies instead.
 
     The role of a step is known from its open tasks. Without any, every role is considered.
     """
-    policies = read_ladders(session)
-    after = Book(policies.ladders, {**policies.uses, use: name})
+    policies = read_escalation_policies(session)
+    after = EscalationPolicies(policies.policies_by_name, {**policies.uses, use: name})
     steps = open_steps(session)
     if not any((process, element) == (use.process_id, use.element_id) for process, element, *_rest in steps):
         steps += [
             (use.process_id or other.process_id, use.element_id, use.role or other.role, "")
             for other in (use, *policies.uses)
         ]
-    names = {(policies.ladder_for(*step).name, after.ladder_for(*step).name) for step in steps}
-    return [(policies.ladders[old], policies.ladders[new]) for old, new in sorted(names) if old != new]
+    names = {(policies.policy_for(*step).name, after.policy_for(*step).name) for step in steps}
+    return [
+        (policies.policies_by_name[old], policies.policies_by_name[new]) for old, new in sorted(names) if old != new
+    ]
 
 
-def _reminders(policy: Ladder) -> set[tuple[int, str, Until]]:
+def _reminders(policy: EscalationPolicy) -> set[tuple[int, str, Until]]:
     return {
         (step.days, audience, level.until)
         for step in policy.steps
-        for level, _repetition in step.rungs
+        for level, _repetition in step.levels
         for audience in level.tells
     }
 
 
-def _revise(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tuple[Book, int]:
+def _begin_revision(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tuple[EscalationPolicies, int]:
     """Lock the policies and record a revision. Return the policies before the change, and the revision ID."""
     if not reason.strip():
         raise LadderRefused("Expected a reason for the change, but there is none.", why="reason")
     if session.connection().dialect.name == "postgresql":  # on SQLite a writer has the database to itself
-        session.execute(_ONE_AT_A_TIME)
-    forget(session)
-    before = read_ladders(session)
-    revision = LadderRevision(
+        session.execute(_ADVISORY_LOCK)
+    forget_cached_policies(session)
+    before = read_escalation_policies(session)
+    revision = EscalationPolicyRevision(
         stamp=uuid.uuid4().hex, at=now, actor=actor.id, capacity=actor.capacity, reason=reason.strip()
     )
     session.add(revision)
@@ -171,38 +202,38 @@ def _revise(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tu
     return before, revision.id
 
 
-def _follow(session: Session, before: Book, now: dt.datetime) -> None:
+def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now: dt.datetime) -> None:
     """Make the worker replan the open deadlines whose policy has changed."""
     session.flush()
-    forget(session)
-    after = read_ladders(session)
+    forget_cached_policies(session)
+    after = read_escalation_policies(session)
     changed = [
         {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy, "now": now}
         for process, element, role, diagram_policy in open_steps(session)
-        if before.ladder_for(process, element, role, diagram_policy).rungs
-        != after.ladder_for(process, element, role, diagram_policy).rungs
+        if before.policy_for(process, element, role, diagram_policy).levels
+        != after.policy_for(process, element, role, diagram_policy).levels
     ]
     if changed:
-        session.connection().execute(_LOOK_AGAIN, changed)
+        session.connection().execute(_REPLAN, changed)
 
 
-def check_rungs(levels: Sequence[Rung]) -> None:
+def check_levels(levels: Sequence[EscalationLevel]) -> None:
     """Raise `LadderRefused` unless all escalation levels are valid."""
-    if len(levels) > MOST_RUNGS:
-        raise LadderRefused(f"Expected at most {MOST_RUNGS} rungs, but got {len(levels)}.", why="many")
+    if len(levels) > MAX_LEVELS:
+        raise LadderRefused(f"Expected at most {MAX_LEVELS} rungs, but got {len(levels)}.", why="many")
     for number, level in enumerate(levels, 1):
-        problem = next(_wrong(level), None)
+        problem = next(_level_problems(level), None)
         if problem is not None:
             raise LadderRefused(
                 f"Expected a rung that can be climbed, but the {number}. has {problem}.", why=problem, rung=number
             )
 
 
-def _wrong(level: Rung) -> Iterator[str]:
+def _level_problems(level: EscalationLevel) -> Iterator[str]:
     last = level.days + level.every * (level.times - 1)
-    if not -FURTHEST <= level.days <= last <= FURTHEST or level.every < 0:
+    if not -MAX_LEVEL_DAYS <= level.days <= last <= MAX_LEVEL_DAYS or level.every < 0:
         yield "days"
-    if not 1 <= level.times <= MOST_TIMES or (level.times > 1 and not level.every):
+    if not 1 <= level.times <= MAX_REPETITIONS or (level.times > 1 and not level.every):
         yield "times"
     if not level.tells and not level.acts:
         yield "silent"
@@ -210,7 +241,7 @@ def _wrong(level: Rung) -> Iterator[str]:
         yield "audience"
     if not set(level.channels) <= {str(channel) for channel in Channel}:
         yield "channel"
-    if not all(_is_act(action) for action in level.acts):
+    if not all(_is_valid_action(action) for action in level.acts):
         yield "act"
 
 
@@ -224,9 +255,9 @@ def is_audience(code: str) -> bool:
     return code in set(Audience)
 
 
-def _is_act(action: Act) -> bool:
-    if action.deed is Deed.PRIORITY:
+def _is_valid_action(action: EscalationAction) -> bool:
+    if action.deed is EscalationActionKind.PRIORITY:
         return action.value.isascii() and action.value.isdecimal() and int(action.value) <= HIGHEST_PRIORITY
-    if action.deed is Deed.OFFER:
+    if action.deed is EscalationActionKind.OFFER:
         return is_audience(action.value) and action.value not in {Audience.OWNER, Audience.GROUP}
-    return action.deed is Deed.RELEASE or bool(_CODE.fullmatch(action.value))
+    return action.deed is EscalationActionKind.RELEASE or bool(_CODE.fullmatch(action.value))

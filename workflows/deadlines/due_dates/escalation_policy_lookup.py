@@ -16,16 +16,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, FOR_ROLES, FOR_STEPS, LADDERS
-from workflows.deadlines.due_dates.escalation_policy import Ladder, read_rungs
-from workflows.deadlines.due_dates.models import LadderRevision, LadderUse, LadderVersion
+from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, FOR_ROLES, FOR_STEPS, SHIPPED_POLICIES
+from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from workflows.deadlines.due_dates.models import (
+    EscalationPolicyAssignment,
+    EscalationPolicyRevision,
+    EscalationPolicyVersion,
+)
 
-_KEPT: Final = 16
-_IN_SESSION: Final = "workflows.deadlines.due_dates.escalation_policy_lookup"
+_CACHE_SIZE: Final = 16
+_SESSION_KEY: Final = "workflows.deadlines.due_dates.escalation_policy_lookup"
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
+class PolicyTarget:
     """The process, step and role to which a policy is assigned. An empty field matches any."""
 
     process_id: str = ""
@@ -34,66 +38,67 @@ class Use:
 
 
 @dataclass(frozen=True, slots=True)
-class Book:
-    """All escalation policies in force by name (`ladders`), and their assignments (`uses`)."""
+class EscalationPolicies:
+    """All escalation policies in force by name (`policies_by_name`), and their assignments (`uses`)."""
 
-    ladders: Mapping[str, Ladder]
-    uses: Mapping[Use, str]
+    policies_by_name: Mapping[str, EscalationPolicy]
+    uses: Mapping[PolicyTarget, str]
 
-    def ladder_for(self, process_id: str, element_id: str, role: str, named: str = "") -> Ladder:
+    def policy_for(self, process_id: str, element_id: str, role: str, named: str = "") -> EscalationPolicy:
         """Return the policy of a step. `named` is the policy that its diagram names."""
         for name in self._names(process_id, element_id, role, named):
-            if name in self.ladders:
-                return self.ladders[name]
-        return self.ladders[DEFAULT]
+            if name in self.policies_by_name:
+                return self.policies_by_name[name]
+        return self.policies_by_name[DEFAULT]
 
     def _names(self, process_id: str, element_id: str, role: str, named: str) -> Iterator[str]:
-        yield self.uses.get(Use(process_id, element_id, role), "")
-        yield self.uses.get(Use(process_id, element_id), "")
+        yield self.uses.get(PolicyTarget(process_id, element_id, role), "")
+        yield self.uses.get(PolicyTarget(process_id, element_id), "")
         yield named
-        yield self.uses.get(Use(process_id, "", role), "")
-        yield self.uses.get(Use(process_id), "")
-        yield self.uses.get(Use("", "", role), "")
+        yield self.uses.get(PolicyTarget(process_id, "", role), "")
+        yield self.uses.get(PolicyTarget(process_id), "")
+        yield self.uses.get(PolicyTarget("", "", role), "")
 
 
-SHIPPED: Final = Book(
-    LADDERS,
-    {Use(role=role): name for role, name in FOR_ROLES.items()} | {Use(*step): name for step, name in FOR_STEPS.items()},
+SHIPPED: Final = EscalationPolicies(
+    SHIPPED_POLICIES,
+    {PolicyTarget(role=role): name for role, name in FOR_ROLES.items()}
+    | {PolicyTarget(*step): name for step, name in FOR_STEPS.items()},
 )
 
-_NEWEST: Final = Prepared(select(LadderRevision.stamp).order_by(LadderRevision.id.desc()).limit(1))
+_NEWEST: Final = Prepared(select(EscalationPolicyRevision.stamp).order_by(EscalationPolicyRevision.id.desc()).limit(1))
 
 
-def read_ladders(session: Session) -> Book:
+def read_escalation_policies(session: Session) -> EscalationPolicies:
     """Return the policies in force, which are the shipped ones until somebody changes them."""
     transaction = session.get_transaction()
-    cached = session.info.get(_IN_SESSION)
+    cached = session.info.get(_SESSION_KEY)
     if cached is not None and transaction is not None and cached[0] is transaction:
-        cached_policies: Book = cached[1]
+        cached_policies: EscalationPolicies = cached[1]
         return cached_policies
     stamp = _NEWEST.scalar(session.connection(), {})
     policies = SHIPPED if stamp is None else _loaded.get(stamp)
     if policies is None:
-        policies = _read(session)
+        policies = _load_policies(session)
         _loaded.put(stamp, policies)
-    session.info[_IN_SESSION] = (session.get_transaction(), policies)
+    session.info[_SESSION_KEY] = (session.get_transaction(), policies)
     return policies
 
 
-def forget(session: Session) -> None:
+def forget_cached_policies(session: Session) -> None:
     """Clear the transaction's cached policies, after they were changed in it."""
-    session.info.pop(_IN_SESSION, None)
+    session.info.pop(_SESSION_KEY, None)
 
 
-def _read(session: Session) -> Book:
-    policies = dict(SHIPPED.ladders)
+def _load_policies(session: Session) -> EscalationPolicies:
+    policies = dict(SHIPPED.policies_by_name)
     uses = dict(SHIPPED.uses)
-    for row in session.execute(select(LadderVersion.__table__).order_by(LadderVersion.id)):
-        policies[row.name] = Ladder(row.name, row.title, read_rungs(row.rungs), row.version)
-    for row in session.execute(select(LadderUse.__table__).order_by(LadderUse.id)):
-        uses[Use(row.process_id, row.element_id, row.role)] = row.ladder
-    return Book(policies, {use: name for use, name in uses.items() if name})
+    for row in session.execute(select(EscalationPolicyVersion.__table__).order_by(EscalationPolicyVersion.id)):
+        policies[row.name] = EscalationPolicy(row.name, row.title, parse_levels(row.rungs), row.version)
+    for row in session.execute(select(EscalationPolicyAssignment.__table__).order_by(EscalationPolicyAssignment.id)):
+        uses[PolicyTarget(row.process_id, row.element_id, row.role)] = row.ladder
+    return EscalationPolicies(policies, {use: name for use, name in uses.items() if name})
 
 
-_loaded: Final = Cache[str, Book](_KEPT)
+_loaded: Final = Cache[str, EscalationPolicies](_CACHE_SIZE)
 """The policies by the stamp of their revision, which identifies their content in any database."""

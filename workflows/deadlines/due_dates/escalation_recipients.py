@@ -10,15 +10,15 @@ from sqlalchemy import Row
 
 from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
 from workflows.notifications.kinds import Audience
-from workflows.organization.directory.position_holders import Remembered
+from workflows.organization.directory.position_holders import CachedPositions
 
-_PARTS: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
-_LEVELS: Final = {Audience.GROUP: 0, **{part: level for level, part in enumerate(_PARTS)}}
-_HIGHEST: Final = 10  # A longer chain of superiors must be a cycle.
+_AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
+_HEIGHT_BY_AUDIENCE: Final = {Audience.GROUP: 0, **{part: level for level, part in enumerate(_AUDIENCE_BY_HEIGHT)}}
+_MAX_CHAIN_LENGTH: Final = 10  # A longer chain of superiors must be a cycle.
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class EscalationRecipient:
     """A person to notify. `part` is their audience, and `group` their position, empty for the assignee."""
 
     person: str
@@ -46,56 +46,62 @@ def groups_of_all(deadlines: Iterable[Row[Any]]) -> set[str]:
     return {group for groups in {deadline.groups for deadline in deadlines} for group in _split(groups)}
 
 
-def people_of(positions: Remembered, ownership: Ownership, audiences: Iterable[str]) -> list[Told]:
+def find_recipients(
+    positions: CachedPositions, ownership: Ownership, audiences: Iterable[str]
+) -> list[EscalationRecipient]:
     """Return the people to notify. A vacant position is replaced by the position above it."""
-    recipients: dict[str, Told] = {}
+    recipients: dict[str, EscalationRecipient] = {}
     for audience in audiences:
-        for recipient in _of_audience(positions, ownership, audience):
+        for recipient in _recipients_in_audience(positions, ownership, audience):
             recipients.setdefault(recipient.person, recipient)
     return list(recipients.values())
 
 
-def groups_of(positions: Remembered, ownership: Ownership, audience: str) -> list[str]:
+def groups_of(positions: CachedPositions, ownership: Ownership, audience: str) -> list[str]:
     """Return the positions that an audience names, whether somebody holds them or not."""
     if audience.startswith(POSITION):
         return [audience.removeprefix(POSITION)]
     if audience.startswith(ROLE):
         position = positions.near(audience.removeprefix(ROLE), ownership.unit)
         return [position] if position is not None else []
-    level = _LEVELS[Audience(audience)]
-    chains = (list(_chain(positions, group)) for group in ownership.groups)
+    level = _HEIGHT_BY_AUDIENCE[Audience(audience)]
+    chains = (list(_chain_of_superiors(positions, group)) for group in ownership.groups)
     return list(dict.fromkeys(chain[level] for chain in chains if len(chain) > level))
 
 
-def _of_audience(positions: Remembered, ownership: Ownership, audience: str) -> Iterator[Told]:
+def _recipients_in_audience(
+    positions: CachedPositions, ownership: Ownership, audience: str
+) -> Iterator[EscalationRecipient]:
     if audience == Audience.OWNER and ownership.assignee is not None:
-        yield Told(ownership.assignee, audience, "")
+        yield EscalationRecipient(ownership.assignee, audience, "")
         return
     if audience.startswith((ROLE, POSITION)):
         for group in groups_of(positions, ownership, audience):
-            yield from _held(positions, group, 0, audience)
+            yield from _nearest_holders(positions, group, 0, audience)
         return
     if audience in {Audience.OWNER, Audience.GROUP} and ownership.users:
-        yield from (Told(user, Audience.OWNER, "") for user in ownership.users)
+        yield from (EscalationRecipient(user, Audience.OWNER, "") for user in ownership.users)
         if not any(positions.holders_of(group) for group in ownership.groups):
             return
     for group in ownership.groups:
-        yield from _held(positions, group, _LEVELS[Audience(audience)])
+        yield from _nearest_holders(positions, group, _HEIGHT_BY_AUDIENCE[Audience(audience)])
 
 
-def _held(positions: Remembered, group: str, level: int, part: str = "") -> Iterator[Told]:
+def _nearest_holders(
+    positions: CachedPositions, group: str, level: int, part: str = ""
+) -> Iterator[EscalationRecipient]:
     """Yield the holders of the first filled position that is at least `level` ranks above a group."""
-    for height, above in enumerate(_chain(positions, group)):
+    for height, above in enumerate(_chain_of_superiors(positions, group)):
         holders = positions.holders_of(above) if height >= level else ()
         if holders:
-            role = part or _PARTS[min(height, len(_PARTS) - 1)]
-            yield from (Told(holder.person, role, above) for holder in holders)
+            role = part or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
+            yield from (EscalationRecipient(holder.person, role, above) for holder in holders)
             return
 
 
-def _chain(positions: Remembered, group: str) -> Iterator[str]:
+def _chain_of_superiors(positions: CachedPositions, group: str) -> Iterator[str]:
     above: str | None = group
-    for _ in range(_HIGHEST):
+    for _ in range(_MAX_CHAIN_LENGTH):
         if above is None:
             return
         yield above

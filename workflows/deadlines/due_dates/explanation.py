@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import Calendar, DayOff, Unit, count, read_calendar, shipped_calendar
+from workflows.core.calendar import Calendar, NonWorkingDay, Unit, count, read_calendar, shipped_calendar
 from workflows.deadlines.due_dates.errors import UnitRefused
 from workflows.organization.geography import areas_of_place
 
@@ -23,7 +23,7 @@ class Explanation:
     due: dt.date
     counted: int
     """The number of days counted towards the period, without a sign."""
-    skipped: tuple[DayOff, ...]
+    skipped: tuple[NonWorkingDay, ...]
     """The non-working days that were skipped or that moved the end, in the order of counting."""
     provisional: bool
     """Whether the period extends beyond the dates for which holidays have been announced."""
@@ -60,12 +60,12 @@ def explain(session: Session | None, start: dt.date, days: int, unit: Unit | str
         ) from error
     areas = areas_of_place(area)
     calendar = shipped_calendar(areas) if session is None else read_calendar(session, areas)
-    return counted(calendar, start, days, counted_in, area)
+    return explain_with_calendar(calendar, start, days, counted_in, area)
 
 
-def counted(calendar: Calendar, start: dt.date, days: int, unit: Unit, area: str) -> Explanation:
+def explain_with_calendar(calendar: Calendar, start: dt.date, days: int, unit: Unit, area: str) -> Explanation:
     """Calculate and explain a period with a given calendar."""
-    calculation = count(start, days, unit, calendar.days_off)
+    calculation = count(start, days, unit, calendar.non_working_days)
     return Explanation(
         start=start,
         days=days,

@@ -17,29 +17,29 @@ from engine import ConcurrentUpdate
 from workflows.core.calendar import (
     AreasOf,
     Calendar,
-    Period,
+    CalendarPeriod,
     Unit,
-    came_late,
     day_of,
     days_left,
     end_of_period,
-    go_on,
     is_in_time,
     late_from,
     read_calendar,
     read_period,
+    resume_period,
+    was_overdue_on_arrival,
 )
-from workflows.deadlines.due_dates.counting_rules import keep_counts
+from workflows.deadlines.due_dates.counting_rules import store_calculations
 from workflows.deadlines.due_dates.errors import OrderRefused
-from workflows.deadlines.due_dates.listener import line
-from workflows.deadlines.due_dates.models import Clock, ClockEvent, ClockOrder
-from workflows.deadlines.due_dates.states import ClockEventKind, ClockState
+from workflows.deadlines.due_dates.listener import deadline_event_row
+from workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_C: Final = Clock.__table__.c
-FURTHEST: Final = dt.timedelta(days=3_652)
+_DEADLINE: Final = TaskDeadline.__table__.c
+MAX_EXTENSION: Final = dt.timedelta(days=3_652)
 """The longest extension by one order, about ten years. Anything longer is taken for a mistyped year."""
 
 
@@ -82,24 +82,26 @@ class Orders:
                 order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        deadline = _lock(uow, task_id, order)
+        deadline = _check_order_and_load_deadline(uow, task_id, order)
         moment = self._calendar(uow.session, deadline).due_moment(due)
-        if deadline.state in {ClockState.PAUSED, ClockState.CANCELLED}:
+        if deadline.state in {DeadlineState.PAUSED, DeadlineState.CANCELLED}:
             raise OrderRefused(
                 f"Expected a clock that runs or has ended, but it is {deadline.state}.", why=deadline.state
             )
         if moment <= deadline.due:
             raise OrderRefused(f"Expected a day after {day_of(deadline.due)}, but got {due}.", why="due")
-        if due > (last := day_of(deadline.due + FURTHEST)):
+        if due > (last := day_of(deadline.due + MAX_EXTENSION)):
             raise OrderRefused(f"Expected a day up to {last}, but got {due}.", why="far")
-        _keep(uow, deadline, OrderKind.EXTEND, order, due=moment)
+        _record_order(uow, deadline, OrderKind.EXTEND, order, due=moment)
         if deadline.ended_at is None:
             uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref)
             return
         uow.tasks.check("set_due", uow.tasks.get(task_id))
-        days_late = self._late(uow.session, deadline, moment)
-        state = ClockState.MISSED if days_late else ClockState.MET
-        _write(uow, deadline, ClockEventKind.MOVED, order, due=moment, state=state, working_days_late=days_late)
+        days_late = self._working_days_late(uow.session, deadline, moment)
+        state = DeadlineState.MISSED if days_late else DeadlineState.MET
+        _update_deadline(
+            uow, deadline, DeadlineEventKind.MOVED, order, due=moment, state=state, working_days_late=days_late
+        )
 
     def pause(self, uow: UnitOfWork, task_id: str, order: Order) -> None:
         """Pause a deadline from today. Until it is resumed, nobody is late and nobody is reminded.
@@ -108,16 +110,18 @@ class Orders:
             OrderRefused: The deadline is missing or not running, or the order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        deadline = _lock(uow, task_id, order)
-        if deadline.state != ClockState.RUNNING:
+        deadline = _check_order_and_load_deadline(uow, task_id, order)
+        if deadline.state != DeadlineState.RUNNING:
             raise OrderRefused(f"Expected a clock that runs, but it is {deadline.state}.", why=deadline.state)
-        _keep(uow, deadline, OrderKind.PAUSE, order, due=None)
+        _record_order(uow, deadline, OrderKind.PAUSE, order, due=None)
         today = day_of(uow.now)
         calendar = self._calendar(uow.session, deadline)
-        paused_fields = {"state": str(ClockState.PAUSED), "paused_on": today, "next_rung": None, "next_at": None}
+        paused_fields = {"state": str(DeadlineState.PAUSED), "paused_on": today, "next_rung": None, "next_at": None}
         # Holidays announced during the pause do not shorten this.
-        remaining = str(_left(deadline, today, calendar))
-        _write(uow, deadline, ClockEventKind.PAUSED, order, **paused_fields, period=remaining, period_from=None)
+        remaining = str(_remaining_period(deadline, today, calendar))
+        _update_deadline(
+            uow, deadline, DeadlineEventKind.PAUSED, order, **paused_fields, period=remaining, period_from=None
+        )
         uow.tasks.set_due(task_id, None, reason=order.reason, order_ref=order.ref)
 
     def resume(self, uow: UnitOfWork, task_id: str, order: Order) -> dt.datetime:
@@ -127,32 +131,34 @@ class Orders:
             OrderRefused: The deadline is missing or not paused, or the order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        deadline = _lock(uow, task_id, order)
-        if deadline.state != ClockState.PAUSED:
+        deadline = _check_order_and_load_deadline(uow, task_id, order)
+        if deadline.state != DeadlineState.PAUSED:
             raise OrderRefused(f"Expected a paused clock, but it is {deadline.state}.", why=deadline.state)
         today = day_of(uow.now)
         calendar = self._calendar(uow.session, deadline)
-        remaining = read_period(deadline.period) or _left(deadline, deadline.paused_on, calendar)
+        remaining = read_period(deadline.period) or _remaining_period(deadline, deadline.paused_on, calendar)
         was_late = day_of(deadline.due) < deadline.paused_on
-        due = calendar.due_moment(go_on(today, remaining.number, remaining.unit, calendar.days_off, late=was_late).due)
-        _keep(uow, deadline, OrderKind.RESUME, order, due=due)
+        due = calendar.due_moment(
+            resume_period(today, remaining.number, remaining.unit, calendar.non_working_days, late=was_late).due
+        )
+        _record_order(uow, deadline, OrderKind.RESUME, order, due=due)
         uow.tasks.set_due(task_id, due, reason=order.reason, order_ref=order.ref)
         if remaining.number > 0:  # Stored so that the date can be explained, and recalculated for new holidays.
-            keep_counts(uow.session, [(task_id, remaining, today)])
+            store_calculations(uow.session, [(task_id, remaining, today)])
         return due
 
-    def _late(self, session: Session, deadline: Row[Any], due: dt.datetime) -> int:
+    def _working_days_late(self, session: Session, deadline: Row[Any], due: dt.datetime) -> int:
         if is_in_time(deadline.ended_at, due):
             return 0
         since = late_from(due, deadline.started_at)
-        days = self._calendar(session, deadline).days_off.between(day_of(since), day_of(deadline.ended_at))
-        return days if came_late(due, deadline.started_at) else max(1, days)
+        days = self._calendar(session, deadline).non_working_days.between(day_of(since), day_of(deadline.ended_at))
+        return days if was_overdue_on_arrival(due, deadline.started_at) else max(1, days)
 
     def _calendar(self, session: Session, deadline: Row[Any]) -> Calendar:
         return read_calendar(session, self._areas_of(session, deadline.unit))
 
 
-def _left(deadline: Row[Any], paused_on: dt.date, calendar: Calendar) -> Period:
+def _remaining_period(deadline: Row[Any], paused_on: dt.date, calendar: Calendar) -> CalendarPeriod:
     """Return the period that remains after a day: in working days if the rule uses those, else calendar days."""
     rule = read_period(deadline.rule)
     period = read_period(deadline.period)
@@ -160,23 +166,25 @@ def _left(deadline: Row[Any], paused_on: dt.date, calendar: Calendar) -> Period:
     unit = Unit.WORKING if rule is not None and rule.unit is Unit.WORKING else Unit.CALENDAR
     if period is not None and period.unit is not Unit.WORKING and deadline.period_from is not None:
         ends = end_of_period(deadline.period_from, period.number, period.unit)
-    return Period(days_left(day_of(deadline.due), paused_on, unit, calendar.days_off, ends=ends), unit)
+    return CalendarPeriod(days_left(day_of(deadline.due), paused_on, unit, calendar.non_working_days, ends=ends), unit)
 
 
-def _lock(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:
+def _check_order_and_load_deadline(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:
     missing = next((name for name in ("number", "authority", "reason") if not getattr(order, name).strip()), None)
     if missing is not None:
         raise OrderRefused(f"Expected an order with its {missing}, but there is none.", why=missing)
     if order.dated > day_of(uow.now):
         raise OrderRefused(f"Expected an order that has been made, but it is dated {order.dated}.", why="dated")
     uow.tasks.check("set_due", uow.tasks.get(task_id))
-    row = uow.session.execute(select(Clock.__table__).where(_C.task_id == int(task_id))).first()
+    row = uow.session.execute(select(TaskDeadline.__table__).where(_DEADLINE.task_id == int(task_id))).first()
     if row is None:
         raise OrderRefused("Expected a task with a due date, but it has none.", why="none")
     return row
 
 
-def _keep(uow: UnitOfWork, deadline: Row[Any], kind: OrderKind, order: Order, *, due: dt.datetime | None) -> None:
+def _record_order(
+    uow: UnitOfWork, deadline: Row[Any], kind: OrderKind, order: Order, *, due: dt.datetime | None
+) -> None:
     row = {
         "clock_id": deadline.id,
         "kind": str(kind),
@@ -190,15 +198,19 @@ def _keep(uow: UnitOfWork, deadline: Row[Any], kind: OrderKind, order: Order, *,
         "recorded_by": uow.actor.id,
         "capacity": uow.actor.capacity,
     }
-    uow.session.connection().execute(insert(ClockOrder), [row])
+    uow.session.connection().execute(insert(DeadlineOrder), [row])
 
 
-def _write(uow: UnitOfWork, clock: Row[Any], kind: ClockEventKind, order: Order, **changes: object) -> None:
+def _update_deadline(
+    uow: UnitOfWork, deadline: Row[Any], kind: DeadlineEventKind, order: Order, **changes: object
+) -> None:
     """Update a deadline, unless it has changed concurrently, and add the event to its history."""
     connection = uow.session.connection()
-    if_unchanged = update(Clock).where(_C.id == clock.id, _C.state == clock.state, _C.due == clock.due)
+    if_unchanged = update(TaskDeadline).where(
+        _DEADLINE.id == deadline.id, _DEADLINE.state == deadline.state, _DEADLINE.due == deadline.due
+    )
     if connection.execute(if_unchanged.values(**changes)).rowcount != 1:
-        raise ConcurrentUpdate(task_id=str(clock.task_id))
-    facts = {"old_due": clock.due, "due": changes.get("due"), "reason": order.reason, "order_ref": order.ref}
+        raise ConcurrentUpdate(task_id=str(deadline.task_id))
+    facts = {"old_due": deadline.due, "due": changes.get("due"), "reason": order.reason, "order_ref": order.ref}
     actor_fields = {"actor": uow.actor.id, "capacity": uow.actor.capacity}
-    connection.execute(insert(ClockEvent), [line(clock.id, kind, uow.now, **actor_fields, **facts)])
+    connection.execute(insert(DeadlineEvent), [deadline_event_row(deadline.id, kind, uow.now, **actor_fields, **facts)])

@@ -1,6 +1,6 @@
 """Maintains one deadline record for each due date, in the same transaction as the engine's task events.
 
-`ClockKeeper` is an event listener of the engine. Each event costs one or two statements.
+`DeadlineListener` is an event listener of the engine. Each event costs one or two statements.
 """
 
 from __future__ import annotations
@@ -16,28 +16,30 @@ from sqlalchemy.orm import Session
 import engine
 from engine import Prepared
 from workflows.core.calendar import AreasOf, DaysOff, day_of, is_in_time, late_from, read_calendar
-from workflows.deadlines.due_dates.counting_rules import counted_by
-from workflows.deadlines.due_dates.escalation_policy import Planned, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
-from workflows.deadlines.due_dates.notifications import WAS_TOLD, take_back_told
-from workflows.deadlines.due_dates.states import DUE_GIVEN, TASK_OPENED, ClockEventKind, ClockState
+from workflows.deadlines.due_dates.counting_rules import calculation_columns
+from workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, withdraw_deadline_notifications
+from workflows.deadlines.due_dates.states import DUE_DATE_ASSIGNED, TASK_OPENED, DeadlineEventKind, DeadlineState
 from workflows.organization.roles import unit_of
 
 BasisOf = Callable[[str, str], str]
 """Returns the legal basis for a process key and element ID, or an empty string if there is none."""
 
 NATION: Final = "TH"
-LADDER: Final = "saanphaen:ladder"
+POLICY_ATTRIBUTE: Final = "saanphaen:ladder"
 """The attribute with which a diagram names a task's escalation policy."""
 BASIS: Final = "saanphaen:legalBasis"
 
-_C: Final = Clock.__table__.c
-_OF_TASK: Final = update(Clock).where(_C.task_id == bindparam("task"), _C.state == ClockState.RUNNING)
-_INSERT: Final = Prepared(insert(Clock).returning(_C.id))
+_DEADLINE: Final = TaskDeadline.__table__.c
+_UPDATE_RUNNING: Final = update(TaskDeadline).where(
+    _DEADLINE.task_id == bindparam("task"), _DEADLINE.state == DeadlineState.RUNNING
+)
+_INSERT: Final = Prepared(insert(TaskDeadline).returning(_DEADLINE.id))
 _END: Final = Prepared(
-    update(Clock)
-    .where(_C.task_id == bindparam("task"), _C.state == bindparam("was"))
+    update(TaskDeadline)
+    .where(_DEADLINE.task_id == bindparam("task"), _DEADLINE.state == bindparam("was"))
     .values(
         state=bindparam("becomes"),
         ended_at=bindparam("at"),
@@ -45,14 +47,14 @@ _END: Final = Prepared(
         next_rung=None,
         next_at=None,
     )
-    .returning(_C.id, WAS_TOLD.label("was_told"))
+    .returning(_DEADLINE.id, HAS_NOTIFICATIONS.label("was_told"))
 )
 # Setting a due date again after it was removed restarts its deadline.
 _MOVE: Final = Prepared(
-    update(Clock)
-    .where(_C.id == bindparam("key"))
+    update(TaskDeadline)
+    .where(_DEADLINE.id == bindparam("key"))
     .values(
-        state=str(ClockState.RUNNING),
+        state=str(DeadlineState.RUNNING),
         paused_on=None,
         assignee=bindparam("person"),  # A paused deadline has missed any changes to its task.
         groups=bindparam("all_groups"),
@@ -67,27 +69,35 @@ _MOVE: Final = Prepared(
         next_at=bindparam("at"),
     )
 )
-_OLD: Final = Prepared(
-    select(_C.ladder, _C.state, _C.due, _C.unit, _C.paused_on, _C.started_at).where(_C.task_id == bindparam("task"))
+_SELECT_BY_TASK: Final = Prepared(
+    select(
+        _DEADLINE.ladder, _DEADLINE.state, _DEADLINE.due, _DEADLINE.unit, _DEADLINE.paused_on, _DEADLINE.started_at
+    ).where(_DEADLINE.task_id == bindparam("task"))
 )
-_OLD_OF_MANY: Final = select(_C.id, _C.task_id, _C.ladder, _C.state, _C.due).where(
-    _C.task_id.in_(bindparam("tasks", expanding=True))
-)
-_STEP: Final = Prepared(
-    select(_C.state, _C.process_id, _C.element_id, _C.role, _C.ladder, _C.next_at, _C.laddered_since).where(
-        _C.task_id == bindparam("task"), _C.ended_at.is_(None)
-    )
+_SELECT_BY_TASKS: Final = select(
+    _DEADLINE.id, _DEADLINE.task_id, _DEADLINE.ladder, _DEADLINE.state, _DEADLINE.due
+).where(_DEADLINE.task_id.in_(bindparam("tasks", expanding=True)))
+_SELECT_OPEN_STEP: Final = Prepared(
+    select(
+        _DEADLINE.state,
+        _DEADLINE.process_id,
+        _DEADLINE.element_id,
+        _DEADLINE.role,
+        _DEADLINE.ladder,
+        _DEADLINE.next_at,
+        _DEADLINE.laddered_since,
+    ).where(_DEADLINE.task_id == bindparam("task"), _DEADLINE.ended_at.is_(None))
 )
 # When a repair restarts a step, its deadline moves unchanged to the new task, even if it had ended.
-_HAND_ON: Final = Prepared(
-    update(Clock)
-    .where(_C.task_id == bindparam("was"))
+_TRANSFER: Final = Prepared(
+    update(TaskDeadline)
+    .where(_DEADLINE.task_id == bindparam("was"))
     .values(task_id=bindparam("task"), assignee=bindparam("person"))
-    .returning(_C.id, _C.due, _C.ended_at, _C.paused_on)
+    .returning(_DEADLINE.id, _DEADLINE.due, _DEADLINE.ended_at, _DEADLINE.paused_on)
 )
 _REVIVE: Final = Prepared(
-    update(Clock)
-    .where(_C.id == bindparam("key"))
+    update(TaskDeadline)
+    .where(_DEADLINE.id == bindparam("key"))
     .values(
         state=bindparam("becomes"),
         due=bindparam("new_due"),
@@ -97,16 +107,16 @@ _REVIVE: Final = Prepared(
         next_at=bindparam("at"),
     )
 )
-_FOLLOW: Final = update(Clock).where(_C.task_id == bindparam("task"), _C.ended_at.is_(None))
-_HAND_OVER: Final = Prepared(_OF_TASK.values(assignee=bindparam("person")))
-_OFFER: Final = Prepared(_OF_TASK.values(groups=bindparam("all_groups")))
-_TELL: Final = Prepared(insert(ClockEvent))
+_UPDATE_OPEN: Final = update(TaskDeadline).where(_DEADLINE.task_id == bindparam("task"), _DEADLINE.ended_at.is_(None))
+_SET_ASSIGNEE: Final = Prepared(_UPDATE_RUNNING.values(assignee=bindparam("person")))
+_SET_GROUPS: Final = Prepared(_UPDATE_RUNNING.values(groups=bindparam("all_groups")))
+_INSERT_EVENT: Final = Prepared(insert(DeadlineEvent))
 
 FinishedAt = Callable[[Session, str, dt.datetime], dt.datetime | None]
 """Returns when the work of a task that is completed now was really done, or None if no deadline applied to it."""
 
 
-class ClockKeeper:
+class DeadlineListener:
     """The engine listener that opens, moves and ends deadlines, and records their history."""
 
     def __init__(self, *, areas_of: AreasOf, basis_of: BasisOf, finished_at: FinishedAt | None = None) -> None:
@@ -119,7 +129,7 @@ class ClockKeeper:
         if isinstance(event, engine.events.TaskDueChanged):
             self.hear_many(session, [event], now)
             if isinstance(event, engine.events.TaskMigrated):
-                self._follow(session, event, now)
+                self._update_step(session, event, now)
         elif isinstance(event, engine.events.TaskCompleted):
             self._complete(session, event, now)
         elif isinstance(event, engine.events.TaskCancelled):
@@ -127,17 +137,17 @@ class ClockKeeper:
         elif isinstance(event, engine.events.TaskReopened):
             _reopen(session, event, now)
         elif isinstance(event, engine.events.TaskCreated) and event.resumes is not None:
-            self._go_on(session, event, int(event.resumes), now)
+            self._transfer_deadline(session, event, int(event.resumes), now)
         elif not isinstance(event, engine.events.TaskEvent) or event.due_at is None:
             return
         elif isinstance(event, engine.events.TaskCreated):
             self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
         else:
-            _keep_up(session, event)
+            _copy_task_change(session, event)
 
     def ask_of(self, session: Session, task_id: int) -> None:
         """Prefetch a task's deadline before the task ends, to see if it is paused (`engine.AsksOfTasks`)."""
-        _OLD.ahead(session.connection(), {"task": task_id})
+        _SELECT_BY_TASK.ahead(session.connection(), {"task": task_id})
 
     def hears_many(self, kind: type) -> bool:
         """Return whether events of a kind are handled in bulk, which only due date changes are."""
@@ -146,32 +156,34 @@ class ClockKeeper:
     def hear_many(self, session: Session, events: Sequence[engine.events.TaskDueChanged], now: dt.datetime) -> None:
         """Update the deadlines of tasks whose due dates have changed."""
         moved = {int(event.task_id): event for event in events if event.due_at != event.previous_due_at}
-        rows = session.connection().execute(_OLD_OF_MANY, {"tasks": list(moved)})
+        rows = session.connection().execute(_SELECT_BY_TASKS, {"tasks": list(moved)})
         deadlines = {row.task_id: row for row in rows}
         # Hundreds of tasks can share a step and due date.
-        plan_first_step = cache(partial(self._first, session, now=now))
+        plan_first_step = cache(partial(self._plan_first_step, session, now=now))
         updates = []
         history_rows = []
         for task_id, event in moved.items():
             deadline = deadlines.get(task_id)
             due = event.due_at
             if due is None:
-                self._end(session, event, ClockState.CANCELLED, now, reason=event.reason, order_ref=event.order_ref)
+                self._end(session, event, DeadlineState.CANCELLED, now, reason=event.reason, order_ref=event.order_ref)
             elif deadline is None:
-                self._open(session, event, now, started_by=DUE_GIVEN, rule=due.isoformat())
+                self._open(session, event, now, started_by=DUE_DATE_ASSIGNED, rule=due.isoformat())
             else:
                 first_step = plan_first_step(
                     (event.process_id, event.element_id, event.candidate_groups), deadline.ladder, due
                 )
-                updates.append(_place(deadline.id, event, first_step, now))
-                kind = ClockEventKind.RESUMED if deadline.state == ClockState.PAUSED else ClockEventKind.MOVED
+                updates.append(_move_parameters(deadline.id, event, first_step, now))
+                kind = DeadlineEventKind.RESUMED if deadline.state == DeadlineState.PAUSED else DeadlineEventKind.MOVED
                 actor_fields = {"actor": event.actor, "capacity": event.capacity}
                 reason_fields = {"reason": event.reason, "order_ref": event.order_ref}
                 history_rows.append(
-                    line(deadline.id, kind, now, **actor_fields, old_due=deadline.due, due=due, **reason_fields)
+                    deadline_event_row(
+                        deadline.id, kind, now, **actor_fields, old_due=deadline.due, due=due, **reason_fields
+                    )
                 )
         _MOVE.put(session.connection(), *updates)
-        _TELL.put(session.connection(), *history_rows)
+        _INSERT_EVENT.put(session.connection(), *history_rows)
 
     def _open(
         self, session: Session, event: engine.events.TaskEvent, now: dt.datetime, *, started_by: str, rule: str
@@ -182,9 +194,9 @@ class ClockKeeper:
         properties = created.properties if created is not None else {}
         counted_from = created.counted_from if created is not None else None
         since = counted_from or now
-        diagram_policy = properties.get(LADDER, "")
+        diagram_policy = properties.get(POLICY_ATTRIBUTE, "")
         step = (event.process_id, event.element_id, event.candidate_groups)
-        first_step = self._first(session, step, diagram_policy, event.due_at, now)
+        first_step = self._plan_first_step(session, step, diagram_policy, event.due_at, now)
         deadline_id = _INSERT.scalar(
             session.connection(),
             {
@@ -203,8 +215,8 @@ class ClockKeeper:
                 "basis": self._basis_of(event.process_id, event.element_id) or properties.get(BASIS) or event.name,
                 "original_due": event.due_at,
                 "due": event.due_at,
-                **counted_by(rule, since),
-                "state": str(ClockState.RUNNING),
+                **calculation_columns(rule, since),
+                "state": str(DeadlineState.RUNNING),
                 "role": role_of(event.candidate_groups),
                 "ladder": diagram_policy,
                 "laddered_since": now,
@@ -212,14 +224,14 @@ class ClockKeeper:
                 "next_at": first_step.at if first_step else None,
             },
         )
-        _tell(session, deadline_id, event, ClockEventKind.OPENED, now, due=event.due_at)
+        _record_event(session, deadline_id, event, DeadlineEventKind.OPENED, now, due=event.due_at)
 
-    def _go_on(
+    def _transfer_deadline(
         self, session: Session, event: engine.events.TaskCreated, earlier_task_id: int, now: dt.datetime
     ) -> None:
         """Transfer an earlier task's deadline to a new task that keeps its due date."""
         parameters = {"was": earlier_task_id, "task": int(event.task_id), "person": event.assignee}
-        deadline = _HAND_ON.row(session.connection(), parameters)
+        deadline = _TRANSFER.row(session.connection(), parameters)
         if deadline is None:
             if event.due_at is not None:
                 self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
@@ -227,16 +239,18 @@ class ClockKeeper:
         due = event.due_at or deadline["due"]
         if deadline["ended_at"] is not None and (event.due_at is not None or deadline["paused_on"] is not None):
             _revive(session, deadline["id"], event.due_at, due, now)
-        _tell(session, deadline["id"], event, ClockEventKind.BEGUN_AGAIN, now, old_due=deadline["due"], due=due)
-        self._follow(session, event, now)
+        _record_event(
+            session, deadline["id"], event, DeadlineEventKind.BEGUN_AGAIN, now, old_due=deadline["due"], due=due
+        )
+        self._update_step(session, event, now)
 
-    def _follow(
+    def _update_step(
         self, session: Session, event: engine.events.TaskMigrated | engine.events.TaskCreated, now: dt.datetime
     ) -> None:
         """Update a deadline with its task's current step, and with that step's escalation policy."""
         groups = event.candidate_groups
-        diagram_policy = event.properties.get(LADDER, "")
-        before = _STEP.row(session.connection(), {"task": int(event.task_id)})
+        diagram_policy = event.properties.get(POLICY_ATTRIBUTE, "")
+        before = _SELECT_OPEN_STEP.row(session.connection(), {"task": int(event.task_id)})
         if before is None:
             return
         basis = self._basis_of(event.process_id, event.element_id) or event.properties.get(BASIS) or event.name
@@ -251,15 +265,15 @@ class ClockKeeper:
             "basis": basis,
         }
         if event.counted_from is not None:
-            values |= counted_by(_rule(event), event.counted_from)
-        policy_for = read_ladders(session).ladder_for
+            values |= calculation_columns(_rule(event), event.counted_from)
+        policy_for = read_escalation_policies(session).policy_for
         old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"])
         new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy)
-        if old.rungs != new.rungs and before["state"] == ClockState.RUNNING:
+        if old.levels != new.levels and before["state"] == DeadlineState.RUNNING:
             # A level that no worker fired is kept.
             overdue = before["next_at"] is not None and before["next_at"] <= now
             values |= {"next_at": now, "laddered_since": before["laddered_since"] if overdue else now}
-        session.connection().execute(_FOLLOW.values(values), {"task": int(event.task_id)})
+        session.connection().execute(_UPDATE_OPEN.values(values), {"task": int(event.task_id)})
 
     def _complete(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         """End the deadline of a completed task. A paused deadline is judged by the day on which it was paused."""
@@ -268,73 +282,85 @@ class ClockKeeper:
             if self._finished_at is not None and not is_in_time(now, event.due_at):
                 finished_at = self._finished_at(session, event.task_id, now)
             if finished_at is None:
-                self._end(session, event, ClockState.CANCELLED, now)
+                self._end(session, event, DeadlineState.CANCELLED, now)
             else:
-                state = ClockState.MET if is_in_time(finished_at, event.due_at) else ClockState.MISSED
-                self._end(session, event, state, now, late=self._lateness(session, event, event.due_at, finished_at))
+                state = DeadlineState.MET if is_in_time(finished_at, event.due_at) else DeadlineState.MISSED
+                self._end(
+                    session, event, state, now, late=self._working_days_late(session, event, event.due_at, finished_at)
+                )
             return
-        paused = _OLD.row(session.connection(), {"task": int(event.task_id)})
-        if paused is not None and paused["state"] == ClockState.PAUSED:
+        paused = _SELECT_BY_TASK.row(session.connection(), {"task": int(event.task_id)})
+        if paused is not None and paused["state"] == DeadlineState.PAUSED:
             due = day_of(paused["due"])
             paused_on = paused["paused_on"]
             since = day_of(late_from(paused["due"], paused["started_at"]))
-            days_late = self._days_off(session, paused["unit"]).between(since, paused_on) if paused_on > since else 0
-            state = ClockState.MISSED if paused_on > due else ClockState.MET
-            self._end(session, event, state, now, was=ClockState.PAUSED, late=days_late)
+            days_late = (
+                self._non_working_days(session, paused["unit"]).between(since, paused_on) if paused_on > since else 0
+            )
+            state = DeadlineState.MISSED if paused_on > due else DeadlineState.MET
+            self._end(session, event, state, now, previous_state=DeadlineState.PAUSED, late=days_late)
 
     def _cancel(self, session: Session, event: engine.events.TaskCancelled, now: dt.datetime) -> None:
         if not event.handed_on:  # Otherwise the new task's event transfers the deadline.
-            previous_state = ClockState.PAUSED if event.due_at is None else ClockState.RUNNING
-            self._end(session, event, ClockState.CANCELLED, now, was=previous_state, reason=event.reason)
+            previous_state = DeadlineState.PAUSED if event.due_at is None else DeadlineState.RUNNING
+            self._end(session, event, DeadlineState.CANCELLED, now, previous_state=previous_state, reason=event.reason)
 
     def _end(
         self,
         session: Session,
         event: engine.events.TaskEvent,
-        state: ClockState,
+        state: DeadlineState,
         now: dt.datetime,
         *,
-        was: ClockState = ClockState.RUNNING,
+        previous_state: DeadlineState = DeadlineState.RUNNING,
         late: int | None = None,
         **facts: str,
     ) -> None:
-        parameters = {"task": int(event.task_id), "was": str(was), "becomes": str(state), "at": now, "late": late}
+        parameters = {
+            "task": int(event.task_id),
+            "was": str(previous_state),
+            "becomes": str(state),
+            "at": now,
+            "late": late,
+        }
         deadline = _END.row(session.connection(), parameters)
         if deadline is not None:
-            _tell(session, deadline["id"], event, ClockEventKind(state), now, due=event.due_at, **facts)
+            _record_event(session, deadline["id"], event, DeadlineEventKind(state), now, due=event.due_at, **facts)
             if deadline["was_told"]:
-                take_back_told(session, deadline["id"], now=now)
+                withdraw_deadline_notifications(session, deadline["id"], now=now)
 
-    def _lateness(self, session: Session, event: engine.events.TaskEvent, due: dt.datetime, now: dt.datetime) -> int:
+    def _working_days_late(
+        self, session: Session, event: engine.events.TaskEvent, due: dt.datetime, now: dt.datetime
+    ) -> int:
         if day_of(now) <= day_of(due):
             return 0
-        deadline = _OLD.row(session.connection(), {"task": int(event.task_id)})
+        deadline = _SELECT_BY_TASK.row(session.connection(), {"task": int(event.task_id)})
         since = late_from(due, deadline["started_at"] if deadline is not None else None)
-        return self._days_off(session, unit_of(event.candidate_groups)).between(day_of(since), day_of(now))
+        return self._non_working_days(session, unit_of(event.candidate_groups)).between(day_of(since), day_of(now))
 
-    def _first(
+    def _plan_first_step(
         self,
         session: Session,
         step: tuple[str, str, tuple[str, ...]],
         diagram_policy: str,
         due: dt.datetime,
         now: dt.datetime,
-    ) -> Planned | None:
+    ) -> PlannedStep | None:
         """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
         process_id, element_id, groups = step
-        policy = read_ladders(session).ladder_for(process_id, element_id, role_of(groups), diagram_policy)
-        return next_step(policy.steps, due, self._days_off(session, unit_of(groups)), climbed=None, since=now)
+        policy = read_escalation_policies(session).policy_for(process_id, element_id, role_of(groups), diagram_policy)
+        return next_step(policy.steps, due, self._non_working_days(session, unit_of(groups)), climbed=None, since=now)
 
-    def _days_off(self, session: Session, unit: str) -> DaysOff:
-        return read_calendar(session, self._areas_of(session, unit)).days_off
+    def _non_working_days(self, session: Session, unit: str) -> DaysOff:
+        return read_calendar(session, self._areas_of(session, unit)).non_working_days
 
 
 def _reopen(session: Session, event: engine.events.TaskReopened, now: dt.datetime) -> None:
     """Restore the deadline of a reopened task, as running or as paused."""
-    deadline = session.connection().execute(_OLD_OF_MANY, {"tasks": [int(event.task_id)]}).first()
+    deadline = session.connection().execute(_SELECT_BY_TASKS, {"tasks": [int(event.task_id)]}).first()
     if deadline is not None:
         _revive(session, deadline.id, event.due_at, deadline.due, now)
-        _tell(session, deadline.id, event, ClockEventKind.REOPENED, now, due=event.due_at or deadline.due)
+        _record_event(session, deadline.id, event, DeadlineEventKind.REOPENED, now, due=event.due_at or deadline.due)
 
 
 def _revive(
@@ -349,7 +375,7 @@ def _revive(
         "at": now if is_running else None,
     }
     _REVIVE.put(
-        session.connection(), {**revived, "becomes": str(ClockState.RUNNING if is_running else ClockState.PAUSED)}
+        session.connection(), {**revived, "becomes": str(DeadlineState.RUNNING if is_running else DeadlineState.PAUSED)}
     )
 
 
@@ -358,8 +384,8 @@ def role_of(groups: tuple[str, ...]) -> str:
     return groups[0].partition("@")[0] if groups else ""
 
 
-def _place(
-    deadline_id: int, event: engine.events.TaskDueChanged, first_step: Planned | None, now: dt.datetime
+def _move_parameters(
+    deadline_id: int, event: engine.events.TaskDueChanged, first_step: PlannedStep | None, now: dt.datetime
 ) -> dict[str, object]:
     """Return the parameters that update a deadline after its due date has moved."""
     return {
@@ -373,16 +399,16 @@ def _place(
     }
 
 
-def _keep_up(session: Session, event: engine.events.TaskEvent) -> None:
+def _copy_task_change(session: Session, event: engine.events.TaskEvent) -> None:
     """Copy a task's new name, candidate groups or assignee to its deadline."""
     if isinstance(event, engine.events.TaskRenamed):
-        session.connection().execute(_FOLLOW.values(name=event.name), {"task": int(event.task_id)})
+        session.connection().execute(_UPDATE_OPEN.values(name=event.name), {"task": int(event.task_id)})
     elif isinstance(event, engine.events.TaskOffered):
         parameters = {"task": int(event.task_id), "all_groups": ",".join(event.candidate_groups)}
-        _OFFER.put(session.connection(), parameters)
+        _SET_GROUPS.put(session.connection(), parameters)
     else:  # The task was claimed, released or assigned. Reminders go to its current assignee.
         parameters = {"task": int(event.task_id), "person": event.assignee}
-        _HAND_OVER.put(session.connection(), parameters)
+        _SET_ASSIGNEE.put(session.connection(), parameters)
 
 
 def _rule(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:
@@ -395,22 +421,25 @@ def _rule(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:
     return str(due_date) if due_date is not None else ""
 
 
-def _tell(
+def _record_event(
     session: Session,
-    clock_id: int,
+    deadline_id: int,
     event: engine.events.TaskEvent,
-    kind: ClockEventKind,
+    kind: DeadlineEventKind,
     now: dt.datetime,
     **facts: object,
 ) -> None:
-    _TELL.put(session.connection(), line(clock_id, kind, now, actor=event.actor, capacity=event.capacity, **facts))
+    _INSERT_EVENT.put(
+        session.connection(),
+        deadline_event_row(deadline_id, kind, now, actor=event.actor, capacity=event.capacity, **facts),
+    )
 
 
-def line(
-    clock_id: int, kind: ClockEventKind, now: dt.datetime, *, actor: str, capacity: str, **facts: object
+def deadline_event_row(
+    deadline_id: int, kind: DeadlineEventKind, now: dt.datetime, *, actor: str, capacity: str, **facts: object
 ) -> Mapping[str, Any]:
     """Return the column values for an event in a deadline's history."""
     defaults: dict[str, object] = {"old_due": None, "due": None, "reason": "", "order_ref": ""}
     level_defaults: dict[str, object] = {"rung": None, "planned_at": None, "told": None, "ladder": None}
-    required = {"clock_id": clock_id, "at": now, "kind": str(kind), "actor": actor, "capacity": capacity}
+    required = {"clock_id": deadline_id, "at": now, "kind": str(kind), "actor": actor, "capacity": capacity}
     return {**defaults, **level_defaults, **required, **facts}

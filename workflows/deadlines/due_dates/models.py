@@ -13,22 +13,28 @@ from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from workflows.core.database.running_command import FromRequest
 
 # These conditions are literals, because a partial index serves only queries that use the same text.
-LADDERED = text("next_at IS NOT NULL")
-COUNTED = text("period IS NOT NULL AND ended_at IS NULL")
+HAS_NEXT_ESCALATION = text("next_at IS NOT NULL")
+IS_OPEN_WITH_PERIOD = text("period IS NOT NULL AND ended_at IS NULL")
 OPEN = text("ended_at IS NULL")
 RUNNING = text("ended_at IS NULL AND paused_on IS NULL")
 WAITING = text("next_at IS NOT NULL")
 
 
-class Clock(Base):
+class TaskDeadline(Base):
     """A task's deadline: its start, its rule and legal basis, its original and current due date, and its end."""
 
     __tablename__ = "clock_clock"
     # The first index is the escalation queue. It omits deadlines that have ended or have no level left.
     __table_args__ = (
-        Index("ix_clock_clock_next", "next_at", "id", sqlite_where=LADDERED, postgresql_where=LADDERED),
+        Index(
+            "ix_clock_clock_next",
+            "next_at",
+            "id",
+            sqlite_where=HAS_NEXT_ESCALATION,
+            postgresql_where=HAS_NEXT_ESCALATION,
+        ),
         # Finds the deadlines to recalculate when the calendar changes.
-        Index("ix_clock_clock_counted", "id", sqlite_where=COUNTED, postgresql_where=COUNTED),
+        Index("ix_clock_clock_counted", "id", sqlite_where=IS_OPEN_WITH_PERIOD, postgresql_where=IS_OPEN_WITH_PERIOD),
         # The deadline board counts running deadlines by unit and step, and lists the most overdue first.
         Index(
             "ix_clock_clock_open",
@@ -82,11 +88,11 @@ class Clock(Base):
     next_at: Mapped[Moment | None]
 
 
-CAME_LATE = Clock.__table__.c.started_at > Clock.__table__.c.due
-"""The SQL version of `workflows.core.calendar.came_late`: the due date had passed before the task arrived."""
+ARRIVED_OVERDUE = TaskDeadline.__table__.c.started_at > TaskDeadline.__table__.c.due
+"""The SQL version of `workflows.core.calendar.was_overdue_on_arrival`: the due date had passed before the task arrived."""
 
 
-class ClockEvent(Base):
+class DeadlineEvent(Base):
     """One entry in a deadline's history. The table is append-only."""
 
     __tablename__ = "clock_event"
@@ -107,7 +113,7 @@ class ClockEvent(Base):
     ladder: Mapped[Txt | None]  # For an escalation level, the name and version of its policy.
 
 
-class ClockOrder(Base):
+class DeadlineOrder(Base):
     """An official order that extended, paused or resumed a deadline."""
 
     __tablename__ = "clock_order"
@@ -126,7 +132,7 @@ class ClockOrder(Base):
     capacity: Mapped[Txt]
 
 
-class ClockDeed(Base):
+class DeadlineAction(Base):
     """An action of an escalation level other than notifying people. It runs once for each due date."""
 
     __tablename__ = "clock_deed"
@@ -147,7 +153,7 @@ class ClockDeed(Base):
     outcome: Mapped[Txt]  # `done`, or the code of the error that prevented the action.
 
 
-class LadderRevision(Base, FromRequest):
+class EscalationPolicyRevision(Base, FromRequest):
     """One change to the escalation policies: who made it, in which capacity, when and why."""
 
     __tablename__ = "clock_ladder_revision"
@@ -160,7 +166,7 @@ class LadderRevision(Base, FromRequest):
     reason: Mapped[Txt]
 
 
-class LadderVersion(Base):
+class EscalationPolicyVersion(Base):
     """An immutable version of a named escalation policy. The newest version applies."""
 
     __tablename__ = "clock_ladder"
@@ -174,7 +180,7 @@ class LadderVersion(Base):
     rungs: Mapped[Txt]  # JSON
 
 
-class LadderUse(Base):
+class EscalationPolicyAssignment(Base):
     """Assigns an escalation policy to a process, step or role. For each combination, the newest row applies."""
 
     __tablename__ = "clock_ladder_use"

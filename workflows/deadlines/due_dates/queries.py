@@ -12,43 +12,43 @@ from sqlalchemy import BigInteger, Row, cast, select
 from sqlalchemy.orm import Session
 
 from engine import PreparedOfSome, Task
-from workflows.core.calendar import AreasOf, came_late, late_from, read_calendar
-from workflows.deadlines.due_dates.counting_rules import read_count
-from workflows.deadlines.due_dates.escalation_policy import Step, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
-from workflows.deadlines.due_dates.explanation import Explanation, counted
-from workflows.deadlines.due_dates.models import Clock, ClockEvent, ClockOrder
-from workflows.deadlines.due_dates.states import ClockEventKind, ClockState
+from workflows.core.calendar import AreasOf, late_from, read_calendar, was_overdue_on_arrival
+from workflows.deadlines.due_dates.counting_rules import read_period_and_start
+from workflows.deadlines.due_dates.escalation_policy import EscalationStep, next_step
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from workflows.deadlines.due_dates.explanation import Explanation, explain_with_calendar
+from workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 
-LONGEST_HISTORY: Final = 1_000
+MAX_HISTORY_ENTRIES: Final = 1_000
 
-_C: Final = Clock.__table__.c
-_E: Final = ClockEvent.__table__.c
-_O: Final = ClockOrder.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
+_EVENT: Final = DeadlineEvent.__table__.c
+_ORDER: Final = DeadlineOrder.__table__.c
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ClockLine:
-    """One entry in a deadline's history. `rung` is the escalation level."""
+class DeadlineHistoryEntry:
+    """One entry in a deadline's history. `level` is the escalation level."""
 
     at: dt.datetime
-    kind: ClockEventKind
+    kind: DeadlineEventKind
     actor: str
     capacity: str
     old_due: dt.datetime | None
     due: dt.datetime | None
     reason: str
     order_ref: str
-    rung: int | None
+    level: int | None
     planned_at: dt.datetime | None
-    told: Mapping[str, str]
+    notified_people: Mapping[str, str]
     """The notified people, each with their role as a recipient."""
-    ladder: str
+    policy_label: str
     """For an escalation level, the name and version of its policy."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class OrderLine:
+class DeadlineOrderView:
     """An official order that extended, paused or resumed a deadline."""
 
     kind: str
@@ -63,8 +63,8 @@ class OrderLine:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ClockView:
-    """A deadline's current state with its history, oldest entry first. `Clock` explains the fields."""
+class DeadlineView:
+    """A deadline's current state with its history, oldest entry first. `TaskDeadline` explains the fields."""
 
     id: int
     task_id: str
@@ -73,7 +73,7 @@ class ClockView:
     element_id: str
     unit: str
     role: str
-    ladder: str
+    policy_name: str
     """The escalation policy that the diagram names, if any."""
     laddered_since: dt.datetime
     climbed: int | None
@@ -86,36 +86,36 @@ class ClockView:
     period: str | None
     """The period from which the due date was calculated (`working-days:5`), or None for a fixed date."""
     period_from: dt.date | None
-    state: ClockState
+    state: DeadlineState
     paused_on: dt.date | None
     ended_at: dt.datetime | None
     working_days_late: int | None
-    next_rung: int | None
+    next_level: int | None
     next_at: dt.datetime | None
-    history: tuple[ClockLine, ...]
-    orders: tuple[OrderLine, ...]
+    history: tuple[DeadlineHistoryEntry, ...]
+    orders: tuple[DeadlineOrderView, ...]
 
     @property
-    def came_late(self) -> bool:
+    def arrived_overdue(self) -> bool:
         """Whether the due date had passed before the deadline started. Lateness then counts from the start."""
-        return came_late(self.due, self.started_at)
+        return was_overdue_on_arrival(self.due, self.started_at)
 
 
-def find_clock(session: Session, task_id: str) -> ClockView | None:
+def find_deadline(session: Session, task_id: str) -> DeadlineView | None:
     """Return the deadline of a task, or None if the task never had a due date."""
-    row = session.execute(select(Clock.__table__).where(_C.task_id == int(task_id))).first()
+    row = session.execute(select(TaskDeadline.__table__).where(_DEADLINE.task_id == int(task_id))).first()
     if row is None:
         return None
     events = session.execute(
-        select(ClockEvent.__table__).where(_E.clock_id == row.id).order_by(_E.id).limit(LONGEST_HISTORY)
+        select(DeadlineEvent.__table__).where(_EVENT.clock_id == row.id).order_by(_EVENT.id).limit(MAX_HISTORY_ENTRIES)
     )
     orders = session.execute(
-        select(*(_O[name] for name in OrderLine.__dataclass_fields__))
-        .where(_O.clock_id == row.id)
-        .order_by(_O.id)
-        .limit(LONGEST_HISTORY)
+        select(*(_ORDER[name] for name in DeadlineOrderView.__dataclass_fields__))
+        .where(_ORDER.clock_id == row.id)
+        .order_by(_ORDER.id)
+        .limit(MAX_HISTORY_ENTRIES)
     )
-    return ClockView(
+    return DeadlineView(
         id=row.id,
         task_id=str(row.task_id),
         business_key=row.business_key,
@@ -123,7 +123,7 @@ def find_clock(session: Session, task_id: str) -> ClockView | None:
         element_id=row.element_id,
         unit=row.unit,
         role=row.role,
-        ladder=row.ladder,
+        policy_name=row.ladder,
         laddered_since=row.laddered_since or row.started_at,
         climbed=row.climbed,
         rule=row.rule,
@@ -134,69 +134,76 @@ def find_clock(session: Session, task_id: str) -> ClockView | None:
         due=row.due,
         period=row.period,
         period_from=row.period_from,
-        state=ClockState(row.state),
+        state=DeadlineState(row.state),
         paused_on=row.paused_on,
         ended_at=row.ended_at,
         working_days_late=row.working_days_late,
-        next_rung=row.next_rung,
+        next_level=row.next_rung,
         next_at=row.next_at,
-        history=tuple(_line(event) for event in events),
-        orders=tuple(OrderLine(**order) for order in orders.mappings()),
+        history=tuple(_history_entry(event) for event in events),
+        orders=tuple(DeadlineOrderView(**order) for order in orders.mappings()),
     )
 
 
 def is_paused(session: Session, task_id: str) -> bool:
     """Return whether an order has paused the deadline of a task."""
-    paused = select(_C.id).where(_C.task_id == int(task_id), _C.state == ClockState.PAUSED)
+    paused = select(_DEADLINE.id).where(_DEADLINE.task_id == int(task_id), _DEADLINE.state == DeadlineState.PAUSED)
     return session.scalar(paused) is not None
 
 
-def sum_of(session: Session, deadline: ClockView, areas_of: AreasOf) -> Explanation | None:
+def explain_deadline(session: Session, deadline: DeadlineView, areas_of: AreasOf) -> Explanation | None:
     """Return how a deadline's due date is calculated, or None if it is a fixed date."""
     if deadline.period_from is None:
         return None
-    return sum_of_rule(session, deadline.period, deadline.period_from, deadline.unit, areas_of)
+    return explain_period_rule(session, deadline.period, deadline.period_from, deadline.unit, areas_of)
 
 
-def sum_of_rule(session: Session, rule: object, start: dt.date, unit: str, areas_of: AreasOf) -> Explanation | None:
+def explain_period_rule(
+    session: Session, rule: object, start: dt.date, unit: str, areas_of: AreasOf
+) -> Explanation | None:
     """Return how a period is counted from a day, or None if the rule is not a period.
 
     The calendar of `unit` applies unless the rule names another unit.
     """
-    parsed = read_count(rule, start)
+    parsed = read_period_and_start(rule, start)
     if parsed is None:
         return None
     period, start = parsed
-    calendar_unit = period.whose or unit
-    return counted(
+    calendar_unit = period.calendar_unit or unit
+    return explain_with_calendar(
         read_calendar(session, areas_of(session, calendar_unit)), start, period.number, period.unit, calendar_unit
     )
 
 
-BEGUN = select(Clock.task_id, Clock.started_at)
-"""Selects when each task's deadline started, for `when_they_came` and the filter `engine.CameLate`."""
+DEADLINE_STARTS = select(TaskDeadline.task_id, TaskDeadline.started_at)
+"""Selects when each task's deadline started, for `task_arrival_times` and the filter `engine.CameLate`."""
 
-_BEGUN_OF: Final = PreparedOfSome(
-    lambda ids: BEGUN.where(Clock.task_id.in_([cast(task_id, BigInteger) for task_id in ids]))
+_DEADLINE_STARTS_BY_TASK: Final = PreparedOfSome(
+    lambda ids: DEADLINE_STARTS.where(TaskDeadline.task_id.in_([cast(task_id, BigInteger) for task_id in ids]))
 )
 
 
-def when_they_came(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
+def task_arrival_times(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
     """Return when each task arrived, by ID. A task restarted by a repair arrived when its deadline began."""
     arrival_times = {task.id: task.created_at for task in tasks}
-    if late_task_ids := [task.id for task in tasks if came_late(task.due_at, task.created_at)]:
+    if late_task_ids := [task.id for task in tasks if was_overdue_on_arrival(task.due_at, task.created_at)]:
         arrival_times |= {
-            str(row["task_id"]): row["started_at"] for row in _BEGUN_OF.rows(session.connection(), late_task_ids)
+            str(row["task_id"]): row["started_at"]
+            for row in _DEADLINE_STARTS_BY_TASK.rows(session.connection(), late_task_ids)
         }
     return arrival_times
 
 
-def plan_ahead(session: Session, deadline: ClockView, areas_of: AreasOf) -> list[tuple[Step, dt.datetime]]:
+def upcoming_escalations(
+    session: Session, deadline: DeadlineView, areas_of: AreasOf
+) -> list[tuple[EscalationStep, dt.datetime]]:
     """Return the remaining escalation levels of a running deadline, each with its time."""
-    if deadline.state is not ClockState.RUNNING:
+    if deadline.state is not DeadlineState.RUNNING:
         return []
-    policy = read_ladders(session).ladder_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
-    days_off = read_calendar(session, areas_of(session, deadline.unit)).days_off
+    policy = read_escalation_policies(session).policy_for(
+        deadline.process_id, deadline.element_id, deadline.role, deadline.policy_name
+    )
+    days_off = read_calendar(session, areas_of(session, deadline.unit)).non_working_days
     planned = []
     last_level = deadline.climbed
     due = late_from(deadline.due, deadline.started_at)
@@ -208,18 +215,18 @@ def plan_ahead(session: Session, deadline: ClockView, areas_of: AreasOf) -> list
     return planned
 
 
-def _line(row: Row[Any]) -> ClockLine:
-    return ClockLine(
+def _history_entry(row: Row[Any]) -> DeadlineHistoryEntry:
+    return DeadlineHistoryEntry(
         at=row.at,
-        kind=ClockEventKind(row.kind),
+        kind=DeadlineEventKind(row.kind),
         actor=row.actor,
         capacity=row.capacity,
         old_due=row.old_due,
         due=row.due,
         reason=row.reason,
         order_ref=row.order_ref,
-        rung=row.rung,
+        level=row.rung,
         planned_at=row.planned_at,
-        told=json.loads(row.told) if row.told else {},
-        ladder=row.ladder or "",
+        notified_people=json.loads(row.told) if row.told else {},
+        policy_label=row.ladder or "",
     )

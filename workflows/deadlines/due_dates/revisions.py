@@ -10,10 +10,10 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
-from workflows.deadlines.due_dates.states import ClockEventKind
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind
 
-_KINDS: Final = ClockEventKind
+_KINDS: Final = DeadlineEventKind
 _CHANGES: Final = [str(kind) for kind in (_KINDS.MOVED, _KINDS.RESUMED, _KINDS.BEGUN_AGAIN, _KINDS.REOPENED)]
 
 
@@ -29,18 +29,18 @@ class Revision:
 
 def revisions_of(session: Session, task_ids: Collection[str]) -> dict[str, Revision]:
     """Return the revision of each task's due date. Tasks without a deadline are omitted."""
-    is_change = (ClockEvent.clock_id == Clock.id) & ClockEvent.kind.in_(_CHANGES)
+    is_change = (DeadlineEvent.clock_id == TaskDeadline.id) & DeadlineEvent.kind.in_(_CHANGES)
     rows = session.execute(
         select(
-            Clock.task_id,
-            func.count(ClockEvent.id),
-            func.coalesce(func.max(ClockEvent.at), Clock.started_at),
-            Clock.id,
-            Clock.started_at,
+            TaskDeadline.task_id,
+            func.count(DeadlineEvent.id),
+            func.coalesce(func.max(DeadlineEvent.at), TaskDeadline.started_at),
+            TaskDeadline.id,
+            TaskDeadline.started_at,
         )
-        .join(ClockEvent, is_change, isouter=True)
-        .where(Clock.task_id.in_({int(task_id) for task_id in task_ids}))
-        .group_by(Clock.id, Clock.task_id, Clock.started_at)
+        .join(DeadlineEvent, is_change, isouter=True)
+        .where(TaskDeadline.task_id.in_({int(task_id) for task_id in task_ids}))
+        .group_by(TaskDeadline.id, TaskDeadline.task_id, TaskDeadline.started_at)
     )
     return {
         str(task_id): Revision(count, at, f"clock:{deadline_id}:{started_at.isoformat()}")

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class ClockState(StrEnum):
+class DeadlineState(StrEnum):
     """The state of a deadline. An overdue one is still running, because it may yet be extended."""
 
     RUNNING = "running"
@@ -16,7 +16,7 @@ class ClockState(StrEnum):
     CANCELLED = "cancelled"  # The task was no longer needed.
 
 
-class ClockEventKind(StrEnum):
+class DeadlineEventKind(StrEnum):
     """The kinds of event in a deadline's history."""
 
     OPENED = "opened"
@@ -37,5 +37,5 @@ class ClockEventKind(StrEnum):
 
 TASK_OPENED: Final = "task_created"
 """The event that starts a deadline when its task is created."""
-DUE_GIVEN: Final = "task_due_changed"
+DUE_DATE_ASSIGNED: Final = "task_due_changed"
 """The event that starts a deadline for a task that had no due date before."""

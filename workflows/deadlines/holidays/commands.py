@@ -11,9 +11,9 @@ from typing_extensions import override
 
 from engine import SYSTEM, Actor
 from workflows.core.calendar import read_calendar
-from workflows.core.calendar.commands import Change, announced_until_now, awaited_among
+from workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
 from workflows.core.calendar.models import WorkingHours
-from workflows.core.calendar.queries import HeldHoliday, get_holiday, holidays_of, hours_of, revisions
+from workflows.core.calendar.queries import StoredHoliday, get_holiday, holidays_of, hours_of, revisions
 from workflows.core.calendar.shipped_holidays import SeedHoliday
 from workflows.core.calendar.working_hours import Hours
 from workflows.deadlines.holidays.stored_imports import close_import
@@ -21,11 +21,11 @@ from workflows.deadlines.recalculation import announce
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import find_import, require_ready
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from workflows.organization.models import Unit
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ class ChangeCalendar(ChangeCommand[int]):
     kind: ClassVar[str] = "calendar"
     covers: ClassVar[tuple[str, ...]] = ("days_off",)
 
-    change: Change
+    change: CalendarChange
     reason: str
     seen: int | None = None  # the revision for which the requester previewed the moved due dates
     import_id: int | None = None  # the stored import that the holidays come from
@@ -50,7 +50,7 @@ class ChangeCalendar(ChangeCommand[int]):
         ChangeCommand.check(self, uow)
         if self.seen not in {None, newest_revision(uow.session)}:
             raise RequestOutdated
-        self._import(uow)
+        self._lock_stored_import(uow)
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
@@ -67,42 +67,42 @@ class ChangeCalendar(ChangeCommand[int]):
         return self.covers if _spans_provinces(uow.session, self.change) else ()
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         session = uow.session
         change = self.change
         rows = [
-            Difference((day(holiday.date), Value("area", holiday.area)), (), _holiday(holiday))
+            ApprovalDifference((day(holiday.date), CodedValue("area", holiday.area)), (), _holiday_values(holiday))
             for holiday in change.add
         ]
-        for holiday_id in sorted({*change.withdraw, *awaited_among(session, change.add)}):
+        for holiday_id in sorted({*change.withdraw, *find_settled_awaited_ids(session, change.add)}):
             withdrawn_holiday = get_holiday(session, holiday_id)
             rows.append(
-                Difference(
-                    (day(withdrawn_holiday.date), Value("area", withdrawn_holiday.area)),
-                    _holiday(withdrawn_holiday),
+                ApprovalDifference(
+                    (day(withdrawn_holiday.date), CodedValue("area", withdrawn_holiday.area)),
+                    _holiday_values(withdrawn_holiday),
                     (),
                 )
             )
         for hours in change.hours:
             areas = tuple(dict.fromkeys((*areas_of(session, hours.area), hours.area)))
             before = read_calendar(session, areas).hours_on(hours.valid_from)
-            rows.append(Difference(_hours_item(hours), _hours(before), _hours(hours)))
+            rows.append(ApprovalDifference(_hours_item(hours), _hours_values(before), _hours_values(hours)))
         withdrawn = (schedule for schedule in hours_of(session) if schedule.id in change.withdraw_hours)
-        rows += [Difference(_hours_item(schedule), _hours(schedule), ()) for schedule in withdrawn]
+        rows += [ApprovalDifference(_hours_item(schedule), _hours_values(schedule), ()) for schedule in withdrawn]
         if change.announced_until is not None:
-            item = (Value("calendar_field", "announced_until"),)
-            rows.append(Difference(item, (day(announced_until_now(session)),), (day(change.announced_until),)))
+            item = (CodedValue("calendar_field", "announced_until"),)
+            rows.append(ApprovalDifference(item, (day(announced_until_now(session)),), (day(change.announced_until),)))
         return rows
 
     @override
     def apply(self, uow: UnitOfWork) -> int:
-        stored = self._import(uow)
+        stored = self._lock_stored_import(uow)
         revision = announce(uow, self.change, note=self.reason).revision_id
         if stored is not None:
             close_import(stored, self.change.add, revision, uow.now)
         return revision
 
-    def _import(self, uow: UnitOfWork) -> StoredImport | None:
+    def _lock_stored_import(self, uow: UnitOfWork) -> StoredImport | None:
         if self.import_id is None:
             return None
         stored = find_import(uow.session, ImportKind.HOLIDAYS, "", self.import_id, lock=True)
@@ -117,13 +117,13 @@ def newest_revision(session: Session) -> int:
     return next((revision.id for revision in revisions(session, limit=1)), 0)
 
 
-def guard_calendar(session: Session, change: Change, actor: str) -> None:
+def guard_calendar(session: Session, change: CalendarChange, actor: str) -> None:
     """Refuse a direct write to the calendar that needs approval."""
     if actor != SYSTEM.id and _spans_provinces(session, change):
-        guard(session, Actor(actor), "days_off")
+        enforce_two_person_rule(session, Actor(actor), "days_off")
 
 
-def _spans_provinces(session: Session, change: Change) -> bool:
+def _spans_provinces(session: Session, change: CalendarChange) -> bool:
     """Return whether a change concerns more than one province.
 
     Provinces that already have the same holiday, or their own hours, count too. Approval therefore cannot be avoided by
@@ -131,7 +131,7 @@ def _spans_provinces(session: Session, change: Change) -> bool:
     """
     if change.announced_until is not None or change.withdraw_hours:
         return True
-    days: list[SeedHoliday | HeldHoliday] = [
+    days: list[SeedHoliday | StoredHoliday] = [
         *change.add,
         *(get_holiday(session, holiday_id) for holiday_id in change.withdraw),
     ]
@@ -149,17 +149,19 @@ def _spans_provinces(session: Session, change: Change) -> bool:
     return None in changed_provinces or len(changed_provinces | (set(map(province_of, other_areas)) - {None})) > 1
 
 
-def _holiday(holiday: SeedHoliday | HeldHoliday) -> tuple[Value, ...]:
-    values = [text(holiday.name), Value("holiday_kind", holiday.kind), text(holiday.source or "")]
+def _holiday_values(holiday: SeedHoliday | StoredHoliday) -> tuple[CodedValue, ...]:
+    values = [text(holiday.name), CodedValue("holiday_kind", holiday.kind), text(holiday.source or "")]
     for field, date in (("announced_on", holiday.announced_on), ("until", holiday.until)):
         if date:
-            values += [Value("calendar_field", field), day(date)]
+            values += [CodedValue("calendar_field", field), day(date)]
     return tuple(values)
 
 
-def _hours_item(hours: Hours | WorkingHours) -> tuple[Value, ...]:
-    return Value("calendar_field", "hours"), Value("hours_area", hours.area), day(hours.valid_from)
+def _hours_item(hours: Hours | WorkingHours) -> tuple[CodedValue, ...]:
+    return CodedValue("calendar_field", "hours"), CodedValue("hours_area", hours.area), day(hours.valid_from)
 
 
-def _hours(hours: Hours | WorkingHours) -> tuple[Value, ...]:
-    return Value("text", f"{hours.opens:%H:%M}–{hours.closes:%H:%M}"), Value("due_time", f"{hours.due_at:%H:%M}")
+def _hours_values(hours: Hours | WorkingHours) -> tuple[CodedValue, ...]:
+    return CodedValue("text", f"{hours.opens:%H:%M}–{hours.closes:%H:%M}"), CodedValue(
+        "due_time", f"{hours.due_at:%H:%M}"
+    )

@@ -8,22 +8,22 @@ from typing import Final, TypeVar
 
 from workflows.core import spreadsheets
 from workflows.core.calendar.icalendar_files import icalendar_bytes
-from workflows.core.calendar.queries import HeldHoliday
-from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
+from workflows.core.calendar.queries import StoredHoliday
+from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
 from workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
 
-_Holiday = TypeVar("_Holiday", bound=HeldHoliday | SeedHoliday)
+_Holiday = TypeVar("_Holiday", bound=StoredHoliday | SeedHoliday)
 
-HEADS: Final = ("date", "name", "kind", "area", "source", "announced_on")
+CSV_HEADINGS: Final = ("date", "name", "kind", "area", "source", "announced_on")
 
 
-def as_csv(holidays: Sequence[HeldHoliday | SeedHoliday]) -> bytes:
+def as_csv(holidays: Sequence[StoredHoliday | SeedHoliday]) -> bytes:
     """Return a UTF-8 CSV file with a byte order mark, which `read_lines` can import unchanged."""
     rows = [(day.date, day.name, day.kind, day.area, day.source, day.announced_on) for day in _announced(holidays)]
-    return spreadsheets.as_csv(spreadsheets.Sheet("holidays", HEADS, rows))
+    return spreadsheets.as_csv(spreadsheets.ExportSheet("holidays", CSV_HEADINGS, rows))
 
 
-def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime) -> bytes:
+def as_icalendar(holidays: Sequence[StoredHoliday], *, name: str, now: dt.datetime) -> bytes:
     """Return an iCalendar file with an all-day entry for each holiday (RFC 5545)."""
     from icalendar import Calendar, Event
 
@@ -50,4 +50,4 @@ def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime
 
 
 def _announced(holidays: Sequence[_Holiday]) -> list[_Holiday]:
-    return [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]
+    return [holiday for holiday in holidays if holiday.kind is not HolidayKind.AWAITED]

@@ -18,14 +18,14 @@ from typing import Final
 
 from workflows.core.calendar.shipped_holidays import NATION, is_worked
 from workflows.core.thai import canonical, tidy
-from workflows.deadlines.holidays.icalendar import read_entries, unfolded
-from workflows.deadlines.holidays.reader.context import Context
+from workflows.deadlines.holidays.icalendar import read_entries, unfold_lines
+from workflows.deadlines.holidays.reader.context import HolidayTableContext
 from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, headed_tables, tables_of
-from workflows.deadlines.holidays.reader.lines import AreaOf, ReadLine, Trouble, kind_named
+from workflows.deadlines.holidays.reader.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
 from workflows.deadlines.holidays.reader.rows import HolidayReader
 from workflows.imports.readers.cells.preparation import prepare
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.formats.delimited_text import read_text
 from workflows.imports.readers.formats.format_detection import open_file, text_of
 from workflows.imports.readers.formats.html_tables import is_web_page
@@ -36,19 +36,19 @@ from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
-from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.values.dates import month_of
 from workflows.imports.readers.values.holiday_dates import read_days
 
-__all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
+__all__ = ["HolidayLine", "HolidayList", "HolidayProblem", "decode", "open_holidays", "read_holidays", "read_lines"]
 
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
 """Matches the heading above each sheet's lines. It is omitted if the only sheet has a default name."""
 _DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
-_IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
-_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
-_WIDEST_GAP: Final = 1_000  # Empty rows are written too, so that line numbers match those in Excel.
-MOST_LINES: Final = 5_000
+_NUMERIC_DATE: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
+_WORD_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
+_MAX_EMPTY_ROWS: Final = 1_000  # Empty rows are written too, so that line numbers match those in Excel.
+MAX_LINES: Final = 5_000
 _ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
 _KIND: Final = TableKind(
     field_of=field_of,
@@ -63,8 +63,8 @@ _KIND: Final = TableKind(
 class HolidayList:
     """The days of a file, and how it was read."""
 
-    lines: Sequence[ReadLine]
-    findings: Sequence[Finding]
+    lines: Sequence[HolidayLine]
+    findings: Sequence[ReaderFinding]
     interpretation: Interpretation
 
 
@@ -74,26 +74,26 @@ def decode(content: bytes) -> str:
     Raises:
         FileUnreadable: The file is neither text nor a workbook.
     """
-    text = text_of(unfolded(content))
+    text = text_of(unfold_lines(content))
     return text_of_workbook(content) if text is None or is_web_page(text) else text
 
 
-def open_holidays(content: bytes | str) -> Opened:
+def open_holidays(content: bytes | str) -> OpenedFile:
     """Return the sheets of a file or of typed text. An iCalendar file becomes one sheet with a row for each entry.
 
     Raises:
         FileUnreadable: The file cannot be opened.
     """
     if isinstance(content, bytes):
-        text = text_of(unfolded(content))
+        text = text_of(unfold_lines(content))
         return open_file(content) if text is None or is_web_page(text) else open_holidays(text)
     if content.lstrip().upper().startswith("BEGIN:VCALENDAR"):
-        return Opened([Sheet(name=None, rows=list(_entry_rows(content)))])
-    return Opened([replace(read_text(part)[0], name=name or None) for name, part in sheets_of_text(content)])
+        return OpenedFile([Sheet(name=None, rows=list(_entry_rows(content)))])
+    return OpenedFile([replace(read_text(part)[0], name=name or None) for name, part in sheets_of_text(content)])
 
 
 def read_holidays(
-    content: bytes | Opened, *, area_of: AreaOf, area: str | None = None, choices: Choices | None = None
+    content: bytes | OpenedFile, *, area_of: AreaOf, area: str | None = None, choices: Choices | None = None
 ) -> HolidayList:
     """Read a list of holidays.
 
@@ -108,40 +108,46 @@ def read_holidays(
     """
     opened = open_holidays(content) if isinstance(content, bytes) else content
     if not any(sheet.rows for sheet in opened.sheets):
-        raise FileUnreadable("Expected days off, but the file is empty.", reason=Reason.EMPTY)
-    reading = interpret(opened, choices, partial(_read, area_of=area_of, area=area))
+        raise FileUnreadable("Expected days off, but the file is empty.", reason=UnreadableReason.EMPTY)
+    reading = interpret(opened, choices, partial(_read_sheets, area_of=area_of, area=area))
     return HolidayList(reading.lines, reading.findings, reading.interpretation)
 
 
-def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[ReadLine]:
+def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[HolidayLine]:
     """Return the days that `read_holidays` proposes for a text."""
     return list(read_holidays(open_holidays(text), area_of=area_of, area=area).lines)
 
 
-def _entry_rows(text: str) -> Iterator[Row]:
-    yield Row(1, _ENTRY_HEADINGS)
-    for number, entry in enumerate(islice(read_entries(text), MOST_LINES + 1), 2):
-        flags = {Trouble.CANCELLED: entry.cancelled, Trouble.WORKED: entry.worked, Trouble.SOME_HOURS: entry.short}
+def _entry_rows(text: str) -> Iterator[SheetRow]:
+    yield SheetRow(1, _ENTRY_HEADINGS)
+    for number, entry in enumerate(islice(read_entries(text), MAX_LINES + 1), 2):
+        flags = {
+            HolidayProblem.CANCELLED: entry.cancelled,
+            HolidayProblem.WORKED: entry.worked,
+            HolidayProblem.SOME_HOURS: entry.short,
+        }
         status = next((str(trouble) for trouble, is_set in flags.items() if is_set), None)
         kind = kind_named(entry.own.get("kind", ""))
         custom_values = map(entry.own.get, ("area", "source", "announced_on"))
-        yield Row(
+        yield SheetRow(
             number,
             [entry.number, entry.first, entry.last, entry.name, status, str(kind) if kind else None, *custom_values],
         )
 
 
-def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: str | None) -> Reading[ReadLine]:
-    findings: list[Finding] = []
+def _read_sheets(
+    opened: OpenedFile, interpreter: Interpreter, *, area_of: AreaOf, area: str | None
+) -> Reading[HolidayLine]:
+    findings: list[ReaderFinding] = []
     dated = {sheet.name for sheet in dated_sheets(opened.sheets)}
 
-    def lines() -> Iterator[ReadLine]:
+    def lines() -> Iterator[HolidayLine]:
         tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
         for sheet, tally in zip(opened.sheets, tallies, strict=True):
             kind = _KIND if sheet.name in dated else replace(_KIND, detect=lambda _sheet: [])
             tables = sheet_tables(sheet, interpreter, kind)
             for table in tables:
-                reader = HolidayReader(table, tally, Context(table, interpreter, area_of, area))
+                reader = HolidayReader(table, tally, HolidayTableContext(table, interpreter, area_of, area))
                 yield from (
                     replace(line, sheet=sheet.name or "") if len(dated) > 1 else line for line in reader.lines()
                 )
@@ -152,25 +158,27 @@ def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: st
     return Reading(_with_repeats_marked(lines()), findings)
 
 
-def _with_repeats_marked(parsed_lines: Iterator[ReadLine]) -> list[ReadLine]:
+def _with_repeats_marked(parsed_lines: Iterator[HolidayLine]) -> list[HolidayLine]:
     """Mark duplicate holidays and observances that are working days, and enforce the line limit."""
-    lines: list[ReadLine] = []
+    lines: list[HolidayLine] = []
     seen: set[tuple[dt.date, str, str]] = set()
     for line in parsed_lines:
-        if len(lines) >= MOST_LINES:
+        if len(lines) >= MAX_LINES:
             raise FileUnreadable(
-                f"Expected at most {MOST_LINES} days off, but there are more.", reason=Reason.TOO_LARGE, most=MOST_LINES
+                f"Expected at most {MAX_LINES} days off, but there are more.",
+                reason=UnreadableReason.TOO_LARGE,
+                most=MAX_LINES,
             )
         holiday = line.holiday
         if holiday is None or line.trouble:
             lines.append(line)
             continue
         key = (holiday.date, holiday.area, holiday.name)
-        trouble: Trouble | None = None
+        trouble: HolidayProblem | None = None
         if key in seen:
-            trouble = Trouble.REPEATED
+            trouble = HolidayProblem.REPEATED
         elif is_worked(holiday.name):
-            trouble = Trouble.WORKED
+            trouble = HolidayProblem.WORKED
         seen.add(key)
         lines.append(replace(line, trouble=trouble))
     return lines
@@ -191,7 +199,7 @@ def text_of_workbook(content: bytes) -> str:
     for sheet in dated:
         if len(dated) > 1 or not _DEFAULT_NAME.fullmatch(sheet.name or ""):
             output.write(f"=== {sheet.name} ===\n")
-        writer.writerows(_rows(sheet))
+        writer.writerows(_rows_as_text(sheet))
     return output.getvalue()
 
 
@@ -201,7 +209,8 @@ def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
     return [
         sheet
         for sheet in filled
-        if any(_may_be_dated(shown(value)) for row in sheet.rows for value in row.values) or headed_tables(sheet)
+        if any(_may_be_dated(format_cell_value(value)) for row in sheet.rows for value in row.values)
+        or headed_tables(sheet)
     ] or filled
 
 
@@ -219,19 +228,26 @@ def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
 def _may_be_dated(cell: str) -> bool:
     """Return whether a cell seems to contain a date, even in a sentence or in an unsupported format."""
     text = canonical(cell)
-    return bool(read_days(text)) or _IN_NUMBERS.search(text) is not None or any(map(month_of, _AFTER_DAY.findall(text)))
+    return (
+        bool(read_days(text))
+        or _NUMERIC_DATE.search(text) is not None
+        or any(map(month_of, _WORD_AFTER_DAY.findall(text)))
+    )
 
 
-def _rows(sheet: Sheet) -> list[list[str]]:
+def _rows_as_text(sheet: Sheet) -> list[list[str]]:
     """Return a sheet's rows as text, repeating a merged cell in each of its rows."""
     merged = filled_down(sheet)
     rows: list[list[str]] = []
     previous_number = 0
     for row in sheet.rows:
-        rows += [[]] * min(row.number - previous_number - 1, _WIDEST_GAP)
+        rows += [[]] * min(row.number - previous_number - 1, _MAX_EMPTY_ROWS)
         values = (value or merged.get((row.number, column)) for column, value in enumerate(row.values))
         rows.append(
-            ["" if column in sheet.hidden_columns else tidy(shown(value)) for column, value in enumerate(values)]
+            [
+                "" if column in sheet.hidden_columns else tidy(format_cell_value(value))
+                for column, value in enumerate(values)
+            ]
         )
         previous_number = row.number
     return rows

@@ -12,9 +12,9 @@ from workflows.deadlines.holidays.imports import HolidayList, read_holidays
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied
+from workflows.imports.store import ParsedFile, mark_applied
 from workflows.imports.undo import HolidayRecord
 
 
@@ -29,11 +29,11 @@ class HolidayReader(TableReader):
         self.options = {"area": area, "text": text}
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         source = self.mask(opened, choices)
         listed = read_holidays(source, area_of=self.area_of, area=self.area, choices=choices)
         content = dump({"lines": listed.lines, "findings": listed.findings})
-        return Parsed(content, listed.interpretation, source, rows=len(listed.lines))
+        return ParsedFile(content, listed.interpretation, source, rows=len(listed.lines))
 
 
 def load_holidays(content: str) -> HolidayList:

@@ -13,15 +13,15 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.calendar import read_calendar
-from workflows.core.calendar.commands import Change, announced_until_now
-from workflows.core.calendar.drafts import Draft
+from workflows.core.calendar.commands import CalendarChange, announced_until_now
+from workflows.core.calendar.drafts import CalendarPreview
 from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
-from workflows.deadlines.due_dates.models import Clock, ClockEvent
-from workflows.deadlines.due_dates.states import ClockEventKind, ClockState
+from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.deadlines.holidays.stored_imports import holiday_key
-from workflows.deadlines.recalculation.affected_due_dates import Closing, Counter
+from workflows.deadlines.recalculation.affected_due_dates import DueDateCalculator, NewHolidays
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import (
     UNDO_REASON,
@@ -31,8 +31,8 @@ from workflows.imports.undo import (
     Use,
 )
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import Difference
-from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.approvals.differences import ApprovalDifference
+from workflows.organization.approvals.undo import UndoImport, load_undo_record
 from workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
@@ -56,18 +56,22 @@ class UndoHolidayImport(UndoImport):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         stored = self.stored(uow)
-        return self.covers if _revision(uow.session, stored).request_id else _opposite(uow.session, stored).actions(uow)
+        return (
+            self.covers
+            if _revision(uow.session, stored).request_id
+            else _inverse_change(uow.session, stored).actions(uow)
+        )
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
         revision = _revision(uow.session, stored)
-        change = _opposite(uow.session, stored).change
+        change = _inverse_change(uow.session, stored).change
         in_force = select(Holiday.added_in).filter_by(withdrawn_in=None).correlate(None)
         corrected = select(Holiday.name).where(Holiday.added_in == revision.id, Holiday.withdrawn_in.in_(in_force))
         edited = [Dependency(Use.EDITED, name) for name in uow.session.scalars(corrected.order_by(Holiday.date))]
         if not (edited or change.withdraw or change.add or change.announced_until):
             raise NothingToUndo
-        return [*edited, *_deadlines(uow, change, since=revision.at)]
+        return [*edited, *_dependent_deadlines(uow, change, since=revision.at)]
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
@@ -75,19 +79,19 @@ class UndoHolidayImport(UndoImport):
         return {holiday_key(holiday.date, holiday.area): holiday.name for holiday in uow.session.scalars(added)}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return _opposite(uow.session, self.stored(uow)).differences(uow)
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return _inverse_change(uow.session, self.stored(uow)).differences(uow)
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        _opposite(uow.session, stored).apply(uow)
+        _inverse_change(uow.session, stored).apply(uow)
 
 
 def _revision(session: Session, stored: StoredImport) -> CalendarRevision:
-    return session.get_one(CalendarRevision, record_of(stored, HolidayRecord).revision)
+    return session.get_one(CalendarRevision, load_undo_record(stored, HolidayRecord).revision)
 
 
-def _opposite(session: Session, stored: StoredImport) -> ChangeCalendar:
+def _inverse_change(session: Session, stored: StoredImport) -> ChangeCalendar:
     """Return the command that reverses the calendar revision of an import."""
     revision = _revision(session, stored)
     added = select(Holiday.id).filter_by(added_in=revision.id, withdrawn_in=None).order_by(Holiday.id)
@@ -95,31 +99,35 @@ def _opposite(session: Session, stored: StoredImport) -> ChangeCalendar:
     replaced = session.execute(columns.filter_by(withdrawn_in=revision.id).order_by(Holiday.id))
     earlier = select(CalendarRevision.announced_until).where(CalendarRevision.id < revision.id)
     until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
-    change = Change(
-        add=[SeedHoliday(**row._asdict() | {"kind": Kind(row.kind)}) for row in replaced],
+    change = CalendarChange(
+        add=[SeedHoliday(**row._asdict() | {"kind": HolidayKind(row.kind)}) for row in replaced],
         withdraw=session.scalars(added).all(),
         announced_until=until if until != revision.announced_until == announced_until_now(session) else None,
     )
     return ChangeCalendar(change, f"{UNDO_REASON} {stored.name}")
 
 
-def _deadlines(uow: UnitOfWork, change: Change, *, since: dt.datetime) -> Iterator[Dependency]:
+def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.datetime) -> Iterator[Dependency]:
     """Yield the deadlines that the holidays moved, if somebody has used the extra time or was reminded of them."""
     session = uow.session
-    closing = Closing((), uow.now)
-    calendars = partial(read_calendar, session), Draft(session, change).calendar_of
-    counters = [Counter(session, areas_of, calendar, closing) for calendar in calendars]
-    was_open = (Clock.state == ClockState.RUNNING) | (
-        Clock.state.in_((ClockState.MET, ClockState.MISSED)) & (Clock.ended_at >= since)
+    closing = NewHolidays((), uow.now)
+    calendars = partial(read_calendar, session), CalendarPreview(session, change).calendar_of
+    counters = [DueDateCalculator(session, areas_of, calendar, closing) for calendar in calendars]
+    was_open = (TaskDeadline.state == DeadlineState.RUNNING) | (
+        TaskDeadline.state.in_((DeadlineState.MET, DeadlineState.MISSED)) & (TaskDeadline.ended_at >= since)
     )
-    events = select(ClockEvent.id).where(ClockEvent.clock_id == Clock.id, ClockEvent.at >= since)
-    escalated = events.where(ClockEvent.kind == ClockEventKind.RUNG).exists().label("escalated")
-    query = select(Clock.__table__, escalated).where(Clock.period.is_not(None), was_open).order_by(Clock.id)
+    events = select(DeadlineEvent.id).where(DeadlineEvent.clock_id == TaskDeadline.id, DeadlineEvent.at >= since)
+    escalated = events.where(DeadlineEvent.kind == DeadlineEventKind.RUNG).exists().label("escalated")
+    query = (
+        select(TaskDeadline.__table__, escalated)
+        .where(TaskDeadline.period.is_not(None), was_open)
+        .order_by(TaskDeadline.id)
+    )
     last_id = 0
-    while deadlines := session.execute(query.where(Clock.id > last_id).limit(_BATCH)).all():
+    while deadlines := session.execute(query.where(TaskDeadline.id > last_id).limit(_BATCH)).all():
         last_id = deadlines[-1].id
         current_dates, dates_after_undo = (
-            {move.clock_id: move.due for move in counter.moved(deadlines)} for counter in counters
+            {move.deadline_id: move.due for move in counter.moved(deadlines)} for counter in counters
         )
         for deadline in deadlines:
             due = dates_after_undo.get(deadline.id, deadline.due)

@@ -16,7 +16,7 @@ import engine
 from engine import Expression, Variables
 from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, day_of, moment_of, read_calendar
 from workflows.core.calendar.errors import PeriodTooLong
-from workflows.deadlines.impact.results import NotCalculable, Reason
+from workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
 from workflows.deadlines.impact.statutory import expected_results
 from workflows.organization.geography import areas_or_nation, cluster_of
 from workflows.organization.structure.calendar_areas import areas_of
@@ -66,7 +66,7 @@ class _CachedDueDates(DueDates):
         return self._known[key]
 
 
-class _GivenDates(CycleDueDates):
+class _InMemoryCycleDueDates(CycleDueDates):
     """The due date rules of real tasks, applied to cycle dates that are already in memory."""
 
     def __init__(self, days: CycleDays) -> None:
@@ -82,7 +82,7 @@ class _GivenDates(CycleDueDates):
         return None
 
 
-class Context:
+class ScheduleContext:
     """Evaluates expressions and due dates for one unit in one cycle."""
 
     def __init__(
@@ -91,14 +91,14 @@ class Context:
         self.unit = unit
         self.start = start
         self.calendar = read_calendar(session, areas_of(session, unit))
-        self.days_off = self.calendar.days_off
+        self.days_off = self.calendar.non_working_days
         self.notice_days = cycle.notice_days if cycle else USUAL_NOTICE_DAYS
         self.expected = expected_results(by_letter=by_letter)
         self.depends_on_unit = False
         """Whether a choice or duration has read the unit, so that the dates do not apply to other units."""
-        self._of_unit = {"unit", "plan_key", "cluster_key"}
+        self._unit_variables = {"unit", "plan_key", "cluster_key"}
         self._session = session
-        self._due_dates = _GivenDates(days)
+        self._due_dates = _InMemoryCycleDueDates(days)
         working = UnitCalendar(areas_or_nation)
         self._functions: dict[str, Callable[..., Any]] = {
             engine.ADD_WORKING_DAYS: partial(working.add, session),
@@ -122,9 +122,9 @@ class Context:
 
     def track(self, expression: Expression, target: str = "") -> None:
         """Note whether an expression carries the unit into the variable `target`, or else into the schedule."""
-        if expression.is_feel and any(name in expression.text for name in self._of_unit):
+        if expression.is_feel and any(name in expression.text for name in self._unit_variables):
             if target:
-                self._of_unit.add(target)
+                self._unit_variables.add(target)
             else:
                 self.depends_on_unit = True
 
@@ -152,7 +152,7 @@ class Context:
             return day_of(self._due_dates.resolve(self._session, value, now=now, variables=variables))
         except (ValueError, OverflowError) as error:
             if isinstance(error.__cause__ or error, PeriodTooLong | OverflowError):
-                raise NotCalculable(Reason.TOO_LARGE) from error
+                raise NotCalculable(NoScheduleReason.TOO_LARGE) from error
             return None
 
 

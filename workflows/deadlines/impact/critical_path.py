@@ -7,9 +7,9 @@ from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
-from workflows.deadlines.impact.context import Context
-from workflows.deadlines.impact.nodes import Node
-from workflows.deadlines.impact.results import NotCalculable, Reason, Source
+from workflows.deadlines.impact.context import ScheduleContext
+from workflows.deadlines.impact.nodes import ScheduleNode
+from workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
 
 HORIZON: Final = dt.timedelta(days=30 * 366)
 
@@ -17,7 +17,7 @@ Observed = Mapping[tuple[str, str], int]
 """The working days that tasks took, by process and element."""
 
 
-class Limit(NamedTuple):
+class LatestEnd(NamedTuple):
     """The last day on which a node may end, and the date of the cycle's calendar that requires it."""
 
     day: dt.date
@@ -29,16 +29,20 @@ class Timing:
     """The day on which each node starts and ends."""
 
     def __init__(
-        self, nodes: Sequence[Node], context: Context, targets: Mapping[str, dt.date], observed: Observed
+        self,
+        nodes: Sequence[ScheduleNode],
+        context: ScheduleContext,
+        targets: Mapping[str, dt.date],
+        observed: Observed,
     ) -> None:
         """Run the forward pass. `targets` names the calendar steps whose tasks are planned before their due date."""
         self.nodes = nodes
         self.context = context
         self.targets = targets
         self.observed = observed
-        self.start: dict[Node, dt.date] = {}
-        self.end: dict[Node, dt.date] = {}
-        self.awaited: dict[Node, list[Node]] = {}
+        self.start: dict[ScheduleNode, dt.date] = {}
+        self.end: dict[ScheduleNode, dt.date] = {}
+        self.awaited: dict[ScheduleNode, list[ScheduleNode]] = {}
         for node in nodes:
             racing = [predecessor for predecessor in node.racing if self.undated_step(predecessor) is None]
             first = min((self.end[predecessor] for predecessor in racing), default=None)
@@ -49,28 +53,30 @@ class Timing:
                 (self.end[predecessor] for predecessor in self.awaited[node]), default=context.start
             )
             self.end[node] = self._earliest_end(node, start)
-            if node.is_fixed and self.source(node) is not Source.OBSERVED:
+            if node.is_fixed and self.source(node) is not DurationSource.OBSERVED:
                 self.end[node] = max(self.end[node], targets.get(node.cycle_step) or node.due(context.start) or start)
             if self.end[node] - context.start > HORIZON:
-                raise NotCalculable(Reason.TOO_LARGE, node.name)
+                raise NotCalculable(NoScheduleReason.TOO_LARGE, node.name)
 
-    def source(self, node: Node) -> Source | None:
+    def source(self, node: ScheduleNode) -> DurationSource | None:
         """Return what decides the duration of a node."""
-        return Source.OBSERVED if node.is_task and node.key in self.observed else node.source
+        return DurationSource.OBSERVED if node.is_task and node.key in self.observed else node.source
 
-    def undated_step(self, node: Node) -> Node | None:
+    def undated_step(self, node: ScheduleNode) -> ScheduleNode | None:
         """Return the last step of the branch that ends at a node, if nothing says when that step ends."""
         while node.source is None and len(node.after) == 1:
             node = next(iter(node.after))
-        return node if self.source(node) is Source.UNKNOWN else None
+        return node if self.source(node) is DurationSource.UNKNOWN else None
 
-    def limits(self, milestones: Mapping[str, dt.date], task_dates: Mapping[str, dt.date]) -> dict[Node, Limit]:
+    def limits(
+        self, milestones: Mapping[str, dt.date], task_dates: Mapping[str, dt.date]
+    ) -> dict[ScheduleNode, LatestEnd]:
         """Run the backward pass from the deadlines of milestones and from the cycle dates of single tasks."""
-        required: dict[Node, list[Limit]] = {node: [] for node in self.nodes}
+        required: dict[ScheduleNode, list[LatestEnd]] = {node: [] for node in self.nodes}
         for node in reversed(self.nodes):
             for step, dates in ((node.milestone, milestones), (node.cycle_step, task_dates)):
                 if step in dates:
-                    required[node].append(Limit(dates[step], dates[step], step))
+                    required[node].append(LatestEnd(dates[step], dates[step], step))
             if required[node]:
                 limit = min(required[node])
                 limit = limit._replace(day=self._latest_start(node, limit.day))
@@ -85,17 +91,17 @@ class Timing:
                 )
         return node_limits
 
-    def _earliest_end(self, node: Node, start: dt.date) -> dt.date:
+    def _earliest_end(self, node: ScheduleNode, start: dt.date) -> dt.date:
         """Return the end of the time that a node needs. A fixed date is a deadline, and reserves no time."""
         source = self.source(node)
         days_off = self.context.days_off
-        if source is Source.OBSERVED:
+        if source is DurationSource.OBSERVED:
             return days_off.next_working(days_off.shift(start, self.observed[node.key]))
-        if source is Source.FIXED_DATE:
+        if source is DurationSource.FIXED_DATE:
             return start if start == node.due(self.context.start) else days_off.next_working(start)
         return start if node.is_fixed else max(start, node.due(start) or start)
 
-    def _latest_start(self, node: Node, end: dt.date) -> dt.date:
+    def _latest_start(self, node: ScheduleNode, end: dt.date) -> dt.date:
         """Invert `_earliest_end` by search, so that both passes follow the same rules for any kind of due date."""
 
         def fits(days: int) -> bool:
@@ -108,5 +114,5 @@ class Timing:
             days *= 2
         start = end - dt.timedelta(bisect_left(range(days), 1, key=fits))
         if self.context.start - start > HORIZON:
-            raise NotCalculable(Reason.TOO_LARGE, node.name)
+            raise NotCalculable(NoScheduleReason.TOO_LARGE, node.name)
         return start

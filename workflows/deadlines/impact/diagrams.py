@@ -6,12 +6,12 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
 from engine import Element, Process, ProcessDefinition, ProcessNotFound, UnitOfWork
-from workflows.processes.deploy_rules.exemptions import shipped_ways
+from workflows.processes.deploy_rules.exemptions import shipped_graph
 
 
-def shipped(process_id: str) -> Process | None:
+def shipped_process(process_id: str) -> Process | None:
     """Return a process as this release ships it."""
-    paths = shipped_ways(process_id)
+    paths = shipped_graph(process_id)
     return paths.process if paths else None
 
 
@@ -36,7 +36,7 @@ class Library:
             deployed = None
             with suppress(ProcessNotFound):
                 deployed = self._read.deployments.process(self._read.deployments.latest(process_id).id)
-            self._known[process_id] = deployed or shipped(process_id)
+            self._known[process_id] = deployed or shipped_process(process_id)
         return self._known[process_id]
 
     def called(self, element: Element, process_id: str) -> Process | None:

@@ -19,13 +19,13 @@ from engine import (
     walk_from,
 )
 from workflows.deadlines.impact.context import UNKNOWN
-from workflows.deadlines.impact.results import NotCalculable, Reason
+from workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
 from workflows.processes.definitions import flows_of
 
 _REFUSAL: Final = re.compile(r'[\w.]+\s*=\s*"(return|reject|defer)"')
 
 
-class Diagram:
+class ImpactDiagram:
     """A process, with the graph questions that the calculation asks about it."""
 
     def __init__(self, process: Process) -> None:
@@ -59,7 +59,7 @@ class Diagram:
     def check(self) -> None:
         """Raise `NotCalculable` if a path breaks off or never ends, because the dates would mislead."""
         if not self.starts(self.process.id):
-            raise NotCalculable(Reason.BROKEN_PATH)
+            raise NotCalculable(NoScheduleReason.BROKEN_PATH)
         for scope in self.process.children:
             kinds = {element.kind for element in self.children(scope)}
             for key in walk_from(self.starts(scope), self._targets):
@@ -67,7 +67,7 @@ class Diagram:
                 dead_end = not self._flows[key] and element.kind is not ElementKind.END_EVENT
                 endless = element.kind is ElementKind.START_EVENT and not self._can_end(key, set())
                 if endless or (ElementKind.START_EVENT in kinds and (dead_end or begins_alone(element))):
-                    raise NotCalculable(Reason.BROKEN_PATH, element.name or element.id)
+                    raise NotCalculable(NoScheduleReason.BROKEN_PATH, element.name or element.id)
 
     def followed(self, element: Element, evaluate: Callable[[Expression], object]) -> list[SequenceFlow]:
         """Return the outgoing flows on the expected path. If a choice stays open, all its forward branches count."""

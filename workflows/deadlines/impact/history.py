@@ -9,7 +9,7 @@ from typing import Final
 from engine import UnitOfWork
 from workflows.deadlines.analytics import Spread, observed_durations
 from workflows.deadlines.impact.critical_path import Observed
-from workflows.deadlines.impact.nodes import Node
+from workflows.deadlines.impact.nodes import ScheduleNode
 from workflows.deadlines.impact.results import Basis
 from workflows.plans.access.visibility import Sight
 
@@ -17,12 +17,12 @@ MIN_CASES: Final = 3
 """A task that was completed fewer times keeps its due date."""
 
 
-class History:
+class DurationHistory:
     """The observed task durations that a user may see. Each process is read once."""
 
-    def __init__(self, read: UnitOfWork, sight: Sight | None, min_cases: int = MIN_CASES) -> None:
+    def __init__(self, read: UnitOfWork, visibility: Sight | None, min_cases: int = MIN_CASES) -> None:
         self._read = read
-        self._sight = sight
+        self._visibility = visibility
         self._min_cases = min_cases
         self._processes: set[str] = set()
         self._spreads: dict[tuple[str, str], Spread] = {}
@@ -30,14 +30,14 @@ class History:
     @property
     def is_used(self) -> bool:
         """Whether observed durations can influence a schedule."""
-        return self._sight is not None
+        return self._visibility is not None
 
-    def durations(self, nodes: Collection[Node], basis: Basis) -> Observed:
+    def durations(self, nodes: Collection[ScheduleNode], basis: Basis) -> Observed:
         """Return the working days of those tasks that have enough history."""
-        if basis is Basis.DUE or self._sight is None:
+        if basis is Basis.DUE or self._visibility is None:
             return {}
         if missing := {node.process_id for node in nodes} - self._processes:
-            self._spreads |= observed_durations(self._read, missing, self._sight, min_completed=self._min_cases)
+            self._spreads |= observed_durations(self._read, missing, self._visibility, min_completed=self._min_cases)
             self._processes |= missing
         durations = {}
         for node in nodes:

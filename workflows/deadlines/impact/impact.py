@@ -15,32 +15,32 @@ from engine import Bundle, Process, UnitOfWork, walk_from
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.form_values import day
 from workflows.core.process_ids import ORDER
-from workflows.deadlines.impact.context import Context, CycleCalendars
+from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
 from workflows.deadlines.impact.critical_path import Observed, Timing
-from workflows.deadlines.impact.diagrams import Library, definitions, shipped
-from workflows.deadlines.impact.expected_path import Diagram
-from workflows.deadlines.impact.history import History
+from workflows.deadlines.impact.diagrams import Library, definitions, shipped_process
+from workflows.deadlines.impact.expected_path import ImpactDiagram
+from workflows.deadlines.impact.history import DurationHistory
 from workflows.deadlines.impact.network import Network
-from workflows.deadlines.impact.nodes import Node, messages_of
+from workflows.deadlines.impact.nodes import ScheduleNode, messages_of
 from workflows.deadlines.impact.results import (
     Basis,
-    Comparison,
     CriticalPath,
     DraftImpact,
+    DurationSource,
     Milestone,
     MilestoneChange,
+    NoScheduleReason,
     NotCalculable,
     ProcessImpact,
-    Reason,
     Schedule,
-    Source,
+    ScheduleComparison,
     StepDates,
 )
 from workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
 from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle
 from workflows.plans.rules.plan_types import in_family
@@ -66,10 +66,10 @@ def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], visibility: Sigh
     """Return `draft_impact` for processes that are already parsed, such as an earlier version."""
     drafted = {bundle.process.id: bundle.process for bundle in bundles}
     if not drafted:
-        return DraftImpact(reason=Reason.NO_PROCESS)
+        return DraftImpact(reason=NoScheduleReason.NO_PROCESS)
     try:
         for process in drafted.values():
-            Diagram(process).check()
+            ImpactDiagram(process).check()
         return _Calculation(read, drafted, visibility).impact()
     except NotCalculable as error:
         return DraftImpact(reason=error.reason, reason_element=error.element)
@@ -83,7 +83,7 @@ def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility
     drafted = {bundle.process.id: bundle.process for bundle in bundles}
     try:
         for process in drafted.values():
-            Diagram(process).check()
+            ImpactDiagram(process).check()
         calculation = _Calculation(read, drafted, visibility)
         return all(map(calculation.is_on_time, calculation.roots()))
     except NotCalculable:
@@ -93,17 +93,19 @@ def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility
 class _Calculation:
     """Calculates the schedules of the processes that a draft affects, with and without the draft."""
 
-    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
+    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], visibility: Sight | None) -> None:
         self._read = read
         self._drafted = drafted
         self._before = Library(read)
         self._after = Library(read, drafted)
-        self._history = History(read, sight)
-        self._unit = served(read.session)
+        self._history = DurationHistory(read, visibility)
+        self._unit = served_unit_code(read.session)
         newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
         self._kind = CycleKind.ACTION_PLAN if drafted.keys() & {ACTION_PLAN, ACTION_CYCLE} else CycleKind.NEW_PLAN
         self._cycle = read.session.scalar(newest.where(in_family(self._kind)))
-        self._own = sorted({*drafted, *(definition.key for definition in definitions(read))} - set(ORDER))
+        self._custom_process_ids = sorted(
+            {*drafted, *(definition.key for definition in definitions(read))} - set(ORDER)
+        )
 
     def impact(self) -> DraftImpact:
         impacts = tuple(map(self._compare, self.roots()))
@@ -114,8 +116,8 @@ class _Calculation:
         """Yield the processes whose schedules the draft affects."""
         plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
         covered: set[str] = set()
-        for root in [*plans, *self._own]:
-            if used := self._drafted.keys() & self._used([root, *self._partners(root, self._after)]):
+        for root in [*plans, *self._custom_process_ids]:
+            if used := self._drafted.keys() & self._with_called_processes([root, *self._partners(root, self._after)]):
                 yield root
                 covered |= used
         yield from (root for root in self._drafted if root not in covered)
@@ -127,11 +129,11 @@ class _Calculation:
         nodes, _last = self._network(root, self._after, context)
         for basis in Basis:
             observed = self._still_valid(self._history.durations(nodes, basis))
-            if (basis is Basis.DUE or observed) and _missed(Timing(nodes, context, targets, observed)):
+            if (basis is Basis.DUE or observed) and _missed_milestone_nodes(Timing(nodes, context, targets, observed)):
                 return False
         return True
 
-    def _used(self, roots: Collection[str]) -> set[str]:
+    def _with_called_processes(self, roots: Collection[str]) -> set[str]:
         """Return some processes and all that they call, directly or indirectly."""
 
         def called(key: str) -> list[str]:
@@ -151,20 +153,20 @@ class _Calculation:
 
         def senders(key: str) -> list[str]:
             awaited = message_names(key, 1)
-            return [other for other in self._own if awaited and awaited & message_names(other, 0)]
+            return [other for other in self._custom_process_ids if awaited and awaited & message_names(other, 0)]
 
-        inside = self._used([root])
+        inside = self._with_called_processes([root])
         custom_partners = [key for key in walk_from(sorted(inside), senders) if key not in inside]
         return [NATIONAL, *custom_partners] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else custom_partners
 
-    def _context(self, root: str) -> Context:
+    def _context(self, root: str) -> ScheduleContext:
         session = self._read.session
         start = day_of(self._read.now)
         cycle = self._cycle
         if root not in ORDER:
-            return Context(session, self._unit, start, {}, None, by_letter=False)
+            return ScheduleContext(session, self._unit, start, {}, None, by_letter=False)
         if cycle is None:
-            days_off = read_calendar(session, areas_of(session, self._unit)).days_off
+            days_off = read_calendar(session, areas_of(session, self._unit)).non_working_days
             rows = proposed_calendar(
                 self._unit, self._kind, "", today=start, days_off=days_off, notice_days=USUAL_NOTICE_DAYS
             )
@@ -172,13 +174,15 @@ class _Calculation:
         else:
             days = dict(CycleCalendars(session, [cycle.id]).of(cycle.id, self._unit))
             start = min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
-        return Context(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
+        return ScheduleContext(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
 
-    def _network(self, root: str, library: Library, context: Context) -> tuple[list[Node], Node]:
+    def _network(
+        self, root: str, library: Library, context: ScheduleContext
+    ) -> tuple[list[ScheduleNode], ScheduleNode]:
         network = Network(library, context)
         process = library.get(root)
         if process is None:
-            raise NotCalculable(Reason.NO_PROCESS)
+            raise NotCalculable(NoScheduleReason.NO_PROCESS)
         if root == CLUSTER and (province := library.get(PROVINCE)):
             network.add(province)
             network.keep_senders(CLUSTER_INPUT)
@@ -187,14 +191,14 @@ class _Calculation:
             network.add(partner)
         return network.connected(), last
 
-    def _targets(self, root: str, context: Context) -> dict[str, dt.date]:
+    def _targets(self, root: str, context: ScheduleContext) -> dict[str, dt.date]:
         """Return the cycle dates that leave too little time for the shipped steps after them, moved earlier.
 
         Only the shipped process moves dates. Otherwise, any added step would silently shorten the work before it.
         """
         if root not in {PROVINCE, CLUSTER, CYCLE, ACTION_PLAN, ACTION_CYCLE}:
             return {}
-        nodes, _last = self._network(root, Library(self._read, {key: shipped(key) for key in ORDER}), context)
+        nodes, _last = self._network(root, Library(self._read, {key: shipped_process(key) for key in ORDER}), context)
         targets: dict[str, dt.date] = {}
         for node, limit in Timing(nodes, context, {}, {}).limits(context.deadlines, {}).items():
             if node.cycle_step and limit.day < targets.get(node.cycle_step, context.deadlines[node.cycle_step]):
@@ -205,8 +209,8 @@ class _Calculation:
         context = self._context(root)
         targets = self._targets(root, context)
         new, new_end = self._network(root, self._after, context)
-        old: Sequence[Node] = ()
-        old_end: Node | None = None
+        old: Sequence[ScheduleNode] = ()
+        old_end: ScheduleNode | None = None
         with suppress(NotCalculable):
             old, old_end = self._network(root, self._before, context)
         comparisons = []
@@ -219,13 +223,13 @@ class _Calculation:
                 before = schedule_of(Timing(old, context, targets, observed), old_end) if old_end else None
             after = schedule_of(Timing(new, context, targets, self._still_valid(observed)), new_end)
             cases = self._history.fewest_cases(observed)
-            comparisons.append(Comparison(basis, before, after, _changes(before, after), cases))
+            comparisons.append(ScheduleComparison(basis, before, after, _milestone_changes(before, after), cases))
         process = self._after.get(root)
         name = process.name if process and process.name else root
         provisional = context.calendar.not_announced(
             context.start, max(comparison.after.end for comparison in comparisons)
         )
-        calls_draft = any(key != root and key in self._drafted for key in self._used([root]))
+        calls_draft = any(key != root and key in self._drafted for key in self._with_called_processes([root]))
         return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
 
     def _still_valid(self, observed: Observed) -> Observed:
@@ -241,7 +245,7 @@ class _Calculation:
         return len(rules) == 1
 
 
-def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:
+def _milestone_changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:
     old = {milestone.code: milestone for milestone in before.milestones} if before else {}
     new = {milestone.code: milestone for milestone in after.milestones}
     milestones = filter(None, map((old | new).get, CALENDAR_NAMES))
@@ -253,7 +257,7 @@ def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange,
     )
 
 
-def schedule_of(timing: Timing, last: Node) -> Schedule:
+def schedule_of(timing: Timing, last: ScheduleNode) -> Schedule:
     """Return the schedule of the process that ends at the node `last`."""
     steps = dict(_steps(timing))
     context = timing.context
@@ -266,7 +270,7 @@ def schedule_of(timing: Timing, last: Node) -> Schedule:
     )
 
 
-def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
+def _steps(timing: Timing) -> Iterator[tuple[ScheduleNode, StepDates]]:
     context = timing.context
     between = timing.context.days_off.between
     limits = timing.limits(context.deadlines, {} if timing.observed else context.deadlines)
@@ -281,7 +285,7 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
         start = timing.start[node]
         end = open_until.get(node, timing.end[node.ends_with or node])
         end = min([end, *(timing.end[canceller] for canceller in node.cancelled_by)])
-        if source is None or end < start or (source is Source.TIMER and end < timing.end[node]):
+        if source is None or end < start or (source is DurationSource.TIMER and end < timing.end[node]):
             continue
         latest = limits[node].day if node in limits else None
         due = node.due(start) if node.is_task else None
@@ -289,14 +293,14 @@ def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
         yield node, StepDates(*node.key, node.name, source, start, end, between(start, end), due, latest, slack)
 
 
-def _missed(timing: Timing) -> set[Node]:
+def _missed_milestone_nodes(timing: Timing) -> set[ScheduleNode]:
     deadlines = timing.context.deadlines
     return {node for node in timing.nodes if timing.end[node] > deadlines.get(node.milestone, dt.date.max)}
 
 
-def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Milestone]:
+def _milestones(timing: Timing, steps: Mapping[ScheduleNode, StepDates]) -> Iterator[Milestone]:
     context = timing.context
-    missed = _missed(timing)
+    missed = _missed_milestone_nodes(timing)
     for code, name in CALENDAR_NAMES.items():
         nodes = [node for node in timing.nodes if node.milestone == code]
         if not nodes or code not in context.deadlines:
@@ -316,7 +320,7 @@ def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Mil
         yield Milestone(code, name, deadline, timing.end[last], earliest, slack, path, at_risk)
 
 
-def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) -> CriticalPath:
+def _critical_path(timing: Timing, last: ScheduleNode, steps: Mapping[ScheduleNode, StepDates]) -> CriticalPath:
     chain = [last]
     while awaited := timing.awaited[chain[-1]]:
         # Of two branches that end on the same day, the one with more steps explains more.
@@ -326,7 +330,7 @@ def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) 
     chain.reverse()
     drawn = dict.fromkeys(chain)
     for node in chain:  # A notice period has no flows, so the diagram shows those between invitation and meeting.
-        if any(predecessor.source is Source.NOTICE for predecessor in node.after):
+        if any(predecessor.source is DurationSource.NOTICE for predecessor in node.after):
             between = next(iter(node.after))
             while between not in drawn and between.after:
                 drawn[between] = None

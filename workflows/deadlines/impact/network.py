@@ -12,11 +12,11 @@ from typing import Final
 from engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
 from workflows.core.process_ids import ORDER
 from workflows.deadlines.impact import statutory
-from workflows.deadlines.impact.context import UNKNOWN, Context
+from workflows.deadlines.impact.context import UNKNOWN, ScheduleContext
 from workflows.deadlines.impact.diagrams import Library
-from workflows.deadlines.impact.expected_path import Diagram, results_of
-from workflows.deadlines.impact.nodes import Node, messages_of, set_duration
-from workflows.deadlines.impact.results import NotCalculable, Reason, Source
+from workflows.deadlines.impact.expected_path import ImpactDiagram, results_of
+from workflows.deadlines.impact.nodes import ScheduleNode, messages_of, set_duration
+from workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
 
 MAX_NODES: Final = 5_000
 MAX_DEPTH: Final = 40
@@ -29,7 +29,7 @@ Position = Sequence[tuple[Process, str]]
 class _Scope:
     """A process or subprocess that is being unfolded."""
 
-    diagram: Diagram
+    diagram: ImpactDiagram
     id: str
     variables: Variables
     position: Position = ()
@@ -39,14 +39,14 @@ class _Scope:
 class Network:
     """Collects the nodes of one or more processes."""
 
-    def __init__(self, library: Library, context: Context) -> None:
+    def __init__(self, library: Library, context: ScheduleContext) -> None:
         self._library = library
         self._context = context
-        self._nodes: list[Node] = []
+        self._nodes: list[ScheduleNode] = []
         self._listeners: list[tuple[str, _Scope]] = []
-        self._diagrams: dict[int, Diagram] = {}  # by the identity of the process, which the diagram keeps alive
+        self._diagrams: dict[int, ImpactDiagram] = {}  # by the identity of the process, which the diagram keeps alive
 
-    def add(self, process: Process, position: Position = ()) -> Node:
+    def add(self, process: Process, position: Position = ()) -> ScheduleNode:
         """Add a process from its start or from a position, and return the node at which it ends."""
         scope = _Scope(self._diagram(process), process.id, self._context.variables, position)
         return self._unfold(scope, self._node(scope, None, {}))
@@ -59,7 +59,7 @@ class Network:
             node.milestone = ""
             node.cancelled_by = []
 
-    def connected(self) -> list[Node]:
+    def connected(self) -> list[ScheduleNode]:
         """Connect receivers to their senders, and return all nodes so that each follows its predecessors."""
         for message, scope in self._listeners:
             if any(node.sends == message for node in self._nodes):
@@ -71,27 +71,27 @@ class Network:
                     receiver.source = None
         return list(TopologicalSorter({node: node.after for node in self._nodes}).static_order())
 
-    def _diagram(self, process: Process) -> Diagram:
+    def _diagram(self, process: Process) -> ImpactDiagram:
         if id(process) not in self._diagrams:
-            self._diagrams[id(process)] = Diagram(process)
+            self._diagrams[id(process)] = ImpactDiagram(process)
         return self._diagrams[id(process)]
 
-    def _node(self, scope: _Scope, element: Element | None, after: dict[Node, str]) -> Node:
+    def _node(self, scope: _Scope, element: Element | None, after: dict[ScheduleNode, str]) -> ScheduleNode:
         if len(self._nodes) >= MAX_NODES or len(scope.outer) > MAX_DEPTH:
-            raise NotCalculable(Reason.TOO_LARGE)
-        self._nodes.append(Node(scope.diagram.process.id, element, after))
+            raise NotCalculable(NoScheduleReason.TOO_LARGE)
+        self._nodes.append(ScheduleNode(scope.diagram.process.id, element, after))
         return self._nodes[-1]
 
-    def _unfold(self, scope: _Scope, entry: Node) -> Node:
+    def _unfold(self, scope: _Scope, entry: ScheduleNode) -> ScheduleNode:
         """Add the expected path through a scope, and return the node at which the scope ends."""
         diagram = scope.diagram
         first = len(self._nodes)
         owner = diagram.process.elements.get(scope.id)
         one_by_one = owner is not None and owner.ad_hoc is not None and owner.ad_hoc.sequential
-        arriving: dict[str, dict[Node, str]] = {}
+        arriving: dict[str, dict[ScheduleNode, str]] = {}
         choices: dict[str, set[str]] = {}  # the flows of open choices without which an element is not reached
-        ends: dict[Node, str] = {}
-        terminating: list[Node] = []
+        ends: dict[ScheduleNode, str] = {}
+        terminating: list[ScheduleNode] = []
         last = entry
         for element, variables, flows in self._path(scope):
             position = scope.position if scope.position and scope.position[0][1] == element.id else ()
@@ -141,12 +141,12 @@ class Network:
         elements = scope.diagram.process.elements
         return [flow for flow in flows if messages_of(elements[flow.target])[1] not in statutory.EXCEPTIONAL_MESSAGES]
 
-    def _element(self, scope: _Scope, element: Element, after: dict[Node, str]) -> Node:
+    def _element(self, scope: _Scope, element: Element, after: dict[ScheduleNode, str]) -> ScheduleNode:
         """Add an element with its repetitions and timeouts, and return its last node."""
         first = len(self._nodes)
         entry = last = self._node(scope, element, after)
         for item in self._items(scope, element):
-            last = self._once(replace(scope, variables={**scope.variables, **item}), element, last)
+            last = self._add_single_pass(replace(scope, variables={**scope.variables, **item}), element, last)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             return last
         gateways = [
@@ -155,10 +155,10 @@ class Network:
         timers = [timer for host in (element, *gateways) for timer in scope.diagram.timeouts(host)]
         if not timers:
             return last
-        racing = [last, *(self._once(replace(scope, position=()), timer, entry) for timer in timers)]
+        racing = [last, *(self._add_single_pass(replace(scope, position=()), timer, entry) for timer in timers)]
         return self._race(self._node(scope, None, dict.fromkeys(racing, "")), racing, first)
 
-    def _race(self, end: Node, racing: list[Node], first: int) -> Node:
+    def _race(self, end: ScheduleNode, racing: list[ScheduleNode], first: int) -> ScheduleNode:
         """Let the first of `racing` end a part of the network, and cancel the nodes from index `first` on."""
         end.racing = racing
         if racing:
@@ -180,7 +180,7 @@ class Network:
             items *= int(max(Decimal(0), min(Decimal(value), Decimal(MAX_NODES))))
         return items if multi_instance.sequential else items[:1]
 
-    def _once(self, scope: _Scope, element: Element, previous: Node) -> Node:
+    def _add_single_pass(self, scope: _Scope, element: Element, previous: ScheduleNode) -> ScheduleNode:
         """Add one pass through an element, and return its last node."""
         if inner := self._inner(scope, element):
             return self._unfold(inner, previous)
@@ -191,7 +191,7 @@ class Network:
         set_duration(node, element, scope.variables, self._context)
         return self._with_notice(scope, node) if node.source and statutory.is_meeting(element) else node
 
-    def _with_notice(self, scope: _Scope, meeting: Node) -> Node:
+    def _with_notice(self, scope: _Scope, meeting: ScheduleNode) -> ScheduleNode:
         """Return the node at which a meeting ends. Its task opens at once, but cannot end within the notice period."""
         work = ((node, statutory.work_of(node.element)) for node in meeting.ancestors() if node.element)
         invitation = next((node for node, kind in work if kind == statutory.SENDS_INVITATION), None)
@@ -199,7 +199,7 @@ class Network:
             return meeting
         period = dt.timedelta(self._context.notice_days)
         notice = self._node(scope, meeting.element, {invitation: ""})
-        notice.source = Source.NOTICE
+        notice.source = DurationSource.NOTICE
         notice.due = lambda start: self._context.days_off.next_working(start + period)
         meeting.ends_with = self._node(scope, None, {meeting: "", notice: ""})
         return meeting.ends_with
@@ -216,7 +216,7 @@ class Network:
                 return None
             called = position[0][0] if position else self._library.called(element, str(name))
             if called is None or element_key in scope.outer:
-                raise NotCalculable(Reason.UNKNOWN_CALL, element.name or element.id)
+                raise NotCalculable(NoScheduleReason.UNKNOWN_CALL, element.name or element.id)
             diagram = self._diagram(called)
             key = called.id
         elif not diagram.children(element.id):

@@ -9,8 +9,8 @@ from functools import cache
 from typing import Final
 
 from engine import Element, ElementKind, Expression, Variables, walk_from
-from workflows.deadlines.impact.context import Context
-from workflows.deadlines.impact.results import Source
+from workflows.deadlines.impact.context import ScheduleContext
+from workflows.deadlines.impact.results import DurationSource
 from workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, work_of
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
@@ -19,16 +19,18 @@ _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_TH
 
 
 @dataclass(eq=False, slots=True)
-class Node:
+class ScheduleNode:
     """One pass through an element. It starts when all nodes in `after` have ended, or the first of `racing`."""
 
     process_id: str
     element: Element | None = None
-    after: dict[Node, str] = field(default_factory=dict, repr=False)  # each with the ID of its sequence flow, if any
-    racing: list[Node] = field(default_factory=list, repr=False)
-    cancelled_by: list[Node] = field(default_factory=list, repr=False)
-    ends_with: Node | None = field(default=None, repr=False)  # a later node until which the task stays open
-    source: Source | None = None  # None for a node that takes no time and is not listed.
+    after: dict[ScheduleNode, str] = field(
+        default_factory=dict, repr=False
+    )  # each with the ID of its sequence flow, if any
+    racing: list[ScheduleNode] = field(default_factory=list, repr=False)
+    cancelled_by: list[ScheduleNode] = field(default_factory=list, repr=False)
+    ends_with: ScheduleNode | None = field(default=None, repr=False)  # a later node until which the task stays open
+    source: DurationSource | None = None  # None for a node that takes no time and is not listed.
     due: Callable[[dt.date], dt.date | None] = lambda _start: None
     is_fixed: bool = False  # `due` does not depend on the start
     cycle_step: str = ""  # the step of the cycle's calendar on whose date it is due
@@ -50,10 +52,10 @@ class Node:
     @property
     def is_task(self) -> bool:
         """Whether the node is a task that a person completes."""
-        is_work = self.source not in {None, Source.NOTICE}
+        is_work = self.source not in {None, DurationSource.NOTICE}
         return is_work and self.element is not None and self.element.kind is ElementKind.USER_TASK
 
-    def ancestors(self) -> Iterator[Node]:
+    def ancestors(self) -> Iterator[ScheduleNode]:
         """Yield the node and everything that it waits for, nearest first."""
         return walk_from([self], lambda node: node.after)
 
@@ -65,25 +67,27 @@ def messages_of(element: Element) -> tuple[str, str]:
     return (name, "") if element.kind in _THROWING else ("", name)
 
 
-def set_duration(node: Node, element: Element, variables: Variables, context: Context) -> None:
+def set_duration(node: ScheduleNode, element: Element, variables: Variables, context: ScheduleContext) -> None:
     """Give a node the due date or timer of its element."""
     if element.properties.get("saanphaen:stage") in context.done_earlier or element.kind is ElementKind.START_EVENT:
         return
     rule = next((event.timer.value for event in element.events if event.timer), None)
     if element.kind is ElementKind.USER_TASK:
-        node.source = Source.UNKNOWN
+        node.source = DurationSource.UNKNOWN
         rule = element.user_task.due_date if element.user_task else None
         if rule is None and node.key == AWAITS_RESULT and not node.is_open:
             rule = Expression(f"{CYCLE_DUE}notification", is_feel=False)
     elif work_of(element) == READS_CUT_OFF:
         rule = Expression(f"{CYCLE_DUE}cluster_inputs", is_feel=False)
     elif rule or node.receives or element.call:
-        node.source = Source.UNKNOWN
+        node.source = DurationSource.UNKNOWN
     if rule is not None:
         _apply_rule(node, element, rule, variables, context)
 
 
-def _apply_rule(node: Node, element: Element, rule: Expression, variables: Variables, context: Context) -> None:
+def _apply_rule(
+    node: ScheduleNode, element: Element, rule: Expression, variables: Variables, context: ScheduleContext
+) -> None:
     """Set a node's due date function and the source of its duration from a due date or timer expression."""
     for input_mapping in element.inputs:
         context.track(input_mapping.source, input_mapping.target)
@@ -101,9 +105,9 @@ def _apply_rule(node: Node, element: Element, rule: Expression, variables: Varia
     node.due = due
     node.is_fixed = due(context.start) == due(context.start + _MUCH_LATER)
     if not node.is_task:
-        node.source = Source.TIMER
+        node.source = DurationSource.TIMER
         return
-    node.source = Source.FIXED_DATE if node.is_fixed else Source.PERIOD
+    node.source = DurationSource.FIXED_DATE if node.is_fixed else DurationSource.PERIOD
     cycle_date = read_cycle_date(context.value(rule, variables, context.start))
     if cycle_date and cycle_date.distance is None and cycle_date.step in context.deadlines:
         node.cycle_step = cycle_date.step

@@ -15,7 +15,7 @@ class Basis(StrEnum):
     P90 = "p90"
 
 
-class Source(StrEnum):
+class DurationSource(StrEnum):
     """The source of one step's duration."""
 
     PERIOD = "period"
@@ -26,7 +26,7 @@ class Source(StrEnum):
     UNKNOWN = "unknown"  # no due date, or one that needs data which does not exist yet; it adds no time
 
 
-class Verdict(StrEnum):
+class MilestoneVerdict(StrEnum):
     """The effect of a draft on a milestone."""
 
     MET = "met"
@@ -37,7 +37,7 @@ class Verdict(StrEnum):
     NOT_REACHED = "not_reached"  # the draft's path no longer passes it
 
 
-class Reason(StrEnum):
+class NoScheduleReason(StrEnum):
     """Why nothing can be calculated."""
 
     NO_PROCESS = "no_process"  # the draft has no readable, executable diagram
@@ -49,7 +49,7 @@ class Reason(StrEnum):
 class NotCalculable(Exception):
     """A diagram has no schedule. The public functions report the reason instead of raising this."""
 
-    def __init__(self, reason: Reason, element: str = "") -> None:
+    def __init__(self, reason: NoScheduleReason, element: str = "") -> None:
         super().__init__(f"The schedule cannot be calculated: {reason} {element}")
         self.reason = reason
         self.element = element
@@ -62,7 +62,7 @@ class StepDates:
     process_id: str
     element_id: str
     name: str
-    source: Source
+    source: DurationSource
     start: dt.date
     end: dt.date
     days: int
@@ -121,19 +121,19 @@ class MilestoneChange:
     after: Milestone | None
 
     @property
-    def verdict(self) -> Verdict:
+    def verdict(self) -> MilestoneVerdict:
         """Whether the milestone is missed, and whether the draft is the cause."""
         if self.after is None:
-            return Verdict.NOT_REACHED
+            return MilestoneVerdict.NOT_REACHED
         if self.before is None or not self.before.missed:
-            return Verdict.NEWLY_MISSED if self.after.missed else Verdict.MET
+            return MilestoneVerdict.NEWLY_MISSED if self.after.missed else MilestoneVerdict.MET
         if not self.after.missed:
-            return Verdict.RECOVERED
-        return Verdict.LATER if self.after.date > self.before.date else Verdict.ALREADY_LATE
+            return MilestoneVerdict.RECOVERED
+        return MilestoneVerdict.LATER if self.after.date > self.before.date else MilestoneVerdict.ALREADY_LATE
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
+class ScheduleComparison:
     """Both schedules on one basis. `before` is None if no version is in force, or if that version has no schedule."""
 
     basis: Basis
@@ -151,7 +151,7 @@ class ProcessImpact:
     name: str
     unit: str  # The unit whose holidays and cycle dates were used.
     start: dt.date
-    comparisons: tuple[Comparison, ...]
+    comparisons: tuple[ScheduleComparison, ...]
     provisional: bool  # some holidays of the period have not been announced yet
     calls_draft: bool  # it calls a drafted process, so the draft can reach running instances without a migration
 
@@ -162,7 +162,7 @@ class DraftImpact:
 
     processes: tuple[ProcessImpact, ...] = ()
     cycle_name: str = ""  # empty if no cycle is open, so that the usual calendar from today was used
-    reason: Reason | None = None
+    reason: NoScheduleReason | None = None
     reason_element: str = ""  # the name of the element at fault, if there is one
 
 

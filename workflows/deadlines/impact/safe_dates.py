@@ -13,12 +13,12 @@ from engine import Cache, Element, Process, UnitOfWork, Variables
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.database.read_cache import is_reading, once_per_reading, shared_row
 from workflows.core.form_values import day, mapping
-from workflows.deadlines.impact.context import Context, CycleCalendars
+from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
 from workflows.deadlines.impact.critical_path import Timing
 from workflows.deadlines.impact.diagrams import Library
-from workflows.deadlines.impact.history import History
+from workflows.deadlines.impact.history import DurationHistory
 from workflows.deadlines.impact.network import Network, Position
-from workflows.deadlines.impact.nodes import Node
+from workflows.deadlines.impact.nodes import ScheduleNode
 from workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
 from workflows.organization.assignees import CYCLES
 from workflows.organization.geography import NATION
@@ -27,7 +27,7 @@ from workflows.plans.access.visibility import Sight
 from workflows.plans.editions.lifecycle import find_document, find_documents
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
-from workflows.plans.schedule.imposed_dates import dates_to_be_back
+from workflows.plans.schedule.imposed_dates import resubmission_deadlines
 from workflows.plans.tracking.callers import with_callers
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
@@ -60,12 +60,12 @@ class OpenTask(Protocol):
 
 def plan_safe_dates(read: UnitOfWork, plan_key: str) -> list[SafeDate]:
     """Return the latest safe date of each open and remaining task of a plan, earliest first."""
-    return _plan_dates(read, plan_key, History(read, None))
+    return _plan_dates(read, plan_key, DurationHistory(read, None))
 
 
 def plan_past_pace(read: UnitOfWork, plan_key: str, visibility: Sight) -> dict[tuple[str, str], PastPace]:
     """Return a plan's safe dates with observed durations, by process and element, or nothing without history."""
-    history = History(read, visibility, min_cases=1)  # a province completes most steps only once a year
+    history = DurationHistory(read, visibility, min_cases=1)  # a province completes most steps only once a year
     latest = {
         (safe_date.process_id, safe_date.element_id): safe_date.latest
         for safe_date in _plan_dates(read, plan_key, history)
@@ -74,7 +74,7 @@ def plan_past_pace(read: UnitOfWork, plan_key: str, visibility: Sight) -> dict[t
     return paces if any(pace.cases for pace in paces.values()) else {}
 
 
-def _plan_dates(read: UnitOfWork, plan_key: str, history: History) -> list[SafeDate]:
+def _plan_dates(read: UnitOfWork, plan_key: str, history: DurationHistory) -> list[SafeDate]:
     plan = find_document(read.session, plan_key)
     if plan is None or plan.process_instance_id is None:
         return []
@@ -99,7 +99,7 @@ def task_safe_dates(
     waits = {task.task_id: (int(task.instance_id), task.element_id) for task in items}
     if not waits:
         return {}
-    plans = _RunningPlans(read, {instance for instance, _element in waits.values()}, History(read, None))
+    plans = _RunningPlans(read, {instance for instance, _element in waits.values()}, DurationHistory(read, None))
     plans.variables.update(variables or {})
     dates = {wait: date for wait in dict.fromkeys(waits.values()) for date in plans.dates_from(*wait) if date.is_open}
     return {task: dates[wait] for task, wait in waits.items() if wait in dates}
@@ -118,7 +118,7 @@ def _variables(_session: Session, read: UnitOfWork, instance_id: int) -> Variabl
     return read.instances.variables(str(instance_id))
 
 
-def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, str], int]:
+def _overdue_work(nodes: Collection[ScheduleNode], context: ScheduleContext) -> dict[tuple[str, str], int]:
     """Return the working days that the calendar gave each remaining preparatory task whose date has passed."""
     dates = context.deadlines
     statutory = {node.milestone for node in nodes}
@@ -138,7 +138,7 @@ def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, 
 class _RunningPlans:
     """Reads the data of many instances at once, and calculates only once for plans that are in the same situation."""
 
-    def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: History) -> None:
+    def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: DurationHistory) -> None:
         self._read = read
         self._library = Library(read)
         session = read.session
@@ -155,7 +155,7 @@ class _RunningPlans:
         other_keys = keys - self._plans.keys() - {cycle.code for cycle in plan_cycles}
         self._cycles = [*plan_cycles, *(session.scalars(_CYCLES, {"keys": list(other_keys)}) if other_keys else ())]
         self._calendars = CycleCalendars(session, [cycle.id for cycle in self._cycles])
-        self._returns = dates_to_be_back(session, [key for key, plan in self._plans.items() if plan.submitted_at])
+        self._returns = resubmission_deadlines(session, [key for key, plan in self._plans.items() if plan.submitted_at])
         self._shared: dict[Hashable, list[SafeDate]] = {}
         self.variables: dict[int, Variables] = {}
 
@@ -187,7 +187,7 @@ class _RunningPlans:
             place,
             cycle.id,
             tuple(days.items()),
-            calendar.days_off,
+            calendar.non_working_days,
             is_resubmission,
             resubmission_due,
             meeting,
@@ -196,7 +196,7 @@ class _RunningPlans:
             return self._shared[situation]
 
         def calculate() -> _Calculation:
-            context = Context(session, unit, self._today, days, cycle, by_letter=False)
+            context = ScheduleContext(session, unit, self._today, days, cycle, by_letter=False)
             milestones = context.deadlines
             ahead = {step: date for step, date in milestones.items() if date >= self._today}
             if is_resubmission:  # The plan has already met or missed the dates on its way to the first submission.
@@ -227,7 +227,11 @@ class _RunningPlans:
         return day(mapping(variables.get("meeting")), "date")
 
     def _calculate(
-        self, position: Position, context: Context, milestones: dict[str, dt.date], task_dates: dict[str, dt.date]
+        self,
+        position: Position,
+        context: ScheduleContext,
+        milestones: dict[str, dt.date],
+        task_dates: dict[str, dt.date],
     ) -> list[SafeDate]:
         try:
             network = Network(self._library, context)

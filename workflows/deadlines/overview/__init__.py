@@ -7,7 +7,13 @@ transaction.
 
 from __future__ import annotations
 
-from workflows.deadlines.overview.board import Cell, DeadlineBoard, Lateness, Row, deadline_board
+from workflows.deadlines.overview.board import (
+    DeadlineBoard,
+    DeadlineBoardCell,
+    DeadlineBoardRow,
+    Lateness,
+    deadline_board,
+)
 from workflows.deadlines.overview.board_stages import COLUMNS
 from workflows.deadlines.overview.delay_causes import Cause, CauseSum, record_cause, sums_by_cause
 from workflows.deadlines.overview.forecast_dates import Outlook
@@ -15,27 +21,27 @@ from workflows.deadlines.overview.forecasts import forecast_plan, forecast_steps
 from workflows.deadlines.overview.manual_reminders import remind
 from workflows.deadlines.overview.month import DueDay, DueStep, due_days, month_after, steps_due
 from workflows.deadlines.overview.on_time_rates import Rate, UnitRates, months_until, on_time_rates
-from workflows.deadlines.overview.visibility import Extent, Place, extent_of, home_of
-from workflows.deadlines.overview.worklist import Wish, WorkItem, WorkPage, find_item, worklist
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, extent_of, home_of
+from workflows.deadlines.overview.worklist import WorkItem, WorklistFilter, WorkPage, find_item, worklist
 
 __all__ = [
     "COLUMNS",
     "Cause",
     "CauseSum",
-    "Cell",
     "DeadlineBoard",
+    "DeadlineBoardCell",
+    "DeadlineBoardRow",
+    "DeadlineBoardUnit",
     "DueDay",
     "DueStep",
     "Extent",
     "Lateness",
     "Outlook",
-    "Place",
     "Rate",
-    "Row",
     "UnitRates",
-    "Wish",
     "WorkItem",
     "WorkPage",
+    "WorklistFilter",
     "deadline_board",
     "due_days",
     "extent_of",

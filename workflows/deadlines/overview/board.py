@@ -12,18 +12,18 @@ from sqlalchemy import bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of, late_from
-from workflows.deadlines.due_dates.models import CAME_LATE, RUNNING, Clock
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, RUNNING, TaskDeadline
 from workflows.deadlines.overview.board_stages import COLUMNS, column_of
-from workflows.deadlines.overview.visibility import Extent, Place, home_of
-from workflows.plans.rules.steps import Stage
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, home_of
+from workflows.plans.rules.steps import PlanStage
 
 DUE_SOON: Final = 3
 """A step is due soon if at most this many working days are left."""
 
-DaysOffOf = Callable[[str], DaysOff]
+NonWorkingDaysLookup = Callable[[str], DaysOff]
 """Returns the non-working days of a unit."""
 
-_C: Final = Clock.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
 
 
 class Lateness(StrEnum):
@@ -35,7 +35,7 @@ class Lateness(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class DeadlineBoardCell:
     """The open steps of one unit in one column.
 
     `working_days` is the number of days by which the most urgent step is late, or that it has left.
@@ -50,17 +50,17 @@ class Cell:
     after_date: int = 0  # The number of late steps that arrived after their due date.
 
     @property
-    def came_late(self) -> bool:
+    def arrived_overdue(self) -> bool:
         """Whether all late steps arrived after their due date."""
         return 0 < self.late == self.after_date
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class DeadlineBoardRow:
     """The board's row for one unit."""
 
-    place: Place
-    cells: Mapping[str, Cell]
+    place: DeadlineBoardUnit
+    cells: Mapping[str, DeadlineBoardCell]
 
     @property
     def open(self) -> int:
@@ -73,14 +73,14 @@ class Row:
         return sum(cell.late for cell in self.cells.values())
 
     @property
-    def came_late(self) -> int:
+    def arrived_overdue(self) -> int:
         """The number of deadlines that had passed before their task arrived."""
         return sum(cell.after_date for cell in self.cells.values())
 
     @property
     def own_late(self) -> int:
         """The number of deadlines that passed while the unit had the task."""
-        return self.late - self.came_late
+        return self.late - self.arrived_overdue
 
     @property
     def worst(self) -> int:
@@ -92,8 +92,8 @@ class Row:
 class DeadlineBoard:
     """The deadline board. Columns without open steps are omitted."""
 
-    columns: tuple[Stage, ...]
-    rows: tuple[Row, ...]
+    columns: tuple[PlanStage, ...]
+    rows: tuple[DeadlineBoardRow, ...]
 
     @property
     def open(self) -> int:
@@ -106,36 +106,40 @@ class DeadlineBoard:
         return sum(row.late for row in self.rows)
 
 
-_NOW: Final = bindparam("now", type_=_C.due.type)
-_OPEN: Final = select(
-    _C.unit,
-    _C.process_id,
-    _C.element_id,
+_NOW: Final = bindparam("now", type_=_DEADLINE.due.type)
+_TOTALS_BY_STEP: Final = select(
+    _DEADLINE.unit,
+    _DEADLINE.process_id,
+    _DEADLINE.element_id,
     func.count().label("open"),
-    func.sum(case((_C.due < _NOW, 1), else_=0)).label("late"),
-    func.sum(case((CAME_LATE, 1), else_=0)).label("came_late"),
-    func.min(_C.due).label("due"),
-    func.min(case((CAME_LATE, _C.started_at), else_=_C.due)).label("since"),
-    func.min(case((~CAME_LATE, _C.due), else_=null())).label("own_due"),
+    func.sum(case((_DEADLINE.due < _NOW, 1), else_=0)).label("late"),
+    func.sum(case((ARRIVED_OVERDUE, 1), else_=0)).label("came_late"),
+    func.min(_DEADLINE.due).label("due"),
+    func.min(case((ARRIVED_OVERDUE, _DEADLINE.started_at), else_=_DEADLINE.due)).label("since"),
+    func.min(case((~ARRIVED_OVERDUE, _DEADLINE.due), else_=null())).label("own_due"),
 ).where(RUNNING)
 
 
 @dataclass(slots=True)
-class _Sum:
+class _DeadlineTotals:
     open: int
     late: int
-    came_late: int
+    arrived_overdue: int
     due: dt.datetime
     since: dt.datetime
     own_due: dt.datetime | None  # The earliest due date among the tasks that arrived in time.
 
 
-def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_off_of: DaysOffOf) -> DeadlineBoard:
+def deadline_board(
+    session: Session, extent: Extent, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
+) -> DeadlineBoard:
     """Return the board for the visible units, using one query however many deadlines are open."""
-    query = _OPEN.where(extent.counts(session, _C.unit)).group_by(_C.unit, _C.process_id, _C.element_id)
-    sums: dict[str, dict[str, _Sum]] = {}
+    query = _TOTALS_BY_STEP.where(extent.counts(session, _DEADLINE.unit)).group_by(
+        _DEADLINE.unit, _DEADLINE.process_id, _DEADLINE.element_id
+    )
+    sums: dict[str, dict[str, _DeadlineTotals]] = {}
     for unit, process_id, element_id, *summed in session.connection().execute(query, {"now": now}).all():
-        step_totals = _Sum(*summed)
+        step_totals = _DeadlineTotals(*summed)
         cells = sums.setdefault(home_of(unit), {})
         column = column_of(process_id, element_id)
         cell_totals = cells.get(column)
@@ -144,12 +148,12 @@ def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_o
         else:
             cell_totals.open += step_totals.open
             cell_totals.late += step_totals.late
-            cell_totals.came_late += step_totals.came_late
+            cell_totals.arrived_overdue += step_totals.arrived_overdue
             cell_totals.due = min(cell_totals.due, step_totals.due)
             cell_totals.since = min(cell_totals.since, step_totals.since)
             cell_totals.own_due = min(filter(None, (cell_totals.own_due, step_totals.own_due)), default=None)
     rows = tuple(
-        Row(
+        DeadlineBoardRow(
             place,
             {
                 column: _cell(column, totals, now, days_off_of(place.code))
@@ -159,10 +163,10 @@ def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_o
         for place in extent.places
         if place.code in sums
     )
-    return DeadlineBoard(tuple(_used(rows)), rows)
+    return DeadlineBoard(tuple(_used_columns(rows)), rows)
 
 
-def standing(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
+def lateness_of(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
     """Return a deadline's urgency, and the working days by which it is late or that it has left.
 
     For a task that arrived after its due date, the delay counts from its arrival.
@@ -173,20 +177,20 @@ def standing(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, days_o
     return (Lateness.SOON if days_left <= DUE_SOON else Lateness.ON_TIME), days_left
 
 
-def _cell(column: str, totals: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
+def _cell(column: str, totals: _DeadlineTotals, now: dt.datetime, days_off: DaysOff) -> DeadlineBoardCell:
     since = totals.own_due if totals.own_due is not None and totals.own_due < now else totals.since
-    lateness, days = standing(totals.due, since, now, days_off)
-    return Cell(
+    lateness, days = lateness_of(totals.due, since, now, days_off)
+    return DeadlineBoardCell(
         column=column,
         lateness=lateness,
         working_days=days,
         first_due=totals.due,
         open=totals.open,
         late=totals.late,
-        after_date=totals.came_late,
+        after_date=totals.arrived_overdue,
     )
 
 
-def _used(rows: Iterable[Row]) -> Iterable[Stage]:
+def _used_columns(rows: Iterable[DeadlineBoardRow]) -> Iterable[PlanStage]:
     used = {column for row in rows for column in row.cells}
     return (column for column in COLUMNS if column.code in used)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import Final
 
-from workflows.plans.rules.steps import BOARD_STAGES, Stage, shown_in
+from workflows.plans.rules.steps import BOARD_STAGES, PlanStage, display_stage_of
 from workflows.processes.definitions import stages
 
 OTHER: Final = "other"
@@ -13,7 +13,7 @@ _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", 
 """The stages of the national review, which share one column."""
 _OF_ACTION_PLANS: Final = {"proposals": "data_returns", "ranking": "draft"}
 
-COLUMNS: Final = (*BOARD_STAGES, Stage(OTHER, "งานอื่น", ""))
+COLUMNS: Final = (*BOARD_STAGES, PlanStage(OTHER, "งานอื่น", ""))
 _KNOWN: Final = frozenset(stage.code for stage in BOARD_STAGES)
 
 
@@ -34,6 +34,8 @@ def elements_of(column: str) -> list[tuple[str, str]]:
 
 @cache
 def _columns() -> dict[tuple[str, str], str]:
-    columns = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
+    columns = {
+        key: "review" if stage in _REVIEW else display_stage_of(stage, key[1]) for key, stage in stages().items()
+    }
     columns = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in columns.items()}
     return {element: stage for element, stage in columns.items() if stage in _KNOWN}

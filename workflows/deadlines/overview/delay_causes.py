@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, func, insert, select, update
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.listener import line
-from workflows.deadlines.due_dates.models import RUNNING, Clock, ClockEvent
-from workflows.deadlines.due_dates.states import ClockEventKind
-from workflows.deadlines.overview.board import DaysOffOf, Lateness
+from workflows.deadlines.due_dates.listener import deadline_event_row
+from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind
+from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
 from workflows.deadlines.overview.errors import CauseRefused, DeadlineNotFound
 from workflows.deadlines.overview.models import CAUSE, DelayCause
 from workflows.deadlines.overview.visibility import Extent
@@ -25,9 +25,9 @@ if TYPE_CHECKING:
 
     from engine import UnitOfWork
 
-LONGEST_NOTE: Final = 500
-_C: Final = Clock.__table__.c
-_D: Final = DelayCause.__table__.c
+MAX_NOTE_LENGTH: Final = 500
+_DEADLINE: Final = TaskDeadline.__table__.c
+_DELAY_CAUSE: Final = DelayCause.__table__.c
 _POLICY: Final = Authority(Directory())
 
 
@@ -57,7 +57,7 @@ class CauseSum:
 
 
 def record_cause(
-    uow: UnitOfWork, extent: Extent, deadline_id: int, cause: str, note: str, *, days_off_of: DaysOffOf
+    uow: UnitOfWork, extent: Extent, deadline_id: int, cause: str, note: str, *, days_off_of: NonWorkingDaysLookup
 ) -> None:
     """Record why a step is late. The newest cause applies, and all stay in the deadline's history.
 
@@ -70,24 +70,26 @@ def record_cause(
     now = uow.now
     actor = uow.actor
     note = "\n".join(note.strip().splitlines())
-    work_item = _work(uow, extent, deadline_id, "explain", days_off_of)
-    if cause not in set(Cause) or len(note) > LONGEST_NOTE or (cause == Cause.OTHER and not note):
+    work_item = _authorized_work_item(uow, extent, deadline_id, "explain", days_off_of)
+    if cause not in set(Cause) or len(note) > MAX_NOTE_LENGTH or (cause == Cause.OTHER and not note):
         raise CauseRefused(cause=cause)
     _check_late(work_item)
     values = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": now}
     connection = session.connection()
     lock_cause(session, deadline_id)
-    if not connection.execute(update(DelayCause).where(_D.clock_id == deadline_id).values(values)).rowcount:
+    if not connection.execute(update(DelayCause).where(_DELAY_CAUSE.clock_id == deadline_id).values(values)).rowcount:
         connection.execute(insert(DelayCause).values(clock_id=deadline_id, **values))
-    _write(uow, work_item, ClockEventKind.EXPLAINED, f"{cause}: {note}" if note else cause)
+    _record_event(uow, work_item, DeadlineEventKind.EXPLAINED, f"{cause}: {note}" if note else cause)
 
 
 def lock_cause(session: Session, deadline_id: int) -> None:
     """Lock a due date's row, so that two people record its cause one after the other."""
-    session.connection().execute(select(_C.id).where(_C.id == deadline_id).with_for_update())
+    session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id).with_for_update())
 
 
-def add_remark(uow: UnitOfWork, extent: Extent, deadline_id: int, note: str, *, days_off_of: DaysOffOf) -> None:
+def add_remark(
+    uow: UnitOfWork, extent: Extent, deadline_id: int, note: str, *, days_off_of: NonWorkingDaysLookup
+) -> None:
     """Add a superior's remark to the history of a late step, without changing its cause.
 
     Raises:
@@ -95,17 +97,19 @@ def add_remark(uow: UnitOfWork, extent: Extent, deadline_id: int, note: str, *, 
         NotAuthorized: The actor is neither in the responsible unit nor in one above it.
         CauseRefused: The step is not late, or the remark is missing or too long.
     """
-    work_item = _work(uow, extent, deadline_id, "remark", days_off_of)
+    work_item = _authorized_work_item(uow, extent, deadline_id, "remark", days_off_of)
     note = "\n".join(note.strip().splitlines())
-    if not note or len(note) > LONGEST_NOTE:
+    if not note or len(note) > MAX_NOTE_LENGTH:
         raise CauseRefused(
-            f"Expected a remark of 1 to {LONGEST_NOTE} signs, but got {len(note)}.", clock_id=deadline_id
+            f"Expected a remark of 1 to {MAX_NOTE_LENGTH} signs, but got {len(note)}.", clock_id=deadline_id
         )
     _check_late(work_item)
-    _write(uow, work_item, ClockEventKind.REMARKED, note)
+    _record_event(uow, work_item, DeadlineEventKind.REMARKED, note)
 
 
-def _work(uow: UnitOfWork, extent: Extent, deadline_id: int, action: str, days_off_of: DaysOffOf) -> WorkItem:
+def _authorized_work_item(
+    uow: UnitOfWork, extent: Extent, deadline_id: int, action: str, days_off_of: NonWorkingDaysLookup
+) -> WorkItem:
     work_item = find_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
     if work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
@@ -118,20 +122,28 @@ def _check_late(work_item: WorkItem) -> None:
         raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=work_item.clock_id)
 
 
-def _write(uow: UnitOfWork, item: WorkItem, kind: ClockEventKind, reason: str) -> None:
-    event = line(
-        item.clock_id, kind, uow.now, actor=uow.actor.id, capacity=uow.actor.capacity, due=item.due, reason=reason
+def _record_event(uow: UnitOfWork, work_item: WorkItem, kind: DeadlineEventKind, reason: str) -> None:
+    event = deadline_event_row(
+        work_item.clock_id,
+        kind,
+        uow.now,
+        actor=uow.actor.id,
+        capacity=uow.actor.capacity,
+        due=work_item.due,
+        reason=reason,
     )
-    uow.session.connection().execute(insert(ClockEvent), event)
+    uow.session.connection().execute(insert(DeadlineEvent), event)
 
 
 def sums_by_cause(session: Session, extent: Extent, *, now: dt.datetime) -> tuple[CauseSum, ...]:
     """Count the visible late steps by cause, the most frequent first and those without a cause last."""
     cause = CAUSE.label("why")
     rows = session.connection().execute(
-        select(cause, func.count().label("steps"), func.count(_C.unit.distinct()), func.min(_C.due))
-        .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
-        .where(RUNNING, _C.due < bindparam("now", type_=_C.due.type), extent.counts(session, _C.unit))
+        select(cause, func.count().label("steps"), func.count(_DEADLINE.unit.distinct()), func.min(_DEADLINE.due))
+        .select_from(TaskDeadline.__table__.outerjoin(DelayCause.__table__, _DELAY_CAUSE.clock_id == _DEADLINE.id))
+        .where(
+            RUNNING, _DEADLINE.due < bindparam("now", type_=_DEADLINE.due.type), extent.counts(session, _DEADLINE.unit)
+        )
         .group_by(cause),
         {"now": now},
     )

@@ -44,13 +44,13 @@ class Durations:
 
         The result is None if the past steps never reached that fraction.
         """
-        return self._after(waited, share)
+        return self._conditional_quantile(waited, share)
 
     def draw(self, rng: random.Random, *, waited: int = 0) -> int | None:
         """Draw a random duration for a step still open after `waited` days, or None if beyond all known ones."""
-        return self._after(waited, rng.random())
+        return self._conditional_quantile(waited, rng.random())
 
-    def _after(self, waited: int, share: float) -> int | None:
+    def _conditional_quantile(self, waited: int, share: float) -> int | None:
         """Return the quantile of the steps that had not ended before `waited` days."""
         first = bisect_left(self.days, waited)
         before = self.ended[first - 1] if first else 0.0

@@ -11,9 +11,9 @@ from typing import Final
 from workflows.core.calendar import DaysOff
 from workflows.deadlines.overview.duration_estimates import Durations
 
-FEWEST_CASES: Final = 10
+MIN_FORECAST_CASES: Final = 10
 """The minimum number of completed cases for a forecast. With fewer, the 80th percentile is unreliable."""
-RUNS: Final = 1_000
+SIMULATION_COUNT: Final = 1_000
 """The number of simulations of a plan's remaining stages, which gives an accuracy of about two percent."""
 LIKELY = 0.5
 SAFE = 0.8
@@ -34,16 +34,20 @@ class Outlook:
     @property
     def enough(self) -> bool:
         """Whether there are enough past cases for a forecast."""
-        return self.cases >= FEWEST_CASES
+        return self.cases >= MIN_FORECAST_CASES
 
 
 def outlook_of_step(durations: Durations, started_on: dt.date, today: dt.date, days_off: DaysOff) -> Outlook:
     """Return when an open step is likely to end, given that it has not ended yet."""
-    if durations.cases < FEWEST_CASES:
+    if durations.cases < MIN_FORECAST_CASES:
         return Outlook(None, None, durations.cases)
     waited = max(0, days_off.between(started_on, today))
     likely, safe = (durations.quantile(share, waited=waited) for share in (LIKELY, SAFE))
-    return Outlook(_day(started_on, likely, today, days_off), _day(started_on, safe, today, days_off), durations.cases)
+    return Outlook(
+        _forecast_date(started_on, likely, today, days_off),
+        _forecast_date(started_on, safe, today, days_off),
+        durations.cases,
+    )
 
 
 def outlook_of_path(
@@ -55,15 +59,15 @@ def outlook_of_path(
     for the same plan on the same day. The number of cases is that of the stage with the fewest.
     """
     cases = min((stage.cases for stage in path), default=0)
-    if cases < FEWEST_CASES:
+    if cases < MIN_FORECAST_CASES:
         return Outlook(None, None, cases)
     waited = max(0, days_off.between(started_on, today))
     rng = random.Random(seed)  # noqa: S311 (a forecast, no secret)
-    ends = sorted(_play(path, waited, rng) for _run in range(RUNS))
-    likely, safe = (ends[int(share * RUNS) - 1] for share in (LIKELY, SAFE))
+    ends = sorted(_simulate_total_days(path, waited, rng) for _run in range(SIMULATION_COUNT))
+    likely, safe = (ends[int(share * SIMULATION_COUNT) - 1] for share in (LIKELY, SAFE))
     return Outlook(
-        _day(started_on, None if likely == _NEVER else likely, today, days_off),
-        _day(started_on, None if safe == _NEVER else safe, today, days_off),
+        _forecast_date(started_on, None if likely == _NEVER else likely, today, days_off),
+        _forecast_date(started_on, None if safe == _NEVER else safe, today, days_off),
         cases,
     )
 
@@ -72,7 +76,7 @@ _NEVER: Final = 1_000_000
 """The result of a simulation in which a stage took longer than any known case."""
 
 
-def _play(path: Sequence[Durations], waited: int, rng: random.Random) -> int:
+def _simulate_total_days(path: Sequence[Durations], waited: int, rng: random.Random) -> int:
     total = 0
     for index, stage in enumerate(path):
         drawn = stage.draw(rng, waited=0 if index else waited)
@@ -82,6 +86,6 @@ def _play(path: Sequence[Durations], waited: int, rng: random.Random) -> int:
     return total
 
 
-def _day(started_on: dt.date, days: int | None, today: dt.date, days_off: DaysOff) -> dt.date | None:
+def _forecast_date(started_on: dt.date, days: int | None, today: dt.date, days_off: DaysOff) -> dt.date | None:
     """Return the date that is some working days after the start, or today if that has passed."""
     return max(days_off.shift(started_on, days), today) if days is not None else None

@@ -17,51 +17,51 @@ from workflows.core.database.read_cache import shared_row
 from workflows.deadlines.overview.duration_estimates import Durations
 from workflows.deadlines.overview.forecast_dates import Outlook, outlook_of_path, outlook_of_step
 from workflows.deadlines.overview.worklist import WorkItem
-from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.records import STEPS
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.rules.steps import STAGES
-from workflows.plans.states import FINAL_STATES, Level, StepState, is_action_key
+from workflows.plans.states import FINAL_STATES, PlanLevel, StepState, is_action_key
 
-ENDED_LOOKED_AT: Final = 100
+MAX_ENDED_SAMPLES: Final = 100
 """How many of the latest completed steps or plans are used. Durations change over the years."""
-OPEN_LOOKED_AT: Final = 200
+MAX_OPEN_SAMPLES: Final = 200
 """How many open steps that started since then are used, oldest first. A cycle has fewer than this."""
-_ASIDE: Final = "cluster_inputs"
+_SIDE_STAGE: Final = "cluster_inputs"
 """A province's input to its cluster runs alongside the plan, and nothing waits for it."""
 
-_S: Final = Step.__table__.c
-_D: Final = Document.__table__.c
+_STEP: Final = PlanStep.__table__.c
+_DOCUMENT: Final = Document.__table__.c
 # Work done before adoption is entered at once, so its steps and its plan say nothing about durations.
-_EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
-_BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _S.paper_id).exists()
+_EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION)
+_BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _STEP.paper_id).exists()
 _OF_LEVEL: Final = (
-    select(_D.id, _D.state, _D.announced_on, _D.submitted_at)
-    .where(_D.level == bindparam("level"), _D.opened_at.is_not(None), DEVELOPMENT_PLAN)
-    .where(~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
-    .limit(ENDED_LOOKED_AT)
+    select(_DOCUMENT.id, _DOCUMENT.state, _DOCUMENT.announced_on, _DOCUMENT.submitted_at)
+    .where(_DOCUMENT.level == bindparam("level"), _DOCUMENT.opened_at.is_not(None), DEVELOPMENT_PLAN)
+    .where(~_EARLIER_WORK.where(PaperRecord.document_id == _DOCUMENT.id).exists())
+    .limit(MAX_ENDED_SAMPLES)
 )
-_HAS_ENDED: Final = _D.state.in_(sorted(FINAL_STATES))
-_ENDED_PLANS: Final = _OF_LEVEL.where(_HAS_ENDED).order_by(_D.id.desc())
-_OPEN_PLANS: Final = _OF_LEVEL.where(~_HAS_ENDED, _D.id > bindparam("after")).order_by(_D.id)
+_HAS_ENDED: Final = _DOCUMENT.state.in_(sorted(FINAL_STATES))
+_ENDED_PLANS: Final = _OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.desc())
+_OPEN_PLANS: Final = _OF_LEVEL.where(~_HAS_ENDED, _DOCUMENT.id > bindparam("after")).order_by(_DOCUMENT.id)
 _STAGES_BEGUN: Final = (
-    select(_S.document_id, _S.stage, func.min(_S.opened_at))
-    .where(_S.document_id.in_(bindparam("plans", expanding=True)))
-    .group_by(_S.document_id, _S.stage)
+    select(_STEP.document_id, _STEP.stage, func.min(_STEP.opened_at))
+    .where(_STEP.document_id.in_(bindparam("plans", expanding=True)))
+    .group_by(_STEP.document_id, _STEP.stage)
 )
 
 
 @dataclass(frozen=True, slots=True)
-class _Learnt:
+class _CachedEstimate:
     """The estimate for one kind of step, with the inputs that decide whether it is still current."""
 
     newest: int | None  # The ID of the newest completed step.
     day: dt.date
-    days_off: DaysOff
+    non_working_days: DaysOff
     durations: Durations
 
 
-_LEARNT: Final[WeakKeyDictionary[Engine, dict[tuple[str, str], _Learnt]]] = WeakKeyDictionary()
+_ESTIMATE_CACHE: Final[WeakKeyDictionary[Engine, dict[tuple[str, str], _CachedEstimate]]] = WeakKeyDictionary()
 
 
 def forecast_steps(
@@ -91,12 +91,12 @@ def forecast_plan(session: Session, document_id: int, *, now: dt.datetime, days_
         return None
     newest_first = sorted(STEPS.of(session, document_id), key=lambda step: step.opened_at, reverse=True)
     stage_starts = {step.stage: step.opened_at for step in newest_first} | _review_begun(plan)
-    codes = [stage.code for stage in STAGES[Level(plan.level)] if stage.code != _ASIDE]
+    codes = [stage.code for stage in STAGES[PlanLevel(plan.level)] if stage.code != _SIDE_STAGE]
     reached = [code for code in codes if code in stage_starts]
     if not reached:
         return None
     path = codes[codes.index(reached[-1]) :]
-    stage_durations = _passages(session, plan.level, codes, now=now, days_off=days_off)
+    stage_durations = _stage_durations(session, plan.level, codes, now=now, days_off=days_off)
     return outlook_of_path(
         [stage_durations[code] for code in path],
         day_of(stage_starts[reached[-1]]),
@@ -110,35 +110,37 @@ def _durations_of(
     session: Session, process_id: str, element_id: str, *, now: dt.datetime, days_off: DaysOff
 ) -> Durations:
     """Return the durations of a kind of step. The estimate is renewed daily and when a newer step ends."""
-    kind = (_S.process_id == process_id, _S.element_id == element_id)
-    newest = session.scalar(select(_S.id).where(*kind, _S.state == StepState.DONE).order_by(_S.id.desc()).limit(1))
-    estimates = _LEARNT.setdefault(session.connection().engine, {})
+    kind = (_STEP.process_id == process_id, _STEP.element_id == element_id)
+    newest = session.scalar(
+        select(_STEP.id).where(*kind, _STEP.state == StepState.DONE).order_by(_STEP.id.desc()).limit(1)
+    )
+    estimates = _ESTIMATE_CACHE.setdefault(session.connection().engine, {})
     estimate = estimates.get((process_id, element_id))
     if (
         estimate is None
         or estimate.newest != newest
         or estimate.day != day_of(now)
-        or estimate.days_off is not days_off
+        or estimate.non_working_days is not days_off
     ):
-        durations = _learn(session, kind, now=now, days_off=days_off)
-        estimate = estimates[process_id, element_id] = _Learnt(newest, day_of(now), days_off, durations)
+        durations = _estimate_durations(session, kind, now=now, days_off=days_off)
+        estimate = estimates[process_id, element_id] = _CachedEstimate(newest, day_of(now), days_off, durations)
     return estimate.durations
 
 
-def _learn(
+def _estimate_durations(
     session: Session, kind: tuple[ColumnElement[bool], ...], *, now: dt.datetime, days_off: DaysOff
 ) -> Durations:
-    moments = select(_S.id, _S.opened_at, _S.done_at)
+    moments = select(_STEP.id, _STEP.opened_at, _STEP.done_at)
     connection = session.connection()
     done = connection.execute(
-        moments.where(*kind, _S.state == StepState.DONE, ~_BEFORE_ADOPTION)
-        .order_by(_S.id.desc())
-        .limit(ENDED_LOOKED_AT)
+        moments.where(*kind, _STEP.state == StepState.DONE, ~_BEFORE_ADOPTION)
+        .order_by(_STEP.id.desc())
+        .limit(MAX_ENDED_SAMPLES)
     ).all()
     if not done:
         return Durations.learn([])
-    opened = select(_S.opened_at).where(*kind, _S.state == StepState.OPEN, _S.id > done[-1].id)
-    waiting = connection.scalars(opened.order_by(_S.id).limit(OPEN_LOOKED_AT)).all()
+    opened = select(_STEP.opened_at).where(*kind, _STEP.state == StepState.OPEN, _STEP.id > done[-1].id)
+    waiting = connection.scalars(opened.order_by(_STEP.id).limit(MAX_OPEN_SAMPLES)).all()
     today = day_of(now)
     between = days_off.between
     ended = [
@@ -148,14 +150,14 @@ def _learn(
     return Durations.learn(ended, still_open)
 
 
-def _passages(
+def _stage_durations(
     session: Session, level: str, codes: Sequence[str], *, now: dt.datetime, days_off: DaysOff
 ) -> Mapping[str, Durations]:
     """Return how long each stage lasted in the latest plans of a level."""
     plans = {row.id: row for row in _latest_plans(session, level)}
     ended: dict[str, list[int]] = {code: [] for code in codes}
     still_open: dict[str, list[int]] = {code: [] for code in codes}
-    for document_id, stage_starts in _begun(session, list(plans.values())).items():
+    for document_id, stage_starts in _stage_starts(session, list(plans.values())).items():
         reached = [code for code in codes if code in stage_starts]
         if not reached:
             continue
@@ -179,7 +181,7 @@ def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:
     return [*ended, *connection.execute(_OPEN_PLANS, {"level": level, "after": ended[-1].id})] if ended else []
 
 
-def _begun(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
+def _stage_starts(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
     """Return when the stages of plans began."""
     starts: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
     if plans:

@@ -7,31 +7,31 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import insert, select
 
-from workflows.core.calendar import came_late, day_of
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, Told, people_of
-from workflows.deadlines.due_dates.listener import line
-from workflows.deadlines.due_dates.models import RUNNING, Clock, ClockEvent
-from workflows.deadlines.due_dates.notifications import key_of_reminder
-from workflows.deadlines.due_dates.states import ClockEventKind
-from workflows.deadlines.overview.board import DaysOffOf, Lateness
+from workflows.core.calendar import day_of, was_overdue_on_arrival
+from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, Ownership, find_recipients
+from workflows.deadlines.due_dates.listener import deadline_event_row
+from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.notifications import reminder_notification_key
+from workflows.deadlines.due_dates.states import DeadlineEventKind
+from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
 from workflows.deadlines.overview.visibility import Extent
 from workflows.deadlines.overview.worklist import WorkItem, find_item
 from workflows.notifications.kinds import Audience, MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.authority import Authority
-from workflows.organization.directory.position_holders import OrganizationPositions, Remembered
+from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from workflows.organization.positions.capacities import Directory
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_C: Final = Clock.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
 _POLICY: Final = Authority(Directory())
 _POSITIONS: Final = OrganizationPositions()
 
 
-def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: DaysOffOf) -> tuple[str, ...]:
+def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: NonWorkingDaysLookup) -> tuple[str, ...]:
     """Remind the owners of a step that its due date is near or has passed, and return their IDs.
 
     The assignee is notified, or else everybody who may claim the task. A vacant position is replaced by the one above
@@ -47,7 +47,7 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: Da
     now = uow.now
     actor = uow.actor
     # Lock the row, so that a concurrent request waits and then sees this reminder.
-    session.connection().execute(select(_C.id).where(_C.id == deadline_id, RUNNING).with_for_update())
+    session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id, RUNNING).with_for_update())
     work_item = find_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)
     if work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
@@ -55,21 +55,27 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: Da
     if work_item.reminded_at is not None and day_of(work_item.reminded_at) == day_of(now):
         raise AlreadyReminded(clock_id=deadline_id, at=work_item.reminded_at)
     ownership = Ownership(work_item.assignee, work_item.users, work_item.groups, work_item.unit)
-    recipients = people_of(Remembered(_POSITIONS, session, now), ownership, (Audience.OWNER,))
+    recipients = find_recipients(CachedPositions(_POSITIONS, session, now), ownership, (Audience.OWNER,))
     if not recipients:
         raise NobodyToRemind(clock_id=deadline_id)
-    key = key_of_reminder(deadline_id, day_of(now))
+    key = reminder_notification_key(deadline_id, day_of(now))
     facts = _facts(work_item) | {"by": actor.id, "by_capacity": actor.capacity}
     notices = [
-        Notice(person_id=recipient.person, kind=_kind(work_item), key=key, facts=facts | _part(recipient), urgent=True)
+        Notice(
+            person_id=recipient.person,
+            kind=_message_kind(work_item),
+            key=key,
+            facts=facts | _recipient_facts(recipient),
+            urgent=True,
+        )
         for recipient in recipients
     ]
     notify(session, notices, now=now)
     session.connection().execute(
-        insert(ClockEvent),
-        line(
+        insert(DeadlineEvent),
+        deadline_event_row(
             deadline_id,
-            ClockEventKind.REMINDED,
+            DeadlineEventKind.REMINDED,
             now,
             actor=actor.id,
             capacity=actor.capacity,
@@ -80,14 +86,14 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: Da
     return tuple(recipient.person for recipient in recipients)
 
 
-def _kind(work_item: WorkItem) -> MessageKind:
+def _message_kind(work_item: WorkItem) -> MessageKind:
     if work_item.lateness is Lateness.LATE:
         return MessageKind.OVERDUE
     return MessageKind.DUE_TODAY if work_item.working_days == 0 else MessageKind.DUE_SOON
 
 
-def _part(told: Told) -> dict[str, object]:
-    return {"as": str(told.part), "group": told.group}
+def _recipient_facts(recipient: EscalationRecipient) -> dict[str, object]:
+    return {"as": str(recipient.part), "group": recipient.group}
 
 
 def _facts(work_item: WorkItem) -> dict[str, object]:
@@ -105,7 +111,7 @@ def _facts(work_item: WorkItem) -> dict[str, object]:
         "rung": work_item.working_days if late else -work_item.working_days,
         "working_days_late": work_item.working_days if late else 0,
         "working_days_left": 0 if late else work_item.working_days,
-        "came_late": came_late(work_item.due, work_item.started_at),
+        "came_late": was_overdue_on_arrival(work_item.due, work_item.started_at),
         "assignee": work_item.assignee,
         "late_seconds": 0,
     }

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
 from workflows.core.database.columns import BIG, Moment, Txt
-from workflows.deadlines.due_dates.models import CAME_LATE
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE
 
 
 class DelayCause(Base):
@@ -25,8 +25,8 @@ class DelayCause(Base):
     at: Mapped[Moment]
 
 
-CAME_AFTER_ITS_DATE: Final = "came_late"
+ARRIVED_OVERDUE_CAUSE: Final = "came_late"
 """The automatic cause for a task that arrived after its due date. Users cannot select it."""
 
-CAUSE: Final = func.coalesce(DelayCause.__table__.c.cause, case((CAME_LATE, CAME_AFTER_ITS_DATE), else_=""))
-"""The cause of a delay in SQL: the recorded one, else `CAME_AFTER_ITS_DATE` if it applies, else ""."""
+CAUSE: Final = func.coalesce(DelayCause.__table__.c.cause, case((ARRIVED_OVERDUE, ARRIVED_OVERDUE_CAUSE), else_=""))
+"""The cause of a delay in SQL: the recorded one, else `ARRIVED_OVERDUE_CAUSE` if it applies, else ""."""

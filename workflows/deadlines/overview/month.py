@@ -10,15 +10,15 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of, moment_of
-from workflows.deadlines.due_dates.models import CAME_LATE, Clock
-from workflows.deadlines.due_dates.states import ClockState
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineState
 from workflows.deadlines.overview.visibility import Extent
 
-MOST_NAMED: Final = 300
+MAX_LISTED_STEPS: Final = 300
 """The most due dates that a month's page lists. If there are more, the user opens a single day."""
 
-_C: Final = Clock.__table__.c
-_CAME_LATE: Final = CAME_LATE.label("came_late")
+_DEADLINE: Final = TaskDeadline.__table__.c
+_ARRIVED_OVERDUE_COLUMN: Final = ARRIVED_OVERDUE.label("came_late")
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,28 +29,28 @@ class DueDay:
     count: int = 0
     open: int = 0
     late: int = 0
-    came_late: int = 0  # Steps that arrived after this day. They count as neither late nor open.
+    arrived_overdue: int = 0  # Steps that arrived after this day. They count as neither late nor open.
 
 
 @dataclass(frozen=True, slots=True)
 class DueStep:
     """One step's due date and its state."""
 
-    clock_id: int
+    deadline_id: int
     business_key: str
     name: str
     unit: str
     due: dt.datetime
-    state: ClockState
+    state: DeadlineState
     is_late: bool
-    came_late: bool = False  # The task arrived after its due date, so it does not count as late.
+    arrived_overdue: bool = False  # The task arrived after its due date, so it does not count as late.
     element_id: str = ""
     task_id: str = ""
 
     @property
     def is_open(self) -> bool:
         """Whether the step is still open."""
-        return self.state in (ClockState.RUNNING, ClockState.PAUSED)
+        return self.state in (DeadlineState.RUNNING, DeadlineState.PAUSED)
 
 
 def month_after(month: dt.date, count: int = 1) -> dt.date:
@@ -63,60 +63,76 @@ def due_days(
     session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime
 ) -> dict[dt.date, DueDay]:
     """Count the due dates on each day from `first` up to but excluding `end`, ignoring cancelled ones."""
-    group_columns = (_C.due, _C.state, _CAME_LATE)
-    sums = select(*group_columns, func.count()).where(*_between(session, extent, first, end)).group_by(*group_columns)
+    group_columns = (_DEADLINE.due, _DEADLINE.state, _ARRIVED_OVERDUE_COLUMN)
+    sums = (
+        select(*group_columns, func.count()).where(*_due_between(session, extent, first, end)).group_by(*group_columns)
+    )
     days: dict[dt.date, DueDay] = {}
     for due, state, came_late, count in session.connection().execute(sums):
         day = day_of(due)
         totals = days.get(day, DueDay(day))
-        is_open, is_late = (False, False) if came_late else _standing(ClockState(state), due, now)
+        is_open, is_late = (False, False) if came_late else _open_and_late(DeadlineState(state), due, now)
         days[day] = replace(
             totals,
             count=totals.count + count,
             open=totals.open + (count if is_open else 0),
             late=totals.late + (count if is_late else 0),
-            came_late=totals.came_late + (count if came_late else 0),
+            arrived_overdue=totals.arrived_overdue + (count if came_late else 0),
         )
     return days
 
 
 def steps_due(
-    session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime, limit: int = MOST_NAMED
+    session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime, limit: int = MAX_LISTED_STEPS
 ) -> tuple[DueStep, ...]:
     """Return at most `limit` steps that are due from `first` up to but excluding `end`, by date."""
-    columns = select(_C.id, _C.business_key, _C.name, _C.unit, _C.due, _C.state, _CAME_LATE, _C.element_id, _C.task_id)
-    query = columns.where(*_between(session, extent, first, end)).order_by(_C.due, _C.unit, _C.id).limit(limit)
+    columns = select(
+        _DEADLINE.id,
+        _DEADLINE.business_key,
+        _DEADLINE.name,
+        _DEADLINE.unit,
+        _DEADLINE.due,
+        _DEADLINE.state,
+        _ARRIVED_OVERDUE_COLUMN,
+        _DEADLINE.element_id,
+        _DEADLINE.task_id,
+    )
+    query = (
+        columns.where(*_due_between(session, extent, first, end))
+        .order_by(_DEADLINE.due, _DEADLINE.unit, _DEADLINE.id)
+        .limit(limit)
+    )
     return tuple(_step(row, now) for row in session.connection().execute(query))
 
 
-def _between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> tuple[ColumnElement[bool], ...]:
+def _due_between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> tuple[ColumnElement[bool], ...]:
     midnight = dt.time()
     return (
-        _C.due >= moment_of(first, midnight),
-        _C.due < moment_of(end, midnight),
-        _C.state != ClockState.CANCELLED,
-        extent.counts(session, _C.unit),
+        _DEADLINE.due >= moment_of(first, midnight),
+        _DEADLINE.due < moment_of(end, midnight),
+        _DEADLINE.state != DeadlineState.CANCELLED,
+        extent.counts(session, _DEADLINE.unit),
     )
 
 
 def _step(row: Any, now: dt.datetime) -> DueStep:
-    state = ClockState(row.state)
-    _open, late = _standing(state, row.due, now)
+    state = DeadlineState(row.state)
+    _open, late = _open_and_late(state, row.due, now)
     return DueStep(
-        clock_id=row.id,
+        deadline_id=row.id,
         business_key=row.business_key or "",
         name=row.name,
         unit=row.unit,
         due=row.due,
         state=state,
         is_late=late and not row.came_late,
-        came_late=row.came_late,
+        arrived_overdue=row.came_late,
         element_id=row.element_id,
         task_id=str(row.task_id),
     )
 
 
-def _standing(state: ClockState, due: dt.datetime, now: dt.datetime) -> tuple[bool, bool]:
+def _open_and_late(state: DeadlineState, due: dt.datetime, now: dt.datetime) -> tuple[bool, bool]:
     """Return whether a step is open, and whether it is late or was missed."""
-    is_open = state in (ClockState.RUNNING, ClockState.PAUSED)
-    return is_open, state is ClockState.MISSED or (state is ClockState.RUNNING and due < now)
+    is_open = state in (DeadlineState.RUNNING, DeadlineState.PAUSED)
+    return is_open, state is DeadlineState.MISSED or (state is DeadlineState.RUNNING and due < now)

@@ -11,14 +11,14 @@ from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, o
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.models import CAME_LATE, RUNNING, Clock
-from workflows.deadlines.due_dates.states import ClockState
-from workflows.deadlines.overview.visibility import Extent, Place, home_of
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, RUNNING, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineState
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, home_of
 from workflows.plans.queries.provenance import tasks_before_adoption
 
 MONTHS: Final = 12
-_C: Final = Clock.__table__.c
-_COUNTS: Final = or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
+_DEADLINE: Final = TaskDeadline.__table__.c
+_COUNTS_FOR_RATE: Final = or_(_DEADLINE.state.in_((DeadlineState.MET, DeadlineState.MISSED)), RUNNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,20 +37,20 @@ class Rate:
         return Rate(self.due + other.due, self.met + other.met)
 
 
-NOTHING: Final = Rate(0, 0)
+EMPTY_RATE: Final = Rate(0, 0)
 
 
 @dataclass(frozen=True, slots=True)
 class UnitRates:
     """A unit's rates by month. Months in which nothing was due are omitted."""
 
-    place: Place
+    place: DeadlineBoardUnit
     months: Mapping[dt.date, Rate]
 
     @property
     def whole(self) -> Rate:
         """The rate over all months."""
-        return sum(self.months.values(), NOTHING)
+        return sum(self.months.values(), EMPTY_RATE)
 
 
 def months_until(now: dt.datetime, count: int = MONTHS) -> tuple[dt.date, ...]:
@@ -69,41 +69,46 @@ def on_time_rates(
     open step counts as not met. Future, paused and cancelled deadlines are excluded, as are those that had passed
     before their task arrived, and work done before adoption.
     """
-    month_starts = [_begin(month) for month in months]
-    is_counted = ~CAME_LATE & _COUNTS
+    month_starts = [_month_start(month) for month in months]
+    is_counted = ~ARRIVED_OVERDUE & _COUNTS_FOR_RATE
     if earlier := tasks_before_adoption(session):
-        is_counted &= _C.task_id.not_in(earlier)
+        is_counted &= _DEADLINE.task_id.not_in(earlier)
     bucket = _bucket(month_starts[1:])
     query = (
-        select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))
+        select(_DEADLINE.unit, bucket, func.count(), func.sum(case((_DEADLINE.state == DeadlineState.MET, 1), else_=0)))
         .where(
-            _C.due >= month_starts[0],
-            _C.due < bindparam("now", type_=_C.due.type),
+            _DEADLINE.due >= month_starts[0],
+            _DEADLINE.due < bindparam("now", type_=_DEADLINE.due.type),
             is_counted,
-            extent.counts(session, _C.unit),
+            extent.counts(session, _DEADLINE.unit),
         )
-        .group_by(_C.unit, bucket)
+        .group_by(_DEADLINE.unit, bucket)
     )
     sums: dict[str, dict[dt.date, Rate]] = {}
     for unit, month_index, due, met in session.connection().execute(query, {"now": now}):
         unit_rates = sums.setdefault(home_of(unit), {})
-        unit_rates[months[month_index]] = unit_rates.get(months[month_index], NOTHING) + Rate(due, met)
+        unit_rates[months[month_index]] = unit_rates.get(months[month_index], EMPTY_RATE) + Rate(due, met)
     return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
 
 
-def count_came_late(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
+def count_arrived_overdue(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
     """Count the due dates that the rates exclude because they had passed before their tasks arrived."""
-    in_period = (_C.due >= _begin(months[0]), _C.due < now)
+    in_period = (_DEADLINE.due >= _month_start(months[0]), _DEADLINE.due < now)
     return (
-        session.scalar(select(func.count()).where(*in_period, CAME_LATE, _COUNTS, extent.counts(session, _C.unit))) or 0
+        session.scalar(
+            select(func.count()).where(
+                *in_period, ARRIVED_OVERDUE, _COUNTS_FOR_RATE, extent.counts(session, _DEADLINE.unit)
+            )
+        )
+        or 0
     )
 
 
 def _bucket(ends: Sequence[dt.datetime]) -> ColumnElement[int]:
     """Return the number of the month that a due date falls into."""
-    steps = [(_C.due < end, literal(number, Integer)) for number, end in enumerate(ends)]
+    steps = [(_DEADLINE.due < end, literal(number, Integer)) for number, end in enumerate(ends)]
     return case(*steps, else_=literal(len(ends), Integer)).label("month") if steps else literal(0, Integer)
 
 
-def _begin(month: dt.date) -> dt.datetime:
+def _month_start(month: dt.date) -> dt.datetime:
     return dt.datetime(month.year, month.month, 1, tzinfo=BANGKOK).astimezone(dt.UTC)

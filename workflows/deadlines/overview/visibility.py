@@ -11,7 +11,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import RUNNING, Clock
+from workflows.deadlines.due_dates.models import RUNNING, TaskDeadline
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import Unit
 from workflows.organization.roles import IN_PROVINCES, UnitKind
@@ -23,7 +23,7 @@ _OUTSIDE: Final = ""  # The region or cluster code of a unit that belongs to non
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class DeadlineBoardUnit:
     """A unit with its own row on the board: the nation, a region, a cluster or a province.
 
     The work of an agency counts towards its province.
@@ -45,7 +45,7 @@ class Extent:
     filter has narrowed the places.
     """
 
-    places: tuple[Place, ...]
+    places: tuple[DeadlineBoardUnit, ...]
     units: frozenset[str] | None
     is_cut: bool = False
 
@@ -53,7 +53,7 @@ class Extent:
         """Return the SQL condition that a column names a unit whose work counts towards one of the places."""
         if self.is_cut:
             codes = {place.code for place in self.places}
-            units = frozenset(codes | _inside(session, codes))
+            units = frozenset(codes | _units_in_provinces(session, codes))
         elif self.units is None:
             return true()
         else:
@@ -87,20 +87,22 @@ def extent_of(session: Session, visibility: Sight, at: dt.datetime) -> Extent:
     A province also sees its cluster, to which it contributes. Open work is grouped by where its unit belongs today,
     unlike the plans of a cycle, which keep the grouping of their year.
     """
-    country = tuple(_country(session, at))
+    country = tuple(_all_places(session, at))
     if (served := served_units(session, at)) is not None:
         # Work that was opened before the scope changed stays on the board until it is done.
-        working = session.scalars(select(Clock.unit).where(RUNNING).distinct())
+        working = session.scalars(select(TaskDeadline.unit).where(RUNNING).distinct())
         shown = served | {home_of(unit) for unit in working}
         country = tuple(place for place in country if place.code in shown)
     elif visibility.is_national:
         return Extent(country, None)
-    visible_places = tuple(place for place in country if visibility.is_national or _is_seen(place, visibility, country))
+    visible_places = tuple(
+        place for place in country if visibility.is_national or _is_visible(place, visibility, country)
+    )
     codes = {place.code for place in visible_places}
-    return Extent(visible_places, frozenset(codes | _inside(session, codes)))
+    return Extent(visible_places, frozenset(codes | _units_in_provinces(session, codes)))
 
 
-def _country(session: Session, at: dt.datetime) -> Iterator[Place]:
+def _all_places(session: Session, at: dt.datetime) -> Iterator[DeadlineBoardUnit]:
     nation = session.get(Unit, NATION)
     if nation is not None:
         yield _place(nation, _OUTSIDE, _OUTSIDE)
@@ -111,11 +113,11 @@ def _country(session: Session, at: dt.datetime) -> Iterator[Place]:
                 yield _place(unit, region.unit.code, cluster.unit.code)
 
 
-def _place(unit: GroupedUnit | Unit, region: str, cluster: str) -> Place:
-    return Place(unit.code, unit.name_th, unit.name_en, UnitKind(unit.kind), region, cluster)
+def _place(unit: GroupedUnit | Unit, region: str, cluster: str) -> DeadlineBoardUnit:
+    return DeadlineBoardUnit(unit.code, unit.name_th, unit.name_en, UnitKind(unit.kind), region, cluster)
 
 
-def _is_seen(place: Place, visibility: Sight, country: Collection[Place]) -> bool:
+def _is_visible(place: DeadlineBoardUnit, visibility: Sight, country: Collection[DeadlineBoardUnit]) -> bool:
     if not visibility.home:
         return False
     if visibility.home in (place.code, place.region, place.cluster):
@@ -129,6 +131,6 @@ def _is_seen(place: Place, visibility: Sight, country: Collection[Place]) -> boo
     )
 
 
-def _inside(session: Session, provinces: Collection[str]) -> set[str]:
+def _units_in_provinces(session: Session, provinces: Collection[str]) -> set[str]:
     """Return the agencies, local governments and partners in these provinces."""
     return set(session.scalars(select(Unit.code).where(Unit.parent.in_(provinces), Unit.kind.in_(IN_PROVINCES))))

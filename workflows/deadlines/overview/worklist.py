@@ -11,25 +11,25 @@ from sqlalchemy import ColumnElement, Row, Select, TextClause, func, not_, selec
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of, end_of
-from workflows.deadlines.due_dates.models import RUNNING, Clock, ClockEvent
-from workflows.deadlines.due_dates.states import ClockEventKind
-from workflows.deadlines.overview.board import DUE_SOON, DaysOffOf, Lateness, standing
+from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineEventKind
+from workflows.deadlines.overview.board import DUE_SOON, Lateness, NonWorkingDaysLookup, lateness_of
 from workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
 from workflows.deadlines.overview.models import CAUSE, DelayCause
 from workflows.deadlines.overview.visibility import Extent, home_of
 from workflows.organization.geography import NATION
 
 PAGE: Final = 25
-MOST_PAGES: Final = 400
-MOST_EXPORTED: Final = 5_000
+MAX_PAGES: Final = 400
+MAX_EXPORTED_ROWS: Final = 5_000
 
-_C: Final = Clock.__table__.c
-_D: Final = DelayCause.__table__.c
-_E: Final = ClockEvent.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
+_DELAY_CAUSE: Final = DelayCause.__table__.c
+_EVENT: Final = DeadlineEvent.__table__.c
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class WorklistFilter:
     """Filters the list by board column, urgency and cause of delay.
 
     A `lateness` or `cause` of None matches everything. An empty `cause` matches steps with no recorded cause.
@@ -80,39 +80,48 @@ class WorkPage:
 def worklist(
     session: Session,
     extent: Extent,
-    criteria: Wish,
+    criteria: WorklistFilter,
     *,
     now: dt.datetime,
-    days_off_of: DaysOffOf,
+    days_off_of: NonWorkingDaysLookup,
     page: int = 1,
     size: int = PAGE,
     skip: int = 0,
 ) -> WorkPage:
     """Return a page of the open steps of an extent, the earliest due date first. Page 1 starts after `skip` steps."""
-    page = max(1, min(page, MOST_PAGES))
+    page = max(1, min(page, MAX_PAGES))
     conditions: list[ColumnElement[bool] | TextClause] = [
         RUNNING,
-        extent.counts(session, _C.unit),
-        *_of_column(criteria.column),
+        extent.counts(session, _DEADLINE.unit),
+        *_column_conditions(criteria.column),
     ]
-    conditions += _pressing(criteria.lateness, now, days_off_of)
+    conditions += _lateness_conditions(criteria.lateness, now, days_off_of)
     if criteria.cause is not None:
         conditions.append(CAUSE.in_([criteria.cause]))
-    query = _rows(*conditions).order_by(_C.due, _C.id).offset(skip + (page - 1) * size).limit(size + 1)
+    query = (
+        _select_deadlines(*conditions)
+        .order_by(_DEADLINE.due, _DEADLINE.id)
+        .offset(skip + (page - 1) * size)
+        .limit(size + 1)
+    )
     rows = session.connection().execute(query).all()
     reminded = reminded_at(session, [row.id for row in rows[:size]])
-    items = tuple(_item(row, reminded.get(row.id), now, days_off_of) for row in rows[:size])
+    items = tuple(_work_item(row, reminded.get(row.id), now, days_off_of) for row in rows[:size])
     return WorkPage(items, page, more=len(rows) > size)
 
 
 def find_item(
-    session: Session, extent: Extent, deadline_id: int, *, now: dt.datetime, days_off_of: DaysOffOf
+    session: Session, extent: Extent, deadline_id: int, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
 ) -> WorkItem | None:
     """Return one open step, or None if its deadline is not running or is outside the extent."""
-    row = session.connection().execute(_rows(RUNNING, _C.id == deadline_id, extent.counts(session, _C.unit))).first()
+    row = (
+        session.connection()
+        .execute(_select_deadlines(RUNNING, _DEADLINE.id == deadline_id, extent.counts(session, _DEADLINE.unit)))
+        .first()
+    )
     if row is None:
         return None
-    return _item(row, reminded_at(session, [deadline_id]).get(deadline_id), now, days_off_of)
+    return _work_item(row, reminded_at(session, [deadline_id]).get(deadline_id), now, days_off_of)
 
 
 def reminded_at(session: Session, deadline_ids: Collection[int]) -> Mapping[int, dt.datetime]:
@@ -120,41 +129,45 @@ def reminded_at(session: Session, deadline_ids: Collection[int]) -> Mapping[int,
     if not deadline_ids:
         return {}
     query = (
-        select(_E.clock_id, func.max(_E.at))
-        .where(_E.clock_id.in_(deadline_ids), _E.kind == ClockEventKind.REMINDED)
-        .group_by(_E.clock_id)
+        select(_EVENT.clock_id, func.max(_EVENT.at))
+        .where(_EVENT.clock_id.in_(deadline_ids), _EVENT.kind == DeadlineEventKind.REMINDED)
+        .group_by(_EVENT.clock_id)
     )
     return {row[0]: row[1] for row in session.connection().execute(query)}
 
 
-def _rows(*conditions: ColumnElement[bool] | TextClause) -> Select[Any]:
+def _select_deadlines(*conditions: ColumnElement[bool] | TextClause) -> Select[Any]:
     return (
-        select(Clock.__table__, CAUSE.label("cause"), _D.note)
-        .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
+        select(TaskDeadline.__table__, CAUSE.label("cause"), _DELAY_CAUSE.note)
+        .select_from(TaskDeadline.__table__.outerjoin(DelayCause.__table__, _DELAY_CAUSE.clock_id == _DEADLINE.id))
         .where(*conditions)
     )
 
 
-def _of_column(column: str) -> list[ColumnElement[bool]]:
+def _column_conditions(column: str) -> list[ColumnElement[bool]]:
     if not column:
         return []
-    inside = tuple_(_C.process_id, _C.element_id).in_(elements_of(column))
+    inside = tuple_(_DEADLINE.process_id, _DEADLINE.element_id).in_(elements_of(column))
     return [not_(inside) if column == OTHER else inside]
 
 
-def _pressing(lateness: Lateness | None, now: dt.datetime, days_off_of: DaysOffOf) -> list[ColumnElement[bool]]:
+def _lateness_conditions(
+    lateness: Lateness | None, now: dt.datetime, days_off_of: NonWorkingDaysLookup
+) -> list[ColumnElement[bool]]:
     if lateness is None:
         return []
     if lateness is Lateness.LATE:
-        return [_C.due < now]
+        return [_DEADLINE.due < now]
     soon = end_of(days_off_of(NATION).shift(day_of(now), DUE_SOON))
     if lateness is Lateness.SOON:
-        return [_C.due >= now, _C.due <= soon]
-    return [_C.due > soon]
+        return [_DEADLINE.due >= now, _DEADLINE.due <= soon]
+    return [_DEADLINE.due > soon]
 
 
-def _item(row: Row[Any], reminded: dt.datetime | None, now: dt.datetime, days_off_of: DaysOffOf) -> WorkItem:
-    lateness, days = standing(row.due, row.started_at, now, days_off_of(row.unit))
+def _work_item(
+    row: Row[Any], reminded: dt.datetime | None, now: dt.datetime, days_off_of: NonWorkingDaysLookup
+) -> WorkItem:
+    lateness, days = lateness_of(row.due, row.started_at, now, days_off_of(row.unit))
     return WorkItem(
         clock_id=row.id,
         task_id=str(row.task_id),

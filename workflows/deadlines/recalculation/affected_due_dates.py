@@ -14,25 +14,25 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import THAT_DAY, AreasOf, Calendar, day_of, due_of, end_of, read_period
+from workflows.core.calendar import SAME_DAY, AreasOf, Calendar, day_of, due_of, end_of, read_period
 from workflows.core.calendar.models import Holiday
 from workflows.core.calendar.reader import in_force
-from workflows.deadlines.due_dates.models import COUNTED, Clock
-from workflows.deadlines.due_dates.states import ClockState
+from workflows.deadlines.due_dates.models import IS_OPEN_WITH_PERIOD, TaskDeadline
+from workflows.deadlines.due_dates.states import DeadlineState
 
 CalendarOf = Callable[[Sequence[str]], Calendar]
 """Returns the calendar for the areas in which a unit lies."""
 
-_C: Final = Clock.__table__.c
-_RUNNING: Final = _C.state == str(ClockState.RUNNING)  # A paused deadline is recalculated when it resumes.
+_DEADLINE: Final = TaskDeadline.__table__.c
+_RUNNING: Final = _DEADLINE.state == str(DeadlineState.RUNNING)  # A paused deadline is recalculated when it resumes.
 _SATURDAY: Final = 5  # As numbered by `date.weekday`.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class MovedClock:
+class MovedDeadline:
     """A deadline whose due date changes under a new calendar."""
 
-    clock_id: int
+    deadline_id: int
     task_id: str
     name: str
     unit: str
@@ -44,7 +44,7 @@ class MovedClock:
 
 
 @dataclass(frozen=True, slots=True)
-class Closing:
+class NewHolidays:
     """Days that were newly announced as holidays, and the time of the announcement.
 
     A due date that is set to one of these days after that time is deliberate, and does not move.
@@ -56,9 +56,9 @@ class Closing:
     """The day and area of the holidays that already existed in the same period."""
 
 
-def closing_of(
+def find_new_holidays(
     session: Session, added: Iterable[tuple[dt.date, str]], at: dt.datetime, *, revision: int | None = None
-) -> Closing:
+) -> NewHolidays:
     """Return the days that become holidays in an area. A new name or source does not make a holiday new.
 
     Args:
@@ -69,40 +69,56 @@ def closing_of(
     """
     days = set(added)
     if not days:
-        return Closing((), at)
+        return NewHolidays((), at)
     within = Holiday.date.between(min(days)[0], max(days)[0])
     before = in_force(Holiday, revision - 1) if revision is not None else (Holiday.withdrawn_in.is_(None),)
     rows = session.execute(select(Holiday.date, Holiday.area).where(within, Holiday.until.is_(None), *before))
     existing = {(row.date, row.area) for row in rows}
-    return Closing({day for day, _area in days - existing}, at, existing)
+    return NewHolidays({day for day, _area in days - existing}, at, existing)
 
 
-def count_clocks(session: Session, closing: Closing) -> int:
+def count_affected_deadlines(session: Session, closing: NewHolidays) -> int:
     """Return the number of running deadlines that have to be checked after a calendar change."""
-    return session.scalar(select(func.count()).select_from(Clock).where(_RUNNING, _which(closing))) or 0
+    return (
+        session.scalar(select(func.count()).select_from(TaskDeadline).where(_RUNNING, _may_be_affected(closing))) or 0
+    )
 
 
-def read_clocks(
-    session: Session, closing: Closing, *, after: int, limit: int, since: dt.datetime | None = None
+def read_affected_deadlines(
+    session: Session, closing: NewHolidays, *, after: int, limit: int, since: dt.datetime | None = None
 ) -> Sequence[Row[Any]]:
     """Return the next batch of deadlines to check, by ID. `since` excludes those that started earlier."""
-    query = select(Clock.__table__).where(_RUNNING, _which(closing), _C.id > after).order_by(_C.id).limit(limit)
-    return session.execute(query if since is None else query.where(_C.started_at >= since)).all()
+    query = (
+        select(TaskDeadline.__table__)
+        .where(_RUNNING, _may_be_affected(closing), _DEADLINE.id > after)
+        .order_by(_DEADLINE.id)
+        .limit(limit)
+    )
+    return session.execute(query if since is None else query.where(_DEADLINE.started_at >= since)).all()
 
 
-def _which(closing: Closing) -> ColumnElement[bool]:
+def _may_be_affected(closing: NewHolidays) -> ColumnElement[bool]:
     if not closing.days:
-        return and_(COUNTED)
+        return and_(IS_OPEN_WITH_PERIOD)
     first = end_of(min(closing.days) - dt.timedelta(days=1))
     last = end_of(max(closing.days))
-    was_set = func.coalesce(_C.laddered_since, _C.started_at) <= closing.at
-    return or_(COUNTED, and_(_C.period.is_(None), _C.ended_at.is_(None), _C.due > first, _C.due <= last, was_set))
+    was_set = func.coalesce(_DEADLINE.laddered_since, _DEADLINE.started_at) <= closing.at
+    return or_(
+        IS_OPEN_WITH_PERIOD,
+        and_(
+            _DEADLINE.period.is_(None),
+            _DEADLINE.ended_at.is_(None),
+            _DEADLINE.due > first,
+            _DEADLINE.due <= last,
+            was_set,
+        ),
+    )
 
 
-class Counter:
+class DueDateCalculator:
     """Recalculates due dates under a calendar. Each unit's calendar is looked up once."""
 
-    def __init__(self, session: Session, areas_of: AreasOf, calendar_of: CalendarOf, closing: Closing) -> None:
+    def __init__(self, session: Session, areas_of: AreasOf, calendar_of: CalendarOf, closing: NewHolidays) -> None:
         self._session = session
         self._areas_of = areas_of
         self._calendar_of = calendar_of
@@ -112,17 +128,17 @@ class Counter:
         self._calendars: dict[str, Calendar] = {}
         self._dues: dict[tuple[str, str, dt.date], dt.datetime] = {}
 
-    def moved(self, deadlines: Sequence[Row[Any]]) -> Iterator[MovedClock]:
+    def moved(self, deadlines: Sequence[Row[Any]]) -> Iterator[MovedDeadline]:
         """Yield the deadlines whose recalculated due date differs from the stored one."""
         for deadline in deadlines:
-            period = deadline.period or str(THAT_DAY)
+            period = deadline.period or str(SAME_DAY)
             start = deadline.period_from or day_of(deadline.due)
-            if deadline.period is None and not self._closes(deadline.unit, start):
+            if deadline.period is None and not self._is_newly_closed(deadline.unit, start):
                 continue
             due = self._due(deadline.unit, period, start)
             if due != deadline.due:
-                yield MovedClock(
-                    clock_id=deadline.id,
+                yield MovedDeadline(
+                    deadline_id=deadline.id,
                     task_id=str(deadline.task_id),
                     name=deadline.name,
                     unit=deadline.unit,
@@ -133,9 +149,9 @@ class Counter:
                     due=due,
                 )
 
-    def _closes(self, unit: str, day: dt.date) -> bool:
+    def _is_newly_closed(self, unit: str, day: dt.date) -> bool:
         """Return whether a day was a working day for a unit and no longer is."""
-        if day not in self._closed or self._calendar(unit).days_off.is_working(day):
+        if day not in self._closed or self._calendar(unit).non_working_days.is_working(day):
             return False
         return all((day, area) not in self._before for area in self._areas_of(self._session, unit))
 
@@ -144,7 +160,7 @@ class Counter:
         if key not in self._dues:
             period = read_period(text)
             assert period is not None, "only what was counted from a period has one"
-            self._dues[key] = due_of(period, start, self._calendar(period.whose or unit))
+            self._dues[key] = due_of(period, start, self._calendar(period.calendar_unit or unit))
         return self._dues[key]
 
     def _calendar(self, unit: str) -> Calendar:
@@ -153,7 +169,7 @@ class Counter:
         return self._calendars[unit]
 
 
-def by_unit(moved: Sequence[MovedClock]) -> Mapping[str, int]:
+def count_moved_by_unit(moved: Sequence[MovedDeadline]) -> Mapping[str, int]:
     """Return the number of moved deadlines in each unit, the highest first."""
     counts: dict[str, int] = {}
     for deadline in moved:

@@ -5,12 +5,12 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.calendar import Change, change_calendar
+from workflows.core.calendar import CalendarChange, change_calendar
 from workflows.core.calendar.errors import HolidayRefused
 from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.escalation_job import look_again, wait_for_count
-from workflows.deadlines.recalculation.affected_due_dates import closing_of, count_clocks
-from workflows.deadlines.recalculation.models import Recount
+from workflows.deadlines.due_dates.escalation_job import replan_escalations, suspend_escalations_for_recalculation
+from workflows.deadlines.recalculation.affected_due_dates import count_affected_deadlines, find_new_holidays
+from workflows.deadlines.recalculation.models import DeadlineRecalculation
 from workflows.organization.geography import areas_of_code
 
 if TYPE_CHECKING:
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 FIRST_DAY: Final = dt.date(1957, 1, 1)
 LAST_DAY: Final = dt.date(2156, 12, 31)
-LONGEST_NAME: Final = 200
+MAX_NAME_LENGTH: Final = 200
 
 
 class NoteRequired(DomainError):
@@ -27,7 +27,7 @@ class NoteRequired(DomainError):
     code = "note_required"
 
 
-def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:
+def announce(uow: UnitOfWork, change: CalendarChange, *, note: str) -> DeadlineRecalculation:
     """Change the calendar as the current actor, and queue the recalculation of open due dates.
 
     The recalculation runs in batches, either at once or in the worker.
@@ -47,22 +47,24 @@ def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:
         raise NoteRequired("Expected a reason for the change of the calendar, but there is none.")
     for holiday in change.add:
         areas_of_code(holiday.area)
-        if not FIRST_DAY <= holiday.date <= LAST_DAY or len(holiday.name) > LONGEST_NAME:
+        if not FIRST_DAY <= holiday.date <= LAST_DAY or len(holiday.name) > MAX_NAME_LENGTH:
             raise HolidayRefused(
-                f"Expected a day from {FIRST_DAY} to {LAST_DAY} with a name of at most {LONGEST_NAME} characters, "
-                f"but got {holiday.name[:LONGEST_NAME]!r} on {holiday.date}.",
+                f"Expected a day from {FIRST_DAY} to {LAST_DAY} with a name of at most {MAX_NAME_LENGTH} characters, "
+                f"but got {holiday.name[:MAX_NAME_LENGTH]!r} on {holiday.date}.",
                 date=holiday.date.isoformat(),
-                name=holiday.name[:LONGEST_NAME],
+                name=holiday.name[:MAX_NAME_LENGTH],
             )
     for hours in change.hours:
         areas_of_code(hours.area)
     session = uow.session
     now = uow.now
     revision = change_calendar(session, change, actor=uow.actor.id, note=note.strip(), now=now)
-    wait_for_count(session)  # Hold back notifications about due dates that are about to move.
-    look_again(session, now)
-    total = count_clocks(session, closing_of(session, change.closes, now, revision=revision))
-    recalculation = Recount(revision_id=revision, at=now, total=total, seen=0, moved=0, upto=0, next_at=now)
+    suspend_escalations_for_recalculation(session)  # Hold back notifications about due dates that are about to move.
+    replan_escalations(session, now)
+    total = count_affected_deadlines(session, find_new_holidays(session, change.closes, now, revision=revision))
+    recalculation = DeadlineRecalculation(
+        revision_id=revision, at=now, total=total, seen=0, moved=0, upto=0, next_at=now
+    )
     session.add(recalculation)
     session.flush()
     return recalculation

@@ -19,13 +19,19 @@ from engine import Prepared
 from workflows.core.calendar import AreasOf, read_calendar
 from workflows.core.calendar.models import CalendarRevision, Holiday
 from workflows.core.jobs.scheduled import TimedDuty
-from workflows.deadlines.due_dates import Positions
-from workflows.deadlines.due_dates.counting_rules import keep_counts
-from workflows.deadlines.due_dates.escalation_job import go_on
-from workflows.deadlines.due_dates.models import Clock
-from workflows.deadlines.recalculation.affected_due_dates import Closing, Counter, MovedClock, closing_of, read_clocks
-from workflows.deadlines.recalculation.models import UNFINISHED, Recount, RecountedClock
-from workflows.deadlines.recalculation.notifications import tell_owners
+from workflows.deadlines.due_dates import PositionLookup
+from workflows.deadlines.due_dates.counting_rules import store_calculations
+from workflows.deadlines.due_dates.escalation_job import resume_escalations
+from workflows.deadlines.due_dates.models import TaskDeadline
+from workflows.deadlines.recalculation.affected_due_dates import (
+    DueDateCalculator,
+    MovedDeadline,
+    NewHolidays,
+    find_new_holidays,
+    read_affected_deadlines,
+)
+from workflows.deadlines.recalculation.models import UNFINISHED, DeadlineRecalculation, RecalculatedDeadline
+from workflows.deadlines.recalculation.notifications import notify_recalculated_owners
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,33 +39,36 @@ if TYPE_CHECKING:
 BATCH: Final = 250
 """The number of deadlines checked in one transaction. On SQLite, it blocks all other writers."""
 
-LAST_LOOK: Final = dt.timedelta(minutes=1)
+FINAL_PASS_DELAY: Final = dt.timedelta(minutes=1)
 """The time after which all transactions that used the previous calendar have ended."""
 
-_LONGEST_REF: Final = 500
-_R: Final = Recount.__table__.c
-_C: Final = Clock.__table__.c
-_EARLIEST: Final = Prepared(select(func.min(_R.next_at)).where(UNFINISHED))
+_MAX_REFERENCE_LENGTH: Final = 500
+_RECALCULATION: Final = DeadlineRecalculation.__table__.c
+_DEADLINE: Final = TaskDeadline.__table__.c
+_EARLIEST: Final = Prepared(select(func.min(_RECALCULATION.next_at)).where(UNFINISHED))
 _DUE: Final = (
-    select(Recount)
-    .where(UNFINISHED, _R.next_at <= bindparam("now"))
-    .order_by(_R.next_at, _R.id)
+    select(DeadlineRecalculation)
+    .where(UNFINISHED, _RECALCULATION.next_at <= bindparam("now"))
+    .order_by(_RECALCULATION.next_at, _RECALCULATION.id)
     .limit(1)
     .with_for_update(skip_locked=True)  # On SQLite, the transaction locks the whole database.
 )
 
 
-def _note(insert: type[postgresql.Insert | sqlite.Insert]) -> Prepared:
+def _prepare_move_upsert(insert: type[postgresql.Insert | sqlite.Insert]) -> Prepared:
     """Prepare the statement that records a move.
 
     It is an upsert because one recalculation may move a deadline again if announcements follow each other.
     """
-    statement = insert(RecountedClock)
+    statement = insert(RecalculatedDeadline)
     key = ["recount_id", "clock_id"]
     return Prepared(statement.on_conflict_do_update(index_elements=key, set_={"due": statement.excluded.due}))
 
 
-_NOTE: Final = {"sqlite": _note(sqlite.Insert), "postgresql": _note(postgresql.Insert)}
+_RECORD_MOVE: Final = {
+    "sqlite": _prepare_move_upsert(sqlite.Insert),
+    "postgresql": _prepare_move_upsert(postgresql.Insert),
+}
 
 
 class Recounting(TimedDuty):
@@ -67,7 +76,7 @@ class Recounting(TimedDuty):
 
     next_due = _EARLIEST
 
-    def __init__(self, *, areas_of: AreasOf, positions: Positions) -> None:
+    def __init__(self, *, areas_of: AreasOf, positions: PositionLookup) -> None:
         self._areas_of = areas_of
         self._positions = positions
 
@@ -78,12 +87,12 @@ class Recounting(TimedDuty):
         if recalculation is None:
             return 0
         is_final_pass = recalculation.ended_at is not None
-        since = recalculation.at - LAST_LOOK if is_final_pass else None
-        closing = Closing((), recalculation.at) if is_final_pass else _closing_of(session, recalculation)
-        deadlines = read_clocks(session, closing, after=recalculation.upto, limit=BATCH, since=since)
-        calculator = Counter(session, self._areas_of, lambda areas: read_calendar(session, areas), closing)
+        since = recalculation.at - FINAL_PASS_DELAY if is_final_pass else None
+        closing = NewHolidays((), recalculation.at) if is_final_pass else _new_holidays_of(session, recalculation)
+        deadlines = read_affected_deadlines(session, closing, after=recalculation.upto, limit=BATCH, since=since)
+        calculator = DueDateCalculator(session, self._areas_of, lambda areas: read_calendar(session, areas), closing)
         moved = self._move(uow, recalculation, list(calculator.moved(deadlines)))
-        go_on(session, [deadline.id for deadline in deadlines if deadline.id not in moved], uow.now)
+        resume_escalations(session, [deadline.id for deadline in deadlines if deadline.id not in moved], uow.now)
         recalculation.moved += len(moved)
         if deadlines:
             recalculation.upto = deadlines[-1].id
@@ -91,47 +100,53 @@ class Recounting(TimedDuty):
             recalculation.seen += len(deadlines)
         if len(deadlines) < BATCH:
             if moved or not is_final_pass:
-                tell_owners(session, recalculation, self._positions, now=uow.now)
-            _end(recalculation, uow.now)
+                notify_recalculated_owners(session, recalculation, self._positions, now=uow.now)
+            _finish_pass(recalculation, uow.now)
         session.flush()
         return max(len(deadlines), 1)
 
-    def _move(self, uow: UnitOfWork, recalculation: Recount, deadlines: Sequence[MovedClock]) -> frozenset[int]:
+    def _move(
+        self, uow: UnitOfWork, recalculation: DeadlineRecalculation, deadlines: Sequence[MovedDeadline]
+    ) -> frozenset[int]:
         """Move due dates and return the IDs of the moved deadlines. Tasks that have just ended are skipped."""
         if not deadlines:
             return frozenset()
-        reason, order_ref = _why(uow.session, recalculation)
+        reason, order_ref = _reason_and_sources(uow.session, recalculation)
         moments = {deadline.task_id: deadline.due for deadline in deadlines}
         tasks = uow.tasks.set_due_of_many(moments, reason=reason, order_ref=order_ref)
         moved = [deadline for deadline in deadlines if deadline.task_id in tasks]
         connection = uow.session.connection()
-        keep_counts(uow.session, ((deadline.task_id, deadline.period, deadline.period_from) for deadline in moved))
-        moves = (
-            {"clock_id": deadline.clock_id, "old_due": deadline.old_due, "due": deadline.due} for deadline in moved
+        store_calculations(
+            uow.session, ((deadline.task_id, deadline.period, deadline.period_from) for deadline in moved)
         )
-        _NOTE[connection.dialect.name].put(connection, *({"recount_id": recalculation.id, **move} for move in moves))
-        return frozenset(deadline.clock_id for deadline in moved)
+        moves = (
+            {"clock_id": deadline.deadline_id, "old_due": deadline.old_due, "due": deadline.due} for deadline in moved
+        )
+        _RECORD_MOVE[connection.dialect.name].put(
+            connection, *({"recount_id": recalculation.id, **move} for move in moves)
+        )
+        return frozenset(deadline.deadline_id for deadline in moved)
 
 
-def _end(recalculation: Recount, now: dt.datetime) -> None:
+def _finish_pass(recalculation: DeadlineRecalculation, now: dt.datetime) -> None:
     """End a pass. After the first, schedule a final one for deadlines written during the calendar change."""
     if recalculation.ended_at is None:
         recalculation.ended_at = now
         recalculation.upto = 0
-        recalculation.next_at = now + LAST_LOOK
+        recalculation.next_at = now + FINAL_PASS_DELAY
     else:
         recalculation.next_at = None
 
 
-def _closing_of(session: Session, recalculation: Recount) -> Closing:
+def _new_holidays_of(session: Session, recalculation: DeadlineRecalculation) -> NewHolidays:
     revision = recalculation.revision_id
     added = select(Holiday.date, Holiday.area).where(Holiday.added_in == revision, Holiday.until.is_(None))
-    return closing_of(
+    return find_new_holidays(
         session, [(row.date, row.area) for row in session.execute(added)], recalculation.at, revision=revision
     )
 
 
-def _why(session: Session, recalculation: Recount) -> tuple[str, str]:
+def _reason_and_sources(session: Session, recalculation: DeadlineRecalculation) -> tuple[str, str]:
     """Return the reason for a calendar change and its sources, for the history of the moved deadlines."""
     note = session.scalar(select(CalendarRevision.note).where(CalendarRevision.id == recalculation.revision_id)) or ""
     sources = session.scalars(
@@ -141,4 +156,4 @@ def _why(session: Session, recalculation: Recount) -> tuple[str, str]:
         .order_by(Holiday.source)
         .limit(5)
     )
-    return note, "; ".join(source for source in sources if source)[:_LONGEST_REF]
+    return note, "; ".join(source for source in sources if source)[:_MAX_REFERENCE_LENGTH]

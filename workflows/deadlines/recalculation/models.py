@@ -12,7 +12,7 @@ from workflows.core.database.columns import BIG, Key, Moment, Ref
 UNFINISHED = text("next_at IS NOT NULL")
 
 
-class Recount(Base):
+class DeadlineRecalculation(Base):
     """The progress of recalculating the open deadlines after one calendar revision."""
 
     __tablename__ = "recount_run"
@@ -29,7 +29,7 @@ class Recount(Base):
     ended_at: Mapped[Moment | None]
 
 
-class RecountedClock(Base):
+class RecalculatedDeadline(Base):
     """A deadline that a recalculation moved. It has one row per recalculation, even after a retry."""
 
     __tablename__ = "recount_clock"

@@ -8,39 +8,45 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import AreasOf, Change
-from workflows.core.calendar.drafts import Draft
-from workflows.deadlines.recalculation.affected_due_dates import Counter, MovedClock, by_unit, closing_of, read_clocks
+from workflows.core.calendar import AreasOf, CalendarChange
+from workflows.core.calendar.drafts import CalendarPreview
+from workflows.deadlines.recalculation.affected_due_dates import (
+    DueDateCalculator,
+    MovedDeadline,
+    count_moved_by_unit,
+    find_new_holidays,
+    read_affected_deadlines,
+)
 
-_TOGETHER = 5_000
+_BATCH_SIZE = 5_000
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class RecalculationPreview:
     """The deadlines that a calendar change would move."""
 
     looked_at: int
-    moved: tuple[MovedClock, ...]  # the earliest new due date first
+    moved: tuple[MovedDeadline, ...]  # the earliest new due date first
     units: Mapping[str, int]  # The number of moved deadlines by unit.
     late_before: int  # The number of moved deadlines that are overdue before the change.
     late_after: int
 
 
-def preview(session: Session, change: Change, *, areas_of: AreasOf, now: dt.datetime) -> Preview:
+def preview(session: Session, change: CalendarChange, *, areas_of: AreasOf, now: dt.datetime) -> RecalculationPreview:
     """Recalculate all open due dates under the changed calendar, without writing anything."""
-    closing = closing_of(session, change.closes, now)
-    calculator = Counter(session, areas_of, Draft(session, change).calendar_of, closing)
-    moved: list[MovedClock] = []
+    closing = find_new_holidays(session, change.closes, now)
+    calculator = DueDateCalculator(session, areas_of, CalendarPreview(session, change).calendar_of, closing)
+    moved: list[MovedDeadline] = []
     looked_at = after = 0
-    while deadlines := read_clocks(session, closing, after=after, limit=_TOGETHER):
+    while deadlines := read_affected_deadlines(session, closing, after=after, limit=_BATCH_SIZE):
         after = deadlines[-1].id
         looked_at += len(deadlines)
         moved.extend(calculator.moved(deadlines))
-    moved.sort(key=lambda deadline: (deadline.due, deadline.unit, deadline.clock_id))
-    return Preview(
+    moved.sort(key=lambda deadline: (deadline.due, deadline.unit, deadline.deadline_id))
+    return RecalculationPreview(
         looked_at=looked_at,
         moved=tuple(moved),
-        units=by_unit(moved),
+        units=count_moved_by_unit(moved),
         late_before=sum(deadline.old_due < now for deadline in moved),
         late_after=sum(deadline.due < now for deadline in moved),
     )

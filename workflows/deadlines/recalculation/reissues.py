@@ -6,8 +6,8 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates import OrganizationPositions, keep_counts
-from workflows.deadlines.recalculation.notifications import tell_reissued
+from workflows.deadlines.due_dates import OrganizationPositions, store_calculations
+from workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
 from workflows.plans.schedule.rescheduling import ReissuedDate
 
 
@@ -15,8 +15,8 @@ def follow_reissued_date(session: Session, reissued: ReissuedDate, now: dt.datet
     """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
     order = reissued.order
     # This includes the tasks whose date stays, because it now comes from the order.
-    keep_counts(session, ((task.task_id, task.distance, reissued.day) for task in reissued.following))
-    tell_reissued(
+    store_calculations(session, ((task.task_id, task.distance, reissued.day) for task in reissued.following))
+    notify_rescheduled_owners(
         session,
         {task.task_id: task.due for task in reissued.moved},
         order.new_due,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable
 from typing import Final, TypeVar
 
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 
 T = TypeVar("T")
 
@@ -35,12 +35,16 @@ _MISTAKES: Final = frozenset(
 """The codes of mistakes that a user corrects row by row. The other codes describe a file's layout."""
 
 
-def by_cause(findings: Iterable[Finding]) -> list[list[Finding]]:
+def by_cause(findings: Iterable[ReaderFinding]) -> list[list[ReaderFinding]]:
     """Return the findings of each cause, in the order in which the causes first occur."""
-    return grouped(findings, _cause, lambda first: MAX_SEPARATE_MISTAKES if first.code in _MISTAKES else _MAX_SEPARATE)
+    return group_frequent(
+        findings, _cause, lambda first: MAX_SEPARATE_MISTAKES if first.code in _MISTAKES else _MAX_SEPARATE
+    )
 
 
-def grouped(items: Iterable[T], cause: Callable[[T], Hashable], max_separate: Callable[[T], int]) -> list[list[T]]:
+def group_frequent(
+    items: Iterable[T], cause: Callable[[T], Hashable], max_separate: Callable[[T], int]
+) -> list[list[T]]:
     """Return one group for each frequent cause, and a group of its own for every other item."""
     keyed = [(cause(item), item) for item in items]
     members: dict[Hashable, list[T]] = {}
@@ -57,7 +61,7 @@ def grouped(items: Iterable[T], cause: Callable[[T], Hashable], max_separate: Ca
     return groups
 
 
-def _cause(finding: Finding) -> Hashable:
+def _cause(finding: ReaderFinding) -> Hashable:
     """Return the key by which findings with the same cause are grouped.
 
     Findings for rows share a cause whatever their year or measure. Findings without a row share one only across sheets.

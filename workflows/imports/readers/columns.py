@@ -8,33 +8,33 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import named_scale
 from workflows.imports.readers.values.years import split_years
 
-Said = Mapping[str, str]
+ColumnFields = Mapping[str, str]
 """Maps the key of each column to the field that the user chose for it."""
 
 IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
 _REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other", "tree_code", "tree_level")
-_LONGEST_KEY: Final = 200
+_MAX_KEY_LENGTH: Final = 200
 
 
-def keyed(table: Table) -> dict[str, Column]:
+def columns_by_key(table: SheetTable) -> dict[str, SheetColumn]:
     """Return the visible columns by key. The key is the normalised heading, so it works across files."""
     headed = {column.at: column for column in table.columns}
     seen: Counter[str] = Counter()
     columns = {}
     for position in table.positions():
-        column = headed.get(position, Column(position, "", None))
-        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"#{position}"
+        column = headed.get(position, SheetColumn(position, "", None))
+        key = plain_heading(column.heading)[:_MAX_KEY_LENGTH] or f"#{position}"
         seen[key] += 1
         columns[key if seen[key] == 1 else f"{key}/{seen[key]}"] = column
     return columns
 
 
-def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None) -> Table:
+def with_meanings(table: SheetTable, meanings: Mapping[int, str], ignored: str | None) -> SheetTable:
     """Return a table with the chosen fields.
 
     A column that was detected as the same field is then ignored, if it was the only one.
@@ -44,7 +44,7 @@ def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None
         detected = table.of_field(field)
         if position not in detected and not _is_repeatable(field) and len(detected) == 1:
             columns |= {other: replace(columns[other], field=ignored) for other in detected if other not in meanings}
-        column = replace(columns.get(position, Column(position, "", None)), is_chosen=True)
+        column = replace(columns.get(position, SheetColumn(position, "", None)), is_chosen=True)
         columns[position] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
     return replace(table, columns=[columns[position] for position in sorted(columns)])
 
@@ -53,13 +53,13 @@ def _is_repeatable(field: str) -> bool:
     return field in _REPEATABLE or field.endswith("_tick")
 
 
-def _with_field(column: Column, field: str) -> Column:
+def _with_field(column: SheetColumn, field: str) -> SheetColumn:
     """Assign a field to a column. A column of figures keeps only its unit and the headings above its year."""
     if field == column.field or _is_repeatable(field):
         return replace(column, field=field, levels=column.levels or (column.heading,))
-    if not field.startswith(OF_YEAR) and field != "total":
+    if not field.startswith(YEAR_FIELD_PREFIX) and field != "total":
         return replace(column, field=field, levels=(field,))
-    label = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(OF_YEAR))))
+    label = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(YEAR_FIELD_PREFIX))))
     above = [level for level in column.levels[:-1] if not split_years(level)[0]]
     heading = column.heading if named_scale(column.heading) else label
     return replace(column, field=field, heading=heading, levels=(*above, label))

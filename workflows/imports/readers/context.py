@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.tables import SheetTable
 
 NO_CONTEXT: Final = "none"
 
@@ -18,22 +18,22 @@ class Title(NamedTuple):
     source: CellRef
 
 
-def titles_of(table: Table) -> list[Title]:
+def titles_of(table: SheetTable) -> list[Title]:
     """Return the texts above a table, nearest first, and then the name of its sheet."""
     sheet = table.sheet
     titles = [Title(text, cell) for cell, text in reversed(table.titles)]
     return [*titles, Title(sheet.name, CellRef(sheet.name))] if sheet.name else titles
 
 
-def ask_context(interpreter: Interpreter, table: Table, field: str, guess: str, reason: str) -> str:
+def ask_context(interpreter: Interpreter, table: SheetTable, field: str, guess: str, reason: str) -> str:
     """Return the value of a field that the sheet's name may give, and ask the user to confirm the guess."""
     sheet = table.sheet.name
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.CONTEXT,
         subject=field,
         sheet=sheet,
         value=guess,
-        origin=Origin.ASSUMED,
+        origin=ChoiceOrigin.ASSUMED,
         source=CellRef(sheet),
         options=(guess, NO_CONTEXT),
     )
@@ -41,14 +41,14 @@ def ask_context(interpreter: Interpreter, table: Table, field: str, guess: str, 
     return "" if value == NO_CONTEXT else value
 
 
-def decide_context(interpreter: Interpreter, table: Table, field: str, stated: Title | None) -> str:
+def decide_context(interpreter: Interpreter, table: SheetTable, field: str, stated: Title | None) -> str:
     """Return the value of a field that has no column: what the user typed, what a title states, or nothing."""
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.CONTEXT,
         subject=field,
         sheet=table.sheet.name,
         value=stated.text if stated else NO_CONTEXT,
-        origin=Origin.FILE if stated else Origin.ASSUMED,
+        origin=ChoiceOrigin.FILE if stated else ChoiceOrigin.ASSUMED,
         source=stated.source if stated else None,
     )
     value = interpreter.decide(proposal).value

@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from enum import StrEnum
 
 from workflows.core.errors import DomainError
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 
-class Reason(StrEnum):
+class UnreadableReason(StrEnum):
     """Why a file cannot be read as a list. Programs and user messages rely on these codes."""
 
     EMPTY = "empty"
@@ -33,12 +33,12 @@ class FileUnreadable(DomainError):
     """Expected a list, but the file cannot be read as one; nothing has changed."""
 
     code = "list_unreadable"
-    causes: Sequence[Finding] = ()
+    causes: Sequence[ReaderFinding] = ()
     """Findings about the parts of the file that were not read and may contain the list."""
     interpretation: Interpretation | None = None
     """For `no_table`: the guessed tables, which a user can correct."""
 
-    def __init__(self, message: str | None = None, *, reason: Reason, **facts: object) -> None:
+    def __init__(self, message: str | None = None, *, reason: UnreadableReason, **facts: object) -> None:
         super().__init__(message, reason=reason, **facts)
         self.reason = reason
 
@@ -47,7 +47,7 @@ def old_format(kind: str) -> FileUnreadable:
     """Return the error for a `spreadsheet` or `document` that must be saved in a newer format."""
     return FileUnreadable(
         f"Expected a list in a form of today, but the file is a {kind} of an older one.",
-        reason=Reason.OLD_FORMAT,
+        reason=UnreadableReason.OLD_FORMAT,
         kind=kind,
     )
 
@@ -55,32 +55,32 @@ def old_format(kind: str) -> FileUnreadable:
 def too_large() -> FileUnreadable:
     """Return the error for a file that exceeds the size limits."""
     return FileUnreadable(
-        f"Expected a list of at most {MOST_ROWS} rows, {MOST_COLUMNS} columns and {LARGEST // 1_000_000} MB,"
+        f"Expected a list of at most {MAX_ROWS} rows, {MAX_COLUMNS} columns and {MAX_FILE_BYTES // 1_000_000} MB,"
         " but it is larger.",
-        reason=Reason.TOO_LARGE,
-        rows=MOST_ROWS,
-        columns=MOST_COLUMNS,
-        megabytes=LARGEST // 1_000_000,
+        reason=UnreadableReason.TOO_LARGE,
+        rows=MAX_ROWS,
+        columns=MAX_COLUMNS,
+        megabytes=MAX_FILE_BYTES // 1_000_000,
     )
 
 
 def encrypted() -> FileUnreadable:
     """Return the error for a password-protected file."""
-    return FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
+    return FileUnreadable("Expected a workbook without a password, but it has one.", reason=UnreadableReason.ENCRYPTED)
 
 
 def not_a_list(kind: str) -> FileUnreadable:
     """Return the error for a `pdf`, `document`, `picture`, `archive` or `slides` file."""
     return FileUnreadable(
-        f"Expected a list, but the file is of another kind: {kind}.", reason=Reason.NOT_A_LIST, kind=kind
+        f"Expected a list, but the file is of another kind: {kind}.", reason=UnreadableReason.NOT_A_LIST, kind=kind
     )
 
 
-def no_table(kind: str, causes: Sequence[Finding], **facts: object) -> FileUnreadable:
+def no_table(kind: str, causes: Sequence[ReaderFinding], **facts: object) -> FileUnreadable:
     """Return the error for a spreadsheet without any `people`, `projects`, `indicators` or `opinions`."""
     error = FileUnreadable(
         f"Expected a list of {kind} below its headings, but there is none in the file.",
-        reason=Reason.NO_TABLE,
+        reason=UnreadableReason.NO_TABLE,
         kind=kind,
         **facts,
     )

@@ -13,18 +13,33 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.hidden_data import columns_left_out, row_findings
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.personal_numbers import find_number, without_number
-from workflows.imports.readers.pipeline.driver import Line
+from workflows.imports.readers.pipeline.driver import RecordT
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.sheets import ERRORS, Opened, Row, Sheet, Value, letters, shown
-from workflows.imports.readers.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, plain_heading
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.sheets import (
+    FORMULA_ERRORS,
+    OpenedFile,
+    Sheet,
+    SheetRow,
+    Value,
+    column_to_letters,
+    format_cell_value,
+)
+from workflows.imports.readers.tables import (
+    YEAR_FIELD_PREFIX,
+    FieldOf,
+    IsDataRow,
+    SheetTable,
+    find_tables,
+    plain_heading,
+)
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.years import split_years
 
@@ -48,17 +63,17 @@ COMMON_WORDS: Final = (
     ),
     (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
 )
-_FEWEST_CELLS: Final = 3  # A row with fewer cells counts as a title.
+_MIN_DATA_CELLS: Final = 3  # A row with fewer cells counts as a title.
 # A number between these two is neither a year nor a date in the form YYYYMMDD, which is quick to check.
 _LATEST_YEAR = 9_999
 _EARLIEST_DATE = 19_000_101
 TABLE_TITLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table)$", re.IGNORECASE)
 """The first cell of a title whose number and text follow in further cells."""
-_SHORT_YEARS: Final = 99
-_MOST_TOLD: Final = 80  # characters of a skipped row that a finding quotes
-_ADDED: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
+_MAX_SHORT_YEAR: Final = 99
+_MAX_EXCERPT_LENGTH: Final = 80  # characters of a skipped row that a finding quotes
+_HEADING_EXTRAS: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
 """Text that forms add to a heading, such as its number, a hint or its English translation."""
-_BESIDE_YEAR: Final = re.compile(
+_YEAR_HEADING_WORDS: Final = re.compile(
     r"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|แผน|ค่า|เป้าหมาย|ฐาน|ผล|ข้อมูล|ล้าน|พัน|บาท|ลบ|เบื้องต้น|ประมาณการ|budget|baht|[pe]|\d{4})*"
 )
 
@@ -77,9 +92,9 @@ def field_finder(field_patterns: Sequence[tuple[str, str]]) -> FieldOf:
         if (field := match_field(heading)) is not None:
             return field
         years, rest = split_years(re.sub(r"(?<=^\d{4})[01]\d[0-3]\d$", "", heading))  # a cell that is a date
-        if len(years) == 1 and _BESIDE_YEAR.fullmatch(plain_heading(rest)):
-            return f"{OF_YEAR}{years[0]}"
-        bare = _ADDED.sub("", heading)
+        if len(years) == 1 and _YEAR_HEADING_WORDS.fullmatch(plain_heading(rest)):
+            return f"{YEAR_FIELD_PREFIX}{years[0]}"
+        bare = _HEADING_EXTRAS.sub("", heading)
         return match_field(bare) if bare != heading else None
 
     return field_of
@@ -104,20 +119,20 @@ def figures_kind(
 
 
 def read_figures(
-    opened: Opened,
+    opened: OpenedFile,
     interpreter: Interpreter,
     table_kind: TableKind,
-    read: Callable[[Sheet, list[Table], list[Finding]], Iterable[Line]],
+    read: Callable[[Sheet, list[SheetTable], list[ReaderFinding]], Iterable[RecordT]],
     *,
     kind: str,
-) -> tuple[list[Line], list[Finding]]:
+) -> tuple[list[RecordT], list[ReaderFinding]]:
     """Return what `read` finds in the tables of each sheet, and report the figures above all headings.
 
     Raises:
         FileUnreadable: The file has nothing of this kind.
     """
-    lines: list[Line] = []
-    findings: list[Finding] = []
+    lines: list[RecordT] = []
+    findings: list[ReaderFinding] = []
     for sheet in opened.sheets:
         tables = sheet_tables(sheet, interpreter, table_kind)
         sheet_lines = list(read(tables[0].sheet, tables, findings)) if tables else []
@@ -127,22 +142,22 @@ def read_figures(
         if sheet_lines:
             findings += _figures_above(tables[0], interpreter)
         elif sheet.rows:
-            findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+            findings.append(ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name))
     if not lines:
         raise no_table(kind, ())
     return lines, findings
 
 
-def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
+def _figures_above(table: SheetTable, interpreter: Interpreter) -> Iterable[ReaderFinding]:
     """Report the rows above a table's header that look like data, and mark the others as headings."""
     for number, cells in groupby(table.titles, lambda title: title[0].row or 0):
-        place = Place(table.sheet.name, number)
+        place = RowLocation(table.sheet.name, number)
         texts = [text for _cell, text in cells if text]
         has_figure = any(read_number(text) is not None and not split_years(text)[0] for text in texts)
         if interpreter.chosen_role(place) or interpreter.roles.get(place) is RowRole.TOTAL:
             continue
         has_figure = has_figure and not TABLE_TITLE.match(texts[0])
-        if len(texts) >= _FEWEST_CELLS and has_figure and any(len(text) > len("(10)") for text in texts):
+        if len(texts) >= _MIN_DATA_CELLS and has_figure and any(len(text) > len("(10)") for text in texts):
             interpreter.roles[place] = RowRole.REJECTED
             yield unused_row(place, texts)
         else:
@@ -151,13 +166,13 @@ def _figures_above(table: Table, interpreter: Interpreter) -> Iterable[Finding]:
 
 def _tables_in(
     sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], labels: Collection[str]
-) -> list[Table]:
+) -> list[SheetTable]:
     """Return the tables of a sheet whose headings are known."""
-    is_data_row = _lines_of(sheet, cache(lambda text: field_of(plain_heading(text))))
+    is_data_row = _data_row_detector(sheet, cache(lambda text: field_of(plain_heading(text))))
     return find_tables(sheet, field_of, is_enough, is_data_row, labels=labels)
 
 
-def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
+def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
     """Return a function that says whether a row holds data rather than year headings.
 
     Values can look like years, so the decision also depends on the rows above.
@@ -167,34 +182,40 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     follows_title = True
     has_years = False
     label_column: int | None = None  # the first column with a known heading
-    above: Row | None = None  # the previous row, if it has only words
+    above: SheetRow | None = None  # the previous row, if it has only words
     corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None or (label_column is not None and _is_year_label(row, years, label_column)):
             data_rows.add(row.number)
-        elif years and (years, _is_of_province(row)) not in headings:
-            fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
-            is_named = any(field and not field.startswith(OF_YEAR) for field in fields)
+        elif years and (years, _names_province(row)) not in headings:
+            fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := format_cell_value(value)))]
+            is_named = any(field and not field.startswith(YEAR_FIELD_PREFIX) for field in fields)
             # includes years such as 2566 (p)
-            cell_fields = (field_of(shown(value)) or "" for value in row.values)
-            all_years = [int(field.removeprefix(OF_YEAR)) for field in cell_fields if field.startswith(OF_YEAR)]
+            cell_fields = (field_of(format_cell_value(value)) or "" for value in row.values)
+            all_years = [
+                int(field.removeprefix(YEAR_FIELD_PREFIX))
+                for field in cell_fields
+                if field.startswith(YEAR_FIELD_PREFIX)
+            ]
             steps = [
                 abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(all_years)
             ]
-            are_consecutive = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
+            are_consecutive = 2 * sum(steps) >= len(steps) and (
+                not fields or (bool(steps) and years[0] > _MAX_SHORT_YEAR)
+            )
             is_first = not data_rows and (label_column is None or not any(row.values[: label_column + 1]))
             are_consecutive = are_consecutive or (
-                is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _SHORT_YEARS
+                is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _MAX_SHORT_YEAR
             )
-            first = next(shown(value) for value in row.values if value is not None)
+            first = next(format_cell_value(value) for value in row.values if value is not None)
             begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
-            is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
+            is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _MAX_SHORT_YEAR
             corner = tuple(takewhile(lambda value: read_number(value) is None, row.values))
-            is_sequence = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _SHORT_YEARS)
+            is_sequence = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _MAX_SHORT_YEAR)
             if corner and corner in corners and is_sequence:
-                headings.add((years, _is_of_province(row)))  # The table continues with further years.
-            elif min(years) <= _SHORT_YEARS < max(years) or (
+                headings.add((years, _names_province(row)))  # The table continues with further years.
+            elif min(years) <= _MAX_SHORT_YEAR < max(years) or (
                 begins_with_label and label_column is not None and not follows_title and (has_years or not is_first)
             ):
                 data_rows.add(row.number)  # values that look like years
@@ -204,12 +225,14 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
                 or ((is_named or are_consecutive) and (follows_title or not has_years))
                 or (are_consecutive and len(years) > 1 and _names_fields(above, field_of))
             ):
-                headings.add((years, _is_of_province(row)))
+                headings.add((years, _names_province(row)))
                 corners.add(corner)
             else:
                 data_rows.add(row.number)
         if not has_years and row.number not in data_rows:
-            has_years = any((field_of(shown(value)) or "").startswith(OF_YEAR) for value in row.values)
+            has_years = any(
+                (field_of(format_cell_value(value)) or "").startswith(YEAR_FIELD_PREFIX) for value in row.values
+            )
         if label_column is None and row.number not in data_rows and len(row.values) - row.values.count(None) > 1:
             label_column = next(
                 (column for column, cell in enumerate(row.values) if isinstance(cell, str) and field_of(cell)), None
@@ -219,24 +242,27 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     return lambda row: row.number in data_rows
 
 
-def _names_fields(row: Row | None, field_of: FieldOf) -> bool:
+def _names_fields(row: SheetRow | None, field_of: FieldOf) -> bool:
     """Return whether a row has several known headings, none of them a year."""
     fields = {field_of(value) for value in (row.values if row else ()) if isinstance(value, str)}
-    return len(fields - {None}) > 1 and not any(field.startswith(OF_YEAR) for field in fields if field)
+    return len(fields - {None}) > 1 and not any(field.startswith(YEAR_FIELD_PREFIX) for field in fields if field)
 
 
-def _is_year_label(row: Row, years: Sequence[int], label_column: int) -> bool:
+def _is_year_label(row: SheetRow, years: Sequence[int], label_column: int) -> bool:
     """Return whether a row has a year as its label, and repeats it in the common era beyond the values."""
     is_translated = bool(years) and list(years[1:]) == [to_common_year(years[0])]
-    return is_translated and [*map(shown, row.values[label_column : label_column + 2])] == [str(years[0]), ""]
+    return is_translated and [*map(format_cell_value, row.values[label_column : label_column + 2])] == [
+        str(years[0]),
+        "",
+    ]
 
 
-def _is_of_province(row: Row) -> bool:
+def _names_province(row: SheetRow) -> bool:
     texts = (value for value in row.values if isinstance(value, str))
     return any(is_province(text) or is_province(text.partition(" ")[0]) for text in texts)
 
 
-def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
+def _years_alone(row: SheetRow, field_of: FieldOf) -> tuple[int, ...] | None:
     """Return the numbers of a row if each of them may be a year, and otherwise None."""
     if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
         return None
@@ -245,33 +271,33 @@ def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
     years = []
     for value in row.values:
         if value is not None and (number := read_number(value)) is not None:
-            if number != int(number) or not (field_of(shown(value)) or "").startswith(OF_YEAR):
+            if number != int(number) or not (field_of(format_cell_value(value)) or "").startswith(YEAR_FIELD_PREFIX):
                 return None
             years.append(abs(int(number)))  # (2022) is not negative
     return tuple(years)
 
 
-def unused_row(at: Place, texts: Collection[str], code: Code = Code.ROW_UNUSED) -> Finding:
+def unused_row(at: RowLocation, texts: Collection[str], code: Code = Code.ROW_UNUSED) -> ReaderFinding:
     """Return the finding for a skipped row. It quotes the row's start, unless the row has personal numbers."""
     text = " ".join(texts)
-    excerpt = text if len(text) <= _MOST_TOLD else f"{text[:_MOST_TOLD]}…"
-    return Finding(code=code, at=at, text="…" if find_number(text) else excerpt)
+    excerpt = text if len(text) <= _MAX_EXCERPT_LENGTH else f"{text[:_MAX_EXCERPT_LENGTH]}…"
+    return ReaderFinding(code=code, at=at, text="…" if find_number(text) else excerpt)
 
 
 @dataclass(frozen=True, slots=True)
-class Cells:
+class RowCells:
     """The non-empty cells of one row by column, without the columns that are left out."""
 
-    at: Place
+    at: RowLocation
     values: Mapping[int, Value]
     texts: Mapping[int, str]
     """The text of each value, on a single line."""
 
 
-class Rows:
+class RowReader:
     """Reads the rows of one sheet's tables, skipping notes and signatures."""
 
-    def __init__(self, sheet: Sheet, findings: list[Finding], interpreter: Interpreter) -> None:
+    def __init__(self, sheet: Sheet, findings: list[ReaderFinding], interpreter: Interpreter) -> None:
         self._sheet = sheet
         self._findings = findings
         self._interpreter = interpreter
@@ -279,20 +305,20 @@ class Rows:
         self._dittos = Dittos() if has_dittos(sheet) else None
         self.notes: list[str] = []
 
-    def of(
+    def read_rows(
         self,
-        table: Table,
+        table: SheetTable,
         used_columns: Collection[int],
         figures: Collection[int],
         ends_notes: Callable[[str], bool] = lambda _text: False,
-    ) -> list[Cells]:
+    ) -> list[RowCells]:
         """Return the rows of a table, and report each non-empty column that is not in `used_columns`."""
-        left_out, findings = columns_left_out(table, figures)
+        left_out, findings = find_skipped_columns(table, figures)
         self._findings += [*findings, *row_findings(table)]
         if table.span:
             width = max((len(row.values) for row in table.rows), default=0)
             left_out = {*left_out, *(column for column in range(width) if column not in table.span)}
-        data_rows: list[Cells] = []
+        data_rows: list[RowCells] = []
         is_signed = in_note = False
         for row in self._without_dittos(table.rows):
             visible = (
@@ -303,7 +329,7 @@ class Rows:
             texts = {
                 column: text
                 for column, value in visible
-                if (text := tidy(value) if isinstance(value, str) else shown(value))
+                if (text := tidy(value) if isinstance(value, str) else format_cell_value(value))
             }
             row_texts = list(texts.values())
             has_figures = any(column in figures and read_number(row.values[column]) is not None for column in texts)
@@ -317,7 +343,7 @@ class Rows:
                 and ((continues_note and not ends_notes(row_texts[0])) or is_note(row_texts))
             )
             if in_note or is_signed or not row_texts:
-                place = Place(self._sheet.name, row.number)
+                place = RowLocation(self._sheet.name, row.number)
                 if self._interpreter.chosen_role(place):
                     in_note = is_signed = False
                 else:
@@ -326,7 +352,11 @@ class Rows:
                 self.notes.append(" ".join(row_texts))
             elif row_texts and not is_signed:
                 data_rows.append(
-                    Cells(Place(self._sheet.name, row.number), {column: row.values[column] for column in texts}, texts)
+                    RowCells(
+                        RowLocation(self._sheet.name, row.number),
+                        {column: row.values[column] for column in texts},
+                        texts,
+                    )
                 )
         unread_columns = {
             column
@@ -337,14 +367,17 @@ class Rows:
         }
         headings = {column.at: column.heading for column in table.columns}
         self._findings += [
-            Finding(
-                code=Code.COLUMN_UNUSED, sheet=self._sheet.name, column=letters(column), text=headings.get(column, "–")
+            ReaderFinding(
+                code=Code.COLUMN_UNUSED,
+                sheet=self._sheet.name,
+                column=column_to_letters(column),
+                text=headings.get(column, "–"),
             )
             for column in sorted(unread_columns)
         ]
         return data_rows
 
-    def _without_dittos(self, rows: Sequence[Row]) -> Sequence[Row]:
+    def _without_dittos(self, rows: Sequence[SheetRow]) -> Sequence[SheetRow]:
         if self._dittos is None:
             return rows
         resolved = [self._dittos.resolve_row(row) for row in rows]
@@ -355,30 +388,34 @@ class Rows:
                 below += 1
         return resolved
 
-    def is_merged(self, cells: Cells, column: int) -> bool:
+    def is_merged(self, cells: RowCells, column: int) -> bool:
         """Return whether a cell is merged with the cell above it."""
         return (cells.at.row, column) in self._filled
 
-    def text(self, cells: Cells, at: int, field: str, *, in_lines: bool = False) -> str | None:
+    def text(self, cells: RowCells, column: int, field: str, *, in_lines: bool = False) -> str | None:
         """Return the text of a cell, or of the merged cell that covers it, without phone or ID numbers."""
-        value = cells.values.get(at, self._filled.get((cells.at.row, at)))
-        text = _in_lines(shown(value)) if in_lines else cells.texts.get(at) or tidy(shown(value))
+        value = cells.values.get(column, self._filled.get((cells.at.row, column)))
+        text = (
+            _tidy_lines(format_cell_value(value))
+            if in_lines
+            else cells.texts.get(column) or tidy(format_cell_value(value))
+        )
         if self._dittos and is_ditto(text):  # The mark has no value above it to repeat.
             return None
-        if text in ERRORS:
-            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
+        if text in FORMULA_ERRORS:
+            self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
             return None
         while (number := find_number(text)) is not None:
-            self._findings.append(Finding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
-            text = _without(text, number[1])
-        return None if says_nothing(text) else text
+            self._findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
+            text = _remove_personal_number(text, number[1])
+        return None if is_blank_cell(text) else text
 
 
-def _in_lines(text: str) -> str:
+def _tidy_lines(text: str) -> str:
     return "\n".join(map(tidy, text.splitlines())).strip()
 
 
-def _without(text: str, number: str) -> str:
+def _remove_personal_number(text: str, number: str) -> str:
     """Remove a phone or ID number from a text. Line breaks are kept unless the number spans two lines."""
     cleaned = "\n".join(
         without_number(line, number) if number in canonical(line) else line for line in text.split("\n")

@@ -7,7 +7,7 @@ from enum import StrEnum
 
 
 class Code(StrEnum):
-    """The kind of a finding. Names in backticks refer to the fields of `Finding`."""
+    """The kind of a finding. Names in backticks refer to the fields of `ReaderFinding`."""
 
     AREA_GUESSED = "area_guessed"  # the place `text` was matched to an area with a similar spelling
     ASSUMED = "assumed"  # the file does not state the aspect `kind`, so the value `text` was used
@@ -68,7 +68,7 @@ class Code(StrEnum):
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Place:
+class RowLocation:
     """A sheet and a row number as Excel shows it. In a file without sheets, records count from 1."""
 
     sheet: str | None
@@ -76,12 +76,12 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Finding:
+class ReaderFinding:
     """A problem with one row (`at`), two rows (`at` and `other`) or a column of a sheet."""
 
     code: Code
-    at: Place | None = None
-    other: Place | None = None
+    at: RowLocation | None = None
+    other: RowLocation | None = None
     field: str | None = None
     sheet: str | None = None
     column: str | None = None  # the column's letters, such as AB

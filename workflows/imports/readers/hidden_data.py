@@ -5,73 +5,75 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
-from workflows.core.personal_data.numbers import Kind
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.core.personal_data.numbers import PersonalNumberKind
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.personal_numbers import find_number, kind_of_heading
-from workflows.imports.readers.sheets import Opened, letters, listed, shown
-from workflows.imports.readers.tables import Table, plain_heading
+from workflows.imports.readers.sheets import OpenedFile, column_to_letters, format_cell_value, join_truncated
+from workflows.imports.readers.tables import SheetTable, plain_heading
 
-_MOST_OF: Final = 0.5
+_MAJORITY: Final = 0.5
 
 
-def columns_left_out(table: Table, figures: Collection[int] = ()) -> tuple[set[int], list[Finding]]:
+def find_skipped_columns(table: SheetTable, figures: Collection[int] = ()) -> tuple[set[int], list[ReaderFinding]]:
     """Return the columns that are skipped because they are hidden or personal, and findings about them.
 
     A column of personal numbers is recognised by its heading or its cells. The columns in `figures` hold statistics and
     are never treated as personal, even if they count telephones.
     """
     sheet = table.sheet
-    texts = _columns(table, {*figures}.difference(table.sheet.hidden_columns))
+    texts = _texts_by_column(table, {*figures}.difference(table.sheet.hidden_columns))
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
     imported = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
     personal_kinds = {
-        index: _kind(headings.get(index, ""), texts[index], is_taken=index in imported)
+        index: _personal_number_kind(headings.get(index, ""), texts[index], is_imported=index in imported)
         for index in sorted(texts)
         if index not in figures
     }
     hidden = sorted(texts.keys() & set(sheet.hidden_columns))
     findings = [
         *(
-            Finding(code=Code.PERSONAL_DATA, sheet=sheet.name, column=letters(index), kind=kind)
+            ReaderFinding(code=Code.PERSONAL_DATA, sheet=sheet.name, column=column_to_letters(index), kind=kind)
             for index, kind in personal_kinds.items()
             if kind is not None
         ),
-        *(Finding(code=Code.HIDDEN, sheet=sheet.name, column=letters(index)) for index in hidden),
+        *(ReaderFinding(code=Code.HIDDEN, sheet=sheet.name, column=column_to_letters(index)) for index in hidden),
     ]
     return {*hidden, *(index for index, kind in personal_kinds.items() if kind is not None)}, findings
 
 
-def _kind(heading: str, texts: Sequence[str], *, is_taken: bool) -> Kind | None:
+def _personal_number_kind(heading: str, texts: Sequence[str], *, is_imported: bool) -> PersonalNumberKind | None:
     """Return the kind of personal number that a column holds, or None."""
     kind = kind_of_heading(heading)
     if kind is not None:
         return kind if any(any(map(str.isdigit, text)) or find_number(text) for text in texts) else None
-    numbers = [] if is_taken else [number[0] for text in texts if (number := find_number(text))]
-    return max(set(numbers), key=numbers.count) if len(numbers) > _MOST_OF * len(texts) else None
+    numbers = [] if is_imported else [number[0] for text in texts if (number := find_number(text))]
+    return max(set(numbers), key=numbers.count) if len(numbers) > _MAJORITY * len(texts) else None
 
 
-def row_findings(table: Table) -> Iterator[Finding]:
+def row_findings(table: SheetTable) -> Iterator[ReaderFinding]:
     """Yield a finding if a table has hidden rows, for example after filtering. Such rows are still read."""
     hidden = [str(row.number) for row in table.rows if row.number in table.sheet.hidden_rows]
     if hidden:
-        yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=listed(hidden))
+        yield ReaderFinding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=join_truncated(hidden))
 
 
-def file_findings(opened: Opened) -> list[Finding]:
+def file_findings(opened: OpenedFile) -> list[ReaderFinding]:
     """Return findings for content that is not read: hidden sheets and formulas saved without values."""
-    findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
+    findings = [ReaderFinding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     for sheet in opened.sheets:
         if cells := [(row, column) for row, column in sheet.uncomputed if column not in sheet.hidden_columns]:
-            addresses = listed([f"{letters(column)}{row}" for row, column in cells])
-            findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, cells[0][0]), text=addresses))
+            addresses = join_truncated([f"{column_to_letters(column)}{row}" for row, column in cells])
+            findings.append(
+                ReaderFinding(code=Code.UNCOMPUTED, at=RowLocation(sheet.name, cells[0][0]), text=addresses)
+            )
     return findings
 
 
-def _columns(table: Table, skipped: Collection[int]) -> dict[int, list[str]]:
+def _texts_by_column(table: SheetTable, skipped: Collection[int]) -> dict[int, list[str]]:
     """Return the non-empty texts of each column that is not in `skipped`."""
     texts: dict[int, list[str]] = {}
     for row in table.rows:
         for column, value in enumerate(row.values):
-            if value is not None and column not in skipped and (text := shown(value).strip()):
+            if value is not None and column not in skipped and (text := format_cell_value(value).strip()):
                 texts.setdefault(column, []).append(text)
     return texts

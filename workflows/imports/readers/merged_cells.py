@@ -6,10 +6,10 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
-from workflows.imports.readers.sheets import MOST_COLUMNS, Sheet, Value, shown
+from workflows.imports.readers.sheets import MAX_COLUMNS, Sheet, Value, format_cell_value
 
 
-def across(sheet: Sheet) -> Mapping[int, Sequence[tuple[int, int]]]:
+def horizontal_merges(sheet: Sheet) -> Mapping[int, Sequence[tuple[int, int]]]:
     """Return the first and last column of each horizontally merged area, by row."""
     spans = defaultdict(list)
     for area in sheet.merged:
@@ -18,21 +18,21 @@ def across(sheet: Sheet) -> Mapping[int, Sequence[tuple[int, int]]]:
     return spans
 
 
-def down(sheet: Sheet) -> Mapping[tuple[int, int], int]:
+def vertical_merges(sheet: Sheet) -> Mapping[tuple[int, int], int]:
     """Return the last row of each vertically merged area, by the row and column of its first cell."""
     return {
         (area.first_row, area.first_column): area.last_row for area in sheet.merged if area.last_row > area.first_row
     }
 
 
-def covered(sheet: Sheet) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
+def find_covered_cells(sheet: Sheet) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the non-empty cells underneath merged cells: those that add nothing to the visible value, and the rest."""
     row_numbers = [row.number for row in sheet.rows]
     copies = list[tuple[int, int]]()
     others = list[tuple[int, int]]()
-    last_merged_rows = [0] * MOST_COLUMNS  # Skipping overlapping areas keeps the work linear.
+    last_merged_rows = [0] * MAX_COLUMNS  # Skipping overlapping areas keeps the work linear.
     for area in sorted(sheet.merged, key=lambda area: area.first_row):
-        columns = slice(area.first_column, min(area.last_column + 1, MOST_COLUMNS))
+        columns = slice(area.first_column, min(area.last_column + 1, MAX_COLUMNS))
         if max(last_merged_rows[columns], default=area.first_row) >= area.first_row:
             continue
         last_merged_rows[columns] = [area.last_row] * len(last_merged_rows[columns])
@@ -41,7 +41,7 @@ def covered(sheet: Sheet) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]
             for column, value in enumerate(row.values[columns], area.first_column):
                 if (row.number, column) == (area.first_row, area.first_column):
                     visible = value
-                elif value is not None and shown(value).strip():
+                elif value is not None and format_cell_value(value).strip():
                     cells = copies if value in (visible, 0) else others
                     cells.append((row.number, column))
     return copies, others
@@ -52,7 +52,7 @@ def filled_down(sheet: Sheet) -> Mapping[tuple[int, int], Value]:
     row_numbers = [row.number for row in sheet.rows]
     values: dict[tuple[int, int], Value] = {}
     last_merged_rows: dict[int, int] = {}  # An area that overlaps an earlier one is ignored.
-    for (first_row, column), last_row in sorted(down(sheet).items()):
+    for (first_row, column), last_row in sorted(vertical_merges(sheet).items()):
         if first_row <= last_merged_rows.get(column, 0):
             continue
         last_merged_rows[column] = last_row

@@ -14,7 +14,7 @@ _NOTE: Final = re.compile(
     re.IGNORECASE,
 )
 _SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
-_FEW: Final = 2  # The number of filled cells that a note or a signature row can have.
+_MAX_NOTE_CELLS: Final = 2  # The number of filled cells that a note or a signature row can have.
 TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม(?P<of>.*)|(?:grand|sub)?\s?total.*|(?:จำนวน)?ทั้ง(?:หมด|สิ้น).*", re.IGNORECASE)
 
 
@@ -22,7 +22,7 @@ def is_note(texts: Sequence[str]) -> bool:
     """Return whether a row is a note or a separator made of punctuation."""
     if len(texts) == 1 and not any(map(str.isalnum, texts[0])):
         return True
-    return (len(texts) <= _FEW or texts[0].endswith(":")) and _NOTE.match(canonical(texts[0])) is not None
+    return (len(texts) <= _MAX_NOTE_CELLS or texts[0].endswith(":")) and _NOTE.match(canonical(texts[0])) is not None
 
 
 def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
@@ -30,6 +30,6 @@ def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
 
     The row must be short, and must either start the block or follow its start (`is_signed`).
     """
-    if len(texts) > _FEW or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
+    if len(texts) > _MAX_NOTE_CELLS or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
         return False
     return is_signed or any(_SIGNATURE.match(canonical(text)) for text in texts)

@@ -7,21 +7,21 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.sheets import Row, Value, shown
+from workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
 
 _IGNORED: Final = re.compile(r"\s|\(ต่อ\)")
 _MIN_CELLS: Final = 3
-_LONGEST: Final = 200
+_MAX_HEADING_LENGTH: Final = 200
 
 
 class RepeatedHeader:
     """Finds the runs of rows in which every cell repeats a heading of its own column."""
 
-    def __init__(self, rows: Sequence[Row], header: range) -> None:
+    def __init__(self, rows: Sequence[SheetRow], header: range) -> None:
         self._rows = rows
         self._header = header
         self._cells = {cell for index in header for cell in heading_cells(rows[index])}
-        self._has_numbers = {column for column, key in self._cells if not any(map(str.isalpha, key))}
+        self._columns_with_numeric_heading = {column for column, key in self._cells if not any(map(str.isalpha, key))}
 
     def partial_from(self, starts: range, fields: Sequence[Collection[str]]) -> range | None:
         """Return the first repetition that lacks some cells.
@@ -29,7 +29,7 @@ class RepeatedHeader:
         `fields` lists, for each row of the sheet, the fields whose headings appear in that row.
         """
         for start in starts:
-            repetition = self._run(start)
+            repetition = self._repetition_at(start)
             if repetition and len({cell for index in repetition for cell in heading_cells(self._rows[index])}) < len(
                 self._cells
             ):
@@ -38,15 +38,15 @@ class RepeatedHeader:
                     return repetition
         return None
 
-    def rows_below(self) -> Iterator[Row]:
+    def rows_below(self) -> Iterator[SheetRow]:
         """Yield the rows of all repetitions."""
         index = self._header.stop
         while self._cells and index < len(self._rows):
-            repetition = self._run(index)
+            repetition = self._repetition_at(index)
             yield from (self._rows[row_index] for row_index in repetition)
             index += len(repetition) or 1
 
-    def _run(self, start: int) -> range:
+    def _repetition_at(self, start: int) -> range:
         """Return the indexes of the rows from `start` that repeat the header. The range may be empty."""
         end = start
         limit = min(start + len(self._header), len(self._rows))
@@ -58,9 +58,11 @@ class RepeatedHeader:
         is_enough = len(keys) >= max(2, min(_MIN_CELLS, len(self._cells) - 1))
         return range(start, end if is_enough and any(map(str.isalpha, "".join(keys))) else start)
 
-    def _repeats(self, row: Row) -> bool:
+    def _repeats(self, row: SheetRow) -> bool:
         first_column = next((column for column, value in enumerate(row.values) if value is not None), 0)
-        if not row.values or (not isinstance(row.values[first_column], str) and first_column not in self._has_numbers):
+        if not row.values or (
+            not isinstance(row.values[first_column], str) and first_column not in self._columns_with_numeric_heading
+        ):
             return False
         return all(cell in self._cells for cell in heading_cells(row))
 
@@ -72,10 +74,14 @@ class RepeatedHeader:
         return len(fields[index]) > 1 or (len(keys) == 1 and bool(fields[index])) or all("บาท" in key for key in keys)
 
 
-def heading_cells(row: Row) -> Iterator[tuple[int, str]]:
+def heading_cells(row: SheetRow) -> Iterator[tuple[int, str]]:
     """Yield the filled cells of a row by column, in the form in which a page header is compared with the first."""
-    return ((column, key) for column, value in enumerate(row.values) if value is not None and (key := _key(value)))
+    return (
+        (column, key)
+        for column, value in enumerate(row.values)
+        if value is not None and (key := _comparison_key(value))
+    )
 
 
-def _key(value: Value) -> str:
-    return _IGNORED.sub("", canonical(shown(value)[:_LONGEST])).lower()
+def _comparison_key(value: Value) -> str:
+    return _IGNORED.sub("", canonical(format_cell_value(value)[:_MAX_HEADING_LENGTH])).lower()

@@ -6,14 +6,14 @@ import re
 from typing import Final
 
 from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.core.personal_data.numbers import Kind
+from workflows.core.personal_data.numbers import PersonalNumberKind
 from workflows.core.thai import canonical, tidy
 
-PLACEHOLDERS: Final = {Kind.ID_NUMBER: "[ไม่แสดงเลขบัตร]", Kind.PHONE: "[ไม่แสดงเบอร์โทร]"}
+PLACEHOLDERS: Final = {PersonalNumberKind.ID_NUMBER: "[ไม่แสดงเลขบัตร]", PersonalNumberKind.PHONE: "[ไม่แสดงเบอร์โทร]"}
 """The texts that replace such numbers in a stored sheet. `find_number` reports them like real numbers."""
 # A quick test for nine digits, which rules out most cells.
-_LONG_ENOUGH: Final = re.compile(r"\d(?:\D{0,3}\d){8}")
-_CALLED: Final = r"(?:(?:เบอร์|หมายเลข)?(?:โทรศัพท์|โทร|มือถือ|tel|phone)?\s*[.:]?)"
+_NINE_DIGITS: Final = re.compile(r"\d(?:\D{0,3}\d){8}")
+_NUMBER_LABEL: Final = r"(?:(?:เบอร์|หมายเลข)?(?:โทรศัพท์|โทร|มือถือ|tel|phone)?\s*[.:]?)"
 _HEADINGS: Final = (
     (
         re.compile(r"(?:เลข|หมายเลข|บัตร|รหัส)(?:ประจำตัว|บัตร)*ประชาชน|13หลัก|citizenid|nationalid|idcard|^idno"),
@@ -23,27 +23,34 @@ _HEADINGS: Final = (
 )
 
 
-def find_number(text: str) -> tuple[Kind, str] | None:
+def find_number(text: str) -> tuple[PersonalNumberKind, str] | None:
     """Return the kind and text of the first ID or phone number in a text, with Arabic digits."""
-    if _LONG_ENOUGH.search(text) is None:
+    if _NINE_DIGITS.search(text) is None:
         if "[" not in text:
             return None
         return next(((kind, placeholder) for kind, placeholder in PLACEHOLDERS.items() if placeholder in text), None)
-    return next(((Kind(kind), piece) for piece, kind in PLAN_TEXT.pieces(canonical(text)) if kind), None)
+    return next(
+        ((PersonalNumberKind(kind), piece) for piece, kind in PLAN_TEXT.split_by_data_kind(canonical(text)) if kind),
+        None,
+    )
 
 
 def mask_numbers(text: str) -> str:
     """Return a text with a placeholder for each phone or ID number."""
-    if _LONG_ENOUGH.search(text) is None:
+    if _NINE_DIGITS.search(text) is None:
         return text
-    return "".join(PLACEHOLDERS[Kind(kind)] if kind else piece for piece, kind in PLAN_TEXT.pieces(text))
+    return "".join(
+        PLACEHOLDERS[PersonalNumberKind(kind)] if kind else piece for piece, kind in PLAN_TEXT.split_by_data_kind(text)
+    )
 
 
 def without_number(text: str, number: str) -> str:
     """Remove a personal number from a text, together with its label and brackets."""
-    return tidy(re.sub(rf"\(?\s*{_CALLED}\s*{re.escape(number)}\s*\)?", " ", canonical(text), flags=re.IGNORECASE))
+    return tidy(
+        re.sub(rf"\(?\s*{_NUMBER_LABEL}\s*{re.escape(number)}\s*\)?", " ", canonical(text), flags=re.IGNORECASE)
+    )
 
 
-def kind_of_heading(heading: str) -> Kind | None:
+def kind_of_heading(heading: str) -> PersonalNumberKind | None:
     """Return the kind of personal number that a normalised heading names (see `tables.plain_heading`)."""
-    return next((Kind(kind) for pattern, kind in _HEADINGS if pattern.search(heading)), None)
+    return next((PersonalNumberKind(kind) for pattern, kind in _HEADINGS if pattern.search(heading)), None)

@@ -12,23 +12,23 @@ from typing import Final
 
 from workflows.core.numbers import format_plain
 
-MOST_ROWS: Final = 50_000
+MAX_ROWS: Final = 50_000
 """The limit on non-empty rows in all sheets of a file together."""
-MOST_COLUMNS: Final = 200
-LARGEST: Final = 60_000_000
+MAX_COLUMNS: Final = 200
+MAX_FILE_BYTES: Final = 60_000_000
 """The size limit of a file. For an archive, it also limits the unpacked size of all parts that are read."""
-ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
+FORMULA_ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
 """The texts that a failed formula displays."""
-_WIDE: Final = re.compile("[\uff01-\uff5e]")
+_FULL_WIDTH: Final = re.compile("[\uff01-\uff5e]")
 _MAX_LISTED: Final = 20
-_WIDER_BY: Final = 0xFEE0
+_FULL_WIDTH_OFFSET: Final = 0xFEE0
 
 Value = str | int | float | dt.date | None
 """The displayed value of a cell: 12.5 for 12.5 %, and a datetime if the cell has a time of day."""
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class SheetRow:
     """A non-empty row of a sheet."""
 
     number: int  # from 1
@@ -36,7 +36,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Area:
+class CellRange:
     """A rectangle of cells, such as a merged area.
 
     Rows count from 1 and columns from 0. Both ends are inclusive.
@@ -59,7 +59,7 @@ class MarkKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class MarkedCell:
     """A cell whose formatting affects how it is read."""
 
     row: int
@@ -68,7 +68,7 @@ class Mark:
 
 
 @dataclass(frozen=True, slots=True)
-class Scale:
+class ScaledCell:
     """A cell whose number format shows thousands or millions. The row holds the number that is shown."""
 
     row: int
@@ -83,21 +83,21 @@ class Sheet:
     """One sheet; empty rows are left out."""
 
     name: str | None  # None for file formats that have no sheets.
-    rows: Sequence[Row]
-    merged: Sequence[Area] = ()
+    rows: Sequence[SheetRow]
+    merged: Sequence[CellRange] = ()
     hidden_columns: Collection[int] = field(default=frozenset())  # from 0
     hidden_rows: Collection[int] = field(default=frozenset())  # from 1
     uncomputed: Sequence[tuple[int, int]] = ()
     """The row and column of each formula that was saved without its value. These cells are empty."""
-    marks: Sequence[Mark] = ()
-    scales: Sequence[Scale] = ()
+    marks: Sequence[MarkedCell] = ()
+    scales: Sequence[ScaledCell] = ()
     bold_rows: Collection[int] = field(default=frozenset())
     """The rows whose longest text is bold."""
     delimiter: str = ""  # Set only for a CSV file.
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
+class OpenedFile:
     """The visible sheets of a file, and the names of its hidden sheets that have content."""
 
     sheets: list[Sheet]
@@ -106,14 +106,14 @@ class Opened:
     """For a masked opinion list: the hashes of the original texts, by which a repeated import is recognised."""
 
 
-def narrow(text: str) -> str:
+def normalize_full_width(text: str) -> str:
     """Replace full-width digits, letters and punctuation with their ASCII equivalents."""
-    if text.isascii() or not _WIDE.search(text):
+    if text.isascii() or not _FULL_WIDTH.search(text):
         return text
-    return _WIDE.sub(lambda match: chr(ord(match[0]) - _WIDER_BY), text)
+    return _FULL_WIDTH.sub(lambda match: chr(ord(match[0]) - _FULL_WIDTH_OFFSET), text)
 
 
-def letters(column: int) -> str:
+def column_to_letters(column: int) -> str:
     """Return Excel's name for a zero-based column index: A, B, … Z, AA."""
     name = ""
     column += 1
@@ -123,7 +123,7 @@ def letters(column: int) -> str:
     return name
 
 
-def listed(names: Sequence[str]) -> str:
+def join_truncated(names: Sequence[str]) -> str:
     """Return the first few names of cells or rows, and how many more there are."""
     omitted = len(names) - _MAX_LISTED
     return ", ".join(names[:_MAX_LISTED]) + (f" … (+{omitted})" if omitted > 0 else "")
@@ -134,7 +134,7 @@ def rescaled(number: float, multiplier: int, divisor: int) -> float:
     return float(Decimal(repr(number)) * multiplier / divisor)
 
 
-def shown(value: Value) -> str:
+def format_cell_value(value: Value) -> str:
     """Return a value as text: dates as 2027-04-13, whole numbers without a point."""
     if value is None:
         return ""

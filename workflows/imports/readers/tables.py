@@ -13,30 +13,30 @@ from typing import Final
 
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.merged_cells import across, down
+from workflows.imports.readers.merged_cells import horizontal_merges, vertical_merges
 from workflows.imports.readers.page_headers import RepeatedHeader
-from workflows.imports.readers.sheets import Row, Sheet, letters, shown
+from workflows.imports.readers.sheets import Sheet, SheetRow, column_to_letters, format_cell_value
 
 FieldOf = Callable[[str], str | None]
 """Returns the field for a heading, which it receives in normalised form (see `plain_heading`)."""
 
-IsLine = Callable[[Row], bool]
+IsDataRow = Callable[[SheetRow], bool]
 
-OF_YEAR: Final = "year:"
+YEAR_FIELD_PREFIX: Final = "year:"
 """The prefix of the field of a column that holds one year, as in `year:2028`."""
 
-_HIGHEST: Final = 4
-_HIGHEST_OF_FIGURES: Final = 10  # Yearbooks put each line of a bilingual heading in its own row.
-_LONGEST: Final = 120
-_SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
+_MAX_HEADER_ROWS: Final = 4
+_MAX_STATISTICS_HEADER_ROWS: Final = 10  # Yearbooks put each line of a bilingual heading in its own row.
+_MAX_HEADING_LENGTH: Final = 120
+_NON_ALPHANUMERIC: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
-_UNIT_OF_ALL: Final = re.compile("หน่วย ?:")
-_FEWEST_NUMBERED: Final = 3
+_TABLE_UNIT_LABEL: Final = re.compile("หน่วย ?:")
+_MIN_NUMBERED_COLUMNS: Final = 3
 _GROUP_PREFIX: Final = 5  # The number of leading letters that the headings of sibling groups share.
 
 
 @dataclass(frozen=True, slots=True)
-class Column:
+class SheetColumn:
     """One column of a table."""
 
     at: int  # The index in the sheet, from 0.
@@ -51,12 +51,12 @@ class Column:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Table:
+class SheetTable:
     """A table in a sheet, with its columns, the rows below its header and the titles above it."""
 
     sheet: Sheet
-    columns: Sequence[Column]
-    rows: Sequence[Row]
+    columns: Sequence[SheetColumn]
+    rows: Sequence[SheetRow]
     above: Sequence[str] = ()
     titles: Sequence[tuple[CellRef, str]] = ()
     """The texts of `above`, with their cells."""
@@ -69,7 +69,7 @@ class Table:
 
     def subject(self, position: int) -> str:
         """Return how choices name a column: `C`, or `C40` in a different table whose header begins in row 40."""
-        return f"{letters(position)}{self.key_suffix}"
+        return f"{column_to_letters(position)}{self.key_suffix}"
 
     def heading_cell(self, position: int) -> CellRef:
         """Return the lowest filled header cell of a column, or else its first cell."""
@@ -101,17 +101,17 @@ class Table:
 
 def plain_heading(text: str) -> str:
     """Normalise a heading for lookup, leaving only lower-case letters and Arabic digits."""
-    return _SIGNS.sub("", canonical(text).lower())
+    return _NON_ALPHANUMERIC.sub("", canonical(text).lower())
 
 
 def find_tables(
     sheet: Sheet,
     field_of: FieldOf,
     is_enough: Callable[[Collection[str]], bool],
-    is_data_row: IsLine = lambda _row: False,
+    is_data_row: IsDataRow = lambda _row: False,
     *,
     labels: Collection[str] = (),
-) -> list[Table]:
+) -> list[SheetTable]:
     """Return the tables of a sheet, from top to bottom.
 
     Args:
@@ -123,15 +123,15 @@ def find_tables(
             headings, text directly above and below the figures' headings belongs to the header, and each printed page
             is a separate table with its own titles.
     """
-    headers = list(_Finder(sheet, field_of, is_enough, is_data_row, labels).heads())
+    headers = list(_HeaderFinder(sheet, field_of, is_enough, is_data_row, labels).find_headers())
     if not headers:
         return []
-    page_titles = _printed(sheet.rows[: headers[0].first])
-    blocks: list[tuple[_Head, list[Row], list[int]]] = []
+    page_titles = _repeatable_titles(sheet.rows[: headers[0].first])
+    blocks: list[tuple[_Header, list[SheetRow], list[int]]] = []
     for header, end in zip(
         headers, [*(next_header.first for next_header in headers[1:]), len(sheet.rows)], strict=True
     ):
-        rows, repeated = _body(sheet.rows[header.last + 1 : end], page_titles)
+        rows, repeated = _split_body(sheet.rows[header.last + 1 : end], page_titles)
         # The table continues on the next printed page.
         if blocks and not labels and blocks[-1][0].columns == header.columns:
             blocks[-1][1].extend(rows)
@@ -140,7 +140,7 @@ def find_tables(
             blocks.append((header, rows, repeated))
     tables = []
     for header, rows, repeated in blocks:
-        table = _table(sheet, header, rows, repeated, is_first=header is headers[0])
+        table = _build_table(sheet, header, rows, repeated, is_first=header is headers[0])
         parts = _side_by_side(header.columns)
         for columns in parts:
             span = range(columns[0].at, columns[-1].at + 1) if len(parts) > 1 else None
@@ -148,51 +148,55 @@ def find_tables(
     return tables
 
 
-def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
+def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[SheetTable]:
     """Return the table, if any, of a sheet with unknown headings. The first well-filled row is its header."""
     cell_counts = [len(_texts(row)) for row in sheet.rows]
     min_cells = max(2, max(cell_counts, default=0) // 2)
     first = next((index for index, count in enumerate(cell_counts[:-1]) if count >= min_cells), None)
     if first is None:
         return []
-    finder = _Finder(sheet, field_of, is_enough=bool, is_line=bool, labels=())
-    return [_only_table(sheet, finder.head_at(first))]
+    finder = _HeaderFinder(sheet, field_of, is_enough=bool, is_data_row=bool, labels=())
+    return [_only_table(sheet, finder.header_at(first))]
 
 
-def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> Table:
+def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> SheetTable:
     """Return the table with the given header rows. Without any, it begins below the titles."""
     header_indexes = [index for index, row in enumerate(sheet.rows) if row.number in header_rows]
     if header_indexes:
-        finder = _Finder(sheet, field_of, is_enough=bool, is_line=bool, labels=())
-        return _only_table(sheet, finder.head(header_indexes[0], header_indexes[-1]))
+        finder = _HeaderFinder(sheet, field_of, is_enough=bool, is_data_row=bool, labels=())
+        return _only_table(sheet, finder.build_header(header_indexes[0], header_indexes[-1]))
     first = next(
         (position for position, row in enumerate(sheet.rows) if row.number >= header_rows.stop and _texts(row)[1:]), 0
     )
-    return _only_table(sheet, _Head(first, first - 1, ()))
+    return _only_table(sheet, _Header(first, first - 1, ()))
 
 
-def _only_table(sheet: Sheet, header: _Head) -> Table:
+def _only_table(sheet: Sheet, header: _Header) -> SheetTable:
     """Build one table from all rows below a header."""
     copies = RepeatedHeader(sheet.rows, range(header.first, header.last + 1)).rows_below()
     header_texts = {tuple(_texts(row)) for row in (*sheet.rows[header.first : header.last + 1], *copies)}
-    rows, repeated = _body(sheet.rows[header.last + 1 :], _printed(sheet.rows[: header.first]) | header_texts)
-    return _table(sheet, header, rows, repeated, is_first=True)
+    rows, repeated = _split_body(
+        sheet.rows[header.last + 1 :], _repeatable_titles(sheet.rows[: header.first]) | header_texts
+    )
+    return _build_table(sheet, header, rows, repeated, is_first=True)
 
 
-def _table(sheet: Sheet, header: _Head, rows: Sequence[Row], repeated: Sequence[int], *, is_first: bool) -> Table:
+def _build_table(
+    sheet: Sheet, header: _Header, rows: Sequence[SheetRow], repeated: Sequence[int], *, is_first: bool
+) -> SheetTable:
     """Build a table with its titles.
 
     All rows above the first table are its titles. A later table gets only the single-cell rows directly above it.
     """
-    near = reversed(sheet.rows[max(0, header.first - _HIGHEST) : header.first])
+    near = reversed(sheet.rows[max(0, header.first - _MAX_HEADER_ROWS) : header.first])
     above = sheet.rows[: header.first] if is_first else [*takewhile(lambda row: len(_texts(row)) == 1, near)][::-1]
     titles = [
-        (CellRef(sheet.name, row.number, position), tidy(shown(value)))
+        (CellRef(sheet.name, row.number, position), tidy(format_cell_value(value)))
         for row in above
         for position, value in enumerate(row.values)
         if value is not None
     ]
-    return Table(
+    return SheetTable(
         sheet=sheet,
         columns=header.columns,
         rows=rows,
@@ -203,11 +207,11 @@ def _table(sheet: Sheet, header: _Head, rows: Sequence[Row], repeated: Sequence[
     )
 
 
-def _texts(row: Row) -> list[str]:
-    return [tidy(shown(value)) for value in row.values if value is not None]
+def _texts(row: SheetRow) -> list[str]:
+    return [tidy(format_cell_value(value)) for value in row.values if value is not None]
 
 
-def _printed(titles: Sequence[Row]) -> set[tuple[str, ...]]:
+def _repeatable_titles(titles: Sequence[SheetRow]) -> set[tuple[str, ...]]:
     """Return the rows that a further printed page may repeat. A row with a figure could be a record."""
     texts = (tuple(_texts(row)) for row in titles)
     return {
@@ -217,7 +221,7 @@ def _printed(titles: Sequence[Row]) -> set[tuple[str, ...]]:
     }
 
 
-def _body(rows: Sequence[Row], page_titles: Collection[tuple[str, ...]]) -> tuple[list[Row], list[int]]:
+def _split_body(rows: Sequence[SheetRow], page_titles: Collection[tuple[str, ...]]) -> tuple[list[SheetRow], list[int]]:
     """Return the rows of a table's body, and the numbers of the rows that each printed page repeats."""
     widths = {len(texts) for texts in page_titles}
     body = []
@@ -233,7 +237,7 @@ def _body(rows: Sequence[Row], page_titles: Collection[tuple[str, ...]]) -> tupl
             is_page_title = (
                 len(_texts(rows[index + 1])) == 1
             )  # Otherwise the group that the title began continues here.
-        if is_page_title or (is_top and _numbers_columns(row)):
+        if is_page_title or (is_top and _is_column_numbering(row)):
             repeated.append(row.number)
         else:
             body.append(row)
@@ -241,25 +245,25 @@ def _body(rows: Sequence[Row], page_titles: Collection[tuple[str, ...]]) -> tupl
     return body, repeated
 
 
-def _numbers_columns(row: Row) -> bool:
+def _is_column_numbering(row: SheetRow) -> bool:
     """Return whether a row only numbers the columns, as in (1) (2) (3)."""
     matches = [_NUMBERED.fullmatch(canonical(text)) for text in _texts(row)]
     column_numbers = [int(match[1]) if match else 0 for match in matches]
-    return len(column_numbers) >= _FEWEST_NUMBERED and column_numbers == list(range(1, len(column_numbers) + 1))
+    return len(column_numbers) >= _MIN_NUMBERED_COLUMNS and column_numbers == list(range(1, len(column_numbers) + 1))
 
 
 @dataclass(frozen=True, slots=True)
-class _Head:
+class _Header:
     first: int  # The index of the first header row.
     last: int
-    columns: Sequence[Column]
+    columns: Sequence[SheetColumn]
 
     @property
     def fields(self) -> set[str]:
         return {column.field for column in self.columns if column.field is not None and not column.is_hidden}
 
 
-class _Finder:
+class _HeaderFinder:
     """Finds the headers in a sheet. See `find_tables` for the arguments."""
 
     def __init__(
@@ -267,34 +271,34 @@ class _Finder:
         sheet: Sheet,
         field_of: FieldOf,
         is_enough: Callable[[Collection[str]], bool],
-        is_line: IsLine,
+        is_data_row: IsDataRow,
         labels: Collection[str],
     ) -> None:
-        self._is_line = is_line
+        self._is_data_row = is_data_row
         self._labels = labels
         self._sheet = sheet
         self._is_enough = is_enough
-        self._across = across(sheet)
-        self._down = down(sheet)
+        self._horizontal_merges = horizontal_merges(sheet)
+        self._vertical_merges = vertical_merges(sheet)
         self._field_of = cache(lambda text: field_of(plain_heading(text)) if text else None)
 
-    def heads(self) -> Iterator[_Head]:
+    def find_headers(self) -> Iterator[_Header]:
         rows = self._sheet.rows
-        fields_by_row = [self._known_in(row) for row in rows]
+        fields_by_row = [self._fields_in_row(row) for row in rows]
         index = first_free_row = 0
         repeats: RepeatedHeader | None = None
-        columns: Sequence[Column] = ()
+        columns: Sequence[SheetColumn] = ()
         while index < len(rows):
-            nearby_fields = fields_by_row[index] and set().union(*fields_by_row[index : index + _HIGHEST])
-            header = self._head_from(index) if nearby_fields and self._is_enough(nearby_fields) else None
+            nearby_fields = fields_by_row[index] and set().union(*fields_by_row[index : index + _MAX_HEADER_ROWS])
+            header = self._best_header_from(index) if nearby_fields and self._is_enough(nearby_fields) else None
             if repeats and (
                 repetition := repeats.partial_from(
                     range(index, header.first + 1 if header else index + 1), fields_by_row
                 )
             ):
-                header = _Head(repetition[0], repetition[-1], columns)
+                header = _Header(repetition[0], repetition[-1], columns)
             elif header is not None:
-                header = self._with_words_of_figures(header, first_free_row) if self._labels else header
+                header = self._with_figure_labels(header, first_free_row) if self._labels else header
                 repeats = RepeatedHeader(rows, range(header.first, header.last + 1))
                 columns = header.columns
             if header is not None:
@@ -303,65 +307,75 @@ class _Finder:
                 first_free_row = header.last + 1
             index += 1
 
-    def head_at(self, index: int) -> _Head:
-        return self._with_all_below(self.head(index, index))
+    def header_at(self, index: int) -> _Header:
+        return self._with_merged_rows(self.build_header(index, index))
 
-    def _known_in(self, row: Row) -> set[str]:
+    def _fields_in_row(self, row: SheetRow) -> set[str]:
         """Return the fields whose headings occur in a row. Rows of people or projects have hardly any."""
         if self._labels:
-            texts = [] if self._is_line(row) else _texts(row)
+            texts = [] if self._is_data_row(row) else _texts(row)
         else:
             texts = [value for value in row.values if isinstance(value, str)]
-        return {field for text in texts if len(text) <= _LONGEST and (field := self._field_of(text)) is not None}
+        return {
+            field for text in texts if len(text) <= _MAX_HEADING_LENGTH and (field := self._field_of(text)) is not None
+        }
 
-    def _head_from(self, index: int) -> _Head | None:
+    def _best_header_from(self, index: int) -> _Header | None:
         """Return the header starting at or just below a row that has the most fields in the fewest rows."""
         rows = self._sheet.rows
         data_rows = {
-            position for position in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[position])
+            position
+            for position in range(index, min(index + 2 * _MAX_HEADER_ROWS, len(rows)))
+            if self._is_data_row(rows[position])
         }
-        end = min(index + _HIGHEST, len(rows))
+        end = min(index + _MAX_HEADER_ROWS, len(rows))
         is_above_figures = self._labels and index + 1 in data_rows and len(_texts(rows[index])) > 1
-        if is_above_figures and self._is_enough(self._known_in(rows[index])):
+        if is_above_figures and self._is_enough(self._fields_in_row(rows[index])):
             end = index + 1  # Any headings below these figures belong to another table.
         candidates = [
-            self.head(first, last)
+            self.build_header(first, last)
             for first in range(index, end)
-            for last in range(first, min(first + _HIGHEST, len(self._sheet.rows)))
+            for last in range(first, min(first + _MAX_HEADER_ROWS, len(self._sheet.rows)))
             if data_rows.isdisjoint(range(first, last + 1))
-            and not any(self._is_filled_in(first, row) for row in range(first + 1, last + 1))
+            and not any(self._starts_body(first, row) for row in range(first + 1, last + 1))
         ]
         best = max(
             candidates, key=lambda header: (len(header.fields), header.first - header.last, -header.first), default=None
         )
         if best is None or not self._is_enough(best.fields):
             return None
-        return self._with_all_below(best)
+        return self._with_merged_rows(best)
 
-    def _is_filled_in(self, first: int, row: int) -> bool:
+    def _starts_body(self, first: int, row: int) -> bool:
         """Return whether a row below a header starts the body, because few of its cells are headings."""
         above = self._sheet.rows[first].values
         values = self._sheet.rows[row].values
-        fields = [self._field_of(tidy(shown(value))) if len(shown(value)) <= _LONGEST else None for value in values]
+        fields = [
+            self._field_of(tidy(format_cell_value(value)))
+            if len(format_cell_value(value)) <= _MAX_HEADING_LENGTH
+            else None
+            for value in values
+        ]
         filled = sum(
-            value is not None and field is None and self._field_of(tidy(shown(above[position]))) is not None
+            value is not None and field is None and self._field_of(tidy(format_cell_value(above[position]))) is not None
             for position, (value, field) in enumerate(zip(values, fields, strict=True))
             if position < len(above) and above[position] is not None
         )
         return filled > 0 and filled >= sum(field is not None for field in fields)
 
-    def _with_all_below(self, header: _Head) -> _Head:
+    def _with_merged_rows(self, header: _Header) -> _Header:
         """Extend a header to the rows that its vertically merged cells cover."""
         rows = self._sheet.rows
         lowest = max(
-            (self._down.get((rows[header.first].number, column.at), 0) for column in header.columns), default=0
+            (self._vertical_merges.get((rows[header.first].number, column.at), 0) for column in header.columns),
+            default=0,
         )
         last = header.last
-        while last + 1 < len(rows) and rows[last + 1].number <= lowest and last - header.first < _HIGHEST:
+        while last + 1 < len(rows) and rows[last + 1].number <= lowest and last - header.first < _MAX_HEADER_ROWS:
             last += 1
-        return self.head(header.first, last) if last > header.last else header
+        return self.build_header(header.first, last) if last > header.last else header
 
-    def _with_words_of_figures(self, header: _Head, first_free_row: int) -> _Head:
+    def _with_figure_labels(self, header: _Header, first_free_row: int) -> _Header:
         """Extend a header to the adjacent rows that only label the figures.
 
         Such labels are measures, units, or ชาย and หญิง (male and female).
@@ -372,32 +386,32 @@ class _Finder:
             *(column.at for column in header.columns if column.field in self._labels),
         }
 
-        def is_header_row(row: Row) -> bool:
+        def is_header_row(row: SheetRow) -> bool:
             text_columns = {
-                position for position, value in enumerate(row.values) if any(map(str.isalpha, shown(value)))
+                position for position, value in enumerate(row.values) if any(map(str.isalpha, format_cell_value(value)))
             }
             has_empty_labels = not any(
-                shown(row.values[position]).strip()
+                format_cell_value(row.values[position]).strip()
                 for position in label_columns - year_columns
                 if position < len(row.values)
             )
-            is_title = any(_UNIT_OF_ALL.search(text) for text in _texts(row))
+            is_title = any(_TABLE_UNIT_LABEL.search(text) for text in _texts(row))
             is_title = is_title or (
                 0 in text_columns
-                and all(shown(row.values[position]).startswith("(") for position in text_columns - {0})
+                and all(format_cell_value(row.values[position]).startswith("(") for position in text_columns - {0})
             )
-            return len(text_columns) > 1 and has_empty_labels and not is_title and not self._is_line(row)
+            return len(text_columns) > 1 and has_empty_labels and not is_title and not self._is_data_row(row)
 
-        year_columns = {column.at for column in header.columns if (column.field or "").startswith(OF_YEAR)}
+        year_columns = {column.at for column in header.columns if (column.field or "").startswith(YEAR_FIELD_PREFIX)}
         first = header.first
         last = header.last
-        while first > first_free_row and last - first < _HIGHEST and is_header_row(rows[first - 1]):
+        while first > first_free_row and last - first < _MAX_HEADER_ROWS and is_header_row(rows[first - 1]):
             first -= 1
-        while last + 1 < len(rows) and last - first < _HIGHEST_OF_FIGURES and is_header_row(rows[last + 1]):
+        while last + 1 < len(rows) and last - first < _MAX_STATISTICS_HEADER_ROWS and is_header_row(rows[last + 1]):
             last += 1
-        return self.head(first, last)
+        return self.build_header(first, last)
 
-    def head(self, first: int, last: int) -> _Head:
+    def build_header(self, first: int, last: int) -> _Header:
         rows = self._sheet.rows[first : last + 1]
         width = max(len(row.values) for row in rows)
         levels = [self._texts(row, width, rows[number + 1 :]) for number, row in enumerate(rows)]
@@ -414,7 +428,7 @@ class _Finder:
                 is_hidden = position in self._sheet.hidden_columns
                 distinct_headings = tuple(dict.fromkeys(headings))
                 columns.append(
-                    Column(
+                    SheetColumn(
                         position,
                         " ".join(distinct_headings),
                         self._field(headings),
@@ -422,19 +436,19 @@ class _Finder:
                         levels=distinct_headings,
                     )
                 )
-        return _Head(first, last, columns)
+        return _Header(first, last, columns)
 
     def _field(self, headings: Sequence[str]) -> str | None:
         """Return a column's field. Try its lowest heading, then all headings joined, then each upper one."""
         for text in (headings[-1], " ".join(headings), *reversed(headings[:-1])):
-            if len(text) <= _LONGEST and (field := self._field_of(text)) is not None:
+            if len(text) <= _MAX_HEADING_LENGTH and (field := self._field_of(text)) is not None:
                 return field
         return None
 
-    def _texts(self, row: Row, width: int, below: Sequence[Row]) -> list[str]:
+    def _texts(self, row: SheetRow, width: int, below: Sequence[SheetRow]) -> list[str]:
         """Return the headings of a row. A heading that spans several columns is copied to each of them."""
-        texts = [tidy(shown(value)) for value in row.values] + [""] * (width - len(row.values))
-        for position, last in self._across.get(row.number, ()):
+        texts = [tidy(format_cell_value(value)) for value in row.values] + [""] * (width - len(row.values))
+        for position, last in self._horizontal_merges.get(row.number, ()):
             texts[position : last + 1] = (
                 [texts[position]] * (min(last + 1, width) - position) if position < width else []
             )
@@ -449,7 +463,7 @@ class _Finder:
         return texts
 
 
-def _side_by_side(columns: Sequence[Column]) -> list[Sequence[Column]]:
+def _side_by_side(columns: Sequence[SheetColumn]) -> list[Sequence[SheetColumn]]:
     """Split the columns into several tables if the same fields are repeated side by side."""
     known = [column for column in columns if column.field is not None and not column.is_hidden]
     fields = [column.field for column in known]

@@ -20,12 +20,12 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.states import DeliveryState
 
-_D: Final = Delivery.__table__.c
-_N: Final = Notification.__table__.c
+_DELIVERY: Final = Delivery.__table__.c
+_NOTIFICATION: Final = Notification.__table__.c
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Enclosed:
+class ConfidentialEmail:
     """An email to one person. The caller encrypts `enclosed`, and the worker that sends the email decrypts it."""
 
     person_id: str
@@ -34,12 +34,12 @@ class Enclosed:
     enclosed: str
 
 
-def purpose_of(person_id: str) -> str:
+def encryption_purpose(person_id: str) -> str:
     """Return the encryption purpose for a recipient, so that the content cannot be decrypted for anyone else."""
     return f"letter to {person_id}"
 
 
-def send_enclosed(session: Session, emails: Sequence[Enclosed], *, now: dt.datetime) -> None:
+def queue_confidential_emails(session: Session, emails: Sequence[ConfidentialEmail], *, now: dt.datetime) -> None:
     """Queue emails that supersede abandoned ones of the same kind. Their notifications are stored as read."""
     if not emails:
         return
@@ -55,7 +55,9 @@ def send_enclosed(session: Session, emails: Sequence[Enclosed], *, now: dt.datet
         }
         for email in emails
     ]
-    notification_ids = {(row.person_id, row.kind): row.id for row in session.execute(_TELL, notification_rows)}
+    notification_ids = {
+        (row.person_id, row.kind): row.id for row in session.execute(_INSERT_NOTIFICATIONS, notification_rows)
+    }
     delivery_rows = [
         {
             "notification_id": notification_ids[email.person_id, str(email.kind)],
@@ -75,18 +77,25 @@ def send_enclosed(session: Session, emails: Sequence[Enclosed], *, now: dt.datet
     ]
     session.execute(insert(Delivery), delivery_rows)
     same_recipients_and_kinds = (
-        _D.person_id.in_({email.person_id for email in emails}),
-        _D.kind.in_({str(email.kind) for email in emails}),
+        _DELIVERY.person_id.in_({email.person_id for email in emails}),
+        _DELIVERY.kind.in_({str(email.kind) for email in emails}),
     )
-    update_abandoned = update(Delivery).where(_D.state == str(DeliveryState.DEAD), *same_recipients_and_kinds)
+    update_abandoned = update(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD), *same_recipients_and_kinds)
     session.execute(update_abandoned.values(state=str(DeliveryState.REPEATED)))
 
 
-def take_back_enclosed(session: Session, persons: Collection[str], kind: MessageKind) -> None:
+def cancel_confidential_emails(session: Session, persons: Collection[str], kind: MessageKind) -> None:
     """Cancel the queued emails of one kind, because their links are no longer valid."""
-    waiting = (WAITING, _D.state == str(DeliveryState.WAITING), _D.kind == str(kind), _D.person_id.in_(set(persons)))
+    waiting = (
+        WAITING,
+        _DELIVERY.state == str(DeliveryState.WAITING),
+        _DELIVERY.kind == str(kind),
+        _DELIVERY.person_id.in_(set(persons)),
+    )
     dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "enclosed": None, "trouble": "replaced"}
     session.execute(update(Delivery).where(*waiting).values(**dropped))
 
 
-_TELL: Final = insert(Notification).returning(_N.id, _N.person_id, _N.kind)
+_INSERT_NOTIFICATIONS: Final = insert(Notification).returning(
+    _NOTIFICATION.id, _NOTIFICATION.person_id, _NOTIFICATION.kind
+)

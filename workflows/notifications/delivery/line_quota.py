@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel, drop, hold, put_off
+from workflows.notifications.delivery.dispatch import Parcel, drop_parcel, extend_lease, record_delivery_failure
 from workflows.notifications.delivery.log import queue_copies
-from workflows.notifications.kinds import MessageKind, reaches_who_left
+from workflows.notifications.kinds import MessageKind, is_sent_after_departure
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Delivery
-from workflows.notifications.preferences import NOWHERE, reach_of
+from workflows.notifications.preferences import IN_APP_ONLY, load_recipient_settings
 from workflows.notifications.states import DeliveryState
 from workflows.organization.approvals.notices import approvers
 from workflows.organization.roles import ADMIN
@@ -31,16 +31,20 @@ def reroute(session: Session, parcel: Parcel, offered: Collection[Channel], *, n
 
     Without such a channel the delivery fails, and an administrator can resend it later.
     """
-    if hold(session, parcel, until=parcel.until) is None:  # another worker has taken it over
+    if extend_lease(session, parcel, until=parcel.until) is None:  # another worker has taken it over
         return
-    include_departed = {parcel.person for message in parcel.messages if reaches_who_left(message.kind, message.facts)}
-    recipient = reach_of(session, [parcel.person], now, left_too=include_departed).get(parcel.person, NOWHERE)
+    include_departed = {
+        parcel.person for message in parcel.messages if is_sent_after_departure(message.kind, message.facts)
+    }
+    recipient = load_recipient_settings(session, [parcel.person], now, include_departed=include_departed).get(
+        parcel.person, IN_APP_ONLY
+    )
     channel = next((fallback for fallback in _FALLBACKS if fallback in offered and fallback in recipient.open), None)
     if channel is None:
-        put_off(session, parcel, QUOTA_EXHAUSTED, now=now, final=True)
+        record_delivery_failure(session, parcel, QUOTA_EXHAUSTED, now=now, final=True)
     else:
         _queue_missing(session, parcel, channel, now)
-        drop(session, parcel, _REROUTED)
+        drop_parcel(session, parcel, _REROUTED)
     _notify_administrators(session, now)
 
 

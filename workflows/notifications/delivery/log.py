@@ -15,16 +15,16 @@ from engine import Actor
 from workflows.core.calendar import moment_of
 from workflows.core.errors import DomainError
 from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import OF_ACCOUNTS
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.states import DeliveryState
 
-LONGEST_PAGE: Final = 200
-_D: Final = Delivery.__table__.c
-_UNDER_WAY: Final = dt.timedelta(days=31)
+MAX_PAGE_SIZE: Final = 200
+_DELIVERY: Final = Delivery.__table__.c
+_MAX_DELIVERY_TIME: Final = dt.timedelta(days=31)
 """An upper bound, since digests wait only for the next working day and retries end after a few days."""
-_MOMENT: Final = dt.timedelta(microseconds=1)
-_OF_SETTINGS: Final = (
+_MICROSECOND: Final = dt.timedelta(microseconds=1)
+_CONFIGURATION_FAILURES: Final = (
     "mail_policy",
     "no_access",
     "oauth_not_offered",
@@ -71,18 +71,20 @@ def find_deliveries(
     """Return deliveries, the newest first. `before` is the ID of the last delivery on the previous page."""
     query = select(Delivery)
     if criteria.state is not None:
-        query = query.where(_D.state == str(criteria.state))
+        query = query.where(_DELIVERY.state == str(criteria.state))
     if criteria.channel is not None:
-        query = query.where(_D.channel == str(criteria.channel))
+        query = query.where(_DELIVERY.channel == str(criteria.channel))
     if criteria.persons is not None:
-        query = query.where(_D.person_id.in_(set(criteria.persons)))
+        query = query.where(_DELIVERY.person_id.in_(set(criteria.persons)))
     if criteria.day is not None:
         begin, end = (moment_of(criteria.day + dt.timedelta(days=days), dt.time.min) for days in (0, 1))
-        created_in_range = _D.created_at >= begin - _UNDER_WAY, _D.created_at < end
-        query = query.where(*created_in_range, func.coalesce(_D.sent_at, _D.created_at).between(begin, end - _MOMENT))
+        created_in_range = _DELIVERY.created_at >= begin - _MAX_DELIVERY_TIME, _DELIVERY.created_at < end
+        query = query.where(
+            *created_in_range, func.coalesce(_DELIVERY.sent_at, _DELIVERY.created_at).between(begin, end - _MICROSECOND)
+        )
     if before is not None:
-        query = query.where(_D.id < before)
-    return session.scalars(query.order_by(_D.id.desc()).limit(max(1, min(limit, LONGEST_PAGE)))).all()
+        query = query.where(_DELIVERY.id < before)
+    return session.scalars(query.order_by(_DELIVERY.id.desc()).limit(max(1, min(limit, MAX_PAGE_SIZE)))).all()
 
 
 def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapping[str, object]]:
@@ -95,26 +97,28 @@ def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapp
 
 def count_dead(session: Session) -> int:
     """Count the abandoned deliveries, which failed and are no longer retried."""
-    dead = select(func.count()).select_from(Delivery).where(_D.state == str(DeliveryState.DEAD))
+    dead = select(func.count()).select_from(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD))
     return int(session.scalar(dead) or 0)
 
 
-def trouble_of(code: str, answer: str) -> str:
+def encode_failure(code: str, answer: str) -> str:
     """Return a failure as it is stored: its code, a space and any status codes from the mail server."""
     return f"{code} {answer}".strip()
 
 
-def refusals(session: Session) -> tuple[int, str]:
+def count_refused_deliveries(session: Session) -> tuple[int, str]:
     """Count the queued deliveries that were refused rather than deferred (4xx), and return one's failure code."""
-    is_refused = _D.trouble.like(trouble_of("%", "5%")) | _D.trouble.like(trouble_of("oauth_refused", "%"))
-    is_refused |= _D.trouble.in_(_OF_SETTINGS)
-    count, trouble = session.execute(select(func.count(), func.min(_D.trouble)).where(WAITING, is_refused)).one()
+    is_refused = _DELIVERY.trouble.like(encode_failure("%", "5%")) | _DELIVERY.trouble.like(
+        encode_failure("oauth_refused", "%")
+    )
+    is_refused |= _DELIVERY.trouble.in_(_CONFIGURATION_FAILURES)
+    count, trouble = session.execute(select(func.count(), func.min(_DELIVERY.trouble)).where(WAITING, is_refused)).one()
     return count, trouble or ""
 
 
-def on_their_way(session: Session, now: dt.datetime) -> tuple[int, dt.datetime | None]:
+def count_overdue_deliveries(session: Session, now: dt.datetime) -> tuple[int, dt.datetime | None]:
     """Return the number of overdue deliveries, attempted or not, and when the oldest was due."""
-    first_due_at = func.coalesce(_D.packed_at, _D.due_at)
+    first_due_at = func.coalesce(_DELIVERY.packed_at, _DELIVERY.due_at)
     count, oldest = session.execute(
         select(func.count(), func.min(first_due_at)).where(WAITING, first_due_at <= now)
     ).one()
@@ -123,7 +127,7 @@ def on_their_way(session: Session, now: dt.datetime) -> tuple[int, dt.datetime |
 
 def waiting_since(session: Session, now: dt.datetime) -> dt.datetime | None:
     """Return when the oldest overdue delivery was due, or None if there is none."""
-    return on_their_way(session, now)[1]
+    return count_overdue_deliveries(session, now)[1]
 
 
 def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.datetime) -> int:
@@ -141,14 +145,16 @@ def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.date
         raise DeliveryNotFound(f"Expected a delivery, but {delivery_id} is none.", delivery=delivery_id)
     if delivery.state == DeliveryState.WAITING:
         raise StillOnItsWay(f"Expected a delivery that has ended, but {delivery_id} is on its way.")
-    if delivery.kind in OF_ACCOUNTS:
+    if delivery.kind in ACCOUNT_MESSAGE_KINDS:
         raise NothingEnclosed(f"Expected a letter that can be sent once more, but {delivery_id} enclosed a link.")
     parcel = delivery.parcel or delivery.id
-    originals = session.scalars(select(Delivery).where(_D.parcel == parcel).order_by(_D.id).with_for_update()).all()
+    originals = session.scalars(
+        select(Delivery).where(_DELIVERY.parcel == parcel).order_by(_DELIVERY.id).with_for_update()
+    ).all()
     new_parcel_id = queue_copies(
         session, originals or [delivery], Channel(delivery.channel), now=now, asked_by=actor.id
     )
-    dead = (_D.parcel == parcel, _D.state == str(DeliveryState.DEAD))
+    dead = (_DELIVERY.parcel == parcel, _DELIVERY.state == str(DeliveryState.DEAD))
     session.execute(update(Delivery).where(*dead).values(state=str(DeliveryState.REPEATED)))
     return new_parcel_id
 
@@ -177,6 +183,6 @@ def queue_copies(
         }
         for row in deliveries
     ]
-    new_ids: list[int] = sorted(session.scalars(insert(Delivery).returning(_D.id), rows))
-    session.execute(update(Delivery).where(_D.id.in_(new_ids)).values(parcel=new_ids[0]))
+    new_ids: list[int] = sorted(session.scalars(insert(Delivery).returning(_DELIVERY.id), rows))
+    session.execute(update(Delivery).where(_DELIVERY.id.in_(new_ids)).values(parcel=new_ids[0]))
     return new_ids[0]

@@ -10,24 +10,26 @@ from sqlalchemy import Row
 from engine import SYSTEM
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice
-from workflows.notifications.new_tasks.models import Happening
-from workflows.organization.custom_cases import is_matter
+from workflows.notifications.new_tasks.models import TaskEventKind
+from workflows.organization.custom_cases import is_custom_case
 
 if TYPE_CHECKING:
     from engine import HistoryEntry, Instance, Task, UnitOfWork
 
-_DONE: Final = ("task_completed",)
-_LOOKED_AT: Final = 20  # Allows for steps that are completed before the worker handles the event.
+_COMPLETION_KINDS: Final = ("task_completed",)
+_HISTORY_LIMIT: Final = 20  # Allows for steps that are completed before the worker handles the event.
 
 
-def notices_of_matters(
+def build_case_notices(
     uow: UnitOfWork, events: Sequence[Row[Any]], tasks: Mapping[str, Task], *, returned_to: Collection[tuple[str, str]]
 ) -> Iterator[Notice]:
     """Yield the notices. `returned_to` holds the (person, business key) pairs already notified by a returned task."""
     for event in events:
         task = tasks.get(str(event.task_id))
-        has_ended = event.kind == Happening.ENDED
-        if not has_ended and not (task and is_matter(task.process_id, task.business_key) and is_back(uow, event, task)):
+        has_ended = event.kind == TaskEventKind.ENDED
+        if not has_ended and not (
+            task and is_custom_case(task.process_id, task.business_key) and was_returned(uow, event, task)
+        ):
             continue
         instance = uow.instances.get(str(event.instance_id))
         root = instance if instance.parent_id is None else uow.instances.get(instance.root_id)
@@ -41,16 +43,21 @@ def notices_of_matters(
                 person_id=root.started_by,
                 kind=MessageKind.OWN_MATTER,
                 key=f"matter:{root.id}:{how}:{event.at.isoformat()}",
-                facts={"business_key": root.business_key, "as": "concerned", "how": how, **_why(uow, instance, event)},
+                facts={
+                    "business_key": root.business_key,
+                    "as": "concerned",
+                    "how": how,
+                    **_cause_facts(uow, instance, event),
+                },
                 urgent=True,
             )
 
 
-def is_back(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
+def was_returned(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
     """Return whether the case was returned explicitly, or its first step has reopened after other steps."""
-    if event.kind != Happening.OPENED:
-        return bool(event.kind == Happening.SENT_BACK)
-    completions = uow.history.of_instance(task.instance_id, limit=_LOOKED_AT, kinds=_DONE)
+    if event.kind != TaskEventKind.OPENED:
+        return bool(event.kind == TaskEventKind.SENT_BACK)
+    completions = uow.history.of_instance(task.instance_id, limit=_HISTORY_LIMIT, kinds=_COMPLETION_KINDS)
     steps = [
         entry.element_id
         for entry in completions
@@ -59,19 +66,23 @@ def is_back(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
     return steps[:1] == [task.element_id] and len(set(steps)) > 1
 
 
-def _why(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[str, object]:
+def _cause_facts(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[str, object]:
     """Return the step that caused the event, with its outcome and reason. A cancelled case has only a reason."""
-    if event.kind == Happening.ENDED and instance.state == "cancelled":
+    if event.kind == TaskEventKind.ENDED and instance.state == "cancelled":
         return {"reason": instance.end_reason or ""}
-    completions = uow.history.latest(instance.id, limit=_LOOKED_AT, kinds=_DONE)
+    completions = uow.history.latest(instance.id, limit=_HISTORY_LIMIT, kinds=_COMPLETION_KINDS)
     last = next((entry for entry in completions if entry.at <= event.at), None)
     if last is None:
         return {}
     step = uow.deployments.process(instance.definition_id).elements.get(last.element_id or "")
-    return {"name": step.name if step else None, "word": _word(last), "reason": last.details.get("comment", "")}
+    return {
+        "name": step.name if step else None,
+        "word": _outcome_label(last),
+        "reason": last.details.get("comment", ""),
+    }
 
 
-def _word(completion: HistoryEntry) -> object:
+def _outcome_label(completion: HistoryEntry) -> object:
     """Return the label that the outcome had on the task's page."""
     labels = completion.details.get("words")
     return labels.get(completion.details.get("outcome")) if isinstance(labels, Mapping) else None

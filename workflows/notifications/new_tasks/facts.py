@@ -6,23 +6,23 @@ import datetime as dt
 
 from engine import Task
 from workflows.core.calendar import day_of
-from workflows.notifications.kinds import Arrival, Audience, MessageKind
+from workflows.notifications.kinds import Audience, MessageKind, NewTaskCause
 from workflows.notifications.messages import Notice
 from workflows.organization.roles import unit_of
 
 
-def key_of(task_id: str, event: int | None = None) -> str:
+def new_task_key(task_id: str, event: int | None = None) -> str:
     """Return the notification key for a new task. With an event ID, the same task can be notified again."""
     return f"task:{task_id}" if event is None else f"task:{task_id}:{event}"
 
 
-def notice(
+def build_new_task_notice(
     task: Task,
     person: str,
     group: str,
     *,
     key: str,
-    how: Arrival,
+    how: NewTaskCause,
     now: dt.datetime,
     by: str | None = None,
     reason: str = "",

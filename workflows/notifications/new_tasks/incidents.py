@@ -10,7 +10,7 @@ from sqlalchemy import Row
 from engine import IncidentState
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice
-from workflows.notifications.new_tasks.models import Happening
+from workflows.notifications.new_tasks.models import TaskEventKind
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import ADMIN
 
@@ -18,17 +18,19 @@ if TYPE_CHECKING:
     from engine import Incident, UnitOfWork
 
 
-def notices_of_incidents(uow: UnitOfWork, events: Sequence[Row[Any]]) -> Iterator[Notice]:
+def build_incident_notices(uow: UnitOfWork, events: Sequence[Row[Any]]) -> Iterator[Notice]:
     """Yield notices for incidents that are still open, at most one per hour for each error code and step."""
-    incidents = (uow.incidents.get(int(event.detail)) for event in events if event.kind == Happening.STUCK)
-    facts_by_key = dict(_told(uow, incident) for incident in incidents if incident.state is IncidentState.OPEN)
+    incidents = (uow.incidents.get(int(event.detail)) for event in events if event.kind == TaskEventKind.STUCK)
+    facts_by_key = dict(
+        _incident_key_and_facts(uow, incident) for incident in incidents if incident.state is IncidentState.OPEN
+    )
     people = sorted({holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}) if facts_by_key else []
     for key, facts in facts_by_key.items():
         for person in people:
             yield Notice(person_id=person, kind=MessageKind.STUCK, key=key, facts=facts, urgent=True)
 
 
-def _told(uow: UnitOfWork, incident: Incident) -> tuple[str, dict[str, object]]:
+def _incident_key_and_facts(uow: UnitOfWork, incident: Incident) -> tuple[str, dict[str, object]]:
     """Return the notification key and the facts for an incident."""
     instance = uow.instances.get(incident.instance_id) if incident.instance_id else None
     step = uow.deployments.process(instance.definition_id).elements.get(incident.element_id or "") if instance else None

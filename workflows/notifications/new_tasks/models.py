@@ -11,10 +11,10 @@ from engine import Base
 from workflows.core.database.columns import Key, Moment, Ref, Txt
 
 # This is a literal because a partial index serves only queries that contain the same condition.
-PUT_OFF = text("later_at IS NOT NULL")
+IS_DEFERRED = text("later_at IS NOT NULL")
 
 
-class Happening(StrEnum):
+class TaskEventKind(StrEnum):
     """A kind of event that causes a notification or makes one obsolete."""
 
     OPENED = "opened"
@@ -34,13 +34,13 @@ class Happening(StrEnum):
     LED_TO = "led_to"  # a candidate opened the task; they are notified later if it is still undone
 
 
-class ArrivalEvent(Base):
+class QueuedTaskEvent(Base):
     """A task event. The row is deleted once the people concerned have been notified."""
 
     __tablename__ = "arrival_event"
     __table_args__ = (
         # Covers the few deferred events. All others are processed in the order of their IDs.
-        Index("ix_arrival_event_later_at", "later_at", "id", sqlite_where=PUT_OFF, postgresql_where=PUT_OFF),
+        Index("ix_arrival_event_later_at", "later_at", "id", sqlite_where=IS_DEFERRED, postgresql_where=IS_DEFERRED),
     )
 
     id: Mapped[Key]

@@ -15,22 +15,22 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.notifications.new_tasks.unsignable import tell_of_unsignable
-from workflows.organization.authority import appointing
-from workflows.organization.directory.vacancies import existing
+from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
+from workflows.organization.authority import appointing_positions
+from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.geography import NATION, province_of
-from workflows.organization.positions.capacities import active_among, filled, holders_of_any
+from workflows.organization.positions.capacities import active_among, filter_filled_positions, holders_of_any
 from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import ADMIN, split_group
-from workflows.organization.safeguards.barred_signers import signs
+from workflows.organization.safeguards.barred_signers import includes_signer
 from workflows.organization.safeguards.closed_accounts import closed_among
 from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
-_LOOKED_AT: Final = 50
+_MAX_TASKS_CHECKED: Final = 50
 
 
 def is_before_any_plan(task: Task) -> bool:
@@ -38,10 +38,10 @@ def is_before_any_plan(task: Task) -> bool:
     return (task.process_id, task.element_id) == ("national-review", "close_intake")
 
 
-def may_come_on_paper(session: Session, task: Task) -> bool:
+def may_be_answered_on_paper(session: Session, task: Task) -> bool:
     """Return whether this is a data request in a single-unit installation, where agencies usually reply on paper."""
     is_request = (task.process_id, task.element_id) == ("provincial-plan", "return_data")
-    return is_request and not task.assignee and served(session) != NATION
+    return is_request and not task.assignee and served_unit_code(session) != NATION
 
 
 def persons_of(task: Task) -> tuple[str, ...]:
@@ -49,7 +49,7 @@ def persons_of(task: Task) -> tuple[str, ...]:
     return (task.assignee,) if task.assignee else tuple(task.candidate_users)
 
 
-def tell_of_nobodys(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
+def notify_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
     """Send notifications for the open tasks that nobody can take, once a day for each position."""
     active_people = active_among(session, [person for task in tasks for person in persons_of(task)], now)
     without_person = [
@@ -57,14 +57,16 @@ def tell_of_nobodys(session: Session, tasks: Collection[Task], now: dt.datetime)
     ]
     offered = [task for task in without_person if task.candidate_groups and not task.assignee]
     if without_position := [task for task in without_person if task.assignee or not task.candidate_groups]:
-        notify(session, list(_notices_of_unnamed(session, without_position, now)), now=now)
-    filled_positions = filled(session, {group for task in offered for group in task.candidate_groups}, now)
+        notify(session, list(_notices_without_position(session, without_position, now)), now=now)
+    filled_positions = filter_filled_positions(
+        session, {group for task in offered for group in task.candidate_groups}, now
+    )
     waiting = {task.candidate_groups[0]: task for task in offered if filled_positions.isdisjoint(task.candidate_groups)}
-    if waiting := {position: task for position, task in waiting.items() if not may_come_on_paper(session, task)}:
-        notify(session, list(_notices(session, waiting, now)), now=now)
+    if waiting := {position: task for position, task in waiting.items() if not may_be_answered_on_paper(session, task)}:
+        notify(session, list(_vacancy_notices(session, waiting, now)), now=now)
 
 
-def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
+def notify_vacated_positions(uow: UnitOfWork, positions: Collection[str]) -> None:
     """Send notifications for positions that have lost their last available holder while tasks are waiting."""
     from engine import TaskFilter
 
@@ -74,21 +76,23 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
     closed = closed_among(session, {holder.person for holder in holders})
     with_closed_account = {holder.position for holder in holders if holder.person in closed}
     for position in sorted(with_closed_account | (set(positions) - {holder.position for holder in holders})):
-        waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
-        tell_of_nobodys(session, waiting, now)
-        tell_of_closed(session, [(task, _people_of(session, task, now)) for task in waiting if closed], now)
-    if signing := [position for position in positions if signs([position])]:
-        tell_of_unsignable(uow, uow.tasks.find(TaskFilter(candidate_groups=signing, unassigned=True), limit=_LOOKED_AT))
+        waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_MAX_TASKS_CHECKED)
+        notify_unassignable_tasks(session, waiting, now)
+        notify_if_accounts_closed(session, [(task, _people_of(session, task, now)) for task in waiting if closed], now)
+    if signing := [position for position in positions if includes_signer([position])]:
+        notify_unsignable_tasks(
+            uow, uow.tasks.find(TaskFilter(candidate_groups=signing, unassigned=True), limit=_MAX_TASKS_CHECKED)
+        )
 
 
-def tell_of_closed(
+def notify_if_accounts_closed(
     session: Session, tasks_with_people: Sequence[tuple[Task, Collection[str]]], now: dt.datetime
 ) -> None:
     """Send notifications for the tasks that closed accounts have left without anyone who can sign in."""
     closed = closed_among(session, {person for _task, people in tasks_with_people for person in people})
     if affected := [(task, people) for task, people in tasks_with_people if not closed.isdisjoint(people)]:
         able_to_sign_in = can_sign_in(session, {person for _task, people in affected for person in people})
-        tell_of_shut_out(
+        notify_locked_out_tasks(
             session, [task for task, people in affected if able_to_sign_in.isdisjoint(people)], closed, now
         )
 
@@ -100,17 +104,19 @@ def _people_of(session: Session, task: Task, now: dt.datetime) -> set[str]:
     }
 
 
-def tell_of_shut_out(session: Session, tasks: Collection[Task], closed: Collection[str], now: dt.datetime) -> None:
+def notify_locked_out_tasks(
+    session: Session, tasks: Collection[Task], closed: Collection[str], now: dt.datetime
+) -> None:
     """Send notifications for open tasks that nobody can do because these people's accounts are closed."""
     without_position = [task for task in tasks if task.assignee or not task.candidate_groups]
     offered = (task for task in tasks if task.candidate_groups and not task.assignee and not is_before_any_plan(task))
     waiting = {task.candidate_groups[0]: task for task in offered}
-    notices = [*_notices_of_unnamed(session, without_position, now), *_notices(session, waiting, now)]
+    notices = [*_notices_without_position(session, without_position, now), *_vacancy_notices(session, waiting, now)]
     deliverable = (notice for notice in notices if notice.person_id not in closed)
     notify(session, [replace(notice, facts={**notice.facts, "shut_out": True}) for notice in deliverable], now=now)
 
 
-def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetime) -> Iterator[Notice]:
+def _notices_without_position(session: Session, tasks: Iterable[Task], now: dt.datetime) -> Iterator[Notice]:
     """Yield notices to administrators for tasks that wait for no position, once a day per instance and step."""
     people = sorted({holder.person for holder in holders_of_any(session, {ADMIN}, now)})
     for (instance_id, step), task in {(task.instance_id, task.element_id): task for task in tasks}.items():
@@ -125,13 +131,13 @@ def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetim
             )
 
 
-def _notices(session: Session, waiting: dict[str, Task], now: dt.datetime) -> Iterator[Notice]:
+def _vacancy_notices(session: Session, waiting: dict[str, Task], now: dt.datetime) -> Iterator[Notice]:
     """Yield notices to the heads who can fill each position.
 
     Administrators are also notified, unless the position is in an office within a province and has such heads.
     """
-    existing_positions = existing(session, waiting)
-    heads = {position: appointing(position) if position in existing_positions else () for position in waiting}
+    existing_positions = filter_existing_positions(session, waiting)
+    heads = {position: appointing_positions(position) if position in existing_positions else () for position in waiting}
     holders = holders_of_any(session, {ADMIN}.union(*heads.values()), now)
     for position, task in waiting.items():
         people = {holder.person: holder.position for holder in holders if holder.position in heads[position]}

@@ -10,11 +10,11 @@ from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.authority import OwnWork
-from workflows.organization.delegation.absences import away
+from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.positions.titles import position_title
-from workflows.organization.roles import ADMIN, running_office
-from workflows.organization.safeguards.barred_signers import signs
+from workflows.organization.roles import ADMIN, office_manager_of
+from workflows.organization.safeguards.barred_signers import includes_signer
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -24,14 +24,16 @@ _PAGE: Final = 500
 
 def is_barred(uow: UnitOfWork, task: Task, person: str) -> bool:
     """Return whether the policy bars a person from a task because they wrote the document to be signed."""
-    return signs(task.candidate_groups) and isinstance(uow.tasks.refusal("claim", task, Actor(person)), OwnWork)
+    return includes_signer(task.candidate_groups) and isinstance(
+        uow.tasks.refusal("claim", task, Actor(person)), OwnWork
+    )
 
 
 def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
     """Return the open tasks whose candidates are all barred or away. Tasks of vacant positions are not included."""
-    waiting = [task for task in tasks if signs(task.candidate_groups) and not task.assignee]
+    waiting = [task for task in tasks if includes_signer(task.candidate_groups) and not task.assignee]
     holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
-    absent = away(uow.session, {holder.person for holder in holders}, uow.now) if holders else {}
+    absent = substitutes_of_absent(uow.session, {holder.person for holder in holders}, uow.now) if holders else {}
 
     def is_unsignable(task: Task) -> bool:
         people = [
@@ -43,14 +45,14 @@ def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
     return list(filter(is_unsignable, waiting))
 
 
-def unsignable(uow: UnitOfWork) -> list[Task]:
+def find_unsignable_tasks(uow: UnitOfWork) -> list[Task]:
     """Return all open tasks that nobody present can sign."""
     from engine import TaskFilter
 
     tasks_by_id: dict[str, Task] = {}
     after = ""
     while groups := uow.tasks.waiting_groups(limit=_PAGE, after=after):
-        signing = [group for group in groups if signs([group])]
+        signing = [group for group in groups if includes_signer([group])]
         last = None
         after = groups[-1]
         criteria = TaskFilter(candidate_groups=signing, unassigned=True)
@@ -60,15 +62,15 @@ def unsignable(uow: UnitOfWork) -> list[Task]:
     return list(tasks_by_id.values())
 
 
-def tell_of_unsignable(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
+def notify_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
     """Notify the position's holders, the head of its office and administrators, once a day for each such task."""
     if notices := [notice for task in unsignable_among(uow, tasks) for notice in _notices(uow, task)]:
         notify(uow.session, notices, now=uow.now)
 
 
 def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
-    position = next(group for group in task.candidate_groups if signs([group]))
-    recipient_positions = [ADMIN, *filter(None, [running_office(position)]), position]
+    position = next(group for group in task.candidate_groups if includes_signer([group]))
+    recipient_positions = [ADMIN, *filter(None, [office_manager_of(position)]), position]
     holders = sorted(
         holders_of_any(uow.session, recipient_positions, uow.now),
         key=lambda holder: recipient_positions.index(holder.position),

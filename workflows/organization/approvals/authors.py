@@ -12,65 +12,65 @@ from sqlalchemy.orm import QueryableAttribute, Session, defer
 
 from workflows.imports.undo import UNDO_REASON
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
-from workflows.organization.models import ActingOrder, Correction, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.term_history import TermChange
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import OPENINGS, RECENT
+from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT
 
-Written: TypeAlias = tuple[str, dt.datetime | None, int | None]
+RecordOrigin: TypeAlias = tuple[str, dt.datetime | None, int | None]
 """Who wrote a record, when they wrote it, and the id of the request that it came from."""
-_Records: TypeAlias = Sequence[tuple[Written, Collection[str]]]
+_Records: TypeAlias = Sequence[tuple[RecordOrigin, Collection[str]]]
 
-OF_STAFF: Final = ("appoint", "dismiss", "account_access")
+STAFFING_ACTIONS: Final = ("appoint", "dismiss", "account_access")
 """The actions that start and end terms, and correct the register."""
-_OF_TERMS: Final = (*OF_STAFF, "acting_order")
-_ACTS: Final = {Holding: OF_STAFF, ActingOrder: ("acting_order", "appoint")}
+_TERM_ACTIONS: Final = (*STAFFING_ACTIONS, "acting_order")
+_ACTIONS_BY_TERM_TYPE: Final = {PositionAppointment: STAFFING_ACTIONS, ActingOrder: ("acting_order", "appoint")}
 _APPROVED: Final = ChangeRequest.state == RequestState.APPROVED
-_WITHOUT_IDS: Final = _APPROVED & (ChangeRequest.kind == "")
+_LEGACY_APPROVED: Final = _APPROVED & (ChangeRequest.kind == "")
 """Requests that earlier releases applied. Their records have no request id, only the same timestamp."""
 
 
-def authors_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[tuple[str, str]]:
+def authors_of(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> list[tuple[str, str]]:
     """Return the requester and the approver of each term. The approver is empty if there was no request."""
-    return writers_of(session, [(written(term), _ACTS[type(term)]) for term in terms])
+    return authors_of_records(session, [(origin_of_record(term), _ACTIONS_BY_TERM_TYPE[type(term)]) for term in terms])
 
 
-def enders_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[tuple[str, str]]:
+def authors_of_endings(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> list[tuple[str, str]]:
     """Return who requested and who approved the end of each term. Both are empty if nobody has ended it."""
     ends = [
         (term.ended_by, term.ended_at, term.ended_request_id) if term.ended_by else ("", None, None) for term in terms
     ]
-    return writers_of(session, [(end, OF_STAFF) for end in ends])
+    return authors_of_records(session, [(end, STAFFING_ACTIONS) for end in ends])
 
 
-def changers_of(session: Session, changes: Sequence[Correction]) -> list[tuple[str, str]]:
+def authors_of_changes(session: Session, changes: Sequence[RegisterCorrection]) -> list[tuple[str, str]]:
     """Return who requested and who approved each change to a term."""
-    return writers_of(session, [(written(change), _OF_TERMS) for change in changes])
+    return authors_of_records(session, [(origin_of_record(change), _TERM_ACTIONS) for change in changes])
 
 
 def capacities_of_changers(session: Session, changes: Sequence[TermChange]) -> list[str]:
     """Return the capacity in which each change was made or requested. It is empty if unknown."""
-    requests = _requests(session, [(written(change.record), _OF_TERMS) for change in changes])
+    requests = _find_requests(session, [(origin_of_record(change.record), _TERM_ACTIONS) for change in changes])
     return [(request or change).capacity for change, request in zip(changes, requests, strict=True)]
 
 
-def writers_of(session: Session, records: _Records) -> list[tuple[str, str]]:
+def authors_of_records(session: Session, records: _Records) -> list[tuple[str, str]]:
     """Return the requester and the approver of each record.
 
     `records` pairs the origin of each record with the actions that can write such a record.
     """
     return [
         (request.asked_by, request.answered_by or "") if request else (origin[0], "")
-        for (origin, _actions), request in zip(records, _requests(session, records), strict=True)
+        for (origin, _actions), request in zip(records, _find_requests(session, records), strict=True)
     ]
 
 
-def written(row: Holding | ActingOrder | Correction) -> Written:
+def origin_of_record(row: PositionAppointment | ActingOrder | RegisterCorrection) -> RecordOrigin:
     """Return who wrote a row of the staff register, when, and under which request."""
     return row.recorded_by, row.recorded_at, row.request_id
 
 
-def written_by(
+def comes_from_request(
     request_id: QueryableAttribute[Any], at: QueryableAttribute[Any], request_filter: ColumnElement[bool]
 ) -> ColumnElement[bool]:
     """Return the SQL condition that a record comes from a request that matches `request_filter`.
@@ -79,7 +79,7 @@ def written_by(
     """
     return or_(
         request_id.in_(select(ChangeRequest.id).where(request_filter)),
-        at.in_(select(ChangeRequest.answered_at).where(_WITHOUT_IDS, request_filter)),
+        at.in_(select(ChangeRequest.answered_at).where(_LEGACY_APPROVED, request_filter)),
     )
 
 
@@ -89,24 +89,24 @@ def staffing_requests_at(session: Session, moments: Collection[dt.datetime]) -> 
     The lookup is by time because sealed evidence of authority has no request id.
     """
     query = select(ChangeRequest.asked_by, ChangeRequest.answered_at).where(
-        _APPROVED, ChangeRequest.act.in_(_OF_TERMS), ChangeRequest.answered_at.in_(moments)
+        _APPROVED, ChangeRequest.act.in_(_TERM_ACTIONS), ChangeRequest.answered_at.in_(moments)
     )
     return {(person, at) for person, at in session.execute(query)} if moments else set()
 
 
-def _requests(session: Session, records: _Records) -> list[ChangeRequest | None]:
+def _find_requests(session: Session, records: _Records) -> list[ChangeRequest | None]:
     """Return the change request that wrote each record, or None for a record without one."""
     ids = {request_id for (_writer, _at, request_id), _actions in records if request_id is not None}
     moments = {at for (_writer, at, request_id), _actions in records if request_id is None and at is not None}
     query = (
         select(ChangeRequest)
         .options(defer(ChangeRequest.payload), defer(ChangeRequest.differences), defer(ChangeRequest.says))
-        .where(ChangeRequest.id.in_(ids) | (_WITHOUT_IDS & ChangeRequest.answered_at.in_(moments)))
+        .where(ChangeRequest.id.in_(ids) | (_LEGACY_APPROVED & ChangeRequest.answered_at.in_(moments)))
         .order_by(ChangeRequest.id.desc())
     )
     requests_by_id = {request.id: request for request in session.scalars(query)} if ids or moments else {}
 
-    def find_request(origin: Written, actions: Collection[str]) -> ChangeRequest | None:
+    def find_request(origin: RecordOrigin, actions: Collection[str]) -> ChangeRequest | None:
         writer, at, request_id = origin
         if request_id is None:
             legacy_requests = (
@@ -142,17 +142,19 @@ class Grant:
 
 def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
     """Return the occasions on which either of two people, acting alone, gained access to the other's account."""
-    appointments = session.scalars(select(Holding).where(Holding.person_id.in_(people)).order_by(Holding.id)).all()
-    first_appointments = _registering(appointments)
+    appointments = session.scalars(
+        select(PositionAppointment).where(PositionAppointment.person_id.in_(people)).order_by(PositionAppointment.id)
+    ).all()
+    first_appointments = _registering_appointments(appointments)
     access_events = [
         (term.person_id, requester, approver, term.recorded_at)
         for term, (requester, approver) in zip(first_appointments, authors_of(session, first_appointments), strict=True)
     ]
-    if (openings := OPENINGS.of(session)) is not None:
+    if (openings := ACCOUNT_ACCESS_GRANTS.of(session)) is not None:
         rows = session.execute(openings.where(openings.selected_columns[0].in_(people)))
         access_events += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
     orders = session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people)))
-    terms: list[Holding | ActingOrder] = [*appointments, *orders]
+    terms: list[PositionAppointment | ActingOrder] = [*appointments, *orders]
     administrators = [term for term in terms if term.position == ADMIN]
     return [
         Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrators))
@@ -161,7 +163,7 @@ def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
     ]
 
 
-def _registering(appointments: Sequence[Holding]) -> list[Holding]:
+def _registering_appointments(appointments: Sequence[PositionAppointment]) -> list[PositionAppointment]:
     """Return the appointments that added a person, with their email address, to the register.
 
     That is a person's first appointment, or the next one if the staff import that added them was undone. `appointments`
@@ -177,7 +179,7 @@ def _registering(appointments: Sequence[Holding]) -> list[Holding]:
     return first_appointments
 
 
-def _was_in_force(term: Holding | ActingOrder, moment: dt.datetime) -> bool:
+def _was_in_force(term: PositionAppointment | ActingOrder, moment: dt.datetime) -> bool:
     """Return whether the person could act in a term at a moment. A backdated start or end does not change that."""
     end = term.acted_until or term.valid_to
     return max(term.recorded_at, term.valid_from) <= moment and (end is None or moment < end)

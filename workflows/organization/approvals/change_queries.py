@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from workflows.core.database.running_command import running_request
 from workflows.organization.approvals.lifecycle import load
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.roles import ADMIN
 
 
@@ -26,14 +26,14 @@ def approver_of(session: Session) -> str:
 
 
 def find_changes(
-    session: Session, *, waiting: bool, of: str = "", text: str = "", before: int | None = None, limit: int = 50
+    session: Session, *, waiting: bool, requester: str = "", text: str = "", before: int | None = None, limit: int = 50
 ) -> list[ChangeRequest]:
     """Return change requests, newest first.
 
     Args:
         session: The database session.
         waiting: Whether to return only requests that nobody has answered.
-        of: If given, only this person's requests are returned.
+        requester: If given, only this person's requests are returned.
         text: Words that all occur in the summary, or in the name of an administrator who asked or answered.
         before: The number of the last request on the previous page.
         limit: The maximum number of requests to return.
@@ -41,12 +41,12 @@ def find_changes(
     statement = select(ChangeRequest).order_by(ChangeRequest.id.desc()).limit(limit)
     if waiting:
         statement = statement.where(ChangeRequest.state == RequestState.WAITING)
-    if of:
-        statement = statement.where(ChangeRequest.asked_by == of)
+    if requester:
+        statement = statement.where(ChangeRequest.asked_by == requester)
     if before is not None:
         statement = statement.where(ChangeRequest.id < before)
     for word in text.split():
-        administrators = select(Person.id).join(Holding).where(Holding.position == ADMIN)
+        administrators = select(Person.id).join(PositionAppointment).where(PositionAppointment.position == ADMIN)
         people = administrators.where(Person.name.icontains(word, autoescape=True))
         involves_person = or_(ChangeRequest.asked_by.in_(people), ChangeRequest.answered_by.in_(people))
         statement = statement.where(or_(ChangeRequest.says.icontains(word, autoescape=True), involves_person))

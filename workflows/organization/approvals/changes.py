@@ -15,12 +15,21 @@ from workflows.core.calendar import day_of
 from workflows.core.database.running_command import running
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import REGISTERED, ChangeCommand, command_of, payload_of
-from workflows.organization.approvals.differences import Difference, fingerprint, read_differences, write_differences
-from workflows.organization.approvals.lifecycle import Queue, RequestOutdated, as_requester
+from workflows.organization.approvals.differences import (
+    ApprovalDifference,
+    fingerprint,
+    read_differences,
+    write_differences,
+)
+from workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.approvals.stored_forms import convert
-from workflows.organization.safeguards.last_administrator import can_sign_in, check_administrator_remains, take_turns
-from workflows.organization.safeguards.two_person_rule import Mode, SecondPersonNeeded, mode_of
+from workflows.organization.safeguards.last_administrator import (
+    can_sign_in,
+    check_administrator_remains,
+    lock_administration,
+)
+from workflows.organization.safeguards.two_person_rule import ApprovalMode, SecondPersonNeeded, approval_mode_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -41,7 +50,7 @@ class DifferencesNotSeen(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome(Generic[Result]):
+class ChangeOutcome(Generic[Result]):
     """The result of submitting or approving a change command."""
 
     request: ChangeRequest | None  # None if the two-person rule does not concern the change
@@ -53,7 +62,7 @@ class Outcome(Generic[Result]):
         return self.request is not None and self.request.is_waiting
 
 
-class _Changes(Queue[ChangeRequest]):
+class _ChangeQueue(RequestQueue[ChangeRequest]):
     """The queue of change requests, which administrators answer."""
 
     table = ChangeRequest
@@ -64,38 +73,41 @@ class _Changes(Queue[ChangeRequest]):
         return {"act": request.id, "name": request.says.partition("\n")[0]}
 
 
-_QUEUE: Final = _Changes()
+_QUEUE: Final = _ChangeQueue()
 
 
 def submit(
-    uow: UnitOfWork, command: ChangeCommand[Result], *, summarize: Callable[[Sequence[Difference]], str] | None = None
-) -> Outcome[Result]:
+    uow: UnitOfWork,
+    command: ChangeCommand[Result],
+    *,
+    summarize: Callable[[Sequence[ApprovalDifference]], str] | None = None,
+) -> ChangeOutcome[Result]:
     """Apply a command, or store it if it needs a second person. A duplicate of a waiting request is not stored.
 
     `summarize` writes the text for notifications and search. By default that text is the kind of the command.
     """
     if REGISTERED.get(command.kind) is not type(command):
         raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is none.")
-    take_turns(uow.session)
+    lock_administration(uow.session)
     with as_requester(uow):
-        action, mode = _decide(uow, command)
+        action, mode = _strictest_action(uow, command)
         if not action:
-            return Outcome(None, _apply(uow, command, None))
+            return ChangeOutcome(None, _apply(uow, command, None))
         rows = command.differences(uow)
-        columns = _stored(command, rows)
+        columns = _request_columns(command, rows)
         request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **columns)
-        if mode is Mode.TWO:
+        if mode is ApprovalMode.TWO:
             duplicates = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **columns)
-            return Outcome(uow.session.scalar(duplicates.limit(1)) or _QUEUE.add(uow, request), None)
+            return ChangeOutcome(uow.session.scalar(duplicates.limit(1)) or _QUEUE.add(uow, request), None)
         request.answered_by = uow.actor.id
         _QUEUE.add(uow, request, waits=False)
-        return Outcome(request, _apply(uow, command, request.id))
+        return ChangeOutcome(request, _apply(uow, command, request.id))
 
 
 def needs_approval(uow: UnitOfWork, command: ChangeCommand[Any]) -> bool:
     """Check a command, and return whether it would wait for a second person."""
     with as_requester(uow):
-        return _decide(uow, command)[1] is Mode.TWO
+        return _strictest_action(uow, command)[1] is ApprovalMode.TWO
 
 
 def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
@@ -115,7 +127,7 @@ def rehearse(trial_run: UnitOfWork, command: ChangeCommand[Any], request: Change
     check_administrator_remains(trial_run.session)
 
 
-def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[Difference]]:
+def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[ApprovalDifference]]:
     """Check a request against the current data, and return its command and the differences it would make.
 
     Raises:
@@ -136,7 +148,7 @@ def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any],
     return command, rows
 
 
-def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> Outcome[Any]:
+def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> ChangeOutcome[Any]:
     """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise.
 
     A form from an earlier release has no stored differences. For such a request, `seen` must be the `fingerprint` of
@@ -146,9 +158,9 @@ def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> Outcome[Any]:
     command, rows = review(uow, request)
     if not request.kind and seen != fingerprint(rows):
         raise DifferencesNotSeen(request_id=number)
-    request.kind, request.payload, request.differences = _stored(command, rows).values()
+    request.kind, request.payload, request.differences = _request_columns(command, rows).values()
     with as_requester(uow, request):
-        return Outcome(request, _apply(uow, command, request.id))
+        return ChangeOutcome(request, _apply(uow, command, request.id))
 
 
 def close(uow: UnitOfWork, number: int, state: RequestState, *, note: str = "") -> ChangeRequest:
@@ -176,19 +188,19 @@ def command_of_change(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[
         return convert(uow, request)
 
 
-def _decide(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, Mode]:
+def _strictest_action(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, ApprovalMode]:
     """Check a command, and return its action with the strictest approval mode, and that mode.
 
     If several actions are equally strict, the first is returned.
     """
     command.check(uow)
     command.validate(uow)
-    modes = ((action, mode_of(uow.session, action, uow.actor)) for action in command.actions(uow))
-    return max(modes, key=lambda pair: pair[1], default=("", Mode.FREE))
+    modes = ((action, approval_mode_of(uow.session, action, uow.actor)) for action in command.actions(uow))
+    return max(modes, key=lambda pair: pair[1], default=("", ApprovalMode.FREE))
 
 
 def _is_as_requested(
-    command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[Difference], today: dt.date
+    command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[ApprovalDifference], today: dt.date
 ) -> bool:
     """Return whether the current differences match the requested ones, allowing for the days that have passed."""
     requested = read_differences(request.differences)
@@ -203,7 +215,7 @@ def _is_as_requested(
     )
 
 
-def _stored(command: ChangeCommand[Any], rows: Sequence[Difference]) -> dict[str, str]:
+def _request_columns(command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> dict[str, str]:
     """Return the column values with which a request stores a command and its differences."""
     return {"kind": command.kind, "payload": payload_of(command), "differences": write_differences(rows)}
 

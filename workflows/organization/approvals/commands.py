@@ -14,7 +14,7 @@ from engine import SYSTEM, NotAuthorized
 from workflows.core.database.payloads import dump_payload, load_payload
 from workflows.core.errors import DomainError
 from workflows.core.files.store import StoredFile
-from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
 from workflows.organization.authority import administers
 
@@ -46,7 +46,7 @@ class Attachment:
 
 
 @dataclass(frozen=True, slots=True)
-class Target:
+class ApprovalTarget:
     """The unit, subject and title of a command's request."""
 
     unit: str  # The staff of this unit read and confirm the request.
@@ -67,7 +67,7 @@ class Command(ABC):
     from_system: ClassVar[bool] = False  # a service account submits it, and only the unit's planners confirm it
 
     @abstractmethod
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         """Check the requester's permission and the data. This runs on request, and again on confirmation."""
 
     @abstractmethod
@@ -105,7 +105,7 @@ class ChangeCommand(ABC, Generic[Result]):
     def validate(self, _uow: UnitOfWork, /) -> None:
         """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""
 
-    def as_of(self, value: Value, _asked: dt.date, _today: dt.date, /) -> Value:
+    def as_of(self, value: CodedValue, _asked: dt.date, _today: dt.date, /) -> CodedValue:
         """Return the value that a requested "after" value may have today without making the request outdated."""
         return value
 
@@ -118,7 +118,7 @@ class ChangeCommand(ABC, Generic[Result]):
         return ()
 
     @abstractmethod
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         """Return everything that `apply` would change now. The same data must give the same rows at any time."""
 
     @abstractmethod

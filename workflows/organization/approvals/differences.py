@@ -11,48 +11,51 @@ from copy import copy
 from typing import TYPE_CHECKING, NamedTuple
 
 from workflows.core.database.running_command import running
-from workflows.organization.safeguards.two_person_rule import ALWAYS, FOR_TWO
+from workflows.organization.safeguards.two_person_rule import ALWAYS_TWO_PERSON, TWO_PERSON_DEFAULTS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-class Value(NamedTuple):
+class CodedValue(NamedTuple):
     """A code, and the kind of thing that it names. The web layer translates each kind."""
 
     kind: str
     code: str
 
 
-class Difference(NamedTuple):
+class ApprovalDifference(NamedTuple):
     """One row of the approver's table. An empty `before` is an addition, and an empty `after` is a removal."""
 
-    item: tuple[Value, ...]
-    before: tuple[Value, ...]
-    after: tuple[Value, ...]
+    item: tuple[CodedValue, ...]
+    before: tuple[CodedValue, ...]
+    after: tuple[CodedValue, ...]
 
 
-def text(words: str) -> Value:
+def text(content: str) -> CodedValue:
     """Return a value that is shown as it was typed."""
-    return Value("text", words)
+    return CodedValue("text", content)
 
 
-def day(date: dt.date) -> Value:
+def day(date: dt.date) -> CodedValue:
     """Return a value that is shown as a date."""
-    return Value("day", date.isoformat())
+    return CodedValue("day", date.isoformat())
 
 
-def write_differences(rows: Sequence[Difference]) -> str:
+def write_differences(rows: Sequence[ApprovalDifference]) -> str:
     """Return rows as JSON."""
     return json.dumps(list(rows), ensure_ascii=False)
 
 
-def read_differences(encoded: str) -> list[Difference]:
+def read_differences(encoded: str) -> list[ApprovalDifference]:
     """Load the rows that `write_differences` wrote."""
-    return [Difference(*(tuple(Value(*value) for value in cell) for cell in row)) for row in json.loads(encoded)]
+    return [
+        ApprovalDifference(*(tuple(CodedValue(*value) for value in cell) for cell in row))
+        for row in json.loads(encoded)
+    ]
 
 
-def fingerprint(rows: Sequence[Difference]) -> str:
+def fingerprint(rows: Sequence[ApprovalDifference]) -> str:
     """Return a hash that identifies the rows that an approver saw."""
     return hashlib.sha256(write_differences(rows).encode()).hexdigest()
 
@@ -70,7 +73,7 @@ def dry_run(uow: UnitOfWork) -> Iterator[None]:
         }
         try:
             session.connection(bind_arguments={})  # start the savepoint before a statement bypasses the session
-            with running({*FOR_TWO, *ALWAYS}, None):
+            with running({*TWO_PERSON_DEFAULTS, *ALWAYS_TWO_PERSON}, None):
                 yield
         finally:
             savepoint.rollback()

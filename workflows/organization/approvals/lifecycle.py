@@ -23,8 +23,8 @@ from workflows.organization.approvals.notices import (
 from workflows.organization.authority import administers
 from workflows.organization.models import Person
 from workflows.organization.positions.capacities import Directory
-from workflows.organization.safeguards.last_administrator import administrators, take_turns
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, acts_alone
+from workflows.organization.safeguards.last_administrator import administrators, lock_administration
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, is_exempt_from_approval
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -66,10 +66,10 @@ def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractCon
     actor = uow.actor if request is None else Actor(request.asked_by, request.capacity)
     if request is not None and uow.session.get(Person, actor.id) is None:  # a person of the host's own directory
         actor = replace(actor, groups=frozenset({request.capacity}))
-    return uow.acting_as(replace(actor, groups=_positions(uow, actor)))
+    return uow.acting_as(replace(actor, groups=_current_positions(uow, actor)))
 
 
-def _positions(uow: UnitOfWork, actor: Actor) -> frozenset[str]:
+def _current_positions(uow: UnitOfWork, actor: Actor) -> frozenset[str]:
     """Return the actor's positions according to the staff register.
 
     The groups that the host application passes count only if the register has no administrator.
@@ -78,7 +78,7 @@ def _positions(uow: UnitOfWork, actor: Actor) -> frozenset[str]:
     return positions if positions or administrators(uow.session, uow.now) else actor.groups
 
 
-class Queue(ABC, Generic[R]):
+class RequestQueue(ABC, Generic[R]):
     """The requests of one table. Administrators answer them, unless a subclass names other people."""
 
     table: type[R]
@@ -98,9 +98,9 @@ class Queue(ABC, Generic[R]):
 
     def may_answer(self, uow: UnitOfWork, request: R, /) -> bool:
         """Return whether the actor may approve or refuse a request."""
-        if request.asked_by == uow.actor.id and not acts_alone(uow.session, uow.actor.id):
+        if request.asked_by == uow.actor.id and not is_exempt_from_approval(uow.session, uow.actor.id):
             return False
-        return administers(_positions(uow, uow.actor))
+        return administers(_current_positions(uow, uow.actor))
 
     def add(self, uow: UnitOfWork, request: R, *, waits: bool = True) -> R:
         """Store the actor's request and notify the approvers, or store it as approved if it does not wait."""
@@ -127,7 +127,7 @@ class Queue(ABC, Generic[R]):
         """
         session = uow.session
         actor = uow.actor
-        take_turns(session)
+        lock_administration(session)
         request = load(session, self.table, number)
         session.refresh(request)
         is_own = request.asked_by == actor.id
@@ -154,13 +154,17 @@ class Queue(ABC, Generic[R]):
         request.state = state
         request.answered_at = now
         session.flush()
-        WITHDRAW_REQUEST_NOTICES.get()(session, self._key(request), self.approvers(session, request, now), now)
+        WITHDRAW_REQUEST_NOTICES.get()(
+            session, self._notification_key(request), self.approvers(session, request, now), now
+        )
 
     def _notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:
         state = RequestState(request.state)
         others = set(people) - {uow.actor.id}
         facts = {"result": str(state), "note": request.note, **self.facts(uow, request)}
-        NOTIFY_OF_REQUEST.get()(uow.session, RequestNotice(self._key(request), state, others, facts), uow.now)
+        NOTIFY_OF_REQUEST.get()(
+            uow.session, RequestNotice(self._notification_key(request), state, others, facts), uow.now
+        )
 
-    def _key(self, request: R) -> str:
+    def _notification_key(self, request: R) -> str:
         return f"{self.prefix}:{request.id}:"

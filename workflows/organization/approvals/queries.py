@@ -29,7 +29,7 @@ CONFIRMING_ROLES: Final = (
     "cluster_head",
 )
 """The staff of a province or cluster. They confirm each other's requests, and so do administrators."""
-PAGE: Final = 50
+PAGE_SIZE: Final = 50
 
 
 def get_request(session: Session, number: int) -> ApprovalRequest:
@@ -37,13 +37,13 @@ def get_request(session: Session, number: int) -> ApprovalRequest:
     return load(session, ApprovalRequest, number)
 
 
-def waiting_for(session: Session, subject: str) -> ApprovalRequest | None:
+def waiting_request_about(session: Session, subject: str) -> ApprovalRequest | None:
     """Return the waiting request about a subject, if there is one."""
     query = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
     return session.scalar(query.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
 
 
-_LATEST_ABOUT: Final = (
+_LATEST_REQUEST_QUERY: Final = (
     select(ApprovalRequest)
     .where(ApprovalRequest.subject == bindparam("subject"))
     .order_by(ApprovalRequest.id.desc())
@@ -51,9 +51,9 @@ _LATEST_ABOUT: Final = (
 )
 
 
-def latest_about(session: Session, subject: str) -> ApprovalRequest | None:
+def latest_request_about(session: Session, subject: str) -> ApprovalRequest | None:
     """Return the latest request about a subject, in any state."""
-    return session.scalar(_LATEST_ABOUT, {"subject": subject})
+    return session.scalar(_LATEST_REQUEST_QUERY, {"subject": subject})
 
 
 def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFile]:
@@ -80,15 +80,15 @@ def may_confirm(session: Session, request: ApprovalRequest, actor: Actor, at: dt
     groups = Directory().groups_of(session, actor, at)
     if is_from_system(request):
         return planner_of(request.unit) in groups
-    return actor.id != request.asked_by and (administers(groups) or request.unit in _units_of(groups))
+    return actor.id != request.asked_by and (administers(groups) or request.unit in _confirming_units(groups))
 
 
 def may_read(groups: Collection[str], unit: str) -> bool:
     """Return whether these positions may read the requests of a unit, with their attachments."""
-    return _reads_all(groups) or unit in _units_of(groups)
+    return _reads_all(groups) or unit in _confirming_units(groups)
 
 
-def readable(
+def readable_requests(
     session: Session,
     groups: Collection[str],
     *conditions: ColumnElement[bool],
@@ -96,9 +96,9 @@ def readable(
     before: int | None = None,
 ) -> Sequence[ApprovalRequest]:
     """Return a page of the requests that these positions may read, newest first."""
-    query = select(ApprovalRequest).where(*conditions).order_by(ApprovalRequest.id.desc()).limit(PAGE)
+    query = select(ApprovalRequest).where(*conditions).order_by(ApprovalRequest.id.desc()).limit(PAGE_SIZE)
     if not _reads_all(groups):
-        if not (units := _units_of(groups)):
+        if not (units := _confirming_units(groups)):
             return []
         query = query.where(ApprovalRequest.unit.in_(units))
     if waiting:
@@ -108,15 +108,15 @@ def readable(
     return session.scalars(query).all()
 
 
-def to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]:
+def requests_to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]:
     """Return the waiting requests that the actor may confirm, for their inbox."""
     if is_auditor(actor.groups):
         return []
-    planner_units = [unit for unit in _units_of(actor.groups) if planner_of(unit) in actor.groups]
+    planner_units = [unit for unit in _confirming_units(actor.groups) if planner_of(unit) in actor.groups]
     is_confirmable = ApprovalRequest.kind.not_in(_system_kinds()) | ApprovalRequest.unit.in_(planner_units)
     return [
         request
-        for request in readable(session, actor.groups, is_confirmable, waiting=True)
+        for request in readable_requests(session, actor.groups, is_confirmable, waiting=True)
         if request.asked_by != actor.id
     ]
 
@@ -130,6 +130,6 @@ def _reads_all(groups: Collection[str]) -> bool:
     return administers(groups) or is_auditor(groups)
 
 
-def _units_of(groups: Collection[str]) -> set[str]:
+def _confirming_units(groups: Collection[str]) -> set[str]:
     """Return the units in which these positions have a role that confirms requests."""
     return {unit for role, unit in map(split_group, groups) if role in CONFIRMING_ROLES}

@@ -14,21 +14,21 @@ from typing_extensions import override
 from engine import SYSTEM
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.authors import lacks_independent_check
-from workflows.organization.approvals.commands import Command, Target, command_of, payload_of
-from workflows.organization.approvals.lifecycle import Queue, as_requester
+from workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
+from workflows.organization.approvals.lifecycle import RequestQueue, as_requester
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
 from workflows.organization.approvals.notices import NOT_INDEPENDENT, NOTIFY_OF_REQUEST, RequestNotice
-from workflows.organization.approvals.queries import confirmers, is_from_system, may_confirm, waiting_for
+from workflows.organization.approvals.queries import confirmers, is_from_system, may_confirm, waiting_request_about
 from workflows.organization.authority import HEADS
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import group
-from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_NOTE: Final = 1_000
+MAX_NOTE_LENGTH: Final = 1_000
 
 
 class AlreadyRequested(DomainError):
@@ -49,7 +49,7 @@ class ReplacedValuesChanged(DomainError):
     code = "replaced_values_changed"
 
 
-class _Confirmations(Queue[ApprovalRequest]):
+class _ConfirmationQueue(RequestQueue[ApprovalRequest]):
     """The queue of requests that the staff of a unit confirm."""
 
     table = ApprovalRequest
@@ -72,7 +72,7 @@ class _Confirmations(Queue[ApprovalRequest]):
         return may_confirm(uow.session, request, uow.actor, uow.now)
 
 
-_QUEUE: Final = _Confirmations()
+_QUEUE: Final = _ConfirmationQueue()
 
 
 def submit(uow: UnitOfWork, command: Command) -> ApprovalRequest:
@@ -83,14 +83,14 @@ def submit(uow: UnitOfWork, command: Command) -> ApprovalRequest:
     Raises:
         AlreadyRequested: A different request about the same subject is waiting.
     """
-    take_turns(uow.session)
+    lock_administration(uow.session)
     target = command.check(uow)
-    if (waiting := waiting_for(uow.session, target.subject)) is not None:
+    if (waiting := waiting_request_about(uow.session, target.subject)) is not None:
         if waiting.asked_by == uow.actor.id and command_of(waiting) == command:
             return waiting
         raise AlreadyRequested(request_id=waiting.id)
     if not command.needs_second:
-        return _run(uow, command, target)
+        return _store_and_apply(uow, command, target)
     return _store(uow, command, target, waits=True)
 
 
@@ -102,8 +102,8 @@ def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> Appr
     """
     if uow.actor.id != SYSTEM.id:
         raise SecondPersonNeeded(act=command.kind)
-    take_turns(uow.session)
-    return _run(uow, command, command.check(uow), operator=operator)
+    lock_administration(uow.session)
+    return _store_and_apply(uow, command, command.check(uow), operator=operator)
 
 
 def rehearse(trial_run: UnitOfWork, command: Command) -> None:
@@ -114,7 +114,7 @@ def rehearse(trial_run: UnitOfWork, command: Command) -> None:
     """
     if not trial_run.is_trial:
         raise SecondPersonNeeded(act=command.kind)
-    _run(trial_run, command, command.check(trial_run))
+    _store_and_apply(trial_run, command, command.check(trial_run))
 
 
 def version_of(uow: UnitOfWork, command: Command) -> str:
@@ -158,7 +158,7 @@ def _notify_heads(uow: UnitOfWork, request: ApprovalRequest) -> None:
 
 def refuse(uow: UnitOfWork, number: int, note: str) -> ApprovalRequest:
     """Refuse another person's request with a reason. Raises `NoteRequired`, and what `confirm` raises."""
-    if not 0 < len(note.strip()) <= LONGEST_NOTE:
+    if not 0 < len(note.strip()) <= MAX_NOTE_LENGTH:
         raise NoteRequired(field="note")
     return _QUEUE.answer(uow, number, RequestState.REFUSED, note.strip())
 
@@ -170,17 +170,21 @@ def withdraw(uow: UnitOfWork, number: int) -> ApprovalRequest:
 
 def expire(session: Session, subject: str, now: dt.datetime) -> None:
     """Close the waiting request about a subject, because the work was done in another way."""
-    if (request := waiting_for(session, subject)) is not None:
+    if (request := waiting_request_about(session, subject)) is not None:
         _QUEUE.settle(session, request, RequestState.OUTDATED, now)
 
 
-def _run(uow: UnitOfWork, command: Command, target: Target, *, operator: str = "") -> ApprovalRequest:
+def _store_and_apply(
+    uow: UnitOfWork, command: Command, target: ApprovalTarget, *, operator: str = ""
+) -> ApprovalRequest:
     request = _store(uow, command, target, waits=False, operator=operator)
     command.apply(uow, request)
     return request
 
 
-def _store(uow: UnitOfWork, command: Command, target: Target, *, waits: bool, operator: str = "") -> ApprovalRequest:
+def _store(
+    uow: UnitOfWork, command: Command, target: ApprovalTarget, *, waits: bool, operator: str = ""
+) -> ApprovalRequest:
     request = ApprovalRequest(
         kind=command.kind,
         unit=target.unit,

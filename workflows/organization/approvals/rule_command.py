@@ -12,8 +12,14 @@ from engine import Actor
 from workflows.core.database.running_command import running_request
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value
-from workflows.organization.safeguards.two_person_rule import FOR_TWO, acts_alone, acts_for_two, not_agreed, save_rule
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from workflows.organization.safeguards.two_person_rule import (
+    TWO_PERSON_DEFAULTS,
+    actions_needing_approval,
+    is_exempt_from_approval,
+    pending_rule_removals,
+    save_rule,
+)
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -34,25 +40,25 @@ class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        require_valid(required=FOR_TWO.keys() >= set(self.required), reason=self.reason.strip())
+        require_valid(required=TWO_PERSON_DEFAULTS.keys() >= set(self.required), reason=self.reason.strip())
 
     @override
     def actions(self, uow: UnitOfWork) -> Sequence[str]:
-        removed_actions = acts_for_two(uow.session).difference(self.required)
-        return self.covers if removed_actions and not acts_alone(uow.session, uow.actor.id) else ()
+        removed_actions = actions_needing_approval(uow.session).difference(self.required)
+        return self.covers if removed_actions and not is_exempt_from_approval(uow.session, uow.actor.id) else ()
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
-        current_actions = acts_for_two(uow.session)
-        one_person = (Value("approval", "one"),)
-        two_people = (Value("approval", "two"),)
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
+        current_actions = actions_needing_approval(uow.session)
+        one_person = (CodedValue("approval", "one"),)
+        two_people = (CodedValue("approval", "two"),)
         return [
-            Difference(
-                item=(Value("action", action),),
+            ApprovalDifference(
+                item=(CodedValue("action", action),),
                 before=two_people if action in current_actions else one_person,
                 after=two_people if action in self.required else one_person,
             )
-            for action in FOR_TWO
+            for action in TWO_PERSON_DEFAULTS
             if (action in current_actions) != (action in self.required)
         ]
 
@@ -64,4 +70,4 @@ class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
             actors.append(Actor(request.answered_by or request.asked_by, request.answered_capacity))
         for actor in actors:
             save_rule(uow.session, self.required, reason=self.reason, actor=actor, now=uow.now)
-        return not_agreed(uow.session)
+        return pending_rule_removals(uow.session)

@@ -23,7 +23,7 @@ from workflows.imports.undo import (
     require_unused,
 )
 from workflows.organization.approvals.commands import REGISTERED, ChangeCommand
-from workflows.organization.approvals.differences import Value
+from workflows.organization.approvals.differences import CodedValue
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -75,9 +75,9 @@ class UndoImport(ChangeCommand[None]):
         uow.session.refresh(stored_import, with_for_update=True)
         require_undoable(stored_import)
         require_unused(self.dependencies(uow, stored_import))
-        require_unused(self._listed_later(uow, stored_import))
+        require_unused(self._later_import_dependencies(uow, stored_import))
 
-    def _listed_later(self, uow: UnitOfWork, stored_import: StoredImport) -> Iterator[Dependency]:
+    def _later_import_dependencies(self, uow: UnitOfWork, stored_import: StoredImport) -> Iterator[Dependency]:
         """Yield a dependency for each item that this import wrote and a later import also lists."""
         imports = later_imports(uow.session, stored_import)
         item_names = self.written_items(uow, stored_import) if imports else {}
@@ -124,12 +124,12 @@ def require_undoable(stored_import: StoredImport) -> None:
         raise UndoUnavailable
 
 
-def record_of(stored_import: StoredImport, record_type: type[Record]) -> Record:
+def load_undo_record(stored_import: StoredImport, record_type: type[Record]) -> Record:
     """Return the data that an import recorded so that it can be undone."""
     require_undoable(stored_import)
     return build(parse(stored_import.undo or ""), record_type)
 
 
-def label(code: str) -> tuple[Value]:
+def label(code: str) -> tuple[CodedValue]:
     """Return a cell with a fixed phrase, which the web layer translates."""
-    return (Value("undo_label", code),)
+    return (CodedValue("undo_label", code),)

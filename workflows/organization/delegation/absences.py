@@ -14,24 +14,24 @@ from workflows.core.database.read_cache import once_per_key
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
-from workflows.organization.models import BEGINNING, Absence, ActingOrder, Holding, Person, covers, overlaps
-from workflows.organization.positions.acting_orders import ActingKind, lock, make_order
+from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, PositionAppointment, covers, overlaps
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, lock_rows
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.endings import bring_to_end
-from workflows.organization.positions.substitutes import able_until, may_act_for
+from workflows.organization.positions.endings import end_term
+from workflows.organization.positions.substitutes import eligible_until, may_act_for
 from workflows.organization.positions.term_history import cut_of
 from workflows.organization.roles import role_of, split_group
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
-BATCH: Final = 20
-_AT_ONCE: Final = 200
-_EARLIEST: Final = Prepared(select(func.min(Absence.valid_from)).where(BEGINNING))
+BATCH_SIZE: Final = 20
+_MAX_ROWS: Final = 200
+_NEXT_START_QUERY: Final = Prepared(select(func.min(Absence.valid_from)).where(BEGINNING))
 
 
-def go_away(
+def record_absence(
     session: Session,
     person_id: str,
     substitute_id: str,
@@ -64,27 +64,27 @@ def go_away(
             missing. Also raised if the substitute is not eligible, leaves before the end or is absent.
     """
     get_person(session, person_id)
-    lock(session, select(Person.id).where(Person.id.in_([person_id, substitute_id])))
+    lock_rows(session, select(Person.id).where(Person.id.in_([person_id, substitute_id])))
     if end <= max(start, now):
         raise AbsenceRefused("Expected an absence that ends after it begins, and not before now.", why="period")
-    if _overlapping(session, person_id, start, end):
+    if _is_absent_during(session, person_id, start, end):
         raise AbsenceRefused(f"Expected {person_id} to be at work then, but they are away.", why="twice")
     cover_start = max(start, now)  # Past days of the absence are recorded, but nobody acts retroactively.
     positions = [
         position
-        for position in held_by(session, person_id, cover_start)
+        for position in positions_held_by(session, person_id, cover_start)
         if may_act_for(session, substitute_id, position, cover_start, without=[person_id])
     ]
     if not positions and substitute_id != person_id:
-        _expect_there(session, substitute_id, person_id, cover_start, now)
+        _require_substitute_stays(session, substitute_id, person_id, cover_start, now)
     if substitute_id == person_id or not positions:
         raise AbsenceRefused(f"Expected somebody who may act for them, but got {substitute_id!r}.", why="substitute")
     eligibility_ends = (
-        able_until(session, substitute_id, position, cover_start, without=[person_id]) for position in positions
+        eligible_until(session, substitute_id, position, cover_start, without=[person_id]) for position in positions
     )
     if (until := min(filter(None, eligibility_ends), default=end)) < end:
-        raise _beyond(substitute_id, until)
-    if _overlapping(session, substitute_id, start, end):
+        raise _substitute_leaves_error(substitute_id, until)
+    if _is_absent_during(session, substitute_id, start, end):
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
     if not number.strip() and any(role_of(split_group(position)[0]).sole for position in positions):
         raise AbsenceRefused("Expected the number of the order for the head of an office.", why="number")
@@ -103,7 +103,7 @@ def go_away(
     substitute_positions = {holder.position for holder in capacities_of(session, substitute_id, cover_start)}
     for position in positions:
         if position not in substitute_positions:
-            order = make_order(
+            order = issue_acting_order(
                 session,
                 substitute_id,
                 position,
@@ -120,15 +120,17 @@ def go_away(
     return absence
 
 
-def _expect_there(session: Session, substitute: str, person: str, cover_start: dt.datetime, now: dt.datetime) -> None:
+def _require_substitute_stays(
+    session: Session, substitute: str, person: str, cover_start: dt.datetime, now: dt.datetime
+) -> None:
     """Raise an error with the last day of a substitute who is eligible now but leaves before the absence begins."""
-    for position in held_by(session, person, now):
-        until = able_until(session, substitute, position, now, without=[person])
+    for position in positions_held_by(session, person, now):
+        until = eligible_until(session, substitute, position, now, without=[person])
         if until is not None and now < until <= cover_start:
-            raise _beyond(substitute, until)
+            raise _substitute_leaves_error(substitute, until)
 
 
-def _beyond(substitute: str, until: dt.datetime) -> AbsenceRefused:
+def _substitute_leaves_error(substitute: str, until: dt.datetime) -> AbsenceRefused:
     return AbsenceRefused(
         f"Expected an absence that ends with the position of {substitute}, but it goes on.",
         why="beyond",
@@ -136,7 +138,7 @@ def _beyond(substitute: str, until: dt.datetime) -> AbsenceRefused:
     )
 
 
-def come_back(
+def end_absence(
     session: Session, absence_id: int, *, at: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> Absence:
     """End an absence early. An absence that has not begun is cancelled.
@@ -154,15 +156,15 @@ def come_back(
     moment = max(at, absence.valid_from)
     if absence.valid_to is not None and cut_of(session, absence) is not None:
         moment = min(moment, absence.valid_to)
-    bring_to_end(absence, moment, reason, actor, noted=now or at)
+    end_term(absence, moment, reason, actor, noted=now or at)
     for order in session.scalars(select(ActingOrder).where(ActingOrder.absence_id == absence_id)):
         if order.valid_to is None or order.valid_to > moment:
-            bring_to_end(order, max(moment, order.valid_from), reason, actor, noted=now or at)
+            end_term(order, max(moment, order.valid_from), reason, actor, noted=now or at)
     session.flush()
     return absence
 
 
-def orders_of(session: Session, absence_ids: Collection[int]) -> list[ActingOrder]:
+def orders_for_absences(session: Session, absence_ids: Collection[int]) -> list[ActingOrder]:
     """Return the orders by which others act during these absences."""
     return list(session.scalars(select(ActingOrder).where(ActingOrder.absence_id.in_(absence_ids))))
 
@@ -176,22 +178,26 @@ def orders_in_place(
     return list(session.scalars(query.where(overlaps(ActingOrder, start, end))))
 
 
-def others_orders(session: Session, positions: Collection[str], at: dt.datetime) -> list[ActingOrder]:
+def orders_without_absence(session: Session, positions: Collection[str], at: dt.datetime) -> list[ActingOrder]:
     """Return the current and future orders for these positions that belong to no absence, earliest first."""
     query = select(ActingOrder).where(ActingOrder.position.in_(positions), ActingOrder.absence_id.is_(None))
     unexpired = query.where(overlaps(ActingOrder, at, None)).order_by(ActingOrder.valid_from, ActingOrder.id)
-    return list(session.scalars(unexpired.limit(_AT_ONCE)))
+    return list(session.scalars(unexpired.limit(_MAX_ROWS)))
 
 
-def held_by(session: Session, person_id: str, at: dt.datetime) -> list[str]:
+def positions_held_by(session: Session, person_id: str, at: dt.datetime) -> list[str]:
     """Return the positions that a person holds. Positions under an acting order cannot be passed on and are omitted."""
     return [holder.position for holder in capacities_of(session, person_id, at) if holder.order is None]
 
 
-def left_alone(session: Session, absence: Absence, at: dt.datetime) -> list[str]:
+def uncovered_positions(session: Session, absence: Absence, at: dt.datetime) -> list[str]:
     """Return the positions of an absent person in which their substitute may not act."""
     substitute_positions = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
-    return [position for position in held_by(session, absence.person_id, at) if position not in substitute_positions]
+    return [
+        position
+        for position in positions_held_by(session, absence.person_id, at)
+        if position not in substitute_positions
+    ]
 
 
 def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Absence]:
@@ -200,7 +206,7 @@ def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Ab
     return list(session.scalars(query.limit(limit)))
 
 
-def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datetime] | None:
+def period_cut_from_absence(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datetime] | None:
     """Return the planned period that was cut from an absence because its substitute's term ended.
 
     The period is returned even if somebody else now covers it.
@@ -212,13 +218,15 @@ def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datet
     return start, cut.planned
 
 
-def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.datetime, dt.datetime] | None:
+def first_uncovered_period(
+    session: Session, absence: Absence, at: dt.datetime
+) -> tuple[dt.datetime, dt.datetime] | None:
     """Return the first part of the period cut from an absence that nobody covers and that is not over at `at`."""
-    if (cut_period := lost_days(session, absence)) is None:
+    if (cut_period := period_cut_from_absence(session, absence)) is None:
         return None
     start, end = cut_period
     other_absences = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
-    orders = orders_in_place(session, held_by(session, absence.person_id, start), start, end)
+    orders = orders_in_place(session, positions_held_by(session, absence.person_id, start), start, end)
     covering: list[Absence | ActingOrder] = [*session.scalars(other_absences), *orders]
     for other in sorted(covering, key=lambda cover: cover.valid_from):
         if other.valid_from > max(start, at):
@@ -229,14 +237,16 @@ def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.d
 
 def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -> list[Absence]:
     """Return the absences of these positions' holders that are not over or may still have uncovered days."""
-    holders = select(Holding.person_id).where(Holding.position.in_(positions), covers(Holding, at))
+    holders = select(PositionAppointment.person_id).where(
+        PositionAppointment.position.in_(positions), covers(PositionAppointment, at)
+    )
     query = select(Absence).where(
         Absence.person_id.in_(holders), overlaps(Absence, at, None) | (Absence.ended_by == SYSTEM.id)
     )
-    return list(session.scalars(query.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
+    return list(session.scalars(query.order_by(Absence.valid_from.desc(), Absence.id).limit(_MAX_ROWS)))[::-1]
 
 
-_AWAY: Final = PreparedOfSome(
+_ABSENT_QUERY: Final = PreparedOfSome(
     lambda people: select(Absence.person_id, Absence.substitute_id).where(
         Absence.person_id.in_(people), covers(Absence, bindparam("at", type_=UtcDateTime()))
     )
@@ -244,16 +254,19 @@ _AWAY: Final = PreparedOfSome(
 
 
 @once_per_key
-def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
+def substitutes_of_absent(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
     """Return the substitute of each of these people who is absent at a moment."""
     session.flush()
-    return {row["person_id"]: row["substitute_id"] for row in _AWAY.rows(session.connection(), person_ids, {"at": at})}
+    return {
+        row["person_id"]: row["substitute_id"]
+        for row in _ABSENT_QUERY.rows(session.connection(), person_ids, {"at": at})
+    }
 
 
-class HandedOver(TimedDuty):
+class AbsenceHandoverJob(TimedDuty):
     """A scheduled job that gives a person's open tasks to their substitute when an absence begins."""
 
-    next_due = _EARLIEST
+    next_due = _NEXT_START_QUERY
 
     def __init__(self, authority: Authority) -> None:
         self._authority = authority
@@ -261,16 +274,16 @@ class HandedOver(TimedDuty):
     def run(self, uow: UnitOfWork) -> int:
         """Hand over the tasks for absences that have begun, earliest first, and return the number of absences."""
         due = select(Absence).where(BEGINNING, Absence.valid_from <= uow.now).order_by(Absence.valid_from, Absence.id)
-        absences = list(uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True)))
+        absences = list(uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True)))
         for absence in absences:
             if absence.valid_to is None or absence.valid_to > uow.now:
-                hand_over(uow, self._authority, absence.person_id, absence.substitute_id, absence.reason)
+                hand_over_tasks(uow, self._authority, absence.person_id, absence.substitute_id, absence.reason)
             absence.handed_at = uow.now
         uow.session.flush()
         return len(absences)
 
 
-def hand_over(
+def hand_over_tasks(
     uow: UnitOfWork,
     authority: Authority,
     person: str,
@@ -283,7 +296,7 @@ def hand_over(
 
     If there is no recipient, or the recipient may not do a task, the task is released for others to claim.
     """
-    for task in tasks_of(uow, person, position=position):
+    for task in tasks_assigned_to(uow, person, position=position):
         try:
             if recipient is not None and authority.may_do(uow.session, task, recipient, uow.now):
                 uow.tasks.assign(task.id, recipient, reason=reason)
@@ -293,17 +306,17 @@ def hand_over(
             continue  # The instance is not active, or the task is finished.
 
 
-def tasks_of(uow: UnitOfWork, person: str, *, position: str | None = None) -> Iterator[Task]:
+def tasks_assigned_to(uow: UnitOfWork, person: str, *, position: str | None = None) -> Iterator[Task]:
     """Yield a person's open tasks, optionally only those of one position. The tasks are read in batches."""
     from engine import TaskFilter
 
     task_filter = TaskFilter(assignee=person, candidate_groups=[position] if position else None)
     last_task: Task | None = None
-    while batch := uow.tasks.find(task_filter, limit=_AT_ONCE, after=last_task):
+    while batch := uow.tasks.find(task_filter, limit=_MAX_ROWS, after=last_task):
         yield from batch
         last_task = batch[-1]
 
 
-def _overlapping(session: Session, person_id: str, start: dt.datetime, end: dt.datetime) -> bool:
+def _is_absent_during(session: Session, person_id: str, start: dt.datetime, end: dt.datetime) -> bool:
     query = select(Absence.id).where(Absence.person_id == person_id, overlaps(Absence, start, end))
     return session.scalar(query.limit(1)) is not None

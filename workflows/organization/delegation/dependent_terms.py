@@ -18,25 +18,32 @@ from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from engine import SYSTEM
-from workflows.organization.delegation.absences import orders_in_place, orders_of
-from workflows.organization.models import ENDING, Absence, ActingOrder, Holding, Person, overlaps
-from workflows.organization.positions.acting_orders import ActingKind, in_the_place, lock
-from workflows.organization.positions.departures import Resting, end_with, ending_with, let_go, over_at, successor_of
-from workflows.organization.positions.term_history import Cut, How, changing, cut_of
+from workflows.organization.delegation.absences import orders_for_absences, orders_in_place
+from workflows.organization.models import ENDING, Absence, ActingOrder, Person, PositionAppointment, overlaps
+from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of, lock_rows
+from workflows.organization.positions.departures import (
+    DependentTerm,
+    effective_end,
+    end_dependent_term,
+    settle_dependent_terms,
+    successor_of,
+    terms_ending_with,
+)
+from workflows.organization.positions.term_history import TermChangeKind, TermCut, cut_of, logging_term_change
 
-Tell: TypeAlias = Callable[[Session, Resting, Cut | None, dt.datetime], None]
+NotifyOfNewEnd: TypeAlias = Callable[[Session, DependentTerm, TermCut | None, dt.datetime], None]
 """Called when a substitute's period changes because of their own appointment.
 
 The cut is None if the period is again the one that was originally entered.
 """
 
-_PEOPLE: Final = "people whose terms have changed"
-_POSITIONS: Final = "positions whose terms have changed"
-_AT_ONCE: Final = 10_000
+_CHANGED_PEOPLE_KEY: Final = "people whose terms have changed"
+_CHANGED_POSITIONS_KEY: Final = "positions whose terms have changed"
+_BATCH_SIZE: Final = 10_000
 
 
 @cache
-def follow_terms(notify: Tell) -> None:
+def listen_for_term_changes(notify: NotifyOfNewEnd) -> None:
     """Update dependent terms at the end of every engine transaction from now on.
 
     By then, all parts of a transfer or succession have been written.
@@ -46,61 +53,65 @@ def follow_terms(notify: Tell) -> None:
         if session.info.get("now") is not None and not session.in_nested_transaction():
             update_dependent_terms(session, notify)
 
-    event.listen(Session, "after_flush", _note)
+    event.listen(Session, "after_flush", _record_changed_terms)
     event.listen(Session, "before_commit", before_commit)
 
 
-def update_dependent_terms(session: Session, notify: Tell) -> None:
+def update_dependent_terms(session: Session, notify: NotifyOfNewEnd) -> None:
     """Adjust the orders and absences that depend on the terms changed so far. Every commit does this."""
     session.flush()
-    while people := _concerned(session):
+    while people := _pop_affected_people(session):
         for person in sorted(people):
-            _follow(session, person, session.info["now"], notify)
+            _adjust_ends(session, person, session.info["now"], notify)
 
 
-def _note(session: Session, _flush: UOWTransaction) -> None:
+def _record_changed_terms(session: Session, _flush: UOWTransaction) -> None:
     """Remember in the session which people and positions have new terms or changed dates."""
-    redated = (row for row in session.dirty if isinstance(row, Holding) and _has_other_days(row))
+    redated = (row for row in session.dirty if isinstance(row, PositionAppointment) and _has_changed_dates(row))
     for row in (*session.new, *redated):
-        if isinstance(row, Holding | ActingOrder | Absence):
-            session.info.setdefault(_PEOPLE, set()).update(_named_by(row))
-        if isinstance(row, Holding):
-            session.info.setdefault(_POSITIONS, set()).add(row.position)
+        if isinstance(row, PositionAppointment | ActingOrder | Absence):
+            session.info.setdefault(_CHANGED_PEOPLE_KEY, set()).update(_people_named_in(row))
+        if isinstance(row, PositionAppointment):
+            session.info.setdefault(_CHANGED_POSITIONS_KEY, set()).add(row.position)
 
 
-def _has_other_days(row: Holding) -> bool:
+def _has_changed_dates(row: PositionAppointment) -> bool:
     return any(get_history(row, column).has_changes() for column in ("valid_from", "valid_to"))
 
 
-def _named_by(row: Holding | Resting) -> set[str]:
+def _people_named_in(row: PositionAppointment | DependentTerm) -> set[str]:
     return {row.person_id, row.substitute_id} if isinstance(row, Absence) else {row.person_id}
 
 
-def _concerned(session: Session) -> set[str]:
+def _pop_affected_people(session: Session) -> set[str]:
     """Return the affected people who are named in an unexpired order or absence, and clear the recorded changes.
 
     People are affected if their terms changed, or if their appointment to a changed position is ending.
     """
-    people = session.info.pop(_PEOPLE, set())
+    people = session.info.pop(_CHANGED_PEOPLE_KEY, set())
     now = session.info["now"]
-    for positions in _some(session.info.pop(_POSITIONS, ())):
-        people.update(session.scalars(select(Holding.person_id).where(ENDING, Holding.position.in_(positions))))
+    for positions in _batches(session.info.pop(_CHANGED_POSITIONS_KEY, ())):
+        people.update(
+            session.scalars(
+                select(PositionAppointment.person_id).where(ENDING, PositionAppointment.position.in_(positions))
+            )
+        )
     affected: set[str] = set()
-    for batch in _some(people):
+    for batch in _batches(people):
         # A concurrent transaction that names these people either waits for this lock or is visible below.
-        lock(session, select(Person.id).where(Person.id.in_(batch)))
-        for row in _resting(session, batch, now):
-            affected |= _named_by(row) & people
+        lock_rows(session, select(Person.id).where(Person.id.in_(batch)))
+        for row in _unexpired_dependent_terms(session, batch, now):
+            affected |= _people_named_in(row) & people
     return affected
 
 
-def _some(keys: Collection[str]) -> Iterator[list[str]]:
+def _batches(keys: Collection[str]) -> Iterator[list[str]]:
     remaining = iter(sorted(keys))
-    while batch := list(islice(remaining, _AT_ONCE)):
+    while batch := list(islice(remaining, _BATCH_SIZE)):
         yield batch
 
 
-def _resting(session: Session, people: Collection[str], now: dt.datetime) -> list[Resting]:
+def _unexpired_dependent_terms(session: Session, people: Collection[str], now: dt.datetime) -> list[DependentTerm]:
     """Return the unexpired absences that name these people, followed by the related unexpired orders."""
     names_people = or_(Absence.person_id.in_(people), Absence.substitute_id.in_(people))
     absences = session.scalars(select(Absence).where(names_people, Absence.valid_to > now).order_by(Absence.id)).all()
@@ -111,46 +122,57 @@ def _resting(session: Session, people: Collection[str], now: dt.datetime) -> lis
     return [*absences, *session.scalars(select(ActingOrder).where(is_related, is_unexpired).order_by(ActingOrder.id))]
 
 
-def _follow(session: Session, person: str, now: dt.datetime, notify: Tell) -> None:
+def _adjust_ends(session: Session, person: str, now: dt.datetime, notify: NotifyOfNewEnd) -> None:
     """Give each order and absence of a person the end that the appointments allow."""
-    rows = _resting(session, [person], now)
+    rows = _unexpired_dependent_terms(session, [person], now)
     cuts = {row: cut for row in rows if (cut := cut_of(session, row)) is not None}
-    ending = Holding.person_id.in_({person_id for row in rows for person_id in _named_by(row)}) & ENDING
-    causes = select(Holding).where(ending | Holding.id.in_([cut.cause.id for cut in cuts.values()]))
-    appointments = session.scalars(causes.order_by(Holding.id).execution_options(populate_existing=True)).all()
-    for row, (end, cause) in _due_ends(session, appointments, cuts, now).items():
+    ending = (
+        PositionAppointment.person_id.in_({person_id for row in rows for person_id in _people_named_in(row)}) & ENDING
+    )
+    causes = select(PositionAppointment).where(
+        ending | PositionAppointment.id.in_([cut.cause.id for cut in cuts.values()])
+    )
+    appointments = session.scalars(
+        causes.order_by(PositionAppointment.id).execution_options(populate_existing=True)
+    ).all()
+    for row, (end, cause) in _calculate_ends(session, appointments, cuts, now).items():
         if end == row.valid_to:
             continue
         if end is not None and (row.valid_to is None or end < row.valid_to):
-            end_with(row, cause, end, now)
+            end_dependent_term(row, cause, end, now)
         else:
-            _give_back(row, end, cuts[row], cause, now)
-        tell_of_own_term(session, row, cause, now, notify)
+            _restore_end(row, end, cuts[row], cause, now)
+        notify_if_substitute_term_changed(session, row, cause, now, notify)
     for appointment in appointments:
-        if (end := over_at(appointment)) is not None and end <= now:
-            let_go(session, appointment, successor_of(session, appointment, now), now)
+        if (end := effective_end(appointment)) is not None and end <= now:
+            settle_dependent_terms(session, appointment, successor_of(session, appointment, now), now)
     session.flush()
 
 
-def tell_of_own_term(session: Session, row: Resting, cause: Holding, now: dt.datetime, notify: Tell) -> None:
+def notify_if_substitute_term_changed(
+    session: Session, row: DependentTerm, cause: PositionAppointment, now: dt.datetime, notify: NotifyOfNewEnd
+) -> None:
     """Report the new end of an order or absence, if the substitute's own appointment caused the change."""
     if cause.person_id == (row.substitute_id if isinstance(row, Absence) else row.person_id):
         notify(session, row, cut_of(session, row), now)
 
 
-def _due_ends(
-    session: Session, appointments: Sequence[Holding], cuts: Mapping[Resting, Cut], now: dt.datetime
-) -> dict[Resting, tuple[dt.datetime | None, Holding]]:
+def _calculate_ends(
+    session: Session,
+    appointments: Sequence[PositionAppointment],
+    cuts: Mapping[DependentTerm, TermCut],
+    now: dt.datetime,
+) -> dict[DependentTerm, tuple[dt.datetime | None, PositionAppointment]]:
     """Return the end of each dependent term and the appointment that causes it, ignoring earlier cuts."""
     stored_ends = {row: row.valid_to for row in cuts}
     # Undo the cuts temporarily. The stored ends are put back below.
     for row, cut in cuts.items():
-        row.valid_to = _free_until(session, row, cut)
+        row.valid_to = _latest_possible_end(session, row, cut)
     ends = {row: (row.valid_to, cut.cause) for row, cut in cuts.items()}
     for appointment in appointments:
-        if (appointment_end := over_at(appointment)) is None:
+        if (appointment_end := effective_end(appointment)) is None:
             continue
-        for row in ending_with(
+        for row in terms_ending_with(
             session, appointment, appointment_end, successor_of(session, appointment, max(appointment_end, now))
         ):
             end = max(appointment_end, row.valid_from)
@@ -162,7 +184,7 @@ def _due_ends(
     return ends
 
 
-def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
+def _latest_possible_end(session: Session, row: DependentTerm, cut: TermCut) -> dt.datetime | None:
     """Return the latest end to which a shortened order or absence could be restored.
 
     That is its planned end, or the start of a term that has replaced it in the meantime.
@@ -170,22 +192,26 @@ def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
     end = row.valid_to or row.valid_from
     limits = [cut.planned]
     if isinstance(row, Absence):
-        other_starts = select(Absence.valid_from).where(Absence.person_id.in_(_named_by(row)), Absence.id != row.id)
+        other_starts = select(Absence.valid_from).where(
+            Absence.person_id.in_(_people_named_in(row)), Absence.id != row.id
+        )
         limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned)))
-        orders = orders_in_place(session, {order.position for order in orders_of(session, [row.id])}, end, cut.planned)
+        orders = orders_in_place(
+            session, {order.position for order in orders_for_absences(session, [row.id])}, end, cut.planned
+        )
         limits += [order.valid_from for order in orders]
     elif row.absence_id is not None:
         absence = session.get_one(Absence, row.absence_id)
         limits.append(absence.valid_to if absence.substitute_id == row.person_id else end)
     else:
         in_place = row.kind == ActingKind.IN_PLACE
-        for table in (Holding, ActingOrder):
+        for table in (PositionAppointment, ActingOrder):
             recorded_since_cut = select(table.valid_from).where(
                 table.position == row.position, table.recorded_at >= cut.at
             )
             conflicts = table.person_id == row.person_id
             if in_place:
-                conflicts |= in_the_place(row.position) if table is ActingOrder else table.valid_from >= end
+                conflicts |= acts_in_place_of(row.position) if table is ActingOrder else table.valid_from >= end
             exclude_self = [ActingOrder.id != row.id] if table is ActingOrder else []
             limits += session.scalars(
                 recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned))
@@ -193,11 +219,18 @@ def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
     return min((max(end, limit) for limit in limits if limit is not None), default=None)
 
 
-def _give_back(row: Resting, end: dt.datetime | None, cut: Cut, cause: Holding, now: dt.datetime) -> None:
+def _restore_end(
+    row: DependentTerm, end: dt.datetime | None, cut: TermCut, cause: PositionAppointment, now: dt.datetime
+) -> None:
     """Extend a shortened order or absence. If it is fully restored, also restore who had ended it, if anybody."""
     is_fully_restored = end == cut.planned
-    with changing(
-        row, How.TAKEN_BACK if is_fully_restored else How.DAYS, reason="", actor=SYSTEM, now=now, cause=cause
+    with logging_term_change(
+        row,
+        TermChangeKind.TAKEN_BACK if is_fully_restored else TermChangeKind.DAYS,
+        reason="",
+        actor=SYSTEM,
+        now=now,
+        cause=cause,
     ):
         row.valid_to = end
     if is_fully_restored:

@@ -12,66 +12,84 @@ from typing import TYPE_CHECKING
 from sqlalchemy import ColumnElement, or_, select, union
 from sqlalchemy.orm import Session
 
-from workflows.organization.delegation.dependent_terms import Tell, tell_of_own_term
-from workflows.organization.models import Absence, ActingOrder, Holding
-from workflows.organization.positions.departures import Resting, end_with, ending_with, let_go, over_at, successor_of
+from workflows.organization.delegation.dependent_terms import NotifyOfNewEnd, notify_if_substitute_term_changed
+from workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from workflows.organization.positions.departures import (
+    DependentTerm,
+    effective_end,
+    end_dependent_term,
+    settle_dependent_terms,
+    successor_of,
+    terms_ending_with,
+)
 from workflows.organization.positions.endings import acted_until
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
-def cut_what_outlasts(engine: ProcessEngine, tell: Tell) -> None:
+def shorten_overlong_terms(engine: ProcessEngine, notify: NotifyOfNewEnd) -> None:
     """End each overlong order and absence with its appointment. Nothing is written if there are none."""
     with engine.reading() as read:
         appointment_ids = [
             appointment.id
-            for appointment in _suspects(read.session, read.now)
-            if _outlasting(read.session, appointment, read.now)
+            for appointment in _candidate_appointments(read.session, read.now)
+            if _overlong_terms(read.session, appointment, read.now)
         ]
     for appointment_id in appointment_ids:
         with engine.unit_of_work() as uow:
-            _cut(uow.session, uow.session.get_one(Holding, appointment_id, with_for_update=True), uow.now, tell)
+            _shorten_terms(
+                uow.session,
+                uow.session.get_one(PositionAppointment, appointment_id, with_for_update=True),
+                uow.now,
+                notify,
+            )
 
 
-def _suspects(session: Session, now: dt.datetime) -> Sequence[Holding]:
+def _candidate_appointments(session: Session, now: dt.datetime) -> Sequence[PositionAppointment]:
     """Return the appointments that end before an order or absence that names their holder, earliest end first."""
 
-    def outlasts_appointment(table: type[Resting]) -> ColumnElement[bool]:
-        ends_later = (table.valid_to > now) & (table.valid_to > Holding.valid_to)
-        return Holding.valid_to.is_not(None) & or_(table.valid_to.is_(None), ends_later)
+    def outlasts_appointment(table: type[DependentTerm]) -> ColumnElement[bool]:
+        ends_later = (table.valid_to > now) & (table.valid_to > PositionAppointment.valid_to)
+        return PositionAppointment.valid_to.is_not(None) & or_(table.valid_to.is_(None), ends_later)
 
     appointment_ids = union(
-        select(Holding.id)
-        .join(ActingOrder, ActingOrder.person_id == Holding.person_id)
+        select(PositionAppointment.id)
+        .join(ActingOrder, ActingOrder.person_id == PositionAppointment.person_id)
         .where(outlasts_appointment(ActingOrder)),
-        select(Holding.id).join(Absence, Absence.person_id == Holding.person_id).where(outlasts_appointment(Absence)),
-        select(Holding.id)
-        .join(Absence, Absence.substitute_id == Holding.person_id)
+        select(PositionAppointment.id)
+        .join(Absence, Absence.person_id == PositionAppointment.person_id)
+        .where(outlasts_appointment(Absence)),
+        select(PositionAppointment.id)
+        .join(Absence, Absence.substitute_id == PositionAppointment.person_id)
         .where(outlasts_appointment(Absence)),
     )
     return session.scalars(
-        select(Holding).where(Holding.id.in_(appointment_ids)).order_by(Holding.valid_to, Holding.id)
+        select(PositionAppointment)
+        .where(PositionAppointment.id.in_(appointment_ids))
+        .order_by(PositionAppointment.valid_to, PositionAppointment.id)
     ).all()
 
 
-def _outlasting(session: Session, appointment: Holding, now: dt.datetime) -> list[Resting]:
+def _overlong_terms(session: Session, appointment: PositionAppointment, now: dt.datetime) -> list[DependentTerm]:
     """Return the unexpired orders and absences that should end with an appointment but last longer."""
-    if (end := over_at(appointment)) is None:
+    if (end := effective_end(appointment)) is None:
         return []
-    rows = ending_with(session, appointment, end, successor_of(session, appointment, max(end, now)))
+    rows = terms_ending_with(session, appointment, end, successor_of(session, appointment, max(end, now)))
     return [row for row in rows if row.valid_to is None or row.valid_to > max(end, row.valid_from, now)]
 
 
-def _cut(session: Session, appointment: Holding, now: dt.datetime, notify: Tell) -> None:
+def _shorten_terms(
+    session: Session, appointment: PositionAppointment, now: dt.datetime, notify: NotifyOfNewEnd
+) -> None:
     """Shorten the terms that outlast an appointment. Work already done under an order stays valid."""
-    if (end := over_at(appointment)) is None:
+    if (end := effective_end(appointment)) is None:
         return
-    for row in _outlasting(session, appointment, now):
+    for row in _overlong_terms(session, appointment, now):
         authority_end = acted_until(row, end, now) if isinstance(row, ActingOrder) and row.valid_from < now else None
-        end_with(row, appointment, end, now)
+        end_dependent_term(row, appointment, end, now)
         if isinstance(row, ActingOrder):
             row.acted_until = authority_end
-        tell_of_own_term(session, row, appointment, now, notify)
+        notify_if_substitute_term_changed(session, row, appointment, now, notify)
     if end <= now:
-        let_go(session, appointment, successor_of(session, appointment, now), now)
+        settle_dependent_terms(session, appointment, successor_of(session, appointment, now), now)

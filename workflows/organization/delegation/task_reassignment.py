@@ -17,30 +17,32 @@ from typing_extensions import override
 from engine import InstanceNotActive, Prepared, TaskNotActive
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
-from workflows.organization.delegation.absences import away, hand_over, tasks_of
-from workflows.organization.models import ENDING, Absence, ActingOrder, Holding
-from workflows.organization.positions.departures import let_go, successor_of
+from workflows.organization.delegation.absences import hand_over_tasks, substitutes_of_absent, tasks_assigned_to
+from workflows.organization.models import ENDING, Absence, ActingOrder, PositionAppointment
+from workflows.organization.positions.departures import settle_dependent_terms, successor_of
 from workflows.organization.positions.term_history import cut_of
-from workflows.organization.units import RENAMED, hear_of_names
+from workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-BATCH: Final = 50
+BATCH_SIZE: Final = 50
 _ENDS: Final = union_all(
-    *(select(func.min(table.valid_to).label("ends")).where(ENDING) for table in (Holding, ActingOrder))
+    *(select(func.min(table.valid_to).label("ends")).where(ENDING) for table in (PositionAppointment, ActingOrder))
 ).subquery()
-_EARLIEST: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAMED))
+_NEXT_END_QUERY: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAME_COUNT))
 
 
-class LapsedTasks(TimedDuty):
+class TaskReassignmentJob(TimedDuty):
     """A scheduled job that reassigns the tasks of appointments and acting orders that have ended."""
 
-    next_due = _EARLIEST
+    next_due = _NEXT_END_QUERY
 
-    def __init__(self, authority: Authority, *, left: Callable[[UnitOfWork, set[str]], None] | None = None) -> None:
+    def __init__(
+        self, authority: Authority, *, on_vacated: Callable[[UnitOfWork, set[str]], None] | None = None
+    ) -> None:
         """Create the job. The optional callback receives the positions that somebody has left."""
-        self._left = left
+        self._on_vacated = on_vacated
         self._authority = authority
 
     @override
@@ -49,32 +51,32 @@ class LapsedTasks(TimedDuty):
 
         A worker calls this on every poll, so the same query also detects corrected unit names.
         """
-        row = _EARLIEST.row(session.connection(), {}) or {"ends": None, "renamed": None}
-        hear_of_names(session, row["renamed"] or 0)
+        row = _NEXT_END_QUERY.row(session.connection(), {}) or {"ends": None, "renamed": None}
+        sync_name_cache(session, row["renamed"] or 0)
         next_end: dt.datetime | None = row["ends"]
         return next_end
 
     def run(self, uow: UnitOfWork) -> int:
         """Process a batch of ended terms, earliest first, and return their number."""
-        ended_terms: list[Holding | ActingOrder] = []
-        for table in (Holding, ActingOrder):
+        ended_terms: list[PositionAppointment | ActingOrder] = []
+        for table in (PositionAppointment, ActingOrder):
             due = select(table).where(ENDING, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
             # Appointments go first, because they name the successor for the orders that end with them.
-            if len(ended_terms) < BATCH:
-                ended_terms += uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True))
+            if len(ended_terms) < BATCH_SIZE:
+                ended_terms += uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True))
         for term in ended_terms:
             successor = successor_of(uow.session, term, uow.now)
-            if isinstance(term, Holding):
-                let_go(uow.session, term, successor, uow.now)
-            self._return(uow, term)
-            self._pass_on(uow, term, successor)
+            if isinstance(term, PositionAppointment):
+                settle_dependent_terms(uow.session, term, successor, uow.now)
+            self._return_substitute_tasks(uow, term)
+            self._reassign_tasks(uow, term, successor)
             term.settled_at = uow.now
         uow.session.flush()
-        if ended_terms and self._left is not None:
-            self._left(uow, {term.position for term in ended_terms})
+        if ended_terms and self._on_vacated is not None:
+            self._on_vacated(uow, {term.position for term in ended_terms})
         return len(ended_terms)
 
-    def _return(self, uow: UnitOfWork, term: Holding | ActingOrder) -> None:
+    def _return_substitute_tasks(self, uow: UnitOfWork, term: PositionAppointment | ActingOrder) -> None:
         """Give a substitute's unfinished tasks back to the person who was absent.
 
         If that person is still absent, the tasks go to their new substitute. Without one, the tasks are released, so
@@ -87,16 +89,16 @@ class LapsedTasks(TimedDuty):
             return
         holder = absence.person_id
         cut = cut_of(uow.session, absence)
-        recipient: str | None = away(uow.session, [holder], uow.now).get(holder, holder)
+        recipient: str | None = substitutes_of_absent(uow.session, [holder], uow.now).get(holder, holder)
         if recipient == term.person_id:
-            return  # `_pass_on` handles the tasks that this substitute may no longer do.
+            return  # `_reassign_tasks` handles the tasks that this substitute may no longer do.
         if recipient == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
             recipient = None
-        hand_over(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)
+        hand_over_tasks(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)
 
-    def _pass_on(self, uow: UnitOfWork, term: Holding | ActingOrder, successor: str | None) -> None:
+    def _reassign_tasks(self, uow: UnitOfWork, term: PositionAppointment | ActingOrder, successor: str | None) -> None:
         """Give the tasks that a person may no longer do to the successor, or else release them."""
-        for task in tasks_of(uow, term.person_id, position=term.position):
+        for task in tasks_assigned_to(uow, term.person_id, position=term.position):
             if self._authority.may_do(uow.session, task, term.person_id, uow.now):
                 continue  # Another of their positions still allows the task.
             try:

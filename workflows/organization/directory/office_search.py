@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind
-from workflows.organization.search_index import LONGEST, MOST_WORDS
+from workflows.organization.search_index import MAX_QUERY_LENGTH, MAX_QUERY_WORDS
 from workflows.organization.structure.installation_scope import staffed_units
 
 
@@ -18,7 +18,7 @@ def find_offices(session: Session, text: str, kinds: Collection[str], *, limit: 
     query = select(Unit).where(Unit.kind.in_(kinds), Unit.closed_at.is_(None))
     if (units := staffed_units(session)) is not None:
         query = query.where(Unit.parent.in_(units))
-    for word in text[:LONGEST].split()[:MOST_WORDS]:
+    for word in text[:MAX_QUERY_LENGTH].split()[:MAX_QUERY_WORDS]:
         name_matches = or_(Unit.name_th.contains(word, autoescape=True), Unit.name_en.icontains(word, autoescape=True))
         provinces = select(Unit.code).where(Unit.kind == UnitKind.PROVINCE, name_matches).correlate(None)
         query = query.where(or_(name_matches, Unit.parent.in_(provinces)))

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.organization import roles
-from workflows.organization.delegation.absences import away
+from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions import capacities
 
 
@@ -23,7 +23,7 @@ class Holder(Protocol):
         ...
 
 
-class Positions(Protocol):
+class PositionLookup(Protocol):
     """Finds who acts in a candidate group, such as `governor@TH-52`, and which group is above it."""
 
     def holders_of(self, session: Session, groups: Collection[str], at: dt.datetime) -> Mapping[str, Sequence[Holder]]:
@@ -48,7 +48,9 @@ class OrganizationPositions:
         for holder in capacities.holders_of_any(session, groups, at):
             holders_by_group.setdefault(holder.position, []).append(holder)
         absent = (
-            away(session, [holder.person for holders in holders_by_group.values() for holder in holders], at)
+            substitutes_of_absent(
+                session, [holder.person for holders in holders_by_group.values() for holder in holders], at
+            )
             if holders_by_group
             else {}
         )
@@ -67,22 +69,24 @@ class OrganizationPositions:
     def near(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit."""
         try:
-            return roles.near(role, unit)
+            return roles.position_for_unit(role, unit)
         except DomainError:
             return None
 
 
-class Remembered:
+class CachedPositions:
     """Caches and batches position lookups, for one moment and within one transaction."""
 
-    def __init__(self, positions: Positions, session: Session, at: dt.datetime, expected: Iterable[str] = ()) -> None:
+    def __init__(
+        self, positions: PositionLookup, session: Session, at: dt.datetime, expected: Iterable[str] = ()
+    ) -> None:
         """Create the cache. `expected` lists the groups that will be needed, so that one query loads them all."""
         self._positions = positions
         self._session = session
         self._at = at
         self._expected = set(expected)
         self._holders: dict[str, Sequence[Holder]] = {}
-        self._above: dict[str, str | None] = {}
+        self._superiors: dict[str, str | None] = {}
 
     def holders_of(self, group: str) -> Sequence[Holder]:
         """Return who may act in the group."""
@@ -98,9 +102,9 @@ class Remembered:
 
     def superior_of(self, group: str) -> str | None:
         """Return the superior group."""
-        if group not in self._above:
-            self._above[group] = self._positions.superior_of(group)
-        return self._above[group]
+        if group not in self._superiors:
+            self._superiors[group] = self._positions.superior_of(group)
+        return self._superiors[group]
 
     def near(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit."""

@@ -8,11 +8,11 @@ from functools import cache
 from sqlalchemy import ColumnElement, func, select, true
 from sqlalchemy.orm import Session
 
-from workflows.core.search.terms import Terms
+from workflows.core.search.terms import SearchTerms
 from workflows.organization.authority import administers, is_auditor, is_head_of
 from workflows.organization.geography import clusters, province_of, provinces
-from workflows.organization.models import Unit, Words
-from workflows.organization.people_search import Among, Candidate, Others
+from workflows.organization.models import SearchableText, Unit
+from workflows.organization.people_search import Among, Others, SelectablePerson
 from workflows.organization.permissions import Access
 from workflows.organization.roles import split_group
 
@@ -38,7 +38,7 @@ class DirectoryAccess(Access):
         headed = [unit for unit in self.homes | self.offices if is_head_of(self.groups, unit)]
         return Unit.code.in_(headed) | Unit.parent.in_([unit for unit in headed if unit in provinces()])
 
-    def opens(self, person: Candidate) -> bool:
+    def opens(self, person: SelectablePerson) -> bool:
         """Return whether the user may open a person's record."""
         units = {split_group(post.position)[1] for post in person.posts if post.acting is None}
         units |= {province_of(unit) or unit for unit in units}
@@ -49,10 +49,10 @@ class DirectoryAccess(Access):
         return administers(self.groups) or is_auditor(self.groups)
 
 
-def find_units(session: Session, terms: Terms, *conditions: ColumnElement[bool], limit: int) -> Sequence[Unit]:
+def find_units(session: Session, terms: SearchTerms, *conditions: ColumnElement[bool], limit: int) -> Sequence[Unit]:
     """Return the units whose Thai or English name matches, the shortest names first."""
-    matches = (Words.words.contains(word, autoescape=True) for word in terms.words)
-    units = select(Unit).join(Words, Words.unit == Unit.code).where(*conditions, *matches)
+    matches = (SearchableText.words.contains(word, autoescape=True) for word in terms.words)
+    units = select(Unit).join(SearchableText, SearchableText.unit == Unit.code).where(*conditions, *matches)
     return session.scalars(units.order_by(func.length(Unit.name_th), Unit.code).limit(limit)).all()
 
 

@@ -14,13 +14,15 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.models import Person
-from workflows.organization.positions.appointments import address_of
+from workflows.organization.positions.appointments import normalize_email
 
 EMAIL_ADDRESS: Final = re.compile(r"[^@\s]{1,64}@[^@\s.]{1,63}(\.[^@\s.]{1,63}){1,5}")
 
 
-def others_at(session: Session, email: str, at: dt.datetime, *, without: str = "", limit: int = 4) -> Sequence[str]:
+def others_with_email(
+    session: Session, email: str, at: dt.datetime, *, without: str = "", limit: int = 4
+) -> Sequence[str]:
     """Return the names of up to `limit` other people who have this email address and have not left."""
-    query = select(Person.name).where(Person.email == address_of(email), Person.id != without)
+    query = select(Person.name).where(Person.email == normalize_email(email), Person.id != without)
     has_not_left = or_(Person.left_at.is_(None), Person.left_at > at)
     return session.scalars(query.where(has_not_left).order_by(Person.name_order, Person.id).limit(limit)).all()

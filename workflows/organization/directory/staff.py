@@ -16,27 +16,27 @@ from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import (
     ActingOrder,
     ClusterMembership,
-    Holding,
     Person,
     Position,
+    PositionAppointment,
     Unit,
-    comes_later,
     covers,
+    starts_after,
 )
-from workflows.organization.people_search import Among, Candidate, Others, find_people
+from workflows.organization.people_search import Among, Others, SelectablePerson, find_people
 from workflows.organization.roles import UnitKind
 from workflows.organization.staff_import.names import name_key
 from workflows.organization.structure.installation_scope import staffed_units
 
-_TERMS: Final = (Holding, ActingOrder)
+_TERM_TABLES: Final = (PositionAppointment, ActingOrder)
 
 
 @dataclass(frozen=True, slots=True)
-class Member:
+class OfficeMember:
     """Somebody who holds a position at an office, today or later."""
 
     # The id of the appointment.
-    holding: int
+    appointment_id: int
     person: str
     name: str
     position: str
@@ -56,7 +56,12 @@ class OfficeFilter:
 
 def count_offices(session: Session, parent: str, office_filter: OfficeFilter) -> int:
     """Return how many offices below a unit there are."""
-    return session.scalar(select(func.count()).select_from(Unit).where(*_below(session, parent, office_filter))) or 0
+    return (
+        session.scalar(
+            select(func.count()).select_from(Unit).where(*_office_conditions(session, parent, office_filter))
+        )
+        or 0
+    )
 
 
 def offices_below(
@@ -64,7 +69,7 @@ def offices_below(
 ) -> Sequence[Unit]:
     """Return a page of the offices below a unit, by kind and name."""
     kind_order = case({kind: rank for rank, kind in enumerate(UnitKind)}, value=Unit.kind)
-    query = select(Unit).where(*_below(session, parent, office_filter))
+    query = select(Unit).where(*_office_conditions(session, parent, office_filter))
     page = query.order_by(Unit.closed_at.is_not(None), kind_order, Unit.name_order, Unit.code).offset(skip).limit(limit)
     return session.scalars(page).all()
 
@@ -74,9 +79,9 @@ def count_people(session: Session, units: Collection[str], at: dt.datetime) -> M
 
     A person with several positions in a unit counts once. Units without any people are omitted.
     """
-    people = func.count(Holding.person_id.distinct())
+    people = func.count(PositionAppointment.person_id.distinct())
     # The nation contains all units.
-    national_count = select(literal(NATION), people).where(covers(Holding, at))
+    national_count = select(literal(NATION), people).where(covers(PositionAppointment, at))
     members = select(ClusterMembership.cluster, ClusterMembership.province)
     members = members.where(ClusterMembership.cluster.in_(units), covers(ClusterMembership, at))
     requested_units = select(Unit.code.label("area"), Unit.code.label("unit")).where(Unit.code.in_({*units} - {NATION}))
@@ -86,8 +91,8 @@ def count_people(session: Session, units: Collection[str], at: dt.datetime) -> M
     counts_by_area = (
         select(inside.c.area, people)
         .join(Position, Position.unit == inside.c.unit)
-        .join(Holding, Holding.position == Position.code)
-        .where(covers(Holding, at))
+        .join(PositionAppointment, PositionAppointment.position == Position.code)
+        .where(covers(PositionAppointment, at))
         .group_by(inside.c.area)
     )
     query = union_all(counts_by_area, national_count) if NATION in units else counts_by_area
@@ -96,64 +101,80 @@ def count_people(session: Session, units: Collection[str], at: dt.datetime) -> M
 
 def count_members(session: Session, positions: Collection[str], at: dt.datetime) -> int:
     """Return how many rows `members_of` returns across all pages."""
-    return session.scalar(select(func.count()).select_from(Holding).where(*_now_or_later(positions, at))) or 0
+    return (
+        session.scalar(select(func.count()).select_from(PositionAppointment).where(*_now_or_later(positions, at))) or 0
+    )
 
 
 def members_of(
     session: Session, positions: Sequence[str], at: dt.datetime, *, limit: int, skip: int = 0
-) -> list[Member]:
+) -> list[OfficeMember]:
     """Return a page of the current and future holders of these positions, ordered by position and then by name."""
     if not positions:
         return []
-    position_order = case({position: rank for rank, position in enumerate(positions)}, value=Holding.position)
+    position_order = case(
+        {position: rank for rank, position in enumerate(positions)}, value=PositionAppointment.position
+    )
     query = (
-        select(Holding, Person.name)
-        .join(Person, Person.id == Holding.person_id)
+        select(PositionAppointment, Person.name)
+        .join(Person, Person.id == PositionAppointment.person_id)
         .where(*_now_or_later(positions, at))
-        .order_by(position_order, Holding.valid_from > at, Person.name_order, Holding.id)
+        .order_by(position_order, PositionAppointment.valid_from > at, Person.name_order, PositionAppointment.id)
     )
     return [_member(row, name) for row, name in session.execute(query.offset(skip).limit(limit))]
 
 
-def terms_of(session: Session, person_id: str, *, limit: int = 100) -> tuple[list[Holding], list[ActingOrder]]:
+def terms_of(
+    session: Session, person_id: str, *, limit: int = 100
+) -> tuple[list[PositionAppointment], list[ActingOrder]]:
     """Return the positions that a person holds, held or will hold, and the acting orders, the newest first."""
-    appointments = select(Holding).where(Holding.person_id == person_id).order_by(Holding.valid_from.desc(), Holding.id)
+    appointments = (
+        select(PositionAppointment)
+        .where(PositionAppointment.person_id == person_id)
+        .order_by(PositionAppointment.valid_from.desc(), PositionAppointment.id)
+    )
     orders = select(ActingOrder).where(ActingOrder.person_id == person_id)
     orders = orders.order_by(ActingOrder.valid_from.desc(), ActingOrder.id)
     return list(session.scalars(appointments.limit(limit))), list(session.scalars(orders.limit(limit)))
 
 
-def next_holding(session: Session, person_id: str, at: dt.datetime) -> Holding | None:
+def next_appointment_of(session: Session, person_id: str, at: dt.datetime) -> PositionAppointment | None:
     """Return a person's next future appointment, or None."""
-    return next_holdings(session, [person_id], at).get(person_id)
+    return next_appointments_of(session, [person_id], at).get(person_id)
 
 
-def next_holdings(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, Holding]:
+def next_appointments_of(
+    session: Session, people: Collection[str], at: dt.datetime
+) -> Mapping[str, PositionAppointment]:
     """Return the next future appointment of each of these people. People without one are omitted."""
-    query = select(Holding).where(Holding.person_id.in_(people), comes_later(at))
-    appointments = session.scalars(query.order_by(Holding.valid_from.desc(), Holding.id.desc()))
+    query = select(PositionAppointment).where(PositionAppointment.person_id.in_(people), starts_after(at))
+    appointments = session.scalars(query.order_by(PositionAppointment.valid_from.desc(), PositionAppointment.id.desc()))
     # The earliest comes last, so it wins.
     return {appointment.person_id: appointment for appointment in appointments}
 
 
 def first_days(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, dt.datetime]:
     """Return the start of the next appointment for each of these people who holds no position yet."""
-    upcoming = next_holdings(session, people, at)
+    upcoming = next_appointments_of(session, people, at)
     current_holders = set(
-        session.scalars(select(Holding.person_id).where(Holding.person_id.in_(upcoming), covers(Holding, at)))
+        session.scalars(
+            select(PositionAppointment.person_id).where(
+                PositionAppointment.person_id.in_(upcoming), covers(PositionAppointment, at)
+            )
+        )
     )
     return {person: appointment.valid_from for person, appointment in upcoming.items() if person not in current_holders}
 
 
 def count_terms(session: Session, position: str) -> int:
     """Return how many rows `terms_in` returns across all pages."""
-    queries = (select(func.count()).select_from(table).where(table.position == position) for table in _TERMS)
+    queries = (select(func.count()).select_from(table).where(table.position == position) for table in _TERM_TABLES)
     return sum(session.scalar(query) or 0 for query in queries)
 
 
 def terms_in(
     session: Session, position: str, at: dt.datetime, *, limit: int, skip: int = 0
-) -> list[Holding | ActingOrder]:
+) -> list[PositionAppointment | ActingOrder]:
     """Return a page of a position's appointments and acting orders: unexpired ones first, then by date."""
     all_terms = union_all(
         *(
@@ -163,40 +184,42 @@ def terms_in(
                 table.valid_from,
                 and_(table.valid_to.is_not(None), table.valid_to <= at).label("over"),
             ).where(table.position == position)
-            for table in _TERMS
+            for table in _TERM_TABLES
         )
     ).subquery()
     page = select(all_terms.c.kind, all_terms.c.id).order_by(
         all_terms.c.over, all_terms.c.valid_from.desc(), all_terms.c.id.desc()
     )
     page_keys = session.execute(page.offset(skip).limit(limit)).all()
-    rows: dict[tuple[str, int], Holding | ActingOrder] = {}
-    for table in _TERMS:
+    rows: dict[tuple[str, int], PositionAppointment | ActingOrder] = {}
+    for table in _TERM_TABLES:
         keys = [key for kind, key in page_keys if kind == table.__tablename__]
-        terms: list[Holding | ActingOrder] = []
+        terms: list[PositionAppointment | ActingOrder] = []
         terms += session.scalars(select(table).where(table.id.in_(keys)))
         rows |= {(table.__tablename__, row.id): row for row in terms}
     return [rows[kind, key] for kind, key in page_keys]
 
 
-def present_in(
-    session: Session, positions: Collection[str], at: dt.datetime, *, most: int
-) -> tuple[list[Holding | ActingOrder], Mapping[str, int]]:
+def current_terms_in(
+    session: Session, positions: Collection[str], at: dt.datetime, *, limit_per_position: int
+) -> tuple[list[PositionAppointment | ActingOrder], Mapping[str, int]]:
     """Return the first few current terms of each position, and each position's total number of current terms."""
-    rows: list[Holding | ActingOrder] = []
+    rows: list[PositionAppointment | ActingOrder] = []
     counts: Counter[str] = Counter()
-    for table in _TERMS:
+    for table in _TERM_TABLES:
         is_current = (table.position.in_(positions), covers(table, at))
         row_number = func.row_number().over(partition_by=table.position, order_by=(table.valid_from, table.id))
         numbered = select(table.id, row_number.label("place")).where(*is_current).subquery()
-        first_terms = select(table).join(numbered, numbered.c.id == table.id).where(numbered.c.place <= most)
+        first_terms = (
+            select(table).join(numbered, numbered.c.id == table.id).where(numbered.c.place <= limit_per_position)
+        )
         rows += session.scalars(first_terms.order_by(table.valid_from, table.id))
         count_query = select(table.position, func.count()).where(*is_current).group_by(table.position)
         counts.update(dict(session.execute(count_query).all()))
     return rows, counts
 
 
-def people_named(session: Session, name: str, at: dt.datetime) -> Sequence[Candidate]:
+def people_named(session: Session, name: str, at: dt.datetime) -> Sequence[SelectablePerson]:
     """Return the people with this name, ignoring titles and spacing. People who have left are included."""
     search_key = name_key(name)
     if not search_key.family:
@@ -205,7 +228,7 @@ def people_named(session: Session, name: str, at: dt.datetime) -> Sequence[Candi
     return [candidate for candidate in matches.people if name_key(candidate.name) == search_key]
 
 
-def _below(session: Session, parent: str, office_filter: OfficeFilter) -> Iterator[ColumnElement[bool]]:
+def _office_conditions(session: Session, parent: str, office_filter: OfficeFilter) -> Iterator[ColumnElement[bool]]:
     """Yield the SQL conditions for the offices that are listed below a unit and match a filter."""
     units = None if province_of(parent) else staffed_units(session)
     if units is not None and (parent == NATION or parent in units):
@@ -221,13 +244,19 @@ def _below(session: Session, parent: str, office_filter: OfficeFilter) -> Iterat
 
 
 def _now_or_later(positions: Collection[str], at: dt.datetime) -> tuple[ColumnElement[bool], ...]:
-    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    return Holding.position.in_(positions), or_(Holding.valid_to.is_(None), Holding.valid_to > at), is_not_cancelled
+    is_not_cancelled = or_(
+        PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from
+    )
+    return (
+        PositionAppointment.position.in_(positions),
+        or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > at),
+        is_not_cancelled,
+    )
 
 
-def _member(appointment: Holding, name: str) -> Member:
-    return Member(
-        holding=appointment.id,
+def _member(appointment: PositionAppointment, name: str) -> OfficeMember:
+    return OfficeMember(
+        appointment_id=appointment.id,
         person=appointment.person_id,
         name=name,
         position=appointment.position,

@@ -13,38 +13,40 @@ from sqlalchemy.orm import Session
 
 from engine import Named, Prepared, sought_words
 from workflows.organization.models import Position
-from workflows.organization.people_search import people_called, position_words
-from workflows.organization.search_index import PART
-from workflows.organization.units import RENAMED, hear_of_names
+from workflows.organization.people_search import people_called, position_search_texts
+from workflows.organization.search_index import TRIGRAM_LENGTH
+from workflows.organization.units import RENAME_COUNT, sync_name_cache
 
-_STATE: Final = Prepared(select(func.count().label("positions"), RENAMED).select_from(Position))
-_known: WeakKeyDictionary[Engine, tuple[object, Mapping[str, str]]] = WeakKeyDictionary()
+_CACHE_VERSION_QUERY: Final = Prepared(select(func.count().label("positions"), RENAME_COUNT).select_from(Position))
+_title_cache: WeakKeyDictionary[Engine, tuple[object, Mapping[str, str]]] = WeakKeyDictionary()
 
 
-def named_by(session: Session, text: str) -> tuple[Named, ...]:
+def match_people_and_positions(session: Session, text: str) -> tuple[Named, ...]:
     """Return the people and positions that each word of a search matches.
 
     A word of two letters occurs in nearly every title, so it matches no position.
     """
     titles = _titles(session)
-    return tuple(Named(word, people_called(session, word), _positions(titles, word)) for word in sought_words(text))
+    return tuple(
+        Named(word, people_called(session, word), _matching_positions(titles, word)) for word in sought_words(text)
+    )
 
 
-def _positions(titles: Mapping[str, str], word: str) -> frozenset[str]:
+def _matching_positions(titles: Mapping[str, str], word: str) -> frozenset[str]:
     match_flags = map(contains, titles.values(), repeat(word))
-    return frozenset(compress(titles, match_flags) if len(word) >= PART else ())
+    return frozenset(compress(titles, match_flags) if len(word) >= TRIGRAM_LENGTH else ())
 
 
 def _titles(session: Session) -> Mapping[str, str]:
     """Return the searchable text of every position. It is cached until a position is added or an office renamed."""
     connection = session.connection()
-    version = _STATE.row(connection, {})
+    version = _CACHE_VERSION_QUERY.row(connection, {})
     assert version is not None
-    cached = _known.get(connection.engine)
+    cached = _title_cache.get(connection.engine)
     if cached is None or cached[0] != version:
-        hear_of_names(session, version["renamed"] or 0)
-        cached = _known[connection.engine] = (
+        sync_name_cache(session, version["renamed"] or 0)
+        cached = _title_cache[connection.engine] = (
             version,
-            position_words(session, session.scalars(select(Position.code)).all()),
+            position_search_texts(session, session.scalars(select(Position.code)).all()),
         )
     return cached[1]

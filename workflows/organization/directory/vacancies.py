@@ -11,13 +11,13 @@ from sqlalchemy import ColumnElement, case, func, or_, select, true
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import NATION, clusters, provinces, regions
-from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, covers
+from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit, covers
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.roles import IN_PROVINCES
 from workflows.organization.structure.installation_scope import served_units
 from workflows.organization.units import members_at
 
-UNNEEDED: Final = frozenset({"deputy_governor", "auditor"})
+OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor"})
 """Roles that no plan needs in order to proceed."""
 
 
@@ -31,7 +31,7 @@ class Vacancy:
     since: dt.datetime | None = None
 
 
-def places_of(session: Session, area: str, at: dt.datetime) -> tuple[str, ...] | None:
+def units_in_area(session: Session, area: str, at: dt.datetime) -> tuple[str, ...] | None:
     """Return an area and the units that it consists of, or None for the whole nation."""
     if area == NATION:
         return None
@@ -61,7 +61,7 @@ def vacancies(
         .join(Unit, Unit.code == Position.unit)
         .where(_is_vacant(session, places, at, ahead=ahead))
     )
-    rows = session.execute(query.order_by(_PLACE, Unit.code, Position.code).offset(skip).limit(limit)).all()
+    rows = session.execute(query.order_by(_AREA_OF_UNIT, Unit.code, Position.code).offset(skip).limit(limit)).all()
     last_holders = _last_holders(session, [position for position, _unit in rows], at)
     return [Vacancy(position, unit, *last_holders.get(position, ("", None))) for position, unit in rows]
 
@@ -70,44 +70,49 @@ def count_vacancies(
     session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool = False
 ) -> Mapping[str, int]:
     """Return the number of vacant positions by province, cluster, region or nation. Zero counts are omitted."""
-    query = select(_PLACE, func.count()).select_from(Position).join(Unit, Unit.code == Position.unit).group_by(_PLACE)
+    query = (
+        select(_AREA_OF_UNIT, func.count())
+        .select_from(Position)
+        .join(Unit, Unit.code == Position.unit)
+        .group_by(_AREA_OF_UNIT)
+    )
     return dict(session.execute(query.where(_is_vacant(session, places, at, ahead=ahead))).all())
 
 
-def units_lacking(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
+def units_with_vacant_role(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
     """Return the units that this installation serves and at which nobody holds or acts in a role."""
-    units = select(Position.unit).where(Position.role == role, _nobody_in(at, ahead=False))
+    units = select(Position.unit).where(Position.role == role, _is_vacant_at(at, ahead=False))
     if (served := served_units(session, at)) is not None:
         units = units.where(Position.unit.in_({NATION, *served}))
     return session.scalars(units.order_by(Position.unit).limit(limit)).all()
 
 
-def existing(session: Session, groups: Collection[str]) -> set[str]:
+def filter_existing_positions(session: Session, groups: Collection[str]) -> set[str]:
     """Return the candidate groups that are positions in the staff register."""
     return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
 
 
 def vacant_among(session: Session, positions: Collection[str], at: dt.datetime, *, ahead: bool = False) -> set[str]:
     """Return which of these positions nobody holds or acts in."""
-    vacant = select(Position.code).where(Position.code.in_(positions), _nobody_in(at, ahead=ahead))
+    vacant = select(Position.code).where(Position.code.in_(positions), _is_vacant_at(at, ahead=ahead))
     return set(session.scalars(vacant))
 
 
-_PLACE: Final = case((Unit.kind.in_(IN_PROVINCES), Unit.parent), else_=Unit.code)
+_AREA_OF_UNIT: Final = case((Unit.kind.in_(IN_PROVINCES), Unit.parent), else_=Unit.code)
 
 
 def _is_vacant(
     session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool
 ) -> ColumnElement[bool]:
     """Return the SQL condition for needed positions in these places that nobody holds or acts in."""
-    needed = Position.role.not_in(UNNEEDED) & or_(Unit.kind.not_in(IN_PROVINCES), Unit.owes_data)
+    needed = Position.role.not_in(OPTIONAL_ROLES) & or_(Unit.kind.not_in(IN_PROVINCES), Unit.owes_data)
     if (served := served_units(session, at)) is not None:
         places = served if places is None else served.intersection(places)
     in_places = true() if places is None else or_(Unit.code.in_(places), Unit.parent.in_(_provinces_among(places)))
-    return needed & Unit.closed_at.is_(None) & in_places & _nobody_in(at, ahead=ahead)
+    return needed & Unit.closed_at.is_(None) & in_places & _is_vacant_at(at, ahead=ahead)
 
 
-def _nobody_in(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
+def _is_vacant_at(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
     """Return the SQL condition that a position has neither a holder nor anybody under an acting order.
 
     For a future moment, only orders to act in the holder's place count, because acting on a holder's behalf requires a
@@ -117,7 +122,7 @@ def _nobody_in(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
         select(table.id)
         .join(Person, Person.id == table.person_id)
         .where(table.position == Position.code, covers(table, at), or_(Person.left_at.is_(None), Person.left_at > at))
-        for table in (Holding, ActingOrder)
+        for table in (PositionAppointment, ActingOrder)
     )
     return ~appointments.exists() & ~orders.where(ActingOrder.kind == ActingKind.IN_PLACE if ahead else true()).exists()
 
@@ -131,9 +136,13 @@ def _last_holders(
 ) -> dict[str, tuple[str, dt.datetime | None]]:
     """Return the name of each position's last holder, and the end of their appointment."""
     query = (
-        select(Holding.position, Person.name, Holding.valid_to)
-        .join(Person, Person.id == Holding.person_id)
-        .where(Holding.position.in_(positions), Holding.valid_to <= at, Holding.valid_to > Holding.valid_from)
-        .order_by(Holding.valid_to)
+        select(PositionAppointment.position, Person.name, PositionAppointment.valid_to)
+        .join(Person, Person.id == PositionAppointment.person_id)
+        .where(
+            PositionAppointment.position.in_(positions),
+            PositionAppointment.valid_to <= at,
+            PositionAppointment.valid_to > PositionAppointment.valid_from,
+        )
+        .order_by(PositionAppointment.valid_to)
     )
     return {position: (name, end) for position, name, end in session.execute(query)}

@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
 from workflows.organization.errors import OrderRefused, UnknownRecord
-from workflows.organization.models import ActingOrder, Holding, Position, overlaps
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
 from workflows.organization.positions.appointments import check_period, get_person, get_position
-from workflows.organization.positions.endings import bring_to_end
-from workflows.organization.positions.substitutes import able_until, first_able, holders_at
+from workflows.organization.positions.endings import end_term
+from workflows.organization.positions.substitutes import eligible_from, eligible_until, holders_at
 from workflows.organization.roles import find_role, split_group
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 class ActingKind(StrEnum):
@@ -49,13 +49,13 @@ def signing_kind(kind: str, position: str) -> ActingKind:
     return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
 
 
-def in_the_place(position: str) -> ColumnElement[bool]:
+def acts_in_place_of(position: str) -> ColumnElement[bool]:
     """Return the SQL condition for a position's รักษาราชการแทน orders, including those from an absence."""
     kinds = [kind for kind in ActingKind if signing_kind(kind, position) is ActingKind.IN_PLACE]
     return (ActingOrder.position == position) & ActingOrder.kind.in_(kinds)
 
 
-def make_order(
+def issue_acting_order(
     session: Session,
     person_id: str,
     position: str,
@@ -78,14 +78,16 @@ def make_order(
             office, there is no holder to delegate, or somebody else already acts in the holder's place.
     """
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
-        guard(session, actor, "acting_order")  # Holders need no approval to name their own substitute.
+        enforce_two_person_rule(
+            session, actor, "acting_order"
+        )  # Holders need no approval to name their own substitute.
     get_person(session, person_id)
     get_position(session, position)
-    lock(session, select(Position.code).where(Position.code == position))
+    lock_rows(session, select(Position.code).where(Position.code == position))
     check_period(start, end)
     if not number.strip() and kind is not ActingKind.AWAY:
         raise OrderRefused("Expected the number of the order, but there is none.")
-    for table in (Holding, ActingOrder):
+    for table in (PositionAppointment, ActingOrder):
         overlapping = select(table.id).where(
             table.person_id == person_id, table.position == position, overlaps(table, start, end)
         )
@@ -98,7 +100,7 @@ def make_order(
             )
     _check_kind(session, position, kind, start, end)
     if actor.id != SYSTEM.id:
-        expect_able(session, person_id, position, start, end)
+        require_eligible(session, person_id, position, start, end)
     order = ActingOrder(
         person_id=person_id,
         position=position,
@@ -116,7 +118,7 @@ def make_order(
     return order
 
 
-def lock(session: Session, rows: Select[str]) -> None:
+def lock_rows(session: Session, rows: Select[str]) -> None:
     """Lock the selected rows, so that concurrent transactions that name substitutes see each other's changes."""
     session.execute(rows.order_by(rows.selected_columns[0]).with_for_update(key_share=True))
 
@@ -130,23 +132,25 @@ def withdraw_order(
         UnknownRecord: There is no such order.
         PeriodRefused: The new end is before the order's start or after its current end, or no reason is given.
     """
-    guard(session, actor, "dismiss")
+    enforce_two_person_rule(session, actor, "dismiss")
     order = session.get(ActingOrder, order_id)
     if order is None:
         raise UnknownRecord(f"Expected an acting order, but {order_id} is none.", order=order_id)
-    bring_to_end(order, end, reason, actor, now=now)
+    end_term(order, end, reason, actor, now=now)
     session.flush()
     return order
 
 
-def expect_able(session: Session, person_id: str, position: str, start: dt.datetime, end: dt.datetime | None) -> None:
+def require_eligible(
+    session: Session, person_id: str, position: str, start: dt.datetime, end: dt.datetime | None
+) -> None:
     """Check that a person is eligible to act in a position for the whole period of an order.
 
     Raises:
         OrderRefused: The person is eligible only later (`why` is "date", with `since`), not for long enough ("beyond",
             with `until`), or not at all ("office").
     """
-    since = first_able(session, person_id, position, start)
+    since = eligible_from(session, person_id, position, start)
     if since is None:
         raise OrderRefused(
             f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, "
@@ -163,7 +167,7 @@ def expect_able(session: Session, person_id: str, position: str, start: dt.datet
             why="date",
             since=since.isoformat(),
         )
-    until = able_until(session, person_id, position, start, without=holders_at(session, position, start))
+    until = eligible_until(session, person_id, position, start, without=holders_at(session, position, start))
     if until is not None and (end is None or end > until):
         raise OrderRefused(
             f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it goes on.",
@@ -177,14 +181,16 @@ def expect_able(session: Session, person_id: str, position: str, start: dt.datet
 def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None) -> None:
     """Check that a delegation has a holder, and that only one person at a time acts in a holder's place."""
     if kind is not ActingKind.IN_PLACE:
-        delegators = select(Holding.id).where(Holding.position == position, overlaps(Holding, start, end))
+        delegators = select(PositionAppointment.id).where(
+            PositionAppointment.position == position, overlaps(PositionAppointment, start, end)
+        )
         if session.scalar(delegators.limit(1)) is None:
             raise OrderRefused(
                 f"Expected a holder of {position} who delegates, but there is none.", position=position, why="vacant"
             )
     if signing_kind(kind, position) is not ActingKind.IN_PLACE:
         return
-    others = select(ActingOrder).where(in_the_place(position), overlaps(ActingOrder, start, end))
+    others = select(ActingOrder).where(acts_in_place_of(position), overlaps(ActingOrder, start, end))
     other = session.scalars(others.limit(1)).first()
     if other is not None:
         raise OrderRefused(

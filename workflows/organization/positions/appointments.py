@@ -21,13 +21,13 @@ from workflows.organization.errors import (
     UnknownRecord,
     UnknownRole,
 )
-from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit
-from workflows.organization.positions.cluster_head import BECAUSE, HEAD, head_clusters
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.endings import bring_to_end
-from workflows.organization.positions.term_history import How
+from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit
+from workflows.organization.positions.cluster_head import CLUSTER_HEAD_ROLE, NEW_GOVERNOR_REASON, appoint_cluster_heads
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.endings import end_term
+from workflows.organization.positions.term_history import TermChangeKind
 from workflows.organization.roles import Role, role_of, split_group
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def register_person(session: Session, name: str, *, email: str | None = None, person_id: str | None = None) -> Person:
@@ -61,7 +61,7 @@ def register_people(
     people = []
     for key, (name, email) in zip(keys, names_and_emails, strict=True):
         person = unused.pop(tidy(name), None) or Person(id=key, name=tidy(name))
-        person.email = address_of(email)
+        person.email = normalize_email(email)
         person.left_at = None
         people.append(person)
     session.add_all(people)
@@ -69,7 +69,7 @@ def register_people(
     return people
 
 
-def address_of(email: str | None) -> str | None:
+def normalize_email(email: str | None) -> str | None:
     """Return an email address as the register stores it: in lower case, so that lookups match."""
     return (email or "").strip().lower() or None
 
@@ -90,12 +90,12 @@ def correct_person(
     Raises:
         UnknownPerson: There is no such person, or the name is empty.
     """
-    guard(session, actor, "appoint", "account_access")
+    enforce_two_person_rule(session, actor, "appoint", "account_access")
     person = get_person(session, person_id)
     if not name.strip():
         raise UnknownPerson(f"Expected a name for {person_id}, but got none.", person=person_id)
-    values = {"name": tidy(name), "email": address_of(email)}
-    correct(session, person, values, reason=reason, actor=actor, now=now, by_list=by_list)
+    values = {"name": tidy(name), "email": normalize_email(email)}
+    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, by_list=by_list)
     return person
 
 
@@ -111,7 +111,7 @@ def get_person(session: Session, person_id: str) -> Person:
     return person
 
 
-def leave(
+def record_departure(
     session: Session, person_id: str, *, at: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
 ) -> None:
     """Record that a person leaves, which ends all their appointments, acting orders and permissions at `at`.
@@ -122,23 +122,23 @@ def leave(
         UnknownPerson: There is no such person.
         PeriodRefused: No reason is given.
     """
-    guard(session, actor, "dismiss")
+    enforce_two_person_rule(session, actor, "dismiss")
     person = get_person(session, person_id)
     if not reason.strip():
         raise PeriodRefused("Expected a reason for the end, but there is none.")
     person.left_at = at
-    terms: list[Holding | ActingOrder] = []
-    for table in (Holding, ActingOrder):
+    terms: list[PositionAppointment | ActingOrder] = []
+    for table in (PositionAppointment, ActingOrder):
         is_unexpired = or_(table.valid_to.is_(None), table.valid_to > at)
         terms += session.scalars(select(table).where(table.person_id == person_id, is_unexpired))
     for term in terms:
-        if isinstance(term, Holding) or term.absence_id is None:  # other orders end with their absence
-            bring_to_end(term, max(at, term.valid_from), reason, actor, now=now, how=How.LEFT)
+        if isinstance(term, PositionAppointment) or term.absence_id is None:  # other orders end with their absence
+            end_term(term, max(at, term.valid_from), reason, actor, now=now, how=TermChangeKind.LEFT)
     session.flush()
 
 
 @dataclass(frozen=True, slots=True)
-class Appointment:
+class ProposedAppointment:
     """An appointment that has not been stored yet."""
 
     person_id: str
@@ -157,11 +157,11 @@ def get_position(session: Session, code: str) -> Position:
     """
     position = session.get(Position, code)
     if position is None:
-        raise _no_position(code)
+        raise _unknown_position_error(code)
     return position
 
 
-def _no_position(code: str) -> UnknownRole:
+def _unknown_position_error(code: str) -> UnknownRole:
     return UnknownRole(f"Expected a position `role@unit` of the organisation, but got {code!r}.", position=code)
 
 
@@ -176,7 +176,7 @@ def appoint(
     replaces: int | None = None,
     actor: Actor,
     now: dt.datetime,
-) -> Holding:
+) -> PositionAppointment:
     """Appoint a person to a position for a period.
 
     Args:
@@ -197,14 +197,16 @@ def appoint(
         PeriodRefused: The appointment ends before it begins.
         PositionTaken: The person already holds the position then, or it allows only one holder and has one.
     """
-    proposal = Appointment(person_id=person_id, position=position, start=start, end=end, title=title, replaces=replaces)
+    proposal = ProposedAppointment(
+        person_id=person_id, position=position, start=start, end=end, title=title, replaces=replaces
+    )
     (appointment,) = appoint_all(session, [proposal], actor=actor, now=now)
     return appointment
 
 
 def appoint_all(
-    session: Session, proposals: Sequence[Appointment], *, actor: Actor, now: dt.datetime
-) -> Sequence[Holding]:
+    session: Session, proposals: Sequence[ProposedAppointment], *, actor: Actor, now: dt.datetime
+) -> Sequence[PositionAppointment]:
     """Make several appointments like `appoint`, either all or none, with only a few queries in total.
 
     Raises:
@@ -214,22 +216,22 @@ def appoint_all(
         PeriodRefused: An appointment ends before it begins.
         PositionTaken: A person already holds the position then, or it allows only one holder and has one.
     """
-    guard(session, actor, "appoint")
+    enforce_two_person_rule(session, actor, "appoint")
     if not proposals:
         return []
     _check_people(session, {proposal.person_id for proposal in proposals})
-    _let_return(session, proposals, actor, now)
-    roles = _roles_of(session, {proposal.position for proposal in proposals})
-    competing_by_key = _rivals(session, proposals, roles)
+    _reactivate_returning_people(session, proposals, actor, now)
+    roles = _roles_at_open_offices(session, {proposal.position for proposal in proposals})
+    competing_by_key = _competing_appointments(session, proposals, roles)
     appointments = []
     for proposal in proposals:
         check_period(proposal.start, proposal.end)
         competing = competing_by_key[proposal.position, "" if roles[proposal.position].sole else proposal.person_id]
-        if (existing := _leads_already(proposal, competing)) is not None:
+        if (existing := _existing_cluster_headship(proposal, competing)) is not None:
             appointments.append(existing)
             continue
-        _check_rivals(proposal, competing)
-        appointment = Holding(
+        _check_no_overlap(proposal, competing)
+        appointment = PositionAppointment(
             person_id=proposal.person_id,
             position=proposal.position,
             valid_from=proposal.start,
@@ -244,19 +246,21 @@ def appoint_all(
         appointments.append(appointment)
     session.add_all(appointments)
     session.flush()
-    head_clusters(
+    appoint_cluster_heads(
         session,
         appointments,
-        end=lambda predecessor, at: bring_to_end(predecessor, at, BECAUSE, actor, now=now),
+        end=lambda predecessor, at: end_term(predecessor, at, NEW_GOVERNOR_REASON, actor, now=now),
         actor=actor,
         now=now,
     )
     return appointments
 
 
-def _leads_already(proposal: Appointment, competing: Iterable[Holding]) -> Holding | None:
+def _existing_cluster_headship(
+    proposal: ProposedAppointment, competing: Iterable[PositionAppointment]
+) -> PositionAppointment | None:
     """Return the appointment as cluster head that the person already has, as governor, from the same start."""
-    if split_group(proposal.position)[0] != HEAD:
+    if split_group(proposal.position)[0] != CLUSTER_HEAD_ROLE:
         return None
     return next(
         (other for other in competing if (other.person_id, other.valid_from) == (proposal.person_id, proposal.start)),
@@ -264,13 +268,15 @@ def _leads_already(proposal: Appointment, competing: Iterable[Holding]) -> Holdi
     )
 
 
-def check_free(session: Session, proposal: Appointment, *, beside: int, now: dt.datetime) -> None:
+def check_position_free(
+    session: Session, proposal: ProposedAppointment, *, appointment_id: int, now: dt.datetime
+) -> None:
     """Check that an appointment's new dates do not conflict with another appointment.
 
     Args:
         session: The database session.
         proposal: The appointment with its new dates.
-        beside: The id of the appointment that is being changed.
+        appointment_id: The id of the appointment that is being changed.
         now: The current time. An appointment that is over by then may belong to a closed office.
 
     Raises:
@@ -280,17 +286,18 @@ def check_free(session: Session, proposal: Appointment, *, beside: int, now: dt.
     """
     check_period(proposal.start, proposal.end)
     if proposal.end is None or proposal.end > now:
-        _roles_of(session, {proposal.position})
+        _roles_at_open_offices(session, {proposal.position})
     role = role_of(split_group(proposal.position)[0])
-    competing_by_key = _rivals(session, [proposal], {proposal.position: role})
-    _check_rivals(
-        proposal, [other for competing in competing_by_key.values() for other in competing if other.id != beside]
+    competing_by_key = _competing_appointments(session, [proposal], {proposal.position: role})
+    _check_no_overlap(
+        proposal,
+        [other for competing in competing_by_key.values() for other in competing if other.id != appointment_id],
     )
 
 
-def _check_rivals(proposal: Appointment, competing: Iterable[Holding]) -> None:
+def _check_no_overlap(proposal: ProposedAppointment, competing: Iterable[PositionAppointment]) -> None:
     for other in competing:
-        if _meets(other, proposal):
+        if _overlaps_proposal(other, proposal):
             raise PositionTaken(
                 f"Expected {proposal.position} to be free from {proposal.start.isoformat()}, "
                 f"but {other.person_id} holds it.",
@@ -301,9 +308,15 @@ def _check_rivals(proposal: Appointment, competing: Iterable[Holding]) -> None:
             )
 
 
-def end_holding(
-    session: Session, holding_id: int, *, end: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
-) -> Holding:
+def end_appointment(
+    session: Session,
+    appointment_id: int,
+    *,
+    end: dt.datetime,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime | None = None,
+) -> PositionAppointment:
     """End an appointment at a moment. An existing end can be made earlier, but never later.
 
     If `end` is in the past, pass the time of recording as `now`.
@@ -312,20 +325,20 @@ def end_holding(
         UnknownRecord: There is no such appointment.
         PeriodRefused: The new end is before the start or after the current end, or no reason is given.
     """
-    guard(session, actor, "dismiss")
-    appointment = get_holding(session, holding_id)
-    bring_to_end(appointment, end, reason, actor, now=now)
+    enforce_two_person_rule(session, actor, "dismiss")
+    appointment = get_appointment(session, appointment_id)
+    end_term(appointment, end, reason, actor, now=now)
     session.flush()
     return appointment
 
 
-def get_holding(session: Session, appointment_id: int) -> Holding:
+def get_appointment(session: Session, appointment_id: int) -> PositionAppointment:
     """Return an appointment by its id.
 
     Raises:
         UnknownRecord: There is no such appointment.
     """
-    appointment = session.get(Holding, appointment_id)
+    appointment = session.get(PositionAppointment, appointment_id)
     if appointment is None:
         raise UnknownRecord(f"Expected a holding, but {appointment_id} is none.", holding=appointment_id)
     return appointment
@@ -347,15 +360,17 @@ def _check_people(session: Session, people: Collection[str]) -> None:
         raise UnknownPerson(f"Expected a person of the register, but {missing[0]!r} is none.", person=missing[0])
 
 
-def _let_return(session: Session, proposals: Sequence[Appointment], actor: Actor, now: dt.datetime) -> None:
+def _reactivate_returning_people(
+    session: Session, proposals: Sequence[ProposedAppointment], actor: Actor, now: dt.datetime
+) -> None:
     """Clear the departure of people who had left and now get a current or future appointment."""
     returning = {proposal.person_id for proposal in proposals if proposal.end is None or proposal.end > now}
     departed = select(Person).where(Person.id.in_(returning), Person.left_at <= now)
     for person in session.scalars(departed).all():
-        correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
+        apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
 
 
-def _roles_of(session: Session, positions: Collection[str]) -> dict[str, Role]:
+def _roles_at_open_offices(session: Session, positions: Collection[str]) -> dict[str, Role]:
     """Return the role of each position. Raise an error if a position is unknown or its office is closed."""
     query = select(Position.code, Position.role, Unit.code, Unit.closed_at).join(Unit, Unit.code == Position.unit)
     roles = {}
@@ -364,28 +379,28 @@ def _roles_of(session: Session, positions: Collection[str]) -> dict[str, Role]:
             raise OfficeRefused(f"Expected an open office, but {unit} is closed.", unit=unit)
         roles[position] = role_of(role)
     if missing := sorted(set(positions) - roles.keys()):
-        raise _no_position(missing[0])
+        raise _unknown_position_error(missing[0])
     return roles
 
 
-def _rivals(
-    session: Session, proposals: Sequence[Appointment], roles: Mapping[str, Role]
-) -> dict[tuple[str, str], list[Holding]]:
+def _competing_appointments(
+    session: Session, proposals: Sequence[ProposedAppointment], roles: Mapping[str, Role]
+) -> dict[tuple[str, str], list[PositionAppointment]]:
     """Return the appointments that could conflict with the proposed ones, keyed by position and person.
 
     The person in the key is empty for a position that allows only one holder.
     """
     single_holder_positions = [position for position, role in roles.items() if role.sole]
     same_person = and_(
-        Holding.person_id.in_({proposal.person_id for proposal in proposals}),
-        Holding.position.in_(roles.keys() - single_holder_positions),
+        PositionAppointment.person_id.in_({proposal.person_id for proposal in proposals}),
+        PositionAppointment.position.in_(roles.keys() - single_holder_positions),
     )
     earliest_start = min(proposal.start for proposal in proposals)
-    query = select(Holding).where(
-        or_(Holding.position.in_(single_holder_positions), same_person),
-        or_(Holding.valid_to.is_(None), Holding.valid_to > earliest_start),
+    query = select(PositionAppointment).where(
+        or_(PositionAppointment.position.in_(single_holder_positions), same_person),
+        or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > earliest_start),
     )
-    competing_by_key: dict[tuple[str, str], list[Holding]] = defaultdict(list)
+    competing_by_key: dict[tuple[str, str], list[PositionAppointment]] = defaultdict(list)
     for appointment in session.scalars(query):
         competing_by_key[
             appointment.position, "" if roles[appointment.position].sole else appointment.person_id
@@ -393,7 +408,7 @@ def _rivals(
     return competing_by_key
 
 
-def _meets(appointment: Holding, proposal: Appointment) -> bool:
+def _overlaps_proposal(appointment: PositionAppointment, proposal: ProposedAppointment) -> bool:
     """Return whether an appointment overlaps a proposed one. A cancelled appointment overlaps nothing."""
     start = appointment.valid_from
     end = appointment.valid_to

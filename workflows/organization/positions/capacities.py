@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
 from workflows.core.database.read_cache import once_per_key
-from workflows.organization.models import Absence, ActingOrder, At, Holding, Person, covers
+from workflows.organization.models import Absence, ActingOrder, MomentExpression, Person, PositionAppointment, covers
 from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.units import RENAMED, hear_of_names
+from workflows.organization.units import RENAME_COUNT, sync_name_cache
 
-_ORDER_MARK: Final = "#"
+_ORDER_SEPARATOR: Final = "#"
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class Holder:
     @property
     def capacity(self) -> str:
         """The capacity as the audit log records it: the position, plus the acting order's id if there is one."""
-        return self.position if self.order is None else f"{self.position}{_ORDER_MARK}{self.order}"
+        return self.position if self.order is None else f"{self.position}{_ORDER_SEPARATOR}{self.order}"
 
     @property
     def actor(self) -> Actor:
@@ -46,7 +46,7 @@ class Holder:
 
 def split_capacity(capacity: str) -> tuple[str, int | None]:
     """Return the position and the acting order's id in a capacity, or `("", None)` if it is malformed."""
-    position, separator, order = capacity.partition(_ORDER_MARK)
+    position, separator, order = capacity.partition(_ORDER_SEPARATOR)
     if separator and not order.isdecimal():
         return "", None
     return position, int(order) if separator else None
@@ -57,7 +57,7 @@ def capacities_by_order(position: str, *, absent: str | None = None) -> Select[s
 
     If `absent` names a person, the orders that come from other people's absences are excluded.
     """
-    capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
+    capacity = ActingOrder.position + _ORDER_SEPARATOR + cast(ActingOrder.id, Text)
     query = select(capacity).where(ActingOrder.position == position)
     covers_absent_person = ActingOrder.absence_id.in_(select(Absence.id).where(Absence.person_id == absent))
     return query if absent is None else query.where(or_(ActingOrder.absence_id.is_(None), covers_absent_person))
@@ -74,17 +74,17 @@ class Directory:
         if actor.id == SYSTEM.id:
             return frozenset()
         session.flush()
-        query, values = _question(actor, at)
+        query, values = _groups_query(actor, at)
         return frozenset(query.column(session.connection(), values))
 
     def ask_ahead(self, session: Session, actor: Actor, at: dt.datetime) -> None:
         """Prefetch a person's groups together with a command's first read (engine.AsksAhead)."""
         if actor.id != SYSTEM.id:
-            query, values = _question(actor, at)
+            query, values = _groups_query(actor, at)
             query.ahead(session.connection(), values)
 
 
-def _question(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str, object]]:
+def _groups_query(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str, object]]:
     """Return the query and parameters that list an actor's groups, or verify their capacity if they have one."""
     parameters: dict[str, object] = {"person": actor.id, "at": at}
     if not actor.capacity:
@@ -103,15 +103,15 @@ def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Hol
     session.flush()
     rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
     for row in rows:
-        hear_of_names(session, row.pop("renamed"))
-    return _in_order(rows)
+        sync_name_cache(session, row.pop("renamed"))
+    return _sorted_holders(rows)
 
 
 def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return the capacities of these people at a moment, with all appointments before acting orders."""
     session.flush()
-    rows = session.connection().execute(_OF_PEOPLE, {"keys": sorted(set(person_ids)), "at": at})
-    return _in_order([dict(row) for row in rows.mappings()])
+    rows = session.connection().execute(_CAPACITIES_OF_PEOPLE, {"keys": sorted(set(person_ids)), "at": at})
+    return _sorted_holders([dict(row) for row in rows.mappings()])
 
 
 def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
@@ -121,12 +121,14 @@ def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
 
 def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return who may act in one of these positions at a moment."""
-    return _in_order([dict(row) for rows in _in_positions(session, groups, at).values() for row in rows])
+    return _sorted_holders(
+        [dict(row) for rows in _holder_rows_by_position(session, groups, at).values() for row in rows]
+    )
 
 
-def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
+def filter_filled_positions(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
     """Return the given positions in which somebody may act at a moment."""
-    return frozenset(_filled(session, groups, at))
+    return frozenset(_load_filled_positions(session, groups, at))
 
 
 def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt.datetime) -> bool:
@@ -136,12 +138,12 @@ def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt
 
 def is_active(session: Session, person_id: str, at: dt.datetime) -> bool:
     """Return whether a person is in the register and has not left."""
-    return session.scalar(select(Person.id).where(Person.id == person_id, _present(at))) is not None
+    return session.scalar(select(Person.id).where(Person.id == person_id, _has_not_left(at))) is not None
 
 
 def active_among(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
     """Return the ids of the given people who are in the register and have not left."""
-    query = select(Person.id).where(Person.id.in_(set(person_ids)), _present(at))
+    query = select(Person.id).where(Person.id.in_(set(person_ids)), _has_not_left(at))
     return set(session.scalars(query)) if person_ids else set()
 
 
@@ -155,28 +157,30 @@ def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]
 
 
 @once_per_key
-def _in_positions(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, list[dict[str, Any]]]:
+def _holder_rows_by_position(
+    session: Session, groups: Collection[str], at: dt.datetime
+) -> dict[str, list[dict[str, Any]]]:
     session.flush()
     rows_by_position: dict[str, list[dict[str, Any]]] = {}
-    for row in _IN_POSITIONS.rows(session.connection(), sorted(groups), {"at": at}):
+    for row in _CAPACITIES_IN_POSITIONS.rows(session.connection(), sorted(groups), {"at": at}):
         rows_by_position.setdefault(row["position"], []).append(row)
     return rows_by_position
 
 
 @once_per_key
-def _filled(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, bool]:
+def _load_filled_positions(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, bool]:
     session.flush()
     return {row["position"]: True for row in _FILLED.rows(session.connection(), groups, {"at": at})}
 
 
-def _in_order(rows: list[dict[str, Any]]) -> list[Holder]:
+def _sorted_holders(rows: list[dict[str, Any]]) -> list[Holder]:
     """Convert rows to holders: appointments before acting orders, each oldest first."""
     # The key function also removes `id`, which is not a field of `Holder`.
     rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
     return [Holder(**row | {"kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
 
 
-def _capacities(
+def _capacities_query(
     order_condition: ColumnElement[bool], appointment_condition: ColumnElement[bool], *extra_columns: ColumnElement[Any]
 ) -> Executable:
     return union_all(
@@ -194,66 +198,70 @@ def _capacities(
             *extra_columns,
         )
         .join(Person, Person.id == ActingOrder.person_id)
-        .where(order_condition, _acted(_AT)),
+        .where(order_condition, _order_in_force(_AT)),
         select(
-            Holding.id,
-            Holding.person_id,
+            PositionAppointment.id,
+            PositionAppointment.person_id,
             Person.name,
-            Holding.position,
-            Holding.valid_from,
-            Holding.valid_to,
+            PositionAppointment.position,
+            PositionAppointment.valid_from,
+            PositionAppointment.valid_to,
             null(),
             null(),
             literal(""),
             null(),
             *extra_columns,
         )
-        .join(Person, Person.id == Holding.person_id)
-        .where(appointment_condition, _held(_AT)),
+        .join(Person, Person.id == PositionAppointment.person_id)
+        .where(appointment_condition, _appointment_in_force(_AT)),
     )
 
 
-def _held(at: At) -> ColumnElement[bool]:
-    return covers(Holding, at) & _present(at)
+def _appointment_in_force(at: MomentExpression) -> ColumnElement[bool]:
+    return covers(PositionAppointment, at) & _has_not_left(at)
 
 
-def _acted(at: At) -> ColumnElement[bool]:
-    return covers(ActingOrder, at) & _present(at)
+def _order_in_force(at: MomentExpression) -> ColumnElement[bool]:
+    return covers(ActingOrder, at) & _has_not_left(at)
 
 
-def _present(at: At) -> ColumnElement[bool]:
+def _has_not_left(at: MomentExpression) -> ColumnElement[bool]:
     return or_(Person.left_at.is_(None), Person.left_at > at)
 
 
 def _groups_held() -> Select[str]:
-    positions = select(Holding.position).join(Person, Person.id == Holding.person_id)
-    return positions.where(Person.id == bindparam("person"), _held(_AT))
+    positions = select(PositionAppointment.position).join(Person, Person.id == PositionAppointment.person_id)
+    return positions.where(Person.id == bindparam("person"), _appointment_in_force(_AT))
 
 
 def _groups_acted() -> Select[str]:
     positions = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
-    return positions.where(Person.id == bindparam("person"), _acted(_AT))
+    return positions.where(Person.id == bindparam("person"), _order_in_force(_AT))
 
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
 _GROUPS: Final = Prepared(union_all(_groups_held(), _groups_acted()))
-_OWN_GROUP: Final = Prepared(_groups_held().where(Holding.position == bindparam("position")))
+_OWN_GROUP: Final = Prepared(_groups_held().where(PositionAppointment.position == bindparam("position")))
 _ACTED_GROUP: Final = Prepared(
     _groups_acted().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
 )
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
 _FILLED: Final = PreparedOfSome(
     lambda positions: union_all(
-        select(Holding.position)
-        .join(Person, Person.id == Holding.person_id)
-        .where(Holding.position.in_(positions), _held(_AT)),
+        select(PositionAppointment.position)
+        .join(Person, Person.id == PositionAppointment.person_id)
+        .where(PositionAppointment.position.in_(positions), _appointment_in_force(_AT)),
         select(ActingOrder.position)
         .join(Person, Person.id == ActingOrder.person_id)
-        .where(ActingOrder.position.in_(positions), _acted(_AT)),
+        .where(ActingOrder.position.in_(positions), _order_in_force(_AT)),
     )
 )
-_CAPACITIES: Final = Prepared(_capacities(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAMED))
-_OF_PEOPLE: Final = _capacities(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
-_IN_POSITIONS: Final = PreparedOfSome(
-    lambda positions: _capacities(ActingOrder.position.in_(positions), Holding.position.in_(positions))
+_CAPACITIES: Final = Prepared(
+    _capacities_query(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAME_COUNT)
+)
+_CAPACITIES_OF_PEOPLE: Final = _capacities_query(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
+_CAPACITIES_IN_POSITIONS: Final = PreparedOfSome(
+    lambda positions: _capacities_query(
+        ActingOrder.position.in_(positions), PositionAppointment.position.in_(positions)
+    )
 )

@@ -10,20 +10,20 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.models import ClusterMembership, Holding, covers
+from workflows.organization.models import ClusterMembership, PositionAppointment, covers
 from workflows.organization.roles import group, split_group
 
-HEAD: Final = "cluster_head"
+CLUSTER_HEAD_ROLE: Final = "cluster_head"
 _GOVERNOR: Final = "governor"
-BECAUSE: Final = "ผู้ว่าราชการจังหวัดคนใหม่เป็นหัวหน้ากลุ่มจังหวัด"
+NEW_GOVERNOR_REASON: Final = "ผู้ว่าราชการจังหวัดคนใหม่เป็นหัวหน้ากลุ่มจังหวัด"
 """The reason that is recorded when the previous governor stops heading the cluster."""
 
 
-def head_clusters(
+def appoint_cluster_heads(
     session: Session,
-    new_appointments: Iterable[Holding],
+    new_appointments: Iterable[PositionAppointment],
     *,
-    end: Callable[[Holding, dt.datetime], None],
+    end: Callable[[PositionAppointment, dt.datetime], None],
     actor: Actor,
     now: dt.datetime,
 ) -> None:
@@ -45,12 +45,12 @@ def head_clusters(
         )
         if cluster is None:
             continue
-        position = group(HEAD, cluster)
-        current_heads = _from_then_on(session, position, start)
+        position = group(CLUSTER_HEAD_ROLE, cluster)
+        current_heads = _appointments_lasting_past(session, position, start)
         predecessors = [
             head
             for head in current_heads
-            if head.valid_from < start and _governed(session, head.person_id, governorship)
+            if head.valid_from < start and _was_previous_governor(session, head.person_id, governorship)
         ]
         if len(predecessors) < len(current_heads):
             continue
@@ -58,7 +58,7 @@ def head_clusters(
             end(predecessor, start)
         session.flush()
         session.add(
-            Holding(
+            PositionAppointment(
                 person_id=governorship.person_id,
                 position=position,
                 valid_from=start,
@@ -73,17 +73,21 @@ def head_clusters(
         session.flush()
 
 
-def _from_then_on(session: Session, position: str, start: dt.datetime) -> Sequence[Holding]:
-    is_unexpired = or_(Holding.valid_to.is_(None), Holding.valid_to > start)
-    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    return session.scalars(select(Holding).where(Holding.position == position, is_unexpired, is_not_cancelled)).all()
+def _appointments_lasting_past(session: Session, position: str, start: dt.datetime) -> Sequence[PositionAppointment]:
+    is_unexpired = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > start)
+    is_not_cancelled = or_(
+        PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from
+    )
+    return session.scalars(
+        select(PositionAppointment).where(PositionAppointment.position == position, is_unexpired, is_not_cancelled)
+    ).all()
 
 
-def _governed(session: Session, person: str, governorship: Holding) -> bool:
+def _was_previous_governor(session: Session, person: str, governorship: PositionAppointment) -> bool:
     """Return whether a person was governor of the same province before a new governorship began."""
-    earlier_terms = select(Holding.id).where(
-        Holding.person_id == person,
-        Holding.position == governorship.position,
-        Holding.valid_to <= governorship.valid_from,
+    earlier_terms = select(PositionAppointment.id).where(
+        PositionAppointment.person_id == person,
+        PositionAppointment.position == governorship.position,
+        PositionAppointment.valid_to <= governorship.valid_from,
     )
     return session.scalar(earlier_terms.limit(1)) is not None

@@ -12,29 +12,31 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, PreparedOfSome
 from workflows.core.database.read_cache import once_per_key
-from workflows.organization.models import Correction, Holding, Person, Unit
+from workflows.organization.models import Person, PositionAppointment, RegisterCorrection, Unit
 
-UNTOLD: Final = frozenset({"email"})
+UNLOGGED_COLUMNS: Final = frozenset({"email"})
 """Columns whose values a correction does not record, because nobody needs an old email address."""
 
-ERASED: Final = "[บุคคล "
+ANONYMISED_NAME_PREFIX: Final = "[บุคคล "
 """The start of the placeholder that replaces an anonymised name."""
 
 FOR_AUDITORS: Final = "audit:"
-"""The prefix of `Correction.what` for a change that auditors read, rather than a column (see `term_history.py`)."""
+"""The prefix of `RegisterCorrection.what` for a change that auditors read, rather than a column (see `term_history.py`)."""
 _NAMES: Final = PreparedOfSome(
     lambda people: (
-        select(Person.id, Person.name, Correction.recorded_at, Correction.before)
-        .outerjoin(Correction, (Correction.person_id == Person.id) & (Correction.what == "name"))
+        select(Person.id, Person.name, RegisterCorrection.recorded_at, RegisterCorrection.before)
+        .outerjoin(
+            RegisterCorrection, (RegisterCorrection.person_id == Person.id) & (RegisterCorrection.what == "name")
+        )
         .where(Person.id.in_(people))
-        .order_by(Correction.id)
+        .order_by(RegisterCorrection.id)
     )
 )
 
 
-def correct(
+def apply_corrections(
     session: Session,
-    row: Unit | Person | Holding,
+    row: Unit | Person | PositionAppointment,
     values: Mapping[str, object],
     *,
     reason: str,
@@ -47,7 +49,7 @@ def correct(
     `by_list` means that the values come from a staff import, not from a manual correction.
     """
     person: str | None = None
-    if isinstance(row, Holding):
+    if isinstance(row, PositionAppointment):
         person = row.person_id
     elif isinstance(row, Person):
         person = row.id
@@ -55,12 +57,12 @@ def correct(
     for column in changed:
         before = getattr(row, column)
         session.add(
-            Correction(
+            RegisterCorrection(
                 unit=row.code if isinstance(row, Unit) else None,
                 person_id=person,
                 what=column,
-                before=_kept(column, before),
-                after=_kept(column, values[column]),
+                before=_logged_value(column, before),
+                after=_logged_value(column, values[column]),
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
@@ -72,28 +74,34 @@ def correct(
     return changed
 
 
-def _kept(column: str, value: object) -> str:
-    return "" if value is None or column in UNTOLD else str(value)
+def _logged_value(column: str, value: object) -> str:
+    return "" if value is None or column in UNLOGGED_COLUMNS else str(value)
 
 
 def last_corrected_by(session: Session, row: Unit | Person, column: str) -> str | None:
     """Return who last corrected a column of an office or a person, or None if nobody has."""
-    is_about_row = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
+    is_about_row = (
+        RegisterCorrection.unit == row.code if isinstance(row, Unit) else RegisterCorrection.person_id == row.id
+    )
     newest = (
-        select(Correction.recorded_by).where(is_about_row, Correction.what == column).order_by(Correction.id.desc())
+        select(RegisterCorrection.recorded_by)
+        .where(is_about_row, RegisterCorrection.what == column)
+        .order_by(RegisterCorrection.id.desc())
     )
     return session.scalar(newest.limit(1))
 
 
-def corrections_of(session: Session, row: Unit | Person, *, limit: int = 50) -> list[Correction]:
+def corrections_of(session: Session, row: Unit | Person, *, limit: int = 50) -> list[RegisterCorrection]:
     """Return the corrections of an office or a person, newest first."""
-    is_about_row = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
-    query = select(Correction).where(is_about_row, ~Correction.what.startswith(FOR_AUDITORS))
-    return list(session.scalars(query.order_by(Correction.id.desc()).limit(limit)))
+    is_about_row = (
+        RegisterCorrection.unit == row.code if isinstance(row, Unit) else RegisterCorrection.person_id == row.id
+    )
+    query = select(RegisterCorrection).where(is_about_row, ~RegisterCorrection.what.startswith(FOR_AUDITORS))
+    return list(session.scalars(query.order_by(RegisterCorrection.id.desc()).limit(limit)))
 
 
 @dataclass(frozen=True, slots=True)
-class Called:
+class NameHistory:
     """A person's current and former names."""
 
     name: str
@@ -106,16 +114,17 @@ class Called:
 
 
 @once_per_key
-def called(session: Session, person_ids: Collection[str]) -> dict[str, Called]:
+def name_histories(session: Session, person_ids: Collection[str]) -> dict[str, NameHistory]:
     """Return the name history of each person, using one query. Anonymised people have no former names."""
     if not person_ids:
         return {}
-    histories: dict[str, Called] = {}
+    histories: dict[str, NameHistory] = {}
     session.flush()
     for row in _NAMES.rows(session.connection(), person_ids):
         person, name, until, former_name = row.values()
         earlier = histories[person].earlier if person in histories else ()
-        histories[person] = Called(
-            name, (*earlier, (until, former_name)) if former_name and not name.startswith(ERASED) else ()
+        histories[person] = NameHistory(
+            name,
+            (*earlier, (until, former_name)) if former_name and not name.startswith(ANONYMISED_NAME_PREFIX) else (),
         )
     return histories

@@ -7,14 +7,14 @@ import datetime as dt
 from workflows.core.calendar import day_of, moment_of
 
 
-def begins(day: dt.date) -> dt.datetime:
+def start_of_day(day: dt.date) -> dt.datetime:
     """Return the moment at which a day begins in Thailand."""
     return moment_of(day, dt.time())
 
 
-def ends(day: dt.date) -> dt.datetime:
+def end_of_day(day: dt.date) -> dt.datetime:
     """Return the moment at which a day is over. The day itself still belongs to the period."""
-    return begins(day + dt.timedelta(days=1))
+    return start_of_day(day + dt.timedelta(days=1))
 
 
 def last_day(end: dt.datetime | None) -> dt.date | None:

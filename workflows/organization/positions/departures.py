@@ -17,44 +17,50 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM
 from workflows.organization.errors import OrderRefused
 from workflows.organization.geography import province_of
-from workflows.organization.models import Absence, ActingOrder, Holding, Period, covers, overlaps
-from workflows.organization.positions.acting_orders import ActingKind, make_order
-from workflows.organization.positions.endings import bring_to_end
-from workflows.organization.positions.substitutes import able_positions, holders_at, ranks_of
-from workflows.organization.positions.term_history import How, changing
+from workflows.organization.models import Absence, ActingOrder, Period, PositionAppointment, covers, overlaps
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.endings import end_term
+from workflows.organization.positions.substitutes import eligible_positions, holders_at, substitute_ranks_of
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from workflows.organization.roles import role_of, split_group
 
 TERM_ENDS: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
 """The end reason of a dependent term when the end of its appointment has no reason."""
 
-Resting: TypeAlias = ActingOrder | Absence
+DependentTerm: TypeAlias = ActingOrder | Absence
 """An acting order or absence. It lasts no longer than the appointments that allow it."""
 
 
-def home_of(position: str) -> str:
+def home_unit_of(position: str) -> str:
     """Return the province that contains a position's office, or else the position's own unit."""
     unit = split_group(position)[1]
     return province_of(unit) or unit
 
 
-def successor_of(session: Session, term: Holding | ActingOrder, at: dt.datetime) -> str | None:
+def successor_of(session: Session, term: PositionAppointment | ActingOrder, at: dt.datetime) -> str | None:
     """Return who takes over a term's tasks: the named successor, or the holder of a single-holder position.
 
     Return None if nobody does. Tasks done on behalf of the holder go back to the position.
     """
-    if isinstance(term, Holding):
-        successors = select(Holding.person_id).where(Holding.replaces == term.id, covers(Holding, at))
-        successor = session.scalar(successors.order_by(Holding.id).limit(1))
+    if isinstance(term, PositionAppointment):
+        successors = select(PositionAppointment.person_id).where(
+            PositionAppointment.replaces == term.id, covers(PositionAppointment, at)
+        )
+        successor = session.scalar(successors.order_by(PositionAppointment.id).limit(1))
         if successor is not None:
             return successor
     elif term.kind != ActingKind.IN_PLACE:
         return None
     if not role_of(split_group(term.position)[0]).sole:
         return None
-    return session.scalar(select(Holding.person_id).where(Holding.position == term.position, covers(Holding, at)))
+    return session.scalar(
+        select(PositionAppointment.person_id).where(
+            PositionAppointment.position == term.position, covers(PositionAppointment, at)
+        )
+    )
 
 
-def orders_with(session: Session, appointment: Holding, end: dt.datetime) -> Sequence[ActingOrder]:
+def orders_ending_with(session: Session, appointment: PositionAppointment, end: dt.datetime) -> Sequence[ActingOrder]:
     """Return the acting orders that end with an appointment: those based on it, and those of its substitutes."""
     is_unexpired = overlaps(ActingOrder, end, None)
     own_absences = select(Absence.id).where(Absence.person_id == appointment.person_id)
@@ -68,34 +74,42 @@ def orders_with(session: Session, appointment: Holding, end: dt.datetime) -> Seq
 
     def must_end(order: ActingOrder) -> bool:
         if order.person_id != appointment.person_id:
-            return was_held and order.position not in _held(session, appointment.person_id, max(end, order.valid_from))
+            return was_held and order.position not in _positions_held(
+                session, appointment.person_id, max(end, order.valid_from)
+            )
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
         without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
-        qualifying = _grounds(session, [order.position], order, appointment, end, without=without)
-        is_last = leaves_home and order.valid_from < end and home_of(order.position) == home_of(appointment.position)
-        return _lapses(session, appointment, order, end, able=qualifying, is_last=is_last)
+        qualifying = _qualifying_positions(session, [order.position], order, appointment, end, without=without)
+        is_last = (
+            leaves_home
+            and order.valid_from < end
+            and home_unit_of(order.position) == home_unit_of(appointment.position)
+        )
+        return _lapses(session, appointment, order, end, qualifying=qualifying, is_last=is_last)
 
     return [order for order in orders if must_end(order)]
 
 
-def over_at(appointment: Holding) -> dt.datetime | None:
+def effective_end(appointment: PositionAppointment) -> dt.datetime | None:
     """Return when an appointment's dependent terms end. For a backdated end, that is when its authority ceased."""
     return appointment.acted_until or appointment.valid_to
 
 
-def ending_with(session: Session, appointment: Holding, end: dt.datetime, successor: str | None) -> list[Resting]:
+def terms_ending_with(
+    session: Session, appointment: PositionAppointment, end: dt.datetime, successor: str | None
+) -> list[DependentTerm]:
     """Return the acting orders and absences that end with an appointment.
 
     An absence that nobody covers any more also ends, so that somebody is notified of the work.
     """
     own_absences = select(Absence).where(Absence.person_id == appointment.person_id, overlaps(Absence, end, None))
-    terms: list[Resting] = [*orders_with(session, appointment, end)]
+    terms: list[DependentTerm] = [*orders_ending_with(session, appointment, end)]
     terms += [
         absence
         for absence in session.scalars(own_absences).all()
         if _leaves_home(session, appointment, end, absence.valid_from)
     ]
-    for absence in _left_uncovered(session, appointment, end):
+    for absence in _absences_left_uncovered(session, appointment, end):
         orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
         terms += session.scalars(orders.order_by(ActingOrder.id))
         if successor in {None, absence.person_id}:
@@ -103,44 +117,46 @@ def ending_with(session: Session, appointment: Holding, end: dt.datetime, succes
     return list(dict.fromkeys(terms))
 
 
-def end_with(row: Resting, appointment: Holding, end: dt.datetime, now: dt.datetime) -> None:
+def end_dependent_term(
+    row: DependentTerm, appointment: PositionAppointment, end: dt.datetime, now: dt.datetime
+) -> None:
     """End an acting order or absence because an appointment ends."""
-    bring_to_end(
-        row, max(end, row.valid_from), appointment.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=appointment
-    )
+    end_term(row, max(end, row.valid_from), appointment.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=appointment)
 
 
-def let_go(session: Session, appointment: Holding, successor: str | None, now: dt.datetime) -> None:
+def settle_dependent_terms(
+    session: Session, appointment: PositionAppointment, successor: str | None, now: dt.datetime
+) -> None:
     """End the terms that depend on an ended appointment, and make the successor the substitute in its place."""
-    end = over_at(appointment)
+    end = effective_end(appointment)
     if end is None:
         return
-    for row in ending_with(session, appointment, end, successor):
-        end_with(row, appointment, end, now)
+    for row in terms_ending_with(session, appointment, end, successor):
+        end_dependent_term(row, appointment, end, now)
     if successor is not None:
-        for absence in _left_uncovered(session, appointment, end):
+        for absence in _absences_left_uncovered(session, appointment, end):
             _replace_substitute(session, absence, successor, appointment, start=max(end, absence.valid_from), now=now)
     session.flush()
 
 
-def _left_uncovered(session: Session, appointment: Holding, end: dt.datetime) -> list[Absence]:
+def _absences_left_uncovered(session: Session, appointment: PositionAppointment, end: dt.datetime) -> list[Absence]:
     """Return the absences that a person can no longer cover when their appointment ends."""
     leaves_home = _leaves_home(session, appointment, end, end)
 
     def lapses(absence: Absence) -> bool:
-        positions = _held(session, absence.person_id, max(end, absence.valid_from))
-        qualifying = _grounds(session, positions, absence, appointment, end, without={absence.person_id})
-        return _lapses(session, appointment, absence, end, able=qualifying, is_last=leaves_home)
+        positions = _positions_held(session, absence.person_id, max(end, absence.valid_from))
+        qualifying = _qualifying_positions(session, positions, absence, appointment, end, without={absence.person_id})
+        return _lapses(session, appointment, absence, end, qualifying=qualifying, is_last=leaves_home)
 
     covered = select(Absence).where(Absence.substitute_id == appointment.person_id, overlaps(Absence, end, None))
     return list(filter(lapses, session.scalars(covered.order_by(Absence.id)).all()))
 
 
-def _grounds(
+def _qualifying_positions(
     session: Session,
     positions: Collection[str],
     row: Period,
-    appointment: Holding,
+    appointment: PositionAppointment,
     end: dt.datetime,
     *,
     without: Collection[str],
@@ -154,15 +170,21 @@ def _grounds(
     qualifying: set[str] = set()
     for position in positions:
         for at in moments:
-            qualifying.update(able_positions(session, position, at, without=without))
+            qualifying.update(eligible_positions(session, position, at, without=without))
     second_rank: set[str] = set()
     for position in positions:
-        second_rank.update(ranks_of(session, position, row.valid_from)[1])
+        second_rank.update(substitute_ranks_of(session, position, row.valid_from)[1])
     return qualifying | (second_rank & {appointment.position})
 
 
 def _lapses(
-    session: Session, appointment: Holding, row: Resting, end: dt.datetime, *, able: set[str], is_last: bool
+    session: Session,
+    appointment: PositionAppointment,
+    row: DependentTerm,
+    end: dt.datetime,
+    *,
+    qualifying: set[str],
+    is_last: bool,
 ) -> bool:
     """Return whether an appointment was the last one that qualified its holder for an order or absence.
 
@@ -173,28 +195,34 @@ def _lapses(
         return False  # The term began without this appointment, which never took effect.
     if row.recorded_at > end and row.valid_from >= end:
         return False  # The term was recorded after this appointment was over.
-    still_qualifies = not able.isdisjoint(_held(session, appointment.person_id, max(end, row.valid_from)))
-    return not still_qualifies and (appointment.position in able or is_last)
+    still_qualifies = not qualifying.isdisjoint(
+        _positions_held(session, appointment.person_id, max(end, row.valid_from))
+    )
+    return not still_qualifies and (appointment.position in qualifying or is_last)
 
 
-def _held(session: Session, person: str, at: dt.datetime) -> Sequence[str]:
-    return session.scalars(select(Holding.position).where(Holding.person_id == person, covers(Holding, at))).all()
+def _positions_held(session: Session, person: str, at: dt.datetime) -> Sequence[str]:
+    return session.scalars(
+        select(PositionAppointment.position).where(
+            PositionAppointment.person_id == person, covers(PositionAppointment, at)
+        )
+    ).all()
 
 
-def _leaves_home(session: Session, appointment: Holding, end: dt.datetime, then: dt.datetime) -> bool:
+def _leaves_home(session: Session, appointment: PositionAppointment, end: dt.datetime, then: dt.datetime) -> bool:
     """Return whether an appointment was the person's last in its province, cluster or body.
 
     The result is false if they hold a position there again at `then`.
     """
-    homes = map(home_of, _held(session, appointment.person_id, max(end, then)))
-    return end > appointment.valid_from and home_of(appointment.position) not in homes
+    homes = map(home_unit_of, _positions_held(session, appointment.person_id, max(end, then)))
+    return end > appointment.valid_from and home_unit_of(appointment.position) not in homes
 
 
 def _replace_substitute(
     session: Session,
     absence: Absence,
     successor: str,
-    ended_appointment: Holding,
+    ended_appointment: PositionAppointment,
     *,
     start: dt.datetime,
     now: dt.datetime,
@@ -203,9 +231,9 @@ def _replace_substitute(
     orders = session.scalars(
         select(ActingOrder).where(ActingOrder.absence_id == absence.id).order_by(ActingOrder.position, ActingOrder.id)
     ).all()
-    with changing(
+    with logging_term_change(
         absence,
-        How.SUBSTITUTE,
+        TermChangeKind.SUBSTITUTE,
         reason=ended_appointment.end_reason or TERM_ENDS,
         actor=SYSTEM,
         now=now,
@@ -215,7 +243,7 @@ def _replace_substitute(
     for position, position_orders in groupby(orders, key=lambda order: order.position):
         latest_order = list(position_orders)[-1]
         try:
-            order = make_order(
+            order = issue_acting_order(
                 session,
                 successor,
                 position,

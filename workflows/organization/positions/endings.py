@@ -9,21 +9,21 @@ from sqlalchemy.orm import object_session
 from engine import Actor
 from workflows.core.calendar import day_of
 from workflows.organization.errors import PeriodRefused
-from workflows.organization.models import Absence, ActingOrder, Holding
-from workflows.organization.positions.term_history import How, changing
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
-def bring_to_end(
-    term: Holding | ActingOrder | Absence,
+def end_term(
+    term: PositionAppointment | ActingOrder | Absence,
     end: dt.datetime,
     reason: str,
     actor: Actor,
     *,
     now: dt.datetime | None = None,
-    how: How = How.ENDED,
+    how: TermChangeKind = TermChangeKind.ENDED,
     noted: dt.datetime | None = None,
-    cause: Holding | None = None,
+    cause: PositionAppointment | None = None,
 ) -> None:
     """End a term at a moment. Ending it at its start, or earlier on the same day, cancels it.
 
@@ -36,7 +36,7 @@ def bring_to_end(
     """
     belongs_to_absence = isinstance(term, Absence) or (isinstance(term, ActingOrder) and term.absence_id is not None)
     if not belongs_to_absence and (session := object_session(term)) is not None:
-        guard(session, actor, "dismiss")
+        enforce_two_person_rule(session, actor, "dismiss")
     start = term.valid_from
     current_end = term.valid_to
     if not reason.strip():
@@ -53,14 +53,16 @@ def bring_to_end(
             term.was_until = current_end
         term.acted_until = acted_until(term, end, now or end)
         term.ended_at = now
-    how = How.CALLED_OFF if how is How.ENDED and end == start else how
-    with changing(term, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
+    how = TermChangeKind.CALLED_OFF if how is TermChangeKind.ENDED and end == start else how
+    with logging_term_change(term, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
         term.valid_to = end
         term.ended_by = actor.id
         term.end_reason = reason.strip()
 
 
-def acted_until(term: Holding | ActingOrder, end: dt.datetime | None, now: dt.datetime) -> dt.datetime | None:
+def acted_until(
+    term: PositionAppointment | ActingOrder, end: dt.datetime | None, now: dt.datetime
+) -> dt.datetime | None:
     """Return until when a person could act if `end` is recorded at `now`, or None if that is the end itself."""
     previous_end = term.acted_until or term.valid_to
     authority_end = now if previous_end is None else min(previous_end, now)

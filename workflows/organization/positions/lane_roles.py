@@ -10,19 +10,23 @@ from workflows.organization.positions.role_names import RoleNames
 
 def role_named(name: str, names: RoleNames) -> str:
     """Return the only role with this current, former or short name ("ก.บ.จ."), or an empty string."""
-    present = _present(names)
-    return _meant(name, present, whole=True) or _meant(name, names.former, whole=True) or _in_short(name, names)
+    present = _current_names(names)
+    return (
+        _only_matching_role(name, present, whole=True)
+        or _only_matching_role(name, names.former, whole=True)
+        or _role_by_short_name(name, names)
+    )
 
 
-def present_name(lane: str, names: RoleNames) -> str:
+def current_lane_name(lane: str, names: RoleNames) -> str:
     """Return a lane's name, replaced by the role's current name if the role was renamed."""
     role = role_named(lane, names) if names.former else ""
-    if not role or _meant(lane, {role: _present(names)[role]}, whole=False):
+    if not role or _only_matching_role(lane, {role: _current_names(names)[role]}, whole=False):
         return lane
     return names.roles[role].name_en if lane.isascii() else names.roles[role].name_th
 
 
-def with_present_names(diagram: bytes, names: RoleNames) -> bytes:
+def with_current_lane_names(diagram: bytes, names: RoleNames) -> bytes:
     """Return a diagram in which the lanes of renamed roles have the roles' current names."""
     if not names.former:
         return diagram
@@ -33,23 +37,25 @@ def with_present_names(diagram: bytes, names: RoleNames) -> bytes:
     outdated = {
         lane: current_name
         for lane, name in steps.lanes().items()
-        if (current_name := present_name(name, names)) != name
+        if (current_name := current_lane_name(name, names)) != name
     }
     for lane, name in outdated.items():
         steps.rename(lane, name)
     return steps.written() if outdated else diagram
 
 
-def _present(names: RoleNames) -> dict[str, tuple[str, ...]]:
+def _current_names(names: RoleNames) -> dict[str, tuple[str, ...]]:
     return {code: (role.name_th, role.name_en) for code, role in names.roles.items()}
 
 
-def _in_short(name: str, names: RoleNames) -> str:
-    all_names = {code: (*current_names, *names.former.get(code, ())) for code, current_names in _present(names).items()}
-    return _meant(name, all_names, whole=False)
+def _role_by_short_name(name: str, names: RoleNames) -> str:
+    all_names = {
+        code: (*current_names, *names.former.get(code, ())) for code, current_names in _current_names(names).items()
+    }
+    return _only_matching_role(name, all_names, whole=False)
 
 
-def _meant(name: str, names_by_role: Mapping[str, Iterable[str]], *, whole: bool) -> str:
+def _only_matching_role(name: str, names_by_role: Mapping[str, Iterable[str]], *, whole: bool) -> str:
     """Return the role with a name that equals `name` or, unless `whole`, contains it. Return "" unless one matches."""
     folded = fold(name.strip().removesuffix("ฯ"))
     matches = [

@@ -11,18 +11,23 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
-from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.organization.positions.acting_orders import ActingKind, in_the_place
-from workflows.organization.positions.appointments import Appointment, check_free, get_holding, get_person
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.endings import acted_until, bring_to_end
-from workflows.organization.positions.term_history import How, changing
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
+from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
+from workflows.organization.positions.appointments import (
+    ProposedAppointment,
+    check_position_free,
+    get_appointment,
+    get_person,
+)
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.endings import acted_until, end_term
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
-def correct_holding(
+def correct_appointment(
     session: Session,
-    holding_id: int,
+    appointment_id: int,
     *,
     title: str,
     start: dt.datetime,
@@ -30,7 +35,7 @@ def correct_holding(
     reason: str,
     actor: Actor,
     now: dt.datetime,
-) -> Holding:
+) -> PositionAppointment:
     """Correct the job title and the dates of an appointment. The history keeps the previous values.
 
     A predecessor whose appointment ended at the old start now holds the position until the new start.
@@ -41,32 +46,34 @@ def correct_holding(
         PeriodRefused: The appointment would end before it begins.
         PositionTaken: Somebody else holds the position then.
     """
-    guard(session, actor, "appoint", "dismiss")
-    appointment = get_holding(session, holding_id)
+    enforce_two_person_rule(session, actor, "appoint", "dismiss")
+    appointment = get_appointment(session, appointment_id)
     attribution: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
     if (start, end) != (appointment.valid_from, appointment.valid_to):
-        predecessor = gives_way_to(session, appointment)
+        predecessor = direct_predecessor(session, appointment)
         if predecessor is not None and appointment.valid_from != start:
             if start <= predecessor.valid_from:
-                raise _taken_by(predecessor)
-            with changing(predecessor, How.DAYS, **attribution):
+                raise _position_taken_error(predecessor)
+            with logging_term_change(predecessor, TermChangeKind.DAYS, **attribution):
                 _set_end(session, predecessor, start, **attribution)
-        proposal = Appointment(appointment.person_id, appointment.position, start, end)
-        check_free(session, proposal, beside=appointment.id, now=now)
-        with changing(appointment, How.DAYS, **attribution):
+        proposal = ProposedAppointment(appointment.person_id, appointment.position, start, end)
+        check_position_free(session, proposal, appointment_id=appointment.id, now=now)
+        with logging_term_change(appointment, TermChangeKind.DAYS, **attribution):
             _set_end(session, appointment, end, **attribution)
-            correct(session, appointment, {"valid_from": start}, **attribution)
-    correct(session, appointment, {"title": " ".join(title.split())}, **attribution)
+            apply_corrections(session, appointment, {"valid_from": start}, **attribution)
+    apply_corrections(session, appointment, {"title": " ".join(title.split())}, **attribution)
     return appointment
 
 
-def gives_way_to(session: Session, appointment: Holding) -> Holding | None:
+def direct_predecessor(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
     """Return the appointment that this one replaces without a gap. Its end moves with this one's start."""
-    predecessor = session.get(Holding, appointment.replaces) if appointment.replaces is not None else None
+    predecessor = session.get(PositionAppointment, appointment.replaces) if appointment.replaces is not None else None
     return predecessor if predecessor is not None and predecessor.valid_to == appointment.valid_from else None
 
 
-def take_back_end(session: Session, appointment_id: int, *, actor: Actor, now: dt.datetime) -> Holding:
+def undo_appointment_end(
+    session: Session, appointment_id: int, *, actor: Actor, now: dt.datetime
+) -> PositionAppointment:
     """Undo the end of an appointment. If the end was part of a transfer, undo the transfer too.
 
     Raises:
@@ -75,21 +82,21 @@ def take_back_end(session: Session, appointment_id: int, *, actor: Actor, now: d
         OfficeRefused: The office is closed.
         PositionTaken: Somebody else has taken the position in the meantime.
     """
-    guard(session, actor, "appoint")
-    appointment = get_holding(session, appointment_id)
+    enforce_two_person_rule(session, actor, "appoint")
+    appointment = get_appointment(session, appointment_id)
     if appointment.ended_by is None or appointment.valid_to is None:
         raise PeriodRefused(f"Expected a holding that somebody has ended, but {appointment_id} is none.")
-    for new_appointment in moved_to(session, appointment):
-        bring_to_end(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
+    for new_appointment in transfer_destinations(session, appointment):
+        end_term(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
     session.flush()
-    _go_on(session, appointment, actor, now)
+    _resume_term(session, appointment, actor, now)
     person = get_person(session, appointment.person_id)
     if person.left_at is not None:
-        correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
+        apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
     return appointment
 
 
-def moved_to(session: Session, appointment: Holding) -> Sequence[Holding]:
+def transfer_destinations(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
     """Return the appointments that began with the transfer that ended this one. Undoing the end cancels them.
 
     A person who was transferred on their first day never held the first position. In that case the time of recording
@@ -98,54 +105,54 @@ def moved_to(session: Session, appointment: Holding) -> Sequence[Holding]:
     if appointment.valid_to is None:
         return ()
     took_effect = appointment.valid_to > appointment.valid_from
-    query = select(Holding).where(
-        Holding.person_id == appointment.person_id,
-        Holding.id != appointment.id,
-        Holding.valid_from == appointment.valid_to,
-        Holding.recorded_by == appointment.ended_by,
-        true() if took_effect else Holding.recorded_at == appointment.acted_until,
-        or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from),
+    query = select(PositionAppointment).where(
+        PositionAppointment.person_id == appointment.person_id,
+        PositionAppointment.id != appointment.id,
+        PositionAppointment.valid_from == appointment.valid_to,
+        PositionAppointment.recorded_by == appointment.ended_by,
+        true() if took_effect else PositionAppointment.recorded_at == appointment.acted_until,
+        or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from),
     )
     return session.scalars(query).all()
 
 
-def take_back_leave(session: Session, person_id: str, *, actor: Actor, now: dt.datetime) -> Sequence[str]:
+def undo_departure(session: Session, person_id: str, *, actor: Actor, now: dt.datetime) -> Sequence[str]:
     """Undo a departure and resume the terms that it ended. Return the positions that others have taken since.
 
     Raises:
         UnknownPerson: There is no such person.
         PeriodRefused: The person has not left.
     """
-    guard(session, actor, "appoint", "acting_order")
+    enforce_two_person_rule(session, actor, "appoint", "acting_order")
     person = get_person(session, person_id)
     if person.left_at is None:
         raise PeriodRefused(f"Expected somebody who has left, but {person_id} has not.")
     occupied_positions = []
-    for term in ended_by_leave(session, person):
+    for term in terms_ended_by_departure(session, person):
         try:
-            _go_on(session, term, actor, now)
+            _resume_term(session, term, actor, now)
         except PositionTaken:
             occupied_positions.append(term.position)
-    correct(session, person, {"left_at": None}, reason="", actor=actor, now=now)
+    apply_corrections(session, person, {"left_at": None}, reason="", actor=actor, now=now)
     return occupied_positions
 
 
-def ended_by_leave(session: Session, person: Person) -> Sequence[Holding | ActingOrder]:
+def terms_ended_by_departure(session: Session, person: Person) -> Sequence[PositionAppointment | ActingOrder]:
     """Return the terms that a person's departure ended. Undoing the departure resumes them."""
     left_at = person.left_at
-    terms: list[Holding | ActingOrder] = []
-    for table in (Holding, ActingOrder) if left_at is not None else ():
+    terms: list[PositionAppointment | ActingOrder] = []
+    for table in (PositionAppointment, ActingOrder) if left_at is not None else ():
         ended_by_departure = or_(
             table.valid_to == left_at, and_(table.valid_to == table.valid_from, table.valid_from > left_at)
         )
         query = select(table).where(table.person_id == person.id, table.ended_by.is_not(None), ended_by_departure)
         terms += session.scalars(query.order_by(table.id))
-    return [term for term in terms if isinstance(term, Holding) or term.absence_id is None]
+    return [term for term in terms if isinstance(term, PositionAppointment) or term.absence_id is None]
 
 
-def take_back_appointment(
+def undo_appointment(
     session: Session, appointment_id: int, *, reason: str, actor: Actor, now: dt.datetime
-) -> tuple[Sequence[Holding], Sequence[Holding]]:
+) -> tuple[Sequence[PositionAppointment], Sequence[PositionAppointment]]:
     """Cancel a mistaken appointment. A person who was transferred to it returns to their previous positions.
 
     Returns:
@@ -155,70 +162,80 @@ def take_back_appointment(
         UnknownRecord: There is no such appointment.
         PeriodRefused: No reason is given.
     """
-    guard(session, actor, "dismiss", "appoint")
-    origins = moved_from(session, get_holding(session, appointment_id))
-    call_off(session, appointment_id, reason=reason, actor=actor, now=now)
+    enforce_two_person_rule(session, actor, "dismiss", "appoint")
+    origins = transfer_origins(session, get_appointment(session, appointment_id))
+    cancel_appointment(session, appointment_id, reason=reason, actor=actor, now=now)
     unavailable = []
     for origin in origins:
         try:
-            _go_on(session, origin, actor, now)
+            _resume_term(session, origin, actor, now)
         except (PositionTaken, OfficeRefused):
             unavailable.append(origin)
     return [origin for origin in origins if origin not in unavailable], unavailable
 
 
-def moved_from(session: Session, appointment: Holding) -> Sequence[Holding]:
+def transfer_origins(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
     """Return the appointments that the person gave up in the transfer to this one.
 
     The result is empty if the transfer also began other appointments, or if somebody has ended this one.
     """
     if appointment.ended_by is not None:
         return []
-    gave_up = select(Holding).where(
-        Holding.person_id == appointment.person_id,
-        Holding.id != appointment.id,
-        Holding.valid_to == appointment.valid_from,
-        or_(Holding.valid_to > Holding.valid_from, Holding.acted_until == appointment.recorded_at),
-        Holding.ended_by == appointment.recorded_by,
+    gave_up = select(PositionAppointment).where(
+        PositionAppointment.person_id == appointment.person_id,
+        PositionAppointment.id != appointment.id,
+        PositionAppointment.valid_to == appointment.valid_from,
+        or_(
+            PositionAppointment.valid_to > PositionAppointment.valid_from,
+            PositionAppointment.acted_until == appointment.recorded_at,
+        ),
+        PositionAppointment.ended_by == appointment.recorded_by,
     )
-    return [row for row in session.scalars(gave_up).all() if list(moved_to(session, row)) == [appointment]]
+    return [row for row in session.scalars(gave_up).all() if list(transfer_destinations(session, row)) == [appointment]]
 
 
-def call_off(session: Session, holding_id: int, *, reason: str, actor: Actor, now: dt.datetime) -> Holding:
+def cancel_appointment(
+    session: Session, appointment_id: int, *, reason: str, actor: Actor, now: dt.datetime
+) -> PositionAppointment:
     """Cancel a mistaken appointment from its start. What the person has done in it stays valid.
 
     Raises:
         UnknownRecord: There is no such appointment.
         PeriodRefused: No reason is given.
     """
-    guard(session, actor, "dismiss")
-    appointment = get_holding(session, holding_id)
-    bring_to_end(appointment, appointment.valid_from, reason, actor, now=now)
+    enforce_two_person_rule(session, actor, "dismiss")
+    appointment = get_appointment(session, appointment_id)
+    end_term(appointment, appointment.valid_from, reason, actor, now=now)
     session.flush()
     return appointment
 
 
-def _go_on(session: Session, term: Holding | ActingOrder, actor: Actor, now: dt.datetime) -> None:
+def _resume_term(session: Session, term: PositionAppointment | ActingOrder, actor: Actor, now: dt.datetime) -> None:
     """Restore the end that a term had before somebody ended it.
 
     Raises:
         PositionTaken: Somebody else has taken the position in the meantime.
     """
     end = term.was_until
-    logged_change = changing(term, How.TAKEN_BACK, reason="", actor=actor, now=now)
-    if isinstance(term, Holding):
-        check_free(session, Appointment(term.person_id, term.position, term.valid_from, end), beside=term.id, now=now)
+    logged_change = logging_term_change(term, TermChangeKind.TAKEN_BACK, reason="", actor=actor, now=now)
+    if isinstance(term, PositionAppointment):
+        check_position_free(
+            session,
+            ProposedAppointment(term.person_id, term.position, term.valid_from, end),
+            appointment_id=term.id,
+            now=now,
+        )
         with logged_change:
             _set_end(session, term, end, reason="", actor=actor, now=now)
     else:
         is_same_kind = and_(ActingOrder.position == term.position, ActingOrder.kind == term.kind)
         others = select(ActingOrder).where(
-            in_the_place(term.position) if term.kind == ActingKind.IN_PLACE else is_same_kind,
+            acts_in_place_of(term.position) if term.kind == ActingKind.IN_PLACE else is_same_kind,
             ActingOrder.id != term.id,
             or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > now),
         )
         if (other := session.scalars(others.limit(1)).first()) is not None:
-            raise _taken_by(other)
+            raise _position_taken_error(other)
         with logged_change:
             term.valid_to = end
             term.acted_until = None
@@ -231,22 +248,28 @@ def _go_on(session: Session, term: Holding | ActingOrder, actor: Actor, now: dt.
 
 
 def _set_end(
-    session: Session, row: Holding, end: dt.datetime | None, *, reason: str, actor: Actor, now: dt.datetime
+    session: Session,
+    appointment: PositionAppointment,
+    end: dt.datetime | None,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
 ) -> None:
     """Correct an appointment's end. If the appointment now continues, its tasks are reassigned at the new end."""
-    row.acted_until = acted_until(row, end, now)
-    correct(session, row, {"valid_to": end}, reason=reason, actor=actor, now=now)
+    appointment.acted_until = acted_until(appointment, end, now)
+    apply_corrections(session, appointment, {"valid_to": end}, reason=reason, actor=actor, now=now)
     if end is None or end > now:
-        row.settled_at = None
+        appointment.settled_at = None
     if end is None:
-        row.ended_by = None
-        row.ended_at = None
-        row.end_reason = ""
-        row.was_until = None
+        appointment.ended_by = None
+        appointment.ended_at = None
+        appointment.end_reason = ""
+        appointment.was_until = None
     session.flush()
 
 
-def _taken_by(row: Holding | ActingOrder) -> PositionTaken:
+def _position_taken_error(row: PositionAppointment | ActingOrder) -> PositionTaken:
     return PositionTaken(
         f"Expected {row.position} to be free, but {row.person_id} is in it.",
         position=row.position,

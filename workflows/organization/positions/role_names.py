@@ -19,8 +19,8 @@ from workflows.core.errors import DomainError
 from workflows.organization.errors import UnknownRole
 from workflows.organization.models import RoleName
 from workflows.organization.roles import ROLES, Role, find_role
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.units import renew_names, shared_names
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.units import invalidate_name_caches, shared_names
 
 UNIT: Final = "{unit}"
 
@@ -49,14 +49,14 @@ class RoleNames:
 
 
 SHIPPED: Final = RoleNames(ROLES)
-_known: Final[WeakKeyDictionary[Engine, tuple[object, RoleNames]]] = WeakKeyDictionary()
+_cache: Final[WeakKeyDictionary[Engine, tuple[object, RoleNames]]] = WeakKeyDictionary()
 
 
 def role_names(session: Session) -> RoleNames:
     """Return the names of the roles. The cache is reloaded whenever the cache of unit names is."""
     engine = session.connection().engine
     unit_name_cache = shared_names(session)
-    cached = _known.get(engine)
+    cached = _cache.get(engine)
     if cached is not None and cached[0] is unit_name_cache:
         return cached[1]
     roles = dict(ROLES)
@@ -68,13 +68,13 @@ def role_names(session: Session) -> RoleNames:
             roles[row.role] = _renamed(role, row)
     names = RoleNames(roles, former)
     if unit_name_cache is shared_names(session):  # Otherwise this session must not share what it has read.
-        _known[engine] = (unit_name_cache, names)
+        _cache[engine] = (unit_name_cache, names)
     return names
 
 
-def names_at_hand(engine: Engine) -> RoleNames:
+def cached_role_names(engine: Engine) -> RoleNames:
     """Return the role names that this process last loaded. Every request refreshes them."""
-    return _known.get(engine, (None, SHIPPED))[1]
+    return _cache.get(engine, (None, SHIPPED))[1]
 
 
 def renamings_of(session: Session, role: str, *, limit: int) -> Sequence[RoleName]:
@@ -82,7 +82,7 @@ def renamings_of(session: Session, role: str, *, limit: int) -> Sequence[RoleNam
     return session.scalars(select(RoleName).filter_by(role=role).order_by(RoleName.id.desc()).limit(limit)).all()
 
 
-def names_its_unit(role: Role) -> bool:
+def has_unit_in_title(role: Role) -> bool:
     """Return whether a role's title combines some text with the name of the unit."""
     return role.title_th not in ("", UNIT)
 
@@ -115,8 +115,8 @@ def rename_role(
         RoleRenamed: Somebody has renamed the role in the meantime.
         RoleNameTaken: Another role has this name.
     """
-    take_turns(session)
-    renew_names(session)
+    lock_administration(session)
+    invalidate_name_caches(session)
     if role not in role_names(session).roles:
         raise UnknownRole(f"Expected a role of the table of roles, but got {role!r}.", role=role)
     newest = next((row.id for row in renamings_of(session, role, limit=1)), 0)
@@ -138,7 +138,7 @@ def check_unused(session: Session, names: Mapping[str, str], role: str = "") -> 
 def _renamed(shipped: Role, row: RoleName) -> Role:
     """Return a shipped role with the names and titles of a renaming."""
     role = replace(shipped, name_th=row.name_th, name_en=row.name_en)
-    if not names_its_unit(shipped):
+    if not has_unit_in_title(shipped):
         return role
     title_th = shipped.title_th
     if row.title_th:

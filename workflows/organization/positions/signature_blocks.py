@@ -8,27 +8,29 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import ActingOrder, Holding, covers
+from workflows.organization.models import ActingOrder, PositionAppointment, covers
 from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, signing_kind
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.positions.titles import THAI, position_title
 from workflows.organization.roles import ROLES, split_group
 
-_MOST_POSTS: Final = 50  # of one person at one moment
+_MAX_POSTS: Final = 50  # of one person at one moment
 _RANKS: Final = {code: rank for rank, code in enumerate(ROLES)}
 
 
-def posts_of(session: Session, capacity: str, at: dt.datetime, *, language: str = THAI) -> list[str]:
+def signature_block_lines(session: Session, capacity: str, at: dt.datetime, *, language: str = THAI) -> list[str]:
     """Return the lines under the name of a person who signs in a capacity, or none for an external actor."""
     position, order_id = split_capacity(capacity)
     order = session.get(ActingOrder, order_id) if order_id is not None else None
     if order is not None:
-        return _by_order(session, order, at, language=language)
+        return _acting_signature_lines(session, order, at, language=language)
     return [position_title(session, position, language=language)] if split_group(position)[1] else []
 
 
-def _by_order(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
+def _acting_signature_lines(
+    session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI
+) -> list[str]:
     """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
     kind_name = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
     own_post = _own_post(session, order, at, language)
@@ -45,11 +47,15 @@ def _own_post(session: Session, order: ActingOrder, at: dt.datetime, language: s
     """
     unit = split_group(order.position)[1]
 
-    def preference(appointment: Holding) -> tuple[bool, int, int]:
+    def preference(appointment: PositionAppointment) -> tuple[bool, int, int]:
         role, post_unit = split_group(appointment.position)
         return post_unit != unit, _RANKS.get(role, len(_RANKS)), appointment.id
 
-    appointments = select(Holding).where(Holding.person_id == order.person_id, covers(Holding, at)).limit(_MOST_POSTS)
+    appointments = (
+        select(PositionAppointment)
+        .where(PositionAppointment.person_id == order.person_id, covers(PositionAppointment, at))
+        .limit(_MAX_POSTS)
+    )
     post = min(session.scalars(appointments), key=preference, default=None)
     if post is None:
         return ""

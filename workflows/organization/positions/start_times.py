@@ -8,21 +8,21 @@ from sqlalchemy import select, true
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of, moment_of
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.roles import role_of, split_group
 
 _DAY = dt.timedelta(days=1)
 
 
-def first_today(session: Session, position: str, person_id: str, now: dt.datetime) -> dt.datetime:
+def earliest_start_today(session: Session, position: str, person_id: str, now: dt.datetime) -> dt.datetime:
     """Return the start of a term that begins today. Terms start with the day, not at the time of entry."""
-    return first_moment(session, position, person_id, moment_of(day_of(now), dt.time()))
+    return earliest_start_on(session, position, person_id, moment_of(day_of(now), dt.time()))
 
 
-def first_moment(session: Session, position: str, person_id: str, day: dt.datetime) -> dt.datetime:
+def earliest_start_on(session: Session, position: str, person_id: str, day: dt.datetime) -> dt.datetime:
     """Return the start of a day or, if the position becomes free during that day, that later moment."""
     moments = [day]
-    for table in (Holding, ActingOrder):
+    for table in (PositionAppointment, ActingOrder):
         could_conflict = true() if role_of(split_group(position)[0]).sole else table.person_id == person_id
         ends_that_day = select(table.valid_to).where(
             table.position == position,

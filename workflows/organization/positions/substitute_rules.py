@@ -15,8 +15,8 @@ from workflows.core.errors import DomainError
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.role_names import SHIPPED, RoleNames, role_names
 from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,16 +31,16 @@ class Substitutes:
     above: tuple[str, ...] = ()
 
 
-_OF_PROVINCE: Final = ("province_office_head", "province_strategy", "deputy_governor")
+_PROVINCIAL_SUBSTITUTES: Final = ("province_office_head", "province_strategy", "deputy_governor")
 SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
     "governor": Substitutes(("deputy_governor",), ("province_office_head",)),
     "deputy_governor": Substitutes((), ("governor", "province_office_head")),
     "province_office_head": Substitutes(("province_committee", "province_strategy"), ("deputy_governor",)),
     "province_committee": Substitutes(("province_office_head", "province_strategy"), ("deputy_governor",)),
     "province_strategy": Substitutes(("province_office_head", "province_committee"), ("deputy_governor",)),
-    "agency": Substitutes((), _OF_PROVINCE),
-    "district_office": Substitutes((), _OF_PROVINCE),
-    "local_government": Substitutes((), _OF_PROVINCE),
+    "agency": Substitutes((), _PROVINCIAL_SUBSTITUTES),
+    "district_office": Substitutes((), _PROVINCIAL_SUBSTITUTES),
+    "local_government": Substitutes((), _PROVINCIAL_SUBSTITUTES),
     "cluster_head": Substitutes(("governor", "deputy_governor", "cluster_committee"), ("cluster_office",)),
     "cluster_committee": Substitutes(("cluster_office",), ("cluster_head",)),
     "cluster_office": Substitutes(("cluster_committee",), ("cluster_head",)),
@@ -51,10 +51,10 @@ SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
 }
 """The shipped rules. A role that is not listed can be covered only by its own holders."""
 
-APART: Final = frozenset({"system_admin", "auditor", "civil_society", "business"})
+ROLES_WITHOUT_SUBSTITUTION: Final = frozenset({"system_admin", "auditor", "civil_society", "business"})
 """Roles that never substitute for other roles or have them as substitutes. No rule can change this."""
 
-_AROUND: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
+_SUBSTITUTE_LEVELS: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
     UnitKind.NATION: frozenset({UnitKind.NATION}),
     UnitKind.REGION: frozenset({UnitKind.NATION}),
     UnitKind.CLUSTER: frozenset({UnitKind.CLUSTER, UnitKind.PROVINCE}),
@@ -79,13 +79,15 @@ class SubstitutesRefused(DomainError):
     code = "substitutes_refused"
 
 
-def able_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
-    """Return the roles that a rule may name as substitutes for a role. There are none for roles in `APART`."""
-    if role in APART:
+def possible_substitute_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
+    """Return the roles that a rule may name as substitutes for a role. There are none for roles in `ROLES_WITHOUT_SUBSTITUTION`."""
+    if role in ROLES_WITHOUT_SUBSTITUTION:
         return ()
-    levels = _AROUND[role_of(role).level]
+    levels = _SUBSTITUTE_LEVELS[role_of(role).level]
     return tuple(
-        code for code, candidate in names.roles.items() if candidate.level in levels and code not in {role, *APART}
+        code
+        for code, candidate in names.roles.items()
+        if candidate.level in levels and code not in {role, *ROLES_WITHOUT_SUBSTITUTION}
     )
 
 
@@ -149,11 +151,11 @@ def change_rule(
         SubstitutesChanged: Somebody has saved another rule for the role in the meantime.
     """
     named = (*substitutes.office, *substitutes.above)
-    allowed = able_roles(role, role_names(session))
+    allowed = possible_substitute_roles(role, role_names(session))
     if not set(named) <= set(allowed) or len(set(named)) < len(named):
         raise SubstitutesRefused(f"Expected some of {allowed} for {role}, each once, but got {named}.", role=role)
-    take_turns(session)
-    guard(session, actor, "substitutes")
+    lock_administration(session)
+    enforce_two_person_rule(session, actor, "substitutes")
     newest = next((row.id for row in rules_for(session, role, limit=1)), 0)
     if newest != seen:
         raise SubstitutesChanged(f"Expected rule {seen} of {role} to be the newest, but {newest} is.", role=role)

@@ -13,41 +13,45 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding, covers, overlaps
+from workflows.organization.models import PositionAppointment, covers, overlaps
 from workflows.organization.positions.substitute_rules import changes_after, substitutes_at
-from workflows.organization.roles import UnitKind, near, role_of, split_group
+from workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 
-_MOST_PEOPLE: Final = 50  # Among this many people, somebody has not written a plan.
-_MOST_ENDS: Final = 10  # An office with more ending terms than this will not be empty soon.
+_MAX_PEOPLE: Final = 50  # Among this many people, somebody has not written a plan.
+_MAX_ENDS: Final = 10  # An office with more ending terms than this will not be empty soon.
 
 
-def able_positions(session: Session, position: str, at: dt.datetime, *, without: Collection[str]) -> tuple[str, ...]:
+def eligible_positions(
+    session: Session, position: str, at: dt.datetime, *, without: Collection[str]
+) -> tuple[str, ...]:
     """Return the positions whose holders may act in a position, in order of rank.
 
     Positions of the office above are included only if the office itself has nobody available. People in `without` are
     not available, nor are people who may not sign in the position because they wrote a plan.
     """
-    office, above = ranks_of(session, position, at)
+    office, above = substitute_ranks_of(session, position, at)
     if not above:
         return office
-    colleagues = select(Holding.person_id).where(
-        Holding.position.in_(office), covers(Holding, at), Holding.person_id.not_in(set(without))
+    colleagues = select(PositionAppointment.person_id).where(
+        PositionAppointment.position.in_(office),
+        covers(PositionAppointment, at),
+        PositionAppointment.person_id.not_in(set(without)),
     )
-    people = set(session.scalars(colleagues.limit(_MOST_PEOPLE)))
+    people = set(session.scalars(colleagues.limit(_MAX_PEOPLE)))
     return office if people.difference(barred_among(session, position, people)) else (*office, *above)
 
 
-def ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def substitute_ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the two ranks of positions that may substitute for a position: its own office, then the one above."""
     role, unit = split_group(position)
     rule = substitutes_at(session, [role], at)[role]
-    office = [code for other_role in rule.office for code in _places(other_role, unit)]
-    above = [code for other_role in rule.above for code in _places(other_role, unit)]
+    office = [code for other_role in rule.office for code in _positions_of_role(other_role, unit)]
+    above = [code for other_role in rule.above for code in _positions_of_role(other_role, unit)]
     return (position, *office), tuple(above)
 
 
-def able_from_now_on(
+def eligible_now_or_later(
     session: Session, positions: Collection[str], at: dt.datetime, *, without: Collection[str]
 ) -> list[str]:
     """Return the positions whose holders may act in any of `positions`, at `at` or later.
@@ -62,25 +66,31 @@ def able_from_now_on(
             code
             for position in positions
             for moment in times
-            for code in able_positions(session, position, moment, without=without)
+            for code in eligible_positions(session, position, moment, without=without)
         }
 
     eligible = eligible_at(*moments)
-    ending = select(Holding.valid_to).where(Holding.position.in_(eligible), Holding.valid_to > at).distinct()
-    ends = session.scalars(ending.order_by(Holding.valid_to).limit(_MOST_ENDS)).all()
+    ending = (
+        select(PositionAppointment.valid_to)
+        .where(PositionAppointment.position.in_(eligible), PositionAppointment.valid_to > at)
+        .distinct()
+    )
+    ends = session.scalars(ending.order_by(PositionAppointment.valid_to).limit(_MAX_ENDS)).all()
     return sorted(eligible | eligible_at(*filter(None, ends)))
 
 
 def may_act_for(session: Session, person: str, position: str, at: dt.datetime, *, without: Collection[str]) -> bool:
     """Return whether a person is eligible to act in a position. Only appointments count, not acting orders."""
-    eligible = able_positions(session, position, at, without=without)
-    appointments = select(Holding.id).where(
-        Holding.person_id == person, Holding.position.in_(eligible), covers(Holding, at)
+    eligible = eligible_positions(session, position, at, without=without)
+    appointments = select(PositionAppointment.id).where(
+        PositionAppointment.person_id == person,
+        PositionAppointment.position.in_(eligible),
+        covers(PositionAppointment, at),
     )
     return session.scalar(appointments.limit(1)) is not None
 
 
-def first_able(session: Session, person: str, position: str, start: dt.datetime) -> dt.datetime | None:
+def eligible_from(session: Session, person: str, position: str, start: dt.datetime) -> dt.datetime | None:
     """Return the first moment from `start` at which a person is eligible to act in a position, or None if never."""
 
     def is_eligible(at: dt.datetime) -> bool:
@@ -89,28 +99,32 @@ def first_able(session: Session, person: str, position: str, start: dt.datetime)
     if is_eligible(start):
         return start
     appointment_starts = session.scalars(
-        select(Holding.valid_from).where(Holding.person_id == person, Holding.valid_from > start)
+        select(PositionAppointment.valid_from).where(
+            PositionAppointment.person_id == person, PositionAppointment.valid_from > start
+        )
     )
     rule_starts = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
     return next(filter(is_eligible, sorted({*appointment_starts, *rule_starts})), None)
 
 
-def able_until(
+def eligible_until(
     session: Session, person: str, position: str, start: dt.datetime, *, without: Collection[str]
 ) -> dt.datetime | None:
     """Return when the appointments end that make a person eligible for a position, or None if they have no end."""
-    return held_until(session, [person], able_positions(session, position, start, without=without), start)[person]
+    return held_until(session, [person], eligible_positions(session, position, start, without=without), start)[person]
 
 
 def held_until(
     session: Session, people: Collection[str], positions: Collection[str], start: dt.datetime
 ) -> dict[str, dt.datetime | None]:
     """Return until when each person holds any of these positions without a gap. None means indefinitely."""
-    appointments = select(Holding).where(
-        Holding.person_id.in_(people), Holding.position.in_(positions), overlaps(Holding, start, None)
+    appointments = select(PositionAppointment).where(
+        PositionAppointment.person_id.in_(people),
+        PositionAppointment.position.in_(positions),
+        overlaps(PositionAppointment, start, None),
     )
     end_by_person: dict[str, dt.datetime | None] = dict.fromkeys(people, start)
-    for appointment in session.scalars(appointments.order_by(Holding.valid_from)):
+    for appointment in session.scalars(appointments.order_by(PositionAppointment.valid_from)):
         until = end_by_person[appointment.person_id]
         if until is not None and appointment.valid_from <= until:
             end_by_person[appointment.person_id] = appointment.valid_to and max(until, appointment.valid_to)
@@ -119,16 +133,22 @@ def held_until(
 
 def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:
     """Return the holders of a position, who need no order to act in it."""
-    return set(session.scalars(select(Holding.person_id).where(Holding.position == position, covers(Holding, at))))
+    return set(
+        session.scalars(
+            select(PositionAppointment.person_id).where(
+                PositionAppointment.position == position, covers(PositionAppointment, at)
+            )
+        )
+    )
 
 
-def _places(role: str, unit: str) -> Iterator[str]:
+def _positions_of_role(role: str, unit: str) -> Iterator[str]:
     """Yield a substitute role's positions for a unit: at the unit, above it, or in a cluster's provinces."""
     if role_of(role).level is UnitKind.PROVINCE and unit not in provinces():
         members = [code for code, province in provinces().items() if province.cluster == unit]
         if members:
             yield from (f"{role}@{code}" for code in members)
             return
-    position = near(role, unit)
+    position = position_for_unit(role, unit)
     if position is not None:
         yield position

@@ -9,17 +9,17 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Actor
 from workflows.organization.errors import UnknownRecord
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import appoint, get_holding, get_position
-from workflows.organization.positions.endings import bring_to_end
+from workflows.organization.positions.appointments import appoint, get_appointment, get_position
+from workflows.organization.positions.endings import end_term
 from workflows.organization.roles import role_of
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
-def move(
+def transfer_person(
     session: Session,
-    holding_id: int,
+    appointment_id: int,
     position: str,
     *,
     at: dt.datetime,
@@ -27,7 +27,7 @@ def move(
     reason: str,
     actor: Actor,
     now: dt.datetime,
-) -> Holding:
+) -> PositionAppointment:
     """End a person's appointment and appoint them to another position at the same moment.
 
     Raises:
@@ -36,14 +36,14 @@ def move(
         PeriodRefused: The appointment is over by then, or no reason is given.
         PositionTaken: The other position is not free then.
     """
-    guard(session, actor, "appoint", "dismiss")
-    appointment = get_holding(session, holding_id)
-    bring_to_end(appointment, at, reason, actor, now=now)
+    enforce_two_person_rule(session, actor, "appoint", "dismiss")
+    appointment = get_appointment(session, appointment_id)
+    end_term(appointment, at, reason, actor, now=now)
     session.flush()
     return appoint(session, appointment.person_id, position, start=at, title=title, actor=actor, now=now)
 
 
-def succeed(
+def appoint_successor(
     session: Session,
     position: str,
     person_id: str,
@@ -54,7 +54,7 @@ def succeed(
     reason: str,
     actor: Actor,
     now: dt.datetime,
-) -> Holding:
+) -> PositionAppointment:
     """Appoint a successor to a position. The predecessor's appointment ends then, and their tasks pass on.
 
     Args:
@@ -75,13 +75,15 @@ def succeed(
         PeriodRefused: The predecessor's appointment would end before it began, or no reason is given.
         PositionTaken: Somebody else is appointed for that time, or the person already holds the position.
     """
-    guard(session, actor, "appoint", "dismiss")
-    predecessor = get_holding(session, after) if after is not None else _last_holding(session, position, start)
+    enforce_two_person_rule(session, actor, "appoint", "dismiss")
+    predecessor = (
+        get_appointment(session, after) if after is not None else _latest_appointment(session, position, start)
+    )
     if predecessor is not None:
         if predecessor.position != position:
             raise UnknownRecord(f"Expected a holding of {position}, but {after} is another.", holding=after)
         if predecessor.valid_to is None or predecessor.valid_to > start:
-            bring_to_end(predecessor, start, reason, actor, now=now)
+            end_term(predecessor, start, reason, actor, now=now)
             session.flush()
     # Orders do not end retroactively, because the substitutes have acted under them until now.
     _end_acting(session, position, max(start, now), reason, actor, now=now)
@@ -93,8 +95,8 @@ def succeed(
 
 def has_moved(session: Session, person_id: str, since: dt.datetime, until: dt.datetime) -> bool:
     """Return whether a person's direct transfer between positions took effect, or was recorded, in a period."""
-    origin = aliased(Holding)
-    destination = aliased(Holding)
+    origin = aliased(PositionAppointment)
+    destination = aliased(PositionAppointment)
     transfers = (
         select(origin.id)
         .join(destination, (destination.person_id == origin.person_id) & (destination.valid_from == origin.valid_to))
@@ -108,11 +110,11 @@ def has_moved(session: Session, person_id: str, since: dt.datetime, until: dt.da
     return session.scalar(transfers.limit(1)) is not None
 
 
-def written_since(session: Session, person_id: str, since: dt.datetime) -> set[str]:
+def positions_recorded_since(session: Session, person_id: str, since: dt.datetime) -> set[str]:
     """Return the positions that were recorded for a person after a moment, whatever their start date."""
     queries = (
         select(table.position).where(table.person_id == person_id, table.recorded_at > since)
-        for table in (Holding, ActingOrder)
+        for table in (PositionAppointment, ActingOrder)
     )
     return set(session.scalars(union(*queries)))
 
@@ -126,14 +128,18 @@ def _end_acting(
     in_place = (ActingOrder.position == position) & (ActingOrder.kind == ActingKind.IN_PLACE)
     is_unexpired = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > at)
     for order in session.scalars(select(ActingOrder).where(in_place, is_unexpired)).all():
-        bring_to_end(order, max(at, order.valid_from), reason, actor, now=now)
+        end_term(order, max(at, order.valid_from), reason, actor, now=now)
     session.flush()
 
 
-def _last_holding(session: Session, position: str, at: dt.datetime) -> Holding | None:
+def _latest_appointment(session: Session, position: str, at: dt.datetime) -> PositionAppointment | None:
     """Return the last appointment to a single-holder position that began before a moment."""
     if not role_of(get_position(session, position).role).sole:
         return None
-    is_not_cancelled = or_(Holding.valid_to.is_(None), Holding.valid_to > Holding.valid_from)
-    earlier = select(Holding).where(Holding.position == position, Holding.valid_from < at, is_not_cancelled)
-    return session.scalars(earlier.order_by(Holding.valid_from.desc()).limit(1)).first()
+    is_not_cancelled = or_(
+        PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from
+    )
+    earlier = select(PositionAppointment).where(
+        PositionAppointment.position == position, PositionAppointment.valid_from < at, is_not_cancelled
+    )
+    return session.scalars(earlier.order_by(PositionAppointment.valid_from.desc()).limit(1)).first()

@@ -16,16 +16,16 @@ from sqlalchemy import ColumnElement, and_, or_, select
 from sqlalchemy.orm import Session, aliased, object_session
 
 from engine import SYSTEM, Actor
-from workflows.organization.models import Absence, ActingOrder, Correction, Holding
+from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.corrections import FOR_AUDITORS
 
-Dated: TypeAlias = Holding | ActingOrder | Absence
+AnyTerm: TypeAlias = PositionAppointment | ActingOrder | Absence
 
-_EDGES: Final = {"valid_from": "start", "valid_to": "end"}
-_LISTED: Final = f"{FOR_AUDITORS}operator"
+_FIELD_BY_DATE_COLUMN: Final = {"valid_from": "start", "valid_to": "end"}
+_IMPORT_OPERATOR: Final = f"{FOR_AUDITORS}operator"
 
 
-class How(StrEnum):
+class TermChangeKind(StrEnum):
     """The kind of change that was made to a term."""
 
     DAYS = "other_days"
@@ -37,7 +37,7 @@ class How(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Days:
+class TermDates:
     """A snapshot of a term's dates and, for an absence, its substitute."""
 
     start: dt.datetime
@@ -49,59 +49,65 @@ class Days:
 class TermChange:
     """A change to a term. Only `record` and `how` are set for an old correction that matches no appointment."""
 
-    record: Correction
-    how: How
-    term: Dated | None = None
-    before: Days | None = None
-    after: Days | None = None
+    record: RegisterCorrection
+    how: TermChangeKind
+    term: AnyTerm | None = None
+    before: TermDates | None = None
+    after: TermDates | None = None
     capacity: str = ""  # the capacity of the change's author, if known
     cause: int | None = None  # the id of the appointment whose change caused this one
 
 
 @dataclass(frozen=True, slots=True)
-class Cut:
+class TermCut:
     """The automatic shortening of an acting order or absence, because an appointment ends earlier."""
 
-    cause: Holding
+    cause: PositionAppointment
     planned: dt.datetime | None
     at: dt.datetime
-    ended: Correction | None  # the change that set the planned end; None if that was the original end
+    ended: RegisterCorrection | None  # the change that set the planned end; None if that was the original end
 
 
-class _What(NamedTuple):
-    """The parts of a change's `Correction.what`, such as `audit:ended:org_absence:5|governor@TH-52#17|9`.
+class _ChangeTag(NamedTuple):
+    """The parts of a change's `RegisterCorrection.what`, such as `audit:ended:org_absence:5|governor@TH-52#17|9`.
 
     Older records lack the parts after the first `|`.
     """
 
-    how: How
+    how: TermChangeKind
     key: str
     capacity: str
     cause: int | None
 
 
-def days_of(term: Dated) -> Days:
+def dates_of_term(term: AnyTerm) -> TermDates:
     """Return a snapshot of a term's current dates."""
-    return Days(term.valid_from, term.valid_to, term.substitute_id if isinstance(term, Absence) else "")
+    return TermDates(term.valid_from, term.valid_to, term.substitute_id if isinstance(term, Absence) else "")
 
 
 @contextmanager
-def changing(
-    term: Dated, how: How, *, reason: str, actor: Actor, now: dt.datetime, cause: Holding | None = None
+def logging_term_change(
+    term: AnyTerm,
+    how: TermChangeKind,
+    *,
+    reason: str,
+    actor: Actor,
+    now: dt.datetime,
+    cause: PositionAppointment | None = None,
 ) -> Iterator[None]:
     """Log what the block changes in a term as one change. `cause` is the appointment that caused it, if any."""
-    before = days_of(term)
+    before = dates_of_term(term)
     yield
-    after = days_of(term)
+    after = dates_of_term(term)
     session = object_session(term)
     if session is not None and after != before:
         tag = f"{FOR_AUDITORS}{how}:{_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
         session.add(
-            Correction(
+            RegisterCorrection(
                 person_id=term.person_id,
                 what=tag,
-                before=_written(before),
-                after=_written(after),
+                before=_format_dates(before),
+                after=_format_dates(after),
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
@@ -109,51 +115,63 @@ def changing(
         )
 
 
-def cut_of(session: Session, term: ActingOrder | Absence) -> Cut | None:
+def cut_of(session: Session, term: ActingOrder | Absence) -> TermCut | None:
     """Return how a term was shortened to the end of an appointment, or None if it has the end that users set."""
     if term.ended_by != SYSTEM.id:
         return None
-    person_changes = select(Correction).where(
-        Correction.person_id == term.person_id, Correction.what.startswith(FOR_AUDITORS)
+    person_changes = select(RegisterCorrection).where(
+        RegisterCorrection.person_id == term.person_id, RegisterCorrection.what.startswith(FOR_AUDITORS)
     )
-    newest = session.scalars(person_changes.where(Correction.what.contains(_key(term))).order_by(Correction.id.desc()))
-    records = [record for record in newest if _what(record).key == _key(term)]
-    automatic_changes = list(takewhile(lambda record: _what(record).cause is not None, records))
+    newest = session.scalars(
+        person_changes.where(RegisterCorrection.what.contains(_key(term))).order_by(RegisterCorrection.id.desc())
+    )
+    records = [record for record in newest if _parse_tag(record).key == _key(term)]
+    automatic_changes = list(takewhile(lambda record: _parse_tag(record).cause is not None, records))
     if not automatic_changes:
         return None
     last_manual_change = records[len(automatic_changes) :][:1]
-    ended = next((record for record in last_manual_change if _what(record).how in {How.ENDED, How.LEFT}), None)
-    cause = session.get_one(Holding, _what(automatic_changes[0]).cause)
-    return Cut(cause, _read(automatic_changes[-1].before).end, automatic_changes[-1].recorded_at, ended)
+    ended = next(
+        (
+            record
+            for record in last_manual_change
+            if _parse_tag(record).how in {TermChangeKind.ENDED, TermChangeKind.LEFT}
+        ),
+        None,
+    )
+    cause = session.get_one(PositionAppointment, _parse_tag(automatic_changes[0]).cause)
+    return TermCut(cause, _parse_dates(automatic_changes[-1].before).end, automatic_changes[-1].recorded_at, ended)
 
 
-def keep_operator(session: Session, province: str, operator: str, *, actor: Actor, now: dt.datetime) -> None:
+def record_import_operator(session: Session, province: str, operator: str, *, actor: Actor, now: dt.datetime) -> None:
     """Record the system account that ran the command to import a staff list."""
-    columns = {"what": _LISTED, "before": "", "after": operator, "reason": ""}
-    session.add(Correction(unit=province, recorded_at=now, recorded_by=actor.id, by_list=True, **columns))
+    columns = {"what": _IMPORT_OPERATOR, "before": "", "after": operator, "reason": ""}
+    session.add(RegisterCorrection(unit=province, recorded_at=now, recorded_by=actor.id, by_list=True, **columns))
 
 
 def operators_at(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
     """Return the operator for each of these moments at which a staff list was imported from the command line."""
-    query = select(Correction.recorded_at, Correction.after).where(Correction.unit.is_not(None))
-    query = query.where(Correction.what == _LISTED, Correction.recorded_at.in_(set(moments)))
+    query = select(RegisterCorrection.recorded_at, RegisterCorrection.after).where(RegisterCorrection.unit.is_not(None))
+    query = query.where(RegisterCorrection.what == _IMPORT_OPERATOR, RegisterCorrection.recorded_at.in_(set(moments)))
     return {at: operator or "" for at, operator in session.execute(query)} if moments else {}
 
 
 @cache
-def is_change() -> ColumnElement[bool]:
+def is_term_change() -> ColumnElement[bool]:
     """Return the SQL condition that a correction changes a term.
 
     Older corrections name only a date column, not the appointment.
     """
-    tagged = aliased(Correction)
+    tagged = aliased(RegisterCorrection)
     tagged_duplicate = select(tagged.id).where(
-        tagged.person_id == Correction.person_id,
-        tagged.recorded_at == Correction.recorded_at,
+        tagged.person_id == RegisterCorrection.person_id,
+        tagged.recorded_at == RegisterCorrection.recorded_at,
         tagged.what.startswith(FOR_AUDITORS),
     )
-    is_legacy_change = and_(Correction.what.in_(_EDGES), ~tagged_duplicate.exists())
-    return and_(Correction.person_id.is_not(None), or_(Correction.what.startswith(FOR_AUDITORS), is_legacy_change))
+    is_legacy_change = and_(RegisterCorrection.what.in_(_FIELD_BY_DATE_COLUMN), ~tagged_duplicate.exists())
+    return and_(
+        RegisterCorrection.person_id.is_not(None),
+        or_(RegisterCorrection.what.startswith(FOR_AUDITORS), is_legacy_change),
+    )
 
 
 class TermHistory:
@@ -161,48 +179,62 @@ class TermHistory:
 
     def __init__(self, session: Session, people: Collection[str]) -> None:
         self._changes: dict[int, TermChange] = {}
-        self._entered: dict[str, Days] = {}
-        query = select(Correction).where(Correction.person_id.in_(people)).order_by(Correction.id.desc())
-        records = session.scalars(query.where(or_(is_change(), Correction.what == "left_at"))).all() if people else ()
+        self._original_dates: dict[str, TermDates] = {}
+        query = (
+            select(RegisterCorrection)
+            .where(RegisterCorrection.person_id.in_(people))
+            .order_by(RegisterCorrection.id.desc())
+        )
+        records = (
+            session.scalars(query.where(or_(is_term_change(), RegisterCorrection.what == "left_at"))).all()
+            if people
+            else ()
+        )
         changed_people = {record.person_id for record in records}
         terms = {_key(term): term for term in _terms_of(session, changed_people)} if changed_people else {}
-        appointments: dict[str | None, list[Holding]] = defaultdict(list)
+        appointments: dict[str | None, list[PositionAppointment]] = defaultdict(list)
         for term in terms.values():
-            if isinstance(term, Holding):
+            if isinstance(term, PositionAppointment):
                 appointments[term.person_id].append(term)
         reinstatements = {(record.person_id, record.recorded_at) for record in records if record.what == "left_at"}
         for record in records:
             if record.what.startswith(FOR_AUDITORS):
-                how, key, capacity, cause = _what(record)
-                self._entered[key] = before = _read(record.before)
+                how, key, capacity, cause = _parse_tag(record)
+                self._original_dates[key] = before = _parse_dates(record.before)
                 self._changes[record.id] = TermChange(
                     record=record,
                     how=how,
                     term=terms.get(key),
                     before=before,
-                    after=_read(record.after or ""),
+                    after=_parse_dates(record.after or ""),
                     capacity=capacity,
                     cause=cause,
                 )
-            elif record.what in _EDGES:
-                how = How.TAKEN_BACK if (record.person_id, record.recorded_at) in reinstatements else How.DAYS
-                self._changes[record.id] = self._older(record, how, appointments[record.person_id])
+            elif record.what in _FIELD_BY_DATE_COLUMN:
+                how = (
+                    TermChangeKind.TAKEN_BACK
+                    if (record.person_id, record.recorded_at) in reinstatements
+                    else TermChangeKind.DAYS
+                )
+                self._changes[record.id] = self._legacy_change(record, how, appointments[record.person_id])
 
-    def entered(self, term: Dated) -> Days:
+    def entered(self, term: AnyTerm) -> TermDates:
         """Return the dates with which a term was originally entered."""
-        if (original := self._entered.get(_key(term))) is not None:
+        if (original := self._original_dates.get(_key(term))) is not None:
             return original
         if isinstance(term, Absence) or term.ended_by is None:
-            return days_of(term)
-        return Days(term.valid_from, term.was_until)
+            return dates_of_term(term)
+        return TermDates(term.valid_from, term.was_until)
 
-    def change(self, record: Correction) -> TermChange:
-        """Return the change that a record describes. The record must match `is_change`."""
+    def change(self, record: RegisterCorrection) -> TermChange:
+        """Return the change that a record describes. The record must match `is_term_change`."""
         return self._changes[record.id]
 
-    def _older(self, record: Correction, how: How, appointments: Sequence[Holding]) -> TermChange:
+    def _legacy_change(
+        self, record: RegisterCorrection, how: TermChangeKind, appointments: Sequence[PositionAppointment]
+    ) -> TermChange:
         """Match an old correction to its appointment by the date that it set. Records must come newest first."""
-        field = _EDGES[record.what]
+        field = _FIELD_BY_DATE_COLUMN[record.what]
         existing = [appointment for appointment in appointments if appointment.recorded_at <= record.recorded_at]
         matches = [
             appointment
@@ -212,38 +244,38 @@ class TermHistory:
         if len(matches) != 1:
             return TermChange(record, how)
         (term,) = matches
-        after = self.entered(term) if record.after is None else _with(self.entered(term), field, record.after)
-        before = _with(after, field, record.before)
+        after = self.entered(term) if record.after is None else _with_date(self.entered(term), field, record.after)
+        before = _with_date(after, field, record.before)
         # An end that was undone was not the original end.
-        self._entered[_key(term)] = after if how is How.TAKEN_BACK else before
+        self._original_dates[_key(term)] = after if how is TermChangeKind.TAKEN_BACK else before
         return TermChange(record, how, term, before, after)
 
 
-def _terms_of(session: Session, people: Collection[str | None]) -> Iterator[Dated]:
-    yield from session.scalars(select(Holding).where(Holding.person_id.in_(people)))
+def _terms_of(session: Session, people: Collection[str | None]) -> Iterator[AnyTerm]:
+    yield from session.scalars(select(PositionAppointment).where(PositionAppointment.person_id.in_(people)))
     yield from session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people)))
     yield from session.scalars(select(Absence).where(Absence.person_id.in_(people)))
 
 
-def _key(term: Dated) -> str:
+def _key(term: AnyTerm) -> str:
     return f"{term.__tablename__}:{term.id}"
 
 
-def _what(record: Correction) -> _What:
+def _parse_tag(record: RegisterCorrection) -> _ChangeTag:
     kind_and_key, capacity, cause = [*record.what.removeprefix(FOR_AUDITORS).split("|"), "", ""][:3]
     how, _colon, key = kind_and_key.partition(":")
-    return _What(How(how), key, capacity, int(cause) if cause else None)
+    return _ChangeTag(TermChangeKind(how), key, capacity, int(cause) if cause else None)
 
 
-def _with(days: Days, field: str, iso_text: str) -> Days:
+def _with_date(days: TermDates, field: str, iso_text: str) -> TermDates:
     moment = dt.datetime.fromisoformat(iso_text) if iso_text else None
     return replace(days, end=moment) if field == "end" else replace(days, start=moment or days.start)
 
 
-def _written(days: Days) -> str:
+def _format_dates(days: TermDates) -> str:
     return f"{days.start.isoformat()}/{days.end.isoformat() if days.end else ''}/{days.substitute}"
 
 
-def _read(text: str) -> Days:
+def _parse_dates(text: str) -> TermDates:
     start, end, substitute = text.split("/", 2)
-    return Days(dt.datetime.fromisoformat(start), dt.datetime.fromisoformat(end) if end else None, substitute)
+    return TermDates(dt.datetime.fromisoformat(start), dt.datetime.fromisoformat(end) if end else None, substitute)

@@ -49,7 +49,7 @@ def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
     return f"{KIND_NAMES[kind]}{title}" if language == THAI else f"{KIND_NAMES_EN[kind]} {title}"
 
 
-def order_words(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
+def describe_acting_order(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
     """Describe an acting order: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
     number = canonical(number)  # Use the same digits as the date next to it.
     reference = ""

@@ -13,27 +13,27 @@ from sqlalchemy.orm import Session
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-Question: TypeAlias = "Select[*tuple[Any, ...]]"
+PersonQuery: TypeAlias = "Select[*tuple[Any, ...]]"
 """A query whose first column is the id of a person."""
 
 
-class HostQuestion:
+class HostQuery:
     """A query for ids of people, which the host application registers for each installation.
 
     One process may serve several installations, and a demo uses different criteria.
     """
 
     def __init__(self) -> None:
-        self._asked: WeakKeyDictionary[Engine, Question] = WeakKeyDictionary()
+        self._queries: WeakKeyDictionary[Engine, PersonQuery] = WeakKeyDictionary()
 
-    def know(self, engine: ProcessEngine, query: Question) -> None:
+    def register(self, engine: ProcessEngine, query: PersonQuery) -> None:
         """Register the query for an engine's database."""
         with engine.reading() as read:
-            self._asked[read.session.connection().engine] = query
+            self._queries[read.session.connection().engine] = query
 
-    def of(self, session: Session) -> Question | None:
+    def of(self, session: Session) -> PersonQuery | None:
         """Return the query for the session's database, or None if the host has registered none."""
-        return self._asked.get(session.connection().engine)
+        return self._queries.get(session.connection().engine)
 
     def among(self, session: Session, people: Collection[str], *, otherwise: Collection[str] = ()) -> set[str]:
         """Return the given people that the query finds, or `otherwise` if the host has registered no query."""
@@ -43,7 +43,7 @@ class HostQuestion:
         return set(session.scalars(query.where(query.selected_columns[0].in_(people)))) if people else set()
 
 
-OPENINGS: Final = HostQuestion()
+ACCOUNT_ACCESS_GRANTS: Final = HostQuery()
 """Finds actions that gave somebody access to another person's account.
 
 The columns are the account's owner, the kind of action, the requester, the approver and the time.

@@ -13,13 +13,13 @@ from workflows.organization.roles import split_group
 SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
 """The roles that sign, or pass resolutions on, plans that others have written."""
 
-Authors = Callable[[Session, str, Collection[str]], Mapping[str, str]]
+FindPlanAuthors = Callable[[Session, str, Collection[str]], Mapping[str, str]]
 """Returns which of the given people wrote a unit's plan in progress, each with the plan's title."""
 
-PLAN_AUTHORS: Final = Hook[Authors]("plan authors")
+PLAN_AUTHORS: Final = Hook[FindPlanAuthors]("plan authors")
 
 
-def signs(positions: Collection[str]) -> bool:
+def includes_signer(positions: Collection[str]) -> bool:
     """Return whether any of these positions signs what others have written."""
     return any(split_group(position)[0] in SIGNERS for position in positions)
 
@@ -27,6 +27,6 @@ def signs(positions: Collection[str]) -> bool:
 def barred_among(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
     """Return the given people who may not sign every plan in a position, each with the plan that they wrote."""
     find_authors = PLAN_AUTHORS.find()
-    if find_authors is None or not people or not signs([position]):
+    if find_authors is None or not people or not includes_signer([position]):
         return {}
     return find_authors(session, split_group(position)[1], people)

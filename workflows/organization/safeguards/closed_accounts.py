@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import Select
 from sqlalchemy.orm import Session
 
-from workflows.organization.safeguards.account_status import HostQuestion
+from workflows.organization.safeguards.account_status import HostQuery
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_CLOSED: Final = HostQuestion()
+_CLOSED: Final = HostQuery()
 
 
-def know_closed(engine: ProcessEngine, query: Select[str]) -> None:
+def register_closed_accounts_query(engine: ProcessEngine, query: Select[str]) -> None:
     """Register the query for the ids of all people whose account is closed."""
-    _CLOSED.know(engine, query)
+    _CLOSED.register(engine, query)
 
 
 def closed_among(session: Session, people: Collection[str]) -> set[str]:

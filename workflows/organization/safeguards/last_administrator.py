@@ -12,19 +12,19 @@ from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.models import Holding, Person, Position
+from workflows.organization.models import Person, Position, PositionAppointment
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import HostQuestion
+from workflows.organization.safeguards.account_status import HostQuery
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_ENDING: Final = "administrators whose position ends"
-_SHUT_OUT: Final = "people who can no longer sign in"
-_WHO_SIGNS_IN: Final = HostQuestion()
+_ENDING_ADMINISTRATORS_KEY: Final = "administrators whose position ends"
+_LOST_SIGN_IN_KEY: Final = "people who can no longer sign in"
+_WHO_CAN_SIGN_IN: Final = HostQuery()
 
 
-def keep_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None:
+def protect_last_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None:
     """From now on, refuse every transaction that leaves no administrator who can sign in.
 
     Only open-ended appointments count. One must have begun by now, or by the time the other administrator leaves.
@@ -34,24 +34,26 @@ def keep_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None
         who_signs_in: A query for the ids of all people who can sign in. The host application manages accounts.
     """
     _listen()
-    _WHO_SIGNS_IN.know(engine, who_signs_in)
+    _WHO_CAN_SIGN_IN.register(engine, who_signs_in)
 
 
 @cache
 def _listen() -> None:
-    event.listen(Session, "after_flush", _note)
+    event.listen(Session, "after_flush", _record_ending_administrators)
     event.listen(Session, "before_commit", check_administrator_remains)
 
 
-def stands_alone(session: Session, person_id: str, at: dt.datetime | None) -> bool:
+def is_only_administrator(session: Session, person_id: str, at: dt.datetime | None) -> bool:
     """Return whether a person is the only administrator who can sign in, so that no second person can approve."""
     return administrators(session, at) == [person_id]
 
 
-def is_appointed(session: Session, person_id: str, at: dt.datetime) -> bool:
+def is_appointed_administrator(session: Session, person_id: str, at: dt.datetime) -> bool:
     """Return whether a person is an administrator, or will become one."""
-    is_unexpired = or_(Holding.valid_to.is_(None), Holding.valid_to > at)
-    appointments = select(Holding.id).where(Holding.person_id == person_id, Holding.position == ADMIN, is_unexpired)
+    is_unexpired = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > at)
+    appointments = select(PositionAppointment.id).where(
+        PositionAppointment.person_id == person_id, PositionAppointment.position == ADMIN, is_unexpired
+    )
     return session.scalar(appointments.limit(1)) is not None
 
 
@@ -61,46 +63,49 @@ def administrators(session: Session, at: dt.datetime | None) -> list[str]:
     If `at` is None, only open-ended appointments count.
     """
     is_in_office = (
-        Holding.valid_to.is_(None)
+        PositionAppointment.valid_to.is_(None)
         if at is None
-        else and_(Holding.valid_from <= at, or_(Holding.valid_to.is_(None), Holding.valid_to > at))
+        else and_(
+            PositionAppointment.valid_from <= at,
+            or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > at),
+        )
     )
-    return list(session.scalars(_who_can_sign_in(session, is_in_office).limit(2)))
+    return list(session.scalars(_administrators_query(session, is_in_office).limit(2)))
 
 
 def can_sign_in(session: Session, people: Collection[str]) -> set[str]:
     """Return the given people who can sign in."""
-    return _WHO_SIGNS_IN.among(session, people, otherwise=people)
+    return _WHO_CAN_SIGN_IN.among(session, people, otherwise=people)
 
 
-def _who_can_sign_in(session: Session, *conditions: ColumnElement[bool]) -> Select[str]:
+def _administrators_query(session: Session, *conditions: ColumnElement[bool]) -> Select[str]:
     """Return a query for the administrators who can sign in and whose appointments meet these conditions."""
-    query = select(Holding.person_id).distinct().join(Person, Person.id == Holding.person_id)
-    query = query.where(Holding.position == ADMIN, Person.left_at.is_(None), *conditions)
-    who_signs_in = _WHO_SIGNS_IN.of(session)
+    query = select(PositionAppointment.person_id).distinct().join(Person, Person.id == PositionAppointment.person_id)
+    query = query.where(PositionAppointment.position == ADMIN, Person.left_at.is_(None), *conditions)
+    who_signs_in = _WHO_CAN_SIGN_IN.of(session)
     if who_signs_in is None:
         return query
-    return query.where(who_signs_in.where(who_signs_in.selected_columns[0] == Holding.person_id).exists())
+    return query.where(who_signs_in.where(who_signs_in.selected_columns[0] == PositionAppointment.person_id).exists())
 
 
-def take_turns(session: Session) -> None:
+def lock_administration(session: Session) -> None:
     """Take the lock that serialises changes of rules and rights, so that each change sees the previous one."""
     session.execute(select(Position.code).where(Position.code == ADMIN).with_for_update(key_share=True))
 
 
-def shut_out(session: Session, person_id: str) -> None:
+def record_loss_of_sign_in(session: Session, person_id: str) -> None:
     """Note in the session that a person can no longer sign in, which counts like the end of their appointment."""
-    session.info.setdefault(_SHUT_OUT, set()).add(person_id)
+    session.info.setdefault(_LOST_SIGN_IN_KEY, set()).add(person_id)
 
 
-def _note(session: Session, _flush: UOWTransaction) -> None:
+def _record_ending_administrators(session: Session, _flush: UOWTransaction) -> None:
     for row in session.dirty:
-        if isinstance(row, Holding) and row.position == ADMIN:
-            ending = session.info.setdefault(_ENDING, {})
-            ending.update((row.person_id, end) for end in _ends(row))
+        if isinstance(row, PositionAppointment) and row.position == ADMIN:
+            ending = session.info.setdefault(_ENDING_ADMINISTRATORS_KEY, {})
+            ending.update((row.person_id, end) for end in _vacated_from(row))
 
 
-def _ends(appointment: Holding) -> Iterator[dt.datetime]:
+def _vacated_from(appointment: PositionAppointment) -> Iterator[dt.datetime]:
     """Yield the new end of a previously open-ended appointment, or its old start if it now begins later."""
     end_history = get_history(appointment, "valid_to")
     start_history = get_history(appointment, "valid_from")
@@ -113,23 +118,29 @@ def _ends(appointment: Holding) -> Iterator[dt.datetime]:
 def check_administrator_remains(session: Session) -> None:
     """Raise `AdministratorNeeded` if this transaction leaves no administrator. Every commit runs this."""
     session.flush()
-    ending = session.info.get(_ENDING, {})
-    locked_out = session.info.get(_SHUT_OUT, ())
+    ending = session.info.get(_ENDING_ADMINISTRATORS_KEY, {})
+    locked_out = session.info.get(_LOST_SIGN_IN_KEY, ())
     if not ending and not locked_out:
         return
-    who_signs_in = _WHO_SIGNS_IN.of(session)
+    who_signs_in = _WHO_CAN_SIGN_IN.of(session)
     if who_signs_in is None:
         return
-    take_turns(session)
+    lock_administration(session)
     able_to_sign_in = select(Person.id).where(Person.id.in_(ending), Person.id.in_(who_signs_in))
     lost_administrators = set(session.scalars(able_to_sign_in)) if ending else set()
     if locked_out:
-        conditions = Holding.position == ADMIN, Holding.valid_to.is_(None), Holding.person_id.in_(locked_out)
-        lost_administrators |= set(session.scalars(select(Holding.person_id).where(*conditions)))
+        conditions = (
+            PositionAppointment.position == ADMIN,
+            PositionAppointment.valid_to.is_(None),
+            PositionAppointment.person_id.in_(locked_out),
+        )
+        lost_administrators |= set(session.scalars(select(PositionAppointment.person_id).where(*conditions)))
     if not lost_administrators:
         return
     needed_by = max([session.info["now"], *(ending[person] for person in lost_administrators if person in ending)])
-    remaining = _who_can_sign_in(session, Holding.valid_to.is_(None), Holding.valid_from <= needed_by)
+    remaining = _administrators_query(
+        session, PositionAppointment.valid_to.is_(None), PositionAppointment.valid_from <= needed_by
+    )
     if session.scalar(remaining.limit(1)) is None:
         raise AdministratorNeeded(
             "Expected an administrator to remain who can sign in, but this would end the last one: "

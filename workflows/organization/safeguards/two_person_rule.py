@@ -14,12 +14,16 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, Actor, NotAuthorized
 from workflows.core.database.running_command import running_actions
 from workflows.organization.models import SecondPersonRule
-from workflows.organization.safeguards.last_administrator import administrators, stands_alone, take_turns
+from workflows.organization.safeguards.last_administrator import (
+    administrators,
+    is_only_administrator,
+    lock_administration,
+)
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-FOR_TWO: Final = {
+TWO_PERSON_DEFAULTS: Final = {
     "repair": True,  # tokens are moved, skipped, repeated or dropped
     "set_variables": True,
     "retry_incident": False,  # a retry does only what the plan would do anyway
@@ -42,17 +46,17 @@ FOR_TWO: Final = {
 The first four are engine actions, under the names that the engine passes to the permission policy.
 """
 
-ALWAYS: Final = frozenset({"leave_out", "lower_rule", "service_account", "seal_certificate"})
+ALWAYS_TWO_PERSON: Final = frozenset({"leave_out", "lower_rule", "service_account", "seal_certificate"})
 """Actions that no rule can exempt: skipping a body's decision, relaxing the rule, and trusting other systems."""
 
-_BY_ITSELF: Final = frozenset(action for action, is_required in FOR_TWO.items() if is_required)
-OF_HEADS: Final = frozenset({"appoint", "acting_order", "dismiss"})
+_REQUIRED_BY_DEFAULT: Final = frozenset(action for action, is_required in TWO_PERSON_DEFAULTS.items() if is_required)
+HEAD_ACTIONS: Final = frozenset({"appoint", "acting_order", "dismiss"})
 """The actions for which the head of an office needs approval only if the installation has two administrators."""
 
 _SINGLE_ADMINISTRATOR: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 
-class Mode(IntEnum):
+class ApprovalMode(IntEnum):
     """How many people an action takes. A higher value is stricter."""
 
     FREE = 0  # the rule of this installation leaves it to one person
@@ -72,22 +76,22 @@ def set_single_administrator(engine: ProcessEngine, *, enabled: bool) -> None:
         _SINGLE_ADMINISTRATOR[read.session.connection().engine] = enabled
 
 
-def acts_alone(session: Session, person_id: str) -> bool:
+def is_exempt_from_approval(session: Session, person_id: str) -> bool:
     """Return whether a person needs no approval, because of the operator's setting or as the only administrator."""
     is_set = _SINGLE_ADMINISTRATOR.get(session.connection().engine, False)
-    return is_set or stands_alone(session, person_id, session.info.get("now"))
+    return is_set or is_only_administrator(session, person_id, session.info.get("now"))
 
 
-def mode_of(session: Session, action: str, actor: Actor) -> Mode:
+def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMode:
     """Decide whether somebody needs a second person for an action."""
-    if actor.id == SYSTEM.id or action not in ALWAYS | acts_for_two(session):
-        return Mode.FREE
-    if action in OF_HEADS and len(administrators(session, session.info.get("now"))) <= 1:
-        return Mode.ALONE
-    return Mode.ALONE if acts_alone(session, actor.id) else Mode.TWO
+    if actor.id == SYSTEM.id or action not in ALWAYS_TWO_PERSON | actions_needing_approval(session):
+        return ApprovalMode.FREE
+    if action in HEAD_ACTIONS and len(administrators(session, session.info.get("now"))) <= 1:
+        return ApprovalMode.ALONE
+    return ApprovalMode.ALONE if is_exempt_from_approval(session, actor.id) else ApprovalMode.TWO
 
 
-def guard(session: Session, actor: Actor, *actions: str) -> None:
+def enforce_two_person_rule(session: Session, actor: Actor, *actions: str) -> None:
     """Refuse a write that needs a second person, unless a command that covers one of its actions is being applied.
 
     Raises:
@@ -95,11 +99,11 @@ def guard(session: Session, actor: Actor, *actions: str) -> None:
     """
     if running_actions().isdisjoint(actions):
         for action in actions:
-            if mode_of(session, action, actor) is Mode.TWO:
+            if approval_mode_of(session, action, actor) is ApprovalMode.TWO:
                 raise SecondPersonNeeded(act=action)
 
 
-def acts_for_two(session: Session) -> frozenset[str]:
+def actions_needing_approval(session: Session) -> frozenset[str]:
     """Return the actions that need two-person approval. They are the same for everybody.
 
     An added action applies at once. A removal takes effect only when a second person has also saved the rule without
@@ -109,39 +113,45 @@ def acts_for_two(session: Session) -> frozenset[str]:
     saved_rules = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
     actions: frozenset[str] = frozenset()
     for rule in saved_rules:
-        actions |= _of(rule, session)
+        actions |= _actions_of_rule(rule, session)
         if rule.saved_by == SYSTEM.id or rule.saved_by != saved_rules[0].saved_by:
             return actions
-    return actions | _by_itself(session)
+    return actions | _default_actions(session)
 
 
-def not_agreed(session: Session) -> frozenset[str]:
+def pending_rule_removals(session: Session) -> frozenset[str]:
     """Return the actions that one person has removed from the rule, but that need approval until another agrees."""
-    newest = rules(session, limit=1)
-    return acts_for_two(session) - _of(newest[0], session) if newest else frozenset()
+    newest = saved_rule_versions(session, limit=1)
+    return actions_needing_approval(session) - _actions_of_rule(newest[0], session) if newest else frozenset()
 
 
-def lowered(session: Session) -> frozenset[str]:
+def relaxed_actions(session: Session) -> frozenset[str]:
     """Return the actions that need approval by default, but not in this installation."""
-    return _BY_ITSELF - acts_for_two(session) if administrators(session, session.info.get("now")) else frozenset()
+    return (
+        _REQUIRED_BY_DEFAULT - actions_needing_approval(session)
+        if administrators(session, session.info.get("now"))
+        else frozenset()
+    )
 
 
-def rules(session: Session, *, limit: int) -> Sequence[SecondPersonRule]:
+def saved_rule_versions(session: Session, *, limit: int) -> Sequence[SecondPersonRule]:
     """Return the saved versions of the rule, newest first."""
     return session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc()).limit(limit)).all()
 
 
 def save_rule(session: Session, actions: Collection[str], *, reason: str, actor: Actor, now: dt.datetime) -> bool:
     """Save which actions need two-person approval from now on. Return False if that changes nothing."""
-    take_turns(session)
-    requested = frozenset(actions) & frozenset(FOR_TWO)
-    newest = next(iter(rules(session, limit=1)), None)
-    matches_newest = newest is None or _of(newest, session) == requested
-    if matches_newest and (requested == acts_for_two(session) or (newest is not None and newest.saved_by == actor.id)):
+    lock_administration(session)
+    requested = frozenset(actions) & frozenset(TWO_PERSON_DEFAULTS)
+    newest = next(iter(saved_rule_versions(session, limit=1)), None)
+    matches_newest = newest is None or _actions_of_rule(newest, session) == requested
+    if matches_newest and (
+        requested == actions_needing_approval(session) or (newest is not None and newest.saved_by == actor.id)
+    ):
         return False
     row = SecondPersonRule(
-        acts=" ".join(action for action in FOR_TWO if action in requested),
-        known=" ".join(FOR_TWO),
+        acts=" ".join(action for action in TWO_PERSON_DEFAULTS if action in requested),
+        known=" ".join(TWO_PERSON_DEFAULTS),
         saved_at=now,
         saved_by=actor.id,
         capacity=actor.capacity,
@@ -152,14 +162,14 @@ def save_rule(session: Session, actions: Collection[str], *, reason: str, actor:
     return True
 
 
-def _of(rule: SecondPersonRule, session: Session) -> frozenset[str]:
+def _actions_of_rule(rule: SecondPersonRule, session: Session) -> frozenset[str]:
     """Return a saved rule's actions, plus the default actions that were introduced after it was saved."""
-    newer_actions = _BY_ITSELF - frozenset(rule.known.split())
+    newer_actions = _REQUIRED_BY_DEFAULT - frozenset(rule.known.split())
     actions = frozenset(rule.acts.split())
     if newer_actions:
-        actions |= newer_actions & _by_itself(session)
+        actions |= newer_actions & _default_actions(session)
     return actions
 
 
-def _by_itself(session: Session) -> frozenset[str]:
-    return _BY_ITSELF if administrators(session, session.info.get("now")) else frozenset()
+def _default_actions(session: Session) -> frozenset[str]:
+    return _REQUIRED_BY_DEFAULT if administrators(session, session.info.get("now")) else frozenset()

@@ -19,34 +19,34 @@ from engine import Actor
 from workflows.core.errors import DomainError
 from workflows.imports.errors import require_answered
 from workflows.organization.geography import NATION, clusters
-from workflows.organization.models import Correction, Holding, Person, Position, Unit, covers
+from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit, covers
 from workflows.organization.positions.appointments import (
-    Appointment,
+    ProposedAppointment,
     appoint_all,
     correct_person,
-    leave,
+    record_departure,
     register_people,
 )
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.endings import bring_to_end
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.endings import end_term
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import UnitKind, group, is_added, split_group
-from workflows.organization.safeguards.two_person_rule import guard
-from workflows.organization.staff_import.people_matching import differs
-from workflows.organization.staff_import.preview import Choice, MayStaff, Proposal, propose
-from workflows.organization.staff_import.proposed_term import Change, Term
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from workflows.organization.staff_import.people_matching import differing_fields
+from workflows.organization.staff_import.preview import MayStaff, StaffImportChoices, StaffImportProposal, propose
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
 from workflows.organization.staff_import.reader import StaffList
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, KnownTerm, Register
-from workflows.organization.structure.offices import OWING, add_office
+from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, KnownTerm, RegisterSnapshot
+from workflows.organization.structure.offices import KINDS_OWING_DATA, add_office
 from workflows.organization.structure.undone_imports import is_undone_office, is_undone_term, undone_people
 
-__all__ = ["ListChanged", "Taken", "compare", "take"]
+__all__ = ["ListChanged", "StaffImportResult", "import_staff_list", "preview_staff_import"]
 
-_SPELT: Final = ("name", "email", "title", "valid_to")
+_CORRECTABLE_COLUMNS: Final = ("name", "email", "title", "valid_to")
 
 
 @dataclass(frozen=True, slots=True)
-class Sum:
+class StaffImportTotals:
     """Totals for the imported lines.
 
     `lines` is `people` plus the repetitions in `again`. Each person is in `present`, `coming` or `over`.
@@ -65,16 +65,18 @@ class Sum:
     """The zero-based number and the person's id for each line that repeats the person of an earlier line."""
 
 
-def sum_up(session: Session, terms: Sequence[Term], ids: Mapping[int, str], now: dt.datetime) -> Sum:
+def calculate_totals(
+    session: Session, terms: Sequence[ProposedTerm], ids: Mapping[int, str], now: dt.datetime
+) -> StaffImportTotals:
     """Return the totals after everything is written. `ids` maps the `id()` of each listed person to their id."""
     lines_and_people = sorted((number, ids[id(term.who)]) for term in terms for number in term.lines)
     first_lines: dict[str, int] = {}
     for number, person in lines_and_people:
         first_lines.setdefault(person, number)
-    holders = select(Holding.person_id).where(Holding.person_id.in_(first_lines))
-    present = set(session.scalars(holders.where(covers(Holding, now))))
-    coming = set(session.scalars(holders.where(Holding.valid_from > now))) - present
-    return Sum(
+    holders = select(PositionAppointment.person_id).where(PositionAppointment.person_id.in_(first_lines))
+    present = set(session.scalars(holders.where(covers(PositionAppointment, now))))
+    coming = set(session.scalars(holders.where(PositionAppointment.valid_from > now))) - present
+    return StaffImportTotals(
         lines=len(lines_and_people),
         people=len(first_lines),
         positions=len({term.position for term in terms}),
@@ -95,19 +97,19 @@ class ListChanged(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class SeenPreview:
     """The preview that a user saw: the answers that it used, and the fingerprint of its changes."""
 
-    choice: Choice
+    choice: StaffImportChoices
     mark: str
 
 
 @dataclass(frozen=True, slots=True)
-class Taken:
+class StaffImportResult:
     """The result of importing a staff list."""
 
-    proposal: Proposal
-    sum: Sum
+    proposal: StaffImportProposal
+    sum: StaffImportTotals
     people: Sequence[str]
     """The ids of all imported people, whether new or already registered."""
     new: int
@@ -120,34 +122,40 @@ class Taken:
     """The ids of the people whose name changed."""
 
 
-def compare(
-    session: Session, staff_list: StaffList, province: str, choice: Choice, *, may: MayStaff, now: dt.datetime
-) -> Proposal:
-    """Return what importing a list would change now."""
-    return propose(staff_list, _register(session, staff_list, province, now), choice, may=may)
-
-
-def _register(session: Session, staff_list: StaffList, province: str, now: dt.datetime) -> Register:
-    return look_up(session, province, {line.email for line in staff_list.lines if line.email}, now)
-
-
-def take(
+def preview_staff_import(
     session: Session,
-    read: StaffList,
+    staff_list: StaffList,
     province: str,
-    choice: Choice,
+    choice: StaffImportChoices,
+    *,
+    may: MayStaff,
+    now: dt.datetime,
+) -> StaffImportProposal:
+    """Return what importing a list would change now."""
+    return propose(staff_list, _snapshot_for_list(session, staff_list, province, now), choice, may=may)
+
+
+def _snapshot_for_list(session: Session, staff_list: StaffList, province: str, now: dt.datetime) -> RegisterSnapshot:
+    return load_register_snapshot(session, province, {line.email for line in staff_list.lines if line.email}, now)
+
+
+def import_staff_list(
+    session: Session,
+    staff_list: StaffList,
+    province: str,
+    choice: StaffImportChoices,
     *,
     may: MayStaff,
     reason: str,
     actor: Actor,
     now: dt.datetime,
-    seen: Seen | None = None,
-) -> Taken:
+    seen: SeenPreview | None = None,
+) -> StaffImportResult:
     """Import a list into the register, except for the lines that still wait for an answer.
 
     Args:
         session: The database session.
-        read: The list to import.
+        staff_list: The list to import.
         province: The province that the list is about.
         choice: The user's answers and unticked lines.
         may: Returns whether the actor may appoint people to a position.
@@ -160,26 +168,30 @@ def take(
         ListChanged: With the same answers, the import would now differ from the preview.
         QuestionsOpen: The reader has a question about the file.
     """
-    require_answered(read.interpretation)
-    guard(session, actor, "appoint", "dismiss")
+    require_answered(staff_list.interpretation)
+    enforce_two_person_rule(session, actor, "appoint", "dismiss")
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one import at a time
-    register = _register(session, read, province, now)
-    proposal = propose(read, register, choice, may=may)
+    register = _snapshot_for_list(session, staff_list, province, now)
+    proposal = propose(staff_list, register, choice, may=may)
     if seen is not None:
-        previewed = proposal if seen.choice == choice else propose(read, register, seen.choice, may=may)
+        previewed = proposal if seen.choice == choice else propose(staff_list, register, seen.choice, may=may)
         if previewed.mark != seen.mark:
             raise ListChanged
     offices = _make_offices(session, proposal, province)
     _ask_for_data(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
     ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
-    ended = _end(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
+    ended = _apply_ends_and_titles(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
     _appoint(session, proposal.terms, offices, ids, today=register.today, actor=actor, now=now)
     new = sum(listed.person is None for listed in proposal.people)
-    changed = {id(term.who) for term in proposal.terms if term.who.person and (term.changes or any(differs(term.who)))}
-    readdressed = [listed.person.id for listed in proposal.people if listed.person and "email" in differs(listed)]
-    renamed = [listed.person.id for listed in proposal.people if listed.person and "name" in differs(listed)]
-    total = sum_up(session, proposal.terms, ids, now)
-    return Taken(
+    changed = {
+        id(term.who) for term in proposal.terms if term.who.person and (term.changes or any(differing_fields(term.who)))
+    }
+    readdressed = [
+        listed.person.id for listed in proposal.people if listed.person and "email" in differing_fields(listed)
+    ]
+    renamed = [listed.person.id for listed in proposal.people if listed.person and "name" in differing_fields(listed)]
+    total = calculate_totals(session, proposal.terms, ids, now)
+    return StaffImportResult(
         proposal=proposal,
         sum=total,
         people=[*ids.values()],
@@ -192,7 +204,7 @@ def take(
     )
 
 
-def _make_offices(session: Session, proposal: Proposal, province: str) -> Mapping[str, str]:
+def _make_offices(session: Session, proposal: StaffImportProposal, province: str) -> Mapping[str, str]:
     """Create the new offices, and return their codes by their placeholders."""
     codes = {}
     for office in proposal.offices:
@@ -210,19 +222,23 @@ def _make_offices(session: Session, proposal: Proposal, province: str) -> Mappin
 
 
 def _ask_for_data(
-    session: Session, proposal: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
+    session: Session, proposal: StaffImportProposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Make a stakeholder that gets its first staff owe data like a new office, unless somebody has excused it."""
     codes = {split_group(term.position)[1] for term in proposal.terms if term.written_from(today)}
-    staffed = select(Holding.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
-    excused = select(Correction.id).filter_by(unit=Unit.code, what="owes_data", by_list=False).exists()
-    offices = select(Unit).where(Unit.code.in_(codes), Unit.kind.in_(OWING), Unit.sector != "", ~Unit.owes_data)
+    staffed = (
+        select(PositionAppointment.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
+    )
+    excused = select(RegisterCorrection.id).filter_by(unit=Unit.code, what="owes_data", by_list=False).exists()
+    offices = select(Unit).where(
+        Unit.code.in_(codes), Unit.kind.in_(KINDS_OWING_DATA), Unit.sector != "", ~Unit.owes_data
+    )
     for office in session.scalars(offices.where(~staffed, ~excused)).all():
-        correct(session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, by_list=True)
+        apply_corrections(session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, by_list=True)
 
 
 def _write_people(
-    session: Session, proposal: Proposal, province: str, *, reason: str, actor: Actor, now: dt.datetime
+    session: Session, proposal: StaffImportProposal, province: str, *, reason: str, actor: Actor, now: dt.datetime
 ) -> Mapping[int, str]:
     """Register the new people and correct the existing ones from the list. Return the ids of all of them."""
     newcomers = [listed for listed in proposal.people if listed.person is None]
@@ -231,15 +247,15 @@ def _write_people(
     )
     ids = {id(listed): person.id for listed, person in zip(newcomers, registered, strict=True)}
     existing = [listed for listed in proposal.people if listed.person is not None]
-    extended = {id(term.who) for term in proposal.terms if Change.GOES_ON in term.changes}
+    extended = {id(term.who) for term in proposal.terms if AppointmentChangeKind.GOES_ON in term.changes}
     differing = {
         listed.person.id: listed
         for listed in existing
-        if listed.person and (any(differs(listed)) or id(listed) in extended)
+        if listed.person and (any(differing_fields(listed)) or id(listed) in extended)
     }
     for person in session.scalars(select(Person).where(Person.id.in_(differing))).all():
         listed = differing[person.id]
-        changed_fields = set(differs(differing[person.id]))
+        changed_fields = set(differing_fields(differing[person.id]))
         correct_person(
             session,
             person.id,
@@ -251,12 +267,12 @@ def _write_people(
             by_list=True,
         )
         if person.left_at is not None and id(listed) in extended:
-            correct(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
+            apply_corrections(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
     return ids | {id(listed): listed.person.id for listed in existing if listed.person}
 
 
-def _end(
-    session: Session, proposal: Proposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
+def _apply_ends_and_titles(
+    session: Session, proposal: StaffImportProposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> int:
     """Apply the list's ends and job titles, and return how many replaced or missing holders were ended.
 
@@ -267,29 +283,37 @@ def _end(
     ends = {
         **proposal.ended,
         **{term.gives_up.id: term.written_from(today) or today for term in proposal.terms if term.gives_up},
-        **{missing.id: proposal.arrivals.get(missing.person, now) for missing in missing_terms},  # no overlap
+        **{
+            missing.id: proposal.start_times_by_person.get(missing.person, now) for missing in missing_terms
+        },  # no overlap
         **{
             term.known.id: term.end
             for term in proposal.terms
-            if term.known and term.end and Change.ENDS in term.changes
+            if term.known and term.end and AppointmentChangeKind.ENDS in term.changes
         },
     }
-    titles = {term.known.id: term.title for term in proposal.terms if term.known and Change.TITLE in term.changes}
-    for appointment in session.scalars(select(Holding).where(Holding.id.in_(ends.keys() | titles.keys()))).all():
+    titles = {
+        term.known.id: term.title
+        for term in proposal.terms
+        if term.known and AppointmentChangeKind.TITLE in term.changes
+    }
+    for appointment in session.scalars(
+        select(PositionAppointment).where(PositionAppointment.id.in_(ends.keys() | titles.keys()))
+    ).all():
         if appointment.id in titles:
             title = {"title": titles[appointment.id]}
-            correct(session, appointment, title, reason=reason, actor=actor, now=now, by_list=True)
+            apply_corrections(session, appointment, title, reason=reason, actor=actor, now=now, by_list=True)
         if appointment.id in ends:
-            bring_to_end(appointment, max(ends[appointment.id], appointment.valid_from), reason, actor, now=now)
+            end_term(appointment, max(ends[appointment.id], appointment.valid_from), reason, actor, now=now)
     session.flush()
     for person in sorted(proposal.leaving):
-        leave(session, person, at=now, reason=reason, actor=actor, now=now)
+        record_departure(session, person, at=now, reason=reason, actor=actor, now=now)
     return len(proposal.ended) + len(proposal.ending)
 
 
 def _appoint(
     session: Session,
-    terms: Sequence[Term],
+    terms: Sequence[ProposedTerm],
     offices: Mapping[str, str],
     ids: Mapping[int, str],
     *,
@@ -307,7 +331,7 @@ def _appoint(
             continue
         predecessor_id = term.follows.id if term.follows else None
         appointments.append(
-            Appointment(
+            ProposedAppointment(
                 person_id=ids[id(term.who)],
                 position=position,
                 start=start,
@@ -319,7 +343,9 @@ def _appoint(
     appoint_all(session, appointments, actor=actor, now=now)
 
 
-def look_up(session: Session, province: str, emails: Collection[str], now: dt.datetime) -> Register:
+def load_register_snapshot(
+    session: Session, province: str, emails: Collection[str], now: dt.datetime
+) -> RegisterSnapshot:
     """Load the register's data for a province, the clusters and the nation, and for people with these emails."""
     session.flush()
     is_in_scope = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
@@ -329,8 +355,12 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
         )
     ).all()
     former_names: dict[str | None, list[str]] = defaultdict(list)
-    renamed = select(Correction.unit, Correction.before).join(Unit, Unit.code == Correction.unit)
-    for code, former_name in session.execute(renamed.where(Unit.parent == province, Correction.what == "name_th")):
+    renamed = select(RegisterCorrection.unit, RegisterCorrection.before).join(
+        Unit, Unit.code == RegisterCorrection.unit
+    )
+    for code, former_name in session.execute(
+        renamed.where(Unit.parent == province, RegisterCorrection.what == "name_th")
+    ):
         former_names[code].append(former_name)
     for unit in units:
         if unit.merged_into:
@@ -347,14 +377,21 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
         for code, kind, name, closed_at, merged_into in units
     }
     positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(is_in_scope)
-    staff_ids = select(Holding.person_id).where(Holding.position.in_(positions), ~is_undone_term())
-    terms = {term.id: term for term in _terms(session, Holding.person_id.in_(staff_ids))}  # at any unit
-    people = {person.id: person for person in _people(session, Person.id.in_(staff_ids), now)}
-    matched_by_email = {person.id: person for person in _people(session, Person.email.in_(emails), now)}
-    terms |= {term.id: term for term in _terms(session, Holding.person_id.in_(matched_by_email.keys() - people.keys()))}
+    staff_ids = select(PositionAppointment.person_id).where(
+        PositionAppointment.position.in_(positions), ~is_undone_term()
+    )
+    terms = {
+        term.id: term for term in _load_terms(session, PositionAppointment.person_id.in_(staff_ids))
+    }  # at any unit
+    people = {person.id: person for person in _load_people(session, Person.id.in_(staff_ids), now)}
+    matched_by_email = {person.id: person for person in _load_people(session, Person.email.in_(emails), now)}
+    terms |= {
+        term.id: term
+        for term in _load_terms(session, PositionAppointment.person_id.in_(matched_by_email.keys() - people.keys()))
+    }
     roles = role_names(session).roles.values()
     added_roles = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
-    return Register(
+    return RegisterSnapshot(
         province=province,
         now=now,
         offices=offices,
@@ -364,15 +401,15 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
     )
 
 
-def _terms(session: Session, condition: ColumnElement[bool]) -> Iterator[KnownTerm]:
+def _load_terms(session: Session, condition: ColumnElement[bool]) -> Iterator[KnownTerm]:
     query = select(
-        Holding.id,
-        Holding.person_id,
-        Holding.position,
-        Holding.valid_from,
-        Holding.valid_to,
-        Holding.title,
-        Holding.ended_by,
+        PositionAppointment.id,
+        PositionAppointment.person_id,
+        PositionAppointment.position,
+        PositionAppointment.valid_from,
+        PositionAppointment.valid_to,
+        PositionAppointment.title,
+        PositionAppointment.ended_by,
     )
     for key, person, position, start, end, title, ended_by in session.execute(
         query.where(condition, ~is_undone_term())
@@ -380,11 +417,15 @@ def _terms(session: Session, condition: ColumnElement[bool]) -> Iterator[KnownTe
         yield KnownTerm(key, person, position, start, end, title, was_ended=ended_by is not None)
 
 
-def _people(session: Session, condition: ColumnElement[bool], now: dt.datetime) -> Iterator[KnownPerson]:
-    query = select(Correction.person_id, Correction.what, Correction.before, Correction.by_list)
-    query = query.join(Person, Person.id == Correction.person_id).where(condition, Correction.what.in_(_SPELT))
+def _load_people(session: Session, condition: ColumnElement[bool], now: dt.datetime) -> Iterator[KnownPerson]:
+    query = select(
+        RegisterCorrection.person_id, RegisterCorrection.what, RegisterCorrection.before, RegisterCorrection.by_list
+    )
+    query = query.join(Person, Person.id == RegisterCorrection.person_id).where(
+        condition, RegisterCorrection.what.in_(_CORRECTABLE_COLUMNS)
+    )
     corrections: dict[str | None, list[tuple[str, str, bool]]] = defaultdict(list)
-    for person, column, before, by_list in session.execute(query.order_by(Correction.id)):
+    for person, column, before, by_list in session.execute(query.order_by(RegisterCorrection.id)):
         corrections[person].append((column, before, by_list))
     for person, name, email, left_at in session.execute(
         select(Person.id, Person.name, Person.email, Person.left_at).where(condition)

@@ -10,25 +10,25 @@ from workflows.imports.readers.values.dates import read_date
 from workflows.organization.staff_import.reader import StaffLine
 
 _HEADING: Final = re.compile("หมายเหตุ|remark|note", re.IGNORECASE)
-_MOVES: Final = "(?<!รับ)(?:ย้าย|โอน)(?!มา)"
-_GOES: Final = re.compile(
-    rf"{_MOVES}|เกษียณ|ลาออก|พ้นจาก|ช่วยราชการ|ลาศึกษา|เสียชีวิต|ถึงแก่กรรม|retire|resign|transfer|leave", re.IGNORECASE
+_TRANSFER_OUT: Final = "(?<!รับ)(?:ย้าย|โอน)(?!มา)"
+_DEPARTURE: Final = re.compile(
+    rf"{_TRANSFER_OUT}|เกษียณ|ลาออก|พ้นจาก|ช่วยราชการ|ลาศึกษา|เสียชีวิต|ถึงแก่กรรม|retire|resign|transfer|leave", re.IGNORECASE
 )
-_WITH_DAY: Final = re.compile(rf"({_MOVES}|เกษียณ|ลาออก)\D*(\d.*)")
-_ELSEWHERE: Final = frozenset({"ย้าย", "โอน"})
+_DEPARTURE_WITH_DATE: Final = re.compile(rf"({_TRANSFER_OUT}|เกษียณ|ลาออก)\D*(\d.*)")
+_TRANSFER_WORDS: Final = frozenset({"ย้าย", "โอน"})
 """After these words, a date is the first day at the new office, not the last day at this one."""
 
 
 def remark_of(line: StaffLine) -> str:
     """Return a line's remark about a departure or leave, or an empty string if it has no such remark."""
     remarks = (text for heading, text in line.cells.items() if _HEADING.search(heading))
-    return next((" ".join(text.split()) for text in remarks if _GOES.search(text)), "")
+    return next((" ".join(text.split()) for text in remarks if _DEPARTURE.search(text)), "")
 
 
 def last_day_in(remark: str) -> dt.date | None:
     """Return the last day that a remark states clearly, as in `เกษียณ 30 ก.ย. 70`, or else None."""
-    match = _WITH_DAY.fullmatch(remark)
+    match = _DEPARTURE_WITH_DATE.fullmatch(remark)
     day = read_date(match[2]) if match else None
     if match is None or day is None:
         return None
-    return day - dt.timedelta(days=1) if match[1] in _ELSEWHERE or day.day == 1 else day
+    return day - dt.timedelta(days=1) if match[1] in _TRANSFER_WORDS or day.day == 1 else day

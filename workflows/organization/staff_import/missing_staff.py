@@ -9,19 +9,19 @@ from typing import Final
 
 from workflows.organization.roles import IN_PROVINCES, split_group
 from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.office_matching import Places
-from workflows.organization.staff_import.people_matching import People
-from workflows.organization.staff_import.proposed_term import Terms
-from workflows.organization.staff_import.questions import Asked, Question
+from workflows.organization.staff_import.office_matching import PositionMatches
+from workflows.organization.staff_import.people_matching import PeopleMatches
+from workflows.organization.staff_import.proposed_term import ProposedTerms
+from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.register_snapshot import KnownTerm, Register
+from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 
 WHOLE: Final = "whole"
 PART: Final = "part"
 
 
 @dataclass(frozen=True, slots=True)
-class Missing:
+class MissingHolder:
     """A current holder whom the list does not name in their position."""
 
     term: KnownTerm
@@ -33,13 +33,13 @@ class Missing:
 
 def find_missing(
     lines: Sequence[StaffLine],
-    places: Places,
-    people: People,
-    terms: Terms,
-    register: Register,
+    places: PositionMatches,
+    people: PeopleMatches,
+    terms: ProposedTerms,
+    register: RegisterSnapshot,
     *,
     barred: Collection[str],
-) -> Sequence[Missing]:
+) -> Sequence[MissingHolder]:
     """Return the holders who are missing from a position that the list covers, or are listed at another office.
 
     People who may be on a line with an open question are excluded. So are appointments that the list itself ends, and
@@ -48,7 +48,7 @@ def find_missing(
     """
     listed = {
         (listed_person.person.id, places.of_line[number])
-        for listed_person in people.found
+        for listed_person in people.listed_people
         if listed_person.person
         for number in listed_person.lines
     }
@@ -61,9 +61,9 @@ def find_missing(
     }
     unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in places.of_line}
     covered_positions = set(places.of_line.values()) - {
-        question.words for question in terms.questions if question.asked is Asked.HOLDER
+        question.words for question in terms.questions if question.asked is QuestionKind.HOLDER
     }
-    current_terms = [term for term in register.terms if term.start <= register.now and term.goes_on(register.now)]
+    current_terms = [term for term in register.terms if term.start <= register.now and term.is_unexpired(register.now)]
     holder_counts = Counter(position for _person, position in {(term.person, term.position) for term in current_terms})
     listed_counts = Counter(
         position for _person, position in listed & {(term.person, term.position) for term in current_terms}
@@ -80,20 +80,20 @@ def find_missing(
             continue
         moved = person.id in listed_ids and office.kind in IN_PROVINCES
         if moved or term.position in covered_positions:
-            missing.append(Missing(term, moved, 2 * listed_counts[term.position] >= holder_counts[term.position]))
+            missing.append(MissingHolder(term, moved, 2 * listed_counts[term.position] >= holder_counts[term.position]))
     return missing
 
 
 def find_leaving(
-    gone: Sequence[KnownTerm], people: People, register: Register, answers: Mapping[str, str]
+    gone: Sequence[KnownTerm], people: PeopleMatches, register: RegisterSnapshot, answers: Mapping[str, str]
 ) -> frozenset[str]:
     """Return who would leave the service: people missing from a complete list who hold no other position.
 
     A list is complete if the user says so, or if it names at least half of the province's staff.
     """
-    listed = {listed_person.person.id for listed_person in people.found if listed_person.person}
+    listed = {listed_person.person.id for listed_person in people.listed_people if listed_person.person}
     offices = {office.code for office in register.offices.values() if office.code.startswith(register.province)}
-    unexpired = [term for term in register.terms if term.goes_on(register.now)]
+    unexpired = [term for term in register.terms if term.is_unexpired(register.now)]
     staff = {term.person for term in unexpired if split_group(term.position)[1] in offices}
     if answers.get(WHOLE) != WHOLE and 2 * len(staff & listed) < len(staff):
         return frozenset()
@@ -103,8 +103,8 @@ def find_leaving(
 
 
 def settle_missing(
-    missing: Sequence[Missing], answers: Mapping[str, str], *, is_part: bool
-) -> tuple[Sequence[KnownTerm], Question | None]:
+    missing: Sequence[MissingHolder], answers: Mapping[str, str], *, is_part: bool
+) -> tuple[Sequence[KnownTerm], StaffImportQuestion | None]:
     """Return the appointments whose holders count as gone, and the question whether the list is complete.
 
     A list that names only a few of the current holders says nothing about the others, so the user is asked before
@@ -118,8 +118,8 @@ def settle_missing(
     if answer not in {WHOLE, PART} and all(holder.is_alone for holder in others):
         return [holder.term for holder in missing], None
     held_by = list(dict.fromkeys(holder.term.person for holder in others))
-    question = Question(
-        key=WHOLE, asked=Asked.WHOLE, words="", lines=(), options=[WHOLE, PART], answer=answer, held_by=held_by
+    question = StaffImportQuestion(
+        key=WHOLE, asked=QuestionKind.WHOLE, words="", lines=(), options=[WHOLE, PART], answer=answer, held_by=held_by
     )
     if answer == WHOLE:
         return [holder.term for holder in missing], question

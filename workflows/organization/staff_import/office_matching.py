@@ -10,16 +10,16 @@ from typing import Final
 from workflows.organization.geography import provinces
 from workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.questions import LEAVE, Asked, Question, grant
+from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion, grant_role_answer
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import Reason, Why
-from workflows.organization.staff_import.register_snapshot import Register
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
 from workflows.organization.staff_import.role_matching import is_acting, office_of, role_in, role_of_kind, roles_at
-from workflows.organization.staff_import.term_dates import BETWEEN
-from workflows.organization.structure.office_names import OfficeWords, key_of, read_office, tidy
+from workflows.organization.staff_import.term_dates import JOB_SEPARATOR
+from workflows.organization.structure.office_names import ParsedOffice, office_name_key, read_office, tidy
 from workflows.organization.structure.similar_offices import similar_offices
 
-NEW: Final = "+"
+NEW_OFFICE_PREFIX: Final = "+"
 """The prefix of the placeholder code (`mark`) of an office that does not exist yet."""
 OWN: Final = "own"
 """The answer that puts provincial office staff without planning duties into a separate office."""
@@ -37,35 +37,37 @@ class NewOffice:
 
 
 @dataclass(slots=True)
-class Places:
+class PositionMatches:
     """The positions matched to the lines, with rejected lines (`wrong`), questions and new offices."""
 
     of_line: dict[int, str] = field(default_factory=dict)
     """The position of each line, such as `agency@TH-55-A1`, or `agency@+สำนักงานเกษตร` at a new office."""
-    wrong: dict[int, Why] = field(default_factory=dict)
-    questions: list[Question] = field(default_factory=list)
+    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    questions: list[StaffImportQuestion] = field(default_factory=list)
     new: dict[str, NewOffice] = field(default_factory=dict)
     plans: dict[int, bool] = field(default_factory=dict)
     """Whether a line has planning duties, where the answer about its role says so."""
 
 
-def find_places(lines: Sequence[StaffLine], register: Register, answers: Mapping[str, str]) -> Places:
+def match_positions(
+    lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]
+) -> PositionMatches:
     """Match each line to a position."""
-    return _Finder(lines, register, answers).found
+    return _PositionMatcher(lines, register, answers).found
 
 
-class _Finder:
+class _PositionMatcher:
     """Matches all lines when it is created, and collects the result."""
 
-    def __init__(self, lines: Sequence[StaffLine], register: Register, answers: Mapping[str, str]) -> None:
-        self.found = Places()
+    def __init__(self, lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]) -> None:
+        self.found = PositionMatches()
         self._lines = lines
         self._register = register
         self._answers = answers
-        self._names: dict[str, str] = {}  # by normalised name
-        self._sort(self._read())
+        self._new_office_names: dict[str, str] = {}  # by normalised name
+        self._match_lines(self._parse_offices())
 
-    def _read(self) -> dict[int, OfficeWords]:
+    def _parse_offices(self) -> dict[int, ParsedOffice]:
         """Parse the office of each line, and reject the lines that cannot be imported."""
         offices = {}
         for number, line in enumerate(self._lines):
@@ -73,16 +75,16 @@ class _Finder:
             office_name = office_of(line.unit or "", position, self._register.province)
             office = read_office(office_name, self._register.province) if office_name else None
             if is_acting(position):
-                self.found.wrong[number] = Why(Reason.ACTING, "position", position)
+                self.found.wrong[number] = LineIssue(StaffImportReason.ACTING, "position", position)
             elif office is None:
-                self.found.wrong[number] = Why(Reason.NO_OFFICE, "unit")
+                self.found.wrong[number] = LineIssue(StaffImportReason.NO_OFFICE, "unit")
             elif office.elsewhere:
-                self.found.wrong[number] = Why(Reason.ELSEWHERE, "unit", office_name)
+                self.found.wrong[number] = LineIssue(StaffImportReason.ELSEWHERE, "unit", office_name)
             else:
                 offices[number] = office
         return offices
 
-    def _sort(self, offices: Mapping[int, OfficeWords]) -> None:
+    def _match_lines(self, offices: Mapping[int, ParsedOffice]) -> None:
         """Match each line to its office, and then to its role there."""
         lines_by_office: dict[tuple[str, str], list[int]] = defaultdict(list)
         area_offices = {}
@@ -92,16 +94,16 @@ class _Finder:
             else:
                 lines_by_office[office.key, office.district].append(number)
         for (key, district), numbers in lines_by_office.items():
-            self._bring(
+            self._match_office(
                 key,
                 district,
                 numbers,
                 offices[numbers[0]],
                 {other_district for other_key, other_district in lines_by_office if other_key == key},
             )
-        self._give_roles(area_offices)
+        self._match_roles(area_offices)
 
-    def _give_roles(self, offices: Mapping[int, OfficeWords]) -> None:
+    def _match_roles(self, offices: Mapping[int, ParsedOffice]) -> None:
         """Match lines at the province or cluster itself to roles, and ask where the text does not identify one."""
         unmatched_lines: dict[tuple[str, str, str], list[int]] = defaultdict(list)
         for number, office in offices.items():
@@ -110,21 +112,23 @@ class _Finder:
             code = office.key or self._register.province
             if role is not None:
                 self.found.of_line[number] = group(role, code)
-            elif (existing_position := self._remembered(number)) is not None:
+            elif (existing_position := self._existing_position(number)) is not None:
                 self.found.of_line[number] = existing_position
             else:
                 unmatched_lines[code, office.part, "" if office.part else tidy(position)].append(number)
         for (code, part, position), numbers in unmatched_lines.items():
             self._ask_role(code, part, position, numbers)
 
-    def _bring(self, key: str, district: str, numbers: list[int], office: OfficeWords, districts: set[str]) -> None:
+    def _match_office(
+        self, key: str, district: str, numbers: list[int], office: ParsedOffice, districts: set[str]
+    ) -> None:
         """Match the lines that name one office to an existing office, or propose a new one."""
-        existing = self._known(key, district)
+        existing = self._existing_offices(key, district)
         if len(existing) == 1 and self._register.offices[existing[0]].is_closed:
-            self.found.wrong.update(dict.fromkeys(numbers, Why(Reason.CLOSED, "unit", office.name)))
+            self.found.wrong.update(dict.fromkeys(numbers, LineIssue(StaffImportReason.CLOSED, "unit", office.name)))
             return
         if len(existing) == 1:
-            self._put(existing[0], numbers)
+            self._assign_office(existing[0], numbers)
             return
         named_districts = districts - {""}
         if not district and len(named_districts) == 1:  # Another line gives the office's district.
@@ -135,43 +139,43 @@ class _Finder:
         if existing or (len(named_districts) > 1 and not district):
             default_answer = ""
         else:
-            similar_names = self._alike(office.name)
+            similar_names = self._similar_names(office.name)
             default_answer = "" if similar_names else default_answer
-        self._names.setdefault(key, office.name)
-        waiting = [number for number in numbers if default_answer or not self._put_back(number)]
+        self._new_office_names.setdefault(key, office.name)
+        waiting = [number for number in numbers if default_answer or not self._reuse_existing_position(number)]
         if not waiting:
             return
         options = [*(f"same:{name}" for name in similar_names), *(f"new:{kind}" for kind in IN_PROVINCES), LEAVE]
         answer = self._answers.get(f"office:{office_key}", "") or default_answer
-        question = Question(
+        question = StaffImportQuestion(
             key=f"office:{office_key}",
-            asked=Asked.OFFICE,
+            asked=QuestionKind.OFFICE,
             words=office.name,
             lines=waiting,
             options=options,
             answer=answer,
         )
         self.found.questions.append(question)
-        self._answer(question, office_key)
+        self._apply_office_answer(question, office_key)
 
-    def _answer(self, question: Question, office_key: str) -> None:
+    def _apply_office_answer(self, question: StaffImportQuestion, office_key: str) -> None:
         """Apply the answer about an office to the lines that name it."""
         answer_kind, _colon, argument = question.answer.partition(":")
         if question.answer == LEAVE:
-            self._leave(question)
+            self._reject_as_skipped(question)
         elif answer_kind == "new" and argument in IN_PROVINCES:
-            new_office = NewOffice(f"{NEW}{office_key}", UnitKind(argument), question.words)
+            new_office = NewOffice(f"{NEW_OFFICE_PREFIX}{office_key}", UnitKind(argument), question.words)
             self.found.new[new_office.mark] = new_office
-            self._put(new_office.mark, question.lines)
-        elif answer_kind == "same" and (office_code := self._other(argument)):
-            self._put(office_code, question.lines)
+            self._assign_office(new_office.mark, question.lines)
+        elif answer_kind == "same" and (office_code := self._office_named(argument)):
+            self._assign_office(office_code, question.lines)
         elif (
             answer_kind == "same"
             and (parsed_office := read_office(argument, self._register.province)).kind is UnitKind.PROVINCE
         ):
-            self._give_roles(dict.fromkeys(question.lines, parsed_office))
+            self._match_roles(dict.fromkeys(question.lines, parsed_office))
         else:
-            self._wait(question)
+            self._reject_as_unanswered(question)
 
     def _ask_role(self, code: str, part: str, position: str, numbers: list[int]) -> None:
         """Ask for the role of provincial office staff. Staff of its other groups have no planning duties by default."""
@@ -180,14 +184,16 @@ class _Finder:
         options = [*(f"role:{role}" for role in roles), OWN, LEAVE]
         answer = self._answers.get(key, "") or (OWN if part else "")
         if not answer:  # naming a person as planner answers the question for that person only
-            named_planners = [number for number in numbers if grant(number).items() <= self._answers.items()]
+            named_planners = [
+                number for number in numbers if grant_role_answer(number).items() <= self._answers.items()
+            ]
             self.found.of_line.update(dict.fromkeys(named_planners, group("province_strategy", code)))
             numbers = [number for number in numbers if number not in named_planners]
             if not numbers:
                 return
-        question = Question(
+        question = StaffImportQuestion(
             key=key,
-            asked=Asked.ROLE,
+            asked=QuestionKind.ROLE,
             words=part or self._lines[numbers[0]].position or "",
             lines=numbers,
             options=options,
@@ -196,34 +202,42 @@ class _Finder:
         self.found.questions.append(question)
         answer_kind, _colon, role = answer.partition(":")
         if answer == LEAVE:
-            self._leave(question)
+            self._reject_as_skipped(question)
         elif answer == OWN:
             office_name = f"สำนักงานจังหวัด{provinces()[code].name_th}"
             existing = [
                 unit.code for unit in self._register.offices.values() if unit.name == office_name and not unit.is_closed
             ]
             if not existing:
-                self.found.new[f"{NEW}{OWN}"] = NewOffice(f"{NEW}{OWN}", UnitKind.AGENCY, office_name, takes_part=False)
-            self._put(existing[0] if existing else f"{NEW}{OWN}", numbers)
+                self.found.new[f"{NEW_OFFICE_PREFIX}{OWN}"] = NewOffice(
+                    f"{NEW_OFFICE_PREFIX}{OWN}", UnitKind.AGENCY, office_name, takes_part=False
+                )
+            self._assign_office(existing[0] if existing else f"{NEW_OFFICE_PREFIX}{OWN}", numbers)
             self.found.plans.update(dict.fromkeys(numbers, False))
         elif answer_kind == "role" and role in roles:
             self.found.of_line.update(dict.fromkeys(numbers, group(role, code)))
             self.found.plans.update(dict.fromkeys(numbers, True))
         else:
-            self._wait(question)
+            self._reject_as_unanswered(question)
 
-    def _put(self, office: str, numbers: Sequence[int]) -> None:
-        kind = self.found.new[office].kind if office.startswith(NEW) else self._register.offices[office].kind
+    def _assign_office(self, office: str, numbers: Sequence[int]) -> None:
+        kind = (
+            self.found.new[office].kind if office.startswith(NEW_OFFICE_PREFIX) else self._register.offices[office].kind
+        )
         self.found.of_line.update(dict.fromkeys(numbers, group(role_of_kind(kind), office)))
 
-    def _leave(self, question: Question) -> None:
-        self.found.wrong.update(dict.fromkeys(question.lines, Why(Reason.LEFT_OUT, "unit", question.words)))
+    def _reject_as_skipped(self, question: StaffImportQuestion) -> None:
+        self.found.wrong.update(
+            dict.fromkeys(question.lines, LineIssue(StaffImportReason.LEFT_OUT, "unit", question.words))
+        )
 
-    def _wait(self, question: Question) -> None:
-        column = "unit" if question.asked is Asked.OFFICE else "position"
-        self.found.wrong.update(dict.fromkeys(question.lines, Why(Reason.OPEN, column, question.words)))
+    def _reject_as_unanswered(self, question: StaffImportQuestion) -> None:
+        column = "unit" if question.asked is QuestionKind.OFFICE else "position"
+        self.found.wrong.update(
+            dict.fromkeys(question.lines, LineIssue(StaffImportReason.OPEN, column, question.words))
+        )
 
-    def _known(self, key: str, district: str) -> list[str]:
+    def _existing_offices(self, key: str, district: str) -> list[str]:
         """Return the existing offices with a name, preferring those in the given district."""
         districts = {code: self._district(code) for code in self._register.by_key.get(key, ())}
         compatible = [
@@ -237,37 +251,37 @@ class _Finder:
     def _district(self, code: str) -> str:
         return read_office(self._register.offices[code].name, self._register.province).district
 
-    def _other(self, name: str) -> str | None:
+    def _office_named(self, name: str) -> str | None:
         """Return the code or placeholder of the office that the user named in an answer."""
-        key = key_of(name, self._register.province)
+        key = office_name_key(name, self._register.province)
         open_offices = [code for code in self._register.by_key.get(key, ()) if self._is_open(code)]
         if open_offices:
             return open_offices[0]
-        return f"{NEW}{key}" if f"{NEW}{key}" in self.found.new else None
+        return f"{NEW_OFFICE_PREFIX}{key}" if f"{NEW_OFFICE_PREFIX}{key}" in self.found.new else None
 
-    def _alike(self, name: str) -> list[str]:
+    def _similar_names(self, name: str) -> list[str]:
         """Return the names of similar offices. A provincial office may also be misspelt within the list itself."""
         offices = self._register.offices
         code_groups = self._register.by_key.values()
         names = [offices[codes[0]].name for codes in code_groups if self._is_open(codes[0])]
         if "จังหวัด" in name:
-            names += self._names.values()
+            names += self._new_office_names.values()
         return similar_offices(name, {office_name: office_name for office_name in names}, self._register.province)
 
     def _is_open(self, code: str) -> bool:
         return code in self._register.offices and not self._register.offices[code].is_closed
 
-    def _put_back(self, number: int) -> bool:
+    def _reuse_existing_position(self, number: int) -> bool:
         """Give a line the position that its person already has under the same job title.
 
         Return whether there is one.
         """
-        position = self._remembered(number)
+        position = self._existing_position(number)
         if position is not None:
             self.found.of_line[number] = position
         return position is not None
 
-    def _remembered(self, number: int) -> str | None:
+    def _existing_position(self, number: int) -> str | None:
         """Return the position that a line's person has in the register with the same job title.
 
         Such a position shows that the question about this line was answered before.
@@ -280,7 +294,7 @@ class _Finder:
             for person in people
             for term in register.of_person.get(person, ())
             if line.position
-            and tidy(line.position) in map(tidy, term.title.split(BETWEEN))
+            and tidy(line.position) in map(tidy, term.title.split(JOB_SEPARATOR))
             and self._is_open(split_group(term.position)[1])
         }
         return positions.pop() if len(positions) == 1 else None

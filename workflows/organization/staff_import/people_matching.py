@@ -10,20 +10,20 @@ from typing import Final
 from engine import fold
 from workflows.organization.roles import split_group
 from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.staff_import.questions import LEAVE, Asked, Question
+from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import Reason, Why
-from workflows.organization.staff_import.register_snapshot import KnownPerson, Register
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 from workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 
 OTHER: Final = "other"
-_MAN: Final = "นาย"
-_CLOSE: Final = frozenset({_MAN, "นาง", "นางสาว"})
+_MALE_TITLE: Final = "นาย"
+_TITLES_WITHOUT_SPACE: Final = frozenset({_MALE_TITLE, "นาง", "นางสาว"})
 """Titles that are written without a space before the name."""
 
 
 @dataclass(slots=True)
-class Someone:
+class ListedPerson:
     """A person in a staff list, who may appear on several lines."""
 
     lines: list[int]
@@ -41,50 +41,54 @@ class Someone:
 
 
 @dataclass(slots=True)
-class People:
+class PeopleMatches:
     """The people in a list, with rejected lines (`wrong`), notes and questions."""
 
-    found: list[Someone] = field(default_factory=list)
-    wrong: dict[int, Why] = field(default_factory=dict)
-    notes: dict[int, Why] = field(default_factory=dict)
-    questions: list[Question] = field(default_factory=list)
+    listed_people: list[ListedPerson] = field(default_factory=list)
+    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    notes: dict[int, LineIssue] = field(default_factory=dict)
+    questions: list[StaffImportQuestion] = field(default_factory=list)
 
 
-def find_people(
+def match_people(
     lines: Sequence[StaffLine],
     positions: Mapping[int, str],
-    register: Register,
+    register: RegisterSnapshot,
     answers: Mapping[str, str],
     *,
-    slips: Mapping[int, int],
-) -> People:
+    typos: Mapping[int, int],
+) -> PeopleMatches:
     """Match the lines that have a position to people.
 
     `typos` maps each line with a misspelt name to the earlier line about the same person.
     """
-    people = People(found=_together(lines, positions, slips))
+    people = PeopleMatches(listed_people=_group_lines_by_person(lines, positions, typos))
     claimed: set[str] = set()
-    for find_match in (_by_email, _by_office):
-        for listed in people.found:
+    for find_match in (_match_by_email, _match_by_office):
+        for listed in people.listed_people:
             if listed.person is None and (match := find_match(listed, register, claimed)) is not None:
                 listed.person = match
                 claimed.add(match.id)
-    unlisted_staff = _there(register, claimed)
-    for listed in people.found:
+    unlisted_staff = _unlisted_staff(register, claimed)
+    for listed in people.listed_people:
         if listed.person is None:
-            candidates = {person.id: person for person in _may_be(listed, lines, register, unlisted_staff, claimed)}
-            _doubt(listed, people, candidates, answers)
-    people.found = _one_each(people.found)
-    for listed in people.found:
+            candidates = {
+                person.id: person for person in _possible_matches(listed, lines, register, unlisted_staff, claimed)
+            }
+            _ask_identity(listed, people, candidates, answers)
+    people.listed_people = _merge_same_person(people.listed_people)
+    for listed in people.listed_people:
         _compare_spelling(listed, people, answers)
-    _tell_shared(people, register)
+    _note_shared_emails(people, register)
     return people
 
 
-def _together(lines: Sequence[StaffLine], positions: Mapping[int, str], typos: Mapping[int, int]) -> list[Someone]:
+def _group_lines_by_person(
+    lines: Sequence[StaffLine], positions: Mapping[int, str], typos: Mapping[int, int]
+) -> list[ListedPerson]:
     """Group the lines that are about one person: by name and email address, or else by name and office."""
-    listed_people: list[Someone] = []
-    by_identity: dict[tuple[str, NameKey], Someone] = {}
+    listed_people: list[ListedPerson] = []
+    by_identity: dict[tuple[str, NameKey], ListedPerson] = {}
     emails_first = sorted(positions, key=lambda number: (not lines[number].email, number))
     for number in emails_first:
         line = lines[number]
@@ -99,7 +103,7 @@ def _together(lines: Sequence[StaffLine], positions: Mapping[int, str], typos: M
         ):
             listed = namesake
         if listed is None:
-            listed = Someone([], key, set())
+            listed = ListedPerson([], key, set())
             listed_people.append(listed)
         listed.lines.append(number)
         listed.offices.add(office)
@@ -118,15 +122,15 @@ def written_name(line: StaffLine) -> str:
     """Return a name with its title as official letters write it: นายก้องภพ ระบบดี, ว่าที่ร้อยตรี คำรณ แก้วใส."""
     if not line.title:
         return line.name
-    return f"{line.title}{'' if line.title in _CLOSE or line.title.endswith('.') else ' '}{line.name}"
+    return f"{line.title}{'' if line.title in _TITLES_WITHOUT_SPACE or line.title.endswith('.') else ' '}{line.name}"
 
 
-def _by_email(listed: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
+def _match_by_email(listed: ListedPerson, register: RegisterSnapshot, claimed: set[str]) -> KnownPerson | None:
     candidates = (register.people[person] for person in register.by_email.get(listed.email, ()))
     return next((person for person in candidates if listed.key in person.keys and person.id not in claimed), None)
 
 
-def _by_office(listed: Someone, register: Register, claimed: set[str]) -> KnownPerson | None:
+def _match_by_office(listed: ListedPerson, register: RegisterSnapshot, claimed: set[str]) -> KnownPerson | None:
     """Return the person with the same name at one of the offices, preferring people who have not left.
 
     Several lines without an email address may match the same person.
@@ -141,7 +145,9 @@ def _by_office(listed: Someone, register: Register, claimed: set[str]) -> KnownP
     return None
 
 
-def _there(register: Register, claimed: Collection[str]) -> Mapping[tuple[str, str], Sequence[KnownPerson]]:
+def _unlisted_staff(
+    register: RegisterSnapshot, claimed: Collection[str]
+) -> Mapping[tuple[str, str], Sequence[KnownPerson]]:
     """Return the current and future staff whom no line has matched, by office and given name."""
     staff: dict[tuple[str, str], list[KnownPerson]] = defaultdict(list)
     for term in register.terms:
@@ -153,10 +159,10 @@ def _there(register: Register, claimed: Collection[str]) -> Mapping[tuple[str, s
     return staff
 
 
-def _may_be(
-    listed: Someone,
+def _possible_matches(
+    listed: ListedPerson,
     lines: Sequence[StaffLine],
-    register: Register,
+    register: RegisterSnapshot,
     unlisted_staff: Mapping[tuple[str, str], Sequence[KnownPerson]],
     claimed: Collection[str],
 ) -> Iterator[KnownPerson]:
@@ -169,16 +175,18 @@ def _may_be(
     for person in (*same_email, *register.by_name.get(listed.key, ())):
         if person not in claimed:
             yield register.people[person]
-    if all(lines[number].title != _MAN for number in listed.lines):
+    if all(lines[number].title != _MALE_TITLE for number in listed.lines):
         for office in sorted(listed.offices):
             yield from (
                 colleague
                 for colleague in unlisted_staff.get((office, listed.key.given), ())
-                if not colleague.name.startswith(_MAN)
+                if not colleague.name.startswith(_MALE_TITLE)
             )
 
 
-def _doubt(listed: Someone, people: People, candidates: Mapping[str, KnownPerson], answers: Mapping[str, str]) -> None:
+def _ask_identity(
+    listed: ListedPerson, people: PeopleMatches, candidates: Mapping[str, KnownPerson], answers: Mapping[str, str]
+) -> None:
     """Ask whether a listed person is one of the candidates, and apply the answer."""
     if not candidates:
         return
@@ -186,8 +194,13 @@ def _doubt(listed: Someone, people: People, candidates: Mapping[str, KnownPerson
     options = [*(f"person:{person}" for person in candidates), OTHER, LEAVE]
     answer = answers.get(key, "")
     people.questions.append(
-        Question(
-            key=key, asked=Asked.PERSON, words=listed.name, lines=tuple(listed.lines), options=options, answer=answer
+        StaffImportQuestion(
+            key=key,
+            asked=QuestionKind.PERSON,
+            words=listed.name,
+            lines=tuple(listed.lines),
+            options=options,
+            answer=answer,
         )
     )
     if answer == OTHER:
@@ -196,11 +209,11 @@ def _doubt(listed: Someone, people: People, candidates: Mapping[str, KnownPerson
         listed.person = candidates[answer.removeprefix("person:")]
         listed.is_said = True
     else:
-        reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
-        people.wrong.update(dict.fromkeys(listed.lines, Why(reason, "name", listed.name)))
+        reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
+        people.wrong.update(dict.fromkeys(listed.lines, LineIssue(reason, "name", listed.name)))
 
 
-def _compare_spelling(listed: Someone, people: People, answers: Mapping[str, str]) -> None:
+def _compare_spelling(listed: ListedPerson, people: PeopleMatches, answers: Mapping[str, str]) -> None:
     """Ask whether the register or the list is right: always for a name, and for a manually corrected email."""
     if listed.person is None or not people.wrong.keys().isdisjoint(listed.lines):
         return
@@ -208,16 +221,16 @@ def _compare_spelling(listed: Someone, people: People, answers: Mapping[str, str
         "name": (listed.person.name, listed.name),
         "email": (listed.person.email, listed.email),
     }.items():
-        if field_name in differs(listed) and (field_name == "name" or field_name in listed.person.corrected):
+        if field_name in differing_fields(listed) and (field_name == "name" or field_name in listed.person.corrected):
             question = ask_spelling(listed.person, field_name, tuple(listed.lines), spellings, answers)
             people.questions.append(question)
             if keeps_register(question):
                 listed.keeps.add(field_name)
 
 
-def _one_each(listed_people: Sequence[Someone]) -> list[Someone]:
+def _merge_same_person(listed_people: Sequence[ListedPerson]) -> list[ListedPerson]:
     """Merge the listed people who were matched to the same person in the register."""
-    first_by_id: dict[str, Someone] = {}
+    first_by_id: dict[str, ListedPerson] = {}
     for listed in listed_people:
         target = first_by_id.setdefault(listed.person.id, listed) if listed.person else listed
         if target is not listed:
@@ -227,41 +240,41 @@ def _one_each(listed_people: Sequence[Someone]) -> list[Someone]:
     return [listed for listed in listed_people if listed.person is None or first_by_id[listed.person.id] is listed]
 
 
-def _tell_shared(people: People, register: Register) -> None:
+def _note_shared_emails(people: PeopleMatches, register: RegisterSnapshot) -> None:
     """Add a note for people who share an email address with somebody else in the list or the register."""
-    first_by_email: dict[str, Someone] = {}
-    listed_ids = {listed.person.id for listed in people.found if listed.person and listed.email}
-    for listed in people.found:
+    first_by_email: dict[str, ListedPerson] = {}
+    listed_ids = {listed.person.id for listed in people.listed_people if listed.person and listed.email}
+    for listed in people.listed_people:
         other = first_by_email.setdefault(listed.email, listed) if listed.email else listed
         if other is not listed:
-            note = Why(Reason.SHARED_EMAIL, "email", listed.email, other.lines[0])
+            note = LineIssue(StaffImportReason.SHARED_EMAIL, "email", listed.email, other.lines[0])
             people.notes.update(dict.fromkeys(listed.lines, note))
-        elif listed.person is None or "email" in differs(listed):
+        elif listed.person is None or "email" in differing_fields(listed):
             same_email = (
                 register.people[person]
                 for person in register.by_email.get(listed.email, ())
                 if person not in listed_ids
             )
             if owner := next((person for person in same_email if person.left is None), None):
-                note = Why(Reason.KNOWN_EMAIL, "email", owner.name)
+                note = LineIssue(StaffImportReason.KNOWN_EMAIL, "email", owner.name)
                 people.notes.update(dict.fromkeys(listed.lines, note))
 
 
-def differs(listed: Someone) -> Iterable[str]:
+def differing_fields(listed: ListedPerson) -> Iterable[str]:
     """Yield the fields (`name`, `email`) in which the list differs from the register for a person."""
     if listed.person is None:
         return
     if (
         "name" not in listed.keeps
         and fold(listed.name).replace(" ", "") != fold(listed.person.name).replace(" ", "")
-        and _says_more(listed)
+        and _is_real_name_change(listed)
     ):
         yield "name"
     if "email" not in listed.keeps and listed.email and listed.email != listed.person.email.casefold():
         yield "email"
 
 
-def _says_more(listed: Someone) -> bool:
+def _is_real_name_change(listed: ListedPerson) -> bool:
     """Return whether the list has a different name, rather than the same name without its title."""
     assert listed.person is not None
     compact_name = fold(listed.name).replace(" ", "")

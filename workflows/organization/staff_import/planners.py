@@ -16,19 +16,24 @@ from typing import Final
 
 from workflows.core.calendar import day_of
 from workflows.organization.roles import IN_PROVINCES, ROLES, role_of, split_group
-from workflows.organization.staff_import.office_matching import Places
-from workflows.organization.staff_import.people_matching import People
-from workflows.organization.staff_import.questions import NOBODY, Asked, Question, grant
+from workflows.organization.staff_import.office_matching import PositionMatches
+from workflows.organization.staff_import.people_matching import PeopleMatches
+from workflows.organization.staff_import.questions import (
+    LEAVE_VACANT,
+    QuestionKind,
+    StaffImportQuestion,
+    grant_role_answer,
+)
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import Reason, Why
-from workflows.organization.staff_import.register_snapshot import KnownTerm, Register
-from workflows.organization.staff_import.role_matching import full_title, office_in
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from workflows.organization.staff_import.role_matching import full_title, office_in_job_title
 
 _PLANNING_GROUPS: Final = frozenset({"province_strategy", "cluster_office"})
 """Roles of groups that exist for planning, so that all their desk staff take part."""
 
 
-class Job(Enum):
+class StaffJobKind(Enum):
     """The kinds of job that the import distinguishes."""
 
     PLANNER = auto()  # plans, or leads or represents the office
@@ -46,26 +51,29 @@ _HEAD: Final = (
     r"|(?:ผู้อำนวยการ|หัวหน้า|ผู้จัดการ)(?:สำนักงาน|สำนักปลัด|ส่วนราชการ|หน่วย|หน่วยงาน)?$)"
 )
 _PATTERNS: Final = (
-    (Job.PLANNER, re.compile(rf"(?:{_DESK}).*(?:{_PLANNING})|นักวิเคราะห์ฯ?$|{_HEAD}")),
-    (Job.OFFICER, re.compile("นัก(?:วิชาการ|วิเคราะห์|ส่งเสริม|พัฒนา|บริหาร|ผังเมือง)|(?:หัวหน้า|ผู้อำนวยการ)(?:กลุ่ม|ฝ่าย|กอง|ส่วน)")),
-    (Job.CLERK, re.compile("นักจัดการ|.*(?:ธุรการ|ข้อมูล|สถิติ|คอมพิวเตอร์|โครงการ)|เจ้าหน้าที่$")),
+    (StaffJobKind.PLANNER, re.compile(rf"(?:{_DESK}).*(?:{_PLANNING})|นักวิเคราะห์ฯ?$|{_HEAD}")),
+    (
+        StaffJobKind.OFFICER,
+        re.compile("นัก(?:วิชาการ|วิเคราะห์|ส่งเสริม|พัฒนา|บริหาร|ผังเมือง)|(?:หัวหน้า|ผู้อำนวยการ)(?:กลุ่ม|ฝ่าย|กอง|ส่วน)"),
+    ),
+    (StaffJobKind.CLERK, re.compile("นักจัดการ|.*(?:ธุรการ|ข้อมูล|สถิติ|คอมพิวเตอร์|โครงการ)|เจ้าหน้าที่$")),
 )
 _SECTIONS: Final = ("กลุ่มงาน", "การเงิน", "การพยาบาล")
 """Parts of an office whose names begin like the name of an office."""
 
 
 @lru_cache(maxsize=5_000)
-def job_of(title: str, province: str) -> Job:
+def job_of(title: str, province: str) -> StaffJobKind:
     """Return the kind of job that a title names; the name of a role counts as a planning job."""
     text = full_title(title).lstrip("-–•*= ")  # bullets, and the dash that fills an empty cell
     if not text:
-        return Job.UNSTATED
-    headed_office = office_in(title, province)
+        return StaffJobKind.UNSTATED
+    headed_office = office_in_job_title(title, province)
     if (headed_office and not headed_office.startswith(_SECTIONS)) or any(
         title == role.name_th for role in ROLES.values()
     ):
-        return Job.PLANNER
-    return next((job for job, pattern in _PATTERNS if pattern.match(text)), Job.OTHER)
+        return StaffJobKind.PLANNER
+    return next((job for job, pattern in _PATTERNS if pattern.match(text)), StaffJobKind.OTHER)
 
 
 @dataclass(slots=True)
@@ -74,8 +82,8 @@ class Planners:
 
     skipped: dict[int, str] = field(default_factory=dict)
     """The position that each skipped line would get if the importer chose it."""
-    wrong: dict[int, Why] = field(default_factory=dict)
-    questions: list[Question] = field(default_factory=list)
+    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    questions: list[StaffImportQuestion] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,9 +91,9 @@ class PlannerFinder:
     """Applies the defaults and the importer's answers to one list."""
 
     lines: Sequence[StaffLine]
-    places: Places
-    people: People
-    register: Register
+    places: PositionMatches
+    people: PeopleMatches
+    register: RegisterSnapshot
     answers: Mapping[str, str]
 
     def find(self, usable: Collection[int], ending: Collection[int]) -> Planners:
@@ -96,20 +104,22 @@ class PlannerFinder:
         planners = Planners()
         person_of = {
             number: listed_person.person.id
-            for listed_person in self.people.found
+            for listed_person in self.people.listed_people
             if listed_person.person
             for number in listed_person.lines
         }
         first_line = {
-            number: listed_person.lines[0] for listed_person in self.people.found for number in listed_person.lines
+            number: listed_person.lines[0]
+            for listed_person in self.people.listed_people
+            for number in listed_person.lines
         }
         for position, numbers in self._by_position(first_line).items():
             unexpired_terms = [
-                term for term in self.register.of_position.get(position, ()) if term.goes_on(self.register.now)
+                term for term in self.register.of_position.get(position, ()) if term.is_unexpired(self.register.now)
             ]
             holders = {term.person for term in unexpired_terms}
             chosen = {number for number in numbers if person_of.get(number) in holders}
-            chosen.update(self._chosen(position, numbers, unexpired_terms))
+            chosen.update(self._lines_with_role(position, numbers, unexpired_terms))
             chosen_people = {first_line[number] for number in chosen}
             usable_lines = [number for number in numbers if number in usable]
             skipped_lines = [number for number in usable_lines if first_line[number] not in chosen_people]
@@ -117,9 +127,9 @@ class PlannerFinder:
             listed = {person_of.get(number) for number in usable_lines}
             keeps_holder = any(term.id not in ending and term.person not in listed for term in unexpired_terms)
             if not keeps_holder and not any(
-                self._serves(number) for number in usable_lines if number not in planners.skipped
+                self._is_still_employed(number) for number in usable_lines if number not in planners.skipped
             ):
-                self._ask(position, skipped_lines, planners)
+                self._ask_for_planner(position, skipped_lines, planners)
         return planners
 
     def _by_position(self, numbers: Collection[int]) -> Mapping[str, Sequence[int]]:
@@ -132,39 +142,45 @@ class PlannerFinder:
                 grouped[position].append(number)
         return grouped
 
-    def _chosen(self, position: str, numbers: Sequence[int], unexpired_terms: Sequence[KnownTerm]) -> Iterator[int]:
+    def _lines_with_role(
+        self, position: str, numbers: Sequence[int], unexpired_terms: Sequence[KnownTerm]
+    ) -> Iterator[int]:
         """Yield the lines that get the role. Unticked lines still count here, so unticking one promotes nobody."""
         province = self.register.province
         jobs = {number: job_of(self.lines[number].position or "", province) for number in numbers}
-        present_jobs = {job for number, job in jobs.items() if self._serves(number)}
+        present_jobs = {job for number, job in jobs.items() if self._is_still_employed(number)}
         present_jobs.update(job_of(term.title, province) for term in unexpired_terms)
-        eligible_jobs = {Job.PLANNER}
+        eligible_jobs = {StaffJobKind.PLANNER}
         if split_group(position)[0] in _PLANNING_GROUPS:
-            eligible_jobs |= {Job.OFFICER, Job.CLERK, Job.UNSTATED}
-        elif Job.PLANNER not in present_jobs:
-            eligible_jobs.add(Job.OFFICER)
+            eligible_jobs |= {StaffJobKind.OFFICER, StaffJobKind.CLERK, StaffJobKind.UNSTATED}
+        elif StaffJobKind.PLANNER not in present_jobs:
+            eligible_jobs.add(StaffJobKind.OFFICER)
         if len(numbers) == 1:  # a list of contacts: one name for each office
-            eligible_jobs.add(Job.UNSTATED)
+            eligible_jobs.add(StaffJobKind.UNSTATED)
         for number, job in jobs.items():
-            if grant(number).items() <= self.answers.items() or self.places.plans.get(number, job in eligible_jobs):
+            if grant_role_answer(number).items() <= self.answers.items() or self.places.plans.get(
+                number, job in eligible_jobs
+            ):
                 yield number
 
-    def _serves(self, number: int) -> bool:
+    def _is_still_employed(self, number: int) -> bool:
         end = self.lines[number].end
         return end is None or end >= day_of(self.register.now)
 
-    def _ask(self, position: str, skipped: Sequence[int], planners: Planners) -> None:
+    def _ask_for_planner(self, position: str, skipped: Sequence[int], planners: Planners) -> None:
         """Ask who plans for an office that would have no planner. The office's lines wait for the answer."""
-        numbers = [number for number in skipped if self._serves(number) and number not in self.places.plans]
+        numbers = [number for number in skipped if self._is_still_employed(number) and number not in self.places.plans]
         if not numbers:
             return
         key = f"planner:{position}"
-        options = [*(f"line:{number}" for number in numbers), NOBODY]
+        options = [*(f"line:{number}" for number in numbers), LEAVE_VACANT]
         answer = self.answers[key] if self.answers.get(key) in options else ""
         planners.questions.append(
-            Question(key=key, asked=Asked.PLANNER, words=position, lines=numbers, options=options, answer=answer)
+            StaffImportQuestion(
+                key=key, asked=QuestionKind.PLANNER, words=position, lines=numbers, options=options, answer=answer
+            )
         )
         if not answer:
-            planners.wrong.update(dict.fromkeys(numbers, Why(Reason.OPEN, "position", position)))
-        elif answer != NOBODY:
+            planners.wrong.update(dict.fromkeys(numbers, LineIssue(StaffImportReason.OPEN, "position", position)))
+        elif answer != LEAVE_VACANT:
             del planners.skipped[numbers[options.index(answer)]]

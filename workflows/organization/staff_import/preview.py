@@ -14,15 +14,25 @@ from workflows.organization.geography import province_of
 from workflows.organization.roles import split_group
 from workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
 from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.staff_import.office_matching import NEW, NewOffice, Places, find_places
-from workflows.organization.staff_import.people_matching import People, Someone, differs, find_people
+from workflows.organization.staff_import.office_matching import (
+    NEW_OFFICE_PREFIX,
+    NewOffice,
+    PositionMatches,
+    match_positions,
+)
+from workflows.organization.staff_import.people_matching import (
+    ListedPerson,
+    PeopleMatches,
+    differing_fields,
+    match_people,
+)
 from workflows.organization.staff_import.planners import PlannerFinder, Planners
-from workflows.organization.staff_import.proposed_term import Change, Term, Terms
-from workflows.organization.staff_import.questions import NOBODY, Asked, Question
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
+from workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine, StaffList
-from workflows.organization.staff_import.reasons import Reason, Why
-from workflows.organization.staff_import.register_snapshot import KnownTerm, Register
-from workflows.organization.staff_import.rejected_rows import is_returned
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
 from workflows.organization.staff_import.secretary import ask_for_secretary
 from workflows.organization.staff_import.term_dates import find_terms
 from workflows.organization.structure.office_names import province_named
@@ -31,7 +41,7 @@ MayStaff = Callable[[str], bool]
 """Returns whether the importer may appoint people to a position."""
 
 
-class State(StrEnum):
+class LineState(StrEnum):
     """What the import does with a line."""
 
     NEW = "new"  # The person is not in the register.
@@ -42,7 +52,7 @@ class State(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
+class StaffImportChoices:
     """The user's decisions about a list so far."""
 
     answers: Mapping[str, str] = field(default_factory=dict)
@@ -53,17 +63,17 @@ class Choice:
 
 
 @dataclass(slots=True)
-class Proposal:
+class StaffImportProposal:
     """The changes that importing a list would make."""
 
     lines: Sequence[StaffLine]
-    states: Mapping[int, State]
-    whys: Mapping[int, Why]
+    states: Mapping[int, LineState]
+    whys: Mapping[int, LineIssue]
     """The reason for each rejected line."""
-    notes: Mapping[int, Why]
+    notes: Mapping[int, LineIssue]
     """Notes about lines that are imported."""
-    terms: Sequence[Term]
-    people: Sequence[Someone]
+    terms: Sequence[ProposedTerm]
+    people: Sequence[ListedPerson]
     offices: Sequence[NewOffice]
     ended: Mapping[int, dt.datetime]
     """The new end of each appointment that ends because it has a successor."""
@@ -77,7 +87,7 @@ class Proposal:
 
     They are missing from a complete list and hold no other position.
     """
-    questions: Sequence[Question]
+    questions: Sequence[StaffImportQuestion]
     names: Mapping[str, str]
     """The names of all offices, including new ones, by code or placeholder."""
     known: Mapping[str, str]
@@ -88,30 +98,33 @@ class Proposal:
     """The other province that the list seems to be about: most offices name it, or most people work there."""
     skipped: Mapping[int, str]
     """Lines without planning duties, with the position that the importer can give each of them."""
-    secretary: Question | None
+    secretary: StaffImportQuestion | None
     """The question who the committee's secretary is, if the post would be vacant.
 
     It has no options if the importer may not appoint a secretary.
     """
 
     @property
-    def vacancies(self) -> Sequence[Question]:
+    def vacancies(self) -> Sequence[StaffImportQuestion]:
         """The questions about positions that nobody would hold: not answered, or answered with nobody."""
-        questions = [*(question for question in self.questions if question.asked is Asked.PLANNER), self.secretary]
-        return [question for question in questions if question and question.answer in {"", NOBODY}]
+        questions = [
+            *(question for question in self.questions if question.asked is QuestionKind.PLANNER),
+            self.secretary,
+        ]
+        return [question for question in questions if question and question.answer in {"", LEAVE_VACANT}]
 
     @property
-    def appointed(self) -> Sequence[Term]:
+    def appointed(self) -> Sequence[ProposedTerm]:
         """The appointments that an answer makes and no line names."""
         return [term for term in self.terms if not term.lines]
 
     @property
-    def counts(self) -> Mapping[State, int]:
+    def counts(self) -> Mapping[LineState, int]:
         """How many lines there are of each state."""
         return Counter(self.states.values())
 
     @property
-    def arrivals(self) -> Mapping[str, dt.datetime]:
+    def start_times_by_person(self) -> Mapping[str, dt.datetime]:
         """When each registered person starts in a new position. They keep their old position until then."""
         return {
             term.who.person.id: term.start for term in self.terms if term.who.person and term.start and not term.known
@@ -126,7 +139,7 @@ class Proposal:
     @property
     def does_anything(self) -> bool:
         """Whether the import would change the register."""
-        return bool(self.ending or self.appointed or {State.NEW, State.CHANGED} & {*self.states.values()})
+        return bool(self.ending or self.appointed or {LineState.NEW, LineState.CHANGED} & {*self.states.values()})
 
     @property
     def mark(self) -> str:
@@ -154,40 +167,50 @@ class Proposal:
         ).hexdigest()
 
 
-def propose(read: StaffList, register: Register, choice: Choice, *, may: MayStaff) -> Proposal:
+def propose(
+    staff_list: StaffList, register: RegisterSnapshot, choice: StaffImportChoices, *, may: MayStaff
+) -> StaffImportProposal:
     """Compare a list with the register, using the user's answers and unticked lines."""
-    lines = read.lines
-    unusable = _unusable(read)
-    places = find_places(lines, register, choice.answers)
+    lines = staff_list.lines
+    unusable = _unusable_lines(staff_list)
+    places = match_positions(lines, register, choice.answers)
     positions = {number: position for number, position in places.of_line.items() if lines[number].name}
-    people = find_people(lines, positions, register, choice.answers, slips=_slips(read))
+    people = match_people(lines, positions, register, choice.answers, typos=_misspelt_duplicates(staff_list))
     usable = {
         number: position
         for number, position in positions.items()
         if number not in people.wrong and number not in unusable and number not in choice.left_out
     }
-    barred = {position for position in set(usable.values()) if not may(_there(position, register.province))}
+    barred = {
+        position for position in set(usable.values()) if not may(_position_for_permission(position, register.province))
+    }
     allowed = {number for number, position in usable.items() if position not in barred}
     planners = PlannerFinder(lines, places, people, register, choice.answers).find(allowed, choice.ending)
     granted = {number: position for number, position in usable.items() if number not in planners.skipped}
-    terms = find_terms(lines, people.found, granted, register, choice.answers)
+    terms = find_terms(lines, people.listed_people, granted, register, choice.answers)
     rejections = {
-        **{number: Why(Reason.LEFT_OUT) for number in choice.left_out},
+        **{number: LineIssue(StaffImportReason.LEFT_OUT) for number in choice.left_out},
         **planners.wrong,
         **terms.wrong,
         **people.wrong,
         **places.wrong,
         **unusable,
-        **{number: Why(Reason.NOT_YOURS, "position", usable[number]) for number in usable if usable[number] in barred},
+        **{
+            number: LineIssue(StaffImportReason.NOT_YOURS, "position", usable[number])
+            for number in usable
+            if usable[number] in barred
+        },
     }
-    for term in terms.found:
+    for term in terms.appointments:
         if term.gives_up and not may(term.gives_up.position):
-            rejections.update(dict.fromkeys(term.lines, Why(Reason.NOT_YOURS, "position", term.gives_up.position)))
-    accepted = [term for term in terms.found if term.lines[0] not in rejections]
+            rejections.update(
+                dict.fromkeys(term.lines, LineIssue(StaffImportReason.NOT_YOURS, "position", term.gives_up.position))
+            )
+    accepted = [term for term in terms.appointments if term.lines[0] not in rejections]
     missing = find_missing(lines, places, people, terms, register, barred=barred)
-    gone, completeness_question = settle_missing(missing, choice.answers, is_part=is_returned(lines))
-    states = dict.fromkeys(range(len(lines)), State.BACK)
-    states.update(dict.fromkeys(planners.skipped.keys() - rejections.keys(), State.SKIPPED))
+    gone, completeness_question = settle_missing(missing, choice.answers, is_part=is_rejected_rows_file(lines))
+    states = dict.fromkeys(range(len(lines)), LineState.BACK)
+    states.update(dict.fromkeys(planners.skipped.keys() - rejections.keys(), LineState.SKIPPED))
     for term in accepted:
         states.update(dict.fromkeys(term.lines, _state(term)))
     used_offices = {split_group(term.position)[1] for term in accepted}
@@ -197,7 +220,7 @@ def propose(read: StaffList, register: Register, choice: Choice, *, may: MayStaf
         secretary = replace(secretary, options=(), answer="")
     elif appointed:
         accepted.append(appointed)
-    return Proposal(
+    return StaffImportProposal(
         lines=lines,
         states=states,
         whys=rejections,
@@ -210,28 +233,32 @@ def propose(read: StaffList, register: Register, choice: Choice, *, may: MayStaf
         gone=gone,
         ending=ending,
         may_leave=find_leaving(gone, people, register, choice.answers),
-        questions=_asked(places, people, planners, terms, completeness_question),
+        questions=_sorted_questions(places, people, planners, terms, completeness_question),
         names={office.code: office.name for office in register.offices.values()}
         | {placeholder: office.name for placeholder, office in places.new.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
-        elsewhere=_elsewhere(lines, people, register),
+        elsewhere=_other_province(lines, people, register),
         skipped=planners.skipped,
         secretary=secretary,
     )
 
 
-def _unusable(staff_list: StaffList) -> dict[int, Why]:
+def _unusable_lines(staff_list: StaffList) -> dict[int, LineIssue]:
     """Return the lines that have an unreadable cell or no name."""
     numbers = {line.at: number for number, line in enumerate(staff_list.lines)}
-    rejections = {number: Why(Reason.NO_NAME, "name") for number, line in enumerate(staff_list.lines) if not line.name}
+    rejections = {
+        number: LineIssue(StaffImportReason.NO_NAME, "name")
+        for number, line in enumerate(staff_list.lines)
+        if not line.name
+    }
     for finding in staff_list.findings:
         if finding.code is Code.UNREADABLE and finding.at in numbers:
-            rejections[numbers[finding.at]] = Why(Reason.UNREADABLE, finding.field or "", finding.text)
+            rejections[numbers[finding.at]] = LineIssue(StaffImportReason.UNREADABLE, finding.field or "", finding.text)
     return rejections
 
 
-def _slips(staff_list: StaffList) -> dict[int, int]:
+def _misspelt_duplicates(staff_list: StaffList) -> dict[int, int]:
     """Map each line that repeats a person under a misspelt name to the earlier line about that person."""
     numbers = {line.at: number for number, line in enumerate(staff_list.lines)}
     duplicates = [finding for finding in staff_list.findings if finding.code is Code.DUPLICATE]
@@ -247,25 +274,25 @@ def _name(staff_list: StaffList, number: int) -> NameKey:
     return name_key(staff_list.lines[number].name)
 
 
-def _there(position: str, province: str) -> str:
+def _position_for_permission(position: str, province: str) -> str:
     """Return a position for the permission check, giving a new office a code within the province."""
     role, office = split_group(position)
-    return f"{role}@{province}-{NEW}" if office.startswith(NEW) else position
+    return f"{role}@{province}-{NEW_OFFICE_PREFIX}" if office.startswith(NEW_OFFICE_PREFIX) else position
 
 
-def _state(term: Term) -> State:
+def _state(term: ProposedTerm) -> LineState:
     if term.who.person is None:
-        return State.NEW
-    return State.CHANGED if term.changes or any(differs(term.who)) else State.KNOWN
+        return LineState.NEW
+    return LineState.CHANGED if term.changes or any(differing_fields(term.who)) else LineState.KNOWN
 
 
-def _elsewhere(lines: Sequence[StaffLine], people: People, register: Register) -> str | None:
+def _other_province(lines: Sequence[StaffLine], people: PeopleMatches, register: RegisterSnapshot) -> str | None:
     """Return the province that a list seems to be about, if that is not the province being imported."""
     named = province_named(line.unit for line in lines if line.unit)
     if named not in {None, register.province}:
         return named
     province_counts: Counter[str] = Counter()
-    for listed in people.found:
+    for listed in people.listed_people:
         terms = register.of_person.get(listed.person.id, ()) if listed.person else ()
         current_provinces = {
             province_of(split_group(term.position)[1]) for term in terms if term.end is None or term.end > register.now
@@ -274,12 +301,16 @@ def _elsewhere(lines: Sequence[StaffLine], people: People, register: Register) -
             province for province in current_provinces if province and register.province not in current_provinces
         )
     province, count = next(iter(province_counts.most_common(1)), ("", 0))
-    return province if 2 * count > len(people.found) else None
+    return province if 2 * count > len(people.listed_people) else None
 
 
-def _asked(
-    places: Places, people: People, planners: Planners, terms: Terms, completeness_question: Question | None
-) -> list[Question]:
+def _sorted_questions(
+    places: PositionMatches,
+    people: PeopleMatches,
+    planners: Planners,
+    terms: ProposedTerms,
+    completeness_question: StaffImportQuestion | None,
+) -> list[StaffImportQuestion]:
     """Return all questions, the open ones first."""
     questions = [
         *places.questions,
@@ -288,7 +319,7 @@ def _asked(
         *terms.questions,
         *([completeness_question] if completeness_question else ()),
     ]
-    return sorted(questions, key=lambda question: (bool(question.answer), [*Asked].index(question.asked)))
+    return sorted(questions, key=lambda question: (bool(question.answer), [*QuestionKind].index(question.asked)))
 
 
-__all__ = ["Change", "Choice", "Proposal", "State", "propose"]
+__all__ = ["AppointmentChangeKind", "LineState", "StaffImportChoices", "StaffImportProposal", "propose"]

@@ -6,13 +6,13 @@ import datetime as dt
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from workflows.organization.staff_import.people_matching import Someone
-from workflows.organization.staff_import.questions import Question
-from workflows.organization.staff_import.reasons import Why
+from workflows.organization.staff_import.people_matching import ListedPerson
+from workflows.organization.staff_import.questions import StaffImportQuestion
+from workflows.organization.staff_import.reasons import LineIssue
 from workflows.organization.staff_import.register_snapshot import KnownTerm
 
 
-class Change(StrEnum):
+class AppointmentChangeKind(StrEnum):
     """How a proposed appointment differs from the register."""
 
     NEW = "new"  # The appointment is not in the register.
@@ -22,10 +22,10 @@ class Change(StrEnum):
 
 
 @dataclass(slots=True, eq=False)
-class Term:
+class ProposedTerm:
     """A person's appointment to a position, combined from one or more lines of the list."""
 
-    who: Someone
+    who: ListedPerson
     position: str
     lines: list[int]
     start: dt.datetime | None
@@ -38,7 +38,7 @@ class Term:
     """The predecessor's appointment, whose open tasks pass to this one."""
     gives_up: KnownTerm | None = None
     """The same person's previous appointment, which ends when this one starts."""
-    changes: tuple[Change, ...] = ()
+    changes: tuple[AppointmentChangeKind, ...] = ()
 
     def written_from(self, today: dt.datetime) -> dt.datetime | None:
         """Return the start of the appointment to create, or None if the register already has it.
@@ -46,19 +46,19 @@ class Term:
         Args:
             today: The start of the current day.
         """
-        if Change.GOES_ON in self.changes and self.known and self.known.end:
+        if AppointmentChangeKind.GOES_ON in self.changes and self.known and self.known.end:
             return max(self.known.end, today) if self.known.was_ended else self.known.end
-        return (self.start or today) if Change.NEW in self.changes else None
+        return (self.start or today) if AppointmentChangeKind.NEW in self.changes else None
 
 
 @dataclass(slots=True)
-class Terms:
+class ProposedTerms:
     """The appointments that a list proposes, with rejected lines (`wrong`) and questions."""
 
-    found: list[Term] = field(default_factory=list)
+    appointments: list[ProposedTerm] = field(default_factory=list)
     ended: dict[int, dt.datetime] = field(default_factory=dict)
     """The new end of each appointment that ends because the list names a successor."""
     settled: set[int] = field(default_factory=set)
     """Appointments whose holder the list has in another position. The user decides which position is right."""
-    wrong: dict[int, Why] = field(default_factory=dict)
-    questions: list[Question] = field(default_factory=list)
+    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    questions: list[StaffImportQuestion] = field(default_factory=list)

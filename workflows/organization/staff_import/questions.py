@@ -10,11 +10,11 @@ from typing import Final
 
 LEAVE: Final = "leave"
 """The answer that skips the lines. They are returned with the other rejected lines."""
-NOBODY: Final = "nobody"
+LEAVE_VACANT: Final = "nobody"
 """The answer that leaves a position vacant."""
 
 
-class Asked(StrEnum):
+class QuestionKind(StrEnum):
     """The topic of a question."""
 
     OFFICE = "office"  # which office a name means, or what kind of office to create
@@ -30,7 +30,7 @@ class Asked(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class StaffImportQuestion:
     """A question to the user who imports a staff list.
 
     An office question is answered with `new:agency` (create an office of this kind) or `same:สำนักงาน…` (another
@@ -45,7 +45,7 @@ class Question:
     """
 
     key: str
-    asked: Asked
+    asked: QuestionKind
     words: str
     """The text or position that the question is about."""
     lines: Sequence[int]
@@ -59,6 +59,6 @@ class Question:
     """The recorded last day of a person who may have returned."""
 
 
-def grant(number: int) -> dict[str, str]:
+def grant_role_answer(number: int) -> dict[str, str]:
     """Return the answer that gives the person of a line the planning role, whatever the job title says."""
     return {f"duty:{number}": "yes"}

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 
-class Reason(StrEnum):
+class StaffImportReason(StrEnum):
     """The reason for a rejection or a note."""
 
     ACTING = "acting"  # The person only acts in the position, which requires an acting order.
@@ -27,10 +27,10 @@ class Reason(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Why:
+class LineIssue:
     """A rejection or note about one line."""
 
-    reason: Reason
+    reason: StaffImportReason
     field: str = ""
     """The column: name, position, unit, email, from, to."""
     text: str = ""

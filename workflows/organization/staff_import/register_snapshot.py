@@ -11,7 +11,7 @@ from typing import TypeVar
 from workflows.core.calendar import day_of, moment_of
 from workflows.organization.roles import UnitKind
 from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.structure.office_names import key_of
+from workflows.organization.structure.office_names import office_name_key
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
@@ -72,7 +72,7 @@ class KnownTerm:
         """Whether the appointment has taken or will take effect. One that ends at its start was cancelled."""
         return self.end is None or self.end > self.start
 
-    def goes_on(self, now: dt.datetime) -> bool:
+    def is_unexpired(self, now: dt.datetime) -> bool:
         """Return whether the appointment is current or in the future."""
         return self.has_begun and (self.end is None or self.end > now)
 
@@ -83,7 +83,7 @@ class KnownTerm:
 
 
 @dataclass(slots=True, eq=False)
-class Register:
+class RegisterSnapshot:
     """The register's data for a province at a moment, indexed by the values that lists contain."""
 
     province: str
@@ -107,8 +107,10 @@ class Register:
         offices = [office for office in self.offices.values() if office.code.startswith(f"{self.province}-")]
         offices = [office for office in offices if not office.is_merged]
         people = self.people.values()
-        former_keys = {(key_of(name, self.province), office.code) for office in offices for name in office.former}
-        by_current_key = _grouped((key_of(office.name, self.province), office.code) for office in offices)
+        former_keys = {
+            (office_name_key(name, self.province), office.code) for office in offices for name in office.former
+        }
+        by_current_key = _grouped((office_name_key(office.name, self.province), office.code) for office in offices)
         self.by_key = {**_grouped(sorted(former_keys)), **by_current_key}
         self.by_email = _grouped((person.email.casefold(), person.id) for person in people if person.email)
         former = ((key, person.id) for person in people for key in sorted(person.keys - {person.key}, key=str))

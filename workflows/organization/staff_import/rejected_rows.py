@@ -9,7 +9,7 @@ from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.reader.headings import REASON_HEADINGS as HEADINGS
 
 
-def is_returned(lines: Sequence[StaffLine]) -> bool:
+def is_rejected_rows_file(lines: Sequence[StaffLine]) -> bool:
     """Return whether a list is a workbook of rejected rows. Such a list is partial, so nobody is missing from it."""
     return any(not line.cells.keys().isdisjoint(HEADINGS.values()) for line in lines)
 
@@ -28,4 +28,4 @@ def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, langu
         HEADINGS[language],
     ]
     rows = [[*(cells.get(heading, "") for heading in headings[:-1]), reason] for cells, reason in rejected]
-    return spreadsheets.as_workbook([spreadsheets.Sheet("Sheet", headings, rows)])
+    return spreadsheets.as_workbook([spreadsheets.ExportSheet("Sheet", headings, rows)])

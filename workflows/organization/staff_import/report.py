@@ -5,22 +5,22 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from workflows.organization.staff_import.preview import Proposal
-from workflows.organization.staff_import.questions import Question
-from workflows.organization.staff_import.reasons import Reason, Why
+from workflows.organization.staff_import.preview import StaffImportProposal
+from workflows.organization.staff_import.questions import StaffImportQuestion
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 
 
 @dataclass(frozen=True, slots=True)
 class Rejection:
     """Why a line is not imported."""
 
-    why: Why
+    why: LineIssue
     other_row: int | None  # the row of the file with which it conflicts
-    question: Question | None  # the open question that it waits for
+    question: StaffImportQuestion | None  # the open question that it waits for
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class StaffImportReport:
     """The parts of a proposal that are still shown after the import."""
 
     rejections: Sequence[Rejection]  # in the order of the lines
@@ -29,11 +29,11 @@ class Report:
     names: Mapping[str, str]  # the names of offices, by code or placeholder
 
 
-def rejection_of(number: int, proposal: Proposal) -> Rejection:
+def rejection_of(number: int, proposal: StaffImportProposal) -> Rejection:
     """Return why a line is not imported. The question loses its options, which name other people."""
     issue = proposal.whys[number]
     waiting = (question for question in proposal.questions if not question.answer and number in question.lines)
-    open_question = next(waiting, None) if issue.reason is Reason.OPEN else None
+    open_question = next(waiting, None) if issue.reason is StaffImportReason.OPEN else None
     return Rejection(
         issue,
         other_row(issue, proposal),
@@ -41,14 +41,14 @@ def rejection_of(number: int, proposal: Proposal) -> Rejection:
     )
 
 
-def other_row(issue: Why, proposal: Proposal) -> int | None:
+def other_row(issue: LineIssue, proposal: StaffImportProposal) -> int | None:
     """Return the row of the file to which a reason refers."""
     return proposal.lines[issue.line].at.row if issue.line is not None else None
 
 
-def report_of(proposal: Proposal) -> Report:
+def report_of(proposal: StaffImportProposal) -> StaffImportReport:
     """Return the report of a proposal."""
-    return Report(
+    return StaffImportReport(
         rejections=[rejection_of(number, proposal) for number in sorted(proposal.whys)],
         appointed=[(term.position, term.who.name) for term in proposal.appointed],
         vacant=[question.words for question in proposal.vacancies],

@@ -10,8 +10,8 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.position_levels import without_level
 from workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
-from workflows.organization.structure.abbreviations import in_full
-from workflows.organization.structure.office_names import STRATEGY, OfficeWords, key_of, read_office, tidy
+from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.organization.structure.office_names import STRATEGY, ParsedOffice, office_name_key, read_office, tidy
 
 NOT_BY_LIST: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 """Roles that an import never grants, because their holders may see or change everything."""
@@ -19,40 +19,40 @@ NOT_BY_LIST: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 _STRATEGY_GROUP: Final = f"กลุ่มงาน{STRATEGY}"
 # other offices also have strategy groups
 _STRATEGY_IN_FULL: Final = f"{_STRATEGY_GROUP}และข้อมูลเพื่อการพัฒนาจังหวัด"
-_PROVINCIAL: Final = (
+_PROVINCE_TITLES: Final = (
     ("governor", r"ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?"),
     ("deputy_governor", r"รอง\s*(?:ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?)(?:\s*(?:คนที่)?\s*\(?\d\)?)?"),
     ("province_office_head", r"(?:หัวหน้า|หน\.?)\s*สำนักงาน(?:จังหวัด)?"),
     ("province_committee", r".*เลขานุการ\s*(?:คณะกรรมการบริหารงานจังหวัด.*|ก\.?\s?บ\.?\s?จ\.?)"),
 )
-_CLUSTERED: Final = (
+_CLUSTER_TITLES: Final = (
     ("cluster_head", r"หัวหน้ากลุ่มจังหวัด.*"),
     ("cluster_committee", r".*เลขานุการ\s*(?:คณะกรรมการบริหารงานกลุ่มจังหวัด.*|ก\.?\s?บ\.?\s?ก\.?.*)"),
 )
 _PATTERNS: Final = {
     kind: [(role, re.compile(pattern)) for role, pattern in table]
-    for kind, table in ((UnitKind.PROVINCE, _PROVINCIAL), (UnitKind.CLUSTER, _CLUSTERED))
+    for kind, table in ((UnitKind.PROVINCE, _PROVINCE_TITLES), (UnitKind.CLUSTER, _CLUSTER_TITLES))
 }
 _ACTING: Final = re.compile(r"(?:ผู้)?(?:รักษา(?:ราชการ|การ)|ปฏิบัติ(?:ราชการ|หน้าที่))\s*(?:ใน)?\s*(?:แทน|ตำแหน่ง)|รก\.|รรก\.")
-_OF_KIND: Final[Mapping[UnitKind, str]] = {
+_ROLE_BY_UNIT_KIND: Final[Mapping[UnitKind, str]] = {
     role.level: role.code
     for role in reversed([*ROLES.values()])
     if role.level in {UnitKind.AGENCY, UnitKind.DISTRICT, UnitKind.LOCAL, UnitKind.CIVIL, UnitKind.BUSINESS}
 }
-_HEADED: Final = (
+_PROVINCIAL_HEAD_TITLES: Final = (
     "เกษตรและสหกรณ์|เกษตร|ปศุสัตว์|ประมง|พาณิชย์|คลัง|ขนส่ง|แรงงาน|อุตสาหกรรม|พลังงาน|วัฒนธรรม|สหกรณ์|ท้องถิ่น|สถิติ|ประชาสัมพันธ์|จัดหางาน"
     "|โยธาธิการและผังเมือง|ศึกษาธิการ|ประกันสังคม|ท่องเที่ยวและกีฬา|ยุติธรรม|คุมประพฤติ|บังคับคดี|ปฏิรูปที่ดิน|อัยการ"
     "|สวัสดิการและคุ้มครองแรงงาน|พัฒนาสังคมและความมั่นคงของมนุษย์"
 )
 """The titles of the heads of state offices. For example, เกษตรจังหวัด heads สำนักงานเกษตรจังหวัด."""
-_LED: Final = (
+_OFFICE_PREFIXES: Final = (
     "สำนักงาน|โรงพยาบาล|ศูนย์|แขวง|เรือนจำ|โครงการ|ตำรวจ|สถานี|การ|ธนาคาร|ด่าน|กองอำนวยการ|มณฑลทหาร|มหาวิทยาลัย"
     "|วิทยาลัย|ศาล|กลุ่มงาน"
 )
 _PARTNERS: Final = "หอการค้า|สภา|สมาคม|ชมรม|มูลนิธิ|เครือข่าย|เหล่ากาชาด"
-_LEADS: Final = "ผู้อำนวยการ|หัวหน้า|ผู้จัดการ|ผู้บังคับการ|ผู้บัญชาการ|อธิการบดี|ผู้พิพากษาหัวหน้า"
+_LEADER_TITLES: Final = "ผู้อำนวยการ|หัวหน้า|ผู้จัดการ|ผู้บังคับการ|ผู้บัญชาการ|อธิการบดี|ผู้พิพากษาหัวหน้า"
 _DEPARTMENT: Final = re.compile("กรม|กระทรวง|สำนักงานปลัด(?:กระทรวง|สำนัก)|สำนักนายก")
-_OFFICES: Final = tuple(
+_OFFICE_FROM_TITLE: Final = tuple(
     (re.compile(pattern), office)
     for pattern, office in (
         (r"นายอำเภอ\s*(.+)", r"อำเภอ\1"),
@@ -62,21 +62,23 @@ _OFFICES: Final = tuple(
         (r"นายแพทย์สาธารณสุขจังหวัด(.*)", r"สำนักงานสาธารณสุขจังหวัด\1"),
         (r"พัฒนาการจังหวัด(.*)", r"สำนักงานพัฒนาชุมชนจังหวัด\1"),
         (r"เจ้าพนักงานที่ดินจังหวัด(.*)", r"สำนักงานที่ดินจังหวัด\1"),
-        (rf"((?:{_HEADED})จังหวัด.*)", r"สำนักงาน\1"),
+        (rf"((?:{_PROVINCIAL_HEAD_TITLES})จังหวัด.*)", r"สำนักงาน\1"),
         (rf"(?:ประธาน|นายก|เลขาธิการ|กรรมการ)\s*((?:{_PARTNERS}).+)", r"\1"),
         (r"ผู้อำนวยการการเลือกตั้งประจำจังหวัด(.*)", r"สำนักงานคณะกรรมการการเลือกตั้งประจำจังหวัด\1"),
         (r"((?:สรรพากร|สรรพสามิต|ธนารักษ์)พื้นที่.*)", r"สำนักงาน\1"),
-        (rf"(?:รอง|ผู้ช่วย)?(?:{_LEADS})\s*((?:{_LED}).+)", r"\1"),
+        (rf"(?:รอง|ผู้ช่วย)?(?:{_LEADER_TITLES})\s*((?:{_OFFICE_PREFIXES}).+)", r"\1"),
     )
 )
 
 
-def office_in(position: str, province: str) -> str:
+def office_in_job_title(position: str, province: str) -> str:
     """Return the name of the office that a job title implies, as นายอำเภอเวียงสา does, or an empty string."""
     text = full_title(position)
-    if any(_matches(kind, text, province) for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER)):
-        return "กลุ่มจังหวัด" if _matches(UnitKind.CLUSTER, text, province) else "จังหวัด"
-    return next((match.expand(office) for pattern, office in _OFFICES if (match := pattern.fullmatch(text))), "")
+    if any(_role_from_title(kind, text, province) for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER)):
+        return "กลุ่มจังหวัด" if _role_from_title(UnitKind.CLUSTER, text, province) else "จังหวัด"
+    return next(
+        (match.expand(office) for pattern, office in _OFFICE_FROM_TITLE if (match := pattern.fullmatch(text))), ""
+    )
 
 
 def office_of(unit: str, position: str, province: str) -> str:
@@ -86,32 +88,32 @@ def office_of(unit: str, position: str, province: str) -> str:
     in Bangkok, or is not an office (such as ผู้บริหารจังหวัด above the governor). A job title in the office cell, such
     as หัวหน้าสำนักงานจังหวัด, means that person's office.
     """
-    implied_office = office_in(position, province)
+    implied_office = office_in_job_title(position, province)
     if not full_title(unit).startswith(_STRATEGY_GROUP):  # This names a part of the office as well as a role.
-        unit = office_in(unit, province) or unit
+        unit = office_in_job_title(unit, province) or unit
     if not unit or (implied_office and _DEPARTMENT.match(tidy(unit))):
         return implied_office
     office = read_office(unit, province)
     is_vague = office.kind is UnitKind.PROVINCE and role_in(office, position, province) is None
-    is_vague = is_vague or (office.kind is None and "จังหวัด" in in_full(tidy(position)))
+    is_vague = is_vague or (office.kind is None and "จังหวัด" in expand_abbreviations(tidy(position)))
     return implied_office if implied_office and is_vague and not office.elsewhere else unit
 
 
 def role_of_kind(kind: UnitKind) -> str:
     """Return the planning role at an office, organisation or local government."""
-    return _OF_KIND[kind]
+    return _ROLE_BY_UNIT_KIND[kind]
 
 
 def is_acting(position: str) -> bool:
     """Return whether a job title says that the person only acts in the position, which requires an acting order."""
-    return _ACTING.search(in_full(tidy(position))) is not None
+    return _ACTING.search(expand_abbreviations(tidy(position))) is not None
 
 
-def role_in(office: OfficeWords, position: str, province: str) -> str | None:
+def role_in(office: ParsedOffice, position: str, province: str) -> str | None:
     """Return the role for a job title at an office, or None if the text does not identify one."""
     if office.kind is None or office.kind not in _PATTERNS:
-        return _OF_KIND.get(office.kind) if office.kind is not None else None
-    if role := _matches(office.kind, full_title(position), province):
+        return _ROLE_BY_UNIT_KIND.get(office.kind) if office.kind is not None else None
+    if role := _role_from_title(office.kind, full_title(position), province):
         return role
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
@@ -127,12 +129,12 @@ def roles_at(kind: UnitKind) -> list[str]:
 @lru_cache(maxsize=1024)
 def full_title(position: str) -> str:
     """Return a job title with abbreviations expanded and without its level."""
-    return in_full(tidy(without_level(tidy(position))))
+    return expand_abbreviations(tidy(without_level(tidy(position))))
 
 
-def _matches(kind: UnitKind, text: str, province: str) -> str | None:
+def _role_from_title(kind: UnitKind, text: str, province: str) -> str | None:
     """Return the role that a job title names, with or without the province's name."""
-    variants = {text, canonical(key_of(text, province))} if kind is UnitKind.PROVINCE else {text}
+    variants = {text, canonical(office_name_key(text, province))} if kind is UnitKind.PROVINCE else {text}
     role_by_name = next((role for role in roles_at(kind) if full_title(ROLES[role].name_th) in variants), None)
     return next(
         (role for role, pattern in _PATTERNS[kind] if any(pattern.fullmatch(variant) for variant in variants)),

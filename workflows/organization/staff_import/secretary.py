@@ -7,62 +7,72 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from workflows.organization.roles import group
-from workflows.organization.staff_import.people_matching import Someone
-from workflows.organization.staff_import.proposed_term import Change, Term
-from workflows.organization.staff_import.questions import NOBODY, Asked, Question
-from workflows.organization.staff_import.register_snapshot import Register
+from workflows.organization.staff_import.people_matching import ListedPerson
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
+from workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
+from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
 
 SECRETARY: Final = "secretary"
 """The key of the question."""
 SECRETARY_ROLE: Final = "province_committee"
-_LIKELY: Final = ("province_office_head", "deputy_governor", "province_strategy")
+_LIKELY_ROLES: Final = ("province_office_head", "deputy_governor", "province_strategy")
 """The roles whose holders are offered first, in this order."""
 
 
 def ask_for_secretary(
-    terms: Sequence[Term], register: Register, answers: Mapping[str, str], *, ending: Collection[int]
-) -> tuple[Question | None, Term | None]:
+    terms: Sequence[ProposedTerm], register: RegisterSnapshot, answers: Mapping[str, str], *, ending: Collection[int]
+) -> tuple[StaffImportQuestion | None, ProposedTerm | None]:
     """Return the question if the post would be vacant after the import, and the appointment that its answer makes.
 
     No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job.
     """
     position = group(SECRETARY_ROLE, register.province)
-    serving = _serving(terms, register, ending)
+    serving = _current_terms(terms, register, ending)
     if any(term.position == position for term in serving):
         return None, None
-    ranks = {group(role, register.province): rank for rank, role in enumerate(_LIKELY)}
-    offered: dict[str | int, tuple[str, Term]] = {}
+    ranks = {group(role, register.province): rank for rank, role in enumerate(_LIKELY_ROLES)}
+    offered: dict[str | int, tuple[str, ProposedTerm]] = {}
     for term in sorted(serving, key=lambda term: ranks.get(term.position, len(ranks))):
         person = term.who.person.id if term.who.person else id(term.who)
         if term.position != group("governor", register.province):  # the governor chairs the committee
             offered.setdefault(person, (f"line:{term.lines[0]}" if term.lines else f"person:{person}", term))
     candidates = dict(offered.values())
-    options = [*candidates, NOBODY]
+    options = [*candidates, LEAVE_VACANT]
     answer = answers[SECRETARY] if answers.get(SECRETARY) in options else ""
-    question = Question(key=SECRETARY, asked=Asked.SECRETARY, words=position, lines=(), options=options, answer=answer)
+    question = StaffImportQuestion(
+        key=SECRETARY, asked=QuestionKind.SECRETARY, words=position, lines=(), options=options, answer=answer
+    )
     if (job := candidates.get(answer)) is None:
         return question, None
     ends = (appointment.end for appointment in register.of_position.get(position, ()) if appointment.end)
     start = max((end for end in ends if register.today < end <= register.now), default=None)
-    return question, Term(
-        who=job.who, position=position, lines=[], start=start, end=job.end, title="", changes=(Change.NEW,)
+    return question, ProposedTerm(
+        who=job.who,
+        position=position,
+        lines=[],
+        start=start,
+        end=job.end,
+        title="",
+        changes=(AppointmentChangeKind.NEW,),
     )
 
 
-def _serving(terms: Sequence[Term], register: Register, ending: Collection[int]) -> Sequence[Term]:
+def _current_terms(
+    terms: Sequence[ProposedTerm], register: RegisterSnapshot, ending: Collection[int]
+) -> Sequence[ProposedTerm]:
     """Return today's terms after the import: the list's terms, and the provincial office's existing ones."""
     replaced = {existing.id for term in terms for existing in (term.known, term.gives_up) if existing} | {*ending}
     listed = {term.who.person.id: term.who for term in terms if term.who.person}
     all_terms = [*terms]
-    for role in (SECRETARY_ROLE, *_LIKELY):
+    for role in (SECRETARY_ROLE, *_LIKELY_ROLES):
         for existing in register.of_position.get(group(role, register.province), ()):
             if existing.id not in replaced:
                 person = register.people[existing.person]
-                holder = listed.get(person.id) or Someone(
+                holder = listed.get(person.id) or ListedPerson(
                     lines=[], key=person.key, offices=set(), name=person.name, person=person
                 )
                 all_terms.append(
-                    Term(
+                    ProposedTerm(
                         who=holder,
                         position=existing.position,
                         lines=[],
@@ -74,5 +84,5 @@ def _serving(terms: Sequence[Term], register: Register, ending: Collection[int])
     return [term for term in all_terms if _covers(term, register.now)]
 
 
-def _covers(term: Term, now: dt.datetime) -> bool:
+def _covers(term: ProposedTerm, now: dt.datetime) -> bool:
     return (term.start is None or term.start <= now) and (term.end is None or term.end > now)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.organization.staff_import.questions import Asked, Question
+from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 KEEP: Final = "keep"
@@ -25,7 +25,7 @@ def ask_spelling(
     answers: Mapping[str, str],
     *,
     is_corrected: bool | None = None,
-) -> Question:
+) -> StaffImportQuestion:
     """Return the question which value is right. The default is the list's, unless the register's was corrected.
 
     Args:
@@ -41,9 +41,9 @@ def ask_spelling(
     answer = answers.get(key, "")
     is_corrected = field_name in person.corrected if is_corrected is None else is_corrected
     default_answer = options[0] if is_corrected else options[1]
-    return Question(
+    return StaffImportQuestion(
         key=key,
-        asked=Asked.SPELLING,
+        asked=QuestionKind.SPELLING,
         words=person.name,
         lines=lines,
         options=options,
@@ -51,6 +51,6 @@ def ask_spelling(
     )
 
 
-def keeps_register(question: Question) -> bool:
+def keeps_register(question: StaffImportQuestion) -> bool:
     """Return whether the answer keeps the register's value."""
     return question.answer.startswith(f"{KEEP}:")

@@ -12,12 +12,12 @@ from workflows.core.calendar import moment_of
 from workflows.organization.positions.dates import last_day
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
-from workflows.organization.staff_import.people_matching import Someone
-from workflows.organization.staff_import.proposed_term import Change, Term, Terms
-from workflows.organization.staff_import.questions import LEAVE, Asked, Question
+from workflows.organization.staff_import.people_matching import ListedPerson
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
+from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import Reason, Why
-from workflows.organization.staff_import.register_snapshot import KnownTerm, Register
+from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from workflows.organization.staff_import.returning_staff import ask_for_returns
 from workflows.organization.staff_import.spellings import PLACE, ask_spelling, keeps_register
 from workflows.organization.structure.office_names import tidy
@@ -26,112 +26,118 @@ IN_TURN: Final = "in_turn"
 NO_END: Final = "no_end"
 UNTIL: Final = "until"
 """The prefix of the answer that confirms a date as the last day."""
-BETWEEN: Final = ", "
+JOB_SEPARATOR: Final = ", "
 """Separates two job titles that a person has in one office."""
 
 
 def find_terms(
     lines: Sequence[StaffLine],
-    people: Iterable[Someone],
+    people: Iterable[ListedPerson],
     positions: Mapping[int, str],
-    register: Register,
+    register: RegisterSnapshot,
     answers: Mapping[str, str],
-) -> Terms:
+) -> ProposedTerms:
     """Return the appointments that the list proposes, compared with the register."""
-    terms = Terms()
+    terms = ProposedTerms()
     for listed in people:
         by_position: dict[str, list[int]] = defaultdict(list)
         for number in listed.lines:
-            if number in positions and not _is_wrong(number, lines[number], register, terms):
+            if number in positions and not _reject_invalid_period(number, lines[number], register, terms):
                 by_position[positions[number]].append(number)
         for position, numbers in by_position.items():
-            terms.found += _terms_of(listed, position, numbers, lines, register.now)
-    for term in terms.found:
-        _find_known(term, register)
+            terms.appointments += _merge_lines_into_terms(listed, position, numbers, lines, register.now)
+    for term in terms.appointments:
+        _match_existing_appointment(term, register)
         term.start = term.known.start if term.known else term.start
-    for term in terms.found:
-        _keep_place(term, terms, register, answers)
+    for term in terms.appointments:
+        _ask_about_transfer(term, terms, register, answers)
         _ask_for_end(term, lines, terms, answers, register.now)
-    _sole(terms, register, answers)
+    _resolve_single_holder_positions(terms, register, answers)
     has_end_dates = any(line.end for line in lines)
-    for term in terms.found:
-        _compare(term, tells_ends=has_end_dates)
-        _keep_title(term, terms, answers)
-        _keep_end(term, terms, answers, register.now)
+    for term in terms.appointments:
+        _detect_changes(term, has_end_dates=has_end_dates)
+        _ask_about_title(term, terms, answers)
+        _ask_about_recorded_end(term, terms, answers, register.now)
     ask_for_returns(terms, register, answers)
-    for term in terms.found:
-        if Change.NEW in term.changes and term.start is None:
-            term.start = _first_moment(term, terms, register)
-    terms.found = [term for term in terms.found if term.lines[0] not in terms.wrong]
+    for term in terms.appointments:
+        if AppointmentChangeKind.NEW in term.changes and term.start is None:
+            term.start = _default_start(term, terms, register)
+    terms.appointments = [term for term in terms.appointments if term.lines[0] not in terms.wrong]
     return terms
 
 
-def _is_wrong(number: int, line: StaffLine, register: Register, terms: Terms) -> bool:
+def _reject_invalid_period(number: int, line: StaffLine, register: RegisterSnapshot, terms: ProposedTerms) -> bool:
     """Reject a line whose period is reversed, or is over and has no start. Return whether it is rejected."""
     if line.start and line.end and line.end < line.start:
-        terms.wrong[number] = Why(Reason.PERIOD, "to", line.end.isoformat())
-    elif line.start is None and line.end and _after(line.end) <= register.now:
-        terms.wrong[number] = Why(Reason.OVER, "to", line.end.isoformat())
+        terms.wrong[number] = LineIssue(StaffImportReason.PERIOD, "to", line.end.isoformat())
+    elif line.start is None and line.end and _end_of_day(line.end) <= register.now:
+        terms.wrong[number] = LineIssue(StaffImportReason.OVER, "to", line.end.isoformat())
     return number in terms.wrong
 
 
-def _after(day: dt.date) -> dt.datetime:
+def _end_of_day(day: dt.date) -> dt.datetime:
     """Return the moment at which a last day is over."""
     return moment_of(day + dt.timedelta(days=1), dt.time())
 
 
-def _terms_of(
-    listed: Someone, position: str, numbers: Sequence[int], lines: Sequence[StaffLine], now: dt.datetime
-) -> Iterator[Term]:
+def _merge_lines_into_terms(
+    listed: ListedPerson, position: str, numbers: Sequence[int], lines: Sequence[StaffLine], now: dt.datetime
+) -> Iterator[ProposedTerm]:
     """Yield one person's terms in one position. Overlapping lines are merged, except for a different future job."""
-    merged: list[Term] = []
+    merged: list[ProposedTerm] = []
     earliest = dt.date.min
     allows_several_holders = not role_of(split_group(position)[0]).sole
     for number in sorted(numbers, key=lambda number: (lines[number].start or earliest, number)):
         line = lines[number]
         start = moment_of(line.start, dt.time()) if line.start else None
-        end = _after(line.end) if line.end else None
+        end = _end_of_day(line.end) if line.end else None
         job = " ".join((line.position or "").split())
         previous = merged[-1] if merged else None
         starts_in_future = (
             start is not None and start > now and (previous is None or previous.start is None or previous.start < start)
         )
-        if allows_several_holders and previous and starts_in_future and _is_another(job, previous.title):
+        if allows_several_holders and previous and starts_in_future and _is_different_job(job, previous.title):
             previous.end = min(filter(None, (previous.end, start)))
         if previous is None or (previous.end is not None and start is not None and previous.end <= start):
-            merged.append(Term(who=listed, position=position, lines=[number], start=start, end=end, title=job))
+            merged.append(ProposedTerm(who=listed, position=position, lines=[number], start=start, end=end, title=job))
             continue
         previous.lines.append(number)
         previous.start = previous.start or start
         previous.end = max(previous.end, end) if previous.end and end else None
-        if _is_another(job, previous.title):
-            previous.title = BETWEEN.join(filter(None, (previous.title, job)))
+        if _is_different_job(job, previous.title):
+            previous.title = JOB_SEPARATOR.join(filter(None, (previous.title, job)))
     yield from merged
 
 
-def _sole(terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
+def _resolve_single_holder_positions(
+    terms: ProposedTerms, register: RegisterSnapshot, answers: Mapping[str, str]
+) -> None:
     """Ask who holds each single-holder position for which the list and the register name several people."""
-    claims: dict[str, list[Term]] = defaultdict(list)
-    for term in terms.found:
+    claims: dict[str, list[ProposedTerm]] = defaultdict(list)
+    for term in terms.appointments:
         if role_of(split_group(term.position)[0]).sole:
             if term.known and term.end is None and term.known.end and term.known.end > register.now:
                 term.end = term.known.end  # a successor is known already
             claims[term.position].append(term)
     for position, claimed in claims.items():
-        _settle(position, claimed, terms, register, answers)
+        _resolve_holder_conflict(position, claimed, terms, register, answers)
 
 
-def _settle(
-    position: str, claimed: Sequence[Term], terms: Terms, register: Register, answers: Mapping[str, str]
+def _resolve_holder_conflict(
+    position: str,
+    claimed: Sequence[ProposedTerm],
+    terms: ProposedTerms,
+    register: RegisterSnapshot,
+    answers: Mapping[str, str],
 ) -> None:
     """Ask who holds a single-holder position if its terms overlap, and apply the answer."""
     matched_ids = {term.known.id for term in claimed if term.known}
     conflicting = [
         other
         for other in register.of_position.get(position, ())
-        if other.id not in matched_ids and any(_is_in_the_way(other, term, register.now) for term in claimed)
+        if other.id not in matched_ids and any(_conflicts_with(other, term, register.now) for term in claimed)
     ]
-    timeline: list[Term | KnownTerm] = sorted(
+    timeline: list[ProposedTerm | KnownTerm] = sorted(
         [*conflicting, *claimed], key=lambda tenure: tenure.start or register.today
     )
     starts = [tenure.start or register.today for tenure in timeline]
@@ -143,9 +149,9 @@ def _settle(
     numbers = [number for term in claimed for number in term.lines]
     held_by = [other.person for other in conflicting]
     terms.questions.append(
-        Question(
+        StaffImportQuestion(
             key=key,
-            asked=Asked.HOLDER,
+            asked=QuestionKind.HOLDER,
             words=position,
             lines=numbers,
             options=[*options, LEAVE],
@@ -154,54 +160,58 @@ def _settle(
         )
     )
     if answer not in options:
-        reason = Reason.LEFT_OUT if answer == LEAVE else Reason.OPEN
-        terms.wrong.update(dict.fromkeys(numbers, Why(reason, "position", position)))
+        reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
+        terms.wrong.update(dict.fromkeys(numbers, LineIssue(reason, "position", position)))
     elif answer == IN_TURN:
         for tenure, successor in pairwise(timeline):
-            _hand_over(tenure, successor, terms, successor.start or register.today)
+            _end_term_at_succession(tenure, successor, terms, successor.start or register.today)
     else:
         chosen = next(term for term in claimed if answer == f"line:{term.lines[0]}")
         other_lines = [number for term in claimed if term is not chosen for number in term.lines]
-        terms.wrong.update(dict.fromkeys(other_lines, Why(Reason.ALONE, "position", position, chosen.lines[0])))
+        terms.wrong.update(
+            dict.fromkeys(other_lines, LineIssue(StaffImportReason.ALONE, "position", position, chosen.lines[0]))
+        )
         chosen_id = chosen.who.person.id if chosen.who.person else ""
         for other in register.of_position.get(position, ()):
             if other.person == chosen_id or not other.meets(chosen.start or register.today, chosen.end):
                 continue
             if chosen.end and chosen.end <= register.now:  # An import does not rewrite the past.
-                terms.wrong.update(dict.fromkeys(chosen.lines, Why(Reason.HELD, "position", position)))
+                terms.wrong.update(dict.fromkeys(chosen.lines, LineIssue(StaffImportReason.HELD, "position", position)))
                 return
             if other.start > max(chosen.start or register.now, register.now):
                 chosen.end = min(chosen.end or other.start, other.start)  # A future appointment is kept.
                 continue
             if chosen.start and other.start <= register.now and chosen.start <= other.start:
                 chosen.start = None  # Both cannot have held the position, so the chosen person starts today.
-            _hand_over(other, chosen, terms, max(other.start, chosen.start or register.today))
+            _end_term_at_succession(other, chosen, terms, max(other.start, chosen.start or register.today))
 
 
-def _is_in_the_way(other: KnownTerm, term: Term, now: dt.datetime) -> bool:
+def _conflicts_with(other: KnownTerm, term: ProposedTerm, now: dt.datetime) -> bool:
     is_own = term.who.person is not None and term.who.person.id == other.person
     return not is_own and other.meets(term.start or now, term.end)
 
 
-def _hand_over(outgoing: Term | KnownTerm, incoming: Term | KnownTerm, terms: Terms, moment: dt.datetime) -> None:
+def _end_term_at_succession(
+    outgoing: ProposedTerm | KnownTerm, incoming: ProposedTerm | KnownTerm, terms: ProposedTerms, moment: dt.datetime
+) -> None:
     """End one person's term at the moment when the next person's begins."""
-    if isinstance(outgoing, Term):
+    if isinstance(outgoing, ProposedTerm):
         outgoing.end = min(outgoing.end or moment, moment)
         predecessor = outgoing.known
     else:
         predecessor = outgoing
         if outgoing.end is None or outgoing.end > moment:
             terms.ended[outgoing.id] = moment
-    if isinstance(incoming, Term):
+    if isinstance(incoming, ProposedTerm):
         incoming.follows = predecessor
 
 
-def _is_another(job: str, title: str) -> bool:
+def _is_different_job(job: str, title: str) -> bool:
     """Return whether a job is not among the jobs that a combined title lists."""
-    return bool(job) and tidy(job) not in map(tidy, title.split(BETWEEN))
+    return bool(job) and tidy(job) not in map(tidy, title.split(JOB_SEPARATOR))
 
 
-def _find_known(term: Term, register: Register) -> None:
+def _match_existing_appointment(term: ProposedTerm, register: RegisterSnapshot) -> None:
     """Match a term to an appointment in the register. Among several, choose the one in the listed period."""
     person = term.who.person
     now = register.now
@@ -215,7 +225,7 @@ def _find_known(term: Term, register: Register) -> None:
     )
     overlapping = [existing for existing in appointments if existing.meets(term.start or now, term.end)]
     if term.start and term.start > now:
-        _find_coming(term, overlapping, now)
+        _match_future_appointment(term, overlapping, now)
         return
     listed_end = term.end
     cutoff = term.end if term.end and term.end <= now else now
@@ -225,7 +235,7 @@ def _find_known(term: Term, register: Register) -> None:
             (existing for existing in reversed(appointments) if existing.was_ended and existing.start <= cutoff), None
         )
     later = next((existing for existing in appointments if existing.start > cutoff), None)
-    if later and term.known is None and term.start is None and not _is_another(term.title, later.title):
+    if later and term.known is None and term.start is None and not _is_different_job(term.title, later.title):
         term.known = later
     elif later and (listed_end is None or listed_end > later.start):
         term.end = later.start
@@ -234,11 +244,13 @@ def _find_known(term: Term, register: Register) -> None:
         term.end = term.known.end  # A list without a last day does not remove the recorded one.
 
 
-def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[str, str]) -> None:
+def _ask_about_transfer(
+    term: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot, answers: Mapping[str, str]
+) -> None:
     """Ask which position is right if the register records a transfer but the list has the old position."""
     person = term.who.person
     now = register.now
-    if person is None or (term.known and term.known.goes_on(now)) or (term.end and term.end <= now):
+    if person is None or (term.known and term.known.is_unexpired(now)) or (term.end and term.end <= now):
         return
     appointments = register.of_person.get(person.id, ())
     old_ends = [
@@ -246,11 +258,11 @@ def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[s
         for existing in appointments
         if existing.position == term.position and existing.was_ended and existing.end
     ]
-    listed_positions = {other.position for other in terms.found if other.who is term.who}
+    listed_positions = {other.position for other in terms.appointments if other.who is term.who}
     later_appointments = [
         existing
         for existing in appointments
-        if existing.goes_on(now)
+        if existing.is_unexpired(now)
         and existing.position not in listed_positions
         and split_group(existing.position)[1] in register.offices
         and old_ends
@@ -276,13 +288,13 @@ def _keep_place(term: Term, terms: Terms, register: Register, answers: Mapping[s
 
 
 def _ask_for_end(
-    term: Term, lines: Sequence[StaffLine], terms: Terms, answers: Mapping[str, str], now: dt.datetime
+    term: ProposedTerm, lines: Sequence[StaffLine], terms: ProposedTerms, answers: Mapping[str, str], now: dt.datetime
 ) -> None:
     """Ask whether the date in a remark is the last day. Without an answer, the line is imported without that end."""
     for number in term.lines:
         remark = remark_of(lines[number])
         day = last_day_in(remark)
-        if day is None or lines[number].end or _after(day) <= max(now, term.start or now):
+        if day is None or lines[number].end or _end_of_day(day) <= max(now, term.start or now):
             continue
         if term.known and last_day(term.known.end) == day:
             continue
@@ -291,9 +303,9 @@ def _ask_for_end(
         answer = answers.get(key, "")
         subject = f"{term.who.name}: {remark}"
         terms.questions.append(
-            Question(
+            StaffImportQuestion(
                 key=key,
-                asked=Asked.REMARK,
+                asked=QuestionKind.REMARK,
                 words=subject,
                 lines=[number],
                 options=options,
@@ -301,48 +313,60 @@ def _ask_for_end(
             )
         )
         if answer == options[0]:
-            term.end = _after(day)
+            term.end = _end_of_day(day)
 
 
-def _find_coming(term: Term, overlapping: Sequence[KnownTerm], now: dt.datetime) -> None:
+def _match_future_appointment(term: ProposedTerm, overlapping: Sequence[KnownTerm], now: dt.datetime) -> None:
     """Match a future term to the register. A different job from that day on becomes a separate appointment."""
     term.known = next((existing for existing in overlapping if existing.start > now), None) or next(
         iter(overlapping), None
     )
     allows_several_holders = not role_of(split_group(term.position)[0]).sole
-    if term.known and term.known.start <= now and allows_several_holders and _is_another(term.title, term.known.title):
+    if (
+        term.known
+        and term.known.start <= now
+        and allows_several_holders
+        and _is_different_job(term.title, term.known.title)
+    ):
         term.gives_up = term.known
         term.follows = term.known
         term.known = None
 
 
-def _compare(term: Term, *, tells_ends: bool) -> None:
+def _detect_changes(term: ProposedTerm, *, has_end_dates: bool) -> None:
     """Record how a term differs from the register."""
     existing = term.known
     if existing is None:
-        term.changes = (Change.NEW,)
+        term.changes = (AppointmentChangeKind.NEW,)
         return
     changes = []
-    if last_day(term.end) != last_day(existing.end) and (term.end or tells_ends or existing.was_ended):
+    if last_day(term.end) != last_day(existing.end) and (term.end or has_end_dates or existing.was_ended):
         shorter = existing.end is None or (term.end is not None and term.end < existing.end)
-        changes.append(Change.ENDS if shorter else Change.GOES_ON)
+        changes.append(AppointmentChangeKind.ENDS if shorter else AppointmentChangeKind.GOES_ON)
     if term.title and tidy(term.title) != tidy(existing.title):
-        changes.append(Change.TITLE)
+        changes.append(AppointmentChangeKind.TITLE)
     term.changes = tuple(changes)
 
 
-def _keep_title(term: Term, terms: Terms, answers: Mapping[str, str]) -> None:
+def _ask_about_title(term: ProposedTerm, terms: ProposedTerms, answers: Mapping[str, str]) -> None:
     """Ask which job title is right if the register's title was corrected manually."""
     person = term.who.person
-    if person is None or term.known is None or Change.TITLE not in term.changes or "title" not in person.corrected:
+    if (
+        person is None
+        or term.known is None
+        or AppointmentChangeKind.TITLE not in term.changes
+        or "title" not in person.corrected
+    ):
         return
     question = ask_spelling(person, "title", tuple(term.lines), (term.known.title, term.title), answers)
     terms.questions.append(question)
     if keeps_register(question):
-        term.changes = tuple(change for change in term.changes if change is not Change.TITLE)
+        term.changes = tuple(change for change in term.changes if change is not AppointmentChangeKind.TITLE)
 
 
-def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.datetime) -> None:
+def _ask_about_recorded_end(
+    term: ProposedTerm, terms: ProposedTerms, answers: Mapping[str, str], now: dt.datetime
+) -> None:
     """Ask which future last day is right if somebody recorded a different one than the list has.
 
     The list's date is used without asking if the list says what comes next, or who succeeds the person.
@@ -350,9 +374,16 @@ def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.date
     person = term.who.person
     existing = term.known
     is_over = existing is not None and existing.end is not None and existing.end <= now
-    if person is None or existing is None or is_over or not {Change.ENDS, Change.GOES_ON} & set(term.changes):
+    if (
+        person is None
+        or existing is None
+        or is_over
+        or not {AppointmentChangeKind.ENDS, AppointmentChangeKind.GOES_ON} & set(term.changes)
+    ):
         return
-    has_further_term = sum(other.who is term.who and other.position == term.position for other in terms.found) > 1
+    has_further_term = (
+        sum(other.who is term.who and other.position == term.position for other in terms.appointments) > 1
+    )
     was_set_manually = "valid_to" in person.corrected or (existing.was_ended and existing.end is not None)
     if has_further_term or not was_set_manually or role_of(split_group(term.position)[0]).sole:
         return
@@ -361,10 +392,10 @@ def _keep_end(term: Term, terms: Terms, answers: Mapping[str, str], now: dt.date
     terms.questions.append(question)
     if keeps_register(question):
         term.end = existing.end
-        term.changes = tuple(change for change in term.changes if change is Change.TITLE)
+        term.changes = tuple(change for change in term.changes if change is AppointmentChangeKind.TITLE)
 
 
-def _first_moment(term: Term, terms: Terms, register: Register) -> dt.datetime:
+def _default_start(term: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot) -> dt.datetime:
     """Return the start of a term without a start date: the start of today, or when the position became free today."""
     person = term.who.person
     sole = role_of(split_group(term.position)[0]).sole

@@ -15,8 +15,8 @@ from workflows.organization.authority import administers
 from workflows.organization.models import Position, RoleName
 from workflows.organization.positions.role_names import check_unused, role_names
 from workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.units import renew_names, units_of_kind
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.units import invalidate_name_caches, units_of_kind
 
 MAX_ROLE_NAME: Final = 120
 
@@ -47,8 +47,8 @@ def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, a
             raise RoleInvalid(f"Expected a name of 1 to {MAX_ROLE_NAME} characters without braces.", field=field)
     if level not in ADDED_LEVELS:
         raise RoleInvalid(f"Expected one of the levels {', '.join(ADDED_LEVELS)}, but got {level!r}.", field="level")
-    take_turns(session)
-    renew_names(session)
+    lock_administration(session)
+    invalidate_name_caches(session)
     check_unused(session, names)
     existing_roles = role_names(session).roles
     codes = (

@@ -11,25 +11,25 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.directory.staff import people_named
 from workflows.organization.directory.vacancies import vacant_among
 from workflows.organization.errors import OrderRefused
-from workflows.organization.models import Holding, covers
-from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.models import PositionAppointment, covers
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import (
     appoint,
-    end_holding,
-    get_holding,
+    end_appointment,
+    get_appointment,
     register_person,
 )
-from workflows.organization.positions.dates import begins, ends
-from workflows.organization.positions.start_times import first_moment
-from workflows.organization.positions.successions import succeed
+from workflows.organization.positions.dates import end_of_day, start_of_day
+from workflows.organization.positions.start_times import earliest_start_on
+from workflows.organization.positions.successions import appoint_successor
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.people import shared_address, validate_email
+from workflows.organization.staffing.people import shared_email_differences, validate_email
 from workflows.organization.staffing.preview import StaffingCommand, label, register_differences
 from workflows.organization.staffing.rules import StaffingRules
 
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Appointed:
+class AppointmentResult:
     """The result of an appointment."""
 
     person: str
@@ -48,7 +48,7 @@ class Appointed:
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
+class AppointmentCandidate:
     """Somebody in the register or, if `person` is empty, a new person."""
 
     person: str = ""
@@ -58,7 +58,7 @@ class Candidate:
 
 
 @dataclass(frozen=True, slots=True)
-class AppointPerson(StaffingCommand[Appointed]):
+class AppointPerson(StaffingCommand[AppointmentResult]):
     """Appoint somebody who is in the register."""
 
     kind: ClassVar[str] = "appoint_person"
@@ -83,16 +83,16 @@ class AppointPerson(StaffingCommand[Appointed]):
         return self.position, self.person
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Appointed:
-        return Appointed(self.person, _appoint(uow, self, self.person))
+    def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
+        return AppointmentResult(self.person, _appoint(uow, self, self.person))
 
 
 @dataclass(frozen=True, slots=True)
-class _CandidateCommand(StaffingCommand[Appointed]):
+class _CandidateCommand(StaffingCommand[AppointmentResult]):
     """Gives a position to somebody who may be new, or who may leave other positions for it."""
 
     position: str
-    candidate: Candidate
+    candidate: AppointmentCandidate
     start: dt.date
     reason: str = ""  # required if a term ends
     title: str = ""
@@ -102,36 +102,42 @@ class _CandidateCommand(StaffingCommand[Appointed]):
         validate_email(self.candidate.email)
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         rows = register_differences(uow, self.apply)
         if self.candidate.person:
             return rows
         # Listing these also outdates the request if somebody else adds the same person meanwhile.
         namesakes = sorted({namesake.person for namesake in people_named(uow.session, self.candidate.name, uow.now)})
         rows += [
-            Difference((label("same_name"),), (), (Value("person_with_positions", person_id),))
+            ApprovalDifference((label("same_name"),), (), (CodedValue("person_with_positions", person_id),))
             for person_id in namesakes
         ]
-        return [*rows, *shared_address(uow, self.candidate.email)]
+        return [*rows, *shared_email_differences(uow, self.candidate.email)]
 
-    def _leaving(self, uow: UnitOfWork) -> tuple[list[Holding], list[str]]:
+    def _appointments_to_leave(self, uow: UnitOfWork) -> tuple[list[PositionAppointment], list[str]]:
         """Return the candidate's terms that end, and the positions that continue because the actor may not end them."""
         if not self.candidate.leaves_positions:
             return [], []
-        query = select(Holding).where(
-            Holding.person_id == self.candidate.person, covers(Holding, max(begins(self.start), uow.now))
+        query = select(PositionAppointment).where(
+            PositionAppointment.person_id == self.candidate.person,
+            covers(PositionAppointment, max(start_of_day(self.start), uow.now)),
         )
-        appointments = uow.session.scalars(query.order_by(Holding.id)).all()
+        appointments = uow.session.scalars(query.order_by(PositionAppointment.id)).all()
         may_change = StaffingRules(uow).may_change
         return [appointment for appointment in appointments if may_change(appointment)], [
             appointment.position for appointment in appointments if not may_change(appointment)
         ]
 
-    def _prepare(self, uow: UnitOfWork, leaving: Sequence[Holding]) -> str:
+    def _prepare(self, uow: UnitOfWork, leaving: Sequence[PositionAppointment]) -> str:
         """End the candidate's terms or register the new person, and return their id."""
         for appointment in leaving:
-            end_holding(
-                uow.session, appointment.id, end=begins(self.start), reason=self.reason, actor=uow.actor, now=uow.now
+            end_appointment(
+                uow.session,
+                appointment.id,
+                end=start_of_day(self.start),
+                reason=self.reason,
+                actor=uow.actor,
+                now=uow.now,
             )
         return self.candidate.person or register_person(uow.session, self.candidate.name, email=self.candidate.email).id
 
@@ -151,7 +157,7 @@ class AddMember(_CandidateCommand):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        ending_positions = [appointment.position for appointment in self._leaving(uow)[0]]
+        ending_positions = [appointment.position for appointment in self._appointments_to_leave(uow)[0]]
         return StaffingRules(uow).actions(
             begins=[self.position], ends=ending_positions or None, gaining=[self.candidate.person]
         )
@@ -161,10 +167,10 @@ class AddMember(_CandidateCommand):
         return self.position, self.candidate.person
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Appointed:
-        leaving, retained_positions = self._leaving(uow)
+    def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
+        leaving, retained_positions = self._appointments_to_leave(uow)
         person = self._prepare(uow, leaving)
-        return Appointed(person, _appoint(uow, self, person), retained_positions)
+        return AppointmentResult(person, _appoint(uow, self, person), retained_positions)
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,28 +185,28 @@ class NameSuccessor(_CandidateCommand):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
-        rules.require(*(rules.may_staff(position) for position, _after in self._places(uow.session)))
+        rules.require(*(rules.may_staff(position) for position, _after in self._successions(uow.session)))
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        successions = self._places(uow.session)
-        ending = [appointment.position for appointment in self._leaving(uow)[0]]
+        successions = self._successions(uow.session)
+        ending = [appointment.position for appointment in self._appointments_to_leave(uow)[0]]
         ending += [position for position, after in successions if after is not None or self._replaces_sole_holder(uow)]
         starting = [position for position, _after in successions]
         return StaffingRules(uow).actions(begins=starting, ends=ending or None, gaining=[self.candidate.person])
 
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
-        replaced = [get_holding(session, self.after).person_id] if self.after else []
+        replaced = [get_appointment(session, self.after).person_id] if self.after else []
         return self.position, self.candidate.person, *replaced
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Appointed:
-        leaving, retained_positions = self._leaving(uow)
+    def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
+        leaving, retained_positions = self._appointments_to_leave(uow)
         person = self._prepare(uow, leaving)
-        start = begins(self.start)
-        for position, after in self._places(uow.session):
-            succeed(
+        start = start_of_day(self.start)
+        for position, after in self._successions(uow.session):
+            appoint_successor(
                 uow.session,
                 position,
                 person,
@@ -214,22 +220,24 @@ class NameSuccessor(_CandidateCommand):
         vacated = vacant_among(
             uow.session, [appointment.position for appointment in leaving], max(start, uow.now), ahead=True
         )
-        return Appointed(person, start, retained_positions, sorted(vacated))
+        return AppointmentResult(person, start, retained_positions, sorted(vacated))
 
-    def _places(self, session: Session) -> list[tuple[str, int | None]]:
+    def _successions(self, session: Session) -> list[tuple[str, int | None]]:
         """Return each position that the successor takes over, with the id of the appointment that ends there."""
         return [
             (self.position, self.after),
-            *((get_holding(session, appointment_id).position, appointment_id) for appointment_id in self.also),
+            *((get_appointment(session, appointment_id).position, appointment_id) for appointment_id in self.also),
         ]
 
     def _replaces_sole_holder(self, uow: UnitOfWork) -> bool:
-        holders = select(Holding.id).where(Holding.position == self.position, covers(Holding, begins(self.start)))
+        holders = select(PositionAppointment.id).where(
+            PositionAppointment.position == self.position, covers(PositionAppointment, start_of_day(self.start))
+        )
         return role_of(split_group(self.position)[0]).sole and uow.session.scalar(holders.limit(1)) is not None
 
 
 @dataclass(frozen=True, slots=True)
-class IssueActingOrder(StaffingCommand[Appointed]):
+class IssueActingOrder(StaffingCommand[AppointmentResult]):
     """Issue a numbered order that lets a person act in a position."""
 
     kind: ClassVar[str] = "issue_acting_order"
@@ -259,15 +267,15 @@ class IssueActingOrder(StaffingCommand[Appointed]):
         return self.position, self.person
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         rows = register_differences(uow, self.apply)
         plans = barred_among(uow.session, self.position, [self.person]).values()
-        return [*rows, *(Difference((label("cannot_sign"),), (), (text(plan),)) for plan in plans)]
+        return [*rows, *(ApprovalDifference((label("cannot_sign"),), (), (text(plan),)) for plan in plans)]
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Appointed:
-        start = first_moment(uow.session, self.position, self.person, begins(self.start))
-        order = make_order(
+    def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
+        start = earliest_start_on(uow.session, self.position, self.person, start_of_day(self.start))
+        order = issue_acting_order(
             uow.session,
             self.person,
             self.position,
@@ -275,22 +283,22 @@ class IssueActingOrder(StaffingCommand[Appointed]):
             number=self.number,
             dated=self.dated,
             start=start,
-            end=ends(self.end) if self.end else None,
+            end=end_of_day(self.end) if self.end else None,
             actor=uow.actor,
             now=uow.now,
         )
         STAFF_NOTIFIER.get().order_issued(uow.session, order, now=uow.now)
-        return Appointed(self.person, start)
+        return AppointmentResult(self.person, start)
 
 
 def _appoint(uow: UnitOfWork, command: AppointPerson | AddMember, person: str) -> dt.datetime:
-    start = first_moment(uow.session, command.position, person, begins(command.start))
+    start = earliest_start_on(uow.session, command.position, person, start_of_day(command.start))
     appoint(
         uow.session,
         person,
         command.position,
         start=start,
-        end=ends(command.end) if command.end else None,
+        end=end_of_day(command.end) if command.end else None,
         title=command.title,
         actor=uow.actor,
         now=uow.now,

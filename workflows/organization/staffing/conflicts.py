@@ -19,11 +19,13 @@ class ChangedMeanwhile(DomainError):
 
     code: ClassVar[str] = "changed_meanwhile"
 
-    def __init__(self, theirs: Mapping[str, object], changed_by: ChangedBy, mine: frozenset[str] = frozenset()) -> None:
-        super().__init__(fields=sorted(mine & theirs.keys()))
-        self.theirs = theirs  # the present values that differ from those shown
-        self.authors = {field: changed_by(field) for field in theirs}
-        self.mine = mine  # the fields that the editor changed
+    def __init__(
+        self, changed_by_others: Mapping[str, object], changed_by: ChangedBy, edited: frozenset[str] = frozenset()
+    ) -> None:
+        super().__init__(fields=sorted(edited & changed_by_others.keys()))
+        self.theirs = changed_by_others  # the present values that differ from those shown
+        self.authors = {field: changed_by(field) for field in changed_by_others}
+        self.mine = edited  # the fields that the editor changed
 
 
 def edited_fields(
@@ -34,23 +36,30 @@ def edited_fields(
     Raises:
         ChangedMeanwhile: Somebody else has given one of these fields a different value.
     """
-    edited = frozenset(key for key in present if plain(typed.get(key)) != shown.get(key, plain(present[key])))
+    edited = frozenset(
+        key for key in present if comparable_text(typed.get(key)) != shown.get(key, comparable_text(present[key]))
+    )
     changed_by_others = _changed_since(present, shown)
-    if any(plain(typed.get(key)) != plain(changed_by_others[key]) for key in edited & changed_by_others.keys()):
+    if any(
+        comparable_text(typed.get(key)) != comparable_text(changed_by_others[key])
+        for key in edited & changed_by_others.keys()
+    ):
         raise ChangedMeanwhile(changed_by_others, changed_by, edited)
     return edited
 
 
-def ensure_as_shown(present: Mapping[str, object], shown: Mapping[str, str], changed_by: ChangedBy) -> None:
+def ensure_values_unchanged(present: Mapping[str, object], shown: Mapping[str, str], changed_by: ChangedBy) -> None:
     """Raise `ChangedMeanwhile` if any value differs from the one that was shown."""
     if changed_by_others := _changed_since(present, shown):
         raise ChangedMeanwhile(changed_by_others, changed_by)
 
 
-def plain(value: object) -> str:
+def comparable_text(value: object) -> str:
     """Return a value in the form in which shown values are stored and compared."""
     return "" if value is None or value is False else " ".join(str(value).split())
 
 
 def _changed_since(present: Mapping[str, object], shown: Mapping[str, str]) -> dict[str, object]:
-    return {key: value for key, value in present.items() if shown.get(key, plain(value)) != plain(value)}
+    return {
+        key: value for key, value in present.items() if shown.get(key, comparable_text(value)) != comparable_text(value)
+    }

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 from sqlalchemy.orm import Session
 
 from workflows.core.hooks import Hook
-from workflows.organization.delegation.dependent_terms import Tell
-from workflows.organization.models import Absence, ActingOrder, Holding, Person
+from workflows.organization.delegation.dependent_terms import NotifyOfNewEnd
+from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -24,7 +24,7 @@ class _ActingEnded(Protocol):
 
 
 class _Dismissed(Protocol):
-    def __call__(self, uow: UnitOfWork, appointment: Holding, /, *, approver: str) -> None: ...
+    def __call__(self, uow: UnitOfWork, appointment: PositionAppointment, /, *, approver: str) -> None: ...
 
 
 class _ServiceChanged(Protocol):
@@ -36,7 +36,7 @@ class StaffNotifier(NamedTuple):
 
     order_issued: _OrderIssued
     acting_ended: _ActingEnded  # Somebody has ended or cancelled an acting order or an absence.
-    acting_end_moved: Tell  # The substitute's own term has moved the end of an acting order or an absence.
+    acting_end_moved: NotifyOfNewEnd  # The substitute's own term has moved the end of an acting order or an absence.
     dismissed: _Dismissed
     service_changed: _ServiceChanged  # A departure has been recorded or undone.
 

@@ -16,25 +16,25 @@ from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
 from workflows.organization.approvals.change_queries import approver_of
 from workflows.organization.approvals.commands import require_valid
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.directory.shared_emails import EMAIL_ADDRESS, others_at
-from workflows.organization.models import Holding, Person
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.directory.shared_emails import EMAIL_ADDRESS, others_with_email
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import (
-    address_of,
     correct_person,
     get_person,
-    leave,
+    normalize_email,
+    record_departure,
 )
 from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.positions.dates import ends, last_day
+from workflows.organization.positions.dates import end_of_day, last_day
 from workflows.organization.positions.reversals import (
-    take_back_leave,
+    undo_departure,
 )
 from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_as_shown
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_values_unchanged
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
 from workflows.organization.staffing.preview import Result, StaffingCommand, label, register_differences
-from workflows.organization.staffing.rules import StaffingRules, open_holdings
+from workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -52,8 +52,12 @@ def departure_fields(person: Person) -> dict[str, object]:
 
 def departure_changed_by(session: Session, person: Person, _field: str) -> str | None:
     """Return who recorded a person's last day."""
-    ended = select(Holding.ended_by).where(Holding.person_id == person.id, Holding.valid_to == person.left_at)
-    return session.scalars(ended.where(Holding.ended_by.is_not(None)).order_by(Holding.id)).first()
+    ended = select(PositionAppointment.ended_by).where(
+        PositionAppointment.person_id == person.id, PositionAppointment.valid_to == person.left_at
+    )
+    return session.scalars(
+        ended.where(PositionAppointment.ended_by.is_not(None)).order_by(PositionAppointment.id)
+    ).first()
 
 
 def leaves_tonight(person: Person, now: dt.datetime) -> bool:
@@ -66,10 +70,10 @@ def validate_email(email: str) -> None:
     require_valid(email=not email.strip() or EMAIL_ADDRESS.fullmatch(email.strip()))
 
 
-def shared_address(uow: UnitOfWork, email: str, person: str = "") -> list[Difference]:
+def shared_email_differences(uow: UnitOfWork, email: str, person: str = "") -> list[ApprovalDifference]:
     """Return a row that shows the approver who else uses an email address."""
-    others = others_at(uow.session, email, uow.now, without=person) if email else ()
-    return [Difference((label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
+    others = others_with_email(uow.session, email, uow.now, without=person) if email else ()
+    return [ApprovalDifference((label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +86,7 @@ class _PersonCommand(StaffingCommand[Result]):
 
 
 @dataclass(frozen=True, slots=True)
-class Corrected:
+class PersonCorrectionResult:
     """The fields and accounts that correcting a person changed."""
 
     name: bool
@@ -91,7 +95,7 @@ class Corrected:
 
 
 @dataclass(frozen=True, slots=True)
-class CorrectPerson(_PersonCommand[Corrected]):
+class CorrectPerson(_PersonCommand[PersonCorrectionResult]):
     """Correct a name and an email address."""
 
     kind: ClassVar[str] = "correct_person"
@@ -120,12 +124,12 @@ class CorrectPerson(_PersonCommand[Corrected]):
         ]
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        shared = shared_address(uow, self._changes(uow.session).get("email", ""), self.person)
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        shared = shared_email_differences(uow, self._changes(uow.session).get("email", ""), self.person)
         return [*register_differences(uow, self.apply), *shared]
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Corrected:
+    def apply(self, uow: UnitOfWork, /) -> PersonCorrectionResult:
         person = get_person(uow.session, self.person)
         changes = self._changes(uow.session)
         correct_person(
@@ -140,11 +144,11 @@ class CorrectPerson(_PersonCommand[Corrected]):
         renamed = [person.id] if "name" in changes else []
         readdressed = [person.id] if "email" in changes else []
         accounts = update_accounts(uow, renamed=renamed, readdressed=readdressed)
-        return Corrected(bool(renamed), bool(readdressed), accounts)
+        return PersonCorrectionResult(bool(renamed), bool(readdressed), accounts)
 
     def _changes(self, session: Session) -> dict[str, str]:
         person = get_person(session, self.person)
-        typed = {"name": tidy(self.name), "email": address_of(self.email) or ""}
+        typed = {"name": tidy(self.name), "email": normalize_email(self.email) or ""}
         present = person_fields(person)
         edited = edited_fields(typed, present, self.shown, partial(last_corrected_by, session, person))
         return {name: typed[name] for name in edited if typed[name] != present[name]}
@@ -166,10 +170,10 @@ class RecordDeparture(_PersonCommand[None]):
         rules = StaffingRules(uow)
         person = rules.lock_person(self.person)
         changed_by = partial(departure_changed_by, uow.session, person)
-        if person.left_at is not None and not open_holdings(uow, person.id):
+        if person.left_at is not None and not unexpired_appointments(uow, person.id):
             raise ChangedMeanwhile(departure_fields(person), changed_by)
         rules.require(rules.may_record_departure(person))
-        ensure_as_shown(departure_fields(person), self.shown, changed_by)
+        ensure_values_unchanged(departure_fields(person), self.shown, changed_by)
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -177,7 +181,9 @@ class RecordDeparture(_PersonCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        leave(uow.session, self.person, at=ends(self.end), reason=self.reason, actor=uow.actor, now=uow.now)
+        record_departure(
+            uow.session, self.person, at=end_of_day(self.end), reason=self.reason, actor=uow.actor, now=uow.now
+        )
         STAFF_NOTIFIER.get().service_changed(
             uow, get_person(uow.session, self.person), approver=approver_of(uow.session), reason=self.reason
         )
@@ -205,9 +211,14 @@ class EndLastDay(_PersonCommand[bool]):
         if not leaves_tonight(get_person(uow.session, self.person), uow.now):
             return False
         reason = next(
-            (appointment.end_reason for appointment in open_holdings(uow, self.person) if appointment.end_reason), "–"
+            (
+                appointment.end_reason
+                for appointment in unexpired_appointments(uow, self.person)
+                if appointment.end_reason
+            ),
+            "–",
         )
-        leave(uow.session, self.person, at=uow.now, reason=reason, actor=uow.actor, now=uow.now)
+        record_departure(uow.session, self.person, at=uow.now, reason=reason, actor=uow.actor, now=uow.now)
         return True
 
 
@@ -229,7 +240,7 @@ class UndoDeparture(_PersonCommand[Sequence[str]]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> Sequence[str]:
-        occupied = take_back_leave(uow.session, self.person, actor=uow.actor, now=uow.now)
+        occupied = undo_departure(uow.session, self.person, actor=uow.actor, now=uow.now)
         STAFF_NOTIFIER.get().service_changed(
             uow, get_person(uow.session, self.person), approver=approver_of(uow.session)
         )

@@ -13,9 +13,9 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import Difference, Value, dry_run, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
 from workflows.organization.delegation.dependent_terms import update_dependent_terms
-from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
 from workflows.organization.positions.acting_orders import signing_kind
 from workflows.organization.positions.dates import last_day
 from workflows.organization.roles import split_group
@@ -26,11 +26,11 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 Result = TypeVar("Result")
-Term: TypeAlias = Holding | ActingOrder | Absence
-Row: TypeAlias = Unit | Person | Term
-Cell: TypeAlias = tuple[Value, ...]
+Term: TypeAlias = PositionAppointment | ActingOrder | Absence
+RegisterRow: TypeAlias = Unit | Person | Term
+Cell: TypeAlias = tuple[CodedValue, ...]
 
-_TABLES: Final[tuple[type[Row], ...]] = (Unit, Person, Holding, ActingOrder, Absence)
+_TABLES: Final[tuple[type[RegisterRow], ...]] = (Unit, Person, PositionAppointment, ActingOrder, Absence)
 
 
 class StaffingCommand(ChangeCommand[Result]):
@@ -40,36 +40,36 @@ class StaffingCommand(ChangeCommand[Result]):
     needs_rehearsal: ClassVar[bool] = False
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return register_differences(uow, self.apply)
 
     @override
-    def as_of(self, value: Value, requested_on: dt.date, today: dt.date, /) -> Value:
+    def as_of(self, value: CodedValue, requested_on: dt.date, today: dt.date, /) -> CodedValue:
         """Move the default dates from the day of the request to today.
 
         A term without a date starts on the day of the approval, and its predecessor ends the day before.
         """
-        if value == Value("first_day", str(requested_on)):
-            return Value("first_day", str(today))
-        if value == Value("last_day", str(requested_on - dt.timedelta(days=1))):
-            return Value("last_day", str(today - dt.timedelta(days=1)))
+        if value == CodedValue("first_day", str(requested_on)):
+            return CodedValue("first_day", str(today))
+        if value == CodedValue("last_day", str(requested_on - dt.timedelta(days=1))):
+            return CodedValue("last_day", str(today - dt.timedelta(days=1)))
         return value
 
 
-def label(code: str) -> Value:
+def label(code: str) -> CodedValue:
     """Return a fixed phrase, which the web layer translates."""
-    return Value("staff_label", code)
+    return CodedValue("staff_label", code)
 
 
-def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[Difference]:
+def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[ApprovalDifference]:
     """Return every office, person, term, acting order and absence that `apply` adds or changes."""
     session = uow.session
-    added: set[Row] = set()
-    changed: set[Row] = set()
+    added: set[RegisterRow] = set()
+    changed: set[RegisterRow] = set()
 
     def collect(*_flush: object) -> None:
-        added.update(row for row in session.new if isinstance(row, Row))
-        changed.update(row for row in session.dirty if isinstance(row, Row))
+        added.update(row for row in session.new if isinstance(row, RegisterRow))
+        changed.update(row for row in session.dirty if isinstance(row, RegisterRow))
 
     with dry_run(uow):
         event.listen(session, "before_flush", collect)
@@ -85,12 +85,12 @@ def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object])
     return _Comparison(pairs, uow.now).rows()
 
 
-def _copy(row: Row) -> Row:
+def _copy(row: RegisterRow) -> RegisterRow:
     """Return a copy outside the session, which the rollback leaves as it is."""
     return type(row)(**{column.key: getattr(row, column.key) for column in row.__mapper__.column_attrs})
 
 
-def _reload(session: Session, rows: Collection[Row]) -> None:
+def _reload(session: Session, rows: Collection[RegisterRow]) -> None:
     """Load the rows that the rollback expired with one query for each table."""
     for table in _TABLES:
         if keys := [key for row in rows if isinstance(row, table) for key in instance_state(row).identity or ()]:
@@ -103,18 +103,24 @@ class _Comparison:
     New rows are described by name, never by id.
     """
 
-    def __init__(self, pairs: Mapping[Row, Row | None], now: dt.datetime) -> None:
+    def __init__(self, pairs: Mapping[RegisterRow, RegisterRow | None], now: dt.datetime) -> None:
         self._pairs = pairs
         self._now = now
         added = [row for row, before in pairs.items() if before is None]
         self._new_people = {row.id: row.name for row in added if isinstance(row, Person)}
         self._new_offices = {row.code: row.name_th for row in added if isinstance(row, Unit)}
-        self._appointed = {row.person_id for row in added if isinstance(row, Holding)}
-        self._new_holdings = {row.id for row in added if isinstance(row, Holding)}
-        edges = [edge for row in pairs if isinstance(row, Holding) for edge in (row.valid_from, row.valid_to) if edge]
+        self._appointed = {row.person_id for row in added if isinstance(row, PositionAppointment)}
+        self._new_appointments = {row.id for row in added if isinstance(row, PositionAppointment)}
+        edges = [
+            edge
+            for row in pairs
+            if isinstance(row, PositionAppointment)
+            for edge in (row.valid_from, row.valid_to)
+            if edge
+        ]
         self._term_edges = {*edges, *(max(edge, now) for edge in edges)}
 
-    def rows(self) -> list[Difference]:
+    def rows(self) -> list[ApprovalDifference]:
         """Return the differences by table, and in each table the changes before the additions."""
         keyed_differences = [
             (_TABLES.index(type(row)), before is None, difference)
@@ -124,15 +130,15 @@ class _Comparison:
         ]
         return [difference for _table, _is_new, difference in sorted(keyed_differences)]
 
-    def _compare(self, row: Row, before: Row | None) -> Iterator[Difference]:
+    def _compare(self, row: RegisterRow, before: RegisterRow | None) -> Iterator[ApprovalDifference]:
         if isinstance(row, Unit):
             old_status = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
-            heading = (label("office"), text(row.name_th), Value("office_kind", row.kind))
+            heading = (label("office"), text(row.name_th), CodedValue("office_kind", row.kind))
             obligations = [label("owes_data")] if row.owes_data else []
             if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
-                yield Difference(heading, (label("owes_data"),) if before.owes_data else (), tuple(obligations))
-            obligations += [Value("invited_sector", row.sector)] if row.sector else []
-            yield Difference(
+                yield ApprovalDifference(heading, (label("owes_data"),) if before.owes_data else (), tuple(obligations))
+            obligations += [CodedValue("invited_sector", row.sector)] if row.sector else []
+            yield ApprovalDifference(
                 heading,
                 old_status,
                 (label("closed" if row.closed_at else "open"), *(() if old_status else obligations)),
@@ -141,64 +147,66 @@ class _Comparison:
             yield from self._compare_person(row, before if isinstance(before, Person) else None)
         elif isinstance(before, Term):
             shorter = row.valid_to is not None and (before.valid_to is None or row.valid_to < before.valid_to)
-            ends_with_term = shorter and not isinstance(row, Holding) and row.valid_to in self._term_edges
-            after = (label("ends_with_term"),) if ends_with_term else self._term(row, before)
-            yield Difference(self._item(row, shorter=shorter), self._term(before, before), after)
+            ends_with_term = shorter and not isinstance(row, PositionAppointment) and row.valid_to in self._term_edges
+            after = (label("ends_with_term"),) if ends_with_term else self._term_details(row, before)
+            yield ApprovalDifference(
+                self._term_heading(row, shorter=shorter), self._term_details(before, before), after
+            )
         else:
-            yield Difference(self._item(row, shorter=False), (), self._term(row, None))
+            yield ApprovalDifference(self._term_heading(row, shorter=False), (), self._term_details(row, None))
 
-    def _compare_person(self, row: Person, before: Person | None) -> Iterator[Difference]:
+    def _compare_person(self, row: Person, before: Person | None) -> Iterator[ApprovalDifference]:
         address = (text(row.email),) if row.email else ()
         if before is None:
-            yield Difference((label("new_person"),), (), (text(row.name), *address))
+            yield ApprovalDifference((label("new_person"),), (), (text(row.name), *address))
             return
-        person_value = Value("person_with_positions", row.id)
-        yield Difference((label("name"), person_value), (text(before.name),), (text(row.name),))
-        yield Difference((label("email"), person_value), (text(before.email),) if before.email else (), address)
-        old_end, new_end = (self._end(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
+        person_value = CodedValue("person_with_positions", row.id)
+        yield ApprovalDifference((label("name"), person_value), (text(before.name),), (text(row.name),))
+        yield ApprovalDifference((label("email"), person_value), (text(before.email),) if before.email else (), address)
+        old_end, new_end = (self._end_value(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
         account = [label("account_ends")] if row.left_at is not None and old_end != new_end else []
-        yield Difference((label("service"), person_value), (old_end,), (new_end, *account))
+        yield ApprovalDifference((label("service"), person_value), (old_end,), (new_end, *account))
 
-    def _item(self, row: Term, *, shorter: bool) -> Cell:
+    def _term_heading(self, row: Term, *, shorter: bool) -> Cell:
         """Return the cell that identifies a term: its person, and the position, order or absence."""
         person_value = self._person(row.person_id)
         if isinstance(row, Absence):
             return label("absence"), person_value
         if isinstance(row, ActingOrder):
             return (
-                Value("ending_order", row.person_id) if shorter and self._term_edges else person_value,
-                Value("acting", f"{signing_kind(row.kind, row.position)}:{row.position}"),
-                Value("order", f"{row.dated}:{row.number}") if row.dated else text(row.number),
+                CodedValue("ending_order", row.person_id) if shorter and self._term_edges else person_value,
+                CodedValue("acting", f"{signing_kind(row.kind, row.position)}:{row.position}"),
+                CodedValue("order", f"{row.dated}:{row.number}") if row.dated else text(row.number),
             )
         role, office = split_group(row.position)
         if office in self._new_offices:
-            return person_value, Value("role", role), text(self._new_offices[office])
-        return person_value, Value(
+            return person_value, CodedValue("role", role), text(self._new_offices[office])
+        return person_value, CodedValue(
             "left_position" if shorter and row.person_id in self._appointed else "position", row.position
         )
 
-    def _person(self, person: str) -> Value:
-        return text(self._new_people[person]) if person in self._new_people else Value("person", person)
+    def _person(self, person: str) -> CodedValue:
+        return text(self._new_people[person]) if person in self._new_people else CodedValue("person", person)
 
-    def _term(self, row: Term, before: Term | None) -> Cell:
+    def _term_details(self, row: Term, before: Term | None) -> Cell:
         """Return the cell with a term's dates and its substitute, job title or predecessor."""
         if row.valid_to == row.valid_from:
             return (label("cancelled"),)
-        start = Value("first_day", str(day_of(row.valid_from)))
+        start = CodedValue("first_day", str(day_of(row.valid_from)))
         if before is None and row.valid_from == self._now:
             start = label("starts_today")
-        days = start, self._end(row.valid_to, before.valid_to if before else None)
+        days = start, self._end_value(row.valid_to, before.valid_to if before else None)
         if isinstance(row, Absence):
             return *days, label("substitute"), self._person(row.substitute_id)
-        if not isinstance(row, Holding):
+        if not isinstance(row, PositionAppointment):
             return days
         title = [text(row.title)] if row.title else []
-        takes_over = before is None and row.replaces and row.replaces not in self._new_holdings
-        succeeds = [Value("succeeds", str(row.replaces))] if takes_over else []
+        takes_over = before is None and row.replaces and row.replaces not in self._new_appointments
+        succeeds = [CodedValue("succeeds", str(row.replaces))] if takes_over else []
         return *days, *title, *succeeds
 
-    def _end(self, end: dt.datetime | None, before: dt.datetime | None) -> Value:
+    def _end_value(self, end: dt.datetime | None, before: dt.datetime | None) -> CodedValue:
         if end is None:
             return label("no_end")
         is_immediate = end != before and end == self._now
-        return label("ends_now") if is_immediate else Value("last_day", str(last_day(end)))
+        return label("ends_now") if is_immediate else CodedValue("last_day", str(last_day(end)))

@@ -10,30 +10,32 @@ from sqlalchemy import select
 
 from engine import Actor, NotAuthorized
 from workflows.organization.authority import Authority, administers, appoints_outside, orders_outside, reaches_own_rank
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.directory.staff import terms_of
 from workflows.organization.geography import NATION
-from workflows.organization.models import ActingOrder, Holding, Person, overlaps
+from workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.capacities import Directory, capacities_of, split_capacity
-from workflows.organization.positions.reversals import ended_by_leave, moved_from, moved_to
+from workflows.organization.positions.reversals import terms_ended_by_departure, transfer_destinations, transfer_origins
 from workflows.organization.roles import ADMINISTRATOR, split_group
-from workflows.organization.staff_import.people_matching import differs
-from workflows.organization.staff_import.preview import Proposal
-from workflows.organization.staff_import.proposed_term import Change
+from workflows.organization.staff_import.people_matching import differing_fields
+from workflows.organization.staff_import.preview import StaffImportProposal
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
 from workflows.organization.staffing.accounts import account_users
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
-_DECIDERS: Final = frozenset({*Body, "deputy_governor", ADMINISTRATOR})
+_DECIDERS: Final = frozenset({*DecisionBody, "deputy_governor", ADMINISTRATOR})
 
 
-def open_holdings(read: UnitOfWork, person: str) -> Sequence[Holding]:
+def unexpired_appointments(read: UnitOfWork, person: str) -> Sequence[PositionAppointment]:
     """Return a person's current and future appointments."""
-    query = select(Holding).where(Holding.person_id == person, overlaps(Holding, read.now, None))
-    return read.session.scalars(query.order_by(Holding.valid_from, Holding.id)).all()
+    query = select(PositionAppointment).where(
+        PositionAppointment.person_id == person, overlaps(PositionAppointment, read.now, None)
+    )
+    return read.session.scalars(query.order_by(PositionAppointment.valid_from, PositionAppointment.id)).all()
 
 
 class StaffingRules:
@@ -55,9 +57,9 @@ class StaffingRules:
         """A function that returns whether the actor may decide who acts in a position."""
         return POLICY.staffing(self._session, self._actor, self._now, delegating=True)
 
-    def may_change(self, term: Holding | ActingOrder) -> bool:
+    def may_change(self, term: PositionAppointment | ActingOrder) -> bool:
         """Return whether the actor may end or restore a term."""
-        return (self.may_staff if isinstance(term, Holding) else self.may_delegate)(term.position)
+        return (self.may_staff if isinstance(term, PositionAppointment) else self.may_delegate)(term.position)
 
     def heads(self, unit: str) -> bool:
         """Return whether the actor heads a unit or its province, or is an administrator."""
@@ -65,19 +67,21 @@ class StaffingRules:
 
     def manages(self, person: str) -> bool:
         """Return whether the actor heads a unit in which a person has or had a position."""
-        positions = self._session.scalars(select(Holding.position).where(Holding.person_id == person))
+        positions = self._session.scalars(
+            select(PositionAppointment.position).where(PositionAppointment.person_id == person)
+        )
         return any(map(self.heads, {NATION, *(split_group(position)[1] for position in positions)}))
 
     def may_record_departure(self, person: Person) -> bool:
         """Return whether the actor staffs all of a person's positions or, if none is left, one of the earlier ones."""
-        if appointments := open_holdings(self._read, person.id):
+        if appointments := unexpired_appointments(self._read, person.id):
             return all(map(self.may_change, appointments))
         past = terms_of(self._session, person.id)[0]
         return (person.left_at is None or person.left_at > self._now) and (not past or any(map(self.may_change, past)))
 
     def may_undo_departure(self, person: Person) -> bool:
         """Return whether the actor may restore every term that a departure ended."""
-        return person.left_at is not None and all(map(self.may_change, ended_by_leave(self._session, person)))
+        return person.left_at is not None and all(map(self.may_change, terms_ended_by_departure(self._session, person)))
 
     def require(self, *permissions: bool) -> None:
         """Raise `NotAuthorized` unless the actor has all of these permissions."""
@@ -131,7 +135,7 @@ class StaffingRules:
 
         A new name counts as an appointment, except for the actor's own name and for subordinates in their office.
         """
-        positions = self._positions_of(people, Holding, ActingOrder)
+        positions = self._positions_of(people, PositionAppointment, ActingOrder)
         return ["appoint"] if positions and self.actions(begins=positions, orders=positions) else []
 
     def address_actions(self, people: Collection[str]) -> list[str]:
@@ -139,47 +143,47 @@ class StaffingRules:
 
         Whoever reads the new address gets access to the person's account, or the invitation to their position.
         """
-        held_positions = set() if administers(self._actor.groups) else self._positions_of(people, Holding)
-        roles = {split_group(position)[0] for position in self._positions_of(people, Holding, ActingOrder)}
+        held_positions = set() if administers(self._actor.groups) else self._positions_of(people, PositionAppointment)
+        roles = {split_group(position)[0] for position in self._positions_of(people, PositionAppointment, ActingOrder)}
         gives_access = roles & _DECIDERS or account_users(self._session, set(people) - {self._actor.id})
         return [*self.actions(begins=held_positions or None), *(["account_access"] if gives_access else [])]
 
     def departure_actions(self, person: str) -> list[str]:
         """Return the actions that a departure, which ends all positions, counts as. The actor's own counts as none."""
-        held_positions = [appointment.position for appointment in open_holdings(self._read, person)]
+        held_positions = [appointment.position for appointment in unexpired_appointments(self._read, person)]
         return self.actions(ends=held_positions) if person != self._actor.id else []
 
     def undo_departure_actions(self, person: Person) -> list[str]:
         """Return the actions for undoing a departure, which restores the positions and orders that it ended."""
         if person.left_at is None:
             return []
-        rows = ended_by_leave(self._session, person)
+        rows = terms_ended_by_departure(self._session, person)
         orders = [row.position for row in rows if isinstance(row, ActingOrder)]
-        held_positions = [row.position for row in rows if isinstance(row, Holding)]
+        held_positions = [row.position for row in rows if isinstance(row, PositionAppointment)]
         return self.actions(begins=held_positions, orders=orders or None, gaining=[person.id])
 
-    def undo_end_actions(self, appointment: Holding) -> list[str]:
+    def undo_end_actions(self, appointment: PositionAppointment) -> list[str]:
         """Return the actions for undoing an end, which also cancels the position that the person was transferred to."""
-        cancelled = [row.position for row in moved_to(self._session, appointment)]
+        cancelled = [row.position for row in transfer_destinations(self._session, appointment)]
         return self.actions(begins=[appointment.position], ends=cancelled or None, gaining=[appointment.person_id])
 
-    def undo_appointment_actions(self, appointment: Holding) -> list[str]:
+    def undo_appointment_actions(self, appointment: PositionAppointment) -> list[str]:
         """Return the actions for undoing an appointment, which also restores the position before a transfer."""
-        restored = [row.position for row in moved_from(self._session, appointment)]
+        restored = [row.position for row in transfer_origins(self._session, appointment)]
         return self.actions(begins=restored or None, ends=[appointment.position], gaining=[appointment.person_id])
 
-    def import_actions(self, proposal: Proposal) -> list[str]:
+    def import_actions(self, proposal: StaffImportProposal) -> list[str]:
         """Return every action that any row of a staff import counts as."""
         new_terms = [term for term in proposal.terms if term.written_from(self._now)]
         ended = [
             *(term for term in proposal.gone if term.id in proposal.ending),
             *proposal.followed,
-            *(term.known for term in proposal.terms if Change.ENDS in term.changes),
+            *(term.known for term in proposal.terms if AppointmentChangeKind.ENDS in term.changes),
             *(term.gives_up for term in proposal.terms),
         ]
         ends = [term.position for term in ended if term is not None]
         only_ends = ends and not (
-            new_terms or proposal.offices or any(Change.TITLE in term.changes for term in proposal.terms)
+            new_terms or proposal.offices or any(AppointmentChangeKind.TITLE in term.changes for term in proposal.terms)
         )
         term_actions = self.actions(
             begins=None if only_ends else [term.position for term in new_terms],
@@ -187,7 +191,7 @@ class StaffingRules:
             gaining=[term.who.person.id for term in new_terms if term.who.person],
         )
         renamed, readdressed = (
-            [listed.person.id for listed in proposal.people if listed.person and field in differs(listed)]
+            [listed.person.id for listed in proposal.people if listed.person and field in differing_fields(listed)]
             for field in ("name", "email")
         )
         return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.address_actions(readdressed)])]
@@ -201,7 +205,7 @@ class StaffingRules:
         held_positions = [capacity.position for capacity in capacities if capacity.order is None]
         return held_positions if len(held_positions) < len(capacities) else None
 
-    def _positions_of(self, people: Collection[str], *tables: type[Holding | ActingOrder]) -> set[str]:
+    def _positions_of(self, people: Collection[str], *tables: type[PositionAppointment | ActingOrder]) -> set[str]:
         """Return the present and future positions of people other than the actor."""
         others = set(people) - {self._actor.id}
         positions: set[str] = set()

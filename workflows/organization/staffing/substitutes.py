@@ -11,7 +11,7 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of, moment_of
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value, day
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.positions.substitute_rules import Substitutes, change_rule, substitutes_at
 
@@ -37,13 +37,17 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
         require_valid(role=self.role in role_names(uow.session).roles, reason=self.reason.strip())
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         at = max(uow.now, moment_of(self.start, dt.time()))
         before = substitutes_at(uow.session, [self.role], at)[self.role]
         return [
-            Difference((Value("substitute_field", "office"),), _roles(before.office), _roles(self.able.office)),
-            Difference((Value("substitute_field", "above"),), _roles(before.above), _roles(self.able.above)),
-            Difference((Value("substitute_field", "start"),), (), (day(self.start),)),
+            ApprovalDifference(
+                (CodedValue("substitute_field", "office"),), _roles(before.office), _roles(self.able.office)
+            ),
+            ApprovalDifference(
+                (CodedValue("substitute_field", "above"),), _roles(before.above), _roles(self.able.above)
+            ),
+            ApprovalDifference((CodedValue("substitute_field", "start"),), (), (day(self.start),)),
         ]
 
     @override
@@ -63,5 +67,5 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
         return first_day
 
 
-def _roles(roles: Sequence[str]) -> tuple[Value, ...]:
-    return tuple(Value("role", role) for role in roles)
+def _roles(roles: Sequence[str]) -> tuple[CodedValue, ...]:
+    return tuple(CodedValue("role", role) for role in roles)

@@ -15,30 +15,30 @@ from typing_extensions import override
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.change_queries import approver_of
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
-from workflows.organization.models import ActingOrder, Holding, Position, overlaps
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
 from workflows.organization.positions.acting_orders import withdraw_order
 from workflows.organization.positions.appointments import (
-    end_holding,
-    get_holding,
+    end_appointment,
+    get_appointment,
     get_person,
 )
 from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.positions.dates import begins, ends, last_day
+from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
 from workflows.organization.positions.reversals import (
-    correct_holding,
-    gives_way_to,
-    moved_from,
-    moved_to,
-    take_back_appointment,
-    take_back_end,
+    correct_appointment,
+    direct_predecessor,
+    transfer_destinations,
+    transfer_origins,
+    undo_appointment,
+    undo_appointment_end,
 )
-from workflows.organization.positions.start_times import first_moment
-from workflows.organization.positions.successions import move
-from workflows.organization.staffing.appointments import Appointed
+from workflows.organization.positions.start_times import earliest_start_on
+from workflows.organization.positions.successions import transfer_person
+from workflows.organization.staffing.appointments import AppointmentResult
 from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
 from workflows.organization.staffing.preview import Result, StaffingCommand
-from workflows.organization.staffing.rules import StaffingRules, open_holdings
+from workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
 from workflows.organization.structure.offices import close_office
 from workflows.organization.units import get_unit
 
@@ -46,12 +46,12 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def term_fields(appointment: Holding) -> dict[str, object]:
+def term_fields(appointment: PositionAppointment) -> dict[str, object]:
     """Return the present values of the fields that `CorrectTerm` edits."""
     return {"title": appointment.title, "start": day_of(appointment.valid_from), "end": last_day(appointment.valid_to)}
 
 
-def term_changed_by(session: Session, appointment: Holding, name: str) -> str | None:
+def term_changed_by(session: Session, appointment: PositionAppointment, name: str) -> str | None:
     """Return who last changed one of the `term_fields`."""
     if name == "end" and appointment.ended_by is not None:
         return appointment.ended_by
@@ -70,9 +70,9 @@ class EndTerm(StaffingCommand[bool]):
     reason: str
     is_order: bool = False
 
-    def row(self, session: Session) -> Holding | ActingOrder:
+    def row(self, session: Session) -> PositionAppointment | ActingOrder:
         """Return the term, or raise `UnknownRecord`."""
-        term = session.get(ActingOrder, self.term) if self.is_order else get_holding(session, self.term)
+        term = session.get(ActingOrder, self.term) if self.is_order else get_appointment(session, self.term)
         if term is None:
             raise UnknownRecord(order=self.term)
         return term
@@ -101,8 +101,8 @@ class EndTerm(StaffingCommand[bool]):
     def apply(self, uow: UnitOfWork, /) -> bool:
         term = self.row(uow.session)
         end = max(term.valid_from, uow.now)
-        if isinstance(term, Holding):
-            end_holding(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
+        if isinstance(term, PositionAppointment):
+            end_appointment(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
             STAFF_NOTIFIER.get().dismissed(uow, term, approver=approver_of(uow.session))
         else:
             withdraw_order(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
@@ -111,14 +111,14 @@ class EndTerm(StaffingCommand[bool]):
 
 
 @dataclass(frozen=True, slots=True)
-class HoldingCommand(StaffingCommand[Result]):
+class AppointmentCommand(StaffingCommand[Result]):
     """Changes one appointment, whose id is `holding`. The actor must manage its person and staff its position."""
 
     holding: int
 
-    def row(self, session: Session) -> Holding:
+    def row(self, session: Session) -> PositionAppointment:
         """Return the appointment, or raise `UnknownRecord`."""
-        return get_holding(session, self.holding)
+        return get_appointment(session, self.holding)
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
@@ -135,7 +135,7 @@ class HoldingCommand(StaffingCommand[Result]):
 
 
 @dataclass(frozen=True)
-class TransferPerson(HoldingCommand[Appointed]):
+class TransferPerson(AppointmentCommand[AppointmentResult]):
     """End an appointment, and appoint its person to another position from the same moment."""
 
     kind: ClassVar[str] = "transfer_person"
@@ -151,7 +151,7 @@ class TransferPerson(HoldingCommand[Appointed]):
         row = self.row(uow.session)
         rules = StaffingRules(uow)
         rules.require(rules.may_staff(self.position))
-        if row not in open_holdings(uow, row.person_id):
+        if row not in unexpired_appointments(uow, row.person_id):
             raise PeriodRefused(f"Expected a position that the person still holds, but {row.id} has ended.")
 
     @override
@@ -166,10 +166,10 @@ class TransferPerson(HoldingCommand[Appointed]):
         return self.position, *super().subjects(session)
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Appointed:
+    def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
         person = self.row(uow.session).person_id
-        start = first_moment(uow.session, self.position, person, begins(self.start))
-        move(
+        start = earliest_start_on(uow.session, self.position, person, start_of_day(self.start))
+        transfer_person(
             uow.session,
             self.holding,
             self.position,
@@ -179,11 +179,11 @@ class TransferPerson(HoldingCommand[Appointed]):
             actor=uow.actor,
             now=uow.now,
         )
-        return Appointed(person, start)
+        return AppointmentResult(person, start)
 
 
 @dataclass(frozen=True, slots=True)
-class CorrectTerm(HoldingCommand[None]):
+class CorrectTerm(AppointmentCommand[None]):
     """Correct the dates and the job title of an appointment."""
 
     kind: ClassVar[str] = "correct_term"
@@ -197,11 +197,11 @@ class CorrectTerm(HoldingCommand[None]):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         appointment = self.row(uow.session)
-        start, end, _title = self._wanted(uow.session, appointment)
+        start, end, _title = self._new_values(uow.session, appointment)
         ends_later = appointment.valid_to is not None and (end is None or end > appointment.valid_to)
         ends_earlier = end != appointment.valid_to and not ends_later
         gaining = [appointment.person_id] if start < appointment.valid_from or ends_later else []
-        if start > appointment.valid_from and (predecessor := gives_way_to(uow.session, appointment)):
+        if start > appointment.valid_from and (predecessor := direct_predecessor(uow.session, appointment)):
             gaining.append(predecessor.person_id)
         positions = [appointment.position]
         is_shortened = start > appointment.valid_from or ends_earlier
@@ -211,8 +211,8 @@ class CorrectTerm(HoldingCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        start, end, title = self._wanted(uow.session, self.row(uow.session))
-        correct_holding(
+        start, end, title = self._new_values(uow.session, self.row(uow.session))
+        correct_appointment(
             uow.session,
             self.holding,
             title=title,
@@ -223,7 +223,9 @@ class CorrectTerm(HoldingCommand[None]):
             now=uow.now,
         )
 
-    def _wanted(self, session: Session, appointment: Holding) -> tuple[dt.datetime, dt.datetime | None, str]:
+    def _new_values(
+        self, session: Session, appointment: PositionAppointment
+    ) -> tuple[dt.datetime, dt.datetime | None, str]:
         """Return the new start, end and title. A day that stays the same keeps its time of day."""
         changed_by = partial(term_changed_by, session, appointment)
         typed = {"title": self.title, "start": self.start, "end": self.end}
@@ -231,16 +233,16 @@ class CorrectTerm(HoldingCommand[None]):
         edited = {
             name for name in edited_fields(typed, present, self.shown, changed_by) if typed[name] != present[name]
         }
-        end = ends(self.end) if self.end else None
+        end = end_of_day(self.end) if self.end else None
         return (
-            begins(self.start) if "start" in edited else appointment.valid_from,
+            start_of_day(self.start) if "start" in edited else appointment.valid_from,
             end if "end" in edited else appointment.valid_to,
             self.title if "title" in edited else appointment.title,
         )
 
 
 @dataclass(frozen=True)
-class UndoEnd(HoldingCommand[None]):
+class UndoEnd(AppointmentCommand[None]):
     """Let an appointment continue as if nobody had ended it."""
 
     kind: ClassVar[str] = "undo_end_of_term"
@@ -248,7 +250,7 @@ class UndoEnd(HoldingCommand[None]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if not all(map(StaffingRules(uow).may_change, moved_to(uow.session, self.row(uow.session)))):
+        if not all(map(StaffingRules(uow).may_change, transfer_destinations(uow.session, self.row(uow.session)))):
             raise StaffingRefused
 
     @override
@@ -257,7 +259,7 @@ class UndoEnd(HoldingCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        take_back_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
+        undo_appointment_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,7 +271,7 @@ class EarlierPositions:
 
 
 @dataclass(frozen=True)
-class UndoAppointment(HoldingCommand[EarlierPositions]):
+class UndoAppointment(AppointmentCommand[EarlierPositions]):
     """Cancel an appointment that was a mistake."""
 
     kind: ClassVar[str] = "undo_appointment"
@@ -279,7 +281,7 @@ class UndoAppointment(HoldingCommand[EarlierPositions]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if not all(map(StaffingRules(uow).may_change, moved_from(uow.session, self.row(uow.session)))):
+        if not all(map(StaffingRules(uow).may_change, transfer_origins(uow.session, self.row(uow.session)))):
             raise StaffingRefused
 
     @override
@@ -290,7 +292,7 @@ class UndoAppointment(HoldingCommand[EarlierPositions]):
     def apply(self, uow: UnitOfWork, /) -> EarlierPositions:
         appointment = self.row(uow.session)
         was_over = appointment.valid_to is not None and appointment.valid_to <= uow.now
-        restored, occupied = take_back_appointment(
+        restored, occupied = undo_appointment(
             uow.session, appointment.id, reason=self.reason, actor=uow.actor, now=uow.now
         )
         if not was_over:
@@ -321,7 +323,7 @@ class CloseOffice(StaffingCommand[None]):
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         office_positions = select(Position.code).where(Position.unit == self.unit)
         staffed: list[str] = []
-        for table in (Holding, ActingOrder):
+        for table in (PositionAppointment, ActingOrder):
             open_terms = select(table.position).where(
                 table.position.in_(office_positions), overlaps(table, uow.now, None)
             )

@@ -20,19 +20,19 @@ from workflows.imports.undo import (
     WrittenRow,
     require_unused,
 )
-from workflows.organization.approvals.differences import Difference
+from workflows.organization.approvals.differences import ApprovalDifference
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.approvals.undo import UndoImport, load_undo_record
 from workflows.organization.errors import OfficeRefused, PositionTaken
-from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
-from workflows.organization.positions.appointments import Appointment, check_free, get_person
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.endings import bring_to_end
-from workflows.organization.positions.term_history import How, changing, keep_operator
+from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
+from workflows.organization.positions.appointments import ProposedAppointment, check_position_free, get_person
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.endings import end_term
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change, record_import_operator
 from workflows.organization.roles import split_group
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.organization.staffing.accounts import connected_accounts, update_accounts
-from workflows.organization.staffing.preview import Row, Term, register_differences
+from workflows.organization.staffing.preview import RegisterRow, Term, register_differences
 from workflows.organization.staffing.rules import StaffingRules
 from workflows.organization.staffing.undo_dependencies import staff_dependencies
 from workflows.organization.staffing.undo_record import written_rows
@@ -58,7 +58,14 @@ class UndoStaffImport(UndoImport):
             rules = StaffingRules(uow)
             rules.require(rules.heads(stored_import.scope))
             rules.require(
-                *map(rules.may_staff, {row.position for row in _rows(uow, stored_import) if isinstance(row, Holding)})
+                *map(
+                    rules.may_staff,
+                    {
+                        row.position
+                        for row in _imported_rows(uow, stored_import)
+                        if isinstance(row, PositionAppointment)
+                    },
+                )
             )
 
     @override
@@ -66,71 +73,75 @@ class UndoStaffImport(UndoImport):
         """Count the action for which the import was approved, and each change in both directions."""
         stored_import = self.stored(uow)
         rules = StaffingRules(uow)
-        rows = _rows(uow, stored_import)
-        request = record_of(stored_import, StaffRecord).request
+        rows = _imported_rows(uow, stored_import)
+        request = load_undo_record(stored_import, StaffRecord).request
         redated = [row for row, written in rows.items() if set(written.before) != {"title"}]
-        positions = {row.position for row in redated if isinstance(row, Holding)}
+        positions = {row.position for row in redated if isinstance(row, PositionAppointment)}
         orders = {row.position for row in redated if isinstance(row, ActingOrder) and row.absence_id is None}
         resuming = {row.person_id for row in redated if isinstance(row, Term) and rows[row].before}
         return [
             *uow.session.scalars(select(ChangeRequest.act).filter_by(id=request)),
             *rules.actions(begins=positions, ends=positions or None, orders=orders or None, gaining=resuming),
-            *rules.rename_actions(_with_changed(rows, "name")),
-            *rules.address_actions(_with_changed(rows, "email")),
+            *rules.rename_actions(_keys_with_changed(rows, "name")),
+            *rules.address_actions(_keys_with_changed(rows, "email")),
         ]
 
     @override
     def dependencies(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Iterable[Dependency]:
-        record = record_of(stored_import, StaffRecord)
+        record = load_undo_record(stored_import, StaffRecord)
         if not record.rows:
             raise NothingToUndo
         return staff_dependencies(uow, stored_import, record, written_rows(uow.session, record))
 
     @override
     def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> dict[str, str]:
-        terms = (row for row in _rows(uow, stored_import) if isinstance(row, Holding))
+        terms = (row for row in _imported_rows(uow, stored_import) if isinstance(row, PositionAppointment))
         return {str(row.id): get_person(uow.session, row.person_id).name for row in terms}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return register_differences(uow, self.apply)
 
     @override
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         session = uow.session
-        rows = _rows(uow, stored_import)
-        guard(session, uow.actor, "appoint", "dismiss")
+        rows = _imported_rows(uow, stored_import)
+        enforce_two_person_rule(session, uow.actor, "appoint", "dismiss")
         for row, written in rows.items():
             if written.before:
                 _restore(uow, row, written.before)
             else:
                 _remove(uow, row)
         session.flush()
-        resumed = [row for row, written in rows.items() if isinstance(row, Holding) and "valid_to" in written.before]
+        resumed = [
+            row
+            for row, written in rows.items()
+            if isinstance(row, PositionAppointment) and "valid_to" in written.before
+        ]
         require_unused(_conflicts(uow, resumed))
         announce_offices(uow, stored_import.scope)
         if accounts := connected_accounts(session):
             accounts.revoke_links(
                 uow, [row.id for row, written in rows.items() if isinstance(row, Person) and not written.before]
             )
-        update_accounts(uow, renamed=_with_changed(rows, "name"), readdressed=_with_changed(rows, "email"))
+        update_accounts(uow, renamed=_keys_with_changed(rows, "name"), readdressed=_keys_with_changed(rows, "email"))
         if self.operator:
-            keep_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
+            record_import_operator(session, stored_import.scope, self.operator, actor=uow.actor, now=uow.now)
 
 
-def _rows(uow: UnitOfWork, stored_import: StoredImport) -> dict[Row, WrittenRow]:
-    return written_rows(uow.session, record_of(stored_import, StaffRecord))
+def _imported_rows(uow: UnitOfWork, stored_import: StoredImport) -> dict[RegisterRow, WrittenRow]:
+    return written_rows(uow.session, load_undo_record(stored_import, StaffRecord))
 
 
-def _with_changed(rows: Mapping[Row, WrittenRow], column: str) -> list[str]:
+def _keys_with_changed(rows: Mapping[RegisterRow, WrittenRow], column: str) -> list[str]:
     return [written.key for written in rows.values() if column in written.before]
 
 
-def _correct(uow: UnitOfWork, row: Unit | Person | Holding, values: Mapping[str, object]) -> None:
-    correct(uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
+def _correct(uow: UnitOfWork, row: Unit | Person | PositionAppointment, values: Mapping[str, object]) -> None:
+    apply_corrections(uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
 
 
-def _remove(uow: UnitOfWork, row: Row) -> None:
+def _remove(uow: UnitOfWork, row: RegisterRow) -> None:
     """Retire a row that the import added: close the office, mark the person as left, or cancel the term."""
     if isinstance(row, Unit):
         _correct(uow, row, {"closed_at": uow.now})
@@ -138,31 +149,31 @@ def _remove(uow: UnitOfWork, row: Row) -> None:
         row.left_at = uow.now
         row.email = None
     else:
-        bring_to_end(row, row.valid_from, UNDO_REASON, uow.actor, now=uow.now)
+        end_term(row, row.valid_from, UNDO_REASON, uow.actor, now=uow.now)
 
 
-def _restore(uow: UnitOfWork, row: Row, before: Mapping[str, Any]) -> None:
+def _restore(uow: UnitOfWork, row: RegisterRow, before: Mapping[str, Any]) -> None:
     if not isinstance(row, Term):
         _correct(uow, row, before)
         return
-    if isinstance(row, Holding) and "title" in before:
+    if isinstance(row, PositionAppointment) and "title" in before:
         _correct(uow, row, {"title": before["title"]})
-    change_kind = How.TAKEN_BACK if "valid_to" in before else How.SUBSTITUTE
-    with changing(row, change_kind, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
+    change_kind = TermChangeKind.TAKEN_BACK if "valid_to" in before else TermChangeKind.SUBSTITUTE
+    with logging_term_change(row, change_kind, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
         for column in sorted(before):  # ended_at resets ended_request_id, so it comes first
             setattr(row, column, before[column])
     if "valid_to" in before and not isinstance(row, Absence):
         row.settled_at = None
 
 
-def _conflicts(uow: UnitOfWork, resumed: Sequence[Holding]) -> Iterator[Dependency]:
+def _conflicts(uow: UnitOfWork, resumed: Sequence[PositionAppointment]) -> Iterator[Dependency]:
     """Yield a dependency for each resumed appointment whose position is now taken or whose office has closed."""
     for row in resumed:
         try:
-            check_free(
+            check_position_free(
                 uow.session,
-                Appointment(row.person_id, row.position, row.valid_from, row.valid_to),
-                beside=row.id,
+                ProposedAppointment(row.person_id, row.position, row.valid_from, row.valid_to),
+                appointment_id=row.id,
                 now=uow.now,
             )
         except PositionTaken as error:

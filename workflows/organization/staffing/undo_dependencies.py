@@ -18,10 +18,10 @@ from workflows.imports.undo import (
     Use,
     WrittenRow,
 )
-from workflows.organization.delegation.absences import tasks_of
-from workflows.organization.models import Absence, ActingOrder, Holding, Person, Position, Unit
+from workflows.organization.delegation.absences import tasks_assigned_to
+from workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
 from workflows.organization.staffing.accounts import account_users
-from workflows.organization.staffing.preview import Row, Term
+from workflows.organization.staffing.preview import RegisterRow, Term
 from workflows.organization.staffing.undo_record import digest
 
 if TYPE_CHECKING:
@@ -29,23 +29,23 @@ if TYPE_CHECKING:
 
 OFFICES_IN_PLANS: Final = Hook[Callable[[Session, str], Iterable[str]]]("offices in plans")
 """Takes a province, and returns the codes of the units that its plans and the plans of clusters name."""
-_LOGS: Final = ("bpm_history", "content_change", "opinion_act", "clock_event")
+_AUDIT_TABLES: Final = ("bpm_history", "content_change", "opinion_act", "clock_event")
 
 
 def staff_dependencies(
-    uow: UnitOfWork, stored_import: StoredImport, record: StaffRecord, rows: Mapping[Row, WrittenRow]
+    uow: UnitOfWork, stored_import: StoredImport, record: StaffRecord, rows: Mapping[RegisterRow, WrittenRow]
 ) -> list[Dependency]:
     """Return the dependencies under the names of the people and offices concerned."""
     session = uow.session
     since = stored_import.applied_at or uow.now
     added = [row for row, written in rows.items() if not written.before]
-    terms = [row for row in added if isinstance(row, Holding)]
+    terms = [row for row in added if isinstance(row, PositionAppointment)]
     uses = [
         *((Use.SIGNED_IN, person) for person in sorted(account_users(session, record.without_account))),
         *((Use.ACTED, person) for person in _actors(session, terms, since)),
         *((Use.HAS_TASKS, person) for person in _assignees(uow, terms)),
-        *((Use.EDITED, key) for key in _edited(session, rows)),
-        *((Use.APPOINTED, person) for person in _appointed(session, rows, since)),
+        *((Use.EDITED, key) for key in _edited_since_import(session, rows)),
+        *((Use.APPOINTED, person) for person in _people_with_later_terms(session, rows, since)),
         *used_offices(uow, stored_import.scope, {row.code for row in added if isinstance(row, Unit)}),
     ]
     people = session.execute(select(Person.id, Person.name).where(Person.id.in_({key for _use, key in uses})))
@@ -53,7 +53,7 @@ def staff_dependencies(
     return [Dependency(use, names[key]) for use, key in uses]
 
 
-def _edited(session: Session, rows: Mapping[Row, WrittenRow]) -> Iterator[str]:
+def _edited_since_import(session: Session, rows: Mapping[RegisterRow, WrittenRow]) -> Iterator[str]:
     """Yield the keys of the people and offices whose imported rows have been changed since."""
     for row, written in rows.items():
         is_cancelled = isinstance(row, Term) and not written.before and row.valid_to == row.valid_from
@@ -71,9 +71,9 @@ def _edited(session: Session, rows: Mapping[Row, WrittenRow]) -> Iterator[str]:
     yield from (person for person, end in ends if person in departures and (end is None or end > departures[person]))
 
 
-def _actors(session: Session, terms: Sequence[Holding], since: dt.datetime) -> Iterator[str]:
+def _actors(session: Session, terms: Sequence[PositionAppointment], since: dt.datetime) -> Iterator[str]:
     """Yield the people who have acted in an imported position."""
-    for name in _LOGS:
+    for name in _AUDIT_TABLES:
         log = Base.metadata.tables[name].c
         conditions = (
             log.actor.in_({term.person_id for term in terms}),
@@ -89,7 +89,7 @@ def _actors(session: Session, terms: Sequence[Holding], since: dt.datetime) -> I
                 yield term.person_id
 
 
-def _assignees(uow: UnitOfWork, terms: Sequence[Holding]) -> Iterator[str]:
+def _assignees(uow: UnitOfWork, terms: Sequence[PositionAppointment]) -> Iterator[str]:
     """Yield the people who hold open tasks in an imported position."""
     task = Base.metadata.tables["bpm_task"].c
     current = [
@@ -100,20 +100,22 @@ def _assignees(uow: UnitOfWork, terms: Sequence[Holding]) -> Iterator[str]:
     yield from (
         term.person_id
         for term in current
-        if term.person_id in busy and any(tasks_of(uow, term.person_id, position=term.position))
+        if term.person_id in busy and any(tasks_assigned_to(uow, term.person_id, position=term.position))
     )
 
 
-def _appointed(session: Session, rows: Mapping[Row, WrittenRow], since: dt.datetime) -> Iterator[str]:
+def _people_with_later_terms(
+    session: Session, rows: Mapping[RegisterRow, WrittenRow], since: dt.datetime
+) -> Iterator[str]:
     """Yield the people whose later term, acting order or absence needs an imported row or replaces an ended one."""
     added = [row for row, written in rows.items() if not written.before]
     people = {row.id for row in added if isinstance(row, Person)}
-    holders = {row.person_id for row in added if isinstance(row, Holding)}
+    holders = {row.person_id for row in added if isinstance(row, PositionAppointment)}
     positions = select(Position.code).where(Position.unit.in_([row.code for row in added if isinstance(row, Unit)]))
     order_positions = {row.position for row in rows if isinstance(row, ActingOrder)}
     absent = {row.person_id for row in rows if isinstance(row, Absence)}
     conditions: Mapping[type[Term], ColumnElement[bool]] = {
-        Holding: Holding.person_id.in_(people) | Holding.position.in_(positions),
+        PositionAppointment: PositionAppointment.person_id.in_(people) | PositionAppointment.position.in_(positions),
         ActingOrder: ActingOrder.person_id.in_(holders)
         | ActingOrder.position.in_(positions)
         | ActingOrder.position.in_(order_positions),

@@ -20,19 +20,19 @@ from workflows.imports.undo import (
     WrittenRow,
 )
 from workflows.organization.delegation.dependent_terms import update_dependent_terms
-from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
 from workflows.organization.staffing.accounts import account_users
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.preview import Row
+from workflows.organization.staffing.preview import RegisterRow
 from workflows.organization.structure.undone_imports import undone_people
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_COMPARED: Final[Mapping[type[Row], tuple[str, ...]]] = {
+_COMPARED_COLUMNS: Final[Mapping[type[RegisterRow], tuple[str, ...]]] = {
     Unit: ("name_th", "name_en", "sector", "owes_data", "closed_at"),
     Person: ("name", "email", "left_at"),
-    Holding: ("valid_from", "valid_to", "title"),
+    PositionAppointment: ("valid_from", "valid_to", "title"),
     ActingOrder: ("valid_from", "valid_to"),
     Absence: ("valid_from", "valid_to", "substitute_id"),
 }
@@ -43,16 +43,16 @@ _END_DETAILS: Final = ("ended_by", "ended_at", "end_reason", "was_until", "acted
 def recording_staff(uow: UnitOfWork, stored_import: StoredImport) -> Iterator[None]:
     """Record in an import what the block writes to the register."""
     session = uow.session
-    added: dict[Row, dict[str, Any]] = {}
-    changed: dict[Row, dict[str, Any]] = {}
+    added: dict[RegisterRow, dict[str, Any]] = {}
+    changed: dict[RegisterRow, dict[str, Any]] = {}
     reusable = set(undone_people(session, stored_import.scope))
 
     def collect(*_flush: object) -> None:
-        added.update({row: {} for row in session.new if isinstance(row, Row)})
+        added.update({row: {} for row in session.new if isinstance(row, RegisterRow)})
         for row in session.dirty:
             if isinstance(row, Person) and row in reusable:
                 added[row] = {}
-            elif isinstance(row, Row) and (before := _earlier_values(row)):
+            elif isinstance(row, RegisterRow) and (before := _earlier_values(row)):
                 # Reopening an office that an undo has closed counts as adding it.
                 changed[row] = {} if "closed_at" in before else before | changed.get(row, {})
 
@@ -69,10 +69,10 @@ def recording_staff(uow: UnitOfWork, stored_import: StoredImport) -> Iterator[No
     stored_import.undo = dump(StaffRecord(rows, sorted(people), running_request()))
 
 
-def written_rows(session: Session, record: StaffRecord) -> dict[Row, WrittenRow]:
+def written_rows(session: Session, record: StaffRecord) -> dict[RegisterRow, WrittenRow]:
     """Lock and return the rows of a record."""
-    locked_rows: dict[Row, WrittenRow] = {}
-    for table in _COMPARED:
+    locked_rows: dict[RegisterRow, WrittenRow] = {}
+    for table in _COMPARED_COLUMNS:
         if written := {
             written_row.key: written_row for written_row in record.rows if written_row.table == table.__tablename__
         }:
@@ -88,17 +88,19 @@ def erase_records(session: Session, person: str) -> None:
     session.execute(applied.where(StoredImport.undo.contains(dump(person), autoescape=True)).values(undo=None))
 
 
-def digest(row: Row, changed: Collection[str]) -> str:
+def digest(row: RegisterRow, changed: Collection[str]) -> str:
     """Return a hash of the present values of the changed columns, or of all columns of a new row."""
-    values = (getattr(row, name) for name in _COMPARED[type(row)] if not changed or name in changed)
+    values = (getattr(row, name) for name in _COMPARED_COLUMNS[type(row)] if not changed or name in changed)
     normalized = [value.astimezone(dt.UTC) if isinstance(value, dt.datetime) else value for value in values]
     return hashlib.sha256(dump(normalized).encode()).hexdigest()[:16]
 
 
-def _key(row: Row) -> str | int:
+def _key(row: RegisterRow) -> str | int:
     return row.code if isinstance(row, Unit) else row.id
 
 
-def _earlier_values(row: Row) -> dict[str, Any]:
-    histories = {name: get_history(row, name) for name in (*_COMPARED[type(row)], *_END_DETAILS) if hasattr(row, name)}
+def _earlier_values(row: RegisterRow) -> dict[str, Any]:
+    histories = {
+        name: get_history(row, name) for name in (*_COMPARED_COLUMNS[type(row)], *_END_DETAILS) if hasattr(row, name)
+    }
     return {name: next(iter(history.deleted), None) for name, history in histories.items() if history.has_changes()}

@@ -54,8 +54,10 @@ _OTHERS: Final[Mapping[str, str]] = {
     "อบจ": "องค์การบริหารส่วนจังหวัด",
     "อบต": "องค์การบริหารส่วนตำบล",
 }
-_NAMES: Final = "|".join(sorted((province.name_th for province in provinces().values()), key=len, reverse=True))
-_WORDS: Final = {
+_PROVINCE_NAMES: Final = "|".join(
+    sorted((province.name_th for province in provinces().values()), key=len, reverse=True)
+)
+_EXPANSIONS: Final = {
     **{short: f"สำนักงาน{field}จังหวัด" for short, field in _PROVINCIAL.items()},
     **_OTHERS,
 }
@@ -66,21 +68,21 @@ def _dotted(short: str) -> str:
     return r"\.?\s?".join(re.escape(letter) for letter in short.replace(".", "").replace(" ", ""))
 
 
-_BEGINS: Final = r"(?:(?<=^)|(?<=[\s(/.]))"
-_FORMS: Final = "|".join(_dotted(short) for short in sorted(_WORDS, key=len, reverse=True))
+_WORD_START: Final = r"(?:(?<=^)|(?<=[\s(/.]))"
+_FORMS: Final = "|".join(_dotted(short) for short in sorted(_EXPANSIONS, key=len, reverse=True))
 # An abbreviation must not be the start of a longer word: "ทน" does not match "ทนาย".
-_SHORT: Final = re.compile(rf"{_BEGINS}(?:สำนักงาน\s*)?({_FORMS})(?:\.\s*|(?=\s|$|\)|จังหวัด|จ\.))\s*")
-_LETTERS: Final = {short.replace(".", ""): full for short, full in _WORDS.items()}
+_ABBREVIATION: Final = re.compile(rf"{_WORD_START}(?:สำนักงาน\s*)?({_FORMS})(?:\.\s*|(?=\s|$|\)|จังหวัด|จ\.))\s*")
+_EXPANSIONS_WITHOUT_DOTS: Final = {short.replace(".", ""): full for short, full in _EXPANSIONS.items()}
 _OFFICE: Final = re.compile(r"สนง\.?\s*")
-_PROVINCE: Final = re.compile(rf"(?<!กลุ่ม)(?:จังหวัด|จ\.)\s*(?=จ\.|จังหวัด|{_NAMES})")
-_DISTRICT: Final = re.compile(rf"{_BEGINS}(?:ที่ว่าการ\s*)?อ\.\s*")
-_TWICE: Final = re.compile(r"(จังหวัด|อำเภอ)\s*(?:\1\s*)+")
+_PROVINCE: Final = re.compile(rf"(?<!กลุ่ม)(?:จังหวัด|จ\.)\s*(?=จ\.|จังหวัด|{_PROVINCE_NAMES})")
+_DISTRICT: Final = re.compile(rf"{_WORD_START}(?:ที่ว่าการ\s*)?อ\.\s*")
+_REPEATED_AREA_WORD: Final = re.compile(r"(จังหวัด|อำเภอ)\s*(?:\1\s*)+")
 _IN_BRACKETS: Final = re.compile(rf"\s*\((?:{_FORMS})\.?\s*\)")
 
 
-def in_full(text: str) -> str:
+def expand_abbreviations(text: str) -> str:
     """Return an office's name without abbreviations: `สนง.เกษตร จ.น่าน` → `สำนักงานเกษตร จังหวัดน่าน`."""
     text = _OFFICE.sub("สำนักงาน", _IN_BRACKETS.sub("", text))
-    text = _SHORT.sub(lambda match: _LETTERS[re.sub(r"[.\s]", "", match[1])], text)
+    text = _ABBREVIATION.sub(lambda match: _EXPANSIONS_WITHOUT_DOTS[re.sub(r"[.\s]", "", match[1])], text)
     text = _DISTRICT.sub("อำเภอ", _PROVINCE.sub("จังหวัด", text))
-    return _TWICE.sub(r"\1", text).strip()
+    return _REPEATED_AREA_WORD.sub(r"\1", text).strip()

@@ -14,8 +14,8 @@ from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_around
-from workflows.organization.models import Adoption, Holding, Position, ScopeChange, covers
-from workflows.organization.positions.capacities import filled
+from workflows.organization.models import Adoption, Position, PositionAppointment, ScopeChange, covers
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, WITHOUT_TASKS, group
 
 _SERVED: Final = Prepared(
@@ -33,7 +33,7 @@ class UnknownScope(DomainError):
 
 
 @once_per_reading
-def served(session: Session) -> str:
+def served_unit_code(session: Session) -> str:
     """Return the code of the province or cluster that the installation serves, or `NATION`."""
     return _SERVED.scalar(session.connection(), {}) or NATION
 
@@ -46,7 +46,7 @@ def served_at(session: Session, at: dt.datetime) -> str:
 
 def staffed_units(session: Session) -> frozenset[str] | None:
     """Return the served unit and all its member provinces, with or without staff; None in a national installation."""
-    unit = served(session)
+    unit = served_unit_code(session)
     return None if unit == NATION else frozenset({unit, *provinces_around(unit)})
 
 
@@ -57,7 +57,7 @@ def planner_of(unit: str) -> str:
 
 def is_own_planner(session: Session, groups: Collection[str]) -> bool:
     """Return whether one of these positions plans for the served unit. A national installation has no such position."""
-    unit = served(session)
+    unit = served_unit_code(session)
     return unit != NATION and planner_of(unit) in groups
 
 
@@ -66,13 +66,13 @@ def served_units(session: Session, at: dt.datetime) -> frozenset[str] | None:
 
     A member province works in its cluster's installation once it has a planner there.
     """
-    unit = served(session)
+    unit = served_unit_code(session)
     if unit == NATION:
         return None
     if unit in provinces():
         return frozenset({unit})
     planners = {group("province_strategy", member): member for member in provinces_around(unit)}
-    return frozenset({unit, *(planners[position] for position in filled(session, planners, at))})
+    return frozenset({unit, *(planners[position] for position in filter_filled_positions(session, planners, at))})
 
 
 def is_external(session: Session, unit: str, at: dt.datetime) -> bool:
@@ -83,14 +83,18 @@ def is_external(session: Session, unit: str, at: dt.datetime) -> bool:
 
 def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
     """Return the condition that hides the empty posts of external national bodies."""
-    if served(session) == NATION:
+    if served_unit_code(session) == NATION:
         return true()
-    has_holder = select(Holding.id).where(Holding.position == Position.code, covers(Holding, at)).exists()
+    has_holder = (
+        select(PositionAppointment.id)
+        .where(PositionAppointment.position == Position.code, covers(PositionAppointment, at))
+        .exists()
+    )
     is_local_role = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
     return (Position.unit != NATION) | is_local_role | has_holder
 
 
-def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> bool:
+def set_served_unit(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> bool:
     """Set the unit that the installation serves, and return whether that is a change. Open tasks are not touched.
 
     Raises:
@@ -98,7 +102,7 @@ def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> boo
     """
     if unit != NATION and unit not in provinces() and unit not in clusters():
         raise UnknownScope(field="serves", unit=unit)
-    if unit == served(session):
+    if unit == served_unit_code(session):
         return False
     session.add(ScopeChange(serves=unit, actor=actor.id, capacity=actor.capacity, at=now))
     if unit != NATION:

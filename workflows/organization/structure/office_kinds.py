@@ -77,6 +77,6 @@ _BEGINNINGS: Final[Mapping[UnitKind, tuple[str, ...]]] = {
 _PATTERNS: Final = {kind: re.compile("|".join(prefixes)) for kind, prefixes in _BEGINNINGS.items()}
 
 
-def kind_of(office: str) -> UnitKind | None:
+def infer_office_kind(office: str) -> UnitKind | None:
     """Return the kind of an office from its unabbreviated name, or None if the name does not show it."""
     return next((kind for kind, pattern in _PATTERNS.items() if pattern.match(office)), None)

@@ -13,15 +13,15 @@ from engine import fold
 from workflows.core.thai import canonical
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.abbreviations import in_full
-from workflows.organization.structure.office_kinds import kind_of
+from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.organization.structure.office_kinds import infer_office_kind
 
 STRATEGY: Final = "ยุทธศาสตร์"
 """The word that identifies the group of a provincial office that writes the plan."""
 
 
 @dataclass(frozen=True, slots=True)
-class OfficeWords:
+class ParsedOffice:
     """The result of parsing an office name."""
 
     kind: UnitKind | None
@@ -38,14 +38,16 @@ class OfficeWords:
     """The district of a local government, if given. A province can have two with the same name."""
 
 
-_BY_NAME: Final = {province.name_th: province.code for province in provinces().values()}
-_NAMES: Final = "|".join(sorted(_BY_NAME, key=len, reverse=True))
+_PROVINCE_BY_NAME: Final = {province.name_th: province.code for province in provinces().values()}
+_PROVINCE_NAMES: Final = "|".join(sorted(_PROVINCE_BY_NAME, key=len, reverse=True))
 _CLUSTERS: Final = {fold(area.name_th).replace(" ", ""): code for code, area in clusters().items()}
-_PLACED: Final = re.compile(rf"(?<!กลุ่ม)จังหวัด\s*({_NAMES})|(?:เทศบาล(?:เมือง|นคร)|อำเภอเมือง)({_NAMES})(?=\s|$)")
-_IN_PROVINCE: Final = re.compile(rf"(?<!กลุ่ม)\s*จังหวัด(?:\s*(?:{_NAMES}))?")
+_PROVINCE_MENTION: Final = re.compile(
+    rf"(?<!กลุ่ม)จังหวัด\s*({_PROVINCE_NAMES})|(?:เทศบาล(?:เมือง|นคร)|อำเภอเมือง)({_PROVINCE_NAMES})(?=\s|$)"
+)
+_IN_PROVINCE: Final = re.compile(rf"(?<!กลุ่ม)\s*จังหวัด(?:\s*(?:{_PROVINCE_NAMES}))?")
 _IN_DISTRICT: Final = re.compile(r"(?:\s*\(\s*(?:อำเภอ)?|\s+อำเภอ)\s*([ก-๙]+)\s*\)?(?:\s+จังหวัด.*)?$")
-_OF_DISTRICT: Final = re.compile(r"^(?:ที่ว่าการ|ที่ทำการปกครอง)\s*(?=อำเภอ)")
-_OF_PROVINCE: Final = frozenset({"", "สำนักงาน", "ศาลากลาง", "สำนักงานผู้ว่าราชการ"})
+_DISTRICT_OFFICE_PREFIX: Final = re.compile(r"^(?:ที่ว่าการ|ที่ทำการปกครอง)\s*(?=อำเภอ)")
+_PROVINCIAL_OFFICE_NAMES: Final = frozenset({"", "สำนักงาน", "ศาลากลาง", "สำนักงานผู้ว่าราชการ"})
 """The names that mean the province itself or its office, after the province's name is removed."""
 _OFFICES: Final = (
     "สำนักงาน(?!ปลัด)",
@@ -86,25 +88,25 @@ _OWN_GROUP: Final = re.compile(
 
 
 @lru_cache(maxsize=20_000)
-def read_office(typed_name: str, province: str) -> OfficeWords:
+def read_office(typed_name: str, province: str) -> ParsedOffice:
     """Parse an office name as it is typed in a province's list."""
-    text = in_full(tidy(typed_name))
+    text = expand_abbreviations(tidy(typed_name))
     if cluster := _cluster(text, province):
-        return OfficeWords(UnitKind.CLUSTER, clusters()[cluster].name_th, cluster, part=text)
-    office, part = _without_part(text)
-    other_province = _elsewhere(office or text, province)
-    if not office or _bare(office, province) in _OF_PROVINCE:
+        return ParsedOffice(UnitKind.CLUSTER, clusters()[cluster].name_th, cluster, part=text)
+    office, part = _split_office_and_part(text)
+    other_province = _other_province_in(office or text, province)
+    if not office or _without_province(office, province) in _PROVINCIAL_OFFICE_NAMES:
         named_province = provinces()[other_province or province]
-        return OfficeWords(
+        return ParsedOffice(
             kind=UnitKind.PROVINCE, name=f"จังหวัด{named_province.name_th}", key="", part=part, elsewhere=other_province
         )
-    kind = kind_of(office)
-    name = _named(office, kind, province, typed=typed_name)
+    kind = infer_office_kind(office)
+    name = _full_name(office, kind, province, typed=typed_name)
     district = _IN_DISTRICT.search(office) if kind is UnitKind.LOCAL else None
-    return OfficeWords(
+    return ParsedOffice(
         kind=kind,
         name=name,
-        key=key_of(name, province),
+        key=office_name_key(name, province),
         part=part,
         elsewhere=other_province,
         district=district[1] if district else "",
@@ -112,24 +114,26 @@ def read_office(typed_name: str, province: str) -> OfficeWords:
 
 
 @lru_cache(maxsize=20_000)
-def key_of(name: str, province: str) -> str:
+def office_name_key(name: str, province: str) -> str:
     """Return the key under which different spellings of an office's name in a province are equal."""
-    text = in_full(tidy(name))
-    other_province = _elsewhere(text, province)
-    bare = _bare(_IN_DISTRICT.sub("", text) if kind_of(text) is UnitKind.LOCAL else text, province)
-    bare = _OF_DISTRICT.sub("", bare)
+    text = expand_abbreviations(tidy(name))
+    other_province = _other_province_in(text, province)
+    bare = _without_province(
+        _IN_DISTRICT.sub("", text) if infer_office_kind(text) is UnitKind.LOCAL else text, province
+    )
+    bare = _DISTRICT_OFFICE_PREFIX.sub("", bare)
     return fold(f"{bare}@{other_province}" if other_province else bare).replace(" ", "")
 
 
-def same_name(name: str, *, province: str) -> str:
+def unique_office_key(name: str, *, province: str) -> str:
     """Return a key that is equal for all spellings of an office's name, and unique within the province.
 
     Args:
         name: The office's name as typed. The province's name may be omitted after a final จังหวัด.
         province: The Thai name of the province, such as ลำปาง.
     """
-    province_code = _BY_NAME[province]
-    return f"{key_of(name, province_code)}/{read_office(name, province_code).district}"
+    province_code = _PROVINCE_BY_NAME[province]
+    return f"{office_name_key(name, province_code)}/{read_office(name, province_code).district}"
 
 
 def tidy(text: str) -> str:
@@ -137,7 +141,7 @@ def tidy(text: str) -> str:
     return canonical(text).strip(" .,;:-")
 
 
-def _without_part(text: str) -> tuple[str, str]:
+def _split_office_and_part(text: str) -> tuple[str, str]:
     """Split a text into an office and a group in it. The office is empty for a provincial office's group alone."""
     if match := _PART_FIRST.match(text):
         return text[match.end() :], (match[1] or match[2]).strip()
@@ -157,34 +161,40 @@ def _cluster(text: str, province: str) -> str | None:
     return _CLUSTERS[max(named, key=len)] if named else provinces()[province].cluster
 
 
-def _elsewhere(text: str, province: str) -> str | None:
-    named = {_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(text)}
+def _other_province_in(text: str, province: str) -> str | None:
+    named = {_PROVINCE_BY_NAME[match[1] or match[2]] for match in _PROVINCE_MENTION.finditer(text)}
     return min(named) if named and province not in named else None
 
 
-def _bare(office: str, province: str) -> str:
+def _without_province(office: str, province: str) -> str:
     """Return an office's name without its province."""
     province_name = provinces()[province].name_th
     bare = _IN_PROVINCE.sub("", office).strip()
     return bare.removesuffix(province_name).strip()
 
 
-def _named(office: str, kind: UnitKind | None, province: str, *, typed: str) -> str:
+def _full_name(office: str, kind: UnitKind | None, province: str, *, typed: str) -> str:
     """Return an office's full name, including the province's name where that is part of it."""
     if kind in {None, UnitKind.CIVIL, UnitKind.BUSINESS}:
         return " ".join(typed.split())
     if kind is not UnitKind.AGENCY:
-        office = re.sub(rf"\s+จังหวัด\s*(?:{_NAMES})?$", "", office)
+        office = re.sub(rf"\s+จังหวัด\s*(?:{_PROVINCE_NAMES})?$", "", office)
     office = re.sub(r"\s+(?=จังหวัด)", "", office)
     if kind is UnitKind.DISTRICT:
-        office = f"ที่ว่าการ{_OF_DISTRICT.sub('', office)}"
+        office = f"ที่ว่าการ{_DISTRICT_OFFICE_PREFIX.sub('', office)}"
     needs_province = office.endswith(("จังหวัด", "ที่ว่าการอำเภอเมือง"))
     return f"{office}{provinces()[province].name_th}" if needs_province else office
 
 
 def province_named(texts: Iterable[str]) -> str | None:
     """Return the province that most of the office names with a province mention, or None without a majority."""
-    mentions = [{_BY_NAME[match[1] or match[2]] for match in _PLACED.finditer(in_full(tidy(text)))} for text in texts]
+    mentions = [
+        {
+            _PROVINCE_BY_NAME[match[1] or match[2]]
+            for match in _PROVINCE_MENTION.finditer(expand_abbreviations(tidy(text)))
+        }
+        for text in texts
+    ]
     counted = Counter(province for codes in mentions if len(codes) == 1 for province in codes)
     province, count = next(iter(counted.most_common(1)), ("", 0))
     return province if 2 * count > counted.total() else None

@@ -13,15 +13,15 @@ from engine import Actor
 from workflows.core.thai import tidy
 from workflows.organization import geography
 from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
-from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.positions.corrections import correct
-from workflows.organization.positions.endings import bring_to_end
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.positions.endings import end_term
 from workflows.organization.roles import IN_PROVINCES, UnitKind
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.organization.structure.districts import districts_of
-from workflows.organization.structure.office_names import same_name
+from workflows.organization.structure.office_names import unique_office_key
 from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.organization.units import add_unit, get_unit, renew_names, units_below
+from workflows.organization.units import add_unit, get_unit, invalidate_name_caches, units_below
 
 SECTORS: Final[Mapping[UnitKind, str]] = {
     UnitKind.AGENCY: "regional",
@@ -32,10 +32,10 @@ SECTORS: Final[Mapping[UnitKind, str]] = {
 }
 """The default sector in which each kind of office is invited to consultations (workflows.plans.states.Sector)."""
 
-OWING: Final = frozenset({UnitKind.AGENCY, UnitKind.DISTRICT, UnitKind.LOCAL})
+KINDS_OWING_DATA: Final = frozenset({UnitKind.AGENCY, UnitKind.DISTRICT, UnitKind.LOCAL})
 """The kinds of office that a province's plan asks for data by default."""
 
-_MARKS: Final[Mapping[UnitKind, str]] = {
+_CODE_LETTERS: Final[Mapping[UnitKind, str]] = {
     UnitKind.AGENCY: "A",
     UnitKind.DISTRICT: "D",
     UnitKind.LOCAL: "L",
@@ -76,7 +76,7 @@ def add_office(
         raise OfficeRefused(f"Expected an office of a province with a name, but got {kind} {name_th!r}.")
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # keeps new codes unique
     offices = offices_by_name(session, province)
-    existing = offices.get(same_name(name_th, province=geography.provinces()[province].name_th))
+    existing = offices.get(unique_office_key(name_th, province=geography.provinces()[province].name_th))
     if existing is not None and not session.scalar(
         select(Unit.code).where(Unit.code == existing.code, is_undone_office())
     ):
@@ -84,7 +84,7 @@ def add_office(
             f"Expected an office that {province} has not, but {existing.code} is {name_th}.", unit=existing.code
         )
     sector = SECTORS[kind] if sector is None else sector
-    owes_data = kind in OWING if owes_data is None else owes_data
+    owes_data = kind in KINDS_OWING_DATA if owes_data is None else owes_data
     # Reuse the office of an undone import, because a district needs its code.
     if existing is not None and existing.kind == kind:
         existing.closed_at = None
@@ -109,7 +109,7 @@ def add_office(
 def offices_by_name(session: Session, province: str, *, undone: bool = True) -> dict[str, Unit]:
     """Return the offices of a province, including closed ones, by the unique key of their name.
 
-    Compute the key with `same_name`. If `undone` is false, the offices of undone imports are omitted. The name of a
+    Compute the key with `unique_office_key`. If `undone` is false, the offices of undone imports are omitted. The name of a
     merged duplicate maps to the office into which it was merged.
     """
     province_name = geography.provinces()[province].name_th
@@ -118,7 +118,7 @@ def offices_by_name(session: Session, province: str, *, undone: bool = True) -> 
         office.code: office for office in session.scalars(offices if undone else offices.where(~is_undone_office()))
     }
     return {
-        same_name(office.name_th, province=province_name): by_code.get(office.merged_into or "", office)
+        unique_office_key(office.name_th, province=province_name): by_code.get(office.merged_into or "", office)
         for office in by_code.values()
     }
 
@@ -157,15 +157,15 @@ def correct_office(
         raise OfficeRefused(f"Expected a name for {code}, but got none.")
     if office.parent in geography.provinces():
         province_name = geography.provinces()[office.parent].name_th
-        existing = offices_by_name(session, office.parent).get(same_name(name_th, province=province_name))
+        existing = offices_by_name(session, office.parent).get(unique_office_key(name_th, province=province_name))
         if existing is not None and existing.code != code:
             raise OfficeExists(
                 f"Expected a name of its own for {code}, but {existing.code} has it.", unit=existing.code
             )
     names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
     values = {**names, "sector": sector, "owes_data": owes_data}
-    if not names.keys().isdisjoint(correct(session, office, values, reason=reason, actor=actor, now=now)):
-        renew_names(session)
+    if not names.keys().isdisjoint(apply_corrections(session, office, values, reason=reason, actor=actor, now=now)):
+        invalidate_name_caches(session)
     return office
 
 
@@ -177,20 +177,20 @@ def close_office(session: Session, code: str, *, reason: str, actor: Actor, now:
         OfficeRefused: The unit is not an office in a province, or is already closed.
         PeriodRefused: No reason is given.
     """
-    guard(session, actor, "dismiss")
+    enforce_two_person_rule(session, actor, "dismiss")
     office = get_unit(session, code)
     if office.kind not in IN_PROVINCES or office.closed_at is not None:
         raise OfficeRefused(f"Expected an open office of a province, but got {code}.", unit=code)
     if not reason.strip():
         raise PeriodRefused("Expected a reason for closing an office, but there is none.")
     positions = select(Position.code).where(Position.unit == code)
-    terms: list[Holding | ActingOrder] = []
-    for table in (Holding, ActingOrder):
+    terms: list[PositionAppointment | ActingOrder] = []
+    for table in (PositionAppointment, ActingOrder):
         is_unexpired = or_(table.valid_to.is_(None), table.valid_to > now)
         terms += session.scalars(select(table).where(table.position.in_(positions), is_unexpired))
     for term in terms:
-        bring_to_end(term, max(now, term.valid_from), reason, actor, now=now)
-    correct(session, office, {"closed_at": now}, reason=reason, actor=actor, now=now)
+        end_term(term, max(now, term.valid_from), reason, actor, now=now)
+    apply_corrections(session, office, {"closed_at": now}, reason=reason, actor=actor, now=now)
     return office
 
 
@@ -204,7 +204,7 @@ def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now
     office = get_unit(session, code)
     if office.closed_at is None:
         raise OfficeRefused(f"Expected a closed office, but {code} is open.", unit=code)
-    correct(session, office, {"closed_at": None, "merged_into": None}, reason=reason, actor=actor, now=now)
+    apply_corrections(session, office, {"closed_at": None, "merged_into": None}, reason=reason, actor=actor, now=now)
     return office
 
 
@@ -212,11 +212,11 @@ def office_code(used_codes: Collection[str], province: str, kind: UnitKind, name
     """Return the code of a new office, and its English name where it is known."""
     province_name = geography.provinces()[province].name_th
     if kind is UnitKind.DISTRICT:
-        key = same_name(name_th, province=province_name)
+        key = unique_office_key(name_th, province=province_name)
         for district in districts_of(province):
-            if same_name(district.name_th, province=province_name) == key and district.code not in used_codes:
+            if unique_office_key(district.name_th, province=province_name) == key and district.code not in used_codes:
                 return district.code, district.name_en
-    prefix = f"{province}-{_MARKS[kind]}"
+    prefix = f"{province}-{_CODE_LETTERS[kind]}"
     numbers = [
         int(suffix) for code in used_codes if (suffix := code.removeprefix(prefix)).isdecimal() and suffix != code
     ]

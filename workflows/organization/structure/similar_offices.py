@@ -9,8 +9,8 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.imports.readers.values.areas import Areas
-from workflows.organization.structure.abbreviations import in_full
-from workflows.organization.structure.office_names import key_of, tidy
+from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.organization.structure.office_names import office_name_key, tidy
 
 _HEADS: Final = (
     ("^(?:นาย)?อำเภอ ?", "ที่ว่าการอำเภอ"),
@@ -38,7 +38,7 @@ _MAX_SUGGESTIONS: Final = 3
 
 def without_head_title(name: str) -> str:
     """Return the office that a well-known title of its head stands for, or else the name in full."""
-    name = in_full(name)
+    name = expand_abbreviations(name)
     for head, office in _HEADS:
         name = re.sub(head, office, name)
     return name
@@ -63,7 +63,7 @@ def similar_offices(name: str, offices: Mapping[str, str], province: str) -> lis
 
 @lru_cache(maxsize=8_192)
 def _features(name: str, province: str) -> tuple[str, tuple[str, ...]]:
-    core = key_of(_GENERAL_WORDS.sub("", without_head_title(tidy(name))), province)
+    core = office_name_key(_GENERAL_WORDS.sub("", without_head_title(tidy(name))), province)
     return core, tuple(re.findall(r"\d+|@.*", core))
 
 
@@ -82,5 +82,8 @@ def _similarity(first: str, second: str) -> float:
 def _are_distinct(first: str, second: str, province: str) -> bool:
     """Return whether two names are of different places, or are namesakes that importers distinguish by district."""
     areas = Areas(province)
-    places = {areas.certain_area(in_full(name), may_be_bare=False) for name in (first, second)} - {None, province}
-    return len(places) > 1 or key_of(first, province) == key_of(second, province)
+    places = {areas.certain_area(expand_abbreviations(name), may_be_bare=False) for name in (first, second)} - {
+        None,
+        province,
+    }
+    return len(places) > 1 or office_name_key(first, province) == office_name_key(second, province)

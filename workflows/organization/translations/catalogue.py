@@ -15,7 +15,7 @@ from workflows.organization.roles import ROLES
 _THAI: Final = re.compile("[\u0e01-\u0e2e]")
 _PLACEHOLDER: Final = re.compile(r"\\\{(([a-z]+)\d?)\\\}")
 _MATCHES: Final = {"name": ".+?", "word": r"\S+", "number": r"\d+", "text": ".+"}
-_LONGEST_GENERATED: Final = 400
+_MAX_GENERATED_LENGTH: Final = 400
 
 
 class Catalogue:
@@ -49,7 +49,7 @@ def is_generated_subject(text: str) -> bool:
 
 
 def _shipped(key: str) -> str | None:
-    return _names().get(key) or (_generated(key) if len(key) <= _LONGEST_GENERATED and has_thai(key) else None)
+    return _names().get(key) or (_generated(key) if len(key) <= _MAX_GENERATED_LENGTH and has_thai(key) else None)
 
 
 @lru_cache(maxsize=4096)

@@ -13,12 +13,12 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
-from workflows.organization.authority import may
+from workflows.organization.authority import may_perform
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import is_added
 from workflows.organization.translations.catalogue import Catalogue, source_key
 from workflows.organization.translations.models import Translation
-from workflows.organization.units import renew_names, shared_names
+from workflows.organization.units import invalidate_name_caches, shared_names
 
 MAX_LENGTH: Final = 4000
 _EXPRESSION: Final = re.compile(r"\{\{(.+?)\}\}", re.DOTALL)
@@ -76,7 +76,7 @@ def check_translation(source: str, english: str) -> None:
 
 def changed_translations(session: Session, shown: Mapping[str, str]) -> dict[str, str]:
     """Lock the translations, and return the present English of the source texts that differ from `shown`."""
-    renew_names(session)
+    invalidate_name_caches(session)
     catalogue = current_catalogue(session)
     present = {source: catalogue.find(source) or "" for source in shown}
     return {source: english for source, english in present.items() if english.split() != shown[source].split()}
@@ -90,12 +90,12 @@ def save_translations(session: Session, texts: Mapping[str, str], *, actor: Acto
         TranslationInvalid: See `check_translation`.
         TranslationChangesFormula: See `check_translation`.
     """
-    if not may("translate", actor.groups):
+    if not may_perform("translate", actor.groups):
         raise NotAuthorized(f"Expected an administrator, but {actor.id} is not one.")
     for source, english in texts.items():
         check_translation(source, english)
     if texts:
-        renew_names(session)
+        invalidate_name_caches(session)
         session.add_all(
             Translation(
                 source=source_key(source), english=english, saved_at=now, saved_by=actor.id, capacity=actor.capacity

@@ -12,8 +12,8 @@ from lxml import etree
 from workflows.organization.translations.catalogue import has_thai
 
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
-_OWN: Final = "{https://saanphaen.org/schema/1.0}"
-_ATTRIBUTES: Final = ("name", f"{_OWN}legalBasis", f"{_OWN}requiredBy", f"{_OWN}stageName")
+_SAANPHAEN: Final = "{https://saanphaen.org/schema/1.0}"
+_ATTRIBUTES: Final = ("name", f"{_SAANPHAEN}legalBasis", f"{_SAANPHAEN}requiredBy", f"{_SAANPHAEN}stageName")
 _FORM_TEXTS: Final = frozenset(
     {
         "label",

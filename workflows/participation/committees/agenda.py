@@ -11,14 +11,20 @@ from typing import Final
 from engine import UnitOfWork
 from workflows.core.jobs.queue import QueueRunner
 from workflows.participation.committees.errors import InvalidAgenda, InvalidEntry, NotWaiting, PageOutdated, WrongStage
-from workflows.participation.committees.models import OPEN, AgendaSection, Item, Meeting, Stage, digest
-from workflows.participation.committees.pending_items import FREE, Matter, matters_of, version_of, waiting
+from workflows.participation.committees.models import OPEN, AgendaItem, AgendaSection, Meeting, MeetingStage, digest
+from workflows.participation.committees.pending_items import (
+    FREE,
+    PendingItem,
+    list_pending_items,
+    pending_items_of,
+    version_of,
+)
 from workflows.participation.committees.permissions import item_of, writable_meeting
 from workflows.participation.committees.seats import MAX_LINE
 
 MAX_ITEMS: Final = 100
 MAX_TEXT: Final = 20_000
-PACKS_KEPT: Final = dt.timedelta(days=365)
+PACK_RETENTION: Final = dt.timedelta(days=365)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +42,7 @@ class PackJob(QueueRunner[PackOrder], ABC):
     retry_on = (OSError,)
 
 
-def checked(text: str, field: str, max_length: int = MAX_TEXT, *, required: bool = False) -> str:
+def validate_text(text: str, field: str, max_length: int = MAX_TEXT, *, required: bool = False) -> str:
     """Return a trimmed text, or raise `InvalidEntry`."""
     text = "\n".join(text.replace("\0", "").splitlines()).strip()
     if len(text) > max_length or (required and not text):
@@ -44,15 +50,15 @@ def checked(text: str, field: str, max_length: int = MAX_TEXT, *, required: bool
     return text
 
 
-def add_waiting(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None:
+def add_pending_items(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None:
     """Put pending items on the agenda in their current versions."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
-    pending_items = {pending_item.key: pending_item for pending_item in waiting(uow, meeting.unit)}
+    pending_items = {pending_item.key: pending_item for pending_item in list_pending_items(uow, meeting.unit)}
     for key in keys:
         if key not in {item.source for item in meeting.items}:
             if key not in pending_items:
                 raise NotWaiting
-            _add(uow, meeting, pending_items[key])
+            _append_item(uow, meeting, pending_items[key])
 
 
 def add_free_item(
@@ -60,11 +66,11 @@ def add_free_item(
 ) -> None:
     """Add an item that has no task. Adding the same item twice has no effect."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
-    texts = checked(title, "title", MAX_LINE, required=True), checked(summary, "summary")
+    texts = validate_text(title, "title", MAX_LINE, required=True), validate_text(summary, "summary")
     if section not in tuple(AgendaSection):
         raise InvalidEntry(field="section")
     if texts not in {(item.title, item.summary) for item in meeting.items}:
-        _add(uow, meeting, Matter(FREE + digest(meeting.id, texts), *texts, section=int(section)))
+        _append_item(uow, meeting, PendingItem(FREE + digest(meeting.id, texts), *texts, section=int(section)))
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
@@ -89,29 +95,29 @@ def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
     item.position, previous_item.position = previous_item.position, item.position
 
 
-def present_current(uow: UnitOfWork, meeting_id: int, item_id: int | None = None) -> None:
+def refresh_item_versions(uow: UnitOfWork, meeting_id: int, item_id: int | None = None) -> None:
     """Update one undecided agenda item, or all of them, to the current version of its documents."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
-    for agenda_item_id, pending_item in matters_of(uow, meeting).items():
+    for agenda_item_id, pending_item in pending_items_of(uow, meeting).items():
         item = item_of(meeting, agenda_item_id)
         if item_id in {None, agenda_item_id} and item.shown != (version := version_of(uow, pending_item)):
             item.shown = version
             item.summary = pending_item.summary
-            item.revised = meeting.stage == Stage.CALLED
+            item.revised = meeting.stage == MeetingStage.CALLED
 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
     """Queue a pack with the current version of every item. After the first resolution, the pack stays as it is."""
     if writable_meeting(uow, meeting_id, *OPEN).has_resolved:
         raise WrongStage
-    present_current(uow, meeting_id)
+    refresh_item_versions(uow, meeting_id)
     PackJob.enqueue(uow, PackOrder(meeting_id), key=str(meeting_id))
 
 
-def _add(uow: UnitOfWork, meeting: Meeting, pending_item: Matter) -> None:
+def _append_item(uow: UnitOfWork, meeting: Meeting, pending_item: PendingItem) -> None:
     if len(meeting.items) >= MAX_ITEMS:
         raise InvalidAgenda
-    item = Item(
+    item = AgendaItem(
         source=pending_item.key,
         title=pending_item.title,
         summary=pending_item.summary,

@@ -12,12 +12,12 @@ from workflows.plans.models import Consultation, Document
 
 def count_meetings(session: Session, unit: str) -> int:
     """Count a unit's committee meetings and consultation meetings."""
-    return session.scalar(select(func.count()).select_from(_meetings(unit))) or 0
+    return session.scalar(select(func.count()).select_from(_meetings_subquery(unit))) or 0
 
 
 def list_meetings(session: Session, unit: str, *, offset: int, limit: int) -> list[Meeting | Round]:
     """Return one page of meetings, the latest first."""
-    columns = _meetings(unit).c
+    columns = _meetings_subquery(unit).c
     page_query = select(columns.kind, columns.id).order_by(columns.day.desc(), columns.kind, columns.id.desc())
     page = session.execute(page_query.offset(offset).limit(limit)).all()
     committees = select(Meeting).where(Meeting.id.in_([key for kind, key in page if kind == "committee"]))
@@ -31,7 +31,7 @@ def list_meetings(session: Session, unit: str, *, offset: int, limit: int) -> li
     return [meetings_by_key[kind, key] for kind, key in page]
 
 
-def _meetings(unit: str) -> Subquery:
+def _meetings_subquery(unit: str) -> Subquery:
     committees = select(literal("committee").label("kind"), Meeting.id, Meeting.day).where(Meeting.unit == unit)
     consultations = (
         select(literal("consultation"), Consultation.id, func.coalesce(Consultation.held_on, Consultation.meeting_date))

@@ -13,19 +13,19 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.committees.agenda import checked, order_pack
+from workflows.participation.committees.agenda import order_pack, validate_text
 from workflows.participation.committees.errors import (
     InvalidClosingTime,
     InvalidNumber,
     InvalidSeats,
     WrongStage,
 )
-from workflows.participation.committees.models import OPEN, Committee, Meeting, Stage
+from workflows.participation.committees.models import OPEN, Committee, Meeting, MeetingStage
 from workflows.participation.committees.permissions import secretary_of, signer_of, writable_meeting
-from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, meeting_at
+from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence
 from workflows.participation.committees.seats import MAX_LINE, committee_name, copy_seats, refresh_holders
 from workflows.participation.stakeholders.permissions import access_of
@@ -50,9 +50,12 @@ class Schedule:
 def next_number(session: Session, unit: str, day: dt.date) -> str:
     """Suggest the year's next number, also counting resolutions on plans that were recorded without a meeting."""
     suffix = f"/{to_buddhist_year(day.year)}"
-    bodies = Decision.body.in_([Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE])
+    bodies = Decision.body.in_([DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE])
     decision_numbers = select(Decision.meeting_no).join(Document, Document.id == Decision.document_id)
-    used_numbers = [*_numbers(session, unit), *session.scalars(decision_numbers.where(Document.unit == unit, bodies))]
+    used_numbers = [
+        *_used_numbers(session, unit),
+        *session.scalars(decision_numbers.where(Document.unit == unit, bodies)),
+    ]
     serials = (number.removesuffix(suffix) for number in used_numbers if number and number.endswith(suffix))
     return f"{max((int(serial) for serial in serials if serial.isdecimal()), default=0) + 1}{suffix}"
 
@@ -62,11 +65,11 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     access_of(uow).require_write(unit)
     if (committee := uow.session.get(Committee, unit, with_for_update=True)) is None:
         raise InvalidSeats
-    if not _NUMBER.fullmatch(number := meeting_number(number)) or number in _numbers(uow.session, unit):
+    if not _NUMBER.fullmatch(number := meeting_number(number)) or number in _used_numbers(uow.session, unit):
         raise InvalidNumber(field="number")
-    meeting = Meeting(unit=unit, number=number, day=schedule.day, stage=Stage.DRAFT)
+    meeting = Meeting(unit=unit, number=number, day=schedule.day, stage=MeetingStage.DRAFT)
     copy_seats(uow.session, committee, meeting)
-    _schedule(uow, meeting, schedule)
+    _apply_schedule(uow, meeting, schedule)
     variables = {
         "organisers": [secretary_of(unit), planner_of(unit)],
         "signer": signer_of(uow, unit),
@@ -80,28 +83,28 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
 
 def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
     """Change the time or place. After the notice, another day needs a reason and clears the attendance."""
-    meeting = _without_resolution(uow, meeting_id)
+    meeting = _lock_unresolved_meeting(uow, meeting_id)
     is_moved = schedule.day != meeting.day
-    if meeting.stage == Stage.CALLED and is_moved:
-        checked(schedule.reason, "reason", required=True)
+    if meeting.stage == MeetingStage.CALLED and is_moved:
+        validate_text(schedule.reason, "reason", required=True)
         meeting.postponed_from = meeting.day
         meeting.called_on = day_of(uow.now)
         meeting.chair = 0
         for member in meeting.members:
             member.presence = Presence.ABSENT
             member.representative = ""
-    _schedule(uow, meeting, schedule)
+    _apply_schedule(uow, meeting, schedule)
     if is_moved:
         refresh_holders(uow.session, meeting)
         _move_due_date(uow, meeting)
-    if meeting.stage == Stage.CALLED:
+    if meeting.stage == MeetingStage.CALLED:
         order_pack(uow, meeting_id)
 
 
 def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     """Cancel a meeting that has resolved nothing. Its agenda items become pending again."""
-    meeting = _without_resolution(uow, meeting_id)
-    reason = checked(reason, "reason", MAX_LINE, required=True)
+    meeting = _lock_unresolved_meeting(uow, meeting_id)
+    reason = validate_text(reason, "reason", MAX_LINE, required=True)
     meeting.recorded_by = uow.actor.id
     MEETING.stop(uow, meeting, reason)
 
@@ -109,27 +112,27 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
 def call(uow: UnitOfWork, meeting_id: int) -> None:
     """Issue the notice of the meeting and queue its pack."""
     order_pack(uow, meeting_id)
-    _complete(uow, meeting_id, CALL)
+    _complete_step(uow, meeting_id, CALL)
 
 
 def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None:
     """Submit the minutes, with the closing time if given. Undecided items become pending again."""
     if ends is not None:
-        meeting = meeting_at(uow, meeting_id, HOLD)
+        meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
         if ends <= meeting.starts:
             raise InvalidClosingTime(field="ends")
         meeting.ends = ends
-    _complete(uow, meeting_id, HOLD)
+    _complete_step(uow, meeting_id, HOLD)
 
 
-def _complete(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
-    meeting = meeting_at(uow, meeting_id, action)
+def _complete_step(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
+    meeting = lock_meeting_at_step(uow, meeting_id, action)
     MEETING.complete(uow, meeting, action, {"signer": signer_of(uow, meeting.unit)})
 
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
     """Return the due dates of the notice and the minutes in ISO format, by step. Neither is in the past."""
-    days_off = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off
+    days_off = read_calendar(uow.session, areas_or_nation(meeting.unit)).non_working_days
     today = day_of(uow.now)
     notice = days_off.last_working(max(meeting.day, today) - dt.timedelta(days=meeting.rules.notice_days))
     minutes = days_off.shift(max(meeting.day, today), _DAYS_FOR_MINUTES)
@@ -148,19 +151,21 @@ def _move_due_date(uow: UnitOfWork, meeting: Meeting) -> None:
                 uow.tasks.set_due(task.id, task.due_at + shift, reason=reason)
 
 
-def _without_resolution(uow: UnitOfWork, meeting_id: int) -> Meeting:
+def _lock_unresolved_meeting(uow: UnitOfWork, meeting_id: int) -> Meeting:
     if (meeting := writable_meeting(uow, meeting_id, *OPEN)).has_resolved:
         raise WrongStage
     return meeting
 
 
-def _numbers(session: Session, unit: str) -> set[str]:
-    return set(session.scalars(select(Meeting.number).where(Meeting.unit == unit, Meeting.stage != Stage.CANCELLED)))
+def _used_numbers(session: Session, unit: str) -> set[str]:
+    return set(
+        session.scalars(select(Meeting.number).where(Meeting.unit == unit, Meeting.stage != MeetingStage.CANCELLED))
+    )
 
 
-def _schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
+def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
     meeting.day = schedule.day
     meeting.starts = schedule.starts
-    meeting.place = checked(schedule.place, "place", MAX_LINE, required=True)
-    meeting.reason = checked(schedule.reason, "reason", MAX_LINE)
+    meeting.place = validate_text(schedule.place, "place", MAX_LINE, required=True)
+    meeting.reason = validate_text(schedule.reason, "reason", MAX_LINE)
     check_notice(meeting, meeting.called_on or day_of(uow.now))

@@ -14,9 +14,9 @@ from workflows.core.fiscal_years import fiscal_year
 from workflows.participation.committees.models import Meeting
 from workflows.plans.documents.form_versions import style_in_force
 from workflows.plans.documents.official_letters.facts import code_on_letters
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.handover.shown_content import parse_shown_editions
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,9 +27,9 @@ class MinutesFormat:
     codes: dict[str, str] = field(default_factory=dict)  # the code on each sealed edition's book, by the edition's hash
 
     @property
-    def style(self) -> Style | None:
+    def style(self) -> DocumentStyle | None:
         """The style that converts the digits, if any."""
-        return Style(digits=self.digits) if self.digits else None
+        return DocumentStyle(digits=self.digits) if self.digits else None
 
 
 def format_of(session: Session, meeting: Meeting) -> MinutesFormat:
@@ -47,7 +47,7 @@ def current_format(session: Session, meeting: Meeting) -> MinutesFormat:
     """
     codes = {}
     for item in meeting.items:
-        for shown_edition in read_shown(item.shown):
+        for shown_edition in parse_shown_editions(item.shown):
             document = find_document(session, shown_edition.plan_key)
             edition = find_edition(session, document, shown_edition.edition) if document else None
             if edition is not None and edition.sealed_at is not None and edition.hash == shown_edition.hash:

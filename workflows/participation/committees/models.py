@@ -16,7 +16,7 @@ from workflows.organization.models import Unit
 from workflows.participation.committees.quorum_and_votes import Quorum, Rules, Votes, count_quorum
 
 
-class Stage(StrEnum):
+class MeetingStage(StrEnum):
     """The stage that a meeting has reached. Only the actions of its process change the stage."""
 
     DRAFT = "draft"
@@ -27,7 +27,7 @@ class Stage(StrEnum):
     CANCELLED = "cancelled"
 
 
-OPEN = (Stage.DRAFT, Stage.CALLED)
+OPEN = (MeetingStage.DRAFT, MeetingStage.CALLED)
 
 
 class AgendaSection(IntEnum):
@@ -106,7 +106,7 @@ class Member(Base):
         return f"{self.title} ({self.holder})" if self.holder else self.title
 
 
-class Item(Base):
+class AgendaItem(Base):
     """An agenda item."""
 
     __tablename__ = "committee_item"
@@ -176,7 +176,9 @@ class Meeting(Base):
     minutes_format: Mapped[Txt | None]  # a `MinutesFormat`, stored with the hash
 
     members: Mapped[list[Member]] = relationship(order_by=Member.seat, cascade="all, delete-orphan")
-    items: Mapped[list[Item]] = relationship(order_by=(Item.section, Item.position), cascade="all, delete-orphan")
+    items: Mapped[list[AgendaItem]] = relationship(
+        order_by=(AgendaItem.section, AgendaItem.position), cascade="all, delete-orphan"
+    )
 
     @property
     def rules(self) -> Rules:
@@ -200,20 +202,20 @@ class Meeting(Base):
         members = [(member.label, str(member.presence), member.representative) for member in self.members]
         return digest(self.settings, self.chair, self.guests, members)
 
-    def item_mark(self, item: Item) -> str:
+    def item_mark(self, item: AgendaItem) -> str:
         """Return the hash of the attendance and of an item's version, notes and resolution."""
         notes = item.recusals, item.chair, item.discussion, item.dissent
         return digest(self.attendance_mark, item.shown, *notes, item.result)
 
-    def items_in(self, section: int) -> list[Item]:
+    def items_in(self, section: int) -> list[AgendaItem]:
         """Return the items under one heading."""
         return [item for item in self.items if item.section == section]
 
-    def number_of(self, item: Item) -> str:
+    def number_of(self, item: AgendaItem) -> str:
         """Return an item's number on the agenda, such as 4.1."""
         return f"{item.section}.{self.items_in(item.section).index(item) + 1}"
 
-    def quorum(self, item: Item | None = None) -> Quorum:
+    def quorum(self, item: AgendaItem | None = None) -> Quorum:
         """Return the quorum of the meeting or of an item. A resolved item keeps the quorum that it had."""
         if item and (resolution := item.resolution):
             return resolution.quorum

@@ -15,27 +15,27 @@ from sqlalchemy.orm import Session
 
 from engine import Task, TaskFilter, UnitOfWork
 from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.queries import figures_of, notes_of
-from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes
+from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes import contract as changes
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.queries import decisions_of
-from workflows.budget.project_changes.values import Difference, Step
+from workflows.budget.project_changes.values import ProjectChangeStep, ProjectDifference
 from workflows.core.calendar import day_of
 from workflows.core.money import format_thai_baht
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.committees.models import OPEN, AgendaSection, Item, Meeting, digest
+from workflows.participation.committees.models import OPEN, AgendaItem, AgendaSection, Meeting, digest
 from workflows.participation.committees.permissions import secretary_of
 from workflows.participation.partnerships import process as partnerships
 from workflows.participation.partnerships.queries import day_text, terms_of
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.processes.bindings.binding import action_of
 from workflows.processes.contracts import Action, Contract
 
@@ -53,7 +53,7 @@ _PLANNERS_DECISIONS: Final = {
 }
 """The resolutions that the planners record while there is no secretary, by process."""
 Component = Mapping[str, Any]
-_FIELDS: Final = {
+_PROJECT_FIELD_LABELS: Final = {
     "name": "ชื่อโครงการ",
     "reason": "หลักการและเหตุผล",
     "objectives": "วัตถุประสงค์",
@@ -67,7 +67,7 @@ _FIELDS: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Matter:
+class PendingItem:
     """A task, evaluation or free item that awaits a committee's resolution. Its texts are in Thai."""
 
     key: str
@@ -76,7 +76,7 @@ class Matter:
     task: Task | None = None
     fields: Mapping[str, Component] = field(default_factory=dict)  # of the task's decision form, by key
     change: ProjectChange | None = None
-    scope: Scope | None = None
+    scope: EvaluationScope | None = None
     section: int = AgendaSection.DECISION.value
     is_ready: bool = True  # false for an evaluation in which nobody has written yet
 
@@ -88,19 +88,23 @@ class Matter:
         return _EVALUATION_OUTCOMES if self.scope else _FREE_OUTCOMES
 
 
-def waiting(read: UnitOfWork, unit: str) -> list[Matter]:
+def list_pending_items(read: UnitOfWork, unit: str) -> list[PendingItem]:
     """Return the pending items that are on no open agenda.
 
     They include the free items that the last meeting left undecided.
     """
     finished = select(Meeting).where(Meeting.unit == unit, Meeting.stage.not_in(OPEN)).order_by(Meeting.id.desc())
     last_meeting = read.session.scalar(finished.limit(1))
-    pending_items = [*_tasks(read, unit), *_evaluations(read, unit), *_free(last_meeting.items if last_meeting else ())]
-    is_taken = Item.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN) & (Item.outcome == ""))
+    pending_items = [
+        *_pending_tasks(read, unit),
+        *_pending_evaluations(read, unit),
+        *_pending_free_items(last_meeting.items if last_meeting else ()),
+    ]
+    is_taken = AgendaItem.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN) & (AgendaItem.outcome == ""))
     agenda_query = (
-        select(Item.source, Item.outcome)
+        select(AgendaItem.source, AgendaItem.outcome)
         .join(Meeting)
-        .where(Item.source.in_([pending_item.key for pending_item in pending_items]))
+        .where(AgendaItem.source.in_([pending_item.key for pending_item in pending_items]))
     )
     # An item with an open task is pending, regardless of earlier resolutions.
     keys_with_task = {pending_item.key for pending_item in pending_items if pending_item.task}
@@ -112,29 +116,33 @@ def waiting(read: UnitOfWork, unit: str) -> list[Matter]:
     return [pending_item for pending_item in pending_items if pending_item.key not in taken_keys]
 
 
-def matters_of(read: UnitOfWork, meeting: Meeting) -> dict[int, Matter]:
+def pending_items_of(read: UnitOfWork, meeting: Meeting) -> dict[int, PendingItem]:
     """Return the pending item of each undecided agenda item, by the agenda item's ID.
 
     Items that were decided or withdrawn elsewhere are omitted.
     """
-    pending_items = (*_tasks(read, meeting.unit), *_evaluations(read, meeting.unit), *_free(meeting.items))
+    pending_items = (
+        *_pending_tasks(read, meeting.unit),
+        *_pending_evaluations(read, meeting.unit),
+        *_pending_free_items(meeting.items),
+    )
     by_key = {pending_item.key: pending_item for pending_item in pending_items}
     return {item.id: by_key[item.source] for item in meeting.items if item.source in by_key and not item.outcome}
 
 
-def version_of(read: UnitOfWork, pending_item: Matter) -> str:
+def version_of(read: UnitOfWork, pending_item: PendingItem) -> str:
     """Return a string that changes when the pending item's documents or figures change."""
     if pending_item.scope:
-        figures = figures_of(read.session, pending_item.scope, day_of(read.now), latest=bool(pending_item.task))
+        figures = evaluation_figures(read.session, pending_item.scope, day_of(read.now), latest=bool(pending_item.task))
         return digest(
             figures.years,
             figures.issues,
-            [(note.key, note.text) for note in notes_of(read.session, pending_item.scope)],
+            [(note.key, note.text) for note in evaluation_notes(read.session, pending_item.scope)],
         )
     if pending_item.change:
         return pending_item.change.sha256
-    editions = shown_by(read.session, read.tasks.get(pending_item.task.id)) if pending_item.task else ()
-    return write_shown(editions) or digest(pending_item.summary)
+    editions = editions_shown_by_task(read.session, read.tasks.get(pending_item.task.id)) if pending_item.task else ()
+    return serialise_shown_editions(editions) or digest(pending_item.summary)
 
 
 def committee_unit(process_id: str, positions: Sequence[str]) -> str:
@@ -160,15 +168,15 @@ def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
     return bool(_decision_fields(read, task))
 
 
-def _free(items: Sequence[Item]) -> Iterator[Matter]:
+def _pending_free_items(items: Sequence[AgendaItem]) -> Iterator[PendingItem]:
     return (
-        Matter(item.source, item.title, item.summary, section=item.section)
+        PendingItem(item.source, item.title, item.summary, section=item.section)
         for item in items
         if item.source.startswith(FREE)
     )
 
 
-def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
+def _pending_tasks(read: UnitOfWork, unit: str) -> Iterator[PendingItem]:
     """Yield the secretary's decision tasks, and those that go to the planners while there is no secretary."""
     secretary_filter = TaskFilter(candidate_groups=[secretary_of(unit)])
     tasks = {task.id: task for task in read.tasks.find(secretary_filter, limit=_MAX_TASKS)}
@@ -177,14 +185,14 @@ def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     for task in tasks.values():
         if fields := _decision_fields(read, task):
             change = CHANGE.of_task(read.session, task)
-            yield Matter(TASK + task.id, *_describe(read, task, change), task, fields, change)
+            yield PendingItem(TASK + task.id, *_describe_task(read, task, change), task, fields, change)
 
 
 def _decision_fields(read: UnitOfWork, task: Task) -> dict[str, Component]:
     """Return the fields of a task's form, if it asks for an outcome."""
     if not task.form_id or task.process_id == COMMITTEE_MEETING:
         return {}
-    fields = dict(_fields(json.loads(read.deployments.form(task.definition_id, task.form_id))))
+    fields = dict(_walk_form_fields(json.loads(read.deployments.form(task.definition_id, task.form_id))))
     return fields if fields.get("outcome", {}).get("values") else {}
 
 
@@ -195,15 +203,15 @@ def _planners_tasks(read: UnitOfWork, unit: str, contract: Contract, action: Act
     ]
 
 
-def _fields(component: Component) -> Iterator[tuple[str, Component]]:
+def _walk_form_fields(component: Component) -> Iterator[tuple[str, Component]]:
     for child in component.get("components", ()):
         if child.get("type") == "group":
-            yield from _fields(child)
+            yield from _walk_form_fields(child)
         elif "key" in child:
             yield child["key"], child
 
 
-def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tuple[str, str]:
+def _describe_task(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tuple[str, str]:
     """Return the Thai title and summary of a task's agenda item."""
     if change:
         year = read.session.get_one(BudgetYear, change.year_id).fiscal_year
@@ -219,25 +227,25 @@ def _describe(read: UnitOfWork, task: Task, change: ProjectChange | None) -> tup
     return f"{task.name} {subject}".strip(), ""
 
 
-def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
+def _pending_evaluations(read: UnitOfWork, unit: str) -> Iterator[PendingItem]:
     """Yield the concluded evaluations, and those whose task is open."""
     concluded = select(Evaluation).where(Evaluation.unit == unit, Evaluation.concluded_on.is_not(None))
     # Maps each scope to its open task and to whether the evaluation is an interim one.
-    evaluations: dict[Scope, tuple[Task | None, bool]] = {}
+    evaluations: dict[EvaluationScope, tuple[Task | None, bool]] = {}
     for evaluation in read.session.scalars(concluded.order_by(Evaluation.id)):
-        scope = Scope(unit, evaluation.first_year, evaluation.last_year)
+        scope = EvaluationScope(unit, evaluation.first_year, evaluation.last_year)
         evaluations[scope] = None, not (evaluation.concluded_on and scope.is_over(evaluation.concluded_on))
     for task in _planners_tasks(read, unit, follow_up.CONTRACT, follow_up.EVALUATE):
         years = select(BudgetYear.fiscal_year).filter_by(unit=unit, process_instance_id=int(task.instance_id))
-        evaluations |= {Scope(unit, year, year): (task, False) for year in read.session.scalars(years)}
+        evaluations |= {EvaluationScope(unit, year, year): (task, False) for year in read.session.scalars(years)}
     for scope, (open_task, is_interim) in evaluations.items():
         period = f"ปีงบประมาณ พ.ศ. {scope.first}" if scope.is_year else f"แผน พ.ศ. {scope.first}–{scope.last}"
         title = f"รายงานการประเมินผล{period}"
         if is_interim:
             title += " (ระหว่างดำเนินการ)"
         key = f"{'interim' if is_interim else 'evaluation'}:{scope.key}"
-        is_ready = open_task is None or any(note.text for note in notes_of(read.session, scope))
-        yield Matter(key, title, task=open_task, scope=scope, is_ready=is_ready)
+        is_ready = open_task is None or any(note.text for note in evaluation_notes(read.session, scope))
+        yield PendingItem(key, title, task=open_task, scope=scope, is_ready=is_ready)
 
 
 def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
@@ -245,7 +253,7 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     proposal = change.proposal
     yield f"เหตุผล: {proposal.reason}"
     for project in proposal.projects:
-        yield from _differences(project)
+        yield from _describe_differences(project)
     if balance := proposal.amounts[None]:
         yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {format_thai_baht(abs(balance))}"
     if proposal.leftover:
@@ -255,12 +263,12 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
         yield f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} {amount}"
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
-    if opinion := decisions_of(session, change.id).get(Step.OPINION):
+    if opinion := decisions_of(session, change.id).get(ProjectChangeStep.OPINION):
         letter = f"หนังสือ {opinion.reference} ลงวันที่ {day_text(opinion.dated)}"
         yield f"ความเห็นของสำนักงบประมาณ ({letter}) {opinion.comment}".strip()
 
 
-def _differences(project: Difference) -> Iterator[str]:
+def _describe_differences(project: ProjectDifference) -> Iterator[str]:
     if project.is_new:
         action = "เพิ่ม"
     elif project.after.active:
@@ -269,9 +277,9 @@ def _differences(project: Difference) -> Iterator[str]:
         action = "ยกเลิก"
     yield f"{action}โครงการ: {project.before.brief.name or project.after.brief.name}"
     for key, pair in project.texts.items():
-        if key in _FIELDS:
+        if key in _PROJECT_FIELD_LABELS:
             before, after = map(full_name, pair) if key == "district" else pair
-            yield f"- {_FIELDS[key]}: " + (f"จาก “{before}” เป็น “{after or '-'}”" if before else after)
+            yield f"- {_PROJECT_FIELD_LABELS[key]}: " + (f"จาก “{before}” เป็น “{after or '-'}”" if before else after)
     for old, new in project.activities:
         if old.name not in {"", new.name}:
             yield f"- ชื่อกิจกรรม: จาก “{old.name}” เป็น “{new.name}”"

@@ -15,7 +15,7 @@ from workflows.organization.roles import group, split_group
 from workflows.organization.safeguards.last_administrator import can_sign_in
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.committees.errors import MeetingNotFound, WrongStage
-from workflows.participation.committees.models import Committee, Item, Meeting, Pack, Stage
+from workflows.participation.committees.models import AgendaItem, Committee, Meeting, MeetingStage, Pack
 from workflows.participation.stakeholders.permissions import ParticipationAccess, access_of
 
 
@@ -60,28 +60,28 @@ def readable_meeting(session: Session, meeting_id: int, access: ParticipationAcc
     return meeting
 
 
-def item_of(meeting: Meeting, item_id: int) -> Item:
+def item_of(meeting: Meeting, item_id: int) -> AgendaItem:
     """Return an item of a meeting, or raise `MeetingNotFound`."""
     if (item := next((item for item in meeting.items if item.id == item_id), None)) is None:
         raise MeetingNotFound
     return item
 
 
-def lock(session: Session, meeting: Meeting) -> None:
+def lock_meeting(session: Session, meeting: Meeting) -> None:
     """Lock the meeting's committee against concurrent commands, and reload the meeting."""
     session.flush()
     session.get_one(Committee, meeting.unit, with_for_update=True)
     session.expire(meeting)
 
 
-def writable_meeting(uow: UnitOfWork, meeting_id: int, *stages: Stage) -> Meeting:
+def writable_meeting(uow: UnitOfWork, meeting_id: int, *stages: MeetingStage) -> Meeting:
     """Lock and return a meeting that the actor may edit and that is at one of these stages."""
     access = access_of(uow)
     meeting = readable_meeting(uow.session, meeting_id, access)
     access.require_write(meeting.unit)
     # Lock the instance first, in the same order as completing a task on its own page does.
     uow.instances.hold(meeting.instance_id)
-    lock(uow.session, meeting)
+    lock_meeting(uow.session, meeting)
     if meeting.stage not in stages:
         raise WrongStage
     return meeting

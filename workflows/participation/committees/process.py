@@ -10,17 +10,17 @@ from sqlalchemy.orm import Session
 import engine
 from engine import InstanceState, UnitOfWork
 from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.payloads import dump_payload
 from workflows.core.form_values import text
 from workflows.organization.assignees import COMMITTEE_MEETING
-from workflows.participation.committees.agenda import checked
+from workflows.participation.committees.agenda import validate_text
 from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
 from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import OPEN, Meeting, Stage, digest
-from workflows.participation.committees.permissions import lock, writable_meeting
+from workflows.participation.committees.models import OPEN, Meeting, MeetingStage, digest
+from workflows.participation.committees.permissions import lock_meeting, writable_meeting
 from workflows.participation.committees.seats import refresh_holders
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
 
 CALL: Final = Action("meeting.call", "call_meeting")
@@ -44,7 +44,7 @@ CONTRACT: Final = Contract(
 )
 
 
-def meeting_at(uow: UnitOfWork, meeting_id: int, action: Action) -> Meeting:
+def lock_meeting_at_step(uow: UnitOfWork, meeting_id: int, action: Action) -> Meeting:
     """Lock and return a meeting that the actor may edit, and whose process waits at an action's step."""
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     if MEETING.open_task(uow, meeting, action) is None:
@@ -58,78 +58,78 @@ def check_notice(meeting: Meeting, called_on: dt.date) -> None:
         raise ShortNotice(field="reason")
 
 
-def _prepare(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
-    _reopen(meeting, Stage.DRAFT)
+def _prepare(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, MeetingStage.DRAFT)
 
 
-def _issue_notice(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
+def _issue_notice(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
     if not meeting.items:
         raise InvalidAgenda
-    meeting.stage = Stage.CALLED
+    meeting.stage = MeetingStage.CALLED
     meeting.called_on = day_of(acting.now)
     check_notice(meeting, meeting.called_on)
     refresh_holders(acting.session, meeting)
 
 
-def _convene(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
-    _reopen(meeting, Stage.CALLED)
+def _convene(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, MeetingStage.CALLED)
 
 
-def _submit_minutes(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
+def _submit_minutes(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
     if not meeting.chair:
         raise NotHeld
-    meeting.stage = Stage.SIGNING
+    meeting.stage = MeetingStage.SIGNING
     meeting.recorded_by = acting.actor.id
     meeting.correction = ""
 
 
-def _await_signature(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
-    _reopen(meeting, Stage.SIGNING)
+def _await_signature(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, MeetingStage.SIGNING)
 
 
-def _sign(acting: Acting, meeting: Meeting, event: engine.events.TaskCompleted) -> None:
+def _sign(acting: ActorContext, meeting: Meeting, event: engine.events.TaskCompleted) -> None:
     if text(event.variables, "outcome") != "sign":
-        meeting.correction = checked(text(event.variables, "comment"), "comment", required=True)
+        meeting.correction = validate_text(text(event.variables, "comment"), "comment", required=True)
         return
     if not meeting.chair:
         raise NotHeld
-    meeting.stage = Stage.SIGNED
+    meeting.stage = MeetingStage.SIGNED
     meeting.signed_by = acting.actor.id
     meeting.signed_at = acting.now
-    _seal(acting, meeting, "minutes_signed")
+    _seal_minutes(acting, meeting, "minutes_signed")
 
 
-def _undo_own_step(_acting: Acting, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
+def _undo_custom_step(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
     """Refuse to reopen a cancelled meeting, because its items may be on another agenda by now."""
-    if meeting.stage == Stage.CANCELLED:
+    if meeting.stage == MeetingStage.CANCELLED:
         raise WrongStage
 
 
-def _end(acting: Acting, meeting: Meeting, event: engine.events.InstanceEnded) -> None:
+def _end(acting: ActorContext, meeting: Meeting, event: engine.events.InstanceEnded) -> None:
     """Finalise the minutes of a held meeting whose diagram needs no signature, or cancel the meeting."""
-    if meeting.stage == Stage.SIGNED:
+    if meeting.stage == MeetingStage.SIGNED:
         return
-    if meeting.stage == Stage.SIGNING and meeting.chair and event.state == InstanceState.COMPLETED:
-        meeting.stage = Stage.CONCLUDED
-        _seal(acting, meeting, "minutes_concluded")
+    if meeting.stage == MeetingStage.SIGNING and meeting.chair and event.state == InstanceState.COMPLETED:
+        meeting.stage = MeetingStage.CONCLUDED
+        _seal_minutes(acting, meeting, "minutes_concluded")
     else:
-        meeting.stage = Stage.CANCELLED
+        meeting.stage = MeetingStage.CANCELLED
         meeting.reason = event.reason or ""
 
 
-def _missing(_session: Session, meeting: Meeting, action: Action) -> Action | None:
+def _missing_action(_session: Session, meeting: Meeting, action: Action) -> Action | None:
     """Return the action that must come first. Minutes cannot be signed before attendance is recorded."""
     return HOLD if action is SIGN and not meeting.chair else None
 
 
-def _reopen(meeting: Meeting, stage: Stage) -> None:
+def _reopen(meeting: Meeting, stage: MeetingStage) -> None:
     meeting.stage = stage
     meeting.signed_by = ""
     meeting.signed_at = None
     meeting.sha256 = ""
 
 
-def _seal(acting: Acting, meeting: Meeting, entry_kind: str) -> None:
+def _seal_minutes(acting: ActorContext, meeting: Meeting, entry_kind: str) -> None:
     """Store the format and hash of the final minutes, and write the hash to the audit log."""
     items = [(meeting.item_mark(item), item.result) for item in meeting.items]
     meeting.minutes_format = dump_payload(current_format(acting.session, meeting))
@@ -141,12 +141,12 @@ MEETING: Final[Binding[Meeting]] = Binding(
     CONTRACT,
     Meeting.instance_id,
     {
-        CALL: Effects(opened=_prepare, completed=_issue_notice),
-        HOLD: Effects(opened=_convene, completed=_submit_minutes),
-        SIGN: Effects(opened=_await_signature, completed=_sign),
-        None: Effects(undone=_undo_own_step),
+        CALL: ActionEffects(opened=_prepare, completed=_issue_notice),
+        HOLD: ActionEffects(opened=_convene, completed=_submit_minutes),
+        SIGN: ActionEffects(opened=_await_signature, completed=_sign),
+        None: ActionEffects(undone=_undo_custom_step),
     },
-    lock=lambda acting, meeting: lock(acting.session, meeting),
+    lock=lambda acting, meeting: lock_meeting(acting.session, meeting),
     ended=_end,
-    missing=_missing,
+    missing=_missing_action,
 )

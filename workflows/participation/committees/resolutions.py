@@ -10,15 +10,15 @@ from workflows.core.calendar import day_of
 from workflows.core.database.payloads import dump_payload
 from workflows.core.form_values import text
 from workflows.participation.committees import errors
-from workflows.participation.committees.agenda import checked
-from workflows.participation.committees.models import Item, Meeting, Resolution
-from workflows.participation.committees.pending_items import DEFER, Matter, matters_of, version_of
+from workflows.participation.committees.agenda import validate_text
+from workflows.participation.committees.models import AgendaItem, Meeting, Resolution
+from workflows.participation.committees.pending_items import DEFER, PendingItem, pending_items_of, version_of
 from workflows.participation.committees.permissions import item_of, secretary_of
-from workflows.participation.committees.process import HOLD, meeting_at
+from workflows.participation.committees.process import HOLD, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
 from workflows.participation.committees.seats import MAX_LINE, refresh_holders
-from workflows.plans.editions.integrity import ensure_arrival_intact
-from workflows.plans.handover.shown_content import ensure_shown, read_shown
+from workflows.plans.editions.integrity import ensure_screened_edition_intact
+from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
 
     A member who attended a resolution and is no longer present is recorded as having left early.
     """
-    meeting = meeting_at(uow, meeting_id, HOLD)
+    meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
     if seen not in {None, meeting.attendance_mark}:
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
@@ -55,7 +55,7 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
     attending = set()
     for member in meeting.members:
-        name = checked(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
+        name = validate_text(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
         if name or member.seat in attendance.present:
             member.presence = Presence.REPRESENTED if name else Presence.PRESENT
             member.representative = name
@@ -67,15 +67,15 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
             member.representative = ""
     if attendance.chair not in attending:
         raise errors.NoChair(field="chair")
-    meeting.guests = checked(attendance.guests, "guests")
+    meeting.guests = validate_text(attendance.guests, "guests")
     meeting.chair = attendance.chair
 
 
 def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, seen: str | None = None) -> None:
     """Save an item's notes. After its resolution, only the discussion and the dissent change."""
     meeting, item = _writable_item(uow, meeting_id, item_id, seen)
-    discussion = checked(notes.discussion, "discussion")
-    dissent = checked(notes.dissent, "dissent")
+    discussion = validate_text(notes.discussion, "discussion")
+    dissent = validate_text(notes.dissent, "dissent")
     item.discussion = discussion
     item.dissent = dissent
     if not item.outcome:
@@ -107,13 +107,13 @@ def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, v
         attest(uow.session, "vote_corrected", {"item": item.id, "before": before, "after": after}, by=uow.actor)
 
 
-def _vote_record(item: Item) -> str:
+def _vote_record(item: AgendaItem) -> str:
     return dump_payload(
         {"recused": item.recused, "chair": item.chair, "votes": item.resolution and item.resolution.votes}
     )
 
 
-def _write_recusals(meeting: Meeting, item: Item, notes: Notes) -> None:
+def _write_recusals(meeting: Meeting, item: AgendaItem, notes: Notes) -> None:
     if not {*notes.recused, notes.chair or 1} <= {member.seat for member in meeting.members}:
         raise errors.InvalidEntry(field="recused")
     item.recusals = " ".join(map(str, sorted(set(notes.recused))))
@@ -137,20 +137,22 @@ def resolve(
     meeting, item = _writable_item(uow, meeting_id, item_id, None)
     if item.outcome:
         raise errors.WrongStage
-    pending_item, task = _as_presented(uow, meeting, item)
+    pending_item, task = _lock_pending_item(uow, meeting, item)
     _check_procedure(meeting, item, votes)
     if (outcome := text(answers, "outcome")) not in pending_item.outcomes:
         raise errors.InvalidEntry(field="outcome")
     label = pending_item.outcomes[outcome]
-    comment, observations = (checked(text(answers, key), key) for key in ("comment", "observations"))
+    comment, observations = (validate_text(text(answers, key), key) for key in ("comment", "observations"))
     wording = "\n".join(filter(None, (label, comment, observations)))
     resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
     item.outcome = outcome
     item.result = dump_payload(resolution)
     item.chair = item.chair or meeting.chair
     if task and pending_item.fields:
-        ensure_shown(uow.session, task, read_shown(item.shown), capacity=uow.actor.capacity)
-        ensure_arrival_intact(uow.session, task, outcome)
+        ensure_shown_editions_unchanged(
+            uow.session, task, parse_shown_editions(item.shown), capacity=uow.actor.capacity
+        )
+        ensure_screened_edition_intact(uow.session, task, outcome)
         supplied = {key: value for key, value in supplied_answers(meeting).items() if key in pending_item.fields}
         cleared = {key: None for key in ("comment", "observations") if key in pending_item.fields}
         values = {**cleared, **answers, **supplied}
@@ -163,20 +165,20 @@ def resolve(
         uow.tasks.complete(task.id, {"note": f"มติที่ประชุมครั้งที่ {meeting.number}: {label}"})
 
 
-def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, Item]:
-    meeting = meeting_at(uow, meeting_id, HOLD)
+def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, AgendaItem]:
+    meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
     item = item_of(meeting, item_id)
     if seen not in {None, meeting.item_mark(item)}:
         raise errors.PageOutdated
     return meeting, item
 
 
-def _as_presented(uow: UnitOfWork, meeting: Meeting, item: Item) -> tuple[Matter, Task | None]:
+def _lock_pending_item(uow: UnitOfWork, meeting: Meeting, item: AgendaItem) -> tuple[PendingItem, Task | None]:
     """Return an agenda item's pending item and its locked task.
 
     The item must still be pending in the version that was presented to the committee.
     """
-    if (pending_item := matters_of(uow, meeting).get(item.id)) is None:
+    if (pending_item := pending_items_of(uow, meeting).get(item.id)) is None:
         raise errors.NotWaiting
     try:
         task = uow.tasks.hold(pending_item.task.id) if pending_item.task else None
@@ -187,7 +189,7 @@ def _as_presented(uow: UnitOfWork, meeting: Meeting, item: Item) -> tuple[Matter
     return pending_item, task
 
 
-def _check_procedure(meeting: Meeting, item: Item, votes: Votes | None) -> None:
+def _check_procedure(meeting: Meeting, item: AgendaItem, votes: Votes | None) -> None:
     """Raise an error unless the item has a quorum, a chair who takes part and a valid vote."""
     if not meeting.chair:
         raise errors.NotHeld

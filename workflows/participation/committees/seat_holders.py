@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
 from workflows.core.thai import canonical
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.participation.committees.models import Committee, Seat
 from workflows.participation.stakeholders.office_holders import Post, posts_at
 
@@ -49,10 +49,10 @@ def _posts_of(seats: Sequence[Seat], posts: Sequence[Post]) -> list[Post | None]
     by_code = {post.code: post for post in posts}
     by_title: dict[str, Post | None] = {}
     for post in posts:
-        for key in {_key(post.title), _key(post.short_title)}:
+        for key in {_normalise_title(post.title), _normalise_title(post.short_title)}:
             by_title[key] = None if key in by_title else post
-    return [by_code.get(seat.reference or "") or by_title.get(_key(seat.title)) for seat in seats]
+    return [by_code.get(seat.reference or "") or by_title.get(_normalise_title(seat.title)) for seat in seats]
 
 
-def _key(title: str) -> str:
-    return "".join(in_full(canonical(title)).split())
+def _normalise_title(title: str) -> str:
+    return "".join(expand_abbreviations(canonical(title)).split())

@@ -27,10 +27,12 @@ MAX_SEATS: Final = 200
 MAX_LINE: Final = 300
 MAX_NOTICE_DAYS: Final = 60
 _NUMBERING: Final = re.compile(r"^(\(?\d+(\.\d+)*([.)]|\s|$)|[-•])\s*")
-_FUNCTION: Final = re.compile(
+_COMMITTEE_ROLE: Final = re.compile(
     r"(^|\s)(เป็น)?((รอง)?ประธาน(กรรมการ)?|กรรมการ( ?(และ|/) ?(ผู้ช่วย)?เลขานุการ)?|(ผู้ช่วย)?เลขานุการ)$"
 )
-_PERSON: Final = re.compile(r"นาย(?!อำเภอ|ด่าน|แพทย์สาธารณสุข|ก(องค์|เทศ|สมาคม|สภา|เมือง|เหล่า| ?อบ))|นาง|น\.ส\.|ดร\.|ว่าที่")
+_NAME_PREFIX: Final = re.compile(
+    r"นาย(?!อำเภอ|ด่าน|แพทย์สาธารณสุข|ก(องค์|เทศ|สมาคม|สภา|เมือง|เหล่า| ?อบ))|นาง|น\.ส\.|ดร\.|ว่าที่"
+)
 _HEADINGS: Final = frozenset({"ตำแหน่ง", "position"})
 
 
@@ -45,9 +47,9 @@ def read_seats(pasted: str) -> list[tuple[str, str]]:
         raise InvalidSeats(field="seats")
     seats = []
     for row in Splitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
-        cells = [text for cell in row if (text := _FUNCTION.sub("", _NUMBERING.sub("", tidy(cell))))]
+        cells = [text for cell in row if (text := _COMMITTEE_ROLE.sub("", _NUMBERING.sub("", tidy(cell))))]
         if cells and _HEADINGS.isdisjoint(map(str.lower, cells)):
-            name = next((cell for cell in reversed(cells) if _PERSON.match(cell)), cells[-1])
+            name = next((cell for cell in reversed(cells) if _NAME_PREFIX.match(cell)), cells[-1])
             holder = cells.pop(cells.index(name)) if len(cells) > 1 else ""
             seats.append((" ".join(cells), holder))
     return seats

@@ -11,27 +11,27 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.form_values import day, text
 from workflows.participation.committees.errors import NotResolvedThere, OnAgenda
-from workflows.participation.committees.models import OPEN, Item, Meeting, Stage
+from workflows.participation.committees.models import OPEN, AgendaItem, Meeting, MeetingStage
 from workflows.participation.committees.pending_items import TASK, committee_unit
 from workflows.plans.editions.generated_minutes import CommitteeMeeting
-from workflows.plans.handover.shown_content import read_shown
-from workflows.plans.models import Step
+from workflows.plans.handover.shown_content import parse_shown_editions
+from workflows.plans.models import PlanStep
 from workflows.plans.rules.meeting_numbers import meeting_number
 
 
-def open_item(session: Session, task_id: str) -> Item | None:
+def open_item(session: Session, task_id: str) -> AgendaItem | None:
     """Return the undecided agenda item of a task.
 
     Returned minutes can reopen an earlier agenda with the same task. The later item is then used.
     """
-    query = select(Item).join(Meeting).where(Item.source == TASK + task_id, Meeting.stage.in_(OPEN))
-    item = session.scalar(query.order_by(Item.id.desc()).limit(1))
+    query = select(AgendaItem).join(Meeting).where(AgendaItem.source == TASK + task_id, Meeting.stage.in_(OPEN))
+    item = session.scalar(query.order_by(AgendaItem.id.desc()).limit(1))
     return None if item is None or item.outcome else item
 
 
 def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
     """Return the earliest open meeting that can still take up a task."""
-    has_task_on_agenda = Meeting.items.any(Item.source == TASK + task_id)
+    has_task_on_agenda = Meeting.items.any(AgendaItem.source == TASK + task_id)
     query = select(Meeting).where(
         Meeting.unit == unit, Meeting.stage.in_(OPEN), Meeting.correction == "", ~has_task_on_agenda
     )
@@ -54,20 +54,20 @@ def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None
     held_on = day(event.variables, "meeting_date") or day(event.variables, "document_date")
     if not (number and held_on and text(event.variables, "outcome")):
         return
-    has_resolved_task = Meeting.items.any((Item.source == TASK + event.task_id) & (Item.outcome != ""))
+    has_resolved_task = Meeting.items.any((AgendaItem.source == TASK + event.task_id) & (AgendaItem.outcome != ""))
     cited = select(Meeting.id).filter_by(unit=unit, number=meeting_number(number), day=held_on)
-    if session.scalar(cited.where(Meeting.stage != Stage.CANCELLED, ~has_resolved_task)):
+    if session.scalar(cited.where(Meeting.stage != MeetingStage.CANCELLED, ~has_resolved_task)):
         raise NotResolvedThere(field="meeting_no")
 
 
 def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[CommitteeMeeting]:
     """Return the meetings that have resolved a task of these plans, or are about to."""
     query = (
-        select(Meeting, Item.shown, Step.document_id, Step.task_id)
-        .join_from(Step, Item, Item.source == literal(TASK) + Step.task_id)
-        .join(Meeting, Meeting.id == Item.meeting_id)
-        .where(Step.document_id.in_(document_ids), (Item.outcome != "") | Meeting.stage.in_(OPEN))
-        .order_by(Item.id)
+        select(Meeting, AgendaItem.shown, PlanStep.document_id, PlanStep.task_id)
+        .join_from(PlanStep, AgendaItem, AgendaItem.source == literal(TASK) + PlanStep.task_id)
+        .join(Meeting, Meeting.id == AgendaItem.meeting_id)
+        .where(PlanStep.document_id.in_(document_ids), (AgendaItem.outcome != "") | Meeting.stage.in_(OPEN))
+        .order_by(AgendaItem.id)
     )
     return [
         CommitteeMeeting(
@@ -76,8 +76,8 @@ def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[C
             day=meeting.day,
             document_id=document_id,
             task_id=task_id,
-            edition=next((presented.edition for presented in read_shown(shown)), None),
-            is_called=meeting.stage != Stage.DRAFT,
+            edition=next((presented.edition for presented in parse_shown_editions(shown)), None),
+            is_called=meeting.stage != MeetingStage.DRAFT,
             has_final_minutes=bool(meeting.sha256),
         )
         for meeting, shown, document_id, task_id in session.execute(query)

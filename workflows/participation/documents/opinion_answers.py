@@ -8,16 +8,16 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.answers.changed_lines import Line
-from workflows.participation.opinions.answers.effect_status import EffectStatus, Standing
-from workflows.participation.opinions.answers.report import Row, rows_of
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.answers.changed_lines import ChangedLine
+from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
+from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.opinions.public_queries import early_closings, skips_of
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.official_letters.context import WORDS, day_words
-from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL, Cell, Sheet, Table
+from workflows.plans.documents.official_letters.context import OUTCOME_LABELS, format_date_or_blank
+from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, Cell, Sheet, Table
 from workflows.plans.models import Consultation, Document, Edition
-from workflows.plans.states import EffectKind, Level
+from workflows.plans.states import EffectKind, PlanLevel
 
 TITLE: Final = "สรุปความเห็นและผลการพิจารณา"
 CLOSED_EARLY: Final = "ปิดรับความเห็นก่อนกำหนด"
@@ -28,18 +28,18 @@ EFFECTS: Final[Mapping[str, str]] = {
     EffectKind.BOOK: "แก้ในเล่มแผน",
     EffectKind.OBSERVATION: "รับไว้ทำในแผนฉบับปีถัดไป",
 }
-STANDINGS: Final[Mapping[str, str]] = {
-    Standing.STANDS: "แผนที่อนุมัติมีการแก้ไขนี้",
-    Standing.REVERTED: "แผนที่อนุมัติไม่มีการแก้ไขนี้แล้ว โดยกลับไปใช้ตามร่างเดิม",
-    Standing.ALTERED: "แผนที่อนุมัติปรับส่วนนี้อีก จึงต่างจากที่ตอบไว้",
-    Standing.GONE: "ส่วนนี้ไม่อยู่ในแผนที่อนุมัติ",
-    Standing.REINSTATED: "ส่วนที่ตอบว่าตัดออกกลับมาอยู่ในแผนที่อนุมัติ",
-    Standing.UNCHANGED: "โครงการนี้มีงบประมาณเท่านี้อยู่ก่อนการรับฟังแล้ว จึงไม่ใช่การแก้ไขตามความเห็น",
-    Standing.PRESENT: "แผนที่อนุมัติมีรายการนี้ แต่ระบบตรวจไม่ได้ว่าต่างจากเล่มที่ใช้รับฟังความคิดเห็นหรือไม่",
-    Standing.SAME_BOOK: "แผนที่อนุมัติใช้เล่มที่เจ้าหน้าที่อ้างถึง ระบบไม่ได้ตรวจข้อความในเล่ม",
-    Standing.OTHER_BOOK: "ระบบตรวจไม่ได้ว่าแผนที่อนุมัติยังมีการแก้ไขนี้หรือไม่",
-    Standing.AWAITED: "ยังรอแผนฉบับปีถัดไป",
-    Standing.ANSWERED: "ผู้จัดทำแผนชี้แจงไว้ในแผนฉบับต่อมาแล้ว",
+EFFECT_STATUS_LABELS: Final[Mapping[str, str]] = {
+    EffectState.STANDS: "แผนที่อนุมัติมีการแก้ไขนี้",
+    EffectState.REVERTED: "แผนที่อนุมัติไม่มีการแก้ไขนี้แล้ว โดยกลับไปใช้ตามร่างเดิม",
+    EffectState.ALTERED: "แผนที่อนุมัติปรับส่วนนี้อีก จึงต่างจากที่ตอบไว้",
+    EffectState.GONE: "ส่วนนี้ไม่อยู่ในแผนที่อนุมัติ",
+    EffectState.REINSTATED: "ส่วนที่ตอบว่าตัดออกกลับมาอยู่ในแผนที่อนุมัติ",
+    EffectState.UNCHANGED: "โครงการนี้มีงบประมาณเท่านี้อยู่ก่อนการรับฟังแล้ว จึงไม่ใช่การแก้ไขตามความเห็น",
+    EffectState.PRESENT: "แผนที่อนุมัติมีรายการนี้ แต่ระบบตรวจไม่ได้ว่าต่างจากเล่มที่ใช้รับฟังความคิดเห็นหรือไม่",
+    EffectState.SAME_BOOK: "แผนที่อนุมัติใช้เล่มที่เจ้าหน้าที่อ้างถึง ระบบไม่ได้ตรวจข้อความในเล่ม",
+    EffectState.OTHER_BOOK: "ระบบตรวจไม่ได้ว่าแผนที่อนุมัติยังมีการแก้ไขนี้หรือไม่",
+    EffectState.AWAITED: "ยังรอแผนฉบับปีถัดไป",
+    EffectState.ANSWERED: "ผู้จัดทำแผนชี้แจงไว้ในแผนฉบับต่อมาแล้ว",
 }
 _COLUMNS: Final = {
     "ที่": 5,
@@ -52,16 +52,16 @@ _COLUMNS: Final = {
 }
 
 
-def worded_for(row: Row, text: str, status: EffectStatus | None = None) -> str:
+def adapt_edition_label(row: AnswerRow, text: str, status: EffectStatus | None = None) -> str:
     """Replace "approved plan" in a label where the edition is still a draft, or a review step was skipped."""
     if status and not status.is_approved:
         return text.replace("แผนที่อนุมัติ", f"ร่างแผนฉบับที่ {status.edition} ").strip()
     return text.replace("แผนที่อนุมัติ", "แผนฉบับสุดท้าย") if row.has_skipped_review else text
 
 
-def status_lines(row: Row, status: EffectStatus) -> list[str]:
+def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     """Describe the status of an effect. A lost effect also gets the reason, and what the edition says instead."""
-    lines = [worded_for(row, STANDINGS[status.standing], status)]
+    lines = [adapt_edition_label(row, EFFECT_STATUS_LABELS[status.state], status)]
     if status.loss:
         lines.append(f"เหตุผล: {status.reason}" if status.reason else "ผู้จัดทำแผนยังไม่ได้ชี้แจงเหตุผล")
     for change in status.lines:
@@ -72,21 +72,21 @@ def status_lines(row: Row, status: EffectStatus) -> list[str]:
 
 def sheet_of(session: Session, round_: Round, edition: int | None = None) -> Sheet:
     """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
-    rows = rows_of(session, round_, edition=edition)
+    rows = answer_rows(session, round_, edition=edition)
     consultation = round_.consultation
     status = next((effect_status for row in rows for _proof, effect_status in row.effects if effect_status), None)
     columns = list(_COLUMNS)
     if not status:
         columns.pop()
-    cells = [_cells(number, row)[: len(columns)] for number, row in enumerate(rows, 1)]
-    headings = [Cell(worded_for(rows[0], column, status) if rows else column) for column in columns]
+    cells = [_answer_cells(number, row)[: len(columns)] for number, row in enumerate(rows, 1)]
+    headings = [Cell(adapt_edition_label(rows[0], column, status) if rows else column) for column in columns]
     name = f"การรับฟังความคิดเห็นครั้งที่ {consultation.round}"
     return Sheet(
         form="" if consultation.published_at else "ร่าง ยังไม่เผยแพร่",
         name=name,
         title=[f"{TITLE} {name}", round_.document.title],
-        lines=list(_lines(session, round_)),
-        tables=[Table([_COLUMNS[column] for column in columns], [headings], cells, SMALL)],
+        lines=list(_summary_lines(session, round_)),
+        tables=[Table([_COLUMNS[column] for column in columns], [headings], cells, SMALL_TEXT_SCALE)],
         notes=[],
         wide=True,
     )
@@ -98,10 +98,10 @@ def annex_of(session: Session, consultation: Consultation, edition: Edition) -> 
     return sheet_of(session, Round(consultation, document), edition.number)
 
 
-def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
-    totals = tally(session, round_)
+def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
+    totals = tally_opinions(session, round_)
     counts = (
-        f"{WORDS[disposition] if disposition else 'ไม่มีคำตอบ'} {count:,}"
+        f"{OUTCOME_LABELS[disposition] if disposition else 'ไม่มีคำตอบ'} {count:,}"
         for disposition, count in totals.dispositions.items()
     )
     yield "ความเห็นที่นำมาพิจารณา", f"{sum(totals.ways.values()):,} ข้อ ({' · '.join(counts)})"
@@ -109,24 +109,22 @@ def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
         "ความเห็นที่ไม่ได้นำมาพิจารณา",
         f"เจ้าหน้าที่ระงับไว้ {totals.withheld:,} ข้อ · ผู้ส่งถอนเอง {totals.withdrawn:,} ข้อ",
     )
-    signer = "ผู้ว่าราชการจังหวัด" if round_.document.level == Level.PROVINCE else "หัวหน้ากลุ่มจังหวัด"
+    signer = "ผู้ว่าราชการจังหวัด" if round_.document.level == PlanLevel.PROVINCE else "หัวหน้ากลุ่มจังหวัด"
     for closing in early_closings(session, round_):
-        days = f"ประกาศไว้ถึงวันที่ {day_words(closing.advertised_day)} ปิดรับวันที่ {day_words(closing.last_day)}"
-        order = (
-            f"ตามคำสั่ง{signer} ที่ {closing.order_number} ลงวันที่ {day_words(closing.order_date)} เหตุผล: {closing.reason}"
-        )
+        days = f"ประกาศไว้ถึงวันที่ {format_date_or_blank(closing.advertised_day)} ปิดรับวันที่ {format_date_or_blank(closing.last_day)}"
+        order = f"ตามคำสั่ง{signer} ที่ {closing.order_number} ลงวันที่ {format_date_or_blank(closing.order_date)} เหตุผล: {closing.reason}"
         yield CLOSED_EARLY, f"{days} {order if closing.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
     for skip in skips_of(session, round_.document):
         if skip.round == round_.consultation.round:
             yield "ขั้นตอนที่ข้ามเป็นกรณีพิเศษ", f"{skip.name}: {skip.reason} ({skip.legal_basis})"
 
 
-def _cells(number: int, row: Row) -> list[Cell]:
+def _answer_cells(number: int, row: AnswerRow) -> list[Cell]:
     reason = [row.reason, row.passed_to and f"ส่งต่อให้ {row.passed_to}", row.reply and f"หน่วยงานตอบว่า {row.reply}"]
     effects = [
         text
         for proof, _status in row.effects
-        for text in (f"{EFFECTS[proof.kind]}: {proof.name}", *map(_told, proof.lines))
+        for text in (f"{EFFECTS[proof.kind]}: {proof.name}", *map(_describe_change, proof.lines))
     ]
     retained_effects = [(proof, status) for proof, status in row.effects if status and not status.loss]
     has_several = len({proof.name for proof, _status in row.effects}) > 1
@@ -137,19 +135,19 @@ def _cells(number: int, row: Row) -> list[Cell]:
     ]
     texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, statuses))
     return [
-        _number(number),
+        _number_cell(number),
         Cell(row.topic or NO_TOPIC),
-        _number(row.count),
-        Cell(WORDS[row.disposition]),
+        _number_cell(row.count),
+        Cell(OUTCOME_LABELS[row.disposition]),
         *map(Cell, texts),
     ]
 
 
-def _number(value: int) -> Cell:
+def _number_cell(value: int) -> Cell:
     return Cell(f"{value:,}", Decimal(value), align="center")
 
 
-def _told(line: Line) -> str:
+def _describe_change(line: ChangedLine) -> str:
     if line.was and line.now:
         return f"• {line.label}: เดิม “{line.was}” แก้เป็น “{line.now}”"
     return f"• {line.label}: {line.now or f'ตัด “{line.was}” ออก'}"

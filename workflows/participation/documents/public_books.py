@@ -38,7 +38,7 @@ def public_book(session: Session, document: Document) -> PublicBook | None:
     book = session.get(PublicBook, document.id)
     if book is None or book.due_at or not book.size:
         return None
-    return book if book.stamp == _stamps(session, Document.id == document.id).get(document.id) else None
+    return book if book.stamp == _version_stamps(session, Document.id == document.id).get(document.id) else None
 
 
 class PublicBookPrinter(LeasedRunner):
@@ -67,12 +67,12 @@ class PublicBookPrinter(LeasedRunner):
         """Queue the books that are missing or outdated, print them, and return how many jobs ran."""
         with self._engine.reading() as read:
             ordered = {tuple(row) for row in read.session.execute(select(PublicBook.document_id, PublicBook.stamp))}
-            outdated = [order for order in _stamps(read.session).items() if order not in ordered]
+            outdated = [order for order in _version_stamps(read.session).items() if order not in ordered]
         for document_id, stamp in outdated:
-            self._order(document_id, stamp)
+            self._queue_book(document_id, stamp)
         return self.run_due()
 
-    def _order(self, document_id: int, stamp: str) -> None:
+    def _queue_book(self, document_id: int, stamp: str) -> None:
         with self._engine.unit_of_work() as uow:
             # The lock serialises concurrent workers.
             uow.session.get(Document, document_id, with_for_update=True)
@@ -88,7 +88,7 @@ class PublicBookPrinter(LeasedRunner):
     @override
     def _execute(self, lease: Lease) -> None:
         with self._engine.reading() as read:
-            source = self._source(read.session, read.session.get_one(Document, lease.job_id), read.now)
+            source = self._load_manuscript(read.session, read.session.get_one(Document, lease.job_id), read.now)
             printed_sha256 = read.session.get_one(PublicBook, lease.job_id).source_sha256
         if source is None:
             self._finish(lease, pdf=b"", size=0, source_sha256="")
@@ -109,7 +109,9 @@ class PublicBookPrinter(LeasedRunner):
     def _fail(self, lease: Lease, error: Exception) -> None:
         self._release(lease, _RETRY_AFTER, attempts=0)
 
-    def _source(self, session: Session, document: Document, now: dt.datetime) -> tuple[PlanFile, Manuscript] | None:
+    def _load_manuscript(
+        self, session: Session, document: Document, now: dt.datetime
+    ) -> tuple[PlanFile, Manuscript] | None:
         """Return the content file and the masked manuscript to print, if any.
 
         A plan whose chapters were written outside the application has only its uploaded book.
@@ -122,7 +124,7 @@ class PublicBookPrinter(LeasedRunner):
         return file, masked_manuscript(book_manuscript(session, file, site=self._site, now=now), content)
 
 
-def _stamps(session: Session, *conditions: ColumnElement[bool]) -> dict[int, str]:
+def _version_stamps(session: Session, *conditions: ColumnElement[bool]) -> dict[int, str]:
     """Return a stamp for each approved plan, which changes whenever its book's public content may change."""
     newest = select(Release.catalogue, func.max(Release.id)).group_by(Release.catalogue)
     releases = {row[0]: row[1] for row in session.execute(newest)}

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, exists, select, update
 from sqlalchemy.orm import Session
 
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
-from workflows.participation.invitations.queries import Invitee, get_invitee, is_open
+from workflows.participation.invitations.queries import InviteeRecords, get_invitee, is_open
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.models import Consultation, Document, Invitation
 from workflows.plans.states import FINAL_STATES
@@ -19,7 +19,7 @@ def has_due_email(session: Session, now: dt.datetime) -> bool:
     return bool(session.scalar(select(exists().where(InviteeContact.send_at <= now))))
 
 
-def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invitee | None:
+def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> InviteeRecords | None:
     """Reserve the next due email. Emails whose link or meeting has ended are dropped."""
     due = select(InviteeContact).where(InviteeContact.send_at <= now).order_by(InviteeContact.send_at).limit(1)
     while contact := session.scalar(due.with_for_update(skip_locked=True)):

@@ -13,13 +13,13 @@ from workflows.imports.readers.values.emails import find_addresses
 from workflows.participation.invitations import links
 from workflows.participation.invitations.errors import InvalidEmail
 from workflows.participation.invitations.models import InviteeContact, Participation
-from workflows.participation.invitations.queries import PURPOSE, get_invitee, name_key, walk_ins
+from workflows.participation.invitations.queries import PURPOSE, get_invitee, list_walk_ins, name_key
 from workflows.participation.invitations.rules import (
     MAX_NAME,
-    begin_staff_work,
-    checked_choice,
     contact_of,
-    uninvited_name,
+    lock_meeting_for_staff,
+    validate_choice,
+    validate_uninvited_name,
 )
 from workflows.participation.opinions.rounds import Round
 from workflows.participation.stakeholders.permissions import access_of
@@ -56,15 +56,15 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
 
 def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
     """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival."""
-    begin_staff_work(uow, round_)
+    lock_meeting_for_staff(uow, round_)
     session = uow.session
-    name = uninvited_name(session, round_, name)
-    sector = checked_choice(sector, Sector, "sector")
+    name = validate_uninvited_name(session, round_, name)
+    sector = validate_choice(sector, Sector, "sector")
     invitation = Invitation(consultation_id=round_.id, name=name, sector=sector, invited_at=uow.now)
     session.add(invitation)
     session.flush()
     issue_links(session, round_, uow.now)
-    for walk_in in walk_ins(session, round_.id):
+    for walk_in in list_walk_ins(session, round_.id):
         if name_key(walk_in.name) == name_key(name):
             participation = session.get_one(Participation, invitation.id)
             participation.presence = Presence.ATTENDED
@@ -75,7 +75,7 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
 
 def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) -> None:
     """Queue an email with the invitee's link. A revoked or expired link is replaced first."""
-    begin_staff_work(uow, round_)
+    lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     addresses = find_addresses(email) if len(email) <= MAX_NAME else []
     if not addresses:
@@ -97,7 +97,7 @@ def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
 
 def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
     """Replace a link. The new one is not emailed, because a wrong address may be the reason for replacing it."""
-    begin_staff_work(uow, round_)
+    lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     links.reissue(invitee.link)
     invitee.link.expires_at = _expiry(round_, uow.now)

@@ -13,7 +13,7 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 from workflows.plans.models import Consultation, Invitation
 
 
-class Reply(StrEnum):
+class InvitationReply(StrEnum):
     """An invitee's reply to the invitation."""
 
     COMING = "coming"

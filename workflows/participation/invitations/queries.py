@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from engine import NotFound
 from workflows.core.calendar import day_of
 from workflows.core.thai import canonical
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.participation.invitations.links import find_link
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
 from workflows.participation.opinions.rounds import Round
@@ -41,7 +41,7 @@ _ABBREVIATIONS: Final = {
 }
 
 
-class Invitee(NamedTuple):
+class InviteeRecords(NamedTuple):
     """The database rows that belong to one invitation."""
 
     invitation: Invitation
@@ -82,9 +82,9 @@ def is_open(session: Session, round_: Round) -> bool:
     return not session.scalar(select(later))
 
 
-def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]:
+def list_invitees(session: Session, round_id: int, search: str = "") -> list[InviteeRecords]:
     """Return the invitees in the order of the signed list. Each word of `search` must be in one of their names."""
-    matches = [Invitee(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
+    matches = [InviteeRecords(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
     for word in search.split():
         # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
         short, dot, rest = word.rpartition(".")
@@ -99,33 +99,33 @@ def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]
 
 def name_key(name: str) -> str:
     """Return a name without spaces and common abbreviations, for comparing."""
-    name = in_full(canonical(name)).casefold()
+    name = expand_abbreviations(canonical(name)).casefold()
     for short, full in _ABBREVIATIONS.items():
         name = name.replace(short, full)
     return name
 
 
-def get_invitee(session: Session, round_id: int, invitation_id: int) -> Invitee:
+def get_invitee(session: Session, round_id: int, invitation_id: int) -> InviteeRecords:
     """Return an invitee of a consultation, or raise `NotFound`."""
     query = _INVITEES.where(Invitation.consultation_id == round_id, Invitation.id == invitation_id)
     if row := session.execute(query).first():
-        return Invitee(*row)
+        return InviteeRecords(*row)
     raise NotFound("There is no such invitation.")
 
 
-def find_by_code(session: Session, code: str, secret: str) -> Invitee | None:
+def find_by_code(session: Session, code: str, secret: str) -> InviteeRecords | None:
     """Return the invitee of a genuine code, even if the link is expired or revoked."""
     link = find_link(session, code, secret, purpose=PURPOSE)
     row = session.execute(_INVITEES.where(Participation.link_id == link.id)).first() if link else None
-    return Invitee(*row) if row else None
+    return InviteeRecords(*row) if row else None
 
 
-def walk_ins(session: Session, round_id: int) -> Sequence[WalkIn]:
+def list_walk_ins(session: Session, round_id: int) -> Sequence[WalkIn]:
     """Return the people who arrived without an invitation, in order of arrival."""
     return session.scalars(select(WalkIn).filter_by(consultation_id=round_id).order_by(WalkIn.id)).all()
 
 
-def check_in_day(invited: Sequence[Invitee]) -> dt.date | None:
+def check_in_day(invited: Sequence[InviteeRecords]) -> dt.date | None:
     """Return the day on which the desk checked in most invitees, so that an earlier test scan does not count."""
     days = Counter(day_of(arrived_at) for invitee in invited if (arrived_at := invitee.participation.arrived_at))
     return max(days, key=lambda day: (days[day], day), default=None)

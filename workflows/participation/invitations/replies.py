@@ -11,20 +11,20 @@ from sqlalchemy.orm import Session
 
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.invitations.errors import TooManyComments
-from workflows.participation.invitations.models import Reply
-from workflows.participation.invitations.queries import Invitee, find_by_code, get_invitee
+from workflows.participation.invitations.models import InvitationReply
+from workflows.participation.invitations.queries import InviteeRecords, find_by_code, get_invitee
 from workflows.participation.invitations.rules import (
-    begin_staff_work,
-    checked_choice,
-    checked_name,
     contact_of,
-    lock_open,
+    lock_meeting_for_staff,
+    lock_open_meeting,
+    validate_choice,
+    validate_name,
 )
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import Round, round_of
 from workflows.plans.consultation.consultations import BEFORE
 from workflows.plans.models import Opinion
-from workflows.plans.states import Way
+from workflows.plans.states import OpinionChannel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -39,58 +39,60 @@ class ReplyValues(NamedTuple):
     representative: str
 
 
-def open_link(session: Session, code: str, secret: str, now: dt.datetime) -> Invitee | None:
+def open_link(session: Session, code: str, secret: str, now: dt.datetime) -> InviteeRecords | None:
     """Return the invitee of a valid link."""
     invitee = find_by_code(session, code, secret)
     return invitee if invitee and invitee.link.is_valid(now) else None
 
 
-def reply(session: Session, invitee: Invitee, answer: str, representative: str = "") -> None:
+def save_reply(session: Session, invitee: InviteeRecords, answer: str, representative: str = "") -> None:
     """Store or change a reply.
 
     A representative's name is optional, and is stored only if the invitee replies that they will be represented.
     """
-    lock_open(session, round_of(session, invitee.invitation.consultation_id))
-    invitee.participation.reply = checked_choice(answer, Reply, "reply")
-    is_named = answer == Reply.REPRESENTED and representative.strip()
-    contact_of(session, invitee).representative = checked_name(representative, "representative") if is_named else ""
+    lock_open_meeting(session, round_of(session, invitee.invitation.consultation_id))
+    invitee.participation.reply = validate_choice(answer, InvitationReply, "reply")
+    is_named = answer == InvitationReply.REPRESENTED and representative.strip()
+    contact_of(session, invitee).representative = validate_name(representative, "representative") if is_named else ""
 
 
-def change_reply(session: Session, invitee: Invitee, submitted: ReplyValues, shown: ReplyValues | None) -> bool:
+def change_reply(session: Session, invitee: InviteeRecords, submitted: ReplyValues, shown: ReplyValues | None) -> bool:
     """Store the fields that the invitee changed, compared with the values `shown` on their page.
 
     Return whether a newer stored value was kept instead of a submitted one.
     """
     if shown is None:
-        reply(session, invitee, *submitted)
+        save_reply(session, invitee, *submitted)
         return False
-    checked_choice(submitted.answer, Reply, "reply")
-    lock_open(session, round_of(session, invitee.invitation.consultation_id))
+    validate_choice(submitted.answer, InvitationReply, "reply")
+    lock_open_meeting(session, round_of(session, invitee.invitation.consultation_id))
     contact = contact_of(session, invitee)
     session.refresh(contact)
     session.refresh(invitee.participation)
-    if submitted.answer == Reply.REPRESENTED and submitted.representative != shown.representative:
-        reply(session, invitee, *submitted)
+    if submitted.answer == InvitationReply.REPRESENTED and submitted.representative != shown.representative:
+        save_reply(session, invitee, *submitted)
         return False
     if submitted.answer != shown.answer:
-        reply(session, invitee, submitted.answer, contact.representative or submitted.representative)
-    has_other_name = submitted.answer == Reply.REPRESENTED and contact.representative != submitted.representative
+        save_reply(session, invitee, submitted.answer, contact.representative or submitted.representative)
+    has_other_name = (
+        submitted.answer == InvitationReply.REPRESENTED and contact.representative != submitted.representative
+    )
     return has_other_name or invitee.participation.reply != submitted.answer
 
 
 def record_reply(uow: UnitOfWork, round_: Round, invitation_id: int, answer: str, representative: str = "") -> None:
     """Store a reply that staff received by telephone or on paper."""
-    begin_staff_work(uow, round_)
-    reply(uow.session, get_invitee(uow.session, round_.id, invitation_id), answer, representative)
+    lock_meeting_for_staff(uow, round_)
+    save_reply(uow.session, get_invitee(uow.session, round_.id, invitation_id), answer, representative)
 
 
-def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt.datetime) -> None:
+def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: str, now: dt.datetime) -> None:
     """Add a comment to the opinion register in the invitee's name. The same comment sent again counts once."""
     invitation = invitee.invitation
     round_ = round_of(session, invitation.consultation_id)
-    lock_open(session, round_)
-    subject = checked_name(subject, "subject") if subject.strip() else ""
-    idempotency_key = _prefix(invitee) + digest_of(f"{subject} {text}")
+    lock_open_meeting(session, round_)
+    subject = validate_name(subject, "subject") if subject.strip() else ""
+    idempotency_key = _idempotency_prefix(invitee) + digest_of(f"{subject} {text}")
     earlier_comments = comments_of(session, invitee)
     if any(opinion.once == idempotency_key for opinion in earlier_comments):
         return
@@ -98,7 +100,7 @@ def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt
         raise TooManyComments(field="text")
     new_opinion = NewOpinion(
         text=text,
-        way=Way.INVITED,
+        way=OpinionChannel.INVITED,
         channel=BEFORE,
         given_at=now,
         sector=invitation.sector,
@@ -106,17 +108,17 @@ def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt
         on_what=subject,
         once=idempotency_key,
     )
-    enter(session, round_, [new_opinion])
+    add_opinions(session, round_, [new_opinion])
 
 
-def comments_of(session: Session, invitee: Invitee) -> Sequence[Opinion]:
+def comments_of(session: Session, invitee: InviteeRecords) -> Sequence[Opinion]:
     """Return the comments that were sent with an invitee's link."""
     conditions = (
         Opinion.consultation_id == invitee.invitation.consultation_id,
-        Opinion.once.startswith(_prefix(invitee)),
+        Opinion.once.startswith(_idempotency_prefix(invitee)),
     )
     return session.scalars(select(Opinion).where(*conditions).order_by(Opinion.id)).all()
 
 
-def _prefix(invitee: Invitee) -> str:
+def _idempotency_prefix(invitee: InviteeRecords) -> str:
     return f"invitation/{invitee.invitation.id}/"

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.participation.invitations.queries import invitees, name_key, presences, walk_ins
+from workflows.participation.invitations.queries import list_invitees, list_walk_ins, name_key, presences
 from workflows.participation.opinions.rounds import Round
 from workflows.participation.stakeholders.coverage import previous_consultation
 from workflows.plans.models import Attendance, Opinion
@@ -17,8 +17,8 @@ from workflows.plans.models.opinion import IS_COUNTED
 from workflows.plans.states import Presence, Sector
 
 
-class Figures(NamedTuple):
-    """The counts of one sector. All but `walk_ins` count invitees."""
+class SectorCounts(NamedTuple):
+    """The counts of one sector. All but `list_walk_ins` count invitees."""
 
     invited: int = 0
     replied: int = 0
@@ -28,37 +28,39 @@ class Figures(NamedTuple):
     came_last_year: int | None = None  # None without earlier minutes
 
 
-def by_sector(session: Session, round_: Round) -> dict[str, Figures]:
+def count_by_sector(session: Session, round_: Round) -> dict[str, SectorCounts]:
     """Return the figures of each sector that has any. Walk-ins without a sector are under the empty key."""
     counts: defaultdict[str, Counter[str]] = defaultdict(Counter)
     speakers = select(Opinion.speaker).where(Opinion.consultation_id == round_.id, IS_COUNTED).distinct()
     came = presences(session, round_)
     commented = set(map(name_key, session.scalars(speakers)))
-    for invitation, participation, _link, _contact in invitees(session, round_.id):
+    for invitation, participation, _link, _contact in list_invitees(session, round_.id):
         counts[invitation.sector].update(
             invited=1,
             replied=int(participation.reply is not None),
             came=int(invitation.id in came),
             commented=int(name_key(invitation.name) in commented),
         )
-    walk_in_sectors = [walk_in.sector for walk_in in walk_ins(session, round_.id)]
-    for sector in _recorded(session, round_.id, invited=False) if round_.consultation.held_on else walk_in_sectors:
+    walk_in_sectors = [walk_in.sector for walk_in in list_walk_ins(session, round_.id)]
+    for sector in (
+        _attendee_sectors(session, round_.id, invited=False) if round_.consultation.held_on else walk_in_sectors
+    ):
         counts[sector]["walk_ins"] += 1
     if previous := previous_consultation(session, round_.consultation):
-        earlier = Counter(_recorded(session, previous.id, invited=True))
+        earlier = Counter(_attendee_sectors(session, previous.id, invited=True))
         for sector in {*counts, *earlier}:
             counts[sector]["came_last_year"] = earlier[sector]
-    return {sector: Figures(**counts[sector]) for sector in (*Sector, "") if sector in counts}
+    return {sector: SectorCounts(**counts[sector]) for sector in (*Sector, "") if sector in counts}
 
 
-def total_of(sectors: Iterable[Figures]) -> Figures:
+def total_of(sectors: Iterable[SectorCounts]) -> SectorCounts:
     """Add up the figures of sectors."""
-    return Figures._make(
-        None if None in column else sum(column) for column in zip(*sectors or [Figures()], strict=True)
+    return SectorCounts._make(
+        None if None in column else sum(column) for column in zip(*sectors or [SectorCounts()], strict=True)
     )
 
 
-def _recorded(session: Session, round_id: int, *, invited: bool) -> Iterable[str]:
+def _attendee_sectors(session: Session, round_id: int, *, invited: bool) -> Iterable[str]:
     """Return the sector of each invited, or each uninvited, attendee in the recorded minutes."""
     invitation_condition = Attendance.invitation_id.is_not(None) if invited else Attendance.invitation_id.is_(None)
     present = (Attendance.consultation_id == round_id, Attendance.presence != Presence.ABSENT, invitation_condition)

@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import tidy
 from workflows.participation.invitations.errors import AlreadyInvited, InvalidEntry, MeetingClosed
 from workflows.participation.invitations.models import InviteeContact
-from workflows.participation.invitations.queries import Invitee, is_open, name_key
-from workflows.participation.opinions.rounds import Round, lock
+from workflows.participation.invitations.queries import InviteeRecords, is_open, name_key
+from workflows.participation.opinions.rounds import Round, lock_round
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.plans.consultation.consultations import invitations_of
 
@@ -21,20 +21,20 @@ if TYPE_CHECKING:
 MAX_NAME: Final = 300
 
 
-def lock_open(session: Session, round_: Round, *, shared: bool = False) -> None:
+def lock_open_meeting(session: Session, round_: Round, *, shared: bool = False) -> None:
     """Lock a meeting so that its minutes cannot be recorded concurrently, or raise `MeetingClosed`."""
-    lock(session, round_, shared=shared)
+    lock_round(session, round_, shared=shared)
     if not is_open(session, round_):
         raise MeetingClosed
 
 
-def begin_staff_work(uow: UnitOfWork, round_: Round, *, shared: bool = False) -> None:
+def lock_meeting_for_staff(uow: UnitOfWork, round_: Round, *, shared: bool = False) -> None:
     """Check that the actor may edit the unit's participation records, and lock the open meeting."""
     access_of(uow).require_write(round_.document.unit)
-    lock_open(uow.session, round_, shared=shared)
+    lock_open_meeting(uow.session, round_, shared=shared)
 
 
-def checked_name(raw_name: str, field: str) -> str:
+def validate_name(raw_name: str, field: str) -> str:
     """Return the cleaned name, or raise `InvalidEntry` if it is empty or too long."""
     name = tidy(raw_name)
     if not 0 < len(name) <= MAX_NAME:
@@ -42,22 +42,22 @@ def checked_name(raw_name: str, field: str) -> str:
     return name
 
 
-def checked_choice(choice: str, choices: Iterable[str], field: str) -> str:
+def validate_choice(choice: str, choices: Iterable[str], field: str) -> str:
     """Return one of the choices, or raise `InvalidEntry`."""
     if choice not in set(choices):
         raise InvalidEntry(field=field)
     return choice
 
 
-def uninvited_name(session: Session, round_: Round, raw_name: str) -> str:
+def validate_uninvited_name(session: Session, round_: Round, raw_name: str) -> str:
     """Return the cleaned name if no invitee has it, or raise `InvalidEntry` or `AlreadyInvited`."""
-    name = checked_name(raw_name, "name")
+    name = validate_name(raw_name, "name")
     if name_key(name) in {name_key(invitation.name) for invitation in invitations_of(session, round_.consultation)}:
         raise AlreadyInvited(field="name")
     return name
 
 
-def contact_of(session: Session, invitee: Invitee) -> InviteeContact:
+def contact_of(session: Session, invitee: InviteeRecords) -> InviteeContact:
     """Return an invitee's contact row, which is created if needed. The caller holds the meeting's lock."""
     contact = session.get(InviteeContact, invitee.invitation.id) or InviteeContact(invitation_id=invitee.invitation.id)
     session.add(contact)

@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING, Final
 from typing_extensions import override
 
 from workflows.core.calendar import day_of
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.participation.opinions.early_closing import Order, check_order, shorten
+from workflows.participation.opinions.early_closing import ClosingOrder, check_order, shorten_comment_period
 from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.models import PaperKind
+from workflows.plans.models import PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import WetSignaturesOff
 from workflows.plans.paper_records.recording import DATE, Letter
 from workflows.plans.paper_records.wet_signatures import are_allowed, secretary_of
-from workflows.plans.tracking.deputy_notifications import tell_of_paper_order
+from workflows.plans.tracking.deputy_notifications import notify_paper_order
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -39,7 +39,7 @@ class RecordClosingOrder(Command):
     reason: str
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         round_ = get_round(uow.session, self.round_key)
         document = round_.document
         recording.ensure_position(uow, secretary_of(document))
@@ -48,8 +48,8 @@ class RecordClosingOrder(Command):
         check_order(round_, self._order, uow.now)
         opened = day_of(round_.consultation.window_opens_at or uow.now)
         recording.ensure_date(uow, self.letter.dated, earliest=opened, field=DATE)
-        recording.ensure_new(uow, document, self.letter, kind=PaperKind.WET_SIGNATURE, sender=document.unit)
-        return Target(document.unit, subject_of(round_), document.title)
+        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit)
+        return ApprovalTarget(document.unit, subject_of(round_), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -59,15 +59,15 @@ class RecordClosingOrder(Command):
             uow,
             request,
             round_.document,
-            kind=PaperKind.WET_SIGNATURE,
+            kind=PaperRecordKind.WET_SIGNATURE,
             stage="consultation",
             sender=request.unit,
             reference=letter.number,
             dated=letter.dated,
             scan=letter.scan,
         )
-        shorten(uow, round_, self._order, paper=paper)
-        tell_of_paper_order(uow.session, round_.document, paper, title=_TITLE, reason=self.reason)
+        shorten_comment_period(uow, round_, self._order, paper=paper)
+        notify_paper_order(uow.session, round_.document, paper, title=_TITLE, reason=self.reason)
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -78,8 +78,8 @@ class RecordClosingOrder(Command):
         return [self.letter.scan]
 
     @property
-    def _order(self) -> Order:
-        return Order(self.last_day, self.letter.number, self.reason)
+    def _order(self) -> ClosingOrder:
+        return ClosingOrder(self.last_day, self.letter.number, self.reason)
 
 
 def subject_of(round_: Round) -> str:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of, end_of
 from workflows.participation.opinions.errors import WindowOpen
-from workflows.participation.opinions.register import carry_in
+from workflows.participation.opinions.register import carry_over_late_opinions
 from workflows.participation.opinions.rounds import Round
 
 
@@ -27,7 +27,7 @@ def open_window(session: Session, round_: Round, last_day: dt.date | None, *, no
     consultation.window_closes_at = max(
         closes, consultation.window_closes_at or closes
     )  # a second invitation shortens nothing
-    carry_in(session, round_)
+    carry_over_late_opinions(session, round_)
 
 
 def open_until(round_: Round, now: dt.datetime) -> dt.datetime | None:

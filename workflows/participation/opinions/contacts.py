@@ -13,25 +13,25 @@ from sqlalchemy import ColumnElement, delete, exists, func, literal, select, upd
 from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.models import Contact
-from workflows.participation.opinions.rounds import Round, lock, round_of
-from workflows.plans.consultation.consultations import TAKEN
-from workflows.plans.models import IS_IN, Consultation, Document, Opinion
+from workflows.participation.opinions.rounds import Round, lock_round, round_of
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
 from workflows.plans.states import FINAL_STATES, OpinionState
 
-MOST_IN_A_LETTER: Final = 50
-_LONGEST_WAIT: Final = dt.timedelta(days=730)  # for a round that never comes, or never ends
-_READ_BY_A_PERSON: Final = IS_IN | ((Opinion.state == OpinionState.WITHHELD) & (Opinion.burst == ""))
+MAX_OPINIONS_PER_EMAIL: Final = 50
+_MAX_WAIT: Final = dt.timedelta(days=730)  # for a round that never comes, or never ends
+_IS_NOTIFIABLE: Final = IS_ADMITTED | ((Opinion.state == OpinionState.WITHHELD) & (Opinion.burst == ""))
 """The condition that an opinion's sender gets an email. It excludes opinions withheld as part of a flood."""
 
 
-class Sealed(NamedTuple):
+class EncryptedContact(NamedTuple):
     """An encrypted contact, with the key that identifies its mailbox."""
 
     sealed: str
     mailbox: str
 
 
-class Due(NamedTuple):
+class DueEmail(NamedTuple):
     """An email that is due to one mailbox about one round."""
 
     round_id: int
@@ -41,9 +41,9 @@ class Due(NamedTuple):
     changed_at: dt.datetime | None = None  # Set if the email reports a lost or restored effect.
 
 
-def keep(session: Session, opinion: Opinion, contact: Sealed, *, now: dt.datetime) -> None:
+def store_contact(session: Session, opinion: Opinion, contact: EncryptedContact, *, now: dt.datetime) -> None:
     """Store the contact for an opinion, replacing any earlier one."""
-    forget(session, opinion)
+    delete_contact(session, opinion)
     session.add(
         Contact(opinion_id=opinion.id, **contact._asdict(), attempts=0, given_at=now, next_at=now, follows_plan=True)
     )
@@ -51,18 +51,18 @@ def keep(session: Session, opinion: Opinion, contact: Sealed, *, now: dt.datetim
 
 def queue_update(session: Session, group_ids: Collection[int], *, now: dt.datetime) -> None:
     """Queue an email that notifies the senders in these topics that the plan has changed since their answer."""
-    members = select(Opinion.id).where(Opinion.group_id.in_(group_ids), IS_IN)
+    members = select(Opinion.id).where(Opinion.group_id.in_(group_ids), IS_ADMITTED)
     session.execute(
         update(Contact).where(Contact.opinion_id.in_(members)).values(next_at=now, changed_at=now, attempts=0)
     )
 
 
-def forget(session: Session, opinion: Opinion) -> None:
+def delete_contact(session: Session, opinion: Opinion) -> None:
     """Delete the contact for an opinion, if it has one."""
     session.execute(delete(Contact).where(Contact.opinion_id == opinion.id))
 
 
-def is_kept(session: Session, opinion: Opinion) -> bool:
+def has_contact(session: Session, opinion: Opinion) -> bool:
     """Return whether an opinion has a contact."""
     return session.get(Contact, opinion.id) is not None
 
@@ -75,34 +75,42 @@ def awaits_answer(round_: Round, opinion: Opinion) -> bool:
 def find_due(session: Session, now: dt.datetime) -> tuple[int, str] | None:
     """Return the ID of a published round and a mailbox whose email about that round is due, if any."""
     query = select(Opinion.consultation_id, Contact.mailbox).join_from(Contact, Opinion).join(Consultation)
-    query = query.where(Contact.next_at <= now, Consultation.published_at.is_not(None), _READ_BY_A_PERSON)
+    query = query.where(Contact.next_at <= now, Consultation.published_at.is_not(None), _IS_NOTIFIABLE)
     row = session.execute(query.order_by(Contact.next_at).limit(1)).first()
     return (row[0], row[1]) if row else None
 
 
-def take(session: Session, now: dt.datetime, *, lease: dt.timedelta) -> Due | None:
+def lease_due_email(session: Session, now: dt.datetime, *, lease: dt.timedelta) -> DueEmail | None:
     """Reserve a due email for this worker. Return None if none is due, or another worker reserved it first."""
     if (round_and_mailbox := find_due(session, now)) is None:
         return None
-    lock(session, round_of(session, round_and_mailbox[0]))
-    statement = update(Contact).where(_of(*round_and_mailbox), Contact.next_at <= now).returning(Contact.attempts)
+    lock_round(session, round_of(session, round_and_mailbox[0]))
+    statement = (
+        update(Contact)
+        .where(_mailbox_condition(*round_and_mailbox), Contact.next_at <= now)
+        .returning(Contact.attempts)
+    )
     attempts = session.scalars(statement.values(next_at=now + lease, attempts=Contact.attempts + 1)).all()
-    query = select(Contact.sealed, IS_IN, Contact.changed_at).join_from(Contact, Opinion).where(_of(*round_and_mailbox))
+    query = (
+        select(Contact.sealed, IS_ADMITTED, Contact.changed_at)
+        .join_from(Contact, Opinion)
+        .where(_mailbox_condition(*round_and_mailbox))
+    )
     rows = session.execute(
-        query.order_by(Contact.changed_at.desc().nulls_last(), Opinion.id).limit(MOST_IN_A_LETTER)
+        query.order_by(Contact.changed_at.desc().nulls_last(), Opinion.id).limit(MAX_OPINIONS_PER_EMAIL)
     ).all()
     contacts = [(row[0], row[1]) for row in rows]
-    return Due(*round_and_mailbox, max(attempts), contacts, rows[0].changed_at) if attempts else None
+    return DueEmail(*round_and_mailbox, max(attempts), contacts, rows[0].changed_at) if attempts else None
 
 
-def settle(session: Session, due: Due, *, again: dt.datetime | None, now: dt.datetime) -> None:
+def record_attempt(session: Session, due: DueEmail, *, retry_at: dt.datetime | None, now: dt.datetime) -> None:
     """Store when an email is to be retried. Without `retry_at`, mark it as finished."""
-    statement = update(Contact).where(_of(due.round_id, due.mailbox))
-    notified_at = func.coalesce(Contact.told_at, literal(None if again else now, Contact.told_at.type))
-    session.execute(statement.values(next_at=again, told_at=notified_at))
+    statement = update(Contact).where(_mailbox_condition(due.round_id, due.mailbox))
+    notified_at = func.coalesce(Contact.told_at, literal(None if retry_at else now, Contact.told_at.type))
+    session.execute(statement.values(next_at=retry_at, told_at=notified_at))
 
 
-def over_their_time(before: dt.datetime) -> ColumnElement[bool]:
+def expired_opinion_contacts(before: dt.datetime) -> ColumnElement[bool]:
     """Select the contacts that were notified before a time, or not notified although their round had ended.
 
     The contact of an accepted opinion stays while the plan can still change, and until a change has been reported.
@@ -115,20 +123,18 @@ def over_their_time(before: dt.datetime) -> ColumnElement[bool]:
     )
     can_change = exists().where(
         Opinion.id == Contact.opinion_id,
-        Opinion.disposition.in_(TAKEN),
+        Opinion.disposition.in_(ACCEPTING_DISPOSITIONS),
         Consultation.id == Opinion.consultation_id,
         Consultation.published_at.is_not(None),
         Document.id == Consultation.document_id,
         Document.state.not_in(FINAL_STATES),
     )
-    is_old = Contact.given_at < before - _LONGEST_WAIT
+    is_old = Contact.given_at < before - _MAX_WAIT
     has_news = Contact.next_at.is_not(None) & Contact.changed_at.is_not(None) & (Contact.changed_at >= before)
     is_needed = Contact.follows_plan & (can_change | has_news) & ~is_old
     return ((Contact.told_at < before) | (Contact.told_at.is_(None) & (ended | is_old))) & ~is_needed
 
 
-def _of(round_id: int, mailbox: str) -> ColumnElement[bool]:
-    is_in_round = exists().where(
-        Opinion.id == Contact.opinion_id, Opinion.consultation_id == round_id, _READ_BY_A_PERSON
-    )
+def _mailbox_condition(round_id: int, mailbox: str) -> ColumnElement[bool]:
+    is_in_round = exists().where(Opinion.id == Contact.opinion_id, Opinion.consultation_id == round_id, _IS_NOTIFIABLE)
     return (Contact.mailbox == mailbox) & is_in_round.correlate(Contact)

@@ -17,21 +17,21 @@ from workflows.organization.roles import group
 from workflows.participation.opinions.comment_period import open_until
 from workflows.participation.opinions.errors import ClosingDateRefused, ClosingOrderIncomplete, WindowClosed
 from workflows.participation.opinions.models import Shortening
-from workflows.participation.opinions.rounds import Round, lock
+from workflows.participation.opinions.rounds import Round, lock_round
 from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.models import Document, PaperKind, PaperRecord
-from workflows.plans.rules.paper_source import audited
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind
+from workflows.plans.rules.paper_source import paper_audit_details
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 SHORTENED: Final = "comment_period_shortened"
-LONGEST_NUMBER: Final = 80
-LONGEST_REASON: Final = 2000
+MAX_NUMBER_LENGTH: Final = 80
+MAX_REASON_LENGTH: Final = 2000
 
 
 @dataclass(frozen=True, slots=True)
-class Order:
+class ClosingOrder:
     """An order to close the comment period at the end of `last_day`. All its fields are public."""
 
     last_day: dt.date
@@ -44,7 +44,7 @@ def may_order(read: UnitOfWork, document: Document, actor: Actor) -> bool:
     return group(signer_of(document), document.unit) in Directory().groups_of(read.session, actor, read.now)
 
 
-def check_order(round_: Round, order: Order, now: dt.datetime) -> dt.datetime:
+def check_order(round_: Round, order: ClosingOrder, now: dt.datetime) -> dt.datetime:
     """Return the closing time that an order would replace.
 
     Raises:
@@ -57,14 +57,16 @@ def check_order(round_: Round, order: Order, now: dt.datetime) -> dt.datetime:
         raise WindowClosed
     if not day_of(now) <= order.last_day < day_of(closes):
         raise ClosingDateRefused(field="last_day", limit=day_of(closes))
-    if not 0 < len(tidy(order.number)) <= LONGEST_NUMBER:
+    if not 0 < len(tidy(order.number)) <= MAX_NUMBER_LENGTH:
         raise ClosingOrderIncomplete(field="document_number")
-    if not 0 < len(tidy(order.reason)) <= LONGEST_REASON:
+    if not 0 < len(tidy(order.reason)) <= MAX_REASON_LENGTH:
         raise ClosingOrderIncomplete(field="reason")
     return closes
 
 
-def shorten(uow: UnitOfWork, round_: Round, order: Order, *, paper: PaperRecord | None = None) -> None:
+def shorten_comment_period(
+    uow: UnitOfWork, round_: Round, order: ClosingOrder, *, paper: PaperRecord | None = None
+) -> None:
     """Carry out the actor's own order, or an order from a confirmed paper record.
 
     The errors of `check_order` can also be raised.
@@ -84,11 +86,11 @@ def shorten(uow: UnitOfWork, round_: Round, order: Order, *, paper: PaperRecord 
         instance_id = str(consultation.process_instance_id)
         entry = {"round": consultation.round, "advertised_day": day_of(advertised), **asdict(order)}
         if paper:
-            entry |= {"paper": audited(session, paper)}
+            entry |= {"paper": paper_audit_details(session, paper)}
         uow.history.attest(instance_id, SHORTENED, entry, element_id=None)
         with uow.as_system():
             uow.jobs.move_timers(instance_id, due_at=advertised, to=closes)
-    lock(session, round_)
+    lock_round(session, round_)
     if consultation.window_closes_at != advertised:
         raise ConcurrentUpdate
     consultation.window_closes_at = closes
@@ -129,10 +131,10 @@ def restore_advertised_date(session: Session, round_: Round, now: dt.datetime) -
         consultation.window_closes_at = end_of(day_of(now))  # closing during the last day itself left no `Shortening`
 
 
-def _is_record_of(paper: PaperRecord, round_: Round, order: Order, now: dt.datetime) -> bool:
+def _is_record_of(paper: PaperRecord, round_: Round, order: ClosingOrder, now: dt.datetime) -> bool:
     """Return whether a paper record is the wet signature of this order.
 
     Only an approval command stores a wet signature. A record from an earlier transaction cannot be used again.
     """
-    expected = (PaperKind.WET_SIGNATURE, round_.document.id, tidy(order.number), now)
+    expected = (PaperRecordKind.WET_SIGNATURE, round_.document.id, tidy(order.number), now)
     return (paper.kind, paper.document_id, paper.reference, paper.entered_at) == expected

@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session
 
 from engine import StateConflict
 from workflows.participation.opinions.models import ForumNotes
-from workflows.participation.opinions.rounds import Round, begin_work
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 FIELDS: Final = ("for_whom", "joining", "assistance", "other_ways")
-LONGEST: Final = 500
+MAX_NOTE_LENGTH: Final = 500
 
 
 def notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
@@ -27,12 +27,12 @@ def notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
 
 
 def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str], *, revision: int | None) -> None:
-    """Replace the notes of a round. The errors of `begin_work` can also be raised.
+    """Replace the notes of a round. The errors of `lock_round_for_editing` can also be raised.
 
     Raises:
         StateConflict: A colleague has saved different notes since `revision` was read.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     stored_notes, current = notes_of(uow.session, round_)
     if stored_notes == {name: text for name, text in notes.items() if text}:
         return

@@ -13,15 +13,15 @@ from sqlalchemy.orm import Session
 from workflows.core.personal_data.masking import Profile
 from workflows.core.thai import canonical
 from workflows.participation.opinions.masking import masked_row
-from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import IS_COUNTED, IS_IN, Opinion, OpinionGroup
+from workflows.plans.models import IS_ADMITTED, IS_COUNTED, Opinion, OpinionGroup
 from workflows.plans.states import OpinionState
 
 NONE: Final = "-"
 """The filter value that selects opinions in which the field is empty."""
-WAITS: Final = OpinionGroup.disposition.is_(None) & exists().where(
-    Opinion.group_id == OpinionGroup.id, IS_IN
+AWAITS_ANSWER: Final = OpinionGroup.disposition.is_(None) & exists().where(
+    Opinion.group_id == OpinionGroup.id, IS_ADMITTED
 ).correlate(OpinionGroup)
 """The condition that a group has opinions but no answer."""
 SUBJECT: Final = func.coalesce(Opinion.about, Opinion.on_what)
@@ -32,7 +32,7 @@ _ID: Final = re.compile(r"\d{1,18}")
 
 
 @dataclass(frozen=True, slots=True)
-class Sought:
+class OpinionFilter:
     """The filters of an opinion list, as given in the URL.
 
     An empty filter matches every opinion, and an unknown value matches none.
@@ -50,7 +50,7 @@ class Sought:
 
     def conditions(self, session: Session, round_: Round) -> list[ColumnElement[bool]]:
         """Return the SQL conditions, with the state first. Text that is masked for the reader never matches."""
-        conditions = list(self._on_stored_text())
+        conditions = list(self._column_conditions())
         if round_.profile is not None and (self.q or self.same or self.about):
             query = select(Opinion.id, Opinion.text, Opinion.on_what).filter_by(consultation_id=round_.id)
             rows = session.execute(query.where(*conditions).execution_options(yield_per=1_000))
@@ -65,7 +65,8 @@ class Sought:
     def _matches_visible(self, profile: Profile, text: str, on_what: str) -> bool:
         """Return whether an opinion still matches when its masked parts are ignored."""
         visible_text, subject = (
-            " ".join(piece for piece, kind in profile.pieces(full_text) if not kind) for full_text in (text, on_what)
+            " ".join(piece for piece, kind in profile.split_by_data_kind(full_text) if not kind)
+            for full_text in (text, on_what)
         )
         if (visible_text, subject) == (text, on_what):
             return True
@@ -74,7 +75,7 @@ class Sought:
         visible = f"{visible_text} {subject}".lower()
         return all(any(spelling.lower() in visible for spelling in _spellings(word)) for word in self.q.split())
 
-    def _on_stored_text(self) -> Iterator[ColumnElement[bool]]:
+    def _column_conditions(self) -> Iterator[ColumnElement[bool]]:
         for column, value in (
             (Opinion.way, self.way),
             (Opinion.sector, self.sector),
@@ -97,7 +98,7 @@ class Sought:
             yield or_(*(contains(spelling, autoescape=True) for spelling in _spellings(word)))
 
 
-class Topic(NamedTuple):
+class TopicListRow(NamedTuple):
     """A group as it appears in a list of topics."""
 
     id: int
@@ -107,7 +108,7 @@ class Topic(NamedTuple):
     size: int
 
 
-class Counted(NamedTuple):
+class MemberCounts(NamedTuple):
     """The numbers of opinions, distinct texts and areas in a group, and the ID of its newest opinion."""
 
     opinions: int
@@ -121,7 +122,7 @@ def as_id(text: str) -> int | None:
     return int(text) if _ID.fullmatch(text) else None
 
 
-def count(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> tuple[int, int]:
+def count_opinions(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> tuple[int, int]:
     """Return how many opinions match, and the id of the newest."""
     query = select(func.count(), func.coalesce(func.max(Opinion.id), 0))
     total, newest = session.execute(query.where(Opinion.consultation_id == round_.id, *conditions)).one()
@@ -136,7 +137,7 @@ def count_each(session: Session, round_: Round, conditions: Mapping[str, ColumnE
     return dict(zip(conditions, map(int, session.execute(query).one()), strict=True))
 
 
-def opinions(
+def list_opinions(
     session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, str | None]]:
     """Return a page of opinions in order of entry, each with its topic."""
@@ -146,7 +147,7 @@ def opinions(
     return [(masked_row(round_, opinion), topic and round_.mask(topic)) for opinion, topic in rows]
 
 
-def subjects(session: Session, round_: Round, state: str, *, limit: int) -> list[tuple[str, str, int]]:
+def list_subjects(session: Session, round_: Round, state: str, *, limit: int) -> list[tuple[str, str, int]]:
     """Return the most common subjects, each with its filter value, its name and its number of opinions."""
     query = select(SUBJECT, func.min(Opinion.on_what), func.count()).group_by(SUBJECT)
     query = query.where(Opinion.consultation_id == round_.id, Opinion.state == state, SUBJECT != "")
@@ -160,28 +161,30 @@ def count_topics(session: Session, round_: Round, *conditions: ColumnElement[boo
     return session.scalars(query).one()
 
 
-def topics(session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int) -> list[Topic]:
+def list_topics(
+    session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
+) -> list[TopicListRow]:
     """Return a page of groups.
 
     Unanswered groups come first, and the drafters' groups precede those assigned to offices. Larger groups come first
     within each of these.
     """
-    size = select(func.count()).where(Opinion.group_id == OpinionGroup.id, IS_IN).scalar_subquery().label("size")
+    size = select(func.count()).where(Opinion.group_id == OpinionGroup.id, IS_ADMITTED).scalar_subquery().label("size")
     query = select(OpinionGroup.id, OpinionGroup.topic, OpinionGroup.disposition, OpinionGroup.owner, size)
     query = query.where(OpinionGroup.consultation_id == round_.id, *conditions)
-    query = query.order_by(WAITS.desc(), OpinionGroup.owner != "", size.desc(), OpinionGroup.id)
-    unmasked = (Topic(*row) for row in session.execute(query.offset(skip).limit(limit)))
+    query = query.order_by(AWAITS_ANSWER.desc(), OpinionGroup.owner != "", size.desc(), OpinionGroup.id)
+    unmasked = (TopicListRow(*row) for row in session.execute(query.offset(skip).limit(limit)))
     return [topic._replace(topic=round_.mask(topic.topic)) for topic in unmasked]
 
 
-def count_members(session: Session, group_id: int) -> Counted:
+def count_members(session: Session, group_id: int) -> MemberCounts:
     """Count the opinions of a group."""
     areas = func.count(Opinion.area.distinct()).filter(Opinion.area != "")
     query = select(func.count(), func.count(Opinion.digest.distinct()), areas, func.coalesce(func.max(Opinion.id), 0))
-    return Counted(*session.execute(query.where(Opinion.group_id == group_id, IS_IN)).one())
+    return MemberCounts(*session.execute(query.where(Opinion.group_id == group_id, IS_ADMITTED)).one())
 
 
-def wordings(
+def list_group_texts(
     session: Session, round_: Round, group_id: int, *, after: int = 0, skip: int, limit: int
 ) -> list[tuple[Opinion, int]]:
     """Return the first opinion with each distinct text in a group, and how often the text was sent.
@@ -189,13 +192,13 @@ def wordings(
     Opinions with an ID greater than `after` come first.
     """
     counts = select(func.min(Opinion.id).label("first"), func.count().label("times"))
-    distinct_texts = counts.where(Opinion.group_id == group_id, IS_IN).group_by(Opinion.digest).subquery()
+    distinct_texts = counts.where(Opinion.group_id == group_id, IS_ADMITTED).group_by(Opinion.digest).subquery()
     query = select(Opinion, distinct_texts.c.times).join(distinct_texts, distinct_texts.c.first == Opinion.id)
     query = query.order_by(Opinion.id <= after, distinct_texts.c.times.desc(), Opinion.id)
     return [(masked_row(round_, opinion), times) for opinion, times in session.execute(query.offset(skip).limit(limit))]
 
 
-def firsts(
+def list_distinct_texts(
     session: Session, round_: Round, *conditions: ColumnElement[bool], by: Sequence[Any] = (), skip: int, limit: int
 ) -> list[tuple[Opinion, int]]:
     """Return the first opinion with each distinct text, and how often the text was sent, oldest first.
@@ -213,10 +216,15 @@ def firsts(
     return [(opinion, times) for opinion, times in session.execute(query)]
 
 
-def acts(session: Session, round_: Round, *conditions: ColumnElement[bool], limit: int) -> Sequence[OpinionAct]:
+def list_actions(
+    session: Session, round_: Round, *conditions: ColumnElement[bool], limit: int
+) -> Sequence[OpinionHistoryEntry]:
     """Return the latest history entries of a round's register, newest first."""
-    query = select(OpinionAct).filter_by(consultation_id=round_.id).where(*conditions)
-    return [masked_row(round_, action) for action in session.scalars(query.order_by(OpinionAct.id.desc()).limit(limit))]
+    query = select(OpinionHistoryEntry).filter_by(consultation_id=round_.id).where(*conditions)
+    return [
+        masked_row(round_, action)
+        for action in session.scalars(query.order_by(OpinionHistoryEntry.id.desc()).limit(limit))
+    ]
 
 
 def progress(session: Session, rounds: Collection[int], owners: Collection[str] = ()) -> dict[int, tuple[int, int]]:

@@ -9,13 +9,13 @@ from typing import Final, TypeVar
 from sqlalchemy.orm import Session
 
 from workflows.core.personal_data.masking import PUBLIC, STAFF
-from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.access.partner_masking import known_names, names_on_record
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Opinion, OpinionGroup
 
-_Row = TypeVar("_Row", Opinion, OpinionGroup, OpinionAct)
+_Row = TypeVar("_Row", Opinion, OpinionGroup, OpinionHistoryEntry)
 _FREE_TEXT: Final = frozenset(
     {"text", "on_what", "speaker", "reason", "ground_note", "public_text", "topic", "passed_to", "reply"}
 )

@@ -60,7 +60,7 @@ class LossReason(Base):
     text: Mapped[Txt]
 
 
-class OpinionAct(Base):
+class OpinionHistoryEntry(Base):
     """An entry in the history of a round's register, which records one action."""
 
     __tablename__ = "opinion_act"

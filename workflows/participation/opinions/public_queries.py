@@ -19,7 +19,7 @@ from workflows.organization.structure.installation_scope import is_external, ser
 from workflows.organization.units import cluster_at, members_at
 from workflows.participation.opinions.early_closing import shortenings_of
 from workflows.participation.opinions.forums import notes_of
-from workflows.participation.opinions.public_stages import Stage, Station, stations_of
+from workflows.participation.opinions.public_stages import PublicStage, StageProgress, stage_progress_of
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.content.baselines.public import without_unreleased_baselines
 from workflows.plans.content.diff.block_text import block_lines
@@ -29,19 +29,19 @@ from workflows.plans.content.objects.values import Place
 from workflows.plans.content.public_editions import find_sealed, sealed_files
 from workflows.plans.content.storage.images import sealed_images
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_IN, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
-from workflows.plans.queries.letters import called_in
-from workflows.plans.queries.skipped_decisions import CONSULTING, left_out_under
+from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
+from workflows.plans.queries.letters import read_invitation_details
+from workflows.plans.queries.skipped_decisions import CONSULTING, skips_for_keys
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST_LISTED: Final = 100  # applies to a unit's plans and to a plan's rounds
-_RELEASED: Final = IS_IN & (Opinion.public_text != "")
-_LEADS_IN: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
+_MAX_LISTED: Final = 100  # applies to a unit's plans and to a plan's rounds
+_RELEASED: Final = IS_ADMITTED & (Opinion.public_text != "")
+_ONLINE_ACCESS_DETAILS: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
 """Matches a link or password for an online meeting in the text that was entered as the venue."""
 
 
@@ -71,7 +71,7 @@ class PublicRound(Round):
         return {"unit": self.unit.code, "cycle": cycle, "number": self.consultation.round}
 
 
-class Skip(NamedTuple):
+class SkippedConsultationStep(NamedTuple):
     """A consultation step that was skipped.
 
     It never names who skipped it, and has a reason only if the round is public.
@@ -90,9 +90,9 @@ class PublicPlan:
 
     document: Document
     at: Mapping[str, str]  # the URL parameters of the plan's public pages
-    stations: Sequence[Station]
+    stations: Sequence[StageProgress]
     rounds: Sequence[PublicRound]
-    skips: Sequence[Skip]
+    skips: Sequence[SkippedConsultationStep]
     approved: int | None  # the number of the approved edition
     has_skipped_review: bool = False  # if true, that edition is called final instead of approved
 
@@ -107,7 +107,7 @@ class PublicPlan:
         return self.open_round or next(iter(self.rounds), None)
 
     @property
-    def stage(self) -> Stage | None:
+    def stage(self) -> PublicStage | None:
         """The plan's current stage, or None after it has ended."""
         return next((progress.stage for progress in self.stations if progress.is_now), None)
 
@@ -123,7 +123,7 @@ class Forum(NamedTuple):
     notes: Mapping[str, str]
 
 
-class Released(NamedTuple):
+class ReleasedOpinion(NamedTuple):
     """An opinion with the text that a moderator has released."""
 
     text: str
@@ -133,13 +133,13 @@ class Released(NamedTuple):
 
 def public_units(session: Session) -> Sequence[Unit]:
     """Return all provinces and clusters in Thai alphabetical order."""
-    units = session.scalars(select(Unit).where(Unit.kind.in_(Level), Unit.closed_at.is_(None)))
+    units = session.scalars(select(Unit).where(Unit.kind.in_(PlanLevel), Unit.closed_at.is_(None)))
     return sorted(units, key=lambda unit: unit.name_order)
 
 
-def units_beside(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
+def related_units(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
     """Return the cluster of a province, or the provinces of a cluster, unless they are external."""
-    is_cluster = unit.kind == Level.CLUSTER
+    is_cluster = unit.kind == PlanLevel.CLUSTER
     codes = members_at(session, unit.code, now) if is_cluster else [cluster_at(session, unit.code, now) or ""]
     served = served_units(session, now)
     return [session.get_one(Unit, code) for code in codes if code and (served is None or code in served)]
@@ -155,7 +155,7 @@ def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
     query = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
     hidden = (DocumentState.PLANNED, DocumentState.SUPERSEDED)
     query = query.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
-    rows = session.execute(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MOST_LISTED))
+    rows = session.execute(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MAX_LISTED))
     return {row[0]: row[1] for row in rows}
 
 
@@ -182,7 +182,7 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
     return PublicPlan(
         document=document,
         at={"unit": unit.code, "cycle": cycle},
-        stations=stations_of(session, document, rounds[0] if rounds else None, now=now),
+        stations=stage_progress_of(session, document, rounds[0] if rounds else None, now=now),
         rounds=[
             as_public(session, Round(consultation, document), now=now)
             for consultation in rounds
@@ -206,9 +206,9 @@ def approved_edition(session: Session, document: Document) -> int | None:
     return number
 
 
-def skips_of(session: Session, document: Document) -> list[Skip]:
+def skips_of(session: Session, document: Document) -> list[SkippedConsultationStep]:
     """Return the legally required consultation steps that a plan has skipped."""
-    skipped_steps = [step for step in left_out_under(session, [document.plan_key]) if step.legal_basis]
+    skipped_steps = [step for step in skips_for_keys(session, [document.plan_key]) if step.legal_basis]
     rounds = (
         {consultation.process_instance_id: consultation for consultation in _rounds_of(session, document)}
         if skipped_steps
@@ -220,7 +220,9 @@ def skips_of(session: Session, document: Document) -> list[Skip]:
         if consultation or step.element_id == CONSULTING:
             reason = step.reason if consultation and _is_public(consultation) else ""
             skips.append(
-                Skip(step.name, reason, step.legal_basis, step.at, consultation.round if consultation else None)
+                SkippedConsultationStep(
+                    step.name, reason, step.legal_basis, step.at, consultation.round if consultation else None
+                )
             )
     return skips
 
@@ -232,7 +234,7 @@ def public_unit(session: Session, code: str) -> Unit:
         PlanNotFound: No province or cluster has this code.
     """
     unit = session.get(Unit, code.upper()) if code.isprintable() else None
-    if unit is None or unit.kind not in set(Level):
+    if unit is None or unit.kind not in set(PlanLevel):
         raise PlanNotFound(f"Expected a province or cluster {code!r}, but there is none.", plan=code)
     return unit
 
@@ -315,7 +317,7 @@ def passages_of(body: Body) -> list[str]:
     return [line for block in body.blocks for line in block_lines(block)] if isinstance(body, Section) else []
 
 
-def places_in_words(places: Iterable[Place]) -> str:
+def format_places(places: Iterable[Place]) -> str:
     """Return the distinct names of places, separated by commas."""
     return ", ".join(
         dict.fromkeys(filter(None, (place.text.strip() or full_name(place.area or "") for place in places)))
@@ -329,11 +331,11 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     if day is None or consultation.window_opens_at is None or not (consultation.held_on or _is_running(round_)):
         return None
     is_as_scheduled = consultation.process_instance_id and day == consultation.meeting_date
-    time = called_in(read, str(consultation.process_instance_id)).time if is_as_scheduled else None
+    time = read_invitation_details(read, str(consultation.process_instance_id)).time if is_as_scheduled else None
     is_online = consultation.channel in {"online", "hybrid"}
     place = (
         ""
-        if consultation.channel == "online" or (is_online and _LEADS_IN.search(consultation.place))
+        if consultation.channel == "online" or (is_online and _ONLINE_ACCESS_DETAILS.search(consultation.place))
         else consultation.place
     )
     is_over = consultation.held_on is not None or day < day_of(read.now)
@@ -347,7 +349,7 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     )
 
 
-def spoken_of(session: Session, round_: Round, uids: Collection[str]) -> set[str | None]:
+def uids_with_opinions(session: Session, round_: Round, uids: Collection[str]) -> set[str | None]:
     """Return the UIDs among `uids` that are the subject of a released opinion."""
     query = select(Opinion.about).where(Opinion.consultation_id == round_.id, _RELEASED, Opinion.about.in_(uids))
     return set(session.scalars(query.distinct()))
@@ -360,15 +362,15 @@ def released_lengths(session: Session, round_: Round, *, about: str | None) -> d
     return {row[0]: row[1] for row in session.execute(query.order_by(Opinion.id.desc()))}
 
 
-def released(session: Session, ids: Collection[int]) -> list[Released]:
+def released_opinions(session: Session, ids: Collection[int]) -> list[ReleasedOpinion]:
     """Return the released opinions with these IDs, newest first."""
     query = select(Opinion.public_text, Opinion.about, Opinion.given_at).where(Opinion.id.in_(ids), _RELEASED)
-    return [*map(Released._make, session.execute(query.order_by(Opinion.id.desc())))]
+    return [*map(ReleasedOpinion._make, session.execute(query.order_by(Opinion.id.desc())))]
 
 
 def _rounds_of(session: Session, document: Document) -> Sequence[Consultation]:
     query = select(Consultation).filter_by(document_id=document.id).order_by(Consultation.round.desc())
-    return session.scalars(query.limit(_MOST_LISTED)).all()
+    return session.scalars(query.limit(_MAX_LISTED)).all()
 
 
 def _open_rounds(session: Session, now: dt.datetime, *conditions: ColumnElement[bool]) -> list[Round]:

@@ -11,15 +11,15 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.organization.bodies import SIGNERS, Outcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, Step
+from workflows.organization.bodies import SIGNERS, DecisionOutcome
+from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep
 from workflows.plans.queries.provenance import Provenance, provenance_in
 from workflows.plans.schedule.cycles import due_row
-from workflows.plans.states import NATIONAL, DocumentState, Level, StepState
+from workflows.plans.states import NATIONAL, DocumentState, PlanLevel, StepState
 from workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipped_decisions
 
 
-class Stage(IntEnum):
+class PublicStage(IntEnum):
     """The six public stages in order. `HEARING` is the consultation."""
 
     GATHERING = 1
@@ -31,48 +31,49 @@ class Stage(IntEnum):
 
 
 FORUM: Final = "forum"
-_GATHERING: Final = {Level.PROVINCE: {"analysis", "survey"}, Level.CLUSTER: {"consolidate"}}
+_GATHERING: Final = {PlanLevel.PROVINCE: {"analysis", "survey"}, PlanLevel.CLUSTER: {"consolidate"}}
 _LATER: Final = ("consultation", "submission", "cabinet", "announcement")
 _DUE_STEPS: Final = {
-    Level.PROVINCE: ("survey", "draft", *_LATER),
-    Level.CLUSTER: ("cluster_inputs", "cluster_draft", *_LATER),
+    PlanLevel.PROVINCE: ("survey", "draft", *_LATER),
+    PlanLevel.CLUSTER: ("cluster_inputs", "cluster_draft", *_LATER),
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Station:
+class StageProgress:
     """A plan's progress in one stage. `day` is when the stage ended, or else when it is due to end."""
 
-    stage: Stage
+    stage: PublicStage
     is_done: bool
     is_now: bool
     day: dt.date | None
     is_outdated: bool  # the due date can no longer be met
     skipped: tuple[str, ...] = ()  # `FORUM`, or the bodies whose decision was skipped in it
-    paper: Provenance | None = None  # the paper record that ended the stage or returned the plan
+    paper_record: Provenance | None = None  # the paper record that ended the stage or returned the plan
 
     @property
-    def is_left_out(self) -> bool:
+    def is_skipped(self) -> bool:
         """Whether the plan has passed this stage without its consultation or without a body's decision."""
-        return self.is_done and (bool(self.skipped) or (self.stage is Stage.HEARING and self.day is None))
+        return self.is_done and (bool(self.skipped) or (self.stage is PublicStage.HEARING and self.day is None))
 
 
-def stations_of(
+def stage_progress_of(
     session: Session, document: Document, last_round: Consultation | None, *, now: dt.datetime
-) -> list[Station]:
+) -> list[StageProgress]:
     """Return a plan's six stages, or an empty list if it ended without a new edition in force."""
     if document.is_registered or document.state in {DocumentState.UNCHANGED, DocumentState.REJECTED}:
         return []
-    steps = select(Step.stage, func.min(Step.opened_at)).where(Step.document_id == document.id)
+    steps = select(PlanStep.stage, func.min(PlanStep.opened_at)).where(PlanStep.document_id == document.id)
     start_times = {
-        row[0]: row[1] for row in session.execute(steps.where(Step.state != StepState.CANCELLED).group_by(Step.stage))
+        row[0]: row[1]
+        for row in session.execute(steps.where(PlanStep.state != StepState.CANCELLED).group_by(PlanStep.stage))
     }
-    reached = _reached(document, last_round, start_times, now)
+    reached = _current_stage(document, last_round, start_times, now)
     cycle = session.get_one(Cycle, document.cycle_id)
     consultation_end = (
         (last_round.window_closes_at or last_round.held_on or last_round.meeting_date) if last_round else None
     )
-    skips = _skips(session, document, last_round) if reached > Stage.HEARING else {}
+    skips = _skips_by_stage(session, document, last_round) if reached > PublicStage.HEARING else {}
     ends = (
         start_times.get("draft"),
         last_round.opened_at if last_round else start_times.get("committee"),
@@ -83,23 +84,23 @@ def stations_of(
     )
     stages = []
     earliest = day_of(now)
-    for stage, ended, step in zip(Stage, ends, _DUE_STEPS[Level(document.level)], strict=True):
+    for stage, ended, step in zip(PublicStage, ends, _DUE_STEPS[PlanLevel(document.level)], strict=True):
         is_done = stage < reached
         end = ended
-        if not is_done and not (stage is Stage.HEARING and consultation_end):
+        if not is_done and not (stage is PublicStage.HEARING and consultation_end):
             due = due_row(session, cycle, step, document.unit)
             end = due.due if due else None
         day = day_of(end) if isinstance(end, dt.datetime) else end
         is_outdated = not is_done and (day or earliest) < earliest
-        stages.append(Station(stage, is_done, stage == reached, day, is_outdated, skips.get(stage, ())))
+        stages.append(StageProgress(stage, is_done, stage == reached, day, is_outdated, skips.get(stage, ())))
         if not is_done:
             earliest = max(earliest, day or earliest)
-    return _with_papers(session, document, last_round, stages)
+    return _with_paper_records(session, document, last_round, stages)
 
 
-def _with_papers(
-    session: Session, document: Document, last_round: Consultation | None, stages: list[Station]
-) -> list[Station]:
+def _with_paper_records(
+    session: Session, document: Document, last_round: Consultation | None, stages: list[StageProgress]
+) -> list[StageProgress]:
     """Add the paper record and its date to each stage that was recorded from paper."""
     papers = provenance_in(session, [document.id])
     if not papers:
@@ -107,62 +108,65 @@ def _with_papers(
     earlier = {paper.stage: paper for paper in papers.values() if paper.is_before_adoption}
     decisions = session.scalars(select(Decision).filter_by(document_id=document.id).order_by(Decision.id.desc())).all()
     signed = next(
-        (decision for decision in decisions if decision.body in SIGNERS and decision.outcome != Outcome.RETURN), None
+        (decision for decision in decisions if decision.body in SIGNERS and decision.outcome != DecisionOutcome.RETURN),
+        None,
     )
     reviewed = next((decision for decision in decisions if decision.body in NATIONAL), None)
-    gathering = _GATHERING[Level(document.level)]
+    gathering = _GATHERING[PlanLevel(document.level)]
     gathered = [earlier[code] for code in gathering] if earlier.keys() >= gathering else []
     sources = {
-        Stage.GATHERING: max(gathered, key=lambda paper: (paper.dated, paper.id), default=None),
-        Stage.WRITING: earlier.get("draft"),
-        Stage.HEARING: papers.get(last_round.paper_id or 0) if last_round else None,
-        Stage.ANSWERING: papers.get(signed.paper_id or 0) if signed else None,
-        Stage.REVIEW: papers.get(reviewed.paper_id or 0) if reviewed else None,
+        PublicStage.GATHERING: max(gathered, key=lambda paper: (paper.dated, paper.id), default=None),
+        PublicStage.WRITING: earlier.get("draft"),
+        PublicStage.HEARING: papers.get(last_round.paper_id or 0) if last_round else None,
+        PublicStage.ANSWERING: papers.get(signed.paper_id or 0) if signed else None,
+        PublicStage.REVIEW: papers.get(reviewed.paper_id or 0) if reviewed else None,
     }
     for index, progress in enumerate(stages):
         paper = sources.get(progress.stage)
         if paper is not None and progress.is_done:
-            day = reviewed.meeting_date if reviewed and progress.stage is Stage.REVIEW else paper.dated
-            stages[index] = replace(progress, day=day, paper=paper)
-        elif progress.is_now and document.state == DocumentState.RETURNED and progress.stage is Stage.REVIEW:
-            stages[index] = replace(progress, paper=paper)
+            day = reviewed.meeting_date if reviewed and progress.stage is PublicStage.REVIEW else paper.dated
+            stages[index] = replace(progress, day=day, paper_record=paper)
+        elif progress.is_now and document.state == DocumentState.RETURNED and progress.stage is PublicStage.REVIEW:
+            stages[index] = replace(progress, paper_record=paper)
     return stages
 
 
-def _skips(session: Session, document: Document, last_round: Consultation | None) -> dict[Stage, tuple[str, ...]]:
+def _skips_by_stage(
+    session: Session, document: Document, last_round: Consultation | None
+) -> dict[PublicStage, tuple[str, ...]]:
     bodies = [decision.body for decision in skipped_decisions(session, [document.id])]
     skipped_consultation = select(Document.id).where(Document.id == document.id, CONSULTATION_SKIPPED)
     return {
-        Stage.HEARING: (FORUM,)
+        PublicStage.HEARING: (FORUM,)
         if last_round and last_round.meeting_date and not last_round.held_on and session.scalar(skipped_consultation)
         else (),
-        Stage.ANSWERING: tuple(body for body in bodies if body not in NATIONAL),
-        Stage.REVIEW: tuple(body for body in bodies if body in NATIONAL),
+        PublicStage.ANSWERING: tuple(body for body in bodies if body not in NATIONAL),
+        PublicStage.REVIEW: tuple(body for body in bodies if body in NATIONAL),
     }
 
 
-def _reached(
+def _current_stage(
     document: Document, last_round: Consultation | None, start_times: dict[str, dt.datetime], now: dt.datetime
 ) -> int:
     """Return the number of the plan's current stage. An announced plan is one past the last stage."""
     if document.state in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
-        return Stage.ANNOUNCING + (1 if document.state == DocumentState.ANNOUNCED else 0)
+        return PublicStage.ANNOUNCING + (1 if document.state == DocumentState.ANNOUNCED else 0)
     if document.state == DocumentState.SUBMITTED:
-        return Stage.REVIEW
+        return PublicStage.REVIEW
     if (
         last_round is not None
         and not last_round.answered_at
         and last_round.window_closes_at
         and now < last_round.window_closes_at
     ):
-        return Stage.HEARING
+        return PublicStage.HEARING
     if (
         last_round is not None
         and last_round.closed_at is None
         and start_times.get("committee", last_round.opened_at) <= last_round.opened_at
     ):
         is_over = last_round.window_closes_at <= now if last_round.window_closes_at else last_round.held_on
-        return Stage.ANSWERING if is_over or last_round.answered_at else Stage.HEARING
+        return PublicStage.ANSWERING if is_over or last_round.answered_at else PublicStage.HEARING
     if last_round is not None or "committee" in start_times:
-        return Stage.REVIEW if document.state == DocumentState.RETURNED else Stage.ANSWERING
-    return Stage.WRITING if "draft" in start_times else Stage.GATHERING
+        return PublicStage.REVIEW if document.state == DocumentState.RETURNED else PublicStage.ANSWERING
+    return PublicStage.WRITING if "draft" in start_times else PublicStage.GATHERING

@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session
 
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.errors import OpinionRefused, RoundNotOpen
-from workflows.participation.opinions.rounds import Round, lock
+from workflows.participation.opinions.rounds import Round, lock_round
 from workflows.plans.models import Consultation, Document, Opinion
-from workflows.plans.states import OpinionState, Way
+from workflows.plans.states import OpinionChannel, OpinionState
 
-LONGEST: Final = 5000
+MAX_OPINION_LENGTH: Final = 5000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -24,7 +24,7 @@ class NewOpinion:
     """An opinion that is about to be stored. The columns of `Opinion` explain the fields."""
 
     text: str
-    way: Way
+    way: OpinionChannel
     channel: str
     given_at: dt.datetime
     state: OpinionState = OpinionState.IN
@@ -40,7 +40,7 @@ class NewOpinion:
     entered_by: str | None = None
 
 
-def enter(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -> list[Opinion]:
+def add_opinions(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -> list[Opinion]:
     """Store opinions with their original text.
 
     The caller must have checked the permission, and that no opinion has the same idempotency key (`once`).
@@ -49,12 +49,14 @@ def enter(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -
         RoundNotOpen: The answers are closed, and an opinion is not meant for the next round.
         OpinionRefused: A text is empty or too long.
     """
-    lock(session, round_, shared=True)
+    lock_round(session, round_, shared=True)
     if not round_.takes_opinions and any(opinion.state != OpinionState.NEXT for opinion in new_opinions):
         raise RoundNotOpen(round=round_.key)
     for opinion in new_opinions:
-        if not opinion.text.strip() or len(opinion.text) > LONGEST:
-            raise OpinionRefused(f"Expected a text of 1 to {LONGEST} signs, but got {len(opinion.text)}.", field="text")
+        if not opinion.text.strip() or len(opinion.text) > MAX_OPINION_LENGTH:
+            raise OpinionRefused(
+                f"Expected a text of 1 to {MAX_OPINION_LENGTH} signs, but got {len(opinion.text)}.", field="text"
+            )
     round_columns = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
     names = [field.name for field in fields(NewOpinion)]
     rows = [
@@ -66,7 +68,7 @@ def enter(session: Session, round_: Round, new_opinions: Sequence[NewOpinion]) -
     return rows
 
 
-def carry_in(session: Session, round_: Round) -> None:
+def carry_over_late_opinions(session: Session, round_: Round) -> None:
     """Move the late opinions of the unit's earlier rounds into this round. Flagged opinions become held."""
     unit_round_ids = select(Consultation.id).join(Document).where(Document.unit == round_.document.unit)
     waiting = (Opinion.consultation_id.in_(unit_round_ids), Opinion.state == OpinionState.NEXT)

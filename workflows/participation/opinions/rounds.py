@@ -13,7 +13,7 @@ from engine import Task
 from workflows.core.database.read_cache import is_reading
 from workflows.core.personal_data.masking import STAFF, Profile
 from workflows.participation.opinions.errors import AnswersFinal
-from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.errors import PlanNotFound
@@ -24,10 +24,10 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-_OF_PLAN: Final = _ROUNDS.where(Document.plan_key == bindparam("plan"))
-_NEWEST: Final = _OF_PLAN.order_by(Consultation.round.desc()).limit(1)
-_BY_NUMBER: Final = _OF_PLAN.where(Consultation.round == bindparam("number"))
-_NUMBERED: Final = re.compile(r"(.+)/(\d{1,6})")
+_ROUNDS_OF_PLAN: Final = _ROUNDS.where(Document.plan_key == bindparam("plan"))
+_NEWEST: Final = _ROUNDS_OF_PLAN.order_by(Consultation.round.desc()).limit(1)
+_BY_NUMBER: Final = _ROUNDS_OF_PLAN.where(Consultation.round == bindparam("number"))
+_NUMBERED_KEY: Final = re.compile(r"(.+)/(\d{1,6})")
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ def get_round(session: Session, key: str) -> Round:
     Raises:
         PlanNotFound: There is no such round.
     """
-    numbered = _NUMBERED.fullmatch(key)
+    numbered = _NUMBERED_KEY.fullmatch(key)
     parameters = {"plan": numbered[1], "number": int(numbered[2])} if numbered else {"plan": key}
     row = session.execute(_BY_NUMBER if numbered else _NEWEST, parameters).first()
     if row is None:
@@ -91,7 +91,7 @@ def round_of(session: Session, consultation_id: int) -> Round:
     return Round(*session.execute(_ROUNDS.where(Consultation.id == consultation_id)).one())
 
 
-def find_round_of_run(session: Session, instance_id: str) -> Round | None:
+def find_round_of_instance(session: Session, instance_id: str) -> Round | None:
     """Return the latest round that a consultation's process instance has opened."""
     query = _ROUNDS.where(Consultation.process_instance_id == int(instance_id))
     row = session.execute(query.order_by(Consultation.id.desc()).limit(1)).first()
@@ -106,7 +106,7 @@ def find_round_of_task(session: Session, task: Task) -> Round | None:
     return Round(consultation, plan) if plan and consultation else None
 
 
-def lock(session: Session, round_: Round, *, shared: bool = False) -> None:
+def lock_round(session: Session, round_: Round, *, shared: bool = False) -> None:
     """Reload a round and lock it until the commit.
 
     Callers that only add opinions take a `shared` lock. All others take an exclusive lock.
@@ -124,7 +124,7 @@ def check_drafter(uow: UnitOfWork, round_: Round) -> None:
     POLICY.check_position(uow.session, "settle_opinions", uow.actor, uow.now, position=drafters_of(round_.document))
 
 
-def begin_work(uow: UnitOfWork, round_: Round) -> None:
+def lock_round_for_editing(uow: UnitOfWork, round_: Round) -> None:
     """Lock a round so that a drafter can change its groups and answers.
 
     Raises:
@@ -132,16 +132,18 @@ def begin_work(uow: UnitOfWork, round_: Round) -> None:
         AnswersFinal: The round has ended.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     if round_.is_final:
         raise AnswersFinal
 
 
-def note(
-    uow: UnitOfWork, round_: Round, act: str, *, count: int, text: str = "", group_id: int | None = None
-) -> OpinionAct:
+def record_action(
+    uow: UnitOfWork, round_: Round, action: str, *, count: int, text: str = "", group_id: int | None = None
+) -> OpinionHistoryEntry:
     """Add an action to the register's history. `text` must come from the actor, never from a sender."""
     author = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
-    entry = OpinionAct(consultation_id=round_.id, group_id=group_id, act=act, count=count, text=text, **author)
+    entry = OpinionHistoryEntry(
+        consultation_id=round_.id, group_id=group_id, act=action, count=count, text=text, **author
+    )
     uow.session.add(entry)
     return entry

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.organization.geography import cluster_of, provinces
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
@@ -16,12 +16,12 @@ from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.public_editions import find_sealed
-from workflows.plans.content.queries import copy_of
+from workflows.plans.content.queries import load_working_copy
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
 
 
-class Target(NamedTuple):
+class CommitmentTarget(NamedTuple):
     """An issue or a project. A project in the budget has its latest fiscal year."""
 
     name: str
@@ -29,20 +29,22 @@ class Target(NamedTuple):
     fiscal_year: int | None = None
 
 
-def targets_of(session: Session, unit: str) -> dict[str, Target]:
+def targets_of(session: Session, unit: str) -> dict[str, CommitmentTarget]:
     """Return the issues and projects of a unit's recent budget years and plans by uid, issues first."""
-    targets: dict[str, Target] = {}
+    targets: dict[str, CommitmentTarget] = {}
     years = select(BudgetYear).filter_by(unit=unit).order_by(BudgetYear.fiscal_year.desc()).limit(_RECENT)
     for year in session.scalars(years).all():
-        projects = select(YearProject).filter_by(year_id=year.id, state=State.ACTIVE, administration=False)
+        projects = select(YearProject).filter_by(year_id=year.id, state=ProjectState.ACTIVE, administration=False)
         for project in session.scalars(projects.order_by(YearProject.id)):
-            targets.setdefault(project.uid, Target(project.name, fiscal_year=year.fiscal_year))
-            targets.setdefault(project.issue_uid, Target(project.issue_name, is_issue=True))
+            targets.setdefault(project.uid, CommitmentTarget(project.name, fiscal_year=year.fiscal_year))
+            targets.setdefault(project.issue_uid, CommitmentTarget(project.issue_name, is_issue=True))
     for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
-        content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or copy_of(session, plan)
+        content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or load_working_copy(
+            session, plan
+        )
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
-                targets.setdefault(item.uid, Target(label_of(content, item), isinstance(item.body, Issue)))
+                targets.setdefault(item.uid, CommitmentTarget(label_of(content, item), isinstance(item.body, Issue)))
     return {
         uid: target
         for uid, target in sorted(targets.items(), key=lambda pair: not pair[1].is_issue)

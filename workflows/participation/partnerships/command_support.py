@@ -26,7 +26,7 @@ class Proof:
     file: Attachment | None = None
 
 
-def locked(uow: UnitOfWork, partnership_id: int, seen: int | None = None) -> Partnership:
+def lock_partnership(uow: UnitOfWork, partnership_id: int, seen: int | None = None) -> Partnership:
     """Lock and return a partnership that the actor may read. Its process instance is locked first.
 
     `seen` is the revision that the user's form showed.
@@ -59,7 +59,7 @@ def store_proof(uow: UnitOfWork, partnership: Partnership, proof: Proof, *, is_a
     return file
 
 
-def log(uow: Context, partnership: Partnership, action: str, *lines: str) -> None:
+def record_event(uow: Context, partnership: Partnership, action: str, *lines: str) -> None:
     """Add an entry to the history, and increase the revision so that open forms become outdated."""
     partnership.revision += 1
     author = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity or "", "recorded_at": uow.now}

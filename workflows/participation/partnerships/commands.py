@@ -9,19 +9,19 @@ from workflows.budget.ledger.command_support import checked_text
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships import offers, tasks
-from workflows.participation.partnerships.command_support import Proof, locked, log, store_proof
+from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
 from workflows.participation.partnerships.errors import PartnershipChanged
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
 from workflows.participation.partnerships.queries import day_text, terms_of
 from workflows.participation.partnerships.states import PENDING, SIGNED, State
-from workflows.participation.partnerships.terms import Terms, require_no_deliveries, write_terms
+from workflows.participation.partnerships.terms import AgreementTerms, require_no_deliveries, write_terms
 from workflows.plans.paper_records.errors import DateOutOfOrder
 
 
 def create(
-    uow: UnitOfWork, unit: str, terms: Terms, signature: Proof | None = None, *, offer_id: int | None = None
+    uow: UnitOfWork, unit: str, terms: AgreementTerms, signature: Proof | None = None, *, offer_id: int | None = None
 ) -> Partnership:
     """Record a signed agreement, or propose an unsigned one to the committee.
 
@@ -38,7 +38,7 @@ def create(
     write_terms(uow, partnership, terms, {offer.about: offer.about_name} if offer else {})
     if signature:
         _write_signature(uow, partnership, signature)
-    log(uow, partnership, "recorded" if signature else "proposed", *_lines(partnership))
+    record_event(uow, partnership, "recorded" if signature else "proposed", *_history_lines(partnership))
     tasks.start_partnership(uow, partnership)
     if offer:
         offers.accept(uow, offer, partnership.id)
@@ -46,12 +46,12 @@ def create(
     return partnership
 
 
-def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | None = None) -> None:
+def resubmit(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, *, seen: int | None = None) -> None:
     """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
-    partnership = _managed(uow, partnership_id, *PENDING, seen=seen)
+    partnership = _lock_for_editing(uow, partnership_id, *PENDING, seen=seen)
     write_terms(uow, partnership, terms, {})
     partnership.decided_on = None
-    log(uow, partnership, "proposed", *_lines(partnership))
+    record_event(uow, partnership, "proposed", *_history_lines(partnership))
     if not AGREEMENT.complete(uow, partnership, REVISE, {"sha256": partnership.sha256}, for_anyone=True):
         partnership.state = State.PROPOSED
         tasks.start_partnership(uow, partnership)
@@ -70,7 +70,7 @@ def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: Pl
 
 def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
     """Record the signature when the process asks for it, and start tracking the commitments."""
-    partnership = locked(uow, partnership_id)
+    partnership = lock_partnership(uow, partnership_id)
     if not may_sign(uow, partnership, uow.actor.id, access_of(uow)):
         raise NotAuthorized(
             "Only the position that has this step may record the signatures.",
@@ -80,18 +80,24 @@ def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
     if AGREEMENT.open_task(uow, partnership, SIGN) is None:
         raise PartnershipChanged
     _write_signature(uow, partnership, signature)
-    log(uow, partnership, "signed", day_text(signature.day), partnership.reference)
+    record_event(uow, partnership, "signed", day_text(signature.day), partnership.reference)
     AGREEMENT.complete(uow, partnership, SIGN)
     tasks.update_tasks(uow, partnership)
 
 
 def correct(
-    uow: UnitOfWork, partnership_id: int, terms: Terms, signature: Proof, reason: str, *, seen: int | None = None
+    uow: UnitOfWork,
+    partnership_id: int,
+    terms: AgreementTerms,
+    signature: Proof,
+    reason: str,
+    *,
+    seen: int | None = None,
 ) -> None:
     """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
-    partnership = _managed(uow, partnership_id, State.ACTIVE, seen=seen)
+    partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE, seen=seen)
     reason = checked_text(reason, "reason", required=True)
-    before = _lines(partnership)
+    before = _history_lines(partnership)
     earlier_assignments = {
         commitment: (commitment.due_on, commitment.owner_code) for commitment in partnership.commitments
     }
@@ -100,16 +106,16 @@ def correct(
     for commitment, earlier in earlier_assignments.items():
         if earlier != (commitment.due_on, commitment.owner_code):
             tasks.COMMITMENT.stop(uow, commitment, tasks.NOT_NEEDED)
-    after = _lines(partnership)
+    after = _history_lines(partnership)
     old = [f"เดิม: {line}" for line in before if line not in after]
     new = [f"ใหม่: {line}" for line in after if line not in before]
-    log(uow, partnership, "corrected", reason, *old, *new)
+    record_event(uow, partnership, "corrected", reason, *old, *new)
     tasks.update_tasks(uow, partnership)
 
 
 def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
     """Close an agreement with its result. Open commitments stay in the totals as promised but not delivered."""
-    partnership = _managed(uow, partnership_id, State.ACTIVE)
+    partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE)
     result = checked_text(result, "reason", required=True)
     if not partnership.is_owed and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
         return
@@ -120,33 +126,33 @@ def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
             uow.instances.set_variables(partnership.instance_id, {"is_closed": True, "result": result})
     partnership.state = State.CLOSED
     partnership.result = result
-    log(uow, partnership, "closed", result)
+    record_event(uow, partnership, "closed", result)
     tasks.update_tasks(uow, partnership)
 
 
 def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     """Reopen a closed agreement, so that it can be corrected."""
-    partnership = _managed(uow, partnership_id, State.CLOSED)
+    partnership = _lock_for_editing(uow, partnership_id, State.CLOSED)
     partnership.state = State.ACTIVE
     partnership.result = ""
-    log(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
+    record_event(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
     tasks.start_partnership(uow, partnership)
     tasks.update_tasks(uow, partnership)
 
 
 def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     """Withdraw a proposal, or an agreement that was recorded by mistake. It no longer counts in any total."""
-    partnership = _managed(uow, partnership_id, *PENDING, State.ACTIVE)
+    partnership = _lock_for_editing(uow, partnership_id, *PENDING, State.ACTIVE)
     for commitment in partnership.commitments:
         require_no_deliveries(commitment, "reason")
     partnership.state = State.WITHDRAWN
-    log(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
+    record_event(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
     AGREEMENT.stop(uow, partnership, tasks.NOT_NEEDED)
     tasks.update_tasks(uow, partnership)
 
 
-def _managed(uow: UnitOfWork, partnership_id: int, *states: State, seen: int | None = None) -> Partnership:
-    partnership = locked(uow, partnership_id, seen)
+def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State, seen: int | None = None) -> Partnership:
+    partnership = lock_partnership(uow, partnership_id, seen)
     access_of(uow).require_write(partnership.unit)
     if partnership.state not in states:
         raise PartnershipChanged
@@ -163,6 +169,6 @@ def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof
     partnership.signed_on = signature.day
 
 
-def _lines(partnership: Partnership) -> list[str]:
+def _history_lines(partnership: Partnership) -> list[str]:
     signature = [f"ลงนาม {day_text(partnership.signed_on)} {partnership.reference}"] if partnership.signed_on else []
     return [*terms_of(partnership), *signature, "เผยแพร่ต่อสาธารณะ" if partnership.is_public else "ไม่เผยแพร่"]

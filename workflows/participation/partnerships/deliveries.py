@@ -6,14 +6,14 @@ from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
 from workflows.core.money import format_thai_baht
 from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships.command_support import Proof, locked, log, store_proof
+from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
 from workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound
 from workflows.participation.partnerships.models import Commitment, PartnerDelivery, Partnership
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.queries import day_text, may_deliver
 from workflows.participation.partnerships.states import State
 from workflows.participation.partnerships.tasks import update_tasks
-from workflows.participation.partnerships.terms import check_value, tally
+from workflows.participation.partnerships.terms import check_value, recalculate_delivered
 
 
 def owned_commitment(partnership: Partnership, commitment_id: int, access: PlanningOfficeAccess) -> Commitment:
@@ -26,7 +26,7 @@ def owned_commitment(partnership: Partnership, commitment_id: int, access: Plann
     return commitment
 
 
-def commitment_with(
+def find_delivery(
     partnership: Partnership, delivery_id: int, access: PlanningOfficeAccess
 ) -> tuple[Commitment, PartnerDelivery]:
     """Return a delivery's commitment and the delivery, if the person may withdraw it."""
@@ -47,7 +47,7 @@ def deliver(
     seen: str | None = None,
 ) -> PartnerDelivery:
     """Record a delivery of `part` satang, or else of all that remains. `seen` is the commitment's mark."""
-    partnership = locked(uow, partnership_id)
+    partnership = lock_partnership(uow, partnership_id)
     commitment = owned_commitment(partnership, commitment_id, access_of(uow))
     if not commitment.is_open or seen not in {None, commitment.mark}:
         raise PartnershipChanged
@@ -59,25 +59,29 @@ def deliver(
         delivered_on=proof.day, amount=amount, completes=part is None, reference=reference, file=file
     )
     commitment.deliveries.append(delivery)
-    _update(uow, commitment, delivery, "delivered", reference)
+    _apply_delivery_change(uow, commitment, delivery, "delivered", reference)
     return delivery
 
 
 def withdraw_delivery(uow: UnitOfWork, partnership_id: int, delivery_id: int, reason: str) -> None:
     """Withdraw a wrong entry. The commitment's task opens again if something is then owed."""
-    partnership = locked(uow, partnership_id)
-    commitment, delivery = commitment_with(partnership, delivery_id, access_of(uow))
+    partnership = lock_partnership(uow, partnership_id)
+    commitment, delivery = find_delivery(partnership, delivery_id, access_of(uow))
     if partnership.state != State.ACTIVE or delivery.withdrawn:
         raise PartnershipChanged
     delivery.withdrawn = True
-    _update(uow, commitment, delivery, "delivery_withdrawn", checked_text(reason, "reason", required=True))
+    _apply_delivery_change(
+        uow, commitment, delivery, "delivery_withdrawn", checked_text(reason, "reason", required=True)
+    )
 
 
-def _update(uow: UnitOfWork, commitment: Commitment, delivery: PartnerDelivery, action: str, note: str) -> None:
+def _apply_delivery_change(
+    uow: UnitOfWork, commitment: Commitment, delivery: PartnerDelivery, action: str, note: str
+) -> None:
     """Recalculate a commitment after a change to its deliveries, and update the history and the tasks."""
-    tally(commitment)
+    recalculate_delivered(commitment)
     value = f" · {format_thai_baht(delivery.amount)}" if delivery.amount else ""
-    log(
+    record_event(
         uow,
         commitment.partnership,
         action,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import UnitOfWork
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.organization.assignees import SUPPORT_OFFER
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
@@ -19,7 +19,7 @@ from workflows.participation.partnerships.errors import PartnershipChanged, Part
 from workflows.participation.partnerships.models import Offer
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.states import OfferState
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
 
 MAX_TASKS: Final = 20
@@ -37,14 +37,16 @@ _CONTACT: Final = Reason(
 )
 
 
-def receive(uow: UnitOfWork, offer: Offer, source: rate_limits.Source, *, words: str, has_ticket: bool) -> Offer:
+def receive(
+    uow: UnitOfWork, offer: Offer, source: rate_limits.SubmissionSource, *, text_key: str, has_ticket: bool
+) -> Offer:
     """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox."""
     session = uow.session
     session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
     if existing := session.scalar(select(Offer).filter_by(key=offer.key)):
         return existing
-    verdict = rate_limits.count(
-        session, source, words=words, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
+    verdict = rate_limits.count_submission(
+        session, source, text_key=text_key, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
     )
     offer.received_at = uow.now
     offer.state = OfferState.HELD
@@ -104,19 +106,19 @@ def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
     return (Offer.state != OfferState.WAITING) & (func.coalesce(Offer.decided_at, Offer.received_at) < before)
 
 
-def _await_review(_acting: Acting, offer: Offer, _event: engine.events.TaskEvent) -> None:
+def _await_review(_acting: ActorContext, offer: Offer, _event: engine.events.TaskEvent) -> None:
     if offer.state != OfferState.ACCEPTED:
         offer.state = OfferState.WAITING
         offer.decided_at = None
 
 
-def _undo_review(_acting: Acting, offer: Offer, _event: engine.events.TaskReopened) -> None:
+def _undo_review(_acting: ActorContext, offer: Offer, _event: engine.events.TaskReopened) -> None:
     """Refuse to reopen an accepted offer, because an agreement is based on it."""
     if offer.state == OfferState.ACCEPTED:
         raise PartnershipChanged
 
 
-def _decline(acting: Acting, offer: Offer, _event: engine.events.InstanceEnded) -> None:
+def _decline(acting: ActorContext, offer: Offer, _event: engine.events.InstanceEnded) -> None:
     if offer.state != OfferState.ACCEPTED:
         offer.state = OfferState.DECLINED
         offer.decided_at = acting.now
@@ -125,6 +127,6 @@ def _decline(acting: Acting, offer: Offer, _event: engine.events.InstanceEnded) 
 OFFER: Final[Binding[Offer]] = Binding(
     single_task(SUPPORT_OFFER, REVIEW, _ANSWER, FixedRole(REVIEW, _CONTACT)),
     Offer.instance_id,
-    {REVIEW: Effects(opened=_await_review, undone=_undo_review), None: Effects(undone=_await_review)},
+    {REVIEW: ActionEffects(opened=_await_review, undone=_undo_review), None: ActionEffects(undone=_await_review)},
     ended=_decline,
 )

@@ -12,16 +12,16 @@ import engine
 from engine import InstanceState, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
 from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import day, text
 from workflows.organization.assignees import PARTNERSHIP
-from workflows.participation.partnerships.command_support import log
+from workflows.participation.partnerships.command_support import record_event
 from workflows.participation.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
 from workflows.participation.partnerships.models import Partnership, PartnershipEvent
 from workflows.participation.partnerships.queries import day_text
 from workflows.participation.partnerships.states import PENDING, State
 from workflows.plans.paper_records.errors import DateInFuture
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DECIDE: Final = Action(
@@ -37,7 +37,7 @@ CLOSE: Final = Action("partnership.close", "close_partnership", answers=("result
 
 _SETTLED: Final = "partnership-settled"
 _RESOLUTIONS: Final = {"approve": State.APPROVED, "return": State.RETURNED, "reject": State.REJECTED}
-_OWN_DECISIONS: Final = {"approve": "step_approved", "return": "step_returned", "reject": "step_rejected"}
+_CUSTOM_STEP_DECISIONS: Final = {"approve": "step_approved", "return": "step_returned", "reject": "step_rejected"}
 _SIGNATURE: Final = Reason(
     Ground.MONEY,
     "The partners' commitments count in the totals only after the signed agreement is on record.",
@@ -87,15 +87,15 @@ def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
         uow.messages.correlate(_SETTLED, str(partnership.id), message_id=message_id, time_to_live=time_to_live)
 
 
-def _await_decision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+def _await_decision(_acting: ActorContext, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.PROPOSED)
 
 
-def _await_revision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+def _await_revision(_acting: ActorContext, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.RETURNED)
 
 
-def _await_signature(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+def _await_signature(_acting: ActorContext, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
     _advance(partnership, State.APPROVED)
 
 
@@ -105,7 +105,7 @@ def _advance(partnership: Partnership, state: State) -> None:
         partnership.state = state
 
 
-def _record_resolution(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+def _record_resolution(acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Add the resolution to the history. The diagram decides what follows from it."""
     answers = {"outcome": event.outcome, "comment": event.comment, **event.variables}
     resolution = _RESOLUTIONS.get(text(answers, "outcome"))
@@ -119,81 +119,81 @@ def _record_resolution(acting: Acting, partnership: Partnership, event: engine.e
         raise InvalidTerms(field="comment")
     if partnership.signed_on is None:  # the date is the earliest day for the signature
         partnership.decided_on = dated
-    log(acting, partnership, resolution, f"{text(answers, 'document_number')} · {day_text(dated)}", comment)
+    record_event(acting, partnership, resolution, f"{text(answers, 'document_number')} · {day_text(dated)}", comment)
 
 
-def _undo_resolution(acting: Acting, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
+def _undo_resolution(acting: ActorContext, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
     if partnership.state not in (*PENDING, State.REJECTED):
         raise RecordMissing
     partnership.state = State.PROPOSED
     partnership.decided_on = None
-    log(acting, partnership, "undone")
+    record_event(acting, partnership, "undone")
 
 
-def _resubmit(_acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+def _resubmit(_acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Accept only a completion by the command that stored the new terms. It passes their hash."""
     if partnership.state in PENDING and text(event.variables, "sha256") != partnership.sha256:
         raise RecordMissing
     _advance(partnership, State.PROPOSED)
 
 
-def _bring_into_force(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCompleted) -> None:
+def _bring_into_force(_acting: ActorContext, partnership: Partnership, _event: engine.events.TaskCompleted) -> None:
     if partnership.signed_on is None:
         raise RecordMissing
     _advance(partnership, State.ACTIVE)
 
 
-def _stop_waiting(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCancelled) -> None:
+def _stop_waiting(_acting: ActorContext, partnership: Partnership, _event: engine.events.TaskCancelled) -> None:
     _advance(partnership, State.PROPOSED)
 
 
-def _close(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+def _close(acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     if partnership.state == State.CLOSED:  # the planners have closed it early
         return
     if partnership.state != State.ACTIVE or partnership.is_owed:
         raise RecordMissing
     partnership.state = State.CLOSED
     partnership.result = checked_text(text(event.variables, "result"), "result", required=True)
-    log(acting, partnership, "closed", partnership.result)
+    record_event(acting, partnership, "closed", partnership.result)
 
 
-def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: engine.events.TaskReopened) -> None:
+def _refuse_undo(_acting: ActorContext, _partnership: Partnership, _event: engine.events.TaskReopened) -> None:
     """Refuse to undo a step, because its record has dedicated commands for corrections."""
     raise RecordMissing
 
 
-def _log_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+def _log_custom_step(acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Write the decision to the history, for an approval step that the office added to the diagram."""
-    if action := _OWN_DECISIONS.get(text(event.variables, "outcome")):
-        log(acting, partnership, action, event.name, text(event.variables, "comment"))
+    if action := _CUSTOM_STEP_DECISIONS.get(text(event.variables, "outcome")):
+        record_event(acting, partnership, action, event.name, text(event.variables, "comment"))
 
 
-def _undo_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskReopened) -> None:
+def _undo_custom_step(acting: ActorContext, partnership: Partnership, event: engine.events.TaskReopened) -> None:
     if partnership.state in (State.REJECTED, State.WITHDRAWN):
         raise PartnershipChanged
-    log(acting, partnership, "step_undone", event.name)
+    record_event(acting, partnership, "step_undone", event.name)
 
 
-def _end(acting: Acting, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
+def _end(acting: ActorContext, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
     is_complete = event.state == InstanceState.COMPLETED
     if partnership.state in PENDING:
         if is_complete and _last_resolution(acting.session, partnership) == State.REJECTED:
             partnership.state = State.REJECTED
         else:
             partnership.state = State.WITHDRAWN
-            log(acting, partnership, "withdrawn", event.reason or "")
+            record_event(acting, partnership, "withdrawn", event.reason or "")
     elif partnership.state == State.ACTIVE and is_complete and not partnership.is_owed:
         partnership.state = State.CLOSED
-        log(acting, partnership, "closed")
+        record_event(acting, partnership, "closed")
 
 
 def _last_resolution(session: Session, partnership: Partnership) -> str | None:
     actions = select(PartnershipEvent.action).filter_by(partnership_id=partnership.id)
-    actions = actions.where(PartnershipEvent.action.not_in([*_OWN_DECISIONS.values(), "step_undone"]))
+    actions = actions.where(PartnershipEvent.action.not_in([*_CUSTOM_STEP_DECISIONS.values(), "step_undone"]))
     return session.scalar(actions.order_by(PartnershipEvent.id.desc()).limit(1))
 
 
-def _missing(_session: Session, partnership: Partnership, action: Action) -> Action | None:
+def _missing_action(_session: Session, partnership: Partnership, action: Action) -> Action | None:
     """Return the action that must come first. An agreement cannot be closed before it is signed."""
     return SIGN if action is CLOSE and partnership.state in PENDING else None
 
@@ -202,15 +202,17 @@ AGREEMENT: Final[Binding[Partnership]] = Binding(
     CONTRACT,
     Partnership.instance_id,
     {
-        DECIDE: Effects(opened=_await_decision, completed=_record_resolution, undone=_undo_resolution),
-        REVISE: Effects(opened=_await_revision, completed=_resubmit, cancelled=_stop_waiting, undone=_refuse_undo),
-        SIGN: Effects(
+        DECIDE: ActionEffects(opened=_await_decision, completed=_record_resolution, undone=_undo_resolution),
+        REVISE: ActionEffects(
+            opened=_await_revision, completed=_resubmit, cancelled=_stop_waiting, undone=_refuse_undo
+        ),
+        SIGN: ActionEffects(
             opened=_await_signature, completed=_bring_into_force, cancelled=_stop_waiting, undone=_refuse_undo
         ),
-        CLOSE: Effects(completed=_close, undone=_refuse_undo),
-        None: Effects(completed=_log_own_step, undone=_undo_own_step),
+        CLOSE: ActionEffects(completed=_close, undone=_refuse_undo),
+        None: ActionEffects(completed=_log_custom_step, undone=_undo_custom_step),
     },
     ended=_end,
-    missing=_missing,
+    missing=_missing_action,
     moved=announce_settlement,
 )

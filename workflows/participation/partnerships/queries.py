@@ -18,14 +18,14 @@ from workflows.participation.partnerships.models import Commitment, Partnership,
 from workflows.participation.partnerships.states import SIGNED, State
 
 
-class Total(NamedTuple):
+class CommitmentTotal(NamedTuple):
     """The totals, in satang, of either the cash or the in-kind commitments. The two are never added together."""
 
     in_kind: bool
     promised: int
     delivered: int
     commitments: int
-    kept: int
+    fulfilled_count: int
 
 
 def readable_partnership(session: Session, partnership_id: int, access: PlanningOfficeAccess) -> Partnership:
@@ -48,7 +48,9 @@ def may_deliver(commitment: Commitment, access: PlanningOfficeAccess) -> bool:
     return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
 
 
-def signed(unit: str, about: Collection[str] | None = None, *, public: bool = False) -> ColumnElement[bool]:
+def in_signed_agreement(
+    unit: str, about: Collection[str] | None = None, *, public: bool = False
+) -> ColumnElement[bool]:
     """Return the condition that a commitment belongs to a signed agreement, and so counts in the totals."""
     condition = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
     if about is not None:
@@ -85,22 +87,22 @@ def is_late(today: dt.date) -> ColumnElement[bool]:
     return (Partnership.state == State.ACTIVE) & Commitment.kept_on.is_(None) & (Commitment.due_on < today)
 
 
-def commitments(condition: ColumnElement[bool]) -> Select[Commitment]:
+def commitments_query(condition: ColumnElement[bool]) -> Select[Commitment]:
     """Return the query for the commitments that meet a condition, newest first."""
     query = select(Commitment).join(Partnership).options(contains_eager(Commitment.partnership))
     return query.where(condition).order_by(Commitment.id.desc())
 
 
-def totals_of(session: Session, condition: ColumnElement[bool]) -> list[Total]:
+def totals_of(session: Session, condition: ColumnElement[bool]) -> list[CommitmentTotal]:
     """Return the totals of the commitments that meet a condition, cash first."""
     sums = func.sum(Commitment.amount), func.sum(Commitment.delivered), func.count(), func.count(Commitment.kept_on)
     query = select(Commitment.in_kind, *sums).join(Partnership).where(condition).group_by(Commitment.in_kind)
-    return sorted(Total(row[0], *map(int, row[1:])) for row in session.execute(query))
+    return sorted(CommitmentTotal(row[0], *map(int, row[1:])) for row in session.execute(query))
 
 
 def late_count(session: Session, unit: str, today: dt.date) -> int:
     """Count a unit's late commitments of all years."""
-    return sum(total.commitments for total in totals_of(session, signed(unit) & is_late(today)))
+    return sum(total.commitments for total in totals_of(session, in_signed_agreement(unit) & is_late(today)))
 
 
 def unused_by_partnerships(session: Session, hashes: frozenset[str]) -> frozenset[str]:

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class Kind(StrEnum):
+class AgreementKind(StrEnum):
     """The form of an agreement."""
 
     MOU = "mou"

@@ -6,7 +6,7 @@ from typing import Final
 
 import engine
 from engine import UnitOfWork
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.organization.assignees import PARTNER_COMMITMENT
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.positions.capacities import holders_of
@@ -18,7 +18,7 @@ from workflows.participation.partnerships.errors import RecordMissing
 from workflows.participation.partnerships.models import Commitment, Partnership
 from workflows.participation.partnerships.process import AGREEMENT, SETTLE, announce_settlement
 from workflows.participation.partnerships.states import State
-from workflows.processes.bindings.binding import Binding, Effects, stop_instance
+from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
 
 FOLLOW: Final = Action("commitment.follow", "follow_commitment")
@@ -44,7 +44,7 @@ def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
         "sha256": partnership.sha256,
         "signed": partnership.state == State.ACTIVE,
         "is_closed": False,
-        "committee_position": _or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
+        "committee_position": _position_or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
     }
     AGREEMENT.start(uow, partnership, unit.code, partnership.title, variables)
     stop_instance(uow, previous_instance_id, NOT_NEEDED)
@@ -54,11 +54,11 @@ def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
     """Give each open commitment one task, and let the process continue when none is open."""
     for commitment in partnership.all_commitments:
         if commitment.kept_on:
-            _finish(uow, commitment)
+            _complete_follow_up(uow, commitment)
         elif not commitment.is_open:
             COMMITMENT.stop(uow, commitment, NOT_NEEDED)
         else:
-            _follow(uow, commitment)
+            _start_follow_up(uow, commitment)
     if not partnership.is_owed:
         announce_settlement(uow, partnership)
     elif AGREEMENT.has_passed(uow, partnership, SETTLE):  # a correction has made something due again
@@ -66,36 +66,36 @@ def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
     uow.session.flush()
 
 
-def _follow(uow: UnitOfWork, commitment: Commitment) -> None:
+def _start_follow_up(uow: UnitOfWork, commitment: Commitment) -> None:
     """Start a commitment's process, or start it again if a delivery was withdrawn after its task."""
     if COMMITMENT.is_running(uow, commitment) and not COMMITMENT.has_passed(uow, commitment, FOLLOW):
         return
     COMMITMENT.stop(uow, commitment, NOT_NEEDED)
     unit = commitment.partnership.unit
     owner = commitment.owner
-    position = _or_planners(uow, unit, group(OWNER_ROLES[owner.kind], owner.code) if owner else "")
+    position = _position_or_planners(uow, unit, group(OWNER_ROLES[owner.kind], owner.code) if owner else "")
     subject = f"{commitment.partner.name_th}: {commitment.description}"
     COMMITMENT.start(uow, commitment, unit, subject, {"position": position, "due": commitment.due_on.isoformat()})
 
 
-def _finish(uow: UnitOfWork, commitment: Commitment) -> None:
+def _complete_follow_up(uow: UnitOfWork, commitment: Commitment) -> None:
     """Complete the task of a commitment that is delivered, unless a step that the office added has returned it."""
     if commitment.kept_on and not COMMITMENT.has_completed(uow, commitment, FOLLOW):
         COMMITMENT.complete(uow, commitment, FOLLOW, for_anyone=True)
 
 
-def _or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
+def _position_or_planners(uow: UnitOfWork, unit: str, position: str) -> str:
     """Return the position if one of its holders can sign in, or else the unit's planners."""
     holders = holders_of(uow.session, position, uow.now) if position else ()
     return position if can_sign_in(uow.session, [holder.actor.id for holder in holders]) else planner_of(unit)
 
 
-def _require_delivery(_acting: Acting, commitment: Commitment, _event: engine.events.TaskCompleted) -> None:
+def _require_delivery(_acting: ActorContext, commitment: Commitment, _event: engine.events.TaskCompleted) -> None:
     if not commitment.kept_on:
         raise RecordMissing
 
 
-def _refuse_undo(_acting: Acting, _commitment: Commitment, _event: engine.events.TaskReopened) -> None:
+def _refuse_undo(_acting: ActorContext, _commitment: Commitment, _event: engine.events.TaskReopened) -> None:
     """Keep the task completed. Withdrawing the delivery opens a new one."""
     raise RecordMissing
 
@@ -103,6 +103,6 @@ def _refuse_undo(_acting: Acting, _commitment: Commitment, _event: engine.events
 COMMITMENT: Final[Binding[Commitment]] = Binding(
     single_task(PARTNER_COMMITMENT, FOLLOW, _FOLLOWING, FixedRole(FOLLOW, _OWNER)),
     Commitment.instance_id,
-    {FOLLOW: Effects(completed=_require_delivery, undone=_refuse_undo)},
-    moved=_finish,
+    {FOLLOW: ActionEffects(completed=_require_delivery, undone=_refuse_undo)},
+    moved=_complete_follow_up,
 )

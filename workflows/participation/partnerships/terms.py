@@ -17,7 +17,7 @@ from workflows.organization.models import Unit
 from workflows.participation.partnerships.choices import owners_of, targets_of
 from workflows.participation.partnerships.errors import HasDeliveries, InvalidAmount, InvalidTerms, MoreThanPromised
 from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.partnerships.states import Kind
+from workflows.participation.partnerships.states import AgreementKind
 from workflows.participation.stakeholders.commands import find_or_add
 
 MAX_COMMITMENTS: Final = 50
@@ -40,7 +40,7 @@ class Pledge:
 
 
 @dataclass(frozen=True, slots=True)
-class Terms:
+class AgreementTerms:
     """An agreement as it is entered."""
 
     title: str
@@ -54,15 +54,23 @@ class Terms:
     @property
     def sha256(self) -> str:
         """The hash that identifies these terms. Empty entries in `texts` do not affect it."""
-        pledges = [(*astuple(pledge)[:-1], *_filled(pledge.texts)) for pledge in self.pledges]
-        terms = (self.title, self.kind, pledges, self.purpose, self.ends_on, self.is_public, *_filled(self.texts))
+        pledges = [(*astuple(pledge)[:-1], *_non_empty_texts(pledge.texts)) for pledge in self.pledges]
+        terms = (
+            self.title,
+            self.kind,
+            pledges,
+            self.purpose,
+            self.ends_on,
+            self.is_public,
+            *_non_empty_texts(self.texts),
+        )
         return hashlib.sha256(ascii(terms).encode()).hexdigest()
 
 
-def write_terms(uow: UnitOfWork, partnership: Partnership, terms: Terms, offered: Mapping[str, str]) -> None:
+def write_terms(uow: UnitOfWork, partnership: Partnership, terms: AgreementTerms, offered: Mapping[str, str]) -> None:
     """Replace the terms. `offered` adds an offer's project to the choices. An error in a pledge has the fact `row`."""
     session = uow.session
-    if terms.kind not in tuple(Kind):
+    if terms.kind not in tuple(AgreementKind):
         raise InvalidTerms(field="kind")
     if not 0 < len(terms.pledges) <= MAX_COMMITMENTS:
         raise InvalidTerms(field="commitments")
@@ -117,7 +125,7 @@ def check_value(amount: int, *, in_kind: bool) -> None:
         raise InvalidAmount(field="amount")
 
 
-def tally(commitment: Commitment) -> None:
+def recalculate_delivered(commitment: Commitment) -> None:
     """Calculate from the deliveries how much has been delivered, and when the commitment was fulfilled."""
     valid = [delivery for delivery in commitment.deliveries if not delivery.withdrawn]
     commitment.delivered = sum(delivery.amount for delivery in valid)
@@ -131,7 +139,7 @@ def tally(commitment: Commitment) -> None:
     commitment.kept_on = max(delivery.delivered_on for delivery in valid) if is_kept else None
 
 
-def _filled(texts: Mapping[str, str]) -> list[tuple[str, str]]:
+def _non_empty_texts(texts: Mapping[str, str]) -> list[tuple[str, str]]:
     return sorted((name, text) for name, text in texts.items() if text)
 
 
@@ -151,4 +159,4 @@ def _write_pledge(commitment: Commitment, pledge: Pledge, names: Mapping[str, st
     commitment.about = pledge.about
     commitment.about_name = names[pledge.about]
     commitment.owner = owners.get(pledge.owner)
-    tally(commitment)
+    recalculate_delivered(commitment)

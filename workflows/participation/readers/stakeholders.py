@@ -11,13 +11,13 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.personal_data.numbers import Kind, find_numbers, keyboard_form
+from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, keyboard_form
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.cells.editing import values_at, with_values
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.figures import Cells, Rows, unused_row
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.figures import RowCells, RowReader, unused_row
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef, Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
@@ -25,8 +25,8 @@ from workflows.imports.readers.masking import mask_cells
 from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, letters, shown
-from workflows.imports.readers.tables import FieldOf, Table, find_tables, table_below
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, column_to_letters, format_cell_value
+from workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.participation.readers.opinions.vocabulary import SECTORS
@@ -64,7 +64,7 @@ _DISTRICT: Final = re.compile(r"(?:เขต)?(?:อำเภอ|อ\.) ?\S+$")
 class StakeholderLine:
     """One row with the file's original texts. `group` is the heading above it."""
 
-    at: Place
+    at: RowLocation
     name: str
     group: str
     sector: str
@@ -76,11 +76,11 @@ class StakeholderLine:
     email: str
 
 
-def read_stakeholders(content: bytes | Opened, choices: Choices | None = None) -> Reading[StakeholderLine]:
+def read_stakeholders(content: bytes | OpenedFile, choices: Choices | None = None) -> Reading[StakeholderLine]:
     """Read all tables of a file, or raise `FileUnreadable`."""
 
-    def read(opened: Opened, interpreter: Interpreter) -> Reading[StakeholderLine]:
-        findings: list[Finding] = []
+    def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[StakeholderLine]:
+        findings: list[ReaderFinding] = []
         tables = (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND))
         lines = [line for table in tables for line in _TableRows(table, interpreter, findings).lines()]
         if not lines:
@@ -90,7 +90,7 @@ def read_stakeholders(content: bytes | Opened, choices: Choices | None = None) -
     return interpret(content, choices, read)
 
 
-def mask_except_phones(opened: Opened) -> Opened:
+def mask_except_phones(opened: OpenedFile) -> OpenedFile:
     """Mask personal numbers, but keep the phone numbers below a phone heading, which the register stores."""
     sheets = []
     for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
@@ -101,28 +101,28 @@ def mask_except_phones(opened: Opened) -> Opened:
             for row in table.rows
         ]
         phone_texts = {
-            cell: ", ".join([*phones, *find_addresses(shown(value))])
+            cell: ", ".join([*phones, *find_addresses(format_cell_value(value))])
             for cell, value in values_at(sheet, cells).items()
-            if (phones := _phones(value))
+            if (phones := _find_phones(value))
         }
         sheets.append(with_values(masked, phone_texts))
     return replace(opened, sheets=sheets)
 
 
-def _phones(value: Value) -> list[str]:
-    text = canonical(shown(value)).replace("(", "").replace(")", "")
+def _find_phones(value: Value) -> list[str]:
+    text = canonical(format_cell_value(value)).replace("(", "").replace(")", "")
     text = keyboard_form(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
     phones = []
     reached = 0
     for start, end, kind in sorted(find_numbers(text, mistyped=True)):
         if start >= reached:
             reached = extension.end() if (extension := _EXTENSION.match(text, end)) else end
-            if kind is Kind.PHONE:
+            if kind is PersonalNumberKind.PHONE:
                 phones.append(text[start:reached])
     return phones
 
 
-def _phone_cells(table: Table) -> dict[int, list[Value]]:
+def _phone_cells(table: SheetTable) -> dict[int, list[Value]]:
     """Return the phone cells by row. A row with nothing else continues the row above it."""
     cells_by_row: dict[int, list[Value]] = {row.number: [] for row in table.rows}
     columns = table.of_field("phone")
@@ -134,7 +134,7 @@ def _phone_cells(table: Table) -> dict[int, list[Value]]:
     return cells_by_row
 
 
-def _bare(text: str) -> str:
+def _strip_numbering(text: str) -> str:
     return _COUNT.sub("", _BULLET.sub("", tidy(text[:300])))
 
 
@@ -145,42 +145,42 @@ def _names_sector(text: str) -> bool:
 class _TableRows:
     """A reader for one table, which applies its group and district headings to the rows below them."""
 
-    def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
+    def __init__(self, table: SheetTable, interpreter: Interpreter, findings: list[ReaderFinding]) -> None:
         self._table = table
         self._interpreter = interpreter
         self._findings = findings
         self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
         self._phone_cells = _phone_cells(table)
-        self._rows = Rows(table.sheet, findings, interpreter)
+        self._rows = RowReader(table.sheet, findings, interpreter)
         start = len(findings)
         used_columns = [index for columns in self._columns.values() for index in columns]
-        self._cells = self._rows.of(
+        self._cells = self._rows.read_rows(
             table, used_columns, (), lambda _text: not self._columns["number"] and len(used_columns) == 1
         )
-        phones = set(map(letters, self._columns["phone"]))
+        phones = set(map(column_to_letters, self._columns["phone"]))
         findings[start:] = [finding for finding in findings[start:] if finding.column not in phones]
         self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
 
     def lines(self) -> Iterator[StakeholderLine]:
-        titles = map(_bare, [*reversed(self._table.above), self._table.sheet.name or ""])
+        titles = map(_strip_numbering, [*reversed(self._table.above), self._table.sheet.name or ""])
         group = next(filter(_names_sector, titles), "")
         district = next(
-            filter(_DISTRICT.match, map(_bare, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
+            filter(_DISTRICT.match, map(_strip_numbering, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
         )
         starts: list[int] = []
         is_district_outer = False
         for cells in self._cells:
             texts = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
             name = _BULLET.sub("", self._text(cells, "name") or self._text(cells, "position"))
-            role = self._interpreter.chosen_role(cells.at) or self._role(cells, texts, name)
+            role = self._interpreter.chosen_role(cells.at) or self._classify_row(cells, texts, name)
             if role is RowRole.DATA and name:
                 starts.append(cells.at.row)
-                yield self._line(cells, name, group, district)
-            elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(texts))):
+                yield self._read_line(cells, name, group, district)
+            elif role is RowRole.HEADING and _DISTRICT.match(text := _strip_numbering(" ".join(texts))):
                 district = text.removeprefix("เขต")
                 is_district_outer = is_district_outer or not group
             elif role is RowRole.HEADING:
-                group = _bare(" ".join(texts))
+                group = _strip_numbering(" ".join(texts))
                 district = district if is_district_outer else ""
             elif role is RowRole.TOTAL:
                 self._check_total(cells, len(starts))
@@ -191,14 +191,14 @@ class _TableRows:
         for column in self._columns["number"][:1]:
             check_numbers(self._interpreter, self._table, column, starts)
 
-    def _role(self, cells: Cells, texts: list[str], name: str) -> RowRole:
+    def _classify_row(self, cells: RowCells, texts: list[str], name: str) -> RowRole:
         if not texts and not name:
             return RowRole.NOTE
         if texts and _TOTAL.match(texts[0]):
             return RowRole.TOTAL
         if len(texts) != 1:
             return RowRole.DATA
-        text = _bare(texts[0])
+        text = _strip_numbering(texts[0])
         stands_out = not self._has_number(cells) and (self._is_numbered or not name)
         if _names_sector(text) or (stands_out and _DISTRICT.match(text)):
             return RowRole.HEADING
@@ -207,30 +207,36 @@ class _TableRows:
             return RowRole.HEADING
         return RowRole.DATA
 
-    def _has_number(self, cells: Cells) -> bool:
+    def _has_number(self, cells: RowCells) -> bool:
         return any(
             cells.texts.get(index, "").strip("()").replace(".", "").isdecimal() for index in self._columns["number"]
         )
 
-    def _check_total(self, cells: Cells, count: int) -> None:
+    def _check_total(self, cells: RowCells, count: int) -> None:
         text = " ".join(cells.texts.values())
         if "ทั้ง" in text and (stated := stated_count(text, "แห่ง|หน่วย|องค์กร|ราย")):
             source = CellRef(cells.at.sheet, cells.at.row, min(cells.texts))
             check = Check(kind=CheckKind.COUNT, source=source, stated=Decimal(stated), read=Decimal(count))
             self._interpreter.checks.append(check)
 
-    def _text(self, cells: Cells, field: str) -> str:
+    def _text(self, cells: RowCells, field: str) -> str:
         return unescape(
             next(filter(None, (self._rows.text(cells, index, field) for index in self._columns[field])), "")
         )
 
-    def _line(self, cells: Cells, name: str, group: str, district: str) -> StakeholderLine:
+    def _read_line(self, cells: RowCells, name: str, group: str, district: str) -> StakeholderLine:
         phone_cells = self._phone_cells[cells.at.row]
         for value in phone_cells:
-            if not _phones(value) and "@" not in shown(value) and any(map(str.isdigit, shown(value))):
-                self._findings.append(replace(unused_row(cells.at, [shown(value)], Code.UNREADABLE), field="phone"))
+            if (
+                not _find_phones(value)
+                and "@" not in format_cell_value(value)
+                and any(map(str.isdigit, format_cell_value(value)))
+            ):
+                self._findings.append(
+                    replace(unused_row(cells.at, [format_cell_value(value)], Code.UNREADABLE), field="phone")
+                )
         email = self._text(cells, "email")
-        addresses = find_addresses(email or " ".join(map(shown, phone_cells)))
+        addresses = find_addresses(email or " ".join(map(format_cell_value, phone_cells)))
         kind = self._text(cells, "kind")
         if _LOCAL_TYPE.fullmatch(kind):  # Lists of local governments often split อบต.อวน into a type and a name.
             prefix = kind if kind.startswith(("เทศบาล", "องค์การ")) else f"{kind.rstrip('.')}."
@@ -242,7 +248,7 @@ class _TableRows:
             name=name,
             group=group,
             district=self._text(cells, "district") or district,
-            phone=", ".join(phone for value in phone_cells for phone in _phones(value)),
+            phone=", ".join(phone for value in phone_cells for phone in _find_phones(value)),
             kind=kind,
             email=", ".join(addresses) or email,
             **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
@@ -263,11 +269,11 @@ def _is_enough(fields: Collection[str]) -> bool:
     return "name" in fields or "position" in fields
 
 
-def _is_numbered(row: Row) -> bool:
-    return any(shown(value).strip(" .").isdecimal() for value in row.values[:2])
+def _is_numbered(row: SheetRow) -> bool:
+    return any(format_cell_value(value).strip(" .").isdecimal() for value in row.values[:2])
 
 
-def _detect(sheet: Sheet) -> list[Table]:
+def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     """Find the tables. รายชื่อ heads the organisations only if no other column does and it does not list people."""
     tables = _tables(sheet, _field_of)
     general = [table for table in _tables(sheet, _general_field_of) if not _lists_people(table)]
@@ -276,7 +282,7 @@ def _detect(sheet: Sheet) -> list[Table]:
     return general or tables
 
 
-def _tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
+def _tables(sheet: Sheet, field_of: FieldOf) -> list[SheetTable]:
     """Find a sheet's tables by their headings.
 
     A group heading such as ส่วนราชการ looks like a column heading, so only the first lone heading starts a table.
@@ -288,9 +294,9 @@ def _tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
     return [table_below(sheet, field_of, range(rows[0], rows[-1] + 1)) for rows in lone_headings]
 
 
-def _lists_people(table: Table) -> bool:
+def _lists_people(table: SheetTable) -> bool:
     names = [
-        shown(cell)
+        format_cell_value(cell)
         for index in table.of_field("name")
         for row in table.rows
         for cell in row.values[index : index + 1]
@@ -300,5 +306,5 @@ def _lists_people(table: Table) -> bool:
 
 
 TABLE_KIND: Final = TableKind(
-    field_of=_field_of, is_enough=_is_enough, detect=_detect, fields=tuple(_HEADINGS), required="name"
+    field_of=_field_of, is_enough=_is_enough, detect=_detect_tables, fields=tuple(_HEADINGS), required="name"
 )

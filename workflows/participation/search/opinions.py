@@ -14,8 +14,8 @@ from sqlalchemy.orm import Session
 from workflows.core.personal_data.masking import PUBLIC, STAFF
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import find_entries
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms, Translate, normalised
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import SearchTerms, Translate, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader, reads_held_opinions
 from workflows.plans.access.partner_masking import known_names, names_on_record
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 _MAX_MASKED: Final = 2_000  # matches that one search checks against a partner's masking
 
 
-class FoundOpinion(NamedTuple):
+class OpinionSearchHit(NamedTuple):
     """A matching opinion."""
 
     id: int
@@ -40,21 +40,21 @@ class FoundOpinion(NamedTuple):
 
 def find_opinions(
     session: Session,
-    terms: Terms,
+    terms: SearchTerms,
     plans: Collection[VisiblePlan],
     actor: Actor,
     *,
     limit: int,
     translate: Translate | None,
-) -> list[FoundOpinion]:
+) -> list[OpinionSearchHit]:
     """Return the opinions that match the terms after they are masked for this user."""
     staff_plans = [plan for plan in plans if plan.reader is not Reader.PARTNER]
     with_held = [str(plan.id) for plan in staff_plans if reads_held_opinions(actor.capacity, plan)]
     is_readable = (SearchEntry.kind == OpinionState.IN) | (SearchEntry.scope + "").in_(with_held)
     hits = find_entries(session, terms, "opinion", [plan.id for plan in staff_plans], is_readable, limit=limit)
     partner_plans = {plan.id: plan for plan in plans if plan.reader is Reader.PARTNER}
-    masked = islice(_as_partner(session, terms, partner_plans, actor.groups, translate), limit - len(hits))
-    return [*(FoundOpinion(hit.record) for hit in hits), *masked]
+    masked = islice(_find_as_partner(session, terms, partner_plans, actor.groups, translate), limit - len(hits))
+    return [*(OpinionSearchHit(hit.record) for hit in hits), *masked]
 
 
 def opinion_text(opinion: Opinion) -> str:
@@ -62,9 +62,13 @@ def opinion_text(opinion: Opinion) -> str:
     return " · ".join(STAFF.mask(text) for text in (opinion.text, opinion.on_what) if text.strip("-– "))
 
 
-def _as_partner(
-    session: Session, terms: Terms, plans: dict[int, VisiblePlan], groups: Collection[str], translate: Translate | None
-) -> Iterator[FoundOpinion]:
+def _find_as_partner(
+    session: Session,
+    terms: SearchTerms,
+    plans: dict[int, VisiblePlan],
+    groups: Collection[str],
+    translate: Translate | None,
+) -> Iterator[OpinionSearchHit]:
     hits = find_entries(session, terms, "opinion", plans, limit=_MAX_MASKED)
     if not hits:
         return
@@ -79,18 +83,18 @@ def _as_partner(
     for opinion, plan_id, is_from_task in session.execute(opinions).all():
         profile = replace(STAFF if is_from_task else PUBLIC, known_names=pattern_of(plan_id))
         text = opinion_text(opinion)
-        visible = " ".join(piece for piece, kind in profile.pieces(text) if not kind)
+        visible = " ".join(piece for piece, kind in profile.split_by_data_kind(text) if not kind)
         if translate:
             visible += f" {translate(visible)}"
         if terms.are_in(normalised(f"{visible} {unit_keywords(plans[plan_id].unit)}")):
-            yield FoundOpinion(opinion.id, profile.mask(text), is_assigned=not is_from_task)
+            yield OpinionSearchHit(opinion.id, profile.mask(text), is_assigned=not is_from_task)
 
 
-def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _index_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     opinions = select(Opinion, Document.id, Document.unit).select_from(Opinion).join(Consultation).join(Document)
     is_indexed = Opinion.state.not_in((OpinionState.WITHDRAWN, OpinionState.WITHHELD))
     for opinion, plan_id, unit in read.session.execute(opinions.where(Opinion.id.in_(changes), is_indexed)):
-        yield Entry(
+        yield IndexableEntry(
             record=opinion.id,
             category="opinion",
             scope=plan_id,
@@ -100,4 +104,4 @@ def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         )
 
 
-OPINIONS: Final = IndexSource("opinion", _entries)
+OPINIONS: Final = IndexSource("opinion", _index_entries)

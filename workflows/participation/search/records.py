@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import selectinload
 
 from workflows.core.search.keywords import date_keywords
-from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.organization.geography import clusters
 from workflows.organization.units import unit_names
@@ -23,11 +23,11 @@ if TYPE_CHECKING:
 _CONSULTATION_NAMES: Final = "การประชุมรับฟังความคิดเห็น การรับฟังความคิดเห็น consultative hearing"
 
 
-def _committee_meetings(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _committee_meetings(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     meetings = select(Meeting).where(Meeting.id.in_(changes)).options(selectinload(Meeting.items))
     for meeting in read.session.scalars(meetings):
         committee = "ก.บ.ก." if meeting.unit in clusters() else "ก.บ.จ."
-        yield Entry(
+        yield IndexableEntry(
             record=meeting.id,
             category="meeting",
             scope=meeting.unit,
@@ -37,12 +37,12 @@ def _committee_meetings(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         )
 
 
-def _consultations(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _consultations(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     rounds = select(Consultation, Document).join(Document).where(Consultation.id.in_(changes))
     has_meeting = Consultation.meeting_date.is_not(None) & Consultation.paper_id.is_(None)
     for consultation, document in read.session.execute(rounds.where(has_meeting)):
         dates = date_keywords(consultation.held_on or consultation.meeting_date)
-        yield Entry(
+        yield IndexableEntry(
             record=consultation.id,
             category="meeting",
             scope=document.unit,
@@ -52,7 +52,7 @@ def _consultations(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         )
 
 
-def _agreements(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _agreements(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     changed = select(Partnership).where(Partnership.id.in_(changes)).options(selectinload(Partnership.all_commitments))
     agreements = read.session.scalars(changed).all()
     codes = {commitment.partner_code for agreement in agreements for commitment in agreement.commitments}
@@ -61,7 +61,7 @@ def _agreements(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
         partners = (name for commitment in agreement.commitments for name in names.get(commitment.partner_code, ()))
         promises = (commitment.description for commitment in agreement.commitments)
         texts = dict.fromkeys((agreement.purpose, agreement.reference, *promises, *partners))
-        yield Entry(
+        yield IndexableEntry(
             record=agreement.id,
             category="agreement",
             scope=agreement.unit,

@@ -10,7 +10,7 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.values.areas import Areas
 from workflows.organization.geography import provinces
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.organization.structure.districts import districts_of
 from workflows.organization.structure.office_names import read_office
 from workflows.organization.structure.offices import SECTORS
@@ -64,7 +64,7 @@ def unit_kind(name: str, sector: str, province: str) -> UnitKind:
 
 def is_unique(name: str, province: str) -> bool:
     """Return whether a name includes its own place, so that no other district can have a namesake."""
-    name = in_full(name)
+    name = expand_abbreviations(name)
     if local := re.match("องค์การบริหารส่วน(ตำบล.+)", name):
         return len(_areas(province).in_text(local[1]).area or "") == _TAMBON_DIGITS
     if re.search("ตำบล|อำเภอ|สาขา|(?:โรงเรียน|กลุ่ม|ชุมชน).*บ้าน", name):

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from engine import NotFound, UnitOfWork
 from workflows.core.database.command_context import Context
 from workflows.core.thai import tidy
-from workflows.organization.models import Holding, Position, Unit
+from workflows.organization.models import Position, PositionAppointment, Unit
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.offices import correct_office
 from workflows.participation.stakeholders.classification import sector_of
@@ -22,8 +22,8 @@ from workflows.participation.stakeholders.errors import (
     StakeholderExists,
 )
 from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.queries import Stakeholder, by_code, provinces_of
-from workflows.participation.stakeholders.register import CONTACT_FIELDS, Register, validate
+from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders_by_code
+from workflows.participation.stakeholders.register import CONTACT_FIELDS, StakeholderRegister, validate
 
 
 def find_or_add(uow: UnitOfWork, unit: str, name: str, *, sector: str = "", **details: str) -> Stakeholder:
@@ -33,7 +33,7 @@ def find_or_add(uow: UnitOfWork, unit: str, name: str, *, sector: str = "", **de
     name = tidy(name)
     validate({"name": name}, provinces[0])
     for province in provinces:
-        register = Register(uow.session, province, lock=True)
+        register = StakeholderRegister(uow.session, province, lock=True)
         if offices := register.matches(name):
             return register.entry(offices[0])
     return add(uow, unit, {"name": name, "sector": sector or sector_of(name, provinces[0]) or "civil", **details})
@@ -46,11 +46,11 @@ def add(uow: UnitOfWork, unit: str, values: Mapping[str, str]) -> Stakeholder:
     provinces = provinces_of(uow.session, unit, uow.now)
     province = next((code for code in provinces if values.get("district", "").startswith(code)), provinces[0])
     validate(values, province)
-    register = Register(uow.session, province, lock=True)
+    register = StakeholderRegister(uow.session, province, lock=True)
     office = next(iter(register.matches(values["name"])), None)
     if office and office.closed_at:
         raise OfficeManaged(field="name")
-    if office and (office.sector or not register.entry(office).is_kept_by(unit)):
+    if office and (office.sector or not register.entry(office).is_editable_by(unit)):
         raise StakeholderExists(field="name", name=office.name_th)
     office = office or register.add(uow, values["name"], values["sector"], added_for=unit)
     register.write(uow, office, {field: value for field, value in values.items() if value})
@@ -62,7 +62,7 @@ def add(uow: UnitOfWork, unit: str, values: Mapping[str, str]) -> Stakeholder:
 def register_offices(uow: UnitOfWork, unit: str, province: str, names: Sequence[str]) -> dict[str, str]:
     """Add the offices that projects name, and return their codes. A name that fits several offices is left out."""
     access_of(uow).require_write(unit)
-    register = Register(uow.session, province, lock=True)
+    register = StakeholderRegister(uow.session, province, lock=True)
     codes = {}
     for name in names:
         validate({"name": name}, province)
@@ -75,12 +75,14 @@ def register_offices(uow: UnitOfWork, unit: str, province: str, names: Sequence[
 
 
 def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, shown: str | None) -> None:
-    """Change an entry. `shown` is the `version` of the entry that the user saw."""
+    """Change an entry. `shown` is the `entry_version` of the entry that the user saw."""
     register, office = lock_entry(uow, unit, code)
     values = {field: tidy(value) for field, value in values.items()}
     entry = register.entry(office)
     validate(values, register.province)
-    if shown not in {None, version(entry)} and any(getattr(entry, field) != value for field, value in values.items()):
+    if shown not in {None, entry_version(entry)} and any(
+        getattr(entry, field) != value for field, value in values.items()
+    ):
         raise StakeholderChanged
     if (name := values.get("name", entry.name)) != entry.name:
         if not may_rename(uow.session, entry):
@@ -110,27 +112,27 @@ def remove(uow: Context, unit: str, code: str, *, reason: str) -> None:
     register.write(uow, office, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
 
 
-def version(entry: Stakeholder) -> str:
+def entry_version(entry: Stakeholder) -> str:
     """Return a fingerprint that changes with any value of an entry."""
     return hashlib.sha256(repr(entry).encode()).hexdigest()[:16]
 
 
 def may_rename(session: Session, entry: Stakeholder) -> bool:
     """Return whether the register may rename an office: it added the office, and nobody has ever worked there."""
-    staff = select(Holding.id).join(Position).where(Position.unit == entry.code).limit(1)
+    staff = select(PositionAppointment.id).join(Position).where(Position.unit == entry.code).limit(1)
     return bool(entry.added_for) and session.scalar(staff) is None
 
 
-def editable(session: Session, unit: str, code: str) -> Stakeholder:
+def get_editable_entry(session: Session, unit: str, code: str) -> Stakeholder:
     """Return an open office whose entry a unit may change, or raise `NotFound`."""
-    entry = by_code(session, [code]).get(code)
-    if entry is None or not entry.is_kept_by(unit) or session.get_one(Unit, code).closed_at:
+    entry = stakeholders_by_code(session, [code]).get(code)
+    if entry is None or not entry.is_editable_by(unit) or session.get_one(Unit, code).closed_at:
         raise NotFound("The register has no such organisation.")
     return entry
 
 
-def lock_entry(uow: Context, unit: str, code: str) -> tuple[Register, Unit]:
+def lock_entry(uow: Context, unit: str, code: str) -> tuple[StakeholderRegister, Unit]:
     """Lock the register for somebody who may change this entry, and return it with the entry's office."""
     access_of(uow).require_write(unit)
-    register = Register(uow.session, editable(uow.session, unit, code).province, lock=True)
+    register = StakeholderRegister(uow.session, get_editable_entry(uow.session, unit, code).province, lock=True)
     return register, register.offices[code]

@@ -15,8 +15,8 @@ from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.models import Correction
-from workflows.organization.structure.office_names import key_of, read_office
+from workflows.organization.models import RegisterCorrection
+from workflows.organization.structure.office_names import office_name_key, read_office
 from workflows.participation.stakeholders.classification import (
     KINDS,
     PUBLIC_SECTORS,
@@ -24,18 +24,18 @@ from workflows.participation.stakeholders.classification import (
     district_names,
     kind_in,
 )
-from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
+from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
 from workflows.participation.stakeholders.quotas import quotas_of
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.records import INVITATIONS, ROUNDS, UNIT_PLANS
 from workflows.plans.states import Sector, uninvited
 
-_RENAMED: Final = select(Correction.unit, Correction.before).where(
-    Correction.what == "name_th", Correction.unit.in_(bindparam("units"))
+_RENAMED: Final = select(RegisterCorrection.unit, RegisterCorrection.before).where(
+    RegisterCorrection.what == "name_th", RegisterCorrection.unit.in_(bindparam("units"))
 )
 
 
-class Count(NamedTuple):
+class InviteeCount(NamedTuple):
     """The numbers of invitees and registered organisations of one sector or kind."""
 
     key: str
@@ -49,7 +49,7 @@ class Count(NamedTuple):
 class Coverage:
     """The gaps in a list of invitees. None of them blocks a consultation."""
 
-    counts: Sequence[Count]
+    counts: Sequence[InviteeCount]
     empty_sectors: Sequence[str]
     required: Sequence[str]  # the public bodies in the register that are not invited
     districts: Sequence[str]  # the districts from which nobody is invited
@@ -57,19 +57,19 @@ class Coverage:
     dropped: Sequence[str]  # invited last time, but not now
 
     @property
-    def below_quota(self) -> list[Count]:
+    def below_quota(self) -> list[InviteeCount]:
         """The sectors and kinds with too few invitees, except for sectors that have none."""
         return [count for count in self.counts if count.invited < count.minimum and count.key not in self.empty_sectors]
 
 
-class Names:
+class InviteeMatcher:
     """A matcher from the names on an invitation list to register entries, including variant and former names."""
 
     def __init__(self, session: Session, unit: str, at: dt.datetime) -> None:
         self.unit = unit
         self.provinces = provinces_of(session, unit, at)
         self._keys: dict[str, str] = {}
-        self.entries = stakeholders(session, unit, at)
+        self.entries = list_stakeholders(session, unit, at)
         codes = {entry.code: entry for entry in self.entries}
         renamed = session.execute(_RENAMED, {"units": list(codes)})
         self._by_key = {self._key(correction.before): codes[correction.unit or ""] for correction in renamed}
@@ -97,7 +97,9 @@ class Names:
 
     def _key(self, name: str) -> str:
         if name not in self._keys:
-            self._keys[name] = f"{key_of(name, self.provinces[0])}/{read_office(name, self.provinces[0]).district}"
+            self._keys[name] = (
+                f"{office_name_key(name, self.provinces[0])}/{read_office(name, self.provinces[0]).district}"
+            )
         return self._keys[name]
 
 
@@ -113,7 +115,9 @@ def previous_consultation(session: Session, consultation: Consultation) -> Consu
     return max(held_rounds, key=lambda round_: (earlier[round_.document_id], round_.id), default=None)
 
 
-def coverage_of(session: Session, names: Names, invited: Mapping[str, str], previous: Consultation | None) -> Coverage:
+def coverage_of(
+    session: Session, names: InviteeMatcher, invited: Mapping[str, str], previous: Consultation | None
+) -> Coverage:
     """Return the gaps in a list of invitees, which maps names to sectors.
 
     Only a province must invite every public body.
@@ -127,7 +131,7 @@ def coverage_of(session: Session, names: Names, invited: Mapping[str, str], prev
     quotas = quotas_of(session, names.unit)
     present = set(map(names.identity, invited))
     counts = (
-        Count(
+        InviteeCount(
             key,
             invited=current_counts[key],
             registered=registered[key],

@@ -9,16 +9,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_names import key_of, read_office
+from workflows.organization.structure.office_names import office_name_key, read_office
 from workflows.organization.structure.similar_offices import similar_offices, without_head_title
 from workflows.participation.readers.opinions.vocabulary import SECTORS
 from workflows.participation.readers.stakeholders import StakeholderLine
 from workflows.participation.stakeholders import classification
 from workflows.participation.stakeholders.errors import InvalidStakeholder
 from workflows.participation.stakeholders.queries import Stakeholder
-from workflows.participation.stakeholders.register import Register, validate
+from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
@@ -28,32 +28,32 @@ STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
 class ReviewedRow:
     """The outcome of importing one row. For an existing entry, `values` holds only the changes."""
 
-    at: Place
+    at: RowLocation
     name: str
     status: str
     values: dict[str, str]
     entry: Stakeholder | None = None
 
 
-class Review:
+class StakeholderImportReview:
     """The outcome of each row. An empty cell never erases a value, and only the first of repeated rows counts."""
 
-    def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
+    def __init__(self, register: StakeholderRegister, lines: Sequence[StakeholderLine]) -> None:
         self._register = register
         self._province = register.province
         self._aliases = register.aliases()
-        self.findings: list[Finding] = []
+        self.findings: list[ReaderFinding] = []
         self._seen: set[str] = set()
-        parsed_rows = [(line, self._name(line.name), self._values(line)) for line in lines]
+        parsed_rows = [(line, self._resolve_name(line.name), self._read_values(line)) for line in lines]
         self._districts: dict[str, dict[str, None]] = defaultdict(dict)
         for _, name, values in parsed_rows:
             if district := values.get("district") or register.district_of(name):
-                districts = self._districts[key_of(name, self._province)]
+                districts = self._districts[office_name_key(name, self._province)]
                 if districts and classification.is_unique(name, self._province):
                     values["district"] = next(iter(districts))
                 else:
                     districts[district] = None
-        self.rows = [self._row(*parsed_row) for parsed_row in parsed_rows]
+        self.rows = [self._review_row(*parsed_row) for parsed_row in parsed_rows]
         self.counts = Counter(row.status for row in self.rows)
         self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
 
@@ -70,20 +70,20 @@ class Review:
     def confirmed_aliases(self, same_as: Mapping[int, str]) -> list[tuple[str, str]]:
         """Return the office's code and the name's key for each near match that a person chose."""
         return [
-            (same_as[index], key_of(self.rows[index].name, self._province))
+            (same_as[index], office_name_key(self.rows[index].name, self._province))
             for index, offices in self.near_matches().items()
             if same_as.get(index) in offices
         ]
 
-    def _name(self, raw_name: str) -> str:
+    def _resolve_name(self, raw_name: str) -> str:
         name = raw_name[:301]
         if self._register.matches(name):
             return name
         name = without_head_title(name)
-        office = self._aliases.get(key_of(name, self._province))
+        office = self._aliases.get(office_name_key(name, self._province))
         return office.name_th if office and not self._register.matches(name) else name
 
-    def _values(self, line: StakeholderLine) -> dict[str, str]:
+    def _read_values(self, line: StakeholderLine) -> dict[str, str]:
         district = classification.district_named(line.district, self._province)
         district = district or classification.district_in(f"{line.district} {line.address}", self._province)
         is_whole_province = re.search("จังหวัด|ทุกอำเภอ", line.district)
@@ -97,7 +97,7 @@ class Review:
         }
         for field, value in values.items():
             if value and not self._is_valid(field, value):
-                self.findings.append(Finding(code=Code.UNREADABLE, at=line.at, field=field, text=value[:80]))
+                self.findings.append(ReaderFinding(code=Code.UNREADABLE, at=line.at, field=field, text=value[:80]))
                 values[field] = ""
         return {field: value for field, value in values.items() if value and field != "sector"}
 
@@ -108,7 +108,7 @@ class Review:
             return False
         return True
 
-    def _sector(self, line: StakeholderLine, name: str, current_sector: str) -> str:
+    def _choose_sector(self, line: StakeholderLine, name: str, current_sector: str) -> str:
         """Return a row's sector. The file's value is preferred, unless it only says "government" or names several."""
         derived = current_sector or classification.sector_of(name, self._province)
         for text in (line.sector, line.kind if SECTORS.named(line.kind) else "", line.group):
@@ -119,10 +119,10 @@ class Review:
                 return (derived or "civil") if is_vague or is_mixed or is_kind else stated
         return derived
 
-    def _row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
+    def _review_row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
         if not self._is_valid("name", name):
             return ReviewedRow(line.at, name, "invalid", {})
-        key = key_of(name, self._province)
+        key = office_name_key(name, self._province)
         district_in_name = self._register.district_of(name)
         first_district = next(iter(self._districts[key]), "")
         district = values.get("district") or district_in_name or first_district
@@ -149,7 +149,7 @@ class Review:
             return ReviewedRow(line.at, name, "repeated", {})
         self._seen.add(identity)
         entry = self._register.entry(offices[0]) if offices else None
-        values = values | {"sector": self._sector(line, name, entry.sector if entry else "")}
+        values = values | {"sector": self._choose_sector(line, name, entry.sector if entry else "")}
         if entry:
             values = {field: value for field, value in values.items() if value != getattr(entry, field)}
             status = "changed" if values else "same"

@@ -12,17 +12,17 @@ from engine import UnitOfWork
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.imports.store import ParsedFile, mark_applied, require_ready
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.participation.readers.stakeholders import StakeholderLine, mask_except_phones, read_stakeholders
-from workflows.participation.stakeholders.commands import version
-from workflows.participation.stakeholders.import_review import REJECTED, Review
+from workflows.participation.stakeholders.commands import entry_version
+from workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
 from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.register import Register, validate
+from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 MAX_ROWS: Final = 1_000
 
@@ -32,7 +32,7 @@ class ListFile:
     """The rows and findings that an import stores from a file."""
 
     lines: Sequence[StakeholderLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,13 +58,13 @@ class ListReader(TableReader):
     kinds = ("stakeholders",)
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         reading = read_stakeholders(opened, choices)
         content = dump(ListFile(reading.lines, reading.findings))
-        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
+        return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
-    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+    def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
         return mask_except_phones(opened)
 
 
@@ -73,10 +73,10 @@ def file_of(stored: StoredImport) -> ListFile:
     return build(parse(stored.content), ListFile)
 
 
-def locked_register(uow: UnitOfWork, province: str) -> Register:
+def locked_register(uow: UnitOfWork, province: str) -> StakeholderRegister:
     """Check that the actor may edit a province's register, and lock it."""
     access_of(uow).require_write(province)
-    return Register(uow.session, province, lock=True)
+    return StakeholderRegister(uow.session, province, lock=True)
 
 
 def apply_list(
@@ -89,14 +89,14 @@ def apply_list(
     register = locked_register(uow, stored.scope)
     require_ready(stored)
     file = file_of(stored)
-    review = Review(register, file.lines)
+    review = StakeholderImportReview(register, file.lines)
     if review.fingerprint != shown:
         raise PreviewOutdated(target=True)
     aliases = review.confirmed_aliases(same_as) if same_as else []
     for code, key in aliases:
         register.set_alias(uow.session, code, key, is_confirmed=True)
     if aliases:
-        review = Review(register, file.lines)
+        review = StakeholderImportReview(register, file.lines)
     if review.counts["no_sector"]:
         validate({"sector": default_sector}, stored.scope)
     written = []
@@ -109,7 +109,7 @@ def apply_list(
                 office = register.add(uow, row.name, values["sector"], added_for=stored.scope)
                 before = {}
             register.write(uow, office, values, reason=stored.name)
-            written.append(WrittenEntry(office.code, version(register.entry(office)), before))
+            written.append(WrittenEntry(office.code, entry_version(register.entry(office)), before))
     changed = sum(bool(entry.before) for entry in written)
     rejected = [line for line, row in zip(file.lines, review.rows, strict=True) if row.status in REJECTED]
     mark_applied(

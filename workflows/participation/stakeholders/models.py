@@ -24,7 +24,7 @@ class Profile(Base):
     aliases: Mapped[Txt | None]  # the keys of the names that a person confirmed in an import, one on each line
 
 
-class Quota(Base):
+class InviteeQuota(Base):
     """The minimum number of invitees that a province or cluster wants from a sector or kind."""
 
     __tablename__ = "stakeholder_quota"

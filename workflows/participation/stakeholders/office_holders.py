@@ -13,7 +13,7 @@ from workflows.organization.geography import clusters
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import IN_PROVINCES, ROLES, group, split_group
-from workflows.participation.stakeholders.queries import provinces_of, stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders, provinces_of
 
 REPRESENTATIVE: Final = "ผู้แทน"
 _PROVINCE_ROLES: Final = ("governor", "deputy_governor", "province_office_head", "province_committee")
@@ -36,7 +36,7 @@ def posts_at(session: Session, unit: str, at: dt.datetime) -> list[Post]:
     """Return the posts of a province or cluster, with its head first. Acting officials do not count as holders."""
     positions = [group(role, unit) for role in _CLUSTER_ROLES if unit in clusters()]
     positions += [group(role, province) for province in provinces_of(session, unit, at) for role in _PROVINCE_ROLES]
-    offices = stakeholders(session, unit, at)
+    offices = list_stakeholders(session, unit, at)
     office_by_position = {group(role, office.code): office.code for office in offices for role in _OFFICE_ROLES}
     names: defaultdict[str, list[str]] = defaultdict(list)
     for holder in holders_of_any(session, [*positions, *office_by_position], at):

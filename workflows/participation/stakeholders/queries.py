@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding, Person, Position, Unit, covers
+from workflows.organization.models import Person, Position, PositionAppointment, Unit, covers
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.units import members_at
 from workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
@@ -36,7 +36,7 @@ class Stakeholder:
     email: str
     added_for: str
 
-    def is_kept_by(self, unit: str) -> bool:
+    def is_editable_by(self, unit: str) -> bool:
         """Return whether a unit may change the entry. A cluster may change only the entries that it added."""
         return unit in {self.province, self.added_for}
 
@@ -52,10 +52,10 @@ _LISTED: Final = _OPEN_OFFICES.where(Unit.sector != "")
 _REMOVED: Final = _OPEN_OFFICES.where(Unit.sector == "")
 
 
-def stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool = False) -> list[Stakeholder]:
+def list_stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool = False) -> list[Stakeholder]:
     """Return the register of a province or cluster by sector and name, or with `removed` its other open offices."""
     rows = session.execute(_REMOVED if removed else _LISTED, {"provinces": provinces_of(session, unit, at)})
-    entries = [describe(office, profile) for office, profile in rows]
+    entries = [build_stakeholder(office, profile) for office, profile in rows]
     order = {sector.value: number for number, sector in enumerate(Sector)}
     return sorted(entries, key=lambda entry: order.get(entry.sector, len(order)))
 
@@ -65,15 +65,17 @@ def invitation_addresses(session: Session, unit: str, at: dt.datetime) -> list[t
 
     An entry without a contact address gets its staff's addresses, planners first.
     """
-    entries = stakeholders(session, unit, at)
+    entries = list_stakeholders(session, unit, at)
     staff: dict[str, dict[str, None]] = {entry.code: {} for entry in entries if not entry.email}
     holders = (
         select(Position.unit, Person.email)
-        .select_from(Holding)
+        .select_from(PositionAppointment)
         .join(Position)
         .join(Person)
-        .where(Position.unit.in_(staff), covers(Holding, at), Person.left_at.is_(None) | (Person.left_at > at))
-        .order_by(Position.role.not_in(list(OWNER_ROLES.values())), Holding.id)
+        .where(
+            Position.unit.in_(staff), covers(PositionAppointment, at), Person.left_at.is_(None) | (Person.left_at > at)
+        )
+        .order_by(Position.role.not_in(list(OWNER_ROLES.values())), PositionAppointment.id)
     )
     for office, email in session.execute(holders):
         if email and len(staff[office]) < _MAX_STAFF_ADDRESSES:
@@ -81,12 +83,14 @@ def invitation_addresses(session: Session, unit: str, at: dt.datetime) -> list[t
     return [(entry.name, entry.email or ", ".join(staff[entry.code])) for entry in entries]
 
 
-def by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:
+def stakeholders_by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:
     """Return organisations by code, including removed and closed ones."""
-    return {entry.code: entry for entry in _read(session, Unit.code.in_(codes) & Unit.parent.in_(provinces()))}
+    return {
+        entry.code: entry for entry in _load_stakeholders(session, Unit.code.in_(codes) & Unit.parent.in_(provinces()))
+    }
 
 
-def describe(office: Unit, profile: Profile | None) -> Stakeholder:
+def build_stakeholder(office: Unit, profile: Profile | None) -> Stakeholder:
     """Combine an office with its profile. Without a profile, the name supplies the kind and the district."""
     name = office.name_th
     province = office.parent or ""
@@ -104,5 +108,5 @@ def has_unused_contact() -> ColumnElement[bool]:
     return Profile.unit.in_(unused) & (Profile.contact + Profile.phone + Profile.email != "")
 
 
-def _read(session: Session, condition: ColumnElement[bool]) -> list[Stakeholder]:
-    return [describe(office, profile) for office, profile in session.execute(_OFFICES.where(condition))]
+def _load_stakeholders(session: Session, condition: ColumnElement[bool]) -> list[Stakeholder]:
+    return [build_stakeholder(office, profile) for office, profile in session.execute(_OFFICES.where(condition))]

@@ -12,7 +12,7 @@ from workflows.core.database.command_context import Context
 from workflows.organization.models import Unit
 from workflows.participation.stakeholders.classification import KINDS
 from workflows.participation.stakeholders.errors import InvalidStakeholder
-from workflows.participation.stakeholders.models import Quota
+from workflows.participation.stakeholders.models import InviteeQuota
 from workflows.participation.stakeholders.permissions import access_of
 
 MAX_QUOTA: Final = 999
@@ -22,12 +22,12 @@ DEFAULTS: Final = {
 }
 
 
-_OF_UNIT: Final = select(Quota).where(Quota.unit == bindparam("unit"))
+_UNIT_QUOTAS: Final = select(InviteeQuota).where(InviteeQuota.unit == bindparam("unit"))
 
 
 def quotas_of(session: Session, unit: str) -> dict[str, int]:
     """Return a unit's quotas by sector or kind."""
-    return DEFAULTS | {quota.key: quota.minimum for quota in session.scalars(_OF_UNIT, {"unit": unit})}
+    return DEFAULTS | {quota.key: quota.minimum for quota in session.scalars(_UNIT_QUOTAS, {"unit": unit})}
 
 
 def lock_quotas(uow: Context, unit: str) -> dict[str, int]:
@@ -43,4 +43,4 @@ def set_quotas(uow: Context, unit: str, quotas: Mapping[str, int]) -> None:
     for key, minimum in quotas.items():
         if key not in DEFAULTS or not 0 <= minimum <= MAX_QUOTA:
             raise InvalidStakeholder(field=key)
-        uow.session.merge(Quota(unit=unit, key=key, minimum=minimum))
+        uow.session.merge(InviteeQuota(unit=unit, key=key, minimum=minimum))

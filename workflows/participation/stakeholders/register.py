@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.command_context import Context
 from workflows.organization.models import Unit
-from workflows.organization.positions.corrections import correct
-from workflows.organization.structure.office_names import key_of, read_office
+from workflows.organization.positions.corrections import apply_corrections
+from workflows.organization.structure.office_names import office_name_key, read_office
 from workflows.organization.structure.offices import office_code
 from workflows.organization.structure.undone_imports import is_undone_office
 from workflows.organization.units import add_unit
@@ -26,7 +26,7 @@ from workflows.participation.stakeholders.classification import (
 )
 from workflows.participation.stakeholders.errors import InvalidStakeholder
 from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import Stakeholder, describe
+from workflows.participation.stakeholders.queries import Stakeholder, build_stakeholder
 from workflows.plans.states import Sector
 
 CONTACT_FIELDS: Final = ("contact", "phone", "email")
@@ -50,7 +50,7 @@ def validate(values: Mapping[str, str], province: str) -> None:
             raise InvalidStakeholder(field=field)
 
 
-class Register:
+class StakeholderRegister:
     """The offices of one province, loaded once. Lock it before writing, because office codes are sequential."""
 
     def __init__(self, session: Session, province: str, *, lock: bool = False) -> None:
@@ -68,20 +68,20 @@ class Register:
             if is_undone:
                 self._undone[office.name_th] = office
             elif not office.merged_into:
-                self._by_key[key_of(office.name_th, province)].append(office)
+                self._by_key[office_name_key(office.name_th, province)].append(office)
         for office in self.offices.values():
             if office.merged_into:
-                self._by_key.setdefault(key_of(office.name_th, province), [self.offices[office.merged_into]])
+                self._by_key.setdefault(office_name_key(office.name_th, province), [self.offices[office.merged_into]])
 
     def entry(self, office: Unit) -> Stakeholder:
         """Return an office with its details."""
-        return describe(office, self._profiles.get(office.code))
+        return build_stakeholder(office, self._profiles.get(office.code))
 
     def matches(self, name: str, district: str = "") -> list[Unit]:
         """Return the offices with this name in any spelling. A district distinguishes namesakes."""
-        offices = self._by_key.get(key_of(name, self.province), [])
+        offices = self._by_key.get(office_name_key(name, self.province), [])
         if district:
-            offices = self._by_key.get(key_of(self.with_district(name, district), self.province), offices)
+            offices = self._by_key.get(office_name_key(self.with_district(name, district), self.province), offices)
         offices = [office for office in offices if office.closed_at is None] or offices
         if district := district or self.district_of(name):
             places = [(office, self.entry(office).district or self.district_of(office.name_th)) for office in offices]
@@ -103,17 +103,19 @@ class Register:
             office = self.offices[code] = add_unit(
                 uow.session, code, kind=kind, name_th=name, name_en=english or name, parent=self.province, sector=sector
             )
-        self._by_key[key_of(name, self.province)].append(office)
-        self._profile(uow.session, office).added_for = added_for
+        self._by_key[office_name_key(name, self.province)].append(office)
+        self._get_or_add_profile(uow.session, office).added_for = added_for
         return office
 
     def write(self, uow: Context, office: Unit, values: Mapping[str, str], *, reason: str = "") -> None:
         """Store an office's sector and details. A change of sector is recorded in the office's history."""
-        profile = self._profile(uow.session, office)
+        profile = self._get_or_add_profile(uow.session, office)
         for field in values.keys() & PROFILE_FIELDS:
             setattr(profile, field, values[field])
         if values.get("sector", office.sector) != office.sector:
-            correct(uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now)
+            apply_corrections(
+                uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now
+            )
 
     def aliases(self) -> dict[str, Unit]:
         """Return the offices by the keys of their confirmed other names."""
@@ -126,7 +128,7 @@ class Register:
 
     def set_alias(self, session: Session, code: str, key: str, *, is_confirmed: bool) -> None:
         """Add or remove an alternative name of an office."""
-        profile = self._profile(session, self.offices[code])
+        profile = self._get_or_add_profile(session, self.offices[code])
         keys = set((profile.aliases or "").splitlines())
         profile.aliases = "\n".join(sorted(keys | {key} if is_confirmed else keys - {key}))
 
@@ -139,7 +141,7 @@ class Register:
         district_name = read_office(name, self.province).district
         return district_named(district_name, self.province) or district_in(name, self.province)
 
-    def _profile(self, session: Session, office: Unit) -> Profile:
+    def _get_or_add_profile(self, session: Session, office: Unit) -> Profile:
         profile = self._profiles.get(office.code)
         if profile is None:
             derived = self.entry(office)

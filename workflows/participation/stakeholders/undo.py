@@ -12,18 +12,18 @@ from typing_extensions import override
 from engine import Base, UnitOfWork
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 from workflows.organization.geography import cluster_of
-from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.positions.corrections import correct
+from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
+from workflows.organization.positions.corrections import apply_corrections
 from workflows.organization.staffing.undo_dependencies import used_offices
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.undone_imports import is_undone_term
-from workflows.participation.stakeholders.commands import version
+from workflows.participation.stakeholders.commands import entry_version
 from workflows.participation.stakeholders.imports import ListRecord, locked_register
 from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import by_code
+from workflows.participation.stakeholders.queries import stakeholders_by_code
 from workflows.plans.models import Consultation, Document, Invitation
 
 
@@ -40,41 +40,41 @@ class UndoStakeholderImport(UndoImport):
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        written = record_of(stored, ListRecord).entries
+        written = load_undo_record(stored, ListRecord).entries
         if not written:
             raise NothingToUndo
-        present = by_code(uow.session, [entry.code for entry in written])
+        present = stakeholders_by_code(uow.session, [entry.code for entry in written])
         added = {entry.code for entry in written if not entry.before}
-        uses = [(Use.EDITED, entry.code) for entry in written if version(present[entry.code]) != entry.version]
+        uses = [(Use.EDITED, entry.code) for entry in written if entry_version(present[entry.code]) != entry.version]
         uses += [
             *used_offices(uow, stored.scope, added),
-            *((Use.TAKES_PART, code) for code in _used(uow, stored, added)),
+            *((Use.TAKES_PART, code) for code in _offices_in_use(uow, stored, added)),
         ]
         return [Dependency(use, present[code].name) for use, code in uses]
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        codes = [entry.code for entry in record_of(stored, ListRecord).entries]
-        return {code: entry.name for code, entry in by_code(uow.session, codes).items()}
+        codes = [entry.code for entry in load_undo_record(stored, ListRecord).entries]
+        return {code: entry.name for code, entry in stakeholders_by_code(uow.session, codes).items()}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         stored = self.stored(uow)
         names = self.written_items(uow, stored)
         return [
-            Difference(
+            ApprovalDifference(
                 (text(names[entry.code]),),
                 label("changed" if entry.before else "added"),
                 label("restored" if entry.before else "unlisted"),
             )
-            for entry in record_of(stored, ListRecord).entries
+            for entry in load_undo_record(stored, ListRecord).entries
         ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         register = locked_register(uow, stored.scope)
-        written = record_of(stored, ListRecord).entries
-        for code, key in record_of(stored, ListRecord).aliases:
+        written = load_undo_record(stored, ListRecord).entries
+        for code, key in load_undo_record(stored, ListRecord).aliases:
             register.set_alias(uow.session, code, key, is_confirmed=False)
         for entry in written:
             office = register.offices[entry.code]
@@ -82,18 +82,20 @@ class UndoStakeholderImport(UndoImport):
                 register.write(uow, office, entry.before, reason=UNDO_REASON)
             else:
                 closing = {"closed_at": uow.now}
-                correct(uow.session, office, closing, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
+                apply_corrections(
+                    uow.session, office, closing, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True
+                )
         uow.session.execute(
             delete(Profile).where(Profile.unit.in_([entry.code for entry in written if not entry.before]))
         )
         announce_offices(uow, stored.scope)
 
 
-def _used(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> Iterator[str]:
+def _offices_in_use(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> Iterator[str]:
     """Yield the offices that have staff, were invited since the import, or appear in another feature's records."""
     session = uow.session
     positions = select(Position.unit).where(Position.unit.in_(codes))
-    yield from session.scalars(positions.join(Holding).where(~is_undone_term()))
+    yield from session.scalars(positions.join(PositionAppointment).where(~is_undone_term()))
     yield from session.scalars(positions.join(ActingOrder))
     invited = (
         select(Invitation.name)

@@ -10,13 +10,13 @@ from sqlalchemy import select
 from engine import HandlerContext, TaskHandler
 from workflows.core.form_values import text
 from workflows.participation.surveys.commands import set_closing_time
-from workflows.participation.surveys.models import Reply, Survey
+from workflows.participation.surveys.models import Survey, SurveyReply
 from workflows.participation.surveys.plan_input import plan_for_needs
 from workflows.participation.surveys.queries import surveys_of
 from workflows.plans.editions.lifecycle import get_document
 
 
-def closing_surveys(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
+def with_survey_closing(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
     """Return the handlers of plans, with an announcement that also closes the plan's surveys."""
     return {**handlers, "plan.announce": partial(_announce, handlers["plan.announce"])}
 
@@ -29,7 +29,7 @@ def _announce(handler: TaskHandler, context: HandlerContext) -> Mapping[str, obj
         return result
     surveys = surveys_of(plan.unit).where(Survey.closes_at > context.now)
     if plan_for_needs(session, plan.unit):  # A survey that began after this plan's submission serves the next plan.
-        earlier = select(Reply.survey_id).where(Reply.recorded_at <= (plan.submitted_at or context.now))
+        earlier = select(SurveyReply.survey_id).where(SurveyReply.recorded_at <= (plan.submitted_at or context.now))
         surveys = surveys.where(Survey.id.in_(earlier))
     for survey in session.scalars(surveys.with_for_update()).all():
         set_closing_time(session, survey, context.now)

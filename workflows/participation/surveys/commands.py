@@ -26,7 +26,7 @@ from workflows.participation.surveys.errors import (
     SurveyChanged,
     SurveyNotFound,
 )
-from workflows.participation.surveys.models import Invitee, Reply, Survey
+from workflows.participation.surveys.models import Survey, SurveyInvitee, SurveyReply
 from workflows.participation.surveys.queries import get_question, get_survey
 from workflows.participation.surveys.questions import (
     DEFAULT_INTRODUCTION,
@@ -34,8 +34,8 @@ from workflows.participation.surveys.questions import (
     DEFAULT_TITLE,
     FIVE_LEVELS,
     MAX_ANSWER,
-    Question,
     QuestionKind,
+    SurveyQuestion,
     digest,
     doubtful_rewordings,
     validate,
@@ -61,20 +61,20 @@ def lock_survey(uow: UnitOfWork, survey_id: int, revision: int | None = None) ->
 
 
 def create_survey(
-    uow: UnitOfWork, unit: str, title: str = "", questions: Sequence[Question] = DEFAULT_QUESTIONS
+    uow: UnitOfWork, unit: str, title: str = "", questions: Sequence[SurveyQuestion] = DEFAULT_QUESTIONS
 ) -> Survey:
     """Create a survey that is not open yet."""
     access_of(uow).require_write(unit)
     survey = Survey(unit=unit, revision=0)
     title = title or f"{DEFAULT_TITLE} พ.ศ. {buddhist_year(day_of(uow.now))}"
-    describe(survey, title, SMALLEST_GROUP, introduction=DEFAULT_INTRODUCTION)
+    update_settings(survey, title, SMALLEST_GROUP, introduction=DEFAULT_INTRODUCTION)
     set_questions(survey, questions)
     uow.session.add(survey)
     uow.session.flush()
     return survey
 
 
-def describe(survey: Survey, title: str, smallest_group: int, **texts: str) -> None:
+def update_settings(survey: Survey, title: str, smallest_group: int, **texts: str) -> None:
     """Change the settings of a locked survey. `texts` are its other text columns, such as the introduction."""
     if not 0 < len(tidy(title)) <= MAX_TITLE or smallest_group not in GROUP_SIZES:
         raise SettingsInvalid
@@ -86,7 +86,7 @@ def describe(survey: Survey, title: str, smallest_group: int, **texts: str) -> N
     survey.revision += 1
 
 
-def set_questions(survey: Survey, questions: Sequence[Question]) -> None:
+def set_questions(survey: Survey, questions: Sequence[SurveyQuestion]) -> None:
     """Replace the questions of a locked survey."""
     validate(questions)
     survey.questionnaire = dump(questions)
@@ -94,7 +94,13 @@ def set_questions(survey: Survey, questions: Sequence[Question]) -> None:
 
 
 def save_question(
-    uow: UnitOfWork, survey_id: int, new_question: Question, *, position: int, revision: int | None, confirmed: str = ""
+    uow: UnitOfWork,
+    survey_id: int,
+    new_question: SurveyQuestion,
+    *,
+    position: int,
+    revision: int | None,
+    confirmed: str = "",
 ) -> None:
     """Change a question, or add one if its key is 0. An answered question can be reworded and get more options.
 
@@ -150,13 +156,13 @@ def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> Non
 def set_closing_time(session: Session, survey: Survey, closes_at: dt.datetime) -> None:
     """Set when a locked survey closes and its personal links expire."""
     survey.closes_at = closes_at
-    links = PersonalLink.id.in_(select(Invitee.link_id).filter_by(survey_id=survey.id))
+    links = PersonalLink.id.in_(select(SurveyInvitee.link_id).filter_by(survey_id=survey.id))
     session.execute(update(PersonalLink).where(links).values(expires_at=closes_at))
 
 
 def has_replies(uow: UnitOfWork, survey: Survey) -> bool:
     """Return whether a survey has any reply, including held ones."""
-    return uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).limit(1)) is not None
+    return uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id).limit(1)) is not None
 
 
 def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
@@ -164,14 +170,18 @@ def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
     survey = lock_survey(uow, survey_id)
     if has_replies(uow, survey):
         raise AlreadyAnswered
-    links = uow.session.scalars(delete(Invitee).filter_by(survey_id=survey.id).returning(Invitee.link_id)).all()
+    links = uow.session.scalars(
+        delete(SurveyInvitee).filter_by(survey_id=survey.id).returning(SurveyInvitee.link_id)
+    ).all()
     uow.session.execute(delete(PersonalLink).where(PersonalLink.id.in_(links)))
     uow.session.delete(survey)
 
 
 def _is_answered(uow: UnitOfWork, survey: Survey, key: int) -> bool:
-    answered = (" " + Reply.choices + " ").contains(f" {key} ")
-    return uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).where(answered).limit(1)) is not None
+    answered = (" " + SurveyReply.choices + " ").contains(f" {key} ")
+    return (
+        uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id).where(answered).limit(1)) is not None
+    )
 
 
 def _require_unanswered(uow: UnitOfWork, survey: Survey, key: int) -> None:

@@ -14,10 +14,10 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 from engine import UnitOfWork
 from workflows.organization.models import Unit
 from workflows.participation.invitations import links
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import list_stakeholders
 from workflows.participation.surveys.commands import lock_survey
 from workflows.participation.surveys.errors import SurveyClosed, SurveyNotFound
-from workflows.participation.surveys.models import Invitee, Survey
+from workflows.participation.surveys.models import Survey, SurveyInvitee
 from workflows.participation.surveys.replies import NewReply, store_replies
 
 _PURPOSE: Final = "survey"
@@ -26,15 +26,15 @@ _PURPOSE: Final = "survey"
 def invite(uow: UnitOfWork, survey_id: int, sectors: Collection[str]) -> int:
     """Create the missing links for the registered stakeholders of some sectors, and return their number."""
     survey = lock_survey(uow, survey_id)
-    invited = set(uow.session.scalars(select(Invitee.unit).filter_by(survey_id=survey.id)))
+    invited = set(uow.session.scalars(select(SurveyInvitee.unit).filter_by(survey_id=survey.id)))
     new_invitees = [
-        Invitee(
+        SurveyInvitee(
             survey_id=survey.id,
             unit=stakeholder.code,
             link=links.new_link(_PURPOSE, survey.closes_at or uow.now),
             has_replied=False,
         )
-        for stakeholder in stakeholders(uow.session, survey.unit, uow.now)
+        for stakeholder in list_stakeholders(uow.session, survey.unit, uow.now)
         if stakeholder.sector in sectors and stakeholder.code not in invited
     ]
     uow.session.add_all(new_invitees)
@@ -43,7 +43,7 @@ def invite(uow: UnitOfWork, survey_id: int, sectors: Collection[str]) -> int:
 
 def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: bool) -> None:
     """Revoke an invitee's link, or replace it with a new one."""
-    invitee = uow.session.scalar(invitees_of(lock_survey(uow, survey_id)).where(Invitee.id == invitee_id))
+    invitee = uow.session.scalar(invitees_of(lock_survey(uow, survey_id)).where(SurveyInvitee.id == invitee_id))
     if invitee is None:
         raise SurveyNotFound
     if revoke:
@@ -52,19 +52,26 @@ def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: boo
         links.reissue(invitee.link)
 
 
-def invitees_of(survey: Survey) -> Select[Invitee]:
+def invitees_of(survey: Survey) -> Select[SurveyInvitee]:
     """Return the query for a survey's invitees by sector and name."""
-    query = select(Invitee).filter_by(survey_id=survey.id).join(Unit).order_by(Unit.sector, Unit.name_order, Unit.code)
-    return query.options(contains_eager(Invitee.office), joinedload(Invitee.link))
+    query = (
+        select(SurveyInvitee)
+        .filter_by(survey_id=survey.id)
+        .join(Unit)
+        .order_by(Unit.sector, Unit.name_order, Unit.code)
+    )
+    return query.options(contains_eager(SurveyInvitee.office), joinedload(SurveyInvitee.link))
 
 
-def find_invitee(session: Session, code: str, secret: str) -> Invitee | None:
+def find_invitee(session: Session, code: str, secret: str) -> SurveyInvitee | None:
     """Return the invitee of a genuine link that is not revoked. It may have expired."""
     link = links.find_link(session, code, secret, purpose=_PURPOSE)
-    return session.scalar(select(Invitee).filter_by(link_id=link.id)) if link and not link.revoked_at else None
+    return session.scalar(select(SurveyInvitee).filter_by(link_id=link.id)) if link and not link.revoked_at else None
 
 
-def send_invited_reply(uow: UnitOfWork, survey: Survey, invitee: Invitee, reply: NewReply, grace: dt.timedelta) -> None:
+def send_invited_reply(
+    uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee, reply: NewReply, grace: dt.timedelta
+) -> None:
     """Store an invitee's first reply to a locked survey, under the sector that the register gives."""
     uow.session.refresh(invitee)
     if not invitee.link.is_valid(uow.now - grace):

@@ -13,7 +13,7 @@ from workflows.core.database.columns import Key, Moment, Ref, Txt
 from workflows.imports.codec import build, parse
 from workflows.organization.models import Unit
 from workflows.participation.invitations.models import PersonalLink
-from workflows.participation.surveys.questions import Question
+from workflows.participation.surveys.questions import SurveyQuestion
 
 
 class Survey(Base):
@@ -34,9 +34,9 @@ class Survey(Base):
     owner: Mapped[Unit] = relationship()
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[SurveyQuestion]:
         """The questions in their order."""
-        return build(parse(self.questionnaire), list[Question])
+        return build(parse(self.questionnaire), list[SurveyQuestion])
 
     @property
     def next_key(self) -> int:
@@ -53,7 +53,7 @@ class Survey(Base):
         return self.closes_at is not None and now < self.closes_at
 
 
-class Invitee(Base):
+class SurveyInvitee(Base):
     """A stakeholder with a personal link to a survey."""
 
     __tablename__ = "survey_invitee"
@@ -69,7 +69,7 @@ class Invitee(Base):
     office: Mapped[Unit] = relationship()
 
 
-class Reply(Base):
+class SurveyReply(Base):
     """One filled-in questionnaire."""
 
     __tablename__ = "survey_reply"
@@ -96,7 +96,7 @@ class WrittenAnswer(Base):
     __tablename__ = "survey_text"
 
     id: Mapped[Key]
-    reply_id: Mapped[Ref] = mapped_column(ForeignKey(Reply.id), index=True)
+    reply_id: Mapped[Ref] = mapped_column(ForeignKey(SurveyReply.id), index=True)
     question: Mapped[int]
     text: Mapped[Txt]
     recorded_at: Mapped[Moment]

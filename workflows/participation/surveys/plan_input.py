@@ -17,7 +17,7 @@ from workflows.participation.surveys.errors import NoDraftPlan, SurveyNotFound
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import districts_of, get_question, written_answers
 from workflows.participation.surveys.questions import OTHER, digest
-from workflows.participation.surveys.results import Results, Tally
+from workflows.participation.surveys.results import SurveyResults, Tally
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import NeedSource, Place
@@ -47,14 +47,16 @@ def add_need(
     """
     survey = lock_survey(uow, survey_id)
     question = get_question(survey, key)
-    results = Results(uow.session, survey, invited=invited)
+    results = SurveyResults(uow.session, survey, invited=invited)
     tally = results.breakdown(question).districts.get(district) if district else results.total(question)
     if tally is None or (option is not None and option not in tally.counts):
         raise SurveyNotFound
     if (plan := plan_for_needs(uow.session, survey.unit)) is None:
         raise NoDraftPlan
     subject = question.text if option is None else question.label(option)
-    figure = _average(tally) if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
+    figure = (
+        _describe_average(tally) if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
+    )
     area = f"อ.{districts_of(survey.unit)[district]}" if district else ""
     question_reference = f"{survey.title} ข้อ “{shortened(question.text, 120)}”"
     source = f"{question_reference} {_AUDIENCES[invited]} {area} {tally.answered:,} คน {figure}"
@@ -84,7 +86,7 @@ def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *,
     question = get_question(survey, key)
     answers = uow.session.execute(written_answers(survey, key, invited=invited)).all()
     answer = next((row for row in answers if written_need_uid(survey, row[0]) == uid), None)
-    if answer is None or Results(uow.session, survey, invited=invited).total(question) is None:
+    if answer is None or SurveyResults(uow.session, survey, invited=invited).total(question) is None:
         raise SurveyNotFound
     if (plan := plan_for_needs(uow.session, survey.unit)) is None:
         raise NoDraftPlan
@@ -96,13 +98,13 @@ def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *,
             copy.add(Item(uid=uid, body=need))
 
 
-def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, Results]]:
+def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, SurveyResults]]:
     """Return a heading and the results for each survey's open and invited replies, where there are any."""
     return [
         (f"{shortened(survey.title, 150)}: {audience} {results.replies:,} คน", results)
         for survey in surveys
         for invited, audience in _AUDIENCES.items()
-        if (results := Results(session, survey, invited=invited)).replies
+        if (results := SurveyResults(session, survey, invited=invited)).replies
     ]
 
 
@@ -120,7 +122,7 @@ def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, objec
         listed_tallies = tallies[: _SUMMARY_QUESTIONS // len(sections)]
         lines.append(heading)
         lines += [
-            f"- {shortened(result.question.text, 150)}: {_average(result) or _leading(result)}"
+            f"- {shortened(result.question.text, 150)}: {_describe_average(result) or _describe_top_options(result)}"
             for result in listed_tallies
         ]
         if more := len(tallies) - len(listed_tallies):
@@ -128,11 +130,11 @@ def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, objec
     return {"respondents": replies[False] or replies[True], "summary": "\n".join(lines)}
 
 
-def _average(tally: Tally) -> str:
+def _describe_average(tally: Tally) -> str:
     return "" if tally.average is None else f"คะแนนเฉลี่ย {tally.average} จาก {max(tally.question.scores)}"
 
 
-def _leading(tally: Tally) -> str:
+def _describe_top_options(tally: Tally) -> str:
     chosen = [option for option in tally.ranked if tally.counts[option] and option != OTHER][:3] or [OTHER]
     return " ".join(
         f"{shortened(tally.question.label(option), 80)} (ร้อยละ {tally.percent(option)})" for option in chosen

@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.geography import cluster_of, provinces
 from workflows.participation.surveys.errors import SurveyNotFound
-from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
-from workflows.participation.surveys.questions import Question
-from workflows.plans.models import Document, Step
+from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from workflows.participation.surveys.questions import SurveyQuestion
+from workflows.plans.models import Document, PlanStep
 from workflows.plans.states import StepState
 
 _MAX_LISTED: Final = 20
@@ -30,7 +30,7 @@ def get_survey(session: Session, survey_id: int) -> Survey:
     return survey
 
 
-def get_question(survey: Survey, key: int) -> Question:
+def get_question(survey: Survey, key: int) -> SurveyQuestion:
     """Return a question, or raise `SurveyNotFound`."""
     for question in survey.questions:
         if question.key == key:
@@ -52,40 +52,44 @@ def current_surveys(session: Session, plan: Document, now: dt.datetime) -> Seque
     """Return the surveys with replies in the past year. Newer ones replace those that an earlier plan has used."""
 
     def answered_since(start: dt.datetime) -> Sequence[Survey]:
-        replies = select(Reply.id).where(Reply.survey_id == Survey.id, Reply.held == "", Reply.recorded_at > start)
+        replies = select(SurveyReply.id).where(
+            SurveyReply.survey_id == Survey.id, SurveyReply.held == "", SurveyReply.recorded_at > start
+        )
         return session.scalars(surveys_of(plan.unit).where(replies.exists()).limit(_MAX_CURRENT)).all()
 
     earlier = select(Document.id).where(Document.unit == plan.unit, Document.id != plan.id)
-    recorded = (Step.document_id.in_(earlier), Step.element_id == "survey", Step.state == StepState.DONE)
-    last_used_at = session.scalar(select(func.max(Step.done_at)).where(*recorded, Step.done_at > now - _RECENT))
+    recorded = (PlanStep.document_id.in_(earlier), PlanStep.element_id == "survey", PlanStep.state == StepState.DONE)
+    last_used_at = session.scalar(select(func.max(PlanStep.done_at)).where(*recorded, PlanStep.done_at > now - _RECENT))
     return (answered_since(last_used_at) if last_used_at else ()) or answered_since(now - _RECENT)
 
 
-def counted(survey: Survey, *, invited: bool) -> ColumnElement[bool]:
+def is_counted_reply(survey: Survey, *, invited: bool) -> ColumnElement[bool]:
     """Return the condition for a survey's open or invited replies, excluding held ones."""
-    return (Reply.survey_id == survey.id) & (Reply.invited == invited) & (Reply.held == "")
+    return (SurveyReply.survey_id == survey.id) & (SurveyReply.invited == invited) & (SurveyReply.held == "")
 
 
 def reply_counts(session: Session, survey_ids: Sequence[int]) -> dict[tuple[int, bool], int]:
     """Return the numbers of replies by survey and by whether they were invited."""
-    query = select(Reply.survey_id, Reply.invited, func.count()).where(
-        Reply.survey_id.in_(survey_ids), Reply.held == ""
+    query = select(SurveyReply.survey_id, SurveyReply.invited, func.count()).where(
+        SurveyReply.survey_id.in_(survey_ids), SurveyReply.held == ""
     )
-    rows = session.execute(query.group_by(Reply.survey_id, Reply.invited))
+    rows = session.execute(query.group_by(SurveyReply.survey_id, SurveyReply.invited))
     return {(survey_id, invited): count for survey_id, invited, count in rows}
 
 
 def held_batches(session: Session, survey: Survey) -> list[tuple[str, int, dt.datetime]]:
     """Return the label, size and start of the largest suspected floods."""
-    query = select(Reply.held, func.count(), func.min(Reply.recorded_at)).group_by(Reply.held)
-    query = query.where(Reply.survey_id == survey.id, Reply.held != "").order_by(func.count().desc(), Reply.held)
+    query = select(SurveyReply.held, func.count(), func.min(SurveyReply.recorded_at)).group_by(SurveyReply.held)
+    query = query.where(SurveyReply.survey_id == survey.id, SurveyReply.held != "").order_by(
+        func.count().desc(), SurveyReply.held
+    )
     return [(label, count, start) for label, count, start in session.execute(query.limit(_MAX_LISTED))]
 
 
 def written_answers(survey: Survey, key: int, *, invited: bool) -> Select[str, int]:
     """Return the query for a question's texts with their frequency. Their order does not reveal who wrote them."""
-    query = select(WrittenAnswer.text, func.count()).join(Reply).group_by(WrittenAnswer.text)
-    query = query.where(counted(survey, invited=invited), WrittenAnswer.question == key)
+    query = select(WrittenAnswer.text, func.count()).join(SurveyReply).group_by(WrittenAnswer.text)
+    query = query.where(is_counted_reply(survey, invited=invited), WrittenAnswer.question == key)
     return query.order_by(func.count().desc(), WrittenAnswer.text)
 
 

@@ -34,7 +34,7 @@ class QuestionKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class SurveyQuestion:
     """A question. Its key stays the same when it is reworded or moved."""
 
     key: int
@@ -77,13 +77,13 @@ def digest(*texts: str) -> str:
     return hashlib.sha256("\n".join(texts).encode()).hexdigest()[:12]
 
 
-def changed_questions(questions: Sequence[Question], versions: Mapping[int, str]) -> list[int]:
+def changed_questions(questions: Sequence[SurveyQuestion], versions: Mapping[int, str]) -> list[int]:
     """Return the keys of the questions that were changed or removed after a form showed these versions."""
     present = {question.key: question.version for question in questions}
     return [key for key, version in versions.items() if version != present.get(key)]
 
 
-def doubtful_rewordings(old: Question, new: Question) -> list[tuple[str, str]]:
+def doubtful_rewordings(old: SurveyQuestion, new: SurveyQuestion) -> list[tuple[str, str]]:
     """Return the old and new text of each option whose meaning may have changed, and of a question that is negated.
 
     Every reworded level of a rating is doubtful. Another option is safe if it only gains words that neither negate it
@@ -106,7 +106,7 @@ def _is_negated(before: str, after: str) -> bool:
     return len(_NEGATION.findall(before)) != len(_NEGATION.findall(after))
 
 
-def validate(questions: Sequence[Question]) -> None:
+def validate(questions: Sequence[SurveyQuestion]) -> None:
     """Raise `QuestionCount` or `QuestionInvalid` unless a questionnaire can be used."""
     if not 0 < len({question.text for question in questions}) == len(questions) <= MAX_QUESTIONS:
         raise QuestionCount(field="text")
@@ -142,10 +142,10 @@ _STRENGTHS: Final = (
     "ทรัพยากรธรรมชาติ",
 )
 DEFAULT_QUESTIONS: Final = (
-    Question(1, "พื้นที่ของท่านมีปัญหาเรื่องใดบ้าง", QuestionKind.MULTIPLE, _TOPICS, has_other=True),
-    Question(2, "เรื่องใดควรแก้ไขเป็นอันดับแรก", QuestionKind.SINGLE, _TOPICS, has_other=True),
-    Question(3, "พื้นที่ของท่านมีจุดเด่นด้านใดที่ควรส่งเสริม", QuestionKind.MULTIPLE, _STRENGTHS, has_other=True),
-    Question(4, "ท่านพอใจกับความเป็นอยู่ในปัจจุบันเพียงใด", QuestionKind.RATING, FIVE_LEVELS),
-    Question(5, "ท่านพอใจกับบริการของรัฐในพื้นที่เพียงใด", QuestionKind.RATING, FIVE_LEVELS),
-    Question(6, "ท่านอยากให้ทำอะไรในพื้นที่ของท่าน", QuestionKind.TEXT),
+    SurveyQuestion(1, "พื้นที่ของท่านมีปัญหาเรื่องใดบ้าง", QuestionKind.MULTIPLE, _TOPICS, has_other=True),
+    SurveyQuestion(2, "เรื่องใดควรแก้ไขเป็นอันดับแรก", QuestionKind.SINGLE, _TOPICS, has_other=True),
+    SurveyQuestion(3, "พื้นที่ของท่านมีจุดเด่นด้านใดที่ควรส่งเสริม", QuestionKind.MULTIPLE, _STRENGTHS, has_other=True),
+    SurveyQuestion(4, "ท่านพอใจกับความเป็นอยู่ในปัจจุบันเพียงใด", QuestionKind.RATING, FIVE_LEVELS),
+    SurveyQuestion(5, "ท่านพอใจกับบริการของรัฐในพื้นที่เพียงใด", QuestionKind.RATING, FIVE_LEVELS),
+    SurveyQuestion(6, "ท่านอยากให้ทำอะไรในพื้นที่ของท่าน", QuestionKind.TEXT),
 )

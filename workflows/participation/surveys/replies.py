@@ -15,10 +15,10 @@ from workflows.core.personal_data.masking import PUBLIC
 from workflows.participation.opinions.intake import rate_limits
 from workflows.participation.surveys.commands import lock_survey
 from workflows.participation.surveys.errors import HeldRepliesChanged, SurveyClosed
-from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 from workflows.participation.surveys.questions import Answer
 
-TEXTS_KEPT: Final = dt.timedelta(days=5 * 365)
+TEXT_RETENTION: Final = dt.timedelta(days=5 * 365)
 """Written answers are deleted after one plan period. The counts stay."""
 
 
@@ -46,10 +46,14 @@ def store_replies(
         return
     shared = {"survey_id": survey.id, "invited": invited, "held": held, "import_id": import_id, "recorded_at": uow.now}
     rows = [
-        shared | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": _choices(reply)}
+        shared
+        | {"key": reply.key, "district": reply.district, "sector": reply.sector, "choices": _encode_choices(reply)}
         for reply in replies
     ]
-    ids = {row.key: row.id for row in uow.session.execute(insert(Reply).returning(Reply.key, Reply.id), rows)}
+    ids = {
+        row.key: row.id
+        for row in uow.session.execute(insert(SurveyReply).returning(SurveyReply.key, SurveyReply.id), rows)
+    }
     mask = cache(PUBLIC.mask)
     texts = [
         {"reply_id": ids[reply.key], "question": key, "text": mask(answer.text), "recorded_at": uow.now}
@@ -65,7 +69,7 @@ def send_reply(
     uow: UnitOfWork,
     survey: Survey,
     reply: NewReply,
-    source: rate_limits.Source,
+    source: rate_limits.SubmissionSource,
     *,
     has_ticket: bool,
     grace: dt.timedelta,
@@ -74,33 +78,39 @@ def send_reply(
 
     Identical replies are not treated as a flood, because many people choose the same options.
     """
-    if uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id, key=reply.key)):
+    if uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id, key=reply.key)):
         return
     if not survey.is_open(uow.now - grace):
         raise SurveyClosed
     doubt = None if has_ticket else rate_limits.Doubt.NO_FORM
-    verdict = rate_limits.count(uow.session, source, words=reply.key, doubt=doubt, now=uow.now)
+    verdict = rate_limits.count_submission(uow.session, source, text_key=reply.key, doubt=doubt, now=uow.now)
     store_replies(uow, survey, [reply], held=verdict.label if verdict.doubt else "")
 
 
 def review_held(uow: UnitOfWork, survey_id: int, label: str, *, accept: bool, shown: int | None = None) -> None:
     """Accept or delete the replies of a suspected flood, unless their number differs from the one `shown`."""
-    batch = (Reply.survey_id == lock_survey(uow, survey_id).id) & (Reply.held == label) & (Reply.held != "")
+    batch = (
+        (SurveyReply.survey_id == lock_survey(uow, survey_id).id)
+        & (SurveyReply.held == label)
+        & (SurveyReply.held != "")
+    )
     if shown is not None and uow.session.scalar(select(func.count()).where(batch)) not in {0, shown}:
         raise HeldRepliesChanged
     if accept:
-        uow.session.execute(update(Reply).where(batch).values(held=""))
+        uow.session.execute(update(SurveyReply).where(batch).values(held=""))
     else:
         delete_replies(uow, batch)
 
 
 def delete_replies(uow: UnitOfWork, condition: ColumnElement[bool]) -> None:
     """Delete replies with their texts."""
-    uow.session.execute(delete(WrittenAnswer).where(WrittenAnswer.reply_id.in_(select(Reply.id).where(condition))))
-    uow.session.execute(delete(Reply).where(condition))
+    uow.session.execute(
+        delete(WrittenAnswer).where(WrittenAnswer.reply_id.in_(select(SurveyReply.id).where(condition)))
+    )
+    uow.session.execute(delete(SurveyReply).where(condition))
 
 
-def _choices(reply: NewReply) -> str:
+def _encode_choices(reply: NewReply) -> str:
     return " ".join(
         " ".join([str(key), *(f"{key}.{option}" for option in answer.options)]) for key, answer in reply.answers.items()
     )

@@ -15,9 +15,9 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.participation.surveys.models import Reply, Survey
-from workflows.participation.surveys.queries import counted
-from workflows.participation.surveys.questions import OTHER, Question, QuestionKind
+from workflows.participation.surveys.models import Survey, SurveyReply
+from workflows.participation.surveys.queries import is_counted_reply
+from workflows.participation.surveys.questions import OTHER, QuestionKind, SurveyQuestion
 
 Sizes = Mapping[tuple[str, str], int]
 """The number of answers by district and sector. An empty code means "not stated"."""
@@ -27,7 +27,7 @@ Sizes = Mapping[tuple[str, str], int]
 class Tally:
     """The counts of one group's answers to one question."""
 
-    question: Question
+    question: SurveyQuestion
     answered: int
     counts: Mapping[int, int]
 
@@ -53,20 +53,22 @@ class Tally:
         return (Decimal(points) / rated).quantize(Decimal("0.01"), ROUND_HALF_UP)
 
 
-class Breakdown(NamedTuple):
+class SurveyBreakdown(NamedTuple):
     """Tallies by code. The empty code holds the hidden groups and the replies that state none."""
 
     districts: dict[str, Tally]
     sectors: dict[str, Tally]
 
 
-class Results:
+class SurveyResults:
     """A survey's results, counted in one query. It returns only tallies that are safe to show."""
 
     def __init__(self, session: Session, survey: Survey, *, invited: bool) -> None:
-        query = select(Reply.district, Reply.sector, func.count(), func.aggregate_strings(Reply.choices, " "))
+        query = select(
+            SurveyReply.district, SurveyReply.sector, func.count(), func.aggregate_strings(SurveyReply.choices, " ")
+        )
         rows = session.execute(
-            query.where(counted(survey, invited=invited)).group_by(Reply.district, Reply.sector)
+            query.where(is_counted_reply(survey, invited=invited)).group_by(SurveyReply.district, SurveyReply.sector)
         ).all()
         self.invited = invited
         self.questions = survey.questions
@@ -74,12 +76,12 @@ class Results:
         self.replies: int = sum(row[2] for row in rows)
         self._cells = {(district, sector): Counter(choices.split()) for district, sector, _size, choices in rows}
 
-    def total(self, question: Question) -> Tally | None:
+    def total(self, question: SurveyQuestion) -> Tally | None:
         """Return how everybody answered, or None if too few did."""
         tally = _tally(question, self._cells.values())
         return tally if tally.answered >= self._smallest else None
 
-    def breakdown(self, question: Question) -> Breakdown:
+    def breakdown(self, question: SurveyQuestion) -> SurveyBreakdown:
         """Return the tallies by district and by sector. A table in which no group can be shown is empty."""
         sizes = {cell: size for cell, counts in self._cells.items() if (size := counts[str(question.key)])}
         tables = []
@@ -91,10 +93,10 @@ class Results:
             tables.append(
                 {code: _tally(question, groups[code]) for code in (*sorted(visible_codes), "") if code in groups}
             )
-        return Breakdown(*tables)
+        return SurveyBreakdown(*tables)
 
 
-def _tally(question: Question, cells: Collection[Counter[str]]) -> Tally:
+def _tally(question: SurveyQuestion, cells: Collection[Counter[str]]) -> Tally:
     tokens = [str(question.key), *(f"{question.key}.{option}" for option in range(len(question.options) + 1))]
     answered, *counts = (sum(cell.get(token, 0) for cell in cells) for token in tokens)
     return Tally(question, answered, dict(enumerate(counts)))

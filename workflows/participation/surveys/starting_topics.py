@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.text_matching import Means
+from workflows.core.text_matching import TopicMatcher
 from workflows.participation.opinions.answers.group_commands import proposed_topic
 from workflows.participation.opinions.rounds import Round
 from workflows.participation.surveys.queries import current_surveys
@@ -47,7 +47,7 @@ class StartingTopics:
         topics = select(OpinionGroup.topic).filter_by(consultation_id=round_.id).where(OpinionGroup.topic.in_(samples))
         existing = set(session.scalars(topics))
         self.names = [name for name in samples if name and name not in existing]
-        self._means = Means({index: samples[name] for index, name in enumerate(self.names)})
+        self._means = TopicMatcher({index: samples[name] for index, name in enumerate(self.names)})
 
     def likeliest(self, text: str) -> list[str]:
         """Return up to three names that are close to an opinion, the closest first."""

@@ -12,12 +12,12 @@ from typing_extensions import override
 from engine import UnitOfWork
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.participation.surveys.commands import delete_survey, has_replies, lock_survey
 from workflows.participation.surveys.imports.applying import ReplyRecord
-from workflows.participation.surveys.models import Reply
+from workflows.participation.surveys.models import SurveyReply
 from workflows.participation.surveys.replies import delete_replies
 
 
@@ -31,29 +31,29 @@ class UndoSurveyImport(UndoImport):
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         access_of(uow).require_write(stored.scope)
-        if (record := record_of(stored, ReplyRecord)).added:
+        if (record := load_undo_record(stored, ReplyRecord)).added:
             lock_survey(uow, record.survey_id)
 
     @override
     def dependencies(self, _uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        if not record_of(stored, ReplyRecord).added:
+        if not load_undo_record(stored, ReplyRecord).added:
             raise NothingToUndo
         return []
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        survey_id = record_of(stored, ReplyRecord).survey_id
-        keys = uow.session.scalars(select(Reply.key).filter_by(survey_id=survey_id, import_id=stored.id))
+        survey_id = load_undo_record(stored, ReplyRecord).survey_id
+        keys = uow.session.scalars(select(SurveyReply.key).filter_by(survey_id=survey_id, import_id=stored.id))
         return {f"{survey_id}/{key}": stored.name for key in keys}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference((text(self.stored(uow).name),), label("added"), label("replies_deleted"))]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("replies_deleted"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        record = record_of(stored, ReplyRecord)
+        record = load_undo_record(stored, ReplyRecord)
         survey = lock_survey(uow, record.survey_id)
-        delete_replies(uow, (Reply.survey_id == survey.id) & (Reply.import_id == stored.id))
+        delete_replies(uow, (SurveyReply.survey_id == survey.id) & (SurveyReply.import_id == stored.id))
         if record.created and survey.closes_at is None and not has_replies(uow, survey):
             delete_survey(uow, survey.id)

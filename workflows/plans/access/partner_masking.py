@@ -14,17 +14,17 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.name_titles import ADDRESSED, split_title
+from workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
 from workflows.organization.models import Person
 from workflows.plans.editions.required_files import OPINING
-from workflows.plans.models import Attendance, Consultation, Invitation, Opinion, Step
+from workflows.plans.models import Attendance, Consultation, Invitation, Opinion, PlanStep
 from workflows.plans.states import StepState
 
-_SHORTEST: Final = 4  # shorter names also occur inside other words
-_MOST: Final = 5000
-_CALLED: Final = re.compile(rf"(?:(?:{ADDRESSED}){WORD_ENDS}\s*)+")
-_A_PLACE: Final = re.compile(r"หมู่|ม\.|ตำบล|บ้าน|ค้า")  # turns a title into the name of an office or a trade
-_TYPED: Final = frozenset(
+_MIN_UNTITLED_NAME_LENGTH: Final = 4  # shorter names also occur inside other words
+_MAX_NAMES: Final = 5000
+_FORM_OF_ADDRESS: Final = re.compile(rf"(?:(?:{FORMS_OF_ADDRESS}){WORD_ENDS}\s*)+")
+_PLACE_OR_TRADE: Final = re.compile(r"หมู่|ม\.|ตำบล|บ้าน|ค้า")  # turns a title into the name of an office or a trade
+_FREE_TEXT_FIELDS: Final = frozenset(
     {
         "comment",
         "reason",
@@ -47,48 +47,50 @@ _TYPED: Final = frozenset(
     }
 )
 """The names of the fields that hold text typed by users, in all views of a plan."""
-_Shown = TypeVar("_Shown")
+_View = TypeVar("_View")
 
 
-class Veil:
+class PartnerMask:
     """Finds and masks personal numbers, and any of the given names that belong to people."""
 
     def __init__(self, names: Iterable[str]) -> None:
         self._profile = replace(PLAN_TEXT, known_names=known_names(names))
 
-    def found(self, text: str) -> list[str]:
+    def find_personal_data(self, text: str) -> list[str]:
         """Return the pieces of a text that would be masked."""
-        return list(dict.fromkeys(piece for piece, kind in self._profile.pieces(text) if kind))
+        return list(dict.fromkeys(piece for piece, kind in self._profile.split_by_data_kind(text) if kind))
 
-    def over(self, text: str) -> str:
+    def mask_text(self, text: str) -> str:
         """Return the text with a placeholder for each name and personal number."""
         return self._profile.mask(text)
 
-    def through(self, view: _Shown) -> _Shown:
+    def mask_view(self, view: _View) -> _View:
         """Return a view with its free text masked at any depth. Parts without free text are not copied."""
-        return cast("_Shown", self._through(view, ""))
+        return cast("_View", self._mask_value(view, ""))
 
-    def _through(self, value: Any, field_name: object) -> Any:
+    def _mask_value(self, value: Any, field_name: object) -> Any:
         if isinstance(value, str):
-            return self.over(value) if value and field_name in _TYPED else value
+            return self.mask_text(value) if value and field_name in _FREE_TEXT_FIELDS else value
         if type(value) in {tuple, list}:
-            masked_elements = [self._through(element, field_name) for element in value]
+            masked_elements = [self._mask_value(element, field_name) for element in value]
             return (
                 value
                 if all(new is old for new, old in zip(masked_elements, value, strict=True))
                 else type(value)(masked_elements)
             )
         if isinstance(value, dict):
-            changed = self._changed(value.items())
+            changed = self._mask_fields(value.items())
             return value | changed if changed else value
         if is_dataclass(value) and not isinstance(value, type):
-            changed = self._changed((field.name, getattr(value, field.name)) for field in fields(value) if field.init)
+            changed = self._mask_fields(
+                (field.name, getattr(value, field.name)) for field in fields(value) if field.init
+            )
             return replace(value, **changed) if changed else value
         return value
 
-    def _changed(self, field_values: Iterable[tuple[str, object]]) -> dict[str, Any]:
+    def _mask_fields(self, field_values: Iterable[tuple[str, object]]) -> dict[str, Any]:
         """Mask each field, and return only the fields that masking replaced."""
-        return {name: new for name, old in field_values if (new := self._through(old, name)) is not old}
+        return {name: new for name, old in field_values if (new := self._mask_value(old, name)) is not old}
 
 
 def known_names(names: Iterable[str]) -> re.Pattern[str] | None:
@@ -96,7 +98,7 @@ def known_names(names: Iterable[str]) -> re.Pattern[str] | None:
     spellings = sorted(
         {spelling for name in names for spelling in _spellings(name)}, key=lambda spelling: (-len(spelling), spelling)
     )
-    pattern = rf"(?:(?:{ADDRESSED})\s*){{0,2}}(?:{'|'.join(spellings)}){WORD_ENDS}"
+    pattern = rf"(?:(?:{FORMS_OF_ADDRESS})\s*){{0,2}}(?:{'|'.join(spellings)}){WORD_ENDS}"
     return re.compile(pattern, re.IGNORECASE) if spellings else None
 
 
@@ -111,24 +113,24 @@ def names_on_record(session: Session, document_id: int) -> list[str]:
     attendees = select(Attendance.name).where(Attendance.consultation_id.in_(rounds), Attendance.name.not_in(offices))
     speakers = select(Opinion.speaker).where(Opinion.consultation_id.in_(rounds), Opinion.speaker.not_in(offices))
     completed_opinion_step = (
-        Step.process_id == OPINING[0],
-        Step.element_id == OPINING[1],
-        Step.state == StepState.DONE,
+        PlanStep.process_id == OPINING[0],
+        PlanStep.element_id == OPINING[1],
+        PlanStep.state == StepState.DONE,
     )
     authors = (
         select(Person.name)
-        .join(Step, Step.actor == Person.id)
-        .where(Step.document_id == document_id, *completed_opinion_step)
+        .join(PlanStep, PlanStep.actor == Person.id)
+        .where(PlanStep.document_id == document_id, *completed_opinion_step)
     )
     return list(
-        session.scalars(union(invited.where(Invitation.unit.is_(None)), attendees, speakers, authors).limit(_MOST))
+        session.scalars(union(invited.where(Invitation.unit.is_(None)), attendees, speakers, authors).limit(_MAX_NAMES))
     )
 
 
 @once_per_reading
-def veil_of(session: Session, document_id: int) -> Veil:
+def load_partner_mask(session: Session, document_id: int) -> PartnerMask:
     """Return the mask that is applied to a plan's texts when partners read them."""
-    return Veil(names_on_record(session, document_id))
+    return PartnerMask(names_on_record(session, document_id))
 
 
 def _spellings(name: str) -> Iterator[str]:
@@ -139,21 +141,21 @@ def _spellings(name: str) -> Iterator[str]:
             candidate = " ".join(words[start:])
             title, rest = split_title(candidate)
             is_first = start == 0 and tidy(name).startswith(words[0])
-            if form_of_address := _CALLED.match(rest):
-                yield from _after_a_village_title(rest[form_of_address.end() :], is_first=is_first)
+            if form_of_address := _FORM_OF_ADDRESS.match(rest):
+                yield from _spellings_after_informal_title(rest[form_of_address.end() :], is_first=is_first)
             if title is None and (not is_first or NO_PERSON.match(rest)):
                 continue
             first_name, *surnames = map(re.escape, rest.split()[:2])
-            if len(rest) >= _SHORTEST and (surnames or title is None):
+            if len(rest) >= _MIN_UNTITLED_NAME_LENGTH and (surnames or title is None):
                 yield r"\s*".join([first_name, *surnames])
             if len(first_name) > 1:
                 recorded_titles = [re.escape(candidate.removesuffix(rest).strip())] if title else []
-                yield rf"(?:{'|'.join([*recorded_titles, ADDRESSED])})\s*{first_name}" + "".join(
+                yield rf"(?:{'|'.join([*recorded_titles, FORMS_OF_ADDRESS])})\s*{first_name}" + "".join(
                     rf"(?:\s*{surname})?" for surname in surnames
                 )
 
 
-def _after_a_village_title(rest: str, *, is_first: bool) -> Iterator[str]:
+def _spellings_after_informal_title(rest: str, *, is_first: bool) -> Iterator[str]:
     """Yield patterns for the name after an informal title. An office such as ผู้ใหญ่บ้านหมู่ 3 yields none."""
-    if rest and not NO_PERSON.match(rest) and not _A_PLACE.match(rest) and (is_first or " " in rest):
+    if rest and not NO_PERSON.match(rest) and not _PLACE_OR_TRADE.match(rest) and (is_first or " " in rest):
         yield from _spellings(rest if split_title(rest)[0] else f"นาย{rest}")

@@ -13,13 +13,13 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.plans.models import Edition, FileRead, PlanFile, ReturnFile
 
-ONE_READING: Final = dt.timedelta(hours=1)
+READING_WINDOW: Final = dt.timedelta(hours=1)
 """Further parts that a PDF viewer requests within this time count as the same read."""
-LONGEST_PAGE: Final = 100
-_MOST_FILES: Final = 500
+MAX_PAGE_SIZE: Final = 100
+_MAX_FILES_PER_PLAN: Final = 500
 
 
-class ReadingWay(StrEnum):
+class FileAccessMethod(StrEnum):
     """How a file was read."""
 
     SAVED = "saved"
@@ -27,11 +27,17 @@ class ReadingWay(StrEnum):
     COMPARED = "compared"  # as the earlier side of a redline
 
 
-def keep_reading(
-    session: Session, file: PlanFile | ReturnFile, *, way: ReadingWay, goes_on: bool, actor: Actor, now: dt.datetime
+def record_file_read(
+    session: Session,
+    file: PlanFile | ReturnFile,
+    *,
+    way: FileAccessMethod,
+    is_continuation: bool,
+    actor: Actor,
+    now: dt.datetime,
 ) -> None:
     """Record that a user read a file, unless the request continues a read from the last hour."""
-    if goes_on and _has_begun(session, file, way, actor, now):
+    if is_continuation and _has_recent_read(session, file, way, actor, now):
         return
     session.add(
         FileRead(
@@ -55,10 +61,10 @@ def readings_of(
     query = select(FileRead).where(FileRead.document_id == document_id)
     if before is not None:
         query = query.where(FileRead.id < before)
-    return session.scalars(query.order_by(FileRead.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
+    return session.scalars(query.order_by(FileRead.id.desc()).limit(min(limit, MAX_PAGE_SIZE))).all()
 
 
-def looked_last(
+def find_previous_read(
     session: Session, person: str, files: Collection[int], sha256: str, *, now: dt.datetime
 ) -> FileRead | None:
     """Return a person's latest read of any of the files.
@@ -66,13 +72,15 @@ def looked_last(
     Comparisons do not count, nor does the current read of the file with this hash.
     """
     person_reads = select(FileRead).where(FileRead.person_id == person, FileRead.file_id.in_(files))
-    is_earlier_read = (FileRead.sha256 != sha256) | (FileRead.at <= now - ONE_READING)
+    is_earlier_read = (FileRead.sha256 != sha256) | (FileRead.at <= now - READING_WINDOW)
     return session.scalar(
-        person_reads.where(is_earlier_read, FileRead.way != ReadingWay.COMPARED).order_by(FileRead.id.desc()).limit(1)
+        person_reads.where(is_earlier_read, FileRead.way != FileAccessMethod.COMPARED)
+        .order_by(FileRead.id.desc())
+        .limit(1)
     )
 
 
-def editions_holding(session: Session, documents: Collection[int]) -> dict[tuple[int, str, str], list[int]]:
+def editions_containing_files(session: Session, documents: Collection[int]) -> dict[tuple[int, str, str], list[int]]:
     """Return the numbers of the editions that contain each file, keyed by plan ID, name and hash.
 
     A name alone is not enough, because the same names recur in every edition.
@@ -81,18 +89,20 @@ def editions_holding(session: Session, documents: Collection[int]) -> dict[tuple
     query = query.join(Edition, Edition.id == PlanFile.edition_id).where(PlanFile.document_id.in_(documents))
     edition_numbers: dict[tuple[int, str, str], list[int]] = {}
     for document_id, name, sha256, number in session.execute(
-        query.order_by(Edition.number).limit(_MOST_FILES * len(documents))
+        query.order_by(Edition.number).limit(_MAX_FILES_PER_PLAN * len(documents))
     ):
         edition_numbers.setdefault((document_id, name, sha256), []).append(number)
     return edition_numbers
 
 
-def _has_begun(session: Session, file: PlanFile | ReturnFile, way: ReadingWay, actor: Actor, now: dt.datetime) -> bool:
+def _has_recent_read(
+    session: Session, file: PlanFile | ReturnFile, way: FileAccessMethod, actor: Actor, now: dt.datetime
+) -> bool:
     query = select(FileRead.id).where(
         FileRead.person_id == actor.id,
         FileRead.file_id == file.id,
         FileRead.sha256 == file.sha256,
         FileRead.way == way,
-        FileRead.at > now - ONE_READING,
+        FileRead.at > now - READING_WINDOW,
     )
     return session.scalar(query.limit(1)) is not None

@@ -14,7 +14,7 @@ from engine import Prepared, Withheld
 from workflows.core.database.read_cache import is_reading, once_per_key
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 NATION = "TH"
 _HOME: Final = bindparam("home", type_=Text())
@@ -45,7 +45,7 @@ class Sight:
         """Return the condition for visible `CycleUnit` rows. Each cycle stores its own unit hierarchy."""
         if self.is_national:
             return true()
-        return _sees(self.home, self.seat, upward=self.upward) if self.home else false()
+        return _visibility_condition(self.home, self.seat, upward=self.upward) if self.home else false()
 
     @property
     def places(self) -> dict[str, str]:
@@ -62,7 +62,7 @@ def sees_document(session: Session, sight: Sight, document: Document) -> bool:
     is_own = sight.is_national or sight.home == document.unit
     if is_own or not is_reading(session):
         return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
-    return bool(sight.home and _seen_among(session, [document.plan_key], sight))
+    return bool(sight.home and _find_visible_keys(session, [document.plan_key], sight))
 
 
 def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
@@ -70,13 +70,13 @@ def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
     if not sight.home:
         return False
     session.flush()
-    query = _seen_unit(national=sight.is_national, upward=sight.upward)
+    query = _visible_unit_query(national=sight.is_national, upward=sight.upward)
     return query.scalar(session.connection(), {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
 
 
 @cache
-def _seen_unit(*, national: bool, upward: bool) -> Prepared:
-    is_visible = true() if national else _sees(_HOME, _SEAT, upward=upward)
+def _visible_unit_query(*, national: bool, upward: bool) -> Prepared:
+    is_visible = true() if national else _visibility_condition(_HOME, _SEAT, upward=upward)
     matches_unit = (CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.unit == bindparam("unit"))
     return Prepared(select(CycleUnit.unit).where(*matches_unit, is_visible))
 
@@ -88,20 +88,20 @@ def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> se
     if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has already loaded that plan.
         document = find_document(session, next(iter(plan_keys)))
         return {document.plan_key} if document and sees_document(session, sight, document) else set()
-    return set(_seen_among(session, plan_keys, sight))
+    return set(_find_visible_keys(session, plan_keys, sight))
 
 
 @once_per_key
-def _seen_among(session: Session, plan_keys: Collection[str], visibility: Sight) -> dict[str, bool]:
+def _find_visible_keys(session: Session, plan_keys: Collection[str], visibility: Sight) -> dict[str, bool]:
     session.flush()
-    query = _seen(national=visibility.is_national, upward=visibility.upward)
+    query = _visible_keys_query(national=visibility.is_national, upward=visibility.upward)
     return {key: True for (key,) in session.connection().execute(query, {"keys": list(plan_keys), **visibility.places})}
 
 
 @cache
-def _seen(*, national: bool, upward: bool) -> Select[str]:
+def _visible_keys_query(*, national: bool, upward: bool) -> Select[str]:
     """Build the query for visible plan keys. It is cached because every list page runs it."""
-    is_visible = true() if national else _sees(_HOME, _SEAT, upward=upward)
+    is_visible = true() if national else _visibility_condition(_HOME, _SEAT, upward=upward)
     return (
         select(Document.plan_key)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
@@ -115,12 +115,12 @@ def withheld_keys(sight: Sight) -> Withheld | None:
     These are the keys of plans that the user cannot see, and all cycle codes, because a cycle's own steps concern every
     plan. The keys of other processes are not included.
     """
-    return None if sight.is_national else Withheld(_withheld(upward=sight.upward), sight.places)
+    return None if sight.is_national else Withheld(_hidden_keys_query(upward=sight.upward), sight.places)
 
 
 @cache
-def _withheld(*, upward: bool) -> Select[tuple[str]]:
-    is_visible = _sees(_HOME, _SEAT, upward=upward)
+def _hidden_keys_query(*, upward: bool) -> Select[tuple[str]]:
+    is_visible = _visibility_condition(_HOME, _SEAT, upward=upward)
     hidden_plans = (
         select(Document.plan_key)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
@@ -130,7 +130,9 @@ def _withheld(*, upward: bool) -> Select[tuple[str]]:
 
 
 @lru_cache(maxsize=256)  # building the condition takes longer than running it
-def _sees(home: str | BindParameter[str], seat: str | BindParameter[str], *, upward: bool) -> ColumnElement[bool]:
+def _visibility_condition(
+    home: str | BindParameter[str], seat: str | BindParameter[str], *, upward: bool
+) -> ColumnElement[bool]:
     inside = or_(CycleUnit.unit == home, CycleUnit.cluster == home, CycleUnit.region == home)
     if not upward:
         consulted = (
@@ -144,6 +146,6 @@ def _sees(home: str | BindParameter[str], seat: str | BindParameter[str], *, upw
         return or_(inside, consulted.exists())
     home_unit = aliased(CycleUnit)
     home_cluster = select(home_unit.cluster).where(
-        home_unit.cycle_id == CycleUnit.cycle_id, home_unit.unit == home, home_unit.level == Level.PROVINCE
+        home_unit.cycle_id == CycleUnit.cycle_id, home_unit.unit == home, home_unit.level == PlanLevel.PROVINCE
     )
     return or_(inside, CycleUnit.unit.in_(home_cluster))

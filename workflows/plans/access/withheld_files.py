@@ -16,10 +16,10 @@ from workflows.plans.states import WITHHOLDABLE
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST: Final = 500
+_MAX_WITHHOLDINGS: Final = 500
 
 
-def withholdable(session: Session, document: Document, file_id: int) -> PlanFile:
+def get_withholdable_file(session: Session, document: Document, file_id: int) -> PlanFile:
     """Return a file of a plan that its unit may withhold.
 
     Raises:
@@ -43,7 +43,7 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
     session = uow.session
     actor_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     session.refresh(document, with_for_update=True)
-    file = withholdable(session, document, file_id)
+    file = get_withholdable_file(session, document, file_id)
     if file.withheld != withholds:
         file_columns = {"sha256": file.sha256, "name": file.name, "withholds": withholds, "reason": reason}
         session.add(Withholding(document_id=document.id, **file_columns, **actor_columns))
@@ -54,4 +54,4 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
 def withholdings_of(session: Session, document: Document) -> Sequence[Withholding]:
     """Return the records of a plan's files being withheld or released, the latest first."""
     query = select(Withholding).where(Withholding.document_id == document.id)
-    return session.scalars(query.order_by(Withholding.id.desc()).limit(_MOST)).all()
+    return session.scalars(query.order_by(Withholding.id.desc()).limit(_MAX_WITHHOLDINGS)).all()

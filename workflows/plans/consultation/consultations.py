@@ -14,7 +14,7 @@ from workflows.organization.roles import group
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import (
     HAS_OPINIONS,
-    IS_IN,
+    IS_ADMITTED,
     Attendance,
     Consultation,
     Document,
@@ -29,9 +29,9 @@ MEETING = "meeting"
 BEFORE = "before"
 """The channel of opinions that an invited office wrote in its task before the meeting."""
 
-TAKEN = (Disposition.ACCEPTED, Disposition.PARTLY)
+ACCEPTING_DISPOSITIONS = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""
-NEEDS_EFFECT: Final = OpinionGroup.disposition.in_(TAKEN) & HAS_OPINIONS
+NEEDS_EFFECT: Final = OpinionGroup.disposition.in_(ACCEPTING_DISPOSITIONS) & HAS_OPINIONS
 SECTOR_NAMES = {
     Sector.CENTRAL: "ราชการส่วนกลาง",
     Sector.REGIONAL: "ราชการส่วนภูมิภาค",
@@ -66,13 +66,13 @@ def open_consultation(
     return consultation
 
 
-def put_before(session: Session, instance_id: str, edition: int) -> None:
+def set_consulted_edition(session: Session, instance_id: str, edition: int) -> None:
     """Change the edition of a process instance's round, provided that nobody has been invited yet."""
     uninvited = (Consultation.process_instance_id == int(instance_id), Consultation.meeting_date.is_(None))
     session.execute(update(Consultation).where(*uninvited).values(edition_number=edition))
 
 
-def consulted_in(session: Session, instance_id: str) -> int | None:
+def find_consulted_edition(session: Session, instance_id: str) -> int | None:
     """Return the number of the edition that a process instance's round is about."""
     query = select(Consultation.edition_number).where(Consultation.process_instance_id == int(instance_id))
     return session.scalar(query.order_by(Consultation.id.desc()).limit(1))
@@ -84,7 +84,7 @@ def invite(
     meeting: object,
     letter: object,
     *,
-    known: Sequence[Mapping[str, str]],
+    known_parties: Sequence[Mapping[str, str]],
     now: dt.datetime,
 ) -> Sequence[Invitation]:
     """Store a round's invitations by sector.
@@ -96,7 +96,7 @@ def invite(
     consultation.place = text(values, "place")
     consultation.channel = text(values, "channel")
     consultation.letter_number = text(mapping(letter), "document_number")
-    inboxes = {party["name"]: party for party in known}
+    inboxes = {party["name"]: party for party in known_parties}
     invited_names = {row.name for row in invitations_of(session, consultation)}
     for row in rows(values.get("invitations")):
         name = text(row, "name")
@@ -124,7 +124,7 @@ def attendance_row(invitation: Invitation) -> dict[str, object]:
     return {"id": invitation.id, "sector_name": sector, "name": invitation.name, "status": None}
 
 
-def keep_minutes(session: Session, consultation: Consultation, minutes: object) -> None:
+def store_minutes(session: Session, consultation: Consultation, minutes: object) -> None:
     """Store a meeting's date, attendance and summary."""
     values = mapping(minutes)
     consultation.held_on = day(values, "held_on")
@@ -191,4 +191,4 @@ def offices_among(invitations: Iterable[Invitation]) -> dict[str, str]:
 def opinions_of(session: Session, consultation: Consultation) -> Sequence[Opinion]:
     """Return a round's opinions that were entered through tasks and need an answer."""
     query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel.in_((BEFORE, MEETING)))
-    return session.scalars(query.where(IS_IN).order_by(Opinion.id)).all()
+    return session.scalars(query.where(IS_ADMITTED).order_by(Opinion.id)).all()

@@ -9,13 +9,15 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
 from workflows.organization.units import get_unit, members_at, units_below
 from workflows.plans.consultation.parties import Party
 from workflows.plans.states import Sector
 
-_ROLE_OF: Final = {kind: next(role.code for role in ROLES.values() if role.level is kind) for kind in IN_PROVINCES}
+_ROLE_BY_UNIT_KIND: Final = {
+    kind: next(role.code for role in ROLES.values() if role.level is kind) for kind in IN_PROVINCES
+}
 
 
 class KnownParties:
@@ -34,7 +36,7 @@ class KnownParties:
         provinces = members_at(session, unit, at) if home.kind == UnitKind.CLUSTER else [unit]
         parties = [_party(office) for office in units_below(session, provinces) if office.sector]
         inboxes = {group(party.role, party.unit) for party in parties}
-        filled_positions = filled(session, inboxes, at)
+        filled_positions = filter_filled_positions(session, inboxes, at)
         return [
             party if group(party.role, party.unit) in filled_positions else Party("", "", party.name, party.sector)
             for party in parties
@@ -42,4 +44,4 @@ class KnownParties:
 
 
 def _party(unit: Unit) -> Party:
-    return Party(unit.code, _ROLE_OF[UnitKind(unit.kind)], unit.name_th, Sector(unit.sector))
+    return Party(unit.code, _ROLE_BY_UNIT_KIND[UnitKind(unit.kind)], unit.name_th, Sector(unit.sector))

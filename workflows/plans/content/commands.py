@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from workflows.core.errors import DomainError
 from workflows.plans.content.errors import ContentHasParts
-from workflows.plans.content.objects.codec import checked
+from workflows.plans.content.objects.codec import validated_body
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid, writing_parts
@@ -45,14 +45,16 @@ class StaleRevision(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Saved(Generic[B]):
+class SavedObject(Generic[B]):
     """An object's state after a command, and the number of the edition that contains it."""
 
     item: Item[B]
     edition: int
 
 
-def add(uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, before: str | None = None) -> Saved[B]:
+def add(
+    uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, before: str | None = None
+) -> SavedObject[B]:
     """Add an object below a parent or at the top level, either before a sibling of its kind or last.
 
     Raises:
@@ -63,10 +65,10 @@ def add(uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, b
     uid = new_uid()
     with writing_parts(uow, plan_key) as copy:
         copy.add(Item(uid=uid, body=body, parent=parent), before=before)
-    return cast("Saved[B]", _saved(uow, copy, uid))
+    return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
 
 
-def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) -> Saved[B]:
+def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) -> SavedObject[B]:
     """Replace the fields of an object that was read at `revision`. Repeating a save has no effect.
 
     Raises:
@@ -75,13 +77,15 @@ def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) 
     """
     with writing_parts(uow, plan_key) as copy:
         present = copy.find(uid)
-        if present is None or (present.revision != revision and present.body != checked(body)):
+        if present is None or (present.revision != revision and present.body != validated_body(body)):
             raise StaleRevision(uid, theirs=present, yours=body)
         copy.change(uid, body)
-    return cast("Saved[B]", _saved(uow, copy, uid))
+    return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
 
 
-def move(uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before: str | None = None) -> Saved[Body]:
+def move(
+    uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before: str | None = None
+) -> SavedObject[Body]:
     """Move an object with its parts, placing it either before a sibling of its kind or last.
 
     Raises:
@@ -89,7 +93,7 @@ def move(uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before
     """
     with writing_parts(uow, plan_key) as copy:
         copy.move(uid, parent, before=before)
-    return _saved(uow, copy, uid)
+    return _load_saved_object(uow, copy, uid)
 
 
 def remove(
@@ -113,7 +117,7 @@ def remove(
         present = copy.find(uid)
         if present is not None and present.revision != revision:
             raise StaleRevision(uid, theirs=present, yours=None)
-        for part in copy.leaving_with(uid):
+        for part in copy.descendants_to_remove(uid):
             if below is not None and below.get(part.uid) != part.revision:
                 raise StaleRevision(part.uid, theirs=part, yours=None)
         if copy.has_parts(uid) and not with_parts:
@@ -127,9 +131,9 @@ def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
         copy.mark_seen(uid)
 
 
-def _saved(uow: UnitOfWork, copy: WorkingCopy, uid: str) -> Saved[Body]:
+def _load_saved_object(uow: UnitOfWork, copy: WorkingCopy, uid: str) -> SavedObject[Body]:
     item = copy.find(uid)
     edition = last_edition(uow.session, copy.document)
     assert item is not None
     assert edition is not None
-    return Saved(item, edition.number)
+    return SavedObject(item, edition.number)

@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import Cache
-from workflows.plans.content.diff.substance import is_of_the_plan
+from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
@@ -44,7 +44,7 @@ class IssueMoney:
 
 
 @dataclass(frozen=True, slots=True)
-class Overview:
+class EditionOverview:
     """The summary of an edition. Each project counts in exactly one row of `issues`."""
 
     vision: str
@@ -66,10 +66,10 @@ class Overview:
         return sum(issue.projects for issue in self.issues)
 
 
-_overviews: Final = Cache[str, Overview](500)
+_overviews: Final = Cache[str, EditionOverview](500)
 
 
-def find_overview(session: Session, file_id: int, sha256: str) -> Overview | None:
+def find_overview(session: Session, file_id: int, sha256: str) -> EditionOverview | None:
     """Return the overview of a content file, which is read once for each hash, or None if it cannot be read."""
     if (overview := _overviews.get(sha256)) is not None:
         return overview
@@ -85,14 +85,14 @@ def find_overview(session: Session, file_id: int, sha256: str) -> Overview | Non
     return overview
 
 
-def overview_of(content: Content) -> Overview:
+def overview_of(content: Content) -> EditionOverview:
     """Return the overview. Indicators that have a target and a baseline come first."""
     visions = sorted(content.every(Target), key=lambda target: target.body.horizon is not Horizon.FIVE_YEARS)
     indicators = [
-        (item.body, _last_target(item.body)) for item in content.every(Indicator) if is_of_the_plan(content, item)
+        (item.body, _last_target(item.body)) for item in content.every(Indicator) if is_plan_level(content, item)
     ]
     indicators.sort(key=lambda row: (row[1] is None, row[0].baseline is None))
-    return Overview(
+    return EditionOverview(
         vision=next((target.body.name for target in visions if target.body.name), ""),
         issues=_money_by_issue(content),
         unread=unread_amounts(content),

@@ -17,9 +17,9 @@ from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-_MOST_BYTES: Final = 8_000_000
+_MAX_CACHE_BYTES: Final = 8_000_000
 """The size of the cache, in bytes of content files."""
-_contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda entry: entry[0])
+_contents: Final = Cache[str, tuple[int, Content]](_MAX_CACHE_BYTES, weigh=lambda entry: entry[0])
 
 
 def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:

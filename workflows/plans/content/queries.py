@@ -15,9 +15,9 @@ from workflows.plans.content.objects.rows import frame_of, from_file, item_of, r
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.change_log import does
+from workflows.plans.content.storage.change_log import has_action
 from workflows.plans.content.storage.sealing import bytes_of, file_of
-from workflows.plans.content.storage.working_copy import POLICY, Act
+from workflows.plans.content.storage.working_copy import POLICY, ChangeAction
 from workflows.plans.editions.lifecycle import get_document, get_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
@@ -27,7 +27,7 @@ from workflows.plans.states import EditionState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LATELY: Final = 20
+_RECENT_CHANGES_LIMIT: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ def working_copy(read: UnitOfWork, plan_key: str, *conditions: ColumnElement[boo
         PlanNotFound: There is no such plan.
         NotAuthorized: The actor does not belong to the plan's unit.
     """
-    return copy_of(read.session, _own(read, plan_key), *conditions)
+    return load_working_copy(read.session, _get_authorized_document(read, plan_key), *conditions)
 
 
 _ANY_UNSEEN: Final = (
@@ -60,13 +60,13 @@ _ANY_UNSEEN: Final = (
 def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
     """Count the objects outside of projects that came from last year's plan, and that nobody has looked at yet."""
     session = read.session
-    document = _own(read, plan_key)
+    document = _get_authorized_document(read, plan_key)
     if session.scalar(_ANY_UNSEEN, {"plan": document.id}) is None:
         return 0
-    return sum(part.unseen for part in content_of(session, document).beside_projects)
+    return sum(part.unseen for part in content_of(session, document).non_project_objects)
 
 
-def copy_of(session: Session, document: Document, *conditions: ColumnElement[bool]) -> Content:
+def load_working_copy(session: Session, document: Document, *conditions: ColumnElement[bool]) -> Content:
     """Return a plan's working copy. The caller must already have checked the permission."""
     if not conditions:
         return content_of(session, document)
@@ -119,7 +119,7 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
     edition = last_edition(session, document) if number is None else get_edition(session, document, number)
     sealed = edition is not None and edition.state != EditionState.DRAFT
     if not sealed:
-        _own(read, plan_key)
+        _get_authorized_document(read, plan_key)
     file = file_of(session, edition) if edition is not None else None
     if edition is None or file is None:
         where = plan_key if edition is None else f"edition {edition.number} of {plan_key}"
@@ -130,8 +130,8 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
 def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
     """Return the latest editor of an object other than `but`, for a user who may edit the object."""
     same_object = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
-    query = select(ContentChange.actor).where(*same_object, does(Act.CHANGED))
-    latest = read.session.scalars(query.order_by(ContentChange.id.desc()).limit(_LATELY))
+    query = select(ContentChange.actor).where(*same_object, has_action(ChangeAction.CHANGED))
+    latest = read.session.scalars(query.order_by(ContentChange.id.desc()).limit(_RECENT_CHANGES_LIMIT))
     return next((person for person in latest if person != but), None)
 
 
@@ -145,7 +145,7 @@ def changed_by(person: str | ColumnElement[str]) -> ColumnElement[bool]:
     return select(ContentChange.id).where(*by_person, ContentChange.edition <= Edition.number).exists()
 
 
-def _own(read: UnitOfWork, plan_key: str) -> Document:
+def _get_authorized_document(read: UnitOfWork, plan_key: str) -> Document:
     """Return the plan after checking that the actor may read its working copy."""
     document = get_document(read.session, plan_key)
     POLICY.check_unit(read.session, "read_working_copy", read.actor, read.now, unit=document.unit)

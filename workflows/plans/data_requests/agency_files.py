@@ -25,11 +25,11 @@ from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import DataReturn, Document, ReturnFile
 
-RETURNING: Final = ("provincial-plan", "return_data")
-MOST_FILES: Final = 20
+RETURN_DATA_STEP: Final = ("provincial-plan", "return_data")
+MAX_FILES: Final = 20
 """The number of files that one agency may attach for one plan."""
 
-_SENT: Final = (
+_SENT_FILES_QUERY: Final = (
     select(ReturnFile, DataReturn.name)
     .join(DataReturn, (DataReturn.document_id == ReturnFile.document_id) & (DataReturn.unit == ReturnFile.unit))
     .where(ReturnFile.document_id == bindparam("plan"), ReturnFile.uploaded_at <= DataReturn.returned_at)
@@ -46,9 +46,9 @@ class SentFiles:
     files: list[ReturnFile]
 
 
-def return_of(session: Session, task: Task) -> DataReturn | None:
+def find_data_return(session: Session, task: Task) -> DataReturn | None:
     """Return the record of the data that a task requests from an agency, or None for any other task."""
-    is_data_task = (task.process_id, task.element_id) == RETURNING
+    is_data_task = (task.process_id, task.element_id) == RETURN_DATA_STEP
     document = find_document(session, task.business_key or "") if is_data_task else None
     if document is None:
         return None
@@ -92,8 +92,8 @@ def attach(
     existing_files = files_of(session, data_return)
     if any((file.name, file.sha256) == (file_name, stored.sha256) for file in existing_files):
         return
-    if len(existing_files) >= MOST_FILES:
-        raise FileRefused(f"Expected at most {MOST_FILES} files, but there are more.", reason="many", limit=MOST_FILES)
+    if len(existing_files) >= MAX_FILES:
+        raise FileRefused(f"Expected at most {MAX_FILES} files, but there are more.", reason="many", limit=MAX_FILES)
     used_bytes = session.scalar(
         select(func.sum(ReturnFile.size)).where(ReturnFile.document_id == data_return.document_id)
     )
@@ -132,11 +132,11 @@ def detach(session: Session, data_return: DataReturn, file_id: str) -> str | Non
     return file.name
 
 
-def sent_to(session: Session, document: Document, actor: Actor) -> list[SentFiles]:
+def list_sent_files(session: Session, document: Document, actor: Actor) -> list[SentFiles]:
     """Return the submitted files that the actor may read, grouped by agency."""
-    query = _SENT
+    query = _SENT_FILES_QUERY
     if reader_of(actor.capacity, document) is not Reader.OWN:
-        query = query.where(ReturnFile.unit == _seat(actor))
+        query = query.where(ReturnFile.unit == _actor_unit(actor))
     files_by_unit: dict[str, SentFiles] = {}
     for file, name in session.execute(query, {"plan": document.id}):
         files_by_unit.setdefault(file.unit, SentFiles(file.unit, name, [])).files.append(file)
@@ -151,7 +151,7 @@ def readable_file(session: Session, document: Document, file_id: int, actor: Act
     """
     file = session.scalar(select(ReturnFile).where(ReturnFile.id == file_id, ReturnFile.document_id == document.id))
     if file is None or not (
-        file.unit == _seat(actor) or any(file in sent.files for sent in sent_to(session, document, actor))
+        file.unit == _actor_unit(actor) or any(file in sent.files for sent in list_sent_files(session, document, actor))
     ):
         raise PlanNotFound(
             f"Expected a file that was sent to {document.plan_key}, but {file_id} is none.", file=file_id
@@ -159,5 +159,5 @@ def readable_file(session: Session, document: Document, file_id: int, actor: Act
     return file
 
 
-def _seat(actor: Actor) -> str:
+def _actor_unit(actor: Actor) -> str:
     return split_group(split_capacity(actor.capacity)[0])[1]

@@ -15,9 +15,9 @@ from workflows.data.models import number_text
 from workflows.data.observations import Observation
 from workflows.data.periods import is_fiscal
 from workflows.data.states import Missing, Status
-from workflows.imports.readers.values.amounts import read_number, says_nothing, says_times, split_multiplier
-from workflows.imports.readers.values.dates import read_cell
-from workflows.plans.data_requests.grid import Row
+from workflows.imports.readers.values.amounts import contains_multiplier, is_blank_cell, read_number, split_multiplier
+from workflows.imports.readers.values.dates import read_date_cell
+from workflows.plans.data_requests.grid import GridRow
 
 MAX_LENGTH: Final = 100
 _MAX_WAIT: Final = dt.timedelta(days=5 * 366)
@@ -32,7 +32,7 @@ _EXPECTED: Final = re.compile(
 )
 
 
-class Problem(StrEnum):
+class AnswerProblem(StrEnum):
     """Why the text of a cell is not an answer."""
 
     UNREADABLE = "unreadable"
@@ -51,7 +51,7 @@ class NoteKind(StrEnum):
     PARTS = "parts"
 
 
-class Note(NamedTuple):
+class AnswerNote(NamedTuple):
     """A remark on an answer, with the number that the answer was compared with."""
 
     kind: NoteKind
@@ -63,13 +63,13 @@ class Note(NamedTuple):
         return self.kind not in {NoteKind.REPEATED, NoteKind.CORRECTED}
 
 
-class Answer(NamedTuple):
+class CellAnswer(NamedTuple):
     """A number, or the reason why there is none."""
 
     number: Decimal | None = None
     missing: Missing = Missing.NO_DATA
     expected_on: dt.date | None = None
-    notes: tuple[Note, ...] = ()
+    notes: tuple[AnswerNote, ...] = ()
 
     @property
     def text(self) -> str:
@@ -80,39 +80,39 @@ class Answer(NamedTuple):
         return f"{self.missing} {self.expected_on or ''}".strip()
 
     @classmethod
-    def stored(cls, text: str) -> Answer:
+    def stored(cls, text: str) -> CellAnswer:
         """Return the answer with this stored form."""
         if not text[0].isalpha():
             number, *rest = text.split(";")
-            notes = (Note(NoteKind(kind), *map(Decimal, other)) for kind, *other in map(str.split, rest))
+            notes = (AnswerNote(NoteKind(kind), *map(Decimal, other)) for kind, *other in map(str.split, rest))
             return cls(Decimal(number), notes=tuple(notes))
         missing, _, day = text.partition(" ")
         return cls(None, Missing(missing), dt.date.fromisoformat(day) if day else None)
 
 
 @dataclass(slots=True)
-class Reply:
+class GridReply:
     """The answers and problems of a grid, by cell key. An empty cell is in neither."""
 
-    answers: dict[str, Answer] = field(default_factory=dict)
-    problems: dict[str, Problem] = field(default_factory=dict)
+    answers: dict[str, CellAnswer] = field(default_factory=dict)
+    problems: dict[str, AnswerProblem] = field(default_factory=dict)
 
 
-def read_answer(typed: str, *, last: Decimal | None, today: dt.date, unit: str = "") -> Answer | Problem:
+def read_answer(typed: str, *, last: Decimal | None, today: dt.date, unit: str = "") -> CellAnswer | AnswerProblem:
     """Read a cell that is not empty. `last` is the number that "unchanged" repeats."""
     if len(typed) > MAX_LENGTH:
-        return Problem.UNREADABLE
+        return AnswerProblem.UNREADABLE
     text = canonical(typed).lower().strip("\"'“”")
-    if (number := _number(text, unit)) is not None:
-        return Answer(number) if _STORABLE.fullmatch(number_text(number)) else Problem.UNREADABLE
+    if (number := _parse_number(text, unit)) is not None:
+        return CellAnswer(number) if _STORABLE.fullmatch(number_text(number)) else AnswerProblem.UNREADABLE
     if _UNCHANGED.fullmatch(text):
-        return Problem.NO_LAST_VALUE if last is None else Answer(last, notes=(Note(NoteKind.REPEATED),))
+        return AnswerProblem.NO_LAST_VALUE if last is None else CellAnswer(last, notes=(AnswerNote(NoteKind.REPEATED),))
     if _NOT_COLLECTED.fullmatch(text):
-        return Answer(missing=Missing.NOT_COLLECTED)
-    return Answer() if says_nothing(text) or text == "no data" else _expected(text, today)
+        return CellAnswer(missing=Missing.NOT_COLLECTED)
+    return CellAnswer() if is_blank_cell(text) or text == "no data" else _parse_expected_date(text, today)
 
 
-def _number(text: str, unit: str) -> Decimal | None:
+def _parse_number(text: str, unit: str) -> Decimal | None:
     """Read a number in the measure's unit: `13.2 ล้าน` is 13,200,000 คน, but 13.2 ล้านคน."""
     if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
         return number
@@ -124,24 +124,24 @@ def _number(text: str, unit: str) -> Decimal | None:
         return None
     times, typed_unit = split_multiplier(match[2])
     scale, base = split_multiplier(unit)
-    is_unclear = says_times(base) or _OTHER_SCALE.search(base)
+    is_unclear = contains_multiplier(base) or _OTHER_SCALE.search(base)
     return None if is_unclear or times == 1 or typed_unit not in {"", base} else number * times / scale
 
 
-def _expected(text: str, today: dt.date) -> Answer | Problem:
+def _parse_expected_date(text: str, today: dt.date) -> CellAnswer | AnswerProblem:
     """Parse an answer that gives the date on which the value is expected."""
     prefix = _EXPECTED.match(text)
     if not prefix and not _DATE_ALONE.fullmatch(text):  # a mistyped number must not pass as a date
-        return Problem.UNREADABLE
-    date = read_cell(text[prefix.end() :] if prefix else text)
+        return AnswerProblem.UNREADABLE
+    date = read_date_cell(text[prefix.end() :] if prefix else text)
     if date is not None and today <= date.last <= today + _MAX_WAIT:
-        return Answer(None, Missing.EXPECTED, date.last)
-    return Problem.DATE if prefix else Problem.UNREADABLE
+        return CellAnswer(None, Missing.EXPECTED, date.last)
+    return AnswerProblem.DATE if prefix else AnswerProblem.UNREADABLE
 
 
-def read_reply(rows: Sequence[Row], cells: Mapping[str, str], rest: str, today: dt.date) -> Reply:
+def read_reply(rows: Sequence[GridRow], cells: Mapping[str, str], rest: str, today: dt.date) -> GridReply:
     """Read a grid. `rest` answers the empty cells, and "unchanged" repeats the number before it in the row."""
-    reply = Reply()
+    reply = GridReply()
     for row in rows:
         last = row.last
         unit = canonical(row.measure.unit).lower()
@@ -149,7 +149,7 @@ def read_reply(rows: Sequence[Row], cells: Mapping[str, str], rest: str, today: 
             if not (typed := cells.get(key, "").strip() or rest.strip()):
                 continue
             answer = read_answer(typed, last=last, today=today, unit=unit)
-            if isinstance(answer, Problem):
+            if isinstance(answer, AnswerProblem):
                 reply.problems[key] = answer
             else:
                 reply.answers[key] = answer
@@ -158,7 +158,7 @@ def read_reply(rows: Sequence[Row], cells: Mapping[str, str], rest: str, today: 
 
 
 def observations_of(
-    rows: Sequence[Row], reply: Reply, office: str, *, provisional: bool = False
+    rows: Sequence[GridRow], reply: GridReply, office: str, *, provisional: bool = False
 ) -> dict[str, Observation]:
     """Return an office's answers as observations, by cell key."""
     return {
@@ -172,7 +172,7 @@ def observations_of(
             measure_id=row.measure.id,
             series_id=row.series.id if row.series else None,
             area=row.measure.catalogue,
-            by_owner=row.measure.owner == office and Note(NoteKind.REPEATED) not in answer.notes,
+            by_owner=row.measure.owner == office and AnswerNote(NoteKind.REPEATED) not in answer.notes,
         )
         for row in rows
         for period, key in row.cells.items()

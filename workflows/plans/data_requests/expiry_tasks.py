@@ -17,10 +17,10 @@ from workflows.data.expiry import is_expired
 from workflows.data.measures import owner_position
 from workflows.data.models import Measure
 from workflows.organization.assignees import DATA_UPDATE
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.data_requests.answers import Answer
-from workflows.plans.data_requests.grid import MAX_ROWS, about_other_areas, set_measures
+from workflows.plans.data_requests.answers import CellAnswer
+from workflows.plans.data_requests.grid import MAX_ROWS, find_measures_outside_area, set_measures
 from workflows.plans.data_requests.models import DataRequest, ExpiryState
 from workflows.processes.bindings.binding import Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task
@@ -28,23 +28,23 @@ from workflows.processes.contracts import Action, Ground, Reason, single_task
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-AFTER_NO_ANSWER: Final = dt.timedelta(days=30)
-AFTER_NO_DATA: Final = dt.timedelta(days=180)
-_WHILE_ASKED: Final = dt.timedelta(days=7)
+DELAY_AFTER_NO_ANSWER: Final = dt.timedelta(days=30)
+DELAY_AFTER_NO_DATA: Final = dt.timedelta(days=180)
+_DELAY_WHILE_REQUESTED: Final = dt.timedelta(days=7)
 SUBJECT: Final = "ข้อมูลไม่เป็นปัจจุบัน"
 _NOT_NEEDED: Final = "ไม่มีข้อมูลที่หน่วยงานต้องปรับปรุงแล้ว"
 
-_APPLIES: Final = (
+_STATE_APPLIES: Final = (
     (ExpiryState.expires_on == Measure.expires_on) & (ExpiryState.owner == Measure.owner) & ~Measure.reference_only
 )
 _IN_TASK: Final = ExpiryState.request_id.is_not(None)
 _QUIET_UNTIL: Final = case(
-    (_APPLIES & ~(_IN_TASK & ExpiryState.postponed_until.is_not(None)), ExpiryState.postponed_until),
+    (_STATE_APPLIES & ~(_IN_TASK & ExpiryState.postponed_until.is_not(None)), ExpiryState.postponed_until),
     (_IN_TASK, ExpiryState.expires_on),
     (~Measure.reference_only, Measure.expires_on),
 )
 """The last day on which a measure needs no action. It is NULL for reference data, and while it waits in a task."""
-_NEXT: Final = (
+_NEXT_DUE_QUERY: Final = (
     select(_QUIET_UNTIL.label("day"), Measure.updated_at, Measure.catalogue, Measure.owner, ExpiryState.request_id)
     .outerjoin_from(Measure, ExpiryState)
     .where(_QUIET_UNTIL.is_not(None))
@@ -52,13 +52,13 @@ _NEXT: Final = (
     .limit(1)
 )
 UPDATE: Final = Action("data.update", "update_data")
-_VALUES: Final = Reason(
+_RECORD_VALUES_REASON: Final = Reason(
     Ground.RECORD,
     "This step records the new values. Without it, the expired ones would be requested again and again.",
     "ขั้นตอนนี้ใช้บันทึกค่าใหม่ หากไม่มี ระบบจะขอข้อมูลที่หมดอายุซ้ำไม่รู้จบ",
 )
 UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
-    single_task(DATA_UPDATE, UPDATE, _VALUES), DataRequest.instance_id
+    single_task(DATA_UPDATE, UPDATE, _RECORD_VALUES_REASON), DataRequest.instance_id
 )
 """Starts and stops the process. The module `process` adds the effects of its action."""
 
@@ -66,7 +66,7 @@ UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
 class ExpiryTasks(TimedDuty):
     """The scheduled job that opens, updates and closes these tasks."""
 
-    next_due = Prepared(_NEXT)
+    next_due = Prepared(_NEXT_DUE_QUERY)
 
     @override
     def earliest(self, session: Session) -> dt.datetime | None:
@@ -82,7 +82,7 @@ class ExpiryTasks(TimedDuty):
 
     def run(self, uow: UnitOfWork) -> int:
         """Bring the task of one office up to date."""
-        due = _NEXT.where(day_of(uow.now) > _QUIET_UNTIL)
+        due = _NEXT_DUE_QUERY.where(day_of(uow.now) > _QUIET_UNTIL)
         if (row := uow.session.execute(due).first()) is None:
             return 0
         request = uow.session.get_one(DataRequest, row.request_id) if row.request_id else None
@@ -98,25 +98,25 @@ class ExpiryTasks(TimedDuty):
 def release(session: Session, request: DataRequest, today: dt.date) -> None:
     """Detach the measures from a finished task, and postpone the next request for them."""
     states = update(ExpiryState).filter_by(request_id=request.id)
-    session.execute(states.values(request_id=None, postponed_until=today + AFTER_NO_ANSWER))
+    session.execute(states.values(request_id=None, postponed_until=today + DELAY_AFTER_NO_ANSWER))
 
 
-def hand_over(session: Session, measure_ids: Sequence[int], today: dt.date) -> None:
+def remove_measures_from_tasks(session: Session, measure_ids: Sequence[int], today: dt.date) -> None:
     """Take measures out of their tasks because a plan requests them, so that no office is asked twice."""
     states = update(ExpiryState).where(_IN_TASK, ExpiryState.measure_id.in_(measure_ids))
-    session.execute(states.values(postponed_until=today + _WHILE_ASKED))
+    session.execute(states.values(postponed_until=today + _DELAY_WHILE_REQUESTED))
 
 
-def postpone_answered(session: Session, answers: Mapping[Measure, Sequence[Answer | None]], today: dt.date) -> None:
+def postpone_answered(session: Session, answers: Mapping[Measure, Sequence[CellAnswer | None]], today: dt.date) -> None:
     """Do not ask again at once for measures that are still expired after an answer. None is an empty cell."""
     for measure, cells in answers.items():
         if any(cells) and is_expired(measure, today):
             dates = [cell.expected_on for cell in cells if cell and cell.expected_on]
-            until = min(dates, default=today + (AFTER_NO_DATA if all(cells) else AFTER_NO_ANSWER))
-            _state_of(session, measure).postponed_until = until
+            until = min(dates, default=today + (DELAY_AFTER_NO_DATA if all(cells) else DELAY_AFTER_NO_ANSWER))
+            _ensure_expiry_state(session, measure).postponed_until = until
 
 
-def _state_of(session: Session, measure: Measure) -> ExpiryState:
+def _ensure_expiry_state(session: Session, measure: Measure) -> ExpiryState:
     state = session.get(ExpiryState, measure.id) or ExpiryState(measure_id=measure.id)
     state.owner = measure.owner
     state.expires_on = measure.expires_on
@@ -132,7 +132,7 @@ def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
     if request is not None:
         session.execute(delete(ExpiryState).filter_by(request_id=request.id, postponed_until=None))
         session.execute(update(ExpiryState).filter_by(request_id=request.id).values(request_id=None))
-    measures = _to_request(session, catalogue, office, today)
+    measures = _select_measures_to_request(session, catalogue, office, today)
     if not measures:
         if request is not None:
             request.closed_at = uow.now
@@ -143,11 +143,11 @@ def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
     session.add(request)
     session.flush()
     for measure in measures:
-        state = _state_of(session, measure)
+        state = _ensure_expiry_state(session, measure)
         state.request_id = request.id
         state.postponed_until = None
     if request.instance_id is None:
-        _start(uow, request, owner_position(session, measures[0]))
+        _start_update_process(uow, request, owner_position(session, measures[0]))
 
 
 def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest | None:
@@ -165,7 +165,7 @@ def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest |
     return None
 
 
-def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -> list[Measure]:
+def _select_measures_to_request(session: Session, catalogue: str, office: str, today: dt.date) -> list[Measure]:
     """Return the office's expired measures, and postpone those that a plan's open request already covers."""
     plan_requests = select(DataRequest.measure_ids).filter_by(catalogue=catalogue, closed_at=None)
     plan_requests = plan_requests.where(DataRequest.plan_key.is_not(None), DataRequest.task_id.is_not(None))
@@ -173,19 +173,19 @@ def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -
     due = select(Measure).filter_by(catalogue=catalogue, owner=office).outerjoin(ExpiryState)
     measures: list[Measure] = []
     expired = session.scalars(due.where(~_IN_TASK, today > _QUIET_UNTIL).order_by(Measure.id)).all()
-    other_area_ids = about_other_areas(session, catalogue, expired)
+    other_area_ids = find_measures_outside_area(session, catalogue, expired)
     for measure in expired:
         if measure.id in other_area_ids:
-            _state_of(session, measure).postponed_until = today + AFTER_NO_ANSWER
+            _ensure_expiry_state(session, measure).postponed_until = today + DELAY_AFTER_NO_ANSWER
         elif measure.id in requested_ids or len(measures) == MAX_ROWS:
-            _state_of(session, measure).postponed_until = today + _WHILE_ASKED
+            _ensure_expiry_state(session, measure).postponed_until = today + _DELAY_WHILE_REQUESTED
         else:
             measures.append(measure)
     return measures
 
 
-def _start(uow: UnitOfWork, request: DataRequest, position: str) -> None:
+def _start_update_process(uow: UnitOfWork, request: DataRequest, position: str) -> None:
     """Start the update process for the position, or for the planner if the position is vacant."""
-    if not filled(uow.session, [position], uow.now):
+    if not filter_filled_positions(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
     UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)

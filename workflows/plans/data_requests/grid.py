@@ -15,8 +15,8 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.data.expiry import usual_gap
-from workflows.data.models import Measure, Series, Value, is_current, is_in_use
-from workflows.data.periods import PeriodKind, containing, ordinal, shifted
+from workflows.data.models import Measure, Series, SeriesValue, is_current, is_in_use
+from workflows.data.periods import PeriodKind, ordinal, period_containing, shift_period
 from workflows.data.states import Missing
 from workflows.organization.geography import cluster_of, provinces, regions
 from workflows.plans.data_requests.models import AskedRow, DataRequest
@@ -29,7 +29,7 @@ _DORMANT_YEARS: Final = 3  # a series that is further behind its measure is no l
 
 
 @dataclass(frozen=True)
-class Row:
+class GridRow:
     """One row of a grid."""
 
     measure: Measure
@@ -62,16 +62,16 @@ class _Gap(NamedTuple):
     older: int  # how many missing periods precede those of the row
 
 
-def about_other_areas(session: Session, catalogue: str, measures: Sequence[Measure]) -> set[int]:
+def find_measures_outside_area(session: Session, catalogue: str, measures: Sequence[Measure]) -> set[int]:
     """Return the ids of the measures whose numbers all lie outside a catalogue's area, such as national ones."""
     filled = {measure.id for measure in measures if measure.latest_period}
     local = select(Series.measure_id).where(Series.measure_id.in_(filled), Series.latest_period.is_not(None))
-    return filled.difference(session.scalars(local.where(_inside(catalogue, filled)).distinct()))
+    return filled.difference(session.scalars(local.where(_in_catalogue_area(catalogue, filled)).distinct()))
 
 
 def set_measures(session: Session, request: DataRequest, measures: Sequence[Measure], today: dt.date) -> None:
     """Make a request ask for what these measures lack. A grid that is too large keeps totals and recent periods."""
-    gaps_by_measure = _wanted_rows(session, request.catalogue, measures, today)
+    gaps_by_measure = _find_gaps(session, request.catalogue, measures, today)
     total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*gaps_by_measure))
     # Take rows from the measures in turn, so that one large measure cannot fill the grid.
     interleaved_gaps = filter(None, chain(*zip_longest(*gaps_by_measure)))
@@ -90,7 +90,7 @@ def set_measures(session: Session, request: DataRequest, measures: Sequence[Meas
     request.omitted = total - request.asked
 
 
-def load_grid(session: Session, request: DataRequest) -> list[Row]:
+def load_grid(session: Session, request: DataRequest) -> list[GridRow]:
     """Return the rows of a request."""
     requested_rows = request.rows
     ids = {row["series"] for row in requested_rows} - {None}
@@ -99,11 +99,11 @@ def load_grid(session: Session, request: DataRequest) -> list[Row]:
         measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(request.measure_ids)))
     }
     series_by_id = {series.id: series for series in session.scalars(select(Series).where(Series.id.in_(ids)))}
-    values = select(Value.series_id, Value.period, Value.number)
-    values = values.where(Value.series_id.in_(ids), Value.period.in_(periods), is_current())
+    values = select(SeriesValue.series_id, SeriesValue.period, SeriesValue.number)
+    values = values.where(SeriesValue.series_id.in_(ids), SeriesValue.period.in_(periods), is_current())
     last_numbers = {(record.series_id, record.period): record.number for record in session.execute(values)}
     return [
-        Row(
+        GridRow(
             measure=measures[row["measure"]],
             series=series_by_id.get(row["series"] or 0),
             kind=row["kind"],
@@ -116,32 +116,32 @@ def load_grid(session: Session, request: DataRequest) -> list[Row]:
     ]
 
 
-def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[_Gap]]:
+def _find_gaps(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[_Gap]]:
     """Return the rows to request for each measure, starting with the totals for the catalogue's own area."""
     measure_ids = {measure.id for measure in measures}
-    local = select(Series).where(Series.measure_id.in_(measure_ids), _inside(catalogue, measure_ids))
+    local = select(Series).where(Series.measure_id.in_(measure_ids), _in_catalogue_area(catalogue, measure_ids))
     series_by_measure: dict[int, list[Series]] = defaultdict(list)
     order = (Series.area != catalogue, Series.is_total.desc(), Series.id)
     for series in session.scalars(local.where(is_in_use()).order_by(*order)):
         series_by_measure[series.measure_id].append(series)
-    values = local.join(Value, Value.series_id == Series.id).where(is_current())
+    values = local.join(SeriesValue, SeriesValue.series_id == Series.id).where(is_current())
     filled_periods: dict[int, dict[str, list[str]]] = defaultdict(dict)
-    periods = values.with_only_columns(Series.measure_id, Series.period_kind, Value.period).where(
-        Value.missing.is_(None)
+    periods = values.with_only_columns(Series.measure_id, Series.period_kind, SeriesValue.period).where(
+        SeriesValue.missing.is_(None)
     )
-    for measure_id, kind, period in session.execute(periods.distinct().order_by(Value.period)):
+    for measure_id, kind, period in session.execute(periods.distinct().order_by(SeriesValue.period)):
         filled_periods[measure_id].setdefault(kind, []).append(period)
-    not_collected_query = values.with_only_columns(Series.id, Value.period).where(
-        Value.missing == Missing.NOT_COLLECTED
+    not_collected_query = values.with_only_columns(Series.id, SeriesValue.period).where(
+        SeriesValue.missing == Missing.NOT_COLLECTED
     )
     not_collected = {(series_id, period) for series_id, period in session.execute(not_collected_query)}
     return [
-        _rows_of(measure, series_by_measure[measure.id], filled_periods[measure.id], not_collected, today)
+        _find_measure_gaps(measure, series_by_measure[measure.id], filled_periods[measure.id], not_collected, today)
         for measure in measures
     ]
 
 
-def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
+def _in_catalogue_area(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
     """Return the condition that a series lies in a catalogue's area.
 
     A place of unknown location counts only if its measure lists no other province and no region.
@@ -156,7 +156,7 @@ def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
     return inside
 
 
-def _rows_of(
+def _find_measure_gaps(
     measure: Measure,
     all_series: Sequence[Series],
     filled_periods: Mapping[str, Sequence[str]],
@@ -172,14 +172,14 @@ def _rows_of(
     def find_gap(series_id: int | None, last: str | None, kind: str) -> _Gap:
         known_periods = filled_periods.get(kind, ())
         interval = measure.every if kind == measure.period_kind else None
-        ended = shifted(containing(today, kind), kind, -1)
+        ended = shift_period(period_containing(today, kind), kind, -1)
         step = interval or usual_gap(known_periods, kind)
         is_guess = len(known_periods) == 1 and not interval and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
         width = _FIRST_PERIODS if is_guess else MAX_PERIODS
         periods = [last or ended]
         older = range(0)
         if last and (steps := range(step, ordinal(ended, kind) - ordinal(last, kind) + 1, step)):
-            periods = [shifted(last, kind, count) for count in steps[-width:]]
+            periods = [shift_period(last, kind, count) for count in steps[-width:]]
             older = steps[:-width]
         periods = [period for period in periods if (series_id, period) not in not_collected] or periods[-1:]
         requested_row: AskedRow = {
@@ -190,7 +190,7 @@ def _rows_of(
             "periods": periods,
         }
         if last and older:
-            requested_row["omitted"] = [shifted(last, kind, older[0]), shifted(last, kind, older[-1])]
+            requested_row["omitted"] = [shift_period(last, kind, older[0]), shift_period(last, kind, older[-1])]
         return _Gap(requested_row, len(older))
 
     return [find_gap(series.id, series.latest_period, series.period_kind) for series in active] or [

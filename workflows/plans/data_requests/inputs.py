@@ -16,11 +16,11 @@ from workflows.organization.structure.installation_scope import adopted_on, is_e
 from workflows.organization.units import members_at
 from workflows.plans.editions.lifecycle import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, Step
+from workflows.plans.handover.seal_on_send import last_submitted_number
+from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, PlanStep
 from workflows.plans.schedule.cycles import due_row, units_of
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
-from workflows.plans.tracking.decision_notifications import tell_input, tell_inputs_closed
+from workflows.plans.tracking.decision_notifications import notify_input_result, notify_inputs_closed
 
 ACCEPT: Final = "accept"
 """The task outcome that accepts a late input into the current edition."""
@@ -55,7 +55,7 @@ def ask_for_data(session: Session, document: Document, agencies: Sequence[Mappin
     session.flush()
 
 
-def keep_return(
+def save_data_return(
     session: Session, document: Document, unit: str, returned: object, *, actor: Actor, now: dt.datetime
 ) -> None:
     """Store the data that an agency has submitted.
@@ -109,7 +109,7 @@ def external_cluster(session: Session, province: Document, now: dt.datetime) -> 
     )
 
 
-def keep_external_input(
+def save_external_input(
     session: Session, cluster: Document, paper: PaperRecord, form_values: Mapping[str, object]
 ) -> tuple[str, str, dict[str, object]] | None:
     """Store an external member's input, and return the name, key and variables of the cluster's message.
@@ -124,9 +124,9 @@ def keep_external_input(
     is_late = due is not None and paper.dated > as_day(due.due)
     is_addendum = is_closed and (is_late or paper.dated >= adopted_on(session, cluster.unit, paper.entered_at))
     if is_addendum:
-        needs_message = not _waiting_from(session, cluster, paper.sender)
+        needs_message = not _pending_addenda(session, cluster, paper.sender)
     else:
-        needs_message = not is_closed and not _inputs(session, cluster, ClusterInput.province == paper.sender)
+        needs_message = not is_closed and not _find_inputs(session, cluster, ClusterInput.province == paper.sender)
     received = ClusterInput(
         document_id=cluster.id,
         province=paper.sender,
@@ -176,25 +176,25 @@ def submit_input(
     """
     cluster = get_cluster(session, province)
     due, done_at = _due_and_done(session, cycle, province)
-    earlier_inputs = _inputs(session, cluster, ClusterInput.province == province.unit)
+    earlier_inputs = _find_inputs(session, cluster, ClusterInput.province == province.unit)
     values = mapping(form_values)
     projects = text(values, "projects")
     summary = text(values, "summary")
     if earlier_inputs and takes_only_addenda(cluster):
-        new_projects = _not_among(projects, [row.projects for row in earlier_inputs])
-        if not new_projects and not _not_among(summary, [row.summary for row in earlier_inputs]):
-            return _told(session, cluster, province, opens_task=False)
+        new_projects = _new_lines(projects, [row.projects for row in earlier_inputs])
+        if not new_projects and not _new_lines(summary, [row.summary for row in earlier_inputs]):
+            return _input_variables(session, cluster, province, opens_task=False)
         projects = new_projects or projects
-    opens_task = _opens_task(session, cluster, province)
+    opens_task = _needs_new_task(session, cluster, province)
     for row in earlier_inputs:
         if row.state == InputState.OFFERED:
             session.delete(row)
     late = due is not None and (done_at or now) > due
-    _keep_input(session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now)
-    return _told(session, cluster, province, opens_task=opens_task)
+    _save_input(session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now)
+    return _input_variables(session, cluster, province, opens_task=opens_task)
 
 
-def keep_offered(
+def save_offers_as_input(
     session: Session, province: Document, *, projects: str, summary: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Store the offers that a province makes before the inputs close as its provisional input.
@@ -203,14 +203,14 @@ def keep_offered(
     input.
     """
     cluster = get_cluster(session, province)
-    earlier_inputs = _inputs(session, cluster, ClusterInput.province == province.unit)
+    earlier_inputs = _find_inputs(session, cluster, ClusterInput.province == province.unit)
     if any(row.state != InputState.OFFERED for row in earlier_inputs):
         return
     for row in earlier_inputs:
         session.delete(row)
     if projects:
         late = _is_late(session, province, now)
-        cluster_input = _keep_input(
+        cluster_input = _save_input(
             session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
         )
         cluster_input.state = InputState.OFFERED
@@ -226,11 +226,13 @@ def add_addendum(
     """
     cluster = get_cluster(session, province)
     late = _is_late(session, province, now)
-    opens_task = _opens_task(session, cluster, province)
-    addendum = _keep_input(
+    opens_task = _needs_new_task(session, cluster, province)
+    addendum = _save_input(
         session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
     )
-    return addendum, {"cluster_input": _told(session, cluster, province, opens_task=True)} if opens_task else None
+    return addendum, {
+        "cluster_input": _input_variables(session, cluster, province, opens_task=True)
+    } if opens_task else None
 
 
 def find_cluster(session: Session, province: Document) -> Document | None:
@@ -253,24 +255,26 @@ def takes_only_addenda(cluster: Document) -> bool:
     return cluster.inputs_closed_at is not None or cluster.state in FINAL_STATES
 
 
-def _waiting_from(session: Session, cluster: Document, province: str) -> Sequence[ClusterInput]:
+def _pending_addenda(session: Session, cluster: Document, province: str) -> Sequence[ClusterInput]:
     """Return the late inputs of a province that are not settled; one task settles them all."""
-    return _inputs(session, cluster, (ClusterInput.province == province) & (ClusterInput.state == InputState.ADDENDUM))
+    return _find_inputs(
+        session, cluster, (ClusterInput.province == province) & (ClusterInput.state == InputState.ADDENDUM)
+    )
 
 
-def _opens_task(session: Session, cluster: Document, province: Document) -> bool:
+def _needs_new_task(session: Session, cluster: Document, province: Document) -> bool:
     """Return whether an input sent now would be an addendum for which the cluster has no open task."""
     accepts_addenda = cluster.inputs_closed_at is not None and cluster.state not in FINAL_STATES
-    return accepts_addenda and not _waiting_from(session, cluster, province.unit)
+    return accepts_addenda and not _pending_addenda(session, cluster, province.unit)
 
 
-def _not_among(typed: str, earlier: Sequence[str]) -> str:
+def _new_lines(typed: str, earlier: Sequence[str]) -> str:
     """Return the lines of a text that occur in none of the earlier texts."""
     known_lines = {"", *(" ".join(line.split()) for earlier_text in earlier for line in earlier_text.splitlines())}
     return "\n".join(line for line in typed.splitlines() if " ".join(line.split()) not in known_lines)
 
 
-def _keep_input(
+def _save_input(
     session: Session,
     cluster: Document,
     province: Document,
@@ -299,7 +303,7 @@ def _keep_input(
     return cluster_input
 
 
-def _told(session: Session, cluster: Document, province: Document, *, opens_task: bool) -> dict[str, object]:
+def _input_variables(session: Session, cluster: Document, province: Document, *, opens_task: bool) -> dict[str, object]:
     """Return the process variables that describe an input.
 
     If `late` is set, the province's process sends the addendum message.
@@ -316,8 +320,8 @@ def _is_late(session: Session, province: Document, now: dt.datetime) -> bool:
 
 def _due_and_done(session: Session, cycle: Cycle, province: Document) -> tuple[dt.datetime | None, dt.datetime | None]:
     """Return the due date shown on the province's input task and page, and when that task was completed."""
-    tasks = select(Step).where(Step.document_id == province.id, Step.due_step == "cluster_inputs")
-    task = session.scalar(tasks.order_by(Step.id.desc()).limit(1))
+    tasks = select(PlanStep).where(PlanStep.document_id == province.id, PlanStep.due_step == "cluster_inputs")
+    task = session.scalar(tasks.order_by(PlanStep.id.desc()).limit(1))
     if task is not None and task.due is not None:
         return task.due, task.done_at
     due = due_row(session, cycle, "cluster_inputs", province.unit)
@@ -336,21 +340,21 @@ def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
     """Close a cluster's inputs, and return the received inputs and the provinces that sent none."""
     cluster.inputs_closed_at = now
     session.flush()
-    for offered in _inputs(session, cluster, ClusterInput.state == InputState.OFFERED):
+    for offered in _find_inputs(session, cluster, ClusterInput.state == InputState.OFFERED):
         offered.state = InputState.RECEIVED
     names = {unit.unit: unit.name for unit in _member_units(session, cycle, cluster)}
     rows = session.scalars(
         select(ClusterInput).where(ClusterInput.document_id == cluster.id).order_by(ClusterInput.id)
     ).all()
-    missing = missing_of(session, cycle, cluster)
-    tell_inputs_closed(session, cluster, [unit.unit for unit in missing], now=now)
+    missing = members_without_input(session, cycle, cluster)
+    notify_inputs_closed(session, cluster, [unit.unit for unit in missing], now=now)
     return {
         "inputs": [{"province": names.get(row.province, row.province), "projects": row.projects} for row in rows],
         "missing": [{"unit": unit.unit, "name": unit.name} for unit in missing],
     }
 
 
-def missing_of(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
+def members_without_input(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     """Return the member provinces whose input a cluster does not have."""
     received_from = set(session.scalars(select(ClusterInput.province).where(ClusterInput.document_id == cluster.id)))
     return [unit for unit in _member_units(session, cycle, cluster) if unit.unit not in received_from]
@@ -371,20 +375,20 @@ def settle_addendum(session: Session, cluster: Document, addendum: object, *, no
     session.refresh(cluster, with_for_update=True)
     values = mapping(addendum)
     is_accepted = values.get("outcome") == ACCEPT and not is_signed(cluster)
-    waiting = _waiting_from(session, cluster, text(values, "province"))
+    waiting = _pending_addenda(session, cluster, text(values, "province"))
     for row in waiting:
         row.comment = text(values, "comment")
     _settle(session, cluster, waiting, InputState.ACCEPTED if is_accepted else InputState.CARRIED_OVER, now=now)
 
 
-def keep_what_came_after(session: Session, cluster: Document, *, now: dt.datetime) -> None:
+def carry_over_inputs_after_sealing(session: Session, cluster: Document, *, now: dt.datetime) -> None:
     """Carry over the accepted inputs that arrived after the signed edition was sealed."""
-    number = sent_last(session, cluster)
+    number = last_submitted_number(session, cluster)
     sealed_at = get_edition(session, cluster, number).sealed_at if number is not None else None
     if sealed_at is None:
         return
     after = (ClusterInput.state == InputState.ACCEPTED) & (ClusterInput.received_at > sealed_at)
-    missed = _inputs(session, cluster, after)
+    missed = _find_inputs(session, cluster, after)
     for row in missed:
         row.comment = ""  # The comment gave the reason for accepting the input.
     _settle(session, cluster, missed, InputState.CARRIED_OVER, now=now)
@@ -394,12 +398,12 @@ def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime
     """Carry over to the next plan the inputs of an ended plan that are in no announced edition."""
     remaining = ClusterInput.state != InputState.CARRIED_OVER
     if cluster.state == DocumentState.ANNOUNCED:
-        keep_what_came_after(session, cluster, now=now)
+        carry_over_inputs_after_sealing(session, cluster, now=now)
         remaining = ClusterInput.state == InputState.ADDENDUM
-    _settle(session, cluster, _inputs(session, cluster, remaining), InputState.CARRIED_OVER, now=now)
+    _settle(session, cluster, _find_inputs(session, cluster, remaining), InputState.CARRIED_OVER, now=now)
 
 
-def _inputs(session: Session, cluster: Document, condition: ColumnElement[bool]) -> Sequence[ClusterInput]:
+def _find_inputs(session: Session, cluster: Document, condition: ColumnElement[bool]) -> Sequence[ClusterInput]:
     return session.scalars(select(ClusterInput).where(ClusterInput.document_id == cluster.id, condition)).all()
 
 
@@ -409,7 +413,7 @@ def _settle(
     """Set the state of the inputs and send a notification for each."""
     for row in inputs:
         row.state = state
-        tell_input(session, cluster, row, now=now)
+        notify_input_result(session, cluster, row, now=now)
     session.flush()
 
 

@@ -11,11 +11,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Value, is_current
-from workflows.data.observations import Changes, Outcome
-from workflows.data.periods import PeriodKind, containing, last_day
-from workflows.plans.data_requests.answers import Note, NoteKind, Reply
-from workflows.plans.data_requests.grid import Row
+from workflows.data.models import SeriesValue, is_current
+from workflows.data.observations import Changes, RecordingOutcome
+from workflows.data.periods import PeriodKind, last_day, period_containing
+from workflows.plans.data_requests.answers import AnswerNote, GridReply, NoteKind
+from workflows.plans.data_requests.grid import GridRow
 
 _PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
 _HUNDRED: Final = 100
@@ -23,46 +23,54 @@ _ROUNDING: Final = Decimal("0.001")
 _Numbers = Mapping[str, dict[str, Decimal]]  # by row code and period
 
 
-def unusual_answers(session: Session, rows: Sequence[Row], reply: Reply, changes: Changes) -> dict[str, Note]:
+def unusual_answers(
+    session: Session, rows: Sequence[GridRow], reply: GridReply, changes: Changes
+) -> dict[str, AnswerNote]:
     """Return one reason for each unusual cell. `changes` is the preview of the reply's observations."""
     stored = _stored_numbers(session, rows)
     new: _Numbers = defaultdict(dict)
     by_cell = dict(zip(reply.answers, changes.items, strict=True))
-    notes: dict[str, Note] = {}
+    notes: dict[str, AnswerNote] = {}
     for row in rows:
         history = stored[row.code].values()
         low = min(history, default=Decimal())
         high = max(history, default=Decimal())
         for period, key in row.cells.items():
             change = by_cell.get(key)
-            if change is None or change.outcome is Outcome.UNCHANGED or (number := change.observation.number) is None:
+            if (
+                change is None
+                or change.outcome is RecordingOutcome.UNCHANGED
+                or (number := change.observation.number) is None
+            ):
                 continue
             new[row.code][period] = number
             if number < 0 <= low:
-                notes[key] = Note(NoteKind.NEGATIVE)
+                notes[key] = AnswerNote(NoteKind.NEGATIVE)
             elif change.jump_from is not None:
-                notes[key] = Note(NoteKind.JUMP, change.jump_from)
+                notes[key] = AnswerNote(NoteKind.JUMP, change.jump_from)
             elif high <= _HUNDRED < number and _PERCENT.search(row.measure.unit or row.measure.name):
-                notes[key] = Note(NoteKind.OVER_100)
-    for group in _groups(rows):
+                notes[key] = AnswerNote(NoteKind.OVER_100)
+    for group in _group_totals_with_parts(rows):
         for key, note in _exceeded_totals(group, stored, new):
             notes.setdefault(key, note)
     return {key: notes[key] for key in reply.answers if key in notes}
 
 
-def _stored_numbers(session: Session, rows: Sequence[Row]) -> _Numbers:
+def _stored_numbers(session: Session, rows: Sequence[GridRow]) -> _Numbers:
     codes = {row.series.id: row.code for row in rows if row.series}
     numbers: _Numbers = defaultdict(dict)
-    query = select(Value.series_id, Value.period, Value.number).where(Value.series_id.in_(codes), is_current())
+    query = select(SeriesValue.series_id, SeriesValue.period, SeriesValue.number).where(
+        SeriesValue.series_id.in_(codes), is_current()
+    )
     for series_id, period, number in session.execute(query):
         if number is not None:
             numbers[codes[series_id]][period] = number
     return numbers
 
 
-def _groups(rows: Sequence[Row]) -> list[list[Row]]:
+def _group_totals_with_parts(rows: Sequence[GridRow]) -> list[list[GridRow]]:
     """Return the sets of rows that may consist of one total and its parts."""
-    groups: dict[tuple[object, ...], list[Row]] = defaultdict(list)
+    groups: dict[tuple[object, ...], list[GridRow]] = defaultdict(list)
     for row in rows:
         if (series := row.series) is None:
             continue
@@ -79,7 +87,7 @@ def _groups(rows: Sequence[Row]) -> list[list[Row]]:
     return [group for group in groups.values() if len(group) > 1]
 
 
-def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> Iterator[tuple[str, Note]]:
+def _exceeded_totals(group: Sequence[GridRow], stored: _Numbers, new: _Numbers) -> Iterator[tuple[str, AnswerNote]]:
     """Yield a note for each total that its parts exceed: on the total's cell if new, else on the new parts."""
     kinds = {row.kind for row in group}
     kind = next(period_kind for period_kind in PeriodKind if period_kind in kinds)
@@ -97,10 +105,10 @@ def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> I
         if whole is not None and parts and added - whole > abs(whole) * _ROUNDING:
             flagged_keys = [key] if key in cells else list(cells)
             for flagged_key in flagged_keys:
-                yield flagged_key, Note(NoteKind.PARTS, added)
+                yield flagged_key, AnswerNote(NoteKind.PARTS, added)
 
 
-def _is_total(row: Row, numbers: Mapping[str, Decimal], sums: Mapping[str, Decimal]) -> bool:
+def _is_total(row: GridRow, numbers: Mapping[str, Decimal], sums: Mapping[str, Decimal]) -> bool:
     """Return whether the other rows add up to this row in at least half of the periods.
 
     `sums` includes the row itself.
@@ -115,11 +123,11 @@ def _is_total(row: Row, numbers: Mapping[str, Decimal], sums: Mapping[str, Decim
     return 2 * sum(matches) >= len(matches) > 0
 
 
-def _by_period(group: Sequence[Row], numbers: _Numbers, kind: str) -> dict[str, dict[str, Decimal]]:
+def _by_period(group: Sequence[GridRow], numbers: _Numbers, kind: str) -> dict[str, dict[str, Decimal]]:
     """Return the numbers by the period of this kind in which they fall, and by cell key."""
     numbers_by_period: dict[str, dict[str, Decimal]] = defaultdict(dict)
     for row in group:
         for period, number in numbers[row.code].items():
-            outer = period if row.kind == kind else containing(last_day(period, row.kind), kind)
+            outer = period if row.kind == kind else period_containing(last_day(period, row.kind), kind)
             numbers_by_period[outer][row.key(period)] = number
     return numbers_by_period

@@ -17,32 +17,39 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import mapping, text
 from workflows.core.numbers import without_exponent
 from workflows.data import recording
 from workflows.data.models import Measure
-from workflows.data.observations import Changes, Origin, Outcome
+from workflows.data.observations import Changes, ObservationOrigin, RecordingOutcome
 from workflows.data.states import Channel
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
 from workflows.plans.data_requests import expiry_tasks, selection
-from workflows.plans.data_requests.answers import Answer, Note, NoteKind, Reply, observations_of, read_reply
+from workflows.plans.data_requests.answers import (
+    AnswerNote,
+    CellAnswer,
+    GridReply,
+    NoteKind,
+    observations_of,
+    read_reply,
+)
 from workflows.plans.data_requests.errors import InvalidAnswer, UnconfirmedAnswer
-from workflows.plans.data_requests.grid import Row, load_grid
+from workflows.plans.data_requests.grid import GridRow, load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.plausibility import unusual_answers
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Document
-from workflows.plans.rules.paper_source import paper_of_task
+from workflows.plans.rules.paper_source import paper_record_of_task
 from workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 
 VARIABLE: Final = "figures"
 """The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
 
 
-def _select(acting: Acting, document: Document, event: engine.events.TaskCompleted) -> None:
+def _create_plan_requests(acting: ActorContext, document: Document, event: engine.events.TaskCompleted) -> None:
     choice = event.variables.get(selection.VARIABLE)
     if choice is not None:
         earlier = update(DataRequest).filter_by(plan_key=document.plan_key, answered_at=None)
@@ -50,7 +57,7 @@ def _select(acting: Acting, document: Document, event: engine.events.TaskComplet
         selection.request_for_plan(acting.session, document, choice, acting.now)
 
 
-def _attach_to_plan(acting: Acting, document: Document, event: engine.events.TaskEvent) -> None:
+def _attach_to_plan(acting: ActorContext, document: Document, event: engine.events.TaskEvent) -> None:
     """Give an office's request to its task, which may replace one that a repair or migration has cancelled."""
     session = acting.session
     if isinstance(event, engine.events.TaskReopened):
@@ -63,56 +70,58 @@ def _attach_to_plan(acting: Acting, document: Document, event: engine.events.Tas
         select(DataRequest).filter_by(plan_key=document.plan_key).where(DataRequest.office.in_(offices), is_wanted)
     )
     if request := session.scalar(requests.order_by(DataRequest.id.desc()).limit(1)):
-        _attach(acting, request, event)
-        expiry_tasks.hand_over(session, request.measure_ids, day_of(acting.now))
+        _attach_to_task(acting, request, event)
+        expiry_tasks.remove_measures_from_tasks(session, request.measure_ids, day_of(acting.now))
 
 
-def _close_for_plan(acting: Acting, _document: Document, event: engine.events.TaskEvent) -> None:
+def _close_for_plan(acting: ActorContext, _document: Document, event: engine.events.TaskEvent) -> None:
     if request := request_of_task(acting.session, event.task_id):
         request.closed_at = acting.now
         if isinstance(event, engine.events.TaskCompleted):
-            _record(acting.session, request, event, acting.now)
+            _record_answers(acting.session, request, event, acting.now)
 
 
-def _attach(_acting: Acting, request: DataRequest, event: engine.events.TaskEvent) -> None:
+def _attach_to_task(_acting: ActorContext, request: DataRequest, event: engine.events.TaskEvent) -> None:
     request.task_id = event.task_id
     request.closed_at = None
 
 
-def _answer_update(acting: Acting, request: DataRequest, event: engine.events.TaskCompleted) -> None:
+def _answer_update(acting: ActorContext, request: DataRequest, event: engine.events.TaskCompleted) -> None:
     _close_update(acting, request)
-    _record(acting.session, request, event, acting.now)
+    _record_answers(acting.session, request, event, acting.now)
 
 
-def _cancel_update(acting: Acting, request: DataRequest, event: engine.events.TaskCancelled) -> None:
+def _cancel_update(acting: ActorContext, request: DataRequest, event: engine.events.TaskCancelled) -> None:
     if event.handed_on:  # another task takes its place, and keeps its measures
         request.closed_at = acting.now
     else:
         _close_update(acting, request)
 
 
-def _end_update(acting: Acting, request: DataRequest, _event: engine.events.InstanceEnded) -> None:
+def _end_update(acting: ActorContext, request: DataRequest, _event: engine.events.InstanceEnded) -> None:
     if request.closed_at is None:
         _close_update(acting, request)
 
 
-def _close_update(acting: Acting, request: DataRequest) -> None:
+def _close_update(acting: ActorContext, request: DataRequest) -> None:
     request.closed_at = acting.now
     expiry_tasks.release(acting.session, request, day_of(acting.now))
 
 
-def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _record_answers(
+    session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime
+) -> None:
     """Validate the answers of a completed task and record them in the data catalogue."""
     rows = load_grid(session, request)
-    paper = paper_of_task(session, event.task_id)
-    reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
+    paper = paper_record_of_task(session, event.task_id)
+    reply = _parse_figures(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))
     due_on = day_of(event.due_at) if event.due_at else None
     request.late = due_on is not None and (paper.dated if paper else day_of(now)) > due_on
     request.answered_at = now
     if not reply.answers:
         return
-    origin = Origin(
+    origin = ObservationOrigin(
         Channel.REQUEST,
         source=text(event.variables, "source") or get_unit(session, request.office).name_th,
         published_on=paper.dated if paper else None,
@@ -138,26 +147,26 @@ def _record(session: Session, request: DataRequest, event: engine.events.TaskCom
     )
     request.answers = request.answers | _with_notes(reply, changes, unusual)
     request.answered = len(request.answers)
-    by_measure: dict[Measure, list[Answer | None]] = defaultdict(list)
+    by_measure: dict[Measure, list[CellAnswer | None]] = defaultdict(list)
     for row in rows:
         by_measure[row.measure] += map(reply.answers.get, row.cells.values())
     expiry_tasks.postpone_answered(session, by_measure, day_of(now))
 
 
-def _with_notes(reply: Reply, changes: Changes, unusual: Mapping[str, Note]) -> dict[str, str]:
+def _with_notes(reply: GridReply, changes: Changes, unusual: Mapping[str, AnswerNote]) -> dict[str, str]:
     """Return the answers in their stored form."""
     texts = {}
     for (key, answer), change in zip(reply.answers.items(), changes.items, strict=True):
         notes = list(answer.notes)
-        if change.outcome is Outcome.REVISED and change.before not in {None, answer.number}:
-            notes.append(Note(NoteKind.CORRECTED, change.before))
+        if change.outcome is RecordingOutcome.REVISED and change.before not in {None, answer.number}:
+            notes.append(AnswerNote(NoteKind.CORRECTED, change.before))
         if key in unusual:
             notes.append(unusual[key])
         texts[key] = answer._replace(notes=tuple(notes)).text
     return texts
 
 
-def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
+def _parse_figures(rows: Sequence[GridRow], figures: object, today: dt.date) -> GridReply:
     if not isinstance(figures, Mapping) or not isinstance(cells := figures.get("cells", {}), Mapping):
         raise InvalidAnswer
     texts = {key: str(without_exponent(value)) for key, value in cells.items() if value is not None}
@@ -172,12 +181,14 @@ PLAN_REQUESTS: Final[Binding[Document]] = Binding(
     PROVINCIAL_PLAN,
     Document.process_instance_id,
     {
-        REQUEST_DATA: Effects(completed=_select),
-        RETURN_DATA: Effects(opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan),
+        REQUEST_DATA: ActionEffects(completed=_create_plan_requests),
+        RETURN_DATA: ActionEffects(opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan),
     },
 )
 UPDATE_REQUEST: Final = replace(
     expiry_tasks.UPDATE_REQUEST,
-    effects={expiry_tasks.UPDATE: Effects(opened=_attach, completed=_answer_update, cancelled=_cancel_update)},
+    effects={
+        expiry_tasks.UPDATE: ActionEffects(opened=_attach_to_task, completed=_answer_update, cancelled=_cancel_update)
+    },
     ended=_end_update,
 )

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.data.decisions import disagreements
-from workflows.data.models import Series, Value
+from workflows.data.models import Series, SeriesValue
 from workflows.data.permissions import DataAccess
 from workflows.data.states import VersionKind
 from workflows.organization.models import Unit
@@ -35,10 +35,12 @@ def readable_request(session: Session, request_id: int, access: DataAccess) -> D
 def disputed_numbers(session: Session, request: DataRequest) -> dict[tuple[int, str], tuple[Decimal, bool]]:
     """Return, by series and period, the number in use where sources disagree, and whether a choice is pending."""
     is_requested = Series.id.in_({row["series"] for row in request.rows} - {None})
-    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
+    measures = select(Series.measure_id).join(SeriesValue, SeriesValue.series_id == Series.id).distinct()
     return {
         (disagreement.series_id, disagreement.period): (Decimal(number), disagreement.is_open)
-        for measure_id in session.scalars(measures.where(is_requested, Value.kind == VersionKind.ALTERNATIVE)).all()
+        for measure_id in session.scalars(
+            measures.where(is_requested, SeriesValue.kind == VersionKind.ALTERNATIVE)
+        ).all()
         for disagreement in disagreements(session, measure_id)
         if (number := disagreement.candidates[0].number) is not None
     }

@@ -15,7 +15,7 @@ from workflows.data.models import Measure
 from workflows.organization.models import Unit
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.data_requests.errors import InvalidSelection
-from workflows.plans.data_requests.grid import about_other_areas, set_measures
+from workflows.plans.data_requests.grid import find_measures_outside_area, set_measures
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.models import Document
 
@@ -38,7 +38,7 @@ def asked_offices(session: Session, catalogue: str, now: dt.datetime) -> dict[st
     return {party.unit: party.name for party in KnownParties().owing_data(session, catalogue, now)}
 
 
-def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> list[Suggestion]:
+def suggest_measures(session: Session, catalogue: str, offices: Collection[str]) -> list[Suggestion]:
     """Return the measures that can be requested, starting with those chosen last time.
 
     A measure that was left out last time is not preselected.
@@ -50,7 +50,7 @@ def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> l
     active = select(Measure).filter_by(catalogue=catalogue, archived_at=None, discontinued=False)
     suggested = []
     measures = session.scalars(active.order_by(Measure.id).limit(MAX_MEASURES)).all()
-    other_area_ids = about_other_areas(session, catalogue, measures)
+    other_area_ids = find_measures_outside_area(session, catalogue, measures)
     for measure in measures:
         office = next((code for code in (measure.owner, previous_offices.get(measure.id, "")) if code in offices), "")
         was_chosen = measure.id in previous_offices
@@ -62,7 +62,7 @@ def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> l
 
 def default_choice(session: Session, catalogue: str, now: dt.datetime) -> dict[str, str]:
     """Return the value of `VARIABLE` that the form proposes."""
-    suggested = suggestions(session, catalogue, asked_offices(session, catalogue, now))
+    suggested = suggest_measures(session, catalogue, asked_offices(session, catalogue, now))
     return {str(suggestion.measure.id): suggestion.office for suggestion in suggested if suggestion.is_chosen}
 
 
@@ -79,7 +79,8 @@ def request_for_plan(session: Session, document: Document, choice: object, now: 
     """Create one request for each chosen office, or raise `InvalidSelection`."""
     offices = asked_offices(session, document.unit, now)
     measures_by_id = {
-        str(suggestion.measure.id): suggestion.measure for suggestion in suggestions(session, document.unit, offices)
+        str(suggestion.measure.id): suggestion.measure
+        for suggestion in suggest_measures(session, document.unit, offices)
     }
     if not isinstance(choice, Mapping) or not all(
         key in measures_by_id and str(office_code) in offices for key, office_code in choice.items()

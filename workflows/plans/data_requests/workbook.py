@@ -12,7 +12,7 @@ from typing import Final
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import MarkKind, Row, Sheet, Value, letters, shown
+from workflows.imports.readers.sheets import MarkKind, Sheet, SheetRow, Value, column_to_letters, format_cell_value
 from workflows.plans.data_requests.answers import MAX_LENGTH
 from workflows.plans.data_requests.errors import NotTheGrid
 
@@ -22,7 +22,7 @@ _PERIOD: Final = re.compile(r"\[(\d{4}(?:-Q\d|(?:-\d\d){1,2})?)\]$")
 _CODE: Final = re.compile(r"[SM]\d+")
 
 
-class Skipped(StrEnum):
+class SkipReason(StrEnum):
     """Why a cell of the file was not loaded."""
 
     NOT_REQUESTED = "not_requested"
@@ -33,35 +33,35 @@ class Skipped(StrEnum):
 
 
 @dataclass(slots=True)
-class Loaded:
+class LoadedGrid:
     """The texts of a file by cell key, and the addresses of the cells that were skipped."""
 
     cells: dict[str, str] = field(default_factory=dict)
-    skipped: dict[Skipped, list[str]] = field(default_factory=lambda: defaultdict(list))
+    skipped: dict[SkipReason, list[str]] = field(default_factory=lambda: defaultdict(list))
 
 
-def heading(label: str, period: str) -> str:
+def period_heading(label: str, period: str) -> str:
     """Return the heading by which the column of a period is recognised in any language."""
     return f"{label} [{period}]"
 
 
-def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str]) -> Loaded:
+def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str]) -> LoadedGrid:
     """Return the answers for the cells with these keys. `names` has the name of each row by its code.
 
     Raises:
         FileUnreadable: The file is not a spreadsheet.
         NotTheGrid: The file has no row of this request.
     """
-    loaded = Loaded()
+    loaded = LoadedGrid()
     is_grid = False
     names = {code: canonical(name) for code, name in names.items()}
     all_names = set(names.values())
     addresses_by_key: dict[str, dict[str, str]] = defaultdict(dict)
     sheets = open_file(content).sheets
     for sheet in sheets:
-        unusable = dict.fromkeys(sheet.uncomputed, Skipped.UNCOMPUTED)
-        unusable |= {(mark.row, mark.column): Skipped.STRUCK for mark in sheet.marks if mark.kind is MarkKind.STRUCK}
-        for row, texts, periods in _rows(sheet):
+        unusable = dict.fromkeys(sheet.uncomputed, SkipReason.UNCOMPUTED)
+        unusable |= {(mark.row, mark.column): SkipReason.STRUCK for mark in sheet.marks if mark.kind is MarkKind.STRUCK}
+        for row, texts, periods in _read_data_rows(sheet):
             code = next(filter(_CODE.fullmatch, texts), "")
             is_grid |= code in names
             # Sorting only some columns separates the codes from their names and numbers.
@@ -70,13 +70,13 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
                 text = texts[column] if column < len(texts) else ""
                 key = f"{code}:{period}"
                 reason = unusable.get((row.number, column))
-                if text in {"", NOT_ASKED} and reason is not Skipped.UNCOMPUTED:
+                if text in {"", NOT_ASKED} and reason is not SkipReason.UNCOMPUTED:
                     continue
-                address = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{letters(column)}{row.number}"
+                address = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{column_to_letters(column)}{row.number}"
                 if is_misplaced:
-                    loaded.skipped[Skipped.MISPLACED].append(address)
+                    loaded.skipped[SkipReason.MISPLACED].append(address)
                 elif reason or key not in keys:
-                    loaded.skipped[reason or Skipped.NOT_REQUESTED].append(address)
+                    loaded.skipped[reason or SkipReason.NOT_REQUESTED].append(address)
                 else:
                     addresses_by_key[key][text[: MAX_LENGTH + 1]] = address
     if not is_grid:
@@ -85,13 +85,13 @@ def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str
         if len(addresses_by_text) == 1:
             (loaded.cells[key],) = addresses_by_text
         else:
-            loaded.skipped[Skipped.CONFLICT] += addresses_by_text.values()
+            loaded.skipped[SkipReason.CONFLICT] += addresses_by_text.values()
     return loaded
 
 
-def _rows(sheet: Sheet) -> Iterator[tuple[Row, list[str], dict[int, str]]]:
+def _read_data_rows(sheet: Sheet) -> Iterator[tuple[SheetRow, list[str], dict[int, str]]]:
     """Yield each row with its texts and the periods by column. Sorting may have moved the headings down."""
-    texts = [[_text(value) for value in row.values] for row in sheet.rows]
+    texts = [[_cell_text(value) for value in row.values] for row in sheet.rows]
     headings: list[dict[int, str]] = []
     for row_texts in texts:
         if any(map(_CODE.fullmatch, row_texts)):
@@ -106,6 +106,6 @@ def _rows(sheet: Sheet) -> Iterator[tuple[Row, list[str], dict[int, str]]]:
             yield row, row_texts, periods
 
 
-def _text(value: Value) -> str:
+def _cell_text(value: Value) -> str:
     """Return a cell as text, with the 15 significant digits that spreadsheets show."""
-    return canonical(unescape(shown(float(f"{value:.15g}") if isinstance(value, float) else value)))
+    return canonical(unescape(format_cell_value(float(f"{value:.15g}") if isinstance(value, float) else value)))

@@ -18,7 +18,7 @@ ANSWERS_ANNEX: Final = Hook[Callable[[Session, Consultation, Edition], "Sheet"]]
 """Returns the table of a consultation's answers, with the status of their effects in an edition."""
 
 
-def annexed_to(session: Session, edition: Edition) -> Sequence[Consultation]:
+def annexed_consultations(session: Session, edition: Edition) -> Sequence[Consultation]:
     """Return the published consultations that led to this edition or an earlier one."""
     up_to_edition = func.coalesce(Consultation.amended_number, Consultation.edition_number) <= edition.number
     query = (

@@ -11,14 +11,14 @@ from sqlalchemy.orm import Session
 
 from workflows.core.hooks import Hook
 from workflows.plans.models import Document, Edition
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from workflows.plans.documents.rendering.filled_forms import Imprint
-    from workflows.plans.documents.rendering.style import Style
+    from workflows.plans.documents.rendering.style import DocumentStyle
 
 
-class AnnualPaper(StrEnum):
+class AnnualDocument(StrEnum):
     """The generated documents of an action plan. Each exists in every file format."""
 
     BOOK = "annual-book"
@@ -28,19 +28,19 @@ class AnnualPaper(StrEnum):
 
     def label(self, level: str) -> str:
         """Return the Thai title of the document."""
-        form_prefix = "กจ" if level == Level.CLUSTER else "จ"
+        form_prefix = "กจ" if level == PlanLevel.CLUSTER else "จ"
         return {
-            AnnualPaper.BOOK: "แผนปฏิบัติราชการประจำปี",
-            AnnualPaper.RANKING: "บัญชีลำดับความสำคัญของโครงการ",
-            AnnualPaper.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({form_prefix}.3)",
-            AnnualPaper.BRIEFS: f"โครงการแบบย่อ ({form_prefix}.1-1)",
+            AnnualDocument.BOOK: "แผนปฏิบัติราชการประจำปี",
+            AnnualDocument.RANKING: "บัญชีลำดับความสำคัญของโครงการ",
+            AnnualDocument.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({form_prefix}.3)",
+            AnnualDocument.BRIEFS: f"โครงการแบบย่อ ({form_prefix}.1-1)",
         }[self]
 
 
-class PrintsAnnualPapers(Protocol):
+class AnnualDocumentPrinter(Protocol):
     """Prints one edition of an action plan in one template version."""
 
-    def print(self, paper: AnnualPaper, suffix: str, project: str = "") -> bytes:
+    def print(self, paper: AnnualDocument, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
         ...
 
@@ -48,7 +48,7 @@ class PrintsAnnualPapers(Protocol):
 class AnnualEdition(Protocol):
     """An edition of an action plan, with everything that printing needs from the database."""
 
-    def printer(self, imprint: Imprint, style: Style) -> PrintsAnnualPapers:
+    def printer(self, imprint: Imprint, style: DocumentStyle) -> AnnualDocumentPrinter:
         """Return the printer for a template version."""
         ...
 

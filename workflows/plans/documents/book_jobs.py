@@ -23,32 +23,32 @@ from workflows.core.jobs.leases import Lease
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import from_file
-from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_to
+from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_consultations
 from workflows.plans.documents.form_versions import style_of, with_chosen_digits
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState, Template
-from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
-from workflows.plans.documents.render_job import Press
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, manuscript_of
+from workflows.plans.documents.render_job import FormRenderer
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.signatures import online_signature, statement_of
 from workflows.plans.editions.lifecycle import drafts_for
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.seals.register import has_newer_key
 from workflows.plans.seals.sealing import OfficeSeal
-from workflows.plans.seals.statement import Statement, seal_note
+from workflows.plans.seals.statement import SealStatement, seal_note
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
-DRAFTS_KEPT: Final = dt.timedelta(days=1)
+DRAFT_BOOK_RETENTION: Final = dt.timedelta(days=1)
 """How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""
-_MOST_EARLIER_BOOKS: Final = 1_000
+_MAX_EARLIER_BOOKS: Final = 1_000
 _STEPS_BEFORE_SEALING: Final = 3
 
 
-def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
+def find_book_job(session: Session, file: PlanFile) -> BookPrinting | None:
     """Return the book job of a content file, or None if there is none or its book is outdated.
 
     A book is outdated if it predates the sealing or an annex, or if it states a recalled signature.
@@ -61,7 +61,7 @@ def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
         signature = online_signature(session, edition)
         if signature is None or signature.id != book.signature_id:  # Its cover states a recalled signature.
             return None
-    published = (consultation.published_at for consultation in annexed_to(session, edition))
+    published = (consultation.published_at for consultation in annexed_consultations(session, edition))
     lacks_annex = any(published_at > book.changed_at for published_at in published if published_at)
     return None if lacks_annex or book.of_draft != _is_draft(session, file) else book
 
@@ -91,7 +91,7 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     # The lock serialises concurrent requests.
     if (locked_file := session.get(PlanFile, file.id, with_for_update=True)) is None:
         return
-    existing = None if again else book_beside(session, locked_file)
+    existing = None if again else find_book_job(session, locked_file)
     if existing is not None and (existing.is_coming or (existing.state == PrintState.READY and not existing.of_draft)):
         return
     book = session.get(BookPrinting, file.id, with_for_update=True, populate_existing=True)
@@ -126,13 +126,13 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     session.add(book)
 
 
-def kept_book(session: Session, file: PlanFile, book_format: BookFormat) -> bytes | None:
+def read_stored_book(session: Session, file: PlanFile, book_format: BookFormat) -> bytes | None:
     """Return the stored book in one format, or None if no current book is ready.
 
     Raises:
         SealBroken: The stored file does not match its hash.
     """
-    book = book_beside(session, file)
+    book = find_book_job(session, file)
     if book is None or book.state != PrintState.READY:
         return None
     return book_bytes(book, book_format)
@@ -141,7 +141,7 @@ def kept_book(session: Session, file: PlanFile, book_format: BookFormat) -> byte
 def earlier_books(session: Session, file: PlanFile) -> Sequence[EarlierBook]:
     """Return the prints of a book that were replaced, newest first."""
     prints = select(EarlierBook).filter_by(file_id=file.id).order_by(EarlierBook.id.desc())
-    return session.scalars(prints.limit(_MOST_EARLIER_BOOKS)).all()
+    return session.scalars(prints.limit(_MAX_EARLIER_BOOKS)).all()
 
 
 def book_bytes(book: BookPrinting | EarlierBook, book_format: BookFormat) -> bytes:
@@ -164,7 +164,9 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     manuscript = manuscript_of(session, file, site=site, now=now)
     printing = session.get(Printing, file.id)
     edition = session.get_one(Edition, file.edition_id)
-    annex = [ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_to(session, edition)]
+    annex = [
+        ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_consultations(session, edition)
+    ]
     trees = trees_of(session, from_file(manuscript.file), sealed_at=edition.sealed_at)
     manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
     if printing is None or printing.state != PrintState.READY:
@@ -172,10 +174,10 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     form_styles = (
         [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
     )
-    return replace(manuscript, styles=with_chosen_digits(session, edition, [*form_styles, Style()]))
+    return replace(manuscript, styles=with_chosen_digits(session, edition, [*form_styles, DocumentStyle()]))
 
 
-class Bindery(Press):
+class BookRenderer(FormRenderer):
     """Renders the requested books. It runs in its own thread, so that forms never wait for a book."""
 
     table = BookPrinting
@@ -188,7 +190,7 @@ class Bindery(Press):
         self._seal = seal
 
     @override
-    def _make(self, lease: Lease, failed: Failed) -> None:
+    def _make(self, lease: Lease, failed: FailureCallback) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
@@ -216,14 +218,14 @@ class Bindery(Press):
         )
 
 
-def presses_of(
+def create_renderers(
     engine: ProcessEngine, *, site: str, files: FileStore, seal: OfficeSeal | None = None
-) -> tuple[Press, Bindery]:
+) -> tuple[FormRenderer, BookRenderer]:
     """Return the renderers of forms and books for a worker."""
-    return Press(engine, site=site), Bindery(engine, site=site, files=files, seal=seal)
+    return FormRenderer(engine, site=site), BookRenderer(engine, site=site, files=files, seal=seal)
 
 
-def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, Statement | None]:
+def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, SealStatement | None]:
     """Return the id and statement of the edition's online signature, or two Nones if it has none."""
     edition = session.get_one(Edition, file.edition_id)
     signature = online_signature(session, edition)
@@ -234,11 +236,11 @@ def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, Stateme
     return signature.id, statement_of(session, document, edition, signer, signature.at)
 
 
-def _cover_lines(statement: Statement, *, is_sealed: bool) -> tuple[str, ...]:
+def _cover_lines(statement: SealStatement, *, is_sealed: bool) -> tuple[str, ...]:
     return (
         f"ลงนามทางอิเล็กทรอนิกส์โดย {statement.signer}",
         statement.capacity,
-        f"เมื่อวันที่ {Style().day(day_of(statement.signed_at))}",
+        f"เมื่อวันที่ {DocumentStyle().day(day_of(statement.signed_at))}",
         f"ต้นฉบับ PDF {seal_note(is_sealed=is_sealed)}",  # The Word file has the same cover.
     )
 

@@ -13,7 +13,7 @@ from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.signatures import online_signature
 from workflows.plans.editions.lifecycle import find_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Edition
 from workflows.plans.seals.register import own_certificate
 
@@ -24,7 +24,7 @@ def order_book_for_decision(session: Session, event: object, now: dt.datetime) -
         return
     key = event.business_key or ""
     document = find_document(session, key) if has_content(session, key) else None
-    edition = sent_last(session, document) if document and not document.is_action_plan else None
+    edition = last_submitted_number(session, document) if document and not document.is_action_plan else None
     if edition is not None and (file := files_of_content(session, {key: edition}).get(key)):
         order_book(session, file, now)
 

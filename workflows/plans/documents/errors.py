@@ -8,7 +8,7 @@ from typing import Final
 from workflows.core.errors import DomainError
 
 
-class Trouble(StrEnum):
+class PrintProblem(StrEnum):
     """Why a form could not be printed."""
 
     TEMPLATE = "template"
@@ -28,19 +28,19 @@ class Trouble(StrEnum):
     MENTION = "mention"
 
 
-OF_LAYOUT: Final = {
-    Trouble.WORD: "it takes a word such as ",
-    Trouble.SHAPE: "it takes a line like ",
-    Trouble.LACKS: "it lacks ",
-    Trouble.TOO_OFTEN: "it takes at most ",
+LAYOUT_ERROR_PREFIXES: Final = {
+    PrintProblem.WORD: "it takes a word such as ",
+    PrintProblem.SHAPE: "it takes a line like ",
+    PrintProblem.LACKS: "it lacks ",
+    PrintProblem.TOO_OFTEN: "it takes at most ",
 }
 """The layout errors, each with the text that precedes its detail in the message."""
 _WARNINGS: Final = {
-    Trouble.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
-    Trouble.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
-    Trouble.NOT_ARCHIVAL: "The PDF does not conform to PDF/A: ",
-    Trouble.SMALL_TABLE: "These tables are so wide that their text is smaller than 8 pt: ",
-    Trouble.MENTION: "These mentions do not match the tables or figures near them: ",
+    PrintProblem.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
+    PrintProblem.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
+    PrintProblem.NOT_ARCHIVAL: "The PDF does not conform to PDF/A: ",
+    PrintProblem.SMALL_TABLE: "These tables are so wide that their text is smaller than 8 pt: ",
+    PrintProblem.MENTION: "These mentions do not match the tables or figures near them: ",
 }
 
 
@@ -49,18 +49,18 @@ class NotPrinted(DomainError):
 
     code = "not_printed"
 
-    def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
-        source = "layout" if trouble in OF_LAYOUT else "template"
+    def __init__(self, trouble: PrintProblem, detail: str, line: int | None = None) -> None:
+        source = "layout" if trouble in LAYOUT_ERROR_PREFIXES else "template"
         where = f" in line {line} of its {source}" if line else ""
-        explanation = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
+        explanation = f"{where}: {LAYOUT_ERROR_PREFIXES.get(trouble, '')}{detail}"
         message = (
-            _WARNINGS[trouble] + said
+            _WARNINGS[trouble] + detail
             if trouble in _WARNINGS
             else f"Expected a form, but printing it failed{explanation}."
         )
         super().__init__(message, trouble=str(trouble), line=line)
         self.trouble = trouble
-        self.said = said
+        self.said = detail
         self.line = line
 
 

@@ -13,16 +13,16 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.geography import NATION, clusters, provinces
 from workflows.plans.documents.models import Template
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-    from workflows.plans.documents.rendering.style import Style
+    from workflows.plans.documents.rendering.style import DocumentStyle
 
 YEARS: Final = range(2500, 2700)  # of the Buddhist era
-LONGEST_SOURCE: Final = 100_000
+MAX_SOURCE_LENGTH: Final = 100_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class AddFormVersion(ChangeCommand[None]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        from workflows.plans.documents.form_versions import check_prints, families, style_of
+        from workflows.plans.documents.form_versions import check_prints, list_font_families, style_of
         from workflows.plans.documents.rendering.style import Digits, MoneyUnit
 
         require_valid(
@@ -63,24 +63,31 @@ class AddFormVersion(ChangeCommand[None]):
             to_year=self.to_year is None or self.from_year <= self.to_year < YEARS.stop,
             digits=self.digits in set(Digits),
             money=self.money in set(MoneyUnit),
-            font=self.font in families(uow.session),
+            font=self.font in list_font_families(uow.session),
             reason=self.reason.strip(),
-            **{name: len(getattr(self, name)) <= LONGEST_SOURCE for name in ("layout", "letters", "source")},
+            **{name: len(getattr(self, name)) <= MAX_SOURCE_LENGTH for name in ("layout", "letters", "source")},
         )
         check_prints(style_of(uow.session, self.template(uow.now)), day_of(uow.now))
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         from workflows.plans.documents.form_versions import style_in_force, style_of  # the renderers load slowly
 
         old = style_in_force(uow.session, self.unit, self.from_year)
         new = style_of(uow.session, self.template(uow.now))
-        scope = Value("area", self.unit or NATION), Value("form_years", f"{self.from_year}-{self.to_year or ''}")
+        scope = (
+            CodedValue("area", self.unit or NATION),
+            CodedValue("form_years", f"{self.from_year}-{self.to_year or ''}"),
+        )
         rows = [
-            Difference(_field("scope"), (), scope),
-            Difference(_field("digits"), (Value("digits", old.digits),), (Value("digits", new.digits),)),
-            Difference(_field("money"), (Value("money_unit", old.money),), (Value("money_unit", new.money),)),
-            Difference(_field("font"), _font(old), _font(new)),
+            ApprovalDifference(_field("scope"), (), scope),
+            ApprovalDifference(
+                _field("digits"), (CodedValue("digits", old.digits),), (CodedValue("digits", new.digits),)
+            ),
+            ApprovalDifference(
+                _field("money"), (CodedValue("money_unit", old.money),), (CodedValue("money_unit", new.money),)
+            ),
+            ApprovalDifference(_field("font"), _font(old), _font(new)),
             *_changed_lines("layout", old.layout, new.layout),
             *_changed_lines("letters", old.letters, new.letters),
             *_changed_lines("source", old.source, new.source),
@@ -94,22 +101,22 @@ class AddFormVersion(ChangeCommand[None]):
         add_version(uow.session, self.template(uow.now), actor=uow.actor, now=uow.now)
 
 
-def _field(name: str) -> tuple[Value, ...]:
-    return (Value("form_field", name),)
+def _field(name: str) -> tuple[CodedValue, ...]:
+    return (CodedValue("form_field", name),)
 
 
-def _font(style: Style) -> tuple[Value, ...]:
+def _font(style: DocumentStyle) -> tuple[CodedValue, ...]:
     """Name a font with a short hash of each uploaded file, so that a later upload outdates the request."""
     return text(style.font), *(text(hashlib.sha256(file).hexdigest()[:8]) for file in style.font_files)
 
 
-def _changed_lines(name: str, before: str, after: str) -> Iterator[Difference]:
+def _changed_lines(name: str, before: str, after: str) -> Iterator[ApprovalDifference]:
     old = before.splitlines()
     new = after.splitlines()
     for tag, old_start, old_end, start, end in SequenceMatcher(a=old, b=new).get_opcodes():
         if tag != "equal":
             cells = (
-                (Value("text", "\n".join(lines)),) if lines else ()
+                (CodedValue("text", "\n".join(lines)),) if lines else ()
                 for lines in (old[old_start:old_end], new[start:end])
             )
-            yield Difference((*_field(name), Value("line", str(start + 1))), *cells)
+            yield ApprovalDifference((*_field(name), CodedValue("line", str(start + 1))), *cells)

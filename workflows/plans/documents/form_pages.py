@@ -13,60 +13,64 @@ from workflows.plans.content.objects.kinds import Body, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.documents.form_tables import grouped, table_of
+from workflows.plans.documents.form_tables import build_table, sort_by_groups
 from workflows.plans.documents.rendering import layout as keys
-from workflows.plans.documents.rendering.fields import Subject, names_places, told, worded
+from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, has_place_fields
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, Section
-from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.documents.rendering.wording import ContentFormatter
 
-Issues = Sequence[tuple[Subject, Sequence[Subject]]]
+Issues = Sequence[tuple[FieldSubject, Sequence[FieldSubject]]]
 """Each issue with its projects."""
 
-_UNREAD: Final = "หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
+_UNREADABLE_AMOUNTS_NOTE: Final = "หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
 _NO_ISSUE: Final = "ยังไม่ระบุประเด็นการพัฒนา"
-_OPTIONAL: Final = "{แผนงานย่อย}"
+_OPTIONAL_FIELD: Final = "{แผนงานย่อย}"
 """Sub-programmes are optional, so an empty line with this field is omitted. Other empty lines show a dash."""
 _ACTIVITY: Final = re.compile(r"^(?=กิจกรรมที่ (\d+):)", re.MULTILINE)
 _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 
-def by_issue(wording: Wording, layout: Layout) -> Issues:
+def group_projects_by_issue(wording: ContentFormatter, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
     content = wording.content
     number = wording.style.number
     issues = {
-        uid: Subject(wording, issue.name, number(issue.number or ""), item=content.items[uid])
+        uid: FieldSubject(wording, issue.name, number(issue.number or ""), item=content.items[uid])
         for uid, issue in numbered_issues(content).items()
     }
-    projects_by_issue: defaultdict[str, list[Subject]] = defaultdict(list)
+    projects_by_issue: defaultdict[str, list[FieldSubject]] = defaultdict(list)
     for project in content.every(Project):
         first_issue = min(
             wording.served(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
         )
         key = first_issue if isinstance(first_issue, str) else first_issue.uid
-        issues.setdefault(key, Subject(wording, key or _NO_ISSUE))
-        projects_by_issue[key].append(Subject(wording, project.body.name, projects=[project], item=project))
+        issues.setdefault(key, FieldSubject(wording, key or _NO_ISSUE))
+        projects_by_issue[key].append(FieldSubject(wording, project.body.name, projects=[project], item=project))
     groups = []
     count = 0
     for key in sorted(issues, key=lambda key: not key):
-        ordered = enumerate(grouped(layout.get(keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
+        ordered = enumerate(sort_by_groups(layout.get(keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
         projects = [replace(subject, number=number(position)) for position, subject in ordered]
         groups.append((replace(issues[key], projects=[subject.item for subject in projects]), projects))
         count += len(projects)
     return groups
 
 
-def summary_of(wording: Wording, layout: Layout, issues: Issues) -> Iterator[Sheet]:
+def build_summary_sheets(wording: ContentFormatter, layout: Layout, issues: Issues) -> Iterator[Sheet]:
     """Yield the sheets of form จ.1. A plan without issues or projects still gets one empty sheet."""
     content = wording.content
 
-    def build_page(page: str, name: str, it: Subject, rows: Mapping[str, Sequence[Subject]]) -> Sheet:
+    def build_page(page: str, name: str, it: FieldSubject, rows: Mapping[str, Sequence[FieldSubject]]) -> Sheet:
         table_names = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
-        return _sheet(layout[page], name, it, [table_of(layout[table], it, rows[table]) for table in table_names])
+        return _build_sheet(
+            layout[page], name, it, [build_table(layout[table], it, rows[table]) for table in table_names]
+        )
 
     if keys.OVERVIEW in layout:
-        whole_plan = Subject(wording, projects=[project for issue, _projects in issues for project in issue.projects])
+        whole_plan = FieldSubject(
+            wording, projects=[project for issue, _projects in issues for project in issue.projects]
+        )
         indicators = _indicators(
             wording, (indicator for target in wording.targets for indicator in content.parts(target.uid, Indicator))
         )
@@ -77,7 +81,7 @@ def summary_of(wording: Wording, layout: Layout, issues: Issues) -> Iterator[She
             {keys.INDICATORS: indicators, keys.ISSUES: [group[0] for group in issues]},
         )
     elif not issues:
-        issues = [(Subject(wording, _NO_ISSUE), [])]
+        issues = [(FieldSubject(wording, _NO_ISSUE), [])]
     for position, (issue, projects) in enumerate(issues, 1):
         indicators = _indicators(wording, content.within(issue.item.uid) if issue.item.uid else [])
         yield build_page(
@@ -85,55 +89,55 @@ def summary_of(wording: Wording, layout: Layout, issues: Issues) -> Iterator[She
         )
 
 
-def brief_of(layout: Layout, project: Subject) -> Sheet:
+def build_brief_sheet(layout: Layout, project: FieldSubject) -> Sheet:
     """Return the form จ.1-1 of a project."""
     page = layout[keys.BRIEF]
-    head = [[Cell(worded(text, project)) for text in row] for row in page[keys.HEAD]]
-    table = Table([34, 66], head, [_row(topic, text, project) for topic, text in page[keys.ROW]])
-    return _sheet(page, f"{project.number}. {project.name}", project, [table])
+    head = [[Cell(fill_text(text, project)) for text in row] for row in page[keys.HEAD]]
+    table = Table([34, 66], head, [_build_brief_row(topic, text, project) for topic, text in page[keys.ROW]])
+    return _build_sheet(page, f"{project.number}. {project.name}", project, [table])
 
 
-def _row(topic: str, text: str, project: Subject) -> Row:
+def _build_brief_row(topic: str, text: str, project: FieldSubject) -> Row:
     """Return a row of a project brief. Activities get sub-numbers of the row's number."""
-    topic = worded(topic, project)
-    cell_text = told(text, project)
+    topic = fill_text(topic, project)
+    cell_text = fill_text_or_dash(text, project)
     outlined = "{กิจกรรม}" in text
     if outlined and (number := _ROW_NUMBER.match(topic)):
         cell_text = _ACTIVITY.sub(lambda match: f"{number[0]}{match[1]} ", cell_text)
-    return [Cell(topic, bold=True), Cell(cell_text, places=names_places(text), outlined=outlined)]
+    return [Cell(topic, bold=True), Cell(cell_text, places=has_place_fields(text), outlined=outlined)]
 
 
-def _indicators(wording: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
-    return subjects(wording, (part for part in items if isinstance(part.body, Indicator)))
+def _indicators(wording: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
+    return numbered_subjects(wording, (part for part in items if isinstance(part.body, Indicator)))
 
 
-def subjects(wording: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
+def numbered_subjects(wording: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
     """Wrap content objects as subjects for the fields of a layout, numbered from 1."""
     return [
-        Subject(wording, part.body.called, wording.style.number(position), item=part)
+        FieldSubject(wording, part.body.called, wording.style.number(position), item=part)
         for position, part in enumerate(items, 1)
     ]
 
 
-def left_out(subject: Subject) -> list[str]:
+def unreadable_amount_notes(subject: FieldSubject) -> list[str]:
     """Return the note that a total omits unreadable amounts, or an empty list if it omits none."""
     unread = sum(unread_amounts(subject.words.content, project.uid) for project in subject.projects)
-    return [_UNREAD.format(subject.words.style.number(unread))] if unread else []
+    return [_UNREADABLE_AMOUNTS_NOTE.format(subject.words.style.number(unread))] if unread else []
 
 
-def _sheet(page: Section, name: str, subject: Subject, tables: Sequence[Table]) -> Sheet:
+def _build_sheet(page: Section, name: str, subject: FieldSubject, tables: Sequence[Table]) -> Sheet:
     wide = page[keys.PAPER][0][0] == keys.WIDE
-    lines = ((label, text, told(text, subject)) for label, text in page[keys.LINE])
+    lines = ((label, text, fill_text_or_dash(text, subject)) for label, text in page[keys.LINE])
     return Sheet(
-        form=worded(page[keys.FORM][0][0], subject),
+        form=fill_text(page[keys.FORM][0][0], subject),
         name=name,
-        title=[line for (title,) in page[keys.TITLE] for line in worded(title, subject).split("\n")],
+        title=[line for (title,) in page[keys.TITLE] for line in fill_text(title, subject).split("\n")],
         lines=[
-            (worded(label, subject), filled_text)
+            (fill_text(label, subject), filled_text)
             for label, text, filled_text in lines
-            if filled_text != NOTHING or _OPTIONAL not in text
+            if filled_text != NOTHING or _OPTIONAL_FIELD not in text
         ],
         tables=[table.fitted(wide=wide) for table in tables],
-        notes=[*left_out(subject), *(worded(text, subject) for (text,) in page[keys.NOTE])],
+        notes=[*unreadable_amount_notes(subject), *(fill_text(text, subject) for (text,) in page[keys.NOTE])],
         wide=wide,
     )

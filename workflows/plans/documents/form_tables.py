@@ -8,7 +8,16 @@ from dataclasses import dataclass, replace
 from itertools import groupby
 
 from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.documents.rendering.fields import OUTSIDE, Subject, cell_of, is_sum, is_yearly, names, told, worded
+from workflows.plans.documents.rendering.fields import (
+    OUTSIDE,
+    FieldSubject,
+    cell_of,
+    extract_field_names,
+    fill_text,
+    fill_text_or_dash,
+    is_sum,
+    is_yearly,
+)
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Table
 from workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
 
@@ -22,45 +31,50 @@ class _Column:
     year: int
 
 
-def grouped(section: Section, rows: Sequence[Subject]) -> list[Subject]:
+def sort_by_groups(section: Section, rows: Sequence[FieldSubject]) -> list[FieldSubject]:
     """Return the projects in the order in which they appear in the table's groups."""
 
-    def ordered(levels: Sequence[Sequence[str]], members: Sequence[Subject]) -> list[Subject]:
+    def ordered(levels: Sequence[Sequence[str]], members: Sequence[FieldSubject]) -> list[FieldSubject]:
         if not levels:
             return list(members)
-        return [member for group in _alike(levels[0][0], members).values() for member in ordered(levels[1:], group)]
+        return [
+            member for group in _group_rows(levels[0][0], members).values() for member in ordered(levels[1:], group)
+        ]
 
     return ordered(section.get(GROUP, ()), rows)
 
 
-def table_of(section: Section, whole: Subject, rows: Sequence[Subject], years: Sequence[int] = ()) -> Table:
+def build_table(
+    section: Section, whole: FieldSubject, rows: Sequence[FieldSubject], years: Sequence[int] = ()
+) -> Table:
     """Return a table with a row for each subject.
 
     `whole` is the subject of the total rows. `years` defaults to the plan's years.
     """
-    columns = list(_columns(section, whole, years or whole.words.content.frame.years))
-    table_rows = list(_rows(columns, section.get(GROUP, ()), rows, 0))
+    columns = list(_build_columns(section, whole, years or whole.words.content.frame.years))
+    table_rows = list(_build_rows(columns, section.get(GROUP, ()), rows, 0))
     table_rows += [
-        _sums(columns, Cell(worded(text, whole), align="right"), whole) for (text,) in section.get(TOTAL, ())
+        _build_total_row(columns, Cell(fill_text(text, whole), align="right"), whole)
+        for (text,) in section.get(TOTAL, ())
     ]
-    return Table([column.width for column in columns], _head(columns), table_rows)
+    return Table([column.width for column in columns], _build_header_rows(columns), table_rows)
 
 
-def _columns(section: Section, whole: Subject, years: Sequence[int]) -> Iterator[_Column]:
+def _build_columns(section: Section, whole: FieldSubject, years: Sequence[int]) -> Iterator[_Column]:
     """Yield the columns of a table.
 
     The column for money outside the plan's years, which makes the rows add up, appears only if there is such money.
     """
     for index, (heading, width, text) in enumerate(section[COLUMN]):
-        if not index or OUTSIDE not in names(text) or whole.words.has_money_outside:
+        if not index or OUTSIDE not in extract_field_names(text) or whole.words.has_money_outside:
             for year in years if is_yearly(heading) else [0]:
                 above, _separator, column_heading = (
-                    worded(part.strip(), replace(whole, year=year)) for part in heading.rpartition(">")
+                    fill_text(part.strip(), replace(whole, year=year)) for part in heading.rpartition(">")
                 )
                 yield _Column(above, column_heading, int(width), text, year)
 
 
-def _head(columns: Sequence[_Column]) -> list[Row]:
+def _build_header_rows(columns: Sequence[_Column]) -> list[Row]:
     bottom_row = [Cell(column.heading) for column in columns if column.above]
     top_row: list[Cell] = []
     for above, group in groupby(columns, lambda column: column.above):
@@ -69,41 +83,41 @@ def _head(columns: Sequence[_Column]) -> list[Row]:
     return [top_row, bottom_row] if bottom_row else [top_row]
 
 
-def _rows(
-    columns: Sequence[_Column], levels: Sequence[Sequence[str]], rows: Sequence[Subject], depth: int
+def _build_rows(
+    columns: Sequence[_Column], levels: Sequence[Sequence[str]], rows: Sequence[FieldSubject], depth: int
 ) -> Iterator[Row]:
     """Yield the body rows, with a subtotal row above each group from grouping level `depth` downwards."""
     if depth == len(levels):
         yield from ([_cell(column, subject) for column in columns] for subject in rows)
         return
     group_text, named_heading, unnamed_heading = levels[depth]
-    groups = _alike(group_text, rows)
+    groups = _group_rows(group_text, rows)
     for number, (name, members) in enumerate(groups.items(), 1):
         wording = members[0].words
-        group_name = without_number(name) if "ลำดับ" in names(named_heading) else name
-        group = Subject(wording, group_name, wording.style.number(number), [subject.item for subject in members])
+        group_name = without_number(name) if "ลำดับ" in extract_field_names(named_heading) else name
+        group = FieldSubject(wording, group_name, wording.style.number(number), [subject.item for subject in members])
         if name or len(groups) > 1:
-            yield _sums(
-                columns, Cell(worded(named_heading if name else unnamed_heading, group), leads=depth + 1), group
+            yield _build_total_row(
+                columns, Cell(fill_text(named_heading if name else unnamed_heading, group), leads=depth + 1), group
             )
-        yield from _rows(columns, levels, members, depth + 1)
+        yield from _build_rows(columns, levels, members, depth + 1)
 
 
-def _alike(group_text: str, rows: Sequence[Subject]) -> dict[str, list[Subject]]:
+def _group_rows(group_text: str, rows: Sequence[FieldSubject]) -> dict[str, list[FieldSubject]]:
     """Group rows by the first line of `group_text`, filled in for each row. Rows without a value come last."""
-    groups: defaultdict[str, list[Subject]] = defaultdict(list)
+    groups: defaultdict[str, list[FieldSubject]] = defaultdict(list)
     for subject in rows:
-        name = told(group_text, subject).partition("\n")[0]
+        name = fill_text_or_dash(group_text, subject).partition("\n")[0]
         groups["" if name == NOTHING else name].append(subject)
     return dict(sorted(groups.items(), key=lambda group: not group[0]))
 
 
-def _sums(columns: Sequence[_Column], label: Cell, subject: Subject) -> Row:
+def _build_total_row(columns: Sequence[_Column], label: Cell, subject: FieldSubject) -> Row:
     """Return a bold row of totals whose label spans the columns before the first sum."""
     across = next((index for index, column in enumerate(columns) if is_sum(column.text)), len(columns))
     cells = (_cell(column, subject) if is_sum(column.text) else Cell() for column in columns[across:])
     return [replace(cell, bold=True) for cell in (replace(label, across=across), *cells)]
 
 
-def _cell(column: _Column, subject: Subject) -> Cell:
+def _cell(column: _Column, subject: FieldSubject) -> Cell:
     return cell_of(column.text, replace(subject, year=column.year) if column.year else subject)

@@ -13,21 +13,21 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Cache
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.content.objects.rows import SCHEMA
 from workflows.plans.documents.errors import FontRefused, FormsChanged
-from workflows.plans.documents.forms import BookFormat, Format, printed, printed_book, printed_letter
+from workflows.plans.documents.forms import BookFormat, Format, render_book, render_forms, render_letter
 from workflows.plans.documents.models import Font, Letterhead, Template
 from workflows.plans.documents.rendering.filled_forms import Imprint
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import letters_of, sample_facts
+from workflows.plans.documents.rendering.letter_layout import parse_letter_layout, sample_facts
 from workflows.plans.documents.rendering.style import (
     BUNDLED_FONT,
     SHIPPED,
     Digits,
+    DocumentStyle,
     MoneyUnit,
-    Style,
     shipped_layout,
     shipped_letters,
     shipped_source,
@@ -35,12 +35,12 @@ from workflows.plans.documents.rendering.style import (
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.states import CycleState
 
-LARGEST_FONT: Final = 3 * 1024**2
-MOST_FONTS: Final = 50
-LONGEST_PAGE: Final = 50
-_printable: Final = Cache[Style, dt.date](2)
-_CYCLES: Final = 6
-_TRIED: Final = 2
+MAX_FONT_BYTES: Final = 3 * 1024**2
+MAX_FONTS: Final = 50
+MAX_LISTED_VERSIONS: Final = 50
+_printable: Final = Cache[DocumentStyle, dt.date](2)
+_RECENT_CYCLES: Final = 6
+_MAX_CUSTOM_VERSIONS: Final = 2
 """How many of the installation's own versions are tried before the built-in one."""
 _SAMPLE: Final = (
     ("section", None, {"name": "บทตัวอย่าง", "blocks": [{"id": "1", "runs": [{"text": "ข้อความตัวอย่าง"}]}]}),
@@ -54,14 +54,14 @@ _SAMPLE: Final = (
 )
 
 
-def styles_for(session: Session, document: Document, *, at: dt.datetime | None = None) -> list[Style]:
+def styles_for(session: Session, document: Document, *, at: dt.datetime | None = None) -> list[DocumentStyle]:
     """Return the version in force for a plan, now or at the time `at`, followed by the fallback versions."""
-    applicable = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
-    newest = (applicable if at is None else applicable.where(Template.at <= at)).limit(_TRIED)
-    return [*(style_of(session, template) for template in session.scalars(newest).all()), Style()]
+    applicable = _select_applicable_versions(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+    newest = (applicable if at is None else applicable.where(Template.at <= at)).limit(_MAX_CUSTOM_VERSIONS)
+    return [*(style_of(session, template) for template in session.scalars(newest).all()), DocumentStyle()]
 
 
-def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Style]) -> Sequence[Style]:
+def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[DocumentStyle]) -> Sequence[DocumentStyle]:
     """Apply the digits that the plan's unit has chosen. A sealed edition keeps the choice made before its sealing."""
     unit = session.get_one(Document, edition.document_id).unit
     choices = select(Letterhead.book_digits).where(Letterhead.unit == unit)
@@ -71,50 +71,54 @@ def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Styl
     return [replace(style, digits=Digits(digits)) for style in styles] if digits else styles
 
 
-def style_in_force(session: Session, unit: str, year: int) -> Style:
+def style_in_force(session: Session, unit: str, year: int) -> DocumentStyle:
     """Return the version in force for a fiscal year and unit. An empty `unit` means all units."""
-    template = session.scalar(_fitting(unit, year).limit(1))
-    return Style() if template is None else style_of(session, template)
+    template = session.scalar(_select_applicable_versions(unit, year).limit(1))
+    return DocumentStyle() if template is None else style_of(session, template)
 
 
 def add_version(session: Session, template: Template, *, actor: Actor, now: dt.datetime) -> None:
     """Put a new version in force."""
-    guard(session, actor, "forms")
+    enforce_two_person_rule(session, actor, "forms")
     template.actor = actor.id
     template.capacity = actor.capacity
     template.at = now
     session.add(template)
 
 
-def cycles_held(session: Session, templates: Sequence[Template]) -> dict[str, list[str]]:
+def cycle_names_by_version(session: Session, templates: Sequence[Template]) -> dict[str, list[str]]:
     """Return the names of the recent cycles for which each version is in force.
 
     A version is in force either for its own unit, or for all units that have no version of their own.
     """
     cycle_query = select(Cycle).where(Cycle.state != CycleState.REGISTERED)
-    cycles = session.scalars(cycle_query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
+    cycles = session.scalars(
+        cycle_query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_RECENT_CYCLES)
+    ).all()
     names_by_version: dict[str, list[str]] = {}
     for unit in {"", *(template.unit for template in templates)}:
         for cycle in reversed(cycles):
             in_force = session.execute(
-                _fitting(unit, cycle.fiscal_year).with_only_columns(Template.id, Template.unit).limit(1)
+                _select_applicable_versions(unit, cycle.fiscal_year)
+                .with_only_columns(Template.id, Template.unit)
+                .limit(1)
             ).first()
             if (in_force.unit if in_force else "") == unit:
                 names_by_version.setdefault(str(in_force.id) if in_force else SHIPPED, []).append(cycle.name)
     return names_by_version
 
 
-def _fitting(unit: str, year: int) -> Select[Template]:
+def _select_applicable_versions(unit: str, year: int) -> Select[Template]:
     """Return a query for a year's versions in order of precedence, with the unit's own versions first."""
     covers_year = (Template.from_year <= year, func.coalesce(Template.to_year, year) >= year)
     precedence = (Template.unit.desc(), Template.from_year.desc(), Template.id.desc())
     return select(Template).where(Template.unit.in_(("", unit)), *covers_year).order_by(*precedence)
 
 
-def style_of(session: Session, template: Template) -> Style:
+def style_of(session: Session, template: Template) -> DocumentStyle:
     """Return the style of a version, with the font files that existed when the version was created."""
     files = select(Font.body).where(Font.family == template.font, Font.at <= template.at).order_by(Font.sha256)
-    return Style(
+    return DocumentStyle(
         version=str(template.id or 0),
         layout=template.layout or shipped_layout(),
         letters=template.letters or shipped_letters(),
@@ -126,7 +130,7 @@ def style_of(session: Session, template: Template) -> Style:
     )
 
 
-def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFormat = Format.PDF) -> bytes:
+def render_sample(style: DocumentStyle, day: dt.date, *, sealed: bool, form: Format | BookFormat = Format.PDF) -> bytes:
     """Render a small sample plan with a version.
 
     Raises:
@@ -141,45 +145,49 @@ def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFo
     code = "0" if sealed else ""
     imprint = Imprint(title="แผนตัวอย่าง", unit="จังหวัดตัวอย่าง", edition=1, day=day, code=code, address=code)
     file = orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects})
-    return printed(form, file, imprint, style) if isinstance(form, Format) else printed_book(file, imprint, style)[form]
+    return (
+        render_forms(form, file, imprint, style)
+        if isinstance(form, Format)
+        else render_book(file, imprint, style)[form]
+    )
 
 
-def check_prints(style: Style, day: dt.date) -> None:
+def check_prints(style: DocumentStyle, day: dt.date) -> None:
     """Print samples of a version, and raise `NotPrinted` if one fails.
 
     Success is cached, so a caller can do this slow check before the transaction in which a command repeats it.
     """
     if _printable.get(style):
         return
-    letters_of(style.letters)
+    parse_letter_layout(style.letters)
     for sealed in (False, True):
-        sample_of(style, day, sealed=sealed)
+        render_sample(style, day, sealed=sealed)
     if style.source != shipped_source():
         if style.sets_books:
-            sample_of(style, day, sealed=True, form=BookFormat.PDF)
+            render_sample(style, day, sealed=True, form=BookFormat.PDF)
         if style.sets_letters:
-            printed_letter(Format.PDF, sample_facts(LetterKind.ANSWERS, day), style)
+            render_letter(Format.PDF, sample_facts(LetterKind.ANSWERS, day), style)
     _printable.put(style, day)
 
 
-def require_seen(session: Session, newest_seen: int, *, by: str) -> None:
+def require_no_newer_version(session: Session, newest_seen: int, *, by: str) -> None:
     """Make other administrators wait, and raise `FormsChanged` if somebody else has added a later version."""
-    take_turns(session)
+    lock_administration(session)
     if (session.scalar(select(func.max(Template.id)).where(Template.actor != by)) or 0) > newest_seen:
         raise FormsChanged
 
 
-def versions(session: Session) -> Sequence[Template]:
+def list_versions(session: Session) -> Sequence[Template]:
     """Return the newest versions of the installation."""
-    return session.scalars(select(Template).order_by(Template.id.desc()).limit(LONGEST_PAGE)).all()
+    return session.scalars(select(Template).order_by(Template.id.desc()).limit(MAX_LISTED_VERSIONS)).all()
 
 
-def families(session: Session) -> list[str]:
+def list_font_families(session: Session) -> list[str]:
     """Return the fonts that a version may name, the bundled one first."""
     return list(dict.fromkeys([BUNDLED_FONT, *session.scalars(select(Font.family).order_by(Font.family))]))
 
 
-def keep_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
+def store_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
     """Store a font file. The font is not used until a version names it.
 
     Raises:
@@ -188,6 +196,6 @@ def keep_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -
     sha256 = hashlib.sha256(body).hexdigest()
     if session.get(Font, sha256) is not None:
         return
-    if (session.scalar(select(func.count()).select_from(Font)) or 0) >= MOST_FONTS:
-        raise FontRefused(f"Expected at most {MOST_FONTS} files of fonts, but there would be more.")
+    if (session.scalar(select(func.count()).select_from(Font)) or 0) >= MAX_FONTS:
+        raise FontRefused(f"Expected at most {MAX_FONTS} files of fonts, but there would be more.")
     session.add(Font(sha256=sha256, family=family, body=body, at=now))

@@ -8,23 +8,23 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.plans.content.objects.rows import from_file
-from workflows.plans.documents.form_pages import brief_of, by_issue, summary_of
+from workflows.plans.documents.form_pages import build_brief_sheet, build_summary_sheets, group_projects_by_issue
 from workflows.plans.documents.plan_book.book_digits import book_in_digits
 from workflows.plans.documents.plan_book.checks import warnings_of
-from workflows.plans.documents.plan_book.contents import book_of, with_annex
+from workflows.plans.documents.plan_book.contents import build_book, with_annex
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.excel import as_excel
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet
-from workflows.plans.documents.rendering.layout import layout_of
-from workflows.plans.documents.rendering.letter_layout import Facts, letter_of
+from workflows.plans.documents.rendering.layout import parse_layout
+from workflows.plans.documents.rendering.letter_layout import LetterFacts, build_letter
 from workflows.plans.documents.rendering.passages import Book
 from workflows.plans.documents.rendering.pdf import Warn, as_pdf, as_pdf_book, as_pdf_letter
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.rendering.word import as_word
 from workflows.plans.documents.rendering.word_letter import as_word_letter
-from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.documents.rendering.wording import ContentFormatter
 from workflows.plans.references.names import ReferenceNames
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
 class Format(StrEnum):
@@ -64,7 +64,7 @@ class BookFormat(StrEnum):
 
 
 BookFiles = Mapping[BookFormat, bytes]
-Done = Callable[[int], None]
+ProgressCallback = Callable[[int], None]
 
 MEDIA_TYPES: Final[Mapping[str, str]] = {
     Format.PDF: "application/pdf",
@@ -74,27 +74,27 @@ MEDIA_TYPES: Final[Mapping[str, str]] = {
 """The media types by file extension."""
 
 
-def paper_name(level: str, form: Format) -> str:
+def form_file_name(level: str, form: Format) -> str:
     """Return the file name of a generated form."""
-    prefix = "กจ" if level == Level.CLUSTER else "จ"
+    prefix = "กจ" if level == PlanLevel.CLUSTER else "จ"
     briefs = f" และ {prefix}.1-1" if form.has_briefs else ""
     return f"แบบ {prefix}.1{briefs}.{form.suffix}"
 
 
-def filled(file: bytes, imprint: Imprint, style: Style, *, briefs: bool = True) -> Forms:
+def fill_forms(file: bytes, imprint: Imprint, style: DocumentStyle, *, briefs: bool = True) -> Forms:
     """Return the forms, filled in from a content file.
 
     Raises:
         NotPrinted: The layout is invalid.
     """
-    return _filled(_wording(file, imprint, style), imprint, briefs=briefs)
+    return _build_forms(_wording(file, imprint, style), imprint, briefs=briefs)
 
 
-def _wording(file: bytes, imprint: Imprint, style: Style) -> Wording:
-    return Wording(from_file(file), style, style.number(imprint.unit))
+def _wording(file: bytes, imprint: Imprint, style: DocumentStyle) -> ContentFormatter:
+    return ContentFormatter(from_file(file), style, style.number(imprint.unit))
 
 
-def footer_of(imprint: Imprint, style: Style) -> list[str]:
+def footer_of(imprint: Imprint, style: DocumentStyle) -> list[str]:
     """Return the lines at the bottom of each page of an edition."""
     edition = style.number(f"{imprint.title} ฉบับที่ {imprint.edition}")
     if imprint.code:
@@ -105,44 +105,44 @@ def footer_of(imprint: Imprint, style: Style) -> list[str]:
     return [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
 
 
-def _filled(wording: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
+def _build_forms(wording: ContentFormatter, imprint: Imprint, *, briefs: bool = True) -> Forms:
     style = wording.style
-    layout = layout_of(wording.style.layout)
-    issues = by_issue(wording, layout)
+    layout = parse_layout(wording.style.layout)
+    issues = group_projects_by_issue(wording, layout)
     return Forms(
         imprint=imprint,
         foot=footer_of(imprint, style),
-        summary=list(summary_of(wording, layout, issues)),
-        briefs=[brief_of(layout, project) for _issue, projects in issues if briefs for project in projects],
+        summary=list(build_summary_sheets(wording, layout, issues)),
+        briefs=[build_brief_sheet(layout, project) for _issue, projects in issues if briefs for project in projects],
     )
 
 
-def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
+def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentStyle) -> bytes:
     """Render the forms of a content file in one format.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    forms = filled(file, imprint, style, briefs=form.has_briefs)
+    forms = fill_forms(file, imprint, style, briefs=form.has_briefs)
     if form.suffix == Format.PDF:
         return as_pdf(forms, style, file)
     return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)
 
 
-def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
+def render_letter(suffix: str, facts: LetterFacts, style: DocumentStyle) -> bytes:
     """Return a letter as PDF or Word.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
     render = as_pdf_letter if suffix == Format.PDF else as_word_letter
-    return render(letter_of(facts, style), style)
+    return render(build_letter(facts, style), style)
 
 
-def laid_out(
+def lay_out_book(
     file: bytes,
     imprint: Imprint,
-    style: Style,
+    style: DocumentStyle,
     images: Mapping[str, bytes] | None = None,
     *,
     annex: Sequence[Sheet] = (),
@@ -154,15 +154,15 @@ def laid_out(
         NotPrinted: The layout is invalid.
     """
     wording = replace(_wording(file, imprint, style), references=references or ReferenceNames())
-    book = with_annex(book_of(wording, layout_of(style.layout), _filled(wording, imprint)), annex)
+    book = with_annex(build_book(wording, parse_layout(style.layout), _build_forms(wording, imprint)), annex)
     return replace(book_in_digits(book, style), images=images or {})
 
 
-def printed_book(
+def render_book(
     file: bytes,
     imprint: Imprint,
-    style: Style,
-    done: Done = lambda _steps: None,
+    style: DocumentStyle,
+    on_progress: ProgressCallback = lambda _steps: None,
     annex: Sequence[Sheet] = (),
     *,
     images: Mapping[str, bytes] | None = None,
@@ -176,10 +176,10 @@ def printed_book(
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    book = laid_out(file, imprint, style, images, annex=annex, references=references)
-    done(1)
+    book = lay_out_book(file, imprint, style, images, annex=annex, references=references)
+    on_progress(1)
     pdf, pages = as_pdf_book(book, style, file, warn)
     for warning in warnings_of(book):
         warn(warning)
-    done(2)
+    on_progress(2)
     return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

@@ -57,7 +57,7 @@ class Font(Base):
     at: Mapped[Moment]
 
 
-class Job(LeasedRow):
+class RenderingJob(LeasedRow):
     """The base of the jobs that render documents from one content file."""
 
     __abstract__ = True
@@ -74,7 +74,7 @@ class Job(LeasedRow):
         return self.state in {PrintState.WAITING, PrintState.PRINTING}
 
 
-class Printing(Job):
+class Printing(RenderingJob):
     """The job that renders the forms of one sealed content file."""
 
     __tablename__ = "paper_printing"
@@ -87,7 +87,7 @@ class Printing(Job):
     capacity: Mapped[Txt]
 
 
-class BookPrinting(Job):
+class BookPrinting(RenderingJob):
     """The job that renders a content file's plan book, with its output. It is deleted with a draft's file."""
 
     __tablename__ = "paper_book"
@@ -141,7 +141,7 @@ class PublicBook(LeasedRow):
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True, default=b"")
 
 
-class Paper(Base):
+class GeneratedDocument(Base):
     """A generated document of a sealed edition. A trigger makes the table append-only."""
 
     __tablename__ = "paper_file"
@@ -175,7 +175,7 @@ class Letterhead(Base):
     at: Mapped[Moment]
 
 
-class KeptLetter(Base):
+class StoredLetter(Base):
     """A printed letter of a completed task.
 
     A trigger makes the table append-only. The latest print of each letter is the valid one.

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 
-from workflows.plans.documents.rendering.line_breaks import marked
-from workflows.plans.documents.rendering.pdf import as_own_page, qr_code
+from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
 
 
 class NoticeKind(StrEnum):
@@ -20,7 +20,7 @@ class NoticeKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class NoticeSection:
     """Two columns under a heading. The first column is narrow if it holds labels."""
 
     heading: str
@@ -38,10 +38,10 @@ class Notice:
     invitation: str
     address: str = ""
     how_to_scan: str = ""
-    parts: tuple[Part, ...] = ()
+    parts: tuple[NoticeSection, ...] = ()
 
 
-def printed_notice(notice: Notice, day: dt.date) -> bytes:
+def render_notice(notice: Notice, day: dt.date) -> bytes:
     """Render a notice as a file of exactly one page. `day` is the date in the file's metadata.
 
     Raises:
@@ -50,8 +50,8 @@ def printed_notice(notice: Notice, day: dt.date) -> bytes:
     kind, _dot, suffix = notice.kind.partition(".")
     template_data = {
         "kind": kind,
-        "title": marked(notice.title, places=True),
-        "headline": marked(notice.headline),
+        "title": mark_word_boundaries(notice.title, places=True),
+        "headline": mark_word_boundaries(notice.headline),
         "invitation": notice.invitation,
         "address": notice.address,
         "scan": notice.how_to_scan,
@@ -60,9 +60,9 @@ def printed_notice(notice: Notice, day: dt.date) -> bytes:
             (
                 section.heading,
                 section.is_labelled,
-                [marked(" ".join(cell.split())) for row in section.rows for cell in row],
+                [mark_word_boundaries(" ".join(cell.split())) for row in section.rows for cell in row],
             )
             for section in notice.parts
         ],
     }
-    return as_own_page(Path(__file__).with_suffix(".typ").read_text("utf-8"), template_data, suffix, day)
+    return render_builtin_template(Path(__file__).with_suffix(".typ").read_text("utf-8"), template_data, suffix, day)

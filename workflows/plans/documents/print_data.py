@@ -20,22 +20,30 @@ from workflows.plans.content.storage.images import image_bytes
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.documents.annual_editions import (
     READ_ANNUAL_EDITION,
+    AnnualDocument,
+    AnnualDocumentPrinter,
     AnnualEdition,
-    AnnualPaper,
-    PrintsAnnualPapers,
 )
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.form_versions import styles_for, with_chosen_digits
-from workflows.plans.documents.forms import BookFiles, BookFormat, Done, Format, paper_name, printed, printed_book
-from workflows.plans.documents.print_orders import CODE
+from workflows.plans.documents.forms import (
+    BookFiles,
+    BookFormat,
+    Format,
+    ProgressCallback,
+    form_file_name,
+    render_book,
+    render_forms,
+)
+from workflows.plans.documents.print_orders import CODE_LENGTH
 from workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import EditionState
 
 T = TypeVar("T")
-Failed = Callable[[str, NotPrinted], None]
+FailureCallback = Callable[[str, NotPrinted], None]
 """Receives a template version that failed, and its error."""
 
 
@@ -46,12 +54,14 @@ class Manuscript:
     file: bytes
     level: str
     imprint: Imprint
-    styles: Sequence[Style]
+    styles: Sequence[DocumentStyle]
     annex: Sequence[Sheet] = ()  # The sheets of the book's annex.
     annual: AnnualEdition | None = None  # Set only for an action plan.
     references: ReferenceNames | None = None  # for the book's table of links
 
-    def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
+    def print(
+        self, form: Format, failed: FailureCallback = lambda _version, _error: None
+    ) -> tuple[bytes, DocumentStyle]:
         """Render a document with the first version that works, and return the file and that version.
 
         Raises:
@@ -59,20 +69,26 @@ class Manuscript:
         """
         if self.annual:
             return self.print_annual(self.annual, lambda printer: printer.print(stored_as(form), form.suffix), failed)
-        return in_first_of(self.styles, lambda style: printed(form, self.file, self.imprint, style), failed)
+        return render_with_fallback(
+            self.styles, lambda style: render_forms(form, self.file, self.imprint, style), failed
+        )
 
     def print_annual(
         self,
         annual: AnnualEdition,
-        render: Callable[[PrintsAnnualPapers], T],
-        failed: Failed = lambda _version, _error: None,
-    ) -> tuple[T, Style]:
+        render: Callable[[AnnualDocumentPrinter], T],
+        failed: FailureCallback = lambda _version, _error: None,
+    ) -> tuple[T, DocumentStyle]:
         """Render an action plan's document, falling back through the versions as `print` does."""
-        return in_first_of(self.styles, lambda style: render(annual.printer(self.imprint, style)), failed)
+        return render_with_fallback(self.styles, lambda style: render(annual.printer(self.imprint, style)), failed)
 
     def print_book(
-        self, failed: Failed, on_progress: Done = lambda _steps: None, *, files: FileStore | None = None
-    ) -> tuple[BookFiles, Style]:
+        self,
+        failed: FailureCallback,
+        on_progress: ProgressCallback = lambda _steps: None,
+        *,
+        files: FileStore | None = None,
+    ) -> tuple[BookFiles, DocumentStyle]:
         """Render the plan book, falling back through the versions as `print` does.
 
         `failed` also receives warnings, with an empty version.
@@ -84,7 +100,7 @@ class Manuscript:
             return self.print_annual(
                 self.annual,
                 lambda printer: {
-                    book_format: printer.print(AnnualPaper.BOOK, book_format.suffix) for book_format in BookFormat
+                    book_format: printer.print(AnnualDocument.BOOK, book_format.suffix) for book_format in BookFormat
                 },
                 failed,
             )
@@ -93,7 +109,7 @@ class Manuscript:
         }
         stored_images = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
         render = partial(
-            printed_book,
+            render_book,
             self.file,
             self.imprint,
             on_progress=on_progress,
@@ -102,22 +118,24 @@ class Manuscript:
             references=self.references,
             warn=partial(failed, ""),
         )
-        return in_first_of(self.styles, render, failed)
+        return render_with_fallback(self.styles, render, failed)
 
 
-def stored_as(form: Format) -> AnnualPaper:
+def stored_as(form: Format) -> AnnualDocument:
     """Return the document that a sealed action plan stores in the place of a five-year form."""
-    return AnnualPaper.RANKING if form is Format.SUMMARY else AnnualPaper.BOOK
+    return AnnualDocument.RANKING if form is Format.SUMMARY else AnnualDocument.BOOK
 
 
 def file_name(level: str, form: Format, *, annual: bool) -> str:
     """Return the name of a stored document of a development plan or an annual action plan."""
-    return f"{stored_as(form).label(level)}.{form.suffix}" if annual else paper_name(level, form)
+    return f"{stored_as(form).label(level)}.{form.suffix}" if annual else form_file_name(level, form)
 
 
-def in_first_of(
-    styles: Sequence[Style], render: Callable[[Style], T], failed: Failed = lambda _version, _error: None
-) -> tuple[T, Style]:
+def render_with_fallback(
+    styles: Sequence[DocumentStyle],
+    render: Callable[[DocumentStyle], T],
+    failed: FailureCallback = lambda _version, _error: None,
+) -> tuple[T, DocumentStyle]:
     """Call `render` with each version until one works, and return the result and that version.
 
     Raises:
@@ -141,7 +159,7 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
     """
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
-    code = "" if edition.state == EditionState.DRAFT else file.sha256[:CODE]
+    code = "" if edition.state == EditionState.DRAFT else file.sha256[:CODE_LENGTH]
     unit = session.get(Unit, document.unit)
     imprint = Imprint(
         title=document.title,

@@ -18,9 +18,9 @@ from workflows.plans.content.projects.budget_totals import totals_of
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import PapersNotReady, PapersSettled
-from workflows.plans.documents.models import Paper, Printing, PrintState
+from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState
 from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.editions.printed_documents import StandIns
+from workflows.plans.editions.printed_documents import SubstitutedRoles
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole, is_action_key
@@ -28,14 +28,16 @@ from workflows.plans.states import EditionState, FileRole, is_action_key
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-CODE: Final = 20
+CODE_LENGTH: Final = 20
 """The number of content hash characters in a document's verification code, which is too long to guess."""
 SETTLED: Final = frozenset({PrintState.READY, PrintState.WAIVED})
 """The states in which a body may decide."""
 _PRINTED: Final = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
 PRINTINGS: Final[Register[int, Printing]] = mapped_register(select(Printing), Printing.file_id, itemgetter(0))
 """The print jobs by content file ID. A file has at most one."""
-PAPERS: Final[Register[int, Paper]] = mapped_register(select(Paper), Paper.file_id, itemgetter(0))
+GENERATED_DOCUMENTS: Final[Register[int, GeneratedDocument]] = mapped_register(
+    select(GeneratedDocument), GeneratedDocument.file_id, itemgetter(0)
+)
 """The generated documents by content file ID."""
 _CONTENT_FILES: Final = (
     select(PlanFile.id, PlanFile.sha256, _PRINTED, Document.plan_key)
@@ -47,7 +49,7 @@ _CONTENT_FILES: Final = (
 )
 
 
-class Orders:
+class PrintOrders:
     """Implements the `Printer` interface, through which editions order and look up generated documents."""
 
     def order(self, session: Session, file: PlanFile, now: dt.datetime) -> None:
@@ -55,7 +57,7 @@ class Orders:
         empty = dict.fromkeys(("version", "reason", "actor", "capacity"), "")
         counts = dict.fromkeys(("attempts", "turn", "made"), 0)
         due = {"state": PrintState.WAITING, "due_at": now, "changed_at": now}
-        session.add(Printing(file_id=file.id, code=file.sha256[:CODE], troubles="[]", **empty, **counts, **due))
+        session.add(Printing(file_id=file.id, code=file.sha256[:CODE_LENGTH], troubles="[]", **empty, **counts, **due))
 
     def ensure_ready(self, session: Session, file: PlanFile) -> None:
         """Refuse a decision until the generated documents are ready or waived.
@@ -73,12 +75,12 @@ class Orders:
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
         """Return the role, name and hash of each generated document of a content file."""
-        documents = papers_of(session, file.id)
+        documents = list_generated_documents(session, file.id)
         return [
             {"role": str(FileRole.FORMS), "name": document.name, "sha256": document.sha256} for document in documents
         ]
 
-    def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
+    def fulfilled_file_roles(self, session: Session, files: Sequence[PlanFile]) -> SubstitutedRoles:
         """Return the roles of the required files that each content file's generated documents replace.
 
         The book replaces the plan file if there are chapters or, in an action plan, projects. The forms count if there
@@ -100,15 +102,15 @@ class Orders:
         return roles_by_file
 
 
-def papers_of(session: Session, file_id: int) -> Sequence[Paper]:
+def list_generated_documents(session: Session, file_id: int) -> Sequence[GeneratedDocument]:
     """Return the generated documents of a content file, the PDFs first."""
-    documents = PAPERS.of(session, file_id)
+    documents = GENERATED_DOCUMENTS.of(session, file_id)
     return sorted(
         documents, key=lambda document: (not document.format.endswith("pdf"), document.format != "pdf", document.format)
     )
 
 
-def ask_again(uow: UnitOfWork, file: PlanFile) -> None:
+def retry_printing(uow: UnitOfWork, file: PlanFile) -> None:
     """Queue a failed print job again. Any member of the plan's unit may do this.
 
     Raises:

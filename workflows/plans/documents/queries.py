@@ -13,43 +13,43 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.files.integrity import Damage
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.projects.budget_totals import Totals, totals_of
 from workflows.plans.content.storage.sealing import bytes_of
-from workflows.plans.documents.book_jobs import book_beside, earlier_books
+from workflows.plans.documents.book_jobs import earlier_books, find_book_job
 from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.models import BookPrinting, Paper, Printing
+from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing
 from workflows.plans.documents.print_data import Manuscript, manuscript_of
-from workflows.plans.documents.print_orders import CODE, papers_of
-from workflows.plans.editions.edition_status import Verdict, signature_on, verdicts_on
-from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.models import STANDS, Decision, Document, Edition, PlanFile
+from workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
+from workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_on
+from workflows.plans.handover.seal_on_send import last_submitted_number
+from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
 
-_MOST_EDITIONS: Final = 20
+_MAX_EDITIONS: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class VerifiedEdition:
     """An edition that a verification code identifies. Its public page shows no personal names."""
 
     document: Document
     edition: Edition
-    verdict: Verdict
+    verdict: EditionVerdict
     # The body that decided on the edition last. Only users who can see the plan learn the outcome.
     body: str | None
     signature: Decision | None  # The signature, or the record that signing was skipped.
     newer: int | None  # The number of the edition that was submitted in place of this one.
     sha256: str  # The hash of the content.
     totals: Totals | None  # The totals as the documents print them.
-    papers: Mapping[str, str]  # The hashes of the generated documents and the book, by file name.
+    document_hashes: Mapping[str, str]  # The hashes of the generated documents and the book, by file name.
     paper_id: int | None = None  # The paper record of the decision of `body`.
     earlier_hashes: tuple[tuple[str, str], ...] = ()  # the file names and hashes of replaced books
 
 
-def paper_or_manuscript(
+def stored_document_or_manuscript(
     session: Session, file: PlanFile, form: Format, *, site: str, now: dt.datetime
 ) -> bytes | Manuscript:
     """Return a stored generated document or, if there is none, the manuscript to render it from.
@@ -57,7 +57,7 @@ def paper_or_manuscript(
     Raises:
         SealBroken: The document or the content does not match its hash.
     """
-    stored = session.get(Paper, (file.id, str(form)))
+    stored = session.get(GeneratedDocument, (file.id, str(form)))
     if stored is None:
         return manuscript_of(session, file, site=site, now=now)
     if hashlib.sha256(stored.body).hexdigest() != stored.sha256:
@@ -65,30 +65,30 @@ def paper_or_manuscript(
     return stored.body
 
 
-def checked(session: Session, code: str) -> list[Checked]:
+def find_editions_by_code(session: Session, code: str) -> list[VerifiedEdition]:
     """Return the editions that a verification code identifies, the newest first.
 
     The code is a prefix of either the content hash or the edition's own hash.
     """
-    if not re.fullmatch(f"[0-9a-f]{{{CODE},64}}", code):
+    if not re.fullmatch(f"[0-9a-f]{{{CODE_LENGTH},64}}", code):
         return []
-    printed = select(PlanFile).join(Printing).order_by(PlanFile.id.desc()).limit(_MOST_EDITIONS)
-    by_content_hash = printed.where(Printing.code == code[:CODE], PlanFile.sha256.startswith(code))
+    printed = select(PlanFile).join(Printing).order_by(PlanFile.id.desc()).limit(_MAX_EDITIONS)
+    by_content_hash = printed.where(Printing.code == code[:CODE_LENGTH], PlanFile.sha256.startswith(code))
     starts_with_code = Edition.hash.between(code, code.ljust(64, "f"))  # LIKE would not use the index.
     by_edition_hash = printed.where(PlanFile.edition_id.in_(select(Edition.id).where(starts_with_code)))
     return [
-        _checked(session, file)
+        _describe_edition(session, file)
         for file in session.scalars(by_content_hash).all() or session.scalars(by_edition_hash).all()
     ]
 
 
-def _checked(session: Session, file: PlanFile) -> Checked:
+def _describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
-    on_edition = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
-    decisions = select(Decision).where(*on_edition, Decision.outcome != Outcome.SKIPPED)
-    last_submitted = sent_last(session, document)
-    book = book_beside(session, file)
+    on_edition = (Decision.document_id == document.id, Decision.edition_number == edition.number, IS_CURRENT_DECISION)
+    decisions = select(Decision).where(*on_edition, Decision.outcome != DecisionOutcome.SKIPPED)
+    last_submitted = last_submitted_number(session, document)
+    book = find_book_job(session, file)
     book_hashes = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
     earlier = [replaced.hashes for replaced in earlier_books(session, file)]
     if book is None and (outdated := session.get(BookPrinting, file.id)) and not outdated.of_draft:
@@ -97,7 +97,7 @@ def _checked(session: Session, file: PlanFile) -> Checked:
     if (totals := totals_of(session, file.id, file.sha256)) and document.is_action_plan:
         ranked = ranked_list(from_file(bytes_of(session, file)))
         totals = replace(totals, projects=len(ranked.rows), satang=ranked.total)
-    return Checked(
+    return VerifiedEdition(
         document=document,
         edition=edition,
         verdict=verdicts_on(session, document, [edition])[edition.number],
@@ -107,6 +107,7 @@ def _checked(session: Session, file: PlanFile) -> Checked:
         newer=None if last_submitted == edition.number else last_submitted,
         sha256=file.sha256,
         totals=totals,
-        papers={generated.name: generated.sha256 for generated in papers_of(session, file.id)} | book_hashes,
+        document_hashes={generated.name: generated.sha256 for generated in list_generated_documents(session, file.id)}
+        | book_hashes,
         earlier_hashes=tuple((form.file_name, hashes[form.suffix]) for hashes in earlier for form in BookFormat),
     )

@@ -18,11 +18,11 @@ from typing_extensions import override
 
 from workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.forms import Format
-from workflows.plans.documents.models import Job, Paper, Printing, PrintState
-from workflows.plans.documents.print_data import Failed, Manuscript, file_name, manuscript_of
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, file_name, manuscript_of
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import PlanFile
 
 if TYPE_CHECKING:
@@ -31,10 +31,10 @@ if TYPE_CHECKING:
 log = logging.getLogger("workflows.papers.press")
 
 
-class Press(LeasedRunner):
+class FormRenderer(LeasedRunner):
     """Renders the official forms of sealed editions."""
 
-    table: ClassVar[type[Job]] = Printing
+    table: ClassVar[type[RenderingJob]] = Printing
     on_claim = MappingProxyType({"state": PrintState.PRINTING, "made": 0, "troubles": "[]"})
     on_release = MappingProxyType({"state": PrintState.WAITING})
     failure_event = "printing_failed"
@@ -58,11 +58,11 @@ class Press(LeasedRunner):
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
         if isinstance(error, SealBroken):
-            reported = NotPrinted(Trouble.SEAL, error.code)
+            reported = NotPrinted(PrintProblem.SEAL, error.code)
         elif isinstance(error, AttemptsExhaustedError):
-            reported = NotPrinted(Trouble.MACHINE, str(error))
+            reported = NotPrinted(PrintProblem.MACHINE, str(error))
         else:
-            reported = NotPrinted(Trouble.MACHINE, type(error).__name__)
+            reported = NotPrinted(PrintProblem.MACHINE, type(error).__name__)
         self._record_error(lease, "", reported)
         self._finish(lease, state=PrintState.FAILED)
 
@@ -73,7 +73,7 @@ class Press(LeasedRunner):
         entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
         self._renew(lease, troubles=orjson.dumps([*orjson.loads(earlier or "[]"), entry]).decode())
 
-    def _make(self, lease: Lease, failed: Failed) -> None:
+    def _make(self, lease: Lease, failed: FailureCallback) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
@@ -83,11 +83,13 @@ class Press(LeasedRunner):
             manuscript = replace(manuscript, styles=[style])  # All documents must use the same version.
             name = file_name(manuscript.level, form, annual=bool(manuscript.annual))
             facts = {"name": name, "sha256": hashlib.sha256(body).hexdigest()}
-            documents.append(Paper(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
+            documents.append(GeneratedDocument(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
             if len(documents) < len(Format):
                 self._renew(lease, made=len(documents))
         ready = {"state": PrintState.READY, "made": len(documents), "version": manuscript.styles[0].version}
         self._finish(lease, lambda uow: uow.session.add_all(documents), **ready)
 
-    def _render(self, _file_id: int, manuscript: Manuscript, form: Format, failed: Failed, /) -> tuple[bytes, Style]:
+    def _render(
+        self, _file_id: int, manuscript: Manuscript, form: Format, failed: FailureCallback, /
+    ) -> tuple[bytes, DocumentStyle]:
         return manuscript.print(form, failed)

@@ -7,31 +7,31 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.bodies import Outcome
-from workflows.organization.positions.corrections import called
-from workflows.organization.positions.signature_blocks import posts_of
+from workflows.organization.bodies import DecisionOutcome
+from workflows.organization.positions.corrections import name_histories
+from workflows.organization.positions.signature_blocks import signature_block_lines
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.models import Decision, Document, Edition
-from workflows.plans.seals.statement import Statement
+from workflows.plans.seals.statement import SealStatement
 
 
 def online_signature(session: Session, edition: Edition) -> Decision | None:
     """Return an edition's signature, unless it was given on paper, skipped or recalled."""
     signature = signature_on(session, session.get_one(Document, edition.document_id), edition.number)
-    is_online = signature is not None and signature.outcome == Outcome.SIGN and signature.paper_id is None
+    is_online = signature is not None and signature.outcome == DecisionOutcome.SIGN and signature.paper_id is None
     return signature if is_online else None
 
 
 def statement_of(
     session: Session, document: Document, edition: Edition | None, actor: Actor, at: dt.datetime
-) -> Statement:
+) -> SealStatement:
     """Return what the seal certifies, with the name and the post that the signer had at the time."""
-    person = called(session, [actor.id]).get(actor.id)
-    return Statement(
+    person = name_histories(session, [actor.id]).get(actor.id)
+    return SealStatement(
         unit=document.unit,
         title=document.title,
         signer=person.at(at) if person else "",
-        capacity=" ".join(posts_of(session, actor.capacity, at)),
+        capacity=" ".join(signature_block_lines(session, actor.capacity, at)),
         signed_at=at,
         edition=edition.number if edition else None,
         edition_hash=edition.hash if edition else "",

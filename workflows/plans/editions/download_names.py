@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.models import Edition
 from workflows.plans.states import EditionState
 
-_MARK: Final = re.compile(r" \((ร่าง)?ฉบับที่ \d+\)(?=\.\w+$)")
+_EDITION_LABEL: Final = re.compile(r" \((ร่าง)?ฉบับที่ \d+\)(?=\.\w+$)")
 
 
 def with_edition(session: Session, name: str, edition_id: int | None) -> str:
@@ -26,4 +26,4 @@ def with_edition(session: Session, name: str, edition_id: int | None) -> str:
 
 def without_edition(name: str) -> str:
     """Remove the label that `with_edition` added to a file name."""
-    return _MARK.sub("", name)
+    return _EDITION_LABEL.sub("", name)

@@ -25,7 +25,7 @@ class NamedTwice(DomainError):
         self.names = tuple(names)
 
 
-def named_twice(session: Session, edition: Edition) -> list[str]:
+def duplicate_file_names(session: Session, edition: Edition) -> list[str]:
     """Return the names that several files of the same role share in a draft. Sealed editions are not checked."""
     if edition.state != EditionState.DRAFT:
         return []
@@ -33,7 +33,7 @@ def named_twice(session: Session, edition: Edition) -> list[str]:
     return [name for (_role, name), count in counts.items() if count > 1]
 
 
-def rival_books(files: Iterable[PlanFile]) -> tuple[str, ...]:
+def multiple_book_names(files: Iterable[PlanFile]) -> tuple[str, ...]:
     """Return the names of an edition's plan books if it has several, such as volumes or a forgotten old copy.
 
     A PDF and its source file with the same name count as one book.

@@ -9,13 +9,13 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import SIGNERS, Body, Outcome
-from workflows.plans.models import STANDS, Decision, Document, Edition
+from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition
 from workflows.plans.records import DECISIONS, standing_decisions
 from workflows.plans.states import NATIONAL, DocumentState
 
 
-class Verdict(StrEnum):
+class EditionVerdict(StrEnum):
     """The status of an edition after its latest decision. The first three values are also edition states."""
 
     DRAFT = "draft"
@@ -26,28 +26,28 @@ class Verdict(StrEnum):
     REJECTED = "rejected"
 
 
-_BY_OUTCOME: Final = {
-    Outcome.SIGN: Verdict.SIGNED,
-    Outcome.RETURN: Verdict.RETURNED,
-    Outcome.REJECT: Verdict.REJECTED,
-    Outcome.DEFER: Verdict.SUBMITTED,
-    Outcome.SKIPPED: Verdict.SUBMITTED,
-    Outcome.RECALLED: Verdict.SUBMITTED,
-    Outcome.OBJECT: Verdict.SUBMITTED,
-    Outcome.END: Verdict.REJECTED,
+_VERDICT_BY_OUTCOME: Final = {
+    DecisionOutcome.SIGN: EditionVerdict.SIGNED,
+    DecisionOutcome.RETURN: EditionVerdict.RETURNED,
+    DecisionOutcome.REJECT: EditionVerdict.REJECTED,
+    DecisionOutcome.DEFER: EditionVerdict.SUBMITTED,
+    DecisionOutcome.SKIPPED: EditionVerdict.SUBMITTED,
+    DecisionOutcome.RECALLED: EditionVerdict.SUBMITTED,
+    DecisionOutcome.OBJECT: EditionVerdict.SUBMITTED,
+    DecisionOutcome.END: EditionVerdict.REJECTED,
 }
 
 
-def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, Verdict]:
+def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, EditionVerdict]:
     """Return the status of each of these editions of a plan, by edition number."""
-    verdicts = {edition.number: Verdict(edition.state) for edition in editions}
+    verdicts = {edition.number: EditionVerdict(edition.state) for edition in editions}
     for decision in DECISIONS.of(session, document.id):
         number = decision.edition_number
         body = decision.body
         outcome = decision.outcome
-        passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # not a resolution
+        passed_screening = body == DecisionBody.CENTRAL_TEAM and outcome not in _VERDICT_BY_OUTCOME  # not a resolution
         if number is not None and number in verdicts and not passed_screening:
-            verdicts[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
+            verdicts[number] = _VERDICT_BY_OUTCOME.get(DecisionOutcome(outcome), EditionVerdict.DECIDED)
     return verdicts
 
 
@@ -55,7 +55,7 @@ def signature_on(session: Session, document: Document, edition: int | None) -> D
     """Return the signer's latest decision on an edition, if it is a signature or a skipped signature."""
     query = select(Decision).where(Decision.document_id == document.id, Decision.edition_number == edition)
     last = session.scalar(query.where(Decision.body.in_(SIGNERS)).order_by(Decision.id.desc()).limit(1))
-    return last if last is not None and last.outcome in {Outcome.SIGN, Outcome.SKIPPED} else None
+    return last if last is not None and last.outcome in {DecisionOutcome.SIGN, DecisionOutcome.SKIPPED} else None
 
 
 def unanswered_returns(session: Session, document: Document, edition: int) -> list[Decision]:
@@ -66,12 +66,12 @@ def unanswered_returns(session: Session, document: Document, edition: int) -> li
         if 0 < (decision.edition_number or 0) < edition
     )
     latest_decisions = {decision.body: decision for decision in earlier_decisions}.values()
-    returns = (decision for decision in latest_decisions if decision.outcome == Outcome.RETURN)
+    returns = (decision for decision in latest_decisions if decision.outcome == DecisionOutcome.RETURN)
     return sorted(returns, key=lambda decision: decision.id, reverse=True)
 
 
 def last_outcomes(
-    session: Session, documents: Iterable[Document], *, besides: Iterable[Outcome] = ()
+    session: Session, documents: Iterable[Document], *, besides: Iterable[DecisionOutcome] = ()
 ) -> dict[int | None, str]:
     """Return the outcome of the latest national decision on each submitted or returned plan, by plan ID."""
     document_ids = [
@@ -82,8 +82,8 @@ def last_outcomes(
     conditions = (
         Decision.document_id.in_(document_ids),
         Decision.body.in_(NATIONAL),
-        Decision.outcome.not_in((Outcome.RECALLED, *besides)),
-        STANDS,
+        Decision.outcome.not_in((DecisionOutcome.RECALLED, *besides)),
+        IS_CURRENT_DECISION,
     )
     latest_ids = select(func.max(Decision.id)).where(*conditions).group_by(Decision.document_id)
     query = select(Decision.document_id, Decision.outcome).where(Decision.id.in_(latest_ids))
@@ -93,4 +93,4 @@ def last_outcomes(
 def last_rejection(session: Session, document: Document) -> Decision | None:
     """Return the latest decision that rejected a plan."""
     decisions = reversed(DECISIONS.of(session, document.id))
-    return next((decision for decision in decisions if decision.outcome == Outcome.REJECT), None)
+    return next((decision for decision in decisions if decision.outcome == DecisionOutcome.REJECT), None)

@@ -20,7 +20,7 @@ from workflows.plans.editions.generated_files import ensure_uploaded
 from workflows.plans.editions.lifecycle import ensure_draft, files_changed
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.models import Decision, Document, Edition, PlanFile, ReturnFile, Sending, Step
+from workflows.plans.models import Decision, Document, Edition, PlanFile, PlanStep, ReturnFile, Sending
 from workflows.plans.states import FileRole, StepState
 
 
@@ -54,10 +54,10 @@ def add_file(
     edition_id = edition.id if edition is not None else None
     cleaned_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
     same_name_files = [
-        existing for existing in namesakes(session, document, edition_id, cleaned_name) if existing.role == role
+        existing for existing in files_named(session, document, edition_id, cleaned_name) if existing.role == role
     ]
     sealed_files = [
-        existing for existing in same_name_files if edition is None and went_with_an_edition(session, existing)
+        existing for existing in same_name_files if edition is None and was_submitted_with_plan(session, existing)
     ]
     identical_files = (
         existing
@@ -79,7 +79,7 @@ def add_file(
         media_type=stored.media_type,
         size=stored.size,
         sha256=stored.sha256,
-        uploaded_at=now if edition is not None else _after_sealing(session, document, now),
+        uploaded_at=now if edition is not None else _upload_time(session, document, now),
         uploaded_by=actor.id,
         capacity=actor.capacity,
         supersedes=supersedes or (sealed_files[-1].id if sealed_files else None),
@@ -91,7 +91,7 @@ def add_file(
     return file
 
 
-def namesakes(session: Session, document: Document, edition_id: int | None, name: str) -> list[PlanFile]:
+def files_named(session: Session, document: Document, edition_id: int | None, name: str) -> list[PlanFile]:
     """Return the files with this name, ignoring case, in an edition or in the plan as a whole."""
     query = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id == edition_id)
     return [file for file in session.scalars(query.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
@@ -123,7 +123,7 @@ def with_successors(files: Sequence[PlanFile]) -> list[tuple[PlanFile, tuple[Upl
     return sorted(pairs, key=lambda pair: bool(pair[1]))
 
 
-def _after_sealing(session: Session, document: Document, now: dt.datetime) -> dt.datetime:
+def _upload_time(session: Session, document: Document, now: dt.datetime) -> dt.datetime:
     """Return the upload time to record for a file of the plan as a whole.
 
     An upload may have begun before a signature or decision and then waited for its lock. Its time is moved past that
@@ -146,7 +146,7 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
     edition = session.get(Edition, file.edition_id) if file.edition_id is not None else None
     if edition is not None:
         ensure_draft(session, edition)
-    elif went_with_an_edition(session, file):
+    elif was_submitted_with_plan(session, file):
         raise EditionFrozen("Expected a file that was not sent on yet, but the plan went to a body with it.")
     session.delete(file)
     session.flush()
@@ -154,7 +154,7 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
         files_changed(session, edition, now=now)
 
 
-def went_with_an_edition(session: Session, file: PlanFile) -> bool:
+def was_submitted_with_plan(session: Session, file: PlanFile) -> bool:
     """Return whether a file of the plan as a whole already existed when the plan was submitted or decided on."""
     until = sealed_until(session, session.get_one(Document, file.document_id, with_for_update=True))
     return until is not None and file.uploaded_at <= until
@@ -169,8 +169,8 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
         select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id),
         select(func.max(Sending.at)).where(Sending.document_id == document.id),
         select(func.max(Decision.at)).where(Decision.document_id == document.id, Decision.edition_number.is_not(None)),
-        select(func.max(Step.done_at)).where(
-            Step.document_id == document.id, Step.element_id == INVITING, Step.state == StepState.DONE
+        select(func.max(PlanStep.done_at)).where(
+            PlanStep.document_id == document.id, PlanStep.element_id == INVITING, PlanStep.state == StepState.DONE
         ),
     )
     moments: Sequence[dt.datetime | None] = session.execute(
@@ -179,7 +179,7 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
     return max(filter(None, (*moments, document.submitted_at)), default=None)
 
 
-def ensure_room(session: Session, document: Document, *, coming: int, quota: int) -> None:
+def ensure_within_quota(session: Session, document: Document, *, coming: int, quota: int) -> None:
     """Check that new files fit in a plan's quota. Other uploads to the plan wait until the transaction ends.
 
     Args:
@@ -202,7 +202,7 @@ def ensure_room(session: Session, document: Document, *, coming: int, quota: int
         )
 
 
-def unused_of(session: Session, hashes: Sequence[str]) -> frozenset[str]:
+def unreferenced_hashes(session: Session, hashes: Sequence[str]) -> frozenset[str]:
     """Return the hashes that no file of a plan, a data return or an approval request refers to."""
     queries = (select(model.sha256).where(model.sha256.in_(hashes)) for model in (PlanFile, ReturnFile, ApprovalFile))
     return frozenset(hashes).difference(*map(session.scalars, queries))

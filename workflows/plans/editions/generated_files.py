@@ -40,7 +40,7 @@ def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime
             refreshers[file.role](session, file, now)
 
 
-def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
+def generated_file_errors(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
     """Yield the errors that prevent the generated files among `files` from passing a step."""
     examiners = FILE_EXAMINERS.find() or {}
     for file in files:
@@ -48,7 +48,7 @@ def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep
             yield from examiners[file.role](session, file, step)
 
 
-def write_out(session: Session, files: Iterable[PlanFile]) -> None:
+def write_generated_files(session: Session, files: Iterable[PlanFile]) -> None:
     """Store the bytes of the generated files among a draft's files."""
     for file in files:
         if file.role in WRITTEN:

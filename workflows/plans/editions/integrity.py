@@ -7,10 +7,10 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.lifecycle import files_of, find_edition, get_document, has_content
 from workflows.plans.editions.required_files import SendingStep
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Document
 from workflows.plans.states import CONSENTING
 
@@ -21,15 +21,15 @@ _NO_STEP: Final = SendingStep("", "")
 def ensure_intact(session: Session, document: Document, number: int | None) -> None:
     """Raise the content package's error if an edition's content no longer matches its seal."""
     edition = find_edition(session, document, number) if number and has_content(session, document.plan_key) else None
-    for error in objections_to(session, files_of(session, edition) if edition else (), _NO_STEP):
+    for error in generated_file_errors(session, files_of(session, edition) if edition else (), _NO_STEP):
         raise error
 
 
-def ensure_arrival_intact(session: Session, task: Task, outcome: str | None) -> None:
+def ensure_screened_edition_intact(session: Session, task: Task, outcome: str | None) -> None:
     """Check the seal of an edition that a screening task is about to approve.
 
     This needs the open task, because its completion event does not name the plan.
     """
     if outcome in CONSENTING and "arrival" in task.variables:
-        for key, number in editions_before(session, task).items():
+        for key, number in editions_for_task(session, task).items():
             ensure_intact(session, get_document(session, key), number)

@@ -13,22 +13,22 @@ from sqlalchemy.orm import Session
 from engine import Actor, Prepared
 from workflows.core.database.read_cache import is_reading, once_per_key, once_per_reading
 from workflows.core.form_values import day, mapping, text
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.structure.installation_scope import adopt
-from workflows.plans.editions.generated_files import write_out
-from workflows.plans.editions.printed_documents import order_papers
+from workflows.plans.editions.generated_files import write_generated_files
+from workflows.plans.editions.printed_documents import queue_generated_documents
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
 
 _HAS_CONTENT: Final = (
     select(PlanFile.id).where(PlanFile.document_id == Document.id, PlanFile.role == str(FileRole.CONTENT)).exists()
 )
-_OF_KEY: Final = Prepared(
+_PLAN_BY_KEY: Final = Prepared(
     select(Document.id, _HAS_CONTENT.label("content")).where(Document.plan_key == bindparam("key"))
 )
-_LAST: Final = Prepared(
+_LAST_EDITION: Final = Prepared(
     select(Edition.number, Edition.state)
     .where(Edition.document_id == bindparam("plan"))
     .order_by(Edition.number.desc())
@@ -51,7 +51,7 @@ def find_document(session: Session, plan_key: str) -> Document | None:
     if is_reading(session):
         return find_documents(session, [plan_key]).get(plan_key)
     session.flush()
-    row = _OF_KEY.row(session.connection(), {"key": plan_key})
+    row = _PLAN_BY_KEY.row(session.connection(), {"key": plan_key})
     session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if row is None else bool(row["content"])
     return None if row is None else session.get(Document, row["id"])
 
@@ -95,7 +95,7 @@ def get_document(session: Session, plan_key: str) -> Document:
     return document
 
 
-def ensure_at_work(document: Document) -> None:
+def ensure_plan_in_progress(document: Document) -> None:
     """Check that a plan can still be changed.
 
     Raises:
@@ -117,7 +117,7 @@ def drafts_for(groups: Collection[str], level: str, unit: str) -> bool:
 
 
 def _drafters(level: str, unit: str) -> str:
-    return f"province_strategy@{unit}" if level == Level.PROVINCE else f"cluster_office@{unit}"
+    return f"province_strategy@{unit}" if level == PlanLevel.PROVINCE else f"cluster_office@{unit}"
 
 
 def open_document(session: Session, document: Document, *, instance_id: str, now: dt.datetime) -> None:
@@ -129,14 +129,14 @@ def open_document(session: Session, document: Document, *, instance_id: str, now
     session.flush()
 
 
-def signer_of(document: Document) -> Body:
+def signer_of(document: Document) -> DecisionBody:
     """Return who signs the submission of a plan."""
-    return Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD
+    return DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD
 
 
-def committee_of(document: Document) -> Body:
+def committee_of(document: Document) -> DecisionBody:
     """Return the committee that resolves on a plan."""
-    return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
+    return DecisionBody.PROVINCE_COMMITTEE if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_COMMITTEE
 
 
 def find_edition(session: Session, document: Document, number: int) -> Edition | None:
@@ -154,7 +154,7 @@ def last_edition(session: Session, document: Document) -> Edition | None:
 def last_number(session: Session, document: Document) -> tuple[int, bool]:
     """Return the number of the latest edition (0 if there is none) and whether it is a draft."""
     session.flush()
-    last = _LAST.row(session.connection(), {"plan": document.id})
+    last = _LAST_EDITION.row(session.connection(), {"plan": document.id})
     return (0, False) if last is None else (last["number"], last["state"] == EditionState.DRAFT)
 
 
@@ -207,7 +207,7 @@ def ensure_draft(session: Session, edition: Edition) -> None:
     Raises:
         EditionFrozen: The edition has been submitted or decided on.
     """
-    hold(session, edition)
+    lock_edition(session, edition)
     if edition.state != EditionState.DRAFT:
         raise EditionFrozen(
             f"Expected a draft, but edition {edition.number} is {edition.state}; make a new one.",
@@ -216,7 +216,7 @@ def ensure_draft(session: Session, edition: Edition) -> None:
         )
 
 
-def hold(session: Session, edition: Edition) -> None:
+def lock_edition(session: Session, edition: Edition) -> None:
     """Lock an edition until the transaction ends, so that nobody adds a file between hashing and deciding."""
     session.refresh(edition, with_for_update=True)
 
@@ -225,14 +225,14 @@ def seal(
     session: Session, edition: Edition, state: EditionState, *, now: dt.datetime, with_papers: bool = True
 ) -> None:
     """Seal an edition that is submitted or decided on. Its files, their order and its hash are then fixed."""
-    hold(session, edition)
+    lock_edition(session, edition)
     if edition.state in (EditionState.DECIDED, state):
         return
     if edition.state == EditionState.DRAFT:
         files = files_of(session, edition)
-        write_out(session, files)
+        write_generated_files(session, files)
         if with_papers:
-            order_papers(session, files, now)
+            queue_generated_documents(session, files, now)
         edition.hash = hash_of(files)
         edition.sealed_at = now
     edition.state = state

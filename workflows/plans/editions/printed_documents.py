@@ -13,7 +13,7 @@ from workflows.core.hooks import Hook
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import FileRole
 
-StandIns = Mapping[int, Collection[FileRole]]
+SubstitutedRoles = Mapping[int, Collection[FileRole]]
 """By the ID of a content file, the file roles that its generated documents fill, so that no upload is needed."""
 
 
@@ -32,7 +32,7 @@ class Printer(Protocol):
         """Return the finished documents, each with its hash."""
         ...
 
-    def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
+    def fulfilled_file_roles(self, session: Session, files: Sequence[PlanFile]) -> SubstitutedRoles:
         """Return the roles that each file fills in its edition, such as the plan book and the forms."""
         ...
 
@@ -41,9 +41,9 @@ CONTENT_PRINTER: Final = Hook[Printer]("content printer")
 SIGNATURE_LISTENER: Final = Hook[Callable[[Session, Edition, dt.datetime], None]]("signature listener")
 
 
-def order_papers(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
+def queue_generated_documents(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
     """Queue the generated documents of an edition with these files. An edition without content has none."""
-    for file in _printed(files):
+    for file in _printable_files(files):
         CONTENT_PRINTER.get().order(session, file, now)
 
 
@@ -55,36 +55,36 @@ def print_signed(session: Session, edition: Edition, now: dt.datetime) -> None:
 
 def ensure_printed(session: Session, files: Iterable[PlanFile]) -> None:
     """Reject a decision on an edition whose documents are still being generated."""
-    for file in _printed(files):
+    for file in _printable_files(files):
         CONTENT_PRINTER.get().ensure_ready(session, file)
 
 
-def printed_from(session: Session, files: Iterable[PlanFile]) -> list[Mapping[str, object]]:
+def list_generated_documents(session: Session, files: Iterable[PlanFile]) -> list[Mapping[str, object]]:
     """Return the generated documents of an edition as they are recorded in the audit log."""
     return [
         generated_document
-        for file in _printed(files)
+        for file in _printable_files(files)
         for generated_document in CONTENT_PRINTER.get().listed(session, file)
     ]
 
 
-def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
+def find_substituted_roles(session: Session, files: Iterable[PlanFile]) -> SubstitutedRoles:
     """Return the additional roles that content files fill. The files may belong to different editions."""
-    return {file.id: roles for file, roles in _stand_ins(session, _printed(files)).items()}
+    return {file.id: roles for file, roles in _load_substituted_roles(session, _printable_files(files)).items()}
 
 
 @once_per_key
-def _stand_ins(session: Session, files: Collection[PlanFile]) -> dict[PlanFile, Collection[FileRole]]:
-    roles = CONTENT_PRINTER.get().stand_for(session, list(files))
+def _load_substituted_roles(session: Session, files: Collection[PlanFile]) -> dict[PlanFile, Collection[FileRole]]:
+    roles = CONTENT_PRINTER.get().fulfilled_file_roles(session, list(files))
     return {file: roles[file.id] for file in files if file.id in roles}
 
 
-def roles_among(files: Iterable[PlanFile], substituted_roles: StandIns) -> set[str]:
+def roles_among(files: Iterable[PlanFile], substituted_roles: SubstitutedRoles) -> set[str]:
     """Return the roles that the files have, and those that their generated documents fill."""
     return {role for file in files for role in (file.role, *substituted_roles.get(file.id, ()))}
 
 
-def _printed(files: Iterable[PlanFile]) -> list[PlanFile]:
+def _printable_files(files: Iterable[PlanFile]) -> list[PlanFile]:
     """Return the content files, or nothing if no printer is registered."""
     if CONTENT_PRINTER.find() is None:
         return []

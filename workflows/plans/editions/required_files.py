@@ -15,13 +15,13 @@ from engine import Actor, Prepared
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.assignees import ACTION_PLAN
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.printed_documents import roles_among, stand_ins
-from workflows.plans.models import Document, Edition, EnclosureRule
+from workflows.plans.editions.printed_documents import find_substituted_roles, roles_among
+from workflows.plans.models import Document, Edition, RequiredFileRule
 from workflows.plans.records import FILES
-from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
+from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, PlanLevel
 
 
 class Demand(StrEnum):
@@ -76,17 +76,17 @@ STEPS: Final = (
 SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step not in {MEETING, RESOLVING})
 """The steps in which the planners always submit an edition."""
 
-_BOOK: Final = {FileRole.PLAN: Demand.REQUIRED}
-_SUBMITTED: Final = {FileRole.FORMS: Demand.REASON, FileRole.MINUTES: Demand.REASON}
-_SHIPPED: Final[Mapping[SendingStep, Mapping[FileRole, Demand]]] = {
-    **dict.fromkeys((*SENDING_STEPS, MEETING), _BOOK),
-    SendingStep("provincial-plan", SIGNING): {**_SUBMITTED, FileRole.SURVEY: Demand.REASON},
-    SendingStep("cluster-plan", SIGNING): _SUBMITTED,  # a cluster conducts no survey
+_BOOK_DEMANDS: Final = {FileRole.PLAN: Demand.REQUIRED}
+_SUBMISSION_DEMANDS: Final = {FileRole.FORMS: Demand.REASON, FileRole.MINUTES: Demand.REASON}
+_DEFAULT_DEMANDS: Final[Mapping[SendingStep, Mapping[FileRole, Demand]]] = {
+    **dict.fromkeys((*SENDING_STEPS, MEETING), _BOOK_DEMANDS),
+    SendingStep("provincial-plan", SIGNING): {**_SUBMISSION_DEMANDS, FileRole.SURVEY: Demand.REASON},
+    SendingStep("cluster-plan", SIGNING): _SUBMISSION_DEMANDS,  # a cluster conducts no survey
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class FileRequirement:
     """The current requirement for one kind of file at a step, and who last changed it, if anyone."""
 
     demand: Demand
@@ -115,30 +115,31 @@ class EnclosuresMissing(DomainError):
         self.level = level
 
 
-_LATEST: Final = select(func.max(EnclosureRule.id)).group_by(
-    EnclosureRule.process_id, EnclosureRule.element_id, EnclosureRule.role
+_LATEST_RULE_IDS: Final = select(func.max(RequiredFileRule.id)).group_by(
+    RequiredFileRule.process_id, RequiredFileRule.element_id, RequiredFileRule.role
 )
-_CHANGED: Final = Prepared(select(EnclosureRule.__table__).where(EnclosureRule.id.in_(_LATEST)))
+_CHANGED_RULES: Final = Prepared(select(RequiredFileRule.__table__).where(RequiredFileRule.id.in_(_LATEST_RULE_IDS)))
 
 
 @once_per_reading
-def _changed_rules(session: Session) -> dict[tuple[str, str, str], Rule]:
+def _changed_rules(session: Session) -> dict[tuple[str, str, str], FileRequirement]:
     """Return the rules that administrators have set, by process, element and file role."""
     session.flush()
     return {
-        (row["process_id"], row["element_id"], row["role"]): Rule(
+        (row["process_id"], row["element_id"], row["role"]): FileRequirement(
             Demand(row["demand"]), row["actor"], row["at"], row["request_id"]
         )
-        for row in _CHANGED.rows(session.connection(), {})
+        for row in _CHANGED_RULES.rows(session.connection(), {})
     }
 
 
-def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
+def rules_of(session: Session, step: SendingStep) -> dict[FileRole, FileRequirement]:
     """Return the rules of a step, by file role."""
     changed_rules = _changed_rules(session)
-    defaults = _SHIPPED.get(step, {})
+    defaults = _DEFAULT_DEMANDS.get(step, {})
     return {
-        role: changed_rules.get((step.process_id, step.element_id, role)) or Rule(defaults.get(role, Demand.FREE))
+        role: changed_rules.get((step.process_id, step.element_id, role))
+        or FileRequirement(defaults.get(role, Demand.FREE))
         for role in UPLOADED
     }
 
@@ -147,7 +148,7 @@ def signing_of(document: Document) -> SendingStep:
     """Return the step at which a plan is signed and submitted."""
     if document.is_action_plan:
         return SendingStep(ACTION_PLAN, SIGNING)
-    return SendingStep("cluster-plan" if document.level == Level.CLUSTER else "provincial-plan", SIGNING)
+    return SendingStep("cluster-plan" if document.level == PlanLevel.CLUSTER else "provincial-plan", SIGNING)
 
 
 def change_rule(
@@ -165,14 +166,14 @@ def change_rule(
     Raises:
         RuleChanged: Someone else has changed the rule from `seen` to a value other than `demand`.
     """
-    take_turns(session)
-    guard(session, actor, "enclosures")
+    lock_administration(session)
+    enforce_two_person_rule(session, actor, "enclosures")
     current = rules_of(session, step)[role].demand
     if current is demand:
         return False
     if seen not in {None, current}:
         raise RuleChanged(f"Expected {role} to be {seen} at {step.element_id}, but it is {current}.", role=str(role))
-    row = EnclosureRule(
+    row = RequiredFileRule(
         process_id=step.process_id,
         element_id=step.element_id,
         role=role,
@@ -198,7 +199,7 @@ def missing_at(
         return {}
     edition_ids = {None, edition.id if edition else None}
     files = [file for file in FILES.of(session, document.id) if file.edition_id in edition_ids]
-    present_roles = roles_among(files, stand_ins(session, files))
+    present_roles = roles_among(files, find_substituted_roles(session, files))
     absent_roles = [role for role in demands if role not in present_roles]
     minutes = generated_minutes(session, document.id)
     return {

@@ -7,13 +7,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import files_of, last_edition
-from workflows.plans.models import STANDS, Decision, Document, Step
+from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, PlanStep
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.states import NATIONAL, DocumentState, EditionState, StepState
 
-_WITH_THE_NATION: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
+_IN_NATIONAL_REVIEW: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
 
 
 def is_answering(session: Session, document: Document) -> bool:
@@ -21,14 +21,14 @@ def is_answering(session: Session, document: Document) -> bool:
 
     In that case no new edition is expected.
     """
-    if document.state not in _WITH_THE_NATION:
+    if document.state not in _IN_NATIONAL_REVIEW:
         return False
-    decisions = select(Decision).where(Decision.document_id == document.id, STANDS)
+    decisions = select(Decision).where(Decision.document_id == document.id, IS_CURRENT_DECISION)
     last = session.scalar(decisions.order_by(Decision.id.desc()).limit(1))
-    if last is None or last.body not in NATIONAL or last.outcome not in {Outcome.DEFER, Outcome.REJECT}:
+    if last is None or last.body not in NATIONAL or last.outcome not in {DecisionOutcome.DEFER, DecisionOutcome.REJECT}:
         return False
-    open_answer_steps = select(Step.id).where(Step.document_id == document.id, Step.state == StepState.OPEN)
-    open_answer_steps = open_answer_steps.where(Step.element_id.in_((ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)))
+    open_answer_steps = select(PlanStep.id).where(PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN)
+    open_answer_steps = open_answer_steps.where(PlanStep.element_id.in_((ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)))
     return document.state == DocumentState.SUBMITTED or session.scalar(open_answer_steps.limit(1)) is not None
 
 

@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import files_of
-from workflows.plans.editions.printed_documents import StandIns, roles_among, stand_ins
+from workflows.plans.editions.printed_documents import SubstitutedRoles, find_substituted_roles, roles_among
 from workflows.plans.editions.required_files import Demand, rules_of, signing_of
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.records import FILES
-from workflows.plans.states import NAMING_PEOPLE, FileRole, Level
+from workflows.plans.states import NAMING_PEOPLE, FileRole, PlanLevel
 
-_NAMES = {
+_ROLE_NAMES = {
     FileRole.PLAN: "เล่มแผน",
     FileRole.FORMS: "แบบ จ.1 และแบบ จ.1-1",
     FileRole.MINUTES: "รายงานการประชุม",
@@ -24,14 +24,14 @@ _NAMES = {
     FileRole.OPINIONS: "แบบแสดงความคิดเห็นรายบุคคล",
     FileRole.ATTACHMENT: "เอกสารประกอบ",
 }
-_OF_A_CLUSTER = _NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
+_CLUSTER_ROLE_NAMES = _ROLE_NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
-ALSO_OF_THE_PLAN = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
+PLAN_LEVEL_ROLES = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
 """The roles of package files that may be attached to the plan as a whole instead of to one edition."""
 
 
 @dataclass(frozen=True, slots=True)
-class Package:
+class SubmissionPackage:
     """The files of a submission, and the names of the required documents that are missing."""
 
     files: tuple[PlanFile, ...]
@@ -39,39 +39,41 @@ class Package:
     has_plan: bool
 
 
-def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
+def plan_level_files(session: Session, document: Document) -> Sequence[PlanFile]:
     """Return the files of the plan as a whole in the order in which they were added."""
     return [file for file in FILES.of(session, document.id) if file.edition_id is None]
 
 
-def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ...]:
+def required_package_roles(session: Session, document: Document) -> tuple[FileRole, ...]:
     """Return the role of the plan book, and the file roles that the signing step requires."""
     rules = rules_of(session, signing_of(document))
     return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
 
 
-def names_in(document: Document) -> Mapping[FileRole, str]:
+def package_role_names(document: Document) -> Mapping[FileRole, str]:
     """Return the Thai name of each file role in a plan's package, as letters and processes use it."""
     if document.is_action_plan:
-        return _NAMES | {FileRole.PLAN: "เล่มแผนปฏิบัติราชการประจำปี", FileRole.FORMS: "บัญชีลำดับความสำคัญของโครงการ"}
-    return _OF_A_CLUSTER if document.level == Level.CLUSTER else _NAMES
+        return _ROLE_NAMES | {FileRole.PLAN: "เล่มแผนปฏิบัติราชการประจำปี", FileRole.FORMS: "บัญชีลำดับความสำคัญของโครงการ"}
+    return _CLUSTER_ROLE_NAMES if document.level == PlanLevel.CLUSTER else _ROLE_NAMES
 
 
-def missing_of(
-    required_roles: Iterable[FileRole], files: Iterable[PlanFile], substituted_roles: StandIns
+def find_missing_roles(
+    required_roles: Iterable[FileRole], files: Iterable[PlanFile], substituted_roles: SubstitutedRoles
 ) -> tuple[FileRole, ...]:
     """Return the required roles that neither the files nor their generated documents fill."""
     present_roles = roles_among(files, substituted_roles)
     return tuple(role for role in required_roles if role not in present_roles)
 
 
-def package_of(session: Session, document: Document, edition: Edition) -> Package:
+def package_of(session: Session, document: Document, edition: Edition) -> SubmissionPackage:
     """Return the submission package of an edition, with the names of any missing documents."""
     edition_files = files_of(session, edition)
-    plan_files = kept_with(session, document)
-    files = (*edition_files, *(file for file in plan_files if file.role in ALSO_OF_THE_PLAN))
-    substituted_roles = stand_ins(session, edition_files)
-    missing = missing_of(asked_in_package(session, document), (*edition_files, *plan_files), substituted_roles)
+    plan_files = plan_level_files(session, document)
+    files = (*edition_files, *(file for file in plan_files if file.role in PLAN_LEVEL_ROLES))
+    substituted_roles = find_substituted_roles(session, edition_files)
+    missing = find_missing_roles(
+        required_package_roles(session, document), (*edition_files, *plan_files), substituted_roles
+    )
     missing = generated_minutes(session, document.id).still_missing(missing, document.id, edition.number)
-    names = tuple(names_in(document)[role] for role in missing)
-    return Package(files, names, FileRole.PLAN in roles_among(edition_files, substituted_roles))
+    names = tuple(package_role_names(document)[role] for role in missing)
+    return SubmissionPackage(files, names, FileRole.PLAN in roles_among(edition_files, substituted_roles))

@@ -17,10 +17,10 @@ from workflows.plans.editions.required_files import RESOLVING
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.records import EDITIONS, SENDINGS
 
-_MOST_PLANS: Final = 200  # per meeting; more than all provinces and clusters together
+_MAX_PLANS: Final = 200  # per meeting; more than all provinces and clusters together
 
 
-def editions_before(session: Session, task: Task) -> dict[str, int]:
+def editions_for_task(session: Session, task: Task) -> dict[str, int]:
     """Return the edition that a task decides or decided on, by plan key. The planners' own tasks have none."""
     document = find_document(session, task.business_key) if task.business_key else None
     if document is not None and drafters_of(document) in task.candidate_groups:
@@ -31,16 +31,16 @@ def editions_before(session: Session, task: Task) -> dict[str, int]:
     if document is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
         editions = {document.plan_key: last_number(session, document)[0] or None}
     elif task.ended_at is None:
-        editions = _named(task, document)
+        editions = _editions_in_variables(task, document)
     elif document is None:
-        editions = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
+        editions = _editions_in_decisions(session, task.id, task.business_key, task.ended_at, task.completed_by)
     else:
-        decided_editions = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
-        editions = decided_editions or {document.plan_key: sent_until(session, document, task.ended_at)}
+        decided_editions = _editions_in_decisions(session, task.id, task.business_key, task.ended_at, task.completed_by)
+        editions = decided_editions or {document.plan_key: last_submitted_edition_at(session, document, task.ended_at)}
     return {key: edition for key, edition in editions.items() if key and edition is not None}
 
 
-def _named(task: Task, document: Document | None) -> Mapping[str, int | None]:
+def _editions_in_variables(task: Task, document: Document | None) -> Mapping[str, int | None]:
     """Return the editions that an open task's variables name.
 
     These are the edition of the task's own plan, the edition submitted for screening, or all editions on a national
@@ -55,7 +55,7 @@ def _named(task: Task, document: Document | None) -> Mapping[str, int | None]:
 
 
 @once_per_reading
-def _decided(
+def _editions_in_decisions(
     session: Session, task_id: str, key: str | None, ended_at: dt.datetime, person: str | None
 ) -> Mapping[str, int | None]:
     """Return the editions on which an ended task decided. An ended task no longer has variables.
@@ -70,12 +70,12 @@ def _decided(
         .where((Document.plan_key == key) | Document.cycle_id.in_(cycle_ids))
         .where((Decision.task_id == task_id) | (Decision.task_id.is_(None) & same_time_and_person))
         .order_by(Decision.id)
-        .limit(_MOST_PLANS)
+        .limit(_MAX_PLANS)
     )
     return {row.plan_key: row.edition_number for row in decision_rows}
 
 
-def sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
+def last_submitted_edition_at(session: Session, document: Document, moment: dt.datetime) -> int | None:
     """Return the number of the last edition that had been submitted by a given time."""
     if document.is_action_plan:
         sealed = (

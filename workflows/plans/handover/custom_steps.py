@@ -6,30 +6,32 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
-from workflows.plans.models import Document, Step
+from workflows.plans.models import Document, PlanStep
 from workflows.plans.records import STEPS
 from workflows.plans.states import StepState
 from workflows.processes.definitions import stages
 
-_WRITING: Final = frozenset(SENDING_STEPS) - {AMENDING}
+_DRAFTING_STEPS: Final = frozenset(SENDING_STEPS) - {AMENDING}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)
 
 
-def is_added(process_id: str, element_id: str) -> bool:
+def is_custom_step(process_id: str, element_id: str) -> bool:
     """Return whether a step is absent from the built-in diagrams."""
     return (process_id, element_id) not in stages()
 
 
-def has_returned(step: Step, following: Step | None, *, was_sent: bool) -> bool:
+def has_returned(step: PlanStep, following: PlanStep | None, *, was_sent: bool) -> bool:
     """Return whether a step returned the plan.
 
     It did if its outcome is a return, or if a custom outcome led a submitted edition straight back to the planners.
     """
-    is_custom_outcome = step.outcome not in {None, Outcome.APPROVE}
-    return step.outcome == Outcome.RETURN or (is_custom_outcome and was_sent and _led_to_writers(step, following))
+    is_custom_outcome = step.outcome not in {None, DecisionOutcome.APPROVE}
+    return step.outcome == DecisionOutcome.RETURN or (
+        is_custom_outcome and was_sent and _led_to_drafting(step, following)
+    )
 
 
 def is_sent_back(session: Session, document: Document) -> bool:
@@ -37,29 +39,29 @@ def is_sent_back(session: Session, document: Document) -> bool:
 
     A step counts if its outcome is a return, or if it led straight to a drafting step, whatever its outcome.
     """
-    following: Step | None = None
+    following: PlanStep | None = None
     was_returned = False
     for step in reversed(STEPS.of(session, document.id)):
         if step.state == StepState.DONE:
             if (step.process_id, step.element_id) in SENDING_STEPS:
                 return was_returned
-            if _checks(step, document):
-                was_returned |= step.outcome == Outcome.RETURN or _led_to_writers(step, following)
+            if _may_be_custom_review(step, document):
+                was_returned |= step.outcome == DecisionOutcome.RETURN or _led_to_drafting(step, following)
         following = step
     return False
 
 
-def _checks(step: Step, document: Document) -> bool:
+def _may_be_custom_review(step: PlanStep, document: Document) -> bool:
     """Return whether a step may be a review that records no decision.
 
     A step of the planners themselves counts only if its outcome is a return.
     """
-    is_planners_work = drafters_of(document) in step.groups.split(",") and step.outcome != Outcome.RETURN
+    is_planners_work = drafters_of(document) in step.groups.split(",") and step.outcome != DecisionOutcome.RETURN
     return step.process_id in _PROCESSES and step.element_id not in DECIDING and not is_planners_work
 
 
-def _led_to_writers(step: Step, following: Step | None) -> bool:
+def _led_to_drafting(step: PlanStep, following: PlanStep | None) -> bool:
     """Return whether completing `step` immediately opened a drafting step of the same process."""
-    if following is None or (following.process_id, following.element_id) not in _WRITING:
+    if following is None or (following.process_id, following.element_id) not in _DRAFTING_STEPS:
         return False
     return following.process_id == step.process_id and following.opened_at == step.done_at

@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, UnitOfWork
 from workflows.core.hooks import Hook
-from workflows.plans.access.edition_access import Reader, reads_file
+from workflows.plans.access.edition_access import Reader, may_read_file
 from workflows.plans.editions.generated_files import refresh_copies
 from workflows.plans.editions.lifecycle import add_edition, files_changed, files_of
-from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
+from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS
@@ -23,7 +23,7 @@ from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionSt
 
 DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
 """Updates a draft with what changed while the plan was sealed. A command that may begin an edition calls it."""
-_OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
+_ROLES_COPIED_TO_REVISION: Final = frozenset(UPLOADED) - PLAN_LEVEL_ROLES
 """The file roles that a revision copies from the plan in force.
 
 Meeting documents, surveys and withheld files stay with their year. The content package copies the content itself.
@@ -33,19 +33,19 @@ Meeting documents, surveys and withheld files stay with their year. The content 
 def existing_draft(session: Session, document: Document) -> Edition | None:
     """Lock a plan, and return its latest edition if that is a draft."""
     session.refresh(document, with_for_update=True)
-    last = _last(session, document)
+    last = _lock_last_edition(session, document)
     return last if last is not None and last.state == EditionState.DRAFT else None
 
 
 def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
     """Return the draft to which files can be added. If the last edition is sealed, start the next as its copy."""
     session.refresh(document, with_for_update=True)  # concurrent requests must get the same draft
-    last = _last(session, document)
+    last = _lock_last_edition(session, document)
     if last is not None and last.state == EditionState.DRAFT:
         return last
     edition = add_edition(session, document, actor=actor, now=now)
     if last is not None:
-        _copy(session, files_of(session, last), edition, now)
+        _copy_files(session, files_of(session, last), edition, now)
         refresh_copies(session, files_of(session, edition), now)
     return edition
 
@@ -59,16 +59,16 @@ def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt
         PlanNotFound: There is nothing to copy.
     """
     session.refresh(document, with_for_update=True)
-    if _last(session, document) is not None:
+    if _lock_last_edition(session, document) is not None:
         return working_edition(session, document, actor=actor, now=now)
     in_force = edition_in_force(session, document)
     if in_force is None:
         raise PlanNotFound(f"Expected an edition that {document.plan_key} can begin with, but there is none.")
     edition = add_edition(session, document, actor=actor, now=now)
-    reusable_files = (file for file in files_of(session, in_force) if file.role in _OVER_THE_YEARS)
-    _copy(
+    reusable_files = (file for file in files_of(session, in_force) if file.role in _ROLES_COPIED_TO_REVISION)
+    _copy_files(
         session,
-        [file for file in reusable_files if reads_file(Reader.PARTNER, file.role, withheld=file.withheld)],
+        [file for file in reusable_files if may_read_file(Reader.PARTNER, file.role, withheld=file.withheld)],
         edition,
         now,
     )
@@ -96,7 +96,7 @@ def announced_last(session: Session, document: Document) -> Edition | None:
     return None
 
 
-def counterpart(session: Session, edition: Edition, file: PlanFile) -> PlanFile | None:
+def find_file_or_copy(session: Session, edition: Edition, file: PlanFile) -> PlanFile | None:
     """Return a file or its copy in a draft, or None if it has been replaced or removed."""
     identity = (file.role, file.name, file.sha256)
     return next(
@@ -109,12 +109,12 @@ def counterpart(session: Session, edition: Edition, file: PlanFile) -> PlanFile 
     )
 
 
-def _last(session: Session, document: Document) -> Edition | None:
+def _lock_last_edition(session: Session, document: Document) -> Edition | None:
     newest = select(Edition).where(Edition.document_id == document.id).order_by(Edition.number.desc()).limit(1)
     return session.scalar(newest.with_for_update())
 
 
-def _copy(session: Session, files: Iterable[PlanFile], edition: Edition, now: dt.datetime) -> None:
+def _copy_files(session: Session, files: Iterable[PlanFile], edition: Edition, now: dt.datetime) -> None:
     """Add copies of files to a draft. Each copy keeps the original's stored bytes, uploader and upload time."""
     session.add_all(
         PlanFile(

@@ -11,18 +11,18 @@ from sqlalchemy.orm import Session
 from workflows.core.form_values import number
 from workflows.plans.editions.lifecycle import seal
 from workflows.plans.editions.required_files import DECIDING
-from workflows.plans.handover.seal_on_send import sent_by_writers
-from workflows.plans.models import Document, Edition, Sending, Step
+from workflows.plans.handover.seal_on_send import completed_submission_steps
+from workflows.plans.models import Document, Edition, PlanStep, Sending
 from workflows.plans.states import EditionState, StepState
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
-def seal_what_was_sent(engine: ProcessEngine) -> None:
+def seal_submitted_drafts(engine: ProcessEngine) -> None:
     """Seal the drafts on which an open task decides. If there are none, the database is only read."""
     with engine.reading() as read:
-        candidates = _drafts_beside_decisions(read.session)
+        candidates = _drafts_with_open_decision(read.session)
         edition_ids = [
             edition_id
             for task_id, edition_id, edition_number in candidates
@@ -33,26 +33,26 @@ def seal_what_was_sent(engine: ProcessEngine) -> None:
             _seal(uow.session, edition_id, uow.now)
 
 
-def _drafts_beside_decisions(session: Session) -> list[tuple[str, int, int]]:
+def _drafts_with_open_decision(session: Session) -> list[tuple[str, int, int]]:
     """Return the task ID, edition ID and edition number of each draft whose plan awaits a decision.
 
     Only plans that the planners submitted without a `Sending` record are included.
     """
     has_sending = select(Sending.id).where(Sending.document_id == Edition.document_id).exists()
     rows = session.execute(
-        select(Step.task_id, Edition.id, Edition.number, Edition.document_id)
-        .join(Step, Step.document_id == Edition.document_id)
+        select(PlanStep.task_id, Edition.id, Edition.number, Edition.document_id)
+        .join(PlanStep, PlanStep.document_id == Edition.document_id)
         .where(
             Edition.state == EditionState.DRAFT,
-            Step.state == StepState.OPEN,
-            Step.element_id.in_(DECIDING),
+            PlanStep.state == StepState.OPEN,
+            PlanStep.element_id.in_(DECIDING),
             ~has_sending,
         )
     ).all()
     return [
         (task_id, edition_id, edition_number)
         for task_id, edition_id, edition_number, document_id in rows
-        if sent_by_writers(session, session.get_one(Document, document_id))
+        if completed_submission_steps(session, session.get_one(Document, document_id))
     ]
 
 

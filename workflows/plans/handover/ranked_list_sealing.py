@@ -10,16 +10,16 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.errors import DomainError
-from workflows.organization.bodies import Outcome
-from workflows.plans.editions.generated_files import objections_to
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.lifecycle import files_of, last_edition, last_number, seal
-from workflows.plans.editions.printed_documents import stand_ins
+from workflows.plans.editions.printed_documents import find_substituted_roles
 from workflows.plans.editions.required_files import COMMITTEE, RANKING, RESOLVING, SendingStep
-from workflows.plans.handover.seal_on_send import send_on, sent_last
-from workflows.plans.models import Document, Edition, Step
+from workflows.plans.handover.seal_on_send import last_submitted_number, submit_edition
+from workflows.plans.models import Document, Edition, PlanStep
 from workflows.plans.states import EditionState, FileRole, StepState
 
-_NOT_APPROVED: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
+_NOT_APPROVED: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.DEFER})
 
 
 class NoProjects(DomainError):
@@ -36,7 +36,7 @@ def is_in_meeting(session: Session, document: Document) -> bool:
 def resolved_edition(session: Session, document: Document) -> int | None:
     """Return the number of the edition that the latest resolution is about, even if it is stored later."""
     if _meeting_state(session, document) == StepState.DONE:
-        return sent_last(session, document)
+        return last_submitted_number(session, document)
     session.refresh(document, with_for_update=True)
     return last_number(session, document)[0] or None
 
@@ -50,23 +50,25 @@ def check_list(
         DomainError: The list is empty, or something in it blocks this step.
     """
     if SendingStep(event.process_id, event.element_id) != RESOLVING:
-        for error in objections_to(session, files_of(session, _with_projects(session, document)), RANKING):
+        for error in generated_file_errors(
+            session, files_of(session, _get_edition_with_projects(session, document)), RANKING
+        ):
             raise error
     elif outcome not in _NOT_APPROVED:
-        send_on(session, document, _with_projects(session, document), event, now)
+        submit_edition(session, document, _get_edition_with_projects(session, document), event, now)
     elif edition := last_edition(session, document):
         seal(session, edition, EditionState.SUBMITTED, now=now)
 
 
-def _with_projects(session: Session, document: Document) -> Edition:
+def _get_edition_with_projects(session: Session, document: Document) -> Edition:
     """Return the latest edition, or raise `NoProjects` if its content yields no plan book."""
     edition = last_edition(session, document)
-    generated_roles = stand_ins(session, files_of(session, edition)).values() if edition else ()
+    generated_roles = find_substituted_roles(session, files_of(session, edition)).values() if edition else ()
     if edition is None or not any(FileRole.PLAN in roles for roles in generated_roles):
         raise NoProjects
     return edition
 
 
 def _meeting_state(session: Session, document: Document) -> str | None:
-    meetings = select(Step.state).filter_by(document_id=document.id, element_id=COMMITTEE)
-    return session.scalar(meetings.order_by(Step.id.desc()).limit(1))
+    meetings = select(PlanStep.state).filter_by(document_id=document.id, element_id=COMMITTEE)
+    return session.scalar(meetings.order_by(PlanStep.id.desc()).limit(1))

@@ -12,10 +12,17 @@ import engine
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
 from workflows.core.form_values import points_of, text
-from workflows.organization.bodies import Outcome
-from workflows.plans.editions.duplicate_files import NamedTwice, named_twice
-from workflows.plans.editions.generated_files import objections_to
-from workflows.plans.editions.lifecycle import drafts_with_files, files_of, find_edition, has_content, hold, seal
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.editions.duplicate_files import NamedTwice, duplicate_file_names
+from workflows.plans.editions.generated_files import generated_file_errors
+from workflows.plans.editions.lifecycle import (
+    drafts_with_files,
+    files_of,
+    find_edition,
+    has_content,
+    lock_edition,
+    seal,
+)
 from workflows.plans.editions.required_files import (
     MEETING,
     SENDING_STEPS,
@@ -28,13 +35,13 @@ from workflows.plans.editions.required_files import (
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, explained_files
-from workflows.plans.models import Decision, Document, Edition, Observation, Sending, Step
+from workflows.plans.models import Decision, Document, Edition, Observation, PlanStep, Sending
 from workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
-from workflows.plans.signing.document_evidence import SENT, papers_of
-from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
+from workflows.plans.signing.document_evidence import SENT, edition_evidence
+from workflows.plans.states import DecisionSubject, DocumentState, EditionState, FileRole, StepState
 
 
-def send_on(
+def submit_edition(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
     """Validate and seal the edition that a completed step submits, so that others can read and decide on it.
@@ -45,31 +52,33 @@ def send_on(
         EnclosuresMissing: The edition lacks files that the step requires.
         ReasonRequired: The edition was returned or is not the newest, and no reason was given for submitting it.
     """
-    hold(session, edition)  # the files must not change between validation and sealing
+    lock_edition(session, edition)  # the files must not change between validation and sealing
     reason = _reason(event)
     step = SendingStep(event.process_id, event.element_id)
-    for error in hindrances(session, step, document, edition, reason=reason):
+    for error in submission_errors(session, step, document, edition, reason=reason):
         raise error
     missing = list(missing_at(session, step, document, edition))
     if explained := explained_files(session, document, edition, event):
         missing += [role for role in explained if role not in missing]
         reason = f"{reason}\n{text(event.variables, OMISSION_REASON)}".strip()
-    _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+    _seal_and_record(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
-def keep_omission_reason(
+def record_omission_reason(
     session: Session, document: Document, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
     """Record why the committee's secretary submits an edition to its signer without some files."""
     if OMISSION_REASON not in event.variables:
         return
     reason = text(event.variables, OMISSION_REASON)
-    edition = find_edition(session, document, sent_last(session, document) or 0)
+    edition = find_edition(session, document, last_submitted_number(session, document) or 0)
     if edition is not None and (missing := explained_files(session, document, edition, event)):
-        _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+        _seal_and_record(
+            session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing
+        )
 
 
-def hindrances(
+def submission_errors(
     session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
 ) -> Iterator[DomainError]:
     """Yield every error that prevents a step from submitting an edition.
@@ -81,26 +90,30 @@ def hindrances(
     if is_before_signing and not files:
         yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
         return
-    if is_before_signing and (names := named_twice(session, edition)):
+    if is_before_signing and (names := duplicate_file_names(session, edition)):
         yield NamedTwice(names)
     missing = missing_at(session, step, document, edition)
     if missing and not reason and not is_before_signing:
         reason = carried_reason(session, document, edition)
     if missing and (not reason or Demand.REQUIRED in missing.values()):
         yield EnclosuresMissing(missing, document.level)
-    if is_before_signing and not reason and (reason_error := reason_asked(session, document, edition)) is not None:
+    if (
+        is_before_signing
+        and not reason
+        and (reason_error := reason_required_error(session, document, edition)) is not None
+    ):
         yield reason_error
-    yield from objections_to(session, files, step)
+    yield from generated_file_errors(session, files, step)
 
 
-def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
+def reason_required_error(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
     """Return the error to raise if an edition needs a reason to be submitted, regardless of missing files."""
     number = edition.number
-    last = sent_last(session, document)
+    last = last_submitted_number(session, document)
     returned_edition = (
         find_edition(session, document, last) if last is not None and is_sent_back(session, document) else None
     )
-    if returned(session, document, edition) is not None or (
+    if find_return_decision(session, document, edition) is not None or (
         returned_edition is not None and returned_edition.number == number
     ):
         message = f"Expected a reason why edition {number} goes unchanged to those who returned it, but got none."
@@ -113,13 +126,13 @@ def reason_asked(session: Session, document: Document, edition: Edition) -> Reas
     ):
         message = f"Expected a reason why edition {number} is but a copy of the one that was returned, but got none."
         return ReasonRequired(message, edition=number, why="copy")
-    if (newer := left_behind(session, edition)) is not None:
+    if (newer := newer_draft_number(session, edition)) is not None:
         message = f"Expected a reason why edition {number} goes on and the newer draft {newer} does not, but got none."
         return ReasonRequired(message, edition=number, last=newer, why="newer")
     return None
 
 
-def left_behind(session: Session, edition: Edition) -> int | None:
+def newer_draft_number(session: Session, edition: Edition) -> int | None:
     """Return the number of a newer draft whose files differ from an edition's, or None."""
     newer = (draft for draft in drafts_with_files(session, edition.document_id) if draft.number > edition.number)
     return max((draft.number for draft in newer if draft.hash != edition.hash), default=None)
@@ -128,15 +141,19 @@ def left_behind(session: Session, edition: Edition) -> int | None:
 def has_newer_draft(session: Session, document: Document, number: int | None) -> bool:
     """Return whether submitting the edition with this number would leave a newer draft unsubmitted."""
     edition = find_edition(session, document, number) if number is not None else None
-    return edition is not None and left_behind(session, edition) is not None
+    return edition is not None and newer_draft_number(session, edition) is not None
 
 
 def stays_in_consultation(session: Session, step: SendingStep, document: Document, edition: Edition) -> bool:
     """Return whether a meeting is called on the edition already in consultation, so nothing is submitted."""
-    return step == MEETING and edition.state != EditionState.DRAFT and edition.number == sent_last(session, document)
+    return (
+        step == MEETING
+        and edition.state != EditionState.DRAFT
+        and edition.number == last_submitted_number(session, document)
+    )
 
 
-def hand_in(
+def submit_signed_edition(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
     """Submit a signed edition for national review, and record its missing files with the reasons given.
@@ -146,14 +163,16 @@ def hand_in(
     """
     reason = "\n".join(filter(None, (carried_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)
-    for error in hindrances(session, step, document, edition, reason=reason):
+    for error in submission_errors(session, step, document, edition, reason=reason):
         raise error
     missing = missing_at(session, step, document, edition)
     if document.submitted_at == now:  # otherwise it went back to the planners for lack of a plan book
-        _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+        _seal_and_record(
+            session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing
+        )
 
 
-def _keep(
+def _seal_and_record(
     session: Session,
     document: Document,
     edition: Edition,
@@ -166,7 +185,7 @@ def _keep(
 ) -> None:
     """Seal an edition, store a `Sending` record, and attest the submitted documents in the audit log."""
     seal(session, edition, EditionState.SUBMITTED, now=now)
-    last_return = next(_returns(session, document), None)
+    last_return = next(_return_decisions(session, document), None)
     session.add(
         Sending(
             document_id=document.id,
@@ -183,10 +202,12 @@ def _keep(
         )
     )
     session.flush()
-    engine.attest(session, SENT, papers_of(session, document, edition), by=engine.Actor(event.actor, event.capacity))
+    engine.attest(
+        session, SENT, edition_evidence(session, document, edition), by=engine.Actor(event.actor, event.capacity)
+    )
 
 
-def sent_last(session: Session, document: Document) -> int | None:
+def last_submitted_number(session: Session, document: Document) -> int | None:
     """Return the number of the last submitted edition, which is the one on which a body now decides."""
     # In an action plan, a return or deferral seals an edition too.
     if not document.is_action_plan and (sendings := SENDINGS.of(session, document.id)):
@@ -201,33 +222,41 @@ def ensure_sent(session: Session, document: Document) -> None:
     Raises:
         NothingSent: No edition is sealed, and none was submitted by a release that did not yet seal editions.
     """
-    if sent_last(session, document) is None and not sent_by_writers(session, document):
+    if last_submitted_number(session, document) is None and not completed_submission_steps(session, document):
         raise NothingSent
 
 
-def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
+def find_return_decision(session: Session, document: Document, edition: Edition) -> Decision | None:
     """Return the latest decision that returned or rejected an edition, or None."""
     return next(
-        (decision for decision in _returns(session, document) if decision.edition_number == edition.number), None
+        (decision for decision in _return_decisions(session, document) if decision.edition_number == edition.number),
+        None,
     )
 
 
-def standing_return(session: Session, document: Document) -> Decision | None:
+def find_pending_return(session: Session, document: Document) -> Decision | None:
     """Return the decision that returned a plan, unless the planners have submitted an edition since."""
-    last_return = next(_returns(session, document), None)
-    if last_return is None or (last_return.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
+    last_return = next(_return_decisions(session, document), None)
+    if last_return is None or (
+        last_return.outcome == DecisionOutcome.REJECT and document.state != DocumentState.RETURNED
+    ):
         return None  # a unit that objects or lets its plan end submits nothing
     if any(sending.answers == last_return.id for sending in SENDINGS.of(session, document.id)):
         return None
     # Older plans have no `Sending` records, so the step history shows whether they were resubmitted.
-    was_resubmitted = any(step.done_at and step.done_at > last_return.at for step in sent_by_writers(session, document))
+    was_resubmitted = any(
+        step.done_at and step.done_at > last_return.at for step in completed_submission_steps(session, document)
+    )
     return None if was_resubmitted else last_return
 
 
-def _returns(session: Session, document: Document) -> Iterator[Decision]:
+def _return_decisions(session: Session, document: Document) -> Iterator[Decision]:
     """Yield the decisions that returned or rejected a plan and were not corrected, the newest first."""
     for decision in reversed(standing_decisions(session, document.id)):
-        if decision.subject == Subject.PLAN and decision.outcome in (Outcome.RETURN, Outcome.REJECT):
+        if decision.subject == DecisionSubject.PLAN and decision.outcome in (
+            DecisionOutcome.RETURN,
+            DecisionOutcome.REJECT,
+        ):
             yield decision
 
 
@@ -240,14 +269,14 @@ def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
     """Return whether an edition has exactly the files of a returned edition, whether copied or uploaded again."""
-    return any(decision.edition_hash == edition.hash for decision in _returns(session, document))
+    return any(decision.edition_hash == edition.hash for decision in _return_decisions(session, document))
 
 
 def _reason(event: engine.events.TaskCompleted) -> str:
     return (event.comment or "").strip() or text(event.variables, "comment")
 
 
-def sent_by_writers(session: Session, document: Document) -> list[Step]:
+def completed_submission_steps(session: Session, document: Document) -> list[PlanStep]:
     """Return the completed steps in which the planners submitted an edition."""
     done = (step for step in STEPS.of(session, document.id) if step.state == StepState.DONE)
     return [step for step in done if (step.process_id, step.element_id) in SENDING_STEPS]

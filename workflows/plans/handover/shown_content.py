@@ -15,33 +15,40 @@ from sqlalchemy.orm import Session
 from engine import Task
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
-from workflows.plans.access.edition_access import read_by
-from workflows.plans.editions.lifecycle import files_of, find_document, find_documents, find_edition, hash_of, hold
-from workflows.plans.editions.submission_package import kept_with
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.access.edition_access import filter_readable_files
+from workflows.plans.editions.lifecycle import (
+    files_of,
+    find_document,
+    find_documents,
+    find_edition,
+    hash_of,
+    lock_edition,
+)
+from workflows.plans.editions.submission_package import plan_level_files
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import EditionState, FileRole
 
-_PARTS: Final = 4
-_SHORT: Final = 16  # short, because a national meeting's page carries the file hashes of all plans
-_MOST_EDITIONS: Final = 200
+_REQUIRED_FIELD_COUNT: Final = 4
+_SHORT_HASH_LENGTH: Final = 16  # short, because a national meeting's page carries the file hashes of all plans
+_MAX_EDITIONS: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
-    """An edition as a page showed it. `kept` holds the hashes of the files of the plan as a whole."""
+class ShownEdition:
+    """An edition as a page showed it. `plan_file_hashes` holds the hashes of the files of the plan as a whole."""
 
     plan_key: str
     edition: int
     hash: str
-    kept: tuple[str, ...]
+    plan_file_hashes: tuple[str, ...]
     # hash of the non-content files; only for the error text
-    beside_content: str = field(default="", compare=False)
+    non_content_hash: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class EditionDifference:
     """How a plan differs from what a page showed: in the edition, its files, or the files of the whole plan."""
 
     title: str
@@ -65,30 +72,35 @@ class ShownChanged(DomainError):
 
     code = "shown_changed"
 
-    def __init__(self, changes: Collection[Difference]) -> None:
+    def __init__(self, changes: Collection[EditionDifference]) -> None:
         super().__init__(plans=[change.title for change in changes])
         self.changes = tuple(changes)
 
 
-def shown_by(session: Session, task: Task) -> tuple[Shown, ...]:
+def editions_shown_by_task(session: Session, task: Task) -> tuple[ShownEdition, ...]:
     """Return the editions on which an open task decides. The planners' own tasks have none."""
-    return _shown(session, *editions_before(session, task).items())
+    return _load_shown_editions(session, *editions_for_task(session, task).items())
 
 
 @once_per_reading
-def _shown(session: Session, *numbers: tuple[str, int]) -> tuple[Shown, ...]:
-    return _as_shown(session, _editions(session, dict(numbers)).items())
+def _load_shown_editions(session: Session, *numbers: tuple[str, int]) -> tuple[ShownEdition, ...]:
+    return _snapshot_editions(session, _load_editions(session, dict(numbers)).items())
 
 
-def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
+def selectable_editions(session: Session, plan_key: str) -> tuple[ShownEdition, ...]:
     """Return the editions from which the planners choose the one to submit."""
     document = find_document(session, plan_key)
-    newest = EDITIONS.of(session, document.id)[::-1][:_MOST_EDITIONS] if document else ()
-    return _as_shown(session, [(plan_key, edition) for edition in newest])
+    newest = EDITIONS.of(session, document.id)[::-1][:_MAX_EDITIONS] if document else ()
+    return _snapshot_editions(session, [(plan_key, edition) for edition in newest])
 
 
-def ensure_shown(
-    session: Session, task: Task, seen: Collection[Shown], *, sends: int | None = None, capacity: str | None = None
+def ensure_shown_editions_unchanged(
+    session: Session,
+    task: Task,
+    seen: Collection[ShownEdition],
+    *,
+    sends: int | None = None,
+    capacity: str | None = None,
 ) -> None:
     """Check that the editions still match what a task page showed, and lock them until the transaction ends.
 
@@ -109,7 +121,7 @@ def ensure_shown(
 def changed_since(
     session: Session,
     task: Task,
-    seen: Collection[Shown],
+    seen: Collection[ShownEdition],
     *,
     sends: int | None,
     capacity: str | None,
@@ -119,15 +131,15 @@ def changed_since(
 
     With `holds`, the editions are locked until the transaction ends.
     """
-    edition_numbers = editions_before(session, task)
+    edition_numbers = editions_for_task(session, task)
     if not edition_numbers and sends is not None and task.business_key:
         edition_numbers = {task.business_key: sends}
         seen = [shown for shown in seen if shown.edition == sends]
-    editions = _editions(session, edition_numbers)
+    editions = _load_editions(session, edition_numbers)
     if holds:
-        _hold(session, editions.values())
+        _lock_editions(session, editions.values())
     seen_by_plan = {shown.plan_key: shown for shown in seen}
-    current_by_plan = {shown.plan_key: shown for shown in _as_shown(session, editions.items())}
+    current_by_plan = {shown.plan_key: shown for shown in _snapshot_editions(session, editions.items())}
     changed_keys = [
         key for key in {**seen_by_plan, **current_by_plan} if seen_by_plan.get(key) != current_by_plan.get(key)
     ]
@@ -137,29 +149,29 @@ def changed_since(
     return ShownChanged(differences) if differences else None
 
 
-def write_shown(shown: Collection[Shown]) -> str:
+def serialise_shown_editions(shown: Collection[ShownEdition]) -> str:
     """Serialise the shown editions so that a page can send them back with its form."""
     return " ".join(
-        f"{snapshot.plan_key}:{snapshot.edition}:{snapshot.hash}:{','.join(snapshot.kept)}:{snapshot.beside_content}"
+        f"{snapshot.plan_key}:{snapshot.edition}:{snapshot.hash}:{','.join(snapshot.plan_file_hashes)}:{snapshot.non_content_hash}"
         for snapshot in shown
     )
 
 
-def read_shown(serialised: str) -> tuple[Shown, ...]:
-    """Parse the output of `write_shown`. Malformed entries are skipped, and so count as not shown."""
-    snapshots: list[Shown] = []
+def parse_shown_editions(serialised: str) -> tuple[ShownEdition, ...]:
+    """Parse the output of `serialise_shown_editions`. Malformed entries are skipped, and so count as not shown."""
+    snapshots: list[ShownEdition] = []
     for entry in serialised.split():
         parts = entry.split(":")
-        if len(parts) not in {_PARTS, _PARTS + 1}:
+        if len(parts) not in {_REQUIRED_FIELD_COUNT, _REQUIRED_FIELD_COUNT + 1}:
             continue
         plan_key, number, edition_hash, joined_hashes, *optional_parts = parts
-        if number.isdecimal() and len(number) < _SHORT:
+        if number.isdecimal() and len(number) < _SHORT_HASH_LENGTH:
             plan_file_hashes = tuple(filter(None, joined_hashes.split(",")))
-            snapshots.append(Shown(plan_key, int(number), edition_hash, plan_file_hashes, *optional_parts))
+            snapshots.append(ShownEdition(plan_key, int(number), edition_hash, plan_file_hashes, *optional_parts))
     return tuple(snapshots)
 
 
-def _editions(session: Session, edition_numbers: Mapping[str, int]) -> dict[str, Edition]:
+def _load_editions(session: Session, edition_numbers: Mapping[str, int]) -> dict[str, Edition]:
     """Return the editions by plan key, in the order of `edition_numbers`."""
     documents = find_documents(session, edition_numbers)
     editions = EDITIONS.of_each(session, [document.id for document in documents.values()])
@@ -171,7 +183,7 @@ def _editions(session: Session, edition_numbers: Mapping[str, int]) -> dict[str,
     }
 
 
-def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tuple[Shown, ...]:
+def _snapshot_editions(session: Session, editions: Collection[tuple[str, Edition]]) -> tuple[ShownEdition, ...]:
     """Return a snapshot of each edition with its current files. One query serves any number of editions."""
     if not editions:
         return ()
@@ -182,22 +194,24 @@ def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tu
     snapshots = []
     for key, edition in editions:
         edition_files = files[edition.document_id, edition.id]
-        non_content_hash = hash_of([file for file in edition_files if file.role != FileRole.CONTENT])[:_SHORT]
+        non_content_hash = hash_of([file for file in edition_files if file.role != FileRole.CONTENT])[
+            :_SHORT_HASH_LENGTH
+        ]
         snapshots.append(
-            Shown(
+            ShownEdition(
                 key, edition.number, hash_of(edition_files), _hashes(files[edition.document_id, None]), non_content_hash
             )
         )
     return tuple(snapshots)
 
 
-def _hold(session: Session, editions: Collection[Edition]) -> None:
+def _lock_editions(session: Session, editions: Collection[Edition]) -> None:
     """Block uploads and removals by taking their locks in the same order: first the plan, then its draft."""
     plans = select(Document.id).where(Document.id.in_([edition.document_id for edition in editions]))
     session.execute(plans.order_by(Document.id).with_for_update(key_share=True))
     for edition in editions:
         if edition.state == EditionState.DRAFT:
-            hold(session, edition)
+            lock_edition(session, edition)
 
 
 def _hashes(files: Sequence[PlanFile]) -> tuple[str, ...]:
@@ -205,30 +219,36 @@ def _hashes(files: Sequence[PlanFile]) -> tuple[str, ...]:
 
 
 def _short_hash(file: PlanFile) -> str:
-    return hash_of([file])[:_SHORT]
+    return hash_of([file])[:_SHORT_HASH_LENGTH]
 
 
 def _difference(
-    session: Session, plan_key: str, shown: Shown | None, current: Shown | None, capacity: str | None
-) -> Difference:
+    session: Session, plan_key: str, shown: ShownEdition | None, current: ShownEdition | None, capacity: str | None
+) -> EditionDifference:
     """Describe how a plan's current edition differs from the one shown, naming only files the user may read."""
     document = find_document(session, plan_key)
     edition = find_edition(session, document, current.edition) if document is not None and current is not None else None
     title = document.title if document is not None else plan_key
     if shown is None or current is None or document is None or edition is None:
-        return Difference(title, shown.edition if shown else None, current.edition if current else None, since=None)
+        return EditionDifference(
+            title, shown.edition if shown else None, current.edition if current else None, since=None
+        )
     is_same_number = shown.edition == current.edition
-    added_files = [file for file in kept_with(session, document) if _short_hash(file) not in shown.kept]
-    readable_files = read_by(capacity, document, added_files)
-    return Difference(
+    added_files = [
+        file for file in plan_level_files(session, document) if _short_hash(file) not in shown.plan_file_hashes
+    ]
+    readable_files = filter_readable_files(capacity, document, added_files)
+    return EditionDifference(
         title=title,
         was=shown.edition,
         now=current.edition,
         since=edition.changed_at if is_same_number else edition.sealed_at or edition.changed_at,
-        files=tuple(file.name for file in read_by(capacity, document, files_of(session, edition))),
+        files=tuple(file.name for file in filter_readable_files(capacity, document, files_of(session, edition))),
         same_edition=is_same_number and shown.hash == current.hash,
-        only_content=is_same_number and shown.hash != current.hash and shown.beside_content == current.beside_content,
+        only_content=is_same_number
+        and shown.hash != current.hash
+        and shown.non_content_hash == current.non_content_hash,
         added=tuple((file.name, file.uploaded_at) for file in readable_files),
         unread=tuple((file.role, file.uploaded_at) for file in added_files if file not in readable_files),
-        removed=len(set(shown.kept) - set(current.kept)),
+        removed=len(set(shown.plan_file_hashes) - set(current.plan_file_hashes)),
     )

@@ -68,7 +68,7 @@ class CycleDue(Base):
     follows: Mapped[bool] = mapped_column(server_default=false())
 
 
-class CycleReissue(Base):
+class CycleRescheduling(Base):
     """A permanent record of a rescheduled due date. A date can be rescheduled after it has passed."""
 
     __tablename__ = "plan_cycle_reissue"

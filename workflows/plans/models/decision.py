@@ -42,11 +42,11 @@ class Decision(Base):
 
 
 _LATER: Final = Decision.__table__.alias("later")
-STANDS: Final = ~exists().where(_LATER.c.corrects == Decision.id)
+IS_CURRENT_DECISION: Final = ~exists().where(_LATER.c.corrects == Decision.id)
 """The SQL condition that no correction has replaced a decision."""
 
 
-class LeftOutStep(Base):
+class SkippedPlanStep(Base):
     """A step that was skipped. A trigger makes the table append-only."""
 
     __tablename__ = "plan_left_out"

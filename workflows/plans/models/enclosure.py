@@ -10,7 +10,7 @@ from workflows.core.database.columns import Key, Moment, Txt
 from workflows.core.database.running_command import FromRequest
 
 
-class EnclosureRule(Base, FromRequest):
+class RequiredFileRule(Base, FromRequest):
     """The requirement for one file role at one step.
 
     A trigger makes the table append-only, and the latest row applies.

@@ -96,8 +96,8 @@ class Effect(Base):
     reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last submission; None before the first.
 
 
-IS_IN: Final = Opinion.state == OpinionState.IN
+IS_ADMITTED: Final = Opinion.state == OpinionState.IN
 """The SQL condition that an opinion is admitted to the register and must be answered."""
 IS_COUNTED: Final = Opinion.state.in_((OpinionState.IN, OpinionState.HELD))
 """The opinions in a round's total. A held opinion counts as unanswered."""
-HAS_OPINIONS: Final = exists().where(Opinion.group_id == OpinionGroup.id, IS_IN).correlate(OpinionGroup)
+HAS_OPINIONS: Final = exists().where(Opinion.group_id == OpinionGroup.id, IS_ADMITTED).correlate(OpinionGroup)

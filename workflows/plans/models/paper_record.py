@@ -12,7 +12,7 @@ from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 
 
-class PaperKind(StrEnum):
+class PaperRecordKind(StrEnum):
     """The kind of event that a paper record documents."""
 
     EXTERNAL_DECISION = "external_decision"  # a letter that reports decisions of national bodies

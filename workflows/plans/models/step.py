@@ -9,7 +9,7 @@ from engine import Base
 from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
-class Step(Base):
+class PlanStep(Base):
     """A task of a plan or cycle, with its original and current due dates, who completed it, and how late."""
 
     __tablename__ = "plan_step"

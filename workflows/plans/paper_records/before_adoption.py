@@ -14,13 +14,22 @@ from sqlalchemy import select, update
 from typing_extensions import override
 
 from engine import Task
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.structure.installation_scope import adopted_on
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import drafters_of, files_of, get_document, hash_of, last_edition, last_number
-from workflows.plans.models import Consultation, Cycle, Decision, Document, PaperKind, PaperRecord, PlanFile, Step
+from workflows.plans.models import (
+    Consultation,
+    Cycle,
+    Decision,
+    Document,
+    PaperRecord,
+    PaperRecordKind,
+    PlanFile,
+    PlanStep,
+)
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import (
     EvidenceMissing,
@@ -31,13 +40,13 @@ from workflows.plans.paper_records.errors import (
     StageMissing,
 )
 from workflows.plans.rules.plan_types import kind_of, plans_in_family
-from workflows.plans.rules.steps import Stage, stages_of
-from workflows.plans.states import CycleKind, DocumentState, FileRole, Level, StepState, Subject
+from workflows.plans.rules.steps import PlanStage, stages_of
+from workflows.plans.states import CycleKind, DecisionSubject, DocumentState, FileRole, PlanLevel, StepState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_TASKS: Final[Mapping[str, tuple[str, ...]]] = {
+_TASKS_BY_STAGE: Final[Mapping[str, tuple[str, ...]]] = {
     "review_decision": ("decide_review",),
     "work_plan": ("work_plan",),
     "data_returns": ("close_collection",),
@@ -55,12 +64,16 @@ NEEDS_FILE: Final = frozenset({"review_decision", "draft", "consultation", "comm
 """The stages whose evidence must be a file. For the other stages, a description is enough."""
 # these end automatically if no office is asked
 _COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})
-_FILED_AS: Final = {"survey": FileRole.SURVEY, "consultation": FileRole.MINUTES, "committee": FileRole.MINUTES}
+_FILE_ROLE_BY_STAGE: Final = {
+    "survey": FileRole.SURVEY,
+    "consultation": FileRole.MINUTES,
+    "committee": FileRole.MINUTES,
+}
 _OUTCOMES: Final = {
-    "decide_review": Outcome.REVISE,
-    "sign_invitation": Outcome.SIGN,
-    "committee_resolution": Outcome.APPROVE,
-    "sign_submission": Outcome.SIGN,
+    "decide_review": DecisionOutcome.REVISE,
+    "sign_invitation": DecisionOutcome.SIGN,
+    "committee_resolution": DecisionOutcome.APPROVE,
+    "sign_submission": DecisionOutcome.SIGN,
 }
 _NOTE: Final = "ดำเนินการก่อนเริ่มใช้ระบบ"
 
@@ -87,7 +100,7 @@ class RecordEarlierWork(Command):
     amended_book: Attachment | None = None  # what the committee approved, if it differs from the consulted draft
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = get_document(uow.session, self.plan_key)
         recording.ensure_position(uow, drafters_of(document))
         remaining_codes = [stage.code for stage in stages_ahead(uow, document)]
@@ -102,7 +115,7 @@ class RecordEarlierWork(Command):
             first_missing = next((code for code in remaining_codes if code not in requested_codes), remaining_codes[0])
             raise StageMissing(field=f"{first_missing}_date")
         self._check_stages(uow, document)
-        return Target(document.unit, subject_of(document), document.title)
+        return ApprovalTarget(document.unit, subject_of(document), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -112,16 +125,16 @@ class RecordEarlierWork(Command):
                 uow,
                 request,
                 document,
-                kind=PaperKind.BEFORE_ADOPTION,
+                kind=PaperRecordKind.BEFORE_ADOPTION,
                 stage=done_stage.stage,
                 sender=document.unit,
                 reference=done_stage.reference or (done_stage.file.name if done_stage.file else ""),
                 dated=done_stage.done_on,
                 scan=done_stage.file,
             )
-            if done_stage.file is not None and done_stage.stage in _FILED_AS:
+            if done_stage.file is not None and done_stage.stage in _FILE_ROLE_BY_STAGE:
                 name = f"{done_stage.done_on.isoformat()} {done_stage.file.name}"
-                role = _FILED_AS[done_stage.stage]
+                role = _FILE_ROLE_BY_STAGE[done_stage.stage]
                 commands.attach_file(uow, self.plan_key, done_stage.file.stored, name=name, role=role, to_edition=False)
             if done_stage.stage == "consultation":
                 is_open_round = (Consultation.document_id == document.id, Consultation.closed_at.is_(None))
@@ -167,7 +180,7 @@ class RecordEarlierWork(Command):
 
     def _complete_stage(self, uow: UnitOfWork, document: Document, done_stage: DoneStage, paper: PaperRecord) -> None:
         task = None
-        for element in _TASKS[done_stage.stage]:
+        for element in _TASKS_BY_STAGE[done_stage.stage]:
             if (task := _open_task(uow, document, element)) is None:
                 continue
             if book := self._book_for(element, done_stage):
@@ -217,15 +230,19 @@ def present_hash(read: UnitOfWork, document: Document) -> str:
     return hash_of(files_of(read.session, edition)) if edition is not None else ""
 
 
-def stages_ahead(read: UnitOfWork, document: Document) -> list[Stage]:
+def stages_ahead(read: UnitOfWork, document: Document) -> list[PlanStage]:
     """Return the stages that can still be recorded as done before adoption, starting at the current stage."""
     if document.is_action_plan or document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
         return []
-    path = stages_of(Level(document.level), read.session.get_one(Cycle, document.cycle_id).kind, feeds_cluster=False)
-    stages = [stage for stage in path if stage.code in _TASKS]
-    is_open = (Step.document_id == document.id, Step.state == StepState.OPEN)
-    open_elements = set(read.session.scalars(select(Step.element_id).where(*is_open)))
-    first = next((index for index, stage in enumerate(stages) if open_elements.intersection(_TASKS[stage.code])), None)
+    path = stages_of(
+        PlanLevel(document.level), read.session.get_one(Cycle, document.cycle_id).kind, feeds_cluster=False
+    )
+    stages = [stage for stage in path if stage.code in _TASKS_BY_STAGE]
+    is_open = (PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN)
+    open_elements = set(read.session.scalars(select(PlanStep.element_id).where(*is_open)))
+    first = next(
+        (index for index, stage in enumerate(stages) if open_elements.intersection(_TASKS_BY_STAGE[stage.code])), None
+    )
     return stages[first:] if first is not None else []
 
 
@@ -233,15 +250,15 @@ def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
     """Return whether the cycle was under way at adoption, with no invitation or decision made online since."""
     session = read.session
     circular_date = session.get_one(Cycle, document.cycle_id).circular_date
-    earlier_plan = select(Step.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
+    earlier_plan = select(PlanStep.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
     earlier_plan = earlier_plan.where(plans_in_family(kind_of(session, document)))
     cycle_predates_adoption = circular_date is not None and circular_date < adopted_on(session, document.unit, read.now)
     earlier_work = select(PaperRecord.id).where(
-        PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION
+        PaperRecord.document_id == document.id, PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION
     )
     later_decisions = select(Decision.id).where(
         Decision.document_id == document.id,
-        Decision.subject == Subject.PLAN,
+        Decision.subject == DecisionSubject.PLAN,
         Decision.paper_id.is_(None) | Decision.paper_id.not_in(earlier_work),
     )
     online_invitations = select(Consultation.id).where(
@@ -256,7 +273,7 @@ def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
 
 
 def _recorded_dates(read: UnitOfWork, document: Document) -> dict[str, dt.date]:
-    conditions = (PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
+    conditions = (PaperRecord.document_id == document.id, PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION)
     return {paper.stage: paper.dated for paper in read.session.scalars(select(PaperRecord).where(*conditions))}
 
 
@@ -265,8 +282,8 @@ def _is_revision(read: UnitOfWork, document: Document) -> bool:
 
 
 def _open_task(uow: UnitOfWork, document: Document, element: str) -> Task | None:
-    conditions = (Step.document_id == document.id, Step.state == StepState.OPEN, Step.element_id == element)
-    task_id = uow.session.scalar(select(Step.task_id).where(*conditions).limit(1))
+    conditions = (PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN, PlanStep.element_id == element)
+    task_id = uow.session.scalar(select(PlanStep.task_id).where(*conditions).limit(1))
     return recording.open_task(uow, task_id)[0] if task_id is not None else None
 
 

@@ -17,23 +17,23 @@ from typing_extensions import override
 from engine import HandlerContext
 from workflows.core.form_values import mapping, number, rows, text
 from workflows.core.hooks import Hook
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.roles import group
 from workflows.plans.editions.integrity import ensure_intact
 from workflows.plans.editions.lifecycle import drafters_of, get_document, get_edition
 from workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
-from workflows.plans.models import STANDS, Cycle, CycleUnit, Decision, Document, PaperKind
+from workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import DateOutOfOrder, OutcomeNotPossible, PaperIncomplete, PlanMovedOn
 from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
 from workflows.plans.queries.letters import submission_letters
 from workflows.plans.review import decisions
-from workflows.plans.review.decision_sources import ensure_said_by
+from workflows.plans.review.decision_sources import ensure_decided_by
 from workflows.plans.review.national_review import message_of
-from workflows.plans.rules.paper_source import RECORD_LETTER, paper_of_latest
+from workflows.plans.rules.paper_source import RECORD_LETTER, paper_record_of_latest_step
 from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, ReviewStage
 
 if TYPE_CHECKING:
@@ -41,32 +41,32 @@ if TYPE_CHECKING:
 
 # The type of the service task that `store_decisions` handles.
 WORK: Final = "review.record_letter"
-_PASSED: Final = {
-    Body.CENTRAL_TEAM: ReviewStage.SCREENED,
-    Body.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
-    Body.POLICY_COMMITTEE: ReviewStage.POLICY,
-    Body.CABINET: ReviewStage.FINAL,
+_STAGE_AFTER_BODY: Final = {
+    DecisionBody.CENTRAL_TEAM: ReviewStage.SCREENED,
+    DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
+    DecisionBody.POLICY_COMMITTEE: ReviewStage.POLICY,
+    DecisionBody.CABINET: ReviewStage.FINAL,
 }
-_SCREENING: Final = {
-    Outcome.APPROVE: "เห็นชอบ",
-    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
-    Outcome.RETURN: "ขอให้แก้ไข",
+_SCREENING_OUTCOMES: Final = {
+    DecisionOutcome.APPROVE: "เห็นชอบ",
+    DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    DecisionOutcome.RETURN: "ขอให้แก้ไข",
 }
-_COMMITTEES: Final = {
-    Outcome.AGREE: "เห็นชอบ",
-    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
-    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
-    Outcome.RETURN: "ส่งกลับแก้ไข",
-    Outcome.DEFER: "เลื่อน",
-    Outcome.DISAGREE: "เสนอต่อโดยไม่เห็นด้วย",
+_COMMITTEE_OUTCOMES: Final = {
+    DecisionOutcome.AGREE: "เห็นชอบ",
+    DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    DecisionOutcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
+    DecisionOutcome.RETURN: "ส่งกลับแก้ไข",
+    DecisionOutcome.DEFER: "เลื่อน",
+    DecisionOutcome.DISAGREE: "เสนอต่อโดยไม่เห็นด้วย",
 }
-_CABINET: Final = {
-    Outcome.APPROVE: "อนุมัติ",
-    Outcome.AGREE: "เห็นชอบ",
-    Outcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
-    Outcome.NOTE: "รับทราบ",
-    Outcome.RETURN: "ส่งกลับแก้ไข",
-    Outcome.DEFER: "เลื่อน",
+_CABINET_OUTCOMES: Final = {
+    DecisionOutcome.APPROVE: "อนุมัติ",
+    DecisionOutcome.AGREE: "เห็นชอบ",
+    DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
+    DecisionOutcome.NOTE: "รับทราบ",
+    DecisionOutcome.RETURN: "ส่งกลับแก้ไข",
+    DecisionOutcome.DEFER: "เลื่อน",
 }
 
 SCREENING_LETTER: Final = Hook[Callable[[Session, Document], str]]("screening letter")
@@ -77,8 +77,8 @@ SCREENING_LETTER: Final = Hook[Callable[[Session, Document], str]]("screening le
 class ReportedDecision:
     """One body's decision, as a letter reports it."""
 
-    body: Body
-    outcome: Outcome
+    body: DecisionBody
+    outcome: DecisionOutcome
     decided_on: dt.date
     observations: str = ""
     reason: str = ""
@@ -97,14 +97,14 @@ class RecordDecisions(Command):
     fix_by: dt.date | None = None  # the deadline that a return or postponement sets
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         task, document = recording.open_task(uow, self.task_id)
         if (task.process_id, task.element_id) != RECORD_LETTER:
             raise PlanMovedOn
         recording.ensure_position(uow, drafters_of(document))
-        recording.ensure_new(uow, document, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
+        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.EXTERNAL_DECISION, sender=NATION)
         remaining_bodies = bodies_ahead(document)
-        earliest = _last_event(uow, document)
+        earliest = _last_event_date(uow, document)
         if not self.decisions:
             raise PaperIncomplete(field=f"{remaining_bodies[0]}_outcome")
         for decision in self.decisions:
@@ -124,7 +124,9 @@ class RecordDecisions(Command):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         task = uow.tasks.get(self.task_id)
-        paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
+        paper = recording.store_letter(
+            uow, request, task, self.letter, kind=PaperRecordKind.EXTERNAL_DECISION, sender=NATION
+        )
         reported = [
             {
                 "body": str(decision.body),
@@ -144,21 +146,23 @@ class RecordDecisions(Command):
         return [self.letter.scan]
 
 
-def bodies_ahead(document: Document) -> list[Body]:
+def bodies_ahead(document: Document) -> list[DecisionBody]:
     """Return the national bodies that the submitted edition has not passed yet."""
     stages = list(ReviewStage)
     reached = stages.index(ReviewStage(document.review_stage))
-    return [body for body, stage in _PASSED.items() if stages.index(stage) > reached]
+    return [body for body, stage in _STAGE_AFTER_BODY.items() if stages.index(stage) > reached]
 
 
-def outcomes_of(session: Session, document: Document, body: Body) -> Mapping[Outcome, str]:
+def outcomes_of(session: Session, document: Document, body: DecisionBody) -> Mapping[DecisionOutcome, str]:
     """Return the outcomes that a body can give, each with the word that official letters use."""
-    labels = {Body.CENTRAL_TEAM: _SCREENING, Body.CABINET: _CABINET}.get(body, _COMMITTEES)
+    labels = {DecisionBody.CENTRAL_TEAM: _SCREENING_OUTCOMES, DecisionBody.CABINET: _CABINET_OUTCOMES}.get(
+        body, _COMMITTEE_OUTCOMES
+    )
     if body != session.get_one(Cycle, document.cycle_id).ending_body:
         return labels
     # The body that may end a plan rejects it, instead of passing it on with its disagreement.
-    other_labels = {outcome: label for outcome, label in labels.items() if outcome != Outcome.DISAGREE}
-    return {**other_labels, Outcome.REJECT: "ไม่เห็นชอบ"}
+    other_labels = {outcome: label for outcome, label in labels.items() if outcome != DecisionOutcome.DISAGREE}
+    return {**other_labels, DecisionOutcome.REJECT: "ไม่เห็นชอบ"}
 
 
 def store_decisions(context: HandlerContext) -> Mapping[str, object]:
@@ -170,35 +174,35 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
     session = context.session
     letter = mapping(context.variables.get("letter"))
     document = get_document(session, text(context.variables, "plan_key"))
-    actor = ensure_said_by(context, Body.CABINET, document)
-    paper = paper_of_latest(session, document, RECORD_LETTER[1:])
+    actor = ensure_decided_by(context, DecisionBody.CABINET, document)
+    paper = paper_record_of_latest_step(session, document, RECORD_LETTER[1:])
     reported = rows(letter.get("decisions"))
     if paper is None:
-        if letter.get("outcome") != Outcome.SKIPPED:
+        if letter.get("outcome") != DecisionOutcome.SKIPPED:
             raise LetterRequired
         reported = [{**letter, "body": body} for body in bodies_ahead(document)]
     cycle = session.get_one(Cycle, document.cycle_id)
     edition = get_edition(session, document, number(context.variables, "edition") or 0)
     review: dict[str, object] = {}
     for values in reported:
-        body = Body(text(values, "body"))
-        about = decisions.About(cycle=cycle, body=body, document=document, edition=edition, paper=paper)
+        body = DecisionBody(text(values, "body"))
+        about = decisions.DecisionTarget(cycle=cycle, body=body, document=document, edition=edition, paper_record=paper)
         source = {"words": outcomes_of(session, document, body), "task_id": context.after.id if context.after else None}
         decision = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
-        if decision.outcome != Outcome.DEFER:
-            document.review_stage = _PASSED[body] if decision.outcome in FORWARD else ReviewStage.AWAITED
+        if decision.outcome != DecisionOutcome.DEFER:
+            document.review_stage = _STAGE_AFTER_BODY[body] if decision.outcome in FORWARD else ReviewStage.AWAITED
         review = message_of(decision, final=document.review_stage == ReviewStage.FINAL)
     return {"review": {**review, "circular": paper.reference if paper and review["final"] else None}}
 
 
 def _check_decision(
-    uow: UnitOfWork, document: Document, decision: ReportedDecision, remaining_bodies: Sequence[Body]
+    uow: UnitOfWork, document: Document, decision: ReportedDecision, remaining_bodies: Sequence[DecisionBody]
 ) -> None:
     body = decision.body
     if body not in remaining_bodies or decision.outcome not in outcomes_of(uow.session, document, body):
         raise OutcomeNotPossible(field=f"{body}_outcome")
     region = uow.session.get_one(CycleUnit, (document.cycle_id, document.unit)).region
-    position = group(body, region if body is Body.REGIONAL_SUBCOMMITTEE else NATION)
+    position = group(body, region if body is DecisionBody.REGIONAL_SUBCOMMITTEE else NATION)
     recording.ensure_external(uow, position, field=f"{body}_outcome")
     try:
         decisions.ensure_complete(decision.outcome, {"comment": decision.reason, "observations": decision.observations})
@@ -207,9 +211,9 @@ def _check_decision(
         raise
 
 
-def _last_event(uow: UnitOfWork, document: Document) -> dt.date | None:
+def _last_event_date(uow: UnitOfWork, document: Document) -> dt.date | None:
     """Return the date of the submission letter, or of the last national decision if that is later."""
     submitted_on = next((dated for _number, dated in submission_letters(uow, document)), None)
-    conditions = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), STANDS)
+    conditions = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), IS_CURRENT_DECISION)
     decided_on = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*conditions))
     return max(filter(None, (submitted_on, decided_on)), default=None)

@@ -14,15 +14,15 @@ from engine import InstanceState, Task, TaskNotActive
 from workflows.core.calendar import day_of
 from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
 from workflows.core.thai import tidy
-from workflows.organization.approvals.commands import Attachment, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import files_of
 from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory, filled
+from workflows.organization.positions.capacities import Directory, filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.paper_records.errors import (
     BodyWorksHere,
     DateInFuture,
@@ -33,7 +33,7 @@ from workflows.plans.paper_records.errors import (
     ProcessBlocked,
 )
 from workflows.plans.queries.letters import submission_letters
-from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, audited
+from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, paper_audit_details
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -56,9 +56,9 @@ def subject_of(task_id: str) -> str:
     return f"task:{task_id}"
 
 
-def target_of(task: Task, document: Document) -> Target:
+def target_of(task: Task, document: Document) -> ApprovalTarget:
     """Return the target of a command that completes a task."""
-    return Target(document.unit, subject_of(task.id), document.title)
+    return ApprovalTarget(document.unit, subject_of(task.id), document.title)
 
 
 def open_task(uow: UnitOfWork, task_id: str) -> tuple[Task, Document]:
@@ -79,7 +79,9 @@ def ensure_position(uow: UnitOfWork, position: str) -> None:
 
 def ensure_external(uow: UnitOfWork, position: str, *, field: str) -> None:
     """Reject a paper record for a body that this installation serves and whose position is filled."""
-    if not is_external(uow.session, split_group(position)[1], uow.now) and filled(uow.session, [position], uow.now):
+    if not is_external(uow.session, split_group(position)[1], uow.now) and filter_filled_positions(
+        uow.session, [position], uow.now
+    ):
         raise BodyWorksHere(field=field)
 
 
@@ -92,7 +94,12 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
 
 
 def ensure_new(
-    uow: UnitOfWork, document: Document, letter: Letter, *conditions: ColumnElement[bool], kind: PaperKind, sender: str
+    uow: UnitOfWork,
+    document: Document,
+    letter: Letter,
+    *conditions: ColumnElement[bool],
+    kind: PaperRecordKind,
+    sender: str,
 ) -> None:
     """Reject a letter that has no number or is already recorded. Offices restart their numbers each year."""
     if is_blank_letter_number(letter.number):
@@ -100,7 +107,7 @@ def ensure_new(
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
     papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *conditions))
     recorded_letters = [(paper.reference, paper.dated) for paper in papers]
-    if kind is PaperKind.WET_SIGNATURE:
+    if kind is PaperRecordKind.WET_SIGNATURE:
         recorded_letters += submission_letters(uow, document)
     for reference, dated in recorded_letters:
         if is_same_letter(reference, dated, letter.number, letter.dated):
@@ -112,7 +119,7 @@ def store(
     request: ApprovalRequest,
     document: Document,
     *,
-    kind: PaperKind,
+    kind: PaperRecordKind,
     stage: str,
     sender: str,
     reference: str,
@@ -141,10 +148,10 @@ def store(
 
 
 def store_letter(
-    uow: UnitOfWork, request: ApprovalRequest, task: Task, letter: Letter, *, kind: PaperKind, sender: str
+    uow: UnitOfWork, request: ApprovalRequest, task: Task, letter: Letter, *, kind: PaperRecordKind, sender: str
 ) -> PaperRecord:
     """Store the record of a letter that completes a task."""
-    stage = uow.session.scalars(select(Step.stage).where(Step.task_id == task.id)).one()
+    stage = uow.session.scalars(select(PlanStep.stage).where(PlanStep.task_id == task.id)).one()
     return store(
         uow,
         request,
@@ -172,14 +179,16 @@ def complete(
     Raises:
         ProcessBlocked: A step after the task failed.
     """
-    step_update = update(Step).where(Step.task_id == task.id)
+    step_update = update(PlanStep).where(PlanStep.task_id == task.id)
     uow.session.execute(step_update.values(paper_id=paper.id))
-    entry = {"task": task.id, "paper": audited(uow.session, paper)}
+    entry = {"task": task.id, "paper": paper_audit_details(uow.session, paper)}
     uow.history.attest(task.instance_id, RECORDED_FROM_PAPER, entry, element_id=task.element_id)
     variables = {**values, "outcome": outcome} if outcome else values
     uow.tasks.complete(task.id, variables, outcome=outcome, comment=comment)
     if any(isinstance(event, engine.events.IncidentCreated) for event in uow.happened):
         raise ProcessBlocked
     # Work that was done on paper in time, or before adoption, is not late just because it was entered late.
-    if paper.kind == PaperKind.BEFORE_ADOPTION or (task.due_at is not None and paper.dated <= day_of(task.due_at)):
+    if paper.kind == PaperRecordKind.BEFORE_ADOPTION or (
+        task.due_at is not None and paper.dated <= day_of(task.due_at)
+    ):
         uow.session.execute(step_update.values(working_days_late=0))

@@ -10,25 +10,25 @@ from typing_extensions import override
 
 from engine import Task, TaskFilter
 from workflows.core.form_values import mapping, text
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.roles import unit_of
 from workflows.plans.data_requests import agency_files
-from workflows.plans.data_requests.inputs import keep_external_input
+from workflows.plans.data_requests.inputs import save_external_input
 from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.editions.required_files import OPINING
-from workflows.plans.models import Document, PaperKind
+from workflows.plans.models import Document, PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import BodyWorksHere, PaperIncomplete, PlanMovedOn
 from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-REPLIES: Final = frozenset({agency_files.RETURNING, OPINING})
+REPLIES: Final = frozenset({agency_files.RETURN_DATA_STEP, OPINING})
 """The tasks of agencies that a planner can complete from a paper reply."""
 
 
@@ -58,22 +58,24 @@ class RecordReply(TaskLetter):
     needs_second = False
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         task, document = recording.open_task(uow, self.task_id)
         if (task.process_id, task.element_id) not in REPLIES:
             raise PlanMovedOn
         recording.ensure_position(uow, drafters_of(document))
         recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
         sender = unit_of(task.candidate_groups)
-        recording.ensure_new(uow, document, self.letter, kind=PaperKind.AGENCY_REPLY, sender=sender)
+        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.AGENCY_REPLY, sender=sender)
         return recording.target_of(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         task = uow.tasks.get(self.task_id)
         sender = unit_of(task.candidate_groups)
-        paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.AGENCY_REPLY, sender=sender)
-        if (data_return := agency_files.return_of(uow.session, task)) is not None:
+        paper = recording.store_letter(
+            uow, request, task, self.letter, kind=PaperRecordKind.AGENCY_REPLY, sender=sender
+        )
+        if (data_return := agency_files.find_data_return(uow.session, task)) is not None:
             data_return.paper_id = paper.id
             for draft in agency_files.files_of(uow.session, data_return):  # the agency never chose to send these
                 agency_files.detach(uow.session, data_return, str(draft.id))
@@ -87,7 +89,7 @@ class RecordClusterLetter(TaskLetter):
     kind = "cluster_letter"
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         task, document = recording.open_task(uow, self.task_id)
         kind, sender, external_unit = _parties(task, document)
         recording.ensure_position(uow, drafters_of(document))
@@ -105,26 +107,26 @@ class RecordClusterLetter(TaskLetter):
         kind, sender, _external_unit = _parties(task, document)
         paper = recording.store_letter(uow, request, task, self.letter, kind=kind, sender=sender)
         recording.complete(uow, task, paper, self.variables)
-        is_input = kind is PaperKind.FROM_MEMBER
-        if is_input and (message := keep_external_input(uow.session, document, paper, self.answers)):
+        is_input = kind is PaperRecordKind.FROM_MEMBER
+        if is_input and (message := save_external_input(uow.session, document, paper, self.answers)):
             with uow.as_system():
                 uow.messages.correlate(*message)
 
 
 def waiting_letter_task(read: UnitOfWork, document: Document, partner: str) -> Task | None:
     """Return the open task that records the letter to an external cluster, or from an external member."""
-    process_id, element_id = FROM_MEMBER if document.level == Level.CLUSTER else TO_CLUSTER
+    process_id, element_id = FROM_MEMBER if document.level == PlanLevel.CLUSTER else TO_CLUSTER
     waiting = read.tasks.find(TaskFilter(business_key=document.plan_key, element_id=element_id))
     tasks = (read.tasks.get(task.id) for task in waiting if task.process_id == process_id)
     return next((task for task in tasks if _parties(task, document)[2] == partner), None)
 
 
-def _parties(task: Task, document: Document) -> tuple[PaperKind, str, str]:
+def _parties(task: Task, document: Document) -> tuple[PaperRecordKind, str, str]:
     """Return the kind of letter that a task waits for, its sender, and the external unit."""
     step = (task.process_id, task.element_id)
     if step == TO_CLUSTER:
-        return PaperKind.TO_CLUSTER, document.unit, text(task.variables, "external_cluster")
+        return PaperRecordKind.TO_CLUSTER, document.unit, text(task.variables, "external_cluster")
     if step == FROM_MEMBER:
         member = text(mapping(task.variables.get("member")), "unit")
-        return PaperKind.FROM_MEMBER, member, member
+        return PaperRecordKind.FROM_MEMBER, member, member
     raise PlanMovedOn

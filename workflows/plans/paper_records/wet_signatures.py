@@ -13,27 +13,27 @@ from typing_extensions import override
 from engine import Actor, NotAuthorized, Task
 from workflows.core.calendar import day_of
 from workflows.core.form_values import text
-from workflows.organization.approvals.commands import Target
+from workflows.organization.approvals.commands import ApprovalTarget
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of, may_act_in
 from workflows.organization.roles import group
 from workflows.plans.editions.lifecycle import signer_of
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
-from workflows.plans.handover.shown_content import ensure_shown, read_shown
-from workflows.plans.models import Document, PaperKind, WetSignatureConsent
+from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
+from workflows.plans.models import Document, PaperRecordKind, WetSignatureConsent
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import PlanMovedOn, WetSignaturesOff
 from workflows.plans.paper_records.recording import DATE
 from workflows.plans.paper_records.task_letters import TaskLetter
 from workflows.plans.schedule.reference_dates import PlanDay, TaskDays
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-SIGNED: Final = SIGNINGS | {INVITING}
-_EARLIER: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.NATIONAL, PlanDay.CABINET)
+SIGNATURE_STEPS: Final = SIGNINGS | {INVITING}
+_DATES_BEFORE_SIGNATURE: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.NATIONAL, PlanDay.CABINET)
 
 
 @dataclass(frozen=True)
@@ -43,10 +43,10 @@ class RecordSignature(TaskLetter):
     kind = "wet_signature"
 
     outcome: str | None
-    shown: str  # the edition and its hash, as `write_shown` gives them
+    shown: str  # the edition and its hash, as `serialise_shown_editions` gives them
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         task, document = recording.open_task(uow, self.task_id)
         if not is_signature(task, document):
             raise PlanMovedOn
@@ -54,18 +54,20 @@ class RecordSignature(TaskLetter):
         if not are_allowed(uow.session, document, uow.now):
             raise WetSignaturesOff
         days = TaskDays(uow.session, task, today=day_of(uow.now))
-        earliest = max(filter(None, map(days.of, _EARLIER)), default=None)
+        earliest = max(filter(None, map(days.of, _DATES_BEFORE_SIGNATURE)), default=None)
         recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
-        if self.outcome != Outcome.RETURN:  # a returned letter never got a number
-            recording.ensure_new(uow, document, self.letter, kind=PaperKind.WET_SIGNATURE, sender=document.unit)
-        ensure_shown(uow.session, task, read_shown(self.shown), capacity=uow.actor.capacity)
+        if self.outcome != DecisionOutcome.RETURN:  # a returned letter never got a number
+            recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit)
+        ensure_shown_editions_unchanged(
+            uow.session, task, parse_shown_editions(self.shown), capacity=uow.actor.capacity
+        )
         return recording.target_of(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         task = uow.tasks.get(self.task_id)
         paper = recording.store_letter(
-            uow, request, task, self.letter, kind=PaperKind.WET_SIGNATURE, sender=request.unit
+            uow, request, task, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=request.unit
         )
         comment = text(self.answers, "comment") or None
         recording.complete(uow, task, paper, self.variables, outcome=self.outcome, comment=comment)
@@ -73,26 +75,29 @@ class RecordSignature(TaskLetter):
 
 def is_signature(task: Task, document: Document) -> bool:
     """Return whether a task asks the head of the plan's unit to sign a letter."""
-    return task.element_id in SIGNED and _signer(document) in task.candidate_groups
+    return task.element_id in SIGNATURE_STEPS and _signer_position(document) in task.candidate_groups
 
 
 def secretary_of(document: Document) -> str:
     """Return the position that records wet signatures for a plan."""
-    return group(Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE, document.unit)
+    return group(
+        DecisionBody.PROVINCE_COMMITTEE if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_COMMITTEE,
+        document.unit,
+    )
 
 
 def are_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
     """Return whether the current signer allows wet signatures. Consent does not pass to a successor."""
-    consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer(document))
+    consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer_position(document))
     last = session.scalar(consents.order_by(WetSignatureConsent.id.desc()).limit(1))
-    return last is not None and last.allowed and last.person_id in _in_office(session, document, at)
+    return last is not None and last.allowed and last.person_id in _signers_in_office(session, document, at)
 
 
 def may_set(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
     """Return whether a user may allow or forbid wet signatures. The signer's substitute may only forbid them."""
     if allowed:
-        return actor.id in _in_office(read.session, document, read.now)
-    return may_act_in(read.session, actor.id, [_signer(document)], read.now)
+        return actor.id in _signers_in_office(read.session, document, read.now)
+    return may_act_in(read.session, actor.id, [_signer_position(document)], read.now)
 
 
 def allow(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
@@ -104,16 +109,18 @@ def allow(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
     if not may_set(uow, document, uow.actor, allowed=allowed):
         raise NotAuthorized(act="allow_wet_signatures")
     if allowed != are_allowed(uow.session, document, uow.now):
-        consent = WetSignatureConsent(position=_signer(document), person_id=uow.actor.id, allowed=allowed, at=uow.now)
+        consent = WetSignatureConsent(
+            position=_signer_position(document), person_id=uow.actor.id, allowed=allowed, at=uow.now
+        )
         uow.session.add(consent)
         uow.session.flush()
 
 
-def _signer(document: Document) -> str:
+def _signer_position(document: Document) -> str:
     return group(signer_of(document), document.unit)
 
 
-def _in_office(session: Session, document: Document, at: dt.datetime) -> list[str]:
+def _signers_in_office(session: Session, document: Document, at: dt.datetime) -> list[str]:
     """Return the holder of the signing position or, while it is vacant, those who act in it."""
-    holders = holders_of(session, _signer(document), at)
+    holders = holders_of(session, _signer_position(document), at)
     return [holder.person for holder in holders if holder.order is None] or [holder.person for holder in holders]

@@ -20,27 +20,36 @@ from sqlalchemy import select
 import engine
 from engine import TaskFilter
 from workflows.core.calendar import end_of
-from workflows.organization.models import Holding, Position
+from workflows.organization.models import Position, PositionAppointment
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
-from workflows.plans.content.offers.queries import counting, offers_to
-from workflows.plans.data_requests.inputs import missing_of
+from workflows.plans.content.offers.queries import filter_current_offers, offers_to
+from workflows.plans.data_requests.inputs import members_without_input
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, CycleReissue, Document, Observation, Step
+from workflows.plans.models import (
+    Carrying,
+    ClusterInput,
+    Cycle,
+    CycleDue,
+    CycleRescheduling,
+    Document,
+    Observation,
+    PlanStep,
+)
 from workflows.plans.rules.steps import ANSWERS_REJECTION, CLOSING
 from workflows.plans.schedule.cycles import due_row, find_cycle, get_cycle
-from workflows.plans.schedule.imposed_dates import date_to_be_back, last_return
-from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage, StepState
+from workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
+from workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 if TYPE_CHECKING:
     from engine import Actor, Task, UnitOfWork
 
-_LISTED: Final = 1_000  # per suspended instance or closed office
-_MOST_JOBS: Final = 2_000
+_MAX_LISTED_TASKS: Final = 1_000  # per suspended instance or closed office
+_MAX_JOBS: Final = 2_000
 
 
-class Fate(StrEnum):
+class SideEffectKind(StrEnum):
     """The kinds of effect that an action can have on other people, with the most serious first."""
 
     OVER = "over"  # a plan will not be submitted again in its cycle
@@ -69,7 +78,7 @@ class Owed(StrEnum):
 class Effect:
     """One effect of an action on someone else's task, plan, position or date."""
 
-    fate: Fate
+    fate: SideEffectKind
     name: str  # the name of the affected task or plan
     unit: str = ""
     groups: tuple[str, ...] = ()  # the candidate groups, for a task without an assignee
@@ -95,17 +104,17 @@ class Effects:
         return hashlib.sha256(repr(sorted(map(repr, self.found))).encode()).hexdigest()[:32]
 
     @property
-    def counts(self) -> Mapping[Fate, int]:
+    def counts(self) -> Mapping[SideEffectKind, int]:
         """The number of effects of each kind, with the most serious kind first."""
         counts = Counter(effect.fate for effect in self.found)
-        return {fate: counts[fate] for fate in Fate if counts[fate]}
+        return {fate: counts[fate] for fate in SideEffectKind if counts[fate]}
 
 
-Further = Callable[["UnitOfWork"], Iterable[Effect]]
+ExtraEffects = Callable[["UnitOfWork"], Iterable[Effect]]
 """A function that reads, in an action's transaction, the effects that the engine's events do not show."""
 
 
-def effects_of(uow: UnitOfWork, *, since: int = 0, further: Further | None = None) -> Effects:
+def effects_of(uow: UnitOfWork, *, since: int = 0, further: ExtraEffects | None = None) -> Effects:
     """Return the effects that this transaction has had on other people.
 
     Args:
@@ -114,32 +123,32 @@ def effects_of(uow: UnitOfWork, *, since: int = 0, further: Further | None = Non
         further: Reads additional effects, besides those of the completed step.
     """
     events = uow.happened[since:]
-    effects = [*_of_tasks(events, uow.actor), *_resting(uow, events)]
+    effects = [*_task_effects(events, uow.actor), *_suspension_effects(uow, events)]
     for event in events:
         if isinstance(event, engine.events.TaskCompleted) and event.actor == uow.actor.id:
-            effects += _BY_STEP.get((event.process_id, event.element_id), _nothing)(uow, event)
+            effects += _EFFECTS_BY_STEP.get((event.process_id, event.element_id), _no_effects)(uow, event)
     if further is not None:
         effects += further(uow)
-    return Effects(tuple(sorted(effects, key=_order)))
+    return Effects(tuple(sorted(effects, key=_effect_sort_key)))
 
 
-def _order(effect: Effect) -> tuple[object, ...]:
+def _effect_sort_key(effect: Effect) -> tuple[object, ...]:
     """Sort by seriousness, then by unit. Shorter codes come first, so that office 2 precedes office 10."""
-    return list(Fate).index(effect.fate), len(effect.unit), effect.unit, effect.name, effect.key
+    return list(SideEffectKind).index(effect.fate), len(effect.unit), effect.unit, effect.name, effect.key
 
 
-def due_before(uow: UnitOfWork) -> frozenset[int]:
+def already_due_jobs(uow: UnitOfWork) -> frozenset[int]:
     """Return the jobs that are already waiting for a worker, independently of the action."""
-    return frozenset(uow.jobs.due(_MOST_JOBS))
+    return frozenset(uow.jobs.due(_MAX_JOBS))
 
 
-def run_on(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
+def run_follow_up_jobs(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
     """Run, in a trial run, the jobs that would follow an action at once in their own transactions.
 
     These are messages, signals and expired timers. The jobs in `besides` are skipped.
     """
     seen = set(besides)
-    for _ in range(_MOST_JOBS):
+    for _ in range(_MAX_JOBS):
         waiting = [job for job in (*uow.woken, *uow.jobs.due(len(seen) + 1)) if job not in seen]
         if not waiting:
             return
@@ -147,7 +156,7 @@ def run_on(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
         uow.jobs.run(waiting[0])
 
 
-def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[Effect]:
+def _task_effects(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[Effect]:
     """Yield the cancelled, reopened and rescheduled tasks, ignoring tasks that the action itself created."""
     created_ids = {event.task_id for event in events if isinstance(event, engine.events.TaskCreated)}
     rescheduled: dict[str, Effect] = {}
@@ -155,16 +164,18 @@ def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[E
     for event in events:
         if not isinstance(event, engine.events.TaskEvent) or event.task_id in created_ids:
             continue
-        if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_own(event, actor):
+        if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_actors_task(event, actor):
             cancelled_ids.add(event.task_id)
             if (event.process_id, event.element_id) not in CLOSING:
-                yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
-        elif isinstance(event, engine.events.TaskReopened) and not _is_own(event, actor):
-            yield _effect(event, event.task_id, Fate.AGAIN, event.due_at)
+                yield _task_effect(event, event.task_id, SideEffectKind.ENDS, event.due_at)
+        elif isinstance(event, engine.events.TaskReopened) and not _is_actors_task(event, actor):
+            yield _task_effect(event, event.task_id, SideEffectKind.AGAIN, event.due_at)
         elif isinstance(event, engine.events.TaskDueChanged) and event.due_at != event.previous_due_at:
             earlier_change = rescheduled.get(event.task_id)
             original_due = earlier_change.due if earlier_change is not None else event.previous_due_at
-            rescheduled[event.task_id] = _effect(event, event.task_id, Fate.MOVES, original_due, event.due_at)
+            rescheduled[event.task_id] = _task_effect(
+                event, event.task_id, SideEffectKind.MOVES, original_due, event.due_at
+            )
     yield from (
         effect
         for task_id, effect in rescheduled.items()
@@ -172,17 +183,17 @@ def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[E
     )
 
 
-def own_ended(uow: UnitOfWork) -> Iterator[Effect]:
+def own_cancelled_tasks(uow: UnitOfWork) -> Iterator[Effect]:
     """Yield the actor's own tasks that an action cancelled, for actions where that is not obvious."""
     for event in uow.happened:
-        if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and _is_own(event, uow.actor):
-            yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
+        if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and _is_actors_task(event, uow.actor):
+            yield _task_effect(event, event.task_id, SideEffectKind.ENDS, event.due_at)
 
 
-def _effect(
+def _task_effect(
     task: Task | engine.events.TaskEvent,
     key: str,
-    fate: Fate,
+    fate: SideEffectKind,
     due: dt.datetime | None,
     new_due: dt.datetime | None = None,
 ) -> Effect:
@@ -199,29 +210,29 @@ def _effect(
     )
 
 
-def _is_own(event: engine.events.TaskEvent, actor: Actor) -> bool:
+def _is_actors_task(event: engine.events.TaskEvent, actor: Actor) -> bool:
     """Return whether a task concerns only the actor."""
     if event.assignee is not None or not event.candidate_groups:
         return event.assignee == actor.id
     return actor.groups.issuperset(event.candidate_groups)
 
 
-def _resting(uow: UnitOfWork, events: Sequence[engine.events.Event]) -> Iterator[Effect]:
+def _suspension_effects(uow: UnitOfWork, events: Sequence[engine.events.Event]) -> Iterator[Effect]:
     """Yield the tasks that cannot be completed because their instance was suspended."""
     for event in events:
         if isinstance(event, engine.events.InstanceSuspended):
-            for task in uow.tasks.find(TaskFilter(instance_id=event.instance_id), limit=_LISTED):
-                yield _effect(task, task.id, Fate.RESTS, task.due_at)
+            for task in uow.tasks.find(TaskFilter(instance_id=event.instance_id), limit=_MAX_LISTED_TASKS):
+                yield _task_effect(task, task.id, SideEffectKind.RESTS, task.due_at)
 
 
 # Effects of particular steps
 
 
-def _nothing(_uow: UnitOfWork, _event: engine.events.TaskCompleted) -> Iterable[Effect]:
+def _no_effects(_uow: UnitOfWork, _event: engine.events.TaskCompleted) -> Iterable[Effect]:
     return ()
 
 
-def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
+def _plans_missing_batch(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
     """Yield the plans that are not ready when the intake closes, each with the step that it still needs."""
     cycle = find_cycle(uow.session, event.business_key or "")
     if cycle is None:
@@ -229,9 +240,9 @@ def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
     awaited = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
     plans = select(Document).where(Document.cycle_id == cycle.id, Document.review_stage.in_(awaited))
     for plan in uow.session.scalars(plans.order_by(Document.unit)):
-        owed, due = _owed(uow, cycle, plan)
+        owed, due = _pending_step(uow, cycle, plan)
         yield Effect(
-            fate=Fate.LATER,
+            fate=SideEffectKind.LATER,
             name=plan.title,
             unit=plan.unit,
             subject=plan.plan_key,
@@ -241,71 +252,83 @@ def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
         )
 
 
-def _owed(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datetime | None]:
+def _pending_step(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datetime | None]:
     """Return the step that a plan needs before it can join a batch, and its unit's due date for that."""
     if plan.review_stage == ReviewStage.ARRIVED or plan.state == DocumentState.SUBMITTED:
         return Owed.SCREENING, None
-    if resubmit_by := date_to_be_back(uow.session, plan.plan_key):
+    if resubmit_by := resubmission_deadline(uow.session, plan.plan_key):
         return Owed.CORRECTION, end_of(resubmit_by)
     if last_return(uow.session, plan) is not None:
-        correcting = (Step.document_id == plan.id, Step.element_id == "correct", Step.state == StepState.OPEN)
-        return Owed.CORRECTION, uow.session.scalar(select(Step.due).where(*correcting).limit(1))
+        correcting = (
+            PlanStep.document_id == plan.id,
+            PlanStep.element_id == "correct",
+            PlanStep.state == StepState.OPEN,
+        )
+        return Owed.CORRECTION, uow.session.scalar(select(PlanStep.due).where(*correcting).limit(1))
     submission_deadline = due_row(uow.session, cycle, "submission", plan.unit)
     return Owed.SENDING, submission_deadline.due if submission_deadline else None
 
 
-def _of_closed_gathering(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
+def _closed_cluster_intake_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
     """Yield the provinces without input and the unanswered offers when a cluster closes its intake."""
     cluster = find_document(uow.session, event.business_key or "")
     if cluster is None:
         return
     key = cluster.plan_key
     cycle = uow.session.get_one(Cycle, cluster.cycle_id)
-    for member in missing_of(uow.session, cycle, cluster):
-        yield Effect(fate=Fate.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
-    for offer in counting(offers_to(uow.session, cluster)).values():
+    for member in members_without_input(uow.session, cycle, cluster):
+        yield Effect(fate=SideEffectKind.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
+    for offer in filter_current_offers(offers_to(uow.session, cluster)).values():
         if offer.waits:
             yield Effect(
-                fate=Fate.UNANSWERED, name=offer.row.name, unit=offer.row.province, key=f"offer:{offer.row.id}"
+                fate=SideEffectKind.UNANSWERED,
+                name=offer.row.name,
+                unit=offer.row.province,
+                key=f"offer:{offer.row.id}",
             )
 
 
-def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
+def _ended_plan_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
     """Yield a plan that its unit ends, the actor's cancelled tasks, and everything carried to the next edition."""
     plan = find_document(uow.session, event.business_key or "")
     if plan is None or plan.state != DocumentState.REJECTED:
         return
-    yield Effect(fate=Fate.OVER, name=plan.title, unit=plan.unit, subject=plan.plan_key, key=plan.plan_key)
-    yield from own_ended(uow)
+    yield Effect(fate=SideEffectKind.OVER, name=plan.title, unit=plan.unit, subject=plan.plan_key, key=plan.plan_key)
+    yield from own_cancelled_tasks(uow)
     carried = select(Observation).join(Carrying).where(Carrying.document_id == plan.id, Carrying.why == CarriedBy.END)
     for remark in uow.session.scalars(carried):
-        yield Effect(fate=Fate.CARRIED, name=remark.text, unit=plan.unit, key=f"remark:{remark.id}")
+        yield Effect(fate=SideEffectKind.CARRIED, name=remark.text, unit=plan.unit, key=f"remark:{remark.id}")
     for cluster_input in uow.session.scalars(select(ClusterInput).where(ClusterInput.document_id == plan.id)):
         yield Effect(
-            fate=Fate.CARRIED, name=cluster_input.projects, unit=cluster_input.province, key=f"input:{cluster_input.id}"
+            fate=SideEffectKind.CARRIED,
+            name=cluster_input.projects,
+            unit=cluster_input.province,
+            key=f"input:{cluster_input.id}",
         )
 
 
-_BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
-    ("national-review", "close_intake"): _left_out_of_bundle,
-    ("cluster-plan", "close_gathering"): _of_closed_gathering,
-    ("provincial-plan", ANSWERS_REJECTION): _of_ended_plan,
-    ("cluster-plan", ANSWERS_REJECTION): _of_ended_plan,
-    ("action-plan", ANSWERS_REJECTION): _of_ended_plan,
+_EFFECTS_BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
+    ("national-review", "close_intake"): _plans_missing_batch,
+    ("cluster-plan", "close_gathering"): _closed_cluster_intake_effects,
+    ("provincial-plan", ANSWERS_REJECTION): _ended_plan_effects,
+    ("cluster-plan", ANSWERS_REJECTION): _ended_plan_effects,
+    ("action-plan", ANSWERS_REJECTION): _ended_plan_effects,
 }
 
 
-def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
+def closed_office_effects(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
     """Yield the appointments that closing an office has ended, and the open tasks left without a holder."""
     if get_unit(uow.session, unit).closed_at != uow.now:
         return  # the office was reopened
     positions = uow.session.scalars(select(Position.code).where(Position.unit == unit)).all()
-    ended_appointments = select(Holding).where(Holding.position.in_(positions), Holding.valid_to == uow.now)
-    for appointment in uow.session.scalars(ended_appointments.order_by(Holding.id)):
+    ended_appointments = select(PositionAppointment).where(
+        PositionAppointment.position.in_(positions), PositionAppointment.valid_to == uow.now
+    )
+    for appointment in uow.session.scalars(ended_appointments.order_by(PositionAppointment.id)):
         person_id = appointment.person_id
         key = str(appointment.id)
         yield Effect(
-            fate=Fate.LEAVES,
+            fate=SideEffectKind.LEAVES,
             name=appointment.title,
             unit=unit,
             groups=(appointment.position,),
@@ -313,11 +336,11 @@ def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
             key=key,
         )
     if positions:
-        for task in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_LISTED):
+        for task in uow.tasks.find(TaskFilter(candidate_groups=positions), limit=_MAX_LISTED_TASKS):
             groups = task.candidate_groups
             due = task.due_at
             yield Effect(
-                fate=Fate.ALONE,
+                fate=SideEffectKind.ALONE,
                 name=task.name,
                 unit=unit,
                 groups=groups,
@@ -327,16 +350,18 @@ def of_closed_office(unit: str, uow: UnitOfWork) -> Iterator[Effect]:
             )
 
 
-def of_reissue(code: str, uow: UnitOfWork) -> Iterator[Effect]:
+def rescheduling_effects(code: str, uow: UnitOfWork) -> Iterator[Effect]:
     """Yield the cycle date that an action has just rescheduled, and the intakes that closed as a result."""
     cycle = get_cycle(uow.session, code)
-    query = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
-    query = query.where(CycleDue.cycle_id == cycle.id, CycleReissue.at == uow.now).order_by(CycleReissue.id.desc())
+    query = select(CycleRescheduling, CycleDue).join(CycleDue, CycleDue.id == CycleRescheduling.due_id)
+    query = query.where(CycleDue.cycle_id == cycle.id, CycleRescheduling.at == uow.now).order_by(
+        CycleRescheduling.id.desc()
+    )
     for rescheduling, deadline in uow.session.execute(query.limit(1)):
         name = CALENDAR_NAMES.get(deadline.step, deadline.step)
         key = f"{deadline.step}:{deadline.unit}"
         yield Effect(
-            fate=Fate.DATE,
+            fate=SideEffectKind.DATE,
             name=name,
             unit=deadline.unit,
             due=rescheduling.old_due,
@@ -349,10 +374,10 @@ def of_reissue(code: str, uow: UnitOfWork) -> Iterator[Effect]:
 def _closed_inputs(uow: UnitOfWork, cycle: Cycle) -> Iterator[Effect]:
     """Yield the provinces whose clusters stopped waiting because the action brought the cut-off date forward."""
     closed = select(Document).where(
-        Document.cycle_id == cycle.id, Document.level == Level.CLUSTER, Document.inputs_closed_at == uow.now
+        Document.cycle_id == cycle.id, Document.level == PlanLevel.CLUSTER, Document.inputs_closed_at == uow.now
     )
     for cluster in uow.session.scalars(closed.order_by(Document.unit)):
-        missing = [unit.unit for unit in missing_of(uow.session, cycle, cluster)]
+        missing = [unit.unit for unit in members_without_input(uow.session, cycle, cluster)]
         for unit in missing or [cluster.unit]:
             key = cluster.plan_key
-            yield Effect(fate=Fate.CLOSED, name=cluster.title, unit=unit, subject=key, key=key)
+            yield Effect(fate=SideEffectKind.CLOSED, name=cluster.title, unit=unit, subject=key, key=key)

@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, TaskHandler
 from workflows.core.form_values import code, mapping, number, rows, text
-from workflows.notifications.new_tasks import sent_back
-from workflows.organization.bodies import Body, Outcome
+from workflows.notifications.new_tasks import record_sent_back
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions import lifecycle
@@ -21,12 +21,12 @@ from workflows.plans.models import Cycle, Document
 from workflows.plans.process import plan_endings
 from workflows.plans.review import batches, decisions
 from workflows.plans.review import national_review as review
-from workflows.plans.review.decision_sources import as_decided, ensure_decided, ensure_once, ensure_said_by
+from workflows.plans.review.decision_sources import as_decided, ensure_decided, ensure_decided_by, ensure_once
 from workflows.plans.schedule import cycles
 from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
-from workflows.plans.states import DocumentState, Level, Subject
+from workflows.plans.states import DecisionSubject, DocumentState, PlanLevel
 
-Answer = Mapping[str, object] | None
+HandlerResult = Mapping[str, object] | None
 
 
 class Handlers:
@@ -41,7 +41,7 @@ class Handlers:
             "cycle.set_calendar": self.set_calendar,
             "cycle.record_decision": self.record_criteria,
             "cycle.issue": self.issue,
-            "cycle.apply_reissue": self.apply_reissue,
+            "cycle.apply_reissue": self.apply_rescheduling,
             "cycle.close": self.close_cycle,
             "plan.open": self.open_plan,
             "plan.ask_agencies": self.ask_agencies,
@@ -70,42 +70,44 @@ class Handlers:
 
     # --- the cycle
 
-    def set_calendar(self, context: HandlerContext) -> Answer:
+    def set_calendar(self, context: HandlerContext) -> HandlerResult:
         """Store the calendar from the criteria, and return it with its dates moved off holidays."""
-        cycle = _cycle(context)
+        cycle = _get_cycle(context)
         cycles.set_calendar(context.session, cycle, mapping(context.variables.get("criteria")).get("calendar"))
         return {"calendar": cycles.calendar_rows(context.session, cycle)}
 
-    def record_criteria(self, context: HandlerContext) -> Answer:
+    def record_criteria(self, context: HandlerContext) -> HandlerResult:
         """Record what a national body decided on the criteria."""
-        about = decisions.About(
-            cycle=_cycle(context), body=code(Body, context.headers["body"]), subject=Subject.CRITERIA
+        about = decisions.DecisionTarget(
+            cycle=_get_cycle(context),
+            body=code(DecisionBody, context.headers["body"]),
+            subject=DecisionSubject.CRITERIA,
         )
-        _record(context, about)
+        _record_decision(context, about)
         return None
 
-    def issue(self, context: HandlerContext) -> Answer:
+    def issue(self, context: HandlerContext) -> HandlerResult:
         """Open the plans of all units."""
-        cycle = _cycle(context)
+        cycle = _get_cycle(context)
         opened = cycles.issue(context.session, cycle, context.variables.get("circular"))
         return cycles.plans_to_start(context.session, cycle, opened)
 
-    def apply_reissue(self, context: HandlerContext) -> Answer:
+    def apply_rescheduling(self, context: HandlerContext) -> HandlerResult:
         """Return the current calendar to the process."""
-        return {"calendar": cycles.calendar_rows(context.session, _cycle(context))}
+        return {"calendar": cycles.calendar_rows(context.session, _get_cycle(context))}
 
-    def close_cycle(self, context: HandlerContext) -> Answer:
+    def close_cycle(self, context: HandlerContext) -> HandlerResult:
         """Close the cycle."""
-        cycles.close(context.session, _cycle(context))
+        cycles.close(context.session, _get_cycle(context))
         return None
 
     # --- a plan
 
-    def open_plan(self, context: HandlerContext) -> Answer:
+    def open_plan(self, context: HandlerContext) -> HandlerResult:
         """Open a plan, and return the agencies to ask for data or, for a cluster, its member provinces."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         lifecycle.open_document(context.session, document, instance_id=context.instance_id, now=context.now)
-        if document.level == Level.CLUSTER:
+        if document.level == PlanLevel.CLUSTER:
             external = inputs.external_members(context.session, cycle, document)
             return {
                 "members": inputs.members_of(context.session, cycle, document),
@@ -114,93 +116,103 @@ class Handlers:
         cluster = inputs.external_cluster(context.session, document, context.now)
         return {**mapping(self.ask_agencies(context)), "external_cluster": cluster}
 
-    def ask_agencies(self, context: HandlerContext) -> Answer:
+    def ask_agencies(self, context: HandlerContext) -> HandlerResult:
         """Request data from the agencies that owe it today. Offices may have been added since the plan opened."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         parties = self._parties.owing_data(context.session, document.unit, context.now)
         agencies = [party.row() for party in parties]
         inputs.ask_for_data(context.session, document, agencies)
         return {"agencies": agencies}
 
-    def keep_return(self, context: HandlerContext) -> Answer:
+    def keep_return(self, context: HandlerContext) -> HandlerResult:
         """Store an agency's data.
 
         If the diagram skipped the agency's task, the agency counts as not having answered.
         """
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         unit = text(mapping(context.variables.get("agency")), "unit")
         agency_data = context.variables.get("returned")
         if agency_data is not None:
-            inputs.keep_return(context.session, document, unit, agency_data, actor=context.actor, now=context.now)
+            inputs.save_data_return(context.session, document, unit, agency_data, actor=context.actor, now=context.now)
         return None
 
-    def record_decision(self, context: HandlerContext) -> Answer:
+    def record_decision(self, context: HandlerContext) -> HandlerResult:
         """Record a committee's resolution on a plan."""
-        cycle, document = _plan(context)
-        subject = code(Subject, context.headers.get("subject", Subject.PLAN))
-        edition_number = number(context.variables, "edition") if subject is Subject.PLAN else None
-        body = code(Body, context.headers["body"])
+        cycle, document = _get_cycle_and_plan(context)
+        subject = code(DecisionSubject, context.headers.get("subject", DecisionSubject.PLAN))
+        edition_number = number(context.variables, "edition") if subject is DecisionSubject.PLAN else None
+        body = code(DecisionBody, context.headers["body"])
         # The committee's resolution on an action plan seals its edition, so the process must be given the number.
-        seals_edition = document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}
+        seals_edition = document.is_action_plan and body in {
+            DecisionBody.PROVINCE_COMMITTEE,
+            DecisionBody.CLUSTER_COMMITTEE,
+        }
         if seals_edition:
             body = lifecycle.committee_of(document)
             edition_number = resolved_edition(context.session, document)
         edition = (
             lifecycle.get_edition(context.session, document, edition_number) if edition_number is not None else None
         )
-        _record(context, decisions.About(cycle=cycle, body=body, subject=subject, document=document, edition=edition))
+        _record_decision(
+            context,
+            decisions.DecisionTarget(cycle=cycle, body=body, subject=subject, document=document, edition=edition),
+        )
         return {"edition": edition_number} if seals_edition else None
 
-    def submit(self, context: HandlerContext) -> Answer:
+    def submit(self, context: HandlerContext) -> HandlerResult:
         """Submit a signed plan for national review. Raise a BPMN error if the package lacks the plan book."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         edition = lifecycle.get_edition(context.session, document, _edition_number(context) or 0)
-        about = decisions.About(cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition)
+        about = decisions.DecisionTarget(
+            cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition
+        )
         signer = ensure_decided(context, about)
         package = package_of(context.session, document, edition)
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
         signature = context.variables.get("signature")
-        is_skipped = mapping(signature).get("outcome") == Outcome.SKIPPED
-        decision_values = dict(mapping(signature)) | ({} if is_skipped else {"outcome": Outcome.SIGN})
+        is_skipped = mapping(signature).get("outcome") == DecisionOutcome.SKIPPED
+        decision_values = dict(mapping(signature)) | ({} if is_skipped else {"outcome": DecisionOutcome.SIGN})
         decisions.record(context.session, about, decision_values, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
         print_signed(context.session, edition, context.now)
-        if document.level == Level.CLUSTER:
-            inputs.keep_what_came_after(context.session, document, now=context.now)
+        if document.level == PlanLevel.CLUSTER:
+            inputs.carry_over_inputs_after_sealing(context.session, document, now=context.now)
         return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}
 
-    def keep_unchanged(self, context: HandlerContext) -> Answer:
+    def keep_unchanged(self, context: HandlerContext) -> HandlerResult:
         """Keep the plan in force for this cycle."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         ensure_once(context, document, lambda _step: document.state == DocumentState.UNCHANGED)
         lifecycle.keep_unchanged(context.session, document, context.variables.get("signature"), now=context.now)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
-    def note_outcome(self, context: HandlerContext) -> Answer:
+    def note_outcome(self, context: HandlerContext) -> HandlerResult:
         """Apply a national body's decision to the plan."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         review = mapping(context.variables.get("review"))
         ensure_review_recorded(context.session, document, review)
         # otherwise a rejection ends the plan
         can_answer_rejection = context.headers.get("rejection") == "answered"
         decisions.note_outcome(context.session, document, review, answered=can_answer_rejection)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
-        if (outcome := review.get("outcome")) == Outcome.RETURN or (can_answer_rejection and outcome == Outcome.REJECT):
-            sent_back(context, text(review, "comment"), rejected=outcome == Outcome.REJECT)
+        if (outcome := review.get("outcome")) == DecisionOutcome.RETURN or (
+            can_answer_rejection and outcome == DecisionOutcome.REJECT
+        ):
+            record_sent_back(context, text(review, "comment"), rejected=outcome == DecisionOutcome.REJECT)
         return None
 
-    def end_plan(self, context: HandlerContext) -> Answer:
+    def end_plan(self, context: HandlerContext) -> HandlerResult:
         """End a rejected plan whose unit neither revises it nor objects."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         lifecycle.end(context.session, document)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
 
-    def announce(self, context: HandlerContext) -> Answer:
+    def announce(self, context: HandlerContext) -> HandlerResult:
         """Publish the approved plan."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         ensure_once(context, document, lambda _step: document.state == DocumentState.ANNOUNCED)
         lifecycle.announce(context.session, document, context.variables.get("announcement"))
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
@@ -208,104 +220,104 @@ class Handlers:
 
     # --- the cluster's inputs
 
-    def submit_input(self, context: HandlerContext) -> Answer:
+    def submit_input(self, context: HandlerContext) -> HandlerResult:
         """Send a province's input to its cluster."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         form_values = context.variables.get("input")
         cluster_input = inputs.submit_input(
             context.session, cycle, document, form_values, actor=context.actor, now=context.now
         )
         return {"cluster_input": cluster_input}
 
-    def read_cut_off(self, context: HandlerContext) -> Answer:
+    def read_cut_off(self, context: HandlerContext) -> HandlerResult:
         """Return the current cut-off date."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         return {"cut_off": inputs.read_cut_off(context.session, cycle, document, now=context.now)}
 
-    def close_inputs(self, context: HandlerContext) -> Answer:
+    def close_inputs(self, context: HandlerContext) -> HandlerResult:
         """Close the cluster's intake, and return the provinces whose input is missing."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         return inputs.close_inputs(context.session, cycle, document, now=context.now)
 
-    def settle_addendum(self, context: HandlerContext) -> Answer:
+    def settle_addendum(self, context: HandlerContext) -> HandlerResult:
         """Record the cluster's decision on a late input."""
-        _, document = _plan(context)
+        _, document = _get_cycle_and_plan(context)
         inputs.settle_addendum(context.session, document, context.variables.get("addendum"), now=context.now)
         return None
 
     # --- the national review
 
-    def open_bundle(self, context: HandlerContext) -> Answer:
+    def open_bundle(self, context: HandlerContext) -> HandlerResult:
         """Open the next batch."""
-        return review.open_bundle(context.session, _cycle(context))
+        return review.open_bundle(context.session, _get_cycle(context))
 
-    def log_arrival(self, context: HandlerContext) -> Answer:
+    def log_arrival(self, context: HandlerContext) -> HandlerResult:
         """Record that a submitted plan has arrived."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         submission = context.variables.get("submission")
         arrival = review.log_arrival(context.session, cycle, document, submission, actor=context.actor, now=context.now)
         return {"arrival": arrival}
 
-    def record_screening(self, context: HandlerContext) -> Answer:
+    def record_screening(self, context: HandlerContext) -> HandlerResult:
         """Record the central team's result."""
-        cycle, document = _plan(context)
+        cycle, document = _get_cycle_and_plan(context)
         review_message = review.record_screening(
             context.session,
             cycle,
             document,
             context.variables.get("arrival"),
             as_decided(context),
-            actor=ensure_said_by(context, Body.CENTRAL_TEAM, document),
+            actor=ensure_decided_by(context, DecisionBody.CENTRAL_TEAM, document),
             now=context.now,
         )
         return {"review": review_message}
 
-    def place(self, context: HandlerContext) -> Answer:
+    def place(self, context: HandlerContext) -> HandlerResult:
         """Return where a screened plan goes next."""
-        return {"place": batches.place(context.session, *_plan(context))}
+        return {"place": batches.assign_to_batch(context.session, *_get_cycle_and_plan(context))}
 
-    def form_bundle(self, context: HandlerContext) -> Answer:
+    def form_bundle(self, context: HandlerContext) -> HandlerResult:
         """Close the intake, and send the screened plans to the regional subcommittees."""
-        return batches.close_intake(context.session, _cycle(context), now=context.now)
+        return batches.close_intake(context.session, _get_cycle(context), now=context.now)
 
-    def agenda(self, context: HandlerContext) -> Answer:
+    def agenda(self, context: HandlerContext) -> HandlerResult:
         """Return the plans of a batch that are on a body's agenda."""
-        body = code(Body, context.headers["body"])
-        return batches.agenda(context.session, _cycle(context), context.variables.get("formed"), body)
+        body = code(DecisionBody, context.headers["body"])
+        return batches.agenda(context.session, _get_cycle(context), context.variables.get("formed"), body)
 
-    def make_bundle(self, context: HandlerContext) -> Answer:
+    def make_bundle(self, context: HandlerContext) -> HandlerResult:
         """Group the batch by region."""
-        return review.make_bundle(context.session, _cycle(context))
+        return review.make_bundle(context.session, _get_cycle(context))
 
-    def national_item(self, context: HandlerContext) -> Answer:
+    def national_item(self, context: HandlerContext) -> HandlerResult:
         """Create the single agenda item that covers all plans."""
-        return review.national_item(context.session, _cycle(context))
+        return review.national_item(context.session, _get_cycle(context))
 
-    def record_outcomes(self, context: HandlerContext) -> Answer:
+    def record_outcomes(self, context: HandlerContext) -> HandlerResult:
         """Record a body's outcome for each plan."""
-        body = code(Body, context.headers["body"])
+        body = code(DecisionBody, context.headers["body"])
         decision = as_decided(context)
         actor = context.actor
         keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
         for key in one_plan_per_position(context.session, body, keys):
-            actor = ensure_said_by(context, body, lifecycle.get_document(context.session, key))
+            actor = ensure_decided_by(context, body, lifecycle.get_document(context.session, key))
         # otherwise to the next batch
         defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
         record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
-        cycle = _cycle(context)
+        cycle = _get_cycle(context)
         answers = partial(plan_endings.answers_rejections, context)
         return record(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
 
-    def count_rest(self, context: HandlerContext) -> Answer:
+    def count_rest(self, context: HandlerContext) -> HandlerResult:
         """Return whether plans remain for a later batch."""
-        return review.count_rest(context.session, _cycle(context))
+        return review.count_rest(context.session, _get_cycle(context))
 
 
-def _cycle(context: HandlerContext) -> Cycle:
+def _get_cycle(context: HandlerContext) -> Cycle:
     return cycles.get_cycle(context.session, text(context.variables, "cycle"))
 
 
-def _plan(context: HandlerContext) -> tuple[Cycle, Document]:
+def _get_cycle_and_plan(context: HandlerContext) -> tuple[Cycle, Document]:
     document = lifecycle.get_document(context.session, text(context.variables, "plan_key"))
     return _cycle_of(context.session, document), document
 
@@ -320,5 +332,5 @@ def _edition_number(context: HandlerContext) -> int | None:
     return number(context.variables, "edition")
 
 
-def _record(context: HandlerContext, about: decisions.About) -> None:
+def _record_decision(context: HandlerContext, about: decisions.DecisionTarget) -> None:
     decisions.record(context.session, about, as_decided(context), actor=ensure_decided(context, about), now=context.now)

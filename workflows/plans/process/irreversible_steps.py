@@ -26,12 +26,12 @@ _FORMS: Final = frozenset(
     }
 )
 _STEPS: Final = SIGNINGS | {"announce", "publish_answers", "sign_invitation"}
-_NOT_YET: Final = "amend"  # the outcome that postpones a publication
+_POSTPONING_OUTCOME: Final = "amend"  # the outcome that postpones a publication
 
 
 def is_irreversible(task: Task, outcome: str | None) -> bool:
     """Return whether completing a task with this outcome decides on a signature or publishes something."""
-    return (task.form_id in _FORMS or task.element_id in _STEPS) and outcome != _NOT_YET
+    return (task.form_id in _FORMS or task.element_id in _STEPS) and outcome != _POSTPONING_OUTCOME
 
 
 def opens_work_for_others(uow: UnitOfWork) -> bool:

@@ -31,7 +31,7 @@ UNITS_JOINED: Final = "units-joined"
 PLANS_JOINED: Final = "plans-joined"
 JOINED: Final = "cycle_joined"
 """The kind of the audit entry that records new units in a cycle's history."""
-_OF_THE_NATION: Final = frozenset({"central_screening", "regional_review", "policy_committee", "notification"})
+_NATIONAL_STEPS: Final = frozenset({"central_screening", "regional_review", "policy_committee", "notification"})
 """The steps whose date applies to all plans.
 
 The Cabinet's step is not among them, because its date is also the date by which a unit expects its result.
@@ -45,15 +45,15 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
     """
     if cycle.state != CycleState.ISSUED:
         return []
-    cycle_dates = _dates(cycles.calendar_rows(session, cycle))
+    cycle_dates = _dates_by_step(cycles.calendar_rows(session, cycle))
     today = as_day(now)
-    days_off = cycles.days_off_of(session, cycle)
-    usual_dates = _dates(
+    days_off = cycles.cycle_non_working_days(session, cycle)
+    usual_dates = _dates_by_step(
         proposed_calendar(NATION, cycle.kind, "", today=today, days_off=days_off, notice_days=cycle.notice_days)
     )
     return [
         calendar_row(step, max(usual_dates[step.code], cycle_dates.get(step.code, dt.date.min)))
-        for step in _steps(cycle)
+        for step in _unit_steps(cycle)
     ]
 
 
@@ -69,9 +69,9 @@ def ensure_joinable(read: UnitOfWork, cycle: Cycle) -> None:
         raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {instance.state}.", cycle=cycle.code)
     if cycle.state != CycleState.ISSUED:
         return
-    review_id = _review(read, cycle)
-    if not _has(read, instance.id, "units_joined") or (
-        review_id is not None and not _has(read, review_id, "plans_joined")
+    review_id = _review_instance_id(read, cycle)
+    if not _has_element(read, instance.id, "units_joined") or (
+        review_id is not None and not _has_element(read, review_id, "plans_joined")
     ):
         raise CycleOutdated(cycle=cycle.code)
 
@@ -100,34 +100,34 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
         cycles.add_units(session, cycle, units, joining=0)
         return
     new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)
-    _give_dates(session, cycle, [unit.unit for unit in units], _dates(calendar), today=as_day(uow.now))
+    _set_unit_dates(session, cycle, [unit.unit for unit in units], _dates_by_step(calendar), today=as_day(uow.now))
     with managing(uow, cycle):
-        _begin(uow, cycle, cycles.open_plans(session, cycle, new_members))
+        _start_plans(uow, cycle, cycles.open_plans(session, cycle, new_members))
 
 
-def _begin(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
+def _start_plans(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
     uow.messages.correlate(UNITS_JOINED, cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
-    if _review(uow, cycle) is None:  # the review ended with the last of the other plans
+    if _review_instance_id(uow, cycle) is None:  # the review ended with the last of the other plans
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
     else:
         uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
 
 
-def _give_dates(
+def _set_unit_dates(
     session: Session, cycle: Cycle, units: Sequence[str], dates: Mapping[str, dt.date], *, today: dt.date
 ) -> None:
     """Store the units' own due dates. Where a date equals the cycle's, the units follow the cycle's date."""
-    invalid_steps = ", ".join(step.name for step in _steps(cycle) if dates.get(step.code, dt.date.min) < today)
+    invalid_steps = ", ".join(step.name for step in _unit_steps(cycle) if dates.get(step.code, dt.date.min) < today)
     if invalid_steps:
         raise CalendarRefused(
             f"Expected a date to come for every step, but not so for: {invalid_steps}.", steps=invalid_steps
         )
-    days_off = cycles.days_off_of(session, cycle)
+    days_off = cycles.cycle_non_working_days(session, cycle)
     query = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == "")
     cycle_dates = {row.step: as_day(row.due) for row in session.scalars(query)}
     for step in (
         calendar_step.code
-        for calendar_step in _steps(cycle)
+        for calendar_step in _unit_steps(cycle)
         if dates[calendar_step.code] != cycle_dates.get(calendar_step.code)
     ):
         due = end_of(days_off.next_working(dates[step]))
@@ -135,7 +135,7 @@ def _give_dates(
     session.flush()
 
 
-def _review(read: UnitOfWork, cycle: Cycle) -> str | None:
+def _review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
     """Return the ID of the national review's instance, or None if the review has ended.
 
     Raises:
@@ -147,13 +147,13 @@ def _review(read: UnitOfWork, cycle: Cycle) -> str | None:
     return instances[0].id if instances else None
 
 
-def _has(read: UnitOfWork, instance_id: str, element: str) -> bool:
+def _has_element(read: UnitOfWork, instance_id: str, element: str) -> bool:
     return element in read.deployments.process(read.instances.get(instance_id).definition_id).elements
 
 
-def _steps(cycle: Cycle) -> list[CalendarStep]:
-    return [step for step in steps_of(cycle.kind) if step.code not in _OF_THE_NATION]
+def _unit_steps(cycle: Cycle) -> list[CalendarStep]:
+    return [step for step in steps_of(cycle.kind) if step.code not in _NATIONAL_STEPS]
 
 
-def _dates(calendar: object) -> dict[str, dt.date]:
+def _dates_by_step(calendar: object) -> dict[str, dt.date]:
     return {text(row, "step"): due for row in rows(calendar) if (due := day(row, "due")) is not None}

@@ -8,18 +8,21 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import group
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.data_requests.inputs import carry_over_the_rest
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState
-from workflows.plans.tracking.carried_remarks import carry_the_rest
-from workflows.plans.tracking.decision_notifications import tell_ended
+from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
+from workflows.plans.tracking.decision_notifications import notify_plan_ended
 
-_WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
-_ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED: Outcome.REJECT}
+_CARRY_CAUSE_BY_STATE = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
+_ENDING_OUTCOME_BY_STATE = {
+    DocumentState.UNCHANGED: DecisionOutcome.NO_CHANGE,
+    DocumentState.REJECTED: DecisionOutcome.REJECT,
+}
 
 
 def answers_rejections(context: engine.HandlerContext, document: Document) -> bool:
@@ -38,11 +41,11 @@ def wind_up(session: Session, document: Document, parties: Parties, *, actor: en
     """
     if document.state not in FINAL_STATES:
         return
-    reason = _reason(session, document)
-    _hand_on(session, document, reason=reason, actor=actor, now=now)
+    reason = _ending_reason(session, document)
+    _carry_forward(session, document, reason=reason, actor=actor, now=now)
     offices = [*parties.owing_data(session, document.unit, now), *parties.of_consultation(session, document.unit, now)]
     groups = {group(office.role, office.unit) for office in offices if office.unit}
-    tell_ended(session, document, groups, reason=reason, actor=actor, now=now)
+    notify_plan_ended(session, document, groups, reason=reason, actor=actor, now=now)
 
 
 def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
@@ -51,18 +54,18 @@ def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
         return
     document = session.scalar(select(Document).where(Document.process_instance_id == int(event.instance_id)))
     if document is not None and document.state not in FINAL_STATES:
-        _hand_on(session, document, reason="", actor=engine.Actor(event.actor, event.capacity), now=now)
+        _carry_forward(session, document, reason="", actor=engine.Actor(event.actor, event.capacity), now=now)
 
 
-def _hand_on(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
-    cause = _WHY.get(DocumentState(document.state), CarriedBy.END)
-    carry_the_rest(session, document, cause, reason=reason, actor=actor, now=now)
+def _carry_forward(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
+    cause = _CARRY_CAUSE_BY_STATE.get(DocumentState(document.state), CarriedBy.END)
+    carry_over_open_remarks(session, document, cause, reason=reason, actor=actor, now=now)
     carry_over_the_rest(session, document, now=now)
 
 
-def _reason(session: Session, document: Document) -> str:
+def _ending_reason(session: Session, document: Document) -> str:
     """Return the comment of the decision that rejected the plan or kept it unchanged."""
-    outcome = _ENDED_BY.get(DocumentState(document.state))
+    outcome = _ENDING_OUTCOME_BY_STATE.get(DocumentState(document.state))
     if outcome is None:
         return ""
     comments = select(Decision.comment).where(Decision.document_id == document.id, Decision.outcome == outcome)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.plans.content.checks import blocking_rules
 from workflows.plans.content.checks.findings import Gap
 from workflows.plans.editions import required_files
@@ -48,7 +48,7 @@ class _ChangeStepRules(ChangeCommand[int]):
         return any(order.index(rule.demand) > order.index(rule.seen) for rule in self.rules)
 
     @abstractmethod
-    def _present(self, session: Session, rule: RuleChange) -> Demand: ...
+    def _current_demand(self, session: Session, rule: RuleChange) -> Demand: ...
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
@@ -62,16 +62,16 @@ class _ChangeStepRules(ChangeCommand[int]):
         return self.covers if self.differences(uow) else ()
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         demand = f"{self.kind}_demand"
         return [
-            Difference(
-                (Value("sending_step", "/".join(rule.step)), Value(self.kind, rule.code)),
-                (Value(demand, present),),
-                (Value(demand, rule.demand),),
+            ApprovalDifference(
+                (CodedValue("sending_step", "/".join(rule.step)), CodedValue(self.kind, rule.code)),
+                (CodedValue(demand, present),),
+                (CodedValue(demand, rule.demand),),
             )
             for rule in self._last_per_item()
-            if (present := self._present(uow.session, rule)) is not rule.demand
+            if (present := self._current_demand(uow.session, rule)) is not rule.demand
         ]
 
     def _last_per_item(self) -> list[RuleChange]:
@@ -87,7 +87,7 @@ class ChangeRequiredFiles(_ChangeStepRules):
     codes: ClassVar[frozenset[str]] = frozenset(FileRole)
 
     @override
-    def _present(self, session: Session, rule: RuleChange) -> Demand:
+    def _current_demand(self, session: Session, rule: RuleChange) -> Demand:
         return required_files.rules_of(session, rule.step)[FileRole(rule.code)].demand
 
     @override
@@ -108,7 +108,7 @@ class ChangeBlockingFindings(_ChangeStepRules):
     codes: ClassVar[frozenset[str]] = frozenset(Gap)
 
     @override
-    def _present(self, session: Session, rule: RuleChange) -> Demand:
+    def _current_demand(self, session: Session, rule: RuleChange) -> Demand:
         return blocking_rules.rules_at(session, rule.step)[Gap(rule.code)].demand
 
     @override

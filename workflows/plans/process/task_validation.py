@@ -10,10 +10,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.form_values import as_day, code, day, number, rows, text
-from workflows.organization.bodies import Outcome
-from workflows.plans.consultation.consultations import consulted_in, put_before
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.consultation.consultations import find_consulted_edition, set_consulted_edition
 from workflows.plans.data_requests.inputs import ACCEPT, is_signed
-from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.integrity import ensure_intact
 from workflows.plans.editions.lifecycle import (
     files_of,
@@ -40,22 +40,27 @@ from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
 from workflows.plans.handover.ranked_list_sealing import check_list
 from workflows.plans.handover.seal_on_send import (
     ensure_sent,
-    hand_in,
-    keep_omission_reason,
-    send_on,
-    sent_last,
+    last_submitted_number,
+    record_omission_reason,
     stays_in_consultation,
+    submit_edition,
+    submit_signed_edition,
 )
-from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
-from workflows.plans.review.decisions import About, ensure_complete, ensure_may_end, record
+from workflows.plans.models import Cycle, Document, Edition, PaperRecordKind, PlanStep
+from workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record
 from workflows.plans.review.national_review import screened_edition
 from workflows.plans.review.pinned_remarks import pinned_in
-from workflows.plans.rules.paper_source import RECORD_LETTER, audited, is_before_adoption, paper_of_task
+from workflows.plans.rules.paper_source import (
+    RECORD_LETTER,
+    is_before_adoption,
+    paper_audit_details,
+    paper_record_of_task,
+)
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.schedule.reference_dates import first_meeting_day
 from workflows.plans.signing.decision_authority import ensure_may_decide
-from workflows.plans.signing.document_evidence import DECIDED, by_what_right, papers_of
+from workflows.plans.signing.document_evidence import DECIDED, authority_details, edition_evidence
 from workflows.plans.states import CONSENTING, ENDING
 from workflows.processes.calendar_steps import CALENDAR
 
@@ -75,42 +80,42 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
     if outcome or "outcomes" in values:
-        _ending(session, event, outcome)
+        _ensure_body_may_end_plan(session, event, outcome)
         _ensure_complete(session, event, outcome, {**values, "comment": text(values, "comment") or event.comment})
         for row in rows(values.get("outcomes")):
-            _ensure_complete(session, event, code(Outcome, row.get("decision")), row)
+            _ensure_complete(session, event, code(DecisionOutcome, row.get("decision")), row)
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)
-    if (event.process_id, event.element_id) in LIST_STEPS and (document := _document(session, event)):
+    if (event.process_id, event.element_id) in LIST_STEPS and (document := _find_plan(session, event)):
         check_list(session, document, event, outcome, now)
         return
-    _send_on(session, event, now)
-    if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
+    _submit_named_edition(session, event, now)
+    if event.element_id in DECIDING and outcome != DecisionOutcome.RETURN and (document := _find_plan(session, event)):
         ensure_sent(session, document)
-        _ensure_passes(session, event, document)
+        _ensure_ready_for_decision(session, event, document)
         if outcome in CONSENTING and (event.process_id, event.element_id) in BEFORE_SIGNATURE:
-            keep_omission_reason(session, document, event, now)
+            record_omission_reason(session, document, event, now)
     _ensure_intact(session, event, outcome)
     if event.element_id == SIGNING:
-        _signed(session, event, now, outcome=outcome)
+        _handle_signing(session, event, now, outcome=outcome)
 
 
 def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, answers: Values) -> None:
     """Reject a decision that lacks its reason or remarks. Remarks pinned to objects count as given."""
-    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(answers, "observations"):
+    if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not text(answers, "observations"):
         pinned = pinned_in(session, event.task_id)
         if pinned and text(answers, "plan_key") in {"", *pinned}:
             return
     ensure_complete(outcome, answers)
 
 
-def _ensure_passes(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
+def _ensure_ready_for_decision(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
     """Reject a decision if the content's seal is broken or its documents are still being generated."""
-    edition_number = sent_last(session, document) if has_content(session, document.plan_key) else None
+    edition_number = last_submitted_number(session, document) if has_content(session, document.plan_key) else None
     files = files_of(session, get_edition(session, document, edition_number)) if edition_number is not None else ()
     if event.element_id != SIGNING:  # the signing step validates the content itself
-        for error in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
+        for error in generated_file_errors(session, files, SendingStep(event.process_id, event.element_id)):
             raise error
     if files and not is_before_adoption(session, event.task_id):
         ensure_printed(session, files)
@@ -130,24 +135,24 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
             edition = screened_edition(session, plan)
             ensure_intact(session, plan, edition.number if edition else None)
     if (outcome in CONSENTING or event.element_id == ANNOUNCING) and event.element_id not in DECIDING:
-        document = _document(session, event)
+        document = _find_plan(session, event)
         if document is not None and has_content(session, document.plan_key):
-            ensure_intact(session, document, sent_last(session, document))
+            ensure_intact(session, document, last_submitted_number(session, document))
 
 
-def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
+def _ensure_body_may_end_plan(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
     """Reject an outcome that ends a plan if the body may not end it, even if its form offered that outcome."""
     outcomes = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
     # that process decides on criteria only
     if outcomes.isdisjoint(ENDING) or event.process_id == "planning-cycle":
         return
-    step = session.scalar(select(Step).where(Step.task_id == event.task_id))
+    step = session.scalar(select(PlanStep).where(PlanStep.task_id == event.task_id))
     if step is not None:
         for group in step.groups.split(","):
             ensure_may_end(session.get_one(Cycle, step.cycle_id), group.partition("@")[0])
 
 
-def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+def _check_calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     cycle = find_cycle(session, event.business_key or "")
     dates = {text(row, "step"): day(row, "due") for row in rows(event.variables.get("calendar"))}
     steps = required_steps(session, cycle, dates) if cycle is not None else CALENDAR
@@ -156,38 +161,40 @@ def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.dat
         raise CalendarRefused(f"Expected a date for every step, but not so for: {', '.join(missing)}.")
 
 
-def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _submit_named_edition(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Seal the edition that a step submits, in a built-in process or in any other whose form names an edition."""
     edition_variable = event.variables.get("edition")
     step = SendingStep(event.process_id, event.element_id)
     is_edition_required = step in SENDING_STEPS
-    document = _document(session, event) if is_edition_required or edition_variable is not None else None
+    document = _find_plan(session, event) if is_edition_required or edition_variable is not None else None
     if document is None:
         return
     if is_edition_required:
-        send_on(session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now)
+        submit_edition(
+            session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now
+        )
     elif step == MEETING:
         chosen_edition = get_edition(session, document, number(event.variables, "edition") or 0)
         if not stays_in_consultation(session, step, document, chosen_edition):
-            send_on(session, document, chosen_edition, event, now)
-        put_before(session, event.instance_id, chosen_edition.number)
+            submit_edition(session, document, chosen_edition, event, now)
+        set_consulted_edition(session, event.instance_id, chosen_edition.number)
     elif (edition := _known_edition(session, document, edition_variable)) is not None:
-        send_on(session, document, edition, event, now)
+        submit_edition(session, document, edition, event, now)
 
 
-def _signed(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:
+def _handle_signing(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:
     """Submit the signed edition with its required files, or record a return, which no process step records."""
-    document = _document(session, event)
+    document = _find_plan(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
-    edition_number = sent_last(session, document) if document is not None else None
+    edition_number = last_submitted_number(session, document) if document is not None else None
     if document is None or cycle is None or edition_number is None:
         return
     edition = get_edition(session, document, edition_number)
-    if outcome != Outcome.RETURN:
-        hand_in(session, document, edition, event, now)
+    if outcome != DecisionOutcome.RETURN:
+        submit_signed_edition(session, document, edition, event, now)
         return
-    about = About(cycle=cycle, body=signer_of(document), document=document, edition=edition)
-    answers = {"outcome": Outcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
+    about = DecisionTarget(cycle=cycle, body=signer_of(document), document=document, edition=edition)
+    answers = {"outcome": DecisionOutcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
     record(session, about, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
 
 
@@ -198,8 +205,8 @@ def _known_edition(session: Session, document: Document, edition_variable: objec
     return find_edition(session, document, int(str(edition_variable)))
 
 
-def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
-    document = _document(session, event)
+def _check_notice_period(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    document = _find_plan(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
     meeting_date = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
     if cycle is None or meeting_date is None:
@@ -213,44 +220,46 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
         )
 
 
-def _invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _attest_invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Record in the audit log on which edition an invitation was signed or returned. No `Decision` stores this."""
-    document = _document(session, event)
-    edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
-    paper = paper_of_task(session, event.task_id)
-    if paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION:
+    document = _find_plan(session, event)
+    edition = (
+        _known_edition(session, document, find_consulted_edition(session, event.instance_id)) if document else None
+    )
+    paper = paper_record_of_task(session, event.task_id)
+    if paper is not None and paper.kind == PaperRecordKind.BEFORE_ADOPTION:
         return  # that evidence covers the meeting, and does not show who signed the invitation
     if document is not None and edition is not None:
         decision = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
         actor = engine.Actor(event.actor, event.capacity)
-        evidence = papers_of(session, document, edition) | by_what_right(session, actor, now)
+        evidence = edition_evidence(session, document, edition) | authority_details(session, actor, now)
         if paper is not None:
-            evidence["paper"] = audited(session, paper)
+            evidence["paper"] = paper_audit_details(session, paper)
         engine.attest(session, DECIDED, evidence | decision, by=actor)
 
 
-def _letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
-    if paper_of_task(session, event.task_id) is None:
+def _require_letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    if paper_record_of_task(session, event.task_id) is None:
         raise LetterRequired
 
 
-def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
-    cluster = _document(session, event)
+def _check_addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    cluster = _find_plan(session, event)
     if cluster is not None and is_signed(cluster) and (event.outcome or text(event.variables, "outcome")) == ACCEPT:
         raise InputTooLate
 
 
-def _document(session: Session, event: engine.events.InstanceEvent) -> Document | None:
+def _find_plan(session: Session, event: engine.events.InstanceEvent) -> Document | None:
     """Return the plan to which an event belongs, or None if it belongs to a cycle or to no plan."""
     key = event.business_key or ""
     return find_document(session, key) if find_cycle(session, key) is None else None
 
 
 _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted, dt.datetime], None]] = {
-    ("planning-cycle", "draft_criteria"): _calendar,
-    ("planning-cycle", "adopt_criteria"): _calendar,
-    ("cluster-plan", "settle_addendum"): _addendum,
-    ("consultation", "plan_meeting"): _notice,
-    ("consultation", INVITING): _invitation,
-    RECORD_LETTER: _letter,
+    ("planning-cycle", "draft_criteria"): _check_calendar,
+    ("planning-cycle", "adopt_criteria"): _check_calendar,
+    ("cluster-plan", "settle_addendum"): _check_addendum,
+    ("consultation", "plan_meeting"): _check_notice_period,
+    ("consultation", INVITING): _attest_invitation,
+    RECORD_LETTER: _require_letter,
 }

@@ -19,23 +19,23 @@ def only_reads(_context: HandlerContext) -> None:
     """Do nothing, because a handler that only reads leaves nothing to undo."""
 
 
-def _drop_bundle(context: HandlerContext) -> None:
+def _drop_batch(context: HandlerContext) -> None:
     national_review.drop_bundle(context.session, cycles.get_cycle(context.session, text(context.variables, "cycle")))
 
 
-def _gather_again(context: HandlerContext) -> None:
+def _reopen_intake(context: HandlerContext) -> None:
     """Reopen an intake with the plans that it had passed on."""
     cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
     batch_number = number(mapping(context.variables.get("formed")), "number")
-    batches.gather_again(
+    batches.resume_gathering(
         context.session, cycle, batch_number, number(context.variables, "bundle") or 0, now=context.now
     )
 
 
 INVERSES: Final[Mapping[str, Inverse]] = {
-    "review.form_bundle": _gather_again,
+    "review.form_bundle": _reopen_intake,
     "review.make_bundle": only_reads,
     "review.national_item": only_reads,
     "review.count_rest": only_reads,
-    "review.open_bundle": _drop_bundle,
+    "review.open_bundle": _drop_batch,
 }

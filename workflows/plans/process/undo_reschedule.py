@@ -18,15 +18,15 @@ from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.plans import commands
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, Document, Step
+from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, Document, PlanStep
 from workflows.plans.schedule.cycles import due_row, get_cycle
-from workflows.plans.schedule.rescheduling import following
+from workflows.plans.schedule.rescheduling import find_following_tasks
 from workflows.plans.states import StepState
 
 CUT_OFF = "cluster_inputs"
 
 
-class Came(StrEnum):
+class ConsequenceKind(StrEnum):
     """The kinds of event that prevent a rescheduling from being undone."""
 
     ANOTHER_DATE = "another_date"
@@ -35,10 +35,10 @@ class Came(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Followed:
+class ReschedulingConsequence:
     """An event after a rescheduling that prevents it from being undone."""
 
-    what: Came
+    event_kind: ConsequenceKind
     name: str  # the name of the step or plan
     at: dt.datetime
     by: str | None = None
@@ -49,21 +49,23 @@ class DateFollowed(DomainError):
 
     code = "date_followed"
 
-    def __init__(self, followed: Followed) -> None:
-        super().__init__(what=str(followed.what), name=followed.name)
+    def __init__(self, followed: ReschedulingConsequence) -> None:
+        super().__init__(what=str(followed.event_kind), name=followed.name)
         self.followed = followed
 
 
-def latest_reissues(session: Session, cycle: Cycle) -> list[tuple[CycleReissue, CycleDue]]:
+def latest_reschedulings(session: Session, cycle: Cycle) -> list[tuple[CycleRescheduling, CycleDue]]:
     """Return the latest rescheduling of each due date, unless it is itself an undo."""
-    latest: dict[int, tuple[CycleReissue, CycleDue]] = {}
-    query = select(CycleReissue, CycleDue).join(CycleDue, CycleDue.id == CycleReissue.due_id)
-    for rescheduling, deadline in session.execute(query.where(CycleDue.cycle_id == cycle.id).order_by(CycleReissue.id)):
+    latest: dict[int, tuple[CycleRescheduling, CycleDue]] = {}
+    query = select(CycleRescheduling, CycleDue).join(CycleDue, CycleDue.id == CycleRescheduling.due_id)
+    for rescheduling, deadline in session.execute(
+        query.where(CycleDue.cycle_id == cycle.id).order_by(CycleRescheduling.id)
+    ):
         latest[deadline.id] = (rescheduling, deadline)
     return [(rescheduling, deadline) for rescheduling, deadline in latest.values() if rescheduling.withdraws is None]
 
 
-def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str) -> CycleReissue:
+def undo_rescheduling(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str) -> CycleRescheduling:
     """Restore the due date that a rescheduling replaced. Open tasks are updated and their assignees notified.
 
     Raises:
@@ -73,17 +75,17 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
     """
     session = uow.session
     cycle = get_cycle(uow.session, code)
-    rescheduling = session.get(CycleReissue, reissue_id)
+    rescheduling = session.get(CycleRescheduling, reissue_id)
     deadline = session.get(CycleDue, rescheduling.due_id, with_for_update=True) if rescheduling is not None else None
     if rescheduling is None or deadline is None or deadline.cycle_id != cycle.id:
         raise PlanNotFound(f"Expected a re-issue {reissue_id} of {code}, but there is none.")
-    for task in following(session, cycle, deadline.step, deadline.unit):
+    for task in find_following_tasks(session, cycle, deadline.step, deadline.unit):
         with suppress(TaskNotActive):  # waits for a completion in progress, which then counts as a consequence
             uow.tasks.hold(task.task_id)
-    if (consequence := followed_by(session, rescheduling, deadline)) is not None:
+    if (consequence := find_consequence(session, rescheduling, deadline)) is not None:
         raise DateFollowed(consequence)
     first_rescheduling_id = session.scalar(
-        select(CycleReissue.id).where(CycleReissue.due_id == deadline.id).order_by(CycleReissue.id)
+        select(CycleRescheduling.id).where(CycleRescheduling.due_id == deadline.id).order_by(CycleRescheduling.id)
     )
     reversal = commands.reissue_due(
         uow,
@@ -103,28 +105,34 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
     return reversal
 
 
-def followed_by(session: Session, rescheduling: CycleReissue, deadline: CycleDue) -> Followed | None:
+def find_consequence(
+    session: Session, rescheduling: CycleRescheduling, deadline: CycleDue
+) -> ReschedulingConsequence | None:
     """Return an event that prevents a rescheduling from being undone, or None."""
-    later = select(CycleReissue).where(CycleReissue.due_id == deadline.id, CycleReissue.id > rescheduling.id)
-    if (successor := session.scalar(later.order_by(CycleReissue.id).limit(1))) is not None:
-        return Followed(Came.ANOTHER_DATE, deadline.step, successor.at, successor.actor)
-    has_this_deadline = or_(
-        Step.due_step == deadline.step, Step.due_step.startswith(f"{deadline.step}:", autoescape=True)
+    later = select(CycleRescheduling).where(
+        CycleRescheduling.due_id == deadline.id, CycleRescheduling.id > rescheduling.id
     )
-    completed_steps = select(Step).outerjoin(Document, Document.id == Step.document_id)
+    if (successor := session.scalar(later.order_by(CycleRescheduling.id).limit(1))) is not None:
+        return ReschedulingConsequence(ConsequenceKind.ANOTHER_DATE, deadline.step, successor.at, successor.actor)
+    has_this_deadline = or_(
+        PlanStep.due_step == deadline.step, PlanStep.due_step.startswith(f"{deadline.step}:", autoescape=True)
+    )
+    completed_steps = select(PlanStep).outerjoin(Document, Document.id == PlanStep.document_id)
     completed_steps = completed_steps.where(
-        Step.cycle_id == deadline.cycle_id,
-        Step.state == StepState.DONE,
+        PlanStep.cycle_id == deadline.cycle_id,
+        PlanStep.state == StepState.DONE,
         has_this_deadline,
-        Step.done_at > rescheduling.at,
+        PlanStep.done_at > rescheduling.at,
     )
     completed_steps = completed_steps.where(Document.unit == deadline.unit) if deadline.unit else completed_steps
-    if (step := session.scalar(completed_steps.order_by(Step.id).limit(1))) is not None and step.done_at is not None:
-        return Followed(Came.DONE, step.name, step.done_at, step.actor)
+    if (
+        step := session.scalar(completed_steps.order_by(PlanStep.id).limit(1))
+    ) is not None and step.done_at is not None:
+        return ReschedulingConsequence(ConsequenceKind.DONE, step.name, step.done_at, step.actor)
     if deadline.step == CUT_OFF:
         closed = select(Document).where(
             Document.cycle_id == deadline.cycle_id, Document.inputs_closed_at >= rescheduling.at
         )
         if (cluster := session.scalar(closed.limit(1))) is not None and cluster.inputs_closed_at is not None:
-            return Followed(Came.CLOSED, cluster.title, cluster.inputs_closed_at)
+            return ReschedulingConsequence(ConsequenceKind.CLOSED, cluster.title, cluster.inputs_closed_at)
     return None

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, Standing, board, tally
+from workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, UnitBoardStatus, board, tally
 from workflows.plans.queries.consultation_opinions import OpinionView
 from workflows.plans.queries.cycle import (
     CyclePage,
     CycleSummary,
     DueView,
     NextDue,
-    ReissueView,
+    ReschedulingView,
     UnitOfPage,
     any_cycle,
     cycle_page,
     cycles,
     next_dues,
 )
-from workflows.plans.queries.letters import HandedIn, handed_in
-from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanRow, choices, list_plans
+from workflows.plans.queries.letters import PlanSubmission, list_plan_submissions
+from workflows.plans.queries.listing import PlanFilter, PlanFilterChoices, PlanList, PlanRow, choices, list_plans
 from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.path import StageView, StepView
 from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
@@ -32,7 +32,6 @@ __all__ = [
     "BoardCell",
     "BoardRow",
     "CellState",
-    "Choices",
     "ConsultationView",
     "CyclePage",
     "CycleSummary",
@@ -40,7 +39,6 @@ __all__ = [
     "DueView",
     "EditionView",
     "FileView",
-    "HandedIn",
     "InputView",
     "LeftOutView",
     "NextDue",
@@ -48,16 +46,18 @@ __all__ = [
     "OpinionView",
     "OwedView",
     "PlanFilter",
+    "PlanFilterChoices",
     "PlanList",
     "PlanPage",
     "PlanRow",
+    "PlanSubmission",
     "PlanSummary",
-    "ReissueView",
+    "ReschedulingView",
     "SectorCount",
     "StageView",
-    "Standing",
     "StepView",
     "SubjectName",
+    "UnitBoardStatus",
     "UnitOfPage",
     "any_cycle",
     "board",
@@ -66,7 +66,7 @@ __all__ = [
     "cycles",
     "edition_choices",
     "file_choices",
-    "handed_in",
+    "list_plan_submissions",
     "list_plans",
     "next_dues",
     "observations",

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, Text, and_, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Absence, Holding
+from workflows.organization.models import Absence, PositionAppointment
 from workflows.organization.positions.capacities import capacities_by_order
-from workflows.plans.models import Cycle, Document, Step
-from workflows.plans.queries.substitute_steps import for_a_colleague
+from workflows.plans.models import Cycle, Document, PlanStep
+from workflows.plans.queries.substitute_steps import done_as_substitute
 from workflows.plans.states import StepState
 
 
@@ -30,11 +30,11 @@ class DoneByOrder:
 
 def count_done_by_order(session: Session, position: str) -> int:
     """Count the steps that substitutes completed in a position."""
-    return session.scalar(select(func.count()).select_from(Step).where(_by_order(position))) or 0
+    return session.scalar(select(func.count()).select_from(PlanStep).where(_done_by_substitute(position))) or 0
 
 
 def done_by_order(
-    session: Session, position: str, *, limit: int, skip: int, holder: Holding | None = None
+    session: Session, position: str, *, limit: int, skip: int, holder: PositionAppointment | None = None
 ) -> list[DoneByOrder]:
     """Return the steps that substitutes completed in a position, newest first.
 
@@ -42,11 +42,19 @@ def done_by_order(
     """
     business_key = func.coalesce(Document.plan_key, Cycle.code)
     query = (
-        select(Step.name, business_key, Step.actor, Step.capacity, Step.outcome, Step.done_at, Step.task_id)
-        .join(Cycle, Cycle.id == Step.cycle_id)
-        .outerjoin(Document, Document.id == Step.document_id)
-        .where(_by_order(position, holder))
-        .order_by(Step.done_at.desc(), Step.id.desc())
+        select(
+            PlanStep.name,
+            business_key,
+            PlanStep.actor,
+            PlanStep.capacity,
+            PlanStep.outcome,
+            PlanStep.done_at,
+            PlanStep.task_id,
+        )
+        .join(Cycle, Cycle.id == PlanStep.cycle_id)
+        .outerjoin(Document, Document.id == PlanStep.document_id)
+        .where(_done_by_substitute(position, holder))
+        .order_by(PlanStep.done_at.desc(), PlanStep.id.desc())
     )
     return [
         DoneByOrder(name, key, actor, capacity, outcome, at, task_id)
@@ -57,20 +65,24 @@ def done_by_order(
 
 def task_done_as(session: Session, capacity: str, plan_key: str, *, name: str, until: dt.datetime) -> str | None:
     """Return the ID of a plan's last task completed in a capacity by a given time, optionally filtered by name."""
-    query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
-    query = query.where(Step.capacity == capacity, Step.done_at <= until)
+    query = (
+        select(PlanStep.task_id)
+        .join(Document, Document.id == PlanStep.document_id)
+        .where(Document.plan_key == plan_key)
+    )
+    query = query.where(PlanStep.capacity == capacity, PlanStep.done_at <= until)
     if name:
-        query = query.where(Step.name == name)
-    return session.scalar(query.order_by(Step.done_at.desc(), Step.id.desc()).limit(1))
+        query = query.where(PlanStep.name == name)
+    return session.scalar(query.order_by(PlanStep.done_at.desc(), PlanStep.id.desc()).limit(1))
 
 
-def _by_order(position: str, holder: Holding | None = None) -> ColumnElement[bool]:
+def _done_by_substitute(position: str, holder: PositionAppointment | None = None) -> ColumnElement[bool]:
     """Return the SQL condition for steps that substitutes completed in a position."""
     absence_conditions = [Absence.person_id == holder.person_id] if holder else []
-    as_colleague = select(Absence.id).where(for_a_colleague(), *absence_conditions).correlate(Step).exists()
+    as_colleague = select(Absence.id).where(done_as_substitute(), *absence_conditions).correlate(PlanStep).exists()
     acting_capacities = capacities_by_order(position, absent=holder.person_id if holder else None)
     capacities = acting_capacities.union_all(select(literal(position, Text)))  # one list, so the index is used
-    conditions = [Step.state == StepState.DONE]
+    conditions = [PlanStep.state == StepState.DONE]
     if holder:
-        conditions.append(Step.done_at >= holder.valid_from)
-    return and_(Step.capacity.in_(capacities), or_(Step.capacity != position, as_colleague), *conditions)
+        conditions.append(PlanStep.done_at >= holder.valid_from)
+    return and_(PlanStep.capacity.in_(capacities), or_(PlanStep.capacity != position, as_colleague), *conditions)

@@ -15,16 +15,16 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import came_late, late_from
+from workflows.core.calendar import late_from, was_overdue_on_arrival
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.board_facts import Facts, Finished, read_facts
+from workflows.plans.queries.board_facts import BoardFacts, FinishedStage, read_facts
 from workflows.plans.queries.provenance import Provenance
-from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of
-from workflows.plans.rules.steps import STAGE_NAMES, Stage, board_stages, stages_of
+from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision
+from workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import FINAL_STATES, DocumentState, Level
+from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel
 from workflows.plans.tracking.plan_status import INTAKE, REFUSED, WITH_SKIPS, Pending
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.definitions import stages
@@ -51,7 +51,7 @@ class CellState(StrEnum):
     DONE_LATE = "done_late"
 
 
-class Standing(StrEnum):
+class UnitBoardStatus(StrEnum):
     """A unit's overall status, with the most urgent first."""
 
     LATE = "late"
@@ -77,10 +77,10 @@ class BoardCell:
     working_days: int  # the days overdue, or the days remaining
     task_id: str | None
     task_name: str
-    came_late: bool = False  # already overdue when it opened; `working_days` then counts from the opening
+    arrived_overdue: bool = False  # already overdue when it opened; `working_days` then counts from the opening
     body: str = ""  # the body that rejected the plan
     reason: str = ""  # the reason for the rejection
-    left_out: LeftOutView | None = None
+    skipped_step: LeftOutView | None = None
     paper: Provenance | None = None  # the record that finished the stage
 
 
@@ -97,9 +97,9 @@ class BoardRow:
     plan_state: str
     cells: tuple[BoardCell, ...]
     worst: int  # the longest delay of an open step, in working days
-    standing: Standing
+    overall_status: UnitBoardStatus
     pending: tuple[Pending, ...] = ()
-    is_kept: bool = False  # the committee has resolved not to revise the plan
+    is_revision_waived: bool = False  # the committee has resolved not to revise the plan
 
     @property
     def has_skipped_review(self) -> bool:
@@ -117,7 +117,7 @@ class Board:
     """A cycle's progress board, with its stages and one row for each unit."""
 
     cycle: str
-    stages: tuple[Stage, ...]
+    stages: tuple[PlanStage, ...]
     rows: tuple[BoardRow, ...]
 
 
@@ -144,23 +144,23 @@ def board(
         conditions.append(CycleUnit.region == region)
     if cluster is not None:
         conditions.append((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
-    rows = _rows_of(session, [cycle], conditions, now=now, working_days=working_days)[cycle.code]
+    rows = _rows_by_cycle(session, [cycle], conditions, now=now, working_days=working_days)[cycle.code]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
 
 def tallies(
-    session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, sight: Sight
-) -> dict[str, dict[Standing, int]]:
+    session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, visibility: Sight
+) -> dict[str, dict[UnitBoardStatus, int]]:
     """Count the visible units of several cycles by status, with as many statements as for one cycle."""
     if not cycle_codes:
         return {}
     cycles = session.scalars(select(Cycle).where(Cycle.code.in_(cycle_codes))).all()
-    rows = _rows_of(session, cycles, [sight.of_units()], now=now, working_days=working_days)
+    rows = _rows_by_cycle(session, cycles, [visibility.of_units()], now=now, working_days=working_days)
     return {code: tally(rows_of_cycle) for code, rows_of_cycle in rows.items()}
 
 
-def _rows_of(
+def _rows_by_cycle(
     session: Session,
     cycles: Sequence[Cycle],
     conditions: Sequence[ColumnElement[bool]],
@@ -178,7 +178,7 @@ def _rows_of(
     )
     return {
         cycle.code: [
-            _row(facts[cycle.id], unit, with_added=True)
+            _build_row(facts[cycle.id], unit, with_added=True)
             for unit, _plan in units_with_plans
             if unit.cycle_id == cycle.id
         ]
@@ -190,35 +190,35 @@ def row_of(session: Session, document: Document, *, now: dt.datetime, working_da
     """Return a plan's board row for the plan page. Custom steps are omitted, as that page gives them a stage."""
     cycle = shared_row(session, Cycle, document.cycle_id)
     unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
-    return _row(read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_added=False)
+    return _build_row(read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_added=False)
 
 
-def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
+def tally(rows: Iterable[BoardRow]) -> dict[UnitBoardStatus, int]:
     """Count units by status."""
-    counts = Counter(row.standing for row in rows)
-    return {standing: counts[standing] for standing in Standing}
+    counts = Counter(row.overall_status for row in rows)
+    return {standing: counts[standing] for standing in UnitBoardStatus}
 
 
-def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
+def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
     """Build a unit's row. With `with_added`, a pending custom step is shown in the stage that it delays."""
     document = facts.documents.get(unit.unit)
     unit_stages = {
         stage.code: stage
         for stage in stages_of(
-            Level(unit.level),
+            PlanLevel(unit.level),
             facts.cycle.kind,
             feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)) or _has_input_task(facts, document),
         )
     }
     pending = facts.pending[document.id] if document is not None else ()
     most_urgent = {step.stage: step for step in reversed(pending)}
-    is_kept = document is not None and document.id in facts.kept and document.submitted_at is None
+    is_kept = document is not None and document.id in facts.unrevised_document_ids and document.submitted_at is None
     is_kept |= document is not None and document.state == DocumentState.UNCHANGED
     stage_cells: list[BoardCell] = []
     for column in board_stages(facts.cycle.kind):
         if column.code in unit_stages:
             stage_cells.append(
-                _cell(facts, unit.unit, document, unit_stages[column.code], most_urgent.get(column.code))
+                _build_cell(facts, unit.unit, document, unit_stages[column.code], most_urgent.get(column.code))
             )
         else:
             stage_cells.append(
@@ -226,34 +226,34 @@ def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
             )
     has_ended = is_kept or (document is not None and document.state in FINAL_STATES)
     cells = _with_skipped(stage_cells, ended=has_ended)
-    if with_added and (custom_step := next((step for step in pending if _is_added(step.stage)), None)):
-        delayed_stage = _coming(cells)
+    if with_added and (custom_step := next((step for step in pending if _is_custom_stage(step.stage)), None)):
+        delayed_stage = _next_stage(cells)
         if delayed_stage not in most_urgent or pending.index(custom_step) < pending.index(most_urgent[delayed_stage]):
             cells = tuple(
-                _active(facts, unit.unit, unit_stages[delayed_stage], custom_step)
+                _active_cell(facts, unit.unit, unit_stages[delayed_stage], custom_step)
                 if cell.stage == delayed_stage
                 else cell
                 for cell in cells
             )
-    if unit.level == Level.PROVINCE and unit.cluster in facts.closed:
+    if unit.level == PlanLevel.PROVINCE and unit.cluster in facts.closed:
         cells = tuple(map(_with_closed_inputs, cells))
     return BoardRow(
         unit=unit.unit,
         name=unit.name,
         level=unit.level,
         region=unit.region,
-        cluster=unit.cluster if unit.level == Level.PROVINCE else unit.unit,
+        cluster=unit.cluster if unit.level == PlanLevel.PROVINCE else unit.unit,
         plan_key=document.plan_key if document is not None else None,
         plan_state=facts.standings[document.id] if document is not None else DocumentState.PLANNED,
         cells=cells,
         worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
-        standing=_standing(facts, cells, document),
+        overall_status=_overall_status(facts, cells, document),
         pending=tuple(pending),
-        is_kept=is_kept,
+        is_revision_waived=is_kept,
     )
 
 
-def _has_input_task(facts: Facts, document: Document | None) -> bool:
+def _has_input_task(facts: BoardFacts, document: Document | None) -> bool:
     """Return whether a plan has a task for input to its cluster.
 
     The tasks are the only evidence if the cluster is external, because it is then not a unit of the cycle.
@@ -263,11 +263,11 @@ def _has_input_task(facts: Facts, document: Document | None) -> bool:
     return (document.id, INTAKE) in facts.finished or any(step.stage == INTAKE for step in facts.pending[document.id])
 
 
-def _is_added(stage: str) -> bool:
+def _is_custom_stage(stage: str) -> bool:
     return stage not in STAGE_NAMES and stage not in stages().values()
 
 
-def _coming(cells: Sequence[BoardCell]) -> str:
+def _next_stage(cells: Sequence[BoardCell]) -> str:
     """Return the next stage, under which a custom step is shown because it delays that stage."""
     path = [cell for cell in cells if cell.state is not CellState.NONE and cell.stage != "cluster_inputs"]
     waiting_states = (CellState.UPCOMING, CellState.RETURNED, CellState.REFUSED)
@@ -280,22 +280,31 @@ def _with_closed_inputs(cell: BoardCell) -> BoardCell:
     return replace(cell, state=CellState.CLOSED, working_days=0) if has_days_left else cell
 
 
-def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
+def _build_cell(
+    facts: BoardFacts, unit: str, document: Document | None, stage: PlanStage, pending: Pending | None
+) -> BoardCell:
     if pending is not None:
-        cell = _active(facts, unit, stage, pending)
+        cell = _active_cell(facts, unit, stage, pending)
         if document is not None and stage.code == "review" and facts.standings[document.id] == REFUSED:
             body, reason = facts.rejected.get(document.id, ("", ""))
             return replace(cell, body=body, reason=reason)
         return cell
     due = facts.due(stage.due_step, unit) if stage.due_step else None
     if document is not None and stage.code == "review":
-        return _review(facts, document, stage, due)
+        return _review_cell(facts, document, stage, due)
     finished = facts.finished.get((document.id, stage.code)) if document is not None else None
-    if document and stage.code == "cluster_inputs" and document.inputs_closed_at and not (finished and finished.paper):
+    if (
+        document
+        and stage.code == "cluster_inputs"
+        and document.inputs_closed_at
+        and not (finished and finished.paper_record)
+    ):
         # The tasks of this stage belong to the provinces. The cluster only waited for them.
-        return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
-    if document is not None and finished is not None and finished.left_out:
-        skipped_step = facts.left_out_by_stage.get((document.id, stage.code))
+        return _cell_from_dates(
+            facts, unit, stage, due, started_at=document.opened_at, ended_at=document.inputs_closed_at
+        )
+    if document is not None and finished is not None and finished.is_skipped:
+        skipped_step = facts.skipped_steps_by_stage.get((document.id, stage.code))
         return BoardCell(
             stage.code,
             CellState.LEFT_OUT,
@@ -303,16 +312,16 @@ def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pend
             working_days=0,
             task_id=None,
             task_name=finished.name,
-            left_out=skipped_step,
+            skipped_step=skipped_step,
         )
-    return _over(stage, due, finished) if finished is not None else _upcoming_cell(stage, due)
+    return _finished_cell(stage, due, finished) if finished is not None else _upcoming_cell(stage, due)
 
 
-def _upcoming_cell(stage: Stage, due: dt.datetime | None) -> BoardCell:
+def _upcoming_cell(stage: PlanStage, due: dt.datetime | None) -> BoardCell:
     return BoardCell(stage.code, CellState.UPCOMING, due, working_days=0, task_id=None, task_name="")
 
 
-def _over(stage: Stage, due: dt.datetime | None, finished: Finished) -> BoardCell:
+def _finished_cell(stage: PlanStage, due: dt.datetime | None, finished: FinishedStage) -> BoardCell:
     if finished.working_days_late or finished.missed:
         return BoardCell(
             stage.code,
@@ -321,7 +330,7 @@ def _over(stage: Stage, due: dt.datetime | None, finished: Finished) -> BoardCel
             working_days=finished.working_days_late,
             task_id=None,
             task_name=finished.name,
-            paper=finished.paper,
+            paper=finished.paper_record,
         )
     return BoardCell(
         stage.code,
@@ -330,12 +339,12 @@ def _over(stage: Stage, due: dt.datetime | None, finished: Finished) -> BoardCel
         working_days=finished.took or 0,
         task_id=None,
         task_name=finished.name,
-        came_late=finished.took is not None,
-        paper=finished.paper,
+        arrived_overdue=finished.took is not None,
+        paper=finished.paper_record,
     )
 
 
-def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
+def _active_cell(facts: BoardFacts, unit: str, stage: PlanStage, pending: Pending) -> BoardCell:
     due = pending.due
     since = pending.counted_from
     cell = BoardCell(
@@ -351,13 +360,13 @@ def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCel
     if due < facts.now:
         # A step due on Friday is late at the weekend, although no working day has passed yet.
         days_late = facts.days(since, facts.now, unit)
-        return replace(cell, state=CellState.LATE, due=due, working_days=days_late, came_late=pending.came_late)
+        return replace(cell, state=CellState.LATE, due=due, working_days=days_late, arrived_overdue=pending.came_late)
     days_left = facts.days(facts.now, due, unit)
     state = CellState.DUE_SOON if days_left <= DUE_SOON else CellState.ON_TIME
     return replace(cell, state=state, due=due, working_days=days_left)
 
 
-def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
+def _review_cell(facts: BoardFacts, document: Document, stage: PlanStage, due: dt.datetime | None) -> BoardCell:
     """Return the national review's cell while no body has the plan: before or after review, or when returned."""
     if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
         state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
@@ -372,7 +381,7 @@ def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | N
         return _upcoming_cell(stage, due)
     decided_at, paper = facts.reviewed[document.id]
     if skipped := facts.skipped_nationally.get(document.id):
-        skipped_step = instead_of(skipped, facts.left_out)
+        skipped_step = skip_of_decision(skipped, facts.skipped_steps)
         return BoardCell(
             stage.code,
             CellState.LEFT_OUT,
@@ -380,20 +389,30 @@ def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | N
             working_days=0,
             task_id=None,
             task_name=stage.name,
-            left_out=skipped_step,
+            skipped_step=skipped_step,
         )
     submission = facts.finished.get((document.id, "submission"))
-    submitted_at = submission.paper.happened_at if submission and submission.paper else document.submitted_at
-    return replace(_done(facts, document.unit, stage, due, came=submitted_at, at=decided_at), paper=paper)
+    submitted_at = (
+        submission.paper_record.happened_at if submission and submission.paper_record else document.submitted_at
+    )
+    return replace(
+        _cell_from_dates(facts, document.unit, stage, due, started_at=submitted_at, ended_at=decided_at), paper=paper
+    )
 
 
-def _done(
-    facts: Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
+def _cell_from_dates(
+    facts: BoardFacts,
+    unit: str,
+    stage: PlanStage,
+    due: dt.datetime | None,
+    *,
+    started_at: dt.datetime | None,
+    ended_at: dt.datetime,
 ) -> BoardCell:
     """Return the cell of a finished stage from its start and end times, instead of from its tasks."""
-    days_late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
-    if came_late(due, came):
-        return BoardCell(stage.code, CellState.DONE, due, days_late, None, stage.name, came_late=True)
+    days_late = facts.days(late_from(due, started_at), ended_at, unit) if due is not None and due < ended_at else 0
+    if was_overdue_on_arrival(due, started_at):
+        return BoardCell(stage.code, CellState.DONE, due, days_late, None, stage.name, arrived_overdue=True)
     return BoardCell(stage.code, CellState.DONE_LATE if days_late else CellState.DONE, due, days_late, None, stage.name)
 
 
@@ -412,19 +431,19 @@ def _with_skipped(cells: Sequence[BoardCell], *, ended: bool) -> tuple[BoardCell
     )
 
 
-def _standing(facts: Facts, cells: Sequence[BoardCell], document: Document | None) -> Standing:
-    if any(cell.state is CellState.LATE and not cell.came_late for cell in cells):
-        return Standing.LATE
+def _overall_status(facts: BoardFacts, cells: Sequence[BoardCell], document: Document | None) -> UnitBoardStatus:
+    if any(cell.state is CellState.LATE and not cell.arrived_overdue for cell in cells):
+        return UnitBoardStatus.LATE
     states = {cell.state for cell in cells}
     for state, standing in (
-        (CellState.LATE, Standing.CAME_LATE),
-        (CellState.DUE_SOON, Standing.DUE_SOON),
-        (CellState.ON_TIME, Standing.ON_TIME),
+        (CellState.LATE, UnitBoardStatus.CAME_LATE),
+        (CellState.DUE_SOON, UnitBoardStatus.DUE_SOON),
+        (CellState.ON_TIME, UnitBoardStatus.ON_TIME),
     ):
         if state in states:
             return standing
     if document is None or document.state not in FINAL_STATES:
-        return Standing.WAITING
+        return UnitBoardStatus.WAITING
     if facts.standings[document.id] in WITH_SKIPS.values():
-        return Standing.REVIEW_SKIPPED
-    return Standing.REJECTED if document.state == DocumentState.REJECTED else Standing.DONE
+        return UnitBoardStatus.REVIEW_SKIPPED
+    return UnitBoardStatus.REJECTED if document.state == DocumentState.REJECTED else UnitBoardStatus.DONE

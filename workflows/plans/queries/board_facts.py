@@ -12,45 +12,45 @@ from typing import Final
 from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import came_late, late_from, moment_of
-from workflows.organization.bodies import Body, Outcome
-from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperKind, Step
+from workflows.core.calendar import late_from, moment_of, was_overdue_on_arrival
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperRecordKind, PlanStep
 from workflows.plans.queries.provenance import Provenance, provenance_in
 from workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
     LeftOutView,
     consultations_without_tasks,
-    left_out_by_stage,
-    left_out_under,
+    latest_skip_by_stage,
+    skips_for_keys,
 )
 from workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
 from workflows.plans.rules.steps import ANSWERS_REJECTION
-from workflows.plans.states import NATIONAL, Level, StepState, Subject
-from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of
+from workflows.plans.states import NATIONAL, DecisionSubject, PlanLevel, StepState
+from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, plan_statuses
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
 _CLUSTERS: Final = (
     select(CycleUnit, Document.inputs_closed_at)
     .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
-    .where(CycleUnit.cycle_id.in_(bindparam("cycles")), CycleUnit.level == Level.CLUSTER)
+    .where(CycleUnit.cycle_id.in_(bindparam("cycles")), CycleUnit.level == PlanLevel.CLUSTER)
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Finished:
+class FinishedStage:
     """A summary of a stage's finished tasks: the name of the last task, and the longest delay."""
 
     name: str
     working_days_late: int  # the longest delay among the tasks that opened before their due date
-    left_out: bool
+    is_skipped: bool
     missed: bool  # a task was finished after its due date, even if no working day had passed
     took: int | None  # the most working days taken by a task that opened overdue, or None if none did
-    paper: Provenance | None = None  # the record that finished the stage
+    paper_record: Provenance | None = None  # the record that finished the stage
 
 
 @dataclass(frozen=True)
-class Facts:
+class BoardFacts:
     """The data from which the cells of a board are built."""
 
     session: Session
@@ -60,25 +60,25 @@ class Facts:
     documents: Mapping[str, Document]
     standings: Mapping[int, str]
     pending: Mapping[int, Sequence[Pending]]
-    finished: Mapping[tuple[int, str], Finished]  # by document and stage
+    finished: Mapping[tuple[int, str], FinishedStage]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit; the unit "" means all units
     # When the Cabinet decided, and the letter that reported it, by document.
     reviewed: Mapping[int, tuple[dt.datetime, Provenance | None]]
     rejected: Mapping[int, tuple[str, str]]  # the body and reason of the latest rejection, by document
     closed: frozenset[str]  # the clusters that have closed their inputs
-    kept: frozenset[int]  # the documents that are not to be revised
+    unrevised_document_ids: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
     counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
 
     @cached_property
-    def left_out(self) -> tuple[LeftOutView, ...]:
+    def skipped_steps(self) -> tuple[LeftOutView, ...]:
         """The skipped steps of the plans and their cycle. They are loaded only if a cell shows one."""
-        return left_out_under(self.session, {self.cycle.code, *(plan.plan_key for plan in self.documents.values())})
+        return skips_for_keys(self.session, {self.cycle.code, *(plan.plan_key for plan in self.documents.values())})
 
     @cached_property
-    def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
+    def skipped_steps_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
         """The skipped steps by document and stage."""
-        return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
+        return latest_skip_by_stage(self.session, list(self.documents.values()), self.skipped_steps)
 
     @cached_property
     def skipped_nationally(self) -> Mapping[int | None, Decision]:
@@ -105,18 +105,18 @@ def read_facts(
     now: dt.datetime,
     working_days: WorkingDays,
     documents: Sequence[Document],
-) -> dict[int, Facts]:
+) -> dict[int, BoardFacts]:
     """Load the board data for these plans, by cycle ID. The number of statements is constant."""
     ids = [document.id for document in documents]
     cycle_ids = [cycle.id for cycle in cycles]
     decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
-    revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != Body.CABINET}
+    revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != DecisionBody.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
-    finished, ids_with_paper_steps = _finished(session, cycle_ids, ids)
+    finished, ids_with_paper_steps = _load_finished_stages(session, cycle_ids, ids)
     papers = provenance_in(session, ids_with_paper_steps)
     if papers:
-        finished |= _by_real_dates(session, finished, papers, working_days)
-    standings = standings_of(session, documents)
+        finished |= _stages_by_paper_dates(session, finished, papers, working_days)
+    standings = plan_statuses(session, documents)
     pending = pending_of(session, documents, now)
     dues = CYCLE_DUES.of_each(session, cycle_ids)
     reviewed = {
@@ -125,10 +125,10 @@ def read_facts(
             papers.get(row.paper_id or 0),
         )
         for row in decisions
-        if row.body == Body.CABINET
+        if row.body == DecisionBody.CABINET
     }
     return {
-        cycle.id: Facts(
+        cycle.id: BoardFacts(
             session=session,
             cycle=cycle,
             now=now,
@@ -140,10 +140,14 @@ def read_facts(
             dues={(row.step, row.unit): row.due for row in dues[cycle.id]},
             reviewed=reviewed,
             rejected={
-                row.document_id or 0: (row.body, row.comment) for row in decisions if row.outcome == Outcome.REJECT
+                row.document_id or 0: (row.body, row.comment)
+                for row in decisions
+                if row.outcome == DecisionOutcome.REJECT
             },
             closed=frozenset(unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id),
-            kept=frozenset(document for document, outcome in revision_outcomes.items() if outcome == Outcome.NO_CHANGE),
+            unrevised_document_ids=frozenset(
+                document for document, outcome in revision_outcomes.items() if outcome == DecisionOutcome.NO_CHANGE
+            ),
             clusters={unit.unit: unit for unit, _closed_at in clusters if unit.cycle_id == cycle.id},
         )
         for cycle in cycles
@@ -151,70 +155,72 @@ def read_facts(
 
 
 def _is_on_the_board(decision: Decision) -> bool:
-    is_on_revising = decision.subject == Subject.REVIEW and decision.body != Body.CENTRAL_TEAM
-    return decision.body == Body.CABINET or is_on_revising or decision.outcome == Outcome.REJECT
+    is_on_revising = decision.subject == DecisionSubject.REVIEW and decision.body != DecisionBody.CENTRAL_TEAM
+    return decision.body == DecisionBody.CABINET or is_on_revising or decision.outcome == DecisionOutcome.REJECT
 
 
 @cache
-def _of_finished() -> Executable:
+def _finished_stages_query() -> Executable:
     """Build the query that summarises the finished tasks by plan and stage. A stage can have many tasks."""
     documents: BindParameter[int] = bindparam("documents", expanding=True)
-    plan_conditions = (Step.cycle_id.in_(bindparam("cycles")), Step.document_id.in_(documents))
-    completed_step = aliased(Step)
+    plan_conditions = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.document_id.in_(documents))
+    completed_step = aliased(PlanStep)
     was_done_anyway = exists().where(  # the skipped step was completed later, or by someone else
-        completed_step.document_id == Step.document_id,
-        completed_step.element_id == Step.element_id,
+        completed_step.document_id == PlanStep.document_id,
+        completed_step.element_id == PlanStep.element_id,
         completed_step.state == StepState.DONE,
-        or_(completed_step.id > Step.id, completed_step.done_at > Step.opened_at),
+        or_(completed_step.id > PlanStep.id, completed_step.done_at > PlanStep.opened_at),
     )
-    missing = case((Step.outcome == Outcome.SKIPPED, case((was_done_anyway, 0), else_=1)), else_=0)
-    opened_overdue = Step.opened_at > Step.due
+    missing = case((PlanStep.outcome == DecisionOutcome.SKIPPED, case((was_done_anyway, 0), else_=1)), else_=0)
+    opened_overdue = PlanStep.opened_at > PlanStep.due
     finished = (
         select(
-            Step.document_id,
-            Step.stage,
-            func.max(case((opened_overdue, 0), else_=Step.working_days_late)).label("late"),
-            func.max(case((opened_overdue, func.coalesce(Step.working_days_late, 0)))).label("took"),
-            func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
-            func.max(Step.id).label("last"),
+            PlanStep.document_id,
+            PlanStep.stage,
+            func.max(case((opened_overdue, 0), else_=PlanStep.working_days_late)).label("late"),
+            func.max(case((opened_overdue, func.coalesce(PlanStep.working_days_late, 0)))).label("took"),
+            func.max(
+                case(((PlanStep.done_at > PlanStep.due) & (PlanStep.opened_at <= PlanStep.due), 1), else_=0)
+            ).label("missed"),
+            func.max(PlanStep.id).label("last"),
             func.max(missing).label("missing"),
-            func.max(Step.paper_id).label("paper"),
+            func.max(PlanStep.paper_id).label("paper"),
         )
-        .where(*plan_conditions, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
-        .where(Step.element_id != ANSWERS_REJECTION)  # answering a rejection does not count as drafting
-        .group_by(Step.document_id, Step.stage)
+        .where(*plan_conditions, or_(PlanStep.state == StepState.DONE, PlanStep.outcome == DecisionOutcome.SKIPPED))
+        .where(PlanStep.element_id != ANSWERS_REJECTION)  # answering a rejection does not count as drafting
+        .group_by(PlanStep.document_id, PlanStep.stage)
         .subquery()
     )
     done = select(
-        *finished.c["document_id", "stage", "late", "missed"], Step.name, *finished.c["missing", "took", "paper"]
-    ).join(Step, Step.id == finished.c.last)
+        *finished.c["document_id", "stage", "late", "missed"], PlanStep.name, *finished.c["missing", "took", "paper"]
+    ).join(PlanStep, PlanStep.id == finished.c.last)
     idle = consultations_without_tasks(documents).subquery()
     skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null(), null())
     return union_all(done, skipped)
 
 
-def _finished(
+def _load_finished_stages(
     session: Session, cycles: Sequence[int], documents: Sequence[int]
-) -> tuple[dict[tuple[int, str], Finished], set[int]]:
+) -> tuple[dict[tuple[int, str], FinishedStage], set[int]]:
     """Return the finished stages, and the ids of the plans that have steps from paper."""
-    rows = session.execute(_of_finished(), {"cycles": cycles, "documents": documents})
+    rows = session.execute(_finished_stages_query(), {"cycles": cycles, "documents": documents})
     # Rows of skipped stages come last, so that they replace other rows for the same stage.
     sorted_rows = sorted(rows, key=lambda row: row.missing)
     stages = {
-        (document_id, stage): Finished(
-            name=name, working_days_late=late or 0, left_out=bool(is_missing), missed=bool(missed), took=took
+        (document_id, stage): FinishedStage(
+            name=name, working_days_late=late or 0, is_skipped=bool(is_missing), missed=bool(missed), took=took
         )
         for document_id, stage, late, missed, name, is_missing, took, _paper in sorted_rows
     }
     return stages, {row.document_id for row in sorted_rows if row.paper}
 
 
-def _by_real_dates(
+def _stages_by_paper_dates(
     session: Session,
-    finished: Mapping[tuple[int, str], Finished],
+    finished: Mapping[tuple[int, str], FinishedStage],
     papers: Mapping[int, Provenance],
     working_days: WorkingDays,
-) -> dict[tuple[int, str], Finished]:
+) -> dict[tuple[int, str], FinishedStage]:
     """Return the stages that have paper records, with lateness counted to the date on the paper."""
     plans = {record.document_id for record in papers.values()}
     stages = {record.stage for record in papers.values()}
@@ -222,7 +228,7 @@ def _by_real_dates(
         step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE
     )
     relevant_steps = (step for step in completed_steps if step.stage in stages and step.element_id != ANSWERS_REJECTION)
-    steps: dict[tuple[int | None, str], list[Step]] = defaultdict(list)
+    steps: dict[tuple[int | None, str], list[PlanStep]] = defaultdict(list)
     for step in sorted(relevant_steps, key=lambda step: (step.done_at or step.opened_at, step.id)):
         steps[step.document_id, step.stage].append(step)
     paper_stages = {}
@@ -241,25 +247,29 @@ def _by_real_dates(
                 is_late = step.due is not None and step.done_at is not None and step.done_at > step.due
             if not is_late:
                 continue
-            if came_late(step.due, step.opened_at):
+            if was_overdue_on_arrival(step.due, step.opened_at):
                 durations.append(days_late(session, step, paper, working_days))
             else:
                 delays.append(days_late(session, step, paper, working_days))
-        is_one_of_many = latest.kind in {PaperKind.AGENCY_REPLY, PaperKind.FROM_MEMBER, PaperKind.RECEIVED_EDITION}
+        is_one_of_many = latest.kind in {
+            PaperRecordKind.AGENCY_REPLY,
+            PaperRecordKind.FROM_MEMBER,
+            PaperRecordKind.RECEIVED_EDITION,
+        }
         finished_the_stage = not is_one_of_many and (not stage_steps or stage_steps[-1].paper_id == latest.id)
         as_entered = finished.get(key)
-        paper_stages[key] = Finished(
+        paper_stages[key] = FinishedStage(
             name=as_entered.name if as_entered else "",
             working_days_late=max(delays, default=0),
-            left_out=bool(as_entered and as_entered.left_out),
+            is_skipped=bool(as_entered and as_entered.is_skipped),
             missed=bool(delays),
             took=max(durations, default=None),
-            paper=latest if finished_the_stage else None,
+            paper_record=latest if finished_the_stage else None,
         )
     return paper_stages
 
 
-def days_late(session: Session, step: Step, paper: Provenance | None, working_days: WorkingDays) -> int:
+def days_late(session: Session, step: PlanStep, paper: Provenance | None, working_days: WorkingDays) -> int:
     """Return how many working days late a finished step was, by the date on its paper if it has one."""
     if paper is None:
         return step.working_days_late or 0

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from workflows.core.form_values import unless_dash
 from workflows.core.personal_data.masking import STAFF
 from workflows.plans.consultation.consultations import BEFORE, MEETING
-from workflows.plans.models import IS_IN, Opinion
+from workflows.plans.models import IS_ADMITTED, Opinion
 
 PAGE: Final = 100
 FROM_TASKS: Final = Opinion.channel.in_((BEFORE, MEETING))
@@ -40,16 +40,16 @@ class OpinionView:
     is_own: bool = False  # marks a partner's own opinion, because partners do not see speakers
 
 
-def spoken_in(
+def list_round_opinions(
     session: Session,
     consultation_id: int,
     offices: Mapping[str, str],
     *conditions: ColumnElement[bool],
-    most: int = PAGE,
+    limit: int = PAGE,
     masked: bool = True,
 ) -> tuple[OpinionView, ...]:
     """Return the first matching opinions of a round. `offices` maps invited offices' names to their positions."""
-    query = select(Opinion).where(Opinion.consultation_id == consultation_id, IS_IN, *conditions)
+    query = select(Opinion).where(Opinion.consultation_id == consultation_id, IS_ADMITTED, *conditions)
     mask: Callable[[str], str] = STAFF.mask if masked else str
     return tuple(
         OpinionView(
@@ -64,11 +64,11 @@ def spoken_in(
             reason=mask(opinion.reason),
             office=offices.get(opinion.speaker, ""),
         )
-        for opinion in session.scalars(query.order_by(Opinion.id).limit(most))
+        for opinion in session.scalars(query.order_by(Opinion.id).limit(limit))
     )
 
 
-def for_a_partner(opinions: Iterable[OpinionView], position: str, *, is_answered: bool) -> tuple[OpinionView, ...]:
+def redact_for_partner(opinions: Iterable[OpinionView], position: str, *, is_answered: bool) -> tuple[OpinionView, ...]:
     """Return opinions as a partner sees them: without speakers or unfinished answers, and with its own marked."""
     visible_opinions = (
         opinion if is_answered else replace(opinion, disposition=None, reason="") for opinion in opinions

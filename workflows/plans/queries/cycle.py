@@ -12,23 +12,23 @@ from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Decision, Document, Step
+from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Decision, Document, PlanStep
 from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.queries.skipped_decisions import left_out_in
+from workflows.plans.queries.skipped_decisions import skips_of_cycle
 from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import CycleState, Level, StepState, Subject
+from workflows.plans.states import CycleState, DecisionSubject, PlanLevel, StepState
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.calendar_steps import CALENDAR_NAMES, EVERY_STEP
 
-MOST_CYCLES = 50
-_REISSUES: Final = (
-    select(CycleReissue)
-    .join(CycleDue, CycleDue.id == CycleReissue.due_id)
+MAX_CYCLES = 50
+_RESCHEDULINGS: Final = (
+    select(CycleRescheduling)
+    .join(CycleDue, CycleDue.id == CycleRescheduling.due_id)
     .where(CycleDue.cycle_id == bindparam("cycle"))
-    .order_by(CycleReissue.id)
+    .order_by(CycleRescheduling.id)
 )
 
 
@@ -71,7 +71,7 @@ class NextDue:
 
 
 @dataclass(frozen=True, slots=True)
-class ReissueView:
+class ReschedulingView:
     """One rescheduling of a due date."""
 
     old_due: dt.datetime
@@ -95,7 +95,7 @@ class DueView:
     unit: str
     original_due: dt.datetime
     due: dt.datetime
-    reissues: tuple[ReissueView, ...]
+    reissues: tuple[ReschedulingView, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,9 +113,9 @@ class CyclePage:
     bundle: int
 
 
-def cycles(session: Session, *, sight: Sight | None = None, limit: int = MOST_CYCLES) -> list[CycleSummary]:
+def cycles(session: Session, *, visibility: Sight | None = None, limit: int = MAX_CYCLES) -> list[CycleSummary]:
     """Return the newest cycles in which at least one unit is visible."""
-    is_visible = (sight or Sight(NATION)).of_units()
+    is_visible = (visibility or Sight(NATION)).of_units()
     unit_counts = (
         select(CycleUnit.cycle_id, func.count().label("units"))
         .where(is_visible)
@@ -157,14 +157,14 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
     units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle.id).order_by(CycleUnit.unit)).all()
     criteria = session.scalars(
         select(Decision)
-        .where(Decision.cycle_id == cycle.id, Decision.subject == Subject.CRITERIA)
+        .where(Decision.cycle_id == cycle.id, Decision.subject == DecisionSubject.CRITERIA)
         .order_by(Decision.id)
     )
-    left_out = left_out_in(session, cycle)
+    left_out = skips_of_cycle(session, cycle)
     waiting = session.scalars(
-        select(Step)
-        .where(Step.cycle_id == cycle.id, Step.document_id.is_(None), Step.state == StepState.OPEN)
-        .order_by(Step.id)
+        select(PlanStep)
+        .where(PlanStep.cycle_id == cycle.id, PlanStep.document_id.is_(None), PlanStep.state == StepState.OPEN)
+        .order_by(PlanStep.id)
     )
     return CyclePage(
         summary=_summary(cycle, len(units)),
@@ -187,14 +187,14 @@ def calendar_of(session: Session, cycle_id: int, unit: str) -> tuple[DueView, ..
         return ()
     calendar = _calendar(session, cycle)
     unit_dates = {due.step: due for due in calendar if due.unit == unit}
-    dates = tuple(_for_unit(due, unit_dates.get(due.step)) for due in calendar if not due.unit)
+    dates = tuple(_due_for_unit(due, unit_dates.get(due.step)) for due in calendar if not due.unit)
     if member is None or not member.joining:
         return dates
     joined_at = session.scalar(select(Document.opened_at).where(Document.cycle_id == cycle_id, Document.unit == unit))
-    return tuple(_since(due, joined_at) for due in dates)
+    return tuple(_history_since_joining(due, joined_at) for due in dates)
 
 
-def _for_unit(cycle_date: DueView, unit_date: DueView | None) -> DueView:
+def _due_for_unit(cycle_date: DueView, unit_date: DueView | None) -> DueView:
     """Return a unit's date with its own reschedulings, and the cycle's while the unit followed the cycle."""
     if unit_date is None:
         return cycle_date
@@ -210,7 +210,7 @@ def _for_unit(cycle_date: DueView, unit_date: DueView | None) -> DueView:
     )
 
 
-def _since(due: DueView, joined_at: dt.datetime | None) -> DueView:
+def _history_since_joining(due: DueView, joined_at: dt.datetime | None) -> DueView:
     """Drop the reschedulings from before a unit joined. The date at joining becomes its original date."""
     reschedulings = tuple(
         rescheduling for rescheduling in due.reissues if joined_at is not None and rescheduling.at >= joined_at
@@ -220,8 +220,8 @@ def _since(due: DueView, joined_at: dt.datetime | None) -> DueView:
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
     order = {step.code: index for index, step in enumerate(EVERY_STEP)}
-    reissues: dict[int, list[CycleReissue]] = {}
-    for row in session.scalars(_REISSUES, {"cycle": cycle.id}):
+    reissues: dict[int, list[CycleRescheduling]] = {}
+    for row in session.scalars(_RESCHEDULINGS, {"cycle": cycle.id}):
         reissues.setdefault(row.due_id, []).append(row)
     dues = CYCLE_DUES.of(session, cycle.id)
     return tuple(
@@ -232,7 +232,7 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
             original_due=due.original_due,
             due=due.due,
             reissues=tuple(
-                ReissueView(
+                ReschedulingView(
                     old_due=row.old_due,
                     new_due=row.new_due,
                     reason=row.reason,
@@ -267,4 +267,4 @@ def _summary(cycle: Cycle, units: int) -> CycleSummary:
 
 
 def _title(unit: CycleUnit) -> str:
-    return f"จังหวัด{unit.name}" if unit.level == Level.PROVINCE else unit.name
+    return f"จังหวัด{unit.name}" if unit.level == PlanLevel.PROVINCE else unit.name

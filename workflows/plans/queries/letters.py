@@ -11,20 +11,20 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from workflows.core.form_values import as_day, day, mapping, text, time_of_day
-from workflows.organization.bodies import SIGNERS, Outcome
+from workflows.organization.bodies import SIGNERS, DecisionOutcome
 from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
-from workflows.plans.models import Consultation, Document, Step
+from workflows.plans.models import Consultation, Document, PlanStep
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.rules.registry_numbers import numbered_completions
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
-_MOST_STEPS: Final = 1_000
+_MAX_STEPS: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class HandedIn:
+class PlanSubmission:
     """One submission. `letter` is the letter's number, and is empty if there is none or nobody signed."""
 
     at: dt.datetime
@@ -32,7 +32,7 @@ class HandedIn:
 
 
 @dataclass(frozen=True, slots=True)
-class Called:
+class InvitationDetails:
     """The details of an invitation that only the audit log has. `planned` holds the meeting form's answers."""
 
     planned: Mapping[str, object]
@@ -41,7 +41,7 @@ class Called:
     signed_in: str = ""  # the ID of the signing task
 
 
-def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> Called:
+def read_invitation_details(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> InvitationDetails:
     """Return a round's last invitation from the audit log, or the one that the task `until` dealt with."""
     completions = numbered_completions(read, instance_id)
     if until is not None:
@@ -50,18 +50,18 @@ def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -
     signed_in = ""
     for entry in completions:
         answers = mapping(entry.details.get("variables"))
-        if entry.element_id == INVITING and answers.get("outcome") == Outcome.SIGN:
+        if entry.element_id == INVITING and answers.get("outcome") == DecisionOutcome.SIGN:
             dated = day(answers, "document_date") or as_day(entry.at)
             signed_in = text(entry.details, "task")
         elif entry.element_id == MEETING.element_id:
-            return Called(answers, time_of_day(answers, "meeting_time"), dated, signed_in)
-    return Called({}, None, dated)
+            return InvitationDetails(answers, time_of_day(answers, "meeting_time"), dated, signed_in)
+    return InvitationDetails({}, None, dated)
 
 
-def invitation_of(read: UnitOfWork, consultation: Consultation) -> Called:
+def invitation_of(read: UnitOfWork, consultation: Consultation) -> InvitationDetails:
     """Return the last invitation of a round, which is empty if the round has no process instance."""
     instance_id = consultation.process_instance_id
-    return called_in(read, str(instance_id)) if instance_id else Called({}, None, None)
+    return read_invitation_details(read, str(instance_id)) if instance_id else InvitationDetails({}, None, None)
 
 
 def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
@@ -69,27 +69,29 @@ def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | Non
     invited = select(Consultation).where(
         Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
     )
-    rounds = read.session.scalars(invited.limit(_MOST_STEPS))
+    rounds = read.session.scalars(invited.limit(_MAX_STEPS))
     instance_ids = {
         str(consultation.process_instance_id) for consultation in rounds if round_ in {None, consultation.round}
     }
-    signing_tasks = select(Step.task_id).where(Step.document_id == document.id, Step.element_id == INVITING)
-    signing_tasks = signing_tasks.where(Step.outcome.in_((Outcome.SIGN, Outcome.SKIPPED))).order_by(Step.id.desc())
-    tasks = (read.tasks.get(task_id) for task_id in read.session.scalars(signing_tasks.limit(_MOST_STEPS)).all())
+    signing_tasks = select(PlanStep.task_id).where(PlanStep.document_id == document.id, PlanStep.element_id == INVITING)
+    signing_tasks = signing_tasks.where(PlanStep.outcome.in_((DecisionOutcome.SIGN, DecisionOutcome.SKIPPED))).order_by(
+        PlanStep.id.desc()
+    )
+    tasks = (read.tasks.get(task_id) for task_id in read.session.scalars(signing_tasks.limit(_MAX_STEPS)).all())
     return next((task for task in tasks if task.instance_id in instance_ids), None)
 
 
-def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
+def list_plan_submissions(read: UnitOfWork, page: PlanPage) -> tuple[PlanSubmission, ...]:
     """Return a plan's submissions, oldest first. If there are several, letter numbers come from the audit log."""
     if page.submitted_at is None:
         return ()
     signatures = [
         decision
         for decision in page.decisions
-        if decision.body in SIGNERS and decision.outcome in (Outcome.SIGN, Outcome.SKIPPED)
+        if decision.body in SIGNERS and decision.outcome in (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
     ]
     if len(signatures) <= 1 or page.summary.instance_id is None:
-        return (HandedIn(page.submitted_at, page.submission_number or ""),)
+        return (PlanSubmission(page.submitted_at, page.submission_number or ""),)
     completions = numbered_completions(read, page.summary.instance_id)
     signing_entries = [entry for entry in completions if entry.element_id == SIGNING]
 
@@ -98,7 +100,7 @@ def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
         return text(mapping(answers), "document_number")
 
     return tuple(
-        HandedIn(decision.at, letter_number_at(decision.at) if decision.outcome == Outcome.SIGN else "")
+        PlanSubmission(decision.at, letter_number_at(decision.at) if decision.outcome == DecisionOutcome.SIGN else "")
         for decision in signatures
     )
 
@@ -121,5 +123,5 @@ def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, 
     return [
         (text(answers, "document_number"), day(answers, "document_date") or as_day(at))
         for answers, at in signings
-        if answers.get("outcome") != Outcome.RETURN
+        if answers.get("outcome") != DecisionOutcome.RETURN
     ]

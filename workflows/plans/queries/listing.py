@@ -16,7 +16,7 @@ from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.main_line import side_task_ids
-from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, is_overdue, pending_of, standings_of
+from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, is_overdue, pending_of, plan_statuses
 from workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
 
 Columns = TypeVarTuple("Columns")
@@ -30,7 +30,7 @@ SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED,
 class PlanFilter:
     """The criteria for the list of plans. An empty value matches everything.
 
-    `late` selects plans with a step that became overdue after it opened. `came_late` selects plans whose overdue steps
+    `late` selects plans with a step that became overdue after it opened. `arrived_overdue` selects plans whose overdue steps
     were all overdue already when they opened. A cycle's board makes the same distinction.
     """
 
@@ -40,7 +40,7 @@ class PlanFilter:
     state: str = ""
     text: str = ""
     late: bool = False
-    came_late: bool = False
+    arrived_overdue: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ class PlanList:
 
 
 @dataclass(frozen=True, slots=True)
-class Choices:
+class PlanFilterChoices:
     """The options for filtering the list: cycles as code and name, and the codes of regions and clusters."""
 
     cycles: tuple[tuple[str, str], ...]
@@ -89,7 +89,7 @@ def list_plans(
     page = max(1, min(page, pages))
     cycle_ids, offset = _cycles_of_page(cycles, (page - 1) * PAGE)
     page_rows = session.execute(
-        _from(select(Document, Cycle, CycleUnit))
+        _join_cycle_and_unit(select(Document, Cycle, CycleUnit))
         .where(*conditions, Document.cycle_id.in_(cycle_ids))
         .order_by(
             Cycle.fiscal_year.desc(),
@@ -105,7 +105,7 @@ def list_plans(
     ).all()
     documents = [row[0] for row in page_rows]
     pending = pending_of(session, documents, now, by_step=True)
-    standings = standings_of(session, documents)
+    standings = plan_statuses(session, documents)
     rows = tuple(
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),
@@ -166,7 +166,7 @@ def _cycles_of_page(cycles: Sequence[tuple[int, int]], offset: int) -> tuple[lis
     return cycle_ids, skipped if cycle_ids else 0
 
 
-def choices(session: Session, visibility: Sight) -> Choices:
+def choices(session: Session, visibility: Sight) -> PlanFilterChoices:
     """Return the options by which a user can filter the list."""
     is_visible = visibility.of_units()
     cycles = session.execute(
@@ -182,10 +182,12 @@ def choices(session: Session, visibility: Sight) -> Choices:
         .distinct()
         .order_by(CycleUnit.cluster)
     )
-    return Choices(tuple((row[0], row[1]) for row in cycles), tuple(regions), tuple(code for code in clusters if code))
+    return PlanFilterChoices(
+        tuple((row[0], row[1]) for row in cycles), tuple(regions), tuple(code for code in clusters if code)
+    )
 
 
-def _from(query: Select[*Columns]) -> Select[*Columns]:
+def _join_cycle_and_unit(query: Select[*Columns]) -> Select[*Columns]:
     joined = query.select_from(Document).join(Cycle, Cycle.id == Document.cycle_id)
     return joined.join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
 
@@ -208,6 +210,6 @@ def _conditions(session: Session, criteria: PlanFilter, now: dt.datetime) -> lis
         conditions.append(Document.plan_key.in_(find_subjects(session.connection(), criteria.text)))
     if criteria.late:
         conditions.append(is_overdue(now, by_own_fault=True))
-    if criteria.came_late:
+    if criteria.arrived_overdue:
         conditions += [is_overdue(now), ~is_overdue(now, by_own_fault=True)]
     return conditions

@@ -10,20 +10,20 @@ from sqlalchemy import case, func, select
 from sqlalchemy.orm import Session
 
 from engine import PreparedOfSome
-from workflows.plans.access.edition_access import read_by
-from workflows.plans.editions.edition_status import Verdict, verdicts_on
+from workflows.plans.access.edition_access import filter_readable_files
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import WRITTEN, Level
+from workflows.plans.states import WRITTEN, PlanLevel
 
 _VERDICT_NAMES = {
-    Verdict.DRAFT: "ร่าง",
-    Verdict.SUBMITTED: "ส่งพิจารณาแล้ว",
-    Verdict.DECIDED: "มีมติแล้ว",
-    Verdict.SIGNED: "ลงนามแล้ว",
-    Verdict.RETURNED: "ถูกส่งกลับแก้ไข",
-    Verdict.REJECTED: "ไม่ได้รับความเห็นชอบ",
+    EditionVerdict.DRAFT: "ร่าง",
+    EditionVerdict.SUBMITTED: "ส่งพิจารณาแล้ว",
+    EditionVerdict.DECIDED: "มีมติแล้ว",
+    EditionVerdict.SIGNED: "ลงนามแล้ว",
+    EditionVerdict.RETURNED: "ถูกส่งกลับแก้ไข",
+    EditionVerdict.REJECTED: "ไม่ได้รับความเห็นชอบ",
 }
 
 
@@ -40,7 +40,7 @@ _PLANS: Final = PreparedOfSome(
         Document.plan_key, Document.title, Document.level, _CODE.label("cycle"), _UNIT.label("unit")
     ).where(Document.plan_key.in_(keys))
 )
-_UNIT_NAME: Final = case((CycleUnit.level == str(Level.PROVINCE), "จังหวัด" + CycleUnit.name), else_=CycleUnit.name)
+_UNIT_NAME: Final = case((CycleUnit.level == str(PlanLevel.PROVINCE), "จังหวัด" + CycleUnit.name), else_=CycleUnit.name)
 _ONLY_UNIT: Final = (
     select(case((func.count() == 1, func.min(_UNIT_NAME)))).where(CycleUnit.cycle_id == Cycle.id).scalar_subquery()
 )
@@ -67,7 +67,7 @@ def subjects(session: Session, keys: Sequence[str]) -> dict[str, SubjectName]:
     connection = session.connection()
     names: dict[str, SubjectName] = {}
     for row in _PLANS.rows(connection, keys):
-        unit = f"จังหวัด{row['unit']}" if row["level"] == Level.PROVINCE else row["unit"]
+        unit = f"จังหวัด{row['unit']}" if row["level"] == PlanLevel.PROVINCE else row["unit"]
         names[row["plan_key"]] = SubjectName(row["title"], unit, row["cycle"], row["plan_key"])
     remaining_keys = set(keys) - names.keys()
     for row in _CYCLES.rows(connection, remaining_keys):
@@ -96,4 +96,4 @@ def file_choices(session: Session, plan_key: str, capacity: str | None = None) -
     if document is None:
         return []
     uploaded_files = (file for file in reversed(FILES.of(session, document.id)) if file.role not in WRITTEN)
-    return [(file.id, file.name) for file in read_by(capacity, document, uploaded_files)]
+    return [(file.id, file.name) for file in filter_readable_files(capacity, document, uploaded_files)]

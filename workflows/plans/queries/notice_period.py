@@ -29,14 +29,14 @@ class MeetingNotice:
         return max(((self.held_on or self.meeting_date) - self.invited_on).days, 0)
 
     @property
-    def came_afterwards(self) -> bool:
+    def is_signed_after_meeting(self) -> bool:
         """Whether the invitation was signed after the day of the meeting."""
         return (self.held_on or self.meeting_date) < self.invited_on
 
     @property
     def is_short(self) -> bool:
         """Whether the notice was shorter than the cycle requires."""
-        return self.came_afterwards or self.days < self.asked
+        return self.is_signed_after_meeting or self.days < self.asked
 
 
 def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:

@@ -10,9 +10,15 @@ from typing import Final
 from sqlalchemy import Executable, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.bodies import Outcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
-from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, instead_of_body, left_out_by_key, view_of
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
+from workflows.plans.queries.skipped_decisions import (
+    CONSULTING,
+    LeftOutView,
+    build_skip_view,
+    group_skips_by_key,
+    latest_skip_of_body,
+)
 from workflows.plans.states import FINAL_STATES, CycleKind, StepState
 
 _DRAFTING: Final = "draft"  # the step in which the unit declares whether the substance changes
@@ -27,28 +33,28 @@ class Unconsulted(StrEnum):
     SAME_SUBSTANCE = "same_substance"  # the unit declared that the revision does not change the substance
 
 
-def standing_skips(session: Session, plan_keys: Collection[str]) -> dict[str, list[LeftOutView]]:
+def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str, list[LeftOutView]]:
     """Return the skipped steps that have not been done since, by plan key.
 
     They include a plan's own steps and the national agendas that listed the plan.
     """
     done_since = exists().where(
-        Step.document_id == Document.id,
-        Step.element_id == LeftOutStep.element_id,
-        Step.state == StepState.DONE,
-        Step.done_at > LeftOutStep.at,
+        PlanStep.document_id == Document.id,
+        PlanStep.element_id == SkippedPlanStep.element_id,
+        PlanStep.state == StepState.DONE,
+        PlanStep.done_at > SkippedPlanStep.at,
     )
     consulted_since = exists().where(
-        LeftOutStep.element_id == CONSULTING,
+        SkippedPlanStep.element_id == CONSULTING,
         Consultation.document_id == Document.id,
-        Consultation.opened_at > LeftOutStep.at,
+        Consultation.opened_at > SkippedPlanStep.at,
         Consultation.closed_at.is_not(None),
     )
-    plan_skips = select(LeftOutStep).join(Document, Document.plan_key == LeftOutStep.business_key)
-    plan_skips = plan_skips.where(LeftOutStep.business_key.in_(plan_keys), ~done_since, ~consulted_since)
+    plan_skips = select(SkippedPlanStep).join(Document, Document.plan_key == SkippedPlanStep.business_key)
+    plan_skips = plan_skips.where(SkippedPlanStep.business_key.in_(plan_keys), ~done_since, ~consulted_since)
     skips: dict[str, list[LeftOutView]] = {}
-    for row in session.scalars(plan_skips.order_by(LeftOutStep.id)):
-        skips.setdefault(row.business_key, []).append(view_of(row))
+    for row in session.scalars(plan_skips.order_by(SkippedPlanStep.id)):
+        skips.setdefault(row.business_key, []).append(build_skip_view(row))
     later = aliased(Decision)
     decided_since = exists().where(
         later.document_id == Document.id, later.body == Decision.body, later.id > Decision.id
@@ -57,28 +63,30 @@ def standing_skips(session: Session, plan_keys: Collection[str]) -> dict[str, li
         select(Document.plan_key, Cycle.code, Decision.body, Decision.at)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Decision, Decision.document_id == Document.id)
-        .where(Document.plan_key.in_(plan_keys), Decision.outcome == Outcome.SKIPPED, ~decided_since)
+        .where(Document.plan_key.in_(plan_keys), Decision.outcome == DecisionOutcome.SKIPPED, ~decided_since)
         .order_by(Decision.id)
     ).all()
-    skips_by_cycle = left_out_by_key(session, {decision.code for decision in undecided})
+    skips_by_cycle = group_skips_by_key(session, {decision.code for decision in undecided})
     for key, cycle, body, at in undecided:
-        if skip := instead_of_body(body, at, skips_by_cycle.get(cycle, ())):
+        if skip := latest_skip_of_body(body, at, skips_by_cycle.get(cycle, ())):
             skips.setdefault(key, []).append(skip)
     return skips
 
 
 @cache
-def _how_far() -> Executable:
+def _consultation_progress_query() -> Executable:
     """Select whether each plan has reached its committee, and whether it got past drafting without a skip."""
-    belongs_to_plan = Step.document_id == Document.id
-    reached_committee = exists().where(belongs_to_plan, Step.element_id == _RESOLVING)
+    belongs_to_plan = PlanStep.document_id == Document.id
+    reached_committee = exists().where(belongs_to_plan, PlanStep.element_id == _RESOLVING)
     drafted = exists().where(
         belongs_to_plan,
-        Step.element_id == _DRAFTING,
-        Step.state == StepState.DONE,
-        Step.outcome.is_distinct_from(Outcome.SKIPPED),
+        PlanStep.element_id == _DRAFTING,
+        PlanStep.state == StepState.DONE,
+        PlanStep.outcome.is_distinct_from(DecisionOutcome.SKIPPED),
     )
-    skipped = exists().where(LeftOutStep.business_key == Document.plan_key, LeftOutStep.element_id == CONSULTING)
+    skipped = exists().where(
+        SkippedPlanStep.business_key == Document.plan_key, SkippedPlanStep.element_id == CONSULTING
+    )
     query = select(Document.id, Document.state, Cycle.kind, reached_committee, drafted & ~skipped)
     return query.join(Cycle, Cycle.id == Document.cycle_id).where(Document.id.in_(bindparam("documents")))
 
@@ -86,7 +94,7 @@ def _how_far() -> Executable:
 def why_unconsulted(session: Session, documents: Sequence[Document]) -> dict[int, Unconsulted]:
     """Return why each of these plans has no consultation round, by plan ID."""
     reasons = {}
-    rows = session.execute(_how_far(), {"documents": [plan.id for plan in documents]})
+    rows = session.execute(_consultation_progress_query(), {"documents": [plan.id for plan in documents]})
     for document_id, state, kind, reached_committee, was_units_choice in rows:
         if reached_committee and was_units_choice and kind == CycleKind.REVISION:
             reasons[document_id] = Unconsulted.SAME_SUBSTANCE

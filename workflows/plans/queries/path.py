@@ -9,29 +9,36 @@ from enum import StrEnum
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import came_late, day_of, end_of, late_from, moment_of
-from workflows.organization.bodies import Body
+from workflows.core.calendar import day_of, end_of, late_from, moment_of, was_overdue_on_arrival
+from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.required_files import SIGNING
-from workflows.plans.models import Cycle, Decision, Document, Step
+from workflows.plans.models import Cycle, Decision, Document, PlanStep
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
 from workflows.plans.queries.provenance import Provenance
 from workflows.plans.queries.skipped_decisions import LeftOutView
 from workflows.plans.records import CYCLE_DUES, DECISIONS
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
+from workflows.plans.rules.steps import (
+    ANSWERS_POSTPONEMENT,
+    ANSWERS_REJECTION,
+    STAGE_NAMES,
+    PlanStage,
+    display_stage_of,
+    stages_of,
+)
 from workflows.plans.schedule.imposed_dates import last_return
-from workflows.plans.states import FINAL_STATES, DocumentState, Level, StepState
+from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel, StepState
 from workflows.plans.tracking.progress import WorkingDays
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
-_AFTER_MENDING = {"correct": "submission", "amend": "committee"}
+_STAGE_AFTER_CORRECTION = {"correct": "submission", "amend": "committee"}
 """The stage that follows each step in which a returned plan is corrected, unless the substance changes."""
-_WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submission": True}
+_RESUBMISSION_STAGES = {"draft": True, "consultation": False, "committee": False, "submission": True}
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
-_GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
+_REPEATABLE_STAGES = frozenset({"committee", "submission", REVIEW})
 
 
 class StageState(StrEnum):
@@ -79,7 +86,7 @@ class StepView:
     @property
     def came_late(self) -> bool:
         """Whether the task was already overdue when it opened. Its delay then counts from the opening."""
-        return came_late(self.due, self.opened_at)
+        return was_overdue_on_arrival(self.due, self.opened_at)
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,13 +123,13 @@ class StageView:
 
 
 @dataclass(frozen=True, slots=True)
-class _Standing:
+class _StageProgress:
     """A stage's progress, without regard to its due dates."""
 
     state: StageState
     started: dt.datetime | None = None
     finished: dt.datetime | None = None
-    left_out: LeftOutView | None = None
+    skipped_step: LeftOutView | None = None
     rejection: Rejection | None = None
 
 
@@ -137,7 +144,7 @@ def path_of(
 ) -> tuple[StageView, ...]:
     """Return a plan's stages in order. Each stage's delay is taken from its cell on the board."""
     stages = stages_of(
-        Level(document.level),
+        PlanLevel(document.level),
         cycle.kind,
         feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
     )
@@ -147,7 +154,7 @@ def path_of(
     stage_views = []
     for stage in stages:
         cell = cells[stage.code]
-        progress = _standing(session, document, stage, steps, cell=cell)
+        progress = _stage_progress(session, document, stage, steps, cell=cell)
         due = dues.get(stage.due_step)
         stage_views.append(
             StageView(
@@ -158,10 +165,10 @@ def path_of(
                 due=due.due if due is not None else None,
                 started_at=progress.started,
                 finished_at=progress.finished if progress.state is StageState.DONE else None,
-                working_days_late=cell.working_days if cell.came_late or cell.state in _LATE else 0,
-                left_out=progress.left_out,
+                working_days_late=cell.working_days if cell.arrived_overdue or cell.state in _LATE else 0,
+                left_out=progress.skipped_step,
                 runs_until=cell.due if cell.state in ACTIVE else None,
-                came_late=cell.came_late,
+                came_late=cell.arrived_overdue,
                 missed=cell.state is CellState.DONE_LATE,
                 rejection=progress.rejection,
                 is_closed=cell.state is CellState.CLOSED,
@@ -169,24 +176,26 @@ def path_of(
             )
         )
     return_decision = last_return(session, document) if document.submitted_at is not None else None
-    stage_views = [_with_lateness(_with_set_date(stage, steps, return_decision), steps) for stage in stage_views]
-    return _with_again(_with_skipped(stage_views, ended=is_kept or document.state in FINAL_STATES), steps)
+    stage_views = [
+        _with_lateness(_with_resubmission_date(stage, steps, return_decision), steps) for stage in stage_views
+    ]
+    return _reopen_repeated_stages(_with_skipped(stage_views, ended=is_kept or document.state in FINAL_STATES), steps)
 
 
-def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
+def _reopen_repeated_stages(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
     """Reopen the finished stages that a returned plan must repeat."""
     stages_to_repeat: set[str] = set()
     built_in_steps = [step for step in steps if step.stage in STAGE_NAMES and step.stage != INPUTS]
-    before_custom_steps = {_before(step, steps) for step in _open_added(steps)}
+    before_custom_steps = {_previous_built_in_step(step, steps) for step in _open_custom_steps(steps)}
     held_by_custom_step = [
         step for step in built_in_steps[-1:] if step in before_custom_steps and step.element_id != SIGNING
     ]
     for step in (*(step for step in steps if step.state == StepState.OPEN), *held_by_custom_step):
         if step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
             continue  # an answer submits no edition
-        if step.stage in _WAY_BACK:
+        if step.stage in _RESUBMISSION_STAGES:
             stages_to_repeat.add("submission")
-        if step.stage == "consultation" or _AFTER_MENDING.get(step.element_id) == "committee":
+        if step.stage == "consultation" or _STAGE_AFTER_CORRECTION.get(step.element_id) == "committee":
             stages_to_repeat.add("committee")
     return tuple(
         replace(
@@ -205,12 +214,12 @@ def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple
     )
 
 
-def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
+def with_custom_stages(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
     """Insert a stage for each open custom step, after the stages that the plan has already passed."""
     all_stages = list(stages)
-    for step in _open_added(steps):
+    for step in _open_custom_steps(steps):
         codes = [stage.code for stage in all_stages]
-        previous_step = _before(step, steps)
+        previous_step = _previous_built_in_step(step, steps)
         if step.stage in codes:
             continue  # another task of the same step has added it
         index = codes.index(previous_step.stage) if previous_step is not None and previous_step.stage in codes else 0
@@ -234,19 +243,19 @@ def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[
     return tuple(all_stages)
 
 
-def _open_added(steps: Sequence[StepView]) -> list[StepView]:
+def _open_custom_steps(steps: Sequence[StepView]) -> list[StepView]:
     return [step for step in steps if step.state == StepState.OPEN and step.stage not in STAGE_NAMES]
 
 
-def _before(custom_step: StepView, steps: Sequence[StepView]) -> StepView | None:
+def _previous_built_in_step(custom_step: StepView, steps: Sequence[StepView]) -> StepView | None:
     """Return the built-in step that preceded a custom step."""
     earlier = reversed(steps[: steps.index(custom_step)])
     return next((step for step in earlier if step.stage in STAGE_NAMES and step.stage != INPUTS), None)
 
 
-def _with_set_date(stage: StageView, steps: Sequence[StepView], return_decision: Decision | None) -> StageView:
+def _with_resubmission_date(stage: StageView, steps: Sequence[StepView], return_decision: Decision | None) -> StageView:
     """Apply the due date that a returning body set to a stage that the plan passes before resubmission."""
-    if return_decision is None or return_decision.fix_by is None or stage.code not in _WAY_BACK:
+    if return_decision is None or return_decision.fix_by is None or stage.code not in _RESUBMISSION_STAGES:
         return stage
     is_repeated = any(
         step.stage == stage.code and (step.state == StepState.OPEN or step.opened_at > return_decision.at)
@@ -254,7 +263,7 @@ def _with_set_date(stage: StageView, steps: Sequence[StepView], return_decision:
     )
     return (
         replace(stage, due=end_of(return_decision.fix_by), set_by=return_decision.body)
-        if is_repeated or _WAY_BACK[stage.code]
+        if is_repeated or _RESUBMISSION_STAGES[stage.code]
         else stage
     )
 
@@ -264,7 +273,7 @@ def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
     if stage.state is not StageState.DONE or stage.missed or stage.came_late or stage.paper:
         return stage
     start_times = [stage.started_at, *(step.opened_at for step in steps if step.stage == stage.code)]
-    return replace(stage, came_late=any(came_late(stage.due, moment) for moment in start_times))
+    return replace(stage, came_late=any(was_overdue_on_arrival(stage.due, moment) for moment in start_times))
 
 
 def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageView | None:
@@ -273,15 +282,15 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
     by_code = {stage.code: stage for stage in path}
     open_steps = [step for step in steps if step.state == StepState.OPEN and step.stage in by_code]
     for step in open_steps:
-        if step.element_id in _AFTER_MENDING:
-            return replace(by_code[_AFTER_MENDING[step.element_id]], due=None, may_consult_first=True)
+        if step.element_id in _STAGE_AFTER_CORRECTION:
+            return replace(by_code[_STAGE_AFTER_CORRECTION[step.element_id]], due=None, may_consult_first=True)
         if step.element_id == ANSWERS_REJECTION:
             return None  # the next stage depends on the answer
     current_index = max((path.index(by_code[step.stage]) for step in open_steps), default=len(path))
     following = path[current_index + 1] if current_index + 1 < len(path) else None
     if (
         following is not None
-        and following.code in _GONE_AGAIN
+        and following.code in _REPEATABLE_STAGES
         and (following.comes_again or following.state in _REACHED)
     ):
         return replace(following, due=None)
@@ -291,7 +300,7 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
 
 def step_view(
     session: Session,
-    step: Step,
+    step: PlanStep,
     unit: str,
     *,
     now: dt.datetime,
@@ -307,7 +316,7 @@ def step_view(
         days_left = working_days(session, now, step.due, unit)
     return StepView(
         task_id=step.task_id,
-        stage=shown_in(step.stage, step.element_id),
+        stage=display_stage_of(step.stage, step.element_id),
         name=step.name,
         process_id=step.process_id,
         element_id=step.element_id,
@@ -328,44 +337,44 @@ def step_view(
     )
 
 
-def _standing(
+def _stage_progress(
     session: Session,
     document: Document,
-    stage: Stage,
+    stage: PlanStage,
     steps: Sequence[StepView],
     *,
     cell: BoardCell,
-) -> _Standing:
+) -> _StageProgress:
     if stage.code == REVIEW:
         if open_answers := [
             step for step in steps if step.element_id == ANSWERS_REJECTION and step.state == StepState.OPEN
         ]:
-            return _Standing(StageState.CURRENT, open_answers[0].opened_at)
-        return _review(session, document, cell)
-    if stage.code == INPUTS and document.level == Level.CLUSTER and cell.paper is None:
-        return _inputs(document)
+            return _StageProgress(StageState.CURRENT, open_answers[0].opened_at)
+        return _review_progress(session, document, cell)
+    if stage.code == INPUTS and document.level == PlanLevel.CLUSTER and cell.paper is None:
+        return _intake_progress(document)
     stage_steps = [step for step in steps if step.stage == stage.code]
     started = min((step.opened_at for step in stage_steps), default=None)
     is_consulting = stage.code == "consultation" and cell.state in ACTIVE
     if is_consulting or any(step.state == StepState.OPEN for step in stage_steps):
-        return _Standing(StageState.CURRENT, started)
-    if cell.left_out is not None:
-        return _Standing(StageState.LEFT_OUT, started, left_out=cell.left_out)
+        return _StageProgress(StageState.CURRENT, started)
+    if cell.skipped_step is not None:
+        return _StageProgress(StageState.LEFT_OUT, started, skipped_step=cell.skipped_step)
     ends = [cell.paper.happened_at] if cell.paper else [step.finished_at for step in stage_steps if step.finished_at]
     finished = max(ends, default=None)
-    return _Standing(StageState.DONE if stage_steps or cell.paper else StageState.UPCOMING, started, finished)
+    return _StageProgress(StageState.DONE if stage_steps or cell.paper else StageState.UPCOMING, started, finished)
 
 
-def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
+def _review_progress(session: Session, document: Document, cell: BoardCell) -> _StageProgress:
     """Return the progress of the national review. Its tasks belong to the cycle, and the Cabinet ends it."""
     if document.state == DocumentState.SUBMITTED:
-        return _Standing(StageState.CURRENT, document.submitted_at)
+        return _StageProgress(StageState.CURRENT, document.submitted_at)
     if document.state == DocumentState.REJECTED:
-        return _Standing(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
+        return _StageProgress(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
     if document.state != DocumentState.APPROVED and document.state not in FINAL_STATES:
-        return _Standing(StageState.UPCOMING)
+        return _StageProgress(StageState.UPCOMING)
     cabinet_decision = next(
-        (row for row in reversed(DECISIONS.of(session, document.id)) if row.body == Body.CABINET), None
+        (row for row in reversed(DECISIONS.of(session, document.id)) if row.body == DecisionBody.CABINET), None
     )
     if cabinet_decision is not None:
         state = StageState.LEFT_OUT if cell.state is CellState.LEFT_OUT else StageState.DONE
@@ -374,8 +383,8 @@ def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
             if cabinet_decision.paper_id and cabinet_decision.meeting_date
             else cabinet_decision.at
         )
-        return _Standing(state, document.submitted_at, decided_at, cell.left_out)
-    return _Standing(StageState.UPCOMING)
+        return _StageProgress(state, document.submitted_at, decided_at, cell.skipped_step)
+    return _StageProgress(StageState.UPCOMING)
 
 
 def _rejection(session: Session, document: Document) -> Rejection | None:
@@ -383,13 +392,13 @@ def _rejection(session: Session, document: Document) -> Rejection | None:
     return Rejection(last.body, last.meeting_date or day_of(last.at), last.comment) if last is not None else None
 
 
-def _inputs(document: Document) -> _Standing:
+def _intake_progress(document: Document) -> _StageProgress:
     """Return the progress of a cluster's intake, which waits for its provinces' messages and has no task."""
     if document.inputs_closed_at is not None:
-        return _Standing(StageState.DONE, document.opened_at, document.inputs_closed_at)
+        return _StageProgress(StageState.DONE, document.opened_at, document.inputs_closed_at)
     if document.opened_at is None or document.state in FINAL_STATES:
-        return _Standing(StageState.UPCOMING)
-    return _Standing(StageState.CURRENT, document.opened_at)
+        return _StageProgress(StageState.UPCOMING)
+    return _StageProgress(StageState.CURRENT, document.opened_at)
 
 
 def _with_skipped(stages: Sequence[StageView], *, ended: bool) -> tuple[StageView, ...]:

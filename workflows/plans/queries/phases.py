@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.plans.queries.path import INPUTS, StageState, StageView
 from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 from workflows.processes.stages.marks import overview_code
 
 _PRECEDENCE: Final = (
@@ -36,7 +36,7 @@ def phases_of(stages: Sequence[StageView], level: str, current: str) -> list[Pha
     """Return the phases. A step that an office has added is a phase while it is the `current` stage."""
     groups: dict[str, list[StageView]] = {}
     for stage in stages:
-        is_side = stage.code not in STAGE_NAMES or (stage.code == INPUTS and level == Level.PROVINCE)
+        is_side = stage.code not in STAGE_NAMES or (stage.code == INPUTS and level == PlanLevel.PROVINCE)
         if stage.code == current or not is_side:
             groups.setdefault(overview_code(stage.code), []).append(stage)
     return [_phase(code, group) for code, group in groups.items()]

@@ -17,7 +17,7 @@ from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.board import BoardRow, row_of
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
-from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_added
+from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_custom_stages
 from workflows.plans.queries.provenance import is_implied, provenance_in
 from workflows.plans.queries.registers import (
     DecisionView,
@@ -27,22 +27,22 @@ from workflows.plans.queries.registers import (
     OwedView,
     ReturnView,
     SendingView,
+    agencies_asked_for_data,
+    current_return_view,
     decisions_of,
     editions_of,
     files_of_plan,
+    inputs_carried_over_to,
     inputs_to,
-    kept_for,
-    owed_to,
-    returned_to,
     sendings_of,
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
-from workflows.plans.queries.skipped_decisions import LeftOutView, left_out_of
+from workflows.plans.queries.skipped_decisions import LeftOutView, skips_of_plan
 from workflows.plans.records import STEPS
 from workflows.plans.rules.steps import stages_of
-from workflows.plans.states import CycleKind, DocumentState, Level, StepState
-from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
+from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
+from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, plan_statuses
 from workflows.plans.tracking.progress import WorkingDays
 
 
@@ -80,7 +80,7 @@ class PlanSummary:
     @property
     def unit_title(self) -> str:
         """The unit's full name, including the word for province."""
-        return f"จังหวัด{self.unit_name}" if self.level == Level.PROVINCE else self.unit_name
+        return f"จังหวัด{self.unit_name}" if self.level == PlanLevel.PROVINCE else self.unit_name
 
 
 class PlanPage:
@@ -104,7 +104,7 @@ class PlanPage:
     @lazy_property
     def summary(self) -> PlanSummary:
         """The plan as lists show it."""
-        standing = standings_of(self._session, [self._document])[self._document.id]
+        standing = plan_statuses(self._session, [self._document])[self._document.id]
         return summary_of(self._document, self._cycle, self._unit, standing)
 
     @lazy_property
@@ -145,14 +145,14 @@ class PlanPage:
         original_by_step = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
         original_by_stage = {
             stage.code: original_by_step.get(stage.due_step)
-            for stage in stages_of(Level(unit.level), cycle.kind, feeds_cluster=True)
+            for stage in stages_of(PlanLevel(unit.level), cycle.kind, feeds_cluster=True)
         }
         return tuple(replace(stage, original_due=original_by_stage[stage.code]) for stage in stages)
 
     @lazy_property
     def stages(self) -> tuple[StageView, ...]:
         """The plan's stages in order."""
-        return with_added(self._shipped_stages, self.steps)
+        return with_custom_stages(self._shipped_stages, self.steps)
 
     @lazy_property
     def next_stage(self) -> StageView | None:
@@ -167,7 +167,7 @@ class PlanPage:
     @lazy_property
     def is_kept(self) -> bool:
         """Whether the committee has resolved not to revise the plan."""
-        return self._row.is_kept
+        return self._row.is_revision_waived
 
     @lazy_property
     def editions(self) -> tuple[EditionView, ...]:
@@ -192,12 +192,12 @@ class PlanPage:
     @lazy_property
     def returned(self) -> ReturnView | None:
         """Why the plan is back with its planners, or None if it is not."""
-        return returned_to(self._session, self._document)
+        return current_return_view(self._session, self._document)
 
     @lazy_property
     def left_out(self) -> tuple[LeftOutView, ...]:
         """The steps that were skipped."""
-        return left_out_of(self._session, self._document)
+        return skips_of_plan(self._session, self._document)
 
     @lazy_property
     def observations(self) -> tuple[ObservationView, ...]:
@@ -230,17 +230,19 @@ class PlanPage:
     @lazy_property
     def owed(self) -> tuple[OwedView, ...]:
         """The offices that were asked for data."""
-        return owed_to(self._session, self._document)
+        return agencies_asked_for_data(self._session, self._document)
 
     @lazy_property
     def inputs(self) -> tuple[InputView, ...]:
         """The inputs that the provinces have sent to a cluster's plan."""
-        return inputs_to(self._session, self._document) if self._document.level == Level.CLUSTER else ()
+        return inputs_to(self._session, self._document) if self._document.level == PlanLevel.CLUSTER else ()
 
     @lazy_property
     def kept_inputs(self) -> tuple[InputView, ...]:
         """The inputs that a cluster's earlier plans have carried forward to this one."""
-        return kept_for(self._session, self._document) if self._document.level == Level.CLUSTER else ()
+        return (
+            inputs_carried_over_to(self._session, self._document) if self._document.level == PlanLevel.CLUSTER else ()
+        )
 
     @property
     def sent_at(self) -> dt.datetime | None:
@@ -264,7 +266,7 @@ def plan_summaries(
     if units is not None:
         query = query.where(Document.unit.in_(units))
     rows = session.execute(query).all()
-    standings = standings_of(session, [row[0] for row in rows])
+    standings = plan_statuses(session, [row[0] for row in rows])
     return [summary_of(document, plan_cycle, unit, standings[document.id]) for document, plan_cycle, unit in rows]
 
 
@@ -292,7 +294,7 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str)
         unit_name=unit.name,
         level=document.level,
         region=unit.region,
-        cluster=unit.cluster if document.level == Level.PROVINCE else document.unit,
+        cluster=unit.cluster if document.level == PlanLevel.PROVINCE else document.unit,
         cycle=cycle.code,
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,

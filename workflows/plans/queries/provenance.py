@@ -19,7 +19,7 @@ from workflows.core.database.registers import Register
 from workflows.core.form_values import mapping, number, text
 from workflows.organization.approvals.models import ApprovalFile
 from workflows.plans.editions.required_files import AMENDING, INVITING, MEETING
-from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class Provenance:
     @property
     def is_before_adoption(self) -> bool:
         """Whether the work was done before the unit adopted the installation."""
-        return self.kind == PaperKind.BEFORE_ADOPTION
+        return self.kind == PaperRecordKind.BEFORE_ADOPTION
 
     @property
     def happened_at(self) -> dt.datetime:
@@ -55,14 +55,17 @@ class Provenance:
         return due is not None and not self.is_before_adoption and self.happened_at > due
 
 
-def _of_plans(session: Session, document_ids: Collection[int]) -> list[tuple[int, Provenance]]:
-    return [(paper.document_id, paper) for paper in _read(session, PaperRecord.document_id.in_(document_ids)).values()]
+def _load_papers_of_plans(session: Session, document_ids: Collection[int]) -> list[tuple[int, Provenance]]:
+    return [
+        (paper.document_id, paper)
+        for paper in _read_provenance(session, PaperRecord.document_id.in_(document_ids)).values()
+    ]
 
 
-_PAPERS: Final = Register(_of_plans)
+_PAPER_RECORDS: Final = Register(_load_papers_of_plans)
 
 
-def is_implied(step: Step, paper: Provenance | None) -> bool:
+def is_implied(step: PlanStep, paper: Provenance | None) -> bool:
     """Return whether a step only prepared a meeting that was held before adoption.
 
     The minutes do not say when such a step was done.
@@ -73,38 +76,42 @@ def is_implied(step: Step, paper: Provenance | None) -> bool:
 
 def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
     """Return the records of some plans by id, oldest first."""
-    papers = [paper for papers in _PAPERS.of_each(session, document_ids).values() for paper in papers]
+    papers = [paper for papers in _PAPER_RECORDS.of_each(session, document_ids).values() for paper in papers]
     return {paper.id: paper for paper in sorted(papers, key=lambda paper: paper.id)}
 
 
 def provenance_around(session: Session, paper_id: int) -> dict[int, Provenance]:
     """Return a record together with the others of its plan, which a page usually needs next."""
     plan = select(PaperRecord.document_id).where(PaperRecord.id == paper_id).correlate(None)
-    return _read(session, PaperRecord.document_id.in_(plan))
+    return _read_provenance(session, PaperRecord.document_id.in_(plan))
 
 
-def paper_ids_of(session: Session, task_ids: Collection[str]) -> dict[str, int]:
+def paper_record_ids_by_task(session: Session, task_ids: Collection[str]) -> dict[str, int]:
     """Return the record id of each of these tasks that was completed from paper."""
-    rows = session.execute(select(Step.task_id, Step.paper_id).where(Step.task_id.in_(task_ids))) if task_ids else ()
+    rows = (
+        session.execute(select(PlanStep.task_id, PlanStep.paper_id).where(PlanStep.task_id.in_(task_ids)))
+        if task_ids
+        else ()
+    )
     return {task: paper for task, paper in rows if paper is not None}
 
 
-def paper_ids_in(session: Session, entries: Sequence[HistoryEntry]) -> list[int | None]:
+def paper_record_ids_for_entries(session: Session, entries: Sequence[HistoryEntry]) -> list[int | None]:
     """Return, for each audit entry, the id of the record that it cites or whose task it completes."""
     tasks = [text(entry.details, "task") if entry.kind == "task_completed" else "" for entry in entries]
     papers = (mapping(entry.details.get("paper")) for entry in entries)
     cited = [(number(paper, "request"), text(paper, "stage")) for paper in papers]
-    paper_ids_by_task = paper_ids_of(session, set(tasks) - {""})
+    paper_ids_by_task = paper_record_ids_by_task(session, set(tasks) - {""})
     requests = {request for request, _stage in cited if request}
-    records = _read(session, PaperRecord.request_id.in_(requests)).values() if requests else ()
+    records = _read_provenance(session, PaperRecord.request_id.in_(requests)).values() if requests else ()
     ids: dict[tuple[int | None, str], int] = {(paper.request_id, paper.stage): paper.id for paper in records}
     return [paper_ids_by_task.get(task) or ids.get(key) for task, key in zip(tasks, cited, strict=True)]
 
 
 def finished_at(session: Session, task_id: str, now: dt.datetime) -> dt.datetime | None:
     """Return the moment by which a task's deadline is judged; None for work that was done before adoption."""
-    belongs_to_task = PaperRecord.id.in_(select(Step.paper_id).where(Step.task_id == task_id))
-    paper = next(iter(_read(session, belongs_to_task).values()), None)
+    belongs_to_task = PaperRecord.id.in_(select(PlanStep.paper_id).where(PlanStep.task_id == task_id))
+    paper = next(iter(_read_provenance(session, belongs_to_task).values()), None)
     if paper is None:
         return now
     return None if paper.is_before_adoption else paper.happened_at
@@ -112,14 +119,18 @@ def finished_at(session: Session, task_id: str, now: dt.datetime) -> dt.datetime
 
 def tasks_before_adoption(session: Session) -> list[int]:
     """Return the ids of the tasks done before adoption. Only a unit's first plans can have any."""
-    join_condition = (PaperRecord.document_id == Step.document_id) & (PaperRecord.id == Step.paper_id)
-    before_adoption = PaperRecord.kind == PaperKind.BEFORE_ADOPTION
+    join_condition = (PaperRecord.document_id == PlanStep.document_id) & (PaperRecord.id == PlanStep.paper_id)
+    before_adoption = PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION
     plans = select(PaperRecord.document_id).where(before_adoption).correlate(None)
-    tasks = select(Step.task_id).join(PaperRecord, join_condition).where(before_adoption, Step.document_id.in_(plans))
+    tasks = (
+        select(PlanStep.task_id)
+        .join(PaperRecord, join_condition)
+        .where(before_adoption, PlanStep.document_id.in_(plans))
+    )
     return [int(task) for task in session.scalars(tasks)]
 
 
-def _read(session: Session, condition: ColumnElement[bool]) -> dict[int, Provenance]:
+def _read_provenance(session: Session, condition: ColumnElement[bool]) -> dict[int, Provenance]:
     rows = session.execute(
         select(PaperRecord, Document.unit, Document.level, ApprovalFile.sha256)
         .join(Document, Document.id == PaperRecord.document_id)

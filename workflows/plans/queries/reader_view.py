@@ -12,22 +12,22 @@ from workflows.core.lazy_property import lazy_property
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.roles import split_group
 from workflows.plans.access.edition_access import (
-    KNOWS_MATERIAL,
-    KNOWS_SPEAKERS,
-    READS,
-    Reached,
-    Readable,
+    AGENCY_DATA_READERS,
+    READERS_BY_STAGE,
+    SPEAKER_NAME_READERS,
+    EditionAccessStage,
+    PlanMilestones,
+    ReadableEditions,
     Reader,
-    Stage,
-    reached,
-    readable,
+    find_readable_editions,
+    load_plan_milestones,
+    may_read_file,
     reader_of,
-    reads_file,
 )
-from workflows.plans.access.partner_masking import veil_of
+from workflows.plans.access.partner_masking import load_partner_mask
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Document
-from workflows.plans.queries.consultation_opinions import for_a_partner
+from workflows.plans.queries.consultation_opinions import redact_for_partner
 from workflows.plans.queries.path import StepView
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.queries.registers import EditionView, FileView, OwedView
@@ -35,7 +35,7 @@ from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.states import EditionState
 
 
-def read_by(
+def filter_page_for_reader(
     session: Session,
     document: Document,
     page: PlanPage,
@@ -65,40 +65,40 @@ class _ReaderView:
         document: Document,
         page: PlanPage,
         capacity: str,
-        in_hand: Callable[[], Collection[int]],
+        load_task_editions: Callable[[], Collection[int]],
         *,
         hides_drafts: bool,
     ) -> None:
         self._session = session
         self._document = document
-        self._whole = page
-        self._in_hand = in_hand
+        self._unfiltered_page = page
+        self._load_task_editions = load_task_editions
         self._hides_drafts = hides_drafts
         self._reader = reader_of(capacity, document)
         self._position = split_capacity(capacity)[0]
 
     def __getattr__(self, name: str) -> Any:
-        attribute = self._filtered(name, getattr(self._whole, name))
-        if self._reader not in KNOWS_SPEAKERS:
+        attribute = self._filter_attribute(name, getattr(self._unfiltered_page, name))
+        if self._reader not in SPEAKER_NAME_READERS:
             # The mask recognises a text by its attribute name.
             attribute_by_name = {name: self._without_speakers(name, attribute)}
-            attribute = veil_of(self._session, self._document.id).through(attribute_by_name)[name]
+            attribute = load_partner_mask(self._session, self._document.id).mask_view(attribute_by_name)[name]
         setattr(self, name, attribute)
         return attribute
 
-    def _filtered(self, name: str, attribute: Any) -> Any:
+    def _filter_attribute(self, name: str, attribute: Any) -> Any:
         if name == "editions":
-            return tuple(self._editions(attribute))
+            return tuple(self._readable_editions(attribute))
         if name == "files" and self._reader is Reader.OWN:
-            return _marked(attribute, self._reached.stage_of_plan()) if attribute else ()
+            return _mark_partner_access(attribute, self._reached.stage_of_plan()) if attribute else ()
         if name == "files":
-            return _files(attribute, self._reader) if self._readable.whole else ()
-        if name == "owed" and self._reader not in KNOWS_MATERIAL:
+            return _readable_files(attribute, self._reader) if self._readable.whole else ()
+        if name == "owed" and self._reader not in AGENCY_DATA_READERS:
             reader_unit = split_group(self._position)[1]
             return tuple(row if row.unit == reader_unit else _without_data(row) for row in attribute)
         return attribute
 
-    def _editions(self, editions: Sequence[EditionView]) -> Iterator[EditionView]:
+    def _readable_editions(self, editions: Sequence[EditionView]) -> Iterator[EditionView]:
         for edition in editions:
             if self._hides_drafts and edition.state == EditionState.DRAFT:
                 continue
@@ -106,30 +106,32 @@ class _ReaderView:
                 predates_consultation = edition.number < (self._reached.consulted or 0)
                 yield replace(
                     edition,
-                    files=_marked(edition.files, self._reached.stage_of(edition), is_passed=predates_consultation),
+                    files=_mark_partner_access(
+                        edition.files, self._reached.stage_of(edition), predates_consultation=predates_consultation
+                    ),
                 )
             elif edition.number in self._readable.editions.values():
-                yield replace(edition, files=_files(edition.files, self._reader))
+                yield replace(edition, files=_readable_files(edition.files, self._reader))
 
     def _without_speakers(self, name: str, attribute: Any) -> Any:
         if name == "consultations":
             return tuple(_without_names(consultation, self._position) for consultation in attribute)
         if name in {"steps", "waiting"}:
-            return tuple(_without_giver(step, self._position) for step in attribute)
+            return tuple(_without_opinion_author(step, self._position) for step in attribute)
         return attribute
 
     @lazy_property
-    def _reached(self) -> Reached:
-        return reached(self._session, self._document)
+    def _reached(self) -> PlanMilestones:
+        return load_plan_milestones(self._session, self._document)
 
     @lazy_property
-    def _readable(self) -> Readable:
-        return readable(self._session, self._document, self._reader, self._in_hand)
+    def _readable(self) -> ReadableEditions:
+        return find_readable_editions(self._session, self._document, self._reader, self._load_task_editions)
 
 
-def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
+def _readable_files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
     """Return the files that the reader may read, without references to files that they may not."""
-    readable_files = [file for file in files if reads_file(reader, file.role, withheld=file.withheld)]
+    readable_files = [file for file in files if may_read_file(reader, file.role, withheld=file.withheld)]
     readable_keys = {(file.name, file.sha256) for file in readable_files}
     return tuple(
         replace(
@@ -142,23 +144,26 @@ def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
     )
 
 
-def _marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
+def _mark_partner_access(
+    files: Sequence[FileView], stage: EditionAccessStage, *, predates_consultation: bool = False
+) -> tuple[FileView, ...]:
     """Mark each file with when partners can read it, for display to the plan's own unit."""
-    if Reader.PARTNER in READS[stage]:
+    if Reader.PARTNER in READERS_BY_STAGE[stage]:
         readable_from = "now"
-    elif is_passed:
+    elif predates_consultation:
         readable_from = "submitted"
     else:
         readable_from = "later"
     return tuple(
         replace(
-            file, partners=readable_from if reads_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never"
+            file,
+            partners=readable_from if may_read_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never",
         )
         for file in files
     )
 
 
-def _without_giver(step: StepView, position: str) -> StepView:
+def _without_opinion_author(step: StepView, position: str) -> StepView:
     """Hide from a partner the person and the office of a step in which someone else gives an opinion."""
     if (step.process_id, step.element_id) != OPINING or position in step.groups:
         return step
@@ -175,5 +180,5 @@ def _without_names(consultation: ConsultationView, position: str) -> Consultatio
 
     Partners see the opinions, the sector of each, and which opinions are their own.
     """
-    opinions = for_a_partner(consultation.opinions, position, is_answered=consultation.is_answered)
+    opinions = redact_for_partner(consultation.opinions, position, is_answered=consultation.is_answered)
     return replace(consultation, parties=(), opinions=opinions)

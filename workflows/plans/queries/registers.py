@@ -14,17 +14,17 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.database.registers import Register, plain_register
 from workflows.core.form_values import points_of
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.name_order import name_order
 from workflows.plans.data_requests.inputs import external_members
-from workflows.plans.editions.duplicate_files import rival_books
-from workflows.plans.editions.edition_status import Verdict, verdicts_on
+from workflows.plans.editions.duplicate_files import multiple_book_names
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.printed_documents import stand_ins
-from workflows.plans.editions.submission_package import asked_in_package, kept_with, missing_of
-from workflows.plans.handover.seal_on_send import remarks_of, standing_return
+from workflows.plans.editions.printed_documents import find_substituted_roles
+from workflows.plans.editions.submission_package import find_missing_roles, plan_level_files, required_package_roles
+from workflows.plans.handover.seal_on_send import find_pending_return, remarks_of
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -35,11 +35,11 @@ from workflows.plans.models import (
     Edition,
     PlanFile,
 )
-from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of, left_out_of
+from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision, skips_of_plan
 from workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
 from workflows.plans.rules.plan_types import plans_of_family
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject
+from workflows.plans.states import AGAINST, DecisionSubject, DocumentState, FileRole, InputState
 
 _YEARS_BACK = 10
 _INPUTS: Final[Register[int, ClusterInput]] = plain_register(
@@ -73,7 +73,7 @@ class EditionView:
 
     number: int
     state: str
-    verdict: Verdict
+    verdict: EditionVerdict
     hash: str
     note: str
     created_at: dt.datetime
@@ -123,12 +123,12 @@ class DecisionView:
     @property
     def is_receipt(self) -> bool:
         """Whether the entry only records receipt of a "no revision" letter, which is not a real decision."""
-        return (self.body, self.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
+        return (self.body, self.subject) == (DecisionBody.CENTRAL_TEAM, DecisionSubject.REVIEW)
 
     @property
     def stands(self) -> bool:
         """Whether the decision is still valid, that is, neither corrected nor withdrawn."""
-        return not self.is_replaced and self.outcome != Outcome.RECALLED
+        return not self.is_replaced and self.outcome != DecisionOutcome.RECALLED
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,7 +198,7 @@ class InputView:
         return self.after_closing and not self.late
 
 
-def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> DecisionView | None:
+def latest_valid_decision(decisions: Sequence[DecisionView], bodies: Collection[str]) -> DecisionView | None:
     """Return the latest decision of any of these bodies that was neither corrected nor withdrawn."""
     return next((decision for decision in reversed(decisions) if decision.stands and decision.body in bodies), None)
 
@@ -212,7 +212,9 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
     def missing_in(edition: Edition) -> tuple[FileRole, ...]:
         edition_files = (file for file in files if file.edition_id in {edition.id, None})
-        absent = missing_of(asked_in_package(session, document), edition_files, stand_ins(session, files))
+        absent = find_missing_roles(
+            required_package_roles(session, document), edition_files, find_substituted_roles(session, files)
+        )
         return generated_minutes(session, document.id).still_missing(absent, document.id, edition.number)
 
     return tuple(
@@ -226,9 +228,9 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             created_at=edition.created_at,
             created_by=edition.created_by,
             capacity=edition.capacity,
-            files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
+            files=tuple(_file_view(file, numbers) for file in files if file.edition_id == edition.id),
             find_missing=cache(partial(missing_in, edition)),
-            rival_books=rival_books(file for file in files if file.edition_id == edition.id),
+            rival_books=multiple_book_names(file for file in files if file.edition_id == edition.id),
         )
         for edition in editions
     )
@@ -236,10 +238,12 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
     """Return the files attached to the plan as a whole, with the superseded files last."""
-    files = kept_with(session, document)
+    files = plan_level_files(session, document)
     until = sealed_until(session, document) if files else None
     return tuple(
-        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=successors)
+        replace(
+            _file_view(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=successors
+        )
         for file, successors in with_successors(files)
     )
 
@@ -247,8 +251,8 @@ def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:
     """Return the decisions on a plan, oldest first."""
     decisions = DECISIONS.of(session, document.id)
-    has_skips = any(decision.outcome == Outcome.SKIPPED for decision in decisions)
-    return decision_views(decisions, left_out_of(session, document) if has_skips else ())
+    has_skips = any(decision.outcome == DecisionOutcome.SKIPPED for decision in decisions)
+    return decision_views(decisions, skips_of_plan(session, document) if has_skips else ())
 
 
 def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
@@ -270,7 +274,7 @@ def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, .
             actor=row.actor,
             capacity=row.capacity,
             at=row.at,
-            left_out=instead_of(row, left_out),
+            left_out=skip_of_decision(row, left_out),
             id=row.id,
             word=row.word,
             remarks=tuple(points_of(row.remarks)),
@@ -302,9 +306,9 @@ def sendings_of(session: Session, document: Document) -> tuple[SendingView, ...]
     )
 
 
-def returned_to(session: Session, document: Document) -> ReturnView | None:
+def current_return_view(session: Session, document: Document) -> ReturnView | None:
     """Return the decision that sent a plan back to its authors, or None if it is not currently returned."""
-    decision = standing_return(session, document)
+    decision = find_pending_return(session, document)
     if decision is None:
         return None
     remarks = tuple(remarks_of(session, decision))
@@ -316,14 +320,14 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
         capacity=decision.capacity,
         at=decision.at,
         remarks=remarks,
-        is_rejection=decision.outcome == Outcome.REJECT,
+        is_rejection=decision.outcome == DecisionOutcome.REJECT,
         paper_id=decision.paper_id,
         decided_on=decision.meeting_date if decision.paper_id else None,
     )
 
 
 @once_per_reading
-def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
+def agencies_asked_for_data(session: Session, document: Document) -> tuple[OwedView, ...]:
     """Return the agencies that were asked for data, starting with those that have not answered."""
     data_returns = _DATA_RETURNS.of(session, document.id)
     views = [
@@ -413,7 +417,7 @@ def input_from(session: Session, province: Document) -> InputView | None:
     return next((row for row in inputs if row.province == province.unit), None)
 
 
-def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
+def inputs_carried_over_to(session: Session, document: Document) -> tuple[InputView, ...]:
     """Return the inputs that a cluster's earlier plans carried over, back to the last announced plan."""
     current_cycle = session.get_one(Cycle, document.cycle_id)
     family = reversed(plans_of_family(session, document.unit, current_cycle.kind))
@@ -428,7 +432,7 @@ def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
     return tuple(carried_over)
 
 
-def _file(file: PlanFile, edition_numbers: dict[int, int]) -> FileView:
+def _file_view(file: PlanFile, edition_numbers: dict[int, int]) -> FileView:
     number = edition_numbers.get(file.edition_id) if file.edition_id is not None else None
     return FileView(
         name=file.name,

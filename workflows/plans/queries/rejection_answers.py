@@ -14,17 +14,17 @@ if TYPE_CHECKING:
     from engine import HistoryEntry, UnitOfWork
 
 ANSWERS: Final = (ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)
-_LAST_STEPS: Final = 200  # enough, because few steps follow a rejection
+_MAX_AUDIT_ENTRIES: Final = 200  # enough, because few steps follow a rejection
 
 
-def done_in(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
+def recent_task_completions(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
     """Return the audit entries of an instance's most recently completed tasks, newest first."""
-    return list(read.history.latest(instance_id, limit=_LAST_STEPS, kinds=("task_completed",)))
+    return list(read.history.latest(instance_id, limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",)))
 
 
 def answers_in(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
     """Return the recent audit entries that answer a rejection or postponement, newest first."""
-    return [entry for entry in done_in(read, instance_id) if entry.element_id in ANSWERS]
+    return [entry for entry in recent_task_completions(read, instance_id) if entry.element_id in ANSWERS]
 
 
 def explanation_since(read: UnitOfWork, instance_id: str, postponed_at: dt.datetime) -> str:

@@ -16,14 +16,14 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading, shared_row
 from workflows.core.database.registers import Register, plain_register
 from workflows.core.form_values import points_of
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_documents
-from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
+from workflows.plans.models import IS_CURRENT_DECISION, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.rules.plan_types import families_of, remarks_in_family
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
-MOST_OF_A_UNIT: Final = 500
+MAX_REMARKS_PER_UNIT: Final = 500
 """At most this many remarks are read for each unit, starting with the open ones."""
 
 _CARRYINGS: Final[Register[str, Any]] = plain_register(
@@ -41,7 +41,7 @@ _CONCERNS_PLANS: Final = or_(
 )
 
 
-class RemarkStanding(StrEnum):
+class RemarkStatus(StrEnum):
     """The status of a remark in one plan."""
 
     OPEN = "open"  # due in this plan, and neither answered nor carried over
@@ -116,7 +116,7 @@ class RemarkInPlan:
     """A remark with its status in one plan."""
 
     remark: ObservationView
-    standing: RemarkStanding
+    status: RemarkStatus
     is_named: bool  # the plan was announced while the remark was open
 
 
@@ -130,12 +130,12 @@ class RemarksOfPlan:
 
     def that_are(self, *standings: str) -> list[ObservationView]:
         """Return the remarks that have any of these statuses."""
-        return [entry.remark for entry in self.remarks if entry.standing in standings]
+        return [entry.remark for entry in self.remarks if entry.status in standings]
 
     @property
     def unanswered(self) -> list[ObservationView]:
         """The open remarks that this plan was due to answer, without those that are first due in a later year."""
-        due = self.that_are(RemarkStanding.OPEN, RemarkStanding.CARRIED)
+        due = self.that_are(RemarkStatus.OPEN, RemarkStatus.CARRIED)
         return [remark for remark in due if remark.state == ObservationState.OPEN]
 
     @property
@@ -148,7 +148,7 @@ def observations(
     session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
 ) -> tuple[ObservationView, ...]:
     """Return the remarks on a unit's plans of one family over the years, the open ones first."""
-    remarks = _read(session, [unit], kind, _IS_OPEN) if only_open else _of_unit(session, unit, kind)
+    remarks = _read_remarks(session, [unit], kind, _IS_OPEN) if only_open else _remarks_of_unit(session, unit, kind)
     return tuple(sorted(remarks, key=lambda remark: remark.state != ObservationState.OPEN))
 
 
@@ -161,8 +161,8 @@ def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPl
 
 
 @once_per_reading
-def _of_unit(session: Session, unit: str, kind: str) -> list[ObservationView]:
-    return _read(session, [unit], kind)
+def _remarks_of_unit(session: Session, unit: str, kind: str) -> list[ObservationView]:
+    return _read_remarks(session, [unit], kind)
 
 
 @once_per_reading
@@ -171,50 +171,57 @@ def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
     plans = [(document, shared_row(session, Cycle, document.cycle_id)) for document in documents]
     by_unit: dict[tuple[str, str], list[ObservationView]] = defaultdict(list)
     for kind in {cycle.kind for _document, cycle in plans}:
-        for remark in _concerning(session, [document for document, cycle in plans if cycle.kind == kind], kind):
+        for remark in _remarks_concerning(session, [document for document, cycle in plans if cycle.kind == kind], kind):
             by_unit[remark.unit, kind].append(remark)
-    return [_of_plan(document, cycle.fiscal_year, by_unit[document.unit, cycle.kind]) for document, cycle in plans]
+    return [
+        _classify_remarks(document, cycle.fiscal_year, by_unit[document.unit, cycle.kind]) for document, cycle in plans
+    ]
 
 
-def _concerning(session: Session, documents: Sequence[Document], kind: str) -> list[ObservationView]:
+def _remarks_concerning(session: Session, documents: Sequence[Document], kind: str) -> list[ObservationView]:
     """Return the remarks that concern the plans, and possibly others.
 
     For a single plan, the cached list of its unit is reused unless that list reached the limit.
     """
-    if len(documents) == 1 and len(remarks := _of_unit(session, documents[0].unit, kind)) < MOST_OF_A_UNIT:
+    if (
+        len(documents) == 1
+        and len(remarks := _remarks_of_unit(session, documents[0].unit, kind)) < MAX_REMARKS_PER_UNIT
+    ):
         return remarks
     units = {document.unit for document in documents}
-    return _read(session, units, kind, _CONCERNS_PLANS, plan_ids=[document.id for document in documents])
+    return _read_remarks(session, units, kind, _CONCERNS_PLANS, plan_ids=[document.id for document in documents])
 
 
-def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
+def _classify_remarks(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
     """Select the remarks that concern a plan and give each its status, with new remarks last."""
     plan_remarks = []
     for remark in remarks:
         carry_causes = {carry_over.why for carry_over in remark.carried if carry_over.document_id == document.id}
         if remark.is_promised_after(year):
             carry_causes.clear()  # earlier releases carried promises over with the announcement
-        standing = _standing(remark, document, year, carry_causes)
+        standing = _status_in_plan(remark, document, year, carry_causes)
         if standing is not None:
             plan_remarks.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in carry_causes))
-    plan_remarks.sort(key=lambda entry: entry.standing is RemarkStanding.NEW)
+    plan_remarks.sort(key=lambda entry: entry.status is RemarkStatus.NEW)
     return RemarksOfPlan(document.plan_key, document.title, tuple(plan_remarks))
 
 
-def _standing(remark: ObservationView, document: Document, year: int, carry_causes: set[str]) -> RemarkStanding | None:
+def _status_in_plan(
+    remark: ObservationView, document: Document, year: int, carry_causes: set[str]
+) -> RemarkStatus | None:
     """Return the status of a remark in a plan, or None if the remark does not concern the plan."""
     is_open = remark.state == ObservationState.OPEN
     if remark.closed_document_id == document.id:
-        return RemarkStanding.ANSWERED
+        return RemarkStatus.ANSWERED
     if carry_causes - {CarriedBy.ANNOUNCEMENT}:
-        return RemarkStanding.CARRIED
+        return RemarkStatus.CARRIED
     if carry_causes or (is_open and remark.due_fiscal_year <= year):
-        return RemarkStanding.OPEN
-    return RemarkStanding.NEW if is_open and remark.document_id == document.id else None
+        return RemarkStatus.OPEN
+    return RemarkStatus.NEW if is_open and remark.document_id == document.id else None
 
 
 @cache
-def _remarks(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation, str, str]:
+def _remarks_statement(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation, str, str]:
     """Build the statement once. The conditions must be module constants."""
     return (
         select(Observation, Decision.remarks, Decision.outcome)
@@ -225,25 +232,27 @@ def _remarks(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation,
     )
 
 
-def _read(
+def _read_remarks(
     session: Session,
     units: Collection[str],
     kind: str,
     *conditions: ColumnElement[bool],
     plan_ids: Collection[int] = (),
 ) -> list[ObservationView]:
-    parameters = {"units": list(units), "plans": list(plan_ids), "limit": MOST_OF_A_UNIT * len(units)}
-    rows = session.execute(_remarks(kind, *conditions), parameters).all()
-    remarks = _as_written([(row, decision_remarks or "") for row, decision_remarks, _outcome in rows])
+    parameters = {"units": list(units), "plans": list(plan_ids), "limit": MAX_REMARKS_PER_UNIT * len(units)}
+    rows = session.execute(_remarks_statement(kind, *conditions), parameters).all()
+    remarks = _sort_as_written([(row, decision_remarks or "") for row, decision_remarks, _outcome in rows])
     if not remarks:
         return []
     plans = {
         unit: [(plan.document.state, plan.cycle) for plan in family]
         for unit, family in families_of(session, units, kind).items()
     }
-    carried = _carried(session, units)
-    postponed = {row.id: row.document_id for row, _decision_remarks, outcome in rows if outcome == Outcome.DEFER}
-    meetings = _meetings(session, set(postponed.values())) if postponed else {}
+    carried = _carry_overs_by_remark(session, units)
+    postponed = {
+        row.id: row.document_id for row, _decision_remarks, outcome in rows if outcome == DecisionOutcome.DEFER
+    }
+    meetings = _awaited_meetings(session, set(postponed.values())) if postponed else {}
     views = [
         ObservationView(
             id=row.id,
@@ -287,17 +296,17 @@ def _without_lapsed_answer(remark: ObservationView) -> ObservationView:
     )
 
 
-def _meetings(session: Session, documents: Collection[int]) -> dict[int | None, BeforeMeeting]:
+def _awaited_meetings(session: Session, documents: Collection[int]) -> dict[int | None, BeforeMeeting]:
     """Return the awaited meeting of each plan whose latest valid decision is a postponement."""
     latest_ids = select(func.max(Decision.id)).where(
-        Decision.document_id.in_(documents), Decision.outcome != Outcome.RECALLED, STANDS
+        Decision.document_id.in_(documents), Decision.outcome != DecisionOutcome.RECALLED, IS_CURRENT_DECISION
     )
-    postponements = select(Decision.document_id, Decision.fix_by).where(Decision.outcome == Outcome.DEFER)
+    postponements = select(Decision.document_id, Decision.fix_by).where(Decision.outcome == DecisionOutcome.DEFER)
     rows = session.execute(postponements.where(Decision.id.in_(latest_ids.group_by(Decision.document_id))))
     return {document_id: BeforeMeeting(fix_by) for document_id, fix_by in rows}
 
 
-def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
+def _sort_as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
     """Sort remarks by decision and by their position in its text, regardless of their state."""
 
     def sort_key(row: Observation, decision_remarks: str) -> tuple[int, int, int]:
@@ -307,7 +316,7 @@ def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
     return [row for row, _decision_remarks in sorted(rows, key=lambda pair: sort_key(*pair))]
 
 
-def _carried(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
+def _carry_overs_by_remark(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
     carry_overs: dict[int, list[CarryingView]] = defaultdict(list)
     for rows in _CARRYINGS.of_each(session, units).values():
         for observation_id, *carrying in rows:

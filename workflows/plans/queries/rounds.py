@@ -17,22 +17,22 @@ from workflows.core.personal_data.masking import STAFF
 from workflows.organization.name_order import name_order
 from workflows.plans.consultation.consultations import offices_among
 from workflows.plans.models import (
+    IS_ADMITTED,
     IS_COUNTED,
-    IS_IN,
     Attendance,
     Consultation,
     Document,
     Invitation,
     Opinion,
 )
-from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, spoken_in
+from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, list_round_opinions
 from workflows.plans.queries.notice_period import MeetingNotice, notices_of
-from workflows.plans.queries.skipped_decisions import RoundLeftOut, left_out_of_rounds
+from workflows.plans.queries.skipped_decisions import RoundSkips, skips_of_rounds
 from workflows.plans.records import ATTENDANCE, INVITATIONS, ROUNDS, consultations
 from workflows.plans.states import Presence, Sector
 
 _ANSWER_COUNTS: Final = (
-    select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_IN))
+    select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_ADMITTED))
     .where(IS_COUNTED)
     .group_by(Opinion.consultation_id, Opinion.disposition)
     .order_by(Opinion.disposition)
@@ -67,13 +67,13 @@ class SectorCount:
 class PartyView:
     """A party that was invited to a consultation or attended it.
 
-    `came_as` is the name on the attendance list if it differs from the invitation. `presence` is empty until the
+    `attended_as` is the name on the attendance list if it differs from the invitation. `presence` is empty until the
     meeting has been held.
     """
 
     sector: str
     name: str
-    came_as: str
+    attended_as: str
     presence: str
     is_invited: bool = True
 
@@ -111,7 +111,7 @@ class ConsultationView(RoundView):
     offices: Mapping[str, str]  # the positions of invitees who have an inbox, by name
     is_answered: bool
     is_published: bool
-    left_out: RoundLeftOut
+    left_out: RoundSkips
     notice: MeetingNotice | None = None
 
 
@@ -124,19 +124,19 @@ def consultations_of(session: Session, document: Document) -> tuple[Consultation
     """Return a plan's consultation rounds with their participants and opinions."""
     records = ROUNDS.of(session, document.id)
     notices = notices_of(session, [document.id])
-    left_out = left_out_of_rounds(session, [record.consultation for record in records])
+    left_out = skips_of_rounds(session, [record.consultation for record in records])
     invited = INVITATIONS.of_each(session, [record.consultation.id for record in records if record.invited_at])
     attended = ATTENDANCE.of_each(session, [record.consultation.id for record in records if record.has_attendance])
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
     return tuple(
-        _consultation(
+        _consultation_view(
             session,
             row,
             notices.get(row.id),
             left_out[row.id],
-            asked=invited.get(row.id, ()),
-            noted=attended.get(row.id, ()),
-            counted=counts.get(row.id, ()),
+            invitations=invited.get(row.id, ()),
+            attendance=attended.get(row.id, ()),
+            answer_counts=counts.get(row.id, ()),
         )
         for row, *_figures in records
     )
@@ -157,21 +157,21 @@ def _dates_of(row: Consultation) -> dict[str, Any]:
     }
 
 
-def _consultation(
+def _consultation_view(
     session: Session,
     row: Consultation,
     notice: MeetingNotice | None,
-    left_out: RoundLeftOut,
+    left_out: RoundSkips,
     *,
-    asked: Sequence[Invitation],
-    noted: Sequence[Attendance],
-    counted: Sequence[AnswerCount],
+    invitations: Sequence[Invitation],
+    attendance: Sequence[Attendance],
+    answer_counts: Sequence[AnswerCount],
 ) -> ConsultationView:
-    invited = Counter(invitation.sector for invitation in asked)
-    attended = Counter(attendee.sector for attendee in noted if attendee.presence != Presence.ABSENT)
-    uninvited = Counter(attendee.sector for attendee in noted if attendee.invitation_id is None)
-    task_opinion_count = sum(count.spoken for count in counted)
-    offices = offices_among(asked)
+    invited = Counter(invitation.sector for invitation in invitations)
+    attended = Counter(attendee.sector for attendee in attendance if attendee.presence != Presence.ABSENT)
+    uninvited = Counter(attendee.sector for attendee in attendance if attendee.invitation_id is None)
+    task_opinion_count = sum(count.spoken for count in answer_counts)
+    offices = offices_among(invitations)
     return ConsultationView(
         **_dates_of(row),
         edition=row.edition_number,
@@ -187,17 +187,17 @@ def _consultation(
             for sector in (*Sector, "")
             if invited[sector] or attended[sector]
         ),
-        parties=_parties(asked, noted),
-        opinions=spoken_in(session, row.id, offices, FROM_TASKS) if task_opinion_count else (),
+        parties=_list_parties(invitations, attendance),
+        opinions=list_round_opinions(session, row.id, offices, FROM_TASKS) if task_opinion_count else (),
         spoken=task_opinion_count,
-        answers={disposition: count for disposition, count, _spoken in counted},
+        answers={disposition: count for disposition, count, _spoken in answer_counts},
         offices=offices,
         is_answered=bool(row.answered_at or row.closed_at),
         is_published=row.published_at is not None,
     )
 
 
-def _parties(invitations: Sequence[Invitation], attendance: Sequence[Attendance]) -> tuple[PartyView, ...]:
+def _list_parties(invitations: Sequence[Invitation], attendance: Sequence[Attendance]) -> tuple[PartyView, ...]:
     """Return the invitees with their attendance and the uninvited attendees, sorted by sector and name."""
     by_invitation = {attendee.invitation_id: attendee for attendee in attendance if attendee.invitation_id is not None}
     parties = []

@@ -12,17 +12,17 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
 from workflows.core.database.registers import Register, plain_register
-from workflows.organization.bodies import Outcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import NATIONAL
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # the stage of that step
 _MEETING: Final = "hold_meeting"
-_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # required by law
-_SKIPS: Final[Register[str, LeftOutStep]] = plain_register(
-    select(LeftOutStep.__table__).order_by(LeftOutStep.id), LeftOutStep.business_key
+_REQUIRED_ROUND_STEPS: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # required by law
+_SKIPS: Final[Register[str, SkippedPlanStep]] = plain_register(
+    select(SkippedPlanStep.__table__).order_by(SkippedPlanStep.id), SkippedPlanStep.business_key
 )
 
 
@@ -43,56 +43,56 @@ class LeftOutView:
 
 
 @dataclass(frozen=True, slots=True)
-class RoundLeftOut:
+class RoundSkips:
     """The skipped steps of a consultation round. `whole` is the skip that cancelled the entire round."""
 
     steps: tuple[LeftOutView, ...] = ()
     whole: LeftOutView | None = None
 
 
-def left_out_of(session: Session, document: Document) -> tuple[LeftOutView, ...]:
+def skips_of_plan(session: Session, document: Document) -> tuple[LeftOutView, ...]:
     """Return a plan's skipped steps, oldest first, including those that its cycle skipped for all plans."""
-    return left_out_under(session, _keys_of(session, document))
+    return skips_for_keys(session, _keys_of(session, document))
 
 
-def left_out_in(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
+def skips_of_cycle(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
     """Return the skipped steps of the cycle itself."""
-    return left_out_under(session, [cycle.code])
+    return skips_for_keys(session, [cycle.code])
 
 
-def left_out_under(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
+def skips_for_keys(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
     """Return the skipped steps of the plans and cycles with these business keys, oldest first."""
     rows = [row for rows in _SKIPS.of_each(session, keys).values() for row in rows]
-    return tuple(map(view_of, sorted(rows, key=lambda row: row.id)))
+    return tuple(map(build_skip_view, sorted(rows, key=lambda row: row.id)))
 
 
-def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
+def find_skipped_consultations(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return by plan key the consultations that were skipped entirely."""
     skips_by_plan = {
         key: tuple(skip for skip in skips if skip.element_id == CONSULTING)
-        for key, skips in left_out_by_key(session, plan_keys).items()
+        for key, skips in group_skips_by_key(session, plan_keys).items()
     }
     return {key: skips for key, skips in skips_by_plan.items() if skips}
 
 
-def left_out_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
+def group_skips_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return the skipped steps of plans and cycles by business key."""
-    return {key: tuple(map(view_of, rows)) for key, rows in _SKIPS.of_each(session, keys).items() if rows}
+    return {key: tuple(map(build_skip_view, rows)) for key, rows in _SKIPS.of_each(session, keys).items() if rows}
 
 
-def left_out_by_stage(
+def latest_skip_by_stage(
     session: Session, documents: Sequence[Document], skips: Sequence[LeftOutView]
 ) -> dict[tuple[int, str], LeftOutView]:
     """Return the latest skip in each stage of the plans, by plan id and stage."""
     plan_ids = {document.plan_key: document.id for document in documents}
     skip_by_task = {task: skip for skip in skips for task in skip.task_ids}
-    steps = select(Step.task_id, Step.document_id, Step.stage).where(
-        Step.document_id.in_(plan_ids.values()), Step.outcome == Outcome.SKIPPED
+    steps = select(PlanStep.task_id, PlanStep.document_id, PlanStep.stage).where(
+        PlanStep.document_id.in_(plan_ids.values()), PlanStep.outcome == DecisionOutcome.SKIPPED
     )
     stage_skips = [
         ((plan or 0, stage), skip_by_task[task]) for task, plan, stage in session.execute(steps) if task in skip_by_task
     ]
-    consultation_skips = consultations_left_out(session, plan_ids)
+    consultation_skips = find_skipped_consultations(session, plan_ids)
     stage_skips += [
         ((plan_ids[key], CONSULTATION), skip) for key, plan_skips in consultation_skips.items() for skip in plan_skips
     ]
@@ -106,27 +106,29 @@ def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, st
     """
     completed_later = exists().where(
         Consultation.document_id == Document.id,
-        Consultation.opened_at > LeftOutStep.at,
+        Consultation.opened_at > SkippedPlanStep.at,
         Consultation.closed_at.is_not(None),
     )
     return (
-        select(Document.id, LeftOutStep.name)
-        .join(LeftOutStep, LeftOutStep.business_key == Document.plan_key)
+        select(Document.id, SkippedPlanStep.name)
+        .join(SkippedPlanStep, SkippedPlanStep.business_key == Document.plan_key)
         .where(
             Document.id.in_(documents),
-            LeftOutStep.element_id == CONSULTING,
-            LeftOutStep.task_id == "",
+            SkippedPlanStep.element_id == CONSULTING,
+            SkippedPlanStep.task_id == "",
             ~completed_later,
         )
     )
 
 
-def instead_of(decision: Decision, skips: tuple[LeftOutView, ...]) -> LeftOutView | None:
+def skip_of_decision(decision: Decision, skips: tuple[LeftOutView, ...]) -> LeftOutView | None:
     """Return the skip that replaced a decision, or None if the body did decide."""
-    return instead_of_body(decision.body, decision.at, skips) if decision.outcome == Outcome.SKIPPED else None
+    return (
+        latest_skip_of_body(decision.body, decision.at, skips) if decision.outcome == DecisionOutcome.SKIPPED else None
+    )
 
 
-def instead_of_body(body: str, at: dt.datetime, skips: Sequence[LeftOutView]) -> LeftOutView | None:
+def latest_skip_of_body(body: str, at: dt.datetime, skips: Sequence[LeftOutView]) -> LeftOutView | None:
     """Return the skip that replaced the decision that a body would have made at the time `at`."""
     matching_skips = (skip for skip in skips if _replaces(skip, body) and skip.at <= at)
     return max(matching_skips, key=lambda skip: skip.at, default=None)
@@ -140,29 +142,31 @@ def _replaces(skip: LeftOutView, body: str) -> bool:
     return body in NATIONAL if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
 
 
-def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
+def skip_by_decision_id(session: Session, decision_id: int) -> LeftOutView | None:
     """Return the skip that replaced a decision, for lists that have only the decision's id."""
     decision = session.get(Decision, decision_id)
-    if decision is None or decision.outcome != Outcome.SKIPPED:
+    if decision is None or decision.outcome != DecisionOutcome.SKIPPED:
         return None
     if decision.document_id is None:
-        return instead_of(decision, left_out_in(session, session.get_one(Cycle, decision.cycle_id)))
-    return instead_of(decision, left_out_of(session, session.get_one(Document, decision.document_id)))
+        return skip_of_decision(decision, skips_of_cycle(session, session.get_one(Cycle, decision.cycle_id)))
+    return skip_of_decision(decision, skips_of_plan(session, session.get_one(Document, decision.document_id)))
 
 
-def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundLeftOut]:
+def skips_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundSkips]:
     """Return the skipped steps of consultation rounds by round id."""
     plans = [shared_row(session, Document, plan_id) for plan_id in {round_.document_id for round_ in rounds}]
-    skips = left_out_under(session, {key for plan in plans for key in _keys_of(session, plan)})
+    skips = skips_for_keys(session, {key for plan in plans for key in _keys_of(session, plan)})
     skips_by_round = {}
     for consultation in rounds:
         round_skips = tuple(step for step in skips if str(step.run) == str(consultation.process_instance_id))
-        outer_skips = (step for step in round_skips if step.legal_basis and step.element_id not in _OF_A_ROUND)
+        outer_skips = (
+            step for step in round_skips if step.legal_basis and step.element_id not in _REQUIRED_ROUND_STEPS
+        )
         ending_skip = next(outer_skips, None) if consultation.closed_at is None else None
         meeting_skip = next(
             (step for step in round_skips if step.element_id == _MEETING and consultation.held_on is None), None
         )
-        skips_by_round[consultation.id] = RoundLeftOut(round_skips, ending_skip or meeting_skip)
+        skips_by_round[consultation.id] = RoundSkips(round_skips, ending_skip or meeting_skip)
     return skips_by_round
 
 
@@ -171,7 +175,7 @@ def _keys_of(session: Session, document: Document) -> tuple[str, str]:
     return document.plan_key, shared_row(session, Cycle, document.cycle_id).code
 
 
-def view_of(row: LeftOutStep) -> LeftOutView:
+def build_skip_view(row: SkippedPlanStep) -> LeftOutView:
     """Return a skip as pages show it."""
     return LeftOutView(
         task_ids=tuple(row.task_id.split()),

@@ -21,10 +21,10 @@ from workflows.plans.references.models import WITHDRAWS, TreeNode, TreeVersion
 from workflows.plans.references.shipped import shipped_trees
 from workflows.plans.references.trees import all_versions
 
-LARGEST: Final = 20_000_000
-MOST_NODES: Final = 20_000
+MAX_FILE_BYTES: Final = 20_000_000
+MAX_NODES: Final = 20_000
 TREE_CODE: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
-_LONGEST_ID: Final = 100
+_MAX_ID_LENGTH: Final = 100
 
 
 class TreeRefused(DomainError):
@@ -34,7 +34,7 @@ class TreeRefused(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Node:
+class ImportedReferenceNode:
     """A tree node as it is read from a file."""
 
     code: str
@@ -45,7 +45,7 @@ class Node:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Heading:
+class TreeHeading:
     """The metadata of a tree."""
 
     code: str
@@ -56,7 +56,7 @@ class Heading:
 
 
 @dataclass(frozen=True, slots=True)
-class Imported:
+class TreeImportResult:
     """The result of an import. `dropped` lists the codes that only the previous version has."""
 
     is_new: bool
@@ -65,23 +65,23 @@ class Imported:
     version_id: int | None = None  # set if a new version was stored
 
 
-def read_nodes(file: bytes) -> list[Node]:
+def read_nodes(file: bytes) -> list[ImportedReferenceNode]:
     """Return the nodes of a file, parents before their children.
 
     Raises:
         TreeRefused: The file is not a valid tree. The message says where the fault is.
     """
-    if len(file) > LARGEST:
-        raise TreeRefused(f"Expected at most {LARGEST} bytes, but the file has more.")
+    if len(file) > MAX_FILE_BYTES:
+        raise TreeRefused(f"Expected at most {MAX_FILE_BYTES} bytes, but the file has more.")
     try:
         parsed = orjson.loads(file.removeprefix(b"\xef\xbb\xbf"))
     except orjson.JSONDecodeError as error:
         raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is none: {error.msg}.") from error
-    nodes: dict[str, Node] = {}
+    nodes: dict[str, ImportedReferenceNode] = {}
     roots = parsed if isinstance(parsed, list) else [parsed]
     stack: list[tuple[object, str | None]] = [(root, None) for root in reversed(roots)]
     while stack:
-        node, children = _node(*stack.pop())
+        node, children = _parse_node(*stack.pop())
         if node.code in nodes:
             raise TreeRefused(f"Expected each id once, but {node.code!r} stands twice.")
         nodes[node.code] = node
@@ -90,7 +90,9 @@ def read_nodes(file: bytes) -> list[Node]:
     return list(nodes.values())
 
 
-def import_tree(session: Session, heading: Heading, nodes: Sequence[Node], *, now: dt.datetime) -> Imported:
+def import_tree(
+    session: Session, heading: TreeHeading, nodes: Sequence[ImportedReferenceNode], *, now: dt.datetime
+) -> TreeImportResult:
     """Store a new version of a tree, unless it is identical to the current version.
 
     Raises:
@@ -101,14 +103,14 @@ def import_tree(session: Session, heading: Heading, nodes: Sequence[Node], *, no
     _ensure_size(len(nodes))
     current = current_version(session, heading)
     if is_stored_as(current, heading, nodes):
-        return Imported(is_new=False, nodes=len(nodes), dropped=())
+        return TreeImportResult(is_new=False, nodes=len(nodes), dropped=())
     dropped = sorted(nodes_of(session, current).keys() - {node.code for node in nodes})
-    version = TreeVersion(**_columns(heading, nodes), imported_at=now)
+    version = TreeVersion(**_version_columns(heading, nodes), imported_at=now)
     session.add(version)
     session.flush()
     rows = [{**asdict(node), "tree_id": version.id, "position": position} for position, node in enumerate(nodes)]
     session.connection().execute(insert(TreeNode), rows)
-    return Imported(is_new=True, nodes=len(nodes), dropped=dropped, version_id=version.id)
+    return TreeImportResult(is_new=True, nodes=len(nodes), dropped=dropped, version_id=version.id)
 
 
 def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime) -> None:
@@ -120,7 +122,7 @@ def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime
     session.add(TreeVersion(**copied_columns, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
 
 
-def current_version(session: Session, heading: Heading, *, without: int | None = None) -> TreeVersion | None:
+def current_version(session: Session, heading: TreeHeading, *, without: int | None = None) -> TreeVersion | None:
     """Return the imported or built-in version that an import with this heading replaces."""
     built_in = [tree.version for tree in shipped_trees().values() if heading.from_year <= tree.last_year]
     versions = [*built_in, *(version for version in all_versions(session) if version.id != without)]
@@ -130,33 +132,33 @@ def current_version(session: Session, heading: Heading, *, without: int | None =
     return next((version for version in same_tree if version.from_year <= heading.from_year), None)
 
 
-def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, Node]:
+def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, ImportedReferenceNode]:
     """Return the nodes of an imported or built-in version by their codes."""
     if version is None:
         return {}
     shipped = shipped_trees().get(version.code)
     stored = select(TreeNode).filter_by(tree_id=version.id).order_by(TreeNode.position)
     rows = shipped.nodes.values() if shipped and shipped.version is version else session.scalars(stored)
-    return {row.code: Node(row.code, row.parent, row.name, row.kpi, row.selectable) for row in rows}
+    return {row.code: ImportedReferenceNode(row.code, row.parent, row.name, row.kpi, row.selectable) for row in rows}
 
 
-def is_stored_as(version: TreeVersion | None, heading: Heading, nodes: Sequence[Node]) -> bool:
+def is_stored_as(version: TreeVersion | None, heading: TreeHeading, nodes: Sequence[ImportedReferenceNode]) -> bool:
     """Return whether a version has exactly this heading and these nodes."""
     return version is not None and all(
-        getattr(version, key) == expected for key, expected in _columns(heading, nodes).items()
+        getattr(version, key) == expected for key, expected in _version_columns(heading, nodes).items()
     )
 
 
-def _columns(heading: Heading, nodes: Sequence[Node]) -> dict[str, object]:
+def _version_columns(heading: TreeHeading, nodes: Sequence[ImportedReferenceNode]) -> dict[str, object]:
     return {**asdict(heading), "sha256": hashlib.sha256(orjson.dumps(nodes)).hexdigest()}
 
 
 def _ensure_size(count: int) -> None:
-    if not 0 < count <= MOST_NODES:
-        raise TreeRefused(f"Expected from 1 to {MOST_NODES} nodes, but got {count}.")
+    if not 0 < count <= MAX_NODES:
+        raise TreeRefused(f"Expected from 1 to {MAX_NODES} nodes, but got {count}.")
 
 
-def check_heading(session: Session, heading: Heading) -> None:
+def check_heading(session: Session, heading: TreeHeading) -> None:
     """Raise `TreeRefused` or `UnknownUnit` if a tree cannot have this heading."""
     if not TREE_CODE.fullmatch(heading.code):
         raise TreeRefused(f"Expected a code of small letters, digits, - and _, but got {heading.code!a}.")
@@ -166,23 +168,25 @@ def check_heading(session: Session, heading: Heading) -> None:
         raise TreeRefused(f"Expected a region, but {heading.area} is none.")
 
 
-def _node(raw_node: object, parent: str | None) -> tuple[Node, list[object]]:
+def _parse_node(raw_node: object, parent: str | None) -> tuple[ImportedReferenceNode, list[object]]:
     """Validate one JSON object and return its node with its unparsed children."""
     where = "at the top" if parent is None else f"below {parent!r}"
     if not isinstance(raw_node, dict):
         raise TreeRefused(f"Expected objects {where}, but got a {type(raw_node).__name__}.")
-    code = _text(raw_node.get("id"))
-    name = _text(raw_node.get("name"))
-    if not code or not name or len(code) > _LONGEST_ID:
-        raise TreeRefused(f"Expected an id of at most {_LONGEST_ID} signs and a name in each node {where}, but not so.")
+    code = _clean_text(raw_node.get("id"))
+    name = _clean_text(raw_node.get("name"))
+    if not code or not name or len(code) > _MAX_ID_LENGTH:
+        raise TreeRefused(
+            f"Expected an id of at most {_MAX_ID_LENGTH} signs and a name in each node {where}, but not so."
+        )
     children = raw_node.get("children") or []
     selectable = raw_node.get("selectable", True)
     if not isinstance(children, list) or not isinstance(selectable, bool):
         raise TreeRefused(f"Expected a list of children, and true or false as selectable, but not so in {code!r}.")
-    return Node(code, parent, name, _text(raw_node.get("kpi")), selectable), children
+    return ImportedReferenceNode(code, parent, name, _clean_text(raw_node.get("kpi")), selectable), children
 
 
-def _text(raw_value: object) -> str:
+def _clean_text(raw_value: object) -> str:
     """Return a JSON string or integer as one line of printable text, and anything else as ""."""
     text = str(raw_value) if isinstance(raw_value, str | int) and not isinstance(raw_value, bool) else ""
     return "".join(character for character in " ".join(text.split()) if character.isprintable())

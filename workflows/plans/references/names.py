@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.trees import Known, Trees
+from workflows.plans.references.trees import KnownNode, Trees
 
 
 @dataclass(frozen=True, slots=True)
@@ -14,7 +14,7 @@ class ReferenceNames:
     """Titles by tree and nodes by tree and code. The shipped trees supply what is missing."""
 
     titles: Mapping[str, str] = field(default_factory=dict)
-    nodes: Mapping[tuple[str, str], Known] = field(default_factory=dict)
+    nodes: Mapping[tuple[str, str], KnownNode] = field(default_factory=dict)
 
     @classmethod
     def of(cls, trees: Trees) -> ReferenceNames:

@@ -17,7 +17,7 @@ from workflows.plans.references.models import TreeNode, TreeVersion
 
 
 @dataclass(frozen=True, slots=True)
-class Shipped:
+class ShippedTree:
     """A built-in tree, which is read from CSV files and is not stored in the database."""
 
     version: TreeVersion
@@ -26,11 +26,11 @@ class Shipped:
 
 
 @cache
-def shipped_trees() -> Mapping[str, Shipped]:
+def shipped_trees() -> Mapping[str, ShippedTree]:
     """Return the built-in trees by code."""
-    nodes = _rows("shipped_nodes.csv")
+    nodes = _read_csv("shipped_nodes.csv")
     trees = {}
-    for row in _rows("shipped_trees.csv"):
+    for row in _read_csv("shipped_trees.csv"):
         first_year, last_year = (to_common_year(int(row[column])) for column in ("first", "last"))
         version = TreeVersion(
             code=row["tree"], title=row["title"], area=NATION, from_year=first_year, source=row["source"]
@@ -39,9 +39,9 @@ def shipped_trees() -> Mapping[str, Shipped]:
         nodes_by_code = {
             node["code"]: TreeNode(code=node["code"], name=node["name"], kpi="", selectable=True) for node in node_rows
         }
-        trees[version.code] = Shipped(version, last_year, nodes_by_code)
+        trees[version.code] = ShippedTree(version, last_year, nodes_by_code)
     return trees
 
 
-def _rows(name: str) -> list[dict[str, str]]:
+def _read_csv(name: str) -> list[dict[str, str]]:
     return list(csv.DictReader(Path(__file__).with_name(name).read_text("utf-8").splitlines()))

@@ -13,17 +13,23 @@ from typing_extensions import override
 from engine import SYSTEM, NotAuthorized, UnitOfWork
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.imports.store import ParsedFile, mark_applied, require_ready
 from workflows.imports.undo import TreeRecord
 from workflows.organization.authority import administers
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
-from workflows.organization.positions.acting_orders import lock
-from workflows.plans.references.importing import Heading, Imported, Node, import_tree, read_nodes
+from workflows.organization.positions.acting_orders import lock_rows
+from workflows.plans.references.importing import (
+    ImportedReferenceNode,
+    TreeHeading,
+    TreeImportResult,
+    import_tree,
+    read_nodes,
+)
 
 _JSON: Final = re.compile(rb'(?:\xef\xbb\xbf)?\s*(?:\[\s*[\]\[{"]|\{\s*["}])')
 
@@ -32,9 +38,9 @@ _JSON: Final = re.compile(rb'(?:\xef\xbb\xbf)?\s*(?:\[\s*[\]\[{"]|\{\s*["}])')
 class StoredTree:
     """The content of an import of a tree."""
 
-    heading: Heading
-    nodes: Sequence[Node]
-    findings: Sequence[Finding] = ()
+    heading: TreeHeading
+    nodes: Sequence[ImportedReferenceNode]
+    findings: Sequence[ReaderFinding] = ()
 
 
 class TreeReader(TableReader):
@@ -42,18 +48,18 @@ class TreeReader(TableReader):
 
     kinds = (ImportKind.REFERENCES.value,)
 
-    def __init__(self, heading: Heading) -> None:
+    def __init__(self, heading: TreeHeading) -> None:
         self.heading = heading
         self.options = {"heading": asdict(heading)}
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         from workflows.imports.readers.trees.reader import read_tree
 
         source = self.mask(opened, choices)
         tree = read_tree(source, choices)
         nodes = [
-            Node(
+            ImportedReferenceNode(
                 code=node.code,
                 parent=node.parent.code if node.parent else None,
                 name=node.name,
@@ -63,14 +69,14 @@ class TreeReader(TableReader):
             for node in tree.lines
         ]
         content = dump(StoredTree(self.heading, nodes, tree.findings))
-        return Parsed(content, tree.interpretation, source, rows=len(nodes))
+        return ParsedFile(content, tree.interpretation, source, rows=len(nodes))
 
-    def read_json(self, name: str, file: bytes) -> Parsed | None:
+    def read_json(self, name: str, file: bytes) -> ParsedFile | None:
         """Read a JSON file, or raise `TreeRefused`. Return None for any other format."""
         if not (name.lower().endswith(".json") or _JSON.match(file)):
             return None
         nodes = read_nodes(file)
-        return Parsed(dump(StoredTree(self.heading, nodes)), options=self.options, rows=len(nodes))
+        return ParsedFile(dump(StoredTree(self.heading, nodes)), options=self.options, rows=len(nodes))
 
 
 def load_tree(content: str) -> StoredTree:
@@ -82,10 +88,10 @@ def lock_trees(uow: UnitOfWork) -> None:
     """Require an administrator or the operator, and wait for any other change of a tree."""
     if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
         raise NotAuthorized(f"Expected an administrator, but got {uow.actor.id!r}.", act="import_tree")
-    lock(uow.session, select(Unit.code).where(Unit.code == NATION))
+    lock_rows(uow.session, select(Unit.code).where(Unit.code == NATION))
 
 
-def apply_tree(uow: UnitOfWork, stored: StoredImport) -> Imported:
+def apply_tree(uow: UnitOfWork, stored: StoredImport) -> TreeImportResult:
     """Store the tree as a new version, unless it is the current one, and record the outcome."""
     lock_trees(uow)
     require_ready(stored)
@@ -98,6 +104,6 @@ def apply_tree(uow: UnitOfWork, stored: StoredImport) -> Imported:
     return result
 
 
-def tree_key(heading: Heading) -> str:
+def tree_key(heading: TreeHeading) -> str:
     """Return the key that an import shares with the imports that replace it."""
     return f"{heading.code} {heading.area} {heading.from_year}"

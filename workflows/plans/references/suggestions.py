@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.text_matching import Means
+from workflows.core.text_matching import TopicMatcher
 from workflows.plans.references.models import TreeNode, TreeVersion
 from workflows.plans.references.shipped import shipped_trees
 
@@ -31,11 +31,11 @@ def similar_nodes(
     shipped = shipped_trees().get(version.code)
     keywords = _keywords() if shipped and shipped.version is version else {}
     keywords_by_node = [keywords.get((version.code, node.code), "").split() for node in nodes]
-    titles = [_subject(f"{node.name} {node.kpi or ''}") for node in nodes]
-    matcher = Means({position: [title] for position, title in enumerate(titles)})
+    titles = [_without_general_words(f"{node.name} {node.kpi or ''}") for node in nodes]
+    matcher = TopicMatcher({position: [title] for position, title in enumerate(titles)})
 
     def matches(text: str) -> list[int]:
-        subject = _subject(text)
+        subject = _without_general_words(text)
         similar = [position for position in matcher.likeliest(subject) if _share_word(titles[position], subject)]
         return similar + [
             position
@@ -61,7 +61,7 @@ def _share_word(title: str, text: str) -> bool:
     return any(fragment in text for fragment in fragments)
 
 
-def _subject(text: str) -> str:
+def _without_general_words(text: str) -> str:
     return _GENERAL_WORDS.sub(" ", text)
 
 

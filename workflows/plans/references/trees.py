@@ -17,13 +17,13 @@ from workflows.organization.geography import NATION, areas_or_nation
 from workflows.plans.references.models import WITHDRAWS, TreeNode, TreeVersion
 from workflows.plans.references.shipped import shipped_trees
 
-MOST_VERSIONS: Final = 1_000
-MOST_FOUND: Final = 50
-_AT_ONCE: Final = 500
+MAX_VERSIONS: Final = 1_000
+MAX_CHOICES: Final = 50
+_CODES_PER_QUERY: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class KnownNode:
     """A node as it appears in the latest version that contains it."""
 
     name: str
@@ -45,14 +45,14 @@ class Trees:
     """The applicable tree versions by code, and the requested nodes by tree code and node code."""
 
     versions: Mapping[str, TreeVersion] = field(default_factory=dict)
-    nodes: Mapping[tuple[str, str], Known] = field(default_factory=dict)
+    nodes: Mapping[tuple[str, str], KnownNode] = field(default_factory=dict)
 
     def of_level(self, *, national: bool) -> set[str]:
         """Return the codes of the nation's trees, or of the region's."""
         return {code for code, version in self.versions.items() if (version.area == NATION) is national}
 
 
-_NEWEST: Final = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
+_NEWEST: Final = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MAX_VERSIONS)
 _NODES: Final = select(TreeNode.tree_id, TreeNode.code, TreeNode.name, TreeNode.selectable).where(
     TreeNode.tree_id.in_(bindparam("trees")), TreeNode.code.in_(bindparam("codes"))
 )
@@ -88,25 +88,27 @@ def trees_for(
     codes = sorted({node for tree, node in node_keys if tree in imported})
     rows = [
         row
-        for start in range(0, len(codes), _AT_ONCE)
-        for row in session.execute(_NODES, {"trees": list(by_id), "codes": codes[start : start + _AT_ONCE]})
+        for start in range(0, len(codes), _CODES_PER_QUERY)
+        for row in session.execute(_NODES, {"trees": list(by_id), "codes": codes[start : start + _CODES_PER_QUERY]})
     ]
-    nodes: dict[tuple[str, str], Known] = {}
+    nodes: dict[tuple[str, str], KnownNode] = {}
     for tree_code, node_code in node_keys:
         shipped_tree = shipped.get(tree_code)
         if shipped_tree is not None and node_code in shipped_tree.nodes:
             is_dropped = versions.get(tree_code) is not shipped_tree.version
-            nodes[tree_code, node_code] = Known(shipped_tree.nodes[node_code].name, selectable=True, dropped=is_dropped)
+            nodes[tree_code, node_code] = KnownNode(
+                shipped_tree.nodes[node_code].name, selectable=True, dropped=is_dropped
+            )
     for row in sorted(rows, key=lambda node_row: (by_id[node_row.tree_id].from_year, node_row.tree_id)):
         tree = by_id[row.tree_id].code
         earlier = nodes.get((tree, row.code))
         first_name = earlier.linked_name("") if earlier else ""
-        nodes[tree, row.code] = Known(row.name, row.selectable, row.tree_id != versions[tree].id, first_name)
+        nodes[tree, row.code] = KnownNode(row.name, row.selectable, row.tree_id != versions[tree].id, first_name)
     return Trees(versions, nodes)
 
 
-def choices(
-    session: Session, version: TreeVersion, search_text: str = "", *, limit: int = MOST_FOUND
+def search_nodes(
+    session: Session, version: TreeVersion, search_text: str = "", *, limit: int = MAX_CHOICES
 ) -> Sequence[TreeNode]:
     """Return the selectable nodes whose code or name contains all search words.
 

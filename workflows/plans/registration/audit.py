@@ -11,8 +11,8 @@ from workflows.organization.approvals.queries import files_of
 from workflows.organization.assignees import REGISTRATION
 from workflows.plans.editions.lifecycle import get_edition
 from workflows.plans.models import Document
-from workflows.plans.registration.queries import Registered, find_registered
-from workflows.plans.signing.document_evidence import papers_of
+from workflows.plans.registration.queries import RegisteredPlan, find_registered
+from workflows.plans.signing.document_evidence import edition_evidence
 from workflows.plans.states import DocumentState
 from workflows.processes.contracts import Contract, Ground, Reason
 from workflows.processes.definitions import bundle
@@ -40,11 +40,15 @@ def start_chain(uow: UnitOfWork, document: Document) -> int:
         return int(uow.instances.start(REGISTRATION, {}, document.plan_key, version=1).id)
 
 
-def attest(uow: UnitOfWork, new: Registered, superseded: Registered | None) -> None:
+def attest(uow: UnitOfWork, new: RegisteredPlan, superseded: RegisteredPlan | None) -> None:
     """Add a registration to its own chain, and to the chain of the one that it supersedes."""
-    uow.history.attest(str(new.registration.instance_id), REGISTERED, _details(uow.session, new), element_id=None)
+    uow.history.attest(str(new.registration.instance_id), REGISTERED, _audit_details(uow.session, new), element_id=None)
     if superseded is not None:
-        details = {"plan": superseded.document.plan_key, "superseded_by": new.document.plan_key, **_people(new)}
+        details = {
+            "plan": superseded.document.plan_key,
+            "superseded_by": new.document.plan_key,
+            **_approval_details(new),
+        }
         uow.history.attest(str(superseded.registration.instance_id), SUPERSEDED, details, element_id=None)
 
 
@@ -57,15 +61,18 @@ def matches_trail(read: UnitOfWork, plan_key: str) -> bool:
     expected = [REGISTERED, SUPERSEDED] if registered.document.state == DocumentState.SUPERSEDED else [REGISTERED]
     if [entry.kind for entry in entries] != expected:
         return False
-    return (entries[0].actor, entries[0].details) == (registered.request.asked_by, _details(read.session, registered))
+    return (entries[0].actor, entries[0].details) == (
+        registered.request.asked_by,
+        _audit_details(read.session, registered),
+    )
 
 
-def _details(session: Session, registered: Registered) -> dict[str, object]:
+def _audit_details(session: Session, registered: RegisteredPlan) -> dict[str, object]:
     registration, document, cycle, request = registered
     superseded_id = registration.supersedes_id
     return {
-        **papers_of(session, document, get_edition(session, document, 1)),
-        **_people(registered),
+        **edition_evidence(session, document, get_edition(session, document, 1)),
+        **_approval_details(registered),
         "period": f"{cycle.plan_from}-{cycle.plan_to}",
         "letter": registration.letter,
         "approved_on": registration.approved_on.isoformat(),
@@ -75,6 +82,6 @@ def _details(session: Session, registered: Registered) -> dict[str, object]:
     }
 
 
-def _people(registered: Registered) -> dict[str, object]:
+def _approval_details(registered: RegisteredPlan) -> dict[str, object]:
     request = registered.request
     return {"request": request.id, "operator": request.operator, "confirmed_by": request.answered_by or ""}

@@ -16,22 +16,22 @@ from workflows.core.calendar.local_time import day_of
 from workflows.core.files.kinds import DOCX, ODT, PDF
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.structure.installation_scope import adopt, adopted_on
 from workflows.organization.units import get_unit
 from workflows.plans.content.linking.offices import LEDGER_LINKER, with_offices
 from workflows.plans.content.objects.rows import as_file, read_file
-from workflows.plans.content.storage.sealing import name_in_draft
+from workflows.plans.content.storage.sealing import update_draft_content_file
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.editions.lifecycle import add_edition, seal
 from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.registration import audit, errors
 from workflows.plans.registration.lists import Lists
 from workflows.plans.registration.models import Registration
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.registration.queries import (
-    Registered,
+    RegisteredPlan,
     check_permission,
     check_unit,
     find_registered,
@@ -44,7 +44,7 @@ from workflows.plans.states import CycleKind, CycleState, DocumentState, Edition
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_LETTER: Final = 200
+MAX_LETTER_NUMBER_LENGTH: Final = 200
 _YEARS_AHEAD: Final = 3
 
 
@@ -55,7 +55,7 @@ class RegisterPlan(Command):
     kind: ClassVar[str] = "register_plan"
 
     unit: str
-    period: Period
+    period: FiscalYearRange
     approved_on: dt.date
     letter: str
     scan: Attachment | None = None  # only the operator may omit it
@@ -68,10 +68,14 @@ class RegisterPlan(Command):
         return [file for file in (self.scan, self.book) if file is not None]
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         check_unit(uow, uow.actor, self.unit)
         self._check_date(uow)
-        if is_blank_letter_number(self.letter) or not self.letter.isprintable() or len(self.letter) > LONGEST_LETTER:
+        if (
+            is_blank_letter_number(self.letter)
+            or not self.letter.isprintable()
+            or len(self.letter) > MAX_LETTER_NUMBER_LENGTH
+        ):
             raise errors.LetterInvalid(field="letter")
         if self.scan is None and uow.actor.id != SYSTEM.id:
             raise errors.ScanMissing(field="scan")
@@ -81,7 +85,7 @@ class RegisterPlan(Command):
             check_permission(uow, uow.actor, earlier.document.unit)
         self._check_other_plans(uow.session)
         title = f"แผนพัฒนา{get_unit(uow.session, self.unit).name_th} พ.ศ. {self.period.text}"
-        return Target(self.unit, f"registration:{self.unit}", title)
+        return ApprovalTarget(self.unit, f"registration:{self.unit}", title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -110,7 +114,7 @@ class RegisterPlan(Command):
             earlier.cycle.name += " (ถูกแทนที่แล้ว)"
             describe_subjects(session, {earlier.document.plan_key: earlier.document.title})
         session.flush()
-        audit.attest(uow, Registered(registration, document, cycle, request), earlier)
+        audit.attest(uow, RegisteredPlan(registration, document, cycle, request), earlier)
         superseded_years = range(earlier.cycle.plan_from, earlier.cycle.plan_to + 1) if earlier else ()
         with uow.as_system():
             LEDGER_LINKER.get()(uow, {self.unit, earlier.document.unit} if earlier else {self.unit}, superseded_years)
@@ -123,7 +127,7 @@ class RegisterPlan(Command):
         if not self.period.first - _YEARS_AHEAD <= fiscal_year(self.approved_on) <= self.period.last:
             raise errors.ApprovalOutsidePeriod(field="approved_on")
 
-    def _superseded(self, session: Session) -> Registered | None:
+    def _superseded(self, session: Session) -> RegisteredPlan | None:
         """Return the registration that this command supersedes, if it names one."""
         if not self.supersedes:
             return None
@@ -203,5 +207,5 @@ class RegisterPlan(Command):
                 working_copy.add(content_object)
             working_copy.save()
         else:
-            name_in_draft(session, edition, as_file(working_copy.frame, ()), actor=actor, now=now)
+            update_draft_content_file(session, edition, as_file(working_copy.frame, ()), actor=actor, now=now)
         seal(session, edition, EditionState.DECIDED, now=now, with_papers=False)

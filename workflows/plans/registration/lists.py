@@ -15,23 +15,23 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.core.numbers import without_exponent
 from workflows.imports.errors import require_answered
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.organization.units import get_unit
 from workflows.plans.content.errors import ContentTooLarge
-from workflows.plans.content.imports.lines import Doubt, ListKind, State
-from workflows.plans.content.imports.preview import Proposal, propose
+from workflows.plans.content.imports.lines import Doubt, ImportOutcomeState, ListKind
+from workflows.plans.content.imports.preview import ListImportProposal, propose
 from workflows.plans.content.imports.reading import read_list
 from workflows.plans.content.linking.issues import unlinked_issue_names, with_issues
-from workflows.plans.content.objects.codec import checked, clean
+from workflows.plans.content.objects.codec import clean, validated_body
 from workflows.plans.content.objects.kinds import Indicator, Project
 from workflows.plans.content.objects.name_matching import Surroundings
-from workflows.plans.content.objects.rows import MOST_OBJECTS, file_of_items
+from workflows.plans.content.objects.rows import MAX_OBJECTS, file_of_items
 from workflows.plans.content.objects.tree import Content, Frame
 from workflows.plans.registration.errors import RowsRejected
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 
-_LONGEST_NAME: Final = 200
+_MAX_FILE_NAME_LENGTH: Final = 200
 
 
 class ListFile(NamedTuple):
@@ -53,7 +53,7 @@ class ListReport:
     name: str
     sha256: str
     size: int
-    findings: tuple[Finding, ...]
+    findings: tuple[ReaderFinding, ...]
     choices: tuple[tuple[str, str], ...] = ()
 
 
@@ -75,7 +75,7 @@ class Lists:
         return self.without_year + sum(amount for _year, amount in self.by_year)
 
 
-def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListKind, ListFile]) -> Lists:
+def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapping[ListKind, ListFile]) -> Lists:
     """Read the lists as a content import does.
 
     Raises:
@@ -89,9 +89,9 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     surroundings = Surroundings.of(session, unit)
     reports = []
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
-        name = clean(file.name)[:_LONGEST_NAME]
+        name = clean(file.name)[:_MAX_FILE_NAME_LENGTH]
         try:
-            proposal = _import(content, kind, file, surroundings)
+            proposal = _propose_import(content, kind, file, surroundings)
         except DomainError as error:
             error.facts |= {"field": str(kind), "file_name": name}
             raise
@@ -112,7 +112,7 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     )
 
 
-def _import(content: Content, kind: ListKind, file: ListFile, surroundings: Surroundings) -> Proposal:
+def _propose_import(content: Content, kind: ListKind, file: ListFile, surroundings: Surroundings) -> ListImportProposal:
     parsed_list = read_list(file.data, content.frame, kind, choices=file.choices)
     require_answered(parsed_list.interpretation)
     if not parsed_list.lines:
@@ -121,12 +121,12 @@ def _import(content: Content, kind: ListKind, file: ListFile, surroundings: Surr
     proposal = propose(
         content, replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]), surroundings
     )
-    if rejected := [row.at for row in proposal.lines if row.state is State.LEFT]:
+    if rejected := [row.at for row in proposal.lines if row.state is ImportOutcomeState.LEFT]:
         raise RowsRejected(rows=rejected)
-    if len(proposal.after.items) > MOST_OBJECTS:
+    if len(proposal.after.items) > MAX_OBJECTS:
         raise ContentTooLarge
     for content_object in proposal.items:
-        checked(content_object.body)
+        validated_body(content_object.body)
     return proposal
 
 
@@ -138,14 +138,16 @@ def _with_unlinked_issues(report: ListReport, content: Content) -> ListReport:
         if isinstance(content_object.body, Indicator) == lists_indicators
     )
     findings = (
-        Finding(code=Code.UNREADABLE, field="issue", text=name) for name in unlinked_issue_names(content_objects)
+        ReaderFinding(code=Code.UNREADABLE, field="issue", text=name) for name in unlinked_issue_names(content_objects)
     )
     return replace(report, findings=(*report.findings, *findings))
 
 
-def _unread_cells(proposal: Proposal) -> Iterator[Finding]:
+def _unread_cells(proposal: ListImportProposal) -> Iterator[ReaderFinding]:
     for row in proposal.lines:
         for cell in row.cells:
             is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)
-            if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is State.LEFT:
-                yield Finding(code=Code.UNREADABLE, at=row.at, field=cell.field, text=str(without_exponent(cell.new)))
+            if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is ImportOutcomeState.LEFT:
+                yield ReaderFinding(
+                    code=Code.UNREADABLE, at=row.at, field=cell.field, text=str(without_exponent(cell.new))
+                )

@@ -9,13 +9,15 @@ from typing import Final
 from workflows.core.fiscal_years import from_either_era
 from workflows.plans.registration.errors import PeriodInvalid
 
-_WRITTEN: Final = re.compile(r"(?:[พค]\.?ศ\.?)?(\d{4})(?:[-\u2010-\u2015\u2212]|ถึง)(?:[พค]\.?ศ\.?)?(\d{4}|\d{2})")
+_PERIOD_PATTERN: Final = re.compile(
+    r"(?:[พค]\.?ศ\.?)?(\d{4})(?:[-\u2010-\u2015\u2212]|ถึง)(?:[พค]\.?ศ\.?)?(\d{4}|\d{2})"
+)
 _FIRST_YEARS: Final = range(2540, 2700)
 _LENGTHS: Final = (4, 5)
 
 
 @dataclass(frozen=True, slots=True)
-class Period:
+class FiscalYearRange:
     """The first and last fiscal year, in the Buddhist era."""
 
     first: int
@@ -26,9 +28,9 @@ class Period:
             raise PeriodInvalid(field="period")
 
     @classmethod
-    def parse(cls, text: str) -> Period:
+    def parse(cls, text: str) -> FiscalYearRange:
         """Read `2566-2570` in either era, with any digits or dash, or a short last year. Raises `PeriodInvalid`."""
-        match = _WRITTEN.fullmatch("".join(text.split()))
+        match = _PERIOD_PATTERN.fullmatch("".join(text.split()))
         if match is None:
             raise PeriodInvalid(field="period")
         first, last = match.groups()

@@ -36,7 +36,7 @@ _REGISTERED: Final = (
 )
 
 
-class Registered(NamedTuple):
+class RegisteredPlan(NamedTuple):
     """A registered plan with its source."""
 
     registration: Registration
@@ -45,24 +45,28 @@ class Registered(NamedTuple):
     request: ApprovalRequest
 
 
-def find_registered(session: Session, plan_key: str) -> Registered | None:
+def find_registered(session: Session, plan_key: str) -> RegisteredPlan | None:
     """Return the registration of a plan, superseded or not."""
-    return next(iter(_find(session, Document.plan_key == plan_key)), None) if plan_key.isprintable() else None
+    return (
+        next(iter(_find_registrations(session, Document.plan_key == plan_key)), None)
+        if plan_key.isprintable()
+        else None
+    )
 
 
-def registered_for(session: Session, units: Collection[str]) -> list[Registered]:
+def registered_for(session: Session, units: Collection[str]) -> list[RegisteredPlan]:
     """Return the registrations of these units that are not superseded, newest first."""
-    return _find(session, Document.unit.in_(units), Document.state == DocumentState.ANNOUNCED)
+    return _find_registrations(session, Document.unit.in_(units), Document.state == DocumentState.ANNOUNCED)
 
 
-def successor_of(session: Session, document: Document) -> Registered | None:
+def successor_of(session: Session, document: Document) -> RegisteredPlan | None:
     """Return the registration that superseded a plan."""
-    return next(iter(_find(session, Registration.supersedes_id == document.id)), None)
+    return next(iter(_find_registrations(session, Registration.supersedes_id == document.id)), None)
 
 
 def units_for(read: UnitOfWork, actor: Actor) -> set[str]:
     """Return the units for which somebody may register a plan."""
-    return _permitted(read, actor, _planning_here(read))
+    return _permitted_units(read, actor, _installation_units(read))
 
 
 def check_unit(read: UnitOfWork, actor: Actor, unit: str) -> None:
@@ -72,27 +76,27 @@ def check_unit(read: UnitOfWork, actor: Actor, unit: str) -> None:
         UnitNotServed: The unit is unknown or external.
         NotAuthorized: The actor is neither on the unit's planning staff nor an administrator.
     """
-    if unit not in _planning_here(read):
+    if unit not in _installation_units(read):
         raise UnitNotServed(field="unit")
     check_permission(read, actor, unit)
 
 
 def check_permission(read: UnitOfWork, actor: Actor, unit: str) -> None:
     """Raise `NotAuthorized` unless somebody may change the registrations of a unit."""
-    if not _permitted(read, actor, {unit}):
+    if not _permitted_units(read, actor, {unit}):
         raise NotAuthorized(act="register_plan", capacity=actor.capacity)
 
 
-def _permitted(read: UnitOfWork, actor: Actor, units: set[str]) -> set[str]:
+def _permitted_units(read: UnitOfWork, actor: Actor, units: set[str]) -> set[str]:
     if actor.id == SYSTEM.id or administers(groups := Directory().groups_of(read.session, actor, read.now)):
         return units
     return {unit for unit in units if any(group(role, unit) in groups for role in REGISTERING_ROLES)}
 
 
-def _planning_here(read: UnitOfWork) -> set[str]:
+def _installation_units(read: UnitOfWork) -> set[str]:
     return set(served_units(read.session, read.now) or (*provinces(), *clusters()))
 
 
-def _find(session: Session, *conditions: ColumnElement[bool]) -> list[Registered]:
+def _find_registrations(session: Session, *conditions: ColumnElement[bool]) -> list[RegisteredPlan]:
     rows = session.execute(_REGISTERED.where(*conditions).options(defer(ApprovalRequest.payload)))
-    return [Registered(*row) for row in rows]
+    return [RegisteredPlan(*row) for row in rows]

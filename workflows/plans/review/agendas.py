@@ -10,7 +10,7 @@ from sqlalchemy import select
 from engine import RepairAct, RepairPlan, RepairStep, Task, TaskFilter, TimeChoice
 from workflows.core.form_values import mapping, rows, text
 from workflows.plans.errors import AgendasChanged
-from workflows.plans.models import Document, Step
+from workflows.plans.models import Document, PlanStep
 from workflows.plans.review import batches
 from workflows.plans.review.national_review import documents_of
 from workflows.plans.schedule.cycles import get_cycle
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 UNITED: Final = "agendas_united"
 """The kind of the audit entry that records a merge of agendas."""
-WHY_UNITED: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
+MERGE_REASON: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
 """The reason given for the repairs that merge agendas. It distinguishes them from recalls in the history."""
 REGIONAL: Final = "regional_review"  # this step ends by its own condition when no plan is left
 CIRCULAR: Final = "circulate"
@@ -32,8 +32,8 @@ _WHEN_EMPTY: Final = {
     CIRCULAR: (RepairAct.MOVE, "bundle_ended"),
 }
 """For each step, the repair action and target step for a batch whose last plan has been removed."""
-WITH_AGENDA: Final = (REGIONAL, *_WHEN_EMPTY)
-_MOST: Final = 200  # per body; each agenda has a plan, and there are fewer provinces and clusters
+AGENDA_STEPS: Final = (REGIONAL, *_WHEN_EMPTY)
+_MAX_AGENDAS: Final = 200  # per body; each agenda has a plan, and there are fewer provinces and clusters
 
 
 def plans_of(task: Task) -> list[str]:
@@ -41,7 +41,7 @@ def plans_of(task: Task) -> list[str]:
     return [text(row, "plan_key") for row in rows(task.variables.get("plans"))]
 
 
-def going_on_from(read: UnitOfWork, task: Task) -> list[Task] | None:
+def follow_up_tasks(read: UnitOfWork, task: Task) -> list[Task] | None:
     """Return the open review tasks that continue with a finished task's plans, or None if it had none.
 
     One instance reviews all plans of a cycle, so its other open tasks do not follow from the finished task.
@@ -50,36 +50,38 @@ def going_on_from(read: UnitOfWork, task: Task) -> list[Task] | None:
     plan_keys = {screened_key, *plans_of(task)} - {""} if task.process_id == REVIEW else set()
     if not plan_keys:
         return None
-    steps = (*WITH_AGENDA, "close_intake") if screened_key else WITH_AGENDA
+    steps = (*AGENDA_STEPS, "close_intake") if screened_key else AGENDA_STEPS
     tasks_per_step = (
-        read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MOST) for step in steps
+        read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MAX_AGENDAS) for step in steps
     )
     open_tasks = [read.tasks.get(open_task.id) for step_tasks in tasks_per_step for open_task in step_tasks]
     on_agenda = [open_task for open_task in open_tasks if not plan_keys.isdisjoint(plans_of(open_task))]
-    return on_agenda or [open_task for open_task in open_tasks if open_task.element_id not in WITH_AGENDA]
+    return on_agenda or [open_task for open_task in open_tasks if open_task.element_id not in AGENDA_STEPS]
 
 
-def go_their_own_way(read: UnitOfWork, task: Task) -> bool:
+def supports_separate_batches(read: UnitOfWork, task: Task) -> bool:
     """Return whether plans can change batches in this review. Earlier process versions keep all together."""
     return "none_left" in read.deployments.process(task.definition_id).elements
 
 
-def beside(read: UnitOfWork, task: Task) -> list[Task]:
+def parallel_agenda_tasks(read: UnitOfWork, task: Task) -> list[Task]:
     """Return the same body's other open agenda tasks at the same step, oldest first."""
-    if task.process_id != REVIEW or task.element_id not in WITH_AGENDA or task.ended_at is not None:
+    if task.process_id != REVIEW or task.element_id not in AGENDA_STEPS or task.ended_at is not None:
         return []
-    step_tasks = read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=task.element_id), limit=_MOST)
+    step_tasks = read.tasks.find(
+        TaskFilter(instance_id=task.instance_id, element_id=task.element_id), limit=_MAX_AGENDAS
+    )
     other_ids = [
         other.id for other in step_tasks if other.id != task.id and other.candidate_groups == task.candidate_groups
     ]
     return (
         [read.tasks.get(task_id) for task_id in sorted(other_ids, key=int)]
-        if other_ids and go_their_own_way(read, task)
+        if other_ids and supports_separate_batches(read, task)
         else []
     )
 
 
-def unite(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task, list[Task]]:
+def merge_agendas(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task, list[Task]]:
     """Merge several agenda tasks of a body into one task, and claim it for the actor.
 
     All their plans continue in the oldest batch.
@@ -95,7 +97,7 @@ def unite(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task,
         RepairRefused: The review is paused.
     """
     task = uow.tasks.hold(task_id)
-    chosen = [other for other in beside(uow, task) if other.id in others]
+    chosen = [other for other in parallel_agenda_tasks(uow, task) if other.id in others]
     if not chosen or len(chosen) != len(set(others)):
         raise AgendasChanged(task=task_id)
     agenda_tasks = [task, *chosen]
@@ -113,28 +115,28 @@ def unite(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task,
     with uow.as_system():
         for agenda_task in agenda_tasks:
             if agenda_task is not surviving_task:
-                _leave(uow, agenda_task, [], WHY_UNITED)
-        merged_task = _open_anew(uow, surviving_task, agenda_tasks, plans)
+                _restrict_agenda(uow, agenda_task, [], MERGE_REASON)
+        merged_task = _reopen_with_plans(uow, surviving_task, agenda_tasks, plans)
     uow.tasks.claim(merged_task.id)
     return uow.tasks.get(merged_task.id), agenda_tasks
 
 
-def take_off(uow: UnitOfWork, document: Document, reason: str) -> None:
+def remove_from_agenda(uow: UnitOfWork, document: Document, reason: str) -> None:
     """Remove a plan from the next body's open task, if there is one. A task left without plans ends."""
-    waiting = select(Step.task_id).where(
-        Step.cycle_id == document.cycle_id,
-        Step.state == StepState.OPEN,
-        Step.document_id.is_(None),
-        Step.element_id.in_(WITH_AGENDA),
+    waiting = select(PlanStep.task_id).where(
+        PlanStep.cycle_id == document.cycle_id,
+        PlanStep.state == StepState.OPEN,
+        PlanStep.document_id.is_(None),
+        PlanStep.element_id.in_(AGENDA_STEPS),
     )
     for task in map(uow.tasks.get, uow.session.scalars(waiting).all()):
         plans = [{"row_place": position, **row} for position, row in enumerate(rows(task.variables.get("plans")))]
         remaining = [row for row in plans if text(row, "plan_key") != document.plan_key]
         if len(remaining) < len(plans):
-            _leave(uow, task, remaining, reason)
+            _restrict_agenda(uow, task, remaining, reason)
 
 
-def _leave(uow: UnitOfWork, task: Task, remaining: Sequence[object], reason: str) -> None:
+def _restrict_agenda(uow: UnitOfWork, task: Task, remaining: Sequence[object], reason: str) -> None:
     """Reduce an agenda to the remaining plans."""
     (token_id,) = (candidate.id for candidate in uow.instances.tokens(task.instance_id) if candidate.task == task.id)
     step = RepairStep(RepairAct.SET, variables={"plans": remaining}, scope=token_id)
@@ -147,7 +149,7 @@ def _leave(uow: UnitOfWork, task: Task, remaining: Sequence[object], reason: str
         uow.tasks.name_anew(task.id, {**task.variables, "plans": remaining, "settled": remaining, "region": region})
 
 
-def _open_anew(uow: UnitOfWork, task: Task, agenda_tasks: Sequence[Task], plans: Sequence[Document]) -> Task:
+def _reopen_with_plans(uow: UnitOfWork, task: Task, agenda_tasks: Sequence[Task], plans: Sequence[Document]) -> Task:
     """Restart a task with all these plans, so that its name reflects them. Its deadline is unchanged."""
     tokens = uow.instances.tokens(task.instance_id)
     position = next(position for position, token in enumerate(tokens) if token.task == task.id)
@@ -163,5 +165,5 @@ def _open_anew(uow: UnitOfWork, task: Task, agenda_tasks: Sequence[Task], plans:
     target = task.element_id if setup_steps else _WHEN_EMPTY[task.element_id][1]
     steps = (*setup_steps, RepairStep(RepairAct.REPEAT, (tokens[position].id,), target))
     repair = RepairPlan(task.instance_id, steps, {task.element_id: TimeChoice.KEEP})
-    result = uow.repairs.carry_out(repair, reason=WHY_UNITED)
+    result = uow.repairs.carry_out(repair, reason=MERGE_REASON)
     return next(opened.task for opened in result.opened if opened.task is not None)

@@ -14,8 +14,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
-from workflows.organization.bodies import Outcome
-from workflows.plans.editions.edition_status import Verdict, verdicts_on
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
 from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.queries.remarks import ObservationView
 from workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
@@ -23,7 +23,7 @@ from workflows.plans.states import FINAL_STATES, DocumentState
 
 
 @dataclass(frozen=True, slots=True)
-class Answerers:
+class AnsweringEditions:
     """The editions of one plan that may be cited as the answer to a remark, newest first."""
 
     document_id: int
@@ -40,12 +40,12 @@ class Answerers:
         return tuple(number for number in self.numbers if number >= first)
 
 
-def answerers_in(session: Session, document: Document) -> Answerers:
+def find_answering_editions(session: Session, document: Document) -> AnsweringEditions:
     """Return the editions that can answer remarks. Drafts do not count once the plan is submitted."""
     editions = EDITIONS.of(session, document.id)
-    excluded_verdicts = {Verdict.RETURNED, Verdict.REJECTED}
+    excluded_verdicts = {EditionVerdict.RETURNED, EditionVerdict.REJECTED}
     if document.state in {DocumentState.SUBMITTED, DocumentState.APPROVED, *FINAL_STATES}:
-        excluded_verdicts.add(Verdict.DRAFT)
+        excluded_verdicts.add(EditionVerdict.DRAFT)
     numbers = [
         number
         for number, verdict in verdicts_on(session, document, editions).items()
@@ -53,7 +53,9 @@ def answerers_in(session: Session, document: Document) -> Answerers:
     ]
     year = shared_row(session, Cycle, document.cycle_id).fiscal_year
     later = (plan.id for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year > year)
-    deferrals = [decision.id for decision in DECISIONS.of(session, document.id) if decision.outcome == Outcome.DEFER]
+    deferrals = [
+        decision.id for decision in DECISIONS.of(session, document.id) if decision.outcome == DecisionOutcome.DEFER
+    ]
     query = select(Observation.id).where(Observation.document_id == document.id, Observation.decision_id.in_(deferrals))
     postponed = session.scalars(query) if deferrals else ()
-    return Answerers(document.id, tuple(sorted(numbers, reverse=True)), frozenset(later), frozenset(postponed))
+    return AnsweringEditions(document.id, tuple(sorted(numbers, reverse=True)), frozenset(later), frozenset(postponed))

@@ -15,28 +15,28 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.core.form_values import code, mapping, number, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import regions
 from workflows.plans.editions.edition_status import last_outcomes
-from workflows.plans.models import STANDS, Cycle, Decision, Document, Step
-from workflows.plans.review.national_review import Answers, agenda_items, documents_of, record_outcomes
+from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
+from workflows.plans.review.national_review import CanAnswerRejection, agenda_items, documents_of, record_outcomes
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.schedule.cycles import units_of
 from workflows.plans.states import ReviewStage, StepState
-from workflows.plans.tracking.decision_notifications import tell_intake_closed, withdraw_intake_closed
+from workflows.plans.tracking.decision_notifications import notify_intake_closed, withdraw_intake_closed
 
 NEXT: Final = "next"
 """The suffix of the message key that notifies the intake that the next batch is open."""
-_COMING: Final = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
+_PENDING_STAGES: Final = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
 WAITS_FOR: Final = {
-    Body.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
-    Body.POLICY_COMMITTEE: ReviewStage.REGIONAL,
-    Body.CABINET: ReviewStage.POLICY,
+    DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
+    DecisionBody.POLICY_COMMITTEE: ReviewStage.REGIONAL,
+    DecisionBody.CABINET: ReviewStage.POLICY,
 }
 """The stage that a plan has while it waits for each body."""
 
 
-def place(session: Session, cycle: Cycle, document: Document) -> dict[str, object]:
+def assign_to_batch(session: Session, cycle: Cycle, document: Document) -> dict[str, object]:
     """Assign a plan that needs no more screening to its own batch, or to the batch being collected.
 
     Returns:
@@ -44,10 +44,10 @@ def place(session: Session, cycle: Cycle, document: Document) -> dict[str, objec
             arrived or that the next batch is open. Each is None if it does not apply.
     """
     if document.bundle and document.review_stage != ReviewStage.FINAL:
-        return {"formed": form(session, cycle, [document], _returned_by(session, document)), "turn": None}
-    if not _gathered(session, cycle, *_COMING):
+        return {"formed": create_batch(session, cycle, [document], _returned_by(session, document)), "turn": None}
+    if not _unbatched_plans(session, cycle, *_PENDING_STAGES):
         if cycle.gathering:
-            return {"formed": None, "turn": _turn(cycle, str(cycle.gathering))}
+            return {"formed": None, "turn": _intake_message(cycle, str(cycle.gathering))}
         return form_bundle(session, cycle) | {"turn": None}
     if document.review_stage == ReviewStage.FINAL or cycle.gathering:
         return {"formed": None, "turn": None}
@@ -59,7 +59,7 @@ def open_next(session: Session, cycle: Cycle) -> dict[str, object]:
     cycle.bundle += 1
     cycle.gathering = cycle.bundle
     session.flush()
-    return _turn(cycle, NEXT)
+    return _intake_message(cycle, NEXT)
 
 
 def form_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
@@ -68,33 +68,35 @@ def form_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     In the result, `more` is true if further plans are expected.
     """
     cycle.gathering = 0
-    screened = _gathered(session, cycle, ReviewStage.SCREENED)
-    formed = form(session, cycle, screened, Body.REGIONAL_SUBCOMMITTEE) if screened else None
+    screened = _unbatched_plans(session, cycle, ReviewStage.SCREENED)
+    formed = create_batch(session, cycle, screened, DecisionBody.REGIONAL_SUBCOMMITTEE) if screened else None
     session.flush()
-    return {"formed": formed, "more": are_missing(session, cycle)}
+    return {"formed": formed, "more": has_pending_plans(session, cycle)}
 
 
 def close_intake(session: Session, cycle: Cycle, *, now: dt.datetime) -> dict[str, object]:
     """Form the batch, and notify the drafters of each plan that missed it."""
-    for document in _gathered(session, cycle, *_COMING):
-        tell_intake_closed(session, document, cycle.gathering, now=now)
+    for document in _unbatched_plans(session, cycle, *_PENDING_STAGES):
+        notify_intake_closed(session, document, cycle.gathering, now=now)
     return form_bundle(session, cycle)
 
 
-def gather_again(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
+def resume_gathering(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
     """Reopen intake number `opened`, and dissolve the batch `formed` that closing it created."""
     for document in documents_of(session, cycle):
         if formed is not None and document.bundle == formed:
             document.bundle = 0
     if formed is not None and cycle.bundle == formed:
         cycle.bundle -= 1
-    for document in _gathered(session, cycle, *ReviewStage):
+    for document in _unbatched_plans(session, cycle, *ReviewStage):
         withdraw_intake_closed(session, document, opened, now=now)
     cycle.gathering = opened
     session.flush()
 
 
-def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Body) -> dict[str, object]:
+def create_batch(
+    session: Session, cycle: Cycle, documents: Iterable[Document], body: DecisionBody
+) -> dict[str, object]:
     """Put plans into a new batch for a body. Regional agendas also name the plans still missing."""
     cycle.bundle += 1
     batch_plans = list(documents)
@@ -102,11 +104,11 @@ def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Bo
         document.bundle = cycle.bundle
         document.review_stage = WAITS_FOR[body]
     session.flush()
-    regional_agendas = by_region(session, cycle, batch_plans) if body is Body.REGIONAL_SUBCOMMITTEE else []
+    regional_agendas = by_region(session, cycle, batch_plans) if body is DecisionBody.REGIONAL_SUBCOMMITTEE else []
     return {"number": cycle.bundle, "body": body, "regions": regional_agendas}
 
 
-def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[str, object]:
+def agenda(session: Session, cycle: Cycle, formed: object, body: DecisionBody) -> dict[str, object]:
     """Return the plans of a batch that wait for a body, and whether that body may end a plan.
 
     A plan is `objected` if its latest decision is a rejection. A plan that was revised instead would have a later
@@ -118,22 +120,33 @@ def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[s
         for document in documents_of(session, cycle)
         if document.bundle == batch_number and document.review_stage == WAITS_FOR[body]
     ]
-    default_outcome = code(Outcome, cycle.cabinet_verb) if body is Body.CABINET else Outcome.APPROVE_WITH_OBSERVATIONS
-    latest_outcomes = last_outcomes(session, waiting, besides=(Outcome.DEFER,))
+    default_outcome = (
+        code(DecisionOutcome, cycle.cabinet_verb)
+        if body is DecisionBody.CABINET
+        else DecisionOutcome.APPROVE_WITH_OBSERVATIONS
+    )
+    latest_outcomes = last_outcomes(session, waiting, besides=(DecisionOutcome.DEFER,))
     plans = [
-        agenda_item | {"objected": latest_outcomes.get(document.id) == Outcome.REJECT}
+        agenda_item | {"objected": latest_outcomes.get(document.id) == DecisionOutcome.REJECT}
         for document, agenda_item in zip(waiting, agenda_items(session, waiting, default_outcome), strict=True)
     ]
     return {"plans": plans, "ends": body == cycle.ending_body}
 
 
-def are_missing(session: Session, cycle: Cycle) -> bool:
+def has_pending_plans(session: Session, cycle: Cycle) -> bool:
     """Return whether any plans that have never been in a batch are still expected."""
-    return bool(_gathered(session, cycle, *_COMING))
+    return bool(_unbatched_plans(session, cycle, *_PENDING_STAGES))
 
 
 def record_meeting(
-    session: Session, cycle: Cycle, body: Body, decision: object, *, answers: Answers, actor: Actor, now: dt.datetime
+    session: Session,
+    cycle: Cycle,
+    body: DecisionBody,
+    decision: object,
+    *,
+    answers: CanAnswerRejection,
+    actor: Actor,
+    now: dt.datetime,
 ) -> dict[str, object]:
     """Record what a body decided on each plan of its agenda.
 
@@ -150,42 +163,46 @@ def record_meeting(
     for row in results:
         document = documents[text(row, "plan_key")]
         review = mapping(row.get("review"))
-        if body is not Body.CABINET or document.review_stage != ReviewStage.FINAL:
+        if body is not DecisionBody.CABINET or document.review_stage != ReviewStage.FINAL:
             immediate.append(row)
         else:
             settled.append(row)
             if document.id in awaiting_answer:  # The unit's task ends with the meeting, not with the circular.
                 immediate.append({**row, "review": {**review, "final": False}})
-        if review.get("outcome") == Outcome.DEFER:
+        if review.get("outcome") == DecisionOutcome.DEFER:
             postponed.append(document)
     return {
         "told": immediate,
         "settled": settled,
-        "again": [form(session, cycle, postponed, body)] if postponed else [],
+        "again": [create_batch(session, cycle, postponed, body)] if postponed else [],
     }
 
 
 def _asked_to_answer(session: Session, cycle: Cycle) -> set[int | None]:
     """Return the plans whose units have not yet answered a postponement."""
-    conditions = (Step.cycle_id == cycle.id, Step.state == StepState.OPEN, Step.element_id == ANSWERS_POSTPONEMENT)
-    return set(session.scalars(select(Step.document_id).where(*conditions)))
+    conditions = (
+        PlanStep.cycle_id == cycle.id,
+        PlanStep.state == StepState.OPEN,
+        PlanStep.element_id == ANSWERS_POSTPONEMENT,
+    )
+    return set(session.scalars(select(PlanStep.document_id).where(*conditions)))
 
 
-def _gathered(session: Session, cycle: Cycle, *stages: ReviewStage) -> list[Document]:
+def _unbatched_plans(session: Session, cycle: Cycle, *stages: ReviewStage) -> list[Document]:
     """Return the plans at these stages that have never been in a batch."""
     return [plan for plan in documents_of(session, cycle) if not plan.bundle and plan.review_stage in stages]
 
 
-def _returned_by(session: Session, document: Document) -> Body:
+def _returned_by(session: Session, document: Document) -> DecisionBody:
     """Return the body that last sent a plan back, which is the body that reviews it again."""
     body = session.scalar(
         select(Decision.body)
         .where(Decision.document_id == document.id, Decision.body.in_(tuple(WAITS_FOR)))
-        .where(Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)), STANDS)
+        .where(Decision.outcome.in_((DecisionOutcome.RETURN, DecisionOutcome.REJECT)), IS_CURRENT_DECISION)
         .order_by(Decision.id.desc())
         .limit(1)
     )
-    return Body(body) if body is not None else Body.REGIONAL_SUBCOMMITTEE
+    return DecisionBody(body) if body is not None else DecisionBody.REGIONAL_SUBCOMMITTEE
 
 
 def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -> list[dict[str, object]]:
@@ -198,7 +215,7 @@ def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -
             "plans": agenda_items(
                 session,
                 [plan for plan in batch_plans if region_by_unit[plan.unit] == region],
-                Outcome.APPROVE_WITH_OBSERVATIONS,
+                DecisionOutcome.APPROVE_WITH_OBSERVATIONS,
             ),
             "missing": missing_in(session, cycle, region),
         }
@@ -209,8 +226,8 @@ def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -
 def missing_in(session: Session, cycle: Cycle, region: str) -> list[str]:
     """Return the titles of a region's plans that are still expected for their first batch."""
     region_units = {unit.unit for unit in units_of(session, cycle) if unit.region == region}
-    return [plan.title for plan in _gathered(session, cycle, *_COMING) if plan.unit in region_units]
+    return [plan.title for plan in _unbatched_plans(session, cycle, *_PENDING_STAGES) if plan.unit in region_units]
 
 
-def _turn(cycle: Cycle, suffix: str) -> dict[str, object]:
+def _intake_message(cycle: Cycle, suffix: str) -> dict[str, object]:
     return {"bundle": cycle.gathering, "key": f"{cycle.code}/{suffix}"}

@@ -17,7 +17,7 @@ RECORD_SCREENING: Final = Action("review.record_screening", "record_screening")
 REPORT_SCREENING: Final = Action("review.report_screening", "tell_screening")
 PLACE: Final = Action("review.place", "place_plan")
 SEND_OWN_BUNDLE: Final = Action("review.send_own_bundle", "own_bundle")
-TELL_INTAKE: Final = Action("review.tell_intake", "tell_desk")
+NOTIFY_INTAKE: Final = Action("review.tell_intake", "tell_desk")
 FORM_BUNDLE: Final = Action("review.form_bundle", "form_bundle")
 SEND_BUNDLE: Final = Action("review.send_bundle", "send_bundle")
 AWAIT_NEXT_BUNDLE: Final = Action("review.await_next_bundle", "next_opens")
@@ -54,7 +54,7 @@ _BY_LETTER: Final = Reason(
     "Where the national bodies do not use this installation, their decisions are recorded from letters in this step.",
     "หากส่วนกลางไม่ได้ใช้ระบบนี้ หน่วยงานจะบันทึกผลการพิจารณาจากหนังสือในขั้นตอนนี้",
 )
-_TELLS_PLAN: Final = Reason(
+_NOTIFIES_PLAN: Final = Reason(
     Ground.RECORD,
     "The plan waits for this message with the result. Without it, its unit can neither correct nor announce it.",
     "แผนรอรับแจ้งผลการพิจารณาจากขั้นตอนนี้ หากไม่มี หน่วยงานจะแก้ไขหรือประกาศแผนไม่ได้",
@@ -93,7 +93,7 @@ NATIONAL_REVIEW: Final = Contract(
         REPORT_SCREENING,
         PLACE,
         SEND_OWN_BUNDLE,
-        TELL_INTAKE,
+        NOTIFY_INTAKE,
         FORM_BUNDLE,
         SEND_BUNDLE,
         AWAIT_NEXT_BUNDLE,
@@ -124,27 +124,27 @@ NATIONAL_REVIEW: Final = Contract(
         follows(REVIEW_BY_LETTER, LOG_ARRIVAL, _BY_LETTER, AWAIT_PLAN, when=_ARRIVED_BY_LETTER, only_with=_LETTERS),
         Required(SCREEN, GIVES_ANSWERS, before=(RECORD_SCREENING,)),
         follows(RECORD_SCREENING, SCREEN, STORES_DECISION, REPORT_SCREENING),
-        follows(REPORT_SCREENING, RECORD_SCREENING, _TELLS_PLAN),
-        Required(PLACE, _REACHES_AGENDA, before=(SEND_OWN_BUNDLE, TELL_INTAKE)),
+        follows(REPORT_SCREENING, RECORD_SCREENING, _NOTIFIES_PLAN),
+        Required(PLACE, _REACHES_AGENDA, before=(SEND_OWN_BUNDLE, NOTIFY_INTAKE)),
         follows(SEND_OWN_BUNDLE, PLACE, _REACHES_AGENDA, when={"place.formed": "a bundle"}),
-        follows(TELL_INTAKE, PLACE, _REACHES_AGENDA, when={"place.formed": None, "place.turn": "the next bundle"}),
+        follows(NOTIFY_INTAKE, PLACE, _REACHES_AGENDA, when={"place.formed": None, "place.turn": "the next bundle"}),
         Required(FORM_BUNDLE, _REACHES_AGENDA, before=(SEND_BUNDLE,)),
         follows(SEND_BUNDLE, FORM_BUNDLE, _REACHES_AGENDA, when={"formed": "a bundle"}),
         Required(AWAIT_NEXT_BUNDLE, _WAITS, before=(FORM_BUNDLE,), after=FORM_BUNDLE),
         follows(ASK_REGIONS, TAKE_BUNDLE, _REACHES_AGENDA, POLICY_AGENDA, when=_FOR_REGIONS),
         follows(RECORD_REGION, REGION_DECIDES, STORES_DECISION, REPORT_REGION),
-        follows(REPORT_REGION, RECORD_REGION, _TELLS_PLAN),
+        follows(REPORT_REGION, RECORD_REGION, _NOTIFIES_PLAN),
         follows(POSTPONE_REGION, RECORD_REGION, _REACHES_AGENDA, only_with=_BUNDLES),
         Required(POLICY_AGENDA, _REACHES_AGENDA, before=(POLICY_DECIDES,), only_with=_BUNDLES),
         follows(RECORD_POLICY, POLICY_DECIDES, STORES_DECISION, REPORT_POLICY),
-        follows(REPORT_POLICY, RECORD_POLICY, _TELLS_PLAN),
+        follows(REPORT_POLICY, RECORD_POLICY, _NOTIFIES_PLAN),
         Required(RECORD_POLICY, STORES_DECISION, before=(POSTPONE_POLICY,)),
         follows(POSTPONE_POLICY, RECORD_POLICY, _REACHES_AGENDA, only_with=_BUNDLES),
         Required(CABINET_AGENDA, _REACHES_AGENDA, before=(CABINET_DECIDES,), only_with=_BUNDLES),
         follows(RECORD_CABINET, CABINET_DECIDES, STORES_DECISION, REPORT_CABINET),
-        follows(REPORT_CABINET, RECORD_CABINET, _TELLS_PLAN, only_with=_BUNDLES),
+        follows(REPORT_CABINET, RECORD_CABINET, _NOTIFIES_PLAN, only_with=_BUNDLES),
         follows(POSTPONE_CABINET, RECORD_CABINET, _REACHES_AGENDA, only_with=_BUNDLES),
-        follows(REPORT_APPROVAL, RECORD_CABINET, _TELLS_PLAN, when=_APPROVED, only_with=_BUNDLES),
+        follows(REPORT_APPROVAL, RECORD_CABINET, _NOTIFIES_PLAN, when=_APPROVED, only_with=_BUNDLES),
         follows(SETTLE, RECORD_CABINET, _SETTLES, when=_APPROVED, only_with=_BUNDLES),
     ),
 )
@@ -153,6 +153,6 @@ EXTERNAL_REVIEW: Final = Contract(
     (ENTER_LETTER, RECORD_LETTER, REPORT_LETTER),
     (
         follows(RECORD_LETTER, ENTER_LETTER, STORES_DECISION, REPORT_LETTER),
-        follows(REPORT_LETTER, RECORD_LETTER, _TELLS_PLAN),
+        follows(REPORT_LETTER, RECORD_LETTER, _NOTIFIES_PLAN),
     ),
 )

@@ -15,24 +15,24 @@ from sqlalchemy.orm import Session
 
 from engine import Task, TaskNotActive
 from workflows.core.errors import ValueRefused
-from workflows.core.form_values import as_one_text, code, day, lines, points_of, text
-from workflows.organization.authority import CORRECTS
-from workflows.organization.bodies import Body, Outcome
+from workflows.core.form_values import code, day, join_points, lines, points_of, text
+from workflows.organization.authority import CORRECT_ACTION
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired
-from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
-from workflows.plans.review.decisions import About, ensure_complete, observe
-from workflows.plans.review.postponements import ask_anew
-from workflows.plans.review.recorded_decisions import Recorded, recorded_in, steps_after
+from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
+from workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
+from workflows.plans.review.postponements import resend_postponement
+from workflows.plans.review.recorded_decisions import RecordedDecision, recorded_in, steps_after
 from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.signing.document_evidence import DECIDED, decided_on
-from workflows.plans.states import FORWARD, ObservationState, StepState, Subject
-from workflows.plans.tracking.decision_notifications import tell_decided
+from workflows.plans.signing.document_evidence import DECIDED, decision_evidence
+from workflows.plans.states import FORWARD, DecisionSubject, ObservationState, StepState
+from workflows.plans.tracking.decision_notifications import notify_decision
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_SAME: Final = (
+_COPIED_COLUMNS: Final = (
     "cycle_id",
     "document_id",
     "body",
@@ -49,12 +49,12 @@ _SAME: Final = (
 )
 
 
-def goes_the_same_way(recorded: str, other: str) -> bool:
+def follows_same_path(recorded: str, other: str) -> bool:
     """Return whether `other` can replace the recorded outcome without changing the plan's path."""
-    return other == recorded or (recorded in FORWARD and other in FORWARD and other != Outcome.SKIPPED)
+    return other == recorded or (recorded in FORWARD and other in FORWARD and other != DecisionOutcome.SKIPPED)
 
 
-def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, object], *, why: str) -> bool:
+def correct(uow: UnitOfWork, task: Task, decision_id: int, answers: Mapping[str, object], *, why: str) -> bool:
     """Record a new version of a decision.
 
     A changed meeting number or date also applies to the task's other correctable decisions.
@@ -69,16 +69,18 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
         ReasonRequired: The correction has no reason, or the outcome lacks a required reason.
         ObservationRequired: The outcome is "with observations", but there are none.
     """
-    recorded, others = hold_open(uow, task, decision_id, why=why)
-    outcome = code(Outcome, said.get("outcome"))
-    if not goes_the_same_way(recorded.standing.outcome, outcome):
-        raise ValueRefused(f"Expected an outcome that goes the way of {recorded.standing.outcome}, but got {outcome}.")
-    ensure_complete(outcome, said)
-    meeting = {"meeting_no": meeting_number(text(said, "meeting_no")), "meeting_date": day(said, "meeting_date")}
-    outcome_fields = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
-    changed = meeting | outcome_fields | {"remarks": as_one_text(lines(said.get("observations")))}
-    if outcome is Outcome.DEFER and "fix_by" in said:  # A return's `fix_by` is already a task's due date.
-        changed |= {"fix_by": day(said, "fix_by")}
+    recorded, others = lock_correctable(uow, task, decision_id, why=why)
+    outcome = code(DecisionOutcome, answers.get("outcome"))
+    if not follows_same_path(recorded.current_version.outcome, outcome):
+        raise ValueRefused(
+            f"Expected an outcome that goes the way of {recorded.current_version.outcome}, but got {outcome}."
+        )
+    ensure_complete(outcome, answers)
+    meeting = {"meeting_no": meeting_number(text(answers, "meeting_no")), "meeting_date": day(answers, "meeting_date")}
+    outcome_fields = {"outcome": outcome, "word": text(answers, "word"), "comment": text(answers, "comment")}
+    changed = meeting | outcome_fields | {"remarks": join_points(lines(answers.get("observations")))}
+    if outcome is DecisionOutcome.DEFER and "fix_by" in answers:  # A return's `fix_by` is already a task's due date.
+        changed |= {"fix_by": day(answers, "fix_by")}
     if not _differs(recorded, changed):
         return False
     if _differs(recorded, meeting):
@@ -88,7 +90,9 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
     return True
 
 
-def hold_open(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> tuple[Recorded, list[Recorded]]:
+def lock_correctable(
+    uow: UnitOfWork, task: Task, decision_id: int, *, why: str
+) -> tuple[RecordedDecision, list[RecordedDecision]]:
     """Return a decision that the actor may correct, and the task's other correctable decisions.
 
     The following tasks are locked, so that nobody acts on the decisions in the meantime.
@@ -98,7 +102,7 @@ def hold_open(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> tup
         NotCorrectable: Somebody has acted on the decision, or a newer version exists.
         ReasonRequired: `why` is blank.
     """
-    uow.tasks.check(CORRECTS, task)
+    uow.tasks.check(CORRECT_ACTION, task)
     if not why.strip():
         raise ReasonRequired("Expected to be told why a decision is corrected, but nothing is said.")
     decision = uow.session.get(Decision, decision_id)
@@ -108,23 +112,25 @@ def hold_open(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> tup
             with suppress(TaskNotActive):  # A task that was completed in the meantime is detected below.
                 uow.tasks.hold(task_id)
     correctable = [recorded for recorded in recorded_in(uow.session, task.id) if recorded.is_open]
-    target = next((recorded for recorded in correctable if recorded.standing.id == decision_id), None)
+    target = next((recorded for recorded in correctable if recorded.current_version.id == decision_id), None)
     if target is None:
         raise NotCorrectable(decision=decision_id)
     return target, [recorded for recorded in correctable if recorded is not target]
 
 
-def open_after(session: Session, decision: Decision) -> Sequence[Step]:
+def open_after(session: Session, decision: Decision) -> Sequence[PlanStep]:
     """Return the open steps of the plan or the cycle that follow from a decision."""
-    return session.scalars(steps_after(decision.task_id or "", [decision], StepState.OPEN).order_by(Step.id)).all()
+    return session.scalars(steps_after(decision.task_id or "", [decision], StepState.OPEN).order_by(PlanStep.id)).all()
 
 
-def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mapping[str, object], *, why: str) -> None:
+def add_version(
+    uow: UnitOfWork, task: Task, recorded: RecordedDecision, changes: Mapping[str, object], *, why: str
+) -> None:
     """Add a version of a decision with these changes, on the same edition and hash."""
-    old = recorded.standing
+    old = recorded.current_version
     fix_by = old.fix_by if changes.get("outcome", old.outcome) == old.outcome else None
     new = Decision(
-        **{name: getattr(old, name) for name in _SAME} | {"fix_by": fix_by} | dict(changes),
+        **{name: getattr(old, name) for name in _COPIED_COLUMNS} | {"fix_by": fix_by} | dict(changes),
         corrects=old.id,
         correction=why.strip(),
         actor=uow.actor.id,
@@ -137,25 +143,25 @@ def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mappin
         number = new.edition_number
         edition = find_edition(uow.session, recorded.document, number) if number is not None else None
         if edition is not None:
-            details = decided_on(uow.session, recorded.document, edition, new)
+            details = decision_evidence(uow.session, recorded.document, edition, new)
             uow.history.attest(task.instance_id, DECIDED, details, element_id=task.element_id)
-        _follow_remarks(uow, recorded, new, edition)
-        tell_decided(uow.session, recorded.document, new)
-        if new.outcome == Outcome.DEFER:
-            ask_anew(uow, recorded.document, old, new)
+        _sync_remarks(uow, recorded, new, edition)
+        notify_decision(uow.session, recorded.document, new)
+        if new.outcome == DecisionOutcome.DEFER:
+            resend_postponement(uow, recorded.document, old, new)
 
 
-def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:
-    return any(getattr(recorded.standing, name) != value for name, value in changes.items() if name != "word")
+def _differs(recorded: RecordedDecision, changes: Mapping[str, object]) -> bool:
+    return any(getattr(recorded.current_version, name) != value for name, value in changes.items() if name != "word")
 
 
-def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition: Edition | None) -> None:
+def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, edition: Edition | None) -> None:
     """Update the stored remarks to match the new version, keeping any answered or carried-over ones."""
     session = uow.session
     document = recorded.document
     assert document is not None
     remarks_to_add = points_of(new.remarks)
-    conditions = (Observation.document_id == document.id, Observation.decision_id == recorded.standing.id)
+    conditions = (Observation.document_id == document.id, Observation.decision_id == recorded.current_version.id)
     carried = set(session.scalars(select(Carrying.observation_id).join(Observation).where(*conditions)))
     for observation in session.scalars(select(Observation).where(*conditions).with_for_update()).all():
         if observation.text in remarks_to_add:
@@ -163,13 +169,13 @@ def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition:
             observation.decision_id = new.id
         elif observation.state == ObservationState.OPEN and observation.id not in carried:
             session.delete(observation)
-    about = About(
+    about = DecisionTarget(
         cycle=session.get_one(Cycle, new.cycle_id),
-        body=Body(new.body),
-        subject=Subject(new.subject),
+        body=DecisionBody(new.body),
+        subject=DecisionSubject(new.subject),
         document=document,
         edition=edition,
     )
     for remark in remarks_to_add:
-        observe(session, about, remark, decision=new, now=uow.now)
+        add_observation(session, about, remark, decision=new, now=uow.now)
     session.flush()

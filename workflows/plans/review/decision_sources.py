@@ -13,27 +13,29 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, DecidedByOthers, HandlerContext
 from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.access.visibility import NATION
 from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.task_edition import sent_until
-from workflows.plans.models import Cycle, CycleUnit, Decision, Document, LeftOutStep, Step
-from workflows.plans.review.decisions import About
+from workflows.plans.editions.task_edition import last_submitted_edition_at
+from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PlanStep, SkippedPlanStep
+from workflows.plans.review.decisions import DecisionTarget
 from workflows.plans.signing.decision_authority import has_authority, position_of
-from workflows.plans.states import FORWARD, StepState, Subject
-from workflows.processes.decision_tasks import SAYS, tasks_deciding
+from workflows.plans.states import FORWARD, DecisionSubject, StepState
+from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
 
-_MOST_STEPS: Final = 1_000  # per kind of step in a cycle
+_MAX_STEPS: Final = 1_000  # per kind of step in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation
 # decision variables for letters, where a refusal means "not signed"
 _LETTERS: Final = frozenset({"signature", "invitation"})
-_REFUSALS: Final = frozenset({Outcome.RETURN, Outcome.REJECT, Outcome.DEFER, Outcome.DISAGREE})
+_REFUSALS: Final = frozenset(
+    {DecisionOutcome.RETURN, DecisionOutcome.REJECT, DecisionOutcome.DEFER, DecisionOutcome.DISAGREE}
+)
 
-IsKept = Callable[[Step], bool]
+IsRecorded = Callable[[PlanStep], bool]
 """A function that returns whether a task's decision has already been carried out."""
 
 
-def ensure_decided(context: HandlerContext, about: About, is_recorded: IsKept | None = None) -> Actor:
+def ensure_decided(context: HandlerContext, about: DecisionTarget, is_recorded: IsRecorded | None = None) -> Actor:
     """Return who made the decision that a service task is about to record, including on a retry.
 
     Callers pass `is_recorded` for a decision that creates no `Decision` row.
@@ -44,46 +46,48 @@ def ensure_decided(context: HandlerContext, about: About, is_recorded: IsKept | 
     process = context.process
     session = context.session
     work = process.elements[context.element_id].work if process is not None else None
-    if process is None or work is None or (variable := SAYS.get(work.type.text)) is None:
-        raise _undecided(context, about)
+    if process is None or work is None or (variable := DECISION_INPUTS.get(work.type.text)) is None:
+        raise _no_decision_error(context, about)
     deciding_elements = tasks_deciding(process, context.element_id)
     position = None if variable == "announcement" else position_of(session, about.body, about.document)
     outcome = text(mapping(context.variables.get(variable)), "outcome")
     document_id = about.document.id if about.document is not None else None
-    query = select(Step).where(Step.cycle_id == about.cycle.id, Step.process_id == context.process_id)
-    query = query.where(Step.element_id.in_(deciding_elements)).order_by(Step.id.desc())
-    query = query.where(Step.document_id.is_(None) | (Step.document_id == document_id))
-    if context.after is not None and (step := session.scalar(query.where(Step.task_id == context.after.id))):
+    query = select(PlanStep).where(PlanStep.cycle_id == about.cycle.id, PlanStep.process_id == context.process_id)
+    query = query.where(PlanStep.element_id.in_(deciding_elements)).order_by(PlanStep.id.desc())
+    query = query.where(PlanStep.document_id.is_(None) | (PlanStep.document_id == document_id))
+    if context.after is not None and (step := session.scalar(query.where(PlanStep.task_id == context.after.id))):
         chosen = context.after.outcome
         is_reversed = chosen in _REFUSALS and (variable in _LETTERS or (outcome != chosen and outcome in FORWARD))
         if not is_reversed and has_authority(session, step, position, context.actor, context.now):
             return context.actor
     # National review has many plans.
     elif about.document is not None and about.document.plan_key != context.business_key:
-        steps = session.scalars(query.limit(_MOST_STEPS)).all()
+        steps = session.scalars(query.limit(_MAX_STEPS)).all()
         if unrecorded := [
             candidate
             for candidate in steps
-            if _is_unkept(session, candidate, about) and _counts(context, candidate, position)
+            if _is_unrecorded(session, candidate, about) and _was_authorised(context, candidate, position)
         ]:
-            return _who_of(context, unrecorded, about.document)
-    elif step := session.scalar(query.where(Step.document_id == document_id).limit(1)):
+            return _identify_decider(context, unrecorded, about.document)
+    elif step := session.scalar(query.where(PlanStep.document_id == document_id).limit(1)):
         is_void = (variable in _LETTERS and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
-        is_source = not is_void and _has_said(session, step, about, outcome) and _is_unkept(session, step, about)
-        if is_source and _counts(context, step, position):
+        is_source = (
+            not is_void and _ended_with_outcome(session, step, about, outcome) and _is_unrecorded(session, step, about)
+        )
+        if is_source and _was_authorised(context, step, position):
             return Actor(step.actor, step.capacity or "") if step.actor else context.actor
-    raise _undecided(context, about)
+    raise _no_decision_error(context, about)
 
 
-def _counts(context: HandlerContext, step: Step, position: str | None) -> bool:
+def _was_authorised(context: HandlerContext, step: PlanStep, position: str | None) -> bool:
     """Return whether an earlier task was completed with authority. A lawfully skipped task needs none."""
     if step.state != StepState.DONE or step.actor is None:
-        return step.outcome == Outcome.SKIPPED
+        return step.outcome == DecisionOutcome.SKIPPED
     actor = Actor(step.actor, step.capacity or "")
     return has_authority(context.session, step, position, actor, step.done_at or context.now)
 
 
-def _undecided(context: HandlerContext, about: About) -> DecidedByOthers:
+def _no_decision_error(context: HandlerContext, about: DecisionTarget) -> DecidedByOthers:
     return DecidedByOthers(
         f"Expected a decision of {about.body} that is not on record yet, but there is none; let it decide again. "
         "If the diagram gives its task to another role, first restore the role and migrate the instance.",
@@ -91,31 +95,31 @@ def _undecided(context: HandlerContext, about: About) -> DecidedByOthers:
     )
 
 
-def ensure_said_by(context: HandlerContext, body: Body, document: Document) -> Actor:
+def ensure_decided_by(context: HandlerContext, body: DecisionBody, document: Document) -> Actor:
     """Return who made a body's decision on a plan, for service tasks that name no edition.
 
     Raises:
         DecidedByOthers: No task made this decision, or it is already recorded.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
-    return ensure_decided(context, About(cycle=cycle, body=body, document=document))
+    return ensure_decided(context, DecisionTarget(cycle=cycle, body=body, document=document))
 
 
-def ensure_once(context: HandlerContext, document: Document, is_recorded: IsKept) -> None:
+def ensure_once(context: HandlerContext, document: Document, is_recorded: IsRecorded) -> None:
     """Check that a task authorised a unit's letter or announcement, and that it is not repeated.
 
     Raises:
         DecidedByOthers: No task authorised it, or it has already been carried out.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
-    about = About(cycle=cycle, body=signer_of(document), subject=Subject.REVIEW, document=document)
+    about = DecisionTarget(cycle=cycle, body=signer_of(document), subject=DecisionSubject.REVIEW, document=document)
     ensure_decided(context, about, is_recorded)
 
 
-def has_invited(session: Session, signed: Step) -> bool:
+def has_invited(session: Session, signed: PlanStep) -> bool:
     """Return whether a signed invitation was sent, which a later meeting task proves."""
-    later = select(Step.id).where(Step.document_id == signed.document_id, Step.id > signed.id)
-    return session.scalar(later.where(Step.element_id == _MEETING).limit(1)) is not None
+    later = select(PlanStep.id).where(PlanStep.document_id == signed.document_id, PlanStep.id > signed.id)
+    return session.scalar(later.where(PlanStep.element_id == _MEETING).limit(1)) is not None
 
 
 def as_decided(context: HandlerContext) -> Mapping[str, object]:
@@ -125,7 +129,7 @@ def as_decided(context: HandlerContext) -> Mapping[str, object]:
     return {**mapping(context.variables.get("decision")), **source}
 
 
-def _who_of(context: HandlerContext, unrecorded: Sequence[Step], document: Document) -> Actor:
+def _identify_decider(context: HandlerContext, unrecorded: Sequence[PlanStep], document: Document) -> Actor:
     """Return who completed the national task that concerned this plan.
 
     If the steps do not identify exactly one person, return the context's actor instead of guessing.
@@ -148,30 +152,36 @@ def _who_of(context: HandlerContext, unrecorded: Sequence[Step], document: Docum
     return people.pop() if len(people) == 1 else context.actor
 
 
-def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
+def _ended_with_outcome(session: Session, step: PlanStep, about: DecisionTarget, outcome: str) -> bool:
     """Return whether a task ended with this outcome, on this edition."""
     # A letter's step also reports SIGN when it is skipped.
-    is_only_letter = about.edition is None and outcome == Outcome.SIGN
-    if step.outcome and outcome and step.outcome not in (outcome, Outcome.SKIPPED if is_only_letter else outcome):
+    is_only_letter = about.edition is None and outcome == DecisionOutcome.SIGN
+    if (
+        step.outcome
+        and outcome
+        and step.outcome not in (outcome, DecisionOutcome.SKIPPED if is_only_letter else outcome)
+    ):
         return False
     if about.document is None or about.edition is None or step.done_at is None:
         return True
-    return sent_until(session, about.document, step.done_at) in (None, about.edition.number)
+    return last_submitted_edition_at(session, about.document, step.done_at) in (None, about.edition.number)
 
 
-def _has_a_basis(session: Session, step: Step, about: About) -> bool:
+def _has_legal_basis(session: Session, step: PlanStep, about: DecisionTarget) -> bool:
     """Return whether a task was skipped on a legal basis, as opposed to bypassed by a move."""
     keys = [about.cycle.code, *([about.document.plan_key] if about.document is not None else [])]
-    lawful = select(LeftOutStep.task_id).where(LeftOutStep.business_key.in_(keys), LeftOutStep.legal_basis != "")
-    return any(step.task_id in tasks.split() for tasks in session.scalars(lawful.limit(_MOST_STEPS)))
+    lawful = select(SkippedPlanStep.task_id).where(
+        SkippedPlanStep.business_key.in_(keys), SkippedPlanStep.legal_basis != ""
+    )
+    return any(step.task_id in tasks.split() for tasks in session.scalars(lawful.limit(_MAX_STEPS)))
 
 
-def _is_unkept(session: Session, step: Step, about: About) -> bool:
+def _is_unrecorded(session: Session, step: PlanStep, about: DecisionTarget) -> bool:
     """Return whether a task was completed or skipped, and its decision is not recorded yet.
 
     Decisions that do not name their task are matched by plan, body, subject and time.
     """
-    is_skipped = step.outcome == Outcome.SKIPPED and _has_a_basis(session, step, about)
+    is_skipped = step.outcome == DecisionOutcome.SKIPPED and _has_legal_basis(session, step, about)
     if step.state == StepState.OPEN:
         return is_skipped  # The task is being skipped right now.
     if step.state != StepState.DONE and not is_skipped:

@@ -10,40 +10,40 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, attest
-from workflows.core.form_values import as_one_text, code, day, lines, mapping, text
-from workflows.organization.bodies import SIGNERS, Body, Outcome
-from workflows.plans.editions.lifecycle import drafters_of, files_of, hash_of, hold, seal
+from workflows.core.form_values import code, day, join_points, lines, mapping, text
+from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from workflows.plans.editions.lifecycle import drafters_of, files_of, hash_of, lock_edition, seal
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
 from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
-from workflows.plans.review.pinned_remarks import as_remark, pending
+from workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
 from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.rules.paper_source import paper_of_latest
-from workflows.plans.signing.document_evidence import DECIDED, decided_on
+from workflows.plans.rules.paper_source import paper_record_of_latest_step
+from workflows.plans.signing.document_evidence import DECIDED, decision_evidence
 from workflows.plans.states import (
     ENDING,
     FORWARD,
     NATIONAL,
     NEEDS_REASON,
+    DecisionSubject,
     DocumentState,
     EditionState,
     ObservationState,
-    Subject,
 )
-from workflows.plans.tracking.carried_remarks import due_year, open_again
-from workflows.plans.tracking.decision_notifications import tell_decided
+from workflows.plans.tracking.carried_remarks import due_year, reopen_answered_remarks
+from workflows.plans.tracking.decision_notifications import notify_decision
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class About:
+class DecisionTarget:
     """The subject of a decision, which is an edition of a plan or, without a document, the cycle's criteria."""
 
     cycle: Cycle
-    body: Body
-    subject: Subject = Subject.PLAN
+    body: DecisionBody
+    subject: DecisionSubject = DecisionSubject.PLAN
     document: Document | None = None
     edition: Edition | None = None
-    paper: PaperRecord | None = None  # the letter that reports the decision of an external body
+    paper_record: PaperRecord | None = None  # the letter that reports the decision of an external body
 
 
 def ensure_complete(outcome: str, answers: Mapping[str, object]) -> None:
@@ -57,7 +57,9 @@ def ensure_complete(outcome: str, answers: Mapping[str, object]) -> None:
     """
     if outcome in NEEDS_REASON and not text(answers, "comment"):
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
-    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not lines(answers.get("observations", answers.get("comment"))):
+    if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not lines(
+        answers.get("observations", answers.get("comment"))
+    ):
         raise ObservationRequired
 
 
@@ -75,11 +77,17 @@ def ensure_may_end(cycle: Cycle, body: str) -> None:
 
 
 def record(
-    session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime, of_agenda: bool = False
+    session: Session,
+    about: DecisionTarget,
+    decision: object,
+    *,
+    actor: Actor,
+    now: dt.datetime,
+    of_agenda: bool = False,
 ) -> Decision:
     """Record a decision, mark its edition as decided, and open its remarks.
 
-    With `of_agenda`, the plan's cluster or member provinces are not notified here. `tell_meeting` notifies them once
+    With `of_agenda`, the plan's cluster or member provinces are not notified here. `notify_meeting_results` notifies them once
     for the whole meeting.
 
     Raises:
@@ -88,21 +96,21 @@ def record(
         ValueRefused: The outcome is unknown.
     """
     values = mapping(decision)
-    outcome = code(Outcome, values.get("outcome"))
+    outcome = code(DecisionOutcome, values.get("outcome"))
     if about.document is not None and outcome in ENDING:
         ensure_may_end(about.cycle, about.body)
     comment = text(values, "comment")
     if outcome in NEEDS_REASON and not comment:
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
     remarks = lines(values.get("observations"))
-    pins = _pins(session, about) if outcome not in {Outcome.SKIPPED, Outcome.RECALLED} else ()
+    pins = _pending_pins(session, about) if outcome not in {DecisionOutcome.SKIPPED, DecisionOutcome.RECALLED} else ()
     uid_by_remark = {as_remark(pin): pin.uid for pin in pins}
     remarks += uid_by_remark
-    if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
+    if outcome is DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
         remarks = [comment]
     edition = about.edition
     if edition is not None:
-        hold(session, edition)
+        lock_edition(session, edition)
     recorded = Decision(
         cycle_id=about.cycle.id,
         document_id=about.document.id if about.document is not None else None,
@@ -118,10 +126,10 @@ def record(
         capacity=actor.capacity,
         at=now,
         word=text(mapping(values.get("words")), outcome),
-        remarks=as_one_text(remarks),
+        remarks=join_points(remarks),
         task_id=text(values, "task_id") or None,
-        fix_by=day(values, "fix_by") if outcome in {Outcome.RETURN, Outcome.DEFER} else None,
-        paper_id=paper.id if (paper := _paper(session, about)) else None,
+        fix_by=day(values, "fix_by") if outcome in {DecisionOutcome.RETURN, DecisionOutcome.DEFER} else None,
+        paper_id=paper.id if (paper := _source_paper(session, about)) else None,
     )
     session.add(recorded)
     if edition is not None:
@@ -129,36 +137,40 @@ def record(
     session.flush()
     if about.document is not None:
         if edition is not None:
-            attest(session, DECIDED, decided_on(session, about.document, edition, recorded), by=actor)
-        open_again(session, recorded)
+            attest(session, DECIDED, decision_evidence(session, about.document, edition, recorded), by=actor)
+        reopen_answered_remarks(session, recorded)
         for remark in remarks:
-            observe(session, about, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
+            add_observation(session, about, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
         for pin in pins:
             pin.decision_id = recorded.id
-        tell_decided(session, about.document, recorded, beside=not of_agenda, letter=text(values, "document_number"))
+        notify_decision(
+            session, about.document, recorded, notify_related=not of_agenda, letter=text(values, "document_number")
+        )
     return recorded
 
 
-def _paper(session: Session, about: About) -> PaperRecord | None:
+def _source_paper(session: Session, about: DecisionTarget) -> PaperRecord | None:
     """Return the paper record from which a decision is being entered, if any."""
     if about.body in NATIONAL or about.document is None:
-        return about.paper
-    if about.subject is Subject.REVIEW:
+        return about.paper_record
+    if about.subject is DecisionSubject.REVIEW:
         step = "decide_review"
     elif about.body in SIGNERS:
         step = SIGNING
     else:
         step = COMMITTEE
-    return paper_of_latest(session, about.document, [step])
+    return paper_record_of_latest_step(session, about.document, [step])
 
 
-def _pins(session: Session, about: About) -> Sequence[Pin]:
+def _pending_pins(session: Session, about: DecisionTarget) -> Sequence[Pin]:
     if about.body not in NATIONAL or about.document is None or about.edition is None:
         return ()
-    return pending(session, about.document, about.edition.number, about.body)
+    return find_pending_pins(session, about.document, about.edition.number, about.body)
 
 
-def observe(session: Session, about: About, remark: str, *, decision: Decision | None, now: dt.datetime) -> Observation:
+def add_observation(
+    session: Session, about: DecisionTarget, remark: str, *, decision: Decision | None, now: dt.datetime
+) -> Observation:
     """Open a remark for the unit's drafters, due in the year that `due_year` calculates."""
     document = about.document
     assert document is not None
@@ -216,11 +228,11 @@ def open_observations(session: Session, unit: str) -> Sequence[Observation]:
     ).all()
 
 
-def latest(session: Session, document: Document, body: Body) -> Decision | None:
+def latest(session: Session, document: Document, body: DecisionBody) -> Decision | None:
     """Return a body's last decision on a plan, or None if it has not decided."""
     return session.scalar(
         select(Decision)
-        .where(Decision.document_id == document.id, Decision.body == body, Decision.subject == Subject.PLAN)
+        .where(Decision.document_id == document.id, Decision.body == body, Decision.subject == DecisionSubject.PLAN)
         .order_by(Decision.id.desc())
         .limit(1)
     )
@@ -232,10 +244,10 @@ def note_outcome(session: Session, document: Document, review: object, *, answer
     With `answered`, a rejection only returns the plan, because the unit may still respond to it.
     """
     values = mapping(review)
-    outcome = code(Outcome, values.get("outcome"))
-    if outcome is Outcome.RETURN:
+    outcome = code(DecisionOutcome, values.get("outcome"))
+    if outcome is DecisionOutcome.RETURN:
         document.state = DocumentState.RETURNED
-    elif outcome is Outcome.REJECT:
+    elif outcome is DecisionOutcome.REJECT:
         document.state = DocumentState.RETURNED if answered else DocumentState.REJECTED
     elif values.get("final") is True and outcome in FORWARD:
         document.state = DocumentState.APPROVED

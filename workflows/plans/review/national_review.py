@@ -13,22 +13,22 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.core.form_values import code, mapping, number, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.editions.integrity import ensure_intact
 from workflows.plans.editions.lifecycle import drafters_of, get_edition
 from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.review.decisions import About, record
+from workflows.plans.review.decisions import DecisionTarget, record
 from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, DocumentState, ReviewStage, Subject
-from workflows.plans.tracking.decision_notifications import tell_meeting, tell_objected
-from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, standings_of
+from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, DecisionSubject, DocumentState, ReviewStage
+from workflows.plans.tracking.decision_notifications import notify_meeting_results, notify_objection
+from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, plan_statuses
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
-Answers = Callable[[Document], bool]
+CanAnswerRejection = Callable[[Document], bool]
 """A function that returns whether a plan's diagram lets its unit answer a rejection.
 
 In earlier process versions, a rejection ends the plan.
@@ -42,30 +42,30 @@ _STATUS_NAMES = {
     ReviewStage.POLICY: "ผ่าน ก.น.บ.",
     ReviewStage.FINAL: "พิจารณาเสร็จสิ้นแล้ว",
 }
-_STANDING_NAMES: Mapping[str, str] = {
+_STATUS_LABELS: Mapping[str, str] = {
     DocumentState.RETURNED: "ส่งแล้ว ถูกส่งกลับแก้ไข",
     REFUSED: "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่",
     DEFERRED: "เลื่อนการพิจารณา",
-    **dict.fromkeys((Outcome.SKIPPED, *WITH_SKIPS.values()), "ข้ามขั้นตอนการพิจารณา"),
+    **dict.fromkeys((DecisionOutcome.SKIPPED, *WITH_SKIPS.values()), "ข้ามขั้นตอนการพิจารณา"),
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
-_AFTER = {
-    Body.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
-    Body.POLICY_COMMITTEE: ReviewStage.POLICY,
-    Body.CABINET: ReviewStage.FINAL,
+_STAGE_AFTER_APPROVAL = {
+    DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
+    DecisionBody.POLICY_COMMITTEE: ReviewStage.POLICY,
+    DecisionBody.CABINET: ReviewStage.FINAL,
 }
-_WAITS_AT = {
-    Body.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
-    Body.POLICY_COMMITTEE: ReviewStage.REGIONAL,
-    Body.CABINET: ReviewStage.REGIONAL,  # the policy committee presents a postponed plan again
+_STAGE_AFTER_POSTPONEMENT = {
+    DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
+    DecisionBody.POLICY_COMMITTEE: ReviewStage.REGIONAL,
+    DecisionBody.CABINET: ReviewStage.REGIONAL,  # the policy committee presents a postponed plan again
 }
 
 
 def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     """Open the next batch, and list the unfinished plans with whether each has been screened."""
     cycle.bundle += 1
-    by_letter = served(session) != NATION
+    by_letter = served_unit_code(session) != NATION
     cycle.gathering = 0 if by_letter else cycle.bundle
     awaited = [awaited_plan(plan) for plan in documents_of(session, cycle) if plan.review_stage != ReviewStage.FINAL]
     session.flush()
@@ -79,7 +79,7 @@ def awaited_plan(document: Document) -> dict[str, object]:
         "unit": document.unit,
         "name": document.title,
         "screened": document.review_stage not in (ReviewStage.AWAITED, ReviewStage.ARRIVED),
-        "status": _status(document, document.state),
+        "status": _status_label(document, document.state),
     }
 
 
@@ -92,17 +92,17 @@ def drop_bundle(session: Session, cycle: Cycle) -> None:
 def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return every plan of a cycle with its current status, for the person who closes the intake."""
     documents = documents_of(session, cycle)
-    statuses = standings_of(session, documents)
+    statuses = plan_statuses(session, documents)
     submitted = {plan.id: plan.submitted_at for plan in documents if statuses[plan.id] == DocumentState.SUBMITTED}
     for skip in skipped_decisions(session, list(submitted)):
         if skip.document_id and skip.body in NATIONAL and skip.at >= (submitted[skip.document_id] or skip.at):
-            statuses[skip.document_id] = Outcome.SKIPPED
-    return [{**awaited_plan(plan), "status": _status(plan, statuses[plan.id])} for plan in documents]
+            statuses[skip.document_id] = DecisionOutcome.SKIPPED
+    return [{**awaited_plan(plan), "status": _status_label(plan, statuses[plan.id])} for plan in documents]
 
 
-def _came_unsigned(session: Session, document: Document, edition: int | None) -> bool:
+def _arrived_unsigned(session: Session, document: Document, edition: int | None) -> bool:
     signature = signature_on(session, document, edition)
-    return signature is not None and signature.outcome == Outcome.SKIPPED
+    return signature is not None and signature.outcome == DecisionOutcome.SKIPPED
 
 
 def log_arrival(
@@ -118,11 +118,13 @@ def log_arrival(
     document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
-        tell_objected(session, document, text(values, "reason"), now=now)
-    is_external = served(session) != NATION
+        notify_objection(session, document, text(values, "reason"), now=now)
+    is_external = served_unit_code(session) != NATION
     if unchanged and not is_external:
-        about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
-        record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
+        about = DecisionTarget(
+            cycle=cycle, body=DecisionBody.CENTRAL_TEAM, subject=DecisionSubject.REVIEW, document=document
+        )
+        record(session, about, {"outcome": DecisionOutcome.NOTE}, actor=actor, now=now)
     session.flush()
     reported_missing = values.get("missing")
     edition = number(values, "edition")
@@ -131,7 +133,7 @@ def log_arrival(
         if isinstance(reported_missing, Sequence) and not isinstance(reported_missing, str)
         else []
     )
-    if SIGNED_LETTER not in missing and _came_unsigned(session, document, edition):
+    if SIGNED_LETTER not in missing and _arrived_unsigned(session, document, edition):
         missing.insert(0, SIGNED_LETTER)
     return {
         "edition": edition,
@@ -157,14 +159,14 @@ def record_screening(
     """Record the central team's result on one plan, and return the message for the plan's process."""
     if text(mapping(decision), "outcome") in CONSENTING:
         ensure_intact(session, document, number(mapping(arrival), "edition"))
-    about = About(
+    about = DecisionTarget(
         cycle=cycle,
-        body=Body.CENTRAL_TEAM,
+        body=DecisionBody.CENTRAL_TEAM,
         document=document,
-        edition=_edition(session, document, number(mapping(arrival), "edition")),
+        edition=_optional_edition(session, document, number(mapping(arrival), "edition")),
     )
     recorded = record(session, about, decision, actor=actor, now=now)
-    document.review_stage = ReviewStage.AWAITED if recorded.outcome == Outcome.RETURN else ReviewStage.SCREENED
+    document.review_stage = ReviewStage.AWAITED if recorded.outcome == DecisionOutcome.RETURN else ReviewStage.SCREENED
     session.flush()
     return message_of(recorded, final=False)
 
@@ -176,7 +178,7 @@ def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     for document in documents_of(session, cycle):
         region = regions.setdefault(region_by_unit[document.unit], {"plans": [], "missing": []})
         if document.review_stage == ReviewStage.SCREENED:
-            region["plans"].append(_item(session, document, Outcome.APPROVE_WITH_OBSERVATIONS))
+            region["plans"].append(_agenda_item(session, document, DecisionOutcome.APPROVE_WITH_OBSERVATIONS))
         elif document.review_stage in (ReviewStage.AWAITED, ReviewStage.ARRIVED):
             region["missing"].append(document.title)
     agendas = [{"unit": region, **agenda} for region, agenda in sorted(regions.items()) if agenda["plans"]]
@@ -185,11 +187,20 @@ def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
 
 def national_item(session: Session, cycle: Cycle) -> dict[str, object]:
     """Return all plans that passed their region, as the policy committee's single agenda item."""
-    return {"plans": _items(session, cycle, ReviewStage.REGIONAL, Outcome.APPROVE_WITH_OBSERVATIONS)}
+    return {
+        "plans": _agenda_items_at_stage(session, cycle, ReviewStage.REGIONAL, DecisionOutcome.APPROVE_WITH_OBSERVATIONS)
+    }
 
 
 def record_outcomes(
-    session: Session, cycle: Cycle, body: Body, decision: object, *, answers: Answers, actor: Actor, now: dt.datetime
+    session: Session,
+    cycle: Cycle,
+    body: DecisionBody,
+    decision: object,
+    *,
+    answers: CanAnswerRejection,
+    actor: Actor,
+    now: dt.datetime,
 ) -> dict[str, object]:
     """Record an outcome for each plan.
 
@@ -202,19 +213,21 @@ def record_outcomes(
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
     for row in rows(values.get("plans")):
         document = documents[text(row, "plan_key")]
-        about = About(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
-        if row.get("decision") == Outcome.REJECT and not answers(document):
+        about = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
+        if row.get("decision") == DecisionOutcome.REJECT and not answers(document):
             document.state = DocumentState.REJECTED
-        recorded = _record_one(session, about, row, values, actor=actor, now=now)
+        recorded = _record_agenda_item(session, about, row, values, actor=actor, now=now)
         decided.append((document, recorded))
-        final = body is Body.CABINET and recorded.outcome in FORWARD
+        final = body is DecisionBody.CABINET and recorded.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
         messages.append({**plan, "review": message_of(recorded, final=final)})
     session.flush()
-    tell_meeting(session, cycle, decided)
+    notify_meeting_results(session, cycle, decided)
     result: dict[str, object] = {"told": messages}
-    if body is Body.POLICY_COMMITTEE:
-        result["forwarded"] = _items(session, cycle, ReviewStage.POLICY, code(Outcome, cycle.cabinet_verb))
+    if body is DecisionBody.POLICY_COMMITTEE:
+        result["forwarded"] = _agenda_items_at_stage(
+            session, cycle, ReviewStage.POLICY, code(DecisionOutcome, cycle.cabinet_verb)
+        )
     return result
 
 
@@ -228,9 +241,9 @@ def documents_of(session: Session, cycle: Cycle) -> Sequence[Document]:
     return session.scalars(select(Document).where(Document.cycle_id == cycle.id).order_by(Document.unit)).all()
 
 
-def _record_one(
+def _record_agenda_item(
     session: Session,
-    about: About,
+    about: DecisionTarget,
     row: Mapping[str, object],
     meeting: Mapping[str, object],
     *,
@@ -248,21 +261,24 @@ def _record_one(
     document = about.document
     assert document is not None
     if recorded.outcome in FORWARD:
-        document.review_stage = _AFTER[about.body]
+        document.review_stage = _STAGE_AFTER_APPROVAL[about.body]
     elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
-    elif recorded.outcome in {Outcome.RETURN, Outcome.REJECT}:  # the unit corrects it, objects, or lets it end
+    elif recorded.outcome in {
+        DecisionOutcome.RETURN,
+        DecisionOutcome.REJECT,
+    }:  # the unit corrects it, objects, or lets it end
         document.review_stage = ReviewStage.AWAITED
     else:
-        document.review_stage = _WAITS_AT[about.body]
+        document.review_stage = _STAGE_AFTER_POSTPONEMENT[about.body]
     return recorded
 
 
-def _status(document: Document, status: str) -> str:
+def _status_label(document: Document, status: str) -> str:
     """Return a plan's status label for the intake. Only a plan never submitted shows as "not sent"."""
     is_in_transit = status == DocumentState.SUBMITTED and document.review_stage == ReviewStage.AWAITED
     stage = ReviewStage.ARRIVED if is_in_transit else ReviewStage(document.review_stage)
-    return _STANDING_NAMES.get(status, _STATUS_NAMES[stage])
+    return _STATUS_LABELS.get(status, _STATUS_NAMES[stage])
 
 
 def message_of(decision: Decision, *, final: bool) -> dict[str, object]:
@@ -271,22 +287,26 @@ def message_of(decision: Decision, *, final: bool) -> dict[str, object]:
     `asks` is true for a postponement with remarks or a deadline, which the unit must answer.
     """
     message = {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None}
-    asks = decision.outcome == Outcome.DEFER and bool(decision.remarks or decision.fix_by)
+    asks = decision.outcome == DecisionOutcome.DEFER and bool(decision.remarks or decision.fix_by)
     return {**message, "final": final, "fix_by": decision.fix_by, "asks": asks}
 
 
-def agenda_items(session: Session, documents: Iterable[Document], default_outcome: Outcome) -> list[dict[str, object]]:
+def agenda_items(
+    session: Session, documents: Iterable[Document], default_outcome: DecisionOutcome
+) -> list[dict[str, object]]:
     """Return plans as the agenda of a body shows them."""
-    return [_item(session, document, default_outcome) for document in documents]
+    return [_agenda_item(session, document, default_outcome) for document in documents]
 
 
-def _items(session: Session, cycle: Cycle, stage: ReviewStage, default_outcome: Outcome) -> list[dict[str, object]]:
+def _agenda_items_at_stage(
+    session: Session, cycle: Cycle, stage: ReviewStage, default_outcome: DecisionOutcome
+) -> list[dict[str, object]]:
     return agenda_items(
         session, (plan for plan in documents_of(session, cycle) if plan.review_stage == stage), default_outcome
     )
 
 
-def _item(session: Session, document: Document, default_outcome: Outcome) -> dict[str, object]:
+def _agenda_item(session: Session, document: Document, default_outcome: DecisionOutcome) -> dict[str, object]:
     edition = screened_edition(session, document)
     return {
         "plan_key": document.plan_key,
@@ -297,7 +317,7 @@ def _item(session: Session, document: Document, default_outcome: Outcome) -> dic
     }
 
 
-def _edition(session: Session, document: Document, edition: int | None) -> Edition | None:
+def _optional_edition(session: Session, document: Document, edition: int | None) -> Edition | None:
     return get_edition(session, document, edition) if edition is not None else None
 
 
@@ -306,8 +326,10 @@ def screened_edition(session: Session, document: Document) -> Edition | None:
     screened = session.scalar(
         select(Decision.edition_number)
         .where(Decision.document_id == document.id, Decision.body.in_(NATIONAL))
-        .where((Decision.body == Body.CENTRAL_TEAM) | Decision.paper_id.is_not(None))  # a letter may omit the screening
+        .where(
+            (Decision.body == DecisionBody.CENTRAL_TEAM) | Decision.paper_id.is_not(None)
+        )  # a letter may omit the screening
         .order_by(Decision.id.desc())
         .limit(1)
     )
-    return _edition(session, document, screened)
+    return _optional_edition(session, document, screened)

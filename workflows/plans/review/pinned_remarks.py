@@ -12,9 +12,9 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
-from workflows.plans.models import STANDS, Decision, Document, Pin
+from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Pin
 
-MOST_PINS: Final = 300
+MAX_PINS: Final = 300
 
 
 class NothingToPin(DomainError):
@@ -29,14 +29,14 @@ class TooManyPins(DomainError):
     code = "too_many_pins"
 
 
-def pending(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:
+def find_pending_pins(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:
     """Return a body's pins on an edition that are not yet part of a current decision."""
-    return pending_in(session, {document.id: edition}, body)[document.id]
+    return pending_pins_by_plan(session, {document.id: edition}, body)[document.id]
 
 
-def pending_in(session: Session, editions: Mapping[int, int], body: str) -> dict[int, list[Pin]]:
-    """Return `pending` for one edition each of several plans, by the ID of the plan."""
-    in_current_decision = select(Decision.id).where(Decision.id == Pin.decision_id, STANDS).exists()
+def pending_pins_by_plan(session: Session, editions: Mapping[int, int], body: str) -> dict[int, list[Pin]]:
+    """Return `find_pending_pins` for one edition each of several plans, by the ID of the plan."""
+    in_current_decision = select(Decision.id).where(Decision.id == Pin.decision_id, IS_CURRENT_DECISION).exists()
     query = select(Pin).where(Pin.document_id.in_(editions), Pin.edition.in_(set(editions.values())), Pin.body == body)
     pins_by_plan: dict[int, list[Pin]] = {plan_id: [] for plan_id in editions}
     for pin in session.scalars(query.where(or_(Pin.decision_id.is_(None), ~in_current_decision)).order_by(Pin.id)):
@@ -51,10 +51,10 @@ def add_pin(session: Session, document: Document, pin: Pin) -> None:
     Raises:
         TooManyPins: The edition already has the maximum number of pins.
     """
-    others = pending(session, document, pin.edition, pin.body)
+    others = find_pending_pins(session, document, pin.edition, pin.body)
     if any((other.uid, other.text) == (pin.uid, pin.text) for other in others):
         return
-    if len(others) >= MOST_PINS:
+    if len(others) >= MAX_PINS:
         raise TooManyPins
     session.add(pin)
     session.flush()

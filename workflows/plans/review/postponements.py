@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 
 from engine import InstanceNotActive, TaskNotActive
-from workflows.plans.models import Decision, Document, Step
+from workflows.plans.models import Decision, Document, PlanStep
 from workflows.plans.review.national_review import message_of
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def ask_anew(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:
+def resend_postponement(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:
     """Resend a corrected postponement to the plan if it changes whether or by when the unit must answer."""
     before = message_of(old, final=False)
     after = message_of(new, final=False)
@@ -34,9 +34,13 @@ def ending_with_last_answer(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
 
     A task that a colleague has claimed stays open.
     """
-    query = select(Step.task_id).join(Document, Document.id == Step.document_id).where(Document.plan_key == plan_key)
-    query = query.where(Step.cycle_id == Document.cycle_id, Step.state == StepState.OPEN)
-    task_id = uow.session.scalar(query.where(Step.element_id == ANSWERS_POSTPONEMENT))
+    query = (
+        select(PlanStep.task_id)
+        .join(Document, Document.id == PlanStep.document_id)
+        .where(Document.plan_key == plan_key)
+    )
+    query = query.where(PlanStep.cycle_id == Document.cycle_id, PlanStep.state == StepState.OPEN)
+    task_id = uow.session.scalar(query.where(PlanStep.element_id == ANSWERS_POSTPONEMENT))
     task = None
     if task_id is not None and remarks_to_answer(uow.session, plan_key, before_meeting=True):
         with suppress(TaskNotActive, InstanceNotActive):

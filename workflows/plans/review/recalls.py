@@ -10,19 +10,19 @@ from typing import TYPE_CHECKING, Final
 
 from engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
 from workflows.core.form_values import mapping
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.errors import NotCorrectable
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.review import agendas, batches
-from workflows.plans.review.corrections import add_version, hold_open, open_after
+from workflows.plans.review.corrections import add_version, lock_correctable, open_after
 from workflows.plans.states import FORWARD, DocumentState, ReviewStage
-from workflows.plans.tracking.carried_remarks import close_again
+from workflows.plans.tracking.carried_remarks import restore_remark_answers
 from workflows.plans.tracking.waiting_for import REVIEW
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_AWAITS: Final = "await_outcome"  # where a plan's process waits during national review
+_AWAIT_OUTCOME_STEP: Final = "await_outcome"  # where a plan's process waits during national review
 
 
 def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
@@ -31,11 +31,11 @@ def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
     A postponed plan returns to the body anyway. Earlier versions of the review process cannot separate one plan from
     its batch.
     """
-    if decision.outcome == Outcome.DEFER:
+    if decision.outcome == DecisionOutcome.DEFER:
         return False
     if task.process_id != REVIEW:
         return bool(open_after(read.session, decision))
-    return agendas.go_their_own_way(read, task)
+    return agendas.supports_separate_batches(read, task)
 
 
 def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
@@ -47,43 +47,43 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
         ReasonRequired: `why` is blank.
         RepairRefused: The plan is paused, or its process cannot be moved back.
     """
-    recorded, _others = hold_open(uow, task, decision_id, why=why)
-    decision = recorded.standing
+    recorded, _others = lock_correctable(uow, task, decision_id, why=why)
+    decision = recorded.current_version
     if not can_recall(uow, task, decision):
         raise NotCorrectable(decision=decision_id)
-    recalled = {"outcome": Outcome.RECALLED, "word": "", "comment": "", "remarks": ""}
+    recalled = {"outcome": DecisionOutcome.RECALLED, "word": "", "comment": "", "remarks": ""}
     add_version(uow, task, recorded, recalled, why=why)
-    close_again(uow.session, decision)
+    restore_remark_answers(uow.session, decision)
     with uow.as_system():
         if task.process_id != REVIEW or recorded.document is None:
-            _go_back(uow, decision, task.instance_id, task.element_id, why)
+            _rewind_instance(uow, decision, task.instance_id, task.element_id, why)
             return
         document = recorded.document
-        _bring_again(uow, task, decision, document)
+        _resubmit_to_body(uow, task, decision, document)
         if decision.outcome in FORWARD:
-            agendas.take_off(uow, document, why)
+            agendas.remove_from_agenda(uow, document, why)
         else:
-            _go_back(uow, decision, str(document.process_instance_id), _AWAITS, why)
+            _rewind_instance(uow, decision, str(document.process_instance_id), _AWAIT_OUTCOME_STEP, why)
             document.state = DocumentState.SUBMITTED
 
 
-def _go_back(uow: UnitOfWork, decision: Decision, instance_id: str, target: str, reason: str) -> None:
+def _rewind_instance(uow: UnitOfWork, decision: Decision, instance_id: str, target: str, reason: str) -> None:
     """End the tasks that followed from a decision, and move their instance back to the step `target`."""
     task_ids = {step.task_id for step in open_after(uow.session, decision)}
     tokens = tuple(token.id for token in uow.instances.tokens(instance_id) if token.task in task_ids)
     if not tokens:  # The unit has not received the decision yet, and would receive it after the recall.
         raise NotCorrectable(decision=decision.id)
-    times = {target: TimeChoice.KEEP} if target != _AWAITS else {}  # A recall keeps the body's deadline.
+    times = {target: TimeChoice.KEEP} if target != _AWAIT_OUTCOME_STEP else {}  # A recall keeps the body's deadline.
     uow.repairs.carry_out(
         RepairPlan(instance_id, (RepairStep(RepairAct.REPEAT, tokens, target),), times), reason=reason
     )
 
 
-def _bring_again(uow: UnitOfWork, task: Task, decision: Decision, document: Document) -> None:
+def _resubmit_to_body(uow: UnitOfWork, task: Task, decision: Decision, document: Document) -> None:
     """Send a plan to the body that withdrew its decision, in a new batch or for a new screening."""
     cycle = uow.session.get_one(Cycle, document.cycle_id)
-    if decision.body != Body.CENTRAL_TEAM:
-        formed = batches.form(uow.session, cycle, [document], Body(decision.body))
+    if decision.body != DecisionBody.CENTRAL_TEAM:
+        formed = batches.create_batch(uow.session, cycle, [document], DecisionBody(decision.body))
         uow.messages.correlate("bundle-formed", cycle.code, {"formed": formed})
         return
     document.review_stage = ReviewStage.ARRIVED

@@ -10,14 +10,14 @@ import engine
 from workflows.core.form_values import number, rows, text
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import EditionCannotAnswer
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import RemarkStanding, remarks_in
-from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.queries.remarks import RemarkStatus, remarks_in
+from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.review.decisions import close_observation
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.states import ObservationState
-from workflows.plans.tracking.carried_remarks import carry_on
+from workflows.plans.tracking.carried_remarks import carry_remark_over
 
 
 def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:
@@ -28,7 +28,7 @@ def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool =
     return [
         {"id": remark.id, "row_place": remark.id, "text": remark.text}
         for plan in remarks_in(session, [plan_key])
-        for remark in plan.that_are(RemarkStanding.OPEN)
+        for remark in plan.that_are(RemarkStatus.OPEN)
         if remark.before_meeting or not before_meeting
     ]
 
@@ -48,19 +48,19 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
     if document is None:
         return
     keeps_edition = event.element_id == ANSWERS_POSTPONEMENT
-    edition = sent_last(session, document) if keeps_edition else number(event.variables, "edition")
+    edition = last_submitted_number(session, document) if keeps_edition else number(event.variables, "edition")
     if edition is None:
         return
     actor = engine.Actor(event.actor, event.capacity)
     due_remarks = remarks_to_answer(session, document.plan_key)
-    answering_editions = answerers_in(session, document)
+    answering_editions = find_answering_editions(session, document)
     for row in (row for row in answers if number(row, "id") in {due_remark["id"] for due_remark in due_remarks}):
         remark = session.get_one(Observation, number(row, "id"), with_for_update=True, populate_existing=True)
         if remark.state != ObservationState.OPEN:  # A colleague answered first, and that answer is kept.
             continue
         explanation = text(row, "proof")
-        if text(row, "how") == RemarkStanding.CARRIED:
-            carry_on(session, remark, document, reason=explanation, actor=actor, now=now)
+        if text(row, "how") == RemarkStatus.CARRIED:
+            carry_remark_over(session, remark, document, reason=explanation, actor=actor, now=now)
         elif edition not in answering_editions.of(remark):
             raise EditionCannotAnswer
         else:

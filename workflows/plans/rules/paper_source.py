@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 
 RECORDED_FROM_PAPER: Final = "recorded_from_paper"
 """The kind of the audit entry that precedes the completion of a task from paper."""
@@ -18,32 +18,32 @@ TO_CLUSTER: Final = ("provincial-plan", "record_cluster_letter")
 FROM_MEMBER: Final = ("cluster-plan", "record_member_input")
 
 
-def paper_of_task(session: Session, task_id: str) -> PaperRecord | None:
+def paper_record_of_task(session: Session, task_id: str) -> PaperRecord | None:
     """Return the record from which a task was completed, or is being completed in this transaction."""
     return session.scalar(
-        select(PaperRecord).join(Step, Step.paper_id == PaperRecord.id).where(Step.task_id == task_id)
+        select(PaperRecord).join(PlanStep, PlanStep.paper_id == PaperRecord.id).where(PlanStep.task_id == task_id)
     )
 
 
 def is_from_paper(session: Session, task_id: str) -> bool:
     """Return whether a task has a paper record."""
-    return paper_of_task(session, task_id) is not None
+    return paper_record_of_task(session, task_id) is not None
 
 
 def is_before_adoption(session: Session, task_id: str) -> bool:
     """Return whether a task is recorded as done before its unit adopted the installation."""
-    paper = paper_of_task(session, task_id)
-    return paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION
+    paper = paper_record_of_task(session, task_id)
+    return paper is not None and paper.kind == PaperRecordKind.BEFORE_ADOPTION
 
 
-def paper_of_latest(session: Session, document: Document, elements: Collection[str]) -> PaperRecord | None:
+def paper_record_of_latest_step(session: Session, document: Document, elements: Collection[str]) -> PaperRecord | None:
     """Return the record of the latest of some steps of a plan, or None if that step did not come from paper."""
-    steps = select(Step.paper_id).where(Step.document_id == document.id, Step.element_id.in_(elements))
-    latest = steps.order_by(Step.id.desc()).limit(1).scalar_subquery()
+    steps = select(PlanStep.paper_id).where(PlanStep.document_id == document.id, PlanStep.element_id.in_(elements))
+    latest = steps.order_by(PlanStep.id.desc()).limit(1).scalar_subquery()
     return session.scalar(select(PaperRecord).where(PaperRecord.id == latest))
 
 
-def audited(session: Session, paper: PaperRecord) -> dict[str, object]:
+def paper_audit_details(session: Session, paper: PaperRecord) -> dict[str, object]:
     """Return a record as audit entries contain it."""
     return {
         "kind": str(paper.kind),

@@ -74,7 +74,7 @@ _RECEIVES_ADDENDUM: Final = Reason(
     "This step receives a province's late input. Without it, the cluster is asked to decide on nothing.",
     "ขั้นตอนนี้รับข้อมูลเพิ่มเติมจากจังหวัด หากไม่มี กลุ่มจังหวัดจะได้รับงานพิจารณาโดยไม่มีข้อมูล",
 )
-_TELLS_REVIEW: Final = Reason(
+_NOTIFIES_REVIEW: Final = Reason(
     Ground.RECORD,
     "The national review waits for this message about the plan. Without it, the cycle never ends.",
     "การพิจารณาของส่วนกลางรอรับแจ้งเรื่องแผนจากขั้นตอนนี้ หากไม่มี รอบการจัดทำแผนจะไม่สิ้นสุด",
@@ -99,11 +99,11 @@ SUBMISSION_ACTIONS: Final = (
 SUBMISSION_REQUIREMENTS: Final = (
     follows(RECORD_RESOLUTION, RESOLVE, STORES_DECISION, SUBMIT),
     follows(SUBMIT, SIGN, _SETS_STATE, REPORT_SUBMISSION),
-    follows(REPORT_SUBMISSION, SUBMIT, _TELLS_REVIEW, AWAIT_OUTCOME),
+    follows(REPORT_SUBMISSION, SUBMIT, _NOTIFIES_REVIEW, AWAIT_OUTCOME),
     follows(NOTE_OUTCOME, AWAIT_OUTCOME, _SETS_STATE, ANNOUNCE),
-    follows(REPORT_OBJECTION, ANSWER_REJECTION, _TELLS_REVIEW, AWAIT_OUTCOME, when={"answer.outcome": "object"}),
+    follows(REPORT_OBJECTION, ANSWER_REJECTION, _NOTIFIES_REVIEW, AWAIT_OUTCOME, when={"answer.outcome": "object"}),
     follows(END, ANSWER_REJECTION, _SETS_STATE, when={"answer.outcome": "end"}),
-    follows(REPORT_END, ANSWER_REJECTION, _TELLS_REVIEW, when={"answer.outcome": "end"}),
+    follows(REPORT_END, ANSWER_REJECTION, _NOTIFIES_REVIEW, when={"answer.outcome": "end"}),
     Required(ENTER_ANNOUNCEMENT, GIVES_ANSWERS, before=(ANNOUNCE,)),
     follows(ANNOUNCE, ENTER_ANNOUNCEMENT, _SETS_STATE),
 )
@@ -121,7 +121,7 @@ _REQUIREMENTS: Final = (
     Required(OPEN, OPENS_FILE, before=(RECORD_REVIEW, RECORD_RESOLUTION, SUBMIT)),
     follows(RECORD_REVIEW, DECIDE_REVIEW, STORES_DECISION),
     follows(KEEP_UNCHANGED, SIGN_UNCHANGED, _SETS_STATE, REPORT_UNCHANGED),
-    follows(REPORT_UNCHANGED, KEEP_UNCHANGED, _TELLS_REVIEW),
+    follows(REPORT_UNCHANGED, KEEP_UNCHANGED, _NOTIFIES_REVIEW),
     Required(DRAFT, _NAMES_EDITION, before=(RECORD_RESOLUTION, SUBMIT)),
     *SUBMISSION_REQUIREMENTS,
 )

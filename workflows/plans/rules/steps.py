@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.calendar import DaysOff
-from workflows.plans.states import CycleKind, Level
+from workflows.plans.states import CycleKind, PlanLevel
 from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CALENDAR_NAMES, CalendarStep
 
 _WEEKENDS: Final = DaysOff()
 
 
 @dataclass(frozen=True, slots=True)
-class Stage:
+class PlanStage:
     """A stage of a plan's path, as its page and the board show it."""
 
     code: str
@@ -24,32 +24,35 @@ class Stage:
 
 
 _PROVINCE: Final = (
-    Stage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
-    Stage("work_plan", "วางแผนงาน", "work_plan"),
-    Stage("data_returns", "รวบรวมข้อมูล", "data_returns"),
-    Stage("analysis", "วิเคราะห์", "analysis"),
-    Stage("survey", "สำรวจ", "survey"),
-    Stage("cluster_inputs", "ส่งข้อมูลกลุ่มจังหวัด", "cluster_inputs"),
-    Stage("draft", "ยกร่าง", "draft"),
-    Stage("consultation", "รับฟังความคิดเห็น", "consultation"),
-    Stage("committee", "มติ ก.บ.จ.", "committee"),
-    Stage("submission", "ส่งแผน", "submission"),
-    Stage("review", "ส่วนกลางพิจารณา", "cabinet"),
-    Stage("announcement", "ประกาศ", "announcement"),
+    PlanStage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
+    PlanStage("work_plan", "วางแผนงาน", "work_plan"),
+    PlanStage("data_returns", "รวบรวมข้อมูล", "data_returns"),
+    PlanStage("analysis", "วิเคราะห์", "analysis"),
+    PlanStage("survey", "สำรวจ", "survey"),
+    PlanStage("cluster_inputs", "ส่งข้อมูลกลุ่มจังหวัด", "cluster_inputs"),
+    PlanStage("draft", "ยกร่าง", "draft"),
+    PlanStage("consultation", "รับฟังความคิดเห็น", "consultation"),
+    PlanStage("committee", "มติ ก.บ.จ.", "committee"),
+    PlanStage("submission", "ส่งแผน", "submission"),
+    PlanStage("review", "ส่วนกลางพิจารณา", "cabinet"),
+    PlanStage("announcement", "ประกาศ", "announcement"),
 )
 _CLUSTER: Final = (
-    Stage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
-    Stage("cluster_inputs", "รับข้อมูลจังหวัด", "cluster_inputs"),
-    Stage("consolidate", "รวมโครงการ", "cluster_draft"),
-    Stage("draft", "ยกร่าง", "cluster_draft"),
-    Stage("consultation", "รับฟังความคิดเห็น", "consultation"),
-    Stage("committee", "มติ ก.บ.ก.", "committee"),
-    Stage("submission", "ส่งแผน", "submission"),
-    Stage("review", "ส่วนกลางพิจารณา", "cabinet"),
-    Stage("announcement", "ประกาศ", "announcement"),
+    PlanStage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
+    PlanStage("cluster_inputs", "รับข้อมูลจังหวัด", "cluster_inputs"),
+    PlanStage("consolidate", "รวมโครงการ", "cluster_draft"),
+    PlanStage("draft", "ยกร่าง", "cluster_draft"),
+    PlanStage("consultation", "รับฟังความคิดเห็น", "consultation"),
+    PlanStage("committee", "มติ ก.บ.ก.", "committee"),
+    PlanStage("submission", "ส่งแผน", "submission"),
+    PlanStage("review", "ส่วนกลางพิจารณา", "cabinet"),
+    PlanStage("announcement", "ประกาศ", "announcement"),
 )
-_REQUEST: Final = (Stage("proposals", "รับข้อเสนอโครงการ", "proposals"), Stage("ranking", "จัดลำดับโครงการ", "ranking"))
-STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}
+_REQUEST: Final = (
+    PlanStage("proposals", "รับข้อเสนอโครงการ", "proposals"),
+    PlanStage("ranking", "จัดลำดับโครงการ", "ranking"),
+)
+STAGES: Final[Mapping[PlanLevel, tuple[PlanStage, ...]]] = {PlanLevel.PROVINCE: _PROVINCE, PlanLevel.CLUSTER: _CLUSTER}
 BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
 """The columns of the board: every stage once, in the order of the path."""
 CLOSING: Final = frozenset(
@@ -70,7 +73,7 @@ ANSWERS_POSTPONEMENT: Final = "answer_postponement"
 STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in (*BOARD_STAGES, *_REQUEST)}
 
 
-def shown_in(stage: str, element_id: str) -> str:
+def display_stage_of(stage: str, element_id: str) -> str:
     """Return the stage in which a task is shown.
 
     Answering a rejection belongs to the review stage, because redrafting starts only afterwards.
@@ -78,17 +81,17 @@ def shown_in(stage: str, element_id: str) -> str:
     return "review" if element_id == ANSWERS_REJECTION else stage
 
 
-def board_stages(kind: str) -> tuple[Stage, ...]:
+def board_stages(kind: str) -> tuple[PlanStage, ...]:
     """Return the columns of the board of a cycle."""
-    return stages_of(Level.PROVINCE, kind, feeds_cluster=False) if kind == CycleKind.ACTION_PLAN else BOARD_STAGES
+    return stages_of(PlanLevel.PROVINCE, kind, feeds_cluster=False) if kind == CycleKind.ACTION_PLAN else BOARD_STAGES
 
 
-def stages_of(level: Level, kind: str, *, feeds_cluster: bool) -> tuple[Stage, ...]:
+def stages_of(level: PlanLevel, kind: str, *, feeds_cluster: bool) -> tuple[PlanStage, ...]:
     """Return a plan's stages in a kind of cycle. `feeds_cluster` means that its cluster is in the cycle."""
     if kind == CycleKind.ACTION_PLAN:
         return (*_REQUEST, *STAGES[level][-4:])
     omitted = set() if kind == CycleKind.REVISION else {"review_decision"}
-    if level is Level.PROVINCE and not feeds_cluster:
+    if level is PlanLevel.PROVINCE and not feeds_cluster:
         omitted.add("cluster_inputs")
     return tuple(stage for stage in STAGES[level] if stage.code not in omitted)
 

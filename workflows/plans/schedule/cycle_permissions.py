@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.authority import may
+from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.structure.installation_scope import is_own_planner, served_units, staffed_units
 from workflows.plans.errors import CycleRefused
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 def may_open_cycle(session: Session, groups: Collection[str]) -> bool:
     """Return whether these positions may open a cycle."""
-    return may("start", groups) or is_own_planner(session, groups)
+    return may_perform("start", groups) or is_own_planner(session, groups)
 
 
 def is_own_cycle(session: Session, groups: Collection[str], cycle: Cycle) -> bool:

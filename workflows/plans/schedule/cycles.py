@@ -13,19 +13,19 @@ from engine import Actor, describe_subjects
 from workflows.core.calendar import DaysOff, end_of, read_calendar
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import as_day, day, mapping, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document
+from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
 from workflows.plans.rules.steps import calendar_row, steps_of
 from workflows.plans.schedule.local_calendar import required_steps
-from workflows.plans.states import CycleKind, CycleState, DocumentState, Level, ReviewStage
+from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
-CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
-ENDING_BODIES = (Body.CABINET, Body.POLICY_COMMITTEE)
+CABINET_VERBS = (DecisionOutcome.APPROVE_WITH_OBSERVATIONS, DecisionOutcome.APPROVE, DecisionOutcome.NOTE)
+ENDING_BODIES = (DecisionBody.CABINET, DecisionBody.POLICY_COMMITTEE)
 USUAL_NOTICE_DAYS = 3
 _CODES = {CycleKind.NEW_PLAN: "NEW", CycleKind.REVISION: "REV", CycleKind.ACTION_PLAN: "ACT"}
 
@@ -35,7 +35,7 @@ class UnitOfCycle:
     """A province or cluster chosen for a cycle, with its details as they were when the cycle was opened."""
 
     unit: str
-    level: Level
+    level: PlanLevel
     name: str
     region: str
     cluster: str | None = None
@@ -50,9 +50,9 @@ class NewCycle:
     plan_from: int
     plan_to: int
     units: Sequence[UnitOfCycle]
-    cabinet_verb: Outcome = Outcome.APPROVE_WITH_OBSERVATIONS
+    cabinet_verb: DecisionOutcome = DecisionOutcome.APPROVE_WITH_OBSERVATIONS
     notice_days: int = USUAL_NOTICE_DAYS
-    ending_body: Body = Body.CABINET
+    ending_body: DecisionBody = DecisionBody.CABINET
     announced: bool = False
     """Whether a circular already announced the criteria, so they are only recorded here and not decided."""
     first_step: str = ""
@@ -79,9 +79,9 @@ def unit_of_cycle(session: Session, code: str, at: dt.datetime) -> UnitOfCycle:
     unit = get_unit(session, code)
     if unit.kind == UnitKind.PROVINCE:
         name = unit.name_th.removeprefix("จังหวัด")
-        return UnitOfCycle(code, Level.PROVINCE, name, unit.parent or "", cluster_at(session, code, at))
+        return UnitOfCycle(code, PlanLevel.PROVINCE, name, unit.parent or "", cluster_at(session, code, at))
     if unit.kind == UnitKind.CLUSTER:
-        return UnitOfCycle(code, Level.CLUSTER, unit.name_th, unit.parent or "")
+        return UnitOfCycle(code, PlanLevel.CLUSTER, unit.name_th, unit.parent or "")
     raise CycleRefused(f"Expected provinces and clusters, but {code} is a {unit.kind}.", unit=code)
 
 
@@ -178,7 +178,7 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
     if unknown or missing:
         wrong = ", ".join([*sorted(unknown), *missing])
         raise CalendarRefused(f"Expected a date for every step, but not so for: {wrong}.", steps=wrong)
-    days_off = days_off_of(session, cycle)
+    days_off = cycle_non_working_days(session, cycle)
     stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
     for step in (calendar_step.code for calendar_step in steps_of(cycle.kind) if dates_by_step.get(calendar_step.code)):
         due_date = dates_by_step[step]
@@ -192,10 +192,10 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
     session.flush()
 
 
-def days_off_of(session: Session, cycle: Cycle) -> DaysOff:
+def cycle_non_working_days(session: Session, cycle: Cycle) -> DaysOff:
     """Return the days on which the offices of any unit of a cycle are closed."""
     areas = dict.fromkeys(area for unit in units_of(session, cycle) for area in areas_of(session, unit.unit))
-    return read_calendar(session, list(areas)).days_off
+    return read_calendar(session, list(areas)).non_working_days
 
 
 def issue(session: Session, cycle: Cycle, circular: object) -> list[Document]:
@@ -244,7 +244,7 @@ def due_row(session: Session, cycle: Cycle, step: str, unit: str) -> CycleDue | 
     return dues.first()
 
 
-def reissue(
+def reschedule_step(
     session: Session,
     cycle: Cycle,
     *,
@@ -256,7 +256,7 @@ def reissue(
     now: dt.datetime,
     unit: str = "",
     withdraws: int | None = None,
-) -> CycleReissue:
+) -> CycleRescheduling:
     """Reschedule a step for all units or for one, and record the change. The date may have passed.
 
     Raises:
@@ -273,7 +273,7 @@ def reissue(
         row = CycleDue(cycle_id=cycle.id, step=step, unit=unit, original_due=row.original_due, due=row.due)
         session.add(row)
         session.flush()
-    change = CycleReissue(
+    change = CycleRescheduling(
         due_id=row.id,
         old_due=row.due,
         new_due=end_of(as_day(due)),
@@ -318,7 +318,7 @@ def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]
     clusters: list[dict[str, object]] = []
     for document in documents:
         row: dict[str, object] = {"unit": document.unit, "plan_key": document.plan_key, "name": document.title}
-        if document.level == Level.CLUSTER:
+        if document.level == PlanLevel.CLUSTER:
             clusters.append(row)
             continue
         cluster = units[document.unit].cluster or ""
@@ -327,7 +327,7 @@ def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]
 
 
 def _title(cycle: Cycle, unit: CycleUnit) -> str:
-    name = f"จังหวัด{unit.name}" if unit.level == Level.PROVINCE else unit.name
+    name = f"จังหวัด{unit.name}" if unit.level == PlanLevel.PROVINCE else unit.name
     if cycle.kind == CycleKind.ACTION_PLAN:
         return f"แผนปฏิบัติราชการประจำปีของ{name} ปีงบประมาณ พ.ศ. {cycle.fiscal_year}"
     return f"แผนพัฒนา{name} {cycle.name.removeprefix('แผนพัฒนา ')}"

@@ -10,14 +10,14 @@ from sqlalchemy import bindparam, or_, select
 from sqlalchemy.orm import Session
 
 from engine import DueDateCalendar, Prepared, SpelledDueDates, Variables
-from workflows.core.calendar import THAT_DAY, CountedDate, Period, Unit, day_of, end_of, read_period
+from workflows.core.calendar import SAME_DAY, CalendarPeriod, CountedDate, Unit, day_of, end_of, read_period
 from workflows.core.form_values import day as day_in
 from workflows.core.form_values import text
 from workflows.plans.models import Cycle, CycleDue
-from workflows.plans.schedule.imposed_dates import date_to_be_back, last_day_of_notice
+from workflows.plans.schedule.imposed_dates import last_day_of_notice, resubmission_deadline
 from workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
-WITHOUT_DATE: Final = Period(10, Unit.WORKING)
+WITHOUT_DATE: Final = CalendarPeriod(10, Unit.WORKING)
 """The period for a task whose calendar step has no date yet. A task without a due date would be overlooked."""
 
 NOTICE_OF: Final = "gives_notice_of"
@@ -30,7 +30,7 @@ The task is due on that date at the latest.
 """
 
 UNAFFECTED_BY_RETURN: Final = frozenset({"cluster_inputs", "announcement"})
-_DAY_BEFORE: Final = str(Period(-1, Unit.WORKING))
+_DAY_BEFORE: Final = str(CalendarPeriod(-1, Unit.WORKING))
 
 # Selects the unit's own date for a step, or else the date that applies to all units.
 _DUE: Final = Prepared(
@@ -53,17 +53,19 @@ class CycleDueDates:
     """Resolves `cycle:<step>` dates, with optional offsets, and passes other dates to another calendar."""
 
     def __init__(self, otherwise: DueDateCalendar) -> None:
-        self._otherwise = otherwise
+        self._fallback_calendar = otherwise
 
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
         """Return the due time in UTC, which is the end of the due day in the unit.
 
         For a value that `spell` returned, the imposed dates are not read again.
         """
-        imposed = None if isinstance(value, CountedDate | _Spelled) else self._bound(session, value, now, variables)
+        imposed = (
+            None if isinstance(value, CountedDate | _Spelled) else self._imposed_date(session, value, now, variables)
+        )
         return self._resolve(session, imposed or value, now, variables)
 
-    def _bound(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> str | None:
+    def _imposed_date(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> str | None:
         """Return the ISO date that overrides a due date, or None if there is none.
 
         A resubmission date set by a body replaces the calendar's dates until the plan is submitted again. A period ends
@@ -78,7 +80,10 @@ class CycleDueDates:
         if not plan or not can_be_overridden:
             return None
         resubmit_by = self._return_day(session, plan)
-        limits = (resubmit_by or self._prepared(session, now, variables), self._notice(session, now, variables))
+        limits = (
+            resubmit_by or self._prepared_step_date(session, now, variables),
+            self._notice_deadline(session, now, variables),
+        )
         earliest_limit = min(filter(None, limits), default=None)
         if earliest_limit is None:
             return None
@@ -86,20 +91,22 @@ class CycleDueDates:
             return earliest_limit.isoformat()
         return None
 
-    def _prepared(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
+    def _prepared_step_date(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
         """Return the date of the step that a task prepares, or None if there is none or it has passed."""
         step = text(variables, PREPARES)
         day = day_of(self._resolve(session, step, now, variables)) if read_cycle_date(step) else None
         return day if day is not None and day >= day_of(now) else None
 
-    def _notice(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
+    def _notice_deadline(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
         """Return the last working day to give notice of a meeting, or today if only holidays remain."""
         meeting = day_in(variables, NOTICE_OF)
         last_day = last_day_of_notice(session, text(variables, "cycle"), meeting) if meeting else None
         if last_day is None:
             return None
         day_after = end_of(last_day + dt.timedelta(days=1))
-        last_working_day = day_of(self._otherwise.resolve(session, _DAY_BEFORE, now=day_after, variables=variables))
+        last_working_day = day_of(
+            self._fallback_calendar.resolve(session, _DAY_BEFORE, now=day_after, variables=variables)
+        )
         return max(last_working_day, min(day_of(now), last_day))
 
     def _resolve(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> dt.datetime:
@@ -107,37 +114,39 @@ class CycleDueDates:
             now = end_of(value.since)
             value = str(value.period)
         elif (cycle_date := read_cycle_date(value)) is not None:
-            day, period = self._read(session, cycle_date, now, variables)
+            day, period = self._base_day_and_offset(session, cycle_date, now, variables)
             if period is None:
                 value = day
             else:
                 value = str(period)
                 now = end_of(day)
-        return self._otherwise.resolve(session, value, now=now, variables=variables)
+        return self._fallback_calendar.resolve(session, value, now=now, variables=variables)
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:
         """Return a due date together with how it was calculated, if the calendars provide that."""
-        if (imposed := self._bound(session, value, now, variables)) is not None:
+        if (imposed := self._imposed_date(session, value, now, variables)) is not None:
             return imposed
         cycle_date = read_cycle_date(value)
         if cycle_date is not None:
-            day, period = self._read(session, cycle_date, now, variables)
+            day, period = self._base_day_and_offset(session, cycle_date, now, variables)
             if period is None:
                 return _Spelled(value)
-            return CountedDate(str(value), replace(period, whose=period.whose or text(variables, "unit")), day)
-        if isinstance(self._otherwise, SpelledDueDates):
-            value = self._otherwise.spell(session, value, now=now, variables=variables)
+            return CountedDate(
+                str(value), replace(period, calendar_unit=period.calendar_unit or text(variables, "unit")), day
+            )
+        if isinstance(self._fallback_calendar, SpelledDueDates):
+            value = self._fallback_calendar.spell(session, value, now=now, variables=variables)
         return _Spelled(value) if isinstance(value, str) else value
 
-    def _read(
+    def _base_day_and_offset(
         self, session: Session, cycle_date: CycleDate, now: dt.datetime, variables: Variables
-    ) -> tuple[dt.date, Period | None]:
+    ) -> tuple[dt.date, CalendarPeriod | None]:
         """Return a step's date and the period to count from it. The period is None if an order set the exact day."""
         calendar_day = self._calendar_day(session, cycle_date.step, variables)
         if calendar_day is None:
             return day_of(now), WITHOUT_DATE
         day, by_order = calendar_day
-        return day, cycle_date.distance or (None if by_order else THAT_DAY)
+        return day, cycle_date.distance or (None if by_order else SAME_DAY)
 
     def _calendar_day(self, session: Session, step: str, variables: Variables) -> tuple[dt.date, bool] | None:
         """Return the date of a step in the cycle's calendar, and whether an order has changed it."""
@@ -147,4 +156,4 @@ class CycleDueDates:
         return None if row is None else (day_of(row["due"]), row["due"] != row["original_due"])
 
     def _return_day(self, session: Session, plan_key: str) -> dt.date | None:
-        return date_to_be_back(session, plan_key)
+        return resubmission_deadline(session, plan_key)

@@ -9,8 +9,8 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import Outcome
-from workflows.plans.models import STANDS, Cycle, Decision, Document
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document
 from workflows.plans.records import standing_decisions
 from workflows.plans.states import NATIONAL, DocumentState
 
@@ -18,25 +18,27 @@ _RETURN_DATES: Final = (
     select(Document.plan_key, Decision.fix_by)
     .join(Document, Document.id == Decision.document_id)
     .where(Document.plan_key.in_(bindparam("keys")), Document.state != DocumentState.SUBMITTED)
-    .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
+    .where(Decision.body.in_(sorted(NATIONAL)), IS_CURRENT_DECISION)
     .order_by(Decision.id)
 )
 
 
-def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
+def resubmission_deadline(session: Session, plan_key: str) -> dt.date | None:
     """Return the date by which a plan must be resubmitted, or None if none is set or it was resubmitted."""
-    return dates_to_be_back(session, [plan_key]).get(plan_key)
+    return resubmission_deadlines(session, [plan_key]).get(plan_key)
 
 
-def dates_to_be_back(session: Session, plan_keys: Collection[str]) -> dict[str, dt.date | None]:
-    """Return `date_to_be_back` for several plans. The latest decision on each plan counts."""
+def resubmission_deadlines(session: Session, plan_keys: Collection[str]) -> dict[str, dt.date | None]:
+    """Return `resubmission_deadline` for several plans. The latest decision on each plan counts."""
     rows = session.execute(_RETURN_DATES, {"keys": list(plan_keys)}) if plan_keys else ()
     return {row.plan_key: row.fix_by for row in rows}
 
 
 def last_return(session: Session, document: Document) -> Decision | None:
     """Return the last decision by which a national body has returned a plan."""
-    returns = (row for row in reversed(standing_decisions(session, document.id)) if row.outcome == Outcome.RETURN)
+    returns = (
+        row for row in reversed(standing_decisions(session, document.id)) if row.outcome == DecisionOutcome.RETURN
+    )
     return next((decision for decision in returns if decision.body in NATIONAL), None)
 
 

@@ -12,13 +12,13 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.core.form_values import as_day, mapping, rows, text
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING
-from workflows.plans.models import STANDS, Consultation, Cycle, Decision, Document, Invitation
-from workflows.plans.rules.paper_source import paper_of_latest
+from workflows.plans.models import IS_CURRENT_DECISION, Consultation, Cycle, Decision, Document, Invitation
+from workflows.plans.rules.paper_source import paper_record_of_latest_step
 from workflows.plans.schedule.cycles import due_row, find_cycle
-from workflows.plans.states import Subject
+from workflows.plans.states import DecisionSubject
 
 PLAN_DAY: Final = "plan:"
 """The prefix of the names that refer to a plan's milestone dates."""
@@ -39,21 +39,21 @@ class PlanDay(StrEnum):
     CABINET = "cabinet"
 
 
-_BODIES: Final[Mapping[PlanDay, tuple[Body, ...]]] = {
-    PlanDay.COMMITTEE: (Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE),
-    PlanDay.REGIONAL: (Body.REGIONAL_SUBCOMMITTEE,),
-    PlanDay.NATIONAL: (Body.POLICY_COMMITTEE,),
-    PlanDay.CABINET: (Body.CABINET,),
+_BODIES: Final[Mapping[PlanDay, tuple[DecisionBody, ...]]] = {
+    PlanDay.COMMITTEE: (DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE),
+    PlanDay.REGIONAL: (DecisionBody.REGIONAL_SUBCOMMITTEE,),
+    PlanDay.NATIONAL: (DecisionBody.POLICY_COMMITTEE,),
+    PlanDay.CABINET: (DecisionBody.CABINET,),
 }
 DAYS_BEFORE: Final[Mapping[str, tuple[PlanDay, ...]]] = {
-    Body.PROVINCE_COMMITTEE: (PlanDay.CONSULTED,),
-    Body.CLUSTER_COMMITTEE: (PlanDay.CONSULTED,),
-    Body.REGIONAL_SUBCOMMITTEE: (PlanDay.SUBMITTED,),
-    Body.POLICY_COMMITTEE: (PlanDay.SUBMITTED, PlanDay.REGIONAL),
-    Body.CABINET: (PlanDay.SUBMITTED, PlanDay.REGIONAL, PlanDay.NATIONAL),
+    DecisionBody.PROVINCE_COMMITTEE: (PlanDay.CONSULTED,),
+    DecisionBody.CLUSTER_COMMITTEE: (PlanDay.CONSULTED,),
+    DecisionBody.REGIONAL_SUBCOMMITTEE: (PlanDay.SUBMITTED,),
+    DecisionBody.POLICY_COMMITTEE: (PlanDay.SUBMITTED, PlanDay.REGIONAL),
+    DecisionBody.CABINET: (PlanDay.SUBMITTED, PlanDay.REGIONAL, PlanDay.NATIONAL),
 }
 """The milestones that must precede each body's resolution."""
-ON_PAPER: Final = 60
+MAX_DAYS_BEFORE_EDITION: Final = 60
 """How many days before its edition reached the system a committee may have resolved."""
 
 
@@ -71,14 +71,18 @@ class TaskDays:
         self._today = today
         key = task.business_key or ""
         self._edition = text(task.variables, "edition")
-        self._own = find_document(session, key)
-        self.cycle = session.get(Cycle, self._own.cycle_id) if self._own else find_cycle(session, key)
+        self._document = find_document(session, key)
+        self.cycle = session.get(Cycle, self._document.cycle_id) if self._document else find_cycle(session, key)
         listed = [*rows(task.variables.get("plans")), mapping(task.variables.get("plan"))]
-        self._plans = {key} if self._own else {*plans, *(text(row, "plan_key") for row in listed)} - {""}
+        self._plans = {key} if self._document else {*plans, *(text(row, "plan_key") for row in listed)} - {""}
 
     def due(self, step: str) -> dt.date | None:
         """Return the due date of a step in the cycle's calendar."""
-        row = due_row(self._session, self.cycle, step, self._own.unit if self._own else "") if self.cycle else None
+        row = (
+            due_row(self._session, self.cycle, step, self._document.unit if self._document else "")
+            if self.cycle
+            else None
+        )
         return as_day(row.due) if row is not None else None
 
     def of(self, milestone: PlanDay) -> dt.date | None:
@@ -87,21 +91,21 @@ class TaskDays:
             return None
         if milestone is PlanDay.NOTICE:
             return first_meeting_day(self.cycle, self._today)
-        day = self._recorded(self.cycle, milestone)
+        day = self._recorded_date(self.cycle, milestone)
         return day if day is not None and day <= self._today else None
 
-    def _recorded(self, cycle: Cycle, milestone: PlanDay) -> dt.date | None:
+    def _recorded_date(self, cycle: Cycle, milestone: PlanDay) -> dt.date | None:
         if milestone is PlanDay.CIRCULAR:
             return cycle.circular_date
         is_task_plan = Document.plan_key.in_(self._plans)
         if (
             milestone is PlanDay.SUBMITTED
-            and self._own
-            and (paper := paper_of_latest(self._session, self._own, [SIGNING]))
+            and self._document
+            and (paper := paper_record_of_latest_step(self._session, self._document, [SIGNING]))
         ):
             return paper.dated
         if milestone in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
-            moment = self._moment(milestone, is_task_plan)
+            moment = self._entered_at(milestone, is_task_plan)
             return as_day(moment) if moment is not None else None
         documents = select(Document.id).where(is_task_plan)
         if milestone is PlanDay.CONSULTED:
@@ -109,12 +113,16 @@ class TaskDays:
             return self._session.scalar(last_meeting)
         same_subject: ColumnElement[bool] = Decision.document_id.in_(documents)
         if not self._plans:
-            same_subject = (Decision.cycle_id == cycle.id) & (Decision.subject == Subject.CRITERIA)
-        conditions = (STANDS, Decision.body.in_(_BODIES[milestone]), Decision.outcome != Outcome.RECALLED)
+            same_subject = (Decision.cycle_id == cycle.id) & (Decision.subject == DecisionSubject.CRITERIA)
+        conditions = (
+            IS_CURRENT_DECISION,
+            Decision.body.in_(_BODIES[milestone]),
+            Decision.outcome != DecisionOutcome.RECALLED,
+        )
         latest_per_plan = select(func.max(Decision.id)).where(same_subject, *conditions).group_by(Decision.document_id)
         return self._session.scalar(select(func.max(Decision.meeting_date)).where(Decision.id.in_(latest_per_plan)))
 
-    def _moment(self, milestone: PlanDay, is_task_plan: ColumnElement[bool]) -> dt.datetime | None:
+    def _entered_at(self, milestone: PlanDay, is_task_plan: ColumnElement[bool]) -> dt.datetime | None:
         """Return when a milestone was entered in the system. On paper, it may have happened earlier."""
         if milestone is PlanDay.SUBMITTED:
             return self._session.scalar(select(func.max(Document.submitted_at)).where(is_task_plan))
@@ -124,7 +132,7 @@ class TaskDays:
             )
             invited = select(func.max(Invitation.invited_at)).where(Invitation.consultation_id.in_(rounds))
             return self._session.scalar(invited)
-        if self._own is None or not self._edition.isdecimal():
+        if self._document is None or not self._edition.isdecimal():
             return None
-        edition = find_edition(self._session, self._own, int(self._edition))
+        edition = find_edition(self._session, self._document, int(self._edition))
         return (edition.changed_at or edition.created_at) if edition is not None else None

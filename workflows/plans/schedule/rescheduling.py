@@ -10,11 +10,11 @@ from typing import Final
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import Period, due_of, end_of, read_calendar
+from workflows.core.calendar import CalendarPeriod, due_of, end_of, read_calendar
 from workflows.core.hooks import Hook
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.errors import CalendarRefused
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document, Step
+from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import due_row
 from workflows.plans.states import CycleState, StepState
@@ -33,11 +33,11 @@ class FollowingTask:
     level: str
     groups: tuple[str, ...]
     due: dt.datetime | None
-    distance: Period | None = None  # the offset from that step's date
+    distance: CalendarPeriod | None = None  # the offset from that step's date
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class ReschedulingPreview:
     """The effects that rescheduling a step would have."""
 
     step: str
@@ -60,7 +60,7 @@ class Preview:
 class ReissuedDate:
     """The new date that an order has given to a step, and the open tasks that it concerns."""
 
-    order: CycleReissue
+    order: CycleRescheduling
     day: dt.date
     following: Sequence[FollowingTask]
     moved: Sequence[FollowingTask]  # Each has the due date that it had before the order.
@@ -70,24 +70,24 @@ DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]
 """Runs after the tasks have their new due dates, in the same transaction."""
 
 
-def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:
+def find_following_tasks(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:
     """Return the open tasks that follow a step's date, in one unit or in all units without their own date."""
     query = (
         select(
-            Step.task_id,
-            Step.name,
+            PlanStep.task_id,
+            PlanStep.name,
             Document.unit,
             CycleUnit.name,
             CycleUnit.level,
-            Step.groups,
-            Step.due,
-            Step.due_step,
+            PlanStep.groups,
+            PlanStep.due,
+            PlanStep.due_step,
         )
-        .outerjoin(Document, Document.id == Step.document_id)
-        .outerjoin(CycleUnit, (CycleUnit.cycle_id == Step.cycle_id) & (CycleUnit.unit == Document.unit))
-        .where(Step.cycle_id == cycle.id, Step.state == StepState.OPEN)
-        .where(or_(Step.due_step == step, Step.due_step.startswith(f"{step}:", autoescape=True)))
-        .order_by(Step.id)
+        .outerjoin(Document, Document.id == PlanStep.document_id)
+        .outerjoin(CycleUnit, (CycleUnit.cycle_id == PlanStep.cycle_id) & (CycleUnit.unit == Document.unit))
+        .where(PlanStep.cycle_id == cycle.id, PlanStep.state == StepState.OPEN)
+        .where(or_(PlanStep.due_step == step, PlanStep.due_step.startswith(f"{step}:", autoescape=True)))
+        .order_by(PlanStep.id)
     )
     if unit:
         query = query.where(Document.unit == unit)
@@ -102,31 +102,33 @@ def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list
             level=level or "",
             groups=tuple(filter(None, groups.split(","))),
             due=due,
-            distance=_distance(due_step, owner or ""),
+            distance=_offset_from_step(due_step, owner or ""),
         )
         for task_id, name, owner, title, level, groups, due, due_step in session.execute(query)
     ]
 
 
-def moves(
+def find_moved_tasks(
     session: Session, cycle: Cycle, step: str, due: dt.date, unit: str = ""
 ) -> list[tuple[FollowingTask, dt.datetime]]:
     """Return the open tasks whose due time a step's new date would change, each with its new due time."""
-    new_due_times = [(task, _moment(session, task, due)) for task in following(session, cycle, step, unit)]
+    new_due_times = [
+        (task, _new_due_time(session, task, due)) for task in find_following_tasks(session, cycle, step, unit)
+    ]
     return [(task, moment) for task, moment in new_due_times if task.due != moment]
 
 
-def _distance(due_step: str, unit: str) -> Period | None:
+def _offset_from_step(due_step: str, unit: str) -> CalendarPeriod | None:
     """Return a due date's offset from its calendar step, with the unit whose holidays apply."""
     cycle_date = read_cycle_date(f"{CYCLE_DUE}{due_step}")
     if cycle_date is None or cycle_date.distance is None:
         return None
-    return replace(cycle_date.distance, whose=cycle_date.distance.whose or unit)
+    return replace(cycle_date.distance, calendar_unit=cycle_date.distance.calendar_unit or unit)
 
 
-def _moment(session: Session, task: FollowingTask, day: dt.date) -> dt.datetime:
+def _new_due_time(session: Session, task: FollowingTask, day: dt.date) -> dt.datetime:
     """Return a task's due time if its calendar step is due on `day`."""
-    calendar_unit = task.unit if task.distance is None else task.distance.whose
+    calendar_unit = task.unit if task.distance is None else task.distance.calendar_unit
     calendar = read_calendar(session, areas_of(session, calendar_unit))
     return calendar.due_moment(day) if task.distance is None else due_of(task.distance, day, calendar)
 
@@ -147,7 +149,9 @@ def dates_on(session: Session, days: Collection[dt.date], *, limit: int = 50) ->
     return [(row.code, CALENDAR_NAMES.get(row.step, row.step), row.due) for row in session.execute(query)]
 
 
-def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.datetime, unit: str = "") -> Preview:
+def preview(
+    session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.datetime, unit: str = ""
+) -> ReschedulingPreview:
     """Return the effects that rescheduling a step would have.
 
     Raises:
@@ -157,9 +161,9 @@ def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
     new_due = end_of(due)
-    moved = moves(session, cycle, step, due, unit)
+    moved = find_moved_tasks(session, cycle, step, due, unit)
     earlier, later = _other_dates(session, cycle, step, unit)
-    return Preview(
+    return ReschedulingPreview(
         step=step,
         name=CALENDAR_NAMES.get(step, step),
         old_due=row.due,
@@ -203,8 +207,8 @@ def _closed_collections(session: Session, cycle: Cycle, step: str, unit: str) ->
             plans.where(is_affected | has_affected_member, Document.inputs_closed_at.is_not(None))
         ).all()
     if step == "data_returns":
-        collecting = select(Step.id).where(Step.document_id == Document.id, Step.stage == step)
-        has_ended = collecting.exists() & ~collecting.where(Step.state == StepState.OPEN).exists()
+        collecting = select(PlanStep.id).where(PlanStep.document_id == Document.id, PlanStep.stage == step)
+        has_ended = collecting.exists() & ~collecting.where(PlanStep.state == StepState.OPEN).exists()
         return session.scalars(plans.where(is_affected, has_ended)).all()
     return ()
 

@@ -13,10 +13,10 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from workflows.plans.seals.errors import CertificateRefused
 from workflows.plans.seals.models import SealCertificate
 
-LARGEST_CERTIFICATE: Final = 64 * 1024
-_LEAST_RSA_BITS: Final = 2048
-_LEAST_CURVE_BITS: Final = 256
-_LONGEST_SUBJECT: Final = 200
+MAX_CERTIFICATE_BYTES: Final = 64 * 1024
+_MIN_RSA_BITS: Final = 2048
+_MIN_CURVE_BITS: Final = 256
+_MAX_SUBJECT_LENGTH: Final = 200
 _LAST_DAY: Final = dt.datetime(9000, 1, 1, tzinfo=dt.UTC)  # "No expiry" is 9999-12-31, which has no Thai date.
 
 
@@ -26,7 +26,7 @@ def read_certificate(body: bytes, now: dt.datetime) -> SealCertificate:
     Raises:
         CertificateRefused: It is not a certificate, has expired, or cannot sign documents.
     """
-    if len(body) > LARGEST_CERTIFICATE:
+    if len(body) > MAX_CERTIFICATE_BYTES:
         raise CertificateRefused(field="certificate")
     load = x509.load_pem_x509_certificate if b"-----BEGIN" in body else x509.load_der_x509_certificate
     try:
@@ -47,7 +47,7 @@ def certificate_row(certificate: x509.Certificate, now: dt.datetime) -> SealCert
     return SealCertificate(
         fingerprint=certificate.fingerprint(hashes.SHA256()).hex(),
         pem=certificate.public_bytes(serialization.Encoding.PEM).decode(),
-        subject="".join(filter(str.isprintable, subject))[:_LONGEST_SUBJECT],
+        subject="".join(filter(str.isprintable, subject))[:_MAX_SUBJECT_LENGTH],
         valid_from=certificate.not_valid_before_utc,
         valid_until=min(certificate.not_valid_after_utc, _LAST_DAY),
         registered_at=now,
@@ -62,5 +62,5 @@ def can_seal(certificate: x509.Certificate) -> bool:
             return False
     key = certificate.public_key()
     if isinstance(key, rsa.RSAPublicKey):
-        return key.key_size >= _LEAST_RSA_BITS
-    return isinstance(key, ec.EllipticCurvePublicKey) and key.key_size >= _LEAST_CURVE_BITS
+        return key.key_size >= _MIN_RSA_BITS
+    return isinstance(key, ec.EllipticCurvePublicKey) and key.key_size >= _MIN_CURVE_BITS

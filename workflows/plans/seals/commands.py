@@ -13,7 +13,7 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.commands import ChangeCommand, command_of, require_valid
-from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.geography import clusters, provinces
 from workflows.plans.seals import register
@@ -38,11 +38,11 @@ class RegisterCertificate(ChangeCommand[None]):
         require_valid(unit=self.unit in {*provinces(), *clusters()})
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         certificate = self._certificate(uow.now)
         register.ensure_named_for(certificate, self.unit)
         register.ensure_new(uow.session, certificate.fingerprint, self.unit)
-        return [Difference((field,), (), (value,)) for field, value in _details(self.unit, certificate)]
+        return [ApprovalDifference((field,), (), (value,)) for field, value in _details(self.unit, certificate)]
 
     @override
     def apply(self, uow: UnitOfWork) -> None:
@@ -70,9 +70,9 @@ class WithdrawCertificate(ChangeCommand[None]):
         require_valid(reason=self.reason.strip())
 
     @override
-    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
         certificate = register.certificate_in_use(uow.session, self.fingerprint, self.unit)
-        return [Difference((field,), (value,), ()) for field, value in _details(self.unit, certificate)]
+        return [ApprovalDifference((field,), (value,), ()) for field, value in _details(self.unit, certificate)]
 
     @override
     def apply(self, uow: UnitOfWork) -> None:
@@ -82,17 +82,19 @@ class WithdrawCertificate(ChangeCommand[None]):
 def units_awaiting_approval(session: Session, fingerprint: str) -> set[str]:
     """Return the units for which one administrator has asked to register a certificate."""
     waiting = select(ChangeRequest).filter_by(state=RequestState.WAITING, kind=RegisterCertificate.kind)
-    requests = session.scalars(waiting.where(ChangeRequest.differences.contains(register.grouped(fingerprint))))
+    requests = session.scalars(
+        waiting.where(ChangeRequest.differences.contains(register.format_fingerprint(fingerprint)))
+    )
     commands = (command_of(request) for request in requests)
     return {command.unit for command in commands if isinstance(command, RegisterCertificate)}
 
 
-def _details(unit: str, certificate: SealCertificate) -> list[tuple[Value, Value]]:
+def _details(unit: str, certificate: SealCertificate) -> list[tuple[CodedValue, CodedValue]]:
     values = {
-        "unit": Value("seal_unit", unit),
+        "unit": CodedValue("seal_unit", unit),
         "subject": text(certificate.subject),
-        "fingerprint": text(register.grouped(certificate.fingerprint)),
+        "fingerprint": text(register.format_fingerprint(certificate.fingerprint)),
         "valid_from": day(day_of(certificate.valid_from)),
         "valid_until": day(day_of(certificate.valid_until)),
     }
-    return [(Value("seal_field", name), value) for name, value in values.items()]
+    return [(CodedValue("seal_field", name), value) for name, value in values.items()]

@@ -23,14 +23,14 @@ from pypdf.generic import (
 from workflows.plans.seals.errors import DocumentTooLarge, DocumentUnreadable
 from workflows.plans.seals.statement import EmbeddedData
 
-LARGEST_DATA: Final = 64 * 1024**2
+MAX_DATA_BYTES: Final = 64 * 1024**2
 _PART: Final = re.compile(rb"(?<=<pdfaid:part>)2(?=</pdfaid:part>)")
 
 
 def embed(pdf: bytes, data: EmbeddedData, now: dt.datetime) -> bytes:
     """Return the PDF with the data. PDF/A-2 becomes PDF/A-3, and any other file still claims no conformance."""
-    if len(data.body) > LARGEST_DATA:
-        raise DocumentTooLarge(limit=LARGEST_DATA)
+    if len(data.body) > MAX_DATA_BYTES:
+        raise DocumentTooLarge(limit=MAX_DATA_BYTES)
     writer = PdfWriter(clone_from=io.BytesIO(pdf), keep_initial_header=True)
     add = writer._add_object  # noqa: SLF001 (pypdf has no public way to add an indirect object)
     catalog: Any = writer.root_object
@@ -77,9 +77,9 @@ def embedded_data(reader: PdfReader) -> EmbeddedData | None:
     specification = catalog["/AF"][0].get_object()
     stream = specification["/EF"]["/F"]
     compressed = StreamObject.get_data(stream)  # The base class returns the bytes without decoding them.
-    body = zlib.decompressobj().decompress(compressed, LARGEST_DATA + 1)
-    if len(body) > LARGEST_DATA:
-        raise DocumentTooLarge(limit=LARGEST_DATA)
+    body = zlib.decompressobj().decompress(compressed, MAX_DATA_BYTES + 1)
+    if len(body) > MAX_DATA_BYTES:
+        raise DocumentTooLarge(limit=MAX_DATA_BYTES)
     return EmbeddedData(
         name=str(specification["/UF"]),
         body=body,

@@ -28,7 +28,7 @@ from workflows.plans.seals.errors import KeyRefused
 
 LIFETIME: Final = dt.timedelta(days=3653)
 _CLOCK_DIFFERENCE: Final = dt.timedelta(days=1)  # A recipient's clock may be behind ours.
-_LONGEST_NAME: Final = 64  # the limit of an X.509 common name
+_MAX_NAME_BYTES: Final = 64  # the limit of an X.509 common name
 _SIGNING_ONLY: Final = x509.KeyUsage(
     digital_signature=True,
     content_commitment=True,
@@ -54,7 +54,7 @@ class OfficeKey:
     def generate(cls, name: str, now: dt.datetime, lifetime: dt.timedelta = LIFETIME) -> OfficeKey:
         """Create a key with a self-signed certificate."""
         private_key = ec.generate_private_key(ec.SECP256R1())
-        common_name = name.encode()[:_LONGEST_NAME].decode(errors="ignore")
+        common_name = name.encode()[:_MAX_NAME_BYTES].decode(errors="ignore")
         subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, common_name)])
         builder = x509.CertificateBuilder(
             issuer_name=subject,
@@ -74,7 +74,7 @@ class OfficeKey:
             KeyRefused: The file cannot be read, or its key cannot seal documents.
         """
         try:
-            private_key, certificates = _contents(body, password)
+            private_key, certificates = _load_key_and_certificates(body, password)
             public_key = private_key.public_key() if private_key else None
             certificate = next((entry for entry in certificates if entry.public_key() == public_key), None)
         except (ValueError, TypeError, UnsupportedAlgorithm) as error:
@@ -119,7 +119,9 @@ class OfficeKey:
             Path(name).unlink(missing_ok=True)
 
 
-def _contents(body: bytes, password: bytes | None) -> tuple[PrivateKeyTypes | None, list[x509.Certificate]]:
+def _load_key_and_certificates(
+    body: bytes, password: bytes | None
+) -> tuple[PrivateKeyTypes | None, list[x509.Certificate]]:
     if b"-----BEGIN" in body:
         return load_pem_private_key(body, password), x509.load_pem_x509_certificates(body)
     private_key, certificate, issuers = pkcs12.load_key_and_certificates(body, password)

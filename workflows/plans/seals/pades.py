@@ -24,17 +24,17 @@ from pyhanko_certvalidator.registry import SimpleCertificateStore
 from typing_extensions import override
 
 from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.statement import CATALOG_KEY, Statement
+from workflows.plans.seals.statement import CATALOG_KEY, SealStatement
 
 TIMESTAMP_ERRORS: Final = (OSError, ValueError, TypeError, KeyError, SigningError)
 """The errors that `sign` raises if the timestamp service is unreachable or its answer is unusable."""
 _BYTE_RANGE: Final = re.compile(rb"/ByteRange\s{0,9}\[\s{0,9}0" + rb"\s{1,20}(\d{1,10})" * 3)
 _CONTENTS: Final = re.compile(rb"<([0-9A-Fa-f]{2,400000})>")
 _DIGESTS: Final = {"sha256": hashlib.sha256, "sha384": hashlib.sha384, "sha512": hashlib.sha512}
-_MOST_SIGNATURES: Final = 8
+_MAX_SIGNATURES: Final = 8
 
 
-class Signature(NamedTuple):
+class EmbeddedSignature(NamedTuple):
     """A signature in a PDF. It covers the file up to `end`, except for its own value."""
 
     byte_range: tuple[int, int, int, int]
@@ -67,7 +67,7 @@ class _SignerWithClock(PdfSigner):
 
 def sign(
     pdf: bytes,
-    statement: Statement,
+    statement: SealStatement,
     key: OfficeKey,
     now: dt.datetime,
     timestamps: Callable[[bytes], bytes] | None = None,
@@ -102,13 +102,13 @@ def _signer_of(key: OfficeKey) -> SimpleSigner:
     return SimpleSigner(chain[0], keys.PrivateKeyInfo.load(private_key), store)
 
 
-def signatures_in(pdf: bytes) -> Iterator[Signature]:
+def signatures_in(pdf: bytes) -> Iterator[EmbeddedSignature]:
     """Yield the signatures, oldest first. The PDF is searched and not parsed, because anybody may have made it."""
-    for match in islice(_BYTE_RANGE.finditer(pdf), _MOST_SIGNATURES):
-        yield _checked(pdf, Signature((0, int(match[1]), int(match[2]), int(match[3]))))
+    for match in islice(_BYTE_RANGE.finditer(pdf), _MAX_SIGNATURES):
+        yield _verify_signature(pdf, EmbeddedSignature((0, int(match[1]), int(match[2]), int(match[3]))))
 
 
-def _checked(pdf: bytes, signature: Signature) -> Signature:
+def _verify_signature(pdf: bytes, signature: EmbeddedSignature) -> EmbeddedSignature:
     """Fill in a signature's fingerprint and integrity. An unreadable signature is returned unchanged."""
     gap_start, gap_end = signature.byte_range[1:3]
     contents = _CONTENTS.fullmatch(pdf, gap_start, gap_end)

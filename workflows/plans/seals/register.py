@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 
 from workflows.core.thai import arabic
 from workflows.organization.geography import clusters, containing_units, provinces
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit
 from workflows.plans.seals.models import OWN, KeyChange, KeyState, SealCertificate
 
@@ -21,13 +21,13 @@ if TYPE_CHECKING:
 
 ACTION: Final = "seal_certificate"
 _NAME_PREFIX: Final = "Saanphaen office seal "
-_MOST_LISTED: Final = 1_000  # ten keys for every province and cluster
+_MAX_LISTED: Final = 1_000  # ten keys for every province and cluster
 
 
 def certificates(session: Session) -> Sequence[SealCertificate]:
     """Return the register by unit, with our own certificates and the newest ones first."""
     order = (SealCertificate.unit, SealCertificate.registered_at.desc(), SealCertificate.fingerprint)
-    return session.scalars(select(SealCertificate).order_by(*order).limit(_MOST_LISTED)).all()
+    return session.scalars(select(SealCertificate).order_by(*order).limit(_MAX_LISTED)).all()
 
 
 def registrations(session: Session, fingerprint: str) -> dict[str, SealCertificate]:
@@ -43,7 +43,7 @@ def own_certificate(session: Session, now: dt.datetime) -> SealCertificate | Non
 
 def record_own(uow: UnitOfWork, certificate: SealCertificate) -> KeyState:
     """Record the certificate of the key file as the current one, and return its state."""
-    take_turns(uow.session)
+    lock_administration(uow.session)
     others = update(SealCertificate).where(SealCertificate.fingerprint != certificate.fingerprint)
     uow.session.execute(others.filter_by(unit=OWN, replaced_at=None).values(replaced_at=uow.now))
     row = uow.session.get(SealCertificate, (certificate.fingerprint, OWN)) or certificate
@@ -77,8 +77,8 @@ def ensure_named_for(certificate: SealCertificate, unit: str) -> None:
 
 def add_certificate(uow: UnitOfWork, unit: str, certificate: SealCertificate) -> None:
     """Accept another office's seals for a unit."""
-    guard(uow.session, uow.actor, ACTION)
-    take_turns(uow.session)
+    enforce_two_person_rule(uow.session, uow.actor, ACTION)
+    lock_administration(uow.session)
     ensure_new(uow.session, certificate.fingerprint, unit)
     certificate.unit = unit
     uow.session.add(certificate)
@@ -94,7 +94,7 @@ def certificate_in_use(session: Session, fingerprint: str, unit: str) -> SealCer
 
 def withdraw_certificate(uow: UnitOfWork, fingerprint: str, unit: str) -> None:
     """Stop accepting a certificate's seals, whenever they claim to have been made."""
-    guard(uow.session, uow.actor, ACTION)
+    enforce_two_person_rule(uow.session, uow.actor, ACTION)
     certificate_in_use(uow.session, fingerprint, unit).withdrawn_at = uow.now
 
 
@@ -119,11 +119,11 @@ def has_newer_key(session: Session, printed_at: dt.datetime, now: dt.datetime) -
     return certificate is not None and certificate.registered_at > printed_at
 
 
-def plain(typed: str) -> str:
+def normalize_fingerprint(typed: str) -> str:
     """Return a typed fingerprint as it is stored."""
     return "".join(filter(str.isalnum, arabic(typed))).lower()
 
 
-def grouped(fingerprint: str) -> str:
+def format_fingerprint(fingerprint: str) -> str:
     """Return a fingerprint in groups of four, as people read it to each other."""
     return " ".join(fingerprint[start : start + 4] for start in range(0, len(fingerprint), 4)).upper()

@@ -28,7 +28,11 @@ def classify(pdf: bytes, sealed_length: int, intact_ranges: list[list[int]]) -> 
         return "attachment"
     form = current["/AcroForm"]
     fields = [_resolved(field) for field in form["/Fields"]]
-    if not all(map(_is_signature, fields)) or "/XFA" in form or not _are_equal(_document(sealed), _document(current)):
+    if (
+        not all(map(_is_signature, fields))
+        or "/XFA" in form
+        or not _are_equal(_without_signing_entries(sealed), _without_signing_entries(current))
+    ):
         return "other"
     annotations = [entry for page in reader.pages for entry in _resolved(page.get("/Annots", []))]
     visible = [entry for entry in (*fields, *filter(_is_signature, annotations)) if not _is_invisible(entry)]
@@ -68,7 +72,7 @@ def _attachments(catalog: Any) -> list[Any]:
     return [catalog.get("/AF"), _resolved(catalog.get("/Names", {})).get("/EmbeddedFiles")]
 
 
-def _document(catalog: Any) -> dict[str, Any]:
+def _without_signing_entries(catalog: Any) -> dict[str, Any]:
     return {key: value for key, value in catalog.items() if key not in _CHANGED_BY_SIGNING}
 
 

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.seals.errors import KeyRefused
 from workflows.plans.seals.models import KeyState
 from workflows.plans.seals.register import default_name, own_certificate, record_key_change, record_own
-from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -34,7 +34,7 @@ class Sealer:
     now: dt.datetime
     timestamps: TimestampService | None = None
 
-    def seal(self, pdf: bytes, statement: Statement, data: EmbeddedData | None = None) -> bytes:
+    def seal(self, pdf: bytes, statement: SealStatement, data: EmbeddedData | None = None) -> bytes:
         """Embed the data, if any, and seal the PDF. If the timestamp service fails, the seal has no timestamp."""
         from workflows.plans.seals import pades
         from workflows.plans.seals.embedding import embed
@@ -86,7 +86,7 @@ class OfficeSeal:
         from workflows.plans.seals.office_key import OfficeKey
 
         with self.engine.reading() as read:
-            key = OfficeKey.generate(name or default_name(served(read.session)), read.now)
+            key = OfficeKey.generate(name or default_name(served_unit_code(read.session)), read.now)
         self.install(key, operator=operator)
         return key
 

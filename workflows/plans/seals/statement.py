@@ -22,7 +22,7 @@ class EmbeddedData:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Statement:
+class SealStatement:
     """The office's record of who signed or issued a document."""
 
     unit: str  # the code of the sending province or cluster
@@ -39,7 +39,7 @@ class Statement:
         return json.dumps(asdict(self) | {"signed_at": self.signed_at.isoformat()})
 
     @classmethod
-    def from_json(cls, text: str) -> Statement:
+    def from_json(cls, text: str) -> SealStatement:
         """Read a statement, ignoring fields that a later release has added.
 
         Raises:

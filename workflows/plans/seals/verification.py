@@ -15,12 +15,12 @@ from workflows.plans.seals.commands import units_awaiting_approval
 from workflows.plans.seals.later_changes import LaterChanges, later_changes
 from workflows.plans.seals.models import OWN, KeyState, SealCertificate
 from workflows.plans.seals.register import registrations
-from workflows.plans.seals.statement import CATALOG_KEY, EmbeddedData, Statement
+from workflows.plans.seals.statement import CATALOG_KEY, EmbeddedData, SealStatement
 
 if TYPE_CHECKING:
-    from workflows.plans.seals.pades import Signature
+    from workflows.plans.seals.pades import EmbeddedSignature
 
-LARGEST_PDF: Final = 50 * 1024**2
+MAX_PDF_BYTES: Final = 50 * 1024**2
 _ENCRYPTED: Final = re.compile(rb"/Encrypt\s{0,9}(?:\d{1,10} \d{1,5} R|<<)")
 
 
@@ -28,7 +28,7 @@ _ENCRYPTED: Final = re.compile(rb"/Encrypt\s{0,9}(?:\d{1,10} \d{1,5} R|<<)")
 class SealedDocument:
     """A PDF whose sealed revision is intact, and whose certificate is in the register for its sender."""
 
-    statement: Statement
+    statement: SealStatement
     certificate: SealCertificate
     key_state: KeyState
     sealed_at: dt.datetime  # by the sender's clock
@@ -78,7 +78,7 @@ def check_file(
     return document, document.refusal
 
 
-def verify_for_import(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LARGEST_PDF) -> SealedDocument:
+def verify_for_import(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = MAX_PDF_BYTES) -> SealedDocument:
     """Return a document whose sealed revision may be imported today, or raise a `SealRefused`."""
     document = read_seal(session, pdf, now, limit=limit)
     if refusal := document.import_refusal:
@@ -98,7 +98,7 @@ def ensure_key_accepted(session: Session, fingerprint: str, unit: str, now: dt.d
         raise errors.KeyExpired
 
 
-def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LARGEST_PDF) -> SealedDocument:
+def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = MAX_PDF_BYTES) -> SealedDocument:
     """Return the document that a known office sealed. The caller must still check its `refusal`.
 
     Raises:
@@ -133,9 +133,9 @@ def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = LA
     )
 
 
-def _find_seal(session: Session, pdf: bytes) -> Signature:
+def _find_seal(session: Session, pdf: bytes) -> EmbeddedSignature:
     """Return the first signature with a known certificate, if it is intact."""
-    signatures: list[Signature] = []
+    signatures: list[EmbeddedSignature] = []
     if b"/ByteRange" in pdf:
         from workflows.plans.seals.pades import signatures_in
 
@@ -154,7 +154,9 @@ def _find_seal(session: Session, pdf: bytes) -> Signature:
     raise errors.DocumentUnsealed
 
 
-def _read_revision(sealed_bytes: bytes, signature: Signature) -> tuple[Statement, dt.datetime, EmbeddedData | None]:
+def _read_revision(
+    sealed_bytes: bytes, signature: EmbeddedSignature
+) -> tuple[SealStatement, dt.datetime, EmbeddedData | None]:
     from pyhanko.pdf_utils.generic import parse_pdf_date
     from pypdf import PdfReader
 
@@ -168,4 +170,4 @@ def _read_revision(sealed_bytes: bytes, signature: Signature) -> tuple[Statement
     if tuple(seal["/ByteRange"]) != signature.byte_range:
         raise errors.DocumentAltered
     sealed_at = parse_pdf_date(seal["/M"]).astimezone(dt.UTC)
-    return Statement.from_json(catalog[CATALOG_KEY]), sealed_at, embedded_data(reader)
+    return SealStatement.from_json(catalog[CATALOG_KEY]), sealed_at, embedded_data(reader)

@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 
 from workflows.core.richtext.walk import texts
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, find_entries
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms, corrected
+from workflows.core.search.queries import SearchHit, find_entries
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import SearchTerms, correct_typing
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
@@ -24,7 +24,7 @@ from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, I
 from workflows.plans.content.objects.rows import item_of, read_file
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.change_log import erased_names
 from workflows.plans.content.storage.sealing import sealed_bytes
@@ -57,7 +57,7 @@ class ReadableContent:
         assigned = {plan.id: uids for plan in partner_plans if (uids := _assigned_objects(read, plan.id, groups))}
         return cls(draft_ids, [file_id for plan_id, file_id in files.items() if plan_id not in draft_ids], assigned)
 
-    def find(self, session: Session, terms: Terms, category: str, *, limit: int) -> list[Hit]:
+    def find(self, session: Session, terms: SearchTerms, category: str, *, limit: int) -> list[SearchHit]:
         """Return the matching objects, drafts first."""
         in_drafts = f"draft_{category}"
         find = partial(find_entries, session, terms, limit=limit, distinct=_without_namesake_activities)
@@ -67,13 +67,13 @@ class ReadableContent:
         return hits + find(category, self.files)
 
 
-def _without_namesake_activities(hits: list[Hit]) -> list[Hit]:
+def _without_namesake_activities(hits: list[SearchHit]) -> list[SearchHit]:
     """Drop an activity if a project of the same name and plan is listed."""
     projects = {_plan_and_name(hit) for hit in hits if hit.kind == Kind.PROJECT}
     return [hit for hit in hits if hit.kind != Kind.ACTIVITY or _plan_and_name(hit) not in projects]
 
 
-def _plan_and_name(hit: Hit) -> tuple[int, str]:
+def _plan_and_name(hit: SearchHit) -> tuple[int, str]:
     return hit.record, hit.title_words.partition("\n")[0].removeprefix("โครงการ").strip()
 
 
@@ -83,11 +83,11 @@ def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -
     if not parts:
         return []
     content = content_of(read.session, document)
-    share = Share.of(read.session, content, parts)
+    share = OfficeShare.of(read.session, content, parts)
     return [uid for uid in content.items if share.has(content, uid)]
 
 
-def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
         objects = select(ContentObject).filter_by(document_id=document.id)
         for content_object in map(
@@ -97,7 +97,7 @@ def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
                 yield replace(entry, category=f"draft_{entry.category}")
 
 
-def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     session = read.session
     for plan_id, files in newest_files(session, Document.id.in_(changes)).items():
         document = session.get_one(Document, plan_id)
@@ -106,33 +106,33 @@ def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
             content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
             for content_object in content.items.values():
                 if entry := _entry(document, content_object.uid, content_object.body):
-                    title = _without(label_of(content, content_object), erased)
-                    yield replace(entry, scope=file_id, title=title, text=_without(entry.text, erased))
+                    title = _remove_names(label_of(content, content_object), erased)
+                    yield replace(entry, scope=file_id, title=title, text=_remove_names(entry.text, erased))
 
 
-def _without(text: str, names: Collection[str]) -> str:
+def _remove_names(text: str, names: Collection[str]) -> str:
     """Remove anonymised names. A sealed edition must keep them, but a search for them must not find it."""
     for name in names:
-        text = corrected(text).replace(corrected(name), "…")
+        text = correct_typing(text).replace(correct_typing(name), "…")
     return text
 
 
-def _entry(document: Document, uid: str, body: Body) -> Entry | None:
+def _entry(document: Document, uid: str, body: Body) -> IndexableEntry | None:
     if isinstance(body, AnnualBasis):
         return None
-    return Entry(
+    return IndexableEntry(
         record=document.id,
         part=uid,
         category=PROJECT if isinstance(body, ProjectSet | Project | Activity) else PASSAGE,
         scope=document.id,
         kind=body.kind,
         title=body.called,
-        text=" · ".join(filter(None, _texts(body))),
+        text=" · ".join(filter(None, _searchable_texts(body))),
         keywords=unit_keywords(document.unit),
     )
 
 
-def _texts(body: Body) -> Iterator[str]:
+def _searchable_texts(body: Body) -> Iterator[str]:
     if isinstance(body, Section):
         yield from (text.text for block in body.blocks for text in texts(block) if text.role != "link")
     if isinstance(body, Project | Activity):

@@ -11,15 +11,15 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.core.form_values import day, text
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, find_entries
-from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms
+from workflows.core.search.queries import SearchHit, find_entries
+from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from workflows.core.search.terms import SearchTerms
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import letters_in, reads_letter
-from workflows.plans.documents.rendering.letter_kinds import SORTS
-from workflows.plans.models import Document, PaperKind, PaperRecord
+from workflows.plans.documents.official_letters.printing import letters_in, may_read_letter
+from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind
 from workflows.plans.search.scope import VisiblePlan
 
 if TYPE_CHECKING:
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
 
 
 def find_letters(
-    session: Session, terms: Terms, plans: Collection[VisiblePlan], *conditions: ColumnElement[bool], limit: int
-) -> list[Hit]:
+    session: Session, terms: SearchTerms, plans: Collection[VisiblePlan], *conditions: ColumnElement[bool], limit: int
+) -> list[SearchHit]:
     """Return the matching letters that the user may read."""
     by_reader: dict[Reader, list[int]] = {}
     for plan in plans:
@@ -41,34 +41,36 @@ def find_letters(
     return find_entries(session, terms, "letter", scopes, or_(false(), *allowed), *conditions, limit=limit)
 
 
-def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+def _entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
     for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
-        yield from _issued(read, document)
-        yield from _from_paper(read.session, document)
+        yield from _issued_letter_entries(read, document)
+        yield from _paper_letter_entries(read.session, document)
 
 
-def _issued(read: UnitOfWork, document: Document) -> Iterator[Entry]:
+def _issued_letter_entries(read: UnitOfWork, document: Document) -> Iterator[IndexableEntry]:
     for letter in letters_in(read, document):
         if letter.is_draft:
             continue
-        number = printed_number(read.session, document, letter.kind, text(letter.given, "document_number"), letter.at)
-        dated = day(letter.given, "document_date") or day_of(letter.at)
-        yield Entry(
+        number = printed_number(
+            read.session, document, letter.kind, text(letter.form_values, "document_number"), letter.at
+        )
+        dated = day(letter.form_values, "document_date") or day_of(letter.at)
+        yield IndexableEntry(
             record=document.id,
             category="letter",
             scope=document.id,
             kind=letter.kind,
-            audience=" ".join(reader.value for reader in Reader if reads_letter(reader, letter)),
-            title=f"{SORTS[letter.kind].name} {number}",
+            audience=" ".join(reader.value for reader in Reader if may_read_letter(reader, letter)),
+            title=f"{LETTER_DEFINITIONS[letter.kind].name} {number}",
             keywords=f"{letter.kind} letter {number.replace(' ', '')} {unit_keywords(document.unit)}",
             facts={"number": number, "date": dated.isoformat()},
         )
 
 
-def _from_paper(session: Session, document: Document) -> Iterator[Entry]:
-    is_letter = PaperRecord.kind.not_in((PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY))
+def _paper_letter_entries(session: Session, document: Document) -> Iterator[IndexableEntry]:
+    is_letter = PaperRecord.kind.not_in((PaperRecordKind.BEFORE_ADOPTION, PaperRecordKind.AGENCY_REPLY))
     for paper in session.scalars(select(PaperRecord).filter_by(document_id=document.id).where(is_letter)):
-        yield Entry(
+        yield IndexableEntry(
             record=document.id,
             category="letter",
             scope=document.id,

@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, func, select, true
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
-from workflows.plans.access.edition_access import READS, Reached, Reader, reader_of
+from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, reader_of
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState, FileRole
@@ -67,7 +67,9 @@ def newest_files(session: Session, *conditions: ColumnElement[bool]) -> dict[int
     files_by_plan: dict[int, list[tuple[int, frozenset[Reader]]]] = {}
     for plan_id, file_id, first_consulted, submitted_at, *edition in session.connection().execute(files).all():
         newer = files_by_plan.setdefault(plan_id, [])
-        readers = READS[Reached(first_consulted, submitted_at).stage_of(_SealedEdition._make(edition))]
+        readers = READERS_BY_STAGE[
+            PlanMilestones(first_consulted, submitted_at).stage_of(_SealedEdition._make(edition))
+        ]
         for _file_id, served in newer:
             readers -= served
         if readers:

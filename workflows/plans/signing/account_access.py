@@ -11,14 +11,14 @@ from sqlalchemy import Select, func
 from sqlalchemy.orm import Session
 
 from workflows.core.form_values import text
-from workflows.organization.safeguards.account_status import OPENINGS
+from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class AccountAccessEvent:
     """An action through which another person could have gained access to an account.
 
     The host application defines the kinds. `approved_by` is empty if one person acted alone.
@@ -29,7 +29,7 @@ class Opening:
     approved_by: str
     at: dt.datetime
 
-    def written(self) -> dict[str, object]:
+    def to_audit_details(self) -> dict[str, object]:
         """Serialise the event for an audit entry."""
         return {
             "kind": self.kind,
@@ -39,23 +39,23 @@ class Opening:
         }
 
 
-def read_opening(details: Mapping[str, object]) -> Opening:
+def read_access_event(details: Mapping[str, object]) -> AccountAccessEvent:
     """Read an event from the details of an audit entry."""
     at = dt.datetime.fromisoformat(text(details, "at"))
-    return Opening(text(details, "kind"), text(details, "asked_by"), text(details, "approved_by"), at)
+    return AccountAccessEvent(text(details, "kind"), text(details, "asked_by"), text(details, "approved_by"), at)
 
 
-def know_openings(engine: ProcessEngine, query: Select[str, str, str, str, dt.datetime]) -> None:
+def register_access_event_query(engine: ProcessEngine, query: Select[str, str, str, str, dt.datetime]) -> None:
     """Register the query that selects access events as account owner, kind, requester, approver and time."""
-    OPENINGS.know(engine, query)
+    ACCOUNT_ACCESS_GRANTS.register(engine, query)
 
 
-def openings_of(session: Session, person: str, until: dt.datetime) -> tuple[Opening, ...]:
+def access_events_of(session: Session, person: str, until: dt.datetime) -> tuple[AccountAccessEvent, ...]:
     """Return the latest event for each combination of kind, requester and approver, newest first.
 
     This grouping prevents a harmless event from hiding a suspicious one.
     """
-    query = OPENINGS.of(session)
+    query = ACCOUNT_ACCESS_GRANTS.of(session)
     if query is None:
         return ()
     owner, kind, requester, approver, at = query.selected_columns
@@ -64,6 +64,6 @@ def openings_of(session: Session, person: str, until: dt.datetime) -> tuple[Open
         latest.group_by(kind, requester, approver).order_by(func.max(at).desc(), kind, requester, approver)
     )
     return tuple(
-        Opening(event_kind, asked_by, "" if approved_by == asked_by else approved_by, occurred_at)
+        AccountAccessEvent(event_kind, asked_by, "" if approved_by == asked_by else approved_by, occurred_at)
         for event_kind, asked_by, approved_by, occurred_at in rows
     )

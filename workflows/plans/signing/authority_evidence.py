@@ -12,15 +12,15 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
 from workflows.core.form_values import rows, text
-from workflows.organization.approvals.authors import authors_of, changers_of
-from workflows.organization.models import ActingOrder, Correction, Holding, covers
+from workflows.organization.approvals.authors import authors_of, authors_of_changes
+from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection, covers
 from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.term_history import Days, TermHistory, is_change
+from workflows.organization.positions.term_history import TermDates, TermHistory, is_term_change
 from workflows.organization.roles import ADMIN
-from workflows.plans.signing.account_access import Opening, openings_of, read_opening
+from workflows.plans.signing.account_access import AccountAccessEvent, access_events_of, read_access_event
 
 
-class Given(StrEnum):
+class GrantOrigin(StrEnum):
     """How a person obtained a position or an acting order."""
 
     BY_TWO = "by_two"  # two other people granted it
@@ -32,83 +32,89 @@ class Given(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Warrant:
+class AuthorityEvidence:
     """The staff register's data on a person at the time of an action.
 
-    `approved_by` is never the requester. `ways_in` lists the events through which others could have accessed the
+    `approved_by` is never the requester. `account_access_events` lists the events through which others could have accessed the
     account.
     """
 
     administrator: bool
-    given: Given
+    grant_method: GrantOrigin
     asked_by: str = ""
     approved_by: str = ""
     entered: dt.datetime | None = None
-    ways_in: tuple[Opening, ...] = ()
+    account_access_events: tuple[AccountAccessEvent, ...] = ()
 
-    def written(self) -> dict[str, object]:
+    def to_audit_details(self) -> dict[str, object]:
         """Serialise the evidence for an audit entry."""
         return {
             "administrator": self.administrator,
-            "given": str(self.given),
+            "given": str(self.grant_method),
             "asked_by": self.asked_by,
             "approved_by": self.approved_by,
             "entered": self.entered.isoformat() if self.entered else "",
-            "ways_in": [event.written() for event in self.ways_in],
+            "ways_in": [event.to_audit_details() for event in self.account_access_events],
         }
 
 
-def read_warrant(details: Mapping[str, object]) -> Warrant:
+def read_authority_evidence(details: Mapping[str, object]) -> AuthorityEvidence:
     """Read the evidence from the details of an audit entry."""
     origin_code = text(details, "given")
     entered = text(details, "entered")
-    return Warrant(
+    return AuthorityEvidence(
         administrator=details.get("administrator") is True,
-        given=next((origin for origin in Given if origin == origin_code), Given.UNKNOWN),
+        grant_method=next((origin for origin in GrantOrigin if origin == origin_code), GrantOrigin.UNKNOWN),
         asked_by=text(details, "asked_by"),
         approved_by=text(details, "approved_by"),
         entered=dt.datetime.fromisoformat(entered) if entered else None,
-        ways_in=tuple(map(read_opening, rows(details.get("ways_in")))),
+        account_access_events=tuple(map(read_access_event, rows(details.get("ways_in")))),
     )
 
 
-def second_of(requester: str, approver: str) -> str:
+def distinct_approver(requester: str, approver: str) -> str:
     """Return the approver, or "" if the requester acted alone."""
     return "" if approver == requester else approver
 
 
-def how_given(person: str, requester: str, approver: str) -> Given:
+def classify_grant(person: str, requester: str, approver: str) -> GrantOrigin:
     """Classify a person's appointment or acting order by who requested and approved it."""
     if requester == SYSTEM.id:
-        return Given.BY_SYSTEM
-    if second_of(requester, approver):
-        return Given.BY_SELF_AND_ONE if person in {requester, approver} else Given.BY_TWO
-    return Given.BY_SELF if requester == person else Given.BY_ONE
+        return GrantOrigin.BY_SYSTEM
+    if distinct_approver(requester, approver):
+        return GrantOrigin.BY_SELF_AND_ONE if person in {requester, approver} else GrantOrigin.BY_TWO
+    return GrantOrigin.BY_SELF if requester == person else GrantOrigin.BY_ONE
 
 
-def warrant_of(session: Session, actor: Actor, at: dt.datetime) -> Warrant:
+def authority_evidence_of(session: Session, actor: Actor, at: dt.datetime) -> AuthorityEvidence:
     """Return the staff register's evidence for a person who acted in a capacity at a given time."""
-    appointments = session.scalars(select(Holding).where(*_in_force(Holding, actor.id, at)).order_by(Holding.id)).all()
+    appointments = session.scalars(
+        select(PositionAppointment)
+        .where(*_in_force(PositionAppointment, actor.id, at))
+        .order_by(PositionAppointment.id)
+    ).all()
     orders = session.scalars(select(ActingOrder).where(*_in_force(ActingOrder, actor.id, at))).all()
-    terms: list[Holding | ActingOrder] = [*appointments, *orders]
+    terms: list[PositionAppointment | ActingOrder] = [*appointments, *orders]
     administrator = any(grant.position == ADMIN for grant in terms)
     position, order_id = split_capacity(actor.capacity)
-    term: Holding | ActingOrder | None = next(
+    term: PositionAppointment | ActingOrder | None = next(
         (acting_order for acting_order in orders if acting_order.id == order_id), None
     )
     if order_id is None:
         term = next((appointment for appointment in reversed(appointments) if appointment.position == position), None)
-    access_events = openings_of(session, actor.id, at)
+    access_events = access_events_of(session, actor.id, at)
     if term is None:
-        return Warrant(administrator, Given.UNKNOWN, ways_in=access_events)
-    change = _stretched_to(session, term, at)
-    ((requester, approver),) = changers_of(session, [change]) if change else authors_of(session, [term])
+        return AuthorityEvidence(administrator, GrantOrigin.UNKNOWN, account_access_events=access_events)
+    change = _correction_extending_term(session, term, at)
+    ((requester, approver),) = authors_of_changes(session, [change]) if change else authors_of(session, [term])
     entered = change.recorded_at if change else term.recorded_at
-    origin = how_given(actor.id, requester, approver)
-    return Warrant(administrator, origin, requester, second_of(requester, approver), entered, access_events)
+    origin = classify_grant(actor.id, requester, approver)
+    return AuthorityEvidence(
+        administrator, origin, requester, distinct_approver(requester, approver), entered, access_events
+    )
 
 
-def _in_force(kind: type[Holding | ActingOrder], person: str, at: dt.datetime) -> list[ColumnElement[bool]]:
+def _in_force(kind: type[PositionAppointment | ActingOrder], person: str, at: dt.datetime) -> list[ColumnElement[bool]]:
     """Return the conditions for the appointments or orders under which a person could act at a time.
 
     A backdated start or end does not change what the person could do before it was recorded.
@@ -117,17 +123,26 @@ def _in_force(kind: type[Holding | ActingOrder], person: str, at: dt.datetime) -
     return [kind.person_id == person, kind.recorded_at <= at, could_act]
 
 
-def _stretched_to(session: Session, term: Holding | ActingOrder, at: dt.datetime) -> Correction | None:
+def _correction_extending_term(
+    session: Session, term: PositionAppointment | ActingOrder, at: dt.datetime
+) -> RegisterCorrection | None:
     """Return the correction that extended a term to cover `at`. Its author counts as the grantor."""
-    query = select(Correction).where(Correction.person_id == term.person_id, Correction.recorded_at <= at, is_change())
-    records = session.scalars(query.order_by(Correction.id.desc())).all()
+    query = select(RegisterCorrection).where(
+        RegisterCorrection.person_id == term.person_id, RegisterCorrection.recorded_at <= at, is_term_change()
+    )
+    records = session.scalars(query.order_by(RegisterCorrection.id.desc())).all()
     if not records:
         return None
     for change in map(TermHistory(session, {term.person_id}).change, records):
-        if change.term is term and change.cause is None and _holds(change.after, at) and not _holds(change.before, at):
+        if (
+            change.term is term
+            and change.cause is None
+            and _period_contains(change.after, at)
+            and not _period_contains(change.before, at)
+        ):
             return change.record
     return None
 
 
-def _holds(days: Days | None, at: dt.datetime) -> bool:
+def _period_contains(days: TermDates | None, at: dt.datetime) -> bool:
     return days is not None and days.start <= at and (days.end is None or at < days.end)

@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import Body
-from workflows.organization.safeguards.barred_signers import signs
+from workflows.organization.bodies import DecisionBody
+from workflows.organization.safeguards.barred_signers import includes_signer
 from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
+from workflows.plans.models import Document, Edition, PlanFile, PlanStep, Sending
 from workflows.plans.records import UNIT_PLANS
 from workflows.plans.states import FINAL_STATES, StepState
 from workflows.plans.tracking.progress import PLAN_OF_TASK
@@ -26,17 +26,19 @@ WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
 
 _PLAN: Final = bindparam("plan", type_=Document.id.type)
 _LAST_WRITER: Final = (
-    select(Step.actor)
-    .where(Step.document_id == _PLAN, Step.state == StepState.DONE, Step.stage.in_(WRITING))
-    .where(Step.groups == bindparam("drafters"))
-    .order_by(Step.done_at.desc(), Step.id.desc())
+    select(PlanStep.actor)
+    .where(PlanStep.document_id == _PLAN, PlanStep.state == StepState.DONE, PlanStep.stage.in_(WRITING))
+    .where(PlanStep.groups == bindparam("drafters"))
+    .order_by(PlanStep.done_at.desc(), PlanStep.id.desc())
     .limit(1)
 )
 
 
 def as_author(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
     """Return the condition that a change is a person's own work, and not one that they entered for their committee."""
-    return ~capacity.startswith(f"{Body.PROVINCE_COMMITTEE}@") & ~capacity.startswith(f"{Body.CLUSTER_COMMITTEE}@")
+    return ~capacity.startswith(f"{DecisionBody.PROVINCE_COMMITTEE}@") & ~capacity.startswith(
+        f"{DecisionBody.CLUSTER_COMMITTEE}@"
+    )
 
 
 def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
@@ -45,7 +47,7 @@ def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -
     An author is anyone who created the newest or the last submitted edition, added a file or content (`changed_by`) to
     either, or completed the last writing step.
     """
-    if not signs(task.candidate_groups):
+    if not includes_signer(task.candidate_groups):
         return False
     plan = PLAN_OF_TASK.scalar(session.connection(), {"task": task.id})
     return plan is not None and _has_written(session, session.get_one(Document, plan), person, changed_by)

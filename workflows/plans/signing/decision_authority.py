@@ -13,14 +13,14 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, DecidedByOthers
 from workflows.core.form_values import text
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
 from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.organization.roles import split_group
-from workflows.plans.models import CycleUnit, Decision, Document, Step
+from workflows.plans.models import CycleUnit, Decision, Document, PlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import FORWARD, NATIONAL, Subject
+from workflows.plans.states import FORWARD, NATIONAL, DecisionSubject
 from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 
 
@@ -30,24 +30,24 @@ class NoAuthority(DecidedByOthers):
     code = "no_authority"
 
 
-def position_of(session: Session, body: Body, document: Document | None) -> str:
+def position_of(session: Session, body: DecisionBody, document: Document | None) -> str:
     """Return the position that records a body's decisions on a plan, or without a plan on a cycle's criteria."""
-    if document is not None and body is Body.REGIONAL_SUBCOMMITTEE:
+    if document is not None and body is DecisionBody.REGIONAL_SUBCOMMITTEE:
         region = select(CycleUnit.region).filter_by(cycle_id=document.cycle_id, unit=document.unit)
         return f"{body}@{session.scalar(region)}"
     return f"{body}@{NATION if document is None or body in NATIONAL else document.unit}"
 
 
-def one_plan_per_position(session: Session, body: Body, plan_keys: Sequence[str]) -> Sequence[str]:
+def one_plan_per_position(session: Session, body: DecisionBody, plan_keys: Sequence[str]) -> Sequence[str]:
     """Return the plans of an agenda that are enough to check authority for all: a subcommittee has only one region."""
-    if body is not Body.REGIONAL_SUBCOMMITTEE:
+    if body is not DecisionBody.REGIONAL_SUBCOMMITTEE:
         return plan_keys[:1]
     join_condition = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
     query = select(func.min(Document.plan_key)).join(CycleUnit, join_condition).where(Document.plan_key.in_(plan_keys))
     return session.scalars(query.group_by(CycleUnit.region)).all()
 
 
-def has_authority(session: Session, step: Step, position: str | None, actor: Actor, at: dt.datetime) -> bool:
+def has_authority(session: Session, step: PlanStep, position: str | None, actor: Actor, at: dt.datetime) -> bool:
     """Return whether the actor may complete a task for a position. If that is None, any person may."""
     if actor.id == SYSTEM.id:
         return False
@@ -68,7 +68,7 @@ def ensure_may_decide(session: Session, task_id: str, element: tuple[str, str], 
         NoAuthority: The actor neither acts for the deciding body nor has a paper record.
     """
     bodies = SHIPPED_DECISIONS.get(element)
-    if bodies is None or (step := session.scalar(select(Step).where(Step.task_id == task_id))) is None:
+    if bodies is None or (step := session.scalar(select(PlanStep).where(PlanStep.task_id == task_id))) is None:
         return
     if step.document_id is None:
         positions = [group for group in step.groups.split(",") if split_group(group)[0] in bodies]
@@ -89,8 +89,8 @@ def ensure_review_recorded(session: Session, document: Document, review: Mapping
         DecidedByOthers: There is no such decision, or a final approval does not come from the cabinet.
     """
     outcome = text(review, "outcome")
-    bodies = {Body.CABINET} if review.get("final") is True and outcome in FORWARD else NATIONAL
-    recorded = select(Decision.id).filter_by(document_id=document.id, subject=Subject.PLAN, outcome=outcome)
+    bodies = {DecisionBody.CABINET} if review.get("final") is True and outcome in FORWARD else NATIONAL
+    recorded = select(Decision.id).filter_by(document_id=document.id, subject=DecisionSubject.PLAN, outcome=outcome)
     recorded = recorded.where(Decision.body.in_(bodies))
     if document.submitted_at is not None:
         recorded = recorded.where(Decision.at >= document.submitted_at)

@@ -1,7 +1,7 @@
 """Protects the steps in which a body decides, and records when such a step is skipped.
 
 Only these steps may write the decision variables. They are identified in every diagram version by the variables that
-service tasks read as a body's decision (`SAYS`).
+service tasks read as a body's decision (`DECISION_INPUTS`).
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from engine import (
 from workflows.core.form_values import mapping, rows, text
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.models import Document, LeftOutStep, Step
+from workflows.plans.models import Document, PlanStep, SkippedPlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import DocumentState
@@ -38,12 +38,12 @@ from workflows.processes.decision_tasks import IDENTIFIER, decision_variables, l
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that carry a decision or present plans to a body."""
 
-_ISSUES: Final = "cycle.issue"
-_HANDS_IN: Final = "plan-submitted"
-_TELLS: Final = "review-outcome"
+_ISSUE_TASK_TYPE: Final = "cycle.issue"
+_SUBMISSION_MESSAGE: Final = "plan-submitted"
+_OUTCOME_MESSAGE: Final = "review-outcome"
 _THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT, ElementKind.SEND_TASK})
-_ROLES: Final = frozenset(map(str, Body))
-_BODIES: Final = tuple(f'"{body}@' for body in Body)
+_ROLES: Final = frozenset(map(str, DecisionBody))
+_BODIES: Final = tuple(f'"{body}@' for body in DecisionBody)
 
 
 class BodiesDecide:
@@ -87,7 +87,7 @@ class BodiesDecide:
             )
             for work, names in decision_variables(process).items()
         }
-        sources = _sent_out(process, steps) | sources
+        sources = _sending_elements(process, steps) | sources
         return {work: deciding for work, deciding in sources.items() if deciding}
 
     def subjects(self, process: Process) -> Collection[str]:
@@ -99,7 +99,7 @@ class BodiesDecide:
 
     def required(self, process: Process) -> Collection[str]:
         """Return the steps that the law requires, and the step that records already announced criteria."""
-        return [*self._required(process), *_adopting(process)]
+        return [*self._required(process), *_criteria_adoption_tasks(process)]
 
     def tasks(self, process: Process) -> frozenset[str]:
         """Return the user tasks and call activities that may be skipped only on a legal basis."""
@@ -121,26 +121,26 @@ class BodiesDecide:
             != DocumentState.REJECTED
         ):
             return ""
-        return next((element_id for element_id in at if _TELLS in messages_of(old.elements[element_id])), "")
+        return next((element_id for element_id in at if _OUTCOME_MESSAGE in messages_of(old.elements[element_id])), "")
 
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
         """Record that tasks of a plan were skipped, and by whom."""
-        plan_steps = select(Step.id).where(_steps_of(left_out), Step.document_id.is_not(None))
+        plan_steps = select(PlanStep.id).where(_steps_of(left_out), PlanStep.document_id.is_not(None))
         if session.scalar(plan_steps.limit(1)) is not None:
-            _keep(session, left_out, now)
+            _record_skip(session, left_out, now)
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:
         """Record that a decision was skipped, notify the body, and return the variables that replace it."""
         _ensure_plan_gets_result(left_out)
-        variables = _known(left_out)
+        variables = _variables_at_step(left_out)
         groups = {group for task in left_out.tasks for group in task.candidate_groups}
         convener = text(variables, "convener") or text(left_out.instance.variables, "convener")
-        _tell(session, _keep(session, left_out, now), sorted({*groups, convener} - {""}), now)
+        _notify_of_skip(session, _record_skip(session, left_out, now), sorted({*groups, convener} - {""}), now)
         if not left_out.tasks:
             return {}
-        skipped_result = {"decision": str(Outcome.SKIPPED), "comment": left_out.reason, "observations": None}
+        skipped_result = {"decision": str(DecisionOutcome.SKIPPED), "comment": left_out.reason, "observations": None}
         return {
-            "outcome": str(Outcome.SKIPPED),
+            "outcome": str(DecisionOutcome.SKIPPED),
             "comment": left_out.reason,
             "outcomes": [{**plan, **skipped_result} for plan in rows(variables.get("plans"))],
         }
@@ -159,40 +159,44 @@ def _ensure_plan_gets_result(left_out: LeftOut) -> None:
         )
 
 
-def _sent_out(process: Process, deciding: Collection[str]) -> dict[str, list[str]]:
+def _sending_elements(process: Process, deciding: Collection[str]) -> dict[str, list[str]]:
     """Map each element that issues the criteria or submits a plan to the last tasks before it."""
     elements = process.elements.values()
     tasks = [
         *deciding,
         *(element.id for element in elements if element.user_task is not None and element.id not in deciding),
     ]
-    issuing = (element for element in elements if element.work is not None and element.work.type.text == _ISSUES)
-    submitting = (element for element in elements if element.kind in _THROWS and _HANDS_IN in messages_of(element))
+    issuing = (
+        element for element in elements if element.work is not None and element.work.type.text == _ISSUE_TASK_TYPE
+    )
+    submitting = (
+        element for element in elements if element.kind in _THROWS and _SUBMISSION_MESSAGE in messages_of(element)
+    )
     return {element.id: last_steps_before(process, element.id, tasks) for element in (*issuing, *submitting)}
 
 
-def _adopting(process: Process) -> list[str]:
+def _criteria_adoption_tasks(process: Process) -> list[str]:
     """Return the tasks that record criteria with their circular, after which no body decides on them."""
     tasks = (element for element in process.elements.values() if element.user_task is not None)
     adopting = [task.id for task in tasks if {"criteria", "circular"} <= {output.target for output in task.outputs}]
     return adopting if adopting and decision_variables(process) else []
 
 
-def _known(left_out: LeftOut) -> Mapping[str, object]:
+def _variables_at_step(left_out: LeftOut) -> Mapping[str, object]:
     """Return the variables at the skipped step itself, since a called process's tasks may concern single plans."""
     task_variables = (task.variables or {} for task in left_out.tasks if task.element_id == left_out.element_id)
     return next(task_variables, left_out.instance.variables)
 
 
 def _steps_of(left_out: LeftOut) -> ColumnElement[bool]:
-    return Step.task_id.in_([task.id for task in left_out.tasks])
+    return PlanStep.task_id.in_([task.id for task in left_out.tasks])
 
 
-def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
-    variables = _known(left_out)
+def _record_skip(session: Session, left_out: LeftOut, now: dt.datetime) -> SkippedPlanStep:
+    variables = _variables_at_step(left_out)
     actor = left_out.actor
     plan_key = text(variables, "plan_key") or text(mapping(variables.get("plan")), "plan_key")
-    row = LeftOutStep(
+    row = SkippedPlanStep(
         business_key=plan_key or left_out.instance.business_key or "",
         instance_id=int(left_out.instance.id),
         task_id=" ".join(task.id for task in left_out.tasks),
@@ -208,12 +212,12 @@ def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
     )
     session.add(row)
     session.flush()
-    skipped = {"outcome": str(Outcome.SKIPPED), "actor": actor.id, "capacity": actor.capacity}
-    session.execute(update(Step).where(_steps_of(left_out)).values(skipped))
+    skipped = {"outcome": str(DecisionOutcome.SKIPPED), "actor": actor.id, "capacity": actor.capacity}
+    session.execute(update(PlanStep).where(_steps_of(left_out)).values(skipped))
     return row
 
 
-def _tell(session: Session, row: LeftOutStep, groups: Collection[str], now: dt.datetime) -> None:
+def _notify_of_skip(session: Session, row: SkippedPlanStep, groups: Collection[str], now: dt.datetime) -> None:
     """Send an urgent notification to everyone who could have made the decision."""
     facts = {
         "name": row.name,

@@ -11,72 +11,74 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.files import Upload, with_successors
 from workflows.plans.editions.lifecycle import files_of, hash_of
-from workflows.plans.editions.printed_documents import printed_from
-from workflows.plans.editions.submission_package import kept_with
+from workflows.plans.editions.printed_documents import list_generated_documents
+from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.models import Decision, Document, Edition, PaperRecord, PlanFile
-from workflows.plans.rules.paper_source import audited
-from workflows.plans.signing.authority_evidence import warrant_of
+from workflows.plans.rules.paper_source import paper_audit_details
+from workflows.plans.signing.authority_evidence import authority_evidence_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 SENT: Final = "edition_sent"
 DECIDED: Final = "edition_decided"
-KEPT_CHANGED: Final = "kept_files_changed"
-LETTER_KEPT: Final = "letter_kept"
+PLAN_FILES_CHANGED: Final = "kept_files_changed"
+LETTER_STORED: Final = "letter_kept"
 AUTHORITY: Final = "authority"
 PRINTED: Final = "printed"
 SUPERSEDED_BY: Final = "superseded_by"
 
 
-def papers_of(session: Session, document: Document, edition: Edition) -> dict[str, object]:
+def edition_evidence(session: Session, document: Document, edition: Edition) -> dict[str, object]:
     """Describe an edition's hash, files and generated documents, and the current plan-level files."""
     files = files_of(session, edition)
-    printed = printed_from(session, files)
+    printed = list_generated_documents(session, files)
     return {
         "plan": document.plan_key,
         "edition": edition.number,
         "hash": hash_of(files),
-        "files": [_listed(file) for file in files],
-        "kept": [_listed(file, successors) for file, successors in with_successors(kept_with(session, document))],
+        "files": [_file_details(file) for file in files],
+        "kept": [
+            _file_details(file, successors) for file, successors in with_successors(plan_level_files(session, document))
+        ],
         **({PRINTED: printed} if printed else {}),
     }
 
 
-def decided_on(session: Session, document: Document, edition: Edition, decision: Decision) -> dict[str, object]:
+def decision_evidence(session: Session, document: Document, edition: Edition, decision: Decision) -> dict[str, object]:
     """Return the audit details of a decision, including the files on which it was made."""
     details: dict[str, object] = {"body": str(decision.body), "outcome": str(decision.outcome), "decision": decision.id}
     details["word"] = decision.word
     if decision.corrects is not None:
         details["corrects"] = decision.corrects
     if decision.paper_id is not None:
-        details["paper"] = audited(session, session.get_one(PaperRecord, decision.paper_id))
-    if decision.outcome != Outcome.SKIPPED:
-        details |= by_what_right(session, Actor(decision.actor, decision.capacity), decision.at)
-    return papers_of(session, document, edition) | details
+        details["paper"] = paper_audit_details(session, session.get_one(PaperRecord, decision.paper_id))
+    if decision.outcome != DecisionOutcome.SKIPPED:
+        details |= authority_details(session, Actor(decision.actor, decision.capacity), decision.at)
+    return edition_evidence(session, document, edition) | details
 
 
-def by_what_right(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:
+def authority_details(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:
     """Return a snapshot of the actor's authority, because no hash protects the staff register itself."""
-    return {AUTHORITY: warrant_of(session, actor, now).written()}
+    return {AUTHORITY: authority_evidence_of(session, actor, now).to_audit_details()}
 
 
 @contextmanager
-def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
+def auditing_plan_files(uow: UnitOfWork, document: Document) -> Iterator[None]:
     """Write an audit entry if the `with` block changes the plan-level files after a decision on an edition."""
     session = uow.session
     if document.process_instance_id is not None:
         uow.instances.hold(str(document.process_instance_id))
     session.refresh(document, with_for_update=True)
-    before = [_listed(file) for file in kept_with(session, document)]
+    before = [_file_details(file) for file in plan_level_files(session, document)]
     yield
     decided = select(Decision).where(Decision.document_id == document.id, Decision.edition_number.is_not(None))
     last_decision = session.scalar(decided.order_by(Decision.id.desc()).limit(1))
-    plan_files = kept_with(session, document)
-    after = [_listed(file) for file in plan_files]
+    plan_files = plan_level_files(session, document)
+    after = [_file_details(file) for file in plan_files]
     if last_decision is None or document.process_instance_id is None or before == after:
         return
     details = {
@@ -89,12 +91,12 @@ def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
         },
         "added": [entry for entry in after if after.count(entry) > before.count(entry)],
         "removed": [entry for entry in before if before.count(entry) > after.count(entry)],
-        "kept": [_listed(file, successors) for file, successors in with_successors(plan_files)],
+        "kept": [_file_details(file, successors) for file, successors in with_successors(plan_files)],
     }
-    uow.history.attest(str(document.process_instance_id), KEPT_CHANGED, details, element_id=None)
+    uow.history.attest(str(document.process_instance_id), PLAN_FILES_CHANGED, details, element_id=None)
 
 
-def _listed(file: PlanFile, successors: tuple[Upload, ...] = ()) -> dict[str, object]:
+def _file_details(file: PlanFile, successors: tuple[Upload, ...] = ()) -> dict[str, object]:
     details: dict[str, object] = {"role": str(file.role), "name": file.name, "sha256": file.sha256}
     if successors:
         details[SUPERSEDED_BY] = [successor.sha256 for successor in successors]

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.rules.plan_types import kind_of, remarks_in_family
@@ -17,16 +17,16 @@ from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
 
 PROMISED_IN: Final = "consultation"
 """The `body` of a remark that records a promise from a consultation report."""
-_COMES_AGAIN: Final = frozenset({Outcome.RETURN, Outcome.REJECT, Outcome.DEFER})
-_SENDS_BACK: Final = frozenset({Outcome.RETURN, Outcome.REJECT})
+_REVIEWED_AGAIN: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.REJECT, DecisionOutcome.DEFER})
+_SENDS_BACK: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.REJECT})
 
 
 def due_year(cycle: Cycle, decision: Decision | None) -> int:
     """Return a remark's due year, which is the cycle's if the plan returns to the body and otherwise the next."""
-    return cycle.fiscal_year if decision is not None and decision.outcome in _COMES_AGAIN else cycle.fiscal_year + 1
+    return cycle.fiscal_year if decision is not None and decision.outcome in _REVIEWED_AGAIN else cycle.fiscal_year + 1
 
 
-def carry_on(
+def carry_remark_over(
     session: Session, remark: Observation, document: Document, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Carry a due remark over to the next year's plan, with a reason that the reviewers will see.
@@ -45,7 +45,7 @@ def carry_on(
     _carry(session, remark, document, CarriedBy.DRAFTERS, reason=reason.strip(), actor=actor, now=now)
 
 
-def carry_the_rest(
+def carry_over_open_remarks(
     session: Session, document: Document, why: CarriedBy, *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Carry over the remarks due in a plan that has ended. An announcement also includes new reviewer remarks."""
@@ -60,12 +60,12 @@ def carry_the_rest(
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
 
 
-def open_again(session: Session, decision: Decision) -> None:
+def reopen_answered_remarks(session: Session, decision: Decision) -> None:
     """Reopen a body's remarks when it sends back the edition that answered them. The answers stay stored."""
     _set_answered(session, decision, ObservationState.OPEN)
 
 
-def close_again(session: Session, decision: Decision) -> None:
+def restore_remark_answers(session: Session, decision: Decision) -> None:
     """Close the remarks again when a return is withdrawn, except any that were carried over since."""
     carried = exists().where(Carrying.observation_id == Observation.id, Carrying.at > Observation.closed_at)
     _set_answered(session, decision, ObservationState.CLOSED, ~carried)

@@ -15,7 +15,7 @@ from engine import Actor
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.editions.edition_status import last_rejection
@@ -28,14 +28,14 @@ from workflows.plans.models import (
     Decision,
     Document,
     Observation,
-    PaperKind,
     PaperRecord,
+    PaperRecordKind,
 )
-from workflows.plans.states import NATIONAL, CarriedBy, DocumentState, InputState, Level, Subject
+from workflows.plans.states import NATIONAL, CarriedBy, DecisionSubject, DocumentState, InputState, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 
-class Next(StrEnum):
+class NextAction(StrEnum):
     """The action that a result requires of the people who are notified."""
 
     REVISE = "revise"
@@ -58,88 +58,96 @@ class Next(StrEnum):
     NOTHING = "nothing"
 
 
-class Beside(StrEnum):
+class RelatedPlanAction(StrEnum):
     """The action required of the planners of related plans: a province's cluster, or a cluster's members."""
 
     CHECK_SHARED = "check_shared"  # the plan may change or may never be approved
     GO_ON = "go_on"
 
 
-class Closed(StrEnum):
+class MissedCutoff(StrEnum):
     """A collection that closed without the recipients' contribution."""
 
     INPUTS = "inputs_closed"
     INTAKE = "intake_closed"
 
 
-_NAMED: Final = 3  # per message
-_DESK: Final = group("nesdc", "TH")
-_OF_A_UNIT: Final = {
-    Level.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
-    Level.CLUSTER: ("cluster_office", "cluster_committee", "cluster_head"),
+_MAX_QUOTED_REMARKS: Final = 3  # per message
+_NESDC: Final = group("nesdc", "TH")
+_UNIT_ROLES: Final = {
+    PlanLevel.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
+    PlanLevel.CLUSTER: ("cluster_office", "cluster_committee", "cluster_head"),
 }
-_BY_OUTCOME: Final[Mapping[str, Next]] = {
-    Outcome.REVISE: Next.REVISE,
-    Outcome.NO_CHANGE: Next.SIGN_UNCHANGED,
-    Outcome.RETURN: Next.CORRECT,
-    Outcome.REJECT: Next.ANSWER_REJECTION,
-    Outcome.DEFER: Next.NEXT_MEETING,
-    Outcome.RECALLED: Next.DECIDES_AGAIN,
+_BY_OUTCOME: Final[Mapping[str, NextAction]] = {
+    DecisionOutcome.REVISE: NextAction.REVISE,
+    DecisionOutcome.NO_CHANGE: NextAction.SIGN_UNCHANGED,
+    DecisionOutcome.RETURN: NextAction.CORRECT,
+    DecisionOutcome.REJECT: NextAction.ANSWER_REJECTION,
+    DecisionOutcome.DEFER: NextAction.NEXT_MEETING,
+    DecisionOutcome.RECALLED: NextAction.DECIDES_AGAIN,
 }
-_BY_BODY: Final[Mapping[str, Next]] = {
-    Body.PROVINCE_COMMITTEE: Next.SIGN,
-    Body.CLUSTER_COMMITTEE: Next.SIGN,
-    Body.CABINET: Next.ANNOUNCE,
+_BY_BODY: Final[Mapping[str, NextAction]] = {
+    DecisionBody.PROVINCE_COMMITTEE: NextAction.SIGN,
+    DecisionBody.CLUSTER_COMMITTEE: NextAction.SIGN,
+    DecisionBody.CABINET: NextAction.ANNOUNCE,
 }
 
 
-def tell_decided(
-    session: Session, document: Document, decision: Decision, *, beside: bool = True, letter: str = ""
+def notify_decision(
+    session: Session, document: Document, decision: Decision, *, notify_related: bool = True, letter: str = ""
 ) -> None:
     """Notify a unit of a body's decision on its plan.
 
     A national body's decision also goes to NESDC and, with `notify_related`, to the planners of related plans.
     """
-    facts = _facts(session, document, decision)
-    next_action = _then(document, decision)
+    facts = _decision_facts(session, document, decision)
+    next_action = _next_action_for_plan(document, decision)
     key = f"decision:{decision.id}"
-    if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperKind.BEFORE_ADOPTION:
+    if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperRecordKind.BEFORE_ADOPTION:
         # Later steps may be long done, and an open task has its own notification.
-        facts["next"] = next_action = Next.NOTHING
-    if decision.outcome == Outcome.SIGN and decision.subject != Subject.REVIEW:
+        facts["next"] = next_action = NextAction.NOTHING
+    if decision.outcome == DecisionOutcome.SIGN and decision.subject != DecisionSubject.REVIEW:
         facts["letter"] = letter
-    _tell(
+    _notify_positions(
         session,
         document.plan_key,
-        _of_unit(document.level, document.unit),
+        _unit_positions(document.level, document.unit),
         facts,
         key=key,
         by=decision.actor,
         now=decision.at,
-        with_task=_gets_a_task(document, next_action) if decision.corrects is None else "",
-        at_once=drafters_of(document) if next_action is Next.NEXT_MEETING and facts["remarks"] else "",
+        with_task=_position_with_next_task(document, next_action) if decision.corrects is None else "",
+        at_once=drafters_of(document) if next_action is NextAction.NEXT_MEETING and facts["remarks"] else "",
     )
-    if decision.body in NATIONAL and decision.subject == Subject.PLAN:
-        _tell(session, document.plan_key, [_DESK], _for_others(facts), key=key, by=decision.actor, now=decision.at)
-        if beside:
-            _tell_beside(session, document, decision, _beside(session, document))
+    if decision.body in NATIONAL and decision.subject == DecisionSubject.PLAN:
+        _notify_positions(
+            session,
+            document.plan_key,
+            [_NESDC],
+            _facts_for_other_offices(facts),
+            key=key,
+            by=decision.actor,
+            now=decision.at,
+        )
+        if notify_related:
+            _notify_related_planners(session, document, decision, _related_planners(session, document))
 
 
-def tell_meeting(session: Session, cycle: Cycle, decided: Sequence[tuple[Document, Decision]]) -> None:
+def notify_meeting_results(session: Session, cycle: Cycle, decided: Sequence[tuple[Document, Decision]]) -> None:
     """Send the planners of related plans one message with a meeting's results.
 
     A cluster is notified about its provinces, and provinces about their cluster.
     """
     decisions_by_position: dict[str, list[tuple[Document, Decision]]] = defaultdict(list)
     for document, decision in decided:
-        for position in _beside(session, document):
+        for position in _related_planners(session, document):
             decisions_by_position[position].append((document, decision))
     for position, plan_decisions in decisions_by_position.items():
         first = plan_decisions[0][1]
         # A skip is not the result of a meeting.
-        if len(plan_decisions) == 1 or first.outcome == Outcome.SKIPPED:
+        if len(plan_decisions) == 1 or first.outcome == DecisionOutcome.SKIPPED:
             for document, decision in plan_decisions:
-                _tell_beside(session, document, decision, [position])
+                _notify_related_planners(session, document, decision, [position])
             continue
         results = [
             {
@@ -153,35 +161,37 @@ def tell_meeting(session: Session, cycle: Cycle, decided: Sequence[tuple[Documen
         facts: dict[str, object] = {
             "body": first.body,
             "results": results,
-            "beside": _theirs(plan_decision.outcome for _plan, plan_decision in plan_decisions),
+            "beside": _related_plan_action(plan_decision.outcome for _plan, plan_decision in plan_decisions),
         }
-        facts |= _by_whom(first)
-        _tell(session, cycle.code, [position], facts, key=f"meeting:{first.id}", by=first.actor, now=first.at)
+        facts |= _decider_facts(first)
+        _notify_positions(
+            session, cycle.code, [position], facts, key=f"meeting:{first.id}", by=first.actor, now=first.at
+        )
 
 
-def _facts(session: Session, document: Document, decision: Decision) -> dict[str, object]:
-    next_action = _then(document, decision)
+def _decision_facts(session: Session, document: Document, decision: Decision) -> dict[str, object]:
+    next_action = _next_action_for_plan(document, decision)
     raised = select(Observation).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
     remarks = session.scalars(raised.order_by(Observation.id)).all()
     return {
         "body": decision.body,
         "outcome": decision.outcome,
         "word": decision.word,
-        "reason": decision.correction if next_action is Next.DECIDES_AGAIN else decision.comment,
+        "reason": decision.correction if next_action is NextAction.DECIDES_AGAIN else decision.comment,
         "corrected": decision.corrects is not None,
         "remarks": len(remarks),
-        "named": [remark.text for remark in remarks[:_NAMED]],
+        "named": [remark.text for remark in remarks[:_MAX_QUOTED_REMARKS]],
         "due_year": remarks[0].due_fiscal_year if remarks else None,
         "next": next_action,
         "edition": decision.edition_number,
         "fix_by": decision.fix_by.isoformat() if decision.fix_by else None,
-        **_by_whom(decision),
+        **_decider_facts(decision),
     }
 
 
-def _by_whom(decision: Decision) -> dict[str, object]:
+def _decider_facts(decision: Decision) -> dict[str, object]:
     """Return the facts that identify who acted, for a skip, a paper record or a substitute's decision."""
-    if decision.outcome == Outcome.SKIPPED:
+    if decision.outcome == DecisionOutcome.SKIPPED:
         return {"decision": decision.id}
     if decision.paper_id is not None:
         return {"paper": decision.paper_id}
@@ -189,50 +199,54 @@ def _by_whom(decision: Decision) -> dict[str, object]:
     return {"by": decision.actor, "capacity": decision.capacity} if is_substitute else {}
 
 
-def _then(document: Document, decision: Decision) -> Next:
-    has_ended = decision.outcome == Outcome.REJECT and document.state == DocumentState.REJECTED
-    return Next.KEEP if has_ended else _next(decision)
+def _next_action_for_plan(document: Document, decision: Decision) -> NextAction:
+    has_ended = decision.outcome == DecisionOutcome.REJECT and document.state == DocumentState.REJECTED
+    return NextAction.KEEP if has_ended else _next_action_for_decision(decision)
 
 
-def _for_others(facts: Mapping[str, object]) -> Mapping[str, object]:
-    return {**facts, "next": Next.CIRCULATE} if facts["next"] is Next.ANNOUNCE else facts
+def _facts_for_other_offices(facts: Mapping[str, object]) -> Mapping[str, object]:
+    return {**facts, "next": NextAction.CIRCULATE} if facts["next"] is NextAction.ANNOUNCE else facts
 
 
-def tell_checked(
+def notify_custom_step_return(
     session: Session, document: Document, task_id: str, facts: Mapping[str, object], *, by: str, now: dt.datetime
 ) -> None:
     """Notify a unit that a custom step has returned its plan."""
-    unit_positions = _of_unit(document.level, document.unit)
+    unit_positions = _unit_positions(document.level, document.unit)
     drafters = drafters_of(document)
-    _tell(session, document.plan_key, unit_positions, facts, key=f"check:{task_id}", by=by, now=now, with_task=drafters)
+    _notify_positions(
+        session, document.plan_key, unit_positions, facts, key=f"check:{task_id}", by=by, now=now, with_task=drafters
+    )
 
 
-def withdraw_checked(session: Session, document: Document, task_id: str, *, now: dt.datetime) -> None:
+def withdraw_custom_step_return(session: Session, document: Document, task_id: str, *, now: dt.datetime) -> None:
     """Withdraw the notifications of a custom step's return, after its task was reopened."""
-    people = {holder.person for holder in holders_of_any(session, _of_unit(document.level, document.unit), now)}
+    people = {holder.person for holder in holders_of_any(session, _unit_positions(document.level, document.unit), now)}
     withdraw(session, people, f"result:check:{task_id}", now=now)
 
 
-def tell_objected(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
+def notify_objection(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
     """Notify everyone who was informed of a rejection that the plan's drafters object to it, and why."""
     if (rejection := last_rejection(session, document)) is not None:
-        others = [position for position in _of_unit(document.level, document.unit) if position != drafters_of(document)]
-        facts = {"outcome": Outcome.OBJECT, "reason": reason, "next": Next.NEXT_MEETING}
+        others = [
+            position for position in _unit_positions(document.level, document.unit) if position != drafters_of(document)
+        ]
+        facts = {"outcome": DecisionOutcome.OBJECT, "reason": reason, "next": NextAction.NEXT_MEETING}
         key = f"objection:{rejection.id}"
         for groups, group_facts in (
             (others, facts),
-            ([_DESK], facts),
-            (_beside(session, document), facts | {"beside": Beside.GO_ON}),
+            ([_NESDC], facts),
+            (_related_planners(session, document), facts | {"beside": RelatedPlanAction.GO_ON}),
         ):
-            _tell(session, document.plan_key, groups, group_facts, key=key, by="", now=now)
+            _notify_positions(session, document.plan_key, groups, group_facts, key=key, by="", now=now)
 
 
-def tell_ended(
+def notify_plan_ended(
     session: Session, document: Document, offices: Collection[str], *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Notify a unit, its offices, its cluster or members, and NESDC of which plan now applies."""
-    next_action = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
-    groups = [*_of_unit(document.level, document.unit), *_beside(session, document), *offices]
+    next_action = NextAction.FOLLOW if document.state == DocumentState.ANNOUNCED else NextAction.KEEP
+    groups = [*_unit_positions(document.level, document.unit), *_related_planners(session, document), *offices]
     carried_remarks = select(Observation.text).join(Carrying).order_by(Observation.id)
     open_remarks = session.scalars(
         carried_remarks.where(Carrying.document_id == document.id, Carrying.why == CarriedBy.ANNOUNCEMENT)
@@ -243,34 +257,36 @@ def tell_ended(
         "next": next_action,
         "stay_open": len(open_remarks),
         "review_skipped": bool(finished_with_skips(session, [document])),
-        "named": list(open_remarks[:_NAMED]),
+        "named": list(open_remarks[:_MAX_QUOTED_REMARKS]),
     }
-    _tell(session, document.plan_key, groups, facts, key=f"ended:{document.id}", by=actor.id, now=now)
-    facts["next"] = Next.WATCH_REMARKS if open_remarks else Next.NOTHING
-    _tell(session, document.plan_key, [_DESK], facts, key=f"ended:{document.id}", by=actor.id, now=now)
+    _notify_positions(session, document.plan_key, groups, facts, key=f"ended:{document.id}", by=actor.id, now=now)
+    facts["next"] = NextAction.WATCH_REMARKS if open_remarks else NextAction.NOTHING
+    _notify_positions(session, document.plan_key, [_NESDC], facts, key=f"ended:{document.id}", by=actor.id, now=now)
 
 
-def tell_input(session: Session, cluster: Document, cluster_input: ClusterInput, *, now: dt.datetime) -> None:
+def notify_input_result(session: Session, cluster: Document, cluster_input: ClusterInput, *, now: dt.datetime) -> None:
     """Notify a province of whether its input is included in this edition of its cluster's plan."""
-    next_action = Next.OFFERS_ANSWERED if cluster_input.state == InputState.ACCEPTED else Next.NOTHING
+    next_action = NextAction.OFFERS_ANSWERED if cluster_input.state == InputState.ACCEPTED else NextAction.NOTHING
     facts = {"outcome": cluster_input.state, "reason": cluster_input.comment, "next": next_action}
     groups = [group("province_strategy", cluster_input.province)]
-    _tell(
+    _notify_positions(
         session, cluster.plan_key, groups, facts, key=f"input:{cluster_input.id}:{cluster_input.state}", by="", now=now
     )
 
 
-def tell_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
+def notify_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
     """Notify provinces that their cluster is continuing without their input."""
-    facts = {"outcome": Closed.INPUTS, "next": Next.SEND_ADDENDUM}
+    facts = {"outcome": MissedCutoff.INPUTS, "next": NextAction.SEND_ADDENDUM}
     groups = [group("province_strategy", province) for province in missing]
-    _tell(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", by="", now=now)
+    _notify_positions(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", by="", now=now)
 
 
-def tell_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
+def notify_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
     """Notify a plan's drafters that a batch is going to the regions without their plan."""
-    facts = {"outcome": Closed.INTAKE, "next": Next.NEXT_BUNDLE}
-    _tell(session, document.plan_key, [drafters_of(document)], facts, key=_intake_key(document, bundle), by="", now=now)
+    facts = {"outcome": MissedCutoff.INTAKE, "next": NextAction.NEXT_BUNDLE}
+    _notify_positions(
+        session, document.plan_key, [drafters_of(document)], facts, key=_intake_key(document, bundle), by="", now=now
+    )
 
 
 def withdraw_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
@@ -283,55 +299,66 @@ def _intake_key(document: Document, bundle: int) -> str:
     return f"intake:{document.id}:{bundle}"
 
 
-def _next(decision: Decision) -> Next:
+def _next_action_for_decision(decision: Decision) -> NextAction:
     if decision.outcome in _BY_OUTCOME:
         return _BY_OUTCOME[decision.outcome]
     # Either the central team noted "no revision", or a skip leads to revision.
-    if decision.subject == Subject.REVIEW:
-        return Next.NOTHING if decision.body == Body.CENTRAL_TEAM else Next.REVISE
-    if decision.body == Body.CABINET and decision.paper_id is not None:
-        return Next.ANNOUNCE_NOW
-    return _BY_BODY.get(decision.body, Next.NEXT_BODY)
+    if decision.subject == DecisionSubject.REVIEW:
+        return NextAction.NOTHING if decision.body == DecisionBody.CENTRAL_TEAM else NextAction.REVISE
+    if decision.body == DecisionBody.CABINET and decision.paper_id is not None:
+        return NextAction.ANNOUNCE_NOW
+    return _BY_BODY.get(decision.body, NextAction.NEXT_BODY)
 
 
-def _gets_a_task(document: Document, next_action: Next) -> str:
+def _position_with_next_task(document: Document, next_action: NextAction) -> str:
     """Return the position that gets a task from a result. The task's notification is its only message."""
-    if next_action in {Next.SIGN, Next.SIGN_UNCHANGED}:
+    if next_action in {NextAction.SIGN, NextAction.SIGN_UNCHANGED}:
         return group(signer_of(document), document.unit)
     revises_now = (
-        next_action is Next.REVISE and document.level == Level.PROVINCE
+        next_action is NextAction.REVISE and document.level == PlanLevel.PROVINCE
     )  # a cluster waits for its members first
-    return drafters_of(document) if revises_now or next_action in {Next.CORRECT, Next.ANSWER_REJECTION} else ""
+    return (
+        drafters_of(document) if revises_now or next_action in {NextAction.CORRECT, NextAction.ANSWER_REJECTION} else ""
+    )
 
 
-def _of_unit(level: str, unit: str) -> list[str]:
-    return [group(role, unit) for role in _OF_A_UNIT[Level(level)]]
+def _unit_positions(level: str, unit: str) -> list[str]:
+    return [group(role, unit) for role in _UNIT_ROLES[PlanLevel(level)]]
 
 
-def _beside(session: Session, document: Document) -> list[str]:
+def _related_planners(session: Session, document: Document) -> list[str]:
     """Return the planning positions of a province's cluster, or of a cluster's members."""
-    if document.level == Level.PROVINCE:
+    if document.level == PlanLevel.PROVINCE:
         cluster = session.get_one(CycleUnit, (document.cycle_id, document.unit)).cluster
         return [group("cluster_office", cluster)] if cluster else []
     members = select(CycleUnit.unit).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.cluster == document.unit)
     return [group("province_strategy", member) for member in session.scalars(members)]
 
 
-def _tell_beside(session: Session, document: Document, decision: Decision, groups: Collection[str]) -> None:
+def _notify_related_planners(session: Session, document: Document, decision: Decision, groups: Collection[str]) -> None:
     """Notify the planners of related plans of a result and of the action that it requires of them."""
-    facts = {**_for_others(_facts(session, document, decision)), "beside": _theirs([decision.outcome])}
-    _tell(session, document.plan_key, groups, facts, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+    facts = {
+        **_facts_for_other_offices(_decision_facts(session, document, decision)),
+        "beside": _related_plan_action([decision.outcome]),
+    }
+    _notify_positions(
+        session, document.plan_key, groups, facts, key=f"decision:{decision.id}", by=decision.actor, now=decision.at
+    )
 
 
-def _theirs(outcomes: Iterable[str]) -> Beside:
-    return Beside.GO_ON if {Outcome.RETURN, Outcome.REJECT}.isdisjoint(outcomes) else Beside.CHECK_SHARED
+def _related_plan_action(outcomes: Iterable[str]) -> RelatedPlanAction:
+    return (
+        RelatedPlanAction.GO_ON
+        if {DecisionOutcome.RETURN, DecisionOutcome.REJECT}.isdisjoint(outcomes)
+        else RelatedPlanAction.CHECK_SHARED
+    )
 
 
-def _tell(
+def _notify_positions(
     session: Session,
     business_key: str,
     groups: Collection[str],
-    said: Mapping[str, object],
+    facts: Mapping[str, object],
     *,
     key: str,
     by: str,
@@ -347,7 +374,7 @@ def _tell(
     positions = {holder.person: holder.position for holder in holders}
     task_recipients = {holder.person for holder in holders if holder.position == with_task}
     must_answer = {holder.person for holder in holders if holder.position == at_once}
-    acted_in = split_capacity(str(said.get("capacity", "")))[0]
+    acted_in = split_capacity(str(facts.get("capacity", "")))[0]
     acted_for = {
         holder.person: {"for_you": True} for holder in holders if holder.position == acted_in and holder.order is None
     }
@@ -357,7 +384,7 @@ def _tell(
             kind=MessageKind.PLAN_RESULT,
             key=f"result:{key}",
             facts={
-                **said,
+                **facts,
                 **acted_for.get(person, {}),
                 "business_key": business_key,
                 "group": position,

@@ -11,17 +11,17 @@ import engine
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
-from workflows.organization.bodies import SIGNERS, Outcome
+from workflows.organization.bodies import SIGNERS, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group, split_group
 from workflows.plans.editions.lifecycle import signer_of
 from workflows.plans.editions.required_files import INVITING, SIGNING, SIGNINGS
-from workflows.plans.models import Document, PaperKind, PaperRecord, Step
-from workflows.plans.rules.paper_source import paper_of_task
-from workflows.plans.tracking.decision_notifications import Next
+from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from workflows.plans.rules.paper_source import paper_record_of_task
+from workflows.plans.tracking.decision_notifications import NextAction
 
 
-def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
+def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -> None:
     """Notify a signer of a task completed on their behalf (an engine listener).
 
     Submissions are omitted, because `decision_notifications.py` reports them as decisions, with their signer.
@@ -35,9 +35,13 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
             withdraw(session, _holders(session, positions, now), key, now=now)
         return
     position, order = split_capacity(event.capacity)
-    paper = paper_of_task(session, event.task_id) if positions and event.element_id in {INVITING, *SIGNINGS} else None
+    paper = (
+        paper_record_of_task(session, event.task_id)
+        if positions and event.element_id in {INVITING, *SIGNINGS}
+        else None
+    )
     source: dict[str, object]
-    if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
+    if paper is not None and paper.kind == PaperRecordKind.WET_SIGNATURE:
         position = positions[0]
         source = {"paper": paper.id}
         people = {holder.person for holder in holders_of_any(session, positions, now)}
@@ -47,7 +51,9 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
     else:
         return
     plan_query = (
-        select(Document.plan_key).join(Step, Step.document_id == Document.id).where(Step.task_id == event.task_id)
+        select(Document.plan_key)
+        .join(PlanStep, PlanStep.document_id == Document.id)
+        .where(PlanStep.task_id == event.task_id)
     )
     if (plan := session.scalar(plan_query)) is None:
         return
@@ -55,18 +61,18 @@ def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
     _send(session, people - {event.actor}, key, {**facts, "business_key": plan, "group": position}, now)
 
 
-def tell_of_paper_order(session: Session, document: Document, paper: PaperRecord, *, title: str, reason: str) -> None:
+def notify_paper_order(session: Session, document: Document, paper: PaperRecord, *, title: str, reason: str) -> None:
     """Notify the signer that an order which belongs to no task was recorded in their name."""
     position = group(signer_of(document), document.unit)
     now = paper.entered_at
     people = {holder.person for holder in holders_of_any(session, [position], now)} - {paper.recorded_by}
-    facts: dict[str, object] = {"paper": paper.id, "signed": title, "outcome": Outcome.SIGN, "reason": reason}
+    facts: dict[str, object] = {"paper": paper.id, "signed": title, "outcome": DecisionOutcome.SIGN, "reason": reason}
     facts |= {"business_key": document.plan_key, "group": position}
     _send(session, people, f"result:paper-order:{paper.id}", facts, now)
 
 
 def _send(session: Session, people: set[str], key: str, facts: dict[str, object], now: dt.datetime) -> None:
-    facts = {**facts, "next": Next.NOTHING, "as": "concerned"}
+    facts = {**facts, "next": NextAction.NOTHING, "as": "concerned"}
     notices = [
         Notice(person_id=person, kind=MessageKind.PLAN_RESULT, key=key, facts=facts) for person in sorted(people)
     ]

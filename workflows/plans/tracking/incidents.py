@@ -11,7 +11,7 @@ _WAITS: Final = frozenset({"user_task", "timer", "job", "message", "signal", "ch
 
 
 @dataclass(frozen=True, slots=True)
-class StuckRun:
+class StuckInstance:
     """The step at which a plan is stuck. `incident` is None if it was closed without fixing the cause."""
 
     instance: Instance
@@ -19,15 +19,15 @@ class StuckRun:
     incident: Incident | None = None
 
 
-def stuck_run(read: UnitOfWork, plan_key: str, *, has_tasks: bool) -> StuckRun | None:
+def find_stuck_instance(read: UnitOfWork, plan_key: str, *, has_tasks: bool) -> StuckInstance | None:
     """Return where a plan is stuck, or None. For a plan with open tasks, only an open incident counts."""
     instances = read.instances.find(business_key=plan_key, state=InstanceState.ACTIVE, with_incident=has_tasks)
     for instance in (candidate for candidate in instances if candidate.has_incident):
         for incident in read.incidents.find(instance_id=instance.id, limit=1):
-            return StuckRun(instance, incident.element_id or "", incident)
+            return StuckInstance(instance, incident.element_id or "", incident)
     for instance in instances:
         if any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=instance.id, troubled=True)):
             tokens = read.instances.tokens(instance.id)
             if tokens and _WAITS.isdisjoint(token.kind for token in tokens):
-                return StuckRun(instance, tokens[-1].element_id)
+                return StuckInstance(instance, tokens[-1].element_id)
     return None

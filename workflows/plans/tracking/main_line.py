@@ -9,7 +9,7 @@ from engine import Cache, ElementKind, EventKind, Process, Task, UnitOfWork, wal
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.tracking.callers import with_callers
-from workflows.processes.deploy_rules.paths import Ways
+from workflows.processes.deploy_rules.paths import ProcessGraph
 
 _PLAN_PROCESSES: Final = frozenset({"provincial-plan", "cluster-plan", "action-plan"})
 _FINAL_ACTIONS: Final = frozenset({"plan.announce", "plan.keep_unchanged", "plan.end"})
@@ -19,7 +19,7 @@ _side_elements: Final = Cache[int, tuple[Process, set[str]]](64)
 
 def side_elements(process: Process) -> set[str]:
     """Return the elements that lead to no end of the plan, and the branches that a sub-process does not wait for."""
-    paths = Ways(process)
+    paths = ProcessGraph(process)
     side = set(_optional_branches(paths))
     endings = [element.id for element in paths.elements if element.work and element.work.type.text in _FINAL_ACTIONS]
     if endings:
@@ -53,7 +53,7 @@ def is_side_task(read: UnitOfWork, task: Task) -> bool:
     return has_plan and bool(side_task_ids(read, [task]))
 
 
-def _optional_branches(paths: Ways) -> Iterator[str]:
+def _optional_branches(paths: ProcessGraph) -> Iterator[str]:
     """Yield the elements of parallel branches that another branch cancels by ending their sub-process."""
     process = paths.process
 

@@ -23,14 +23,14 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import came_late, how_pressing, late_from
-from workflows.organization.bodies import Outcome
+from workflows.core.calendar import late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_outcomes
-from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.models import IS_CURRENT_DECISION, Consultation, CycleDue, CycleUnit, Decision, Document, PlanStep
 from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.rules.steps import ANSWERS_REJECTION, shown_in
-from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
+from workflows.plans.rules.steps import ANSWERS_REJECTION, display_stage_of
+from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, PlanLevel, ReviewStage, StepState
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
@@ -61,24 +61,24 @@ _REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
 These tasks belong to the cycle, not to the plan.
 """
 _OPEN_INTAKE: Final = and_(
-    Step.state == StepState.OPEN,
-    Step.document_id.is_(None),
-    Step.process_id == "national-review",
-    Step.element_id == "close_intake",
+    PlanStep.state == StepState.OPEN,
+    PlanStep.document_id.is_(None),
+    PlanStep.process_id == "national-review",
+    PlanStep.element_id == "close_intake",
 )
 """Matches an open task of closing the intake. Screened plans without a batch wait for it, not for a region."""
-_AWAITS_LETTER: Final = and_(Step.state == StepState.OPEN, Step.process_id == RECORD_LETTER[0])
+_AWAITS_LETTER: Final = and_(PlanStep.state == StepState.OPEN, PlanStep.process_id == RECORD_LETTER[0])
 """Matches a wait for a letter, during which it is unknown which external body has the plan or if it is late."""
-_BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
+_IS_NATIONAL_DECISION: Final = and_(Decision.body.in_(sorted(NATIONAL)), IS_CURRENT_DECISION)
 _OBJECTION: Final = and_(
-    Step.process_id.in_(("provincial-plan", "cluster-plan", "action-plan")),
-    Step.element_id == ANSWERS_REJECTION,
-    Step.state == StepState.DONE,
-    Step.outcome == Outcome.OBJECT,
+    PlanStep.process_id.in_(("provincial-plan", "cluster-plan", "action-plan")),
+    PlanStep.element_id == ANSWERS_REJECTION,
+    PlanStep.state == StepState.DONE,
+    PlanStep.outcome == DecisionOutcome.OBJECT,
 )
 """Matches the objection with which a rejected plan went back to the body."""
 _TAKES_INPUTS: Final = and_(
-    Document.level == Level.CLUSTER,
+    Document.level == PlanLevel.CLUSTER,
     Document.opened_at.is_not(None),
     Document.state.not_in(sorted(FINAL_STATES)),
     Document.inputs_closed_at.is_(None),
@@ -103,7 +103,7 @@ class Pending:
     @property
     def came_late(self) -> bool:
         """Whether the due date had already passed when the wait began."""
-        return came_late(self.due, self.since)
+        return was_overdue_on_arrival(self.due, self.since)
 
     @property
     def counted_from(self) -> dt.datetime | None:
@@ -111,7 +111,7 @@ class Pending:
         return late_from(self.due, self.since)
 
 
-def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
+def plan_statuses(session: Session, documents: Sequence[Document]) -> dict[int, str]:
     """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
     latest_outcomes = last_outcomes(session, documents)
     skipped = finished_with_skips(session, documents)
@@ -122,9 +122,9 @@ def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, s
             statuses[plan.id] = WITH_SKIPS[plan.state]
         elif plan.state == DocumentState.SUBMITTED and plan.review_stage == ReviewStage.FINAL:
             statuses[plan.id] = RESOLVED
-        elif plan.state == DocumentState.RETURNED and latest_outcomes.get(plan.id) == Outcome.REJECT:
+        elif plan.state == DocumentState.RETURNED and latest_outcomes.get(plan.id) == DecisionOutcome.REJECT:
             statuses[plan.id] = REFUSED
-        elif plan.state == DocumentState.SUBMITTED and latest_outcomes.get(plan.id) == Outcome.DEFER:
+        elif plan.state == DocumentState.SUBMITTED and latest_outcomes.get(plan.id) == DecisionOutcome.DEFER:
             statuses[plan.id] = DEFERRED
     return statuses
 
@@ -134,16 +134,19 @@ def pending_of(
 ) -> dict[int, list[Pending]]:
     """Return what plans wait for in order of urgency, with one entry for each stage or, if asked, for each step."""
     waits_by_plan: dict[int, list[Pending]] = {plan.id: [] for plan in documents}
-    tasks = list(_tasks(session, documents, now, by_step=by_step))
+    tasks = list(_pending_tasks(session, documents, now, by_step=by_step))
     by_letter = _awaiting_letters(session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW])
-    for plan_id, pending in (*tasks, *_owed(session, [plan for plan in documents if plan.id not in by_letter])):
+    for plan_id, pending in (
+        *tasks,
+        *_waits_for_others(session, [plan for plan in documents if plan.id not in by_letter]),
+    ):
         waits_by_plan[plan_id].append(pending)
     with_drafters = (plan for plan in documents if plan.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
     if idle := [plan.id for plan in with_drafters if all(wait.stage == INTAKE for wait in waits_by_plan[plan.id])]:
-        for plan_id, pending in _windows(session, idle, now):
+        for plan_id, pending in _open_comment_periods(session, idle, now):
             waits_by_plan[plan_id].append(pending)
     for waits in waits_by_plan.values():
-        waits.sort(key=lambda wait: how_pressing(wait.due, wait.since, now))
+        waits.sort(key=lambda wait: urgency_sort_key(wait.due, wait.since, now))
     return waits_by_plan
 
 
@@ -152,24 +155,26 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
 
     With `by_own_fault`, a wait counts only if it began by its due date.
     """
-    task = select(Step.id).where(
-        Step.cycle_id == Document.cycle_id,
-        Step.state == StepState.OPEN,
-        Step.document_id == Document.id,
-        Step.due < now,
+    task = select(PlanStep.id).where(
+        PlanStep.cycle_id == Document.cycle_id,
+        PlanStep.state == StepState.OPEN,
+        PlanStep.document_id == Document.id,
+        PlanStep.due < now,
     )
     step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
-    closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
+    closing = (
+        select(func.min(PlanStep.due)).where(PlanStep.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
+    )
     is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
     review_due = func.coalesce(case((is_gathered, closing)), _due_of(step))
-    by_letter = select(Step.id).where(Step.document_id == Document.id, _AWAITS_LETTER).exists()
+    by_letter = select(PlanStep.id).where(PlanStep.document_id == Document.id, _AWAITS_LETTER).exists()
     review = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
     intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
     if by_own_fault:
-        decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _BY_THE_NATION)
-        objected = select(func.max(Step.done_at)).where(Step.document_id == Document.id, _OBJECTION)
+        decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _IS_NATIONAL_DECISION)
+        objected = select(func.max(PlanStep.done_at)).where(PlanStep.document_id == Document.id, _OBJECTION)
         submitted_at = func.coalesce(Document.submitted_at, Document.opened_at)
-        task = task.where(Step.opened_at <= Step.due)
+        task = task.where(PlanStep.opened_at <= PlanStep.due)
         arrived_in_time = (
             func.coalesce(query.scalar_subquery(), submitted_at) <= review_due for query in (decided, objected)
         )
@@ -191,24 +196,24 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
 
 
 @cache
-def _most_pressing(*, by_step: bool) -> Executable:
-    """Select the most urgent open task (see `how_pressing`) of each plan and stage, using the step index."""
-    is_open = (Step.cycle_id.in_(bindparam("cycles")), Step.state == StepState.OPEN)
-    by_own_fault = case(((Step.due < bindparam("now")) & (Step.opened_at <= Step.due), Step.due))
+def _most_urgent_tasks_query(*, by_step: bool) -> Executable:
+    """Select the most urgent open task (see `urgency_sort_key`) of each plan and stage, using the step index."""
+    is_open = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.state == StepState.OPEN)
+    by_own_fault = case(((PlanStep.due < bindparam("now")) & (PlanStep.opened_at <= PlanStep.due), PlanStep.due))
     keys = ["cycle_id", "document_id", "stage", *(["element_id"] if by_step else [])]
-    columns = [getattr(Step, name) for name in keys]
+    columns = [getattr(PlanStep, name) for name in keys]
     stages = (
         select(
             *columns,
-            func.coalesce(func.min(by_own_fault), func.min(Step.due)).label("due"),
-            func.min(Step.id).label("first"),
+            func.coalesce(func.min(by_own_fault), func.min(PlanStep.due)).label("due"),
+            func.min(PlanStep.id).label("first"),
             func.count().label("tasks"),
         )
-        .where(*is_open, Step.document_id.in_(bindparam("documents")))
+        .where(*is_open, PlanStep.document_id.in_(bindparam("documents")))
         .group_by(*columns)
         .subquery()
     )
-    stage_step = aliased(Step)
+    stage_step = aliased(PlanStep)
     earliest = (
         select(stage_step.id)
         .order_by(stage_step.opened_at, stage_step.id)
@@ -219,33 +224,33 @@ def _most_pressing(*, by_step: bool) -> Executable:
         )
     )
     return (
-        select(stages, Step.task_id, Step.element_id, Step.name, Step.groups, Step.opened_at)
-        .join(Step, Step.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
+        select(stages, PlanStep.task_id, PlanStep.element_id, PlanStep.name, PlanStep.groups, PlanStep.opened_at)
+        .join(PlanStep, PlanStep.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
         .where(*is_open)
-        .order_by(Step.id)
+        .order_by(PlanStep.id)
     )
 
 
-def _tasks(
+def _pending_tasks(
     session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool
 ) -> Iterator[tuple[int, Pending]]:
     plans = {
         "cycles": sorted({document.cycle_id for document in documents}),
         "documents": [document.id for document in documents],
     }
-    for row in session.execute(_most_pressing(by_step=by_step), {**plans, "now": now}):
+    for row in session.execute(_most_urgent_tasks_query(by_step=by_step), {**plans, "now": now}):
         task = {"task_id": row.task_id, "name": row.name, "element_id": row.element_id}
         task["groups"] = tuple(filter(None, row.groups.split(",")))
-        stage = shown_in(row.stage, row.element_id)
+        stage = display_stage_of(row.stage, row.element_id)
         yield row.document_id, Pending(stage=stage, since=row.opened_at, due=row.due, count=row.tasks, **task)
 
 
 def _awaiting_letters(session: Session, documents: Sequence[int]) -> set[int | None]:
-    waiting = select(Step.document_id).where(Step.document_id.in_(documents), _AWAITS_LETTER)
+    waiting = select(PlanStep.document_id).where(PlanStep.document_id.in_(documents), _AWAITS_LETTER)
     return set(session.scalars(waiting)) if documents else set()
 
 
-def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
+def _waits_for_others(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
     """Yield the plans' waits for other offices, namely the next national body or the members' input."""
     submitted = [document for document in documents if document.state == DocumentState.SUBMITTED]
     collecting = [document for document in documents if _takes_inputs(document)]
@@ -265,7 +270,7 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
         return
     region_query = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
     regions = {(cycle, unit): region for cycle, unit, region in session.execute(region_query)}
-    last_activity = _last_moved(session, submitted)
+    last_activity = _last_review_activity(session, submitted)
     intakes = _open_intakes(session, submitted)
     for document in submitted:
         group, step = _REVIEWS[document.review_stage]
@@ -276,7 +281,7 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
         if since is None:
             continue
         pending = Pending(stage=REVIEW, since=since, due=due_of(document, step), step=step, groups=groups)
-        if _is_gathered(document) and (intake := intakes.get(document.cycle_id)):
+        if _awaits_batch(document) and (intake := intakes.get(document.cycle_id)):
             intake_groups = tuple(intake.groups.split(","))
             pending = replace(
                 pending, name=intake.name, due=intake.due or pending.due, step="central_screening", groups=intake_groups
@@ -284,7 +289,9 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
         yield document.id, pending
 
 
-def _windows(session: Session, documents: Sequence[int], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
+def _open_comment_periods(
+    session: Session, documents: Sequence[int], now: dt.datetime
+) -> Iterator[tuple[int, Pending]]:
     still_open = select(Consultation).where(
         Consultation.document_id.in_(documents), Consultation.window_closes_at > now
     )
@@ -297,26 +304,26 @@ def _windows(session: Session, documents: Sequence[int], now: dt.datetime) -> It
         )
 
 
-def _is_gathered(document: Document) -> bool:
+def _awaits_batch(document: Document) -> bool:
     return document.review_stage == ReviewStage.SCREENED and not document.bundle
 
 
-def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, Step]:
+def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, PlanStep]:
     """Return by cycle the open intake in which some of these plans wait."""
-    cycles = {document.cycle_id for document in documents if _is_gathered(document)}
-    steps = session.scalars(select(Step).where(Step.cycle_id.in_(cycles), _OPEN_INTAKE)) if cycles else ()
+    cycles = {document.cycle_id for document in documents if _awaits_batch(document)}
+    steps = session.scalars(select(PlanStep).where(PlanStep.cycle_id.in_(cycles), _OPEN_INTAKE)) if cycles else ()
     return {step.cycle_id: step for step in steps}
 
 
 def _takes_inputs(document: Document) -> bool:
     is_open = document.opened_at is not None and document.state not in FINAL_STATES
-    return document.level == Level.CLUSTER and is_open and document.inputs_closed_at is None
+    return document.level == PlanLevel.CLUSTER and is_open and document.inputs_closed_at is None
 
 
-def _last_moved(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
+def _last_review_activity(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
     """Return the time of each plan's latest national decision or objection."""
     ids = [document.id for document in documents]
-    decided = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _BY_THE_NATION)
-    objected = select(Step.document_id, Step.done_at).where(Step.document_id.in_(ids), _OBJECTION)
+    decided = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _IS_NATIONAL_DECISION)
+    objected = select(PlanStep.document_id, PlanStep.done_at).where(PlanStep.document_id.in_(ids), _OBJECTION)
     moves = union_all(decided, objected).subquery()
     return {row.document_id: row.at for row in session.execute(select(moves).order_by(moves.c.at))}

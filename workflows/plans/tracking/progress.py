@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Prepared
-from workflows.core.calendar import came_late, late_from
-from workflows.plans.models import Consultation, Cycle, CycleDue, Document, Step
+from workflows.core.calendar import late_from, was_overdue_on_arrival
+from workflows.plans.models import Consultation, Cycle, CycleDue, Document, PlanStep
 from workflows.plans.states import StepState
 from workflows.processes.cycle_dates import CYCLE_DUE
 
@@ -23,35 +23,40 @@ StageOf = Callable[[str, str], str]
 """Returns the stage for a process key and an element id."""
 
 
-_S: Final = Step.__table__.c
-_D: Final = Document.__table__.c
-_C: Final = Consultation.__table__.c
-_Y: Final = Cycle.__table__.c
+_STEP: Final = PlanStep.__table__.c
+_DOCUMENT: Final = Document.__table__.c
+_CONSULTATION: Final = Consultation.__table__.c
+_CYCLE: Final = Cycle.__table__.c
 _DUE: Final = CycleDue.__table__.c
 
 _KEY: Final[BindParameter[Any]] = bindparam("key")
 _INSTANCE: Final[BindParameter[Any]] = bindparam("instance")
-_OF_CONSULTATION: Final = select(_C.document_id).where(_C.process_instance_id == _INSTANCE)
+_OF_CONSULTATION: Final = select(_CONSULTATION.document_id).where(_CONSULTATION.process_instance_id == _INSTANCE)
 # Finds what an instance belongs to, in order of preference: the plan with its business key, the plan whose process or
 # consultation it is, or the cycle with its business key.
-_PLACE: Final = union_all(
+_OWNER: Final = union_all(
     select(
-        literal(1).label("rank"), _D.cycle_id.label("cycle_id"), _D.id.label("document_id"), _D.unit.label("unit")
-    ).where(_D.plan_key == _KEY),
-    select(literal(2), _D.cycle_id, _D.id, _D.unit).where(_D.process_instance_id == _INSTANCE),
-    select(literal(3), _D.cycle_id, _D.id, _D.unit).where(_D.id.in_(_OF_CONSULTATION)),
-    select(literal(4), _Y.id, null(), literal("")).where(_Y.code == _KEY),
+        literal(1).label("rank"),
+        _DOCUMENT.cycle_id.label("cycle_id"),
+        _DOCUMENT.id.label("document_id"),
+        _DOCUMENT.unit.label("unit"),
+    ).where(_DOCUMENT.plan_key == _KEY),
+    select(literal(2), _DOCUMENT.cycle_id, _DOCUMENT.id, _DOCUMENT.unit).where(
+        _DOCUMENT.process_instance_id == _INSTANCE
+    ),
+    select(literal(3), _DOCUMENT.cycle_id, _DOCUMENT.id, _DOCUMENT.unit).where(_DOCUMENT.id.in_(_OF_CONSULTATION)),
+    select(literal(4), _CYCLE.id, null(), literal("")).where(_CYCLE.code == _KEY),
 ).subquery("place")
 # The unit's own due date for the calendar step, or else the date that applies to all units.
 _ORIGINAL_DUE: Final = (
     select(_DUE.original_due)
-    .where(_DUE.cycle_id == _PLACE.c.cycle_id, _DUE.step == bindparam("due_step"))
-    .where(or_(_DUE.unit == "", _DUE.unit == _PLACE.c.unit))
+    .where(_DUE.cycle_id == _OWNER.c.cycle_id, _DUE.step == bindparam("due_step"))
+    .where(or_(_DUE.unit == "", _DUE.unit == _OWNER.c.unit))
     .order_by(_DUE.unit.desc())
     .limit(1)
     .scalar_subquery()
 )
-_GIVEN: Final = (
+_EVENT_COLUMNS: Final = (
     "process_id",
     "element_id",
     "stage",
@@ -65,21 +70,21 @@ _GIVEN: Final = (
 )
 # One statement per new task. It inserts nothing if the task belongs to neither a plan nor a cycle.
 _ADD: Final = Prepared(
-    insert(Step).from_select(
-        ["cycle_id", "document_id", "original_due", *_GIVEN],
+    insert(PlanStep).from_select(
+        ["cycle_id", "document_id", "original_due", *_EVENT_COLUMNS],
         select(
-            _PLACE.c.cycle_id,
-            _PLACE.c.document_id,
-            func.coalesce(_ORIGINAL_DUE, bindparam("due", type_=_S.due.type)),
-            *(bindparam(name, type_=_S[name].type) for name in _GIVEN),
+            _OWNER.c.cycle_id,
+            _OWNER.c.document_id,
+            func.coalesce(_ORIGINAL_DUE, bindparam("due", type_=_STEP.due.type)),
+            *(bindparam(name, type_=_STEP[name].type) for name in _EVENT_COLUMNS),
         )
-        .order_by(_PLACE.c.rank)
+        .order_by(_OWNER.c.rank)
         .limit(1),
     )
 )
-_OF_TASK: Final = _S.task_id == bindparam("task")
+_OF_TASK: Final = _STEP.task_id == bindparam("task")
 _DONE: Final = Prepared(
-    update(Step)
+    update(PlanStep)
     .where(_OF_TASK)
     .values(
         state=str(StepState.DONE),
@@ -87,10 +92,10 @@ _DONE: Final = Prepared(
     )
 )
 _CANCEL: Final = Prepared(
-    update(Step).where(_OF_TASK).values(state=str(StepState.CANCELLED), done_at=bindparam("new_done_at"))
+    update(PlanStep).where(_OF_TASK).values(state=str(StepState.CANCELLED), done_at=bindparam("new_done_at"))
 )
-_AGAIN: Final = Prepared(
-    update(Step)
+_REOPEN: Final = Prepared(
+    update(PlanStep)
     .where(_OF_TASK)
     .values(
         state=str(StepState.OPEN),
@@ -98,13 +103,13 @@ _AGAIN: Final = Prepared(
         **dict.fromkeys(("done_at", "actor", "capacity", "outcome", "working_days_late")),
     )
 )
-PLAN_OF_TASK: Final = Prepared(select(_S.document_id).where(_OF_TASK))
-_OPENED: Final = Prepared(select(_S.opened_at).where(_OF_TASK))
-_MOVE: Final = Prepared(update(Step).where(_OF_TASK).values(due=bindparam("new_due")))
+PLAN_OF_TASK: Final = Prepared(select(_STEP.document_id).where(_OF_TASK))
+_OPENED: Final = Prepared(select(_STEP.opened_at).where(_OF_TASK))
+_SET_DUE: Final = Prepared(update(PlanStep).where(_OF_TASK).values(due=bindparam("new_due")))
 
 
-class Progress:
-    """An engine listener that creates, updates and closes the `Step` rows of plans."""
+class PlanProgressListener:
+    """An engine listener that creates, updates and closes the `PlanStep` rows of plans."""
 
     def __init__(self, *, working_days: WorkingDays, stage_of: StageOf) -> None:
         self._working_days = working_days
@@ -115,17 +120,19 @@ class Progress:
         if isinstance(event, engine.events.TaskCreated):
             self._open(session, event, now)
         elif isinstance(event, engine.events.TaskCompleted):
-            self._done(session, event, now)
+            self._complete_step(session, event, now)
         elif isinstance(event, engine.events.TaskCancelled):
             _CANCEL.put(session.connection(), {"task": event.task_id, "new_done_at": now})
         elif isinstance(event, engine.events.TaskReopened):
-            _AGAIN.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
+            _REOPEN.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
         elif isinstance(event, engine.events.TaskRenamed):
-            session.connection().execute(update(Step).where(_OF_TASK).values(name=event.name), {"task": event.task_id})
+            session.connection().execute(
+                update(PlanStep).where(_OF_TASK).values(name=event.name), {"task": event.task_id}
+            )
         elif isinstance(event, engine.events.TaskDueChanged):
-            _MOVE.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
+            _SET_DUE.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
             if isinstance(event, engine.events.TaskMigrated):
-                self._follow(session, event)
+                self._migrate_step(session, event)
 
     def ask_of(self, session: Session, task_id: int) -> None:
         """Prefetch the task's plan, which the permission check of a signature reads (`engine.AsksOfTasks`)."""
@@ -135,7 +142,7 @@ class Progress:
         session.flush()  # a plan may have been opened in this very transaction
         opened_at = now
         # Restarting a task does not reset its delay.
-        if event.resumes is not None and came_late(event.due_at, now):
+        if event.resumes is not None and was_overdue_on_arrival(event.due_at, now):
             opened_at = _OPENED.scalar(session.connection(), {"task": event.resumes}) or now
         _ADD.put(
             session.connection(),
@@ -155,7 +162,7 @@ class Progress:
             },
         )
 
-    def _follow(self, session: Session, event: engine.events.TaskMigrated) -> None:
+    def _migrate_step(self, session: Session, event: engine.events.TaskMigrated) -> None:
         """Update a step after its task was migrated to another process version."""
         values = {
             "element_id": event.element_id,
@@ -165,9 +172,9 @@ class Progress:
         }
         if event.counted_from is not None:
             values["due_step"] = _due_step(event.due_date)
-        session.connection().execute(update(Step).where(_OF_TASK).values(values), {"task": event.task_id})
+        session.connection().execute(update(PlanStep).where(_OF_TASK).values(values), {"task": event.task_id})
 
-    def _done(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    def _complete_step(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         due = event.due_at
         unit = event.candidate_groups[0].rpartition("@")[2] if event.candidate_groups else ""
         days_late = 0

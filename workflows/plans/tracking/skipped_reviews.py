@@ -11,24 +11,26 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import Outcome
-from workflows.plans.models import Consultation, Decision, Document, LeftOutStep
-from workflows.plans.states import DocumentState, ReviewStage, Subject
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.models import Consultation, Decision, Document, SkippedPlanStep
+from workflows.plans.states import DecisionSubject, DocumentState, ReviewStage
 
 _NEXT: Final = Decision.__table__.alias("next_decision").c
 _STILL_SKIPPED: Final = and_(
-    Decision.outcome == Outcome.SKIPPED,
-    Decision.subject == Subject.PLAN,
+    Decision.outcome == DecisionOutcome.SKIPPED,
+    Decision.subject == DecisionSubject.PLAN,
     ~exists().where(_NEXT.document_id == Decision.document_id, _NEXT.body == Decision.body, _NEXT.id > Decision.id),
 )
 _HELD_LATER: Final = (
     exists()
     .where(Consultation.document_id == Document.id, Consultation.held_on.is_not(None))
-    .where(Consultation.closed_at > LeftOutStep.at)
+    .where(Consultation.closed_at > SkippedPlanStep.at)
     .correlate_except(Consultation)
 )
 CONSULTATION_SKIPPED: Final = exists().where(
-    LeftOutStep.business_key == Document.plan_key, LeftOutStep.element_id.in_(("consult", "hold_meeting")), ~_HELD_LATER
+    SkippedPlanStep.business_key == Document.plan_key,
+    SkippedPlanStep.element_id.in_(("consult", "hold_meeting")),
+    ~_HELD_LATER,
 )
 HAS_SKIPPED_REVIEW: Final[ColumnElement[bool]] = or_(
     exists().where(Decision.document_id == Document.id, _STILL_SKIPPED), CONSULTATION_SKIPPED

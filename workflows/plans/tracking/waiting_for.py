@@ -12,10 +12,10 @@ from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
 from workflows.core.form_values import mapping, rows, text
-from workflows.plans.models import Cycle, Document, Step
+from workflows.plans.models import Cycle, Document, PlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.tracking.incidents import stuck_run
+from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel, ReviewStage, StepState
+from workflows.plans.tracking.incidents import find_stuck_instance
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -23,11 +23,11 @@ if TYPE_CHECKING:
 REVIEW: Final = "national-review"
 _INPUTS: Final = "cluster_inputs"  # this stage runs in parallel to a province's plan and does not advance it
 
-Filled = Callable[[Session, Collection[str], dt.datetime], Collection[str]]
+FindFilledPositions = Callable[[Session, Collection[str], dt.datetime], Collection[str]]
 """A function that returns which of the given positions have a holder."""
 
 
-class By(StrEnum):
+class WaitKind(StrEnum):
     """The kind of event that a plan waits for, or the reason why it is stuck."""
 
     TASK = "task"
@@ -39,18 +39,18 @@ class By(StrEnum):
     STOPPED = "stopped"  # its process has stopped, and no incident is open
 
 
-STUCK: Final = frozenset({By.VACANT, By.NOBODY, By.INCIDENT, By.STOPPED})
+STUCK: Final = frozenset({WaitKind.VACANT, WaitKind.NOBODY, WaitKind.INCIDENT, WaitKind.STOPPED})
 
 
 @dataclass(frozen=True, slots=True)
-class Mover:
+class PendingStep:
     """The step that a plan waits for. `groups` are the candidate positions of its task."""
 
     plan_key: str
     title: str
     unit: str
     cycle: str
-    by: By
+    by: WaitKind
     step: str = ""
     task_id: str = ""
     groups: tuple[str, ...] = ()
@@ -64,33 +64,33 @@ class Mover:
     @property
     def is_unreported(self) -> bool:
         """Whether the plan is stuck, and no incident says so already."""
-        return self.is_stuck and self.by is not By.INCIDENT
+        return self.is_stuck and self.by is not WaitKind.INCIDENT
 
 
-def movers(read: UnitOfWork, filled: Filled, *, cycle: str | None = None) -> list[Mover]:
+def find_pending_steps(read: UnitOfWork, filled: FindFilledPositions, *, cycle: str | None = None) -> list[PendingStep]:
     """Return the pending step of each running plan, in one cycle or in all."""
     cycles = select(Cycle).where(Cycle.state == CycleState.ISSUED, Cycle.code == cycle if cycle else true())
     candidates_per_plan = [
         candidates
         for running_cycle in read.session.scalars(cycles).all()
-        for candidates in _of_cycle(read, running_cycle)
+        for candidates in _candidates_in_cycle(read, running_cycle)
     ]
     positions = {
         group for candidates in candidates_per_plan for pending_step in candidates for group in pending_step.groups
     }
     filled_positions = set(filled(read.session, positions, read.now)) if positions else set()
-    return [_first_that_can(read, candidates, filled_positions) for candidates in candidates_per_plan]
+    return [_first_actionable(read, candidates, filled_positions) for candidates in candidates_per_plan]
 
 
-def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
+def _candidates_in_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[PendingStep]]:
     """Yield, for each running plan, all the pending steps that could advance it."""
     running = (Document.cycle_id == cycle.id, Document.state.not_in(FINAL_STATES))
     documents = read.session.scalars(select(Document).where(*running).order_by(Document.unit)).all()
-    steps_by_plan: dict[int | None, list[Step]] = {}
-    for step in _open_steps(read.session, cycle, Step.document_id.is_not(None)):
+    steps_by_plan: dict[int | None, list[PlanStep]] = {}
+    for step in _open_steps(read.session, cycle, PlanStep.document_id.is_not(None)):
         steps_by_plan.setdefault(step.document_id, []).append(step)
     submitted = [plan for plan in documents if plan.state == DocumentState.SUBMITTED]
-    review_steps = _of_bodies(read, cycle, submitted) if submitted else {}
+    review_steps = _review_steps_by_plan(read, cycle, submitted) if submitted else {}
     for document in documents:
         if document.state == DocumentState.SUBMITTED:
             letters = (
@@ -99,26 +99,26 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
                 if open_step.process_id == RECORD_LETTER[0]
             )
             awaited = next(letters, review_steps.get(document.plan_key))
-            wait_kind = By.TASK if awaited else (_stopped(read, document) or By.NOBODY)
-            yield [_told(cycle, document, awaited, wait_kind)]
+            wait_kind = WaitKind.TASK if awaited else (_stop_reason(read, document) or WaitKind.NOBODY)
+            yield [_build_pending_step(cycle, document, awaited, wait_kind)]
             continue
         steps = [
             open_step
             for open_step in steps_by_plan.get(document.id, ())
-            if document.level == Level.CLUSTER or open_step.stage != _INPUTS
+            if document.level == PlanLevel.CLUSTER or open_step.stage != _INPUTS
         ]
         if steps:
-            yield [_told(cycle, document, step, By.TASK) for step in steps]
+            yield [_build_pending_step(cycle, document, step, WaitKind.TASK) for step in steps]
         else:
-            yield [_told(cycle, document, None, _by_itself(read, document))]
+            yield [_build_pending_step(cycle, document, None, _wait_kind_without_task(read, document))]
 
 
-def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, Step]:
+def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, PlanStep]:
     """Return the task of a national body that each of these plans waits for."""
-    step_by_plan: dict[str, Step] = {}
+    step_by_plan: dict[str, PlanStep] = {}
     steps = [
         open_step
-        for open_step in _open_steps(read.session, cycle, Step.document_id.is_(None))
+        for open_step in _open_steps(read.session, cycle, PlanStep.document_id.is_(None))
         if open_step.process_id == REVIEW
     ]
     for step in steps:
@@ -139,45 +139,51 @@ def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) ->
     return step_by_plan
 
 
-def _open_steps(session: Session, cycle: Cycle, condition: ColumnElement[bool]) -> Sequence[Step]:
-    query = select(Step).where(Step.cycle_id == cycle.id, Step.state == StepState.OPEN, condition)
-    return session.scalars(query.order_by(Step.id)).all()
+def _open_steps(session: Session, cycle: Cycle, condition: ColumnElement[bool]) -> Sequence[PlanStep]:
+    query = select(PlanStep).where(PlanStep.cycle_id == cycle.id, PlanStep.state == StepState.OPEN, condition)
+    return session.scalars(query.order_by(PlanStep.id)).all()
 
 
-def _stopped(read: UnitOfWork, document: Document) -> By | None:
-    stuck = stuck_run(read, document.plan_key, has_tasks=False)
+def _stop_reason(read: UnitOfWork, document: Document) -> WaitKind | None:
+    stuck = find_stuck_instance(read, document.plan_key, has_tasks=False)
     if stuck is None:
         return None
-    return By.INCIDENT if stuck.incident else By.STOPPED
+    return WaitKind.INCIDENT if stuck.incident else WaitKind.STOPPED
 
 
-def _by_itself(read: UnitOfWork, document: Document) -> By:
+def _wait_kind_without_task(read: UnitOfWork, document: Document) -> WaitKind:
     """Return what a plan without an open task waits for, judging by its instance's tokens."""
     if document.process_instance_id is None:
-        return By.NOBODY
+        return WaitKind.NOBODY
     kinds = {token.kind for token in read.instances.tokens(str(document.process_instance_id))}
     if kinds & {"timer", "job"}:
-        return By.DATE
+        return WaitKind.DATE
     if kinds & {"message", "signal"}:
-        return By.MESSAGE
-    return _stopped(read, document) or (By.MESSAGE if "child" in kinds else By.STOPPED)
+        return WaitKind.MESSAGE
+    return _stop_reason(read, document) or (WaitKind.MESSAGE if "child" in kinds else WaitKind.STOPPED)
 
 
-def _told(cycle: Cycle, document: Document, step: Step | None, fallback_kind: By) -> Mover:
+def _build_pending_step(
+    cycle: Cycle, document: Document, step: PlanStep | None, fallback_kind: WaitKind
+) -> PendingStep:
     plan_fields = (document.plan_key, document.title, document.unit, cycle.code)
     if step is None:
-        return Mover(*plan_fields, fallback_kind, since=document.submitted_at)
+        return PendingStep(*plan_fields, fallback_kind, since=document.submitted_at)
     groups = tuple(filter(None, step.groups.split(",")))
-    return Mover(*plan_fields, by=By.TASK, step=step.name, task_id=step.task_id, groups=groups, since=step.opened_at)
+    return PendingStep(
+        *plan_fields, by=WaitKind.TASK, step=step.name, task_id=step.task_id, groups=groups, since=step.opened_at
+    )
 
 
-def _first_that_can(read: UnitOfWork, candidates: Sequence[Mover], filled_positions: Collection[str]) -> Mover:
+def _first_actionable(
+    read: UnitOfWork, candidates: Sequence[PendingStep], filled_positions: Collection[str]
+) -> PendingStep:
     """Return the first pending step that can proceed, or else the first one marked as vacant.
 
     A task can proceed if one of its positions is filled or a user is named for it.
     """
     for pending_step in candidates:
-        if pending_step.by is not By.TASK or any(group in filled_positions for group in pending_step.groups):
+        if pending_step.by is not WaitKind.TASK or any(group in filled_positions for group in pending_step.groups):
             return pending_step
     tasks = read.tasks.named([pending_step.task_id for pending_step in candidates])
     with_named_users = (
@@ -185,4 +191,4 @@ def _first_that_can(read: UnitOfWork, candidates: Sequence[Mover], filled_positi
         for pending_step in candidates
         if tasks[pending_step.task_id].assignee or tasks[pending_step.task_id].candidate_users
     )
-    return next(with_named_users, replace(candidates[0], by=By.VACANT))
+    return next(with_named_users, replace(candidates[0], by=WaitKind.VACANT))

@@ -12,9 +12,9 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 import engine
 from engine import Instance, Task, TaskFilter, TaskState, UnitOfWork
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.thai import shortened
-from workflows.organization.custom_cases import LONGEST_SUBJECT, matter_key
+from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, case_business_key
 from workflows.organization.geography import clusters
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.organization.units import get_unit
@@ -29,13 +29,13 @@ MAX_TASKS: Final = 100
 
 
 @dataclass(frozen=True)
-class Effects(Generic[Record]):
+class ActionEffects(Generic[Record]):
     """The effects of an action on its record. Each runs in its event's transaction and may reject the event."""
 
-    opened: Callable[[Acting, Record, engine.events.TaskEvent], None] | None = None  #: Also runs after `undone`.
-    completed: Callable[[Acting, Record, engine.events.TaskCompleted], None] | None = None
-    cancelled: Callable[[Acting, Record, engine.events.TaskCancelled], None] | None = None
-    undone: Callable[[Acting, Record, engine.events.TaskReopened], None] | None = None
+    opened: Callable[[ActorContext, Record, engine.events.TaskEvent], None] | None = None  #: Also runs after `undone`.
+    completed: Callable[[ActorContext, Record, engine.events.TaskCompleted], None] | None = None
+    cancelled: Callable[[ActorContext, Record, engine.events.TaskCancelled], None] | None = None
+    undone: Callable[[ActorContext, Record, engine.events.TaskReopened], None] | None = None
 
 
 @dataclass(frozen=True, eq=False)
@@ -44,10 +44,10 @@ class Binding(Generic[Record]):
 
     contract: Contract
     column: InstrumentedAttribute[Any]  #: The record's column that holds the ID of its instance.
-    effects: Mapping[Action | None, Effects[Record]] = field(default_factory=dict)
+    effects: Mapping[Action | None, ActionEffects[Record]] = field(default_factory=dict)
     """The effects by action. Those under None apply to the steps that an office has added."""
-    lock: Callable[[Acting, Record], object] | None = None  #: Runs before any effect.
-    ended: Callable[[Acting, Record, engine.events.InstanceEnded], None] | None = None
+    lock: Callable[[ActorContext, Record], object] | None = None  #: Runs before any effect.
+    ended: Callable[[ActorContext, Record, engine.events.InstanceEnded], None] | None = None
     missing: Callable[[Session, Record, Action], Action | None] | None = None
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
     moved: Callable[[UnitOfWork, Record], None] | None = None
@@ -67,8 +67,8 @@ class Binding(Generic[Record]):
 
         Lists show the case as `subject`, with the name of the unit `whose`, which is `unit` by default.
         """
-        title = shortened(" ".join(subject.split()), LONGEST_SUBJECT)
-        business_key = matter_key(title, get_unit(uow.session, whose or unit).name_th)
+        title = shortened(" ".join(subject.split()), MAX_SUBJECT_LENGTH)
+        business_key = case_business_key(title, get_unit(uow.session, whose or unit).name_th)
         process_id = self.contract.process_id
         uow.session.info[STARTING] = self, record
         try:
@@ -80,14 +80,14 @@ class Binding(Generic[Record]):
 
     def link(self, session: Session, record: Record, instance_id: str) -> None:
         """Store the ID of a record's new instance, before any of its actions runs."""
-        setattr(record, self.column.key, self._stored(instance_id))
+        setattr(record, self.column.key, self._to_column_value(instance_id))
         session.add(record)
         session.flush()
 
     def find(self, session: Session, instance_id: str) -> Record | None:
         """Return the record of an instance. A test run has none."""
         record: Record | None = session.scalar(
-            select(self.column.class_).where(self.column == self._stored(instance_id))
+            select(self.column.class_).where(self.column == self._to_column_value(instance_id))
         )
         return record
 
@@ -134,14 +134,16 @@ class Binding(Generic[Record]):
         """Return whether a record's instance waits at the step of an action, which need not be a task."""
         instance = self._running(read, record)
         tokens = read.instances.tokens(instance.id) if instance else ()
-        return instance is not None and self._includes(read, instance, (token.element_id for token in tokens), action)
+        return instance is not None and self._any_step_has_action(
+            read, instance, (token.element_id for token in tokens), action
+        )
 
     def has_passed(self, read: UnitOfWork, record: Record, action: Action) -> bool:
         """Return whether a record's instance is running and has left the step of an action."""
         instance = self._running(read, record)
         if instance is None or self.waits_at(read, record, action):
             return False
-        return self._includes(read, instance, read.history.entered(instance.id), action)
+        return self._any_step_has_action(read, instance, read.history.entered(instance.id), action)
 
     def complete(
         self,
@@ -174,11 +176,11 @@ class Binding(Generic[Record]):
     def _running(self, read: UnitOfWork, record: Record) -> Instance | None:
         return _running_instance(read, self.instance_id(record))
 
-    def _includes(self, read: UnitOfWork, instance: Instance, steps: Iterable[str], action: Action) -> bool:
+    def _any_step_has_action(self, read: UnitOfWork, instance: Instance, steps: Iterable[str], action: Action) -> bool:
         process = read.deployments.process(instance.definition_id)
         return any(self.contract.action_at(process, step) == action for step in steps)
 
-    def _stored(self, instance_id: str) -> object:
+    def _to_column_value(self, instance_id: str) -> object:
         return self.column.type.python_type(instance_id)
 
 

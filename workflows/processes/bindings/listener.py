@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.process_listeners import by_process, for_processes
 from workflows.organization.assignees import FEATURE_PROCESSES
-from workflows.processes.bindings.binding import STARTING, Binding, Effects, unit_variables
+from workflows.processes.bindings.binding import STARTING, ActionEffects, Binding, unit_variables
 from workflows.processes.bindings.missing_steps import report_missing_steps
 from workflows.processes.contracts import APPROVE, Action
 
@@ -25,8 +25,8 @@ _TASK_EVENTS: Final = (
     engine.events.TaskReopened,
     engine.events.TaskMigrated,
 )
-_ADOPTION: Final = "เพิ่มข้อมูลที่ระบบรุ่นใหม่ใช้กำหนดผู้รับผิดชอบ"
-_Effect = Callable[[Acting, Any, Any], None]
+_ADOPTION_REASON: Final = "เพิ่มข้อมูลที่ระบบรุ่นใหม่ใช้กำหนดผู้รับผิดชอบ"
+_Effect = Callable[[ActorContext, Any, Any], None]
 
 
 def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
@@ -39,7 +39,7 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         engine.before_commit(session, (binding, event.instance_id, "adopt"), partial(adopt, binding, event.instance_id))
     if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
-    acting = Acting(session, Actor(event.actor, event.capacity), now)
+    acting = ActorContext(session, Actor(event.actor, event.capacity), now)
     if isinstance(event, engine.events.InstanceStarted):
         starting, record = session.info.get(STARTING, (None, None))
         if starting and starting.column is binding.column and event.parent_id is None:
@@ -65,7 +65,7 @@ def _expect_one_outcome(action: Action, event: engine.events.TaskCompleted) -> N
         raise InvalidArgument(f"Expected the outcome {event.outcome!r} as the variable `outcome` too, but it differs.")
 
 
-def _effects_of(effects: Effects[Any], event: engine.events.TaskEvent) -> list[_Effect | None]:
+def _effects_of(effects: ActionEffects[Any], event: engine.events.TaskEvent) -> list[_Effect | None]:
     match event:
         case engine.events.TaskCreated():
             return [effects.opened]
@@ -79,7 +79,7 @@ def _effects_of(effects: Effects[Any], event: engine.events.TaskEvent) -> list[_
 
 
 def _apply(
-    binding: Binding[Any], acting: Acting, event: engine.events.InstanceEvent, effects: list[_Effect | None]
+    binding: Binding[Any], acting: ActorContext, event: engine.events.InstanceEvent, effects: list[_Effect | None]
 ) -> None:
     record = binding.find(acting.session, event.instance_id) if any(effects) else None
     if record is None:
@@ -115,5 +115,5 @@ def adopt(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
         lacking = {name: value for name, value in unit_variables(unit).items() if name not in instance.variables}
         if lacking:
             with uow.as_system():
-                uow.instances.set_variables(instance_id, lacking, reason=_ADOPTION)
+                uow.instances.set_variables(instance_id, lacking, reason=_ADOPTION_REASON)
         review(binding, instance_id, uow)

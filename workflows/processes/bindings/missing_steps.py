@@ -30,7 +30,9 @@ def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object)
     """Make the open incidents of a record's instance agree with the steps that it lacks."""
     instance_id = binding.instance_id(record)
     instance = uow.instances.get_many([instance_id])[instance_id]
-    lacking = _lacking_now(uow, binding, record) if instance.ended_at is None else _never_done(uow, binding, instance)
+    lacking = (
+        _find_blocked_steps(uow, binding, record) if instance.ended_at is None else _never_done(uow, binding, instance)
+    )
     needed_incidents = {(step, missing_step_message(binding.contract.title(action))) for step, action in lacking}
     for incident in uow.incidents.find(instance_id=instance_id) if instance.has_incident else ():
         reported = incident.element_id, incident.message
@@ -42,7 +44,7 @@ def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object)
         uow.incidents.open(instance_id, code=STEP_MISSING, message=message, element_id=step)
 
 
-def _lacking_now(uow: UnitOfWork, binding: Binding[Any], record: object) -> Iterator[tuple[str | None, Action]]:
+def _find_blocked_steps(uow: UnitOfWork, binding: Binding[Any], record: object) -> Iterator[tuple[str | None, Action]]:
     """Yield each open step that cannot be completed, with the action that should have come before it."""
     for task in binding.open_tasks(uow, record):
         action = binding.action_of(uow, task)

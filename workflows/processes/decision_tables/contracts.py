@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-Row = Mapping[str, Any]
+OutputRow = Mapping[str, Any]
 ACTION_PLAN: Final = "action-plan"
 UNANSWERED: Final = "unanswered"
 _MAX_PERCENT: Final = 10_000
@@ -34,7 +34,7 @@ class Contract:
     inputs: Mapping[str, Input]
     outputs: Mapping[str, str]  # FEEL types by name. Every rule must produce all of these outputs.
     is_list: bool = False  # Whether any number of rules may match, instead of exactly one.
-    accepts: Callable[[Row], bool] = lambda _row: True
+    accepts: Callable[[OutputRow], bool] = lambda _row: True
     optional_outputs: tuple[str, ...] = ()
     # Labels by input or output, then by code.
     meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.calendar import BANGKOK
 from workflows.core.database.read_cache import once_per_reading
-from workflows.processes.decision_tables.contracts import CONTRACTS, Row
+from workflows.processes.decision_tables.contracts import CONTRACTS, OutputRow
 
 if TYPE_CHECKING:
     from engine import Grid, GridRule
@@ -27,18 +27,18 @@ _DEFINITION, _FILE, _RESOURCE = (
 )
 _TYPES: Final = {"string": (str,), "boolean": (bool,), "number": (int, Decimal)}
 _NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)  # results are sealed, so they must not depend on the time
-_CLOCK: Final = frozenset({"now", "today"})
+_TIME_FUNCTIONS: Final = frozenset({"now", "today"})
 
 
 @dataclass(frozen=True, slots=True)
-class Hit:
+class DecisionTableHit:
     """A rule that matched, and its outputs. A table's default output has no rule."""
 
     rule: GridRule | None
-    row: Row
+    row: OutputRow
 
 
-class Table:
+class CompiledDecisionTable:
     """A compiled table. If its file is missing or invalid, every evaluation fails."""
 
     def __init__(self, key: str, data: bytes) -> None:
@@ -59,7 +59,7 @@ class Table:
             self.mentioned = {name for name in self.contract.inputs if name in text}
         self.names = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
 
-    def hits(self, inputs: Mapping[str, object]) -> list[Hit] | None:
+    def hits(self, inputs: Mapping[str, object]) -> list[DecisionTableHit] | None:
         """Return the results, or None if the evaluation fails or its results break the contract."""
         if self._decision is None or self.grid is None:
             return None
@@ -71,13 +71,13 @@ class Table:
             return None
         matched = outcome.tables[-1].matched
         if self.contract.is_list and (matched or not outcome.value):
-            hits = [Hit(self.grid.rules[match.rule - 1], match.outputs) for match in matched]
+            hits = [DecisionTableHit(self.grid.rules[match.rule - 1], match.outputs) for match in matched]
         else:
             outputs = self.grid.outputs
-            hits = [Hit(None, {outputs[0].text: outcome.value} if len(outputs) == 1 else outcome.value)]
+            hits = [DecisionTableHit(None, {outputs[0].text: outcome.value} if len(outputs) == 1 else outcome.value)]
         return hits if all(self._is_valid(hit.row) for hit in hits) else None
 
-    def rows(self, inputs: Mapping[str, object]) -> list[Row] | None:
+    def rows(self, inputs: Mapping[str, object]) -> list[OutputRow] | None:
         """Return only the outputs of `hits`."""
         hits = self.hits(inputs)
         return None if hits is None else [hit.row for hit in hits]
@@ -90,7 +90,7 @@ class Table:
         )
 
 
-compiled: Final = lru_cache(maxsize=32)(Table)
+compiled: Final = lru_cache(maxsize=32)(CompiledDecisionTable)
 
 
 def latest_version(session: Session, process_id: str) -> int:
@@ -99,7 +99,7 @@ def latest_version(session: Session, process_id: str) -> int:
 
 
 @once_per_reading
-def table(session: Session, key: str, version: int | None = None) -> Table:
+def table(session: Session, key: str, version: int | None = None) -> CompiledDecisionTable:
     """Return a decision table from a version of its process, by default the latest."""
     process = CONTRACTS[key].process
     data = session.scalar(
@@ -124,5 +124,5 @@ def _names_in(grid: Grid, rule: GridRule) -> frozenset[str]:
     for compile_text, text in cells:
         with suppress(engine.FeelError):
             expression = compile_text(text)
-            names |= expression.names | (expression.may_read & _CLOCK)
+            names |= expression.names | (expression.may_read & _TIME_FUNCTIONS)
     return frozenset(names - {"?"})

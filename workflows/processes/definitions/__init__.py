@@ -29,7 +29,7 @@ def form(form_id: str) -> bytes | None:
     return form_file.read_bytes() if form_file is not None else None
 
 
-def ready_piece(name: str) -> dict[str, bytes]:
+def building_block_files(name: str) -> dict[str, bytes]:
     """Return the files of a building block for other processes: its diagram first, then its forms."""
     return _files(_FOLDER / "pieces", name)
 
@@ -85,7 +85,7 @@ def stage_of(process_id: str, element_id: str) -> str:
 
 
 @cache
-def _words() -> dict[tuple[str, str], str]:
+def _bases_by_element() -> dict[tuple[str, str], str]:
     return {
         (process_id, str(parent.get("id"))): parent.get(f"{_SAANPHAEN}legalBasis") or " ".join(str(node.text).split())
         for process_id in ORDER
@@ -96,7 +96,7 @@ def _words() -> dict[tuple[str, str], str]:
 
 def basis_of(process_id: str, element_id: str) -> str:
     """Return an element's legal basis in the shipped diagram, or else its documentation, or an empty string."""
-    return _words().get((process_id, element_id), "")
+    return _bases_by_element().get((process_id, element_id), "")
 
 
 def _files(folder: Path, name: str) -> dict[str, bytes]:

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, SequenceFlow, Severity
-from workflows.processes.deploy_rules.moved_steps import beside
-from workflows.processes.deploy_rules.paths import Line, Ways
+from workflows.processes.deploy_rules.moved_steps import nearest_neighbours
+from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
     from engine import Element, Process
 
-STEP_ON_ONE_WAY: Final = Rule(
+STEP_ON_SINGLE_PATH: Final = Rule(
     "step_on_one_way",
     "This new step is on only one path to {target}: cases coming from {source} bypass it.",
     "If every case should pass through it, connect that path to the new step too.",
@@ -31,7 +31,7 @@ class Bypass:
     joining: Sequence[SequenceFlow]  # Flows that reach the next step without the task, probably by mistake.
     # Flows that return to the next step without repeating a non-approval task.
     repeating: Sequence[SequenceFlow]
-    branching: Sequence[Line]  # Edges that branch off earlier and can reach an end without the task.
+    branching: Sequence[Edge]  # Edges that branch off earlier and can reach an end without the task.
 
 
 def bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
@@ -43,14 +43,16 @@ def bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
         for element in process.elements.values()
         if element.user_task is not None and element.id not in in_force.elements
     ]
-    graph = Ways(process)
+    graph = ProcessGraph(process)
     return [_bypass(step, graph, in_force) for step in added]
 
 
-def steps_on_one_way(_session: Session | None, file: str, process: Process, in_force: Process | None) -> list[Problem]:
+def find_bypassed_steps(
+    _session: Session | None, file: str, process: Process, in_force: Process | None
+) -> list[Problem]:
     """Warn of the bypasses that are probably mistakes (engine.ChangeRule)."""
     return [
-        STEP_ON_ONE_WAY.problem(
+        STEP_ON_SINGLE_PATH.problem(
             element_id=bypass.step.id,
             file=file,
             line=bypass.step.line,
@@ -63,7 +65,7 @@ def steps_on_one_way(_session: Session | None, file: str, process: Process, in_f
     ]
 
 
-def repeating_flows(graph: Ways, step: str) -> list[SequenceFlow]:
+def repeating_flows(graph: ProcessGraph, step: str) -> list[SequenceFlow]:
     """Return the flows that bring work back to a step after another task. Postponements and returns do not count."""
     process = graph.process
     closed = graph.leaving(step)
@@ -78,14 +80,16 @@ def repeating_flows(graph: Ways, step: str) -> list[SequenceFlow]:
     ]
 
 
-def _bypass(step: Element, graph: Ways, in_force: Process) -> Bypass:
+def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
     """Find the paths that avoid a new task, which was inserted before `target`."""
     process = graph.process
     common_ids = in_force.elements.keys() & process.elements.keys()
     old_edges, new_edges = (
         {(flow.source, flow.target) for flow in version.flows.values()} for version in (in_force, process)
     )
-    sources, targets = (beside(step.id, process, common_ids, ahead=is_forward) for is_forward in (False, True))
+    sources, targets = (
+        nearest_neighbours(step.id, process, common_ids, ahead=is_forward) for is_forward in (False, True)
+    )
     target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
     closed = graph.leaving(step.id) | graph.leaving(target)
     earlier = graph.reached(closed)
@@ -114,7 +118,7 @@ def _bypass(step: Element, graph: Ways, in_force: Process) -> Bypass:
     return Bypass(step, joining, repeating, branching)
 
 
-def _choices(element: Element, process: Process) -> Iterator[Line]:
+def _choices(element: Element, process: Process) -> Iterator[Edge]:
     """Yield the edges from an element that are alternatives to another edge, as opposed to parallel ones."""
     flows = [process.flows[flow] for flow in element.outgoing]
     chooses = element.kind.endswith("Gateway") and element.kind is not ElementKind.PARALLEL_GATEWAY

@@ -26,9 +26,9 @@ ANSWER_MAY_BE_BLANK: Final = Rule(
     Severity.WARNING,
 )
 _TABLE: Final = "called decision"
-_ORDERED: Final = frozenset({"number", "datetime"})
-_ASKED: Final = _ORDERED | {"textfield", "textarea", "radio", "select"}
-_MINDS_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
+_ORDERED_FIELD_TYPES: Final = frozenset({"number", "datetime"})
+_CHECKED_FIELD_TYPES: Final = _ORDERED_FIELD_TYPES | {"textfield", "textarea", "radio", "select"}
+_HANDLES_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
 _CELL_FOR_BLANKS: Final = re.compile(rb"text>\s*(?:not\(\s*)?null\b")
 _ANY_MOMENT: Final = dt.datetime(2000, 1, 1, tzinfo=dt.UTC)
 
@@ -41,7 +41,7 @@ def blank_answers(
     """Yield each step that lets a compared answer be blank, with the question's label and the step that compares it."""
     optional: dict[str, list[tuple[Element, Field]]] = {}
     for step in process.elements.values():
-        for name, field in _given_by(step, forms):
+        for name, field in _optional_answers_of(step, forms):
             optional.setdefault(name, []).append((step, field))
     if not optional:
         return
@@ -50,7 +50,7 @@ def blank_answers(
     )
     for element_id, _line, place, text in expressions_read(process, files):
         is_table = place == _TABLE
-        if not (place.endswith("condition") or (is_table and not tables_handle_blanks)) or _MINDS_BLANKS.search(text):
+        if not (place.endswith("condition") or (is_table and not tables_handle_blanks)) or _HANDLES_BLANKS.search(text):
             continue
         names = names_read(text)
         for name in sorted(names & optional.keys()):
@@ -58,7 +58,7 @@ def blank_answers(
             risky_fields = [
                 (step, field)
                 for step, field in optional.get(name, ())
-                if (_has_no_answer(text) if reads_single_name else field["type"] in _ORDERED)
+                if (_is_undefined_for_blanks(text) if reads_single_name else field["type"] in _ORDERED_FIELD_TYPES)
             ]
             reader = process.flows[element_id].source if element_id in process.flows else element_id
             yield from ((step, str(field.get("label") or field["key"]), reader) for step, field in risky_fields)
@@ -66,7 +66,7 @@ def blank_answers(
                 del optional[name]  # Report each answer only once.
 
 
-def _has_no_answer(condition: str) -> bool:
+def _is_undefined_for_blanks(condition: str) -> bool:
     """Return whether a condition is neither true nor false when its variables are blank."""
     try:
         return not isinstance(compile_expression(condition).evaluate({}, now=_ANY_MOMENT, zone=BANGKOK), bool)
@@ -74,7 +74,7 @@ def _has_no_answer(condition: str) -> bool:
         return True
 
 
-def _given_by(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, Field]]:
+def _optional_answers_of(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, Field]]:
     """Yield the optional questions of a step, by the names under which later steps read their answers."""
     if step.user_task is None or step.multi_instance is not None:
         return
@@ -88,7 +88,11 @@ def _given_by(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, 
 
 def _optional_in(form: Field) -> Iterator[Field]:
     for field in fields_of(form):
-        if field["key"] and str(field.get("type")) in _ASKED and not (field.get("readonly") or field.get("disabled")):
+        if (
+            field["key"]
+            and str(field.get("type")) in _CHECKED_FIELD_TYPES
+            and not (field.get("readonly") or field.get("disabled"))
+        ):
             validation = field.get("validate")
             if not (isinstance(validation, dict) and validation.get("required") is True):
                 yield field

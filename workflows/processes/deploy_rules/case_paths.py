@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, Any, Final
 from engine import ElementKind, FeelError, compile_expression, walk_from
 from workflows.processes.contracts import APPROVE, Action, Contract
 from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.lost_results import Given, names_read
+from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from workflows.processes.deploy_rules.outcomes import outcome_field
-from workflows.processes.deploy_rules.paths import Line, Ways
+from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
     from engine import Element, Process
 
-Known = Mapping[str, object]
+KnownValues = Mapping[str, object]
 """Values by variable name. The name of a part of a variable has a dot, as in `committee.outcome`."""
 
 _TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|[()\[\]{}]|\w+')
@@ -41,17 +41,17 @@ class CasePaths:
         self.contract = contract
         self.process = process
         self.forms = read_forms(files)
-        self._ways = Ways(process)
-        self._results = Given(process, files).outwards
-        self._approved: dict[str, Known] = {}
-        self._closed_by_values: dict[str, frozenset[Line]] = {}
+        self._graph = ProcessGraph(process)
+        self._results = StepResults(process, files).outwards
+        self._approved: dict[str, KnownValues] = {}
+        self._closed_by_values: dict[str, frozenset[Edge]] = {}
         self._actions = {step.id: action for step in process.elements.values() if (action := self._action_of(step))}
 
     def steps(self, *actions: Action) -> list[str]:
         """Return the IDs of the steps that have one of these actions."""
         return [step for step, action in self._actions.items() if action in actions]
 
-    def reached_without(self, action: Action, case: Known, after: Action | None = None) -> set[str]:
+    def reached_without(self, action: Action, case: KnownValues, after: Action | None = None) -> set[str]:
         """Return the steps that a case can reach without an action, while the feature's other decisions approve it.
 
         With `after`, the case starts after that step, and the office's own approvals approve it too.
@@ -59,44 +59,44 @@ class CasePaths:
         steps = self.steps(action)
         approving = self.process.elements if after else self._actions
         known = {**self._approvals(approving.keys() - steps), **self._trusted(case)}
-        closed = {edge for step in steps for edge in self._ways.leaving(step)} | self._closed(known)
+        closed = {edge for step in steps for edge in self._graph.leaving(step)} | self._closed_edges(known)
         if after is None:
-            return self._ways.reached_through_joins(closed)
+            return self._graph.reached_through_joins(closed)
         closed |= {(step, event) for step in steps for event in self.process.elements[step].boundary}
-        edges = {edge for step in self.steps(after) for edge in self._ways.leaving(step)} - closed
-        return {step for _source, start in edges for step in self._ways.reached(closed, start)}
+        edges = {edge for step in self.steps(after) for edge in self._graph.leaving(step)} - closed
+        return {step for _source, start in edges for step in self._graph.reached(closed, start)}
 
     def reached_after(self, action: Action) -> set[str]:
         """Return the steps that any case can reach after an action."""
-        starts = (target for step in self.steps(action) for _step, target in self._ways.leaving(step))
-        closed = self._closed({})
-        return {step for start in starts for step in self._ways.reached(closed, start)}
+        starts = (target for step in self.steps(action) for _step, target in self._graph.leaving(step))
+        closed = self._closed_edges({})
+        return {step for start in starts for step in self._graph.reached(closed, start)}
 
-    def reached_when_refused(self, action: Action, case: Known) -> set[str]:
+    def reached_when_refused(self, action: Action, case: KnownValues) -> set[str]:
         """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
         steps = self.steps(action)
         approvals = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
         reentries = {(source, step) for source in self.process.elements for step in steps}
         reached: set[str] = set()
-        for step in self._ways.reached(self._closed(approvals)).intersection(steps):
+        for step in self._graph.reached(self._closed_edges(approvals)).intersection(steps):
             interruptions = {(step, event) for event in self.process.elements[step].boundary}
             for outcome in self.outcomes(step):
                 if outcome != APPROVE:
-                    closed = self._closed({**approvals, **self._decided(step, outcome)})
-                    reached |= self._ways.reached(closed | reentries | interruptions, step)
+                    closed = self._closed_edges({**approvals, **self._decided(step, outcome)})
+                    reached |= self._graph.reached(closed | reentries | interruptions, step)
         return reached
 
-    def can_finish_without(self, action: Action, case: Known, after: Action | None = None) -> bool:
+    def can_finish_without(self, action: Action, case: KnownValues, after: Action | None = None) -> bool:
         """Return whether a case that nobody rejects or interrupts can end without an action."""
         steps = self.steps(action)
-        closed = self._closed({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
+        closed = self._closed_edges({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
         moves = {
             source: [target for target in self._regular_moves(source) if (source, target) not in closed]
             for source in (self.process.id, *self.process.elements)
             if source not in steps
         }
         ends = (step.id for step in self.process.elements.values() if step.kind is ElementKind.END_EVENT)
-        ending = {end for end in ends if not self._ways.following(end)} - set(steps)
+        ending = {end for end in ends if not self._graph.following(end)} - set(steps)
         starts = self.steps(after) if after else [self.process.id]
         reachable = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
         while newly_ending := [
@@ -110,9 +110,9 @@ class CasePaths:
         reached: set[str] = set()
         for step in self.steps(action):
             for outcome in set(outcomes).intersection(map(str, self.outcomes(step))):
-                closed = self._closed(self._decided(step, outcome))
-                for _step, start in self._ways.leaving(step) - closed:
-                    reached |= self._ways.reached(closed, start)
+                closed = self._closed_edges(self._decided(step, outcome))
+                for _step, start in self._graph.leaving(step) - closed:
+                    reached |= self._graph.reached(closed, start)
         return reached
 
     def writers(self, step: str, names: Collection[str]) -> set[str]:
@@ -141,7 +141,7 @@ class CasePaths:
 
     def _regular_moves(self, source: str) -> Iterator[str]:
         """Yield an element's successors, except boundary events and event sub-processes."""
-        for target in self._ways.following(source):
+        for target in self._graph.following(source):
             element = self.process.elements[target]
             if element.attached_to is None and not element.triggered_by_event:
                 yield target
@@ -149,11 +149,11 @@ class CasePaths:
     def _action_of(self, step: Element) -> Action | None:
         """Return a step's action, unless the step has become something that cannot perform it."""
         action = self.contract.action_at(self.process, step.id)
-        if action is None or _nature(step) != _nature(self.contract.shipped_step(action)):
+        if action is None or _essential_settings(step) != _essential_settings(self.contract.shipped_step(action)):
             return None
         return action
 
-    def _trusted(self, case: Known) -> Known:
+    def _trusted(self, case: KnownValues) -> KnownValues:
         """Return a case's values, except those that one of the office's own steps can overwrite."""
         own_steps = self._results.keys() - self._actions.keys()
         overwritten = {name for step in own_steps for name in self._results[step]}
@@ -165,7 +165,7 @@ class CasePaths:
         options = field["values"] if field else ()
         return [option.get("value") for option in options if isinstance(option, Mapping)]
 
-    def _approvals(self, steps: Collection[str]) -> Known:
+    def _approvals(self, steps: Collection[str]) -> KnownValues:
         """Return the variable values after these steps approve. A step without `approve` uses its first outcome."""
         known: dict[str, object] = {}
         for step in steps:
@@ -174,11 +174,11 @@ class CasePaths:
             known |= self._approved[step]
         return known
 
-    def _approval(self, step: str) -> Known:
+    def _approval(self, step: str) -> KnownValues:
         outcomes = self.outcomes(step)
         return self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
 
-    def _decided(self, step: str, outcome: object) -> Known:
+    def _decided(self, step: str, outcome: object) -> KnownValues:
         """Return the variables that hold a step's outcome, and that no other step writes."""
         element = self.process.elements[step]
         field = outcome_field(element, self.forms)
@@ -192,21 +192,21 @@ class CasePaths:
         shared = {name for other, results in self._results.items() if other != step for name in results}
         return {name: outcome for name in names if name.partition(".")[0] not in shared}
 
-    def _closed(self, known: Known) -> frozenset[Line]:
+    def _closed_edges(self, known: KnownValues) -> frozenset[Edge]:
         """Return the edges that a case with these values certainly does not take."""
         values = repr(sorted(known.items()))
         if values not in self._closed_by_values:
             self._closed_by_values[values] = frozenset(self._find_closed(known))
         return self._closed_by_values[values]
 
-    def _find_closed(self, known: Known) -> set[Line]:
-        closed: set[Line] = set()
+    def _find_closed(self, known: KnownValues) -> set[Edge]:
+        closed: set[Edge] = set()
         for element in self.process.elements.values():
             targets = {self.process.flows[flow].target for flow in element.outgoing}
             closed |= {(element.id, target) for target in targets.difference(self._open_targets(element, known))}
         return closed
 
-    def _open_targets(self, element: Element, known: Known) -> Iterator[str]:
+    def _open_targets(self, element: Element, known: KnownValues) -> Iterator[str]:
         """Yield the targets of the flows that a case with these values may take from an element."""
         is_taken = False
         for flow in (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow):
@@ -221,7 +221,7 @@ class CasePaths:
             yield self.process.flows[element.default_flow].target
 
 
-def _nature(step: Element) -> tuple[object, ...]:
+def _essential_settings(step: Element) -> tuple[object, ...]:
     """Return the settings that a step must keep to perform its action."""
     return (
         step.kind,
@@ -233,7 +233,7 @@ def _nature(step: Element) -> tuple[object, ...]:
     )
 
 
-def holds(condition: str, known: Known) -> bool | None:
+def holds(condition: str, known: KnownValues) -> bool | None:
     """Return whether a condition is true, or None if that depends on something that is not known."""
     for operator, decisive in (("or", True), ("and", False)):
         operands = _operands(condition, operator)
@@ -276,7 +276,7 @@ def _leaves(condition: str) -> frozenset[str]:
     return frozenset(names - {name.partition(".")[0] for name in names if "." in name})
 
 
-def _nested(known: Known) -> dict[str, Any]:
+def _nested(known: KnownValues) -> dict[str, Any]:
     """Convert dotted names such as `committee.outcome` to nested variables."""
     variables: dict[str, Any] = {}
     for name, value in known.items():

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import Problem, Severity
-from workflows.processes.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE
+from workflows.processes.deploy_rules.outcomes import OUTCOME_WITHOUT_PATH, OUTCOMES_ALIKE
 from workflows.processes.deploy_rules.validation import outcomes_of
 
 if TYPE_CHECKING:
@@ -28,11 +28,11 @@ def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_fo
     if in_force and previous_outcomes:
         findings += _deleted_flows(new[0], in_force[0], previous_outcomes.variables())
     added = (
-        OUTCOME_WITHOUT_WAY.problem(element_id=element.id, file=file, line=element.line, **facts)
+        OUTCOME_WITHOUT_PATH.problem(element_id=element.id, file=file, line=element.line, **facts)
         for element, facts in findings
     )
     replaced = {
-        (rule.code, file, element.id) for element, _facts in findings for rule in (OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE)
+        (rule.code, file, element.id) for element, _facts in findings for rule in (OUTCOME_WITHOUT_PATH, OUTCOMES_ALIKE)
     }
     return [
         *(replace(problem, severity=Severity.ERROR) for problem in added),

@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
 from workflows.processes.deploy_rules.exemptions import Exemptions
-from workflows.processes.deploy_rules.lost_results import Given, names_read
-from workflows.processes.deploy_rules.paths import Ways
+from workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from workflows.processes.deploy_rules.paths import ProcessGraph
 from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_EXEMPTED, laws_of
 
 if TYPE_CHECKING:
@@ -23,8 +23,8 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     laws = laws_of(in_force[0])
     if not laws:
         return []
-    old_results = Given(*in_force)
-    new_results = Given(*new)
+    old_results = StepResults(*in_force)
+    new_results = StepResults(*new)
     tasks = (element.id for element in new[0].elements.values() if element.user_task is not None)
     added = {
         task: new_results.own[task] & new_results.outwards[task] - old_results.outwards.get(task, set())
@@ -32,19 +32,19 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     }
     if not any(added.values()):
         return []
-    old_graph = Ways(in_force[0])
-    new_graph = Ways(new[0])
+    old_graph = ProcessGraph(in_force[0])
+    new_graph = ProcessGraph(new[0])
     problems = []
     for step in (element for element in new[0].elements.values() if element.id in laws):
         exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).names
-        exemption_variables |= set(_made_from(exemption_variables, new[0], new_results))
+        exemption_variables |= set(_source_variables(exemption_variables, new[0], new_results))
         if source := next((task for task, names in added.items() if names & exemption_variables), None):
             facts = {"name": " ".join((step.name or step.id).split()), "law": laws[step.id], "source": source}
             problems.append(REQUIRED_STEP_EXEMPTED.problem(element_id=step.id, file=file, line=step.line, **facts))
     return problems
 
 
-def _made_from(names: Collection[str], process: Process, results: Given) -> Iterator[str]:
+def _source_variables(names: Collection[str], process: Process, results: StepResults) -> Iterator[str]:
     """Yield the variables from which output mappings compute `names`, except each step's own answers."""
     for step in process.elements.values():
         for mapping in (output for output in step.outputs if output.target in names):

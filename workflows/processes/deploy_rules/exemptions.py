@@ -10,7 +10,7 @@ from engine import validate
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.lost_results import names_read
-from workflows.processes.deploy_rules.paths import Line, Ways
+from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
     from engine import Element
@@ -23,27 +23,29 @@ class Exemptions:
     end event.
     """
 
-    def __init__(self, step: str, old: Ways, new: Ways, required: Collection[str]) -> None:
+    def __init__(self, step: str, old: ProcessGraph, new: ProcessGraph, required: Collection[str]) -> None:
         self._step = step
         self._old = old
         self._new = new
-        self._shipped = shipped = shipped_ways(old.process.id) or old
-        self._marks = {*required, *old.ends()} & new.process.elements.keys()
-        guards = {old.when(flow) for flow in old.exceptions(step)}
+        self._shipped = shipped = shipped_graph(old.process.id) or old
+        self._checkpoints = {*required, *old.ends()} & new.process.elements.keys()
+        guards = {old.guard_of(flow) for flow in old.exempting_flows(step)}
         # Shipped exemptions remain valid even if steps were inserted after the gateway.
         if step in shipped.process.elements:
-            guards |= {shipped.when(flow) for flow in shipped.exceptions(step)}
+            guards |= {shipped.guard_of(flow) for flow in shipped.exempting_flows(step)}
         self._gateways = {guard[0] for guard in guards}
         flows = [
-            flow for flow in old.process.flows.values() if flow.source in self._gateways and old.when(flow) in guards
+            flow
+            for flow in old.process.flows.values()
+            if flow.source in self._gateways and old.guard_of(flow) in guards
         ]
         bypass_edges = {(flow.source, flow.target) for flow in flows}
         closed = old.leaving(step) | bypass_edges
-        earlier = old.reached(closed) & old.leading_to({step}, closed) & self._marks
+        earlier = old.reached(closed) & old.leading_to({step}, closed) & self._checkpoints
         return_points = {step, *self._gateways, *earlier}
-        self._allowed = {old.when(flow): old.first(flow.target, self._marks, return_points) for flow in flows}
-        joined = old.reached(bypass_edges, step).intersection(flow.target for flow in flows) - self._marks
-        self._back = return_points | joined  # From a join onwards, exempt instances follow the common path.
+        self._allowed = {old.guard_of(flow): old.first(flow.target, self._checkpoints, return_points) for flow in flows}
+        joined = old.reached(bypass_edges, step).intersection(flow.target for flow in flows) - self._checkpoints
+        self._return_points = return_points | joined  # From a join onwards, exempt instances follow the common path.
         texts = {
             text
             for _gateway, condition, other_conditions in self._allowed
@@ -52,27 +54,29 @@ class Exemptions:
         }
         self._names = {name.partition(".")[0] for text in texts for name in names_read(text)}
 
-    def shut(self, graph: Ways) -> set[Line]:
+    def closed_edges(self, graph: ProcessGraph) -> set[Edge]:
         """Return the edges of a version to ignore when searching for a forbidden bypass of the step."""
-        return graph.shut(self._step, self._allowed, self._marks, self._back)
+        return graph.closed_edges(self._step, self._allowed, self._checkpoints, self._return_points)
 
     @property
     def names(self) -> frozenset[str]:
         """The variables that the exemption conditions read."""
         return frozenset(self._names)
 
-    def reworded(self) -> str | None:
+    def find_changed_writer(self) -> str | None:
         """Return a step that now computes an exemption variable differently. The shipped expression is allowed."""
         for writer_id in self._writers(self._old):
             new_step, shipped_step = (graph.process.elements.get(writer_id) for graph in (self._new, self._shipped))
             allowed_assignments = (
-                self._says(step) for step in (self._old.process.elements[writer_id], shipped_step) if step is not None
+                self._exemption_assignments(step)
+                for step in (self._old.process.elements[writer_id], shipped_step)
+                if step is not None
             )
-            if new_step is not None and self._says(new_step) not in allowed_assignments:
+            if new_step is not None and self._exemption_assignments(new_step) not in allowed_assignments:
                 return writer_id
         return None
 
-    def out_of_turn(self) -> str | None:
+    def find_new_overwriter(self) -> str | None:
         """Return a step that can newly overwrite an exemption variable while the required step is still pending."""
         if not self._names:
             return None
@@ -80,12 +84,12 @@ class Exemptions:
         new_overwrites = self._overwritten(self._new, origins) - self._overwritten(self._old, origins)
         return min((writer for _origin, writer in new_overwrites), default=None)
 
-    def _overwritten(self, graph: Ways, origins: Collection[str]) -> set[Line]:
+    def _overwritten(self, graph: ProcessGraph, origins: Collection[str]) -> set[Edge]:
         """Return pairs of an origin and a later step that can overwrite an exemption variable.
 
         Only paths on which the instance has neither done the required step nor been exempted are considered.
         """
-        closed = self.shut(graph)
+        closed = self.closed_edges(graph)
         effective_writers = graph.leading_to(self._gateways, closed).intersection(self._writers(graph))
         return {
             (origin, writer)
@@ -94,10 +98,10 @@ class Exemptions:
             if writer != origin
         }
 
-    def _writers(self, graph: Ways) -> list[str]:
-        return [element.id for element in graph.elements if self._says(element)] if self._names else []
+    def _writers(self, graph: ProcessGraph) -> list[str]:
+        return [element.id for element in graph.elements if self._exemption_assignments(element)] if self._names else []
 
-    def _says(self, element: Element) -> dict[str, list[str]]:
+    def _exemption_assignments(self, element: Element) -> dict[str, list[str]]:
         """Return the expressions that an element assigns to exemption variables, each split at `or`.
 
         Terms that only say that the required step is still pending are omitted, because they exempt nobody.
@@ -119,9 +123,9 @@ class Exemptions:
 
 
 @cache
-def shipped_ways(process_id: str) -> Ways | None:
+def shipped_graph(process_id: str) -> ProcessGraph | None:
     """Return the graph of a shipped process, or None for any other process."""
     if process_id not in ORDER:
         return None
     file = f"{process_id}.bpmn"
-    return Ways(validate({file: bundle(process_id)[file]}).definitions[0].processes[0])
+    return ProcessGraph(validate({file: bundle(process_id)[file]}).definitions[0].processes[0])

@@ -10,7 +10,7 @@ from engine import DecidedByOthers, HandlerContext, Process, TaskHandler
 from workflows.core.errors import DomainError
 from workflows.processes.bindings.missing_steps import missing_step_message
 from workflows.processes.contracts import Action, Contract, Required, shipped_process
-from workflows.processes.decision_tasks import SAYS, tasks_deciding
+from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.case_paths import CasePaths
 from workflows.processes.deploy_rules.declared_steps import order_breach
@@ -55,7 +55,7 @@ def _avoidable_steps(contract: Contract, process: Process, step: str) -> Iterato
             continue
         if order_breach(paths, replace(required, before=(action,), to_finish=False)):
             yield required.action
-    deciding = tasks_deciding(shipped_process(process.id), action.step) if action.name in SAYS else []
+    deciding = tasks_deciding(shipped_process(process.id), action.step) if action.name in DECISION_INPUTS else []
     for decision in contract.actions:  # the law requires most of these, so the contract does not
         if decision.step in deciding and step in paths.reached_without(decision, {}):
             yield decision

@@ -44,8 +44,8 @@ _PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Report expressions that read a value which only the current version supplies (engine.VersionRule)."""
-    old_results = Given(*in_force)
-    new_results = Given(*new)
+    old_results = StepResults(*in_force)
+    new_results = StepResults(*new)
     removed_names = old_results.everywhere.keys() - new_results.everywhere.keys()
     removed_answers = {
         step: old_names - new_results.everywhere.keys() - new_results.own.get(step, set())
@@ -73,7 +73,7 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     return list(problems.values())
 
 
-def _left_empty(process: Process, old_results: Given, new_results: Given) -> Iterator[tuple[str, str]]:
+def _left_empty(process: Process, old_results: StepResults, new_results: StepResults) -> Iterator[tuple[str, str]]:
     """Yield each variable or dotted path that only copies a removed answer, together with its step."""
     writers: dict[str, list[tuple[str, bool]]] = {}
     for step in process.elements.values():
@@ -91,7 +91,7 @@ def _left_empty(process: Process, old_results: Given, new_results: Given) -> Ite
     )
 
 
-class Given:
+class StepResults:
     """The variables that the steps of a version supply to other steps and to their own output mappings."""
 
     def __init__(self, process: Process, files: Mapping[str, bytes]) -> None:
@@ -104,7 +104,7 @@ class Given:
             form = forms.get(step.user_task.form_id or "") if step.user_task is not None else None
             results = [settings.result_variable for settings in (step.decision, step.script) if settings is not None]
             self.own[step.id] = local_names = {*_answers(form), *filter(None, results)}
-            exported = list(_passed_on(step))
+            exported = list(_output_targets(step))
             if step.brings_all or not step.outputs:
                 exported.extend(local_names)
             self.outwards[step.id] = {name.partition(".")[0] for name in exported}
@@ -112,7 +112,7 @@ class Given:
                 self.everywhere.setdefault(name, step.id)
 
 
-def _passed_on(step: Element) -> Iterator[str]:
+def _output_targets(step: Element) -> Iterator[str]:
     yield from (mapping.target for mapping in (*step.outputs, *step.keeps))
     for settings in (step.multi_instance, step.ad_hoc):
         if settings is not None and settings.output_collection:

@@ -19,13 +19,14 @@ def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]
         for step in steps
         if step in common_ids
         and all(
-            beside(step, old, common_ids, ahead=is_forward) != beside(step, new, common_ids, ahead=is_forward)
+            nearest_neighbours(step, old, common_ids, ahead=is_forward)
+            != nearest_neighbours(step, new, common_ids, ahead=is_forward)
             for is_forward in (True, False)
         )
     ]
 
 
-def beside(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
+def nearest_neighbours(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
     """Return the nearest elements of `among` after a step, or before it if `ahead` is False."""
 
     def neighbours(element_id: str) -> list[str]:

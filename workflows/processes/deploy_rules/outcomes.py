@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets, walk_from
-from workflows.organization.bodies import Outcome
-from workflows.processes.decision_tasks import SAYS
+from workflows.organization.bodies import DecisionOutcome
+from workflows.processes.decision_tasks import DECISION_INPUTS
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -24,7 +24,7 @@ OUTCOMES_ALIKE: Final = Rule(
     "If they mean different things, draw a flow for each from a gateway after the task.",
     Severity.WARNING,
 )
-OUTCOME_WITHOUT_WAY: Final = Rule(
+OUTCOME_WITHOUT_PATH: Final = Rule(
     "outcome_without_way",
     "Expected a separate path for `{name}`, but it leads to the same steps as {outcomes}.",
     "Draw a flow for this outcome from a gateway after the task. "
@@ -40,7 +40,7 @@ OUTCOME_NOT_RECORDABLE: Final = Rule(
 )
 _OUTCOME: Final = "outcome"
 _DECISION: Final = "decision"
-_RECORDABLE: Final = tuple(Outcome)
+_RECORDABLE: Final = tuple(DecisionOutcome)
 # These share a default flow in shipped processes.
 _APPROVING: Final = ("approve", "approve_with_observations", "note")
 _UNKNOWN: Final = "\0"  # an outcome that no condition names
@@ -77,31 +77,31 @@ class Outcomes:
     def findings(self, task: Element) -> Iterator[tuple[Rule, dict[str, str]]]:
         """Yield a finding for each outcome that cannot be recorded or that shares its path with another.
 
-        Outcomes with different stances get `OUTCOME_WITHOUT_WAY`, and equivalent ones get `OUTCOMES_ALIKE`.
+        Outcomes with different stances get `OUTCOME_WITHOUT_PATH`, and equivalent ones get `OUTCOMES_ALIKE`.
         """
         if unrecordable := self._unrecordable(task):
             yield from ((OUTCOME_NOT_RECORDABLE, {"name": name}) for name in unrecordable)
             return
-        field = next(filter(_is_outcome, self._asked(task)), None)
-        if field is None or self._is_one_of_several(task):
+        field = next(filter(_is_outcome, self._form_fields(task)), None)
+        if field is None or self._is_in_multi_instance(task):
             return
-        for group in self._alike(task, field):
+        for group in self._indistinguishable_groups(task, field):
             if self._are_named_together(task, field, group):
                 continue
             mildest = min(map(_stance, group), key=list(Stance).index)
             # A final task needs no separate path for a rejection.
             harmless = {mildest, Stance.NO} if self._is_last(task) else {mildest}
-            labels = ", ".join(f"`{_words(option)}`" for option in group if _stance(option) in harmless)
+            labels = ", ".join(f"`{_label_of(option)}`" for option in group if _stance(option) in harmless)
             conflicting = [option for option in group if _stance(option) not in harmless]
             for option in conflicting:
                 flow_facts = {"stance": str(_stance(option)), "condition": _condition(task, field, option)}
-                yield OUTCOME_WITHOUT_WAY, {"name": _words(option), "outcomes": labels, **flow_facts}
+                yield OUTCOME_WITHOUT_PATH, {"name": _label_of(option), "outcomes": labels, **flow_facts}
             if len(group) - len(conflicting) > 1:
                 yield OUTCOMES_ALIKE, {"outcomes": labels}
 
     def without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
         """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
-        field = next(filter(_is_outcome, self._asked(task)), None)
+        field = next(filter(_is_outcome, self._form_fields(task)), None)
         named, unnamed = self.by_naming(task.id)
         # A flow cannot fix an unrecordable outcome.
         if field is None or not unnamed[1:] or self._unrecordable(task):
@@ -119,7 +119,7 @@ class Outcomes:
             owners = [mildest]
         if any(option.get("value") in _APPROVING for option in owners):
             owners = [option for option in unnamed if option in owners or option.get("value") in _APPROVING]
-        labels = ", ".join(f"`{_words(option)}`" for option in owners)
+        labels = ", ".join(f"`{_label_of(option)}`" for option in owners)
         # The editor draws the flow right after the task, where it would bypass a step that records the decision.
         is_recorded = any(self._process.elements[self._process.flows[flow].target].work for flow in task.outgoing)
         for option in unnamed:
@@ -129,13 +129,13 @@ class Outcomes:
                     if is_recorded
                     else {"stance": str(_stance(option)), "condition": _condition(task, field, option)}
                 )
-                yield {"name": _words(option), "outcomes": labels, **flow}
+                yield {"name": _label_of(option), "outcomes": labels, **flow}
 
     def variables(self) -> set[str]:
         """Return the variables that the tasks with outcomes set."""
         tasks = self._process.elements.values()
-        fields = ((task, field) for task in tasks for field in self._asked(task) if _is_outcome(field))
-        return {name for task, field in fields for name in self._recorded(task, field, _UNKNOWN)}
+        fields = ((task, field) for task in tasks for field in self._form_fields(task) if _is_outcome(field))
+        return {name for task, field in fields for name in self._variables_after_outcome(task, field, _UNKNOWN)}
 
     def by_naming(self, task_id: str) -> tuple[list[Form], list[Form]]:
         """Return the outcomes that a condition names, and those that go wherever an unknown outcome would go.
@@ -143,24 +143,24 @@ class Outcomes:
         The second list is empty if a table or script decides, or if an unknown outcome gets stuck.
         """
         task = self._process.elements.get(task_id)
-        field = next(filter(_is_outcome, self._asked(task)), None) if task else None
+        field = next(filter(_is_outcome, self._form_fields(task)), None) if task else None
         if task is None or field is None or task.multi_instance is not None:
             return [], []
         options = [option for option in field["values"] if isinstance(option, Mapping)]
         values = [option.get("value") for option in options]
-        unknown, *cases = (self._recorded(task, field, value) for value in (_UNKNOWN, *values))
+        unknown, *cases = (self._variables_after_outcome(task, field, value) for value in (_UNKNOWN, *values))
         names = {name for case in cases for name in case if case[name] != unknown.get(name)}
         named = set[int]()
         closed = set[str]()
         for element in self._following(task, names, closed):
-            if element is not task and self._writes_anew(element, names):
+            if element is not task and self._overwrites(element, names):
                 continue
             for flow in element.outgoing:
                 condition = self._process.flows[flow].condition
                 if condition is None or not _reads(text := condition.text, names):
                     continue
-                otherwise = _value(text, unknown)
-                differing = {index for index, case in enumerate(cases) if _value(text, case) != otherwise}
+                otherwise = _evaluate(text, unknown)
+                differing = {index for index, case in enumerate(cases) if _evaluate(text, case) != otherwise}
                 # A condition that also needs other data can be false for every outcome here.
                 named |= differing | {index for index, value in enumerate(values) if f'"{value}"' in text}
                 if differing and otherwise is False:
@@ -175,24 +175,24 @@ class Outcomes:
         """Return the names of a task's outcomes that the register of decisions would reject."""
         form = self._forms.get(task.user_task.form_id or "", {}) if task.user_task else {}
         options = [option for option in _agenda_options(form) if option.get("value") not in _RECORDABLE]
-        for field in filter(_is_outcome, self._asked(task)):
+        for field in filter(_is_outcome, self._form_fields(task)):
             custom = (option for option in _objects(field["values"]) if option.get("value") not in _RECORDABLE)
             options += [option for option in custom if self._is_rejected(task, {field["key"]: option.get("value")})]
-        return list(dict.fromkeys(map(_words, options)))
+        return list(dict.fromkeys(map(_label_of, options)))
 
     def _is_rejected(self, task: Element, answer: Values) -> bool:
         """Return whether an answer reaches a step that records decisions but does not know the answer's code."""
         process = self._process
-        variables = _brought(task, answer)
+        variables = _variables_from_answer(task, answer)
         names = set(variables)
 
         def successors(step_id: str) -> list[str]:
             step = process.elements[step_id]
-            if step is not task and self._writes_anew(step, names):
+            if step is not task and self._overwrites(step, names):
                 return []
             flows = [process.flows[flow_id] for flow_id in step.outgoing if flow_id in process.flows]
             texts = {flow.id: flow.condition.text for flow in flows if flow.condition}
-            holds = {flow: _value(text, variables) for flow, text in texts.items() if _reads(text, names)}
+            holds = {flow: _evaluate(text, variables) for flow, text in texts.items() if _reads(text, names)}
             if step.default_flow and True in holds.values():
                 holds[step.default_flow] = False
             return [
@@ -200,18 +200,18 @@ class Outcomes:
             ]
 
         steps = (process.elements[step_id] for step_id in walk_from([task.id], successors))
-        recording = (step for step in steps if step.work and SAYS.get(step.work.type.text) == _DECISION)
+        recording = (step for step in steps if step.work and DECISION_INPUTS.get(step.work.type.text) == _DECISION)
         decisions = [
-            _value(mapping.source.text, variables)
+            _evaluate(mapping.source.text, variables)
             for step in recording
             for mapping in step.inputs
             if mapping.target == _DECISION
         ]
         return any(decision.get(_OUTCOME) not in (None, *_RECORDABLE) for decision in _objects(decisions))
 
-    def _recorded(self, task: Element, field: Form, value: object) -> Values:
+    def _variables_after_outcome(self, task: Element, field: Form, value: object) -> Values:
         """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
-        variables = _brought(task, {field["key"]: value})
+        variables = _variables_from_answer(task, {field["key"]: value})
         elements = self._process.elements
         steps = [elements[self._process.flows[flow].target] for flow in task.outgoing]
         # An inserted review can come between the task and its handler.
@@ -238,24 +238,25 @@ class Outcomes:
             Stance.ON
         }:
             return False
-        names = set(_brought(task, {field["key"]: _UNKNOWN}))
+        names = set(_variables_from_answer(task, {field["key"]: _UNKNOWN}))
         flows = (self._process.flows.get(flow) for step in self._following(task, names) for flow in step.outgoing)
         texts = (text for text in _expressions(tuple(flows)) if _reads(text, names))
         return any(all(f'"{option.get("value")}"' in text for option in group) for text in texts)
 
-    def _alike(self, task: Element, field: Form) -> list[list[Form]]:
+    def _indistinguishable_groups(self, task: Element, field: Form) -> list[list[Form]]:
         """Return the groups of a task's outcomes that no later expression distinguishes."""
         options = [option for option in field["values"] if isinstance(option, Mapping)]
-        cases = [_brought(task, {field["key"]: option.get("value")}) for option in options]
+        cases = [_variables_from_answer(task, {field["key"]: option.get("value")}) for option in options]
         names = {name for case in cases for name in case if case[name] != cases[0].get(name)}
         signatures = [""] * len(cases)
         for element in self._following(task, names):
             if element.decision is not None and any(name in self._tables for name in names):
                 return []
-            for text in self._read_at(element, is_behind=element is not task):
+            for text in self._expressions_at(element, is_behind=element is not task):
                 if any(name in text for name in names):
                     signatures = [
-                        f"{signature}{_value(text, case)!r}," for signature, case in zip(signatures, cases, strict=True)
+                        f"{signature}{_evaluate(text, case)!r},"
+                        for signature, case in zip(signatures, cases, strict=True)
                     ]
             if len(set(signatures)) == len(signatures):
                 return []
@@ -271,10 +272,10 @@ class Outcomes:
         ends = (name in process.elements and process.elements[name].kind is ElementKind.END_EVENT for name in targets)
         return task.scope == process.id and all(ends)
 
-    def _asked(self, element: Element) -> Sequence[Form]:
+    def _form_fields(self, element: Element) -> Sequence[Form]:
         return self._fields.get(element.user_task.form_id or "", ()) if element.user_task is not None else ()
 
-    def _is_one_of_several(self, element: Element) -> bool:
+    def _is_in_multi_instance(self, element: Element) -> bool:
         """Return whether a task's answer is collected into a list, where no flow condition can test it."""
         while element.multi_instance is None and element.scope in self._process.elements:
             element = self._process.elements[element.scope]
@@ -288,7 +289,7 @@ class Outcomes:
         while pending:
             element = pending.pop()
             yield element
-            if element is not task and self._writes_anew(element, names):
+            if element is not task and self._overwrites(element, names):
                 continue
             flows = (flow for flow in element.outgoing if flow in process.flows and flow not in closed)
             successors = [process.flows[flow].target for flow in flows]
@@ -299,20 +300,20 @@ class Outcomes:
             seen.update(unvisited)
             pending += [process.elements[name] for name in unvisited]
 
-    def _writes_anew(self, element: Element, names: set[str]) -> bool:
+    def _overwrites(self, element: Element, names: set[str]) -> bool:
         """Return whether an element has a form and overwrites all of these variables."""
-        field_keys = {field.get("key") for field in self._asked(element)}
+        field_keys = {field.get("key") for field in self._form_fields(element)}
         written = {mapping.target.partition(".")[0] for mapping in element.outputs}
         return bool(field_keys) and names <= (
             written if element.outputs and not element.brings_all else field_keys | written
         )
 
-    def _read_at(self, element: Element, *, is_behind: bool) -> Iterator[str]:
+    def _expressions_at(self, element: Element, *, is_behind: bool) -> Iterator[str]:
         """Yield the expressions of a step and its flows, except those that read a later task's own answers."""
-        has_form = bool(self._asked(element))
+        has_form = bool(self._form_fields(element))
         if is_behind:
             yield from _expressions(dataclasses.replace(element, outputs=()) if has_form else element)
-        if not (is_behind and any(map(_is_outcome, self._asked(element)))):
+        if not (is_behind and any(map(_is_outcome, self._form_fields(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
 
 
@@ -336,19 +337,19 @@ def _reads(text: str, names: set[str]) -> bool:
     return any(re.search(rf"(?<![\w.]){re.escape(name)}(?!\w)", text) for name in names)
 
 
-def _words(option: Form) -> str:
+def _label_of(option: Form) -> str:
     return str(option.get("label") or option.get("value"))
 
 
 def _stance(option: Form) -> Stance:
-    return stance_of(str(option.get("value")), _words(option))
+    return stance_of(str(option.get("value")), _label_of(option))
 
 
 def _condition(task: Element, field: Form, option: Form) -> str:
     """Return a FEEL condition that is true after an outcome, or "" if no single flow after the task can test it."""
     if len(task.outgoing) != 1:
         return ""
-    pending = deque(_brought(task, {field["key"]: option.get("value")}).items())
+    pending = deque(_variables_from_answer(task, {field["key"]: option.get("value")}).items())
     while pending:
         name, value = pending.popleft()
         if value == option.get("value"):
@@ -383,7 +384,7 @@ def _is_outcome(field: Form) -> bool:
     return (role or field["key"]) == _OUTCOME and isinstance(field.get("values"), list)
 
 
-def _brought(task: Element, answer: Values) -> Values:
+def _variables_from_answer(task: Element, answer: Values) -> Values:
     """Return the process variables that result from completing a task with an answer."""
     variables = dict(answer) if not task.outputs or task.brings_all else {}
     for mapping in task.outputs:
@@ -393,7 +394,7 @@ def _brought(task: Element, answer: Values) -> Values:
             if not isinstance(container.get(part), dict):
                 container[part] = {}
             container = container[part]
-        container[name] = _value(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
+        container[name] = _evaluate(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
     return variables
 
 
@@ -409,7 +410,7 @@ def _expressions(part: object) -> Iterator[str]:
         yield from _expressions(tuple(getattr(part, field.name) for field in dataclasses.fields(part)))
 
 
-def _value(text: str, variables: Values) -> object:
+def _evaluate(text: str, variables: Values) -> object:
     try:
         return compile_expression(text).evaluate(variables, now=_NOW, zone=dt.UTC)
     except FeelError:  # The engine's own rules report this error.

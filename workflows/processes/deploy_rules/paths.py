@@ -13,43 +13,45 @@ if TYPE_CHECKING:
 
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 
-Line = tuple[str, str]
+Edge = tuple[str, str]
 """The source and target of one move of an instance."""
-When = tuple[str, str, frozenset[str]]
+FlowGuard = tuple[str, str, frozenset[str]]
 """A flow's source, its condition and, if it has no condition, the conditions of the source's other flows."""
 
 
-class Ways:
+class ProcessGraph:
     """The possible moves between the elements of a process. The process ID represents the start."""
 
     def __init__(self, process: Process) -> None:
         self.process = process
         self.elements = process.elements.values()
-        self._ahead: dict[str, list[str]] = defaultdict(list)
-        self._behind: dict[str, list[str]] = defaultdict(list)
-        for source, target in self._lines():
-            self._ahead[source].append(target)
-            self._behind[target].append(source)
+        self._successors: dict[str, list[str]] = defaultdict(list)
+        self._predecessors: dict[str, list[str]] = defaultdict(list)
+        for source, target in self._all_edges():
+            self._successors[source].append(target)
+            self._predecessors[target].append(source)
 
-    def reached(self, closed: Collection[Line] = (), start: str = "") -> set[str]:
+    def reached(self, closed: Collection[Edge] = (), start: str = "") -> set[str]:
         """Return the elements reachable from `start`, by default the process start, without the `closed` edges."""
-        return _spread(
-            [start or self.process.id], self._ahead, lambda current, neighbour: (current, neighbour) not in closed
+        return _traverse(
+            [start or self.process.id], self._successors, lambda current, neighbour: (current, neighbour) not in closed
         )
 
     def following(self, element: str) -> Sequence[str]:
         """Return the elements that an instance can reach in one move."""
-        return self._ahead.get(element, ())
+        return self._successors.get(element, ())
 
-    def reached_through_joins(self, closed: Collection[Line]) -> set[str]:
+    def reached_through_joins(self, closed: Collection[Edge]) -> set[str]:
         """Return the elements reachable without the `closed` edges if parallel joins wait for all their flows."""
-        return self._patiently(self.process.id, lambda current, neighbour: (current, neighbour) not in closed)[0]
+        return self._traverse_with_joins(
+            self.process.id, lambda current, neighbour: (current, neighbour) not in closed
+        )[0]
 
-    def leading_to(self, targets: Iterable[str], closed: Collection[Line]) -> set[str]:
+    def leading_to(self, targets: Iterable[str], closed: Collection[Edge]) -> set[str]:
         """Return the elements from which one of `targets` is reachable without the `closed` edges."""
-        return _spread(targets, self._behind, lambda current, neighbour: (neighbour, current) not in closed)
+        return _traverse(targets, self._predecessors, lambda current, neighbour: (neighbour, current) not in closed)
 
-    def shortest(self, sources: Collection[str], targets: Iterable[str], closed: Collection[Line]) -> Line | None:
+    def shortest(self, sources: Collection[str], targets: Iterable[str], closed: Collection[Edge]) -> Edge | None:
         """Return both ends of the shortest path from `sources` to `targets` that avoids the `closed` edges."""
         leads_to = {target: target for target in sorted(targets)}
         queue = deque(leads_to)
@@ -57,17 +59,19 @@ class Ways:
             current = queue.popleft()
             if current in sources:
                 return current, leads_to[current]
-            for neighbour in self._behind.get(current, ()):
+            for neighbour in self._predecessors.get(current, ()):
                 if neighbour not in leads_to and (neighbour, current) not in closed:
                     leads_to[neighbour] = leads_to[current]
                     queue.append(neighbour)
         return None
 
-    def first(self, start: str, marks: Collection[str], back: Collection[str]) -> set[str]:
+    def first(self, start: str, checkpoints: Collection[str], return_points: Collection[str]) -> set[str]:
         """Return the checkpoints that an instance can reach first from `start` without passing a return point."""
-        stops = {*marks, *back}
+        stops = {*checkpoints, *return_points}
         return (
-            self._patiently(start, lambda current, _far: current not in stops)[0].intersection(marks).difference(back)
+            self._traverse_with_joins(start, lambda current, _far: current not in stops)[0]
+            .intersection(checkpoints)
+            .difference(return_points)
         )
 
     def work(self, element_ids: Collection[str]) -> set[str]:
@@ -78,20 +82,20 @@ class Ways:
             if element.work is not None and element.id in element_ids
         }
 
-    def when(self, flow: SequenceFlow) -> When:
+    def guard_of(self, flow: SequenceFlow) -> FlowGuard:
         """Return the guard of a flow. A flow without a condition is taken when no sibling's condition is true."""
         if flow.condition is not None:
             return flow.source, " ".join(flow.condition.text.split()), frozenset()
         siblings = (self.process.flows[other] for other in self.process.elements[flow.source].outgoing)
-        return flow.source, "", frozenset(self.when(other)[1] for other in siblings if other.condition is not None)
+        return flow.source, "", frozenset(self.guard_of(other)[1] for other in siblings if other.condition is not None)
 
-    def exceptions(self, step: str) -> Iterator[SequenceFlow]:
+    def exempting_flows(self, step: str) -> Iterator[SequenceFlow]:
         """Yield the flows that exempt an instance from a step.
 
         Such a flow can reach an end without the step, and leaves a gateway where another flow leads straight to the
         step.
         """
-        straight = _spread([step], self._behind, lambda _near, neighbour: len(self._ahead[neighbour]) == 1)
+        straight = _traverse([step], self._predecessors, lambda _near, neighbour: len(self._successors[neighbour]) == 1)
         before = self.reached(self.leaving(step))
         for gateway in self.elements:
             flows = [self.process.flows[flow] for flow in gateway.outgoing]
@@ -107,9 +111,13 @@ class Ways:
             if element.kind is ElementKind.END_EVENT and element.scope == self.process.id
         }
 
-    def shut(
-        self, step: str, allowed: Mapping[When, set[str]], checkpoints: Collection[str], return_points: Collection[str]
-    ) -> set[Line]:
+    def closed_edges(
+        self,
+        step: str,
+        allowed: Mapping[FlowGuard, set[str]],
+        checkpoints: Collection[str],
+        return_points: Collection[str],
+    ) -> set[Edge]:
         """Return the edges to ignore when searching for a forbidden bypass of a step.
 
         These are the edges that leave the step, the `allowed` exemptions, and the edges that leave joins which wait for
@@ -121,16 +129,16 @@ class Ways:
             non_exempt_targets = {
                 flow.target
                 for flow in flows
-                if self.when(flow) not in allowed
-                or not self.first(flow.target, checkpoints, return_points) <= allowed[self.when(flow)]
+                if self.guard_of(flow) not in allowed
+                or not self.first(flow.target, checkpoints, return_points) <= allowed[self.guard_of(flow)]
             }
             closed |= {(gateway, flow.target) for flow in flows if flow.target not in non_exempt_targets}
-        _reached, waiting_joins = self._patiently(
+        _reached, waiting_joins = self._traverse_with_joins(
             self.process.id, lambda current, neighbour: (current, neighbour) not in closed
         )
         return closed | {edge for join in waiting_joins for edge in self.leaving(join)}
 
-    def _patiently(self, start: str, can_pass: Callable[[str, str], bool]) -> tuple[set[str], set[str]]:
+    def _traverse_with_joins(self, start: str, can_pass: Callable[[str, str], bool]) -> tuple[set[str], set[str]]:
         """Return the reachable elements if parallel joins wait for all their flows, and the joins still waiting."""
         arrivals: dict[str, set[str]] = defaultdict(set)
 
@@ -140,17 +148,17 @@ class Ways:
             if self.process.elements[neighbour].kind is not ElementKind.PARALLEL_GATEWAY:
                 return True
             arrivals[neighbour].add(current)
-            return arrivals[neighbour].issuperset(self._behind[neighbour])
+            return arrivals[neighbour].issuperset(self._predecessors[neighbour])
 
-        reached = _spread([start], self._ahead, can_enter)
+        reached = _traverse([start], self._successors, can_enter)
         return reached, arrivals.keys() - reached
 
-    def leaving(self, step: str) -> set[Line]:
+    def leaving(self, step: str) -> set[Edge]:
         """Return the edges taken when a step completes, which excludes those to its boundary events."""
         attached = self.process.elements[step].boundary
-        return {(step, target) for target in self._ahead[step] if target not in attached}
+        return {(step, target) for target in self._successors[step] if target not in attached}
 
-    def _lines(self) -> Iterator[Line]:
+    def _all_edges(self) -> Iterator[Edge]:
         """Yield all edges. The edges out of a sub-process start at its last inner elements."""
         process = self.process
         links = link_targets(self.process)
@@ -174,7 +182,7 @@ def _ends_its_scope(element: Element, links: Collection[str]) -> bool:
     return not (element.triggered_by_event or element.for_compensation or element.id in links)
 
 
-def _spread(
+def _traverse(
     starts: Iterable[str], adjacency: Mapping[str, Sequence[str]], can_pass: Callable[[str, str], bool]
 ) -> set[str]:
     return set(

@@ -11,7 +11,7 @@ from typing import Final
 
 from engine import Cache, DefinitionRule, Definitions, Problem
 
-_KEPT: Final = 4
+_MAX_CACHED_RESULTS: Final = 4
 _LARGEST_RESOURCES: Final = 1_000_000  # bytes
 
 
@@ -19,7 +19,7 @@ class RecentFindings:
     """The findings of one rule for the last few models, which are compared by identity."""
 
     def __init__(self) -> None:
-        self._entries: Cache[Hashable, tuple[Sequence[object], Sequence[Problem]]] = Cache(_KEPT)
+        self._entries: Cache[Hashable, tuple[Sequence[object], Sequence[Problem]]] = Cache(_MAX_CACHED_RESULTS)
 
     def get_or_check(
         self, models: Sequence[object], other_inputs: Hashable, check: Callable[[], Sequence[Problem]]

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Final
 from engine import ElementKind, Problem, Rule, Severity
 from workflows.organization.assignees import UNIT, fixed_to_a_unit
 from workflows.processes.definitions import flows_of, required_by
-from workflows.processes.deploy_rules.exemptions import Exemptions, shipped_ways
+from workflows.processes.deploy_rules.exemptions import Exemptions, shipped_graph
 from workflows.processes.deploy_rules.moved_steps import moved_steps
-from workflows.processes.deploy_rules.paths import Line, Ways
+from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 from workflows.processes.deploy_rules.recent_findings import RecentFindings
 
 if TYPE_CHECKING:
@@ -100,9 +100,9 @@ def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
         location = process.elements.get(step) or process
         return rule.problem(element_id=location.id, file=file, line=location.line, name=name, law=law, **facts)
 
-    violations = _broken(laws, in_force, process) if laws else {}
+    violations = _find_violations(laws, in_force, process) if laws else {}
     if violations and (lawful := _rerouted_as_shipped(laws, in_force, process)):
-        violations = _broken(laws, in_force, process, lawful)
+        violations = _find_violations(laws, in_force, process, lawful)
     removed = (
         element
         for element in in_force.elements.values()
@@ -120,38 +120,38 @@ def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
 
 def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Process) -> Collection[str]:
     """Return the steps whose new paths come from the shipped diagram, also if it is merged with an office's changes."""
-    graph = Ways(process)
-    if {(flow.source, flow.target, graph.when(flow)[1]) for flow in process.flows.values()} == flows_of(process.id):
+    graph = ProcessGraph(process)
+    if {(flow.source, flow.target, graph.guard_of(flow)[1]) for flow in process.flows.values()} == flows_of(process.id):
         return laws
-    if (shipped := shipped_ways(process.id)) is None:
+    if (shipped := shipped_graph(process.id)) is None:
         return ()
     shipped_laws = required_by(process.id)
-    rerouted = shipped_laws.keys() & _broken(laws, in_force, shipped.process).keys()
-    return rerouted if rerouted and not _broken(shipped_laws, shipped.process, process) else ()
+    rerouted = shipped_laws.keys() & _find_violations(laws, in_force, shipped.process).keys()
+    return rerouted if rerouted and not _find_violations(shipped_laws, shipped.process, process) else ()
 
 
-def _broken(
+def _find_violations(
     laws: Collection[str], in_force: Process, process: Process, lawful: Collection[str] = ()
 ) -> dict[str, tuple[Rule, dict[str, str]]]:
     """Return the rule that each required step violates. A bypass caused by a move is reported at the moved step."""
-    old_graph = Ways(in_force)
-    new_graph = Ways(process)
+    old_graph = ProcessGraph(in_force)
+    new_graph = ProcessGraph(process)
     new_laws = laws_of(process)
     unreachable = old_graph.reached() - new_graph.reached()
     moved = moved_steps(laws, in_force, process)
 
-    def bypass_of(step: str, ignored: Collection[str] = ()) -> Line | None:
+    def bypass_of(step: str, ignored: Collection[str] = ()) -> Edge | None:
         bypasses = (
-            _way_around(scope_id, old_graph, new_graph, laws, ignored)
+            _find_bypass(scope_id, old_graph, new_graph, laws, ignored)
             for scope_id in _with_scopes(step, in_force, process)
         )
-        return (process.id, _an_end(process)) if step in unreachable else next(filter(None, bypasses), None)
+        return (process.id, _first_end_event(process)) if step in unreachable else next(filter(None, bypasses), None)
 
     violations: dict[str, tuple[Rule, dict[str, str]]] = {}
     for step in laws:
         old_step = in_force.elements[step]
         new_step = process.elements.get(step)
-        if new_step is None or step not in new_laws or _nature(new_step) != _nature(old_step):
+        if new_step is None or step not in new_laws or _essential_settings(new_step) != _essential_settings(old_step):
             violations[step] = REQUIRED_STEP_GONE, {"how": _how_gone(old_step, new_step)}
         elif _units(new_step) != _units(old_step) and (fixed_to_a_unit(new_step) or not fixed_to_a_unit(old_step)):
             violations[step] = REQUIRED_STEP_UNIT, {}
@@ -162,10 +162,12 @@ def _broken(
                 violations[step] = REQUIRED_STEP_AVOIDED, {"source": bypass[0], "target": bypass[1]}
             else:
                 violations.setdefault(blamed, (REQUIRED_STEP_MOVED, {}))
-        elif source := Exemptions(step, old_graph, new_graph, laws).reworded():
+        elif source := Exemptions(step, old_graph, new_graph, laws).find_changed_writer():
             violations[step] = REQUIRED_STEP_EXEMPTED, {"source": source}
         elif (
-            step not in lawful and not moved and (source := Exemptions(step, old_graph, new_graph, laws).out_of_turn())
+            step not in lawful
+            and not moved
+            and (source := Exemptions(step, old_graph, new_graph, laws).find_new_overwriter())
         ):
             violations[step] = REQUIRED_STEP_DECIDED_ANEW, {"source": source}
     return violations
@@ -176,10 +178,14 @@ def _how_gone(old_step: Element, new_step: Element | None) -> str:
     if new_step is None:
         return "out"
     with_old_assignment = replace(new_step, user_task=old_step.user_task)
-    return "doer" if _nature(with_old_assignment) == _nature(old_step) != _nature(new_step) else "otherwise"
+    return (
+        "doer"
+        if _essential_settings(with_old_assignment) == _essential_settings(old_step) != _essential_settings(new_step)
+        else "otherwise"
+    )
 
 
-def _an_end(process: Process) -> str:
+def _first_end_event(process: Process) -> str:
     ends = (element for element in process.elements.values() if element.kind is ElementKind.END_EVENT)
     return next((element.id for element in ends if element.scope == process.id), process.id)
 
@@ -209,7 +215,7 @@ def _with_scopes(step: str, old: Process, new: Process) -> Iterator[str]:
         step = old.elements[step].scope
 
 
-def _nature(step: Element) -> tuple[object, ...]:
+def _essential_settings(step: Element) -> tuple[object, ...]:
     """Return the settings that define a step: its kind, assignment, called process, message and repetition."""
     task = step.user_task
     groups = task.candidate_groups.text if task and task.candidate_groups else ""
@@ -234,7 +240,9 @@ def _units(step: Element) -> set[str]:
     }
 
 
-def _way_around(step: str, old: Ways, new: Ways, laws: Collection[str], ignored: Collection[str]) -> Line | None:
+def _find_bypass(
+    step: str, old: ProcessGraph, new: ProcessGraph, laws: Collection[str], ignored: Collection[str]
+) -> Edge | None:
     """Return both ends of a new path to an element that used to be reachable only through `step`.
 
     The search starts from the process start and from every task that leads to the step, so that second rounds are
@@ -244,7 +252,7 @@ def _way_around(step: str, old: Ways, new: Ways, laws: Collection[str], ignored:
     required = set(laws).difference(ignored)
     ends = {element.id for element in old.elements if element.kind is ElementKind.END_EVENT}
     exemptions = Exemptions(step, old, new, required)
-    old_closed = exemptions.shut(old)
+    old_closed = exemptions.closed_edges(old)
     unguarded = old.reached(old_closed)
     guarded = (
         {element.id for element in old.elements if element.id in required or element.id in ends or element.work}
@@ -264,4 +272,4 @@ def _way_around(step: str, old: Ways, new: Ways, laws: Collection[str], ignored:
     }
     tasks = {element.id for element in old.elements if element.user_task is not None and element.id not in laws}
     origins = ({old.process.id} | tasks) & (old.leading_to({step}, old_closed) - old.leading_to(guarded, old_closed))
-    return new.shortest(origins, guarded_now, exemptions.shut(new))
+    return new.shortest(origins, guarded_now, exemptions.closed_edges(new))

@@ -25,16 +25,16 @@ ANSWERS_NOT_COLLECTED: Final = Rule(
     "Name a list that collects the answers, and what it takes of each.",
     Severity.WARNING,
 )
-_REMARK: Final = "comment"  # A comment is stored with its task, so it is never lost.
+_COMMENT_KEY: Final = "comment"  # A comment is stored with its task, so it is never lost.
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
-_ONE_WAY: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
+_EXCLUSIVE_KINDS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
 
 def shared_results(
     process: Process, answers: Mapping[str, Collection[str]]
 ) -> Iterator[tuple[Element, str, list[str]]]:
     """Yield each step with a concurrent step and the variables that both write. `answers` has each form's keys."""
-    writers = _givers(process, answers)
+    writers = _shared_writers(process, answers)
     if not writers:
         return
     links = link_targets(process)
@@ -42,7 +42,7 @@ def shared_results(
     for branching in _branchings(process):
         # By variable, then by the bit mask of the writer's branches.
         first_writers: dict[str, dict[int, str]] = {}
-        for element_id, branches in _reached(process, branching, links).items():
+        for element_id, branches in _branch_masks(process, branching, links).items():
             for name, step in writers.get(element_id, {}).items():
                 writers_by_branches = first_writers.setdefault(name, {})
                 other = next(
@@ -74,7 +74,7 @@ def not_collected(process: Process, answers: Mapping[str, Collection[str]]) -> I
             yield step, sorted(names)
 
 
-def _givers(process: Process, answers: Mapping[str, Collection[str]]) -> dict[str, dict[str, str]]:
+def _shared_writers(process: Process, answers: Mapping[str, Collection[str]]) -> dict[str, dict[str, str]]:
     """For each element, map the variables it exports to the steps that write them, if they have several writers."""
     steps: dict[str, list[Element]] = {}
     for step in process.elements.values():
@@ -104,7 +104,7 @@ def _results(step: Element, answers: Mapping[str, Collection[str]]) -> set[str]:
     }
     local_names.update(answers.get(step.user_task.form_id or "", ()) if step.user_task is not None else ())
     mapped = {mapping.target for mapping in step.outputs}
-    return (mapped | local_names if step.brings_all or not mapped else mapped) - {_REMARK}
+    return (mapped | local_names if step.brings_all or not mapped else mapped) - {_COMMENT_KEY}
 
 
 def _keeps_inside(scope: Element, name: str) -> bool:
@@ -116,7 +116,7 @@ def _branchings(process: Process) -> Iterator[tuple[str, Sequence[str]]]:
     """Yield each point at which concurrent branches begin, with the first element of every branch."""
     for element in process.elements.values():
         flows = [process.flows[flow] for flow in element.outgoing if flow in process.flows]
-        if len(flows) > 1 and element.kind not in _ONE_WAY:
+        if len(flows) > 1 and element.kind not in _EXCLUSIVE_KINDS:
             targets = [flow.target for flow in flows if flow.id != element.default_flow]
             if len(targets) > 1:
                 yield element.id, targets
@@ -128,7 +128,7 @@ def _branchings(process: Process) -> Iterator[tuple[str, Sequence[str]]]:
             yield "", [element.id, *non_interrupting]
 
 
-def _reached(process: Process, branching: tuple[str, Sequence[str]], links: Mapping[str, str]) -> dict[str, int]:
+def _branch_masks(process: Process, branching: tuple[str, Sequence[str]], links: Mapping[str, str]) -> dict[str, int]:
     """Map each element that branches reach before they join to a bit mask of the branches that reach it."""
     origin, branch_starts = branching
     all_branches = (1 << len(branch_starts)) - 1

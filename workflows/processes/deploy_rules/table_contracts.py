@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Final
 
 from engine import GATE_RULES, DecisionGrids, DeploymentRejected, Problem, Rule, Severity
 from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
-from workflows.processes.decision_tables.evaluation import Table, compiled
-from workflows.processes.deploy_rules.lost_results import Given, names_read
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compiled
+from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 
 if TYPE_CHECKING:
     from engine import Definitions, Grid, GridColumn, GridRule, Process
@@ -100,7 +100,7 @@ def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
     return errors or (TABLE_FAILS.problem(file=file, element_id=key, inputs=inputs),)
 
 
-def _failing_inputs(table: Table) -> str | None:
+def _failing_inputs(table: CompiledDecisionTable) -> str | None:
     """Describe the first sample of inputs for which a table fails, or return None if all succeed."""
     generator = random.Random(0)  # noqa: S311 - repeatable samples
     for _ in range(_SAMPLES):
@@ -111,14 +111,14 @@ def _failing_inputs(table: Table) -> str | None:
     return None
 
 
-def _input_problems(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+def _input_problems(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
     known = table.contract.inputs.keys()
     for number, rule in enumerate(grid.rules, 1):
         for name in sorted(table.names[rule.id] - known):
             yield TABLE_INPUT.problem(file=file, element_id=rule.id, rule=number, name=name, known=", ".join(known))
 
 
-def _output_problems(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+def _output_problems(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
     """Yield missing results. Where a column has another name instead, name that column."""
     unread = _unread_columns(table, grid)
     for name, kind in table.contract.outputs.items():
@@ -133,7 +133,7 @@ def _output_problems(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
         yield from (TABLE_OUTPUT.problem(file=file, element_id=place, name=name, type=kind) for place in lacking)
 
 
-def _misspelt_optional_outputs(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+def _misspelt_optional_outputs(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
     unread = _unread_columns(table, grid)
     present = {column.text for column in grid.outputs}
     for name in table.contract.optional_outputs:
@@ -141,7 +141,7 @@ def _misspelt_optional_outputs(table: Table, grid: Grid, file: str) -> Iterator[
             yield from (_column_problem(table, unread[text], file) for text in get_close_matches(name, unread, n=1))
 
 
-def _unknown_codes(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+def _unknown_codes(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
     """Yield results that the application does not know, unless the column's own allowed values reveal them."""
     reported = {problem.facts["text"] for problem in table.problems if problem.rule == _OUTPUT_VALUE.code}
     for index, column in enumerate(grid.outputs):
@@ -155,16 +155,16 @@ def _unknown_codes(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
                 )
 
 
-def _unread_columns(table: Table, grid: Grid) -> dict[str, GridColumn]:
+def _unread_columns(table: CompiledDecisionTable, grid: Grid) -> dict[str, GridColumn]:
     return {column.text: column for column in grid.outputs if column.text not in {"", *_output_names(table)}}
 
 
-def _column_problem(table: Table, column: GridColumn, file: str) -> Problem:
+def _column_problem(table: CompiledDecisionTable, column: GridColumn, file: str) -> Problem:
     allowed = ", ".join(_output_names(table))
     return _OUTPUT_COLUMN.problem(file=file, element_id=column.id, text=column.text, allowed=allowed)
 
 
-def _output_names(table: Table) -> tuple[str, ...]:
+def _output_names(table: CompiledDecisionTable) -> tuple[str, ...]:
     return (*table.contract.outputs, *table.contract.optional_outputs)
 
 
@@ -198,7 +198,7 @@ def _misspellings(file: str, grid: Grid, supplied: set[str]) -> Iterator[Problem
 
 
 def _supplied_names(process: Process, resources: Mapping[str, bytes]) -> set[str]:
-    names = set(Given(process, resources).everywhere)
+    names = set(StepResults(process, resources).everywhere)
     for step in process.elements.values():
         names |= {mapping.target.partition(".")[0] for mapping in step.inputs}
         if step.multi_instance is not None and step.multi_instance.input_element:

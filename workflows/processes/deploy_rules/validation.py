@@ -14,15 +14,15 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.core.fiscal_years import to_common_year
-from workflows.organization.assignees import fixed_to_a_unit, kinds_of, roles_at_values, runs_for_all_units
+from workflows.organization.assignees import fixed_to_a_unit, has_instances_per_unit, roles_at_variables, unit_kinds_of
 from workflows.organization.bodies import SIGNERS
-from workflows.organization.directory.vacancies import existing
+from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import Contract
 from workflows.processes.cycle_dates import read_cycle_date
 from workflows.processes.decision_tasks import deciding_bodies
-from workflows.processes.deploy_rules.added_steps import STEP_ON_ONE_WAY
+from workflows.processes.deploy_rules.added_steps import STEP_ON_SINGLE_PATH
 from workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
 from workflows.processes.deploy_rules.form_rules import (
@@ -37,7 +37,7 @@ from workflows.processes.deploy_rules.job_types import SIMILAR_JOB_TYPE, UNKNOWN
 from workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.processes.deploy_rules.outcomes import (
     OUTCOME_NOT_RECORDABLE,
-    OUTCOME_WITHOUT_WAY,
+    OUTCOME_WITHOUT_PATH,
     OUTCOMES_ALIKE,
     Outcomes,
 )
@@ -95,7 +95,7 @@ UNKNOWN_OFFICE: Final = Rule(
     "Expected a position that exists, but there is no `{role}` at `{unit}`: the task would reach nobody.",
     "Choose the role and its unit from the lists.",
 )
-ROLE_NOT_THERE: Final = Rule(
+ROLE_MISSING_AT_UNIT: Final = Rule(
     "role_not_there",
     "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
     "Choose its unit, or find an office by its name, beside the role. Or choose another role.",
@@ -105,7 +105,7 @@ ROLE_WITHOUT_TASKS: Final = Rule(
     "Expected a role that does tasks, but `{role_name}` only reads the records of the system and has none.",
     "Choose the role of those who do this work.",
 )
-NOBODY_MAY_TAKE_IT: Final = Rule(
+TASK_WITHOUT_ASSIGNEE: Final = Rule(
     "nobody_may_take_it",
     "Expected a role or a person for this task, but it has none.",
     "Choose who may take it.",
@@ -115,7 +115,7 @@ TASK_WITHOUT_FORM: Final = Rule(
     "Expected a form for this task, but it has none.",
     "Choose the form that the person fills in.",
 )
-STEP_OF_NOBODY: Final = Rule(
+STEP_WITHOUT_TYPE: Final = Rule(
     "step_of_nobody",
     "Expected a kind of step that somebody or the system does, but this one has none: runs pass it at once.",
     "Make it a task for somebody, or say what else it is.",
@@ -136,18 +136,18 @@ DOMAIN_RULES: Final = {
     for rule in (
         UNKNOWN_ROLE,
         UNKNOWN_OFFICE,
-        ROLE_NOT_THERE,
+        ROLE_MISSING_AT_UNIT,
         ROLE_WITHOUT_TASKS,
         ROLE_WITHOUT_AUTHORITY,
         OUTCOMES_ALIKE,
-        OUTCOME_WITHOUT_WAY,
+        OUTCOME_WITHOUT_PATH,
         OUTCOME_NOT_RECORDABLE,
         ROLES_ALIKE,
-        NOBODY_MAY_TAKE_IT,
+        TASK_WITHOUT_ASSIGNEE,
         ANSWER_WITHOUT_ROLE,
         OTHER_ANSWER_WITHOUT_ROLE,
         TASK_WITHOUT_FORM,
-        STEP_OF_NOBODY,
+        STEP_WITHOUT_TYPE,
         FORM_SHAPE,
         FORM_FIELD_TYPE,
         FORM_FIELD_KEY,
@@ -159,7 +159,7 @@ DOMAIN_RULES: Final = {
         *LAW_RULES,
         *TABLE_RULES,
         *DECLARED_STEP_RULES,
-        STEP_ON_ONE_WAY,
+        STEP_ON_SINGLE_PATH,
         UNIT_FIXED,
         RESULT_GONE,
         ANSWER_GONE,
@@ -171,7 +171,7 @@ DOMAIN_RULES: Final = {
 """The rules by code, for pages that show their messages in Thai."""
 NOT_APPROVED: Final = frozenset(
     rule.code
-    for rule in (OUTCOME_WITHOUT_WAY, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
+    for rule in (OUTCOME_WITHOUT_PATH, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
 )
 """Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
 
@@ -195,15 +195,15 @@ def definition_rules(
         table_contracts,
         DeclaredSteps(contracts or {}),
     )
-    authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
+    authority = (check_role_levels, decision_roles, fixed_units, check_outcomes)
     rules: tuple[DefinitionRule, ...] = (
         *reference_rules,
         *authority,
-        results_kept_apart,
-        compared_answers_are_given,
-        steps_of_nobody,
+        check_shared_results,
+        check_blank_answers,
+        check_untyped_tasks,
         known_due_steps,
-        common_era,
+        check_buddhist_years,
     )
     return tuple(map(checked_once, rules))
 
@@ -218,7 +218,7 @@ class KnownRoles:
         """Return the problems with the roles in a file."""
         problems: list[Problem] = []
         for element in _elements(definitions):
-            named_roles = {role for text in _texts(element) for role in _roles_in(text)}
+            named_roles = {role for text in _group_expressions(element) for role in _roles_in(text)}
             unknown = {
                 role for role in named_roles - self._roles if not is_added(role)
             }  # `added_roles` checks the rest
@@ -230,7 +230,9 @@ class KnownRoles:
             settings = element.user_task
             if settings is not None and settings.assignee is None:
                 groups = settings.candidate_groups
-                assignment_findings = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
+                assignment_findings = (
+                    [(TASK_WITHOUT_ASSIGNEE, {})] if groups is None else answer_findings(_feel(groups))
+                )
                 problems += [_problem(definitions, element, rule, **facts) for rule, facts in assignment_findings]
         return problems
 
@@ -246,11 +248,13 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
     literal_groups = [
         (element, group)
         for element in process.elements.values()
-        for text in _texts(element)
+        for text in _group_expressions(element)
         for group in _WHOLE_GROUP.findall(text)
         if find_role(split_group(group)[0]) is not None
     ]
-    existing_groups = existing(session, {group for _element, group in literal_groups}) if literal_groups else set()
+    existing_groups = (
+        filter_existing_positions(session, {group for _element, group in literal_groups}) if literal_groups else set()
+    )
     return [
         UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
         for element, group in literal_groups
@@ -259,27 +263,27 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
     ]
 
 
-def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+def check_role_levels(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
     """Report roles that do not exist at the kind of unit that the instance, or the case's office, belongs to."""
     problems = []
     for process in definitions.processes:
-        kinds = kinds_of(process)
+        kinds = unit_kinds_of(process)
         problems += [
-            _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
-            for element, role, variable in roles_at_values(process)
-            if role_of(role).level is not kinds[variable] and not _has_its_own(process, element, variable)
+            _problem(definitions, element, ROLE_MISSING_AT_UNIT, role_name=role)
+            for element, role, variable in roles_at_variables(process)
+            if role_of(role).level is not kinds[variable] and not _shadows_variable(process, element, variable)
         ]
     return problems
 
 
-def _has_its_own(process: Process, element: Element, variable: str) -> bool:
+def _shadows_variable(process: Process, element: Element, variable: str) -> bool:
     """Return whether a step or an enclosing sub-process defines a local variable with this name."""
     multi_instance = element.multi_instance
     if any(mapping.target == variable for mapping in element.inputs) or (
         multi_instance is not None and multi_instance.input_element == variable
     ):
         return True
-    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], variable)
+    return element.scope in process.elements and _shadows_variable(process, process.elements[element.scope], variable)
 
 
 def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
@@ -288,7 +292,7 @@ def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
     return Outcomes(process, read_forms(resources), tables)
 
 
-def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+def check_outcomes(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """Report task outcomes that cannot be recorded or that make no difference to the following steps."""
     problems = []
     for process in definitions.processes:
@@ -301,7 +305,7 @@ def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]
     return problems
 
 
-def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+def check_shared_results(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """Report concurrent steps that overwrite each other's results."""
     answers = {name: set(answers_in(form)) for name, form in read_forms(resources).items()}
     return [
@@ -315,7 +319,7 @@ def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes])
     ]
 
 
-def compared_answers_are_given(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+def check_blank_answers(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
     """Report optional answers that a condition or a decision table compares."""
     forms = read_forms(resources)
     return [
@@ -350,10 +354,12 @@ class KnownForms:
         return problems
 
 
-def steps_of_nobody(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+def check_untyped_tasks(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
     """Report tasks without a type, which drawing-only editors produce and which nobody performs."""
     elements = _elements(definitions)
-    return [_problem(definitions, element, STEP_OF_NOBODY) for element in elements if element.kind is ElementKind.TASK]
+    return [
+        _problem(definitions, element, STEP_WITHOUT_TYPE) for element in elements if element.kind is ElementKind.TASK
+    ]
 
 
 def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
@@ -369,7 +375,7 @@ def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) ->
     return problems
 
 
-def common_era(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+def check_buddhist_years(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
     """Report Buddhist Era years in timers and due dates, because the engine uses the Common Era."""
     problems = []
     for element in _elements(definitions):
@@ -394,7 +400,7 @@ def _elements(definitions: Definitions) -> Iterator[Element]:
         yield from process.elements.values()
 
 
-def _texts(element: Element) -> Iterator[str]:
+def _group_expressions(element: Element) -> Iterator[str]:
     """Yield the FEEL expressions of an element that can contain candidate groups."""
     settings = element.user_task
     if settings is not None and settings.candidate_groups is not None:
@@ -445,7 +451,7 @@ def fixed_units(definitions: Definitions, resources: Mapping[str, bytes]) -> Seq
     return [
         UNIT_FIXED.problem(element_id=task.id, file=definitions.file, line=task.line)
         for process in definitions.processes
-        if runs_for_all_units(process)
+        if has_instances_per_unit(process)
         for task in process.elements.values()
         if fixed_to_a_unit(task)
     ]

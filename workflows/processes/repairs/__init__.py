@@ -5,23 +5,23 @@ from __future__ import annotations
 from workflows.processes.repairs.requests import (
     RepairRequested,
     approve_request,
-    as_it_stands,
     ask_for_repair,
     close_request,
-    needs_second,
+    find_duplicate_request,
+    needs_second_approver,
     request_of,
     requests,
-    same_request,
+    with_current_state,
 )
 
 __all__ = [
     "RepairRequested",
     "approve_request",
-    "as_it_stands",
     "ask_for_repair",
     "close_request",
-    "needs_second",
+    "find_duplicate_request",
+    "needs_second_approver",
     "request_of",
     "requests",
-    "same_request",
+    "with_current_state",
 ]

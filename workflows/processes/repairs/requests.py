@@ -14,18 +14,22 @@ from typing_extensions import override
 
 from engine import InstanceState, NotAuthorized, RepairPlan, RepairVerdict, UnitOfWork
 from workflows.organization.approvals.changes import RequesterNotAuthorized
-from workflows.organization.approvals.lifecycle import Queue, RequestNotFound, as_requester
+from workflows.organization.approvals.lifecycle import RequestNotFound, RequestQueue, as_requester
 from workflows.organization.approvals.models import RequestState
-from workflows.organization.safeguards.two_person_rule import ALWAYS, acts_alone, acts_for_two
+from workflows.organization.safeguards.two_person_rule import (
+    ALWAYS_TWO_PERSON,
+    actions_needing_approval,
+    is_exempt_from_approval,
+)
 from workflows.processes.repairs.models import RepairRequest
-from workflows.processes.repairs.task_reassignment import offer_anew
+from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 _R: Final = RepairRequest.__table__.c
-_SENT_AGAIN: Final = dt.timedelta(minutes=2)
+_RESUBMISSION_WINDOW: Final = dt.timedelta(minutes=2)
 """The period in which a repeated form counts as a duplicate, caused by a double click or a lost connection."""
 
 
-class _Repairs(Queue[RepairRequest]):
+class _RepairQueue(RequestQueue[RepairRequest]):
     table = RepairRequest
     prefix = "repair"
 
@@ -37,7 +41,7 @@ class _Repairs(Queue[RepairRequest]):
         return {"request": request.id, "name": name, "business_key": instance.business_key, "note": note}
 
 
-_QUEUE: Final = _Repairs()
+_QUEUE: Final = _RepairQueue()
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +85,7 @@ def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairR
         NotAuthorized: The actor may not request repairs.
     """
     instance = uow.repairs.expect_may("ask", plan.instance_id)
-    duplicate = same_request(uow.session, plan, reason=reason, person=uow.actor.id, now=uow.now)
+    duplicate = find_duplicate_request(uow.session, plan, reason=reason, person=uow.actor.id, now=uow.now)
     if duplicate is not None:
         return duplicate
     token_ids = {token for step in plan.steps for token in step.tokens}
@@ -91,12 +95,15 @@ def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairR
         if token.id in token_ids
     }
     row = RepairRequest(
-        instance_id=int(instance.id), plan=_written(plan), places=json.dumps(places, ensure_ascii=False), reason=reason
+        instance_id=int(instance.id),
+        plan=_serialise_plan(plan),
+        places=json.dumps(places, ensure_ascii=False),
+        reason=reason,
     )
     return request_of(uow.session, _QUEUE.add(uow, row).id)
 
 
-def same_request(
+def find_duplicate_request(
     session: Session, plan: RepairPlan, *, reason: str, person: str, now: dt.datetime
 ) -> RepairRequested | None:
     """Return the person's identical request if it is pending, or if they have just carried it out alone."""
@@ -106,20 +113,22 @@ def same_request(
         select(_R.id)
         .where(
             _R.instance_id == int(plan.instance_id),
-            _R.plan == _written(plan),
+            _R.plan == _serialise_plan(plan),
             _R.asked_by == person,
             _R.reason == reason,
         )
-        .where(is_pending | (is_self_approved & (_R.answered_at > now - _SENT_AGAIN)))
+        .where(is_pending | (is_self_approved & (_R.answered_at > now - _RESUBMISSION_WINDOW)))
         .order_by(_R.id.desc())
     )
     request_id = session.connection().execute(query).scalar()
     return None if request_id is None else request_of(session, request_id)
 
 
-def needs_second(session: Session, plan: RepairPlan) -> bool:
+def needs_second_approver(session: Session, plan: RepairPlan) -> bool:
     """Return whether the two-person rule applies to any step of a repair."""
-    return not (ALWAYS | acts_for_two(session)).isdisjoint(step.act.asked_as for step in plan.steps)
+    return not (ALWAYS_TWO_PERSON | actions_needing_approval(session)).isdisjoint(
+        step.act.asked_as for step in plan.steps
+    )
 
 
 def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -> RepairVerdict:
@@ -144,9 +153,9 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -
             uow.repairs.expect_may("ask", plan.instance_id)
     except NotAuthorized as error:
         raise RequesterNotAuthorized(request_id=request_id) from error
-    alone = acts_alone(uow.session, uow.actor.id)
+    alone = is_exempt_from_approval(uow.session, uow.actor.id)
     verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=alone)
-    offer_anew(uow, plan.instance_id, reason=request.reason)
+    offer_unassignable_tasks(uow, plan.instance_id, reason=request.reason)
     return verdict
 
 
@@ -161,7 +170,7 @@ def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note
     return request_of(uow.session, _QUEUE.close(uow, request_id, state, note).id)
 
 
-def as_it_stands(uow: UnitOfWork, request: RepairRequested) -> RepairRequested:
+def with_current_state(uow: UnitOfWork, request: RepairRequested) -> RepairRequested:
     """Return a request for display. A pending request is outdated once its step or its instance has ended."""
     if not request.is_waiting:
         return request
@@ -180,7 +189,7 @@ def request_of(session: Session, request_id: int) -> RepairRequested:
     row = session.connection().execute(select(RepairRequest.__table__).where(_R.id == request_id)).mappings().first()
     if row is None:
         raise RequestNotFound(request_id=request_id)
-    return _read(row)
+    return _request_from_row(row)
 
 
 def requests(
@@ -194,15 +203,15 @@ def requests(
         statement = statement.where(_R.instance_id == int(instance_id))
     if before is not None:
         statement = statement.where(_R.id < before)
-    return [_read(row) for row in session.connection().execute(statement).mappings()]
+    return [_request_from_row(row) for row in session.connection().execute(statement).mappings()]
 
 
-def _written(plan: RepairPlan) -> str:
+def _serialise_plan(plan: RepairPlan) -> str:
     """Serialise a plan without its revision, because the approver checks the instance's state at approval time."""
     return replace(plan, revision=None).written()
 
 
-def _read(row: RowMapping) -> RepairRequested:
+def _request_from_row(row: RowMapping) -> RepairRequested:
     values: dict[str, Any] = {**row, "instance_id": str(row["instance_id"]), "state": RequestState(row["state"])}
     stored_places = json.loads(row["places"])  # Older rows store only the element.
     places = {token: (place,) if isinstance(place, str) else tuple(place) for token, place in stored_places.items()}

@@ -13,10 +13,10 @@ if TYPE_CHECKING:
 
     from engine import Element, UnitOfWork
 
-_MOST_TASKS: Final = 500
+_MAX_TASKS: Final = 500
 
 
-def _groups_by(step: Element, variables: Mapping[str, object], now: dt.datetime) -> list[str]:
+def _evaluate_candidate_groups(step: Element, variables: Mapping[str, object], now: dt.datetime) -> list[str]:
     """Return the positions that a step's candidate group expression yields for these variables."""
     try:
         groups = compile_expression(_formula(step)).evaluate(variables, now=now, zone=BANGKOK)
@@ -28,16 +28,16 @@ def _groups_by(step: Element, variables: Mapping[str, object], now: dt.datetime)
     return [name.strip() for name in names if isinstance(name, str) and name.strip()]
 
 
-def lacking_for(step: Element, variables: Mapping[str, object]) -> list[str]:
+def missing_assignment_variables(step: Element, variables: Mapping[str, object]) -> list[str]:
     """Return the missing or empty variables that a step's candidate group expression reads."""
     return sorted(name for name in compile_expression(_formula(step)).names if variables.get(name) in (None, "", []))
 
 
-def offer_anew(uow: UnitOfWork, instance_id: str, *, reason: str) -> None:
+def offer_unassignable_tasks(uow: UnitOfWork, instance_id: str, *, reason: str) -> None:
     """Re-evaluate the candidate groups of an instance's tasks that have no candidates, and offer them the tasks."""
-    for task in uow.tasks.find(TaskFilter(instance_id=instance_id, without_candidates=True), limit=_MOST_TASKS):
+    for task in uow.tasks.find(TaskFilter(instance_id=instance_id, without_candidates=True), limit=_MAX_TASKS):
         step = uow.deployments.process(task.definition_id).elements[task.element_id]
-        if groups := _groups_by(step, uow.tasks.get(task.id).variables, uow.now):
+        if groups := _evaluate_candidate_groups(step, uow.tasks.get(task.id).variables, uow.now):
             uow.tasks.offer(task.id, groups, reason=reason)
 
 

@@ -18,7 +18,7 @@ _TITLE: Final = "รุ่นใหม่ที่มากับระบบ: {
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class KeptVersion:
     """An office's version that an upgrade left in force. `draft` is None if the release adds nothing to it."""
 
     definition: ProcessDefinition
@@ -29,12 +29,12 @@ class Kept:
 
 def upgrade_all(
     engine: ProcessEngine, *, actor: Actor = SYSTEM, on_draft: Callable[[UnitOfWork, Draft], None] | None = None
-) -> list[Deployment | Kept]:
+) -> list[Deployment | KeptVersion]:
     """Upgrade all shipped processes in one transaction, and call `on_draft` in it for each new draft."""
     with engine.unit_of_work(actor) as uow:
         results = [upgrade(uow, process_id, files) for process_id, files in _shipped()]
         for result in results:
-            if on_draft and isinstance(result, Kept) and result.draft and result.is_new_draft:
+            if on_draft and isinstance(result, KeptVersion) and result.draft and result.is_new_draft:
                 on_draft(uow, result.draft)
         return results
 
@@ -57,7 +57,7 @@ def deploy_if_missing(uow: UnitOfWork, process_id: str, files_of: Callable[[str]
     return True
 
 
-def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Kept:
+def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | KeptVersion:
     """Deploy a shipped release unless the version in force is customised. Each release is offered only once."""
     uow.deployments.lock()
     updates = updates_of(uow, process_id)
@@ -71,14 +71,14 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
     customised = current.definition
     _discard_untouched(uow, [update for update in updates if update.release != release])
     if current.release == release:
-        return Kept(customised)
+        return KeptVersion(customised)
     offered = next((update.draft for update in updates if update.release == release), None)
     draft = offered or uow.proposals.offer_update(
         customised.id, release, ancestor=current.release, title=_TITLE.format(name=customised.name or customised.key)
     )
     unmerged = uow.proposals.overtaken(draft.id) if draft else None
     conflicts = (*unmerged.parts, *unmerged.whole_files) if unmerged else ()
-    return Kept(customised, draft, is_new_draft=draft is not offered, conflicts=conflicts)
+    return KeptVersion(customised, draft, is_new_draft=draft is not offered, conflicts=conflicts)
 
 
 def _shipped() -> Iterator[tuple[str, Files]]:

@@ -43,7 +43,7 @@ def fingerprint(files: Files) -> str:
 
 def mark_shipped(uow: UnitOfWork, definition: ProcessDefinition) -> None:
     """Record that a version is exactly what the program ships, so that a later release may replace it."""
-    uow.session.merge(Setting(name=_mark(definition), value=definition.bundle_hash))
+    uow.session.merge(Setting(name=_shipped_setting_name(definition), value=definition.bundle_hash))
 
 
 def updates_of(uow: UnitOfWork, process_id: str) -> list[Update]:
@@ -65,7 +65,7 @@ def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]
     for definition in definitions:
         files = uow.deployments.files(definition.id)
         files[f"{process_id}.bpmn"] = files.pop(definition.file)
-        is_marked = uow.session.get(Setting, _mark(definition)) is not None
+        is_marked = uow.session.get(Setting, _shipped_setting_name(definition)) is not None
         if definition.id in approved:
             release = approved[definition.id]
         elif is_marked or fingerprint(files) in _unmarked_releases():
@@ -121,7 +121,7 @@ def _distance(before: Files, after: Files, diagram: str) -> int:
     return elements + sum(before.get(name) != after.get(name) for name in {*before, *after} - {diagram})
 
 
-def _mark(definition: ProcessDefinition) -> str:
+def _shipped_setting_name(definition: ProcessDefinition) -> str:
     return f"shipped:{definition.key}:{definition.version}"
 
 

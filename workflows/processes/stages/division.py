@@ -16,7 +16,7 @@ from engine import Element, ElementKind, Process
 from workflows.processes.stages.marks import marks_of
 from workflows.processes.stages.reading_order import reading_order
 
-MOST_UNMARKED_STAGES: Final = 8
+MAX_UNMARKED_STAGES: Final = 8
 _MAIN_STEPS: Final = frozenset(
     {
         ElementKind.USER_TASK,
@@ -30,7 +30,7 @@ _MAIN_STEPS: Final = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Stage:
+class DiagramStage:
     """A part of a diagram. Other stages are referred to by their codes."""
 
     code: str
@@ -41,7 +41,7 @@ class Stage:
     is_parallel: bool  #: Whether it begins a branch that runs alongside the stages before it.
 
 
-def stages_of(process: Process) -> tuple[Stage, ...]:
+def stages_of(process: Process) -> tuple[DiagramStage, ...]:
     """Return the stages of a process in reading order. Every element is in exactly one."""
     order = reading_order(process)
     if not order:
@@ -63,7 +63,7 @@ def stages_of(process: Process) -> tuple[Stage, ...]:
         follows = tuple(earlier for earlier in codes[:index] if (earlier, code) in links)
         is_split = any(process.elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in order[elements[0]])
         stages.append(
-            Stage(
+            DiagramStage(
                 code=code,
                 name=names.get(code, ""),
                 elements=elements,
@@ -83,7 +83,7 @@ def _starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str,
         unmarked = [process.elements[key] for key in takewhile(lambda key: key not in own_names, order)]
         steps = [step for step in unmarked if step.kind in _MAIN_STEPS and step.scope == process.id]
         steps = [step for step in steps if not _only_leads_back(process, step, list(order))]
-        for step in steps[:: math.ceil(len(steps) / MOST_UNMARKED_STAGES) or 1]:
+        for step in steps[:: math.ceil(len(steps) / MAX_UNMARKED_STAGES) or 1]:
             starts[step.id] = step.id
             names[step.id] = step.name or step.id
     own_codes: dict[str, str] = {}

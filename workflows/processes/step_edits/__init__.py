@@ -3,7 +3,7 @@
 from workflows.processes.step_edits.assignees import role_levels, same_assignee
 from workflows.processes.step_edits.edit import Edit, StepEditRefused, unused_forms
 from workflows.processes.step_edits.insertion import MAX_DAYS, MAX_NAME, NewStep, insert_step
-from workflows.processes.step_edits.outline import CORRECTION, Outline
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 from workflows.processes.step_edits.removal import remove_step
 
 __all__ = [
@@ -12,7 +12,7 @@ __all__ = [
     "MAX_NAME",
     "Edit",
     "NewStep",
-    "Outline",
+    "SelectedStep",
     "StepEditRefused",
     "insert_step",
     "remove_step",

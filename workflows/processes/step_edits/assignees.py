@@ -5,20 +5,28 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.organization.assignees import AT_LEVEL, BOTH_LEVELS, FEATURE_PROCESSES, OFFICE, PLANNING, UNIT, kinds_of
+from workflows.organization.assignees import (
+    AT_LEVEL,
+    BOTH_LEVELS,
+    FEATURE_PROCESSES,
+    OFFICE,
+    PLANNING,
+    UNIT,
+    unit_kinds_of,
+)
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
 from workflows.processes.step_edits.edit import StepEditRefused
-from workflows.processes.step_edits.outline import Outline
+from workflows.processes.step_edits.outline import SelectedStep
 
 _POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
 
 
-def role_levels(outline: Outline) -> dict[UnitKind, str]:
+def role_levels(outline: SelectedStep) -> dict[UnitKind, str]:
     """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
     process = outline.process
     levels = dict[UnitKind, str]()
-    kinds = kinds_of(process)
+    kinds = unit_kinds_of(process)
     for element in (outline.step, *process.elements.values()):
         groups = (
             element.user_task.candidate_groups if element.user_task and element.scope == outline.step.scope else None
@@ -43,7 +51,7 @@ def role_levels(outline: Outline) -> dict[UnitKind, str]:
     return templates
 
 
-def same_assignee(outline: Outline) -> str:
+def same_assignee(outline: SelectedStep) -> str:
     """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
     step = outline.step
     groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
@@ -52,7 +60,7 @@ def same_assignee(outline: Outline) -> str:
     return f"={groups.text}" if groups.is_feel else groups.text
 
 
-def assignee(outline: Outline, code: str) -> str:
+def assignee(outline: SelectedStep, code: str) -> str:
     """Return the candidate group for a role. Without a role, it is that of the selected step.
 
     Raises:

@@ -17,7 +17,7 @@ from workflows.processes.deploy_rules.lost_results import names_read
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import assignee, same_assignee
 from workflows.processes.step_edits.edit import Edit, StepEditRefused
-from workflows.processes.step_edits.outline import CORRECTION, Outline
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 
 MAX_NAME: Final = 255
 MAX_DAYS: Final = 999
@@ -52,14 +52,14 @@ def insert_step(
         ChangeRefused: Nothing can be inserted there.
         StepEditRefused: A setting of the new step is not valid.
     """
-    outline = Outline(files, file, before or after)
+    outline = SelectedStep(files, file, before or after)
     name = " ".join(new.name.split())
     if not 0 < len(name) <= MAX_NAME or _NOT_XML.search(name):
         raise StepEditRefused(f"Expected a name of 1 to {MAX_NAME} printable characters.", field="name")
     if new.due and not _DUE.fullmatch(new.due):
         raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
     candidate_group = assignee(outline, new.role)
-    if before and _is_found_by_step(outline, candidate_group):
+    if before and _depends_on_selected_step(outline, candidate_group):
         raise ChangeRefused(why="too_early")
     flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
     diagram = DiagramSteps(files[file], file)
@@ -93,7 +93,7 @@ def insert_step(
     return Edit(files, {file: diagram.written(), **forms}, task)
 
 
-def _is_found_by_step(outline: Outline, group: str) -> bool:
+def _depends_on_selected_step(outline: SelectedStep, group: str) -> bool:
     """Return whether a candidate group reads a result that only the selected service task gives."""
     step = outline.step
     others = (other for other in outline.process.elements.values() if other.id != step.id)
@@ -103,7 +103,7 @@ def _is_found_by_step(outline: Outline, group: str) -> bool:
     return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
 
 
-def _return_target(outline: Outline, requested_target: str, *, before: bool) -> str:
+def _return_target(outline: SelectedStep, requested_target: str, *, before: bool) -> str:
     targets = outline.return_targets(before=before)
     if requested_target and requested_target not in targets:
         raise StepEditRefused(

@@ -9,8 +9,8 @@ from typing import Final
 
 from engine import ChangeRefused, DiagramSteps, Element, ElementKind, SequenceFlow, walk_from
 from workflows.processes.deploy_rules.added_steps import repeating_flows
-from workflows.processes.deploy_rules.lost_results import Given, names_read
-from workflows.processes.deploy_rules.paths import Ways
+from workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from workflows.processes.deploy_rules.paths import ProcessGraph
 
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""
@@ -22,7 +22,7 @@ _OUTCOME: Final = re.compile(r"outcome\b")
 
 
 @dataclass(frozen=True, slots=True)
-class Decision:
+class OutcomeBranching:
     """The gateway that branches on a task's outcome, and the automatic steps that store the outcome before it."""
 
     gateway: Element
@@ -31,7 +31,7 @@ class Decision:
     recorders: Sequence[str]
 
 
-class Outline:
+class SelectedStep:
     """A selected step in its process. An unknown file or step raises `ChangeRefused`."""
 
     def __init__(self, files: Mapping[str, bytes], file: str, step: str) -> None:
@@ -41,11 +41,11 @@ class Outline:
             raise ChangeRefused(why="unknown")
         self.process = process
         self.step = process.elements[step]
-        self._results = Given(process, files).outwards
-        self._ways = Ways(process)
-        self._earlier = self._ways.reached(self._ways.leaving(step))
+        self._results = StepResults(process, files).outwards
+        self._graph = ProcessGraph(process)
+        self._earlier = self._graph.reached(self._graph.leaving(step))
 
-    def decision(self, task: Element) -> Decision | None:
+    def decision(self, task: Element) -> OutcomeBranching | None:
         """Return the gateway that only this task leads to and that branches on its outcome."""
         results = self._results[task.id]
         recorders = list[str]()
@@ -62,7 +62,7 @@ class Outline:
                 if not condition_variables <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
                     break
                 onward = self._onward(task, element, flows)
-                return Decision(element, onward, [flow for flow in flows if flow is not onward], recorders)
+                return OutcomeBranching(element, onward, [flow for flow in flows if flow is not onward], recorders)
             if element.kind is not ElementKind.SERVICE_TASK:
                 break
             if any(names_read(mapping.source.text) & results for mapping in element.inputs):
@@ -132,7 +132,7 @@ class Outline:
         if not flows or (self.step.kind in _JOINS and len(flows) > 1):
             raise ChangeRefused(why="join" if flows else "start")
         first_pass = [flow for flow in flows if flow.source in self._earlier] or flows
-        repeating = repeating_flows(self._ways, self.step.id) if approval else []
+        repeating = repeating_flows(self._graph, self.step.id) if approval else []
         return [*first_pass, *(flow for flow in repeating if flow not in first_pass)]
 
     def _outgoing(self) -> list[SequenceFlow]:
@@ -154,7 +154,7 @@ class Outline:
         Prefer a flow that can reach an end without repeating the task, then one whose condition tests for approval,
         then the default flow.
         """
-        ending = self._ways.leading_to(self._ways.ends(), self._ways.leaving(task.id))
+        ending = self._graph.leading_to(self._graph.ends(), self._graph.leaving(task.id))
         return max(
             flows,
             key=lambda flow: (

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from engine import DiagramSteps, Step, walk_from
 from workflows.processes.step_edits.edit import Edit, unused_forms
-from workflows.processes.step_edits.outline import Outline
+from workflows.processes.step_edits.outline import SelectedStep
 
 
 def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
@@ -17,7 +17,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     Raises:
         ChangeRefused: The step does not exist, is the only start, or has several outgoing flows.
     """
-    outline = Outline(files, file, step)
+    outline = SelectedStep(files, file, step)
     diagram = DiagramSteps(files[file], file)
     original = diagram.steps()
     decision = outline.decision(outline.step)

@@ -8,9 +8,9 @@ from typing import Final
 
 from engine import ProcessEngine, TaskFilter, UnitOfWork
 from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
-from workflows.budget.action_plans.proposals.copy_projects import pick
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.overrides import override
+from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.overrides import override_rule
 from workflows.core.money import MILLION_BAHT
 from workflows.install import units_for_cycle
 from workflows.organization.structure.installation_scope import planner_of
@@ -25,7 +25,7 @@ from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.demo.nation import NEIGHBOURS
 from workflows.simulation.replay.fy2570 import NESDC
 from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.sample_plans import Invented, Round, Said, invented_uid, said_in
+from workflows.simulation.replay.sample_plans import Round, SamplePlan, SampleSpec, invented_uid, load_sample
 
 _YEAR: Final = 2571
 KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
@@ -33,31 +33,31 @@ KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
 
 def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
     """Open the northern provinces' action plans, and let Lampang's planner enter its proposals."""
-    annual_spec = said_in(f"{UNIT}-annual")
+    annual_spec = load_sample(f"{UNIT}-annual")
     with engine.unit_of_work(office_holder(engine, NESDC, now).actor) as uow:
         units = units_for_cycle(uow.session, [UNIT, *NEIGHBOURS], now)
         open_action_plans(uow, _YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         propose(uow, KEY, annual_spec["proposals"])
-        _override(uow, annual_spec["proposals"])
+        _override_checks(uow, annual_spec["proposals"])
         (call,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
         uow.tasks.complete(call.id, {"asks_agencies": False})
 
 
-def propose(uow: UnitOfWork, plan_key: str, proposals: Said) -> None:
+def propose(uow: UnitOfWork, plan_key: str, proposals: SampleSpec) -> None:
     """Enter invented proposals in rank order."""
     new_proposals = {key: spec for key, spec in proposals.items() if "name" in spec}
-    pick(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new_proposals])
+    propose_from_plan(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new_proposals])
     with writing(uow, plan_key) as working_copy:
-        plan = Invented(working_copy.frame, Round.NEXT, {})
-        plan.said.update(new_proposals)
+        plan = SamplePlan(working_copy.frame, Round.NEXT, {})
+        plan.specs.update(new_proposals)
         for key, spec in new_proposals.items():
             for content_object in plan.items(key):
                 working_copy.add(_funded_by(content_object, spec.get("ministry")))
         projects = {project.uid: project.body for project in working_copy.content().every(Project)}
         for rank, (key, spec) in enumerate(proposals.items(), 1):
             uid = invented_uid(UNIT, key)
-            working_copy.change(uid, replace(projects[uid], request=_request(spec, rank)))
+            working_copy.change(uid, replace(projects[uid], request=_budget_request(spec, rank)))
 
 
 def _funded_by(content_object: Item[Body], ministry: str | None) -> Item[Body]:
@@ -68,7 +68,7 @@ def _funded_by(content_object: Item[Body], ministry: str | None) -> Item[Body]:
     return replace(content_object, body=replace(content_object.body, money=money))
 
 
-def _request(spec: Said, rank: int) -> Request:
+def _budget_request(spec: SampleSpec, rank: int) -> Request:
     return Request(
         **{name: spec[name] for name in ("part", "flagship", "ministry") if name in spec},
         from_plan="name" not in spec,
@@ -80,12 +80,12 @@ def _request(spec: Said, rank: int) -> Request:
     )
 
 
-def _override(uow: UnitOfWork, proposals: Said) -> None:
+def _override_checks(uow: UnitOfWork, proposals: SampleSpec) -> None:
     """Override the check result of each proposal whose specification gives a reason for doing so."""
     document = get_document(uow.session, KEY)
-    checks = checks_of(uow.session, document, content_of(uow.session, document))
+    checks = edition_checks(uow.session, document, content_of(uow.session, document))
     for key, spec in proposals.items():
         if "override" in spec:
             uid = invented_uid(UNIT, key)
             (result,) = checks[uid].results
-            override(uow, KEY, uid, result.key, amount=checks[uid].amount, reason=spec["override"])
+            override_rule(uow, KEY, uid, result.key, amount=checks[uid].amount, reason=spec["override"])

@@ -12,14 +12,14 @@ from engine import ProcessEngine, UnitOfWork
 from workflows.budget.ledger.follow_up import first_day, last_day
 from workflows.budget.ledger.models import BudgetYear, YearActivity
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import Expense, Outcome, StatementKind
+from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 from workflows.budget.monitoring.national.commands import set_targets
-from workflows.budget.monitoring.national.targets import Slot, targets_of
+from workflows.budget.monitoring.national.targets import TargetSlot, targets_of
 from workflows.budget.monitoring.releases.commands import release_year
 from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
-from workflows.budget.monitoring.reports.states import Milestone, Source
-from workflows.budget.monitoring.year_end.commands import release
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from workflows.budget.monitoring.year_end.commands import release_leftover
 from workflows.core.calendar.local_time import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.money import MILLION_BAHT
@@ -27,39 +27,44 @@ from workflows.organization.structure.installation_scope import planner_of
 from workflows.plans.content.objects.issue_numbers import at_position
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.sample_plans import Round, Said, invented_uid, offices_of, said_in
+from workflows.simulation.replay.sample_plans import Round, SampleSpec, invented_uid, load_sample, offices_of
 
 _SOURCE: Final = "ข้อมูลสมมติ"
 _TARGETS: Final = {"paid": (25, 50, 75, 95), "used": (40, 65, 85, 100)}  # percentages by quarter
 _PERCENTS: Final = {Milestone.STARTED: 25, Milestone.HALF: 60, Milestone.FINISHED: 100}
 
-_Funded = Mapping[YearActivity, Said]
+_FundedActivities = Mapping[YearActivity, SampleSpec]
 
 
 def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
     """Register the budget year as the planner. All records are dated between its first day and today."""
-    specs = {invented_uid(UNIT, key): spec for key, spec in said_in(f"{UNIT}-annual")["running"].items()}
-    rows = [_row(uid, spec, rank) for rank, (uid, spec) in enumerate(specs.items(), 1)]
-    results = {uid: (Outcome.Y1 if "milestone" in spec else Outcome.Y2, _satang(spec)) for uid, spec in specs.items()}
+    specs = {invented_uid(UNIT, key): spec for key, spec in load_sample(f"{UNIT}-annual")["running"].items()}
+    rows = [_project_row(uid, spec, rank) for rank, (uid, spec) in enumerate(specs.items(), 1)]
+    results = {
+        uid: (ScreeningOutcome.Y1 if "milestone" in spec else ScreeningOutcome.Y2, _satang(spec))
+        for uid, spec in specs.items()
+    }
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         year = open_year(uow, UNIT, fiscal_year(day_of(now)), rows)
         set_screening(uow, year.id, results, on=first_day(year))
         activities = activities_of(uow.session, year.id)
-        funded = {activity: specs[uid] for uid, activity in activities.items() if activity.outcome == Outcome.Y1}
+        funded = {
+            activity: specs[uid] for uid, activity in activities.items() if activity.outcome == ScreeningOutcome.Y1
+        }
         _record_money(uow, year, funded)
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _set_targets(uow, year)
         release_year(uow, year.id)
 
 
-def _satang(spec: Said, name: str = "budget") -> int:
+def _satang(spec: SampleSpec, name: str = "budget") -> int:
     """Convert an amount in the specification from millions of baht to satang."""
     return int(spec[name] * MILLION_BAHT)
 
 
-def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
+def _project_row(uid: str, spec: SampleSpec, rank: int) -> ProjectRow:
     owner = f"{UNIT}-{spec['office']}"
-    issue = said_in(UNIT)[Round.DRAFT][spec["issue"]]
+    issue = load_sample(UNIT)[Round.DRAFT][spec["issue"]]
     return ProjectRow(
         uid,
         spec["name"],
@@ -73,7 +78,7 @@ def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
     )
 
 
-def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
+def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _FundedActivities) -> None:
     """Record the year's budget, spending and leftovers."""
     budget = []
     spending = []
@@ -86,13 +91,15 @@ def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
     record_statement(uow, year.id, NewStatement(StatementKind.REGISTERED, first_day(year), budget, _SOURCE))
     record_statement(uow, year.id, NewStatement(StatementKind.SPENDING, day_of(uow.now), spending, _SOURCE))
     leftover = {activity.id: _satang(spec, "released") for activity, spec in funded.items() if "released" in spec}
-    release(uow, year.id, leftover, "ราคาตามสัญญาต่ำกว่าวงเงินที่ได้รับ (สมมติ)")
+    release_leftover(uow, year.id, leftover, "ราคาตามสัญญาต่ำกว่าวงเงินที่ได้รับ (สมมติ)")
 
 
-def _reports(year: BudgetYear, funded: _Funded, today: dt.date) -> Iterator[NewReport]:
+def _reports(year: BudgetYear, funded: _FundedActivities, today: dt.date) -> Iterator[NewReport]:
     """Yield two reports for each project. The late project postpones its end in the second."""
     for activity, spec in funded.items():
-        first_report = NewReport(activity.project_id, first_day(year), expected_end=last_day(year), source=Source.FORM)
+        first_report = NewReport(
+            activity.project_id, first_day(year), expected_end=last_day(year), source=ReportSource.FORM
+        )
         yield replace(first_report, milestone=Milestone.PREPARED)
         end = last_day(year) + dt.timedelta(days=spec.get("days_late", 0))
         paid = _satang(spec) * spec["paid"] // 100
@@ -113,7 +120,7 @@ def _set_targets(uow: UnitOfWork, year: BudgetYear) -> None:
     """Invent spending targets, unless the real ones of that year are shipped."""
     if not targets_of(uow.session, UNIT, year.fiscal_year).slots:
         targets = {
-            Slot(3 * quarter, "all", measure): Decimal(percent)
+            TargetSlot(3 * quarter, "all", measure): Decimal(percent)
             for measure, percents in _TARGETS.items()
             for quarter, percent in enumerate(percents, 1)
         }

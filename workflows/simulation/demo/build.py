@@ -44,20 +44,20 @@ from workflows.simulation.replay.participation.stakeholders import add_stakehold
 from workflows.simulation.replay.participation.surveys import add_survey
 from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.simulation.replay.player import Player
-from workflows.simulation.replay.sample_plans import Round, invented_uid, said_in
-from workflows.simulation.replay.scenes import BESIDE_CONTENT, meeting
+from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, meeting
 from workflows.simulation.replay.script import Scene, Writing, at
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-MARK = "demo"
+DEMO_SETTING = "demo"
 _LOADING = "loading"
 FISCAL_YEAR = 2571
 CYCLE = f"FY{FISCAL_YEAR}-NEW"
-_OPENED = 48  # working days ago
-_LETTERS = {"TH-50": "ชม", "TH-51": "ลพ"}  # each province's prefix for letter numbers
-_DUE = {  # Working days from today, like all offsets below, so that no date is a holiday.
+_OPENED_DAYS_AGO = 48  # working days ago
+_LETTER_PREFIXES = {"TH-50": "ชม", "TH-51": "ลพ"}  # each province's prefix for letter numbers
+_DUE_OFFSETS = {  # Working days from today, like all offsets below, so that no date is a holiday.
     "review_decision": -32,
     "work_plan": -32,
     "data_returns": -22,
@@ -90,7 +90,7 @@ class DemoRefused(DomainError):
 def is_demo(engine: ProcessEngine) -> bool:
     """Return whether this database was created by the demo."""
     with engine.reading() as read:
-        return read.session.get(Setting, MARK) is not None
+        return read.session.get(Setting, DEMO_SETTING) is not None
 
 
 def load(
@@ -112,21 +112,21 @@ def load(
         DemoRefused: The database contains real work, or a demo that was only partly loaded.
     """
     today = now.astimezone(BANGKOK).date()
-    opened = at(_workday(today, -_OPENED).isoformat(), "09:00")
+    opened = at(_workday(today, -_OPENED_DAYS_AGO).isoformat(), "09:00")
     history = list(with_claims(last_year()))
     has_history = history[-1].at < opened
     clock = ScriptClock(fy2570.OPENED if has_history else opened)
     engine = install.open_engine(database_url, clock=clock, migrate=True)
     try:
         if is_demo(engine):
-            _check_whole(engine)
+            _require_fully_loaded(engine)
             install.deploy_missing(engine)
             return False
         if holds_work(engine):
             raise DemoRefused
         install.deploy_definitions(engine)
         with engine.unit_of_work() as uow:
-            uow.session.add(Setting(name=MARK, value=_LOADING))
+            uow.session.add(Setting(name=DEMO_SETTING, value=_LOADING))
             seed(uow.session, uow.now)
             plan_content.seed_references(uow.session, uow.now)
             units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
@@ -145,12 +145,12 @@ def load(
             fy2570.open_cycle(engine, units)
             for _lines in player.play(history):
                 done += 1
-                _tell(progress, done, total)
+                _report_progress(progress, done, total)
         player.pass_time(opened)
         _open_cycle(engine, units, opened)
         for _lines in player.play(scenes):
             done += 1
-            _tell(progress, done, total)
+            _report_progress(progress, done, total)
         player.pass_time(now)
         register_plan(engine, store, now)
         add_neighbours(engine)
@@ -165,22 +165,22 @@ def load(
         add_planned_meeting(engine, "TH-51", now)
         engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
-            _mark(uow.session).value = now.isoformat()
+            _demo_setting(uow.session).value = now.isoformat()
     finally:
         engine.close()
     return True
 
 
-def _check_whole(engine: ProcessEngine) -> None:
+def _require_fully_loaded(engine: ProcessEngine) -> None:
     with engine.reading() as read:
-        if _mark(read.session).value == _LOADING:
+        if _demo_setting(read.session).value == _LOADING:
             raise DemoRefused(
                 "Expected demo data loaded whole, but loading was interrupted; empty the database and start again."
             )
 
 
-def _mark(session: Session) -> Setting:
-    setting = session.get(Setting, MARK)
+def _demo_setting(session: Session) -> Setting:
+    setting = session.get(Setting, DEMO_SETTING)
     assert setting is not None
     return setting
 
@@ -191,36 +191,36 @@ def _open_cycle(engine: ProcessEngine, units: Sequence[UnitOfCycle], opened: dt.
         commands.open_cycle(uow, new_cycle)
 
 
-def _tell(progress: Progress | None, done: int, total: int) -> None:
+def _report_progress(progress: Progress | None, done: int, total: int) -> None:
     if progress is not None:
         progress(done, total)
 
 
 def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     """Yield all scenes of the current cycle. They are not sorted by time."""
-    yield from _criteria(today)
+    yield from _criteria_scenes(today)
     for unit in PROVINCES:
-        yield from _until_survey(today, unit, store)
+        yield from _scenes_until_survey(today, unit, store)
     for unit, drafted in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
-        yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=BESIDE_CONTENT)
-    yield from _content(today)
-    yield from _offers(today)
-    yield from _catalogue(today)
-    yield from _hearings(today)
-    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", act=add_replies)
+        yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=FILES_WITHOUT_FORMS)
+    yield from _content_scenes(today)
+    yield from _offer_scenes(today)
+    yield from _catalogue_scenes(today)
+    yield from _consultation_scenes(today)
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", action=add_replies)
     heard_on = [_moment(today, days) for days in range(-4, 0)]
     yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
-    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", act=hearing.come_late)
+    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=hearing.send_late_opinion)
 
 
-def _content(today: dt.date) -> Iterator[Writing]:
+def _content_scenes(today: dt.date) -> Iterator[Writing]:
     """Yield the scenes in which the units write their plans.
 
     The late province has only begun, and has assigned one part to an agency. The cluster starts from its last plan.
     """
     for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -27), (NU1, -11), ("TH-58", -4)):
         begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
-        yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
+        yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", action=begin)
     assign_part = partial(
         assign,
         uid=invented_uid("TH-58", "i2"),
@@ -228,34 +228,36 @@ def _content(today: dt.date) -> Iterator[Writing]:
         due=_workday(today, 5),
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
     )
-    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=assign_part)
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", action=assign_part)
 
 
-def _offers(today: dt.date) -> Iterator[Scene | Writing]:
+def _offer_scenes(today: dt.date) -> Iterator[Scene | Writing]:
     """Yield the scenes in which three provinces offer projects to the cluster in time.
 
     Answering and consolidating the offers is left to the demo's visitor.
     """
     for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
-        plan = said_in(unit)
+        plan = load_sample(unit)
         names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
-        yield Writing(at=_moment(today, sent), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
+        yield Writing(at=_moment(today, sent), key=f"{CYCLE}/{unit}", action=plan_content.offer_shared)
         yield _scene(today, sent, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"])
 
 
-def _catalogue(today: dt.date) -> Iterator[Writing]:
+def _catalogue_scenes(today: dt.date) -> Iterator[Writing]:
     """Yield the scenes in which Lampang cites a provisional value that is revised after sealing."""
     key = f"{CYCLE}/{demo_data.UNIT}"
-    yield Writing(at=_moment(today, -3), key=key, act=partial(demo_data.fill_catalogue, today=today))
-    yield Writing(at=_moment(today, -3), key=key, act=demo_data.link_indicators)
-    yield Writing(at=_moment(today, -3), key=key, act=plan_book.write_chapters)
-    yield Writing(at=_moment(today, -1), key=key, act=partial(demo_data.revise, today=today))
+    yield Writing(at=_moment(today, -3), key=key, action=partial(demo_data.fill_catalogue, today=today))
+    yield Writing(at=_moment(today, -3), key=key, action=demo_data.link_indicators)
+    yield Writing(at=_moment(today, -3), key=key, action=plan_book.write_chapters)
+    yield Writing(at=_moment(today, -1), key=key, action=partial(demo_data.revise, today=today))
 
 
-def _criteria(today: dt.date) -> Iterator[Scene]:
+def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
     """Yield the scenes in which the planning criteria are drafted, approved and announced."""
     names = {step.code: step.name for step in CALENDAR}
-    calendar = [{"step": code, "label": names[code], "due": _workday(today, days)} for code, days in _DUE.items()]
+    calendar = [
+        {"step": code, "label": names[code], "due": _workday(today, days)} for code, days in _DUE_OFFSETS.items()
+    ]
     yield Scene(
         at=_moment(today, -46),
         key=CYCLE,
@@ -278,12 +280,12 @@ def _criteria(today: dt.date) -> Iterator[Scene]:
     )
 
 
-def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
+def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
     """Yield a province's scenes from the work plan to the survey."""
     requested_measures: dict[str, str] = {}  # filled while the scenes run, when the measures get their IDs
     if unit == demo_data.REQUEST_UNIT:
         prepare = partial(demo_data.prepare_request, today=today, asked=requested_measures)
-        yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", act=prepare)
+        yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", action=prepare)
     yield _scene(
         today,
         -34,
@@ -306,7 +308,7 @@ def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene
         moment = _moment(today, days)
         key = f"{CYCLE}/{unit}"
         if is_late and office == offices[0]:
-            yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=answers, store=store))
+            yield Writing(at=moment, key=key, action=partial(record_reply, office=office, answers=answers, store=store))
         else:
             yield Scene(at=moment, key=key, element="return_data", office=office, variables=answers)
     if not is_late:
@@ -314,7 +316,7 @@ def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene
         yield _scene(today, -16, unit, "survey", **plan_book.task_answers(unit, "survey"))
 
 
-def _hearings(today: dt.date) -> Iterator[Scene]:
+def _consultation_scenes(today: dt.date) -> Iterator[Scene]:
     """Yield the scenes that bring three provinces to different stages of their consultation."""
     for unit, planning_offset, meeting_offset in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 15)):
         yield _scene(
@@ -339,7 +341,7 @@ def _hearings(today: dt.date) -> Iterator[Scene]:
                 comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง / Please check the venue and submit again.",
             )
             continue
-        number = f"{_LETTERS[unit]} 0017.2/ว 812"
+        number = f"{_LETTER_PREFIXES[unit]} 0017.2/ว 812"
         yield Scene(
             at=_moment(today, planning_offset + 1),
             key=f"{CYCLE}/{unit}",
@@ -382,4 +384,4 @@ def _moment(today: dt.date, days: int) -> dt.datetime:
 
 def _workday(today: dt.date, days: int) -> dt.date:
     """Return the date that is `days` working days from today. A negative number counts backwards."""
-    return shipped_calendar((NATION,)).days_off.shift(today, days)
+    return shipped_calendar((NATION,)).non_working_days.shift(today, days)

@@ -14,16 +14,16 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.data.measures import Description, add_measure, find_measure
+from workflows.data.measures import MeasureDescription, add_measure, find_measure
 from workflows.data.models import Measure
-from workflows.data.observations import Observation, Origin
-from workflows.data.periods import PeriodKind, containing, first_day, is_fiscal, shifted
+from workflows.data.observations import Observation, ObservationOrigin
+from workflows.data.periods import PeriodKind, first_day, is_fiscal, period_containing, shift_period
 from workflows.data.recording import record
 from workflows.data.releases.commands import release
 from workflows.data.releases.preview import default_terms
 from workflows.data.states import Channel, Direction, Status
 from workflows.organization.geography import NATION, provinces
-from workflows.plans.content.baselines.choices import first_choices, fitted
+from workflows.plans.content.baselines.choices import first_choices, fit_values_to_indicators
 from workflows.plans.content.baselines.commands import add_indicator, take_baseline
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.simulation.replay.sample_plans import invented_uid
@@ -36,7 +36,7 @@ REQUEST_UNIT: Final = "TH-58"
 """The province whose agricultural office has not yet answered the data request."""
 TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
 SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
-_ORIGIN: Final = Origin(Channel.MANUAL, SOURCE, invented=True)
+_ORIGIN: Final = ObservationOrigin(Channel.MANUAL, SOURCE, invented=True)
 _MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง / Invented for the demo; not real statistics."
 _REQUESTED: Final = ("harvest", "farms")
 _DELAY_DAYS: Final = 300
@@ -49,7 +49,7 @@ def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
     """Record Lampang's measures and release some of them as open data."""
     rows: list[Observation] = []
     for spec in _specs().values():
-        measure = _add(uow, UNIT, spec, today)
+        measure = _add_demo_measure(uow, UNIT, spec, today)
         rows += _observations(spec, measure, today)
     record(uow.session, UNIT, rows, _ORIGIN, actor=uow.actor, now=uow.now)
     for spec in _specs().values():
@@ -65,7 +65,7 @@ def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: d
     """
     for key in _REQUESTED:
         spec = {**_specs()[key], "values": [number // 3 for number in _specs()[key]["values"][:-1]], "behind": 1}
-        measure = _add(uow, REQUEST_UNIT, spec, today, grace_days=365)
+        measure = _add_demo_measure(uow, REQUEST_UNIT, spec, today, grace_days=365)
         record(uow.session, REQUEST_UNIT, _observations(spec, measure, today), _ORIGIN, actor=uow.actor, now=uow.now)
         asked[str(measure.id)] = measure.owner
 
@@ -78,7 +78,7 @@ def link_indicators(uow: UnitOfWork, plan_key: str) -> None:
             take_baseline(uow, plan_key, invented_uid(UNIT, spec["indicator"]), value.key)
         elif spec.get("in_library"):
             (latest,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
-            (yearly,) = fitted(uow.session, [(Indicator(name=spec["name"]), latest)])
+            (yearly,) = fit_values_to_indicators(uow.session, [(Indicator(name=spec["name"]), latest)])
             add_indicator(uow, plan_key, invented_uid(UNIT, key), yearly.key)
 
 
@@ -107,9 +107,9 @@ def _measure(session: Session, spec: _Spec) -> Measure:
     return measure
 
 
-def _add(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days: int = 30) -> Measure:
+def _add_demo_measure(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days: int = 30) -> Measure:
     kind = spec.get("kind", PeriodKind.YEAR)
-    description = Description(
+    description = MeasureDescription(
         name=spec["name"],
         unit=spec["unit"],
         meaning=_MEANING,
@@ -127,8 +127,8 @@ def _add(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days:
 def _periods(spec: _Spec, today: dt.date) -> list[str]:
     """Return the period of each value in the specification, oldest first."""
     kind = spec.get("kind", PeriodKind.YEAR)
-    last = shifted(containing(today - dt.timedelta(days=90), kind), kind, -1 - spec.get("behind", 0))
-    return [shifted(last, kind, -back * spec.get("every", 1)) for back in reversed(range(len(spec["values"])))]
+    last = shift_period(period_containing(today - dt.timedelta(days=90), kind), kind, -1 - spec.get("behind", 0))
+    return [shift_period(last, kind, -back * spec.get("every", 1)) for back in reversed(range(len(spec["values"])))]
 
 
 def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observation]:

@@ -16,8 +16,8 @@ _THAI_LETTER: Final = re.compile("[ก-๎]")
 _PHRASE_END: Final = re.compile(r"[ก-๎]+|[0-9A-Za-z]+|\S")
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2} [\d.]+/(?:ว )?\d+")
 _ELLIPSIS: Final = re.compile(r"\s*(?:…|\.\.\.)$")
-_LONGEST_PHRASE: Final = 300
-_SHORTEST_EXCERPT: Final = 15
+_MAX_PHRASE_LENGTH: Final = 300
+_MIN_EXCERPT_LENGTH: Final = 15
 _PURPOSE: Final = "เพื่อ"
 _SEPARATOR: Final = " · "
 
@@ -58,34 +58,34 @@ def _longest_phrase(text: str) -> tuple[int, str] | None:
     """Return the length and the translation of the longest known phrase with which a text begins."""
     if number := _LETTER_NUMBER.match(text):
         return number.end(), number[0]
-    ends = [word.end() for word in _PHRASE_END.finditer(text) if word.end() <= _LONGEST_PHRASE]
+    ends = [word.end() for word in _PHRASE_END.finditer(text) if word.end() <= _MAX_PHRASE_LENGTH]
     for end in reversed(ends):
-        if english := _find(text[:end]):
+        if english := _translate_phrase(text[:end]):
             return end, english
     return None
 
 
-def _find(phrase: str) -> str | None:
+def _translate_phrase(phrase: str) -> str | None:
     """Translate a known phrase, or an excerpt that ends in an ellipsis and matches only one text."""
-    texts = _texts()
+    texts = _translations()
     if english := texts.get(phrase) or SHIPPED.find(phrase):
         return english
     if guideline := texts.get(phrase.removeprefix(_PURPOSE)):  # A project's objective repeats its guideline.
         return f"To {guideline[0].lower()}{guideline[1:]}"
     excerpt = _ELLIPSIS.sub("", phrase)
-    if _SHORTEST_EXCERPT <= len(excerpt) < len(phrase):
+    if _MIN_EXCERPT_LENGTH <= len(excerpt) < len(phrase):
         matches = {english for thai, english in texts.items() if thai.startswith(excerpt)}
         return matches.pop() if len(matches) == 1 else None
     return None
 
 
 @cache
-def _texts() -> dict[str, str]:
+def _translations() -> dict[str, str]:
     with Path(__file__).with_suffix(".csv").open(encoding="utf-8", newline="") as file:
-        return _places() | {source_key(row["thai"]): row["english"] for row in csv.DictReader(file)}
+        return _place_translations() | {source_key(row["thai"]): row["english"] for row in csv.DictReader(file)}
 
 
-def _places() -> dict[str, str]:
+def _place_translations() -> dict[str, str]:
     from geothai import districts, subdistricts
 
     places = {}

@@ -10,8 +10,8 @@ from typing import Final
 from workflows.core.calendar import day_of, shipped_calendar
 from workflows.organization.geography import NATION
 from workflows.simulation.replay import fy2570, opinions
-from workflows.simulation.replay.scenes import BESIDE_CONTENT, Year, meeting
-from workflows.simulation.replay.script import Claim, Reissue, Scene, Writing, at
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanYear, meeting
+from workflows.simulation.replay.script import Claim, ReschedulingScene, Scene, Writing, at
 
 _CLUSTER_INPUTS: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
 _WAITING_SHARE: Final = {
@@ -26,17 +26,19 @@ _WAITING_SHARE: Final = {
 """The share of the time since the plan's previous step that passes before a task is claimed."""
 
 
-def last_year() -> list[Scene | Reissue | Writing]:
+def last_year() -> list[Scene | ReschedulingScene | Writing]:
     """Return the script of fiscal year 2570, changed so that the provinces wait longest for their committees."""
     years = [_with_slow_committee(year) for year in fy2570.YEARS]
     scenes = list(opinions.with_last_year(fy2570.script_with_content(years)))
     scenes = list(opinions.with_last_year(scenes, "TH-52"))
-    return sorted([*scenes, *_returns(scenes)], key=lambda scene: scene.at)
+    return sorted([*scenes, *_return_scenes(scenes)], key=lambda scene: scene.at)
 
 
-def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene | Reissue | Writing | Claim]:
+def with_claims(
+    scenes: Iterable[Scene | ReschedulingScene | Writing],
+) -> Iterator[Scene | ReschedulingScene | Writing | Claim]:
     """Add a claim before the longer tasks, so that they have both waiting and working time."""
-    days_off = shipped_calendar((NATION,)).days_off
+    days_off = shipped_calendar((NATION,)).non_working_days
     previous: dict[str, dt.datetime] = {}
     for scene in sorted(scenes, key=lambda scene: scene.at):
         if isinstance(scene, Scene) and scene.element != "cluster_input":  # That step runs in parallel.
@@ -50,7 +52,7 @@ def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene |
         yield scene
 
 
-def _with_slow_committee(year: Year) -> Year:
+def _with_slow_committee(year: PlanYear) -> PlanYear:
     unit = year.key.rpartition("/")[2]
     year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
     if unit == "TH-50":
@@ -64,7 +66,7 @@ def _with_slow_committee(year: Year) -> Year:
     return year
 
 
-def _returns(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene]:
+def _return_scenes(scenes: Iterable[Scene | ReschedulingScene | Writing]) -> Iterator[Scene]:
     """Yield the scenes in which Mae Hong Son's invitation and plan are returned and corrected."""
     key = f"{fy2570.CYCLE}/TH-58"
     planned = next(
@@ -87,5 +89,9 @@ def _returns(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene]:
         comment="ให้ปรับรายงานผลการสำรวจให้ครบทุกอำเภอ",
     )
     yield Scene(
-        at=at("2025-09-03"), key=key, element="amend", upload=BESIDE_CONTENT, variables={"substance_changed": False}
+        at=at("2025-09-03"),
+        key=key,
+        element="amend",
+        upload=FILES_WITHOUT_FORMS,
+        variables={"substance_changed": False},
     )

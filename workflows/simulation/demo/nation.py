@@ -8,12 +8,12 @@ from typing import Final
 
 from engine import SYSTEM, ProcessEngine
 from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month, fiscal_month_end, fiscal_year
 from workflows.core.money import MILLION_BAHT
 from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.positions.appointments import Appointment, appoint_all, register_people
+from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.simulation.demo.data_catalogue import UNIT
 
@@ -26,7 +26,7 @@ def add_neighbours(engine: ProcessEngine) -> None:
     positions = {f"demo-{unit.replace('-', '').lower()}-planner": planner_of(unit) for unit in NEIGHBOURS}
     with engine.unit_of_work(SYSTEM) as uow:
         register_people(uow.session, [("เจ้าหน้าที่แผน (สมมติ)", None)] * len(positions), ids=list(positions))
-        appointments = [Appointment(person, position, uow.now, None) for person, position in positions.items()]
+        appointments = [ProposedAppointment(person, position, uow.now, None) for person, position in positions.items()]
         appoint_all(uow.session, appointments, actor=SYSTEM, now=uow.now)
 
 
@@ -41,10 +41,10 @@ def add_national_spending(engine: ProcessEngine, now: dt.datetime) -> None:
             record_report(uow, NATION, year, as_of, {unit: _figures(unit, month) for unit in units})
 
 
-def _figures(unit: str, month: int) -> Figures:
+def _figures(unit: str, month: int) -> SpendingFigures:
     """Invent figures that differ between units, but are the same in every demo."""
     seed = zlib.crc32(unit.encode())
     budget = (180 + seed % 211) * MILLION_BAHT
     paid = min(budget, budget * month * (500 + seed % 887) // 12_000)
     committed = (budget - paid) * (10 + seed % 31) // 100
-    return Figures(budget, committed, paid)
+    return SpendingFigures(budget, committed, paid)

@@ -14,9 +14,9 @@ from sqlalchemy.orm import Session
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
 from workflows.core.richtext.grid import table_of
 from workflows.core.richtext.walk import map_blocks
-from workflows.plans.content.live.building import live_of, text_cell
+from workflows.plans.content.live.building import build_live_query, text_cell
 from workflows.plans.content.live.task_answers import waiting_answers
-from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from workflows.plans.content.storage.working_copy import writing
 from workflows.simulation.demo.data_catalogue import SOURCE, UNIT, measure_id
 
@@ -28,7 +28,7 @@ _THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘�
 
 def task_answers(unit: str, task: str) -> dict[str, Any]:
     """Return what a province enters in the analysis or survey task."""
-    return dict(_book()["tasks" if unit == UNIT else "tasks_elsewhere"][task])
+    return dict(_book_spec()["tasks" if unit == UNIT else "tasks_elsewhere"][task])
 
 
 def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
@@ -36,14 +36,14 @@ def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
     with writing(uow, plan_key) as working_copy:
         content = working_copy.content()
         answers = waiting_answers(uow, working_copy.document, content)
-        for number, chapter in numbered(content):
+        for number, chapter in numbered_chapters(content):
             existing_blocks = {**answers, "last_year": list(chapter.body.blocks)}
             blocks: list[Block] = []
-            for spec in _book()["chapters"].get(number, [{"use": "last_year"}]):
+            for spec in _book_spec()["chapters"].get(number, [{"use": "last_year"}]):
                 if "use" in spec:
                     blocks.extend(existing_blocks[spec["use"]])
                 else:
-                    blocks.extend(_blocks(uow.session, spec))
+                    blocks.extend(_build_blocks(uow.session, spec))
             with_ids = tuple(
                 replace(map_blocks(block, _in_thai_digits), id=block.id or f"book{index}")
                 for index, block in enumerate(blocks)
@@ -59,11 +59,11 @@ def _in_thai_digits(block: Block) -> Block:
 
 
 @cache
-def _book() -> Mapping[str, Any]:
+def _book_spec() -> Mapping[str, Any]:
     return tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
 
 
-def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
+def _build_blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
     if "heading" in spec:
         yield Block(kind=BlockKind.HEADING, runs=(Run(text=spec["heading"]),))
     if "text" in spec:
@@ -82,7 +82,7 @@ def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
         yield Block(kind=BlockKind.TABLE, table=table, caption=spec["caption"], source=SOURCE)
     for query, view, *measure_key in map(str.split, spec.get("live", ())):
         measure = measure_id(session, *measure_key) if measure_key else None
-        yield Block(kind=BlockKind.LIVE, live=live_of(query, view, measure=measure))
+        yield Block(kind=BlockKind.LIVE, live=build_live_query(query, view, measure=measure))
 
 
 def _cell(spec: str | list[Any], *, is_header: bool) -> Cell:

@@ -12,7 +12,7 @@ from workflows.organization.approvals.requests import confirm, submit
 from workflows.plans.content.imports.lines import ListKind
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.player import sample_pdf
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 _UNIT: Final = "TH-52"
-_PERIOD: Final = Period(2566, 2570)
+_PERIOD: Final = FiscalYearRange(2566, 2570)
 _PROJECTS: Final = """ชื่อโครงการ,พื้นที่ดำเนินการ,งบประมาณ 2566,งบประมาณ 2567
 ปรับปรุงฝายเพื่อการเกษตร (สมมติ),อำเภอแจ้ห่ม,4500000,3000000
 ยกระดับผลิตภัณฑ์เซรามิก (สมมติ),อำเภอเกาะคา,2400000,2400000

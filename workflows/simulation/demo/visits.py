@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from engine import ProcessEngine
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
 from workflows.budget.monitoring.visits.photos import add_photo, approve_photo
 from workflows.core.calendar import read_calendar
@@ -29,21 +29,21 @@ _VISITORS: Final = "คณะติดตามโครงการของจ
 def add_visits(engine: ProcessEngine, files: FileStore, now: dt.datetime) -> None:
     """Give a finished project an approved picture, and the most delayed project a follow-up task."""
     today = day_of(now)
-    picture = read_photograph(_landscape())
+    picture = read_photograph(_draw_landscape())
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         year_id = uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=fiscal_year(today))).one()
-        statuses = statuses_of(uow.session, [year_id], today)
+        statuses = reported_statuses(uow.session, [year_id], today)
         finished_id = next(project_id for project_id, status in statuses.items() if status.finished_on)
         visit = record_visit(uow, year_id, finished_id, NewVisit(today, _VISITORS, "งานแล้วเสร็จครบตามสัญญา (สมมติ)"))
         approve_photo(uow, year_id, visit, add_photo(uow, files, year_id, visit, picture), "ภาพวาดแทนภาพถ่าย (สมมติ)")
         late_id = max(statuses, key=lambda project_id: statuses[project_id].days_late)
         visit = record_visit(uow, year_id, late_id, NewVisit(today, _VISITORS, "งานในพื้นที่ช้ากว่าแผน (สมมติ)"))
         add_photo(uow, files, year_id, visit, picture)
-        due = read_calendar(uow.session, areas_or_nation(UNIT)).days_off.shift(today, 10)
+        due = read_calendar(uow.session, areas_or_nation(UNIT)).non_working_days.shift(today, 10)
         assign_follow_up(uow, year_id, visit, "ส่งแผนเร่งรัดงาน (สมมติ)", due)
 
 
-def _landscape() -> bytes:
+def _draw_landscape() -> bytes:
     from PIL import Image, ImageDraw
 
     image = Image.new("RGB", (1200, 900), "#cfe6f5")

@@ -18,9 +18,9 @@ from workflows.core.money import MILLION_BAHT
 from workflows.install import units_for_cycle
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.roles import ADMIN
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.plans.commands import open_cycle
 from workflows.plans.content.new_plan.copying import carry_over
 from workflows.plans.editions.lifecycle import get_document
@@ -34,7 +34,7 @@ from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
 from workflows.simulation.replay import fy2570
 from workflows.simulation.replay.player import sample_pdf
-from workflows.simulation.replay.sample_plans import said_in
+from workflows.simulation.replay.sample_plans import load_sample
 from workflows.simulation.replay.scenes import scenes_of
 from workflows.simulation.replay.script import Scene, at
 
@@ -46,7 +46,7 @@ _PROJECTS: Final = ("p1", "p7", "p8", "p21")
 def development_plan(simulation: Simulation) -> None:
     """Revise the five-year plan, consult on it and announce it."""
     with simulation.engine.unit_of_work() as uow:
-        serve(uow.session, UNIT, actor=uow.actor, now=uow.now)
+        set_served_unit(uow.session, UNIT, actor=uow.actor, now=uow.now)
     _open_cycle(simulation, "2025-06-13", YEAR, CycleKind.REVISION, YEAR - 4)
     year = replace(next(plan_year for plan_year in fy2570.YEARS if plan_year.key == PLAN), cluster_input=None)
     scenes = [scene for scene in scenes_of(year) if scene.element != "announce"]
@@ -58,7 +58,7 @@ def development_plan(simulation: Simulation) -> None:
 
 def action_plan(simulation: Simulation) -> None:
     """Propose, rank and submit the year's projects, and record their screening."""
-    annual_spec = said_in(f"{UNIT}-annual")
+    annual_spec = load_sample(f"{UNIT}-annual")
     with simulation.acting(ADMIN) as uow:
         units = units_for_cycle(uow.session, [UNIT], uow.now)
         open_action_plans(uow, YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
@@ -109,7 +109,7 @@ def _approve_and_announce(simulation: Simulation, day: str) -> None:
     simulation.go_to(day)
     task = simulation.task("record_letter")
     scan = Attachment("หนังสือแจ้งมติ.pdf", simulation.store.put(BytesIO(sample_pdf(day))))
-    decision = ReportedDecision(Body.CABINET, Outcome.APPROVE, simulation.today)
+    decision = ReportedDecision(DecisionBody.CABINET, DecisionOutcome.APPROVE, simulation.today)
     with simulation.acting() as uow:
         letter = Letter(f"นร 1112/{task.id}", simulation.today, scan)
         request_id = requests.submit(uow, RecordDecisions(task.id, letter, (decision,))).id

@@ -7,10 +7,10 @@ import datetime as dt
 from sqlalchemy import select
 
 from engine import UnitOfWork
-from workflows.budget.evaluation.commands import conclude, save_judgement, save_lesson
+from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement, save_lesson
 from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import Scope
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.evaluation.scopes import EvaluationScope
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
@@ -18,29 +18,29 @@ from workflows.budget.ledger.years import activities_of
 from workflows.budget.monitoring.reports.form_input import CHANGED
 from workflows.budget.monitoring.reports.states import Milestone
 from workflows.budget.monitoring.reports.tasks import RECORD
-from workflows.budget.monitoring.year_end.commands import settle
-from workflows.budget.project_changes.commands import send
-from workflows.budget.project_changes.proposals import Edit, Request
+from workflows.budget.monitoring.year_end.commands import settle_year
+from workflows.budget.project_changes.commands import send_change
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from workflows.core.money import MILLION_BAHT
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.lifecycle.simulation import SOURCE, YEAR, Simulation
 from workflows.simulation.replay.participation import partnerships
 
 
-def budget(run: Simulation) -> None:
+def budget(simulation: Simulation) -> None:
     """Record the bill, the act and the allotment, which fund every request."""
     for day, kind in (
         ("2026-06-04", StatementKind.BILL),
         ("2026-10-02", StatementKind.ACT),
         ("2026-10-19", StatementKind.ALLOTMENT),
     ):
-        with run.working_on(day, f"record_{kind}") as uow:
+        with simulation.working_on(day, f"record_{kind}") as uow:
             activities = activities_of(uow.session, _year_id(uow)).values()
             amounts = {activity: activity.requested or 0 for activity in activities}
             lines = [
                 NewLine(activity.name, amount, shares={activity.id: amount}) for activity, amount in amounts.items()
             ]
-            record_statement(uow, _year_id(uow), NewStatement(kind, run.today, lines, SOURCE))
+            record_statement(uow, _year_id(uow), NewStatement(kind, simulation.today, lines, SOURCE))
 
 
 def partnership(simulation: Simulation) -> None:
@@ -55,39 +55,39 @@ def partnership(simulation: Simulation) -> None:
 
 def first_half(simulation: Simulation) -> None:
     """Report the first two quarters."""
-    _quarter(simulation, "2027-01-06", Milestone.PROCURING, paid=5, committed=20)
-    _quarter(simulation, "2027-04-05", Milestone.STARTED, paid=30, committed=45)
+    _report_quarter(simulation, "2027-01-06", Milestone.PROCURING, paid=5, committed=20)
+    _report_quarter(simulation, "2027-04-05", Milestone.STARTED, paid=30, committed=45)
 
 
-def change(run: Simulation) -> None:
+def change(simulation: Simulation) -> None:
     """Reduce the largest activity by one million baht."""
-    with run.acting() as uow:
+    with simulation.acting() as uow:
         activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda activity: activity.requested or 0)
         project = uow.session.get_one(YearProject, activity.project_id)
-        edit = Edit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION_BAHT})
-        send(uow, Request(_year_id(uow), [edit], "ราคากลางลดลง (สมมติ)"))
-    run.complete("2027-04-20", "bureau_opinion", "approve", document_number="นร 0731/88")
-    run.complete("2027-04-28", "committee_decision", "approve", document_number="2/2570")
-    run.complete("2027-05-06", "record_transfer", "approve", document_number="นร 0731/131")
+        edit = ProjectEdit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION_BAHT})
+        send_change(uow, ChangeRequest(_year_id(uow), [edit], "ราคากลางลดลง (สมมติ)"))
+    simulation.complete("2027-04-20", "bureau_opinion", "approve", document_number="นร 0731/88")
+    simulation.complete("2027-04-28", "committee_decision", "approve", document_number="2/2570")
+    simulation.complete("2027-05-06", "record_transfer", "approve", document_number="นร 0731/131")
 
 
 def second_half(simulation: Simulation) -> None:
     """Report the last two quarters, and let the unused money lapse."""
-    _quarter(simulation, "2027-07-05", Milestone.HALF, paid=60, committed=40)
-    _quarter(simulation, "2027-10-05", Milestone.FINISHED, paid=100, committed=0)
+    _report_quarter(simulation, "2027-07-05", Milestone.HALF, paid=60, committed=40)
+    _report_quarter(simulation, "2027-10-05", Milestone.FINISHED, paid=100, committed=0)
     with simulation.working_on("2027-10-07", "record_settlement") as uow:
-        settle(uow, _year_id(uow))
+        settle_year(uow, _year_id(uow))
 
 
 def evaluation(simulation: Simulation) -> None:
     """Evaluate the year and the five-year plan."""
     simulation.go_to("2027-10-20")
-    year = Scope(UNIT, YEAR, YEAR)
-    plan = Scope(UNIT, YEAR - 4, YEAR)
+    year = EvaluationScope(UNIT, YEAR, YEAR)
+    plan = EvaluationScope(UNIT, YEAR - 4, YEAR)
     with simulation.acting() as uow:
         save_judgement(uow, year, OVERALL, "ทุกโครงการแล้วเสร็จภายในปีงบประมาณ (สมมติ)")
         save_lesson(uow, plan, "prices", OVERALL, "ทบทวนราคากลางก่อนยื่นคำของบประมาณ (สมมติ)")
-        conclude(uow, plan)
+        conclude_evaluation(uow, plan)
     simulation.complete("2027-10-20", "evaluate")
 
 
@@ -95,14 +95,14 @@ def _year_id(uow: UnitOfWork) -> int:
     return uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=YEAR)).one()
 
 
-def _quarter(simulation: Simulation, day: str, milestone: Milestone, *, paid: int, committed: int) -> None:
+def _report_quarter(simulation: Simulation, day: str, milestone: Milestone, *, paid: int, committed: int) -> None:
     """Record spending as percentages of each budget, and complete every owner's report task."""
     simulation.go_to(day)
     with simulation.acting() as uow:
         year_id = _year_id(uow)
         lines: list[NewLine] = []
         answers: dict[str, dict[str, str]] = {}
-        position = position_of(uow.session, year_id)
+        position = load_year_position(uow.session, year_id)
         for activity in activities_of(uow.session, year_id).values():
             amount = position.of(activity.id).budget or 0
             spent = amount * paid // 100

@@ -14,25 +14,25 @@ from engine import Actor, ProcessEngine, Task, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.files.store import FileStore
 from workflows.core.form_values import text
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.organization.models import Person
 from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.participation.committees import hold_meeting
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.player import Player, SceneImpossible
 from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import Reissue, Scene, Writing, at
+from workflows.simulation.replay.script import ReschedulingScene, Scene, Writing, at
 
 YEAR: Final = 2570
 PLANNER: Final = planner_of(UNIT)
 SECRETARY: Final = group("province_committee", UNIT)
 SOURCE: Final = "ข้อมูลสมมติ"
-_LIMIT: Final = 1_000
+_QUERY_LIMIT: Final = 1_000
 
 
 class Simulation:
@@ -63,7 +63,7 @@ class Simulation:
         """Open a transaction for the holder of a position."""
         return self.engine.unit_of_work(self.actor(position))
 
-    def play(self, scenes: Iterable[Scene | Reissue | Writing]) -> None:
+    def play(self, scenes: Iterable[Scene | ReschedulingScene | Writing]) -> None:
         """Complete scripted steps of a plan."""
         list(self._player.play(scenes))
 
@@ -83,7 +83,7 @@ class Simulation:
         if "document_number" in answers:
             answers["document_date"] = self.today
         self.engine.complete(task.id, answers, self.actor(task.candidate_groups[0]), outcome=outcome)
-        Press(self.engine, site="").print_due()
+        FormRenderer(self.engine, site="").print_due()
 
     def meet(self, day: str, element: str) -> None:
         """Hold a committee meeting that approves the waiting task of a step."""
@@ -91,7 +91,7 @@ class Simulation:
         answers = {self.task(element).id: {"outcome": "approve"}}
         chair = self.actor(group("governor", UNIT))
         hold_meeting(self.engine, UNIT, self.actor(SECRETARY), chair, answers, pause=self._pause)
-        Press(self.engine, site="").print_due()
+        FormRenderer(self.engine, site="").print_due()
 
     @contextmanager
     def working_on(self, day: str, element: str) -> Iterator[UnitOfWork]:
@@ -105,17 +105,21 @@ class Simulation:
 
     def new_steps(self) -> list[StepLine]:
         """Return the steps that were finished since the last call, oldest first."""
-        tasks = [*self.engine.tasks(state="completed", limit=_LIMIT), *map(self.engine.task, self._closed_by_command)]
+        tasks = [
+            *self.engine.tasks(state="completed", limit=_QUERY_LIMIT),
+            *map(self.engine.task, self._closed_by_command),
+        ]
         new_tasks = {task.id: task for task in tasks if task.id not in self._reported}
         self._reported |= new_tasks.keys()
         return sorted(
-            (self._line(new_tasks[task_id]) for task_id in sorted(new_tasks, key=int)), key=lambda step: step.done
+            (self._describe_step(new_tasks[task_id]) for task_id in sorted(new_tasks, key=int)),
+            key=lambda step: step.done,
         )
 
     def states(self) -> dict[str, str]:
         """Return the state of each plan and cycle by its key, and of the year and the partnership by process id."""
         states = {}
-        for instance in self.engine.instances(limit=_LIMIT):
+        for instance in self.engine.instances(limit=_QUERY_LIMIT):
             if instance.process_id in {"planning-cycle", "provincial-plan", "action-cycle", "action-plan"}:
                 states[str(instance.business_key)] = str(instance.state)
             elif instance.process_id in {"follow-up-year", "partnership"}:
@@ -125,13 +129,13 @@ class Simulation:
     def _pause(self) -> None:
         self.clock.go_to(self.clock.now() + dt.timedelta(minutes=30))
 
-    def _line(self, task: Task) -> StepLine:
+    def _describe_step(self, task: Task) -> StepLine:
         if task.ended_at is None:
             raise SceneImpossible(f"The task {task.element_id} is still open after its command.")
         actor, outcome = self._completion(task)
         position = actor.capacity or task.candidate_groups[0]
         with self.engine.reading() as read:
-            deadline = read.session.scalar(select(Clock).filter_by(task_id=int(task.id)))
+            deadline = read.session.scalar(select(TaskDeadline).filter_by(task_id=int(task.id)))
             person = read.session.get(Person, actor.id)
             return StepLine(
                 unit=UNIT,
@@ -152,7 +156,7 @@ class Simulation:
         """Return who completed a task, and with which outcome."""
         if task.id in self._closed_by_command:
             return self._closed_by_command[task.id], None
-        history = self.engine.history(task.instance_id, limit=_LIMIT)
+        history = self.engine.history(task.instance_id, limit=_QUERY_LIMIT)
         entry = next(
             entry for entry in history if entry.kind == "task_completed" and str(entry.details["task"]) == task.id
         )

@@ -25,9 +25,17 @@ from workflows.simulation.replay.empty_database import fresh_installation
 from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder
 from workflows.simulation.replay.player import NATION, Player
 from workflows.simulation.replay.report import ReplayResult, StepLine
-from workflows.simulation.replay.sample_plans import Round, invented_uid, said_in
-from workflows.simulation.replay.scenes import BESIDE_CONTENT, Hearing, Year, day, meeting, outcomes, scenes_of
-from workflows.simulation.replay.script import Act, Reissue, Scene, Writing, at
+from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
+from workflows.simulation.replay.scenes import (
+    FILES_WITHOUT_FORMS,
+    ConsultationDates,
+    PlanYear,
+    day,
+    meeting,
+    outcomes,
+    scenes_of,
+)
+from workflows.simulation.replay.script import PlanAction, ReschedulingScene, Scene, Writing, at
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -55,7 +63,7 @@ _CALENDAR = {
     "announcement": "2026-09-30",
 }
 YEARS = (
-    Year(
+    PlanYear(
         key=f"{CYCLE}/TH-50",
         letter="ชม 0017.2",
         review="2025-06-18",
@@ -69,7 +77,7 @@ YEARS = (
         survey="2025-07-08",
         cluster_input="2025-07-04",
         draft="2025-07-14",
-        hearing=Hearing(
+        hearing=ConsultationDates(
             planned="2025-07-14",
             signed="2025-07-15",
             meeting="2025-07-21",
@@ -82,7 +90,7 @@ YEARS = (
         sign="2025-07-31",
         announce="2026-09-07",
     ),
-    Year(
+    PlanYear(
         key=f"{CYCLE}/TH-51",
         letter="ลพ 0017.2",
         review="2025-06-17",
@@ -101,7 +109,7 @@ YEARS = (
         sign="2025-07-30",
         announce="2026-09-04",
     ),
-    Year(
+    PlanYear(
         key=f"{CYCLE}/TH-52",
         letter="ลป 0017.2",
         review="2025-06-19",
@@ -115,7 +123,7 @@ YEARS = (
         survey="2025-07-09",
         cluster_input="2025-07-09",
         draft="2025-07-16",
-        hearing=Hearing(
+        hearing=ConsultationDates(
             planned="2025-07-17",
             signed="2025-07-18",
             meeting="2025-07-23",
@@ -130,7 +138,7 @@ YEARS = (
     ),
     # This province is late. It gets no data from its local government, sends its input to the cluster after the cut-off
     # date, and submits its plan after the extended deadline.
-    Year(
+    PlanYear(
         key=f"{CYCLE}/TH-58",
         letter="มส 0017.2",
         review="2025-06-20",
@@ -141,7 +149,7 @@ YEARS = (
         survey="2025-07-09",
         cluster_input="2025-07-21",
         draft="2025-07-16",
-        hearing=Hearing(
+        hearing=ConsultationDates(
             planned="2025-07-17",
             signed="2025-07-18",
             meeting="2025-07-23",
@@ -152,13 +160,13 @@ YEARS = (
         sign="2025-10-03",
         announce="2026-09-14",
     ),
-    Year(
+    PlanYear(
         key=f"{CYCLE}/{NU1}",
         letter="ชม 0017.3",
         review="2025-06-20",
         consolidate="2025-07-14",
         draft="2025-07-16",
-        hearing=Hearing(
+        hearing=ConsultationDates(
             planned="2025-07-16",
             signed="2025-07-17",
             meeting="2025-07-22",
@@ -170,7 +178,7 @@ YEARS = (
         announce="2026-09-09",
     ),
 )
-_SCREENED = {
+_SCREENING_DATES = {
     "TH-51": "2025-10-06",
     "TH-50": "2025-10-07",
     NU1: "2025-10-08",
@@ -178,13 +186,13 @@ _SCREENED = {
     "TH-58": "2025-10-16",
 }
 _REMARK = "ให้ระบุข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดคุณภาพอากาศให้ชัดเจน"
-_FLOODS = "อุทกภัยและสถานการณ์ชายแดน"
-_ORDER = "มติคณะรัฐมนตรี 19 สิงหาคม 2568"
+_EXTENSION_REASON = "อุทกภัยและสถานการณ์ชายแดน"
+_EXTENSION_ORDER = "มติคณะรัฐมนตรี 19 สิงหาคม 2568"
 
 
-def script(years: Sequence[Year] = YEARS) -> list[Scene | Reissue]:
+def script(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene]:
     """Return the scenes of the year. The editions have uploaded files but no structured content."""
-    scenes: list[Scene | Reissue] = list(_criteria())
+    scenes: list[Scene | ReschedulingScene] = list(_criteria_scenes())
     for year in years:
         scenes += scenes_of(year)
     scenes.append(
@@ -202,45 +210,45 @@ def script(years: Sequence[Year] = YEARS) -> list[Scene | Reissue]:
         ("committee", "2025-09-24", True),
     ):
         scenes.append(
-            Reissue(
+            ReschedulingScene(
                 at=at("2025-08-19", "15:00"),
                 cycle=CYCLE,
                 step=step,
                 due=day(due),
-                reason=_FLOODS,
-                order_ref=_ORDER,
+                reason=_EXTENSION_REASON,
+                order_ref=_EXTENSION_ORDER,
                 office=NESDC,
                 assumed=assumed,
             )
         )
-    scenes += _national()
+    scenes += _national_review_scenes()
     return sorted(scenes, key=lambda scene: scene.at)
 
 
-def script_with_content(years: Sequence[Year] = YEARS) -> list[Scene | Reissue | Writing]:
+def script_with_content(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene | Writing]:
     """Return the scenes of `script`, adding the writing of the plans and the screener's remarks."""
     return with_content(script(years))
 
 
-def with_content(steps: Iterable[Scene | Reissue]) -> list[Scene | Reissue | Writing]:
+def with_content(steps: Iterable[Scene | ReschedulingScene]) -> list[Scene | ReschedulingScene | Writing]:
     """Add the writing of the plans and the screener's remarks to scripted steps."""
-    scenes: list[Scene | Reissue | Writing] = []
+    scenes: list[Scene | ReschedulingScene | Writing] = []
     for scene in steps:
         if not isinstance(scene, Scene):
             scenes.append(scene)
         elif scene.upload:
-            actions: list[Act] = []
+            actions: list[PlanAction] = []
             if scene.element == "draft":
                 actions.append(partial(plan_content.begin, until=Round.DRAFT))
             else:
                 actions.append(plan_content.amend)
             if scene.key.endswith(NU1):
-                actions.append(plan_content.take_over)
-            scenes += [Writing(at=scene.at, key=scene.key, act=action) for action in actions]
-            scenes.append(replace(scene, upload=BESIDE_CONTENT))
+                actions.append(plan_content.adopt_member_projects)
+            scenes += [Writing(at=scene.at, key=scene.key, action=action) for action in actions]
+            scenes.append(replace(scene, upload=FILES_WITHOUT_FORMS))
         elif scene.plan is not None:
             unit = scene.plan.rpartition("/")[2]
-            pins = {invented_uid(unit, key): remark for key, remark in said_in(unit).get("pins", {}).items()}
+            pins = {invented_uid(unit, key): remark for key, remark in load_sample(unit).get("pins", {}).items()}
             scenes.append(replace(scene, pins=pins))
         else:
             scenes.append(scene)
@@ -279,7 +287,7 @@ def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[i
         return ReplayResult(tuple(steps), states, report.entries, report.verified)
 
 
-def _criteria() -> Iterator[Scene]:
+def _criteria_scenes() -> Iterator[Scene]:
     labels = {step.code: step.name for step in CALENDAR}
     calendar = [{"step": code, "label": labels[code], "due": day(due)} for code, due in _CALENDAR.items()]
     yield Scene(
@@ -311,8 +319,8 @@ def _criteria() -> Iterator[Scene]:
     )
 
 
-def _national() -> Iterator[Scene]:
-    for unit, screened in _SCREENED.items():
+def _national_review_scenes() -> Iterator[Scene]:
+    for unit, screened in _SCREENING_DATES.items():
         yield Scene(
             at=at(screened),
             key=CYCLE,

@@ -9,9 +9,9 @@ from sqlalchemy import select
 
 from workflows.core.form_values import code, text
 from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.answers.effects import Drafts, name_effect, without_effect
+from workflows.participation.opinions.answers.effects import ConsultationDiff, add_effect, groups_without_effect
 from workflows.participation.opinions.rounds import get_round
-from workflows.plans.models import IS_IN, Effect, Opinion
+from workflows.plans.models import IS_ADMITTED, Effect, Opinion
 from workflows.plans.states import Disposition, EffectKind
 
 if TYPE_CHECKING:
@@ -22,22 +22,22 @@ def answer_rest(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) 
     """Group the unanswered opinions of a round by subject, and give each group this answer."""
     round_ = get_round(uow.session, key)
     is_unanswered = Opinion.disposition.is_(None)
-    topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_IN, is_unanswered).distinct()
+    topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_ADMITTED, is_unanswered).distinct()
     for topic in sorted(uow.session.scalars(topics)):
         group_id = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id
         groups.sort_into(uow, round_, group_id, is_unanswered, Opinion.on_what == topic)
-        answer = groups.Answer(code(Disposition, answer_fields.get("disposition")), text(answer_fields, "reason"))
-        groups.answer(uow, round_, group_id, answer)
+        answer = groups.GroupAnswer(code(Disposition, answer_fields.get("disposition")), text(answer_fields, "reason"))
+        groups.answer_group(uow, round_, group_id, answer)
 
 
-def show_effects(uow: UnitOfWork, key: str) -> None:
+def record_missing_effects(uow: UnitOfWork, key: str) -> None:
     """Record an effect on the plan for each accepted group of opinions that has none."""
     round_ = get_round(uow.session, key)
-    drafts = Drafts(uow.session, round_)
+    drafts = ConsultationDiff(uow.session, round_)
     effect_fields = {"kind": EffectKind.OBSERVATION, "text": "สำนักงานจังหวัดจะนำไปปรับแผนในปีถัดไป"}
     if drafts.has_other_book:
         effect_fields = {"kind": EffectKind.BOOK, "text": "บทที่ 3"}
     elif changed := drafts.changed():
         effect_fields = {"kind": EffectKind.CHANGED, "uid": next(iter(changed))}
-    for group_id in without_effect(uow.session, round_):
-        name_effect(uow, round_, Effect(group_id=group_id, **effect_fields))
+    for group_id in groups_without_effect(uow.session, round_):
+        add_effect(uow, round_, Effect(group_id=group_id, **effect_fields))

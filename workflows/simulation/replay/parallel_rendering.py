@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.plans.documents.forms import Format, printed
+from workflows.plans.documents.forms import Format, render_forms
 from workflows.plans.documents.models import Printing
-from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
-from workflows.plans.documents.render_job import Press
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, manuscript_of
+from workflows.plans.documents.render_job import FormRenderer
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import Document, PlanFile
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 
-class ParallelPress(Press):
+class ParallelRenderer(FormRenderer):
     """Starts rendering when an edition is sealed, and waits for the files only when the script needs them."""
 
     def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
@@ -42,7 +42,9 @@ class ParallelPress(Press):
                 if manuscript.annual:  # `finish` renders action plans
                     continue
                 for form in Format:
-                    future = self._pool.submit(printed, form, manuscript.file, manuscript.imprint, manuscript.styles[0])
+                    future = self._pool.submit(
+                        render_forms, form, manuscript.file, manuscript.imprint, manuscript.styles[0]
+                    )
                     self._results[file_id, form] = future
 
     def finish(self, plan_key: str | None = None) -> None:
@@ -52,7 +54,9 @@ class ParallelPress(Press):
             del self._plans[file_id]
 
     @override
-    def _render(self, file_id: int, manuscript: Manuscript, form: Format, failed: Failed) -> tuple[bytes, Style]:
+    def _render(
+        self, file_id: int, manuscript: Manuscript, form: Format, failed: FailureCallback
+    ) -> tuple[bytes, DocumentStyle]:
         future = self._results.pop((file_id, form), None)
         if future is None or future.exception() is not None:  # the normal path retries and records the failure
             return super()._render(file_id, manuscript, form, failed)

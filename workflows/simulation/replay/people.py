@@ -20,8 +20,8 @@ from engine import SYSTEM, Actor
 from workflows.organization.errors import UnknownPerson
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.models import Person
-from workflows.organization.positions.acting_orders import KIND_NAMES, ActingKind, make_order
-from workflows.organization.positions.appointments import Appointment, appoint_all, register_people
+from workflows.organization.positions.acting_orders import KIND_NAMES, ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import ADMIN, UnitKind, group
@@ -51,7 +51,7 @@ class Performer:
 
 
 @dataclass(frozen=True, slots=True)
-class _Part:
+class _InventedPerson:
     """An invented person and the positions that they hold."""
 
     id: str
@@ -62,7 +62,7 @@ class _Part:
 
 
 @dataclass(frozen=True, slots=True)
-class _Order:
+class _InventedActingOrder:
     person: str
     position: str
     kind: ActingKind
@@ -104,7 +104,7 @@ def seed(session: Session, now: dt.datetime) -> None:
     for unit in PROVINCES:
         _seed_partners(session, unit)
     existing_ids = set(session.scalars(select(Person.id).where(Person.id.in_(people()))))
-    new_people = [person for person in _parts() if person.id not in existing_ids]
+    new_people = [person for person in _invented_people() if person.id not in existing_ids]
     if new_people:
         register_people(
             session,
@@ -112,35 +112,35 @@ def seed(session: Session, now: dt.datetime) -> None:
             ids=[person.id for person in new_people],
         )
     appointments = [
-        Appointment(person.id, position, _began(person.since, now), person.until)
+        ProposedAppointment(person.id, position, _effective_start(person.since, now), person.until)
         for person in new_people
         for position in person.positions
     ]
     appoint_all(session, appointments, actor=SYSTEM, now=now)
     for order in _ORDERS:
         if order.person not in existing_ids:
-            make_order(
+            issue_acting_order(
                 session,
                 order.person,
                 order.position,
                 kind=order.kind,
                 number=order.number,
                 dated=order.dated,
-                start=_began(order.since, now),
+                start=_effective_start(order.since, now),
                 end=order.until,
                 actor=SYSTEM,
                 now=now,
             )
 
 
-def _began(since: dt.datetime, now: dt.datetime) -> dt.datetime:
+def _effective_start(since: dt.datetime, now: dt.datetime) -> dt.datetime:
     """Return when an appointment or order starts. The default start moves back to `now` if that is earlier."""
     return min(since, now) if since == _SINCE else since
 
 
 def people() -> list[str]:
     """Return the IDs of all invented people, in display order."""
-    return [person.id for person in _parts()]
+    return [person.id for person in _invented_people()]
 
 
 def _seed_partners(session: Session, unit: str) -> None:
@@ -196,41 +196,43 @@ def _seed_partners(session: Session, unit: str) -> None:
     )
 
 
-def _parts() -> Iterator[_Part]:
-    for unit, names in _IN_PROVINCES.items():
-        yield from _province(unit, *names)
-    yield _Part("demo-nu1-office", "นางสาวปวีณา ดวงดี", (group("cluster_office", NU1),))
-    for role, name, unit in _NATIONAL:
-        yield _Part(f"demo-{unit.lower()}-{role.replace('_', '-')}", name, (group(role, unit),))
-    yield _Part("demo-th-second-admin", "นางสาวณิชาภัทร รอบคอบ", (ADMIN,))
+def _invented_people() -> Iterator[_InventedPerson]:
+    for unit, names in _NAMES_BY_PROVINCE.items():
+        yield from _people_of_province(unit, *names)
+    yield _InventedPerson("demo-nu1-office", "นางสาวปวีณา ดวงดี", (group("cluster_office", NU1),))
+    for role, name, unit in _NATIONAL_PEOPLE:
+        yield _InventedPerson(f"demo-{unit.lower()}-{role.replace('_', '-')}", name, (group(role, unit),))
+    yield _InventedPerson("demo-th-second-admin", "นางสาวณิชาภัทร รอบคอบ", (ADMIN,))
 
 
-def _province(unit: str, *names: str) -> Iterator[_Part]:
+def _people_of_province(unit: str, *names: str) -> Iterator[_InventedPerson]:
     governor, deputy, head, planner, agency, district, local, business, civil = names
     prefix = f"demo-{unit.replace('-', '').lower()}"
     leads_cluster = provinces()[unit].leads
-    yield _Part(f"{prefix}-planner", planner, (group("province_strategy", unit),))
-    yield _Part(f"{prefix}-head", head, (group("province_office_head", unit), group("province_committee", unit)))
+    yield _InventedPerson(f"{prefix}-planner", planner, (group("province_strategy", unit),))
+    yield _InventedPerson(
+        f"{prefix}-head", head, (group("province_office_head", unit), group("province_committee", unit))
+    )
     governor_positions: tuple[str, ...] = (group("governor", unit),)
     deputy_positions: tuple[str, ...] = (group("deputy_governor", unit),)
     if leads_cluster:
         governor_positions += (group("cluster_head", NU1),)
         deputy_positions += (group("cluster_committee", NU1),)
     if unit == "TH-58":
-        yield _Part(f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_RETIRED)
-        yield _Part(f"{prefix}-governor", governor, governor_positions, since=_SUCCEEDED)
+        yield _InventedPerson(f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_RETIRED)
+        yield _InventedPerson(f"{prefix}-governor", governor, governor_positions, since=_SUCCEEDED)
     else:
-        yield _Part(f"{prefix}-governor", governor, governor_positions)
-    yield _Part(f"{prefix}-deputy", deputy, deputy_positions)
-    yield _Part(f"{prefix}-agency", agency, (agency_of(unit),))
-    yield _Part(f"{prefix}-district", district, (district_of(unit),))
-    yield _Part(f"{prefix}-local", local, (group(LOCAL, f"{unit}-PAO"),))
-    yield _Part(f"{prefix}-business", business, (group("business", f"{unit}-CHAMBER"),))
-    yield _Part(f"{prefix}-civil", civil, (group("civil_society", f"{unit}-BASIN"),))
+        yield _InventedPerson(f"{prefix}-governor", governor, governor_positions)
+    yield _InventedPerson(f"{prefix}-deputy", deputy, deputy_positions)
+    yield _InventedPerson(f"{prefix}-agency", agency, (agency_of(unit),))
+    yield _InventedPerson(f"{prefix}-district", district, (district_of(unit),))
+    yield _InventedPerson(f"{prefix}-local", local, (group(LOCAL, f"{unit}-PAO"),))
+    yield _InventedPerson(f"{prefix}-business", business, (group("business", f"{unit}-CHAMBER"),))
+    yield _InventedPerson(f"{prefix}-civil", civil, (group("civil_society", f"{unit}-BASIN"),))
 
 
 # Governor, deputy, head of the office, planner, agency, district, local government, business, civil society.
-_IN_PROVINCES: Final = {
+_NAMES_BY_PROVINCE: Final = {
     "TH-50": (
         "นายอนุชา วรรณสิริ",
         "นางพรทิพย์ เรืองเดช",
@@ -276,7 +278,7 @@ _IN_PROVINCES: Final = {
         "นายซอ พงษ์ไพร",
     ),
 }
-_NATIONAL: Final = (
+_NATIONAL_PEOPLE: Final = (
     ("regional_subcommittee", "นางสาวธิดารัตน์ พูนทรัพย์", "NORTH"),
     ("nesdc", "นายปิยะ ศุภมิตร", NATION),
     ("central_team", "นางสาววรัญญา เลิศวิทย์", NATION),
@@ -286,7 +288,7 @@ _NATIONAL: Final = (
     ("auditor", "นางสาวมาลินี ตรงธรรม", NATION),
 )
 _ORDERS: Final = (
-    _Order(
+    _InventedActingOrder(
         person="demo-th52-deputy",
         position=group("governor", "TH-52"),
         kind=ActingKind.ON_BEHALF,
@@ -294,7 +296,7 @@ _ORDERS: Final = (
         dated=dt.date(2024, 10, 1),
         since=_SINCE,
     ),
-    _Order(
+    _InventedActingOrder(
         person="demo-th58-deputy",
         position=group("governor", "TH-58"),
         kind=ActingKind.IN_PLACE,

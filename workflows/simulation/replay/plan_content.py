@@ -12,15 +12,23 @@ from workflows.organization.units import add_unit
 from workflows.plans.content.new_plan.copying import can_carry_over, carry_over
 from workflows.plans.content.new_plan.default_chapters import begin_with_chapters, chapters_for
 from workflows.plans.content.objects.kinds import Project, Section
-from workflows.plans.content.objects.tree import Origin
-from workflows.plans.content.offers.answering import derive
-from workflows.plans.content.offers.sending import offer
+from workflows.plans.content.objects.tree import ObjectOrigin
+from workflows.plans.content.offers.answering import take_from_edition
+from workflows.plans.content.offers.sending import offer_projects
 from workflows.plans.content.storage.working_copy import WorkingCopy, writing
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.references.importing import Heading, import_tree, read_nodes
+from workflows.plans.handover.seal_on_send import last_submitted_number
+from workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
 from workflows.simulation.replay.people import PROVINCES
-from workflows.simulation.replay.sample_plans import FOLDER, TREE, Invented, Round, invented_uid, offices_of, said_in
+from workflows.simulation.replay.sample_plans import (
+    FOLDER,
+    TREE,
+    Round,
+    SamplePlan,
+    invented_uid,
+    load_sample,
+    offices_of,
+)
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -33,7 +41,9 @@ def seed_references(session: Session, now: dt.datetime) -> None:
     for unit in PROVINCES:
         for code, name in offices_of(unit).items():
             add_unit(session, code, kind=UnitKind.AGENCY, parent=unit, sector="regional", name_th=name, name_en=name)
-    heading = Heading(code=TREE, title="เป้าหมายการพัฒนาภาคเหนือ (สมมติ)", from_year=2027, source="ข้อมูลสมมติ", area="NORTH")
+    heading = TreeHeading(
+        code=TREE, title="เป้าหมายการพัฒนาภาคเหนือ (สมมติ)", from_year=2027, source="ข้อมูลสมมติ", area="NORTH"
+    )
     import_tree(session, heading, read_nodes((FOLDER / "region.json").read_bytes()), now=now)
 
 
@@ -48,7 +58,7 @@ def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True)
     else:
         begin_with_chapters(uow, key)
     with writing(uow, key) as working_copy:
-        _write(working_copy, until, whole=not is_carried)
+        _write_sample_content(working_copy, until, whole=not is_carried)
         if looks_at_all:
             for uid in working_copy.content().items:
                 working_copy.mark_seen(uid)
@@ -57,14 +67,14 @@ def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True)
 def amend(uow: UnitOfWork, key: str) -> None:
     """Apply the sample changes that result from a plan's consultation."""
     with writing(uow, key) as working_copy:
-        _write(working_copy, Round.AMENDED, whole=False)
+        _write_sample_content(working_copy, Round.AMENDED, whole=False)
 
 
 def offer_shared(uow: UnitOfWork, key: str) -> None:
     """Offer the cluster the projects that the province's sample file lists."""
     unit = key.rpartition("/")[2]
-    offer_spec = said_in(unit)["offered"]
-    offer(
+    offer_spec = load_sample(unit)["offered"]
+    offer_projects(
         uow,
         key,
         [invented_uid(unit, project_key) for project_key in offer_spec["projects"]],
@@ -73,18 +83,18 @@ def offer_shared(uow: UnitOfWork, key: str) -> None:
     )
 
 
-def take_over(uow: UnitOfWork, key: str) -> None:
+def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
     """Copy the member provinces' projects that the sample file lists into the cluster's plan.
 
     Each copy gets the parent and the links of one of the cluster's own projects.
     """
     cycle, _slash, unit = key.rpartition("/")
-    for spec in said_in(unit)["taken"]:
+    for spec in load_sample(unit)["taken"]:
         member_key = f"{cycle}/{spec['from']}"
-        edition = sent_last(uow.session, get_document(uow.session, member_key))
+        edition = last_submitted_number(uow.session, get_document(uow.session, member_key))
         assert edition is not None
-        origin = Origin(plan=member_key, edition=edition, uid=invented_uid(spec["from"], spec["project"]))
-        uid = derive(uow, key, origin)
+        origin = ObjectOrigin(plan=member_key, edition=edition, uid=invented_uid(spec["from"], spec["project"]))
+        uid = take_from_edition(uow, key, origin)
         with writing(uow, key) as working_copy:
             content = working_copy.content()
             sibling = content.items[invented_uid(unit, spec["beside"])]
@@ -93,15 +103,15 @@ def take_over(uow: UnitOfWork, key: str) -> None:
             working_copy.move(uid, sibling.parent)
 
 
-def _write(copy: WorkingCopy, until: Round, *, whole: bool) -> None:
+def _write_sample_content(working_copy: WorkingCopy, until: Round, *, whole: bool) -> None:
     """Write the sample content of the round `until`, or with `whole` that of all rounds up to it."""
-    titles = chapters_for(copy.frame)
-    uid_by_title = {section.body.name: section.uid for section in copy.content().every(Section)}
-    plan = Invented(copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})
-    keys = plan.said if whole else said_in(copy.frame.unit)[until]
+    titles = chapters_for(working_copy.frame)
+    uid_by_title = {section.body.name: section.uid for section in working_copy.content().every(Section)}
+    plan = SamplePlan(working_copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})
+    keys = plan.specs if whole else load_sample(working_copy.frame.unit)[until]
     for key in keys:
         for content_object in plan.items(key, titles.get(key, "")):
-            if copy.find(content_object.uid) is None:
-                copy.add(content_object)
+            if working_copy.find(content_object.uid) is None:
+                working_copy.add(content_object)
             else:
-                copy.change(content_object.uid, content_object.body)
+                working_copy.change(content_object.uid, content_object.body)

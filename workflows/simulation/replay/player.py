@@ -15,29 +15,29 @@ from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
 from workflows.core.errors import DomainError
 from workflows.core.files.store import FileStore
 from workflows.core.form_values import mapping, rows, text
-from workflows.notifications.new_tasks import LATER
+from workflows.notifications.new_tasks import OWN_TASK_DELAY
 from workflows.organization.roles import split_group
 from workflows.plans import commands
 from workflows.plans.content.queries import edition_content
 from workflows.plans.editions.lifecycle import drafters_of, get_document
 from workflows.plans.editions.required_files import AMENDING, ANSWERING, DECIDING, PUBLISHING
-from workflows.plans.models import Pin, Step
+from workflows.plans.models import Pin, PlanStep
 from workflows.plans.queries import subjects
 from workflows.plans.review.pinned_remarks import add_pin
 from workflows.plans.schedule.cycles import due_row, get_cycle
 from workflows.plans.states import FileRole
 from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.opinion_answers import answer_rest, show_effects
-from workflows.simulation.replay.parallel_rendering import ParallelPress
+from workflows.simulation.replay.opinion_answers import answer_rest, record_missing_effects
+from workflows.simulation.replay.parallel_rendering import ParallelRenderer
 from workflows.simulation.replay.people import Performer
 from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import Claim, Reissue, Scene, Writing
+from workflows.simulation.replay.script import Claim, ReschedulingScene, Scene, Writing
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
 NATION = "TH"
-_STOPS = (dt.time(0, 5), OFFICE_OPENS)
+_WORKER_TIMES = (dt.time(0, 5), OFFICE_OPENS)
 _FILE_NAMES = {
     FileRole.PLAN: "เล่มแผน.pdf",
     FileRole.FORMS: "แบบ จ.1.pdf",
@@ -77,9 +77,9 @@ class Player:
         self._clock = clock
         self._cast = cast
         self._store = store
-        self._press = ParallelPress(engine, site=site, pool=pool)
+        self._renderer = ParallelRenderer(engine, site=site, pool=pool)
 
-    def play(self, scenes: Iterable[Scene | Reissue | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
+    def play(self, scenes: Iterable[Scene | ReschedulingScene | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
         """Play scenes in chronological order, and yield the steps that each scene finished.
 
         Raises:
@@ -88,7 +88,7 @@ class Player:
         for scene in sorted(scenes, key=lambda scene: scene.at):
             self.pass_time(scene.at)
             if isinstance(scene, Claim):
-                task = self._find(scene.scene)
+                task = self._find_task(scene.scene)
                 self._engine.claim(task.id, self._cast(scene.scene.office or task.candidate_groups[0], scene.at).actor)
                 yield ()
                 continue
@@ -96,17 +96,17 @@ class Player:
                 self._write(scene)
                 yield ()
                 continue
-            steps = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
-            self._press.start()
+            steps = self._reschedule(scene) if isinstance(scene, ReschedulingScene) else self._complete(scene)
+            self._renderer.start()
             self._engine.run_due()  # Notify the next assignees now instead of overnight.
             yield steps
-        self._press.finish()
+        self._renderer.finish()
 
     def pass_time(self, until: dt.datetime) -> None:
         """Advance the clock, running due jobs after each midnight and when the offices open."""
         now = self._clock.now()
         days = (day_of(now) + dt.timedelta(days=offset) for offset in range((day_of(until) - day_of(now)).days + 1))
-        stops = [now + LATER, *(moment_of(day, time) for day in days for time in _STOPS)]
+        stops = [now + OWN_TASK_DELAY, *(moment_of(day, time) for day in days for time in _WORKER_TIMES)]
         due: dt.datetime | None = min(now, until)
         for moment in stops:
             if self._clock.now() < moment < until and due is not None and due <= moment:  # Skip idle times.
@@ -118,8 +118,8 @@ class Player:
 
     def _complete(self, scene: Scene) -> Sequence[StepLine]:
         if scene.element in DECIDING:
-            self._press.finish(scene.key)
-        task = self._find(scene)
+            self._renderer.finish(scene.key)
+        task = self._find_task(scene)
         performer = self._cast(scene.office or task.candidate_groups[0], scene.at)
         variables = dict(scene.variables)
         if scene.upload:
@@ -134,11 +134,14 @@ class Player:
                 answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
         self._fill_rows(task, variables)
         if scene.pins:
-            self._pin(scene, task, performer.actor)
+            self._pin_remarks(scene, task, performer.actor)
         self._engine.complete(task.id, variables, performer.actor, outcome=scene.outcome, comment=scene.comment)
-        return [*self._lines(scene, task, performer, variables), *self._publish(scene, performer.actor)]
+        return [
+            *self._describe_steps(scene, task, performer, variables),
+            *self._publish_answers(scene, performer.actor),
+        ]
 
-    def _publish(self, scene: Scene, actor: Actor) -> Sequence[StepLine]:
+    def _publish_answers(self, scene: Scene, actor: Actor) -> Sequence[StepLine]:
         """Publish the answers to opinions once they are ready.
 
         Scripts omit this step, because older diagrams lack it.
@@ -147,16 +150,16 @@ class Player:
         if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
             return ()
         with self._engine.unit_of_work(actor) as uow:
-            show_effects(uow, scene.key)
+            record_missing_effects(uow, scene.key)
         return self._complete(Scene(at=scene.at, key=scene.key, element=PUBLISHING[1], outcome="publish"))
 
     def _write(self, scene: Writing) -> None:
         with self._engine.reading() as read:
             writers = drafters_of(get_document(read.session, scene.key))
         with self._engine.unit_of_work(self._cast(writers, scene.at).actor) as uow:
-            scene.act(uow, scene.key)
+            scene.action(uow, scene.key)
 
-    def _pin(self, scene: Scene, task: Task, actor: Actor) -> None:
+    def _pin_remarks(self, scene: Scene, task: Task, actor: Actor) -> None:
         with self._engine.unit_of_work(actor) as uow:
             document = get_document(uow.session, scene.plan or scene.key)
             edition = edition_content(uow, document.plan_key)
@@ -175,7 +178,7 @@ class Player:
                 )
                 add_pin(uow.session, document, pin)
 
-    def _find(self, scene: Scene) -> Task:
+    def _find_task(self, scene: Scene) -> Task:
         tasks = self._engine.tasks(business_key=scene.key, element_id=scene.element, limit=1_000)
         for task in tasks:
             if scene.office is not None and scene.office not in task.candidate_groups:
@@ -221,7 +224,7 @@ class Player:
         assert edition is not None
         return edition
 
-    def _reissue(self, scene: Reissue) -> Sequence[StepLine]:
+    def _reschedule(self, scene: ReschedulingScene) -> Sequence[StepLine]:
         performer = self._cast(scene.office, scene.at)
         with self._engine.reading() as read:
             calendar_row = due_row(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
@@ -253,12 +256,12 @@ class Player:
             )
         ]
 
-    def _lines(
+    def _describe_steps(
         self, scene: Scene, task: Task, performer: Performer, variables: Mapping[str, object]
     ) -> Sequence[StepLine]:
         """Describe a completed task as one step, or as one step for each unit if it decided several plans."""
         with self._engine.reading() as read:
-            step = read.session.scalar(select(Step).where(Step.task_id == task.id))
+            step = read.session.scalar(select(PlanStep).where(PlanStep.task_id == task.id))
             assert step is not None
             original = step.original_due
             due = step.due

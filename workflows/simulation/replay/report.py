@@ -33,9 +33,9 @@ class StepLine:
             "step": self.step,
             "actor": self.actor,
             "capacity": self.capacity,
-            "due_original": _moment(self.due_original),
-            "due": _moment(self.due),
-            "done": _moment(self.done),
+            "due_original": _format_moment(self.due_original),
+            "due": _format_moment(self.due),
+            "done": _format_moment(self.done),
             "working_days_late": self.working_days_late,
             "outcome": self.outcome,
             "assumed": self.assumed,
@@ -60,5 +60,5 @@ class ReplayResult:
         }
 
 
-def _moment(moment: dt.datetime | None) -> str | None:
+def _format_moment(moment: dt.datetime | None) -> str | None:
     return moment.astimezone(BANGKOK).isoformat(timespec="seconds") if moment is not None else None

@@ -51,9 +51,9 @@ from workflows.plans.content.storage.working_copy import uid_of
 FOLDER: Final = Path(__file__).with_name("plans")
 TREE: Final = "region"
 _FIRST_MEASURED: Final = 2023  # the year of the first value in an indicator's `reached` list
-_SERVED: Final = {"n": Kind.NEED, "g": Kind.GUIDELINE, "k": Kind.INDICATOR}
+_LINK_KIND_BY_PREFIX: Final = {"n": Kind.NEED, "g": Kind.GUIDELINE, "k": Kind.INDICATOR}
 
-Said = Mapping[str, Any]
+SampleSpec = Mapping[str, Any]
 
 
 class Round(StrEnum):
@@ -65,7 +65,7 @@ class Round(StrEnum):
 
 
 @cache
-def said_in(name: str) -> Said:
+def load_sample(name: str) -> SampleSpec:
     """Return the parsed content of `plans/<name>.toml`."""
     return tomllib.loads((FOLDER / f"{name}.toml").read_text("utf-8"), parse_float=Decimal)
 
@@ -73,10 +73,10 @@ def said_in(name: str) -> Said:
 def offices_of(province: str) -> dict[str, str]:
     """Return the names of the offices that lead a province's projects, by unit code."""
     name = provinces()[province].name_th
-    return {f"{province}-{code}": f"{prefix}{name}" for code, prefix in said_in("offices").items()}
+    return {f"{province}-{code}": f"{prefix}{name}" for code, prefix in load_sample("offices").items()}
 
 
-class Invented:
+class SamplePlan:
     """A unit's invented plan after a given round of writing."""
 
     def __init__(self, frame: Frame, until: Round, uids: Mapping[str, str]) -> None:
@@ -84,23 +84,23 @@ class Invented:
         self._frame = frame
         self._uids = uids
         self._areas = Areas(frame.unit, provinces_around(frame.unit))
-        self.said: dict[str, Said] = {}
+        self.specs: dict[str, SampleSpec] = {}
         rounds = list(Round)
         for round_ in rounds[: rounds.index(until) + 1]:
-            for key, fields in said_in(frame.unit).get(round_, {}).items():
-                self.said[key] = {**self.said.get(key, {}), **fields}
+            for key, fields in load_sample(frame.unit).get(round_, {}).items():
+                self.specs[key] = {**self.specs.get(key, {}), **fields}
 
     def items(self, key: str, title: str = "") -> Iterator[Item[Body]]:
         """Yield the content object for a key, followed by its activities if it is a project.
 
         `title` is used only for a chapter, whose title comes from the plan.
         """
-        spec = self.said[key]
+        spec = self.specs[key]
         uid = self._uid(key)
         yield Item(uid=uid, body=self._body(key, spec, title), parent=self._uid(spec["in"]) if "in" in spec else None)
         for number, (name, amounts) in enumerate(spec.get("do", {}).items()):
             money = tuple(
-                Money(year=year, satang=int(amount * MILLION_BAHT), source=said_in(self._frame.unit)["budget"])
+                Money(year=year, satang=int(amount * MILLION_BAHT), source=load_sample(self._frame.unit)["budget"])
                 for year, amount in zip(self._frame.years, amounts, strict=False)
                 if amount
             )
@@ -109,14 +109,14 @@ class Invented:
     def _uid(self, key: str) -> str:
         return self._uids.get(key) or invented_uid(self._frame.unit, key)
 
-    def _body(self, key: str, spec: Said, title: str) -> Body:
+    def _body(self, key: str, spec: SampleSpec, title: str) -> Body:
         if key[0].isdecimal():
             paragraphs = enumerate(spec["text"])
             return Section(
                 name=title, blocks=tuple(Block(id=f"p{index}", runs=(Run(text=text),)) for index, text in paragraphs)
             )
         links = tuple(
-            Link(kind=_SERVED[linked_key[0]], uid=self._uid(linked_key))
+            Link(kind=_LINK_KIND_BY_PREFIX[linked_key[0]], uid=self._uid(linked_key))
             for linked_key in spec.get("serves", "").split()
         )
         name = spec["name"]
@@ -136,7 +136,7 @@ class Invented:
                 body_types: Mapping[str, type[Body]] = {"t": Target, "g": Guideline, "s": ProjectSet}
                 return body_types[kind](name=name, links=links)
 
-    def _indicator(self, spec: Said) -> Indicator:
+    def _indicator(self, spec: SampleSpec) -> Indicator:
         targets = [Decimal(target) for target in spec["targets"]]
         target_by_year = dict(zip(self._frame.years, targets, strict=False))
         actual_by_year = dict(enumerate(map(Decimal, spec.get("reached", ())), _FIRST_MEASURED))
@@ -154,8 +154,8 @@ class Invented:
             ),
         )
 
-    def _project(self, spec: Said, links: tuple[Link, ...]) -> Project:
-        guideline = self.said[spec["serves"].split()[0]]
+    def _project(self, spec: SampleSpec, links: tuple[Link, ...]) -> Project:
+        guideline = self.specs[spec["serves"].split()[0]]
         years = [
             year
             for amounts in spec["do"].values()
@@ -176,15 +176,15 @@ class Invented:
             parties=self._parties(spec),
         )
 
-    def _places(self, spec: Said) -> Iterator[Place]:
+    def _places(self, spec: SampleSpec) -> Iterator[Place]:
         for text, *point in spec.get("at", ()):
             latitude, longitude = point or (None, None)
             yield Place(text=text, area=self._areas.in_text(text).area, latitude=latitude, longitude=longitude)
 
-    def _parties(self, spec: Said) -> tuple[Party, ...]:
+    def _parties(self, spec: SampleSpec) -> tuple[Party, ...]:
         if "office" not in spec:
             return ()
-        province = said_in(self._frame.unit).get("seat", self._frame.unit)
+        province = load_sample(self._frame.unit).get("seat", self._frame.unit)
         code = f"{province}-{spec['office']}"
         return (Party(name=offices_of(province)[code], unit=code),)
 

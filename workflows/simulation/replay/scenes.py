@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from workflows.plans.states import FileRole
 from workflows.simulation.replay.script import Scene, at
 
-PACKAGE = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
+ALL_PLAN_FILES = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
 # The files to upload for a plan with structured content. Its forms are generated from that content.
-BESIDE_CONTENT = tuple(role for role in PACKAGE if role is not FileRole.FORMS)
-EVERYONE_CAME = {"*": {"status": "attended"}}
+FILES_WITHOUT_FORMS = tuple(role for role in ALL_PLAN_FILES if role is not FileRole.FORMS)
+EVERYONE_ATTENDED = {"*": {"status": "attended"}}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Hearing:
+class ConsultationDates:
     """The ISO dates of a consultation's steps."""
 
     planned: str
@@ -29,7 +29,7 @@ class Hearing:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Year:
+class PlanYear:
     """The ISO dates on which the plan of a province or cluster went through its steps."""
 
     key: str
@@ -38,7 +38,7 @@ class Year:
     committee: str
     sign: str
     announce: str
-    hearing: Hearing | None
+    hearing: ConsultationDates | None
     letter: str  # the prefix of the unit's document numbers
     work_plan: str | None = None  # only for a province
     returns: tuple[tuple[str, str], ...] = ()  # the position and date of each reply to the data request
@@ -49,7 +49,7 @@ class Year:
     consolidate: str | None = None  # only for a cluster
 
 
-def scenes_of(year: Year) -> Iterator[Scene]:
+def scenes_of(year: PlanYear) -> Iterator[Scene]:
     """Return the scenes of a plan from the review decision to its announcement."""
     key = year.key
     yield Scene(
@@ -59,11 +59,13 @@ def scenes_of(year: Year) -> Iterator[Scene]:
         outcome="revise",
         variables=meeting("1/2568", year.review),
     )
-    yield from _preparation(year)
+    yield from _preparation_scenes(year)
     changed = year.hearing is not None
-    yield Scene(at=at(year.draft), key=key, element="draft", upload=PACKAGE, variables={"substance_changed": changed})
+    yield Scene(
+        at=at(year.draft), key=key, element="draft", upload=ALL_PLAN_FILES, variables={"substance_changed": changed}
+    )
     if year.hearing is not None:
-        yield from _hearing(key, year.hearing, year.letter)
+        yield from _consultation_scenes(key, year.hearing, year.letter)
     yield Scene(
         at=at(year.committee),
         key=key,
@@ -106,7 +108,7 @@ def outcomes(default_decision: str, exceptions: Mapping[str, Mapping[str, object
     return {"*": {"decision": default_decision}, **(exceptions or {})}
 
 
-def _preparation(year: Year) -> Iterable[Scene]:
+def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
     key = year.key
     if year.work_plan is not None:
         yield Scene(
@@ -173,7 +175,7 @@ def _preparation(year: Year) -> Iterable[Scene]:
         )
 
 
-def _hearing(key: str, hearing: Hearing, letter_prefix: str) -> Iterable[Scene]:
+def _consultation_scenes(key: str, hearing: ConsultationDates, letter_prefix: str) -> Iterable[Scene]:
     yield Scene(
         at=at(hearing.planned, "14:00"),
         key=key,
@@ -206,7 +208,7 @@ def _hearing(key: str, hearing: Hearing, letter_prefix: str) -> Iterable[Scene]:
         element="hold_meeting",
         variables={
             "held_on": day(hearing.held),
-            "attendance": EVERYONE_CAME,
+            "attendance": EVERYONE_ATTENDED,
             "opinions": [
                 {
                     "sector": "civil",
@@ -223,7 +225,7 @@ def _hearing(key: str, hearing: Hearing, letter_prefix: str) -> Iterable[Scene]:
     answer["reason"] = "ปรับในบทที่ 3 แล้ว" if is_accepted else "มีอยู่แล้วในแผนงานของกระทรวง"
     yield Scene(at=at(hearing.answered), key=key, element="answer", variables={"answers": {"*": answer}})
     if hearing.amended is not None:
-        yield Scene(at=at(hearing.amended, "15:00"), key=key, element="amend_draft", upload=PACKAGE)
+        yield Scene(at=at(hearing.amended, "15:00"), key=key, element="amend_draft", upload=ALL_PLAN_FILES)
 
 
 _INVITED = [

@@ -16,7 +16,7 @@ from workflows.plans.states import FileRole
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-Act = Callable[["UnitOfWork", str], None]
+PlanAction = Callable[["UnitOfWork", str], None]
 """A function that changes the plan with the given key."""
 
 
@@ -51,11 +51,11 @@ class Writing:
 
     at: dt.datetime
     key: str
-    act: Act
+    action: PlanAction
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Reissue:
+class ReschedulingScene:
     """A scene that reschedules a step in the cycle's calendar."""
 
     at: dt.datetime

@@ -15,7 +15,7 @@ from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.schedule.due_dates import CycleDueDates
 
 
-class LentDueDates:
+class InstallationDueDates:
     """Computes due dates from the installation's calendar and cycles, ignoring the test run's own session."""
 
     def __init__(self, session: Session) -> None:
@@ -31,7 +31,7 @@ class LentDueDates:
         return self._calendar.spell(self._session, value, now=now, variables=variables)
 
 
-class LentWorkingDays:
+class InstallationWorkingDays:
     """Counts working days for FEEL expressions, using the installation's calendar."""
 
     def __init__(self, session: Session) -> None:
@@ -51,18 +51,18 @@ class LentWorkingDays:
 
 
 @dataclass(frozen=True, slots=True)
-class Lent:
+class TrialRunEnvironment:
     """The files of a draft, with the called processes and calendars that they need from the installation."""
 
     files: Mapping[str, bytes]
     process_id: str
     """The process to run. If the files have no process with this ID, their first process runs."""
     called: Sequence[Mapping[str, bytes]]
-    due_dates: LentDueDates
-    working_days: LentWorkingDays
+    due_dates: InstallationDueDates
+    working_days: InstallationWorkingDays
 
 
-def lend(read: UnitOfWork, draft_id: int) -> Lent:
+def environment_for_draft(read: UnitOfWork, draft_id: int) -> TrialRunEnvironment:
     """Return the environment for a test run of a draft. It is valid only while `read` is open.
 
     Raises:
@@ -70,14 +70,20 @@ def lend(read: UnitOfWork, draft_id: int) -> Lent:
     """
     files = read.drafts.files(draft_id)
     process_id = read.drafts.get(draft_id).process_id
-    return _lent(read, files, process_id, read.drafts.called(draft_id))
+    return _build_environment(read, files, process_id, read.drafts.called(draft_id))
 
 
-def lend_version(read: UnitOfWork, definition_id: int) -> Lent:
+def environment_for_version(read: UnitOfWork, definition_id: int) -> TrialRunEnvironment:
     """Return the environment for a test run of a deployed version. It is valid only while `read` is open."""
     process = read.deployments.process(definition_id)
-    return _lent(read, read.deployments.files(definition_id), process.id, read.deployments.called_from([process]))
+    return _build_environment(
+        read, read.deployments.files(definition_id), process.id, read.deployments.called_from([process])
+    )
 
 
-def _lent(read: UnitOfWork, files: Mapping[str, bytes], process_id: str, called: Sequence[Mapping[str, bytes]]) -> Lent:
-    return Lent(files, process_id, called, LentDueDates(read.session), LentWorkingDays(read.session))
+def _build_environment(
+    read: UnitOfWork, files: Mapping[str, bytes], process_id: str, called: Sequence[Mapping[str, bytes]]
+) -> TrialRunEnvironment:
+    return TrialRunEnvironment(
+        files, process_id, called, InstallationDueDates(read.session), InstallationWorkingDays(read.session)
+    )

@@ -14,7 +14,7 @@ Path: TypeAlias = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Due:
+class TaskDueDate:
     """A task that was created during a test run, and its due date."""
 
     element_id: str
@@ -23,19 +23,19 @@ class Due:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Outcome:
+class TrialRunOutcome:
     """The path that a test run took, its due dates and its end date."""
 
     path: Path
     """The ID and name of each element that was entered, in order."""
-    dues: tuple[Due, ...]
+    dues: tuple[TaskDueDate, ...]
     ended: dt.date | None
     """The date on which the instance ended, or None if it has not ended."""
     undone: int = 0
     """The number of the script's moves that could not be applied."""
 
 
-class What(StrEnum):
+class DifferenceKind(StrEnum):
     """The ways in which an outcome can differ from an earlier one."""
 
     UNDONE = "undone"  # some moves can no longer be applied
@@ -49,78 +49,80 @@ class What(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Difference:
+class OutcomeDifference:
     """One difference between two outcomes, with the details needed to describe it."""
 
-    what: What
+    difference_kind: DifferenceKind
     step: str = ""
     before: dt.date | None = None
     after: dt.date | None = None
     count: int = 0
 
 
-def differences(before: Outcome, after: Outcome) -> list[Difference]:
+def differences(before: TrialRunOutcome, after: TrialRunOutcome) -> list[OutcomeDifference]:
     """Return the differences between two outcomes of the same script."""
-    changes: list[Difference] = []
+    changes: list[OutcomeDifference] = []
     if after.undone > before.undone:
-        changes.append(Difference(What.UNDONE, count=after.undone))
-    changes.extend(_of_paths(before.path, after.path))
-    changes.extend(_of_dues(_numbered(before.dues), _numbered(after.dues)))
-    changes.extend(_of_ends(before.ended, after.ended))
+        changes.append(OutcomeDifference(DifferenceKind.UNDONE, count=after.undone))
+    changes.extend(_path_differences(before.path, after.path))
+    changes.extend(_due_date_differences(_index_by_occurrence(before.dues), _index_by_occurrence(after.dues)))
+    changes.extend(_end_date_differences(before.ended, after.ended))
     return changes
 
 
-def written_outcome(outcome: Outcome) -> str:
+def serialize_outcome(outcome: TrialRunOutcome) -> str:
     """Serialise an outcome to JSON for storage."""
     return write_variables(asdict(outcome)).decode()
 
 
-def read_outcome(stored: str) -> Outcome:
+def read_outcome(stored: str) -> TrialRunOutcome:
     """Parse a stored outcome."""
     fields = read_variables(stored)
-    return Outcome(
+    return TrialRunOutcome(
         path=tuple((element, name) for element, name in fields["path"]),
-        dues=tuple(Due(**due) for due in fields["dues"]),
+        dues=tuple(TaskDueDate(**due) for due in fields["dues"]),
         ended=fields["ended"],
         undone=fields["undone"],
     )
 
 
-def _of_paths(before: Path, after: Path) -> Iterator[Difference]:
+def _path_differences(before: Path, after: Path) -> Iterator[OutcomeDifference]:
     """Yield each named step that is now skipped or reached, and one difference if the remaining paths differ."""
     old_names = dict(before)
     new_names = dict(after)
     skipped = {element: name for element, name in old_names.items() if name and element not in new_names}
     reached = {element: name for element, name in new_names.items() if name and element not in old_names}
-    yield from (Difference(What.LEFT_OUT, name) for name in skipped.values())
-    yield from (Difference(What.REACHED, name) for name in reached.values())
+    yield from (OutcomeDifference(DifferenceKind.LEFT_OUT, name) for name in skipped.values())
+    yield from (OutcomeDifference(DifferenceKind.REACHED, name) for name in reached.values())
     reported = {**skipped, **reached}
     remaining_before = [element for element, _name in before if element not in reported]
     remaining_after = [element for element, _name in after if element not in reported]
     if remaining_before != remaining_after:
-        yield Difference(What.OTHER_WAY)
+        yield OutcomeDifference(DifferenceKind.OTHER_WAY)
 
 
-def _of_dues(before: Mapping[tuple[str, int], Due], after: Mapping[tuple[str, int], Due]) -> Iterator[Difference]:
+def _due_date_differences(
+    before: Mapping[tuple[str, int], TaskDueDate], after: Mapping[tuple[str, int], TaskDueDate]
+) -> Iterator[OutcomeDifference]:
     for key, due in after.items():
         if key in before and before[key].day != due.day:
-            yield Difference(What.DUE, due.name, before[key].day, due.day)
+            yield OutcomeDifference(DifferenceKind.DUE, due.name, before[key].day, due.day)
 
 
-def _of_ends(before: dt.date | None, after: dt.date | None) -> Iterator[Difference]:
+def _end_date_differences(before: dt.date | None, after: dt.date | None) -> Iterator[OutcomeDifference]:
     if before == after:
         return
     if before is None:
-        yield Difference(What.ENDS, after=after)
+        yield OutcomeDifference(DifferenceKind.ENDS, after=after)
     elif after is None:
-        yield Difference(What.ENDS_NOT, before=before)
+        yield OutcomeDifference(DifferenceKind.ENDS_NOT, before=before)
     else:
-        yield Difference(What.END_MOVED, before=before, after=after)
+        yield OutcomeDifference(DifferenceKind.END_MOVED, before=before, after=after)
 
 
-def _numbered(dues: Sequence[Due]) -> dict[tuple[str, int], Due]:
+def _index_by_occurrence(dues: Sequence[TaskDueDate]) -> dict[tuple[str, int], TaskDueDate]:
     """Return the due dates by element ID and occurrence of that element, counted from 1."""
-    by_occurrence: dict[tuple[str, int], Due] = {}
+    by_occurrence: dict[tuple[str, int], TaskDueDate] = {}
     counts: dict[str, int] = {}
     for due in dues:
         counts[due.element_id] = counts.get(due.element_id, 0) + 1

@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.calendar import late_from, read_calendar
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_policy import next_step
-from workflows.deadlines.due_dates.listener import LADDER, role_of
+from workflows.deadlines.due_dates.listener import POLICY_ATTRIBUTE, role_of
 from workflows.organization.roles import unit_of
 from workflows.organization.structure.calendar_areas import areas_of
 
@@ -25,7 +25,7 @@ class Reminder:
     task: str
     days: int
     """The number of working days after the due date. It is negative before the due date."""
-    tells: tuple[str, ...]
+    audiences: tuple[str, ...]
     """The audiences to notify, as the escalation levels name them."""
 
 
@@ -34,14 +34,16 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     if task.due_at is None:
         return
     groups = task.candidate_groups
-    policy_name = task.properties.get(LADDER, "")
-    policy = read_ladders(session).ladder_for(task.process_id, task.element_id, role_of(groups), policy_name)
-    days_off = read_calendar(session, areas_of(session, unit_of(groups))).days_off
+    policy_name = task.properties.get(POLICY_ATTRIBUTE, "")
+    policy = read_escalation_policies(session).policy_for(
+        task.process_id, task.element_id, role_of(groups), policy_name
+    )
+    days_off = read_calendar(session, areas_of(session, unit_of(groups))).non_working_days
     last_offset = None
     due = late_from(task.due_at, task.at)
     while (upcoming := next_step(policy.steps, due, days_off, climbed=last_offset, since=task.at)) is not None:
         if upcoming.at > until:
             return
         last_offset = upcoming.step.days
-        audiences = dict.fromkeys(audience for level, _time in upcoming.step.rungs for audience in level.tells)
+        audiences = dict.fromkeys(audience for level, _time in upcoming.step.levels for audience in level.tells)
         yield Reminder(upcoming.at, task.name, last_offset, tuple(audiences))

@@ -35,23 +35,31 @@ from engine import (
 from workflows.core.calendar import day_of, moment_of
 from workflows.install import config
 from workflows.processes.definitions import messages
-from workflows.simulation.test_runs.environment import Lent
-from workflows.simulation.test_runs.script import Answer, Choice, Date, LastDay, Message, Move, Script
-from workflows.simulation.test_runs.stubs import StandIns
+from workflows.simulation.test_runs.environment import TrialRunEnvironment
+from workflows.simulation.test_runs.script import (
+    AdvanceClock,
+    LastDay,
+    MessageMove,
+    Move,
+    OptionalStepMove,
+    Script,
+    TaskAnswer,
+)
+from workflows.simulation.test_runs.stubs import StubHandlers
 
-MOST_MOVES: Final = 200
-LONGEST: Final = dt.timedelta(days=10 * 366)
+MAX_MOVES: Final = 200
+MAX_SIMULATED_TIME: Final = dt.timedelta(days=10 * 366)
 """How far the simulated clock can advance from the start of a test run."""
-SECONDS: Final = 20.0
+TIMEOUT_SECONDS: Final = 20.0
 """The real time that playing a script may take. It is short, because a user is waiting for the page."""
-MOST_SHOWN: Final = 100
+MAX_SHOWN: Final = 100
 # These low limits detect an endless loop quickly, and report a failed job at once instead of retrying it.
 _CONFIG: Final = dataclasses.replace(
     config(), steps_without_wait=2_000, max_items=200, max_call_depth=10, job_retries=1
 )
 
 
-class Heard:
+class EventRecorder:
     """An engine listener that records a test run's events. An event that is delivered twice counts once."""
 
     def __init__(self) -> None:
@@ -74,7 +82,7 @@ class Heard:
             self.run = self.run or event.instance_id
 
 
-class Hindrance(StrEnum):
+class RefusalReason(StrEnum):
     """The reasons why a move cannot be applied."""
 
     NO_TASK = "no_task"  # the task is not open
@@ -91,14 +99,14 @@ class Hindrance(StrEnum):
 class MoveRefused(Exception):
     """Expected a move that can be done as the run stands, but this one cannot."""
 
-    def __init__(self, why: Hindrance, code: str = "") -> None:
+    def __init__(self, why: RefusalReason, code: str = "") -> None:
         self.why = why
         self.code = code  # the engine's error code, if the engine rejected the move
         super().__init__(f"Expected a move that can be done as the run stands, but: {why}.")
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
+class AppliedMove:
     """A move that was applied, with its time and the name of its step."""
 
     at: dt.datetime
@@ -109,30 +117,32 @@ class Done:
 class Trial:
     """A test run in progress. Its state exists only in a temporary store, until `close` is called."""
 
-    def __init__(self, lent: Lent, script: Script, *, seconds: float = SECONDS) -> None:
+    def __init__(self, environment: TrialRunEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS) -> None:
         """Play a script from its start until it ends or a move is refused.
 
         Raises:
             DeploymentRejected: The files fail the deployment check.
         """
-        self._until = time.monotonic() + seconds
-        self._latest = script.begins + LONGEST
-        self._heard = Heard()
-        self.done: list[Done] = []
+        self._timeout_at = time.monotonic() + seconds
+        self._latest_moment = script.begins + MAX_SIMULATED_TIME
+        self._recorder = EventRecorder()
+        self.done: list[AppliedMove] = []
         self.refused: MoveRefused | None = None
         """The refusal that stopped the script before its end, if any."""
-        self._stand_ins = StandIns(script.answers)
+        self._stubs = StubHandlers(script.answers)
         ports = Ports(
-            calendar=lent.due_dates,
-            working_days=lent.working_days,
-            handlers=self._stand_ins.table(),
+            calendar=environment.due_dates,
+            working_days=environment.working_days,
+            handlers=self._stubs.table(),
             messages=messages(),
-            listeners=(self._heard,),
+            listeners=(self._recorder,),
         )
-        self._play = Rehearsal(lent.files, now=script.begins, ports=ports, config=_CONFIG, beside=lent.called)
+        self._rehearsal = Rehearsal(
+            environment.files, now=script.begins, ports=ports, config=_CONFIG, beside=environment.called
+        )
         try:
-            self._start(lent.process_id, script.variables)
-            self._play_on(script.moves)
+            self._start(environment.process_id, script.variables)
+            self._play_moves(script.moves)
         except MoveRefused as refused:
             self.refused = refused
         except BaseException:
@@ -147,37 +157,37 @@ class Trial:
         Raises:
             MoveRefused: The move cannot be applied.
         """
-        if len(self.done) >= MOST_MOVES:
-            raise MoveRefused(Hindrance.TOO_MANY)
+        if len(self.done) >= MAX_MOVES:
+            raise MoveRefused(RefusalReason.TOO_MANY)
         at = self.now
         try:
-            step = self._act(move)
-            self._work()
+            step = self._apply_move(move)
+            self._complete_external_jobs()
         except EngineError as error:
-            raise MoveRefused(Hindrance.REFUSED, error.code) from error
-        self.done.append(Done(at, move, step))
+            raise MoveRefused(RefusalReason.REFUSED, error.code) from error
+        self.done.append(AppliedMove(at, move, step))
 
     def close(self) -> None:
         """Discard the test run and its temporary store."""
-        self._play.close()
+        self._rehearsal.close()
 
     # -- Current state --
 
     @property
     def now(self) -> dt.datetime:
         """The current simulated time."""
-        return self._play.now
+        return self._rehearsal.now
 
     @property
     def run(self) -> Instance | None:
         """The process instance, or None if it has not started yet."""
-        return self._play.engine.instance(self._heard.run) if self._heard.run else None
+        return self._rehearsal.engine.instance(self._recorder.run) if self._recorder.run else None
 
     @property
     def processes(self) -> Sequence[Process]:
         """The tested process and the processes that it has called so far."""
         with self.reading() as read:
-            versions = dict.fromkeys(instance.definition_id for instance in read.instances.find(limit=MOST_SHOWN))
+            versions = dict.fromkeys(instance.definition_id for instance in read.instances.find(limit=MAX_SHOWN))
             return [read.deployments.process(version) for version in versions]
 
     @property
@@ -187,31 +197,31 @@ class Trial:
         return instance is not None and instance.state in {InstanceState.COMPLETED, InstanceState.CANCELLED}
 
     @property
-    def tasks(self) -> Sequence[tuple[Answer, Task]]:
+    def tasks(self) -> Sequence[tuple[TaskAnswer, Task]]:
         """The open tasks, including those of called processes, each paired with the move that would complete it."""
         counts: dict[str, int] = {}
         open_tasks = []
-        for task in self._play.engine.tasks(limit=MOST_SHOWN):
+        for task in self._rehearsal.engine.tasks(limit=MAX_SHOWN):
             place = counts.get(task.element_id, 0)
             counts[task.element_id] = place + 1
-            open_tasks.append((Answer(element_id=task.element_id, place=place), task))
+            open_tasks.append((TaskAnswer(element_id=task.element_id, place=place), task))
         return open_tasks
 
     @property
-    def heard(self) -> Heard:
+    def recorded_events(self) -> EventRecorder:
         """The engine events recorded so far."""
-        return self._heard
+        return self._recorder
 
     @property
     def answered(self) -> Mapping[str, Mapping[str, object]]:
         """The results that the stubs have returned for automatic steps, by element ID."""
-        return self._stand_ins.given
+        return self._stubs.given
 
     @property
     def choices(self) -> list[tuple[str, AdHocChoice]]:
         """The available choices of optional work, each paired with the ID of its instance."""
         with self.reading() as read:
-            instances = read.instances.find(state=InstanceState.ACTIVE, limit=MOST_SHOWN)
+            instances = read.instances.find(state=InstanceState.ACTIVE, limit=MAX_SHOWN)
             all_choices = [
                 (instance.id, choice) for instance in instances for choice in read.optional_work.choices(instance.id)
             ]
@@ -220,15 +230,17 @@ class Trial:
     @property
     def sent(self) -> list[engine.events.MessagePublished]:
         """The messages that the process itself has sent, in order."""
-        from_outside = {(done.at, done.move.name) for done in self.done if isinstance(done.move, Message)}
-        return [message for message in self._heard.messages.values() if (message.at, message.name) not in from_outside]
+        from_outside = {(done.at, done.move.name) for done in self.done if isinstance(done.move, MessageMove)}
+        return [
+            message for message in self._recorder.messages.values() if (message.at, message.name) not in from_outside
+        ]
 
     @property
     def awaited(self) -> list[Awaited]:
         """The messages and signals being waited for. Start events count only until the instance has started."""
         with self.reading() as read:
-            waits = read.messages.awaited(MOST_SHOWN)
-        return [wait for wait in waits if wait.instance_id is not None or not self._heard.run]
+            waits = read.messages.awaited(MAX_SHOWN)
+        return [wait for wait in waits if wait.instance_id is not None or not self._recorder.run]
 
     @property
     def expected(self) -> list[Awaited]:
@@ -238,30 +250,30 @@ class Trial:
         """
         waits = self.awaited
         with self.reading() as read:
-            return [wait for wait in waits if wait.instance_id is None or self._stands_at(read, wait)]
+            return [wait for wait in waits if wait.instance_id is None or self._blocks_progress(read, wait)]
 
     @property
     def incidents(self) -> list[Incident]:
         """The incidents that stop the instance from continuing."""
-        return self._play.engine.incidents(limit=MOST_SHOWN)
+        return self._rehearsal.engine.incidents(limit=MAX_SHOWN)
 
     @property
-    def next_move(self) -> tuple[dt.datetime, Date | LastDay] | None:
+    def next_move(self) -> tuple[dt.datetime, AdvanceClock | LastDay] | None:
         """The next time at which something is due, and the move that advances the clock to it.
 
         That time is a timer, noon on a task's last day, or a task's deadline.
         """
-        candidates: list[tuple[dt.datetime, Date | LastDay]] = []
-        if (timer_due := self._play.engine.earliest_due()) is not None:
-            candidates.append((timer_due, Date(until=timer_due)))
+        candidates: list[tuple[dt.datetime, AdvanceClock | LastDay]] = []
+        if (timer_due := self._rehearsal.engine.earliest_due()) is not None:
+            candidates.append((timer_due, AdvanceClock(until=timer_due)))
         for answer, task in self.tasks:
             if task.due_at is not None:
                 candidates.append((noon_of(task.due_at), LastDay(element_id=answer.element_id, place=answer.place)))
-                candidates.append((task.due_at, Date(until=task.due_at)))
+                candidates.append((task.due_at, AdvanceClock(until=task.due_at)))
         upcoming = (candidate for candidate in candidates if candidate[0] > self.now)
         return min(upcoming, key=lambda candidate: candidate[0], default=None)
 
-    def task(self, answer: Answer | LastDay) -> Task:
+    def task(self, answer: TaskAnswer | LastDay) -> Task:
         """Return the open task to which a move refers, with its variables.
 
         Raises:
@@ -269,8 +281,8 @@ class Trial:
         """
         for candidate, task in self.tasks:
             if (candidate.element_id, candidate.place) == (answer.element_id, answer.place):
-                return self._play.engine.task(task.id)
-        raise MoveRefused(Hindrance.NO_TASK)
+                return self._rehearsal.engine.task(task.id)
+        raise MoveRefused(RefusalReason.NO_TASK)
 
     def form(self, task: Task) -> bytes | None:
         """Return the form of a task, or None if it has no form."""
@@ -282,100 +294,100 @@ class Trial:
     def evaluate(self, text: str, scope: Mapping[str, object]) -> object:
         """Evaluate a form's FEEL expression at the simulated time. Return None if the evaluation fails."""
         try:
-            return self._play.engine.evaluate(text, scope)
+            return self._rehearsal.engine.evaluate(text, scope)
         except EngineError:
             return None
 
     def reading(self) -> AbstractContextManager[UnitOfWork]:
         """Open a read transaction on the temporary store. The test run allows no other query while it is open."""
-        return self._play.engine.reading()
+        return self._rehearsal.engine.reading()
 
     # -- Internals --
 
     @staticmethod
-    def _stands_at(read: UnitOfWork, awaited: Awaited) -> bool:
+    def _blocks_progress(read: UnitOfWork, awaited: Awaited) -> bool:
         """Return whether the wait belongs to an intermediate catch event or a receive task."""
         instance = read.instances.get(awaited.instance_id or "")
         element = read.deployments.process(instance.definition_id).elements[awaited.element_id]
         return element.kind in {ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.RECEIVE_TASK}
 
     def _start(self, process_id: str, variables: Mapping[str, object]) -> None:
-        keys = [definition.key for definition in self._play.deployment.definitions]
+        keys = [definition.key for definition in self._rehearsal.deployment.definitions]
         if not keys:  # The files contain only decision tables.
-            raise MoveRefused(Hindrance.REFUSED, "no_start")
+            raise MoveRefused(RefusalReason.REFUSED, "no_start")
         start_process_id = process_id if process_id in keys else None
         business_key = str(variables.get("plan_key") or "") or None
         try:
-            self._play.start(variables, process_id=start_process_id, business_key=business_key)
-            self._work()
+            self._rehearsal.start(variables, process_id=start_process_id, business_key=business_key)
+            self._complete_external_jobs()
         except ExpressionError as error:
             code = str(error.facts.get("reason") or error.code)
             if code != "no_start":  # With "no_start", the process waits for a message or timer to start it.
-                raise MoveRefused(Hindrance.REFUSED, code) from error
+                raise MoveRefused(RefusalReason.REFUSED, code) from error
 
-    def _play_on(self, moves: Sequence[Move]) -> None:
+    def _play_moves(self, moves: Sequence[Move]) -> None:
         for move in moves:
-            self._take_time()
+            self._check_timeout()
             self.do(move)
 
-    def _act(self, move: Move) -> str:
+    def _apply_move(self, move: Move) -> str:
         """Apply a move, and return the name of its step or an empty string."""
-        if isinstance(move, Date):
-            self._wait(move.until)
+        if isinstance(move, AdvanceClock):
+            self._advance_clock(move.until)
             return ""
         if isinstance(move, LastDay):
             task = self.task(move)
             if task.due_at is not None and noon_of(task.due_at) > self.now:
-                self._wait(noon_of(task.due_at))
+                self._advance_clock(noon_of(task.due_at))
             return task.name
-        if isinstance(move, Message):
+        if isinstance(move, MessageMove):
             if move.signal:
-                self._play.signal(move.name, move.values)
+                self._rehearsal.signal(move.name, move.values)
             else:
-                self._play.send(move.name, move.key, move.values)
+                self._rehearsal.send(move.name, move.key, move.values)
             return move.name
-        if isinstance(move, Choice):
+        if isinstance(move, OptionalStepMove):
             return self._choose(move)
         task = self.task(move)
         comment = move.values.get("comment")
         comment_text = comment if isinstance(comment, str) else None
-        self._play.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
-        self._play.until(self.now)
+        self._rehearsal.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
+        self._rehearsal.until(self.now)
         return task.name
 
-    def _choose(self, move: Choice) -> str:
+    def _choose(self, move: OptionalStepMove) -> str:
         for instance_id, choice in self.choices:
             if choice.element_id == move.element_id and not move.chosen and choice.may_conclude:
-                self._play.engine.conclude(instance_id, choice.id)
-                self._play.until(self.now)
+                self._rehearsal.engine.conclude(instance_id, choice.id)
+                self._rehearsal.until(self.now)
                 return choice.name
             if choice.element_id == move.element_id and move.chosen in choice.elements:
-                self._play.engine.activate(instance_id, choice.id, [move.chosen])
-                self._play.until(self.now)
+                self._rehearsal.engine.activate(instance_id, choice.id, [move.chosen])
+                self._rehearsal.until(self.now)
                 return choice.elements[move.chosen]
-        raise MoveRefused(Hindrance.NO_CHOICE)
+        raise MoveRefused(RefusalReason.NO_CHOICE)
 
-    def _wait(self, until: dt.datetime) -> None:
+    def _advance_clock(self, until: dt.datetime) -> None:
         if until <= self.now:
-            raise MoveRefused(Hindrance.PAST)
-        if until > self._latest:
-            raise MoveRefused(Hindrance.TOO_FAR)
-        while (due := self._play.engine.earliest_due()) is not None and self.now < due < until:
-            self._take_time()
-            self._play.until(due)
-            self._work()
-        self._play.until(until)
+            raise MoveRefused(RefusalReason.PAST)
+        if until > self._latest_moment:
+            raise MoveRefused(RefusalReason.TOO_FAR)
+        while (due := self._rehearsal.engine.earliest_due()) is not None and self.now < due < until:
+            self._check_timeout()
+            self._rehearsal.until(due)
+            self._complete_external_jobs()
+        self._rehearsal.until(until)
 
-    def _work(self) -> None:
+    def _complete_external_jobs(self) -> None:
         """Complete the jobs meant for external systems. Their result is empty unless the user has chosen one."""
-        while jobs := self._play.jobs:
-            self._take_time()
+        while jobs := self._rehearsal.jobs:
+            self._check_timeout()
             element_id = jobs[0].element_id or ""
-            self._play.complete(element_id, self._stand_ins.answer(element_id, {}))
+            self._rehearsal.complete(element_id, self._stubs.answer(element_id, {}))
 
-    def _take_time(self) -> None:
-        if time.monotonic() > self._until:
-            raise MoveRefused(Hindrance.TOO_LONG)
+    def _check_timeout(self) -> None:
+        if time.monotonic() > self._timeout_at:
+            raise MoveRefused(RefusalReason.TOO_LONG)
 
 
 def noon_of(moment: dt.datetime) -> dt.datetime:
@@ -384,7 +396,9 @@ def noon_of(moment: dt.datetime) -> dt.datetime:
 
 
 @contextmanager
-def played(environment: Lent, script: Script, *, seconds: float = SECONDS) -> Iterator[Trial]:
+def play_script(
+    environment: TrialRunEnvironment, script: Script, *, seconds: float = TIMEOUT_SECONDS
+) -> Iterator[Trial]:
     """Play a script and yield the resulting test run, which is discarded on exit.
 
     Raises:

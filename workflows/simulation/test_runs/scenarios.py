@@ -16,52 +16,63 @@ from sqlalchemy.orm import Session
 from engine import Draft, DraftState, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.simulation.test_runs.environment import Lent, lend, lend_version
+from workflows.simulation.test_runs.environment import (
+    TrialRunEnvironment,
+    environment_for_draft,
+    environment_for_version,
+)
 from workflows.simulation.test_runs.models import TrialScenario
-from workflows.simulation.test_runs.outcomes import Difference, Due, Outcome, differences, read_outcome, written_outcome
-from workflows.simulation.test_runs.runner import SECONDS, Trial, played
-from workflows.simulation.test_runs.script import Script, read_script, written
+from workflows.simulation.test_runs.outcomes import (
+    OutcomeDifference,
+    TaskDueDate,
+    TrialRunOutcome,
+    differences,
+    read_outcome,
+    serialize_outcome,
+)
+from workflows.simulation.test_runs.runner import TIMEOUT_SECONDS, Trial, play_script
+from workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
-MOST_SCENARIOS: Final = 20
+MAX_SCENARIOS: Final = 20
 """The limit for one draft. It is low, because all scenarios are replayed while a user waits."""
-LONGEST_NAME: Final = 100
+MAX_NAME_LENGTH: Final = 100
 SET_ASIDE: Final = "set_aside"
 """The kind of entry in a draft's history that names the scenarios removed by a rollback."""
-_LOOKED_THROUGH: Final = 20  # A draft that was uploaded as files may have no scenarios.
+_MAX_DRAFTS_SEARCHED: Final = 20  # A draft that was uploaded as files may have no scenarios.
 _ENTERED: Final = ("element_entered",)
-_S: Final = TrialScenario.__table__.c
+_COLUMNS: Final = TrialScenario.__table__.c
 
 
 @dataclass(frozen=True, slots=True)
 class Scenario:
-    """A scenario with its expected outcome and the outcome of its latest replay (`found`)."""
+    """A scenario with its expected outcome and the outcome of its latest replay (`latest_outcome`)."""
 
     id: int
     name: str
     script: Script
-    expected: Outcome
-    found: Outcome
+    expected: TrialRunOutcome
+    latest_outcome: TrialRunOutcome
     played_with: str
     """The hash of the files used in the latest replay."""
 
     @property
     def version(self) -> str:
         """A hash of the latest outcome, used to detect that a page shows an outdated one."""
-        return hashlib.sha256(written_outcome(self.found).encode()).hexdigest()[:16]
+        return hashlib.sha256(serialize_outcome(self.latest_outcome).encode()).hexdigest()[:16]
 
     @property
-    def differences(self) -> list[Difference]:
+    def differences(self) -> list[OutcomeDifference]:
         """The differences between the latest outcome and the expected one."""
-        return differences(self.expected, self.found)
+        return differences(self.expected, self.latest_outcome)
 
 
-def name_of_files(files: Mapping[str, bytes]) -> str:
+def hash_files(files: Mapping[str, bytes]) -> str:
     """Return a hash of the files, so that a scenario need not be replayed while they are unchanged."""
     parts = (f"{name}\0{hashlib.sha256(content).hexdigest()}" for name, content in sorted(files.items()))
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
 
-def outcome_of(trial_run: Trial, script: Script) -> Outcome:
+def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
     """Return the outcome of a test run."""
     instance = trial_run.run
     path: list[tuple[str, str]] = []
@@ -70,43 +81,47 @@ def outcome_of(trial_run: Trial, script: Script) -> Outcome:
             elements = read.deployments.process(instance.definition_id).elements
             entries = read.history.of_instance(instance.id, kinds=_ENTERED)
         path = [(str(entry.element_id), elements[str(entry.element_id)].name or "") for entry in entries]
-    tasks = trial_run.heard.tasks.values()
-    return Outcome(
+    tasks = trial_run.recorded_events.tasks.values()
+    return TrialRunOutcome(
         path=tuple(path),
-        dues=tuple(Due(task.element_id, task.name, day_of(task.due_at) if task.due_at else None) for task in tasks),
+        dues=tuple(
+            TaskDueDate(task.element_id, task.name, day_of(task.due_at) if task.due_at else None) for task in tasks
+        ),
         ended=day_of(instance.ended_at) if instance is not None and instance.ended_at else None,
         undone=len(script.moves) - len(trial_run.done),
     )
 
 
-def play_scenarios(read: UnitOfWork, draft_id: int) -> dict[int, Outcome]:
+def play_scenarios(read: UnitOfWork, draft_id: int) -> dict[int, TrialRunOutcome]:
     """Replay all scenarios on the current draft, and return their outcomes by scenario ID.
 
     Raises:
         DeploymentRejected: The draft fails the deployment check.
     """
-    return _play(lend(read, draft_id), scenarios_of(read.session, draft_id))
+    return _replay_scenarios(environment_for_draft(read, draft_id), scenarios_of(read.session, draft_id))
 
 
-def undone_scenarios(read: UnitOfWork, definition_id: int) -> list[Scenario]:
+def scenarios_changed_by_rollback(read: UnitOfWork, definition_id: int) -> list[Scenario]:
     """Return the scenarios whose outcome a rollback to this version would change, with the new outcomes.
 
     Raises:
         DeploymentRejected: The version no longer passes the deployment check.
     """
     version = read.deployments.get(definition_id)
-    draft_ids = _handing_on(read, version.key, back_to=version.deployment_id)
+    draft_ids = _scenario_source_drafts(read, version.key, back_to=version.deployment_id)
     inherited = [scenario for draft_id in reversed(draft_ids) for scenario in scenarios_of(read.session, draft_id)]
     scenarios = {scenario.name: scenario for scenario in inherited}  # For equal names, the first draft wins.
-    outcomes = _play(lend_version(read, definition_id), list(scenarios.values())) if scenarios else {}
-    replayed = (dataclasses.replace(scenario, found=outcomes[scenario.id]) for scenario in scenarios.values())
+    outcomes = (
+        _replay_scenarios(environment_for_version(read, definition_id), list(scenarios.values())) if scenarios else {}
+    )
+    replayed = (dataclasses.replace(scenario, latest_outcome=outcomes[scenario.id]) for scenario in scenarios.values())
     return sorted((scenario for scenario in replayed if scenario.differences), key=lambda scenario: scenario.name)
 
 
 def scenarios_of(session: Session, draft_id: int) -> Sequence[Scenario]:
     """Return the scenarios of a draft, sorted by name."""
-    rows = session.execute(select(TrialScenario.__table__).where(_S.draft_id == draft_id).order_by(_S.name))
-    return [_scenario(row) for row in rows]
+    rows = session.execute(select(TrialScenario.__table__).where(_COLUMNS.draft_id == draft_id).order_by(_COLUMNS.name))
+    return [_scenario_from_row(row) for row in rows]
 
 
 class ScenarioNameTaken(DomainError):
@@ -120,7 +135,7 @@ def save_scenario(
     draft_id: int,
     name: str,
     script: Script,
-    outcome: Outcome,
+    outcome: TrialRunOutcome,
     *,
     files: str,
     by: str,
@@ -133,16 +148,18 @@ def save_scenario(
     Raises:
         ScenarioNameTaken: Somebody else saved or accepted the scenario of this name.
     """
-    if session.scalar(select(_S.id).where(_S.draft_id == draft_id, _S.name == name, _S.saved_by != by)):
+    if session.scalar(
+        select(_COLUMNS.id).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name, _COLUMNS.saved_by != by)
+    ):
         raise ScenarioNameTaken
-    count_others = select(func.count()).where(_S.draft_id == draft_id, _S.name != name)
-    if (session.scalar(count_others) or 0) >= MOST_SCENARIOS:
+    count_others = select(func.count()).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name != name)
+    if (session.scalar(count_others) or 0) >= MAX_SCENARIOS:
         return False
-    session.execute(delete(TrialScenario).where(_S.draft_id == draft_id, _S.name == name))
-    outcome_json = written_outcome(outcome)
+    session.execute(delete(TrialScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name))
+    outcome_json = serialize_outcome(outcome)
     row = {
         "name": name,
-        "script": written(script),
+        "script": serialize_script(script),
         "expected": outcome_json,
         "found": outcome_json,
         "played_with": files,
@@ -151,31 +168,31 @@ def save_scenario(
     return True
 
 
-def note_outcomes(session: Session, outcomes: Mapping[int, Outcome], files: str) -> None:
+def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], files: str) -> None:
     """Store the latest outcome of each scenario, and the hash of the files that produced it."""
     for scenario_id, outcome in outcomes.items():
-        values = {"found": written_outcome(outcome), "played_with": files}
-        session.execute(update(TrialScenario).where(_S.id == scenario_id).values(values))
+        values = {"found": serialize_outcome(outcome), "played_with": files}
+        session.execute(update(TrialScenario).where(_COLUMNS.id == scenario_id).values(values))
 
 
 def accept_outcome(
     session: Session, draft_id: int, scenario_id: int, *, by: str, now: dt.datetime, seen: str | None = None
 ) -> bool:
     """Make a scenario's latest outcome the expected one. Return False if its version is no longer `seen`."""
-    conditions = (_S.draft_id == draft_id, _S.id == scenario_id)
+    conditions = (_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id)
     row = session.execute(select(TrialScenario.__table__).where(*conditions).with_for_update()).first()
-    if row is None or seen not in {None, _scenario(row).version}:
+    if row is None or seen not in {None, _scenario_from_row(row).version}:
         return False
-    session.execute(update(TrialScenario).where(*conditions).values(expected=_S.found, saved_by=by, saved_at=now))
+    session.execute(update(TrialScenario).where(*conditions).values(expected=_COLUMNS.found, saved_by=by, saved_at=now))
     return True
 
 
 def remove_scenario(session: Session, draft_id: int, scenario_id: int) -> None:
     """Delete a scenario from a draft."""
-    session.execute(delete(TrialScenario).where(_S.draft_id == draft_id, _S.id == scenario_id))
+    session.execute(delete(TrialScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id))
 
 
-def take_over_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = None) -> None:
+def inherit_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = None) -> None:
     """Copy the scenarios of the process's latest deployed version to a new draft.
 
     Args:
@@ -184,7 +201,7 @@ def take_over_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = 
         back_to: The deployment that the draft restores, if it is a rollback. That deployment's scenarios and accepted
             outcomes take precedence. The current scenarios are added to show what the rollback would change.
     """
-    for source in _handing_on(uow, draft.process_id, back_to=back_to):
+    for source in _scenario_source_drafts(uow, draft.process_id, back_to=back_to):
         copy_scenarios(uow.session, source, draft.id)
 
 
@@ -200,11 +217,13 @@ def set_aside(uow: UnitOfWork, draft_id: int) -> None:
         uow.drafts.remark(draft_id, SET_ASIDE, ", ".join(scenario.name for scenario in changed))
 
 
-def _handing_on(read: UnitOfWork, process_id: str, *, back_to: int | None = None) -> list[int]:
+def _scenario_source_drafts(read: UnitOfWork, process_id: str, *, back_to: int | None = None) -> list[int]:
     """Return the IDs of the drafts whose scenarios a new draft inherits, in order of precedence."""
     approval = read.drafts.approvals({back_to}).get(back_to) if back_to is not None else None
     draft_ids = [approval.draft_id] if approval is not None else []
-    for deployed_draft in read.drafts.find(states=(DraftState.DEPLOYED,), process_id=process_id, limit=_LOOKED_THROUGH):
+    for deployed_draft in read.drafts.find(
+        states=(DraftState.DEPLOYED,), process_id=process_id, limit=_MAX_DRAFTS_SEARCHED
+    ):
         if scenarios_of(read.session, deployed_draft.id):
             return [*draft_ids, deployed_draft.id]
         if any(event.kind == SET_ASIDE for event in read.drafts.events(deployed_draft.id)):
@@ -212,11 +231,11 @@ def _handing_on(read: UnitOfWork, process_id: str, *, back_to: int | None = None
     return draft_ids
 
 
-def _play(environment: Lent, scenarios: Sequence[Scenario]) -> dict[int, Outcome]:
-    timeout_at = time.monotonic() + SECONDS
-    outcomes: dict[int, Outcome] = {}
+def _replay_scenarios(environment: TrialRunEnvironment, scenarios: Sequence[Scenario]) -> dict[int, TrialRunOutcome]:
+    timeout_at = time.monotonic() + TIMEOUT_SECONDS
+    outcomes: dict[int, TrialRunOutcome] = {}
     for scenario in scenarios:
-        with played(environment, scenario.script, seconds=timeout_at - time.monotonic()) as trial_run:
+        with play_script(environment, scenario.script, seconds=timeout_at - time.monotonic()) as trial_run:
             outcomes[scenario.id] = outcome_of(trial_run, scenario.script)
     return outcomes
 
@@ -224,19 +243,23 @@ def _play(environment: Lent, scenarios: Sequence[Scenario]) -> dict[int, Outcome
 def copy_scenarios(session: Session, source: int, target: int) -> None:
     """Copy a draft's scenarios to another draft, except those whose name the target already has."""
     column_names = [column.name for column in TrialScenario.__table__.columns if column.name not in {"id", "draft_id"}]
-    rows = session.execute(select(*(_S[name] for name in column_names)).where(_S.draft_id == source)).mappings().all()
-    existing_names = set(session.scalars(select(_S.name).where(_S.draft_id == target)))
+    rows = (
+        session.execute(select(*(_COLUMNS[name] for name in column_names)).where(_COLUMNS.draft_id == source))
+        .mappings()
+        .all()
+    )
+    existing_names = set(session.scalars(select(_COLUMNS.name).where(_COLUMNS.draft_id == target)))
     new_rows = [{**row, "draft_id": target} for row in rows if row["name"] not in existing_names]
-    if new_rows := new_rows[: MOST_SCENARIOS - len(existing_names)]:
+    if new_rows := new_rows[: MAX_SCENARIOS - len(existing_names)]:
         session.execute(insert(TrialScenario), new_rows)
 
 
-def _scenario(row: Row[Any]) -> Scenario:
+def _scenario_from_row(row: Row[Any]) -> Scenario:
     return Scenario(
         id=row.id,
         name=row.name,
         script=read_script(row.script),
         expected=read_outcome(row.expected),
-        found=read_outcome(row.found),
+        latest_outcome=read_outcome(row.found),
         played_with=row.played_with,
     )

@@ -15,7 +15,7 @@ from engine import read_variables, write_variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Answer:
+class TaskAnswer:
     """A move that completes a task."""
 
     element_id: str
@@ -26,7 +26,7 @@ class Answer:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Message:
+class MessageMove:
     """A move that delivers a message or signal from outside the process."""
 
     name: str
@@ -36,7 +36,7 @@ class Message:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Date:
+class AdvanceClock:
     """A move that advances the clock. Work that becomes due in between runs at its own due time."""
 
     until: dt.datetime
@@ -51,7 +51,7 @@ class LastDay:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Choice:
+class OptionalStepMove:
     """A move that starts the optional step `chosen` in the ad hoc subprocess `element_id`.
 
     If `chosen` is empty, the move completes the subprocess.
@@ -61,13 +61,13 @@ class Choice:
     chosen: str
 
 
-Move: TypeAlias = Answer | Message | Date | LastDay | Choice
+Move: TypeAlias = TaskAnswer | MessageMove | AdvanceClock | LastDay | OptionalStepMove
 _KINDS: Final[Mapping[str, type[Move]]] = {
-    "answer": Answer,
-    "message": Message,
-    "date": Date,
+    "answer": TaskAnswer,
+    "message": MessageMove,
+    "date": AdvanceClock,
     "last_day": LastDay,
-    "choice": Choice,
+    "choice": OptionalStepMove,
 }
 _NAMES: Final = {kind: name for name, kind in _KINDS.items()}
 
@@ -91,7 +91,7 @@ class Script:
         return dataclasses.replace(self, moves=self.moves[: max(0, count)])
 
 
-def written(script: Script) -> str:
+def serialize_script(script: Script) -> str:
     """Serialise a script for storage, preserving the types of its values."""
     moves = [{"do": _NAMES[type(move)], **_fields(move)} for move in script.moves]
     fields = {"begins": script.begins, "variables": script.variables, "moves": moves, "answers": script.answers}

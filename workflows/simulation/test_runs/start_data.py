@@ -16,7 +16,7 @@ from workflows.organization.roles import UnitKind, group
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_key
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleKind, Level
+from workflows.plans.states import CycleKind, PlanLevel
 
 NO_CYCLE: Final = "TRIAL"
 
@@ -36,17 +36,17 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
     is_cluster = unit in clusters()
     kind = stored_cycle.kind if stored_cycle else str(CycleKind.NEW_PLAN)
     agencies = select(Unit.code).where(Unit.parent == unit, Unit.kind == UnitKind.AGENCY)
-    days_off = read_calendar(session, areas_of(session, unit)).days_off
+    days_off = read_calendar(session, areas_of(session, unit)).non_working_days
     return {
         "unit": unit,
-        "unit_name": _name_of(unit),
+        "unit_name": _thai_unit_name(unit),
         "cycle": code,
         "kind": kind,
         "fiscal_year": stored_cycle.fiscal_year if stored_cycle else None,
         "calendar": proposed_calendar(NATION, kind, "", today=day, days_off=days_off, notice_days=USUAL_NOTICE_DAYS),
         "plan_key": plan_key(code, unit),
         "cluster_key": plan_key(code, cluster) if cluster and not is_cluster else None,
-        "level": str(Level.CLUSTER if is_cluster else Level.PROVINCE),
+        "level": str(PlanLevel.CLUSTER if is_cluster else PlanLevel.PROVINCE),
         "convener": group("cluster_head" if is_cluster else "governor", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
         "recorders": group("cluster_office" if is_cluster else "province_strategy", unit),
@@ -55,7 +55,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
     }
 
 
-def _name_of(unit: str) -> str:
+def _thai_unit_name(unit: str) -> str:
     area = {**regions(), **clusters()}.get(unit)
     if area is not None:
         return area.name_th

@@ -12,15 +12,15 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from workflows.simulation.test_runs.models import TrialRun
-from workflows.simulation.test_runs.script import Script, read_script, written
+from workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
-LONGEST_SCRIPT: Final = 1_000_000  # characters
-_T: Final = TrialRun.__table__.c
+MAX_SCRIPT_LENGTH: Final = 1_000_000  # characters
+_COLUMNS: Final = TrialRun.__table__.c
 _INSERT: Final[dict[str, Any]] = {"sqlite": sqlite.insert, "postgresql": postgresql.insert}
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class StoredTrialRun:
     """A test run as it was read from the database."""
 
     id: int
@@ -37,33 +37,35 @@ class Kept:
         return hashlib.sha256(self.stored.encode()).hexdigest()[:16]
 
 
-def find_trial(session: Session, draft_id: int, person_id: str) -> Kept | None:
+def find_trial(session: Session, draft_id: int, person_id: str) -> StoredTrialRun | None:
     """Return a person's current test run of a draft, or None if there is none."""
     row = session.execute(
-        select(_T.id, _T.script, _T.revision).where(_T.draft_id == draft_id, _T.person_id == person_id)
+        select(_COLUMNS.id, _COLUMNS.script, _COLUMNS.revision).where(
+            _COLUMNS.draft_id == draft_id, _COLUMNS.person_id == person_id
+        )
     ).first()
-    return Kept(row.id, draft_id, read_script(row.script), row.revision, row.script) if row else None
+    return StoredTrialRun(row.id, draft_id, read_script(row.script), row.revision, row.script) if row else None
 
 
 def begin_trial(
     session: Session, draft_id: int, person_id: str, script: Script, *, revision: int, now: dt.datetime
 ) -> None:
     """Start a test run, replacing the person's previous test run of the draft."""
-    values = {"revision": revision, "script": written(script), "changed_at": now}
+    values = {"revision": revision, "script": serialize_script(script), "changed_at": now}
     statement = _INSERT[session.connection().dialect.name](TrialRun)
     statement = statement.values(draft_id=draft_id, person_id=person_id, **values)
     session.execute(statement.on_conflict_do_update(index_elements=["draft_id", "person_id"], set_=values))
 
 
-def change_trial(session: Session, trial_run: Kept, new_script: Script, *, now: dt.datetime) -> bool:
+def change_trial(session: Session, trial_run: StoredTrialRun, new_script: Script, *, now: dt.datetime) -> bool:
     """Store a new script. Return False if it is too long, or if the test run changed in another window."""
-    text = written(new_script)
-    if len(text) > LONGEST_SCRIPT:
+    text = serialize_script(new_script)
+    if len(text) > MAX_SCRIPT_LENGTH:
         return False
     statement = (
         update(TrialRun)
-        .where(_T.id == trial_run.id, _T.script == trial_run.stored)
+        .where(_COLUMNS.id == trial_run.id, _COLUMNS.script == trial_run.stored)
         .values(script=text, changed_at=now)
-        .returning(_T.id)
+        .returning(_COLUMNS.id)
     )
     return session.execute(statement, execution_options={"synchronize_session": False}).first() is not None

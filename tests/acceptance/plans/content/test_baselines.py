@@ -19,7 +19,7 @@ from workflows.plans.content import commands, queries
 from workflows.plans.content.baselines import choices
 from workflows.plans.content.baselines.commands import add_indicator, take_baseline
 from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.blocking_rules import FindingsBlock, examined
+from workflows.plans.content.checks.blocking_rules import FindingsBlock, check_content_file
 from workflows.plans.content.checks.cited_baselines import baseline_updates
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.models import ContentChange
@@ -52,7 +52,7 @@ class Plan:
         return {finding.code: value and value.citation.value for finding, value in self.updates().items()}
 
     def sealed_findings(self):
-        return self.do(lambda uow, key: examined(uow.session, queries.content_file(uow, key, 1)[1])[1])
+        return self.do(lambda uow, key: check_content_file(uow.session, queries.content_file(uow, key, 1)[1])[1])
 
     def submit(self):
         self.story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
@@ -98,7 +98,7 @@ def test_an_expired_baseline_needs_a_reason_that_is_sealed_without_the_newer_num
     with pytest.raises(FindingsBlock, match="baseline_expired"):
         plan.submit()
     for finding in plan.updates():
-        plan.do(finding_responses.answer, finding.key, reason="ใช้ปีก่อนโรคระบาด")
+        plan.do(finding_responses.answer_finding, finding.key, reason="ใช้ปีก่อนโรคระบาด")
     plan.submit()
 
     assert [one.answer.reason for one in plan.sealed_findings()] == ["ใช้ปีก่อนโรคระบาด"] * 2
@@ -119,7 +119,7 @@ def test_only_values_of_the_own_catalogues_are_suggested_and_accepted(plan):
     total, foreign = plan.record(100), plan.record(9, catalogue="TH-50")
 
     def suggested(name, area):
-        found = plan.do(lambda uow, _key: choices.suggestions(uow.session, ["TH-52"], Indicator(name=name), area))
+        found = plan.do(lambda uow, _key: choices.suggest_baselines(uow.session, ["TH-52"], Indicator(name=name), area))
         return found[0].key if found else None
 
     assert [suggested(f"{NAME}เพิ่มขึ้น", area) for area in ("TH-52", "5205", "5206")] == [total, district, None]

@@ -23,7 +23,7 @@ CHANGES = (
     lambda copy: [copy.add(replace(one, unseen=True)) for one in WHOLE],
     lambda copy: copy.add(Item(uid="other", parent="set", body=Project(name="ปลูกข้าวอินทรีย์")), before="project"),
     lambda copy: copy.change("activity", Activity(money=(Money(year=2040, satang=5),))),
-    lambda copy: copy.change("other", Project(name="ปลูกข้าว").keeping("total", "ราว ๆ")),
+    lambda copy: copy.change("other", Project(name="ปลูกข้าว").with_typed_text("total", "ราว ๆ")),
     lambda copy: copy.mark_seen("chapter"),
     lambda copy: copy.move("activity", "other"),
     lambda copy: copy.change("set", ProjectSet(links=(Link(kind=Kind.GUIDELINE, uid="guideline"),))),

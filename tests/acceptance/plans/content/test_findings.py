@@ -14,15 +14,15 @@ from workflows.plans.content.checks.findings import Gap
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.values import Alignment
 from workflows.plans.editions.required_files import Demand, SendingStep
-from workflows.plans.references.importing import Heading, import_tree, read_nodes
-from workflows.plans.references.trees import all_versions, choices
+from workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
+from workflows.plans.references.trees import all_versions, search_nodes
 
 
 def test_a_dropped_node_blocks_where_the_table_says_so_until_it_is_set_aside(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     story.upload(LAMPANG)
-    do, heading = doing(story), Heading(code="nesd", title="แผน", from_year=2023, source="ตัวอย่าง")
+    do, heading = doing(story), TreeHeading(code="nesd", title="แผน", from_year=2023, source="ตัวอย่าง")
 
     def imported(node: str) -> None:
         nodes = read_nodes(f'{{"id": "{node}", "name": "น้ำ 100%"}}'.encode())
@@ -38,14 +38,18 @@ def test_a_dropped_node_blocks_where_the_table_says_so_until_it_is_set_aside(sto
     imported("M2")
     with story.engine.unit_of_work() as uow:
         newest = all_versions(uow.session)[-1]
-        assert [len(choices(uow.session, newest, words)) for words in ("m2 น้ำ", "_", "%")] == [1, 0, 1]
+        assert [len(search_nodes(uow.session, newest, words)) for words in ("m2 น้ำ", "_", "%")] == [1, 0, 1]
         rule = SendingStep("provincial-plan", "draft"), Gap.NODE_DROPPED, Demand.REASON
         change_rule(uow.session, *rule, seen=Demand.FREE, actor=uow.actor, now=uow.now)
     with pytest.raises(FindingsBlock, match="node_dropped"):
         story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
 
     found = do(lambda uow, key: open_findings(uow, queries.edition_content(uow, key)))
-    do(finding_responses.answer, next(one.key for one in found if one.code is Gap.NODE_DROPPED), reason="รอบัญชีใหม่")
+    do(
+        finding_responses.answer_finding,
+        next(one.key for one in found if one.code is Gap.NODE_DROPPED),
+        reason="รอบัญชีใหม่",
+    )
     story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
 
     sealed = do(queries.edition_content)

@@ -23,7 +23,7 @@ from workflows.plans.content import commands, queries
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.blocking_rules import FindingsBlock
 from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.history.point_in_time import as_it_stood
+from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.live.drafting import add_task_answers, draft_data_chapter
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES
@@ -75,7 +75,7 @@ def test_a_draft_follows_releases_and_a_sealed_edition_does_not(plan):
     (block,), seen = plan.blocks(), plan.file()
     assert (block.caption, block.source) == (f"{NAME} จังหวัดลำปาง พ.ศ. 2566–2567", SOURCE)
     assert rows_of(block) == [["จังหวัดลำปาง", "1,000", "1,200"]]
-    assert plan.do(lambda uow, key: as_it_stood(uow.session, get_document(uow.session, key), moment)) == first
+    assert plan.do(lambda uow, key: content_file_at(uow.session, get_document(uow.session, key), moment)) == first
     plan.submit()
     plan.data({"2024": 1300})
     plan.do(begin_edition)
@@ -139,7 +139,7 @@ def test_sealing_older_numbers_needs_a_reason_after_each_change(plan):
         plan.data({"2023": number}, released=False)
         with pytest.raises(FindingsBlock):
             plan.submit()
-        plan.do(finding_responses.answer, plan.findings()[0].key, reason="รอตรวจสอบ")
+        plan.do(finding_responses.answer_finding, plan.findings()[0].key, reason="รอตรวจสอบ")
     plan.submit()
     assert rows_of(plan.blocks(1)[0])[0][-1] == "4,321"
 

@@ -22,12 +22,17 @@ from workflows.plans.content.errors import ContentBegun, ContentHasParts, Conten
 from workflows.plans.content.models import ContentChange, ContentFile
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, ProjectSet, Section
-from workflows.plans.content.objects.tree import Origin
+from workflows.plans.content.objects.tree import ObjectOrigin
 from workflows.plans.content.objects.values import Kind, Link, Money, Stage, YearValue
-from workflows.plans.content.offers.answering import derive
+from workflows.plans.content.offers.answering import take_from_edition
 from workflows.plans.content.storage.change_log import Log
 from workflows.plans.errors import PlanClosed, PlanNotFound, ReasonRequired
-from workflows.plans.handover.shown_content import ShownChanged, ensure_shown, offered_of, shown_by
+from workflows.plans.handover.shown_content import (
+    ShownChanged,
+    editions_shown_by_task,
+    ensure_shown_editions_unchanged,
+    selectable_editions,
+)
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 
@@ -85,11 +90,11 @@ def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: 
     story.to_draft(LAMPANG)
     do, key = doing(story), story.key(LAMPANG)
     story.upload(LAMPANG)
-    offered = do(lambda uow, key: offered_of(uow.session, key))
+    offered = do(lambda uow, key: selectable_editions(uow.session, key))
     project = do(commands.add, Project(name="ฝาย")).item
     task = story.task("draft", LAMPANG)
     with pytest.raises(ShownChanged), story.engine.unit_of_work() as uow:
-        ensure_shown(uow.session, task, offered, sends=1)
+        ensure_shown_editions_unchanged(uow.session, task, offered, sends=1)
     drafted, working = edition(story, 1).hash, do(queries.edition_content)
     assert do(lambda uow, _key: uow.session.scalar(select(func.count()).select_from(ContentFile))) == 0
 
@@ -101,10 +106,10 @@ def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: 
         do(lambda uow, _key: uow.session.scalar(select(ContentFile.sha256))) == hashlib.sha256(sealed.file).hexdigest()
     )
     deciding = story.task("committee_resolution", LAMPANG)
-    shown = do(lambda uow, _key: shown_by(uow.session, deciding))
+    shown = do(lambda uow, _key: editions_shown_by_task(uow.session, deciding))
     assert do(commands.change, project.uid, project.body, revision=1).edition == 1, "nothing has changed"
     assert do(commands.change, project.uid, Project(name="อ่าง"), revision=1).edition == 2
-    do(lambda uow, _key: ensure_shown(uow.session, deciding, shown))
+    do(lambda uow, _key: ensure_shown_editions_unchanged(uow.session, deciding, shown))
     assert [do(queries.edition_content, n).content.items[project.uid].body.name for n in (1, 2)] == ["ฝาย", "อ่าง"]
     for statement in ("UPDATE content_file SET body = '{}'", "DELETE FROM content_change"):
         with pytest.raises(DBAPIError, match="append-only"), story.engine.unit_of_work() as uow:
@@ -133,15 +138,15 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
     project = do(commands.add, Project(name="ฝาย", first_year=2023, links=links), parent=gathering.uid).item
     money = (Money(year=2023, satang=900_000), Money(year=2023, satang=8, stage=Stage.SPENT))
     activity = do(commands.add, Activity(name="ฝาย", money=money), parent=project.uid).item
-    origin = Origin(plan=story.key(LAMPANG), edition=1, uid=project.uid)
+    origin = ObjectOrigin(plan=story.key(LAMPANG), edition=1, uid=project.uid)
     with pytest.raises(PlanNotFound):
-        of_cluster(derive, origin)
+        of_cluster(take_from_edition, origin)
     screen(story, LAMPANG)
     story.do("close_intake", comment="ปิดรับ")
     approve(story)
     announce(story, LAMPANG)
 
-    uid = of_cluster(derive, origin)
+    uid = of_cluster(take_from_edition, origin)
     copy, its_activity = of_cluster(queries.working_copy).within(uid)
     assert (copy.derived_from, its_activity.derived_from) == (origin, replace(origin, uid=activity.uid))
     assert (uid != project.uid, copy.body.links) == (True, (Link(kind=Kind.ISSUE, typed="น้ำ"),))

@@ -12,9 +12,16 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money, Place
 from workflows.plans.content.projects.project_index import rebuild
-from workflows.plans.content.projects.project_search import Search, Searched, Tally, Wish, not_indexed, searched_by
+from workflows.plans.content.projects.project_search import (
+    ProjectFilter,
+    ProjectSearch,
+    ProjectTally,
+    SearchScope,
+    find_unindexed_editions,
+    get_search_scope,
+)
 from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.similarity.similar_names import in_sealed
+from workflows.plans.content.similarity.similar_names import find_similar_in_sealed
 from workflows.plans.content.storage.working_copy import writing
 from workflows.plans.editions.lifecycle import get_document, last_edition, seal
 from workflows.plans.states import EditionState
@@ -36,25 +43,27 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
                     copy.add(Item(uid=uid, body=Project(name=f"ฝายน้ำล้น {uid.upper()}", places=places)))
                     copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
                 seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
-        assert searched_by(session, Sight("TH"), "nesdc@TH") == Searched({}, []), "not before they are submitted"
+        assert get_search_scope(session, Sight("TH"), "nesdc@TH") == SearchScope({}, []), (
+            "not before they are submitted"
+        )
         for unit in PLACES:
             get_document(session, story.key(unit)).submitted_at = uow.now
         session.flush()
 
         assert rebuild(session) == (6, [])
-        among = searched_by(session, Sight("TH"), "nesdc@TH").sources
-        every = Search(session, among, Wish())
-        assert (every.total(), not_indexed(session, among)) == (Tally(4, 4 * 10**12), [])
-        assert every.by_area() == dict.fromkeys(("50", "52"), Tally(2, 2 * 10**12))
-        assert sorted(Search(session, among, Wish(area="52")).by_area("52")) == ["5201", "5205"]
+        among = get_search_scope(session, Sight("TH"), "nesdc@TH").sources
+        every = ProjectSearch(session, among, ProjectFilter())
+        assert (every.total(), find_unindexed_editions(session, among)) == (ProjectTally(4, 4 * 10**12), [])
+        assert every.by_area() == dict.fromkeys(("50", "52"), ProjectTally(2, 2 * 10**12))
+        assert sorted(ProjectSearch(session, among, ProjectFilter(area="52")).by_area("52")) == ["5201", "5205"]
         assert sorted(every.points()) == [("ฝายน้ำล้น A", 18.29, 99.49), ("ฝายน้ำล้น B", 18.29, 99.49)]
-        found = Search(session, among, Wish(text="b", area="50", least=10**12)).page(skip=0, limit=9)
+        found = ProjectSearch(session, among, ProjectFilter(text="b", area="50", least=10**12)).page(skip=0, limit=9)
         assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝายน้ำล้น B", "TH-50")]
-        alike = in_sealed(session, among, "โครงการฝายน้ำล้น B")
-        assert ([one.name for one in alike], in_sealed(session, among, "ถนนลาดยาง")) == (
+        alike = find_similar_in_sealed(session, among, "โครงการฝายน้ำล้น B")
+        assert ([one.name for one in alike], find_similar_in_sealed(session, among, "ถนนลาดยาง")) == (
             ["ฝายน้ำล้น B"] * 2 + ["ฝายน้ำล้น A"] * 2, [],
         )  # fmt: skip
-        own = searched_by(session, Sight("TH-52"), "governor@TH-52", cycle="another")
+        own = get_search_scope(session, Sight("TH-52"), "governor@TH-52", cycle="another")
         assert (own.sources, len(own.cycles)) == ({}, 1)
         assert list(queries.working_copy(uow, document.plan_key).of_projects(summary_of)) == ["a", "b"]
         assert list(queries.working_copy(uow, document.plan_key).around_project("b1").items) == ["b", "b1"]
@@ -62,5 +71,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         with writing(uow, document.plan_key) as copy:
             copy.remove("a")
         seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now + dt.timedelta(days=1))
-        read = [searched_by(session, Sight("TH-50"), one).sources.values() for one in ("governor@TH-50", "nesdc@TH")]
+        read = [
+            get_search_scope(session, Sight("TH-50"), one).sources.values() for one in ("governor@TH-50", "nesdc@TH")
+        ]
         assert [[one.edition for one in its] for its in read] == [[3], [2]], "what follows a submission is not sent yet"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import segno
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import look
+from tests.support.pages.browser import assert_accessible
 from tests.support.participation.invitations import THAI_KEYS
 
 FAKE_CAMERA = """async source => {
@@ -34,7 +34,7 @@ def reply_and_comment(phone: Page, link: str) -> None:
     phone.locator("#text").fill("ขอให้เพิ่มฝายชะลอน้ำ")
     phone.locator("[name=comment]").click()
     expect(phone.locator("blockquote")).to_have_text("ขอให้เพิ่มฝายชะลอน้ำ")
-    look(phone, "invitation")
+    assert_accessible(phone, "invitation")
 
 
 def add_late_invitee(page: Page, meeting: str) -> None:
@@ -44,7 +44,7 @@ def add_late_invitee(page: Page, meeting: str) -> None:
     page.locator("#sector").select_option("civil")
     press(page, "เพิ่มผู้รับเชิญ")
     expect(page.locator("[data-address]")).to_contain_text("/p/i/")
-    look(page, "invitee")
+    assert_accessible(page, "invitee")
 
 
 def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
@@ -61,7 +61,7 @@ def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
     expect(page.locator("[data-result]:not([data-result=search])")).to_have_count(0)
     page.locator("[data-result=search] [value=attended]").click()
     expect(page.locator("[data-door] [data-count]")).to_contain_text(f"{len(links) + 1} จาก")
-    look(page, "door")
+    assert_accessible(page, "door")
     page.locator("#name").fill("ชมรมจักรยานสมมติ")
     page.keyboard.press("Enter")
     expect(page.locator("[name=remove]")).to_have_count(1)
@@ -73,7 +73,7 @@ def scan_with_the_camera_and_undo(phone: Page, meeting: str, link: str) -> None:
     phone.locator("[data-camera]").click()
     expect(phone.locator("[data-result=arrived]")).to_be_visible()
     phone.locator("[data-camera]").click()
-    look(phone, "door")
+    assert_accessible(phone, "door")
     phone.locator("[data-result] [value=absent]").click()
     expect(phone.locator("[data-result=undone]")).to_be_visible()
 

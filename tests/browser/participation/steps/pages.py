@@ -1,6 +1,6 @@
 """What the steps do on any page."""
 
-from tests.support.pages.browser import flaws, look
+from tests.support.pages.browser import assert_accessible, flaws
 
 
 def press(page, selector="main .btn-primary:visible"):
@@ -11,5 +11,5 @@ def press(page, selector="main .btn-primary:visible"):
 def inspect(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, name)
+        assert_accessible(page, name)
     assert flaws(page) == []

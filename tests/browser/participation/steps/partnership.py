@@ -4,7 +4,7 @@ from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
 from tests.browser.participation.steps.pages import inspect, press
-from tests.support.pages.browser import look, submit_task
+from tests.support.pages.browser import assert_accessible, submit_task
 from tests.support.participation.partnerships import PARTNER
 
 
@@ -56,7 +56,7 @@ def keep_late_commitment(page, address, url):
     expect(page.locator("[data-commitment=kept_late]")).to_contain_text("500,000 จาก 500,000")
     press(page)
     page.fill("[name='v:result']", "วางท่อส่งน้ำครบ 3 หมู่บ้าน")
-    look(page, "partnership-result")
+    assert_accessible(page, "partnership-result")
     submit_task(page, page.get_by_role("button", name="ปิดข้อตกลง"))
     page.goto(url)
     expect(page.locator("[data-state=closed]")).to_be_visible()

@@ -3,7 +3,7 @@
 from playwright.sync_api import expect
 
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import look
+from tests.support.pages.browser import assert_accessible
 
 
 def import_list(page, address, rows):
@@ -14,7 +14,7 @@ def import_list(page, address, rows):
         {"name": "list.xlsx", "mimeType": "application/zip", "buffer": workbook(*rows)}
     )
     page.locator("main .btn-primary").click()
-    look(page, "stakeholders-preview")
+    assert_accessible(page, "stakeholders-preview")
     page.get_by_role("button", name="นำเข้าทะเบียน").click()
     page.locator("main .btn-primary").click()
     expect(page.locator("[data-register]")).to_be_visible()
@@ -26,5 +26,5 @@ def leave_out(page, sector, name):
     page.locator(f"#{sector} summary").click()
     page.get_by_label(name).uncheck()
     page.locator(f"#{sector} summary").click()
-    look(page, "stakeholders-invitees")
+    assert_accessible(page, "stakeholders-invitees")
     page.get_by_role("button", name="บันทึกและกลับไปที่งาน").click()

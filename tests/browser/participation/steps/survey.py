@@ -2,7 +2,7 @@
 
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look
+from tests.support.pages.browser import assert_accessible
 from tests.support.participation.surveys import csv_file, form_rows
 
 
@@ -10,7 +10,7 @@ def open_survey(page, address, unit):
     """Create and open the default survey, and return its public URL."""
     page.goto(f"{address}/participation/{unit}/surveys")
     page.get_by_role("button", name="สร้างแบบสำรวจ").click()
-    look(page, "survey-new")
+    assert_accessible(page, "survey-new")
     page.get_by_role("button", name="เปิดรับคำตอบ").click()
     return address + page.locator("[data-public-link]").get_attribute("href")
 
@@ -31,7 +31,7 @@ def import_google_form(page, address, unit):
     page.locator("main .btn-primary").click()
     expect(page.locator("[data-counts]")).to_contain_text("คำตอบใหม่ 60")
     expect(page.locator("main progress")).to_be_hidden()
-    look(page, "survey-import")
+    assert_accessible(page, "survey-import")
     assert page.get_by_role("button", name="นำเข้าคำตอบ").evaluate(
         "button => { button.click(); return button.form.querySelector('progress').checkVisibility() }"
     )
@@ -40,8 +40,8 @@ def import_google_form(page, address, unit):
 
 def add_leading_need(page):
     """On a survey's page, add the first question's leading answer to the plan."""
-    look(page, "survey-results")
+    assert_accessible(page, "survey-results")
     page.get_by_role("link", name="แยกตามอำเภอและภาคส่วน").first.click()
-    look(page, "survey-groups")
+    assert_accessible(page, "survey-groups")
     page.get_by_role("button", name="เพิ่มเป็นความต้องการในแผน").click()
     expect(page.locator("main")).to_contain_text("ที่มา: แบบสำรวจ")

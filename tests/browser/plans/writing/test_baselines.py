@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import NAME, SOURCE
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.plans.drafting import open_drafting
-from tests.support.plans.writing import DESK, WRITERS, added, save
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, save
 from tests.web.plans.writing.test_baselines import FINDINGS, record
 from workflows.plans.content.objects.kinds import Indicator
 
@@ -18,14 +18,14 @@ pytestmark = pytest.mark.browser
 def look_at_both_widths(page, name):
     for width in (360, 1280):
         page.set_viewport_size({"width": width, "height": 800})
-        look(page, name)
+        assert_accessible(page, name)
 
 
 def test_a_planner_picks_a_baseline_follows_it_to_its_source_and_types_over_it(prepared, tmp_path, desk):
     product = open_drafting(prepared, tmp_path)
     record(product, {"2024": 4000, "2025": 4321})
     record(product, {"2020": 12}, name="พื้นที่ป่า", unit="ไร่")
-    uid = added(product, Indicator(name=NAME, unit="คน"))
+    uid = add_content_object(product, Indicator(name=NAME, unit="คน"))
     with served(product.app) as address:
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.goto(f"{address}{DESK}/{uid}")

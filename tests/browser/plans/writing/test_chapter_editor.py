@@ -15,12 +15,12 @@ import pytest
 from PIL import Image
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, look, served
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, served
 from tests.support.plans.chapter_editor import Editor, cell_texts, paste
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.rich_chapter import budget_table, numbered, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
-from tests.support.plans.writing import added, save
+from tests.support.plans.writing import add_content_object, save
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
 from workflows.core.richtext.grid import table_of
 from workflows.core.richtext.numbering import list_labels
@@ -35,7 +35,7 @@ GRID = Block(id="grid", kind=BlockKind.TABLE, table=table_of([["a1", "b1"], ["a2
 
 @pytest.fixture
 def editor(prepared: Path, tmp_path: Path, desk: Page) -> Iterator[Editor]:
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     with closing(open_drafting(prepared, tmp_path)) as product, served(product.app) as address:
         yield Editor(product, address, desk)
     assert complaints.serious() == []
@@ -137,7 +137,7 @@ def test_lists_links_footnotes_and_swot(editor: Editor) -> None:
     assert blocks[8].table.rows[0].cells[0].blocks[1] == numbered("ทำเลดี")
     editor.page.click(".editor-footnote")
     expect(editor.page.locator("#editor-note")).to_have_value("โดยประมาณ")
-    look(editor.page, "editor-dialog")
+    assert_accessible(editor.page, "editor-dialog")
     editor.press("Escape")
     editor.go_to("ทำเลดี")
     editor.press("Escape", "Tab")
@@ -209,7 +209,7 @@ def test_undo_never_shifts_a_colleagues_row(editor: Editor, other_desk: Page) ->
 
 
 def test_a_comment_leads_back_to_its_cell(editor: Editor, phone: Page) -> None:
-    added(editor.product, Section(name="บทนำ", blocks=(budget_table(),)))
+    add_content_object(editor.product, Section(name="บทนำ", blocks=(budget_table(),)))
     editor.open(rich_blocks(None))
     expect(editor.page.locator("[data-editor-of]")).to_have_css("counter-reset", "table 1 figure 0 footnote 1")
     small = replace(editor, page=phone)
@@ -219,7 +219,7 @@ def test_a_comment_leads_back_to_its_cell(editor: Editor, phone: Page) -> None:
         merged.click(position={"x": 20, "y": merged.bounding_box()["height"] - 5})
         expect(one.page.locator("[data-tool=split]")).to_be_enabled()
         one.go_to("850,000")
-        look(one.page, "editor-table")
+        assert_accessible(one.page, "editor-table")
     editor.page.click("[data-to-comment]")
     editor.page.fill("#text", "ขอที่มา")
     editor.page.click("#new .btn-primary")
@@ -259,7 +259,7 @@ def test_paste_from_word(editor: Editor) -> None:
     assert [one.width for one in table.table.columns] == [300, 100, 100]
     losses = ["≥.*50", "รายงาน.*ตรวจตัวเลข", "a.xlsx", "งบประมาณ.*ยกเลิก", "แถวที่ 4 คอลัมน์ที่ 1.*วางรูปภาพไม่ได้"]
     expect(editor.page.locator("[data-not-kept] li")).to_have_text([re.compile(one) for one in losses])
-    look(editor.page, "editor-pasted")
+    assert_accessible(editor.page, "editor-pasted")
     editor.press("Control+z")
     assert editor.saved() == ()
 
@@ -367,7 +367,7 @@ def test_a_wide_table_fits_and_text_goes_before_and_after_it(editor: Editor) -> 
     editor.open([table])
     expect(editor.cell(0, 8)).to_be_in_viewport(ratio=1)
     editor.press("Control+End")
-    look(editor.page, "editor-end")
+    assert_accessible(editor.page, "editor-end")
     editor.press("z", "Control+Home", "a")
     before, kept, after = editor.saved()
     assert (run_text(before), kept, run_text(after)) == ("a", table, "z")
@@ -419,7 +419,7 @@ def test_the_submission_task_links_to_unsaved_text(editor: Editor) -> None:
     task = f"{editor.address}/tasks/{editor.product.task(LAMPANG, 'draft').id}"
     page.goto(task)
     expect(page.locator("unsaved-parts a")).to_have_text("สภาพทั่วไป")
-    look(page, "unsaved-parts")
+    assert_accessible(page, "unsaved-parts")
     page.click("unsaved-parts a")
     page.locator(".writing-clash > div", has_text="a444").locator("[name=choose]").click()
     assert cell_texts(editor.saved()[0])[0][0] == "a444"

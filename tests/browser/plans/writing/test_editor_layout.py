@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.live_blocks import recorded
-from tests.support.plans.writing import DESK, WRITERS, added, chapter
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, chapter
 
 pytestmark = pytest.mark.browser
 
@@ -16,9 +16,9 @@ pytestmark = pytest.mark.browser
 def test_the_text_starts_at_the_top_with_its_chart_drawn(prepared, tmp_path, desk):
     product = open_drafting(prepared, tmp_path)
     recorded(product.engine, {"2023": 7000, "2024": 8000, "2025": 9500}, released=False)
-    added(product, chapter("สภาพทั่วไปของจังหวัด", "จังหวัดมีผู้เยี่ยมเยือนเพิ่มขึ้นทุกปี"))
+    add_content_object(product, chapter("สภาพทั่วไปของจังหวัด", "จังหวัดมีผู้เยี่ยมเยือนเพิ่มขึ้นทุกปี"))
     for _number in range(20):
-        added(product, chapter("ผลการพัฒนาในช่วงที่ผ่านมา"))
+        add_content_object(product, chapter("ผลการพัฒนาในช่วงที่ผ่านมา"))
     with served(product.app) as address:
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.set_viewport_size({"width": 1280, "height": 800})
@@ -32,5 +32,5 @@ def test_the_text_starts_at_the_top_with_its_chart_drawn(prepared, tmp_path, des
         assert desk.locator("#messages .notice").bounding_box()["x"] > text["x"] + text["width"]
         for group in desk.locator("#outline .is-group").all():
             expect(group).to_be_in_viewport(ratio=0.95)
-        look(desk, "chapter-as-document")
+        assert_accessible(desk, "chapter-as-document")
     product.engine.close()

@@ -9,19 +9,28 @@ import pytest
 from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.pages.browser import Complaints, look, open_detail, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, open_detail, served, sign_in
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.offers import Side
-from tests.support.plans.writing import DESK, WRITERS, added, chapter, content_of, save, texts_of, type_after
+from tests.support.plans.offers import PlanDrafters
+from tests.support.plans.writing import (
+    DESK,
+    WRITERS,
+    add_content_object,
+    chapter,
+    content_of,
+    save,
+    texts_of,
+    type_after,
+)
 from tests.support.product import Product
 from tests.web.plans.clusters.test_offers import CLUSTER, FIRE, ROAD
 from tests.web.plans.writing.test_comparison import alter, consulted_and_returned, page_of
 from tests.web.plans.writing.test_writing_together import AGRI, two
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.values import Money, Party
-from workflows.plans.documents.book_jobs import Bindery
+from workflows.plans.documents.book_jobs import BookRenderer
 
 pytestmark = pytest.mark.browser
 
@@ -48,14 +57,14 @@ def test_from_writing_to_the_book(sqlite_url: str, tmp_path: Path, desk: Page, p
     product.act(LAMPANG, "close_collection", {"comment": "ปิดรับ"})
     product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
     product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    text = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
-    added(product, Issue(name="น้ำและป่า"))
+    text = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    add_content_object(product, Issue(name="น้ำและป่า"))
     for name in [*AGENCYS][:3]:
-        project = added(product, Project(name=name, parties=(Party(name="เกษตร", unit="TH-52-AGRI"),)))
-        added(product, Activity(name="งาน", money=(Money(year=2028, satang=10**7),)), project)
+        project = add_content_object(product, Project(name=name, parties=(Party(name="เกษตร", unit="TH-52-AGRI"),)))
+        add_content_object(product, Activity(name="งาน", money=(Money(year=2028, satang=10**7),)), project)
     consulted_and_returned(product)
     two(product, text)
-    complaints = Complaints(desk), Complaints(phone)
+    complaints = ConsoleErrors(desk), ConsoleErrors(phone)
 
     with served(product.app) as site:
         stage = Stage(product, site, desk, phone)
@@ -85,7 +94,7 @@ def _two_write(stage: Stage, text: str) -> None:
     save(phone, "โปรดเลือก")
     expect(phone.locator("mark")).to_have_text(["22", "25"])
     expect(phone.locator("[data-clashes]")).to_contain_text(stage.product.holder(WRITERS).name)
-    look(phone, "writing-both")
+    assert_accessible(phone, "writing-both")
     phone.click("[data-side=yours] button")
     expect(phone.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
     assert texts_of(stage.product, text) == WRITTEN
@@ -110,10 +119,10 @@ def _the_workbook_returns(stage: Stage, file: Path) -> None:
     )
     states = [one.get_attribute("data-line") for one in phone.locator("[data-line]").all()]
     assert sorted(states) == ["changed", "conflict", "new", "unchanged"]
-    look(phone, "workbook-returned")
+    assert_accessible(phone, "workbook-returned")
     phone.click("#take [value=all]")
     phone.wait_for_selector("[data-done]")
-    assert _baht(Side(product, LAMPANG, "province_strategy")) == AGENCYS
+    assert _baht(PlanDrafters(product, LAMPANG, "province_strategy")) == AGENCYS
 
 
 def _the_cluster_joins(stage: Stage) -> None:
@@ -122,24 +131,24 @@ def _the_cluster_joins(stage: Stage) -> None:
     for unit, name, area, baht in (
         ("TH-52", FIRE, "5208", 1_000_000), ("TH-51", f"{FIRE} บ้านก้อ", "5104", 2_000_000), ("TH-50", ROAD, "5001", 5_000_000),
     ):  # fmt: skip
-        side = Side(product, f"{CYCLE}/{unit}", "province_strategy")
+        side = PlanDrafters(product, f"{CYCLE}/{unit}", "province_strategy")
         offers.append(side.offer(side.write(name, area, baht)))
     stage.opens(desk, "cluster_office@NU1", f"/plans/{CLUSTER}/offers")
     expect(desk.locator("[data-waiting]")).to_have_text("ข้อเสนอที่รอพิจารณา 3 โครงการ")
-    look(desk, "offers-received")
+    assert_accessible(desk, "offers-received")
     for offer, outcome, reason in zip(offers, ("taken", "merged", "declined"), ("ไฟข้ามจังหวัด", "แนวเดียวกัน", "อยู่ในจังหวัดเดียว"), strict=True):  # fmt: skip
         desk.goto(f"{stage.site}/plans/{CLUSTER}/offers/{offer}")
         desk.check(f"#outcome-{outcome}")
         desk.fill("#reason", reason)
         if outcome == "merged":
             desk.select_option("#into", index=1)
-            look(desk, "offer-answered")
+            assert_accessible(desk, "offer-answered")
         desk.click("#answer .btn-primary")
         desk.wait_for_selector("#messages *")
-    assert _baht(Side(product, CLUSTER, "cluster_office")) == {FIRE: 3_000_000}
+    assert _baht(PlanDrafters(product, CLUSTER, "cluster_office")) == {FIRE: 3_000_000}
     stage.opens(phone, "province_strategy@TH-50", f"/plans/{CYCLE}/TH-50/offers")
     expect(phone.locator("[data-offers] li:has([data-offer-state=declined]) [data-reason]")).to_have_text("เหตุผล: อยู่ในจังหวัดเดียว")  # fmt: skip
-    look(phone, "offers-sent")
+    assert_accessible(phone, "offers-sent")
 
 
 def _the_committee_compares(stage: Stage) -> None:
@@ -154,11 +163,11 @@ def _the_committee_compares(stage: Stage) -> None:
         "ปรับงบประมาณ “ฝายแม่วัง” จาก 100,000 บาท เป็น 200,000 บาท",
         "ประเด็นการพัฒนาไม่เปลี่ยน",
     ]
-    look(desk, "committee-compares")
+    assert_accessible(desk, "committee-compares")
     desk.click("[data-all-changes]")
     expect(desk.locator("#by_project tfoot .number")).to_have_text(["300,000", "1,500,000", "+1,200,000"])
     expect(desk.locator("#changed ins")).to_have_text(["ในปี 2568", "22 แห่ง"])
-    look(desk, "comparison")
+    assert_accessible(desk, "comparison")
 
 
 def _book_lacks(stage: Stage, *texts: str, is_ordered: bool = False) -> list[tuple[str, str]]:
@@ -166,17 +175,17 @@ def _book_lacks(stage: Stage, *texts: str, is_ordered: bool = False) -> list[tup
     if not is_ordered:
         desk.get_by_role("button", name="จัดพิมพ์เล่มแผน").click()
     expect(desk.locator("[data-book=waiting] progress")).to_be_visible()
-    Bindery(stage.product.engine, site="").print_due()
+    BookRenderer(stage.product.engine, site="").print_due()
     for suffix in ("pdf", "docx"):
         with desk.expect_download() as download:
             desk.click(f"a[href$='/book-{suffix}']")
         assert re.fullmatch(rf"เล่มแผน \((ร่าง)?ฉบับที่ \d\)\.{suffix}", download.value.suggested_filename)
         files[suffix] = download.value.path().read_bytes()
-    look(desk, "book")
-    said = {"pdf": bare_text_of(files["pdf"]), "docx": bare(said_in(files["docx"]))}
+    assert_accessible(desk, "book")
+    said = {"pdf": bare_text_of(files["pdf"]), "docx": bare(docx_text(files["docx"]))}
     return [(suffix, one) for suffix, text in said.items() for one in texts if bare(one) not in text]
 
 
-def _baht(side: Side) -> dict[str, int]:
+def _baht(side: PlanDrafters) -> dict[str, int]:
     content = side.content()
     return {one.body.name: sum(content.money(one.uid).values()) // 100 for one in content.every(Project)}

@@ -9,14 +9,14 @@ from playwright.sync_api import expect
 
 from tests.browser.plans.writing.test_baselines import look_at_both_widths
 from tests.support.data.catalogue import NAME
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.participation.opinions import publish_draft
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.live_blocks import live, recorded
-from tests.support.plans.writing import DESK, WRITERS, added, content_of, save
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
 from tests.web.plans.checks.test_findings import FINDINGS
 from tests.web.plans.writing.test_chapter_images import PUBLIC
-from workflows.plans.content.live.task_answers import SWOT, _analysis, _survey
+from workflows.plans.content.live.task_answers import SWOT, _analysis_blocks, _survey_blocks
 from workflows.plans.content.objects.kinds import Activity, Project, Section
 from workflows.plans.content.objects.values import Money
 
@@ -27,7 +27,7 @@ def test_a_picked_block_is_saved_as_a_query_and_follows_the_data(prepared, tmp_p
     product = open_drafting(prepared, tmp_path)
     for area, number in {"TH-52": 9000, "5201": 4321, "5205": 2000, "5208": 900}.items():
         measure = recorded(product.engine, {"2024": number - 100, "2025": number}, area=area, released=False)
-    uid = added(product, Section(name="สภาพทั่วไปของจังหวัด"))
+    uid = add_content_object(product, Section(name="สภาพทั่วไปของจังหวัด"))
     with served(product.app) as address:
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.goto(f"{address}{DESK}/{uid}")
@@ -62,12 +62,14 @@ def test_data_is_released_from_the_finding_and_read_on_a_phone(prepared, tmp_pat
         homes = recorded(product.engine, {"2025": 3100 * at}, area=f"52{at:02}", name="HH", unit="", released=False)
     visitors = recorded(product.engine, {"2024": 8000, "2025": 9000}, released=False)
     money = (Money(year=content_of(product).frame.years[0], satang=24_969_699_000),)
-    added(product, Activity(name="ก่อสร้าง", money=money), parent=added(product, Project(name="ฝาย")))
+    add_content_object(
+        product, Activity(name="ก่อสร้าง", money=money), parent=add_content_object(product, Project(name="ฝาย"))
+    )
     answers = dict.fromkeys(SWOT, "แหล่งท่องเที่ยวทางวัฒนธรรมและธรรมชาติ\nโครงสร้างพื้นฐานด้านคมนาคม")
     survey = {"respondents": 1200, "summary": "- ต้องการแหล่งน้ำเพื่อการเกษตร\n- ลดฝุ่นควัน"}
-    texts = (replace(one, id=f"t{at}") for at, one in enumerate((*_analysis(answers), *_survey(survey))))
+    texts = (replace(one, id=f"t{at}") for at, one in enumerate((*_analysis_blocks(answers), *_survey_blocks(survey))))
     blocks = (live("districts", "map", measure=homes), *texts, live(measure=visitors), live("money_by_issue"))
-    uid = added(product, Section(name="ข้อมูลเพื่อการพัฒนา", blocks=blocks))
+    uid = add_content_object(product, Section(name="ข้อมูลเพื่อการพัฒนา", blocks=blocks))
     with served(product.app) as address:
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.goto(address + FINDINGS)
@@ -75,15 +77,15 @@ def test_data_is_released_from_the_finding_and_read_on_a_phone(prepared, tmp_pat
         typed = {"contact_email": "data@example.org", f"name_{homes}": "จำนวนครัวเรือน", f"unit_{homes}": "ครัวเรือน"}
         for key, value in typed.items():
             desk.locator(f"[name='v:{key}']").fill(value)
-        look(desk, "release-together")
+        assert_accessible(desk, "release-together")
         desk.locator("main .btn-primary").click()
         expect(desk.locator("button[name=seen]")).to_be_visible()
-        look(desk, "release-preview")
+        assert_accessible(desk, "release-preview")
         desk.locator("button[name=seen]").click()
         expect(desk.locator("main")).to_contain_text("ไม่มีรายการที่รอเผยแพร่")
         publish_draft(product)
         phone.goto(f"{address}{PUBLIC}/draft?topic={uid}")
-        look(phone, "public-live")
+        assert_accessible(phone, "public-live")
         expect(phone.locator("main")).to_contain_text("จำนวนครัวเรือน รายอำเภอ")
         expect(phone.locator("[data-column='รวม']").last).to_have_text("249,696,990")
         hidden = phone.locator(".rich-table").evaluate_all("all => all.map(it => it.scrollWidth - it.clientWidth)")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
-from tests.support.pages.browser import Complaints, flaws, look, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
 from tests.support.plans.drafting import LAMPANG
 from tests.web.plans.projects.test_project_page import plan
 from web.benchmarks.workloads.content_plans import objects
@@ -29,10 +29,10 @@ def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product,
     desk.locator("[data-bulk] summary").click()
     desk.locator("#bulk-percent").click()
     desk.keyboard.type("10")
-    look(desk, "project-grid")
+    assert_accessible(desk, "project-grid")
     desk.locator("#bulk button").click()
     expect(desk.locator("[data-changes] tbody tr")).to_have_count(30)
-    look(desk, "project-grid-preview")
+    assert_accessible(desk, "project-grid-preview")
     assert flaws(desk) == []
     desk.evaluate(COUNT_CLICKS)
     desk.locator("main .btn-primary").click()
@@ -45,7 +45,7 @@ def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product,
 
 
 def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):  # noqa: F811
-    uids, complaints = [one.uid for one in plan(product, *objects(2, chapters=0)).every(Project)], Complaints(desk)
+    uids, complaints = [one.uid for one in plan(product, *objects(2, chapters=0)).every(Project)], ConsoleErrors(desk)
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}/projects")
     desk.locator("[data-tick-all]").check()
@@ -66,7 +66,7 @@ def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk): 
     desk.locator(".is-edited").first.press("Control+Enter")
     desk.locator("[data-error-summary] a").click()
     expect(desk.locator("[aria-invalid]:focus")).to_have_value("100 / 200")
-    look(desk, "project-grid-error")
+    assert_accessible(desk, "project-grid-error")
     assert flaws(desk) == []
     desk.locator("td [aria-invalid]").fill("3 แสน")
     desk.keyboard.press("Control+Enter")

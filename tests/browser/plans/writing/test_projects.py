@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.files.word_files import PICTURE, document, p
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import Complaints, flaws, sign_in
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.word_chapter import thai_chapter
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.browser
 
 
 def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
-    complaints, file = Complaints(phone), tmp_path / "list.xlsx"
+    complaints, file = ConsoleErrors(phone), tmp_path / "list.xlsx"
     file.write_bytes(
         workbook(("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", 2_500_000, 2_600_000))
     )

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.files.images import illustrated
-from tests.support.pages.browser import Complaints, look, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, sign_in
 from tests.support.participation.opinions import publish_draft, write_draft
 from tests.support.plans.writing import DESK, WRITERS
 from tests.support.product import Product
@@ -29,11 +29,11 @@ def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phon
     uid, _image = illustrated(product)
     publish_draft(product)
     revise(product, uid)
-    complaints, file = Complaints(phone), address + newest_file(product)
+    complaints, file = ConsoleErrors(phone), address + newest_file(product)
 
     phone.goto(f"{address}{PUBLIC}/draft?topic={uid}")
     expect(phone.locator(".rich img")).to_have_js_property("naturalWidth", 120)
-    look(phone, "public-chapter")
+    assert_accessible(phone, "public-chapter")
     table = phone.get_by_role("group", name="ตารางที่ 1")
     table.press("ArrowRight")
     expect(table).not_to_have_js_property("scrollLeft", 0)
@@ -41,10 +41,10 @@ def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phon
     for page in (phone, desk):
         sign_in(page, address, person=product.holder(WRITERS).actor.id)
         page.goto(f"{file}/content?part=chapters")
-        look(page, "chapters")
+        assert_accessible(page, "chapters")
     phone.goto(f"{address}{DESK}/comments?about={uid}")
-    look(phone, "comment")
+    assert_accessible(phone, "comment")
     phone.goto(f"{file}/content/compare")
     expect(phone.locator(".redline img")).to_have_count(2)
-    look(phone, "comparison")
+    assert_accessible(phone, "comparison")
     assert complaints.serious() == []

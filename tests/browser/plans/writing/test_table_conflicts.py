@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import look, served, sign_in
+from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.rich_chapter import budget_table
-from tests.support.plans.writing import DESK, WRITERS, added, content_of, save
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
 from workflows.core.richtext.walk import full_text
 from workflows.plans.content.objects.kinds import Section
 
@@ -25,7 +25,7 @@ def append(page: Page, cell: str, text: str) -> None:
 
 def test_only_the_cell_that_both_changed_needs_a_choice(prepared: Path, tmp_path: Path, desk: Page, phone: Page):
     product = open_drafting(prepared, tmp_path)
-    uid = added(product, Section(name="งบประมาณ", blocks=(budget_table(),)))
+    uid = add_content_object(product, Section(name="งบประมาณ", blocks=(budget_table(),)))
     with served(product.app) as address:
         for page in (desk, phone):
             sign_in(page, address, person=product.holder(WRITERS).actor.id)
@@ -38,7 +38,7 @@ def test_only_the_cell_that_both_changed_needs_a_choice(prepared: Path, tmp_path
         phone.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
 
         expect(phone.locator("[data-table-conflict]")).to_have_text("งบประมาณรายปี: แถวที่ 4 คอลัมน์ที่ 4")
-        look(phone, "table-conflict")
+        assert_accessible(phone, "table-conflict")
         phone.click("[data-side=yours] button")
         expect(phone.locator("[data-table-conflict]")).to_have_count(0)
 

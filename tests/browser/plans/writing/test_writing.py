@@ -9,10 +9,19 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, look, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in
 from tests.support.plans.chapter_editor import paste
 from tests.support.plans.drafting import open_drafting
-from tests.support.plans.writing import DESK, WRITERS, added, chapter, content_of, save, texts_of, type_after
+from tests.support.plans.writing import (
+    DESK,
+    WRITERS,
+    add_content_object,
+    chapter,
+    content_of,
+    save,
+    texts_of,
+    type_after,
+)
 from tests.web.plans.writing.test_writing_together import AGRI, two
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need
@@ -30,9 +39,9 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
     prepared: Path, tmp_path: Path, desk: Page, phone: Page
 ) -> None:
     product = open_drafting(prepared, tmp_path)
-    uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
     two(product, uid)
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     with served(product.app) as address:
         for page, position in ((desk, WRITERS), (phone, AGRI)):
             sign_in(page, address, person=product.holder(position).actor.id)
@@ -49,12 +58,12 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
         desk.fill("#text", "ขอที่มาของตัวเลข")
         desk.select_option("#owner", index=desk.locator("#owner option").count() - 1)
         desk.click("#new .btn-primary")
-        look(desk, "writing-comments")
+        assert_accessible(desk, "writing-comments")
         desk.click(".crumbs a")
         expect(desk.locator(".is-quoted")).to_have_text("2568")
-        look(desk, "writing-together")
+        assert_accessible(desk, "writing-together")
         phone.click("[data-to-undo]")
-        look(phone, "writing-changes")
+        assert_accessible(phone, "writing-changes")
         phone.click("[data-step] button")
         expect(phone.locator("#messages")).to_contain_text("เลิกทำแล้ว")
         assert (texts_of(product, uid), complaints.lines) == (["ฝุ่นเกินมาตรฐาน 68 วัน ในปี 2568", "ชุมชนมีเครื่องมือครบ"], [])
@@ -63,19 +72,19 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
 
 def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk: Page, phone: Page) -> None:
     product = open_drafting(prepared, tmp_path)
-    uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
-    issue = added(product, Issue(name="ฝุ่น น้ำ และป่า"))
-    added(product, Need(name="หมอกควันในฤดูแล้ง"))
-    added(product, Guideline(name="ลดการเผาในพื้นที่เกษตร"), issue)
+    uid = add_content_object(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    issue = add_content_object(product, Issue(name="ฝุ่น น้ำ และป่า"))
+    add_content_object(product, Need(name="หมอกควันในฤดูแล้ง"))
+    add_content_object(product, Guideline(name="ลดการเผาในพื้นที่เกษตร"), issue)
     years = (
         YearValue(year=2024, actual=Decimal(74)),
         *(YearValue(year=y, target=Decimal(2090 - y)) for y in (2029, 2030)),
     )
     base = Baseline(value=Decimal(68), year=2025)
-    days = added(
+    days = add_content_object(
         product, Indicator(name="วันที่ฝุ่นเกิน", unit="วัน", direction=Direction.DOWN, baseline=base, values=years), issue
     )
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
     with served(product.app) as address:
         for page in (desk, phone):
             sign_in(page, address, person=product.holder(WRITERS).actor.id)
@@ -89,7 +98,7 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         assert texts_of(product, uid)[1:] == ["ชุมชนมีเครื่องมือครบ 25 แห่ง", *pasted]
         blocks = content_of(product).items[uid].body.blocks
         assert ({one.kind for one in blocks}, blocks[3].runs[0].bold) == (TEXT_KINDS, True)
-        look(desk, "writing-chapter")
+        assert_accessible(desk, "writing-chapter")
 
         type_after(phone, 0, " ในปี 2568")
         save(phone)
@@ -103,7 +112,7 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         desk.once("dialog", lambda question: question.accept())
         desk.goto(f"{address}{DESK}")
         expect(desk.locator("[data-leftovers] textarea")).to_have_value(re.compile("ตอนสายหลุด"))
-        look(desk, "writing-index")
+        assert_accessible(desk, "writing-index")
         desk.unroute("**/content/*")
         desk.click("[data-leftovers] a")
         expect(desk.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
@@ -120,7 +129,7 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         desk.keyboard.press("Tab")
         expect(target).not_to_have_class(re.compile("has-finding"))
         desk.click("text=มอบหมายส่วนนี้ให้หน่วยงาน")
-        look(desk, "writing-issue")
+        assert_accessible(desk, "writing-issue")
         target.fill("62")
         desk.click(f"#part-{days} a")  # it is saved before the page is left
         expect(desk.locator("[id='targets.2028']")).to_have_value("62")
@@ -130,5 +139,5 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
             for one in phone.locator("svg:first-child > .chart-period").all()
         }
         assert years["2571"] - years["2568"] == pytest.approx(1.5 * (years["2573"] - years["2571"]), abs=1)
-        look(phone, "writing-indicator")
+        assert_accessible(phone, "writing-indicator")
     product.close()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import flaws, look, open_editor, select_element, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, open_editor, select_element, sign_in
 from tests.support.product import Product
 from tests.web.processes.editing.test_added_checks import ADMIN, FILE, LAMPANG
 from workflows.organization.roles import UnitKind
@@ -28,7 +28,7 @@ def test_both_editors_find_an_office(product: Product, address: str, desk: Page)
     desk.locator("[data-entry-id=role] select").select_option("agency")
     desk.get_by_label("ค้นหาหน่วยงานตามชื่อ").fill("ยุติธรรม ลำปาง")
     expect(desk.locator(".own-hit")).to_have_count(1)
-    look(desk, "office-on-canvas")
+    assert_accessible(desk, "office-on-canvas")
     desk.locator(".own-hit").click()
     expect(desk.locator("[data-entry-id=unit] option:checked")).to_have_text(JUSTICE)
     expect(desk.locator(".finding").filter(has_text="หากตั้งใจเช่นนั้น").first).to_be_attached()

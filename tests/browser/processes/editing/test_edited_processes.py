@@ -8,8 +8,8 @@ from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
 from tests.support.budget.project_changes import ChangeOffice
-from tests.support.pages.browser import look, open_editor, select_element, served
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting
+from tests.support.pages.browser import assert_accessible, open_editor, select_element, served
+from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import proposed
 from tests.support.web import PASSWORD
 from workflows.budget.project_changes.contract import CONTRACT, REGIONAL
@@ -84,7 +84,7 @@ def test_a_condition_that_skips_the_regional_committee_is_refused_at_that_step(a
     at.edit("project-change", REGIONAL.step)
     expect(desk.locator(f"[data-fixed-step='{REGIONAL.step}']")).to_have_count(1)
     expect(desk.locator(".fixed-notes").get_by_text(reason)).to_be_in_viewport()
-    look(desk, "fixed-step")
+    assert_accessible(desk, "fixed-step")
 
     select_element(desk, "committee_decided_to_regional_decision")
     condition = desk.locator("[data-entry-id='condition'] .cm-content")
@@ -95,7 +95,7 @@ def test_a_condition_that_skips_the_regional_committee_is_refused_at_that_step(a
     refusal = desk.locator(".finding.is-refusing").filter(has_text=CONTRACT.title(REGIONAL)).first
     expect(refusal).to_contain_text(reason, timeout=20_000)
     expect(desk.locator(f".djs-shape[data-element-id='{REGIONAL.step}']")).to_have_class(re.compile("is-refused"))
-    look(desk, "refused-condition")
+    assert_accessible(desk, "refused-condition")
 
 
 def test_an_agreement_is_signed_without_the_committee(at, desk):
@@ -120,7 +120,7 @@ def test_a_meeting_ends_with_final_minutes_without_a_signature(at, desk):
     at.edit("committee-meeting", "sign_minutes")
     at.remove("sign_minutes")
     at.put_in_force()
-    at.visit("secretary", f"/meetings/{Sitting(at.office).id}")
+    at.visit("secretary", f"/meetings/{MeetingInSession(at.office).id}")
     at.press(desk.get_by_role("button", name="เสนอรายงานการประชุม"))
     expect(desk.locator("[data-stage='concluded']")).to_be_visible()
     expect(desk.locator("[data-waiting]")).to_have_count(0)
@@ -144,7 +144,7 @@ def test_a_meeting_waits_for_the_governor_after_its_notice(at, desk):
     expect(desk.locator("[data-waiting]")).to_contain_text(APPROVAL)
     expect(desk.locator("[data-holder]")).to_contain_text("ผู้ว่าราชการจังหวัด")
     expect(desk.locator("main .btn-primary")).to_have_count(0)
-    look(desk, "meeting-approval")
+    assert_accessible(desk, "meeting-approval")
 
 
 def test_the_panel_writes_actions_and_roles_that_survive_a_copy(at, desk):

@@ -8,7 +8,7 @@ from playwright.sync_api import Page
 from engine import with_layout
 from engine.validation import validate
 from tests.support.engine.every_shape import every_shape
-from tests.support.pages.browser import Complaints, edit_new_draft
+from tests.support.pages.browser import ConsoleErrors, edit_new_draft
 from tests.support.speedups.turns import IN_FULL, rounds
 from tests.support.web import Office
 
@@ -87,7 +87,7 @@ EVERY_CHANGE = """async (inFull) => {
 def test_every_word_is_thai_and_menus_offer_only_what_the_engine_runs(desk: Page, address: str, office: Office) -> None:
     edit_new_draft(desk, address, office, {"every.bpmn": with_layout(every_shape().encode())})
     desk.evaluate(UNDRAWN)
-    complaints = Complaints(desk)
+    complaints = ConsoleErrors(desk)
 
     assert set(desk.evaluate(HARVEST)) - NOT_OURS == set()
     assert complaints.serious() == []  # what is shown for each kind keeps to the content policy

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.processes.editing.test_every_shape import LATIN
-from tests.support.pages.browser import Complaints, edit_new_draft, select_element, violations
+from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -91,7 +91,7 @@ def _the_large_editor_of_an_expression_is_thai_fits_a_phone_and_is_closed_there(
 
 def test_a_condition_is_clicked_together_and_written(desk: Page, address: str, office: Office) -> None:
     draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
-    complaints, written = Complaints(desk), desk.locator("[data-entry-id=condition]")
+    complaints, written = ConsoleErrors(desk), desk.locator("[data-entry-id=condition]")
 
     _a_condition_is_clicked_together_and_its_expression_stays_in_step(desk, office, draft)
     assert complaints.serious() == []  # the editor of expressions keeps to the content policy

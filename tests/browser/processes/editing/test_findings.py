@@ -10,17 +10,17 @@ from playwright.sync_api import Page, expect
 from engine import Problem, with_layout
 from engine.validation import Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
-from tests.support.pages.browser import edit_new_draft, look
+from tests.support.pages.browser import assert_accessible, edit_new_draft
 from tests.support.processes.broken_rules import E, S
-from tests.support.processes.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, THREE_WAYS, examples
-from tests.support.speedups.turns import has_turn
+from tests.support.processes.healing import ANSWERS, IN_FORCE, OTHER_FILES, SUPPORTING_FILES, THREE_WAYS, examples
+from tests.support.speedups.turns import is_sampled
 from tests.support.web import Office
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
-from web.processes.text.findings import told_all
+from web.processes.text.findings import describe_problems
 from workflows.core.process_ids import ORDER
 from workflows.install import rules
 from workflows.processes.definitions import messages
-from workflows.processes.deploy_rules.added_steps import steps_on_one_way
+from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.processes.deploy_rules.lost_results import lost_results
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
@@ -64,17 +64,17 @@ PRESS = """async ([xml, problem, answers]) => {
 
 
 def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
-    of_domain, files = rule in DOMAIN_RULES, {**OTHER_FILES.get(rule, {}), "a.bpmn": data, **BESIDE}
+    of_domain, files = rule in DOMAIN_RULES, {**OTHER_FILES.get(rule, {}), "a.bpmn": data, **SUPPORTING_FILES}
     result = validate(files, known=KNOWN, rules=rules() if of_domain else ())
     if not of_domain:
         return list(result.problems)
     if rule in {"result_gone", "answer_gone"}:
-        in_force = validate(IN_FORCE).definitions[0].processes[0], BESIDE
+        in_force = validate(IN_FORCE).definitions[0].processes[0], SUPPORTING_FILES
         return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
     if rule == "step_on_one_way":
         now, old = (one.definitions[0].processes[0] for one in (result, validate({"p.bpmn": THREE_WAYS})))
         assert now.elements["g"].default_flow == "g_t"  # wherever it leads
-        return [*result.problems, *steps_on_one_way(None, "a.bpmn", now, old)]
+        return [*result.problems, *find_bypassed_steps(None, "a.bpmn", now, old)]
     with office.engine.reading() as read:
         return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
 
@@ -86,10 +86,10 @@ def _kind(button: dict[str, Any]) -> tuple[str, str, bool]:
 
 def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     apart = bpmn_file(S + '<bpmn:task id="x"/><bpmn:task id="y" name="ถัดไป"/>' + E + line("s", "x") + line("y", "e"))
-    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(apart), **BESIDE})
+    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(apart), **SUPPORTING_FILES})
     stops = desk.locator(".finding.is-refusing")
     stops.get_by_label("ลากเส้นไปยัง").select_option(label="ถัดไป")
-    look(desk, "line-to-a-step")
+    assert_accessible(desk, "line-to-a-step")
     stops.locator("[data-mend=to]").click()
     expect(desk.locator(".finding")).to_have_count(0)  # nor does the other step begin by itself any more
 
@@ -98,12 +98,12 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
         before = _check(office, data, rule)
         problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
         with office.app.test_request_context():
-            told: Any = with_remedies(told_all([problem]))[0]
+            told: Any = with_remedies(describe_problems([problem]))[0]
         for button in filter(None, (told["button"], told["other"])):
             if button["act"] in NOT_IN_THE_EDITOR or b"BPMNShape" not in data:
                 continue  # where nothing is drawn the editor cannot be opened
             tried.add(rule)
-            if (kind := _kind(button)) in kinds and not has_turn(rule, every=6):
+            if (kind := _kind(button)) in kinds and not is_sampled(rule, every=6):
                 continue
             kinds.add(kind)
             answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
@@ -122,4 +122,4 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     assert 'name="ข้อความ รอหนังสือตอบ"' in desk.evaluate(PRESS, [waiting.decode(), opening, ["ข้อความ รอหนังสือตอบ"]])
     assert not wrong, "\n".join(wrong)
     tried |= {rule.code for rule in DECLARED_STEP_RULES}  # they need a shipped process: see test_edited_processes.py
-    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == set()
+    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].action not in NOT_IN_THE_EDITOR} == set()

@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import Complaints, open_editor, overflow, select_element, sign_in, violations
+from tests.support.pages.browser import ConsoleErrors, open_editor, overflow, select_element, sign_in, violations
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
@@ -42,7 +42,7 @@ def test_a_field_and_a_rule_are_added_and_tried_and_decide(office: Office, addre
     expect(phone.get_by_role("link", name="แก้ไขแบบฟอร์มนี้")).to_be_visible()  # the step is still chosen
 
     # a step that decides by a table, which looks at the new field
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     phone.goto(f"{draft}/step?step=draft")
     phone.get_by_label("ชนิดของขั้นตอน").select_option(label="การตัดสินใจตามตาราง")
     phone.get_by_label("ชื่อของขั้นตอน").last.fill("ใครลงนาม")

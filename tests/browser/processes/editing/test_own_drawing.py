@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, validate
-from tests.support.pages.browser import Complaints, edit_new_draft, look
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, edit_new_draft
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
 
@@ -41,7 +41,7 @@ def _starts_by_time(desk: Page) -> None:
     assert ">0 30 13 31 10 *<" in desk.evaluate(XML)
     panel.get_by_label("เดือน", exact=True).select_option(label="กุมภาพันธ์")
     assert ">0 30 13 L 2 *<" in desk.evaluate(XML)
-    look(desk, "start-by-time")
+    assert_accessible(desk, "start-by-time")
     when.select_option(label="ตามสูตร")
     expect(panel.locator("[data-entry-id=timerEventDefinitionValue] input")).to_be_in_viewport()
     when.select_option("once")
@@ -52,7 +52,7 @@ def _starts_by_time(desk: Page) -> None:
 
 def test_a_new_process_gets_a_start_by_time_and_lanes(desk: Page, address: str, office: Office) -> None:
     edit_new_draft(desk, address, office, new_diagram("ขอใช้รถ"))
-    complaints, whose = Complaints(desk), desk.get_by_label("ผู้รับผิดชอบของแถวนี้")
+    complaints, whose = ConsoleErrors(desk), desk.get_by_label("ผู้รับผิดชอบของแถวนี้")
     desk.evaluate(TIMED_START)
     _starts_by_time(desk)
     for width in (1920, 1100):  # the window is made smaller while the editor is open
@@ -69,7 +69,7 @@ def test_a_new_process_gets_a_start_by_time_and_lanes(desk: Page, address: str, 
     whose.select_option("province_committee")
     desk.get_by_role("button", name="ทั้งแผนภาพ").click()
     assert _left_of_start(desk) > 0
-    look(desk, "lanes")
+    assert_accessible(desk, "lanes")
 
     drawn = desk.evaluate(XML).encode()
     checked = validate({"a.bpmn": drawn})

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM, DiagramSteps
-from tests.support.pages.browser import Complaints, edit_new_draft, violations
+from tests.support.pages.browser import ConsoleErrors, edit_new_draft, violations
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -107,7 +107,7 @@ def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, addres
     assert admin.post("/processes/roles/governor", renamed).status_code == 303
     draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
     expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")
-    complaints, state, strays = Complaints(desk), desk.locator("[data-save-state]"), desk.locator("[data-strays] li")
+    complaints, state, strays = ConsoleErrors(desk), desk.locator("[data-save-state]"), desk.locator("[data-strays] li")
     expect(strays).to_have_count(0)
     _the_canvas(desk)
 

@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import look, open_editor, select_element, sign_in
+from tests.support.pages.browser import assert_accessible, open_editor, select_element, sign_in
 from tests.support.processes.with_law import FIRST
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
@@ -44,4 +44,4 @@ def test_sending_back_gets_its_way_and_its_answer(product: Product, address: str
     desk.goto(f"{address}/processes/drafts/{draft}")
     desk.locator("[aria-labelledby=changes-title] [data-diagram]").scroll_into_view_if_needed()
     expect(desk.locator('.djs-element[data-element-id="decide"]')).to_be_visible()
-    look(desk, "new-process")
+    assert_accessible(desk, "new-process")

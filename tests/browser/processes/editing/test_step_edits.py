@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from engine import DiagramSteps
-from tests.support.pages.browser import look, open_editor, select_element, served, sign_in
+from tests.support.pages.browser import assert_accessible, open_editor, select_element, served, sign_in
 from tests.support.product import Product
 from workflows.processes.definitions import bundle
 
@@ -56,16 +56,16 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, saved
     click(dialog.get_by_label("ชื่อบทบาทภาษาไทย"), "นิติกร")
     click(dialog.get_by_label("กี่วัน"), "๑๐ วัน")
     expect(dialog.get_by_label("เมื่อส่งกลับ ให้ไปที่")).to_have_value("amend")
-    look(desk, "step-dialog")
+    assert_accessible(desk, "step-dialog")
     click(dialog.get_by_role("button", name="แทรกขั้นตอน"))
     expect(desk.locator("[data-step-result]")).to_contain_text("ยังไม่มีผู้ทำหน้าที่ “นิติกร”", timeout=20_000)
     expect(desk.locator("[data-deadline-warning]")).to_contain_text(f"“{REVIEW}” ใช้เวลาได้ไม่เกิน", timeout=20_000)
-    look(desk, "step-inserted")
+    assert_accessible(desk, "step-inserted")
     click(desk.get_by_role("link", name="วาดเสร็จแล้ว"))
     click(desk.locator("[name='v:note']"), "เพิ่มการตรวจสอบทางกฎหมาย")
     click(desk.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา"))
     desk.locator("blockquote.note").wait_for()
-    look(desk, "step-proposed")
+    assert_accessible(desk, "step-proposed")
 
     state, steps, _files = saved()
     assert (state, steps[REVIEW].lane, steps[REVIEW].settings["due"]) == ("proposed", "นิติกร", '="working-days:10"')
@@ -85,7 +85,7 @@ def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, sav
     desk.keyboard.press("Enter")
     expect(dialog.get_by_role("alert")).to_contain_text("กรอกจำนวนวัน")
     desk.set_viewport_size({"width": 360, "height": 740})
-    look(desk, "step-dialog")
+    assert_accessible(desk, "step-dialog")
     desk.set_viewport_size({"width": 1280, "height": 800})
     dialog.get_by_label("กี่วัน").fill("3")
     desk.keyboard.press("Enter")

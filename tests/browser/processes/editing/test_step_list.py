@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import SYSTEM, DiagramSteps, Step
 from tests.browser.processes.editing.test_editing_together import RENAME
-from tests.support.pages.browser import HOME, Complaints, open_editor, overflow, sign_in, violations
+from tests.support.pages.browser import HOME, ConsoleErrors, open_editor, overflow, sign_in, violations
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
@@ -61,7 +61,7 @@ def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keybo
     office: Office, address: str, own_page: Callable[..., Page]
 ) -> None:
     phone = own_page("phone")
-    complaints = Complaints(phone)
+    complaints = ConsoleErrors(phone)
     line = phone.context.new_cdp_session(phone)  # with a route of Playwright's, each page would fetch everything anew
     line.send("Network.enable")
     line.send("Network.setBlockedURLs", {"urls": ["*/modeler*"]})

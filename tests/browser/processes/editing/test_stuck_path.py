@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 
 from engine import Ports, with_layout
 from tests.support.engine.stuck import provincial_plan_with_dead_join
-from tests.support.pages.browser import edit_new_draft, look, open_editor
+from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -32,12 +32,12 @@ def test_the_path_is_drawn_until_the_join_is_fixed(desk, address, office):
     draft = edit_new_draft(desk, address, office, files)
     desk.locator("[data-stuck-path] > summary").click()
     expect(desk.locator(FOCUS)).to_be_in_viewport()
-    look(desk, "stuck-editor")
+    assert_accessible(desk, "stuck-editor")
 
     desk.goto(f"{address}/processes/drafts/{draft}")
     desk.locator("[data-stuck-path]").scroll_into_view_if_needed()
     expect(desk.locator(FOCUS)).to_be_in_viewport()
-    look(desk, "stuck-draft")
+    assert_accessible(desk, "stuck-draft")
 
     open_editor(desk, address, draft)
     desk.locator("[data-mend=merge]").click()

@@ -22,8 +22,8 @@ from typing_extensions import override
 
 from engine import ProcessEngine, SigningKey, SystemClock, open_database
 from tests.support.engine.bpmn import process
-from tests.support.servers.hosts import nobody
-from web.administration.operations.worker import LifeSign
+from tests.support.servers.hosts import refusing_port
+from web.administration.operations.worker import HeartbeatWriter
 from web.cli import cli
 from workflows.core.calendar import seed_holidays
 from workflows.install import open_engine
@@ -128,7 +128,7 @@ def no_settings_of_this_machine(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def no_pages() -> Iterator[dict[str, str]]:
     """The setting of a port at which nobody answers the doctor."""
-    with nobody() as port:
+    with refusing_port() as port:
         yield {"SAANPHAEN_PORT": str(port)}
 
 
@@ -204,7 +204,7 @@ def healthy(installation: Installation, running_pages: str, tmp_path: Path) -> I
 
 def beat(installation: Installation, *, ago: dt.timedelta = dt.timedelta()) -> None:
     engine = installation.open()
-    sign = LifeSign(engine)
+    sign = HeartbeatWriter(engine)
     sign(SystemClock().now() - ago)
     engine.close()
 

@@ -10,7 +10,7 @@ from typing import Any
 import orjson
 from sqlalchemy import Connection, delete, insert, select, update
 
-from engine.audit.trail import GENESIS, Line, digest
+from engine.audit.trail import GENESIS, ChainEntry, digest
 from engine.store import HistoryRow, InstanceRow
 
 Row = dict[str, Any]
@@ -180,7 +180,7 @@ class Forger:
 
 def _hashed(head: bytes, line: Row) -> bytes:
     columns = ("instance_id", "seq", "at", "actor", "capacity", "kind", "element_id", "details")
-    return digest(head, Line(*(line[name] for name in columns)))
+    return digest(head, ChainEntry(*(line[name] for name in columns)))
 
 
 WITHOUT_HASHES = (

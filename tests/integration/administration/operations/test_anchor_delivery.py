@@ -17,7 +17,7 @@ from engine import Ports, ProcessEngine, SignedAnchor, SigningKey, open_database
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from tests.support.servers.mail_clerk import Clerk, mail_clerk
+from tests.support.servers.mail_clerk import ScriptedSmtp, scripted_smtp_server
 from web.administration.audit.anchors.delivery import Deliveries, channels_of
 from web.administration.audit.anchors.latest import undelivered
 from web.administration.audit.anchors.models import AnchorDelivery
@@ -103,13 +103,13 @@ def test_an_instance_at_work_is_left_to_the_next_anchor(postgres_url: str, key: 
 
 
 @pytest.fixture
-def clerk() -> Iterator[Clerk]:
-    with mail_clerk() as opened:
+def clerk() -> Iterator[ScriptedSmtp]:
+    with scripted_smtp_server() as opened:
         yield opened
 
 
 def test_they_are_written_to_a_folder_and_sent_by_mail_once(
-    engine: ProcessEngine, clock: ManualClock, tmp_path: Path, clerk: Clerk
+    engine: ProcessEngine, clock: ManualClock, tmp_path: Path, clerk: ScriptedSmtp
 ) -> None:
     settings = Settings(
         audit_export_dir=tmp_path / "out",
@@ -139,7 +139,9 @@ def test_they_are_written_to_a_folder_and_sent_by_mail_once(
         assert signed.hash in body.get_content()
 
 
-def test_mail_that_cannot_leave_is_tried_again_later(engine: ProcessEngine, clock: ManualClock, clerk: Clerk) -> None:
+def test_mail_that_cannot_leave_is_tried_again_later(
+    engine: ProcessEngine, clock: ManualClock, clerk: ScriptedSmtp
+) -> None:
     settings = Settings(
         smtp_url=clerk.url,
         mail_from="a@b.go.th",
@@ -160,7 +162,7 @@ def test_mail_that_cannot_leave_is_tried_again_later(engine: ProcessEngine, cloc
 
 
 def test_a_mailbox_that_is_refused_keeps_no_other_from_its_anchors(
-    engine: ProcessEngine, clock: ManualClock, clerk: Clerk
+    engine: ProcessEngine, clock: ManualClock, clerk: ScriptedSmtp
 ) -> None:
     """RFC 5321, 3.3: each receiver is taken or refused alone."""
     full, open_one = "full@example.go.th", "auditor@example.go.th"
@@ -185,7 +187,7 @@ def test_a_mailbox_that_is_refused_keeps_no_other_from_its_anchors(
 
 
 def test_who_got_anchors_before_goes_on_where_they_were(
-    engine: ProcessEngine, clock: ManualClock, clerk: Clerk
+    engine: ProcessEngine, clock: ManualClock, clerk: ScriptedSmtp
 ) -> None:
     for _ in range(3):
         engine.start("p")

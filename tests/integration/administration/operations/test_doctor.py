@@ -12,10 +12,10 @@ from sqlalchemy import insert, update
 from engine import SigningKey, SystemClock
 from tests.integration.administration.operations.conftest import Installation, beat, checks, pages
 from tests.support.engine.bpmn import process
-from tests.support.servers.hosts import nobody
-from tests.support.servers.mail_clerk import mail_clerk
+from tests.support.servers.hosts import refusing_port
+from tests.support.servers.mail_clerk import scripted_smtp_server
 from web.administration.operations.models import WorkerSign
-from web.cli.init.administrator import Newcomer, make_administrator
+from web.cli.init.administrator import FirstAdministrator, make_administrator
 from web.cli.init.cron import cron_file
 from web.core.config import service_files
 from web.core.config.settings_file import MACHINE
@@ -46,7 +46,7 @@ def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
     with pages("<h1>It works!</h1>") as port:
         healthy.environment["SAANPHAEN_PORT"] = port
         assert "Another program" in checks(healthy)["website"][1]
-    with nobody() as closed:
+    with refusing_port() as closed:
         healthy.environment |= {"SAANPHAEN_PORT": str(closed), "SAANPHAEN_HOST": "0.0.0.0"}
         status, told = checks(healthy)["website"]
 
@@ -69,16 +69,16 @@ def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
     monkeypatch.setattr(service_files, "UNITS", tmp_path)
     monkeypatch.setattr(service_files, "CRON", tmp_path / "cron")
     (tmp_path / "backups").mkdir()
-    with nobody() as closed:
+    with refusing_port() as closed:
         healthy.environment |= {"SAANPHAEN_PORT": str(closed), "SAANPHAEN_BACKUP_DIR": str(tmp_path / "backups")}
 
-        monkeypatch.setattr(service_files, "SYSTEMD_RUNS", tmp_path / "none")
+        monkeypatch.setattr(service_files, "SYSTEMD_RUNTIME_DIR", tmp_path / "none")
         (tmp_path / "cron").write_text(cron_file(MACHINE))
         assert told() == {"failing"}
         (tmp_path / "cron").write_text(cron_file(MACHINE).replace("* * * * * root", "# * * * * * root", 1))
         assert told() == {"good"}
 
-        monkeypatch.setattr(service_files, "SYSTEMD_RUNS", tmp_path)
+        monkeypatch.setattr(service_files, "SYSTEMD_RUNTIME_DIR", tmp_path)
         assert told() == {"failing"}  # nothing is enabled yet
         (enabled / "saanphaen-worker@1.service").touch()
         assert told() == {"good"}
@@ -237,9 +237,9 @@ def test_only_what_is_wrong_is_said_and_sent_to_the_administrators(healthy: Inst
     assert healthy("backup").exit_code == 0
     (tmp_path / "copied-elsewhere").touch()
     engine = healthy.open()
-    make_administrator(engine, Newcomer(name="นายสมมติ ใจดี", email="it@example.go.th", login="it"))
+    make_administrator(engine, FirstAdministrator(name="นายสมมติ ใจดี", email="it@example.go.th", login="it"))
     engine.close()
-    with mail_clerk() as clerk:
+    with scripted_smtp_server() as clerk:
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         well = healthy("doctor", "--quiet", "--mail")
         assert (well.exit_code, well.output, clerk.letters) == (0, "", [])

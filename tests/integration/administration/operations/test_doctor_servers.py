@@ -16,9 +16,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.servers.clamd import clamd_at
-from tests.support.servers.hosts import nobody
+from tests.support.servers.hosts import refusing_port
 from tests.support.servers.http_mocks import LineMock
-from tests.support.servers.mail_clerk import mail_clerk
+from tests.support.servers.mail_clerk import scripted_smtp_server
 from web.cli.doctor import machine
 from web.core.config.settings import Settings
 
@@ -57,7 +57,7 @@ def test_the_line_account_is_checked(healthy, known_hosts):
 
 def test_a_mail_server_that_is_away_is_found(healthy: Installation) -> None:
     secret = "p%40ss"
-    with nobody() as port:
+    with refusing_port() as port:
         url = f"smtp://u:{secret}@127.0.0.1:{port}"
         healthy.environment |= {"SAANPHAEN_SMTP_URL": url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
 
@@ -66,7 +66,7 @@ def test_a_mail_server_that_is_away_is_found(healthy: Installation) -> None:
 
 
 def test_a_mail_server_that_does_not_take_our_sender_is_found(healthy: Installation) -> None:
-    with mail_clerk() as clerk:
+    with scripted_smtp_server() as clerk:
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         good = checks(healthy)["mail"][0]
         clerk.answers["MAIL"] = "553 5.7.1 Not your address"

@@ -19,12 +19,12 @@ import pytest
 from tests.scale import programs
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.environment.programs import program
-from tests.support.servers.hosts import nobody
+from tests.support.servers.hosts import refusing_port
 from web.cli.init import cron
-from web.cli.init.choices import Wishes, settings_text
+from web.cli.init.choices import InstallationChoices, settings_text
 from web.cli.init.cron import cron_file, rotation_file
 from web.cli.init.proxies import nginx_file, pgbouncer_file
-from web.cli.init.services import BY_SYSTEMD, described, write_services
+from web.cli.init.services import SYSTEMD_START_COMMAND, build_service, write_services
 from web.cli.init.systemd import write_units
 from web.core.config import service_files
 from web.core.config.settings import Settings
@@ -48,11 +48,11 @@ def verify(units: list[str]) -> str:
 
 
 def test_systemd_takes_the_units(tmp_path: Path) -> None:
-    about = described(tmp_path / "100 % ของจังหวัด", SETTINGS, "root")
+    about = build_service(tmp_path / "100 % ของจังหวัด", SETTINGS, "root")
     paths = [str(path).replace("@.", "@1.") for path, _is_new in write_units(tmp_path, about)]
 
     assert verify(paths) == ""
-    started = {name for name in BY_SYSTEMD.split() if name.startswith("saanphaen-")}
+    started = {name for name in SYSTEMD_START_COMMAND.split() if name.startswith("saanphaen-")}
     assert {name if "." in name else f"{name}.service" for name in started} <= {Path(path).name for path in paths}
     web, backup = (tmp_path / f"saanphaen-{name}.service" for name in ("web", "backup"))
     assert "\nReadWritePaths=/var/lib/saanphaen\n" in web.read_text()
@@ -72,7 +72,7 @@ def test_the_command_that_starts_the_services_names_units_that_are_there(
 
     start = write_services(
         tmp_path / "environment", replace(SETTINGS, backup_dir=backup_dir), account="root", units=str(tmp_path),
-        tell=lambda _what, where, **_about: written.add(Path(str(where)).name),
+        report_file=lambda _what, where, **_about: written.add(Path(str(where)).name),
     )  # fmt: skip
 
     started = [name.replace("@1", "@") for name in start.split() if name.startswith("saanphaen-")]
@@ -101,13 +101,15 @@ def test_where_cron_is_missing_the_beginning_ends_with_the_command_that_brings_i
 ) -> None:
     """Containers have /etc/cron.d, but no cron."""
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(cron, "ROTATION", tmp_path / "none" / "saanphaen")
+    monkeypatch.setattr(cron, "LOGROTATE_FILE", tmp_path / "none" / "saanphaen")
     for name in ("CRON", "CRON_ITSELF", "SYSTEMD_RUNS"):
         monkeypatch.setattr(service_files, name, tmp_path / name)
     monkeypatch.setattr(service_files, "UNITS", tmp_path / "none")
 
     def ends() -> str:
-        return write_services(MACHINE, Settings(), account="saanphaen", units=None, tell=lambda *_, **_told: None)
+        return write_services(
+            MACHINE, Settings(), account="saanphaen", units=None, report_file=lambda *_, **_told: None
+        )
 
     assert ends() == "apt-get install --yes cron logrotate && service cron start"
     (tmp_path / "CRON_ITSELF").touch()
@@ -159,7 +161,7 @@ def test_a_new_machine_gives_the_database_the_password_of_the_settings(tmp_path:
     """The lines of docs/administration/backups.md, as a shell reads them."""
     lines = (DOCS / "administration" / "backups.md").read_text("utf-8").splitlines()
     (at,) = [at for at, line in enumerate(lines) if line == ". /etc/saanphaen/environment"]
-    wishes = Wishes(
+    wishes = InstallationChoices(
         database_url="postgresql://saanphaen:se-cr_et@localhost/saanphaen", data_dir=tmp_path / "ข้อมูล แผน",
         site_url="https://plans.example.go.th",
     )  # fmt: skip
@@ -188,7 +190,7 @@ def test_nginx_serves_by_its_file_and_says_in_thai_that_no_page_answers(tmp_path
     subprocess.run(["/bin/sh", "-ec", script], check=True, capture_output=True)
     assert "CERTIFICATE REQUEST" in (tmp_path / "request.pem").read_text()
     port, plain = free_port(), free_port()
-    with nobody() as closed:
+    with refusing_port() as closed:
         text = nginx_file(replace(SETTINGS, site_url=f"https://plans.example.go.th:{port}", port=closed))
         for written, here in (
             ("/etc/ssl/certs/saanphaen.pem", f"{tmp_path}/certificate.pem"),

@@ -16,8 +16,8 @@ from tests.scale import programs
 from tests.soak.harness.site import Site, free_port
 from tests.soak.harness.staff import PASSWORD, PLANNER
 from tests.support.environment.programs import program
-from tests.support.servers.hosts import nobody
-from web.benchmarks.application.public import put_before_public
+from tests.support.servers.hosts import refusing_port
+from web.benchmarks.application.public import publish_sample_plans
 from web.cli.init.proxies import nginx_file
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.password_hashing import hash_password
@@ -73,7 +73,7 @@ def site(tmp_path_factory):
     with Site(f"sqlite:///{home / 'saanphaen.db'}", home, web=1) as site:
         site.environment |= {"SAANPHAEN_LOG_LEVEL": "DEBUG", "SAANPHAEN_TRUSTED_PROXIES": "1"}
         with closing(open_engine(site.url, migrate=True)) as engine:
-            site.public_pages = put_before_public(engine, 3, 1)
+            site.public_pages = publish_sample_plans(engine, 3, 1)
             with engine.unit_of_work() as uow:
                 person = register_person(uow.session, "นางแผน ดีงาม").id
                 appoint(uow.session, person, PLANNER, start=uow.now, actor=uow.actor, now=uow.now)
@@ -159,7 +159,7 @@ def test_no_log_contains_a_secret_url(site, tmp_path):
 
 
 def test_an_outage_is_logged_without_the_visitor(tmp_path):
-    with nobody() as closed, nginx(tmp_path, closed) as (secure, _plain):
+    with refusing_port() as closed, nginx(tmp_path, closed) as (secure, _plain):
         assert {error_of(secure.send(url)) for url in SECRET_URLS} == {(502, "server_unavailable")}
         assert error_of(secure.send("/p/receipt", form={"code": SECRET})) == (502, "server_unavailable")
 
@@ -169,7 +169,7 @@ def test_an_outage_is_logged_without_the_visitor(tmp_path):
 
 def test_an_operators_rate_limit_does_not_log_the_visitor(tmp_path):
     limit = "limit_req_zone $binary_remote_addr zone=all:1m rate=1r/m; limit_req zone=all; limit_req_status 429;\n"
-    with nobody() as closed, nginx(tmp_path, closed, limit) as (secure, _plain):
+    with refusing_port() as closed, nginx(tmp_path, closed, limit) as (secure, _plain):
         secure.send("/p")
         assert error_of(secure.send(SECRET_URLS[0])) == (429, "too_many_requests")
 
@@ -178,7 +178,7 @@ def test_an_operators_rate_limit_does_not_log_the_visitor(tmp_path):
 
 def test_nginx_explains_its_own_errors_on_both_ports(tmp_path):
     url = SECRET_URLS[0]
-    with nobody() as closed, nginx(tmp_path, closed) as clients:
+    with refusing_port() as closed, nginx(tmp_path, closed) as clients:
         for one in clients:
             assert error_of(one.send(f"{url}%")) == (400, "request_rejected")
             assert error_of(one.send("/_errors/url_too_long")) == (404, "request_rejected")

@@ -12,9 +12,9 @@ import pytest
 
 from engine import SigningKey, SystemClock
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.archive import written
+from web.administration.backups.archive import write_archive
 from web.administration.backups.manifest import AuditState, Manifest
-from web.administration.backups.nightly_folder import drop_old, kept_in, last_good
+from web.administration.backups.nightly_folder import drop_old, last_good, list_backups
 
 
 def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:
@@ -23,8 +23,8 @@ def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:
     source.write_bytes(b"x")
     path = folder / f"saanphaen-{days_ago:02}.backup"
     made_at = SystemClock().now() - dt.timedelta(days=days_ago)
-    with written(path) as writer:
-        member = writer.add("database.sqlite", source, packs=False, tell=lambda _count: None)
+    with write_archive(path) as writer:
+        member = writer.add("database.sqlite", source, compress=False, report_progress=lambda _count: None)
         audit = AuditState(chains=0, lines=0, heads="", verified=is_sound)
         writer.close_with(
             Manifest(
@@ -45,7 +45,7 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
     gone = drop_old(tmp_path, keep=2)
 
     assert sorted(gone) == sorted([days[400], days[500]])
-    assert [one.path for one in kept_in(tmp_path)] == [days[1], days[2], days[90], days[300]]
+    assert [one.path for one in list_backups(tmp_path)] == [days[1], days[2], days[90], days[300]]
     found = last_good(tmp_path)
     assert found is not None
     assert (SystemClock().now() - found).days == 90

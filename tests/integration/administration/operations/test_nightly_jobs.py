@@ -14,7 +14,7 @@ import pytest
 from engine import SystemClock
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.web import Office
-from web.cli.doctor.findings import Finding
+from web.cli.doctor.findings import DoctorFinding
 from web.cli.doctor.nightly_jobs import nightly
 from web.cli.init.cron import cron_file
 from web.cli.init.systemd import Service, write_units
@@ -35,11 +35,11 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def look(machine: Path) -> tuple[str, str]:
-    found: Finding = nightly(Settings(backup_dir=machine))
+    found: DoctorFinding = nightly(Settings(backup_dir=machine))
     return str(found.status), str(found.message)
 
 
-def next_night(found: Finding) -> dt.datetime:
+def next_night(found: DoctorFinding) -> dt.datetime:
     when = dt.datetime.fromisoformat(str(found.facts["next_backup"]))
     assert dt.timedelta() < when - SystemClock().now() <= dt.timedelta(days=1)
     return when.astimezone(BANGKOK)
@@ -96,7 +96,7 @@ def test_systemd_is_asked_for_its_timers(machine: Path, monkeypatch: pytest.Monk
 def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
     machine: Path, sqlite_url: str, no_pages: dict[str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(nightly_timer, "_cron_runs", lambda: True)
+    monkeypatch.setattr(nightly_timer, "_is_cron_running", lambda: True)
     file, data = machine / "own 100%" / "environment", machine / "data"
     file.parent.mkdir()
     file.write_text(f"SAANPHAEN_BACKUP_DIR={machine}\n")
@@ -123,11 +123,14 @@ def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
 
 
 def test_the_timers_of_another_installation_do_not_count(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(nightly_timer, "_ask", lambda *_words: "ActiveState=active")
+    monkeypatch.setattr(nightly_timer, "_run_program", lambda *_words: "ActiveState=active")
     (machine / "SYSTEMD_RUNS").mkdir()
     file, now = machine / "environment", SystemClock().now()
     list(write_units(machine / "UNITS", Service(account="plans", settings=file, folders=[], backups=machine)))
 
-    states = [nightly_timer.plan_of("backup", now, own_file=whose).state for whose in (file, machine / "other", None)]
+    states = [
+        nightly_timer.find_job_schedule("backup", now, own_file=whose).state
+        for whose in (file, machine / "other", None)
+    ]
 
     assert states == ["planned", "missing", "missing"]

@@ -12,9 +12,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from engine import SystemClock
 from tests.integration.administration.operations.conftest import Installation, checks, pages
-from tests.support.servers.hosts import nobody
-from tests.support.servers.mail_clerk import mail_clerk
-from web.cli.init.administrator import Newcomer, make_administrator
+from tests.support.servers.hosts import refusing_port
+from tests.support.servers.mail_clerk import scripted_smtp_server
+from web.cli.init.administrator import FirstAdministrator, make_administrator
 
 
 @pytest.mark.repeats_sql
@@ -40,7 +40,7 @@ def test_the_address_that_people_type_is_asked(
     )
     with pages("502 Bad Gateway") as port:
         assert found("http://plans.example.go.th", port)[0] == "failing"
-    with nobody() as closed:
+    with refusing_port() as closed:
         assert found("https://plans.example.go.th", closed) == (
             "failing",
             "Nothing is responding at …, so nobody can use the site: check that nginx is running.",
@@ -69,9 +69,9 @@ def test_a_certificate_that_nobody_signed_is_no_silence(
 
 def test_administrators_whom_no_letter_reaches_are_told_while_all_is_well(healthy: Installation) -> None:
     engine = healthy.open()
-    make_administrator(engine, Newcomer(name="นายสมมติ ใจดี", email="", login="it"))
+    make_administrator(engine, FirstAdministrator(name="นายสมมติ ใจดี", email="", login="it"))
     engine.close()
-    with mail_clerk() as clerk:
+    with scripted_smtp_server() as clerk:
         healthy.environment |= {"SAANPHAEN_SMTP_URL": clerk.url, "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
         status, words = checks(healthy)["told"]
         assert (status, words[:41]) == ("warning", "No administrator has an email address, so")

@@ -14,8 +14,8 @@ import pytest
 
 from engine import sqlite3
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.archive import opened
-from web.administration.backups.disk_space import needing_room
+from web.administration.backups.archive import open_archive
+from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import DiskFull, NoBackup
 
 HOLDS = """
@@ -122,15 +122,15 @@ def test_a_packed_dump_whose_bytes_make_no_sense_is_refused(path: Path) -> None:
     with pytest.raises(zlib.error), zipfile.ZipFile(backup) as file:
         file.read("database.sqlite")
 
-    with pytest.raises(NoBackup), opened(backup) as damaged:
+    with pytest.raises(NoBackup), open_archive(backup) as damaged:
         damaged.check(lambda *_: None)
 
 
 def test_a_full_disk_is_told_as_one_whoever_comes_upon_it() -> None:
-    with pytest.raises(DiskFull, match="no room here"), needing_room("no room here"):
+    with pytest.raises(DiskFull, match="no room here"), refuse_if_disk_full("no room here"):
         Path("/dev/full").write_bytes(b"x")
     small = sqlite3.connect(":memory:")
     small.execute("PRAGMA max_page_count = 2")
-    with pytest.raises(DiskFull), needing_room("no room here"):
+    with pytest.raises(DiskFull), refuse_if_disk_full("no room here"):
         small.execute("CREATE TABLE large AS SELECT zeroblob(100000)")
     small.close()

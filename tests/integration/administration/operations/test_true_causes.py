@@ -17,13 +17,13 @@ from sqlalchemy.exc import OperationalError
 from engine import DatabaseUnavailable, ProcessEngine
 from engine.store.outages import ServerSilent
 from tests.integration.administration.operations.conftest import Installation, checks, pages
-from tests.support.notifications.sending import Sending
-from tests.support.servers.hosts import nobody
-from tests.support.servers.mail_clerk import mail_clerk
+from tests.support.notifications.sending import NotificationOffice
+from tests.support.servers.hosts import refusing_port
+from tests.support.servers.mail_clerk import scripted_smtp_server
 from web.cli.doctor import database
-from web.cli.doctor.database_access import shut_out
+from web.cli.doctor.database_access import diagnose_access_error
 from web.cli.doctor.website import website
-from web.cli.init.administrator import Newcomer, make_administrator
+from web.cli.init.administrator import FirstAdministrator, make_administrator
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from workflows.notifications.channels import Channel
@@ -58,20 +58,22 @@ def doorkeeper(says: str) -> Iterator[str]:
 )
 def test_a_server_that_lets_nobody_in_is_not_to_be_started(says: str, cause: str, told: str) -> None:
     with doorkeeper(says) as url:
-        (found,) = database.look(Settings(database_url=url))
+        (found,) = database.check_database(Settings(database_url=url))
 
     assert found.facts["cause"] == cause
     assert told in str(found.message)
 
 
 def test_a_server_that_is_stopped_is_told_from_one_that_hangs() -> None:
-    with nobody() as port:
+    with refusing_port() as port:
         settings = Settings(database_url=f"postgresql://plans@127.0.0.1:{port}/plans")
-        (stopped,) = database.look(settings)
+        (stopped,) = database.check_database(settings)
     silences = [Exception("connection timeout expired"), ServerSilent("Expected an answer within 1 s")]
 
     assert stopped.facts["cause"] == "stopped"
-    assert {shut_out(settings, OperationalError("", None, one)).facts["cause"] for one in silences} == {"silent"}
+    assert {diagnose_access_error(settings, OperationalError("", None, one)).facts["cause"] for one in silences} == {
+        "silent"
+    }
 
 
 def test_the_beginning_says_that_a_password_was_rejected(tmp_path: Path) -> None:
@@ -87,7 +89,7 @@ def test_a_database_that_only_reads_is_not_well(postgres_url: str, tmp_path: Pat
     Installation(postgres_url, tmp_path).forge(f'ALTER DATABASE "{name}" SET default_transaction_read_only = on')
     settings = Settings(database_url=postgres_url, secret_key="k" * 40, data_dir=tmp_path)
 
-    found = {one.check: one for one in database.look(settings)}
+    found = {one.check: one for one in database.check_database(settings)}
     app = make_application(settings)
     health, watched = (app.test_client().get(path) for path in ("/healthz", "/healthz?worker=required"))
 
@@ -128,10 +130,10 @@ def test_a_mail_server_that_relays_nothing_is_told_with_its_code(
     sqlite_url: str, no_pages: dict[str, str], tmp_path: Path
 ) -> None:
     address = "ann@example.go.th"
-    with mail_clerk() as clerk:
-        sending = Sending(sqlite_url, smtp_url=clerk.url)
+    with scripted_smtp_server() as clerk:
+        sending = NotificationOffice(sqlite_url, smtp_url=clerk.url)
         sending.clock.set(dt.datetime(2020, 1, 7, 3, tzinfo=dt.UTC).isoformat())
-        make_administrator(sending.office.engine, Newcomer(name="นายสมมติ ใจดี", email=address, login="ann"))
+        make_administrator(sending.office.engine, FirstAdministrator(name="นายสมมติ ใจดี", email=address, login="ann"))
         sending.employ("bob")
         sending.tell("bob", "a")
         clerk.answers |= dict.fromkeys((address, "bob@example.go.th"), "554 5.7.1 Relay access denied")

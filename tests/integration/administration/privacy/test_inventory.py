@@ -8,13 +8,13 @@ from pathlib import Path
 
 from sqlalchemy import JSON, LargeBinary, String
 
-from engine.services.erasure import _JSON, _TEXT
+from engine.services.erasure import _JSON_COLUMNS, _TEXT_COLUMNS
 from migrations.models import metadata_of_all_rooms
 from web.administration.privacy.inventory import BY_TABLE, INVENTORY
 from web.administration.privacy.inventory_page import as_markdown
-from web.administration.privacy.labels import KEPT_WORDS, TABLE_WORDS
+from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
 from web.administration.privacy.sections import sections
-from web.administration.privacy.table_descriptions import Sort, Way
+from web.administration.privacy.table_descriptions import ColumnKind, Treatment
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -68,23 +68,28 @@ def test_the_printed_table_names_every_table_once() -> None:
 
 def test_what_holds_personal_data_has_a_reason_and_an_end() -> None:
     for kept in INVENTORY:
-        personal = [name for name, sort in kept.columns.items() if sort is not Sort.PLAIN]
-        if kept.way is Way.NONE:
+        personal = [name for name, sort in kept.columns.items() if sort is not ColumnKind.PLAIN]
+        if kept.treatment is Treatment.NONE:
             assert not personal, kept.table
         else:
             assert personal, kept.table
             assert "–" not in (kept.why, kept.basis, kept.seen_by, kept.until), kept.table
-            assert sections(kept.table).keys() <= TABLE_WORDS.keys(), kept.table
-            assert sections(kept.table).keys() <= KEPT_WORDS.keys(), kept.table
+            assert sections(kept.table).keys() <= TABLE_LABELS.keys(), kept.table
+            assert sections(kept.table).keys() <= RETENTION_LABELS.keys(), kept.table
 
 
 def test_the_engine_takes_names_out_of_just_what_the_inventory_calls_replaced() -> None:
-    done = {table: {*_JSON.get(table, ()), *_TEXT.get(table, ())} for table in {*_JSON, *_TEXT}}
+    done = {
+        table: {*_JSON_COLUMNS.get(table, ()), *_TEXT_COLUMNS.get(table, ())}
+        for table in {*_JSON_COLUMNS, *_TEXT_COLUMNS}
+    }
     wanted = {
-        kept.table: set(kept.of(Sort.NAME, Sort.TEXT, Sort.DATA))
+        kept.table: set(kept.of(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA))
         for kept in INVENTORY
-        if kept.table.startswith("bpm_") and kept.way is Way.REPLACED and kept.of(Sort.NAME, Sort.TEXT, Sort.DATA)
+        if kept.table.startswith("bpm_")
+        and kept.treatment is Treatment.REPLACED
+        and kept.of(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
     }
 
     assert done == wanted
-    assert BY_TABLE["bpm_history"].way is Way.ATTESTED
+    assert BY_TABLE["bpm_history"].treatment is Treatment.ATTESTED

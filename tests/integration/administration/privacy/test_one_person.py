@@ -13,23 +13,23 @@ from sqlalchemy import LargeBinary, delete, insert, select, update
 
 from engine import Actor, NotAuthorized
 from migrations.models import metadata_of_all_rooms
-from tests.support.plans.writing import added, chapter, content_of
+from tests.support.plans.writing import add_content_object, chapter, content_of
 from tests.support.product import Product
 from web.administration.privacy.anonymisation import (
+    AnonymisationPreview,
     NothingToErase,
-    Preview,
     ReasonNeeded,
     StillActing,
     anonymise,
     preview,
 )
 from web.administration.privacy.exports import export
-from web.administration.privacy.models import PrivacyAct
+from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import PersonUnknown, find_subject, named_subject
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.table_descriptions import Treatment
 from web.organization.accounts.models import Account, WebSession
 from workflows.notifications.models import Notification
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.plans.content.models import ContentObject
 from workflows.plans.models import Consultation, Decision, Document, FileRead, Opinion
 
@@ -143,7 +143,9 @@ def let_go(product: Product) -> None:
         product.engine.release(task.id, ADMIN)
     with product.engine.unit_of_work() as uow:
         uow.session.execute(
-            update(Holding).where(Holding.person_id == PLANNER).values(valid_to=uow.now, ended_by="x", end_reason="ย้าย")
+            update(PositionAppointment)
+            .where(PositionAppointment.person_id == PLANNER)
+            .values(valid_to=uow.now, ended_by="x", end_reason="ย้าย")
         )
     product.clock.advance(minutes=1)
 
@@ -153,7 +155,7 @@ def take_out(product: Product, reason: str = "คำขอที่ 1/2570", act
         return anonymise(uow, find_subject(uow.session, PLANNER), reason=reason).reference
 
 
-def preview_of(product: Product) -> Preview:
+def preview_of(product: Product) -> AnonymisationPreview:
     with product.engine.reading() as read:
         return preview(read, find_subject(read.session, PLANNER))
 
@@ -186,7 +188,7 @@ def test_nothing_of_the_name_is_left_anywhere_and_the_audit_trail_holds(either: 
     assert given.removeprefix("นางสาว").removeprefix("นาย") not in left
     assert reference in left
     assert product.engine.verify_audit().verified
-    assert preview_of(product).goes == []
+    assert preview_of(product).rows_to_anonymise == []
 
     with product.engine.unit_of_work(ADMIN) as uow:
         document = uow.session.scalars(select(Document.id)).first()
@@ -196,8 +198,8 @@ def test_nothing_of_the_name_is_left_anywhere_and_the_audit_trail_holds(either: 
     for statement in (
         update(FileRead).values(person_id="eve"),
         delete(FileRead),
-        update(PrivacyAct).values(actor="eve"),
-        delete(PrivacyAct),
+        update(PrivacyAction).values(actor="eve"),
+        delete(PrivacyAction),
     ):
         with pytest.raises(Exception, match="append-only"), product.engine.unit_of_work(ADMIN) as uow:
             uow.session.execute(statement)
@@ -215,7 +217,9 @@ def test_acts_of_the_office_stay_under_the_id(product: Product, name: str) -> No
         assert person is not None
         assert (person.name, person.email, person.left_at is None) == (reference, None, False)
         assert PLANNER in session.scalars(select(Decision.actor)).all()
-        assert session.scalars(select(Holding.position).where(Holding.person_id == PLANNER)).all()
+        assert session.scalars(
+            select(PositionAppointment.position).where(PositionAppointment.person_id == PLANNER)
+        ).all()
         opinion = session.scalars(select(Opinion)).one()
         assert (opinion.speaker, opinion.answered_by) == (reference, PLANNER)
         account = session.scalars(select(Account).where(Account.person_id == PLANNER)).one()
@@ -223,7 +227,7 @@ def test_acts_of_the_office_stay_under_the_id(product: Product, name: str) -> No
         assert (account.password_hash, account.disabled_at is None) == (None, False)
         assert not session.scalars(select(WebSession).where(WebSession.account_id == account.id)).all()
         assert [row.person_id for row in session.scalars(select(Notification))].count(PLANNER) == 0
-        act = session.scalars(select(PrivacyAct)).one()
+        act = session.scalars(select(PrivacyAction)).one()
         assert (act.kind, act.person_id, act.actor, act.reason) == ("anonymise", PLANNER, ADMIN.id, "คำขอที่ 1/2570")
 
 
@@ -235,11 +239,11 @@ def test_the_preview_counts_what_goes_and_what_stays_and_changes_nothing(product
     found = preview_of(product)
 
     assert found.is_possible
-    goes = {share.table: share.way for share in found.goes}
-    assert goes["org_person"] is Way.ERASED
-    assert goes["bpm_history"] is Way.ATTESTED
-    assert goes["plan_opinion"] is Way.REPLACED
-    assert goes["note_notification"] is Way.DELETED
+    goes = {share.table: share.treatment for share in found.rows_to_anonymise}
+    assert goes["org_person"] is Treatment.ERASED
+    assert goes["bpm_history"] is Treatment.ATTESTED
+    assert goes["plan_opinion"] is Treatment.REPLACED
+    assert goes["note_notification"] is Treatment.DELETED
     assert [share.table for share in found.stays if share.table == "plan_decision"] == ["plan_decision"]
     assert whole_database(product) == before
 
@@ -279,7 +283,7 @@ def test_a_second_time_nothing_is_left_to_take_out(product: Product) -> None:
 
 
 def test_a_speaker_who_is_nobody_of_the_organisation_is_taken_out_by_name(product: Product, name: str) -> None:
-    uid = added(product, chapter("บทนำ"))
+    uid = add_content_object(product, chapter("บทนำ"))
     with product.engine.unit_of_work() as uow:  # beside the log, which stays by law
         uow.session.execute(update(ContentObject).values(body='{"name":"โดย นางบัวผัน เดินดี"}'))
     assert "บัวผัน" in content_of(product).items[uid].body.name

@@ -15,8 +15,8 @@ from engine import SYSTEM
 from tests.support.files.hostile_files import PDF, office
 from tests.support.product import Product
 from web.administration.privacy import retention
-from web.administration.privacy.models import PrivacyAct
-from web.administration.privacy.worker import EVERY, DailySweep
+from web.administration.privacy.models import PrivacyAction
+from web.administration.privacy.worker import EVERY, DailyPurge
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, WebSession
 from web.processes.tasks.models import TaskDraft
@@ -100,16 +100,16 @@ def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: 
     fill(product, LONG_AGO)
     fill(product, 30)
     before = left(product)
-    shown = {each.kind: each.count for each in retention.look(product.engine, Settings(), store)}
+    shown = {each.kind: each.count for each in retention.count_expired(product.engine, Settings(), store)}
 
     assert left(product) == before
-    swept = {each.kind: each.count for each in retention.sweep(product.engine, Settings(), store)}
+    swept = {each.kind: each.count for each in retention.purge_expired(product.engine, Settings(), store)}
 
     assert swept == shown
     assert {kind: swept[kind] for kind in before} == dict.fromkeys(before, 1)
     assert left(product) == {kind: count - 1 for kind, count in before.items()}
     with product.engine.reading() as read:
-        (act,) = read.session.scalars(select(PrivacyAct)).all()
+        (act,) = read.session.scalars(select(PrivacyAction)).all()
         assert (act.kind, act.counts) == ("sweep_reads", '{"plan_file_read": 1}')
     assert product.engine.verify_audit().verified
 
@@ -129,10 +129,10 @@ def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store:
     (unfinished,) = store.unfinished()
     age(unfinished)
 
-    swept = {each.kind: each.count for each in retention.sweep(product.engine, Settings(), store)}
+    swept = {each.kind: each.count for each in retention.purge_expired(product.engine, Settings(), store)}
 
     assert swept["files"] == 2
-    assert sorted(path.name for path in store.held()) == sorted([used.sha256, fresh.sha256])
+    assert sorted(path.name for path in store.stored_paths()) == sorted([used.sha256, fresh.sha256])
     assert list(store.unfinished()) == []
     crashed.drop()
 
@@ -150,7 +150,7 @@ def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: Direc
 
 @pytest.mark.repeats_sql
 def test_the_worker_sweeps_at_its_first_look_and_then_once_a_day(product: Product, store: DirectoryStore) -> None:
-    daily = DailySweep(product.engine, Settings(), store)
+    daily = DailyPurge(product.engine, Settings(), store)
     now = product.clock.now()
     fill(product, LONG_AGO)
 

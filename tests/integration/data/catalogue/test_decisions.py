@@ -4,13 +4,13 @@ import pytest
 
 from engine import SYSTEM
 from tests.support.data.catalogue import NOW
-from workflows.data.decisions import Choice, choose, open_disagreements, undo
+from workflows.data.decisions import VersionChoice, choose, open_disagreements, undo
 from workflows.data.errors import DataChanged
 from workflows.data.models import Batch
 
 
 def pick(data, version, seen=None):
-    choice = Choice(data.series.id, "2022", version, seen)
+    choice = VersionChoice(data.series.id, "2022", version, seen)
     choose(data.session, data.measure.id, [choice], actor=SYSTEM, now=NOW, note="full count")
 
 

@@ -5,7 +5,7 @@ import datetime as dt
 from tests.support.data.catalogue import NOW, record_values
 from workflows.data.expiry import is_expired
 from workflows.data.models import Measure
-from workflows.data.observations import Origin
+from workflows.data.observations import ObservationOrigin
 from workflows.data.states import Channel
 
 
@@ -50,6 +50,6 @@ def test_late_values_are_accepted_and_marked_but_loading_old_years_is_not_late(d
     data.edit(reference_only=False)
     data.record({"2022": 1})
     data.record({"2023": 1}, now=NOW.replace(month=12))
-    record_values(data.session, {"2024": 1}, origin=Origin(Channel.REQUEST, due_on=dt.date(2024, 2, 29)))
+    record_values(data.session, {"2024": 1}, origin=ObservationOrigin(Channel.REQUEST, due_on=dt.date(2024, 2, 29)))
 
     assert [one.late for one in data.versions] == [False, False, True, True]

@@ -14,7 +14,7 @@ from tests.support.data.catalogue import NAME, NOW, UNIT, Catalogue, current_num
 from workflows.data import errors
 from workflows.data.measures import recent_changes
 from workflows.data.models import Batch, Series
-from workflows.data.observations import Origin
+from workflows.data.observations import ObservationOrigin
 from workflows.data.recording import preview
 from workflows.data.series_breaks import comparable
 from workflows.data.states import Channel
@@ -32,7 +32,7 @@ def test_a_repeated_import_changes_nothing_and_a_revision_is_a_new_version(data)
 
 def test_a_preview_writes_nothing_and_predicts_the_result(data):
     rows = observations({"2021": 1}) + observations({"2021": 2}, area="5201", source="กรมการปกครอง")
-    seen = preview(data.session, "TH-52", rows, Origin(Channel.IMPORT), actor=SYSTEM, now=NOW)
+    seen = preview(data.session, "TH-52", rows, ObservationOrigin(Channel.IMPORT), actor=SYSTEM, now=NOW)
 
     assert (data.measure, seen.new_measures, seen.new_series) == (None, [(NAME, UNIT)], 2)
     assert data.record(rows, "").items == seen.items

@@ -13,7 +13,7 @@ from tests.integration.deadlines.analytics.conftest import NATIONAL, ask, comple
 from tests.support.engine.bpmn import process
 from workflows.core.calendar.commands import add_holidays, withdraw_holiday
 from workflows.core.calendar.models import Holiday
-from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday, shipped_holidays
+from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday, shipped_holidays
 from workflows.deadlines import analytics
 from workflows.deadlines.analytics import Spread, Subset, common_paths, path_cases, refresh, refreshing, step_cases
 from workflows.plans.access.visibility import Sight
@@ -115,7 +115,7 @@ def test_a_changed_local_holiday_changes_past_durations_there(engine):
     complete(engine, "write")
     assert medians() == [3, 3]
     with engine.unit_of_work() as uow:
-        flood = SeedHoliday(dt.date(2026, 2, 3), "Flood", Kind.SPECIAL, "TH-52")
+        flood = SeedHoliday(dt.date(2026, 2, 3), "Flood", HolidayKind.SPECIAL, "TH-52")
         add_holidays(uow.session, [flood], actor="system", note="order", now=uow.now)
     assert medians() == [2, 3]
     with engine.unit_of_work() as uow:

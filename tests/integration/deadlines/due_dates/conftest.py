@@ -16,9 +16,15 @@ from engine import Instance
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from workflows.core.calendar import DueDates, moment_of
-from workflows.deadlines.due_dates import ClockKeeper, ClockView, Deeds, LadderSweep, find_clock
+from workflows.deadlines.due_dates import (
+    DeadlineListener,
+    DeadlineView,
+    EscalationActionJob,
+    EscalationJob,
+    find_deadline,
+)
 from workflows.deadlines.due_dates.revisions import revisions_of
-from workflows.notifications.messages import Message, page
+from workflows.notifications.messages import NotificationMessage, list_notifications
 from workflows.organization.geography import areas_or_nation
 
 PLANNER = "planner@TH-52"
@@ -73,8 +79,11 @@ class Clockwork:
         driver.clock.set(MONDAY)
         driver.plug(
             calendar=DueDates(areas_of),
-            listeners=(ClockKeeper(areas_of=areas_of, basis_of=lambda _process, element: f"basis of {element}"),),
-            duties=(LadderSweep(areas_of=areas_of, positions=self.office), Deeds(positions=self.office)),
+            listeners=(DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: f"basis of {element}"),),
+            duties=(
+                EscalationJob(areas_of=areas_of, positions=self.office),
+                EscalationActionJob(positions=self.office),
+            ),
         )
 
     def begin(self, due: str | None = "working-days:10", **variables: object) -> Instance:
@@ -95,19 +104,19 @@ class Clockwork:
         edge = b'<bpmn:boundaryEvent id="too_late"'
         self.driver.engine.deploy({"p.bpmn": flow.xml().replace(edge, edge + stands)})
 
-    def clock(self, element: str = "draft") -> ClockView:
+    def clock(self, element: str = "draft") -> DeadlineView:
         found = self.find_clock(self.driver.task(element).id)
         assert found is not None
         return found
 
-    def clock_of_any(self) -> ClockView:
+    def clock_of_any(self) -> DeadlineView:
         found = self.find_clock(self.driver.engine.tasks(limit=1)[0].id)
         assert found is not None
         return found
 
-    def find_clock(self, task_id: str) -> ClockView | None:
+    def find_clock(self, task_id: str) -> DeadlineView | None:
         with self.driver.engine.reading() as read:
-            return find_clock(read.session, task_id)
+            return find_deadline(read.session, task_id)
 
     def name_in_calendars(self, task_id: str) -> str:
         """Return by what a person's own calendar knows the due date of a task."""
@@ -123,14 +132,14 @@ class Clockwork:
         """Return what a person was told, the oldest first: kind and rung."""
         return [(str(message.kind), int(str(message.facts["rung"]))) for message in self.messages(person)]
 
-    def messages(self, person: str) -> list[Message]:
+    def messages(self, person: str) -> list[NotificationMessage]:
         with self.driver.engine.reading() as read:
-            return page(read.session, person, limit=200)[::-1]
+            return list_notifications(read.session, person, limit=200)[::-1]
 
-    def all_messages(self, person: str) -> Iterator[Message]:
+    def all_messages(self, person: str) -> Iterator[NotificationMessage]:
         last = None
         with self.driver.engine.reading() as read:
-            while found := page(read.session, person, limit=200, before=last):
+            while found := list_notifications(read.session, person, limit=200, before=last):
                 yield from found
                 last = found[-1].id
 

@@ -28,28 +28,28 @@ from engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice, UnitOf
 from tests.integration.deadlines.due_dates.conftest import DESK, GOVERNOR, HEAD, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.wall_calendar import SATURDAY, slow_count
-from tests.support.deadlines.reference_escalation import SlowClock, slow_morning, slow_rung
+from tests.support.deadlines.reference_escalation import ReferenceDeadline, earliest_reminder_time, reference_level_time
 from tests.support.engine.driver import Driver
 from workflows.core.calendar import day_of, moment_of
 from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.deadlines.due_dates.escalation_defaults import LADDERS
-from workflows.deadlines.due_dates.escalation_policy import Rung
-from workflows.deadlines.due_dates.escalation_policy_changes import save_ladder
+from workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
 from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.organization.geography import areas_or_nation
 
 DAY: Final = dt.timedelta(days=1)
 OTHERS: Final = (
-    (Rung(days=-2, tells=("owner",)), Rung(days=1, tells=("superior",), every=2, times=3)),
-    (Rung(days=0, tells=("group", "role:governor")), Rung(days=4, tells=("second_superior",))),
-    LADDERS["default"].rungs,
+    (EscalationLevel(days=-2, tells=("owner",)), EscalationLevel(days=1, tells=("superior",), every=2, times=3)),
+    (EscalationLevel(days=0, tells=("group", "role:governor")), EscalationLevel(days=4, tells=("second_superior",))),
+    SHIPPED_POLICIES["default"].levels,
 )
 WHICH = st.integers(0, 10**6)
 
 
 @dataclass
-class Kept(SlowClock):
+class Kept(ReferenceDeadline):
     """A clock as the test keeps it."""
 
     run: str = ""
@@ -79,7 +79,7 @@ class AnyOrder(RuleBasedStateMachine):
         for name in ("first", "second"):
             self.work.deploy_with_timer(name, then="sign")
         self.off = {one.date for one in shipped_holidays() if one.area in areas_or_nation("TH-52")}
-        self.rungs: tuple[Rung, ...] = LADDERS["default"].rungs
+        self.rungs: tuple[EscalationLevel, ...] = SHIPPED_POLICIES["default"].levels
         self.clocks: list[Kept] = []
         self.told: set[tuple[str, str, int, dt.datetime]] = set()
         self.to_be_counted = False
@@ -211,7 +211,7 @@ class AnyOrder(RuleBasedStateMachine):
     @rule(which=st.integers(0, len(OTHERS) - 1))
     def the_ladder_changes(self, which: int) -> None:
         with self.work.driver.engine.unit_of_work() as uow:
-            save_ladder(uow.session, "default", "บันได", OTHERS[which], actor=SYSTEM, reason="x", now=uow.now)
+            save_escalation_policy(uow.session, "default", "บันได", OTHERS[which], actor=SYSTEM, reason="x", now=uow.now)
         if OTHERS[which] == self.rungs:
             return
         self.rungs = OTHERS[which]
@@ -271,7 +271,7 @@ class AnyOrder(RuleBasedStateMachine):
 
     @staticmethod
     def _what_is_left(uow: UnitOfWork, task: str) -> tuple[dt.date, int] | None:
-        period = uow.session.scalar(select(Clock.period).where(Clock.task_id == int(task)))
+        period = uow.session.scalar(select(TaskDeadline.period).where(TaskDeadline.task_id == int(task)))
         return (day_of(uow.now), int(period.rpartition(":")[2])) if period else None
 
     def _climb(self) -> None:
@@ -279,7 +279,7 @@ class AnyOrder(RuleBasedStateMachine):
             while clock.look is not None and clock.look <= self.now:
                 found = self._next(clock)
                 if found is not None and found[1] <= self.now:
-                    if (morning := slow_morning(self.now, self.off)) > self.now:
+                    if (morning := earliest_reminder_time(self.now, self.off)) > self.now:
                         clock.look = morning
                         break
                     self.told |= {(person, clock.task, found[0], clock.due) for person in self._people(clock, found[0])}
@@ -291,7 +291,9 @@ class AnyOrder(RuleBasedStateMachine):
         clock.look, clock.speaks = (found[1], True) if found is not None else (None, False)
 
     def _next(self, clock: Kept) -> tuple[int, dt.datetime] | None:
-        return clock.next(self._days(), lambda days: slow_rung(day_of(max(clock.due, clock.came)), days, self.off))
+        return clock.next(
+            self._days(), lambda days: reference_level_time(day_of(max(clock.due, clock.came)), days, self.off)
+        )
 
     def _days(self) -> list[int]:
         return sorted({rung.days + time * rung.every for rung in self.rungs for time in range(rung.times)})

@@ -10,21 +10,21 @@ from sqlalchemy.exc import DBAPIError
 
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, Clockwork, areas_of
 from workflows.core.calendar import end_of, moment_of
-from workflows.deadlines.due_dates import ClockEventKind, ClockState, sum_of
+from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState, explain_deadline
 
 OPENED, MOVED, MET, MISSED, CANCELLED = (
-    ClockEventKind.OPENED,
-    ClockEventKind.MOVED,
-    ClockEventKind.MET,
-    ClockEventKind.MISSED,
-    ClockEventKind.CANCELLED,
+    DeadlineEventKind.OPENED,
+    DeadlineEventKind.MOVED,
+    DeadlineEventKind.MET,
+    DeadlineEventKind.MISSED,
+    DeadlineEventKind.CANCELLED,
 )
 
 
-def kinds(clockwork: Clockwork, task_id: str) -> list[ClockEventKind]:
+def kinds(clockwork: Clockwork, task_id: str) -> list[DeadlineEventKind]:
     found = clockwork.find_clock(task_id)
     assert found is not None
-    return [line.kind for line in found.history if line.kind is not ClockEventKind.RUNG]
+    return [line.kind for line in found.history if line.kind is not DeadlineEventKind.RUNG]
 
 
 @pytest.mark.repeats_sql
@@ -35,8 +35,8 @@ def test_a_task_with_a_due_date_starts_a_clock(clockwork: Clockwork) -> None:
     assert clock.due == clock.original_due == end_of(DUE)
     assert (clock.unit, clock.rule, clock.basis) == ("TH-52", "working-days:10", "basis of draft")
     assert (clock.started_by, clock.started_at) == ("task_created", clockwork.driver.clock.now())
-    assert (clock.state, clock.ended_at) == (ClockState.RUNNING, None)
-    assert (clock.next_rung, clock.next_at) == (-5, moment_of(dt.date(2026, 1, 12), dt.time(8, 30)))
+    assert (clock.state, clock.ended_at) == (DeadlineState.RUNNING, None)
+    assert (clock.next_level, clock.next_at) == (-5, moment_of(dt.date(2026, 1, 12), dt.time(8, 30)))
     (line,) = clock.history
     assert (line.kind, line.due, line.actor) == (OPENED, end_of(DUE), "starter")
 
@@ -55,7 +55,7 @@ def test_the_sum_behind_a_due_date_can_be_told(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     with clockwork.driver.engine.reading() as read:
-        explanation = sum_of(read.session, clockwork.clock(), areas_of)
+        explanation = explain_deadline(read.session, clockwork.clock(), areas_of)
 
     assert explanation is not None
     assert (explanation.due, explanation.counted, len(explanation.skipped)) == (DUE, 10, 4)
@@ -71,7 +71,7 @@ def test_a_task_done_by_its_due_date_has_met_it(clockwork: Clockwork) -> None:
 
     clock = clockwork.find_clock(task.id)
     assert clock is not None
-    assert (clock.state, clock.working_days_late, clock.next_at) == (ClockState.MET, 0, None)
+    assert (clock.state, clock.working_days_late, clock.next_at) == (DeadlineState.MET, 0, None)
     assert clock.ended_at == end_of(DUE)
     assert kinds(clockwork, task.id) == [OPENED, MET]
     assert clock.history[-1].actor == "ann"
@@ -99,7 +99,7 @@ def test_a_task_done_later_has_missed_it_by_working_days(clockwork: Clockwork, d
 
     clock = clockwork.find_clock(task.id)
     assert clock is not None
-    assert (clock.state, clock.working_days_late) == (ClockState.MISSED, late)
+    assert (clock.state, clock.working_days_late) == (DeadlineState.MISSED, late)
     assert kinds(clockwork, task.id) == [OPENED, MISSED]
 
 
@@ -125,11 +125,11 @@ def test_a_due_date_may_be_moved_after_it_has_passed_and_keeps_what_it_was(clock
     clockwork.set_due(later, reason="อุทกภัย", order_ref="นร 1100/ว 9")
 
     clock = clockwork.clock()
-    assert (clock.original_due, clock.due, clock.state) == (end_of(DUE), later, ClockState.RUNNING)
+    assert (clock.original_due, clock.due, clock.state) == (end_of(DUE), later, DeadlineState.RUNNING)
     line = clock.history[-1]
     assert (line.kind, line.old_due, line.due) == (MOVED, end_of(DUE), later)
     assert (line.reason, line.order_ref, line.actor) == ("อุทกภัย", "นร 1100/ว 9", "boss")
-    assert (clock.next_rung, clock.next_at) == (-5, moment_of(dt.date(2026, 2, 20), dt.time(8, 30)))
+    assert (clock.next_level, clock.next_at) == (-5, moment_of(dt.date(2026, 2, 20), dt.time(8, 30)))
 
 
 @pytest.mark.repeats_sql
@@ -152,8 +152,8 @@ def test_a_due_date_taken_away_and_given_again_is_one_clock(clockwork: Clockwork
     clockwork.set_due(end_of(DUE), reason="known again")
 
     assert away is not None
-    assert (away.state, away.next_at) == (ClockState.CANCELLED, None)
-    assert clockwork.clock().state is ClockState.RUNNING
+    assert (away.state, away.next_at) == (DeadlineState.CANCELLED, None)
+    assert clockwork.clock().state is DeadlineState.RUNNING
     assert clockwork.clock().ended_at is None
     assert kinds(clockwork, task.id) == [OPENED, CANCELLED, MOVED]
 

@@ -10,7 +10,7 @@ import pytest
 
 from engine import ProcessEngine
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, HEAD, PLANNER, Clockwork
-from workflows.core.calendar import Kind, SeedHoliday, add_holidays, end_of, moment_of
+from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, end_of, moment_of
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
 from workflows.organization.models import Person
 
@@ -296,7 +296,7 @@ def test_a_rung_is_not_told_early_when_days_off_were_announced_since(clockwork: 
     clockwork.begin()
     clockwork.at(DUE)
     with clockwork.driver.engine.unit_of_work() as uow:
-        special = SeedHoliday(PLUS_1, "วันหยุดพิเศษ", Kind.SPECIAL, area="TH-52")
+        special = SeedHoliday(PLUS_1, "วันหยุดพิเศษ", HolidayKind.SPECIAL, area="TH-52")
         add_holidays(uow.session, [special], actor="admin", note="special", now=uow.now)
 
     clockwork.at(PLUS_1)
@@ -311,7 +311,7 @@ def test_a_batch_that_fails_is_undone_and_told_once_when_it_can_be(clockwork: Cl
     clockwork.begin()
     clockwork.office.broken = True
     clockwork.at(MINUS_5)
-    undone = (clockwork.told("ann"), clockwork.rungs(), clockwork.clock().next_rung)
+    undone = (clockwork.told("ann"), clockwork.rungs(), clockwork.clock().next_level)
 
     clockwork.office.broken = False
     clockwork.at(MINUS_5, "09:00")

@@ -9,26 +9,31 @@ import pytest
 from engine import Actor
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, Clockwork
 from tests.support.engine.bpmn import process
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.errors import LadderRefused
-from workflows.deadlines.due_dates.escalation_policy import Act, Deed, Rung, Until
-from workflows.deadlines.due_dates.escalation_policy_changes import assign_ladder, save_ladder
-from workflows.deadlines.due_dates.escalation_policy_lookup import Use
-from workflows.organization.bodies import Body
+from workflows.deadlines.due_dates.escalation_policy import (
+    EscalationAction,
+    EscalationActionKind,
+    EscalationLevel,
+    Until,
+)
+from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.roles import DECIDING
 
 ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))
 
 
-def change(clockwork: Clockwork, *rungs: Rung, name: str = "default") -> None:
+def change(clockwork: Clockwork, *rungs: EscalationLevel, name: str = "default") -> None:
     with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
-        save_ladder(uow.session, name, "บันได", rungs, actor=ADMIN, reason="ทดลอง", now=uow.now)
+        save_escalation_policy(uow.session, name, "บันได", rungs, actor=ADMIN, reason="ทดลอง", now=uow.now)
 
 
 def use(clockwork: Clockwork, ladder: str, **place: str) -> None:
     with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
-        assign_ladder(uow.session, Use(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
+        assign_escalation_policy(uow.session, PolicyTarget(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
 
 
 @pytest.mark.repeats_sql
@@ -37,7 +42,7 @@ def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork
     clockwork.at(PLUS_1)
     before = clockwork.told("ann")
 
-    change(clockwork, Rung(days=1, tells=("owner",)), Rung(days=2, tells=("owner",)))
+    change(clockwork, EscalationLevel(days=1, tells=("owner",)), EscalationLevel(days=2, tells=("owner",)))
     clockwork.at(PLUS_1, "12:00")
     same = clockwork.told("ann")
     clockwork.at(PLUS_4)
@@ -45,18 +50,18 @@ def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork
     assert same == before
     assert clockwork.told("ann") == [*before, ("overdue", 2)]
     assert clockwork.told("governor") == []
-    assert [line.ladder for line in clockwork.clock().history if line.rung is not None][-2:] == [
+    assert [line.policy_label for line in clockwork.clock().history if line.level is not None][-2:] == [
         "default/0",
         "default/1",
     ]
 
 
 def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_only(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=0, tells=("owner",)))
+    change(clockwork, EscalationLevel(days=0, tells=("owner",)))
     clockwork.begin()
     clockwork.at(PLUS_4)
 
-    change(clockwork, *(Rung(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
+    change(clockwork, *(EscalationLevel(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
     clockwork.driver.engine.run_due()
 
     assert clockwork.told("head") == [("overdue_below", 3)]
@@ -68,7 +73,7 @@ def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: C
     clockwork.at(DUE)
     clockwork.driver.clock.set("2026-01-23T10:00:00+07:00")  # nobody has climbed +1 and +3
 
-    change(clockwork, *(Rung(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
+    change(clockwork, *(EscalationLevel(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
     clockwork.driver.engine.run_due()
 
     assert clockwork.told("head") == [("overdue_below", 1), ("overdue_below", 2), ("overdue_below", 3)]
@@ -76,7 +81,7 @@ def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: C
 
 @pytest.mark.repeats_sql
 def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
+    change(clockwork, EscalationLevel(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
     clockwork.begin()
 
     for day in range(20, 24):
@@ -89,27 +94,27 @@ def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_t
 
 def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     for name in ("step", "named", "ours", "roles"):
-        change(clockwork, Rung(days=0, tells=("owner",)), name=name)
+        change(clockwork, EscalationLevel(days=0, tells=("owner",)), name=name)
     use(clockwork, "roles", role="governor")
     use(clockwork, "ours", process_id="p")
     with clockwork.driver.engine.reading() as read:
-        book = read_ladders(read.session)
+        book = read_escalation_policies(read.session)
 
-    assert book.ladder_for("other", "draft", "governor").name == "roles"
-    assert book.ladder_for("p", "draft", "governor").name == "ours"
-    assert book.ladder_for("p", "draft", "governor", "named").name == "named"
-    assert book.ladder_for("q", "draft", "", "not there").name == "default"
+    assert book.policy_for("other", "draft", "governor").name == "roles"
+    assert book.policy_for("p", "draft", "governor").name == "ours"
+    assert book.policy_for("p", "draft", "governor", "named").name == "named"
+    assert book.policy_for("q", "draft", "", "not there").name == "default"
     use(clockwork, "step", process_id="p", element_id="draft")
     use(clockwork, "", process_id="p")
     with clockwork.driver.engine.reading() as read:
-        book = read_ladders(read.session)
-    assert book.ladder_for("p", "draft", "governor", "named").name == "step"
-    assert book.ladder_for("p", "next", "governor").name == "roles"
+        book = read_escalation_policies(read.session)
+    assert book.policy_for("p", "draft", "governor", "named").name == "step"
+    assert book.policy_for("p", "next", "governor").name == "roles"
 
 
 @pytest.mark.repeats_sql
 def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=2, tells=("owner",)), name="gentle")
+    change(clockwork, EscalationLevel(days=2, tells=("owner",)), name="gentle")
     builder = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
     xml = builder.xml().replace(
         b'<bpmn:userTask id="draft"',
@@ -124,8 +129,12 @@ def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
 
 
 def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clockwork) -> None:
-    acts = (Act(Deed.PRIORITY, "80"), Act(Deed.RELEASE), Act(Deed.OFFER, "superior"))
-    change(clockwork, Rung(days=1, tells=("superior",), acts=acts))
+    acts = (
+        EscalationAction(EscalationActionKind.PRIORITY, "80"),
+        EscalationAction(EscalationActionKind.RELEASE),
+        EscalationAction(EscalationActionKind.OFFER, "superior"),
+    )
+    change(clockwork, EscalationLevel(days=1, tells=("superior",), acts=acts))
     clockwork.begin()
     clockwork.driver.engine.claim(clockwork.driver.task("draft").id, "ann")
 
@@ -142,7 +151,10 @@ def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clock
 
 
 def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=1, acts=(Act(Deed.OFFER, "position:system_admin@TH"),)))
+    change(
+        clockwork,
+        EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.OFFER, "position:system_admin@TH"),)),
+    )
     clockwork.driver.deploy(process("p").start().user_task("sign", groups=GOVERNOR, due="working-days:10").end())
     clockwork.driver.start("p", {"unit": "TH-52"})
 
@@ -150,12 +162,12 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
     clockwork.at(PLUS_2)
 
     assert clockwork.driver.task("sign").candidate_groups == ("governor@TH-52",)
-    assert set(Body) == DECIDING
+    assert set(DecisionBody) == DECIDING
 
 
 @pytest.mark.repeats_sql
 def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=1, acts=(Act(Deed.ESCALATION, "late"),)))
+    change(clockwork, EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, "late"),)))
     flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
     flow.boundary("draft", "too_late", escalation="late", interrupting=False).user_task("help", groups=GOVERNOR)
     clockwork.driver.deploy(flow)
@@ -169,7 +181,7 @@ def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clo
 
 @pytest.mark.repeats_sql
 def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) -> None:
-    change(clockwork, Rung(days=1, acts=(Act(Deed.PRIORITY, "80"),)))
+    change(clockwork, EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.PRIORITY, "80"),)))
     run = clockwork.begin()
     clockwork.driver.engine.suspend(run.id)
     clockwork.at(PLUS_1)
@@ -183,20 +195,20 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
 @pytest.mark.parametrize(
     ("why", "rung"),
     [
-        ("days", Rung(days=400, tells=("owner",))),
-        ("days", Rung(days=200, tells=("owner",), every=10, times=9)),
-        ("times", Rung(days=1, tells=("owner",), times=2)),
-        ("silent", Rung(days=1)),
-        ("audience", Rung(days=1, tells=("role:emperor",))),
-        ("audience", Rung(days=1, tells=("position:governor",))),
-        ("channel", Rung(days=1, tells=("owner",), channels=("pigeon",))),
-        ("act", Rung(days=1, acts=(Act(Deed.PRIORITY, "101"),))),
-        ("act", Rung(days=1, acts=(Act(Deed.OFFER, "owner"),))),
-        ("act", Rung(days=1, acts=(Act(Deed.ESCALATION, ""),))),
+        ("days", EscalationLevel(days=400, tells=("owner",))),
+        ("days", EscalationLevel(days=200, tells=("owner",), every=10, times=9)),
+        ("times", EscalationLevel(days=1, tells=("owner",), times=2)),
+        ("silent", EscalationLevel(days=1)),
+        ("audience", EscalationLevel(days=1, tells=("role:emperor",))),
+        ("audience", EscalationLevel(days=1, tells=("position:governor",))),
+        ("channel", EscalationLevel(days=1, tells=("owner",), channels=("pigeon",))),
+        ("act", EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.PRIORITY, "101"),))),
+        ("act", EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.OFFER, "owner"),))),
+        ("act", EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, ""),))),
     ],
 )
 @pytest.mark.repeats_sql
-def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: Rung) -> None:
+def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: EscalationLevel) -> None:
     with pytest.raises(LadderRefused) as refused:
         change(clockwork, rung)
 

@@ -13,7 +13,7 @@ from tests.support.clock import ManualClock
 from tests.support.engine.killed import work_until_killed
 from tests.support.speedups.turns import rounds
 from workflows.core.calendar import OFFICE_OPENS, moment_of
-from workflows.deadlines.due_dates import LadderSweep
+from workflows.deadlines.due_dates import EscalationJob
 
 CLOCKS = 120
 ROUNDS = rounds(3, 5)
@@ -21,7 +21,7 @@ ROUNDS = rounds(3, 5)
 
 def climb(tell: Connection[Any, Any], url: str, now: str) -> None:
     """Climb every rung that is due at a moment."""
-    ports = Ports(duties=(LadderSweep(areas_of=areas_of, positions=Office()),))
+    ports = Ports(duties=(EscalationJob(areas_of=areas_of, positions=Office()),))
     engine = ProcessEngine.open(url, clock=ManualClock(now), ports=ports)
     tell.send("ready")
     engine.run_due()

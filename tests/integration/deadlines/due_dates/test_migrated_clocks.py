@@ -9,7 +9,7 @@ import pytest
 from tests.integration.deadlines.due_dates.conftest import DUE, HEAD, Clockwork
 from tests.support.engine.bpmn import process
 from workflows.core.calendar import end_of
-from workflows.deadlines.due_dates import ClockState
+from workflows.deadlines.due_dates import DeadlineState
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,7 @@ def test_a_clock_is_kept_restarted_or_counted_again_and_comes_back(
     clock = clockwork.find_clock(task.id)
     assert clock is not None
     assert (clock.element_id, clock.role, clock.basis) == ("write", "head", "basis of write")
-    assert (clock.due, clock.state) == (end_of(due), ClockState.RUNNING)
+    assert (clock.due, clock.state) == (end_of(due), DeadlineState.RUNNING)
     assert (clock.rule, clock.period_from) == (rule, since)
     assert clock.period is not None, "it is still counted again when days off are announced"
 

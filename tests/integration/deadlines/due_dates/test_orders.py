@@ -8,7 +8,7 @@ import pytest
 
 from tests.integration.deadlines.due_dates.conftest import DUE, Clockwork, areas_of
 from workflows.core.calendar import day_of, end_of
-from workflows.deadlines.due_dates import ClockEventKind, ClockState
+from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState
 from workflows.deadlines.due_dates.errors import OrderRefused
 from workflows.deadlines.due_dates.extensions import Order, Orders
 
@@ -33,7 +33,7 @@ def test_an_extension_may_come_after_the_due_date_and_is_kept_with_its_order(clo
     assert (clock.original_due, clock.due, clock.state) == (
         end_of(DUE),
         end_of(dt.date(2026, 2, 27)),
-        ClockState.RUNNING,
+        DeadlineState.RUNNING,
     )
     (kept,) = clock.orders
     assert (kept.kind, kept.number, kept.authority, kept.reason) == ("extend", FLOOD.number, "ก.น.บ.", "อุทกภัย")
@@ -53,8 +53,8 @@ def test_who_was_late_is_on_time_when_an_order_extends_the_date_afterwards(clock
     clock = clockwork.find_clock(task)
     assert late is not None
     assert clock is not None
-    assert (late.state, late.working_days_late) == (ClockState.MISSED, 3)
-    assert (clock.state, clock.working_days_late, clock.due) == (ClockState.MET, 0, end_of(dt.date(2026, 1, 30)))
+    assert (late.state, late.working_days_late) == (DeadlineState.MISSED, 3)
+    assert (clock.state, clock.working_days_late, clock.due) == (DeadlineState.MET, 0, end_of(dt.date(2026, 1, 30)))
     clockwork.at(dt.date(2026, 2, 10))
     assert clockwork.told("desk") == []
 
@@ -71,15 +71,15 @@ def test_a_paused_clock_is_silent_and_goes_on_with_the_working_days_that_were_le
     order(clockwork, "resume")
 
     clock = clockwork.clock()
-    assert still == (ClockState.PAUSED, None, [])
-    assert (clock.state, day_of(clock.due)) == (ClockState.RUNNING, dt.date(2026, 2, 9))
+    assert still == (DeadlineState.PAUSED, None, [])
+    assert (clock.state, day_of(clock.due)) == (DeadlineState.RUNNING, dt.date(2026, 2, 9))
     assert (clock.period, clock.period_from) == ("working-days:5", dt.date(2026, 2, 2))
     clockwork.at(dt.date(2026, 2, 9))
     assert clockwork.told("bob")[-1] == ("due_today", 0)
     assert [line.kind for line in clock.history] == [
-        ClockEventKind.OPENED,
-        ClockEventKind.PAUSED,
-        ClockEventKind.RESUMED,
+        DeadlineEventKind.OPENED,
+        DeadlineEventKind.PAUSED,
+        DeadlineEventKind.RESUMED,
     ]
 
 
@@ -93,7 +93,7 @@ def test_what_is_done_while_its_clock_stands_still_is_on_time(clockwork: Clockwo
 
     clock = clockwork.find_clock(task)
     assert clock is not None
-    assert (clock.state, clock.working_days_late) == (ClockState.MET, 0)
+    assert (clock.state, clock.working_days_late) == (DeadlineState.MET, 0)
 
 
 @pytest.mark.repeats_sql

@@ -10,7 +10,7 @@ from engine import Instance, RepairAct, RepairPlan, RepairStep, TimeChoice
 from tests.integration.deadlines.due_dates.conftest import DUE, HEAD, PLANNER, Clockwork, areas_of
 from tests.support.engine.bpmn import process
 from workflows.core.calendar import end_of
-from workflows.deadlines.due_dates import ClockState
+from workflows.deadlines.due_dates import DeadlineState
 from workflows.deadlines.due_dates.extensions import Order, Orders
 
 ORDER = Order(number="7/2569", dated=dt.date(2026, 1, 5), authority="ก.น.บ.", reason="น้ำท่วม")
@@ -39,7 +39,7 @@ def test_a_clock_goes_on_unchanged_with_the_task_that_begins_again(clockwork: Cl
     begin_again(clockwork, run, "keep")
 
     clock = clockwork.clock()
-    assert (clock.id, clock.due, clock.state) == (before.id, end_of(DUE), ClockState.RUNNING)
+    assert (clock.id, clock.due, clock.state) == (before.id, end_of(DUE), DeadlineState.RUNNING)
     unchanged = ("original_due", "period", "period_from", "rule", "basis", "climbed", "started_at", "orders")
     assert {name: getattr(clock, name) for name in unchanged} == {name: getattr(before, name) for name in unchanged}
     assert (clock.ended_at, clock.working_days_late) == (None, None)
@@ -69,7 +69,7 @@ def test_a_clock_is_counted_again_from_when_it_began_or_from_now(
     clock, left = clockwork.clock(), clockwork.find_clock(old.id)
     assert (clock.due, clock.period_from, clock.rule) == (end_of(due), since, "working-days:10")
     assert left is not None
-    assert left.state is ClockState.CANCELLED
+    assert left.state is DeadlineState.CANCELLED
 
 
 @pytest.mark.repeats_sql
@@ -81,10 +81,10 @@ def test_a_clock_that_an_order_has_stopped_stands_still_after_a_repair(clockwork
     begin_again(clockwork, run, "keep")
 
     assert clockwork.driver.task("draft").due_at is None
-    assert clockwork.clock().state is ClockState.PAUSED
+    assert clockwork.clock().state is DeadlineState.PAUSED
     with clockwork.driver.engine.unit_of_work("boss") as uow:
         Orders(areas_of).resume(uow, clockwork.driver.task("draft").id, ORDER)
-    assert (clockwork.clock().state, clockwork.clock().due) == (ClockState.RUNNING, end_of(DUE))
+    assert (clockwork.clock().state, clockwork.clock().due) == (DeadlineState.RUNNING, end_of(DUE))
     assert len(clockwork.clock().orders) == 2
 
 

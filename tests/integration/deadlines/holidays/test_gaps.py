@@ -7,7 +7,7 @@ import pytest
 from tests.integration.deadlines.holidays.conftest import NOW
 from tests.support.deadlines.earlier_calendar import CREMATION, PLOUGHING, make_calendar_earlier
 from web.cli.doctor.calendar import holiday_calendar
-from workflows.core.calendar import Kind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
+from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
 from workflows.core.calendar.gaps import new_shipped_holidays
 from workflows.core.calendar.queries import holidays_of
 
@@ -43,7 +43,7 @@ def test_new_days_are_offered_until_they_are_imported(upgraded):
     add_holidays(upgraded, new_shipped_holidays(upgraded), **AUTHOR)
 
     assert statuses(upgraded, "2026-10-01") == {"calendar": "good"}
-    assert Kind.AWAITED not in {holiday.kind for holiday in holidays_of(upgraded, CREMATION, PLOUGHING)}
+    assert HolidayKind.AWAITED not in {holiday.kind for holiday in holidays_of(upgraded, CREMATION, PLOUGHING)}
 
 
 def test_a_withdrawn_day_is_not_offered_again(session):
@@ -57,9 +57,9 @@ def test_a_withdrawn_day_is_not_offered_again(session):
 @pytest.mark.parametrize(
     ("entered", "expected"),
     [
-        (SeedHoliday(CREMATION, "วันหยุดพิเศษ", Kind.SPECIAL), [PLOUGHING]),
-        (SeedHoliday(CREMATION, "งานประจำปี", Kind.REGIONAL, area="NORTH"), [CREMATION, PLOUGHING]),
-        (SeedHoliday(dt.date(2027, 5, 12), "วันพระราชพิธีพืชมงคล", Kind.ANNUAL), [CREMATION]),
+        (SeedHoliday(CREMATION, "วันหยุดพิเศษ", HolidayKind.SPECIAL), [PLOUGHING]),
+        (SeedHoliday(CREMATION, "งานประจำปี", HolidayKind.REGIONAL, area="NORTH"), [CREMATION, PLOUGHING]),
+        (SeedHoliday(dt.date(2027, 5, 12), "วันพระราชพิธีพืชมงคล", HolidayKind.ANNUAL), [CREMATION]),
     ],
 )
 def test_an_administrators_own_entry_takes_precedence_in_its_area(upgraded, entered, expected):

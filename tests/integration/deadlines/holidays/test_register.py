@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from tests.integration.deadlines.holidays.conftest import NOW, Statements
 from workflows.core.calendar import (
-    Kind,
+    HolidayKind,
     SeedHoliday,
     Unit,
     add_holidays,
@@ -30,12 +30,12 @@ SPECIAL = dt.date(2027, 3, 2)  # a Tuesday
 
 
 def add(session: Session, *, area: str = "TH", day: dt.date = SPECIAL, name: str = "วันหยุดพิเศษ") -> None:
-    holiday = SeedHoliday(day, name, Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 1 ธันวาคม 2569")
+    holiday = SeedHoliday(day, name, HolidayKind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 1 ธันวาคม 2569")
     add_holidays(session, [holiday], actor="admin", note="ประกาศใหม่", now=NOW)
 
 
 def is_off(session: Session, areas: tuple[str, ...], day: dt.date = SPECIAL) -> bool:
-    return not read_calendar(session, areas).days_off.is_working(day)
+    return not read_calendar(session, areas).non_working_days.is_working(day)
 
 
 def test_seeding_writes_the_shipped_holidays_once(session: Session) -> None:
@@ -55,7 +55,9 @@ def test_a_seeded_calendar_counts_as_the_shipped_one(session: Session) -> None:
         read, shipped = read_calendar(session, areas), shipped_calendar(areas)
         assert read.announced_until == shipped.announced_until
         for start in (dt.date(2021, 3, 20), dt.date(2023, 12, 20), dt.date(2027, 4, 1)):
-            assert count(start, 30, Unit.WORKING, read.days_off) == count(start, 30, Unit.WORKING, shipped.days_off)
+            assert count(start, 30, Unit.WORKING, read.non_working_days) == count(
+                start, 30, Unit.WORKING, shipped.non_working_days
+            )
 
 
 def test_a_calendar_that_nobody_has_written_is_the_shipped_one(session: Session) -> None:
@@ -115,7 +117,7 @@ def test_the_same_day_off_twice_is_refused(session: Session) -> None:
         add(session)
     add(session, name="วันหยุดประจำจังหวัด")  # another reason for the same day
 
-    assert read_calendar(session, LAMPANG).days_off.find(SPECIAL) is not None
+    assert read_calendar(session, LAMPANG).non_working_days.find(SPECIAL) is not None
 
 
 def test_a_day_off_without_a_name_is_refused(session: Session) -> None:

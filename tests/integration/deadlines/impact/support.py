@@ -8,7 +8,7 @@ from workflows.core.calendar import day_of, moment_of
 from workflows.deadlines.impact.impact import draft_impact
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
-from workflows.simulation.test_runs.script import Answer, Date, Message
+from workflows.simulation.test_runs.script import AdvanceClock, MessageMove, TaskAnswer
 from workflows.simulation.test_runs.stubs import MESSAGES
 
 
@@ -54,16 +54,16 @@ def play(trial, *, finish=None, values=None, outcome_on=None):
         for task in tasks:
             due = day_of(task.due_at) if task.due_at else None
             seen.setdefault(task.id, [task.element_id, today, due, None])
-            answer = Answer(element_id=task.element_id, values={"outcome": "approve", **(values or {})})
+            answer = TaskAnswer(element_id=task.element_id, values={"outcome": "approve", **(values or {})})
             day = finish.get(task.element_id) or due or today
             moves.append((max(trial.now, noon(day(seen[task.id][1]) if callable(day) else day)), answer))
         for wait in trial.expected if not tasks and outcome_on else ():
-            message = Message(name=wait.name, key=trial.run.business_key, values=MESSAGES[wait.name])
+            message = MessageMove(name=wait.name, key=trial.run.business_key, values=MESSAGES[wait.name])
             moves.append((noon(outcome_on), message))
         if upcoming := trial.next_move:
             moves.append((upcoming[0], None))
         moment, move = min(moves, key=lambda one: one[0])
-        trial.do(Date(until=moment) if moment > trial.now else move)
+        trial.do(AdvanceClock(until=moment) if moment > trial.now else move)
         for task in tasks:
             seen[task.id][-1] = day_of(trial.now)
     return sorted(map(tuple, seen.values()))

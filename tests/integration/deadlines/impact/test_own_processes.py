@@ -11,11 +11,11 @@ from tests.support.engine.bpmn import bundle, process
 from workflows.core.calendar import DueDates
 from workflows.deadlines.analytics import refresh
 from workflows.deadlines.impact.impact import draft_impact
-from workflows.deadlines.impact.results import Reason, Source
+from workflows.deadlines.impact.results import DurationSource, NoScheduleReason
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.access.visibility import Sight
-from workflows.simulation.test_runs.environment import lend
-from workflows.simulation.test_runs.runner import played
+from workflows.simulation.test_runs.environment import environment_for_draft
+from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.script import Script
 
 START = dt.date(2026, 4, 3)  # a Friday, shortly before several holidays
@@ -80,9 +80,13 @@ def lengths(impact):
 def test_every_date_equals_that_of_a_trial_run(engine, name):
     draft = new_draft(engine, DIAGRAMS[name].file())
     script = Script(begins=noon(START), variables={"unit": "TH"})
-    with engine.reading() as read, played(lend(read, draft), script, seconds=200) as trial:
+    with engine.reading() as read, play_script(environment_for_draft(read, draft), script, seconds=200) as trial:
         (comparison,) = draft_impact(read, draft).processes[0].comparisons
-        tasks = [one for one in comparison.after.steps if one.source is not Source.TIMER and one.element_id != "reply"]
+        tasks = [
+            one
+            for one in comparison.after.steps
+            if one.source is not DurationSource.TIMER and one.element_id != "reply"
+        ]
 
         assert sorted((one.element_id, one.start, one.due, one.end) for one in tasks) == play(trial)
         assert (comparison.before, noon(comparison.after.end)) == (None, trial.now)
@@ -114,19 +118,19 @@ def test_a_reply_arrives_when_the_other_process_sends_it(engine):
 @pytest.mark.parametrize("due", ["=typed.date", "=1 +", "soon", "2026-13-45", "=[1]"])
 def test_a_due_date_that_cannot_be_evaluated_is_marked(engine, due):
     after = impact_of(engine, begun().user_task("a", due=due).end().file()).processes[0].comparisons[0].after
-    assert (after.days, after.steps[-1].source) == (3, Source.UNKNOWN)
+    assert (after.days, after.steps[-1].source) == (3, DurationSource.UNKNOWN)
 
 
 @pytest.mark.parametrize(
     ("files", "reason"),
     [
-        ({"own.bpmn": b"<broken"}, Reason.NO_PROCESS),
-        (begun().file(), Reason.BROKEN_PATH),
-        (begun().user_task("a").to("first").file(), Reason.BROKEN_PATH),
-        (begun().call("ask", "missing").end().file(), Reason.UNKNOWN_CALL),
-        (begun().call("again", "own").end().file(), Reason.UNKNOWN_CALL),
-        (begun().user_task("a", **days(999_999)).end().file(), Reason.TOO_LARGE),
-        (begun().user_task("a", due="9999-12-30").user_task("b", **days(9)).end().file(), Reason.TOO_LARGE),
+        ({"own.bpmn": b"<broken"}, NoScheduleReason.NO_PROCESS),
+        (begun().file(), NoScheduleReason.BROKEN_PATH),
+        (begun().user_task("a").to("first").file(), NoScheduleReason.BROKEN_PATH),
+        (begun().call("ask", "missing").end().file(), NoScheduleReason.UNKNOWN_CALL),
+        (begun().call("again", "own").end().file(), NoScheduleReason.UNKNOWN_CALL),
+        (begun().user_task("a", **days(999_999)).end().file(), NoScheduleReason.TOO_LARGE),
+        (begun().user_task("a", due="9999-12-30").user_task("b", **days(9)).end().file(), NoScheduleReason.TOO_LARGE),
     ],
 )
 def test_a_broken_draft_gets_a_reason(engine, files, reason):

@@ -20,8 +20,8 @@ from workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_date
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleDue
 from workflows.plans.schedule.reference_dates import first_meeting_day
-from workflows.simulation.test_runs.environment import lend_version
-from workflows.simulation.test_runs.runner import played
+from workflows.simulation.test_runs.environment import environment_for_version
+from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.script import Script
 from workflows.simulation.test_runs.start_data import planning_data
 
@@ -50,8 +50,8 @@ def test_a_safe_date_meets_its_milestone_and_the_next_working_day_misses_it(prod
     periods |= {key for key, one in dates.items() if one.name == "Legal review"}
 
     with product.engine.reading() as read:
-        days_off, row = read_calendar(read.session, ("TH",)).days_off, read.session.scalars(select(Cycle)).one()
-        lent = lend_version(read, read.deployments.latest("provincial-plan").id)
+        days_off, row = read_calendar(read.session, ("TH",)).non_working_days, read.session.scalars(select(Cycle)).one()
+        lent = environment_for_version(read, read.deployments.latest("provincial-plan").id)
         script = Script(
             begins=noon(product.day()), variables=planning_data(read.session, "TH-52", cycle, product.day())
         )
@@ -63,7 +63,7 @@ def test_a_safe_date_meets_its_milestone_and_the_next_working_day_misses_it(prod
                 return max(finish["hold_meeting"], days_off.next_working(first_meeting_day(row, opened)))
 
             values = {"meeting_date": product.day(300), "edition": 1}
-            with played(lent, script, seconds=200) as trial:
+            with play_script(lent, script, seconds=200) as trial:
                 run = play(trial, finish=finish | {"hold_meeting": meeting}, values=values, outcome_on=product.day())
             return {element: end for element, _start, _due, end in run}
 

@@ -12,19 +12,23 @@ from tests.integration.deadlines.impact.support import impact_of, milestones, ne
 from workflows.core.calendar import DaysOff
 from workflows.core.process_ids import ORDER
 from workflows.deadlines.impact.impact import draft_impact
-from workflows.deadlines.impact.results import Basis, Source, Verdict
-from workflows.organization.structure.installation_scope import serve
+from workflows.deadlines.impact.results import Basis, DurationSource, MilestoneVerdict
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.plans.models import CycleDue
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.processes.definitions import bundle
-from workflows.simulation.test_runs.environment import lend
-from workflows.simulation.test_runs.runner import played
+from workflows.simulation.test_runs.environment import environment_for_draft
+from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.script import Script
 from workflows.simulation.test_runs.start_data import planning_data
 
 
 def verdicts(impact, process=0):
-    return {code: one.verdict for code, one in milestones(impact, process).items() if one.verdict is not Verdict.MET}
+    return {
+        code: one.verdict
+        for code, one in milestones(impact, process).items()
+        if one.verdict is not MilestoneVerdict.MET
+    }
 
 
 @pytest.mark.parametrize(
@@ -44,14 +48,14 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
     with product.engine.reading() as read:
         impact = draft_impact(read, draft)
         steps = impact.processes[0].comparisons[0].after.steps
-        own = [one for one in steps if one.process_id != "national-review" and one.source is not Source.NOTICE]
+        own = [one for one in steps if one.process_id != "national-review" and one.source is not DurationSource.NOTICE]
         ends = {one.element_id: one.end for one in own}
         finish = {key: ends[key] for key in ("draft", "hold_meeting")}  # planned ahead of their cycle dates
         due = dt.date(2026, 5, 11)  # An ISO period can end on a Sunday, on which nobody signs.
         script = Script(
             begins=noon(product.day()), variables=planning_data(read.session, "TH-52", cycle, product.day())
         )
-        with played(lend(read, draft), script, seconds=200) as trial:
+        with play_script(environment_for_draft(read, draft), script, seconds=200) as trial:
             real = play(
                 trial,
                 finish=finish | {"sign_submission": lambda opened: max(due, DaysOff().next_working(opened))},
@@ -88,7 +92,7 @@ def test_a_short_review_uses_slack_and_a_long_one_misses_the_submission(memory_d
     fits, misses = milestones(short)["submission"], milestones(long)["submission"]
     assert verdicts(short) == {}
     assert fits.after.slack == fits.before.slack - 2
-    assert (misses.verdict, misses.after.slack) == (Verdict.NEWLY_MISSED, misses.before.slack - 60)
+    assert (misses.verdict, misses.after.slack) == (MilestoneVerdict.NEWLY_MISSED, misses.before.slack - 60)
     assert [(one.name, one.days) for one in misses.after.path.steps][-2] == ("Legal review", 60)
     assert set(verdicts(long)) == {"submission", "central_screening", "regional_review"} | (
         {"policy_committee"} if misses.after.date > milestones(long)["policy_committee"].deadline else set()
@@ -113,12 +117,12 @@ def test_a_called_or_awaited_process_delays_both_kinds_of_plan(memory_driver, pr
     impact = impact_of(memory_driver.engine, with_review(40, before, process))
 
     assert [one.process_id for one in impact.processes] == ["provincial-plan", "cluster-plan"]
-    assert [verdicts(impact, place)[missed] for place in (0, 1)] == [Verdict.NEWLY_MISSED] * 2
+    assert [verdicts(impact, place)[missed] for place in (0, 1)] == [MilestoneVerdict.NEWLY_MISSED] * 2
 
 
 def test_a_late_input_misses_the_cut_off_without_delaying_the_cluster(product):
     files = with_review(40, "cluster_input")
-    assert verdicts(impact_of(product.engine, files)) == {"cluster_inputs": Verdict.NEWLY_MISSED}
+    assert verdicts(impact_of(product.engine, files)) == {"cluster_inputs": MilestoneVerdict.NEWLY_MISSED}
     product.engine.deploy(files)
     assert verdicts(impact_of(product.engine, bundle("cluster-plan"))) == {}
 
@@ -130,20 +134,20 @@ def test_a_longer_due_date_on_the_signature_itself_is_noticed(memory_driver):
 
     impact = impact_of(memory_driver.engine, files | {"provincial-plan.bpmn": diagram.written()})
 
-    assert verdicts(impact) == {"submission": Verdict.NEWLY_MISSED}
+    assert verdicts(impact) == {"submission": MilestoneVerdict.NEWLY_MISSED}
 
 
 def test_a_province_that_started_its_own_cycle_halfway_is_not_late(product):
     product.open_cycle(["TH-52"])
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
         dated = ("cluster_inputs", "committee", "submission", "notification", "announcement")
         uow.session.execute(delete(CycleDue).where(CycleDue.step.not_in(dated)))
 
     impact = impact_of(product.engine, with_review(60))
 
     assert [one.unit for one in impact.processes] == ["TH-52"]
-    assert verdicts(impact) == {"submission": Verdict.NEWLY_MISSED}
+    assert verdicts(impact) == {"submission": MilestoneVerdict.NEWLY_MISSED}
     announcement = milestones(impact)["announcement"]
     assert announcement.before.earliest == dt.date(2026, 9, 7), "the result is expected on the notification date"
     assert (announcement.before.at_risk, announcement.after.at_risk) == (False, True)
@@ -156,7 +160,7 @@ def test_a_late_input_to_the_cluster_does_not_put_the_submission_at_risk(memory_
 @pytest.mark.parametrize("unit", ["TH", "TH-52", "NU1"])
 def test_the_suggested_calendar_has_no_due_date_after_a_safe_date(product, unit):
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, unit, actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, unit, actor=SYSTEM, now=uow.now)
     draft = new_draft(product.engine, bundle("consultation"))
     for _start in range(6):
         product.clock.advance(days=58)

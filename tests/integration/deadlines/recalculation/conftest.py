@@ -10,9 +10,9 @@ from sqlalchemy import text
 
 from tests.integration.deadlines.due_dates.conftest import Clockwork, areas_of
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import Change, Kind, SeedHoliday, seed_holidays
+from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, seed_holidays
 from workflows.deadlines.recalculation import Recounting, announce
-from workflows.deadlines.recalculation.models import Recount
+from workflows.deadlines.recalculation.models import DeadlineRecalculation
 
 SPECIAL = dt.date(2026, 1, 14)  # a Wednesday in the middle of ten working days from Monday, 5 January
 
@@ -27,12 +27,16 @@ class Announcements(Clockwork):
         with driver.engine.unit_of_work() as uow:
             seed_holidays(uow.session, uow.now)
 
-    def announce(self, day: dt.date = SPECIAL, area: str = "TH", *, run: bool = True) -> Recount:
+    def announce(self, day: dt.date = SPECIAL, area: str = "TH", *, run: bool = True) -> DeadlineRecalculation:
         """Announce a special day off."""
-        holiday = SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 6 มกราคม 2569")
-        return self.change(Change(add=[holiday]), run=run)
+        holiday = SeedHoliday(
+            day, "วันหยุดพิเศษ", HolidayKind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 6 มกราคม 2569"
+        )
+        return self.change(CalendarChange(add=[holiday]), run=run)
 
-    def change(self, change: Change, *, note: str = "ประกาศวันหยุดพิเศษ", run: bool = True) -> Recount:
+    def change(
+        self, change: CalendarChange, *, note: str = "ประกาศวันหยุดพิเศษ", run: bool = True
+    ) -> DeadlineRecalculation:
         """Change the calendar and let due dates follow."""
         with self.driver.engine.unit_of_work("admin") as uow:
             recount = announce(uow, change, note=note)

@@ -23,7 +23,7 @@ from tests.integration.deadlines.due_dates.conftest import areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.wall_calendar import DAY, SATURDAY, slow_count
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import Change, Kind, SeedHoliday, end_of
+from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, end_of
 from workflows.core.calendar.shipped_holidays import shipped_holidays
 from workflows.deadlines.recalculation import preview
 from workflows.organization.geography import areas_or_nation
@@ -81,8 +81,8 @@ class AnyOrder(RuleBasedStateMachine):
         day = FIRST + after * DAY
         if (day, area) in self.days.values():
             return
-        holiday = SeedHoliday(day, f"day off {day} {area}", Kind.SPECIAL, area=area)
-        self._change(Change(add=[holiday]), run=run)
+        holiday = SeedHoliday(day, f"day off {day} {area}", HolidayKind.SPECIAL, area=area)
+        self._change(CalendarChange(add=[holiday]), run=run)
         number = self.office.rows("SELECT max(id) FROM cal_holiday")[0][0]
         self.days[number] = (day, area)
 
@@ -91,7 +91,7 @@ class AnyOrder(RuleBasedStateMachine):
     def withdraw(self, which: int, *, run: bool) -> None:
         number = sorted(self.days)[which % len(self.days)]
         del self.days[number]
-        self._change(Change(withdraw=[number]), run=run)
+        self._change(CalendarChange(withdraw=[number]), run=run)
 
     @precondition(lambda self: self.deadlines)
     @rule(which=WHICH, after=st.integers(0, 60))
@@ -141,7 +141,7 @@ class AnyOrder(RuleBasedStateMachine):
             assert dt.datetime.fromisoformat(found[key]).replace(tzinfo=dt.UTC) == self._expected(deadline), deadline
             assert clocks[int(key)] == found[key]
 
-    def _change(self, change: Change, *, run: bool) -> None:
+    def _change(self, change: CalendarChange, *, run: bool) -> None:
         with self.office.driver.engine.reading() as read:
             seen = preview(read.session, change, areas_of=areas_of, now=read.now)
         for clock in seen.moved:
@@ -152,7 +152,7 @@ class AnyOrder(RuleBasedStateMachine):
             deadline.closes |= deadline.fixed in {day.date for day in change.add}
         self.settled = run
 
-    def _expected(self, deadline: Deadline, change: Change | None = None) -> dt.datetime:
+    def _expected(self, deadline: Deadline, change: CalendarChange | None = None) -> dt.datetime:
         closed = self._closed(deadline.unit)
         closed |= {day.date for day in change.add if day.area in areas_or_nation(deadline.unit)} if change else set()
         if deadline.fixed is None:

@@ -10,7 +10,7 @@ from engine import Actor, NotAuthorized
 from tests.integration.deadlines.due_dates.conftest import DUE, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import SPECIAL, Announcements
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import Change, DueDates, Hours, Kind, SeedHoliday, end_of, moment_of
+from workflows.core.calendar import CalendarChange, DueDates, HolidayKind, Hours, SeedHoliday, end_of, moment_of
 from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.deadlines.due_dates.extensions import Order, Orders
 from workflows.deadlines.recalculation import job, preview
@@ -58,7 +58,7 @@ def test_withdrawing_the_day_brings_the_due_date_back(office: Announcements) -> 
     office.announce()
     (number,) = office.rows("SELECT max(id) FROM cal_holiday")[0]
 
-    office.change(Change(withdraw=[number]), note="ยกเลิก")
+    office.change(CalendarChange(withdraw=[number]), note="ยกเลิก")
 
     assert office.clock().due == end_of(DUE)
     assert [line.kind for line in office.clock().history] == ["opened", "moved", "moved"]
@@ -79,7 +79,7 @@ def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:
 def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(office: Announcements) -> None:
     office.begin()
     office.set_due(end_of(SPECIAL), reason="ตามปฏิทิน", order_ref="ว 9")
-    change = Change(add=[SeedHoliday(SPECIAL, "วันหยุดพิเศษ", Kind.SPECIAL)])
+    change = CalendarChange(add=[SeedHoliday(SPECIAL, "วันหยุดพิเศษ", HolidayKind.SPECIAL)])
     with office.driver.engine.reading() as read:
         seen = preview(read.session, change, areas_of=areas_of, now=read.now)
 
@@ -88,7 +88,7 @@ def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(of
     office.announce()
     moved = office.clock().due
     (number,) = office.rows("SELECT max(id) FROM cal_holiday")[0]
-    office.change(Change(withdraw=[number]), note="ยกเลิก")
+    office.change(CalendarChange(withdraw=[number]), note="ยกเลิก")
 
     assert [clock.due for clock in seen.moved] == [end_of(SPECIAL + dt.timedelta(days=1))]
     assert (elsewhere, moved) == (end_of(SPECIAL), end_of(SPECIAL + dt.timedelta(days=1)))
@@ -103,7 +103,9 @@ def test_what_an_order_has_set_for_a_day_off_stays_when_that_gets_another_name(o
     office.set_due(end_of(SPECIAL), reason="ตามคำสั่ง", order_ref="ว 9")
     (number,) = office.rows("SELECT max(id) FROM cal_holiday")[0]
 
-    office.change(Change(withdraw=[number], add=[SeedHoliday(SPECIAL, "วันหยุดราชการกรณีพิเศษ", Kind.SPECIAL)]))
+    office.change(
+        CalendarChange(withdraw=[number], add=[SeedHoliday(SPECIAL, "วันหยุดราชการกรณีพิเศษ", HolidayKind.SPECIAL)])
+    )
 
     assert office.clock().due == end_of(SPECIAL)
 
@@ -197,7 +199,7 @@ def test_working_hours_move_the_hour(office: Announcements) -> None:
         area="TH-52", valid_from=dt.date(2026, 1, 1), opens=dt.time(8), closes=dt.time(16), due_at=dt.time(16)
     )
 
-    office.change(Change(hours=[hours]), note="เวลาราชการของจังหวัด")
+    office.change(CalendarChange(hours=[hours]), note="เวลาราชการของจังหวัด")
 
     assert office.clock().due == moment_of(DUE, dt.time(16))
 
@@ -274,10 +276,10 @@ def test_what_was_being_written_while_the_calendar_changed_is_found_a_minute_lat
 
 def test_the_preview_tells_what_will_happen_and_changes_nothing(office: Announcements) -> None:
     office.begin()
-    holiday = SeedHoliday(SPECIAL, "วันหยุดพิเศษ", Kind.SPECIAL)
+    holiday = SeedHoliday(SPECIAL, "วันหยุดพิเศษ", HolidayKind.SPECIAL)
 
     with office.driver.engine.reading() as read:
-        seen = preview(read.session, Change(add=[holiday]), areas_of=areas_of, now=read.now)
+        seen = preview(read.session, CalendarChange(add=[holiday]), areas_of=areas_of, now=read.now)
 
     assert [(clock.old_due, clock.due, clock.unit) for clock in seen.moved] == [
         (end_of(DUE), end_of(DAY_LATER), "TH-52")
@@ -289,19 +291,19 @@ def test_the_preview_tells_what_will_happen_and_changes_nothing(office: Announce
 @pytest.mark.parametrize(
     ("change", "note", "refused"),
     [
-        (Change(add=[SeedHoliday(SPECIAL, "x", Kind.SPECIAL)]), " ", NoteRequired),
-        (Change(add=[SeedHoliday(SPECIAL, " ", Kind.SPECIAL)]), "n", HolidayRefused),
-        (Change(add=[SeedHoliday(SPECIAL, "x" * 201, Kind.SPECIAL)]), "n", HolidayRefused),
-        (Change(add=[SeedHoliday(dt.date(2569, 1, 14), "x", Kind.SPECIAL)]), "n", HolidayRefused),
-        (Change(add=[SeedHoliday(SPECIAL, "x", Kind.SPECIAL)] * 2), "n", HolidayRefused),
-        (Change(add=[SeedHoliday(SPECIAL, "x", Kind.AWAITED)]), "n", HolidayRefused),
-        (Change(add=[SeedHoliday(SPECIAL, "x", Kind.SPECIAL, area="TH-99")]), "n", UnknownUnit),
-        (Change(withdraw=[10**9]), "n", HolidayNotFound),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, "x", HolidayKind.SPECIAL)]), " ", NoteRequired),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, " ", HolidayKind.SPECIAL)]), "n", HolidayRefused),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, "x" * 201, HolidayKind.SPECIAL)]), "n", HolidayRefused),
+        (CalendarChange(add=[SeedHoliday(dt.date(2569, 1, 14), "x", HolidayKind.SPECIAL)]), "n", HolidayRefused),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, "x", HolidayKind.SPECIAL)] * 2), "n", HolidayRefused),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, "x", HolidayKind.AWAITED)]), "n", HolidayRefused),
+        (CalendarChange(add=[SeedHoliday(SPECIAL, "x", HolidayKind.SPECIAL, area="TH-99")]), "n", UnknownUnit),
+        (CalendarChange(withdraw=[10**9]), "n", HolidayNotFound),
     ],
 )
 @pytest.mark.repeats_sql
 def test_what_does_not_fit_is_refused_and_nothing_is_changed(
-    office: Announcements, change: Change, note: str, refused: type[Exception]
+    office: Announcements, change: CalendarChange, note: str, refused: type[Exception]
 ) -> None:
     before = office.rows("SELECT count(*) FROM cal_revision")
 

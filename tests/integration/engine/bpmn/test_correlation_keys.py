@@ -11,7 +11,7 @@ from engine.validation import validate
 from tests.support.engine.correlated import ANSWERING, ASKING, KEY, ORDER, carrying, correlated, retrieval
 from tests.support.engine.driver import Driver
 from tests.support.engine.foreign_files import chain
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 def test_what_the_first_message_says_holds_for_those_that_follow():
@@ -169,7 +169,7 @@ def _stuck(driver: Driver) -> Instance:
     driver.engine.deploy({"a.bpmn": correlated(WAITING_TWICE)})
     run = driver.start("listening")
     driver.complete("work", {"correlation_orders": {"year": 2570}})
-    look(driver.engine)
+    check_invariants(driver.engine)
     return run
 
 
@@ -182,7 +182,7 @@ def test_a_key_that_cannot_be_read_stops_only_those_who_wait_for_it(driver: Driv
 
     driver.engine.set_variables(run.id, {"correlation_orders": "7"})
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
     for key in ("8", "7"):
         driver.engine.correlate("answer", key)
         driver.engine.correlate("ask", key)
@@ -202,4 +202,4 @@ def test_a_message_mends_a_key_that_could_not_be_read(driver: Driver):
     driver.engine.correlate("ask", "7")
 
     assert driver.path(run).count("e3") == 2
-    look(driver.engine)
+    check_invariants(driver.engine)

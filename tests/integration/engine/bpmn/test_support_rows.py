@@ -12,8 +12,8 @@ from engine import EngineError, Instance, Ports, ProcessEngine
 from engine.bpmn.model import ElementKind, EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.events import ElementEntered
-from engine.validation.timers import TIMED
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Marker, Position
+from engine.validation.timers import TIMER_POSITIONS
+from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition, Marker
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.unit.engine.decisions.models import decision, dmn, literal
@@ -32,8 +32,8 @@ from tests.unit.engine.validation.test_whitelist import (
 OTHER = bpmn_file('<bpmn:startEvent id="s"/>', process_id="other")
 DECISION = dmn(decision("d", literal("1")).replace('id="_d"', 'id="d"'))
 WAIT = '<bpmn:userTask id="wait"/>'
-_EVENT_SUB_PROCESS = (Position.EVENT_SUB_PROCESS_START, Position.EVENT_SUB_PROCESS_NON_INTERRUPTING)
-_BOUNDARY = (Position.BOUNDARY, Position.BOUNDARY_NON_INTERRUPTING)
+_EVENT_SUB_PROCESS = (EventPosition.EVENT_SUB_PROCESS_START, EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING)
+_BOUNDARY = (EventPosition.BOUNDARY, EventPosition.BOUNDARY_NON_INTERRUPTING)
 
 
 class Office:
@@ -123,17 +123,17 @@ def thrower(event: EventKind) -> str:
     return WAIT + line("in", "wait")
 
 
-def caught_at(event: EventKind, position: Position, definition: str) -> bytes:
+def caught_at(event: EventKind, position: EventPosition, definition: str) -> bytes:
     """Return a diagram whose event `x` is caught while something around it is going on."""
     work = '<bpmn:startEvent id="in"/>' + thrower(event)
     if position in _BOUNDARY:
-        cancel = "true" if position is Position.BOUNDARY else "false"
+        cancel = "true" if position is EventPosition.BOUNDARY else "false"
         boundary = (
             f'<bpmn:boundaryEvent id="x" attachedToRef="h" cancelActivity="{cancel}">{definition}</bpmn:boundaryEvent>'
         )
         host = f'<bpmn:subProcess id="h">{work}</bpmn:subProcess>'
         return bpmn_file(START + host + boundary + END + line("start", "h", "end") + flow("x", "end"), roots=ROOTS)
-    interrupting = "true" if position is Position.EVENT_SUB_PROCESS_START else "false"
+    interrupting = "true" if position is EventPosition.EVENT_SUB_PROCESS_START else "false"
     handler = (
         f'<bpmn:subProcess id="sub" triggeredByEvent="true"><bpmn:startEvent id="x" isInterrupting="{interrupting}">{definition}'
         '</bpmn:startEvent><bpmn:endEvent id="out"/>' + line("x", "out") + "</bpmn:subProcess>"
@@ -141,16 +141,16 @@ def caught_at(event: EventKind, position: Position, definition: str) -> bytes:
     return bpmn_file(work + handler, roots=ROOTS)
 
 
-def undone_at(position: Position) -> bytes:
+def undone_at(position: EventPosition) -> bytes:
     """Return a diagram in which something is undone, by a handler at its boundary or inside it."""
     definition = DEFINITIONS[EventKind.COMPENSATE]
     throw = f'<bpmn:intermediateThrowEvent id="throw">{definition}</bpmn:intermediateThrowEvent>'
     if position in _BOUNDARY:
-        cancel = "true" if position is Position.BOUNDARY else "false"
+        cancel = "true" if position is EventPosition.BOUNDARY else "false"
         done = f'<bpmn:task id="y"/><bpmn:boundaryEvent id="b" attachedToRef="y" cancelActivity="{cancel}">{definition}</bpmn:boundaryEvent>'
         done += '<bpmn:task id="x" isForCompensation="true"/><bpmn:association id="a" sourceRef="b" targetRef="x"/>'
     else:
-        interrupting = "true" if position is Position.EVENT_SUB_PROCESS_START else "false"
+        interrupting = "true" if position is EventPosition.EVENT_SUB_PROCESS_START else "false"
         done = (
             f'<bpmn:subProcess id="y"><bpmn:startEvent id="in"/><bpmn:subProcess id="sub" triggeredByEvent="true">'
             f'<bpmn:startEvent id="s" isInterrupting="{interrupting}">{definition}</bpmn:startEvent><bpmn:task id="x"/>'
@@ -166,9 +166,11 @@ def test_each_executed_activity_and_gateway_runs(office: Office, kind: ElementKi
 
 
 @pytest.mark.parametrize(("event", "position"), [place for place, rule in EVENTS_AT.items() if rule is None])
-def test_each_executed_event_runs_at_each_place(office: Office, event: EventKind, position: Position):
+def test_each_executed_event_runs_at_each_place(office: Office, event: EventKind, position: EventPosition):
     catches = position in (*_EVENT_SUB_PROCESS, *_BOUNDARY)
-    uncaught = frozenset({"error_uncaught"}) if (event, position) == (EventKind.ERROR, Position.END) else frozenset()
+    uncaught = (
+        frozenset({"error_uncaught"}) if (event, position) == (EventKind.ERROR, EventPosition.END) else frozenset()
+    )
     if catches and event is EventKind.COMPENSATE:
         data = undone_at(position)
     elif catches and event is not EventKind.CANCEL:
@@ -186,12 +188,12 @@ VALUES = {
 }
 
 
-def timers() -> Iterator[tuple[Position, TimerKind]]:
-    yield from ((position, kind) for position in TIMED for kind in TimerKind)
+def timers() -> Iterator[tuple[EventPosition, TimerKind]]:
+    yield from ((position, kind) for position in TIMER_POSITIONS for kind in TimerKind)
 
 
 @pytest.mark.parametrize(("position", "kind"), list(timers()))
-def test_each_executed_timer_runs(office: Office, position: Position, kind: TimerKind):
+def test_each_executed_timer_runs(office: Office, position: EventPosition, kind: TimerKind):
     definition = f"<bpmn:timerEventDefinition><bpmn:{kind}>{VALUES[kind]}</bpmn:{kind}></bpmn:timerEventDefinition>"
     if position in (*_EVENT_SUB_PROCESS, *_BOUNDARY):
         met(office, caught_at(EventKind.TIMER, position, definition))
@@ -206,9 +208,9 @@ RUN_AS = {
         START + '<bpmn:parallelGateway id="g"/>' + activity(ElementKind.TASK, attributes='startQuantity="2"') + END
         + line("start", "g") + flow("g", "x", flow_id="one") + flow("g", "x", flow_id="two") + line("x", "end")
     ),
-    "compensation activity (isForCompensation)": undone_at(Position.BOUNDARY),
+    "compensation activity (isForCompensation)": undone_at(EventPosition.BOUNDARY),
     "event sub-process (triggeredByEvent)": caught_at(
-        EventKind.SIGNAL, Position.EVENT_SUB_PROCESS_START, DEFINITIONS[EventKind.SIGNAL]
+        EventKind.SIGNAL, EventPosition.EVENT_SUB_PROCESS_START, DEFINITIONS[EventKind.SIGNAL]
     ),
 }  # fmt: skip
 GIVEN = {

@@ -25,7 +25,7 @@ from engine import (
     StateConflict,
 )
 from engine.drafts.proposals import Proposals
-from engine.drafts.undo import MOST_CHANGES
+from engine.drafts.undo import MAX_UNDO_STEPS
 from engine.store import DraftPastRow
 from tests.support.engine.bpmn import Builder, bundle, process
 from tests.support.engine.driver import Driver
@@ -384,8 +384,8 @@ def test_changes_are_undone_one_after_another_until_somebody_draws(driver: Drive
 def test_only_the_latest_changes_are_remembered(driver: Driver) -> None:
     draft = _begin(driver)
     with driver.engine.unit_of_work(ANONG) as uow:
-        for number in range(1, MOST_CHANGES + 4):
+        for number in range(1, MAX_UNDO_STEPS + 4):
             uow.drafts.save(draft.id, {"ask.form": str(number).encode()}, revision=number, undoable=True)
         kept = set(uow.session.execute(select(DraftPastRow.revision)).scalars())
 
-    assert kept == set(range(5, MOST_CHANGES + 5))
+    assert kept == set(range(5, MAX_UNDO_STEPS + 5))

@@ -5,7 +5,7 @@ from contextlib import closing
 import pytest
 
 from engine import Actor, DecidedByOthers, NotAuthorized, Ports, ProcessEngine
-from engine.services.job_failures import Failure
+from engine.services.job_failures import JobFailure
 from tests.support.engine.bpmn import process
 
 FORGED = {"verdict": "approve", "note": "x"}
@@ -65,7 +65,7 @@ def test_every_job_operation_asks_the_policy(engine):
 
     for name, *arguments in (
         ("fetch", "work"), ("extend", job), ("finish", job), ("fail", job, "x"), ("throw_error", job, "x"),
-        ("run", timer), ("record_failure", timer, Failure("job_failed", "x")),
+        ("run", timer), ("record_failure", timer, JobFailure("job_failed", "x")),
     ):  # fmt: skip
         with pytest.raises(NotAuthorized), engine.unit_of_work(Actor("outsider")) as uow:
             getattr(uow.jobs, name)(*arguments)

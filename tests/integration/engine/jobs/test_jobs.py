@@ -18,7 +18,7 @@ from engine import (
     JobNotLocked,
     ProcessEngine,
 )
-from engine.execution.transaction import Run, Transaction
+from engine.execution.transaction import LockedInstance, Transaction
 from engine.services import jobs
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
@@ -35,14 +35,14 @@ def test_a_job_that_another_worker_does_between_look_and_lock_stays_done(
     driver.clock.advance(hours=2)
     (job_id,) = (job.id for job in open_jobs(driver))
     faster = ProcessEngine.open(driver.url, clock=driver.clock)
-    lock = jobs.lock_run_or_skip
+    lock = jobs.lock_instance_or_skip
 
-    def lock_too_late(tx: Transaction, instance_id: int) -> Run | None:
+    def lock_too_late(tx: Transaction, instance_id: int) -> LockedInstance | None:
         monkeypatch.undo()
         faster.run_job(job_id)
         return lock(tx, instance_id)
 
-    monkeypatch.setattr(jobs, "lock_run_or_skip", lock_too_late)
+    monkeypatch.setattr(jobs, "lock_instance_or_skip", lock_too_late)
     assert driver.engine.run_job(job_id) == "gone"
 
     faster.close()

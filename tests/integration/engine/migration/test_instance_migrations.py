@@ -21,7 +21,7 @@ from tests.integration.engine.versions import (
 )
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 from tests.support.speedups.turns import rounds
 
 Seen = Mapping[str, list[tuple[object, ...]]]
@@ -99,4 +99,4 @@ def test_after_a_migration_a_run_is_what_a_run_of_the_new_version_is(driver: Dri
                 driver.engine.resume(one.id)
         there, here = finish(driver, run, twin)
         assert there == here, where
-    look(driver.engine)
+    check_invariants(driver.engine)

@@ -11,7 +11,7 @@ from engine import Obstacle, ObstacleCode
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 def _statutory(days: int) -> Builder:
@@ -102,7 +102,7 @@ def test_a_repeated_timer_keeps_its_rhythm_or_begins_anew(memory_driver: Driver)
     assert (len(driver.open(run)), len(driver.open(other))) == (3, 2)
     driver.pass_time(days=1)
     assert (len(driver.open(run)), len(driver.open(other))) == (3, 3)
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 def test_unchanged_times_are_kept_and_one_that_is_over_is_told(memory_driver: Driver) -> None:

@@ -9,7 +9,7 @@ import pytest
 from engine import RepairAct, RepairPlan, RepairStep
 from tests.integration.engine.migrating import plan
 from tests.support.engine.bpmn import process
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 def _changes(driver, moving, run):
@@ -75,7 +75,7 @@ def _resume(driver, moving, run):
     assert verdict.moves, verdict.obstacles
     driver.engine.run_due()
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.parametrize("fix", [("exclusive",), ("inclusive",), ("exclusive", "merge"), ("",)], ids="-".join)

@@ -11,7 +11,7 @@ from engine import Actor, InstanceState, NotAuthorized, StateConflict, TimeChoic
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 # -- events that come and go ----------------------------------------------------------------------------------------
 
@@ -30,7 +30,7 @@ def test_an_event_that_the_new_version_adds_happens(driver: Driver) -> None:
     assert codes(driver, moving.edited(times={"late": "keep"}), run.id) == ["nothing_to_keep"]
     for one in (run, other):
         assert driver.engine.migrate(moving.edited(times={"late": "rebase"}), one.id).moves
-    look(driver.engine)
+    check_invariants(driver.engine)
 
     driver.pass_time(days=4)
     assert driver.open(run) == driver.open(other) == ["b"]
@@ -45,13 +45,13 @@ def test_an_event_that_is_gone_happens_no_more_until_it_is_undone(driver: Driver
     run = driver.start("p", version=1)
 
     assert driver.engine.migrate(moving, run.id).moves
-    look(driver.engine)
+    check_invariants(driver.engine)
     driver.pass_time(days=6)
     driver.engine.correlate("stop", "1", time_to_live=dt.timedelta(0))
     assert driver.open(run) == ["a"]
 
     driver.engine.undo_migration(run.id)
-    look(driver.engine)
+    check_invariants(driver.engine)
     driver.engine.run_due()
     assert driver.open(run) == ["b"]
 
@@ -84,7 +84,7 @@ def test_a_message_of_another_name_is_waited_for_and_may_be_there_already(driver
     driver.engine.undo_migration(other.id)
     driver.engine.correlate("x", "1")
     assert driver.open(other) == ["a"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 def test_a_condition_that_holds_already_is_seen(memory_driver: Driver) -> None:
@@ -139,7 +139,7 @@ def test_a_diagram_that_was_wrong_is_repaired_under_a_run_that_is_stuck(driver: 
     (incident,) = driver.engine.incidents(instance_id=run.id)
 
     assert driver.engine.migrate(moving, run.id).moves
-    look(driver.engine)
+    check_invariants(driver.engine)
     driver.engine.retry_incident(incident.id)
 
     assert driver.open(run) == ["b"]

@@ -11,7 +11,7 @@ from tests.integration.engine.versions import seen, state_of
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 DESK, OTHER = Actor("desk", "desk"), Actor("other", "office")
 
@@ -67,7 +67,7 @@ def test_all_that_a_task_has_ended_is_there_again(driver: Driver) -> None:
     driver.complete("judge")
     assert driver.state(run) == "completed"
     assert driver.engine.verify_audit().verified
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -169,7 +169,7 @@ def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(dr
         assert driver.state(run) == ("active" if done == ["back"] else "completed")
         if done == ["back"]:
             driver.engine.cancel(run.id, reason="seen")
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 def test_what_a_step_sends_to_its_own_run_comes_back_too_and_what_others_get_does_not(driver: Driver) -> None:
@@ -190,7 +190,7 @@ def test_what_a_step_sends_to_its_own_run_comes_back_too_and_what_others_get_doe
                 uow.reopenings.reopen(closed)
             assert seen(driver, run) == before
         driver.engine.cancel(run.id, reason="seen")
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 def test_a_called_run_that_a_task_has_ended_goes_on_again_until_its_caller_has(driver: Driver) -> None:
@@ -212,7 +212,7 @@ def test_a_called_run_that_a_task_has_ended_goes_on_again_until_its_caller_has(d
         driver.engine.run_due()
         assert (driver.task("answer").id, state_of(driver, run)) == (answer, stood)
         assert "judge" not in driver.open(run)
-        look(driver.engine)
+        check_invariants(driver.engine)
 
     driver.clock.advance(days=4)
     driver.engine.run_due()

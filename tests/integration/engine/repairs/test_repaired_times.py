@@ -9,7 +9,7 @@ import pytest
 from tests.integration.engine.repairing import codes, plan
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 @pytest.mark.cases_repeat_sql
@@ -34,7 +34,7 @@ def test_a_due_date_that_begins_again_is_kept_counted_or_new_and_never_silent(
     assert driver.task("a").due_at == begun + dt.timedelta(days=days)
     times = {time.element_id: time.after for time in verdict.times}
     assert times == {"a": begun + dt.timedelta(days=days), "late": begun + dt.timedelta(days=days + 1)}
-    look(driver.engine)
+    check_invariants(driver.engine)
     driver.pass_time(days=days - 2)
     assert driver.open(run) == ["a"]
     driver.pass_time(days=1)
@@ -68,7 +68,7 @@ def test_an_event_that_has_come_beside_a_step_does_not_come_again_while_its_time
     driver.engine.repair(plan(driver, run, "repeat", "a", to="a", nag="restart"), reason="x")
     driver.pass_time(days=1)
     assert sorted(driver.open(run)) == ["a", "n"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 def test_a_time_at_which_a_step_was_left_cannot_be_kept(memory_driver: Driver) -> None:

@@ -23,7 +23,7 @@ from tests.integration.engine.versions import CHILD, STATES, bring, finish, old_
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 @pytest.mark.cases_repeat_sql
@@ -46,12 +46,12 @@ def test_a_run_that_is_put_back_is_what_a_run_is_that_first_comes_there(driver: 
     driver.restart()
     done = driver.engine.repair(back, reason="wrong file", actor="admin")
     assert [one.element_id for one in done.ended] == [one.element_id for one in verdict.ended] != []
-    look(driver.engine)
+    check_invariants(driver.engine)
     assert seen(driver, run) | {"run": []} == seen(driver, twin) | {"run": []}, "but for what was done, which stays"
     assert driver.engine.instances(parent_id=run.id, state="active") == []
     there, here = finish(driver, run, twin)
     assert there == here
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.cases_repeat_sql
@@ -68,11 +68,11 @@ def test_whatever_a_run_waits_for_can_count_as_done(driver: Driver, name: str) -
         assert driver.engine.preview_repair(skipped).possible
         driver.engine.repair(skipped, reason="is done on paper")
         driver.restart()
-        look(driver.engine)
+        check_invariants(driver.engine)
     assert "last" in driver.open(run)
     assert driver.engine.instances(parent_id=run.id, state="active") == []
     finish(driver, run)
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.cases_repeat_sql
@@ -84,7 +84,7 @@ def test_a_step_with_all_that_is_in_it_can_count_as_done(driver: Driver, name: s
     driver.engine.repair(plan(driver, run, "skip", *outermost(driver, run)), reason="x")
 
     assert driver.open(run) == ["last"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -270,13 +270,13 @@ def test_a_token_can_be_put_into_a_sub_process_and_this_taken_out_as_a_whole(dri
     run = driver.start("p")
 
     driver.engine.repair(plan(driver, run, "move", "first", to="b"), reason="a is done")
-    look(driver.engine)
+    check_invariants(driver.engine)
     assert driver.open(run) == ["b"]
     with driver.engine.reading() as read:
         assert [job.element_id for job in read.jobs.find(instance_id=run.id)] == ["late"]
 
     driver.engine.repair(plan(driver, run, "repeat", "part", to="first"), reason="all anew")
-    look(driver.engine)
+    check_invariants(driver.engine)
     assert driver.open(run) == ["first"]
 
 
@@ -294,7 +294,7 @@ def test_a_token_that_waits_at_a_join_for_ever_is_moved_on(driver: Driver) -> No
 
     assert driver.open(run) == ["c"]
     assert driver.engine.incidents(instance_id=run.id) == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -347,7 +347,7 @@ def test_failed_work_is_tried_again_and_a_run_is_ended_by_the_same_way(driver: D
     assert driver.state(run) == "active"
     driver.engine.repair(RepairPlan(run.id, (end,)), reason="x")
     assert driver.state(run) == "cancelled"
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -364,7 +364,7 @@ def test_what_was_stuck_before_may_stay_so_after_a_repair(driver: Driver) -> Non
     assert len(driver.engine.incidents(instance_id=run.id)) == 1
     driver.pass_time(days=1)
     assert driver.open(run) == ["a"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql

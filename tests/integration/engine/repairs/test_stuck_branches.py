@@ -8,7 +8,7 @@ from engine import HandlerContext, Incident
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 
 def _beside(stuck: Builder) -> Builder:
@@ -24,7 +24,7 @@ def _decides() -> Builder:
 
 
 def _only(driver: Driver) -> Incident:
-    look(driver.engine)
+    check_invariants(driver.engine)
     (incident,) = driver.engine.incidents()
     return incident
 
@@ -43,7 +43,7 @@ def test_the_other_branch_goes_on_while_one_waits_for_repair(driver: Driver) -> 
     driver.engine.set_variables(run.id, {"ok": True})
     assert sorted(driver.open(run)) == ["b2", "yes"]
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -60,7 +60,7 @@ def test_a_retry_goes_on_where_the_branch_stood(driver: Driver) -> None:
 
     assert sorted(driver.open(run)) == ["b2", "yes"]
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -84,7 +84,7 @@ def test_a_handler_that_fails_for_a_while_stops_only_its_own_branch(driver: Driv
     driver.pass_time(minutes=1)
 
     assert sorted(driver.open(run)) == ["b2", "printed"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -101,7 +101,7 @@ def test_what_interrupts_a_stuck_branch_takes_its_incident_away(driver: Driver) 
 
     assert driver.open(run) == ["after"]
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -118,7 +118,7 @@ def test_a_join_waits_for_a_branch_that_is_to_be_repaired(driver: Driver) -> Non
     driver.engine.set_variables(run.id, {"ok": False})
 
     assert driver.open(run) == ["z"]
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -147,7 +147,7 @@ def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind
     driver.engine.set_variables(run.id, {"ok": True})
 
     assert driver.open(run) == ([] if kind == "parallel" else ["after"])
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -163,7 +163,7 @@ def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) 
     for task in driver.engine.tasks(instance_id=run.id, limit=1_000):
         driver.engine.complete(task.id)
     assert {incident.element_id for incident in driver.engine.incidents()} == {"x"}
-    look(driver.engine)
+    check_invariants(driver.engine)
 
     driver.engine.set_variables(run.id, {"ok": {"half": 1}, "half": 1})
     for incident in driver.engine.incidents(limit=1_000):
@@ -172,7 +172,7 @@ def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) 
     assert driver.open(run) == ["after"]
     assert len(driver.variables(run)["found"]) == count
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql
@@ -189,7 +189,7 @@ def test_a_due_date_that_cannot_be_read_stops_only_its_own_task(driver: Driver) 
 
     assert sorted(driver.open(run)) == ["a", "b2"]
     assert driver.engine.incidents() == []
-    look(driver.engine)
+    check_invariants(driver.engine)
 
 
 @pytest.mark.repeats_sql

@@ -11,7 +11,7 @@ from random import Random
 from engine import EngineError, NotAuthorized, NotFound, Ports, ProcessEngine, StateConflict
 from tests.integration.engine.office import processes
 from tests.support.engine.driver import Driver
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 
 _SECONDS = 2.5
 _KEYS = ("k1", "k2", "k3")
@@ -104,7 +104,7 @@ def test_whoever_comes_first_everything_agrees_afterwards(driver: Driver) -> Non
         thread.join()
     hands[0].engine.run_due()
 
-    look(hands[0].engine)
+    check_invariants(hands[0].engine)
     for hand in hands:
         hand.engine.close()
         assert hand.odd == []

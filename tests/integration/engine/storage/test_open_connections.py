@@ -29,8 +29,8 @@ def engine(tmp_path: Path) -> Iterator[Engine]:
 def test_what_was_given_back_last_is_lent_next(engine: Engine) -> None:
     connections = OpenConnections(engine)
     one, other = connections.lend(), connections.lend()
-    connections.take_back(one)
-    connections.take_back(other)
+    connections.release_connection(one)
+    connections.release_connection(other)
 
     assert connections.lend() is other
     assert connections.lend() is one
@@ -38,13 +38,13 @@ def test_what_was_given_back_last_is_lent_next(engine: Engine) -> None:
 
 def test_one_whose_transaction_could_not_begin_or_end_is_not_lent_again(engine: Engine, tmp_path: Path) -> None:
     connections = OpenConnections(engine)
-    connections.take_back(lent := connections.lend())
+    connections.release_connection(lent := connections.lend())
     with sqlite3.connect(tmp_path / "work.db") as rival:
         rival.execute("INSERT INTO done VALUES ('theirs')")  # holds the file until its commit
         assert connections.lend() is lent
         with pytest.raises(OperationalError):
             begin(lent, writes=True)
-        connections.take_back(lent)
+        connections.release_connection(lent)
 
     again = connections.lend()
     with begin(again, writes=True):
@@ -57,7 +57,7 @@ def test_an_open_transaction_is_given_up_with_its_connection(engine: Engine) -> 
     lent = connections.lend()
     begin(lent, writes=True)
     lent.execute(text("INSERT INTO done VALUES ('half')"))
-    connections.take_back(lent)
+    connections.release_connection(lent)
 
     with begin(again := connections.lend(), writes=True):
         assert again.execute(text("SELECT count(*) FROM done")).scalar() == 0
@@ -66,9 +66,9 @@ def test_an_open_transaction_is_given_up_with_its_connection(engine: Engine) -> 
 def test_after_closing_none_stays_open(engine: Engine) -> None:
     connections = OpenConnections(engine)
     free, busy = connections.lend(), connections.lend()
-    connections.take_back(free)
+    connections.release_connection(free)
     connections.close()
-    connections.take_back(busy)
+    connections.release_connection(busy)
 
     assert free.closed
     assert busy.closed
@@ -80,7 +80,7 @@ def test_however_many_work_at_once_nobody_waits_for_a_connection(engine: Engine)
 
     lent = [connections.lend() for _ in range(24)]
     for connection in lent:
-        connections.take_back(connection)
+        connections.release_connection(connection)
 
     assert 0 < sum(not connection.closed for connection in lent) <= 8
     connections.close()
@@ -98,7 +98,7 @@ def _served_by(connections: OpenConnections) -> int:
     lent = connections.lend()
     with begin(lent, writes=False):
         process: int = lent.scalar(text("SELECT pg_backend_pid()"))
-    connections.take_back(lent)
+    connections.release_connection(lent)
     return process
 
 
@@ -106,13 +106,13 @@ def test_one_to_a_server_that_has_been_idle_is_tried_before_it_is_lent(
     server: Engine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     connections = OpenConnections(server)
-    monkeypatch.setattr(postgresql, "_IDLE", math.inf)
+    monkeypatch.setattr(postgresql, "_MAX_IDLE_SECONDS", math.inf)
     first = _served_by(connections)
     assert (_served_by(connections), server.pool.checkedout()) == (first, 1)
 
     with psycopg.connect(server.url.set(drivername="postgresql").render_as_string(hide_password=False)) as other:
         other.execute("SELECT pg_terminate_backend(%s, 10000)", [first])
-    monkeypatch.setattr(postgresql, "_IDLE", 0)
+    monkeypatch.setattr(postgresql, "_MAX_IDLE_SECONDS", 0)
 
     assert _served_by(connections) != first
     connections.close()
@@ -121,13 +121,13 @@ def test_one_to_a_server_that_has_been_idle_is_tried_before_it_is_lent(
 def test_none_is_kept_from_who_may_wait_at_the_pool_nor_one_with_options_of_its_own(server: Engine) -> None:
     connections = OpenConnections(server)
     streaming = connections.lend().execution_options(yield_per=10)
-    connections.take_back(streaming)
+    connections.release_connection(streaming)
     assert streaming.closed
 
     lent = [connections.lend() for _ in range(3)]  # all that this pool has
-    connections.take_back(lent[0])
+    connections.release_connection(lent[0])
     assert lent[0].closed
     for connection in lent[1:]:
-        connections.take_back(connection)
+        connections.release_connection(connection)
     connections.close()
     assert server.pool.checkedout() == 0

@@ -49,7 +49,7 @@ def test_a_reading_leaves_the_next_transaction_of_its_connection_as_it_was(drive
 def read_while_it_is_finished(driver: Driver, work: Task, monkeypatch: pytest.MonkeyPatch) -> Task:
     """Look at a task that somebody else finishes between the first question about it and the next."""
     with driver.engine.unit_of_work() as uow:  # it may write, so it sees what others commit
-        asked = uow.tasks._row
+        asked = uow.tasks._load_row
 
         def row_of_before(task_id: str) -> object:
             found = asked(task_id)
@@ -57,7 +57,7 @@ def read_while_it_is_finished(driver: Driver, work: Task, monkeypatch: pytest.Mo
             elsewhere(driver, work)
             return found
 
-        monkeypatch.setattr(uow.tasks, "_row", row_of_before)
+        monkeypatch.setattr(uow.tasks, "_load_row", row_of_before)
         return uow.tasks.get(work.id)
 
 

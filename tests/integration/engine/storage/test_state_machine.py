@@ -37,7 +37,7 @@ from engine import (
 )
 from tests.integration.engine.office import processes
 from tests.support.clock import ManualClock
-from tests.support.engine.soundness import look
+from tests.support.engine.soundness import check_invariants
 from tests.support.speedups.turns import rounds
 from web.benchmarks.throwaway_postgres import Postgres
 
@@ -237,7 +237,7 @@ class Office(RuleBasedStateMachine):
     @invariant()
     def everything_agrees(self) -> None:
         if hasattr(self, "engines"):
-            look(self.engines[self.turn % 2])
+            check_invariants(self.engines[self.turn % 2])
             for run, length in list(self.asleep.items()):
                 seen = self.engine.instance(run)
                 if seen.state == "cancelled" and seen.parent_id not in (None, *self.asleep):

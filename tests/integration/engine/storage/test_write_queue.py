@@ -28,10 +28,10 @@ def engine(path: Path) -> Engine:
 
 def _is_free(path: Path) -> bool:
     """Ask as another process would."""
-    others = WriteQueue(str(path), patience=0)
-    if not others.take():
+    others = WriteQueue(str(path), timeout=0)
+    if not others.acquire():
         return False
-    others.give()
+    others.release()
     return True
 
 
@@ -78,12 +78,12 @@ def test_the_lock_of_the_file_decides_whoever_has_the_turn(engine: Engine, path:
 
 
 def test_a_turn_that_does_not_come_is_not_waited_for_without_end(engine: Engine, path: Path) -> None:
-    hanging = WriteQueue(str(path), patience=0)
-    assert hanging.take()
+    hanging = WriteQueue(str(path), timeout=0)
+    assert hanging.acquire()
 
     with engine.connect() as connection, begin(connection, writes=True):
         _write(connection)
 
     with engine.connect() as connection:
         assert connection.scalar(text("SELECT count(*) FROM done")) == 1
-    hanging.give()
+    hanging.release()

@@ -12,9 +12,9 @@ from tests.integration.deadlines.due_dates.conftest import GOVERNOR, MONDAY, PLA
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from workflows.core.calendar import DueDates
-from workflows.deadlines.due_dates import ClockKeeper, LadderSweep
-from workflows.notifications.messages import Message, page, unread_count
-from workflows.notifications.new_tasks import ArrivalKeeper, Arrivals
+from workflows.deadlines.due_dates import DeadlineListener, EscalationJob
+from workflows.notifications.messages import NotificationMessage, list_notifications, unread_count
+from workflows.notifications.new_tasks import NewTaskNotifier, TaskEventRecorder
 
 
 class Desk:
@@ -26,10 +26,13 @@ class Desk:
         driver.clock.set(MONDAY)
         driver.plug(
             calendar=DueDates(areas_of),
-            listeners=(ClockKeeper(areas_of=areas_of, basis_of=lambda _process, element: element), ArrivalKeeper()),
+            listeners=(
+                DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: element),
+                TaskEventRecorder(),
+            ),
             duties=(
-                Arrivals(positions=self.office),
-                LadderSweep(areas_of=areas_of, positions=self.office, tells_with_task=True),
+                NewTaskNotifier(positions=self.office),
+                EscalationJob(areas_of=areas_of, positions=self.office, tells_with_task=True),
             ),
         )
 
@@ -51,9 +54,9 @@ class Desk:
         """Return what a person was told and has not read, the oldest first: kind, and how the task has come."""
         return [(str(one.kind), str(one.facts.get("how", ""))) for one in self.messages(person) if one.read_at is None]
 
-    def messages(self, person: str) -> list[Message]:
+    def messages(self, person: str) -> list[NotificationMessage]:
         with self.driver.engine.reading() as read:
-            return page(read.session, person, limit=200)[::-1]
+            return list_notifications(read.session, person, limit=200)[::-1]
 
     def bell(self, person: str) -> int:
         with self.driver.engine.reading() as read:

@@ -12,7 +12,7 @@ from tests.integration.deadlines.due_dates.conftest import GOVERNOR, HEAD, PLANN
 from tests.integration.notifications.new_tasks.conftest import Desk
 from tests.support.engine.bpmn import process
 from workflows.notifications.models import Delivery
-from workflows.organization.models import Holding, Person, Position
+from workflows.organization.models import Person, Position, PositionAppointment
 from workflows.organization.positions.appointments import register_person
 
 OPENED, HANDED_OVER, GIVEN_BACK = ("new_task", "opened"), ("new_task", "handed_over"), ("new_task", "given_back")
@@ -268,7 +268,7 @@ def test_whoever_comes_into_a_position_is_told_what_waits_there(desk: Desk) -> N
         if session.get(Position, PLANNER) is None:
             session.add(Position(code=PLANNER, role="planner", unit="TH-52"))
         session.flush()
-        session.add(Holding(person_id="new", position=PLANNER, title="", valid_from=begins, **said))
+        session.add(PositionAppointment(person_id="new", position=PLANNER, title="", valid_from=begins, **said))
     desk.driver.engine.run_due()
     before = desk.messages("new")
 

@@ -3,11 +3,17 @@
 from sqlalchemy import select
 
 from engine import downgrade, open_database, upgrade
-from tests.support.participation.opinions import kept, said
+from tests.support.participation.opinions import enter_opinions, stored_opinion_values
 from web.administration.audit import verification
 from web.core.config.settings import Settings
 from workflows.participation.opinions.classification.comparison_job import Comparer
-from workflows.plans.content.similarity.duplicate_search import Progress, Question, Seeker, order_search, progress_of
+from workflows.plans.content.similarity.duplicate_search import (
+    DuplicateQuery,
+    DuplicateSearchRunner,
+    SearchProgress,
+    progress_of,
+    request_search,
+)
 from workflows.plans.models import Document
 
 
@@ -20,14 +26,14 @@ def poll(product, runner, **later):
 def test_new_opinions_are_compared_in_portions_and_again_after_a_failure(hearing, monkeypatch, caplog):
     def is_compared(ids, **later):
         poll(hearing, Comparer(hearing.engine), **later)
-        return all(kept(hearing, "alike", ids))
+        return all(stored_opinion_values(hearing, "alike", ids))
 
-    assert is_compared(said(hearing, "ไฟถนนดับทั้งซอย"), seconds=1)
-    second = said(hearing, "ประปาไม่ไหลสามวัน")
+    assert is_compared(enter_opinions(hearing, "ไฟถนนดับทั้งซอย"), seconds=1)
+    second = enter_opinions(hearing, "ประปาไม่ไหลสามวัน")
     assert [is_compared(second, seconds=10) for _ in range(2)] == [False, True]
-    third = said(hearing, "ขอสะพานข้ามห้วย")
+    third = enter_opinions(hearing, "ขอสะพานข้ามห้วย")
     with monkeypatch.context() as broken:
-        broken.setattr("workflows.participation.opinions.classification.comparison_job.Sets", None)
+        broken.setattr("workflows.participation.opinions.classification.comparison_job.DuplicateIndex", None)
         assert not any(is_compared(third, minutes=5) for _ in range(5))
     assert caplog.messages.count("comparing_failed") == 3
     assert is_compared(third, hours=1)
@@ -46,14 +52,14 @@ def test_the_worker_runs_a_verification_that_the_web_server_left(hearing):
 
 def test_a_search_that_was_queued_before_the_upgrade_runs(hearing, database_url):
     with hearing.engine.unit_of_work() as uow:
-        question = Question.of(uow.session.scalar(select(Document.id)), [], [])
-        order_search(uow, question)
+        question = DuplicateQuery.of(uow.session.scalar(select(Document.id)), [], [])
+        request_search(uow, question)
     database = open_database(database_url)
     downgrade(database, "20261231_0937")
     upgrade(database)
     database.dispose()
 
-    poll(hearing, Seeker(hearing.engine), seconds=1)
+    poll(hearing, DuplicateSearchRunner(hearing.engine), seconds=1)
 
     with hearing.engine.reading() as read:
-        assert progress_of(read.session, question.document_id, question.sha256) is Progress.READY
+        assert progress_of(read.session, question.document_id, question.sha256) is SearchProgress.READY

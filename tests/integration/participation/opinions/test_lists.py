@@ -7,12 +7,20 @@ import pytest
 from sqlalchemy import select
 
 from tests.support.command import Command
-from tests.support.imports.list_files import quoted, workbook
-from tests.support.participation.opinions import ISSUE, ROUND, WEIR, at_work, grouped, said, uid_of
+from tests.support.imports.list_files import csv_text, workbook
+from tests.support.participation.opinions import (
+    ISSUE,
+    ROUND,
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    round_transaction,
+    uid_of,
+)
 from tests.support.plans.drafting import LAMPANG
-from web.cli.language import speaking
+from web.cli.language import use_language
 from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-from web.core.text.labels import SECTORS, WAYS
+from web.core.text.labels import OPINION_CHANNELS, SECTORS
 from workflows.core.personal_data.masking import NO_NAME
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.plans.models import Opinion
@@ -44,7 +52,7 @@ def bring(run, tmp_path):
 
 
 def kept(product, *columns):
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         return uow.session.execute(select(*columns).order_by(Opinion.id)).all()
 
 
@@ -64,16 +72,16 @@ def test_a_list_enters_once_however_it_is_saved_mended_and_grown(hearing, bring)
     assert not [one for one in ("มานะ", "0800000001") if one in str(kept(hearing, Opinion.__table__))]
 
     next_day, mended = (None, None, "13/10/2569", *AGREES[3:]), (None, None, None, "เอกชน", *ROWS[1][4:])
-    grown = quoted(HEADS, next_day, AGREES, AGREES, AGREES, mended, ROWS[0], by=";").encode("cp874")
+    grown = csv_text(HEADS, next_day, AGREES, AGREES, AGREES, mended, ROWS[0], by=";").encode("cp874")
     assert bring(grown) == ["new", "known", "known", "new", "known", "known"]
     assert bring(grown) == ["known"] * 6
 
 
 def test_an_export_has_the_answers_nothing_of_persons_and_comes_back_as_known(hearing, run, bring, tmp_path):
     bring(workbook(HEADS, *ROWS))
-    grouped(hearing, "ถนน", said(hearing, "ขอไฟถนน"), "passed_on", "เป็นทางหลวง")
+    group_opinions(hearing, "ถนน", enter_opinions(hearing, "ขอไฟถนน"), "passed_on", "เป็นทางหลวง")
     for state in ("held", "withheld"):
-        said(hearing, "ข้อความลับ", on_what="เรื่องลับ", state=state)
+        enter_opinions(hearing, "ข้อความลับ", on_what="เรื่องลับ", state=state)
     rows = json.loads(run("opinions", "export", "--round", ROUND, "--json").stdout)["rows"]
     assert [rows[4][name] for name in ("topic", "disposition", "reason")] == ["ถนน", "passed_on", "เป็นทางหลวง"]
     assert [(one["state"], one["text"]) for one in rows[5:]] == [("held", None), ("withheld", None)]
@@ -89,22 +97,22 @@ def test_an_export_has_the_answers_nothing_of_persons_and_comes_back_as_known(he
 
 @pytest.mark.parametrize("language", ["th", "en"])
 def test_every_heading_and_choice_of_the_template_is_read_back(hearing, bring, language):
-    pairs = list(zip(SECTORS, cycle(WAYS), strict=False))
-    with speaking(language):
+    pairs = list(zip(SECTORS, cycle(OPINION_CHANNELS), strict=False))
+    with use_language(language):
         headings = [str(label) for label in FIELDS_OF_OPINIONS.values()]
-        rows = [{"sector": str(SECTORS[a]), "way": str(WAYS[b]), "text": f"ขอฝาย {a}"} for a, b in pairs]
+        rows = [{"sector": str(SECTORS[a]), "way": str(OPINION_CHANNELS[b]), "text": f"ขอฝาย {a}"} for a, b in pairs]
 
     bring(workbook(headings, *([row.get(field) for field in FIELDS_OF_OPINIONS] for row in rows)))
 
-    assert {way for _, way in pairs} == set(WAYS)
+    assert {way for _, way in pairs} == set(OPINION_CHANNELS)
     assert kept(hearing, Opinion.sector, Opinion.way) == pairs
 
 
 def test_a_wrong_key_names_the_rounds_and_a_closed_round_takes_nothing(hearing, run, tmp_path):
-    said(hearing, "ขอไฟถนน")
+    enter_opinions(hearing, "ขอไฟถนน")
     wrong = run("opinions", "export", "--round", "ลำปาง")
     assert (wrong.exit_code, ROUND in wrong.stderr) == (1, True)
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         round_.consultation.answered_at = uow.now
     (tmp_path / "list").write_bytes(workbook(HEADS, *ROWS))
     assert "answers are closed" in run("opinions", "import", str(tmp_path / "list"), "--round", ROUND).stderr

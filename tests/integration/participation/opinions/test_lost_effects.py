@@ -23,36 +23,36 @@ from tests.support.budget.promises import (
     sign,
     submit,
 )
-from tests.support.participation.opinion_pages import AtDesk
-from tests.support.participation.opinions import ROAD, WEIR, at_work, said, uid_of
-from tests.support.participation.senders import rows, sent, shown
+from tests.support.participation.opinion_pages import OpinionRegisterClient
+from tests.support.participation.opinions import ROAD, WEIR, enter_opinions, round_transaction, uid_of
+from tests.support.participation.senders import public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.writing import WRITERS, added, content_of
+from tests.support.plans.writing import WRITERS, add_content_object, content_of
 from web.participation.opinions import effect_texts
 from workflows.core.files.store import DirectoryStore
-from workflows.notifications.messages import page as messages
+from workflows.notifications.messages import list_notifications as messages
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import Attachment
 from workflows.participation.documents import opinion_answers
-from workflows.participation.opinions.answers.changed_lines import Line
-from workflows.participation.opinions.answers.effect_status import EffectStatus, Standing
+from workflows.participation.opinions.answers.changed_lines import ChangedLine
+from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
 from workflows.participation.opinions.answers.effects import EffectRefused
 from workflows.participation.opinions.answers.lost_effects import explain_losses
-from workflows.participation.opinions.answers.redaction import strike
-from workflows.participation.opinions.answers.report import STRUCK, Row, rows_of
+from workflows.participation.opinions.answers.redaction import redact_phrase
+from workflows.participation.opinions.answers.report import REDACTED, AnswerRow, answer_rows
 from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
 from workflows.participation.opinions.intake import importing
-from workflows.participation.opinions.intake.manual_entry import Heard
+from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
 from workflows.participation.opinions.intake.moderation_queue import due_on
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.process.reminders import Reminder
-from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.commands import attach_file
 from workflows.plans.content import commands
 from workflows.plans.content.diff.substance import baselines_of
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.editions.lifecycle import get_edition
-from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.plans.models import Effect, Opinion
 from workflows.plans.paper_records import wet_signatures
 from workflows.plans.paper_records.recording import Letter
@@ -63,13 +63,13 @@ REPORT = f"/p/TH-52/{CYCLE}/1/report"
 
 
 def status(product, edition=None):
-    with at_work(product) as (uow, round_):
-        return rows_of(uow.session, round_, edition=edition)[0].effects[0][1]
+    with round_transaction(product) as (uow, round_):
+        return answer_rows(uow.session, round_, edition=edition)[0].effects[0][1]
 
 
 def remove(product, name):
     item = content_of(product).items[uid_of(product, name)]
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         commands.remove(uow, LAMPANG, item.uid, revision=item.revision, with_parts=True)
 
 
@@ -96,7 +96,7 @@ def reminders(product):
 
 def upload_book(product, version):
     stored = DirectoryStore(product.files).put(io.BytesIO(A_PDF + b"%" + version))
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         attach_file(uow, LAMPANG, stored, name="แผน.pdf", role=FileRole.PLAN)
 
 
@@ -110,7 +110,7 @@ def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing
         with pytest.raises(EffectsLost):
             submit(hearing, 3)
         explain(hearing, group, 3)
-        assert (status(hearing, 3).standing, status(hearing)) == (standing, None)
+        assert (status(hearing, 3).state, status(hearing)) == (standing, None)
     submit(hearing, 3)
     assert (status(hearing).reason, status(hearing).lines[0][1:]) == (WHY, ("10,800,000 บาท", "2,000,000 บาท"))
     with pytest.raises(LossChanged):
@@ -120,10 +120,10 @@ def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing
     set_budget(hearing, PROMISED)
     set_budget(hearing, 3_000_000, ROAD)
     submit(hearing, 4)
-    assert (status(hearing).standing, status(hearing).reason) == ("stands", "")
+    assert (status(hearing).state, status(hearing).reason) == ("stands", "")
     assert status(hearing, 3).needs_reason
     remove(hearing, WEIR)
-    assert status(hearing, 5).standing == "gone"
+    assert status(hearing, 5).state == "gone"
 
 
 def test_a_removed_project_that_is_entered_again_is_a_lost_effect(hearing):
@@ -132,31 +132,31 @@ def test_a_removed_project_that_is_entered_again_is_a_lost_effect(hearing):
     publish_effect(hearing, kind="changed", uid=road)
     resolve(hearing, "return")
     set_budget(hearing, 1)
-    assert status(hearing, 3).standing == "stands"
-    added(hearing, Project(name=ROAD))
+    assert status(hearing, 3).state == "stands"
+    add_content_object(hearing, Project(name=ROAD))
 
-    assert [status(hearing, one).standing for one in (1, 3)] == ["reinstated"] * 2
+    assert [status(hearing, one).state for one in (1, 3)] == ["reinstated"] * 2
 
 
 def test_a_reason_is_checked_and_masked_and_a_redaction_loses_no_effect(hearing):
     group = promise(hearing)
     set_budget(hearing, 1, ROAD)
-    with at_work(hearing) as (uow, round_):
-        strike(uow, round_, group, "ก่อสร้าง")
-    assert status(hearing, 3).standing == "stands"
+    with round_transaction(hearing) as (uow, round_):
+        redact_phrase(uow, round_, group, "ก่อสร้าง")
+    assert status(hearing, 3).state == "stands"
     set_budget(hearing, BEFORE)
     for reason in (" ", "-", "ก" * 1001):
         with pytest.raises(LossReasonRefused):
             explain(hearing, group, 3, reason)
     with pytest.raises(LossChanged):
         explain(hearing, group, 3, revision="outdated")
-    with pytest.raises(NotAuthorized), at_work(hearing, "governor@TH-52") as (uow, round_):
+    with pytest.raises(NotAuthorized), round_transaction(hearing, "governor@TH-52") as (uow, round_):
         explain_losses(uow, round_, group, WHY, edition=3)
     explain(hearing, group, 3, "สมปอง ขอ 089-555-0202")
-    with at_work(hearing) as (uow, round_):
-        strike(uow, round_, group, "สมปอง")
+    with round_transaction(hearing) as (uow, round_):
+        redact_phrase(uow, round_, group, "สมปอง")
 
-    assert status(hearing, 3).reason == f"{STRUCK} ขอ [ไม่แสดงหมายเลข]"
+    assert status(hearing, 3).reason == f"{REDACTED} ขอ [ไม่แสดงหมายเลข]"
     assert "ก่อสร้าง" not in str(status(hearing, 3).lines)
 
 
@@ -173,7 +173,7 @@ def test_a_loss_that_was_never_checked_is_public_and_stops_the_next_step(hearing
             )
             step()
 
-    for text in (shown(hearing, REPORT), concern(hearing, "screen", CYCLE)):
+    for text in (public_page_text(hearing, REPORT), concern(hearing, "screen", CYCLE)):
         assert "ขณะนี้ “2,000,000 บาท”" in text
         assert "ยังไม่ได้ชี้แจงเหตุผล" in text
 
@@ -188,46 +188,46 @@ def test_a_signature_on_paper_needs_the_reason_too(hearing, tmp_path):
     resolve(hearing, "approve")
     task, scan = hearing.task(LAMPANG, "sign_submission"), DirectoryStore(tmp_path / "files").put(io.BytesIO(A_PDF))
     letter = Letter("ลป 0017.2/1", hearing.day(), Attachment("scan.pdf", scan))
-    with at_work(hearing, "governor@TH-52") as (uow, round_):
+    with round_transaction(hearing, "governor@TH-52") as (uow, round_):
         wet_signatures.allow(uow, round_.document, allowed=True)
-        seen = write_shown(shown_by(uow.session, uow.tasks.get(task.id)))
-    with at_work(hearing, "province_committee@TH-52") as (uow, _round):
+        seen = serialise_shown_editions(editions_shown_by_task(uow.session, uow.tasks.get(task.id)))
+    with round_transaction(hearing, "province_committee@TH-52") as (uow, _round):
         asked = requests.submit(
             uow, wet_signatures.RecordSignature(task.id, letter, {"comment": "ส่งตามมา"}, "sign", seen)
         ).id
         uow.session.execute(delete(LossReason))
 
-    with pytest.raises(EffectsLost), at_work(hearing) as (uow, _round):
+    with pytest.raises(EffectsLost), round_transaction(hearing) as (uow, _round):
         requests.confirm(uow, asked)
 
 
 def test_a_revert_after_the_national_review_reaches_deciders_and_the_sender(hearing):
-    receipt = sent(hearing, "ขอเพิ่มงบฝายแม่วัง")
+    receipt = send_public_opinion(hearing, "ขอเพิ่มงบฝายแม่วัง")
     group = promise(hearing, rows(hearing, Opinion.id)[0])
     assert not concern(hearing, "committee_resolution")
     resolve(hearing, "approve")
     sign(hearing)
     hearing.act(CYCLE, "screen", {"comment": "ปรับวงเงิน", "fix_by": hearing.day(8)}, "return")
     set_budget(hearing, BEFORE)
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         found = baselines_of(uow.session, round_.document, get_edition(uow.session, round_.document, 3))
         assert [(one.edition.number, one.is_approved) for one in found] == [(1, False), (2, True)]
     with pytest.raises(EffectsLost):
         submit(hearing, 3, "correct")
-    page, desk = task_page(hearing, "correct"), AtDesk(hearing)
+    page, desk = task_page(hearing, "correct"), OpinionRegisterClient(hearing)
     assert "คณะกรรมการเห็นชอบ" in page.xpath("string(//*[@data-substance='changed'])")
     (link,) = page.xpath("//*[@data-lost-effects]//@href")
     assert link in desk.open("/effects").xpath("//@href")
     refused = desk.send(desk.open(f"/topics/{group}/effects", edition=3), "/effects", 422, reason="123")
     assert refused.xpath("string(//textarea[@aria-invalid])").strip() == "123"
     desk.send(refused, "/effects", reason=f"<b>{WHY}")
-    assert WHY not in shown(hearing, receipt)
+    assert WHY not in public_page_text(hearing, receipt)
 
     submit(hearing, 3, "correct")
     told = [concern(hearing, "sign_submission")]
     sign(hearing)
     told += [concern(hearing, "screen", CYCLE), hearing.app.test_client().get(f"{REPORT}.csv").text]
-    for text in (*told, *(shown(hearing, one) for one in (receipt, REPORT, f"{REPORT}/{group}"))):
+    for text in (*told, *(public_page_text(hearing, one) for one in (receipt, REPORT, f"{REPORT}/{group}"))):
         assert f"<b>{WHY}" in text
         assert "ขณะนี้ “2,000,000 บาท”" in text
 
@@ -241,31 +241,31 @@ def test_an_unchanged_project_that_is_already_published_is_not_called_a_change(h
     promise(hearing)
     resolve(hearing, "approve")
     road = uid_of(hearing, ROAD)
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         uow.session.execute(update(Effect).values(kind="project", uid=road, year=2028))
         round_.document.state = "approved"
 
-    assert (status(hearing).standing, status(hearing).is_approved) == ("unchanged", True)
+    assert (status(hearing).state, status(hearing).is_approved) == ("unchanged", True)
     styles = html.fromstring(hearing.app.test_client().get(REPORT).text).xpath("//*[@data-standing]/@class")
     assert styles == ["notice notice-due"]
 
 
 def test_unread_opinions_count_as_waiting_whether_they_are_held_or_admitted(hearing):
-    visible, hidden, _unread = said(hearing, "ก", "ข", "ค")
-    said(hearing, "ง", state="held")
-    with at_work(hearing) as (uow, round_):
+    visible, hidden, _unread = enter_opinions(hearing, "ก", "ข", "ค")
+    enter_opinions(hearing, "ง", state="held")
+    with round_transaction(hearing) as (uow, round_):
         for one, text in ((visible, "ก"), (hidden, "")):
             uow.session.execute(update(Opinion).filter_by(id=one).values(public_text=text))
-        found = tally(uow.session, round_)
+        found = tally_opinions(uow.session, round_)
 
     assert (found.shown, found.hidden, found.waiting, found.received) == (1, 1, 2, 4)
     assert reminders(hearing)[0].facts["count"] == found.waiting
 
 
 def test_the_time_to_read_an_imported_opinion_starts_with_its_import(hearing):
-    heard = Heard(text="ขอฝาย", way="meeting", day=hearing.clock.now().date() - dt.timedelta(days=30))
-    with at_work(hearing) as (uow, round_):
-        importing.take(uow, round_, [importing.Line(None, heard, "text -", "")])
+    heard = EnteredOpinion(text="ขอฝาย", way="meeting", day=hearing.clock.now().date() - dt.timedelta(days=30))
+    with round_transaction(hearing) as (uow, round_):
+        importing.import_opinions(uow, round_, [importing.OpinionImportRow(None, heard, "text -", "")])
         due = due_on(uow.session, round_, uow.now, 2).isoformat()
 
     assert {one.facts["read_by"] for one in reminders(hearing)} == {due}
@@ -282,7 +282,7 @@ def test_planners_are_reminded_of_a_missing_reason_that_stops_a_decider(hearing,
         submit(hearing, 3)
 
     reminder = next(one for one in reminders(hearing) if "lost" in one.facts)
-    browser = AtDesk(hearing).browser
+    browser = OpinionRegisterClient(hearing).browser
     assert "The plan cannot continue" in browser.get("/notifications", follow_redirects=True).text
     page = browser.get(f"/notifications/{reminder.id}", follow_redirects=True).text
     assert "This change was reverted in draft edition 3." in page
@@ -303,7 +303,7 @@ def test_deciders_get_one_note_when_the_cited_book_is_replaced(hearing):
     upload_book(hearing, b"later")
     submit(hearing, 3)
 
-    assert (status(hearing).standing, notes("committee_resolution")) == ("other_book", ["note"])
+    assert (status(hearing).state, notes("committee_resolution")) == ("other_book", ["note"])
     resolve(hearing, "approve")
     assert notes("sign_submission") == ["note"]
     sign(hearing)
@@ -320,13 +320,13 @@ def test_the_report_does_not_read_editions_again_that_are_too_large_to_cache(hea
     monkeypatch.setattr("workflows.plans.content.public_editions._contents", Cache(0))
     monkeypatch.delattr("workflows.plans.content.public_editions.from_file")
 
-    assert WHY in shown(hearing, REPORT)
+    assert WHY in public_page_text(hearing, REPORT)
 
 
 def test_pages_and_report_files_say_the_same_in_thai(hearing):
     with hearing.app.test_request_context(), force_locale("th"):
         assert (effect_texts.EFFECTS, effect_texts.NO_TOPIC) == (opinion_answers.EFFECTS, opinion_answers.NO_TOPIC)
-        for standing, approved, skipped, reason in combinations(Standing, (True, False), (True, False), ("", WHY)):
-            row = Row(1, 1, "accepted", "", "", "", "", (), skipped)
-            found = EffectStatus(standing, 3, approved, [Line("ชื่อ", "ฝาย", "")], "hash", reason)
+        for standing, approved, skipped, reason in combinations(EffectState, (True, False), (True, False), ("", WHY)):
+            row = AnswerRow(1, 1, "accepted", "", "", "", "", (), skipped)
+            found = EffectStatus(standing, 3, approved, [ChangedLine("ชื่อ", "ฝาย", "")], "hash", reason)
             assert effect_texts.status_lines(row, found) == opinion_answers.status_lines(row, found)

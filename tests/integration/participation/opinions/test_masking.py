@@ -1,11 +1,16 @@
 """Only a unit's moderators read or find the personal numbers in its opinions."""
 
-from tests.support.participation.opinions import at_work, grouped, kept, said
+from tests.support.participation.opinions import (
+    enter_opinions,
+    group_opinions,
+    round_transaction,
+    stored_opinion_values,
+)
 from tests.support.plans.writing import WRITERS
 from workflows.core.personal_data.masking import NO_NUMBER
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions import listing
-from workflows.participation.opinions.intake.moderation_queue import Queue
+from workflows.participation.opinions.intake.moderation_queue import ModerationQueue
 from workflows.participation.opinions.masking import read_as
 from workflows.plans.access.masked_variables import masked_history
 
@@ -14,34 +19,36 @@ OTHERS = ("central_team@TH", "system_admin@TH", "auditor@TH", "governor@TH-52", 
 
 
 def test_lists_are_masked_for_everyone_but_the_moderators(hearing):
-    ids = said(hearing, TEXT, on_what=SUBJECT)
-    group = grouped(hearing, SUBJECT, ids)
+    ids = enter_opinions(hearing, TEXT, on_what=SUBJECT)
+    group = group_opinions(hearing, SUBJECT, ids)
 
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
 
         def shown(round_):
-            ((one, topic),) = listing.opinions(uow.session, round_, limit=9)
-            ((wording, _times),) = listing.wordings(uow.session, round_, group, skip=0, limit=9)
-            (line,) = Queue(uow.session, round_).lines(skip=0, limit=9)
-            topics = [one.topic for one in listing.topics(uow.session, round_, limit=9)]
-            subjects = [one[0] for one in listing.subjects(uow.session, round_, "in", limit=9)]
+            ((one, topic),) = listing.list_opinions(uow.session, round_, limit=9)
+            ((wording, _times),) = listing.list_group_texts(uow.session, round_, group, skip=0, limit=9)
+            (line,) = ModerationQueue(uow.session, round_).lines(skip=0, limit=9)
+            topics = [one.topic for one in listing.list_topics(uow.session, round_, limit=9)]
+            subjects = [one[0] for one in listing.list_subjects(uow.session, round_, "in", limit=9)]
             return {one.text, one.on_what, one.digest, topic, wording.text, line.first.text, *topics, *subjects}
 
         assert shown(read_as(uow.session, round_, [WRITERS])) == {TEXT, SUBJECT, digest_of(TEXT)}
         for other in (round_, *(read_as(uow.session, round_, [position]) for position in OTHERS)):
             assert shown(other) == {f"ขอฝาย 25 แห่ง บัตร {NO_NUMBER}", f"ถนน {NO_NUMBER}", ""}
-    assert kept(hearing, "text", ids) == [TEXT]
+    assert stored_opinion_values(hearing, "text", ids) == [TEXT]
 
 
 def test_search_matches_only_what_the_reader_can_see(hearing):
-    said(hearing, TEXT, on_what=SUBJECT)
+    enter_opinions(hearing, TEXT, on_what=SUBJECT)
 
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
 
         def counts(**sought):
             readers = (read_as(uow.session, round_, [position]) for position in (WRITERS, "central_team@TH"))
-            filters = listing.Sought(**sought)
-            return [listing.count(uow.session, one, *filters.conditions(uow.session, one))[0] for one in readers]
+            filters = listing.OpinionFilter(**sought)
+            return [
+                listing.count_opinions(uow.session, one, *filters.conditions(uow.session, one))[0] for one in readers
+            ]
 
         for query in ("1-1017-00203-45-0", "00203", "๐๐๒๐๓", "7", "ฝาย 1017", "(053)", "-"):
             assert counts(q=query) == [1, 0], query

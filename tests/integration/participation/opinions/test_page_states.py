@@ -14,12 +14,12 @@ from tests.support.budget.promises import (
     set_budget,
     submit,
 )
-from tests.support.participation.opinion_pages import DESK, AtDesk
-from tests.support.participation.opinions import WEIR, at_work, grouped, said, uid_of
-from tests.support.participation.senders import PAGES, rows, sent, shown
+from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
+from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
+from tests.support.participation.senders import PAGES, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from workflows.core.personal_data.masking import NO_NUMBER
-from workflows.participation.opinions.answers.report import rows_of
+from workflows.participation.opinions.answers.report import answer_rows
 from workflows.plans.models import Opinion, PlanFile
 
 pytestmark = pytest.mark.repeats_sql
@@ -32,22 +32,22 @@ def page_at(browser, url):
 
 
 def test_a_lost_change_comes_first_and_once_on_every_page(hearing):
-    receipt, weir = sent(hearing, "ขอเพิ่มงบฝายแม่วัง"), uid_of(hearing, WEIR)
+    receipt, weir = send_public_opinion(hearing, "ขอเพิ่มงบฝายแม่วัง"), uid_of(hearing, WEIR)
     set_budget(hearing, PROMISED)
     as_budget = {"kind": "project", "uid": weir, "year": 2028}
     group = publish_effect(hearing, rows(hearing, Opinion.id)[0], as_budget, kind="changed", uid=weir)
     resolve(hearing, "return")
     set_budget(hearing, BEFORE)
     explain(hearing, group, 3)
-    links = AtDesk(hearing).open(f"/topics/{group}/effects").xpath("//*[@data-own-task]/@href")
+    links = OpinionRegisterClient(hearing).open(f"/topics/{group}/effects").xpath("//*[@data-own-task]/@href")
     assert links == [f"/tasks/{hearing.task(LAMPANG, 'amend').id}"]
     submit(hearing, 3)
     resolve(hearing, "approve")
 
-    with at_work(hearing) as (uow, round_):
-        (row,) = rows_of(uow.session, round_)
+    with round_transaction(hearing) as (uow, round_):
+        (row,) = answer_rows(uow.session, round_)
     assert (len(row.effects), len(row.losses)) == (2, 1)
-    governor = AtDesk(hearing, "governor@TH-52").browser
+    governor = OpinionRegisterClient(hearing, "governor@TH-52").browser
     for url in (receipt, f"{PAGES}/report", f"{PAGES}/report/{group}", f"{DESK}/report", f"{DESK}/topics/{group}"):
         page = page_at(governor, url)
         (note,) = page.xpath("//*[@data-standing]")
@@ -62,35 +62,35 @@ def test_a_lost_change_comes_first_and_once_on_every_page(hearing):
 
 
 def test_answered_opinions_are_not_called_unread(hearing):
-    promise(hearing, said(hearing, "ก", "ข"))
+    promise(hearing, enter_opinions(hearing, "ก", "ข"))
 
-    table = shown(hearing, f"{PAGES}/opinions", "//table")
+    table = public_page_text(hearing, f"{PAGES}/opinions", "//table")
     assert ("ตอบแล้ว แต่ยังไม่เผยแพร่ข้อความ2" in table, "รอเจ้าหน้าที่อ่าน" in table) == (True, False)
-    assert "2 texts are not published yet" in AtDesk(hearing).open().text_content()
+    assert "2 texts are not published yet" in OpinionRegisterClient(hearing).open().text_content()
 
 
 def test_staff_and_the_public_see_the_same_total(hearing):
-    said(hearing, "ก", "ข")
-    said(hearing, "ค", state="held")
-    desk = AtDesk(hearing)
+    enter_opinions(hearing, "ก", "ข")
+    enter_opinions(hearing, "ค", state="held")
+    desk = OpinionRegisterClient(hearing)
 
-    assert "3" in shown(hearing, f"{PAGES}/opinions", "//h1")
+    assert "3" in public_page_text(hearing, f"{PAGES}/opinions", "//h1")
     assert desk.open().xpath("string(//*[@data-done])") == "0 of 3 opinions answered"
     assert "3 opinions" in page_at(desk.browser, f"/plans/{LAMPANG}?tab=consultations").xpath("//h4/text()")
-    said(hearing, "ง", state="withdrawn")
-    assert "4" in shown(hearing, f"{PAGES}/opinions", "//h1")
+    enter_opinions(hearing, "ง", state="withdrawn")
+    assert "4" in public_page_text(hearing, f"{PAGES}/opinions", "//h1")
     assert desk.open().xpath("string(//*[@data-received])").startswith("4 received")
 
 
 def test_the_inbox_points_to_opinions_between_the_minutes_and_the_closing_date(hearing):
     def entries(*position):
-        page = page_at(AtDesk(hearing, *position).browser, "/tasks")
+        page = page_at(OpinionRegisterClient(hearing, *position).browser, "/tasks")
         return [(one.get("href"), one.text) for one in page.xpath("//*[@aria-labelledby='group-rounds']//a")]
 
-    grouped(hearing, "ฝาย", said(hearing, "ก", "ข", "ค")[:1], "declined")
+    group_opinions(hearing, "ฝาย", enter_opinions(hearing, "ก", "ข", "ค")[:1], "declined")
     assert entries() == []
     hearing.clock.advance(days=10)
-    with at_work(hearing) as (uow, _round):
+    with round_transaction(hearing) as (uow, _round):
         uow.tasks.complete(hearing.task(LAMPANG, "hold_meeting").id, {"held_on": hearing.day()})
 
     assert (entries(), entries("governor@TH-52")) == ([(DESK, "Opinions to answer: 2")], [])
@@ -107,7 +107,7 @@ def test_a_phone_number_in_the_minutes_is_masked_in_the_remarks_of_later_tasks(h
     tasks.append(hearing.task(LAMPANG, "sign_submission"))
 
     for position in ("governor@TH-52", "province_committee@TH-52", "auditor@TH", "system_admin@TH"):
-        browser = AtDesk(hearing, position).browser
+        browser = OpinionRegisterClient(hearing, position).browser
         pages = [browser.get(f"/tasks/{one.id}?detail=remarks").text for one in tasks]
         assert not any("555-0202" in one for one in pages), position
         if position.endswith("TH-52"):
@@ -115,7 +115,10 @@ def test_a_phone_number_in_the_minutes_is_masked_in_the_remarks_of_later_tasks(h
 
 
 def test_a_change_that_has_left_the_draft_is_refused_above_the_forms(hearing):
-    group, desk = grouped(hearing, "ฝาย", said(hearing, "ก"), "accepted"), AtDesk(hearing)
+    group, desk = (
+        group_opinions(hearing, "ฝาย", enter_opinions(hearing, "ก"), "accepted"),
+        OpinionRegisterClient(hearing),
+    )
     set_budget(hearing, PROMISED)
     page = desk.open(f"/topics/{group}/effects")
     set_budget(hearing, BEFORE)

@@ -2,24 +2,24 @@
 
 import pytest
 
-from tests.support.participation.opinions import at_work, grouped, said
+from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.errors import OpinionsUnanswered
 from workflows.participation.opinions.process import unanswered_check
-from workflows.participation.opinions.register import carry_in
+from workflows.participation.opinions.register import carry_over_late_opinions
 from workflows.plans.models import Opinion
 
 
 def test_an_answer_reaches_who_joins_and_leaves_who_is_taken_out(hearing):
-    first, second, third = said(hearing, "ขอฝาย", "ขอนํ้า 🙏", "ขอถนน")
-    group = grouped(hearing, "น้ำ", [first, third], "declined", "อยู่ในเขตป่า")
-    said(hearing, "มาช้า", state="next", held_for="link")
+    first, second, third = enter_opinions(hearing, "ขอฝาย", "ขอนํ้า 🙏", "ขอถนน")
+    group = group_opinions(hearing, "น้ำ", [first, third], "declined", "อยู่ในเขตป่า")
+    enter_opinions(hearing, "มาช้า", state="next", held_for="link")
 
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         assert groups.sort_into(uow, round_, group, Opinion.id.in_([first, second])) == 1
         groups.sort_into(uow, round_, None, Opinion.id == third)
-        carry_in(uow.session, round_)
+        carry_over_late_opinions(uow.session, round_)
 
         rows = [uow.session.get(Opinion, one) for one in (second, third)]
         assert [(one.text, one.reason) for one in rows] == [("ขอนํ้า 🙏", "อยู่ในเขตป่า"), ("ขอถนน", "")]

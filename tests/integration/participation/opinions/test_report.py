@@ -14,9 +14,17 @@ from sqlalchemy import select
 
 from tests.support.budget.promises import set_budget
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.participation.opinion_pages import AtDesk
-from tests.support.participation.opinions import CHAPTER, ROAD, WEIR, at_work, grouped, said, uid_of
-from tests.support.participation.senders import post, rows, sent, shown
+from tests.support.participation.opinion_pages import OpinionRegisterClient
+from tests.support.participation.opinions import (
+    CHAPTER,
+    ROAD,
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    round_transaction,
+    uid_of,
+)
+from tests.support.participation.senders import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import chapter, content_of
 from workflows.participation.opinions.answers import report
@@ -26,7 +34,7 @@ from workflows.plans.documents.book_jobs import book_manuscript
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.rendering.filled_forms import Cell, Forms, Imprint, Sheet, Table
 from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions import lifecycle
 from workflows.plans.models import Observation, Opinion
 from workflows.plans.states import DocumentState, EditionState
@@ -47,11 +55,17 @@ def to_amending(product):
 
 
 def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
-    monkeypatch.setattr("web.participation.opinions.report_files.PATIENCE", 120)
-    receipt, desk, visitor = sent(hearing, "ขอฝายเพิ่มอีกสามแห่ง"), AtDesk(hearing), hearing.app.test_client()
-    weir = grouped(hearing, "ฝาย", rows(hearing, Opinion.id)[0], "accepted", "เพิ่มให้แล้ว")
-    grouped(hearing, "=ถนน<b>", said(hearing, "ขอถนน", "ขอถนน"), "declined", "#panic() แจ้ง 089-555-0202 แล้ว")
-    grouped(hearing, "ไม่มีใคร", [], "accepted")
+    monkeypatch.setattr("web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
+    receipt, desk, visitor = (
+        send_public_opinion(hearing, "ขอฝายเพิ่มอีกสามแห่ง"),
+        OpinionRegisterClient(hearing),
+        hearing.app.test_client(),
+    )
+    weir = group_opinions(hearing, "ฝาย", rows(hearing, Opinion.id)[0], "accepted", "เพิ่มให้แล้ว")
+    group_opinions(
+        hearing, "=ถนน<b>", enter_opinions(hearing, "ขอถนน", "ขอถนน"), "declined", "#panic() แจ้ง 089-555-0202 แล้ว"
+    )
+    group_opinions(hearing, "ไม่มีใคร", [], "accepted")
     to_amending(hearing)
     page, uid = desk.open(f"/topics/{weir}/effects"), uid_of(hearing, CHAPTER)
     write(hearing, "๑๒")
@@ -65,7 +79,7 @@ def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
     with pytest.raises(EffectsMissing):
         hearing.act(LAMPANG, "publish_answers", {}, "publish")
     assert desk.open("/report").xpath("//ins/text()") == ["15"]
-    assert "เพิ่มให้แล้ว" not in visitor.get(REPORT).text + shown(hearing, receipt)
+    assert "เพิ่มให้แล้ว" not in visitor.get(REPORT).text + public_page_text(hearing, receipt)
     assert [visitor.get(REPORT + one).status_code for one in (".csv", f"/{weir}")] == [404, 404]
     hearing.act(LAMPANG, "publish_answers", {}, "amend")
     hearing.act(LAMPANG, "amend_draft", {"edition": 3})
@@ -102,7 +116,7 @@ def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
 
 @pytest.mark.repeats_sql
 def test_the_report_says_what_the_approved_plan_has_kept(hearing):
-    desk, text, road = AtDesk(hearing), uid_of(hearing, CHAPTER), uid_of(hearing, ROAD)
+    desk, text, road = OpinionRegisterClient(hearing), uid_of(hearing, CHAPTER), uid_of(hearing, ROAD)
     named = (
         {"changed": text},
         {"project": f"{uid_of(hearing, WEIR)} 2028"},
@@ -114,7 +128,7 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
         set_budget(hearing, 3_000_000, project)
     for topic, effect in zip("กขคง", named, strict=True):
         desk.send(
-            desk.open(f"/topics/{grouped(hearing, topic, said(hearing, topic), 'partly')}/effects"),
+            desk.open(f"/topics/{group_opinions(hearing, topic, enter_opinions(hearing, topic), 'partly')}/effects"),
             "/effects",
             **effect,
         )
@@ -123,8 +137,8 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
     hearing.act(LAMPANG, "publish_answers", {}, "publish")
     write(hearing, 13)
 
-    with at_work(hearing) as (uow, round_):
-        assert [row.effects[0][1] for row in report.rows_of(uow.session, round_)] == [None] * 4
+    with round_transaction(hearing) as (uow, round_):
+        assert [row.effects[0][1] for row in report.answer_rows(uow.session, round_)] == [None] * 4
         remark = uow.session.scalars(select(Observation)).one()
         assert (remark.text, remark.due_fiscal_year, remark.state) == ("ง: ชลประทานจะสำรวจ", 2572, "open")
         commands.remove(uow, LAMPANG, road, revision=1, with_parts=True)
@@ -145,8 +159,11 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
 
 @pytest.mark.repeats_sql
 def test_a_round_that_ended_unpublished_is_published_through_the_same_gate(hearing):
-    desk, group = AtDesk(hearing), grouped(hearing, "ฝาย", said(hearing, "ขอฝาย"), "accepted")
-    with at_work(hearing) as (uow, round_):
+    desk, group = (
+        OpinionRegisterClient(hearing),
+        group_opinions(hearing, "ฝาย", enter_opinions(hearing, "ขอฝาย"), "accepted"),
+    )
+    with round_transaction(hearing) as (uow, round_):
         held = round_.consultation
         held.window_opens_at, held.window_closes_at, held.closed_at = None, None, uow.now
 
@@ -156,7 +173,7 @@ def test_a_round_that_ended_unpublished_is_published_through_the_same_gate(heari
     desk.send(desk.open(f"/topics/{group}/effects"), "/effects", observation="ชลประทานจะสำรวจ")
     desk.send(desk.open("/report"), "/report")
 
-    assert "ชลประทานจะสำรวจ" in shown(hearing, f"{REPORT}/{group}")
+    assert "ชลประทานจะสำรวจ" in public_page_text(hearing, f"{REPORT}/{group}")
 
 
 def test_a_row_that_is_longer_than_a_page_goes_on_on_the_next():
@@ -164,6 +181,6 @@ def test_a_row_that_is_longer_than_a_page_goes_on_on_the_next():
     sheet = Sheet(form="", name="คำตอบ", title=["คำตอบ"], lines=[], tables=[table], notes=[], wide=True)
     imprint = Imprint(title="แผน", unit="ลำปาง", edition=1, day=dt.date(2026, 3, 2))
 
-    made = as_pdf(Forms(imprint=imprint, foot=["แผน"], summary=[sheet], briefs=[]), Style(), b"{}")
+    made = as_pdf(Forms(imprint=imprint, foot=["แผน"], summary=[sheet], briefs=[]), DocumentStyle(), b"{}")
 
     assert len(re.findall(rb"/Type ?/Page\b", made)) >= 5

@@ -18,24 +18,24 @@ from tests.support.processes.diagram_edits import APPROVAL
 from tests.upgrades.office import AGENCY_UNIT, COMMENT, PLAN
 from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.evaluation.commands import conclude, save_judgement
+from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement
 from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.scopes import Scope
-from workflows.budget.ledger.balances import position_of
+from workflows.budget.evaluation.scopes import EvaluationScope
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.follow_up import last_day
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.reports.models import Report
-from workflows.budget.monitoring.reports.queries import projects_of
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.queries import projects_for_request
 from workflows.budget.monitoring.reports.tasks import REPORT
 from workflows.budget.monitoring.signals import commands as signals
 from workflows.budget.monitoring.signals.models import SignalDecision
-from workflows.budget.monitoring.visits.checks import checks_of
+from workflows.budget.monitoring.visits.checks import load_completion_checks
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
 from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.project_changes.proposals import Edit
+from workflows.budget.project_changes.proposals import ProjectEdit
 from workflows.data.measures import description_of, edit_measure
 from workflows.data.models import Measure
 from workflows.notifications.models import Notification
@@ -43,7 +43,7 @@ from workflows.participation.committees import meetings
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
 from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.participation.partnerships.models import Offer, Partnership
@@ -53,7 +53,7 @@ from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, Way
+from workflows.plans.states import Disposition, OpinionChannel
 from workflows.simulation.replay.participation.committees import plan_today
 
 
@@ -241,13 +241,13 @@ class ChangeCase(Case):
     process_id = "project-change"
     routes = ("returned", "rejected", "committee", "regional", "national")
     edits = {  # noqa: RUF012
-        "committee": Edit("road", budgets={"paving": 5 * MILLION}),
-        "regional": Edit("water", budgets={"weir": 3 * MILLION}),
+        "committee": ProjectEdit("road", budgets={"paving": 5 * MILLION}),
+        "regional": ProjectEdit("water", budgets={"weir": 3 * MILLION}),
     }
 
     def start(self):
         self.before = self.office.money()
-        self.change = self.office.send(self.edits.get(self.route, Edit("water", cancel=True)))
+        self.change = self.office.send(self.edits.get(self.route, ProjectEdit("water", cancel=True)))
 
     def bureau_opinion(self):
         self.answer("return" if self.route == "returned" else "approve", **self.letter())
@@ -313,8 +313,8 @@ class YearCase(Case):
             self.answer()
             return
         with self.office.work() as uow:
-            save_judgement(uow, Scope(self.office.unit, 2571, 2571), OVERALL, COMMENT)
-            conclude(uow, Scope(self.office.unit, 2571, 2571))
+            save_judgement(uow, EvaluationScope(self.office.unit, 2571, 2571), OVERALL, COMMENT)
+            conclude_evaluation(uow, EvaluationScope(self.office.unit, 2571, 2571))
 
     def wait(self):
         """Let time pass. The planners record the spending only after every reminder of the year end has come."""
@@ -335,7 +335,7 @@ class YearCase(Case):
         if "spending" not in self.recorded:
             self.finish(last_day(self.office.record(BudgetYear, self.year.id)))
         with self.office.engine.reading() as read:
-            assert position_of(read.session, self.year.id).balanced
+            assert load_year_position(read.session, self.year.id).balanced
         concluded = self.office.rows(Evaluation, Evaluation.concluded_on.is_not(None))
         assert len(concluded) == bool(self.done["evaluate"])
 
@@ -356,13 +356,13 @@ class ReportCase(Case):
 
     def report_progress(self):
         with self.office.engine.reading() as read:
-            (row,) = projects_of(read.session, REPORT.find(read.session, self.instance_id), self.office.today)
+            (row,) = projects_for_request(read.session, REPORT.find(read.session, self.instance_id), self.office.today)
         self.milestone = "half" if self.done["report_progress"] else "started"
         answer = {"answer": "changed", "milestone": self.milestone, "expected_end": "2027-09-15"}
         self.answer(progress={str(row.project.id): answer})
 
     def check(self):
-        last = self.office.rows(Report, Report.project_id == self.office.year.projects["road"])[-1]
+        last = self.office.rows(ProgressReport, ProgressReport.project_id == self.office.year.projects["road"])[-1]
         assert (last.milestone, last.recorded_by) == (self.milestone, self.people["report_progress"])
         assert len(self.office.engine.instances(process_id=self.process_id)) == 1
 
@@ -374,7 +374,7 @@ class WarningCase(Case):
         self.office.engine.run_due()
         with self.office.work() as uow:
             signal = stored_signal(uow, self.office.year_id, self.office.year.projects["road"])
-            signals.assign(uow, self.office.year_id, signal, signals.OWNERS, self.days_ahead(30))
+            signals.assign_signal_items(uow, self.office.year_id, signal, signals.OWNERS, self.days_ahead(30))
 
     def check(self):
         (decision,) = self.office.rows(SignalDecision)
@@ -408,7 +408,7 @@ class CheckCase(Case):
 
     def check_completed(self):
         with self.office.engine.reading() as read:
-            checks = checks_of(read.session, [self.office.year_id], self.office.today)
+            checks = load_completion_checks(read.session, [self.office.year_id], self.office.today)
         self.answer(checks={check.key: {"verdict": "partly_used", "finding": COMMENT} for check in checks})
 
     def check(self):
@@ -478,23 +478,25 @@ class AnswersCase(PartCase):
     def start(self):
         with self.office.work() as uow:
             round_ = get_round(uow.session, f"{PLAN}/1")
-            enter(
-                uow.session, round_, [NewOpinion(text="ขอให้ซ่อมฝาย", way=Way.PUBLIC, channel="site", given_at=uow.now)]
+            add_opinions(
+                uow.session,
+                round_,
+                [NewOpinion(text="ขอให้ซ่อมฝาย", way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now)],
             )
             self.id = groups.make_group(uow, round_, "การซ่อมฝาย").id
             groups.sort_into(uow, round_, self.id, Opinion.id.in_(select(Opinion.id)))
-            agency_tasks.give(uow, round_, self.id, position=AGENCY, due=self.days_ahead(14))
+            agency_tasks.assign_group(uow, round_, self.id, position=AGENCY, due=self.days_ahead(14))
 
     def answer_groups(self):
         with self.office.work("agency") as uow:
-            answer = groups.Answer(Disposition("declined"), COMMENT, "สำนักงานเกษตร")
-            groups.answer(uow, get_round(uow.session, f"{PLAN}/1"), self.id, answer)
+            answer = groups.GroupAnswer(Disposition("declined"), COMMENT, "สำนักงานเกษตร")
+            groups.answer_group(uow, get_round(uow.session, f"{PLAN}/1"), self.id, answer)
         self.answer()
 
     def check(self):
         super().check()
         with self.office.engine.reading() as read:
-            (owner,) = agency_tasks.owners_of(read, get_round(read.session, f"{PLAN}/1")).values()
+            (owner,) = agency_tasks.assigned_offices(read, get_round(read.session, f"{PLAN}/1")).values()
         assert (owner.task, owner.groups, owner.unanswered) == (None, 1, 0)
 
 

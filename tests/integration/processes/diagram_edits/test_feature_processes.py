@@ -12,7 +12,7 @@ from tests.support.plans.paper_records import ADOPTED, AGENCY, ROLES, LoneOffice
 from tests.support.plans.writing import chapter
 from tests.support.processes.diagram_edits import DiagramEdit, edits_of, is_accepted
 from tests.support.speedups.made_once import fill_once
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
 from workflows.budget.ledger.models import YearProject
 from workflows.core.process_ids import ORDER, SHIPPED
@@ -23,7 +23,7 @@ from workflows.processes.contracts import shipped_process
 EDITS = [
     edit
     for process_id in CASES
-    for edit in in_turn(edits_of(process_id), process_id, every=10 if process_id == "follow-up-year" else 2)
+    for edit in sample_cases(edits_of(process_id), process_id, every=10 if process_id == "follow-up-year" else 2)
 ]
 """`TESTS_IN_FULL=1` tries every edit. A budget year takes several seconds to play, so its sample is the smallest."""
 

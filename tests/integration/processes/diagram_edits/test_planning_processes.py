@@ -9,9 +9,9 @@ import pytest
 
 from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from workflows.core.process_ids import ORDER
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.lifecycle import committee_of, signer_of
 from workflows.plans.models import (
     ClusterInput,
@@ -24,7 +24,15 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
-from workflows.plans.states import CycleKind, CycleState, DocumentState, InputState, Level, ReviewStage, Subject
+from workflows.plans.states import (
+    CycleKind,
+    CycleState,
+    DecisionSubject,
+    DocumentState,
+    InputState,
+    PlanLevel,
+    ReviewStage,
+)
 
 _NO_CHANGE = {"decide_review": ("no_change", "no_change")}
 _RETURNS = {"committee_resolution": ("return",), "record_letter": ("defer", "return")}
@@ -131,10 +139,10 @@ OTHER_ROUTES = {
 """The steps that the usual route of their process does not pass or does not put to use, by the route that does."""
 EDITS = [edit for process_id in ORDER for edit in edits_of(process_id)]
 _NATIONAL_STEPS = {
-    Body.CENTRAL_TEAM: ("screen",),
-    Body.REGIONAL_SUBCOMMITTEE: ("regional_review",),
-    Body.POLICY_COMMITTEE: ("policy_resolution",),
-    Body.CABINET: ("cabinet_resolution", "record_letter"),
+    DecisionBody.CENTRAL_TEAM: ("screen",),
+    DecisionBody.REGIONAL_SUBCOMMITTEE: ("regional_review",),
+    DecisionBody.POLICY_COMMITTEE: ("policy_resolution",),
+    DecisionBody.CABINET: ("cabinet_resolution", "record_letter"),
 }
 
 
@@ -149,7 +157,7 @@ def open_case(folder, route):
     return closing(PlanningCase(f"sqlite:///{database}", folder, ROUTES[route]))
 
 
-@pytest.mark.parametrize("route", in_turn(ROUTES, "planning routes", every=5))
+@pytest.mark.parametrize("route", sample_cases(ROUTES, "planning routes", every=5))
 def test_a_route_passes_the_steps_that_are_edited_on_it(tmp_path, route):
     with open_case(tmp_path, route) as case:
         case.run()
@@ -158,7 +166,7 @@ def test_a_route_passes_the_steps_that_are_edited_on_it(tmp_path, route):
         assert {(edit.process_id, edit.step) for edit in EDITS if route_of(edit) == route} <= entered_steps(case)
 
 
-@pytest.mark.parametrize("edit", in_turn(EDITS, "planning edits", every=15), ids=str)
+@pytest.mark.parametrize("edit", sample_cases(EDITS, "planning edits", every=15), ids=str)
 def test_an_edit_is_refused_or_a_case_runs_to_its_end(tmp_path, edit):
     with open_case(tmp_path, route_of(edit)) as case:
         if not is_accepted(case.engine, edit):
@@ -205,8 +213,11 @@ def check_cycle(case):
     assert case.rows(CycleDue), "The cycle has no calendar."
     if case.outcomes("circular", NATION) or case.outcomes("adopt_criteria", NATION):
         assert cycle.circular_number
-    for body, step in ((Body.POLICY_COMMITTEE, "criteria_resolution"), (Body.CABINET, "cabinet_criteria")):
-        assert recorded(case, None, body, Subject.CRITERIA) in taken(case, NATION, step)
+    for body, step in (
+        (DecisionBody.POLICY_COMMITTEE, "criteria_resolution"),
+        (DecisionBody.CABINET, "cabinet_criteria"),
+    ):
+        assert recorded(case, None, body, DecisionSubject.CRITERIA) in taken(case, NATION, step)
 
 
 def check_end(case, plan):
@@ -220,7 +231,7 @@ def check_end(case, plan):
     else:
         assert plan.state == DocumentState.ANNOUNCED
         assert plan.announced_on
-        signature, approval = (last_decision(case, plan, body) for body in (signer_of(plan), Body.CABINET))
+        signature, approval = (last_decision(case, plan, body) for body in (signer_of(plan), DecisionBody.CABINET))
         assert last_decision(case, plan, committee_of(plan)).outcome == "approve"
         assert (signature.outcome, approval.outcome) == ("sign", "approve")
         assert signature.edition_number == approval.edition_number
@@ -229,7 +240,7 @@ def check_end(case, plan):
 
 def check_decisions(case, plan):
     """Every decision that a body took is on record, once."""
-    assert recorded(case, plan, committee_of(plan), Subject.REVIEW) in taken(case, plan.unit, "decide_review")
+    assert recorded(case, plan, committee_of(plan), DecisionSubject.REVIEW) in taken(case, plan.unit, "decide_review")
     assert recorded(case, plan, committee_of(plan)) in taken(case, plan.unit, "committee_resolution")
     for body, steps in _NATIONAL_STEPS.items():
         assert recorded(case, plan, body) in taken(case, plan.unit, *steps), body
@@ -239,7 +250,7 @@ def check_inputs(case, plan):
     returns = [row for row in case.rows(DataReturn, document_id=plan.id) if row.returned_at]
     assert bool(returns) == bool(case.outcomes("return_data", plan.unit))
     assert bool(case.rows(ClusterInput, province=plan.unit)) == bool(case.outcomes("cluster_input", plan.unit))
-    if plan.level == Level.CLUSTER and case.outcomes("settle_addendum", plan.unit):
+    if plan.level == PlanLevel.CLUSTER and case.outcomes("settle_addendum", plan.unit):
         assert {row.state for row in case.rows(ClusterInput)} == {InputState.ACCEPTED}
 
 
@@ -266,10 +277,10 @@ def taken(case, unit, *steps):
     return [answer.outcome for answer, _ in pairs], [answer.outcome for answer, is_returned in pairs if not is_returned]
 
 
-def recorded(case, plan, body, subject=Subject.PLAN):
+def recorded(case, plan, body, subject=DecisionSubject.PLAN):
     decisions = case.rows(Decision, document_id=plan and plan.id, body=body, subject=subject)
     return [decision.outcome for decision in decisions]
 
 
 def last_decision(case, plan, body):
-    return case.rows(Decision, document_id=plan.id, body=body, subject=Subject.PLAN)[-1]
+    return case.rows(Decision, document_id=plan.id, body=body, subject=DecisionSubject.PLAN)[-1]

@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from workflows.notifications.models import Notification
 
-_MOST_SUBMITS = 5
+_MAX_SUBMITS = 5
 
 
 class NotCompleted(AssertionError):
@@ -57,7 +57,7 @@ class Clicks:
             self._enter(self._form, key, value)
         submit = self._form.locator(f".outcome button[value={outcome}]" if outcome else ".outcome .btn-primary")
         self._navigate(submit)
-        for _ in range(_MOST_SUBMITS):
+        for _ in range(_MAX_SUBMITS):
             if not self._pages.run.is_open(self._task):
                 return
             if (confirm := page.locator("button[data-confirm], .preview .btn-primary")).count():

@@ -21,12 +21,12 @@ from workflows.simulation.demo import build
 from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.player import Player
-from workflows.simulation.replay.scenes import BESIDE_CONTENT
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 from workflows.simulation.replay.script import Scene, Writing, at
 
 START = at("2026-12-21")  # late enough for the demo to include last year's plans, which the pages compare with
 _SUBMIT_AN_EDITION = {"draft", "amend", "amend_draft", "correct"}
-_without_printing = partial(patch.object, print_data, "printed", lambda *_given: b"paper")
+_without_printing = partial(patch.object, print_data, "render_forms", lambda *_given: b"paper")
 
 
 class _Clock(ScriptClock, DemoClock):
@@ -51,7 +51,7 @@ class DemoRun(Player):
         return office_holder(self.engine, position, self.clock.now()).actor
 
     def day(self, working_days=0):
-        return shipped_calendar(("TH",)).days_off.shift(day_of(self.clock.now()), working_days)
+        return shipped_calendar(("TH",)).non_working_days.shift(day_of(self.clock.now()), working_days)
 
     def wait(self, working_days):
         self.pass_time(at(self.day(working_days).isoformat()))
@@ -77,24 +77,24 @@ class DemoRun(Player):
             comment=comment,
             variables=answers,
         )
-        task = self._find(scene)
+        task = self._find_task(scene)
         actor = self.actor(task.candidate_groups[0])
         if element in _SUBMIT_AN_EDITION and task.process_id != "action-plan":
-            answers["edition"] = self._upload(replace(scene, upload=BESIDE_CONTENT), actor)
+            answers["edition"] = self._upload(replace(scene, upload=FILES_WITHOUT_FORMS), actor)
         self.visit(task, scene)
         if self.is_open(task):
             self._complete(scene)
-        self._press.start()
+        self._renderer.start()
         self.engine.run_due()
 
     def write(self, key, act):
         """Change a plan's content or opinions as its drafter."""
-        self._write(Writing(at=self.clock.now(), key=key, act=act))
+        self._write(Writing(at=self.clock.now(), key=key, action=act))
 
-    def _publish(self, *_given):
+    def _publish_answers(self, *_given):
         return ()  # the player would complete this task without a visit
 
-    def _lines(self, *_given):
+    def _describe_steps(self, *_given):
         return ()  # the replay report knows only the tasks of plans
 
 

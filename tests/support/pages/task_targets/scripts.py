@@ -16,22 +16,22 @@ from tests.support.budget.signals import stored_signal
 from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
 from web.processes.drafts.views import new_diagram
-from web.processes.editor.building_blocks import READY
+from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.budget.ledger.years import open_year
-from workflows.budget.monitoring.signals.commands import assign as assign_signal
+from workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.project_changes.commands import send
-from workflows.budget.project_changes.proposals import Edit, Request
+from workflows.budget.project_changes.commands import send_change
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from workflows.install import units_for_cycle
 from workflows.organization.approvals import requests
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.participation.committees.agenda import remove_item
 from workflows.participation.committees.meetings import close
 from workflows.participation.committees.task_items import open_item
-from workflows.participation.opinions.intake.moderation import let_in
+from workflows.participation.opinions.intake.moderation import admit_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.plans.commands import open_cycle
@@ -42,9 +42,9 @@ from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.processes import definitions
 from workflows.simulation.demo.build import CYCLE
-from workflows.simulation.replay.opinion_answers import answer_rest, show_effects
+from workflows.simulation.replay.opinion_answers import answer_rest, record_missing_effects
 from workflows.simulation.replay.participation.committees import plan_today
-from workflows.simulation.replay.scenes import EVERYONE_CAME
+from workflows.simulation.replay.scenes import EVERYONE_ATTENDED
 
 CHIANG_MAI, LAMPHUN, LAMPANG, MAE_HONG_SON, CLUSTER = (
     f"{CYCLE}/{unit}" for unit in ("TH-50", "TH-51", "TH-52", "TH-58", "NU1")
@@ -211,10 +211,10 @@ def _site_visit(run):
 
 def _project_changes(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
-        request = Request(funded_year(uow, fiscal_year=2561).id, [Edit("water", cancel=True)], REMARK)
+        request = ChangeRequest(funded_year(uow, fiscal_year=2561).id, [ProjectEdit("water", cancel=True)], REMARK)
     for outcome in ("return", "approve"):
         with run.engine.unit_of_work(SYSTEM) as uow:
-            instance_id = send(uow, request).instance_id
+            instance_id = send_change(uow, request).instance_id
         while tasks := run.engine.tasks(instance_id=instance_id):
             run.visit(task := tasks[0], None)
             if run.is_open(task):
@@ -236,20 +236,20 @@ def _invite(run, key):
 
 
 def _finish_consultation(run, key):
-    run.do(key, "hold_meeting", held_on=run.day(), attendance=EVERYONE_CAME, opinions=[OPINION], summary=SUMMARY)
+    run.do(key, "hold_meeting", held_on=run.day(), attendance=EVERYONE_ATTENDED, opinions=[OPINION], summary=SUMMARY)
     run.wait(1)
     run.show("answer", key)
     run.write(key, _answer_opinions)
     run.do(key, "answer")
     run.do(key, "amend_draft")
-    run.write(key, show_effects)
+    run.write(key, record_missing_effects)
     run.do(key, "publish_answers", "publish")
 
 
 def _answer_opinions(uow, key):
     round_ = get_round(uow.session, key)
     held = select(Opinion.id).filter_by(consultation_id=round_.id, state="held")
-    let_in(uow, round_, uow.session.scalars(held).all())
+    admit_opinions(uow, round_, uow.session.scalars(held).all())
     answer_rest(uow, key, {"disposition": "accepted", "reason": REPLY})
 
 
@@ -291,7 +291,7 @@ def _approve_and_announce(run, plans, cycle=CYCLE):
 def _ready_pieces(run):
     """Put each piece of the editor into an empty process, and complete each of its tasks once."""
     answers = {"units": ["province_strategy"], "question": REMARK, "outcome": "return", "comment": REMARK}
-    for name, piece in READY.items():
+    for name, piece in READY_BLOCKS.items():
         ((file, content),) = new_diagram(name).items()
         steps = DiagramSteps(content, file)
         steps.insert(piece.content, "start")
@@ -299,7 +299,7 @@ def _ready_pieces(run):
         run.engine.start(definition.key, {"unit": "TH-52"}, _PIECE + name)
     for working_days in (0, 25):  # the consultation piece waits for opinions
         run.wait(working_days)
-        for name in READY:
+        for name in READY_BLOCKS:
             for task in run.engine.tasks(business_key=_PIECE + name):
                 run.visit(task, None)
                 if run.is_open(task):
@@ -308,7 +308,7 @@ def _ready_pieces(run):
 
 def _open_cycle(run, year, units, serves="TH"):
     with run.engine.unit_of_work(SYSTEM) as uow:
-        serve(uow.session, serves, actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, serves, actor=SYSTEM, now=uow.now)
         cycle_units = units_for_cycle(uow.session, units, uow.now)
         new = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=cycle_units)
         return open_cycle(uow, new)
@@ -369,7 +369,7 @@ def _single_unit_installations(run):
             run.show("record_cluster_letter", key)
             run.show("work_plan", key)
     with run.engine.unit_of_work(SYSTEM) as uow:
-        serve(uow.session, "TH-51", actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, "TH-51", actor=SYSTEM, now=uow.now)
     run.show("committee_resolution", LAMPHUN)
     _take_off_agenda(run, LAMPHUN)
     _submit(run, LAMPHUN)

@@ -8,13 +8,13 @@ import pytest
 from lxml import etree
 
 from engine import DiagramSteps, merge_diagrams, touched_parts, validate
-from web.processes.editor.building_blocks import PIECES
+from web.processes.editor.building_blocks import BUILDING_BLOCKS
 from workflows.processes.definitions import bundle
 
 FILE = "provincial-plan.bpmn"
 FILES = bundle("provincial-plan")
 BASE = FILES[FILE]
-TASK = next(piece for piece in PIECES.values() if b"userTask" in piece.content).content
+TASK = next(piece for piece in BUILDING_BLOCKS.values() if b"userTask" in piece.content).content
 
 
 def changed(change: Callable[[DiagramSteps], object]) -> bytes:

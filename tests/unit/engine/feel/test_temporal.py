@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.feel import YearsMonthsDuration
-from engine.feel.moments import read_at_literal, show
+from engine.feel.moments import format_temporal, read_at_literal
 from tests.unit.engine.feel.evaluation import BANGKOK, evaluate, same
 
 SEVEN = dt.timezone(dt.timedelta(hours=7))
@@ -125,7 +125,7 @@ MOMENTS = (
 
 @given(MOMENTS)
 def test_what_is_written_can_be_read_again(value: Any) -> None:
-    assert read_at_literal(show(value)) == value
+    assert read_at_literal(format_temporal(value)) == value
 
 
 @given(st.dates(), st.timedeltas(dt.timedelta(-1000), dt.timedelta(1000)).map(lambda delta: dt.timedelta(delta.days)))

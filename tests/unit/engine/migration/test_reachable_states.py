@@ -23,7 +23,7 @@ def _can(built: Builder, *elements: str, without: str = "") -> bool:
         name, _, source = element.partition("<")
         flows = [flow.id for flow in found.flows.values() if (flow.source, flow.target) == (source, name)]
         spots.append((name, flows[0] if source else ""))
-    return ReachableStates(found, found.id).can_be(spots, without=without)
+    return ReachableStates(found, found.id).is_reachable(spots, without=without)
 
 
 ROW = process("p").start().user_task("a").user_task("b").user_task("c").end()
@@ -91,8 +91,8 @@ def test_the_inside_of_a_sub_process_is_looked_at_by_itself() -> None:
 
     inside = ReachableStates(_read(whole), "s")
 
-    assert inside.can_be([("b", "")])
-    assert not inside.can_be([("a", ""), ("b", "")])
+    assert inside.is_reachable([("b", "")])
+    assert not inside.is_reachable([("a", ""), ("b", "")])
 
 
 def test_an_event_sub_process_runs_beside_everything_or_in_its_place() -> None:
@@ -102,9 +102,9 @@ def test_an_event_sub_process_runs_beside_everything_or_in_its_place() -> None:
         found = _read(whole.sub("handler", inside, event=True))
         return ReachableStates(found, "p")
 
-    assert drawn(interrupting=False).can_be([("a", ""), ("handler", "")])
-    assert drawn(interrupting=True).can_be([("handler", "")])
-    assert not drawn(interrupting=True).can_be([("a", ""), ("handler", "")])
+    assert drawn(interrupting=False).is_reachable([("a", ""), ("handler", "")])
+    assert drawn(interrupting=True).is_reachable([("handler", "")])
+    assert not drawn(interrupting=True).is_reachable([("a", ""), ("handler", "")])
 
 
 def test_what_keeps_an_account_of_its_tokens_is_not_judged() -> None:

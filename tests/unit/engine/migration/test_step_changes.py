@@ -13,7 +13,7 @@ from engine.interpreter.process import LoadedProcess, build
 from engine.migration.mapping import propose
 from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
-from engine.migration.step_changes import Version, step_changes
+from engine.migration.step_changes import VersionAnalysis, step_changes
 from tests.support.engine.bpmn import process
 from tests.support.speedups.turns import rounds
 from tests.unit.engine.interpreter.driver import NOW
@@ -50,7 +50,7 @@ def _migrated(run, new, renamed=()):
     moved = migrate(run.state, route, CONTEXT)
     if moved.obstacles:
         return None
-    versions = [Version(one.process, {}.__getitem__, lambda _call: None) for one in (run.model, new)]
+    versions = [VersionAnalysis(one.process, {}.__getitem__, lambda _call: None) for one in (run.model, new)]
     other = _copy(run)
     other.go_over(new, moved)
     return other, {one.element_id: one.outlook for one in step_changes(*versions, places, moved)}

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from engine.problems import Severity
 from engine.validation import GATE_RULES
-from engine.validation.support_page import _GROUPS, as_markdown
-from engine.validation.whitelist import Position
+from engine.validation.support_page import _POSITION_GROUPS, as_markdown
+from engine.validation.whitelist import EventPosition
 
 PAGE = Path(__file__).resolve().parents[4] / "docs" / "engine" / "bpmn-support.md"
 
@@ -16,7 +16,7 @@ def test_the_page_is_written_from_the_table():
     assert PAGE.read_text("utf-8") == as_markdown(), (
         "write as_markdown() of engine/validation/support_page.py to the page"
     )
-    assert [position for _, positions in _GROUPS for position in positions] == list(Position)
+    assert [position for _, positions in _POSITION_GROUPS for position in positions] == list(EventPosition)
 
 
 def test_every_rule_says_what_is_wrong_and_what_to_do():

@@ -23,7 +23,7 @@ from engine.bpmn.limits import Limits
 from engine.bpmn.model import Unread
 from engine.bpmn.vocabulary import NODE_KINDS, PROCESS, SEQUENCE_FLOW, local, namespace
 from engine.validation import GateResult, validate
-from engine.validation.unknown_elements import verdict
+from engine.validation.unknown_elements import violated_rule
 from tests.support.engine.mutants import mutant
 from tests.support.speedups.turns import rounds
 
@@ -109,7 +109,9 @@ def _everything_drawn_is_there(processes: list[etree._Element], result: GateResu
 
 def _in_unread(xml: etree._Element) -> bool:
     """Tell whether an element stands in something that has no effect as a whole, such as a note."""
-    return any(verdict(Unread(None, str(each.tag))) is None for each in xml.iterancestors() if each.tag != PROCESS)
+    return any(
+        violated_rule(Unread(None, str(each.tag))) is None for each in xml.iterancestors() if each.tag != PROCESS
+    )
 
 
 def _taking_one_thing_away_is_noticed(
@@ -162,13 +164,13 @@ def _may_go(xml: etree._Element, attribute: str | None) -> bool:
     if any(local(str(each.tag)) in _SAID_TWICE | _DATA or _in_unread(each) for each in (xml, *xml.iterancestors())):
         return True
     if attribute is None:
-        return verdict(Unread(None, tag, owner=str(xml.getparent().tag))) is None or local(tag) in _WITHOUT_EFFECT
+        return violated_rule(Unread(None, tag, owner=str(xml.getparent().tag))) is None or local(tag) in _WITHOUT_EFFECT
     if local(attribute) in _WITHOUT_EFFECT and namespace(attribute):
         return True
-    nothing = java_family.NOTHING_WHEN.get(local(attribute)) if namespace(attribute) else _DEFAULTS.get(attribute)
+    nothing = java_family.NEUTRAL_VALUES.get(local(attribute)) if namespace(attribute) else _DEFAULTS.get(attribute)
     if xml.get(attribute, "").strip() == nothing:
         return True
-    return verdict(Unread(None, tag, attribute, value=xml.get(attribute, ""))) is None
+    return violated_rule(Unread(None, tag, attribute, value=xml.get(attribute, ""))) is None
 
 
 def _signature(result: GateResult) -> tuple[object, ...]:

@@ -7,7 +7,7 @@ import pytest
 from engine.bpmn.model import ElementKind, EventKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.validation import Known, validate
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Position
+from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 ROOTS = """<bpmn:message id="M" name="plan"><bpmn:extensionElements><zeebe:subscription correlationKey="=key"/>
@@ -80,15 +80,15 @@ def test_each_activity_and_gateway_is_executed_or_refused(kind: ElementKind):
 UNDONE = '<bpmn:task id="u" isForCompensation="true"/><bpmn:association id="a" sourceRef="x" targetRef="u"/>'
 
 
-def compensation_at(position: Position) -> bytes:
+def compensation_at(position: EventPosition) -> bytes:
     definition = DEFINITIONS[EventKind.COMPENSATE]
-    if position in (Position.BOUNDARY, Position.BOUNDARY_NON_INTERRUPTING):
-        cancel = "true" if position is Position.BOUNDARY else "false"
+    if position in (EventPosition.BOUNDARY, EventPosition.BOUNDARY_NON_INTERRUPTING):
+        cancel = "true" if position is EventPosition.BOUNDARY else "false"
         boundary = (
             f'<bpmn:boundaryEvent id="x" attachedToRef="t" cancelActivity="{cancel}">{definition}</bpmn:boundaryEvent>'
         )
         return bpmn_file(START + '<bpmn:task id="t"/>' + boundary + UNDONE + END + line("start", "t", "end"))
-    beside = 'isInterrupting="false"' if position is Position.EVENT_SUB_PROCESS_NON_INTERRUPTING else ""
+    beside = 'isInterrupting="false"' if position is EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING else ""
     handler = (
         f'<bpmn:subProcess id="sub" triggeredByEvent="true"><bpmn:startEvent id="x" {beside}>{definition}'
         '</bpmn:startEvent><bpmn:endEvent id="out"/>' + line("x", "out") + "</bpmn:subProcess>"
@@ -97,19 +97,19 @@ def compensation_at(position: Position) -> bytes:
     return bpmn_file(START + around + END + line("start", "y", "end"))
 
 
-def cancel_at(position: Position) -> bytes:
-    end, boundary = ("x", "b") if position is Position.END else ("y", "x")
+def cancel_at(position: EventPosition) -> bytes:
+    end, boundary = ("x", "b") if position is EventPosition.END else ("y", "x")
     definition = DEFINITIONS[EventKind.CANCEL]
     inside = f'<bpmn:startEvent id="ts"/><bpmn:endEvent id="{end}">{definition}</bpmn:endEvent>' + line("ts", end)
-    drawn = 'cancelActivity="false"' if position is Position.BOUNDARY_NON_INTERRUPTING else ""
+    drawn = 'cancelActivity="false"' if position is EventPosition.BOUNDARY_NON_INTERRUPTING else ""
     caught = f'<bpmn:boundaryEvent id="{boundary}" attachedToRef="t" {drawn}>{definition}</bpmn:boundaryEvent>'
     transaction = f'<bpmn:transaction id="t">{inside}</bpmn:transaction>{caught}'
     return bpmn_file(START + transaction + END + line("start", "t", "end") + flow(boundary, "end"))
 
 
-def link_at(position: Position) -> bytes:
+def link_at(position: EventPosition) -> bytes:
     definition = DEFINITIONS[EventKind.LINK]
-    catch, throw = ("x", "y") if position is Position.CATCH else ("y", "x")
+    catch, throw = ("x", "y") if position is EventPosition.CATCH else ("y", "x")
     pair = (
         f'<bpmn:intermediateThrowEvent id="{throw}">{definition}</bpmn:intermediateThrowEvent>'
         f'<bpmn:intermediateCatchEvent id="{catch}">{definition}</bpmn:intermediateCatchEvent>'
@@ -117,9 +117,9 @@ def link_at(position: Position) -> bytes:
     return bpmn_file(START + pair + END + line("start", throw) + line(catch, "end"))
 
 
-def event_at(event: EventKind, position: Position) -> bytes:
+def event_at(event: EventKind, position: EventPosition) -> bytes:
     executed = EVENTS_AT[event, position] is None
-    if executed and event is EventKind.COMPENSATE and position not in (Position.THROW, Position.END):
+    if executed and event is EventKind.COMPENSATE and position not in (EventPosition.THROW, EventPosition.END):
         return compensation_at(position)
     if executed and event is EventKind.CANCEL:
         return cancel_at(position)
@@ -128,32 +128,34 @@ def event_at(event: EventKind, position: Position) -> bytes:
     return plain_event_at(event, position)
 
 
-def plain_event_at(event: EventKind, position: Position) -> bytes:
+def plain_event_at(event: EventKind, position: EventPosition) -> bytes:
     definition = DEFINITIONS[event]
     match position:
-        case Position.START:
+        case EventPosition.START:
             return bpmn_file(
                 f'<bpmn:startEvent id="x">{definition}</bpmn:startEvent>{END}' + line("x", "end"), roots=ROOTS
             )
         case (
-            Position.SUB_PROCESS_START | Position.EVENT_SUB_PROCESS_START | Position.EVENT_SUB_PROCESS_NON_INTERRUPTING
+            EventPosition.SUB_PROCESS_START
+            | EventPosition.EVENT_SUB_PROCESS_START
+            | EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING
         ):
-            triggered = "" if position is Position.SUB_PROCESS_START else 'triggeredByEvent="true"'
-            beside = 'isInterrupting="false"' if position is Position.EVENT_SUB_PROCESS_NON_INTERRUPTING else ""
+            triggered = "" if position is EventPosition.SUB_PROCESS_START else 'triggeredByEvent="true"'
+            beside = 'isInterrupting="false"' if position is EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING else ""
             scope = (
                 f'<bpmn:subProcess id="sub" {triggered}><bpmn:startEvent id="x" {beside}>{definition}</bpmn:startEvent>'
                 '<bpmn:endEvent id="out"/>' + line("x", "out") + "</bpmn:subProcess>"
             )
             flows = line("start", "end") if triggered else line("start", "sub", "end")
             return bpmn_file(START + scope + END + flows, roots=ROOTS)
-        case Position.CATCH | Position.THROW:
-            tag = "intermediateCatchEvent" if position is Position.CATCH else "intermediateThrowEvent"
+        case EventPosition.CATCH | EventPosition.THROW:
+            tag = "intermediateCatchEvent" if position is EventPosition.CATCH else "intermediateThrowEvent"
             return between(f'<bpmn:{tag} id="x">{definition}</bpmn:{tag}>')
-        case Position.END:
+        case EventPosition.END:
             end = f'<bpmn:endEvent id="x">{definition}</bpmn:endEvent>'
             return bpmn_file(START + end + line("start", "x"), roots=ROOTS)
         case _:
-            cancel = "true" if position is Position.BOUNDARY else "false"
+            cancel = "true" if position is EventPosition.BOUNDARY else "false"
             boundary = (
                 f'<bpmn:task id="t"/><bpmn:boundaryEvent id="x" attachedToRef="t" cancelActivity="{cancel}">'
                 f"{definition}</bpmn:boundaryEvent>"
@@ -162,7 +164,7 @@ def plain_event_at(event: EventKind, position: Position) -> bytes:
 
 
 @pytest.mark.parametrize(("event", "position"), EVENTS_AT)
-def test_each_event_at_each_place_is_executed_or_refused(event: EventKind, position: Position):
+def test_each_event_at_each_place_is_executed_or_refused(event: EventKind, position: EventPosition):
     rule = EVENTS_AT[event, position]
     expected = set() if rule is None else {(rule.code, "x")}
 
@@ -198,8 +200,8 @@ MARKED = {
         activity(ElementKind.TASK, attributes='startQuantity="2" completionQuantity="3"')
     ),
     "standard loop": between(activity(ElementKind.TASK, parts='<bpmn:standardLoopCharacteristics loopMaximum="3"/>')),
-    "compensation activity (isForCompensation)": compensation_at(Position.BOUNDARY),
-    "event sub-process (triggeredByEvent)": event_at(EventKind.SIGNAL, Position.EVENT_SUB_PROCESS_START),
+    "compensation activity (isForCompensation)": compensation_at(EventPosition.BOUNDARY),
+    "event sub-process (triggeredByEvent)": event_at(EventKind.SIGNAL, EventPosition.EVENT_SUB_PROCESS_START),
     "several event definitions": between(
         f'<bpmn:intermediateCatchEvent id="x">{DEFINITIONS[EventKind.MESSAGE]}{DEFINITIONS[EventKind.TIMER]}'
         "</bpmn:intermediateCatchEvent>"

@@ -28,8 +28,8 @@ from workflows.core.personal_data.masking import PUBLIC, SCREENING
 )  # fmt: skip
 def test_it_is_marked_where_it_stands(code, written):
     text, marked = written.replace("|", ""), written.split("|")[1]
-    assert [one for one in SCREENING.pieces(text) if one[1]] == [(marked, code)]
-    assert "".join(piece for piece, _code in SCREENING.pieces(text)) == text
+    assert [one for one in SCREENING.split_by_data_kind(text) if one[1]] == [(marked, code)]
+    assert "".join(piece for piece, _code in SCREENING.split_by_data_kind(text)) == text
     assert SCREENING.kinds_in(text) == [code]
     assert SCREENING.kinds_in(PUBLIC.mask(text)) == (["threat"] if code == "threat" else [])
 

@@ -9,16 +9,16 @@ from tests.unit.plans.documents.test_forms import SEALED
 from workflows.plans.content.checks.findings import Gap, findings_of
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.projects.served_provinces import provinces_in
-from workflows.plans.content.similarity.across_plans import Near, Sited, likely_duplicates
-from workflows.plans.documents.forms import filled
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
+from workflows.plans.documents.forms import fill_forms
+from workflows.plans.documents.rendering.style import DocumentStyle
 
 CLUSTER = replace(FRAME, plan="FY2571-NEW/NU1", unit="NU1", level="cluster")
 DREDGING = "โครงการขุดลอกแม่น้ำปิงช่วงรอยต่อ"
 
 
-def sited(uid: str, name: str, area: str = "", *point: str) -> Sited:
-    return Sited("NU1", uid, name, "", [area] if area else [], [point] if point else [])
+def sited(uid: str, name: str, area: str = "", *point: str) -> LocatedProject:
+    return LocatedProject("NU1", uid, name, "", [area] if area else [], [point] if point else [])
 
 
 def test_like_works_are_found_the_nearest_first_and_nothing_is_its_own_duplicate() -> None:
@@ -34,14 +34,14 @@ def test_like_works_are_found_the_nearest_first_and_nothing_is_its_own_duplicate
 
     found = likely_duplicates([own, sited("empty", "")], others)
 
-    assert found == [[(4, Near.SAME), (2, Near.CLOSE), (0, Near.ELSEWHERE)], []]
+    assert found == [[(4, Proximity.SAME), (2, Proximity.CLOSE), (0, Proximity.ELSEWHERE)], []]
 
 
 def test_a_clusters_project_serves_what_it_names_and_where_it_lies_and_its_forms_say_so() -> None:
     alone, shared = plan(frame=CLUSTER), plan(frame=CLUSTER, project={"provinces": ("TH-51",)})
 
     def naming(content) -> list[str]:
-        forms = filled(file_of_items(content.frame, content.items.values()), SEALED, Style())
+        forms = fill_forms(file_of_items(content.frame, content.items.values()), SEALED, DocumentStyle())
         rows = (row for sheet in (*forms.summary, *forms.briefs) for table in sheet.tables for row in table.rows)
         return [line for row in rows for cell in row for line in cell.text.splitlines() if "ได้รับประโยชน์" in line]
 

@@ -15,7 +15,7 @@ from workflows.core.richtext.plain_text import as_lines
 from workflows.core.richtext.walk import full_text, texts
 from workflows.plans.content.editing.chapter_text import as_json, from_json, from_lines
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import checked, dumps, plain
+from workflows.plans.content.objects.codec import dumps, plain, validated_body
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.rows import schema_of
 
@@ -26,8 +26,10 @@ def table(rows):
 
 def test_a_rich_chapter_survives_json_and_a_working_copy_drops_frozen_results():
     assert tuple(from_json(as_json(rich_blocks()))) == rich_blocks()
-    assert [(one.table, one.chart) for one in checked(Section(blocks=frozen_blocks())).blocks] == [(None, "")] * 2
-    assert checked(Section(blocks=(table([["a\ud800\x00"]]),))).blocks == (table([["a"]]),)
+    assert [(one.table, one.chart) for one in validated_body(Section(blocks=frozen_blocks())).blocks] == [
+        (None, "")
+    ] * 2
+    assert validated_body(Section(blocks=(table([["a\ud800\x00"]]),))).blocks == (table([["a"]]),)
 
 
 @pytest.mark.parametrize(
@@ -58,11 +60,11 @@ def test_an_inconsistent_table_is_refused(damage):
 
 def test_limits():
     widest = table([[cell_of(rowspan=317, colspan=63)], *[[]] * 316])
-    assert checked(Section(blocks=(widest,))).blocks == (widest,)
+    assert validated_body(Section(blocks=(widest,))).blocks == (widest,)
     three = [replace(widest, id=one) for one in "abc"]
     for blocks in ([table([[""] * 64])], [table([[""]] * 2001)], three, [paragraph("ก" * 700_000, "p")]):
         with pytest.raises(ChapterTooLarge):
-            checked(Section(blocks=tuple(blocks)))
+            validated_body(Section(blocks=tuple(blocks)))
 
 
 @pytest.mark.parametrize("link", ["javascript:alert(1)", " https://a.example", "//a.example", "file:///a", "https://"])
@@ -70,7 +72,7 @@ def test_an_unsafe_link_is_never_stored_and_the_editor_keeps_its_text(link):
     blocks = (table([[cell_of([Block(runs=(Run(text="a", link=link),))])]]),)
     assert from_json(as_json(blocks)) == [table([["a"]])]
     with pytest.raises(ContentRefused):
-        checked(Section(blocks=blocks))
+        validated_body(Section(blocks=blocks))
 
 
 def test_only_new_features_need_schema_2():

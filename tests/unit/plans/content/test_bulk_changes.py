@@ -11,7 +11,7 @@ from tests.unit.plans.content.plans import FRAME
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money, Stage, Typed
-from workflows.plans.content.projects.bulk_changes import Scale, Shift, preview
+from workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift, preview
 
 
 def plan(project, *money):
@@ -26,7 +26,7 @@ def test_scaled_activities_add_up_to_the_rounded_total(step):
         amounts = [dice.randrange(10 ** dice.randrange(14)) for _ in range(dice.randint(1, 6))]
         percent = Decimal(dice.choice(["-100", "-50", "-10", "-33.33", "2.5"]))
         before = plan(Project(stated_total=sum(amounts)), *(Money(year=2028, satang=one) for one in amounts))
-        after, factor = preview(before, None, ["p"], Scale(percent, step)).after, 1 + percent / 100
+        after, factor = preview(before, None, ["p"], ScaleAmounts(percent, step)).after, 1 + percent / 100
         expected = (sum(amounts) * factor / step).quantize(1, ROUND_HALF_UP) * step
         assert after.money("p")[2028] == after.items["p"].body.stated_total == expected
         assert all(abs(after.money(str(at))[2028] - one * factor) < 1.5 * step for at, one in enumerate(amounts))
@@ -36,7 +36,8 @@ def test_only_requested_money_changes():
     project = Project(first_year=2028, typed=(Typed(field="money.2030", text="รอ"),))
     money = (Money(year=2028, satang=100), Money(year=2029, satang=100), Money(year=2028, satang=70, stage=Stage.SPENT))
     cut, shifted = (
-        preview(plan(project, *money), None, ["p"], one).after for one in (Scale(Decimal(-10), year=2028), Shift(-1))
+        preview(plan(project, *money), None, ["p"], one).after
+        for one in (ScaleAmounts(Decimal(-10), year=2028), Shift(-1))
     )
     assert (cut.money("p"), shifted.money("p")) == ({2028: 90, 2029: 100}, {2027: 100, 2028: 100})
     assert cut.money("p", Stage.SPENT) == shifted.money("p", Stage.SPENT) == {2028: 70}

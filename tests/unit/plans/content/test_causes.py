@@ -8,13 +8,13 @@ from decimal import Decimal
 import pytest
 
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.checks.blocking_rules import blocking
+from workflows.plans.content.checks.blocking_rules import filter_blocking
 from workflows.plans.content.checks.findings import Gap, findings_of
 from workflows.plans.content.checks.indicator_targets import surpassed_targets
 from workflows.plans.content.objects.kinds import Indicator, Issue
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Answer, Baseline, Direction, Kind, Link, YearValue
-from workflows.plans.editions.required_files import Demand, Rule
+from workflows.plans.editions.required_files import Demand, FileRequirement
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_consequences_are_not_reported_but_an_offices_rule_still_blocks_them() -
     links = (Link(kind=Kind.ISSUE, typed="น้ำ"), Link(kind=Kind.GUIDELINE, typed="ฝาย"))
     content = plan(without="activity", project={"links": links, "stated_total": 10**8})
     found = [one for one in findings_of(content) if one.uid == "project"]
-    rules = dict.fromkeys(Gap, Rule(Demand.FREE)) | {Gap.NO_MONEY: Rule(Demand.REQUIRED)}
+    rules = dict.fromkeys(Gap, FileRequirement(Demand.FREE)) | {Gap.NO_MONEY: FileRequirement(Demand.REQUIRED)}
 
     assert {one.cause: one.bears_on_decision for one in found if one.is_reported} == {
         "unmatched.issue": True,
@@ -62,7 +62,7 @@ def test_consequences_are_not_reported_but_an_offices_rule_still_blocks_them() -
         "project_without_indicator": False,
         "sum_mismatch.no_years": True,
     }
-    assert [one.code for one in blocking(found, rules)] == [Gap.NO_MONEY]
+    assert [one.code for one in filter_blocking(found, rules)] == [Gap.NO_MONEY]
 
 
 def test_dismissing_a_cause_does_not_hide_its_consequence() -> None:

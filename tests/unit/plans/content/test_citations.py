@@ -11,15 +11,15 @@ from tests.unit.plans.content.plans import plan
 from tests.unit.plans.content.test_imports import exported, lay, workbook
 from tests.unit.plans.documents.test_forms import SEALED, as_file
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.new_plan.copying import detached, moved
+from workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
 from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.codec import checked, dumps, plain
+from workflows.plans.content.objects.codec import dumps, plain, validated_body
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.values import Baseline, Citation, MeasureLink, Place
-from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
 CITED = Citation(series=2, period="2025", period_kind="year", version=3, value=Decimal("1.50"), source="สศก.")
 LINK = MeasureLink(catalogue="TH-52", id=1, series=2, name="ผลผลิต", unit="ร้อยละ")
@@ -30,30 +30,30 @@ def linked(**cited):
 
 
 def test_an_unlinked_indicator_is_encoded_without_the_link_fields():
-    body = checked(Indicator(name="a", source="b", baseline=Baseline(value=Decimal(5), year=2025)))
+    body = validated_body(Indicator(name="a", source="b", baseline=Baseline(value=Decimal(5), year=2025)))
     assert dumps(plain(body)) == '{"baseline":{"value":"5","year":2025},"name":"a","source":"b"}'
 
 
 def test_the_next_plan_and_a_cluster_keep_the_citation():
     sealed = read_file(as_file(linked()))
-    for body in (moved(sealed.items["indicator"].body, 5), detached(sealed, "indicator")[0].body):
-        assert (checked(body).measure, checked(body).citation) == (LINK, CITED)
+    for body in (shift_years(sealed.items["indicator"].body, 5), detach_with_parts(sealed, "indicator")[0].body):
+        assert (validated_body(body).measure, validated_body(body).citation) == (LINK, CITED)
 
 
 def test_a_returned_workbook_and_imported_results_keep_the_citation():
     assert lay(linked(), exported(linked())).items == []
     rows = [("ตัวชี้วัด", "หน่วย", "2566", "2567"), (linked().items["indicator"].body.name, "ร้อยละ", 8, 9)]
-    body = checked(lay(linked(), workbook(*rows)).after.items["indicator"].body)
+    body = validated_body(lay(linked(), workbook(*rows)).after.items["indicator"].body)
     assert (body.values[0].actual, body.citation) == (8, CITED)
 
 
 def test_the_printed_source_does_not_come_back_from_word_as_chapter_text():
-    book = laid_out(as_file(linked()), SEALED, Style())
-    assert "ที่มาของค่าฐาน" not in repr(read_text(as_word_book(book, Style(), [1] * len(book.entries))))
+    book = lay_out_book(as_file(linked()), SEALED, DocumentStyle())
+    assert "ที่มาของค่าฐาน" not in repr(read_text(as_word_book(book, DocumentStyle(), [1] * len(book.entries))))
 
 
 def test_another_area_ends_the_link():
-    body = checked(replace(linked().items["indicator"].body, place=Place(area="5205")))
+    body = validated_body(replace(linked().items["indicator"].body, place=Place(area="5205")))
     assert (body.measure, body.citation, body.source, body.baseline.value) == (None, None, "", CITED.value)
 
 
@@ -67,6 +67,8 @@ def test_another_area_ends_the_link():
     ],
 )
 def test_the_book_prints_the_period_and_the_source(period, kind, printed):
-    book = repr(laid_out(as_file(linked(period=period, period_kind=kind)), SEALED, Style(digits=Digits.ARABIC)))
+    book = repr(
+        lay_out_book(as_file(linked(period=period, period_kind=kind)), SEALED, DocumentStyle(digits=Digits.ARABIC))
+    )
     assert printed in book
     assert "ที่มาของค่าฐาน “ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6”: ผลผลิต จาก สศก." in book

@@ -11,14 +11,14 @@ from hypothesis import strategies as st
 
 from tests.unit.plans.content.plans import WHOLE, plan
 from tests.unit.plans.content.test_side_by_side import as_file
-from web.cli.language import speaking
+from web.cli.language import use_language
 from web.core.config.settings import Settings, SettingsError, read_variables
 from web.plans.checks.comparison.redlines import redlines
-from web.plans.checks.comparison.substance_changes import proposal
-from web.plans.checks.comparison.summaries import amount, sentences
-from workflows.plans.content.diff.comparison import changes_between, done_to
-from workflows.plans.content.diff.file_comparison import Compared, one_of_both, side_by_side
-from workflows.plans.content.diff.word_diff import Edit, in_one
+from web.plans.checks.comparison.substance_changes import assess_substance
+from web.plans.checks.comparison.summaries import describe_amount, summarize_changes
+from workflows.plans.content.diff.comparison import changes_between, find_action_on
+from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files, read_object_versions
+from workflows.plans.content.diff.word_diff import Edit, inline_diff
 from workflows.plans.content.objects.kinds import Indicator, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Block, Money, Run, YearValue
@@ -27,8 +27,8 @@ AIMS = WHOLE[6].body.values
 SHIFTED = "งบประมาณรายโครงการเพิ่มขึ้นรวม 100,000.06 บาท จากงบประมาณรวมเดิม 1,000,000.50 บาท"
 
 
-def compared(old: Content, new: Content) -> Compared:
-    return side_by_side(as_file(old.items.values()), as_file(new.items.values()))
+def compared(old: Content, new: Content) -> ContentComparison:
+    return compare_content_files(as_file(old.items.values()), as_file(new.items.values()))
 
 
 def asking(satang: int) -> Content:
@@ -43,7 +43,7 @@ def test_only_what_left_its_place_has_moved() -> None:
     old, new = chapters("abcde"), chapters("xbcdae", e="b")
 
     assert [(one.item.uid, one.act) for one in changes_between(old, new)] == [("x", "added"), ("a", "moved"), ("e", "moved")]  # fmt: skip
-    assert [done_to(old, new, uid) for uid in "abce"] == ["moved", "changed", None, "moved"]
+    assert [find_action_on(old, new, uid) for uid in "abce"] == ["moved", "changed", None, "moved"]
 
 
 @pytest.mark.parametrize(
@@ -60,7 +60,7 @@ def test_only_what_left_its_place_has_moved() -> None:
 def test_a_redline_goes_by_thai_words(old: str, new: str, told: str) -> None:
     signs = {Edit.KEPT: "", Edit.REMOVED: "-", Edit.ADDED: "+"}
 
-    assert "|".join(signs[edit] + text for text, edit in in_one(old, new)) == told
+    assert "|".join(signs[edit] + text for text, edit in inline_diff(old, new)) == told
 
 
 @settings(max_examples=40)
@@ -69,7 +69,7 @@ def test_a_redline_holds_both_versions(words: list[list[str]]) -> None:
     old, new = map("".join, words)
 
     for text, without in ((old, Edit.ADDED), (new, Edit.REMOVED)):
-        kept = "".join(piece for piece, edit in in_one(old, new) if edit is not without)
+        kept = "".join(piece for piece, edit in inline_diff(old, new) if edit is not without)
         assert "".join(kept.split()) == "".join(text.split())
 
 
@@ -82,12 +82,12 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
     new = plan(chapter=written(b="ฝุ่น 9 วัน", other="คงเดิม", d="เพิ่ม"), indicator={"values": aims})
     files = [as_file(one.items.values()) for one in (old, new)]
 
-    with speaking("th"):
-        (chapter,) = redlines(*one_of_both(*files, "chapter"), "chapter")
-        (indicator,) = redlines(*one_of_both(*files, "issue"), "issue", below=True)
+    with use_language("th"):
+        (chapter,) = redlines(*read_object_versions(*files, "chapter"), "chapter")
+        (indicator,) = redlines(*read_object_versions(*files, "issue"), "issue", below=True)
         assert redlines(old, new, "issue") == redlines(old, new, "none") == []
 
-    assert [(one.title, [text for text, edit in one.pieces if edit is not Edit.KEPT]) for one in chapter.lines] == [
+    assert [(one.title, [text for text, edit in one.segments if edit is not Edit.KEPT]) for one in chapter.lines] == [
         ("ย่อหน้าที่ 1 เดิม", ["ตัดออก"]), ("ย่อหน้าที่ 1", ["8", "9"]), ("ย่อหน้าที่ 3", ["เพิ่ม"]),
     ]  # fmt: skip
     assert indicator.figures[0][1] == [("พ.ศ. 2572", "6", "4.5", "-1.5"), ("พ.ศ. 2573", "", "7", "")]
@@ -108,9 +108,9 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
     ids=range(8),
 )
 def test_what_is_proposed_as_substance(new: Content, reasons: list[str] | None) -> None:
-    with speaking("th"):
-        proposed = proposal(compared(plan(), new), Settings())
-        lenient = proposal(
+    with use_language("th"):
+        proposed = assess_substance(compared(plan(), new), Settings())
+        lenient = assess_substance(
             compared(plan(), new), Settings(substance_kinds=(), substance_money=11, substance_projects=100)
         )
 
@@ -126,8 +126,8 @@ def test_thresholds_are_settings() -> None:
 
 
 def test_sentences_round_no_money() -> None:
-    with speaking("th"):
-        assert [amount(one) for one in (4 * 10**9, 598_000_000, 598_300_000, 5_000_000)] == [
+    with use_language("th"):
+        assert [describe_amount(one) for one in (4 * 10**9, 598_000_000, 598_300_000, 5_000_000)] == [
             "40 ล้านบาท", "5.98 ล้านบาท", "5,983,000 บาท", "50,000 บาท",
         ]  # fmt: skip
-        assert sentences(compared(plan(), plan())) == []
+        assert summarize_changes(compared(plan(), plan())) == []

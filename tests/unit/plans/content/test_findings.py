@@ -9,14 +9,14 @@ from decimal import Decimal
 import pytest
 
 from tests.unit.plans.content.plans import FRAME, plan
-from workflows.plans.content.checks.blocking_rules import blocking
+from workflows.plans.content.checks.blocking_rules import filter_blocking
 from workflows.plans.content.checks.findings import Gap, all_findings, findings_of
 from workflows.plans.content.diff.comparison import changes_between
-from workflows.plans.content.new_plan.copying import moved
+from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Answer, Likeness, Money, Place
-from workflows.plans.editions.required_files import Demand, Rule
+from workflows.plans.editions.required_files import Demand, FileRequirement
 from workflows.plans.references.importing import TreeRefused, read_nodes
 from workflows.plans.references.trees import Trees
 
@@ -80,7 +80,7 @@ def test_a_finding_is_set_aside_only_while_it_stays_the_same_and_only_where_the_
     def blocked(stated: int, demand: Demand) -> int:
         said = Answer(code="sum_mismatch", field="total", about="-50", reason="ปัดเศษ", **SAID)
         found = all_findings(plan(project={"stated_total": stated, "answers": (said,)}), Trees())
-        return len(blocking(found, dict.fromkeys(Gap, Rule(demand))))
+        return len(filter_blocking(found, dict.fromkeys(Gap, FileRequirement(demand))))
 
     assert [blocked(100_000_000, demand) for demand in Demand] == [1, 0, 0]
     assert [blocked(5, demand) for demand in Demand] == [1, 1, 0]
@@ -96,7 +96,7 @@ def test_changes_are_told_by_project_and_an_answer_is_none() -> None:
     assert changes_between(plan(), plan(frame=replace(FRAME, fiscal_year=2029))) == []
     old = plan()
     later = replace(FRAME, first_year=FRAME.first_year + 5, last_year=FRAME.last_year + 5)
-    carried = Content(later, [replace(one, body=moved(one.body, 5)) for one in old.items.values()])
+    carried = Content(later, [replace(one, body=shift_years(one.body, 5)) for one in old.items.values()])
     assert changes_between(old, carried) == [], "years that moved with the carry-over"
 
 

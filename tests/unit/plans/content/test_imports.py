@@ -12,9 +12,9 @@ from tests.support.imports.list_files import workbook
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 from web.plans.projects.importing.exports import as_sheets
 from workflows.core.spreadsheets import as_workbook
-from workflows.organization.structure.office_names import same_name
+from workflows.organization.structure.office_names import unique_office_key
 from workflows.plans.content.checks.findings import Gap, findings_of
-from workflows.plans.content.imports.preview import Proposal, propose
+from workflows.plans.content.imports.preview import ListImportProposal, propose
 from workflows.plans.content.imports.reading import read_list
 from workflows.plans.content.imports.workbook import tables_of
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
@@ -22,11 +22,11 @@ from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 
-AROUND = Surroundings("TH-52", {"TH-52": {same_name(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
+AROUND = Surroundings("TH-52", {"TH-52": {unique_office_key(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
 HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
 
 
-def lay(content: Content, file: bytes, *, confirms: bool = False) -> Proposal:
+def lay(content: Content, file: bytes, *, confirms: bool = False) -> ListImportProposal:
     """Propose a file; a second time it changes nothing."""
     listed = read_list(file, FRAME)
     if confirms:
@@ -36,7 +36,7 @@ def lay(content: Content, file: bytes, *, confirms: bool = False) -> Proposal:
     return proposal
 
 
-def told(proposal: Proposal) -> list[tuple[str, dict[str, str]]]:
+def told(proposal: ListImportProposal) -> list[tuple[str, dict[str, str]]]:
     return [
         (
             line.state,
@@ -113,7 +113,7 @@ def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> Non
 
     empty, written = lay(Content(FRAME, []), file), lay(plan(), file)
 
-    assert (empty.lacking, written.lacking) == (["issue", "programme"], [])
+    assert (empty.missing_kinds, written.missing_kinds) == (["issue", "programme"], [])
     assert told(empty) == [("new", {}), ("new", {"money.2028": "unreadable"})]
     assert [link.typed for link in empty.after.every(Project)[0].body.links] == ["ท่องเที่ยว", "เมืองเก่า"]
     assert told(written)[0] == ("new", dict.fromkeys(("issue", "programme"), "kept_as_typed"))

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.diff.word_diff import redline, words_of
+from workflows.plans.content.diff.word_diff import redline, split_into_tokens
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.similarity.similar_names import in_plan
+from workflows.plans.content.similarity.similar_names import find_similar_in_plan
 
 NAMES = {
     "road": "โครงการก่อสร้างถนน คสล. บ้านป่าตาล หมู่ที่ ๔",
@@ -33,7 +33,7 @@ NAMES = {
 def test_names_are_found_however_they_are_spelt_the_most_alike_first(typed: str, but: str, found: str) -> None:
     content = plan(*(Item(uid=uid, body=Project(name=name)) for uid, name in NAMES.items()))
 
-    assert [one.uid for one in in_plan(content, typed, but=but)] == found.split()
+    assert [one.uid for one in find_similar_in_plan(content, typed, but=but)] == found.split()
 
 
 @pytest.mark.parametrize(
@@ -55,4 +55,4 @@ def test_only_the_words_that_differ_are_marked_and_nothing_is_lost(one: str, oth
 
 @pytest.mark.parametrize("text", ["เ", "แเ่้ำ", "่กเ", "ก\nเข\r😀ๆฯ"])
 def test_what_is_no_thai_word_stays_whole(text: str) -> None:
-    assert "".join(words_of(text)) == text
+    assert "".join(split_into_tokens(text)) == text

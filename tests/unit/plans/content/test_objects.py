@@ -12,7 +12,7 @@ from tests.unit.plans.content.plans import FRAME, WHOLE, plan
 from web.core.text.plan_content import GAPS, KINDS
 from workflows.plans.content.checks.findings import Gap, findings_of
 from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.codec import checked, dumps, plain, read
+from workflows.plans.content.objects.codec import dumps, plain, read, validated_body
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Indicator, Project, ProjectSet, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import (
@@ -40,7 +40,7 @@ def test_every_kind_comes_back_from_its_json_and_has_words() -> None:
 def test_the_same_content_is_the_same_text() -> None:
     years = (YearValue(year=2029, actual=Decimal("-0.0")), YearValue(year=2028, target=Decimal("1.50E+3")))
 
-    said = dumps(plain(checked(Indicator(name="ก\x00\ud800\r\nข", values=years))))
+    said = dumps(plain(validated_body(Indicator(name="ก\x00\ud800\r\nข", values=years))))
 
     assert said == '{"name":"ก\\nข","values":[{"target":"1500","year":2028},{"actual":"0","year":2029}]}'
 
@@ -62,7 +62,7 @@ def test_the_same_content_is_the_same_text() -> None:
 )
 def test_what_a_field_cannot_hold_is_refused_with_its_name(body, field: str) -> None:
     with pytest.raises(ContentRefused) as refused:
-        checked(body)
+        validated_body(body)
 
     assert refused.value.facts["field"] == field
 

@@ -9,12 +9,12 @@ from types import SimpleNamespace
 import pytest
 
 from web.benchmarks.workloads import content_plans as plans
-from workflows.plans.content.diff.comparison import asked_for, changes_between
-from workflows.plans.content.diff.file_comparison import side_by_side
+from workflows.plans.content.diff.comparison import changes_between, requested_satang
+from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.objects import kinds, rows, values
 from workflows.plans.content.objects.codec import dumps, plain
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.rows import cut_up, from_file, item_in
+from workflows.plans.content.objects.rows import from_file, item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
@@ -33,11 +33,11 @@ def as_file(items) -> bytes:
 def test_a_file_is_cut_only_where_an_object_begins() -> None:
     odd = '{"body":,"kind":"],"objects":\\'
     items = [Item(uid=odd, body=Project(name=odd)), Item(uid="a", parent=odd, body=Activity())]
-    frame, cuts = cut_up(as_file(items))
+    frame, cuts = split_entries(as_file(items))
 
-    assert (frame, [item_in(one.entry()) for one in cuts.values()]) == (plans.FRAME, items)
+    assert (frame, [item_from_entry(one.entry()) for one in cuts.values()]) == (plans.FRAME, items)
     assert [one[:3] for one in cuts.values()] == [(odd, "project", None), ("a", "activity", odd)]
-    assert cut_up(as_file([])) == (plans.FRAME, {})
+    assert split_entries(as_file([])) == (plans.FRAME, {})
     records = [one for one in (*vars(kinds).values(), *vars(values).values()) if is_dataclass(one)]
     assert "body" not in {field.name for one in records for field in fields(one)}
 
@@ -45,7 +45,7 @@ def test_a_file_is_cut_only_where_an_object_begins() -> None:
 def told(old: Content, new: Content) -> list[tuple[object, ...]]:
     def said(content: Content, uid: str) -> object:
         parts = content.within(uid) if uid in content.items else []
-        return asked_for(content, uid), parts, [content.linked(link) for one in parts for link in one.body.links]
+        return requested_satang(content, uid), parts, [content.linked(link) for one in parts for link in one.body.links]
 
     return [(one, said(old, one.item.uid), said(new, one.item.uid)) for one in changes_between(old, new)]
 
@@ -71,7 +71,7 @@ def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
     files = [as_file(one) for one in sides]
     whole = [from_file(one) for one in files]
 
-    found = side_by_side(*files, known=whole[1] if seed % 2 else None)
+    found = compare_content_files(*files, known=whole[1] if seed % 2 else None)
 
     assert told(found.old, found.new) == told(*whole) != []
     assert list(found.years) == [one.money() for one in whole]

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.plans.rich_chapter import MAP, paragraph
 from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column
-from workflows.core.richtext.grid import fitted, grid, table_of
+from workflows.core.richtext.grid import fit_table, grid, table_of
 from workflows.core.richtext.validation import validate
 from workflows.core.richtext.walk import cell_text, full_text
 from workflows.plans.content.objects.text_merge import merge_text
@@ -84,7 +84,7 @@ class Editor:
             positions = self._positions(cell)
             height, width = (positions[-1][axis] - positions[0][axis] + 1 for axis in (ROW, COLUMN))
             cells[positions[0]] = Cell(column="", blocks=tuple(map(paragraph, cell)), rowspan=height, colspan=width)
-        return (replace(BASE, table=fitted(self.ids[0], [Column(id=one) for one in self.ids[1]], cells, 1)),)
+        return (replace(BASE, table=fit_table(self.ids[0], [Column(id=one) for one in self.ids[1]], cells, 1)),)
 
     def _all(self):
         return [((row, column), cell) for row, cells in enumerate(self.cells) for column, cell in enumerate(cells)]

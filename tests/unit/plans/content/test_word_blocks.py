@@ -23,8 +23,8 @@ from tests.support.plans.word_chapter import (
 )
 from tests.unit.plans.content.plans import FRAME
 from tests.unit.plans.test_document_reader import TEXT, begun, bold, field, headings, lines, notes
-from web.cli.importing.read_documents import as_compared
-from web.cli.language import speaking
+from web.cli.importing.read_documents import text_as_json
+from web.cli.language import use_language
 from web.plans.projects.importing.store import dump_text, load_text
 from workflows.core.files import reencoding
 from workflows.core.richtext.blocks import Block
@@ -33,7 +33,7 @@ from workflows.core.richtext.numbering import list_labels
 from workflows.core.richtext.walk import cell_text
 from workflows.imports.readers.formats.docx import body as word_body
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import Choices, TextProposal, propose_text
+from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from workflows.plans.content.imports.paragraphs import text_of
 from workflows.plans.content.objects.tree import Content
 
@@ -43,7 +43,9 @@ IMAGE = p(picture("map.png"))
 
 def proposed(file: bytes, *chapters) -> TextProposal:
     text = load_text(dump_text(read_text(file)))
-    return propose_text(Content(FRAME, chapters), text, Choices(), share=None, as_printed=lambda *_asked: None)
+    return propose_text(
+        Content(FRAME, chapters), text, TextImportChoices(), share=None, as_printed=lambda *_asked: None
+    )
 
 
 def imported(*body: str, **parts) -> tuple[Block, ...]:
@@ -214,8 +216,8 @@ def test_a_title_over_several_lines_is_one_heading() -> None:
 
 def test_personal_data_is_reported_by_column() -> None:
     rows = table(("ชื่อ", "มือถือ", "ผู้แทน"), ("ก", "080-000-0001", ""), ("ข", "080-000-0002", "080-000-0003"))
-    with speaking("en"):
-        findings = as_compared(read_text(document(rows)))["findings"]
+    with use_language("en"):
+        findings = text_as_json(read_text(document(rows)))["findings"]
 
     assert [(one["at"], one["column"], one["count"]) for one in findings] == [
         ({"block": 1}, 2, 2),

@@ -10,8 +10,8 @@ from tests.support.files.word_files import document, p, r
 from tests.support.plans.word_chapter import CENTRED, item
 from tests.unit.plans.content.test_word_blocks import IMAGE, MAP, SMALL, TITLE, imported, proposed
 from tests.unit.plans.test_document_reader import TEXT, bold, field, headings, lines, notes
-from web.cli.language import speaking
-from web.plans.projects.importing.word_preview import told_of
+from web.cli.language import use_language
+from web.plans.projects.importing.word_preview import summarise_text_import
 from workflows.core.richtext.numbering import list_labels
 from workflows.core.richtext.walk import run_text
 
@@ -93,8 +93,8 @@ def test_mentions_get_the_numbers_of_the_plan() -> None:
     proposal = proposed(file, earlier)
 
     assert run_text(proposal.chapters[0].text.blocks[0]) == "ดังตารางที่ ๒ (ตารางที่ 2 และ 3) ตามภาพที่ 2 สุขภาพ 7 ด้าน ตารางที่ 9"
-    with speaking("en"):
-        assert told_of(proposal)["chapters"][0]["references"] == ["ตารางที่ 9"]
+    with use_language("en"):
+        assert summarise_text_import(proposal)["chapters"][0]["references"] == ["ตารางที่ 9"]
     assert not proposed(file, earlier, *(replace(one.item, revision=1) for one in proposal.chapters)).changes
 
 

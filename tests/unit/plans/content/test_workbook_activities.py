@@ -86,6 +86,6 @@ def test_sheets_that_disagree_are_reported(project, row):
 
 def test_changes_since_the_export_are_merged_by_cell():
     renamed = replace(PLAN.items["b"], body=replace(PLAN.items["b"].body, name="ชื่อใหม่"))
-    found = lay(PLAN.saying({"a": activity("a", "p", 700_000), "b": renamed}), edited({"G2": 4000, "G3": 5000}))
+    found = lay(PLAN.with_replaced({"a": activity("a", "p", 700_000), "b": renamed}), edited({"G2": 4000, "G3": 5000}))
     assert ("conflict", {"money.2028": "conflict"}) in told(found)
     assert (found.after.money("p"), found.after.items["b"].body.name) == ({2028: 1_200_000}, "ชื่อใหม่")

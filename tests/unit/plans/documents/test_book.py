@@ -17,12 +17,12 @@ from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Baseline, Block, BlockKind, Place, Run, YearValue
 from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.forms import BookFormat, laid_out, printed_book
+from workflows.plans.documents.forms import BookFormat, lay_out_book, render_book
 from workflows.plans.documents.plan_book.blocks import passages_of
 from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.layout import fields_by_section, layout_of
+from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
 from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.style import Digits, MoneyUnit, Style, shipped_layout, shipped_source
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_layout, shipped_source
 
 
 def blocks(*lines: str) -> tuple[Block, ...]:
@@ -49,7 +49,7 @@ FILE = as_file(plan(
     chapter={"name": "ข้อมูล"},
 ))  # fmt: skip
 CONTENTS = [
-    "บทที่ ๑ ข้อมูล", f"๑.๑ {Style().number(ODD)}", "บทที่ ๒ ประเด็นการพัฒนา", "๒.๑ เป้าหมายการพัฒนาจังหวัด", "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
+    "บทที่ ๑ ข้อมูล", f"๑.๑ {DocumentStyle().number(ODD)}", "บทที่ ๒ ประเด็นการพัฒนา", "๒.๑ เป้าหมายการพัฒนาจังหวัด", "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
     "๒.๒ ประเด็นและแนวทางการพัฒนา", "ประเด็นการพัฒนาที่ ๑ ยกระดับเกษตรปลอดภัย", "บทที่ ๓ ตัวชี้วัดข้อมูลเพื่อการพัฒนา",
     "บทที่ ๔ สรุปปัญหาและความต้องการ", "บทที่ ๕ ชุดโครงการสำคัญ",
     "บทที่ ๖ ความสอดคล้องกับแผนระดับชาติและระดับภาค", "ภาคผนวก ก แบบ จ.๑ สรุปแผนงานและโครงการสำคัญ",
@@ -58,11 +58,11 @@ CONTENTS = [
 
 
 def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_in_their_own() -> None:
-    book = laid_out(FILE, SEALED, Style())
+    book = lay_out_book(FILE, SEALED, DocumentStyle())
 
     text, figure = said(book.passages), "๑,๒๗๑,๒๓๔,๕๖๗"
     assert (said(book.headings), book.cover) == (CONTENTS, ["จังหวัดลำปาง", "ฉบับที่ ๒", "รหัสตรวจสอบ ab12"])
-    assert text[2:4] == [f"๑.๑ {Style().number(ODD)}", "(ยังไม่มีเนื้อหา)"]
+    assert text[2:4] == [f"๑.๑ {DocumentStyle().number(ODD)}", "(ยังไม่มีเนื้อหา)"]
     issue, data = text.index(CONTENTS[6]), text.index(CONTENTS[7])
     assert text[issue + 1 : issue + 4] == [
         "แนวทางการพัฒนา",
@@ -88,7 +88,7 @@ def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projec
         for at, (place, count) in enumerate(((None, 1), (Place(area="5205"), 1), (Place(text="เถิน"), 0)))
     )
 
-    text = said(laid_out(as_file(plan(*data)), SEALED, Style()).passages)
+    text = said(lay_out_book(as_file(plan(*data)), SEALED, DocumentStyle()).passages)
 
     bare, title, measured = text[next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 2 :][:3]  # fmt: skip
     assert (bare[1:], title.split()[2]) == ([["รายได้ (เถิน)", "-", "๗\n(ปี ๒๕๖๙)"]], "ค่าที่วัดได้:")
@@ -97,7 +97,9 @@ def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projec
 
 
 def test_projects_without_an_issue_are_named_after_the_issues() -> None:
-    text = said(laid_out(as_file(plan(Item(uid="b", body=kinds.Project(name="ขุดสระ")))), SEALED, Style()).passages)
+    text = said(
+        lay_out_book(as_file(plan(Item(uid="b", body=kinds.Project(name="ขุดสระ")))), SEALED, DocumentStyle()).passages
+    )
 
     total, name = text[text.index("โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น") + 1 :][:2]
     assert (total, name) == ("มีโครงการ ๑ โครงการ", "๑.ขุดสระ")
@@ -106,7 +108,7 @@ def test_projects_without_an_issue_are_named_after_the_issues() -> None:
 def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
     wide = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
 
-    made = passages_of(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), Style())
+    made = passages_of(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), DocumentStyle())
 
     assert said(made[:7]) == ["หัว", "๑.ก", "๒.ข", "•ค", "๑.ง", "จ | ฉ", "ตารางที่ ๑"]
     assert [one.stays for one in made if isinstance(one, Paragraph)][-2:] == [False, True]
@@ -119,7 +121,7 @@ def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() ->
     first = "query(heading.where(outlined: true)).at(2).location()"
     asks = f"\n#context if query(heading).len() > 0 {{ assert.eq({first}.page(), 5) }}"
 
-    files = printed_book(FILE, SEALED, Style(source=shipped_source() + asks), heard.append)
+    files = render_book(FILE, SEALED, DocumentStyle(source=shipped_source() + asks), heard.append)
 
     with zipfile.ZipFile(io.BytesIO(files[BookFormat.DOCX])) as file:
         parts = {
@@ -128,7 +130,7 @@ def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() ->
     word = parts["word/document.xml"]
     listed = [[one.text for one in link.iter("{*}t")] for link in word.iter("{*}hyperlink")]
     assert listed[: len(CONTENTS)] == [
-        [title, Style().number(page)]
+        [title, DocumentStyle().number(page)]
         for title, page in zip(CONTENTS, (4, 4, 5, 6, 6, 6, 6, 7, 8, 9, 10, 11, 14), strict=True)
     ]
     marks = {[*one.attrib.values()][1]: "".join(one.getparent().itertext()) for one in word.iter("{*}bookmarkStart")}
@@ -136,15 +138,15 @@ def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() ->
     assert (field[0], [marks[one[1]] for one in references[: len(CONTENTS)]]) == ("TOC", CONTENTS)
     styles = {[*one.attrib.values()][-1] for one in parts["word/styles.xml"].iter("{*}style")}
     assert {value for one in word.iter("{*}pStyle") for value in one.attrib.values()} <= styles
-    assert ([*word.itertext()].count(Style().number(ODD)), heard) == (2, [1, 2])
+    assert ([*word.itertext()].count(DocumentStyle().number(ODD)), heard) == (2, [1, 2])
     assert len(re.findall(rb"/Type\s*/Page\b", files[BookFormat.PDF])) >= 13
 
 
 def test_a_version_from_before_the_book_prints_it_in_its_own_forms_digits_and_money() -> None:
-    old = Style(layout=NEXT_YEAR, source="only forms", digits=Digits.ARABIC, money=MoneyUnit.MILLIONS)
+    old = DocumentStyle(layout=NEXT_YEAR, source="only forms", digits=Digits.ARABIC, money=MoneyUnit.MILLIONS)
     file = as_file(plan(without="chapter need target programme"))
 
-    with zipfile.ZipFile(io.BytesIO(printed_book(file, DRAFT, old)[BookFormat.DOCX])) as word:
+    with zipfile.ZipFile(io.BytesIO(render_book(file, DRAFT, old)[BookFormat.DOCX])) as word:
         text, cover = [*etree.fromstring(word.read("word/document.xml")).itertext()], word.read("word/cover.xml")
 
     assert {"บทที่ 2 ชุดโครงการสำคัญ", "1.0000", "แบบ จ.2-1"} <= set(text)
@@ -156,17 +158,19 @@ def test_a_layout_says_what_the_book_holds_and_may_name_every_field_that_is_offe
         fields_by_section(),
         NEXT_YEAR + "[เล่มแผน]\nสารบัญ = ในเล่ม\nบท = ส่วนที่ {ลำดับ}\nส่วน = ปัญหาในเล่ม | ก | ข้อมูล",
     )
-    assert said(laid_out(FILE, DRAFT, Style(layout=layout)).headings) == [
+    assert said(lay_out_book(FILE, DRAFT, DocumentStyle(layout=layout)).headings) == [
         "ส่วนที่ ๑",
-        f"๑.๑ {Style().number(ODD)}",
+        f"๑.๑ {DocumentStyle().number(ODD)}",
         "๑.๒ ก",
         "ส่วนที่ ๒",
     ]
     with pytest.raises(NotPrinted, match="line 20 of its layout"):
-        layout_of(f"{layout}\nภาคผนวก = รูปภาพ | ก")
+        parse_layout(f"{layout}\nภาคผนวก = รูปภาพ | ก")
 
     layout = shipped_layout()
     for part in (name for name in known if "ในเล่ม" in name):
         every = " ".join(f"{{{one}}}" for one in known[part] if one != "ปี")
         layout += f"{part}\n{'คอลัมน์ = {ปี} | 9' if 'ปี' in known[part] else 'บรรทัด = ก'} | {every}\n"
-    assert "๑ ราคาข้าวตกต่ำ  ๑  ๑. ยกระดับเกษตรปลอดภัย" in str(said(laid_out(FILE, DRAFT, Style(layout=layout)).passages))
+    assert "๑ ราคาข้าวตกต่ำ  ๑  ๑. ยกระดับเกษตรปลอดภัย" in str(
+        said(lay_out_book(FILE, DRAFT, DocumentStyle(layout=layout)).passages)
+    )

@@ -22,14 +22,14 @@ from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.core.richtext.grid import cell_of, table_of
 from workflows.core.richtext.walk import map_blocks
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import Choices, TextProposal, propose_text
-from workflows.plans.content.imports.edited_book import printed
+from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
+from workflows.plans.content.imports.edited_book import make_chapter_bookmark
 from workflows.plans.content.imports.paragraphs import blocks_of, text_of
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 
 WIDE = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
 TEXT = ("#หัวข้อ", "ฝนดี", "+หนึ่ง", "+สอง", "+สาม", "-ข้าว", "1. พิมพ์เลขเอง", " ", *WIDE, "ที่มา", "ก | ข", "งาว | ")
@@ -47,15 +47,19 @@ CHAPTERS = (
     chapter("fourth", "third", ODD, BOLD, *blocks("#ในชั้นสี่", "ลึก")),
     chapter("issues", None, "ประเด็นการพัฒนา", *blocks("เกริ่น")),
 )
-LAID_OUT = laid_out(as_file(plan(*CHAPTERS, without="chapter")), SEALED, Style())
-BOOK = as_word_book(LAID_OUT, Style(), [1] * len(LAID_OUT.entries))
+LAID_OUT = lay_out_book(as_file(plan(*CHAPTERS, without="chapter")), SEALED, DocumentStyle())
+BOOK = as_word_book(LAID_OUT, DocumentStyle(), [1] * len(LAID_OUT.entries))
 
 
 def back(*edits: tuple[str, str], into=CHAPTERS, book=BOOK, source=CHAPTERS, **choices) -> TextProposal:
     text = read_text(rewritten(book, *((old.encode(), new.encode()) for old, new in edits)))
     was = {one.uid: one.body.blocks for one in source}
     return propose_text(
-        Content(FRAME, into), text, Choices(**choices), share=None, as_printed=lambda one, _noted: was[one.uid]
+        Content(FRAME, into),
+        text,
+        TextImportChoices(**choices),
+        share=None,
+        as_printed=lambda one, _noted: was[one.uid],
     )
 
 
@@ -73,7 +77,12 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
         *(one.title for one in LAID_OUT.appendices),
     ]  # fmt: skip
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
-    assert texts(anew)["1 ข้อมูล"][6:] == ["๑. พิมพ์เลขเอง", Style().number("\n".join(WIDE)), "ที่มา", "ก | ข\nงาว | "]
+    assert texts(anew)["1 ข้อมูล"][6:] == [
+        "๑. พิมพ์เลขเอง",
+        DocumentStyle().number("\n".join(WIDE)),
+        "ที่มา",
+        "ก | ข\nงาว | ",
+    ]
     assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks[:7]] == [
         (one.kind, one.runs) for one in blocks(*TEXT[:6], "๑. พิมพ์เลขเอง")
     ]
@@ -122,8 +131,10 @@ RICH = chapter(
 
 @cache
 def rich_book() -> bytes:
-    book = laid_out(as_file(plan(FROZEN, without="chapter")), SEALED, Style(), images={PNG.sha256: PNG.data})
-    return as_word_book(book, Style(), [1] * len(book.entries))
+    book = lay_out_book(
+        as_file(plan(FROZEN, without="chapter")), SEALED, DocumentStyle(), images={PNG.sha256: PNG.data}
+    )
+    return as_word_book(book, DocumentStyle(), [1] * len(book.entries))
 
 
 def rich_back(*edits: tuple[str, str], into=RICH) -> Item[Section]:
@@ -136,7 +147,7 @@ def with_cell(item: Item[Section], old: str, new: str) -> Item[Section]:
 
 
 def test_tables_images_lists_and_live_blocks_come_back_unchanged() -> None:
-    assert printed(FROZEN, "น้ำ") == printed(RICH, "น้ำ")
+    assert make_chapter_bookmark(FROZEN, "น้ำ") == make_chapter_bookmark(RICH, "น้ำ")
     assert rich_back() == RICH
     assert rich_back((">๗,๕๐๐,๐๐๐<", ">1<")) == RICH, "live data cannot be edited in Word"
 
@@ -182,9 +193,11 @@ def test_an_imported_chapter_survives_the_book(source: str) -> None:
         chapter("b", "a", "งบ", *imported[-6:-4]),
         chapter("c", "a", "ป่า", BOLD),
     )
-    book = laid_out(as_file(plan(*chapters, without="chapter")), SEALED, Style(), images={PNG.sha256: PNG.data})
+    book = lay_out_book(
+        as_file(plan(*chapters, without="chapter")), SEALED, DocumentStyle(), images={PNG.sha256: PNG.data}
+    )
 
-    returned = back(into=chapters, source=chapters, book=as_word_book(book, Style(), [1] * len(book.entries)))
+    returned = back(into=chapters, source=chapters, book=as_word_book(book, DocumentStyle(), [1] * len(book.entries)))
 
     assert [text_of(block) for one in returned.changes for block in (*one.text.added, *one.text.replaced)] == []
     assert tuple(one.item for one in returned.chapters) == chapters

@@ -14,22 +14,22 @@ from tests.support.plans.word_chapter import item
 from tests.unit.plans.content.plans import plan
 from tests.unit.plans.documents.test_forms import SEALED
 from tests.unit.plans.documents.test_rich_book import file_with, table
-from web.plans.checks.comparison.substance_changes import Proposed
-from web.plans.checks.comparison.summaries import sentences
+from web.plans.checks.comparison.substance_changes import SubstanceAssessment
+from web.plans.checks.comparison.summaries import summarize_changes
 from web.plans.writing.editor import editor_facts
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
 from workflows.core.richtext.grid import cell_of, table_of
 from workflows.plans.content.checks.findings import findings_of
-from workflows.plans.content.diff.file_comparison import side_by_side
+from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.diff.substance import has_changed_tables
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.edited_book import revised
+from workflows.plans.content.imports.edited_book import merge_book_edits
 from workflows.plans.content.live.building import number_row, number_table
-from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.blocks import passages_of, svg_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.pdf import as_pdf_book
-from workflows.plans.documents.rendering.style import Digits, Style, shipped_source
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 from workflows.plans.documents.rendering.text_widths import text_width
 
 
@@ -65,17 +65,17 @@ def test_a_comparison_says_that_changed_tables_are_not_counted() -> None:
     old = file_with(budget("5,000,000"))
     with Flask(__name__).app_context() as context:
         Babel(context.app)
-        first, second, *_rest = sentences(side_by_side(old, file_with(budget("6,000,000"))))
+        first, second, *_rest = summarize_changes(compare_content_files(old, file_with(budget("6,000,000"))))
 
     assert first.startswith("The total of the project list stays")
     assert second.startswith("Tables in chapters have changed")
-    assert "not assessed" in Proposed(has_changed=False, reasons=(), has_changed_tables=True).headline
-    assert not has_changed_tables(side_by_side(old, file_with(budget("5,000,000"), paragraph("ก", "p"))))
+    assert "not assessed" in SubstanceAssessment(has_changed=False, reasons=(), has_changed_tables=True).headline
+    assert not has_changed_tables(compare_content_files(old, file_with(budget("5,000,000"), paragraph("ก", "p"))))
 
 
 @pytest.mark.parametrize(("digits", "year"), [(Digits.THAI, "๒๕๗๑"), (Digits.ARABIC, "2571")])
 def test_live_blocks_follow_the_digits_of_the_template(digits: Digits, year: str) -> None:
-    style, live = Style(digits=digits), Live(query="trend", view="table", automatic_caption=True)
+    style, live = DocumentStyle(digits=digits), Live(query="trend", view="table", automatic_caption=True)
     data = number_table(["ชื่อ"], "บาท", ["2571"], [number_row(["ถนนสาย 3"], ["2571"])])
 
     caption, made = passages_of(
@@ -93,19 +93,19 @@ def test_section_numbers_units_and_notes_return_from_word_unchanged() -> None:
         replace(paragraph("หน่วย: บาท", "u"), align=Align.RIGHT), table([["1,000,000"] * 12] * 2, caption="งบ"),
         paragraph("หมายเหตุ: เบื้องต้น", "n"),
     )  # fmt: skip
-    heading, _bare, caption, unit, _table, note = passages_of(blocks, Style())
-    book = laid_out(file_with(*blocks), SEALED, Style())
-    returned = read_text(as_word_book(book, Style(), [1] * len(book.entries))).passages
+    heading, _bare, caption, unit, _table, note = passages_of(blocks, DocumentStyle())
+    book = lay_out_book(file_with(*blocks), SEALED, DocumentStyle())
+    returned = read_text(as_word_book(book, DocumentStyle(), [1] * len(book.entries))).passages
 
     assert (heading.text, caption.text, unit.text) == ("๑.๑.๑ แผน ๕ ปี", "ตารางที่ ๑ งบ", "หน่วย: บาท")
     assert unit.landscape == note.landscape == "automatic"
-    assert revised(blocks, blocks, returned[1:], overrides=False).blocks == blocks
+    assert merge_book_edits(blocks, blocks, returned[1:], overrides=False).blocks == blocks
 
 
 def test_amounts_have_space_for_a_wider_font() -> None:
     narrow = table_of([["รวม", "12,300,000"]], widths=(600, 20))
 
-    (made,) = passages_of([Block(kind=BlockKind.TABLE, table=narrow)], Style())
+    (made,) = passages_of([Block(kind=BlockKind.TABLE, table=narrow)], DocumentStyle())
 
     assert made.widths[1] > 1.5 * made.scale * text_width("12,300,000")
 
@@ -126,9 +126,9 @@ def test_footnote_marks_and_table_notes_are_never_alone() -> None:
 #context for (row, note) in query(link.where(dest: "https://example.org")).chunks(2) {
   assert.eq(row.location().page(), note.location().page())
 }"""
-    style, file = Style(source=shipped_source() + checks), file_with(*blocks)
+    style, file = DocumentStyle(source=shipped_source() + checks), file_with(*blocks)
 
-    assert as_pdf_book(laid_out(file, SEALED, style), style, file)[0].startswith(b"%PDF")
+    assert as_pdf_book(lay_out_book(file, SEALED, style), style, file)[0].startswith(b"%PDF")
 
 
 def test_the_import_reports_tabs_and_numbers_in_words() -> None:

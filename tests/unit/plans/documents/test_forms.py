@@ -21,12 +21,12 @@ from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.codec import dumps, plain
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Typed
-from workflows.plans.documents.errors import FontRefused, NotPrinted, Trouble
-from workflows.plans.documents.forms import Format, filled, printed
+from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
+from workflows.plans.documents.forms import Format, fill_forms, render_forms
 from workflows.plans.documents.rendering import pdf
 from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.line_breaks import EDGE, marked
-from workflows.plans.documents.rendering.style import Digits, MoneyUnit, Style, shipped_source
+from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
 
 DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
 SEALED = replace(DRAFT, code="ab12", address="https://plans.example/check/ab12")
@@ -54,7 +54,7 @@ def texts(rows) -> list[list[str]]:
 
 
 def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:
-    whole, issue, rest = filled(FILE, SEALED, Style()).summary
+    whole, issue, rest = fill_forms(FILE, SEALED, DocumentStyle()).summary
 
     assert (whole.form, whole.title[0][-16:]) == ("แบบ จ.๑", "(พ.ศ. ๒๕๗๑–๒๕๗๒)")
     assert texts(whole.tables[0].head)[1] == ["พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒", "นอกช่วงแผน", "พ.ศ.\n๒๕๗๑–๒๕๗๒"]
@@ -65,17 +65,17 @@ def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:
 
 
 def test_a_brief_has_eleven_rows_in_the_digits_and_money_of_its_version() -> None:
-    style = Style(digits=Digits.ARABIC, money=MoneyUnit.MILLIONS)
-    (brief,) = filled(as_file(plan(frame=replace(FRAME, level="cluster"))), DRAFT, style).briefs
+    style = DocumentStyle(digits=Digits.ARABIC, money=MoneyUnit.MILLIONS)
+    (brief,) = fill_forms(as_file(plan(frame=replace(FRAME, level="cluster"))), DRAFT, style).briefs
 
     rows = dict(texts(brief.tables[0].rows))
     assert (brief.form, len(rows)) == ("แบบ กจ.1-1\n(Project Brief โครงการที่ 1)", 11)
     assert "6.1 กิจกรรมที่ 1: อบรม\n" in rows["6. ขอบเขตของกิจกรรมหลัก\nโดยสังเขป"]
     assert brief.title[1] == "ของโครงการสำคัญภายใต้งบจังหวัด", "not the cluster's own"
-    assert filled(FILE, DRAFT, style).briefs[0].title[1] == "ของโครงการสำคัญภายใต้งบประมาณของจังหวัด"
+    assert fill_forms(FILE, DRAFT, style).briefs[0].title[1] == "ของโครงการสำคัญภายใต้งบประมาณของจังหวัด"
     for first, number in ((2023, 13), (2028, 14)):
         of_years = as_file(plan(frame=replace(FRAME, first_year=first, last_year=first + 4)))
-        assert f"ฉบับที่ {number}" in str(texts(filled(of_years, DRAFT, style).summary[1].tables[1].head))
+        assert f"ฉบับที่ {number}" in str(texts(fill_forms(of_years, DRAFT, style).summary[1].tables[1].head))
     assert brief.lines[0] == ("ประเด็นการพัฒนากลุ่มจังหวัด", "1. ยกระดับเกษตรปลอดภัย")
     assert rows["9. งบประมาณ"] == "1.0000 ล้านบาท\nแหล่งงบประมาณ: งบจังหวัด\nพ.ศ. 2571: 1.0000 ล้านบาท"
     assert (rows["5. พื้นที่เป้าหมาย"], rows["8. ระยะเวลาในการดำเนินโครงการ"]) == (
@@ -90,7 +90,9 @@ def test_a_brief_has_eleven_rows_in_the_digits_and_money_of_its_version() -> Non
 )
 def test_a_total_says_how_many_amounts_it_leaves_out(fields: str, has_money: bool, count: str) -> None:
     typed = tuple(Typed(field=field, text="ประมาณสี่สิบล้าน") for field in fields.split())
-    forms = filled(as_file(plan(project={"typed": typed}, activity={} if has_money else {"money": ()})), DRAFT, Style())
+    forms = fill_forms(
+        as_file(plan(project={"typed": typed}, activity={} if has_money else {"money": ()})), DRAFT, DocumentStyle()
+    )
 
     told = [note for sheet in (*forms.summary, *forms.briefs) for note in sheet.notes if "ไม่รวม" in note]
     assert told == ([f"หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {count} รายการ"] * 3 if count else [])
@@ -101,7 +103,9 @@ def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:
     above = {"alignments": (Alignment(tree="master", node="ประเด็นที่ 3"),)}
     served = {"links": (Link(kind=Kind.PROGRAMME, uid="programme"),)}
     forms, short = (
-        filled(as_file(plan(indicator=aim, issue=above, set=served, target={"horizon": horizon})), DRAFT, Style())
+        fill_forms(
+            as_file(plan(indicator=aim, issue=above, set=served, target={"horizon": horizon})), DRAFT, DocumentStyle()
+        )
         for horizon in ("twenty_years", "five_years")
     )
 
@@ -109,17 +113,20 @@ def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:
     assert short.briefs[0].lines[-1] == ("แผนงานหลัก", "แผนงานเกษตรปลอดภัย")
     assert forms.briefs[0].tables[0].rows[3][1].text.endswith("๒๕๗๒:\u00a0“ราวหก” (อ่านเป็นตัวเลขไม่ได้)")
     assert forms.summary[1].tables[1].rows[-2][2].text == "แผนแม่บทฯ ประเด็นที่\u00a0๓"
-    words = marked("ประสิทธิภาพในโรงเรือนต่างๆ หมู่ที่ 1 ตำบลตาลชุม", places=True).split(EDGE)[1::2]
+    words = mark_word_boundaries("ประสิทธิภาพในโรงเรือนต่างๆ หมู่ที่ 1 ตำบลตาลชุม", places=True).split(EDGE)[1::2]
     assert words == ["ประสิทธิภาพ", "ใน", "โรงเรือน", "ต่างๆ", "หมู่ที่ 1", "ตำบลตาลชุม"]
     for name in (one.name_th for one in provinces().values()):
-        assert [name in marked(f"สำนักงานจังหวัด{name}ได้", places=places) for places in (False, True)] == [True, True]
+        assert [name in mark_word_boundaries(f"สำนักงานจังหวัด{name}ได้", places=places) for places in (False, True)] == [
+            True,
+            True,
+        ]
 
 
 @pytest.mark.parametrize("imprint", [DRAFT, SEALED], ids=["draft", "sealed"])
 def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprint) -> None:
     is_draft = str(imprint is DRAFT).lower()
     asks = f'\n#assert.eq((forms.mark == "ร่าง", forms.qr == none), ({is_draft}, {is_draft}))'
-    made = {form: printed(form, FILE, imprint, Style(source=shipped_source() + asks)) for form in Format}
+    made = {form: render_forms(form, FILE, imprint, DocumentStyle(source=shipped_source() + asks)) for form in Format}
 
     assert (made[Format.PDF][:5], b"Sarabun-Bold" in made[Format.PDF]) == (b"%PDF-", True)
     pages = [len(re.findall(rb"/Type ?/Page\b", made[form])) for form in (Format.PDF, Format.SUMMARY)]
@@ -150,19 +157,19 @@ def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprin
 @pytest.mark.parametrize(
     ("source", "trouble", "line"),
     [
-        ("ก\n\n#nothing", Trouble.TEMPLATE, 3),
-        ('ก\n#import "@local/any:1.0.0"', Trouble.IMPORTS, 2),
-        ('#read("order.json")', Trouble.TEMPLATE, 1),  # which lies in its own folder
-        ("#for a in range(99999) { for b in range(99999) { } }", Trouble.TIME, None),
-        ('#("a" * 3000000000).len()', Trouble.MEMORY, None),
+        ("ก\n\n#nothing", PrintProblem.TEMPLATE, 3),
+        ('ก\n#import "@local/any:1.0.0"', PrintProblem.IMPORTS, 2),
+        ('#read("order.json")', PrintProblem.TEMPLATE, 1),  # which lies in its own folder
+        ("#for a in range(99999) { for b in range(99999) { } }", PrintProblem.TIME, None),
+        ('#("a" * 3000000000).len()', PrintProblem.MEMORY, None),
     ],
 )
 def test_a_template_that_fails_is_stopped_and_names_its_line(monkeypatch, source, trouble, line) -> None:
-    if trouble is Trouble.TIME:
-        monkeypatch.setattr(pdf, "SECONDS", 1)
+    if trouble is PrintProblem.TIME:
+        monkeypatch.setattr(pdf, "CPU_SECONDS", 1)
 
     with pytest.raises(NotPrinted) as refused:
-        printed(Format.PDF, FILE, DRAFT, Style(source=source))
+        render_forms(Format.PDF, FILE, DRAFT, DocumentStyle(source=source))
 
     assert (refused.value.trouble, refused.value.line) == (trouble, line)
 
@@ -172,13 +179,13 @@ def test_without_an_address_space_limit_printing_works_and_memory_is_still_limit
     start = subprocess.Popen
     code = f"import resource, runpy, sys; {change}; del sys.argv[0]; runpy.run_path(sys.argv[0], run_name='__main__')"
     monkeypatch.setattr(subprocess, "Popen", lambda given, **more: start([*given[:2], "-c", code, *given[2:]], **more))
-    monkeypatch.setattr(pdf, "MEMORY", 200 * 1024**2)
+    monkeypatch.setattr(pdf, "MAX_MEMORY", 200 * 1024**2)
     greedy = '#let kept = "abcdefghij" * 30000000\n#for a in range(99999) { for b in range(99999) { } }'
 
-    assert printed(Format.PDF, FILE, DRAFT, Style()).startswith(b"%PDF")
+    assert render_forms(Format.PDF, FILE, DRAFT, DocumentStyle()).startswith(b"%PDF")
     with pytest.raises(NotPrinted) as refused:
-        printed(Format.PDF, FILE, DRAFT, Style(source=greedy))
-    assert refused.value.trouble is Trouble.MEMORY
+        render_forms(Format.PDF, FILE, DRAFT, DocumentStyle(source=greedy))
+    assert refused.value.trouble is PrintProblem.MEMORY
 
 
 def test_the_typesetter_can_make_no_socket() -> None:
@@ -205,4 +212,4 @@ def test_a_total_that_begins_a_page_takes_the_last_row_with_it() -> None:
 }"""
     file = as_file(plan(*(Item(uid=f"p{one}", body=kinds.Project(name="ถนน")) for one in range(15))))
 
-    assert printed(Format.SUMMARY, file, SEALED, Style(source=marks + shipped_source() + asks))
+    assert render_forms(Format.SUMMARY, file, SEALED, DocumentStyle(source=marks + shipped_source() + asks))

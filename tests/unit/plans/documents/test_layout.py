@@ -14,11 +14,11 @@ from tests.unit.plans.documents.test_forms import DRAFT, FILE, as_file, texts
 from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.documents.errors import NotPrinted, Trouble
-from workflows.plans.documents.forms import Format, filled, printed
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
+from workflows.plans.documents.forms import Format, fill_forms, render_forms
 from workflows.plans.documents.print_data import Manuscript
-from workflows.plans.documents.rendering.layout import fields_by_section, layout_of
-from workflows.plans.documents.rendering.style import Style, shipped_layout, shipped_source
+from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
+from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_source
 
 NEXT_YEAR = """[หน้าประเด็น]
 แบบ = แบบ {จ}.2
@@ -42,9 +42,9 @@ def test_the_form_of_another_year_is_followed_by_all_three_files() -> None:
     head, place = ["โครงการ", "เงิน", "ที่ตั้ง", "ปี ๒๕๗๑", "ปี ๒๕๗๒"], "อำเภอแจ้ห่ม จังหวัดลำปาง"
     rows, note = ["ปลูกข้าวอินทรีย์", "๑,๐๐๐,๐๐๐.๕๐", "-", place, "รวม", "๑,๐๐๐,๐๐๐.๕๐", "-"], "ลงชื่อ <ผู้ว่า> & #x"
     asks = f'\n#assert.eq(forms.sheets.at(0).tables.at(0).head.flatten().map(it => it.text).join(), "{"".join(head)}")'
-    style = Style(layout=NEXT_YEAR, source=shipped_source() + asks)
+    style = DocumentStyle(layout=NEXT_YEAR, source=shipped_source() + asks)
 
-    made = {form: printed(form, as_file(plan()), DRAFT, style) for form in Format}
+    made = {form: render_forms(form, as_file(plan()), DRAFT, style) for form in Format}
 
     with zipfile.ZipFile(io.BytesIO(made[Format.DOCX])) as file:
         word = etree.fromstring(file.read("word/document.xml"))
@@ -60,7 +60,7 @@ def test_projects_are_numbered_as_their_groups_print_them() -> None:
     issue, programme = Link(kind=Kind.ISSUE, uid="issue"), Link(kind=Kind.PROGRAMME, uid="programme")
     later = Item(uid="later", body=kinds.Project(name="ฝาย", links=(issue, programme)))
 
-    _whole, sheet = filled(as_file(plan(later)), DRAFT, Style()).summary
+    _whole, sheet = fill_forms(as_file(plan(later)), DRAFT, DocumentStyle()).summary
 
     assert [row[:2] for row in texts(sheet.tables[1].rows)[:-1]] == [
         ["แผนงานที่ ๑ แผนงานเกษตรปลอดภัย", "-"],
@@ -77,7 +77,7 @@ def test_every_field_that_a_table_offers_can_be_printed() -> None:
         every = " ".join(f"{{{one}}}" for one in (*known[""], *known[table]) if one != "ปี")
         layout += f"{table}\nคอลัมน์ = {{ปี}} | 1 | {every}\n"
 
-    indicators, projects = filled(FILE, DRAFT, Style(layout=layout)).summary[1].tables
+    indicators, projects = fill_forms(FILE, DRAFT, DocumentStyle(layout=layout)).summary[1].tables
 
     assert ("สศก." in indicators.rows[0][-1].text, "emenscr A1" in projects.rows[1][-1].text) == (True, True)
 
@@ -85,34 +85,37 @@ def test_every_field_that_a_table_offers_can_be_printed() -> None:
 @pytest.mark.parametrize(
     ("right", "wrong", "trouble", "line"),
     [
-        ("[หน้าประเด็น]", "", Trouble.WORD, 2),
-        ("[โครงการ]", "[โครงกาน]", Trouble.WORD, 6),
-        ("รวม =", "ผลรวม =", Trouble.WORD, 10),
-        ("แนวตั้ง", "A3", Trouble.WORD, 3),
-        ("{รหัส}", "{ชื่อ.__class__}", Trouble.WORD, 15),
-        ("{รหัส}", "{ค่าฐาน}", Trouble.WORD, 15),
-        ("{รหัส}", "{รหัส", Trouble.SHAPE, 15),
-        ("#x", "\x00", Trouble.SHAPE, 5),
-        ("| 3 |", "| 0 |", Trouble.SHAPE, 7),
-        ("| 3 |", "|", Trouble.SHAPE, 7),
-        ("ปี {ปี}", "ปี", Trouble.SHAPE, 8),
-        ("{ชื่อ}", "{งบรวม}", Trouble.LACKS, 7),
-        ("แถว", "#", Trouble.LACKS, 11),
-        ("ท้าย = ลงชื่อ <ผู้ว่า> & #x", "ตาราง = ตัวชี้วัด", Trouble.LACKS, 16),
-        ("ท้าย", "แบบ", Trouble.TOO_OFTEN, 5),
-        ("{รหัส}", "{รหัส}" * 400, Trouble.TOO_OFTEN, 15),
+        ("[หน้าประเด็น]", "", PrintProblem.WORD, 2),
+        ("[โครงการ]", "[โครงกาน]", PrintProblem.WORD, 6),
+        ("รวม =", "ผลรวม =", PrintProblem.WORD, 10),
+        ("แนวตั้ง", "A3", PrintProblem.WORD, 3),
+        ("{รหัส}", "{ชื่อ.__class__}", PrintProblem.WORD, 15),
+        ("{รหัส}", "{ค่าฐาน}", PrintProblem.WORD, 15),
+        ("{รหัส}", "{รหัส", PrintProblem.SHAPE, 15),
+        ("#x", "\x00", PrintProblem.SHAPE, 5),
+        ("| 3 |", "| 0 |", PrintProblem.SHAPE, 7),
+        ("| 3 |", "|", PrintProblem.SHAPE, 7),
+        ("ปี {ปี}", "ปี", PrintProblem.SHAPE, 8),
+        ("{ชื่อ}", "{งบรวม}", PrintProblem.LACKS, 7),
+        ("แถว", "#", PrintProblem.LACKS, 11),
+        ("ท้าย = ลงชื่อ <ผู้ว่า> & #x", "ตาราง = ตัวชี้วัด", PrintProblem.LACKS, 16),
+        ("ท้าย", "แบบ", PrintProblem.TOO_OFTEN, 5),
+        ("{รหัส}", "{รหัส}" * 400, PrintProblem.TOO_OFTEN, 15),
     ],
     ids=range(16),
 )
-def test_a_fault_names_its_line(right: str, wrong: str, trouble: Trouble, line: int) -> None:
+def test_a_fault_names_its_line(right: str, wrong: str, trouble: PrintProblem, line: int) -> None:
     with pytest.raises(NotPrinted, match=f"line {line} of its layout") as refused:
-        layout_of(NEXT_YEAR.replace(right, wrong))
+        parse_layout(NEXT_YEAR.replace(right, wrong))
 
     assert refused.value.trouble == trouble
 
 
 def test_the_last_good_version_stays_in_force() -> None:
-    styles, heard = [Style(version="2", layout="\n[ผิด]"), Style(version="1", layout=NEXT_YEAR), Style()], []
+    styles, heard = (
+        [DocumentStyle(version="2", layout="\n[ผิด]"), DocumentStyle(version="1", layout=NEXT_YEAR), DocumentStyle()],
+        [],
+    )
 
     _word, used = Manuscript(FILE, "province", DRAFT, styles).print(Format.DOCX, lambda *said: heard.append(said))
 

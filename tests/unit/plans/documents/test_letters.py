@@ -9,22 +9,22 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.files.letters import said_in
-from workflows.plans.documents.errors import EmblemRefused, NotPrinted, Trouble
-from workflows.plans.documents.forms import printed_letter
-from workflows.plans.documents.official_letters.facts import number_of
+from tests.support.files.letters import docx_text
+from workflows.plans.documents.errors import EmblemRefused, NotPrinted, PrintProblem
+from workflows.plans.documents.forms import render_letter
+from workflows.plans.documents.official_letters.facts import format_letter_number
 from workflows.plans.documents.official_letters.letterheads import check_emblem
-from workflows.plans.documents.rendering.letter_kinds import SORTS, LetterKind
+from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS, LetterKind
 from workflows.plans.documents.rendering.letter_layout import (
-    Block,
+    LetterBlock,
+    build_letter,
     fields_by_letter,
-    letter_of,
-    letters_of,
+    parse_letter_layout,
     sample_facts,
 )
-from workflows.plans.documents.rendering.line_breaks import EDGE, marked
+from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
 from workflows.plans.documents.rendering.pdf import qr_code
-from workflows.plans.documents.rendering.style import Digits, Style, shipped_source
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 
 DAY = dt.date(2026, 3, 2)
 PICTURE = qr_code("an emblem")
@@ -44,18 +44,18 @@ def test_lines_keep_their_order_and_those_without_facts_are_left_out() -> None:
     said = {**sample.said, "หนังสือเวียน": "", "หน่วยงานที่ขอข้อมูล": (), "ข้อมูลที่ขอ": (f"{TYPED}\x0c",), "ส่วนราชการ": "ศาลากลาง"}
     facts = replace(sample, said=said, emblem=PICTURE, is_draft=False)
     asks = f'\n#assert.eq(forms.letter.blocks.at(2).text.replace("\\u{{200b}}", ""), "{TYPED}")'
-    style = Style(letters=OWN, source=shipped_source() + asks)
+    style = DocumentStyle(letters=OWN, source=shipped_source() + asks)
 
-    assert letter_of(facts, style).blocks == [
-        Block("head", "ศาลากลาง", "ที่ ตย ๐๐๑๗.๒/๑๒๓"),
-        Block("heading", "ข้อ ๒"),
-        Block("item", TYPED, "๑."),
-        Block("paragraph", "ภายใน ๓๑ มีนาคม ๒๕๖๙ นี้", stays=True),
-        Block("sign", "(ชื่อผู้ลงนาม)"),
+    assert build_letter(facts, style).blocks == [
+        LetterBlock("head", "ศาลากลาง", "ที่ ตย ๐๐๑๗.๒/๑๒๓"),
+        LetterBlock("heading", "ข้อ ๒"),
+        LetterBlock("item", TYPED, "๑."),
+        LetterBlock("paragraph", "ภายใน ๓๑ มีนาคม ๒๕๖๙ นี้", stays=True),
+        LetterBlock("sign", "(ชื่อผู้ลงนาม)"),
     ]
-    assert b"/Subtype/Image" in printed_letter("pdf", facts, style).replace(b" ", b"")
-    word = printed_letter("docx", facts, replace(style, digits=Digits.ARABIC))
-    assert said_in(word).split("\n")[:4] == ["ที่ ตย 0017.2/123", "ศาลากลาง", "ข้อ 2", f"1. {TYPED}"]
+    assert b"/Subtype/Image" in render_letter("pdf", facts, style).replace(b" ", b"")
+    word = render_letter("docx", facts, replace(style, digits=Digits.ARABIC))
+    assert docx_text(word).split("\n")[:4] == ["ที่ ตย 0017.2/123", "ศาลากลาง", "ข้อ 2", f"1. {TYPED}"]
     with zipfile.ZipFile(io.BytesIO(word)) as file:
         assert (file.read("word/emblem.png"), "word/qr.png" in file.namelist()) == (PICTURE, False)
         assert "ร่าง" not in file.read("word/cover.xml").decode()
@@ -72,46 +72,57 @@ def test_a_letterhead_has_one_kind_of_digits_but_in_addresses(digits: Digits, ph
     said = {**sample.said, **dict.fromkeys(("ส่วนราชการ", "เจ้าของเรื่อง", "ติดต่อ"), f"โทร.0 5426 ต่อ ๑๒ {kept}")}
     wording = f"[หนังสือขอข้อมูล]\nท้าย = {{ส่วนราชการ}}\\n{{เจ้าของเรื่อง}}\\n{{ติดต่อ}}\\nโทร.0 5426 ต่อ 12 {kept}"
 
-    blocks = letter_of(replace(sample, said=said), Style(letters=wording, digits=digits)).blocks
+    blocks = build_letter(replace(sample, said=said), DocumentStyle(letters=wording, digits=digits)).blocks
 
-    assert blocks == [Block("foot", "\n".join([f"{phone} {kept}"] * 4))]
+    assert blocks == [LetterBlock("foot", "\n".join([f"{phone} {kept}"] * 4))]
 
 
 @pytest.mark.parametrize("prefix", ["ลป 0017.2/", "ลป 0017.2/ว", "ลป ๐๐๑๗.๒", "ลป 0017.2 ว"], ids=range(4))
 @pytest.mark.parametrize("typed", ["1234", "ว1234", "ว. ๑๒๓๔", "ลป 0017.2/ว 1234"], ids=range(4))
 def test_the_number_of_a_circular_has_its_mark_once(typed: str, prefix: str) -> None:
-    assert number_of(typed, prefix, is_circular=True) == "ลป 0017.2/ว 1234"
+    assert format_letter_number(typed, prefix, is_circular=True) == "ลป 0017.2/ว 1234"
 
 
 def test_no_line_breaks_within_a_year_or_the_number_of_an_edition() -> None:
-    assert marked("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(EDGE)[1::2] == ["แผน", "ฉบับที่ ๒", "พ.ศ. ๒๕๗๑–๒๕๗๕"]
-    assert marked("ฉบับทบทวน เวลา ๐๙.๓๐ น.", places=True).split(EDGE)[1::2] == ["ฉบับทบทวน", "เวลา ๐๙.๓๐ น."]
+    assert mark_word_boundaries("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(EDGE)[1::2] == [
+        "แผน",
+        "ฉบับที่ ๒",
+        "พ.ศ. ๒๕๗๑–๒๕๗๕",
+    ]
+    assert mark_word_boundaries("ฉบับทบทวน เวลา ๐๙.๓๐ น.", places=True).split(EDGE)[1::2] == [
+        "ฉบับทบทวน",
+        "เวลา ๐๙.๓๐ น.",
+    ]
     whole = ["๔,๗๕๐,๐๐๐.๕๐ บาท", "๑ ธันวาคม", "รายละเอียด"]
-    assert marked(" ".join(whole), places=True).split(EDGE)[1::2] == whole
+    assert mark_word_boundaries(" ".join(whole), places=True).split(EDGE)[1::2] == whole
 
 
 @pytest.mark.parametrize("kind", LetterKind)
 def test_every_field_that_a_letter_offers_can_be_named(kind: LetterKind) -> None:
-    known, sort = fields_by_letter(), SORTS[kind]
+    known, sort = fields_by_letter(), LETTER_DEFINITIONS[kind]
     every = " ".join(f"{{{one}}}" for one in (*known[""], *sort.fields))
     column = "\nคอลัมน์ = หัว | 1 | " + " ".join(f"{{{one}}}" for one in sort.columns) if sort.columns else ""
 
-    for style in (Style(), Style(letters=f"[{sort.name}]\nข้อความ = {every}{column}"), Style(letters=OWN)):
-        assert "{" not in said_in(printed_letter("docx", sample_facts(kind, DAY), style))
+    for style in (
+        DocumentStyle(),
+        DocumentStyle(letters=f"[{sort.name}]\nข้อความ = {every}{column}"),
+        DocumentStyle(letters=OWN),
+    ):
+        assert "{" not in docx_text(render_letter("docx", sample_facts(kind, DAY), style))
 
 
 @pytest.mark.parametrize(
     ("right", "wrong", "trouble", "line"),
     [
-        ("{วันครบกำหนด}", "{มติ}", Trouble.WORD, 6),
-        ("ย่อหน้า", "คอลัมน์", Trouble.WORD, 6),
-        ("= | (", "= (", Trouble.SHAPE, 7),
+        ("{วันครบกำหนด}", "{มติ}", PrintProblem.WORD, 6),
+        ("ย่อหน้า", "คอลัมน์", PrintProblem.WORD, 6),
+        ("= | (", "= (", PrintProblem.SHAPE, 7),
     ],
     ids=range(3),
 )
-def test_a_fault_of_the_wording_names_its_line(right: str, wrong: str, trouble: Trouble, line: int) -> None:
+def test_a_fault_of_the_wording_names_its_line(right: str, wrong: str, trouble: PrintProblem, line: int) -> None:
     with pytest.raises(NotPrinted) as refused:
-        letters_of(OWN.replace(right, wrong))
+        parse_letter_layout(OWN.replace(right, wrong))
 
     assert (refused.value.trouble, refused.value.line) == (trouble, line)
 

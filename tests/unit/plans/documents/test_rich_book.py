@@ -23,17 +23,17 @@ from workflows.core.richtext.grid import cell_of, table_of
 from workflows.core.richtext.numbering import format_number, list_labels
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.documents.errors import Trouble
+from workflows.plans.documents.errors import PrintProblem
 from workflows.plans.documents.form_versions import sample_facts
-from workflows.plans.documents.forms import BookFormat, Format, laid_out, printed, printed_book, printed_letter
+from workflows.plans.documents.forms import BookFormat, Format, lay_out_book, render_book, render_forms, render_letter
 from workflows.plans.documents.plan_book.blocks import passages_of, without_stranded_lines
 from workflows.plans.documents.plan_book.checks import warnings_of
 from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.posters import Notice, NoticeKind, printed_notice
-from workflows.plans.documents.rendering.filled_forms import SMALL, Cell, Table
+from workflows.plans.documents.posters import Notice, NoticeKind, render_notice
+from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, Cell, Table
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.line_breaks import EDGE, marked
-from workflows.plans.documents.rendering.style import Style, shipped_source
+from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.style import DocumentStyle, shipped_source
 from workflows.plans.documents.rendering.text_widths import INSETS, text_width
 
 NAMESPACES = {"w": "http://schemas.openxmlformats.org/wordprocessingml/2006/main"}
@@ -74,8 +74,8 @@ def find(element, path: str):
 def files():
     file = file_with(*rich_blocks(replace(MAP, alt=ODD)), *frozen_blocks(), paragraph("→ ✓ ☑ ≥ √ α μ ➢", "signs"))
     checks = "\n#context if query(heading) != () { assert.eq(query(footnote).len(), 2) }"
-    style = Style(source=shipped_source() + checks)
-    return printed_book(file, SEALED, style, images={MAP.sha256: map_png()}, warn=lambda one: pytest.fail(one.message))
+    style = DocumentStyle(source=shipped_source() + checks)
+    return render_book(file, SEALED, style, images={MAP.sha256: map_png()}, warn=lambda one: pytest.fail(one.message))
 
 
 def test_the_pdf_is_archival_and_has_the_image_and_the_link(files) -> None:
@@ -122,8 +122,10 @@ def test_tables_and_figures_are_listed_with_their_pages(files) -> None:
 
 
 def test_all_word_files_have_current_settings_and_follow_the_schema_order(files) -> None:
-    letters = (printed_letter("docx", sample_facts(kind, SEALED.day), Style()) for kind in LetterKind)
-    for parts in map(parts_of, (files[BookFormat.DOCX], printed(Format.DOCX, file_with(), SEALED, Style()), *letters)):
+    letters = (render_letter("docx", sample_facts(kind, SEALED.day), DocumentStyle()) for kind in LetterKind)
+    for parts in map(
+        parts_of, (files[BookFormat.DOCX], render_forms(Format.DOCX, file_with(), SEALED, DocumentStyle()), *letters)
+    ):
         assert find(parts["settings.xml"], "//w:compatSetting/@w:val | //w:updateFields") == ["15"]
         for part in (part for name, part in parts.items() if name.endswith("xml")):
             for element in part.iter(*(f"{{*}}{tag}" for tag in ORDER)):
@@ -143,8 +145,8 @@ def test_word_counts_lists_to_the_labels_of_the_editor() -> None:
         ) if at % 9 else paragraph("ข้อความ", f"p{at}")
         for at in range(150)
     ]  # fmt: skip
-    book = laid_out(file_with(*blocks), SEALED, Style())
-    parts, counters, labels = parts_of(as_word_book(book, Style(), [1] * len(book.entries))), {}, []
+    book = lay_out_book(file_with(*blocks), SEALED, DocumentStyle())
+    parts, counters, labels = parts_of(as_word_book(book, DocumentStyle(), [1] * len(book.entries))), {}, []
 
     for item in find(parts["document.xml"], "//w:p[.//w:t='ข้อ']//w:numPr"):
         depth, key = map(int, find(item, "*/@w:val"))
@@ -165,11 +167,11 @@ def test_a_wide_table_turns_to_landscape_with_its_heading_and_source() -> None:
     wide = table([["ปี"] * 10, ["12,345,678.50"] * 10], caption="รายได้", source="คลัง")
     blocks = [paragraph("ยาว" * 90), paragraph("หัวข้อ", kind=BlockKind.HEADING), wide, table([["ก"], ["1"]], "narrow")]
 
-    made = without_stranded_lines(passages_of(blocks, Style()))
+    made = without_stranded_lines(passages_of(blocks, DocumentStyle()))
 
     assert [one.landscape for one in made] == ["", *["automatic"] * 4, ""]
     assert min(made[3].widths) - INSETS >= text_width("12,345,678.50") * made[3].scale
-    assert made[3].scale >= SMALL
+    assert made[3].scale >= SMALL_TEXT_SCALE
 
 
 def test_unusual_tables_print_and_a_tall_row_continues_on_the_next_pages() -> None:
@@ -183,7 +185,7 @@ def test_unusual_tables_print_and_a_tall_row_continues_on_the_next_pages() -> No
         table([["หัว"]], "after", caption="ถัดไป"),
     )
 
-    pdf = printed_book(file_with(*blocks), SEALED, Style())[BookFormat.PDF]
+    pdf = render_book(file_with(*blocks), SEALED, DocumentStyle())[BookFormat.PDF]
 
     tall, after = map(
         int, re.findall(rb"contents[ \d]* (\d+) (\d+)(?: \d+){4}<", pdf)[-1]
@@ -196,8 +198,8 @@ def test_large_totals_widen_their_columns_and_keep_their_size() -> None:
 
     fitted = Table([155, *[21] * 6], [], [[Cell("รวม"), *[total] * 6]]).fitted(wide=True)
 
-    assert fitted.scale == SMALL
-    assert min(fitted.widths) - INSETS == pytest.approx(text_width(total.text) * SMALL, abs=0.5)
+    assert fitted.scale == SMALL_TEXT_SCALE
+    assert min(fitted.widths) - INSETS == pytest.approx(text_width(total.text) * SMALL_TEXT_SCALE, abs=0.5)
 
 
 @pytest.mark.parametrize(
@@ -211,17 +213,17 @@ def test_large_totals_widen_their_columns_and_keep_their_size() -> None:
     ],
 )
 def test_typed_numbers_are_not_printed_beside_the_automatic_ones(typed: str, kept: str) -> None:
-    entries = {one.text for one in laid_out(file_with(issue={"name": typed}), SEALED, Style()).entries}
+    entries = {one.text for one in lay_out_book(file_with(issue={"name": typed}), SEALED, DocumentStyle()).entries}
 
     assert {"บทที่ ๑ ข้อมูล", f"ประเด็นการพัฒนาที่ ๑ {kept}"} <= entries
 
 
 def test_missing_characters_and_an_outdated_template_are_warnings() -> None:
-    warnings, old = [], Style(source="#panic() // forms.book")
+    warnings, old = [], DocumentStyle(source="#panic() // forms.book")
 
-    files = printed_book(file_with(table([["中 \uf0fc →"]])), SEALED, old, warn=warnings.append)
+    files = render_book(file_with(table([["中 \uf0fc →"]])), SEALED, old, warn=warnings.append)
 
-    assert [one.trouble for one in warnings] == [Trouble.OLD_TEMPLATE, Trouble.CHARACTER]
+    assert [one.trouble for one in warnings] == [PrintProblem.OLD_TEMPLATE, PrintProblem.CHARACTER]
     assert warnings[1].said == "中 [U+4E2D] บทที่ ๑ ข้อมูล; \uf0fc [U+F0FC] บทที่ ๑ ข้อมูล"
     assert b"pdfaid:part" in files[BookFormat.PDF]
 
@@ -229,16 +231,16 @@ def test_missing_characters_and_an_outdated_template_are_warnings() -> None:
 def test_a_template_that_prevents_pdf_a_still_prints() -> None:
     warnings = []
 
-    files = printed_book(file_with(), SEALED, Style(source=shipped_source() + "\n中"), warn=warnings.append)
+    files = render_book(file_with(), SEALED, DocumentStyle(source=shipped_source() + "\n中"), warn=warnings.append)
 
-    assert ([one.trouble for one in warnings], files[BookFormat.PDF][:4]) == ([Trouble.NOT_ARCHIVAL], b"%PDF")
+    assert ([one.trouble for one in warnings], files[BookFormat.PDF][:4]) == ([PrintProblem.NOT_ARCHIVAL], b"%PDF")
 
 
 def test_forms_letters_and_notices_are_archival_whatever_their_characters() -> None:
     files = (
-        printed(Format.PDF, file_with(issue={"name": "中\t😀"}), SEALED, Style()),
-        printed_letter("pdf", sample_facts(LetterKind.ANSWERS, SEALED.day), Style()),
-        printed_notice(Notice(NoticeKind.POSTER, "中", "ข", "ค", "https://example.org"), SEALED.day),
+        render_forms(Format.PDF, file_with(issue={"name": "中\t😀"}), SEALED, DocumentStyle()),
+        render_letter("pdf", sample_facts(LetterKind.ANSWERS, SEALED.day), DocumentStyle()),
+        render_notice(Notice(NoticeKind.POSTER, "中", "ข", "ค", "https://example.org"), SEALED.day),
     )
 
     assert [b"<pdfaid:part>2" in one for one in files] == [True] * 3
@@ -250,7 +252,7 @@ def test_only_the_pdf_reduces_an_image_to_print_resolution(kind: str, mode: str)
     Image.new(mode, (800, 600)).save(image := io.BytesIO(), kind)
     file = file_with(Block(id="i", kind=BlockKind.IMAGE, image=replace(MAP, width=10)))
 
-    files = printed_book(file, SEALED, Style(), images={MAP.sha256: image.getvalue()})
+    files = render_book(file, SEALED, DocumentStyle(), images={MAP.sha256: image.getvalue()})
 
     assert re.search(rb"/Width 167\b", files[BookFormat.PDF])
     assert image.getvalue() in files[BookFormat.DOCX]
@@ -262,9 +264,9 @@ def test_tiny_tables_and_outdated_mentions_are_warnings() -> None:
         paragraph("ดังตารางที่ ๑ และภาพที่ 4", "wrong"), table([["1,000,000"] * 25], caption="กว้าง"),
     )  # fmt: skip
 
-    assert [(one.trouble, one.said) for one in warnings_of(laid_out(file, SEALED, Style()))] == [
-        (Trouble.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),
-        (Trouble.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ ๔"),
+    assert [(one.trouble, one.said) for one in warnings_of(lay_out_book(file, SEALED, DocumentStyle()))] == [
+        (PrintProblem.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),
+        (PrintProblem.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ ๔"),
     ]
 
 
@@ -275,4 +277,4 @@ def test_other_numbered_names_lose_their_typed_numbers() -> None:
 
 
 def test_an_abbreviated_month_stays_on_one_line() -> None:
-    assert marked("เม.ย. – ส.ค.", places=True).split(EDGE) == ["", "เม.ย.", " – ", "ส.ค.", ""]
+    assert mark_word_boundaries("เม.ย. – ส.ค.", places=True).split(EDGE) == ["", "เม.ย.", " – ", "ส.ค.", ""]

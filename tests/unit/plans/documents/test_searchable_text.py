@@ -13,7 +13,7 @@ from pypdfium2 import PdfDocument
 
 from tests.support.files.pdf_text import text_in
 from workflows.plans.documents.rendering import searchable_text
-from workflows.plans.documents.rendering.pdf import as_own_page
+from workflows.plans.documents.rendering.pdf import render_builtin_template
 
 WORDS = ["จังหวัด", "ลำปาง", "งบประมาณ", "ตัวชี้วัด", "เพิ่มเพิ่ม", "น้ำน้ำ", "ฟื้นฟู", "ขึ้น", "ที่ที่", "สิทธิ์", "office", "(ก(ข))"]
 SYLLABLES = [
@@ -37,7 +37,7 @@ TEMPLATE = """#set text(font: "Sarabun", lang: "th")
 
 def typeset(template=TEMPLATE):
     texts = {"words": WORDS + SYLLABLES, "phrase": "แผน\u200bพัฒนา\u200bพื้นที่\u200bสูง", "chart": CHART}
-    return as_own_page(template, texts, "pdf", dt.date(2026, 10, 1))
+    return render_builtin_template(template, texts, "pdf", dt.date(2026, 10, 1))
 
 
 def poppler(pdf):

@@ -16,10 +16,10 @@ from tests.unit.plans.documents.test_book_back import BOOK, back, chapter, texts
 from tests.unit.plans.documents.test_forms import SEALED, as_file
 from workflows.plans.content.checks.findings import Gap, findings_of
 from workflows.plans.content.objects.values import Alignment
-from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.style import Digits, Style, shipped_layout
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_layout
 
 MIXED = [chapter("data", None, "แผน 5 ปี ระยะ ๒", *blocks("ฝน 1,200 มม.", "+ปี ๒๕๗๑", "ปี | ๒", "1 | 2"))]
 
@@ -37,14 +37,14 @@ MIXED = [chapter("data", None, "แผน 5 ปี ระยะ ๒", *blocks("�
     ],
 )
 def test_addresses_hashes_and_codes_keep_their_digits(code: str) -> None:
-    assert Style().text(f"ปี 2571 {code} GPP 35,000") == f"ปี ๒๕๗๑ {code} GPP ๓๕,๐๐๐"
-    assert Style(digits=Digits.ARABIC).text(f"๑ {code} ๒") == f"1 {code} 2"
+    assert DocumentStyle().text(f"ปี 2571 {code} GPP 35,000") == f"ปี ๒๕๗๑ {code} GPP ๓๕,๐๐๐"
+    assert DocumentStyle(digits=Digits.ARABIC).text(f"๑ {code} ๒") == f"1 {code} 2"
 
 
 @pytest.mark.parametrize(("digits", "others"), [(Digits.THAI, "[0-9]"), (Digits.ARABIC, "[๐-๙]")])
 def test_a_book_has_one_kind_of_digits_and_returns_with_the_typed_ones(digits: Digits, others: str) -> None:
-    style = Style(digits=digits)
-    book = laid_out(as_file(plan(*MIXED, without="chapter", project={"name": "ถนนสาย 3 หมู่ ๔"})), SEALED, style)
+    style = DocumentStyle(digits=digits)
+    book = lay_out_book(as_file(plan(*MIXED, without="chapter", project={"name": "ถนนสาย 3 หมู่ ๔"})), SEALED, style)
     word = as_word_book(book, style, [1] * len(book.entries))
 
     printed = " ".join(text for _place, text in book.texts())
@@ -60,7 +60,7 @@ def test_the_links_fill_their_chapter_even_in_an_older_layout(removed: str) -> N
     link = Alignment(tree="strategy", node="ด้านที่ 1", reason="ชายแดน")
     content = plan(chapter("links", None, "ความเชื่อมโยงกับแผนระดับชาติ"), issue={"alignments": (link,)})
 
-    book = laid_out(as_file(content), SEALED, Style(layout=re.sub(removed, "", shipped_layout())))
+    book = lay_out_book(as_file(content), SEALED, DocumentStyle(layout=re.sub(removed, "", shipped_layout())))
 
     table = next(passage for passage in book.passages if isinstance(passage, Table))
     assert [[cell.text for cell in row] for row in table.rows] == [
@@ -73,7 +73,7 @@ def test_the_links_fill_their_chapter_even_in_an_older_layout(removed: str) -> N
 
 def test_an_indicators_name_gets_two_fifths_of_its_table() -> None:
     frame = replace(FRAME, last_year=FRAME.first_year + 4)
-    passages = laid_out(as_file(plan(frame=frame)), SEALED, Style()).passages
+    passages = lay_out_book(as_file(plan(frame=frame)), SEALED, DocumentStyle()).passages
 
     table = next(table for table in passages if isinstance(table, Table) and table.head[0][0].text == "ตัวชี้วัด")
     assert table.widths[0] >= 0.4 * sum(table.widths)

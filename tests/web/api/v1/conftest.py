@@ -12,7 +12,7 @@ from tests.support.budget.ledger import funded_year
 from web import create_app
 from web.core.display.people_directory import OrganizationDirectory
 from workflows.data.models import Measure
-from workflows.data.observations import Observation, Origin
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
 
@@ -27,7 +27,7 @@ class ApiOffice(ActionOffice):
         with self.engine.unit_of_work(self.actor("planner")) as uow:
             self.year = funded_year(uow, self.unit, 2570, owner="TH-55-A1")
             values = [Observation("2024", Decimal("10.5"), name, "ตัน", self.unit) for name in ("ข้าว", "กาแฟ")]
-            origin = Origin(channel=Channel.IMPORT, source="สศก.")
+            origin = ObservationOrigin(channel=Channel.IMPORT, source="สศก.")
             self.rice, self.coffee = record(
                 uow.session, self.unit, values, origin, actor=uow.actor, now=uow.now
             ).measure_ids

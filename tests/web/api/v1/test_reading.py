@@ -13,7 +13,7 @@ from tests.support.participation.opinions import open_hearing
 from tests.web.plans.writing.test_bad_content import alarmed
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
-from workflows.data.observations import Observation, Origin
+from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
 from workflows.plans.content.models import ContentFile
@@ -146,6 +146,6 @@ def test_a_year_has_the_figures_of_the_monitoring_summary(office):
 def test_a_value_without_a_source_names_its_file_in_readable_thai(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         value = Observation("2025", Decimal(11), "ข้าว", "ตัน", office.unit)
-        origin = Origin(channel=Channel.IMPORT, file_name="ข้าว.xlsx")
+        origin = ObservationOrigin(channel=Channel.IMPORT, file_name="ข้าว.xlsx")
         record(uow.session, office.unit, [value], origin, actor=uow.actor, now=uow.now)
     assert '"source":"ข้าว.xlsx"' in office.get(f"measures/{office.rice}/values").text

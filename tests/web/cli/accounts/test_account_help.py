@@ -17,7 +17,7 @@ from web.cli import cli
 from web.core.config.settings import Settings
 from web.organization.accounts import service
 from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.sessions import Stage
+from web.organization.accounts.credentials.sessions import SignInStage
 
 SETTINGS = Settings(secret_key="k" * 40, sign_in_failures=2, sign_in_failures_address=3)
 
@@ -47,7 +47,7 @@ class Users:
     def sign_in(self) -> str:
         with self.work() as (session, now):
             return sessions.open_session(
-                session, self.id, stage=Stage.FULL, capacity="", authority="", address="203.0.113.7",
+                session, self.id, stage=SignInStage.FULL, capacity="", authority="", address="203.0.113.7",
                 browser="Firefox, Linux", now=now, settings=SETTINGS,
             )[1]  # fmt: skip
 
@@ -60,7 +60,7 @@ class Users:
             login,
             "203.0.113.7",
             account_id=self.id if login == "somchai" else None,
-            known=False,
+            is_known_address=False,
             settings=SETTINGS,
         )
         passed = []

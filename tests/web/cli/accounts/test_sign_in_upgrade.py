@@ -100,7 +100,9 @@ def test_without_a_key_the_link_waits_and_after_losing_the_key_it_is_made_again(
     old.set(secret_key=NEW_KEY)
     with old.opened() as (uow, settings):
         visitor = identities.Visitor(issuer=THAID, subject=NUMBER)
-        identities.tie(uow.session, uow.session.scalars(select(Account)).one(), visitor, settings, now=uow.now)
+        identities.link_identity(
+            uow.session, uow.session.scalars(select(Account)).one(), visitor, settings, now=uow.now
+        )
     assert (old.knows(), old.findings()) == (True, [])
 
 

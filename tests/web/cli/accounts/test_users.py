@@ -11,9 +11,9 @@ from engine import SYSTEM
 from tests.support.command import Command
 from web.organization.accounts import service
 from web.organization.accounts.credentials.password_hashing import is_password
-from web.organization.accounts.models import AccountAct, SecondFactor
+from web.organization.accounts.models import AccountAction, SecondFactor
 from workflows.install import open_engine
-from workflows.organization.positions.appointments import leave
+from workflows.organization.positions.appointments import record_departure
 from workflows.simulation.replay.people import people
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
@@ -72,7 +72,7 @@ def test_who_has_left_is_listed_so_and_is_given_no_account(staffed: Command) -> 
     engine = open_engine(staffed.url)
     with engine.unit_of_work() as uow:
         for person in (first, second):
-            leave(uow.session, person, at=uow.now, reason="ลาออก", actor=SYSTEM)
+            record_departure(uow.session, person, at=uow.now, reason="ลาออก", actor=SYSTEM)
     engine.close()
 
     refused = [
@@ -139,7 +139,7 @@ def test_what_the_operator_does_with_an_account_stays_on_record(staffed: Command
         staffed("users", verb, "gov")
 
     with engine.reading() as read:
-        acts = read.session.scalars(select(AccountAct).order_by(AccountAct.id)).all()
+        acts = read.session.scalars(select(AccountAction).order_by(AccountAction.id)).all()
         assert {(one.person_id, one.operator) for one in acts} == {("demo-th52-governor", "somsak")}
         assert [one.kind for one in acts] == ["made", "password", "second_step", "closed", "administrator", "opened"]
         assert [one.reason for one in acts if one.reason] == ["ลืม", "เครื่องหาย"]

@@ -24,7 +24,7 @@ from web.cli.init import questions, steps
 from web.cli.init.systemd import Service, write_units
 from web.core.config.settings_file import read_file
 from web.organization.accounts import service
-from web.organization.accounts.credentials.one_time_links import Standing, find_link, use_link
+from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link, use_link
 from web.organization.accounts.credentials.password_hashing import hash_password
 from workflows.install import open_engine
 
@@ -97,12 +97,12 @@ def test_it_ends_with_a_link_and_run_again_changes_nothing(machine: Machine) -> 
     assert (machine.settings.read_bytes(), machine.count()) == (written, rows)
     engine = open_engine(machine.url)
     with engine.unit_of_work() as uow:
-        assert find_link(uow.session, first, now=uow.now)[1] is Standing.REPLACED
+        assert find_link(uow.session, first, now=uow.now)[1] is LinkStatus.REPLACED
         link, standing = find_link(uow.session, second, now=uow.now)
         assert link is not None
         account = service.any_account(uow.session, login="somchai")
         assert account is not None
-        assert (standing, account.id) == (Standing.OPEN, link.account_id)
+        assert (standing, account.id) == (LinkStatus.OPEN, link.account_id)
         assert use_link(uow.session, link.id, now=uow.now)
         service.change_password(uow.session, account, hash_password("ดอกฝ้าย ลำปาง 2569"), now=uow.now)
     engine.close()

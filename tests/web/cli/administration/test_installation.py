@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from engine import SigningKey
 from tests.support.command import Command
-from tests.support.servers.hosts import nobody
+from tests.support.servers.hosts import refusing_port
 from web.cli import cli
 from web.core.config.settings_file import VARIABLE
 
@@ -141,7 +141,7 @@ def test_no_command_makes_a_database_unasked(name: str, size: int | None, tmp_pa
     }
     arguments = (part.format(folder=tmp_path) for part in SPEAK_OF_ONE[name])
 
-    with nobody() as port:
+    with refusing_port() as port:
         command.environment |= {"SAANPHAEN_PORT": str(port), "SAANPHAEN_SITE_URL": f"http://127.0.0.1:{port}"}
         answer = command(*name.split(), *arguments)
 

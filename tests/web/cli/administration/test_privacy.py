@@ -13,7 +13,7 @@ from sqlalchemy import update
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from web.administration.privacy.inventory_page import as_markdown
 from web.cli import cli
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 
 PERSON = "demo-th52-planner"
 
@@ -23,7 +23,7 @@ def database(drafting_template: Path, tmp_path: Path) -> Path:
     """A plan at its draft, whose planner has left since."""
     product = open_drafting(drafting_template, tmp_path)
     with product.engine.unit_of_work() as uow:
-        ended = update(Holding).where(Holding.person_id == PERSON)
+        ended = update(PositionAppointment).where(PositionAppointment.person_id == PERSON)
         uow.session.execute(ended.values(valid_to=uow.now, ended_by="x", end_reason="ย้าย"))
     product.close()
     return tmp_path / "drafting.db"

@@ -12,10 +12,10 @@ from click.testing import CliRunner, Result
 from sqlalchemy import make_url
 
 from web.benchmarks import stores
-from web.benchmarks.catalogue import MEASURES, SCENARIOS
+from web.benchmarks.catalogue import BENCHMARKS, SCENARIOS
 from web.benchmarks.engine import completion
-from web.benchmarks.rows import _BARS, Bar, Row
-from web.benchmarks.run import Run
+from web.benchmarks.rows import _TARGETS, Measurement, Target
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.throwaway_postgres import Postgres
 from web.cli import cli
 
@@ -33,14 +33,14 @@ def figures(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[float, float]]:
     """Let `completion` be measured at once, with figures and a target of the test's own."""
     told = {"sqlite": (4.0, 2.0), "postgresql": (9.0, 2.0)}
 
-    def measure(run: Run) -> Iterator[Row]:
+    def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         run.notes.append("made up")
         with run.database(), run.profiled():
             yield run.row("completion", *told[run.store.name])
             yield run.row("completion/cpu", 1234.5678, None)
 
     monkeypatch.setattr(completion, "measure", measure)
-    monkeypatch.setitem(_BARS, ("completion", "sqlite"), Bar(5, 2.5))
+    monkeypatch.setitem(_TARGETS, ("completion", "sqlite"), Target(5, 2.5))
     monkeypatch.setattr(stores, "find_binaries", lambda: None)
     return told
 
@@ -82,15 +82,15 @@ def test_the_list_names_every_measure() -> None:
     listed = bench("--list")
 
     assert listed.exit_code == 0
-    assert wanted | {"public", "peer"} == set(MEASURES)
-    assert all(name in listed.stdout for name in MEASURES)
-    assert [line["name"] for line in json.loads(bench("--list", "--json").stdout)] == list(MEASURES)
+    assert wanted | {"public", "peer"} == set(BENCHMARKS)
+    assert all(name in listed.stdout for name in BENCHMARKS)
+    assert [line["name"] for line in json.loads(bench("--list", "--json").stdout)] == list(BENCHMARKS)
 
 
 def test_the_scenarios_are_listed_on_request() -> None:
     listed = json.loads(bench("--list", "--json", "--scenarios").stdout)
 
-    assert [line["name"] for line in listed] == [*MEASURES, *SCENARIOS]
+    assert [line["name"] for line in listed] == [*BENCHMARKS, *SCENARIOS]
 
 
 def test_an_installed_package_says_that_it_has_no_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:

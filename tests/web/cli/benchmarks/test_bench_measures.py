@@ -10,8 +10,8 @@ import pytest
 
 from tests.support.speedups.turns import IN_FULL
 from web.benchmarks.application import opinions
-from web.benchmarks.catalogue import MEASURES, SCENARIOS, load
-from web.benchmarks.run import Run
+from web.benchmarks.catalogue import BENCHMARKS, SCENARIOS, load
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.stores import SqliteStore, sqlite_store
 
 # test_bench.py runs the first two; the others have the servers of `search`, `memory` and test_signing_in_together.py.
@@ -27,11 +27,11 @@ def store(sqlite_template: Path) -> Iterator[SqliteStore]:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("warm_starts")
-@pytest.mark.parametrize("name", [name for name in MEASURES if name not in {*ONLY_IN_FULL, "opinions"}])
+@pytest.mark.parametrize("name", [name for name in BENCHMARKS if name not in {*ONLY_IN_FULL, "opinions"}])
 def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     measure = load(name)
 
-    rows = list(measure(Run(store, quick=True)))
+    rows = list(measure(BenchmarkRun(store, quick=True)))
 
     names = [row.name for row in rows]
     assert len(set(names)) == len(names)
@@ -47,7 +47,7 @@ def test_every_scenario_loads() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS if IN_FULL else ["stakeholders"])
 def test_a_scenario_reports_its_figures(name: str, store: SqliteStore) -> None:
-    rows = list(load(name)(Run(store, quick=True)))
+    rows = list(load(name)(BenchmarkRun(store, quick=True)))
 
     assert {row.name.partition("/")[0] for row in rows} == {name}
     assert all(math.isfinite(row.value) for row in rows)
@@ -56,7 +56,7 @@ def test_a_scenario_reports_its_figures(name: str, store: SqliteStore) -> None:
 @pytest.mark.slow
 @pytest.mark.usefixtures("warm_starts")
 def test_opinions_are_settled_in_few_acts_and_neither_pass_the_gate_nor_grow_the_state(store: SqliteStore) -> None:
-    rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(Run(store, quick=True))}
+    rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(BenchmarkRun(store, quick=True))}
 
     assert [rows[name].value for name in ("day/answers", "day", "gate", "gate/miscounted")] == [10, 63, 0, 0]
     assert [rows[name].value for name in ("copies/recall", "copies/strangers", "topics/recall")] == [100, 0, 100]

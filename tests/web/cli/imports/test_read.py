@@ -7,11 +7,11 @@ from pathlib import Path
 
 from click.testing import CliRunner, Result
 
-from tests.support.imports.list_files import HEADS, INDICATORS, PEOPLE, PROJECT_HEADS, PROJECTS, quoted, workbook
+from tests.support.imports.list_files import HEADS, INDICATORS, PEOPLE, PROJECT_HEADS, PROJECTS, csv_text, workbook
 from web.cli import cli
-from web.cli.language import speaking
-from web.core.text.imports.spreadsheets import finding_words
-from workflows.imports.readers.findings import Code, Finding
+from web.cli.language import use_language
+from web.core.text.imports.spreadsheets import describe_import_finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 
 
 def read(file: Path, *arguments: str, kind: str = "staff", province: str = "TH-52") -> Result:
@@ -92,7 +92,7 @@ def test_a_refusal_names_the_file_and_what_to_do(tmp_path: Path) -> None:
 
 def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Path) -> None:
     file = tmp_path / "projects.csv"
-    file.write_text(quoted(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
+    file.write_text(csv_text(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
 
     found = json.loads(read(file, "--json", kind="projects").stdout)
     (row,), (finding, assumed) = found["rows"], found["findings"]
@@ -109,7 +109,7 @@ def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Pa
 
 def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
     file = tmp_path / "indicators.csv"
-    file.write_text(quoted(INDICATORS[0], (*INDICATORS[3][:4], "66p"), (*INDICATORS[1][:4], "มาก")), "utf-8")
+    file.write_text(csv_text(INDICATORS[0], (*INDICATORS[3][:4], "66p"), (*INDICATORS[1][:4], "มาก")), "utf-8")
 
     told = read(file, "--language", "th", kind="indicators").stdout
 
@@ -135,8 +135,8 @@ def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
 
 
 def test_every_finding_has_its_words() -> None:
-    with speaking("th"):
-        assert len({finding_words(Finding(code=code)) for code in Code}) == len(Code)
+    with use_language("th"):
+        assert len({describe_import_finding(ReaderFinding(code=code)) for code in Code}) == len(Code)
 
 
 def test_holidays_without_a_year_get_it_from_an_option(tmp_path: Path) -> None:

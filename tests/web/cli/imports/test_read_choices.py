@@ -52,5 +52,5 @@ def test_an_invalid_option_has_a_stable_code(run, options):
 
 def test_every_aspect_and_value_has_a_label():
     assert set(ASPECTS) == set(Aspect)
-    for aspect, values in validation.VALUES.items():
+    for aspect, values in validation.ALLOWED_VALUES.items():
         assert set(values) <= {*VALUES.get(aspect, ()), *COMMON_VALUES}

@@ -14,16 +14,16 @@ from tests.support.processes.with_law import FIRST, SECOND
 from tests.web.cli.administration.test_init import Machine
 from tests.web.processes.editing.test_overtaken_drafts import send
 from workflows import install
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, LADDERS
-from workflows.deadlines.due_dates.escalation_policy_changes import save_ladder
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, SHIPPED_POLICIES
+from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.notifications.templates import newest_wording, save_wording
 from workflows.plans.documents import form_versions
 from workflows.plans.documents.models import Template
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.processes import definitions
 from workflows.processes.shipped import commands
-from workflows.simulation.test_runs.outcomes import Outcome
+from workflows.simulation.test_runs.outcomes import TrialRunOutcome
 from workflows.simulation.test_runs.scenarios import save_scenario, scenarios_of
 from workflows.simulation.test_runs.script import Script
 
@@ -223,7 +223,7 @@ def test_a_form_that_is_no_longer_shipped_stays_for_the_step_that_uses_it(engine
 def test_the_draft_inherits_the_scenarios_of_the_office(engine, upgrade):
     customise(engine, plan(write=9))
     with engine.unit_of_work() as uow:
-        trial = Script(begins=uow.now), Outcome(path=(), dues=(), ended=None)
+        trial = Script(begins=uow.now), TrialRunOutcome(path=(), dues=(), ended=None)
         save_scenario(uow.session, uow.drafts.find()[0].id, "ปกติ", *trial, files="", by=FIRST, now=uow.now)
     upgrade(plan(sign=6))
     with engine.reading() as read:
@@ -257,12 +257,12 @@ def test_no_other_entry_point_replaces_a_customised_version(tmp_path):
 
 
 def test_message_texts_ladders_and_print_templates_survive_an_upgrade(engine, command, monkeypatch):
-    rungs = LADDERS[DEFAULT].rungs[:1]
+    rungs = SHIPPED_POLICIES[DEFAULT].levels[:1]
     with engine.unit_of_work() as uow:
         by = {"actor": SYSTEM, "reason": "own", "now": uow.now}
         save_wording(uow.session, "overdue", "th", subject="own", body="own text", after=0, **by)
-        save_ladder(uow.session, DEFAULT, "own", rungs, **by)
-        style = Style()
+        save_escalation_policy(uow.session, DEFAULT, "own", rungs, **by)
+        style = DocumentStyle()
         look = {"digits": style.digits, "money": style.money, "font": style.font, "layout": "own layout", "source": ""}
         uow.session.add(Template(unit="", from_year=2560, note="", actor=FIRST, capacity="", at=uow.now, **look))
     monkeypatch.setattr(form_versions, "shipped_layout", lambda: "new layout")
@@ -272,6 +272,6 @@ def test_message_texts_ladders_and_print_templates_survive_an_upgrade(engine, co
 
     with engine.reading() as read:
         assert newest_wording(read.session, "overdue", "th").body == "own text"
-        assert read_ladders(read.session).ladders[DEFAULT].rungs == rungs
-        (style,) = (form_versions.style_of(read.session, one) for one in form_versions.versions(read.session))
+        assert read_escalation_policies(read.session).policies_by_name[DEFAULT].levels == rungs
+        (style,) = (form_versions.style_of(read.session, one) for one in form_versions.list_versions(read.session))
     assert (style.layout, style.letters) == ("own layout", "new letters")

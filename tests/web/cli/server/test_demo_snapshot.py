@@ -64,7 +64,7 @@ def start(monkeypatch):
 
         monkeypatch.setattr(SystemClock, "now", lambda _clock: now)
         monkeypatch.setattr(demo, "_load", replay)
-        demo._fill(settings, fresh=fresh)
+        demo._ensure_demo_data(settings, fresh=fresh)
         return bool(replays)
 
     return fill
@@ -147,7 +147,7 @@ def test_prepare_replays_only_when_the_snapshot_is_outdated(loaded, archive, tmp
     replays = []
 
     def replay(settings, _url):
-        replays.append(settings.site_on_paper)
+        replays.append(settings.printed_site_url)
         shutil.copytree(loaded, settings.data_dir, dirs_exist_ok=True)
 
     def prepare():

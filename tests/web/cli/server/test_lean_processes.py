@@ -8,7 +8,7 @@ import pytest
 
 from web.benchmarks.application.clients import complete
 from web.benchmarks.application.http import product_side
-from web.benchmarks.application.memory import worker_holds
+from web.benchmarks.application.memory import measure_worker_memory
 from web.benchmarks.workloads import installation
 
 HEAVY = {
@@ -36,7 +36,7 @@ def test_heavy_packages_wait_for_their_first_use(
         for page in ("/", f"/tasks/{planner.tasks[0]}", "/cycles", "/deadlines", "/account"):
             planner.browser.read_token(page)
         complete(planner.browser, planner.tasks[0])
-    worker_holds(sqlite_url)
+    measure_worker_memory(sqlite_url)
 
     imported = set(re.findall(r"^import time:.*\| +(\S+)$", capfd.readouterr().err, re.MULTILINE))
     assert {"waitress", "apscheduler"} <= imported

@@ -12,7 +12,7 @@ from urllib.request import urlopen
 import pytest
 
 from tests.support.command import Command
-from web.core.config.running_processes import running
+from web.core.config.running_processes import find_running_processes
 from web.core.config.settings import Settings
 
 
@@ -53,7 +53,7 @@ def test_demo_mode_is_refused_on_a_database_that_the_demo_did_not_make(prepared:
 
     assert answer.exit_code == 1
     assert "the demo made" in answer.stderr
-    assert not list(running(Settings(data_dir=tmp_path)))  # what has ended holds its file no longer
+    assert not list(find_running_processes(Settings(data_dir=tmp_path)))  # what has ended holds its file no longer
 
 
 @pytest.mark.parametrize("host", ["0.0.0.0", "192.168.1.5"])

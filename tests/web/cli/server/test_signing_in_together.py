@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from web.benchmarks.application.sign_ins import office, sign_in_at_once
+from web.benchmarks.application.sign_ins import serve_office, sign_in_at_once
 from web.benchmarks.served import Browser
 
 pytestmark = pytest.mark.usefixtures("warm_starts")
@@ -14,7 +14,7 @@ GUESSES = 20
 
 
 def test_all_colleagues_are_let_in_at_once_and_of_many_guesses_no_more_than_may_be(database_url: str) -> None:
-    with office(database_url, 12) as there:
+    with serve_office(database_url, 12) as there:
         assert len(sign_in_at_once(there)) == 12  # else somebody was refused
         browsers = [Browser(there.server.port) for _ in range(GUESSES)]
         for browser in browsers:

@@ -21,7 +21,7 @@ from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS, hire
 from web.core.config.settings import Settings
 from web.core.http.assets import DIST
-from web.core.http.request_limits import ORDINARY
+from web.core.http.request_limits import MAX_ORDINARY_BYTES
 from workflows.install import open_engine
 
 PATIENCE = 20.0  # seconds; whoever was kept out by the callers below waited for longer, or for ever
@@ -165,7 +165,7 @@ def test_only_who_has_signed_in_may_bring_much(site: Site) -> None:
     limit = Settings().upload_limit
     assert [told(signed, limit), told(signed, limit + 1)] == [b"100", b"413"]
     for other in (stranger.cookies[name], signed[:-5]):
-        assert [told(other, ORDINARY), told(other, ORDINARY + 1)] == [b"100", b"413"]
+        assert [told(other, MAX_ORDINARY_BYTES), told(other, MAX_ORDINARY_BYTES + 1)] == [b"100", b"413"]
 
 
 def test_what_is_typed_before_and_after_too_large_a_file_comes_back(site: Site) -> None:

@@ -20,7 +20,7 @@ from web.cli.serve.warm_up import warm_up
 from web.core.composition import PREFETCH_HEADER, reading
 from web.core.help import guide
 from web.core.runtime.compiled_templates import CompiledTemplates, compile_templates
-from web.plans.attachments.integrity_alerts import alarm
+from web.plans.attachments.integrity_alerts import report_broken_seal
 from web.simulation.demo.people import PLANNER
 from workflows.plans.models import Document, PlanFile
 
@@ -118,7 +118,7 @@ def test_a_prefetch_that_meets_a_broken_seal_leaves_the_alarm_to_the_click(app, 
     @wraps(show)
     def with_broken_seal(**arguments):
         with reading() as read:
-            alarm(read.session.scalar(select(PlanFile).where(PlanFile.role == "content")))
+            report_broken_seal(read.session.scalar(select(PlanFile).where(PlanFile.role == "content")))
         return show(**arguments)
 
     monkeypatch.setitem(app.view_functions, "tasks.show", with_broken_seal)

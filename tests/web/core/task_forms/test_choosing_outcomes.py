@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.plans.bodies import MEETING, Bodies, fields_of
+from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import Product
 from workflows.plans.errors import ObservationRequired
 
@@ -15,9 +15,9 @@ FIRST, SECOND = "v:outcomes:s0", "v:outcomes:s1"
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    bodies = Bodies(product, tmp_path / "files")
+    bodies = ReviewStory(product, tmp_path / "files")
     bodies.open_cycle("TH-50", "TH-52")
     for unit in ("TH-50", "TH-52"):
         bodies.to_review(unit)
@@ -25,7 +25,7 @@ def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
     product.close()
 
 
-def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bodies: Bodies) -> None:
+def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bodies: ReviewStory) -> None:
     task = bodies.task("screen", plan="TH-52")
 
     refused = bodies.send(task, {"v:outcome": "approve_with_observations", "v:comment": "ดูแล้ว"})
@@ -39,7 +39,7 @@ def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bod
     assert "ท่านเลือก “เห็นชอบโดยมีข้อสังเกต” ไว้" in bodies.page(task).text
 
 
-def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_chosen(bodies: Bodies) -> None:
+def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_chosen(bodies: ReviewStory) -> None:
     for unit in ("TH-50", "TH-52"):
         bodies.do("screen", {}, "approve", plan=unit)
     task = bodies.task("regional_review")

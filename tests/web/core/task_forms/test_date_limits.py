@@ -18,19 +18,19 @@ from werkzeug.test import TestResponse
 import web
 from engine import compile_expression
 from tests.support.core.task_forms import DATE, NOON, TODAY, form, typed
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Office
 from web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form
-from web.core.task_forms.answer_checks import Doubter
+from web.core.task_forms.answer_checks import AnswerChecker
 from web.core.task_forms.date_limits import Days, KnownDay
 from web.core.task_forms.process_variables import UnreadableValue, feel_text, read_value
 from web.core.task_forms.values import show_value
 from web.processes.editor.forms.document import FormDocument
 from web.processes.editor.forms.field_keys import rename
-from web.processes.editor.forms.field_settings import change_part, open_settings, submit_settings
+from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
 from web.processes.tasks.page_sections.older_forms import schema_of
-from web.processes.test_runs.forms import answered
+from web.processes.test_runs.forms import submit_with_examples
 from workflows.processes import definitions
 
 START = {**DATE, "key": "start", "dateLabel": "Start"}
@@ -96,7 +96,7 @@ def test_a_day_off_is_pointed_out_once_and_taken() -> None:
 
 @pytest.mark.usefixtures("english")
 def test_a_trial_takes_the_nearest_day_for_its_example() -> None:
-    bound = answered(limited({"earliest": {"day": "today", "days": 3}}), {}, None, TODAY)
+    bound = submit_with_examples(limited({"earliest": {"day": "today", "days": 3}}), {}, None, TODAY)
 
     assert bound.values["meeting"] == dt.date(2026, 11, 27)
 
@@ -181,15 +181,17 @@ def test_an_impossible_day_is_refused_in_every_form_of_a_release(release: str) -
     tried, taken = set(), []
     for name, path in stored.items():
         schema = schema_of(name, path.read_bytes())
-        doubter = Doubter(schema, evaluate, lambda text, _scope: text, TODAY, Days())
+        doubter = AnswerChecker(schema, evaluate, lambda text, _scope: text, TODAY, Days())
         for field in (one for entry in schema.walk() for one in (entry, *entry.children)):
             if field.type is not FieldType.DATETIME or field.subtype == "time" or not definitions.form(name):
                 continue
             near = TODAY - dt.timedelta(days=ahead.get(name, -1))  # else what has happened: tomorrow is
             days = [TODAY.replace(2016), TODAY.replace(2132)] + [TODAY.replace(2032), near] * (name != "cycle-criteria")
             node: Any = SimpleNamespace(id=field.key, field=field)
-            taken += [(name, day) for day in days if not ((told := doubter.about(node, day, {})) and told.refuses)]
-            assert doubter.about(node, TODAY, {}) is None
+            taken += [
+                (name, day) for day in days if not ((told := doubter.check_answer(node, day, {})) and told.refuses)
+            ]
+            assert doubter.check_answer(node, TODAY, {}) is None
             tried.add(name)
 
     assert (taken, len(tried)) == ([], 17)
@@ -203,7 +205,7 @@ def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> 
         said |= typed(day_off="1", **{"limits:row": ["n0", "n1"], "limits:n0:side": "earliest"})
         said |= typed(**{"limits:n0:day": "=start", "limits:n1:side": "latest", "limits:n1:day": "cycle:draft"})
         said |= typed(**{"limits:n1:days": "-5", "limits:n1:ask": "1"})
-        change_part(document, part, submit_settings(read, document, part, said).values)
+        apply_settings(document, part, submit_settings(read, document, part, said).values)
         rename(document, "start", "begin")
 
     assert json.loads(document.written())["components"][1]["saanphaen"] == {
@@ -214,9 +216,9 @@ def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> 
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    bodies = Bodies(product, tmp_path / "files")
+    bodies = ReviewStory(product, tmp_path / "files")
     bodies.open_cycle("TH-52")
     yield bodies
     product.close()
@@ -227,7 +229,7 @@ def marked(answer: TestResponse) -> str:
     return " ".join(html.fromstring(answer.text).xpath("//fieldset//*[@class='field-error']/span/text()")).strip()
 
 
-def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Bodies) -> None:
+def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: ReviewStory) -> None:
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")
     bodies.clock.advance(days=21)

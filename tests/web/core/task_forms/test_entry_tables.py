@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import pytest
 
 from tests.support.core.task_forms import TEXT, TODAY, form, typed
-from tests.support.participation.answers import in_one_form
+from tests.support.participation.answers import single_form_consultation
 from web.core.task_forms import BoundForm, TaskForm, parse_form
 
 pytestmark = pytest.mark.usefixtures("english")
@@ -37,7 +37,7 @@ def evaluate(text: str, scope: Mapping[str, object]) -> object:
 
 
 def shipped(name: str) -> TaskForm:
-    schema = parse_form(in_one_form()[f"consultation-{name}.form"])
+    schema = parse_form(single_form_consultation()[f"consultation-{name}.form"])
     return TaskForm(schema, evaluate=evaluate, today=TODAY)
 
 

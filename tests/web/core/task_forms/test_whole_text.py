@@ -10,8 +10,8 @@ from lxml import html
 from sqlalchemy import func, select
 
 from tests.support.core.task_forms import TEXT, form, typed
-from tests.support.participation.answers import in_one_form
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Office
 from tests.web.plans.decisions.test_shown_editions import to_the_draft
@@ -83,8 +83,8 @@ def test_a_refusal_of_the_domain_stands_at_its_field(refused: NoticeTooShort, at
 
 
 def test_three_thousand_opinions_of_an_agency_are_kept_and_answered(product: Product, tmp_path: Path) -> None:
-    product.engine.deploy(in_one_form())
-    key, bodies, many = to_the_draft(product), Bodies(product, tmp_path / "files"), range(3_000)
+    product.engine.deploy(single_form_consultation())
+    key, bodies, many = to_the_draft(product), ReviewStory(product, tmp_path / "files"), range(3_000)
     product.act(key, "draft", {"edition": 1})
     invited = product.engine.task(product.task(key, "plan_meeting").id).variables["suggested"]
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
@@ -132,7 +132,7 @@ def test_the_draft_of_a_task_that_was_called_off_is_offered(office: Office) -> N
 
 
 def test_rows_that_the_process_gave_keep_what_came_too_late(product: Product, tmp_path: Path) -> None:
-    bodies = Bodies(product, tmp_path / "files")
+    bodies = ReviewStory(product, tmp_path / "files")
     bodies.open_cycle("TH-52")
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")

@@ -10,8 +10,8 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM
-from tests.support.organization.staffed import PLANNERS, Staffed, code_in, set_password
-from tests.support.servers.post_office import PostOffice
+from tests.support.organization.staffed import PLANNERS, StaffedInstallation, code_in, set_password
+from tests.support.servers.post_office import SmtpProcess
 from tests.support.web import PASSWORD
 from workflows.core.calendar import day_of, moment_of
 from workflows.organization.positions.appointments import appoint, register_person
@@ -20,14 +20,14 @@ ADMINISTRATORS = "/positions/system_admin@TH"
 
 
 @pytest.fixture
-def staffed(sqlite_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(sqlite_url, tmp_path, mail_server)
+def staffed(sqlite_url: str, tmp_path: Path, mail_server: SmtpProcess) -> Iterator[StaffedInstallation]:
+    opened = StaffedInstallation(sqlite_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
     yield opened
     opened.engine.close()
 
 
-def test_the_page_of_an_account_tells_what_became_of_its_letters(staffed: Staffed) -> None:
+def test_the_page_of_an_account_tells_what_became_of_its_letters(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"})
     page = admin.get("/users?person=kanda", follow_redirects=True).text
@@ -50,7 +50,7 @@ def letters(page: str) -> str:
     return str(shown.text_content())
 
 
-def test_person_and_account_lead_to_each_other_and_to_where_rights_are_given(staffed: Staffed) -> None:
+def test_person_and_account_lead_to_each_other_and_to_where_rights_are_given(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     assert admin.get("/users?person=kanda").location == "/users/invite?person=kanda"
     admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"})
@@ -72,7 +72,7 @@ def test_person_and_account_lead_to_each_other_and_to_where_rights_are_given(sta
     assert not html.fromstring(admin.get(f"{ADMINISTRATORS}?appoint=nobody").text).xpath("//input[@value='nobody']")
 
 
-def test_a_new_colleague_is_made_administrator_where_the_page_offers_it(staffed: Staffed) -> None:
+def test_a_new_colleague_is_made_administrator_where_the_page_offers_it(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     (add,) = html.fromstring(admin.get(f"{ADMINISTRATORS}?appoint=1").text).xpath("//a[contains(@href, 'people/new')]")
     (form,) = html.fromstring(admin.get(add.get("href")).text).xpath("//form[contains(@action, 'people/new')]")
@@ -87,9 +87,9 @@ def test_a_new_colleague_is_made_administrator_where_the_page_offers_it(staffed:
 
 
 def test_an_invitation_names_its_sender_and_the_first_day(
-    sqlite_url: str, tmp_path: Path, mail_server: PostOffice
+    sqlite_url: str, tmp_path: Path, mail_server: SmtpProcess
 ) -> None:
-    staffed = Staffed(sqlite_url, tmp_path, mail_server, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456")
+    staffed = StaffedInstallation(sqlite_url, tmp_path, mail_server, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456")
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, "admin", PLANNERS, start=uow.now, actor=uow.actor, now=uow.now)
         for person, days in (("now", 0), ("later", 38)):
@@ -119,7 +119,7 @@ def test_an_invitation_names_its_sender_and_the_first_day(
     staffed.engine.close()
 
 
-def test_a_slip_names_what_goes_on_working_and_a_changed_address_what_works_now(staffed: Staffed) -> None:
+def test_a_slip_names_what_goes_on_working_and_a_changed_address_what_works_now(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     slip = admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"}).text
     code, login = html.fromstring(slip).xpath("//dd[contains(@class, 'slip-code')]/text()")

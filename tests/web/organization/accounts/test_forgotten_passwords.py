@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import event
 
 from engine import SYSTEM
-from tests.support.organization.staffed import Staffed, code_in, set_password
-from tests.support.servers.post_office import PostOffice
+from tests.support.organization.staffed import StaffedInstallation, code_in, set_password
+from tests.support.servers.post_office import SmtpProcess
 from tests.support.web import PASSWORD
 from web.organization.accounts.authentication.worker import PasswordRequests
 from web.organization.accounts.credentials.password_hashing import hash_password
@@ -23,14 +23,14 @@ PEOPLE = {"kanda": "kanda@lampang.go.th", "wipa": "saraban@lampang.go.th", "somc
 
 
 @pytest.fixture
-def staffed(database_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(database_url, tmp_path, mail_server)
+def staffed(database_url: str, tmp_path: Path, mail_server: SmtpProcess) -> Iterator[StaffedInstallation]:
+    opened = StaffedInstallation(database_url, tmp_path, mail_server)
     hire(opened)
     yield opened
     opened.engine.close()
 
 
-def hire(staffed: Staffed) -> None:
+def hire(staffed: StaffedInstallation) -> None:
     hashed = hash_password(PASSWORD)
     for number, (person, email) in enumerate(PEOPLE.items()):
         staffed.employ(person, f"นาง{person}", email=email)
@@ -39,7 +39,7 @@ def hire(staffed: Staffed) -> None:
             create_account(uow.session, person_id=person, login=name, password_hash=hashed, now=uow.now)
 
 
-def answer(staffed: Staffed) -> list[Any]:
+def answer(staffed: StaffedInstallation) -> list[Any]:
     """Let the worker answer the requests; returns the letters."""
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         PasswordRequests(staffed.settings).run(uow)
@@ -52,7 +52,9 @@ def plain(page: str) -> str:
 
 @pytest.mark.parametrize("typed", ["KANDA@lampang.go.th", "๔๘๒ ๗๑๐"])
 @pytest.mark.repeats_sql
-def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(staffed: Staffed, typed: str) -> None:
+def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(
+    staffed: StaffedInstallation, typed: str
+) -> None:
     before = staffed.visitor()
     before.post("/sign-in", {"login": "482710", "password": PASSWORD})
 
@@ -67,13 +69,13 @@ def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(staffed
         assert staffed.visitor().post("/sign-in", {"login": "482710", "password": password}).status_code == status
 
 
-def test_each_reader_of_a_shared_address_gets_a_letter(staffed: Staffed) -> None:
+def test_each_reader_of_a_shared_address_gets_a_letter(staffed: StaffedInstallation) -> None:
     staffed.visitor().post("/forgotten", {"login": "saraban@lampang.go.th"})
 
     assert {str(letter["subject"]).rpartition("นาง")[2] for letter in answer(staffed)} == {"wipa", "somchai"}
 
 
-def test_the_answer_does_not_tell_who_has_an_account(staffed: Staffed) -> None:
+def test_the_answer_does_not_tell_who_has_an_account(staffed: StaffedInstallation) -> None:
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         account = uow.session.merge(staffed.account("wipa"))
         disable_account(uow.session, account, now=uow.now)
@@ -99,7 +101,7 @@ def test_the_answer_does_not_tell_who_has_an_account(staffed: Staffed) -> None:
 
 
 @pytest.mark.repeats_sql
-def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(staffed: Staffed) -> None:
+def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(staffed: StaffedInstallation) -> None:
     for typed in ("482710", "nobody"):
         browser = staffed.visitor()
         asked = [browser.post("/forgotten", {"login": typed}) for _ in range(4)]
@@ -109,7 +111,7 @@ def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(s
 
 
 @pytest.mark.repeats_sql
-def test_an_administrator_gives_a_link_by_mail_or_on_paper(staffed: Staffed) -> None:
+def test_an_administrator_gives_a_link_by_mail_or_on_paper(staffed: StaffedInstallation) -> None:
     admin, account = staffed.admin(), staffed.account("kanda")
     assert account is not None
     page = admin.get(f"/users/{account.id}").text
@@ -126,7 +128,7 @@ def test_an_administrator_gives_a_link_by_mail_or_on_paper(staffed: Staffed) -> 
 
 
 def test_without_mail_the_page_says_whom_to_ask(sqlite_url: str, tmp_path: Path) -> None:
-    staffed = Staffed(sqlite_url, tmp_path)
+    staffed = StaffedInstallation(sqlite_url, tmp_path)
     hire(staffed)
 
     page = staffed.visitor().get("/forgotten").text
@@ -139,7 +141,7 @@ def test_without_mail_the_page_says_whom_to_ask(sqlite_url: str, tmp_path: Path)
 
 
 def test_the_operator_says_whom_to_ask(sqlite_url: str, tmp_path: Path) -> None:
-    staffed = Staffed(sqlite_url, tmp_path, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456 <b>")
+    staffed = StaffedInstallation(sqlite_url, tmp_path, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456 <b>")
 
     page = staffed.visitor().get("/forgotten").text
     assert "กลุ่มงานข้อมูล โทร. 054 123 456 &lt;b&gt;" in page

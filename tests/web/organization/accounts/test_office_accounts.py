@@ -14,14 +14,14 @@ from joserfc.jwk import ECKey
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM
-from tests.support.organization.staffed import SITE, Staffed
+from tests.support.organization.staffed import SITE, StaffedInstallation
 from tests.support.servers.provider import OpenIdProvider, open_provider
 from tests.support.web import PASSWORD, Browser
 from web.cli.doctor import providers as doctor
 from web.cli.doctor.findings import Status
 from web.core.config.settings import Settings
 from web.organization.accounts import identities, service
-from web.organization.accounts.authentication.provider_status import REMEMBERED
+from web.organization.accounts.authentication.provider_status import CACHE_DURATION
 from web.organization.accounts.credentials import one_time_links, two_factor
 from web.organization.accounts.credentials.one_time_links import Purpose
 from web.organization.accounts.credentials.password_hashing import hash_password
@@ -32,7 +32,7 @@ from workflows.organization.models import Person
 EMAIL = "somchai@lampang.go.th"
 
 
-class Site(Staffed):
+class Site(StaffedInstallation):
     """The installation with a provider; its settings can be changed while it runs."""
 
     provider: OpenIdProvider
@@ -58,7 +58,7 @@ class Site(Staffed):
         """Let the person of the provider open an account."""
         visitor = identities.Visitor(issuer=self.provider.issuer, subject=self.provider.person["sub"])
         with self.engine.unit_of_work(SYSTEM) as uow:
-            identities.tie(
+            identities.link_identity(
                 uow.session, uow.session.get_one(service.Account, account), visitor, self.settings, now=uow.now
             )
 
@@ -67,7 +67,7 @@ class Site(Staffed):
 def prepared(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = tmp_path_factory.mktemp("office") / "prepared.db"
     shutil.copyfile(sqlite_template, path)
-    staffed = Staffed(f"sqlite:///{path}", path.parent)
+    staffed = StaffedInstallation(f"sqlite:///{path}", path.parent)
     staffed.employ("somchai", "นายสมมติ ใจดี", email=EMAIL)
     staffed.engine.close()
     return path
@@ -272,7 +272,7 @@ def test_a_provider_that_is_down_or_refuses_is_told_in_words(site: Site) -> None
     assert "โปรดติดต่อ: นางวนิดา ดูแลดี" in site.visitor().post("/sign-in/with/office").text
 
     site.provider.is_down = False
-    site.clock.advance(seconds=REMEMBERED.seconds)
+    site.clock.advance(seconds=CACHE_DURATION.seconds)
     site.provider.refuses = "access_denied"
     assert come(site.visitor()).status_code == 422
 
@@ -286,7 +286,7 @@ def test_nobody_is_sent_to_a_provider_that_went_down_after_a_good_sign_in(site: 
 
     site.provider.server.shutdown()
     site.provider.server.server_close()
-    site.clock.advance(seconds=REMEMBERED.seconds)
+    site.clock.advance(seconds=CACHE_DURATION.seconds)
 
     answer = browser.post("/sign-in/with/office")
     assert answer.status_code == 503
@@ -335,7 +335,7 @@ def test_an_account_is_taken_off_by_its_owner_unless_it_is_the_last_way_in_and_b
     browser = site.visitor()
     come(browser)
     with site.engine.reading() as read:
-        (identity,) = identities.of_account(read.session, account)
+        (identity,) = identities.linked_identities(read.session, account)
         number = str(identity.id)
 
     browser.post("/account/office-accounts/take-off", {"identity": number})
@@ -353,7 +353,7 @@ def test_the_doctor_reads_the_discovery_document_and_tries_the_emergency_account
     site.configure(emergency_account="admin")
     settings = site.app.extensions["saanphaen"].settings
 
-    (finding,) = doctor.look(settings)
+    (finding,) = doctor.check_providers(settings)
     assert (finding.status, finding.facts["back"]) == (Status.GOOD, f"{SITE}/sign-in/back/office")
     with site.engine.reading() as read:
         assert doctor.emergency_account(read.session, settings).status is Status.GOOD
@@ -362,11 +362,11 @@ def test_the_doctor_reads_the_discovery_document_and_tries_the_emergency_account
 
     site.provider.is_down = True
     elsewhere = dataclasses.replace(settings.sign_in_providers[0], issuer=f"{site.provider.issuer}/")
-    (finding,) = doctor.look(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
+    (finding,) = doctor.check_providers(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
     assert finding.status is Status.FAILING
 
     site.provider.is_down = False
-    (finding,) = doctor.look(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
+    (finding,) = doctor.check_providers(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
     assert finding.status is Status.FAILING  # it calls itself otherwise, so that no token of it would count
     assert site.provider.issuer in str(finding.message)
 

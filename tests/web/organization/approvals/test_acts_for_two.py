@@ -17,11 +17,11 @@ from tests.web.organization.staffing.test_staff_list_pages import names
 from tests.web.plans.test_plan_pages import words
 from workflows.core.calendar.queries import holidays_of
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
+from workflows.notifications.messages import list_notifications
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.organization.approvals.change_queries import find_changes
 from workflows.organization.approvals.changes import submit
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.people_search import Among, Others, find_choosable
 from workflows.organization.positions.capacities import holders_of
 from workflows.plans.editions.required_files import SendingStep, rules_of
@@ -192,7 +192,9 @@ def waiting(product: Product) -> list[int]:
 
 def held(product: Product, person: str) -> dict[str, int]:
     with product.engine.reading() as read:
-        lasting = select(Holding).where(Holding.person_id == person, Holding.valid_to.is_(None))
+        lasting = select(PositionAppointment).where(
+            PositionAppointment.person_id == person, PositionAppointment.valid_to.is_(None)
+        )
         return {one.position: one.id for one in read.session.scalars(lasting)}
 
 
@@ -255,7 +257,7 @@ def test_whoever_holds_a_position_hears_of_every_order_that_lets_another_act_in_
     second.post(f"{asked}/approved")
 
     with two.engine.reading() as read:
-        told = [one for one in page(read.session, "demo-th52-head") if one.kind is MessageKind.ACTED_FOR]
+        told = [one for one in list_notifications(read.session, "demo-th52-head") if one.kind is MessageKind.ACTED_FOR]
     assert [one.facts["name"] for one in told] == ["ลป 0017/9"]
 
 
@@ -263,7 +265,7 @@ def test_until_there_is_a_second_one_the_only_administrator_suffices_and_that_is
     two: Product, first: Browser
 ) -> None:
     with two.engine.unit_of_work() as uow:
-        for holding in uow.session.scalars(select(Holding).where(Holding.person_id == SECOND)):
+        for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == SECOND)):
             holding.valid_to = uow.now
 
     assert appoint(first, "demo-th52-planner", "province_committee@TH-52") == "/positions/province_committee@TH-52"

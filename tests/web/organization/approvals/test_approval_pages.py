@@ -8,7 +8,7 @@ from tests.support.organization.change_forms import differences, send_all
 from tests.web.organization.staffing.test_staff_list_pages import GOOD, HEAD, fields, send, workbook
 from tests.web.plans.test_plan_pages import words
 from web.administration.operations import approvals
-from web.core.forms.change_commands import ACTS
+from web.core.forms.change_commands import ACTION_LABELS
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.change_queries import get_change
 
@@ -103,7 +103,7 @@ def test_the_inbox_counts_requests_and_their_titles_name_the_action(two, first, 
         (title,) = texts(inbox, f"//a[@href='/approvals/{number}']")
         action = stored(two, f"/approvals/{number}").act
         with two.app.test_request_context():
-            assert title.startswith(str(ACTS[action]))
+            assert title.startswith(str(ACTION_LABELS[action]))
     assert "แก้ไขข้อความที่ระบบส่ง: งานเกินกำหนด" in notifications
     for page in (inbox, second.get("/tasks?tab=waiting", follow_redirects=True)):
         assert texts(page, "//nav[@class='tabs']/a")[0] == f"ต้องทำ {len(numbers)}"

@@ -14,7 +14,7 @@ from sqlalchemy import delete, select
 
 from engine import SYSTEM, Actor
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_page import found, search
@@ -33,10 +33,10 @@ from tests.web.organization.approvals.test_authority_for_two import (
 from tests.web.organization.approvals.test_ways_round import FIRST_DAY, HEAD, placed, term
 from tests.web.plans.test_plan_pages import words
 from web.administration.audit import views
-from workflows.organization.models import ActingOrder, Correction, Person
+from workflows.organization.models import ActingOrder, Person, RegisterCorrection
 from workflows.organization.positions.acting_orders import withdraw_order
 from workflows.organization.positions.corrections import FOR_AUDITORS
-from workflows.organization.positions.term_history import keep_operator
+from workflows.organization.positions.term_history import record_import_operator
 from workflows.plans.models import PlanFile
 
 UNIT = "TH-52"
@@ -44,7 +44,7 @@ UNIT = "TH-52"
 
 def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
     product = Product(sqlite_url, tmp_path)
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(UNIT)
     story.to_committee(UNIT)
     story.do("committee_resolution", MEETING, "approve", unit=UNIT)
@@ -75,7 +75,7 @@ def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str
     (line,) = search(auditor, "/authority", act="acting_order", person=SECOND)
     assert all(part in line for part in (deputy, "77/2569", f"{asker} · ผู้อนุมัติ: {approver}", capacity))
     whole = [row[2:] for row in _sheet(auditor, "/audit/authority")]
-    monkeypatch.setattr(views, "_AT_ONCE", 7)
+    monkeypatch.setattr(views, "_BATCH_SIZE", 7)
     assert [row[2:] for row in _sheet(auditor, "/audit/authority")] == whole, "no line is lost between pages"
 
     signed = next(row for row in _sheet(auditor, "/audit") if deputy in row[6] and row[7])
@@ -113,7 +113,7 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
     (page, holding), head = placed(two), two.browser(HEAD)
     person, why = page.split("/")[-1], {"v:reason": "ย้าย"}
     with two.engine.unit_of_work() as uow:
-        keep_operator(uow.session, UNIT, "somchai", actor=SYSTEM, now=uow.now)
+        record_import_operator(uow.session, UNIT, "somchai", actor=SYSTEM, now=uow.now)
     for form in (
         term(holding, FIRST_DAY, dt.date(2026, 9, 30)),
         {"act": "leave", **day("end", dt.date(2026, 4, 30)), **why},
@@ -160,7 +160,7 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
     assert {one["changed_as"] for one in rows if one["change"]} == {"province_office_head@TH-52"}
 
     with two.engine.unit_of_work() as uow:  # as an earlier release has kept it
-        uow.session.execute(delete(Correction).where(Correction.what.startswith(FOR_AUDITORS)))
+        uow.session.execute(delete(RegisterCorrection).where(RegisterCorrection.what.startswith(FOR_AUDITORS)))
     entry, longer, back = search(auditor, "/authority", person=person)[::-1]
     assert f"สมมติ {june}" in entry
     assert f"{june} → {september}" in longer

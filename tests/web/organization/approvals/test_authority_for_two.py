@@ -16,15 +16,15 @@ from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.organization.approvals.test_acts_for_two import TODAY, day
 from tests.web.organization.staffing.test_staff_list_pages import fields, send, workbook
 from tests.web.plans.test_plan_pages import upload, words
-from web.organization.accounts.credentials.one_time_links import Standing, find_link
+from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link
 from web.organization.accounts.models import Account, OneTimeLink, SecondFactor
 from web.organization.accounts.service import any_account, create_account, disable_account
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import ActingOrder, Holding, Person, Unit
+from workflows.organization.models import ActingOrder, Person, PositionAppointment, Unit
 from workflows.organization.positions.capacities import holders_of
-from workflows.organization.safeguards.last_administrator import stands_alone
+from workflows.organization.safeguards.last_administrator import is_only_administrator
 from workflows.organization.safeguards.two_person_rule import save_rule
-from workflows.plans.models import Step
+from workflows.plans.models import PlanStep
 
 GOVERNOR, DEPUTY, HEAD, AUDITOR = "demo-th52-governor", "demo-th52-deputy", "demo-th52-head", "demo-th-auditor"
 POSITION = "/positions/governor@TH-52"
@@ -51,12 +51,17 @@ def name(product: Product, person: str) -> str:
 
 
 def holding(product: Product, person: str, position: str) -> int:
-    return kept(product, select(Holding.id).where(Holding.person_id == person, Holding.position == position))[0]
+    return kept(
+        product,
+        select(PositionAppointment.id).where(
+            PositionAppointment.person_id == person, PositionAppointment.position == position
+        ),
+    )[0]
 
 
 def is_alone(product: Product) -> bool:
     with product.engine.reading() as read:
-        return stands_alone(read.session, FIRST, read.now)
+        return is_only_administrator(read.session, FIRST, read.now)
 
 
 def test_a_slip_into_an_account_in_use_takes_two_and_its_owner_hears_who(two, first, second) -> None:
@@ -70,7 +75,7 @@ def test_a_slip_into_an_account_in_use_takes_two_and_its_owner_hears_who(two, fi
     assert code
     with two.engine.reading() as read:
         link, standing = find_link(read.session, code[0], now=read.now)
-        assert (link.account_id, standing) == (number, Standing.OPEN)
+        assert (link.account_id, standing) == (number, LinkStatus.OPEN)
     told = words(two.browser(GOVERNOR).get("/notifications").text)
     assert f"{name(two, FIRST)} พิมพ์ใบที่มีลิงก์เข้าบัญชีของท่าน โดย {name(two, SECOND)} เป็นผู้อนุมัติ" in told
     record = words(two.browser(AUDITOR).get("/approvals?all=1").text)
@@ -225,7 +230,7 @@ def test_an_order_is_told_with_all_its_facts_to_approver_holder_and_auditor(two,
     second.post(f"{asked}/approved")
     (number,) = kept(two, select(ActingOrder.id).where(ActingOrder.number == "77/2569"))
     with two.engine.unit_of_work() as uow:
-        step = uow.session.scalars(select(Step).where(Step.state == "done").order_by(Step.id)).first()
+        step = uow.session.scalars(select(PlanStep).where(PlanStep.state == "done").order_by(PlanStep.id)).first()
         step.actor, step.capacity, done = planner, f"province_office_head@TH-52#{number}", step.name
 
     head = two.browser(HEAD)
@@ -273,7 +278,9 @@ def test_a_governor_is_taken_out_of_office_by_two(two, first, second) -> None:
 
 
 def test_an_office_with_people_in_it_is_closed_by_two(two, first, second) -> None:
-    held = select(Holding.position).where(Holding.position.startswith("agency@TH-52"), Holding.valid_to.is_(None))
+    held = select(PositionAppointment.position).where(
+        PositionAppointment.position.startswith("agency@TH-52"), PositionAppointment.valid_to.is_(None)
+    )
     position = kept(two, held)[0]
 
     asked = first.post(f"/offices/{position.partition('@')[2]}", {"act": "close", "v:reason": "ยุบ"}).location

@@ -6,7 +6,7 @@ from tests.support.organization.change_forms import differences
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.staffing.test_staff_list_pages import GOOD, fields, people, send, workbook
-from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.organization.approvals.change_queries import find_changes
 
 
@@ -48,7 +48,7 @@ def test_reminders_stay_until_the_second_administrator_lets_them_go(
 ) -> None:
     def rungs() -> int:
         with two.engine.reading() as read:
-            return len(read_ladders(read.session).ladders["default"].rungs)
+            return len(read_escalation_policies(read.session).policies_by_name["default"].levels)
 
     before = rungs()
     only = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}

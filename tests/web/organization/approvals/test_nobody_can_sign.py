@@ -30,13 +30,13 @@ from tests.web.organization.approvals.test_standing_in import (
     without_orders,
 )
 from tests.web.plans.test_plan_pages import upload, words
-from web.cli.doctor.database import _stuck
+from web.cli.doctor.database import _check_stuck_work
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import ActingOrder, Holding
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.models import ActingOrder, PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.dates import ends
+from workflows.organization.positions.dates import end_of_day
 
 BARRED, NOBODY_SIGNS = "จึงลงนามแทนในแผนนี้ไม่ได้", "แต่ไม่มีผู้ลงนามได้"
 IN_PLACE = order(HEAD) | {"v:kind": "in_place"} | day("end", TODAY + 40 * DAY)
@@ -47,7 +47,7 @@ def to_the_invitation(product: Product, *, by_deputy: bool) -> str:
     without_orders(product)
     if by_deputy:
         with product.engine.unit_of_work() as uow:
-            appoint(uow.session, DEPUTY, PLANNERS, start=uow.now, end=ends(TODAY), actor=SYSTEM, now=uow.now)
+            appoint(uow.session, DEPUTY, PLANNERS, start=uow.now, end=end_of_day(TODAY), actor=SYSTEM, now=uow.now)
     upload(product.browser(DEPUTY if by_deputy else "demo-th52-planner", PLANNERS))
     product.act(LAMPANG, "draft", {"edition": 1, "substance_changed": True})
     meeting = {"place": "หอประชุม", "channel": "onsite", "invitations": [{"sector": "civil", "name": "เครือข่าย"}]}
@@ -66,7 +66,7 @@ def told(product: Product, person: str) -> str:
 
 def stuck(product: Product) -> object:
     with product.engine.reading() as read:
-        return _stuck(read, product.app.extensions["saanphaen"].settings).facts["plans"]
+        return _check_stuck_work(read, product.app.extensions["saanphaen"].settings).facts["plans"]
 
 
 def test_where_the_only_deputy_has_written_the_plan_all_are_told_and_the_next_rank_signs(two, first, second) -> None:
@@ -103,7 +103,7 @@ def test_where_the_only_deputy_has_written_the_plan_all_are_told_and_the_next_ra
     assert governor.post("/away", sent).status_code == 303
     two.engine.run_due()
 
-    assert (acts_for_governor(two, ends(TODAY + 8 * DAY)), stuck(two)) == ([HEAD], before)
+    assert (acts_for_governor(two, end_of_day(TODAY + 8 * DAY)), stuck(two)) == ([HEAD], before)
     assert two.engine.claim(task, HEAD).assignee == HEAD
 
 
@@ -121,7 +121,7 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     two.engine.claim(task, DEPUTY)
     held = holding(two, DEPUTY, DEPUTIES)
     with two.engine.unit_of_work() as uow:
-        end_holding(uow.session, held, end=uow.now + DAY / 100, reason="ย้าย", actor=SYSTEM, now=uow.now)
+        end_appointment(uow.session, held, end=uow.now + DAY / 100, reason="ย้าย", actor=SYSTEM, now=uow.now)
     two.clock.advance(minutes=15)
     two.engine.run_due()
 
@@ -177,14 +177,16 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY + DAY)})
     head.post(f"/positions/{PLANNERS}", {"act": "end", "which": f"holding:{planner}", "v:reason": "ย้าย"})
 
-    ended = select(Holding.id).where(Holding.id.in_([held, planner]), Holding.ended_by.is_not(None))
+    ended = select(PositionAppointment.id).where(
+        PositionAppointment.id.in_([held, planner]), PositionAppointment.ended_by.is_not(None)
+    )
     assert (kept(two, select(ChangeRequest.act)), kept(two, ended)) == (["dismiss"] * 3, [planner])
     new = {"v:name": "นายสมมติ มาใหม่", **day("start", TODAY)}
     head.post("/offices/TH-52/people/new", new | {"v:position": DEPUTIES})
     head.post(f"/positions/{DEPUTIES}", {"act": "appoint", "v:person": "demo-th52-planner", **day("start", TODAY)})
     head.post("/offices/TH-52/people/new", new | {"v:position": PLANNERS})
     assert kept(two, select(ChangeRequest.act).order_by(ChangeRequest.id))[3:] == ["appoint"] * 2
-    assert kept(two, select(Holding.position).filter_by(recorded_by=HEAD)) == [PLANNERS]
+    assert kept(two, select(PositionAppointment.position).filter_by(recorded_by=HEAD)) == [PLANNERS]
     second.post("/approvals/1/approved")
     assert f"{name(two, HEAD)} บันทึกให้ท่านพ้นจากตำแหน่งรองผู้ว่าราชการจังหวัดลำปาง" in told(two, DEPUTY)
     assert "บันทึกผิดคน" in told(two, DEPUTY)

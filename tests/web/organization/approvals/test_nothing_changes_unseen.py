@@ -8,7 +8,7 @@ import re
 from sqlalchemy import select
 
 from tests.support.plans.drafting import LAMPANG
-from tests.support.processes.repairs import WHY, hidden
+from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.organization.approvals.test_acts_for_two import TODAY, day
@@ -25,10 +25,10 @@ from tests.web.organization.approvals.test_authority_for_two import (
 from tests.web.plans.test_plan_pages import upload, words
 from web.core.text.formatting import bangkok_date
 from web.plans.plan_page.page import ALL
-from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.organization.positions.corrections import ERASED
-from workflows.organization.positions.dates import begins
-from workflows.organization.safeguards.two_person_rule import acts_for_two
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
+from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
+from workflows.organization.positions.dates import start_of_day
+from workflows.organization.safeguards.two_person_rule import actions_needing_approval
 
 OFFICE, PLANNER = "/positions/province_office_head@TH-52", "demo-th52-planner"
 
@@ -58,9 +58,9 @@ def test_a_signature_keeps_the_name_of_its_time_and_who_is_renamed_is_told(two) 
         assert both in words(governor.get(page).text), page
     assert f"{name(two, FIRST)} เปลี่ยนชื่อของท่าน" in words(governor.get("/notifications").text)
     with two.engine.unit_of_work() as uow:
-        uow.session.get_one(Person, GOVERNOR).name = f"{ERASED}0A0B0C0D]"
+        uow.session.get_one(Person, GOVERNOR).name = f"{ANONYMISED_NAME_PREFIX}0A0B0C0D]"
     read = words(two.browser(HEAD).get(history).text)
-    assert f"{ERASED}0A0B0C0D]" in read
+    assert f"{ANONYMISED_NAME_PREFIX}0A0B0C0D]" in read
     assert signer not in read
 
 
@@ -75,7 +75,7 @@ def test_the_rule_is_lowered_for_nobody_until_the_second_agrees_and_then_forms_s
     assert first.post(f"{asked}/approved").status_code == 403
     second.post(f"{asked}/approved")
     with two.engine.reading() as read:
-        assert acts_for_two(read.session) == frozenset()
+        assert actions_needing_approval(read.session) == frozenset()
     assert ALONE in first.get(POSITION).text
     assert ALONE in second.get(POSITION).text
     raised = first.post("/processes/repairs/rule", {"act": "acting_order", "reason": "มีคนพอแล้ว"})
@@ -86,8 +86,8 @@ def test_the_rule_is_lowered_for_nobody_until_the_second_agrees_and_then_forms_s
 def test_an_order_that_begins_too_early_is_refused_with_the_first_day(two) -> None:
     with two.engine.unit_of_work() as uow:
         assert bangkok_date(uow.now) == TODAY
-        for held in uow.session.scalars(select(Holding).where(Holding.person_id == PLANNER)):
-            held.valid_from = begins(TODAY - dt.timedelta(days=2))
+        for held in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == PLANNER)):
+            held.valid_from = start_of_day(TODAY - dt.timedelta(days=2))
 
     refused = two.browser(FIRST).post(OFFICE, order(PLANNER) | day("start", TODAY.replace(day=8)))
 
@@ -100,7 +100,7 @@ def test_an_order_that_begins_too_early_is_refused_with_the_first_day(two) -> No
 def test_a_request_whose_step_is_over_says_so_and_waits_no_longer(two) -> None:
     run, first, second = to_be_signed(two).instance_id, two.browser(FIRST), two.browser(SECOND)
     address, form = f"/processes/runs/{run}/repair", {"act": "skip", "token": two.engine.tokens(run)[0].id}
-    seen = hidden(first.post(address, {**form, "basis": "ข้อ 1", "do": "preview"}).text)
+    seen = hidden_preview_fields(first.post(address, {**form, "basis": "ข้อ 1", "do": "preview"}).text)
     asked = first.post(address, {**form, **seen, "basis": "ข้อ 1", "reason": WHY, "do": "repair"}).location
     lists = ("/processes/repairs", "/tasks")
     assert all(f'href="{asked}"' in second.get(page, follow_redirects=True).text for page in lists)

@@ -24,18 +24,18 @@ from tests.web.organization.approvals.test_authority_for_two import (
     order,
 )
 from tests.web.plans.test_plan_pages import words
-from workflows.notifications.acting_orders import tell_of_other_end
+from workflows.notifications.acting_orders import notify_of_moved_end
 from workflows.notifications.models import Delivery, Notification
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.delegation.absences import away
-from workflows.organization.delegation.legacy_terms import cut_what_outlasts
-from workflows.organization.models import ActingOrder, Correction, Holding, Person
+from workflows.organization.delegation.absences import substitutes_of_absent
+from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
+from workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.dates import ends
-from workflows.organization.positions.reversals import correct_holding
-from workflows.organization.positions.successions import succeed
+from workflows.organization.positions.dates import end_of_day
+from workflows.organization.positions.reversals import correct_appointment
+from workflows.organization.positions.successions import appoint_successor
 
 DEPUTIES, PLANNERS, DAY = "deputy_governor@TH-52", "province_strategy@TH-52", dt.timedelta(days=1)
 UNCOVERED = "ไม่มีผู้ปฏิบัติหน้าที่แทนท่านตั้งแต่วันที่"
@@ -53,9 +53,11 @@ def without_orders(product: Product) -> None:
     product.clock.advance(minutes=1)
 
 
-def an_officer(product: Product) -> Holding:
-    held = select(Holding).where(Holding.position.startswith("agency@TH-52"), Holding.valid_to.is_(None))
-    return kept(product, held.order_by(Holding.id))[0]
+def an_officer(product: Product) -> PositionAppointment:
+    held = select(PositionAppointment).where(
+        PositionAppointment.position.startswith("agency@TH-52"), PositionAppointment.valid_to.is_(None)
+    )
+    return kept(product, held.order_by(PositionAppointment.id))[0]
 
 
 def test_who_is_deputy_no_longer_stands_in_no_longer_whatever_else_she_is(two, first, second) -> None:
@@ -73,11 +75,11 @@ def test_who_is_deputy_no_longer_stands_in_no_longer_whatever_else_she_is(two, f
     assert f"คำสั่งที่สิ้นสุดตามไปด้วย: {name(two, DEPUTY)} · รักษาราชการแทนผู้ว่าราชการจังหวัดลำปาง · 9/2569" in shown
     with two.engine.reading() as read:
         assert [one.position for one in capacities_of(read.session, DEPUTY, read.now)] == [PLANNERS]
-        assert away(read.session, [GOVERNOR], read.now) == {}
+        assert substitutes_of_absent(read.session, [GOVERNOR], read.now) == {}
     assert f"{UNCOVERED} 11 มีนาคม 2569" in words(two.browser(GOVERNOR).get("/notifications").text)
-    written = kept(two, select(Correction.id))
+    written = kept(two, select(RegisterCorrection.id))
     two.engine.run_due()
-    assert kept(two, select(Correction.id)) == written, "the worker finds it done"
+    assert kept(two, select(RegisterCorrection.id)) == written, "the worker finds it done"
 
 
 def shorten(product: Product, person: str, position: str, days: int | None) -> None:
@@ -99,7 +101,7 @@ def acts_for_governor(product: Product, at: dt.datetime) -> list[str]:
 
 def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_with_it(two) -> None:
     def acts(days: int) -> tuple[list[str], list[str]]:
-        end = ends(TODAY + days * DAY)
+        end = end_of_day(TODAY + days * DAY)
         return acts_for_governor(two, end - dt.timedelta.resolution), acts_for_governor(two, end)
 
     order_end = select(ActingOrder.valid_to, ActingOrder.ended_by).where(ActingOrder.person_id == DEPUTY)
@@ -119,25 +121,27 @@ def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_w
     assert "ดำเนินการหรือขอในฐานะ: ผู้ว่าราชการจังหวัดลำปาง" in term
     assert f"สาเหตุ: เป็นไปตามวาระของ {name(two, DEPUTY)} ในตำแหน่งรองผู้ว่าราชการจังหวัดลำปาง" in cut
     shorten(two, DEPUTY, DEPUTIES, 1)
-    two.clock.set(ends(TODAY + DAY))
+    two.clock.set(end_of_day(TODAY + DAY))
     with two.engine.unit_of_work() as uow:
         take = {"title": "", "reason": "", "actor": SYSTEM, "now": uow.now}
-        held = uow.session.scalars(select(Holding).filter_by(person_id=DEPUTY, position=DEPUTIES)).one()
+        held = uow.session.scalars(select(PositionAppointment).filter_by(person_id=DEPUTY, position=DEPUTIES)).one()
         assert capacities_of(uow.session, DEPUTY, uow.now) == []
-        correct_holding(uow.session, held.id, start=held.valid_from, end=None, **take)
+        correct_appointment(uow.session, held.id, start=held.valid_from, end=None, **take)
     assert acts_for_governor(two, two.clock.now()) == [], "an end that has come is for good"
 
 
 @pytest.mark.parametrize("days", [3, -2])
 def test_an_order_that_an_earlier_release_left_longer_than_its_term_is_cut_at_the_start(two, days) -> None:
-    end, now = ends(TODAY + days * DAY), two.clock.now()
+    end, now = end_of_day(TODAY + days * DAY), two.clock.now()
     with two.engine.unit_of_work() as uow:  # past what follows terms; its worker has settled the one that is over
-        term = update(Holding).where(Holding.person_id == DEPUTY, Holding.position == DEPUTIES)
+        term = update(PositionAppointment).where(
+            PositionAppointment.person_id == DEPUTY, PositionAppointment.position == DEPUTIES
+        )
         uow.session.execute(term.values(valid_to=end, settled_at=end if end < now else None))
     assert acts_for_governor(two, max(end, now)) == [DEPUTY]
 
     for _start in range(2):
-        cut_what_outlasts(two.engine, tell_of_other_end)
+        shorten_overlong_terms(two.engine, notify_of_moved_end)
 
     assert (acts_for_governor(two, end - DAY), acts_for_governor(two, end)) == ([DEPUTY], [])
     assert kept(two, select(ActingOrder.acted_until).filter_by(person_id=DEPUTY)) == [now if end < now else None]
@@ -148,12 +152,12 @@ def test_an_order_that_an_earlier_release_left_longer_than_its_term_is_cut_at_th
 def test_until_the_worker_lets_a_successor_stand_in_nobody_does_and_she_only_in_her_term(two) -> None:
     without_orders(two)
     assert two.browser(GOVERNOR).post("/away", absence(9)).status_code == 303
-    change, last, held = ends(TODAY + 2 * DAY), ends(TODAY + 5 * DAY), holding(two, DEPUTY, DEPUTIES)
+    change, last, held = end_of_day(TODAY + 2 * DAY), end_of_day(TODAY + 5 * DAY), holding(two, DEPUTY, DEPUTIES)
     heir = an_officer(two).person_id
     with two.engine.unit_of_work() as uow:
         said = {"reason": "ย้าย", "actor": SYSTEM, "now": uow.now}
-        comes = succeed(uow.session, DEPUTIES, heir, start=change, after=held, **said)
-        end_holding(uow.session, comes.id, end=last, **said)
+        comes = appoint_successor(uow.session, DEPUTIES, heir, start=change, after=held, **said)
+        end_appointment(uow.session, comes.id, end=last, **said)
     two.clock.set(change)
 
     assert (acts_for_governor(two, change - DAY), acts_for_governor(two, change)) == ([DEPUTY], [])
@@ -171,7 +175,7 @@ def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
         return [words(row.text_content()).strip() for row in rows]
 
     shorten(two, DEPUTY, DEPUTIES, 9)
-    assert (gaps(), acts_for_governor(two, ends(TODAY + 20 * DAY))) == (["31 มี.ค. 69 – 9 เม.ย. 69"], [])
+    assert (gaps(), acts_for_governor(two, end_of_day(TODAY + 20 * DAY))) == (["31 มี.ค. 69 – 9 เม.ย. 69"], [])
     assert "ดำรงตำแหน่งถึงวันที่ 20 มีนาคม 2569" in governor.post("/away", {"v:substitute:find": "1"}).text
     assert "สิ้นสุดวันที่ 20 มีนาคม 2569" in governor.post("/away", planned).text, "she is gone before it begins"
     shorten(two, DEPUTY, DEPUTIES, 24)
@@ -181,21 +185,21 @@ def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
     assert gaps() == ["5 เม.ย. 69 – 9 เม.ย. 69"]
     assert f"{UNCOVERED} 5 เมษายน 2569" in words(governor.get("/notifications").text)
     shorten(two, DEPUTY, DEPUTIES, None)
-    assert (gaps(), acts_for_governor(two, ends(TODAY + 28 * DAY))) == ([], [DEPUTY])
+    assert (gaps(), acts_for_governor(two, end_of_day(TODAY + 28 * DAY))) == ([], [DEPUTY])
     assert "ปฏิบัติหน้าที่แทนท่านได้ตามเดิม: 31 มี.ค. 69 – 9 เม.ย. 69" in words(governor.get("/notifications").text)
 
     shorten(two, DEPUTY, DEPUTIES, 24)
     rest = planned | day("start", TODAY + 25 * DAY) | {"v:substitute": HEAD}
     assert governor.post("/away", rest).status_code == 303
     shorten(two, DEPUTY, DEPUTIES, None)
-    assert (gaps(), acts_for_governor(two, ends(TODAY + 26 * DAY))) == ([], [HEAD]), "who was named since stays"
+    assert (gaps(), acts_for_governor(two, end_of_day(TODAY + 26 * DAY))) == ([], [HEAD]), "who was named since stays"
 
 
 def test_nobody_is_named_beyond_the_end_of_their_position_nor_against_the_rule(two, first) -> None:
     without_orders(two)
     held, governor = holding(two, DEPUTY, DEPUTIES), two.browser(GOVERNOR)
     with two.engine.unit_of_work() as uow:
-        end_holding(uow.session, held, end=ends(TODAY + 3 * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now)
+        end_appointment(uow.session, held, end=end_of_day(TODAY + 3 * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now)
 
     for refused in (governor.post("/away", absence(4)), first.post(POSITION, order(DEPUTY))):
         assert (refused.status_code, "สิ้นสุดวันที่ 14 มีนาคม 2569" in refused.text) == (422, True)
@@ -250,14 +254,18 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
 
     def last_day(days: int) -> None:
         with two.engine.unit_of_work() as uow:
-            end_holding(uow.session, officer.id, end=ends(TODAY + days * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now)
+            end_appointment(
+                uow.session, officer.id, end=end_of_day(TODAY + days * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now
+            )
 
     last_day(5)
     address = f"/people/{officer.person_id}"
     (form,) = html.fromstring(head.get(f"{address}?term={officer.id}").text).xpath('//form[input[@value="term"]]')
     head.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
     assert "/approvals/1/approved" in second.get("/approvals/1").text
-    assert kept(two, select(Holding.valid_to).filter_by(id=officer.id)) == [ends(TODAY + 5 * DAY)], "it was only tried"
+    assert kept(two, select(PositionAppointment.valid_to).filter_by(id=officer.id)) == [end_of_day(TODAY + 5 * DAY)], (
+        "it was only tried"
+    )
     last_day(2)
     before = html.fromstring(second.get("/approvals/1").text)
     assert before.xpath('//main//form/@action[starts-with(., "/approvals")]') == ["/approvals/1/refused"]
@@ -272,9 +280,12 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
 
 def test_who_only_acts_as_head_gives_herself_no_time_and_no_position_alone(two, second) -> None:
     held, address, committee = holding(two, DEPUTY, DEPUTIES), f"/people/{DEPUTY}", "province_committee@TH-52"
-    last, until = ends(TODAY + 3 * DAY), select(Holding.valid_to).where(Holding.id == held)
+    last, until = (
+        end_of_day(TODAY + 3 * DAY),
+        select(PositionAppointment.valid_to).where(PositionAppointment.id == held),
+    )
     with two.engine.unit_of_work() as uow:
-        end_holding(uow.session, held, end=last, reason="ย้าย", actor=SYSTEM, now=uow.now)
+        end_appointment(uow.session, held, end=last, reason="ย้าย", actor=SYSTEM, now=uow.now)
         (acting,) = (one for one in capacities_of(uow.session, DEPUTY, uow.now) if one.order)
     deputy = two.browser(DEPUTY, acting.capacity)
     comes = {"v:person": DEPUTY, "v:reason": "ย้าย", **day("start", TODAY + DAY)}
@@ -289,4 +300,4 @@ def test_who_only_acts_as_head_gives_herself_no_time_and_no_position_alone(two, 
 
     assert (kept(two, select(ChangeRequest.state)), kept(two, until)) == (["waiting"] * 6, [last])
     second.post("/approvals/1/approved")
-    assert kept(two, until) == [ends(TODAY + 30 * DAY)]
+    assert kept(two, until) == [end_of_day(TODAY + 30 * DAY)]

@@ -16,7 +16,7 @@ from tests.support.organization.change_forms import differences
 from tests.support.organization.staffing_forms import IDS, add_people, send_all
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import Holding, Unit
+from workflows.organization.models import PositionAppointment, Unit
 
 FIXTURE = Path(__file__).parents[3] / "fixtures" / "pending_staffing_forms.json.gz"
 
@@ -52,7 +52,7 @@ def test_every_stored_form_shows_the_table_of_a_new_request_and_is_applied(two, 
 def test_a_stored_form_about_a_term_that_has_ended_is_out_of_date(two, second, pending):
     with two.engine.unit_of_work() as uow:
         for name in ("follow", "move", "end"):
-            uow.session.get_one(Holding, IDS[name]).valid_to = uow.now
+            uow.session.get_one(PositionAppointment, IDS[name]).valid_to = uow.now
     two.clock.advance(minutes=1)
 
     for name in ("follow", "move", "end"):

@@ -27,13 +27,13 @@ from tests.web.organization.approvals.test_authority_for_two import (
 )
 from tests.web.plans.cycles.test_reissues import REISSUE, desk, seen, wanted
 from tests.web.plans.test_plan_pages import upload, words
-from web.core.text.formatting import came_late_done_words
+from web.core.text.formatting import describe_finished_received_overdue
 from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.delegation.absences import go_away
-from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.delegation.absences import record_absence
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
 from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.appointments import appoint, end_holding
-from workflows.plans.models import Step
+from workflows.organization.positions.appointments import appoint, end_appointment
+from workflows.plans.models import PlanStep
 from workflows.processes.repairs import requests
 
 PLANNER, PLANNERS = "demo-th52-planner", "province_strategy@TH-52"
@@ -46,8 +46,10 @@ def both(product: Product) -> str:
 
 def vacate(product: Product, position: str) -> None:
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.position == position)).all():
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        for held in uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.position == position)
+        ).all():
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         for one in uow.session.scalars(select(ActingOrder).where(ActingOrder.position == position)).all():
             withdraw_order(uow.session, one.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
 
@@ -106,7 +108,7 @@ def test_a_substitute_of_the_same_position_is_seen_as_one(drafting: Product) -> 
         uow.session.add(Person(id="mate", name="นางอรทัย ใจดี"))
         uow.session.flush()
         appoint(uow.session, "mate", PLANNERS, start=uow.now, actor=SYSTEM, now=uow.now)
-        go_away(
+        record_absence(
             uow.session, PLANNER, "mate", start=uow.now, end=uow.now + dt.timedelta(days=3), reason="ลาพักผ่อน",
             dated=None, actor=Actor(PLANNER), now=uow.now,
         )  # fmt: skip
@@ -143,11 +145,13 @@ def test_the_report_tells_lateness_and_dates_given_anew(drafting: Product) -> No
     assert name(drafting, PLANNER) in line
 
     with drafting.engine.unit_of_work() as uow:
-        step = uow.session.scalars(select(Step).where(Step.task_id == late.id)).one()
+        step = uow.session.scalars(select(PlanStep).where(PlanStep.task_id == late.id)).one()
         step.opened_at, step.working_days_late = uow.now, 0
     told = report(drafting)["lateness"]
     with drafting.app.test_request_context():
-        assert f"{late.name} · {came_late_done_words(0)}" in told, "what came after its date is nobody's fault here"
+        assert f"{late.name} · {describe_finished_received_overdue(0)}" in told, (
+            "what came after its date is nobody's fault here"
+        )
 
 
 def test_a_repair_that_cannot_be_is_not_sent(two, first) -> None:

@@ -27,11 +27,11 @@ from tests.web.organization.approvals.test_acts_for_two import (
 from tests.web.plans.test_plan_pages import words
 from workflows.core.calendar import day_of, moment_of
 from workflows.core.calendar.queries import hours_of
-from workflows.deadlines.due_dates.escalation_policy import Rung
-from workflows.deadlines.due_dates.escalation_policy_changes import assign_ladder, save_ladder
-from workflows.deadlines.due_dates.escalation_policy_lookup import Use, read_ladders
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
 from workflows.organization.approvals.change_queries import find_changes
-from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
 from workflows.organization.positions.appointments import appoint, register_person
 
 GOVERNOR, HEAD, INSIDE = "demo-th52-governor", "demo-th52-head", "province_committee@TH-52"
@@ -49,7 +49,7 @@ def placed(product: Product, position: str = AGENCY) -> tuple[str, int]:
 
 def days(product: Product, holding: int) -> tuple[dt.date, dt.date]:
     with product.engine.reading() as read:
-        row = read.session.get_one(Holding, holding)
+        row = read.session.get_one(PositionAppointment, holding)
         return day_of(row.valid_from), day_of(row.valid_to - dt.timedelta(seconds=1))
 
 
@@ -182,7 +182,7 @@ def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two
 
     assert hints() == [0, 0, 0, 0]
     with two.engine.unit_of_work() as uow:
-        for holding in uow.session.scalars(select(Holding).where(Holding.person_id == SECOND)):
+        for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == SECOND)):
             holding.valid_to = uow.now
     assert hints() == [3, 0, 2, 3], (
         "days, end and leaving outside; nothing inside; appointing, ending; the head's order"
@@ -215,15 +215,17 @@ def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, fi
 def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two: Product, first: Browser) -> None:
     with two.engine.unit_of_work() as uow:
         said = {"actor": SYSTEM, "reason": "เร่งรัด", "now": uow.now}
-        save_ladder(uow.session, "often", "ถี่", [Rung(days=1, tells=("owner",), every=1, times=3)], **said)
-        assign_ladder(uow.session, Use(role="agency"), "often", **said)
+        save_escalation_policy(
+            uow.session, "often", "ถี่", [EscalationLevel(days=1, tells=("owner",), every=1, times=3)], **said
+        )
+        assign_escalation_policy(uow.session, PolicyTarget(role="agency"), "often", **said)
     once = {"v:rungs:row": "n0", "v:rungs:n0:days": "1", "v:rungs:n0:tells": "owner", "v:title": "ถี่"}
 
     first.post("/ladders/often", {**once, "v:reason": "พอแล้ว"})
     first.post("/ladders/uses", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"})
 
     with two.engine.reading() as read:
-        ladder = read_ladders(read.session).ladder_for("provincial-plan", "return_data", "agency")
+        ladder = read_escalation_policies(read.session).policy_for("provincial-plan", "return_data", "agency")
     assert [step.days for step in ladder.steps] == [1, 2, 3]
     hidden, fewer = (differences(first.get(f"/approvals/{number}").text) for number in waiting(two))
     ((_day, repeated, single),) = fewer

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from engine import SYSTEM
 from tests.support.product import Product
 from web.core.pagination import PAGE_SIZE
-from workflows.organization.models import Holding, Person, Unit
+from workflows.organization.models import Person, PositionAppointment, Unit
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import UnitKind
@@ -160,7 +160,9 @@ def test_a_governor_is_followed_on_the_first_of_october(drafting: Product) -> No
 
     unsaid = browser.post(there, {"v:person": GOVERNOR, **october})
     with drafting.engine.reading() as read:
-        heads = read.session.scalars(select(Holding.id).where(Holding.position == "cluster_head@NU1")).one()
+        heads = read.session.scalars(
+            select(PositionAppointment.id).where(PositionAppointment.position == "cluster_head@NU1")
+        ).one()
     moved = browser.post(there, {"v:person": GOVERNOR, "v:present": "leaves", "v:also": str(heads), **october})
     vacant = browser.get("/offices/TH-52/vacancies?on=2026-10-01").text
     comes = browser.post(here, {**new_person(), **october})
@@ -181,7 +183,9 @@ def test_a_governor_is_followed_on_the_first_of_october(drafting: Product) -> No
 def test_a_person_is_corrected_moves_and_leaves(drafting: Product) -> None:
     browser, page = drafting.browser(HEAD), "/people/demo-th52-agency"
     with drafting.engine.reading() as read:
-        held = read.session.scalars(select(Holding.id).where(Holding.person_id == "demo-th52-agency")).one()
+        held = read.session.scalars(
+            select(PositionAppointment.id).where(PositionAppointment.person_id == "demo-th52-agency")
+        ).one()
     tomorrow = drafting.day(1)
 
     wrong = browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "ไม่ใช่อีเมล"})

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.support.organization.staffed import PLANNERS, Staffed
+from tests.support.organization.staffed import PLANNERS, StaffedInstallation
 
 TODAY = {"v:start:day": "24", "v:start:month": "11", "v:start:year": "2569"}
 
 
 def test_who_gets_a_position_by_their_own_act_stays_signed_in(sqlite_url: str, tmp_path: Path) -> None:
-    site = Staffed(sqlite_url, tmp_path)
+    site = StaffedInstallation(sqlite_url, tmp_path)
     administrator, elsewhere = site.admin(), site.admin()
 
     answer = administrator.post(f"/positions/{PLANNERS}", {"act": "appoint", "v:person": "admin", **TODAY})
@@ -22,7 +22,7 @@ def test_who_gets_a_position_by_their_own_act_stays_signed_in(sqlite_url: str, t
 
 
 def test_a_position_that_asks_for_more_ends_the_session_all_the_same(sqlite_url: str, tmp_path: Path) -> None:
-    site = Staffed(sqlite_url, tmp_path, second_factor_roles=frozenset({"province_strategy"}))
+    site = StaffedInstallation(sqlite_url, tmp_path, second_factor_roles=frozenset({"province_strategy"}))
     administrator = site.admin()
 
     administrator.post(f"/positions/{PLANNERS}", {"act": "appoint", "v:person": "admin", **TODAY})

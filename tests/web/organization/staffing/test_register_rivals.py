@@ -15,7 +15,7 @@ from tests.web.organization.staffing.test_office_pages import ADMIN, AGENCY, GOV
 from web.core.text.formatting import bangkok_date
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.commands import command_of
-from workflows.organization.models import Holding, Person, Unit
+from workflows.organization.models import Person, PositionAppointment, Unit
 from workflows.organization.positions.dates import last_day
 
 SECOND_ADMIN, CLERK = "demo-th-second-admin", "demo-th52-agency"
@@ -28,7 +28,9 @@ def name_of(product: Product, person: str) -> str:
 
 def term(product: Product, person: str) -> str:
     with product.engine.reading() as read:
-        return str(read.session.scalars(select(Holding.id).where(Holding.person_id == person)).one())
+        return str(
+            read.session.scalars(select(PositionAppointment.id).where(PositionAppointment.person_id == person)).one()
+        )
 
 
 def test_the_last_administrator_cannot_take_back_the_own_position(drafting: Product) -> None:
@@ -146,7 +148,7 @@ def test_title_and_last_day_of_a_position_do_not_undo_each_other(drafting: Produ
     which = term(drafting, CLERK)
     opened = {**shown(his.get(f"{page}?term={which}").text, "term"), "which": which}
     with drafting.engine.reading() as read:
-        start = day("start", bangkok_date(read.session.get_one(Holding, int(which)).valid_from))
+        start = day("start", bangkok_date(read.session.get_one(PositionAppointment, int(which)).valid_from))
     last = day("end", drafting.day(30))
 
     ended = hers.post(page, {**opened, **start, **last, "v:title": ""})
@@ -154,7 +156,7 @@ def test_title_and_last_day_of_a_position_do_not_undo_each_other(drafting: Produ
 
     assert (ended.status_code, titled.status_code) == (303, 303)
     with drafting.engine.reading() as read:
-        now = read.session.get_one(Holding, int(which))
+        now = read.session.get_one(PositionAppointment, int(which))
         assert (now.title, last_day(now.valid_to)) == ("นักวิชาการเกษตร", drafting.day(30))
 
 

@@ -17,7 +17,7 @@ from web.organization.staffing.staff_import.labels import REASONS
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import appoint, correct_person, register_person
 from workflows.organization.positions.capacities import holders_of
-from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.reasons import StaffImportReason
 
 ADMIN, GOVERNOR = "demo-th-system-admin", "demo-th52-governor"
 NAN = "/people/import/TH-55"
@@ -261,7 +261,7 @@ def test_a_file_that_is_no_list_is_told(drafting: Product, content: bytes, name:
 
 
 def test_every_reason_has_its_words() -> None:
-    assert set(REASONS) == set(Reason)
+    assert set(REASONS) == set(StaffImportReason)
 
 
 def test_the_importer_chooses_who_plans_and_who_is_secretary(drafting: Product) -> None:

@@ -10,16 +10,22 @@ from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.staffing.test_office_pages import ADMIN, AGENCY, GOVERNOR, HEAD, day, holders, new_person
-from workflows.organization.models import Holding, Person
-from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.models import Person, PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 
 PAGE = "/people/demo-th52-agency"
 POSITION = "agency@TH-52-AGRI"
 
 
-def held(product: Product, person: str = "demo-th52-agency") -> list[Holding]:
+def held(product: Product, person: str = "demo-th52-agency") -> list[PositionAppointment]:
     with product.engine.reading() as read:
-        return list(read.session.scalars(select(Holding).where(Holding.person_id == person).order_by(Holding.id)))
+        return list(
+            read.session.scalars(
+                select(PositionAppointment)
+                .where(PositionAppointment.person_id == person)
+                .order_by(PositionAppointment.id)
+            )
+        )
 
 
 def name_of(product: Product, person: str = "demo-th52-agency") -> str:
@@ -155,7 +161,7 @@ def test_a_successor_by_mistake_is_taken_back_and_the_governor_goes_on(drafting:
     comes = {**new_person(), "v:reason": "แต่งตั้ง", **day("start", drafting.day(-1))}
     asked, answered = confirm(browser, page, comes)
     with drafting.engine.reading() as read:
-        new = read.session.scalars(select(Holding).where(Holding.replaces == governor.id)).one()
+        new = read.session.scalars(select(PositionAppointment).where(PositionAppointment.replaces == governor.id)).one()
 
     go_on = {"act": "go_on", "which": str(governor.id)}
     refused = browser.get(browser.post(f"/people/{GOVERNOR}", go_on).location).text
@@ -174,8 +180,10 @@ def test_a_successor_by_mistake_is_taken_back_and_the_governor_goes_on(drafting:
 def test_who_holds_nothing_any_more_can_leave_and_the_last_day_can_end_at_once(drafting: Product) -> None:
     browser = drafting.browser(HEAD)
     with drafting.engine.unit_of_work(SYSTEM) as uow:
-        for one in uow.session.scalars(select(Holding).where(Holding.person_id == "demo-th52-agency")):
-            end_holding(uow.session, one.id, end=uow.now, reason="ไม่มีในรายชื่อ", actor=SYSTEM)
+        for one in uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.person_id == "demo-th52-agency")
+        ):
+            end_appointment(uow.session, one.id, end=uow.now, reason="ไม่มีในรายชื่อ", actor=SYSTEM)
     offered = browser.get(PAGE).text
     account = drafting.browser(ADMIN).get("/users?person=demo-th52-agency", follow_redirects=True).text
 
@@ -197,7 +205,7 @@ def test_who_begins_later_and_who_has_left_are_found_with_that_word(drafting: Pr
             person = register_person(uow.session, name).id
             start = uow.now + dt.timedelta(days=days)
             appoint(uow.session, person, POSITION, start=start, actor=SYSTEM, now=uow.now)
-        leave(uow.session, person, at=uow.now + dt.timedelta(seconds=1), reason="ลาออก", actor=SYSTEM)
+        record_departure(uow.session, person, at=uow.now + dt.timedelta(seconds=1), reason="ลาออก", actor=SYSTEM)
     drafting.clock.advance(minutes=1)
 
     found = drafting.browser(HEAD).post("/offices/TH-52/people", {"text": "สมมติ"}).text

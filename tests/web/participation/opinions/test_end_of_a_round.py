@@ -6,7 +6,7 @@ from contextlib import closing
 
 from lxml import html
 
-from tests.support.participation.answers import answer_all, without_the_steps
+from tests.support.participation.answers import answer_all, consultation_without_answering
 from tests.support.processes.diagram_edits import deploy_without_contracts
 from tests.support.product import Product
 from tests.web.participation.opinions.test_what_partners_read import as_
@@ -60,7 +60,7 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
 
 def test_a_committee_is_told_which_round_holds_its_plan_up(sqlite_url: str, tmp_path) -> None:
     with closing(Product(sqlite_url, tmp_path)) as product:
-        deploy_without_contracts(product.engine, without_the_steps())
+        deploy_without_contracts(product.engine, consultation_without_answering())
         key = to_the_minutes(product)
         product.act(key, "hold_meeting", {"held_on": product.day(), "opinions": [{"sector": "civil", "text": "ขอฝาย"}]})
         (seat,) = product.task(key, "committee_resolution").candidate_groups

@@ -8,8 +8,15 @@ from sqlalchemy import select
 from werkzeug.datastructures import FileStorage
 
 from tests.support.imports.list_files import workbook
-from tests.support.participation.opinion_pages import DESK, AtDesk
-from tests.support.participation.opinions import WEIR, at_work, grouped, open_hearing, said, uid_of
+from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
+from tests.support.participation.opinions import (
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    round_transaction,
+    uid_of,
+)
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.participation.opinions.intake.receipts import find_opinion
@@ -23,12 +30,12 @@ def product(sqlite_url, tmp_path):
 
 
 def kept(product, *columns):
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         return uow.session.execute(select(*columns)).all()
 
 
 def test_a_keyed_opinion_counts_once_and_keeps_its_receipt_through_a_correction(product):
-    desk = AtDesk(product)
+    desk = OpinionRegisterClient(product)
     form, typed = desk.open("/key"), {"text": "ขอฝ่าย", "way": "line", "on_what": WEIR}
     assert form.get_element_by_id("day").value == ""
     typed["day"] = product.day().isoformat()
@@ -42,24 +49,24 @@ def test_a_keyed_opinion_counts_once_and_keeps_its_receipt_through_a_correction(
     ((keyed, about),) = kept(product, Opinion.id, Opinion.about)
     assert about == uid_of(product, WEIR)
 
-    grouped(product, "ฝาย", [keyed], "declined")
+    group_opinions(product, "ฝาย", [keyed], "declined")
     stale = desk.open(path := f"/keyed/{keyed}")
     desk.send(stale, path, sector="civil")
     assert kept(product, Opinion.sector, Opinion.disposition) == [("civil", "declined")]
     desk.send(stale, path, 409, sector="business")
     desk.send(stale, path, text="ขอฝาย")
-    with at_work(product) as (uow, _round):
+    with round_transaction(product) as (uow, _round):
         one = find_opinion(uow.session, code)
         assert (one.text, one.sector, one.disposition, one.group_id) == ("ขอฝาย", "civil", None, None)
 
-    (own,) = said(product, "ส่งเองจากโทรศัพท์")
+    (own,) = enter_opinions(product, "ส่งเองจากโทรศัพท์")
     status = desk.status(f"/keyed/{own}")
     slips = desk.send(desk.open("/keyed"), "/slips", of=f"{keyed}-{own}-{'9' * 40}")
     assert (status, slips.xpath("//*[@data-code]/text()")) == (404, [code])
 
 
 def test_the_blank_list_is_filled_in_shown_and_taken_once(product):
-    desk = AtDesk(product)
+    desk = OpinionRegisterClient(product)
     heads = open_file(desk.browser.get(f"{DESK}/template").data).sheets[0].rows[0].values
     rows = [("1/10/2569", "Civil society", WEIR, "ขอฝาย จากมานะ ใจดี", None, "มานะ ใจดี"), ("1/10/2569", "Citizens")]
     form = desk.open("/import")

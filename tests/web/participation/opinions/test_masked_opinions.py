@@ -4,8 +4,8 @@ import io
 from contextlib import closing
 from zipfile import ZipFile
 
-from tests.support.participation.opinion_pages import DESK, AtDesk
-from tests.support.participation.opinions import grouped, open_hearing, said
+from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
+from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing
 from tests.support.plans.drafting import LAMPANG
 from workflows.core.personal_data.masking import NO_NUMBER
 from workflows.plans.states import OpinionState
@@ -16,8 +16,8 @@ TEXT = f"ขอฝาย 1-1017{PART}45-0"
 
 def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_path):
     with closing(open_hearing(sqlite_url, tmp_path)) as product:
-        group = grouped(product, TEXT, said(product, TEXT, on_what=TEXT), "declined", TEXT)
-        said(product, TEXT, state=OpinionState.HELD, held_for="id_number")
+        group = group_opinions(product, TEXT, enter_opinions(product, TEXT, on_what=TEXT), "declined", TEXT)
+        enter_opinions(product, TEXT, state=OpinionState.HELD, held_for="id_number")
         task = product.task(LAMPANG, "hold_meeting")
         product.act(LAMPANG, "give_opinion", {"opinions": [{"on_what": TEXT, "text": TEXT}]})
         product.clock.advance(days=30)
@@ -31,7 +31,7 @@ def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_pa
 
         masked = set()
         for position in ("central_team@TH", "system_admin@TH", "auditor@TH", "governor@TH-52"):
-            browser = AtDesk(product, position).browser
+            browser = OpinionRegisterClient(product, position).browser
             for page in (*pages, f"{run}/repair?value=minutes", "/audit", "/notifications"):
                 shown = browser.get(page).text
                 assert PART not in shown, (position, page)
@@ -39,8 +39,8 @@ def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_pa
             assert "data-opinion=" not in browser.get(f"{DESK}/register?q={PART}").text
 
         assert pages - masked == set()
-        assert TEXT in AtDesk(product).open("/register", q=PART).text_content()
+        assert TEXT in OpinionRegisterClient(product).open("/register", q=PART).text_content()
 
-        with AtDesk(product, "auditor@TH").browser.post("/audit/export", {}) as export:
+        with OpinionRegisterClient(product, "auditor@TH").browser.post("/audit/export", {}) as export:
             history = ZipFile(io.BytesIO(export.data)).read("history.txt").decode()
         assert (PART in history, NO_NUMBER in history) == (False, True)

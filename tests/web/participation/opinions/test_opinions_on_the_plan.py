@@ -4,7 +4,7 @@ from contextlib import closing
 
 from lxml import html
 
-from tests.support.participation.opinions import at_work, grouped, open_hearing, said
+from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from workflows.participation.opinions.answers import agency_tasks
@@ -17,10 +17,10 @@ def test_partners_page_through_the_meeting_and_tasks_lead_to_the_register(tmp_pa
     with closing(open_hearing(f"sqlite:///{tmp_path}/round.db", tmp_path)) as product:
         planner, clerk = (product.browser(product.holder(one).actor.id) for one in (WRITERS, AGENCY))
         spoken = {"channel": "meeting", "sector": "civil", "speaker": "นายอินทร์ ดอยงาม"}
-        ids = said(product, *(f"ข้อ {number} ของนายอินทร์" for number in range(103)), **spoken)
-        grouped(product, "ที่ประชุม", ids, "declined", "ยังเป็นร่างคำตอบ")
-        weir = grouped(product, "ฝาย", said(product, "จากเว็บของชาวบ้าน"))
-        said(product, "ขายยา", state="held")
+        ids = enter_opinions(product, *(f"ข้อ {number} ของนายอินทร์" for number in range(103)), **spoken)
+        group_opinions(product, "ที่ประชุม", ids, "declined", "ยังเป็นร่างคำตอบ")
+        weir = group_opinions(product, "ฝาย", enter_opinions(product, "จากเว็บของชาวบ้าน"))
+        enter_opinions(product, "ขายยา", state="held")
 
         first = clerk.get(f"/plans/{LAMPANG}?tab=consultations").text
         second = clerk.get(html.fromstring(first).xpath("//a[@rel='next']/@href")[0]).text
@@ -29,8 +29,8 @@ def test_partners_page_through_the_meeting_and_tasks_lead_to_the_register(tmp_pa
         assert [one for one in ("อินทร์", "ร่างคำตอบ", "จากเว็บของชาวบ้าน", "ขายยา", DESK) if one in first + second] == []
         assert f'href="{DESK}"' in planner.get(f"/plans/{LAMPANG}?tab=consultations").text
 
-        with at_work(product) as (uow, round_):
-            agency_tasks.give(uow, round_, weir, position=AGENCY, due=product.day(3))
+        with round_transaction(product) as (uow, round_):
+            agency_tasks.assign_group(uow, round_, weir, position=AGENCY, due=product.day(3))
         product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
         (asked,) = product.engine.tasks(process_id="opinion-answers")
         for browser, task, count in ((clerk, asked, 1), (planner, product.task(LAMPANG, "answer"), 3)):

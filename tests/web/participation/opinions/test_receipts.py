@@ -14,10 +14,10 @@ from sqlalchemy import update
 
 from tests.support.budget.promises import BEFORE, PROMISED, explain, promise, resolve, set_budget, submit
 from tests.support.environment.captured_logs import capture_logs
-from tests.support.participation.opinions import at_work, grouped, open_hearing, said
-from tests.support.participation.senders import PAGES, SAY, post, rows, sent, shown
-from tests.support.servers.post_office import post_office
-from web.administration.privacy.retention import sweep
+from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
+from tests.support.participation.senders import PAGES, SAY, post, public_page_text, rows, send_public_opinion
+from tests.support.servers.post_office import running_smtp_server
+from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from web.public.worker import Teller
 from workflows.participation.opinions.intake.receipts import issue
@@ -36,7 +36,7 @@ def hearing(sqlite_url, tmp_path):
 
 @pytest.fixture(scope="module")
 def office(tmp_path_factory):
-    with post_office(tmp_path_factory.mktemp("mail")) as running:
+    with running_smtp_server(tmp_path_factory.mktemp("mail")) as running:
         yield running
 
 
@@ -54,11 +54,11 @@ def change(product, *which, table=Opinion, **values):
 
 
 def answer_all(product):
-    grouped(product, "ถนน", [one for (one,) in rows(product, Opinion.id)], "passed_on", REASON)
+    group_opinions(product, "ถนน", [one for (one,) in rows(product, Opinion.id)], "passed_on", REASON)
 
 
 def published(product):
-    with at_work(product) as (uow, round_):
+    with round_transaction(product) as (uow, round_):
         publish(uow.session, round_, edition=None, actor=uow.actor, now=uow.now)
 
 
@@ -69,13 +69,13 @@ def teller(product, **other):
 def left_after(product, **time):
     product.clock.advance(**time)
     parts = product.app.extensions[EXTENSION]
-    sweep(product.engine, parts.settings, parts.files)
+    purge_expired(product.engine, parts.settings, parts.files)
     return len(rows(product, Contact.opinion_id))
 
 
 def test_a_code_opens_its_receipt_however_it_is_typed_and_leaves_no_trace(hearing):
-    (opinion,), receipt = said(hearing, WISH), "/p/receipt/4K70-91PX-A3TD"
-    with at_work(hearing) as (uow, _round):
+    (opinion,), receipt = enter_opinions(hearing, WISH), "/p/receipt/4K70-91PX-A3TD"
+    with round_transaction(hearing) as (uow, _round):
         issue(uow.session, uow.session.get(Opinion, opinion), "4K70-91PX-A3TD")
 
     for typed in (" ๔k๗o ๙lpx–a๓td", f"ใบรับ {SITE}{receipt}?done=correct"):
@@ -91,7 +91,7 @@ def test_a_code_opens_its_receipt_however_it_is_typed_and_leaves_no_trace(hearin
 
 
 def test_a_correction_is_neither_released_nor_answered_and_a_late_one_is_not_lost(hearing):
-    receipt, facts = sent(hearing, WISH), (Opinion.state, Opinion.public_text, Opinion.disposition)
+    receipt, facts = send_public_opinion(hearing, WISH), (Opinion.state, Opinion.public_text, Opinion.disposition)
     answer_all(hearing)
     change(hearing, public_text=WISH)
 
@@ -111,10 +111,14 @@ def test_a_correction_is_neither_released_nor_answered_and_a_late_one_is_not_los
 
 
 def test_no_correction_leads_past_the_person_and_a_threat_stays_as_evidence(hearing):
-    receipts = [sent(hearing, WISH, {"work_token": ""}), sent(hearing, "ขายปุ๋ย"), sent(hearing, "กูจะฆ่ามึง")]
+    receipts = [
+        send_public_opinion(hearing, WISH, {"work_token": ""}),
+        send_public_opinion(hearing, "ขายปุ๋ย"),
+        send_public_opinion(hearing, "กูจะฆ่ามึง"),
+    ]
     change(hearing, Opinion.text == "ขายปุ๋ย", state="withheld", ground="spam", ground_note="บันทึกภายใน")
-    assert "โฆษณา" in shown(hearing, receipts[1])
-    assert "บันทึกภายใน" not in shown(hearing, receipts[1])
+    assert "โฆษณา" in public_page_text(hearing, receipts[1])
+    assert "บันทึกภายใน" not in public_page_text(hearing, receipts[1])
 
     assert [post(hearing, f"{one}/correct", {"text": "ขอฝาย"}).status_code for one in receipts] == [303, 303, 409]
     assert rows(hearing, Opinion.state, Opinion.held_for) == [
@@ -126,67 +130,74 @@ def test_no_correction_leads_past_the_person_and_a_threat_stays_as_evidence(hear
 
 
 def test_the_answer_shows_once_published_and_the_words_can_still_be_withdrawn(hearing):
-    receipt = sent(hearing, WISH)
+    receipt = send_public_opinion(hearing, WISH)
     answer_all(hearing)
     change(hearing, public_text=WISH)
-    assert REASON not in shown(hearing, receipt)
+    assert REASON not in public_page_text(hearing, receipt)
 
     published(hearing)
     change(hearing, table=OpinionGroup, reply="จะซ่อมในปี 2571")
 
-    assert all(one in shown(hearing, receipt) for one in (REASON, "แขวงทางหลวง", "จะซ่อมในปี 2571"))
-    assert WISH in shown(hearing, f"{PAGES}/opinions")
+    assert all(one in public_page_text(hearing, receipt) for one in (REASON, "แขวงทางหลวง", "จะซ่อมในปี 2571"))
+    assert WISH in public_page_text(hearing, f"{PAGES}/opinions")
     post(hearing, f"{receipt}/withdraw")
-    assert not any(WISH in shown(hearing, page) for page in (receipt, f"{PAGES}/opinions", f"{PAGES}/report"))
+    assert not any(
+        WISH in public_page_text(hearing, page) for page in (receipt, f"{PAGES}/opinions", f"{PAGES}/report")
+    )
 
 
 def test_a_mailbox_is_told_once_without_a_word_of_the_sender_and_then_forgotten(mailing, office):
-    first, second = sent(mailing, WISH, {"email": " Malee@Example.com"}), sent(mailing, WISH)
+    first, second = (
+        send_public_opinion(mailing, WISH, {"email": " Malee@Example.com"}),
+        send_public_opinion(mailing, WISH),
+    )
     assert post(mailing, f"{second}/tell", {"email": "malee@example.com\nBcc: b@example.com"}).status_code == 422
     post(mailing, f"{second}/tell", {"email": "malee@example.com"})
-    sent(mailing, WISH, {"email": "malee+again@example.com"})
+    send_public_opinion(mailing, WISH, {"email": "malee+again@example.com"})
     for act in ("withdraw", "forget"):
-        post(mailing, f"{sent(mailing, WISH, {'email': 'left@example.com'})}/{act}")
-    sent(mailing, "โปรโมชัน", {"email": "stranger@example.com", "work_token": ""})
+        post(mailing, f"{send_public_opinion(mailing, WISH, {'email': 'left@example.com'})}/{act}")
+    send_public_opinion(mailing, "โปรโมชัน", {"email": "stranger@example.com", "work_token": ""})
     change(mailing, Opinion.state == "held", state="withheld", ground="spam")
     answer_all(mailing)
     assert "example" not in str(rows(mailing, Contact.sealed, Contact.mailbox))
-    assert teller(mailing).tell() == 0
+    assert teller(mailing).send_due() == 0
     published(mailing)
 
     with ThreadPoolExecutor(2) as workers:
-        assert sum(workers.map(Teller.tell, [teller(mailing), teller(mailing)])) == 1
+        assert sum(workers.map(Teller.send_due, [teller(mailing), teller(mailing)])) == 1
 
     (letter,) = office.messages()
     assert letter["To"] == "malee@example.com"
     assert re.findall(r"\S+/receipt/\S+", letter.get_content()) == [SITE + first, SITE + second]
     assert WISH not in letter.get_content()
     post(mailing, f"{first}/tell", {"email": "another@example.com"})
-    assert (left_after(mailing, days=29), teller(mailing).tell(), left_after(mailing, days=2)) == (4, 0, 0)
+    assert (left_after(mailing, days=29), teller(mailing).send_due(), left_after(mailing, days=2)) == (4, 0, 0)
 
 
 @pytest.mark.repeats_sql
 def test_a_sender_is_emailed_once_when_an_effect_is_lost_and_once_when_it_is_restored(mailing, office):
-    receipt, *_others = (sent(mailing, WISH, {"email": f"{name}@example.com"}) for name in ("malee", "old", "other"))
+    receipt, *_others = (
+        send_public_opinion(mailing, WISH, {"email": f"{name}@example.com"}) for name in ("malee", "old", "other")
+    )
     own, old, other = sorted(one for (one,) in rows(mailing, Opinion.id))
     change(mailing, Contact.opinion_id == old, table=Contact, follows_plan=False)
-    grouped(mailing, "ถนน", [other], "declined")
+    group_opinions(mailing, "ถนน", [other], "declined")
     group = promise(mailing, [own, old])
-    assert (teller(mailing).tell(), left_after(mailing, days=40)) == (3, 1)
+    assert (teller(mailing).send_due(), left_after(mailing, days=40)) == (3, 1)
 
     resolve(mailing, "return")
     set_budget(mailing, BEFORE)
     explain(mailing, group, 3)
-    assert teller(mailing).tell() == 0
+    assert teller(mailing).send_due() == 0
     submit(mailing, 3)
-    assert teller(mailing).tell() == 1
+    assert teller(mailing).send_due() == 1
     mailing.clock.advance(days=1)
     resolve(mailing, "return")
     set_budget(mailing, PROMISED)
     submit(mailing, 4)
-    assert teller(mailing).tell() == 1
+    assert teller(mailing).send_due() == 1
     resolve(mailing, "approve")
-    assert teller(mailing).tell() == 0
+    assert teller(mailing).send_due() == 0
 
     emails = [one for one in office.messages() if SITE + receipt in one.get_content()]
     assert len({one["Message-ID"] for one in emails}) == 3
@@ -197,12 +208,12 @@ def test_a_sender_is_emailed_once_when_an_effect_is_lost_and_once_when_it_is_res
 
 def test_a_letter_that_could_not_leave_is_tried_again_and_one_refused_for_good_is_not(mailing, office):
     for name in ("huge", "malee"):  # the mail server takes no letter to the first
-        sent(mailing, WISH, {"email": f"{name}@example.com"})
+        send_public_opinion(mailing, WISH, {"email": f"{name}@example.com"})
     answer_all(mailing)
     published(mailing)
     without_access = teller(mailing, smtp_url=office.url.replace("//", "//nobody:wrong@"))
 
-    assert (without_access.tell(), without_access.tell(), teller(mailing).tell()) == (0, 0, 0)
+    assert (without_access.send_due(), without_access.send_due(), teller(mailing).send_due()) == (0, 0, 0)
     mailing.clock.advance(minutes=1)
 
     teller(mailing)(mailing.clock.now())  # as after a beat of the worker

@@ -12,12 +12,12 @@ from lxml import html
 from sqlalchemy import event
 
 from engine import DatabaseUnavailable
-from tests.support.participation.opinions import CHAPTER, at_work, grouped, open_hearing, uid_of
-from tests.support.participation.senders import SAY, post, rows, sent, shown, ticket
+from tests.support.participation.opinions import CHAPTER, group_opinions, open_hearing, round_transaction, uid_of
+from tests.support.participation.senders import SAY, post, public_page_text, rows, send_public_opinion, ticket
 from web.benchmarks import served
-from web.benchmarks.application.public import put_before_public
-from web.benchmarks.application.public_sending import Site, as_a_browser, crowd, flood
-from web.benchmarks.run import Run
+from web.benchmarks.application.public import publish_sample_plans
+from web.benchmarks.application.public_sending import Site, measure_flood, measure_steady_traffic, solve_page_challenge
+from web.benchmarks.run import BenchmarkRun
 from workflows.install import open_engine
 from workflows.participation.opinions.comment_period import open_window
 from workflows.participation.opinions.intake import public_submission
@@ -45,16 +45,21 @@ def test_an_opinion_is_kept_as_written_with_its_paragraph_sector_and_tambon(hear
     chapter = uid_of(hearing, CHAPTER)
     page = hearing.app.test_client().get(f"{SAY}?about={chapter}&passage=2")
     (form,) = html.fromstring(page.text).forms
-    more = as_a_browser(page.text) | {"sector": "citizen", "area": "ปงแสนทอง", "state": "held", "public_text": "x"}
+    more = solve_page_challenge(page.text) | {
+        "sector": "citizen",
+        "area": "ปงแสนทอง",
+        "state": "held",
+        "public_text": "x",
+    }
 
-    receipt = sent(hearing, WISH.replace("\n", "\0\r\n"), more, address=form.action)
+    receipt = send_public_opinion(hearing, WISH.replace("\n", "\0\r\n"), more, address=form.action)
 
     assert (page.headers["Cache-Control"], page.headers.get("Set-Cookie")) == ("no-store", None)
     assert "email" not in form.fields
     assert rows(hearing, Opinion.text, Opinion.state, Opinion.public_text) == [(WISH, "in", None)]
     assert rows(hearing, Opinion.about, Opinion.passage, Opinion.on_what) == [(chapter, 2, CHAPTER)]
-    assert "หน้าแล้งน้ำไม่พอใช้ · ประชาชน · ต.ปงแสนทอง อ.เมืองลำปาง" in shown(hearing, receipt)
-    assert shown(hearing, receipt, "//blockquote") == WISH.replace("\n", " ")
+    assert "หน้าแล้งน้ำไม่พอใช้ · ประชาชน · ต.ปงแสนทอง อ.เมืองลำปาง" in public_page_text(hearing, receipt)
+    assert public_page_text(hearing, receipt, "//blockquote") == WISH.replace("\n", " ")
 
 
 def test_a_page_that_has_used_its_ticket_gets_another_one(hearing):
@@ -69,9 +74,9 @@ def test_a_page_that_has_used_its_ticket_gets_another_one(hearing):
 
 def test_the_plan_of_a_cluster_knows_the_tambons_of_all_its_provinces(hearing):
     fields, page = ticket(hearing) | {"text": WISH}, SAY.replace("TH-52", "NU1")
-    with at_work(hearing) as (_uow, round_):
+    with round_transaction(hearing) as (_uow, round_):
         round_.document.plan_key, round_.document.unit, round_.document.level = "FY2571-NEW/NU1", "NU1", "cluster"
-    proposed = shown(hearing, page, "//option[contains(@value, 'ช่างเคิ่ง')]/@value")
+    proposed = public_page_text(hearing, page, "//option[contains(@value, 'ช่างเคิ่ง')]/@value")
 
     post(hearing, page, fields | {"area": proposed})
 
@@ -82,9 +87,9 @@ def test_one_form_sent_many_times_at_once_is_one_opinion_and_its_work_counts_onc
     same, shared = ticket(strict), ticket(strict)
 
     with ThreadPoolExecutor(4) as taps:
-        receipts = set(taps.map(lambda _tap: sent(strict, WISH, same), range(4)))
-        others = set(taps.map(lambda at: sent(strict, f"ขอถนนสาย {at}", shared), range(4)))
-    neighbours = sent(strict, WISH, browser="another")
+        receipts = set(taps.map(lambda _tap: send_public_opinion(strict, WISH, same), range(4)))
+        others = set(taps.map(lambda at: send_public_opinion(strict, f"ขอถนนสาย {at}", shared), range(4)))
+    neighbours = send_public_opinion(strict, WISH, browser="another")
 
     assert (len(receipts), len({*receipts, *others, neighbours})) == (1, 6)
     assert sorted(rows(strict, Opinion.state, Opinion.held_for)) == [("held", "replayed")] * 3 + [("in", "")] * 3
@@ -102,7 +107,7 @@ def test_what_is_wrong_stands_at_its_field_and_all_that_was_typed_stays(hearing)
     assert rows(hearing, Opinion.id) == []
     chapter = uid_of(hearing, CHAPTER)
     for odd in ("about=gone%00", f"about={chapter}&passage={10**30}", f"about={chapter}&passage=๒"):
-        sent(hearing, WISH, address=f"{SAY}?{odd}")
+        send_public_opinion(hearing, WISH, address=f"{SAY}?{odd}")
     assert rows(hearing, Opinion.about, Opinion.passage) == [(None, None), (chapter, None), (chapter, 2)]
 
 
@@ -110,7 +115,7 @@ def test_the_words_come_back_while_the_database_is_away(hearing, monkeypatch):
     def away(*_given):
         raise DatabaseUnavailable
 
-    monkeypatch.setattr(public_submission, "send", away)
+    monkeypatch.setattr(public_submission, "submit_opinion", away)
     fields = ticket(hearing) | {"text": WISH}
 
     answer = post(hearing, SAY, fields)
@@ -132,17 +137,17 @@ def test_what_is_doubtful_is_held_and_has_its_receipt(hearing):
     ]
 
     for _doubt, text, fields in cases:
-        assert "รอเจ้าหน้าที่ตรวจ" in shown(hearing, sent(hearing, text, fields))
+        assert "รอเจ้าหน้าที่ตรวจ" in public_page_text(hearing, send_public_opinion(hearing, text, fields))
 
     assert rows(hearing, Opinion.state, Opinion.held_for) == [("held", doubt) for doubt, *_sent in cases]
 
 
 def test_a_robot_that_does_the_work_is_held_from_its_beginning_and_its_neighbour_is_not(strict):
-    sent(strict, "มีคนจัดเข้าเรื่องแล้ว", browser="robot")
-    grouped(strict, "น้ำ", rows(strict, Opinion.id)[0])
+    send_public_opinion(strict, "มีคนจัดเข้าเรื่องแล้ว", browser="robot")
+    group_opinions(strict, "น้ำ", rows(strict, Opinion.id)[0])
     for at in range(24):
-        sent(strict, f"โปรโมชัน {at}", browser="robot")
-    sent(strict, WISH)
+        send_public_opinion(strict, f"โปรโมชัน {at}", browser="robot")
+    send_public_opinion(strict, WISH)
 
     worked_on, *robots, neighbours = rows(strict, Opinion.state, Opinion.held_for, Opinion.burst)
     assert worked_on == neighbours == ("in", "", "")
@@ -157,12 +162,12 @@ def test_a_robot_that_does_the_work_is_held_from_its_beginning_and_its_neighbour
 
 def test_many_browsers_of_one_network_and_the_same_words_from_many_are_counted_too(strict):
     for at in range(22):
-        sent(strict, f"ขอถนนสาย {at}", browser=str(at), network=f"2001:db8::{at}")
+        send_public_opinion(strict, f"ขอถนนสาย {at}", browser=str(at), network=f"2001:db8::{at}")
     for at in range(4):
-        sent(strict, "ไม่เอาเหมือง" + "!" * at, network=f"198.51.100.{at}")
+        send_public_opinion(strict, "ไม่เอาเหมือง" + "!" * at, network=f"198.51.100.{at}")
     for at in range(8):
-        sent(strict, f"โปรโมชัน {at}", {"work_token": ""}, browser="script")
-    sent(strict, WISH, {"work_token": ""})
+        send_public_opinion(strict, f"โปรโมชัน {at}", {"work_token": ""}, browser="script")
+    send_public_opinion(strict, WISH, {"work_token": ""})
 
     doubts, bursts = zip(*rows(strict, Opinion.held_for, Opinion.burst), strict=True)
     assert [*doubts] == [""] * 20 + ["network"] * 2 + [""] * 2 + ["same_text"] * 2 + ["no_work"] * 9
@@ -171,29 +176,29 @@ def test_many_browsers_of_one_network_and_the_same_words_from_many_are_counted_t
 
 def test_who_was_typing_has_half_an_hour_and_is_then_offered_the_next_round(hearing):
     quick, slow = ticket(hearing), ticket(hearing)
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         round_.consultation.window_closes_at = uow.now
     hearing.clock.advance(minutes=29)
-    receipt = sent(hearing, "ทันเวลา", quick)
-    assert shown(hearing, SAY, "//h1") == "รอบนี้ปิดรับความเห็นแล้ว"
+    receipt = send_public_opinion(hearing, "ทันเวลา", quick)
+    assert public_page_text(hearing, SAY, "//h1") == "รอบนี้ปิดรับความเห็นแล้ว"
     hearing.clock.advance(minutes=2)
 
     offer = post(hearing, SAY, slow | {"text": WISH})
 
-    assert (offer.status_code, sent(hearing, "ทันเวลา", quick)) == (409, receipt)
+    assert (offer.status_code, send_public_opinion(hearing, "ทันเวลา", quick)) == (409, receipt)
     waiting = post(hearing, SAY, dict(html.fromstring(offer.text).forms[0].form_values()) | slow).location
-    assert "รอบถัดไป" in shown(hearing, waiting, "//h1")
+    assert "รอบถัดไป" in public_page_text(hearing, waiting, "//h1")
     assert rows(hearing, Opinion.text, Opinion.state) == [("ทันเวลา", "in"), (WISH, "next")]
 
-    with at_work(hearing) as (uow, round_):
+    with round_transaction(hearing) as (uow, round_):
         empty = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
         second = Consultation(id=99, document_id=round_.document.id, round=2, opened_at=uow.now, **empty)
         uow.session.add(second)
         uow.session.flush()
         open_window(uow.session, Round(second, round_.document), dt.date(2026, 4, 1), now=uow.now)
-    sent(hearing, "จากลิงก์เก่า", {"next": "1"})
+    send_public_opinion(hearing, "จากลิงก์เก่า", {"next": "1"})
     assert rows(hearing, Opinion.consultation_id, Opinion.state)[1:] == [(99, "in")] * 2
-    assert shown(hearing, waiting, "//h1") == "ได้รับความเห็นของท่านแล้ว"
+    assert public_page_text(hearing, waiting, "//h1") == "ได้รับความเห็นของท่านแล้ว"
 
 
 def test_sending_takes_few_statements(hearing):
@@ -209,12 +214,12 @@ def test_sending_takes_few_statements(hearing):
 
 @pytest.mark.usefixtures("warm_starts")
 def test_a_real_server_loses_none_of_a_crowd_and_holds_all_of_a_flood(sqlite_url):
-    run = Run(SimpleNamespace(name="sqlite"))
+    run = BenchmarkRun(SimpleNamespace(name="sqlite"))
     with closing(open_engine(sqlite_url)) as engine:
-        page = next(one for one in put_before_public(engine, 2, 1) if "/say" in one)
-        with served.product(sqlite_url, processes=1, proxies=1) as server:
+        page = next(one for one in publish_sample_plans(engine, 2, 1) if "/say" in one)
+        with served.serve_product(sqlite_url, processes=1, proxies=1) as server:
             site = Site(engine, server.port, page)
-            found = [*crowd(run, site, seconds=1), *flood(run, site, posts=400)]
+            found = [*measure_steady_traffic(run, site, seconds=1), *measure_flood(run, site, posts=400)]
 
         assert [row.value for row in found if row.unit == "opinions"] == [0] * 5
         assert (site.count(Opinion.state == "in"), site.count(Opinion.state == "held")) == (104, 400)

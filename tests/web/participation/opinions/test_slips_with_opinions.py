@@ -7,14 +7,21 @@ import pytest
 from lxml import html
 
 from tests.integration.participation.opinions.test_report import REPORT, to_amending
-from tests.support.participation.opinion_pages import AtDesk
-from tests.support.participation.opinions import ROAD, WEIR, at_work, grouped, open_hearing, said
-from tests.support.participation.senders import post, rows, sent, shown
+from tests.support.participation.opinion_pages import OpinionRegisterClient
+from tests.support.participation.opinions import (
+    ROAD,
+    WEIR,
+    enter_opinions,
+    group_opinions,
+    open_hearing,
+    round_transaction,
+)
+from tests.support.participation.senders import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.web.plans.test_plan_pages import PLANNER
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.participation.opinions.answers.reason_templates import OnlyATemplate
-from workflows.participation.opinions.intake.exporting import exported
+from workflows.participation.opinions.intake.exporting import export_opinions
 from workflows.participation.opinions.intake.public_text import release_as_proposed
 from workflows.plans.models import Opinion
 
@@ -26,7 +33,7 @@ def hearing(database_url, tmp_path):
 
 
 def test_a_list_that_came_twice_is_pointed_out_and_taken_back(hearing):
-    desk = AtDesk(hearing)
+    desk = OpinionRegisterClient(hearing)
 
     def bring(day):
         file = io.BytesIO(f"วันที่,ความคิดเห็น\n{day} ก.พ. 2569,ขอฝายที่หมู่ 3\n".encode())
@@ -45,12 +52,12 @@ def test_a_list_that_came_twice_is_pointed_out_and_taken_back(hearing):
 
 @pytest.mark.repeats_sql
 def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later(hearing):
-    desk, ids = AtDesk(hearing), said(hearing, "บัวผันขอพักหนี้", "บัวผันป่วย")
+    desk, ids = OpinionRegisterClient(hearing), enter_opinions(hearing, "บัวผันขอพักหนี้", "บัวผันป่วย")
     with pytest.raises(OnlyATemplate):
-        grouped(hearing, "หนี้", ids, "noted", "รับทราบ ขอบคุณครับ")
+        group_opinions(hearing, "หนี้", ids, "noted", "รับทราบ ขอบคุณครับ")
     reason = "ประสานนายคำ ปันดี และบัวผัน ตามหนังสือ นร 1100 ดู https://lampang.example"
-    group = grouped(hearing, "หนี้ som@mail.example", ids, "noted", reason)
-    with at_work(hearing) as (uow, round_):
+    group = group_opinions(hearing, "หนี้ som@mail.example", ids, "noted", reason)
+    with round_transaction(hearing) as (uow, round_):
         release_as_proposed(uow, round_, ids[:1])
     to_amending(hearing)
     hearing.act(LAMPANG, "publish_answers", {}, "publish")
@@ -59,22 +66,22 @@ def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later
     desk.send(desk.open(f"/topics/{group}"), "/strike", words="บัวผัน")
 
     told = ("หนี้ [ไม่แสดงอีเมล]", "ประสาน[ไม่แสดงชื่อ] และ[ปิดข้อมูลส่วนบุคคล] ตามหนังสือ นร 1100 ดู https://lampang.example")
-    assert [one for one in told if one not in shown(hearing, REPORT)] == []
-    with at_work(hearing) as (uow, round_):
-        assert [(one.topic, one.reason, one.text) for one in exported(uow.session, round_)] == [
+    assert [one for one in told if one not in public_page_text(hearing, REPORT)] == []
+    with round_transaction(hearing) as (uow, round_):
+        assert [(one.topic, one.reason, one.text) for one in export_opinions(uow.session, round_)] == [
             (*told, "[ปิดข้อมูลส่วนบุคคล]ขอพักหนี้"),
             (*told, ""),
         ]
-    assert "บัวผัน" not in shown(hearing, f"{REPORT}/{group}")
+    assert "บัวผัน" not in public_page_text(hearing, f"{REPORT}/{group}")
 
 
 @pytest.mark.repeats_sql
 def test_a_villager_finds_a_project_in_her_own_words_and_is_told_of_her_number(hearing):
     for words, found in (("ตำบลแม่วัง", [WEIR]), ("แมวัง", [WEIR]), ("ถนนวัฒนธรรม", [ROAD]), ("สนามบิน", [])):
-        page = shown(hearing, f"/p/TH-52/{CYCLE}/1/draft?q={words}")
+        page = public_page_text(hearing, f"/p/TH-52/{CYCLE}/1/draft?q={words}")
         assert [one for one in (WEIR, ROAD) if one in page] == found
 
-    receipt = sent(hearing, text := "ขอฝายด้วย แสงดา ใจสมมติ โทร 089-555-0202")
+    receipt = send_public_opinion(hearing, text := "ขอฝายด้วย แสงดา ใจสมมติ โทร 089-555-0202")
 
     assert PUBLIC.mask("อุ๊ยคำ ใจสมมติ ขอรถ, แสง ปันดี อายุ 82") == "[ไม่แสดงชื่อ] ขอรถ, [ไม่แสดงชื่อ] อายุ 82"
     assert PUBLIC.mask(text) == "ขอฝายด้วย [ไม่แสดงชื่อ] โทร [ไม่แสดงหมายเลข]"

@@ -6,7 +6,7 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.files.hostile_files import jpeg
-from tests.support.participation.answers import answer_all, in_one_form, with_effects
+from tests.support.participation.answers import answer_all, single_form_consultation, with_effects
 from tests.support.participation.partner_sweep import pages_about
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.product import Product
@@ -18,7 +18,7 @@ from tests.web.plans.test_acts_that_others_feel import PLANNER, begin, filled
 from tests.web.plans.test_plan_files import A_PDF, fetch, files_of, send
 from workflows.core.form_values import rows
 from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER
-from workflows.plans.consultation.unamended_drafts import unamended_in
+from workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from workflows.plans.models import Consultation, Observation
 from workflows.simulation.replay.people import agency_of
 
@@ -44,7 +44,7 @@ def to_the_meeting_with_a_list(product: Product) -> str:
 
 
 def test_texts_are_asked_about_once_and_partners_read_them_without_names(product: Product) -> None:
-    product.engine.deploy(in_one_form())
+    product.engine.deploy(single_form_consultation())
     key = to_the_meeting_with_a_list(product)
     address = f"/plans/{key}"
     said = [{"sector": "citizen", "speaker": NAME, "on_what": "บ้านลุงอินทร์", "text": f"ขอฝาย โทร {PHONE}"}]
@@ -194,7 +194,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     write(drafting, "สร้างถนน")
     with drafting.engine.reading() as read:
         run = str(read.session.scalar(select(Consultation.process_instance_id)))
-        assert unamended_in(read.session, run) == {1: 1, 2: 1}, "the third edition is amended"
+        assert find_unamended_editions(read.session, run) == {1: 1, 2: 1}, "the third edition is amended"
 
 
 def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product) -> None:

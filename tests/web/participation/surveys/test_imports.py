@@ -10,7 +10,7 @@ from tests.support.participation.surveys import HEADINGS, PROBLEMS, csv_file, fo
 from workflows.imports.models import StoredImport
 from workflows.participation.surveys.imports.mapping import convert, infer_question, suggest_uses
 from workflows.participation.surveys.imports.reading import read_replies
-from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 
 SURVEYS = "/participation/TH-55/surveys"
 
@@ -154,7 +154,7 @@ def test_paper_replies_are_typed_as_numbers(office, planner):
     file = workbook([headings, *[[None, "1 3,๑๐ ลิง", "ช้างป่า", "การท่องเที่ยว", 5, None, None, 2, 1]] * 2])
     imported(planner, file, "1", invited="1")
     imported(planner, file, "1")
-    stored = [(one.choices, one.district, one.sector, one.invited) for one in office.rows(Reply)]
+    stored = [(one.choices, one.district, one.sector, one.invited) for one in office.rows(SurveyReply)]
     assert stored == [("1 1.0 1.1 1.3 1.10 2 2.0 3 3.2 4 4.5", "5502", "citizen", True)] * 2
     imported(planner, file, "1", with_known="1")
     assert results_of(office, invited=True).replies == 4

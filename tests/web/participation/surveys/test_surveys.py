@@ -10,11 +10,11 @@ from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.stakeholders import fill_register
 from tests.support.participation.surveys import results_of, submit
-from web.administration.privacy.retention import sweep
+from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from workflows.imports.codec import dump
-from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
-from workflows.participation.surveys.questions import Question, QuestionKind
+from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
 from workflows.participation.surveys.results import Tally
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.queries import working_copy
@@ -50,7 +50,7 @@ def test_a_reply_counts_once_and_its_text_is_masked_and_expires(office, citizen)
         assert "Set-Cookie" not in citizen.post(PUBLIC, data=form).headers
     assert [one.text for one in office.rows(WrittenAnswer)] == ["ซ่อมถนน โทร [ไม่แสดงหมายเลข]"]
     office.clock.advance(days=5 * 366)
-    sweep(office.engine, office.settings, office.store)
+    purge_expired(office.engine, office.settings, office.store)
     assert (office.rows(WrittenAnswer), results_of(office).replies) == ([], 1)
 
 
@@ -64,7 +64,9 @@ def test_a_reply_counts_once_and_its_text_is_masked_and_expires(office, citizen)
 def test_options_are_masked_unless_they_would_look_the_same(office, citizen, options, shown):
     with office.engine.unit_of_work() as uow:
         survey = uow.session.get(Survey, 1)
-        survey.questionnaire = dump([Question(key=1, kind=QuestionKind.MULTIPLE, text="เลือกข้อใด", options=options)])
+        survey.questionnaire = dump(
+            [SurveyQuestion(key=1, kind=QuestionKind.MULTIPLE, text="เลือกข้อใด", options=options)]
+        )
     page = html.fromstring(citizen.get(PUBLIC).text)
     assert page.xpath("//input[@name='q1']/@value") == shown
     assert [one.text_content().strip() for one in page.xpath("//label[input[@name='q1']]")] == shown
@@ -89,7 +91,7 @@ def test_a_flood_is_held_until_staff_decide(office, planner, citizen):
     assert results_of(office).replies == 30
     submit(planner, "/surveys/1", "//form[@data-held]")
     submit(planner, "/surveys/1", "//form[@data-held]", delete="1")
-    assert results_of(office).replies == len(office.rows(Reply)) == 32
+    assert results_of(office).replies == len(office.rows(SurveyReply)) == 32
 
 
 def test_a_personal_link_takes_one_reply_and_can_end(office, planner, citizen):
@@ -179,7 +181,7 @@ def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, p
 
 
 def test_an_average_is_rounded_half_up():
-    rating = Question(key=1, text="พอใจ", kind=QuestionKind.RATING, options=tuple("1234"))
+    rating = SurveyQuestion(key=1, text="พอใจ", kind=QuestionKind.RATING, options=tuple("1234"))
     assert str(Tally(rating, 40, {0: 0, 1: 0, 2: 0, 3: 39, 4: 1}).average) == "3.03"
 
 
@@ -189,9 +191,9 @@ def test_an_answer_to_a_removed_question_does_not_count_for_its_successor(office
     submit(planner, "/surveys/1/questions/0", text="สิ่งใดที่ไม่ควรทำ", kind="text")
     assert [one.key for one in office.rows(Survey)[0].questions] == [1, 2, 3, 4, 5, 7]
     refused = citizen.post(PUBLIC, data=form)
-    assert (refused.status_code, "สร้างสะพาน" in refused.text, office.rows(Reply)) == (422, True, [])
+    assert (refused.status_code, "สร้างสะพาน" in refused.text, office.rows(SurveyReply)) == (422, True, [])
     assert citizen.post(PUBLIC, data=dict(html.fromstring(refused.text).forms[0].form_values())).status_code == 303
-    assert ([one.choices for one in office.rows(Reply)], office.rows(WrittenAnswer)) == (["1 1.4"], [])
+    assert ([one.choices for one in office.rows(SurveyReply)], office.rows(WrittenAnswer)) == (["1 1.4"], [])
 
 
 @pytest.mark.parametrize(("key", "answer"), [(4, {"q4": "มาก"}), (6, {"q6-text": "สร้างสะพาน"})])
@@ -201,7 +203,7 @@ def test_an_answer_to_a_reworded_question_counts_only_after_its_sender_has_seen_
     unanswered, answered = filled_form(citizen), filled_form(citizen) | answer
     submit(planner, f"/surveys/1/questions/{key}", text="ท่านกังวลเรื่องใด")
     refused = citizen.post(PUBLIC, data=answered)
-    assert (refused.status_code, office.rows(Reply)) == (422, [])
+    assert (refused.status_code, office.rows(SurveyReply)) == (422, [])
     again = dict(html.fromstring(refused.text).forms[0].form_values())
     assert answer.items() <= again.items()
     assert [citizen.post(PUBLIC, data=form).status_code for form in (again, unanswered)] == [303, 303]
@@ -249,6 +251,6 @@ def test_an_older_page_does_not_delete_replies_that_were_held_later(office, plan
 
     refused = older.send({"delete": "1"})
 
-    assert (refused.status_code, len(office.rows(Reply))) == (409, 2)
+    assert (refused.status_code, len(office.rows(SurveyReply))) == (409, 2)
     assert OpenForm(planner, refused, "batch").send({"delete": "1"}).status_code == 303
-    assert not office.rows(Reply)
+    assert not office.rows(SurveyReply)

@@ -18,7 +18,7 @@ from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.findings import findings_of
-from workflows.plans.content.checks.fixes.command import fix
+from workflows.plans.content.checks.fixes.command import apply_bulk_fix
 from workflows.plans.content.history import undo
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
@@ -29,7 +29,7 @@ from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Observation
 from workflows.plans.queries.remarks import remarks_in
 from workflows.plans.states import CarriedBy
-from workflows.plans.tracking.carried_remarks import PROMISED_IN, carry_the_rest
+from workflows.plans.tracking.carried_remarks import PROMISED_IN, carry_over_open_remarks
 
 
 def do(product, verb, *arguments, **more):
@@ -85,7 +85,7 @@ def test_an_invalid_value_saves_nothing_and_keeps_the_input(drafting) -> None:
     assert 'data-code="invalid_choice"' in open_form(planner, "no_place")({"p0:place": "5001"}).text
     assert do(drafting, queries.working_copy).money() == {}
     with pytest.raises(NotAuthorized), drafting.engine.unit_of_work(drafting.holder("governor@TH-52").actor) as uow:
-        fix(uow, PLAN, "no_money", {}, seen=())
+        apply_bulk_fix(uow, PLAN, "no_money", {}, seen=())
 
 
 def test_a_colleagues_edits_are_never_overwritten(drafting) -> None:
@@ -129,7 +129,7 @@ def test_each_table_repairs_its_cause(drafting) -> None:
     content = plan(
         Item(uid="water", body=Issue()),
         Item(uid="empty", body=ProjectSet(name="ชุดน้ำ")),
-        Item(uid="weir", body=Project(name="สร้างฝาย", parties=(Party(name="ชมรม"),)).keeping("money.2028", "รอ")),
+        Item(uid="weir", body=Project(name="สร้างฝาย", parties=(Party(name="ชมรม"),)).with_typed_text("money.2028", "รอ")),
         Item(uid="twin", body=Project(name="สร้างฝาย")),
         indicator={"source": "", "baseline": None, "values": targets, "typed": (Typed(field="baseline_year", text="2568"),)},
         project={"links": links, "places": (point,), "first_year": 2030, "last_year": 2029, "stated_total": 7},
@@ -200,9 +200,9 @@ def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:
         assert ("สัญญา2571" in text, "สัญญา2572" in text) == (True, False), page
     with drafting.engine.unit_of_work() as uow:
         announced = get_document(uow.session, PLAN)
-        carry_the_rest(uow.session, announced, CarriedBy.ANNOUNCEMENT, reason="", actor=uow.actor, now=uow.now)
+        carry_over_open_remarks(uow.session, announced, CarriedBy.ANNOUNCEMENT, reason="", actor=uow.actor, now=uow.now)
         promise = remarks_in(uow.session, [PLAN])[0].remarks[-1]
-    assert (promise.remark.text, promise.standing, promise.is_named, promise.remark.carried) == ("สัญญา2572", "new", False, ())  # fmt: skip
+    assert (promise.remark.text, promise.status, promise.is_named, promise.remark.carried) == ("สัญญา2572", "new", False, ())  # fmt: skip
 
 
 def test_an_implausible_amount_is_confirmed_first(drafting) -> None:

@@ -17,7 +17,7 @@ from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.support.plans.writing import DESK, added, chapter
+from tests.support.plans.writing import DESK, add_content_object, chapter
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_report import BASIS, LETTER, _skip
@@ -153,7 +153,7 @@ def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: 
     with pytest.raises(EnclosuresMissing):
         drafting.act(PLAN, "draft", {"edition": 1})
     seen = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}").form_values()
-    added(drafting, chapter("ภาคผนวก", "ฝุ่นเกินมาตรฐาน"))
+    add_content_object(drafting, chapter("ภาคผนวก", "ฝุ่นเกินมาตรฐาน"))
     stale = planner.post(f"/tasks/{task}/complete", dict(seen))
     assert (stale.status_code, "มีการแก้ไขเนื้อหาแผนฉบับที่ 1 เมื่อ" in stale.text) == (409, True)
     assert "โปรดตรวจดูเนื้อหาแผนล่าสุด" in stale.text

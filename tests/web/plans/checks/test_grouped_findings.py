@@ -12,7 +12,7 @@ from engine import SYSTEM, Severity
 from tests.support.processes.deletions import deletable, without
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.processes.text.findings import ToldProblem
+from web.processes.text.findings import DescribedProblem
 from web.processes.text.grouped_findings import grouped_findings
 from workflows.processes.definitions import bundle
 
@@ -21,7 +21,7 @@ DIAGRAM = bundle(PLAN)[f"{PLAN}.bpmn"]
 FLOW = "draft_to_must_consult"
 
 
-def _findings(product: Product, diagram: bytes, process: str = PLAN) -> list[ToldProblem]:
+def _findings(product: Product, diagram: bytes, process: str = PLAN) -> list[DescribedProblem]:
     files = {**bundle(process), f"{process}.bpmn": diagram}
     with product.app.test_request_context(), product.engine.reading() as read:
         problems = read.deployments.check_proposed(files)

@@ -11,11 +11,11 @@ from lxml import html
 from engine import SYSTEM, DeploymentRejected, validate
 from tests.support.engine.bpmn import process
 from tests.unit.engine.decisions.models import decision, dmn, literal, table
-from web.processes.drafts.labels import law_words
+from web.processes.drafts.labels import describe_violation
 from web.processes.drafts.views import new_diagram
-from web.processes.start import name_matters
-from web.processes.text.findings import told_all
-from workflows.organization.custom_cases import matter_key
+from web.processes.start import find_case_subjects
+from web.processes.text.findings import describe_problems
+from workflows.organization.custom_cases import case_business_key
 from workflows.organization.translations.catalogue import has_thai
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
@@ -36,9 +36,9 @@ def test_a_finding_names_a_step_in_the_readers_language(office, language, name):
     problem = REQUIRED_STEP_GONE.problem(name="ยกร่างแผน", law="section 53/1", how="out")
 
     with office.app.test_request_context(), force_locale(language):
-        (finding,) = told_all([problem])
+        (finding,) = describe_problems([problem])
         assert f"“{name}”" in finding.message
-        assert f"“{name}”" in law_words(finding)
+        assert f"“{name}”" in describe_violation(finding)
 
     assert finding.facts["name"] == "ยกร่างแผน", "the approver confirms the step by its stored name"
 
@@ -54,7 +54,7 @@ def test_a_finding_quotes_a_cell_as_it_is_written(office, language, message):
     files = {"a.dmn": dmn(decision("route", table(["x"], ['who|"a"'], [["-", '"ยกร่างแผน"']])))}
 
     with office.app.test_request_context(), force_locale(language):
-        assert [finding.message for finding in told_all(validate(files).problems)] == [message]
+        assert [finding.message for finding in describe_problems(validate(files).problems)] == [message]
 
 
 def test_a_wrong_call_blocks_a_proposal_but_not_a_deployment_or_a_rollback(product):
@@ -108,11 +108,11 @@ def test_the_project_change_table_explains_its_case_numbers(office, admin, langu
     ],
 )
 def test_only_a_generated_subject_is_translated(office, subject, english):
-    key = matter_key(subject, "ลำปาง")
+    key = case_business_key(subject, "ลำปาง")
 
     for language, title in (("en", english), ("th", subject)):
         with office.app.test_request_context(), force_locale(language):
-            assert name_matters(None, [key], linked=False)[key].title == title
+            assert find_case_subjects(None, [key], linked=False)[key].title == title
 
 
 def test_an_empty_draft_shows_a_hint_and_cannot_be_proposed(office, admin):

@@ -2,18 +2,18 @@
 
 import pytest
 
-from tests.support.plans.writing import WRITERS, added, content_of
+from tests.support.plans.writing import WRITERS, add_content_object, content_of
 from tests.web.plans.checks.test_findings import FINDINGS, at
 from tests.web.plans.writing.test_baselines import browser_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.values import Party
-from workflows.plans.content.project_reader.duplicates import identity_of, repeats
-from workflows.plans.content.similarity.similar_pairs import areas_of, pairs_in
+from workflows.plans.content.project_reader.duplicates import find_duplicates, identity_of
+from workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 
 
 def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
     planner = browser_of(drafting, WRITERS)
-    page = f"{FINDINGS}/above?uid={added(drafting, Issue(name='เศรษฐกิจสร้างสรรค์ (การท่องเที่ยว)'))}"
+    page = f"{FINDINGS}/above?uid={add_content_object(drafting, Issue(name='เศรษฐกิจสร้างสรรค์ (การท่องเที่ยว)'))}"
     suggested = "//*[@data-suggested]//input[not(@checked)]/@value"
 
     assert at(planner, page, suggested) == ["strategy:ด้านที่ 2", "master:ประเด็นที่ 5"]
@@ -23,8 +23,8 @@ def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
 
 def test_only_the_same_college_counts_a_project_twice(drafting):
     colleges = ("วิทยาลัยเทคนิคปัว", "วิทยาลัยเทคนิคน่าน", "วิทยาลัยเทคนิคน่าน")
-    uids = [added(drafting, Project(name="จัดการอาชีวะ", parties=(Party(name=name),))) for name in colleges]
-    assert [[pair.first.uid, pair.again.uid] for pair in pairs_in(content_of(drafting))] == [uids[1:]]
+    uids = [add_content_object(drafting, Project(name="จัดการอาชีวะ", parties=(Party(name=name),))) for name in colleges]
+    assert [[pair.first.uid, pair.again.uid] for pair in find_similar_pairs(content_of(drafting))] == [uids[1:]]
 
 
 @pytest.mark.parametrize(
@@ -39,4 +39,4 @@ def test_only_the_same_college_counts_a_project_twice(drafting):
 )
 def test_works_at_different_institutions_or_villages_are_not_repeats(first, second, is_repeat):
     projects = [identity_of(name, "", None, areas_of("TH-55"), office) for name, office in (first, second)]
-    assert any(repeats(projects)) == is_repeat
+    assert any(find_duplicates(projects)) == is_repeat

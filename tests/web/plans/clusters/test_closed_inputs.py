@@ -10,13 +10,13 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING, UNITS
-from tests.support.pages.by_forms import words
-from tests.support.plans.bodies import Bodies
+from tests.support.pages.by_forms import text_at_xpath
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import NESDC, Product
 from workflows.core.form_values import as_day
 from workflows.plans import commands
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
-from workflows.plans.process.undo_reschedule import withdraw_reissue
+from workflows.plans.process.undo_reschedule import undo_rescheduling
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.schedule.rescheduling import preview
@@ -27,17 +27,17 @@ BOTH = "ทันกำหนด แต่กลุ่มจังหวัด�
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    yield Bodies(product, tmp_path / "files")
+    yield ReviewStory(product, tmp_path / "files")
     product.close()
 
 
-def read(bodies: Bodies, office: str, address: str, part: str = "//main") -> str:
-    return words(html.fromstring(bodies.browser(office).get(address).text), part)
+def read(bodies: ReviewStory, office: str, address: str, part: str = "//main") -> str:
+    return text_at_xpath(html.fromstring(bodies.browser(office).get(address).text), part)
 
 
-def reissue(bodies: Bodies, step: str, day: dt.date, unit: str = "") -> int:
+def reissue(bodies: ReviewStory, step: str, day: dt.date, unit: str = "") -> int:
     bodies.clock.advance(seconds=60)
     with bodies.engine.unit_of_work(bodies.product.holder(NESDC).actor) as uow:
         return commands.reissue_due(
@@ -45,7 +45,7 @@ def reissue(bodies: Bodies, step: str, day: dt.date, unit: str = "") -> int:
         ).id
 
 
-def join(bodies: Bodies, unit: str) -> None:
+def join(bodies: ReviewStory, unit: str) -> None:
     bodies.clock.advance(seconds=60)
     with bodies.engine.unit_of_work(bodies.product.holder(NESDC).actor) as uow:
         dates = proposed_dates(uow.session, get_cycle(uow.session, bodies.cycle), uow.now)
@@ -53,7 +53,7 @@ def join(bodies: Bodies, unit: str) -> None:
     bodies.engine.run_due()
 
 
-def test_all_pages_agree_on_what_comes_after_the_closing(bodies: Bodies) -> None:
+def test_all_pages_agree_on_what_comes_after_the_closing(bodies: ReviewStory) -> None:
     plans = f"/plans/{bodies.open_cycle('NU1', 'TH-52')}"
     bodies.do("decide_review", MEETING, "revise", unit="NU1")
     bodies.pass_days(35)
@@ -64,7 +64,7 @@ def test_all_pages_agree_on_what_comes_after_the_closing(bodies: Bodies) -> None
 
     shown = bodies.browser(NESDC).post(f"/cycles/{bodies.cycle}/calendar/reissue", typed)
 
-    told = words(html.fromstring(shown.text), '//section[@class="preview"]')
+    told = text_at_xpath(html.fromstring(shown.text), '//section[@class="preview"]')
     assert "กำหนดใหม่จะไม่เปิดรับอีก: แผนพัฒนากลุ่มจังหวัดภาคเหนือตอนบน 1" in told
     assert "ยกร่างแผนกลุ่มจังหวัด (16 เม.ย. 69)" in told
     assert "ประชุมรับฟังความคิดเห็น" not in told
@@ -96,7 +96,7 @@ def test_all_pages_agree_on_what_comes_after_the_closing(bodies: Bodies) -> None
     assert f"ได้รับข้อมูลของจังหวัดเชียงใหม่ · {BOTH}" in read(bodies, OFFICE, f"{plans}/NU1?tab=history")
 
 
-def test_a_unit_lists_the_re_issues_that_moved_its_date_and_no_others(bodies: Bodies) -> None:
+def test_a_unit_lists_the_re_issues_that_moved_its_date_and_no_others(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-52")
     bodies.pass_days(3)
 
@@ -108,7 +108,7 @@ def test_a_unit_lists_the_re_issues_that_moved_its_date_and_no_others(bodies: Bo
 
     def withdraw(number: int) -> None:
         with bodies.engine.unit_of_work(bodies.product.holder(NESDC).actor) as uow:
-            withdraw_reissue(uow, bodies.cycle, number, reason="พิมพ์ผิด")
+            undo_rescheduling(uow, bodies.cycle, number, reason="พิมพ์ผิด")
 
     reissue(bodies, "committee", dt.date(2026, 6, 8))
     join(bodies, "TH-50")
@@ -129,7 +129,7 @@ def test_a_unit_lists_the_re_issues_that_moved_its_date_and_no_others(bodies: Bo
     assert moved("TH-50", "submission") == [own, 22, own, own]
 
 
-def test_the_preview_names_a_closed_collection_of_data_and_earlier_steps_that_come_later(bodies: Bodies) -> None:
+def test_the_preview_names_a_closed_collection_of_data_and_earlier_steps_that_come_later(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-50", "TH-52")
     for unit in ("TH-50", "TH-52"):
         bodies.do("decide_review", MEETING, "revise", unit=unit)

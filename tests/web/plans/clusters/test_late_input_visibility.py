@@ -7,8 +7,8 @@ import io
 from lxml import html
 
 from tests.acceptance.story import A_PDF, LETTER, MEETING
-from tests.support.pages.by_forms import words
-from tests.support.plans.bodies import Bodies
+from tests.support.pages.by_forms import text_at_xpath
+from tests.support.plans.bodies import ReviewStory
 from tests.web.plans.clusters.test_closed_inputs import INPUT, OFFICE, bodies, read
 from workflows.plans.states import FileRole
 
@@ -17,7 +17,7 @@ CLUSTER = "NU1"
 SEALED_WITHOUT = "รับข้อมูลของจังหวัดลำปางไว้หลังจากส่งฉบับที่ 1 แล้ว"
 
 
-def test_writers_and_deciders_read_what_came_since_and_the_path_what_comes_again(bodies: Bodies) -> None:
+def test_writers_and_deciders_read_what_came_since_and_the_path_what_comes_again(bodies: ReviewStory) -> None:
     plan = f"/plans/{bodies.open_cycle(CLUSTER, 'TH-52')}/{CLUSTER}"
 
     def do(element: str, typed: dict[str, object], outcome: str | None = None, **more: str) -> None:
@@ -25,7 +25,7 @@ def test_writers_and_deciders_read_what_came_since_and_the_path_what_comes_again
         bodies.do(element, typed, outcome, **{"unit": CLUSTER, **more})
 
     def shown(element: str, part: str) -> str:
-        return words(html.fromstring(bodies.page(bodies.task(element, CLUSTER)).text), part)
+        return text_at_xpath(html.fromstring(bodies.page(bodies.task(element, CLUSTER)).text), part)
 
     do("decide_review", {**MEETING}, "revise")
     do("close_gathering", {})

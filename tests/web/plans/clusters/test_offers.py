@@ -12,7 +12,7 @@ from lxml import html
 from sqlalchemy import select, update
 
 from tests.support.command import Command
-from tests.support.plans.offers import SEEKING, Side
+from tests.support.plans.offers import SEEKING, PlanDrafters
 from tests.support.plans.writing import form_in
 from tests.support.product import Product
 from tests.unit.plans.documents.test_forms import SEALED
@@ -25,9 +25,9 @@ from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Money, Place
 from workflows.plans.content.similarity import duplicate_search
-from workflows.plans.content.similarity.duplicate_search import Seeker
-from workflows.plans.documents.forms import filled
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
+from workflows.plans.documents.forms import fill_forms
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions.lifecycle import get_document, get_edition, seal
 from workflows.plans.models import Document
 from workflows.plans.states import EditionState
@@ -49,18 +49,18 @@ def refuses(answer: tuple[int, str], status: int, words: str) -> bool:
 
 
 @pytest.fixture
-def sides(database_url: str, tmp_path: Path) -> Iterator[tuple[Side, Side, Side]]:
+def sides(database_url: str, tmp_path: Path) -> Iterator[tuple[PlanDrafters, PlanDrafters, PlanDrafters]]:
     product = Product(database_url, tmp_path)
     product.open_cycle(["NU1", "TH-51", "TH-52"])
     yield (
-        Side(product, CLUSTER, "cluster_office"),
-        *(Side(product, key, "province_strategy") for key in (LAMPANG, LAMPHUN)),
+        PlanDrafters(product, CLUSTER, "cluster_office"),
+        *(PlanDrafters(product, key, "province_strategy") for key in (LAMPANG, LAMPHUN)),
     )
     product.close()
 
 
 def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_each(
-    sides: tuple[Side, Side, Side],
+    sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters],
 ) -> None:
     cluster, lampang, lamphun = sides
     fire, road = lampang.write(FIRE, "5208", 1_000_000), lampang.write(ROAD, "5206", 5_000_000)
@@ -79,7 +79,9 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert cluster.inputs() == [("ลำพูน", OFFERING, [f"{FIRE} บ้านก้อ"]), ("ลำปาง", OFFERING, [FIRE, ROAD])]
     assert "จังหวัดลำปางเสนอโครงการ 2 โครงการ" in cluster.told()
     assert (cluster.reads(f"{SEEKING} | //*[@data-alike]"), cluster.reads(SEEKING, first)) == (["waiting"], ["waiting"])
-    assert (Seeker(cluster.product.engine).seek_due(), cluster.reads(SEEKING)) == (1, ["ready"]), "one for both pages"
+    assert (DuplicateSearchRunner(cluster.product.engine).seek_due(), cluster.reads(SEEKING)) == (1, ["ready"]), (
+        "one for both pages"
+    )
     assert ("ยังไม่เปิดเผย" in cluster.reads("//main")[0], len(cluster.reads("//*[@data-alike]"))) == (False, 2)
     assert lamphun.browser.get(f"{lamphun.offers}/{first}").status_code == 404
     assert lampang.send(f"{lampang.offers}/{first}", {"outcome": "taken", "reason": "รับเอง"})[0] == 404
@@ -151,11 +153,11 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
 
 
 def _brief(content: Content) -> list[str]:
-    (sheet,) = filled(file_of_items(content.frame, content.items.values()), SEALED, Style()).briefs
+    (sheet,) = fill_forms(file_of_items(content.frame, content.items.values()), SEALED, DocumentStyle()).briefs
     return [line.strip() for table in sheet.tables for row in table.rows for line in row[-1].text.splitlines()]
 
 
-def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) -> None:
+def _merged_and_declined(cluster: PlanDrafters, lamphun: PlanDrafters, offer: int, shared: str) -> None:
     def stands() -> tuple[object, ...]:
         return cluster.content().money(), cluster.content().every(Project)[0].body.provinces
 
@@ -204,7 +206,7 @@ def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) 
     _remove(cluster, cluster.content().every(Project)[1].uid)
 
 
-def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
+def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, road: str) -> None:
     product = cluster.product
     product.act(LAMPANG, "cluster_input", {"projects": FIRE, "summary": "ไฟข้ามจังหวัด"})
     product.act(CLUSTER, "close_gathering")
@@ -268,7 +270,7 @@ def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     assert (lamphun.reads("//@data-offer-state", last), product.open(CLUSTER)) == (["kept"], ["consolidate"])
 
 
-def _undo_last(cluster: Side, removed: str) -> tuple[int, str]:
+def _undo_last(cluster: PlanDrafters, removed: str) -> tuple[int, str]:
     """Undo the last removal of an object with its parts."""
     with cluster.product.engine.reading() as read:
         lines = read.session.scalars(select(ContentChange).order_by(ContentChange.id)).all()
@@ -277,7 +279,7 @@ def _undo_last(cluster: Side, removed: str) -> tuple[int, str]:
     return cluster.send(address, {"first": ids[0], "last": ids[-1]})
 
 
-def _remove(cluster: Side, uid: str) -> None:
+def _remove(cluster: PlanDrafters, uid: str) -> None:
     revision = cluster.content().items[uid].revision
     with cluster.product.engine.unit_of_work(cluster.actor) as uow:
         commands.remove(uow, CLUSTER, uid, revision=revision, with_parts=True)
@@ -285,7 +287,7 @@ def _remove(cluster: Side, uid: str) -> None:
 
 @pytest.mark.repeats_sql
 def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_its_plan(
-    sides: tuple[Side, Side, Side], database_url: str, tmp_path: Path
+    sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], database_url: str, tmp_path: Path
 ) -> None:
     cluster, lampang, lamphun = sides
     fair, its_fair = "โครงการจัดงานมหกรรมท่องเที่ยวล้านนา", "โครงการจัดงานมหกรรมการท่องเที่ยวล้านนา"
@@ -337,7 +339,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
 
 
 def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
-    sides: tuple[Side, Side, Side], monkeypatch: pytest.MonkeyPatch
+    sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster, lampang, lamphun = sides
     first = lampang.offer(lampang.write(FIRE, "5208", 1_000_000))
@@ -371,10 +373,10 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
 
 
 def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_when_they_change(
-    sides: tuple[Side, Side, Side], monkeypatch: pytest.MonkeyPatch
+    sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster, lampang, lamphun = sides
-    seeker, fire = Seeker(lampang.product.engine), lampang.write(FIRE, "5208", 1_000_000, "งบจังหวัด")
+    seeker, fire = DuplicateSearchRunner(lampang.product.engine), lampang.write(FIRE, "5208", 1_000_000, "งบจังหวัด")
     lampang.write(f"{FIRE} ระยะที่ 2", "5208", 3_000_000, "งบประมาณกรมป่าไม้")
     theirs = lamphun.write(FIRE, "5104", 9_000, "งบกระทรวง/กรม")
     pair = f"//*[@id='alike-{fire}']//tr[th='แหล่งงบของกระทรวง/กรม' or th='รวม (บาท)']/td"

@@ -6,7 +6,7 @@ import datetime as dt
 
 from lxml import html
 
-from tests.support.pages.by_forms import Clerks, Page, words
+from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, desk, rows
 from tests.web.plans.cycles.test_opening import new_cycle
@@ -29,7 +29,7 @@ def due(product: Product, unit: str) -> dt.date:
 def test_a_second_cycle_of_the_year_leads_to_joining_with_dates_from_today(product: Product) -> None:
     before = due(product, "TH-52")
     product.clock.advance(days=98)
-    clerks = Clerks(product)
+    clerks = FormUsers(product)
     again = new_cycle(**{"v:fiscal_year": "2571", "v:kind": "new_plan", "unit": ["TH-52", "TH-58"]})
     (link,) = html.fromstring(desk(product).post("/cycles/new", again).text).xpath("//*[@data-running]//a/@href")
 
@@ -37,23 +37,23 @@ def test_a_second_cycle_of_the_year_leads_to_joining_with_dates_from_today(produ
     assert asked.xpath("//input[@name='unit'][@checked]/@value") == ["TH-58"]
     assert not asked.xpath("//input[@name='unit'][@value='TH-52' or @value='NU1']")
     shown = clerks.send(NESDC, asked, "/units#will")
-    assert "แม่ฮ่องสอน" in words(shown, "//*[@id='will']")
+    assert "แม่ฮ่องสอน" in text_at_xpath(shown, "//*[@id='will']")
     assert product.open(f"{CYCLE}/TH-58") == []
     board = clerks.send(NESDC, shown, "/units#will")
     twice = clerks.send(NESDC, shown, "/units#will")
 
     assert "TH-58" in rows(html.tostring(board, encoding="unicode"))
-    assert "อยู่ในรอบแล้ว" in words(twice, "//*[@id='messages']")
+    assert "อยู่ในรอบแล้ว" in text_at_xpath(twice, "//*[@id='messages']")
     assert product.open(f"{CYCLE}/TH-58") == ["cluster_input", "work_plan"]
     assert (due(product, "TH-58"), due(product, "TH-52")) == (product.day(7), before)
 
 
 def test_a_region_joins_by_one_tick_and_only_what_was_shown_is_added(product: Product) -> None:
-    clerks = Clerks(product)
-    assert "อย่างน้อย" in words(clerks.send(NESDC, clerks.read(NESDC, ADDRESS), "/units#will"), ERRORS)
+    clerks = FormUsers(product)
+    assert "อย่างน้อย" in text_at_xpath(clerks.send(NESDC, clerks.read(NESDC, ADDRESS), "/units#will"), ERRORS)
     past = {"วางแผนงาน": {"due": product.day(-1)}}
     refused = clerks.send(NESDC, tick(clerks.read(NESDC, ADDRESS), "unit-TH-58"), "/units#will", past)
-    assert words(refused, ERRORS)
+    assert text_at_xpath(refused, ERRORS)
 
     shown = clerks.send(NESDC, refused, "/units#will", {"วางแผนงาน": {"due": product.day(14)}})
     more = clerks.send(NESDC, tick(shown, "area-NORTH"), "/units#will")

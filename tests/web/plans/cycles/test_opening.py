@@ -11,10 +11,10 @@ from sqlalchemy import select
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import UNITS, desk
 from workflows import install
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import end_holding
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment
 from workflows.organization.units import units_below
-from workflows.plans.commands import recorders
+from workflows.plans.commands import criteria_recorder_groups
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, create_cycle
 from workflows.plans.states import CycleKind
@@ -135,11 +135,17 @@ def test_where_the_national_desk_is_empty_the_provinces_record_what_is_announced
         new = NewCycle(
             fiscal_year=2575, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=units, announced=True
         )
-        assert recorders(uow.session, new, uow.now) == ["nesdc@TH"]
-        for holding in uow.session.scalars(select(Holding).where(Holding.position == "nesdc@TH")):
-            end_holding(uow.session, holding.id, end=uow.now, reason="ทดสอบ", actor=uow.actor)
+        assert criteria_recorder_groups(uow.session, new, uow.now) == ["nesdc@TH"]
+        for holding in uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.position == "nesdc@TH")
+        ):
+            end_appointment(uow.session, holding.id, end=uow.now, reason="ทดสอบ", actor=uow.actor)
 
-        assert recorders(uow.session, new, uow.now) == ["nesdc@TH", "province_strategy@TH-52", "cluster_office@NU1"]
+        assert criteria_recorder_groups(uow.session, new, uow.now) == [
+            "nesdc@TH",
+            "province_strategy@TH-52",
+            "cluster_office@NU1",
+        ]
 
 
 def test_who_assigns_the_work_reads_whom_the_next_step_asks(product: Product) -> None:

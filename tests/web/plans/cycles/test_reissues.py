@@ -9,7 +9,7 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM
-from tests.support.pages.by_forms import words
+from tests.support.pages.by_forms import text_at_xpath
 from tests.support.product import Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk
 from workflows.plans.schedule.cycles import close as close_cycle
@@ -154,8 +154,8 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     board, listed, plan = (
         html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}", "/plans", f"/plans/{cluster}")
     )
-    assert waits_for in words(plan, "//p[contains(@class, 'answer')]")
-    assert waits_for in words(listed, f"//li[a/@href='/plans/{cluster}']")
+    assert waits_for in text_at_xpath(plan, "//p[contains(@class, 'answer')]")
+    assert waits_for in text_at_xpath(listed, f"//li[a/@href='/plans/{cluster}']")
     assert board.xpath(f"//tr[th/a/@href='/plans/{cluster}']/td/a/@title") == [waits_for]
 
 

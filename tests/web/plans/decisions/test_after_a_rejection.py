@@ -7,12 +7,12 @@ import datetime as dt
 from sqlalchemy import select
 
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.web.plans.decisions.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
 from tests.web.plans.decisions.test_what_bodies_record import bodies, once_screened, text_of
 from workflows.deadlines.overview.board_stages import column_of
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import ADMIN
 from workflows.plans.queries import CellState, plan_page
@@ -22,7 +22,7 @@ __all__ = ["bodies"]
 
 
 @once_screened
-def test_a_rejection_and_its_objection_are_told_on_the_page_the_board_and_the_report(bodies: Bodies) -> None:
+def test_a_rejection_and_its_objection_are_told_on_the_page_the_board_and_the_report(bodies: ReviewStory) -> None:
     region_says(bodies, "defer", BY_19_MARCH)
     bodies.clock.advance(minutes=1)
     task = bodies.task("answer_postponement", "TH-52")
@@ -73,12 +73,12 @@ def test_a_rejection_and_its_objection_are_told_on_the_page_the_board_and_the_re
     assert sorted(order, key=said.index) == order
 
 
-def test_a_plan_that_waits_for_a_vacant_position_says_whom_to_ask(bodies: Bodies) -> None:
+def test_a_plan_that_waits_for_a_vacant_position_says_whom_to_ask(bodies: ReviewStory) -> None:
     desk, address = bodies.browser(NESDC), f"/plans/{bodies.key('TH-52')}"
     assert "data-vacant" not in desk.get(address).text
     (position,) = bodies.task("decide_review", "TH-52").candidate_groups
     with bodies.engine.unit_of_work() as uow:
-        for holding in uow.session.scalars(select(Holding).where(Holding.position == position)):
+        for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.position == position)):
             holding.valid_to = uow.now - dt.timedelta(seconds=1)
         administrator = min(one.name for one in holders_of(uow.session, ADMIN, uow.now))
 

@@ -10,11 +10,11 @@ from lxml import html
 
 from engine import Task
 from tests.acceptance.story import LETTER
-from tests.support.pages.by_forms import Clerks, words
-from tests.support.plans.bodies import MEETING, Bodies, fields_of
+from tests.support.pages.by_forms import FormUsers, text_at_xpath
+from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC, Product
 from tests.web.plans.decisions.test_what_bodies_record import BOTH, agenda, screened, text_of
-from web.processes.tasks.page_sections.history_and_diagram import IN_VIEW
+from web.processes.tasks.page_sections.history_and_diagram import VISIBLE_LINES
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 
@@ -23,22 +23,22 @@ DRAFTERS = "province_strategy@TH-52"
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     product = Product(sqlite_url, tmp_path)
-    yield Bodies(product, tmp_path / "files")
+    yield ReviewStory(product, tmp_path / "files")
     product.close()
 
 
-def about(bodies: Bodies, element: str, unit: str) -> Task:
-    return Clerks(bodies.product).find(bodies.cycle, element, unit)
+def about(bodies: ReviewStory, element: str, unit: str) -> Task:
+    return FormUsers(bodies.product).find(bodies.cycle, element, unit)
 
 
-def decide(bodies: Bodies, element: str, unit: str, outcome: str) -> None:
+def decide(bodies: ReviewStory, element: str, unit: str, outcome: str) -> None:
     said = {"v:outcomes:s0:decision": outcome, "v:outcomes:s0:comment": "เหตุผล"}
     assert bodies.send(about(bodies, element, unit), MEETING | said).status_code == 303
 
 
-def unite(bodies: Bodies, element: str, unit: str) -> Task:
+def unite(bodies: ReviewStory, element: str, unit: str) -> Task:
     """Press the button in the task about a unit's plan, with all that its page has ticked."""
     task = about(bodies, element, unit)
     (other,) = html.fromstring(bodies.page(task).text).xpath("//*[@data-agendas]//input[@checked]/@value")
@@ -48,11 +48,11 @@ def unite(bodies: Bodies, element: str, unit: str) -> Task:
     return bodies.task(element)
 
 
-def proposed(bodies: Bodies, task: Task) -> dict[str, str]:
+def proposed(bodies: ReviewStory, task: Task) -> dict[str, str]:
     return {name: value for name, value in fields_of(bodies.page(task)).items() if name in MEETING and value}
 
 
-def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: Bodies) -> None:
+def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
     bodies.to_review("TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")
@@ -76,14 +76,14 @@ def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: 
     assert [name in uniting for name in ("เชียงใหม่", "ลำปาง")] == [True, True]
     assert [line for line in lines if "ถอนผล" in line] == []
     assert {"เชียงใหม่" in line or "ลำปาง" in line for line in lines if "กลั่นกรอง" in line.split(" · ")[0]} == {True}
-    assert len(history.xpath("//ol[@class='timeline'][not(ancestor::details)]/li")) <= IN_VIEW
+    assert len(history.xpath("//ol[@class='timeline'][not(ancestor::details)]/li")) <= VISIBLE_LINES
     assert history.xpath("//*[@data-earlier]//li")
     assert "รวม" in text_of(bodies.page(first).text, "//*[@data-withdrawn]")
     bodies.decide("regional_review", "agree", "agree")
     assert agenda(bodies, "policy_resolution") == [list(BOTH)]
 
 
-def test_postponed_plans_meet_the_others_again_at_every_body_and_in_the_circular(bodies: Bodies) -> None:
+def test_postponed_plans_meet_the_others_again_at_every_body_and_in_the_circular(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
     screened(bodies)
     bodies.decide("regional_review", "agree", "defer", comment="รอผลการศึกษา")
@@ -105,11 +105,11 @@ def test_postponed_plans_meet_the_others_again_at_every_body_and_in_the_circular
     assert "/intake" not in bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}").text
 
 
-def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodies: Bodies) -> None:
+def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
     screened(bodies)
     bodies.decide("regional_review", "defer", "return", comment="เหตุผล")
-    clerks = Clerks(bodies.product)
+    clerks = FormUsers(bodies.product)
 
     board, listed = clerks.read(NESDC, f"/cycles/{bodies.cycle}"), clerks.read(NESDC, "/plans")
 
@@ -125,7 +125,7 @@ def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodi
     assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == ["รอ: ก.น.บ. พิจารณา", "ส่งกลับแก้ไข"]
 
 
-def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: Bodies) -> None:
+def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
     screened(bodies)
     bodies.decide("regional_review", "agree", "defer", comment="รอผลการศึกษา")
@@ -146,7 +146,7 @@ def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: Bodie
     assert ("รอผลการศึกษา" in own, "เชียงใหม่" in own) == (True, False)
 
 
-def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_decision_once(bodies: Bodies) -> None:
+def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_decision_once(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-52")
     bodies.to_review("TH-52")
     bodies.do("screen", {"observations": "ข้อมูลฐาน\nแหล่งน้ำ\nแผนภาค"}, "return", plan="TH-52", comment="ไม่ครบ")
@@ -173,11 +173,11 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
     assert before.count("ส่งตามที่มี") == 2  # as a concern, and with the signature
 
 
-def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodies: Bodies) -> None:
+def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodies: ReviewStory) -> None:
     bodies.open_cycle("NU1", *BOTH)
     bodies.to_review("TH-52")
     bodies.upload("TH-52", FileRole.ATTACHMENT)
-    clerks = Clerks(bodies.product)
+    clerks = FormUsers(bodies.product)
     plan = f"/plans/{bodies.key('TH-52')}?tab=documents"
     assert clerks.read(DRAFTERS, plan).xpath("//section[starts-with(@id, 'edition-')]/@id") == [
         "edition-2",
@@ -190,7 +190,9 @@ def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodie
     bodies.body("cabinet_resolution", "agree", TH_52={"decision": "reject", "comment": "ขัดกับแผนชาติ"})
     bodies.browser(NESDC).post(f"/cycles/{bodies.cycle}/intake")
 
-    row = words(clerks.read(NESDC, f"/tasks/{bodies.task('close_intake').id}"), "//main//tr[contains(., 'ลำปาง')]")
+    row = text_at_xpath(
+        clerks.read(NESDC, f"/tasks/{bodies.task('close_intake').id}"), "//main//tr[contains(., 'ลำปาง')]"
+    )
     assert row.endswith("ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่")
     with bodies.engine.reading() as read:
         assert [one.standing for one in plan_summaries(read.session, units=["TH-52"])] == ["refused"]
@@ -200,7 +202,7 @@ def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodie
     ]
 
 
-def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_collection(bodies: Bodies) -> None:
+def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_collection(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-52")
     bodies.do("decide_review", {"meeting_no": "1/2569"}, "revise", unit="TH-52")
     bodies.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
@@ -218,7 +220,7 @@ def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_col
     assert text_of(bodies.page(closing).text, "//*[@data-withdrawn]").endswith("ที่รออยู่แล้ว: “ครบทุกหน่วยงาน”")
 
 
-def test_a_withdrawn_task_says_what_has_ended_it(bodies: Bodies) -> None:
+def test_a_withdrawn_task_says_what_has_ended_it(bodies: ReviewStory) -> None:
     bodies.open_cycle("TH-52")
     bodies.do("decide_review", {"meeting_no": "1/2569"}, "revise", unit="TH-52")
     bodies.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")

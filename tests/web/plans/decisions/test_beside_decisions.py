@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.offers import Side
+from tests.support.plans.offers import PlanDrafters
 from tests.support.product import Product
 from tests.web.administration.test_audit_report import LETTER
 from tests.web.plans.checks.test_findings import at, taken
@@ -59,7 +59,7 @@ def test_each_body_compares_with_the_edition_that_it_has_seen_last(
     drafting.act(CLUSTER, "consolidate", {"note": "รวมแล้ว"})
     found, wanted = [], []
     for key, role in ((LAMPANG, "province_strategy"), (CLUSTER, "cluster_office")):
-        side, edition = Side(drafting, key, role), 1
+        side, edition = PlanDrafters(drafting, key, role), 1
         send(side.browser, address=f"/plans/{key}")
         uid = side.write("สร้างฝาย", "5206", 1_000_000)
         for element, done, since in WAY:

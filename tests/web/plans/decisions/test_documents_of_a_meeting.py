@@ -6,7 +6,7 @@ from pathlib import Path
 
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.plans import bodies
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add, refusal, words
 
@@ -17,7 +17,7 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
     sqlite_url: str, tmp_path: Path
 ) -> None:
     product = Product(sqlite_url, tmp_path / "files")
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle("TH-50", LAMPANG)
     story.to_review("TH-50")
     story.to_draft(LAMPANG)

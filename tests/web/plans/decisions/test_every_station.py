@@ -14,26 +14,26 @@ from sqlalchemy import select
 from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep, Task
 from tests.acceptance.story import MEETING
 from tests.support.plans import bodies
-from tests.support.plans.bodies import SAME_MEETING, Bodies, fields_of
+from tests.support.plans.bodies import SAME_MEETING, ReviewStory, fields_of
 from tests.support.product import Product
-from tests.support.speedups.turns import in_turn
+from tests.support.speedups.turns import sample_cases
 from tests.web.plans.decisions.test_shown_editions import A_PDF
 from tests.web.plans.decisions.test_what_is_signed import SIGN, before_the_button, decided, refusal, words
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import drafters_of, files_of, get_document, get_edition
 from workflows.plans.errors import EditionFrozen
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import Decision
 
 BOOK = "แผน.pdf"
 APPROVE = bodies.MEETING | {"v:outcome": "approve"}
-UNITS = in_turn(["TH-52", "NU1"], "stations", every=2)  # in short the cluster: a browser carries a province
+UNITS = sample_cases(["TH-52", "NU1"], "stations", every=2)  # in short the cluster: a browser carries a province
 
 
 class Way:
     """One plan whose draft is to be sent, and the acts of those who write it."""
 
-    def __init__(self, story: Bodies, unit: str) -> None:
+    def __init__(self, story: ReviewStory, unit: str) -> None:
         self.story, self.unit, self.engine = story, unit, story.engine
         story.open_cycle(unit)
         self.key, self._uploads = story.key(unit), 0
@@ -112,14 +112,16 @@ class Way:
         assert (newer in before_the_button(refused)) == is_own, "only its own unit knows of a working copy"
         again = fields_of(refused)
         assert [name for name in typed if name != "v:outcome" and again[name].strip() != typed[name]] == []
-        assert [(one.edition, one.hash) for one in read_shown(again["shown"])] == [(number, self.stands(number)[0])]
+        assert [(one.edition, one.hash) for one in parse_shown_editions(again["shown"])] == [
+            (number, self.stands(number)[0])
+        ]
         assert story.submit(task, again | {"v:outcome": typed["v:outcome"]}).status_code == 303
 
 
 @pytest.fixture
 def way(sqlite_url: str, tmp_path: Path, unit: str) -> Iterator[Way]:
     product = Product(sqlite_url, tmp_path / "files")
-    yield Way(Bodies(product, tmp_path / "files"), unit)
+    yield Way(ReviewStory(product, tmp_path / "files"), unit)
     product.close()
 
 

@@ -8,9 +8,9 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import A_PDF, LETTER
-from tests.support.plans.bodies import MEETING, Bodies, fields_of
+from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.web.plans.decisions.test_agendas import about, bodies
 from tests.web.plans.decisions.test_what_bodies_record import BOTH, text_of
 from workflows.plans.rules.meeting_numbers import meeting_number
@@ -22,8 +22,8 @@ SUMMARY = "//*[@data-error-summary]"
 BY_19_MARCH = {"v:fix_by:day": "19", "v:fix_by:month": "3", "v:fix_by:year": "2569"}
 
 
-@driven_once
-def before_cabinet(bodies: Bodies, *more: str) -> None:
+@cached_scenario_step
+def before_cabinet(bodies: ReviewStory, *more: str) -> None:
     bodies.open_cycle(*more, *BOTH)
     for unit in BOTH:
         bodies.to_review(unit)
@@ -34,19 +34,19 @@ def before_cabinet(bodies: Bodies, *more: str) -> None:
     bodies.body("policy_resolution", "agree")
 
 
-def attach(bodies: Bodies, unit: str, name: str, role: str) -> None:
+def attach(bodies: ReviewStory, unit: str, name: str, role: str) -> None:
     sent = {"role": role, "keep": "", "file": (io.BytesIO(A_PDF + b"%" + name.encode()), name)}
     assert bodies.browser(f"province_strategy@{unit}").post(f"/plans/{bodies.key(unit)}/files", sent).status_code == 303
 
 
-def messages(bodies: Bodies, office: str) -> list[str]:
+def messages(bodies: ReviewStory, office: str) -> list[str]:
     bodies.engine.run_due()
     page = html.fromstring(bodies.browser(office).get("/notifications").text)
     return [" ".join(link.text_content().split()) for link in page.xpath("//a[@data-row-link]")]
 
 
 def test_answers_reach_cabinet_with_their_files_and_each_decision_keeps_its_meeting_and_circular(
-    bodies: Bodies,
+    bodies: ReviewStory,
 ) -> None:
     before_cabinet(bodies)
     task = bodies.task("cabinet_resolution")
@@ -99,7 +99,7 @@ def test_answers_reach_cabinet_with_their_files_and_each_decision_keeps_its_meet
     assert [(one.count("4/2569"), one.count("หนังสือเวียน")) for one in meetings] == [(2, 2), (0, 0)]
 
 
-def test_a_cluster_hears_of_a_meeting_once_and_a_unit_reads_its_remarks(bodies: Bodies) -> None:
+def test_a_cluster_hears_of_a_meeting_once_and_a_unit_reads_its_remarks(bodies: ReviewStory) -> None:
     before_cabinet(bodies, "NU1")
     remarks = {"decision": "approve_with_observations", "observations": "ค่าฐาน\nแหล่งน้ำ\nแผนภาค\nงบ\nป่าไม้"}
     bodies.body("cabinet_resolution", "approve", TH_50=remarks, TH_52={"decision": "return", "comment": "งบไม่ตรง"})
@@ -115,7 +115,7 @@ def test_a_cluster_hears_of_a_meeting_once_and_a_unit_reads_its_remarks(bodies: 
     assert "งบไม่ตรง" in text_of(office.get(link, follow_redirects=True).text, "//*[@data-meeting]")
 
 
-def test_who_answers_remarks_of_a_postponement_is_asked_about_a_draft_too(bodies: Bodies) -> None:
+def test_who_answers_remarks_of_a_postponement_is_asked_about_a_draft_too(bodies: ReviewStory) -> None:
     before_cabinet(bodies)
     bodies.body("cabinet_resolution", "approve", TH_52={"decision": "defer", "comment": "รอ", "observations": "งบ"})
     attach(bodies, "TH-52", "เล่มใหม่.pdf", "plan")

@@ -10,12 +10,12 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import MEETING, Bodies, fields_of
+from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.web.plans.decisions.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
+from workflows.notifications.messages import list_notifications
 from workflows.organization.positions.appointments import appoint
 from workflows.plans.errors import NotTheEndingBody
 from workflows.plans.models import Cycle, Observation
@@ -30,7 +30,7 @@ BY_19_MARCH = {"v:fix_by:day": "19", "v:fix_by:month": "3", "v:fix_by:year": "25
 DOUBT = "ชี้แจงที่มาของงบประมาณ"
 
 
-def region_says(bodies: Bodies, outcome: str, more: dict[str, str]) -> str:
+def region_says(bodies: ReviewStory, outcome: str, more: dict[str, str]) -> str:
     """Let the region pass Chiang Mai and decide so on Lampang; returns the page that follows."""
     task = bodies.task("regional_review")
     said = {"v:outcomes:s0:decision": "agree", f"{ROW}:decision": outcome, f"{ROW}:comment": "รอข้อมูล"}
@@ -39,10 +39,10 @@ def region_says(bodies: Bodies, outcome: str, more: dict[str, str]) -> str:
     return bodies.browser(task.candidate_groups[0]).get(answer.location, follow_redirects=True).text
 
 
-def told(bodies: Bodies, office: str) -> list[tuple[object, ...]]:
+def told(bodies: ReviewStory, office: str) -> list[tuple[object, ...]]:
     """Return the results on Lampang's plan that an office was told, the oldest first."""
     with bodies.engine.reading() as read:
-        found = page(read.session, bodies.product.holder(office).actor.id)
+        found = list_notifications(read.session, bodies.product.holder(office).actor.id)
     results = [one.facts for one in reversed(found) if one.kind is MessageKind.PLAN_RESULT]
     return [
         (one.get("body"), one["outcome"], one["next"]) for one in results if one["business_key"] == bodies.key("TH-52")
@@ -50,7 +50,7 @@ def told(bodies: Bodies, office: str) -> list[tuple[object, ...]]:
 
 
 @once_screened
-def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies: Bodies) -> None:
+def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies: ReviewStory) -> None:
     first, unit, plan = bodies.task("regional_review"), bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"
     region_says(bodies, "defer", BY_19_MARCH)
 
@@ -72,7 +72,7 @@ def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies
 
 
 @once_screened
-def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_result(bodies: Bodies) -> None:
+def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_result(bodies: ReviewStory) -> None:
     region_says(bodies, "defer", {})
     bodies.body("policy_resolution", "agree")
     bodies.body("cabinet_resolution", "approve")
@@ -117,7 +117,7 @@ def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_re
 
 @once_screened
 def test_a_region_sets_the_date_of_a_correction_and_reads_that_it_comes_next(
-    bodies: Bodies, monkeypatch: pytest.MonkeyPatch
+    bodies: ReviewStory, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     following = region_says(bodies, "return", BY_19_MARCH)
 
@@ -127,13 +127,13 @@ def test_a_region_sets_the_date_of_a_correction_and_reads_that_it_comes_next(
     assert day_of(due) == dt.date(2026, 3, 19)
 
     asked: list[str] = []
-    monkeypatch.setattr(due_dates, "date_to_be_back", lambda _session, plan: asked.append(plan))
+    monkeypatch.setattr(due_dates, "resubmission_deadline", lambda _session, plan: asked.append(plan))
     bodies.do("correct", {"edition": bodies.upload("TH-52"), "substance_changed": False}, unit="TH-52")
     assert asked == [bodies.key("TH-52")], "the date of the signature is looked up once"
 
 
 @once_screened
-def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues_win(bodies: Bodies) -> None:
+def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues_win(bodies: ReviewStory) -> None:
     region_says(bodies, "return", {})
     task = bodies.task("correct", "TH-52")
     (row,) = (name[:-3] for name in fields_of(bodies.page(task)) if name.endswith(":how"))
@@ -158,7 +158,7 @@ def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues
 
 
 @once_screened
-def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies) -> None:
+def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: ReviewStory) -> None:
     task = bodies.decide("regional_review", "agree", "agree")
     address = corrections(bodies, task)[0]
 
@@ -167,7 +167,7 @@ def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies
     assert "40" in text_of(bodies.post(task, address, sent).text, "//*[@data-error-summary]")
 
 
-def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(bodies: Bodies) -> None:
+def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(bodies: ReviewStory) -> None:
     for unit in ("TH-50", "TH-52"):
         bodies.to_review(unit)
         with pytest.raises(NotTheEndingBody):
@@ -192,7 +192,7 @@ def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(b
 
 
 @once_screened
-def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_answers(bodies: Bodies) -> None:
+def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_answers(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     unit, plan = bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lxml import html
 
-from tests.support.pages.by_forms import Clerks, Page, words
+from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import A_PDF, PLANNER, mark_of, to_the_draft, upload
 from workflows.plans import commands
@@ -55,7 +55,7 @@ def test_a_file_is_exchanged_once_and_copies_take_no_room(product: Product) -> N
     key = to_the_draft(product)
     upload(product, key, "เล่มสอง.pdf")
     product.act(key, "draft", {"edition": 1})
-    clerks = Clerks(product)
+    clerks = FormUsers(product)
     before = clerks.read(PLANNER, f"/plans/{key}?tab=documents")
 
     def exchange(name: str) -> Page:
@@ -66,8 +66,8 @@ def test_a_file_is_exchanged_once_and_copies_take_no_room(product: Product) -> N
     exchange("ร่างที่สอง.pdf")
     again = exchange("ร่างที่สาม.pdf")
 
-    assert "ไม่พบไฟล์เดิม" in words(again, "//*[@data-error-summary]")
-    assert words(again, "//*[@id='edition-2']//a[@download]") == "เล่มสอง.pdf ร่างที่สอง.pdf"
-    assert words(again, "//*[@id='edition-2']//li//*[@class='chip']") == "เล่มแผน สำเนาจากฉบับก่อน เล่มแผน"
+    assert "ไม่พบไฟล์เดิม" in text_at_xpath(again, "//*[@data-error-summary]")
+    assert text_at_xpath(again, "//*[@id='edition-2']//a[@download]") == "เล่มสอง.pdf ร่างที่สอง.pdf"
+    assert text_at_xpath(again, "//*[@id='edition-2']//li//*[@class='chip']") == "เล่มแผน สำเนาจากฉบับก่อน เล่มแผน"
     with product.engine.unit_of_work() as uow:
-        commands.ensure_room(uow, key, coming=0, quota=3 * len(A_PDF))
+        commands.ensure_within_quota(uow, key, incoming_bytes=0, quota=3 * len(A_PDF))

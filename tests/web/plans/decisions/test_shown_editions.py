@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.product import Product
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.support.web import Browser
 from workflows.plans.editions.lifecycle import get_document, get_edition, seal
 from workflows.plans.states import EditionState
@@ -41,7 +41,7 @@ def upload(product: Product, key: str, name: str) -> None:
     assert answer.status_code == 303
 
 
-@driven_once
+@cached_scenario_step
 def to_the_draft(product: Product) -> str:
     """Bring a revised plan to where its first edition can be sent on; returns its key."""
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"

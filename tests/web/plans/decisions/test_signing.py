@@ -15,13 +15,13 @@ from sqlalchemy import update
 from engine import SYSTEM, Actor, TaskState
 from tests.support.files.letters import letters_of_all
 from tests.support.product import Product
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.web.plans.decisions.test_shown_editions import A_PDF, GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from tests.web.plans.test_data_and_invitation import at, words
 from web.core.text.formatting import bangkok_date, long_date
 from workflows.core.calendar import end_of
 from workflows.organization.authority import OwnWork
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.capacities import capacities_of
 from workflows.plans.models import CycleDue, Document
@@ -51,7 +51,7 @@ def plan_meeting(product: Product, key: str, days: int, place: str = "หอป�
     product.act(key, "plan_meeting", meeting)
 
 
-@driven_once
+@cached_scenario_step
 def to_the_signature(product: Product) -> str:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
@@ -276,7 +276,9 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     governor.post(f"/tasks/{task}/draft", {"v:comment": "ยังไม่แน่ใจ", "draft_version": "0"})
     away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "๑๒/๒๕๖๙"}
     with product.engine.unit_of_work(SYSTEM) as uow:
-        uow.session.execute(update(Holding).filter_by(person_id=deputy.actor.id).values(title="รองผู้ว่าราชการจังหวัด"))
+        uow.session.execute(
+            update(PositionAppointment).filter_by(person_id=deputy.actor.id).values(title="รองผู้ว่าราชการจังหวัด")
+        )
     found = governor.post("/away", {"v:substitute:find": "1"}).text
     assert ("รองผู้ว่าราชการจังหวัดลำพูน" in found, "รองผู้ว่าราชการจังหวัด · รอง" in found) == (True, False)
     assert "ต้องไม่อยู่ก่อน “วันแรก”" in governor.post("/away", away | on("start", 6) | on("end", 2)).text

@@ -13,9 +13,9 @@ from sqlalchemy import event
 from engine import Task
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
-from tests.support.plans.bodies import MEETING, Bodies, fields_of, played
+from tests.support.plans.bodies import MEETING, ReviewStory, fields_of, story_after
 from tests.support.product import NESDC
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from workflows.plans.queries import observations
 from workflows.plans.states import FileRole
 
@@ -24,17 +24,17 @@ WHY = {"v:reason": "พิมพ์ผิดจากรายงานการ
 
 
 @pytest.fixture
-def bodies(request: pytest.FixtureRequest, sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
-    with played(sqlite_url, tmp_path, _opened, *getattr(request, "param", ())) as story:
+def bodies(request: pytest.FixtureRequest, sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
+    with story_after(sqlite_url, tmp_path, _opened, *getattr(request, "param", ())) as story:
         yield story
 
 
-def _opened(bodies: Bodies) -> None:
+def _opened(bodies: ReviewStory) -> None:
     bodies.open_cycle(*BOTH)
 
 
-@driven_once
-def screened(bodies: Bodies) -> None:
+@cached_scenario_step
+def screened(bodies: ReviewStory) -> None:
     for unit in BOTH:
         bodies.to_review(unit)
         bodies.do("screen", {}, "approve", plan=unit)
@@ -43,22 +43,22 @@ def screened(bodies: Bodies) -> None:
 once_screened = pytest.mark.parametrize("bodies", [[screened]], indirect=True, ids=["screened"])
 
 
-def corrections(bodies: Bodies, task: Task) -> list[str]:
+def corrections(bodies: ReviewStory, task: Task) -> list[str]:
     """Return the addresses, below the task, at which its page offers to correct something."""
     return re.findall(r"/correction\?decision=\d+", bodies.page(task).text)
 
 
-def correct(bodies: Bodies, task: Task, address: str, typed: dict[str, str]) -> int:
+def correct(bodies: ReviewStory, task: Task, address: str, typed: dict[str, str]) -> int:
     standing = fields_of(bodies.page(task, address), r"decision=\d+")
     return bodies.post(task, address, standing | WHY | typed).status_code
 
 
-def recall(bodies: Bodies, task: Task, place: int = -1) -> None:
+def recall(bodies: ReviewStory, task: Task, place: int = -1) -> None:
     answer = bodies.post(task, corrections(bodies, task)[place], WHY | {"recall": "1"})
     assert answer.status_code == 303
 
 
-def agenda(bodies: Bodies, element: str) -> list[list[str]]:
+def agenda(bodies: ReviewStory, element: str) -> list[list[str]]:
     tasks = (bodies.engine.task(one.id) for one in bodies.engine.tasks(element_id=element))
     return sorted([row["unit"] for row in task.variables["plans"]] for task in tasks)
 
@@ -68,7 +68,7 @@ def text_of(page: str, path: str) -> str:
 
 
 @once_screened
-def test_a_body_has_before_it_what_others_decided_what_changed_and_what_was_heard(bodies: Bodies) -> None:
+def test_a_body_has_before_it_what_others_decided_what_changed_and_what_was_heard(bodies: ReviewStory) -> None:
     both = _questions(bodies, bodies.task("regional_review"))
     bodies.body("regional_review", "agree", TH_52={"decision": "return", "comment": "ปรับเป้าหมาย"})
     edition = bodies.upload("TH-52", FileRole.PLAN, FileRole.ATTACHMENT)
@@ -93,7 +93,7 @@ def test_a_body_has_before_it_what_others_decided_what_changed_and_what_was_hear
     assert both <= _questions(bodies, task)
 
 
-def _questions(bodies: Bodies, task: Task) -> int:
+def _questions(bodies: ReviewStory, task: Task) -> int:
     """Count how often the page of a task asks about editions, files, decisions and consultations."""
     asked: list[str] = []
 
@@ -110,7 +110,7 @@ def _questions(bodies: Bodies, task: Task) -> int:
 
 
 @once_screened
-def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted(bodies: Bodies) -> None:
+def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted(bodies: ReviewStory) -> None:
     region = bodies.decide("regional_review", "agree", "approve_with_observations", observations="ข้อเดิม")
     first, second = corrections(bodies, region)
 
@@ -146,7 +146,7 @@ def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted
 
 
 @once_screened
-def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(bodies: Bodies) -> None:
+def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(bodies: ReviewStory) -> None:
     region = bodies.decide("regional_review", "agree", "return", comment="ไม่ครบ")
 
     recall(bodies, region)
@@ -168,7 +168,7 @@ def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(b
 
 
 @once_screened
-def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_back(bodies: Bodies) -> None:
+def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_back(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     policy = bodies.decide("policy_resolution", "agree", "agree")
     task = bodies.task("cabinet_resolution")
@@ -190,7 +190,7 @@ def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_
 
 
 @once_screened
-def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -> None:
+def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
 
@@ -216,7 +216,7 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -
     assert bodies.open() == ["cabinet_resolution"]
 
 
-def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: Bodies) -> None:
+def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: ReviewStory) -> None:
     bodies.to_committee("TH-52")
     recall(bodies, bodies.do("committee_resolution", HELD, "return", unit="TH-52", comment="กดผิด"))
     assert bodies.open("TH-52") == ["committee_resolution"]
@@ -252,7 +252,7 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: B
 
 
 @once_screened
-def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies: Bodies) -> None:
+def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     refusal = {"decision": "reject", "comment": "ซ้ำซ้อน"}

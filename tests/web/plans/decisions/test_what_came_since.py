@@ -6,7 +6,7 @@ import io
 from pathlib import Path
 
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.plans.signatures import LAMPANG, returned_twice
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import A_PDF
@@ -15,7 +15,9 @@ from tests.web.plans.decisions.test_what_is_signed import PLANNER, SIGN, add, op
 __all__ = ["story"]
 
 
-def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps_what_was_signed(story: Bodies) -> None:
+def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps_what_was_signed(
+    story: ReviewStory,
+) -> None:
     returned_twice(story)
 
     task, _sent = opened(story, "sign_submission")
@@ -48,7 +50,7 @@ def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps
     assert f"{kept} เพิ่ม 1 ไฟล์ในฉบับที่ 4" in words(planner.get(address), "//*[@id='messages']")
 
 
-def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story: Bodies) -> None:
+def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story: ReviewStory) -> None:
     sealed = "เมื่อส่งแล้ว ฉบับที่เลือกจะแก้ไขไฟล์ไม่ได้อีกและดึงกลับไม่ได้"
     add(story, "แผน.pdf")
     assert words(story.page(opened(story, "draft")[0]), "//*[@data-seals]").startswith(sealed)
@@ -73,7 +75,7 @@ def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story
 
 def test_an_agency_that_sends_after_the_closing_is_told_just_that(sqlite_url: str, tmp_path: Path) -> None:
     product = Product(sqlite_url, tmp_path / "files")
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     story.do("decide_review", MEETING, "revise", unit=LAMPANG)
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)

@@ -18,7 +18,7 @@ NOTES = "//*[@data-amounts-left-out]"
 
 def unreadable(product: Product, name: str) -> str:
     with product.engine.unit_of_work(product.holder(WRITER).actor) as uow:
-        return commands.add(uow, PLAN, Project(name=name).keeping("money.2028", "ประมาณสี่สิบล้าน")).item.uid
+        return commands.add(uow, PLAN, Project(name=name).with_typed_text("money.2028", "ประมาณสี่สิบล้าน")).item.uid
 
 
 def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_count(drafting: Product) -> None:

@@ -6,7 +6,7 @@ import datetime as dt
 import re
 
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import Bodies, fields_of
+from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.web.plans.decisions.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
 from tests.web.plans.decisions.test_what_bodies_record import (
@@ -20,7 +20,7 @@ from tests.web.plans.decisions.test_what_bodies_record import (
 )
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, mark_all_read, notify, overtake_arrivals
+from workflows.notifications.messages import Notice, mark_all_read, mark_new_tasks_superseded, notify
 from workflows.plans.review import agendas
 
 __all__ = ["bodies"]
@@ -28,13 +28,13 @@ __all__ = ["bodies"]
 ANSWERING = "ชี้แจงก่อนการประชุมครั้งถัดไป"
 
 
-def due_day(bodies: Bodies) -> dt.date | None:
+def due_day(bodies: ReviewStory) -> dt.date | None:
     due = bodies.task("answer_postponement", "TH-52").due_at
     return day_of(due) if due else None
 
 
 @once_screened
-def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_next_meeting(bodies: Bodies) -> None:
+def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_next_meeting(bodies: ReviewStory) -> None:
     first, unit, desk = bodies.task("regional_review"), bodies.browser(PLANNER), bodies.browser(NESDC)
     region_says(bodies, "defer", BY_19_MARCH)
     meeting, cycle = bodies.task("regional_review"), f"/cycles/{bodies.cycle}"
@@ -63,7 +63,7 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
 
 
 @once_screened
-def test_a_meeting_ends_the_unanswered_task_and_the_announcement_names_the_remark(bodies: Bodies) -> None:
+def test_a_meeting_ends_the_unanswered_task_and_the_announcement_names_the_remark(bodies: ReviewStory) -> None:
     region_says(bodies, "defer", BY_19_MARCH)
     bodies.body("policy_resolution", "agree")
     task = bodies.decide("cabinet_resolution", "approve")
@@ -82,7 +82,7 @@ def test_a_meeting_ends_the_unanswered_task_and_the_announcement_names_the_remar
 
 
 @once_screened
-def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: Bodies) -> None:
+def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     first = bodies.decide("cabinet_resolution", "approve", "approve")
@@ -113,7 +113,7 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
 
 
 @once_screened
-def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_had_asked(bodies: Bodies) -> None:
+def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_had_asked(bodies: ReviewStory) -> None:
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     desk, cycle = bodies.browser(NESDC), f"/cycles/{bodies.cycle}"
@@ -146,7 +146,9 @@ def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_h
     objects("TH-50", "ไม่ซ้ำซ้อน")
     task = bodies.task("cabinet_resolution")
     with bodies.engine.unit_of_work(bodies.actor(task)) as uow:
-        united, _parts = agendas.unite(uow, task.id, [one.id for one in agendas.beside(uow, task)])
+        united, _parts = agendas.merge_agendas(
+            uow, task.id, [one.id for one in agendas.parallel_agenda_tasks(uow, task)]
+        )
     assert united.name.endswith("(รวม 2 แผน) ขอให้ทบทวนมติ 2 แผน")
     bodies.body("cabinet_resolution", "approve")
     assert (bodies.open("TH-52"), bodies.document("TH-52").state) == ([], "submitted")
@@ -154,7 +156,7 @@ def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_h
     assert bodies.open("TH-52") == ["announce"]
 
 
-def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Bodies) -> None:
+def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: ReviewStory) -> None:
     bodies.to_review("TH-50")
     bodies.do("screen", {}, "approve", plan="TH-50")
     bodies.do("close_intake", {}, "close")
@@ -163,14 +165,14 @@ def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Bodi
     assert "ปิดรับแผนชุดนี้" not in bodies.browser("province_strategy@TH-50").get("/notifications").text
 
 
-def test_a_new_task_that_still_waits_is_labelled_with_its_own_plan(bodies: Bodies) -> None:
+def test_a_new_task_that_still_waits_is_labelled_with_its_own_plan(bodies: ReviewStory) -> None:
     desk, own = bodies.product.holder(NESDC).actor.id, bodies.key("TH-52")
     with bodies.engine.unit_of_work() as uow:
         mark_all_read(uow.session, desk, now=uow.now)
         for task, key in ((901, own), (902, bodies.key("TH-50"))):
             facts = {"task_id": task, "name": "รวมรายการ", "business_key": key}
             notify(uow.session, [Notice(person_id=desk, kind=MessageKind.NEW_TASK, key=key, facts=facts)], now=uow.now)
-        overtake_arrivals(uow.session, [902], now=uow.now)
+        mark_new_tasks_superseded(uow.session, [902], now=uow.now)
 
     line = text_of(bodies.browser(NESDC).get("/notifications").text, "(//li[contains(@class, 'note-row')])[1]")
 

@@ -14,7 +14,7 @@ from werkzeug.test import TestResponse
 
 from engine import Task, downgrade, open_database, upgrade
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import Bodies, fields_of, played
+from tests.support.plans.bodies import ReviewStory, fields_of, story_after
 from tests.web.plans.decisions.test_shown_editions import A_PDF
 from workflows.participation.opinions.answers.lost_effects import explain_losses, losses_in, rounds_with_effects
 from workflows.plans.models import Consultation, PlanFile, Sending
@@ -28,18 +28,18 @@ AFTER = "เพิ่มหลังลงนาม"
 
 
 @pytest.fixture
-def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
     """A plan whose draft is to be sent."""
-    with played(sqlite_url, tmp_path, _to_the_draft) as story:
+    with story_after(sqlite_url, tmp_path, _to_the_draft) as story:
         yield story
 
 
-def _to_the_draft(story: Bodies) -> None:
+def _to_the_draft(story: ReviewStory) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
 
 
-def add(story: Bodies, name: str, role: str = "plan", *, text: str = "", **more: str) -> None:
+def add(story: ReviewStory, name: str, role: str = "plan", *, text: str = "", **more: str) -> None:
     story.clock.advance(minutes=1)
     sent = {"role": role, "file": (io.BytesIO(A_PDF + f"%{name}{text}\n".encode()), name), **more}
     answer = story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files", sent, content_type="multipart/form-data")
@@ -47,7 +47,7 @@ def add(story: Bodies, name: str, role: str = "plan", *, text: str = "", **more:
     story.clock.advance(minutes=1)
 
 
-def take_out(story: Bodies, name: str) -> None:
+def take_out(story: ReviewStory, name: str) -> None:
     with story.engine.reading() as read:
         file = read.session.scalars(
             select(PlanFile.id).where(PlanFile.name == name).order_by(PlanFile.id.desc())
@@ -55,7 +55,7 @@ def take_out(story: Bodies, name: str) -> None:
     story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files/{file}/remove")
 
 
-def opened(story: Bodies, element: str) -> tuple[Task, dict[str, str]]:
+def opened(story: ReviewStory, element: str) -> tuple[Task, dict[str, str]]:
     """Take a task and open its page; returns what its form sends untouched."""
     task = story.task(element, LAMPANG)
     story.post(task, "/claim", {})
@@ -80,13 +80,13 @@ def files(page: TestResponse) -> dict[str, str]:
     return {row.find("a").text_content().strip(): row.text_content() for row in rows}
 
 
-def to_the_signature(story: Bodies) -> None:
+def to_the_signature(story: ReviewStory) -> None:
     add(story, "หนึ่ง.pdf")
     story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
 
 
-def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(story: Bodies) -> None:
+def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(story: ReviewStory) -> None:
     add(story, "หนึ่ง.pdf")
     story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
     story.consult(LAMPANG, disposition="accepted")
@@ -128,7 +128,7 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert facts == "ร่างแผนฉบับที่ 1 ส่งขั้นตอนต่อไปเป็นฉบับที่ 2"
 
 
-def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story: Bodies) -> None:
+def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story: ReviewStory) -> None:
     to_the_signature(story)
     add(story, "ผิด.pdf", "attachment", keep="plan")
     task, sent = opened(story, "sign_submission")
@@ -156,7 +156,7 @@ def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story:
     assert words(agenda, '//li[*[contains(@class, "file-late")]]/a') == "ประชุม.pdf"
 
 
-def test_nobody_seals_files_that_her_page_did_not_show(story: Bodies) -> None:
+def test_nobody_seals_files_that_her_page_did_not_show(story: ReviewStory) -> None:
     add(story, "ของฉัน.pdf")
     task, sent = opened(story, "draft")
     take_out(story, "ของฉัน.pdf")
@@ -174,7 +174,7 @@ def test_nobody_seals_files_that_her_page_did_not_show(story: Bodies) -> None:
     assert story.post(task, "/complete", fields_of(again)).status_code == 303
 
 
-def test_a_better_book_is_not_sealed_beside_the_old_one_without_a_word(story: Bodies) -> None:
+def test_a_better_book_is_not_sealed_beside_the_old_one_without_a_word(story: ReviewStory) -> None:
     add(story, "แผนลำปาง.pdf")
     with story.engine.unit_of_work() as uow:  # as drafts were stored before an upload replaced its namesake
         book = uow.session.scalars(select(PlanFile)).one()
@@ -195,7 +195,7 @@ def test_a_better_book_is_not_sealed_beside_the_old_one_without_a_word(story: Bo
     assert story.send(task, {}).status_code == 303
 
 
-def test_a_file_of_the_plan_as_a_whole_is_taken_out_beside_the_task_until_it_has_gone_on(story: Bodies) -> None:
+def test_a_file_of_the_plan_as_a_whole_is_taken_out_beside_the_task_until_it_has_gone_on(story: ReviewStory) -> None:
     add(story, "ไปแล้ว.pdf", "survey", keep="plan")
     to_the_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
@@ -211,7 +211,7 @@ def test_a_file_of_the_plan_as_a_whole_is_taken_out_beside_the_task_until_it_has
     assert list(files(story.page(task))) == ["หนึ่ง.pdf", "ไปแล้ว.pdf"]
 
 
-def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies) -> None:
+def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewStory) -> None:
     add(story, "หนึ่ง.pdf")
     story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
     add(story, "สอง.pdf")
@@ -263,7 +263,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     assert told.endswith("รอบที่ 1 ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ")
 
 
-def test_what_cannot_be_taken_back_says_why_and_what_to_do(story: Bodies) -> None:
+def test_what_cannot_be_taken_back_says_why_and_what_to_do(story: ReviewStory) -> None:
     draft = story.task("draft", LAMPANG)
     assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
     to_the_signature(story)
@@ -273,7 +273,7 @@ def test_what_cannot_be_taken_back_says_why_and_what_to_do(story: Bodies) -> Non
         assert "โปรดแจ้งผู้รับผิดชอบขั้นตอนถัดไปให้ส่งกลับแก้ไข" in page.text
 
 
-def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: Bodies, sqlite_url: str) -> None:
+def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: ReviewStory, sqlite_url: str) -> None:
     story.do("draft", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)
     story.consult(LAMPANG, disposition="accepted")
     database = open_database(sqlite_url)
@@ -298,7 +298,9 @@ def before_the_button(page: TestResponse) -> str:
 
 
 @pytest.mark.parametrize("opinions", [1, 0])
-def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reason(story: Bodies, opinions) -> None:
+def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reason(
+    story: ReviewStory, opinions
+) -> None:
     add(story, "หนึ่ง.pdf")
     story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
     meeting = {"meeting_date": story.product.day(7), "place": "หอประชุม", "channel": "onsite"}
@@ -327,7 +329,7 @@ def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reas
     assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in before_the_button(story.page(committee))
 
 
-def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_auditor(story: Bodies) -> None:
+def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_auditor(story: ReviewStory) -> None:
     add(story, "หนึ่ง.pdf")
     story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
     meeting = {"meeting_date": story.product.day(4), "place": "หอประชุม", "channel": "onsite"}
@@ -361,7 +363,7 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
         assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told
 
 
-def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: Bodies) -> None:
+def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: ReviewStory) -> None:
     def following() -> str:
         page = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}")
         return words(page, "//*[@data-next-stage]")
@@ -379,7 +381,7 @@ def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correct
     assert following().startswith("ขั้นต่อไป: ส่วนกลางพิจารณา")
 
 
-def test_a_namesake_of_the_plan_as_a_whole_gives_way_until_it_has_gone_on(story: Bodies) -> None:
+def test_a_namesake_of_the_plan_as_a_whole_gives_way_until_it_has_gone_on(story: ReviewStory) -> None:
     def kept() -> int:
         with story.engine.reading() as read:
             return len(read.session.scalars(select(PlanFile.id).where(PlanFile.edition_id.is_(None))).all())

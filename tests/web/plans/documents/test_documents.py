@@ -23,7 +23,7 @@ from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.form_versions import sample_of, styles_for
+from workflows.plans.documents.form_versions import render_sample, styles_for
 from workflows.plans.documents.models import Template
 from workflows.plans.documents.rendering.style import shipped_layout, shipped_source
 from workflows.plans.editions.lifecycle import get_document
@@ -115,7 +115,7 @@ def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_offi
         assert read.session.scalars(select(Template.source)).all() == [""]
         own, _shipped = styles_for(read.session, get_document(read.session, PLAN))
     assert own.layout == form["layout"]
-    assert b"Test" in sample_of(own, drafting.day(), sealed=True)
+    assert b"Test" in render_sample(own, drafting.day(), sealed=True)
     assert "TH Test" in admin.get("/forms").text
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.web.plans.decisions.test_signing import product, to_the_signature
 from workflows.install import search_indexer
 from workflows.plans.documents import forms
@@ -36,7 +36,7 @@ def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, pl
 
     def letter():
         with planner.get(f"{plan}/letters/{kind}.docx") as response:
-            return said_in(response.data)
+            return docx_text(response.data)
 
     assert "ลงนามทางอิเล็กทรอนิกส์" in letter()
     assert "data-unnumbered" in planner.get(plan).text

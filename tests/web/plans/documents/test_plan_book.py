@@ -14,7 +14,7 @@ from lxml import html
 from sqlalchemy import delete, select
 
 from tests.support.command import Command
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
@@ -30,11 +30,11 @@ from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project, Section
 from workflows.plans.content.storage.images import add_image
 from workflows.plans.documents import forms, print_data
-from workflows.plans.documents.book_jobs import Bindery
-from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.book_jobs import BookRenderer
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.models import BookPrinting, Template
-from workflows.plans.documents.print_orders import papers_of
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.print_orders import list_generated_documents
+from workflows.plans.documents.render_job import FormRenderer
 
 
 def words_in(docx: bytes) -> str:
@@ -51,7 +51,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     with engine.unit_of_work() as uow:
         commands.add(uow, PLAN, Project(name="ฝาย"))
     content = files_of(drafting)[1]
-    papers, bindery = f"{LAMPANG}/files/{content.id}/papers", Bindery(engine, site="")
+    papers, bindery = f"{LAMPANG}/files/{content.id}/papers", BookRenderer(engine, site="")
 
     def shown(path: str) -> list[str]:
         return html.fromstring(planner.get(f"{papers}/book/progress").text).xpath(path)
@@ -59,7 +59,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     def set_pages(book, _style, _file, _warn) -> tuple[bytes, list[int]]:
         steps.extend(shown("//progress/@value"))
         if len(steps) == 1:
-            raise NotPrinted(Trouble.TIME, "")
+            raise NotPrinted(PrintProblem.TIME, "")
         return b"%PDF-", [3] * len(book.entries)
 
     def over_their_time() -> list[int]:
@@ -68,10 +68,10 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
             return list(read.session.scalars(select(BookPrinting.file_id).where(rule.over)))
 
     monkeypatch.setattr(forms, "as_pdf_book", set_pages)  # tests/unit/plans/documents has the real ones
-    monkeypatch.setattr(print_data, "printed", lambda *_given: b"form")
+    monkeypatch.setattr(print_data, "render_forms", lambda *_given: b"form")
     assert planner.get(f"{papers}/book-pdf").location == planner.post(f"{papers}/book", {}).location == f"{papers}#book"
     assert shown("//*[@data-book='waiting']/@hx-get") == [f"{papers}/book/progress"]
-    assert (Press(engine, site="").print_due(), bindery.print_due()) == (0, 1)
+    assert (FormRenderer(engine, site="").print_due(), bindery.print_due()) == (0, 1)
     assert (steps, shown("//@data-book"), len(shown("//*[@data-trouble]"))) == (["2"], ["failed"], 1)
     planner.post(f"{papers}/book", {})
     planner.post(f"{papers}/book", {"act": "now"})
@@ -84,7 +84,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     assert "data-older" in planner.get(papers).text
 
     drafting.act(PLAN, "draft", {"edition": 1})
-    Press(engine, site="").print_due()
+    FormRenderer(engine, site="").print_due()
     with engine.unit_of_work() as uow:
         texts = dict.fromkeys(("unit", "source", "note", "actor", "capacity"), "")
         looks = {"layout": NEXT_YEAR, "digits": "arabic", "money": "baht", "font": "Sarabun"}
@@ -99,7 +99,11 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     assert [one in words_in(book) for one in ("ถนน", code, "แบบ จ.๑-๑", '"ร่าง"')] == [True, True, True, False]
     assert hashlib.sha256(book).hexdigest() in drafting.app.test_client().get(f"/check/{code}").text
     with engine.reading() as read:
-        assert (len(papers_of(read.session, content.id)), over_their_time(), shown("//form")) == (4, [], [])
+        assert (len(list_generated_documents(read.session, content.id)), over_their_time(), shown("//form")) == (
+            4,
+            [],
+            [],
+        )
     command = Command(settings.database_url, tmp_path)
     command("content", "export", PLAN, "--format", "book-docx", str(tmp_path / "kept"))
     with engine.unit_of_work() as uow:
@@ -141,7 +145,7 @@ def test_a_planner_chooses_the_digits_and_a_sealed_edition_keeps_them(drafting, 
         commands.add(uow, PLAN, Project(name="ฝาย 12 แห่ง ๓๔ หมู่บ้าน"))
     papers = f"{LAMPANG}/files/{files_of(drafting)[1].id}/papers"
     monkeypatch.setattr(forms, "as_pdf_book", lambda book, *_rest: (b"%PDF-", [3] * len(book.entries)))
-    monkeypatch.setattr(print_data, "printed", lambda *_given: b"form")
+    monkeypatch.setattr(print_data, "render_forms", lambda *_given: b"form")
     (settings,) = html.fromstring(planner.get(papers).text).xpath("//a[@data-digits]/@href")
 
     def choose(digits):
@@ -149,15 +153,15 @@ def test_a_planner_chooses_the_digits_and_a_sealed_edition_keeps_them(drafting, 
 
     def book():
         planner.post(f"{papers}/book", {})
-        Bindery(drafting.engine, site="").print_due()
+        BookRenderer(drafting.engine, site="").print_due()
         with planner.get(f"{papers}/book-docx") as response:
-            return said_in(response.data)
+            return docx_text(response.data)
 
     assert "ฝาย ๑๒ แห่ง ๓๔" in book()
     assert (choose("roman"), choose("arabic")) == (422, 303)
     assert "ฝาย 12 แห่ง 34" in book()
     drafting.act(PLAN, "draft", {"edition": 1})
-    Press(drafting.engine, site="").print_due()
+    FormRenderer(drafting.engine, site="").print_due()
     drafting.clock.advance(seconds=60)
     assert choose("thai") == 303
     assert "ฝาย 12 แห่ง 34" in book()

@@ -11,14 +11,14 @@ from sqlalchemy import select
 from engine import SYSTEM
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.plans.paper_records import LoneOffice
-from web.organization.accounts.account_log import Deed, keep_acts
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.imports.undo import UNDO_REASON
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.authors import grants_between
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.roles import ADMIN
 
 FLAG = "อาจเป็นบุคคลเดียวกัน"
@@ -42,7 +42,7 @@ def nan(lone):
 
 def invite(office, person, *, by):
     with office.engine.unit_of_work(office.actor(by)) as uow:
-        keep_acts(uow, [person], Deed.INVITATION_USED, by=by)
+        log_account_action(uow, [person], AccountActionKind.INVITATION_USED, by=by)
 
 
 def flags(office, number):
@@ -121,9 +121,9 @@ def test_a_further_position_or_an_acting_order_is_not_flagged(lone):
 @pytest.mark.parametrize(("reason", "count"), [(UNDO_REASON, 1), ("ย้าย", 0)], ids=["undone", "ended"])
 def test_a_later_appointment_counts_only_if_an_undo_removed_the_person(lone, reason, count):
     lone.employ("newcomer", PLANNER)
-    (first,) = lone.rows(Holding, Holding.person_id == "newcomer")
+    (first,) = lone.rows(PositionAppointment, PositionAppointment.person_id == "newcomer")
     with lone.engine.unit_of_work(SYSTEM) as uow:
-        end_holding(uow.session, first.id, end=uow.now, reason=reason, actor=SYSTEM, now=uow.now)
+        end_appointment(uow.session, first.id, end=uow.now, reason=reason, actor=SYSTEM, now=uow.now)
         appoint(uow.session, "newcomer", PLANNER, start=uow.now, actor=lone.actor("head"), now=uow.now)
 
     assert len(grants(lone, "head", "newcomer")) == count

@@ -12,13 +12,13 @@ from sqlalchemy import update
 
 from tests.acceptance.story import A_PDF
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.pages.by_forms import words
+from tests.support.pages.by_forms import text_at_xpath
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.editions.files import unused_of
+from workflows.plans.editions.files import unreferenced_hashes
 from workflows.plans.models import Cycle, DataReturn, Decision, Opinion
 
 MARKUP = "<script>alert(1)</script>"
@@ -82,15 +82,15 @@ def test_each_mistake_is_shown_at_its_field_and_text_and_scan_are_kept(nan):
     ]:
         page = send(planner, page, **changes)
         assert wrong_fields(page) == [field]
-    assert "15 พฤศจิกายน 2569" in words(page, "//details[@open]//*[@class='field-error']")
+    assert "15 พฤศจิกายน 2569" in text_at_xpath(page, "//details[@open]//*[@class='field-error']")
 
     page = send(planner, page, cabinet_date=ago(1))
 
-    assert MARKUP in words(page)
+    assert MARKUP in text_at_xpath(page)
     with planner.get(page.xpath("//a[contains(@href, '/files/')]/@href")[0]) as scan:
         assert scan.data == A_PDF
     with nan.engine.reading() as reading:
-        assert unused_of(reading.session, [nan.rows(ApprovalFile)[-1].sha256]) == frozenset()
+        assert unreferenced_hashes(reading.session, [nan.rows(ApprovalFile)[-1].sha256]) == frozenset()
 
 
 def test_a_returned_request_opens_filled_in_and_is_confirmed_from_the_inbox(nan):
@@ -103,7 +103,7 @@ def test_a_returned_request_opens_filled_in_and_is_confirmed_from_the_inbox(nan)
     assert secretary.post(f"{first}/refuse").status_code == 422
     assert secretary.post(f"{first}/refuse", {"note": "มติคืออนุมัติ"}).status_code == 303
     told = nan.rows(Notification, Notification.person_id == "planner")[-1]
-    assert "มติคืออนุมัติ" in words(read(planner, "/notifications"))
+    assert "มติคืออนุมัติ" in text_at_xpath(read(planner, "/notifications"))
     assert read(planner, f"/tasks/{nan.task('record_letter').id}").xpath("//a[@data-from-paper]/@href") == [first]
     again = read(planner, f"/notifications/{told.id}").xpath("//a[contains(@href, 'again=')]/@href")[0]
     send(planner, read(planner, again), cabinet_outcome="approve")
@@ -145,7 +145,7 @@ def test_what_would_stop_a_wet_signature_is_told_before_anybody_is_asked(nan):
 
     assert nan.open() == ["record_letter"]
     for shown in (page, read(secretary, last_request(nan))):
-        facts = words(shown, "//dl")
+        facts = text_at_xpath(shown, "//dl")
         assert all(fact in facts for fact in (nan.rows(Decision)[-1].edition_hash, "นร 1112/ว 77", "การลงนามลงนาม"))
 
 
@@ -153,7 +153,7 @@ def test_an_agencys_data_and_opinion_are_recorded_in_the_agencys_own_forms(nan):
     planner = nan.browser("planner")
     nan.do("planner", "work_plan", note="แผนงาน", questions="พื้นที่ปลูกข้าว")
     page = form_of(nan, planner, "return_data")
-    assert "พื้นที่ปลูกข้าว" in words(page)
+    assert "พื้นที่ปลูกข้าว" in text_at_xpath(page)
     send(planner, page, **LETTER, summary="สองแสนไร่", source="ทะเบียนเกษตรกร", scan=A_PDF)
     assert nan.rows(DataReturn)[0].summary == "สองแสนไร่"
 
@@ -170,7 +170,7 @@ def test_an_agencys_data_and_opinion_are_recorded_in_the_agencys_own_forms(nan):
     send(planner, page, document_number="นน 0009/2", document_date=ADOPTED, scan=A_PDF, **opinion)
 
     assert [(one.speaker, one.text) for one in nan.rows(Opinion)] == [("สำนักงานเกษตรจังหวัดน่าน", "ขอเพิ่มฝาย")]
-    assert "ขอเพิ่มฝาย" in words(read(planner, last_request(nan)))
+    assert "ขอเพิ่มฝาย" in text_at_xpath(read(planner, last_request(nan)))
 
 
 def test_a_resubmission_on_paper_has_a_clean_print_a_new_number_and_the_signers_warnings(nan):
@@ -191,7 +191,7 @@ def test_a_resubmission_on_paper_has_a_clean_print_a_new_number_and_the_signers_
 
     assert len(printed) < len(draft), "the watermark is gone"
     for shown in (page, read(nan.browser("admin"), last_request(nan))):
-        assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in words(shown)
+        assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in text_at_xpath(shown)
         (code,) = shown.xpath("//dt[contains(., 'พิมพ์ในหนังสือ')]/following-sibling::dd[1]")
         assert code.text_content() in printed
 

@@ -17,13 +17,13 @@ from tests.support.plans.paper_records import ADOPTED, AGENCY, NAMES, LoneOffice
 from tests.support.web import new_browser
 from tests.web.administration.test_audit_report import behind_the_back
 from workflows.core.calendar import read_calendar
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.overview.forecasts import _durations_of, _latest_plans
 from workflows.deadlines.overview.on_time_rates import Rate, months_until, on_time_rates
 from workflows.deadlines.overview.visibility import extent_of
 from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.documents.official_letters.printing import letters_in
-from workflows.plans.models import Decision, Document, Step
+from workflows.plans.models import Decision, Document, PlanStep
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
 from workflows.plans.states import CycleKind
 
@@ -88,11 +88,11 @@ def test_staff_pages_give_the_source_and_the_real_dates_without_lateness(databas
         assert f"20 กันยายน 2569 {EARLIER} บันทึกเมื่อ 24 พฤศจิกายน 2570" in heard
         assert "ความเห็น" not in heard
         assert "สำนักงานเกษตร" not in read(planner, f"{plan}?tab=data")
-        (step,) = nan.rows(Step, Step.element_id == "record_letter")
+        (step,) = nan.rows(PlanStep, PlanStep.element_id == "record_letter")
         assert CIRCULAR in read(planner, f"/tasks/{step.task_id}", '//div[@class="panel"]')
         assert CIRCULAR in read(planner, f"/tasks/{step.task_id}", '//ol[@class="timeline"]')
         assert generated_letters(nan) == {"announcement"}
-        assert {one.element_id for one in nan.rows(Clock, Clock.state == "missed")} <= {"announce"}
+        assert {one.element_id for one in nan.rows(TaskDeadline, TaskDeadline.state == "missed")} <= {"announce"}
 
 
 def test_the_public_reads_the_office_and_no_name(nan):
@@ -134,12 +134,15 @@ def test_work_before_adoption_counts_in_no_rate_and_no_forecast(nan):
     nan.announce()
     nan.do("planner", "record_cluster_letter", comment="ไม่มีโครงการร่วม")
     now = nan.clock.advance(days=300)
-    met = [one.element_id for one in nan.rows(Clock, Clock.state == "met", Clock.business_key == nan.key)]
+    met = [
+        one.element_id
+        for one in nan.rows(TaskDeadline, TaskDeadline.state == "met", TaskDeadline.business_key == nan.key)
+    ]
     since_adoption = len({"record_letter", "announce", "record_cluster_letter"}.intersection(met))
-    since_adoption += len(nan.rows(Clock, Clock.unit == "TH-55", Clock.business_key == nan.cycle))
+    since_adoption += len(nan.rows(TaskDeadline, TaskDeadline.unit == "TH-55", TaskDeadline.business_key == nan.cycle))
 
     with nan.engine.reading() as reading:
-        session, days_off = reading.session, read_calendar(reading.session, ()).days_off
+        session, days_off = reading.session, read_calendar(reading.session, ()).non_working_days
         rates = on_time_rates(session, extent_of(session, Sight(NATION), now), months_until(now), now=now)
         learnt = [
             _durations_of(session, "provincial-plan", step, now=now, days_off=days_off)
@@ -228,7 +231,7 @@ def test_an_agencys_reply_is_judged_by_its_date_and_only_staff_get_the_link(nan,
     assert "บันทึกจากหนังสือที่ นน 0009/12" in read(planner, path, "//table")
     assert read(planner, path, "//*[@data-provenance]/a")
     assert not read(nan.browser("farmer"), path, "//*[@data-provenance]/a")
-    assert [one.state for one in nan.rows(Clock, Clock.element_id == "return_data")] == [state]
+    assert [one.state for one in nan.rows(TaskDeadline, TaskDeadline.element_id == "return_data")] == [state]
     assert bool(read(planner, path, '//*[@id="stage-data_returns"]/*[contains(@class, "is-late")]')) == (
         state == "missed"
     )

@@ -16,7 +16,7 @@ from tests.support.plans.writing import form_in
 from tests.support.product import Product
 from tests.web.plans.projects.test_project_lists import agency, said
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
-from web.plans.projects.maps import Mark, drawing, lies_in, seat_of
+from web.plans.projects.maps import MapMarker, draw_provinces, is_within_provinces, seat_of
 from workflows.plans.content import queries
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
@@ -153,12 +153,17 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
     [("TH-57", 19.91, 99.83), ("TH-34", 15.24, 104.85), ("TH-95", 6.54, 101.28), ("TH-83", 7.89, 98.39)],
 )
 def test_coordinates_fall_into_their_province_in_every_corner_of_the_drawing(province, latitude, longitude) -> None:
-    assert (lies_in([province], latitude, longitude), lies_in(["TH-52"], latitude, longitude)) == (True, False)
+    assert (
+        is_within_provinces([province], latitude, longitude),
+        is_within_provinces(["TH-52"], latitude, longitude),
+    ) == (True, False)
     assert seat_of(f"{province[3:]}01") is not None
 
 
 def test_no_district_covers_the_number_of_another() -> None:
-    drawn = drawing({"TH-52": (0, "")}, [Mark(seat_of(str(code)), "", "9", 3) for code in range(5201, 5214)])
+    drawn = draw_provinces(
+        {"TH-52": (0, "")}, [MapMarker(seat_of(str(code)), "", "9", 3) for code in range(5201, 5214)]
+    )
 
     assert min(math.dist(one.at, other.at) for one, other in combinations(drawn.marks, 2)) > 5.7 * drawn.unit
 

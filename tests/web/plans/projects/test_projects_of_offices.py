@@ -20,7 +20,7 @@ from tests.web.plans.projects.test_project_lists import HEADS, agency, said, tak
 from tests.web.plans.projects.test_project_page import Window, plan
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.imports.models import StoredImport
-from workflows.plans.content.assignments.assign_parts import offices_to_ask
+from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link, Party, YearValue
@@ -181,7 +181,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert [gone.replace("700,000", "500,000") in one for one in removed] == [True], "a workbook has removed it"
 
     with drafting.engine.reading() as read:
-        other = next(one for one in offices_to_ask(read.session, "TH-52", read.now) if one != AGRI)
+        other = next(one for one in assignable_offices(read.session, "TH-52", read.now) if one != AGRI)
     passed = DUE | {"uid": "i", "v:position": other}
     asked = planner.post(f"{LAMPANG}/content/assign", passed)
     assert (asked.status_code, name in said(asked, "//*[@for='instead-of']")[0]) == (422, True)
@@ -244,7 +244,7 @@ def test_an_older_form_does_not_replace_a_colleagues_assignment(drafting: Produc
     assert (refused.status_code, "“ขอสองหน้า”" in refused.text) == (409, True)
     assert OpenForm(planner, refused, "v:position").send().status_code == 303
     with drafting.engine.reading() as read:
-        other = next(position for position in offices_to_ask(read.session, "TH-52", read.now) if position != AGRI)
+        other = next(position for position in assignable_offices(read.session, "TH-52", read.now) if position != AGRI)
     assert (
         OpenForm(planner, page, "v:position").send(DUE | {"v:position": other, "instead_of": AGRI}).status_code == 303
     )

@@ -13,18 +13,18 @@ from sqlalchemy import select, update
 from engine import SYSTEM, NotAuthorized
 from tests.support.command import Command
 from tests.support.files import word_files
-from tests.support.imports.list_files import quoted, workbook
+from tests.support.imports.list_files import csv_text, workbook
 from tests.support.product import NESDC, Product
 from web.organization.accounts.account_log import operator_name
 from workflows import install
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.plans import commands
 from workflows.plans.content.new_plan.copying import can_carry_over, carry_over
 from workflows.plans.content.queries import edition_content
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanClosed
 from workflows.plans.models import Cycle, Document
-from workflows.plans.registration.period import Period
+from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.registration.queries import check_unit
 from workflows.plans.schedule import cycles
 from workflows.plans.states import CycleKind
@@ -32,7 +32,7 @@ from workflows.simulation.replay.player import sample_pdf
 
 KEY, LETTER, PLANNER = "FY2566-REG1/TH-52", "นร 1112/ว 2244", "province_strategy@TH-52"
 HEAD = ("ชื่อโครงการ", "หน่วยงานรับผิดชอบ", "งบประมาณ 2566", "งบประมาณ 2567")
-PROJECTS = quoted(HEAD, ("ฝายห้วยหลวง", "ชลประทาน", 1_500_000, 250_000.5), ("ถนนสายใหม่", "ทางหลวง", 3_000_000, None))
+PROJECTS = csv_text(HEAD, ("ฝายห้วยหลวง", "ชลประทาน", 1_500_000, 250_000.5), ("ถนนสายใหม่", "ทางหลวง", 3_000_000, None))
 INDICATORS = (("ตัวชี้วัด", "หน่วย", 2564, 2565, 2566), ("พื้นที่ป่า", "ไร่", 100, 110, 120))
 FORM = {"unit": "TH-52", "period": "2566-2570", "approved_on": "5/4/2565", "letter": LETTER}
 BOOK = sample_pdf("book")
@@ -127,7 +127,7 @@ def test_nothing_is_registered_until_a_second_person_has_seen_the_totals(product
 
 
 def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypatch):
-    monkeypatch.setattr("web.plans.attachments.personal_data.PATIENCE", 60)
+    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     book = word_files.document(word_files.p("ติดต่อผู้ประสานงานโครงการ โทร 080-000-0123"))
     sent = send(browser_of(product, PLANNER), filled(book=upload(book, "book.docx")))
     page = html.fromstring(browser_of(product, "governor@TH-52").get(sent.location).text)
@@ -193,7 +193,7 @@ def test_a_correction_supersedes_it_with_the_same_letter_and_another_period(both
         ("unit", "TH-50"),
         ("scan", ""),
         ("projects", (b"%PDF-1.7", "list.pdf")),
-        ("projects", (quoted(HEAD), "empty.csv")),
+        ("projects", (csv_text(HEAD), "empty.csv")),
         ("indicators", (b"\x00\x01", "list.xlsx")),
     ],
 )
@@ -213,7 +213,7 @@ def test_a_kept_list_cannot_be_used_as_the_scan(product):
 
 
 def test_totals_without_years_are_shown_apart_and_every_sum_says_that_it_leaves_them_out(product):
-    totals = quoted((*HEAD[:2], "งบประมาณ"), ("ฝายห้วยหลวง", "ชลประทาน", 765_432))
+    totals = csv_text((*HEAD[:2], "งบประมาณ"), ("ฝายห้วยหลวง", "ชลประทาน", 765_432))
     asked = send(browser_of(product, PLANNER), filled(projects=upload(totals, "totals.csv")))
     year = html.fromstring(asked.text).get_element_by_id("answer")
     assert "none" in year.value_options
@@ -272,7 +272,7 @@ def test_the_command_supersedes_only_when_asked_and_reports_unread_money(cli, tm
 )
 def test_the_command_names_the_wrong_option(product, cli, option, value, message):
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
     refused = by_command(cli, **{option: value})
     assert refused.exit_code
     assert f"--{option.replace('_', '-')}" in refused.stderr
@@ -282,7 +282,7 @@ def test_the_command_names_the_wrong_option(product, cli, option, value, message
 
 @pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570", "2023-2027", "ค.ศ. 2023-27"])
 def test_a_period_is_read_as_offices_write_it(text):
-    assert Period.parse(text) == Period(2566, 2570)
+    assert FiscalYearRange.parse(text) == FiscalYearRange(2566, 2570)
 
 
 def test_the_plan_of_another_period_can_have_a_letter_with_the_same_number(product):

@@ -3,7 +3,7 @@
 from lxml import html
 
 from tests.support.command import Command
-from tests.support.imports.list_files import quoted
+from tests.support.imports.list_files import csv_text
 from tests.web.plans.registration.test_plan_registration import (
     PLANNER,
     browser_of,
@@ -16,7 +16,7 @@ from tests.web.plans.registration.test_plan_registration import (
     values_of,
 )
 
-LIST = quoted(
+LIST = csv_text(
     ("ลำดับ", "ชื่อโครงการ", "งบประมาณ 2566 (บาท)"), (1, "ฝาย", 900_000), (2, "ถนน", 700_000), ("", "รวมทั้งสิ้น", 2_345_000)
 )
 

@@ -5,13 +5,13 @@ import datetime as dt
 import pytest
 
 from tests.support.product import MORNING
-from workflows.plans.documents.rendering.pdf import as_own_page
+from workflows.plans.documents.rendering.pdf import render_builtin_template
 from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 NOW = dt.datetime.fromisoformat(MORNING)
 DATA = EmbeddedData("plan.json", '{"name": "ฝาย 中"}'.encode(), description="ข้อมูลแผน")
-STATEMENT = Statement(
+STATEMENT = SealStatement(
     unit="TH-55",
     title="แผนพัฒนา <b>น่าน</b>",
     signer="นายสมชาย ใจดี",
@@ -23,7 +23,7 @@ STATEMENT = Statement(
 
 @pytest.fixture(scope="session")
 def plain_pdf():
-    return as_own_page("Budget: 100 baht", {}, "pdf", NOW.date())
+    return render_builtin_template("Budget: 100 baht", {}, "pdf", NOW.date())
 
 
 @pytest.fixture(scope="session")

@@ -22,13 +22,13 @@ from tests.web.plans.seals.conftest import STATEMENT
 from web.cli import demo
 from web.cli.doctor.office_key import office_key
 from web.core.config.settings import Settings
-from web.core.outbound.http_client import Answer, NotReached
+from web.core.outbound.http_client import HttpResponse, NotReached
 from web.organization.accounts.account_log import operator_name
 from web.plans.seals import office_seal
 from workflows.install import open_engine
 from workflows.plans.seals import pades
 from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import grouped
+from workflows.plans.seals.register import format_fingerprint
 
 
 @pytest.fixture
@@ -137,7 +137,7 @@ def test_a_timestamp_is_added_if_the_service_gives_one(seal, issued_key, plain_p
         reply = DummyTimeStamper(signer.signing_cert, signer.signing_key).request_tsa_response(
             tsp.TimeStampReq.load(query)
         )
-        return Answer(200, reply.dump() if service == "working" else b"<html>")
+        return HttpResponse(200, reply.dump() if service == "working" else b"<html>")
 
     monkeypatch.setattr(office_seal, "post", post)
     seal.create()
@@ -180,7 +180,7 @@ def test_auditors_see_the_operators_key_changes(product, command, seal):
 
     page = auditor.get("/audit/authority?act=seal_certificate").text
 
-    for text in ("Office key installed", "Key withdrawn", grouped(fingerprint), operator_name()):
+    for text in ("Office key installed", "Key withdrawn", format_fingerprint(fingerprint), operator_name()):
         assert text in page
 
 

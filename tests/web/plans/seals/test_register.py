@@ -11,7 +11,7 @@ from tests.support.plans.seals import give_key
 from tests.web.plans.seals.conftest import NOW
 from workflows.organization.approvals import changes
 from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import default_name, grouped
+from workflows.plans.seals.register import default_name, format_fingerprint
 
 ADMIN = "demo-th-system-admin"
 
@@ -43,8 +43,8 @@ def test_a_certificate_counts_from_its_approval_until_its_withdrawal(product, se
     for_phrae = admin.post("/seals", dict(form.form_values()) | {"fingerprint": key.fingerprint, "unit": "TH-54"})
     assert "ระบุชื่อจังหวัดหรือกลุ่มจังหวัดอื่น" in for_phrae.text
     assert verdict() == "seal_key_unknown"
-    requested = admin.post("/seals", dict(form.form_values()) | {"fingerprint": grouped(key.fingerprint)})
-    assert grouped(key.fingerprint) in admin.get(requested.location).text
+    requested = admin.post("/seals", dict(form.form_values()) | {"fingerprint": format_fingerprint(key.fingerprint)})
+    assert format_fingerprint(key.fingerprint) in admin.get(requested.location).text
     assert verdict() == "seal_key_awaits_approval"
     approve(product, requested)
     assert verdict() == "valid"
@@ -61,7 +61,7 @@ def test_the_page_offers_our_certificate_and_refuses_unusable_ones(product):
     own = give_key(product)
     expired = OfficeKey.generate("Nan", NOW - dt.timedelta(days=9), dt.timedelta(days=1))
 
-    assert grouped(own.fingerprint) in admin.get("/seals").text
+    assert format_fingerprint(own.fingerprint) in admin.get("/seals").text
     assert "facts told" in admin.get("/seals").text
     assert admin.get("/seals?format=pem").data == own.certificate.public_bytes(Encoding.PEM)
     for key in (own, expired):

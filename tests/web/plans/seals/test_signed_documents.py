@@ -7,18 +7,18 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from tests.support.files.letters import said_in
+from tests.support.files.letters import docx_text
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.seals import bring_to_signature, give_key, seal_of, sign_plan
-from tests.support.plans.writing import added, chapter
+from tests.support.plans.writing import add_content_object, chapter
 from tests.web.plans.seals.conftest import NOW
 from workflows.plans.content.queries import content_file
 from workflows.plans.documents import forms, print_data
-from workflows.plans.documents.book_jobs import Bindery
+from workflows.plans.documents.book_jobs import BookRenderer
 from workflows.plans.documents.models import Letterhead
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import letter_of, sample_facts
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.signatures import online_signature
 from workflows.plans.models import Decision
 from workflows.plans.seals.statement import seal_note
@@ -32,7 +32,7 @@ pytestmark = pytest.mark.usefixtures("blank_papers")
 
 @pytest.fixture
 def papers(drafting):
-    added(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
+    add_content_object(drafting, chapter("ข้อมูล", "จังหวัดมีฝาย 12 แห่ง"))
     bring_to_signature(drafting)
     with drafting.engine.reading() as read:
         return f"/plans/{LAMPANG}/files/{content_file(read, LAMPANG, 1)[1].id}/papers"
@@ -61,7 +61,7 @@ def statement_in(product, pdf):
 
 
 def print_books(product):
-    return Bindery(product.engine, site="", seal=seal_of(product)).print_due()
+    return BookRenderer(product.engine, site="", seal=seal_of(product)).print_due()
 
 
 def test_signing_seals_the_letter_and_the_book(drafting, papers, typeset_letters):
@@ -81,9 +81,9 @@ def test_signing_seals_the_letter_and_the_book(drafting, papers, typeset_letters
     assert statement.capacity == "ผู้ว่าราชการจังหวัดลำปาง"
     of_book = statement_in(drafting, download(planner, f"{papers}/book-pdf"))
     assert replace(of_book, title=f"หนังสือนำส่งแผน {of_book.title}") == statement
-    for text in (typeset_letters[0], said_in(download(planner, f"{papers}/book-docx"))):
+    for text in (typeset_letters[0], docx_text(download(planner, f"{papers}/book-docx"))):
         assert [part for part in (statement.signer, statement.capacity, SEALED) if part not in text] == []
-    assert UNSEALED in said_in(download(planner, f"{LETTERS}/submission.docx"))
+    assert UNSEALED in docx_text(download(planner, f"{LETTERS}/submission.docx"))
     assert statement_in(drafting, download(planner, f"{LETTERS}/invitation.pdf")).edition == 1
     assert statement_in(drafting, download(planner, f"{LETTERS}/agenda.pdf")) is None
     assert "data-standing" in planner.post("/check", {"file": (io.BytesIO(letter), "letter.pdf")}).text
@@ -96,7 +96,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
     paths = (f"{LETTERS}/submission.pdf", f"{papers}/book-pdf")
     unsealed = [download(planner, path) for path in paths]
     assert UNSEALED in typeset_letters[0]
-    assert UNSEALED in said_in(download(planner, f"{papers}/book-docx"))
+    assert UNSEALED in docx_text(download(planner, f"{papers}/book-docx"))
 
     drafting.clock.advance(minutes=1)
     give_key(drafting)
@@ -115,7 +115,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
         planner.post(action, dict(form.fields))
     print_books(drafting)
     assert all(statement_in(drafting, download(planner, path)) for path in paths)
-    assert "NEW" not in said_in(download(planner, f"{LETTERS}/submission.docx"))
+    assert "NEW" not in docx_text(download(planner, f"{LETTERS}/submission.docx"))
     (earlier,) = html.fromstring(planner.get(papers).text).xpath("//*[@data-earlier-book]/a/@href[contains(., 'pdf')]")
     assert download(planner, earlier) == unsealed[1]
     assert earlier in html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=documents").text).xpath("//a/@href")
@@ -127,7 +127,7 @@ def test_a_book_states_only_an_online_signature_that_still_stands(drafting, pape
     def cover_only(_file, imprint, *_arguments, **_options):
         return dict.fromkeys(forms.BookFormat, f"cover {' '.join(imprint.signature)}".encode())
 
-    monkeypatch.setattr(print_data, "printed_book", cover_only)
+    monkeypatch.setattr(print_data, "render_book", cover_only)
     assert print_books(drafting) == 1  # The committee reads this unsigned book.
     planner = drafting.browser("demo-th52-planner")
     sign_plan(drafting)
@@ -147,6 +147,6 @@ def test_a_book_states_only_an_online_signature_that_still_stands(drafting, pape
 def test_an_offices_own_wording_cannot_leave_out_the_signer():
     facts = replace(sample_facts(LetterKind.SUBMISSION, NOW.date()), signed_on=NOW.date())
 
-    text = letter_of(facts, Style(letters="[หนังสือนำส่งแผน]\nข้อความ = ขอส่งแผน")).blocks[-1].text
+    text = build_letter(facts, DocumentStyle(letters="[หนังสือนำส่งแผน]\nข้อความ = ขอส่งแผน")).blocks[-1].text
 
     assert "ชื่อผู้ลงนาม\nผู้ว่าราชการจังหวัดตัวอย่าง\nลงนามทางอิเล็กทรอนิกส์เมื่อวันที่" in text

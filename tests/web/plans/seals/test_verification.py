@@ -174,7 +174,7 @@ def test_an_old_document_outlives_its_key_but_not_a_withdrawal(shared_product, s
 
 def test_the_file_and_its_data_have_limits(shared_product, pdf, monkeypatch):
     assert import_refusal(shared_product, pdf, limit=len(pdf) - 1) == "document_too_large"
-    monkeypatch.setattr(embedding, "LARGEST_DATA", len(DATA.body) - 1)
+    monkeypatch.setattr(embedding, "MAX_DATA_BYTES", len(DATA.body) - 1)
     assert import_refusal(shared_product, pdf) == "document_too_large"
 
 
@@ -219,7 +219,7 @@ def test_a_visible_or_broken_later_signature_is_never_valid(shared_product, pdf,
 
 def test_a_meeting_pack_inherits_no_signature(pdf):
     writer = PdfWriter()
-    assert pack._append(writer, countersigned(pdf, (0, 0, 200, 50))) == 1
+    assert pack._append_pdf(writer, countersigned(pdf, (0, 0, 200, 50))) == 1
     writer.write(output := io.BytesIO())
 
     assert b"/ByteRange" not in output.getvalue()

@@ -10,10 +10,18 @@ import pytest
 from lxml import html
 from sqlalchemy import select, text
 
-from tests.support.imports.list_files import separated, workbook
+from tests.support.imports.list_files import delimited_text, workbook
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.support.plans.writing import DESK, added, chapter, content_of, form_in, texts_of, typed
+from tests.support.plans.writing import (
+    DESK,
+    add_content_object,
+    chapter,
+    content_of,
+    form_in,
+    save_object_form,
+    texts_of,
+)
 from tests.support.product import Product
 from tests.unit.imports.test_list_files import OLE
 from tests.web.administration.test_audit_report import LETTER
@@ -22,14 +30,14 @@ from tests.web.plans.projects.test_project_lists import agency, said, take, uplo
 from tests.web.plans.projects.test_project_page import PAGE, Window, plan
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import PLANNER, words
-from workflows.imports.readers.sheets import MOST_COLUMNS
+from workflows.imports.readers.sheets import MAX_COLUMNS
 from workflows.notifications.models import Notification
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.storage.seal_monitor import SealWatch
 from workflows.plans.documents.models import Template
-from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.documents.rendering.style import shipped_layout, shipped_source
 
 FINDINGS = "//*[@id='findings']//li"
@@ -53,12 +61,12 @@ def found(window: Window, code: str) -> list[str]:
 def test_typed_text_is_saved_with_its_finding_and_only_the_hand_over_is_refused(drafting: Product, window) -> None:
     (planner, task), uid = (
         taken(drafting, PLAN, "draft"),
-        added(drafting, Indicator(name="ป่า"), added(drafting, Issue(name="น้ำ"))),
+        add_content_object(drafting, Indicator(name="ป่า"), add_content_object(drafting, Issue(name="น้ำ"))),
     )
     send(planner)
 
     window.save(money(window, "ราวล้านหนึ่ง"))
-    assert typed(planner, uid, {"targets.2030": "ราวแปดพัน"}).status_code == 303
+    assert save_object_form(planner, uid, {"targets.2030": "ราวแปดพัน"}).status_code == 303
 
     assert "ราวล้านหนึ่ง" in found(window, "unreadable")[0]
     assert "ราวแปดพัน" in at(planner, f"{DESK}/{uid}", "//*[@id='targets-found']")[0]
@@ -91,14 +99,14 @@ def test_years_that_do_not_add_up_to_the_total_name_the_difference(window) -> No
 
 
 def test_years_are_buddhist_also_in_date_cells_and_one_outside_the_plan_is_a_finding(drafting: Product, window) -> None:
-    uid = added(drafting, Indicator(name="ป่า"))
+    uid = add_content_object(drafting, Indicator(name="ป่า"))
     heads = ("ชื่อโครงการ", dt.datetime(2571, 1, 1), "ปี ๒๕๗๒", "พ.ศ. 2580")  # noqa: DTZ001  # as a cell holds it
 
     take(window.browser, upload(window.browser, workbook(heads, ("ฝาย", 100_000, 200_000, 300_000))).location)
     assert content_of(drafting).money("p") == {2028: 10_000_000, 2029: 20_000_000, 2037: 30_000_000}
     assert ["พ.ศ. 2580" in one for one in found(window, "year_outside")] == [True]
     for year, kept in (("2499", 1956), ("๒๖๐๐", 2057)):
-        typed(window.browser, uid, {"baseline": "1", "baseline_year": year})
+        save_object_form(window.browser, uid, {"baseline": "1", "baseline_year": year})
         assert content_of(drafting).items[uid].body.baseline.year == kept
     Window(window.browser).save({"first_year": "2571", "last_year": "2590"})
     assert len(found(window, "year_outside")) == 2
@@ -127,9 +135,9 @@ def test_coordinates_that_are_swapped_or_outside_are_shown_on_the_map_and_asked_
 
 
 def test_a_stale_revision_shows_both_versions(drafting: Product) -> None:
-    planner, uid = drafting.browser(PLANNER), added(drafting, Issue(name="น้ำ"))
+    planner, uid = drafting.browser(PLANNER), add_content_object(drafting, Issue(name="น้ำ"))
     early = form_in(planner.get(f"{DESK}/{uid}"), uid)
-    typed(planner, uid, {"objectives": "ของคนแรก"})
+    save_object_form(planner, uid, {"objectives": "ของคนแรก"})
 
     both = planner.post(f"{DESK}/{uid}", early | {"objectives": "ของคนที่สอง"})
 
@@ -138,7 +146,7 @@ def test_a_stale_revision_shows_both_versions(drafting: Product) -> None:
 
 
 def test_a_sealed_edition_says_that_the_next_is_open_with_what_was_typed(drafting: Product) -> None:
-    planner, uid = drafting.browser(PLANNER), added(drafting, chapter("ฝุ่น", "เดิม"))
+    planner, uid = drafting.browser(PLANNER), add_content_object(drafting, chapter("ฝุ่น", "เดิม"))
     before = planner.get(f"{DESK}/{uid}")
     send(planner)
     drafting.act(PLAN, "draft", {"edition": 1})
@@ -152,16 +160,16 @@ def test_a_sealed_edition_says_that_the_next_is_open_with_what_was_typed(draftin
 
 def test_a_file_that_is_none_is_locked_or_too_large_is_refused_with_its_reason(drafting: Product, monkeypatch) -> None:
     planner, locked = drafting.browser(PLANNER), OLE + "EncryptedPackage".encode("utf-16-le")
-    files = (b"", b"%PDF-1.7", workbook(("ก",)), locked, separated(["ก"] * (MOST_COLUMNS + 1)).encode())
+    files = (b"", b"%PDF-1.7", workbook(("ก",)), locked, delimited_text(["ก"] * (MAX_COLUMNS + 1)).encode())
 
     answers = [upload(planner, one) for one in files]
 
     reasons = [said(one, "//*[@data-error-summary]")[0] for one in answers]
     assert ({one.status_code for one in answers}, len(set(reasons)), content_of(drafting).items) == ({422}, 5, {})
-    assert ("รหัสผ่าน" in reasons[3], str(MOST_COLUMNS) in reasons[4]) == (True, True)
+    assert ("รหัสผ่าน" in reasons[3], str(MAX_COLUMNS) in reasons[4]) == (True, True)
     good = workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 5_000))
-    monkeypatch.setattr("workflows.imports.readers.formats.format_detection.LARGEST", len(good) - 1)
-    assert str(MOST_COLUMNS) in said(upload(planner, good), "//*[@data-error-summary]")[0], "a byte too many"
+    monkeypatch.setattr("workflows.imports.readers.formats.format_detection.MAX_FILE_BYTES", len(good) - 1)
+    assert str(MAX_COLUMNS) in said(upload(planner, good), "//*[@data-error-summary]")[0], "a byte too many"
 
 
 def test_a_template_that_fails_names_its_line_and_the_last_good_one_stays(drafting: Product) -> None:
@@ -199,7 +207,7 @@ def test_a_broken_seal_stops_every_consent_and_alarms_the_administrator(drafting
     send(drafting.browser(PLANNER))
     write(drafting)
     to_signature(drafting)
-    Press(drafting.engine, site="").print_due()
+    FormRenderer(drafting.engine, site="").print_due()
     watch(drafting.clock.now())
     with altered(drafting):
         watch(drafting.clock.now())

@@ -9,7 +9,7 @@ import pytest
 from tests.support.data.catalogue import NAME, SOURCE, UNIT, record_values
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import DESK, WRITERS, added, content_of, form_in, typed
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
 from tests.web.data.test_data_import import imported
 from tests.web.plans.checks.test_findings import FINDINGS, at, sign, to_signature
 from tests.web.plans.test_plan_files import files_of, send
@@ -38,7 +38,9 @@ def planner(drafting):
 @pytest.fixture
 def uid(drafting, planner):
     record(drafting, {"2024": 4000, "2025": 4321})
-    uid = added(drafting, Indicator(name=f"{NAME}ต่อปี", values=TARGETS), added(drafting, Issue(name="ท่องเที่ยว")))
+    uid = add_content_object(
+        drafting, Indicator(name=f"{NAME}ต่อปี", values=TARGETS), add_content_object(drafting, Issue(name="ท่องเที่ยว"))
+    )
     (value,) = at(planner, f"{DESK}/{uid}", OFFERED)
     assert planner.post(PICK, {"uid": uid, "value": value}).status_code == 303
     return uid
@@ -88,7 +90,7 @@ def test_a_form_opened_before_an_update_keeps_the_new_link(drafting, planner, ui
     body = content_of(drafting).items[uid].body
     assert (body.formula, body.citation.period) == ("นับ", "2026")
     assert "5,000" in planner.get(f"{DESK}/changes").text
-    typed(planner, uid, {"source": "สำรวจเอง"})
+    save_object_form(planner, uid, {"source": "สำรวจเอง"})
     planner.post(PICK, {"uid": uid, "unlink": "1"})
     body = content_of(drafting).items[uid].body
     assert (body.source, body.measure, body.baseline) == ("สำรวจเอง", None, Baseline(value=Decimal(5000), year=2026))
@@ -111,8 +113,12 @@ def test_a_new_indicator_starts_from_an_earlier_period_of_a_district(drafting, p
 
 def test_a_baseline_sealed_before_the_import_is_a_link_only_where_the_catalogue_agrees(drafting, planner):
     for number in (4321, 4322):
-        added(drafting, Indicator(name=NAME, unit=UNIT, baseline=Baseline(value=Decimal(number), year=2025)))
-    added(drafting, Indicator(name=f"{NAME} หญิง", unit=UNIT, baseline=Baseline(value=Decimal(2000), year=2025)))
+        add_content_object(
+            drafting, Indicator(name=NAME, unit=UNIT, baseline=Baseline(value=Decimal(number), year=2025))
+        )
+    add_content_object(
+        drafting, Indicator(name=f"{NAME} หญิง", unit=UNIT, baseline=Baseline(value=Decimal(2000), year=2025))
+    )
     send(planner)
     drafting.act(LAMPANG, "draft", {"edition": 1})
     record(drafting, {"2025": 4321})
@@ -127,7 +133,7 @@ def test_a_baseline_sealed_before_the_import_is_a_link_only_where_the_catalogue_
 def test_the_grand_total_is_offered_listed_and_named_by_an_undo(drafting, planner):
     rows = (f"รวม,2567,จำนวนประชากร,{part},คน" for part in ("ชาย,190", "หญิง,220", "รวม,410"))
     url = imported(planner, "\n".join(["อำเภอ,ปี,รายการ,เพศ,จำนวน,หน่วย", "เถิน,2567,จำนวนประชากร,ชาย,9,คน", *rows]))
-    uid = added(drafting, Indicator(name="จำนวนประชากร", unit="คน"))
+    uid = add_content_object(drafting, Indicator(name="จำนวนประชากร", unit="คน"))
     (value,) = at(planner, f"{DESK}/{uid}", OFFERED)
     assert at(planner, f"{PICK}?uid={uid}", OFFERED) == [value]
     planner.post(PICK, {"uid": uid, "value": value})
@@ -140,7 +146,7 @@ def test_an_older_page_does_not_replace_a_baseline_that_a_colleague_has_typed(dr
     page = f"{PICK}?uid={uid}&q=ท่องเที่ยว"
     older = OpenForm(planner, page, "value")
     chosen = {"value": at(planner, page, OFFERED)[0]}
-    typed(planner, uid, {"baseline": "77"})
+    save_object_form(planner, uid, {"baseline": "77"})
 
     assert older.send(chosen).status_code == 409
     assert content_of(drafting).items[uid].body.baseline.value == 77

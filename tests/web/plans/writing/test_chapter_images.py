@@ -20,7 +20,7 @@ from tests.web.plans.projects.test_projects_of_offices import AGRI
 from tests.web.plans.writing.test_bad_content import alarmed
 from tests.web.plans.writing.test_writing_together import two
 from web.administration.backups.stores import named_files
-from web.administration.privacy.retention import sweep
+from web.administration.privacy.retention import purge_expired
 from web.cli.doctor.database import chapter_images
 from web.core.composition import EXTENSION
 from workflows.core.richtext.blocks import Image
@@ -128,14 +128,14 @@ def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, t
         store, settings = store_of(product), product.app.extensions[EXTENSION].settings
         with product.engine.unit_of_work() as uow:
             commands.remove(uow, LAMPANG, uid, revision=1)
-        for path in store.held():
+        for path in store.stored_paths():
             os.utime(path, (0, 0))
 
         for days, kept in ((29, {image.sha256, unused.sha256}), (2, {image.sha256})):
             product.clock.advance(days=days)
-            sweep(product.engine, settings, store)
+            purge_expired(product.engine, settings, store)
             with product.engine.reading() as read:
-                assert {path.name for path in store.held()} == named_files(read.session.connection()) == kept
+                assert {path.name for path in store.stored_paths()} == named_files(read.session.connection()) == kept
 
         store.path_of(image.sha256).unlink()
         with product.engine.reading() as read:

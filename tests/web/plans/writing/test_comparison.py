@@ -11,23 +11,23 @@ from sqlalchemy import select, update
 
 from tests.support.command import Command
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.support.plans.writing import DESK, added, chapter, content_of
+from tests.support.plans.writing import DESK, add_content_object, chapter, content_of
 from tests.support.product import Product
 from tests.web.plans.checks.test_findings import at, taken, write
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from web.plans.checks.comparison import money_differences
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.plans.content import commands, queries
-from workflows.plans.content.history.point_in_time import as_it_stood
+from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Issue, ProjectSet, Target
 from workflows.plans.content.objects.values import Money
 from workflows.plans.content.storage.sealing import contents_of
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle, Edition, FileRead
-from workflows.plans.review.decisions import About, observe
+from workflows.plans.review.decisions import DecisionTarget, add_observation
 
 SENTENCES = "//*[@data-sentences]/li"
 EDITS = "//del | //ins"
@@ -65,9 +65,15 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     planner = drafting.browser(PLANNER)
     assert planner.get(f"{LAMPANG}/compare").location == DESK, "nothing is written"
     send(planner)
-    dust, water = added(drafting, chapter("ฝุ่น", "คงเดิม", TEXT.format(8))), added(drafting, chapter("น้ำ"))
-    added(drafting, Target(name="เมืองน่าอยู่"))
-    issue, group = added(drafting, Issue(name="อากาศ")), added(drafting, ProjectSet(name="ชุดน้ำ"))
+    dust, water = (
+        add_content_object(drafting, chapter("ฝุ่น", "คงเดิม", TEXT.format(8))),
+        add_content_object(drafting, chapter("น้ำ")),
+    )
+    add_content_object(drafting, Target(name="เมืองน่าอยู่"))
+    issue, group = (
+        add_content_object(drafting, Issue(name="อากาศ")),
+        add_content_object(drafting, ProjectSet(name="ชุดน้ำ")),
+    )
     weir, pond, road = (write(drafting, name) for name in ("สร้างฝาย", "ขุดสระ", "ทำถนน"))
     consulted_and_returned(drafting)
 
@@ -91,9 +97,9 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     with drafting.engine.unit_of_work() as uow:
         commands.remove(uow, PLAN, pond, revision=1, with_parts=True)
         commands.move(uow, PLAN, road, parent=group)
-    added(drafting, chapter("ป่า", "ใหม่"), water)
+    add_content_object(drafting, chapter("ป่า", "ใหม่"), water)
     with drafting.engine.reading() as read:
-        assert as_it_stood(read.session, get_document(read.session, PLAN), moment) == stood
+        assert content_file_at(read.session, get_document(read.session, PLAN), moment) == stood
     told = [
         "งบประมาณรวมเพิ่มขึ้น 1 ล้านบาท เป็น 8.5 ล้านบาท",
         "แก้ไขประเด็นการพัฒนา “อากาศสะอาด”",
@@ -187,7 +193,7 @@ def test_a_committee_that_has_seen_no_edition_compares_with_that_of_the_consulta
     assert at(secretary, f"{page}?whole=1", "//*[@data-pair]") == [f"ฉบับที่ 2 {pair}"]
     rows = "//*[@id='by_project']//tbody/tr"
     assert at(secretary, page, rows) == ["สร้างฝาย ย้ายงบประมาณระหว่างปี 2,500,000 2,500,000 0"]
-    monkeypatch.setattr(money_differences, "_MOST_PROJECTS", 1)
+    monkeypatch.setattr(money_differences, "_MAX_PROJECTS", 1)
     write(drafting, "ขุดสระ")
     others = at(planner, f"{page_of(drafting, 3)}?since=1", rows)[-1]
     assert others == "อีก 1 โครงการ ในจำนวนนี้งบประมาณเปลี่ยน 1 โครงการ 2,500,000 2,500,000 0"
@@ -232,8 +238,10 @@ def _a_year_later(product: Product, remarked: str, dropped: str) -> None:
     with product.engine.unit_of_work() as uow:
         uow.session.execute(update(Edition).where(Edition.number == 2).values(state="decided"))
         plan = get_document(uow.session, PLAN)
-        about = About(cycle=uow.session.get_one(Cycle, plan.cycle_id), body=Body.CENTRAL_TEAM, document=plan)
-        remark = observe(uow.session, about, "เพิ่มจุดรับซื้อ", decision=None, now=uow.now)
+        about = DecisionTarget(
+            cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CENTRAL_TEAM, document=plan
+        )
+        remark = add_observation(uow.session, about, "เพิ่มจุดรับซื้อ", decision=None, now=uow.now)
         remark.about, remark.raised_on, remark.state, remark.closed_at = remarked, 1, "closed", uow.now
         remark.closed_in, remark.closed_document_id, plan.state = 2, plan.id, "announced"
     key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"

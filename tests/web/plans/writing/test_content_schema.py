@@ -12,11 +12,11 @@ from tests.support.command import Command
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import rich_blocks
-from tests.support.plans.writing import WRITERS, typed
+from tests.support.plans.writing import WRITERS, save_object_form
 from tests.support.product import Product
 from web.core.composition import EXTENSION
 from workflows.plans.content import queries
-from workflows.plans.content.diff.file_comparison import side_by_side
+from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.new_plan.copying import carry_over
 from workflows.plans.content.objects.rows import file_of_items, read_file
 from workflows.plans.content.storage import sealing
@@ -46,7 +46,7 @@ def test_an_old_edition_is_unchanged_until_edited_and_still_compares_and_prints(
         for item in items.values():
             copy.add(item)
     assert seal(drafting) == OLD
-    assert typed(planner, "chapter", {}).status_code == 303
+    assert save_object_form(planner, "chapter", {}).status_code == 303
 
     rich = replace(items["chapter"].body, blocks=rich_blocks(None))
     with drafting.engine.unit_of_work() as uow, writing(uow, LAMPANG) as copy:
@@ -56,7 +56,7 @@ def test_an_old_edition_is_unchanged_until_edited_and_still_compares_and_prints(
         copy.change("chapter", rich)
     new = seal(drafting)
 
-    assert (orjson.loads(new)["schema"], len(side_by_side(OLD, new).changes)) == (2, 1)
+    assert (orjson.loads(new)["schema"], len(compare_content_files(OLD, new).changes)) == (2, 1)
     assert "จังหวัดมี 13 อำเภอ" in planner.get(f"{address}?part=chapters").text
     command, book = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path), tmp_path / "book.pdf"
     command("content", "export", LAMPANG, "--edition", "1", "--format", "book-pdf", str(book))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from tests.support.plans.writing import DESK, added, content_of, form_in, typed
+from tests.support.plans.writing import DESK, add_content_object, content_of, form_in, save_object_form
 from tests.unit.plans.content.plans import FRAME
 from tests.unit.plans.documents.test_forms import SEALED, as_file
 from tests.web.plans.checks.test_findings import FINDINGS, at
@@ -16,8 +16,8 @@ from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.documents.forms import laid_out
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.forms import lay_out_book
+from workflows.plans.documents.rendering.style import DocumentStyle
 
 NAMES = ["ประเด็นที่ 1 คน", "ประเด็นที่ 2 เกษตร", "ประเด็นที่ 2 การค้า", "ประเด็นที่ 3 ป่า"]
 PROJECTS = [Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)) for name in NAMES]
@@ -29,7 +29,7 @@ PROJECTS = [Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)
 )
 def test_names_with_the_same_number_are_added_only_after_a_question(drafting, option, expected) -> None:
     for project in PROJECTS:
-        added(drafting, project)
+        add_content_object(drafting, project)
     planner = drafting.browser(PLANNER)
     url = f"{LAMPANG}/names"
 
@@ -45,18 +45,18 @@ def test_names_with_the_same_number_are_added_only_after_a_question(drafting, op
 
 
 def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
-    *_others, forest = [added(drafting, Issue(name=name)) for name in NAMES]
-    added(drafting, Project(name="ปลูกป่า", links=(Link(kind=Kind.ISSUE, uid=forest),)))
+    *_others, forest = [add_content_object(drafting, Issue(name=name)) for name in NAMES]
+    add_content_object(drafting, Project(name="ปลูกป่า", links=(Link(kind=Kind.ISSUE, uid=forest),)))
     planner = drafting.browser(PLANNER)
     content = content_of(drafting)
 
     assert at(planner, f"{DESK}/{forest}", "//h1 | //*[@id='name']") == ["4. ป่า", "ป่า"]
     assert "4. ป่า" in planner.get(f"{LAMPANG}/projects").text
     assert find_issue(content, "ประเด็นที่ 4").uid == forest
-    book = laid_out(as_file(content), SEALED, Style())
+    book = lay_out_book(as_file(content), SEALED, DocumentStyle())
     assert "ประเด็นการพัฒนาที่ ๔ ป่า" in [heading.text for heading in book.headings]
     assert "๔. ป่า" in dict(book.forms.briefs[0].lines).values()
-    typed(planner, forest, {"name": "ประเด็นที่ 9 ป่าไม้"})
+    save_object_form(planner, forest, {"name": "ประเด็นที่ 9 ป่าไม้"})
     assert content_of(drafting).items[forest].body.name == "ป่าไม้"
 
 
@@ -67,8 +67,8 @@ def test_a_plan_that_consists_of_lists_keeps_their_numbers() -> None:
 
 
 def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
-    added(drafting, Issue(name="น้ำ"))
-    added(drafting, PROJECTS[0])
+    add_content_object(drafting, Issue(name="น้ำ"))
+    add_content_object(drafting, PROJECTS[0])
     planner = drafting.browser(PLANNER)
 
     assert at(planner, DESK, "//*[@data-findings-count]") == [str(len(at(planner, FINDINGS, "//*[@data-cause]")))]
@@ -76,7 +76,9 @@ def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
 
 def test_merged_names_lose_the_suffixes_in_which_they_differ(drafting) -> None:
     for suffix in ("การเกษตร", "การค้า", "การท่องเที่ยว"):
-        added(drafting, Project(name=suffix, links=(Link(kind=Kind.ISSUE, typed=f"ประเด็นที่ 1 เศรษฐกิจ ({suffix})"),)))
+        add_content_object(
+            drafting, Project(name=suffix, links=(Link(kind=Kind.ISSUE, typed=f"ประเด็นที่ 1 เศรษฐกิจ ({suffix})"),))
+        )
     planner = drafting.browser(PLANNER)
     url = f"{LAMPANG}/names"
 

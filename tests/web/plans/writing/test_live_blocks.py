@@ -7,7 +7,7 @@ import datetime as dt
 from tests.support.data.catalogue import NAME
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import live, recorded
-from tests.support.plans.writing import DESK, WRITERS, added
+from tests.support.plans.writing import DESK, WRITERS, add_content_object
 from tests.web.plans.checks.test_findings import FINDINGS, at
 from tests.web.plans.writing.test_baselines import browser_of
 from workflows.plans.content.assignments.assign_parts import assign
@@ -50,8 +50,8 @@ def test_the_picker_corrects_choices_and_shows_no_other_province(drafting):
 
 
 def test_an_office_does_not_see_other_projects_through_its_chapter(drafting):
-    added(drafting, Project(name="ฝายของหน่วยงานอื่น"))
-    uid = added(drafting, Section(name="บท", blocks=(live("projects"),)))
+    add_content_object(drafting, Project(name="ฝายของหน่วยงานอื่น"))
+    uid = add_content_object(drafting, Section(name="บท", blocks=(live("projects"),)))
     with drafting.engine.unit_of_work(drafting.holder(WRITERS).actor) as uow:
         assign(uow, LAMPANG, uid=uid, position=AGENCY, due=uow.now.date() + dt.timedelta(days=7), note="")
     for position in (WRITERS, AGENCY):

@@ -19,7 +19,7 @@ from tests.web.plans.test_plan_files import fetch, files_of, send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER, words
 from web.administration.backups.stores import named_files
 from web.core.composition import EXTENSION
-from workflows.organization.models import Holding
+from workflows.organization.models import PositionAppointment
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.blocking_rules import change_rule
 from workflows.plans.content.checks.findings import Gap
@@ -97,7 +97,11 @@ def test_its_file_stands_among_the_others_and_nobody_uploads_it(drafting: Produc
     send(planner)
     colleague = Actor(drafting.holder("province_strategy@TH-51").actor.id, "province_strategy@TH-52")
     with drafting.engine.unit_of_work() as uow:
-        moved = update(Holding).where(Holding.person_id == colleague.id).values(position=colleague.capacity)
+        moved = (
+            update(PositionAppointment)
+            .where(PositionAppointment.person_id == colleague.id)
+            .values(position=colleague.capacity)
+        )
         uow.session.execute(moved)
     for actor in (colleague, drafting.holder("province_strategy@TH-52").actor):
         with drafting.engine.unit_of_work(Actor(actor.id) if actor is colleague else actor) as uow:

@@ -9,7 +9,7 @@ from lxml import html
 
 from tests.support.files.images import illustrated, stored
 from tests.support.participation.opinions import publish_draft
-from tests.support.participation.senders import rows, sent
+from tests.support.participation.senders import rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_blocks
 from tests.support.plans.writing import DESK, WRITERS, content_of, form_in
@@ -84,7 +84,7 @@ def test_a_citizen_finds_a_table_by_a_cell_and_comments_on_it(drafting):
     _table, figure = values(citizen.get(f"{PUBLIC}/draft"), "//details//a/@href")
     assert citizen.get(*values(citizen.get(figure), "//figure//img/@src")).mimetype == "image/png"
     (form,) = values(citizen.get(f"{PUBLIC}/draft?q=ฝายชะลอน้ำ"), "//*[@class='say'][.//table]//a[@class='btn']/@href")
-    sent(drafting, "ขอเพิ่มงบฝาย", address=form)
+    send_public_opinion(drafting, "ขอเพิ่มงบฝาย", address=form)
 
     assert rows(drafting, Opinion.about, Opinion.on_what) == [(uid, "ตารางที่ 1 งบประมาณรายปี · ข้อมูลจังหวัด")]
 

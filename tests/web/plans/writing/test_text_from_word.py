@@ -15,7 +15,7 @@ from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.imports.list_files import rewritten, workbook
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.word_chapter import map_png, thai_chapter
-from tests.support.plans.writing import DESK, added, chapter, content_of, form_in, typed
+from tests.support.plans.writing import DESK, add_content_object, chapter, content_of, form_in, save_object_form
 from tests.support.product import Product
 from tests.web.plans.projects.test_project_lists import HEADS, said
 from tests.web.plans.projects.test_project_lists import upload as upload_list
@@ -23,7 +23,7 @@ from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from workflows.plans.content.imports.paragraphs import text_of
-from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from workflows.plans.documents import forms
 
 FORM = f"{LAMPANG}/import/text"
@@ -41,7 +41,7 @@ def take(browser, address: str, shown=None, **ticks: str):
 
 
 def outline(product: Product) -> dict[str, str]:
-    return {f"{number} {one.body.name}": one.uid for number, one in numbered(content_of(product))}
+    return {f"{number} {one.body.name}": one.uid for number, one in numbered_chapters(content_of(product))}
 
 
 def texts_of(product: Product, uid: str) -> list[str]:
@@ -73,7 +73,7 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     assert [("หน้าปก" in one, "รูปภาพ" in one) for one in said(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
     assert (outline(drafting), said(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
 
-    typed(planner, general, {"lines": "พิมพ์เอง"})
+    save_object_form(planner, general, {"lines": "พิมพ์เอง"})
     stale = take(planner, address, shown, skip="11")
     assert "มีผู้แก้ไขแผน" in stale.text
     assert said(stale, "//*[@checked]/../label/span") == [": ภาคผนวก"]
@@ -83,7 +83,7 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     assert [name for name, uid in outline(drafting).items() if uid not in began.values()] == ["1.1 ประวัติ"]
 
     own = form_in(planner.get(f"{DESK}/{general}"), general)["lines"]
-    typed(planner, general, {"lines": own.replace("ตอนบน", "ตอนบนสุด")})
+    save_object_form(planner, general, {"lines": own.replace("ตอนบน", "ตอนบนสุด")})
     address = upload(planner, *plan_text("ฝนน้อย")).location
     shown = planner.get(address)
     assert said(shown, "//*[@data-replaced]/p") == ["ฝนตก ๑,๖๓๑ มม."]
@@ -114,7 +114,7 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
 
 
 def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None:
-    other, own = added(drafting, chapter("ข้อมูล", "ลับ")), added(drafting, chapter("เกษตร"))
+    other, own = add_content_object(drafting, chapter("ข้อมูล", "ลับ")), add_content_object(drafting, chapter("เกษตร"))
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
     body = (p("ข้อมูล", style=1), p("ก"), p("เกษตร", style=2), p("ข"), p("ข้าว", style=3), p("ค"), p("ใหม่", style=1))
     assert upload(office, *body).status_code == 403
@@ -144,7 +144,7 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
 
     with drafting.engine.reading() as read:
         (task,) = read.tasks.find(TaskFilter(process_id="plan-part"))
-    planner.post(f"{DESK}/assign", DUE | {"uid": added(drafting, chapter("ป่าไม้"))})
+    planner.post(f"{DESK}/assign", DUE | {"uid": add_content_object(drafting, chapter("ป่าไม้"))})
     tab = form_in(office.get(f"{DESK}/{own}"), own) | {"lines": "สาย"}
     with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
         uow.tasks.complete(task.id, {})
@@ -155,7 +155,7 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
 
 
 def test_the_command_takes_a_document_once(drafting: Product, tmp_path: Path) -> None:
-    pasted, file = added(drafting, chapter("ก", "ข้อ ๑")), tmp_path / "plan"
+    pasted, file = add_content_object(drafting, chapter("ก", "ข้อ ๑")), tmp_path / "plan"
     file.write_bytes(document(p("ก", style=1), p("ข้อ 1"), p("ข"), p("ก", style=1), p("ข"), p("ข")))
     run = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
 
@@ -171,7 +171,10 @@ def test_the_command_takes_a_document_once(drafting: Product, tmp_path: Path) ->
 def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
     drafting: Product, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    uid, file = added(drafting, chapter("ข้อมูล", "ฝนดี", "ดินดี", "อำเภอ | ไร่", "งาว | 11")), tmp_path / "book.docx"
+    uid, file = (
+        add_content_object(drafting, chapter("ข้อมูล", "ฝนดี", "ดินดี", "อำเภอ | ไร่", "งาว | 11")),
+        tmp_path / "book.docx",
+    )
     planner, run = (
         drafting.browser(PLANNER),
         Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path),
@@ -179,7 +182,7 @@ def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
     monkeypatch.setattr(forms, "as_pdf_book", lambda book, *_more: (b"", [1] * len(book.entries)))
     run("content", "export", PLAN, "--format", "book-docx", str(file))
     for soil in ("ดินร่วน", "ดินทราย"):
-        typed(planner, uid, {"lines": f"ฝนดี\n{soil}\nอำเภอ | ไร่\nงาว | 11"})
+        save_object_form(planner, uid, {"lines": f"ฝนดี\n{soil}\nอำเภอ | ไร่\nงาว | 11"})
     edits = ((">ฝนดี<", ">ฝนแล้ง<"), (">๑๑<", ">๑๒<"), (" ข้อมูล<", " สภาพ<"))
 
     address = upload(planner, file=rewritten(file.read_bytes(), *((a.encode(), b.encode()) for a, b in edits))).location
@@ -192,7 +195,7 @@ def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
 def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
     drafting: Product, tmp_path: Path
 ) -> None:
-    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ", "พิมพ์เอง")), drafting.browser(PLANNER)
+    uid, planner = add_content_object(drafting, chapter("การบริหารจัดการน้ำ", "พิมพ์เอง")), drafting.browser(PLANNER)
     run, file = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path), tmp_path / "a.docx"
     file.write_bytes(thai_chapter())
 
@@ -214,7 +217,7 @@ def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
 
 def test_a_full_image_quota_keeps_the_text(drafting: Product, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("workflows.plans.content.storage.images.MAX_UPLOADED_BYTES", 10)
-    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ")), drafting.browser(PLANNER)
+    uid, planner = add_content_object(drafting, chapter("การบริหารจัดการน้ำ")), drafting.browser(PLANNER)
 
     address = upload(planner, file=thai_chapter()).location
     assert "แผนนี้อัปโหลดรูปภาพครบขีดจำกัดแล้ว" in planner.get(address).text

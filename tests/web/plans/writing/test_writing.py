@@ -10,17 +10,26 @@ from sqlalchemy import select, update
 
 from engine import TaskFilter
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from tests.support.plans.writing import DESK, WRITERS, added, chapter, content_of, form_in, texts_of, typed
+from tests.support.plans.writing import (
+    DESK,
+    WRITERS,
+    add_content_object,
+    chapter,
+    content_of,
+    form_in,
+    save_object_form,
+    texts_of,
+)
 from tests.support.product import Product
 from tests.web.plans.checks.test_findings import at, write
 from tests.web.plans.test_plan_files import files_of, send
-from workflows.organization.bodies import Body
-from workflows.plans.content.assignments.assign_parts import offices_to_ask
+from workflows.organization.bodies import DecisionBody
+from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Need, Project, Section
 from workflows.plans.content.objects.values import Baseline, Money, Stage, Typed, YearValue
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle, Document, Edition
-from workflows.plans.review.decisions import About, observe
+from workflows.plans.review.decisions import DecisionTarget, add_observation
 
 
 def writer(product: Product):
@@ -45,11 +54,11 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
     page = planner.get(f"{DESK}/{first.uid}")
     assert len(html.fromstring(page.text).xpath("//*[@data-finding='empty_chapter']")) == 4
     assert len(html.fromstring(page.text).xpath("//*[@id='writing-going']//li")) == 4
-    typed(planner, first.uid, {"lines": "เพิ่งเขียน"})
+    save_object_form(planner, first.uid, {"lines": "เพิ่งเขียน"})
     assert "ระบบยังไม่ได้ลบ" in planner.get(planner.post(f"{DESK}/remove", form_in(page, "/remove")).location).text
     below = following.rpartition("/")[2]
     for meanwhile in (
-        lambda: typed(planner, below, {"lines": "เพิ่งเขียนในหัวข้อย่อย"}),
+        lambda: save_object_form(planner, below, {"lines": "เพิ่งเขียนในหัวข้อย่อย"}),
         lambda: planner.post(f"{DESK}/add", {"kind": "section", "parent": below, "name": "เพิ่งเพิ่ม"}),
     ):
         shown = form_in(planner.get(f"{DESK}/{first.uid}"), "/remove")
@@ -61,16 +70,22 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
 
 
 def test_numbers_are_read_names_are_matched_and_the_rest_is_kept_as_typed(drafting: Product) -> None:
-    planner, need, issue = writer(drafting), added(drafting, Need(name="ฝุ่น")), added(drafting, Issue(name="อากาศ"))
-    uid = added(drafting, Indicator(name="จุดความร้อน"))
+    planner, need, issue = (
+        writer(drafting),
+        add_content_object(drafting, Need(name="ฝุ่น")),
+        add_content_object(drafting, Issue(name="อากาศ")),
+    )
+    uid = add_content_object(drafting, Indicator(name="จุดความร้อน"))
     offered = html.fromstring(planner.get(f"{DESK}/{uid}").text)
     office, place = (offered.xpath(f"//*[@id='{key}-offered']/option/@value")[1] for key in ("owner", "place"))
 
     figures = {"baseline": "๙,๘๔๐ จุด", "baseline_year": "๖๘", "targets.2028": "8800.50จุด", "targets.2029": "-"}
-    typed(planner, uid, {"unit": "จุด", "baseline_year": "ปีก่อน"})
+    save_object_form(planner, uid, {"unit": "จุด", "baseline_year": "ปีก่อน"})
     assert "ปีของค่าฐาน (พ.ศ.) · “ปีก่อน”" in planner.get(f"{DESK}/{uid}").text
-    typed(planner, uid, {**figures, "targets.2030": "ราวแปดพัน", "owner": office, "place": place, "direction": "down"})
-    typed(planner, need, {"urgency": "ด่วน", "place": "อ.ห้างฉัตต", f"link.{issue}": "1"})
+    save_object_form(
+        planner, uid, {**figures, "targets.2030": "ราวแปดพัน", "owner": office, "place": place, "direction": "down"}
+    )
+    save_object_form(planner, need, {"urgency": "ด่วน", "place": "อ.ห้างฉัตต", f"link.{issue}": "1"})
     planner.post(f"{DESK}/arrange", form_in(planner.get(f"{DESK}/{issue}"), "/arrange") | {"uid": uid})
 
     items = content_of(drafting).items
@@ -91,15 +106,15 @@ def test_numbers_are_read_names_are_matched_and_the_rest_is_kept_as_typed(drafti
         ("ล้านคน", "1.5 ล้าน", "1.5 ล้าน"),
         ("คน", "2 แสนบาท", "2 แสนบาท"),
     ):
-        typed(planner, uid, {"unit": unit, "targets.2031": text})
+        save_object_form(planner, uid, {"unit": unit, "targets.2031": text})
         assert form_in(planner.get(f"{DESK}/{uid}"), uid)["targets.2031"] == read
 
 
 def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafting: Product) -> None:
-    planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "หนึ่ง", "สอง", "ครบ 20 แห่ง"))
+    planner, uid = writer(drafting), add_content_object(drafting, chapter("ฝุ่น", "หนึ่ง", "สอง", "ครบ 20 แห่ง"))
     address = f"{DESK}/{uid}"
     early = form_in(planner.get(address), uid)
-    typed(planner, uid, {"lines": "# **หนึ่ง**\r\nสอง\r\nครบ 25 แห่ง", "name": "ฝุ่นควัน"})
+    save_object_form(planner, uid, {"lines": "# **หนึ่ง**\r\nสอง\r\nครบ 25 แห่ง", "name": "ฝุ่นควัน"})
 
     late = early | {"lines": "หนึ่ง\r\nสอง\r\nครบ 22 แห่ง\r\nกํานัน", "name": "ฝุ่น"}
     both = [planner.post(address, late) for _twice in "12"][-1]
@@ -109,7 +124,7 @@ def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafti
     assert texts_of(drafting, uid) == ["หนึ่ง", "สอง", "ครบ 25 แห่ง", "กำนัน"]
     assert form_in(both, uid)["lines"] == "# **หนึ่ง**\nสอง\nครบ 22 แห่ง\nกำนัน"
     choice = form_in(both, uid) | {"choose": page.xpath("//*[@data-side='yours']/button/@value")[0]}
-    typed(planner, uid, {"lines": "# **หนึ่ง**\nสอง\nครบ 26 แห่ง\nกำนัน"})
+    save_object_form(planner, uid, {"lines": "# **หนึ่ง**\nสอง\nครบ 26 แห่ง\nกำนัน"})
     again = planner.post(address, choice)  # it was made against a version that is no longer there
     assert html.fromstring(again.text).xpath("//mark/text()") == ["22", "26"]
     choice["choose"] = html.fromstring(again.text).xpath("//*[@data-side='yours']/button/@value")[0]
@@ -133,16 +148,18 @@ def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafti
 
 
 def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Product) -> None:
-    planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "เดิม"))
-    results = added(drafting, chapter("1.4 ผลการพัฒนาในช่วงที่ผ่านมา", "ภาพรวม"))
+    planner, uid = writer(drafting), add_content_object(drafting, chapter("ฝุ่น", "เดิม"))
+    results = add_content_object(drafting, chapter("1.4 ผลการพัฒนาในช่วงที่ผ่านมา", "ภาพรวม"))
     years = (
         YearValue(year=2028, target=Decimal(1200), actual=Decimal("980.5")),
         YearValue(year=2029, target=Decimal(9)),
     )
-    issue = added(drafting, Issue(name="อากาศ"))
-    days = added(drafting, Indicator(name="จุดความร้อน", unit="จุด", values=years), issue)
+    issue = add_content_object(drafting, Issue(name="อากาศ"))
+    days = add_content_object(drafting, Indicator(name="จุดความร้อน", unit="จุด", values=years), issue)
     money = (Money(year=2028, satang=500_000), Money(year=2028, satang=120_050, stage=Stage.SPENT))
-    added(drafting, Activity(name="งาน", money=money), added(drafting, Project(name="แนวกันไฟ")))
+    add_content_object(
+        drafting, Activity(name="งาน", money=money), add_content_object(drafting, Project(name="แนวกันไฟ"))
+    )
     send(planner)
     assert at(planner, DESK, "//*[@id='writing-next']/a/@href") == [f"/tasks/{drafting.task(LAMPANG, 'draft').id}"]
     drafting.act(LAMPANG, "draft", {"edition": 1})
@@ -151,8 +168,10 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         uow.session.execute(update(Edition).where(Edition.sealed_at.is_not(None)).values(state="decided"))
         uow.session.execute(update(Document).where(Document.plan_key == LAMPANG).values(state="announced"))
         plan = get_document(uow.session, LAMPANG)
-        about = About(cycle=uow.session.get_one(Cycle, plan.cycle_id), body=Body.CENTRAL_TEAM, document=plan)
-        observe(uow.session, about, "ทบทวนค่าฐาน", decision=None, now=uow.now).about = days
+        about = DecisionTarget(
+            cycle=uow.session.get_one(Cycle, plan.cycle_id), body=DecisionBody.CENTRAL_TEAM, document=plan
+        )
+        add_observation(uow.session, about, "ทบทวนค่าฐาน", decision=None, now=uow.now).about = days
     assert "อ่านเนื้อหาได้อย่างเดียว" in planner.get(f"{DESK}/{uid}").text
     later = f"/plans/{drafting.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52/content"
     assert "/previous/projects" in planner.get(later).text
@@ -215,10 +234,13 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
 
 
 def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Product) -> None:
-    planner, own = writer(drafting), added(drafting, chapter("เกษตร", "ข้าว"))
-    other, need = added(drafting, chapter("ยังไม่เปิดเผย", "ร่างภายใน")), added(drafting, Need(name="ภัยแล้ง"))
+    planner, own = writer(drafting), add_content_object(drafting, chapter("เกษตร", "ข้าว"))
+    other, need = (
+        add_content_object(drafting, chapter("ยังไม่เปิดเผย", "ร่างภายใน")),
+        add_content_object(drafting, Need(name="ภัยแล้ง")),
+    )
     with drafting.engine.reading() as read:
-        position = next(iter(offices_to_ask(read.session, "TH-52", read.now)))
+        position = next(iter(assignable_offices(read.session, "TH-52", read.now)))
     office = drafting.browser(drafting.holder(position).actor.id, position)
     assert office.get(DESK).status_code == 403, position
 
@@ -240,7 +262,7 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     for address in (DESK, f"{DESK}/{own}", f"{DESK}/{other}"):
         page = office.get(address, follow_redirects=True).text
         assert ("เกษตร" in page, "ยังไม่เปิดเผย" in page, "ภัยแล้ง" in page) == (True, False, False)
-    assert typed(office, own, {"lines": "ข้าวและลำไย"}).status_code == 303
+    assert save_object_form(office, own, {"lines": "ข้าวและลำไย"}).status_code == 303
     assert office.post(f"{DESK}/add", {"kind": "section", "parent": own, "name": "ประมง"}).status_code == 303
     for act, form in (
         (other, {"base": '{"name":"x"}', "name": "y"}),

@@ -8,12 +8,12 @@ from sqlalchemy import func, select
 
 from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
-from tests.support.plans.writing import DESK, WRITERS, added, content_of, form_in, typed
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
 from tests.support.product import Product
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.grid import table_of
 from workflows.plans.content.editing.chapter_text import as_json
-from workflows.plans.content.history.point_in_time import as_it_stood
+from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.objects.kinds import Section
@@ -23,7 +23,7 @@ from workflows.plans.editions.lifecycle import get_document
 
 class Chapter:
     def __init__(self, product, blocks):
-        self.product, self.uid = product, added(product, Section(name="งบประมาณ", blocks=blocks))
+        self.product, self.uid = product, add_content_object(product, Section(name="งบประมาณ", blocks=blocks))
         self.browser, self.began = product.browser(product.holder(WRITERS).actor.id), self.stored
 
     @property
@@ -66,7 +66,7 @@ def test_the_plain_field_keeps_a_table_that_somebody_else_edits(chapter):
     form = form_in(chapter.browser.get(f"{DESK}/{chapter.uid}"), chapter.uid)
     chapter.replace("800,000", "810,000")
 
-    typed(chapter.browser, chapter.uid, form | {"lines": form["lines"].replace("12,534", "9")})
+    save_object_form(chapter.browser, chapter.uid, form | {"lines": form["lines"].replace("12,534", "9")})
 
     assert chapter.stored == chapter.began.replace("800,000", "810,000").replace("12,534", "9")
 
@@ -88,7 +88,7 @@ def test_the_log_stores_changed_rows_and_still_restores_every_version(database_u
     drafting = Product(database_url, tmp_path / "data")
     request.addfinalizer(drafting.close)
     bring_to_draft(drafting)
-    monkeypatch.setattr("workflows.plans.content.storage.chapter_log._PAGE", 2)
+    monkeypatch.setattr("workflows.plans.content.storage.chapter_log._PAGE_SIZE", 2)
     table = table_of([[f"({row}:{column})" for column in range(10)] for row in range(200)])
     chapter = Chapter(drafting, (paragraph("above", "p"), Block(id="t", kind=BlockKind.TABLE, table=table)))
     versions = {}
@@ -102,7 +102,7 @@ def test_the_log_stores_changed_rows_and_still_restores_every_version(database_u
         size = func.length(ContentChange.old) + func.length(ContentChange.new)
         assert read.session.scalar(select(func.max(size)).where(ContentChange.field == "blocks")) < 6_000
         for moment, expected in versions.items():
-            content = from_file(as_it_stood(read.session, get_document(read.session, LAMPANG), moment))
+            content = from_file(content_file_at(read.session, get_document(read.session, LAMPANG), moment))
             assert as_json(content.items[chapter.uid].body.blocks) == expected
 
 

@@ -12,7 +12,16 @@ from sqlalchemy import event
 
 from engine import TaskFilter
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.support.plans.writing import DESK, WRITERS, added, chapter, content_of, form_in, texts_of, typed
+from tests.support.plans.writing import (
+    DESK,
+    WRITERS,
+    add_content_object,
+    chapter,
+    content_of,
+    form_in,
+    save_object_form,
+    texts_of,
+)
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.plans.projects.test_project_lists import said, upload
@@ -22,7 +31,7 @@ from tests.web.plans.test_plan_files import send
 from web.administration.privacy.anonymisation import anonymise, preview
 from web.administration.privacy.person import named_subject
 from workflows.plans.content.editing.comments import CommentsOpen
-from workflows.plans.content.history.point_in_time import as_it_stood
+from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money, Party
@@ -49,7 +58,10 @@ def answer(browser: Browser, asked, way: str):
 
 
 def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(drafting: Product) -> None:
-    own, secret = added(drafting, chapter("เกษตร", "ข้าว 12 จุด")), added(drafting, chapter("ลับ", "ร่าง"))
+    own, secret = (
+        add_content_object(drafting, chapter("เกษตร", "ข้าว 12 จุด")),
+        add_content_object(drafting, chapter("ลับ", "ร่าง")),
+    )
     planner, office = two(drafting, own)
     governor = drafting.browser(drafting.holder("governor@TH-52").actor.id)
 
@@ -63,7 +75,7 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     office.post(PRESENT, {"uid": own, "left": "1"})
     assert not said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")
     drafting.clock.advance(minutes=6)
-    typed(office, own, {"lines": "ข้าว 14 จุด"})
+    save_object_form(office, own, {"lines": "ข้าว 14 จุด"})
     assert said(governor.get(DESK), "//*[@data-who-writes]/li") == [f"{name} เกษตร"], "a save tells it, too"
 
     def owners(browser: Browser, uid: str) -> list[str]:
@@ -113,12 +125,15 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
 
 
 def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Product) -> None:
-    uid, last = added(drafting, chapter("ฝุ่น", "หนึ่ง", "สอง", "สาม")), added(drafting, chapter("ท้าย"))
+    uid, last = (
+        add_content_object(drafting, chapter("ฝุ่น", "หนึ่ง", "สอง", "สาม")),
+        add_content_object(drafting, chapter("ท้าย")),
+    )
     planner, office = two(drafting, uid)
 
     def write(browser: Browser, *lines: str) -> None:
         drafting.clock.advance(seconds=5)
-        typed(browser, uid, {"lines": "\n".join(lines)})
+        save_object_form(browser, uid, {"lines": "\n".join(lines)})
 
     def tick(act):
         drafting.clock.advance(seconds=5)
@@ -148,7 +163,7 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     assert texts_of(drafting, uid) == ["หนึ่ง 12", "สอง", "สาม 3"]
 
     new = tick(lambda: planner.post(f"{DESK}/add", {"kind": "section", "parent": uid, "name": "ย่อย"})).location
-    tick(lambda: typed(office, new.rpartition("/")[2], {"lines": "ของหน่วยงาน"}))
+    tick(lambda: save_object_form(office, new.rpartition("/")[2], {"lines": "ของหน่วยงาน"}))
     assert html.fromstring(undo(planner).text).xpath("//@data-since") == ["used"]
     before = {one.uid: (one.parent, one.body) for one in content_of(drafting).items.values()}
     tick(lambda: planner.post(f"{DESK}/remove", form_in(planner.get(f"{DESK}/{uid}"), "/remove")))
@@ -169,16 +184,16 @@ def test_undoing_brings_back_no_name_that_was_anonymised_since(database_url: str
     drafting = Product(database_url, tmp_path)
     drafting.open_cycle(["TH-52"])
     stays, went = "นายสมชาย ใจดี", "นางมาลี ศรีสุข"
-    uid = added(drafting, chapter("ฝุ่น", f"{stays} เสนอ", f"{went} ค้าน"))
+    uid = add_content_object(drafting, chapter("ฝุ่น", f"{stays} เสนอ", f"{went} ค้าน"))
     planner, began = drafting.browser(drafting.holder(WRITERS).actor.id), drafting.clock.now()
     drafting.clock.advance(seconds=5)
-    typed(planner, uid, {"lines": f"{stays} เสนอแล้ว"})
+    save_object_form(planner, uid, {"lines": f"{stays} เสนอแล้ว"})
     drafting.clock.advance(seconds=5)
     with drafting.engine.unit_of_work(drafting.holder("system_admin@TH").actor) as uow:
         reference = anonymise(uow, named_subject(stays), reason="คำขอ").reference
         anonymise(uow, named_subject(went), reason="คำขอ")
         assert not preview(uow, named_subject(went)).is_possible, "it stood only in the log"
-        shown = as_it_stood(uow.session, get_document(uow.session, PLAN), began).decode()
+        shown = content_file_at(uow.session, get_document(uow.session, PLAN), began).decode()
     shown += planner.get(CHANGES).text
 
     assert (undo(planner).status_code, "สมชาย" in shown, "มาลี" in shown) == (303, False, False)
@@ -241,7 +256,7 @@ def test_both_databases_answer_the_pages_and_a_save_asks_them_nothing_of_this(
 ) -> None:
     product = Product(database_url, tmp_path)
     product.open_cycle(["TH-52"])
-    uid, writer = added(product, chapter("ฝุ่น", "หนึ่ง")), product.holder(WRITERS).actor.id
+    uid, writer = add_content_object(product, chapter("ฝุ่น", "หนึ่ง")), product.holder(WRITERS).actor.id
     planner, governor = product.browser(writer), product.browser(product.holder("governor@TH-52").actor.id)
     for spot in ("name", "blocks:p0"):
         planner.post(PRESENT, {"uid": uid, "spot": spot})
@@ -250,7 +265,7 @@ def test_both_databases_answer_the_pages_and_a_save_asks_them_nothing_of_this(
     with product.engine.reading() as read:
         event.listen(read.session.connection().engine, "before_cursor_execute", lambda *its: asked.append(its[2]))
 
-    typed(planner, uid, {"lines": "สอง"})
+    save_object_form(planner, uid, {"lines": "สอง"})
 
     assert sum("content_comment" in one or "content_presence" in one for one in asked) == 1, "that of the page"
     assert [one["spot"] for one in governor.post(PRESENT, {}).json["marks"]] == ["blocks:p0"]

@@ -7,7 +7,7 @@ import pytest
 from tests.support.data.catalogue import months
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG
-from tests.support.plans.writing import DESK, WRITERS, added, content_of
+from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of
 from tests.web.plans.checks.test_findings import FINDINGS, at, taken
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.writing.test_baselines import LINK, OFFERED, PICK, TARGETS, browser_of, record
@@ -31,7 +31,9 @@ def series(drafting):
 
 
 def indicator(product, name):
-    return added(product, Indicator(name=name, values=TARGETS), added(product, Issue(name="ท่องเที่ยว")))
+    return add_content_object(
+        product, Indicator(name=name, values=TARGETS), add_content_object(product, Issue(name="ท่องเที่ยว"))
+    )
 
 
 def accept(product, planner, uid, page=""):
@@ -87,7 +89,7 @@ def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner
     content = content_of(drafting)
     with drafting.engine.unit_of_work() as uow:
         for finding in baseline_findings(uow.session, content):
-            finding_responses.answer(uow, LAMPANG, finding.key, reason="ข้อมูลล่าสุด")
+            finding_responses.answer_finding(uow, LAMPANG, finding.key, reason="ข้อมูลล่าสุด")
     send(planner, address=f"/plans/{LAMPANG}")
     drafting.act(LAMPANG, "draft", {"edition": 1})
     meeting = {"meeting_date": drafting.day(10), "place": "หอประชุม", "channel": "onsite", "edition": 1}

@@ -8,7 +8,7 @@ import pytest
 from lxml import html
 
 from engine import ChangeRefused, DiagramSteps, Way
-from tests.support.processes.with_law import FIRST, SECOND, lawful
+from tests.support.processes.with_law import FIRST, SECOND, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS
 from workflows.processes.definitions import bundle
@@ -64,9 +64,9 @@ def test_the_approver_reads_first_that_another_does_the_step_and_then_finds_the_
 ) -> None:
     engine = shared_product.engine
     admin, second = (shared_product.browser(one, "system_admin@TH") for one in (FIRST, SECOND))
-    old = engine.deploy(lawful()).definitions[0].id
+    old = engine.deploy(statutory_process_files()).definitions[0].id
     engine.start("plan", business_key="p", variables={"unit": "TH-52"})
-    files = lawful()
+    files = statutory_process_files()
     files["plan.bpmn"] = files["plan.bpmn"].replace(GOVERNOR.encode(), PLANNERS.encode(), 1)
 
     address = admin.deploy(*files.items(), grounds="พ.ร.ฎ. (ฉบับที่ 2)").location

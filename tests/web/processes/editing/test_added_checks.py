@@ -13,7 +13,7 @@ from lxml.html import fromstring
 from sqlalchemy import select
 
 from engine import DiagramSteps
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
@@ -112,12 +112,12 @@ def test_a_check_on_one_way_to_the_committee_is_remarked_by_the_names_of_the_oth
     assert "ไปยัง “บันทึกมติ ก.บ.จ.” เรื่องที่มาจาก “ต้องรับฟังความคิดเห็นหรือไม่” จะไปถึงโดยไม่ผ่านขั้นตอนนี้" in page
 
 
-def at_the_check(product: Product, folder: Path, back: str, position: str, **papers: str) -> Bodies:
+def at_the_check(product: Product, folder: Path, back: str, position: str, **papers: str) -> ReviewStory:
     files = with_check(back)
     steps = DiagramSteps(files[FILE])
     steps.assign("check", "role", f'="{position}"')
     product.engine.deploy(files | {FILE: steps.written()})
-    story = Bodies(product, folder / "files")
+    story = ReviewStory(product, folder / "files")
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     add(story, "แผน.pdf")
@@ -135,7 +135,7 @@ def _texts(page: str, path: str) -> list[str]:
     return [" ".join(one.text_content().split()) for one in fromstring(page).xpath(path)]
 
 
-def _told(story: Bodies, kind: str) -> dict[str, dict[str, object]]:
+def _told(story: ReviewStory, kind: str) -> dict[str, dict[str, object]]:
     """Return by position the last that was told with a reason."""
     story.engine.run_due()
     with story.engine.reading() as read:
@@ -221,7 +221,7 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
         later, cycle = read.now + dt.timedelta(days=30), story.key(LAMPANG).partition("/")[0]
         (row,) = board(read.session, cycle, now=later, working_days=lambda *_between: 17).rows
     late = [(cell.stage, cell.task_name) for cell in row.cells if cell.state == "late"]
-    assert (row.standing, row.worst, late) == ("late", 17, [("consultation", "ตรวจข้อกฎหมาย")])
+    assert (row.overall_status, row.worst, late) == ("late", 17, [("consultation", "ตรวจข้อกฎหมาย")])
     assert next(cell.state for cell in row.cells if cell.stage == "draft") == "done"
 
     send_back()

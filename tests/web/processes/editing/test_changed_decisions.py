@@ -5,14 +5,14 @@ from sqlalchemy import select
 
 from engine import DeploymentRejected, DiagramSteps
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.processes.with_law import FIRST
 from tests.unit.processes.test_default_outcomes import UNLAWFUL, refused, with_outcome
 from tests.web.deadlines.test_deadline_impact import page_of
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add
 from tests.web.processes.editing.test_legal_review import ADMIN, FILE, PLAN
 from tests.web.processes.versions.test_removed_review import approved_by_committee
-from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications.models import Notification
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
@@ -31,7 +31,7 @@ def test_an_outcome_is_refused_if_recording_it_fails(product, tmp_path, code, fa
     engine, files = product.engine, with_committee_outcome(code)
     errors = refused(engine, files)
     engine.deploy(files)
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     add(story, "แผน.pdf")
@@ -101,7 +101,7 @@ def test_a_migration_releases_a_task_that_its_assignee_may_no_longer_do(product,
 
     def assignees(step):
         with engine.reading() as read:
-            reminded = read.session.scalar(select(Clock.assignee).where(Clock.task_id == int(claimed.id)))
+            reminded = read.session.scalar(select(TaskDeadline.assignee).where(TaskDeadline.task_id == int(claimed.id)))
         return {story.task(step, LAMPANG).assignee, reminded}
 
     assert engine.migrate(plan, claimed.instance_id, actor=admin).obstacles == ()

@@ -13,7 +13,7 @@ from engine import SYSTEM, DecisionGrids, DiagramSteps
 from tests.support.engine.bpmn import process
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS, Browser, Office
 from tests.unit.engine.decisions.models import decision, dmn
-from web.processes.text.expressions.known_values import known_in
+from web.processes.text.expressions.known_values import known_values_of_draft
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.lost_results import lost_results
 
@@ -198,5 +198,5 @@ def test_what_reads_the_result_of_a_step_that_is_gone_is_told(office: Office) ->
 def test_the_values_of_the_shipped_plans_have_thai_names(office: Office) -> None:
     for name in ("provincial-plan", "cluster-plan"):
         with office.engine.unit_of_work(SYSTEM) as uow, office.app.test_request_context():
-            values = known_in(uow, uow.drafts.create(bundle(name)).id).everywhere()
+            values = known_values_of_draft(uow, uow.drafts.create(bundle(name)).id).everywhere()
         assert [value.label for value in values if value.label.startswith(value.name)] == []

@@ -16,8 +16,8 @@ from tests.support.processes.with_law import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
 from tests.web.processes.versions.test_two_person_deployment import revision
-from web.processes.drafts.archives import packed
-from web.processes.editor.quick_fixes import REMEDIES, Act
+from web.processes.drafts.archives import pack_archive
+from web.processes.editor.quick_fixes import REMEDIES, FixAction
 from workflows.processes.deploy_rules.table_contracts import TABLE_RULES
 
 
@@ -65,7 +65,7 @@ FAULTY: dict[str, tuple[str, bytes]] = {
 NEVER_IN_A_DRAFT = {
     "no_process_file": lambda: {"remove": "a.bpmn"},
     "too_many_files": lambda: _sent({f"{n}.form": b"{}" for n in range(201)}),
-    "file_too_large": lambda: _sent({"x.zip": packed({"x.form": b" " * 25_000_001})}),
+    "file_too_large": lambda: _sent({"x.zip": pack_archive({"x.form": b" " * 25_000_001})}),
 }
 
 
@@ -141,13 +141,13 @@ def _found(product: Product, draft: int) -> set[str]:
 
 
 def test_no_rule_is_without_an_example() -> None:
-    def rules(act: Act) -> set[str]:
-        return {rule for rule, remedy in REMEDIES.items() if remedy.act is act}
+    def rules(act: FixAction) -> set[str]:
+        return {rule for rule, remedy in REMEDIES.items() if remedy.action is act}
 
     of_tables = (rule.code for rule in TABLE_RULES)  # test_table_contracts.py has their examples
-    assert rules(Act.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, *of_tables, "start_event_value"}
-    assert rules(Act.LAW) == set(AGAINST_THE_LAW)
-    assert rules(Act.NONE) == {
+    assert rules(FixAction.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, *of_tables, "start_event_value"}
+    assert rules(FixAction.LAW) == set(AGAINST_THE_LAW)
+    assert rules(FixAction.NONE) == {
         "too_many_problems",
         "too_many_warnings",
         "step_with_basis_gone",

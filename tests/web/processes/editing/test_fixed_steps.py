@@ -9,7 +9,7 @@ from engine import DiagramSteps
 from tests.support.plans.paper_records import LoneOffice
 from web.processes.editor.steps.forms import settings_from
 from web.processes.text.choices import choices_of
-from web.processes.text.versions import VersionWords
+from web.processes.text.versions import VersionDescriber
 from workflows.organization.assignees import role_at_level
 from workflows.participation.committees.process import CONTRACT
 from workflows.processes.bindings.binding import unit_variables
@@ -52,7 +52,7 @@ def test_a_role_is_written_for_both_levels_and_needs_no_starting_office(office):
 
 def test_the_comparison_of_versions_names_an_action_by_its_title(office, draft):
     with office.app.test_request_context(), office.engine.reading() as read:
-        words = VersionWords(read, read.drafts.bundles(draft)[0])
+        words = VersionDescriber(read, read.drafts.bundles(draft)[0])
         assert words.value("properties.saanphaen:action", "meeting.sign", "sign_minutes") == "“ลงนามรายงานการประชุม”"
 
 

@@ -15,7 +15,7 @@ from engine import SYSTEM, DiagramSteps, form_ids
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.web import Browser, Office
 from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.field_settings import change_part, open_settings, submit_settings
+from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
 from workflows.processes import definitions
 
 
@@ -266,7 +266,7 @@ def test_what_is_asked_about_an_answer_is_said_in_the_editor(office: Office) -> 
         typed |= {"v:label": ["กำหนด"], "v:source": ["meeting.date"], "v:checks:row": ["n0"]}
         typed |= {"v:checks:n0:when": ["due < today()"], "v:checks:n0:say": ["ผ่านมาแล้ว"]}
         refused = submit_settings(read, document, part, {**typed, "v:checks:n0:when": ["due <"]})
-        change_part(document, part, submit_settings(read, document, part, typed).values)
+        apply_settings(document, part, submit_settings(read, document, part, typed).values)
 
     assert [error.html_id for error in refused.errors]
     own = json.loads(document.written())["components"][0]["saanphaen"]
@@ -284,7 +284,7 @@ def test_every_shipped_form_can_be_opened_field_by_field_and_kept_without_a_chan
                 typed = {name: list(texts) for control in opened.walk() for name, texts in control.shown.items()}
                 sent = submit_settings(read, document, part, typed)
                 changed += [f"{path.stem} {part.id}: {error.message}" for error in sent.errors]
-                change_part(document, part, sent.values)
+                apply_settings(document, part, sent.values)
             if document.changed or json.loads(document.written()) != json.loads(path.read_bytes()):
                 changed.append(path.stem)
 

@@ -8,17 +8,17 @@ from sqlalchemy import text
 
 from engine import SYSTEM, NotAuthorized, downgrade
 from tests.acceptance.story import MEETING
-from tests.support.organization.staff_lists import line, proposed
-from tests.support.plans.bodies import Bodies
+from tests.support.organization.staff_lists import proposed, staff_line
+from tests.support.plans.bodies import ReviewStory
 from tests.support.processes.changed_plans import ProductStory
 from tests.support.processes.customising import approve
 from tests.support.processes.with_law import FIRST, SECOND
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add, decided
 from workflows.organization.positions.appointments import appoint
 from workflows.organization.positions.substitute_rules import Substitutes, change_rule
-from workflows.organization.staff_import.applying import look_up
+from workflows.organization.staff_import.applying import load_register_snapshot
 from workflows.organization.staffing.added_roles import add_role
-from workflows.organization.structure.installation_scope import serve
+from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
@@ -55,7 +55,7 @@ def test_a_legal_officer_returns_a_plan_and_then_approves_it(product, tmp_path):
     for page in (f"/positions?unit={LAMPANG}", f"/offices/{LAMPANG}", f"/people/{person}", f"/substitutes/{role}"):
         assert "นิติกร" in admin.get(page).text, page
 
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     add(story, "แผน.pdf")
@@ -104,7 +104,7 @@ def test_a_refused_edit_adds_no_role_and_a_used_form_is_not_dropped(product):
 )
 def test_an_installation_for_one_province_is_told_of_its_own_vacancy(product, level, unit, name):
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
     admin = product.browser(FIRST, ADMIN)
 
     role = new_role(admin, level=level).location
@@ -137,7 +137,7 @@ def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(
     assert "data-for-all" in page
 
     with product.engine.unit_of_work() as uow:
-        serve(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
+        set_served_unit(uow.session, LAMPANG, actor=SYSTEM, now=uow.now)
     admin.post(f"{address}/propose", {"revision": 3, "v:note": "แก้แล้ว"})
     assert not re.search("data-returned|data-for-all", admin.get(address).text)
 
@@ -152,8 +152,8 @@ def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):
             uow.session, "province_strategy", able, start=uow.now, seen=0, reason="x", actor=SYSTEM, now=uow.now
         )
         appoint(uow.session, person_id=FIRST, position=f"{role}@{LAMPANG}", start=uow.now, actor=SYSTEM, now=uow.now)
-        known = look_up(uow.session, LAMPANG, (), uow.now)
-    officer = line("นายนิติ ธรรมดี", "นิติกร", "สำนักงานจังหวัดลำปาง")
+        known = load_register_snapshot(uow.session, LAMPANG, (), uow.now)
+    officer = staff_line("นายนิติ ธรรมดี", "นิติกร", "สำนักงานจังหวัดลำปาง")
     proposal = proposed(officer, known=known, answers={"role:นิติกร": f"role:{role}"})
     assert [term.position for term in proposal.terms] == [f"{role}@{LAMPANG}"]
 

@@ -13,8 +13,13 @@ from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
 from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.expressions.result_roles import proposed, read_by_result, who_of, write_by_result
-from web.processes.text.findings import told_all
+from web.processes.text.expressions.result_roles import (
+    assignee_for_role,
+    read_by_result,
+    suggest_assignment,
+    write_by_result,
+)
+from web.processes.text.findings import describe_problems
 from web.processes.text.lanes import lanes_of
 from workflows.install import rules
 from workflows.organization.positions.titles import position_title
@@ -69,7 +74,7 @@ def test_an_answer_without_a_role_is_read_as_written_and_named_by_the_check(
     assert chosen is not None
     assert write_by_result(chosen) == text
     with office.app.test_request_context():
-        (told,) = told_all(validate(_two_steps(text), rules=rules()).errors)
+        (told,) = describe_problems(validate(_two_steps(text), rules=rules()).errors)
     assert row in told.message
 
 
@@ -171,9 +176,12 @@ def test_who_approves_a_new_process_sees_its_diagram_and_who_does_what(
 def test_no_answer_is_given_a_role_unasked(office: Office) -> None:
     value = KnownValue("who", "ใคร", "choice", (("a", "รองผู้ว่าราชการจังหวัด"), ("b", "อื่น")))
     with office.app.test_request_context():
-        first = proposed(value, who_of("governor"))
+        first = suggest_assignment(value, assignee_for_role("governor"))
 
-    assert (list(first.cases.values()), first.otherwise) == ([who_of("deputy_governor"), ""], who_of("governor"))
+    assert (list(first.cases.values()), first.otherwise) == (
+        [assignee_for_role("deputy_governor"), ""],
+        assignee_for_role("governor"),
+    )
 
 
 def test_the_list_makes_lanes_and_moves_steps_between_them(admin: Browser, office: Office) -> None:

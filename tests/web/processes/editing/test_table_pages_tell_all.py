@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine import SYSTEM, DecisionGrids, Grid, GridColumn, GridRule, new_decision
-from tests.support.processes.with_law import lawful
+from tests.support.processes.with_law import statutory_process_files
 from tests.support.web import Browser, Office
 
 
@@ -13,7 +13,7 @@ def test_the_draft_its_editor_and_the_version_say_the_same(office: Office, admin
     rules = GridRule(inputs=("> 10",), outputs=("1",)), GridRule(inputs=("> 30",), outputs=("2",))
     low = GridRule(inputs=("<= 5",), outputs=("3",))
     grids.write(Grid("term", "ระยะเวลา", "FIRST", "", *columns, (*rules, low)))
-    files = {**lawful(), "term.dmn": grids.written()}
+    files = {**statutory_process_files(), "term.dmn": grids.written()}
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = f"/processes/drafts/{uow.drafts.create(files).id}"
         version = f"/processes/{uow.deployments.deploy(files).definitions[0].id}/history"

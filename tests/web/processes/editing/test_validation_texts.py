@@ -15,8 +15,8 @@ from tests.support.engine.bpmn import process
 from tests.support.processes.broken_rules import CASES
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
-from web.processes.text.findings import told_all
-from web.processes.text.parser_reasons import reason_words
+from web.processes.text.findings import describe_problems
+from web.processes.text.parser_reasons import translate_parser_reason
 
 SAID = {  # what has to be written just so
     "UTF", "ISO", "XML", "BPMN", "FEEL", "DOCTYPE", "MON", "FRI", "activationCount",
@@ -31,7 +31,7 @@ def test_every_finding_is_told_in_plain_thai(office: Office) -> None:
     with office.app.test_request_context(), force_locale("th"):
         for rule, _element, data in CASES:
             found = [one for one in validate({"a.bpmn": data}, known=known).problems if one.rule == rule]
-            for problem, told in zip(found, told_all(found), strict=True):
+            for problem, told in zip(found, describe_problems(found), strict=True):
                 text = FILES.sub("", f"{told.message} {told.remedy}")
                 marked |= {rule} if "`" in text else set()
                 own = {
@@ -60,7 +60,7 @@ def _reasons_of_feel() -> Iterator[str]:
 
 def test_all_that_the_parser_of_feel_says_is_told_in_thai(office: Office) -> None:
     with office.app.test_request_context(), force_locale("th"):
-        told = [reason_words(said) for said in _reasons_of_feel()]
+        told = [translate_parser_reason(said) for said in _reasons_of_feel()]
 
     assert len(told) > 40
     assert [text for text in told if re.search("[A-Za-z]{3}", re.sub("`.*`", "", text))] == []
@@ -77,9 +77,9 @@ def test_what_cannot_be_read_is_told_with_its_place_and_the_parsers_reason(offic
     problems = validate(files).problems
     with office.app.test_request_context():
         with force_locale("th"):
-            thai = {one.file: one.with_line for one in told_all(problems) if one.refuses}
+            thai = {one.file: one.with_line for one in describe_problems(problems) if one.refuses}
         with force_locale("en"):
-            english = {one.file: one.with_line for one in told_all(problems)}
+            english = {one.file: one.with_line for one in describe_problems(problems)}
 
     assert thai["a.bpmn"].endswith("ที่บรรทัด 3 คอลัมน์ 5: แท็ก “b” เปิดไว้ที่บรรทัด 2 แต่ปิดด้วย “a”")
     assert english["a.bpmn"].endswith("at line 3, column 5: Opening and ending tag mismatch: b line 2 and a.")
@@ -94,7 +94,7 @@ def test_findings_call_steps_by_their_names(office: Office) -> None:
     files = {"a.bpmn": gateway.replace(b' id="a"', ' id="a" name="ตรวจร่าง"'.encode())}
 
     with office.app.test_request_context(), force_locale("th"):
-        told = told_all(validate(files).problems, files)
+        told = describe_problems(validate(files).problems, files)
 
     assert "แต่ “ตรวจร่าง” ไม่ใช่" in next(one.message for one in told if one.rule == "event_gateway_successor")
 
@@ -103,7 +103,7 @@ def test_findings_call_steps_without_a_name_by_what_they_are(office: Office) -> 
     gateway = next(data for rule, _element, data in CASES if rule == "event_gateway_successor")
 
     with office.app.test_request_context(), force_locale("th"):
-        told = told_all(validate({"a.bpmn": gateway}).problems, {"a.bpmn": gateway})
+        told = describe_problems(validate({"a.bpmn": gateway}).problems, {"a.bpmn": gateway})
 
     assert "แต่ “งาน” ไม่ใช่" in next(one.message for one in told if one.rule == "event_gateway_successor")
 
@@ -119,7 +119,7 @@ def test_findings_tell_where_a_step_without_a_name_stands(office: Office) -> Non
     )
 
     with office.app.test_request_context(), force_locale("th"):
-        told = told_all(validate(drawn.file()).problems, drawn.file())
+        told = describe_problems(validate(drawn.file()).problems, drawn.file())
 
     places = {one.element_id: one.place for one in told}
     assert places["one"] == "ยกร่าง"
@@ -130,7 +130,7 @@ def test_findings_call_processes_by_their_names(office: Office) -> None:
     files = new_diagram("จัดทำแผนพัฒนาจังหวัด")
 
     with office.app.test_request_context(), force_locale("th"):
-        told = told_all(validate(files).problems, files)
+        told = describe_problems(validate(files).problems, files)
 
     assert "ใน “จัดทำแผนพัฒนาจังหวัด” มีจุดเริ่ม แต่ไม่มี" in next(one.message for one in told if one.rule == "no_end")
     assert not any("process-" in one.message for one in told)

@@ -12,15 +12,15 @@ import pytest
 from engine.validation import validate
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.migration_pages import confirmation
-from tests.support.processes.repairs import WHY, ask_for_two, hidden, put_right
+from tests.support.processes.repairs import WHY, hidden_preview_fields, preview_and_repair, require_two_person_approval
 from tests.support.processes.unassigned import as_earlier_releases
 from tests.support.processes.with_law import SECOND
-from tests.support.product import Product, leave_to_one
+from tests.support.product import Product, disable_two_person_rule
 from tests.support.web import Browser
 from web.core.task_forms import TaskForm, parse_form
-from web.processes.text.expressions.result_roles import who_of
+from web.processes.text.expressions.result_roles import assignee_for_role
 from workflows import install
-from workflows.organization.custom_cases import Matter, offices_for, start_matter
+from workflows.organization.custom_cases import NewCase, offices_for, start_case
 
 ADMIN, OFFICE = "system_admin@TH", "หน่วยงานเจ้าของเรื่อง"
 DAYS = {"type": "number", "key": "days", "label": "จำนวนวันเดินทาง"}
@@ -37,7 +37,9 @@ def _forms(field: dict[str, Any] = DAYS) -> dict[str, bytes]:
 
 
 def _asking(key: str) -> Builder:
-    return process(key).start().user_task("ask", name="ยื่นคำขอ", groups=who_of("province_strategy"), form="ask")
+    return (
+        process(key).start().user_task("ask", name="ยื่นคำขอ", groups=assignee_for_role("province_strategy"), form="ask")
+    )
 
 
 def _forking(condition: str) -> dict[str, bytes]:
@@ -57,7 +59,7 @@ def admin(product: Product) -> Browser:
 
 def _start(product: Product, key: str) -> str:
     with product.engine.unit_of_work() as uow:
-        return start_matter(uow, Matter(key, "ไปราชการ", "TH-52")).id
+        return start_case(uow, NewCase(key, "ไปราชการ", "TH-52")).id
 
 
 @pytest.mark.parametrize("for_two", [False, True])
@@ -67,7 +69,7 @@ def test_a_task_without_an_office_is_foreseen_told_and_mended(
     engine, key = product.engine, f"travel{for_two:d}"
     engine.deploy(_asking(key).end().file() | _forms())
     run = _start(product, key)
-    paying = _asking(key).user_task("pay", name=f"ตรวจงบ {key}", groups=who_of("agency"), form="plain")
+    paying = _asking(key).user_task("pay", name=f"ตรวจงบ {key}", groups=assignee_for_role("agency"), form="plain")
     engine.deploy(paying.end().file() | _forms())
     with engine.reading() as read:
         old, new = read.instances.get(run).definition_id, read.deployments.latest(key).id
@@ -88,16 +90,18 @@ def test_a_task_without_an_office_is_foreseen_told_and_mended(
     assert f'value="{office}"' in admin.get(remedy).text
 
     with engine.unit_of_work() as uow:
-        leave_to_one(uow)
+        disable_two_person_rule(uow)
     if for_two:
-        ask_for_two(admin, "set_variables")
+        require_two_person_approval(admin, "set_variables")
     office_: Any = product
-    done = put_right(admin, office_, run, "set", entry="starting_office", **{"v:new%3Astarting_office": office})
+    done = preview_and_repair(
+        admin, office_, run, "set", entry="starting_office", **{"v:new%3Astarting_office": office}
+    )
     if for_two:
         second = product.browser(SECOND, ADMIN)
         waiting = second.get("/approvals").text
         assert (f'href="{done.location}"' in waiting, "ไม่มีคำขอที่รออนุมัติ" in waiting) == (True, False)
-        second.post(f"{done.location}/approved", hidden(second.get(done.location).text))
+        second.post(f"{done.location}/approved", hidden_preview_fields(second.get(done.location).text))
 
     assert [task.candidate_groups for task in engine.tasks(instance_id=run)] == [(f"agency@{office}",)]
     assert remedy not in admin.get("/operations").text
@@ -143,7 +147,9 @@ def test_a_number_may_have_the_unit_that_its_label_says(product: Product, typed:
 
 def test_a_migration_leaves_no_open_task_to_nobody(product: Product, admin: Browser) -> None:
     def deploy(role: str) -> int:
-        built = process("moved").start().user_task("sign", name="ลงนามคำสั่ง", groups=who_of(role), form="plain")
+        built = (
+            process("moved").start().user_task("sign", name="ลงนามคำสั่ง", groups=assignee_for_role(role), form="plain")
+        )
         product.engine.deploy(built.end().file() | _forms())
         with product.engine.reading() as read:
             return read.deployments.latest("moved").id
@@ -160,7 +166,9 @@ def test_a_migration_leaves_no_open_task_to_nobody(product: Product, admin: Brow
 
 
 def test_a_missing_office_creates_an_incident_whose_page_offers_the_offices(product: Product, admin: Browser) -> None:
-    built = process("officeless").start().user_task("pay", name="ตรวจงบ", groups=who_of("agency"), form="plain")
+    built = (
+        process("officeless").start().user_task("pay", name="ตรวจงบ", groups=assignee_for_role("agency"), form="plain")
+    )
     product.engine.deploy(built.end().file() | _forms())
     run = product.engine.start("officeless", {"unit": "TH-52"}).id
 
@@ -179,7 +187,7 @@ def test_a_case_that_leaves_a_form_after_the_preview_is_migrated_only_with_the_n
     engine, key = product.engine, f"late-{field}"
 
     def checked() -> Builder:
-        return _asking(key).user_task("check", groups=who_of("province_strategy"), form="plain")
+        return _asking(key).user_task("check", groups=assignee_for_role("province_strategy"), form="plain")
 
     engine.deploy(checked().end("no").file() | _forms(DAYS | {"key": field}))
     run = _start(product, key)

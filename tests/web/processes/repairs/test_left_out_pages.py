@@ -8,9 +8,9 @@ from lxml import html
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.plans.drafting import LAMPANG
-from tests.support.processes.repairs import WHY, hidden
+from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
-from tests.support.speedups.driven_once import driven_once
+from tests.support.speedups.driven_once import cached_scenario_step
 from tests.web.organization.approvals.test_authority_for_two import AUDITOR
 from tests.web.plans.test_plan_pages import upload, words
 
@@ -33,9 +33,11 @@ def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Pr
     asked = admin.get(address).text
     without = admin.post(address, {**form, "document_number": "ลป 0017/1", "outcome": "sign"})
     seen = admin.post(address, {**form, "basis": BASIS})
-    request = admin.post(address, {**form, **hidden(seen.text), "basis": BASIS, "reason": WHY, "do": "repair"}).location
+    request = admin.post(
+        address, {**form, **hidden_preview_fields(seen.text), "basis": BASIS, "reason": WHY, "do": "repair"}
+    ).location
     assert drafting.open(LAMPANG)[-1] == "sign_invitation", "one alone changes nothing"
-    approved = second.post(f"{request}/approved", hidden(second.get(request).text))
+    approved = second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text))
 
     assert 'name="basis"' in asked
     assert "เลขที่หนังสือ" not in asked, "nobody is offered to fill a signature in"
@@ -59,8 +61,8 @@ def _skip(product: Product, run: str, element: str, **more: str) -> str:
     form = {"act": "skip", "token": _token(product, run, element), "do": "preview", **more}
     seen = admin.post(address, form)
     assert seen.status_code == 200, words(seen.text)
-    request = admin.post(address, {**form, **hidden(seen.text), "reason": WHY, "do": "repair"}).location
-    assert second.post(f"{request}/approved", hidden(second.get(request).text)).status_code == 303
+    request = admin.post(address, {**form, **hidden_preview_fields(seen.text), "reason": WHY, "do": "repair"}).location
+    assert second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text)).status_code == 303
     product.engine.work()
     return words(seen.text)
 
@@ -69,7 +71,7 @@ def _token(product: Product, run: str, element: str) -> str:
     return next(one.id for one in product.engine.tokens(run) if one.element_id == element)
 
 
-@driven_once
+@cached_scenario_step
 def _to_invitation(product: Product) -> str:
     """Bring the plan to the signature of its invitation; return the run of the plan."""
     run = product.task(LAMPANG, "draft").instance_id

@@ -6,7 +6,7 @@ import lxml.html
 import pytest
 
 from engine import DecidedByOthers, Severity
-from tests.support.participation.opinion_pages import AtDesk
+from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import to_the_hearing
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
@@ -23,7 +23,7 @@ def test_the_task_page_names_the_remedy(sqlite_url, tmp_path):
         product.engine.deploy(files)
         with pytest.raises(DecidedByOthers):
             to_the_hearing(product)
-        deputy, task = AtDesk(product, "deputy_governor@TH-52"), product.task(LAMPANG, "sign_invitation")
+        deputy, task = OpinionRegisterClient(product, "deputy_governor@TH-52"), product.task(LAMPANG, "sign_invitation")
         page = lxml.html.fromstring(deputy.browser.get(f"/tasks/{task.id}").text)
         (button,) = page.xpath("//*[@value='return']/@name")
         (field,) = page.xpath("//form[@data-long-form]//textarea/@name")

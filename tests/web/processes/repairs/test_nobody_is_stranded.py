@@ -13,15 +13,15 @@ from sqlalchemy import delete, select, update
 from engine import SYSTEM
 from tests.acceptance.plans.test_nobody_is_stranded import OVER_AT_ONCE
 from tests.support.engine.bpmn import process
-from tests.support.pages.by_forms import Clerks, words
-from tests.support.plans.bodies import Bodies
+from tests.support.pages.by_forms import FormUsers, text_at_xpath
+from tests.support.plans.bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from web.cli.doctor.database import _stuck
+from web.cli.doctor.database import _check_stuck_work
 from web.core.config.settings import Settings
 from web.core.task_forms import TaskForm, parse_form
 from web.organization.accounts.models import Account
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import end_holding
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment
 from workflows.organization.roles import ADMIN
 from workflows.plans.models import Document
 from workflows.processes.definitions import bundle
@@ -58,7 +58,7 @@ def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -
 
 
 def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url: str, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("web.organization.accounts.unattended_tasks.PAGE", 2)  # they stand on several pages
+    monkeypatch.setattr("web.organization.accounts.unattended_tasks.BATCH_SIZE", 2)  # they stand on several pages
     product = Product(sqlite_url, tmp_path)
     plan = f"{product.open_cycle(['TH-52'])}/TH-52"
     product.act(plan, "work_plan", {})
@@ -68,11 +68,11 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
         task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data")
     )
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.position == vacant)):
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
-        holders = select(Holding.person_id).where(Holding.position == uninvited)
+        for held in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.position == vacant)):
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        holders = select(PositionAppointment.person_id).where(PositionAppointment.position == uninvited)
         uow.session.execute(delete(Account).where(Account.person_id.in_(holders)))
-        holders = select(Holding.person_id).where(Holding.position == closed)
+        holders = select(PositionAppointment.person_id).where(PositionAppointment.position == closed)
         uow.session.execute(update(Account).where(Account.person_id.in_(holders)).values(disabled_at=uow.now))
 
     page = admin.get("/operations").text
@@ -80,7 +80,7 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     assert "งานที่ไม่ถึงผู้ใด 3 งาน" in page
     assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == page.count("ยังเข้าสู่ระบบไม่ได้") == 1
     with product.engine.reading() as read:
-        told = _stuck(read, Settings(demo=True))
+        told = _check_stuck_work(read, Settings(demo=True))
     assert (told.status, told.facts["unattended"]) == ("warning", 3)
     remedies = re.findall(
         r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
@@ -94,8 +94,12 @@ def test_a_plan_that_waits_for_a_vacant_position_is_stuck(product: Product) -> N
     admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
     assert "ไม่มีผู้ดำรงตำแหน่ง" not in admin.get("/operations").text
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.position == OFFICE, Holding.valid_to.is_(None))):
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        for held in uow.session.scalars(
+            select(PositionAppointment).where(
+                PositionAppointment.position == OFFICE, PositionAppointment.valid_to.is_(None)
+            )
+        ):
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
 
     page = admin.get("/operations").text
 
@@ -148,7 +152,7 @@ def test_a_plan_that_no_body_has_is_listed_with_its_reason_and_healed_by_its_but
     sqlite_url: str, tmp_path: Path
 ) -> None:
     with closing(Product(sqlite_url, tmp_path)) as product:
-        story, clerks = Bodies(product, tmp_path / "files"), Clerks(product)
+        story, clerks = ReviewStory(product, tmp_path / "files"), FormUsers(product)
         product.engine.deploy({"national-review.bpmn": OVER_AT_ONCE})
         story.open_cycle("TH-50", "TH-52")
         story.to_review("TH-50")
@@ -157,10 +161,10 @@ def test_a_plan_that_no_body_has_is_listed_with_its_reason_and_healed_by_its_but
         page = clerks.read(ADMIN, "/operations")
         (line,) = page.xpath("//section[@class='panel'][.//form[contains(@action, '/intake')]]")
         assert all(
-            part in words(line, ".") for part in ("เชียงใหม่", "แผนนี้ส่งแล้ว แต่ยังไม่มีองค์กรใดได้รับไปพิจารณา", "เปิดรับแผน")
-        ), words(line, ".")
+            part in text_at_xpath(line, ".") for part in ("เชียงใหม่", "แผนนี้ส่งแล้ว แต่ยังไม่มีองค์กรใดได้รับไปพิจารณา", "เปิดรับแผน")
+        ), text_at_xpath(line, ".")
         clerks.send(ADMIN, page, "/intake")
         product.engine.run_due()
 
         assert story.open() == ["close_intake", "screen"]
-        assert "ไม่มีสิ่งใดติดขัด" in words(clerks.read(ADMIN, "/operations"))
+        assert "ไม่มีสิ่งใดติดขัด" in text_at_xpath(clerks.read(ADMIN, "/operations"))

@@ -11,8 +11,8 @@ from engine import IncidentState, Instance
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
-from web.administration.operations.worker import LifeSign
-from web.core.task_forms.process_variables import UnreadableValue, described, feel_text, read_value
+from web.administration.operations.worker import HeartbeatWriter
+from web.core.task_forms.process_variables import UnreadableValue, describe_variables, feel_text, read_value
 
 ADMIN = "system_admin@TH"
 
@@ -238,7 +238,7 @@ def test_work_that_is_tried_again_by_itself_is_listed_with_its_next_attempt(offi
 def test_a_silent_worker_is_said_and_a_living_one_is_not(office: Office, admin: Browser) -> None:
     assert "ยังไม่มีโปรแกรมเบื้องหลังรายงานตัว" in admin.get("/operations").text
 
-    sign = LifeSign(office.engine)
+    sign = HeartbeatWriter(office.engine)
     sign(office.clock.now())
     living = admin.get("/operations").text
     assert "ไม่ตอบสนองตั้งแต่" not in living
@@ -280,7 +280,7 @@ def test_a_value_written_as_feel_reads_back_as_it_was(office: Office, value: obj
 
 @pytest.mark.parametrize("value", [None, True, 5, Decimal("0.10"), "ข้อความ", dt.date(2026, 1, 2)])
 def test_what_stands_in_the_field_is_read_as_the_present_value(value: object) -> None:
-    (shown,) = described({"x": value})
+    (shown,) = describe_variables({"x": value})
 
     def no_feel(_text: str) -> object:
         raise UnreadableValue

@@ -10,7 +10,14 @@ from sqlalchemy import text
 
 from engine import SYSTEM, InstanceState, Task
 from tests.support.engine.bpmn import process
-from tests.support.processes.repairs import WHY, ask_for_two, chosen, hidden, open_steps, put_right
+from tests.support.processes.repairs import (
+    WHY,
+    hidden_preview_fields,
+    open_steps,
+    preview_and_repair,
+    repair_form,
+    require_two_person_approval,
+)
 from tests.support.web import PLANNERS, Browser, Office
 
 
@@ -19,9 +26,9 @@ def test_what_would_happen_is_told_and_nothing_is_changed(office: Office, admin:
     before = office.engine.history(run)
 
     undecided = admin.post(
-        f"/processes/runs/{run}/repair", {**chosen(office, run, "repeat", to="draft"), "do": "preview"}
+        f"/processes/runs/{run}/repair", {**repair_form(office, run, "repeat", to="draft"), "do": "preview"}
     )
-    kept = chosen(office, run, "repeat", to="draft") | {"time:draft": "keep"}
+    kept = repair_form(office, run, "repeat", to="draft") | {"time:draft": "keep"}
     page = admin.post(f"/processes/runs/{run}/repair", {**kept, "do": "preview"}).text
 
     assert undecided.status_code == 422
@@ -38,7 +45,7 @@ def test_a_plan_goes_back_a_step_and_its_history_tells_who_why_and_what(
 ) -> None:
     run = decided.instance_id
 
-    answer = put_right(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"})
+    answer = preview_and_repair(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"})
 
     assert answer.status_code == 303
     assert open_steps(office, run) == ["draft"]
@@ -52,14 +59,14 @@ def test_a_plan_goes_back_a_step_and_its_history_tells_who_why_and_what(
 def test_each_act_does_what_it_says(office: Office, admin: Browser) -> None:
     run = office.start().instance_id
 
-    put_right(admin, office, run, "skip", name="title", kind="text", value="แผน")
+    preview_and_repair(admin, office, run, "skip", name="title", kind="text", value="แผน")
     assert open_steps(office, run) == ["decide"]
     assert office.engine.instance(run).variables["title"] == "แผน"
-    put_right(admin, office, run, "set", name="budget", kind="number", value="5")
+    preview_and_repair(admin, office, run, "set", name="budget", kind="number", value="5")
     assert office.engine.instance(run).variables["budget"] == 5
-    put_right(admin, office, run, "move", to="draft")
+    preview_and_repair(admin, office, run, "move", to="draft")
     assert open_steps(office, run) == ["draft"]
-    put_right(admin, office, run, "end")
+    preview_and_repair(admin, office, run, "end")
     assert office.engine.instance(run).state is InstanceState.CANCELLED
 
 
@@ -72,8 +79,8 @@ def test_whoever_skips_a_step_answers_its_form_in_words(office: Office, admin: B
     assert outcome is not None
     assert '<option value="approve">เห็นชอบ</option>' in outcome[0]
     answer = {outcome[2]: "approve"}
-    seen = admin.post(address, {**chosen(office, run, "skip"), **answer, "do": "preview"}).text
-    put_right(admin, office, run, "skip", **answer)
+    seen = admin.post(address, {**repair_form(office, run, "skip"), **answer, "do": "preview"}).text
+    preview_and_repair(admin, office, run, "skip", **answer)
 
     assert re.search(r"ผล[^<:]*: เห็นชอบ", seen)
     assert office.engine.instance(run).variables["outcome"] == "approve"
@@ -94,7 +101,7 @@ def test_where_a_skipped_step_has_no_form_one_chooses_the_way_behind_it(office: 
         way = re.search(rf'<option value="([^"]+)">ไปที่ “{step}”', page)
         assert name is not None
         assert way is not None
-        put_right(admin, office, run, "skip", **{name[1]: way[1]})
+        preview_and_repair(admin, office, run, "skip", **{name[1]: way[1]})
         assert open_steps(office, run) == [element]
 
 
@@ -107,8 +114,8 @@ def test_a_corrected_entry_is_told_beside_what_it_is_now(office: Office, admin: 
     mistyped = admin.post(address, {**known, "name": "unit_nmae"}).text
     assert "unit_nmae: “จังหวัดแพร่” ซึ่งเรื่องนี้ยังไม่มีรายการนี้" in mistyped
 
-    ask_for_two(admin, "set_variables")
-    form = {**known, **hidden(admin.post(address, known).text), "reason": WHY, "do": "repair"}
+    require_two_person_approval(admin, "set_variables")
+    form = {**known, **hidden_preview_fields(admin.post(address, known).text), "reason": WHY, "do": "repair"}
     asked = admin.post(address, form, follow_redirects=True).text
     assert "unit_name: “จังหวัดแพร่” แทน “จังหวัดลำปาง”" in asked
 
@@ -139,11 +146,11 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
     ]  # fmt: skip
     assert "กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง (ว่าง) · ตั้งแต่ 24 พ.ย. 69" in page
 
-    ask_for_two(admin, "repair")
+    require_two_person_approval(admin, "repair")
     form = {"act": "skip", "token": token.id, "do": "preview"}
     seen = admin.post(address, form).text
     assert "ให้ความเห็น: หอการค้าจังหวัดลำปาง (งาน)" in seen
-    request = admin.post(address, {**form, **hidden(seen), "reason": WHY, "do": "repair"}).location
+    request = admin.post(address, {**form, **hidden_preview_fields(seen), "reason": WHY, "do": "repair"}).location
     words = "ข้ามขั้นตอน “ให้ความเห็น: หอการค้าจังหวัดลำปาง”"
     assert words in admin.get(request).text
     again = admin.get(f"{address}?again={request.rpartition('/')[2]}").text
@@ -153,7 +160,7 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
         uow.session.execute(text("UPDATE repair_request SET places = :old"), {"old": f'{{"{token.id}": "ask"}}'})
     assert "ข้ามขั้นตอน “ให้ความเห็น”" in admin.get(request).text
 
-    second.post(f"{request}/approved", hidden(second.get(request).text))
+    second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text))
     history = admin.get(f"/processes/runs/{run}").text
     assert words in history
     assert "ให้ความเห็น: หอการค้าจังหวัดลำปาง (งาน)" in history
@@ -171,7 +178,7 @@ def test_of_several_that_have_failed_each_says_for_whom(office: Office, admin: B
 def test_failed_work_is_tried_again_from_the_same_page(office: Office, admin: Browser, stuck: tuple[str, int]) -> None:
     run, case = stuck
     page = admin.get(f"/processes/runs/{run}/repair?incident={case}").text
-    answer = put_right(admin, office, run, "retry", incident=str(case))
+    answer = preview_and_repair(admin, office, run, "retry", incident=str(case))
 
     assert "สูตรในแผนภาพคำนวณไม่ได้" in page
     assert answer.status_code == 303
@@ -194,7 +201,7 @@ def test_what_cannot_be_done_is_told_in_words_and_loses_nothing(
     office: Office, admin: Browser, wrong: dict[str, Any], words: str
 ) -> None:
     run = office.start().instance_id
-    typed = {**chosen(office, run, "repeat", to="draft", value="ที่พิมพ์ไว้", reason=WHY), **wrong}
+    typed = {**repair_form(office, run, "repeat", to="draft", value="ที่พิมพ์ไว้", reason=WHY), **wrong}
 
     answer = admin.post(f"/processes/runs/{run}/repair", {**typed, "do": "preview"})
 
@@ -207,8 +214,8 @@ def test_what_cannot_be_done_is_told_in_words_and_loses_nothing(
 
 def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
-    address, form = f"/processes/runs/{run}/repair", chosen(office, run, "skip")
-    seen = hidden(admin.post(address, {**form, "do": "preview"}).text)
+    address, form = f"/processes/runs/{run}/repair", repair_form(office, run, "skip")
+    seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
 
     other = admin.post(address, {**form, **seen, "act": "end", "reason": WHY, "do": "repair"})
     office.engine.claim(decided.id, "wichai")
@@ -221,8 +228,8 @@ def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: 
 
 
 def test_without_a_reason_nothing_is_done_and_the_preview_stays(office: Office, admin: Browser, decided: Task) -> None:
-    address, form = f"/processes/runs/{decided.instance_id}/repair", chosen(office, decided.instance_id, "skip")
-    seen = hidden(admin.post(address, {**form, "do": "preview"}).text)
+    address, form = f"/processes/runs/{decided.instance_id}/repair", repair_form(office, decided.instance_id, "skip")
+    seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
 
     answer = admin.post(address, {**form, **seen, "reason": " ", "do": "repair"})
 
@@ -234,8 +241,11 @@ def test_without_a_reason_nothing_is_done_and_the_preview_stays(office: Office, 
 
 def test_a_repair_that_is_sent_twice_is_done_once(office: Office, admin: Browser, decided: Task) -> None:
     run = decided.instance_id
-    address, form = f"/processes/runs/{run}/repair", chosen(office, run, "repeat", to="draft") | {"time:draft": "keep"}
-    seen = hidden(admin.post(address, {**form, "do": "preview"}).text)
+    address, form = (
+        f"/processes/runs/{run}/repair",
+        repair_form(office, run, "repeat", to="draft") | {"time:draft": "keep"},
+    )
+    seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
     sent = {**form, **seen, "reason": WHY, "do": "repair"}
 
     answers = [admin.post(address, sent) for _time in range(2)]

@@ -8,23 +8,29 @@ from sqlalchemy import text
 
 from engine import InstanceState, Task
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.processes.repairs import WHY, ask_for_two, hidden, open_steps, put_right
+from tests.support.processes.repairs import (
+    WHY,
+    hidden_preview_fields,
+    open_steps,
+    preview_and_repair,
+    require_two_person_approval,
+)
 from tests.support.web import Browser, Office
-from workflows.organization.safeguards.two_person_rule import FOR_TWO
+from workflows.organization.safeguards.two_person_rule import TWO_PERSON_DEFAULTS
 
 
 def test_a_second_administrator_approves_and_the_history_names_both(
     office: Office, admin: Browser, second: Browser, decided: Task
 ) -> None:
     run = decided.instance_id
-    ask_for_two(admin, "repair")
+    require_two_person_approval(admin, "repair")
 
-    asked = put_right(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
+    asked = preview_and_repair(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
     own = admin.get(asked).text
-    alone = admin.post(f"{asked}/approved", hidden(own))
+    alone = admin.post(f"{asked}/approved", hidden_preview_fields(own))
     assert open_steps(office, run) == ["decide"], "nothing is changed until another has approved it"
     page = second.get(asked).text
-    done = second.post(f"{asked}/approved", hidden(page))
+    done = second.post(f"{asked}/approved", hidden_preview_fields(page))
 
     assert "อนุมัติและดำเนินการ</button>" not in own
     assert alone.status_code == 403
@@ -42,9 +48,9 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
     office: Office, admin: Browser, second: Browser, decided: Task
 ) -> None:
     run = decided.instance_id
-    ask_for_two(admin, "repair")
-    asked = put_right(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
-    seen = hidden(second.get(asked).text)
+    require_two_person_approval(admin, "repair")
+    asked = preview_and_repair(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
+    seen = hidden_preview_fields(second.get(asked).text)
     office.engine.claim(decided.id, "wichai")
     office.engine.complete(decided.id, {}, "wichai")
 
@@ -63,27 +69,27 @@ def test_who_approves_sees_what_would_happen_now(
     office: Office, admin: Browser, second: Browser, decided: Task
 ) -> None:
     run = decided.instance_id
-    ask_for_two(admin, "repair")
-    asked = put_right(admin, office, run, "skip").location
-    seen = hidden(second.get(asked).text)
+    require_two_person_approval(admin, "repair")
+    asked = preview_and_repair(admin, office, run, "skip").location
+    seen = hidden_preview_fields(second.get(asked).text)
     office.engine.claim(decided.id, "wichai")
 
     late = second.post(f"{asked}/approved", seen)
 
     assert late.status_code == 409
     assert "เรื่องดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
-    assert second.post(f"{asked}/approved", hidden(late.text)).status_code == 303
+    assert second.post(f"{asked}/approved", hidden_preview_fields(late.text)).status_code == 303
     assert office.engine.instance(run).state is InstanceState.COMPLETED
 
 
 def test_refused_and_withdrawn_requests_are_kept(
     office: Office, admin: Browser, second: Browser, decided: Task
 ) -> None:
-    ask_for_two(admin, "repair")
-    first = put_right(admin, office, decided.instance_id, "skip").location
+    require_two_person_approval(admin, "repair")
+    first = preview_and_repair(admin, office, decided.instance_id, "skip").location
     without_words = second.post(f"{first}/refused", {"note": " "})
     second.post(f"{first}/refused", {"note": "ขั้นตอนนี้จำเป็นตามระเบียบ"})
-    other = put_right(admin, office, decided.instance_id, "skip").location
+    other = preview_and_repair(admin, office, decided.instance_id, "skip").location
     not_own = second.post(f"{other}/withdrawn")
     admin.post(f"{other}/withdrawn")
 
@@ -96,7 +102,7 @@ def test_refused_and_withdrawn_requests_are_kept(
 
 
 def test_no_other_page_is_a_way_around_the_second_person(office: Office, admin: Browser, decided: Task) -> None:
-    ask_for_two(admin, *FOR_TWO)
+    require_two_person_approval(admin, *TWO_PERSON_DEFAULTS)
     run = decided.instance_id
 
     ended = admin.post(f"/processes/runs/{run}/cancel", {"reason": WHY})
@@ -109,7 +115,7 @@ def test_what_is_stuck_is_repaired_with_a_second_person_too(
     office: Office, admin: Browser, second: Browser, stuck: tuple[str, int]
 ) -> None:
     run, case = stuck
-    ask_for_two(admin, "retry_incident")
+    require_two_person_approval(admin, "retry_incident")
 
     again = admin.post(f"/operations/{case}/retry").location
     typed = {"name": "budget", "kind": "number", "value": "5", "reason": WHY, "then": "retry"}
@@ -117,15 +123,15 @@ def test_what_is_stuck_is_repaired_with_a_second_person_too(
 
     assert again == f"/processes/runs/{run}/repair?incident={case}"
     assert office.engine.instance(run).variables["budget"] is None
-    second.post(f"{asked}/approved", hidden(second.get(asked).text))
+    second.post(f"{asked}/approved", hidden_preview_fields(second.get(asked).text))
     assert office.engine.incidents(instance_id=run) == []
     assert open_steps(office, run) == ["sign"]
 
 
 def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin: Browser) -> None:
     refused = admin.post("/processes/repairs/rule", {"act": ["cancel"], "reason": ""})
-    ask_for_two(admin, "cancel")
-    ask_for_two(admin, "repair", "cancel")
+    require_two_person_approval(admin, "cancel")
+    require_two_person_approval(admin, "repair", "cancel")
 
     assert refused.status_code == 422
     assert 'value="cancel" checked' in refused.text
@@ -141,9 +147,9 @@ def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin
 def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_url: str) -> None:
     office = Office(sqlite_url, single_administrator=True)
     admin, run = office.browser("admin"), office.start().instance_id
-    ask_for_two(admin, "repair")
+    require_two_person_approval(admin, "repair")
 
-    put_right(admin, office, run, "skip")
+    preview_and_repair(admin, office, run, "skip")
 
     assert open_steps(office, run) == ["decide"]
     assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/runs/{run}").text
@@ -152,7 +158,7 @@ def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_ur
 
 def test_an_older_rule_form_does_not_drop_what_a_colleague_has_added(admin: Browser, second: Browser) -> None:
     older = OpenForm(admin, "/processes/repairs", "act")
-    ask_for_two(second, "cancel")
+    require_two_person_approval(second, "cancel")
 
     refused = older.send({"act": ["repair"], "reason": WHY})
 

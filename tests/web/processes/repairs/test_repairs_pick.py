@@ -7,7 +7,7 @@ import re
 from decimal import Decimal
 
 from engine import SYSTEM, Task
-from tests.support.processes.repairs import WHY, chosen, put_right
+from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.web import Browser, Office
 from web.core.task_forms import Field, FieldType
 from web.core.task_forms.values import show_value
@@ -25,11 +25,11 @@ def test_values_are_picked_by_their_labels_and_told_in_words(office: Office, adm
 
     page = admin.get(address).text
     later = {"entry": "meeting", **_day(dt.date(2026, 12, 3))}
-    seen = admin.post(address, {**chosen(office, run, "set"), **later, "do": "preview"}).text
-    wrong = admin.post(address, chosen(office, run, "set", entry="budget", **{"v:new%3Abudget": "มาก"}))
-    put_right(admin, office, run, "set", **later)
-    put_right(admin, office, run, "set", entry="budget", **{"v:new%3Abudget": "๑,๕๐๐"})
-    done = put_right(admin, office, run, "set", entry="changed", **{"v:new%3Achanged": "true"})
+    seen = admin.post(address, {**repair_form(office, run, "set"), **later, "do": "preview"}).text
+    wrong = admin.post(address, repair_form(office, run, "set", entry="budget", **{"v:new%3Abudget": "มาก"}))
+    preview_and_repair(admin, office, run, "set", **later)
+    preview_and_repair(admin, office, run, "set", entry="budget", **{"v:new%3Abudget": "๑,๕๐๐"})
+    done = preview_and_repair(admin, office, run, "set", entry="changed", **{"v:new%3Achanged": "true"})
 
     assert re.search(r"วันประชุม \(ยกร่างแผน\) <span[^>]*>ขณะนี้: 25 พฤศจิกายน 2569", page)
     assert re.search(r"สาระสำคัญเปลี่ยน \(ยกร่างแผน\) <span[^>]*>ขณะนี้: ไม่", page)
@@ -44,7 +44,7 @@ def test_the_due_date_is_chosen_from_the_beginning(office: Office, admin: Browse
     run = decided.instance_id
 
     assert 'name="times" id="times-keep"' in admin.get(f"/processes/runs/{run}/repair").text
-    assert put_right(admin, office, run, "repeat", to="draft", times="keep").status_code == 303
+    assert preview_and_repair(admin, office, run, "repeat", to="draft", times="keep").status_code == 303
 
     (task,) = office.engine.tasks(instance_id=run)
     assert (task.element_id, task.due_at) == ("draft", dt.datetime.fromisoformat("2026-12-01T16:30:00+07:00"))

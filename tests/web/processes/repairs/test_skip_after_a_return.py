@@ -8,7 +8,7 @@ from lxml import html
 
 from tests.acceptance.story import LETTER
 from tests.support.plans.drafting import LAMPANG
-from tests.support.processes.repairs import WHY, hidden
+from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.administration.test_audit_page import search
 from tests.web.administration.test_audit_report import behind_the_back
@@ -40,12 +40,12 @@ def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_th
 
     form = {"act": "skip", "token": _token(drafting, run, "committee_resolution"), "basis": BASIS}
     seen = admin.post(address, {**form, "do": "preview"}).text
-    request = admin.post(address, {**form, **hidden(seen), "reason": WHY, "do": "repair"}).location
+    request = admin.post(address, {**form, **hidden_preview_fields(seen), "reason": WHY, "do": "repair"}).location
     asked = second.get(request).text
     for page in (seen, asked):
         (stake,) = said(page, "//*[@data-at-stake]")
         assert [one for one in ("แผนฉบับที่ 2", RETURNED, "งบไม่ตรง", "รับงาน “บันทึกมติ ก.บ.จ.”") if one not in stake] == []
-    second.post(f"{request}/approved", hidden(asked))
+    second.post(f"{request}/approved", hidden_preview_fields(asked))
     drafting.engine.work()
 
     late = secretary.post(f"/tasks/{task.id}/complete", {"v:outcome": "return", "v:comment": "ยังไม่ตรง"})

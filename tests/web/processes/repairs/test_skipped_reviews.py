@@ -10,8 +10,8 @@ from tests.web.organization.approvals.test_authority_for_two import AUDITOR
 from tests.web.plans.test_plan_pages import words
 from tests.web.processes.repairs.test_left_out_pages import _to_invitation
 from tests.web.processes.repairs.test_skips_in_messages import skip
-from workflows.participation.documents.opinion_answers import STANDINGS, worded_for
-from workflows.participation.opinions.answers.report import Row
+from workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
+from workflows.participation.opinions.answers.report import AnswerRow
 from workflows.plans.review.national_review import intake_now
 from workflows.plans.schedule.cycles import get_cycle
 
@@ -116,6 +116,6 @@ def test_a_plan_that_every_body_reviewed_reads_as_approved(drafting):
 
 
 def test_the_report_of_opinions_does_not_call_such_a_plan_approved():
-    row = Row(1, 1, "accepted", "", "", "", "", (), has_skipped_review=True)
+    row = AnswerRow(1, 1, "accepted", "", "", "", "", (), has_skipped_review=True)
 
-    assert [text for text in STANDINGS.values() if "อนุมัติ" in worded_for(row, text)] == []
+    assert [text for text in EFFECT_STATUS_LABELS.values() if "อนุมัติ" in adapt_edition_label(row, text)] == []

@@ -53,9 +53,11 @@ def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
     assert BOTH in words(drafting.browser("demo-th52-governor").get(f"/clocks/{task.id}").text)
     assert signature(drafting, task.id, "demo-th52-governor") == f"ขอแสดงความนับถือ {BOTH}"
 
-    planner, depths, opened = drafting.browser(PLANNER), [], composition._opened
+    planner, depths, opened = drafting.browser(PLANNER), [], composition._open_reading
     monkeypatch.setattr(
-        composition, "_opened", lambda: (depths.append(len(composition.g.get(composition._AT_HAND, []))), opened())[1]
+        composition,
+        "_open_reading",
+        lambda: (depths.append(len(composition.g.get(composition._OPEN_READINGS_KEY, []))), opened())[1],
     )
     assert BOTH in words(planner.get(f"/plans/{LAMPANG}?tab=all").text)
     assert set(depths) == {0}, "no reading is opened within another"

@@ -18,11 +18,11 @@ from tests.web.administration.test_audit_report import report
 from tests.web.organization.approvals.test_authority_for_two import AUDITOR
 from tests.web.plans.test_plan_pages import words
 from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
-from web.notifications.messages.email_rendering import write_letter
+from web.notifications.messages.email_rendering import render_parcel
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page as messages
+from workflows.notifications.messages import list_notifications as messages
 
 LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
 BARE = '//*[not(contains(@class, "visually-hidden"))]/text()[normalize-space() = "ข้าม" or . = "skipped"]'
@@ -133,4 +133,4 @@ def letters_of_skips(product: Product) -> list[str]:
         )  # fmt: skip
         about_skips = [one for one in told if one.kind is MessageKind.LEFT_OUT or one.facts.get("outcome") == "skipped"]
         assert len(about_skips) > len(NATIONAL)
-        return [write_letter(read, replace(parcel, messages=(one,))).text for one in about_skips]
+        return [render_parcel(read, replace(parcel, messages=(one,))).text for one in about_skips]

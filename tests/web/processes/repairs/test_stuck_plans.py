@@ -22,8 +22,8 @@ from tests.support.processes.changed_plans import (
 )
 from tests.support.product import Product
 from web.cli.processes.migration import command
-from workflows.organization.positions.capacities import filled
-from workflows.plans.tracking.waiting_for import movers
+from workflows.organization.positions.capacities import filter_filled_positions
+from workflows.plans.tracking.waiting_for import find_pending_steps
 
 
 @pytest.fixture
@@ -45,7 +45,7 @@ def _find(browser, address, path):
 def _reports(product):
     with product.engine.reading() as read:
         return [one.code for one in read.incidents.find()] + [
-            one.by for one in movers(read, filled) if one.is_unreported
+            one.by for one in find_pending_steps(read, filter_filled_positions) if one.is_unreported
         ]
 
 
@@ -90,7 +90,7 @@ def test_closing_the_incident_does_not_hide_a_stuck_plan(product):
 def test_the_command_line_shows_the_preview(product, monkeypatch):
     story = ProductStory(product)
     deploy_with(product.engine, REVIEW, before="sign_submission")
-    monkeypatch.setattr("web.cli.context.opened", lambda: nullcontext(product.engine))
+    monkeypatch.setattr("web.cli.context.open_installation", lambda: nullcontext(product.engine))
 
     assert "will: ตรวจสอบข้อกฎหมาย (new)" in CliRunner().invoke(command, ["preview", PLAN, "1", "2"]).stdout
     (row,) = json.loads(CliRunner().invoke(command, ["preview", PLAN, "1", "2", "--json"]).stdout)

@@ -9,7 +9,7 @@ from tests.support.plans.bodies import fields_of
 from tests.support.plans.signatures import LAMPANG, returned_twice
 from tests.web.deadlines.test_holiday_pages import ADMIN, a_day, as_
 from tests.web.plans.decisions.test_what_is_signed import story
-from web.core.http.models import KeptPage
+from web.core.http.models import StoredPage
 
 __all__ = ["story"]
 BROWSER = {"Sec-Fetch-Mode": "navigate", "Accept": "text/html"}
@@ -72,7 +72,7 @@ def test_a_browser_fetches_a_refusal_after_a_redirect_until_it_is_out_of_date(of
     for page in (browser.get(sent.location), browser.get(sent.location)):
         assert (page.status_code, "not a number" in page.text) == (422, True)
     with office.engine.reading() as read:
-        assert "not a number" not in read.session.scalars(select(KeptPage.sealed)).one()
+        assert "not a number" not in read.session.scalars(select(StoredPage.sealed)).one()
     if then == "next post":
         browser.post(f"/tasks/{task.id}/draft", {"v:budget": "5"})
     elif then == "an hour":

@@ -12,16 +12,16 @@ from sqlalchemy import select, update
 from engine import SYSTEM, Task
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.unassigned import as_earlier_releases
-from tests.support.processes.with_law import FIRST, SECOND, files_of, lawful
+from tests.support.processes.with_law import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
 from web.organization.accounts.models import Account
 from web.organization.accounts.owner_notifications import set_closed
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
-from workflows.organization.custom_cases import Matter, start_matter
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.notifications.messages import list_notifications
+from workflows.organization.custom_cases import NewCase, start_case
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import appoint, end_appointment
 
 ADMIN, DESK, WHY = "system_admin@TH", "province_strategy@TH-52", "ผู้รับผิดชอบย้ายไปแล้ว"
 
@@ -38,7 +38,7 @@ def admin(product: Product) -> Browser:
 
 def _started(product: Product, key: str, **values: object) -> str:
     with as_earlier_releases(), product.engine.unit_of_work() as uow:
-        run = start_matter(uow, Matter(key, "ไปราชการ", "TH-52"), values=values).id
+        run = start_case(uow, NewCase(key, "ไปราชการ", "TH-52"), values=values).id
     product.engine.run_due()
     return run
 
@@ -149,16 +149,18 @@ def test_it_is_told_when_the_last_holder_leaves_whose_account_is_open(product: P
     product.clock.advance(minutes=1)
 
     with product.engine.unit_of_work() as uow:
-        leaving = select(Holding.id).where(Holding.position == position, Holding.person_id != other)
+        leaving = select(PositionAppointment.id).where(
+            PositionAppointment.position == position, PositionAppointment.person_id != other
+        )
         for held in uow.session.scalars(leaving).all():
-            end_holding(uow.session, held, end=uow.now, reason="ย้าย", actor=SYSTEM)
+            end_appointment(uow.session, held, end=uow.now, reason="ย้าย", actor=SYSTEM)
     product.engine.run_due()
 
     assert re.search("“ตรวจ stayed” ไม่ถึงผู้ใด[^<]*ปิดแล้ว", product.browser(FIRST).get("/notifications").text)
 
 
 def test_no_administrator_says_who_does_a_step_of_the_law(product: Product, admin: Browser) -> None:
-    files = lawful()
+    files = statutory_process_files()
     by_value = files["plan.bpmn"].replace(GOVERNOR.encode(), b"=who", 1)
     product.engine.deploy(files | {"plan.bpmn": by_value})
     (task,) = product.engine.tasks(instance_id=_started(product, "plan"))
@@ -172,7 +174,7 @@ def test_an_incident_reaches_administrators_and_its_like_once_an_hour(product: P
     def told() -> int:
         _started(product, "failing", days=None)
         with product.engine.reading() as read:
-            return sum(one.kind is MessageKind.STUCK for one in page(read.session, FIRST))
+            return sum(one.kind is MessageKind.STUCK for one in list_notifications(read.session, FIRST))
 
     forking = process("failing").start().exclusive("long").flow_if("= days > 5").end("yes")
     product.engine.deploy(forking.at("long").otherwise().end("no").file())

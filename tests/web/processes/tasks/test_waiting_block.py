@@ -11,7 +11,7 @@ from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
-from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting
+from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import offered, proposed, terms
 from tests.support.processes.diagram_edits import APPROVAL, DiagramEdit, propose
 from tests.web.participation.test_partnerships import dated, fields
@@ -107,7 +107,7 @@ def test_the_governor_issues_the_notice_when_the_diagram_says_so(office):
 
 def test_the_secretary_records_a_meeting_whose_minutes_the_governor_submits(office):
     edit(office, "committee-meeting", "role", "record_committee_meeting")
-    url = f"/meetings/{Sitting(office).id}"
+    url = f"/meetings/{MeetingInSession(office).id}"
     page = Page(office, "secretary", url)
     assert (page.acts, f"{url}/attendance" in page.links) == (set(), True)
     assert len(Page(office, "governor", url).buttons) == 1
@@ -115,7 +115,7 @@ def test_the_secretary_records_a_meeting_whose_minutes_the_governor_submits(offi
 
 def test_a_meeting_without_a_signature_step_shows_final_minutes(office):
     edit(office, "committee-meeting", "remove", "sign_minutes")
-    url = f"/meetings/{Sitting(office).id}"
+    url = f"/meetings/{MeetingInSession(office).id}"
     office.browser("secretary").post(url, {"act": "close"})
     page = Page(office, "secretary", url)
     assert (page.tree.xpath("//@data-stage"), page.waiting) == (["concluded"], "")

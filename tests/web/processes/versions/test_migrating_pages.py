@@ -146,7 +146,7 @@ def test_the_chosen_plans_are_moved_by_a_worker_and_each_can_be_taken_back(offic
 def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     office: Office, admin: Browser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(views, "RUNS_SHOWN", 2)
+    monkeypatch.setattr(views, "MAX_INSTANCES_SHOWN", 2)
     runs = [office.start(f"plan:{number}").instance_id for number in range(5)]
     old, new = deploy_longer(office)
     page = admin.get(f"/processes/{old}/migrate").text

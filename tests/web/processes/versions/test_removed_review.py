@@ -10,7 +10,7 @@ import pytest
 from engine import NotAuthorized
 from tests.acceptance.story import MEETING
 from tests.support.command import Command
-from tests.support.plans.bodies import Bodies
+from tests.support.plans.bodies import ReviewStory
 from tests.support.processes.with_law import FIRST
 from tests.web.deadlines.test_deadline_impact import page_of, texts
 from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add
@@ -23,7 +23,7 @@ def approved_by_committee(product, tmp_path, **where):
     step = NewStep(REVIEW, "province_office_head", due="working-days:5", approval=True)
     edit = insert_step(PLAN, FILE, step, **where)
     address = f"/processes/{engine.deploy(edit.files).definitions[0].id}/migrate"
-    story = Bodies(product, tmp_path / "files")
+    story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
     add(story, "แผน.pdf")

@@ -78,7 +78,7 @@ def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sql
 
 
 def test_the_list_is_grouped_by_area_and_continues_with_own_processes(product, monkeypatch):
-    monkeypatch.setattr(views, "OWN_PROCESSES_OF_PAGE", 1)
+    monkeypatch.setattr(views, "CUSTOM_PROCESSES_PER_PAGE", 1)
     for process_id in ("own-a", "own-b", "own-c"):
         deploy_own(product.engine, process_id)
     admin = browser_of(product)

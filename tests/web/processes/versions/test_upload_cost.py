@@ -13,7 +13,7 @@ from workflows.core.process_ids import ORDER
 from workflows.deadlines.impact import impact
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules import required_steps, validation
-from workflows.processes.deploy_rules.exemptions import shipped_ways
+from workflows.processes.deploy_rules.exemptions import shipped_graph
 from workflows.processes.deploy_rules.recent_findings import checked_once
 
 CYCLE = "planning-cycle"
@@ -28,7 +28,7 @@ def test_an_accepted_upload_repeats_no_expensive_check(tmp_path, monkeypatch):
         (findings, "names_in"): 0,
     }
     for process_id in ORDER:
-        shipped_ways(process_id)  # a web process reads the shipped diagrams only once
+        shipped_graph(process_id)  # a web process reads the shipped diagrams only once
     files = dict(bundle(CYCLE))
     files[f"{CYCLE}.bpmn"] += b"<!-- The calls of this upload are counted. -->"
     with closing(Product(f"sqlite:///{tmp_path}/upload.db", tmp_path, single_administrator=True)) as product:

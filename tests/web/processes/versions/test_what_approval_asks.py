@@ -10,14 +10,14 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
 from tests.support.engine.bpmn import process
-from tests.support.processes.with_law import FIRST, SECOND, files_of, lawful
+from tests.support.processes.with_law import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
 from tests.web.processes.versions.test_two_person_deployment import revision
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import page
-from workflows.organization.models import Holding
-from workflows.organization.positions.appointments import end_holding
+from workflows.notifications.messages import list_notifications
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment
 
 ADMIN, OTHER = Actor(FIRST), Actor(SECOND)
 CHANGE = "พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570"
@@ -91,9 +91,9 @@ def test_the_way_back_is_open_to_a_version_with_such_faults_and_shows_them(produ
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:
-    product.engine.deploy(lawful())
+    product.engine.deploy(statutory_process_files())
     admin, second = (product.browser(one, "system_admin@TH") for one in (FIRST, SECOND))
-    without = tuple(lawful(resolution=False).items())
+    without = tuple(statutory_process_files(resolution=False).items())
 
     refused = admin.deploy(*without)
     draft = admin.deploy(*without, grounds=CHANGE).location
@@ -111,13 +111,13 @@ def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(prod
 
 
 def test_a_step_that_the_law_has_asked_for_since_the_approval_holds_the_version_up(product: Product) -> None:
-    product.engine.deploy(lawful(resolution=False))
+    product.engine.deploy(statutory_process_files(resolution=False))
     tomorrow = product.clock.now() + dt.timedelta(days=1)
     with product.engine.unit_of_work(ADMIN) as uow:
-        draft = uow.proposals.submit(lawful(resolution=False), note="n", effective_at=tomorrow)
+        draft = uow.proposals.submit(statutory_process_files(resolution=False), note="n", effective_at=tomorrow)
     with product.engine.unit_of_work(OTHER) as uow:
         uow.proposals.approve(draft.id, revision=draft.revision)
-    product.engine.deploy(lawful())
+    product.engine.deploy(statutory_process_files())
 
     product.clock.advance(days=2)
     product.engine.run_due()
@@ -127,10 +127,14 @@ def test_a_step_that_the_law_has_asked_for_since_the_approval_holds_the_version_
 
 
 def test_whoever_has_edited_is_an_author_and_the_page_says_that_nobody_is_left(product: Product) -> None:
-    product.engine.deploy(lawful())
+    product.engine.deploy(statutory_process_files())
     with product.engine.unit_of_work(OTHER) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่าง")
-    for actor, files in ((ADMIN, lawful()), (OTHER, lawful(resolution=False)), (ADMIN, lawful())):
+    for actor, files in (
+        (ADMIN, statutory_process_files()),
+        (OTHER, statutory_process_files(resolution=False)),
+        (ADMIN, statutory_process_files()),
+    ):
         with product.engine.unit_of_work(actor) as uow:
             draft = uow.drafts.save(draft.id, files, revision=draft.revision)
             if draft.revision == 2:
@@ -151,7 +155,7 @@ def test_whoever_has_edited_is_an_author_and_the_page_says_that_nobody_is_left(p
 )  # fmt: skip
 def test_a_position_that_is_none_is_not_deployed(product: Product, groups: str, rule: str) -> None:
     with pytest.raises(DeploymentRejected) as refused:
-        product.engine.deploy(lawful(groups=groups))
+        product.engine.deploy(statutory_process_files(groups=groups))
 
     assert [(one.rule, one.element_id) for one in refused.value.problems if one.severity == "error"] == [(rule, "sign")]
 
@@ -160,16 +164,22 @@ def test_nobodys_task_is_stuck_and_reaches_whoever_can_appoint(product: Product)
     def told() -> list[object]:
         product.engine.run_due()
         with product.engine.reading() as read:
-            return [one.facts["position"] for one in page(read.session, FIRST) if one.kind is MessageKind.NOBODYS_TASK]
+            return [
+                one.facts["position"]
+                for one in list_notifications(read.session, FIRST)
+                if one.kind is MessageKind.NOBODYS_TASK
+            ]
 
-    product.engine.deploy(lawful(resolution=False, groups='="governor@" + unit'))
+    product.engine.deploy(statutory_process_files(resolution=False, groups='="governor@" + unit'))
     for unit in ("TH-XX", "TH-81", "TH-50"):
         product.engine.start("plan", variables={"unit": unit})
     assert sorted(map(str, told())) == ["governor@TH-81", "governor@TH-XX"]
     product.clock.advance(hours=1)
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.position == "governor@TH-50")):
-            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        for held in uow.session.scalars(
+            select(PositionAppointment).where(PositionAppointment.position == "governor@TH-50")
+        ):
+            end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
 
     assert told()[0] == "governor@TH-50"
     admin = product.browser(FIRST, "system_admin@TH")

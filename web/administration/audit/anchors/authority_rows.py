@@ -11,13 +11,18 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM
 from web.administration.audit.position_terms import capacity_of, causes_of, operators_of
-from workflows.organization.approvals.authors import authors_of, capacities_of_changers, changers_of, enders_of
-from workflows.organization.models import Absence, ActingOrder, Correction, Holding
+from workflows.organization.approvals.authors import (
+    authors_of,
+    authors_of_changes,
+    authors_of_endings,
+    capacities_of_changers,
+)
+from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.acting_orders import signing_kind
-from workflows.organization.positions.term_history import Days, TermHistory, days_of, is_change
-from workflows.plans.signing.authority_evidence import how_given, second_of
+from workflows.organization.positions.term_history import TermDates, TermHistory, dates_of_term, is_term_change
+from workflows.plans.signing.authority_evidence import classify_grant, distinct_approver
 
-OF_PEOPLE: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
+PERSON_COLUMNS: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
 COLUMNS: Final = (
     "capacity",
     "person",
@@ -42,7 +47,7 @@ COLUMNS: Final = (
     "follows",
     "given",
 )
-_AT_ONCE: Final = 500
+_BATCH_SIZE: Final = 500
 
 
 def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, str]]:
@@ -50,14 +55,17 @@ def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, 
 
     An appointment that the system entered is included only if its holder is in `actor_ids` or has a changed term.
     """
-    changes = select(Correction).where(is_change())
+    changes = select(RegisterCorrection).where(is_term_change())
     relevant_people = actor_ids | {
-        person_id or "" for person_id in session.scalars(changes.with_only_columns(Correction.person_id).distinct())
+        person_id or ""
+        for person_id in session.scalars(changes.with_only_columns(RegisterCorrection.person_id).distinct())
     }
-    for orders in session.scalars(select(ActingOrder).order_by(ActingOrder.id)).partitions(_AT_ONCE):
-        yield from _entries(session, orders)
-    for appointments in session.scalars(select(Holding).order_by(Holding.id)).partitions(_AT_ONCE):
-        yield from _entries(
+    for orders in session.scalars(select(ActingOrder).order_by(ActingOrder.id)).partitions(_BATCH_SIZE):
+        yield from _term_rows(session, orders)
+    for appointments in session.scalars(select(PositionAppointment).order_by(PositionAppointment.id)).partitions(
+        _BATCH_SIZE
+    ):
+        yield from _term_rows(
             session,
             [
                 appointment
@@ -65,24 +73,24 @@ def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, 
                 if appointment.recorded_by != SYSTEM.id or appointment.person_id in relevant_people
             ],
         )
-    for records in session.scalars(changes.order_by(Correction.id)).partitions(_AT_ONCE):
-        yield from _changes(session, records)
+    for records in session.scalars(changes.order_by(RegisterCorrection.id)).partitions(_BATCH_SIZE):
+        yield from _change_rows(session, records)
 
 
-def _entries(session: Session, terms: Sequence[Holding | ActingOrder]) -> Iterator[dict[str, str]]:
+def _term_rows(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> Iterator[dict[str, str]]:
     history = TermHistory(session, {term.person_id for term in terms})
     operators = operators_of(session, terms)
-    for term, author, ender in zip(terms, authors_of(session, terms), enders_of(session, terms), strict=True):
-        days = _days(history.entered(term)) | _days(days_of(term), "_now")
-        end = {"ended_by": ender[0], "end_approved_by": second_of(*ender)}
-        yield _what(term) | days | _written(term, author, operators) | end
+    for term, author, ender in zip(terms, authors_of(session, terms), authors_of_endings(session, terms), strict=True):
+        days = _date_columns(history.entered(term)) | _date_columns(dates_of_term(term), "_now")
+        end = {"ended_by": ender[0], "end_approved_by": distinct_approver(*ender)}
+        yield _term_columns(term) | days | _author_columns(term, author, operators) | end
 
 
-def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[str, str]]:
+def _change_rows(session: Session, records: Sequence[RegisterCorrection]) -> Iterator[dict[str, str]]:
     history = TermHistory(session, {record.person_id or "" for record in records})
     operators = operators_of(session, records)
     changes = [history.change(record) for record in records]
-    writers = changers_of(session, records)
+    writers = authors_of_changes(session, records)
     capacities = capacities_of_changers(session, changes)
     causes = causes_of(session, changes)
     for record, change, writer, capacity in zip(records, changes, writers, capacities, strict=True):
@@ -90,9 +98,11 @@ def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[s
             continue  # The acting orders of an absence have their own rows.
         follows = capacity_of(causes[change.cause]) if change.cause is not None else ""
         row = {"change": str(change.how), "changed_as": capacity, "follows": follows}
-        row |= _written(record, writer, operators)
+        row |= _author_columns(record, writer, operators)
         if change.term is not None and change.before is not None and change.after is not None:
-            yield row | _what(change.term) | _days(change.after) | _days(change.before, "_before")
+            yield (
+                row | _term_columns(change.term) | _date_columns(change.after) | _date_columns(change.before, "_before")
+            )
         else:
             column = "from" if record.what == "valid_from" else "until"
             yield row | {
@@ -101,8 +111,8 @@ def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[s
             }
 
 
-def _what(term: Holding | ActingOrder) -> dict[str, str]:
-    if isinstance(term, Holding):
+def _term_columns(term: PositionAppointment | ActingOrder) -> dict[str, str]:
+    if isinstance(term, PositionAppointment):
         return {"capacity": capacity_of(term), "kind": "appointment"}
     order_columns = {"number": term.number, "dated": str(term.dated or "")}
     return {
@@ -113,12 +123,14 @@ def _what(term: Holding | ActingOrder) -> dict[str, str]:
     }
 
 
-def _days(days: Days, suffix: str = "") -> dict[str, str]:
+def _date_columns(days: TermDates, suffix: str = "") -> dict[str, str]:
     return {f"from{suffix}": days.start.isoformat(), f"until{suffix}": days.end.isoformat() if days.end else ""}
 
 
-def _written(
-    row: Holding | ActingOrder | Correction, writer: tuple[str, str], operators: Mapping[dt.datetime, str]
+def _author_columns(
+    row: PositionAppointment | ActingOrder | RegisterCorrection,
+    writer: tuple[str, str],
+    operators: Mapping[dt.datetime, str],
 ) -> dict[str, str]:
     """Return the columns that say who entered a record and when. `writer` is the requester and the approver."""
     operator = operators.get(row.recorded_at, "") if row.recorded_by == SYSTEM.id else ""
@@ -126,7 +138,7 @@ def _written(
         "person": row.person_id or "",
         "entered": row.recorded_at.isoformat(),
         "asked_by": writer[0],
-        "approved_by": second_of(*writer),
-        "given": str(how_given(row.person_id or "", *writer)),
+        "approved_by": distinct_approver(*writer),
+        "given": str(classify_grant(row.person_id or "", *writer)),
         "operator": operator,
     }

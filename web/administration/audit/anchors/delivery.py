@@ -24,9 +24,9 @@ from workflows.core.jobs.runner import Runner
 
 log = logging.getLogger("web.audit.anchors.delivery")
 
-_CLAIM: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
-_PAUSE: Final = dt.timedelta(minutes=5)  # after a failure
-_AT_ONCE: Final = 20
+_CLAIM_DURATION: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
+_RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure
+_BATCH_SIZE: Final = 20
 _FOLDER: Final = "folder"
 _ALL_MAILBOXES: Final = "mail"  # the channel that all mailboxes shared in earlier releases
 Deliver = Callable[[SignedAnchor], object]
@@ -53,30 +53,30 @@ class Deliveries(Runner):
 
     def send(self) -> int:
         """Send all undelivered anchors on every channel, and return the number of deliveries."""
-        return sum(self._send_by(channel, deliver) for channel, deliver in self._channels.items())
+        return sum(self._send_on_channel(channel, deliver) for channel, deliver in self._channels.items())
 
-    def _send_by(self, channel: str, deliver: Deliver) -> int:
+    def _send_on_channel(self, channel: str, deliver: Deliver) -> int:
         sent = 0
         try:
             while (claimed := self._claim(channel)) is not None:
                 for signed in claimed:
                     deliver(signed)
-                    self._note(channel, signed.anchor.sequence, last=signed is claimed[-1])
+                    self._record_delivery(channel, signed.anchor.sequence, last=signed is claimed[-1])
                     sent += 1
         except MailUnavailable as error:
             log.warning("anchor_not_sent", extra={"channel": channel, "reason": error.reason})
-            self._rest(channel)
+            self._postpone(channel)
         except OSError as error:
             log.warning("anchor_not_sent", extra={"channel": channel, "kind": type(error).__name__})
-            self._rest(channel)
+            self._postpone(channel)
         except Exception as error:  # The worker must survive any error and retry later.
             log.warning("anchor_not_sent", extra={"channel": channel}, exc_info=error)
         return sent
 
-    def _rest(self, channel: str) -> None:
+    def _postpone(self, channel: str) -> None:
         """Keep all workers from using a channel for a while after a failure."""
         with self._engine.unit_of_work() as uow:
-            _write(uow.session, channel, claimed_until=uow.now + _PAUSE)
+            _update_channel(uow.session, channel, claimed_until=uow.now + _RETRY_DELAY)
 
     def _claim(self, channel: str) -> list[SignedAnchor] | None:
         """Claim a channel and return its next anchors, or None if there are none or another worker has the claim."""
@@ -103,26 +103,28 @@ class Deliveries(Runner):
                     or_(
                         AnchorDelivery.claimed_until.is_(None),
                         AnchorDelivery.claimed_until < uow.now,
-                        AnchorDelivery.claimed_until > uow.now + _CLAIM,  # The clock was set back.
+                        AnchorDelivery.claimed_until > uow.now + _CLAIM_DURATION,  # The clock was set back.
                     ),
                 )
-                .values(claimed_until=uow.now + _CLAIM)
+                .values(claimed_until=uow.now + _CLAIM_DURATION)
             )
             if claim_result.rowcount != 1:  # type: ignore[attr-defined]  # The result of an UPDATE has a rowcount.
                 return None
             last_delivered = uow.session.scalars(
                 select(AnchorDelivery.delivered).where(AnchorDelivery.channel == channel)
             ).one()
-            anchors = uow.anchors.find(after=last_delivered, limit=_AT_ONCE)
+            anchors = uow.anchors.find(after=last_delivered, limit=_BATCH_SIZE)
         if not anchors:
-            self._note(channel, last_delivered, last=True)
+            self._record_delivery(channel, last_delivered, last=True)
             return None
         return anchors
 
-    def _note(self, channel: str, sequence: int, *, last: bool) -> None:
+    def _record_delivery(self, channel: str, sequence: int, *, last: bool) -> None:
         """Record a delivered anchor. Release the claim after the last one, and otherwise renew it."""
         with self._engine.unit_of_work() as uow:
-            _write(uow.session, channel, delivered=sequence, claimed_until=None if last else uow.now + _CLAIM)
+            _update_channel(
+                uow.session, channel, delivered=sequence, claimed_until=None if last else uow.now + _CLAIM_DURATION
+            )
 
 
 def channels_of(settings: Settings) -> list[str]:
@@ -139,7 +141,7 @@ def _channel_of(mailbox: str) -> str:
     return f"mail:{hashlib.sha256(mailbox.encode()).hexdigest()[:12]}"
 
 
-def _write(session: Session, channel: str, **values: object) -> None:
+def _update_channel(session: Session, channel: str, **values: object) -> None:
     session.execute(update(AnchorDelivery).where(AnchorDelivery.channel == channel).values(**values))
 
 

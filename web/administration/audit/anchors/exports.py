@@ -11,14 +11,14 @@ from sqlalchemy import select
 from typing_extensions import Buffer, override
 
 from engine import ProcessEngine, PublicKey
-from web.administration.audit.anchors.authority_rows import COLUMNS, OF_PEOPLE, authority_rows
+from web.administration.audit.anchors.authority_rows import COLUMNS, PERSON_COLUMNS, authority_rows
 from workflows.core.spreadsheets import csv_lines
 from workflows.organization.models import Person
-from workflows.organization.positions.corrections import called
+from workflows.organization.positions.corrections import name_histories
 
 PEOPLE: Final = "people.csv"
 AUTHORITY: Final = "authority.csv"
-_AT_ONCE: Final = 500
+_BATCH_SIZE: Final = 500
 _GUIDE: Final = """\
 How to verify this folder
 =========================
@@ -125,11 +125,11 @@ def write_history(engine: ProcessEngine, path: Path, report_progress: Callable[[
     """
     with engine.reading() as read:
         person_ids = {person.encode() for person in read.session.scalars(select(Person.id))}
-    with _Naming(io.FileIO(_private(path), "w"), person_ids) as file:
+    with _PersonTrackingWriter(io.FileIO(_create_private_file(path), "w"), person_ids) as file:
         entry_count = engine.export_history(file, report_progress)
     mentioned_ids = {person.decode() for person in file.named}
-    mentioned_ids |= _write_authority(engine, _private(path.with_name(AUTHORITY)), mentioned_ids)
-    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(mentioned_ids))
+    mentioned_ids |= _write_authority(engine, _create_private_file(path.with_name(AUTHORITY)), mentioned_ids)
+    _write_people(engine, _create_private_file(path.with_name(PEOPLE)), sorted(mentioned_ids))
     return entry_count
 
 
@@ -140,35 +140,35 @@ def _write_authority(engine: ProcessEngine, path: Path, actor_ids: set[str]) -> 
         file.writelines(csv_lines([COLUMNS]))
         for row in authority_rows(read.session, actor_ids):
             file.writelines(csv_lines([[row.get(column) for column in COLUMNS]]))
-            mentioned_ids |= {row.get(column, "") for column in OF_PEOPLE}
+            mentioned_ids |= {row.get(column, "") for column in PERSON_COLUMNS}
     return mentioned_ids
 
 
-class _Naming(io.BufferedWriter):
+class _PersonTrackingWriter(io.BufferedWriter):
     """A file writer that collects in `named` the person IDs that occur as strings in the written JSON lines."""
 
-    def __init__(self, raw: io.FileIO, known: set[bytes]) -> None:
+    def __init__(self, raw: io.FileIO, person_ids: set[bytes]) -> None:
         super().__init__(raw)
-        self._known = known
+        self._person_ids = person_ids
         self.named: set[bytes] = set()
 
     @override
     def write(self, line: Buffer, /) -> int:
-        self.named |= self._known.intersection(bytes(line).replace(b"\\", b"").split(b'"'))
+        self.named |= self._person_ids.intersection(bytes(line).replace(b"\\", b"").split(b'"'))
         return super().write(line)
 
 
 def _write_people(engine: ProcessEngine, path: Path, people: Sequence[str]) -> None:
     with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
         file.writelines(csv_lines([("id", "name", "until")]))
-        for start in range(0, len(people), _AT_ONCE):
-            for person, names in sorted(called(read.session, people[start : start + _AT_ONCE]).items()):
+        for start in range(0, len(people), _BATCH_SIZE):
+            for person, names in sorted(name_histories(read.session, people[start : start + _BATCH_SIZE]).items()):
                 file.writelines(
                     csv_lines((person, name, until) for until, name in (*names.earlier, (None, names.name)))
                 )
 
 
-def _private(path: Path) -> Path:
+def _create_private_file(path: Path) -> Path:
     path.touch(mode=0o600)
     path.chmod(0o600)
     return path

@@ -12,8 +12,8 @@ from engine import UtcDateTime
 from web.administration.audit.anchors.models import AnchorDelivery
 
 _LATEST = text("SELECT at FROM bpm_anchor ORDER BY sequence DESC LIMIT 1").columns(at=UtcDateTime())
-_NUMBER = text("SELECT max(sequence) FROM bpm_anchor")
-_NEW = text("SELECT id FROM bpm_process_instance WHERE NOT anchored LIMIT 1")
+_LATEST_SEQUENCE = text("SELECT max(sequence) FROM bpm_anchor")
+_UNANCHORED_INSTANCE = text("SELECT id FROM bpm_process_instance WHERE NOT anchored LIMIT 1")
 
 
 def latest_anchor_at(session: Session) -> dt.datetime | None:
@@ -24,12 +24,12 @@ def latest_anchor_at(session: Session) -> dt.datetime | None:
 
 def latest_number(session: Session) -> int:
     """Return the sequence number of the latest anchor, or 0 if there is none."""
-    return int(session.execute(_NUMBER).scalar() or 0)
+    return int(session.execute(_LATEST_SEQUENCE).scalar() or 0)
 
 
 def is_anything_new(session: Session) -> bool:
     """Return whether any hash chain has changed since it was last anchored."""
-    return session.execute(_NEW).first() is not None
+    return session.execute(_UNANCHORED_INSTANCE).first() is not None
 
 
 def undelivered(session: Session, channels: Collection[str]) -> int:

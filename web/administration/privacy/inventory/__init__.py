@@ -29,7 +29,7 @@ from web.administration.privacy.inventory import (
     surveys,
     web,
 )
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.table_descriptions import Treatment
 
 INVENTORY: Final = tuple(
     description
@@ -57,4 +57,4 @@ INVENTORY: Final = tuple(
 """The descriptions of all tables. Authors of diagrams and forms (`bpm_resource`) must not name people in them."""
 
 BY_TABLE: Final = {description.table: description for description in INVENTORY}
-PERSONAL: Final = tuple(description for description in INVENTORY if description.way is not Way.NONE)
+PERSONAL: Final = tuple(description for description in INVENTORY if description.treatment is not Treatment.NONE)

@@ -4,29 +4,32 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import NOTHING, OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
-_WHY: Final = ("who sat on a committee and what it resolved", OFFICE, "the unit's staff")
+_WHY: Final = ("who sat on a committee and what it resolved", PUBLIC_TASK, "the unit's staff")
 _PROOF: Final = (*_WHY, "for good, as proof")
 TABLES: Final = (
-    table("committee", Way.NONE, "plain:unit,settings", NOTHING),
+    table("committee", Treatment.NONE, "plain:unit,settings", NO_PERSONAL_DATA),
     table(
-        "committee_seat", Way.BY_LAW, "plain:unit,reference text:title,holder", (*_WHY, "until the seats are changed")
+        "committee_seat",
+        Treatment.BY_LAW,
+        "plain:unit,reference text:title,holder",
+        (*_WHY, "until the seats are changed"),
     ),
     table(
         "committee_meeting",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:unit,number,stage,settings,instance_id,sha256,minutes_format text:place,reason,guests,correction "
         "person:recorded_by,signed_by",
         _PROOF,
     ),
-    table("committee_member", Way.BY_LAW, "plain:presence text:title,holder,representative", _PROOF),
+    table("committee_member", Treatment.BY_LAW, "plain:presence text:title,holder,representative", _PROOF),
     table(
         "committee_item",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:source,shown,recusals,outcome text:title,summary,discussion,dissent,result",
         _PROOF,
     ),
-    table("committee_pack", Way.BY_LAW, "plain:agenda_mark text:omitted data:body", (*_WHY, "365 days")),
+    table("committee_pack", Treatment.BY_LAW, "plain:agenda_mark text:omitted data:body", (*_WHY, "365 days")),
 )

@@ -4,23 +4,28 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import DUTY, NOTHING, OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import LEGAL_DUTY, NO_PERSONAL_DATA, PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
 _READERS: Final = "the plan's drafters"
 TABLES: Final = (
-    table("invitation_link", Way.NONE, "plain:purpose,salt", NOTHING),
-    table("invitation_participation", Way.NONE, "plain:reply,presence", NOTHING),
+    table("invitation_link", Treatment.NONE, "plain:purpose,salt", NO_PERSONAL_DATA),
+    table("invitation_participation", Treatment.NONE, "plain:reply,presence", NO_PERSONAL_DATA),
     table(
         "invitation_contact",
-        Way.REPLACED,
+        Treatment.REPLACED,
         "name:representative text:email",
-        ("inviting to a consultation", OFFICE, _READERS, "SAANPHAEN_KEEP_CONTACTS days after the link expires"),
+        ("inviting to a consultation", PUBLIC_TASK, _READERS, "SAANPHAEN_KEEP_CONTACTS days after the link expires"),
     ),
     table(
         "invitation_walk_in",
-        Way.REPLACED,
+        Treatment.REPLACED,
         "name:name plain:sector",
-        ("who came to a consultation", DUTY, _READERS, "SAANPHAEN_KEEP_CONTACTS days, and until the minutes exist"),
+        (
+            "who came to a consultation",
+            LEGAL_DUTY,
+            _READERS,
+            "SAANPHAEN_KEEP_CONTACTS days, and until the minutes exist",
+        ),
     ),
 )

@@ -4,57 +4,62 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import NOTHING, OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
-_PROOF: Final = ("who kept the budget ledger", OFFICE, "the unit's staff and those above it", "for good, as proof")
+_PROOF: Final = ("who kept the budget ledger", PUBLIC_TASK, "the unit's staff and those above it", "for good, as proof")
 TABLES: Final = (
-    table("budget_year", Way.NONE, "plain:unit", NOTHING),
+    table("budget_year", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
     table(
         "budget_project",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:uid,code,issue_uid,issue_name,owner,district,state,codes,corrected text:name,owner_name,brief",
-        ("the projects in force", OFFICE, "the unit's staff, those above it and the owner", "for good, as proof"),
+        ("the projects in force", PUBLIC_TASK, "the unit's staff, those above it and the owner", "for good, as proof"),
     ),
     table(
         "delivery_release",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:capacity,sha256 text:content person:recorded_by",
-        ("released progress", OFFICE, "everybody; only staff see who released it", "for good, as proof"),
+        ("released progress", PUBLIC_TASK, "everybody; only staff see who released it", "for good, as proof"),
     ),
-    table("budget_activity", Way.NONE, "plain:uid,name,state,outcome,district", NOTHING),
-    table("project_change_project", Way.NONE, "plain:uid", NOTHING),
-    table("progress_request", Way.NONE, "plain:office,task_id", NOTHING),
-    table("progress_schedule", Way.NONE, "", NOTHING),
-    table("budget_reported_spending", Way.NONE, "", NOTHING),
-    table("progress_setting", Way.NONE, "plain:unit", NOTHING),
-    table("completion_request", Way.NONE, "plain:position,checks", NOTHING),
-    table("completion_schedule", Way.NONE, "", NOTHING),
+    table("budget_activity", Treatment.NONE, "plain:uid,name,state,outcome,district", NO_PERSONAL_DATA),
+    table("project_change_project", Treatment.NONE, "plain:uid", NO_PERSONAL_DATA),
+    table("progress_request", Treatment.NONE, "plain:office,task_id", NO_PERSONAL_DATA),
+    table("progress_schedule", Treatment.NONE, "", NO_PERSONAL_DATA),
+    table("budget_reported_spending", Treatment.NONE, "", NO_PERSONAL_DATA),
+    table("progress_setting", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
+    table("completion_request", Treatment.NONE, "plain:position,checks", NO_PERSONAL_DATA),
+    table("completion_schedule", Treatment.NONE, "", NO_PERSONAL_DATA),
     table(
         "site_visit",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:capacity,verdict text:visitors,finding,follow_up,follow_up_result person:recorded_by,changed_by",
-        ("who visited a project", OFFICE, "the unit's staff, those above it and the owner", "for good, as proof"),
+        ("who visited a project", PUBLIC_TASK, "the unit's staff, those above it and the owner", "for good, as proof"),
     ),
     table(
         "site_photo",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:sha256,small_sha256,location text:caption person:recorded_by,approved_by",
-        ("photographs, which may show people", OFFICE, "the visit's readers; everybody if approved", "until deleted"),
+        (
+            "photographs, which may show people",
+            PUBLIC_TASK,
+            "the visit's readers; everybody if approved",
+            "until deleted",
+        ),
     ),
-    table("spending_figure", Way.NONE, "plain:unit", NOTHING),
-    table("signal", Way.NONE, "plain:rule,state", NOTHING),
+    table("spending_figure", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
+    table("signal", Treatment.NONE, "plain:rule,state", NO_PERSONAL_DATA),
     table(
         "signal_decision",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:state,item_keys,position text:comment,instruction person:recorded_by,replied_by",
         _PROOF,
     ),
-    table("signal_check", Way.NONE, "plain:coverage", NOTHING),
-    table("signal_item", Way.NONE, "plain:key,name,evidence,first_evidence", NOTHING),
-    table("budget_line", Way.NONE, "plain:key,text,umbrella,category,code,expense", NOTHING),
+    table("signal_check", Treatment.NONE, "plain:coverage", NO_PERSONAL_DATA),
+    table("signal_item", Treatment.NONE, "plain:key,name,evidence,first_evidence", NO_PERSONAL_DATA),
+    table("budget_line", Treatment.NONE, "plain:key,text,umbrella,category,code,expense", NO_PERSONAL_DATA),
     *(
-        table(name, Way.BY_LAW, f"{columns} person:recorded_by", _PROOF)
+        table(name, Treatment.BY_LAW, f"{columns} person:recorded_by", _PROOF)
         for name, columns in (
             ("budget_statement", "plain:capacity,kind,file_sha256,sha256 text:reference,file_name"),
             ("spending_report", "plain:scope,sha256,targets text:file_name"),

@@ -4,24 +4,24 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
 _RECORD: Final = (
     "partners' agreements",
-    OFFICE,
+    PUBLIC_TASK,
     "the unit's staff, those above it and the owner",
     "for good, as proof",
 )
 _OFFER: Final = (
     "answering an offer",
-    OFFICE,
+    PUBLIC_TASK,
     "the unit's planners",
     "SAANPHAEN_KEEP_CONTACTS days after the decision",
 )
 TABLES: Final = (
     *(
-        table(name, Way.BY_LAW, columns, _RECORD)
+        table(name, Treatment.BY_LAW, columns, _RECORD)
         for name, columns in (
             ("partnership", "plain:unit,kind,state,sha256,instance_id text:title,purpose,reference,result"),
             ("partnership_commitment", "plain:partner_code,owner_code,about,about_name,instance_id text:description"),
@@ -32,7 +32,7 @@ TABLES: Final = (
     ),
     table(
         "partnership_offer",
-        Way.BY_LAW,
+        Treatment.BY_LAW,
         "plain:unit,key,about,about_name,state,instance_id text:organisation,contact,text",
         _OFFER,
     ),

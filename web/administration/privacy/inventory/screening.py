@@ -4,19 +4,29 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
-_RESULTS: Final = ("what became of a budget request, and why", OFFICE, "whoever sees the plan", "for good, as proof")
+_RESULTS: Final = (
+    "what became of a budget request, and why",
+    PUBLIC_TASK,
+    "whoever sees the plan",
+    "for good, as proof",
+)
 _OBJECTIONS: Final = (
     "the governor's review of an agency's annual plan",
-    OFFICE,
+    PUBLIC_TASK,
     "the plan's unit; the agency; administrators; auditors",
     "for good, as proof",
 )
 TABLES: Final = (
-    table("action_screening", Way.BY_LAW, "plain:activity,outcome,capacity text:reason,source person:actor", _RESULTS),
-    table("action_ministry_answer", Way.BY_LAW, "plain:project,answer text:reason,letter", _RESULTS),
-    table("action_agency_plan", Way.BY_LAW, "plain:office text:reference", _OBJECTIONS),
-    table("action_objection", Way.BY_LAW, "plain:instance_id,outcome text:reason,letter,reply", _OBJECTIONS),
+    table(
+        "action_screening",
+        Treatment.BY_LAW,
+        "plain:activity,outcome,capacity text:reason,source person:actor",
+        _RESULTS,
+    ),
+    table("action_ministry_answer", Treatment.BY_LAW, "plain:project,answer text:reason,letter", _RESULTS),
+    table("action_agency_plan", Treatment.BY_LAW, "plain:office text:reference", _OBJECTIONS),
+    table("action_objection", Treatment.BY_LAW, "plain:instance_id,outcome text:reason,letter,reply", _OBJECTIONS),
 )

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import DUTY, NOTHING, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import LEGAL_DUTY, NO_PERSONAL_DATA, table
+from web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
-    table("stakeholder_quota", Way.NONE, "plain:unit,key", NOTHING),
+    table("stakeholder_quota", Treatment.NONE, "plain:unit,key", NO_PERSONAL_DATA),
     table(
         "stakeholder_profile",
-        Way.REPLACED,
+        Treatment.REPLACED,
         "plain:unit,added_for,kind,district,aliases name:contact text:phone,email",
-        ("contacting stakeholders", DUTY, "the planners and the committee secretary", "while it is in the register"),
+        (
+            "contacting stakeholders",
+            LEGAL_DUTY,
+            "the planners and the committee secretary",
+            "while it is in the register",
+        ),
     ),
 )

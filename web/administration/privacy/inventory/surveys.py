@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import NOTHING, OFFICE, table
-from web.administration.privacy.table_descriptions import Way
+from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
+from web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
-    table("survey", Way.NONE, "plain:unit,title,introduction,questionnaire", NOTHING),
-    table("survey_invitee", Way.NONE, "plain:unit", NOTHING),
-    table("survey_reply", Way.NONE, "plain:key,district,sector,choices,held", NOTHING),
+    table("survey", Treatment.NONE, "plain:unit,title,introduction,questionnaire", NO_PERSONAL_DATA),
+    table("survey_invitee", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
+    table("survey_reply", Treatment.NONE, "plain:key,district,sector,choices,held", NO_PERSONAL_DATA),
     table(
         "survey_text",
-        Way.REPLACED,
+        Treatment.REPLACED,
         "text:text",
         (
             "masked written answers, which may still name people",
-            OFFICE,
+            PUBLIC_TASK,
             "the unit's staff and those above it",
             "5 years",
         ),

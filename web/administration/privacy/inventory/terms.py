@@ -4,31 +4,31 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.table_descriptions import Kept, Sort, Way
+from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 
 # The section numbers refer to Thailand's Personal Data Protection Act (PDPA).
-OFFICE: Final = "public task, s. 24 (4)"
-DUTY: Final = "legal duty, s. 24 (6)"
+PUBLIC_TASK: Final = "public task, s. 24 (4)"
+LEGAL_DUTY: Final = "legal duty, s. 24 (6)"
 SAFETY: Final = "legitimate interest, s. 24 (5): safety of the system"
-PLAN: Final = "who sees the plan"
+PLAN_READERS: Final = "who sees the plan"
 ADMINISTRATORS: Final = "administrators"
 NOBODY: Final = "nobody"
 ARCHIVED: Final = "as long as the plan, an official record"
 
 
-def table(name: str, way: Way, columns: str, facts: tuple[str, str, str, str]) -> Kept:
+def table(name: str, treatment: Treatment, columns: str, facts: tuple[str, str, str, str]) -> TableDescription:
     """Build the inventory entry of a table.
 
-    `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `Sort`. `facts`
+    `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `ColumnKind`. `facts`
     gives the purpose, the legal basis, the readers and the retention period.
     """
     kinds = {}
     for part in columns.split():
         kind, _colon, names = part.partition(":")
-        kinds.update(dict.fromkeys(names.split(","), Sort(kind)))
-    return Kept(name, *facts, way, kinds)
+        kinds.update(dict.fromkeys(names.split(","), ColumnKind(kind)))
+    return TableDescription(name, *facts, treatment, kinds)
 
 
-ENGINE_STATE: Final = ("running the process", OFFICE, ADMINISTRATORS, ARCHIVED)
-NOTHING: Final = ("no data of persons", "–", "–", "–")
-RECORD: Final = ("official record of what was decided", DUTY, PLAN, ARCHIVED)
+ENGINE_STATE: Final = ("running the process", PUBLIC_TASK, ADMINISTRATORS, ARCHIVED)
+NO_PERSONAL_DATA: Final = ("no data of persons", "–", "–", "–")
+RECORD: Final = ("official record of what was decided", LEGAL_DUTY, PLAN_READERS, ARCHIVED)

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.action_plans.screening.access import READING, restricted_lines
-from web.core.permissions.access_terms import PLANNERS, Answer, Route, under
+from web.core.permissions.access_terms import PLANNERS, ExpectedResponse, Route, under
 
 _FORMS: Final = (
     ("ministry_answers.record", _l("Record the ministry's answer"), PLANNERS),
@@ -22,6 +22,6 @@ ROUTES: Final = under(
     *(
         Route(method, endpoint, description, restricted_lines(roles, answer))
         for endpoint, description, roles in _FORMS
-        for method, answer in (("GET", Answer.YES), ("POST", Answer.CHECKED))
+        for method, answer in (("GET", ExpectedResponse.YES), ("POST", ExpectedResponse.CHECKED))
     ),
 )

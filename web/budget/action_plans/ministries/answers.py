@@ -9,22 +9,22 @@ from flask_login import current_user
 
 from web.budget.action_plans.ministries.forms import (
     ANSWERS,
-    Answer,
     AnswerForm,
-    handle,
+    FormResponse,
     require_position,
+    submit_or_render,
 )
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import long_date
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from workflows.budget.action_plans.ministries.answers import (
     ACCEPTED,
     RecordAnswer,
-    answers_of,
+    latest_answers,
     submitted_request,
 )
 from workflows.budget.action_plans.screening.submission import find_submission
@@ -44,7 +44,7 @@ blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<i
 def page(document_id: int) -> str:
     """List the submitted requests. Before submission, the plan's own unit sees the draft's requests."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         actor = current_user.actor
         submission = find_submission(read.session, document)
         is_own = reader_of(actor.capacity, document) is Reader.OWN
@@ -54,7 +54,7 @@ def page(document_id: int) -> str:
         elif is_own:
             content = content_of(read.session, document)
         rows = ranked_list(content, ministries=True).rows if content else ()
-        answers = answers_of(read.session, document)
+        answers = latest_answers(read.session, document)
         granted = sum(answers[row.uid].satang or 0 for row in rows if row.uid in answers)
         bars = (
             Bar(_("Requested"), to_baht(sum(row.satang for row in rows))),
@@ -78,19 +78,21 @@ def page(document_id: int) -> str:
 @blueprint.route("/<uid>", methods=["GET", "POST"])
 @signed_in
 @takes_files
-def record(document_id: int, uid: str) -> Answer:
+def record(document_id: int, uid: str) -> FormResponse:
     """Record an answer, which replaces the earlier ones."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         require_position(drafters_of(document))
         row = submitted_request(read.session, document, uid)
         form = AnswerForm(read, document, row)
     about = [row.item.body.name, row.request.ministry, _("%(amount)s baht", amount=format_baht(row.satang))]
     heading = _("Record the ministry's answer")
-    return handle(document_id, form, form.command, heading=heading, about=about, earlier=form.record, words=ANSWERS)
+    return submit_or_render(
+        document_id, form, form.command, heading=heading, about=about, earlier=form.record, words=ANSWERS
+    )
 
 
-def _describe(_read: Reading, command: RecordAnswer) -> Description:
+def _describe(_read: Reading, command: RecordAnswer) -> CommandDescription:
     facts = {
         _("Ministry's answer"): ANSWERS[command.answer],
         _("Supported (baht)"): format_baht(command.satang),
@@ -100,7 +102,7 @@ def _describe(_read: Reading, command: RecordAnswer) -> Description:
         _("Letter date"): long_date(command.dated),
     }
     result_url = url_for("ministry_answers.page", document_id=command.document_id)
-    return Description([(name, str(value)) for name, value in facts.items() if value], "", result_url)
+    return CommandDescription([(name, str(value)) for name, value in facts.items() if value], "", result_url)
 
 
 describes(RecordAnswer, _l("Ministry's answer"), _describe)

@@ -14,7 +14,7 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
 from web.core.forms.page_forms import UNTIL_TODAY
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
@@ -28,7 +28,7 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.imports.readers.values.years import read_year
 from workflows.organization.approvals.commands import Command
 from workflows.organization.models import Unit
-from workflows.plans.content.annual.ranked_list import Ranked
+from workflows.plans.content.annual.ranked_list import RankedProject
 from workflows.plans.models import Document
 
 ANSWERS: Final = {
@@ -41,8 +41,8 @@ REPLIES: Final = {
     "explained": _l("The agency kept its plan and gave reasons"),
     "withdrawn": _l("The objection was withdrawn"),
 }
-Answer = Response | tuple[str, int]
-_USUAL_TIME: Final = dt.timedelta(days=15)
+FormResponse = Response | tuple[str, int]
+_DEFAULT_REPLY_PERIOD: Final = dt.timedelta(days=15)
 _IF_DIFFERENT: Final = _l("Only if it differs from the request.")
 
 
@@ -59,7 +59,7 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
     dated = Day(_l("Letter date"), within=UNTIL_TODAY, stored=False)
     scan = Upload(_l("Scan of the letter (optional)"), required=False)
 
-    def __init__(self, read: Reading, document: Document, request: Ranked) -> None:
+    def __init__(self, read: Reading, document: Document, request: RankedProject) -> None:
         super().__init__(answer_history(read.session, document, request.uid))
         self._document_id = document.id
         self._project = request.uid
@@ -126,7 +126,7 @@ class ObjectionForm(Form):
 
     def __init__(self, read: Reading, *, on_paper: bool) -> None:
         earlier = earlier_command(read, RecordObjection)
-        super().__init__({"due_on": day_of(read.now) + _USUAL_TIME})
+        super().__init__({"due_on": day_of(read.now) + _DEFAULT_REPLY_PERIOD})
         if not on_paper:
             self.omit("letter", "dated", "file")
         if earlier:
@@ -151,9 +151,11 @@ def require_position(*positions: str) -> None:
         abort(403)
 
 
-def handle(document_id: int, form: Form, command: Callable[[], Command], **context: object) -> Answer:
+def submit_or_render(document_id: int, form: Form, command: Callable[[], Command], **context: object) -> FormResponse:
     """Send the command of a valid form, or else show the form."""
     if response := send_for_confirmation(form, command):
         return response
     with reading() as read:
-        return form.render("action_plans/ministries/form.html", document=action_plan(read, document_id), **context)
+        return form.render(
+            "action_plans/ministries/form.html", document=visible_action_plan(read, document_id), **context
+        )

@@ -12,13 +12,13 @@ from engine import Task
 from web.budget.action_plans.ministries.forms import (
     REPLIES,
     AgencyPlanForm,
-    Answer,
+    FormResponse,
     ObjectionForm,
     ReplyForm,
-    handle,
     require_position,
+    submit_or_render,
 )
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, offset_page
@@ -27,7 +27,7 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.descriptions import CommandDescription, describes
 from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.budget.action_plans.ministries.objections import (
     OBJECTION,
@@ -56,7 +56,7 @@ def page(document_id: int) -> str:
     """List the agencies' plans with their objections. An agency sees only its own."""
     with reading() as read:
         session = read.session
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         groups = current_user.actor.groups
         offices = offices_for(read, document, groups)
         reads_all = may_read(groups, document.unit)
@@ -97,27 +97,27 @@ def page(document_id: int) -> str:
 @blueprint.route("/new", methods=["GET", "POST"])
 @signed_in
 @takes_files
-def add(document_id: int) -> Answer:
+def add(document_id: int) -> FormResponse:
     """Add an agency's annual plan."""
     with reading() as read:
-        offices = offices_for(read, action_plan(read, document_id), current_user.actor.groups) or abort(403)
+        offices = offices_for(read, visible_action_plan(read, document_id), current_user.actor.groups) or abort(403)
         form = AgencyPlanForm(offices)
 
     def command() -> AddAgencyPlan:
         return AddAgencyPlan(document_id=document_id, office=form.office, reference=form.reference, file=form.file)
 
-    return handle(document_id, form, command, heading=_("Add an agency's plan"))
+    return submit_or_render(document_id, form, command, heading=_("Add an agency's plan"))
 
 
 @blueprint.route("/<int:agency_plan_id>/objection", methods=["GET", "POST"])
 @signed_in
 @takes_files
-def raise_objection(document_id: int, agency_plan_id: int) -> Answer:
+def raise_objection(document_id: int, agency_plan_id: int) -> FormResponse:
     """Object as the governor, or record the governor's letter as a planner."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         require_position(governor_of(document), drafters_of(document))
-        about = _about(read, document, agency_plan_id)
+        about = _agency_plan_labels(read, document, agency_plan_id)
         on_paper = governor_of(document) not in current_user.actor.groups
         form = ObjectionForm(read, on_paper=on_paper)
 
@@ -132,18 +132,18 @@ def raise_objection(document_id: int, agency_plan_id: int) -> Answer:
         )
 
     heading = _("Record the governor's objection") if on_paper else _("Object to this plan")
-    return handle(document_id, form, command, heading=heading, about=about, needs_second=on_paper)
+    return submit_or_render(document_id, form, command, heading=heading, about=about, needs_second=on_paper)
 
 
 @blueprint.route("/<int:agency_plan_id>/reply", methods=["GET", "POST"])
 @signed_in
 @takes_files
-def record_reply(document_id: int, agency_plan_id: int) -> Answer:
+def record_reply(document_id: int, agency_plan_id: int) -> FormResponse:
     """Record the letter that settles an objection."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         require_position(drafters_of(document))
-        about = _about(read, document, agency_plan_id)
+        about = _agency_plan_labels(read, document, agency_plan_id)
     form = ReplyForm()
 
     def command() -> RecordObjectionReply:
@@ -156,15 +156,15 @@ def record_reply(document_id: int, agency_plan_id: int) -> Answer:
             file=form.file,
         )
 
-    return handle(document_id, form, command, heading=_("Record the reply or withdrawal"), about=about)
+    return submit_or_render(document_id, form, command, heading=_("Record the reply or withdrawal"), about=about)
 
 
 def install_panels(panels: Panels) -> None:
     """Register the contribution to task pages."""
-    panels.contribute(_slots, order=6, details=[])
+    panels.contribute(_objection_panel, order=6, details=[])
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _objection_panel(read: Reading, task: Task) -> Contribution | None:
     """Show the objection on the agency's task."""
     if not (objection := OBJECTION.of_task(read.session, task)):
         return None
@@ -172,7 +172,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     may_record = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
     may_record = may_record and OBJECTION.action_of(read, task) is not None
     context = {
-        "about": _about(read, document, plan.id),
+        "about": _agency_plan_labels(read, document, plan.id),
         "reason": objection.reason,
         "letter": objection.letter,
         "record": may_record and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),
@@ -180,28 +180,28 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("action_plans/ministries/slots/objection.html", context)
 
 
-def _about(read: Reading, document: Document, agency_plan_id: int) -> list[str]:
+def _agency_plan_labels(read: Reading, document: Document, agency_plan_id: int) -> list[str]:
     """Return the office and title of an agency's plan. Abort with 404 if it is in another action plan."""
     plan = read.session.scalar(select(AgencyPlan).filter_by(id=agency_plan_id, document_id=document.id)) or abort(404)
     return [translated(get_unit(read.session, plan.office).name_th), plan.reference]
 
 
-def _describe_plan(_read: Reading, command: AddAgencyPlan) -> Description:
+def _describe_plan(_read: Reading, command: AddAgencyPlan) -> CommandDescription:
     facts = [(_("Title, letter number or link"), command.reference)]
-    return Description(facts, "", url_for("objections.page", document_id=command.document_id))
+    return CommandDescription(facts, "", url_for("objections.page", document_id=command.document_id))
 
 
-def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionReply) -> Description:
+def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionReply) -> CommandDescription:
     plan, document = plan_with_document(read.session, command.agency_plan_id)
-    facts = [(_("Agency's annual plan"), " · ".join(_about(read, document, plan.id)))]
+    facts = [(_("Agency's annual plan"), " · ".join(_agency_plan_labels(read, document, plan.id)))]
     if command.dated:
         facts += [(_("Letter number"), command.letter), (_("Letter date"), long_date(command.dated))]
     result_url = url_for("objections.page", document_id=document.id)
     if isinstance(command, RecordObjectionReply):
-        return Description([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result_url)
+        return CommandDescription([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result_url)
     facts += [(_("Reason"), command.reason), (_("Reply due"), long_date(command.due_on))]
     form_url = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
-    return Description(facts, _("The agency gets a task to reply."), result_url, form_url)
+    return CommandDescription(facts, _("The agency gets a task to reply."), result_url, form_url)
 
 
 describes(AddAgencyPlan, _l("Agency's annual plan"), _describe_plan)

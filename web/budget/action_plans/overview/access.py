@@ -6,17 +6,38 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import MOVERS, PLANNERS, SEES, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import (
+    DEADLINE_MANAGERS,
+    PLANNERS,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    page_lines,
+    under,
+)
 
 _EDITING: Final = (
-    Line(Thing.OWN_PLAN, {Answer.YES: PLANNERS, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
-    Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
-    Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+    AccessLine(
+        AccessTarget.OWN_PLAN,
+        {ExpectedResponse.YES: PLANNERS, ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS},
+        ExpectedResponse.UNKNOWN,
+    ),
+    AccessLine(
+        AccessTarget.FAR_PLAN, {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.FAR_PLAN]}, ExpectedResponse.UNKNOWN
+    ),
+    AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
 )
 ROUTES: Final = under(
     "plans",
-    Route("GET", "action_plans.new", _l("Start an annual action plan"), page_lines(MOVERS)),
-    Route("POST", "action_plans.create", _l("Start an annual action plan"), page_lines(MOVERS, answer=Answer.CHECKED)),
+    Route("GET", "action_plans.new", _l("Start an annual action plan"), page_lines(DEADLINE_MANAGERS)),
+    Route(
+        "POST",
+        "action_plans.create",
+        _l("Start an annual action plan"),
+        page_lines(DEADLINE_MANAGERS, answer=ExpectedResponse.CHECKED),
+    ),
     Route("GET", "action_plans.envelope", _l("Change the envelope"), _EDITING),
     Route("POST", "action_plans.save_envelope", _l("Change the envelope"), _EDITING),
 )

@@ -57,4 +57,4 @@ class EnvelopeForm(EditForm[Document]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Document:
-        return writable(uow, self.record.plan_key, holds=True)
+        return writable(uow, self.record.plan_key, lock=True)

@@ -9,8 +9,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import object_session
 
 from web.core.composition import Reading
-from web.plans.plan_page.page import visible
-from web.plans.working_copy import place_of
+from web.plans.plan_page.page import require_visible_plan
+from web.plans.working_copy import plan_url_arguments
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.money import format_baht
 from workflows.plans.content.annual.ranked_list import ranked_list
@@ -20,17 +20,17 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
 
-def action_plan(read: Reading, document_id: int) -> Document:
+def visible_action_plan(read: Reading, document_id: int) -> Document:
     """Return an action plan that the user may see, or raise `PlanNotFound`."""
     document = read.session.get(Document, document_id)
     if document is None or not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan {document_id}, but there is none.")
-    return visible(read, current_user, document)
+    return require_visible_plan(read, current_user, document)
 
 
 def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     """Return the code, name and URL of each tab."""
-    place = place_of(document.plan_key)
+    place = plan_url_arguments(document.plan_key)
     pages = (
         ("proposals", _("Proposals"), "proposals.index"),
         ("ranking", _("Ranking"), "ranking.show"),

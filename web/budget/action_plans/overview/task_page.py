@@ -13,16 +13,16 @@ from web.plans.plan_page.page import may_draft
 from workflows.organization.assignees import ACTION_PLAN
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Step
+from workflows.plans.models import PlanStep
 from workflows.plans.states import StepState
 
 
 def install_panels(panels: Panels) -> None:
     """Register the panel."""
-    panels.contribute(_collection, order=6, details=[])
+    panels.contribute(_collection_panel, order=6, details=[])
 
 
-def _collection(read: Reading, task: Task) -> Contribution | None:
+def _collection_panel(read: Reading, task: Task) -> Contribution | None:
     if (
         task.process_id != ACTION_PLAN
         or task.ended_at
@@ -32,7 +32,7 @@ def _collection(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None or not may_draft(current_user, document):
         return None
-    waiting = select(Step.groups).filter_by(document_id=document.id, element_id=PROPOSE, state=StepState.OPEN)
+    waiting = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE, state=StepState.OPEN)
     offices = directory().group_titles(read.session, read.session.scalars(waiting).all())
     context = {"document_id": document.id, "offices": sorted(offices.values())}
     return Contribution("action_plans/slots/collection.html", context)

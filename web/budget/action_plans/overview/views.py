@@ -10,12 +10,12 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.budget.action_plans.overview.envelope_form import EnvelopeForm, read_envelope
-from web.budget.action_plans.overview.page import action_plan, action_plan_request, action_plan_tabs
+from web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
 from web.core.composition import Reading, reading, transact
 from web.core.forms.confirm_questions import amount_question, require_answers
 from web.core.forms.page_forms import (
     A_DUE_DATE,
-    ON_A_PAPER,
+    ISSUED_DATE_LIMITS,
     add_error,
     date_field,
     folded,
@@ -31,7 +31,7 @@ from web.core.text.areas import area_name
 from web.core.text.formatting import fiscal_year
 from web.plans.cycles.forms import calendar_field, year_field
 from web.plans.cycles.unit_picker import UNITS_ID, none_chosen, read_country
-from web.plans.working_copy import place_of
+from web.plans.working_copy import plan_url_arguments
 from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.money import is_implausible
@@ -45,7 +45,7 @@ from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, is_action_key
 
-_LONGEST_AMOUNT = 60
+_MAX_AMOUNT_LENGTH = 60
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
 blueprint.add_app_template_global(action_plan_tabs)
@@ -53,7 +53,7 @@ blueprint.add_app_template_test(is_action_key, "action_key")
 blueprint.add_app_template_global(action_plan_request)
 
 
-class _Opening:
+class _OpeningPage:
     """The page that opens a year's action plans. Only users who may open cycles can use it."""
 
     def __init__(self, read: Reading) -> None:
@@ -62,16 +62,20 @@ class _Opening:
         unit = own_unit() or NATION
         self.country = read_country(read.session, read.now)
         self.form = opening_form(read, {code: area_name(code) for code in sorted(self.country.codes)})
-        holidays = read_calendar(read.session, areas_of(read.session, unit)).days_off
+        holidays = read_calendar(read.session, areas_of(read.session, unit)).non_working_days
         dates = proposed_calendar(
             unit, CycleKind.ACTION_PLAN, "", today=day_of(read.now), days_off=holidays, notice_days=0
         )
         self.defaults: dict[str, object] = {"calendar": dates}
 
-    def page(self, form: BoundForm, chosen: Collection[str]) -> str:
+    def page(self, form: BoundForm, selected_units: Collection[str]) -> str:
         """Render the form."""
         return render_template(
-            "action_plans/new.html", form=form, country=self.country, chosen=frozenset(chosen), units_id=UNITS_ID
+            "action_plans/new.html",
+            form=form,
+            country=self.country,
+            chosen=frozenset(selected_units),
+            units_id=UNITS_ID,
         )
 
 
@@ -80,7 +84,7 @@ class _Opening:
 def new() -> str:
     """Offer the next fiscal year that has no action plan."""
     with reading() as read:
-        opening = _Opening(read)
+        opening = _OpeningPage(read)
         year = fiscal_year(read.now) + 1
         while find_cycle(read.session, action_cycle(year).code):
             year += 1
@@ -93,7 +97,7 @@ def create() -> tuple[str, int] | Response:
     """Open the action plans of a fiscal year."""
     form_data = request.form.to_dict(flat=False)
     with reading() as read:
-        opening = _Opening(read)
+        opening = _OpeningPage(read)
         selected_units = opening.country.chosen(
             form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ())
         )
@@ -131,7 +135,7 @@ def create() -> tuple[str, int] | Response:
 def envelope(document_id: int) -> tuple[str, int]:
     """Show the envelope for editing."""
     with reading() as read:
-        document = _editable(read, document_id)
+        document = _editable_plan(read, document_id)
         return EnvelopeForm(document).render("action_plans/envelope.html", document=document)
 
 
@@ -140,17 +144,17 @@ def envelope(document_id: int) -> tuple[str, int]:
 def save_envelope(document_id: int) -> tuple[str, int] | Response:
     """Change the envelope."""
     with reading() as read:
-        form = EnvelopeForm(_editable(read, document_id))
+        form = EnvelopeForm(_editable_plan(read, document_id))
         key = form.record.plan_key
     if form.submit(lambda uow: set_envelope(uow, key, form.envelope, provisional=not form.final)):
         flash(_("The envelope is saved."), "done")
-        return redirect(url_for("plans.plan", **place_of(key)), code=303)
+        return redirect(url_for("plans.plan", **plan_url_arguments(key)), code=303)
     with reading() as read:
-        return form.render("action_plans/envelope.html", document=_editable(read, document_id))
+        return form.render("action_plans/envelope.html", document=_editable_plan(read, document_id))
 
 
-def _editable(read: Reading, document_id: int) -> Document:
-    return writable(read, action_plan(read, document_id).plan_key, actor=current_user.actor)
+def _editable_plan(read: Reading, document_id: int) -> Document:
+    return writable(read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor)
 
 
 def envelope_key(unit: str) -> str:
@@ -162,10 +166,10 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
     """Return the form that opens a fiscal year. `units` maps unit codes to names."""
     if len(units) == 1:
         hint = _("Last year's amount is enough for now. You can change it later.")
-        main_fields = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units]
+        main_fields = [_amount_field(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units]
         collapsed_fields = []
     else:
-        amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
+        amounts = [_amount_field(envelope_key(code), name) for code, name in units.items()]
         main_fields = []
         collapsed_fields = [
             folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})
@@ -175,7 +179,7 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
         *main_fields,
         calendar_field(_("Due dates"), A_DUE_DATE),
         folded(text_field("number", _("Number of the circular"), longest=80, required=False)),
-        folded(date_field("date", _("Date of the circular"), required=False, within=ON_A_PAPER)),
+        folded(date_field("date", _("Date of the circular"), required=False, within=ISSUED_DATE_LIMITS)),
         *collapsed_fields,
     )
     return page_form(read, schema("action-opening", *fields))
@@ -191,5 +195,5 @@ def satang_in(form: BoundForm, key: str) -> int | None:
         return None
 
 
-def _amount(key: str, label: str, hint: str = "") -> dict[str, object]:
-    return text_field(key, label, hint=hint, longest=_LONGEST_AMOUNT, required=False)
+def _amount_field(key: str, label: str, hint: str = "") -> dict[str, object]:
+    return text_field(key, label, hint=hint, longest=_MAX_AMOUNT_LENGTH, required=False)

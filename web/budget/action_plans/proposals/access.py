@@ -6,23 +6,43 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import PLANNERS, PROVINCE, SEES, Answer, Line, Route, Thing, under
+from web.core.permissions.access_terms import (
+    PLANNERS,
+    PROVINCE,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    under,
+)
 
-_UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
-_PLANS: Final = (Thing.OWN_PLAN, Thing.FAR_PLAN)
-_LIST: Final = (*(Line(plan, {Answer.YES: SEES[plan]}, Answer.UNKNOWN) for plan in _PLANS), _UNKNOWN)
+_UNKNOWN: Final = AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN)
+_PLANS: Final = (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
+_LIST: Final = (
+    *(AccessLine(plan, {ExpectedResponse.YES: VISIBLE_TO[plan]}, ExpectedResponse.UNKNOWN) for plan in _PLANS),
+    _UNKNOWN,
+)
 _IN_A_DRAFT: Final = (
-    Line(Thing.OWN_PLAN, {Answer.YES: PROVINCE}, Answer.UNKNOWN),
-    Line(Thing.FAR_PLAN, {}, Answer.UNKNOWN),
+    AccessLine(AccessTarget.OWN_PLAN, {ExpectedResponse.YES: PROVINCE}, ExpectedResponse.UNKNOWN),
+    AccessLine(AccessTarget.FAR_PLAN, {}, ExpectedResponse.UNKNOWN),
     _UNKNOWN,
 )
 
 
-def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
+def _access_lines(answer: ExpectedResponse, *, writes: bool = True) -> tuple[AccessLine, ...]:
     roles = PLANNERS if writes else PROVINCE
     return (
-        Line(Thing.OWN_PLAN, {answer: roles, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - roles}, Answer.UNKNOWN),
-        Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
+        AccessLine(
+            AccessTarget.OWN_PLAN,
+            {answer: roles, ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - roles},
+            ExpectedResponse.UNKNOWN,
+        ),
+        AccessLine(
+            AccessTarget.FAR_PLAN,
+            {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.FAR_PLAN]},
+            ExpectedResponse.UNKNOWN,
+        ),
         _UNKNOWN,
     )
 
@@ -30,11 +50,13 @@ def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
 ROUTES: Final = under(
     "plans",
     Route("GET", "proposals.index", _l("Proposals"), _LIST),
-    Route("POST", "proposals.change_many", _l("Apply to the ticked projects"), _lines(Answer.CHECKED)),
-    Route("POST", "proposals.adopt_source", _l("Use the newer edition"), _lines(Answer.YES)),
-    Route("GET", "proposals.pick_form", _l("Pick from the development plan"), _lines(Answer.YES)),
-    Route("POST", "proposals.pick_projects", _l("Propose the ticked projects"), _lines(Answer.CHECKED)),
-    Route("GET", "proposals.show", _l("This year's request"), _lines(Answer.YES, writes=False)),
-    Route("POST", "proposals.save", _l("Save and check"), _lines(Answer.CHECKED)),
+    Route("POST", "proposals.change_many", _l("Apply to the ticked projects"), _access_lines(ExpectedResponse.CHECKED)),
+    Route("POST", "proposals.adopt_source", _l("Use the newer edition"), _access_lines(ExpectedResponse.YES)),
+    Route("GET", "proposals.pick_form", _l("Pick from the development plan"), _access_lines(ExpectedResponse.YES)),
+    Route(
+        "POST", "proposals.pick_projects", _l("Propose the ticked projects"), _access_lines(ExpectedResponse.CHECKED)
+    ),
+    Route("GET", "proposals.show", _l("This year's request"), _access_lines(ExpectedResponse.YES, writes=False)),
+    Route("POST", "proposals.save", _l("Save and check"), _access_lines(ExpectedResponse.CHECKED)),
     Route("GET", "proposals.evidence_file", _l("Evidence of readiness"), _IN_A_DRAFT),
 )

@@ -10,13 +10,13 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
-from web.budget.action_plans.proposals.loading import blueprint, known_plan, proposals_of
-from web.core.composition import Reading, composition, reading, reading_at_hand
+from web.budget.action_plans.proposals.loading import accessible_plan, blueprint, proposals_of
+from web.core.composition import Reading, composition, current_or_new_reading, reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import SAVED_POLICY, not_as_hashed
+from web.core.stored_files import SAVED_POLICY, damaged_file_response
 from web.plans.attachments.read_permissions import readable_contents
-from web.plans.plan_page.page import visible
+from web.plans.plan_page.page import require_visible_plan
 from workflows.core.files.integrity import is_intact
 from workflows.plans.content.annual.requests import evidence_files
 from workflows.plans.content.objects.rows import from_file
@@ -31,11 +31,11 @@ from workflows.plans.states import EditionState
 def evidence_file(document_id: int, sha256: str) -> Response:
     """Download a file after checking it against its hash."""
     with reading() as read:
-        cited = (evidence_files(content).get(sha256) for content in _readable(read, document_id))
+        cited = (evidence_files(content).get(sha256) for content in _readable_versions(read, document_id))
         evidence = next(filter(None, cited), None) or abort(404)
     store = composition().files
     if not is_intact(store, sha256):
-        return not_as_hashed(sha256)
+        return damaged_file_response(sha256)
     response = download(store.open(sha256), evidence.file_name, evidence.media_type)
     response.headers["Content-Security-Policy"] = SAVED_POLICY
     return response
@@ -44,14 +44,16 @@ def evidence_file(document_id: int, sha256: str) -> Response:
 @blueprint.app_template_global()
 def evidence_url(plan_key: str, sha256: str) -> str:
     """Return a file's URL on pages that know only the content."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return url_for("proposals.evidence_file", document_id=get_document(read.session, plan_key).id, sha256=sha256)
 
 
-def _readable(read: Reading, document_id: int) -> Iterator[Content]:
+def _readable_versions(read: Reading, document_id: int) -> Iterator[Content]:
     """Yield the content that the user may read: the working copy first, and then the sealed editions."""
     with suppress(NotAuthorized):
         yield proposals_of(read, document_id)[0].content
-    for edition, file in reversed(readable_contents(read, visible(read, current_user, known_plan(read, document_id)))):
+    for edition, file in reversed(
+        readable_contents(read, require_visible_plan(read, current_user, accessible_plan(read, document_id)))
+    ):
         if edition.state != EditionState.DRAFT:
             yield from_file(sealed_bytes(read.session, file.sha256))

@@ -13,8 +13,8 @@ from web.budget.action_plans.rules.forms import facts_from
 from web.core.http.uploads import UploadProblem
 from web.core.record_forms import conflict_message
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import told_too_long
-from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY, RequestChanged
+from web.core.text.typed_text import too_long_message
+from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY_LENGTH, RequestChanged
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.objects.annual_values import Request
@@ -25,7 +25,7 @@ from workflows.plans.content.objects.tree import Content
 from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
 
-class Form:
+class ProposalForm:
     """The submitted form and its errors."""
 
     def __init__(self) -> None:
@@ -48,11 +48,11 @@ class Form:
             return replace(seen, facts=replace(seen.facts, works=Works(stored) if stored else None))
         return replace(seen, ministry=stored)
 
-    def text(self, field: str, longest: int, *, required: bool = False) -> str:
+    def text(self, field: str, max_length: int, *, required: bool = False) -> str:
         """Return a field's text, and record an error if it is too long or missing."""
         text = request.form.get(field, "").strip()
-        if len(text) > longest:
-            self.refuse(field, told_too_long(len(text), longest))
+        if len(text) > max_length:
+            self.refuse(field, too_long_message(len(text), max_length))
         elif required and not text:
             self.refuse(field, _("Enter the ministry's name or the note."))
         return text
@@ -70,7 +70,7 @@ class Form:
         return Request(
             part=1 if request.form.get("part") == "1" else 2,
             flagship=bool(request.form.get("flagship")),
-            ministry=" ".join(self.text("ministry", MAX_MINISTRY).split()),
+            ministry=" ".join(self.text("ministry", MAX_MINISTRY_LENGTH).split()),
             administration=bool(request.form.get("administration")),
             facts=facts_from(request.form),
         )

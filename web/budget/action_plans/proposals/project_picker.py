@@ -9,21 +9,21 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import fold
-from web.budget.action_plans.proposals.loading import blueprint, key_to_write, open_candidates, proposals_of
+from web.budget.action_plans.proposals.loading import blueprint, open_candidates, proposals_of, writable_plan_key
 from web.core.composition import reading, transact
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
-from workflows.budget.action_plans.proposals.copy_projects import Candidate, pick
+from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, propose_from_plan
 
-_ROWS = 200
+_PAGE_SIZE = 200
 
 
 @blueprint.get("/pick")
 @signed_in
 def pick_form(document_id: int) -> str:
     """List the projects that can still be picked."""
-    return _page(document_id)
+    return _render_picker(document_id)
 
 
 @blueprint.post("/pick")
@@ -31,18 +31,18 @@ def pick_form(document_id: int) -> str:
 def pick_projects(document_id: int) -> Response | tuple[str, int]:
     """Propose the ticked projects."""
     if not (uids := request.form.getlist("uid")):
-        return _page(document_id, [UploadProblem("candidates", _("Tick at least one project."))]), 422
-    count = transact(lambda uow: pick(uow, key_to_write(uow, document_id), uids))
+        return _render_picker(document_id, [UploadProblem("candidates", _("Tick at least one project."))]), 422
+    count = transact(lambda uow: propose_from_plan(uow, writable_plan_key(uow, document_id), uids))
     flash(_("Projects proposed from the development plan: %(count)s.", count=count), "done")
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 
-def _page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
+def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
-        key_to_write(read, document_id)
+        writable_plan_key(read, document_id)
         workspace, office = proposals_of(read, document_id)
-        candidates = list(filter(_matches, open_candidates(read, workspace, office)))
-        page = offset_page("page", len(candidates), size=_ROWS)
+        candidates = list(filter(_matches_filters, open_candidates(read, workspace, office)))
+        page = offset_page("page", len(candidates), size=_PAGE_SIZE)
         return render_template(
             "action_plans/proposals/pick.html",
             document=workspace.document,
@@ -54,7 +54,7 @@ def _page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         )
 
 
-def _matches(candidate: Candidate) -> bool:
+def _matches_filters(candidate: CandidateProject) -> bool:
     body = candidate.item.body
     scope = request.args.get("scope")
     text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))

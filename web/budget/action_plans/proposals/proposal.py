@@ -11,18 +11,18 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.budget.action_plans.proposals.forms import Form, changed_fields, ministries_in
-from web.budget.action_plans.proposals.loading import blueprint, key_to_write, proposals_of
+from web.budget.action_plans.proposals.forms import ProposalForm, changed_fields, ministries_in
+from web.budget.action_plans.proposals.loading import blueprint, proposals_of, writable_plan_key
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.confirm_questions import amount_question
 from web.core.http.request_limits import takes_files
-from web.core.http.uploads import UploadProblem, receiving, told_refusal
+from web.core.http.uploads import UploadProblem, describe_file_refusal, receiving
 from web.core.permissions.route_guards import signed_in
-from web.plans.checks.display import waiting_in
-from web.plans.projects.project_views import page, project_of
+from web.plans.checks.display import unresolved_findings
+from web.plans.projects.project_views import project_of, render_project_page
 from workflows.budget.action_plans.proposals import editing
-from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.names import clean_name
@@ -40,7 +40,7 @@ from workflows.plans.content.objects.tree import Content, Item
 @signed_in
 def show(document_id: int, uid: str) -> str:
     """Show a proposal. The uid of an activity shows its project."""
-    return _page(document_id, uid)
+    return _render_proposal(document_id, uid)
 
 
 @blueprint.post("/proposals/<uid>")
@@ -49,15 +49,15 @@ def show(document_id: int, uid: str) -> str:
 def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     """Save the request and its evidence in one transaction."""
     with reading() as read:
-        key = key_to_write(read, document_id)
+        key = writable_plan_key(read, document_id)
         project = project_of(proposals_of(read, document_id)[0], uid).uid
-    form = Form()
+    form = ProposalForm()
     original = form.seen()
     submitted = form.typed()
     fields = {name: value for name, value in changed_fields(original, submitted).items() if name in editing.FIELDS}
     facts = changed_fields(original.facts, submitted.facts)
     status = 422
-    edit = editing.Edit(fields, facts, removed=request.form.getlist("remove"), shown={project: original})
+    edit = editing.RequestEdit(fields, facts, removed=request.form.getlist("remove"), shown={project: original})
     try:
         _save_with_evidence(form, key, project, edit)
     except editing.RequestChanged as conflict:
@@ -68,16 +68,16 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     except editing.TooMuchEvidence as error:
         form.refuse("evidence", str(ERROR_MESSAGES[error.code]))
     except FileRefused as error:
-        form.refuse("evidence", told_refusal(error, ""))
+        form.refuse("evidence", describe_file_refusal(error, ""))
     if form.errors:
-        return _page(document_id, uid, form.errors, (original, submitted)), status
+        return _render_proposal(document_id, uid, form.errors, (original, submitted)), status
     flash(_("The request is saved and checked."), "done")
     return redirect(url_for(".show", document_id=document_id, uid=uid), code=303)
 
 
-def _save_with_evidence(form: Form, key: str, uid: str, edit: editing.Edit) -> None:
+def _save_with_evidence(form: ProposalForm, key: str, uid: str, edit: editing.RequestEdit) -> None:
     topics = [name.removeprefix("note.") for name in request.form if name.startswith("note.")]
-    added = {topic: Evidence(topic=topic, note=form.text(f"note.{topic}", editing.MAX_NOTE)) for topic in topics}
+    added = {topic: Evidence(topic=topic, note=form.text(f"note.{topic}", editing.MAX_NOTE_LENGTH)) for topic in topics}
     uploads = {topic: upload for topic in topics if (upload := request.files.get(f"file.{topic}"))}
     with receiving(composition().files, list(uploads.values()), photographs=True) as incoming:
         for problem in incoming.problems:
@@ -111,7 +111,7 @@ def _amount_question(content: Content, project: Item[Project]) -> str:
     return amount_question(_("Budget requested (baht)"), amount) if is_doubtful else ""
 
 
-def _page(
+def _render_proposal(
     document_id: int, uid: str, errors: Sequence[UploadProblem] = (), refused: tuple[Request, Request] | None = None
 ) -> str:
     """Render a proposal. After a failed save, `refused` holds the original and the submitted request."""
@@ -120,13 +120,15 @@ def _page(
         project = project_of(workspace, uid)
         full_content = workspace.whole
         saved = request_of(project.body)
-        check = checks_of(read.session, workspace.document, full_content).get(project.uid)
+        check = edition_checks(read.session, workspace.document, full_content).get(project.uid)
         suggested = saved.facts.works or (works_named(project.body.name) if workspace.may_write else None)
         original, submitted = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
         pairs = (
             []
             if office
-            else [pending for pending in waiting_in(full_content, among=[project.uid]) if pending.finding.other]
+            else [
+                pending for pending in unresolved_findings(full_content, among=[project.uid]) if pending.finding.other
+            ]
         )
         context: dict[str, Any] = {
             "saved": saved,
@@ -143,4 +145,6 @@ def _page(
         if office is None:
             project_content = full_content.around_project(uid)
             workspace = replace(workspace, content=project_content, whole=project_content)
-        return page(read, workspace, office, project, focus=uid, template="action_plans/proposals/show.html", **context)
+        return render_project_page(
+            read, workspace, office, project, focus=uid, template="action_plans/proposals/show.html", **context
+        )

@@ -10,8 +10,8 @@ from web.core.composition import Reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.plans.projects.working_copy import project_space
-from web.plans.working_copy import place_of
-from workflows.budget.action_plans.rules.checks import checks_of
+from web.plans.working_copy import plan_url_arguments
+from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.plans.content.annual.requests import requested_amount
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
@@ -20,18 +20,18 @@ from workflows.plans.states import is_action_key
 
 def install_panels(panels: Panels) -> None:
     """Register the panel."""
-    panels.contribute(_proposals, order=10, details=["about"])
+    panels.contribute(_proposals_panel, order=10, details=["about"])
 
 
-def _proposals(read: Reading, task: Task) -> Contribution | None:
+def _proposals_panel(read: Reading, task: Task) -> Contribution | None:
     key = task.business_key or ""
     if task.element_id != PROPOSE or task.ended_at or not is_action_key(key):
         return None
     if set(task.candidate_groups).isdisjoint(current_user.actor.groups):
         return None
-    workspace, office = project_space(read, **place_of(key))
+    workspace, office = project_space(read, **plan_url_arguments(key))
     projects = workspace.content.every(Project)
-    checks = checks_of(read.session, workspace.document, workspace.whole)
+    checks = edition_checks(read.session, workspace.document, workspace.whole)
     share = office.writes if office else None
     due = [candidate for candidate in open_candidates(read, workspace, office) if candidate.is_due]
     context = {

@@ -11,41 +11,47 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, fold
-from web.budget.action_plans.proposals.forms import Form, ministries_in
-from web.budget.action_plans.proposals.loading import blueprint, key_to_write, known_plan, open_candidates, proposals_of
+from web.budget.action_plans.proposals.forms import ProposalForm, ministries_in
+from web.budget.action_plans.proposals.loading import (
+    accessible_plan,
+    blueprint,
+    open_candidates,
+    proposals_of,
+    writable_plan_key,
+)
 from web.core.composition import reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
-from web.plans.checks.display import waiting_in
-from web.plans.projects.office_notices import done_words
+from web.plans.checks.display import unresolved_findings
+from web.plans.projects.office_notices import describe_change_by_others
 from workflows.budget.action_plans.proposals.editing import (
-    MAX_MINISTRY,
-    MAX_NOTE,
-    Edit,
+    MAX_MINISTRY_LENGTH,
+    MAX_NOTE_LENGTH,
     RequestChanged,
+    RequestEdit,
     edit_requests,
-    withdraw,
+    withdraw_proposals,
 )
 from workflows.budget.action_plans.proposals.initial_content import adopt_newest_source, newest_source, source_of
-from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.history.changes_by_others import done_by_others
+from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.editions.lifecycle import get_document
 
-ROWS: Final = 100
-_SETTINGS: Final[Mapping[str, Mapping[str, object]]] = {
+PROPOSALS_PER_PAGE: Final = 100
+_BULK_CHANGES: Final[Mapping[str, Mapping[str, object]]] = {
     "part_1": {"part": 1},
     "part_2": {"part": 2},
     "flagship": {"flagship": True},
     "no_flagship": {"flagship": False},
     "own_budget": {"ministry": ""},
 }
-_EVIDENCE: Final = "evidence."
+_EVIDENCE_PREFIX: Final = "evidence."
 
 
 @blueprint.get("/proposals")
@@ -60,8 +66,8 @@ def index(document_id: int) -> str:
 def change_many(document_id: int) -> Response | tuple[str, int]:
     """Apply one change to the ticked proposals, or withdraw them."""
     with reading() as read:
-        key = key_to_write(read, document_id)
-    form = Form()
+        key = writable_plan_key(read, document_id)
+    form = ProposalForm()
     uids = request.form.getlist("uid")
     edit = _bulk_edit(form, request.form.get("change", ""))
     if not uids:
@@ -69,7 +75,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     if form.errors:
         return _list_page(document_id, form.errors), 422
     if edit is None:
-        transact(lambda uow: withdraw(uow, key, uids))
+        transact(lambda uow: withdraw_proposals(uow, key, uids))
         flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)), "done")
     else:
         originals = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
@@ -88,20 +94,20 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
 @signed_in
 def adopt_source(document_id: int) -> Response:
     """Move to the newest sealed edition of the development plan."""
-    transact(lambda uow: adopt_newest_source(uow, known_plan(uow, document_id).plan_key))
+    transact(lambda uow: adopt_newest_source(uow, accessible_plan(uow, document_id).plan_key))
     flash(_("The action plan now uses the newest edition of the development plan."), "done")
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 
-def _bulk_edit(form: Form, change: str) -> Edit | None:
+def _bulk_edit(form: ProposalForm, change: str) -> RequestEdit | None:
     """Return the edit for the chosen bulk action, or None for a withdrawal or an unknown action."""
-    if change in _SETTINGS:
-        return Edit(_SETTINGS[change])
+    if change in _BULK_CHANGES:
+        return RequestEdit(_BULK_CHANGES[change])
     if change == "ministry":
-        return Edit({"ministry": " ".join(form.text("text", MAX_MINISTRY, required=True).split())})
-    if change.startswith(_EVIDENCE):
-        note = form.text("text", MAX_NOTE, required=True)
-        return Edit(added=[Evidence(topic=change.removeprefix(_EVIDENCE), note=note)])
+        return RequestEdit({"ministry": " ".join(form.text("text", MAX_MINISTRY_LENGTH, required=True).split())})
+    if change.startswith(_EVIDENCE_PREFIX):
+        note = form.text("text", MAX_NOTE_LENGTH, required=True)
+        return RequestEdit(added=[Evidence(topic=change.removeprefix(_EVIDENCE_PREFIX), note=note)])
     if change != "withdraw":
         form.refuse("change", _("Choose what to do with the ticked projects."))
     return None
@@ -109,7 +115,7 @@ def _bulk_edit(form: Form, change: str) -> Edit | None:
 
 def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
-        document = known_plan(read, document_id)
+        document = accessible_plan(read, document_id)
         session = read.session
         try:
             workspace, office = proposals_of(read, document_id)
@@ -120,14 +126,16 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}
         search_terms = fold(request.args.get("q", "")).split()
         matching_uids = [uid for uid in requests if all(word in summaries[uid].words for word in search_terms)]
-        page = offset_page("page", len(matching_uids), size=ROWS)
+        page = offset_page("page", len(matching_uids), size=PROPOSALS_PER_PAGE)
         source = source_of(session, document)
         page_uids = page.slice(matching_uids)
-        checks = checks_of(session, document, workspace.whole)
+        checks = edition_checks(session, document, workspace.whole)
         pair_findings = [
-            pending.finding for pending in waiting_in(workspace.whole, among=page_uids) if pending.finding.other
+            pending.finding
+            for pending in unresolved_findings(workspace.whole, among=page_uids)
+            if pending.finding.other
         ]
-        others_changes = done_by_others(session, document, workspace.whole, office.reads) if office else []
+        others_changes = find_changes_by_others(session, document, workspace.whole, office.reads) if office else []
         return render_template(
             "action_plans/proposals/index.html",
             document=document,
@@ -154,6 +162,6 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
             done=[
                 (change, description)
                 for change in others_changes
-                if (description := done_words(change, workspace.whole))
+                if (description := describe_change_by_others(change, workspace.whole))
             ],
         )

@@ -6,28 +6,47 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import PLANNERS, PROVINCE, SEES, Answer, Line, Route, Thing, seen_lines, under
+from web.core.permissions.access_terms import (
+    PLANNERS,
+    PROVINCE,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    seen_lines,
+    under,
+)
 
 
-def _lines(roles: frozenset[str], answer: Answer) -> tuple[Line, ...]:
+def _access_lines(roles: frozenset[str], answer: ExpectedResponse) -> tuple[AccessLine, ...]:
     return (
-        Line(Thing.OWN_PLAN, {answer: roles, Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - roles}, Answer.UNKNOWN),
-        Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
-        Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+        AccessLine(
+            AccessTarget.OWN_PLAN,
+            {answer: roles, ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.OWN_PLAN] - roles},
+            ExpectedResponse.UNKNOWN,
+        ),
+        AccessLine(
+            AccessTarget.FAR_PLAN,
+            {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.FAR_PLAN]},
+            ExpectedResponse.UNKNOWN,
+        ),
+        AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
     )
 
 
-_OUTDATED: Final = _lines(PLANNERS, Answer.CONFLICT)
+_OUTDATED: Final = _access_lines(PLANNERS, ExpectedResponse.CONFLICT)
 _UNSEALED: Final = tuple(
-    Line(resource, {}, Answer.UNKNOWN) for resource in (Thing.OWN_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)
+    AccessLine(resource, {}, ExpectedResponse.UNKNOWN)
+    for resource in (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN, AccessTarget.UNKNOWN)
 )
 ROUTES: Final = under(
     "plans",
-    Route("GET", "ranking.show", _l("Ranked list"), seen_lines(Thing.OWN_PLAN, Thing.FAR_PLAN)),
+    Route("GET", "ranking.show", _l("Ranked list"), seen_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)),
     Route("GET", "ranking.sealed", _l("Ranked list"), _UNSEALED, trace=_l("File access is logged.")),
-    Route("GET", "ranking.version", _l("Projector view"), _lines(PROVINCE, Answer.YES)),
+    Route("GET", "ranking.version", _l("Projector view"), _access_lines(PROVINCE, ExpectedResponse.YES)),
     Route("POST", "ranking.move", _l("Move a project in the ranked list"), _OUTDATED),
     Route("POST", "ranking.change", _l("Change the amount or drop the project"), _OUTDATED),
     Route("POST", "ranking.undo", _l("Undo"), _OUTDATED),
-    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), seen_lines(Thing.CYCLE)),
+    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), seen_lines(AccessTarget.CYCLE)),
 )

@@ -16,11 +16,11 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_choices, area_name
-from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjects, Filters
+from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjectFilter, CycleProjects
 from workflows.budget.ledger.permissions import access_of
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.core.thai import tidy
 from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.states import CycleKind
@@ -31,13 +31,13 @@ from workflows.plans.states import CycleKind
 def cycle_projects(cycle_id: int) -> str | Response:
     """Show one page of the matching projects with the totals of all, or export all of them."""
     outcomes = {
-        Outcome.Y1: "Y1",
-        Outcome.Y2: "Y2",
-        Outcome.UNSUPPORTED: _("Unsupported"),
+        ScreeningOutcome.Y1: "Y1",
+        ScreeningOutcome.Y2: "Y2",
+        ScreeningOutcome.UNSUPPORTED: _("Unsupported"),
         UNSCREENED: _("Not screened"),
     }
     text, area, part, outcome = (tidy(request.args.get(name, "")[:100]) for name in ("q", "area", "part", "outcome"))
-    filters = Filters(text, area, {"1": 1, "2": 2}.get(part), outcome if outcome in outcomes else "")
+    filters = CycleProjectFilter(text, area, {"1": 1, "2": 2}.get(part), outcome if outcome in outcomes else "")
     with reading() as read:
         visible = select(CycleUnit.cycle_id).where(CycleUnit.cycle_id == cycle_id, sight().of_units())
         cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
@@ -46,7 +46,7 @@ def cycle_projects(cycle_id: int) -> str | Response:
         projects = CycleProjects(read.session, cycle_id, access_of(read, current_user.actor), filters)
         totals = projects.totals()
         if request.args.get("format") in {"csv", "xlsx"}:
-            return download_sheet(_sheet(cycle, projects, totals.projects), request.args["format"])
+            return download_sheet(_export_sheet(cycle, projects, totals.projects), request.args["format"])
         page = offset_page("page", totals.projects)
         codes = {
             code for cycle_unit in projects.units for code in (cycle_unit.unit, cycle_unit.cluster, cycle_unit.region)
@@ -66,7 +66,7 @@ def cycle_projects(cycle_id: int) -> str | Response:
         )
 
 
-def _sheet(cycle: Cycle, projects: CycleProjects, count: int) -> Sheet:
+def _export_sheet(cycle: Cycle, projects: CycleProjects, count: int) -> ExportSheet:
     headings = [_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")]
     rows = [
         [
@@ -80,4 +80,6 @@ def _sheet(cycle: Cycle, projects: CycleProjects, count: int) -> Sheet:
         ]
         for row in projects.rows(0, count)
     ]
-    return Sheet(f"{cycle.code}-projects", [*headings, _("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")], rows)
+    return ExportSheet(
+        f"{cycle.code}-projects", [*headings, _("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")], rows
+    )

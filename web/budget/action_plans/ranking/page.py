@@ -9,13 +9,13 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, current_access
-from web.core.permissions.partner_masking import as_read
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.envelope import envelope_of
-from workflows.budget.action_plans.rules.results import Check
+from web.core.permissions.partner_masking import mask_for_partner
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.envelope import envelope_range
+from workflows.budget.action_plans.rules.results import ProjectCheck
 from workflows.budget.ledger.origins import LedgerEntry, ledger_entries
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.plans.content.annual.ranked_list import Ranked, RankedList, ranked_list
+from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from workflows.plans.content.annual.requests import basis_of, requested_by_activity
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content
@@ -23,7 +23,7 @@ from workflows.plans.content.projects.lead_offices import leads_of, office_name
 from workflows.plans.models import Document
 
 
-class Line(NamedTuple):
+class ThresholdLine(NamedTuple):
     """A line across the ranked list that marks an amount, below the last project that the amount covers."""
 
     label: str
@@ -31,23 +31,23 @@ class Line(NamedTuple):
     after: int
 
 
-def lines_of(
+def threshold_lines(
     read: Reading, document: Document, content: Content, ranking: RankedList, sealed: int | None = None
-) -> dict[str, Line]:
+) -> dict[str, ThresholdLine]:
     """Return the known thresholds (`envelope`, `least` and `most`) in ascending order of amount."""
     basis = basis_of(content)
     if basis is None or not basis.envelope:
         return {}
     amounts = [("envelope", _("Provisional envelope") if basis.envelope_provisional else _("Envelope"), basis.envelope)]
-    if advised := envelope_of(read.session, document, basis.envelope, edition=sealed):
-        amounts += [("least", _("Advised minimum"), advised.least), ("most", _("Advised maximum"), advised.most)]
+    if advised := envelope_range(read.session, document, basis.envelope, edition=sealed):
+        amounts += [("least", _("Advised minimum"), advised.minimum), ("most", _("Advised maximum"), advised.maximum)]
     return {
-        code: Line(label, satang, ranking.count_within(satang))
+        code: ThresholdLine(label, satang, ranking.count_within(satang))
         for code, label, satang in sorted(amounts, key=lambda threshold: threshold[2])
     }
 
 
-class ListView:
+class RankedListView:
     """A ranked list of the working copy, or of the sealed edition whose number is `sealed`."""
 
     def __init__(
@@ -59,24 +59,24 @@ class ListView:
         self.sealed = sealed
         self.ministries = ministries
         self.ranking = ranked_list(content, ministries=ministries)
-        self.lines = {} if ministries else lines_of(read, document, content, self.ranking, sealed)
+        self.lines = {} if ministries else threshold_lines(read, document, content, self.ranking, sealed)
 
     @cached_property
-    def checks(self) -> Mapping[str, Check]:
+    def checks(self) -> Mapping[str, ProjectCheck]:
         """The results of the decision tables by project."""
-        checks = checks_of(self._read.session, self.document, self._content, edition=self.sealed)
-        return as_read(self._read, self.document, dict(checks))
+        checks = edition_checks(self._read.session, self.document, self._content, edition=self.sealed)
+        return mask_for_partner(self._read, self.document, dict(checks))
 
     @cached_property
     def ledger(self) -> Mapping[str, list[LedgerEntry]]:
         """The projects that the user may open in the budget year."""
         return ledger_entries(self._read.session, self.document, current_access(BudgetAccess), self._content)
 
-    def office(self, row: Ranked) -> str:
+    def office(self, row: RankedProject) -> str:
         """Return the names of the offices in charge."""
         return ", ".join(map(office_name, leads_of(row.item.body, self._content.parts(row.uid, Activity))))
 
-    def activities(self, row: Ranked) -> list[tuple[str, str, int]]:
+    def activities(self, row: RankedProject) -> list[tuple[str, str, int]]:
         """Return the ID, name and requested satang of each activity."""
         amounts = requested_by_activity(self._content, row.item)
         return [(uid, self._content.items[uid].body.name, satang) for uid, satang in amounts.items()]

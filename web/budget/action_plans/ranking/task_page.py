@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine import Task
-from web.budget.action_plans.ranking.page import ListView
+from web.budget.action_plans.ranking.page import RankedListView
 from web.core.composition import Reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -14,7 +14,7 @@ from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import EditionState, is_action_key
 
@@ -23,13 +23,13 @@ _TEMPLATE = "action_plans/ranking/slots/list.html"
 
 def install_panels(panels: Panels) -> None:
     """Add the list to task pages."""
-    panels.contribute(_slots, order=5, details=["documents"])
+    panels.contribute(_ranked_list_panel, order=5, details=["documents"])
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _ranked_list_panel(read: Reading, task: Task) -> Contribution | None:
     if not task.business_key or not is_action_key(task.business_key):
         return None
-    task_editions = editions_before(read.session, task)
+    task_editions = editions_for_task(read.session, task)
     if len(task_editions) > 1 and (cycle := find_cycle(read.session, task.business_key)):
         return Contribution(_TEMPLATE, {"cycle_id": cycle.id, "views": ()})
     document = find_document(read.session, next(iter(task_editions), task.business_key))
@@ -46,5 +46,5 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         content = from_file(sealed_bytes(read.session, file.sha256)) if sealed else content_of(read.session, document)
     except SealBroken:  # The task page reports damaged files itself.
         return None
-    views = [ListView(read, document, content, sealed, ministries=ministries) for ministries in (False, True)]
+    views = [RankedListView(read, document, content, sealed, ministries=ministries) for ministries in (False, True)]
     return Contribution(_TEMPLATE, {"views": views, "is_ranking": is_ranking})

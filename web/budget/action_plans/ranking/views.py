@@ -11,16 +11,16 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.ranking.forms import AmountsForm
-from web.budget.action_plans.ranking.page import ListView, lines_of
+from web.budget.action_plans.ranking.page import RankedListView, threshold_lines
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.error_handlers import status_of
 from web.core.error_pages.field_errors import refusal_of
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import background, signed_in
-from web.plans.attachments.files import write_down
+from web.plans.attachments.files import log_file_access
 from web.plans.attachments.read_permissions import readable_contents
 from web.plans.working_copy import reads_working_copy
 from workflows.budget.action_plans.ranking import commands
@@ -28,13 +28,13 @@ from workflows.core.errors import DomainError
 from workflows.core.money import format_baht
 from workflows.core.thai import arabic, shortened, tidy
 from workflows.imports.readers.values.amounts import typed_money
-from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.batches import Saved
+from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import last_number
@@ -49,7 +49,7 @@ blueprint = Blueprint("ranking", __name__, url_prefix="/action-plans")
 def show(document_id: int) -> str | Response:
     """Show the current list to the plan's own unit. Others go to the newest sealed list that they may read."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         editions = _sealed_files(read, document)
         if not reads_working_copy(read, document):
             if editions:
@@ -59,10 +59,10 @@ def show(document_id: int) -> str | Response:
         number, is_draft = last_number(read.session, document)
         sealed_as = None if may_rank or is_draft else number or None
         content = content_of(read.session, document)
-        view = ListView(read, document, content, sealed_as, ministries=_is_ministries())
-        undo_step = Saved(int_cursor("first") or 0, int_cursor("last") or 0)
+        view = RankedListView(read, document, content, sealed_as, ministries=_is_ministries())
+        undo_step = SavedStep(int_cursor("first") or 0, int_cursor("last") or 0)
         return _render(
-            view, editions=editions, may_rank=may_rank, state=_state(read, document, content), step=undo_step
+            view, editions=editions, may_rank=may_rank, state=_state_token(read, document, content), step=undo_step
         )
 
 
@@ -71,15 +71,15 @@ def show(document_id: int) -> str | Response:
 def sealed(document_id: int) -> str:
     """Show the list of a sealed edition, by default the newest."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         editions = _sealed_files(read, document)
         file = editions.get(number := int_cursor("edition") or max(editions, default=0))
         if file is None:
             abort(HTTPStatus.NOT_FOUND)
         content = from_file(sealed_bytes(read.session, file.sha256))
-        view = ListView(read, document, content, number, ministries=_is_ministries())
+        view = RankedListView(read, document, content, number, ministries=_is_ministries())
         page = _render(view, editions=editions, may_rank=False, state="", step=None)
-    write_down(file, ReadingWay.SHOWN, goes_on=True)
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=True)
     return page
 
 
@@ -89,23 +89,23 @@ def sealed(document_id: int) -> str:
 def version(document_id: int) -> dict[str, str]:
     """Return the list's version and state, with which the projector view detects changes."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         if not reads_working_copy(read, document):
             abort(HTTPStatus.FORBIDDEN)
         content = content_of(read.session, document)
         ranking = ranked_list(content, ministries=_is_ministries())
-        return {"version": ranking.version, "state": _state(read, document, content)}
+        return {"version": ranking.version, "state": _state_token(read, document, content)}
 
 
 @blueprint.post("/<int:document_id>/ranking/move")
 @signed_in
 def move(document_id: int) -> Response:
     """Move a project. The page's script gets the new totals as JSON."""
-    key, uid, list_version = _submitted(document_id)
+    key, uid, list_version = _read_form_target(document_id)
     rank = int_cursor("rank", {"rank": arabic(tidy(request.form.get("rank", "")))}) or 0
     wants_json = request.accept_mimetypes.best == "application/json"
     try:
-        ranking, before = transact(lambda uow: commands.move(uow, key, uid, rank, version=list_version))
+        ranking, before = transact(lambda uow: commands.move_project(uow, key, uid, rank, version=list_version))
     except DomainError as error:
         if not wants_json:
             raise
@@ -120,12 +120,12 @@ def move(document_id: int) -> Response:
     )
     if not wants_json:
         flash(message, "done")
-        return _back(document_id, uid)
+        return _redirect_to_list(document_id, uid)
     with reading() as read:
         document = read.session.get_one(Document, document_id)
         content = content_of(read.session, document)
-        lines = lines_of(read, document, content, ranking)
-        state = _state(read, document, content)
+        lines = threshold_lines(read, document, content, ranking)
+        state = _state_token(read, document, content)
     return jsonify(
         version=ranking.version,
         state=state,
@@ -140,10 +140,10 @@ def move(document_id: int) -> Response:
 @signed_in
 def change(document_id: int) -> str | Response:
     """Save a project's amounts, or drop it."""
-    key, uid, list_version = _submitted(document_id)
+    key, uid, list_version = _read_form_target(document_id)
     if "drop" in request.form:
-        dropped = transact(lambda uow: commands.drop(uow, key, uid, version=list_version))
-        return _back(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
+        dropped = transact(lambda uow: commands.drop_project(uow, key, uid, version=list_version))
+        return _redirect_to_list(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
     form = _amounts_form(document_id, uid, list_version)
     if form and not form.validate():
         if GO_BACK in request.form:
@@ -155,30 +155,34 @@ def change(document_id: int) -> str | Response:
         if name.startswith("amount-")
     }
     saved = transact(lambda uow: commands.set_amounts(uow, key, uid, amounts, version=list_version))
-    return _back(document_id, uid, **(saved._asdict() if saved else {}))
+    return _redirect_to_list(document_id, uid, **(saved._asdict() if saved else {}))
 
 
 @blueprint.post("/<int:document_id>/ranking/undo")
 @signed_in
 def undo(document_id: int) -> Response:
     """Undo a change of amounts or a drop."""
-    key = _submitted(document_id)[0]
-    step = Saved(int_cursor("first", request.form) or 0, int_cursor("last", request.form) or 0)
+    key = _read_form_target(document_id)[0]
+    step = SavedStep(int_cursor("first", request.form) or 0, int_cursor("last", request.form) or 0)
     transact(lambda uow: commands.undo(uow, key, step))
     flash(_("The change is undone."), "done")
-    return _back(document_id)
+    return _redirect_to_list(document_id)
 
 
-def _submitted(document_id: int) -> tuple[str, str, str]:
+def _read_form_target(document_id: int) -> tuple[str, str, str]:
     """Return the plan's key, and the project and version that the form names."""
     with reading() as read:
-        return action_plan(read, document_id).plan_key, request.form.get("uid", ""), request.form.get("version", "")
+        return (
+            visible_action_plan(read, document_id).plan_key,
+            request.form.get("uid", ""),
+            request.form.get("version", ""),
+        )
 
 
 def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | None:
     """Return the form of a project's amounts, or None if the command is going to refuse the page as outdated."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         commands.ensure_may_rank(read, document.plan_key, actor=current_user.actor)
         content = content_of(read.session, document)
     project = next((project for project in content.every(Project) if project.uid == uid), None)
@@ -187,7 +191,7 @@ def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | Non
     return AmountsForm(content, project)
 
 
-def _state(read: Reading, document: Document, content: Content) -> str:
+def _state_token(read: Reading, document: Document, content: Content) -> str:
     """Return a token that changes when the plan is sealed or edited, as by an override or a new envelope."""
     number, is_draft = last_number(read.session, document)
     return f"{number}:{is_draft}:{sum(item.revision for item in content.items.values())}"
@@ -226,12 +230,12 @@ def _url(endpoint: str, document_id: int, **query: Any) -> str:
     return url_for(endpoint, document_id=document_id, **(current_query | query))
 
 
-def _back(document_id: int, uid: str = "", **query: Any) -> Response:
+def _redirect_to_list(document_id: int, uid: str = "", **query: Any) -> Response:
     anchor = f"project-{uid[:100]}" if uid else None
     return redirect(_url(".show", document_id, _anchor=anchor, **query), HTTPStatus.SEE_OTHER)
 
 
-def _render(view: ListView, **values: object) -> str:
+def _render(view: RankedListView, **values: object) -> str:
     return render_template(
         f"action_plans/ranking/{'projector' if _is_projector() else 'page'}.html",
         document=view.document,

@@ -7,29 +7,48 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.permissions.access_terms import (
-    MOVERS,
+    DEADLINE_MANAGERS,
     PLANNERS,
-    SEES,
+    VISIBLE_TO,
     WORKING_COPY_LINES,
-    Answer,
-    Line,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     under,
 )
 
-_PLANS: Final = (Thing.OWN_PLAN, Thing.FAR_PLAN)
-_UNKNOWN: Final = Line(Thing.UNKNOWN, {}, Answer.UNKNOWN)
-_VISIBLE: Final = (*(Line(plan, {Answer.YES: SEES[plan]}, Answer.UNKNOWN) for plan in _PLANS), _UNKNOWN)
+_PLANS: Final = (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
+_UNKNOWN: Final = AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN)
+_VISIBLE: Final = (
+    *(AccessLine(plan, {ExpectedResponse.YES: VISIBLE_TO[plan]}, ExpectedResponse.UNKNOWN) for plan in _PLANS),
+    _UNKNOWN,
+)
 _DRAFT: Final = (*(line for line in WORKING_COPY_LINES if line.thing in _PLANS), _UNKNOWN)
-_OTHERS: Final = SEES[Thing.OWN_PLAN] - PLANNERS
+_OTHERS: Final = VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS
 _WRITING: Final = (
-    Line(Thing.OWN_PLAN, {Answer.CHECKED: PLANNERS, Answer.FORBIDDEN: _OTHERS}, Answer.UNKNOWN),
-    Line(Thing.FAR_PLAN, {Answer.FORBIDDEN: SEES[Thing.FAR_PLAN]}, Answer.UNKNOWN),
+    AccessLine(
+        AccessTarget.OWN_PLAN,
+        {ExpectedResponse.CHECKED: PLANNERS, ExpectedResponse.FORBIDDEN: _OTHERS},
+        ExpectedResponse.UNKNOWN,
+    ),
+    AccessLine(
+        AccessTarget.FAR_PLAN, {ExpectedResponse.FORBIDDEN: VISIBLE_TO[AccessTarget.FAR_PLAN]}, ExpectedResponse.UNKNOWN
+    ),
     _UNKNOWN,
 )
 _MANAGING: Final = (
-    *(Line(plan, {Answer.CHECKED: MOVERS, Answer.FORBIDDEN: SEES[plan] - MOVERS}, Answer.UNKNOWN) for plan in _PLANS),
+    *(
+        AccessLine(
+            plan,
+            {
+                ExpectedResponse.CHECKED: DEADLINE_MANAGERS,
+                ExpectedResponse.FORBIDDEN: VISIBLE_TO[plan] - DEADLINE_MANAGERS,
+            },
+            ExpectedResponse.UNKNOWN,
+        )
+        for plan in _PLANS
+    ),
     _UNKNOWN,
 )
 ROUTES: Final = under(

@@ -13,9 +13,9 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import GridColumn, Task
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.rules.forms import facts_from
-from web.core.composition import Reading, directory, reading, reading_at_hand, transact
+from web.core.composition import Reading, current_or_new_reading, directory, reading, transact
 from web.core.http.submitted_forms import sent_from
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
@@ -23,21 +23,21 @@ from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
-from web.plans.working_copy import place_of, reads_working_copy, workspace
+from web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
 from web.processes.text.expressions.known_values import contract_values
-from web.processes.text.tables.cells import told_cells
+from web.processes.text.tables.cells import describe_cells
 from workflows.budget.action_plans.rules import overrides, table_upgrade
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.envelope import range_by
-from workflows.budget.action_plans.rules.overrides import MAX_REASON
-from workflows.budget.action_plans.rules.versions import current_pin, pinned_version, tables_at, version_of
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.envelope import range_from_table
+from workflows.budget.action_plans.rules.overrides import MAX_REASON_LENGTH
+from workflows.budget.action_plans.rules.versions import current_pin, pinned_version, tables_at, tables_version
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.values import Answer
-from workflows.plans.content.queries import copy_of
+from workflows.plans.content.queries import load_working_copy
 from workflows.plans.editions.lifecycle import find_document
 from workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
-from workflows.processes.decision_tables.evaluation import Table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 STATUSES: Final = ("blocked", "unanswered", "overridden", "warning", "passed")
 _PROVISIONAL: Final = ("ชั่วคราว", "provisional")
@@ -58,7 +58,7 @@ class RuleLine:
         return self.source.lower().startswith(_PROVISIONAL)
 
 
-def rule_lines(table: Table) -> Iterator[RuleLine]:
+def rule_lines(table: CompiledDecisionTable) -> Iterator[RuleLine]:
     """Yield the rules of a table in the reader's language."""
     variables = {variable.name: variable for variable in contract_values(table.contract)}
 
@@ -73,21 +73,23 @@ def rule_lines(table: Table) -> Iterator[RuleLine]:
 
     if grid := table.grid:
         for rule in grid.rules:
-            conditions = labelled_cells(grid.inputs, rule.inputs, list(told_cells(grid.inputs, rule.inputs, variables)))
-            outputs = labelled_cells(grid.outputs, rule.outputs, list(told_cells(grid.outputs, rule.outputs)))
+            conditions = labelled_cells(
+                grid.inputs, rule.inputs, list(describe_cells(grid.inputs, rule.inputs, variables))
+            )
+            outputs = labelled_cells(grid.outputs, rule.outputs, list(describe_cells(grid.outputs, rule.outputs)))
             yield RuleLine(conditions, outputs, rule.remark)
 
 
 def author_of(override: Answer) -> str:
     """Return the name of the person who recorded an override."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         return directory().names_of(read.session, [override.by]).get(override.by, override.by)
 
 
 def rule_form() -> dict[str, object]:
     """Return the questions and limits of the forms in the macros."""
     flags = {name: PROJECT_INPUTS[name].label for name in FLAGS}
-    return {"works": PROJECT_INPUTS["works"], "flags": flags, "max_reason": MAX_REASON}
+    return {"works": PROJECT_INPUTS["works"], "flags": flags, "max_reason": MAX_REASON_LENGTH}
 
 
 def task_slots(read: Reading, task: Task) -> Contribution | None:
@@ -97,7 +99,7 @@ def task_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None or not reads_working_copy(read, document):
         return None
-    checks = checks_of(read.session, document, copy_of(read.session, document))
+    checks = edition_checks(read.session, document, load_working_copy(read.session, document))
     context = {"document_id": document.id, "counts": Counter(check.status for check in checks.values())}
     return Contribution("action_plans/rules/slots.html", context | {"seals": task.element_id == "committee_resolution"})
 
@@ -117,9 +119,9 @@ def install_panels(panels: Panels) -> None:
 def checks(document_id: int) -> str:
     """List the projects of one status, by default the most urgent one."""
     with reading() as read:
-        document = action_plan(read, document_id)
-        content = workspace(read, **place_of(document.plan_key)).content
-        project_checks = checks_of(read.session, document, content)
+        document = visible_action_plan(read, document_id)
+        content = load_workspace(read, **plan_url_arguments(document.plan_key)).content
+        project_checks = edition_checks(read.session, document, content)
         counts = Counter(check.status for check in project_checks.values())
         status = next((candidate for candidate in (request.args.get("status", ""), *STATUSES) if counts[candidate]), "")
         pagination = offset_page("page", counts[status], size=100)
@@ -165,7 +167,7 @@ def override(document_id: int) -> Response:
     else:
         reason = clean_text(form.get("reason", ""))
         amount = form.get("amount", 0, type=int)
-        transact(lambda uow: overrides.override(uow, plan, uid, key, amount=amount, reason=reason))
+        transact(lambda uow: overrides.override_rule(uow, plan, uid, key, amount=amount, reason=reason))
         flash(_("The override is recorded under your name."), "done")
     return redirect(sent_from() or url_for(".checks", document_id=document_id), code=303)
 
@@ -176,16 +178,18 @@ def tables(document_id: int) -> str:
     """Show the tables in force, or with `?version=newer` the latest ones and what adopting them changes."""
     with reading() as read:
         session = read.session
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         current = tables_at(session, pinned_version(session, document.cycle_id))
         newer = table_upgrade.newer_tables(session, document.cycle_id)
         may_adopt = table_upgrade.may_adopt(read, document.cycle_id, current_user.actor)
         displayed_tables = newer if newer and may_adopt and request.args.get("version") == "newer" else current
         changes = (
-            table_upgrade.preview(session, document.cycle_id, displayed_tables) if displayed_tables is newer else {}
+            table_upgrade.preview_table_upgrade(session, document.cycle_id, displayed_tables)
+            if displayed_tables is newer
+            else {}
         )
         plan_changes = changes.get(document.id, []) if reads_working_copy(read, document) else []
-        basis = basis_of(copy_of(session, document)) if displayed_tables is newer else None
+        basis = basis_of(load_working_copy(session, document)) if displayed_tables is newer else None
         return render_template(
             "action_plans/rules/tables.html",
             document=document,
@@ -193,13 +197,13 @@ def tables(document_id: int) -> str:
             newer=newer,
             may_adopt=may_adopt,
             pin=current_pin(session, document.cycle_id),
-            sealed_with=version_of(session, document),
+            sealed_with=tables_version(session, document),
             rule_lines=rule_lines,
             changes=plan_changes,
             changed=sum(map(len, changes.values())),
             part=offset_page("page", len(plan_changes)),
             ranges=[
-                range_by(version.envelope, document.level, basis.envelope if basis else None)
+                range_from_table(version.envelope, document.level, basis.envelope if basis else None)
                 for version in (current, displayed_tables)
             ],
             definition=read.deployments.latest(ACTION_PLAN),
@@ -211,12 +215,12 @@ def tables(document_id: int) -> str:
 def adopt(document_id: int) -> Response:
     """Move the plan's cycle to the version that was previewed."""
     with reading() as read:
-        cycle_id = action_plan(read, document_id).cycle_id
-    transact(lambda uow: table_upgrade.adopt(uow, cycle_id, request.form.get("version", 0, type=int)))
+        cycle_id = visible_action_plan(read, document_id).cycle_id
+    transact(lambda uow: table_upgrade.adopt_tables(uow, cycle_id, request.form.get("version", 0, type=int)))
     flash(_("The new criteria now apply to this year's drafts."), "done")
     return redirect(url_for(".tables", document_id=document_id), code=303)
 
 
 def _plan_key(document_id: int) -> str:
     with reading() as read:
-        return action_plan(read, document_id).plan_key
+        return visible_action_plan(read, document_id).plan_key

@@ -10,29 +10,36 @@ from web.core.permissions.access_terms import (
     NATION,
     PROVINCE,
     REGION,
-    SEES,
-    Answer,
-    Line,
+    VISIBLE_TO,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
     Route,
-    Thing,
     seen_lines,
     under,
 )
 
 
-def restricted_lines(who: frozenset[str], answer: Answer = Answer.YES) -> tuple[Line, ...]:
+def restricted_lines(roles: frozenset[str], answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[AccessLine, ...]:
     """Return the access rules of a route that only some readers of an action plan may use.
 
     The rules assume that the other unit's plan (`FAR_PLAN`) is still a draft.
     """
     lines = (
-        Line(resource, {expected_answer: who & SEES[resource], Answer.FORBIDDEN: SEES[resource] - who}, Answer.UNKNOWN)
-        for resource, expected_answer in ((Thing.OWN_PLAN, answer), (Thing.FAR_PLAN, Answer.CHECKED))
+        AccessLine(
+            resource,
+            {expected_answer: roles & VISIBLE_TO[resource], ExpectedResponse.FORBIDDEN: VISIBLE_TO[resource] - roles},
+            ExpectedResponse.UNKNOWN,
+        )
+        for resource, expected_answer in (
+            (AccessTarget.OWN_PLAN, answer),
+            (AccessTarget.FAR_PLAN, ExpectedResponse.CHECKED),
+        )
     )
-    return (*lines, Line(Thing.UNKNOWN, {}, Answer.UNKNOWN))
+    return (*lines, AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN))
 
 
-READING: Final = seen_lines(Thing.OWN_PLAN, Thing.FAR_PLAN)
+READING: Final = seen_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
 _SCREENERS: Final = frozenset({"central_team"})
 _ENTERING: Final = restricted_lines(_SCREENERS)
 _IMPORT: Final = _l("Import screening results")
@@ -48,7 +55,7 @@ ROUTES: Final = under(
     ),
     Route("POST", "screening.save", _l("Enter screening results"), _ENTERING),
     Route("GET", "screening.upload", _IMPORT, _ENTERING),
-    Route("POST", "screening.read_file", _IMPORT, restricted_lines(_SCREENERS, Answer.CHECKED)),
+    Route("POST", "screening.read_file", _IMPORT, restricted_lines(_SCREENERS, ExpectedResponse.CHECKED)),
     Route("GET", "screening.preview", _IMPORT, _ENTERING),
     Route("POST", "screening.apply", _IMPORT, _ENTERING),
 )

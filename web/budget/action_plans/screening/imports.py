@@ -11,18 +11,18 @@ from flask_login import current_user
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.screening import labels
 from web.core.composition import Reading
 from web.core.pagination import offset_page
 from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import place_words
+from web.core.text.imports.spreadsheets import describe_row_location
 from web.imports import pages
-from web.imports.importer import Page, TableImporter
-from workflows.budget.action_plans.screening.commands import lock_for_screening, recorder_of
+from web.imports.importer import ImportPage, TableImporter
+from workflows.budget.action_plans.screening.commands import lock_for_screening, recording_position
 from workflows.budget.action_plans.screening.imports import ScreeningReader, apply_results, load_results
 from workflows.budget.action_plans.screening.reader import results_from
-from workflows.budget.action_plans.screening.results import results_in, revision_of
+from workflows.budget.action_plans.screening.results import edition_results, screening_revision
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
@@ -31,12 +31,12 @@ from workflows.plans.models import Document
 
 def may_record(read: Reading, document: Document) -> bool:
     """Return whether the user may enter a plan's screening results."""
-    return recorder_of(read, document) in current_user.actor.groups
+    return recording_position(read, document) in current_user.actor.groups
 
 
 def plan_to_screen(read: Reading, document_id: int) -> Document:
     """Return an action plan whose results the user may enter, or abort with 403 or 404."""
-    document = action_plan(read, document_id)
+    document = visible_action_plan(read, document_id)
     return document if may_record(read, document) else abort(403)
 
 
@@ -64,19 +64,19 @@ class ScreeningImporter(TableImporter):
         return url_for(endpoint, document_id=self.document_id, import_id=import_id)
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("action_plans/screening/upload.html")
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("action_plans/screening/upload.html")
 
     @override
     def reader(self, _name: str, _options: Mapping[str, Any], /) -> ScreeningReader:
         return self._reader
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         imported = load_results(stored)
-        submission = get_submission(read.session, action_plan(read, self.document_id))
-        revision = revision_of(read.session, submission.edition)
-        stored_results = results_in(read.session, submission.edition, revision)
+        submission = get_submission(read.session, visible_action_plan(read, self.document_id))
+        revision = screening_revision(read.session, submission.edition)
+        stored_results = edition_results(read.session, submission.edition, revision)
         results = results_from(imported.lines)
         replaced = {uid for uid, result in results.items() if stored_results.get(uid, result) != result}
         lines = sorted(imported.lines, key=lambda line: (not line.problem, replaced.isdisjoint(line.results)))
@@ -91,9 +91,9 @@ class ScreeningImporter(TableImporter):
             "done": outcome_of(stored),
             "notices": file_notices(imported.findings),
             "words": labels,
-            "place_words": place_words,
+            "place_words": describe_row_location,
         }
-        return Page("action_plans/screening/preview.html", context)
+        return ImportPage("action_plans/screening/preview.html", context)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -104,7 +104,7 @@ class ScreeningImporter(TableImporter):
         apply_results(uow, stored, request.form.get("seen", type=int))
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         return self.preview(read, stored)
 
     @override

@@ -14,7 +14,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.screening import labels
 from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
 from web.budget.action_plans.screening.labels import PROBLEMS
@@ -28,8 +28,8 @@ from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.imports import flow, pages
-from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recorder_of
-from workflows.budget.action_plans.screening.errors import InvalidResults, Problem, SourceMissing
+from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recording_position
+from workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
 from workflows.budget.action_plans.screening.imports import results_sheet
 from workflows.budget.action_plans.screening.letters import recorded_letter
 from workflows.budget.action_plans.screening.results import (
@@ -37,18 +37,18 @@ from workflows.budget.action_plans.screening.results import (
     OUTCOMES,
     UNSUPPORTED,
     Y1,
-    Result,
+    ScreeningResult,
     as_requested,
-    history,
-    problem_of,
-    results_in,
+    edition_results,
+    find_result_problem,
     reusable_results,
-    revision_of,
-    totals,
+    screening_history,
+    screening_revision,
+    totals_by_outcome,
 )
 from workflows.budget.action_plans.screening.submission import (
     RequestedActivity,
-    Submission,
+    SubmittedActionPlan,
     find_submission,
     get_submission,
 )
@@ -65,19 +65,19 @@ from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Document
 
-_CELL_OF: Final = {
-    Problem.AMOUNT: "amount",
-    Problem.TOO_MUCH: "amount",
-    Problem.UNSUPPORTED_AMOUNT: "amount",
-    Problem.REASON: "reason",
+_CELL_BY_PROBLEM: Final = {
+    ScreeningProblem.AMOUNT: "amount",
+    ScreeningProblem.TOO_MUCH: "amount",
+    ScreeningProblem.UNSUPPORTED_AMOUNT: "amount",
+    ScreeningProblem.REASON: "reason",
 }
 
 blueprint = Blueprint("screening", __name__, url_prefix="/action-plans/<int:document_id>/screening")
 _PROJECTS_PER_PAGE: Final = 150
-_LARGEST_REVISION: Final = 2**31
+_MAX_REVISION: Final = 2**31
 
 
-class Cells(NamedTuple):
+class ActivityInputs(NamedTuple):
     """The inputs of one activity. An empty amount means "as requested"."""
 
     outcome: str
@@ -85,10 +85,10 @@ class Cells(NamedTuple):
     reason: str
 
 
-def cells_of(activity: RequestedActivity, results: Mapping[str, Result]) -> Cells:
+def activity_inputs(activity: RequestedActivity, results: Mapping[str, ScreeningResult]) -> ActivityInputs:
     """Return the inputs for an activity's stored result."""
     result = results.get(activity.uid, NO_RESULT)
-    return Cells(
+    return ActivityInputs(
         result.outcome, "" if result.satang in (0, activity.satang) else format_baht(result.satang), result.reason
     )
 
@@ -96,24 +96,27 @@ def cells_of(activity: RequestedActivity, results: Mapping[str, Result]) -> Cell
 class GridForm:
     """A submitted grid. An activity's own row overrides its project's row, which overrides the range of ranks."""
 
-    def __init__(self, submission: Submission, shown: Mapping[str, Result], form: Mapping[str, str]) -> None:
+    def __init__(
+        self, submission: SubmittedActionPlan, displayed_results: Mapping[str, ScreeningResult], form: Mapping[str, str]
+    ) -> None:
         self._form = form
-        self._shown = shown
-        self.edited: dict[str, Cells] = {}
-        self.results: dict[str, Result] = {}
+        self._displayed_results = displayed_results
+        self.edited: dict[str, ActivityInputs] = {}
+        self.results: dict[str, ScreeningResult] = {}
         self.errors: dict[str, str] = {}
         """The error messages, by the name of their input."""
         ranks = self._ranks(max((project.rank or 0 for project in submission.projects), default=0))
         for project in submission.projects:
             for activity in project.activities:
-                in_range = (project.rank or 0) in ranks and ("replace" in form or activity.uid not in shown)
+                in_range = (project.rank or 0) in ranks and ("replace" in form or activity.uid not in displayed_results)
                 outcome = self._text(f"outcome-{project.uid}") or (self._text("range") if in_range else "")
-                self._read(activity, outcome, self._text(f"reason-{project.uid}"))
+                self._read_activity(activity, outcome, self._text(f"reason-{project.uid}"))
 
-    def mark(self, problems: Mapping[str, Problem]) -> None:
+    def mark(self, problems: Mapping[str, ScreeningProblem]) -> None:
         """Record each activity's problem as an error of the input that it concerns."""
         self.errors |= {
-            f"{_CELL_OF.get(problem, 'outcome')}-{uid}": str(PROBLEMS[problem]) for uid, problem in problems.items()
+            f"{_CELL_BY_PROBLEM.get(problem, 'outcome')}-{uid}": str(PROBLEMS[problem])
+            for uid, problem in problems.items()
         }
 
     def _text(self, name: str, default: str = "") -> str:
@@ -129,10 +132,12 @@ class GridForm:
         self.errors["last"] = _("Enter ranks from 1 to %(most)s, the smaller number first.", most=max_rank)
         return range(0)
 
-    def _read(self, activity: RequestedActivity, shared_outcome: str, shared_reason: str) -> None:
+    def _read_activity(self, activity: RequestedActivity, shared_outcome: str, shared_reason: str) -> None:
         """Record an activity's result from its edited inputs, or else from the values shared with others."""
-        before = Cells(*map(clean_text, cells_of(activity, self._shown)))
-        entered = Cells(*(self._text(f"{name}-{activity.uid}", value) for name, value in before._asdict().items()))
+        before = ActivityInputs(*map(clean_text, activity_inputs(activity, self._displayed_results)))
+        entered = ActivityInputs(
+            *(self._text(f"{name}-{activity.uid}", value) for name, value in before._asdict().items())
+        )
         if entered != before:
             self.edited[activity.uid] = entered
         elif not (shared_outcome or shared_reason):
@@ -145,9 +150,9 @@ class GridForm:
         result = as_requested(activity, outcome, reason)
         if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
             satang = typed_money(entered.amount)
-            result = Result(outcome, -1 if satang is None else satang, reason)
+            result = ScreeningResult(outcome, -1 if satang is None else satang, reason)
         self.results[activity.uid] = result
-        if problem := problem_of(activity, result):
+        if problem := find_result_problem(activity, result):
             self.mark({activity.uid: problem})
 
 
@@ -155,7 +160,7 @@ class GridForm:
 @signed_in
 def page(document_id: int) -> str:
     """Show the totals and the results. Users who may enter results get an editable grid."""
-    return _page(document_id)
+    return _render_screening(document_id)
 
 
 @blueprint.post("")
@@ -165,26 +170,26 @@ def save(document_id: int) -> Response | tuple[str, int]:
     """Record the edited rows, or show the errors at their cells."""
     edition = request.form.get("edition", type=int)
     revision = request.form.get("revision", 0, type=int)
-    revision = min(max(revision, 0), _LARGEST_REVISION)
+    revision = min(max(revision, 0), _MAX_REVISION)
     source = clean_text(request.form.get("source", ""))
     with reading() as read:
         document = plan_to_screen(read, document_id)
         submission = get_submission(read.session, document, edition)
-        form = GridForm(submission, results_in(read.session, submission.edition, revision), request.form)
+        form = GridForm(submission, edition_results(read.session, submission.edition, revision), request.form)
         reused = reusable_results(read.session, document, submission) if "reuse" in request.form else {}
         results = reused | form.results
     if form.errors:
-        return _page(document_id, form, revision), 422
+        return _render_screening(document_id, form, revision), 422
     try:
         count = transact(
             lambda uow: record_results(uow, document_id, results, source=source, edition=edition, revision=revision)
         )
     except InvalidResults as error:
         form.mark(error.problems)
-        return _page(document_id, form), 409
+        return _render_screening(document_id, form), 409
     except SourceMissing as error:
         form.errors["source"] = str(ERROR_MESSAGES[error.code])
-        return _page(document_id, form, revision), 422
+        return _render_screening(document_id, form, revision), 422
     flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
     return redirect(url_for(".page", document_id=document_id, page=request.args.get("page", type=int)), code=303)
 
@@ -194,11 +199,13 @@ def save(document_id: int) -> Response | tuple[str, int]:
 def changes(document_id: int) -> str:
     """List who entered and corrected each result."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         submission = find_submission(read.session, document)
-        pagination = offset_page("page", revision_of(read.session, submission.edition) if submission else 0)
+        pagination = offset_page("page", screening_revision(read.session, submission.edition) if submission else 0)
         entries = (
-            history(read.session, submission.edition, offset=pagination.offset, limit=PAGE_SIZE) if submission else []
+            screening_history(read.session, submission.edition, offset=pagination.offset, limit=PAGE_SIZE)
+            if submission
+            else []
         )
         return render_template(
             "action_plans/screening/history.html",
@@ -216,11 +223,11 @@ def changes(document_id: int) -> str:
 def sheet(document_id: int) -> Response:
     """Download the results as a sheet that can be filled in and imported."""
     with reading() as read:
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         if _is_partner(document):
             abort(403)
         submission = get_submission(read.session, document)
-        table = results_sheet(submission, results_in(read.session, submission.edition))
+        table = results_sheet(submission, edition_results(read.session, submission.edition))
     return download(as_workbook([table]), f"{table.name}.xlsx", XLSX, ascii_name="screening.xlsx")
 
 
@@ -254,17 +261,17 @@ def apply(document_id: int, import_id: int) -> Response:
 
 
 @blueprint.app_template_filter()
-def for_reader(typed: str, document: Document) -> str:
+def for_reader(user_text: str, document: Document) -> str:
     """Mask phone and ID numbers if the user is only a partner of the plan."""
-    return PLAN_TEXT.mask(typed) if _is_partner(document) else typed
+    return PLAN_TEXT.mask(user_text) if _is_partner(document) else user_text
 
 
 def install_panels(panels: Panels) -> None:
     """Register the contribution to task pages."""
-    panels.contribute(_slots, order=6, details=[])
+    panels.contribute(_screening_panel, order=6, details=[])
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _screening_panel(read: Reading, task: Task) -> Contribution | None:
     """Add a link to the grid to the tasks during which screening results arrive."""
     if task.element_id not in ("screen", "record_letter", "announce") or task.ended_at:
         return None
@@ -273,7 +280,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     submission = find_submission(read.session, document) if document else None
     if document is None or submission is None or not may_record(read, document):
         return None
-    screened_count = len(results_in(read.session, submission.edition))
+    screened_count = len(edition_results(read.session, submission.edition))
     context = {"document_id": document.id, "done": screened_count, "count": len(submission.activities)}
     return Contribution("action_plans/screening/slots/results.html", context)
 
@@ -287,22 +294,24 @@ def _importer(document_id: int) -> ScreeningImporter:
         return ScreeningImporter(read, document_id)
 
 
-def _page(document_id: int, form: GridForm | None = None, revision: int | None = None) -> str:
+def _render_screening(document_id: int, form: GridForm | None = None, revision: int | None = None) -> str:
     """Render the tab. A form with errors stays at its revision, so that a conflict is still detected later."""
     with reading() as read:
         session = read.session
-        document = action_plan(read, document_id)
+        document = visible_action_plan(read, document_id)
         submission = find_submission(session, document)
         if submission is None:
             return render_template("action_plans/screening/page.html", document=document, submission=None)
-        revision = revision_of(session, submission.edition) if revision is None else revision
-        results = results_in(session, submission.edition, revision)
+        revision = screening_revision(session, submission.edition) if revision is None else revision
+        results = edition_results(session, submission.edition, revision)
         basis = basis_of(submission.content)
-        sums = totals(submission, results)
+        sums = totals_by_outcome(submission, results)
         envelope = basis.envelope if basis else None
-        cells = {uid: cells_of(activity, results) for uid, activity in submission.activities.items()}
+        cells = {uid: activity_inputs(activity, results) for uid, activity in submission.activities.items()}
         sources = (
-            entry.source for entry in history(session, submission.edition, limit=1) if entry.source != UNDO_REASON
+            entry.source
+            for entry in screening_history(session, submission.edition, limit=1)
+            if entry.source != UNDO_REASON
         )
         source = next(sources, "") or recorded_letter(session, document)
         return render_template(
@@ -317,7 +326,7 @@ def _page(document_id: int, form: GridForm | None = None, revision: int | None =
             part=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE),
             source=source,
             may_record=may_record(read, document),
-            by_letter=recorder_of(read, document) != SCREENERS,
+            by_letter=recording_position(read, document) != SCREENERS,
             reusable=0 if revision else len(reusable_results(session, document, submission)),
             totals=_chart(sums, envelope),
             excess=sums[Y1] - envelope if envelope else 0,

@@ -15,12 +15,12 @@ from web.core.text.imports.spreadsheets import year_words
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.actuals import find_indicator, open_years
-from workflows.budget.monitoring.indicators import IndicatorStatus, Point
+from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus
 from workflows.core.errors import DomainError
 from workflows.data.errors import UnconfirmedJump
 from workflows.data.versions import lock_catalogue
 
-_LONGEST_SOURCE = 300
+_MAX_SOURCE_LENGTH = 300
 
 
 class ActualForm(EditForm[IndicatorStatus]):
@@ -33,13 +33,13 @@ class ActualForm(EditForm[IndicatorStatus]):
 
     year = Choice[int](_l("Year"), stored=False)
     number = Number(_l("Actual value"), stored=False)
-    source = Text(_l("Source"), limit=_LONGEST_SOURCE, stored=False)
+    source = Text(_l("Source"), limit=_MAX_SOURCE_LENGTH, stored=False)
     provisional = Checkbox(_l("This value is provisional"), stored=False)
     checked = Parameter(str)  # The number that the user was asked to confirm.
 
     def __init__(self, read: Reading, year: BudgetYear, indicator: IndicatorStatus) -> None:
         source = (indicator.actual.source if indicator.actual else "") or indicator.body.source
-        super().__init__(indicator, {"source": source[:_LONGEST_SOURCE]})
+        super().__init__(indicator, {"source": source[:_MAX_SOURCE_LENGTH]})
         self._year = year
         self.questioned = ""
         self.change("year", choices={number: year_words(number) for number in open_years(read, indicator)})
@@ -70,7 +70,7 @@ class ActualForm(EditForm[IndicatorStatus]):
         """Whether the user has sent this number again after the question."""
         return self.checked == str(self.number)
 
-    def point(self) -> Point:
+    def point(self) -> IndicatorPoint:
         """Return the value for the command."""
         assert self.number is not None
-        return Point(self.year, Decimal(self.number), self.source, self.provisional)
+        return IndicatorPoint(self.year, Decimal(self.number), self.source, self.provisional)

@@ -12,26 +12,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.spreadsheets import year_words
-from workflows.budget.monitoring.indicators import IndicatorStatus, State
+from workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
 from workflows.core.charts.specs import Line, LineChart, Point
 from workflows.core.numbers import format_trimmed
 
 STATES: Final[Mapping[str, LazyString]] = {
-    State.BEHIND: _l("Behind target"),
-    State.ON_TRACK: _l("On target"),
-    State.NO_ACTUAL: _l("No actual value yet"),
-    State.NOT_YEARLY: _l("Needs a yearly value"),
-    State.OUTDATED: _l("Value is over two years old"),
-    State.NO_TARGET: _l("No target in the plan"),
-    State.NO_DIRECTION: _l("Better direction not stated"),
-    State.NO_BASELINE: _l("No earlier value to compare"),
+    IndicatorState.BEHIND: _l("Behind target"),
+    IndicatorState.ON_TRACK: _l("On target"),
+    IndicatorState.NO_ACTUAL: _l("No actual value yet"),
+    IndicatorState.NOT_YEARLY: _l("Needs a yearly value"),
+    IndicatorState.OUTDATED: _l("Value is over two years old"),
+    IndicatorState.NO_TARGET: _l("No target in the plan"),
+    IndicatorState.NO_DIRECTION: _l("Better direction not stated"),
+    IndicatorState.NO_BASELINE: _l("No earlier value to compare"),
 }
-CHIPS: Final = {State.BEHIND: "chip-due", State.ON_TRACK: "chip-done"}
+CHIPS: Final = {IndicatorState.BEHIND: "chip-due", IndicatorState.ON_TRACK: "chip-done"}
 FILTERS: Final = {
-    "": (_l("All"), set(State)),
-    "behind": (STATES[State.BEHIND], {State.BEHIND}),
-    "on_track": (STATES[State.ON_TRACK], {State.ON_TRACK}),
-    "gaps": (_l("Some data is missing"), set(State) - CHIPS.keys()),
+    "": (_l("All"), set(IndicatorState)),
+    "behind": (STATES[IndicatorState.BEHIND], {IndicatorState.BEHIND}),
+    "on_track": (STATES[IndicatorState.ON_TRACK], {IndicatorState.ON_TRACK}),
+    "gaps": (_l("Some data is missing"), set(IndicatorState) - CHIPS.keys()),
 }
 
 

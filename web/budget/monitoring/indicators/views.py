@@ -56,7 +56,7 @@ def show(year_id: int) -> Response | str:
         if (row := _indicator(read, frame)) is None:
             return redirect(url_for(".index", year_id=year_id), 303)
         is_open = frame.may_write and open_years(read, row)
-        return _page(read, frame, row, ActualForm(read, frame.year, row) if is_open else None)
+        return _render_indicator(read, frame, row, ActualForm(read, frame.year, row) if is_open else None)
 
 
 @blueprint.post("/values")
@@ -74,14 +74,14 @@ def record(year_id: int) -> Response | tuple[str, int]:
         return redirect(url_for(".show", year_id=year_id, uid=row.uid), 303)
     with reading() as read:
         frame = year_frame(read, year_id)
-        return _page(read, frame, _indicator(read, frame) or row, form), form.status
+        return _render_indicator(read, frame, _indicator(read, frame) or row, form), form.status
 
 
 def _indicator(read: Reading, frame: YearFrame) -> IndicatorStatus | None:
     return find_indicator(read.session, frame.year.unit, frame.year.fiscal_year, request.args.get("uid", ""))
 
 
-def _page(read: Reading, frame: YearFrame, row: IndicatorStatus, form: ActualForm | None) -> str:
+def _render_indicator(read: Reading, frame: YearFrame, row: IndicatorStatus, form: ActualForm | None) -> str:
     return render_template(
         "monitoring/indicators/show.html",
         frame=frame,

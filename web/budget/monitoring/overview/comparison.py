@@ -11,16 +11,16 @@ from flask_babel import gettext as _
 from web.budget.monitoring.overview.labels import AMOUNTS, source
 from web.data.labels import area_label
 from workflows.budget.ledger.breakdown import MAIN_PARTS
-from workflows.budget.monitoring.overview import Overview
+from workflows.budget.monitoring.overview import MonitoringOverview
 from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.organization.name_order import name_order
 
-_FIRST: Final = ("budget", *MAIN_PARTS)
+_LEADING_AMOUNTS: Final = ("budget", *MAIN_PARTS)
 # These come last, so other columns keep the positions that programs rely on.
-_LAST: Final = ("returned", "lapsed")
+_TRAILING_AMOUNTS: Final = ("returned", "lapsed")
 _COMPARED: Final = ("budget", "paid", "committed")
-_Key = Callable[[Overview], Decimal | int | None]
+_Key = Callable[[MonitoringOverview], Decimal | int | None]
 
 
 def _share(name: str) -> _Key:
@@ -36,7 +36,7 @@ SORT_KEYS: Final[dict[str, _Key]] = {
 }
 
 
-def sorted_units(rows: Sequence[Overview], order: str) -> list[Overview]:
+def sorted_units(rows: Sequence[MonitoringOverview], order: str) -> list[MonitoringOverview]:
     """Sort by the column in `order`, descending if it starts with a minus.
 
     Units without that figure always come last.
@@ -48,21 +48,25 @@ def sorted_units(rows: Sequence[Overview], order: str) -> list[Overview]:
     return rows
 
 
-def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
+def comparison_sheet(rows: Sequence[MonitoringOverview], fiscal_year: int) -> ExportSheet:
     """Return the table in baht. Unknown figures are empty cells."""
     headings = [_("Code"), _("Province or cluster"), _("Source"), _("Spending as of")]
-    labels = [*(AMOUNTS[name] for name in _FIRST), _("Returned or lapsed"), AMOUNTS["unreported"]]
+    labels = [*(AMOUNTS[name] for name in _LEADING_AMOUNTS), _("Returned or lapsed"), AMOUNTS["unreported"]]
     headings += [f"{label} ({_('baht')})" for label in labels]
     headings += [_("Funded projects"), _("Projects with a report"), _("Late projects"), _("Last report")]
     headings += [_("Indicators on track"), _("Indicators with data")]
     headings.append(f"{_('Comptroller General')}: {_('Spending as of')}")
     headings += [f"{_('Own records less Comptroller General')}: {AMOUNTS[name]} ({_('baht')})" for name in _COMPARED]
-    headings += [f"{AMOUNTS[name]} ({_('baht')})" for name in _LAST]
+    headings += [f"{AMOUNTS[name]} ({_('baht')})" for name in _TRAILING_AMOUNTS]
     sheet_rows = []
     for row in rows:
         cells: list[Value] = [row.unit, area_label(row.unit)]
         if money := row.money:
-            amounts = [*(getattr(money, name) for name in _FIRST), money.returned + money.lapsed, money.unreported]
+            amounts = [
+                *(getattr(money, name) for name in _LEADING_AMOUNTS),
+                money.returned + money.lapsed,
+                money.unreported,
+            ]
             cells += [source(money), money.as_of, *map(to_fixed_baht, amounts)]
         else:
             cells += [None] * (len(labels) + 2)
@@ -71,6 +75,6 @@ def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
         cells += row.indicator_counts if row.indicator_counts[1] else (None, None)
         cells.append(row.control.as_of if row.control else None)
         cells += [to_fixed_baht(row.differences.get(name)) for name in _COMPARED]
-        cells += [to_fixed_baht(getattr(money, name, None)) for name in _LAST]
+        cells += [to_fixed_baht(getattr(money, name, None)) for name in _TRAILING_AMOUNTS]
         sheet_rows.append(cells)
-    return Sheet(f"monitoring-{fiscal_year}", headings, sheet_rows)
+    return ExportSheet(f"monitoring-{fiscal_year}", headings, sheet_rows)

@@ -10,7 +10,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.labels import PARTS
 from web.core.text.formatting import number, short_date
-from workflows.budget.monitoring.overview import Money
+from workflows.budget.monitoring.overview import UnitMoney
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 
 AMOUNTS: Final = {"budget": _l("Budget"), **PARTS}
@@ -34,12 +34,12 @@ def percent(value: Decimal | None) -> str:
     return "–" if value is None else f"{number(value, 1)}%"
 
 
-def source(money: Money) -> str:
+def source(money: UnitMoney) -> str:
     """Return the name of the source of the figures."""
     return str(_("Comptroller General") if money.report else _("Own records"))
 
 
-def dated_source(money: Money) -> str:
+def dated_source(money: UnitMoney) -> str:
     """Return the source with its date, or with the first and last of several."""
     if money.days[1:]:
         return f"{source(money)} {short_date(money.days[0])} – {short_date(money.days[-1])}"

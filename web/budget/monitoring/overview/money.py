@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.budget.monitoring.overview.labels import AMOUNTS, dated_source, difference, millions, percent
-from web.budget.monitoring.overview.sections import Line, register_step, step
+from web.budget.monitoring.overview.sections import SummaryLine, next_step_line, register_step
 from web.core.composition import Reading
 from web.core.text.formatting import short_date
-from workflows.budget.monitoring.national.targets import Target, targets_of
-from workflows.budget.monitoring.overview import Money, Overview
+from workflows.budget.monitoring.national.targets import SpendingTarget, targets_of
+from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney
 from workflows.core.calendar import day_of
 from workflows.organization.geography import clusters
 
@@ -24,21 +24,21 @@ from workflows.organization.geography import clusters
 class MoneySection:
     """The figures of the primary source of spending data. `target` is the share that is marked on the bar."""
 
-    heading: Line
-    notes: list[Line]
-    money: Money | None = None
+    heading: SummaryLine
+    notes: list[SummaryLine]
+    money: UnitMoney | None = None
     target: Decimal | None = None
-    rank: Line | None = None
+    rank: SummaryLine | None = None
 
 
-def rows_url(overview: Overview, money: Money, scope: str = "") -> str:
+def rows_url(overview: MonitoringOverview, money: UnitMoney, scope: str = "") -> str:
     """Return the page that lists the rows of a source."""
     if overview.year and not money.report:
         return url_for("budget.projects", year_id=overview.year.id)
     return url_for("spending.units", scope=scope or overview.unit, fiscal_year=overview.fiscal_year)
 
 
-def money_section(read: Reading, overview: Overview) -> MoneySection:
+def money_section(read: Reading, overview: MonitoringOverview) -> MoneySection:
     """Describe the primary source of spending data, and how the other source differs.
 
     The two sources are the unit's own records and the Comptroller General's report. They are never added together.
@@ -46,7 +46,7 @@ def money_section(read: Reading, overview: Overview) -> MoneySection:
     money = overview.money
     notes = [*_disagreements(overview), *_differences(overview), *_missing_sources(overview)]
     if money is None:
-        return MoneySection(Line(_("Budget")), notes)
+        return MoneySection(SummaryLine(_("Budget")), notes)
     targets = targets_of(read.session, overview.unit, overview.fiscal_year)
     measures = [name for name in ("used", "paid") if money.percent(name) is not None]
     stated_targets = [(name, stated_target) for name in measures if (stated_target := targets.at(money.as_of, name))]
@@ -62,13 +62,13 @@ def money_section(read: Reading, overview: Overview) -> MoneySection:
         if money.without_source > 0:
             heading = _("%(figure)s, as far as recorded", figure=heading)
         if not overview.is_settled:
-            notes.insert(0, _target(overview, money, measure, target))
-    notes += _year_end(overview, day_of(read.now))
-    line = Line(heading, rows_url(overview, money), dated_source(money))
-    return MoneySection(line, notes, money, target.percent if target else None, _rank(overview))
+            notes.insert(0, _target_line(overview, money, measure, target))
+    notes += _year_end_lines(overview, day_of(read.now))
+    line = SummaryLine(heading, rows_url(overview, money), dated_source(money))
+    return MoneySection(line, notes, money, target.percent if target else None, _rank_line(overview))
 
 
-def _year_end(overview: Overview, today: dt.date) -> list[Line]:
+def _year_end_lines(overview: MonitoringOverview, today: dt.date) -> list[SummaryLine]:
     if overview.year is None or overview.own is None:
         return []
     url = url_for("year_end.show", year_id=overview.year.id)
@@ -79,34 +79,44 @@ def _year_end(overview: Overview, today: dt.date) -> list[Line]:
             "%(amount)s unpaid, last day %(date)s", amount=millions(carried.unpaid), date=short_date(carried.until)
         )
         tone = "late" if today > carried.until else "due"
-        lines.append(Line(text, url, value=unpaid_text if carried.unpaid else "", tone=tone))
+        lines.append(SummaryLine(text, url, value=unpaid_text if carried.unpaid else "", tone=tone))
     elif overview.awaits_year_end:
-        lines.append(Line(_("Carry-over and lapse are not recorded yet"), url))
+        lines.append(SummaryLine(_("Carry-over and lapse are not recorded yet"), url))
     if overview.lapsed_contract:
         amount = f"{millions(overview.lapsed_contract)} " + _("million baht")
-        lines.append(Line(_("Lapsed with an unpaid contract"), url, value=amount, tone="late"))
+        lines.append(SummaryLine(_("Lapsed with an unpaid contract"), url, value=amount, tone="late"))
     if overview.outdated_lapses:
         count = ngettext("%(num)d activity", "%(num)d activities", overview.outdated_lapses)
-        lines.append(Line(_("The year end must be recorded again with newer figures"), url, value=count, tone="due"))
+        lines.append(
+            SummaryLine(_("The year end must be recorded again with newer figures"), url, value=count, tone="due")
+        )
     return lines
 
 
-def _target(overview: Overview, money: Money, measure: str, target: Target | None) -> Line:
+def _target_line(
+    overview: MonitoringOverview, money: UnitMoney, measure: str, target: SpendingTarget | None
+) -> SummaryLine:
     url = url_for("spending.targets", scope=overview.unit, fiscal_year=overview.fiscal_year)
     if target is None:
-        return step(overview, _("Enter the national target"), url)
+        return next_step_line(overview, _("Enter the national target"), url)
     text = _("National target %(share)s by %(date)s", share=percent(target.percent), date=short_date(target.due_on))
     missing = int(target.percent * (money.budget or 0) / 100) - getattr(money, measure)
     if missing <= 0:
-        return Line(text, url, value=_("Target reached"), tone="done")
+        return SummaryLine(text, url, value=_("Target reached"), tone="done")
     if money.without_source > 0:
-        return Line(text, url, value=_("At most %(amount)s million baht to go", amount=millions(missing)), tone="due")
-    return Line(text, url, value=_("%(amount)s million baht to go", amount=millions(missing)), tone="due")
+        return SummaryLine(
+            text, url, value=_("At most %(amount)s million baht to go", amount=millions(missing)), tone="due"
+        )
+    return SummaryLine(text, url, value=_("%(amount)s million baht to go", amount=millions(missing)), tone="due")
 
 
-def _rank(overview: Overview) -> Line | None:
+def _rank_line(overview: MonitoringOverview) -> SummaryLine | None:
     control = overview.control
-    if control is None or control.report is None or (standing := control.report.standing(overview.unit)) is None:
+    if (
+        control is None
+        or control.report is None
+        or (standing := control.report.rank_among_peers(overview.unit)) is None
+    ):
         return None
     values = {"rank": standing.rank, "count": standing.count}
     text = _("Rank %(rank)s of %(count)s provinces in budget used", **values)
@@ -115,33 +125,41 @@ def _rank(overview: Overview) -> Line | None:
     median = _("median %(share)s", share=percent(standing.median))
     basis = _("%(share)s by the Comptroller General", share=percent(standing.percent))
     tone = "late" if standing.percent < standing.median else "done"
-    return Line(text, rows_url(overview, control), value=f"{basis} {short_date(control.as_of)} · {median}", tone=tone)
+    return SummaryLine(
+        text, rows_url(overview, control), value=f"{basis} {short_date(control.as_of)} · {median}", tone=tone
+    )
 
 
-def _disagreements(overview: Overview) -> list[Line]:
+def _disagreements(overview: MonitoringOverview) -> list[SummaryLine]:
     if overview.year is None or not overview.disputed:
         return []
     count = ngettext("%(num)d project", "%(num)d projects", len(overview.disputed))
-    return [Line(_("Figures disagree"), url_for("budget.projects", year_id=overview.year.id), value=count, tone="due")]
+    return [
+        SummaryLine(
+            _("Figures disagree"), url_for("budget.projects", year_id=overview.year.id), value=count, tone="due"
+        )
+    ]
 
 
-def _differences(overview: Overview) -> list[Line]:
+def _differences(overview: MonitoringOverview) -> list[SummaryLine]:
     if overview.control is None or not overview.differences:
         return []
     text = _("Difference from %(source)s", source=dated_source(overview.control))
     amounts = " · ".join(f"{AMOUNTS[name]} {difference(satang)}" for name, satang in overview.differences.items())
-    return [Line(text, rows_url(overview, overview.control), value=amounts)]
+    return [SummaryLine(text, rows_url(overview, overview.control), value=amounts)]
 
 
-def _missing_sources(overview: Overview) -> list[Line]:
+def _missing_sources(overview: MonitoringOverview) -> list[SummaryLine]:
     lines = []
     if overview.year is None or overview.own is None:
         lines.append(register_step(overview))
     elif overview.own.used is None:
         url = url_for("progress_sheet.upload", year_id=overview.year.id)
-        lines.append(step(overview, _("Import the projects' payments and commitments"), url))
+        lines.append(next_step_line(overview, _("Import the projects' payments and commitments"), url))
     if overview.control is None:
         lines.append(
-            step(overview, _("Import the Comptroller General's workbook to compare"), url_for("spending.upload"))
+            next_step_line(
+                overview, _("Import the Comptroller General's workbook to compare"), url_for("spending.upload")
+            )
         )
     return lines

@@ -12,55 +12,55 @@ from flask_babel import gettext as _
 from web.budget.labels import PARTS, STATUS_TONES, STATUSES
 from web.budget.monitoring.overview.labels import millions, percent
 from web.budget.monitoring.overview.money import MoneySection
-from web.budget.monitoring.overview.sections import Line, Section, delay, report_date
+from web.budget.monitoring.overview.sections import MonitoringSection, SummaryLine, delay, report_date
 from web.core.http.downloads import download
 from web.core.text.formatting import long_date, short_date
 from web.data.labels import area_label
-from web.plans.documents.reports import ONE_AT_A_TIME, download_report
-from workflows.budget.ledger.breakdown import Breakdown
-from workflows.budget.monitoring.briefing import Briefing, Entry, EntryList, ProjectLine, print_briefing
-from workflows.budget.monitoring.overview import Overview
-from workflows.budget.monitoring.project_rows import ProjectRow
+from web.plans.documents.reports import RENDERING_LOCK, download_report
+from workflows.budget.ledger.breakdown import BudgetBreakdown
+from workflows.budget.monitoring.briefing import Briefing, BriefingEntry, EntryList, ProjectLine, print_briefing
+from workflows.budget.monitoring.overview import MonitoringOverview
+from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.personal_data.masking import PUBLIC_ANSWER
 from workflows.core.short_names import short_names
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 
-_MOST_PROJECTS: Final = 20
-_LINE: Final = 78  # characters
-_HALF_LINE: Final = 44
+_MAX_PROJECTS: Final = 20
+_LINE_LENGTH: Final = 78  # characters
+_HALF_LINE_LENGTH: Final = 44
 _MEDIA_TYPES: Final = {"pdf": "application/pdf", "png": "image/png"}
 
 
 def briefing_of(
-    overview: Overview,
+    overview: MonitoringOverview,
     spending: MoneySection,
-    sections: Mapping[str, Section],
-    partners: Sequence[Line],
+    sections: Mapping[str, MonitoringSection],
+    partners: Sequence[SummaryLine],
     today: dt.date,
 ) -> Briefing:
     """Return the briefing with the same figures as the page. People forward it, so personal data is masked."""
     money = spending.money
     funded = overview.funded
-    names = _short_texts((row.project.name for row in funded), _LINE)
+    names = _short_texts((row.project.name for row in funded), _LINE_LENGTH)
     counts = " · ".join(f"{STATUSES[status]} {count}" for status, count in overview.counts.items())
     ended = " (" + _("year ended") + ")" if overview.fiscal_year < fiscal_year(today) else ""
     return Briefing(
         title=area_label(overview.unit) + " · " + _("Fiscal year %(year)s", year=overview.fiscal_year),
         subtitle=_("For internal use only") + " · " + long_date(today) + ended,
         day=today,
-        spending=_entry(spending.heading) if money else Entry(_("No budget is recorded for this year yet.")),
+        spending=_entry(spending.heading) if money else BriefingEntry(_("No budget is recorded for this year yet.")),
         rank=_entry(spending.rank) if spending.rank else None,
         bar=_bar(money) if money else {},
         target=None if spending.target is None else float(spending.target),
         parts=_parts(money) if money else [],
-        facts=[_entry(line) for line in _facts(spending.notes)],
-        decisions=_entry_list(sections["decisions"], _LINE),
-        counts=Entry(sections["late"].heading.text, note=counts or sections["late"].gap),
+        facts=[_entry(line) for line in _without_next_steps(spending.notes)],
+        decisions=_entry_list(sections["decisions"], _LINE_LENGTH),
+        counts=BriefingEntry(sections["late"].heading.text, note=counts or sections["late"].gap),
         columns=[_("Project"), _("Status"), _("Budget (million baht)"), str(PARTS["paid"])],
-        projects=[_project(row, names[row.project.name]) for row in funded[:_MOST_PROJECTS]],
+        projects=[_project_line(row, names[row.project.name]) for row in funded[:_MAX_PROJECTS]],
         project_count=len(funded),
-        results=[_entry_list(sections[name], _HALF_LINE) for name in ("indicators", "promises")],
+        results=[_entry_list(sections[name], _HALF_LINE_LENGTH) for name in ("indicators", "promises")],
         partners=" · ".join(line.text for line in partners),
     )
 
@@ -69,20 +69,20 @@ def download_briefing(briefing: Briefing) -> Response:
     """Send the format that the request names. Call this after the database session has closed."""
     suffix = request.args.get("format") or "pdf"
     if suffix not in _MEDIA_TYPES:
-        return download_report(_editable(briefing))
-    with ONE_AT_A_TIME:
+        return download_report(_editable_report(briefing))
+    with RENDERING_LOCK:
         body = print_briefing(briefing, suffix)
     return download(body, f"{briefing.title}.{suffix}", _MEDIA_TYPES[suffix], ascii_name=f"briefing.{suffix}")
 
 
-def _bar(money: Breakdown) -> dict[str, float]:
+def _bar(money: BudgetBreakdown) -> dict[str, float]:
     return {name: float(share) for name, share in money.shares.items()}
 
 
-def _parts(money: Breakdown) -> list[Entry]:
+def _parts(money: BudgetBreakdown) -> list[BriefingEntry]:
     unit = _("million baht")
     return [
-        Entry(
+        BriefingEntry(
             str(PARTS[name]),
             millions(satang),
             "" if satang is None else f"{unit} · {percent(money.percent(name))}",
@@ -92,31 +92,31 @@ def _parts(money: Breakdown) -> list[Entry]:
     ]
 
 
-def _project(row: ProjectRow, name: str) -> ProjectLine:
-    notes = [_shortened(row.project.owner_name, _HALF_LINE), report_date(row)]
+def _project_line(row: ProjectSummary, name: str) -> ProjectLine:
+    notes = [_shortened(row.project.owner_name, _HALF_LINE_LENGTH), report_date(row)]
     if row.progress and row.status.is_running:
         if row.progress.expected_end:
             notes.append(_("Expected end") + f" {short_date(row.progress.expected_end)}")
-        notes.append(_shortened(row.progress.obstacles or row.progress.note, _LINE))
-    status = Entry(str(STATUSES[row.status]), delay(row), colour=STATUS_TONES.get(row.status, ""))
+        notes.append(_shortened(row.progress.obstacles or row.progress.note, _LINE_LENGTH))
+    status = BriefingEntry(str(STATUSES[row.status]), delay(row), colour=STATUS_TONES.get(row.status, ""))
     note = " · ".join(filter(None, notes))
     return ProjectLine(name, note, status, millions(row.money.budget), millions(row.money.paid), _bar(row.money))
 
 
-def _entry(line: Line) -> Entry:
+def _entry(line: SummaryLine) -> BriefingEntry:
     if line.status:
-        return Entry(line.text, str(STATUSES[line.status]), line.note, STATUS_TONES.get(line.status, ""))
-    return Entry(line.text, line.value, line.note, line.tone)
+        return BriefingEntry(line.text, str(STATUSES[line.status]), line.note, STATUS_TONES.get(line.status, ""))
+    return BriefingEntry(line.text, line.value, line.note, line.tone)
 
 
-def _entry_list(section: Section, length: int) -> EntryList:
+def _entry_list(section: MonitoringSection, length: int) -> EntryList:
     texts = _short_texts((row.text for row in section.rows), length)
     entries = [_entry(row._replace(text=texts[row.text], note=_shortened(row.note, length))) for row in section.rows]
-    footer = [section.gap, *(line.text for line in _facts(section.notes))]
+    footer = [section.gap, *(line.text for line in _without_next_steps(section.notes))]
     return EntryList(section.heading.text, entries, " · ".join(filter(None, footer)))
 
 
-def _facts(notes: Sequence[Line]) -> list[Line]:
+def _without_next_steps(notes: Sequence[SummaryLine]) -> list[SummaryLine]:
     """Omit the suggested next steps, which only make sense on the screen."""
     return [line for line in notes if line.tone != "step"]
 
@@ -132,17 +132,19 @@ def _shortened(text: str, length: int) -> str:
     return _short_texts([text], length)[text]
 
 
-def _editable(briefing: Briefing) -> Report:
+def _editable_report(briefing: Briefing) -> PrintableReport:
     """Return the same content for Word and Excel."""
     money = filter(None, (briefing.rank, *briefing.parts, *briefing.facts))
     blocks: list[Block] = [Heading(_sentence(briefing.spending)), *map(_sentence, money)]
     for section in (briefing.decisions, *briefing.results):
         blocks += [Heading(section.heading), *map(_sentence, section.entries), section.footer]
-    columns = [Column(briefing.columns[0], 40), *map(Column, briefing.columns[1:])]
+    columns = [ReportColumn(briefing.columns[0], 40), *map(ReportColumn, briefing.columns[1:])]
     rows = [[f"{row.name}\n{row.note}", _sentence(row.status), row.budget, row.paid] for row in briefing.projects]
-    blocks += [Heading(briefing.counts.text), briefing.counts.note, Grid(columns, rows), briefing.partners]
-    return Report(title=briefing.title, subtitle=briefing.subtitle, day=briefing.day, blocks=blocks, compact=True)
+    blocks += [Heading(briefing.counts.text), briefing.counts.note, ReportTable(columns, rows), briefing.partners]
+    return PrintableReport(
+        title=briefing.title, subtitle=briefing.subtitle, day=briefing.day, blocks=blocks, compact=True
+    )
 
 
-def _sentence(entry: Entry) -> str:
+def _sentence(entry: BriefingEntry) -> str:
     return " ".join(filter(None, (entry.text, entry.value, entry.note)))

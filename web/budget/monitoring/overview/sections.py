@@ -14,33 +14,33 @@ from flask_babel import ngettext
 from engine import COUNT_LIMIT, TaskList
 from web.budget.labels import STATUSES
 from web.budget.monitoring.indicators.labels import STATES
-from web.budget.monitoring.signals.labels import headline, standing
+from web.budget.monitoring.signals.labels import describe_follow_up, headline
 from web.core.composition import Reading, composition, current_access, present_user
 from web.core.permissions.visibility import task_filter
 from web.core.text.formatting import number, short_date
 from web.core.text.translated_names import translated
-from web.processes.tasks.inbox_page.lists import at_most
+from web.processes.tasks.inbox_page.lists import format_capped_count
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.indicators import IndicatorStatus, State
-from workflows.budget.monitoring.overview import Overview
-from workflows.budget.monitoring.project_rows import ProjectRow
+from workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
+from workflows.budget.monitoring.overview import MonitoringOverview
+from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.project_status import ProjectStatus
 from workflows.budget.monitoring.public_commitments import Promise, promises_of_year
 from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.signals.queries import checks_of, open_signals
+from workflows.budget.monitoring.signals.queries import last_signal_checks, open_signals
 from workflows.budget.project_changes.queries import readable_changes
 from workflows.budget.project_changes.values import ChangeState
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.short_names import short_names
 
-ROWS: Final = 3
-DECISIONS: Final = 4
+MAX_SECTION_ROWS: Final = 3
+MAX_DECISIONS: Final = 4
 _NAME_LENGTH: Final = 58
 _NEED_ATTENTION: Final = (ProjectStatus.LATE, ProjectStatus.STALE, ProjectStatus.NO_CONTRACT, ProjectStatus.UNREPORTED)
 
 
-class Line(NamedTuple):
+class SummaryLine(NamedTuple):
     """A line of the summary, with a link to its details. `tone` is late, due, done or step."""
 
     text: str
@@ -52,49 +52,53 @@ class Line(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Section:
+class MonitoringSection:
     """A heading with its first rows. Without data, `gap` says what is missing and `notes` how to add it."""
 
-    heading: Line
-    rows: Sequence[Line] = ()
-    notes: list[Line] = field(default_factory=list)
+    heading: SummaryLine
+    rows: Sequence[SummaryLine] = ()
+    notes: list[SummaryLine] = field(default_factory=list)
     gap: str = ""
 
 
-def step(overview: Overview, text: str, url: str) -> Line:
+def next_step_line(overview: MonitoringOverview, text: str, url: str) -> SummaryLine:
     """Return a line that suggests how to supply missing data.
 
     Planners get a link. Other readers see that the step is up to the planning office.
     """
     if current_access(BudgetAccess).may_write(overview.unit):
-        return Line(text, url, tone="step")
-    return Line(_("Planning office: %(step)s", step=text), tone="step")
+        return SummaryLine(text, url, tone="step")
+    return SummaryLine(_("Planning office: %(step)s", step=text), tone="step")
 
 
-def register_step(overview: Overview) -> Line:
+def register_step(overview: MonitoringOverview) -> SummaryLine:
     """Return the step that gives a year its funded projects."""
     if (year := overview.year) and year.document_id:
         endpoint = "budget_statements.matching" if overview.own else "budget_statements.upload"
         text = _("Match lines") if overview.own else _("Import a statement")
-        return step(overview, text, url_for(endpoint, year_id=year.id))
-    return step(overview, _("Register the project list"), url_for("progress_sheet.register", year=overview.fiscal_year))
+        return next_step_line(overview, text, url_for(endpoint, year_id=year.id))
+    return next_step_line(
+        overview, _("Register the project list"), url_for("progress_sheet.register", year=overview.fiscal_year)
+    )
 
 
-def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Section:
+def decisions(read: Reading, overview: MonitoringOverview, *, printed: bool = False) -> MonitoringSection:
     """List the user's tasks, warnings and pending changes alternately, so that no kind hides another."""
     access = current_access(BudgetAccess)
     year = overview.year
     tasks = {}
     notes = []
     changes = []
-    warnings: list[Line] = []
+    warnings: list[SummaryLine] = []
     # The printed sheet addresses the head of the unit, so it leaves out the tasks of anyone else.
     with_tasks = not printed or any(f"{role}@{overview.unit}" in access.groups for role in ("governor", "cluster_head"))
     if with_tasks and overview.unit in access.homes:
         user_filter = task_filter(present_user())
-        count = at_most(read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, user_filter)[TaskList.TO_DO], COUNT_LIMIT)
-        notes.append(Line(_("Your tasks: %(count)s", count=count), url_for("tasks.inbox")))
-        first_tasks = read.inbox.page(TaskList.TO_DO, user_filter, limit=DECISIONS).items
+        count = format_capped_count(
+            read.inbox.counts({TaskList.TO_DO: COUNT_LIMIT}, user_filter)[TaskList.TO_DO], COUNT_LIMIT
+        )
+        notes.append(SummaryLine(_("Your tasks: %(count)s", count=count), url_for("tasks.inbox")))
+        first_tasks = read.inbox.page(TaskList.TO_DO, user_filter, limit=MAX_DECISIONS).items
         subjects = composition().panels.subjects(
             read, [task.business_key for task in first_tasks if task.business_key], linked=False
         )
@@ -104,34 +108,36 @@ def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Se
             due = _("by %(day)s", day=short_date(task.due_at)) if task.due_at else ""
             tone = "late" if task.due_at and task.due_at < read.now else ""
             url = url_for("tasks.show", task_id=task.id)
-            tasks[task.id, task.instance_id] = Line(translated(task.name), url, about, due, tone)
+            tasks[task.id, task.instance_id] = SummaryLine(translated(task.name), url, about, due, tone)
     if year:
         pending = read.session.scalars(readable_changes(year, access).filter_by(state=ChangeState.PENDING)).all()
         url = url_for("project_changes.index", year_id=year.id, state="pending")
-        notes.append(Line(_("Pending changes: %(count)s", count=len(pending)), url))
+        notes.append(SummaryLine(_("Pending changes: %(count)s", count=len(pending)), url))
         for change in reversed(pending):
             names = ", ".join(difference.after.brief.name for difference in change.proposal.projects)
             if task_key := next((key for key in tasks if key[1] == change.instance_id), None):
                 tasks[task_key] = tasks[task_key]._replace(note=names)
             else:
                 note = _("Change request") + f" {change.number}/{year.fiscal_year} · {short_date(change.recorded_at)}"
-                changes.append(Line(names, url_for("project_changes.show", change_id=change.id), note))
+                changes.append(SummaryLine(names, url_for("project_changes.show", change_id=change.id), note))
         warnings, total = _warnings(read, year)
         notes.append(total)
-    rows = list(filter(None, chain(*zip_longest(tasks.values(), warnings, changes))))[:DECISIONS]
+    rows = list(filter(None, chain(*zip_longest(tasks.values(), warnings, changes))))[:MAX_DECISIONS]
     gap = _("Nothing is waiting for a decision.") if with_tasks else _("No change request or warning is waiting.")
-    return Section(Line(_("Needs a decision"), note=short_date(read.now)), rows, notes, "" if rows else gap)
+    return MonitoringSection(
+        SummaryLine(_("Needs a decision"), note=short_date(read.now)), rows, notes, "" if rows else gap
+    )
 
 
-def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
+def _warnings(read: Reading, year: BudgetYear) -> tuple[list[SummaryLine], SummaryLine]:
     signals = open_signals(read.session, [year.id], with_decisions=True).get(year.id, [])
-    check = checks_of(read.session, [year.id]).get(year.id)
+    check = last_signal_checks(read.session, [year.id]).get(year.id)
     rows = [
-        Line(
+        SummaryLine(
             headline(signal),
             url_for("signals.show", year_id=year.id, signal_id=signal.id),
             _warning_note(signal),
-            _("Opportunity") if signal.is_opportunity and not signal.assignments else standing(signal),
+            _("Opportunity") if signal.is_opportunity and not signal.assignments else describe_follow_up(signal),
             "done" if signal.is_opportunity else "due",
         )
         for signal in signals
@@ -139,7 +145,7 @@ def _warnings(read: Reading, year: BudgetYear) -> tuple[list[Line], Line]:
     text = _("Warnings: %(count)s", count=len(signals)) if check else _("Warnings are not checked yet")
     if check and check.gaps:
         text = _("Warnings: %(count)s (data is incomplete)", count=len(signals))
-    return rows, Line(text, url_for("signals.index", year_id=year.id, show="active"))
+    return rows, SummaryLine(text, url_for("signals.index", year_id=year.id, show="active"))
 
 
 def _warning_note(signal: Signal) -> str:
@@ -148,35 +154,43 @@ def _warning_note(signal: Signal) -> str:
     return f"“{reply.comment}” · {dated}" if reply and reply.comment else dated
 
 
-def late_projects(overview: Overview) -> Section:
+def late_projects(overview: MonitoringOverview) -> MonitoringSection:
     """List the longest delays, followed by the other projects that need attention."""
     funded = overview.funded
     if overview.year is None or not funded:
-        return Section(Line(_("Late projects")), (), [register_step(overview)], _("No funded project is listed yet."))
+        return MonitoringSection(
+            SummaryLine(_("Late projects")), (), [register_step(overview)], _("No funded project is listed yet.")
+        )
     year_id = overview.year.id
     notes = [
-        Line(f"{STATUSES[status]} {count}", url_for("budget.projects", year_id=year_id, status=status))
+        SummaryLine(f"{STATUSES[status]} {count}", url_for("budget.projects", year_id=year_id, status=status))
         for status, count in overview.counts.items()
         if status in (*_NEED_ATTENTION[1:], ProjectStatus.LAPSED)
     ]
     names = short_names((row.project.name for row in funded), _NAME_LENGTH)
-    rows = [_project(row, names[row.project.name]) for row in funded[:ROWS] if row.status in _NEED_ATTENTION]
+    rows = [
+        _project_line(row, names[row.project.name])
+        for row in funded[:MAX_SECTION_ROWS]
+        if row.status in _NEED_ATTENTION
+    ]
     if not overview.knows_delays:
-        notes.append(Line(_("No project has reported an expected end yet.")))
-        notes.append(step(overview, _("Record progress"), url_for("progress.form", year_id=year_id)))
-        return Section(Line(_("Late projects")), rows, notes)
+        notes.append(SummaryLine(_("No project has reported an expected end yet.")))
+        notes.append(next_step_line(overview, _("Record progress"), url_for("progress.form", year_id=year_id)))
+        return MonitoringSection(SummaryLine(_("Late projects")), rows, notes)
     heading = _("Late projects: %(count)s of %(total)s", count=len(overview.late), total=len(funded))
     url = url_for("budget.projects", year_id=year_id, status=ProjectStatus.LATE)
     dated = _("Last report %(date)s", date=short_date(overview.reported_on))
-    return Section(Line(heading, url, dated), rows, notes, "" if rows else _("No report shows a delay."))
+    return MonitoringSection(
+        SummaryLine(heading, url, dated), rows, notes, "" if rows else _("No report shows a delay.")
+    )
 
 
-def delay(row: ProjectRow) -> str:
+def delay(row: ProjectSummary) -> str:
     """Return the delay of a late project."""
     return str(ngettext("%(num)d day", "%(num)d days", row.days_late)) if row.days_late else ""
 
 
-def report_date(row: ProjectRow) -> str:
+def report_date(row: ProjectSummary) -> str:
     """Return a text with the date of the last report on a running project."""
     if row.progress is None or not row.status.is_running:
         return ""
@@ -184,28 +198,31 @@ def report_date(row: ProjectRow) -> str:
     return str(_("No report since %(date)s", date=day) if row.progress.stale else _("Data as of %(date)s", date=day))
 
 
-def _project(row: ProjectRow, name: str) -> Line:
+def _project_line(row: ProjectSummary, name: str) -> SummaryLine:
     url = url_for("budget.project", year_id=row.project.year_id, project_id=row.project.id)
     note = " · ".join(filter(None, (report_date(row), row.project.owner_name)))
-    return Line(name, url, note, delay(row), "late", row.status)
+    return SummaryLine(name, url, note, delay(row), "late", row.status)
 
 
-def indicators(overview: Overview) -> Section:
+def indicators(overview: MonitoringOverview) -> MonitoringSection:
     """List the indicators of the plan in force, those that are behind first."""
     plan = overview.indicators
     year = overview.year
     if plan is None:
-        todo = step(overview, _("Register the development plan"), url_for("registration.new"))
-        return Section(Line(_("Indicators")), (), [todo], _("No development plan covers this year."))
+        todo = next_step_line(overview, _("Register the development plan"), url_for("registration.new"))
+        return MonitoringSection(SummaryLine(_("Indicators")), (), [todo], _("No development plan covers this year."))
     cycle, unit = plan.document.plan_key.split("/")
     url = url_for("plan_indicators.index", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
     if not plan.rows:
-        return Section(Line(_("Indicators"), url), gap=_("The plan in force has no indicators in the system."))
+        return MonitoringSection(
+            SummaryLine(_("Indicators"), url), gap=_("The plan in force has no indicators in the system.")
+        )
     first_indicators = sorted(
-        plan.rows, key=lambda indicator: (indicator.state != State.BEHIND, indicator.state != State.ON_TRACK)
-    )[:ROWS]
+        plan.rows,
+        key=lambda indicator: (indicator.state != IndicatorState.BEHIND, indicator.state != IndicatorState.ON_TRACK),
+    )[:MAX_SECTION_ROWS]
     rows = [
-        _indicator(indicator, url_for("plan_indicators.show", year_id=year.id, uid=indicator.uid) if year else url)
+        _indicator_line(indicator, url_for("plan_indicators.show", year_id=year.id, uid=indicator.uid) if year else url)
         for indicator in first_indicators
     ]
     on_track, judged = overview.indicator_counts
@@ -213,23 +230,23 @@ def indicators(overview: Overview) -> Section:
     notes = []
     if not judged:
         heading = _("Indicators")
-        notes.append(step(overview, _("Enter the actual values"), url) if year else register_step(overview))
+        notes.append(next_step_line(overview, _("Enter the actual values"), url) if year else register_step(overview))
     elif missing := len(plan.rows) - judged:
-        notes.append(Line(_("Lacking data: %(count)s", count=missing), f"{url}?show=gaps" if year else url))
-    return Section(Line(heading, f"{url}?show=on_track" if year and on_track else url), rows, notes)
+        notes.append(SummaryLine(_("Lacking data: %(count)s", count=missing), f"{url}?show=gaps" if year else url))
+    return MonitoringSection(SummaryLine(heading, f"{url}?show=on_track" if year and on_track else url), rows, notes)
 
 
-def _indicator(row: IndicatorStatus, url: str) -> Line:
+def _indicator_line(row: IndicatorStatus, url: str) -> SummaryLine:
     note = ""
     if (actual := row.actual) and (target := row.target):
         goal = _("target %(value)s", value=number(target.value))
         note = f"{to_buddhist_year(actual.year)}: {number(actual.value)} · {goal}"
         note += f" {row.body.unit}" if target.year == actual.year else f" ({to_buddhist_year(target.year)})"
-    tone = {State.BEHIND: "late", State.ON_TRACK: "done"}.get(row.state, "")
-    return Line(row.body.called, url, note, str(STATES[row.state]), tone)
+    tone = {IndicatorState.BEHIND: "late", IndicatorState.ON_TRACK: "done"}.get(row.state, "")
+    return SummaryLine(row.body.called, url, note, str(STATES[row.state]), tone)
 
 
-def judged_promises(read: Reading, overview: Overview) -> list[tuple[Promise, ProjectStatus]]:
+def judged_promises(read: Reading, overview: MonitoringOverview) -> list[tuple[Promise, ProjectStatus]]:
     """Return the year's promises with their projects' statuses. Those that will not be kept come first."""
     year_promises = promises_of_year(read.session, overview.year.id) if overview.year else []
     rows = [
@@ -240,18 +257,18 @@ def judged_promises(read: Reading, overview: Overview) -> list[tuple[Promise, Pr
     return sorted(rows, key=lambda row: order.index(row[1]))
 
 
-def promises(read: Reading, overview: Overview) -> Section:
+def promises(read: Reading, overview: MonitoringOverview) -> MonitoringSection:
     """List the accepted opinions that name a project."""
-    heading = Line(_("Promises to citizens"))
+    heading = SummaryLine(_("Promises to citizens"))
     if overview.year is None or not overview.funded:
-        return Section(heading, (), [register_step(overview)], _("No funded project is listed yet."))
+        return MonitoringSection(heading, (), [register_step(overview)], _("No funded project is listed yet."))
     if not (promise_statuses := judged_promises(read, overview)):
-        todo = step(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
-        return Section(heading, (), [todo], _("No published answer names a project of this year."))
+        todo = next_step_line(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
+        return MonitoringSection(heading, (), [todo], _("No published answer names a project of this year."))
     year_id = overview.year.id
     rows = []
     promises_url = url_for("monitoring.promises", year_id=year_id)
-    for promise, status in promise_statuses[:ROWS]:
+    for promise, status in promise_statuses[:MAX_SECTION_ROWS]:
         url = (
             url_for("budget.project", year_id=year_id, project_id=promise.project.id)
             if promise.project
@@ -259,9 +276,11 @@ def promises(read: Reading, overview: Overview) -> Section:
         )
         text = promise.group.topic or promise.group.reason
         note = promise.project.name if promise.project else ""
-        rows.append(Line(text or note, url, note, status=status))
+        rows.append(SummaryLine(text or note, url, note, status=status))
     kept_count = sum(status == ProjectStatus.FINISHED for _promise, status in promise_statuses)
-    heading = Line(
+    heading = SummaryLine(
         _("Promises kept: %(count)s of %(total)s", count=kept_count, total=len(promise_statuses)), promises_url
     )
-    return Section(heading, rows, [Line(_("Data as of %(date)s", date=short_date(overview.reported_on or read.now)))])
+    return MonitoringSection(
+        heading, rows, [SummaryLine(_("Data as of %(date)s", date=short_date(overview.reported_on or read.now)))]
+    )

@@ -19,7 +19,7 @@ from web.budget.ledger.access import READER_ROLES, READERS
 from web.budget.monitoring.overview import comparison, labels, sections
 from web.budget.monitoring.overview.money import money_section, rows_url
 from web.budget.monitoring.overview.printed_sheet import briefing_of, download_briefing
-from web.budget.monitoring.overview.sections import Line
+from web.budget.monitoring.overview.sections import SummaryLine
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import int_cursor, offset_page
@@ -28,7 +28,7 @@ from workflows.budget.ledger.breakdown import MAIN_PARTS
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.national.targets import targets_of
-from workflows.budget.monitoring.overview import Overview, overviews_of, readable_units, years_with_data
+from workflows.budget.monitoring.overview import MonitoringOverview, overviews_of, readable_units, years_with_data
 from workflows.core import calendar, fiscal_years
 from workflows.core.calendar import day_of
 from workflows.core.money import format_baht
@@ -48,18 +48,18 @@ def index() -> Response | str:
         units = readable_units(read.session, current_access(BudgetAccess))
         year = _chosen_year(read, units)
         if len(units) == 1:
-            return _summary(read, units[0], year)
+            return _render_summary(read, units[0], year)
         if not units:
             nearest = select(BudgetYear.id).where(current_access(BudgetAccess).years())
             if year_id := read.session.scalar(nearest.order_by(func.abs(BudgetYear.fiscal_year - year)).limit(1)):
                 return redirect(url_for("budget.projects", year_id=year_id), 303)
-        rows = _compared(read, units, year)
+        rows = _compared_units(read, units, year)
         day = max((money.as_of for row in rows if (money := row.money)), default=None)
         return render_template(
             "monitoring/overview/units.html",
             rows=[(row, row.money) for row in rows],
             year=year,
-            years=_years(read, units, year),
+            years=_year_choices(read, units, year),
             order=_order(),
             target=targets_of(read.session, _scope(), year).at(day) if day else None,
             rows_url=rows_url,
@@ -74,7 +74,7 @@ def export(kind: str) -> Response:
     with reading() as read:
         units = readable_units(read.session, current_access(BudgetAccess))
         year = _chosen_year(read, units)
-        return download_sheet(comparison.comparison_sheet(_compared(read, units, year), year), kind)
+        return download_sheet(comparison.comparison_sheet(_compared_units(read, units, year), year), kind)
 
 
 @blueprint.get("/budget/<int:year_id>/summary")
@@ -83,7 +83,7 @@ def summary(year_id: int) -> str:
     """Show the summary of a budget year."""
     with reading() as read:
         year = year_frame(read, year_id).year
-        return _summary(read, year.unit, year.fiscal_year)
+        return _render_summary(read, year.unit, year.fiscal_year)
 
 
 @blueprint.get("/monitoring/<scope>/<int:fiscal_year>")
@@ -91,7 +91,7 @@ def summary(year_id: int) -> str:
 def unit(scope: str, fiscal_year: int) -> str:
     """Show the summary of a unit, which need not have a budget year."""
     with reading() as read:
-        return _summary(read, scope, fiscal_year)
+        return _render_summary(read, scope, fiscal_year)
 
 
 @blueprint.get("/monitoring/<scope>/<int:fiscal_year>/sheet")
@@ -99,7 +99,7 @@ def unit(scope: str, fiscal_year: int) -> str:
 def sheet(scope: str, fiscal_year: int) -> Response:
     """Print the summary in Thai, as one page or as an image."""
     with reading() as read, force_locale("th"):
-        overview = _overview(read, scope, fiscal_year)
+        overview = _load_overview(read, scope, fiscal_year)
         parts = _sections(read, overview, printed=True)
         partners = partner_lines(read, overview)
         briefing = briefing_of(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
@@ -112,20 +112,22 @@ def promises(year_id: int) -> str:
     """List a year's promises with their delivery."""
     with reading() as read:
         frame = year_frame(read, year_id)
-        overview = _overview(read, frame.year.unit, frame.year.fiscal_year)
+        overview = _load_overview(read, frame.year.unit, frame.year.fiscal_year)
         rows = sections.judged_promises(read, overview)
         page = offset_page("page", len(rows))
         values = {"rows": page.slice(rows), "page": page, "projects": overview.projects}
         return render_template("monitoring/overview/promises.html", frame=frame, tab="monitoring.summary", **values)
 
 
-def _overview(read: Reading, code: str, year: int) -> Overview:
+def _load_overview(read: Reading, code: str, year: int) -> MonitoringOverview:
     if year not in _YEARS:
         abort(404)
     return overviews_of(read.session, current_access(BudgetAccess), [code], year, calendar.day_of(read.now))[0]
 
 
-def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> dict[str, sections.Section]:
+def _sections(
+    read: Reading, overview: MonitoringOverview, *, printed: bool = False
+) -> dict[str, sections.MonitoringSection]:
     return {
         "decisions": sections.decisions(read, overview, printed=printed),
         "late": sections.late_projects(overview),
@@ -134,8 +136,8 @@ def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> di
     }
 
 
-def _summary(read: Reading, code: str, year: int) -> str:
-    overview = _overview(read, code, year)
+def _render_summary(read: Reading, code: str, year: int) -> str:
+    overview = _load_overview(read, code, year)
     return render_template(
         "monitoring/overview/summary.html",
         overview=overview,
@@ -143,7 +145,7 @@ def _summary(read: Reading, code: str, year: int) -> str:
         spending=money_section(read, overview),
         partners=partner_lines(read, overview),
         sections=_sections(read, overview),
-        years=_years(read, [code], year),
+        years=_year_choices(read, [code], year),
         has_ended=year < _current_year(read),
     )
 
@@ -161,7 +163,7 @@ def _chosen_year(read: Reading, units: Sequence[str]) -> int:
     return max((candidate for candidate in known_years if candidate <= current), default=current)
 
 
-def _years(read: Reading, units: Sequence[str], selected_year: int) -> list[int]:
+def _year_choices(read: Reading, units: Sequence[str], selected_year: int) -> list[int]:
     """Return up to five selectable years that are nearest to the selected one."""
     known_years = years_with_data(read.session, units) | {selected_year, _current_year(read)}
     return sorted(sorted(known_years, key=lambda year: abs(year - selected_year))[:5])
@@ -177,27 +179,31 @@ def _order() -> str:
     return order if order.removeprefix("-") in {"name", *comparison.SORT_KEYS} else "-used"
 
 
-def _compared(read: Reading, units: Sequence[str], year: int) -> list[Overview]:
+def _compared_units(read: Reading, units: Sequence[str], year: int) -> list[MonitoringOverview]:
     rows = overviews_of(
         read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
     )
     return comparison.sorted_units(rows, _order())
 
 
-def partner_lines(read: Reading, overview: Overview) -> list[Line]:
+def partner_lines(read: Reading, overview: MonitoringOverview) -> list[SummaryLine]:
     """Return the totals of the year's commitments, and the number of late ones of any year."""
     unit = overview.unit
     lines = []
     url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
-    for totals in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
+    for totals in queries.totals_of(
+        read.session, queries.in_signed_agreement(unit) & queries.in_year(unit, overview.fiscal_year)
+    ):
         cash_text = _(
             "%(delivered)s of %(promised)s baht delivered",
             delivered=format_baht(totals.delivered),
             promised=format_baht(totals.promised),
         )
-        in_kind_text = _("Help in kind delivered: %(count)s of %(total)s", count=totals.kept, total=totals.commitments)
-        lines.append(Line(in_kind_text if totals.in_kind else cash_text, url))
+        in_kind_text = _(
+            "Help in kind delivered: %(count)s of %(total)s", count=totals.fulfilled_count, total=totals.commitments
+        )
+        lines.append(SummaryLine(in_kind_text if totals.in_kind else cash_text, url))
     if late := queries.late_count(read.session, unit, day_of(read.now)):
         url = url_for("partnerships.commitments", unit=unit, late=1)
-        lines.append(Line(_("Overdue commitments: %(count)s", count=late), url, tone="late"))
-    return [Line(_("Partners, outside the budget")), *lines] if lines else []
+        lines.append(SummaryLine(_("Overdue commitments: %(count)s", count=late), url, tone="late"))
+    return [SummaryLine(_("Partners, outside the budget")), *lines] if lines else []

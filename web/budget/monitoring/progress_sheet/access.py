@@ -7,14 +7,26 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import (
+    CLUSTER_PLANNERS,
+    PLANNERS,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    page_lines,
+    under,
+)
 
 ROLES: Final = PLANNERS | CLUSTER_PLANNERS
-_APPLY: Final = (Line(Thing.KNOWN, {Answer.CHECKED: PLANNERS}, Answer.UNKNOWN), Line(Thing.UNKNOWN, {}, Answer.UNKNOWN))
+_APPLY: Final = (
+    AccessLine(AccessTarget.KNOWN, {ExpectedResponse.CHECKED: PLANNERS}, ExpectedResponse.UNKNOWN),
+    AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
+)
 ROUTES: Final = under(
     "budget",
     Route("GET", "progress_sheet.register", _l("Register a running year"), page_lines(ROLES)),
-    Route("POST", "progress_sheet.read_file", _l("Preview file"), page_lines(ROLES, answer=Answer.CHECKED)),
+    Route("POST", "progress_sheet.read_file", _l("Preview file"), page_lines(ROLES, answer=ExpectedResponse.CHECKED)),
     Route("GET", "progress_sheet.upload", _l("Import a progress sheet"), write_lines()),
     Route("POST", "progress_sheet.apply", _l("Import the sheet"), _APPLY),
     Route("GET", "progress_sheet.download", _l("Download the prefilled sheet"), READ_LINES),

@@ -24,17 +24,17 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import finding_words, place_words
+from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.imports import flow, pages
-from web.imports.importer import Page, TableImporter
+from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import FISCAL_YEARS, find_year
 from workflows.budget.monitoring.progress_sheet import imports
 from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
-from workflows.budget.monitoring.progress_sheet.preview import Answers, Review, budget_of, stated_date
-from workflows.budget.monitoring.progress_sheet.projects import UNTIED
-from workflows.budget.readers.progress.records import added
+from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, budget_of, stated_date
+from workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
+from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.imports.drafts import draft_of, update_draft
@@ -42,8 +42,8 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.findings import Code
 from workflows.imports.store import identical_import, outcome_of
 
-_REJECTED: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
-_ROW: Final = "row:"
+_REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
+_ROW_PREFIX: Final = "row:"
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
 
@@ -67,7 +67,7 @@ class SheetImporter(TableImporter):
         self.fiscal_year = year
         self.scope = f"{unit}/{year}"
         self.year_id = budget_year.id if budget_year else None
-        self._is_sent = False
+        self._is_submitted = False
 
     @classmethod
     @override
@@ -81,71 +81,71 @@ class SheetImporter(TableImporter):
         return url_for("progress_sheet.register", year=self.fiscal_year)
 
     @override
-    def form(self, read: Reading, /) -> Page:
+    def form(self, read: Reading, /) -> ImportPage:
         current_year = fiscal_year(day_of(read.now))
         years = sorted({*range(current_year - 4, current_year + 2), self.fiscal_year}, reverse=True)
         is_open = self.year_id and (request.view_args or "year" in request.args)
-        return Page("monitoring/progress_sheet/upload.html", {"years": years, "is_open": is_open})
+        return ImportPage("monitoring/progress_sheet/upload.html", {"years": years, "is_open": is_open})
 
     @override
-    def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.SheetReader:
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.ProgressSheetReader:
         kind = options.get("kind", "")
-        return imports.SheetReader(self.province, self.fiscal_year, kind if kind in self.table_kinds else "")
+        return imports.ProgressSheetReader(self.province, self.fiscal_year, kind if kind in self.table_kinds else "")
 
     @override
     def save_draft(self, _uow: UnitOfWork, stored: StoredImport, /) -> None:
-        update_draft(stored, **_sent())
+        update_draft(stored, **_submitted_answers())
 
-    def _entries(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Answers]:
+    def _read_answers(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, PreviewAnswers]:
         """Return the date field and the answers. A file that was imported before keeps its date."""
-        inputs = draft_of(stored) | (_sent() if self._is_sent else {})
+        inputs = draft_of(stored) | (_submitted_answers() if self._is_submitted else {})
         today = day_of(read.now)
         field = date_field("as_of", _("Date of the figures"), within=UNTIL_TODAY)
         form = page_form(read, schema("sheet", field))
         earlier_import = identical_import(read.session, stored)
-        stated = stated_date(imports.file_of(stored).lines, self.fiscal_year)
+        stated = stated_date(imports.load_sheet_file(stored).lines, self.fiscal_year)
         day = (
             dt.date.fromisoformat(outcome_of(earlier_import)["as_of"])
             if earlier_import
             else min(stated or today, today)
         )
         # A draft does not keep the date, because a correction can change the period of the sheet.
-        bound = form.submit({}, request.form.to_dict(flat=False)) if self._is_sent else form.open({"as_of": day})
-        if self._is_sent and not bound.errors:
+        bound = form.submit({}, request.form.to_dict(flat=False)) if self._is_submitted else form.open({"as_of": day})
+        if self._is_submitted and not bound.errors:
             day = dt.date.fromisoformat(str(bound.values["as_of"]))
-        rows = {key.removeprefix(_ROW): value for key, value in inputs.items() if key.startswith(_ROW)}
-        return bound, Answers(day, rows, bool(inputs.get("budgets")), inputs.get("confirmed", ""))
+        rows = {key.removeprefix(_ROW_PREFIX): value for key, value in inputs.items() if key.startswith(_ROW_PREFIX)}
+        return bound, PreviewAnswers(day, rows, bool(inputs.get("budgets")), inputs.get("confirmed", ""))
 
-    def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Review, bool]:
+    def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, SheetPreview, bool]:
         """Return the date field, the review, and whether a confirmation is missing."""
-        bound, answers = self._entries(read, stored)
+        bound, answers = self._read_answers(read, stored)
         review = imports.review_of(read.session, stored, answers)
-        if self._is_sent and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
+        if self._is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
             add_error(bound, "as_of", _("This date is before fiscal year %(year)s begins.", year=self.fiscal_year))
-        return bound, review, self._is_sent and bool(review.doubts) and answers.confirmed != review.fingerprint
+        return bound, review, self._is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
 
     def accepts(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's form, which `apply` or the next `preview` then uses."""
-        self._is_sent = True
+        self._is_submitted = True
         bound, _review, is_unconfirmed = self._review(read, stored)
         return not bound.errors and not is_unconfirmed
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         bound, review, is_unconfirmed = self._review(read, stored)
         lines = [(budget_of(line), line.unpaid, line.paid) for line in review.lines.values()]
         context = {
             "details": bound,
             "review": review,
             "is_unconfirmed": is_unconfirmed,
-            "place": place_words,
+            "place": describe_row_location,
             "page": offset_page("page", len(lines)),
             "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
-            "totals": [added(*column) for column in zip(*lines, strict=True)],
-            "tied": sum(not project.uid.startswith(UNTIED) for project in review.projects),
+            "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
+            "tied": sum(not project.uid.startswith(SHEET_UID_PREFIX) for project in review.projects),
             "divided": sum(len(project.activities) > 1 for project in review.matched.values()),
         }
-        return Page("monitoring/progress_sheet/preview.html", context | _about(stored))
+        return ImportPage("monitoring/progress_sheet/preview.html", context | _findings_context(stored))
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -153,34 +153,36 @@ class SheetImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        imports.apply_sheet(uow, stored, self._entries(uow, stored)[1])
+        imports.apply_sheet(uow, stored, self._read_answers(uow, stored)[1])
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
-        return Page("monitoring/progress_sheet/result.html", {"outcome": outcome_of(stored), **_about(stored)})
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
+        return ImportPage(
+            "monitoring/progress_sheet/result.html", {"outcome": outcome_of(stored), **_findings_context(stored)}
+        )
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
-        findings = (finding for finding in imports.file_of(stored).findings if finding.code in _REJECTED)
+        findings = (finding for finding in imports.load_sheet_file(stored).findings if finding.code in _REJECTED_CODES)
         return reasons_workbook(
-            (finding.at, finding.text, finding_words(finding)) for finding in findings if finding.at
+            (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
 
 
-def _sent() -> dict[str, str]:
-    names = ["budgets", "confirmed", *(key for key in request.form if key.startswith(_ROW))]
+def _submitted_answers() -> dict[str, str]:
+    names = ["budgets", "confirmed", *(key for key in request.form if key.startswith(_ROW_PREFIX))]
     return {name[:40]: request.form.get(name, "")[:40] for name in names[:100]}
 
 
-def _about(stored: StoredImport) -> dict[str, Any]:
+def _findings_context(stored: StoredImport) -> dict[str, Any]:
     findings = sorted(
-        imports.file_of(stored).findings, key=lambda finding: finding.code in (Code.COLUMN_UNUSED, Code.LATE)
+        imports.load_sheet_file(stored).findings, key=lambda finding: finding.code in (Code.COLUMN_UNUSED, Code.LATE)
     )
     serious = [finding for finding in findings if finding.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
     return {
         "notices": notices(findings),
         "warnings": notices(serious)[:3],
-        "has_rejected": any(finding.code in _REJECTED for finding in findings),
+        "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }
 
 

@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.budget.monitoring.reports.labels import MILESTONES
-from workflows.budget.monitoring.releases.snapshot import OUTSIDE, SHARED, Project
+from workflows.budget.monitoring.releases.snapshot import OUTSIDE, SHARED, ReleasedProject
 from workflows.imports.readers.values.areas import full_name
 
 _GROUPS: Final = {
@@ -22,7 +22,7 @@ def district_name(code: str) -> str:
     return str(_GROUPS.get(code) or full_name(code))
 
 
-def progress(project: Project) -> str:
+def progress(project: ReleasedProject) -> str:
     """Return a description of a running project's progress."""
     if not project.status.is_running:
         return ""

@@ -15,7 +15,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
-from workflows.budget.monitoring.releases.preview import preview
+from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release, snapshot_of
 from workflows.budget.monitoring.visits.queries import approved_photos
 from workflows.core.calendar import day_of
@@ -28,7 +28,7 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(delivery_
 @signed_in
 def show(year_id: int) -> str:
     """Show what a release would publish now, and whether that is public already."""
-    return _page(year_id)
+    return _render_preview(year_id)
 
 
 @blueprint.post("")
@@ -40,7 +40,7 @@ def release(year_id: int) -> Response | tuple[str, int]:
     try:
         transact(lambda uow: release_year(uow, year_id, request.form.get("previewed", "")))
     except BudgetChanged:
-        return _page(year_id, outdated=True), 409
+        return _render_preview(year_id, outdated=True), 409
     flash(_("The figures were released."), "done")
     return redirect(url_for(".show", year_id=year_id), 303)
 
@@ -56,10 +56,10 @@ def withdraw(year_id: int) -> Response:
     return redirect(url_for(".show", year_id=year_id), 303)
 
 
-def _page(year_id: int, *, outdated: bool = False) -> str:
+def _render_preview(year_id: int, *, outdated: bool = False) -> str:
     with reading() as read:
         frame = year_frame(read, year_id)
-        snapshot = preview(read.session, frame.year, day_of(read.now))
+        snapshot = build_snapshot(read.session, frame.year, day_of(read.now))
         disputed_ids = frame.ledger(read).disputed_projects
         current = current_release(read.session, year_id)
         return render_template(

@@ -10,14 +10,14 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import Answer, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under
 
 ROUTES: Final = under(
     "budget",
     Route("GET", "progress.index", _l("Progress"), READ_LINES),
     Route("GET", "progress.export", _l("Progress"), READ_LINES),
     Route("GET", "progress.form", _l("Record progress"), write_lines()),
-    Route("POST", "progress.record", _l("Record progress"), write_lines(Answer.CHECKED)),
+    Route("POST", "progress.record", _l("Record progress"), write_lines(ExpectedResponse.CHECKED)),
     Route("POST", "progress.frequency", _l("Reporting frequency"), write_lines()),
     Route("POST", "progress.withdraw", _l("Withdraw this report"), write_lines()),
 )

@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.labels import MILESTONES as MILESTONES  # noqa: PLC0414
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
-from workflows.budget.monitoring.reports.money_input import known_spending, limit_of
+from workflows.budget.monitoring.reports.money_input import known_spending, spending_limit
 from workflows.budget.monitoring.reports.queries import FundedActivity, ProjectProgress
 from workflows.core.money import format_baht
 
@@ -53,7 +53,7 @@ def amount_message(code: str, activity: FundedActivity, amount_name: str) -> str
     """Return a problem or question about an amount, with the figure that it conflicts with."""
     known = format_baht(getattr(known_spending(activity), amount_name))
     if code == "over_budget":
-        limit = format_baht(limit_of(activity))
+        limit = format_baht(spending_limit(activity))
         return str(_("This exceeds the available budget of %(baht)s baht. Check the zeros.", baht=limit))
     if code == "went_down":
         return str(_("This is less than the %(baht)s baht already recorded. Is it the total to date?", baht=known))

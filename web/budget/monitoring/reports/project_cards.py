@@ -12,8 +12,8 @@ from web.core.composition import Reading, directory
 from web.core.pagination import cursor_page, int_cursor
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.spending_history import spending_history
-from workflows.budget.monitoring.reports.models import Report
-from workflows.budget.monitoring.reports.status import in_force
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.status import reports_in_force
 
 _PAGE_SIZE: Final = 20
 
@@ -21,10 +21,10 @@ _PAGE_SIZE: Final = 20
 def load_cards(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
     """Return a project's dated figures, disagreements and reports, or None if it has none of them."""
     position = frame.ledger(read)
-    query = select(Report).where(in_force([frame.year.id]), Report.project_id == project.id)
+    query = select(ProgressReport).where(reports_in_force([frame.year.id]), ProgressReport.project_id == project.id)
     if before := int_cursor("reports_before"):
-        query = query.where(Report.id < before)
-    query = query.options(joinedload(Report.spending)).order_by(Report.id.desc()).limit(_PAGE_SIZE + 1)
+        query = query.where(ProgressReport.id < before)
+    query = query.options(joinedload(ProgressReport.spending)).order_by(ProgressReport.id.desc()).limit(_PAGE_SIZE + 1)
     fetched_reports = read.session.scalars(query).unique().all()
     events = spending_history(read.session, position, project)
     if not (fetched_reports or events):

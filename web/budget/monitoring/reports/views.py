@@ -23,7 +23,7 @@ from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.checks import confirmed, to_confirm
+from web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.widgets import WidgetState
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -32,13 +32,13 @@ from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.reports.form_input import CHANGED
-from workflows.budget.monitoring.reports.models import Report, ReportRequest
+from workflows.budget.monitoring.reports.models import ProgressReport, ReportRequest
 from workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
 from workflows.budget.monitoring.reports.queries import (
     ProjectProgress,
     all_progress,
     open_period,
-    projects_of,
+    projects_for_request,
 )
 from workflows.budget.monitoring.reports.recording import (
     may_report,
@@ -51,7 +51,7 @@ from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
 from workflows.core.calendar import day_of
 from workflows.core.money import to_baht
 from workflows.core.short_names import short_names
-from workflows.core.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.organization.assignees import PROGRESS_REPORT
 
 blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
@@ -82,7 +82,7 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     access = current_access(BudgetAccess)
     reads_all = access.may_read(read.session.get_one(BudgetYear, report_request.year_id).unit)
-    rows = projects_of(read.session, report_request, day_of(read.now))
+    rows = projects_for_request(read.session, report_request, day_of(read.now))
     rows = [row for row in rows if reads_all or row.project.owner in access.offices]
     return (
         Contribution("monitoring/reports/_approval.html", {"request": report_request, "rows": rows}) if rows else None
@@ -108,7 +108,7 @@ def index(year_id: int) -> str | Response:
         frame = year_frame(read, year_id, whole=False)
         if (status := request.args.get("show")) in _STATUS_FILTERS:
             return redirect(url_for("budget.projects", year_id=year_id, status=status))
-        rows = _readable(read, frame)
+        rows = _readable_projects(read, frame)
         offices = defaultdict(list)
         for row in rows:
             if is_followed(row.project, row.money):
@@ -140,14 +140,14 @@ def export(year_id: int, kind: str) -> Response:
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)
         rows = []
-        for row in _filtered(_readable(read, frame)):
-            cells = _cells(row)
+        for row in _filtered(_readable_projects(read, frame)):
+            cells = _export_cells(row)
             cells += [None] * (len(headings) - len(cells))
             rows.append(
                 [*cells, row.status.outputs_on if row.status else None, str(STATUSES[labels.project_status(row)])]
             )
         headings += [_("Outputs as of"), _("Status")]
-        return download_sheet(Sheet(f"progress-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+        return download_sheet(ExportSheet(f"progress-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
 
 
 @blueprint.get("/progress/report")
@@ -155,7 +155,7 @@ def export(year_id: int, kind: str) -> Response:
 def form(year_id: int) -> str:
     """Show the form for one project, or for all on which the user may report."""
     with reading() as read:
-        frame, widget = _form(read, year_id)
+        frame, widget = _load_report_form(read, year_id)
         state = WidgetState(widget, widget.defaults())
         if project_id := int_cursor("project"):
             state.inputs[widget.name(project_id, "answer")] = [CHANGED]
@@ -168,10 +168,10 @@ def form(year_id: int) -> str:
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record the projects that have an answer."""
     with reading() as read:
-        frame, widget = _form(read, year_id)
+        frame, widget = _load_report_form(read, year_id)
         state = WidgetState(widget, request.form.to_dict(flat=False))
         reply = widget.read(state)
-        unconfirmed = to_confirm([state.doubt] if state.doubt else [], confirmed(state.inputs))
+        unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
         if reply.problems or unconfirmed or not reply.reports:
             entries = state.entries or [("report-form", _("Answer for at least one project."))]
             errors = [
@@ -208,7 +208,7 @@ def withdraw(year_id: int) -> Response:
     with reading() as read:
         writable_frame(read, year_id)
         report_id = int_cursor("report") or 0
-        project_id = read.session.scalar(select(Report.project_id).filter_by(id=report_id, year_id=year_id))
+        project_id = read.session.scalar(select(ProgressReport.project_id).filter_by(id=report_id, year_id=year_id))
     if project_id is None:
         return redirect(url_for(".index", year_id=year_id), 303)
     with unit_of_work() as uow:
@@ -227,7 +227,7 @@ def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBloc
     return dict(blocks)
 
 
-def _readable(read: Reading, frame: YearFrame) -> list[ProjectProgress]:
+def _readable_projects(read: Reading, frame: YearFrame) -> list[ProjectProgress]:
     rows = all_progress(read.session, frame.year.id, day_of(read.now))
     rows = [row for row in rows if accepts_reports(row.project, row.money) and not row.project.administration]
     return rows if frame.reads_all else [row for row in rows if row.project.owner in frame.access.offices]
@@ -237,7 +237,7 @@ def _filtered(rows: Sequence[ProjectProgress]) -> list[ProjectProgress]:
     return list(filter(_FILTERS.get(request.args.get("show", ""), _FILTERS[""]), rows))
 
 
-def _cells(row: ProjectProgress) -> list[Value]:
+def _export_cells(row: ProjectProgress) -> list[Value]:
     money = [to_baht(getattr(row.money, name)) for name in _MONEY]
     cells: list[Value] = [row.project.name, row.project.owner_name, *money, row.paid_on]
     if (status := row.status) is None:
@@ -247,7 +247,7 @@ def _cells(row: ProjectProgress) -> list[Value]:
     return [*cells, *(getattr(status, name) for name in labels.TEXTS)]
 
 
-def _form(read: Reading, year_id: int) -> tuple[YearFrame, ReportWidget]:
+def _load_report_form(read: Reading, year_id: int) -> tuple[YearFrame, ReportWidget]:
     frame = year_frame(read, year_id, whole=False)
     rows = all_progress(read.session, year_id, day_of(read.now), briefs=True)
     rows = [row for row in rows if accepts_reports(row.project, row.money)]

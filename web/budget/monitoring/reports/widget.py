@@ -12,14 +12,14 @@ from engine import Task
 from web.budget.monitoring.reports import labels
 from web.core.composition import Reading
 from web.core.record_forms.versions import digest
-from web.core.task_forms.numbers import BAHT, plain_figures, with_commas
-from web.core.task_forms.values import Raw
+from web.core.task_forms.numbers import BAHT, normalize_numbers, with_commas
+from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
 from workflows.budget.monitoring.reports import form_input
 from workflows.budget.monitoring.reports.money_input import money_inputs
-from workflows.budget.monitoring.reports.queries import ProjectProgress, all_progress, projects_of
+from workflows.budget.monitoring.reports.queries import ProjectProgress, all_progress, projects_for_request
 from workflows.budget.monitoring.reports.tasks import RECORD, REPORT, VARIABLE
-from workflows.budget.monitoring.signals.commands import ACT, WARNING, projects_to_report
+from workflows.budget.monitoring.signals.commands import ACT_ON_WARNING, WARNING, projects_to_report
 from workflows.budget.monitoring.visits.models import Photo
 from workflows.budget.monitoring.visits.queries import report_photos
 from workflows.core.calendar.local_time import day_of
@@ -71,7 +71,7 @@ class ReportWidget:
 
     def milestones(self, row: ProjectProgress) -> list[str]:
         """Return the milestones that fit a project."""
-        fitting = form_input.milestones_for(form_input.kind_of(row), row.status)
+        fitting = form_input.milestones_for(form_input.kind_of_work(row), row.status)
         return [milestone for milestone in labels.MILESTONES if milestone in fitting]
 
     def inputs_of(self, value: object) -> dict[str, list[str]]:
@@ -90,23 +90,27 @@ class ReportWidget:
         """
         values_by_project = {}
         for row in self.rows:
-            prefilled = self._known(row)
+            prefilled = self._prefilled_inputs(row)
             values_by_project[str(row.project.id)] = prefilled | {
                 "seen": " ".join(_version(part, value) for part, value in prefilled.items())
             }
         return {name: texts for name, texts in self.inputs_of(values_by_project).items() if texts[0]}
 
-    def submit(self, state: WidgetState, typed: Raw) -> None:
+    def submit(self, state: WidgetState, form_data: RawInputs) -> None:
         """Validate the inputs of a task. A client without these inputs can still answer a warning in text."""
-        has_inputs = any(name.startswith(f"v:{self.key}:") for name in typed)
-        has_text = any("".join(typed.get(f"v:{key}", ())).strip() for key in self.makes_optional)
+        has_inputs = any(name.startswith(f"v:{self.key}:") for name in form_data)
+        has_text = any("".join(form_data.get(f"v:{key}", ())).strip() for key in self.makes_optional)
         if has_inputs or not has_text:
             self.read(state)
 
-    def read(self, state: WidgetState) -> form_input.Reply:
+    def read(self, state: WidgetState) -> form_input.ReportFormReply:
         """Return the reports, and attach each error to its input. Without errors, attach the questions."""
-        conflicts = {(row.project.id, part): "conflict" for row in self.rows for part in self._merge(state, row)}
-        state.value = {str(row.project.id): answers for row in self.rows if (answers := self._given(state, row))}
+        conflicts = {
+            (row.project.id, part): "conflict" for row in self.rows for part in self._merge_newer_values(state, row)
+        }
+        state.value = {
+            str(row.project.id): answers for row in self.rows if (answers := self._submitted_answers(state, row))
+        }
         reply = form_input.read_reply(self.rows, state.value, self.today, complete=self.complete)
         reply.questions |= conflicts
         rows = {row.project.id: row for row in self.rows}
@@ -129,13 +133,13 @@ class ReportWidget:
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Return each answered project with its answers."""
         for row in self.rows:
-            answers = self._given(state, row)
+            answers = self._submitted_answers(state, row)
             if answers.get("answer") == form_input.SAME:
                 yield row.project.name, _("Same as before")
             elif answers:
                 yield row.project.name, " · ".join(filter(None, _answer_texts(row, answers)))
 
-    def _known(self, row: ProjectProgress) -> dict[str, str]:
+    def _prefilled_inputs(self, row: ProjectProgress) -> dict[str, str]:
         """Return the text of each input that the form fills in."""
         status = row.status
         inputs = {name: getattr(status, name, None) or "" for name in ("milestone", "obstacles", "risks")}
@@ -149,7 +153,7 @@ class ReportWidget:
             inputs[part] = format_baht(satang) if (satang or 0) >= 0 else ""
         return inputs
 
-    def _merge(self, state: WidgetState, row: ProjectProgress) -> list[str]:
+    def _merge_newer_values(self, state: WidgetState, row: ProjectProgress) -> list[str]:
         """Put newer stored values into the inputs that the user did not change.
 
         Return the inputs in conflict, which both the user and someone else have changed.
@@ -159,7 +163,7 @@ class ReportWidget:
             version.partition("=")[0]: version for version in state.text(self.name(project_id, "seen")).split()
         }
         conflicts = []
-        for part, stored_text in self._known(row).items():
+        for part, stored_text in self._prefilled_inputs(row).items():
             current = _version(part, stored_text)
             submitted = _version(part, state.text(self.name(project_id, part)))
             if submitted == seen_versions.get(part):
@@ -173,7 +177,7 @@ class ReportWidget:
 
     def _message(self, row: ProjectProgress, part: str, code: str) -> str:
         if code == "conflict":
-            stored_text = self._known(row)[part]
+            stored_text = self._prefilled_inputs(row)[part]
             value = labels.MILESTONES[stored_text] if part == "milestone" else stored_text
             return str(
                 _("“%(value)s” was recorded after you opened this form. Should your entry replace it?", value=value)
@@ -181,13 +185,13 @@ class ReportWidget:
         amount = money_inputs(row.activities).get(part)
         return labels.amount_message(code, *amount) if amount else str(labels.PROBLEMS[code])
 
-    def _given(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
+    def _submitted_answers(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
         changed = state.text(self.name(row.project.id, "answer")) == form_input.CHANGED
         parts = form_input.INPUTS if changed else ("answer",)
         answers = {part: input_text for part in parts if (input_text := state.text(self.name(row.project.id, part)))}
         for part in money_inputs(row.activities) if changed else ():
             if (name := self.name(row.project.id, part)) in state.inputs:
-                answers[part] = plain_figures(state.text(name)[:100], BAHT)
+                answers[part] = normalize_numbers(state.text(name)[:100], BAHT)
         return answers
 
 
@@ -218,14 +222,14 @@ def open_widget(read: Reading, rows: Sequence[ProjectProgress], *, complete: boo
 
 def widget_of(read: Reading, task: Task) -> ReportWidget | None:
     """Return the form of a task. An ended task also shows projects that have since been cancelled."""
-    if WARNING.action_of(read, task) == ACT:
+    if WARNING.action_of(read, task) == ACT_ON_WARNING:
         return _warning_widget(read, task)
     request = REPORT.of_task(read.session, task)
     today = day_of(read.now)
     if request is None or REPORT.action_of(read, task) != RECORD:
         return None
     if task.ended_at is None:
-        return open_widget(read, projects_of(read.session, request, today), complete=True)
+        return open_widget(read, projects_for_request(read.session, request, today), complete=True)
     rows = all_progress(read.session, request.year_id, today)
     return ReportWidget([row for row in rows if request.office in ("", row.project.owner)], today, complete=False)
 

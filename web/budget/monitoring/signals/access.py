@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import PLANNERS, PROVINCE, Answer, Route, under
+from web.core.permissions.access_terms import PLANNERS, PROVINCE, ExpectedResponse, Route, under
 from workflows.budget.monitoring.signals.commands import LEADERS
 
 DECIDERS: Final = PLANNERS | PROVINCE.intersection(LEADERS)
@@ -18,5 +18,5 @@ ROUTES: Final = under(
     "monitoring",
     Route("GET", "signals.index", _l("Early warnings"), READ_LINES),
     Route("GET", "signals.show", _l("Early warnings"), READ_LINES),
-    Route("POST", "signals.decide", _l("Decide on a warning"), write_lines(Answer.CHECKED, DECIDERS)),
+    Route("POST", "signals.decide", _l("Decide on a warning"), write_lines(ExpectedResponse.CHECKED, DECIDERS)),
 )

@@ -21,7 +21,7 @@ from workflows.core.calendar import day_of
 from workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": years_away(1)}
-_FIELDS_OF: Final = {
+_FIELDS_BY_ACTION: Final = {
     "assign": {"to", "instruction", "due_on"},
     "postpone": {"reason", "until"},
     "dismiss": {"reason"},
@@ -46,7 +46,7 @@ class DecisionForm(Form):
 
     def __init__(self, read: Reading, signal: Signal) -> None:
         action = request.args.get("do", "")
-        self.action = action if action in _FIELDS_OF else "assign"
+        self.action = action if action in _FIELDS_BY_ACTION else "assign"
         recipients = {"planners": _("The planning office")}
         if request.method == "POST" or _has_owners(read, signal):
             owners = _("Each project's owner, or the planning office if it has no account")
@@ -56,19 +56,19 @@ class DecisionForm(Form):
         super().__init__({"to": next(iter(recipients)), "due_on": today + 2 * week, "until": today + 4 * week})
         self.change("to", choices=recipients)
         self.change("topic", choices={item.key: item.name for item in signal.items})
-        self.omit(*(self.fields.keys() - _FIELDS_OF[self.action]))
+        self.omit(*(self.fields.keys() - _FIELDS_BY_ACTION[self.action]))
 
     def decide(self, uow: UnitOfWork, year_id: int, signal_id: int) -> None:
         """Call the command of the action."""
         if self.action == "assign":
             recipient = commands.OWNERS if self.to == commands.OWNERS else ""
-            commands.assign(uow, year_id, signal_id, recipient, self.due_on, instruction=self.instruction)
+            commands.assign_signal_items(uow, year_id, signal_id, recipient, self.due_on, instruction=self.instruction)
         elif self.action == "reopen":
-            commands.reopen(uow, year_id, signal_id, seen=self.seen)
+            commands.reopen_signal(uow, year_id, signal_id, seen=self.seen)
         elif self.action == "meet":
             commands.meet_need(uow, year_id, signal_id, self.topic, self.project)
         else:
-            commands.set_aside(uow, year_id, signal_id, self.reason, self.until)
+            commands.postpone_or_dismiss(uow, year_id, signal_id, self.reason, self.until)
 
 
 def _has_owners(read: Reading, signal: Signal) -> bool:

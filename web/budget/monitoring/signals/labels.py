@@ -15,12 +15,12 @@ from flask_babel import lazy_gettext as _l
 from web.budget.ledger.labels import amount
 from web.core.text.formatting import number, short_date
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, Rule, State
+from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import totals_of
 from workflows.core.fiscal_years import to_buddhist_year
 
 
-class Wording(NamedTuple):
+class RuleLabels(NamedTuple):
     """A rule's name, its suggested action, the data that it needs, and the outcome that scores it."""
 
     title: LazyString
@@ -29,38 +29,38 @@ class Wording(NamedTuple):
     outcome: LazyString
 
 
-RULES: Final[dict[str, Wording]] = {
-    Rule.NOT_CONTRACTED: Wording(
+RULES: Final[dict[str, RuleLabels]] = {
+    WarningRule.NOT_CONTRACTED: RuleLabels(
         _l("Not yet contracted"),
         _l("Set a date for each contract, or propose another use for the money."),
         _l("From January. Needs recent project spending and national figures."),
         _l("Did money stay uncommitted at year end?"),
     ),
-    Rule.CARRY_OVER: Wording(
+    WarningRule.CARRY_OVER: RuleLabels(
         _l("Likely to be carried over or to lapse"),
         _l("Speed up acceptance and payment, and prepare the carry-over request for the rest."),
         _l("From April. Needs recent spending, expected ends and national figures."),
         _l("Was money carried over, or did it lapse?"),
     ),
-    Rule.SLIPPING: Wording(
+    WarningRule.SLIPPING: RuleLabels(
         _l("Milestone slipping"),
         _l("Find the cause of the delay and agree on a new schedule."),
         _l("Needs recent progress reports with an expected end."),
         _l("Was the project unfinished at year end?"),
     ),
-    Rule.OFF_PACE: Wording(
+    WarningRule.OFF_PACE: RuleLabels(
         _l("Indicator off its needed pace"),
         _l("Review the projects behind the indicator, or propose a new target with a reason."),
         _l("Needs a development plan with targets and recent actual values."),
         _l("Was the next value also behind?"),
     ),
-    Rule.LEFTOVER: Wording(
+    WarningRule.LEFTOVER: RuleLabels(
         _l("Leftover money can fund a Y2 project"),
         _l("Confirm that the project is ready, and request the leftover money for it."),
         _l("Needs recorded leftover money and Y2 projects."),
         _l("Was the project funded?"),
     ),
-    Rule.NEEDS: Wording(
+    WarningRule.NEEDS: RuleLabels(
         _l("Many voiced needs with no project"),
         _l("Propose a project for the next action plan."),
         _l("Needs a consultation that was published in the last two years."),
@@ -68,20 +68,20 @@ RULES: Final[dict[str, Wording]] = {
     ),
 }
 STATES: Final[dict[str, LazyString]] = {
-    State.OPEN: _l("Awaits a follow-up decision"),
-    State.ASSIGNED: _l("Follow-up assigned"),
-    State.POSTPONED: _l("Postponed"),
-    State.DONE: _l("Reply received"),
-    State.DISMISSED: _l("Warning dismissed"),
-    State.CLEARED: _l("No longer flagged"),
+    SignalState.OPEN: _l("Awaits a follow-up decision"),
+    SignalState.ASSIGNED: _l("Follow-up assigned"),
+    SignalState.POSTPONED: _l("Postponed"),
+    SignalState.DONE: _l("Reply received"),
+    SignalState.DISMISSED: _l("Warning dismissed"),
+    SignalState.CLEARED: _l("No longer flagged"),
 }
 _UNCHANGED_FACTS: Final[dict[str, LazyString]] = {
-    Rule.NOT_CONTRACTED: _l("still not contracted"),
-    Rule.CARRY_OVER: _l("payments still behind"),
-    Rule.SLIPPING: _l("still behind schedule"),
-    Rule.OFF_PACE: _l("still off its pace"),
-    Rule.LEFTOVER: _l("still not funded"),
-    Rule.NEEDS: _l("still without a project"),
+    WarningRule.NOT_CONTRACTED: _l("still not contracted"),
+    WarningRule.CARRY_OVER: _l("payments still behind"),
+    WarningRule.SLIPPING: _l("still behind schedule"),
+    WarningRule.OFF_PACE: _l("still off its pace"),
+    WarningRule.LEFTOVER: _l("still not funded"),
+    WarningRule.NEEDS: _l("still without a project"),
 }
 BENCHMARKS: Final = {
     "peers": _l("National median"),
@@ -92,13 +92,13 @@ BENCHMARKS: Final = {
 
 def extent(signal: Signal) -> str:
     """Return a text with the number of items and the amount that a signal covers."""
-    return "" if signal.state == State.CLEARED else _extent(signal.rule, signal.count, signal.amount)
+    return "" if signal.state == SignalState.CLEARED else _extent(signal.rule, signal.count, signal.amount)
 
 
 def _extent(rule: str, count: int, satang: int | None) -> str:
-    if rule == Rule.OFF_PACE:
+    if rule == WarningRule.OFF_PACE:
         text = ngettext("%(num)d indicator", "%(num)d indicators", count)
-    elif rule == Rule.NEEDS:
+    elif rule == WarningRule.NEEDS:
         text = ngettext("%(num)d topic", "%(num)d topics", count)
     else:
         text = ngettext("%(num)d project", "%(num)d projects", count) if count else _("The whole budget")
@@ -108,7 +108,7 @@ def _extent(rule: str, count: int, satang: int | None) -> str:
 def task_headline(signal: Signal, items: Sequence[SignalItem]) -> str:
     """Return a one-line summary of the task's items that are still flagged."""
     flagged = [item for item in items if item.active]
-    remaining = _extent(signal.rule, *totals_of(flagged)) if flagged else STATES[State.CLEARED]
+    remaining = _extent(signal.rule, *totals_of(flagged)) if flagged else STATES[SignalState.CLEARED]
     return f"{RULES[signal.rule].title}: {remaining}"
 
 
@@ -117,27 +117,27 @@ def headline(signal: Signal) -> str:
     return ": ".join(filter(None, (str(RULES[signal.rule].title), extent(signal))))
 
 
-def standing(signal: Signal) -> str:
+def describe_follow_up(signal: Signal) -> str:
     """Describe the follow-up on a signal, noting that the flagged condition still holds."""
     tasks = signal.assignments if signal.state in ACTIVE else []
     if not tasks:
         return str(STATES[signal.state])
     fact = _UNCHANGED_FACTS[signal.rule]
-    replies = sum(task.state == State.DONE for task in tasks)
+    replies = sum(task.state == SignalState.DONE for task in tasks)
     if replies == len(tasks):
         text = _("Assigned, replied, %(fact)s", fact=fact)
     elif replies:
         text = _("Assigned, %(replies)s of %(count)s replied, %(fact)s", replies=replies, count=len(tasks), fact=fact)
     else:
         text = _("Assigned, no reply yet, %(fact)s", fact=fact)
-    return f"{text} · {STATES[State.OPEN]}" if signal.state == State.OPEN else text
+    return f"{text} · {STATES[SignalState.OPEN]}" if signal.state == SignalState.OPEN else text
 
 
 def item_url(signal: Signal, item: SignalItem) -> str:
     """Return the page with the rows behind an item."""
     if item.project_id:
         return url_for("budget.project", year_id=signal.year_id, project_id=item.project_id)
-    if signal.rule == Rule.OFF_PACE:
+    if signal.rule == WarningRule.OFF_PACE:
         return url_for("plan_indicators.show", year_id=signal.year_id, uid=item.key)
     if item.key == UNIT:
         return url_for("spending.year", year_id=signal.year_id)
@@ -148,7 +148,7 @@ def item_url(signal: Signal, item: SignalItem) -> str:
 def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
     """Yield the labelled figures for which an item was flagged."""
     facts = item.evidence
-    yield from _money(facts, item.amount)
+    yield from _money_evidence(facts, item.amount)
     if "target" in facts:
         yield _("Target for %(day)s", day=_day(facts["target_on"])), f"{facts['target']}%"
     dates = {"first_end": _("First expected end"), "expected_end": _("Expected end"), "reported_on": _("Latest report")}
@@ -171,7 +171,7 @@ def _day(text: str) -> str:
     return short_date(dt.date.fromisoformat(text))
 
 
-def _money(facts: dict[str, Any], needed: int | None) -> Iterator[tuple[str, str]]:
+def _money_evidence(facts: dict[str, Any], needed: int | None) -> Iterator[tuple[str, str]]:
     if "leftover" in facts:
         yield _("Needed (baht)"), amount(needed)
         yield _("Leftover money (baht)"), amount(facts["leftover"])

@@ -27,7 +27,7 @@ from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.signals import commands, queries
 from workflows.budget.monitoring.signals.commands import WARNING
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, ANSWERED_BY_REPORT, UNIT, Rule, State
+from workflows.budget.monitoring.signals.states import ACTIVE, ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import item_states
 from workflows.core.calendar import day_of
 from workflows.organization.positions.titles import position_titles
@@ -50,14 +50,14 @@ def index(year_id: int) -> str:
     with reading() as read:
         session = read.session
         frame = year_frame(read, year_id)
-        all_signals = queries.open_signals(session, [year_id], list(State), with_decisions=True)[year_id]
+        all_signals = queries.open_signals(session, [year_id], list(SignalState), with_decisions=True)[year_id]
         signals = [signal for signal in all_signals if request.args.get("show") != "active" or signal.state in ACTIVE]
         return render_template(
             "monitoring/signals/index.html",
             frame=frame,
             found=signals,
             is_filtered=signals != all_signals,
-            check=queries.checks_of(session, [year_id]).get(year_id),
+            check=queries.last_signal_checks(session, [year_id]).get(year_id),
             scores=queries.scores_of(session, frame.year.unit),
         )
 
@@ -66,10 +66,10 @@ def index(year_id: int) -> str:
 @signed_in
 def show(year_id: int, signal_id: int) -> str:
     """Show a signal's evidence and decisions, with the form for the next decision."""
-    return _page(year_id, signal_id)
+    return _render_signal(year_id, signal_id)
 
 
-def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str:
+def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str:
     with reading() as read:
         session = read.session
         frame = year_frame(read, year_id)
@@ -78,10 +78,14 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
         page = offset_page("page", len(signal.items), size=20)
         items = sorted(_largest_first(signal), key=lambda item: (not item.active, states.get(item) != signal.state))
         running = [
-            decision for decision in signal.decisions if decision.state == State.ASSIGNED and not decision.cancelled
+            decision
+            for decision in signal.decisions
+            if decision.state == SignalState.ASSIGNED and not decision.cancelled
         ]
-        offered = ["assign", "postpone", "dismiss"] if {State.OPEN, State.DONE} & set(states.values()) else []
-        if signal.rule == Rule.NEEDS and not all(item.outcome for item in items):
+        offered = (
+            ["assign", "postpone", "dismiss"] if {SignalState.OPEN, SignalState.DONE} & set(states.values()) else []
+        )
+        if signal.rule == WarningRule.NEEDS and not all(item.outcome for item in items):
             offered.append("meet")
         if form and form.action in _ACTIONS:  # A refused form keeps its text, even if a colleague has decided since.
             offered.append(form.action)
@@ -92,7 +96,7 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
             items=page.slice(items),
             page=page,
             states=states,
-            uids=_fundable(read, signal, frame.year),
+            uids=_fundable_uids(read, signal, frame.year),
             may_decide=commands.may_decide(frame.access, frame.year.unit),
             actions={key: _ACTIONS[key] for key in offered},
             form=form or DecisionForm(read, signal),
@@ -121,9 +125,9 @@ def _page(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str
 def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
     with trying() as trial_run:
-        form = DecisionForm(trial_run, commands.decidable(trial_run, year_id, signal_id))
+        form = DecisionForm(trial_run, commands.lock_signal_for_decision(trial_run, year_id, signal_id))
     if not form.submit(lambda uow: form.decide(uow, year_id, signal_id)):
-        return _page(year_id, signal_id, form), form.status
+        return _render_signal(year_id, signal_id, form), form.status
     flash(_("The decision was recorded."), "done")
     return redirect(url_for(".show", year_id=year_id, signal_id=signal_id), 303)
 
@@ -132,9 +136,9 @@ def _largest_first(signal: Signal) -> list[SignalItem]:
     return sorted(signal.items, key=lambda item: (item.key != UNIT, -(item.amount or item.evidence.get("days", 0))))
 
 
-def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]:
+def _fundable_uids(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]:
     """Return the uids of the projects for which the user can request the leftover money."""
-    if signal.rule != Rule.LEFTOVER or not current_access(BudgetAccess).may_write(year.unit):
+    if signal.rule != WarningRule.LEFTOVER or not current_access(BudgetAccess).may_write(year.unit):
         return {}
     flagged = select(YearProject).join(SignalItem).where(SignalItem.signal_id == signal.id, SignalItem.active)
     return {project.id: project.uid for project in read.session.scalars(flagged)}
@@ -160,7 +164,7 @@ def _task_slots(read: Reading, task: Task) -> Contribution | None:
         for item in _largest_first(signal)
         if item.key in keys and (reads_all or item.project_id in readable_project_ids)
     ]
-    context = {"signal": signal, "flagged": items, "reads_all": reads_all, "uids": _fundable(read, signal, year)}
+    context = {"signal": signal, "flagged": items, "reads_all": reads_all, "uids": _fundable_uids(read, signal, year)}
     context["has_report_form"] = any(item.project_id for item in items) and _has_report_form(read, task, signal)
     return Contribution("monitoring/signals/task.html", {**context, "instruction": decision.instruction})
 

@@ -10,13 +10,22 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, READERS
-from web.core.permissions.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import (
+    CLUSTER_PLANNERS,
+    PLANNERS,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    page_lines,
+    under,
+)
 from workflows.budget.monitoring.national.commands import NATIONAL_ROLES
 
 RECORDERS: Final = PLANNERS | CLUSTER_PLANNERS | NATIONAL_ROLES
 _APPLY_LINES: Final = (
-    Line(Thing.KNOWN, {Answer.YES: PLANNERS}, Answer.UNKNOWN),
-    Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+    AccessLine(AccessTarget.KNOWN, {ExpectedResponse.YES: PLANNERS}, ExpectedResponse.UNKNOWN),
+    AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = under(
@@ -27,6 +36,6 @@ ROUTES: Final = under(
     Route("GET", "spending.targets", _l("National spending targets"), page_lines(READERS)),
     Route("POST", "spending.save_targets", _l("Save the targets"), page_lines(RECORDERS)),
     Route("GET", "spending.upload", _l("Import the Comptroller General's report"), page_lines(RECORDERS)),
-    Route("POST", "spending.read_file", _l("Preview file"), page_lines(RECORDERS, answer=Answer.CHECKED)),
+    Route("POST", "spending.read_file", _l("Preview file"), page_lines(RECORDERS, answer=ExpectedResponse.CHECKED)),
     Route("POST", "spending.apply", _l("Import the report"), _APPLY_LINES),
 )

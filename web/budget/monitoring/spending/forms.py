@@ -22,12 +22,12 @@ from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.monitoring.national.commands import InvalidTarget, lock_scope
-from workflows.budget.monitoring.national.targets import MONTHS, Slot, Targets, targets_of
+from workflows.budget.monitoring.national.targets import MONTHS, SpendingTargets, TargetSlot, targets_of
 from workflows.core.fiscal_years import fiscal_month_end
 from workflows.imports.readers.values.amounts import read_number
 
 SLOTS: Final = [
-    Slot(month, expense, measure) for month, measure, expense in product(MONTHS, page.MEASURES, page.EXPENSES)
+    TargetSlot(month, expense, measure) for month, measure, expense in product(MONTHS, page.MEASURES, page.EXPENSES)
 ]
 
 
@@ -43,10 +43,10 @@ class Percent(FormField[Decimal | None]):
         return None if value is None else str(value)
 
 
-class TargetsForm(EditForm[Targets]):
+class TargetsForm(EditForm[SpendingTargets]):
     """The form with a target for each month and measure, and a field for the source of the changes."""
 
-    def __init__(self, scope: str, fiscal_year: int, targets: Targets) -> None:
+    def __init__(self, scope: str, fiscal_year: int, targets: SpendingTargets) -> None:
         super().__init__(targets)
         self._scope = scope
         self._fiscal_year = fiscal_year
@@ -58,15 +58,15 @@ class TargetsForm(EditForm[Targets]):
         self.add("source", Text(_("Source"), limit=MAX_TEXT, required=False, one_of=True, hint=hint, stored=False))
 
     @override
-    def values_of(self, targets: Targets, /) -> Mapping[str, object]:
+    def values_of(self, targets: SpendingTargets, /) -> Mapping[str, object]:
         return {slot.name: targets.slots[slot].percent if slot in targets.slots else None for slot in SLOTS}
 
     @override
-    def lock(self, uow: UnitOfWork) -> Targets:
+    def lock(self, uow: UnitOfWork) -> SpendingTargets:
         lock_scope(uow, self._scope)
         return targets_of(uow.session, self._scope, self._fiscal_year)
 
-    def changed(self, uow: UnitOfWork) -> dict[Slot, Decimal | None]:
+    def changed(self, uow: UnitOfWork) -> dict[TargetSlot, Decimal | None]:
         """Return the targets that differ from the stored ones."""
         stored = self.values_of(self.lock(uow))
         percents = {slot: self.values[slot.name] for slot in SLOTS if _may_be_edited(slot.name)}

@@ -14,11 +14,11 @@ from web.budget.labels import PARTS
 from web.core.text.formatting import number, short_date
 from web.data.labels import area_label
 from workflows.budget.ledger.breakdown import MAIN_PARTS
-from workflows.budget.monitoring.national.figures import Figures, Report
-from workflows.budget.monitoring.national.targets import Targets
+from workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from workflows.budget.monitoring.national.targets import SpendingTargets
 from workflows.core.charts.specs import Line, LineChart, Point
 from workflows.core.money import to_baht
-from workflows.core.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.organization.geography import clusters
 
 EXPENSES: Final = {
@@ -34,7 +34,7 @@ class UnitRow(NamedTuple):
     """A row of the comparison."""
 
     code: str
-    figures: Figures
+    figures: SpendingFigures
     percent: Decimal | None
     rank: int | None
 
@@ -44,7 +44,7 @@ def percent(value: Decimal | None) -> str:
     return "–" if value is None else f"{number(value, 1)}%"
 
 
-def history_chart(history: Mapping[dt.date, Figures], targets: Targets, measure: str) -> LineChart:
+def history_chart(history: Mapping[dt.date, SpendingFigures], targets: SpendingTargets, measure: str) -> LineChart:
     """Return a unit's share over the year, with the stated targets."""
     shares = ((day, figures.percent(measure)) for day, figures in history.items())
     points = tuple(Point(day, short_date(day), _rounded(share)) for day, share in shares)
@@ -57,13 +57,13 @@ def history_chart(history: Mapping[dt.date, Figures], targets: Targets, measure:
     return LineChart(str(MEASURES[measure]), tuple(lines), "%")
 
 
-def ranked(report: Report, measure: str = "used", expense: str = "all") -> list[tuple[str, list[UnitRow]]]:
+def ranked(report: NationalReport, measure: str = "used", expense: str = "all") -> list[tuple[str, list[UnitRow]]]:
     """Return the provinces and the clusters, each with a heading and in order of rank."""
     province_rows: list[UnitRow] = []
     cluster_rows: list[UnitRow] = []
     for code, figures in report.units.items():
         if part := figures.part(expense):
-            standing = report.standing(code, measure, expense)
+            standing = report.rank_among_peers(code, measure, expense)
             group = cluster_rows if code in clusters() else province_rows
             group.append(UnitRow(code, part, part.percent(measure), standing.rank if standing else None))
     return [
@@ -73,7 +73,7 @@ def ranked(report: Report, measure: str = "used", expense: str = "all") -> list[
     ]
 
 
-def sheet(report: Report, measure: str, expense: str) -> Sheet:
+def sheet(report: NationalReport, measure: str, expense: str) -> ExportSheet:
     """Return the comparison for download, in baht."""
     headings = [
         _("Province or cluster"),
@@ -92,7 +92,9 @@ def sheet(report: Report, measure: str, expense: str) -> Sheet:
         for _heading, group in ranked(report, measure, expense)
         for row in group
     ]
-    return Sheet(f"spending-{report.as_of}", [*headings, *(f"{label} ({baht})" for label in AMOUNTS.values())], rows)
+    return ExportSheet(
+        f"spending-{report.as_of}", [*headings, *(f"{label} ({baht})" for label in AMOUNTS.values())], rows
+    )
 
 
 def _rounded(share: Decimal | None) -> Decimal | None:

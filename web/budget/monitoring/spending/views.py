@@ -27,18 +27,18 @@ from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.text.imports.spending import spending_message
 from web.imports import flow, pages
-from web.imports.importer import Importer, Page
+from web.imports.importer import Importer, ImportPage
 from workflows.budget.ledger.breakdown import breakdown_of
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
 from workflows.budget.monitoring.national import imports
 from workflows.budget.monitoring.national.commands import lock_scope, may_record, set_targets
-from workflows.budget.monitoring.national.figures import Report, compare, history_of, latest_report
+from workflows.budget.monitoring.national.figures import NationalReport, compare_with_control, history_of, latest_report
 from workflows.budget.monitoring.national.targets import MONTHS, targets_of
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import Parsed, outcome_of
+from workflows.imports.store import ParsedFile, outcome_of
 from workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
@@ -68,16 +68,16 @@ class SpendingImporter(Importer):
         return url_for("imports.show", import_id=import_id) if import_id else url_for("spending.upload")
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("monitoring/spending/upload.html")
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("monitoring/spending/upload.html")
 
     @override
-    def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
+    def read(self, read: Reading, _name: str, file: bytes, /) -> ParsedFile:
         return imports.read_report(file, self.scope, read.now)
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        file, fiscal_year, report = imports.previewed(stored)
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
+        file, fiscal_year, report = imports.load_report_preview(stored)
         context = {
             "report": report,
             "number": fiscal_year,
@@ -85,7 +85,7 @@ class SpendingImporter(Importer):
             "latest": latest_report(read.session, self.scope, fiscal_year),
             "notices": [spending_message(code, text) for code, text in file.notices.items()],
         }
-        return Page("monitoring/spending/preview.html", context)
+        return ImportPage("monitoring/spending/preview.html", context)
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -96,10 +96,10 @@ class SpendingImporter(Importer):
         imports.apply_report(uow, stored)
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = outcome_of(stored)
         year = find_year(read.session, self.scope, outcome["fiscal_year"])
-        return Page("monitoring/spending/result.html", {"outcome": outcome, "year": year})
+        return ImportPage("monitoring/spending/result.html", {"outcome": outcome, "year": year})
 
 
 @blueprint.get("/budget/<int:year_id>/spending")
@@ -120,7 +120,7 @@ def year(year_id: int) -> str:
             money=money,
             report=report,
             control=control,
-            compared=compare(money, control),
+            compared=compare_with_control(money, control),
             history=history_of(*key),
             targets=targets_of(*key),
         )
@@ -135,8 +135,8 @@ def units() -> str:
         return render_template(
             "monitoring/spending/units.html",
             report=latest_report(read.session, scope, year_number),
-            measure=_chosen("measure", page.MEASURES),
-            expense=_chosen("expense", page.EXPENSES),
+            measure=_query_option("measure", page.MEASURES),
+            expense=_query_option("expense", page.EXPENSES),
             **_context(read, scope, year_number),
         )
 
@@ -146,8 +146,8 @@ def units() -> str:
 def export(kind: str) -> Response:
     """Download the ranking of all provinces and clusters."""
     with reading() as read:
-        report = latest_report(read.session, *_scope_and_year(read)) or Report(0, "", day_of(read.now), "", {})
-        sheet = page.sheet(report, _chosen("measure", page.MEASURES), _chosen("expense", page.EXPENSES))
+        report = latest_report(read.session, *_scope_and_year(read)) or NationalReport(0, "", day_of(read.now), "", {})
+        sheet = page.sheet(report, _query_option("measure", page.MEASURES), _query_option("expense", page.EXPENSES))
         return download_sheet(sheet, kind)
 
 
@@ -225,7 +225,7 @@ def _context(read: Reading, scope: str, year_number: int) -> dict[str, Any]:
     }
 
 
-def _chosen(name: str, options: Collection[str]) -> str:
+def _query_option(name: str, options: Collection[str]) -> str:
     """Return a query parameter if it is one of the options, or else the first option."""
     value = request.args.get(name, "")
     return value if value in options else next(iter(options))

@@ -13,7 +13,7 @@ from engine import UnitOfWork
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, directory, present_user
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.forms.page_forms import ON_A_PAPER, years_away
+from web.core.forms.page_forms import ISSUED_DATE_LIMITS, years_away
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -31,7 +31,7 @@ class VisitFields(Form):
 
     name_prefix = "v:"
 
-    visited_on = Day(_l("Date of the visit"), within=ON_A_PAPER)
+    visited_on = Day(_l("Date of the visit"), within=ISSUED_DATE_LIMITS)
     visitors = Text(_l("Who visited"), limit=1000)
     finding = LongText(_l("What was found"), limit=MAX_TEXT)
     verdict = Choice[str](

@@ -8,13 +8,13 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.monitoring.visits.states import Location, Verdict
+from workflows.budget.monitoring.visits.states import Location, UsageVerdict
 
 VERDICTS: Final[Mapping[str, LazyString]] = {
-    Verdict.IN_USE: _l("Used as intended"),
-    Verdict.PARTLY_USED: _l("Partly used or in need of repair"),
-    Verdict.NOT_USED: _l("Unused or abandoned"),
-    Verdict.NOTHING_LASTING: _l("No lasting output to check"),
+    UsageVerdict.IN_USE: _l("Used as intended"),
+    UsageVerdict.PARTLY_USED: _l("Partly used or in need of repair"),
+    UsageVerdict.NOT_USED: _l("Unused or abandoned"),
+    UsageVerdict.NOTHING_LASTING: _l("No lasting output to check"),
 }
 LOCATIONS: Final[Mapping[str, LazyString]] = {
     Location.UNKNOWN: _l("The photograph states no place."),

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from engine import Task
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, current_access
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
 from web.core.task_panels.slots import Contribution
 from workflows.budget.ledger.models import BudgetYear, YearProject
@@ -51,7 +51,7 @@ class CheckWidget:
         """Return no defaults, so that no verdict is preselected."""
         return {}
 
-    def submit(self, state: WidgetState, typed: Raw) -> None:  # noqa: ARG002 - part of the protocol
+    def submit(self, state: WidgetState, form_data: RawInputs) -> None:  # noqa: ARG002 - part of the protocol
         """Validate the answers, and attach each error to its input."""
         state.value = {
             check.key: {part: state.text(self.name(check.key, part)) for part in _INPUTS} for check in self.checks

@@ -17,7 +17,7 @@ from web.budget.monitoring.visits import labels, task_page
 from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm
 from web.core.composition import Reading, composition, current_access, directory, reading, unit_of_work
 from web.core.http.request_limits import takes_files
-from web.core.http.uploads import told_refusal
+from web.core.http.uploads import describe_file_refusal
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import computing
@@ -65,7 +65,7 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
         site.require_edit()
         form = NewVisitForm(read, site.project)
     if saved := form.submit(lambda uow: commands.record_visit(uow, year_id, project_id, form.visit())):
-        return _saved(year_id, saved.result, _("The visit is saved."))
+        return _redirect_to_visit(year_id, saved.result, _("The visit is saved."))
     with reading() as read:
         return _render("form", commands.site_of(read.session, year_id, project_id, site.access), form=form), form.status
 
@@ -74,7 +74,7 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
 @signed_in
 def show(year_id: int, visit_id: int) -> str:
     """Show a visit with its photographs and its follow-up, or the form that corrects it."""
-    return _correction(year_id, visit_id) if "edit" in request.args else _page(year_id, visit_id)
+    return _render_correction(year_id, visit_id) if "edit" in request.args else _render_visit(year_id, visit_id)
 
 
 @blueprint.post("/visits/<int:visit_id>/correct")
@@ -82,11 +82,11 @@ def show(year_id: int, visit_id: int) -> str:
 def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Correct the record of a visit."""
     with reading() as read:
-        site, visit = _editable(read, year_id, visit_id)
+        site, visit = _load_editable_visit(read, year_id, visit_id)
         form = CorrectVisitForm(read, site.project, visit)
     if form.submit(lambda uow: commands.correct_visit(uow, year_id, visit_id, form.corrected(uow))):
-        return _saved(year_id, visit_id, _("The visit is saved."))
-    return _correction(year_id, visit_id, form), form.status
+        return _redirect_to_visit(year_id, visit_id, _("The visit is saved."))
+    return _render_correction(year_id, visit_id, form), form.status
 
 
 @blueprint.post("/visits/<int:visit_id>/follow-up")
@@ -94,11 +94,11 @@ def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Turn a finding into a task."""
     with reading() as read:
-        _editable(read, year_id, visit_id)
+        _load_editable_visit(read, year_id, visit_id)
         form = FollowUpForm(read)
     if form.submit(lambda uow: commands.assign_follow_up(uow, year_id, visit_id, form.reason, form.due_on)):
-        return _saved(year_id, visit_id, _("The follow-up task is assigned."))
-    return _page(year_id, visit_id, form), form.status
+        return _redirect_to_visit(year_id, visit_id, _("The follow-up task is assigned."))
+    return _render_visit(year_id, visit_id, form), form.status
 
 
 @blueprint.post("/visits/<int:visit_id>/withdraw")
@@ -118,15 +118,15 @@ def withdraw(year_id: int, visit_id: int) -> Response:
 def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
     """Store every usable photograph, and report why the others were rejected."""
     with reading() as read:
-        _editable(read, year_id, visit_id)
+        _load_editable_visit(read, year_id, visit_id)
     refusals = list(
         _store_uploads(lambda uow, picture: photos.add_photo(uow, composition().files, year_id, visit_id, picture))
     )
     if request.accept_mimetypes.best == "application/json":
         return jsonify(message=" ".join(refusals)), 422 if refusals else 200
     if refusals:
-        return _page(year_id, visit_id, refusals=refusals), 422
-    return _saved(year_id, visit_id, _("The visit is saved."))
+        return _render_visit(year_id, visit_id, refusals=refusals), 422
+    return _redirect_to_visit(year_id, visit_id, _("The visit is saved."))
 
 
 @blueprint.post("/projects/<int:project_id>/photos")
@@ -190,10 +190,10 @@ def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterato
         except ImageRefused as error:
             yield f"{file.filename}: {labels.REFUSALS[str(error.facts['reason'])]}"
         except FileRefused as error:
-            yield told_refusal(error, file.filename or "")
+            yield describe_file_refusal(error, file.filename or "")
 
 
-def _saved(year_id: int, visit_id: int, message: str) -> Response:
+def _redirect_to_visit(year_id: int, visit_id: int, message: str) -> Response:
     flash(message, "done")
     return redirect(url_for(".show", year_id=year_id, visit_id=visit_id), 303)
 
@@ -203,19 +203,19 @@ def _render(name: str, site: commands.Site, **context: object) -> str:
     return render_template(f"monitoring/visits/{name}.html", frame=frame, project=site.project, **context)
 
 
-def _editable(read: Reading, year_id: int, visit_id: int) -> tuple[commands.Site, Visit]:
+def _load_editable_visit(read: Reading, year_id: int, visit_id: int) -> tuple[commands.Site, Visit]:
     site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
     site.require_edit(visit)
     return site, visit
 
 
-def _correction(year_id: int, visit_id: int, form: CorrectVisitForm | None = None) -> str:
+def _render_correction(year_id: int, visit_id: int, form: CorrectVisitForm | None = None) -> str:
     with reading() as read:
-        site, visit = _editable(read, year_id, visit_id)
+        site, visit = _load_editable_visit(read, year_id, visit_id)
         return _render("form", site, visit=visit, form=form or CorrectVisitForm(read, site.project, visit))
 
 
-def _page(year_id: int, visit_id: int, form: FollowUpForm | None = None, refusals: Sequence[str] = ()) -> str:
+def _render_visit(year_id: int, visit_id: int, form: FollowUpForm | None = None, refusals: Sequence[str] = ()) -> str:
     with reading() as read:
         site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         people = {visit.recorded_by, visit.changed_by, *(site_photo.approved_by for site_photo in visit.photos)}
@@ -232,7 +232,7 @@ def _page(year_id: int, visit_id: int, form: FollowUpForm | None = None, refusal
         )
 
 
-def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
     query = select(Visit).filter_by(project_id=project.id, withdrawn=False).options(joinedload(Visit.photos))
     visits = read.session.scalars(query.order_by(Visit.id.desc())).unique().all()
     before = int_cursor("visits_before")
@@ -246,4 +246,4 @@ def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str,
     return {"visits": page_visits, "page": page, "checks": checks, "may_record": may_record, "today": today}
 
 
-add_project_section("monitoring/visits/_section.html", _section)
+add_project_section("monitoring/visits/_section.html", _load_project_section)

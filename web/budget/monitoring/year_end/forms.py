@@ -11,7 +11,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.record_forms import Day, EditForm, Form, LongText, Money
-from workflows.budget.ledger.balances import YearPosition, position_of
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.follow_up import carry_over_limits
 from workflows.budget.ledger.models import BudgetYear, YearActivity
@@ -75,7 +75,7 @@ class LeftoverForm(EditForm[YearPosition]):
     @override
     def lock(self, uow: UnitOfWork) -> YearPosition:
         lock_year(uow, self._year_id)
-        return position_of(uow.session, self._year_id)
+        return load_year_position(uow.session, self._year_id)
 
     def totals(self) -> dict[int, int]:
         """Return the totals that are filled in, by the ids of their activities."""

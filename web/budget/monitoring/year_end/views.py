@@ -23,7 +23,7 @@ from web.core.record_forms import Form
 from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from workflows.budget.ledger.balances import Position, YearPosition, position_of
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from workflows.budget.ledger.breakdown import breakdown_of
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.follow_up import RECORD_YEAR_END, YEAR
@@ -32,17 +32,17 @@ from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.budget.monitoring.project_rows import project_rows
 from workflows.budget.monitoring.reports.queries import open_requests
 from workflows.budget.monitoring.year_end import commands
-from workflows.budget.monitoring.year_end.settlement import Decision, Row, Settlement
+from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
 from workflows.budget.project_changes.compensation import compensation_options
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import says_nothing, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 
 
-class ListForm:
+class YearEndForm:
     """The year-end list, with the amounts to carry over and to return for each activity.
 
     Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
@@ -53,7 +53,7 @@ class ListForm:
         self.settlement = settlement
         self.values: dict[str, str] = {}
         self.problems: dict[str, str] = {}
-        self.decisions: dict[int | None, Decision] = {}
+        self.decisions: dict[int | None, SettlementDecision] = {}
         is_current = request.form.get("seen") == settlement.digest
         for row in settlement.rows:
             key = row.key or 0
@@ -67,7 +67,7 @@ class ListForm:
             # In an outdated list, only the rows with a reason keep the user's input.
             if is_current or request.form.get(f"reason-{key}"):
                 self.values |= {name: request.form.get(name, value) for name, value in defaults.items()}
-                self._read(row)
+                self._read_row(row)
         if request.method == "POST" and not is_current:
             self.problems["year-end"] = _("The figures have changed. Check the updated list and record it again.")
 
@@ -82,14 +82,14 @@ class ListForm:
             name = f"reason-{error.facts['activity_id'] or 0}"
         self.problems[name] = str(ERROR_MESSAGES[error.code])
 
-    def _read(self, row: Row) -> None:
+    def _read_row(self, row: SettlementRow) -> None:
         key = row.key or 0
         carry = self._amount(f"carry-{key}")
         returned = self._amount(f"returned-{key}")
         if carry is None or returned is None:
             return
         try:
-            decision = Decision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
+            decision = SettlementDecision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
             self.settlement.moves(row, decision)
             self.decisions[row.key] = decision
         except DomainError as error:
@@ -97,7 +97,7 @@ class ListForm:
 
     def _amount(self, name: str) -> int | None:
         amount_text = self.values[name].strip()
-        amount = 0 if says_nothing(amount_text) else typed_money(amount_text)
+        amount = 0 if is_blank_cell(amount_text) else typed_money(amount_text)
         if amount is None or not 0 <= amount <= MAX_SATANG:
             self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
             return None
@@ -110,7 +110,7 @@ def show(year_id: int) -> str:
     """Show what is carried over, returned and lapsed, with the list that records it."""
     with reading() as read:
         frame = year_frame(read, year_id)
-        return _page(read, frame, ListForm(Settlement(read.session, frame.year, day_of(read.now))))
+        return _render_year_end(read, frame, YearEndForm(Settlement(read.session, frame.year, day_of(read.now))))
 
 
 @blueprint.post("/year-end")
@@ -120,18 +120,18 @@ def settle(year_id: int) -> ResponseReturnValue:
     """Record the carry-overs, returns and lapses of the year-end list."""
     with reading() as read:
         frame = writable_frame(read, year_id)
-        form = ListForm(Settlement(read.session, frame.year, day_of(read.now)))
+        form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
     if not form.problems:
         seen = form.settlement.digest
         is_zero = "unknown_is_zero" in request.form
         try:
-            transact(lambda uow: commands.settle(uow, year_id, form.decisions, seen=seen, unknown_is_zero=is_zero))
+            transact(lambda uow: commands.settle_year(uow, year_id, form.decisions, seen=seen, unknown_is_zero=is_zero))
             flash(_("The record is saved."), "done")
             return redirect(url_for(".show", year_id=year_id), 303)
         except DomainError as error:
             form.show(error)
     with reading() as read:
-        return _page(read, frame, form), 422
+        return _render_year_end(read, frame, form), 422
 
 
 @blueprint.route("/year-end/extension", methods=["GET", "POST"])
@@ -140,9 +140,9 @@ def extend(year_id: int) -> ResponseReturnValue:
     """Record the Finance Ministry's agreement to a longer carry-over."""
     with reading() as read:
         form = ExtensionForm(read, writable_frame(read, year_id).year)
-    return _ask(
+    return _submit_or_render(
         form,
-        lambda uow: commands.extend(uow, year_id, form.until, form.reason),
+        lambda uow: commands.extend_carry_over(uow, year_id, form.until, form.reason),
         url_for(".show", year_id=year_id),
         _("Extend the carry-over"),
         _("This covers the whole year. Afterwards, enter 0 in the list for any activity that was not extended."),
@@ -156,9 +156,9 @@ def reopen(year_id: int) -> ResponseReturnValue:
     with reading() as read:
         writable_frame(read, year_id)
     form = ReversalForm()
-    return _ask(
+    return _submit_or_render(
         form,
-        lambda uow: commands.reopen(uow, year_id, form.reason),
+        lambda uow: commands.reverse_year_end(uow, year_id, form.reason),
         url_for(".show", year_id=year_id),
         _("Reverse the year end"),
         _("This reverses every carry-over and lapse, so that you can start again. The history keeps them."),
@@ -174,11 +174,11 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
         project = readable_project(read.session, frame.year, project_id, frame.access)
         if not commands.may_release(frame.access, frame.year, project):
             abort(403)
-        position = position_of(read.session, year_id)
+        position = load_year_position(read.session, year_id)
         form = LeftoverForm(year_id, position, _releasable(_activities(read, project), position))
-    return _ask(
+    return _submit_or_render(
         form,
-        lambda uow: commands.release(uow, year_id, form.totals(), form.values["reason"]),
+        lambda uow: commands.release_leftover(uow, year_id, form.totals(), form.values["reason"]),
         url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover"),
         _("Release leftover money"),
         project.name,
@@ -187,10 +187,10 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
 
 def install_panels(panels: Panels) -> None:
     """Link the year-end tasks to the list."""
-    panels.contribute(_slots, order=10, details=[])
+    panels.contribute(_year_end_panel, order=10, details=[])
 
 
-def _ask(
+def _submit_or_render(
     form: Form, command: Callable[[UnitOfWork], None], back_url: str, title: str, lead: str
 ) -> ResponseReturnValue:
     if form.submit(command):
@@ -199,7 +199,7 @@ def _ask(
     return form.render("monitoring/year_end/form.html", back=back_url, heading=title, lead=lead)
 
 
-def _page(read: Reading, frame: YearFrame, form: ListForm) -> str:
+def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
     year = frame.year
     names = select(YearActivity.id, YearActivity.name, YearActivity.project_id, YearProject.name.label("project"))
     names = names.join(YearProject).where(YearActivity.year_id == year.id)
@@ -229,9 +229,9 @@ def _releasable(activities: Sequence[YearActivity], position: YearPosition) -> l
     ]
 
 
-def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
     position = frame.ledger(read)
-    money = position.projects.get(project.id, Position())
+    money = position.projects.get(project.id, BudgetPosition())
     activities = _activities(read, project)
     may_release = commands.may_release(frame.access, frame.year, project) and not position.settled
     is_offered = may_release and bool(_releasable(activities, position))
@@ -242,7 +242,7 @@ def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str,
     return {"money": money, "is_offered": is_offered, "lapsed_contracts": lapsed, "compensation": options}
 
 
-def _slots(read: Reading, task: Task) -> Contribution | None:
+def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
         return None
     year = YEAR.of_task(read.session, task)
@@ -251,4 +251,4 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 
 
-add_project_section("monitoring/year_end/_section.html", _section)
+add_project_section("monitoring/year_end/_section.html", _load_project_section)

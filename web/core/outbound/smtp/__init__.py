@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from web.core.outbound.smtp.connection import LONGEST_HAND_IN, Line, check, connected, send
-from web.core.outbound.smtp.mime_messages import Attachment, write
+from web.core.outbound.smtp.connection import MAX_SUBMIT_TIME, SmtpConnection, check, connected, send
+from web.core.outbound.smtp.mime_messages import Attachment, compose_email
 from web.core.outbound.smtp.oauth import OAuthClient
 from web.core.outbound.smtp.reply_codes import MailRefused, MailUnavailable
-from web.core.outbound.smtp.servers import Server, read_address
+from web.core.outbound.smtp.servers import SmtpServer, read_address
 
 __all__ = [
-    "LONGEST_HAND_IN",
+    "MAX_SUBMIT_TIME",
     "Attachment",
-    "Line",
     "MailRefused",
     "MailUnavailable",
     "OAuthClient",
-    "Server",
+    "SmtpConnection",
+    "SmtpServer",
     "check",
+    "compose_email",
     "connected",
     "read_address",
     "send",
-    "write",
 ]

@@ -16,41 +16,41 @@ from typing_extensions import override
 
 from web.core.outbound.host_resolution import addresses_of
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
-from web.core.outbound.smtp.mime_messages import Attachment, write
+from web.core.outbound.smtp.mime_messages import Attachment, compose_email
 from web.core.outbound.smtp.oauth import cached_token, new_token
 from web.core.outbound.smtp.reply_codes import (
     MailRefused,
     MailUnavailable,
-    of_message,
-    of_receiver,
-    of_sender,
-    of_token,
+    message_error,
+    recipient_error,
+    sender_error,
+    token_error,
 )
-from web.core.outbound.smtp.servers import Server
+from web.core.outbound.smtp.servers import SmtpServer
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
 
-_TO_REACH_IT: Final = 15.0  # seconds, for each address of the host
-_FOR_AN_ANSWER: Final = 300.0
-_AT_THE_END: Final = 600.0  # the server may scan the email before it confirms receipt
-_FOR_A_SIGN: Final = 30.0  # shorter, because a person is waiting for the result
-_LONGEST_COMMAND: Final = 512  # bytes, with the line ending
+_CONNECT_TIMEOUT: Final = 15.0  # seconds, for each address of the host
+_REPLY_TIMEOUT: Final = 300.0
+_DATA_TIMEOUT: Final = 600.0  # the server may scan the email before it confirms receipt
+_CHECK_TIMEOUT: Final = 30.0  # shorter, because a person is waiting for the result
+_MAX_COMMAND_BYTES: Final = 512  # bytes, with the line ending
 _SIGNED_IN: Final = 235
-_TAKEN: Final = 250
+_ACCEPTED: Final = 250
 _CHALLENGE: Final = 334
 _REFUSED: Final = 500  # lower error codes are temporary
 
-LONGEST_HAND_IN: Final = dt.timedelta(seconds=3 * _FOR_AN_ANSWER + 2 * _AT_THE_END)
+MAX_SUBMIT_TIME: Final = dt.timedelta(seconds=3 * _REPLY_TIMEOUT + 2 * _DATA_TIMEOUT)
 """The longest time that submitting one email to one recipient can take."""
 
 
-class Line:
+class SmtpConnection:
     """An open connection to a mail server."""
 
-    def __init__(self, server: Server, talk: smtplib.SMTP) -> None:
+    def __init__(self, server: SmtpServer, smtp: smtplib.SMTP) -> None:
         self._server = server
-        self._talk = talk
+        self._smtp = smtp
 
     def greet(self, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
         """Test the connection without sending an email, and return the recipients that the server rejects.
@@ -58,17 +58,17 @@ class Line:
         Raises:
             MailUnavailable: The server does not accept this sender.
         """
-        self._talk.noop()
+        self._smtp.noop()
         if not sender:
             return {}
-        code, text = self._talk.mail(sender)
-        if code != _TAKEN:
-            raise of_sender(code, text)
-        replies = {receiver: self._talk.rcpt(receiver) for receiver in receivers if receiver.isascii()}
-        self._talk.rset()
+        code, text = self._smtp.mail(sender)
+        if code != _ACCEPTED:
+            raise sender_error(code, text)
+        replies = {receiver: self._smtp.rcpt(receiver) for receiver in receivers if receiver.isascii()}
+        self._smtp.rset()
         return _refusals({receiver: answer for receiver, answer in replies.items() if answer[0] >= _REFUSED})
 
-    def hand_in(self, message: EmailMessage) -> Mapping[str, MailRefused]:
+    def submit_email(self, message: EmailMessage) -> Mapping[str, MailRefused]:
         """Submit an email. The server has then accepted it, except for the recipients that are returned.
 
         Raises:
@@ -77,13 +77,13 @@ class Line:
                 one.
         """
         try:
-            refused = self._talk.send_message(message)
+            refused = self._smtp.send_message(message)
         except smtplib.SMTPRecipientsRefused as error:
-            raise _gravest([of_receiver(*answer) for answer in error.recipients.values()]) from error
+            raise _overall_error([recipient_error(*answer) for answer in error.recipients.values()]) from error
         except smtplib.SMTPSenderRefused as error:
-            raise of_sender(error.smtp_code, _bytes(error.smtp_error)) from error
+            raise sender_error(error.smtp_code, _bytes(error.smtp_error)) from error
         except smtplib.SMTPDataError as error:
-            raise of_message(error.smtp_code, _bytes(error.smtp_error)) from error
+            raise message_error(error.smtp_code, _bytes(error.smtp_error)) from error
         except smtplib.SMTPNotSupportedError as error:
             # the server lacks support for non-ASCII addresses
             raise MailRefused("no_address", final=True) from error
@@ -93,7 +93,7 @@ class Line:
 
 
 @contextmanager
-def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[Line | DemoMailbox]:
+def connected(server: SmtpServer, *, timeout: float = _REPLY_TIMEOUT) -> Iterator[SmtpConnection | DemoMailbox]:
     """Open a connection to a mail server, and sign in if a user is configured.
 
     Raises:
@@ -104,8 +104,8 @@ def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[L
         return
     smtp = None
     try:
-        smtp = _signed_in(server, patience)
-        yield Line(server, smtp)
+        smtp = _connect_and_sign_in(server, timeout)
+        yield SmtpConnection(server, smtp)
         with suppress(OSError, smtplib.SMTPException):  # everything is submitted, so a failed QUIT is harmless
             smtp.quit()
     except (OSError, smtplib.SMTPException) as error:
@@ -115,7 +115,7 @@ def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[L
             smtp.close()
 
 
-def check(server: Server, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
+def check(server: SmtpServer, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
     """Check that the server responds, accepts any configured credentials and accepts email from a sender.
 
     Return the recipients that the server rejects.
@@ -123,12 +123,12 @@ def check(server: Server, sender: str = "", receivers: Sequence[str] = ()) -> Ma
     Raises:
         MailUnavailable: The server cannot be reached, or rejects the credentials or the sender.
     """
-    with connected(server, patience=_FOR_A_SIGN) as connection:
+    with connected(server, timeout=_CHECK_TIMEOUT) as connection:
         return connection.greet(sender, receivers)
 
 
 def send(
-    server: Server,
+    server: SmtpServer,
     *,
     sender: str,
     receivers: Sequence[str],
@@ -142,9 +142,9 @@ def send(
         MailUnavailable: The server accepted the email for no recipient.
     """
     try:
-        message = write(sender=sender, receivers=receivers, subject=subject, text=text, attachments=attachments)
+        message = compose_email(sender=sender, receivers=receivers, subject=subject, text=text, attachments=attachments)
         with connected(server) as connection:
-            return connection.hand_in(message)
+            return connection.submit_email(message)
     except MailRefused as error:
         raise MailUnavailable(
             f"Expected {server.host} to take a message, but it says {error.answer or 'no'} ({error.code}).",
@@ -154,17 +154,17 @@ def send(
         ) from error
 
 
-class _Talk(smtplib.SMTP):
+class _SmtpClient(smtplib.SMTP):
     """An SMTP client that connects to one IP address of a server and uses the timeouts of RFC 5321."""
 
-    def __init__(self, server: Server, address: tuple[str, int], patience: float) -> None:
+    def __init__(self, server: SmtpServer, address: tuple[str, int], timeout: float) -> None:
         self._server = server
         self._address = address
-        self._patience = patience
-        super().__init__(server.host, server.port, timeout=patience)
+        self._reply_timeout = timeout
+        super().__init__(server.host, server.port, timeout=timeout)
 
     def _get_socket(self, _host: str, _port: int, timeout: float) -> socket.socket:
-        sock = socket.create_connection(self._address, min(timeout, _TO_REACH_IT))
+        sock = socket.create_connection(self._address, min(timeout, _CONNECT_TIMEOUT))
         sock.settimeout(timeout)
         if self._server.scheme == "smtps":
             return ssl.create_default_context().wrap_socket(sock, server_hostname=self._server.host)
@@ -173,11 +173,11 @@ class _Talk(smtplib.SMTP):
     @override
     def send(self, s: ReadableBuffer | str) -> None:
         if self.sock is not None:  # commands are sent as text, and the email as bytes
-            self.sock.settimeout(self._patience if isinstance(s, str) else _AT_THE_END)
+            self.sock.settimeout(self._reply_timeout if isinstance(s, str) else _DATA_TIMEOUT)
         super().send(s)
 
 
-def _signed_in(server: Server, timeout: float) -> smtplib.SMTP:
+def _connect_and_sign_in(server: SmtpServer, timeout: float) -> smtplib.SMTP:
     """Connect and sign in. A cached token may have been revoked, so a rejected one is replaced once."""
     if server.oauth is None:
         return _open(server, timeout)
@@ -190,7 +190,7 @@ def _signed_in(server: Server, timeout: float) -> smtplib.SMTP:
     return _open(server, timeout, new_token(server.oauth))
 
 
-def _open(server: Server, timeout: float, token: str = "") -> smtplib.SMTP:
+def _open(server: SmtpServer, timeout: float, token: str = "") -> smtplib.SMTP:
     with ExitStack() as on_failure:
         smtp = _dial(server, timeout)
         on_failure.callback(smtp.close)
@@ -209,7 +209,7 @@ def _xoauth2(smtp: smtplib.SMTP, user: str, token: str) -> None:
     if "XOAUTH2" not in smtp.esmtp_features.get("auth", "").upper().split():
         raise MailUnavailable("Expected the mail server to offer XOAUTH2, but it does not.", reason="oauth_not_offered")
     credentials = base64.b64encode(f"user={user}\x01auth=Bearer {token}\x01\x01".encode()).decode()
-    if len(f"AUTH XOAUTH2 {credentials}\r\n") <= _LONGEST_COMMAND:
+    if len(f"AUTH XOAUTH2 {credentials}\r\n") <= _MAX_COMMAND_BYTES:
         code, text = smtp.docmd("AUTH", f"XOAUTH2 {credentials}")
     else:  # a long token needs a line of its own (RFC 4954, section 4)
         code, text = smtp.docmd("AUTH", "XOAUTH2")
@@ -218,24 +218,24 @@ def _xoauth2(smtp: smtplib.SMTP, user: str, token: str) -> None:
     if code == _CHALLENGE:  # Google describes the error here, and sends the final reply after an empty line
         code, text = smtp.docmd("")
     if code != _SIGNED_IN:
-        raise of_token(code, text)
+        raise token_error(code, text)
 
 
-def _dial(server: Server, timeout: float) -> smtplib.SMTP:
+def _dial(server: SmtpServer, timeout: float) -> smtplib.SMTP:
     """Try every address of the host in order, until one greets (RFC 5321, 5.1)."""
     *first, last = addresses_of(server.host, server.port)
     for address in first:
         with suppress(OSError, smtplib.SMTPException):
-            return _Talk(server, address, timeout)
-    return _Talk(server, last, timeout)
+            return _SmtpClient(server, address, timeout)
+    return _SmtpClient(server, last, timeout)
 
 
 def _refusals(replies: Mapping[str, tuple[int, bytes]]) -> Mapping[str, MailRefused]:
-    answers = {receiver: of_receiver(*answer) for receiver, answer in replies.items()}
+    answers = {receiver: recipient_error(*answer) for receiver, answer in replies.items()}
     return {receiver: answer for receiver, answer in answers.items() if isinstance(answer, MailRefused)}
 
 
-def _gravest(errors: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:
+def _overall_error(errors: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:
     """Choose the error for an email that no recipient accepted. It is final only if all errors are final."""
     return next((error for error in errors if not isinstance(error, MailRefused) or not error.final), errors[0])
 
@@ -244,7 +244,7 @@ def _bytes(text: bytes | str) -> bytes:
     return text if isinstance(text, bytes) else text.encode()
 
 
-def _unavailable(server: Server, error: Exception, *, over_letter: bool = False) -> MailUnavailable:
+def _unavailable(server: SmtpServer, error: Exception, *, over_letter: bool = False) -> MailUnavailable:
     # The server's reply is left out, because it may repeat an address or a password.
     message = f"Expected the mail server {server.host}:{server.port} to take mail, but: {type(error).__name__}."
     reason = "no_access" if isinstance(error, smtplib.SMTPAuthenticationError) else "no_server"

@@ -23,7 +23,7 @@ class DemoMailbox:
         """Accept every sender and recipient."""
         return {}
 
-    def hand_in(self, message: EmailMessage) -> Mapping[str, MailRefused]:
+    def submit_email(self, message: EmailMessage) -> Mapping[str, MailRefused]:
         """Store an email, dated by the demo clock. A repeated delivery replaces the first copy."""
         message.replace_header("Date", self._clock.now())
         self._folder.mkdir(parents=True, exist_ok=True)

@@ -25,7 +25,7 @@ class Attachment:
     content: bytes
 
 
-class _Letter(EmailPolicy):
+class _ThaiSubjectPolicy(EmailPolicy):
     """Preserves the spaces in a Thai subject. The standard library loses some between encoded words."""
 
     @override
@@ -40,10 +40,10 @@ class _Letter(EmailPolicy):
         return self.fold(name, value).encode("ascii", "surrogateescape")
 
 
-_LETTER: Final = _Letter(linesep="\r\n")
+_POLICY: Final = _ThaiSubjectPolicy(linesep="\r\n")
 
 
-def write(
+def compose_email(
     *,
     sender: str,
     receivers: Sequence[str],
@@ -71,15 +71,15 @@ def write(
     Raises:
         MailRefused: An address is invalid.
     """
-    message = EmailMessage(policy=_LETTER)
+    message = EmailMessage(policy=_POLICY)
     try:
-        message["From"] = Address(name, addr_spec=_plain(sender))
-        message["To"] = [Address(addr_spec=_plain(receiver)) for receiver in receivers]
+        message["From"] = Address(name, addr_spec=_with_ascii_domain(sender))
+        message["To"] = [Address(addr_spec=_with_ascii_domain(receiver)) for receiver in receivers]
     except (ValueError, IndexError) as error:  # the library raises either for a malformed address
         raise MailRefused("no_address", final=True) from error
     message["Date"] = SystemClock().now()
     message["Subject"] = " ".join(subject.split())
-    domain = _plain(sender).rpartition("@")[2]
+    domain = _with_ascii_domain(sender).rpartition("@")[2]
     message["Message-ID"] = f"<{message_id}@{domain}>" if message_id else make_msgid(domain=domain)
     for header, value in (headers or {}).items():
         message[header] = value
@@ -91,7 +91,7 @@ def write(
     return message
 
 
-def _plain(address: str) -> str:
+def _with_ascii_domain(address: str) -> str:
     """Return an address whose domain every server can read: `a@สานแผน.ไทย` as `a@xn--…`."""
     local, at, domain = address.strip().rpartition("@")
     try:

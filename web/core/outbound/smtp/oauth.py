@@ -10,7 +10,7 @@ from typing import Final
 from urllib.parse import urlencode, urlsplit
 
 from engine import Cache
-from web.core.outbound.http_client import AddressForbidden, Answer, NoAnswer, ProxyFailed, post
+from web.core.outbound.http_client import AddressForbidden, HttpResponse, NoAnswer, ProxyFailed, post
 from web.core.outbound.smtp.reply_codes import MailUnavailable
 
 _MICROSOFT_SCOPE: Final = "https://outlook.office365.com/.default"
@@ -75,7 +75,7 @@ def new_token(client: OAuthClient) -> str:
     return access
 
 
-def _request(client: OAuthClient, refresh_token: str) -> Answer:
+def _request(client: OAuthClient, refresh_token: str) -> HttpResponse:
     form = {"client_id": client.client_id, "client_secret": client.client_secret}
     if client.refresh_token:
         form |= {"grant_type": "refresh_token", "refresh_token": refresh_token}
@@ -92,7 +92,7 @@ def _request(client: OAuthClient, refresh_token: str) -> Answer:
         raise MailUnavailable(f"Expected an access token from {host}, but: {error}.", reason=reason) from error
 
 
-def _failure(response: Answer) -> MailUnavailable:
+def _failure(response: HttpResponse) -> MailUnavailable:
     """Report only status and error codes, because the provider's description may repeat a secret."""
     data = response.json_object()
     codes = [str(data["error"]) if data.get("error") in _ERRORS else f"HTTP-{response.status}"]

@@ -11,11 +11,11 @@ from typing import Final
 
 _ENHANCED: Final = re.compile(rb"([245]\.\d{1,3}\.\d{1,3})(?!\d)")
 _CLOSING: Final = 421
-_FOR_GOOD: Final = 500
+_FIRST_PERMANENT_CODE: Final = 500
 _NO_SUCH_RECEIVER: Final = {"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"}
-_OF_THE_SENDER: Final = {"5.1.7", "5.1.8"}
+_BAD_SENDER: Final = {"5.1.7", "5.1.8"}
 _TOO_LARGE: Final = {"5.2.3", "5.3.4"}
-_TOO_LARGE_WITHOUT: Final = 552  # used if there is no enhanced status code (RFC 1870, 6.1)
+_TOO_LARGE_REPLY_CODE: Final = 552  # used if there is no enhanced status code (RFC 1870, 6.1)
 
 
 class MailUnavailable(Exception):
@@ -26,11 +26,11 @@ class MailUnavailable(Exception):
     server's status codes, as in `MailRefused`.
     """
 
-    def __init__(self, words: str, *, reason: str = "no_server", over_letter: bool = False, answer: str = "") -> None:
+    def __init__(self, message: str, *, reason: str = "no_server", over_letter: bool = False, answer: str = "") -> None:
         self.reason = reason
         self.over_letter = over_letter
         self.answer = answer
-        super().__init__(words)
+        super().__init__(message)
 
 
 class MailRefused(Exception):
@@ -46,53 +46,55 @@ class MailRefused(Exception):
         super().__init__(code)
 
 
-def of_token(code: int, text: bytes) -> MailUnavailable:
+def token_error(code: int, text: bytes) -> MailUnavailable:
     """Interpret a failed XOAUTH2 sign-in. A 4xx reply is temporary and says nothing about the token."""
-    answer = _numbers(code, text)
+    answer = _format_codes(code, text)
     message = f"Expected the mail server to accept the access token, but it says {answer}."
-    return MailUnavailable(message, reason="oauth_rejected" if code >= _FOR_GOOD else "no_server", answer=answer)
+    return MailUnavailable(
+        message, reason="oauth_rejected" if code >= _FIRST_PERMANENT_CODE else "no_server", answer=answer
+    )
 
 
-def of_sender(code: int, text: bytes) -> MailRefused | MailUnavailable:
+def sender_error(code: int, text: bytes) -> MailRefused | MailUnavailable:
     """Interpret the rejection of a sender. It affects all emails, unless this one is too large (RFC 1870)."""
     if _is_too_large(code, text):
-        return MailRefused("message_refused", final=True, answer=_numbers(code, text))
-    if code < _FOR_GOOD:
+        return MailRefused("message_refused", final=True, answer=_format_codes(code, text))
+    if code < _FIRST_PERMANENT_CODE:
         return MailUnavailable("Expected the mail server to take mail, but it takes none for now.")
-    answer = _numbers(code, text)
+    answer = _format_codes(code, text)
     message = f"Expected the mail server to take our sender, but it says {answer}."
     return MailUnavailable(message, reason="sender_refused", answer=answer)
 
 
-def of_receiver(code: int, text: bytes) -> MailRefused | MailUnavailable:
+def recipient_error(code: int, text: bytes) -> MailRefused | MailUnavailable:
     """Interpret the rejection of a recipient. Only an RFC 3463 status can show that the address is wrong."""
-    return _read("receiver_refused", code, text, final=_number(text) in _NO_SUCH_RECEIVER)
+    return _interpret_reply("receiver_refused", code, text, final=_enhanced_status(text) in _NO_SUCH_RECEIVER)
 
 
-def of_message(code: int, text: bytes) -> MailRefused | MailUnavailable:
+def message_error(code: int, text: bytes) -> MailRefused | MailUnavailable:
     """Interpret the rejection of an email's content."""
-    final = _is_too_large(code, text) or _number(text).startswith("5.6.")
-    return _read("message_refused", code, text, final=final)
+    final = _is_too_large(code, text) or _enhanced_status(text).startswith("5.6.")
+    return _interpret_reply("message_refused", code, text, final=final)
 
 
-def _read(reason: str, code: int, text: bytes, *, final: bool) -> MailRefused | MailUnavailable:
+def _interpret_reply(reason: str, code: int, text: bytes, *, final: bool) -> MailRefused | MailUnavailable:
     if code == _CLOSING:
         return MailUnavailable("Expected the mail server to take mail, but it is closing.", over_letter=True)
-    status = _number(text)
-    if code >= _FOR_GOOD and (status.startswith("5.7.") or status in _OF_THE_SENDER):
-        return MailRefused("mail_policy", final=False, answer=_numbers(code, text))
-    return MailRefused(reason, final=final and code >= _FOR_GOOD, answer=_numbers(code, text))
+    status = _enhanced_status(text)
+    if code >= _FIRST_PERMANENT_CODE and (status.startswith("5.7.") or status in _BAD_SENDER):
+        return MailRefused("mail_policy", final=False, answer=_format_codes(code, text))
+    return MailRefused(reason, final=final and code >= _FIRST_PERMANENT_CODE, answer=_format_codes(code, text))
 
 
 def _is_too_large(code: int, text: bytes) -> bool:
-    status = _number(text)
-    return status in _TOO_LARGE or (code == _TOO_LARGE_WITHOUT and not status)
+    status = _enhanced_status(text)
+    return status in _TOO_LARGE or (code == _TOO_LARGE_REPLY_CODE and not status)
 
 
-def _numbers(code: int, text: bytes) -> str:
-    return f"{code} {_number(text)}".strip()
+def _format_codes(code: int, text: bytes) -> str:
+    return f"{code} {_enhanced_status(text)}".strip()
 
 
-def _number(text: bytes) -> str:
+def _enhanced_status(text: bytes) -> str:
     match = _ENHANCED.match(text)
     return match[1].decode() if match else ""

@@ -13,7 +13,7 @@ _PORTS: Final = {"smtp": 25, "smtps": 465, "smtp+starttls": 587}
 
 
 @dataclass(frozen=True, slots=True)
-class Server:
+class SmtpServer:
     """The address and credentials of a mail server."""
 
     scheme: str
@@ -25,7 +25,7 @@ class Server:
     oauth: OAuthClient | None = None  # signs `user` in with XOAUTH2 instead of the password
 
 
-def read_address(url: str, *, allow_demo: bool = True) -> Server:
+def read_address(url: str, *, allow_demo: bool = True) -> SmtpServer:
     """Parse `smtp://[user:password@]host[:port]`. `smtps://` uses implicit TLS, `smtp+starttls://` STARTTLS.
 
     Raises:
@@ -38,9 +38,9 @@ def read_address(url: str, *, allow_demo: bool = True) -> Server:
     except ValueError as error:
         raise ValueError(expected) from error
     if allow_demo and parts.scheme == "demo":  # written by Settings.with_demo_mailbox
-        return Server("demo", "demo", 0, demo_dir=Path(unquote(parts.path)))
+        return SmtpServer("demo", "demo", 0, demo_dir=Path(unquote(parts.path)))
     if parts.scheme not in _PORTS or not parts.hostname or parts.path.strip("/") or parts.query:
         raise ValueError(expected)
     user = unquote(parts.username or "")
     password = unquote(parts.password or "")
-    return Server(parts.scheme, parts.hostname, port or _PORTS[parts.scheme], user, password)
+    return SmtpServer(parts.scheme, parts.hostname, port or _PORTS[parts.scheme], user, password)

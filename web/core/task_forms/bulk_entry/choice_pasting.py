@@ -11,76 +11,101 @@ from functools import cache
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_sheets import NUMBER, Entry, Question, Role, Sheet, read_sheet
-from web.core.task_forms.bulk_entry.line_answers import Answer, Answers, differing
-from web.core.task_forms.bulk_entry.paste_report import Put, Typed, Written, accepted_words, short
-from web.core.task_forms.bulk_entry.row_matching import Rows
-from web.core.task_forms.field_tree import Node
-from workflows.imports.readers.pasted import Line, counts
+from web.core.task_forms.bulk_entry.choice_sheets import (
+    NUMBER,
+    ColumnRole,
+    PastedSheet,
+    RowQuestion,
+    SheetEntry,
+    read_sheet,
+)
+from web.core.task_forms.bulk_entry.line_answers import AnswerReader, LineAnswer, describe_conflicting_answers
+from web.core.task_forms.bulk_entry.paste_report import (
+    CellConverter,
+    FormInputs,
+    PasteReport,
+    describe_accepted_values,
+    shorten_quote,
+)
+from web.core.task_forms.bulk_entry.row_matching import RowMatcher
+from web.core.task_forms.field_tree import FieldNode
+from workflows.imports.readers.pasted import PastedLine, is_running_number
 
 
-def choose(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Written, *, first: int) -> Put:
+def paste_choices(
+    node: FieldNode, lines: Sequence[PastedLine], inputs: FormInputs, convert_cell: CellConverter, *, first_row: int
+) -> PasteReport:
     """Set the choice of each row that a line names. Lines without names are applied in order from `first_row`."""
-    question = _question(node, convert_cell)
-    report = Put()
+    question = _build_question(node, convert_cell)
+    report = PasteReport()
     sheet = read_sheet(lines, question)
     entries = [entry for entry in sheet.entries if entry.line.text]
-    reader = Answers(question, entries)
-    in_order = not any(entry.texts(Role.NAME, Role.FACT) or _names_elsewhere(entry, question) for entry in entries)
-    rows_per_entry = _in_order(sheet, question, first, report) if in_order else _by_name(entries, question, report)
-    answers_by_row: dict[int, list[Answer]] = {}
+    reader = AnswerReader(question, entries)
+    in_order = not any(
+        entry.texts(ColumnRole.NAME, ColumnRole.FACT) or _may_name_in_unknown_column(entry, question)
+        for entry in entries
+    )
+    rows_per_entry = (
+        _match_by_position(sheet, question, first_row, report)
+        if in_order
+        else _match_by_name(entries, question, report)
+    )
+    answers_by_row: dict[int, list[LineAnswer]] = {}
     names_by_row: dict[int, dict[str, None]] = {}
     is_unsure = False  # An unmatched line may contradict the answer proposed for some row.
     for entry, rows in zip(entries, rows_per_entry, strict=False):
-        answer = reader.of(entry, " ".join(question.rows.names[row] for row in rows))
+        answer = reader.read_answer(entry, " ".join(question.rows.names[row] for row in rows))
         if len(rows) == 1:
             answers_by_row.setdefault(rows[0], []).append(answer)
-            if question.usual and answer.code not in {"", question.denial}:
-                names_by_row.setdefault(rows[0], {})[short(" ".join(entry.texts(Role.NAME)))] = None
+            if question.default_code and answer.code not in {"", question.denial}:
+                names_by_row.setdefault(rows[0], {})[shorten_quote(" ".join(entry.texts(ColumnRole.NAME)))] = None
             continue
-        is_unsure |= bool(rows) or not answer.code or answer.code != question.usual
-        _without_row(entry, rows, answer, question, report, is_list=any(rows_per_entry))
+        is_unsure |= bool(rows) or not answer.code or answer.code != question.default_code
+        _report_unmatched_line(entry, rows, answer, question, report, is_list=any(rows_per_entry))
     for row, answers in sorted(answers_by_row.items()):
-        _answer(node, row, answers, question, now, put=report)
+        _apply_answers(node, row, answers, question, inputs, report=report)
     report.remarks += [
-        _as_one(row, [*names], question) for row, names in sorted(names_by_row.items()) if len(names) > 1
+        _describe_duplicate_names(row, [*names], question)
+        for row, names in sorted(names_by_row.items())
+        if len(names) > 1
     ]
     if any(answer.by_name_only for answers in answers_by_row.values() for answer in answers):
         label = next(
-            (option.label for option in question.asked.options if option.code == question.usual), question.usual
+            (option.label for option in question.choice_field.options if option.code == question.default_code),
+            question.default_code,
         )
         report.remarks.append(_("The list has only names, so everybody on it is marked “%(answer)s”.", answer=label))
     if any(rows_per_entry):
-        is_complete_list = any(entry.has(Role.SIGNATURE) for entry in entries)
+        is_complete_list = any(entry.has(ColumnRole.SIGNATURE) for entry in entries)
         is_complete_list |= any(
-            answer.code == question.usual for answers in answers_by_row.values() for answer in answers
+            answer.code == question.default_code for answers in answers_by_row.values() for answer in answers
         )
-        _pass_over(
+        _report_unmatched_rows(
             node,
             [*answers_by_row],
             question,
-            now,
+            inputs,
             report,
-            empties=(is_complete_list or is_unsure) and (not in_order or 0 in answers_by_row),
+            clear_defaults=(is_complete_list or is_unsure) and (not in_order or 0 in answers_by_row),
         )
-    elif report.strangers and not any(question.choice(cell) for entry in entries for cell in entry.line.cells):
-        report.remarks += filter(None, [accepted_words(question.asked)])
+    elif report.unmatched and not any(question.choice(cell) for entry in entries for cell in entry.line.cells):
+        report.remarks += filter(None, [describe_accepted_values(question.choice_field)])
     for heading in dict.fromkeys(column.guessed for entry in entries for column in entry.columns if column.guessed):
-        report.tell_guessed(heading, question.asked)
-    report.tell_joined(sheet.joined)
-    report.leave_out_titles(sheet.titles)
+        report.report_guessed_column(heading, question.choice_field)
+    report.report_joined_lines(sheet.joined)
+    report.report_skipped_titles(sheet.titles)
     report.remarks += [
-        _("Everything from “%(text)s” onwards was ignored.", text=short(line.text)) for line in sheet.rest[:1]
+        _("Everything from “%(text)s” onwards was ignored.", text=shorten_quote(line.text)) for line in sheet.rest[:1]
     ]
     return report
 
 
-def _as_one(row: int, names: Sequence[str], question: Question) -> str:
-    placeholders = {"number": row + 1, "name": short(question.rows.names[row]), "names": "”, “".join(names)}
+def _describe_duplicate_names(row: int, names: Sequence[str], question: RowQuestion) -> str:
+    placeholders = {"number": row + 1, "name": shorten_quote(question.rows.names[row]), "names": "”, “".join(names)}
     return str(_("Row %(number)s, “%(name)s”, counts once, though several lines name it: “%(names)s”.", **placeholders))
 
 
-def _question(node: Node, convert_cell: Written) -> Question:
+def _build_question(node: FieldNode, convert_cell: CellConverter) -> RowQuestion:
     choice_field, *reason_fields = (child for child in node.field.children if child.has_value)
 
     @cache
@@ -94,23 +119,25 @@ def _question(node: Node, convert_cell: Written) -> Question:
         default_code = proposed.pop()
     else:
         default_code = ""
-    return Question(
+    return RowQuestion(
         parent=node.field,
-        asked=choice_field,
+        choice_field=choice_field,
         reason=next(iter(reason_fields), None),
-        rows=Rows(node),
+        rows=RowMatcher(node),
         choice=choice,
-        usual=default_code,
+        default_code=default_code,
     )
 
 
-def _names_elsewhere(entry: Entry, question: Question) -> bool:
+def _may_name_in_unknown_column(entry: SheetEntry, question: RowQuestion) -> bool:
     """Return whether a column with an unknown heading may name the subject of the line."""
-    unknown_cells = [cell for cell in entry.texts(Role.OTHER) if not counts(cell)]
-    return bool(unknown_cells and (question.usual or question.rows.named(unknown_cells)))
+    unknown_cells = [cell for cell in entry.texts(ColumnRole.OTHER) if not is_running_number(cell)]
+    return bool(unknown_cells and (question.default_code or question.rows.match_full_name(unknown_cells)))
 
 
-def _in_order(sheet: Sheet, question: Question, first: int, report: Put) -> list[list[int]]:
+def _match_by_position(
+    sheet: PastedSheet, question: RowQuestion, first_row: int, report: PasteReport
+) -> list[list[int]]:
     """Return the row of each line by its number or position, or nothing unless each row has exactly one line."""
     names = question.rows.names
     lines = [entry.line for entry in sheet.entries]
@@ -118,11 +145,13 @@ def _in_order(sheet: Sheet, question: Question, first: int, report: Put) -> list
     if not nonempty_lines:
         return []
     numbers = [
-        int(match[1]) for line in nonempty_lines if counts(line.cells[0]) and (match := NUMBER.match(line.cells[0]))
+        int(match[1])
+        for line in nonempty_lines
+        if is_running_number(line.cells[0]) and (match := NUMBER.match(line.cells[0]))
     ]
     is_numbered = len(numbers) == len(nonempty_lines)
     count = len(nonempty_lines if is_numbered else lines)
-    first = 0 if count == len(names) else first
+    first_row = 0 if count == len(names) else first_row
     lowest = min(numbers, default=0)
     offsets = (
         [number - lowest for number in numbers]
@@ -133,84 +162,101 @@ def _in_order(sheet: Sheet, question: Question, first: int, report: Put) -> list
     advice = _(
         "Paste them together with the column “%(label)s”, or one line for each row in the order below.", label=label
     )
-    if count != len(names) - first:
-        placeholders = {"count": count, "rows": len(names) - first}
+    if count != len(names) - first_row:
+        placeholders = {"count": count, "rows": len(names) - first_row}
         message = _(
             "Nothing was filled in: %(count)s lines without names were pasted for %(rows)s rows.", **placeholders
         )
-    elif is_numbered and (sorted(offsets) != list(range(count)) or lowest not in {1, first + 1}):
+    elif is_numbered and (sorted(offsets) != list(range(count)) or lowest not in {1, first_row + 1}):
         message = _("Nothing was filled in: the line numbers do not match the row numbers.")
     else:
         report.remarks.append(
             _(
                 "The lines have no names, so they were filled in order, starting at row %(number)s, “%(name)s”. Check"
                 " that each is in the right row.",
-                number=first + 1,
-                name=short(names[first]),
+                number=first_row + 1,
+                name=shorten_quote(names[first_row]),
             )
         )
-        return [[first + offset] for offset in offsets]
+        return [[first_row + offset] for offset in offsets]
     report.refusal = f"{message} {advice}"
     return []
 
 
-def _by_name(entries: Sequence[Entry], question: Question, report: Put) -> list[list[int]]:
+def _match_by_name(entries: Sequence[SheetEntry], question: RowQuestion, report: PasteReport) -> list[list[int]]:
     """Return the candidate rows of each line. Rows with identical names are assigned in order."""
     rows = question.rows
     rows_per_entry = list[list[int]]()
     assigned_rows: set[int] = set()
     for entry in entries:
-        candidates = rows.named(entry.texts(Role.NAME, Role.REMARK, Role.OTHER)) or rows.begun(entry.texts(Role.NAME))
-        if len(candidates) > 1 and not question.usual:
+        candidates = rows.match_full_name(
+            entry.texts(ColumnRole.NAME, ColumnRole.REMARK, ColumnRole.OTHER)
+        ) or rows.match_partial_name(entry.texts(ColumnRole.NAME))
+        if len(candidates) > 1 and not question.default_code:
             candidates = [
-                row for row in rows.guessed(entry.texts(Role.NAME, Role.FACT)) if row in candidates
+                row for row in rows.guess_rows(entry.texts(ColumnRole.NAME, ColumnRole.FACT)) if row in candidates
             ] or candidates
         if len({rows.names[row] for row in candidates}) == 1:
             candidates = [next((row for row in candidates if row not in assigned_rows), candidates[0])]
             assigned_rows.update(candidates)
         rows_per_entry.append(candidates)
     guesses = [
-        [] if candidates else rows.guessed(_hints(entry, question))
+        [] if candidates else rows.guess_rows(_hints(entry, question))
         for entry, candidates in zip(entries, rows_per_entry, strict=True)
     ]
     guess_counts = Counter(row for guess in guesses for row in guess)
     for index, guess in enumerate(guesses):
         if len(guess) == 1 and guess_counts[guess[0]] == 1 and guess[0] not in assigned_rows:
             rows_per_entry[index] = guess
-            placeholders = {"text": short(entries[index].line.text), "name": short(rows.names[guess[0]])}
+            placeholders = {
+                "text": shorten_quote(entries[index].line.text),
+                "name": shorten_quote(rows.names[guess[0]]),
+            }
             report.remarks.append(_("“%(text)s” was taken to mean “%(name)s”.", **placeholders))
     return rows_per_entry
 
 
-def _hints(entry: Entry, question: Question) -> list[str]:
+def _hints(entry: SheetEntry, question: RowQuestion) -> list[str]:
     """Return the cells from which a row may be guessed. The speaker is used only if the line lacks the text itself."""
-    if question.usual or not entry.is_headed:
-        return entry.texts(Role.NAME)
-    return [] if entry.texts(Role.NAME) else entry.texts(Role.FACT)
+    if question.default_code or not entry.is_headed:
+        return entry.texts(ColumnRole.NAME)
+    return [] if entry.texts(ColumnRole.NAME) else entry.texts(ColumnRole.FACT)
 
 
-def _without_row(
-    entry: Entry, rows: Sequence[int], answer: Answer, question: Question, report: Put, *, is_list: bool
+def _report_unmatched_line(
+    entry: SheetEntry,
+    rows: Sequence[int],
+    answer: LineAnswer,
+    question: RowQuestion,
+    report: PasteReport,
+    *,
+    is_list: bool,
 ) -> None:
     """Record a line that matches several rows or none."""
     line = entry.line
     if rows:
-        names = "”, “".join(short(question.rows.names[row]) for row in rows[:3])
+        names = "”, “".join(shorten_quote(question.rows.names[row]) for row in rows[:3])
         placeholders = {"number": line.number, "text": line.text, "names": names}
         report.remarks.append(
             _("Line %(number)s: “%(text)s” matches several rows, such as “%(names)s”.", **placeholders)
         )
         report.unread += 1
         return
-    report.strangers.append(line)
-    if answer.code and answer.code == question.usual and (is_list or not answer.by_name_only):
-        cells = entry.texts(Role.NAME, Role.FACT)
+    report.unmatched.append(line)
+    if answer.code and answer.code == question.default_code and (is_list or not answer.by_name_only):
+        cells = entry.texts(ColumnRole.NAME, ColumnRole.FACT)
         cells = [cell[match.end() :] if (match := NUMBER.match(cell)) else cell for cell in cells]
-        report.came.append(Line(line.number, [cell for cell in cells if not question.choice(cell)]))
+        report.unlisted_attendees.append(PastedLine(line.number, [cell for cell in cells if not question.choice(cell)]))
 
 
-def _answer(
-    node: Node, row_index: int, answers: Sequence[Answer], question: Question, inputs: Typed, *, put: Put
+def _apply_answers(
+    node: FieldNode,
+    row_index: int,
+    answers: Sequence[LineAnswer],
+    question: RowQuestion,
+    inputs: FormInputs,
+    *,
+    report: PasteReport,
 ) -> None:
     """Write the pasted answers into a row.
 
@@ -219,15 +265,17 @@ def _answer(
     row = node.children[row_index].row
     codes = {answer.code for answer in answers}
     doubt = next((answer.doubt for answer in answers if answer.doubt), "")
-    doubt = doubt or (differing(question, codes) if len(codes) > 1 else "")
-    name = question.asked.in_row(node.field, row).name
+    doubt = doubt or (describe_conflicting_answers(question, codes) if len(codes) > 1 else "")
+    name = question.choice_field.in_row(node.field, row).name
     inputs[name] = ["" if doubt else answers[0].code]
     if doubt:
-        put.unread += len(answers)
-        placeholders = {"number": row_index + 1, "name": short(question.rows.names[row_index]), "why": doubt}
-        put.ask(_("Row %(number)s, “%(name)s”, is left for you to choose. %(why)s", **placeholders), [name])
+        report.unread += len(answers)
+        placeholders = {"number": row_index + 1, "name": shorten_quote(question.rows.names[row_index]), "why": doubt}
+        report.request_input(
+            _("Row %(number)s, “%(name)s”, is left for you to choose. %(why)s", **placeholders), [name]
+        )
     else:
-        put.count += len(answers)
+        report.count += len(answers)
     if question.reason is not None:
         name = question.reason.in_row(node.field, row).name
         for text in (text for answer in answers for text in answer.reasons):
@@ -235,17 +283,29 @@ def _answer(
             inputs[name] = [existing_text if text in existing_text else f"{existing_text}\n{text}".strip()]
 
 
-def _pass_over(
-    node: Node, matched_rows: Sequence[int], question: Question, inputs: Typed, report: Put, *, empties: bool
+def _report_unmatched_rows(
+    node: FieldNode,
+    matched_rows: Sequence[int],
+    question: RowQuestion,
+    inputs: FormInputs,
+    report: PasteReport,
+    *,
+    clear_defaults: bool,
 ) -> None:
     """Report the rows that no line names, and clear proposed answers that the sheet may contradict."""
     unchanged_numbers = []
     for row_index in sorted(set(range(len(node.children))) - set(matched_rows)):
-        form_field = question.asked.in_row(node.field, node.children[row_index].row)
-        name = short(question.rows.names[row_index])
-        if empties and question.usual and "".join(inputs.get(form_field.name, ())) in {question.usual, ""}:
+        form_field = question.choice_field.in_row(node.field, node.children[row_index].row)
+        name = shorten_quote(question.rows.names[row_index])
+        if (
+            clear_defaults
+            and question.default_code
+            and "".join(inputs.get(form_field.name, ())) in {question.default_code, ""}
+        ):
             inputs[form_field.name] = [""]
-            report.ask(_("No line was found for “%(name)s”: please choose its answer.", name=name), [form_field.name])
+            report.request_input(
+                _("No line was found for “%(name)s”: please choose its answer.", name=name), [form_field.name]
+            )
         else:
             unchanged_numbers.append(str(row_index + 1))
     if unchanged_numbers:

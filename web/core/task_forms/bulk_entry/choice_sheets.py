@@ -10,17 +10,17 @@ from enum import Enum, auto
 from itertools import zip_longest
 from typing import Final
 
-from web.core.task_forms.bulk_entry.headings import field_headed, is_heading
-from web.core.task_forms.bulk_entry.row_matching import Rows
+from web.core.task_forms.bulk_entry.headings import field_for_heading, is_heading
+from web.core.task_forms.bulk_entry.row_matching import RowMatcher
 from web.core.task_forms.schema import Field
-from workflows.imports.readers.pasted import Line, counts
-from workflows.imports.readers.pasted_paragraphs import rejoined
+from workflows.imports.readers.pasted import PastedLine, is_running_number
+from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
 
 PERSON: Final = re.compile(r"(?:นาย(?!ก(?:\s|อง|เทศ|สมาคม|อบ)|อำเภอ|แพทย์)|นาง|น\.ส\.|ดร\.|ว่าที่)\s*\S+")
 NUMBER: Final = re.compile(r"\(?(\d{1,4})(?:[.)]\s*|\s+|$)")
 BECAUSE: Final = re.compile(r"(.{1,30}?)[\s:(]{0,3}((?:เนื่องจาก|เพราะ).+)", re.DOTALL)
 """Matches a cell that holds both an answer and its reason."""
-DOUBT: Final = re.compile(
+POSSIBLE_ABSENCE: Final = re.compile(
     r"ไม่|มิได้|(?<!ผู้)ป่วย|^ขาด|ติด(?:ราช|ภาร|ธุระ|ประชุม|งาน)|(?:^|ขอ|แจ้ง)ลา(?:$|ป่วย|กิจ|พัก|ประชุม|การ|ออก|คลอด)"
     r"|ยกเลิก|ไปราชการ|รอยืนยัน|การลา|^มอบ|absent",
     re.IGNORECASE,
@@ -37,7 +37,7 @@ _CONTACT: Final = re.compile(r"โทร|เบอร์|อีเมล|e-?mail
 _PART_OF_DAY: Final = re.compile(r"(?:ช่วง|ภาค)?(?:เช้า|บ่าย)")
 
 
-class Role(Enum):
+class ColumnRole(Enum):
     """The purpose of a column in a pasted sheet."""
 
     NAME = auto()
@@ -52,165 +52,184 @@ class Role(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Column:
+class PastedColumn:
     """A pasted column. `code` is the answer that its heading implies for anyone ticked or named in it."""
 
-    role: Role = Role.NAME
+    role: ColumnRole = ColumnRole.NAME
     code: str = ""
     guessed: str = ""  # The heading, if the column was identified as the answer only from its cells.
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class SheetEntry:
     """A data line of the sheet, with the columns and the section that apply to it."""
 
-    line: Line
-    columns: Sequence[Column] = ()
+    line: PastedLine
+    columns: Sequence[PastedColumn] = ()
     is_headed: bool = False
     section: str = ""  # The answer implied by the section heading.
 
-    def cells(self, *roles: Role) -> list[tuple[str, Column]]:
+    def cells(self, *roles: ColumnRole) -> list[tuple[str, PastedColumn]]:
         """Return the non-empty cells as written, without the line number, optionally filtered by column role."""
-        first = int(counts(self.line.cells[0]))
+        first = int(is_running_number(self.line.cells[0]))
         pairs = zip_longest(self.line.written[first:], self.columns[first : len(self.line.cells)])
-        cells = ((cell, column or Column()) for cell, column in pairs if cell)
+        cells = ((cell, column or PastedColumn()) for cell, column in pairs if cell)
         return [(cell, column) for cell, column in cells if not roles or column.role in roles]
 
-    def texts(self, *roles: Role) -> list[str]:
+    def texts(self, *roles: ColumnRole) -> list[str]:
         """Return the texts of the cells in columns with these roles."""
         return [cell for cell, _column in self.cells(*roles)]
 
-    def has(self, *roles: Role) -> bool:
+    def has(self, *roles: ColumnRole) -> bool:
         """Return whether the line has a column with one of these roles."""
         return any(column.role in roles for column in self.columns)
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class RowQuestion:
     """The choice that a table requires in each of its rows."""
 
     parent: Field
-    asked: Field
+    choice_field: Field
     reason: Field | None
-    rows: Rows
+    rows: RowMatcher
     choice: Callable[[str], str]  # Returns the option code for a cell, or "" if there is none.
-    usual: str  # the answer that a name alone implies, such as "attended"
+    default_code: str  # the answer that a name alone implies, such as "attended"
 
     @property
     def denial(self) -> str:
         """The code of the last option, which is the opposite of the default answer."""
-        return "".join(option.code for option in self.asked.options[-1:])
+        return "".join(option.code for option in self.choice_field.options[-1:])
 
 
 @dataclass(slots=True)
-class Sheet:
+class PastedSheet:
     """The pasted lines, classified by their purpose."""
 
-    entries: list[Entry] = field(default_factory=list)
-    titles: list[Line] = field(default_factory=list)
-    joined: list[Line] = field(default_factory=list)
-    rest: Sequence[Line] = ()  # The lines of pasted minutes from the opening of the meeting onwards.
+    entries: list[SheetEntry] = field(default_factory=list)
+    titles: list[PastedLine] = field(default_factory=list)
+    joined: list[PastedLine] = field(default_factory=list)
+    rest: Sequence[PastedLine] = ()  # The lines of pasted minutes from the opening of the meeting onwards.
 
 
-def read_sheet(lines: Sequence[Line], question: Question) -> Sheet:
+def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedSheet:
     """Separate the entries of a sheet from its titles, column headings and section headings."""
-    sheet = Sheet()
+    sheet = PastedSheet()
     first = _first_heading(lines, question)
     sheet.titles += lines[:first]
-    section = next(filter(None, (_section(line, question) for line in reversed(sheet.titles))), "")
-    section = section or _doubted(lines[: first or 1], question)
-    is_headed = any(_heads(line, question) for line in lines[first : first + 1])
-    lines, sheet.joined = rejoined(lines[first:], lambda line: _stands_alone(line, question), is_headed=is_headed)
-    by_name = bool(question.usual) and any(question.rows.named(line.cells) for line in lines)
+    section = next(filter(None, (_section_answer(line, question) for line in reversed(sheet.titles))), "")
+    section = section or _section_from_titles(lines[: first or 1], question)
+    is_headed = any(_is_header_line(line, question) for line in lines[first : first + 1])
+    lines, sheet.joined = rejoin_paragraphs(
+        lines[first:], lambda line: _starts_new_row(line, question), has_header=is_headed
+    )
+    by_name = bool(question.default_code) and any(question.rows.match_full_name(line.cells) for line in lines)
     bare = by_name and bool(question.choice(lines[0].text))  # Section headings are just an answer.
     headings: Sequence[str] = ()
-    columns: Sequence[Column] = ()
-    previous_entry: Entry | None = None
+    columns: Sequence[PastedColumn] = ()
+    previous_entry: SheetEntry | None = None
     for index, line in enumerate(lines):
-        if question.usual and sheet.entries and _END.match(line.text):
+        if question.default_code and sheet.entries and _END.match(line.text):
             sheet.rest = lines[index:]
             break
-        if inline_section := _section_beside(line, question):
+        if inline_section := _split_inline_section(line, question):
             section = inline_section[0]
-            previous_entry = Entry(inline_section[1], columns, bool(columns), inline_section[0])
+            previous_entry = SheetEntry(inline_section[1], columns, bool(columns), inline_section[0])
             sheet.entries.append(previous_entry)
-        elif new_section := _section(line, question) or (
-            _answer_above(line, lines[index + 1 : index + 2], question, bare=bare) if by_name else ""
+        elif new_section := _section_answer(line, question) or (
+            _section_from_bare_answer(line, lines[index + 1 : index + 2], question, bare=bare) if by_name else ""
         ):
             if new_section == UNKNOWN and previous_entry and question.choice(line.text):
                 sheet.entries[-1] = replace(previous_entry, section=UNKNOWN)
             section = new_section
             previous_entry = None
-        elif _heads(line, question) or (previous_entry is None and _heads_below(line, headings, question)):
+        elif _is_header_line(line, question) or (
+            previous_entry is None and _is_subheader_line(line, headings, question)
+        ):
             headings = (
-                line.cells if previous_entry or not _heads_below(line, headings, question) else _merged(headings, line)
+                line.cells
+                if previous_entry or not _is_subheader_line(line, headings, question)
+                else _merge_headings(headings, line)
             )
-            columns = _columns(headings, lines[index + 1 :], question)
+            columns = _classify_columns(headings, lines[index + 1 :], question)
             previous_entry = None
-        elif by_name and (not line.text or (_is_alone(line) and _TITLE.match(line.text))):
+        elif by_name and (not line.text or (_has_single_text(line) and _TITLE.match(line.text))):
             sheet.titles.append(line)
-        elif by_name and previous_entry and _goes_on(line, previous_entry, lines[index + 1 : index + 2], question):
-            extended_line = Line(
+        elif (
+            by_name
+            and previous_entry
+            and _continues_entry(line, previous_entry, lines[index + 1 : index + 2], question)
+        ):
+            extended_line = PastedLine(
                 previous_entry.line.number,
                 [*previous_entry.line.cells, line.text],
                 [*previous_entry.line.written, line.text],
             )
             previous_entry = sheet.entries[-1] = replace(previous_entry, line=extended_line)
         else:
-            if section not in {"", question.usual} and _leaves_section(line, previous_entry, question):
+            if section not in {"", question.default_code} and _leaves_section(line, previous_entry, question):
                 section = UNKNOWN
-            previous_entry = Entry(line, columns, bool(columns), section)
+            previous_entry = SheetEntry(line, columns, bool(columns), section)
             sheet.entries.append(previous_entry)
-    sheet.entries = _with_columns(sheet.entries, question)
+    sheet.entries = _infer_columns(sheet.entries, question)
     return sheet
 
 
-def _first_heading(lines: Sequence[Line], question: Question) -> int:
+def _first_heading(lines: Sequence[PastedLine], question: RowQuestion) -> int:
     """Return the index of the first line below the titles."""
     first = 0
     for index, line in enumerate(lines):
-        section = _section(line, question)
-        if _section_beside(line, question):
+        section = _section_answer(line, question)
+        if _split_inline_section(line, question):
             break
-        if not section and _heads(line, question):
+        if not section and _is_header_line(line, question):
             first = index
-            if not _is_alone(line):
+            if not _has_single_text(line):
                 break
-        elif section == question.usual != "" and not _TITLE.match(line.text):
+        elif section == question.default_code != "" and not _TITLE.match(line.text):
             return index
         elif (section and not _TITLE.match(line.text)) or _is_entry(line, question):
             break
     return first
 
 
-def _is_entry(line: Line, question: Question) -> bool:
-    return _number(line) is not None or any(map(question.choice, line.cells))
+def _is_entry(line: PastedLine, question: RowQuestion) -> bool:
+    return _leading_number(line) is not None or any(map(question.choice, line.cells))
 
 
-def _stands_alone(line: Line, question: Question) -> bool:
+def _starts_new_row(line: PastedLine, question: RowQuestion) -> bool:
     """Return whether a line is a row of its own rather than a further paragraph of the row above."""
-    if question.usual:  # There are no long texts, so only a row split by a paragraph break continues.
-        return _is_alone(line) or _heads(line, question) or _number(line) is not None or not line.cells[0]
+    if question.default_code:  # There are no long texts, so only a row split by a paragraph break continues.
+        return (
+            _has_single_text(line)
+            or _is_header_line(line, question)
+            or _leading_number(line) is not None
+            or not line.cells[0]
+        )
     reason_match = BECAUSE.fullmatch(line.cells[0])
     code = question.choice(reason_match[1] if reason_match else line.cells[0])
-    return _heads(line, question) or bool(code or question.rows.named(line.cells[:1]))
+    return _is_header_line(line, question) or bool(code or question.rows.match_full_name(line.cells[:1]))
 
 
-def _heads(line: Line, question: Question) -> bool:
+def _is_header_line(line: PastedLine, question: RowQuestion) -> bool:
     """Return whether at least half of a line's cells are column headings, including one that is not an answer."""
     cells = [cell for cell in line.cells if cell]
-    headings = [cell for cell in cells if not question.choice(cell) and _column(cell, question).role is not Role.OTHER]
+    headings = [
+        cell
+        for cell in cells
+        if not question.choice(cell) and _classify_column(cell, question).role is not ColumnRole.OTHER
+    ]
     answer_count = sum(bool(question.choice(cell)) for cell in cells)
     is_entry = (
-        _number(line) is not None
-        or question.rows.named(cells)
+        _leading_number(line) is not None
+        or question.rows.match_full_name(cells)
         or (answer_count == 1 and len(headings) + 1 < len(cells))
     )
     headings = [cell for cell in headings if is_heading(cell, question.parent.children) or len(headings) > 1]
     return bool(headings) and not is_entry and 2 * (len(headings) + answer_count) >= len(cells)
 
 
-def _heads_below(line: Line, headings: Sequence[str], question: Question) -> bool:
+def _is_subheader_line(line: PastedLine, headings: Sequence[str], question: RowQuestion) -> bool:
     """Return whether a line subdivides a merged heading, for example into มา (present) and ไม่มา (absent)."""
     subheadings = [cell for cell, above in zip_longest(line.cells, headings) if cell and cell != above]
     return (
@@ -220,7 +239,7 @@ def _heads_below(line: Line, headings: Sequence[str], question: Question) -> boo
     )
 
 
-def _merged(headings: Sequence[str], line: Line) -> list[str]:
+def _merge_headings(headings: Sequence[str], line: PastedLine) -> list[str]:
     """Combine two header lines. Morning and afternoon columns keep the heading that spans them."""
     merged: list[str] = []
     for above, cell in zip_longest(headings, line.cells, fillvalue=""):
@@ -228,112 +247,126 @@ def _merged(headings: Sequence[str], line: Line) -> list[str]:
     return merged
 
 
-def _columns(headings: Sequence[str], below: Sequence[Line], question: Question) -> list[Column]:
+def _classify_columns(
+    headings: Sequence[str], below: Sequence[PastedLine], question: RowQuestion
+) -> list[PastedColumn]:
     """Classify columns by heading. If none is the answer column, use a column that contains answers."""
-    columns = [_column(cell, question) for cell in headings]
+    columns = [_classify_column(cell, question) for cell in headings]
     roles = {column.role for column in columns}
     for index, column in enumerate(columns):
-        if column.role is Role.REMARK and question.reason and Role.REASON not in roles:
-            columns[index] = Column(Role.REASON)
-        elif column.role is Role.OTHER and not roles & {Role.ANSWER, Role.TICK, Role.SIGNATURE}:
+        if column.role is ColumnRole.REMARK and question.reason and ColumnRole.REASON not in roles:
+            columns[index] = PastedColumn(ColumnRole.REASON)
+        elif column.role is ColumnRole.OTHER and not roles & {ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE}:
             # Skip ticks.
             words = (cell for line in below for cell in line.cells[index : index + 1] if len(cell) > 1)
             columns[index] = (
-                Column(Role.ANSWER, guessed=headings[index]) if any(map(question.choice, words)) else column
+                PastedColumn(ColumnRole.ANSWER, guessed=headings[index]) if any(map(question.choice, words)) else column
             )
     return columns
 
 
-def _column(heading: str, question: Question) -> Column:
+def _classify_column(heading: str, question: RowQuestion) -> PastedColumn:
     if code := question.choice(heading):
-        return Column(Role.TICK, code)
-    if code := _group(heading, question):
-        return Column(Role.NAME, code)
-    for pattern, role in ((_SIGNED, Role.SIGNATURE), (_CONTACT, Role.NOTHING)):
-        if pattern.search(heading) and question.usual:
-            return Column(role)
-    form_field = field_headed(heading, question.parent.children)
+        return PastedColumn(ColumnRole.TICK, code)
+    if code := _attendance_group_answer(heading, question):
+        return PastedColumn(ColumnRole.NAME, code)
+    for pattern, role in ((_SIGNED, ColumnRole.SIGNATURE), (_CONTACT, ColumnRole.NOTHING)):
+        if pattern.search(heading) and question.default_code:
+            return PastedColumn(role)
+    form_field = field_for_heading(heading, question.parent.children)
     if form_field is None:
-        return Column(Role.REMARK if heading.startswith(("หมายเหตุ", "เหตุผล", "สาเหตุ")) else _unheaded(heading))
+        return PastedColumn(
+            ColumnRole.REMARK if heading.startswith(("หมายเหตุ", "เหตุผล", "สาเหตุ")) else _role_without_field(heading)
+        )
     if form_field.has_value:
-        return Column(Role.ANSWER if form_field is question.asked else Role.REASON)
-    return Column(
-        Role.NAME if form_field is [child for child in question.parent.children if child.shown][-1] else Role.FACT
+        return PastedColumn(ColumnRole.ANSWER if form_field is question.choice_field else ColumnRole.REASON)
+    return PastedColumn(
+        ColumnRole.NAME
+        if form_field is [child for child in question.parent.children if child.shown][-1]
+        else ColumnRole.FACT
     )
 
 
-def _unheaded(heading: str) -> Role:
-    return Role.NOTHING if is_heading(heading, ()) else Role.OTHER
+def _role_without_field(heading: str) -> ColumnRole:
+    return ColumnRole.NOTHING if is_heading(heading, ()) else ColumnRole.OTHER
 
 
-def _section(line: Line, question: Question) -> str:
+def _section_answer(line: PastedLine, question: RowQuestion) -> str:
     """Return the answer that a section heading, such as ผู้ไม่มาประชุม (absentees), implies for the lines below."""
-    if not question.usual or not _is_alone(line) or PERSON.match(NUMBER.sub("", line.text, count=1)):
+    if not question.default_code or not _has_single_text(line) or PERSON.match(NUMBER.sub("", line.text, count=1)):
         return ""
-    code = question.usual if _GUESTS.fullmatch(line.text) else _group(line.text, question)
-    return code if code and (_number(line) is None or not question.rows.named(line.cells)) else ""
+    code = question.default_code if _GUESTS.fullmatch(line.text) else _attendance_group_answer(line.text, question)
+    return code if code and (_leading_number(line) is None or not question.rows.match_full_name(line.cells)) else ""
 
 
-def _section_beside(line: Line, question: Question) -> tuple[str, Line] | None:
+def _split_inline_section(line: PastedLine, question: RowQuestion) -> tuple[str, PastedLine] | None:
     """Split a line that holds both a section heading and its first entry into the answer and the entry."""
     first, *others = line.cells
     heading, _space, rest = first.partition(" ")
-    if not _GROUP.match(heading) or "ณ" in rest.split() or not (code := _group(heading, question)):
+    if not _GROUP.match(heading) or "ณ" in rest.split() or not (code := _attendance_group_answer(heading, question)):
         return None
-    entry = Line(line.number, [rest, *others], [rest, *line.written[1:]])
-    has_name = question.rows.named(entry.cells) or PERSON.match(NUMBER.sub("", entry.text, count=1))
+    entry = PastedLine(line.number, [rest, *others], [rest, *line.written[1:]])
+    has_name = question.rows.match_full_name(entry.cells) or PERSON.match(NUMBER.sub("", entry.text, count=1))
     return (code, entry) if has_name else None
 
 
-def _answer_above(line: Line, below: Sequence[Line], question: Question, *, bare: bool) -> str:
+def _section_from_bare_answer(
+    line: PastedLine, below: Sequence[PastedLine], question: RowQuestion, *, bare: bool
+) -> str:
     """Return the section started by a line with only an answer, or UNKNOWN if it could belong to the entry above."""
     code = question.choice(line.text)
-    if bare or 1 in map(_number, below):
+    if bare or 1 in map(_leading_number, below):
         return code
-    has_more_entries = any(next_line.text and not _section(next_line, question) for next_line in below)
+    has_more_entries = any(next_line.text and not _section_answer(next_line, question) for next_line in below)
     return UNKNOWN if code == question.denial and code and has_more_entries else ""
 
 
-def _doubted(titles: Sequence[Line], question: Question) -> str:
+def _section_from_titles(titles: Sequence[PastedLine], question: RowQuestion) -> str:
     """Return UNKNOWN if a title suggests that the people below it did not attend."""
-    single_cell_lines = (line for line in titles if _is_alone(line) and not question.rows.named(line.cells))
+    single_cell_lines = (
+        line for line in titles if _has_single_text(line) and not question.rows.match_full_name(line.cells)
+    )
     texts = (line.text for line in single_cell_lines if not _is_entry(line, question) and not PERSON.match(line.text))
-    return UNKNOWN if question.usual and any(map(DOUBT.search, texts)) else ""
+    return UNKNOWN if question.default_code and any(map(POSSIBLE_ABSENCE.search, texts)) else ""
 
 
-def _group(text: str, question: Question) -> str:
+def _attendance_group_answer(text: str, question: RowQuestion) -> str:
     """Return the answer for a phrase such as "those who attended", UNKNOWN if it is ambiguous, or "" if absent."""
     codes: set[str] = set()
-    for verb, rest in _GROUP.findall(text if question.usual else ""):
+    for verb, rest in _GROUP.findall(text if question.default_code else ""):
         code = question.choice(verb + re.sub(r"(?<=ประชุม).*|[(:].*", "", rest))
         if not code:
-            code = question.usual if verb in {"มา", "เข้าร่วม", "ร่วม"} else UNKNOWN
+            code = question.default_code if verb in {"มา", "เข้าร่วม", "ร่วม"} else UNKNOWN
         codes.add(code)
     return UNKNOWN if len(codes) > 1 else "".join(codes)
 
 
-def _goes_on(line: Line, above: Entry, below: Sequence[Line], question: Question) -> bool:
+def _continues_entry(line: PastedLine, above: SheetEntry, below: Sequence[PastedLine], question: RowQuestion) -> bool:
     """Return whether a line continues the entry above it.
 
     Examples are a long job title, แทน… (on behalf of) and ติดราชการ (away on official business).
     """
-    if not _is_alone(line) or _number(line) is not None or PERSON.match(line.text):
+    if not _has_single_text(line) or _leading_number(line) is not None or PERSON.match(line.text):
         return False
     if question.choice(line.text.strip("()")):
         return True
-    is_another = question.rows.named(above.line.cells) and question.rows.named(line.cells)
-    return _number(above.line) is not None and not is_another and 1 not in map(_number, below)
+    is_another = question.rows.match_full_name(above.line.cells) and question.rows.match_full_name(line.cells)
+    return _leading_number(above.line) is not None and not is_another and 1 not in map(_leading_number, below)
 
 
-def _leaves_section(line: Line, above: Entry | None, question: Question) -> bool:
+def _leaves_section(line: PastedLine, above: SheetEntry | None, question: RowQuestion) -> bool:
     """Return whether a new section may have begun, because the numbering restarts or the line looks like a heading."""
-    if _number(line) is not None:
-        return above is not None and _number(line) == 1
-    has_name = PERSON.match(line.text) or question.rows.named(line.cells) or question.rows.begun(line.cells)
-    return _is_alone(line) and not has_name
+    if _leading_number(line) is not None:
+        return above is not None and _leading_number(line) == 1
+    has_name = (
+        PERSON.match(line.text)
+        or question.rows.match_full_name(line.cells)
+        or question.rows.match_partial_name(line.cells)
+    )
+    return _has_single_text(line) and not has_name
 
 
-def _with_columns(entries: Sequence[Entry], question: Question) -> list[Entry]:
+def _infer_columns(entries: Sequence[SheetEntry], question: RowQuestion) -> list[SheetEntry]:
     """Infer the columns of entries without headings from the content of their cells."""
     lines = [entry.line for entry in entries if not entry.is_headed]
     answer_cells = [
@@ -342,29 +375,29 @@ def _with_columns(entries: Sequence[Entry], question: Question) -> list[Entry]:
     answer_column = next(
         (index for index, _count in Counter(index for index, _code in answer_cells).most_common(1)), None
     )
-    columns = [Column()] * max((len(line.cells) for line in lines), default=0)
+    columns = [PastedColumn()] * max((len(line.cells) for line in lines), default=0)
     for index in range(len(columns)):
         cells = [(line, line.cells[index]) for line in lines if index < len(line.cells) and line.cells[index]]
-        if any(question.rows.named([cell]) for _line, cell in cells):
+        if any(question.rows.match_full_name([cell]) for _line, cell in cells):
             continue
         if index == answer_column:
-            is_remark = question.usual and index > 0 and (index, question.usual) not in answer_cells
-            columns[index] = Column(Role.REMARK if is_remark else Role.ANSWER)
+            is_remark = question.default_code and index > 0 and (index, question.default_code) not in answer_cells
+            columns[index] = PastedColumn(ColumnRole.REMARK if is_remark else ColumnRole.ANSWER)
         elif question.reason and answer_column is not None and index > answer_column:
-            columns[index] = Column(Role.REASON)
-        elif question.usual and any(_signs(cell, line.cells[:index]) for line, cell in cells):
-            columns[index] = Column(Role.SIGNATURE)
+            columns[index] = PastedColumn(ColumnRole.REASON)
+        elif question.default_code and any(_looks_like_signature(cell, line.cells[:index]) for line, cell in cells):
+            columns[index] = PastedColumn(ColumnRole.SIGNATURE)
     return [entry if entry.is_headed else replace(entry, columns=columns) for entry in entries]
 
 
-def _signs(cell: str, before: Sequence[str]) -> bool:
+def _looks_like_signature(cell: str, before: Sequence[str]) -> bool:
     """Return whether a cell repeats part of a person's name from an earlier, non-adjacent cell."""
     return len(cell) > 1 and any(PERSON.match(name) and cell in name for name in before[:-1])
 
 
-def _is_alone(line: Line) -> bool:
+def _has_single_text(line: PastedLine) -> bool:
     return len({cell for cell in line.cells if cell}) == 1
 
 
-def _number(line: Line) -> int | None:
+def _leading_number(line: PastedLine) -> int | None:
     return int(match[1]) if (match := NUMBER.match(line.text)) else None

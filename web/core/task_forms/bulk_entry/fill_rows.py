@@ -10,9 +10,9 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.field_tree import Node, Tree
+from web.core.task_forms.field_tree import FieldNode, Tree
 from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 
 TOGETHER: Final = "together"
 """The row ID used in the names of the inputs that hold the common answer."""
@@ -22,7 +22,7 @@ PUT: Final = "put-together"
 """The input name suffix of the button that applies the common answer."""
 
 
-def answer_several(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
+def answer_several(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the inputs with the common answer applied, and the result for each list by node ID.
 
     The answer goes to the ticked rows, or else to the unanswered rows. Whichever button was pressed, the user sees the
@@ -34,8 +34,8 @@ def answer_several(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
         if node.row or not node.field.several:
             continue
         button_pressed = bool(inputs.pop(f"{node.field.name}:{PUT}", ()))
-        if button_pressed or any(_says(form_field, inputs) for form_field in common_fields(node.field)):
-            results[node.id] = _put(node, inputs)
+        if button_pressed or any(_has_answer(form_field, inputs) for form_field in common_fields(node.field)):
+            results[node.id] = _apply_common_answer(node, inputs)
     return inputs, results
 
 
@@ -48,20 +48,20 @@ def common_fields(parent: Field) -> list[Field]:
     ]
 
 
-def _put(node: Node, inputs: dict[str, Sequence[str]]) -> Filled:
+def _apply_common_answer(node: FieldNode, inputs: dict[str, Sequence[str]]) -> Filled:
     parent = node.field
-    answered_fields = [form_field for form_field in common_fields(parent) if _says(form_field, inputs)]
+    answered_fields = [form_field for form_field in common_fields(parent) if _has_answer(form_field, inputs)]
     if not answered_fields:
         return Filled(_("Give the common answer first, then apply it to the rows."), (), is_done=False)
     rows = [row.row for row in node.children]
     ticked = [row for row in rows if row in inputs.get(f"{parent.name}:{TICKED}", ())]
-    target_rows = ticked or [row for row in rows if not _says(answered_fields[0].in_row(parent, row), inputs)]
+    target_rows = ticked or [row for row in rows if not _has_answer(answered_fields[0].in_row(parent, row), inputs)]
     if not target_rows:
         message = _("Every row has an answer already. Tick those that are to change, or empty the common answer.")
         return Filled(message, (), is_done=False)
     for form_field in answered_fields:
         for row in target_rows:
-            _copy(form_field, form_field.in_row(parent, row), inputs)
+            _copy_answer(form_field, form_field.in_row(parent, row), inputs)
         for name in form_field.names():
             inputs.pop(name, None)
     inputs.pop(f"{parent.name}:{TICKED}", None)
@@ -73,9 +73,9 @@ def _put(node: Node, inputs: dict[str, Sequence[str]]) -> Filled:
     return Filled(message, ())
 
 
-def _copy(common_field: Field, row_field: Field, inputs: dict[str, Sequence[str]]) -> None:
+def _copy_answer(common_field: Field, row_field: Field, inputs: dict[str, Sequence[str]]) -> None:
     """Copy the common answer into a row. A long text is appended to the existing text; other values replace it."""
-    if row_field.type is FieldType.TEXTAREA and _says(row_field, inputs):
+    if row_field.type is FieldType.TEXTAREA and _has_answer(row_field, inputs):
         existing_text = inputs[row_field.name][0].strip()
         common_text = inputs[common_field.name][0].strip()
         inputs[row_field.name] = [existing_text if common_text in existing_text else f"{existing_text}\n{common_text}"]
@@ -84,5 +84,5 @@ def _copy(common_field: Field, row_field: Field, inputs: dict[str, Sequence[str]
         inputs[target] = inputs.get(source, ())
 
 
-def _says(form_field: Field, typed: Raw) -> bool:
+def _has_answer(form_field: Field, typed: RawInputs) -> bool:
     return any("".join(typed.get(name, ())[:1]).strip() for name in form_field.names())

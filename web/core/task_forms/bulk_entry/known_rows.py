@@ -9,51 +9,52 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.headings import field_headed
-from web.core.task_forms.field_tree import Node
+from web.core.task_forms.bulk_entry.headings import field_for_heading
+from web.core.task_forms.field_tree import FieldNode
 from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from workflows.core.numbers import without_exponent
 from workflows.core.thai import canonical
-from workflows.imports.readers.pasted import row_holding
-from workflows.organization.structure.abbreviations import in_full
+from workflows.imports.readers.pasted import find_row_by_partial_name
+from workflows.organization.structure.abbreviations import expand_abbreviations
 
-JOINT: Final = " · "
+NAME_SEPARATOR: Final = " · "
 """Separates cells that were combined into one field, such as a person and their office."""
 CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
 _PROVINCE: Final = "จังหวัด"
-_BETWEEN: Final = re.compile(r"[\s.]+")
+_SPACES_AND_DOTS: Final = re.compile(r"[\s.]+")
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class KnownValues:
     """The values of a field that another list of the same form displays, by the names of that list's rows."""
 
     field: Field
-    by: Field  # Holds the name to look up.
-    told_in: str  # The label of the other list.
+    name_field: Field  # Holds the name to look up.
+    list_label: str  # The label of the other list.
     rows: Sequence[tuple[Sequence[str], str]]
 
-    def of(self, name: str) -> str:
+    def value_for(self, name: str) -> str:
         """Return the value for a name, or "" if no row matches or the matching rows disagree."""
-        pasted_parts = parts_of(name)
+        pasted_parts = normalize_name_parts(name)
         values = {
             value
             for parts, value in self.rows
-            if any(_means(pasted_part, part) for pasted_part in pasted_parts for part in parts)
+            if any(_matches_name(pasted_part, part) for pasted_part in pasted_parts for part in parts)
         }
         if (
             not values
-            and (row := row_holding(pasted_parts, [" ".join(parts) for parts, _value in self.rows])) is not None
+            and (row := find_row_by_partial_name(pasted_parts, [" ".join(parts) for parts, _value in self.rows]))
+            is not None
         ):
             return self.rows[row][1]
         return values.pop() if len(values) == 1 else ""
 
 
-class Names:
+class NameIndex:
     """Detects duplicate names in a table whose rows hold only a name and choices, such as the invitees."""
 
-    def __init__(self, parent: Field, rows: Sequence[str], typed: Raw) -> None:
+    def __init__(self, parent: Field, rows: Sequence[str], typed: RawInputs) -> None:
         non_choice_fields = [child for child in parent.children if child.has_value and child.type not in CHOICES]
         self._field = (
             non_choice_fields[0] if [child.type for child in non_choice_fields] == [FieldType.TEXTFIELD] else None
@@ -62,12 +63,12 @@ class Names:
         if self._field is not None:
             for number, row in enumerate(rows, 1):
                 name = "".join(typed.get(self._field.in_row(parent, row).name, ()))
-                self._rows.setdefault(tuple(parts_of(name)), number)
+                self._rows.setdefault(tuple(normalize_name_parts(name)), number)
 
-    def row_of(self, cells: Sequence[str], columns: Sequence[Field | None]) -> str | None:
+    def describe_duplicate(self, cells: Sequence[str], columns: Sequence[Field | None]) -> str | None:
         """Return a message naming the row that already has the line's name, or None if the name is new."""
         name = self._name(cells, columns)
-        number = self._rows.get(parts) if (parts := tuple(parts_of(name))) else None
+        number = self._rows.get(parts) if (parts := tuple(normalize_name_parts(name))) else None
         if number is None:
             return None
         return str(
@@ -77,7 +78,7 @@ class Names:
     def add(self, cells: Sequence[str], columns: Sequence[Field | None], number: int) -> list[str]:
         """Add a new row to the index, and return a warning if its office already has a row."""
         name = self._name(cells, columns)
-        parts = parts_of(name)
+        parts = normalize_name_parts(name)
         similar_rows = [self._rows[part,] for part in parts if (part,) in self._rows]
         self._rows[tuple(parts)] = number
         placeholders = {"name": name, "number": number}
@@ -93,17 +94,21 @@ class Names:
         return next(name_cells, "")
 
 
-def written_out(name: str) -> str:
+def unabbreviated_name(name: str) -> str:
     """Return a name without abbreviations."""
-    return in_full(canonical(name))
+    return expand_abbreviations(canonical(name))
 
 
-def parts_of(name: str) -> list[str]:
+def normalize_name_parts(name: str) -> list[str]:
     """Split a name into person and office, normalised so that different spellings compare equal."""
-    return [normalized for part in name.split(JOINT) if (normalized := _BETWEEN.sub("", written_out(part)).lower())]
+    return [
+        normalized
+        for part in name.split(NAME_SEPARATOR)
+        if (normalized := _SPACES_AND_DOTS.sub("", unabbreviated_name(part)).lower())
+    ]
 
 
-def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
+def find_known_values(input_fields: Sequence[Field], lists: Sequence[FieldNode]) -> list[KnownValues]:
     """Return the values that other fixed-row lists display for a table's fields, matching fields by label."""
     known_values = []
     for other_list in lists:
@@ -111,26 +116,30 @@ def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
         if not other_list.field.fixed_rows or not display_fields:
             continue
         *detail_fields, other_name_field = display_fields
-        name_field = field_headed(other_name_field.untranslated.label, asked)
+        name_field = field_for_heading(other_name_field.untranslated.label, input_fields)
         for detail_field in detail_fields:
             form_field = next(
-                (candidate for candidate in asked if candidate.untranslated.label == detail_field.untranslated.label),
+                (
+                    candidate
+                    for candidate in input_fields
+                    if candidate.untranslated.label == detail_field.untranslated.label
+                ),
                 None,
             )
             if form_field is not None and name_field is not None and name_field is not form_field:
                 bases = (row.base for row in other_list.children)
                 rows = [
                     (
-                        parts_of(str(base.get(other_name_field.key) or "")),
+                        normalize_name_parts(str(base.get(other_name_field.key) or "")),
                         str(without_exponent(base.get(detail_field.key) or "")),
                     )
                     for base in bases
                 ]
-                known_values.append(Known(form_field, name_field, other_list.field.label, rows))
+                known_values.append(KnownValues(form_field, name_field, other_list.field.label, rows))
     return known_values
 
 
-def _means(pasted_name: str, name: str) -> bool:
+def _matches_name(pasted_name: str, name: str) -> bool:
     """Return whether a pasted name equals a name, or only omits its province as the abbreviation สสจ. does."""
     return pasted_name == name or (
         pasted_name != _PROVINCE and pasted_name.endswith(_PROVINCE) and name.startswith(pasted_name)

@@ -10,22 +10,31 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_sheets import BECAUSE, DOUBT, PERSON, UNKNOWN, Column, Entry, Question, Role
-from web.core.task_forms.bulk_entry.paste_report import accepted_words, short
+from web.core.task_forms.bulk_entry.choice_sheets import (
+    BECAUSE,
+    PERSON,
+    POSSIBLE_ABSENCE,
+    UNKNOWN,
+    ColumnRole,
+    PastedColumn,
+    RowQuestion,
+    SheetEntry,
+)
+from web.core.task_forms.bulk_entry.paste_report import describe_accepted_values, shorten_quote
 from workflows.core.thai import canonical
 
 _TICKS: Final = frozenset({*"✓✔☑✅√/üP1\uf0fc", "✔️", "TRUE", "ใช่"})  # ü and P are ticks in Wingdings
 _CROSSES: Final = frozenset("xX×✗✘☒❌")
 _BLANKS: Final = frozenset({*"0☐□", "FALSE"})
 _BOX: Final = re.compile("[☐□]")  # The word beside an empty checkbox is an option, not an answer.
-_INSTEAD: Final = re.compile(r"^(?:ผู้)?แทน|(?<!ทด)(?<!ตอบ)แทน$")
+_ON_BEHALF: Final = re.compile(r"^(?:ผู้)?แทน|(?<!ทด)(?<!ตอบ)แทน$")
 # An acting holder attends in person.
 _ACTING: Final = re.compile(r"(?:รักษา(?:ราช)?การ|ปฏิบัติ(?:ราชการ|หน้าที่))\s*แทน")
-_WORDS: Final = re.compile(r"[\s(),:;/\-–]+")
+_WORD_SEPARATORS: Final = re.compile(r"[\s(),:;/\-–]+")
 
 
 @dataclass(slots=True)
-class Answer:
+class LineAnswer:
     """The option code that a line selects, or in `doubt` the reason why it selects none."""
 
     code: str = ""
@@ -35,7 +44,7 @@ class Answer:
 
 
 @dataclass(slots=True)
-class _Said:
+class _Evidence:
     """The indications of an answer that were collected from the cells of one line."""
 
     codes: set[str] = field(default_factory=set)
@@ -44,10 +53,10 @@ class _Said:
     is_signed: bool = False
 
 
-class Answers:
+class AnswerReader:
     """Reads the answers from the entries of one sheet."""
 
-    def __init__(self, question: Question, entries: Sequence[Entry]) -> None:
+    def __init__(self, question: RowQuestion, entries: Sequence[SheetEntry]) -> None:
         self._question = question
         tick_columns = {
             index for entry in entries for index, cell in enumerate(entry.line.cells) if cell in _TICKS - {"1"}
@@ -55,89 +64,93 @@ class Answers:
         self._has_ticks = bool(tick_columns)
         self._ticks_differ = len(tick_columns) > 1
 
-    def of(self, entry: Entry, name: str) -> Answer:
+    def read_answer(self, entry: SheetEntry, name: str) -> LineAnswer:
         """Return the answer of an entry. Words that belong to the row's `name` are not treated as answers."""
         question = self._question
-        evidence = _Said()
-        reasons = entry.texts(Role.REASON)
+        evidence = _Evidence()
+        reasons = entry.texts(ColumnRole.REASON)
         for raw_cell, column in entry.cells():
             cell = canonical(raw_cell)
-            reason_match = BECAUSE.fullmatch(raw_cell) if question.reason and column.role is Role.ANSWER else None
+            reason_match = BECAUSE.fullmatch(raw_cell) if question.reason and column.role is ColumnRole.ANSWER else None
             if reason_match and question.choice(reason_match[1]):
                 cell = reason_match[1]
                 reasons = [reason_match[2], *reasons]
-            if cell.strip("-–—._… ") and not (cell in _BLANKS and column.role in {Role.TICK, Role.SIGNATURE}):
-                self._read(cell, column, entry, name, evidence)
+            if cell.strip("-–—._… ") and not (
+                cell in _BLANKS and column.role in {ColumnRole.TICK, ColumnRole.SIGNATURE}
+            ):
+                self._read_cell(cell, column, entry, name, evidence)
         answer = self._decide(entry, evidence)
         answer.reasons = reasons
         return answer
 
-    def _read(self, cell: str, column: Column, entry: Entry, name: str, evidence: _Said) -> None:
+    def _read_cell(self, cell: str, column: PastedColumn, entry: SheetEntry, name: str, evidence: _Evidence) -> None:
         question = self._question
         role = column.role
         is_mark = cell in _TICKS
-        if role is Role.TICK:
+        if role is ColumnRole.TICK:
             self._read_tick(cell, column, entry, evidence)
-        elif role in {Role.REASON, Role.NOTHING, Role.FACT} or (role is Role.OTHER and cell.isdecimal()):
+        elif role in {ColumnRole.REASON, ColumnRole.NOTHING, ColumnRole.FACT} or (
+            role is ColumnRole.OTHER and cell.isdecimal()
+        ):
             return
         elif cell in _CROSSES | _BLANKS or _BOX.search(cell) or (is_mark and not self._is_plain_tick(entry, column)):
             evidence.unread.append(cell)
-        elif role is Role.SIGNATURE and is_mark:
+        elif role is ColumnRole.SIGNATURE and is_mark:
             evidence.is_signed = True
-        elif role is not Role.OTHER or not entry.has(Role.ANSWER, Role.TICK, Role.SIGNATURE):
-            codes = list(self._words(cell, name))
+        elif role is not ColumnRole.OTHER or not entry.has(ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE):
+            codes = list(self._answer_codes(cell, name))
             evidence.codes |= {code for code in (*codes, column.code) if code} - {UNKNOWN}
-            if column.code and question.usual not in codes:
-                evidence.codes.discard(question.usual)
+            if column.code and question.default_code not in codes:
+                evidence.codes.discard(question.default_code)
             if UNKNOWN in (*codes, column.code):
                 evidence.against.append(cell)
-            if role is Role.ANSWER and not codes:
+            if role is ColumnRole.ANSWER and not codes:
                 evidence.unread.append(cell)
-            evidence.is_signed |= role is Role.SIGNATURE and not codes
+            evidence.is_signed |= role is ColumnRole.SIGNATURE and not codes
 
-    def _read_tick(self, cell: str, column: Column, entry: Entry, evidence: _Said) -> None:
+    def _read_tick(self, cell: str, column: PastedColumn, entry: SheetEntry, evidence: _Evidence) -> None:
         """Read a cell in a tick column.
 
         A cross counts as a tick only if the sheet has several such columns and no ticks.
         """
-        has_several_columns = sum(other_column.role is Role.TICK for other_column in entry.columns) > 1
+        has_several_columns = sum(other_column.role is ColumnRole.TICK for other_column in entry.columns) > 1
         is_cross = cell in _CROSSES and has_several_columns and not self._has_ticks
-        is_named = PERSON.match(cell) and not DOUBT.search(cell)
+        is_named = PERSON.match(cell) and not POSSIBLE_ABSENCE.search(cell)
         if cell in _TICKS or is_cross or is_named or self._question.choice(cell) == column.code:
             evidence.codes.add(column.code)
         else:
             evidence.unread.append(cell)
 
-    def _is_plain_tick(self, entry: Entry, column: Column) -> bool:
+    def _is_plain_tick(self, entry: SheetEntry, column: PastedColumn) -> bool:
         """Return whether a tick is unambiguous, by its heading or because all ticks directly follow the name."""
         if entry.is_headed:
-            return column.role in {Role.ANSWER, Role.SIGNATURE}
+            return column.role in {ColumnRole.ANSWER, ColumnRole.SIGNATURE}
         pairs = pairwise(entry.line.cells)
         return not self._ticks_differ and all(before for before, cell in pairs if cell in _TICKS)
 
-    def _words(self, cell: str, name: str) -> Iterator[str]:
+    def _answer_codes(self, cell: str, name: str) -> Iterator[str]:
         """Yield the answer codes in a cell, and UNKNOWN for words that only resemble an answer."""
         question = self._question
-        if (code := question.choice(cell)) or not question.usual:
+        if (code := question.choice(cell)) or not question.default_code:
             yield from filter(None, [code])
             return
-        name_words = _WORDS.split(canonical(name))
+        name_words = _WORD_SEPARATORS.split(canonical(name))
         previous_word = ""
-        for word in _WORDS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
+        for word in _WORD_SEPARATORS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
             is_surname = previous_word == "นายก." and "จังหวัด" not in word
             previous_word = word
             if not word or word in name_words:
                 continue
             if code := question.choice(word):
                 yield code
-            elif DOUBT.search(word):
+            elif POSSIBLE_ABSENCE.search(word):
                 yield UNKNOWN
-            elif _INSTEAD.search(word) and not is_surname:
+            elif _ON_BEHALF.search(word) and not is_surname:
                 yield question.choice("แทน") or UNKNOWN
 
-    def _decide(self, entry: Entry, evidence: _Said) -> Answer:
+    def _decide(self, entry: SheetEntry, evidence: _Evidence) -> LineAnswer:
         question = self._question
-        default_code = question.usual
+        default_code = question.default_code
         denial = question.denial
         codes = (
             evidence.codes
@@ -147,36 +160,42 @@ class Answers:
         if default_code and len(codes) > 1 and denial not in codes:
             codes -= {default_code}  # A representative signs too, so the signature is no contradiction.
         unread = evidence.unread + (evidence.against if codes != {denial} else [])
-        if not unread and not codes and default_code and not entry.section and not entry.has(Role.SIGNATURE):
-            unread = self._behind_the_name(entry)
+        if not unread and not codes and default_code and not entry.section and not entry.has(ColumnRole.SIGNATURE):
+            unread = self._possible_answer_cells(entry)
         if unread:
-            message = _("“%(text)s” is not understood as “%(label)s”.", text=unread[0], label=question.asked.label)
-            return Answer(doubt=f"{message} {accepted_words(question.asked)}".strip())
+            message = _(
+                "“%(text)s” is not understood as “%(label)s”.", text=unread[0], label=question.choice_field.label
+            )
+            return LineAnswer(doubt=f"{message} {describe_accepted_values(question.choice_field)}".strip())
         if len(codes) > 1:
-            return Answer(doubt=differing(question, codes))
-        return Answer(codes.pop()) if codes else self._without_a_word(entry)
+            return LineAnswer(doubt=describe_conflicting_answers(question, codes))
+        return LineAnswer(codes.pop()) if codes else self._implicit_answer(entry)
 
-    def _without_a_word(self, entry: Entry) -> Answer:
+    def _implicit_answer(self, entry: SheetEntry) -> LineAnswer:
         """Return the answer for a line in which no cell gives one."""
-        if entry.has(Role.SIGNATURE):
-            return Answer(doubt=_("The line has no signature."))
-        if entry.has(Role.ANSWER, Role.TICK) or not self._question.usual:
-            return Answer(doubt=_("The line gives no answer."))
+        if entry.has(ColumnRole.SIGNATURE):
+            return LineAnswer(doubt=_("The line has no signature."))
+        if entry.has(ColumnRole.ANSWER, ColumnRole.TICK) or not self._question.default_code:
+            return LineAnswer(doubt=_("The line gives no answer."))
         if entry.section == UNKNOWN:
-            return Answer(doubt=_("The heading above the line does not say which answer applies."))
-        return Answer(self._question.usual, by_name_only=not entry.section)
+            return LineAnswer(doubt=_("The heading above the line does not say which answer applies."))
+        return LineAnswer(self._question.default_code, by_name_only=not entry.section)
 
-    def _behind_the_name(self, entry: Entry) -> list[str]:
+    def _possible_answer_cells(self, entry: SheetEntry) -> list[str]:
         """Return the cells that may be answers in unknown wording, in a list that seems to hold only names."""
-        cells = entry.texts(Role.NAME)
+        cells = entry.texts(ColumnRole.NAME)
         rows = self._question.rows
-        name_columns = [index for index, cell in enumerate(cells) if rows.named([cell]) or rows.begun([cell])]
+        name_columns = [
+            index for index, cell in enumerate(cells) if rows.match_full_name([cell]) or rows.match_partial_name([cell])
+        ]
         trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.is_headed else []
-        trailing_cells += entry.texts(Role.REMARK, Role.OTHER)
-        return [short(cell) for cell in trailing_cells if any(map(str.isalpha, cell)) and not PERSON.match(cell)]
+        trailing_cells += entry.texts(ColumnRole.REMARK, ColumnRole.OTHER)
+        return [
+            shorten_quote(cell) for cell in trailing_cells if any(map(str.isalpha, cell)) and not PERSON.match(cell)
+        ]
 
 
-def differing(question: Question, codes: set[str]) -> str:
+def describe_conflicting_answers(question: RowQuestion, codes: set[str]) -> str:
     """Return the message for a row to which the sheet gives several answers."""
-    labels = "”, “".join(option.label for option in question.asked.options if option.code in codes)
+    labels = "”, “".join(option.label for option in question.choice_field.options if option.code in codes)
     return str(_("The sheet gives several answers: “%(words)s”.", words=labels))

@@ -9,10 +9,10 @@ from flask_babel import ngettext
 
 from web.core.task_forms.bulk_entry.pasting import Filled
 from web.core.task_forms.field_tree import Tree
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 
 
-def mark_all(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
+def mark_all(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the input with the choice in every unanswered row, and a message for each list whose button was pressed.
 
     A message makes the form appear again, so the button never completes the task.

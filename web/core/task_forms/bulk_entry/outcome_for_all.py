@@ -8,9 +8,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.task_forms.bulk_entry.pasting import Filled, OptionsOf
-from web.core.task_forms.decisions import DECISION, OBSERVATIONS, decides_many
-from web.core.task_forms.field_tree import Node, Tree
-from web.core.task_forms.values import Raw
+from web.core.task_forms.decisions import DECISION, OBSERVATIONS, is_outcomes_list
+from web.core.task_forms.field_tree import FieldNode, Tree
+from web.core.task_forms.values import RawInputs
 from workflows.plans.states import ASKS_FOR
 
 OUTCOME: Final = "all"
@@ -22,7 +22,7 @@ REPLACE: Final = "replace"
 """The value of the button that also overwrites existing outcomes."""
 
 
-def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
+def set_for_all(tree: Tree, typed: RawInputs, options: OptionsOf) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the inputs with the common outcome applied, and the result for each list by node ID.
 
     Whichever button was pressed, the user sees the result before it is recorded. Rows keep an existing outcome unless
@@ -31,29 +31,29 @@ def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[s
     inputs: dict[str, Sequence[str]] = dict(typed)
     results: dict[str, Filled] = {}
     for node in tree.walk():
-        if node.row or not decides_many(node.field):
+        if node.row or not is_outcomes_list(node.field):
             continue
         name = node.field.name
         pressed = inputs.pop(f"{name}:{SET}", ())
-        if pressed or _text(inputs, f"{name}:{OUTCOME}") or _text(inputs, f"{name}:{REMARKS}"):
-            results[node.id] = _set(node, inputs, options, replaces=REPLACE in pressed)
+        if pressed or _input_text(inputs, f"{name}:{OUTCOME}") or _input_text(inputs, f"{name}:{REMARKS}"):
+            results[node.id] = _apply_outcome(node, inputs, options, replaces=REPLACE in pressed)
     return inputs, results
 
 
-def _set(node: Node, inputs: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
+def _apply_outcome(node: FieldNode, inputs: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
     name = node.field.name
-    code = _text(inputs, f"{name}:{OUTCOME}")
-    remarks = _text(inputs, f"{name}:{REMARKS}")
+    code = _input_text(inputs, f"{name}:{OUTCOME}")
+    remarks = _input_text(inputs, f"{name}:{REMARKS}")
     offered = options(next(child for child in node.field.children if child.key == DECISION))
     chosen = next((option for option in offered if option.code == code), None)
     if chosen is None or ASKS_FOR.get(code) == "comment":  # Outcomes that need a reason are set per plan.
         return Filled(_("Choose the outcome for all first, then apply it to the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
-    target_rows = [row for row in rows if replaces or not _text(inputs, row[DECISION])]
+    target_rows = [row for row in rows if replaces or not _input_text(inputs, row[DECISION])]
     for row in target_rows:
         inputs[row[DECISION]] = [code]
-        if remarks and OBSERVATIONS in row and remarks not in _text(inputs, row[OBSERVATIONS]):
-            inputs[row[OBSERVATIONS]] = ["\n".join(filter(None, [_text(inputs, row[OBSERVATIONS]), remarks]))]
+        if remarks and OBSERVATIONS in row and remarks not in _input_text(inputs, row[OBSERVATIONS]):
+            inputs[row[OBSERVATIONS]] = ["\n".join(filter(None, [_input_text(inputs, row[OBSERVATIONS]), remarks]))]
     if not target_rows:
         message = _("Every plan has an outcome already; nothing was changed. Empty “One outcome for all” to continue.")
         return Filled(message, (), is_done=False)
@@ -69,5 +69,5 @@ def _set(node: Node, inputs: dict[str, Sequence[str]], options: OptionsOf, *, re
     return Filled(message, ())
 
 
-def _text(typed: Raw, name: str) -> str:
+def _input_text(typed: RawInputs, name: str) -> str:
     return "".join(typed.get(name, ())[:1]).strip()

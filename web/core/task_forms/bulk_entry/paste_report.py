@@ -10,12 +10,12 @@ from flask_babel import gettext as _
 
 from web.core.task_forms.schema import Field
 from workflows.core.thai import tidy
-from workflows.imports.readers.pasted import Line
+from workflows.imports.readers.pasted import PastedLine
 
-Typed = dict[str, Sequence[str]]
-Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
+FormInputs = dict[str, Sequence[str]]
+CellConverter = Callable[[Field, str], Mapping[str, Sequence[str]]]
 """Converts a cell into the inputs of a field. The result is empty if the cell does not fit the field."""
-_QUOTED: Final = 60  # Enough characters to recognise a long text.
+_MAX_QUOTE_LENGTH: Final = 60  # Enough characters to recognise a long text.
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,46 +32,46 @@ class Remark:
 
 
 @dataclass(slots=True)
-class Put:
+class PasteReport:
     """Collects how many pasted lines were applied, which were not, and what the user should review."""
 
     count: int = 0
     repeated: int = 0  # Lines that were already in a row.
     unread: int = 0  # Lines that could not be read. A remark gives the reason.
-    left: list[Line] = field(default_factory=list)  # Lines beyond the row limit.
-    strangers: list[Line] = field(default_factory=list)  # Lines that match none of the fixed rows.
-    came: list[Line] = field(default_factory=list)  # Unmatched names with the default answer.
+    overflow: list[PastedLine] = field(default_factory=list)  # Lines beyond the row limit.
+    unmatched: list[PastedLine] = field(default_factory=list)  # Lines that match none of the fixed rows.
+    unlisted_attendees: list[PastedLine] = field(default_factory=list)  # Unmatched names with the default answer.
     refusal: str = ""  # The reason why the whole paste was rejected.
     remarks: list[str] = field(default_factory=list)
     about: dict[str, Sequence[str]] = field(default_factory=dict)  # The input names for each remark.
 
-    def ask(self, remark: str, names: Iterable[str]) -> None:
+    def request_input(self, remark: str, names: Iterable[str]) -> None:
         """Add a remark that disappears once the named inputs are filled in."""
         self.remarks.append(remark)
         self.about[remark] = [*self.about.get(remark, ()), *names]
 
-    def leave_out_titles(self, lines: Iterable[Line]) -> None:
+    def report_skipped_titles(self, lines: Iterable[PastedLine]) -> None:
         """Add a remark for each line that was skipped because it is above the headings."""
         texts = (line.text for line in lines if line.text)
         self.remarks += [_("“%(text)s” appears above the headings and was left out.", text=text) for text in texts]
 
-    def tell_guessed(self, heading: str, form_field: Field) -> None:
+    def report_guessed_column(self, heading: str, form_field: Field) -> None:
         """Add a remark naming the field that received a column with an unknown heading."""
-        placeholders = {"heading": short(heading), "label": form_field.label}
+        placeholders = {"heading": shorten_quote(heading), "label": form_field.label}
         message = _(
             "Column “%(heading)s” was taken to mean “%(label)s”. If it does not, undo the paste.", **placeholders
         )
         if message not in self.remarks:
             self.remarks.append(message)
 
-    def tell_joined(self, lines: Sequence[Line]) -> None:
+    def report_joined_lines(self, lines: Sequence[PastedLine]) -> None:
         """Add a remark listing the lines that were read as part of the row above them."""
         if lines:
-            texts = "”, “".join(short(line.text) for line in lines)
+            texts = "”, “".join(shorten_quote(line.text) for line in lines)
             self.remarks.append(_("Read as further paragraphs of the row above them: “%(texts)s”.", texts=texts))
 
 
-def read_carried(text: str) -> list[Remark]:
+def parse_remarks(text: str) -> list[Remark]:
     """Parse the serialised remarks that the browser sent back with the form."""
     return [
         Remark(message, input_names)
@@ -80,13 +80,13 @@ def read_carried(text: str) -> list[Remark]:
     ]
 
 
-def short(text: str) -> str:
+def shorten_quote(text: str) -> str:
     """Return the beginning of a text, in one line."""
     single_line = tidy(text)
-    return single_line if len(single_line) <= _QUOTED else f"{single_line[:_QUOTED]}…"
+    return single_line if len(single_line) <= _MAX_QUOTE_LENGTH else f"{single_line[:_MAX_QUOTE_LENGTH]}…"
 
 
-def accepted_words(form_field: Field, cell: str = "") -> str:
+def describe_accepted_values(form_field: Field, cell: str = "") -> str:
     """Return a message listing the options that an ambiguous cell may mean, or else all options of the field."""
     candidate_labels = [option.label for option in form_field.options if cell in option.also]
     if candidate_labels:

@@ -16,18 +16,18 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.bulk_entry.known_rows import CHOICES, JOINT
-from web.core.task_forms.bulk_entry.paste_report import Put, Remark, Typed, Written
-from web.core.task_forms.bulk_entry.repeated_lines import repeated_among, told_repeated
-from web.core.task_forms.bulk_entry.table_pasting import add_rows, put_cells, takes_cells
-from web.core.task_forms.field_tree import MAX_ROWS, Node, Tree
+from web.core.task_forms.bulk_entry.known_rows import CHOICES, NAME_SEPARATOR
+from web.core.task_forms.bulk_entry.paste_report import CellConverter, FormInputs, PasteReport, Remark
+from web.core.task_forms.bulk_entry.repeated_lines import describe_repeated_lines, find_repeated_lines
+from web.core.task_forms.bulk_entry.table_pasting import add_rows, paste_cells, takes_cells
+from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
 from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.task_forms.values import Raw, plain_digits, show_value
+from web.core.task_forms.values import RawInputs, plain_digits, show_value
 from workflows.core.numbers import without_exponent
 from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.pasted import Line, place, read_lines, without_name
+from workflows.imports.readers.pasted import PastedLine, match_lines_to_rows, read_lines, without_name
 from workflows.imports.readers.values.date_order import writes_month_first
-from workflows.imports.readers.values.dates import read_cell
+from workflows.imports.readers.values.dates import read_date_cell
 
 UNPASTE: Final = "unpaste"
 """The input name suffix of the undo button, whose value records what the paste changed."""
@@ -36,20 +36,20 @@ PASTED: Final = "pasted"
 """The input name suffix for the text that was pasted into a list."""
 FILL: Final = "fill"
 """The input name suffix of the button that puts the pasted text into the rows."""
-_WORDS: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA, FieldType.NUMBER})
+_TEXT_INPUT_TYPES: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA, FieldType.NUMBER})
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT, FieldType.REFERENCE})
 # Thai particles that do not change an answer: รับไว้, มาแล้ว.
 _PARTICLES: Final = re.compile("ไว้|แล้ว|ครับ|ค่ะ")
 OptionsOf = Callable[[Field], Sequence[Option]]
 
 
-def way_back(names: Sequence[str], before: Raw, after: Raw) -> str:
+def encode_undo_data(names: Sequence[str], before: RawInputs, after: RawInputs) -> str:
     """Return the value of the undo button for the named lists, or "" if the paste changed nothing."""
-    changes = [_way(name, before, after) for name in names]
+    changes = [_list_changes(name, before, after) for name in names]
     return json.dumps({**changes[0], "others": changes[1:]}) if any(any(change.values()) for change in changes) else ""
 
 
-def _way(name: str, before: Raw, after: Raw) -> dict[str, object]:
+def _list_changes(name: str, before: RawInputs, after: RawInputs) -> dict[str, object]:
     """Return the rows that a paste added to a list and the previous values of the cells that it changed."""
     rows_input = f"{name}:row"
     added = set(after.get(rows_input, ())) - set(before.get(rows_input, ()))
@@ -62,10 +62,10 @@ def _way(name: str, before: Raw, after: Raw) -> dict[str, object]:
     return {"added": sorted(added), "stood": previous_values}
 
 
-def go_back(names: Sequence[str], sent: str, now: dict[str, Sequence[str]]) -> bool:
+def undo_paste(names: Sequence[str], undo_data: str, inputs: dict[str, Sequence[str]]) -> bool:
     """Undo a paste, keeping later edits to other cells. Return False if `undo_data` is invalid."""
     try:
-        first_change = json.loads(sent)
+        first_change = json.loads(undo_data)
         changes = [
             ({str(row) for row in change["added"]}, {cell: str(text) for cell, text in change["stood"].items()})
             for change in (first_change, *first_change.get("others", ()))
@@ -73,11 +73,11 @@ def go_back(names: Sequence[str], sent: str, now: dict[str, Sequence[str]]) -> b
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return False
     for name, (added, previous_values) in zip(names, changes, strict=False):
-        _take_out(name, added, previous_values, now)
+        _revert_list(name, added, previous_values, inputs)
     return True
 
 
-def _take_out(name: str, added: set[str], previous_values: dict[str, str], inputs: dict[str, Sequence[str]]) -> None:
+def _revert_list(name: str, added: set[str], previous_values: dict[str, str], inputs: dict[str, Sequence[str]]) -> None:
     for cell in [cell for cell in inputs if _row_of(name, cell) in added]:
         del inputs[cell]
     if added:
@@ -107,7 +107,7 @@ class Filled:
         return [Remark(text, (self.about or {}).get(text, ())) for text in self.left]
 
 
-def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
+def apply_pastes(tree: Tree, typed: RawInputs, options: OptionsOf) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the inputs with the pasted lines applied, and the result for each list by node ID.
 
     Rows that no line matches keep their input. If a line matches a row but cannot be read, the row is cleared so that
@@ -122,61 +122,65 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
         button_pressed = bool(inputs.pop(f"{name}:{FILL}", ()))
         text = "".join(inputs.pop(f"{name}:{PASTED}", ()))
         lists = [name]
-        if others := others_of(node.field, tree):
+        if others := find_others_table(node.field, tree):
             lists.append(others.field.name)
-        if go_back(lists, "".join(inputs.pop(f"{name}:{UNPASTE}", ())), inputs):
+        if undo_paste(lists, "".join(inputs.pop(f"{name}:{UNPASTE}", ())), inputs):
             results[node.id] = Filled(_("The paste has been undone."), ())
         elif text.strip():
             before = dict(inputs)
             results[node.id] = replace(
-                _fill(node, read_lines(text), inputs, options, tree), way_back=way_back(lists, before, inputs)
+                _paste_into_list(node, read_lines(text), inputs, options, tree),
+                way_back=encode_undo_data(lists, before, inputs),
             )
         elif button_pressed:
             results[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
     return inputs, results
 
 
-def _fill(
-    node: Node, lines: Sequence[Line], inputs: dict[str, Sequence[str]], options: OptionsOf, tree: Tree
+def _paste_into_list(
+    node: FieldNode, lines: Sequence[PastedLine], inputs: dict[str, Sequence[str]], options: OptionsOf, tree: Tree
 ) -> Filled:
     """Write pasted lines into the inputs of one list and describe the result."""
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
     before = dict(inputs)
     if takes_cells(node.field):
         fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
-        convert_cell = partial(_written, options=options, month_first=month_first)
-        report = put_cells(node, lines, inputs, convert_cell, fixed_lists)
-        others = others_of(node.field, tree)
-        has_others = others is not None and put_others(others, report, inputs, convert_cell)
+        convert_cell = partial(_cell_to_inputs, options=options, month_first=month_first)
+        report = paste_cells(node, lines, inputs, convert_cell, fixed_lists)
+        others = find_others_table(node.field, tree)
+        has_others = others is not None and add_unlisted_attendees(others, report, inputs, convert_cell)
         remarks = (
-            *_told(report.left),
-            *(_stranger(line, node.field, tree) for line in report.strangers),
+            *_describe_lines(report.overflow),
+            *(_describe_unmatched_line(line, node.field, tree) for line in report.unmatched),
             *report.remarks,
         )
         if report.refusal:
             return Filled(report.refusal, (), is_done=False)
-        if (report.strangers or has_others) and not report.count and not report.unread:
+        if (report.unmatched or has_others) and not report.count and not report.unread:
             return Filled(_("No pasted line names a row of this list."), remarks)
         return Filled(
-            _message(report.count, len(report.left) + report.unread, report.repeated, is_emptied=bool(report.about)),
+            _summary_message(
+                report.count, len(report.overflow) + report.unread, report.repeated, is_emptied=bool(report.about)
+            ),
             remarks,
             about=report.about,
         )
-    assignments: list[tuple[Sequence[Node], Line, Sequence[str]]]
+    assignments: list[tuple[Sequence[FieldNode], PastedLine, Sequence[str]]]
     repeated_indexes: set[int] = set()
     if node.field.fixed_rows:
-        names = [_name_of(row) for row in node.children]
-        placed = place(lines, names)
+        names = [_row_name(row) for row in node.children]
+        placed = match_lines_to_rows(lines, names)
         assignments = [
             (node.children[row].children, line, without_name(line, names[row])) for row, line in placed.rows.items()
         ]
-        unread_lines = list(placed.left)
+        unread_lines = list(placed.unmatched)
         unmatched_names = [name for row, name in enumerate(names) if row not in placed.rows]
     else:
         line_inputs = [
-            _entries(node.field.children, line.cells, options, month_first=month_first) or {} for line in lines
+            _row_inputs_from_cells(node.field.children, line.cells, options, month_first=month_first) or {}
+            for line in lines
         ]
-        repeated_indexes = repeated_among(node.field, line_inputs, inputs)
+        repeated_indexes = find_repeated_lines(node.field, line_inputs, inputs)
         added_rows, unread_lines = _new_rows(
             node.field, [line for index, line in enumerate(lines) if index not in repeated_indexes], inputs
         )
@@ -184,7 +188,7 @@ def _fill(
         unmatched_names = []
     count = 0
     for fields, line, cells in assignments:
-        row_inputs = _entries([child.field for child in fields], cells, options, month_first=month_first)
+        row_inputs = _row_inputs_from_cells([child.field for child in fields], cells, options, month_first=month_first)
         if row_inputs is None:
             unread_lines.append(line)
             if node.field.fixed_rows:
@@ -196,15 +200,15 @@ def _fill(
         count += 1
     if node.field.fixed_rows and not count:
         _restore(node.field, before, inputs)
-    remarks = _told(unread_lines)
+    remarks = _describe_lines(unread_lines)
     if len(unmatched_names) <= count:  # Otherwise the paste was evidently meant for only some rows.
         remarks += tuple(
             str(_("No line for “%(name)s”: its value is unchanged.", name=name)) for name in unmatched_names
         )
-    return Filled(_message(count, len(unread_lines), len(repeated_indexes)), remarks)
+    return Filled(_summary_message(count, len(unread_lines), len(repeated_indexes)), remarks)
 
 
-def _restore(list_field: Field, before: Raw, inputs: dict[str, Sequence[str]]) -> None:
+def _restore(list_field: Field, before: RawInputs, inputs: dict[str, Sequence[str]]) -> None:
     """Reset the inputs of a list to their previous values."""
     for name in _inputs_of(list_field, inputs):
         if name in before:
@@ -213,7 +217,7 @@ def _restore(list_field: Field, before: Raw, inputs: dict[str, Sequence[str]]) -
             del inputs[name]
 
 
-def _stranger(line: Line, list_field: Field, tree: Tree) -> str:
+def _describe_unmatched_line(line: PastedLine, list_field: Field, tree: Tree) -> str:
     """Return the message for a line that matches no row, suggesting a text area in which to note it instead."""
     column_label = next((child.label for child in reversed(list_field.children) if child.shown), list_field.label)
     message = _(
@@ -232,13 +236,13 @@ def _stranger(line: Line, list_field: Field, tree: Tree) -> str:
     return f"{message} {advice}"
 
 
-def _inputs_of(field: Field, typed: Raw) -> list[str]:
+def _inputs_of(field: Field, typed: RawInputs) -> list[str]:
     return [name for name in typed if name == field.name or name.startswith(f"{field.name}:")]
 
 
 def _new_rows(
-    parent: Field, lines: Sequence[Line], inputs: dict[str, Sequence[str]]
-) -> tuple[list[tuple[Sequence[Node], Line]], list[Line]]:
+    parent: Field, lines: Sequence[PastedLine], inputs: dict[str, Sequence[str]]
+) -> tuple[list[tuple[Sequence[FieldNode], PastedLine]], list[PastedLine]]:
     """Add a row for each line to an extensible list. Return the new rows and the lines beyond the row limit.
 
     A line that repeats the field labels is skipped.
@@ -254,11 +258,11 @@ def _new_rows(
     )
     names = [f"n{first_number + number}" for number in range(min(len(lines), MAX_ROWS - len(existing_rows)))]
     inputs[f"{parent.name}:row"] = [*existing_rows, *names]
-    rows = [[Node(child.in_row(parent, name)) for child in parent.children] for name in names]
+    rows = [[FieldNode(child.in_row(parent, name)) for child in parent.children] for name in names]
     return list(zip(rows, lines, strict=False)), list(lines[len(rows) :])
 
 
-def _entries(
+def _row_inputs_from_cells(
     fields: Sequence[Field], cells: Sequence[str], options: OptionsOf, *, month_first: bool
 ) -> dict[str, Sequence[str]] | None:
     """Return the inputs of a row from cells taken in order, or None if the assignment is ambiguous."""
@@ -267,7 +271,7 @@ def _entries(
     remaining_cells = [cell for cell in cells if cell]
     for field in input_fields:
         readable = (
-            (index, _written(field, cell, options, month_first=month_first))
+            (index, _cell_to_inputs(field, cell, options, month_first=month_first))
             for index, cell in enumerate(remaining_cells)
         )
         index, field_inputs = next(
@@ -279,16 +283,16 @@ def _entries(
         remaining_cells = remaining_cells[index + 1 :]
     only_field = input_fields[0] if len(input_fields) == 1 else None
     if only_field is not None and any(
-        _written(only_field, cell, options, month_first=month_first) for cell in remaining_cells
+        _cell_to_inputs(only_field, cell, options, month_first=month_first) for cell in remaining_cells
     ):
         return None  # For example, the line has two dates but the row takes one.
     return row_inputs or None
 
 
-def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) -> Mapping[str, Sequence[str]]:
+def _cell_to_inputs(field: Field, cell: str, options: OptionsOf, *, month_first: bool) -> Mapping[str, Sequence[str]]:
     """Return the inputs that a user would have typed for a cell, or nothing if it does not fit the field."""
     if field.type is FieldType.DATETIME and field.subtype == "date":
-        date_range = read_cell(cell, month_first=month_first)
+        date_range = read_date_cell(cell, month_first=month_first)
         return (
             show_value(field, date_range.first)
             if date_range is not None and date_range.first == date_range.last
@@ -308,15 +312,19 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
         return {field.name: [matches[0].code]} if len(matches) == 1 else {}  # Ambiguous words select nothing.
     if field.type is FieldType.NUMBER and not any(char.isdecimal() for char in plain_digits(cell)):
         return {}
-    return {field.name: [cell if field.type is FieldType.TEXTAREA else tidy(cell)]} if field.type in _WORDS else {}
+    return (
+        {field.name: [cell if field.type is FieldType.TEXTAREA else tidy(cell)]}
+        if field.type in _TEXT_INPUT_TYPES
+        else {}
+    )
 
 
-def _name_of(row: Node) -> str:
+def _row_name(row: FieldNode) -> str:
     texts = (str(without_exponent(row.base.get(child.field.key) or "")) for child in row.children if child.field.shown)
     return " ".join(filter(None, texts))
 
 
-def _message(count: int, unread_count: int, repeated: int, *, is_emptied: bool = False) -> str:
+def _summary_message(count: int, unread_count: int, repeated: int, *, is_emptied: bool = False) -> str:
     if not (count or repeated or is_emptied):
         return str(_("None of the pasted lines could be read. What was there stays."))
     applied_message = ngettext(
@@ -330,35 +338,40 @@ def _message(count: int, unread_count: int, repeated: int, *, is_emptied: bool =
         else ""
     )
     return " ".join(
-        filter(None, [applied_message if count else "", told_repeated(repeated) if repeated else "", unread_message])
+        filter(
+            None,
+            [applied_message if count else "", describe_repeated_lines(repeated) if repeated else "", unread_message],
+        )
     )
 
 
-def _told(lines: Sequence[Line]) -> tuple[str, ...]:
+def _describe_lines(lines: Sequence[PastedLine]) -> tuple[str, ...]:
     ordered = sorted(lines, key=lambda line: line.number)
     return tuple(str(_("Line %(number)s: %(text)s", number=line.number, text=line.text)) for line in ordered)
 
 
-def others_of(list_field: Field, tree: Tree) -> Node | None:
+def find_others_table(list_field: Field, tree: Tree) -> FieldNode | None:
     """Return the table for unmatched names. It must be extensible and start with a text field."""
     tables = (node for node in tree.walk() if node.field.table and not (node.row or node.field.fixed_rows))
     table = next((node for node in tables if node.field.key == list_field.others), None)
     return table if table is not None and table.field.children[0].type is FieldType.TEXTFIELD else None
 
 
-def put_others(others: Node, report: Put, now: Typed, convert_cell: Written) -> bool:
+def add_unlisted_attendees(
+    others: FieldNode, report: PasteReport, inputs: FormInputs, convert_cell: CellConverter
+) -> bool:
     """Move unmatched lines with the default answer, such as "attended", to `others`. Return whether any moved.
 
     Anyone who was absent or sent a representative must have been invited. Such a line therefore belongs to a fixed row
     that was not recognised, and is not moved.
     """
-    rows = ((line.number, _cells(line, others.field, convert_cell)) for line in report.came)
-    attendee_lines = [Line(number, cells, cells) for number, cells in rows if cells[0]]
+    rows = ((line.number, _attendee_cells(line, others.field, convert_cell)) for line in report.unlisted_attendees)
+    attendee_lines = [PastedLine(number, cells, cells) for number, cells in rows if cells[0]]
     if not attendee_lines:
         return False
-    others_report = add_rows(others, attendee_lines, now, convert_cell, start=(0, 0), known=())
-    placed = {line.number for line in attendee_lines} - {line.number for line in others_report.left}
-    report.strangers = [line for line in report.strangers if line.number not in placed]
+    others_report = add_rows(others, attendee_lines, inputs, convert_cell, start=(0, 0), known_values=())
+    placed = {line.number for line in attendee_lines} - {line.number for line in others_report.overflow}
+    report.unmatched = [line for line in report.unmatched if line.number not in placed]
     placeholders = {
         "names": "”, “".join(line.cells[0] for line in attendee_lines if line.number in placed),
         "list": others.field.label,
@@ -373,11 +386,11 @@ def put_others(others: Node, report: Put, now: Typed, convert_cell: Written) -> 
     return bool(placed)
 
 
-def _cells(line: Line, table: Field, convert_cell: Written) -> list[str]:
+def _attendee_cells(line: PastedLine, table: Field, convert_cell: CellConverter) -> list[str]:
     """Convert a line into a table row of the name and office followed by the choices. Numbers are dropped."""
     cells = [cell for cell in line.cells if any(map(str.isalpha, cell))]
     choice_cells = [
         next((cell for cell in cells if form_field.type in CHOICES and convert_cell(form_field, cell)), "")
         for form_field in table.children[1:]
     ]
-    return [JOINT.join(dict.fromkeys(cell for cell in cells if cell not in choice_cells)), *choice_cells]
+    return [NAME_SEPARATOR.join(dict.fromkeys(cell for cell in cells if cell not in choice_cells)), *choice_cells]

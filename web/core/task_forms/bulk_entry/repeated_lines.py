@@ -8,13 +8,13 @@ from collections.abc import Sequence
 from flask_babel import ngettext
 
 from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from workflows.core.thai import canonical
 
 TEXTS = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
 
 
-def repeated_among(parent: Field, lines: Sequence[Raw], typed: Raw) -> set[int]:
+def find_repeated_lines(parent: Field, lines: Sequence[RawInputs], typed: RawInputs) -> set[int]:
     """Return the indexes of the lines, each given as row inputs, whose values are all in an existing row.
 
     Each row matches at most one line, and identical lines within one paste are kept because two people may say the same
@@ -22,16 +22,18 @@ def repeated_among(parent: Field, lines: Sequence[Raw], typed: Raw) -> set[int]:
     """
     text_fields = [child for child in parent.children if child.has_value and child.type in TEXTS]
     key_names = [child.name for child in text_fields if child.required] or [child.name for child in text_fields]
-    rows_by_key: dict[tuple[str, ...], list[Raw]] = defaultdict(list)
+    rows_by_key: dict[tuple[str, ...], list[RawInputs]] = defaultdict(list)
     for row in typed.get(f"{parent.name}:row", ()):
         names = (zip(child.names(), child.in_row(parent, row).names(), strict=True) for child in parent.children)
         row_inputs = {name: typed.get(in_row, ()) for pairs in names for name, in_row in pairs}
-        rows_by_key[_said(row_inputs, key_names)].append(row_inputs)
+        rows_by_key[_normalized_values(row_inputs, key_names)].append(row_inputs)
     repeated_indexes = set()
     for line_index, line in enumerate(lines):
-        candidates = rows_by_key[key] if any(key := _said(line, key_names)) else []
+        candidates = rows_by_key[key] if any(key := _normalized_values(line, key_names)) else []
         matching_indexes = (
-            index for index, row_inputs in enumerate(candidates) if _said(row_inputs, [*line]) == _said(line, [*line])
+            index
+            for index, row_inputs in enumerate(candidates)
+            if _normalized_values(row_inputs, [*line]) == _normalized_values(line, [*line])
         )
         if (index := next(matching_indexes, None)) is not None:
             repeated_indexes.add(line_index)
@@ -39,7 +41,7 @@ def repeated_among(parent: Field, lines: Sequence[Raw], typed: Raw) -> set[int]:
     return repeated_indexes
 
 
-def told_repeated(count: int) -> str:
+def describe_repeated_lines(count: int) -> str:
     """Return a message with the number of lines that were not added again."""
     return str(
         ngettext(
@@ -50,5 +52,5 @@ def told_repeated(count: int) -> str:
     )
 
 
-def _said(inputs: Raw, names: Sequence[str]) -> tuple[str, ...]:
+def _normalized_values(inputs: RawInputs, names: Sequence[str]) -> tuple[str, ...]:
     return tuple(canonical("".join(inputs.get(name, ()))) for name in names)

@@ -10,30 +10,43 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_pasting import choose
-from web.core.task_forms.bulk_entry.headings import columns_of, field_headed, is_heading, is_recognised
-from web.core.task_forms.bulk_entry.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
-from web.core.task_forms.bulk_entry.paste_report import Put, Typed, Written, accepted_words, short
-from web.core.task_forms.bulk_entry.repeated_lines import TEXTS, repeated_among
-from web.core.task_forms.field_tree import MAX_ROWS, Node, typed_rows
+from web.core.task_forms.bulk_entry.choice_pasting import paste_choices
+from web.core.task_forms.bulk_entry.headings import columns_of, field_for_heading, is_heading, is_recognised
+from web.core.task_forms.bulk_entry.known_rows import (
+    CHOICES,
+    NAME_SEPARATOR,
+    KnownValues,
+    NameIndex,
+    find_known_values,
+    unabbreviated_name,
+)
+from web.core.task_forms.bulk_entry.paste_report import (
+    CellConverter,
+    FormInputs,
+    PasteReport,
+    describe_accepted_values,
+    shorten_quote,
+)
+from web.core.task_forms.bulk_entry.repeated_lines import TEXTS, find_repeated_lines
+from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, typed_rows
 from web.core.task_forms.schema import Field, FieldType
-from workflows.imports.readers.pasted import Line, counts
-from workflows.imports.readers.pasted_paragraphs import rejoined
+from workflows.imports.readers.pasted import PastedLine, is_running_number
+from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_kinds import kind_of
+from workflows.organization.structure.office_kinds import infer_office_kind
 from workflows.organization.structure.offices import SECTORS
 
-_SURE: Final = frozenset({UnitKind.LOCAL, UnitKind.DISTRICT, UnitKind.BUSINESS})
+_KINDS_WITH_CLEAR_SECTOR: Final = frozenset({UnitKind.LOCAL, UnitKind.DISTRICT, UnitKind.BUSINESS})
 """Other kinds are ambiguous. An agency may be central, regional or an enterprise, and a club may be a trade body."""
 
-AT: Final = "pasted-at"
+PASTED_AT: Final = "pasted-at"
 """The input name suffix that identifies the cell into which the user pasted."""
-_TITLE_LINES: Final = 5  # The lines allowed above the headings.
+_MAX_TITLE_LINES: Final = 5  # The lines allowed above the headings.
 
 
 def takes_cells(list_field: Field) -> bool:
     """Return whether a list is a table that is extensible, or has one choice and at most its reason per fixed row."""
-    input_fields = _asked(list_field)
+    input_fields = _editable_fields(list_field)
     if input_fields and input_fields[-1].key == input_fields[0].reason_key:
         input_fields = input_fields[:-1]
     return list_field.table and (
@@ -41,9 +54,15 @@ def takes_cells(list_field: Field) -> bool:
     )
 
 
-def put_cells(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Written, other_lists: Sequence[Node]) -> Put:
+def paste_cells(
+    node: FieldNode,
+    lines: Sequence[PastedLine],
+    inputs: FormInputs,
+    convert_cell: CellConverter,
+    other_lists: Sequence[FieldNode],
+) -> PasteReport:
     """Write pasted lines into the inputs, starting at the cell into which the user pasted."""
-    target_input = "".join(now.pop(f"{node.field.name}:{AT}", ())[:1])
+    target_input = "".join(inputs.pop(f"{node.field.name}:{PASTED_AT}", ())[:1])
     cells = (
         (row_index, column_index)
         for row_index, row in enumerate(node.children)
@@ -54,27 +73,32 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, convert_cell: Writt
     totals = [line.text for line in lines if line.is_total]
     lines = [line for line in lines if not line.is_total]
     if node.field.fixed_rows:
-        report = choose(node, lines, now, convert_cell, first=row)
+        report = paste_choices(node, lines, inputs, convert_cell, first_row=row)
     else:
-        title_count = _above_headings(lines, node.field, convert_cell)
-        rows, continuation_lines = _whole_rows(lines[title_count:], node.field, convert_cell)
+        title_count = _count_title_lines(lines, node.field, convert_cell)
+        rows, continuation_lines = _join_split_rows(lines[title_count:], node.field, convert_cell)
         report = add_rows(
-            node, rows, now, convert_cell, start=(row, column), known=known_beside(_asked(node.field), other_lists)
+            node,
+            rows,
+            inputs,
+            convert_cell,
+            start=(row, column),
+            known_values=find_known_values(_editable_fields(node.field), other_lists),
         )
-        report.tell_joined(continuation_lines)
-        report.leave_out_titles(lines[:title_count])
+        report.report_joined_lines(continuation_lines)
+        report.report_skipped_titles(lines[:title_count])
     report.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
     return report
 
 
-def _above_headings(lines: Sequence[Line], parent: Field, convert_cell: Written) -> int:
+def _count_title_lines(lines: Sequence[PastedLine], parent: Field, convert_cell: CellConverter) -> int:
     """Return the number of title lines above the headings. Titles have fewer cells and contain no choice."""
-    choices = [form_field for form_field in _asked(parent) if form_field.type in CHOICES]
+    choices = [form_field for form_field in _editable_fields(parent) if form_field.type in CHOICES]
     widest = 0
-    for index, line in enumerate(lines[: _TITLE_LINES + 1]):
+    for index, line in enumerate(lines[: _MAX_TITLE_LINES + 1]):
         cells = [cell for cell in line.cells if cell]
         heading_count = sum(is_heading(cell, parent.children) for cell in cells)
-        if heading_count > 1 and len(cells) > widest and _is_heading(line, parent.children, convert_cell):
+        if heading_count > 1 and len(cells) > widest and _is_header_line(line, parent.children, convert_cell):
             return index
         if any(convert_cell(form_field, cell) for form_field in choices for cell in cells):
             break
@@ -82,18 +106,22 @@ def _above_headings(lines: Sequence[Line], parent: Field, convert_cell: Written)
     return 0
 
 
-def _whole_rows(lines: Sequence[Line], parent: Field, convert_cell: Written) -> tuple[list[Line], list[Line]]:
+def _join_split_rows(
+    lines: Sequence[PastedLine], parent: Field, convert_cell: CellConverter
+) -> tuple[list[PastedLine], list[PastedLine]]:
     """Return the table's rows without repeated headings, and the lines that were further paragraphs of a cell."""
-    input_fields = _asked(parent)
+    input_fields = _editable_fields(parent)
     takes_paragraphs = any(form_field.type is FieldType.TEXTAREA for form_field in input_fields)
 
-    def starts_new_row(line: Line) -> bool:
+    def starts_new_row(line: PastedLine) -> bool:
         starts_with_choice = input_fields[0].type in CHOICES and convert_cell(input_fields[0], line.cells[0])
-        return bool(starts_with_choice) or (len(line.cells) > 1 and _is_heading(line, parent.children, convert_cell))
+        return bool(starts_with_choice) or (
+            len(line.cells) > 1 and _is_header_line(line, parent.children, convert_cell)
+        )
 
-    is_headed = bool(lines) and _is_heading(lines[0], parent.children, convert_cell)
+    is_headed = bool(lines) and _is_header_line(lines[0], parent.children, convert_cell)
     rows, continuation_lines = (
-        rejoined(lines, starts_new_row, is_headed=is_headed) if takes_paragraphs else (list(lines), [])
+        rejoin_paragraphs(lines, starts_new_row, has_header=is_headed) if takes_paragraphs else (list(lines), [])
     )
     rows = [line for line in rows if line.text]
     if rows and is_headed:
@@ -102,38 +130,40 @@ def _whole_rows(lines: Sequence[Line], parent: Field, convert_cell: Written) -> 
 
 
 def add_rows(
-    node: Node,
-    lines: Sequence[Line],
-    now: Typed,
-    convert_cell: Written,
+    node: FieldNode,
+    lines: Sequence[PastedLine],
+    inputs: FormInputs,
+    convert_cell: CellConverter,
     *,
     start: tuple[int, int],
-    known: Sequence[Known],
-) -> Put:
+    known_values: Sequence[KnownValues],
+) -> PasteReport:
     """Put each line into the next row whose cells are empty, or into a new row. Input is never overwritten."""
     parent = node.field
-    report = Put()
+    report = PasteReport()
     rejected_cells: dict[int, list[tuple[int, str]]] = {}  # Row numbers and texts, by column index.
     headings, lines, columns = _read_columns(parent, lines, convert_cell, report, first_column=start[1])
     # Includes rows from another paste.
-    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))
-    empty_rows = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
+    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, inputs)]))
+    empty_rows = [row for row in rows[start[0] :] if _cells_are_empty(parent, row, columns, inputs)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
-    names = Names(parent, rows, now)
+    names = NameIndex(parent, rows, inputs)
     filled_rows = list[str]()
-    repeated_indexes = _repeated(parent, lines, columns, now, convert_cell, free=empty_rows)
+    repeated_indexes = _lines_to_skip(parent, lines, columns, inputs, convert_cell, empty_rows=empty_rows)
     for line_index, line in enumerate(lines):
-        joined = _joined(line.written, columns)
-        if (duplicate_message := names.row_of(joined, columns)) is not None or line_index in repeated_indexes:
+        joined = _merge_cells(line.written, columns)
+        if (
+            duplicate_message := names.describe_duplicate(joined, columns)
+        ) is not None or line_index in repeated_indexes:
             report.repeated += 1
             report.remarks += filter(None, [duplicate_message])
             continue
         if not any(cell for cell, column in zip(joined, columns, strict=False) if column):
             message = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
-            report.remarks += [] if counts(line.text) else [message]
+            report.remarks += [] if is_running_number(line.text) else [message]
             continue
         if not empty_rows and len(rows) >= MAX_ROWS:
-            report.left.append(line)
+            report.overflow.append(line)
             continue
         if not empty_rows:
             number += 1
@@ -145,69 +175,75 @@ def add_rows(
         for column_index, cell in enumerate(joined):
             column = columns[column_index] if column_index < len(columns) else None
             field_inputs = convert_cell(column.in_row(parent, row), cell) if column and cell else {}
-            now.update(field_inputs)
-            if cell and not field_inputs and not (column_index == 0 and column is None and counts(cell)):
+            inputs.update(field_inputs)
+            if cell and not field_inputs and not (column_index == 0 and column is None and is_running_number(cell)):
                 rejected_cells.setdefault(column_index, []).append((rows.index(row) + 1, cell))
     autofill_messages = [
-        message for source in known if (message := _take_over(source, parent, filled_rows, now, convert_cell))
+        message
+        for source in known_values
+        if (message := _fill_known_values(source, parent, filled_rows, inputs, convert_cell))
     ]
-    autofill_messages += sectors_by_name(parent, filled_rows, now, convert_cell)
-    _tell_lacking(parent, columns if headings else _asked(parent), filled_rows, now, report)
+    autofill_messages += fill_sectors_from_names(parent, filled_rows, inputs, convert_cell)
+    _report_missing_columns(parent, columns if headings else _editable_fields(parent), filled_rows, inputs, report)
     report.remarks += autofill_messages
     for column_index, cells in sorted(rejected_cells.items()):
         column = columns[column_index] if column_index < len(columns) else None
         if column is None:
             heading = "".join(headings[column_index : column_index + 1]) or str(column_index + 1)
-            report.remarks.append(_without_field(cells, heading))
+            report.remarks.append(_describe_skipped_column(cells, heading))
         else:
-            _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, report)
-    now[f"{parent.name}:row"] = rows
+            _report_rejected_cells(
+                cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], inputs, report
+            )
+    inputs[f"{parent.name}:row"] = rows
     return report
 
 
 def _read_columns(
-    parent: Field, lines: Sequence[Line], convert_cell: Written, report: Put, *, first_column: int
-) -> tuple[Sequence[str], Sequence[Line], list[Field | None]]:
+    parent: Field, lines: Sequence[PastedLine], convert_cell: CellConverter, report: PasteReport, *, first_column: int
+) -> tuple[Sequence[str], Sequence[PastedLine], list[Field | None]]:
     """Return the pasted headings (if any), the data lines and the field of each column."""
-    if lines and _is_heading(lines[0], parent.children, convert_cell):
+    if lines and _is_header_line(lines[0], parent.children, convert_cell):
         headings = lines[0].cells
-        return headings, lines[1:], _by_headings(headings, _asked(parent), report)
-    return (), lines, _in_order(lines, _asked(parent), convert_cell, first=first_column)
+        return headings, lines[1:], _columns_by_heading(headings, _editable_fields(parent), report)
+    return (), lines, _columns_by_position(lines, _editable_fields(parent), convert_cell, first=first_column)
 
 
-def _by_headings(headings: Sequence[str], input_fields: Sequence[Field], report: Put) -> list[Field | None]:
+def _columns_by_heading(
+    headings: Sequence[str], input_fields: Sequence[Field], report: PasteReport
+) -> list[Field | None]:
     """Return the field of each column, and report the columns that were only guessed."""
     columns = columns_of(headings, input_fields)
     for heading, column in zip(headings, columns, strict=True):
         if column is not None and heading and not is_recognised(heading, input_fields):
-            report.tell_guessed(heading, column)
+            report.report_guessed_column(heading, column)
     return columns
 
 
-def _repeated(
+def _lines_to_skip(
     parent: Field,
-    lines: Sequence[Line],
+    lines: Sequence[PastedLine],
     columns: Sequence[Field | None],
-    inputs: Typed,
-    convert_cell: Written,
+    inputs: FormInputs,
+    convert_cell: CellConverter,
     *,
-    free: Sequence[str],
+    empty_rows: Sequence[str],
 ) -> set[int]:
     """Return the indexes of lines that are already in a row.
 
     No line is skipped in a column that is pasted beside existing cells, because it must stay aligned with them.
     """
-    if not all(_is_free(parent, row, _asked(parent), inputs) for row in free[: len(lines)]):
+    if not all(_cells_are_empty(parent, row, _editable_fields(parent), inputs) for row in empty_rows[: len(lines)]):
         return set()
     inputs_per_line = []
     for line in lines:
-        line_inputs: Typed = {
+        line_inputs: FormInputs = {
             column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXTS
         }
-        for column, cell in zip(columns, _joined(line.written, columns), strict=False):
+        for column, cell in zip(columns, _merge_cells(line.written, columns), strict=False):
             line_inputs.update(convert_cell(column, cell) if column and cell else {})
         inputs_per_line.append(line_inputs)
-    repeated_indexes = repeated_among(parent, inputs_per_line, inputs)
+    repeated_indexes = find_repeated_lines(parent, inputs_per_line, inputs)
     return (
         repeated_indexes
         if len(repeated_indexes) == len(lines) or any(len(line_inputs) > 1 for line_inputs in inputs_per_line)
@@ -215,37 +251,39 @@ def _repeated(
     )
 
 
-def _take_over(source: Known, parent: Field, rows: Sequence[str], inputs: Typed, convert_cell: Written) -> str:
+def _fill_known_values(
+    source: KnownValues, parent: Field, rows: Sequence[str], inputs: FormInputs, convert_cell: CellConverter
+) -> str:
     """Fill empty cells with the values that another list has for the same names. Return a message, if any."""
     count = 0
     for row in rows:
-        known_value = source.of("".join(inputs.get(source.by.in_row(parent, row).name, ())))
-        if known_value and _is_free(parent, row, [source.field], inputs):
+        known_value = source.value_for("".join(inputs.get(source.name_field.in_row(parent, row).name, ())))
+        if known_value and _cells_are_empty(parent, row, [source.field], inputs):
             field_inputs = convert_cell(source.field.in_row(parent, row), known_value)
             inputs.update(field_inputs)
             count += bool(field_inputs)
-    placeholders = {"label": source.field.label, "count": count, "list": source.told_in}
+    placeholders = {"label": source.field.label, "count": count, "list": source.list_label}
     return str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **placeholders)) if count else ""
 
 
-def _joined(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
+def _merge_cells(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
     """Merge the cells that belong to one field, such as a name and an office, into the first of them."""
     joined = list(cells)
     for column_index, column in enumerate(columns[: len(cells)]):
         if column is not None and (first := columns.index(column)) < column_index:
-            separator = "\n" if column.type is FieldType.TEXTAREA else JOINT
+            separator = "\n" if column.type is FieldType.TEXTAREA else NAME_SEPARATOR
             joined[first] = separator.join(dict.fromkeys(filter(None, [joined[first], cells[column_index]])))
             joined[column_index] = ""
     return joined
 
 
-def _in_order(
-    lines: Sequence[Line], input_fields: Sequence[Field], convert_cell: Written, *, first: int
+def _columns_by_position(
+    lines: Sequence[PastedLine], input_fields: Sequence[Field], convert_cell: CellConverter, *, first: int
 ) -> list[Field | None]:
     """Return the field of each column, starting at the paste position or as far left as needed to fit."""
     width = max((len(line.cells) for line in lines), default=0)
     takes_numbers = input_fields[first].type is FieldType.NUMBER and width <= len(input_fields)
-    is_numbered = width > 1 and not takes_numbers and all(counts(line.cells[0]) for line in lines)
+    is_numbered = width > 1 and not takes_numbers and all(is_running_number(line.cells[0]) for line in lines)
     offset = 1 if is_numbered else 0
     width -= offset
     first = max(0, min(first, len(input_fields) - width))
@@ -257,7 +295,7 @@ def _in_order(
     return [*([None] if is_numbered else []), *input_fields[first:]]
 
 
-def _is_heading(line: Line, fields: Sequence[Field], convert_cell: Written) -> bool:
+def _is_header_line(line: PastedLine, fields: Sequence[Field], convert_cell: CellConverter) -> bool:
     """Return whether at least half of a line's cells are headings. If any is also a choice, all must be headings."""
     cells = [cell for cell in line.cells if cell]
     headings = [cell for cell in cells if is_heading(cell, fields)]
@@ -271,53 +309,59 @@ def _is_heading(line: Line, fields: Sequence[Field], convert_cell: Written) -> b
     )
 
 
-def _is_free(parent: Field, row: str, columns: Sequence[Field | None], inputs: Typed) -> bool:
+def _cells_are_empty(parent: Field, row: str, columns: Sequence[Field | None], inputs: FormInputs) -> bool:
     names = (name for column in columns if column for name in column.in_row(parent, row).names())
     return not any("".join(inputs.get(name, ())).strip() for name in names)
 
 
-def _asked(parent: Field) -> list[Field]:
+def _editable_fields(parent: Field) -> list[Field]:
     return [child for child in parent.children if child.has_value]
 
 
-def _tell_lacking(
-    parent: Field, columns: Sequence[Field | None], rows: Sequence[str], inputs: Typed, report: Put
+def _report_missing_columns(
+    parent: Field, columns: Sequence[Field | None], rows: Sequence[str], inputs: FormInputs, report: PasteReport
 ) -> None:
     """Ask the user to fill in the required fields for which the paste had no column."""
     for form_field in (
-        form_field for form_field in _asked(parent) if form_field.required and form_field not in columns
+        form_field for form_field in _editable_fields(parent) if form_field.required and form_field not in columns
     ):
         if empty_inputs := [
-            form_field.in_row(parent, row).names()[0] for row in rows if _is_free(parent, row, [form_field], inputs)
+            form_field.in_row(parent, row).names()[0]
+            for row in rows
+            if _cells_are_empty(parent, row, [form_field], inputs)
         ]:
-            report.ask(
+            report.request_input(
                 _("The pasted table has no column for “%(label)s”: please fill it in.", label=form_field.label),
                 empty_inputs,
             )
 
 
-def _without_field(cells: Sequence[tuple[int, str]], heading: str) -> str:
+def _describe_skipped_column(cells: Sequence[tuple[int, str]], heading: str) -> str:
     """Return one message for all cells of a pasted column that has no field."""
     (number, cell), *other_cells = cells
     if not other_cells:
         return str(_("Row %(number)s: there is no column for “%(text)s”.", number=number, text=cell))
-    placeholders = {"heading": heading, "count": len(cells), "text": short(cell)}
+    placeholders = {"heading": heading, "count": len(cells), "text": shorten_quote(cell)}
     return str(
         _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **placeholders)
     )
 
 
-def _tell_unfit(cells: Sequence[tuple[int, str]], row_fields: Sequence[Field], inputs: Typed, report: Put) -> None:
+def _report_rejected_cells(
+    cells: Sequence[tuple[int, str]], row_fields: Sequence[Field], inputs: FormInputs, report: PasteReport
+) -> None:
     """Add one remark for the invalid cells of a column whose inputs stayed empty, with the accepted values."""
     names = [form_field.names()[0] for form_field in row_fields]
     cells_by_empty_input = {
         name: cell for name, cell in zip(names, cells, strict=True) if not any(inputs.get(name, ()))
     }
     if cells_by_empty_input:
-        report.ask(_not_taken([*cells_by_empty_input.values()], row_fields[0]), cells_by_empty_input)
+        report.request_input(
+            _describe_rejected_cells([*cells_by_empty_input.values()], row_fields[0]), cells_by_empty_input
+        )
 
 
-def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
+def _describe_rejected_cells(cells: Sequence[tuple[int, str]], column: Field) -> str:
     numbers = ", ".join(str(row) for row, _text in cells)
     label = column.label
     texts = "”, “".join(dict.fromkeys(text for _row, text in cells))
@@ -325,28 +369,30 @@ def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
         message = _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=label)
     else:
         message = _("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=numbers, text=texts, label=label)
-    return f"{message} {accepted_words(column, texts)}".strip()
+    return f"{message} {describe_accepted_values(column, texts)}".strip()
 
 
-def sectors_by_name(parent: Field, rows: Sequence[str], now: Typed, convert_cell: Written) -> list[str]:
+def fill_sectors_from_names(
+    parent: Field, rows: Sequence[str], inputs: FormInputs, convert_cell: CellConverter
+) -> list[str]:
     """Fill in missing sectors that can be inferred from the office name, and return the messages for the user."""
     input_fields = [child for child in parent.children if child.has_value]
-    sector_field = field_headed("ภาคส่วน", input_fields)
-    office_field = field_headed("หน่วยงาน", input_fields)
+    sector_field = field_for_heading("ภาคส่วน", input_fields)
+    office_field = field_for_heading("หน่วยงาน", input_fields)
     if sector_field is None or office_field is None:
         return []
     count = 0
     for row in rows:
         row_field = sector_field.in_row(parent, row)
-        name = "".join(now.get(office_field.in_row(parent, row).name, ()))
-        kinds = (kind_of(written_out(part)) for part in name.split(JOINT))
-        sectors = {SECTORS[kind] for kind in kinds if kind is not None and kind in _SURE}
+        name = "".join(inputs.get(office_field.in_row(parent, row).name, ()))
+        kinds = (infer_office_kind(unabbreviated_name(part)) for part in name.split(NAME_SEPARATOR))
+        sectors = {SECTORS[kind] for kind in kinds if kind is not None and kind in _KINDS_WITH_CLEAR_SECTOR}
         if (
             len(sectors) == 1
-            and not any(now.get(row_field.name, ()))
+            and not any(inputs.get(row_field.name, ()))
             and (sector_inputs := convert_cell(row_field, sectors.pop()))
         ):
-            now.update(sector_inputs)
+            inputs.update(sector_inputs)
             count += 1
     placeholders = {"label": sector_field.label, "count": count, "list": office_field.label}
     return [str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **placeholders))] if count else []

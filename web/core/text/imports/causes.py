@@ -8,15 +8,15 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.spreadsheets import finding_words, place_words
+from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from workflows.core.thai import shortened
 from workflows.imports.readers.causes import by_cause
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 
 _MAX_RANGES: Final = 50
 _MAX_QUOTES: Final = 10
 _MAX_QUOTE_LENGTH: Final = 40
-_OF_FILE: Final = (
+_FILE_LEVEL_CODES: Final = (
     Code.CHOICE_UNUSED,
     Code.ROWS_EXCLUDED,
     Code.ASSUMED,
@@ -35,33 +35,36 @@ _OF_FILE: Final = (
 )
 
 
-def notices(findings: Iterable[Finding]) -> list[str]:
+def notices(findings: Iterable[ReaderFinding]) -> list[str]:
     """Return one notice for each cause. Questions are shown elsewhere."""
     distinct = dict.fromkeys(finding for finding in findings if finding.code is not Code.QUESTION)
-    by_message: dict[str, list[Finding]] = {}  # Findings with the same message always share a notice.
+    by_message: dict[str, list[ReaderFinding]] = {}  # Findings with the same message always share a notice.
     for cause in by_cause(distinct):
-        by_message.setdefault(cause_words(cause), []).extend(cause)
-    return [notice_words(cause) for cause in by_message.values()]
+        by_message.setdefault(describe_cause(cause), []).extend(cause)
+    return [format_notice(cause) for cause in by_message.values()]
 
 
-def file_notices(findings: Iterable[Finding]) -> list[str]:
+def file_notices(findings: Iterable[ReaderFinding]) -> list[str]:
     """Return the notices about the file as a whole, for a preview that shows the other findings at their rows."""
-    return notices(finding for finding in findings if finding.code in _OF_FILE)
+    return notices(finding for finding in findings if finding.code in _FILE_LEVEL_CODES)
 
 
-def notice_words(cause: Sequence[Finding]) -> str:
+def format_notice(cause: Sequence[ReaderFinding]) -> str:
     """Return the description of a cause, prefixed with its first location."""
-    place = place_words(cause[0].at) if cause[0].at else cause[0].sheet
-    return f"{place}: {cause_words(cause)}" if place else cause_words(cause)
+    place = describe_row_location(cause[0].at) if cause[0].at else cause[0].sheet
+    return f"{place}: {describe_cause(cause)}" if place else describe_cause(cause)
 
 
-def cause_words(cause: Sequence[Finding]) -> str:
+def describe_cause(cause: Sequence[ReaderFinding]) -> str:
     """Describe the first finding of a cause, followed by the other locations and their texts."""
     first, *others = cause
-    message = finding_words(first)
+    message = describe_import_finding(first)
     if not others:
         return message
-    sentences = [message if message.endswith(".") else f"{message} ·", more_places_words(len(others), _places(others))]
+    sentences = [
+        message if message.endswith(".") else f"{message} ·",
+        describe_further_places(len(others), _places(others)),
+    ]
     if first.text and first.text in message:
         quotes = [text for text in dict.fromkeys(other.text for other in others) if text not in ("", "…", first.text)]
         if quotes:
@@ -70,17 +73,17 @@ def cause_words(cause: Sequence[Finding]) -> str:
     return " ".join(sentences)
 
 
-def cause_as_json(rows: Sequence[Mapping[str, object]], words: str) -> Mapping[str, object]:
+def cause_as_json(rows: Sequence[Mapping[str, object]], message: str) -> Mapping[str, object]:
     """Return the first finding of a cause. If there are more, it lists all of them under `rows`."""
-    return {**rows[0], "what": words, "rows": rows} if rows[1:] else rows[0]
+    return {**rows[0], "what": message, "rows": rows} if rows[1:] else rows[0]
 
 
-def more_places_words(count: int, places: str) -> str:
+def describe_further_places(count: int, places: str) -> str:
     """Return the sentence which says that a finding also applies to further locations."""
     return str(_("The same applies to %(count)s more: %(places)s.", count=f"{count:,}", places=places))
 
 
-def _places(findings: Sequence[Finding]) -> str:
+def _places(findings: Sequence[ReaderFinding]) -> str:
     """Return the rows by sheet, with consecutive rows as ranges."""
     rows: dict[str | None, set[int]] = {}
     for finding in findings:

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import month_name
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import area_words, period_words
+from web.core.text.imports.spreadsheets import any_area_name, buddhist_period_label
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_trimmed
 from workflows.data.imports.table import DataTable, Example
@@ -33,14 +33,14 @@ COUNT_LABELS: Final = {
 
 def example_sentence(example: Example) -> str:
     """Return a value as a sentence that says what, where and when."""
-    period = period_words(example.period)
+    period = buddhist_period_label(example.period)
     number = format_trimmed(Decimal(example.value))
     if example.is_fiscal and example.period.isdecimal():
         period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
     elif re.fullmatch(r"\d{4}-\d\d", example.period):
         period = month_name(dt.date.fromisoformat(f"{example.period}-01"))
     placeholders = {
-        "area": area_words(example.area) if example.area else example.place or _("Area not stated"),
+        "area": any_area_name(example.area) if example.area else example.place or _("Area not stated"),
         "period": period,
         "measure": example.measure or _("the unnamed measure"),
         "value": f"{example.unit} {number}" if example.unit == "ร้อยละ" else f"{number} {example.unit}".rstrip(),

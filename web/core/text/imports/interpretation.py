@@ -17,18 +17,18 @@ from web.core.text.imports.interpretation_labels import (
     VALUES,
 )
 from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
-from web.core.text.imports.spreadsheets import area_words, field_words, year_words
+from web.core.text.imports.spreadsheets import any_area_name, import_field_label, year_words
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, Origin
-from workflows.imports.readers.interpretation.model import CheckKind, Question
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 _STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT)
 """The aspects that a cell can state. The file reader infers all others."""
 
 
-def choice_label(choice: Choice) -> str:
+def choice_label(choice: InterpretationChoice) -> str:
     """Return the label of a choice, such as `Column C`."""
     label = str(ASPECTS[choice.aspect])
     subject = choice.subject
@@ -43,11 +43,11 @@ def choice_label(choice: Choice) -> str:
     return f"{label} ({_column_label(subject, '')})" if subject else label
 
 
-def origin_label(choice: Choice, questions: Iterable[Question] = ()) -> str:
+def origin_label(choice: InterpretationChoice, questions: Iterable[InterpretationQuestion] = ()) -> str:
     """Return why a choice has its value."""
     if any(question.choice.key == choice.key for question in questions):
         return str(_("proposed, awaiting your answer"))
-    if choice.origin is Origin.FILE and choice.aspect not in _STATED:
+    if choice.origin is ChoiceOrigin.FILE and choice.aspect not in _STATED:
         return str(_("inferred from the file"))
     return str(ORIGINS[choice.origin])
 
@@ -62,10 +62,10 @@ def value_label(aspect: Aspect, value: str, kind: str) -> str:
         return f"{to_buddhist_year(int(value[:4]))}{value[4:]}"
     if aspect is Aspect.MONEY_UNIT and value.isdecimal():
         return str(_("%(amount)s baht", amount=f"{int(value):,}"))
-    return area_words(value) if aspect is Aspect.AREA else value
+    return any_area_name(value) if aspect is Aspect.AREA else value
 
 
-def question_text(question: Question, kind: str) -> str:
+def question_text(question: InterpretationQuestion, kind: str) -> str:
     """Return a question, without its options."""
     choice = question.choice
     placeholders = {
@@ -83,8 +83,8 @@ def question_text(question: Question, kind: str) -> str:
 
 
 def _column_label(field: str, kind: str) -> str:
-    if field.startswith(OF_YEAR) and (year := field.removeprefix(OF_YEAR)).isdecimal():
+    if field.startswith(YEAR_FIELD_PREFIX) and (year := field.removeprefix(YEAR_FIELD_PREFIX)).isdecimal():
         return year_words(int(year))
     if field.endswith("_tick"):
         return str(_("%(field)s (tick box)", field=_column_label(field.removesuffix("_tick"), kind)))
-    return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or field_words(field))
+    return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or import_field_label(field))

@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.imports.readers.interpretation.choices import Aspect, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 
 Labels = Mapping[str, LazyString]
 
@@ -44,10 +44,10 @@ ASPECTS: Final[Labels] = {
     Aspect.MISMATCH: _l("Difference from the file's total"),
 }
 ORIGINS: Final[Labels] = {
-    Origin.FILE: _l("from the file"),
-    Origin.CHECKED: _l("confirmed by the file's totals"),
-    Origin.ASSUMED: _l("assumed"),
-    Origin.USER: _l("your choice"),
+    ChoiceOrigin.FILE: _l("from the file"),
+    ChoiceOrigin.CHECKED: _l("confirmed by the file's totals"),
+    ChoiceOrigin.ASSUMED: _l("assumed"),
+    ChoiceOrigin.USER: _l("your choice"),
 }
 COMMON_VALUES: Final[Labels] = {
     "read": _l("Include"),

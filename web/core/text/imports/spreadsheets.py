@@ -14,53 +14,56 @@ from web.core.text.imports.missing_tables import MISSING_TABLES
 from web.core.text.imports.spending import spending_message
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
-from workflows.core.personal_data.numbers import Kind
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.core.personal_data.numbers import PersonalNumberKind
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 from workflows.imports.readers.values.areas import full_name
 
 _SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
-_REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
-    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
-    Reason.OLD_FORMAT: (
+_REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
+    UnreadableReason.EMPTY: (
+        _l("“%(file)s” is empty."),
+        _l("Check that it was saved completely, and upload it again."),
+    ),
+    UnreadableReason.OLD_FORMAT: (
         _l("“%(file)s” is in an old format that cannot be read, such as .doc, .xlsb or XML Spreadsheet 2003."),
         _l("Save it as .xlsx in Excel or as .docx in Word, and send that file."),
     ),
-    Reason.ENCRYPTED: (
+    UnreadableReason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Excel, save a copy without a password, and send that file."),
     ),
-    Reason.NOT_A_LIST: (
+    UnreadableReason.NOT_A_LIST: (
         _l("“%(file)s” is not a spreadsheet, but a document, a picture or a program's own file."),
         _l("Copy the list into an Excel workbook, save it as .xlsx, and send that file."),
     ),
-    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
-    Reason.GARBLED: (
+    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    UnreadableReason.GARBLED: (
         _l("The Thai letters in “%(file)s” were garbled when it was saved."),
         _l("Export the list again from its source, as Excel (.xlsx) if there is a choice, and send that file."),
     ),
-    Reason.TOO_LARGE: (
+    UnreadableReason.TOO_LARGE: (
         _l("“%(file)s” exceeds the list limits: %(rows)s rows, %(columns)s columns and %(megabytes)s MB."),
         _l("Copy the list alone into a new workbook, in several files if need be, and send those."),
     ),
-    Reason.NO_DATA: (
+    UnreadableReason.NO_DATA: (
         _l("“%(file)s” has no data for %(unit)s. It lists: %(text)s."),
         _l("This does not mean that the budget was cut. Check that it is the right file and volume."),
     ),
-    Reason.AMBIGUOUS_UNIT: (
+    UnreadableReason.AMBIGUOUS_UNIT: (
         _l("In “%(file)s”, the name “%(text)s” is ambiguous: it fits %(unit)s and another unit."),
         _l("Write the full name, including a cluster's number, in those rows and upload the file again."),
     ),
-    Reason.SPENDING_REPORT: (
+    UnreadableReason.SPENDING_REPORT: (
         _l("“%(file)s” is the Comptroller General's spending report for all provinces."),
         _l("Import it on the Spending tab under Monitoring, or preview it with “saanphaen read spending”."),
     ),
-    Reason.INVALID_SPENDING: (
+    UnreadableReason.INVALID_SPENDING: (
         _l("“%(file)s” cannot be used as the Comptroller General's spending report."),
         _l("Use the weekly workbook as it was published, without changes."),
     ),
-    Reason.NO_TABLE: (
+    UnreadableReason.NO_TABLE: (
         _l("No people were found in “%(file)s”."),
         _l("Check that people appear below headings such as name, position, office and email, and send it again."),
     ),
@@ -120,11 +123,11 @@ FIELDS_OF_OPINIONS: Final[Mapping[str, LazyString]] = {
     "text": _l("Opinion or suggestion"),
     "way": _l("Received via"),
 }
-_NUMBERS: Final[Mapping[str, LazyString]] = {
+_PERSONAL_DATA_KINDS: Final[Mapping[str, LazyString]] = {
     "name": _l("names of persons"),
     "contact": _l("addresses of persons"),
-    Kind.ID_NUMBER: _l("ID numbers"),
-    Kind.PHONE: _l("telephone numbers"),
+    PersonalNumberKind.ID_NUMBER: _l("ID numbers"),
+    PersonalNumberKind.PHONE: _l("telephone numbers"),
 }
 _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.AREA_GUESSED: _l("“%(text)s” was matched to the area with the nearest name; please check it."),
@@ -209,7 +212,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     ),
     Code.VACANT: _l("Nobody is named for this position: %(text)s"),
 }
-_TWICE: Final[Mapping[str | None, LazyString]] = {
+_DUPLICATE_MESSAGES: Final[Mapping[str | None, LazyString]] = {
     "project": _l("The same project seems to appear here and in %(other)s."),
     "indicator": _l("The same indicator, area and year appear here and in %(other)s."),
     "indicators": _l(
@@ -222,8 +225,8 @@ _STRUCK_OUT: Final[Mapping[str | None, LazyString]] = {
     "read": _l("The text in %(text)s is struck out, but it was read."),
 }
 _ASSUMED_BAHT: Final = _l("The file does not state a unit of money, so the amounts were read as baht.")
-_OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
-_OF_THE_READ: Final = _l(
+_COLUMN_TOTAL_MISMATCH: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
+_PARTIAL_TOTAL_MISMATCH: Final = _l(
     "This total differs from the sum of its rows by %(difference)s baht; "
     "amounts of unclear number or unit are not in that sum."
 )
@@ -234,24 +237,27 @@ _IN_MEASURE: Final = _l(
 _IN_TITLE: Final = _l(
     "The title of this list names %(text)s, which is outside this plan's area. Check that it is the right file."
 )
-_OF_OPINION: Final[Mapping[Code, LazyString]] = {
+_OPINION_MESSAGES: Final[Mapping[Code, LazyString]] = {
     Code.PERSONAL_DATA: _l("The text seems to contain %(numbers)s; it will be reviewed before it is published."),
     Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
 }
-_ONLY_OWN: Final = _l("Only the values of your own area were read. Other areas left out: %(text)s.")
+_ONLY_OWN_AREA: Final = _l("Only the values of your own area were read. Other areas left out: %(text)s.")
 _CONTINUED: Final = _l("This row was read as the continuation of %(other)s.")
-_IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
+_PERSONAL_DATA_IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
 
 
-def refusal_words(error: FileUnreadable, file: str) -> list[str]:
+def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[str]:
     """Return sentences that explain why a file cannot be read, what to do, and that nothing has changed."""
     message, remedy = _REASONS[error.reason]
-    if error.reason is Reason.NO_TABLE:
+    if error.reason is UnreadableReason.NO_TABLE:
         message, remedy = MISSING_TABLES.get(error.facts.get("kind"), (message, remedy))
     if detected_kind := error.facts.get("looks_like"):
-        return [other_kind_words(file, str(error.facts["kind"]), str(detected_kind)), _("Nothing has been changed.")]
-    limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
-    if error.reason in (Reason.NO_DATA, Reason.AMBIGUOUS_UNIT):
+        return [
+            describe_wrong_list_kind(file, str(error.facts["kind"]), str(detected_kind)),
+            _("Nothing has been changed."),
+        ]
+    limits = {"rows": f"{MAX_ROWS:,}", "columns": MAX_COLUMNS, "megabytes": MAX_FILE_BYTES // 1_000_000}
+    if error.reason in (UnreadableReason.NO_DATA, UnreadableReason.AMBIGUOUS_UNIT):
         limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
     remedies = [*map(_with_place, error.causes), str(remedy)]
     if problem := error.facts.get("problem"):
@@ -259,41 +265,51 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     return [str(message) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
 
 
-def other_kind_words(file: str, asked: str, detected_kind: str) -> str:
+def describe_wrong_list_kind(file: str, expected_kind: str, detected_kind: str) -> str:
     """Return the message for a file that holds a different kind of list than expected."""
-    placeholders = {"file": file, "asked": _LISTS[asked], "found": _LISTS[detected_kind]}
+    placeholders = {"file": file, "asked": _LISTS[expected_kind], "found": _LISTS[detected_kind]}
     return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **placeholders))
 
 
-def _with_place(cause: Finding) -> str:
-    return f"{place_words(cause.at)}: {finding_words(cause)}" if cause.at else finding_words(cause)
+def _with_place(cause: ReaderFinding) -> str:
+    return (
+        f"{describe_row_location(cause.at)}: {describe_import_finding(cause)}"
+        if cause.at
+        else describe_import_finding(cause)
+    )
 
 
-def finding_words(finding: Finding) -> str:
+def describe_import_finding(finding: ReaderFinding) -> str:
     """Describe a finding in one sentence, without its location."""
     names_area = finding.kind == "area" and finding.code in (Code.ASSUMED, Code.OTHER_CATALOGUE)
     placeholders = {
-        "other": place_words(finding.other) if finding.other else "",
+        "other": describe_row_location(finding.other) if finding.other else "",
         "sheet": finding.sheet or "",
         "column": finding.column or "",
-        "field": field_words(finding.field or ""),
+        "field": import_field_label(finding.field or ""),
         "difference": format_baht(finding.difference),
-        "text": area_words(finding.text) if names_area else finding.text,
-        "numbers": str(_NUMBERS.get(finding.kind or "", "")),
+        "text": any_area_name(finding.text) if names_area else finding.text,
+        "numbers": str(_PERSONAL_DATA_KINDS.get(finding.kind or "", "")),
     }
-    template = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
+    template = (
+        _PERSONAL_DATA_IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
+    )
     if finding.field == "text":
-        template = _OF_OPINION.get(finding.code, template)
+        template = _OPINION_MESSAGES.get(finding.code, template)
     elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.JOINED, Code.STRUCK_OUT):
-        template = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(
+        template = {**_DUPLICATE_MESSAGES, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(
             finding.kind, template
         )
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
-        template = _OF_YEAR
+        template = _COLUMN_TOTAL_MISMATCH
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
-        template = _OF_THE_READ
+        template = _PARTIAL_TOTAL_MISMATCH
     elif finding.kind:
-        templates_by_code = {Code.BESIDE_YEAR: _IN_MEASURE, Code.OTHER_AREAS: _ONLY_OWN, Code.OTHER_PROVINCE: _IN_TITLE}
+        templates_by_code = {
+            Code.BESIDE_YEAR: _IN_MEASURE,
+            Code.OTHER_AREAS: _ONLY_OWN_AREA,
+            Code.OTHER_PROVINCE: _IN_TITLE,
+        }
         template = templates_by_code.get(finding.code, template)
     if finding.stated:
         comparison = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
@@ -309,7 +325,7 @@ def finding_words(finding: Finding) -> str:
     return f"{str(template) % placeholders} ({comparison})"
 
 
-def area_words(code: str) -> str:
+def any_area_name(code: str) -> str:
     """Return the name of any area, from the nation to a sub-district."""
     return full_name(code) if code.isdecimal() else area_name(code)
 
@@ -319,7 +335,7 @@ def year_words(year: int) -> str:
     return str(_("B.E. %(year)s", year=to_buddhist_year(year)))
 
 
-def period_words(period: str) -> str:
+def buddhist_period_label(period: str) -> str:
     """Return a period such as `2022`, `2022-12` or `2022-Q4` in the Buddhist era."""
     year, *parts = period.split("-")
     if year.isdecimal() and not parts:
@@ -327,14 +343,14 @@ def period_words(period: str) -> str:
     return "/".join([*reversed(parts), str(to_buddhist_year(int(year))) if year.isdecimal() else _("Year not stated")])
 
 
-def field_words(field: str) -> str:
+def import_field_label(field: str) -> str:
     """Return the label of a column."""
     year = field.partition(".")[2]  # For example, 2028 in money.2028.
     label = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
-    return period_words(year) if year.isdecimal() or field.startswith("values.") else str(label)
+    return buddhist_period_label(year) if year.isdecimal() or field.startswith("values.") else str(label)
 
 
-def place_words(place: Place) -> str:
+def describe_row_location(place: RowLocation) -> str:
     """Describe the location of a row, such as: sheet “บุคลากร”, row 12."""
     if place.sheet is None:
         return str(_("row %(row)s", row=place.row))

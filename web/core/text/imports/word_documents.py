@@ -10,36 +10,39 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.causes import more_places_words
+from web.core.text.imports.causes import describe_further_places
 from workflows.core.files.limits import MEGABYTE
 from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS
 from workflows.core.thai import shortened
-from workflows.imports.readers.causes import MAX_SEPARATE_MISTAKES, grouped
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.causes import MAX_SEPARATE_MISTAKES, group_frequent
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.docx.passages import (
-    MOST_CELLS,
-    MOST_HEADINGS,
-    MOST_IMAGES,
-    MOST_PARAGRAPHS,
-    Note,
-    Odd,
+    MAX_DOCUMENT_CELLS,
+    MAX_DOCUMENT_IMAGES,
+    MAX_HEADINGS,
+    MAX_PARAGRAPHS,
+    NoteCode,
+    PassageNote,
     Text,
 )
-from workflows.imports.readers.sheets import LARGEST, listed
+from workflows.imports.readers.sheets import MAX_FILE_BYTES, join_truncated
 
-_LONGEST_PLACE: Final = 60
+_MAX_LOCATION_LENGTH: Final = 60
 _SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
 _ORIGINAL: Final = _l("Upload the original Word document (.docx).")
 _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
-    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
-    Reason.OLD_FORMAT: (_l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."), _SAVE),
-    Reason.ENCRYPTED: (
+    UnreadableReason.EMPTY: (
+        _l("“%(file)s” is empty."),
+        _l("Check that it was saved completely, and upload it again."),
+    ),
+    UnreadableReason.OLD_FORMAT: (_l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."), _SAVE),
+    UnreadableReason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Word, save a copy without a password, and send that file."),
     ),
-    Reason.NOT_A_DOCUMENT: (_l("“%(file)s” is not a Word document."), _ORIGINAL),
-    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
-    Reason.TOO_LARGE: (
+    UnreadableReason.NOT_A_DOCUMENT: (_l("“%(file)s” is not a Word document."), _ORIGINAL),
+    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    UnreadableReason.TOO_LARGE: (
         _l(
             "“%(file)s” exceeds the document limits: %(paragraphs)s paragraphs and rows of tables, %(cells)s cells, "
             "%(headings)s headings and %(megabytes)s MB."
@@ -63,80 +66,90 @@ _IN_COLUMN: Final = _l(
 _IMAGE_LIMITS: Final = {
     "megabytes": MAX_BYTES // MEGABYTE,
     "megapixels": MAX_PIXELS // 1_000_000,
-    "images": MOST_IMAGES,
-    "total": LARGEST // 1_000_000,
+    "images": MAX_DOCUMENT_IMAGES,
+    "total": MAX_FILE_BYTES // 1_000_000,
 }
-_NOTES: Final[Mapping[Odd, LazyString]] = {
-    Odd.CHART: _l("A chart was imported as a table of its data. To keep the chart, paste it into Word as a picture."),
-    Odd.COMMENT: _l("A comment in the margin was left out: %(text)s"),
-    Odd.CONTENTS: _l("The table of contents was left out, up to “%(text)s”."),
-    Odd.DIAGRAM: _l("Only the text of a SmartArt diagram was imported. To keep its look, paste it as a picture."),
-    Odd.EMBEDDED: _l("A file that is embedded here was left out; save the document again in Word to have its text."),
-    Odd.FOOTNOTE: _l("A footnote was left out: %(text)s"),
-    Odd.FORMULA: _l("An equation was imported as a line of text; check it: %(text)s"),
-    Odd.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
-    Odd.IMAGE_FORMAT: _l("An image in a format such as EMF or WMF was left out. Insert it as PNG or JPEG."),
-    Odd.IMAGE_QUOTA: _l("An image was left out, because the plan has reached its upload limit. Add it later."),
-    Odd.LARGE_IMAGE: _l(
+_NOTES: Final[Mapping[NoteCode, LazyString]] = {
+    NoteCode.CHART: _l(
+        "A chart was imported as a table of its data. To keep the chart, paste it into Word as a picture."
+    ),
+    NoteCode.COMMENT: _l("A comment in the margin was left out: %(text)s"),
+    NoteCode.CONTENTS: _l("The table of contents was left out, up to “%(text)s”."),
+    NoteCode.DIAGRAM: _l("Only the text of a SmartArt diagram was imported. To keep its look, paste it as a picture."),
+    NoteCode.EMBEDDED: _l(
+        "A file that is embedded here was left out; save the document again in Word to have its text."
+    ),
+    NoteCode.FOOTNOTE: _l("A footnote was left out: %(text)s"),
+    NoteCode.FORMULA: _l("An equation was imported as a line of text; check it: %(text)s"),
+    NoteCode.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
+    NoteCode.IMAGE_FORMAT: _l("An image in a format such as EMF or WMF was left out. Insert it as PNG or JPEG."),
+    NoteCode.IMAGE_QUOTA: _l("An image was left out, because the plan has reached its upload limit. Add it later."),
+    NoteCode.LARGE_IMAGE: _l(
         "An image was left out. The limits are %(megabytes)s MB and %(megapixels)s megapixels for an image, and "
         "%(images)s images and %(total)s MB for a document."
     ),
-    Odd.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
-    Odd.LINK: _l("A link that is not a web or email address was imported as plain text: %(text)s"),
-    Odd.NUMBER_FORMAT: _l("A list that Word numbers with words or special signs now has digits: %(text)s"),
-    Odd.PAGE_HEADER: _l("Page headers and footers were left out: %(text)s"),
-    Odd.PAGE_MARK: _l("Typed page numbers and catchwords were left out, starting with “%(text)s”."),
-    Odd.PERSONAL_DATA: _l("A telephone or ID number appears here, and plans are published: %(text)s"),
-    Odd.PICTURE: _l("A picture, chart or shape was left out."),
-    Odd.PRINTED: _l("Not read, because it is printed from the plan's data; change it on the plan's pages: %(text)s"),
-    Odd.STRUCK: _l("Text that is struck through was left out: %(text)s"),
-    Odd.SYMBOL: _l("A special character could not be read, and was left out."),
-    Odd.TABLE_AS_TEXT: _l("A table that is inside another table, or too large, was imported as lines of text."),
-    Odd.TABS: _l("Tabs became spaces, so these lines are no longer aligned. Use a table for columns: %(text)s"),
-    Odd.TEXT_BOX: _l("The text of a box was read as ordinary text; check its place."),
-    Odd.TOTAL_MISMATCH: _l("The total in row %(row)s of table %(table)s differs from the sum of its rows by %(text)s."),
-    Odd.TRACKED: _l("The document has tracked changes; it was read as if all were accepted."),
+    NoteCode.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
+    NoteCode.LINK: _l("A link that is not a web or email address was imported as plain text: %(text)s"),
+    NoteCode.NUMBER_FORMAT: _l("A list that Word numbers with words or special signs now has digits: %(text)s"),
+    NoteCode.PAGE_HEADER: _l("Page headers and footers were left out: %(text)s"),
+    NoteCode.PAGE_MARK: _l("Typed page numbers and catchwords were left out, starting with “%(text)s”."),
+    NoteCode.PERSONAL_DATA: _l("A telephone or ID number appears here, and plans are published: %(text)s"),
+    NoteCode.PICTURE: _l("A picture, chart or shape was left out."),
+    NoteCode.PRINTED: _l(
+        "Not read, because it is printed from the plan's data; change it on the plan's pages: %(text)s"
+    ),
+    NoteCode.STRUCK: _l("Text that is struck through was left out: %(text)s"),
+    NoteCode.SYMBOL: _l("A special character could not be read, and was left out."),
+    NoteCode.TABLE_AS_TEXT: _l("A table that is inside another table, or too large, was imported as lines of text."),
+    NoteCode.TABS: _l("Tabs became spaces, so these lines are no longer aligned. Use a table for columns: %(text)s"),
+    NoteCode.TEXT_BOX: _l("The text of a box was read as ordinary text; check its place."),
+    NoteCode.TOTAL_MISMATCH: _l(
+        "The total in row %(row)s of table %(table)s differs from the sum of its rows by %(text)s."
+    ),
+    NoteCode.TRACKED: _l("The document has tracked changes; it was read as if all were accepted."),
 }
 
 
-def refusal_words(error: FileUnreadable, file: str) -> list[str]:
+def describe_unreadable_document(error: FileUnreadable, file: str) -> list[str]:
     """Return sentences that explain why a document cannot be read, what to do, and that nothing has changed."""
     message, remedy = _REFUSALS.get(error.facts.get("kind")) or _REFUSALS[error.reason]
-    limits = {"paragraphs": MOST_PARAGRAPHS, "cells": MOST_CELLS, "headings": MOST_HEADINGS}
-    placeholders = {name: f"{limit:,}" for name, limit in limits.items()} | {"megabytes": f"{LARGEST // 1_000_000}"}
+    limits = {"paragraphs": MAX_PARAGRAPHS, "cells": MAX_DOCUMENT_CELLS, "headings": MAX_HEADINGS}
+    placeholders = {name: f"{limit:,}" for name, limit in limits.items()} | {
+        "megabytes": f"{MAX_FILE_BYTES // 1_000_000}"
+    }
     return [str(message) % {"file": file, **placeholders}, str(remedy), _("Nothing has been changed.")]
 
 
-def note_words(note: Note) -> str:
+def describe_note(note: PassageNote) -> str:
     """Describe a note in one sentence, without its location."""
     return str(_IN_COLUMN if note.column else _NOTES[note.code]) % (asdict(note) | _IMAGE_LIMITS)
 
 
 def notices_of(text: Text) -> list[str]:
     """Return all notes as messages, each prefixed with a quotation that locates it in the document."""
-    printed = " · ".join(note.text for note in text.notes if note.code is Odd.PRINTED)
-    notices = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
-    for cause in notes_by_cause(note for note in text.notes if note.code is not Odd.PRINTED):
-        message = cause_words(cause, text)
-        has_location = cause[0].code not in {Odd.CONTENTS, Odd.PAGE_HEADER}
-        notices.append(f"{_place(cause[0], text)}: {message}" if has_location else message)
+    printed = " · ".join(note.text for note in text.notes if note.code is NoteCode.PRINTED)
+    notices = [describe_note(PassageNote(code=NoteCode.PRINTED, block=0, text=printed))] if printed else []
+    for cause in notes_by_cause(note for note in text.notes if note.code is not NoteCode.PRINTED):
+        message = describe_note_group(cause, text)
+        has_location = cause[0].code not in {NoteCode.CONTENTS, NoteCode.PAGE_HEADER}
+        notices.append(f"{_quote_location(cause[0], text)}: {message}" if has_location else message)
     return notices
 
 
-def notes_by_cause(notes: Iterable[Note]) -> list[list[Note]]:
+def notes_by_cause(notes: Iterable[PassageNote]) -> list[list[PassageNote]]:
     """Return the notes of each frequent kind together, and every other note alone."""
-    return grouped(notes, lambda note: note.code, lambda _note: MAX_SEPARATE_MISTAKES)
+    return group_frequent(notes, lambda note: note.code, lambda _note: MAX_SEPARATE_MISTAKES)
 
 
-def cause_words(cause: Sequence[Note], text: Text) -> str:
+def describe_note_group(cause: Sequence[PassageNote], text: Text) -> str:
     """Describe the first note of a cause, followed by the first few of its other locations."""
     first, *others = cause
     if not others:
-        return note_words(first)
-    places = listed(list(dict.fromkeys(_place(note, text) for note in others)))
-    return f"{note_words(first)} {more_places_words(len(others), places)}"
+        return describe_note(first)
+    places = join_truncated(list(dict.fromkeys(_quote_location(note, text) for note in others)))
+    return f"{describe_note(first)} {describe_further_places(len(others), places)}"
 
 
-def _place(note: Note, text: Text) -> str:
+def _quote_location(note: PassageNote, text: Text) -> str:
     passage = text.passages[min(note.block, len(text.passages)) - 1]
-    return f"“{shortened(passage.lines[0] if passage.lines else passage.text, _LONGEST_PLACE)}”"
+    return f"“{shortened(passage.lines[0] if passage.lines else passage.text, _MAX_LOCATION_LENGTH)}”"

@@ -17,13 +17,13 @@ from web.organization.accounts import service
 from web.organization.accounts.credentials import lockout
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.models import PasswordRequest
-from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.security_log import log_security_event, log_security_warning
 from web.organization.accounts.sign_in_names import find_accounts
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import ADMIN
 
-MOST_LETTERS: Final = 10  # to one address that several people share
-MOST_NAMES: Final = 3
+MAX_EMAILS: Final = 10  # to one address that several people share
+MAX_CONTACT_NAMES: Final = 3
 blueprint = Blueprint("forgotten", __name__, url_prefix="/forgotten")
 
 
@@ -46,9 +46,9 @@ def ask() -> str | Response:
     if not typed_login.strip() or not has_mail(settings) or settings.emergency_account:
         return _page()
     with reading() as read:
-        matches = find_accounts(read.session, typed_login, now=read.now, limit=MOST_LETTERS)
+        matches = find_accounts(read.session, typed_login, now=read.now, limit=MAX_EMAILS)
         accounts = [account.id if account.is_open(read.now) else None for account in matches] or [None]
-    buckets = lockout.asking_buckets(
+    buckets = lockout.password_reset_buckets(
         service.clean_login(typed_login), request.remote_addr or "", account_id=accounts[0], settings=settings
     )
 
@@ -61,12 +61,12 @@ def ask() -> str | Response:
 
     wait = transact(record_request, actor=SYSTEM)
     if wait is not None:
-        warn("password_asked_throttled", account=accounts[0])
+        log_security_warning("password_asked_throttled", account=accounts[0])
         response = make_response(_page(minutes=lockout.minutes_of(wait)), 429)
         response.headers["Retry-After"] = math.ceil(wait.total_seconds())
         return response
     for account in accounts:
-        note("password_asked", account=account)
+        log_security_event("password_asked", account=account)
     return _page(is_sent=True)
 
 
@@ -75,7 +75,7 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
     with reading() as read:
         return render_template(
             "accounts/forgotten.html",
-            contact=whom_to_ask(read),
+            contact=sign_in_help_contact(read),
             only_names=not settings.help_contact,
             passwords=not settings.emergency_account,
             is_sent=is_sent,
@@ -85,9 +85,9 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
         )
 
 
-def whom_to_ask(read: Reading) -> str:
+def sign_in_help_contact(read: Reading) -> str:
     """Return the configured contact for people who cannot sign in, or else the names of some administrators."""
     if contact := composition().settings.help_contact:
         return contact
     names = dict.fromkeys(holder.name for holder in holders_of(read.session, ADMIN, read.now))
-    return ", ".join([*names][:MOST_NAMES])
+    return ", ".join([*names][:MAX_CONTACT_NAMES])

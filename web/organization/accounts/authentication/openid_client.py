@@ -16,14 +16,14 @@ from typing_extensions import override
 from web.core.config.providers import Provider
 from web.core.outbound.proxies import proxy_url_for
 
-PATIENCE: Final = 5  # for each response
-REFUSES: Final = OAuthError
+TIMEOUT_SECONDS: Final = 5  # for each response
+REFUSAL_ERROR: Final = OAuthError
 """The provider reports that it has not authenticated the user."""
-FAILS: Final = (OSError,)
+CONNECTION_ERRORS: Final = (OSError,)
 """The provider does not respond, or the trusted certificates cannot be read."""
-MISFITS: Final = (JoseError, ValueError, TypeError, KeyError, OverflowError, RuntimeError)
+INVALID_RESPONSE_ERRORS: Final = (JoseError, ValueError, TypeError, KeyError, OverflowError, RuntimeError)
 """The provider's response is invalid or cannot be parsed."""
-_SIGNATURES: Final = ("RS", "PS", "ES", "Ed")  # Only the provider has the signing key.
+_ASYMMETRIC_ALGORITHMS: Final = ("RS", "PS", "ES", "Ed")  # Only the provider has the signing key.
 
 
 class _ProxiedSession(OAuth2Session):
@@ -53,7 +53,9 @@ class Client(FlaskOAuth2App):
         metadata: dict[str, Any] = super().load_server_metadata()
         name = "id_token_signing_alg_values_supported"
         metadata[name] = [
-            algorithm for algorithm in metadata.get(name) or ["RS256"] if str(algorithm).startswith(_SIGNATURES)
+            algorithm
+            for algorithm in metadata.get(name) or ["RS256"]
+            if str(algorithm).startswith(_ASYMMETRIC_ALGORITHMS)
         ]
         return metadata
 
@@ -66,7 +68,7 @@ def client_of(provider: Provider) -> Client:
         client_id=provider.client_id,
         client_secret=provider.client_secret,
         server_metadata_url=provider.document,
-        client_kwargs={"scope": provider.scope, "code_challenge_method": "S256", "default_timeout": PATIENCE},
+        client_kwargs={"scope": provider.scope, "code_challenge_method": "S256", "default_timeout": TIMEOUT_SECONDS},
     )
 
 

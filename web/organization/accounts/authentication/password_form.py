@@ -17,9 +17,9 @@ from web.organization.accounts.models import Account
 from workflows.organization.models import Person
 from workflows.organization.staff_import.names import name_key
 
-_FEWEST_SIGNS: Final = 5  # distinct characters that do not follow from the previous one
-_SHORTEST_NAME: Final = 4  # A shorter name occurs in many words by chance.
-_KEYS: Final = (
+_MIN_UNPREDICTABLE_CHARACTERS: Final = 5  # distinct characters that do not follow from the previous one
+_MIN_NAME_LENGTH: Final = 4  # A shorter name occurs in many words by chance.
+_KEYBOARD_ROWS: Final = (
     "1234567890",
     "qwertyuiop",
     "asdfghjkl",
@@ -29,17 +29,19 @@ _KEYS: Final = (
     "ฟหกดเ้่าสวง",
     "ผปแอิืทมใฝ",
 )
-_NEIGHBOURS: Final = frozenset(pair for row in _KEYS for pair in [*pairwise(row), *pairwise(row[::-1])])
-_TRIED_FIRST: Final = re.compile("password|passw0rd|welcome|saanphaen|รหัสผ่าน|สานแผน")
+_NEIGHBOURS: Final = frozenset(pair for row in _KEYBOARD_ROWS for pair in [*pairwise(row), *pairwise(row[::-1])])
+_COMMON_PASSWORDS: Final = re.compile("password|passw0rd|welcome|saanphaen|รหัสผ่าน|สานแผน")
 
 
-def problems_of(new: str, again: str, *, own: Collection[str], present: str = "") -> list[FormError]:
+def validate_new_password(
+    new: str, again: str, *, personal_words: Collection[str], present: str = ""
+) -> list[FormError]:
     """Return the errors in a new password that was typed twice.
 
     Args:
         new: The new password.
         again: The repetition of the new password.
-        own: Words that others know about the person. See `own_words`.
+        personal_words: Words that others know about the person. See `guessable_words_of`.
         present: The current password, if the user typed it.
     """
     errors = []
@@ -47,11 +49,11 @@ def problems_of(new: str, again: str, *, own: Collection[str], present: str = ""
         message = _("The new password needs %(least)d to %(most)d characters.", least=MIN_LENGTH, most=MAX_LENGTH)
         errors.append(FormError("new_password", message))
     elif new == present:
-        errors.append(FormError("new_password", same_as_before()))
-    elif any(word in fold(new) for word in own):
+        errors.append(FormError("new_password", unchanged_password_message()))
+    elif any(word in fold(new) for word in personal_words):
         message = _("This password is easy to guess because it contains your name or address. Choose another one.")
         errors.append(FormError("new_password", message))
-    elif _signs_that_count(new) < _FEWEST_SIGNS:
+    elif _count_unpredictable(new) < _MIN_UNPREDICTABLE_CHARACTERS:
         message = _(
             "This password is easy to guess because it is a sequence or repetition, such as 1234, aaaa or qwerty. Use"
             " several unrelated words."
@@ -62,12 +64,12 @@ def problems_of(new: str, again: str, *, own: Collection[str], present: str = ""
     return errors
 
 
-def same_as_before() -> str:
+def unchanged_password_message() -> str:
     """Return the error message for a new password that equals the current one."""
     return str(_("The new password is the same as the current one."))
 
 
-def own_words(session: Session, account: Account) -> frozenset[str]:
+def guessable_words_of(session: Session, account: Account) -> frozenset[str]:
     """Return the words that an attacker would try first: the sign-in name, the person's names and their email."""
     person = session.get(Person, account.person_id)
     words = {account.login}
@@ -75,12 +77,12 @@ def own_words(session: Session, account: Account) -> frozenset[str]:
         name = name_key(person.name)
         email = person.email or ""
         words |= {name.given, name.family, email, *re.split(r"[._+-]", email.partition("@")[0])}
-    return frozenset(fold(word) for word in words if len(word) >= _SHORTEST_NAME)
+    return frozenset(fold(word) for word in words if len(word) >= _MIN_NAME_LENGTH)
 
 
-def _signs_that_count(text: str) -> int:
+def _count_unpredictable(text: str) -> int:
     """Count the distinct characters that neither repeat the previous one nor adjoin it in the alphabet or keyboard."""
-    remainder = _TRIED_FIRST.sub("", text.lower())
+    remainder = _COMMON_PASSWORDS.sub("", text.lower())
     return len(
         {
             *remainder[:1],

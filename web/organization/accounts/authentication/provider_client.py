@@ -11,20 +11,20 @@ from flask import request, session
 
 from web.core.composition import composition
 from web.core.config.providers import BY_PROVIDER, HERE, Provider
-from web.organization.accounts.authentication.provider_status import trouble_with
+from web.organization.accounts.authentication.provider_status import provider_failure
 from web.organization.accounts.credentials.subject_hashes import display_name
 from web.organization.accounts.identities import Visitor
-from web.organization.accounts.security_log import warn
+from web.organization.accounts.security_log import log_security_warning
 
 if TYPE_CHECKING:
     from web.organization.accounts.authentication.openid_client import Client
 
-PATH_BACK: Final = "/sign-in/back/"  # followed by the provider's key; must be registered with the provider
+CALLBACK_PATH: Final = "/sign-in/back/"  # followed by the provider's key; must be registered with the provider
 _STATE: Final = "_state_"  # the prefix of Authlib's state entries in the session cookie
 # Other claims must be in the signed token.
 _PROFILE: Final = ("email", "email_verified", "preferred_username", "name")
-_LONGEST_SUBJECT: Final = 255
-_AFRESH: Final = {"prompt": "login", "max_age": 0}
+_MAX_SUBJECT_LENGTH: Final = 255
+_FORCE_LOGIN: Final = {"prompt": "login", "max_age": 0}
 
 
 class ProviderSilent(Exception):
@@ -47,54 +47,54 @@ def provider_named(key: str) -> Provider | None:
     return next((provider for provider in composition().settings.sign_in_providers if provider.key == key), None)
 
 
-def described(provider: Provider) -> Mapping[str, Any]:
+def discovery_document(provider: Provider) -> Mapping[str, Any]:
     """Return a provider's discovery document.
 
     Raises:
         ProviderSilent: The provider does not respond with a valid document.
     """
-    from web.organization.accounts.authentication.openid_client import FAILS
+    from web.organization.accounts.authentication.openid_client import CONNECTION_ERRORS
 
     try:
         metadata = _client(provider).load_server_metadata()
-    except (*FAILS, ValueError, TypeError, AttributeError) as error:
+    except (*CONNECTION_ERRORS, ValueError, TypeError, AttributeError) as error:
         raise ProviderSilent(type(error).__name__) from error
     if not metadata.get("authorization_endpoint") or not metadata.get("token_endpoint"):
         raise ProviderSilent("no endpoints")
     return metadata
 
 
-def _described_now(provider: Provider) -> Mapping[str, Any]:
+def _discovery_document_if_reachable(provider: Provider) -> Mapping[str, Any]:
     """Check that a provider responds now, because the browser goes there next, and return its discovery document.
 
     Raises:
         ProviderSilent: The provider does not respond.
     """
-    if trouble := trouble_with(provider):
+    if trouble := provider_failure(provider):
         raise ProviderSilent(trouble)
-    return described(provider)
+    return discovery_document(provider)
 
 
-def address_back(provider: Provider) -> str:
+def callback_url_of(provider: Provider) -> str:
     """Return the URL to which a provider redirects users. It must be registered with the provider."""
-    return f"{composition().settings.site_url}{PATH_BACK}{provider.key}"
+    return f"{composition().settings.site_url}{CALLBACK_PATH}{provider.key}"
 
 
-def lead_to(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = False) -> str:
+def begin_authorization(provider: Provider, intent: Mapping[str, Any], *, force_login: bool = False) -> str:
     """Return the provider's sign-in URL, and save the purpose of the visit in the session cookie.
 
     Args:
         provider: The identity provider.
-        intent: The purpose of the visit, which `errand_of` returns afterwards.
-        afresh: Whether the provider must authenticate even a user who is already signed in there.
+        intent: The purpose of the visit, which `saved_intent` returns afterwards.
+        force_login: Whether the provider must authenticate even a user who is already signed in there.
 
     Raises:
         ProviderSilent: The provider does not respond.
     """
-    _described_now(provider)
+    _discovery_document_if_reachable(provider)
     client = _client(provider)
-    redirect_uri = address_back(provider)
-    authorization = client.create_authorization_url(redirect_uri, **(_AFRESH if afresh else {}))
+    redirect_uri = callback_url_of(provider)
+    authorization = client.create_authorization_url(redirect_uri, **(_FORCE_LOGIN if force_login else {}))
     url: str = authorization.pop("url")
     for name in [name for name in session if name.startswith(_STATE)]:
         del session[name]  # Keep only one attempt, because a cookie's size is limited.
@@ -102,7 +102,7 @@ def lead_to(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = Fal
     return url
 
 
-def errand_of(provider: Provider) -> Mapping[str, Any] | None:
+def saved_intent(provider: Provider) -> Mapping[str, Any] | None:
     """Return why the returning user was sent to the provider, or None if this browser has no such attempt."""
     state = _client(provider).framework.get_state_data(session, request.args.get("state", ""))
     return state["errand"] if state else None
@@ -115,7 +115,11 @@ def read_visitor(provider: Provider) -> Visitor:
         ProviderSilent: The provider does not answer.
         VisitRefused: The provider has not authenticated the user.
     """
-    from web.organization.accounts.authentication.openid_client import FAILS, MISFITS, REFUSES
+    from web.organization.accounts.authentication.openid_client import (
+        CONNECTION_ERRORS,
+        INVALID_RESPONSE_ERRORS,
+        REFUSAL_ERROR,
+    )
 
     client = _client(provider)
     try:
@@ -124,26 +128,26 @@ def read_visitor(provider: Provider) -> Visitor:
         if not claims:
             raise VisitRefused("no_id_token")
         _check_audience(provider, claims)
-        if provider.match_email and "email" not in claims and described(provider).get("userinfo_endpoint"):
+        if provider.match_email and "email" not in claims and discovery_document(provider).get("userinfo_endpoint"):
             userinfo = client.userinfo(token=token)
             if userinfo.get("sub") == claims["sub"]:
                 claims = {**{name: userinfo[name] for name in _PROFILE if name in userinfo}, **claims}
         return _visitor(provider, claims)
-    except FAILS as error:
+    except CONNECTION_ERRORS as error:
         raise ProviderSilent(type(error).__name__) from error
-    except REFUSES as error:
+    except REFUSAL_ERROR as error:
         raise VisitRefused(str(error.error)[:60]) from error
-    except MISFITS as error:
+    except INVALID_RESPONSE_ERRORS as error:
         raise VisitRefused(type(error).__name__) from error
 
 
-def way_out(provider: Provider, return_url: str) -> str | None:
+def provider_logout_url(provider: Provider, return_url: str) -> str | None:
     """Return the URL that signs the user out of the provider, or None if the provider has none.
 
     Raises:
         ProviderSilent: The provider does not respond.
     """
-    if not _described_now(provider).get("end_session_endpoint"):
+    if not _discovery_document_if_reachable(provider).get("end_session_endpoint"):
         return None
     logout = _client(provider).create_logout_url(return_url, client_id=provider.client_id)
     return str(logout["url"])
@@ -158,7 +162,7 @@ def _check_audience(provider: Provider, claims: Mapping[str, Any]) -> None:
 
 def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
     subject = str(claims["sub"] or "")
-    if not 0 < len(subject) <= _LONGEST_SUBJECT or not subject.isprintable():
+    if not 0 < len(subject) <= _MAX_SUBJECT_LENGTH or not subject.isprintable():
         raise VisitRefused("invalid_subject")
     names = (str(claims.get(name) or "") for name in ("email", "preferred_username", "name"))
     email = str(claims.get("email") or "")
@@ -170,18 +174,18 @@ def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
         subject=subject,
         shown=display_name(provider.issuer, subject, *names),
         email=email if is_verified else "",
-        has_second_step=_is_trusted(provider, claims),
+        has_second_step=_has_trusted_second_factor(provider, claims),
         proven_ago=dt.timedelta(seconds=int(issued_at) - int(authenticated_at))
         if authenticated_at is not None
         else None,
     )
 
 
-def _is_trusted(provider: Provider, claims: Mapping[str, Any]) -> bool:
+def _has_trusted_second_factor(provider: Provider, claims: Mapping[str, Any]) -> bool:
     """Return whether the provider checked a second factor in a way that the installation trusts."""
     if isinstance(provider.second_factor, str):
         return {BY_PROVIDER: True, HERE: False}[provider.second_factor]
     reported_methods = [*(claims.get("amr") or ()), claims.get("acr")]
     if not any(reported_methods):  # Entra ID v2.0 sends `amr` only as an optional claim
-        warn("provider_methods_missing", provider=provider.key)
+        log_security_warning("provider_methods_missing", provider=provider.key)
     return any(method in reported_methods for method in provider.second_factor)

@@ -15,26 +15,26 @@ from werkzeug.wrappers import Response
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.config.providers import Provider
-from web.core.http.preferences import own_page
+from web.core.http.preferences import safe_page_url
 from web.core.permissions.route_guards import public
 from web.organization.accounts import browser_session, identities
-from web.organization.accounts.account_log import keep_use
+from web.organization.accounts.account_log import log_link_use
 from web.organization.accounts.authentication import provider_client
-from web.organization.accounts.authentication.forgotten_password import whom_to_ask
+from web.organization.accounts.authentication.forgotten_password import sign_in_help_contact
 from web.organization.accounts.authentication.provider_client import (
-    PATH_BACK,
+    CALLBACK_PATH,
     ProviderSilent,
     VisitRefused,
     provider_named,
 )
-from web.organization.accounts.authentication.sign_in import let_in, refused
-from web.organization.accounts.browser_session import Entrance
+from web.organization.accounts.authentication.sign_in import finish_sign_in, sign_in_error_response
+from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import auth_time, one_time_links, sessions
-from web.organization.accounts.credentials.one_time_links import Standing
+from web.organization.accounts.credentials.one_time_links import LinkStatus
 from web.organization.accounts.identities import Visitor
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("with_provider", __name__)
 SIGN_IN = "sign_in"
@@ -53,56 +53,58 @@ _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard 
 @public
 def start(key: str) -> Response:
     """Send the user to the provider. With the code of a one-time link, their work account will be linked."""
-    provider = known(key)
-    next_url = own_page(request.form.get("next"), "")
+    provider = provider_or_404(key)
+    next_url = safe_page_url(request.form.get("next"), "")
     code = request.form.get("code", "")
     if not code:
-        return lead(provider, {"for": SIGN_IN, "next": next_url})
+        return redirect_to_provider(provider, {"for": SIGN_IN, "next": next_url})
     with reading() as read:
         link, link_status = one_time_links.find_link(read.session, code, now=read.now)
-        if link is None or link_status is not Standing.OPEN:
+        if link is None or link_status is not LinkStatus.OPEN:
             flash(_("This link is no longer valid"), "due")
             return redirect(url_for("beginning.show"), code=303)
-        return lead(provider, {"for": BEGIN, "link": link.id})
+        return redirect_to_provider(provider, {"for": BEGIN, "link": link.id})
 
 
-@blueprint.get(f"{PATH_BACK}<key>")
+@blueprint.get(f"{CALLBACK_PATH}<key>")
 @public
 def back(key: str) -> Response:
     """Handle a user's return from the provider, according to why they were sent there."""
-    provider = known(key)
-    intent = provider_client.errand_of(provider)
+    provider = provider_or_404(key)
+    intent = provider_client.saved_intent(provider)
     if intent is None:  # Another window finished first, or the page was open for an hour.
         if current_user.is_authenticated:
             return redirect("/", code=303)
-        return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return sign_in_error_response(
+            _("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY
+        )
     try:
         visitor = provider_client.read_visitor(provider)
     except ProviderSilent as error:
-        return _silent(provider, intent, error)
+        return _provider_unavailable(provider, intent, error)
     except VisitRefused as error:
-        warn("provider_refused", provider=provider.key, reason=str(error))
+        log_security_warning("provider_refused", provider=provider.key, reason=str(error))
         if str(error) in _CANCELLED:
             problem = _("You have not signed in at %(name)s.", name=provider.name)
         else:
             problem = _(
                 "%(name)s could not verify your identity. Try again, or contact your administrator.", name=provider.name
             )
-        return _problem(intent, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
-    session[browser_session.CAME_WITH] = provider.key
+        return _show_error(intent, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
+    session[browser_session.LAST_PROVIDER_KEY] = provider.key
     if intent["for"] in {TIE, CONFIRM}:
-        return _go_on(provider, intent, visitor)
-    return _enter(provider, intent, visitor)
+        return _link_or_confirm(provider, intent, visitor)
+    return _sign_in_visitor(provider, intent, visitor)
 
 
 @blueprint.get("/sign-in/out-of/<key>")
 @public
 def leave(key: str) -> Response:
     """Redirect a user who has signed out here to the provider's sign-out page."""
-    provider = known(key)
+    provider = provider_or_404(key)
     sign_in = composition().settings.site_url + url_for("accounts.sign_in")
     try:
-        url = provider_client.way_out(provider, sign_in)
+        url = provider_client.provider_logout_url(provider, sign_in)
     except ProviderSilent:
         url = None
     if url is None:
@@ -114,7 +116,7 @@ def leave(key: str) -> Response:
     return redirect(url, code=303)
 
 
-def known(key: str) -> Provider:
+def provider_or_404(key: str) -> Provider:
     """Return a configured provider, or abort with 404."""
     provider = provider_named(key)
     if provider is None:
@@ -122,26 +124,26 @@ def known(key: str) -> Provider:
     return provider
 
 
-def lead(provider: Provider, intent: Mapping[str, Any], *, afresh: bool = False) -> Response:
+def redirect_to_provider(provider: Provider, intent: Mapping[str, Any], *, force_login: bool = False) -> Response:
     """Return a page that forwards to the provider, because browsers block a form's redirect to another site."""
     try:
-        url = provider_client.lead_to(provider, intent, afresh=afresh)
+        url = provider_client.begin_authorization(provider, intent, force_login=force_login)
     except ProviderSilent as error:
-        return _silent(provider, intent, error)
+        return _provider_unavailable(provider, intent, error)
     response = make_response(render_template("accounts/leaving.html", provider=provider, address=url))
     response.headers["Refresh"] = f"0; url={url}"
     return response
 
 
-def _silent(provider: Provider, intent: Mapping[str, Any], error: ProviderSilent) -> Response:
-    warn("provider_silent", provider=provider.key, reason=str(error))
+def _provider_unavailable(provider: Provider, intent: Mapping[str, Any], error: ProviderSilent) -> Response:
+    log_security_warning("provider_silent", provider=provider.key, reason=str(error))
     message = _("%(name)s is not responding at the moment. Try again in a few minutes.", name=provider.name)
     if intent["for"] in {SIGN_IN, BEGIN}:
-        message += f" {_way_in_meanwhile()}"
-    return _problem(intent, message, HTTPStatus.SERVICE_UNAVAILABLE)
+        message += f" {_fallback_advice()}"
+    return _show_error(intent, message, HTTPStatus.SERVICE_UNAVAILABLE)
 
 
-def _way_in_meanwhile() -> str:
+def _fallback_advice() -> str:
     """Explain how to sign in while a provider is down. Most people have never set a password."""
     settings = composition().settings
     if not settings.emergency_account and has_mail(settings):
@@ -153,7 +155,7 @@ def _way_in_meanwhile() -> str:
             )
         )
     with reading() as read:
-        contact = whom_to_ask(read)
+        contact = sign_in_help_contact(read)
     if settings.emergency_account:
         return str(_("Your work is safe. If the problem continues, contact: %(contact)s", contact=contact))
     return str(
@@ -164,50 +166,52 @@ def _way_in_meanwhile() -> str:
     )
 
 
-def _problem(errand: Mapping[str, Any], told: str, status: HTTPStatus) -> Response:
+def _show_error(intent: Mapping[str, Any], message: str, status: HTTPStatus) -> Response:
     """Show an error on the page from which the user started."""
-    if errand["for"] not in {TIE, CONFIRM}:
-        return refused(told, status, wanted=errand.get("next", ""))
-    flash(told, "due")
+    if intent["for"] not in {TIE, CONFIRM}:
+        return sign_in_error_response(message, status, next_url=intent.get("next", ""))
+    flash(message, "due")
     return redirect(url_for("own_identities.show"), code=303)
 
 
-def _enter(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
+def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
     """Sign in a visitor whose work account is already linked, or can be linked now."""
 
-    def open_session(uow: UnitOfWork) -> tuple[Account | None, Entrance | None]:
-        account = _account(uow, provider, intent, visitor)
+    def open_session(uow: UnitOfWork) -> tuple[Account | None, NewSession | None]:
+        account = _find_or_link_account(uow, provider, intent, visitor)
         if account is None or not account.is_open(uow.now):
             return account, None
-        return account, browser_session.open_entrance(uow, account, is_enough=visitor.has_second_step)
+        return account, browser_session.open_browser_session(uow, account, skip_two_factor=visitor.has_second_step)
 
     try:
         account, entrance = transact(open_session, actor=SYSTEM)
     except _OpensAnother:
-        warn("identity_refused", provider=provider.key)
-        return refused(_opens_another(provider), HTTPStatus.CONFLICT)
+        log_security_warning("identity_refused", provider=provider.key)
+        return sign_in_error_response(_already_linked_message(provider), HTTPStatus.CONFLICT)
     if account is None:
-        warn("visitor_unknown", provider=provider.key)
+        log_security_warning("visitor_unknown", provider=provider.key)
         with reading() as read:
             page = render_template(
                 "accounts/unknown_visitor.html",
-                contact=whom_to_ask(read),
+                contact=sign_in_help_contact(read),
                 provider=provider,
                 passwords=not composition().settings.emergency_account,
                 shown=visitor.shown,
             )
         return make_response(page, HTTPStatus.FORBIDDEN)
     if entrance is None:
-        warn("visitor_refused", provider=provider.key, account=account.id)
-        return refused(_("Your account here is closed. Ask your administrator."), HTTPStatus.FORBIDDEN)
-    return let_in(entrance, account.id, wanted=intent.get("next", ""), provider=provider.key)
+        log_security_warning("visitor_refused", provider=provider.key, account=account.id)
+        return sign_in_error_response(_("Your account here is closed. Ask your administrator."), HTTPStatus.FORBIDDEN)
+    return finish_sign_in(entrance, account.id, next_url=intent.get("next", ""), provider=provider.key)
 
 
 class _OpensAnother(Exception):
     """Expected an account of the provider that opens none here yet; the link that was used stays open."""
 
 
-def _account(uow: UnitOfWork, provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Account | None:
+def _find_or_link_account(
+    uow: UnitOfWork, provider: Provider, intent: Mapping[str, Any], visitor: Visitor
+) -> Account | None:
     """Return a visitor's account, found by a one-time link, a linked identity or a verified email address."""
     settings = composition().settings
     if intent["for"] == BEGIN:
@@ -215,21 +219,23 @@ def _account(uow: UnitOfWork, provider: Provider, intent: Mapping[str, Any], vis
         if link is None or not one_time_links.use_link(uow.session, link.id, now=uow.now):
             return None
         account = uow.session.get_one(Account, link.account_id)
-        if not identities.tie(uow.session, account, visitor, settings, now=uow.now):
+        if not identities.link_identity(uow.session, account, visitor, settings, now=uow.now):
             raise _OpensAnother
-        keep_use(uow, account, link.id)
+        log_link_use(uow, account, link.id)
         one_time_links.end_links(uow.session, [account.id], now=uow.now)
         return account
     linked_account = identities.account_of(uow.session, visitor, settings, now=uow.now)
     if linked_account is None and provider.match_email:
-        return identities.account_by_address(uow.session, visitor, settings, now=uow.now)
+        return identities.link_account_by_email(uow.session, visitor, settings, now=uow.now)
     return linked_account
 
 
-def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
+def _link_or_confirm(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> Response:
     """Link a work account to the signed-in account, or accept it as confirmation of the user's identity."""
     if not current_user.is_authenticated or current_user.account_id != intent["account"]:
-        return refused(_("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return sign_in_error_response(
+            _("The sign-in timed out or was cancelled. Start again."), HTTPStatus.UNPROCESSABLE_ENTITY
+        )
     account_id = current_user.account_id
     session_id = current_user.session_id
     next_url = intent.get("next", "")
@@ -238,7 +244,7 @@ def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> R
 
     def verify_and_renew(uow: UnitOfWork) -> str | None:
         if is_linking:
-            if not identities.tie(
+            if not identities.link_identity(
                 uow.session, uow.session.get_one(Account, account_id), visitor, settings, now=uow.now
             ):
                 return None
@@ -248,19 +254,21 @@ def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> R
             is_fresh = auth_time.is_fresh(uow.session, provider, visitor.proven_ago, asked_ago=asked_ago)
             if not is_fresh:
                 reason = "auth_time_missing" if visitor.proven_ago is None else "auth_time_stale"
-                warn("provider_refused", provider=provider.key, reason=reason)
+                log_security_warning("provider_refused", provider=provider.key, reason=reason)
             if linked_account is None or linked_account.id != account_id or not is_fresh:
                 return None
         return sessions.renew(uow.session, session_id, now=uow.now, confirmed=not is_linking)
 
     token = transact(verify_and_renew)
     if token is None:
-        warn("identity_refused" if is_linking else "confirmation_failed", account=account_id, provider=provider.key)
+        log_security_warning(
+            "identity_refused" if is_linking else "confirmation_failed", account=account_id, provider=provider.key
+        )
         message = _("%(name)s has not confirmed that it is you.", name=provider.name)
-        flash(_opens_another(provider) if is_linking else message, "due")
+        flash(_already_linked_message(provider) if is_linking else message, "due")
         return redirect(url_for("own_identities.show"), code=303)
-    browser_session.give_renewed(token)
-    note("identity_tied" if is_linking else "confirmed", account=account_id, provider=provider.key)
+    browser_session.store_renewed_token(token)
+    log_security_event("identity_tied" if is_linking else "confirmed", account=account_id, provider=provider.key)
     if is_linking:
         flash(_("From now on you can sign in with %(name)s.", name=provider.name), "done")
     else:
@@ -268,5 +276,5 @@ def _go_on(provider: Provider, intent: Mapping[str, Any], visitor: Visitor) -> R
     return redirect(next_url or url_for("own_identities.show"), code=303)
 
 
-def _opens_another(provider: Provider) -> str:
+def _already_linked_message(provider: Provider) -> str:
     return str(_("This %(name)s account is linked to another user.", name=provider.name))

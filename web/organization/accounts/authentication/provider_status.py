@@ -13,25 +13,25 @@ from web.core.composition import composition
 from web.core.config.providers import Provider
 from web.core.outbound.http_client import AddressForbidden, NoAnswer, ProxyUnsupported, request
 
-REMEMBERED: Final = dt.timedelta(seconds=20)
+CACHE_DURATION: Final = dt.timedelta(seconds=20)
 # in seconds; short because a user is waiting
-_PATIENCE = 3.0
-_WHOLE_PATIENCE = 4.0
-_SEEN: Final = "saanphaen_providers_seen"
+_TIMEOUT = 3.0
+_TOTAL_TIMEOUT = 4.0
+_CACHE_KEY: Final = "saanphaen_providers_seen"
 
 
-def trouble_with(provider: Provider) -> str:
+def provider_failure(provider: Provider) -> str:
     """Return a log code for why a provider cannot be used now, or an empty string if it responds."""
-    statuses: dict[str, tuple[dt.datetime, str]] = current_app.extensions.setdefault(_SEEN, {})
+    statuses: dict[str, tuple[dt.datetime, str]] = current_app.extensions.setdefault(_CACHE_KEY, {})
     now = composition().engine.clock.now()
     checked_at, failure = statuses.get(provider.issuer, (None, ""))
-    if checked_at is None or not dt.timedelta() <= now - checked_at < REMEMBERED:
-        failure = _look(provider)
+    if checked_at is None or not dt.timedelta() <= now - checked_at < CACHE_DURATION:
+        failure = _probe(provider)
         statuses[provider.issuer] = now, failure
     return failure
 
 
-def _look(provider: Provider) -> str:
+def _probe(provider: Provider) -> str:
     from web.organization.accounts.authentication.openid_client import trusted_certificates
 
     host = (urlsplit(provider.issuer).hostname or "").rstrip(".")
@@ -42,8 +42,8 @@ def _look(provider: Provider) -> str:
             provider.document,
             allowed={host},
             trusts=ssl_context,
-            patience=_PATIENCE,
-            whole_patience=_WHOLE_PATIENCE,
+            timeout=_TIMEOUT,
+            total_timeout=_TOTAL_TIMEOUT,
         )
     except (AddressForbidden, ProxyUnsupported):  # only the OIDC client handles non-ASCII names and https:// proxies
         return ""

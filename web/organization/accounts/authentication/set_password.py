@@ -14,20 +14,24 @@ from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import computing
 from web.core.task_forms import FormError
 from web.organization.accounts import browser_session, service
-from web.organization.accounts.account_log import keep_use
-from web.organization.accounts.authentication.password_form import own_words, problems_of, same_as_before
-from web.organization.accounts.authentication.sign_in import let_in
-from web.organization.accounts.browser_session import Entrance
+from web.organization.accounts.account_log import log_link_use
+from web.organization.accounts.authentication.password_form import (
+    guessable_words_of,
+    unchanged_password_message,
+    validate_new_password,
+)
+from web.organization.accounts.authentication.sign_in import finish_sign_in
+from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import lockout, one_time_links
-from web.organization.accounts.credentials.one_time_links import Standing
+from web.organization.accounts.credentials.one_time_links import LinkStatus
 from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH, hash_password, is_password
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.accounts.reauthentication import wait_words
-from web.organization.accounts.security_log import note, warn
-from web.organization.accounts.sign_in_names import names_of, spoken
+from web.organization.accounts.reauthentication import lockout_message
+from web.organization.accounts.security_log import log_security_event, log_security_warning
+from web.organization.accounts.sign_in_names import format_login, sign_in_names_of
 
-_LONGEST_CODE: Final = 64
+_MAX_CODE_LENGTH: Final = 64
 blueprint = Blueprint("beginning", __name__)
 
 
@@ -49,27 +53,29 @@ def go_on() -> tuple[str, int] | Response:
     repeated = request.form.get("again", "")
     with reading() as read:
         link, link_status = _link(read)
-        if password is None or link is None or link_status is not Standing.OPEN:
+        if password is None or link is None or link_status is not LinkStatus.OPEN:
             return _page(read, link, link_status, [])
         account = read.session.get_one(Account, link.account_id)
         if not may_use_password(account.login, composition().settings):
             return _page(read, link, link_status, [])
-        if errors := problems_of(password, repeated, own=own_words(read.session, account)):
+        if errors := validate_new_password(
+            password, repeated, personal_words=guessable_words_of(read.session, account)
+        ):
             return _page(read, link, link_status, errors)
         account_id = account.id
         link_id = link.id
         purpose = link.purpose
         stored_hash = account.password_hash
-    if stored_hash and (problem := _problem_with_repeating(account_id, stored_hash, password)):
+    if stored_hash and (problem := _password_reuse_error(account_id, stored_hash, password)):
         with reading() as read:
             return _page(read, *_link(read), [FormError("new_password", problem)])
     with computing():
         hashed = hash_password(password)
     entrance = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
     if entrance is None:  # Another request used the link first.
-        return _code_page(Standing.USED), 422
-    note("password_set_by_link", account=account_id, purpose=purpose)
-    return let_in(entrance, account_id)
+        return _code_page(LinkStatus.USED), 422
+    log_security_event("password_set_by_link", account=account_id, purpose=purpose)
+    return finish_sign_in(entrance, account_id)
 
 
 @blueprint.errorhandler(CSRFError)
@@ -80,11 +86,11 @@ def show_anew(_error: CSRFError) -> tuple[str, int]:
         return page, 400
 
 
-def _link(read: Reading) -> tuple[OneTimeLink | None, Standing]:
+def _link(read: Reading) -> tuple[OneTimeLink | None, LinkStatus]:
     return one_time_links.find_link(read.session, request.form.get("code", ""), now=read.now)
 
 
-def _problem_with_repeating(account_id: int, stored_hash: str, password: str) -> str:
+def _password_reuse_error(account_id: int, stored_hash: str, password: str) -> str:
     """Return an error message if the new password is the account's current one.
 
     The check counts like a sign-in attempt, so that somebody who finds a link cannot use it to guess the password.
@@ -92,40 +98,40 @@ def _problem_with_repeating(account_id: int, stored_hash: str, password: str) ->
     buckets = lockout.confirm_buckets(account_id, settings=composition().settings)
     wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
-        warn("password_repetition_throttled", account=account_id)
-        return wait_words(wait)
+        log_security_warning("password_repetition_throttled", account=account_id)
+        return lockout_message(wait)
     with computing():
-        return same_as_before() if is_password(stored_hash, password) else ""
+        return unchanged_password_message() if is_password(stored_hash, password) else ""
 
 
-def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -> Entrance | None:
+def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -> NewSession | None:
     """Use up the link, set the password, and open a session that replaces the browser's current one."""
     account = service.get_account(uow.session, account_id)
     if account is None or not one_time_links.use_link(uow.session, link_id, now=uow.now):
         return None
-    keep_use(uow, account, link_id)
+    log_link_use(uow, account, link_id)
     service.change_password(uow.session, account, hashed, now=uow.now)
     lockout.clear(uow.session, account_id=account.id)
-    return browser_session.open_entrance(uow, account)
+    return browser_session.open_browser_session(uow, account)
 
 
-def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: list[FormError]) -> tuple[str, int]:
+def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, errors: list[FormError]) -> tuple[str, int]:
     """Return the password form or, for an invalid link, the page that explains what to do."""
-    if link is None or standing is not Standing.OPEN:
-        warn("link_refused", account=link.account_id if link is not None else None, reason=standing)
-        return _code_page(standing, link), 422
+    if link is None or link_status is not LinkStatus.OPEN:
+        log_security_warning("link_refused", account=link.account_id if link is not None else None, reason=link_status)
+        return _code_page(link_status, link), 422
     account = read.session.get_one(Account, link.account_id)
     settings = composition().settings
-    login = names_of(read.session, [account], now=read.now)[account.id]
+    login = sign_in_names_of(read.session, [account], now=read.now)[account.id]
     page = render_template(
         "accounts/begin_password.html",
         code=request.form["code"],
-        comes_back_to=_address(),
+        comes_back_to=_link_url(),
         errors=errors,
         least=MIN_LENGTH,
         link=link,
         login=login,
-        other_login=spoken(account.login) if login != spoken(account.login) else "",
+        other_login=format_login(account.login) if login != format_login(account.login) else "",
         most=MAX_LENGTH,
         passwords=may_use_password(account.login, settings),
         providers=settings.sign_in_providers,
@@ -134,10 +140,10 @@ def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: l
     return page, 422 if errors else 200
 
 
-def _code_page(link_status: Standing | None = None, link: OneTimeLink | None = None) -> str:
-    return render_template("accounts/begin.html", standing=link_status, link=link, comes_back_to=_address())
+def _code_page(link_status: LinkStatus | None = None, link: OneTimeLink | None = None) -> str:
+    return render_template("accounts/begin.html", standing=link_status, link=link, comes_back_to=_link_url())
 
 
-def _address() -> str:
+def _link_url() -> str:
     """Return the URL that opened this page, so that changing the language can return to it."""
-    return url_for("beginning.show", _anchor=request.form.get("code", "")[:_LONGEST_CODE] or None)
+    return url_for("beginning.show", _anchor=request.form.get("code", "")[:_MAX_CODE_LENGTH] or None)

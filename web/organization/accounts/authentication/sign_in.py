@@ -20,23 +20,23 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.encryption import SealBroken, present_sealer
-from web.core.error_pages.error_handlers import WHY_SIGNED_OUT, ErrorText
-from web.core.http.preferences import own_page, settle_language
+from web.core.encryption import SealBroken, current_cipher
+from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK, ErrorText
+from web.core.http.preferences import safe_page_url, settle_language
 from web.core.permissions.route_guards import public, signed_in
 from web.core.runtime.cpu_slots import computing
 from web.core.users.directory_port import DemoUnit
 from web.organization.accounts import browser_session, service
-from web.organization.accounts.browser_session import Entrance
+from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import lockout, sessions, two_factor
 from web.organization.accounts.credentials.lockout import Bucket, minutes_of
 from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, is_password
-from web.organization.accounts.credentials.sessions import EndReason, OpenSession, Stage
+from web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
 from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.security_log import log_security_event, log_security_warning
 from web.organization.accounts.sign_in_names import find_account
 
-WHY: dict[EndReason, LazyString] = {
+SESSION_END_MESSAGES: dict[EndReason, LazyString] = {
     EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),
     EndReason.ABSOLUTE: _l("You were signed out because your session expired. Your saved drafts are kept."),
     EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
@@ -62,18 +62,18 @@ _POSITION_OVER: dict[EndReason | None, ErrorText] = {
 }
 
 blueprint = Blueprint("accounts", __name__)
-blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
+blueprint.record_once(lambda state: state.app.extensions.update({SIGNED_OUT_TEXT_HOOK: position_ended_error}))
 
 
-def position_over() -> ErrorText | None:
+def position_ended_error() -> ErrorText | None:
     """Return the error text for a form that was sent after a position ended. The form is shown but not resent."""
     try:
-        return _POSITION_OVER.get(why_here())
+        return _POSITION_OVER.get(browser_session_end_reason())
     except (DatabaseUnavailable, DBAPIError):
         return None
 
 
-def why_here() -> EndReason | None:
+def browser_session_end_reason() -> EndReason | None:
     """Return why this browser's session ended, or None if it had none or is still signed in."""
     token = browser_session.present_token()
     if token is None or current_user.is_authenticated:
@@ -108,10 +108,10 @@ def sign_in_submit() -> tuple[str, int] | Response:
             login,
             request.remote_addr or "",
             account_id=account_id,
-            known=sessions.is_known_address(read.session, login, request.remote_addr or ""),
+            is_known_address=sessions.is_known_address(read.session, login, request.remote_addr or ""),
             settings=composition().settings,
         )
-        wait = lockout.waiting(read.session, buckets, read.now)
+        wait = lockout.remaining_wait(read.session, buckets, read.now)
     verified_hash: str | None = None
     if wait is None:
         with computing():  # Count the attempt in here, so that attempts that are still queued do not count.
@@ -119,15 +119,17 @@ def sign_in_submit() -> tuple[str, int] | Response:
             if wait is None and is_password(stored_hash, password):
                 verified_hash = hash_password(password) if is_outdated(stored_hash or "") else stored_hash
     if wait is not None:
-        warn("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
-        return refused(_too_many(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds()))
+        log_security_warning("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
+        return sign_in_error_response(
+            _lockout_message(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds())
+        )
     if verified_hash is None:
-        warn("sign_in_failed", account=account_id)
-        return refused(_wrong(typed_login), 422)
-    entrance = transact(lambda uow: _open(uow, login, stored_hash, verified_hash, buckets), actor=SYSTEM)
+        log_security_warning("sign_in_failed", account=account_id)
+        return sign_in_error_response(_wrong_credentials_message(typed_login), 422)
+    entrance = transact(lambda uow: _open_session(uow, login, stored_hash, verified_hash, buckets), actor=SYSTEM)
     if entrance is None:  # The account was closed, or its password changed, during the check.
-        return refused(_wrong(typed_login), 422)
-    return let_in(entrance, account_id)
+        return sign_in_error_response(_wrong_credentials_message(typed_login), 422)
+    return finish_sign_in(entrance, account_id)
 
 
 @blueprint.get("/sign-in/code")
@@ -135,8 +137,8 @@ def sign_in_submit() -> tuple[str, int] | Response:
 def second_step() -> str | Response:
     """Ask for the code of the authenticator."""
     with reading() as read:
-        if _second_step(read) is None:
-            return _begin_again()
+        if _session_awaiting_code(read) is None:
+            return _restart_sign_in()
     return _code_page()
 
 
@@ -146,40 +148,40 @@ def second_step_submit() -> tuple[str, int] | str | Response:
     """Check the code of the authenticator, or a recovery code."""
     settings = composition().settings
     with reading() as read:
-        web_session = _second_step(read)
+        web_session = _session_awaiting_code(read)
         if web_session is None:
-            return _begin_again()
+            return _restart_sign_in()
         is_known_address = sessions.is_known_address(read.session, web_session.login, request.remote_addr or "")
         buckets = lockout.code_buckets(
-            web_session.account_id, request.remote_addr or "", known=is_known_address, settings=settings
+            web_session.account_id, request.remote_addr or "", is_known_address=is_known_address, settings=settings
         )
-        wait = lockout.waiting(read.session, buckets, read.now)
+        wait = lockout.remaining_wait(read.session, buckets, read.now)
     wait = wait or transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
-        warn("second_step_throttled", account=web_session.account_id, session=web_session.id)
-        return _code_page(_too_many(minutes_of(wait))), 429
+        log_security_warning("second_step_throttled", account=web_session.account_id, session=web_session.id)
+        return _code_page(_lockout_message(minutes_of(wait))), 429
     try:
         with reading() as read:
             typed_code = request.form.get("code", "")
-            proof = two_factor.find_proof(read.session, web_session.account_id, typed_code, present_sealer(), read.now)
+            proof = two_factor.find_proof(read.session, web_session.account_id, typed_code, current_cipher(), read.now)
     except SealBroken:
-        warn("second_factor_unreadable", account=web_session.account_id)
+        log_security_warning("second_factor_unreadable", account=web_session.account_id)
         return _code_page(_("The authenticator cannot be checked at the moment. Use a recovery code.")), 422
     entrance = None
     if proof is not None:
-        entrance = transact(lambda uow: _pass_second_step(uow, web_session, proof, buckets), actor=SYSTEM)
+        entrance = transact(lambda uow: _complete_two_factor(uow, web_session, proof, buckets), actor=SYSTEM)
     if proof is None or entrance is None:
-        warn("second_step_failed", account=web_session.account_id, session=web_session.id)
+        log_security_warning("second_step_failed", account=web_session.account_id, session=web_session.id)
         return _code_page(_("This code is incorrect or has already been used. Enter the one shown now.")), 422
     if proof.recovery_code is not None:
         with reading() as read:
             codes_left = two_factor.recovery_codes_left(read.session, web_session.account_id)
-        note("recovery_code_used", account=web_session.account_id, left=codes_left)
+        log_security_event("recovery_code_used", account=web_session.account_id, left=codes_left)
         message = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", codes_left)
-        response = let_in(entrance, web_session.account_id)
+        response = finish_sign_in(entrance, web_session.account_id)
         flash(message, "due" if codes_left <= two_factor.FEW_LEFT else "done")
         return response
-    return let_in(entrance, web_session.account_id)
+    return finish_sign_in(entrance, web_session.account_id)
 
 
 @blueprint.get("/sign-out")
@@ -194,9 +196,9 @@ def ask_sign_out() -> str:
 def sign_out() -> Response:
     """End this session."""
     if current_user.is_authenticated:
-        note("signed_out", account=current_user.account_id, session=current_user.session_id)
-    provider_key = session.pop(browser_session.CAME_WITH, None)
-    transact(browser_session.give_up, actor=SYSTEM)
+        log_security_event("signed_out", account=current_user.account_id, session=current_user.session_id)
+    provider_key = session.pop(browser_session.LAST_PROVIDER_KEY, None)
+    transact(browser_session.end_browser_session, actor=SYSTEM)
     flash(_("You have signed out."), "done")
     return redirect(url_for("accounts.sign_in", left=provider_key), code=303)
 
@@ -214,9 +216,9 @@ def capacity() -> Response:
         sessions.choose_capacity(uow.session, session_id, chosen.id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    browser_session.give_renewed(transact(switch_capacity))
+    browser_session.store_renewed_token(transact(switch_capacity))
     flash(_("You are now working as %(title)s.", title=chosen.called), "done")
-    return redirect(own_page(request.form.get("next"), "/"), code=303)
+    return redirect(safe_page_url(request.form.get("next"), "/"), code=303)
 
 
 @blueprint.post("/demo/switch")
@@ -226,73 +228,77 @@ def demo_switch() -> Response:
     if not is_demo_visitor():
         abort(404)
 
-    def open_demo_session(uow: UnitOfWork) -> Entrance | None:
+    def open_demo_session(uow: UnitOfWork) -> NewSession | None:
         account = service.find_account_of_person(uow.session, request.form.get("person", ""), now=uow.now)
         if account is None:
             return None
-        return browser_session.open_entrance(uow, account, capacity=request.form.get("capacity", ""), is_enough=True)
+        return browser_session.open_browser_session(
+            uow, account, capacity=request.form.get("capacity", ""), skip_two_factor=True
+        )
 
     entrance = transact(open_demo_session, actor=SYSTEM)
     if entrance is None:
         abort(404)
-    return let_in(entrance, None)
+    return finish_sign_in(entrance, None)
 
 
-def _open(
+def _open_session(
     uow: UnitOfWork, login: str, stored_hash: str | None, verified_hash: str | None, buckets: Sequence[Bucket]
-) -> Entrance | None:
+) -> NewSession | None:
     """Open a session after a correct password, unless the account has been closed or its password changed."""
     account = service.find_account(uow.session, login, now=uow.now)
     if account is None or account.password_hash != stored_hash:
         return None
     lockout.refund(uow.session, buckets)
     account.password_hash = verified_hash
-    return browser_session.open_entrance(uow, account)
+    return browser_session.open_browser_session(uow, account)
 
 
-def _pass_second_step(
+def _complete_two_factor(
     uow: UnitOfWork, web_session: OpenSession, proof: two_factor.Proof, buckets: Sequence[Bucket]
-) -> Entrance | None:
+) -> NewSession | None:
     """Complete a sign-in with a correct code, unless the code was used or the account closed in the meantime."""
     settings = composition().settings
     token = browser_session.second_step_token() or ""
-    if sessions.find_second_step(uow.session, token, now=uow.now, settings=settings) is None:
+    if sessions.find_session_awaiting_code(uow.session, token, now=uow.now, settings=settings) is None:
         return None
     if not two_factor.use_up(uow.session, web_session.account_id, proof, now=uow.now):
         return None
     lockout.refund(uow.session, buckets)
-    new_token = sessions.promote(uow.session, web_session.id, Stage.FULL, now=uow.now, settings=settings)
-    return Entrance(web_session.id, new_token, Stage.FULL, settle_language(uow, web_session.person_id))
+    new_token = sessions.promote(uow.session, web_session.id, SignInStage.FULL, now=uow.now, settings=settings)
+    return NewSession(web_session.id, new_token, SignInStage.FULL, settle_language(uow, web_session.person_id))
 
 
-def let_in(entrance: Entrance, account_id: int | None, *, wanted: str | None = None, **facts: str) -> Response:
+def finish_sign_in(
+    entrance: NewSession, account_id: int | None, *, next_url: str | None = None, **facts: str
+) -> Response:
     """Give the browser its session, and redirect to the requested page. By default, the form names that page."""
-    wanted = own_page(request.form.get("next") if wanted is None else wanted, "")
-    browser_session.give(entrance)
-    if entrance.stage is Stage.CODE:
-        note("first_step_passed", account=account_id, session=entrance.session_id, **facts)
-        return redirect(url_for("accounts.second_step", next=wanted or None), code=303)
-    note("signed_in", account=account_id, session=entrance.session_id, stage=entrance.stage, **facts)
-    if entrance.stage is Stage.ENROL:
-        return redirect(url_for("own_factor.show", next=wanted or None), code=303)
-    return redirect(wanted or "/", code=303)
+    next_url = safe_page_url(request.form.get("next") if next_url is None else next_url, "")
+    browser_session.store_in_cookie(entrance)
+    if entrance.stage is SignInStage.CODE:
+        log_security_event("first_step_passed", account=account_id, session=entrance.session_id, **facts)
+        return redirect(url_for("accounts.second_step", next=next_url or None), code=303)
+    log_security_event("signed_in", account=account_id, session=entrance.session_id, stage=entrance.stage, **facts)
+    if entrance.stage is SignInStage.ENROL:
+        return redirect(url_for("own_factor.show", next=next_url or None), code=303)
+    return redirect(next_url or "/", code=303)
 
 
-def _second_step(read: Reading) -> OpenSession | None:
+def _session_awaiting_code(read: Reading) -> OpenSession | None:
     token = browser_session.second_step_token()
     if token is None:
         return None
-    return sessions.find_second_step(read.session, token, now=read.now, settings=composition().settings)
+    return sessions.find_session_awaiting_code(read.session, token, now=read.now, settings=composition().settings)
 
 
-def _begin_again() -> Response:
+def _restart_sign_in() -> Response:
     if current_user.is_authenticated:  # The user returned with the browser's Back button.
-        return redirect(own_page(request.values.get("next"), "/"), code=303)
+        return redirect(safe_page_url(request.values.get("next"), "/"), code=303)
     flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
-    return redirect(url_for("accounts.sign_in", next=own_page(request.values.get("next"), "") or None), code=303)
+    return redirect(url_for("accounts.sign_in", next=safe_page_url(request.values.get("next"), "") or None), code=303)
 
 
-def _wrong(typed: str) -> str:
+def _wrong_credentials_message(typed: str) -> str:
     """Return the message for a wrong name or password. For an email address, add advice about shared addresses."""
     message = _("Incorrect name or password.")
     if "@" not in typed:
@@ -304,7 +310,7 @@ def _wrong(typed: str) -> str:
     return f"{message} {shared}"
 
 
-def _too_many(minutes: int) -> str:
+def _lockout_message(minutes: int) -> str:
     return str(
         ngettext(
             "There were too many attempts. Try again in %(num)d minute.",
@@ -314,16 +320,18 @@ def _too_many(minutes: int) -> str:
     )
 
 
-def refused(problem: str, status: int, *, retry_after: int | None = None, wanted: str = "") -> Response:
+def sign_in_error_response(
+    problem: str, status: int, *, retry_after: int | None = None, next_url: str = ""
+) -> Response:
     """Return the sign-in page with an error message."""
-    response = make_response(_sign_in_page(problem, wanted), status)
+    response = make_response(_sign_in_page(problem, next_url), status)
     if retry_after is not None:
         response.headers["Retry-After"] = str(retry_after)
     return response
 
 
 def _code_page(problem: str = "") -> str:
-    next_url = own_page(request.values.get("next"), "")
+    next_url = safe_page_url(request.values.get("next"), "")
     return render_template("accounts/second_step.html", problem=problem, wanted=next_url)
 
 
@@ -337,9 +345,9 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
     return render_template(
         "accounts/sign_in.html",
         problem=problem,
-        why=WHY.get(reason, "") if not problem and (reason := why_here()) else "",
+        why=SESSION_END_MESSAGES.get(reason, "") if not problem and (reason := browser_session_end_reason()) else "",
         login=request.form.get("login", ""),
-        wanted=own_page(next_url or request.values.get("next"), ""),
+        wanted=safe_page_url(next_url or request.values.get("next"), ""),
         providers=settings.sign_in_providers,
         left=next(
             (provider for provider in settings.sign_in_providers if provider.key == request.args.get("left")), None

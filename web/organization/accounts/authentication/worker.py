@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import admit
-from web.organization.accounts.invites.link_emails import has_mail, post
+from web.organization.accounts.invites.invitations import issue_links
+from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.models import Account, PasswordRequest, are_open
 from workflows.organization.models import Person
 
-_AT_ONCE: Final = 50
+_BATCH_SIZE: Final = 50
 
 
 class PasswordRequests:
@@ -32,7 +32,7 @@ class PasswordRequests:
 
     def run(self, uow: UnitOfWork) -> int:
         """Handle a batch of requests. Requests for unknown names or people without an email are only deleted."""
-        oldest = select(PasswordRequest.id).order_by(PasswordRequest.id).limit(_AT_ONCE)
+        oldest = select(PasswordRequest.id).order_by(PasswordRequest.id).limit(_BATCH_SIZE)
         pop_requests = (
             delete(PasswordRequest).where(PasswordRequest.id.in_(oldest)).returning(PasswordRequest.account_id)
         )
@@ -44,6 +44,6 @@ class PasswordRequests:
                 .join(Person, Person.id == Account.person_id)
                 .where(Account.id.in_(account_ids), are_open(uow.now), Person.email.is_not(None))
             ).all()
-            admitted = admit(uow.session, accounts, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
-            post(uow.session, admitted, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
+            admitted = issue_links(uow.session, accounts, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
+            queue_link_emails(uow.session, admitted, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
         return len(requested_ids)

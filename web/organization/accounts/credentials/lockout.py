@@ -26,23 +26,23 @@ from engine import Prepared, UtcDateTime
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, Throttle
 
-KEPT: Final = dt.timedelta(days=1)  # after the last wait; all attempts are forgotten by then
-MOST_SHOWN: Final = 200
+BUCKET_RETENTION: Final = dt.timedelta(days=1)  # after the last wait; all attempts are forgotten by then
+MAX_SHOWN: Final = 200
 _ROUNDING: Final = 1e-6  # An attempt that is almost forgotten does not count.
 _HOUR: Final = dt.timedelta(hours=1)
 _MINUTE: Final = dt.timedelta(minutes=1)
-_CODES: Final = 5  # attempts at a code of six digits, or at confirming a password
-_LETTERS: Final = 3  # per account
-_SWEPT: Final = 100  # expired rows that one attempt deletes
-_PREFIX: Final = 64  # the network that one subscriber gets
-_AT_ONCE: Final = dt.timedelta(0)
+_MAX_CODE_ATTEMPTS: Final = 5  # attempts at a code of six digits, or at confirming a password
+_MAX_RESET_EMAILS: Final = 3  # per account
+_PURGE_BATCH_SIZE: Final = 100  # expired rows that one attempt deletes
+_IPV6_PREFIX_LENGTH: Final = 64  # the network that one subscriber gets
+_NO_WAIT: Final = dt.timedelta(0)
 
 
 @dataclass(frozen=True, slots=True)
-class Limit:
+class AttemptLimit:
     """How many attempts a bucket allows, and how long further attempts must wait."""
 
-    most: int  # the attempts allowed without a wait; 0 means no limit
+    max_attempts: int  # the attempts allowed without a wait; 0 means no limit
     forgiven: dt.timedelta  # after this time one attempt is forgotten
     first: dt.timedelta  # the first wait; each further attempt doubles it
     longest: dt.timedelta
@@ -53,8 +53,8 @@ class Limit:
 
     def wait(self, attempts: float) -> dt.timedelta:
         """Return how long the next attempt must wait after this many attempts."""
-        excess = math.ceil(attempts - self.most - _ROUNDING)
-        if not self.most or excess < 0:
+        excess = math.ceil(attempts - self.max_attempts - _ROUNDING)
+        if not self.max_attempts or excess < 0:
             return dt.timedelta(0)
         doubled: int = 2 ** min(excess, 20)
         return min(self.longest, self.first * doubled)
@@ -65,51 +65,55 @@ class Bucket:
     """A counter of attempts, with its limit."""
 
     key: str
-    limit: Limit
+    limit: AttemptLimit
     account_id: int | None = None
     address: str = ""
     cleared: bool = False  # whether a success empties the bucket, instead of refunding only that attempt
 
 
 def sign_in_buckets(
-    login: str, address: str, *, account_id: int | None, known: bool, settings: Settings
+    login: str, address: str, *, account_id: int | None, is_known_address: bool, settings: Settings
 ) -> tuple[Bucket, ...]:
     """Return the buckets for a sign-in attempt. An unknown name is counted like any other."""
     longest = settings.sign_in_window
-    by_name = Limit(settings.sign_in_failures, forgiven=_HOUR, first=_MINUTE, longest=longest)
+    by_name = AttemptLimit(settings.sign_in_failures, forgiven=_HOUR, first=_MINUTE, longest=longest)
     interval = longest / max(1, settings.sign_in_failures_address)
-    by_address = Limit(settings.sign_in_failures_address, forgiven=interval, first=interval, longest=longest)
+    by_address = AttemptLimit(settings.sign_in_failures_address, forgiven=interval, first=interval, longest=longest)
     network = network_of(address)
     name = hashlib.sha256(login.encode()).hexdigest()[:40]
     buckets = (
         Bucket(address_key(address), by_address, address=network),
-        _own("name", name, by_name, account_id, network if known else ""),
+        _account_bucket("name", name, by_name, account_id, network if is_known_address else ""),
     )
-    return tuple(bucket for bucket in buckets if bucket.limit.most)
+    return tuple(bucket for bucket in buckets if bucket.limit.max_attempts)
 
 
-def code_buckets(account_id: int, address: str, *, known: bool, settings: Settings) -> tuple[Bucket, ...]:
+def code_buckets(account_id: int, address: str, *, is_known_address: bool, settings: Settings) -> tuple[Bucket, ...]:
     """Return the buckets for an attempt at a two-factor code."""
-    limit = Limit(_CODES, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
-    return (_own("code", str(account_id), limit, account_id, network_of(address) if known else ""),)
+    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
+    return (
+        _account_bucket("code", str(account_id), limit, account_id, network_of(address) if is_known_address else ""),
+    )
 
 
 def confirm_buckets(account_id: int, *, settings: Settings) -> tuple[Bucket, ...]:
     """Return the buckets for a signed-in user's attempt to confirm their identity."""
-    limit = Limit(_CODES, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
-    return (_own("confirm", str(account_id), limit, account_id, ""),)
+    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
+    return (_account_bucket("confirm", str(account_id), limit, account_id, ""),)
 
 
-def asking_buckets(name: str, address: str, *, account_id: int | None, settings: Settings) -> tuple[Bucket, ...]:
+def password_reset_buckets(
+    name: str, address: str, *, account_id: int | None, settings: Settings
+) -> tuple[Bucket, ...]:
     """Return the buckets for a password reset request. Successful requests are not refunded."""
-    limit = Limit(_LETTERS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
-    from_address = Limit(settings.sign_in_failures_address, forgiven=_MINUTE, first=_MINUTE, longest=_HOUR)
+    limit = AttemptLimit(_MAX_RESET_EMAILS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
+    from_address = AttemptLimit(settings.sign_in_failures_address, forgiven=_MINUTE, first=_MINUTE, longest=_HOUR)
     network = network_of(address)
     buckets = (
         Bucket(f"asking:{network}", from_address, address=network),
-        _own("asking", hashlib.sha256(name.encode()).hexdigest()[:40], limit, account_id, ""),
+        _account_bucket("asking", hashlib.sha256(name.encode()).hexdigest()[:40], limit, account_id, ""),
     )
-    return tuple(bucket for bucket in buckets if bucket.limit.most)
+    return tuple(bucket for bucket in buckets if bucket.limit.max_attempts)
 
 
 def address_key(address: str) -> str:
@@ -126,14 +130,14 @@ def network_of(address: str) -> str:
     if isinstance(parsed, ipaddress.IPv6Address) and parsed.ipv4_mapped is not None:
         return str(parsed.ipv4_mapped)
     if isinstance(parsed, ipaddress.IPv6Address):
-        return str(ipaddress.ip_network((int(parsed), _PREFIX), strict=False))
+        return str(ipaddress.ip_network((int(parsed), _IPV6_PREFIX_LENGTH), strict=False))
     return str(parsed)
 
 
-def waiting(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
+def remaining_wait(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
     """Return how long an attempt must wait, or None if it is allowed. Nothing is written."""
     rows = (_FIND.row(session.connection(), {"bucket": bucket.key}) for bucket in buckets)
-    return _longest([row for row in rows if row is not None], now)
+    return _longest_wait([row for row in rows if row is not None], now)
 
 
 def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
@@ -142,36 +146,38 @@ def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.
     Concurrent attempts are counted one after the other, whichever process receives them.
     """
     connection = session.connection()
-    rows = {bucket: _take(connection, bucket, now) for bucket in _in_order(buckets)}
-    wait = _longest(rows.values(), now)
+    rows = {bucket: _lock_bucket(connection, bucket, now) for bucket in _in_lock_order(buckets)}
+    wait = _longest_wait(rows.values(), now)
     if wait is not None:
         return wait
     for bucket, row in rows.items():
         moment = max(now, row["at"])
         _write(connection, bucket, bucket.limit.left_of(row["attempts"], moment - row["at"]) + 1, moment)
     if not all(row["attempts"] for row in rows.values()):  # Purge old buckets whenever a new one is added.
-        _SWEEP.run(connection, {"before": now - KEPT})
+        _PURGE.run(connection, {"before": now - BUCKET_RETENTION})
     return None
 
 
 def refund(session: Session, buckets: Sequence[Bucket]) -> None:
     """Stop counting an attempt that succeeded, because it was not a guess."""
     connection = session.connection()
-    for bucket in _in_order(buckets):
+    for bucket in _in_lock_order(buckets):
         if bucket.cleared:
             _EMPTY.run(connection, {"bucket": bucket.key})
         elif (row := _LOCK.row(connection, {"bucket": bucket.key})) is not None:
             _write(connection, bucket, max(0.0, row["attempts"] - 1), row["at"])
 
 
-def waiting_now(session: Session, now: dt.datetime, *, account_id: int | None = None) -> Sequence[tuple[Throttle, str]]:
+def blocked_buckets(
+    session: Session, now: dt.datetime, *, account_id: int | None = None
+) -> Sequence[tuple[Throttle, str]]:
     """Return the blocked buckets, longest wait first, each with its account's sign-in name or an empty string."""
     query = (
         select(Throttle, Account.login)
         .outerjoin(Account, Account.id == Throttle.account_id)
         .where(Throttle.free_at > now, Throttle.free_at > Throttle.at)
         .order_by(Throttle.free_at.desc(), Throttle.key)
-        .limit(MOST_SHOWN)
+        .limit(MAX_SHOWN)
     )
     if account_id is not None:
         query = query.where(Throttle.account_id == account_id)
@@ -189,18 +195,18 @@ def minutes_of(wait: dt.timedelta) -> int:
     return max(1, math.ceil(wait / _MINUTE))
 
 
-def _own(kind: str, subject: str, limit: Limit, account_id: int | None, network: str) -> Bucket:
+def _account_bucket(kind: str, subject: str, limit: AttemptLimit, account_id: int | None, network: str) -> Bucket:
     """Return the bucket of one account or name. A network that is known for the account has a separate bucket."""
     key = f"{kind}:{subject}@{network}" if network else f"{kind}:{subject}"
     return Bucket(key, limit, account_id, network, cleared=True)
 
 
-def _in_order(buckets: Sequence[Bucket]) -> list[Bucket]:
+def _in_lock_order(buckets: Sequence[Bucket]) -> list[Bucket]:
     """Return buckets in a fixed locking order, so that two attempts cannot deadlock."""
     return sorted(buckets, key=lambda bucket: bucket.key)
 
 
-def _take(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[str, Any]:
+def _lock_bucket(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[str, Any]:
     """Lock and return the row of a bucket, creating it if necessary."""
     fresh = {
         "key": bucket.key,
@@ -210,7 +216,7 @@ def _take(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[s
         "at": now,
         "free_at": now,
     }
-    row = _TAKE[connection.dialect.name].row(connection, fresh)
+    row = _UPSERT[connection.dialect.name].row(connection, fresh)
     assert row is not None
     return row
 
@@ -221,17 +227,17 @@ def _write(connection: Connection, bucket: Bucket, attempts: float, at: dt.datet
     _WRITE.run(connection, {"bucket": bucket.key, "count": attempts, "last": at, "free": free})
 
 
-def _longest(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.timedelta | None:
+def _longest_wait(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.timedelta | None:
     """Return the longest wait that these buckets require, or None.
 
     The last attempt can be later than `now`, if a clock is ahead or a later transaction finished first. The wait is
     then measured from that attempt, so that the time difference does not itself cause a wait.
     """
     waits = [row["free_at"] - max(now, row["at"]) for row in rows]
-    return max((wait for wait in waits if wait > _AT_ONCE), default=None)
+    return max((wait for wait in waits if wait > _NO_WAIT), default=None)
 
 
-def _taking(insert: Callable[..., Any]) -> Prepared:
+def _locking_upsert(insert: Callable[..., Any]) -> Prepared:
     statement = insert(Throttle)
     # The update changes nothing, but it locks an existing row.
     upsert = statement.on_conflict_do_update(index_elements=["key"], set_={"key": statement.excluded.key})
@@ -241,21 +247,21 @@ def _taking(insert: Callable[..., Any]) -> Prepared:
 # Every attempt runs these statements, so they are prepared once.
 # the driver's number, unconverted
 _ATTEMPTS: Final = type_coerce(Throttle.attempts, NullType()).label("attempts")
-_THIS: Final = Throttle.key == bindparam("bucket")
-_FIND: Final = Prepared(select(Throttle.at, Throttle.free_at).where(_THIS))
-_LOCK: Final = Prepared(select(_ATTEMPTS, Throttle.at).where(_THIS).with_for_update())
-_TAKE: Final = {"sqlite": _taking(sqlite.insert), "postgresql": _taking(postgresql.insert)}
-_EMPTY: Final = Prepared(delete(Throttle).where(_THIS))
+_MATCHES_BUCKET: Final = Throttle.key == bindparam("bucket")
+_FIND: Final = Prepared(select(Throttle.at, Throttle.free_at).where(_MATCHES_BUCKET))
+_LOCK: Final = Prepared(select(_ATTEMPTS, Throttle.at).where(_MATCHES_BUCKET).with_for_update())
+_UPSERT: Final = {"sqlite": _locking_upsert(sqlite.insert), "postgresql": _locking_upsert(postgresql.insert)}
+_EMPTY: Final = Prepared(delete(Throttle).where(_MATCHES_BUCKET))
 _WRITE: Final = Prepared(
     update(Throttle)
-    .where(_THIS)
+    .where(_MATCHES_BUCKET)
     .values(attempts=bindparam("count"), at=bindparam("last"), free_at=bindparam("free", type_=UtcDateTime()))
 )
-_OLD: Final = (
+_EXPIRED_KEYS: Final = (
     select(Throttle.key)
     .where(Throttle.free_at < bindparam("before", type_=UtcDateTime()))
     .order_by(Throttle.free_at)
-    .limit(_SWEPT)
+    .limit(_PURGE_BATCH_SIZE)
     .with_for_update(skip_locked=True)
 )
-_SWEEP: Final = Prepared(delete(Throttle).where(Throttle.key.in_(_OLD)))
+_PURGE: Final = Prepared(delete(Throttle).where(Throttle.key.in_(_EXPIRED_KEYS)))

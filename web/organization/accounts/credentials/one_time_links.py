@@ -28,7 +28,7 @@ class Purpose(StrEnum):
     NEW_PASSWORD = "new_password"  # noqa: S105 (a purpose)
 
 
-class Standing(StrEnum):
+class LinkStatus(StrEnum):
     """Whether a link is still valid, and if not, why."""
 
     OPEN = "open"
@@ -90,7 +90,7 @@ def new_links(
     return tokens
 
 
-def address_of(token: str, site_url: str) -> str:
+def one_time_link_url(token: str, site_url: str) -> str:
     """Return the URL to give to the user.
 
     The token is in the fragment. Browsers do not send that part, so it appears in no log or `Referer` header.
@@ -98,20 +98,20 @@ def address_of(token: str, site_url: str) -> str:
     return f"{site_url.rstrip('/')}/begin#{token}"
 
 
-def address_to_type(site_url: str) -> str:
+def code_entry_url(site_url: str) -> str:
     """Return the shortest URL of the page for typing a code.
 
     A URL with a port keeps its scheme, because browsers would otherwise use http://.
     """
-    url = address_of("", site_url).rstrip("#")
+    url = one_time_link_url("", site_url).rstrip("#")
     return url if urlsplit(url).port else url.removeprefix("https://")
 
 
-def find_link(session: Session, token: str, *, now: dt.datetime) -> tuple[OneTimeLink | None, Standing]:
+def find_link(session: Session, token: str, *, now: dt.datetime) -> tuple[OneTimeLink | None, LinkStatus]:
     """Return the link for a token and its status, without using it up."""
     query = select(OneTimeLink).join(Account, Account.id == OneTimeLink.account_id)
     link = session.scalars(query.where(OneTimeLink.token_hash == _hash(token), are_open(now))).one_or_none()
-    return link, _standing(link, now)
+    return link, _status_of(link, now)
 
 
 def use_link(session: Session, link_id: int, *, now: dt.datetime) -> bool:
@@ -143,14 +143,14 @@ def end_links(session: Session, accounts: Collection[int], purpose: Purpose | No
     session.execute(statement.values(replaced_at=now))
 
 
-def _standing(link: OneTimeLink | None, now: dt.datetime) -> Standing:
+def _status_of(link: OneTimeLink | None, now: dt.datetime) -> LinkStatus:
     if link is None:
-        return Standing.UNKNOWN
+        return LinkStatus.UNKNOWN
     if link.used_at is not None:
-        return Standing.USED
+        return LinkStatus.USED
     if link.replaced_at is not None:
-        return Standing.REPLACED
-    return Standing.OPEN if link.ends_at > now else Standing.OVER
+        return LinkStatus.REPLACED
+    return LinkStatus.OPEN if link.ends_at > now else LinkStatus.OVER
 
 
 def _hash(token: str) -> str:

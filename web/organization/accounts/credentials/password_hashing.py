@@ -34,7 +34,7 @@ class Hasher:
         """Return a well-formed hash of these costs, without calculating one. No known secret matches it."""
         return f"{self._prefix}{'A' * 22}${'A' * 43}"  # a salt of 16 and a digest of 32 zero bytes, in Base64
 
-    def made(self, stored: str) -> bool:
+    def has_same_costs(self, stored: str) -> bool:
         """Return whether a hash was made with this hasher's cost parameters."""
         return stored.startswith(self._prefix)
 
@@ -45,7 +45,7 @@ class Hasher:
 
 _HASHER = Hasher(passes=2, kibibytes=32 * 1024)
 # Verified if there is no such account, so that the response takes as long as for an existing one.
-_NOBODY = _HASHER.decoy()
+_DECOY_HASH = _HASHER.decoy()
 
 
 def hash_password(password: str) -> str:
@@ -68,9 +68,9 @@ def hash_code(code: str) -> str:
 
 def is_password(stored: str | None, password: str) -> bool:
     """Return whether a password or code matches a stored hash. It takes equally long if there is no hash."""
-    return _HASHER.verify(stored or _NOBODY, password) and bool(stored)
+    return _HASHER.verify(stored or _DECOY_HASH, password) and bool(stored)
 
 
 def is_outdated(stored: str) -> bool:
     """Return whether a hash has outdated cost parameters. Its timing would reveal that the account exists."""
-    return not _HASHER.made(stored)
+    return not _HASHER.has_same_costs(stored)

@@ -24,7 +24,7 @@ def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
     return hashlib.sha256("\n".join(facts).encode()).hexdigest()
 
 
-def usual_of(capacities: Sequence[Capacity]) -> Capacity | None:
+def default_capacity_of(capacities: Sequence[Capacity]) -> Capacity | None:
     """Return the capacity of a user who has chosen none: administrator if they are one, or else their first."""
     return next((capacity for capacity in capacities if administers(capacity.groups)), next(iter(capacities), None))
 

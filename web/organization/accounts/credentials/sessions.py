@@ -22,12 +22,12 @@ from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, WebSession, are_open
 
 USE_WRITTEN_EVERY: Final = dt.timedelta(minutes=1)
-SECOND_STEP_LASTS: Final = dt.timedelta(minutes=10)
+TWO_FACTOR_TIMEOUT: Final = dt.timedelta(minutes=10)
 CONFIRMED_FOR: Final = dt.timedelta(minutes=10)
 Moment: TypeAlias = dt.datetime | BindParameter[dt.datetime]
 
 
-class Stage(StrEnum):
+class SignInStage(StrEnum):
     """How far a session's sign-in has progressed."""
 
     CODE = "code"  # the password was correct, and the second factor is still needed
@@ -60,7 +60,7 @@ class OpenSession:
     person_id: str
     login: str
     must_choose: bool
-    stage: Stage
+    stage: SignInStage
     capacity: str
     authority: str
     created_at: dt.datetime
@@ -72,7 +72,7 @@ def open_session(
     session: Session,
     account_id: int,
     *,
-    stage: Stage,
+    stage: SignInStage,
     capacity: str,
     authority: str,
     address: str,
@@ -91,7 +91,7 @@ def open_session(
         created_at=now,
         last_seen_at=now,
         confirmed_at=now,
-        expires_at=now + (SECOND_STEP_LASTS if stage is Stage.CODE else settings.session_absolute),
+        expires_at=now + (TWO_FACTOR_TIMEOUT if stage is SignInStage.CODE else settings.session_absolute),
         address=address[:64],
         browser=browser[:100],
     )
@@ -103,13 +103,15 @@ def open_session(
 def find_session(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
     """Return the session of a token, or None if it has ended or still needs its second factor."""
     web_session = _find(session, token, now=now, settings=settings)
-    return web_session if web_session is not None and web_session.stage is not Stage.CODE else None
+    return web_session if web_session is not None and web_session.stage is not SignInStage.CODE else None
 
 
-def find_second_step(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
+def find_session_awaiting_code(
+    session: Session, token: str, *, now: dt.datetime, settings: Settings
+) -> OpenSession | None:
     """Return the session of a token if it is waiting for its second factor, or else None."""
     web_session = _find(session, token, now=now, settings=settings)
-    return web_session if web_session is not None and web_session.stage is Stage.CODE else None
+    return web_session if web_session is not None and web_session.stage is SignInStage.CODE else None
 
 
 def why_ended(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> EndReason | None:
@@ -153,17 +155,17 @@ def renew(session: Session, session_id: int, *, now: dt.datetime, confirmed: boo
     return token
 
 
-def promote(session: Session, session_id: int, stage: Stage, *, now: dt.datetime, settings: Settings) -> str:
+def promote(session: Session, session_id: int, stage: SignInStage, *, now: dt.datetime, settings: Settings) -> str:
     """Advance a session to its next stage, and return its new token."""
     row = session.get_one(WebSession, session_id)
-    if row.stage == Stage.CODE:
+    if row.stage == SignInStage.CODE:
         row.expires_at = now + settings.session_absolute
     row.stage = stage
     session.flush()
     return renew(session, session_id, now=now, confirmed=True)
 
 
-def keep_authority(session: Session, session_id: int, authority: str) -> None:
+def update_permissions_stamp(session: Session, session_id: int, authority: str) -> None:
     """Store a new permissions stamp, so that a session stays valid with its user's new capacities."""
     session.execute(update(WebSession).where(WebSession.id == session_id).values(authority=authority))
 
@@ -175,7 +177,7 @@ def choose_capacity(session: Session, session_id: int, capacity: str) -> None:
 
 def last_capacity(session: Session, account_id: int) -> str:
     """Return the capacity that the person last used in any browser, or an empty string."""
-    query = select(WebSession.capacity).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE)
+    query = select(WebSession.capacity).where(WebSession.account_id == account_id, WebSession.stage != SignInStage.CODE)
     return session.scalars(query.order_by(WebSession.last_seen_at.desc(), WebSession.id.desc()).limit(1)).first() or ""
 
 
@@ -186,8 +188,10 @@ def is_known_address(session: Session, login: str, address: str) -> bool:
 
 def sessions_of(session: Session, account_id: int, *, now: dt.datetime, settings: Settings) -> Sequence[WebSession]:
     """Return the open sessions of an account, the latest first."""
-    is_active = _goes_on(now, settings)
-    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, is_active)
+    is_active = _is_active(now, settings)
+    query = select(WebSession).where(
+        WebSession.account_id == account_id, WebSession.stage != SignInStage.CODE, is_active
+    )
     return session.scalars(query.order_by(WebSession.last_seen_at.desc(), WebSession.id.desc())).all()
 
 
@@ -195,8 +199,10 @@ def ended_sessions_of(
     session: Session, account_id: int, *, now: dt.datetime, settings: Settings, limit: int
 ) -> Sequence[WebSession]:
     """Return the latest sessions of an account that are over."""
-    has_ended = ~_goes_on(now, settings)
-    query = select(WebSession).where(WebSession.account_id == account_id, WebSession.stage != Stage.CODE, has_ended)
+    has_ended = ~_is_active(now, settings)
+    query = select(WebSession).where(
+        WebSession.account_id == account_id, WebSession.stage != SignInStage.CODE, has_ended
+    )
     return session.scalars(query.order_by(WebSession.created_at.desc()).limit(limit)).all()
 
 
@@ -227,10 +233,10 @@ def _find(session: Session, token: str, *, now: dt.datetime, settings: Settings)
     session.flush()
     parameters = {"token": hash_token(token), "now": now, "alive": now - settings.session_idle}
     row = _OPEN.row(session.connection(), parameters)
-    return None if row is None else OpenSession(**{**row, "stage": Stage(row["stage"])})
+    return None if row is None else OpenSession(**{**row, "stage": SignInStage(row["stage"])})
 
 
-def _goes_on(now: dt.datetime, settings: Settings) -> ColumnElement[bool]:
+def _is_active(now: dt.datetime, settings: Settings) -> ColumnElement[bool]:
     return _alive(now, now - settings.session_idle)
 
 
@@ -277,7 +283,7 @@ _SEEN_FROM: Final = Prepared(
     .where(
         Account.login == bindparam("name"),
         WebSession.address == bindparam("place"),
-        WebSession.stage != Stage.CODE,
+        WebSession.stage != SignInStage.CODE,
     )
     .limit(1)
 )

@@ -17,7 +17,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, Sealer, sealer_of
+from web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
 from web.organization.accounts.models import Identity, SubjectKey
 
 _PREFIX: Final = "hmac/"  # followed by the id of the key, a slash and the hash
@@ -58,7 +58,7 @@ def protect_links(session: Session, settings: Settings) -> None:
         link.shown = display_name(link.issuer, link.subject, link.shown)
         link.subject = stored_forms(session, settings, link.issuer, link.subject)[0]
     for row, key in _readable_keys(session, settings):
-        row.sealed = sealer_of(settings).seal(key, purpose=_PURPOSE)
+        row.sealed = cipher_for_settings(settings).seal(key, purpose=_PURPOSE)
     session.flush()
 
 
@@ -89,14 +89,14 @@ def _readable_keys(session: Session, settings: Settings) -> list[tuple[SubjectKe
     for row in session.scalars(select(SubjectKey).order_by(SubjectKey.id.desc())):
         for secret in filter(None, (settings.factor_key, settings.secret_key, settings.previous_key)):
             with suppress(SealBroken):
-                keys.append((row, Sealer(secret).unseal(row.sealed, purpose=_PURPOSE)))
+                keys.append((row, SecretCipher(secret).unseal(row.sealed, purpose=_PURPOSE)))
                 break
     return keys
 
 
 def _new_key(session: Session, settings: Settings) -> list[tuple[SubjectKey, str]]:
     key = secrets.token_urlsafe(32)
-    row = SubjectKey(sealed=sealer_of(settings).seal(key, purpose=_PURPOSE))
+    row = SubjectKey(sealed=cipher_for_settings(settings).seal(key, purpose=_PURPOSE))
     session.add(row)
     session.flush()
     return [(row, key)]

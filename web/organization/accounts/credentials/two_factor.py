@@ -12,9 +12,15 @@ import pyotp
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
-from web.core.encryption import Sealer
+from web.core.encryption import SecretCipher
 from web.organization.accounts.credentials.password_hashing import hash_code, is_password
-from web.organization.accounts.credentials.readable_codes import GROUP, GROUPS, clean_code, grouped, new_code
+from web.organization.accounts.credentials.readable_codes import (
+    GROUP_COUNT,
+    GROUP_LENGTH,
+    clean_code,
+    grouped,
+    new_code,
+)
 from web.organization.accounts.models import RecoveryCode, SecondFactor
 
 ISSUER: Final = "Saanphaen"
@@ -22,7 +28,7 @@ STEP: Final = 30  # seconds
 DIGITS: Final = 6
 RECOVERY_CODES: Final = 10
 FEW_LEFT: Final = 3
-_TOLERATED: Final = (0, -1, 1)  # Clocks differ, and typing takes time.
+_TOLERATED_STEPS: Final = (0, -1, 1)  # Clocks differ, and typing takes time.
 
 
 def new_secret() -> str:
@@ -30,7 +36,7 @@ def new_secret() -> str:
     return pyotp.random_base32()
 
 
-def address_of(secret: str, login: str) -> str:
+def provisioning_uri(secret: str, login: str) -> str:
     """Return the URI that an authenticator reads from the QR code."""
     return pyotp.TOTP(secret, digits=DIGITS, interval=STEP).provisioning_uri(name=login, issuer_name=ISSUER)
 
@@ -41,14 +47,14 @@ def matching_step(secret: str, code: str, now: dt.datetime) -> int | None:
         return None
     current_step = int(now.timestamp()) // STEP
     totp = pyotp.TOTP(secret, digits=DIGITS, interval=STEP)
-    matching = [step for step in _TOLERATED if hmac.compare_digest(totp.generate_otp(current_step + step), code)]
+    matching = [step for step in _TOLERATED_STEPS if hmac.compare_digest(totp.generate_otp(current_step + step), code)]
     return current_step + matching[0] if matching else None
 
 
-def enable(session: Session, account_id: int, sealed: str, *, step: int, now: dt.datetime) -> None:
+def enable(session: Session, account_id: int, encrypted_secret: str, *, step: int, now: dt.datetime) -> None:
     """Store an authenticator's encrypted secret, replacing any earlier one. The verifying code is used up."""
     remove(session, account_id)
-    session.add(SecondFactor(account_id=account_id, sealed=sealed, last_step=step, enabled_at=now))
+    session.add(SecondFactor(account_id=account_id, sealed=encrypted_secret, last_step=step, enabled_at=now))
     session.flush()
 
 
@@ -69,7 +75,7 @@ def purpose_of(account_id: int) -> str:
     return f"second factor of account {account_id}"
 
 
-def secret_of(factor: SecondFactor, sealer: Sealer) -> str:
+def secret_of(factor: SecondFactor, sealer: SecretCipher) -> str:
     """Return the shared secret.
 
     Raises:
@@ -86,7 +92,7 @@ class Proof:
     recovery_code: int | None = None  # the id of a recovery code
 
 
-def find_proof(session: Session, account_id: int, text: str, sealer: Sealer, now: dt.datetime) -> Proof | None:
+def find_proof(session: Session, account_id: int, text: str, sealer: SecretCipher, now: dt.datetime) -> Proof | None:
     """Return the proof for a typed code, or None if the code is wrong. Nothing is written.
 
     Raises:
@@ -98,7 +104,7 @@ def find_proof(session: Session, account_id: int, text: str, sealer: Sealer, now
         return None
     if is_recovery_code(code):
         stored = find_recovery_code(session, account_id, code)
-        is_correct = is_password(stored.code_hash if stored else None, code[GROUP:])
+        is_correct = is_password(stored.code_hash if stored else None, code[GROUP_LENGTH:])
         return Proof(recovery_code=stored.id) if stored is not None and is_correct else None
     step = matching_step(secret_of(factor, sealer), code, now)
     return None if step is None or step <= factor.last_step else Proof(step=step)
@@ -130,9 +136,9 @@ def new_recovery_codes() -> tuple[list[str], list[tuple[str, str]]]:
     codes: dict[str, str] = {}
     while len(codes) < RECOVERY_CODES:
         code = new_code()
-        codes[code[:GROUP]] = code
+        codes[code[:GROUP_LENGTH]] = code
     formatted = [grouped(code, "-") for code in codes.values()]
-    return formatted, [(handle, hash_code(code[GROUP:])) for handle, code in codes.items()]
+    return formatted, [(handle, hash_code(code[GROUP_LENGTH:])) for handle, code in codes.items()]
 
 
 def store_recovery_codes(session: Session, account_id: int, stored: Sequence[tuple[str, str]]) -> None:
@@ -144,12 +150,14 @@ def store_recovery_codes(session: Session, account_id: int, stored: Sequence[tup
 
 def is_recovery_code(code: str) -> bool:
     """Return whether a cleaned text has the form of a recovery code."""
-    return len(code) == GROUP * GROUPS
+    return len(code) == GROUP_LENGTH * GROUP_COUNT
 
 
 def find_recovery_code(session: Session, account_id: int, code: str) -> RecoveryCode | None:
     """Return the unused recovery code whose handle is the first group of a cleaned code."""
-    query = select(RecoveryCode).where(RecoveryCode.account_id == account_id, RecoveryCode.handle == code[:GROUP])
+    query = select(RecoveryCode).where(
+        RecoveryCode.account_id == account_id, RecoveryCode.handle == code[:GROUP_LENGTH]
+    )
     return session.scalars(query.where(RecoveryCode.used_at.is_(None))).one_or_none()
 
 

@@ -15,9 +15,9 @@ from web.organization.accounts.credentials.one_time_links import Purpose, new_li
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.invites.invitees import Invitee
 from web.organization.accounts.models import Account
-from web.organization.accounts.sign_in_names import names_of, new_names, spoken
+from web.organization.accounts.sign_in_names import format_login, new_names, sign_in_names_of
 from workflows.core.calendar import day_of, moment_of, read_calendar
-from workflows.notifications.delivery.confidential_emails import take_back_enclosed
+from workflows.notifications.delivery.confidential_emails import cancel_confidential_emails
 from workflows.notifications.kinds import MessageKind
 from workflows.organization.directory.staff import first_days
 from workflows.organization.geography import NATION
@@ -55,11 +55,11 @@ def invite(
     session.flush()
     order = {invitee.person_id: index for index, invitee in enumerate(invitees)}
     accounts = session.scalars(select(Account).where(Account.person_id.in_(order))).all()
-    admitted = admit(session, accounts, Purpose.INVITATION, now=now, settings=settings, made_by=made_by)
+    admitted = issue_links(session, accounts, Purpose.INVITATION, now=now, settings=settings, made_by=made_by)
     return sorted(admitted, key=lambda admission: order[admission.person_id])
 
 
-def admit(
+def issue_links(
     session: Session,
     accounts: Sequence[Account],
     purpose: Purpose,
@@ -73,7 +73,7 @@ def admit(
     For a person who holds no position yet, an invitation's validity is counted from their first day.
     """
     persons = [account.person_id for account in accounts]
-    take_back_enclosed(session, persons, MessageKind(purpose))
+    cancel_confidential_emails(session, persons, MessageKind(purpose))
     starts = first_days(session, persons, now) if purpose is Purpose.INVITATION else {}
     counted_from = {account.id: starts.get(account.person_id, now) for account in accounts}
     expiry_by_start = {
@@ -81,7 +81,7 @@ def admit(
     }
     ends = {account: expiry_by_start[start] for account, start in counted_from.items()}
     tokens = new_links(session, list(ends), purpose=purpose, now=now, ends=ends, made_by=made_by)
-    logins = names_of(session, accounts, now=now)
+    logins = sign_in_names_of(session, accounts, now=now)
     people_by_id = {person.id: person for person in session.scalars(select(Person).where(Person.id.in_(persons)))}
     return [
         Admission(
@@ -89,7 +89,7 @@ def admit(
             person_id=account.person_id,
             name=people_by_id[account.person_id].name,
             login=logins[account.id],
-            lasting_login=spoken(account.login),
+            lasting_login=format_login(account.login),
             email=people_by_id[account.person_id].email or "",
             may_use_password=may_use_password(account.login, settings),
             has_password=account.password_hash is not None,
@@ -103,5 +103,5 @@ def admit(
 def end_of_link(session: Session, purpose: Purpose, *, now: dt.datetime, settings: Settings) -> dt.datetime:
     """Return when a link that is created now expires. That is always at the end of a working day."""
     lifetime = settings.invitation_lasts if purpose is Purpose.INVITATION else settings.password_link_lasts
-    days_off = read_calendar(session, (NATION,)).days_off
+    days_off = read_calendar(session, (NATION,)).non_working_days
     return moment_of(days_off.next_working(day_of(now + lifetime)), _LAST_MINUTE)

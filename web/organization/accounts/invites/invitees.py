@@ -12,13 +12,13 @@ from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from web.organization.accounts.models import Account, are_open
-from web.organization.accounts.sign_in_names import is_there
+from web.organization.accounts.sign_in_names import has_not_left
 from workflows.organization import geography
-from workflows.organization.directory.staff import next_holdings
-from workflows.organization.models import Holding, Person, Position, comes_later, covers
+from workflows.organization.directory.staff import next_appointments_of
+from workflows.organization.models import Person, Position, PositionAppointment, covers, starts_after
 from workflows.organization.units import units_below
 
-MOST_AT_ONCE: Final = 1_000
+MAX_INVITEES: Final = 1_000
 
 
 class Hindrance(StrEnum):
@@ -41,7 +41,7 @@ class Invitee:
     begins: dt.datetime | None = None
     """When the first position begins, where none is held yet."""
 
-    def gets_letter(self, *, shared: bool) -> bool:
+    def can_be_emailed(self, *, shared: bool) -> bool:
         """Return whether this person can be emailed. A shared address counts only if `shared` is true."""
         return self.hindrance is None or (shared and self.hindrance is Hindrance.SHARED_ADDRESS)
 
@@ -54,7 +54,7 @@ def find_invitees(
     persons: Collection[str] | None = None,
     invited: bool = False,
     skipped: int = 0,
-    limit: int = MOST_AT_ONCE,
+    limit: int = MAX_INVITEES,
 ) -> Sequence[Invitee]:
     """Return the people who can be invited, ordered by name.
 
@@ -67,11 +67,11 @@ def find_invitees(
         skipped: The number of people on the previous pages.
         limit: The maximum number of people to return.
     """
-    query = wanted(session, now, area, persons, invited=invited)
+    query = invitees_query(session, now, area, persons, invited=invited)
     rows = session.execute(query.order_by(Person.name_order, Person.id).offset(skipped).limit(limit)).all()
     positions = positions_of(session, [row.id for row in rows], now)
-    upcoming = next_holdings(session, [row.id for row in rows if row.id not in positions], now)
-    shared = _shared(session, {row.email for row in rows if row.email}, now)
+    upcoming = next_appointments_of(session, [row.id for row in rows if row.id not in positions], now)
+    shared = _shared_addresses(session, {row.email for row in rows if row.email}, now)
     return [
         Invitee(
             person_id=row.id,
@@ -88,26 +88,28 @@ def find_invitees(
 
 def count_invitees(session: Session, *, now: dt.datetime, area: str = geography.NATION, invited: bool = False) -> int:
     """Count who can be invited."""
-    query = wanted(session, now, area, None, invited=invited)
+    query = invitees_query(session, now, area, None, invited=invited)
     return session.scalar(select(func.count()).select_from(query.subquery())) or 0
 
 
-def wanted(
+def invitees_query(
     session: Session, now: dt.datetime, area: str, persons: Collection[str] | None, *, invited: bool
 ) -> Select[str, str, str | None, int | None]:
     """Return a query for the id, name, email and account of the people who can be invited. See `find_invitees`."""
     query = (
         select(Person.id, Person.name, Person.email, Account.id.label("account_id"))
         .outerjoin(Account, Account.person_id == Person.id)
-        .where(is_there(now))
+        .where(has_not_left(now))
     )
     if persons is not None:
         query = query.where(Person.id.in_(set(persons)))
     else:
-        holders = select(Holding.person_id).where(or_(covers(Holding, now), comes_later(now)))
+        holders = select(PositionAppointment.person_id).where(or_(covers(PositionAppointment, now), starts_after(now)))
         if area != geography.NATION:
             units = _units_in(session, area)
-            holders = holders.join(Position, Position.code == Holding.position).where(Position.unit.in_(units))
+            holders = holders.join(Position, Position.code == PositionAppointment.position).where(
+                Position.unit.in_(units)
+            )
         query = query.where(Person.id.in_(holders))
     if invited:
         return query.where(Account.id.is_not(None), ~Account.has_begun, are_open(now))
@@ -123,15 +125,17 @@ def _units_in(session: Session, area: str) -> set[str]:
 def positions_of(session: Session, persons: Collection[str], now: dt.datetime) -> dict[str, tuple[str, ...]]:
     """Return each person's positions, longest held first. People without a position are omitted."""
     positions: dict[str, tuple[str, ...]] = {}
-    query = select(Holding.person_id, Holding.position).where(Holding.person_id.in_(persons), covers(Holding, now))
-    for person, position in session.execute(query.order_by(Holding.valid_from, Holding.id)):
+    query = select(PositionAppointment.person_id, PositionAppointment.position).where(
+        PositionAppointment.person_id.in_(persons), covers(PositionAppointment, now)
+    )
+    for person, position in session.execute(query.order_by(PositionAppointment.valid_from, PositionAppointment.id)):
         positions[person] = (*positions.get(person, ()), position)
     return positions
 
 
-def _shared(session: Session, addresses: Collection[str], now: dt.datetime) -> set[str]:
+def _shared_addresses(session: Session, addresses: Collection[str], now: dt.datetime) -> set[str]:
     """Return the given email addresses that several people have."""
-    by_email = select(Person.email).where(Person.email.in_(addresses), is_there(now)).group_by(Person.email)
+    by_email = select(Person.email).where(Person.email.in_(addresses), has_not_left(now)).group_by(Person.email)
     return {email for email in session.scalars(by_email.having(func.count() > 1)) if email}
 
 

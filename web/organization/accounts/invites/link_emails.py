@@ -8,10 +8,14 @@ from collections.abc import Sequence
 from sqlalchemy.orm import Session
 
 from web.core.config.settings import Settings
-from web.core.encryption import sealer_of
-from web.organization.accounts.credentials.one_time_links import Purpose, address_of
+from web.core.encryption import cipher_for_settings
+from web.organization.accounts.credentials.one_time_links import Purpose, one_time_link_url
 from web.organization.accounts.invites.invitations import Admission
-from workflows.notifications.delivery.confidential_emails import Enclosed, purpose_of, send_enclosed
+from workflows.notifications.delivery.confidential_emails import (
+    ConfidentialEmail,
+    encryption_purpose,
+    queue_confidential_emails,
+)
 from workflows.notifications.kinds import MessageKind
 
 
@@ -20,7 +24,7 @@ def has_mail(settings: Settings) -> bool:
     return bool(settings.smtp_url and settings.site_url)
 
 
-def post(
+def queue_link_emails(
     session: Session,
     admitted: Sequence[Admission],
     purpose: Purpose,
@@ -30,9 +34,9 @@ def post(
     by: str = "",
 ) -> None:
     """Queue an email to each of these people, for the worker to send. `by` is the person named as the sender."""
-    sealer = sealer_of(settings)
+    sealer = cipher_for_settings(settings)
     emails = [
-        Enclosed(
+        ConfidentialEmail(
             person_id=admission.person_id,
             kind=MessageKind(purpose),
             facts={
@@ -44,9 +48,9 @@ def post(
                 "has_password": admission.has_password,
             },
             enclosed=sealer.seal(
-                address_of(admission.token, settings.site_url), purpose=purpose_of(admission.person_id)
+                one_time_link_url(admission.token, settings.site_url), purpose=encryption_purpose(admission.person_id)
             ),
         )
         for admission in admitted
     ]
-    send_enclosed(session, emails, now=now)
+    queue_confidential_emails(session, emails, now=now)

@@ -13,7 +13,7 @@ from web.core.config.providers import Provider
 
 
 @dataclass(frozen=True, slots=True)
-class WaysIn:
+class SignInMethods:
     """The sign-in methods of an account, with instructions in the reader's language."""
 
     providers: Sequence[Provider]

@@ -23,29 +23,29 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.display.qr_codes import picture_of
-from web.core.http.submitted_forms import CARRIED
+from web.core.display.qr_codes import qr_code_svg
+from web.core.http.submitted_forms import TRANSIENT_FIELDS
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.pagination import UncountedPage, page_number
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import background, requires_role
 from web.core.text.template_texts import language
-from web.organization.accounts.account_log import Deed, keep_acts
-from web.organization.accounts.credentials.one_time_links import Purpose, address_of, address_to_type
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
+from web.organization.accounts.credentials.one_time_links import Purpose, code_entry_url, one_time_link_url
 from web.organization.accounts.invites.invitations import Admission, invite
 from web.organization.accounts.invites.invitees import (
-    MOST_AT_ONCE,
+    MAX_INVITEES,
     Hindrance,
     count_invitees,
     find_invitees,
+    invitees_query,
     positions_of,
-    wanted,
 )
-from web.organization.accounts.invites.link_emails import has_mail, post
-from web.organization.accounts.invites.sign_in_methods import WaysIn
+from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from web.organization.accounts.invites.sign_in_methods import SignInMethods
 from web.organization.accounts.models import OneTimeLink
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import note
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_event
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.preference_commands import languages_of
@@ -57,9 +57,9 @@ from workflows.organization.units import units_below
 
 _INVITATIONS: Final = Delivery.kind == str(MessageKind.INVITATION)
 
-PAGE: Final = 100
-LONGEST_CODE: Final = 64
-ANYWAY: Final = "here_only"
+PAGE_SIZE: Final = 100
+MAX_CODE_LENGTH: Final = 64
+ALLOW_LOCAL_FIELD: Final = "here_only"
 """The form field with which the user accepts links that work only on this machine."""
 HINDRANCES: Final[dict[Hindrance, LazyString]] = {
     Hindrance.NO_ADDRESS: _l("no email address"),
@@ -84,7 +84,9 @@ class Slip:
 
 def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:
     """Return a person's slip in the current language."""
-    methods = WaysIn(composition().settings.sign_in_providers, admission.may_use_password, admission.has_password)
+    methods = SignInMethods(
+        composition().settings.sign_in_providers, admission.may_use_password, admission.has_password
+    )
     return Slip(
         language=language(),
         name=admission.name,
@@ -92,55 +94,55 @@ def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Sl
         later=methods.later(admission.lasting_login),
         by_address=admission.login != admission.lasting_login and (admission.may_use_password or not methods.providers),
         code=admission.token,
-        picture=picture_of(address_of(admission.token, site_url)),
+        picture=qr_code_svg(one_time_link_url(admission.token, site_url)),
         ends_at=admission.ends_at,
     )
 
 
 @dataclass(frozen=True, slots=True)
-class Invited:
+class InvitationStatus:
     """The latest invitation of one person."""
 
     ends_at: dt.datetime | None  # None if there was no invitation, or it has been purged
     letter: DeliveryState | None  # the state of the email; None for a printed slip
-    trouble: str
+    error_description: str
 
 
-def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, Invited]:
+def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, InvitationStatus]:
     """Return the latest invitation of each person. `persons` maps the ids of people to their account ids."""
     conditions = (OneTimeLink.account_id.in_(persons.values()), OneTimeLink.purpose == Purpose.INVITATION)
     newest = select(func.max(OneTimeLink.id)).where(*conditions).group_by(OneTimeLink.account_id)
     links = {link.account_id: link for link in session.scalars(select(OneTimeLink).where(OneTimeLink.id.in_(newest)))}
-    deliveries = select(Delivery).where(Delivery.id.in_(_newest_letters(list(persons))))
+    deliveries = select(Delivery).where(Delivery.id.in_(_newest_email_ids(list(persons))))
     email_by_person = {email.person_id: email for email in session.scalars(deliveries)}
     statuses = {}
     for person, account in persons.items():
         link = links.get(account)
         email = email_by_person.get(person)
         is_for_link = link is not None and email is not None and email.created_at >= link.created_at
-        statuses[person] = Invited(
+        statuses[person] = InvitationStatus(
             ends_at=link.ends_at if link is not None else None,
             letter=DeliveryState(email.state) if email is not None and is_for_link else None,
-            trouble=email.trouble if email is not None and is_for_link else "",
+            error_description=email.trouble if email is not None and is_for_link else "",
         )
     return statuses
 
 
-def count_letters(session: Session, area: str, now: dt.datetime) -> dict[DeliveryState, int]:
+def count_invitation_emails(session: Session, area: str, now: dt.datetime) -> dict[DeliveryState, int]:
     """Count by delivery state the emails to an area's invited people who have not used their account yet."""
-    persons = wanted(session, now, area, None, invited=True).subquery()
-    newest = _newest_letters(select(persons.c.id))
+    persons = invitees_query(session, now, area, None, invited=True).subquery()
+    newest = _newest_email_ids(select(persons.c.id))
     query = select(Delivery.state, func.count()).where(Delivery.id.in_(newest)).group_by(Delivery.state)
     return {DeliveryState(state): count for state, count in session.execute(query)}
 
 
-def _newest_letters(persons: Collection[str] | Select[str]) -> Select[int]:
+def _newest_email_ids(persons: Collection[str] | Select[str]) -> Select[int]:
     query = select(func.max(Delivery.id)).where(_INVITATIONS, Delivery.person_id.in_(persons))
     return query.group_by(Delivery.person_id)
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class InviteeFilter:
     """Selects the people to list: one person, or an area's people with no account or (`invited`) an unused one."""
 
     area: str
@@ -149,49 +151,53 @@ class Asked:
     person: str = ""
 
     @property
-    def kept(self) -> dict[str, Any]:
+    def link_arguments(self) -> dict[str, Any]:
         """The query arguments that links and forms pass on."""
         return {"area": self.area, "show": "invited" if self.invited else None}
 
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def show() -> str:
     """List who can be invited, office by office."""
     with reading() as read:
-        return _page(read, _asked())
+        return _page(read, _filter_from_request())
 
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
-@confirmed
+@requires_reauthentication
 def send() -> str | Response:
     """Invite the ticked people or everybody in the list, either by email or with slips that are shown for printing."""
-    if question := ask_about_address():
+    if question := confirm_local_links():
         return question
-    criteria = _asked()
+    criteria = _filter_from_request()
     form = request.form
     everybody = form.get("who") == "all"
     by_mail = form.get("way") == "mail"
-    ticked = None if everybody else set(form.getlist("person")[:MOST_AT_ONCE])
+    ticked = None if everybody else set(form.getlist("person")[:MAX_INVITEES])
     settings = composition().settings
 
     def create_invitations(uow: UnitOfWork) -> tuple[list[Admission], int]:
         invitees = find_invitees(uow.session, now=uow.now, area=criteria.area, persons=ticked, invited=criteria.invited)
         reachable = [
-            invitee for invitee in invitees if not by_mail or invitee.gets_letter(shared=bool(form.get("shared")))
+            invitee for invitee in invitees if not by_mail or invitee.can_be_emailed(shared=bool(form.get("shared")))
         ]
         admitted = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
-        action_kind = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
-        keep_acts(uow, [admission.person_id for admission in admitted], action_kind, by=uow.actor.id)
+        action_kind = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
+        log_account_action(uow, [admission.person_id for admission in admitted], action_kind, by=uow.actor.id)
         if by_mail:
-            post(uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id)
+            queue_link_emails(
+                uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id
+            )
         return admitted, len(invitees) - len(reachable)
 
     admitted, skipped_count = transact(create_invitations) if not by_mail or has_mail(settings) else ([], 0)
     for admission in admitted:
-        note("invited", account=admission.account_id, by=current_user.account_id, way="mail" if by_mail else "paper")
+        log_security_event(
+            "invited", account=admission.account_id, by=current_user.account_id, way="mail" if by_mail else "paper"
+        )
     if admitted and not by_mail:
         return slips_page(admitted)
     if admitted:
@@ -205,25 +211,27 @@ def send() -> str | Response:
         flash(message, "due")
     elif not admitted:
         flash(_("Nobody was invited: tick some people first."), "due")
-    return redirect(url_for("inviting.show", **criteria.kept), code=303)
+    return redirect(url_for("inviting.show", **criteria.link_arguments), code=303)
 
 
-def ask_about_address() -> str | None:
+def confirm_local_links() -> str | None:
     """Return a page that asks before creating links that work only on this machine.
 
     Slips are shown only once, and would be useless with such links. Return None if other machines can open the links,
     or if the user has already confirmed.
     """
-    if ANYWAY in request.form or not opens_here_only(_site()):
+    if ALLOW_LOCAL_FIELD in request.form or not opens_here_only(_site_url()):
         return None
-    form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED]
+    form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS]
     form_action = request.full_path.rstrip("?")
-    return render_template("accounts/here_only.html", address=_site(), kept=form_fields, act=form_action, anyway=ANYWAY)
+    return render_template(
+        "accounts/here_only.html", address=_site_url(), kept=form_fields, act=form_action, anyway=ALLOW_LOCAL_FIELD
+    )
 
 
 def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
     """Return a printable page of slips, each in its person's language. The links are not stored anywhere else."""
-    site = _site()
+    site = _site_url()
     with reading() as read:
         positions = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
         languages = languages_of(read.session, [admission.person_id for admission in admitted])
@@ -242,7 +250,7 @@ def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips
                         site,
                     )
                 )
-    return render_template(template, slips=slips, address=address_to_type(site))
+    return render_template(template, slips=slips, address=code_entry_url(site))
 
 
 @blueprint.get("/letters")
@@ -251,54 +259,60 @@ def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips
 def letters() -> str:
     """Return the fragment that shows how many invitation emails have been sent so far."""
     with reading() as read:
-        return render_template("accounts/_letters.html", asked=_asked(), letters=_letters(read, _asked()))
+        return render_template(
+            "accounts/_letters.html", asked=_filter_from_request(), letters=_email_counts(read, _filter_from_request())
+        )
 
 
-def _site() -> str:
+def _site_url() -> str:
     """Return the base URL for links."""
     return composition().settings.site_url or request.url_root
 
 
-def _letters(read: Reading, criteria: Asked) -> Mapping[str, int]:
-    return {str(state): count for state, count in count_letters(read.session, criteria.area, read.now).items()}
+def _email_counts(read: Reading, criteria: InviteeFilter) -> Mapping[str, int]:
+    return {
+        str(state): count for state, count in count_invitation_emails(read.session, criteria.area, read.now).items()
+    }
 
 
-def _page(read: Reading, asked: Asked) -> str:
+def _page(read: Reading, criteria: InviteeFilter) -> str:
     invitees = find_invitees(
         read.session,
         now=read.now,
-        area=asked.area,
-        persons=[asked.person] if asked.person else None,
-        invited=asked.invited,
-        skipped=(asked.page - 1) * PAGE,
-        limit=PAGE + 1,
+        area=criteria.area,
+        persons=[criteria.person] if criteria.person else None,
+        invited=criteria.invited,
+        skipped=(criteria.page - 1) * PAGE_SIZE,
+        limit=PAGE_SIZE + 1,
     )
-    page = invitees[:PAGE]
+    page = invitees[:PAGE_SIZE]
     titles = directory().group_titles(read.session, {position for invitee in page for position in invitee.positions})
     accounts = {invitee.person_id: invitee.account_id for invitee in page if invitee.account_id is not None}
-    province = province_of(asked.area)
+    province = province_of(criteria.area)
     offices = [(unit.code, unit_name(unit)) for unit in units_below(read.session, [province])] if province else []
     return render_template(
         "accounts/invite.html",
-        asked=asked,
+        asked=criteria,
         areas=served_choices(clusters_too=True),
         home=province,
         offices=offices,
-        count=0 if asked.person else count_invitees(read.session, now=read.now, area=asked.area, invited=asked.invited),
+        count=0
+        if criteria.person
+        else count_invitees(read.session, now=read.now, area=criteria.area, invited=criteria.invited),
         people=[(invitee, [titles[position] for position in invitee.positions]) for invitee in page],
-        invitations=invitations_of(read.session, accounts) if asked.invited else {},
-        letters=_letters(read, asked),
+        invitations=invitations_of(read.session, accounts) if criteria.invited else {},
+        letters=_email_counts(read, criteria),
         now=read.now,
         hindrances=HINDRANCES,
         mail=has_mail(composition().settings),
-        here_only=_site() if opens_here_only(_site()) else "",
-        pagination=UncountedPage("page", asked.page, len(invitees) > PAGE),
+        here_only=_site_url() if opens_here_only(_site_url()) else "",
+        pagination=UncountedPage("page", criteria.page, len(invitees) > PAGE_SIZE),
     )
 
 
-def _asked() -> Asked:
-    area, office = (request.values.get(name, "")[:LONGEST_CODE] for name in ("area", "office"))
+def _filter_from_request() -> InviteeFilter:
+    area, office = (request.values.get(name, "")[:MAX_CODE_LENGTH] for name in ("area", "office"))
     # Ignore an office that is left over from a previously selected province.
     area = office if office and province_of(office) == area else area or NATION
-    person = request.args.get("person", "")[:LONGEST_CODE]
-    return Asked(area, request.values.get("show") == "invited", page_number(), person)
+    person = request.args.get("person", "")[:MAX_CODE_LENGTH]
+    return InviteeFilter(area, request.values.get("show") == "invited", page_number(), person)

@@ -9,14 +9,19 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.http.preferences import own_page
+from web.core.http.preferences import safe_page_url
 from web.core.permissions.route_guards import signed_in, while_enrolling
 from web.organization.accounts import browser_session, identities, service
-from web.organization.accounts.authentication.provider_sign_in import CONFIRM, TIE, known, lead
+from web.organization.accounts.authentication.provider_sign_in import (
+    CONFIRM,
+    TIE,
+    provider_or_404,
+    redirect_to_provider,
+)
 from web.organization.accounts.credentials import sessions
-from web.organization.accounts.my_account.sessions import LARGEST_ID
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import warn
+from web.organization.accounts.my_account.sessions import MAX_ID
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_warning
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 
@@ -27,7 +32,8 @@ def show() -> str:
     """List the installation's providers, each with the user's linked work account."""
     with reading() as read:
         linked = {
-            identity.issuer: identity for identity in identities.of_account(read.session, current_user.account_id)
+            identity.issuer: identity
+            for identity in identities.linked_identities(read.session, current_user.account_id)
         }
         providers = composition().settings.sign_in_providers
         return render_template(
@@ -39,19 +45,19 @@ def show() -> str:
 
 @blueprint.post("/office-accounts/tie/<key>")
 @signed_in
-@confirmed
+@requires_reauthentication
 def tie(key: str) -> Response:
     """Send the user to a provider to link a work account."""
-    return lead(known(key), {"for": TIE, "account": current_user.account_id})
+    return redirect_to_provider(provider_or_404(key), {"for": TIE, "account": current_user.account_id})
 
 
 @blueprint.post("/office-accounts/take-off")
 @signed_in
-@confirmed
+@requires_reauthentication
 def take_off() -> Response:
     """Unlink a work account, unless the user could no longer sign in without it."""
     submitted_id = request.form.get("identity", "")
-    identity_id = int(submitted_id) if submitted_id.isdecimal() and int(submitted_id) <= LARGEST_ID else 0
+    identity_id = int(submitted_id) if submitted_id.isdecimal() and int(submitted_id) <= MAX_ID else 0
     account_id = current_user.account_id
     session_id = current_user.session_id
     settings = composition().settings
@@ -60,19 +66,21 @@ def take_off() -> Response:
         account = service.get_account(uow.session, account_id)
         assert account is not None, "the session's account"
         configured_issuers = {provider.issuer for provider in settings.sign_in_providers}
-        others = [identity for identity in identities.of_account(uow.session, account) if identity.id != identity_id]
+        others = [
+            identity for identity in identities.linked_identities(uow.session, account) if identity.id != identity_id
+        ]
         has_password = bool(account.password_hash) and identities.may_use_password(account.login, settings)
         if not has_password and not any(identity.issuer in configured_issuers for identity in others):
             return None
-        identities.take_off(uow.session, account_id, identity_id, now=uow.now, keeping=session_id)
+        identities.unlink_identity(uow.session, account_id, identity_id, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
     token = transact(unlink)
     if token is None:
         flash(_("You would no longer be able to sign in. Set a password or link another account first."), "due")
     else:
-        browser_session.give_renewed(token)
-        warn("identity_removed", account=account_id)
+        browser_session.store_renewed_token(token)
+        log_security_warning("identity_removed", account=account_id)
         flash(_("The account is unlinked. All other devices are signed out."), "done")
     return redirect(url_for("own_identities.show"), code=303)
 
@@ -82,7 +90,7 @@ def take_off() -> Response:
 @while_enrolling
 def confirm(key: str) -> Response:
     """Send the user to a provider to be authenticated again."""
-    intent = {"for": CONFIRM, "account": current_user.account_id, "next": own_page(request.form.get("next"), "")}
+    intent = {"for": CONFIRM, "account": current_user.account_id, "next": safe_page_url(request.form.get("next"), "")}
     with reading() as read:
         intent["asked_at"] = int(read.now.timestamp())
-    return lead(known(key), intent, afresh=True)
+    return redirect_to_provider(provider_or_404(key), intent, force_login=True)

@@ -9,16 +9,20 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.http.preferences import own_page
+from web.core.http.preferences import safe_page_url
 from web.core.permissions.route_guards import signed_in, while_choosing, while_enrolling
 from web.core.runtime.cpu_slots import computing
 from web.core.task_forms import FormError
 from web.organization.accounts import browser_session, reauthentication, service
-from web.organization.accounts.authentication.password_form import own_words, problems_of, same_as_before
+from web.organization.accounts.authentication.password_form import (
+    guessable_words_of,
+    unchanged_password_message,
+    validate_new_password,
+)
 from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH, hash_password
 from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.security_log import note
+from web.organization.accounts.security_log import log_security_event
 
 blueprint = Blueprint("own_password", __name__, url_prefix="/account")
 
@@ -43,10 +47,10 @@ def change() -> tuple[str, int] | Response:
         return _password_page([]), 422
     current, new, again = (request.form.get(name, "") for name in ("password", "new_password", "again"))
     errors = _problems(current, new, again)
-    if not errors and _asks_present() and (problem := reauthentication.check(password=current)):
+    if not errors and _needs_current_password() and (problem := reauthentication.check(password=current)):
         errors.append(FormError("password", problem))
     if not errors and current_user.must_choose and reauthentication.is_present_password(new):
-        errors.append(FormError("new_password", same_as_before()))
+        errors.append(FormError("new_password", unchanged_password_message()))
     if errors:
         return _password_page(errors), 422
     with computing():
@@ -60,10 +64,10 @@ def change() -> tuple[str, int] | Response:
         service.change_password(uow.session, account, hashed, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
 
-    browser_session.give_renewed(transact(save_password))
-    note("password_changed", account=account_id)
+    browser_session.store_renewed_token(transact(save_password))
+    log_security_event("password_changed", account=account_id)
     flash(_("Your password has been changed. All other devices are signed out."), "done")
-    return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
+    return redirect(safe_page_url(request.form.get("next"), url_for("own_sessions.show")), code=303)
 
 
 @blueprint.get("/confirm")
@@ -71,7 +75,7 @@ def change() -> tuple[str, int] | Response:
 @while_enrolling
 def confirm() -> str:
     """Ask the user to confirm their identity."""
-    return reauthentication.confirm_page("", own_page(request.args.get("next"), ""))
+    return reauthentication.confirm_page("", safe_page_url(request.args.get("next"), ""))
 
 
 @blueprint.post("/confirm")
@@ -81,20 +85,22 @@ def confirm_submit() -> tuple[str, int] | Response:
     """Check the password or code, and return the user to the page that they came from."""
     typed = request.form.get("code") or request.form.get("password", "")
     if problem := reauthentication.prove(typed):
-        return reauthentication.confirm_page(problem, own_page(request.form.get("next"), "")), 422
-    return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
+        return reauthentication.confirm_page(problem, safe_page_url(request.form.get("next"), "")), 422
+    return redirect(safe_page_url(request.form.get("next"), url_for("own_sessions.show")), code=303)
 
 
-def _asks_present() -> bool:
+def _needs_current_password() -> bool:
     return not (current_user.must_choose and current_user.confirmed)
 
 
 def _problems(current: str, new: str, again: str) -> list[FormError]:
-    missing = [FormError("password", _("Type your current password."))] if _asks_present() and not current else []
+    missing = (
+        [FormError("password", _("Type your current password."))] if _needs_current_password() and not current else []
+    )
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
-        personal_words = own_words(read.session, account) if account is not None else ()
-    return missing + problems_of(new, again, own=personal_words, present=current)
+        personal_words = guessable_words_of(read.session, account) if account is not None else ()
+    return missing + validate_new_password(new, again, personal_words=personal_words, present=current)
 
 
 def _password_page(errors: list[FormError]) -> str:
@@ -102,9 +108,9 @@ def _password_page(errors: list[FormError]) -> str:
         "accounts/password.html",
         has_password=reauthentication.has_password(),
         by_letter=has_mail(composition().settings) and not composition().settings.emergency_account,
-        asks_present=_asks_present(),
+        asks_present=_needs_current_password(),
         errors=errors,
         least=MIN_LENGTH,
         most=MAX_LENGTH,
-        wanted=own_page(request.values.get("next"), ""),
+        wanted=safe_page_url(request.values.get("next"), ""),
     )

@@ -14,12 +14,12 @@ from web.core.composition import composition, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import note
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_event
 
 blueprint = Blueprint("own_sessions", __name__)
-ENDED_SHOWN = 10
-LARGEST_ID = 2**63 - 1
+MAX_LISTED_ENDED_SESSIONS = 10
+MAX_ID = 2**63 - 1
 REASONS: dict[EndReason, LazyString] = {
     EndReason.SIGNED_OUT: _l("signed out"),
     EndReason.REPLACED: _l("signed in again in the same browser"),
@@ -42,7 +42,9 @@ def show() -> str:
     settings = composition().settings
     account_id = current_user.account_id
     with reading() as read:
-        ended = sessions.ended_sessions_of(read.session, account_id, now=read.now, settings=settings, limit=ENDED_SHOWN)
+        ended = sessions.ended_sessions_of(
+            read.session, account_id, now=read.now, settings=settings, limit=MAX_LISTED_ENDED_SESSIONS
+        )
         return render_template(
             "accounts/sessions.html",
             sessions=sessions.sessions_of(read.session, account_id, now=read.now, settings=settings),
@@ -53,7 +55,7 @@ def show() -> str:
 
 @blueprint.post("/sessions/end")
 @signed_in
-@confirmed
+@requires_reauthentication
 def end() -> Response:
     """End one session of this account, or all others."""
     submitted_id = request.form.get("session", "")
@@ -66,12 +68,12 @@ def end() -> Response:
             return sessions.end_all_sessions(
                 uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=current_id
             )
-        if not submitted_id.isdecimal() or int(submitted_id) > LARGEST_ID:
+        if not submitted_id.isdecimal() or int(submitted_id) > MAX_ID:
             return 0
         return int(sessions.end_session(uow.session, int(submitted_id), account_id, EndReason.BY_OWNER, now=uow.now))
 
     count = transact(end_selected)
-    note("sessions_ended_by_owner", account=account_id, count=count)
+    log_security_event("sessions_ended_by_owner", account=account_id, count=count)
     if count:
         flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
     else:

@@ -9,17 +9,17 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.display.qr_codes import picture_of
-from web.core.encryption import SealBroken, present_sealer
-from web.core.http.preferences import own_page
+from web.core.display.qr_codes import qr_code_svg
+from web.core.encryption import SealBroken, current_cipher
+from web.core.http.preferences import safe_page_url
 from web.core.permissions.route_guards import signed_in, while_enrolling
 from web.organization.accounts import browser_session
 from web.organization.accounts.credentials import sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from web.organization.accounts.credentials.readable_codes import clean_code, grouped
-from web.organization.accounts.credentials.sessions import EndReason, Stage
-from web.organization.accounts.reauthentication import confirmed
-from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.credentials.sessions import EndReason, SignInStage
+from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
 
@@ -39,14 +39,14 @@ def show() -> str:
         left=codes_left,
         few=two_factor.FEW_LEFT,
         needed=_is_needed(),
-        wanted=_wanted(),
+        wanted=_next_url(),
     )
 
 
 @blueprint.get("/set-up")
 @signed_in
 @while_enrolling
-@confirmed
+@requires_reauthentication
 def set_up() -> str:
     """Show a new secret as a QR code and as text. Nothing is stored until the user enters a matching code."""
     return _set_up_page(two_factor.new_secret())
@@ -55,23 +55,23 @@ def set_up() -> str:
 @blueprint.post("/set-up")
 @signed_in
 @while_enrolling
-@confirmed
+@requires_reauthentication
 def set_up_submit() -> str | tuple[str, int] | Response:
     """Check the first code, enable two-factor authentication, and show the recovery codes once."""
     account_id = current_user.account_id
     session_id = current_user.session_id
     try:
-        secret = present_sealer().unseal(request.form.get("secret", ""), purpose=_purpose())
+        secret = current_cipher().unseal(request.form.get("secret", ""), purpose=_purpose())
     except SealBroken:
         flash(_("This page has expired. Start again with a new QR code."), "due")
-        return redirect(url_for("own_factor.set_up", next=_wanted() or None), code=303)
+        return redirect(url_for("own_factor.set_up", next=_next_url() or None), code=303)
     with reading() as read:
         code = clean_code(request.form.get("code", ""))
         step = two_factor.matching_step(secret, code, read.now)
     if step is None:
         problem = _("This code is incorrect or has expired. Enter the one shown now.")
         return _set_up_page(secret, problem), 422
-    encrypted_secret = present_sealer().seal(secret, purpose=two_factor.purpose_of(account_id))
+    encrypted_secret = current_cipher().seal(secret, purpose=two_factor.purpose_of(account_id))
     codes, code_hashes = two_factor.new_recovery_codes()
     settings = composition().settings
 
@@ -79,16 +79,16 @@ def set_up_submit() -> str | tuple[str, int] | Response:
         two_factor.enable(uow.session, account_id, encrypted_secret, step=step, now=uow.now)
         two_factor.store_recovery_codes(uow.session, account_id, code_hashes)
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
-        return sessions.promote(uow.session, session_id, Stage.FULL, now=uow.now, settings=settings)
+        return sessions.promote(uow.session, session_id, SignInStage.FULL, now=uow.now, settings=settings)
 
-    browser_session.give_renewed(transact(enable))
-    note("second_factor_enabled", account=account_id)
+    browser_session.store_renewed_token(transact(enable))
+    log_security_event("second_factor_enabled", account=account_id)
     return _codes_page(codes, new=True)
 
 
 @blueprint.post("/codes")
 @signed_in
-@confirmed
+@requires_reauthentication
 def new_codes() -> str | Response:
     """Replace all recovery codes, and show the new ones once."""
     account_id = current_user.account_id
@@ -102,13 +102,13 @@ def new_codes() -> str | Response:
 
     if not transact(replace_codes):
         return redirect(url_for("own_factor.show"), code=303)
-    note("recovery_codes_made", account=account_id)
+    log_security_event("recovery_codes_made", account=account_id)
     return _codes_page(codes, new=False)
 
 
 @blueprint.post("/off")
 @signed_in
-@confirmed
+@requires_reauthentication
 def turn_off() -> Response:
     """Turn off two-factor authentication, unless the user's role requires it."""
     if _is_needed():
@@ -122,29 +122,29 @@ def turn_off() -> Response:
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    browser_session.give_renewed(transact(disable))
-    warn("second_factor_disabled", account=account_id)
+    browser_session.store_renewed_token(transact(disable))
+    log_security_warning("second_factor_disabled", account=account_id)
     flash(_("Two-factor authentication is off. All other devices are signed out."), "done")
     return redirect(url_for("own_factor.show"), code=303)
 
 
 def _set_up_page(secret: str, problem: str = "") -> str:
-    uri = two_factor.address_of(secret, current_user.login)
+    uri = two_factor.provisioning_uri(secret, current_user.login)
     return render_template(
         "accounts/set_up_factor.html",
-        picture=picture_of(uri),
+        picture=qr_code_svg(uri),
         address=uri,
         typed=grouped(secret),
-        sealed=present_sealer().seal(secret, purpose=_purpose()),
+        sealed=current_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
         needed=_is_needed(),
-        wanted=_wanted(),
+        wanted=_next_url(),
     )
 
 
 def _codes_page(codes: list[str], *, new: bool) -> str:
     return render_template(
-        "accounts/recovery_codes.html", codes=codes, new=new, login=current_user.login, wanted=_wanted() or "/"
+        "accounts/recovery_codes.html", codes=codes, new=new, login=current_user.login, wanted=_next_url() or "/"
     )
 
 
@@ -157,5 +157,5 @@ def _is_needed() -> bool:
     return needs_second_factor(current_user.capacities, composition().settings)
 
 
-def _wanted() -> str:
-    return own_page(request.values.get("next"), "")
+def _next_url() -> str:
+    return safe_page_url(request.values.get("next"), "")

@@ -10,12 +10,17 @@ from typing import ClassVar
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.organization.staffing.staff_import.store import close, load_staff
+from web.organization.staffing.staff_import.store import finish_import, load_staff
 from workflows.core.calendar import day_of
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import find_import, require_ready
-from workflows.organization.staff_import.applying import ListChanged, Seen, compare, take
-from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staff_import.applying import (
+    ListChanged,
+    SeenPreview,
+    import_staff_list,
+    preview_staff_import,
+)
+from workflows.organization.staff_import.preview import StaffImportChoices
 from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
@@ -25,25 +30,25 @@ from workflows.organization.structure.office_listener import announce_offices
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """A `Choice` in a form that can be stored."""
+    """A `StaffImportChoices` in a form that can be stored."""
 
     answers: Mapping[str, str] = field(default_factory=dict)
     left_out: frozenset[int] = frozenset()
     ending: frozenset[int] = frozenset()
 
     @classmethod
-    def of(cls, choice: Choice) -> Selection:
+    def of(cls, choice: StaffImportChoices) -> Selection:
         """Convert a choice."""
         return cls(choice.answers, frozenset(choice.left_out), frozenset(choice.ending))
 
     @property
-    def choice(self) -> Choice:
-        """The selection as a `Choice`."""
-        return Choice(self.answers, self.left_out, self.ending)
+    def choice(self) -> StaffImportChoices:
+        """The selection as a `StaffImportChoices`."""
+        return StaffImportChoices(self.answers, self.left_out, self.ending)
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class StaffImportPreview:
     """The preview that the requester saw. Its mark is valid for one day, because undated rows start "today"."""
 
     selection: Selection
@@ -62,7 +67,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     list_id: int
     selection: Selection = field(default_factory=Selection)
     reason: str = ""
-    preview: Preview | None = None
+    preview: StaffImportPreview | None = None
     file_name: str = ""  # Shown to the approver, because the request is kept longer than the list.
     revision: int = 0  # The revision of the import to whose rows the selection refers.
 
@@ -70,24 +75,26 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
         rules.require(rules.heads(self.province))
-        self._list(uow)
+        self._lock_import(uow)
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         rules = StaffingRules(uow)
-        content = load_staff(self._list(uow).content)
-        proposal = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
+        content = load_staff(self._lock_import(uow).content)
+        proposal = preview_staff_import(
+            uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now
+        )
         return rules.import_actions(proposal)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
-        stored = self._list(uow)
+        stored = self._lock_import(uow)
         preview = self.preview
         seen_preview = (
-            Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
+            SeenPreview(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
         )
         with recording_staff(uow, stored):
-            result = take(
+            result = import_staff_list(
                 uow.session,
                 load_staff(stored.content),
                 self.province,
@@ -99,10 +106,10 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
                 now=uow.now,
             )
         announce_offices(uow, self.province)
-        close(stored, self.selection.choice, result, now=uow.now)
+        finish_import(stored, self.selection.choice, result, now=uow.now)
         return update_accounts(uow, renamed=result.renamed, readdressed=result.readdressed)
 
-    def _list(self, uow: UnitOfWork) -> StoredImport:
+    def _lock_import(self, uow: UnitOfWork) -> StoredImport:
         stored = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
         if stored is None or not stored.is_preview:
             raise ListChanged("Expected a list that waits to be imported, but it is imported or deleted.", gone=True)

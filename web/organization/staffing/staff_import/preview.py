@@ -15,27 +15,27 @@ from web.core.pagination import Page, offset_page
 from web.core.text.formatting import period, short_date
 from web.organization.staffing.staff_import.labels import (
     CHANGES,
-    option_words,
-    position_words,
-    question_words,
-    reason_words,
-    why_words,
+    describe_option,
+    describe_question,
+    describe_reason,
+    describe_rejected_line,
+    proposed_position_title,
 )
 from workflows.organization.staff_import.departure_remarks import remark_of
-from workflows.organization.staff_import.people_matching import differs, written_name
-from workflows.organization.staff_import.preview import Choice, Proposal, State
-from workflows.organization.staff_import.proposed_term import Change, Term
-from workflows.organization.staff_import.questions import Asked, Question, grant
+from workflows.organization.staff_import.people_matching import differing_fields, written_name
+from workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
+from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
+from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion, grant_role_answer
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.register_snapshot import KnownTerm
 
 PAGE: Final = 100
-_MOST_ASKED: Final = 100
-_MOST_ROWS_NAMED: Final = 6
+_MAX_OPEN_QUESTIONS: Final = 100
+_MAX_ROWS_NAMED: Final = 6
 
 
 @dataclass(frozen=True, slots=True)
-class Asking:
+class QuestionView:
     """A question prepared for display. `words` is its text, and `where` names the rows that it concerns."""
 
     key: str
@@ -44,21 +44,21 @@ class Asking:
     held_by: str
     options: Sequence[tuple[str, str]]
     answer: str
-    answer_words: str
+    answer_label: str
     is_office: bool
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
-    """A line of the list, with its content (`said`) and the result of importing it (`becomes`)."""
+class StaffRow:
+    """A line of the list, with its content (`content_text`) and the result of importing it (`becomes`)."""
 
     number: int
     where: int  # the row in the file
     name: str
-    said: str
+    content_text: str
     becomes: str
     notes: Sequence[str]
-    state: State
+    state: LineState
     may_choose: bool
     may_grant: bool
     """The person gets the planning role only if the importer ticks the line."""
@@ -66,7 +66,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Leaving:
+class MissingHolder:
     """A person who holds a position that the list covers, but is not listed in that position."""
 
     id: int
@@ -80,25 +80,25 @@ class Leaving:
 
 
 @dataclass(frozen=True, slots=True)
-class Review:
+class StaffImportReview:
     """The data that the preview page displays."""
 
-    proposal: Proposal
-    asked: Sequence[Asking]
+    proposal: StaffImportProposal
+    asked: Sequence[QuestionView]
     """The unanswered questions."""
-    spelt: Sequence[Asking]
+    spelt: Sequence[QuestionView]
     """The spelling differences between the register and the list, each with the spelling that will be used."""
-    answered: Sequence[Asking]
+    answered: Sequence[QuestionView]
     """The questions that were answered or have a default answer, such as creating an office."""
-    gone: Sequence[Leaving]
+    gone: Sequence[MissingHolder]
     followed: Sequence[str]
     """Descriptions of the appointments that end because the list names a successor."""
-    rows: Sequence[Row]
-    show: State | None
+    rows: Sequence[StaffRow]
+    show: LineState | None
     page: Page
 
 
-def review(proposal: Proposal, choice: Choice, *, show: str) -> Review:
+def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, show: str) -> StaffImportReview:
     """Build the data for the preview page.
 
     Args:
@@ -106,41 +106,49 @@ def review(proposal: Proposal, choice: Choice, *, show: str) -> Review:
         choice: The user's answers and excluded lines.
         show: The state by which to filter the lines. Any other value shows all lines.
     """
-    state = State(show) if show in [*State] else None
+    state = LineState(show) if show in [*LineState] else None
     numbers = [number for number, line_state in proposal.states.items() if state in {None, line_state}]
     page = offset_page("page", len(numbers), size=PAGE)
     terms = {number: term for term in proposal.terms for number in term.lines}
     new_positions = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
     secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
     questions = [*secretary, *proposal.questions]
-    return Review(
+    return StaffImportReview(
         proposal=proposal,
-        asked=[_asking(question, proposal) for question in questions if not question.answer][:_MOST_ASKED],
-        spelt=[_asking(question, proposal) for question in proposal.questions if question.asked is Asked.SPELLING],
+        asked=[_question_view(question, proposal) for question in questions if not question.answer][
+            :_MAX_OPEN_QUESTIONS
+        ],
+        spelt=[
+            _question_view(question, proposal)
+            for question in proposal.questions
+            if question.asked is QuestionKind.SPELLING
+        ],
         answered=[
-            _asking(question, proposal)
+            _question_view(question, proposal)
             for question in questions
-            if question.answer and question.asked is not Asked.SPELLING
+            if question.answer and question.asked is not QuestionKind.SPELLING
         ],
         gone=[
-            Leaving(
+            MissingHolder(
                 id=term.id,
                 name=proposal.known[term.person],
-                position=position_words(term.position, proposal),
-                moved_to=position_words(new_positions[term.person], proposal) if term.person in new_positions else "",
-                follows=_follows(term, proposal),
+                position=proposed_position_title(term.position, proposal),
+                moved_to=proposed_position_title(new_positions[term.person], proposal)
+                if term.person in new_positions
+                else "",
+                follows=_describe_departure(term, proposal),
                 chosen=term.id in proposal.ending,
             )
             for term in proposal.gone
         ],
-        followed=[_followed(term, proposal) for term in proposal.followed],
+        followed=[_describe_succession(term, proposal) for term in proposal.followed],
         rows=[_row(number, proposal, terms.get(number), choice) for number in page.slice(numbers)],
         show=state,
         page=page,
     )
 
 
-def remark_words(line: StaffLine) -> str:
+def describe_departure_remark(line: StaffLine) -> str:
     """Return a warning if the line's remark suggests that the person is leaving or away."""
     remark = remark_of(line)
     return (
@@ -150,7 +158,7 @@ def remark_words(line: StaffLine) -> str:
     )
 
 
-def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
+def choice_in_form(form: MultiDict[str, str], before: StaffImportChoices) -> StaffImportChoices:
     """Return the earlier answers and exclusions, updated from the form for the lines that it showed."""
     answers = dict(before.answers)
     for name in form:
@@ -159,36 +167,38 @@ def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
         if input_kind == "answer" and (other_office or form[name] != form.get(f"was:{key}")):
             answers[key] = f"same:{other_office}" if other_office else form[name]
     for number in _numbers(form, "grant"):
-        answers |= grant(number)
+        answers |= grant_role_answer(number)
     left_out = set(before.left_out) - set(_numbers(form, "shown")) | (
         set(_numbers(form, "shown")) - set(_numbers(form, "take"))
     )
     ending = set(before.ending) - set(_numbers(form, "there")) | set(_numbers(form, "end"))
-    return Choice({key: answer for key, answer in answers.items() if answer}, left_out, ending)
+    return StaffImportChoices({key: answer for key, answer in answers.items() if answer}, left_out, ending)
 
 
 def _numbers(form: MultiDict[str, str], name: str) -> Iterator[int]:
     return (int(text) for text in form.getlist(name) if text.isascii() and text.isdecimal() and len(text) < 19)  # noqa: PLR2004
 
 
-def _asking(question: Question, proposal: Proposal) -> Asking:
-    return Asking(
+def _question_view(question: StaffImportQuestion, proposal: StaffImportProposal) -> QuestionView:
+    return QuestionView(
         key=question.key,
-        words=question_words(question, proposal),
-        where=_where(question, proposal),
-        held_by=", ".join(proposal.known[person] for person in question.held_by if question.asked is Asked.HOLDER),
-        options=[(option, option_words(option, proposal, question.asked)) for option in question.options],
+        words=describe_question(question, proposal),
+        where=_describe_question_scope(question, proposal),
+        held_by=", ".join(
+            proposal.known[person] for person in question.held_by if question.asked is QuestionKind.HOLDER
+        ),
+        options=[(option, describe_option(option, proposal, question.asked)) for option in question.options],
         answer=question.answer,
-        answer_words=option_words(question.answer, proposal, question.asked) if question.answer else "",
-        is_office=question.asked is Asked.OFFICE,
+        answer_label=describe_option(question.answer, proposal, question.asked) if question.answer else "",
+        is_office=question.asked is QuestionKind.OFFICE,
     )
 
 
-def _where(question: Question, proposal: Proposal) -> str:
+def _describe_question_scope(question: StaffImportQuestion, proposal: StaffImportProposal) -> str:
     """Return the rows, or the missing people, that a question is about."""
-    if question.asked is Asked.WHOLE:
+    if question.asked is QuestionKind.WHOLE:
         missing = [proposal.known[person] for person in question.held_by]
-        listing = ", ".join(missing[:_MOST_ROWS_NAMED]) + (" …" if len(missing) > _MOST_ROWS_NAMED else "")
+        listing = ", ".join(missing[:_MAX_ROWS_NAMED]) + (" …" if len(missing) > _MAX_ROWS_NAMED else "")
         return str(
             ngettext(
                 "%(num)d person is not in it: %(names)s",
@@ -200,8 +210,8 @@ def _where(question: Question, proposal: Proposal) -> str:
     if not question.lines:
         return ""
     rows = [str(proposal.lines[number].at.row) for number in question.lines]
-    unlisted_count = len(rows) - _MOST_ROWS_NAMED
-    listing = ", ".join(rows[:_MOST_ROWS_NAMED])
+    unlisted_count = len(rows) - _MAX_ROWS_NAMED
+    listing = ", ".join(rows[:_MAX_ROWS_NAMED])
     if unlisted_count > 0:
         return str(
             ngettext("rows %(rows)s and %(num)d more", "rows %(rows)s and %(num)d more", unlisted_count, rows=listing)
@@ -209,19 +219,19 @@ def _where(question: Question, proposal: Proposal) -> str:
     return str(ngettext("row %(rows)s", "rows %(rows)s", len(rows), rows=listing))
 
 
-def _follows(term: KnownTerm, proposal: Proposal) -> str:
+def _describe_departure(term: KnownTerm, proposal: StaffImportProposal) -> str:
     """Describe what ends if a missing holder is ticked. An already registered last day applies without a tick."""
     if term.end is None:
-        return _ends_by_tick(term, proposal)
+        return _describe_tick_effect(term, proposal)
     last_day = short_date(term.end - dt.timedelta(seconds=1))
     unticked_effect = _("Without a tick the last day stays %(date)s.", date=last_day)
-    return f"{unticked_effect} · {_ends_by_tick(term, proposal)}"
+    return f"{unticked_effect} · {_describe_tick_effect(term, proposal)}"
 
 
-def _ends_by_tick(term: KnownTerm, proposal: Proposal) -> str:
+def _describe_tick_effect(term: KnownTerm, proposal: StaffImportProposal) -> str:
     if term.person not in proposal.may_leave:
-        if term.person in proposal.arrivals:
-            last_day = short_date(max(proposal.arrivals[term.person], term.start) - dt.timedelta(days=1))
+        if term.person in proposal.start_times_by_person:
+            last_day = short_date(max(proposal.start_times_by_person[term.person], term.start) - dt.timedelta(days=1))
             return str(_("Only this position ends, last day: %(date)s. The account stays.", date=last_day))
         return str(_("Only this position ends, immediately. The account stays."))
     if sum(other.person == term.person for other in proposal.gone) > 1:
@@ -231,10 +241,13 @@ def _ends_by_tick(term: KnownTerm, proposal: Proposal) -> str:
     return str(_("Leaves the service immediately: the account is closed."))
 
 
-def _followed(term: KnownTerm, proposal: Proposal) -> str:
+def _describe_succession(term: KnownTerm, proposal: StaffImportProposal) -> str:
     """Describe when the appointment of a person with a successor ends."""
     end = proposal.ended[term.id]
-    placeholders = {"name": proposal.known.get(term.person, "–"), "position": position_words(term.position, proposal)}
+    placeholders = {
+        "name": proposal.known.get(term.person, "–"),
+        "position": proposed_position_title(term.position, proposal),
+    }
     if end <= term.start:
         return str(
             _(
@@ -247,16 +260,16 @@ def _followed(term: KnownTerm, proposal: Proposal) -> str:
     return str(_("%(name)s · %(position)s: last day %(date)s", date=last_day, **placeholders))
 
 
-def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> Row:
+def _row(number: int, proposal: StaffImportProposal, term: ProposedTerm | None, choice: StaffImportChoices) -> StaffRow:
     line = proposal.lines[number]
     note = proposal.notes.get(number)
-    messages = [reason_words(note, proposal) if note else "", remark_words(line)]
-    return Row(
+    messages = [describe_reason(note, proposal) if note else "", describe_departure_remark(line)]
+    return StaffRow(
         number=number,
         where=line.at.row,
         name=written_name(line),
-        said=" · ".join(filter(None, (line.position, line.unit, line.email))),
-        becomes=_becomes(number, proposal, term),
+        content_text=" · ".join(filter(None, (line.position, line.unit, line.email))),
+        becomes=_describe_line_result(number, proposal, term),
         notes=[*(_changes(term) if term else ()), *filter(None, messages)],
         state=proposal.states[number],
         may_choose=term is not None or number in choice.left_out,
@@ -265,17 +278,17 @@ def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> 
     )
 
 
-def _becomes(number: int, proposal: Proposal, term: Term | None) -> str:
-    if proposal.states[number] is State.SKIPPED:
-        office = position_words(proposal.skipped[number], proposal)
+def _describe_line_result(number: int, proposal: StaffImportProposal, term: ProposedTerm | None) -> str:
+    if proposal.states[number] is LineState.SKIPPED:
+        office = proposed_position_title(proposal.skipped[number], proposal)
         return str(_("Not imported. Tick the row if this person does planning work for %(office)s.", office=office))
-    return position_words(term.position, proposal) if term else why_words(number, proposal)
+    return proposed_position_title(term.position, proposal) if term else describe_rejected_line(number, proposal)
 
 
-def _changes(term: Term) -> Iterator[str]:
+def _changes(term: ProposedTerm) -> Iterator[str]:
     """Yield the differences between the list and the register for one appointment."""
     listed_person = term.who
-    for field_name in differs(listed_person):
+    for field_name in differing_fields(listed_person):
         assert listed_person.person is not None
         if field_name == "name":
             yield _("Name: %(new)s, previously %(old)s", new=listed_person.name, old=listed_person.person.name)
@@ -283,8 +296,8 @@ def _changes(term: Term) -> Iterator[str]:
             yield _(
                 "Email: %(new)s, previously %(old)s", new=listed_person.email, old=listed_person.person.email or "–"
             )
-    if term.start and Change.NEW in term.changes:
+    if term.start and AppointmentChangeKind.NEW in term.changes:
         yield period(term.start, term.end)
-    for change in set(term.changes) - {Change.NEW}:
+    for change in set(term.changes) - {AppointmentChangeKind.NEW}:
         until = short_date(term.end - dt.timedelta(days=1)) if term.end else ""
         yield str(CHANGES[change]) % {"until": until, "title": term.title}

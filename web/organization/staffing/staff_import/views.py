@@ -22,24 +22,29 @@ from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import may_open, signed_in
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import place_words
+from web.core.text.imports.spreadsheets import describe_row_location
 from web.core.text.template_texts import language
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.imports import flow, pages
-from web.imports.importer import Page, TableImporter
+from web.imports.importer import ImportPage, TableImporter
 from web.organization.staffing.confirmations import submit_and_confirm
 from web.organization.staffing.permissions import own_rules, staffs_province
-from web.organization.staffing.staff_import.command import ImportStaffList, Preview, Selection
-from web.organization.staffing.staff_import.labels import STATES, rejection_words, staffing_words, why_words
-from web.organization.staffing.staff_import.preview import choice_in_form, remark_words, review
+from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
+from web.organization.staffing.staff_import.labels import (
+    STATES,
+    describe_rejected_line,
+    describe_rejection,
+    describe_staffing,
+)
+from web.organization.staffing.staff_import.preview import build_review, choice_in_form, describe_departure_remark
 from web.organization.staffing.staff_import.store import (
     StaffReader,
     as_options,
     choice_of,
-    choose,
     earlier_choice,
     load_staff,
     reason_of,
+    save_choice,
     stored_report,
     with_answers,
 )
@@ -48,20 +53,20 @@ from workflows.core.calendar import day_of
 from workflows.imports.drafts import draft_of
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import Parsed, find_import, outcome_of
+from workflows.imports.store import ParsedFile, find_import, outcome_of
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import provinces
-from workflows.organization.staff_import.applying import ListChanged, compare
+from workflows.organization.staff_import.applying import ListChanged, preview_staff_import
 from workflows.organization.staff_import.people_matching import written_name
-from workflows.organization.staff_import.preview import Choice, Proposal
+from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
 from workflows.organization.staff_import.reader import StaffList
 from workflows.organization.staff_import.rejected_rows import as_workbook
 from workflows.organization.staff_import.report import report_of
 
-LONGEST_REASON: Final = 1_000
-MOST_NAMED: Final = 100
+MAX_REASON_LENGTH: Final = 1_000
+MAX_NAMES_SHOWN: Final = 100
 """The maximum number of people who are named below the totals of an import."""
 
 
@@ -90,7 +95,7 @@ class StaffImporter(TableImporter):
         return url_for(endpoint, province=self.province, list_id=import_id)
 
     @override
-    def form(self, read: Reading, /) -> Page:
+    def form(self, read: Reading, /) -> ImportPage:
         province_choices = (
             [option for option in served_choices() if option[0] in provinces()] if heads_country(read) else ()
         )
@@ -101,7 +106,7 @@ class StaffImporter(TableImporter):
         return StaffReader(self.province, name)
 
     @override
-    def carry_over(self, read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
+    def carry_over(self, read: Reading, parsed: ParsedFile, previous: StoredImport | None, /) -> ParsedFile:
         """Apply earlier answers about people and offices to the rows that have the same text."""
         if previous is not None and (previous.content or draft_of(previous) or reason_of(previous)):
             return with_answers(parsed, previous)
@@ -116,25 +121,25 @@ class StaffImporter(TableImporter):
     @override
     def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         choice = choice_in_form(request.form, choice_of(stored))
-        choose(stored, choice, now=uow.now, reason=request.form.get("reason", reason_of(stored)))
+        save_choice(stored, choice, now=uow.now, reason=request.form.get("reason", reason_of(stored)))
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         staff_list = load_staff(stored.content)
         proposal = _compare(read, stored, staff_list)
         return self._page(
             "staffing/list_review.html",
             elsewhere=area_name(proposal.elsewhere) if proposal.elsewhere else "",
-            shown=review(proposal, choice_of(stored), show=request.args.get("show", "")),
+            shown=build_review(proposal, choice_of(stored), show=request.args.get("show", "")),
             acts=" ".join(own_rules(read).import_actions(proposal)),
             reason=reason_of(stored),
             states=STATES,
-            staffing=staffing_words(report_of(proposal)),
+            staffing=describe_staffing(report_of(proposal)),
             notices=file_notices(staff_list.findings),
             remarks=[
-                f"{place_words(line.at)}, {written_name(line)}: {warning}"
+                f"{describe_row_location(line.at)}, {written_name(line)}: {warning}"
                 for line in proposal.lines
-                if (warning := remark_words(line))
+                if (warning := describe_departure_remark(line))
             ],
         )
 
@@ -149,7 +154,7 @@ class StaffImporter(TableImporter):
         if choice.answers != before.answers:
             flash(_("Your answers are saved. Review their effect, then import the list."), "due")
             return None
-        preview = Preview(Selection.of(before), form.get("seen", ""), day_of(uow.now))
+        preview = StaffImportPreview(Selection.of(before), form.get("seen", ""), day_of(uow.now))
         return ImportStaffList(
             province=self.province,
             list_id=stored.id,
@@ -169,11 +174,11 @@ class StaffImporter(TableImporter):
             raise PreviewOutdated(target=True) from error
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = _outcome(stored)
         total = outcome.get("sum")  # Earlier releases did not count it.
         person_ids = (
-            {*total["over"][:MOST_NAMED], *(person_id for _row, person_id in total["again"][:MOST_NAMED])}
+            {*total["over"][:MAX_NAMES_SHOWN], *(person_id for _row, person_id in total["again"][:MAX_NAMES_SHOWN])}
             if total
             else set()
         )
@@ -183,7 +188,7 @@ class StaffImporter(TableImporter):
             left=load_staff(stored.content).lines,
             total=total,
             names=directory().names_of(read.session, person_ids),
-            most=MOST_NAMED,
+            most=MAX_NAMES_SHOWN,
             may_invite=may_open(current_app, "inviting.show", current_user),
         )
 
@@ -195,15 +200,17 @@ class StaffImporter(TableImporter):
         proposal = _compare(read, stored, staff_list)
         return as_workbook(
             proposal.lines,
-            {line_number: why_words(line_number, proposal) for line_number in proposal.whys},
+            {line_number: describe_rejected_line(line_number, proposal) for line_number in proposal.whys},
             language=language(),
         )
 
-    def _uses_answers(self, read: Reading, staff_list: StaffList, choice: Choice) -> bool:
+    def _uses_answers(self, read: Reading, staff_list: StaffList, choice: StaffImportChoices) -> bool:
         """Return whether the answers make any difference to the preview."""
         answered, unanswered = (
-            compare(read.session, staff_list, self.province, variant, may=own_rules(read).may_staff, now=read.now)
-            for variant in (choice, Choice())
+            preview_staff_import(
+                read.session, staff_list, self.province, variant, may=own_rules(read).may_staff, now=read.now
+            )
+            for variant in (choice, StaffImportChoices())
         )
         return (answered.mark, answered.questions, answered.secretary) != (
             unanswered.mark,
@@ -211,8 +218,8 @@ class StaffImporter(TableImporter):
             unanswered.secretary,
         )
 
-    def _page(self, template: str, **context: object) -> Page:
-        return Page(template, {"province": self.province, "province_name": area_name(self.province), **context})
+    def _page(self, template: str, **context: object) -> ImportPage:
+        return ImportPage(template, {"province": self.province, "province_name": area_name(self.province), **context})
 
 
 @blueprint.get("/people/import/<province>")
@@ -275,7 +282,7 @@ def _importer(province: str) -> StaffImporter:
 
 
 def _reason(form: Mapping[str, str]) -> str:
-    return whole(form.get("reason", "").strip(), LONGEST_REASON)
+    return validate_text_length(form.get("reason", "").strip(), MAX_REASON_LENGTH)
 
 
 def _outcome(stored: StoredImport) -> Mapping[str, Any]:
@@ -283,11 +290,11 @@ def _outcome(stored: StoredImport) -> Mapping[str, Any]:
     outcome = outcome_of(stored)
     if (report := stored_report(outcome)) is None:
         return outcome
-    reasons = [rejection_words(rejection, report) for rejection in report.rejections]
-    return {**outcome, "reasons": reasons, "staffing": staffing_words(report)}
+    reasons = [describe_rejection(rejection, report) for rejection in report.rejections]
+    return {**outcome, "reasons": reasons, "staffing": describe_staffing(report)}
 
 
-def _compare(read: Reading, stored: StoredImport, staff_list: StaffList) -> Proposal:
-    return compare(
+def _compare(read: Reading, stored: StoredImport, staff_list: StaffList) -> StaffImportProposal:
+    return preview_staff_import(
         read.session, staff_list, stored.scope, choice_of(stored), may=own_rules(read).may_staff, now=read.now
     )

@@ -10,55 +10,59 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.organization.approvals.stored_forms import fill_from_stored
-from web.organization.staffing.edit_conflicts import was_shown
-from web.organization.staffing.forms import LONGEST_REASON
+from web.organization.staffing.edit_conflicts import shown_values_of
+from web.organization.staffing.forms import MAX_REASON_LENGTH
 from web.organization.staffing.permissions import own_rules
 from web.organization.staffing.staff_members.forms import TermForm
-from web.organization.staffing.views import LONGEST_ID
+from web.organization.staffing.views import ID_DIGIT_LIMIT
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.staffing.people import UndoDeparture
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.term_commands import UndoAppointment, UndoEnd
 
 CORRECT = "term"
-GO_ON = "go_on"
-CALL_OFF = "call_off"
-RETURN = "return"
-ACTS: Final = frozenset({CORRECT, GO_ON, CALL_OFF, RETURN})
+UNDO_END = "go_on"
+UNDO_APPOINTMENT = "call_off"
+UNDO_DEPARTURE = "return"
+CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, UNDO_APPOINTMENT, UNDO_DEPARTURE})
 
 
-def chosen_holding(read: Reading, person: Person) -> Holding | None:
+def selected_appointment(read: Reading, person: Person) -> PositionAppointment | None:
     """Return the person's appointment that the URL or form names, if the signed-in user may change it."""
     raw_id = request.form.get("which", "") or request.args.get("term", "")
-    if not (raw_id.isascii() and raw_id.isdecimal() and len(raw_id) < LONGEST_ID):
+    if not (raw_id.isascii() and raw_id.isdecimal() and len(raw_id) < ID_DIGIT_LIMIT):
         return None
-    appointment = read.session.get(Holding, int(raw_id))
+    appointment = read.session.get(PositionAppointment, int(raw_id))
     if appointment is None or appointment.person_id != person.id:
         return None
     return appointment if own_rules(read).may_change(appointment) else None
 
 
-def undoing_of(appointment_id: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:
+def build_undo_command(appointment_id: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:
     """Return the command for a form that undoes an appointment or its end."""
-    if form["act"] == GO_ON:
+    if form["act"] == UNDO_END:
         return UndoEnd(appointment_id)
-    reason = whole(clean_text(form.get("why", "")).strip(), LONGEST_REASON)
+    reason = validate_text_length(clean_text(form.get("why", "")).strip(), MAX_REASON_LENGTH)
     return UndoAppointment(appointment_id, reason or str(_("entered by mistake")))
 
 
-def stored_correction(read: Reading, sent: StoredForm) -> StaffingCommand[Any]:
+def stored_correction(read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:
     """Convert a correction form that an earlier release stored into its command."""
-    if sent.first("act") == RETURN:
-        return UndoDeparture(sent.arguments["person_id"])
-    appointment = read.session.get(Holding, int(sent.first("which"))) if sent.first("which").isdecimal() else None
+    if stored_form.first("act") == UNDO_DEPARTURE:
+        return UndoDeparture(stored_form.arguments["person_id"])
+    appointment = (
+        read.session.get(PositionAppointment, int(stored_form.first("which")))
+        if stored_form.first("which").isdecimal()
+        else None
+    )
     if appointment is None:
         raise RequestOutdated
-    if sent.first("act") != CORRECT:
-        return undoing_of(appointment.id, sent.fields)
-    form = fill_from_stored(read, TermForm(read, appointment), sent.form)
-    form.shown = was_shown(sent.fields)
+    if stored_form.first("act") != CORRECT:
+        return build_undo_command(appointment.id, stored_form.fields)
+    form = fill_from_stored(read, TermForm(read, appointment), stored_form.form)
+    form.shown = shown_values_of(stored_form.fields)
     return form.command()

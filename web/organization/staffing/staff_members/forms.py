@@ -20,8 +20,8 @@ from web.core.record_forms import (
 )
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.staffing.edit_conflicts import RegisterEditForm
-from web.organization.staffing.forms import StaffingForm, reason_field, refusal, title_field
-from web.organization.staffing.periods import FirstDay, LastDay, TransferDay, known_days, open_end_field
+from web.organization.staffing.forms import StaffingForm, reason_field, staffing_field_error, title_field
+from web.organization.staffing.periods import FirstDay, LastDay, TransferDay, date_check_variables, open_end_field
 from web.organization.staffing.staff_members.shared_emails import (
     check_address,
     email_field,
@@ -30,14 +30,14 @@ from web.organization.staffing.staff_members.shared_emails import (
 )
 from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
-from workflows.organization.approvals.authors import enders_of
+from workflows.organization.approvals.authors import authors_of_endings
 from workflows.organization.directory.staff import terms_of
 from workflows.organization.errors import PeriodRefused
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.corrections import last_corrected_by
 from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.departures import home_of
+from workflows.organization.positions.departures import home_unit_of
 from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.organization.staffing.people import (
     CorrectPerson,
@@ -46,7 +46,7 @@ from workflows.organization.staffing.people import (
     departure_fields,
     person_fields,
 )
-from workflows.organization.staffing.rules import POLICY, StaffingRules, open_holdings
+from workflows.organization.staffing.rules import POLICY, StaffingRules, unexpired_appointments
 from workflows.organization.staffing.term_commands import CorrectTerm, TransferPerson, term_changed_by, term_fields
 
 
@@ -84,7 +84,7 @@ class PersonForm(StaffingForm, RegisterEditForm[Person]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        self.add_error("name", refusal(error)[1])
+        self.add_error("name", staffing_field_error(error)[1])
 
 
 class DepartureForm(StaffingForm, RegisterEditForm[Person]):
@@ -96,7 +96,7 @@ class DepartureForm(StaffingForm, RegisterEditForm[Person]):
     reason = reason_field()
 
     def __init__(self, read: Reading, person: Person) -> None:
-        super().__init__(person, {**known_days(read), "end": None}, instance="leave")
+        super().__init__(person, {**date_check_variables(read), "end": None}, instance="leave")
 
     @override
     def values_of(self, person: Person, /) -> Mapping[str, object]:
@@ -116,7 +116,7 @@ class DepartureForm(StaffingForm, RegisterEditForm[Person]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        message = refusal(error)[1]
+        message = staffing_field_error(error)[1]
         if isinstance(error, ChangedMeanwhile):
             message = _(
                 "%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.",
@@ -126,7 +126,7 @@ class DepartureForm(StaffingForm, RegisterEditForm[Person]):
         self.add_error("end", message)
 
 
-class TermForm(StaffingForm, RegisterEditForm[Holding]):
+class TermForm(StaffingForm, RegisterEditForm[PositionAppointment]):
     """Corrects the job title and the dates of an appointment."""
 
     title = title_field()
@@ -134,22 +134,24 @@ class TermForm(StaffingForm, RegisterEditForm[Holding]):
     end = open_end_field()
     reason = reason_field(required=False)
 
-    def __init__(self, read: Reading, holding: Holding) -> None:
-        date_variables = known_days(read, start=bangkok_date(holding.valid_from), end=last_day(holding.valid_to))
-        super().__init__(holding, date_variables, instance="term")
+    def __init__(self, read: Reading, appointment: PositionAppointment) -> None:
+        date_variables = date_check_variables(
+            read, start=bangkok_date(appointment.valid_from), end=last_day(appointment.valid_to)
+        )
+        super().__init__(appointment, date_variables, instance="term")
 
     @override
-    def values_of(self, appointment: Holding, /) -> Mapping[str, object]:
+    def values_of(self, appointment: PositionAppointment, /) -> Mapping[str, object]:
         return term_fields(appointment)
 
     @override
-    def lock_record(self, uow: UnitOfWork) -> Holding:
+    def lock_record(self, uow: UnitOfWork) -> PositionAppointment:
         StaffingRules(uow).lock_person(self.record.person_id)
-        return uow.session.get_one(Holding, self.record.id, with_for_update=True, populate_existing=True)
+        return uow.session.get_one(PositionAppointment, self.record.id, with_for_update=True, populate_existing=True)
 
     @override
     def changed_by(self, read: Reading, key: str, /) -> str | None:
-        return term_changed_by(read.session, read.session.get_one(Holding, self.record.id), key)
+        return term_changed_by(read.session, read.session.get_one(PositionAppointment, self.record.id), key)
 
     @override
     def command(self) -> CorrectTerm:
@@ -157,7 +159,7 @@ class TermForm(StaffingForm, RegisterEditForm[Holding]):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, message = refusal(error)
+        key, message = staffing_field_error(error)
         self.add_error("end" if key == "end" else "start", message)
 
 
@@ -175,7 +177,7 @@ class TransferForm(StaffingForm):
     reason = reason_field()
 
     def __init__(self, read: Reading, person_id: str) -> None:
-        appointments = open_holdings(read, person_id)
+        appointments = unexpired_appointments(read, person_id)
         may_staff = POLICY.staffing(read.session, current_user.actor, read.now)
         titles = directory().group_titles(read.session, {appointment.position for appointment in appointments})
         self.person_id = person_id
@@ -193,7 +195,7 @@ class TransferForm(StaffingForm):
             "holding": next(iter(self.holdings)) if len(self.holdings) == 1 else None,
             "title": job_titles.pop() if len(job_titles) == 1 else "",  # Most people keep their job title.
         }
-        super().__init__(known_days(read) | suggested, instance="move")
+        super().__init__(date_check_variables(read) | suggested, instance="move")
         self.change("holding", choices=self.holdings)
 
     def is_possible(self, read: Reading) -> bool:
@@ -206,9 +208,13 @@ class TransferForm(StaffingForm):
         appointment = next(
             (term for term in terms_of(read.session, self.person_id)[0] if str(term.id) == selected_id), None
         )
-        if appointment is None or appointment.valid_to is None or appointment in open_holdings(read, self.person_id):
+        if (
+            appointment is None
+            or appointment.valid_to is None
+            or appointment in unexpired_appointments(read, self.person_id)
+        ):
             return
-        ((ended_by, _approver),) = enders_of(read.session, [appointment])
+        ((ended_by, _approver),) = authors_of_endings(read.session, [appointment])
         message = _(
             "%(who)s has ended this position in the meantime. Last day: %(date)s. What you typed is still here: if the "
             "end is a mistake, undo it on another page and save again.",
@@ -219,7 +225,7 @@ class TransferForm(StaffingForm):
 
     @override
     def positions(self, read: Reading, /) -> Positions:
-        return Positions(read, homes=tuple(sorted(set(map(home_of, self.held)))), without=tuple(sorted(self.held)))
+        return Positions(read, homes=tuple(sorted(set(map(home_unit_of, self.held)))), without=tuple(sorted(self.held)))
 
     @override
     def command(self) -> TransferPerson:
@@ -230,4 +236,4 @@ class TransferForm(StaffingForm):
         if isinstance(error, PeriodRefused):
             self.add_error("start", _("The current position starts after this day, or has ended before."))
         else:
-            self.add_error("position", refusal(error)[1])
+            self.add_error("position", staffing_field_error(error)[1])

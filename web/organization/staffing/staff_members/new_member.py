@@ -20,8 +20,8 @@ from web.core.record_forms import (
 )
 from web.core.text.formatting import bangkok_date
 from web.core.text.template_texts import language
-from web.organization.staffing.forms import refusal
-from web.organization.staffing.offices import headed
+from web.organization.staffing.forms import staffing_field_error
+from web.organization.staffing.offices import get_headed_unit
 from web.organization.staffing.periods import FirstDay, LastDay
 from web.organization.staffing.permissions import own_rules
 from web.organization.staffing.staff_members.person_field import CandidateForm
@@ -46,9 +46,11 @@ class MemberForm(CandidateForm):
     start = FirstDay(_l("From"))
     end = LastDay(_l("Up to and including"), required=False, folded=True)
 
-    def __init__(self, read: Reading, offered: Sequence[str], sent: Mapping[str, str], chosen: str = "") -> None:
-        initial = {"start": bangkok_date(read.now), "position": chosen if chosen in offered else None}
-        super().__init__(read, offered[0], sent, initial)
+    def __init__(
+        self, read: Reading, offered: Sequence[str], submitted: Mapping[str, str], preselected: str = ""
+    ) -> None:
+        initial = {"start": bangkok_date(read.now), "position": preselected if preselected in offered else None}
+        super().__init__(read, offered[0], submitted, initial)
         self.offered = offered
         if len(offered) == 1:
             self.omit("position")
@@ -71,7 +73,7 @@ class MemberForm(CandidateForm):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, message = refusal(error)
+        key, message = staffing_field_error(error)
         self.add_error("name" if key == "person" and not self.person else key, message)
 
 
@@ -80,7 +82,7 @@ class MemberForm(CandidateForm):
 def new_member(unit: str) -> str:
     """Show the form that adds a staff member to an office."""
     with reading() as read:
-        office_record = headed(read, unit)
+        office_record = get_headed_unit(read, unit)
         positions = _positions(read, office_record, own_rules(read)) or abort(403)
         return _page(read, office_record, MemberForm(read, positions, {}, request.args.get("position", "")))
 
@@ -90,7 +92,7 @@ def new_member(unit: str) -> str:
 def add_member(unit: str) -> str | tuple[str, int] | Response:
     """Appoint a person from the register, or a new person, to a position in an office."""
     with reading() as read:
-        office_record = headed(read, unit)
+        office_record = get_headed_unit(read, unit)
         positions = _positions(read, office_record, own_rules(read)) or abort(403)
         form = MemberForm(read, positions, request.form)
     office_url = url_for("staffing.office", unit=unit)
@@ -118,11 +120,11 @@ def _positions(read: Reading, office_record: Unit, rules: StaffingRules) -> Sequ
     return list(filter(rules.may_staff, codes)) if office_record.closed_at is None else []
 
 
-def _page(read: Reading, home: Unit, form: MemberForm) -> str:
-    name = unit_name(home, language=language())
+def _page(read: Reading, office_record: Unit, form: MemberForm) -> str:
+    name = unit_name(office_record, language=language())
     return render_template(
         "staffing/new_member.html",
-        home=home,
+        home=office_record,
         name=name,
         form=form,
         outside=bool(own_rules(read).actions(begins=form.offered)),

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading, directory, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.forms.people_picker import People, anybody
 from web.core.record_forms import (
     Choice,
@@ -24,7 +24,7 @@ from web.core.task_forms import Field
 from web.core.task_forms.record_search import look_up
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.forms import StaffingForm, title_field
-from web.organization.staffing.periods import known_days
+from web.organization.staffing.periods import date_check_variables
 from web.organization.staffing.staff_members.shared_emails import (
     check_address,
     email_field,
@@ -35,7 +35,7 @@ from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.directory.staff import people_named, terms_of
 from workflows.organization.people_search import Among, Others
 from workflows.organization.roles import split_group
-from workflows.organization.staffing.appointments import Candidate
+from workflows.organization.staffing.appointments import AppointmentCandidate
 from workflows.organization.staffing.preview import StaffingCommand
 
 LEAVES = "leaves"
@@ -45,7 +45,7 @@ _KNOWN: Final = Group(_l("Somebody who is in the register"))
 _NEW: Final = Group(_l("Or a new person"))
 
 
-class ChoiceOnceFound(Choice[str]):
+class PersonDependentChoice(Choice[str]):
     """A choice that appears once a person is selected in the search field of its group."""
 
     @override
@@ -57,7 +57,7 @@ class CandidateForm(StaffingForm, ABC):
     """Asks who takes up a position, with extra questions if the submitted name or email is already registered."""
 
     person = Search(_l("Person"), required=False, one_of=True, group=_KNOWN)
-    present = ChoiceOnceFound(
+    present = PersonDependentChoice(
         _l("This person's current positions"),
         {LEAVES: _l("end the day before"), KEEPS: _l("continue alongside")},
         required=False,
@@ -71,33 +71,35 @@ class CandidateForm(StaffingForm, ABC):
     shared = sharing_field(group=_NEW)
     title = title_field()
 
-    def __init__(self, read: Reading, position: str, sent: Mapping[str, str], initial: Mapping[str, object]) -> None:
-        super().__init__({**known_days(read), **initial})
+    def __init__(
+        self, read: Reading, position: str, submitted: Mapping[str, str], initial: Mapping[str, object]
+    ) -> None:
+        super().__init__({**date_check_variables(read), **initial})
         self.unit = split_group(position)[1]
-        if namesakes := people_named(read.session, sent.get("v:name", ""), read.now):
-            namesake_choices = {namesake.person: _told(read, namesake.person) for namesake in namesakes}
+        if namesakes := people_named(read.session, submitted.get("v:name", ""), read.now):
+            namesake_choices = {namesake.person: _describe_person(read, namesake.person) for namesake in namesakes}
             self.change("same", choices={**namesake_choices, OTHER: _("somebody else")})
         else:
             self.omit("same")
-        offer_sharing(read, self, sent.get("v:email", ""))
+        offer_sharing(read, self, submitted.get("v:email", ""))
 
     def known_person(self) -> str:
         """Return the person who was chosen or recognised by the name. It is empty for a new person."""
         return self.person or (self.same if self.same not in {None, OTHER} else "")
 
-    def candidate(self) -> Candidate:
+    def candidate(self) -> AppointmentCandidate:
         """Return the known or new person that a valid form names."""
         if person := self.known_person():
-            return Candidate(person, leaves_positions=self.present == LEAVES)
-        return Candidate(name=self.name, email=self.email)
+            return AppointmentCandidate(person, leaves_positions=self.present == LEAVES)
+        return AppointmentCandidate(name=self.name, email=self.email)
 
-    def stored_command(self, read: Reading, sent: StoredForm) -> StaffingCommand[Any]:
+    def stored_command(self, read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:
         """Convert a form that an earlier release stored.
 
         A new name overrides text that was left in the search field.
         """
-        ignored = "v:person:text" if sent.first("v:name").strip() else ""
-        submission = {name: texts for name, texts in sent.form.items() if name != ignored}
+        ignored = "v:person:text" if stored_form.first("v:name").strip() else ""
+        submission = {name: texts for name, texts in stored_form.form.items() if name != ignored}
         return fill_from_stored(read, self, submission).command()
 
     @override
@@ -109,7 +111,7 @@ class CandidateForm(StaffingForm, ABC):
         """Return the inputs, ignoring unresolved text in the search field if a new name was entered."""
         submission = super().submission()
         if "".join(submission.get("v:name", ())).strip() and not any(submission.get("v:person", ())):
-            with reading_at_hand() as read:
+            with current_or_new_reading() as read:
                 search = look_up(self.people(read), "v:person", submission, label=_("Person"))
             if search.wrong and not search.searched:
                 submission.pop("v:person:text", None)
@@ -124,25 +126,25 @@ class CandidateForm(StaffingForm, ABC):
             self.add_error("person", _("Choose a person, or enter the name of a new person."))
         elif not person:
             check_address(read, self)
-        elif not self.present and (current_positions := _held_words(read, person)):
+        elif not self.present and (current_positions := _current_position_titles(read, person)):
             self.add_error("present", _("Say whether this ends: %(positions)s.", positions=current_positions))
 
 
-def _told(read: Reading, person: str) -> str:
+def _describe_person(read: Reading, person: str) -> str:
     """Describe a person by name, current position or departure date, and last position if they have none now."""
     colleague = directory().find_choosable(read.session, person, Among(others=Others.EVERYBODY, left=True), read.now)
     if colleague is None:
         return person
-    last_position = "" if _held_words(read, person) else _last_held(read, person)
+    last_position = "" if _current_position_titles(read, person) else _last_position_title(read, person)
     return " · ".join(filter(None, (colleague.name, colleague.title, last_position)))
 
 
-def _last_held(read: Reading, person: str) -> str:
+def _last_position_title(read: Reading, person: str) -> str:
     appointments, _orders = terms_of(read.session, person, limit=1)
     return directory().group_title(read.session, appointments[0].position) if appointments else ""
 
 
-def _held_words(read: Reading, person: str) -> str:
+def _current_position_titles(read: Reading, person: str) -> str:
     """Return the titles of a person's current positions, or "" if there are none."""
     capacities = [
         capacity for capacity in directory().capacities_of(read.session, person, read.now) if not capacity.acting

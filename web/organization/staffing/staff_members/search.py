@@ -10,15 +10,15 @@ from web.core.composition import directory, reading
 from web.core.pagination import PAGE_SIZE, UncountedPage, offset_page, page_number
 from web.core.permissions.route_guards import signed_in
 from web.core.text.template_texts import language
-from web.organization.staffing.offices import headed
+from web.organization.staffing.offices import get_headed_unit
 from web.organization.staffing.views import blueprint
-from workflows.organization.directory.staff import next_holdings
-from workflows.organization.directory.vacancies import places_of
+from workflows.organization.directory.staff import next_appointments_of
+from workflows.organization.directory.vacancies import units_in_area
 from workflows.organization.geography import NATION
 from workflows.organization.people_search import Among, Others, find_people
 from workflows.organization.positions.dates import last_day
 from workflows.organization.positions.titles import unit_name
-from workflows.organization.search_index import LONGEST
+from workflows.organization.search_index import MAX_QUERY_LENGTH
 
 MAX_MATCHES: Final = 5_000
 """The pages cover this many people. The last page of a longer list asks for another search word."""
@@ -35,19 +35,21 @@ def people(unit: str) -> str:
 @signed_in
 def found_people(unit: str) -> str:
     """Show the search results. The query is posted so that names do not appear in URLs."""
-    return _page(unit, request.form.get("text", "")[:LONGEST])
+    return _page(unit, request.form.get("text", "")[:MAX_QUERY_LENGTH])
 
 
 def _page(unit: str, text: str) -> str:
     with reading() as read:
-        office = headed(read, unit)
+        office = get_headed_unit(read, unit)
         outsiders = Others.EVERYBODY if unit == NATION else Others.NOBODY
-        scope = Among(areas=places_of(read.session, unit, read.now) or (), others=outsiders, left=True)
+        scope = Among(areas=units_in_area(read.session, unit, read.now) or (), others=outsiders, left=True)
         limit = page_number(values=request.values) * PAGE_SIZE + 1
         results = find_people(read.session, text, scope, read.now, limit=limit, candidates=MAX_MATCHES)
         page = offset_page("page", len(results.people), values=request.values)
         page_people = page.slice(results.people)
-        upcoming = next_holdings(read.session, [match.person for match in page_people if not match.posts], read.now)
+        upcoming = next_appointments_of(
+            read.session, [match.person for match in page_people if not match.posts], read.now
+        )
         positions = {post.position for match in page_people for post in match.posts}
         titles = directory().group_titles(
             read.session, positions | {appointment.position for appointment in upcoming.values()}
@@ -64,5 +66,5 @@ def _page(unit: str, text: str) -> str:
             now=read.now,
             titles=titles,
             last_day=last_day,
-            longest=LONGEST,
+            longest=MAX_QUERY_LENGTH,
         )

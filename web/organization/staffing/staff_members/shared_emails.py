@@ -14,10 +14,10 @@ from web.core.record_forms import (
     Group,
     Text,
 )
-from workflows.organization.directory.shared_emails import others_at
+from workflows.organization.directory.shared_emails import others_with_email
 from workflows.organization.models import Person
 
-_NAMED = 3
+_MAX_NAMES_SHOWN = 3
 
 
 def email_field(*, group: Group | None = None) -> Text:
@@ -40,7 +40,7 @@ def sharing_field(*, group: Group | None = None) -> Checkbox:
 
 def offer_sharing(read: Reading, form: Form, email: str, person: str = "") -> None:
     """Omit the field `shared` unless other people already have the entered address."""
-    if not _others(read, email, person):
+    if not _other_address_users(read, email, person):
         form.omit("shared")
 
 
@@ -48,15 +48,15 @@ def check_address(read: Reading, form: Form, person: str = "") -> None:
     """Refuse an address that somebody else has, until the user confirms that they share it."""
     if form.errors or form.values.get("shared"):
         return
-    if others := _others(read, form.values["email"], person):
-        names = ", ".join(others[:_NAMED]) + (" …" if len(others) > _NAMED else "")
+    if others := _other_address_users(read, form.values["email"], person):
+        names = ", ".join(others[:_MAX_NAMES_SHOWN]) + (" …" if len(others) > _MAX_NAMES_SHOWN else "")
         message = _("%(names)s has this address already. Correct it, or tick below that they share it.", names=names)
         form.add_error("email", message)
 
 
-def _others(read: Reading, email: str, person: str) -> Sequence[str]:
+def _other_address_users(read: Reading, email: str, person: str) -> Sequence[str]:
     """Return the names of others with this address, unless it is empty or already this person's."""
     existing_person = read.session.get(Person, person) if person else None
     if not email.strip() or (existing_person is not None and existing_person.email == email.strip().lower()):
         return ()
-    return others_at(read.session, email, read.now, without=person)
+    return others_with_email(read.session, email, read.now, without=person)

@@ -21,9 +21,9 @@ from web.core.record_forms import (
     Parameter,
     Text,
 )
-from web.core.task_forms.values import Raw
+from web.core.task_forms.values import RawInputs
 from web.core.text.formatting import bangkok_date, long_date
-from web.organization.staffing.forms import LONGEST_REASON, refusal
+from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
 from web.organization.staffing.periods import TransferDay
 from web.organization.staffing.permissions import check_position, own_rules
 from web.organization.staffing.staff_members.person_field import CandidateForm
@@ -36,15 +36,15 @@ from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.errors import PeriodRefused, PositionTaken
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding
-from workflows.organization.positions.departures import home_of, orders_with
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.departures import home_unit_of, orders_ending_with
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.staffing.appointments import NameSuccessor
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
 
-_PREPARED_FROM: Final = 4  # The month from which October's transfers become known.
-_LONGEST_ID: Final = 18
+_TRANSFER_SEASON_START: Final = 4  # The month from which October's transfers become known.
+_MAX_ID_DIGITS: Final = 18
 
 
 class SuccessorForm(CandidateForm):
@@ -52,26 +52,31 @@ class SuccessorForm(CandidateForm):
 
     start = TransferDay(_l("First day"))
     also = Checklist[str](_l("Also succeeds as"), required=False)
-    reason = Text(_l("Reason"), limit=LONGEST_REASON)
+    reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH)
     vacant = Parameter(bool)  # whether the page showed no holder
 
     def __init__(
-        self, read: Reading, position: str, leaving: Holding | None, rules: StaffingRules, sent: Mapping[str, str]
+        self,
+        read: Reading,
+        position: str,
+        leaving: PositionAppointment | None,
+        rules: StaffingRules,
+        submitted: Mapping[str, str],
     ) -> None:
-        related = _beside(read, leaving, rules)
+        related = _related_appointments(read, leaving, rules)
         self.position = position
         self.after = leaving.id if leaving is not None else None
         self.suggested_also = [str(appointment.id) for appointment in related]
         self.suggested_reason = str(_("yearly appointments and transfers"))
         initial = {"start": _likely_start(read, leaving), "reason": self.suggested_reason, "also": self.suggested_also}
-        super().__init__(read, position, sent, initial)
+        super().__init__(read, position, submitted, initial)
         if related:
             titles = directory().group_titles(read.session, [appointment.position for appointment in related])
             self.change("also", choices={str(appointment.id): titles[appointment.position] for appointment in related})
         else:
             self.omit("also")
 
-    def take_over(self, read: Reading, typed: Raw) -> None:
+    def take_over(self, read: Reading, typed: RawInputs) -> None:
         """Prefill this form with the input from the new member form, without validating it."""
         suggested = {"v:reason": [self.suggested_reason], "v:also": self.suggested_also}
         self.bound = self._task_form(read).open({}, {**typed, **suggested})
@@ -96,7 +101,7 @@ class SuccessorForm(CandidateForm):
 
     @override
     def show_refusal(self, error: DomainError) -> None:
-        key, message = refusal(error)
+        key, message = staffing_field_error(error)
         if isinstance(error, PeriodRefused):
             message = str(_("The current holder started after this date."))
         self.add_error(key if key == "person" else "start", message)
@@ -108,7 +113,7 @@ def successor(position: str) -> str:
     """Show the form for the successor to a position and their first day."""
     with reading() as read:
         check_position(read, position)
-        leaving = _leaving(read, position)
+        leaving = _outgoing_appointment(read, position)
         return _page(read, position, leaving, SuccessorForm(read, position, leaving, own_rules(read), {}))
 
 
@@ -118,7 +123,7 @@ def follow(position: str) -> str | tuple[str, int] | Response:
     """Appoint the successor to a position."""
     with reading() as read:
         check_position(read, position)
-        leaving = _leaving(read, position)
+        leaving = _outgoing_appointment(read, position)
         form = SuccessorForm(read, position, leaving, own_rules(read), request.form)
     page = url_for("staffing.show", position=position)
     if form.save(back=page):
@@ -130,8 +135,8 @@ def follow(position: str) -> str | tuple[str, int] | Response:
 @converts("staffing.follow")
 def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
     position = stored_form.arguments["position"]
-    after = _holding_id(stored_form.fields)
-    leaving = _holder(uow, position, after)
+    after = _read_appointment_id(stored_form.fields)
+    leaving = _find_current_appointment(uow, position, after)
     if after is not None and leaving is None:
         raise RequestOutdated
     return SuccessorForm(uow, position, leaving, StaffingRules(uow), stored_form.fields).stored_command(
@@ -141,7 +146,7 @@ def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingComm
 
 def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_day: object) -> str | None:
     """Return the successor page, prefilled from a form that failed because the position has a current holder."""
-    leaving = _leaving(read, position)
+    leaving = _outgoing_appointment(read, position)
     if leaving is None or leaving.person_id != error.facts.get("by"):
         return None
     form = SuccessorForm(read, position, leaving, own_rules(read), request.form)
@@ -158,60 +163,73 @@ def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_d
         sentences.append(
             _("Enter the last day, %(date)s, on the person's page afterwards.", date=long_date(as_day(last_day)))
         )
-    return _page(read, position, leaving, form, led=" ".join(map(str, sentences)))
+    return _page(read, position, leaving, form, notice=" ".join(map(str, sentences)))
 
 
-def _leaving(read: Reading, position: str) -> Holding | None:
+def _outgoing_appointment(read: Reading, position: str) -> PositionAppointment | None:
     """Return the appointment that the URL or form names, or else that of a position's sole holder."""
-    after = _holding_id(request.values)
-    appointment = _holder(read, position, after)
+    after = _read_appointment_id(request.values)
+    appointment = _find_current_appointment(read, position, after)
     return abort(404) if after is not None and appointment is None else appointment
 
 
-def _holding_id(form: Mapping[str, str]) -> int | None:
+def _read_appointment_id(form: Mapping[str, str]) -> int | None:
     raw_id = form.get("after", "")
-    return int(raw_id) if raw_id.isascii() and raw_id.isdecimal() and len(raw_id) <= _LONGEST_ID else None
+    return int(raw_id) if raw_id.isascii() and raw_id.isdecimal() and len(raw_id) <= _MAX_ID_DIGITS else None
 
 
-def _holder(read: Reading, position: str, appointment_id: int | None) -> Holding | None:
-    not_ended = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
-    query = select(Holding).where(Holding.position == position, Holding.valid_from <= read.now, not_ended)
+def _find_current_appointment(read: Reading, position: str, appointment_id: int | None) -> PositionAppointment | None:
+    not_ended = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > read.now)
+    query = select(PositionAppointment).where(
+        PositionAppointment.position == position, PositionAppointment.valid_from <= read.now, not_ended
+    )
     if appointment_id is not None:
-        return read.session.scalars(query.where(Holding.id == appointment_id)).first()
+        return read.session.scalars(query.where(PositionAppointment.id == appointment_id)).first()
     return read.session.scalars(query).first() if role_of(split_group(position)[0]).sole else None
 
 
-def _beside(read: Reading, leaving: Holding | None, rules: StaffingRules) -> Sequence[Holding]:
+def _related_appointments(
+    read: Reading, leaving: PositionAppointment | None, rules: StaffingRules
+) -> Sequence[PositionAppointment]:
     """Return the holder's other appointments that can pass on too, such as a governor's post as cluster head."""
     if leaving is None:
         return ()
-    home = home_of(leaving.position)
+    home = home_unit_of(leaving.position)
     homes = {home, provinces()[home].cluster if home in provinces() and provinces()[home].leads else home}
-    not_ended = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
-    query = select(Holding).where(
-        Holding.person_id == leaving.person_id, Holding.id != leaving.id, Holding.valid_from <= read.now, not_ended
+    not_ended = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > read.now)
+    query = select(PositionAppointment).where(
+        PositionAppointment.person_id == leaving.person_id,
+        PositionAppointment.id != leaving.id,
+        PositionAppointment.valid_from <= read.now,
+        not_ended,
     )
-    appointments = read.session.scalars(query.order_by(Holding.id)).all()
+    appointments = read.session.scalars(query.order_by(PositionAppointment.id)).all()
     return [
         appointment
         for appointment in appointments
-        if home_of(appointment.position) in homes and rules.may_staff(appointment.position)
+        if home_unit_of(appointment.position) in homes and rules.may_staff(appointment.position)
     ]
 
 
-def _likely_start(read: Reading, leaving: Holding | None) -> dt.date:
+def _likely_start(read: Reading, leaving: PositionAppointment | None) -> dt.date:
     """Suggest the day after a known end, else 1 October during the transfer season, else today."""
     today = bangkok_date(read.now)
     if leaving is None:
         return today
     if leaving.valid_to is not None:
         return bangkok_date(leaving.valid_to)
-    return dt.date(today.year, FIRST_FISCAL_MONTH, 1) if _PREPARED_FROM <= today.month < FIRST_FISCAL_MONTH else today
+    return (
+        dt.date(today.year, FIRST_FISCAL_MONTH, 1)
+        if _TRANSFER_SEASON_START <= today.month < FIRST_FISCAL_MONTH
+        else today
+    )
 
 
-def _page(read: Reading, position: str, leaving: Holding | None, form: SuccessorForm, *, led: str = "") -> str:
+def _page(
+    read: Reading, position: str, leaving: PositionAppointment | None, form: SuccessorForm, *, notice: str = ""
+) -> str:
     terms: Sequence[Term] = as_terms(read, [leaving]) if leaving is not None else ()
-    orders = orders_with(read.session, leaving, read.now) if leaving is not None else ()
+    orders = orders_ending_with(read.session, leaving, read.now) if leaving is not None else ()
     rules = own_rules(read)
     return render_template(
         "staffing/successor.html",
@@ -222,8 +240,13 @@ def _page(read: Reading, position: str, leaving: Holding | None, form: Successor
         orders=as_terms(read, orders),
         titles=directory().group_titles(read.session, [order.position for order in orders]),
         form=form,
-        led=led,
+        led=notice,
         outside=bool(
-            rules.actions(begins=[position, *(appointment.position for appointment in _beside(read, leaving, rules))])
+            rules.actions(
+                begins=[
+                    position,
+                    *(appointment.position for appointment in _related_appointments(read, leaving, rules)),
+                ]
+            )
         ),
     )

@@ -12,38 +12,38 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.display.change_authors import who_did
+from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import submit_change
 from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.edit_conflicts import RegisterEditForm, was_shown
-from web.organization.staffing.forms import StaffingForm, refusal
-from web.organization.staffing.permissions import own_rules, who_staffs
+from web.organization.staffing.edit_conflicts import RegisterEditForm, shown_values_of
+from web.organization.staffing.forms import StaffingForm, staffing_field_error
+from web.organization.staffing.permissions import describe_appointers, own_rules
 from web.organization.staffing.staff_members.corrections import (
-    ACTS,
-    CALL_OFF,
     CORRECT,
-    GO_ON,
-    RETURN,
-    chosen_holding,
+    CORRECTION_ACTIONS,
+    UNDO_APPOINTMENT,
+    UNDO_DEPARTURE,
+    UNDO_END,
+    build_undo_command,
+    selected_appointment,
     stored_correction,
-    undoing_of,
 )
 from web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm, TransferForm
-from web.organization.staffing.terms import as_corrected, as_terms
+from web.organization.staffing.terms import as_terms, describe_corrections
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
-from workflows.organization.approvals.authors import OF_STAFF
+from workflows.organization.approvals.authors import STAFFING_ACTIONS
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.authority import administers
 from workflows.organization.directory.staff import terms_of
 from workflows.organization.geography import province_of
-from workflows.organization.models import Holding, Person
+from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.corrections import corrections_of
 from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.departures import home_of
+from workflows.organization.positions.departures import home_unit_of
 from workflows.organization.staffing.people import (
     EndLastDay,
     UndoDeparture,
@@ -61,7 +61,7 @@ AT_ONCE: Final = "at_once"
 def person(person_id: str) -> str:
     """Show a person with every position, and the forms for changing it."""
     with reading() as read:
-        return _page(read, _known(read, person_id, only_reads=True))
+        return _page(read, _get_permitted_person(read, person_id, only_reads=True))
 
 
 @blueprint.post("/people/<person_id>")
@@ -69,14 +69,14 @@ def person(person_id: str) -> str:
 def change_person(person_id: str) -> str | tuple[str, int] | Response:
     """Correct a person's details, transfer them, record their departure, or undo a mistake."""
     action = request.form.get("act", "")
-    if action in ACTS - {CORRECT}:
+    if action in CORRECTION_ACTIONS - {CORRECT}:
         return _undo(person_id, action)
     if action == AT_ONCE:
         return _leave_at_once(person_id)
     with reading() as read:
-        member = _known(read, person_id)
+        member = _get_permitted_person(read, person_id)
         if action == CORRECT:
-            form: StaffingForm = TermForm(read, chosen_holding(read, member) or abort(403))
+            form: StaffingForm = TermForm(read, selected_appointment(read, member) or abort(403))
         else:
             form = _form(read, member, request.form)
     if form.save():
@@ -84,16 +84,16 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         if isinstance(form, TransferForm):
             form.explain_ended(read)
-        return _page(read, _known(read, person_id), form), form.status
+        return _page(read, _get_permitted_person(read, person_id), form), form.status
 
 
 @converts("staffing.change_person")
 def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    if stored_form.first("act") in ACTS:
+    if stored_form.first("act") in CORRECTION_ACTIONS:
         return stored_correction(uow, stored_form)
     form = _form(uow, get_person(uow.session, stored_form.arguments["person_id"]), stored_form.fields)
     if isinstance(form, RegisterEditForm):
-        form.shown = was_shown(stored_form.fields)
+        form.shown = shown_values_of(stored_form.fields)
     return fill_from_stored(uow, form, stored_form.form).command()
 
 
@@ -108,32 +108,32 @@ def _form(read: Reading, member: Person, submitted: Mapping[str, str]) -> Staffi
 def _undo(person_id: str, action: str) -> Response:
     """Undo a departure, an appointment or the end of a term."""
     with reading() as read:
-        member = _known(read, person_id)
+        member = _get_permitted_person(read, person_id)
         command: StaffingCommand[Any] = UndoDeparture(person_id)
-        if action != RETURN:
-            command = undoing_of((chosen_holding(read, member) or abort(403)).id, request.form)
+        if action != UNDO_DEPARTURE:
+            command = build_undo_command((selected_appointment(read, member) or abort(403)).id, request.form)
     try:
         submit_and_confirm(command)
     except DomainError as error:
-        flash(refusal(error)[1], "due")
+        flash(staffing_field_error(error)[1], "due")
     return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 
 def _leave_at_once(person_id: str) -> Response:
     """End a person's last day now, which disables their account immediately."""
     with reading() as read:
-        name = _known(read, person_id).name
+        name = _get_permitted_person(read, person_id).name
     try:
         has_left = submit_change(EndLastDay(person_id))
     except DomainError as error:
-        flash(refusal(error)[1], "due")
+        flash(staffing_field_error(error)[1], "due")
     else:
         if has_left:
             flash(_("%(who)s has left. The account can no longer be used.", who=name), "done")
     return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 
-def _known(read: Reading, person_id: str, *, only_reads: bool = False) -> Person:
+def _get_permitted_person(read: Reading, person_id: str, *, only_reads: bool = False) -> Person:
     """Return a person who has or had a position under the signed-in user. Auditors may read anyone."""
     audits = only_reads and POLICY.audits(read.session, current_user.actor, read.now)
     if not audits and not own_rules(read).manages(person_id):
@@ -141,56 +141,58 @@ def _known(read: Reading, person_id: str, *, only_reads: bool = False) -> Person
     return read.session.get(Person, person_id) or abort(404)
 
 
-def _hints(
-    rules: StaffingRules, member: Person, appointment: Holding | None, staffed: Collection[str]
+def _approval_hints(
+    rules: StaffingRules, member: Person, appointment: PositionAppointment | None, staffed: Collection[str]
 ) -> dict[str, str]:
     """Return the actions that each form of the page can count as, so that it can say who has to approve."""
     moves_outside = administers(current_user.actor.groups) or any(
-        province_of(home_of(position)) for position in staffed
+        province_of(home_unit_of(position)) for position in staffed
     )
     actions = {
         "correct": ["account_access", *rules.rename_actions([member.id])],
         "move": ["appoint"] if moves_outside else [],
-        RETURN: rules.undo_departure_actions(member),
+        UNDO_DEPARTURE: rules.undo_departure_actions(member),
         "leave": rules.departure_actions(member.id),
     }
     if appointment is not None:
         actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
-        actions[GO_ON] = rules.undo_end_actions(appointment)
-        actions[CALL_OFF] = rules.undo_appointment_actions(appointment)
+        actions[UNDO_END] = rules.undo_end_actions(appointment)
+        actions[UNDO_APPOINTMENT] = rules.undo_appointment_actions(appointment)
     return {form: " ".join(names) for form, names in actions.items()}
 
 
-def _page(read: Reading, found: Person, refused: StaffingForm | None = None) -> str:
+def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = None) -> str:
     session = read.session
-    transfer_form = refused if isinstance(refused, TransferForm) else TransferForm(read, found.id)
-    appointments, orders = terms_of(session, found.id)
+    transfer_form = rejected_form if isinstance(rejected_form, TransferForm) else TransferForm(read, member.id)
+    appointments, orders = terms_of(session, member.id)
     terms = as_terms(read, [*appointments, *orders])
     rules = own_rules(read)
-    may_leave = rules.may_record_departure(found)
+    may_leave = rules.may_record_departure(member)
     editable_positions = set(filter(rules.may_staff, {term.position for term in terms}))
-    corrections = corrections_of(session, found, limit=20)
-    appointment = chosen_holding(read, found)
+    corrections = corrections_of(session, member, limit=20)
+    appointment = selected_appointment(read, member)
     term_form = TermForm(read, appointment) if appointment is not None else None
     return render_template(
         "staffing/person.html",
-        person=found,
-        last_day=last_day(found.left_at),
+        person=member,
+        last_day=last_day(member.left_at),
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
         may=editable_positions,
-        staffers=who_staffs(read, {term.position for term in terms if not term.over} - editable_positions),
+        staffers=describe_appointers(read, {term.position for term in terms if not term.over} - editable_positions),
         audits=POLICY.audits(session, current_user.actor, read.now),
-        can_move=transfer_form is refused or transfer_form.is_possible(read),
-        can_leave=isinstance(refused, DepartureForm) or may_leave,
-        leaves_tonight=may_leave and leaves_tonight(found, read.now),
-        correcting=refused if isinstance(refused, PersonForm) else PersonForm(read, found),
+        can_move=transfer_form is rejected_form or transfer_form.is_possible(read),
+        can_leave=isinstance(rejected_form, DepartureForm) or may_leave,
+        leaves_tonight=may_leave and leaves_tonight(member, read.now),
+        correcting=rejected_form if isinstance(rejected_form, PersonForm) else PersonForm(read, member),
         moving=transfer_form,
-        leaving=refused if isinstance(refused, DepartureForm) else DepartureForm(read, found),
-        hints=_hints(rules, found, appointment, editable_positions),
-        can_return=rules.may_undo_departure(found),
+        leaving=rejected_form if isinstance(rejected_form, DepartureForm) else DepartureForm(read, member),
+        hints=_approval_hints(rules, member, appointment, editable_positions),
+        can_return=rules.may_undo_departure(member),
         chosen=appointment.id if appointment is not None else None,
-        mending=refused if isinstance(refused, TermForm) else term_form,
-        corrections=as_corrected(corrections),
-        names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)),
+        mending=rejected_form if isinstance(rejected_form, TermForm) else term_form,
+        corrections=describe_corrections(corrections),
+        names=describe_authors(
+            session, STAFFING_ACTIONS, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)
+        ),
     )

@@ -9,151 +9,159 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import whole
+from web.core.text.typed_text import validate_text_length
 from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import Opened, open_to_work
-from web.participation.opinions.topics.answers import GROUP, group_page
+from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.topics.answers import GROUP_PATH, group_page
 from web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
     chosen_group,
-    sent_number,
-    sent_text,
-    tell_joined,
+    flash_moved_opinions,
+    submitted_number,
+    submitted_text,
 )
 from workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
-from workflows.participation.opinions.register import LONGEST
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
 from workflows.plans.models import Opinion
 
 
-@blueprint.post(f"{GROUP}/name")
+@blueprint.post(f"{GROUP_PATH}/name")
 @signed_in
 def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Rename a topic."""
-    round_page = _opened(cycle, unit, number)
+    round_page = _load_editable_round(cycle, unit, number)
     form = AnswerForm.sent()
-    name = sent_text("topic")
+    name = submitted_text("topic")
     try:
-        transact(lambda uow: group_commands.rename(uow, round_page.within(uow), group_id, name, seen=form.seen_name))
+        transact(
+            lambda uow: group_commands.rename_group(uow, round_page.within(uow), group_id, name, seen=form.seen_name)
+        )
     except group_commands.TopicRenamed as conflict:
         form.show_other_name(conflict.name)
         with reading() as read:
             return make_response(group_page(read, round_page, group_id, form), 409)
     flash(_("The topic has been renamed."), "done")
-    return with_what_is_typed(round_page, group_id, is_renamed=True)
+    return return_with_unsaved_answer(round_page, group_id, is_renamed=True)
 
 
-@blueprint.post(f"{GROUP}/strike")
+@blueprint.post(f"{GROUP_PATH}/strike")
 @signed_in
 def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Redact personal data in an answer, even if it is published."""
-    round_page = _opened(cycle, unit, number, or_ended=True)
-    transact(lambda uow: redaction.strike(uow, round_page.within(uow), group_id, sent_text("words")))
+    round_page = _load_editable_round(cycle, unit, number, or_ended=True)
+    transact(lambda uow: redaction.redact_phrase(uow, round_page.within(uow), group_id, submitted_text("words")))
     flash(_("The words have been redacted. Public pages will update within a minute."), "done")
-    return _to(round_page, group_id)
+    return _redirect_to_group(round_page, group_id)
 
 
-@blueprint.post(f"{GROUP}/out")
+@blueprint.post(f"{GROUP_PATH}/out")
 @signed_in
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove the opinions with a particular text from a topic."""
-    round_page = _opened(cycle, unit, number)
-    conditions = (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
-    tell_joined(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
-    return with_what_is_typed(round_page, group_id)
+    round_page = _load_editable_round(cycle, unit, number)
+    conditions = (Opinion.group_id == group_id, Opinion.digest == submitted_text("same"))
+    flash_moved_opinions(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
+    return return_with_unsaved_answer(round_page, group_id)
 
 
-@blueprint.post(f"{GROUP}/merge")
+@blueprint.post(f"{GROUP_PATH}/merge")
 @signed_in
 def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Merge a topic into another."""
-    round_page = _opened(cycle, unit, number)
+    round_page = _load_editable_round(cycle, unit, number)
 
     def merge_groups(uow: UnitOfWork) -> tuple[int, int, str, bool]:
         round_ = round_page.within(uow)
         target = chosen_group(uow, round_)
-        moved = group_commands.dissolve(uow, round_, group_id, into=target.id, revision=sent_number("revision"))
+        moved = group_commands.dissolve_group(
+            uow, round_, group_id, into=target.id, revision=submitted_number("revision")
+        )
         return moved, target.id, target.topic, target.disposition is not None
 
     moved, target_id, topic, is_answered = transact(merge_groups)
-    tell_joined(moved, topic, is_answered=is_answered)
-    return _to(round_page, target_id)
+    flash_moved_opinions(moved, topic, is_answered=is_answered)
+    return _redirect_to_group(round_page, target_id)
 
 
-@blueprint.post(f"{GROUP}/remove")
+@blueprint.post(f"{GROUP_PATH}/remove")
 @signed_in
 def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove a topic; its opinions stay."""
-    round_page = _opened(cycle, unit, number)
-    revision = sent_number("revision")
+    round_page = _load_editable_round(cycle, unit, number)
+    revision = submitted_number("revision")
     moved = transact(
-        lambda uow: group_commands.dissolve(uow, round_page.within(uow), group_id, into=None, revision=revision)
+        lambda uow: group_commands.dissolve_group(uow, round_page.within(uow), group_id, into=None, revision=revision)
     )
-    tell_joined(moved, None)
+    flash_moved_opinions(moved, None)
     return redirect(round_page.url("desk"), 303)
 
 
-@blueprint.post(f"{GROUP}/office")
+@blueprint.post(f"{GROUP_PATH}/office")
 @signed_in
 def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Assign a topic to an office to answer."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number)
+        round_page = open_round_for_editing(read, cycle, unit, number)
         form = AssignmentForm(read, round_page, groups.get_group(read.session, round_page.round, group_id))
 
     def assign(uow: UnitOfWork) -> None:
-        agency_tasks.give(
+        agency_tasks.assign_group(
             uow, round_page.within(uow), group_id, position=form.position, due=form.due, request=form.note
         )
 
     if not form.submit(assign):
         with reading() as read:
-            return make_response(group_page(read, round_page, group_id, giving=form), form.status)
+            return make_response(group_page(read, round_page, group_id, assignment_form=form), form.status)
     flash(_("The office has this topic in its task now."), "done")
-    return _to(round_page, group_id)
+    return _redirect_to_group(round_page, group_id)
 
 
-@blueprint.post(f"{GROUP}/back")
+@blueprint.post(f"{GROUP_PATH}/back")
 @signed_in
 def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Withdraw a topic's assignment to an office."""
-    round_page = _opened(cycle, unit, number)
-    transact(lambda uow: agency_tasks.take_back(uow, round_page.within(uow), group_id, position=sent_text("position")))
+    round_page = _load_editable_round(cycle, unit, number)
+    transact(
+        lambda uow: agency_tasks.unassign_group(
+            uow, round_page.within(uow), group_id, position=submitted_text("position")
+        )
+    )
     flash(_("The topic is with the plan's writers again."), "done")
-    return _to(round_page, group_id)
+    return _redirect_to_group(round_page, group_id)
 
 
-@blueprint.post(f"{GROUP}/reply")
+@blueprint.post(f"{GROUP_PATH}/reply")
 @signed_in
 def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Record the reply of the office to which a topic was forwarded."""
-    round_page = _opened(cycle, unit, number, or_ended=True)
-    text = whole(sent_text("reply"), LONGEST)
-    revision = sent_number("revision")
+    round_page = _load_editable_round(cycle, unit, number, or_ended=True)
+    text = validate_text_length(submitted_text("reply"), MAX_OPINION_LENGTH)
+    revision = submitted_number("revision")
     transact(lambda uow: group_commands.record_reply(uow, round_page.within(uow), group_id, text, revision=revision))
     flash(_("The office's reply is saved."), "done")
-    return _to(round_page, group_id)
+    return _redirect_to_group(round_page, group_id)
 
 
-def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
+def _load_editable_round(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> RoundPage:
     with reading() as read:
-        return open_to_work(read, cycle, unit, number, or_ended=or_ended)
+        return open_round_for_editing(read, cycle, unit, number, or_ended=or_ended)
 
 
-def with_what_is_typed(
-    opened: Opened, group_id: int, revision: int | None = None, *, is_renamed: bool = False
+def return_with_unsaved_answer(
+    round_page: RoundPage, group_id: int, revision: int | None = None, *, is_renamed: bool = False
 ) -> Response:
     """Return to a topic's page, keeping the answer that the user is typing.
 
     `revision` is the topic's new revision if the user's own action has changed it.
     """
     if not (form := AnswerForm.sent()).initial["reason"]:
-        return _to(opened, group_id)
+        return _redirect_to_group(round_page, group_id)
     form.revision = revision
     form.seen_name = None if is_renamed else form.seen_name
     with reading() as read:
-        return make_response(group_page(read, opened, group_id, form))
+        return make_response(group_page(read, round_page, group_id, form))
 
 
-def _to(round_page: Opened, group_id: int) -> Response:
+def _redirect_to_group(round_page: RoundPage, group_id: int) -> Response:
     return redirect(round_page.url("group", group_id=group_id), 303)

@@ -14,32 +14,32 @@ from web.core.composition import Reading, reading, transact
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import Opened, open_to_work
-from web.participation.opinions.queue import open_next, task_of
-from web.participation.opinions.topics.answers import GROUP
-from web.participation.opinions.topics.forms import sent_number, sent_text
+from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.queue import redirect_to_next_step, task_of
+from web.participation.opinions.topics.answers import GROUP_PATH
+from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.participation.opinions.answers.effect_status import current_edition
 from workflows.participation.opinions.answers.effects import (
-    Drafts,
+    ConsultationDiff,
+    add_effect,
     drop_effect,
     effects_of,
-    name_effect,
-    without_effect,
+    groups_without_effect,
 )
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.answers.lost_effects import explain_losses, losses_in, revision_of
-from workflows.participation.opinions.answers.report import index_of, rows_of
+from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
 from workflows.participation.opinions.listing import as_id
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.consultation.consultations import TAKEN
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.editions.lifecycle import last_edition
 from workflows.plans.editions.required_files import PUBLISHING
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Effect, OpinionGroup
 from workflows.plans.states import FINAL_STATES, EffectKind
 
-_CHOICES: Final = 20
+_MAX_CHOICES: Final = 20
 
 
 @blueprint.get(f"{ROUND}/effects")
@@ -47,17 +47,25 @@ _CHOICES: Final = 20
 def effects(cycle: str, unit: str, number: int) -> str:
     """List the accepted topics, first those without an effect or without a reason for a lost one."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
         session = read.session
         round_ = round_page.round
         edition = _edition_to_explain(read, round_)
-        incomplete_ids = set(_unexplained(read, round_, edition) if edition else without_effect(session, round_))
-        ids = [group_id for group_id, disposition, _length in index_of(session, round_) if disposition in TAKEN]
+        incomplete_ids = set(
+            _unexplained_group_ids(read, round_, edition) if edition else groups_without_effect(session, round_)
+        )
+        ids = [
+            group_id
+            for group_id, disposition, _length in answer_row_index(session, round_)
+            if disposition in ACCEPTING_DISPOSITIONS
+        ]
         ids.sort(key=lambda group_id: group_id not in incomplete_ids)
         page = offset_page("page", len(ids))
-        rows = rows_of(session, round_, OpinionGroup.id.in_(page.slice(ids)), edition=edition)
+        rows = answer_rows(session, round_, OpinionGroup.id.in_(page.slice(ids)), edition=edition)
         unsent = (
-            set(without_effect(session, round_, sent_last(session, round_.document))) if round_page.may_work else ()
+            set(groups_without_effect(session, round_, last_submitted_number(session, round_.document)))
+            if round_page.may_work
+            else ()
         )
         rows.sort(key=lambda row: row.id not in incomplete_ids)
         return round_page.render(
@@ -65,7 +73,7 @@ def effects(cycle: str, unit: str, number: int) -> str:
         )
 
 
-@blueprint.get(f"{GROUP}/effects")
+@blueprint.get(f"{GROUP_PATH}/effects")
 @signed_in
 def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     """Offer the draft's changes as effects of a topic, starting with the object that the topic is about.
@@ -73,9 +81,9 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     After publication, ask for the reasons for any lost effects instead.
     """
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
         group = get_group(read.session, round_page.round, group_id)
-        diff = Drafts(read.session, round_page.round)
+        diff = ConsultationDiff(read.session, round_page.round)
         if edition := _edition_to_explain(read, round_page.round):
             is_this_group = OpinionGroup.id == group.id
             losses = [
@@ -86,9 +94,9 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
             task_filter = TaskFilter(business_key=round_page.round.document.plan_key, actor=current_user.actor)
             return round_page.render(
                 "published_effect.html",
-                tasks=read.tasks.find(task_filter, limit=_CHOICES),
+                tasks=read.tasks.find(task_filter, limit=_MAX_CHOICES),
                 group=group,
-                rows=rows_of(read.session, round_page.round, is_this_group, edition=edition),
+                rows=answer_rows(read.session, round_page.round, is_this_group, edition=edition),
                 edition=edition,
                 losses=losses,
                 revision=revision_of(losses),
@@ -111,50 +119,52 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
             group=group,
             drafts=diff,
             named=[(recorded.id, diff.proof_of(recorded)) for recorded in recorded_effects],
-            changed=sorted(changed, key=lambda change: change[0] != group.about)[:_CHOICES],
-            projects=sorted(projects, key=lambda project: project[0] != group.about)[:_CHOICES],
-            has_more=max(len(changed), len(projects)) > _CHOICES,
-            may_name=group.disposition in TAKEN and not round_page.round.consultation.published_at,
+            changed=sorted(changed, key=lambda change: change[0] != group.about)[:_MAX_CHOICES],
+            projects=sorted(projects, key=lambda project: project[0] != group.about)[:_MAX_CHOICES],
+            has_more=max(len(changed), len(projects)) > _MAX_CHOICES,
+            may_name=group.disposition in ACCEPTING_DISPOSITIONS and not round_page.round.consultation.published_at,
         )
 
 
-@blueprint.post(f"{GROUP}/effects")
+@blueprint.post(f"{GROUP_PATH}/effects")
 @signed_in
 def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Add an effect to a topic, remove one, or explain why one was lost."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number, or_ended=True)
+        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
     if "reason" in request.form:
-        return _explain(round_page, group_id)
-    if dropped := sent_number("drop"):
+        return _save_loss_reason(round_page, group_id)
+    if dropped := submitted_number("drop"):
         transact(lambda uow: drop_effect(uow, round_page.within(uow), group_id, dropped))
         return redirect(round_page.url("effect", group_id=group_id), 303)
-    transact(lambda uow: name_effect(uow, round_page.within(uow), _sent(group_id)))
+    transact(lambda uow: add_effect(uow, round_page.within(uow), _submitted_effect(group_id)))
     flash(_("The effect is saved."), "done")
     with reading() as read:
         session = read.session
         round_ = round_page.round
         task = task_of(read, round_page)
         is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISHING
-        is_unsent = is_publishing and group_id in without_effect(session, round_, sent_last(session, round_.document))
+        is_unsent = is_publishing and group_id in groups_without_effect(
+            session, round_, last_submitted_number(session, round_.document)
+        )
         if is_unsent or round_.is_final:  # the queue covers neither case, so the list says what is left
             return redirect(round_page.url("effects"), 303)
-        if incomplete_ids := without_effect(session, round_):
+        if incomplete_ids := groups_without_effect(session, round_):
             return redirect(round_page.url("effect", group_id=incomplete_ids[0]), 303)
-        return open_next(read, round_page)
+        return redirect_to_next_step(read, round_page)
 
 
-def _explain(round_page: Opened, group_id: int) -> Response:
+def _save_loss_reason(round_page: RoundPage, group_id: int) -> Response:
     with reading() as read:
         edition = _edition_to_explain(read, round_page.round) or 0
-    reason = sent_text("reason")
-    revision = sent_text("revision")
+    reason = submitted_text("reason")
+    revision = submitted_text("revision")
     transact(
         lambda uow: explain_losses(uow, round_page.within(uow), group_id, reason, edition=edition, revision=revision)
     )
     flash(_("The reason is saved."), "done")
     with reading() as read:
-        remaining_ids = _unexplained(read, round_page.round, edition)
+        remaining_ids = _unexplained_group_ids(read, round_page.round, edition)
     return redirect(
         round_page.url("effect", group_id=remaining_ids[0] if remaining_ids else group_id, edition=edition), 303
     )
@@ -172,16 +182,20 @@ def _edition_to_explain(read: Reading, round_: Round) -> int | None:
     if (requested := as_id(request.values.get("edition", ""))) and requested <= newest.number:
         return requested
     is_settled = document.state in FINAL_STATES
-    return current_edition(session, document) if is_settled or _unexplained(read, round_, None) else newest.number
+    return (
+        current_edition(session, document)
+        if is_settled or _unexplained_group_ids(read, round_, None)
+        else newest.number
+    )
 
 
-def _unexplained(read: Reading, round_: Round, edition: int | None) -> list[int]:
+def _unexplained_group_ids(read: Reading, round_: Round, edition: int | None) -> list[int]:
     return [
         loss.effect.group_id for loss in losses_in(read.session, round_, edition=edition) if loss.status.needs_reason
     ]
 
 
-def _sent(group_id: int) -> Effect:
+def _submitted_effect(group_id: int) -> Effect:
     kind = next((candidate for candidate in EffectKind if candidate in request.form), EffectKind.CHANGED)
     value = request.form.get(kind, "")
     if kind in {EffectKind.BOOK, EffectKind.OBSERVATION}:

@@ -18,18 +18,18 @@ from web.core.record_forms.field_set import declared_fields
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_forms.values import clean_text
 from web.core.text.labels import DISPOSITIONS
-from web.participation.opinions.current_round import Opened
+from web.participation.opinions.current_round import RoundPage
 from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.group_commands import group_named
-from workflows.participation.opinions.answers.groups import LONGEST_NAME, Answer, get_group
+from workflows.participation.opinions.answers.group_commands import get_or_create_named_group
+from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
 from workflows.participation.opinions.errors import NothingChosen
-from workflows.participation.opinions.register import LONGEST
-from workflows.participation.opinions.rounds import Round, begin_work
-from workflows.plans.content.assignments.assign_parts import offices_to_ask
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.models import OpinionGroup
 from workflows.plans.states import Disposition
 
-MOST_CHOICES: Final = 300
+MAX_CHOICES: Final = 300
 
 
 class AnswerForm(Form):
@@ -38,11 +38,11 @@ class AnswerForm(Form):
     Conflicts are detected by the topic's revision, because an added opinion also makes an answer outdated.
     """
 
-    topic = Text(_l("Name of the topic"), limit=LONGEST_NAME)
+    topic = Text(_l("Name of the topic"), limit=MAX_NAME_LENGTH)
     disposition = Choice(_l("Our answer"), DISPOSITIONS)
     passed_to = Text(
         _l("Office to refer it to"),
-        limit=LONGEST_NAME,
+        limit=MAX_NAME_LENGTH,
         one_of=True,
         hint=_l(
             "The system does not contact that office, so send it a letter. "
@@ -52,7 +52,7 @@ class AnswerForm(Form):
     )
     reason = LongText(
         _l("Reason"),
-        limit=LONGEST,
+        limit=MAX_OPINION_LENGTH,
         hint=_l("The topic's name and this reason become public. Write plainly, without names or numbers of persons."),
     )
     template = Parameter(clean_text)
@@ -78,7 +78,7 @@ class AnswerForm(Form):
 
         The page's other buttons also submit the unfinished answer, so that it is not lost.
         """
-        return cls({key: sent_text(key) for key in declared_fields(cls)}, is_new_topic=is_new_topic)
+        return cls({key: submitted_text(key) for key in declared_fields(cls)}, is_new_topic=is_new_topic)
 
     def show_other_name(self, name: str) -> None:
         """Report that a colleague has renamed the topic. Submitting the form again replaces that name."""
@@ -86,24 +86,24 @@ class AnswerForm(Form):
         self.seen_name = None
         self.add_error("topic", conflict_message(name))
 
-    def answer(self) -> Answer:
+    def answer(self) -> GroupAnswer:
         """Return the answer of a valid form."""
-        return Answer(Disposition(self.disposition), self.reason, self.passed_to)
+        return GroupAnswer(Disposition(self.disposition), self.reason, self.passed_to)
 
 
-def sent_text(name: str) -> str:
+def submitted_text(name: str) -> str:
     """Return the cleaned text of a submitted field."""
     return clean_text(request.form.get(name, ""))
 
 
-def sent_number(name: str) -> int:
+def submitted_number(name: str) -> int:
     """Return the number in a submitted field, or 0 if it has none. No row has the ID 0."""
     return listing.as_id(request.form.get(name, "")) or 0
 
 
-def topic_choices(read: Reading, opened: Opened) -> list[listing.Topic]:
+def topic_choices(read: Reading, round_page: RoundPage) -> list[listing.TopicListRow]:
     """Return the topics for a drop-down list, sorted by name. Users select any others by typing their name."""
-    return sorted(listing.topics(read.session, opened.round, limit=MOST_CHOICES), key=lambda topic: topic.topic)
+    return sorted(listing.list_topics(read.session, round_page.round, limit=MAX_CHOICES), key=lambda topic: topic.topic)
 
 
 def chosen_group(uow: UnitOfWork, round_: Round) -> OpinionGroup:
@@ -112,14 +112,14 @@ def chosen_group(uow: UnitOfWork, round_: Round) -> OpinionGroup:
     Raises:
         NothingChosen: No name was typed and no group was selected.
     """
-    if topic := sent_text("topic"):
-        return group_named(uow, round_, topic)
-    if not (group_id := sent_number("into")):
+    if topic := submitted_text("topic"):
+        return get_or_create_named_group(uow, round_, topic)
+    if not (group_id := submitted_number("into")):
         raise NothingChosen(field="into")
     return get_group(uow.session, round_, group_id)
 
 
-def tell_joined(moved: int, topic: str | None, *, is_answered: bool = False) -> None:
+def flash_moved_opinions(moved: int, topic: str | None, *, is_answered: bool = False) -> None:
     """Report how many opinions were moved into a topic, or out of their topics."""
     if topic is None:
         flash(_("Opinions that are without topic and answer again: %(count)s.", count=f"{moved:,}"), "done")
@@ -142,10 +142,10 @@ class AssignmentForm(EditForm[OpinionGroup]):
     )
     note = LongText(_l("Instructions for the office"), limit=2000, required=False, stored=False)
 
-    def __init__(self, read: Reading, opened: Opened, group: OpinionGroup) -> None:
+    def __init__(self, read: Reading, round_page: RoundPage, group: OpinionGroup) -> None:
         super().__init__(group)
-        self.opened = opened
-        self.change("position", choices=offices_to_ask(read.session, opened.round.document.unit, read.now))
+        self.opened = round_page
+        self.change("position", choices=assignable_offices(read.session, round_page.round.document.unit, read.now))
 
     @override
     def state_of(self, group: OpinionGroup, /) -> object:
@@ -155,5 +155,5 @@ class AssignmentForm(EditForm[OpinionGroup]):
     @override
     def lock(self, uow: UnitOfWork) -> OpinionGroup:
         round_ = self.opened.within(uow)
-        begin_work(uow, round_)
+        lock_round_for_editing(uow, round_)
         return get_group(uow.session, round_, self.record.id)

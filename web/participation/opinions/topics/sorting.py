@@ -17,32 +17,37 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import Opened, open_to_work
-from web.participation.opinions.queue import open_next
-from web.participation.opinions.topics.actions import with_what_is_typed
-from web.participation.opinions.topics.answers import GROUP
-from web.participation.opinions.topics.forms import sent_number, sent_text, tell_joined, topic_choices
+from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.queue import redirect_to_next_step
+from web.participation.opinions.topics.actions import return_with_unsaved_answer
+from web.participation.opinions.topics.answers import GROUP_PATH
+from web.participation.opinions.topics.forms import (
+    flash_moved_opinions,
+    submitted_number,
+    submitted_text,
+    topic_choices,
+)
 from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.group_commands import BY_OBJECT, group_named
+from workflows.participation.opinions.answers.group_commands import UNGROUPED_WITH_SUBJECT, get_or_create_named_group
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.classification import near_duplicates, topic_assignment
 from workflows.participation.opinions.classification.comparison_job import UNCOMPARED, Comparer
 from workflows.participation.opinions.classification.topic_assignment import UNSORTED
-from workflows.participation.opinions.classification.topic_suggestions import means_of
+from workflows.participation.opinions.classification.topic_suggestions import build_topic_model
 from workflows.participation.opinions.errors import GroupChanged, GroupRefused, NothingChosen
-from workflows.participation.opinions.rounds import Round, begin_work
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing
 from workflows.participation.surveys.starting_topics import StartingTopics
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 
-_NEW: Final = "new:"  # marks the choice of a topic that does not exist yet
-_LINES: Final = 20
-_SETS: Final = 5
-_OF_A_SET: Final = 10
-_OF_ONE_SET: Final = 100
-_WITHOUT_WORKER: Final = 2000
-_ONE_AT_A_TIME: Final = threading.Lock()
-_Act = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a message and the IDs for undoing it
+_NEW_TOPIC_PREFIX: Final = "new:"  # marks the choice of a topic that does not exist yet
+_TEXTS_PER_PAGE: Final = 20
+_CLUSTERS_PER_PAGE: Final = 5
+_TEXTS_PER_CLUSTER: Final = 10
+_TEXTS_IN_EXPANDED_CLUSTER: Final = 100
+_MAX_COMPARED_IN_REQUEST: Final = 2000
+_COMPARISON_LOCK: Final = threading.Lock()
+_SortAction = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a message and the IDs for undoing it
 
 
 @blueprint.get(f"{ROUND}/sort")
@@ -50,24 +55,31 @@ _Act = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a message
 def sort(cycle: str, unit: str, number: int) -> str:
     """Show a page of unsorted texts, each with its likeliest topics."""
     with reading() as read:
-        return _sort_page(read, open_to_work(read, cycle, unit, number))
+        return _sort_page(read, open_round_for_editing(read, cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/sort")
 @signed_in
 def sort_page(cycle: str, unit: str, number: int) -> Response:
     """Put each text into the topic that was selected or typed for it."""
-    return _save(_opened(cycle, unit, number), "sort", _sort, _sort_page)
+    return _save(_load_editable_round(cycle, unit, number), "sort", _sort_texts, _sort_page)
 
 
 @blueprint.post(f"{ROUND}/sort/undo")
 @signed_in
 def undo_sorting(cycle: str, unit: str, number: int) -> Response:
     """Undo the most recent sorting."""
-    round_page = _opened(cycle, unit, number)
-    action_ids = [listing.as_id(action_id) or 0 for action_id in sent_text("acts").split(".")]
-    tell_joined(transact(lambda uow: topic_assignment.undo(uow, round_page.within(uow), action_ids[:_LINES])), None)
-    return redirect(round_page.url("near_copies" if sent_text("back") == "near_copies" else "sort"), 303)
+    round_page = _load_editable_round(cycle, unit, number)
+    action_ids = [listing.as_id(action_id) or 0 for action_id in submitted_text("acts").split(".")]
+    flash_moved_opinions(
+        transact(
+            lambda uow: topic_assignment.undo_topic_assignment(
+                uow, round_page.within(uow), action_ids[:_TEXTS_PER_PAGE]
+            )
+        ),
+        None,
+    )
+    return redirect(round_page.url("near_copies" if submitted_text("back") == "near_copies" else "sort"), 303)
 
 
 @blueprint.get(f"{ROUND}/copies")
@@ -75,36 +87,36 @@ def undo_sorting(cycle: str, unit: str, number: int) -> Response:
 def near_copies(cycle: str, unit: str, number: int) -> str:
     """Show the clusters of near-duplicates, with their differences highlighted."""
     with reading() as read:
-        return _copies_page(read, open_to_work(read, cycle, unit, number))
+        return _copies_page(read, open_round_for_editing(read, cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/copies")
 @signed_in
 def join_copies(cycle: str, unit: str, number: int) -> Response:
     """Put the ticked duplicates of a cluster into a topic, or keep them apart."""
-    return _save(_opened(cycle, unit, number), "near_copies", _join, _copies_page)
+    return _save(_load_editable_round(cycle, unit, number), "near_copies", _join_cluster, _copies_page)
 
 
-@blueprint.post(f"{GROUP}/copies")
+@blueprint.post(f"{GROUP_PATH}/copies")
 @signed_in
 def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Add near-duplicates to a topic from its own page, keeping the answer that is being typed."""
-    round_page = _opened(cycle, unit, number)
+    round_page = _load_editable_round(cycle, unit, number)
 
     def join_duplicates(uow: UnitOfWork) -> tuple[str, int | None]:
         round_ = round_page.within(uow)
-        begin_work(uow, round_)
+        lock_round_for_editing(uow, round_)
         group = get_group(uow.session, round_, group_id)
-        was_current = group.revision == sent_number("revision")
-        return _join(uow, round_, group_id)[0], group.revision if was_current else None
+        was_current = group.revision == submitted_number("revision")
+        return _join_cluster(uow, round_, group_id)[0], group.revision if was_current else None
 
     try:
         message, revision = transact(join_duplicates)
     except (NothingChosen, GroupChanged) as error:
-        flash(_why_not(error), "due")
-        return with_what_is_typed(round_page, group_id)
+        flash(_error_message(error), "due")
+        return return_with_unsaved_answer(round_page, group_id)
     flash(message, "done")
-    return with_what_is_typed(round_page, group_id, revision)
+    return return_with_unsaved_answer(round_page, group_id, revision)
 
 
 @blueprint.get(f"{ROUND}/copies/progress")
@@ -112,7 +124,7 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def comparing(cycle: str, unit: str, number: int) -> str:
     """Show the progress of the worker's comparison."""
     with reading() as read:
-        round_page = open_to_work(read, cycle, unit, number)
+        round_page = open_round_for_editing(read, cycle, unit, number)
         return round_page.render("_comparing.html", **_progress(read, round_page))
 
 
@@ -120,24 +132,26 @@ def comparing(cycle: str, unit: str, number: int) -> str:
 @signed_in
 def compare_now(cycle: str, unit: str, number: int) -> Response:
     """Compare a batch of opinions in this request, without waiting for the worker."""
-    round_page = _opened(cycle, unit, number)
-    with _ONE_AT_A_TIME:
-        Comparer(composition().engine).compare(round_page.round.id, most=_WITHOUT_WORKER)
+    round_page = _load_editable_round(cycle, unit, number)
+    with _COMPARISON_LOCK:
+        Comparer(composition().engine).compare(round_page.round.id, limit=_MAX_COMPARED_IN_REQUEST)
     return redirect(round_page.url("near_copies"), 303)
 
 
-def _opened(cycle: str, unit: str, number: int) -> Opened:
+def _load_editable_round(cycle: str, unit: str, number: int) -> RoundPage:
     with reading() as read:
-        return open_to_work(read, cycle, unit, number)
+        return open_round_for_editing(read, cycle, unit, number)
 
 
-def _progress(read: Reading, round_page: Opened) -> dict[str, int]:
-    return listing.count_each(read.session, round_page.round, {"total": IS_IN, "uncompared": UNCOMPARED})
+def _progress(read: Reading, round_page: RoundPage) -> dict[str, int]:
+    return listing.count_each(read.session, round_page.round, {"total": IS_ADMITTED, "uncompared": UNCOMPARED})
 
 
-def _proposals(read: Reading, round_page: Opened, texts: Sequence[tuple[str, int | None]]) -> dict[str, object]:
+def _topic_suggestions(
+    read: Reading, round_page: RoundPage, texts: Sequence[tuple[str, int | None]]
+) -> dict[str, object]:
     """Return the template values that suggest topics for texts. The topic of a near-duplicate comes first."""
-    means = means_of(read.session, round_page.round)
+    means = build_topic_model(read.session, round_page.round)
     ranked = [list(dict.fromkeys([known_group_id, *means.likeliest(text)])) for text, known_group_id in texts]
     query = select(OpinionGroup).where(
         OpinionGroup.id.in_({group_id for ranking in ranked for group_id in ranking if group_id})
@@ -147,39 +161,52 @@ def _proposals(read: Reading, round_page: Opened, texts: Sequence[tuple[str, int
     proposals = []
     for (text, _known), group_ids in zip(texts, ranked, strict=True):
         existing = [groups[group_id] for group_id in group_ids if group_id and group_id in groups]
-        new_topics = [{"id": _NEW + name, "topic": name, "disposition": None} for name in starting.likeliest(text)]
+        new_topics = [
+            {"id": _NEW_TOPIC_PREFIX + name, "topic": name, "disposition": None} for name in starting.likeliest(text)
+        ]
         proposals.append([*existing, *new_topics][:3])
     choices = topic_choices(read, round_page)
-    return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "typed": sent_text}
+    return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "typed": submitted_text}
 
 
-def _sort_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
+def _sort_page(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
     session = read.session
     round_ = round_page.round
-    unsorted_count, newest = listing.count(session, round_, UNSORTED)
-    page = offset_page("page", topic_assignment.count_wordings(session, round_), size=_LINES)
-    texts = topic_assignment.unsorted(session, round_, Opinion.id <= newest, skip=page.offset, limit=_LINES)
-    suggestions = _proposals(read, round_page, [(opinion.text, None) for opinion, _times in texts]) | _progress(
+    unsorted_count, newest = listing.count_opinions(session, round_, UNSORTED)
+    page = offset_page("page", topic_assignment.count_wordings(session, round_), size=_TEXTS_PER_PAGE)
+    texts = topic_assignment.list_unsorted(
+        session, round_, Opinion.id <= newest, skip=page.offset, limit=_TEXTS_PER_PAGE
+    )
+    suggestions = _topic_suggestions(read, round_page, [(opinion.text, None) for opinion, _times in texts]) | _progress(
         read, round_page
     )
     context = {"left": unsorted_count, "newest": newest, "part": page, "lines": texts, "wrong": error_message}
-    context["by_object"] = listing.count(session, round_, *BY_OBJECT)[0]
+    context["by_object"] = listing.count_opinions(session, round_, *UNGROUPED_WITH_SUBJECT)[0]
     return round_page.render(
-        "sort.html", set_count=near_duplicates.count_sets(session, round_), **context, **suggestions
+        "sort.html", set_count=near_duplicates.count_clusters(session, round_), **context, **suggestions
     )
 
 
-def _copies_page(read: Reading, round_page: Opened, error_message: str = "") -> str:
+def _copies_page(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
     session = read.session
     round_ = round_page.round
     label = request.args.get("of", "").replace("\0", "")
-    page = offset_page("page", near_duplicates.count_sets(session, round_), size=_SETS)
+    page = offset_page("page", near_duplicates.count_clusters(session, round_), size=_CLUSTERS_PER_PAGE)
     expanded = (
-        near_duplicates.sets(session, round_, Opinion.alike == label, limit=1, lines=_OF_ONE_SET) if label else []
+        near_duplicates.list_clusters(
+            session, round_, Opinion.alike == label, limit=1, lines=_TEXTS_IN_EXPANDED_CLUSTER
+        )
+        if label
+        else []
     )
-    clusters = expanded or near_duplicates.sets(session, round_, skip=page.offset, limit=_SETS, lines=_OF_A_SET)
-    texts = [(cluster.lines[0][0].text, cluster.beside[0].group_id if cluster.beside else None) for cluster in clusters]
-    suggestions = _proposals(read, round_page, texts) | _progress(read, round_page)
+    clusters = expanded or near_duplicates.list_clusters(
+        session, round_, skip=page.offset, limit=_CLUSTERS_PER_PAGE, lines=_TEXTS_PER_CLUSTER
+    )
+    texts = [
+        (cluster.lines[0][0].text, cluster.classified_member[0].group_id if cluster.classified_member else None)
+        for cluster in clusters
+    ]
+    suggestions = _topic_suggestions(read, round_page, texts) | _progress(read, round_page)
     context = {
         "sets": clusters,
         "of": label if expanded else None,
@@ -187,11 +214,13 @@ def _copies_page(read: Reading, round_page: Opened, error_message: str = "") -> 
         "wrong": error_message,
         "set_count": page.total,
     }
-    return round_page.render("copies.html", left=listing.count(session, round_, UNSORTED)[0], **context, **suggestions)
+    return round_page.render(
+        "copies.html", left=listing.count_opinions(session, round_, UNSORTED)[0], **context, **suggestions
+    )
 
 
 def _save(
-    round_page: Opened, endpoint: str, action: _Act, render_page: Callable[[Reading, Opened, str], str]
+    round_page: RoundPage, endpoint: str, action: _SortAction, render_page: Callable[[Reading, RoundPage, str], str]
 ) -> Response:
     """Run a sorting action and redirect, or show the page again with the error."""
     try:
@@ -199,18 +228,18 @@ def _save(
     except (NothingChosen, GroupRefused, GroupChanged, PlanNotFound) as error:
         with reading() as read:
             status = 422 if isinstance(error, NothingChosen | GroupRefused) else 409
-            return make_response(render_page(read, round_page, _why_not(error)), status)
+            return make_response(render_page(read, round_page, _error_message(error)), status)
     flash(message, "done")
     undo = ".".join(map(str, action_ids))
     with reading() as read:
-        count_left = topic_assignment.count_wordings if endpoint == "sort" else near_duplicates.count_sets
+        count_left = topic_assignment.count_wordings if endpoint == "sort" else near_duplicates.count_clusters
         if not count_left(read.session, round_page.round):
-            return open_next(read, round_page, undo=undo)
+            return redirect_to_next_step(read, round_page, undo=undo)
     url_arguments = {key: request.args.get(key) for key in ("page", "of")}
     return redirect(round_page.url(endpoint, undo=undo or None, **url_arguments), 303)
 
 
-def _why_not(error: Exception) -> str:
+def _error_message(error: Exception) -> str:
     if isinstance(error, GroupRefused):
         return str(_("The name of a topic has at most 300 characters. Shorten it."))
     if isinstance(error, NothingChosen):
@@ -218,33 +247,39 @@ def _why_not(error: Exception) -> str:
     return str(_("Some of these opinions have changed in the meantime, so nothing was done. Look again."))
 
 
-def _digests(limit: int) -> list[str]:
+def _submitted_digests(limit: int) -> list[str]:
     return [digest.replace("\0", "") for digest in request.form.getlist("wording")[:limit]]
 
 
 def _topic_name(row_key: str) -> str:
-    chosen = sent_text(f"into-{row_key}")
-    return sent_text(f"topic-{row_key}") or (chosen.removeprefix(_NEW) if chosen.startswith(_NEW) else "")
+    chosen = submitted_text(f"into-{row_key}")
+    return submitted_text(f"topic-{row_key}") or (
+        chosen.removeprefix(_NEW_TOPIC_PREFIX) if chosen.startswith(_NEW_TOPIC_PREFIX) else ""
+    )
 
 
 def _topic_for(uow: UnitOfWork, round_: Round, row_key: str) -> int:
     name = _topic_name(row_key)
-    return group_named(uow, round_, name).id if name else sent_number(f"into-{row_key}")
+    return get_or_create_named_group(uow, round_, name).id if name else submitted_number(f"into-{row_key}")
 
 
-def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
-    begin_work(uow, round_)
-    digests = [digest for digest in _digests(_LINES) if _topic_name(digest) or sent_number(f"into-{digest}")]
+def _sort_texts(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
+    lock_round_for_editing(uow, round_)
+    digests = [
+        digest
+        for digest in _submitted_digests(_TEXTS_PER_PAGE)
+        if _topic_name(digest) or submitted_number(f"into-{digest}")
+    ]
     if not digests:
         raise NothingChosen
-    was_shown = Opinion.id <= sent_number("newest")
+    was_shown = Opinion.id <= submitted_number("newest")
     digests_by_group = defaultdict(list)
-    still_unsorted = topic_assignment.unsorted(
-        uow.session, round_, was_shown, Opinion.digest.in_(digests), limit=_LINES
+    still_unsorted = topic_assignment.list_unsorted(
+        uow.session, round_, was_shown, Opinion.digest.in_(digests), limit=_TEXTS_PER_PAGE
     )
     for opinion, _times in still_unsorted:
         digests_by_group[_topic_for(uow, round_, opinion.digest)].append(opinion.digest)
-    message, action_ids = _put(
+    message, action_ids = _assign_and_describe(
         uow,
         round_,
         {group: was_shown & Opinion.digest.in_(group_digests) for group, group_digests in digests_by_group.items()},
@@ -256,28 +291,30 @@ def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
     return message, action_ids
 
 
-def _join(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[str, list[int]]:
-    begin_work(uow, round_)
-    label = sent_text("set")
-    digests = _digests(_OF_ONE_SET)
-    was_shown = (Opinion.alike == label) & (Opinion.id <= sent_number("set-newest"))
+def _join_cluster(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[str, list[int]]:
+    lock_round_for_editing(uow, round_)
+    label = submitted_text("set")
+    digests = _submitted_digests(_TEXTS_IN_EXPANDED_CLUSTER)
+    was_shown = (Opinion.alike == label) & (Opinion.id <= submitted_number("set-newest"))
     selection = was_shown & Opinion.digest.in_(digests)
-    if sent_text("rest"):
-        selection |= was_shown & Opinion.digest.not_in(sent_text("rest").split()[:_OF_ONE_SET])
+    if submitted_text("rest"):
+        selection |= was_shown & Opinion.digest.not_in(submitted_text("rest").split()[:_TEXTS_IN_EXPANDED_CLUSTER])
     elif not digests:
         raise NothingChosen
-    if listing.count(uow.session, round_, UNSORTED, was_shown)[0] != sent_number("set-size"):
+    if listing.count_opinions(uow.session, round_, UNSORTED, was_shown)[0] != submitted_number("set-size"):
         raise GroupChanged
     if "apart" in request.form:
         count = near_duplicates.keep_apart(uow, round_, selection)
         return str(_("Opinions kept apart, to be sorted one by one: %(count)s.", count=f"{count:,}")), []
     if not (group_id := group_id or _topic_for(uow, round_, label)):
         raise NothingChosen
-    return _put(uow, round_, {group_id: selection})
+    return _assign_and_describe(uow, round_, {group_id: selection})
 
 
-def _put(uow: UnitOfWork, round_: Round, conditions_by_group: dict[int, ColumnElement[bool]]) -> tuple[str, list[int]]:
-    actions = topic_assignment.put(uow, round_, conditions_by_group)
+def _assign_and_describe(
+    uow: UnitOfWork, round_: Round, conditions_by_group: dict[int, ColumnElement[bool]]
+) -> tuple[str, list[int]]:
+    actions = topic_assignment.assign_topics(uow, round_, conditions_by_group)
     count = f"{sum(action.count for action in actions):,}"
     message = _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=count, topics=len(actions))
     if answered := sum(

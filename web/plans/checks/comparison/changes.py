@@ -14,26 +14,31 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import Cache
-from web.core.composition import Reading, reading_at_hand
-from web.core.text.plan_content import ACT_WORDS, KINDS
+from web.core.composition import Reading, current_or_new_reading
+from web.core.text.plan_content import CHANGE_LABELS, KINDS
 from web.plans.attachments.read_permissions import ensure_readable
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison.redlines import Redline, redlines
-from web.plans.checks.comparison.summaries import sentences
-from web.plans.editions.object_descriptions import name_of, told
-from web.plans.editions.page import address_in
+from web.plans.checks.comparison.summaries import summarize_changes
+from web.plans.editions.object_descriptions import describe_object, name_of
+from web.plans.editions.page import object_url_in_edition
 from web.plans.plan_page.page import may_draft
-from web.plans.working_copy import content_address, place_of
+from web.plans.working_copy import content_address, plan_url_arguments
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.content.diff.comparison import Change, asked_for, done_to, has_other_years
-from workflows.plans.content.diff.file_comparison import Compared, side_by_side
+from workflows.plans.content.diff.comparison import (
+    ObjectChange,
+    find_action_on,
+    has_changed_yearly_amounts,
+    requested_satang,
+)
+from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.storage.sealing import bytes_of, file_of
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.editions.edition_status import unanswered_returns
 from workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
@@ -43,15 +48,15 @@ from workflows.plans.rules.plan_types import kind_of
 from workflows.plans.states import FINAL_STATES
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
-MOST: Final = 6
+MAX_SUMMARY_ROWS: Final = 6
 """The number of rows in a list that has to fit on one printed page."""
-_AT_HAND: Final = 4  # enough for one request, because an agenda is rendered plan by plan
-_comparisons: Final = Cache[tuple[bytes, bytes], Compared](_AT_HAND)  # by the hashes of the two files
+_CACHE_SIZE: Final = 4  # enough for one request, because an agenda is rendered plan by plan
+_comparisons: Final = Cache[tuple[bytes, bytes], ContentComparison](_CACHE_SIZE)  # by the hashes of the two files
 
-blueprint.add_app_template_global(ACT_WORDS.get, "act_words")
+blueprint.add_app_template_global(CHANGE_LABELS.get, "act_words")
 
 
-class Written(NamedTuple):
+class VerifiedContentFile(NamedTuple):
     """An edition's content file whose bytes match its hash."""
 
     document: Document
@@ -60,7 +65,7 @@ class Written(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
+class OpenedEdition:
     """The parsed content of an edition that the signed-in person may read."""
 
     content: Content
@@ -71,18 +76,22 @@ class Opened:
         """Return the URL at which the person edits or reads an object, or "" if it does not exist."""
         if uid not in self.content.items:
             return ""
-        return content_address(self.content, uid) if self.is_theirs else address_in(self.content, self.file_id, uid)
+        return (
+            content_address(self.content, uid)
+            if self.is_theirs
+            else object_url_in_edition(self.content, self.file_id, uid)
+        )
 
 
 @dataclass(frozen=True, slots=True)
-class Became:
+class ChangeOfObject:
     """The change to one content object between two editions."""
 
     uid: str
     kind: str
     name: str
     address: str
-    act: Act | None = None  # None if the object is unchanged
+    act: ChangeAction | None = None  # None if the object is unchanged
     old_name: str = ""  # set if the object was renamed
     before: int | None = None  # satang
     after: int | None = None
@@ -98,7 +107,7 @@ class Differences:
     """A summary of the changes between two versions of content, with details for some of them."""
 
     sentences: Sequence[str]
-    first: Sequence[Became]
+    first: Sequence[ChangeOfObject]
     count: int  # the total number of changes
     before: int  # satang of the whole plan
     after: int
@@ -106,38 +115,46 @@ class Differences:
     unread: tuple[int, int]  # unreadable amounts, which `before` and `after` omit
 
 
-def became(old: Content, new: Opened, uid: str, act: Act | None, *, is_moved: bool = False) -> Became:
+def describe_object_change(
+    old: Content, new: OpenedEdition, uid: str, action: ChangeAction | None, *, is_moved: bool = False
+) -> ChangeOfObject:
     """Describe the change to an object that exists in at least one of two versions."""
     old_object = old.items.get(uid)
     new_object = new.content.items.get(uid)
     content_object = new_object or old.items[uid]
-    return Became(
+    return ChangeOfObject(
         uid=uid,
         kind=str(KINDS[content_object.body.kind]),
         name=name_of(content_object),
         address=new.address(uid),
-        act=act,
+        act=action,
         old_name=name_of(old_object) if old_object and name_of(old_object) != name_of(content_object) else "",
-        before=asked_for(old, uid),
-        after=asked_for(new.content, uid),
-        fields=_fields(old, new.content, uid) if act is Act.CHANGED else (),
+        before=requested_satang(old, uid),
+        after=requested_satang(new.content, uid),
+        fields=_changed_field_labels(old, new.content, uid) if action is ChangeAction.CHANGED else (),
         unread=(unread_amounts(old, uid) if old_object else 0, unread_amounts(new.content, uid) if new_object else 0),
-        moved=_way(old, new.content, uid) if is_moved or act is Act.MOVED else None,
-        other_years=act is Act.CHANGED and has_other_years(old, new.content, uid),
+        moved=_old_and_new_parent(old, new.content, uid) if is_moved or action is ChangeAction.MOVED else None,
+        other_years=action is ChangeAction.CHANGED and has_changed_yearly_amounts(old, new.content, uid),
     )
 
 
 def differences(
-    read: Reading, document: Document, compared: Compared, file_id: int, shown: Sequence[Change] | None = None
+    read: Reading,
+    document: Document,
+    compared: ContentComparison,
+    file_id: int,
+    selected: Sequence[ObjectChange] | None = None,
 ) -> Differences:
     """Describe how an edition differs from earlier content.
 
     Details are given for the `selected` changes, or by default for the largest budget changes.
     """
     old = compared.old
-    new = Opened(compared.new, file_id)
-    listed = compared.changes[:MOST] if shown is None else shown
-    details = [became(old, new, change.item.uid, change.act, is_moved=change.is_moved) for change in listed]
+    new = OpenedEdition(compared.new, file_id)
+    listed = compared.changes[:MAX_SUMMARY_ROWS] if selected is None else selected
+    details = [
+        describe_object_change(old, new, change.item.uid, change.act, is_moved=change.is_moved) for change in listed
+    ]
     reads_remarks = details and _reads_remarks(document)
     remarks = observations(read.session, document.unit, kind=kind_of(read.session, document)) if reads_remarks else ()
     pinned = {remark.about for remark in remarks}
@@ -147,7 +164,7 @@ def differences(
         if change.uid in old.items and pinned & {part.uid for part in old.within(change.uid)}
     }
     unread = unread_amounts(old), unread_amounts(new.content)
-    summary = sentences(compared)
+    summary = summarize_changes(compared)
     return Differences(
         sentences=summary,
         first=details,
@@ -159,20 +176,20 @@ def differences(
     )
 
 
-def compared_once(old: bytes, new: bytes) -> Compared:
+def compared_once(old: bytes, new: bytes) -> ContentComparison:
     """Compare two content files. The result depends only on their bytes, so recent results are cached."""
     hashes = hashlib.sha256(old).digest(), hashlib.sha256(new).digest()
-    return _comparisons.get_or_load(hashes, lambda: side_by_side(old, new))
+    return _comparisons.get_or_load(hashes, lambda: compare_content_files(old, new))
 
 
-def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
+def readable_bytes(read: Reading, edition: Edition | None) -> VerifiedContentFile | None:
     """Return an edition's content file, or None if it is missing, forbidden to the user or damaged."""
     if edition is None or (file := file_of(read.session, edition)) is None:
         return None
     try:
         document = shared_row(read.session, Document, edition.document_id)
         ensure_readable(read, document, file)
-        return Written(document, file.id, bytes_of(read.session, file))
+        return VerifiedContentFile(document, file.id, bytes_of(read.session, file))
     except (PlanNotFound, SealBroken):
         return None
 
@@ -180,7 +197,7 @@ def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
 @blueprint.app_template_global()
 def differences_between(plan_key: str, before: int, number: int) -> Differences | None:
     """Return the differences between two editions, or None unless the user may read both."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         document = get_document(read.session, plan_key)
         old, new = (
             readable_bytes(read, find_edition(read.session, document, edition_number))
@@ -190,17 +207,17 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
 
 
 @blueprint.app_template_global()
-def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> Became | None:
+def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> ChangeOfObject | None:
     """Describe how the object of a pinned remark changed in an edition, by default the newest."""
     old, new = _sides_of(remark, plan_key, number)
     uid = remark.about or ""
     if new is None:
         return None
     if old is not None and uid in old.content.items:
-        return became(old.content, new, uid, done_to(old.content, new.content, uid))
+        return describe_object_change(old.content, new, uid, find_action_on(old.content, new.content, uid))
     if (content_object := new.content.items.get(uid)) is None:
         return None
-    return Became(
+    return ChangeOfObject(
         uid, str(KINDS[content_object.body.kind]), name_of(content_object), new.address(uid), is_compared=False
     )
 
@@ -210,8 +227,8 @@ def proof_of(remark: ObservationView) -> list[Redline]:
     """Return the redlines of a closed remark's object, from the remark's edition to the answering edition."""
     if remark.about is None or None in (remark.raised_on, remark.closed_in) or remark.closed_document_id is None:
         return []
-    old = _opened(remark.document_id, remark.raised_on)
-    new = _opened(remark.closed_document_id, remark.closed_in)
+    old = _open_edition_cached(remark.document_id, remark.raised_on)
+    new = _open_edition_cached(remark.closed_document_id, remark.closed_in)
     return redlines(old.content, new.content, remark.about, below=True) if old and new else []
 
 
@@ -221,7 +238,10 @@ def is_untouched(remark: ObservationView, plan_key: str, number: int | None = No
     old, new = _sides_of(remark, plan_key, number)
     uid = remark.about or ""
     return (
-        old is not None and new is not None and uid in old.content.items and not done_to(old.content, new.content, uid)
+        old is not None
+        and new is not None
+        and uid in old.content.items
+        and not find_action_on(old.content, new.content, uid)
     )
 
 
@@ -231,7 +251,7 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
     remarks_by_object: dict[str, list[ObservationView]] = defaultdict(list)
     if not _reads_remarks(document):
         return remarks_by_object
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         for remark in observations(read.session, document.unit, kind=kind_of(read.session, document)):
             is_inherited = remark.document_id < document.id and remark.closed_document_id in {None, document.id}
             if remark.about and (
@@ -255,41 +275,45 @@ def returns_before(read: Reading, document: Document, number: int) -> list[Decis
     return unanswered_returns(read.session, document, number) if number > 1 and _reads_remarks(document) else []
 
 
-def summary_address(plan_key: str, file_id: int) -> str:
+def summary_url(plan_key: str, file_id: int) -> str:
     """Return the URL of an edition's one-page summary."""
-    return url_for("findings.summary", **place_of(plan_key), file_id=file_id)
+    return url_for("findings.summary", **plan_url_arguments(plan_key), file_id=file_id)
 
 
 def _reads_remarks(document: Document) -> bool:
     return reader_of(current_user.actor.capacity, document) is not Reader.PARTNER
 
 
-def _sides_of(remark: ObservationView, plan_key: str, number: int | None) -> tuple[Opened | None, Opened | None]:
+def _sides_of(
+    remark: ObservationView, plan_key: str, number: int | None
+) -> tuple[OpenedEdition | None, OpenedEdition | None]:
     """Return the edition to which a remark was pinned, and the one with which it is compared."""
     if remark.about is None or remark.raised_on is None:
         return None, None
-    with reading_at_hand() as read:
-        new = _opened(get_document(read.session, plan_key).id, number)
-    return _opened(remark.document_id, remark.raised_on), new
+    with current_or_new_reading() as read:
+        new = _open_edition_cached(get_document(read.session, plan_key).id, number)
+    return _open_edition_cached(remark.document_id, remark.raised_on), new
 
 
-def _opened(document_id: int, number: int | None) -> Opened | None:
-    cached_open: Callable[[int, int | None], Opened | None] = g.setdefault("opens_contents", lru_cache(_AT_HAND)(_open))
+def _open_edition_cached(document_id: int, number: int | None) -> OpenedEdition | None:
+    cached_open: Callable[[int, int | None], OpenedEdition | None] = g.setdefault(
+        "opens_contents", lru_cache(_CACHE_SIZE)(_open_edition)
+    )
     return cached_open(document_id, number)
 
 
-def _open(document_id: int, number: int | None) -> Opened | None:
-    with reading_at_hand() as read:
+def _open_edition(document_id: int, number: int | None) -> OpenedEdition | None:
+    with current_or_new_reading() as read:
         session = read.session
         document = session.get_one(Document, document_id)
         edition = last_edition(session, document) if number is None else find_edition(session, document, number)
         if (content_file := readable_bytes(read, edition)) is None:
             return None
         may_edit = number is None and may_draft(current_user, document) and document.state not in FINAL_STATES
-        return Opened(from_file(content_file.file), content_file.file_id, is_theirs=may_edit)
+        return OpenedEdition(from_file(content_file.file), content_file.file_id, is_theirs=may_edit)
 
 
-def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
+def _old_and_new_parent(old: Content, new: Content, uid: str) -> tuple[str, str]:
     """Return the names of an object's old and new parent, or two empty strings if it is the same."""
     old_parent, new_parent = (content.above(content.items[uid]) for content in (old, new))
     if (old_parent and old_parent.uid) == (new_parent and new_parent.uid):
@@ -300,13 +324,13 @@ def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
     return before, after
 
 
-def _fields(old: Content, new: Content, uid: str) -> list[str]:
-    old_values = _said(old, new, uid)
-    new_values = _said(new, old, uid)
+def _changed_field_labels(old: Content, new: Content, uid: str) -> list[str]:
+    old_values = _values_by_label(old, new, uid)
+    new_values = _values_by_label(new, old, uid)
     return [title for title in {**new_values, **old_values} if old_values.get(title) != new_values.get(title)]
 
 
-def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]:
+def _values_by_label(content: Content, other: Content, uid: str) -> dict[str, list[object]]:
     """Collect by field label the values of an object and its parts that may differ in `other`.
 
     The object's own name is omitted, because a renaming is reported separately.
@@ -323,7 +347,7 @@ def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]
             or replace(counterpart.body, name=content_object.body.name) == content_object.body
         ):
             continue  # An added or removed part is already listed under its kind.
-        description = told(content, content_object, with_parts=False)
+        description = describe_object(content, content_object, with_parts=False)
         if description.blocks:
             values[_("Chapter text")].append(description.blocks)
         for title, value in (*description.facts, *description.figures):

@@ -17,10 +17,10 @@ from web.core.text.translated_names import translated
 from web.plans.attachments.read_permissions import readable_contents
 from web.plans.checks.comparison.changes import readable_bytes
 from web.plans.working_copy import reads_working_copy
-from workflows.plans.access.read_log import looked_last
-from workflows.plans.content.diff.substance import consulted_on
+from workflows.plans.access.read_log import find_previous_read
+from workflows.plans.content.diff.substance import consulted_edition_numbers
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.history.point_in_time import as_it_stood
+from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.storage.sealing import bytes_of, file_of
 from workflows.plans.editions.required_files import SIGNING
 from workflows.plans.handover.file_copies import announced_last
@@ -29,10 +29,10 @@ from workflows.plans.states import EditionState, FileRole
 
 SEEN: Final = "seen"
 _FILE: Final = "file"
-_MOST_DIGITS: Final = 9
+_MAX_DIGITS: Final = 9
 
 
-class Earlier(NamedTuple):
+class ComparisonBaseline(NamedTuple):
     """The content with which an edition is compared. `called` is its label and `written` its bytes."""
 
     key: str  # identifies the baseline in a URL
@@ -46,7 +46,7 @@ def key_of(file_id: int) -> str:
     return f"{_FILE}-{file_id}"
 
 
-class Sides:
+class BaselineFinder:
     """Finds the baselines with which the signed-in person may compare an edition."""
 
     def __init__(self, read: Reading, document: Document, edition: Edition, file: PlanFile) -> None:
@@ -64,11 +64,13 @@ class Sides:
     def look(self) -> FileRead | None:
         """The user's last access to this edition or an earlier one, before the current visit."""
         files = [file.id for number, (_edition, file) in self.own.items() if number <= self._edition.number]
-        return looked_last(self._read.session, current_user.person_id, files, self._file.sha256, now=self._read.now)
+        return find_previous_read(
+            self._read.session, current_user.person_id, files, self._file.sha256, now=self._read.now
+        )
 
     @cached_property
     def _consulted(self) -> list[int]:
-        return consulted_on(self._read.session, self._document)
+        return consulted_edition_numbers(self._read.session, self._document)
 
     def called(self, edition: Edition) -> str:
         """Return the label that distinguishes an edition from the plan's other editions."""
@@ -85,52 +87,52 @@ class Sides:
             labels[key_of(file.id)] = _("The last announced plan")
         return labels
 
-    def earlier(self, key: str = "") -> Earlier | None:
+    def earlier(self, key: str = "") -> ComparisonBaseline | None:
         """Return the baseline for a key, or the default one without a key. Return None if none is readable."""
         if not key:
-            return next(filter(None, self._usual()), None)
+            return next(filter(None, self._default_baselines()), None)
         if key == SEEN:
-            return self._seen(self.look)
+            return self._baseline_from_access(self.look)
         prefix, separator, digits = key.rpartition("-")
-        if not (digits.isascii() and digits.isdecimal() and len(digits) <= _MOST_DIGITS):
+        if not (digits.isascii() and digits.isdecimal() and len(digits) <= _MAX_DIGITS):
             return None
         if prefix == SEEN:
-            return self._seen(self._read.session.get(FileRead, int(digits)))
+            return self._baseline_from_access(self._read.session.get(FileRead, int(digits)))
         if prefix == _FILE:
             file = self._read.session.get(PlanFile, int(digits))
             is_content = file is not None and file.role == FileRole.CONTENT
             return self.of(self._read.session.get(Edition, file.edition_id)) if file and is_content else None
-        return None if separator else self._numbered(int(digits))
+        return None if separator else self._baseline_by_number(int(digits))
 
-    def of(self, edition: Edition | None) -> Earlier | None:
+    def of(self, edition: Edition | None) -> ComparisonBaseline | None:
         """Return an edition of any of the unit's plans as a baseline."""
         if edition is not None and edition.document_id == self._document.id:
-            return self._numbered(edition.number)
+            return self._baseline_by_number(edition.number)
         content_file = readable_bytes(self._read, edition)
         if content_file is None or content_file.document.unit != self._document.unit:
             return None
         file = self._read.session.get_one(PlanFile, content_file.file_id)
-        return Earlier(key_of(file.id), translated(content_file.document.title), content_file.file, file)
+        return ComparisonBaseline(key_of(file.id), translated(content_file.document.title), content_file.file, file)
 
-    def _usual(self) -> Iterator[Earlier | None]:
+    def _default_baselines(self) -> Iterator[ComparisonBaseline | None]:
         """Yield the edition that was signed last, the plan announced before, and the edition before this one."""
         session = self._read.session
         before = [number for number in self.own if number < self._edition.number]
         signed = select(Sending.edition_number).where(
             Sending.document_id == self._document.id, Sending.element_id == SIGNING, Sending.edition_number.in_(before)
         )
-        yield self._numbered(max(session.scalars(signed), default=0)) if before else None
+        yield self._baseline_by_number(max(session.scalars(signed), default=0)) if before else None
         yield self.of(announced_last(session, self._document))
-        yield self._numbered(max(before, default=0))
+        yield self._baseline_by_number(max(before, default=0))
 
-    def _numbered(self, number: int) -> Earlier | None:
+    def _baseline_by_number(self, number: int) -> ComparisonBaseline | None:
         if number in self.own:
             edition, file = self.own[number]
             with suppress(SealBroken):
-                return Earlier(str(number), self.called(edition), bytes_of(self._read.session, file), file)
+                return ComparisonBaseline(str(number), self.called(edition), bytes_of(self._read.session, file), file)
         return None
 
-    def _seen(self, access: FileRead | None) -> Earlier | None:
+    def _baseline_from_access(self, access: FileRead | None) -> ComparisonBaseline | None:
         """Return the content as the user saw it at a logged access."""
         if access is None or (access.person_id, access.document_id) != (current_user.person_id, self._document.id):
             return None
@@ -139,8 +141,8 @@ class Sides:
         matching_number = next(
             (number for number, (_edition, file) in self.own.items() if file.sha256 == access.sha256), 0
         )
-        if baseline := self._numbered(matching_number):
+        if baseline := self._baseline_by_number(matching_number):
             return baseline._replace(key=key, called=name)
         if matching_number or not reads_working_copy(self._read, self._document):
             return None
-        return Earlier(key, name, as_it_stood(self._read.session, self._document, access.at))
+        return ComparisonBaseline(key, name, content_file_at(self._read.session, self._document, access.at))

@@ -8,17 +8,17 @@ from flask_babel import gettext as _
 
 from web.core.text.formatting import number
 from web.core.text.imports.spreadsheets import year_words
-from web.plans.checks.comparison.changes import Opened
+from web.plans.checks.comparison.changes import OpenedEdition
 from web.plans.editions.object_descriptions import name_of
-from workflows.plans.content.diff.comparison import Change, asked_for, has_other_years
-from workflows.plans.content.diff.file_comparison import Compared
+from workflows.plans.content.diff.comparison import ObjectChange, has_changed_yearly_amounts, requested_satang
+from workflows.plans.content.diff.file_comparison import ContentComparison
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
-_MOST_PROJECTS: Final = 10
+_MAX_PROJECTS: Final = 10
 
 
-class Row(NamedTuple):
+class BudgetChangeRow(NamedTuple):
     """A budget in satang before and after. An amount is None if that version lacks the entry."""
 
     name: str
@@ -33,33 +33,39 @@ class Row(NamedTuple):
         return (self.after or 0) - (self.before or 0)
 
 
-def by_project(compared: Compared, new: Opened) -> list[Row]:
+def by_project(compared: ContentComparison, new: OpenedEdition) -> list[BudgetChangeRow]:
     """Return the projects with the largest budget changes and one row for the rest, if any budget changed."""
     budget_changes = [change for change in compared.changes if change.satang or _has_other_years(compared, change)]
-    rows = [_row(compared, change, new) for change in budget_changes[:_MOST_PROJECTS]]
+    rows = [_row(compared, change, new) for change in budget_changes[:_MAX_PROJECTS]]
     others = len({project.uid for side in (compared.old, compared.new) for project in side.every(Project)}) - len(rows)
     if rows and others:
         before = compared.before - sum(row.before or 0 for row in rows)
         after = compared.after - sum(row.after or 0 for row in rows)
         unnamed = len(budget_changes) - len(rows)
         note = _("budget has changed in %(count)s of them", count=number(unnamed)) if unnamed else ""
-        rows.append(Row(_("The other projects: %(count)s", count=number(others)), before, after, note=note))
+        rows.append(BudgetChangeRow(_("The other projects: %(count)s", count=number(others)), before, after, note=note))
     return rows
 
 
-def _has_other_years(compared: Compared, change: Change) -> bool:
-    is_changed_project = change.act is Act.CHANGED and isinstance(change.item.body, Project)
-    return is_changed_project and has_other_years(compared.old, compared.new, change.item.uid)
+def _has_other_years(compared: ContentComparison, change: ObjectChange) -> bool:
+    is_changed_project = change.act is ChangeAction.CHANGED and isinstance(change.item.body, Project)
+    return is_changed_project and has_changed_yearly_amounts(compared.old, compared.new, change.item.uid)
 
 
-def _row(compared: Compared, change: Change, new: Opened) -> Row:
+def _row(compared: ContentComparison, change: ObjectChange, new: OpenedEdition) -> BudgetChangeRow:
     uid = change.item.uid
     note = "" if change.satang else _("budget moved between years")
-    return Row(name_of(change.item), asked_for(compared.old, uid), asked_for(compared.new, uid), new.address(uid), note)
+    return BudgetChangeRow(
+        name_of(change.item),
+        requested_satang(compared.old, uid),
+        requested_satang(compared.new, uid),
+        new.address(uid),
+        note,
+    )
 
 
-def by_year(compared: Compared) -> list[Row]:
+def by_year(compared: ContentComparison) -> list[BudgetChangeRow]:
     """Return one row for each year, or no rows if no year's budget changed."""
     old, new = compared.years
-    rows = [Row(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
+    rows = [BudgetChangeRow(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
     return rows if any(row.more for row in rows) else []

@@ -13,26 +13,26 @@ from web.core.text.formatting import number
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
-from web.plans.editions.object_descriptions import figures_of, name_of, told
+from web.plans.editions.object_descriptions import describe_object, figures_of, name_of
 from workflows.core.numbers import without_exponent
 from workflows.core.richtext.blocks import Image
 from workflows.plans.content.diff.comparison import years_later
-from workflows.plans.content.diff.word_diff import Edit, in_one
-from workflows.plans.content.new_plan.copying import moved
+from workflows.plans.content.diff.word_diff import Edit, inline_diff
+from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
 
-class Line(NamedTuple):
+class TextDifference(NamedTuple):
     """A text that differs, under its heading."""
 
     title: str
-    pieces: Sequence[tuple[str, Edit]]
+    segments: Sequence[tuple[str, Edit]]
     images: Sequence[tuple[Edit, str, Image]] = ()  # each with the key of its plan
 
 
-class Figure(NamedTuple):
+class FigureDifference(NamedTuple):
     """One year of an amount or an indicator. A missing value is an empty string."""
 
     year: str
@@ -48,9 +48,9 @@ class Redline:
     uid: str
     kind: str
     name: str
-    act: Act
-    lines: Sequence[Line]
-    figures: Sequence[tuple[str, Sequence[Figure]]]
+    action: ChangeAction
+    lines: Sequence[TextDifference]
+    figures: Sequence[tuple[str, Sequence[FigureDifference]]]
 
 
 def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> list[Redline]:
@@ -76,39 +76,43 @@ def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_obje
     content_object = new_object or old_object
     assert content_object is not None
     if old_object is None:
-        action = Act.ADDED
+        action = ChangeAction.ADDED
     elif new_object is None:
-        action = Act.REMOVED
+        action = ChangeAction.REMOVED
     else:
-        action = Act.CHANGED
+        action = ChangeAction.CHANGED
     redline = Redline(content_object.uid, str(KINDS[content_object.body.kind]), name_of(content_object), action, (), ())
     if old_object is not None and new_object is not None:
         if (old_object.parent, old_object.body) == (new_object.parent, new_object.body):
             return redline
         if year_shift := years_later(old, new):
-            old_object = replace(old_object, body=moved(old_object.body, year_shift))
-    before = _texts(old, old_object)
-    after = _texts(new, new_object)
+            old_object = replace(old_object, body=shift_years(old_object.body, year_shift))
+    before = _texts_by_label(old, old_object)
+    after = _texts_by_label(new, new_object)
     if old_object is None or new_object is None or old_object.parent == new_object.parent:
         for side in (before, after):
             side.pop(_("Location in the plan"), None)
     pairs = [(title, before.get(title, ""), after.get(title, "")) for title in {**after, **before}]
-    lines = [Line(title, in_one(old_text, new_text)) for title, old_text, new_text in pairs if old_text != new_text]
+    lines = [
+        TextDifference(title, inline_diff(old_text, new_text))
+        for title, old_text, new_text in pairs
+        if old_text != new_text
+    ]
     if old_object and new_object and _order(old_object.body) != _order(new_object.body):
-        lines.append(Line(_("Ranking"), in_one("", _("moved elsewhere"))))
+        lines.append(TextDifference(_("Ranking"), inline_diff("", _("moved elsewhere"))))
     lines += _chapter_lines(old, old_object, new, new_object)
-    differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.pieces)]
-    return replace(redline, lines=differing, figures=list(_figures(old_object, new_object)))
+    differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.segments)]
+    return replace(redline, lines=differing, figures=list(_figure_differences(old_object, new_object)))
 
 
 def _order(body: Body) -> int | None:
     return body.request.order if isinstance(body, Project) and body.request else None
 
 
-def _texts(content: Content, content_object: Item[Body] | None) -> dict[str, str]:
+def _texts_by_label(content: Content, content_object: Item[Body] | None) -> dict[str, str]:
     if content_object is None:
         return {}
-    description = told(content, content_object, with_parts=False)
+    description = describe_object(content, content_object, with_parts=False)
     body = content_object.body
     texts: defaultdict[str, list[str]] = defaultdict(list)
     texts[_("Name")].append(body.name)
@@ -123,7 +127,7 @@ def _texts(content: Content, content_object: Item[Body] | None) -> dict[str, str
 
 def _chapter_lines(
     old: Content, old_object: Item[Body] | None, new: Content, new_object: Item[Body] | None
-) -> Iterator[Line]:
+) -> Iterator[TextDifference]:
     blocks = (
         version.body.blocks if version and isinstance(version.body, Section) else ()
         for version in (old_object, new_object)
@@ -134,14 +138,18 @@ def _chapter_lines(
         whole_texts = [
             (text, edit) for text, edit in ((difference.old, Edit.REMOVED), (difference.new, Edit.ADDED)) if text
         ]
-        yield Line(
+        yield TextDifference(
             title,
-            whole_texts if difference.aspect in {"image", "link", "span"} else in_one(difference.old, difference.new),
+            whole_texts
+            if difference.aspect in {"image", "link", "span"}
+            else inline_diff(difference.old, difference.new),
             images,
         )
 
 
-def _figures(old_object: Item[Body] | None, new_object: Item[Body] | None) -> Iterator[tuple[str, list[Figure]]]:
+def _figure_differences(
+    old_object: Item[Body] | None, new_object: Item[Body] | None
+) -> Iterator[tuple[str, list[FigureDifference]]]:
     before, after = (dict(figures_of(version.body)) if version else {} for version in (old_object, new_object))
     for title in {**after, **before}:
         old = before.get(title, {})
@@ -158,7 +166,9 @@ def _figures(old_object: Item[Body] | None, new_object: Item[Body] | None) -> It
                 )
                 prefix = "+" if difference > 0 else ""
                 rows.append(
-                    Figure(year_words(year), old_text, new_text, f"{prefix}{number(difference)}" if difference else "")
+                    FigureDifference(
+                        year_words(year), old_text, new_text, f"{prefix}{number(difference)}" if difference else ""
+                    )
                 )
         if rows:
             yield title, rows

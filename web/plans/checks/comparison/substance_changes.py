@@ -9,14 +9,14 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, composition, reading_at_hand
+from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.config.settings import Settings
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison.changes import compared_once, readable_bytes
-from web.plans.checks.comparison.earlier_editions import Sides
-from web.plans.checks.comparison.summaries import reasons
-from web.plans.working_copy import place_of
-from workflows.plans.content.diff.file_comparison import Compared
+from web.plans.checks.comparison.earlier_editions import BaselineFinder
+from web.plans.checks.comparison.summaries import explain_assessment
+from web.plans.working_copy import plan_url_arguments
+from workflows.plans.content.diff.file_comparison import ContentComparison
 from workflows.plans.content.diff.substance import Thresholds, baselines_of, has_changed_tables, substance_of
 from workflows.plans.editions.lifecycle import find_edition, get_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
@@ -25,14 +25,14 @@ from workflows.plans.models import Document, Edition, PlanFile
 _RETURNING: Final = (COMMITTEE, SIGNING, "screen", "regional_review")
 
 
-class Proposed(NamedTuple):
+class SubstanceAssessment(NamedTuple):
     """The automatic assessment of whether a change is substantive, with its reasons."""
 
     has_changed: bool
     reasons: Sequence[str]
     called: str = ""  # the label of the baseline
     address: str = ""  # the URL of the comparison
-    others: Sequence[Proposed] = ()  # further comparisons with the same result
+    others: Sequence[SubstanceAssessment] = ()  # further comparisons with the same result
     has_changed_tables: bool = False
 
     @property
@@ -50,29 +50,31 @@ class Proposed(NamedTuple):
         return str(_("Assessment: substantive change") if self.has_changed else _("Assessment: no substantive change"))
 
 
-def proposal(compared: Compared, settings: Settings) -> Proposed:
+def assess_substance(compared: ContentComparison, settings: Settings) -> SubstanceAssessment:
     """Assess a comparison against the installation's thresholds."""
     thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
     substance = substance_of(compared, thresholds)
-    return Proposed(
+    return SubstanceAssessment(
         substance.has_changed,
-        reasons(compared, substance, thresholds.kinds),
+        explain_assessment(compared, substance, thresholds.kinds),
         has_changed_tables=has_changed_tables(compared),
     )
 
 
-def proposed_of(read: Reading, document: Document, edition: Edition | None) -> Proposed | None:
+def assess_edition(read: Reading, document: Document, edition: Edition | None) -> SubstanceAssessment | None:
     """Compare an edition with each baseline that the person may read. A change against any of them counts."""
     baselines = baselines_of(read.session, document, edition) if edition else []
     if edition is None or not baselines or not (new := readable_bytes(read, edition)):
         return None
-    finder = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id))
+    finder = BaselineFinder(read, document, edition, read.session.get_one(PlanFile, new.file_id))
     assessments = []
     for baseline in baselines:
         if old := finder.of(baseline.edition):
-            url = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)
+            url = url_for(
+                "findings.compare", **plan_url_arguments(document.plan_key), file_id=new.file_id, since=old.key
+            )
             label = f"{old.called} ({_('approved by the committee')})" if baseline.is_approved else old.called
-            assessment = proposal(compared_once(old.written, new.file), composition().settings)
+            assessment = assess_substance(compared_once(old.written, new.file), composition().settings)
             assessments.append(assessment._replace(called=label, address=url))
     # Below the thresholds only the first comparison shows its figures, and the committee's edition is the newer one.
     deciding = [result for result in assessments if result.has_changed] or assessments[::-1]
@@ -92,10 +94,10 @@ def way_to_consult(task: Task) -> str:
 
 
 @blueprint.app_template_global()
-def substance_proposed(task: Task, number: int | None) -> Proposed | None:
+def substance_proposed(task: Task, number: int | None) -> SubstanceAssessment | None:
     """Assess the edition that is selected in a task's form."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         if number is None or not task.business_key or not has_content(read.session, task.business_key):
             return None
         document = get_document(read.session, task.business_key)
-        return proposed_of(read, document, find_edition(read.session, document, number))
+        return assess_edition(read, document, find_edition(read.session, document, number))

@@ -15,32 +15,32 @@ from web.plans.editions.object_descriptions import name_of
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import shortened
-from workflows.plans.content.diff.comparison import Change, asked_for, years_later
-from workflows.plans.content.diff.file_comparison import Compared
-from workflows.plans.content.diff.substance import Share, Substance, has_changed_tables, is_of_the_plan
+from workflows.plans.content.diff.comparison import ObjectChange, requested_satang, years_later
+from workflows.plans.content.diff.file_comparison import ContentComparison
+from workflows.plans.content.diff.substance import ChangedShare, Substance, has_changed_tables, is_plan_level
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
-ACTS: Final = (Act.ADDED, Act.REMOVED, Act.MOVED, Act.CHANGED)
+ACTION_ORDER: Final = (ChangeAction.ADDED, ChangeAction.REMOVED, ChangeAction.MOVED, ChangeAction.CHANGED)
 """The order in which the kinds of change are reported."""
-_FRAME: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
+_KEY_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
 """The kinds of object for which the summary also reports that nothing changed."""
-_WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
-_MOST_KINDS: Final = 5
-_LONGEST_NAME: Final = 70
+_KINDS_BY_IMPORTANCE: Final = tuple(dict.fromkeys((*_KEY_KINDS, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
+_MAX_KINDS: Final = 5
+_MAX_NAME_LENGTH: Final = 70
 # 0.01 million baht, in satang
 _SECOND_PLACE: Final = 10**6
 
 
-def sentences(compared: Compared) -> list[str]:
+def summarize_changes(compared: ContentComparison) -> list[str]:
     """Return the summary sentences, starting with the budget. Return none if nothing changed."""
     if not compared.changes:
         return []
     kinds = _by_kind(compared.changes)
-    lines = [*_headline(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
-    if others := sum(map(len, kinds[_MOST_KINDS:])):
+    lines = [*_headline(compared), *map(_describe_kind, kinds[:_MAX_KINDS]), *_describe_largest_change(compared)]
+    if others := sum(map(len, kinds[_MAX_KINDS:])):
         lines.append(_("Further changes: %(count)s.", count=number(others)))
-    if unchanged_kinds := _untouched(compared, compared.changes, _FRAME):
+    if unchanged_kinds := _list_unchanged_kinds(compared, compared.changes, _KEY_KINDS):
         lines.append(_("No change in: %(kinds)s.", kinds=unchanged_kinds))
     if year_shift := years_later(compared.old, compared.new):
         lines.append(
@@ -49,31 +49,31 @@ def sentences(compared: Compared) -> list[str]:
     return lines
 
 
-def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
+def explain_assessment(compared: ContentComparison, substance: Substance, kinds: Collection[str]) -> list[str]:
     """Return the reasons why a change is substantive or, if it is not, the measures that were checked."""
     money = substance.money
     projects = substance.projects
     shares = {
-        _shifted(substance): money,
+        _describe_budget_shift(substance): money,
         _("Projects added or removed: %(count)s", count=number(projects.changed)): projects,
     }
     if substance.has_changed:
-        over = (_share(description, share) for description, share in shares.items() if share.is_over)
-        return [*map(_of_kind, _by_kind(substance.changes)), *over]
-    unchanged_kinds = _untouched(compared, (), kinds)
+        over = (_describe_share(description, share) for description, share in shares.items() if share.is_over)
+        return [*map(_describe_kind, _by_kind(substance.changes)), *over]
+    unchanged_kinds = _list_unchanged_kinds(compared, (), kinds)
     lines = [_("No change of substance in: %(kinds)s.", kinds=unchanged_kinds)] if unchanged_kinds else []
-    return lines + [_share(description, share) for description, share in shares.items() if share.of]
+    return lines + [_describe_share(description, share) for description, share in shares.items() if share.of]
 
 
-def amount(satang: int, beside: int = 0) -> str:
+def describe_amount(satang: int, compared_with: int = 0) -> str:
     """Format an amount, in million baht if two decimals are exact for both it and `compared_with`."""
-    if satang < MILLION_BAHT or satang % _SECOND_PLACE or beside % _SECOND_PLACE:
+    if satang < MILLION_BAHT or satang % _SECOND_PLACE or compared_with % _SECOND_PLACE:
         return str(_("%(baht)s baht", baht=format_baht(satang)))
     return str(_("%(millions)s million baht", millions=format_trimmed(to_million_baht(satang))))
 
 
-def _shifted(substance: Substance) -> str:
-    gained, lost, total = map(amount, (substance.gained, substance.lost, substance.money.of))
+def _describe_budget_shift(substance: Substance) -> str:
+    gained, lost, total = map(describe_amount, (substance.gained, substance.lost, substance.money.of))
     if substance.gained and substance.lost:
         both = _(
             "Project budgets rise by %(gained)s and fall by %(lost)s in total; the larger amount is compared with the"
@@ -95,36 +95,42 @@ def _shifted(substance: Substance) -> str:
         return str(
             _("Project budgets fall by %(lost)s in total, compared with the previous %(total)s", lost=lost, total=total)
         )
-    return str(_("Change in project budgets: %(amount)s", amount=amount(0)))
+    return str(_("Change in project budgets: %(amount)s", amount=describe_amount(0)))
 
 
-def _headline(compared: Compared) -> Iterator[str]:
+def _headline(compared: ContentComparison) -> Iterator[str]:
     has_tables = has_changed_tables(compared)
     if not has_tables or compared.before != compared.after:
-        yield _money(compared)
+        yield _describe_total(compared)
     elif compared.after:
-        yield _("The total of the project list stays at %(total)s.", total=amount(compared.after))
+        yield _("The total of the project list stays at %(total)s.", total=describe_amount(compared.after))
     if has_tables:
         yield _("Tables in chapters have changed. Their amounts are not counted in the plan's budget.")
 
 
-def _money(compared: Compared) -> str:
+def _describe_total(compared: ContentComparison) -> str:
     increase = compared.after - compared.before
-    total = amount(compared.after)
+    total = describe_amount(compared.after)
     if increase > 0:
-        return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(increase), total=total))
+        return str(
+            _("The plan's budget rises by %(amount)s to %(total)s.", amount=describe_amount(increase), total=total)
+        )
     if increase < 0:
-        return str(_("The plan's budget falls by %(amount)s to %(total)s.", amount=amount(-increase), total=total))
+        return str(
+            _("The plan's budget falls by %(amount)s to %(total)s.", amount=describe_amount(-increase), total=total)
+        )
     return str(_("The plan's budget stays at %(total)s.", total=total))
 
 
-def _largest(compared: Compared) -> Iterator[str]:
+def _describe_largest_change(compared: ContentComparison) -> Iterator[str]:
     """Yield a sentence about the existing project whose budget changed most, if there is one."""
-    largest = next((change for change in compared.changes if change.act is Act.CHANGED and change.satang), None)
+    largest = next(
+        (change for change in compared.changes if change.act is ChangeAction.CHANGED and change.satang), None
+    )
     if largest:
-        old, new = (asked_for(side, largest.item.uid) or 0 for side in (compared.old, compared.new))
-        before = amount(old, new)
-        after = amount(new, old)
+        old, new = (requested_satang(side, largest.item.uid) or 0 for side in (compared.old, compared.new))
+        before = describe_amount(old, new)
+        after = describe_amount(new, old)
         yield _(
             "The budget of “%(name)s” goes from %(before)s to %(after)s.",
             name=_name(largest),
@@ -133,48 +139,48 @@ def _largest(compared: Compared) -> Iterator[str]:
         )
 
 
-def _by_kind(changes: Iterable[Change]) -> list[list[Change]]:
-    groups: defaultdict[Kind, list[Change]] = defaultdict(list)
+def _by_kind(changes: Iterable[ObjectChange]) -> list[list[ObjectChange]]:
+    groups: defaultdict[Kind, list[ObjectChange]] = defaultdict(list)
     for change in changes:
         groups[change.item.body.kind].append(change)
-    return [groups[kind] for kind in _WEIGHTIEST_FIRST if kind in groups]
+    return [groups[kind] for kind in _KINDS_BY_IMPORTANCE if kind in groups]
 
 
-def _of_kind(changes: Sequence[Change]) -> str:
+def _describe_kind(changes: Sequence[ObjectChange]) -> str:
     descriptions: list[str] = []
-    for action in ACTS:
+    for action in ACTION_ORDER:
         matching = [change for change in changes if change.act is action]
         if matching:
-            descriptions.append(_of_act(action, matching))
+            descriptions.append(_describe_action(action, matching))
     return " ".join(descriptions)
 
 
-def _of_act(action: Act, changes: Sequence[Change]) -> str:
+def _describe_action(action: ChangeAction, changes: Sequence[ObjectChange]) -> str:
     kind = KINDS[changes[0].item.body.kind]
     count = len(changes)
     name_or_count = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
-    if action is Act.ADDED:
+    if action is ChangeAction.ADDED:
         return str(_("Added: %(kind)s %(which)s.", kind=kind, which=name_or_count))
-    if action is Act.REMOVED:
+    if action is ChangeAction.REMOVED:
         return str(_("Removed: %(kind)s %(which)s.", kind=kind, which=name_or_count))
-    if action is Act.MOVED:
+    if action is ChangeAction.MOVED:
         return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=name_or_count))
     return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=name_or_count))
 
 
-def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[str]) -> str:
+def _list_unchanged_kinds(compared: ContentComparison, changes: Iterable[ObjectChange], kinds: Collection[str]) -> str:
     """List the given kinds that occur in the plan and are not affected by any of the changes."""
     new = compared.new
     unchanged = {
         content_object.body.kind
         for content_object in new.items.values()
-        if content_object.body.kind in kinds and is_of_the_plan(new, content_object)
+        if content_object.body.kind in kinds and is_plan_level(new, content_object)
     }
     unchanged -= {change.item.body.kind for change in changes}
-    return with_and([str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in unchanged])
+    return with_and([str(KINDS[kind]) for kind in _KINDS_BY_IMPORTANCE if kind in unchanged])
 
 
-def _share(description: str, share: Share) -> str:
+def _describe_share(description: str, share: ChangedShare) -> str:
     if not share.of:
         return description
     facts = {"what": description, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
@@ -183,7 +189,7 @@ def _share(description: str, share: Share) -> str:
     return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))
 
 
-def _per_cent(share: Share) -> Decimal:
+def _per_cent(share: ChangedShare) -> Decimal:
     """Round to two decimals, or to more if a share above the threshold would otherwise look equal to it."""
     exact = Decimal(100 * share.changed) / share.of
     precision = Decimal("0.01")
@@ -192,5 +198,5 @@ def _per_cent(share: Share) -> Decimal:
     return rounded
 
 
-def _name(change: Change) -> str:
-    return shortened(name_of(change.item), _LONGEST_NAME)
+def _name(change: ObjectChange) -> str:
+    return shortened(name_of(change.item), _MAX_NAME_LENGTH)

@@ -11,22 +11,22 @@ from flask_babel import gettext as _
 from sqlalchemy import false
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading, reading_at_hand
+from web.core.composition import Reading, composition, current_or_new_reading, reading
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
-from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_content, readable_contents
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison import money_differences
-from web.plans.checks.comparison.changes import Opened, differences
-from web.plans.checks.comparison.earlier_editions import Earlier, Sides, key_of
+from web.plans.checks.comparison.changes import OpenedEdition, differences
+from web.plans.checks.comparison.earlier_editions import BaselineFinder, ComparisonBaseline, key_of
 from web.plans.checks.comparison.redlines import redlines
-from web.plans.checks.comparison.substance_changes import proposal, proposed_of
-from web.plans.checks.comparison.summaries import ACTS
+from web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
+from web.plans.checks.comparison.summaries import ACTION_ORDER
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import place_of, workspace
-from workflows.plans.access.read_log import ReadingWay
-from workflows.plans.content.diff.file_comparison import one_of_both, side_by_side
+from web.plans.working_copy import load_workspace, plan_url_arguments
+from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.storage.sealing import bytes_of, contents_of
 from workflows.plans.models import Document, Edition, PlanFile
@@ -38,7 +38,7 @@ from workflows.plans.queries.remarks import ObservationView
 def compare_newest(cycle: str, unit: str) -> Response:
     """Redirect a reader of the working copy to the comparison for its newest edition."""
     with reading() as read:
-        editions = readable_contents(read, workspace(read, cycle, unit, false()).document)
+        editions = readable_contents(read, load_workspace(read, cycle, unit, false()).document)
     if not editions:
         flash(_("Nothing is written here yet."), "due")
         return redirect(url_for("writing.index", cycle=cycle, unit=unit), code=303)
@@ -56,13 +56,13 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
-        sides = Sides(read, document, edition, file)
-        if url := _other_pair(document, edition, sides):
+        sides = BaselineFinder(read, document, edition, file)
+        if url := _url_of_chosen_pair(document, edition, sides):
             return redirect(url, code=303)
         try:
             content_bytes = bytes_of(read.session, file)
         except SealBroken:
-            return damaged(file)
+            return respond_to_damaged_file(file)
         earlier = sides.earlier(parameters.get("since", ""))
         page_url = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
         context: dict[str, Any] = {
@@ -77,15 +77,15 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
         }
         if earlier is not None:
             context |= (
-                _one(earlier, content_bytes)
+                _object_context(earlier, content_bytes)
                 if "about" in parameters
-                else _all(read, document, file, earlier, content_bytes)
+                else _edition_context(read, document, file, earlier, content_bytes)
             )
         is_fragment = bool(request.headers.get("HX-Request"))
         page = render_template("findings/_compared.html" if is_fragment else "findings/compare.html", **context)
     if earlier and earlier.file and parameters.keys() & {"about", "whole"}:
-        write_down(earlier.file, ReadingWay.COMPARED, goes_on=True)
-    write_down(file, ReadingWay.SHOWN, goes_on=bool(parameters.keys() & {"page", "about", "whole"}))
+        log_file_access(earlier.file, FileAccessMethod.COMPARED, is_continuation=True)
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(parameters.keys() & {"page", "about", "whole"}))
     return make_response(page)
 
 
@@ -94,7 +94,7 @@ def proof_address(remark: ObservationView) -> str:
     """Return the URL of the redline of a closed remark's object, or "" if there is none."""
     if remark.about is None or remark.closed_document_id is None:
         return ""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         raised, closed = (
             read.session.get_one(Document, document_id)
             for document_id in (remark.document_id, remark.closed_document_id)
@@ -105,11 +105,11 @@ def proof_address(remark: ObservationView) -> str:
         )
     if old is None or new is None:
         return ""
-    parameters = {**place_of(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
+    parameters = {**plan_url_arguments(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
     return url_for("findings.compare", file_id=new.id, **parameters)
 
 
-def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
+def _url_of_chosen_pair(document: Document, edition: Edition, sides: BaselineFinder) -> str:
     """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
     numbers = {str(number): number for number in sides.own}
     since = request.args.get("since", "")
@@ -118,30 +118,34 @@ def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
         since, until = str(until), numbers[since]
     if until == edition.number and since == request.args.get("since", ""):
         return ""
-    return url_for("findings.compare", **place_of(document.plan_key), file_id=sides.own[until][1].id, since=since)
+    return url_for(
+        "findings.compare", **plan_url_arguments(document.plan_key), file_id=sides.own[until][1].id, since=since
+    )
 
 
-def _one(earlier: Earlier, content_bytes: bytes) -> dict[str, Any]:
+def _object_context(earlier: ComparisonBaseline, content_bytes: bytes) -> dict[str, Any]:
     uid = request.args["about"]
-    old, new = one_of_both(earlier.written, content_bytes, uid)
+    old, new = read_object_versions(earlier.written, content_bytes, uid)
     content_object = new.items.get(uid) or old.items.get(uid)
     object_redlines = redlines(old, new, uid, below="below" in request.args)
     return {"about": uid, "name": name_of(content_object) if content_object else "", "found": object_redlines}
 
 
-def _all(read: Reading, document: Document, file: PlanFile, earlier: Earlier, content_bytes: bytes) -> dict[str, Any]:
-    compared = side_by_side(earlier.written, content_bytes)
+def _edition_context(
+    read: Reading, document: Document, file: PlanFile, earlier: ComparisonBaseline, content_bytes: bytes
+) -> dict[str, Any]:
+    compared = compare_content_files(earlier.written, content_bytes)
     if request.headers.get("HX-Request"):
-        proposed = proposed_of(read, document, read.session.get_one(Edition, file.edition_id))
+        proposed = assess_edition(read, document, read.session.get_one(Edition, file.edition_id))
         return {"changes": differences(read, document, compared, file.id, ()), "proposed": proposed}
     pagination = offset_page("page", len(compared.changes))
-    listed = pagination.slice(sorted(compared.changes, key=lambda change: ACTS.index(change.act)))
+    listed = pagination.slice(sorted(compared.changes, key=lambda change: ACTION_ORDER.index(change.act)))
     return {
         "changes": differences(read, document, compared, file.id, listed),
         "part": pagination,
         "counts": Counter(change.act for change in compared.changes),
-        "proposed": proposal(compared, composition().settings),
-        "by_project": money_differences.by_project(compared, Opened(compared.new, file.id)),
+        "proposed": assess_substance(compared, composition().settings),
+        "by_project": money_differences.by_project(compared, OpenedEdition(compared.new, file.id)),
         "by_year": money_differences.by_year(compared),
         "texts": partial(redlines, compared.old, compared.new) if "whole" in request.args else None,
     }

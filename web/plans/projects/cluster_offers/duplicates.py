@@ -14,32 +14,45 @@ from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
 from web.core.text.imports.spreadsheets import year_words
-from web.plans.editions.object_descriptions import name_of, province_words, told
-from web.plans.projects.search import address_of
+from web.plans.editions.object_descriptions import describe_object, name_of, province_words
+from web.plans.projects.search import sealed_project_url
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
 from workflows.organization.geography import provinces_around
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.queries import VOID, Offered, State, counting, lines_of, offers_to, sealed_with
+from workflows.plans.content.offers.queries import (
+    VOID,
+    Offered,
+    OfferState,
+    filter_current_offers,
+    indexed_projects,
+    offered_content,
+    offers_to,
+)
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.project_search import Source, searched_by
-from workflows.plans.content.projects.summaries import Summary, summary_of
-from workflows.plans.content.similarity.across_plans import Near, Sited
-from workflows.plans.content.similarity.duplicate_search import Progress, Question, found_for, progress_of
+from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
+from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity
+from workflows.plans.content.similarity.duplicate_search import (
+    DuplicateQuery,
+    SearchProgress,
+    get_duplicates,
+    progress_of,
+)
 from workflows.plans.data_requests.inputs import find_cluster
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
 @dataclass(frozen=True, slots=True)
-class Other:
+class DuplicateCandidate:
     """A project to compare with, from this plan's working copy, an offer or a sealed edition."""
 
-    line: Summary | SealedProject
+    line: ProjectSummary | SealedProject
     offered: Offered | None = None
-    source: Source | None = None
+    source: SearchSource | None = None
 
     @property
     def uid(self) -> str:
@@ -47,20 +60,20 @@ class Other:
         return self.line.uid
 
     @property
-    def whose(self) -> str:
+    def origin_label(self) -> str:
         """A label that says where the project comes from and whether a ministry funds it."""
         origin = self.source.document.title if self.source is not None else _("Project of this plan")
         if self.offered is not None:
             origin = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
         return str(_("%(where)s, funded by a ministry", where=origin) if self.line.ministries else origin)
 
-    def address(self, space: Workspace) -> str:
+    def address(self, workspace: Workspace) -> str:
         """Return the URL of the project's page."""
         if self.offered is not None:
-            return url_for("projects.show_offer", offer_id=self.offered.row.id, **space.place)
+            return url_for("projects.show_offer", offer_id=self.offered.row.id, **workspace.place)
         if self.source is not None and isinstance(self.line, SealedProject):
-            return address_of(self.line, self.source)
-        return url_for("projects.show", uid=self.uid, **space.place)
+            return sealed_project_url(self.line, self.source)
+        return url_for("projects.show", uid=self.uid, **workspace.place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,33 +83,41 @@ class Duplicates:
     Until the job has finished, these are its earlier results.
     """
 
-    progress: Progress
-    question: Question
-    others: Mapping[str, Other]
-    found: Mapping[str, Sequence[tuple[str, Near]]]
+    progress: SearchProgress
+    question: DuplicateQuery
+    others: Mapping[str, DuplicateCandidate]
+    matches_by_project: Mapping[str, Sequence[tuple[str, Proximity]]]
 
     @classmethod
     def of_offers(
-        cls, read: Reading, workspace: Workspace, offers: Sequence[Offered], lines: Mapping[str, SealedProject]
+        cls,
+        read: Reading,
+        workspace: Workspace,
+        offers: Sequence[Offered],
+        offered_projects: Mapping[str, SealedProject],
     ) -> Duplicates:
         """Return the duplicates of a cluster's offers.
 
         The candidates are the cluster's projects, the offers and the provinces' sealed projects.
         """
         offered = [
-            Other(lines[offer.row.sha256], offer)
+            DuplicateCandidate(offered_projects[offer.row.sha256], offer)
             for offer in offers
-            if offer.state not in VOID and offer.row.sha256 in lines
+            if offer.state not in VOID and offer.row.sha256 in offered_projects
         ]
-        cluster_projects = map(Other, workspace.content.of_projects(summary_of).values())
+        cluster_projects = map(DuplicateCandidate, workspace.content.of_projects(summary_of).values())
         uncopied = (
-            candidate for candidate in offered if candidate.offered and candidate.offered.state is not State.TAKEN
+            candidate for candidate in offered if candidate.offered and candidate.offered.state is not OfferState.TAKEN
         )
-        sources = _sources(read, workspace.place["cycle"])
+        sources = _searchable_sources(read, workspace.place["cycle"])
         offered_uids = {candidate.uid for candidate in offered}
-        province_sources = {key: source for key, source in sources.items() if source.document.level == Level.PROVINCE}
-        sealed = (candidate for candidate in _sealed(read, province_sources) if candidate.uid not in offered_uids)
-        return cls._of(
+        province_sources = {
+            key: source for key, source in sources.items() if source.document.level == PlanLevel.PROVINCE
+        }
+        sealed = (
+            candidate for candidate in _sealed_candidates(read, province_sources) if candidate.uid not in offered_uids
+        )
+        return cls._read_results(
             read,
             workspace,
             workspace.document.unit,
@@ -111,48 +132,50 @@ class Duplicates:
         The candidates are the cluster's projects and the ministry-funded projects of the cluster's provinces.
         """
         projects = list(workspace.content.of_projects(summary_of).values())
-        sources = _sources(read, "")
+        sources = _searchable_sources(read, "")
         neighbours = set(provinces_around(cluster.unit)) - {workspace.document.unit}
         candidates = [
-            *_sealed(read, {key: source for key, source in sources.items() if source.document.unit == cluster.unit}),
-            *(Other(project) for project in projects if project.ministries),
-            *_sealed(
+            *_sealed_candidates(
+                read, {key: source for key, source in sources.items() if source.document.unit == cluster.unit}
+            ),
+            *(DuplicateCandidate(project) for project in projects if project.ministries),
+            *_sealed_candidates(
                 read,
                 {key: source for key, source in sources.items() if source.document.unit in neighbours},
                 SealedProject.ministries != "",
             ),
         ]
-        return cls._of(read, workspace, cluster.unit, projects, candidates)
+        return cls._read_results(read, workspace, cluster.unit, projects, candidates)
 
     @classmethod
-    def _of(
+    def _read_results(
         cls,
         read: Reading,
         workspace: Workspace,
         unit: str,
-        projects: Sequence[Summary | SealedProject],
-        candidates: Sequence[Other],
+        projects: Sequence[ProjectSummary | SealedProject],
+        candidates: Sequence[DuplicateCandidate],
     ) -> Duplicates:
         """Read the progress and results of the search that compares `projects` with `candidates`."""
-        sited_projects = [Sited.of(unit, project) for project in projects]
-        sited_candidates = [Sited.of(unit, candidate.line) for candidate in candidates]
-        question = Question.of(workspace.document.id, sited_projects, sited_candidates)
+        sited_projects = [LocatedProject.of(unit, project) for project in projects]
+        sited_candidates = [LocatedProject.of(unit, candidate.line) for candidate in candidates]
+        question = DuplicateQuery.of(workspace.document.id, sited_projects, sited_candidates)
         candidate_uids = {candidate.uid for candidate in candidates}
         if len(projects) == 1:
             candidate_uids.discard(projects[0].uid)
         if not projects or not candidate_uids:
-            return cls(Progress.READY, question, {}, {})  # There is no pair to compare.
+            return cls(SearchProgress.READY, question, {}, {})  # There is no pair to compare.
         progress = progress_of(read.session, question.document_id, question.sha256)
         return cls(
             progress,
             question,
             {candidate.uid: candidate for candidate in candidates},
-            found_for(read.session, question),
+            get_duplicates(read.session, question),
         )
 
-    def of(self, uid: str, *, but: str = "") -> list[tuple[Other, Near]]:
+    def of(self, uid: str, *, but: str = "") -> list[tuple[DuplicateCandidate, Proximity]]:
         """Return the likely duplicates of one project, the most similar first, except the UID `but`."""
-        matches = self.found.get(uid, ())
+        matches = self.matches_by_project.get(uid, ())
         return [
             (self.others[candidate_uid], similarity)
             for candidate_uid, similarity in matches
@@ -165,44 +188,46 @@ def duplicates_of(read: Reading, workspace: Workspace) -> Duplicates | None:
 
     The result is None for a province without a cluster plan.
     """
-    if workspace.document.level == Level.CLUSTER:
-        offers = list(counting(offers_to(read.session, workspace.document)).values())
-        return Duplicates.of_offers(read, workspace, offers, lines_of(read.session, offers))
+    if workspace.document.level == PlanLevel.CLUSTER:
+        offers = list(filter_current_offers(offers_to(read.session, workspace.document)).values())
+        return Duplicates.of_offers(read, workspace, offers, indexed_projects(read.session, offers))
     cluster = find_cluster(read.session, workspace.document)
     return Duplicates.of_province(read, workspace, cluster) if cluster is not None else None
 
 
-def lines_beside(project: Summary, other: Other) -> list[tuple[str, str, str]]:
+def compare_project_summaries(project: ProjectSummary, candidate: DuplicateCandidate) -> list[tuple[str, str, str]]:
     """Return rows of a heading and two projects' values, for the facts that the search shows."""
-    return _paired(_of_line(project), _of_line(other.line))
+    return _pair_facts(_summary_facts(project), _summary_facts(candidate.line))
 
 
-def beside(
-    read: Reading, workspace: Workspace, offer: tuple[Content, Offer], other: Other
+def compare_offer_with_candidate(
+    read: Reading, workspace: Workspace, offer: tuple[Content, Offer], candidate: DuplicateCandidate
 ) -> list[tuple[str, str, str]]:
     """Return rows of a heading, the offer's value and the other project's value.
 
     For a project of a sealed edition, only the facts that the search shows are compared.
     """
     offer_content, offer_record = offer
-    offer_facts = _facts(offer_content, offer_record.uid, offer_record)
-    if other.offered is not None:
-        candidate_facts = _facts(sealed_with(read.session, other.offered.row), other.uid, other.offered.row)
-    elif other.source is None:
-        candidate_facts = _facts(workspace.content, other.uid)
+    offer_facts = _detailed_facts(offer_content, offer_record.uid, offer_record)
+    if candidate.offered is not None:
+        candidate_facts = _detailed_facts(
+            offered_content(read.session, candidate.offered.row), candidate.uid, candidate.offered.row
+        )
+    elif candidate.source is None:
+        candidate_facts = _detailed_facts(workspace.content, candidate.uid)
     else:
-        candidate_facts = _of_line(other.line)
+        candidate_facts = _summary_facts(candidate.line)
         offer_facts = {title: offer_facts.get(title, "") for title in candidate_facts}
-    return _paired(offer_facts, candidate_facts)
+    return _pair_facts(offer_facts, candidate_facts)
 
 
-def _paired(left: Mapping[str, str], right: Mapping[str, str]) -> list[tuple[str, str, str]]:
+def _pair_facts(left: Mapping[str, str], right: Mapping[str, str]) -> list[tuple[str, str, str]]:
     """Join two projects' facts by heading, omitting those that are empty on both sides."""
     rows = ((title, left.get(title, ""), right.get(title, "")) for title in {**left, **right})
     return [row for row in rows if row[1] or row[2]]
 
 
-def _of_line(summary: Summary | SealedProject) -> dict[str, str]:
+def _summary_facts(summary: ProjectSummary | SealedProject) -> dict[str, str]:
     return {
         _("Name of the project"): summary.name,
         _("Project location"): summary.places,
@@ -212,38 +237,44 @@ def _of_line(summary: Summary | SealedProject) -> dict[str, str]:
     }
 
 
-def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, str]:
+def _detailed_facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, str]:
     project = content.items[uid]
     money = content.money(uid)
     summary = content.of_projects(summary_of)[uid]
     facts: dict[str, str] = {
-        **_of_line(summary),
+        **_summary_facts(summary),
         _("Provinces that it serves"): province_words((*summary.areas, *(offer.provinces.split() if offer else ()))),
         _("Amounts that could not be read"): str(unread_amounts(content, uid) or ""),
         _("Budget by year"): "\n".join(f"{year_words(year)}: {format_baht(satang)}" for year, satang in money.items()),
         _("Main activity"): "\n".join(map(name_of, content.parts(uid, Activity))),
     }
-    for title, text in told(content, project, with_parts=False).facts:
+    for title, text in describe_object(content, project, with_parts=False).facts:
         facts.setdefault(str(title), text)
     return facts
 
 
-def read_of(
+def read_projects_of_other_plan(
     read: Reading, workspace: Workspace, plan: Document, uids: Sequence[str]
-) -> tuple[dict[str, Summary | SealedProject], int | None]:
+) -> tuple[dict[str, ProjectSummary | SealedProject], int | None]:
     """Return projects from the newest edition of another plan that the user may read, and its number."""
     sources = {
-        key: source for key, source in _sources(read, workspace.place["cycle"]).items() if source.document.id == plan.id
+        key: source
+        for key, source in _searchable_sources(read, workspace.place["cycle"]).items()
+        if source.document.id == plan.id
     }
-    projects = {candidate.uid: candidate.line for candidate in _sealed(read, sources, SealedProject.uid.in_(uids))}
+    projects = {
+        candidate.uid: candidate.line for candidate in _sealed_candidates(read, sources, SealedProject.uid.in_(uids))
+    }
     return projects, next((source.edition for source in sources.values()), None)
 
 
-def _sources(read: Reading, cycle: str) -> dict[str, Source]:
-    return searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
+def _searchable_sources(read: Reading, cycle: str) -> dict[str, SearchSource]:
+    return get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
 
 
-def _sealed(read: Reading, sources: Mapping[str, Source], *conditions: ColumnElement[bool]) -> Iterator[Other]:
+def _sealed_candidates(
+    read: Reading, sources: Mapping[str, SearchSource], *conditions: ColumnElement[bool]
+) -> Iterator[DuplicateCandidate]:
     query = select(SealedProject).where(SealedProject.sha256.in_(sources), *conditions)
     projects = read.session.scalars(query.order_by(SealedProject.sha256, SealedProject.position)) if sources else ()
-    return (Other(project, source=sources[project.sha256]) for project in projects)
+    return (DuplicateCandidate(project, source=sources[project.sha256]) for project in projects)

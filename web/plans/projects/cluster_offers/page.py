@@ -13,88 +13,93 @@ from flask_babel import lazy_gettext as _l
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
 from web.core.pagination import offset_page
-from web.plans.editions.object_descriptions import name_of, province_words, told
+from web.plans.editions.object_descriptions import describe_object, name_of, province_words
 from web.plans.panels.late_inputs import sender_of
-from web.plans.projects.cluster_offers.duplicates import Duplicates, beside, lines_beside, read_of
+from web.plans.projects.cluster_offers.duplicates import (
+    Duplicates,
+    compare_offer_with_candidate,
+    compare_project_summaries,
+    read_projects_of_other_plan,
+)
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.new_plan.copying import copies_in
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import left_in, parts_from, province_behind, strays_of
+from workflows.plans.content.offers.merged import parts_from, remnants_of_offer, source_province, strays_of
 from workflows.plans.content.offers.queries import (
     IN_THE_PLAN,
     VOID,
     Offered,
-    State,
-    counting,
+    OfferState,
+    cluster_project_uids,
+    filter_current_offers,
     find_offer_holder,
     get_offer_holder,
-    held_in,
-    homes_in,
-    lines_of,
+    get_offer_with_history,
+    indexed_projects,
+    last_sealed_edition,
+    offered_content,
+    offers_in_projects,
     offers_of,
     offers_to,
-    sealed_last,
-    sealed_with,
-    with_its_others,
 )
 from workflows.plans.content.offers.sending import hash_of, member_provinces
 from workflows.plans.content.projects.budget_totals import project_budget, unread_in_budget
-from workflows.plans.content.projects.summaries import Summary, summary_of
-from workflows.plans.content.similarity.across_plans import Near
+from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from workflows.plans.content.similarity.across_plans import Proximity
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
 from workflows.plans.models import Document
 from workflows.plans.queries.registers import inputs_to
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
-STATES: Final[Mapping[State, LazyString]] = {
-    State.OPEN: _l("waiting for the cluster's answer"),
-    State.LATE: _l("came after the closing, to be considered as an addendum"),
-    State.KEPT: _l("kept for an addendum or the next edition"),
-    State.TAKEN: _l("accepted into the cluster's plan"),
-    State.MERGED: _l("merged into a project of the cluster"),
-    State.GONE: _l("no longer in the cluster's plan"),
-    State.DECLINED: _l("declined by the cluster"),
-    State.WITHDRAWN: _l("withdrawn by the province"),
-    State.REPLACED: _l("replaced by a later offer"),
+OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
+    OfferState.OPEN: _l("waiting for the cluster's answer"),
+    OfferState.LATE: _l("came after the closing, to be considered as an addendum"),
+    OfferState.KEPT: _l("kept for an addendum or the next edition"),
+    OfferState.TAKEN: _l("accepted into the cluster's plan"),
+    OfferState.MERGED: _l("merged into a project of the cluster"),
+    OfferState.GONE: _l("no longer in the cluster's plan"),
+    OfferState.DECLINED: _l("declined by the cluster"),
+    OfferState.WITHDRAWN: _l("withdrawn by the province"),
+    OfferState.REPLACED: _l("replaced by a later offer"),
 }
-LOOKS: Final = {
-    **dict.fromkeys(State, ("", "x-lg")),
+OFFER_STATE_STYLES: Final = {
+    **dict.fromkeys(OfferState, ("", "x-lg")),
     **dict.fromkeys(IN_THE_PLAN, ("chip-done", "check-circle")),
-    State.OPEN: ("chip-brand", "hourglass-split"),
-    State.LATE: ("chip-due", "clock"),
-    State.KEPT: ("", "clock"),
-    State.GONE: ("chip-due", "exclamation-triangle"),
+    OfferState.OPEN: ("chip-brand", "hourglass-split"),
+    OfferState.LATE: ("chip-due", "clock"),
+    OfferState.KEPT: ("", "clock"),
+    OfferState.GONE: ("chip-due", "exclamation-triangle"),
 }
-NEAR: Final[Mapping[Near, LazyString]] = {
-    Near.SAME: _l("the same works in the same place"),
-    Near.CLOSE: _l("similar works nearby"),
-    Near.ELSEWHERE: _l("similar works elsewhere"),
+SIMILARITY_LABELS: Final[Mapping[Proximity, LazyString]] = {
+    Proximity.SAME: _l("the same works in the same place"),
+    Proximity.CLOSE: _l("similar works nearby"),
+    Proximity.ELSEWHERE: _l("similar works elsewhere"),
 }
-ANSWER_WORDS: Final[Mapping[State, LazyString]] = {
-    State.TAKEN: _l("Accept as a cluster project"),
-    State.MERGED: _l("Merge it into a project of the cluster"),
-    State.DECLINED: _l("Decline it"),
+OFFER_ANSWER_LABELS: Final[Mapping[OfferState, LazyString]] = {
+    OfferState.TAKEN: _l("Accept as a cluster project"),
+    OfferState.MERGED: _l("Merge it into a project of the cluster"),
+    OfferState.DECLINED: _l("Decline it"),
 }
-WORDS: Final = {"states": STATES, "looks": LOOKS, "near": NEAR}
+OFFER_LABELS: Final = {"states": OFFER_STATE_LABELS, "looks": OFFER_STATE_STYLES, "near": SIMILARITY_LABELS}
 
 
 def offers_title(level: str) -> str:
     """Return the title of the offers page in a plan of this level."""
-    return str(_("Offers from provinces") if level == Level.CLUSTER else _("Offers to the cluster"))
+    return str(_("Offers from provinces") if level == PlanLevel.CLUSTER else _("Offers to the cluster"))
 
 
-def sent(read: Reading, space: Workspace) -> dict[str, Any]:
+def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     """Return a province's offers, and a page of the projects whose current version the cluster lacks."""
-    cluster = find_offer_holder(read.session, space.document, read.now)
-    content = space.content
-    unit = space.document.unit
+    cluster = find_offer_holder(read.session, workspace.document, read.now)
+    content = workspace.content
+    unit = workspace.document.unit
     if cluster is None:
         return {"cluster": None}
     all_offers = offers_to(read.session, cluster, Offer.province == unit)
-    current_offers = {offer.row.uid: offer for offer in counting(all_offers).values()}
+    current_offers = {offer.row.uid: offer for offer in filter_current_offers(all_offers).values()}
     changed = {uid for uid, offer in current_offers.items() if has_changed(content, offer)}
     already_offered = {
         uid for uid, offer in current_offers.items() if offer.waits or offer.state in IN_THE_PLAN
@@ -103,7 +108,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     selected_uid = request.args.get("project", "")
     offerable = [
         project
-        for project in (content.of_projects(summary_of).values() if space.may_write else ())
+        for project in (content.of_projects(summary_of).values() if workspace.may_write else ())
         if project.uid not in already_offered
         and selected_uid in ("", project.uid)
         and all(word in project.words for word in words)
@@ -111,10 +116,12 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     project_page = offset_page("page", len(offerable))
     offer_page = offset_page("offers", len(current_offers))
     projects = project_page.slice(offerable)
-    duplicates = Duplicates.of_province(read, space, cluster) if projects and cluster is not space.document else None
+    duplicates = (
+        Duplicates.of_province(read, workspace, cluster) if projects and cluster is not workspace.document else None
+    )
     likely_duplicates = {
         project.uid: [
-            (candidate, similarity, lines_beside(project, candidate))
+            (candidate, similarity, compare_project_summaries(project, candidate))
             for candidate, similarity in duplicates.of(project.uid)
         ]
         for project in projects
@@ -122,34 +129,34 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     }
     return {
         "cluster": cluster,
-        "is_external": cluster is space.document,
+        "is_external": cluster is workspace.document,
         "is_late": takes_only_addenda(cluster),
         "is_signed": is_signed(cluster),
         "offers": offer_page.slice(list(current_offers.values())),
         "of_offers": offer_page,
-        "has_taken": bool(in_cluster(read, space.document).keys() & content.items.keys()),
+        "has_taken": bool(offers_in_cluster_plan(read, workspace.document).keys() & content.items.keys()),
         "changed": changed,
         "lines": projects,
         "part": project_page,
         "is_narrowed": bool(words or selected_uid),
-        **_of_merged(read, cluster, all_offers),
+        **_merged_offers_context(read, cluster, all_offers),
         "has_offered_all": bool(already_offered & content.items.keys()),
         "duplicates": duplicates,
         "alike": likely_duplicates,
-        "resized": _resized(read, space, cluster, list(current_offers.values())),
+        "resized": _changed_budgets(read, workspace, cluster, list(current_offers.values())),
         "budgets": {project.uid: _budget(content, project.uid) for project in projects},
         "neighbours": [code for code in member_provinces(cluster) if code != unit],
-        "task": next(iter(_tasks(read, space, "cluster_input")), None),
+        "task": next(iter(_open_tasks(read, workspace, "cluster_input")), None),
     }
 
 
-def received(read: Reading, workspace: Workspace) -> dict[str, Any]:
+def received_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     """Return a page of a cluster's offers, unanswered ones first, each with its likeliest duplicate."""
     all_offers = offers_to(read.session, workspace.document)
-    current_offers = list(counting(all_offers).values())
+    current_offers = list(filter_current_offers(all_offers).values())
     offers = sorted(current_offers, key=lambda offer: (not offer.waits, offer.row.province))
     page = offset_page("page", len(offers))
-    offered_projects = lines_of(read.session, offers)
+    offered_projects = indexed_projects(read.session, offers)
     page_offers = page.slice(offers)
     return {
         "offers": page_offers,
@@ -160,57 +167,57 @@ def received(read: Reading, workspace: Workspace) -> dict[str, Any]:
         if any(offer.waits for offer in page_offers)
         else None,
         "budgets": {
-            offer.row.id: _budget(sealed_with(read.session, offer.row), offer.row.uid) for offer in page_offers
+            offer.row.id: _budget(offered_content(read.session, offer.row), offer.row.uid) for offer in page_offers
         },
-        **_of_merged(read, workspace.document, all_offers),
-        "resized": _resized(read, workspace, workspace.document, page_offers),
+        **_merged_offers_context(read, workspace.document, all_offers),
+        "resized": _changed_budgets(read, workspace, workspace.document, page_offers),
         "silent": {
             member.province for member in inputs_to(read.session, workspace.document) if member.received_at is None
         },
     }
 
 
-def one_offer(read: Reading, workspace: Workspace, offer_id: int) -> dict[str, Any]:
+def single_offer_context(read: Reading, workspace: Workspace, offer_id: int) -> dict[str, Any]:
     """Return an offer for its province or its cluster. Raises `PlanNotFound` for any other unit."""
-    is_cluster = workspace.document.level == Level.CLUSTER
+    is_cluster = workspace.document.level == PlanLevel.CLUSTER
     cluster = workspace.document if is_cluster else get_offer_holder(read.session, workspace.document, read.now)
     conditions = () if is_cluster else (Offer.province == workspace.document.unit,)
-    offered, all_offers = with_its_others(read.session, cluster, offer_id, *conditions)
-    sealed = sealed_with(read.session, offered.row)
-    current_offer = counting(all_offers)[offered.key]
+    offered, all_offers = get_offer_with_history(read.session, cluster, offer_id, *conditions)
+    sealed = offered_content(read.session, offered.row)
+    current_offer = filter_current_offers(all_offers)[offered.key]
     context = {
         "offered": offered,
         "counts": current_offer,
         "others": [offer for offer in reversed(all_offers) if offer is not offered],
-        "project": told(sealed, sealed.items[offered.row.uid]),
+        "project": describe_object(sealed, sealed.items[offered.row.uid]),
         "is_cluster": is_cluster,
-        **_of_merged(read, cluster, all_offers),
-        "may_come_again": offered.is_kept and not is_signed(cluster),
-        "resized": _resized(read, workspace, cluster, [offered]),
+        **_merged_offers_context(read, cluster, all_offers),
+        "may_come_again": offered.is_deferred and not is_signed(cluster),
+        "resized": _changed_budgets(read, workspace, cluster, [offered]),
         "budget": _budget(sealed, offered.row.uid),
     }
     if not is_cluster:
         return context | {"has_changed": has_changed(workspace.content, offered)}
-    return context | _to_answer(read, workspace, offered, sealed)
+    return context | _answer_form_context(read, workspace, offered, sealed)
 
 
-def offers_at(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
+def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
     """Return the offers that a cluster's project contains, or the offer made of a province's project.
 
     The result is None for a province without a cluster.
     """
-    if workspace.document.level == Level.CLUSTER:
-        return {"held": held_in(read.session, workspace.document, [workspace.content.items[uid]])}
+    if workspace.document.level == PlanLevel.CLUSTER:
+        return {"held": offers_in_projects(read.session, workspace.document, [workspace.content.items[uid]])}
     if (cluster := find_offer_holder(read.session, workspace.document, read.now)) is None:
         return None
     key = workspace.document.unit, uid
-    offer = counting(offers_of(read.session, cluster, key)).get(key)
+    offer = filter_current_offers(offers_of(read.session, cluster, key)).get(key)
     return {"own": offer, "has_changed": offer is not None and has_changed(workspace.content, offer)}
 
 
-def in_cluster(read: Reading, province: Document) -> dict[str, Offered]:
+def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, Offered]:
     """Return a province's offers that are in its cluster's plan, by project UID."""
-    cluster = find_offer_holder(read.session, province, read.now) if province.level == Level.PROVINCE else None
+    cluster = find_offer_holder(read.session, province, read.now) if province.level == PlanLevel.PROVINCE else None
     offers = offers_to(read.session, cluster, Offer.province == province.unit, Offer.into != "") if cluster else []
     latest_by_uid = {offer.row.uid: offer for offer in offers}
     return {uid: offer for uid, offer in latest_by_uid.items() if offer.state in IN_THE_PLAN}
@@ -222,21 +229,23 @@ def has_changed(content: Content, offered: Offered) -> bool:
     return offered.state not in VOID and row.uid in content.items and hash_of(content, row.uid) != row.sha256
 
 
-def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
+def _answer_form_context(read: Reading, workspace: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
     """Return the template variables that a cluster needs to answer an offer."""
     all_offers = offers_to(read.session, workspace.document)
     content = workspace.content
     row = offered.row
-    offers = list(counting(all_offers).values())
-    host_uid = homes_in(content, all_offers).get(offered.key)
+    offers = list(filter_current_offers(all_offers).values())
+    host_uid = cluster_project_uids(content, all_offers).get(offered.key)
     is_searched = offered.state not in VOID and any(offer.row is row for offer in offers)
-    duplicates = Duplicates.of_offers(read, workspace, offers, lines_of(read.session, offers)) if is_searched else None
+    duplicates = (
+        Duplicates.of_offers(read, workspace, offers, indexed_projects(read.session, offers)) if is_searched else None
+    )
     likely_duplicates = duplicates.of(row.uid, but=row.into) if duplicates is not None else []
     suggested_uids = [
         *filter(None, [host_uid]),
         *(candidate.uid for candidate, _near in likely_duplicates if candidate.uid in content.items),
     ]
-    tasks = _tasks(read, workspace, "settle_addendum") if offered.state is State.LATE else ()
+    tasks = _open_tasks(read, workspace, "settle_addendum") if offered.state is OfferState.LATE else ()
     copied_project = copies_in(content).get(offered.key)
     summaries = content.of_projects(summary_of)
     replaces = (
@@ -248,14 +257,14 @@ def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Co
         *strays_of(read.session, content, [offer for offer in all_offers if offer.key == offered.key])
     ]
     leftovers = (
-        _left(content, uid, row, all_offers)
+        _offer_leftovers(content, uid, row, all_offers)
         for uid in dict.fromkeys([*uids_with_leftovers, request.args.get("left", "")])
     )
     return {
         "replaces": bool(replaces or uids_with_leftovers),
         "stays_unasked": row.into in uids_with_leftovers,
         "alike": [
-            (candidate, similarity, beside(read, workspace, (sealed, row), candidate))
+            (candidate, similarity, compare_offer_with_candidate(read, workspace, (sealed, row), candidate))
             for candidate, similarity in likely_duplicates
         ],
         "home": host_uid,
@@ -263,12 +272,12 @@ def _to_answer(read: Reading, workspace: Workspace, offered: Offered, sealed: Co
         "own_copy": copied_project,
         "left": list(filter(None, leftovers)),
         "projects": {
-            uid: _choice(summaries[uid])
+            uid: _project_option(summaries[uid])
             for uid in (*suggested_uids, *summaries)
             if copied_project is None or uid != copied_project.uid
         },
         "may_take": offered.is_admitted and not is_signed(workspace.document),
-        "sealed_edition": sealed_last(read.session, workspace.document),
+        "sealed_edition": last_sealed_edition(read.session, workspace.document),
         "task": next((task for task in tasks if sender_of(task) == row.province), None),
     }
 
@@ -277,24 +286,24 @@ def _budget(content: Content, uid: str) -> dict[str, int]:
     return {"satang": project_budget(content, uid), "unread": unread_in_budget(content, uid)}
 
 
-def _choice(project: Summary) -> tuple[str, str]:
+def _project_option(project: ProjectSummary) -> tuple[str, str]:
     """Return a project's name, and details that distinguish it from projects with the same name."""
     facts = province_words(project.areas), _("%(baht)s baht", baht=format_baht(project.satang))
     return project.name or _("Project"), " · ".join(filter(None, facts))
 
 
-def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
+def _offer_leftovers(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
     """Return the parts and provinces of an offer that remain in a project that should no longer have them."""
     if uid not in content.of_projects(summary_of):
         return None
-    parts, provinces = left_in(content, uid, row, offers)
+    parts, provinces = remnants_of_offer(content, uid, row, offers)
     part_budgets = [(name_of(part), sum(content.money(part.uid).values())) for part in parts]
     return (
         {"project": content.items[uid], "parts": part_budgets, "provinces": provinces} if parts or provinces else None
     )
 
 
-def _resized(
+def _changed_budgets(
     read: Reading, workspace: Workspace, cluster: Document, offers: Sequence[Offered]
 ) -> dict[int, tuple[int, int, int | None]]:
     """Return the accepted offers whose copy has a different budget, by offer ID.
@@ -303,15 +312,17 @@ def _resized(
 
     The cluster reads its working copy. A province sees only the newest edition that it may read.
     """
-    if cluster.level != Level.CLUSTER or not (accepted := [offer for offer in offers if offer.state is State.TAKEN]):
+    if cluster.level != PlanLevel.CLUSTER or not (
+        accepted := [offer for offer in offers if offer.state is OfferState.TAKEN]
+    ):
         return {}
-    copies: Mapping[str, Summary | SealedProject]
-    if workspace.document.level == Level.CLUSTER:
+    copies: Mapping[str, ProjectSummary | SealedProject]
+    if workspace.document.level == PlanLevel.CLUSTER:
         copies = workspace.content.of_projects(summary_of)
         edition = None
     else:
-        copies, edition = read_of(read, workspace, cluster, [offer.row.into for offer in accepted])
-    offered_projects = lines_of(read.session, accepted)
+        copies, edition = read_projects_of_other_plan(read, workspace, cluster, [offer.row.into for offer in accepted])
+    offered_projects = indexed_projects(read.session, accepted)
     changes: dict[int, tuple[int, int, int | None]] = {}
     for offer in accepted:
         original = offered_projects.get(offer.row.sha256)
@@ -321,23 +332,23 @@ def _resized(
     return changes
 
 
-def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:
+def _merged_offers_context(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:
     """Return the template variables about merged offers.
 
     `bare` holds the IDs of the offers that have no part in the cluster's project. `into_from` maps each offer's ID to
     the province from which that project came.
     """
-    if not (merged := [offer.row for offer in offers if offer.state is State.MERGED]):
+    if not (merged := [offer.row for offer in offers if offer.state is OfferState.MERGED]):
         return {"bare": set(), "into_from": {}}
     content = content_of(read.session, cluster)
     merged = [row for row in merged if row.into in content.items]
     return {
         "bare": {row.id for row in merged if not parts_from(content, row.into, row, offers)},
-        "into_from": {row.id: province_behind(content.items[row.into], cluster) for row in merged},
+        "into_from": {row.id: source_province(content.items[row.into], cluster) for row in merged},
     }
 
 
-def _tasks(read: Reading, workspace: Workspace, element_id: str) -> Sequence[Task]:
+def _open_tasks(read: Reading, workspace: Workspace, element_id: str) -> Sequence[Task]:
     """Return the open tasks of a step, or none if the user may not edit the plan."""
     tasks = (
         read.tasks.find(TaskFilter(business_key=workspace.key, element_id=element_id)) if workspace.may_write else ()

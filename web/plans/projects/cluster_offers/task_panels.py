@@ -10,25 +10,25 @@ from flask import url_for
 from flask_login import current_user
 
 from engine import Task
-from web.core.composition import Reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.plans.checks.display import is_own
+from web.plans.checks.display import is_own_plan
 from web.plans.panels.late_inputs import sender_of
 from web.plans.plan_page.page import may_draft
 from web.plans.projects.blueprint import blueprint
-from web.plans.working_copy import place_of, reads_working_copy
-from workflows.plans.content.checks.blocking_rules import HANDING_OVER
+from web.plans.working_copy import plan_url_arguments, reads_working_copy
+from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.models import Offer
 from workflows.plans.content.offers.queries import (
     VOID,
     Offered,
-    State,
-    counting,
+    OfferState,
+    filter_current_offers,
     find_offer_holder,
-    listed,
+    input_texts,
+    last_sealed_edition,
     offers_to,
-    sealed_last,
     sent_by,
 )
 from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
@@ -36,28 +36,28 @@ from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.required_files import INVITING, SIGNING, SendingStep
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
-from workflows.plans.states import InputState, Level
+from workflows.plans.states import InputState, PlanLevel
 
 # The text of a line, its offer, and the number of an edition sealed before the offer was answered (or 0).
-Line = tuple[str, Offered | None, int]
-_INPUT: Final = ("provincial-plan", "cluster_input")
-_SETTLING: Final = "settle_addendum"
+InputProjectLine = tuple[str, Offered | None, int]
+_CLUSTER_INPUT_STEP: Final = ("provincial-plan", "cluster_input")
+_SETTLE_ADDENDUM_STEP: Final = "settle_addendum"
 
 
 def install_panels(panels: Panels) -> None:
     """Register the offer panels and the prefilled project list."""
-    panels.add_news(*_INPUT, _offered_now)
+    panels.add_live_variables(*_CLUSTER_INPUT_STEP, _prefill_from_offers)
     panels.contribute(offering_slots, order=2, details=[])
     panels.contribute(waiting_slots, order=5, details=[])
 
 
 def offering_slots(read: Reading, task: Task) -> Contribution | None:
     """Link to the offers from the task in which a province sends its input to the cluster."""
-    province = _written(read, task) if (task.process_id, task.element_id) == _INPUT else None
+    province = _editable_plan(read, task) if (task.process_id, task.element_id) == _CLUSTER_INPUT_STEP else None
     if province is None or (cluster := find_cluster(read.session, province)) is None:
         return None
     count = len(sent_by(read.session, cluster, province.unit))
-    context = {"count": count, "is_late": takes_only_addenda(cluster), "address": _address(province)}
+    context = {"count": count, "is_late": takes_only_addenda(cluster), "address": _offers_url(province)}
     return Contribution("projects/slots/offering.html", context)
 
 
@@ -67,18 +67,20 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     The task that settles an addendum counts only that province's late offers.
     """
     is_signing = task.element_id in {INVITING, SIGNING}
-    is_sending = is_signing or SendingStep(task.process_id, task.element_id) in HANDING_OVER
-    cluster = _plan_of(read, task) if task.process_id == "cluster-plan" or is_sending else None
-    if cluster is None or cluster.level != Level.CLUSTER:
+    is_sending = is_signing or SendingStep(task.process_id, task.element_id) in SUBMISSION_STEPS
+    cluster = _plan_of_open_task(read, task) if task.process_id == "cluster-plan" or is_sending else None
+    if cluster is None or cluster.level != PlanLevel.CLUSTER:
         return None
-    if not (may_draft(current_user, cluster) or (is_signing and is_own(cluster))):
+    if not (may_draft(current_user, cluster) or (is_signing and is_own_plan(cluster))):
         return None
-    is_addendum = task.element_id == _SETTLING
+    is_addendum = task.element_id == _SETTLE_ADDENDUM_STEP
     conditions = (Offer.province == sender_of(task), Offer.input_id.is_not(None)) if is_addendum else ()
-    waiting = [offer for offer in counting(offers_to(read.session, cluster, *conditions)).values() if offer.waits]
+    waiting = [
+        offer for offer in filter_current_offers(offers_to(read.session, cluster, *conditions)).values() if offer.waits
+    ]
     if not waiting:
         return None
-    url = _address(cluster) if reads_working_copy(read, cluster) else ""
+    url = _offers_url(cluster) if reads_working_copy(read, cluster) else ""
     context = {"count": len(waiting), "address": url, "is_addendum": is_addendum}
     template = "projects/slots/offers.html"
     return Contribution(template, context)
@@ -90,30 +92,34 @@ def has_offers(plan_key: str) -> bool:
 
     A province needs a cluster, either in this cycle or in another installation.
     """
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         document = get_document(read.session, plan_key)
-        return document.level == Level.CLUSTER or find_offer_holder(read.session, document, read.now) is not None
+        return document.level == PlanLevel.CLUSTER or find_offer_holder(read.session, document, read.now) is not None
 
 
 @blueprint.app_template_global()
-def lines_of_inputs(rows: Sequence[InputView]) -> list[list[Line]]:
+def lines_of_inputs(rows: Sequence[InputView]) -> list[list[InputProjectLine]]:
     """Return the project lines of each input.
 
     For the cluster's own users, each line has its offer and the edition that was sealed before the answer.
     """
-    with reading_at_hand() as read:
-        offers_by_plan = {key: _had_by(read, key) for key in {row.to for row in rows if row.projects}}
-    return [list(_lines(row, *offers_by_plan[row.to])) if row.projects else [] for row in rows]
+    with current_or_new_reading() as read:
+        offers_by_plan = {
+            key: _offers_and_sealed_edition(read, key) for key in {row.to for row in rows if row.projects}
+        }
+    return [list(_match_lines_to_offers(row, *offers_by_plan[row.to])) if row.projects else [] for row in rows]
 
 
-def _had_by(read: Reading, plan_key: str) -> tuple[list[Offered], Edition | None]:
+def _offers_and_sealed_edition(read: Reading, plan_key: str) -> tuple[list[Offered], Edition | None]:
     """Return a cluster plan's offers and last sealed edition, if the user belongs to that cluster."""
     cluster = get_document(read.session, plan_key)
-    offers = offers_to(read.session, cluster) if is_own(cluster) else []
-    return offers, sealed_last(read.session, cluster) if offers else None
+    offers = offers_to(read.session, cluster) if is_own_plan(cluster) else []
+    return offers, last_sealed_edition(read.session, cluster) if offers else None
 
 
-def _lines(province_input: InputView, offers: Sequence[Offered], sealed: Edition | None) -> Iterator[Line]:
+def _match_lines_to_offers(
+    province_input: InputView, offers: Sequence[Offered], sealed: Edition | None
+) -> Iterator[InputProjectLine]:
     """Yield each line of an input with the offer of the same name.
 
     Only late offers are linked to their input. Any other input is free text, which may name the offers that arrived in
@@ -123,12 +129,12 @@ def _lines(province_input: InputView, offers: Sequence[Offered], sealed: Edition
     input_offers = [offer for offer in province_offers if offer.row.input_id == province_input.id] or [
         offer for offer in province_offers if offer.row.input_id is None
     ]
-    current_offers = counting(province_offers)
+    current_offers = filter_current_offers(province_offers)
     offers_by_name: dict[str, list[Offered]] = {}
-    for key, offer in counting(input_offers).items():
-        if offer.state is not State.WITHDRAWN and current_offers[key].state not in VOID:
+    for key, offer in filter_current_offers(input_offers).items():
+        if offer.state is not OfferState.WITHDRAWN and current_offers[key].state not in VOID:
             is_superseded = province_input.state == InputState.CARRIED_OVER and current_offers[key] is not offer
-            displayed_offer = replace(offer, state=State.REPLACED) if is_superseded else current_offers[key]
+            displayed_offer = replace(offer, state=OfferState.REPLACED) if is_superseded else current_offers[key]
             offers_by_name.setdefault(offer.row.name, []).append(displayed_offer)
     for line in filter(str.strip, province_input.projects.splitlines()):
         matches = offers_by_name.get(line.strip())
@@ -140,23 +146,23 @@ def _lines(province_input: InputView, offers: Sequence[Offered], sealed: Edition
             yield line, offered, 0
 
 
-def _offered_now(read: Reading, task: Task) -> Mapping[str, object]:
+def _prefill_from_offers(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the input form's project list from the offers, so that nobody has to type it again."""
-    province = _written(read, task)
+    province = _editable_plan(read, task)
     cluster = find_cluster(read.session, province) if province is not None else None
     offers = sent_by(read.session, cluster, province.unit) if province is not None and cluster is not None else ()
-    return listed(offers) if offers else {}
+    return input_texts(offers) if offers else {}
 
 
-def _plan_of(read: Reading, task: Task) -> Document | None:
+def _plan_of_open_task(read: Reading, task: Task) -> Document | None:
     return find_document(read.session, task.business_key or "") if task.ended_at is None else None
 
 
-def _written(read: Reading, task: Task) -> Document | None:
+def _editable_plan(read: Reading, task: Task) -> Document | None:
     """Return the plan of an open task if the user is one of its planners."""
-    document = _plan_of(read, task)
+    document = _plan_of_open_task(read, task)
     return document if document is not None and may_draft(current_user, document) else None
 
 
-def _address(document: Document) -> str:
-    return url_for("projects.offers", **place_of(document.plan_key))
+def _offers_url(document: Document) -> str:
+    return url_for("projects.offers", **plan_url_arguments(document.plan_key))

@@ -14,21 +14,33 @@ from web.core.http.submitted_forms import sent_from
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
-from web.plans.projects.cluster_offers.page import ANSWER_WORDS, WORDS, offers_title, one_offer, received, sent
-from web.plans.working_copy import plan_to_write, workspace
+from web.plans.projects.cluster_offers.page import (
+    OFFER_ANSWER_LABELS,
+    OFFER_LABELS,
+    offers_title,
+    received_offers_context,
+    sent_offers_context,
+    single_offer_context,
+)
+from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.answering import Reply, answer
-from workflows.plans.content.offers.queries import State
-from workflows.plans.content.offers.sending import LONGEST_TEXT, offer, withdraw
-from workflows.plans.content.similarity.duplicate_search import Progress, Seeker, order_search, progress_of
+from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.sending import MAX_TEXT_LENGTH, offer_projects, withdraw
+from workflows.plans.content.similarity.duplicate_search import (
+    DuplicateSearchRunner,
+    SearchProgress,
+    progress_of,
+    request_search,
+)
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.paper_records.exchange.queries import partners_of
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
-_ONE_AT_A_TIME: Final = threading.Lock()
+_SEARCH_LOCK: Final = threading.Lock()
 
 blueprint.add_app_template_global(offers_title)
-blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=WORDS))
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS))
 
 
 @blueprint.get("/offers")
@@ -36,10 +48,12 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_wor
 def offers(cycle: str, unit: str) -> str:
     """List the offers that a cluster received, or the projects that a province has offered or could offer."""
     with reading() as read:
-        space = workspace(read, cycle, unit)
-        if space.document.level == Level.CLUSTER:
-            return render_template("projects/offers_received.html", space=space, **received(read, space))
-        return render_template("projects/offers_sent.html", space=space, longest=LONGEST_TEXT, **sent(read, space))
+        space = load_workspace(read, cycle, unit)
+        if space.document.level == PlanLevel.CLUSTER:
+            return render_template("projects/offers_received.html", space=space, **received_offers_context(read, space))
+        return render_template(
+            "projects/offers_sent.html", space=space, longest=MAX_TEXT_LENGTH, **sent_offers_context(read, space)
+        )
 
 
 @blueprint.get("/offers/duplicates")
@@ -48,9 +62,11 @@ def offers(cycle: str, unit: str) -> str:
 def duplicates_progress(cycle: str, unit: str) -> Response:
     """Answer a page's poll, with an event once the search for duplicates has finished."""
     with reading() as read:
-        document = workspace(read, cycle, unit).document
+        document = load_workspace(read, cycle, unit).document
         progress = progress_of(read.session, document.id, request.args.get("of", ""))
-    return Response(status=204, headers={} if progress is Progress.WAITING else {"HX-Trigger": "duplicates-sought"})
+    return Response(
+        status=204, headers={} if progress is SearchProgress.WAITING else {"HX-Trigger": "duplicates-sought"}
+    )
 
 
 @blueprint.post("/offers/duplicates")
@@ -61,13 +77,13 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
     A request from the page's button also runs it at once, in case no worker is running or the job has failed.
     """
     with reading() as read:
-        duplicates = duplicates_of(read, workspace(read, cycle, unit))
+        duplicates = duplicates_of(read, load_workspace(read, cycle, unit))
     is_script = bool(request.headers.get("HX-Request"))
-    if duplicates is not None and duplicates.progress is not Progress.READY:
-        transact(lambda uow: order_search(uow, duplicates.question))
+    if duplicates is not None and duplicates.progress is not SearchProgress.READY:
+        transact(lambda uow: request_search(uow, duplicates.question))
         if not is_script:
-            with _ONE_AT_A_TIME:
-                Seeker(composition().engine).seek_due(duplicates.question.document_id)
+            with _SEARCH_LOCK:
+                DuplicateSearchRunner(composition().engine).seek_due(duplicates.question.document_id)
     if is_script:
         return Response(status=204)
     return redirect(sent_from() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
@@ -77,13 +93,15 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
 @signed_in
 def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
-    key = _key(cycle, unit)
+    key = _writable_plan_key(cycle, unit)
     form = request.form
     uids = form.getlist("uid")
     note = form.get("note", "")
     provinces = form.getlist("province")
     late_flags = transact(
-        lambda uow: [bool(sent_offer.input_id) for sent_offer in offer(uow, key, uids, note=note, provinces=provinces)]
+        lambda uow: [
+            bool(sent_offer.input_id) for sent_offer in offer_projects(uow, key, uids, note=note, provinces=provinces)
+        ]
     )
     if late_flags and _external_partners(key):
         flash(_("The offers are saved. The cluster gets them when you send it a sealed file."), "done")
@@ -103,10 +121,10 @@ def send_offers(cycle: str, unit: str) -> Response:
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
     """Show an offer as it was sealed, with its answer. The cluster also sees its likely duplicates."""
     with reading() as read:
-        space = workspace(read, cycle, unit)
-        context = one_offer(read, space, offer_id)
+        space = load_workspace(read, cycle, unit)
+        context = single_offer_context(read, space, offer_id)
         return render_template(
-            "projects/offer.html", space=space, longest=LONGEST_TEXT, answers=ANSWER_WORDS, **context
+            "projects/offer.html", space=space, longest=MAX_TEXT_LENGTH, answers=OFFER_ANSWER_LABELS, **context
         )
 
 
@@ -117,16 +135,16 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 
     Returns to the list, or to the offer if parts of it remain in the project that contained it before.
     """
-    key = _key(cycle, unit)
+    key = _writable_plan_key(cycle, unit)
     form = request.form
-    reply = Reply(
+    reply = OfferReply(
         outcome=form.get("outcome", ""),
         reason=form.get("reason", ""),
         turn=form.get("turn", 0, type=int),
         into=form.get("into", ""),
         with_parts="with_parts" in form,
     )
-    leftover_uid = transact(lambda uow: answer(uow, key, offer_id, reply))
+    leftover_uid = transact(lambda uow: record_offer_answer(uow, key, offer_id, reply))
     with reading() as read:
         province = read.session.get_one(Offer, offer_id).province
     if province in _external_partners(key):
@@ -134,7 +152,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     else:
         message = _("The province is notified of the answer.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
-    flash(f"{message} {next_step_hint}" if reply.outcome == State.TAKEN else message, "done")
+    flash(f"{message} {next_step_hint}" if reply.outcome == OfferState.TAKEN else message, "done")
     if leftover_uid:
         return redirect(
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
@@ -146,7 +164,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 @signed_in
 def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """Withdraw an offer that has not been answered."""
-    key = _key(cycle, unit)
+    key = _writable_plan_key(cycle, unit)
     transact(lambda uow: withdraw(uow, key, offer_id))
     if _external_partners(key):
         flash(_("The offer is withdrawn. If the cluster already has it, send a new sealed file."), "done")
@@ -160,6 +178,6 @@ def _external_partners(plan_key: str) -> list[str]:
         return partners_of(read.session, get_document(read.session, plan_key), read.now)
 
 
-def _key(cycle: str, unit: str) -> str:
+def _writable_plan_key(cycle: str, unit: str) -> str:
     with reading() as read:
         return plan_to_write(read, cycle, unit).plan_key

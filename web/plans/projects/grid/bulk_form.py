@@ -15,16 +15,16 @@ from web.core.text.imports.spreadsheets import year_words
 from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
 from workflows.core.thai import canonical
-from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.editing.name_resolution import match_candidates
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, ProjectSet
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import OFFICE
 from workflows.plans.content.objects.values import Party
-from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, Scale, Shift
+from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, ScaleAmounts, Shift
 
 _PERCENT: Final = re.compile(r"(?:ร้อยละ)? ?(\d{1,3}(?:\.\d{1,4})?) ?%?")
-_WHOLE: Final = 100
+_MAX_CUT_PERCENT: Final = 100
 
 
 class BulkForm:
@@ -44,7 +44,7 @@ class BulkForm:
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
             "to_issue": issues,
             "to_set": {**sets, NONE: _("Not in a set")} if sets else {},
-            "to_office": {} if is_office else meanings(session, content, OFFICE),
+            "to_office": {} if is_office else match_candidates(session, content, OFFICE),
         }
         self.options["change"] = {name: str(title) for name, title in CHANGES.items() if self.options.get(name, True)}
         self.values = {name: request.form.get(name, "") for name in (*self.options, "percent")}
@@ -71,12 +71,12 @@ class BulkForm:
                 return Reassign(Party(name=self.label(kind), unit=self.values[kind]))
         return self._scale(is_cut=kind == "cut")
 
-    def _scale(self, *, is_cut: bool) -> Scale | FieldError:
+    def _scale(self, *, is_cut: bool) -> ScaleAmounts | FieldError:
         match = _PERCENT.fullmatch(canonical(self.values["percent"]))
-        if not match or not (percent := Decimal(match[1])) or (is_cut and percent > _WHOLE):
+        if not match or not (percent := Decimal(match[1])) or (is_cut and percent > _MAX_CUT_PERCENT):
             message = _(
                 "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
             )
             return FieldError("bulk-percent", message)
         year = self.values["year"]
-        return Scale(-percent if is_cut else percent, int(self.values["step"]), int(year) if year else None)
+        return ScaleAmounts(-percent if is_cut else percent, int(self.values["step"]), int(year) if year else None)

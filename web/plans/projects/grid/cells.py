@@ -14,14 +14,14 @@ from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Activity, Body
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.projects.cell_edits import OFFICE, Edit, Problem, cells_of
+from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, cells_of
 
 _MESSAGES: Final = {
-    Problem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
-    Problem.NOT_AN_OFFICE: _l("Enter the name of an office, not an amount."),
-    Problem.WHICH_ACTIVITY: _l("Enter this amount in one of the activities below."),
-    Problem.SUM_DIFFERS: _l("The activities below add up to a different amount."),
-    Problem.UNAVAILABLE: _l("This row was removed, or you can no longer edit it."),
+    CellProblem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
+    CellProblem.NOT_AN_OFFICE: _l("Enter the name of an office, not an amount."),
+    CellProblem.WHICH_ACTIVITY: _l("Enter this amount in one of the activities below."),
+    CellProblem.SUM_DIFFERS: _l("The activities below add up to a different amount."),
+    CellProblem.UNAVAILABLE: _l("This row was removed, or you can no longer edit it."),
 }
 
 
@@ -32,7 +32,7 @@ class FieldError(NamedTuple):
     message: str
 
 
-class Cell(NamedTuple):
+class GridCell(NamedTuple):
     """One cell as the page shows it."""
 
     key: str
@@ -41,13 +41,13 @@ class Cell(NamedTuple):
     error: str
 
 
-class Row(NamedTuple):
+class GridRow(NamedTuple):
     """The grid's row for a project or an activity."""
 
     uid: str
     name: str
-    office: Cell
-    years: Sequence[Cell]
+    office: GridCell
+    years: Sequence[GridCell]
     total: str
 
 
@@ -55,24 +55,24 @@ class Row(NamedTuple):
 class Refused:
     """The edits and errors of a rejected form, which the grid shows again."""
 
-    edits: Sequence[Edit] = ()
-    problems: Mapping[Edit, Problem] = field(default_factory=dict)
+    edits: Sequence[CellEdit] = ()
+    problems: Mapping[CellEdit, CellProblem] = field(default_factory=dict)
     bulk_error: FieldError | None = None
 
 
-def submitted_edits() -> list[Edit]:
+def submitted_edits() -> list[CellEdit]:
     """Return all submitted cells of the rows in which a text differs from the original."""
     edits = []
     for name, text in request.form.items():
         kind, _colon, key = name.partition(":")
         if kind == "cell":
             uid, _colon, column = key.rpartition(":")
-            edits.append(Edit(uid, column, request.form.get(f"base:{key}", ""), text))
+            edits.append(CellEdit(uid, column, request.form.get(f"base:{key}", ""), text))
     edited = {edit.uid for edit in edits if edit.text != edit.base}
     return [edit for edit in edits if edit.uid in edited]
 
 
-class Grid:
+class ProjectGrid:
     """The stored cells, overlaid with the edits of a refused form."""
 
     def __init__(self, content: Content, years: Sequence[int], refused: Refused) -> None:
@@ -88,10 +88,10 @@ class Grid:
         }
         self.edited = parents | {content_object.uid for content_object in edited}
         self._expanded = parents | {
-            edit.uid for edit, problem in refused.problems.items() if problem is Problem.WHICH_ACTIVITY
+            edit.uid for edit, problem in refused.problems.items() if problem is CellProblem.WHICH_ACTIVITY
         }
 
-    def rows(self, uid: str) -> list[Row]:
+    def rows(self, uid: str) -> list[GridRow]:
         """Return a project's row, followed by those of its activities if they are shown."""
         is_expanded = request.args.get("activities") or uid in self._expanded
         activities = self._content.parts(uid, Activity) if is_expanded else ()
@@ -101,29 +101,29 @@ class Grid:
         """Return the errors. Each quotes the entered text, because a removed row can no longer show it."""
         errors = [self._refused.bulk_error] if self._refused.bulk_error else []
         for edit, problem in self._refused.problems.items():
-            if problem is Problem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
-                errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[Problem.UNAVAILABLE]}"))
+            if problem is CellProblem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
+                errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[CellProblem.UNAVAILABLE]}"))
             else:
                 cell = self._cell(edit.uid, edit.column, cells_of(self._content, item))
                 errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text or '-'}”: {cell.error}"))
         return errors
 
-    def _row(self, item: Item[Body]) -> Row:
+    def _row(self, item: Item[Body]) -> GridRow:
         stored = cells_of(self._content, item)
         amounts = [cell_value for cell_value in stored.values() if isinstance(cell_value, int)]
         office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
-        return Row(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
+        return GridRow(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
 
-    def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> Cell:
+    def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> GridCell:
         key = f"{uid}:{column}"
         value = stored.get(column, "")
         stored_text = format_baht(value) if isinstance(value, int) else value
         if (edit := self._edits.get((uid, column))) is None:
-            return Cell(key, stored_text, stored_text, "")
+            return GridCell(key, stored_text, stored_text, "")
         problem = self._refused.problems.get(edit)
-        if problem is Problem.CONFLICT:
+        if problem is CellProblem.CONFLICT:
             message = _(
                 "A colleague has changed this to “%(value)s”. Save again to replace it.", value=stored_text or "-"
             )
-            return Cell(key, stored_text, edit.text, message)
-        return Cell(key, edit.base, edit.text, str(_MESSAGES[problem]) if problem else "")
+            return GridCell(key, stored_text, edit.text, message)
+        return GridCell(key, edit.base, edit.text, str(_MESSAGES[problem]) if problem else "")

@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 from flask import request, url_for
 
 from engine import sought_words
-from web.plans.projects.working_copy import Office
+from web.plans.projects.working_copy import AssignedOffice
 from web.plans.working_copy import Workspace
 from workflows.organization.name_order import name_order
 from workflows.plans.content.objects.issue_numbers import label_of
@@ -18,7 +18,7 @@ from workflows.plans.content.objects.unmatched_names import issue_number
 from workflows.plans.content.objects.values import YEARS
 from workflows.plans.content.projects.lead_offices import leads_in, office_key, office_name
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.summaries import Summary, summary_of
+from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
 NONE: Final = "none"
 FILTERS: Final = ("q", "set", "issue", "office")
@@ -51,10 +51,10 @@ def issue_name(content: Content, key: str) -> str:
     return label_of(content, content.items[key]) if key in content.items else key
 
 
-class Listing:
+class ProjectListing:
     """The projects that a person may read, and those among them that match the filters."""
 
-    def __init__(self, space: Workspace, office: Office | None) -> None:
+    def __init__(self, space: Workspace, office: AssignedOffice | None) -> None:
         self._content = space.whole
         self.summaries = space.whole.of_projects(summary_of)
         self._facets = space.whole.of_projects(facets_of)
@@ -64,7 +64,7 @@ class Listing:
         self.is_filtered = any(request.args.get(name) for name in FILTERS)
         self.found = self._matching() if self.is_filtered else list(self.summaries.values())
         order = request.args.get("sort", "")
-        if key := _order(order.removeprefix("-")):
+        if key := _sort_key(order.removeprefix("-")):
             self.found.sort(key=key, reverse=order.startswith("-"))
 
     def issues(self) -> dict[str, str]:
@@ -83,7 +83,7 @@ class Listing:
         """Return the names of a project's issues."""
         return " · ".join(issue_name(self._content, key) for key in self._facets[uid].issues)
 
-    def _matching(self) -> list[Summary]:
+    def _matching(self) -> list[ProjectSummary]:
         text, parent, issue, office = (request.args.get(name, "") for name in FILTERS)
         words = sought_words(text)
         return [
@@ -96,10 +96,10 @@ class Listing:
         ]
 
 
-def _order(column: str) -> Callable[[Summary], Any] | None:
+def _sort_key(column: str) -> Callable[[ProjectSummary], Any] | None:
     if column in _YEARS:
         return lambda project: project.money.get(_YEARS[column], 0)
-    orders: dict[str, Callable[[Summary], Any]] = {
+    orders: dict[str, Callable[[ProjectSummary], Any]] = {
         "name": lambda project: name_order(project.name),
         "office": lambda project: name_order(project.leads),
         "total": lambda project: project.satang,

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from workflows.core.spreadsheets import Sheet
-from workflows.plans.content.imports.workbook import Table
+from workflows.core.spreadsheets import ExportSheet
+from workflows.plans.content.imports.workbook import WorkbookSheet
 
 
-def as_sheets(tables: Iterable[Table]) -> list[Sheet]:
+def as_sheets(tables: Iterable[WorkbookSheet]) -> list[ExportSheet]:
     """Convert tables to sheets, keeping their locked cells and drop-down choices."""
-    return [Sheet(table.name, table.headings, table.rows, table.locked, table.offered) for table in tables]
+    return [ExportSheet(table.name, table.headings, table.rows, table.locked, table.offered) for table in tables]

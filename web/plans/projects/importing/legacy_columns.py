@@ -10,14 +10,14 @@ from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
-from web.imports.importer import own_office
+from web.imports.importer import current_user_office
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.importing.views import ListImporter
 from workflows.imports.layouts import header_layouts
 from workflows.imports.readers.columns import NOT_READ
 from workflows.imports.readers.interpretation.choices import Aspect, choice_key
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import Opened, letters
+from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.remembered_choices import remember
 from workflows.imports.store import source_of
 
@@ -48,7 +48,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
             return
         kind = request.args.get("kind", stored.table_kind)
         revision = stored.revision
-        choices = _choices(source, flow.read_again(read, importer, stored, {}, kind=kind).interpretation)
+        choices = _choices_from_form(source, flow.read_again(read, importer, stored, {}, kind=kind).interpretation)
         parsed = flow.read_again(read, importer, stored, choices, kind=kind)
     if not parsed.rows:
         raise flow.ReadingRefused(
@@ -59,7 +59,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
         flow.save_reading(uow, importer, import_id, parsed, revision)
         remember(
             uow.session,
-            own_office(),
+            current_user_office(),
             parsed.table_kind,
             source,
             parsed.interpretation,
@@ -70,7 +70,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
     transact(save)
 
 
-def _choices(source: Opened, proposal: Interpretation) -> dict[str, str]:
+def _choices_from_form(source: OpenedFile, proposal: Interpretation) -> dict[str, str]:
     """Convert the submitted `column-N` fields into import choices.
 
     The form numbers the visible columns of all tables, counting each heading once.
@@ -81,7 +81,7 @@ def _choices(source: Opened, proposal: Interpretation) -> dict[str, str]:
     choices = {}
     for table in proposal.tables:
         headings = layouts[table.sheet].headings if table.sheet in layouts else {}
-        for column in map(letters, sorted(table.columns.keys() - hidden[table.sheet])):
+        for column in map(column_to_letters, sorted(table.columns.keys() - hidden[table.sheet])):
             number = numbers.setdefault(headings.get(column, column), len(numbers))
             if meaning := request.form.get(f"column-{number}"):
                 choices[choice_key(Aspect.COLUMN, column, table.sheet)] = "ignore" if meaning == NOT_READ else meaning

@@ -10,8 +10,8 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading, reading
 from web.imports.importer import Importer
-from web.plans.projects.working_copy import plan_for_lists
-from web.plans.working_copy import place_of
+from web.plans.projects.working_copy import require_writable_plan_share
+from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.models import Document
 
@@ -20,12 +20,12 @@ class PlanImporter(Importer):
     """An import by a writer of the plan, or by an office that writes a part of it."""
 
     def __init__(self, read: Reading, cycle: str, unit: str) -> None:
-        document, self.share = plan_for_lists(read, cycle, unit)
+        document, self.share = require_writable_plan_share(read, cycle, unit)
         self.scope = str(document.id)
         self.only_own = self.share is not None
         self.province = document.unit
         self.plan_key = document.plan_key
-        self.place = place_of(document.plan_key)
+        self.place = plan_url_arguments(document.plan_key)
         self.frame = frame_of(read.session, document)
         self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own}
 
@@ -38,8 +38,8 @@ class PlanImporter(Importer):
     @classmethod
     @override
     def for_scope(cls, read: Reading, scope: str, /) -> Self:
-        return cls(read, **place_of((read.session.get(Document, int(scope)) or abort(404)).plan_key))
+        return cls(read, **plan_url_arguments((read.session.get(Document, int(scope)) or abort(404)).plan_key))
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        plan_for_lists(uow, **self.place, holds=True)
+        require_writable_plan_share(uow, **self.place, holds=True)

@@ -11,55 +11,62 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.causes import notice_words, notices
-from web.core.text.imports.spreadsheets import finding_words, place_words
-from web.core.text.plan_content import ON_A_LISTS_TOTAL, cell_title, cell_words, guess_words, unknown_words, value_words
+from web.core.text.imports.causes import format_notice, notices
+from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from web.core.text.plan_content import (
+    FINDINGS_AFFECTING_TOTAL,
+    cell_title,
+    describe_guess,
+    describe_import_cell,
+    describe_unknown_names,
+    format_cell_value,
+)
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.values.areas import full_name
 from workflows.plans.content.imports.lines import (
+    DOUBTS_NEEDING_NO_FIX,
+    MANUAL_EDIT_DOUBTS,
     MONEY,
-    NOT_TO_MEND,
-    OF_PEOPLE,
     REMOVE,
     TOTAL,
     Doubt,
+    ImportOutcomeState,
     ListKind,
-    State,
     Value,
 )
-from workflows.plans.content.imports.preview import Cell, Proposal, ProposedLine, field_of
+from workflows.plans.content.imports.preview import ListImportProposal, ProposedCell, ProposedLine, field_of
 from workflows.plans.content.imports.projects import project_cells
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.budget_totals import unread_by_project
 from workflows.plans.states import is_action_key
 
-ODD: Final = "odd"
+NEEDS_CHECKING: Final = "odd"
 """The filter for rows with a warning other than an unmatched name, which most rows of a first list have."""
 EDITED: Final = "edited"
-SHOWN: Final = (
+ROW_FILTERS: Final = (
     EDITED,
-    State.CONFLICT,
-    State.LEFT,
-    ODD,
-    State.DOUBTFUL,
-    State.NEW,
-    State.CHANGED,
-    State.REMOVED,
-    State.UNCHANGED,
+    ImportOutcomeState.CONFLICT,
+    ImportOutcomeState.LEFT,
+    NEEDS_CHECKING,
+    ImportOutcomeState.DOUBTFUL,
+    ImportOutcomeState.NEW,
+    ImportOutcomeState.CHANGED,
+    ImportOutcomeState.REMOVED,
+    ImportOutcomeState.UNCHANGED,
 )
-_MOST_GUESSES: Final = 200
-_AREA: Final = re.compile(r"TH-[0-9]{2}|[0-9]{4}|[0-9]{6}")
+_MAX_GUESSES: Final = 200
+_AREA_CODE_PATTERN: Final = re.compile(r"TH-[0-9]{2}|[0-9]{4}|[0-9]{6}")
 
 
 @dataclass(frozen=True, slots=True)
-class ShownCell:
+class PreviewCell:
     """One cell of the preview, formatted for display."""
 
     title: str
-    state: State
+    state: ImportOutcomeState
     old: str  # Empty unless the import replaces this value.
     new: str
     doubts: Sequence[str]
@@ -67,7 +74,7 @@ class ShownCell:
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class ProjectsWithTotal:
     """A set of projects with their total budget in satang."""
 
     projects: Sequence[Item[Project]]
@@ -75,16 +82,18 @@ class Held:
     unread: int  # The number of amounts that could not be parsed, which the total omits.
 
 
-def _held(content: Content, *, but: Collection[str] = ()) -> Held:
+def _sum_projects(content: Content, *, excluding: Collection[str] = ()) -> ProjectsWithTotal:
     """Return the projects and total of a plan or of an office's share, without the UIDs in `excluding`."""
-    excluded_uids = set(but)
+    excluded_uids = set(excluding)
     unread = unread_by_project(content)
     projects = [project for project in content.every(Project) if project.uid not in excluded_uids]
     satang = sum(sum(content.money(project.uid).values()) for project in projects)
-    return Held(projects, satang, sum(unread[project.uid] for project in projects))
+    return ProjectsWithTotal(projects, satang, sum(unread[project.uid] for project in projects))
 
 
-def totals(content: Content, listed_uids: Collection[str] | None, added_count: int) -> dict[str, Held | None]:
+def totals_after_import(
+    content: Content, listed_uids: Collection[str] | None, added_count: int
+) -> dict[str, ProjectsWithTotal | None]:
     """Return all projects after an import, and the projects that are missing from the imported list.
 
     Projects count as missing only if the list is a new version of the whole, meaning that it names at least half of the
@@ -92,26 +101,26 @@ def totals(content: Content, listed_uids: Collection[str] | None, added_count: i
     """
     if listed_uids is None:
         return {"total": None, "lacking": None}
-    total = _held(content)
-    unlisted = _held(content, but=listed_uids)
+    total = _sum_projects(content)
+    unlisted = _sum_projects(content, excluding=listed_uids)
     return {
         "total": total,
         "lacking": unlisted if 0 < 2 * len(unlisted.projects) <= len(total.projects) - added_count else None,
     }
 
 
-class Review:
+class ListReview:
     """A proposed list import, with the file reader's findings grouped by row."""
 
-    def __init__(self, proposal: Proposal) -> None:
+    def __init__(self, proposal: ListImportProposal) -> None:
         self.proposal = proposal
-        self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
+        self._findings_by_row: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
         places = {line.at for line in proposal.lines}
         self._numbers = {line.at: str(number) for number, line in enumerate(proposal.lines)}
         for finding in proposal.findings:
             if finding.code not in (Code.QUESTION, Code.ASSUMED):
                 belongs_to_row = finding.at in places and finding.code is not Code.JOINED
-                self._odd[finding.at if belongs_to_row else None].append(finding)
+                self._findings_by_row[finding.at if belongs_to_row else None].append(finding)
 
     def lines(self, state: str = "") -> list[ProposedLine]:
         """Return the rows that match a state or filter, or all rows if `state` is empty.
@@ -120,53 +129,78 @@ class Review:
         """
         if state == EDITED:
             return list(filter(self.is_edited, self.proposal.lines))
-        if state == ODD:
-            return [line for line in self.proposal.lines if self._odd[line.at] or any(map(_is_odd, line.cells))]
-        if state in (State.DOUBTFUL, State.LEFT):
-            return [line for line in self.proposal.lines if any(cell.state == state for cell in _to_mend(line))]
-        if state == State.UNCHANGED:
+        if state == NEEDS_CHECKING:
+            return [
+                line
+                for line in self.proposal.lines
+                if self._findings_by_row[line.at] or any(map(_needs_checking, line.cells))
+            ]
+        if state in (ImportOutcomeState.DOUBTFUL, ImportOutcomeState.LEFT):
+            return [line for line in self.proposal.lines if any(cell.state == state for cell in _fixable_cells(line))]
+        if state == ImportOutcomeState.UNCHANGED:
             return [line for line in self.proposal.lines if line.state == state and not self.is_edited(line)]
         return [line for line in self.proposal.lines if state in ("", line.state)]
 
     def is_edited(self, line: ProposedLine) -> bool:
         """Return whether a row differs from an edit that somebody made in the plan."""
-        return any(cell.doubt in OF_PEOPLE for cell in line.cells)
+        return any(cell.doubt in MANUAL_EDIT_DOUBTS for cell in line.cells)
 
     def number(self, line: ProposedLine) -> str:
         """Return the value that identifies a row in the form."""
         return self._numbers[line.at]
 
-    def ticked(self, numbers: Collection[str], state: str = "") -> set[Place]:
+    def ticked(self, numbers: Collection[str], state: str = "") -> set[RowLocation]:
         """Return the locations of the rows in a state that are ticked in the form."""
         return {line.at for line in self.lines(state) if self.number(line) in numbers or "all" in numbers}
 
     def counts(self) -> Mapping[str, int]:
         """Return the number of rows for each filter."""
-        return {state: len(self.lines(state)) for state in SHOWN}
+        return {state: len(self.lines(state)) for state in ROW_FILTERS}
 
     def elsewhere(self) -> str:
         """Return a warning if the list seems to belong to another province, or else ""."""
-        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.OTHER_PROVINCE), "")
+        return next(
+            (
+                describe_import_finding(finding)
+                for finding in self._findings_by_row[None]
+                if finding.code is Code.OTHER_PROVINCE
+            ),
+            "",
+        )
 
     def headline(self) -> str:
         """Return the reason why nothing is imported if the table covers only other areas, or else ""."""
-        if self.proposal.lines or all(finding.code is not Code.OTHER_AREAS for finding in self._odd[None]):
+        if self.proposal.lines or all(finding.code is not Code.OTHER_AREAS for finding in self._findings_by_row[None]):
             return ""
         return str(_("Nothing goes into the plan: this table has only values for the whole country or other areas."))
 
     def incomplete_years(self) -> str:
         """Return the notice about years that are skipped because they lack some months."""
-        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.INCOMPLETE_YEAR), "")
+        return next(
+            (
+                describe_import_finding(finding)
+                for finding in self._findings_by_row[None]
+                if finding.code is Code.INCOMPLETE_YEAR
+            ),
+            "",
+        )
 
     def other_years(self) -> str:
         """Return the notice about rows that an action plan skips because their money is in other years."""
-        return next((finding_words(finding) for finding in self._odd[None] if finding.code is Code.OTHER_YEARS), "")
+        return next(
+            (
+                describe_import_finding(finding)
+                for finding in self._findings_by_row[None]
+                if finding.code is Code.OTHER_YEARS
+            ),
+            "",
+        )
 
-    def total_words(self) -> str:
+    def describe_total(self) -> str:
         """Return the list's total, and say which years it covers."""
         frame = self.proposal.after.frame
         total = format_baht(self.satang())
-        years = {cell.field for cell in self._of_years() if cell.new}
+        years = {cell.field for cell in self._yearly_amount_cells() if cell.new}
         if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
             return str(_("The total for all years is %(baht)s baht.", baht=total))
         year = to_buddhist_year(frame.fiscal_year)
@@ -175,12 +209,14 @@ class Review:
             return str(message)
         return " ".join((message, _("It includes any amounts without a year.")))
 
-    def on_total(self) -> list[tuple[str, list[Place]]]:
+    def on_total(self) -> list[tuple[str, list[RowLocation]]]:
         """Return each kind of warning that can affect the total, with the locations of its rows."""
         lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
-        warnings: list[tuple[str | None, Place]] = [(cell.doubt, line.at) for line in lines for cell in _to_mend(line)]
+        warnings: list[tuple[str | None, RowLocation]] = [
+            (cell.doubt, line.at) for line in lines for cell in _fixable_cells(line)
+        ]
         irrelevant_rows = {
-            line.at for line in self.proposal.lines if not _to_mend(line) or line.kind is ListKind.INDICATORS
+            line.at for line in self.proposal.lines if not _fixable_cells(line) or line.kind is ListKind.INDICATORS
         }
         warnings += [
             (finding.code, finding.at)
@@ -189,15 +225,15 @@ class Review:
         ]
         rows = {
             kind: sorted({place for warning_kind, place in warnings if warning_kind == kind})
-            for kind in ON_A_LISTS_TOTAL
+            for kind in FINDINGS_AFFECTING_TOTAL
         }
-        return [(str(ON_A_LISTS_TOTAL[kind]), places) for kind, places in rows.items() if places]
+        return [(str(FINDINGS_AFFECTING_TOTAL[kind]), places) for kind, places in rows.items() if places]
 
     def causes(self) -> list[str]:
         """Return a message for each column with unknown names, the one that affects most rows first."""
-        cells = ((line.kind, cell) for line in self.proposal.lines for cell in _to_mend(line))
+        cells = ((line.kind, cell) for line in self.proposal.lines for cell in _fixable_cells(line))
         counts = Counter((cell.field, kind) for kind, cell in cells if cell.doubt is Doubt.KEPT_AS_TYPED)
-        return [unknown_words(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
+        return [describe_unknown_names(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
 
     def questions(self) -> list[tuple[int, ProposedLine]]:
         """Return the rows that may be an existing object of the same name, unanswered ones first.
@@ -209,8 +245,8 @@ class Review:
 
     def guesses(self) -> list[tuple[str, str, str, str, int]]:
         """Return the name matches to confirm: key, column, typed name, proposed name and row count."""
-        guesses = self.proposal.guesses()[:_MOST_GUESSES]
-        return [(guess.key, *guess_words(guess, lines[0].kind), len(lines)) for guess, lines in guesses]
+        guesses = self.proposal.guesses()[:_MAX_GUESSES]
+        return [(guess.key, *describe_guess(guess, lines[0].kind), len(lines)) for guess, lines in guesses]
 
     def unanswered(self) -> int:
         """Return the number of `questions` that have no answer yet."""
@@ -220,7 +256,7 @@ class Review:
         """Return the sum of the list's yearly amounts, without the rows that are marked for removal."""
         if any(line.kind is ListKind.ACTIVITIES for line in self.proposal.lines):
             return 0  # Edited activities outdate the sums on the project sheet, so only the plan's total is shown.
-        return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
+        return sum(cell.new for cell in self._yearly_amount_cells() if isinstance(cell.new, int))
 
     def totals_without_year(self) -> list[int]:
         """Return the totals of the rows that have no amount in any year, which `satang` therefore excludes."""
@@ -231,7 +267,7 @@ class Review:
 
     def unread(self) -> int:
         """Count the yearly amount cells that do not contain a number."""
-        return sum(isinstance(cell.new, str) for cell in self._of_years())
+        return sum(isinstance(cell.new, str) for cell in self._yearly_amount_cells())
 
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the UIDs of the objects that the list refers to, or None if it has only indicators.
@@ -249,30 +285,42 @@ class Review:
 
     def notices(self) -> list[str]:
         """Return the notices about the whole file: skipped rows, columns and sheets, and wrong totals."""
-        return notices(self._outside_lines())
+        return notices(self._file_findings())
 
     def row_notices(self) -> list[str]:
         """Return the `notices` ungrouped, with one for each row, for the workbook."""
-        return [notice_words([finding]) for finding in self._outside_lines()]
+        return [format_notice([finding]) for finding in self._file_findings()]
 
-    def _outside_lines(self) -> list[Finding]:
-        return [finding for finding in self._odd[None] if finding.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)]
+    def _file_findings(self) -> list[ReaderFinding]:
+        return [
+            finding
+            for finding in self._findings_by_row[None]
+            if finding.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)
+        ]
 
-    def cells(self, line: ProposedLine) -> list[ShownCell]:
+    def cells(self, line: ProposedLine) -> list[PreviewCell]:
         """Return the cells of a row, plus one for each finding on a field that has no cell."""
-        cells = [self._cell(line, cell) for cell in line.cells]
+        cells = [self._format_cell(line, cell) for cell in line.cells]
         fields = {cell.field for cell in line.cells}
-        other_findings = (finding for finding in self._odd[line.at] if field_of(finding, line.kind) not in fields)
+        other_findings = (
+            finding for finding in self._findings_by_row[line.at] if field_of(finding, line.kind) not in fields
+        )
         return cells + [
-            ShownCell(
-                cell_title(field_of(finding, line.kind), line.kind), State.DOUBTFUL, "", "", [finding_words(finding)]
+            PreviewCell(
+                cell_title(field_of(finding, line.kind), line.kind),
+                ImportOutcomeState.DOUBTFUL,
+                "",
+                "",
+                [describe_import_finding(finding)],
             )
             for finding in other_findings
         ]
 
     def reasons(self, line: ProposedLine) -> str:
         """Return a row's location in the file, followed by all its warnings."""
-        return "\n".join([place_words(line.at), *(warning for cell in self.cells(line) for warning in cell.doubts)])
+        return "\n".join(
+            [describe_row_location(line.at), *(warning for cell in self.cells(line) for warning in cell.doubts)]
+        )
 
     def stamp(self) -> str:
         """Return a hash that detects whether the import would still do what the preview showed.
@@ -287,9 +335,9 @@ class Review:
         )
         return hashlib.sha256(ascii((row_states, self.guesses(), project_names)).encode()).hexdigest()
 
-    def new(self) -> set[Place]:
+    def new(self) -> set[RowLocation]:
         """Return the locations of the rows that add an object."""
-        return {line.at for line in self.lines(State.NEW)}
+        return {line.at for line in self.lines(ImportOutcomeState.NEW)}
 
     def done(self) -> Mapping[str, int]:
         """Return the number of rows in each state, such as new, changed and unchanged."""
@@ -297,7 +345,7 @@ class Review:
 
     def adds_projects(self) -> bool:
         """Return whether any row adds a project."""
-        return any(line.kind is ListKind.PROJECTS for line in self.lines(State.NEW))
+        return any(line.kind is ListKind.PROJECTS for line in self.lines(ImportOutcomeState.NEW))
 
     def without_set(self) -> int:
         """Count the projects that are not put into the set that they name."""
@@ -305,16 +353,21 @@ class Review:
 
     def in_part(self) -> int:
         """Count the rows that are imported in part, because one of their cells is rejected."""
-        return sum(line.state in (State.NEW, State.CHANGED) for line in self.lines(State.LEFT))
+        return sum(
+            line.state in (ImportOutcomeState.NEW, ImportOutcomeState.CHANGED)
+            for line in self.lines(ImportOutcomeState.LEFT)
+        )
 
-    def _of_years(self) -> list[Cell]:
+    def _yearly_amount_cells(self) -> list[ProposedCell]:
         lines = (line for line in self.proposal.lines if not line.is_struck)
         return [cell for line in lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
-    def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
-        doubts = [cell_words(cell, line.kind)] if cell.doubt else []
+    def _format_cell(self, line: ProposedLine, cell: ProposedCell) -> PreviewCell:
+        doubts = [describe_import_cell(cell, line.kind)] if cell.doubt else []
         finding_messages = [
-            finding_words(finding) for finding in self._odd[line.at] if field_of(finding, line.kind) == cell.field
+            describe_import_finding(finding)
+            for finding in self._findings_by_row[line.at]
+            if field_of(finding, line.kind) == cell.field
         ]
         if _is_money(cell) and any(money_cell.doubt is Doubt.EDITED for money_cell in filter(_is_money, line.cells)):
             finding_messages = [
@@ -322,44 +375,46 @@ class Review:
                 for message in finding_messages
             ]
         doubts += finding_messages
-        is_derived = cell.new is None or cell.state is State.UNCHANGED
-        if cell.field == TOTAL and is_derived and line.state is State.CHANGED and line.uid:
+        is_derived = cell.new is None or cell.state is ImportOutcomeState.UNCHANGED
+        if cell.field == TOTAL and is_derived and line.state is ImportOutcomeState.CHANGED and line.uid:
             after = self.proposal.after
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
-            cell = cell if total == cell.old else replace(cell, new=total, state=State.CHANGED)
+            cell = cell if total == cell.old else replace(cell, new=total, state=ImportOutcomeState.CHANGED)
         old = cell_text(cell.field, cell.old)
         new = cell_text(cell.field, cell.new)
         # A conflict elsewhere in the row holds this cell back too.
-        if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:
+        if line.state is ImportOutcomeState.CONFLICT and cell.doubt is None and cell.new and old != new:
             # A conflict elsewhere in the row holds this cell back too.
-            return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
+            return PreviewCell(
+                cell_title(cell.field, line.kind), ImportOutcomeState.LEFT, old if cell.old else "", new, doubts
+            )
         if cell.doubt in (Doubt.EDITED, Doubt.OTHER_YEAR) or (cell.doubt is Doubt.CONFLICT and cell.field != REMOVE):
             # Show the value that stays in the plan, because the total counts that value.
-            return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)
-        if cell.state is State.UNCHANGED:  # An empty cell in the file does not clear the stored value.
-            return ShownCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)
+            return PreviewCell(cell_title(cell.field, line.kind), ImportOutcomeState.DOUBTFUL, "", old, doubts)
+        if cell.state is ImportOutcomeState.UNCHANGED:  # An empty cell in the file does not clear the stored value.
+            return PreviewCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)
         is_only_unmatched = cell.doubt is Doubt.KEPT_AS_TYPED and len(doubts) == 1
-        is_replaced = bool(cell.old) and old != new and cell.state is not State.LEFT
-        return ShownCell(
+        is_replaced = bool(cell.old) and old != new and cell.state is not ImportOutcomeState.LEFT
+        return PreviewCell(
             cell_title(cell.field, line.kind), cell.state, old if is_replaced else "", new, doubts, is_only_unmatched
         )
 
 
 def cell_text(field: str, value: Value) -> str:
     """Return the value of a cell, with an area's name in place of its code."""
-    text = value_words(value)
-    return full_name(text) if field == "place" and _AREA.fullmatch(text) else text
+    text = format_cell_value(value)
+    return full_name(text) if field == "place" and _AREA_CODE_PATTERN.fullmatch(text) else text
 
 
-def _to_mend(line: ProposedLine) -> list[Cell]:
+def _fixable_cells(line: ProposedLine) -> list[ProposedCell]:
     """Return the cells of a row that the uploader could fix. A removed project has none."""
     is_removed = any(cell.doubt is Doubt.REMOVED for cell in line.cells)
-    return [] if is_removed else [cell for cell in line.cells if cell.doubt not in NOT_TO_MEND]
+    return [] if is_removed else [cell for cell in line.cells if cell.doubt not in DOUBTS_NEEDING_NO_FIX]
 
 
-def _is_money(cell: Cell) -> bool:
+def _is_money(cell: ProposedCell) -> bool:
     return cell.field.partition(".")[0] in (MONEY, TOTAL)
 
 
-def _is_odd(cell: Cell) -> bool:
-    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, Doubt.CONFLICT, *NOT_TO_MEND)
+def _needs_checking(cell: ProposedCell) -> bool:
+    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, Doubt.CONFLICT, *DOUBTS_NEEDING_NO_FIX)

@@ -11,27 +11,34 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.plans.projects.importing import word_preview
-from web.plans.projects.importing.preview import Review
+from web.plans.projects.importing.preview import ListReview
 from workflows.core.files.errors import ImageRefused
 from workflows.core.files.store import FileStore
 from workflows.core.richtext.blocks import Block
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.formats.docx.passages import Note, Odd, Passage, Piece, Shape, Text
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.formats.docx.passages import (
+    NoteCode,
+    Passage,
+    PassageKind,
+    PassageNote,
+    Text,
+    TextFragment,
+)
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied
+from workflows.imports.store import ParsedFile, mark_applied
 from workflows.plans.content.document_reader.refused_images import without_images
 from workflows.plans.content.history.undo_import import recording_content
 from workflows.plans.content.imports import chapters
-from workflows.plans.content.imports.applying import take, take_text
-from workflows.plans.content.imports.lines import FILE_KINDS, Line, Listed, ListKind, State
-from workflows.plans.content.imports.preview import Proposal
-from workflows.plans.content.imports.reading import no_list, read_as, read_list
-from workflows.plans.content.imports.workbook import is_ours
+from workflows.plans.content.imports.applying import apply_list_import, apply_text_import
+from workflows.plans.content.imports.lines import FILE_KINDS, ImportOutcomeState, ListKind, ListRow, ParsedList
+from workflows.plans.content.imports.preview import ListImportProposal
+from workflows.plans.content.imports.reading import read_as, read_list, unreadable_list_error
+from workflows.plans.content.imports.workbook import is_exported_workbook
 from workflows.plans.content.objects.codec import plain, read
 from workflows.plans.content.objects.tree import Frame
 from workflows.plans.content.storage.images import add_image
@@ -46,48 +53,52 @@ class ListReader(TableReader):
         self.kinds = [file_kind.value for file_kind in FILE_KINDS if self.kind in (None, file_kind)]
 
     @override
-    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
-        is_export = is_ours(opened)  # An export may hold both kinds, and has nothing to correct.
+    def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
+        is_export = is_exported_workbook(opened)  # An export may hold both kinds, and has nothing to correct.
         listed = (
             read_list(opened, self.frame, self.kind)
             if is_export
             else read_as(opened, self.frame, ListKind(kind), choices)
         )
         source = None if is_export else self.mask(opened, choices)
-        return Parsed(dump_list(listed), listed.interpretation, source, rows=len(listed.lines))
+        return ParsedFile(dump_list(listed), listed.interpretation, source, rows=len(listed.lines))
 
     @override
-    def refusal(self, opened: Opened, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
-        return no_list(opened, self.frame, self.kind, errors)
+    def refusal(self, opened: OpenedFile, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
+        return unreadable_list_error(opened, self.frame, self.kind, errors)
 
 
-def dump_list(listed: Listed) -> str:
+def dump_list(listed: ParsedList) -> str:
     """Serialise a list for storage as the content of an import."""
     return dump({"lines": listed.lines, "findings": listed.findings, "confirmed": sorted(listed.confirmed)})
 
 
-def load_list(content: str) -> Listed:
+def load_list(content: str) -> ParsedList:
     """Deserialise a list from the content of a stored import."""
-    return build(parse(content), Listed)
+    return build(parse(content), ParsedList)
 
 
 def apply_list(
     uow: UnitOfWork,
     stored: StoredImport,
     plan_key: str,
-    listed: Listed,
+    listed: ParsedList,
     *,
-    review: Review | None = None,
-    skipped: Collection[Place] = (),
-    overriding: Collection[Place] = (),
+    review: ListReview | None = None,
+    skipped: Collection[RowLocation] = (),
+    overriding: Collection[RowLocation] = (),
     only_sure: bool = False,
-) -> Proposal:
+) -> ListImportProposal:
     """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
-    doubtful_rows = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
+    doubtful_rows = {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if review and only_sure else set()
     with recording_content(uow, stored, plan_key):
-        applied = Review(take(uow, plan_key, listed, without={*doubtful_rows, *skipped}, overriding=overriding))
+        applied = ListReview(
+            apply_list_import(uow, plan_key, listed, without={*doubtful_rows, *skipped}, overriding=overriding)
+        )
     review = review or applied
-    rejected_rows = rejected_lines(listed, review, also=State.DOUBTFUL if doubtful_rows else State.LEFT)
+    rejected_rows = rejected_lines(
+        listed, review, also=ImportOutcomeState.DOUBTFUL if doubtful_rows else ImportOutcomeState.LEFT
+    )
     outcome = {
         "done": applied.done(),
         "reasons": [reason for _line, reason in rejected_rows],
@@ -104,9 +115,9 @@ def apply_list(
     return applied.proposal
 
 
-def rejected_lines(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, str]]:
+def rejected_lines(listed: ParsedList, review: ListReview, *, also: ImportOutcomeState) -> list[tuple[ListRow, str]]:
     """Return the rows that cannot be imported or are in the state `also`, with their reasons."""
-    rejected_places = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
+    rejected_places = {line.at for state in (ImportOutcomeState.LEFT, also) for line in review.lines(state)}
     pairs = zip(listed.lines, review.lines(), strict=True)
     return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in rejected_places]
 
@@ -122,16 +133,16 @@ def dump_text(text: Text) -> str:
 def load_text(content: str) -> Text:
     """Deserialise a document from the content of a stored import."""
     stored = orjson.loads(content)["text"]
-    notes = [Note(**note | {"code": Odd(note["code"])}) for note in stored["notes"]]
+    notes = [PassageNote(**note | {"code": NoteCode(note["code"])}) for note in stored["notes"]]
     return Text(
-        list(map(_passage, stored["passages"])), notes, [read(Block, block) for block in stored.get("leading", ())]
+        list(map(_load_passage, stored["passages"])), notes, [read(Block, block) for block in stored.get("leading", ())]
     )
 
 
-def _passage(stored: dict[str, Any]) -> Passage:
+def _load_passage(stored: dict[str, Any]) -> Passage:
     built: dict[str, Any] = {
-        "shape": Shape(stored["shape"]),
-        "pieces": [Piece(*piece) for piece in stored["pieces"]],
+        "shape": PassageKind(stored["shape"]),
+        "pieces": [TextFragment(*piece) for piece in stored["pieces"]],
         "form": read(Block, stored.get("form", {})),
         "attached": [read(Block, block) for block in stored.get("attached", ())],
     }
@@ -150,10 +161,12 @@ def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -
 
 
 def apply_text(
-    uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.Choices
+    uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.TextImportChoices
 ) -> chapters.TextProposal:
     """Import a document and record the outcome."""
     with recording_content(uow, stored, plan_key):
-        applied = take_text(uow, plan_key, text, choices)
-    mark_applied(stored, outcome=word_preview.told_of(applied), rejected=dump_text(Text((), ())), now=uow.now)
+        applied = apply_text_import(uow, plan_key, text, choices)
+    mark_applied(
+        stored, outcome=word_preview.summarise_text_import(applied), rejected=dump_text(Text((), ())), now=uow.now
+    )
     return applied

@@ -21,25 +21,25 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, reading, reading_at_hand
+from web.core.composition import Reading, current_or_new_reading, reading
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import open_stored
-from web.core.text.imports.spreadsheets import place_words
-from web.core.text.plan_content import STATES, lacking_words
+from web.core.text.imports.spreadsheets import describe_row_location
+from web.core.text.plan_content import STATES, describe_missing_kinds
 from web.imports import flow, pages
-from web.imports.importer import Page, TableImporter
-from web.plans.attachments.files import write_down
-from web.plans.checks.display import kinds_among, waiting_in
+from web.imports.importer import ImportPage, TableImporter
+from web.plans.attachments.files import log_file_access
+from web.plans.checks.display import kinds_among, unresolved_findings
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.importing.exports import as_sheets
 from web.plans.projects.importing.plan_importer import PlanImporter
-from web.plans.projects.importing.preview import EDITED, SHOWN, Review, totals
+from web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
 from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines
-from web.plans.projects.working_copy import plan_for_lists, project_space
-from web.plans.working_copy import place_of
+from web.plans.projects.working_copy import project_space, require_writable_plan_share
+from web.plans.working_copy import plan_url_arguments
 from web.plans.writing.offices import office_names
 from workflows.core.files.kinds import XLSX
 from workflows.core.spreadsheets import as_workbook
@@ -47,19 +47,19 @@ from workflows.imports.drafts import draft_of, record_keys, update_draft, with_d
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Place
-from workflows.imports.store import Parsed, outcome_of
-from workflows.plans.access.read_log import ReadingWay
-from workflows.plans.content.imports.applying import preview
-from workflows.plans.content.imports.lines import OF_PEOPLE, Doubt, Listed, ListKind, State
-from workflows.plans.content.imports.workbook import Table, returned_tables, tables_of
-from workflows.plans.content.objects.unmatched_names import typed_names, without_issue
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.store import ParsedFile, outcome_of
+from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.imports.applying import preview_list_import
+from workflows.plans.content.imports.lines import MANUAL_EDIT_DOUBTS, Doubt, ImportOutcomeState, ListKind, ParsedList
+from workflows.plans.content.imports.workbook import WorkbookSheet, returned_tables, tables_of
+from workflows.plans.content.objects.unmatched_names import count_without_issue, typed_names
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.data_requests.agency_files import readable_file
 from workflows.plans.errors import PlanClosed, PlanNotFound
 from workflows.plans.models import ReturnFile
 
-_LONGEST_ID: Final = 18
+_MAX_ID_DIGITS: Final = 18
 
 
 class ListImporter(PlanImporter, TableImporter):
@@ -78,8 +78,8 @@ class ListImporter(PlanImporter, TableImporter):
         return url_for("projects.list_show" if import_id else "projects.list_form", sent_id=import_id, **self.place)
 
     @override
-    def form(self, read: Reading, /) -> Page:
-        return Page("projects/list_form.html", self.context | {"attached": attached_list(read, **self.place)})
+    def form(self, read: Reading, /) -> ImportPage:
+        return ImportPage("projects/list_form.html", self.context | {"attached": attached_list(read, **self.place)})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> ListReader:
@@ -95,7 +95,7 @@ class ListImporter(PlanImporter, TableImporter):
         return messages
 
     @override
-    def carry_over(self, _read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
+    def carry_over(self, _read: Reading, parsed: ParsedFile, previous: StoredImport | None, /) -> ParsedFile:
         if not (parsed.rows or parsed.source):
             raise flow.ReadingRefused(_("The file has no row of this kind."))
         return parsed if previous is None else with_answers(parsed, previous)
@@ -103,14 +103,14 @@ class ListImporter(PlanImporter, TableImporter):
     @override
     def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         listed = load_list(stored.content)
-        _save(uow, stored, listed, self._review(uow, listed))
+        _save_preview_answers(uow, stored, listed, self._review(uow, listed))
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review = self._review(read, load_list(stored.content))
         proposal = review.proposal
         share = self.share
-        row_filter = next((state for state in SHOWN if state == request.args.get("show")), "")
+        row_filter = next((state for state in ROW_FILTERS if state == request.args.get("show")), "")
         lines = review.lines(row_filter)
         page = offset_page("page", len(lines))
         context = {
@@ -120,14 +120,16 @@ class ListImporter(PlanImporter, TableImporter):
             "lines": page.slice(lines),
             "states": STATES,
             "home": proposal.after.linked(share.home) if share and share.home else None,
-            "place_words": place_words,
+            "place_words": describe_row_location,
             "ticks": saved_ticks(stored, review),
             "on_page": set(map(review.number, page.slice(lines))),
-            "not_in_plan": lacking_words(proposal.lacking) if proposal.lacking else "",
+            "not_in_plan": describe_missing_kinds(proposal.missing_kinds) if proposal.missing_kinds else "",
             "headline": review.headline(),
-            **totals(proposal.after, review.meant(or_asked_about=True), len(review.lines(State.NEW))),
+            **totals_after_import(
+                proposal.after, review.meant(or_asked_about=True), len(review.lines(ImportOutcomeState.NEW))
+            ),
         }
-        return Page("projects/list_review.html", self.context | context)
+        return ImportPage("projects/list_review.html", self.context | context)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -136,19 +138,19 @@ class ListImporter(PlanImporter, TableImporter):
         review = self._review(uow, listed)
         if review.stamp() != request.form.get("seen"):
             raise PreviewOutdated(target=True)
-        answered = _answered(listed, review)
+        answered = _with_namesake_answers(listed, review)
         has_open_questions = (
             answered.lines != list(listed.lines) or review.unanswered() or action in ("answer", "others")
         )
         previewed = review
-        listed = replace(answered, confirmed=_confirmed(review))
+        listed = replace(answered, confirmed=_confirmed_guesses(review))
         if listed.confirmed != answered.confirmed and not has_open_questions:
             review = self._review(uow, listed)
         if has_open_questions or review.new() != previewed.new():  # Show the effect of the answers first.
-            _save(uow, stored, listed, previewed)
+            _save_preview_answers(uow, stored, listed, previewed)
             return
-        if overriding := _overriding(review):
-            review = Review(preview(uow, self.plan_key, listed, overriding=overriding))
+        if overriding := _rows_to_overwrite(review):
+            review = ListReview(preview_list_import(uow, self.plan_key, listed, overriding=overriding))
         apply_list(
             uow,
             stored,
@@ -161,7 +163,7 @@ class ListImporter(PlanImporter, TableImporter):
         )
 
     @override
-    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = outcome_of(stored)
         space, office = project_space(read, **self.place)
         share = self.share
@@ -170,13 +172,13 @@ class ListImporter(PlanImporter, TableImporter):
         context = {
             "outcome": outcome,
             "states": STATES,
-            "place_words": place_words,
-            "without_issue": without_issue(typed),
+            "place_words": describe_row_location,
+            "without_issue": count_without_issue(typed),
             "names": sum(typed_name.field != Kind.INDICATOR for typed_name in typed),
-            "causes": 0 if share else len(kinds_among(waiting_in(content))),
-            **totals(content, outcome.get("meant"), outcome["done"].get(State.NEW, 0)),
+            "causes": 0 if share else len(kinds_among(unresolved_findings(content))),
+            **totals_after_import(content, outcome.get("meant"), outcome["done"].get(ImportOutcomeState.NEW, 0)),
         }
-        return Page("projects/list_taken.html", self.context | context)
+        return ImportPage("projects/list_taken.html", self.context | context)
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
@@ -185,18 +187,18 @@ class ListImporter(PlanImporter, TableImporter):
         outcome = outcome_of(stored)
         if stored.is_preview:
             review = self._review(read, listed)
-            rejected_rows = rejected_lines(listed, review, also=State.DOUBTFUL)
+            rejected_rows = rejected_lines(listed, review, also=ImportOutcomeState.DOUBTFUL)
             notices = review.row_notices()
         else:
             rejected_rows = list(zip(listed.lines, outcome["reasons"], strict=True))
             notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
         tables = returned_tables(rejected_rows, heading=_("What to check"))
         if notices or not tables:
-            tables.append(Table(_("About the file"), [_("What to check")], [[notice] for notice in notices]))
+            tables.append(WorkbookSheet(_("About the file"), [_("What to check")], [[notice] for notice in notices]))
         return as_workbook(as_sheets(tables))
 
-    def _review(self, read: Reading, listed: Listed) -> Review:
-        return Review(preview(read, self.plan_key, listed, actor=current_user.actor))
+    def _review(self, read: Reading, listed: ParsedList) -> ListReview:
+        return ListReview(preview_list_import(read, self.plan_key, listed, actor=current_user.actor))
 
 
 @blueprint.get("/import")
@@ -253,20 +255,20 @@ def list_export(cycle: str, unit: str) -> Response:
         return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
 
 
-def _save(uow: UnitOfWork, stored: StoredImport, listed: Listed, review: Review) -> None:
-    stored.content = dump_list(replace(_answered(listed, review), confirmed=_confirmed(review)))
+def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
+    stored.content = dump_list(replace(_with_namesake_answers(listed, review), confirmed=_confirmed_guesses(review)))
     stored.changed_at = uow.now
-    overriding = _overriding(review) if review.stamp() == request.form.get("seen") else set()
+    overriding = _rows_to_overwrite(review) if review.stamp() == request.form.get("seen") else set()
     save_ticks(stored, review, skip=review.ticked(request.form.getlist("skip")), override=overriding)
 
 
-def _overriding(review: Review) -> set[Place]:
+def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
     """Return the rows that the user allowed to overwrite the plan. "all" does not cover conflicts."""
     ticks = set(request.form.getlist("override"))
-    return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT)
+    return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, ImportOutcomeState.CONFLICT)
 
 
-def _answered(listed: Listed, review: Review) -> Listed:
+def _with_namesake_answers(listed: ParsedList, review: ListReview) -> ParsedList:
     """Return the list with the form's answers on which rows are existing objects of the same name."""
     lines = list(listed.lines)
     default_answer = "" if request.form.get("act") == "others" else None
@@ -277,7 +279,7 @@ def _answered(listed: Listed, review: Review) -> Listed:
     return replace(listed, lines=lines)
 
 
-def _confirmed(review: Review) -> frozenset[str]:
+def _confirmed_guesses(review: ListReview) -> frozenset[str]:
     """Return the keys of the proposed name matches that the form confirms."""
     ticks = request.form.getlist("confirm")
     return frozenset(key for key, *_words in review.guesses() if key in ticks or "all" in ticks)
@@ -294,20 +296,22 @@ def way_into_plan(key: str, file: ReturnFile) -> str:
     """Return the URL for importing an attached list into a plan, or "" if the user may not."""
     may_import: dict[str, bool] = g.setdefault("takes_lists", {})
     if key not in may_import:
-        with reading_at_hand() as read:
+        with current_or_new_reading() as read:
             try:
-                may_import[key] = bool(plan_for_lists(read, **place_of(key)))
+                may_import[key] = bool(require_writable_plan_share(read, **plan_url_arguments(key)))
             except (NotAuthorized, PlanClosed, PlanNotFound):
                 may_import[key] = False
-    return url_for("projects.list_form", **place_of(key), attached=file.id) if may_import[key] else ""
+    return url_for("projects.list_form", **plan_url_arguments(key), attached=file.id) if may_import[key] else ""
 
 
 def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
     """Return the attached file that the request names. Raises `PlanNotFound` if the user may not read it."""
     file_id = request.values.get("attached", "")
-    if not file_id.isdecimal() or len(file_id) > _LONGEST_ID:
+    if not file_id.isdecimal() or len(file_id) > _MAX_ID_DIGITS:
         return None
-    file = readable_file(read.session, plan_for_lists(read, cycle, unit)[0], int(file_id), current_user.actor)
+    file = readable_file(
+        read.session, require_writable_plan_share(read, cycle, unit)[0], int(file_id), current_user.actor
+    )
     read.session.expunge(file)
     return file
 
@@ -317,28 +321,28 @@ def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
     """Open a file, and log who reads it."""
     stream, _size = open_stored(file) or abort(409)
     with stream:
-        write_down(file, ReadingWay.SHOWN, goes_on=False)
+        log_file_access(file, FileAccessMethod.SHOWN, is_continuation=False)
         yield stream
 
 
-def save_ticks(stored: StoredImport, review: Review, **ticked: Collection[Place]) -> None:
+def save_ticks(stored: StoredImport, review: ListReview, **ticked: Collection[RowLocation]) -> None:
     """Store the rows to `skip` and to `override`."""
-    boxes = _boxes(review)
+    boxes = _checkbox_keys(review)
     update_draft(
         stored, **{name: [key for place, key in boxes[name].items() if place in ticked[name]] for name in ticked}
     )
 
 
-def saved_ticks(stored: StoredImport, review: Review) -> Mapping[str, list[str]]:
+def saved_ticks(stored: StoredImport, review: ListReview) -> Mapping[str, list[str]]:
     """Return the form values of the ticked boxes, by field name."""
     ticks = {}
-    for name, boxes in _boxes(review).items():
+    for name, boxes in _checkbox_keys(review).items():
         saved = set(draft_of(stored).get(name, ()))
         ticks[name] = [review.number(line) for line in review.lines() if boxes.get(line.at) in saved]
     return ticks
 
 
-def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
+def with_answers(parsed: ParsedFile, previous: StoredImport) -> ParsedFile:
     """Apply the confirmed names and the answers about namesakes to a new reading of the same file."""
     draft: dict[str, Any] = {"confirmed": [], "same": {}} | draft_of(previous)
     if previous.content:
@@ -354,15 +358,17 @@ def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
     return with_draft(parsed, draft)
 
 
-def _boxes(review: Review) -> Mapping[str, Mapping[Place, str]]:
+def _checkbox_keys(review: ListReview) -> Mapping[str, Mapping[RowLocation, str]]:
     """Return a key for each checkbox. Consent to overwrite covers only the edits that the user saw."""
     skip = {}
     override = {}
     lines = review.lines()
     for key, line in zip(record_keys(line.at for line in lines), lines, strict=True):
-        if line.state in (State.CHANGED, State.REMOVED):
+        if line.state in (ImportOutcomeState.CHANGED, ImportOutcomeState.REMOVED):
             skip[line.at] = key
-        if line.state is State.CONFLICT or review.is_edited(line):
-            edits = [(cell.field, cell.old) for cell in line.cells if cell.doubt in (*OF_PEOPLE, Doubt.CONFLICT)]
+        if line.state is ImportOutcomeState.CONFLICT or review.is_edited(line):
+            edits = [
+                (cell.field, cell.old) for cell in line.cells if cell.doubt in (*MANUAL_EDIT_DOUBTS, Doubt.CONFLICT)
+            ]
             override[line.at] = hashlib.sha256(ascii((key, line.uid, edits)).encode()).hexdigest()[:16]
     return {"skip": skip, "override": override}

@@ -16,9 +16,9 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.word_documents import refusal_words
+from web.core.text.imports.word_documents import describe_unreadable_document
 from web.imports import flow, pages
-from web.imports.importer import Page
+from web.imports.importer import ImportPage
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.importing import word_preview
 from web.plans.projects.importing.plan_importer import PlanImporter
@@ -26,11 +26,11 @@ from web.plans.projects.importing.store import apply_text, dump_text, load_text,
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.docx.passages import MOST_PARAGRAPHS, Text
-from workflows.imports.store import Parsed, outcome_of
+from workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
+from workflows.imports.store import ParsedFile, outcome_of
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.imports.applying import preview_text
-from workflows.plans.content.imports.chapters import Choices
+from workflows.plans.content.imports.chapters import TextImportChoices
 
 
 class TextImporter(PlanImporter):
@@ -55,40 +55,44 @@ class TextImporter(PlanImporter):
         )
 
     @override
-    def form(self, _read: Reading, /) -> Page:
-        return Page("projects/text_form.html", self.context | {"most": MOST_PARAGRAPHS})
+    def form(self, _read: Reading, /) -> ImportPage:
+        return ImportPage("projects/text_form.html", self.context | {"most": MAX_PARAGRAPHS})
 
     @override
-    def read(self, _read: Reading, _name: str, file: bytes, /) -> Parsed:
+    def read(self, _read: Reading, _name: str, file: bytes, /) -> ParsedFile:
         self._uploaded = read_text(file)
-        return Parsed(dump_text(self._uploaded))
+        return ParsedFile(dump_text(self._uploaded))
 
     @override
-    def store_files(self, uow: UnitOfWork, parsed: Parsed, /) -> Parsed:
+    def store_files(self, uow: UnitOfWork, parsed: ParsedFile, /) -> ParsedFile:
         text = store_images(uow, composition().files, self.plan_key, self._uploaded)
         return parsed if text is self._uploaded else replace(parsed, content=dump_text(text))
 
     @override
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
-        return refusal_words(error, name)
+        return describe_unreadable_document(error, name)
 
     @override
-    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        choices = Choices(into=request.args.get("into"), targets=_targets(request.args.getlist("target")))
+    def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
+        choices = TextImportChoices(
+            into=request.args.get("into"), targets=_parse_targets(request.args.getlist("target"))
+        )
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
-        return self._page(told=word_preview.told_of(proposal), proposal=proposal, texts=texts, targets=choices.targets)
+        return self._page(
+            told=word_preview.summarise_text_import(proposal), proposal=proposal, texts=texts, targets=choices.targets
+        )
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         form = request.form
-        targets = _targets(form.getlist("target"))
-        has_moved = targets != _targets(form.getlist("seen_target"))
+        targets = _parse_targets(form.getlist("target"))
+        has_moved = targets != _parse_targets(form.getlist("seen_target"))
         if has_moved or form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
             self._skipped = form.getlist("skip")
             return  # Preview the new target chapters before importing.
         proposal = preview_text(
-            uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into"), targets=targets)
+            uow, self.plan_key, load_text(stored.content), TextImportChoices(into=form.get("into"), targets=targets)
         )
         if proposal.stamp != form.get("seen"):
             self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
@@ -97,18 +101,18 @@ class TextImporter(PlanImporter):
         override_ticks = set(form.getlist("override"))
         skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
         overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
-        choices = Choices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
+        choices = TextImportChoices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
         apply_text(uow, stored, self.plan_key, proposal.text, choices)
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
         return self._page(told=outcome_of(stored), proposal=None)
 
-    def _page(self, **context: object) -> Page:
-        return Page("projects/text_review.html", {**self.context, **context, "words": word_preview})
+    def _page(self, **context: object) -> ImportPage:
+        return ImportPage("projects/text_review.html", {**self.context, **context, "words": word_preview})
 
 
-def _targets(values: Sequence[str]) -> dict[int, str]:
+def _parse_targets(values: Sequence[str]) -> dict[int, str]:
     """Read choices of the form `position:chapter`."""
     return {int(match[1]): match[2] for value in values if (match := re.fullmatch(r"([0-9]{1,7}):(.+)", value))}
 

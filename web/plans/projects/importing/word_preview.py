@@ -17,47 +17,49 @@ from workflows.core.richtext.numbering import list_labels
 from workflows.core.richtext.walk import images
 from workflows.core.thai import shortened
 from workflows.imports.readers.formats.docx.passages import Passage
-from workflows.plans.content.imports.chapters import Chapter, TextProposal
-from workflows.plans.content.imports.lines import State
-from workflows.plans.content.imports.paragraphs import Rewritten, text_of
+from workflows.plans.content.imports.chapters import ImportedChapter, TextProposal
+from workflows.plans.content.imports.lines import ImportOutcomeState
+from workflows.plans.content.imports.paragraphs import RewrittenText, text_of
 
-CHAPTER_STATES: Final[Mapping[State, LazyString]] = {
-    State.NEW: STATES[State.NEW],
-    State.CHANGED: _l("text changed"),
-    State.UNCHANGED: STATES[State.UNCHANGED],
-    State.LEFT: STATES[State.LEFT],
+CHAPTER_STATES: Final[Mapping[ImportOutcomeState, LazyString]] = {
+    ImportOutcomeState.NEW: STATES[ImportOutcomeState.NEW],
+    ImportOutcomeState.CHANGED: _l("text changed"),
+    ImportOutcomeState.UNCHANGED: STATES[ImportOutcomeState.UNCHANGED],
+    ImportOutcomeState.LEFT: STATES[ImportOutcomeState.LEFT],
 }
-_LONGEST_QUOTE: Final = 80
-_MOST_UNFOLDED: Final = 5
+_MAX_QUOTE_LENGTH: Final = 80
+_MAX_UNCHANGED_SHOWN: Final = 5
 
 
-def told_of(proposal: TextProposal) -> dict[str, Any]:
+def summarise_text_import(proposal: TextProposal) -> dict[str, Any]:
     """Return the chapters, the text before the first chapter, and the notices about the file."""
     return {
-        "chapters": list(map(_chapter, proposal.chapters)),
-        "opening": [line for passage in proposal.opening for line in _lines(passage)],
+        "chapters": list(map(_summarise_chapter, proposal.chapters)),
+        "opening": [line for passage in proposal.opening for line in _passage_lines(passage)],
         "notices": notices_of(proposal.text),
     }
 
 
-def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[object], Sequence[object]]:
+def split_visible_and_collapsed(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[object], Sequence[object]]:
     """Split chapters into visible and collapsed ones. Unchanged chapters collapse if there are many."""
     unchanged = {
-        chapter["at"]: chapter for chapter in chapters if chapter["state"] == State.UNCHANGED and not chapter["spared"]
+        chapter["at"]: chapter
+        for chapter in chapters
+        if chapter["state"] == ImportOutcomeState.UNCHANGED and not chapter["spared"]
     }
-    if len(unchanged) <= _MOST_UNFOLDED:
+    if len(unchanged) <= _MAX_UNCHANGED_SHOWN:
         return chapters, ()
     return [chapter for chapter in chapters if chapter["at"] not in unchanged], list(unchanged.values())
 
 
-def added_blocks(text: Rewritten) -> list[Block]:
+def added_blocks(text: RewrittenText) -> list[Block]:
     """Return the new and changed blocks. List items show the labels that they have in the whole chapter."""
     added = {block.id for block in text.added}
     labelled = zip(text.blocks, list_labels(text.blocks), strict=True)
     return [replace(block, pattern=label) for block, label in labelled if block.id in added]
 
 
-def chapter_words(chapter: Mapping[str, Any]) -> Iterator[str]:
+def describe_chapter_import(chapter: Mapping[str, Any]) -> Iterator[str]:
     """Yield sentences that describe what the import does to a chapter's text."""
     if chapter["is_of_others"]:
         yield _("This chapter is not assigned to your office.")
@@ -88,7 +90,7 @@ def chapter_words(chapter: Mapping[str, Any]) -> Iterator[str]:
         )
 
 
-def opening_words(opening: Sequence[str]) -> list[str]:
+def describe_skipped_opening(opening: Sequence[str]) -> list[str]:
     """Return a warning and a remedy if there is text before the first heading, which is skipped."""
     if not opening:
         return []
@@ -96,18 +98,18 @@ def opening_words(opening: Sequence[str]) -> list[str]:
         _(
             "Text that appears under no heading is left out (paragraphs: %(count)s): “%(text)s”",
             count=len(opening),
-            text=shortened(" ".join(opening[:_LONGEST_QUOTE]), _LONGEST_QUOTE),
+            text=shortened(" ".join(opening[:_MAX_QUOTE_LENGTH]), _MAX_QUOTE_LENGTH),
         ),
         _("To import it, choose a chapter for the whole document on its page, or put a heading above it."),
     ]
 
 
-def _lines(passage: Passage) -> Iterator[str]:
+def _passage_lines(passage: Passage) -> Iterator[str]:
     yield from filter(None, passage.lines or [passage.text])
-    yield from (_summary(block) for block in passage.attached if block.image or block.table or block.runs)
+    yield from (_summarise_block(block) for block in passage.attached if block.image or block.table or block.runs)
 
 
-def _summary(block: Block) -> str:
+def _summarise_block(block: Block) -> str:
     if block.kind is BlockKind.SECTION_BREAK:
         return str(_("Landscape pages") if block.landscape else _("Portrait pages"))
     if text := text_of(block):
@@ -117,7 +119,7 @@ def _summary(block: Block) -> str:
     return str(_("Table") if block.table else _("Image"))
 
 
-def _chapter(chapter: Chapter) -> dict[str, Any]:
+def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
     replaced = {block.id for block in chapter.text.replaced}
     mentions = chapter.mentions() if chapter.text.added else {}
     added = "\n".join(map(text_of, chapter.text.added))
@@ -130,9 +132,9 @@ def _chapter(chapter: Chapter) -> dict[str, Any]:
         "number": chapter.number,
         "name": chapter.item.body.name if chapter.item else "",
         "old_name": chapter.old_name,
-        "added": list(map(_summary, chapter.text.added)),
-        "replaced": list(map(_summary, chapter.text.replaced)),
-        "spared": [_summary(block) for block in chapter.text.typed if block.id not in replaced],
+        "added": list(map(_summarise_block, chapter.text.added)),
+        "replaced": list(map(_summarise_block, chapter.text.replaced)),
+        "spared": [_summarise_block(block) for block in chapter.text.typed if block.id not in replaced],
         "tables": sum(bool(passage.cells) for passage in chapter.passages),
         "images": len(images(chapter.text.added)),
         "references": [

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from web.core.composition import current_access, reading, reading_at_hand, transact
+from web.core.composition import current_access, current_or_new_reading, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.core.text.periods import period_label
 from web.core.text.plan_content import GAPS
@@ -23,28 +23,28 @@ from web.data.labels import formula_label
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.baselines import usable_catalogues
 from web.plans.editions.block_labels import LIVE_QUERIES, LIVE_VIEWS
-from web.plans.working_copy import Workspace, place_of, workspace
-from web.plans.writing.views import blueprint, plan_of
+from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments
+from web.plans.writing.views import blueprint, visible_plan_key
 from workflows.core.richtext.blocks import Block, BlockKind, Live
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.checks.finding_types import Gap
 from workflows.plans.content.checks.live_findings import live_gap
 from workflows.plans.content.live import drafting
-from workflows.plans.content.live.building import View, id_parameter, live_of
+from workflows.plans.content.live.building import View, build_live_query, id_parameter
 from workflows.plans.content.live.data_blocks import data_result
-from workflows.plans.content.live.datasets import Cited, cited_measures, current_dataset, list_measures
+from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, current_dataset, list_measures
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
-from workflows.plans.content.live.resolving import filled, measure_of, resolve
-from workflows.plans.content.live.series import compared, offered, own_first
+from workflows.plans.content.live.resolving import fill_block, measure_of, resolve
+from workflows.plans.content.live.series import available_queries, series_by_relevance, series_to_compare
 from workflows.plans.content.live.task_answers import waiting_answers
-from workflows.plans.content.live.yearly_figures import calculated, yearly_formulas
+from workflows.plans.content.live.yearly_figures import calculated_dataset, yearly_formulas
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Section
 
 _MAX_OPTIONS: Final = 300
-_SEARCH_FROM: Final = 20
+_SEARCH_BOX_THRESHOLD: Final = 20
 _FIRST_PREVIEWS: Final = 3
 _MAX_WORDS: Final = 8
 _PLAN: Final = "plan"
@@ -52,12 +52,12 @@ _PARAMETERS: Final = ("measure", "series", "calculation", "period", "issue")
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class LiveBlockPreview:
     """A filled block, with the reason why an edition would show something else."""
 
     block: Block | None  # None if the person may not see it
     gap: Gap | None = None
-    cited: Cited | None = None
+    cited: CitedMeasure | None = None
 
 
 def may_see(space: Workspace, live: Live | None) -> bool:
@@ -68,10 +68,10 @@ def may_see(space: Workspace, live: Live | None) -> bool:
     return live is None or live.query not in PLAN_QUERIES or space.content is space.whole
 
 
-def preview_of(session: Session, space: Workspace, live: Live) -> Preview:
+def preview_of(session: Session, space: Workspace, live: Live) -> LiveBlockPreview:
     """Run a query for the signed-in person."""
     if not may_see(space, live):
-        return Preview(None)
+        return LiveBlockPreview(None)
     unit = space.document.unit
     block = Block(kind=BlockKind.LIVE, live=live)
     cited = cited_measures(session, unit, [measure_of(live)]).get(measure_of(live))
@@ -79,11 +79,11 @@ def preview_of(session: Session, space: Workspace, live: Live) -> Preview:
     if cited and cited.measure.catalogue not in usable_catalogues(unit):
         cited = None
     if cited and not cited.is_current and (dataset := current_dataset(session, cited)):
-        return Preview(filled(block, data_result(dataset, unit, live)), gap, cited)
-    return Preview(resolve(session, space.whole, [block])[0], gap, cited)
+        return LiveBlockPreview(fill_block(block, data_result(dataset, unit, live)), gap, cited)
+    return LiveBlockPreview(resolve(session, space.whole, [block])[0], gap, cited)
 
 
-class Choice(NamedTuple):
+class PickerField(NamedTuple):
     """One select box."""
 
     label: str
@@ -94,24 +94,26 @@ class Choice(NamedTuple):
 class Picker:
     """The select boxes for a request, and the query that they describe."""
 
-    def __init__(self, session: Session, space: Workspace, asked: Mapping[str, str]) -> None:
+    def __init__(self, session: Session, space: Workspace, arguments: Mapping[str, str]) -> None:
         self._session = session
         self._space = space
-        self._asked = asked
+        self._asked = arguments
         self._unit = space.document.unit
-        self.choices: dict[str, Choice] = {}
-        self.search = asked.get("q", "")
+        self.choices: dict[str, PickerField] = {}
+        self.search = arguments.get("q", "")
         self.live: Live | None = None
         sources = self._sources()
-        self.has_search = bool(self.search) or len(sources) > _SEARCH_FROM
+        self.has_search = bool(self.search) or len(sources) > _SEARCH_BOX_THRESHOLD
         if sources:
             source = self._choose("measure", _("Data"), sources)
-            self.live = self._of_plan() if source == _PLAN else self._of_measure(int(source))
+            self.live = self._build_plan_query() if source == _PLAN else self._build_measure_query(int(source))
 
     def _sources(self) -> dict[str, str]:
         readable = Measure.catalogue.in_(usable_catalogues(self._unit))
         word_conditions = [Measure.name.icontains(word, autoescape=True) for word in self.search.split()[:_MAX_WORDS]]
-        is_selected = Measure.id == id_parameter(live_of("", "", measure=self._asked.get("measure")), "measure")
+        is_selected = Measure.id == id_parameter(
+            build_live_query("", "", measure=self._asked.get("measure")), "measure"
+        )
         measures = [
             *list_measures(self._session, readable, *word_conditions, limit=_MAX_OPTIONS),
             *list_measures(self._session, readable, *word_conditions, is_selected, limit=1),
@@ -123,19 +125,19 @@ class Picker:
             for measure in measures
         }
 
-    def _of_plan(self) -> Live:
+    def _build_plan_query(self) -> Live:
         query, view = self._query_and_view({query: plan_views(query, self._unit) for query in PLAN_QUERIES})
         issues = {"": _("All")} | {
             issue.uid: label_of(self._space.whole, issue) for issue in self._space.content.every(Issue)
         }
-        return live_of(query, view, issue=self._choose("issue", _("Development issue"), issues))
+        return build_live_query(query, view, issue=self._choose("issue", _("Development issue"), issues))
 
-    def _of_measure(self, measure_id: int) -> Live | None:
+    def _build_measure_query(self, measure_id: int) -> Live | None:
         cited = cited_measures(self._session, self._unit, [measure_id])[measure_id]
         dataset = current_dataset(self._session, cited)
         if dataset is None:
             return None
-        series_by_id = {str(series.series_id): series for series in own_first(dataset, self._unit)}
+        series_by_id = {str(series.series_id): series for series in series_by_relevance(dataset, self._unit)}
         listed_ids = [*list(series_by_id)[:_MAX_OPTIONS], *series_by_id.keys() & {self._asked.get("series", "")}]
         main = series_by_id[
             self._choose("series", _("Area and category"), {key: series_by_id[key].label for key in listed_ids})
@@ -143,16 +145,18 @@ class Picker:
         formulas = {formula.code: formula_label(formula) for formula in yearly_formulas(dataset, cited.measure, main)}
         calculation = self._choose("calculation", _("Calculation"), {"": _("None (the recorded values)"), **formulas})
         if calculation:
-            dataset = calculated(dataset, main, calculation)
+            dataset = calculated_dataset(dataset, main, calculation)
             main = next(series for series in dataset.series if series.series_id == main.series_id)
-        query, view = self._query_and_view(offered(dataset, self._unit, main))
-        values = dataset.values(compared(dataset, self._unit, main, query)[:_MAX_OPTIONS])
+        query, view = self._query_and_view(available_queries(dataset, self._unit, main))
+        values = dataset.values(series_to_compare(dataset, self._unit, main, query)[:_MAX_OPTIONS])
         periods = sorted({data_value.period for data_value in values}, reverse=True)[:_MAX_OPTIONS]
         options = {"": _("Always the latest")} | {
             period_code: period_label(period_code, main.period_kind) for period_code in periods
         }
         period = self._choose("period", _("Last period shown"), options)
-        return live_of(query, view, measure=measure_id, series=main.series_id, calculation=calculation, period=period)
+        return build_live_query(
+            query, view, measure=measure_id, series=main.series_id, calculation=calculation, period=period
+        )
 
     def _query_and_view(self, views: Mapping[str, Sequence[View]]) -> tuple[str, str]:
         query = self._choose("query", _("What to show"), {code: str(LIVE_QUERIES[code]) for code in views})
@@ -161,7 +165,7 @@ class Picker:
     def _choose(self, name: str, label: str, options: Mapping[str, str]) -> str:
         """Add a select box and return its value: the requested option if it is valid, or else the first."""
         value = self._asked.get(name, "")
-        self.choices[name] = Choice(label, options, value if value in options else next(iter(options)))
+        self.choices[name] = PickerField(label, options, value if value in options else next(iter(options)))
         return self.choices[name].value
 
 
@@ -171,11 +175,15 @@ def live_block(cycle: str, unit: str) -> Response:
     """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
     arguments = request.args
     with reading() as read:
-        space = workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, or_parts=True)
         picker = Picker(read.session, space, arguments) if "pick" in arguments else None
         parameters = {name: arguments.get(name) for name in _PARAMETERS}
-        live = picker.live if picker else live_of(arguments.get("query", ""), arguments.get("view", ""), **parameters)
-        return jsonify(_rendered(read.session, space, live, picker))
+        live = (
+            picker.live
+            if picker
+            else build_live_query(arguments.get("query", ""), arguments.get("view", ""), **parameters)
+        )
+        return jsonify(_render_preview(read.session, space, live, picker))
 
 
 @blueprint.app_template_global()
@@ -184,12 +192,14 @@ def first_previews(space: Workspace, chapter: Section) -> list[dict[str, object]
     queries = [block.live for block in chapter.blocks if block.live][:_FIRST_PREVIEWS]
     if not queries or "X-Refresh" in request.headers:  # the refresh after a save does not redraw the text
         return []
-    with reading_at_hand() as read:
-        return [_rendered(read.session, space, live) for live in queries]
+    with current_or_new_reading() as read:
+        return [_render_preview(read.session, space, live) for live in queries]
 
 
-def _rendered(session: Session, space: Workspace, live: Live | None, picker: Picker | None = None) -> dict[str, object]:
-    preview = preview_of(session, space, live) if live else Preview(None)
+def _render_preview(
+    session: Session, space: Workspace, live: Live | None, picker: Picker | None = None
+) -> dict[str, object]:
+    preview = preview_of(session, space, live) if live else LiveBlockPreview(None)
     block = preview.block or Block()
     is_in_margin = picker is None and preview.cited and preview.gap in NEEDS_RELEASE and (block.chart or block.table)
     html = render_template(
@@ -207,7 +217,7 @@ def _rendered(session: Session, space: Workspace, live: Live | None, picker: Pic
 @signed_in
 def draft_chapters(cycle: str, unit: str) -> Response:
     """Append the catalogue's measures, or the answers to tasks, to their chapters."""
-    key = plan_of(cycle, unit)
+    key = visible_plan_key(cycle, unit)
     if request.form.get("from") == "tasks":
         chapters = transact(lambda uow: drafting.add_task_answers(uow, key))
     else:
@@ -227,8 +237,8 @@ def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
     """Return blocks of a working copy as an edition would show them, without those that the person may not see."""
     if not any(block.live for block in blocks):
         return blocks
-    with reading_at_hand() as read:
-        space = workspace(read, **place_of(plan_key), or_parts=True)
+    with current_or_new_reading() as read:
+        space = load_workspace(read, **plan_url_arguments(plan_key), or_parts=True)
         return resolve(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
 
 
@@ -237,9 +247,9 @@ def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
     """Return which of `data` and `tasks` have something new for a chapter, or for the whole plan."""
     purpose = drafting.purpose_of(space.whole.frame, chapter) if chapter else None
     offers = []
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         takes_data = purpose in {None, "data", "profile", "comparison"}
-        if takes_data and list_measures(read.session, drafting.not_shown(space.whole), limit=1):
+        if takes_data and list_measures(read.session, drafting.unused_measure_condition(space.whole), limit=1):
             offers.append("data")
         if purpose in {None, "analysis", "survey"} and waiting_answers(read, space.document, space.whole):
             offers.append("tasks")
@@ -249,7 +259,7 @@ def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
 @blueprint.app_template_global()
 def measures_to_release(unit: str, chapter: Section) -> list[Measure]:
     """Return the measures of a chapter's live blocks whose current data is not released."""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         cited = cited_measures(read.session, unit, {measure_of(block.live) for block in chapter.blocks})
     unreleased = (citation.measure for _id, citation in sorted(cited.items()) if not citation.is_current)
     return [measure for measure in unreleased if measure.catalogue in usable_catalogues(unit)]

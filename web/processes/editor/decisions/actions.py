@@ -13,12 +13,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Grid, GridColumn, GridRule
-from web.core.text.typed_text import whole
-from web.processes.editor.decisions.submitted_grid import LONGEST, TYPES, Typed, column_for
-from web.processes.text.expressions.known_values import Known
-from web.processes.text.tables.cells import NO_WORDS, TEXT, unit_of, words_of, written_cell
+from web.core.text.typed_text import validate_text_length
+from web.processes.editor.decisions.submitted_grid import MAX_CELL_LENGTH, TYPES, SubmittedForm, column_for
+from web.processes.text.expressions.known_values import KnownValuesByName
+from web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, unit_of
 
-MOST_RULES: Final = 1_000
+MAX_RULES: Final = 1_000
 _TOO_MANY: Final = _l("because a table is limited to 1,000 rules.")
 _TOO_LONG: Final = _l(
     "because a cell in the next row is longer than 2,000 characters. Shorten it, and paste the rest again."
@@ -26,19 +26,19 @@ _TOO_LONG: Final = _l(
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class ActionParams:
     """The input of an action: the target rule or column, the submitted form, and the known variables."""
 
     target: str
-    typed: Typed
-    known: Known
+    typed: SubmittedForm
+    known: KnownValuesByName
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
+class TableAction:
     """A structural change to a table, and the message that confirms it."""
 
-    do: Callable[[Grid, Wish], Grid]
+    do: Callable[[Grid, ActionParams], Grid]
     done: LazyString | str = ""
 
 
@@ -70,43 +70,43 @@ def _shift(entries: Iterable[Any], target: str, offset: int) -> tuple[Any, ...]:
     return tuple(reordered)
 
 
-def _shift_rule(offset: int) -> Callable[[Grid, Wish], Grid]:
+def _shift_rule(offset: int) -> Callable[[Grid, ActionParams], Grid]:
     return lambda grid, params: replace(grid, rules=_shift(grid.rules, params.target, offset))
 
 
-def _shift_column(offset: int) -> Callable[[Grid, Wish], Grid]:
-    def shift(grid: Grid, params: Wish) -> Grid:
+def _shift_column(offset: int) -> Callable[[Grid, ActionParams], Grid]:
+    def shift(grid: Grid, params: ActionParams) -> Grid:
         side = _side_of(grid, params.target)
         return _with_columns(grid, side, _shift(getattr(grid, side), params.target, offset))
 
     return shift
 
 
-def _new_input(grid: Grid, params: Wish) -> Grid:
+def _new_input(grid: Grid, params: ActionParams) -> Grid:
     """Add an input column for the selected known variable."""
     variable = params.known.get(params.typed.get("new_inputs", ""))
     return grid if variable is None else _with_columns(grid, "inputs", [*grid.inputs, column_for(variable)])
 
 
-def _new_output(grid: Grid, params: Wish) -> Grid:
-    name = whole(params.typed.get("new_outputs", "").strip(), LONGEST)
+def _new_output(grid: Grid, params: ActionParams) -> Grid:
+    name = validate_text_length(params.typed.get("new_outputs", "").strip(), MAX_CELL_LENGTH)
     kind = params.typed.get("new_type", TEXT)
     column = GridColumn(label=name, text=name, type=kind if kind in TYPES else TEXT)
     return _with_columns(grid, "outputs", [*grid.outputs, column]) if name else grid
 
 
-def _new_rule(grid: Grid, params: Wish) -> Grid:
+def _new_rule(grid: Grid, params: ActionParams) -> Grid:
     """Insert an empty rule after the target rule, or at the end."""
     index = next(
         (number for number, rule in enumerate(grid.rules, start=1) if rule.id == params.target), len(grid.rules)
     )
-    if len(grid.rules) >= MOST_RULES:
+    if len(grid.rules) >= MAX_RULES:
         return grid
     rule = GridRule(inputs=("",) * len(grid.inputs), outputs=("",) * len(grid.outputs))
     return replace(grid, rules=(*grid.rules[:index], rule, *grid.rules[index:]))
 
 
-def _take(grid: Grid, params: Wish) -> Grid:
+def _remove_target(grid: Grid, params: ActionParams) -> Grid:
     """Remove a rule or a column. The last output column stays, because a table needs a result."""
     rules = tuple(rule for rule in grid.rules if rule.id != params.target)
     side = _side_of(grid, params.target)
@@ -116,13 +116,13 @@ def _take(grid: Grid, params: Wish) -> Grid:
     return _with_columns(replace(grid, rules=rules), side, columns)
 
 
-def _paste(grid: Grid, params: Wish) -> Grid:
+def _paste(grid: Grid, params: ActionParams) -> Grid:
     """Paste spreadsheet rows starting at the target cell, adding rules as needed."""
     columns = [*grid.inputs, *grid.outputs]
     column_id = (*params.target.split(":"), "", "")[2]
     top = _first_row(grid, params)
     left = next((index for index, column in enumerate(columns) if column.id == column_id), 0)
-    for number, row in enumerate(_rows(grid, params)[0]):
+    for number, row in enumerate(_parse_pasted_rows(grid, params)[0]):
         if top + number >= len(grid.rules):
             grid = _new_rule(grid, replace(params, target=""))
         rule = grid.rules[top + number]
@@ -131,9 +131,9 @@ def _paste(grid: Grid, params: Wish) -> Grid:
             if index < len(columns):
                 column = columns[index]
                 is_test = index < len(grid.inputs)
-                choice_labels = words_of(column, params.known) if is_test else NO_WORDS
-                cells[index] = written_cell(
-                    text, column.type, is_test=is_test, words=choice_labels, unit=unit_of(column, params.known)
+                choice_labels = column_choice_labels(column, params.known) if is_test else NO_LABELS
+                cells[index] = cell_to_feel(
+                    text, column.type, is_test=is_test, labels=choice_labels, unit=unit_of(column, params.known)
                 )
             elif index == len(columns):
                 cells[index] = text.strip()
@@ -144,15 +144,15 @@ def _paste(grid: Grid, params: Wish) -> Grid:
     return grid
 
 
-def _first_row(grid: Grid, params: Wish) -> int:
+def _first_row(grid: Grid, params: ActionParams) -> int:
     """Return the index of the rule at which pasting starts. Without a target, it starts after the last rule."""
     rule_id = (*params.target.split(":"), "")[1]
     return next((index for index, rule in enumerate(grid.rules) if rule.id == rule_id), len(grid.rules))
 
 
-def left_out(grid: Grid, params: Wish) -> str:
+def paste_warning(grid: Grid, params: ActionParams) -> str:
     """Return a message explaining why some pasted rows do not fit, or an empty string if all do."""
-    rows, reason = _rows(grid, params)
+    rows, reason = _parse_pasted_rows(grid, params)
     if reason is None:
         return ""
     summary = (
@@ -161,20 +161,20 @@ def left_out(grid: Grid, params: Wish) -> str:
     return f"{summary} {reason}"
 
 
-def _rows(grid: Grid, params: Wish) -> tuple[list[list[str]], LazyString | None]:
+def _parse_pasted_rows(grid: Grid, params: ActionParams) -> tuple[list[list[str]], LazyString | None]:
     """Parse spreadsheet rows from the clipboard. Also return the reason if the rows had to be cut short.
 
     Cells are separated by tabs, and cells with line breaks are quoted.
     """
     text = params.typed.get("pasted", "")
-    max_rows = MOST_RULES - _first_row(grid, params)
+    max_rows = MAX_RULES - _first_row(grid, params)
     lines = io.StringIO(text.replace("\0", "").replace("\r\n", "\n").replace("\r", "\n"))
     rows: list[list[str]] = []
     try:
         for row in filter(any, csv.reader(lines, delimiter="\t")):
             if len(rows) == max_rows:
                 return rows, _TOO_MANY
-            if any(len(cell) > LONGEST for cell in row):
+            if any(len(cell) > MAX_CELL_LENGTH for cell in row):
                 return rows, _TOO_LONG
             rows.append(row)
     except csv.Error:  # A cell exceeds the CSV reader's own size limit.
@@ -182,16 +182,16 @@ def _rows(grid: Grid, params: Wish) -> tuple[list[list[str]], LazyString | None]
     return rows, None
 
 
-ACTS: Final[dict[str, Act]] = {
-    "": Act(lambda grid, _params: grid, _l("Saved.")),
-    "try": Act(lambda grid, _params: grid),
-    "rule": Act(_new_rule),
-    "up": Act(_shift_rule(-1)),
-    "down": Act(_shift_rule(1)),
-    "inputs": Act(_new_input),
-    "outputs": Act(_new_output),
-    "left": Act(_shift_column(-1)),
-    "right": Act(_shift_column(1)),
-    "take": Act(_take, _l("Removed. This can be undone.")),
-    "paste": Act(_paste, _l("Added to the table. This can be undone.")),
+TABLE_ACTIONS: Final[dict[str, TableAction]] = {
+    "": TableAction(lambda grid, _params: grid, _l("Saved.")),
+    "try": TableAction(lambda grid, _params: grid),
+    "rule": TableAction(_new_rule),
+    "up": TableAction(_shift_rule(-1)),
+    "down": TableAction(_shift_rule(1)),
+    "inputs": TableAction(_new_input),
+    "outputs": TableAction(_new_output),
+    "left": TableAction(_shift_column(-1)),
+    "right": TableAction(_shift_column(1)),
+    "take": TableAction(_remove_target, _l("Removed. This can be undone.")),
+    "paste": TableAction(_paste, _l("Added to the table. This can be undone.")),
 }

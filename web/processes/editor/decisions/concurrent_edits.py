@@ -11,36 +11,38 @@ from flask_babel import gettext as _
 from engine import Grid
 from web.core.task_forms import DifferentLine
 from web.core.text.labels import HIT_POLICIES
-from web.processes.editor.concurrent_edits import BEGAN, Inputs, Together, began_with, put_together
-from web.processes.editor.decisions.submitted_grid import TYPES, Typed, cell_name, otherwise_name
-from web.processes.text.expressions.known_values import Known
-from web.processes.text.tables.cells import NO_WORDS, heading_of, shown_cell, words_of
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs, baseline_for, merge_inputs
+from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name
+from web.processes.text.expressions.known_values import KnownValuesByName
+from web.processes.text.tables.cells import NO_LABELS, column_choice_labels, format_cell, heading_of
 
-_OF_COLUMNS: Final = ("label", "text", "type", "values")
-_KINDS: Final = frozenset({"name", "policy", "cell", "otherwise", *_OF_COLUMNS})
+_COLUMN_ATTRIBUTES: Final = ("label", "text", "type", "values")
+_KINDS: Final = frozenset({"name", "policy", "cell", "otherwise", *_COLUMN_ATTRIBUTES})
 
 
-def inputs_in(grid: Grid, known: Known) -> Inputs:
+def inputs_in(grid: Grid, known: KnownValuesByName) -> Inputs:
     """Return the initial values of a table's HTML inputs."""
-    return {name: [text] for name, _label, text in _shown(grid, known)}
+    return {name: [text] for name, _label, text in _table_inputs(grid, known)}
 
 
-def began_of(grid: Grid, known: Known) -> str:
+def table_baseline(grid: Grid, known: KnownValuesByName) -> str:
     """Return the baseline that later shows which of a table's inputs the user changed."""
-    return began_with(inputs_in(grid, known), _part)
+    return baseline_for(inputs_in(grid, known), _part)
 
 
-def with_others(typed: Typed, grid: Grid, known: Known) -> Together:
+def merge_table_inputs(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> MergedInputs:
     """Merge the submitted inputs with others' changes. An edit to a rule that was removed is a conflict."""
     current = {name: texts for name, texts in inputs_in(grid, known).items() if name in typed}
-    merged = put_together(typed[BEGAN], typed.to_dict(flat=False), current, _part)
+    merged = merge_inputs(typed[BASELINE_INPUT], typed.to_dict(flat=False), current, _part)
     orphaned = {name for name, texts in merged.inputs.items() if _part(name) and name not in current and any(texts)}
     return replace(merged, clashes=merged.clashes | orphaned)
 
 
-def both_cells(typed: Typed, grid: Grid, known: Known, names: Collection[str]) -> list[DifferentLine]:
+def both_cells(
+    typed: SubmittedForm, grid: Grid, known: KnownValuesByName, names: Collection[str]
+) -> list[DifferentLine]:
     """Return the submitted and the stored value of each of the specified inputs."""
-    stored = {name: (label, text) for name, label, text in _shown(grid, known)}
+    stored = {name: (label, text) for name, label, text in _table_inputs(grid, known)}
     differences = []
     for name in (name for name in typed if name in names):
         label, stored_text = stored.get(name, (str(_("In a rule or column that was removed")), ""))
@@ -60,26 +62,26 @@ def _part(name: str) -> str:
     return name if name.partition(":")[0] in _KINDS else ""
 
 
-def _shown(grid: Grid, known: Known) -> Iterator[tuple[str, str, str]]:
+def _table_inputs(grid: Grid, known: KnownValuesByName) -> Iterator[tuple[str, str, str]]:
     """Yield the name, label and displayed value of each HTML input of a table."""
     yield "name", _("Decision name"), grid.name
     yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
     for column in (*grid.inputs, *grid.outputs):
-        for attribute in _OF_COLUMNS:
+        for attribute in _COLUMN_ATTRIBUTES:
             yield f"{attribute}:{column.id}", heading_of(column), getattr(column, attribute)
     for column in grid.outputs:
         yield (
             otherwise_name(column.id),
             _("When no rule matches"),
-            shown_cell(column.otherwise, column.type, is_test=False),
+            format_cell(column.otherwise, column.type, is_test=False),
         )
-    choice_labels = {column.id: words_of(column, known) for column in grid.inputs}
+    choice_labels = {column.id: column_choice_labels(column, known) for column in grid.inputs}
     label_template = _("Rule %(number)s: %(column)s", number="%(number)s", column="%(column)s")
     for number, rule in enumerate(grid.rules, start=1):
         cells = [*zip(grid.inputs, rule.inputs, strict=False), *zip(grid.outputs, rule.outputs, strict=False)]
         for column, text in cells:
-            display_text = shown_cell(
-                text, column.type, is_test=column.id in choice_labels, words=choice_labels.get(column.id, NO_WORDS)
+            display_text = format_cell(
+                text, column.type, is_test=column.id in choice_labels, labels=choice_labels.get(column.id, NO_LABELS)
             )
             yield (
                 cell_name(rule.id, column.id),

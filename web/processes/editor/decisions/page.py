@@ -12,43 +12,51 @@ from flask_babel import gettext as _
 from engine import DecisionGrids, DeploymentRejected, Draft, DraftState, Grid, GridColumn, GridRule
 from web.core.composition import Reading
 from web.processes.drafts.file_pages import Files, origin
-from web.processes.editor.decisions.concurrent_edits import began_of
-from web.processes.editor.decisions.submitted_grid import TYPES, Typed, cell_name, mark_of, otherwise_name
-from web.processes.editor.decisions.try_out import Question, Tried, questions_of, try_table
+from web.processes.editor.decisions.concurrent_edits import table_baseline
+from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name, table_hash
+from web.processes.editor.decisions.try_out import TrialRunInput, TrialRunResult, trial_run_inputs, try_table
 from web.processes.editor.views import changed_by
 from web.processes.text.diagrams import used_at
-from web.processes.text.expressions.known_values import Known, known_in
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.expressions.known_values import KnownValuesByName, known_values_of_draft
+from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.tables.analysis import remarks_on
-from web.processes.text.tables.cells import NO_WORDS, TEXT, YES_NO, allowed_texts, heading_of, shown_cell, words_of
+from web.processes.text.tables.cells import (
+    NO_LABELS,
+    TEXT,
+    YES_NO,
+    allowed_texts,
+    column_choice_labels,
+    format_cell,
+    heading_of,
+)
 from web.processes.text.tables.legend import Legend, legend_of
 
 REMARK: Final = "remark"
-_MOST_OFFERED: Final = 100
+_MAX_SUGGESTIONS: Final = 100
 _NARROW: Final = 6
 _WIDE: Final = 18
 """The cell lengths, in characters, that separate narrow, normal and wide columns."""
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class DecisionGridCell:
     """A cell of the grid. `theirs` is the value that someone else has saved in the meantime."""
 
     name: str
     label: str
     value: str
     theirs: str | None = None
-    problems: Sequence[ToldProblem] = ()
+    problems: Sequence[DescribedProblem] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class RuleRow:
     """A rule as a row of the grid."""
 
     id: str
     number: int
-    cells: Sequence[Cell]
-    problems: Sequence[ToldProblem]
+    cells: Sequence[DecisionGridCell]
+    problems: Sequence[DescribedProblem]
     is_matched: bool
 
 
@@ -62,11 +70,11 @@ class TablePage:
     grid: Grid
     steps: Sequence[str]  # The steps that call the decision.
     others: Sequence[str]  # Other decisions in the same file, which a grid cannot show.
-    known: Known
-    problems: Mapping[tuple[str, str], Sequence[ToldProblem]]  # by rule and column
-    typed: Typed | None = None  # The submitted values that could not be saved.
-    tried: Tried | None = None
-    questions: Sequence[Question] = ()
+    known: KnownValuesByName
+    problems: Mapping[tuple[str, str], Sequence[DescribedProblem]]  # by rule and column
+    typed: SubmittedForm | None = None  # The submitted values that could not be saved.
+    tried: TrialRunResult | None = None
+    questions: Sequence[TrialRunInput] = ()
     clashes: frozenset[str] | None = None  # The inputs that someone else also changed, if known.
 
     @property
@@ -77,16 +85,16 @@ class TablePage:
     @property
     def mark(self) -> str:
         """A hash for detecting later whether the displayed table has changed."""
-        return mark_of(self.grid, self.known)
+        return table_hash(self.grid, self.known)
 
     @property
     def began(self) -> str:
         """The baseline for detecting later which inputs the user changed."""
-        return began_of(self.grid, self.known)
+        return table_baseline(self.grid, self.known)
 
-    def said(self, name: str, shown: str) -> str:
+    def input_value(self, name: str, stored_text: str) -> str:
         """Return an input's value: the unsaved submission if there is one, or else the stored text."""
-        return shown if self.typed is None else self.typed.get(name, shown).strip()
+        return stored_text if self.typed is None else self.typed.get(name, stored_text).strip()
 
     @property
     def changed_by(self) -> str:
@@ -104,11 +112,11 @@ class TablePage:
         return [*self.grid.inputs, *self.grid.outputs]
 
     @property
-    def rows(self) -> list[Row]:
+    def rows(self) -> list[RuleRow]:
         """The rules as they are shown."""
         matched = self.tried.matched if self.tried is not None else frozenset()
         return [
-            Row(
+            RuleRow(
                 id=rule.id,
                 number=number,
                 cells=list(self._cells(rule, number)),
@@ -134,22 +142,24 @@ class TablePage:
         return widths
 
     @property
-    def otherwise(self) -> list[Cell]:
+    def otherwise(self) -> list[DecisionGridCell]:
         """The cells for the table's default outputs, which apply when no rule matches."""
         return [
-            self._shown(otherwise_name(column.id), column, column.otherwise, str(_("When no rule matches")), ())
+            self._feel_cell(otherwise_name(column.id), column, column.otherwise, str(_("When no rule matches")), ())
             for column in self.grid.outputs
         ]
 
     @property
     def offered(self) -> dict[str, list[str]]:
         """The suggestions for each column's cells, by column ID: its allowed values, or else the values in use."""
-        suggestions = {column.id: list(words_of(column, self.known).values()) for column in self.grid.inputs}
+        suggestions = {
+            column.id: list(column_choice_labels(column, self.known).values()) for column in self.grid.inputs
+        }
         for index, column in enumerate(self.grid.outputs):
-            used_values = [shown_cell(rule.outputs[index], TEXT, is_test=False) for rule in self.grid.rules]
+            used_values = [format_cell(rule.outputs[index], TEXT, is_test=False) for rule in self.grid.rules]
             cells = allowed_texts(column) or used_values
             suggestions[column.id] = (
-                list(dict.fromkeys(filter(None, cells)))[:_MOST_OFFERED] if column.type == TEXT else []
+                list(dict.fromkeys(filter(None, cells)))[:_MAX_SUGGESTIONS] if column.type == TEXT else []
             )
         boolean_labels = [str(_("yes")), str(_("no"))]
         return suggestions | {column.id: boolean_labels for column in self.columns if column.type == YES_NO}
@@ -160,7 +170,7 @@ class TablePage:
         return legend_of(self.grid)
 
     @property
-    def all_problems(self) -> list[tuple[str, ToldProblem]]:
+    def all_problems(self) -> list[tuple[str, DescribedProblem]]:
         """All validation problems of the table, each with the name of its cell or an empty string."""
         return [
             (cell_name(rule, column) if rule and column else "", problem)
@@ -168,33 +178,40 @@ class TablePage:
             for problem in problems
         ]
 
-    def shown(self, **context: object) -> str:
+    def render(self, **context: object) -> str:
         """Render the page."""
         return render_template("processes/decision.html", page=self, types=TYPES, came=origin(), **context)
 
-    def _cells(self, rule: GridRule, number: int) -> Iterator[Cell]:
+    def _cells(self, rule: GridRule, number: int) -> Iterator[DecisionGridCell]:
         for side, columns in ((rule.inputs, self.grid.inputs), (rule.outputs, self.grid.outputs)):
             for index, column in enumerate(columns):
                 label = _("Rule %(number)s: %(column)s", number=number, column=heading_of(column))
                 text = side[index] if index < len(side) else ""
                 problems = self.problems.get((rule.id, column.id), ())
-                yield self._shown(cell_name(rule.id, column.id), column, text, label, problems)
+                yield self._feel_cell(cell_name(rule.id, column.id), column, text, label, problems)
         label = _("Rule %(number)s: %(column)s", number=number, column=_("Remark"))
         yield self._cell(cell_name(rule.id, REMARK), label, " ".join(rule.remark.split()), ())
 
-    def _shown(self, name: str, column: GridColumn, text: str, label: str, problems: Sequence[ToldProblem]) -> Cell:
+    def _feel_cell(
+        self, name: str, column: GridColumn, text: str, label: str, problems: Sequence[DescribedProblem]
+    ) -> DecisionGridCell:
         is_test = column in self.grid.inputs
-        choice_labels = words_of(column, self.known) if is_test else NO_WORDS
-        return self._cell(name, label, shown_cell(text, column.type, is_test=is_test, words=choice_labels), problems)
+        choice_labels = column_choice_labels(column, self.known) if is_test else NO_LABELS
+        return self._cell(name, label, format_cell(text, column.type, is_test=is_test, labels=choice_labels), problems)
 
-    def _cell(self, name: str, label: str, stored_text: str, problems: Sequence[ToldProblem]) -> Cell:
-        value = self.said(name, stored_text)
+    def _cell(self, name: str, label: str, stored_text: str, problems: Sequence[DescribedProblem]) -> DecisionGridCell:
+        value = self.input_value(name, stored_text)
         differs = value != stored_text and (self.clashes is None or name in self.clashes)
-        return Cell(name, label, value, stored_text if differs else None, problems)
+        return DecisionGridCell(name, label, value, stored_text if differs else None, problems)
 
 
 def open_table_page(
-    read: Reading, draft_id: int, decision: str, *, typed: Typed | None = None, tries: Typed | None = None
+    read: Reading,
+    draft_id: int,
+    decision: str,
+    *,
+    typed: SubmittedForm | None = None,
+    tries: SubmittedForm | None = None,
 ) -> TablePage:
     """Load a decision table of a draft for its editor. Respond with 404 if there is no such table.
 
@@ -208,12 +225,14 @@ def open_table_page(
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)
     name, grids, grid = find_table(files, decision) or abort(404)
-    problems_by_cell: dict[tuple[str, str], list[ToldProblem]] = {}
-    for problem in told_all(problem for problem in read.deployments.check_proposed(files) if problem.file == name):
+    problems_by_cell: dict[tuple[str, str], list[DescribedProblem]] = {}
+    for problem in describe_problems(
+        problem for problem in read.deployments.check_proposed(files) if problem.file == name
+    ):
         problems_by_cell.setdefault(grids.place_of(problem.element_id), []).append(problem)
-    known = {value.name: value for value in known_in(read, draft_id).before_decision(grid.id)}
+    known = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(grid.id)}
     for remark in remarks_on(grid, known):
-        remark_problem = ToldProblem(
+        remark_problem = DescribedProblem(
             "table_remark",
             refuses=False,
             file=name,
@@ -224,7 +243,7 @@ def open_table_page(
             remedy=remark.remedy,
         )
         problems_by_cell.setdefault((remark.rule, remark.column), []).append(remark_problem)
-    questions = questions_of(grid, known, tries)
+    questions = trial_run_inputs(grid, known, tries)
     return TablePage(
         read=read,
         draft=draft,

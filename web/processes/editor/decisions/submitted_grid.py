@@ -13,11 +13,20 @@ from werkzeug.datastructures import MultiDict
 
 from engine import Grid, GridColumn, GridRule
 from web.core.text.labels import HIT_POLICIES
-from web.core.text.typed_text import whole
-from web.processes.text.expressions.known_values import Known, KnownValue
-from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, shown_cell, unit_of, words_of, written_cell
+from web.core.text.typed_text import validate_text_length
+from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from web.processes.text.tables.cells import (
+    DATE,
+    NUMBER,
+    TEXT,
+    YES_NO,
+    cell_to_feel,
+    column_choice_labels,
+    format_cell,
+    unit_of,
+)
 
-Typed = MultiDict[str, str]
+SubmittedForm = MultiDict[str, str]
 TYPES: Final[dict[str, LazyString]] = {
     TEXT: _l("text"),
     NUMBER: _l("number"),
@@ -26,13 +35,13 @@ TYPES: Final[dict[str, LazyString]] = {
 }
 _TYPE_OF: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
 _COLLECT: Final = "COLLECT "
-LONGEST: Final = 2_000
+MAX_CELL_LENGTH: Final = 2_000
 """The maximum number of characters in one cell."""
 
 
-def mark_of(grid: Grid, known: Known) -> str:
+def table_hash(grid: Grid, known: KnownValuesByName) -> str:
     """Return a hash of a table and its choice labels, with which a page detects later changes."""
-    choice_labels = [sorted(words_of(column, known).items()) for column in grid.inputs]
+    choice_labels = [sorted(column_choice_labels(column, known).items()) for column in grid.inputs]
     return hashlib.sha256(repr((grid, choice_labels)).encode()).hexdigest()[:16]
 
 
@@ -51,7 +60,7 @@ def column_for(value: KnownValue) -> GridColumn:
     return GridColumn(label=value.label, text=value.name, type=_TYPE_OF.get(value.kind, ""))
 
 
-def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
+def typed_grid(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> Grid:
     """Apply the submitted values to a table. Cells that are absent or unchanged keep their exact FEEL text."""
     inputs = tuple(_column(typed, column) for column in grid.inputs)
     outputs = tuple(_output(typed, column) for column in grid.outputs)
@@ -63,18 +72,18 @@ def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
         def entered(column: GridColumn) -> str | None:
             return typed.get(cell_name(rule.id, column.id))
 
-        input_cells = zip(_whole(rule.inputs, inputs), grid.inputs, inputs, strict=True)
-        output_cells = zip(_whole(rule.outputs, outputs), grid.outputs, outputs, strict=True)
+        input_cells = zip(_fit_to_columns(rule.inputs, inputs), grid.inputs, inputs, strict=True)
+        output_cells = zip(_fit_to_columns(rule.outputs, outputs), grid.outputs, outputs, strict=True)
         return replace(
             rule,
             inputs=tuple(_cell(entered(old), text, old, new, known) for text, old, new in input_cells),
             outputs=tuple(_cell(entered(old), text, old, new, None) for text, old, new in output_cells),
-            remark=_said(typed, cell_name(rule.id, "remark"), rule.remark),
+            remark=_submitted_text(typed, cell_name(rule.id, "remark"), rule.remark),
         )
 
     return replace(
         grid,
-        name=whole(typed.get("name", "").strip(), LONGEST) or grid.name,
+        name=validate_text_length(typed.get("name", "").strip(), MAX_CELL_LENGTH) or grid.name,
         hit_policy=_COLLECT.strip() if collects else policy,
         aggregation=policy.removeprefix(_COLLECT) if collects else "",
         inputs=inputs,
@@ -83,40 +92,46 @@ def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
     )
 
 
-def _column(typed: Typed, column: GridColumn) -> GridColumn:
+def _column(typed: SubmittedForm, column: GridColumn) -> GridColumn:
     names = ("label", "text", "type", "values")
-    attributes = {name: _said(typed, f"{name}:{column.id}", getattr(column, name)) for name in names}
+    attributes = {name: _submitted_text(typed, f"{name}:{column.id}", getattr(column, name)) for name in names}
     return replace(column, **attributes)
 
 
-def _output(typed: Typed, before: GridColumn) -> GridColumn:
+def _output(typed: SubmittedForm, before: GridColumn) -> GridColumn:
     column = _column(typed, before)
     return replace(
         column, otherwise=_cell(typed.get(otherwise_name(column.id)), before.otherwise, before, column, None)
     )
 
 
-def _whole(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequence[str]:
+def _fit_to_columns(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequence[str]:
     """Pad or truncate a rule's cells so that there is one for each column."""
     return [*cells, *[""] * len(columns)][: len(columns)]
 
 
-def _cell(entered: str | None, text: str, before: GridColumn, after: GridColumn, known: Known | None) -> str:
+def _cell(
+    entered: str | None, text: str, before: GridColumn, after: GridColumn, known: KnownValuesByName | None
+) -> str:
     """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
     is_test = known is not None
-    old_labels = words_of(before, known or {})
-    new_labels = words_of(after, known or {})
-    display_text = shown_cell(text, before.type, is_test=is_test, words=old_labels)
+    old_labels = column_choice_labels(before, known or {})
+    new_labels = column_choice_labels(after, known or {})
+    display_text = format_cell(text, before.type, is_test=is_test, labels=old_labels)
     if entered is None or (entered.strip() == display_text and (before.type, old_labels) == (after.type, new_labels)):
         return text
-    return written_cell(
-        whole(entered, LONGEST), after.type, is_test=is_test, words=new_labels, unit=unit_of(after, known or {})
+    return cell_to_feel(
+        validate_text_length(entered, MAX_CELL_LENGTH),
+        after.type,
+        is_test=is_test,
+        labels=new_labels,
+        unit=unit_of(after, known or {}),
     )
 
 
-def _said(typed: Typed, name: str, current: str) -> str:
+def _submitted_text(typed: SubmittedForm, name: str, current: str) -> str:
     """Return an input's submitted text, or the current text if the input is absent or unchanged."""
     entered = typed.get(name)
     if entered is None or entered.strip() == " ".join(current.split()):
         return current
-    return whole(entered.strip(), LONGEST)
+    return validate_text_length(entered.strip(), MAX_CELL_LENGTH)

@@ -16,9 +16,9 @@ from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compi
 from web.core.composition import Reading, evaluate
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
-from web.processes.editor.decisions.submitted_grid import Typed, column_for
-from web.processes.text.expressions.known_values import Known, KnownValue
-from web.processes.text.tables.cells import YES_NO, unit_of, value_of, words_of
+from web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
+from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from web.processes.text.tables.cells import YES_NO, column_choice_labels, unit_of, value_of
 from workflows.core.numbers import without_exponent
 from workflows.processes.decision_tables.contracts import CONTRACTS
 
@@ -32,7 +32,7 @@ FAILURES: Final[dict[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class TrialRunInput:
     """A variable that the user enters for a trial run of a table."""
 
     name: str
@@ -41,7 +41,7 @@ class Question:
 
 
 @dataclass(frozen=True, slots=True)
-class Tried:
+class TrialRunResult:
     """The result of a trial run: the IDs of the matching rules, the output as text, and any failure messages."""
 
     matched: frozenset[str]
@@ -49,7 +49,7 @@ class Tried:
     failures: Sequence[str] = ()
 
 
-def questions_of(grid: Grid, known: Known, typed: Typed | None) -> list[Question]:
+def trial_run_inputs(grid: Grid, known: KnownValuesByName, typed: SubmittedForm | None) -> list[TrialRunInput]:
     """Return the variables that a table's input columns read, with the values that the user entered."""
     columns_by_variable: dict[str, GridColumn] = {}
     for column in grid.inputs:
@@ -63,12 +63,14 @@ def questions_of(grid: Grid, known: Known, typed: Typed | None) -> list[Question
         for name in sorted(names):
             columns_by_variable.setdefault(name, column_for(known.get(name) or KnownValue(name, name)))
     return [
-        Question(name, column, typed.get(f"try:{name}", "") if typed else "")
+        TrialRunInput(name, column, typed.get(f"try:{name}", "") if typed else "")
         for name, column in columns_by_variable.items()
     ]
 
 
-def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Question], known: Known) -> Tried:
+def try_table(
+    read: Reading, draft_id: int, grid: Grid, questions: Sequence[TrialRunInput], known: KnownValuesByName
+) -> TrialRunResult:
     """Evaluate a draft's table with the entered values, as a process would."""
     values: dict[str, object] = {}
     for question in questions:
@@ -77,7 +79,7 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
             question.typed,
             column.type,
             lambda text: evaluate(text, {}),
-            words_of(column, known),
+            column_choice_labels(column, known),
             unit_of(column, known),
         )
         if value is None and column.type == YES_NO and grid.id in CONTRACTS:
@@ -93,25 +95,25 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
     except ExpressionError:
         outcome = None
     if outcome is None:
-        return Tried(frozenset(), "", [str(FAILURES["unreadable"])])
+        return TrialRunResult(frozenset(), "", [str(FAILURES["unreadable"])])
     rules = [rule.id for table in outcome.tables for rule in table.matched if rule.id]
     rule_ids = [rule.id for rule in grid.rules]
     numbers = [rule.rule for table in outcome.tables if table.name == grid.name for rule in table.matched]
     matched = frozenset(rules) | {rule_ids[number - 1] for number in numbers if number <= len(rule_ids)}
     codes = dict.fromkeys(failure.code for failure in outcome.failures)
-    return Tried(
-        matched, told_value(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
+    return TrialRunResult(
+        matched, format_result(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
     )
 
 
-def told_value(value: object) -> str:
+def format_result(value: object) -> str:
     """Format a decision's result for display."""
     if value is None:
         return str(_("nothing"))
     if isinstance(value, bool):
         return str(_("yes") if value else _("no"))
     if isinstance(value, Mapping):
-        return ", ".join(f"{name}: {told_value(part)}" for name, part in value.items())
+        return ", ".join(f"{name}: {format_result(part)}" for name, part in value.items())
     if isinstance(value, list):
-        return ", ".join(map(told_value, value)) or str(_("nothing"))
+        return ", ".join(map(format_result, value)) or str(_("nothing"))
     return long_date(value) if isinstance(value, dt.date) else translated(str(without_exponent(value)))

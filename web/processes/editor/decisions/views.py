@@ -35,27 +35,27 @@ from web.processes.drafts.file_pages import (
     Changes,
     Files,
     StepReassigned,
+    assign_to_origin_step,
     assigned_to,
-    beside,
-    by_itself,
-    given_to,
-    keep,
+    autosave_response,
+    is_background_request,
     origin,
+    save_file_changes,
 )
 from web.processes.drafts.uploads import read_upload
-from web.processes.editor.concurrent_edits import BEGAN, Together
-from web.processes.editor.decisions.actions import ACTS, Wish, left_out
-from web.processes.editor.decisions.concurrent_edits import both_cells, inputs_in, with_others
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, MergedInputs
+from web.processes.editor.decisions.actions import TABLE_ACTIONS, ActionParams, paste_warning
+from web.processes.editor.decisions.concurrent_edits import both_cells, inputs_in, merge_table_inputs
 from web.processes.editor.decisions.page import TablePage, find_table, open_table_page
-from web.processes.editor.decisions.submitted_grid import Typed, column_for, mark_of, typed_grid
-from web.processes.editor.forms.field_keys import made_name
+from web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for, table_hash, typed_grid
+from web.processes.editor.forms.field_keys import key_from_label
 from web.processes.text.diagrams import used_at
-from web.processes.text.expressions.known_values import KnownValue, known_in
+from web.processes.text.expressions.known_values import KnownValue, known_values_of_draft
 from web.processes.text.tables.cells import TEXT
-from web.processes.versions.exports import answer_file
+from web.processes.versions.exports import send_process_file
 from workflows.organization.roles import ADMINISTRATOR
 
-Answer = Response | str | tuple[str, int]
+ViewResult = Response | str | tuple[str, int]
 SUFFIX: Final = ".dmn"
 _ANCHORS: Final = {"rule": "rules-end", "inputs": "columns", "outputs": "columns"}
 """The page anchor to open after each action that adds a rule or column."""
@@ -76,34 +76,34 @@ class DecisionFileLine:
 @requires_role(ADMINISTRATOR)
 def draft_decisions(draft_id: int) -> str:
     """List the decisions of a draft, with the steps that call them."""
-    return _listed(draft_id)
+    return _render_list(draft_id)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/decision")
 @requires_role(ADMINISTRATOR)
-def draft_decision(draft_id: int) -> Answer:
+def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
     with reading() as read:
         if find_table(read.drafts.files(draft_id), request.args.get("decision", "")) is None:
             return _to_list(draft_id)
-        return open_table_page(read, draft_id, request.args.get("decision", "")).shown()
+        return open_table_page(read, draft_id, request.args.get("decision", "")).render()
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decision")
 @requires_role(ADMINISTRATOR)
-def save_decision(draft_id: int) -> Answer:
+def save_decision(draft_id: int) -> ViewResult:
     """Save a table's submitted values, and optionally change its rules and columns or try it."""
     typed = request.form
     key = typed.get("decision", "")
     action, _colon, target = typed.get("act", "").partition(":")
     # On autosave, htmx also sends the last pressed button.
-    action = action if action in ACTS and not by_itself() else ""
+    action = action if action in TABLE_ACTIONS and not is_background_request() else ""
     seen_hash = typed.get("over") or typed.get("draft_version", "")
     with reading() as read:
-        known = {value.name: value for value in known_in(read, draft_id).before_decision(key)}
+        known = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(key)}
 
     warning = ""
-    merged: Together | None = None
+    merged: MergedInputs | None = None
 
     def change(files: Files) -> Changes:
         nonlocal warning, merged
@@ -111,31 +111,31 @@ def save_decision(draft_id: int) -> Answer:
         if table is None:
             raise ChangedMeanwhile
         name, grids, grid = table
-        merged = with_others(typed, grid, known) if BEGAN in typed else None
+        merged = merge_table_inputs(typed, grid, known) if BASELINE_INPUT in typed else None
         edited = typed_grid(_merged(typed, merged), grid, known)
         has_conflict = edited != grid if merged is None else bool(merged.clashes)
-        if has_conflict and mark_of(grid, known) != (seen_hash if merged is None else typed.get("over")):
+        if has_conflict and table_hash(grid, known) != (seen_hash if merged is None else typed.get("over")):
             raise ChangedMeanwhile
-        params = Wish(target, typed, known)
-        warning = left_out(edited, params) if action == "paste" else ""
-        edited = ACTS[action].do(edited, params)
+        params = ActionParams(target, typed, known)
+        warning = paste_warning(edited, params) if action == "paste" else ""
+        edited = TABLE_ACTIONS[action].do(edited, params)
         if edited == grid:
             return {}
         grids.write(edited)
         return {name: grids.written()}
 
     try:
-        keep(draft_id, change, goes_on=not action and seen_hash != typed.get("since", ""))
+        save_file_changes(draft_id, change, goes_on=not action and seen_hash != typed.get("since", ""))
     except (ChangedMeanwhile, DraftNotEditable):
-        return _not_kept(draft_id, key, merged)
-    if by_itself() or action == "try":
+        return _conflict_response(draft_id, key, merged)
+    if is_background_request() or action == "try":
         with reading() as read:
             page = open_table_page(read, draft_id, key, tries=typed if action == "try" else None)
-            return page.shown() if action == "try" else _kept(page, merged)
+            return page.render() if action == "try" else _saved_response(page, merged)
     if warning:
         flash(warning, "due")
-    elif ACTS[action].done:
-        flash(str(ACTS[action].done), "done")
+    elif TABLE_ACTIONS[action].done:
+        flash(str(TABLE_ACTIONS[action].done), "done")
     anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
     url = url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin(), _anchor=anchor)
     return redirect(url, code=303)
@@ -143,15 +143,15 @@ def save_decision(draft_id: int) -> Answer:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
-def begin_decision(draft_id: int) -> Answer:
+def begin_decision(draft_id: int) -> ViewResult:
     """Create a decision table, and assign it to the step from which the user came."""
     origin_params = origin()
     key = ""
     with reading() as read:
         known = _known_at(read, draft_id, origin_params)
-        bound = _new_table(read, known).submit({}, request.form.to_dict(flat=False))
+        bound = _new_table_form(read, known).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
-        return _listed(draft_id, new=bound), 422
+        return _render_list(draft_id, new=bound), 422
     answers = {name: str(value) for name, value in bound.values.items()}
     input_column = next(column_for(value) for value in known if value.name == answers["asks"])
     output_column = GridColumn(label=answers["answers"], text=answers["answers"], type=TEXT)
@@ -161,17 +161,17 @@ def begin_decision(draft_id: int) -> Answer:
         taken = {PurePath(name).stem for name in files} | {
             decision_id for name in files for decision_id in _ids_in(files, name)
         }
-        key = made_name(answers["name"], taken)
+        key = key_from_label(answers["name"], taken)
         grids = DecisionGrids(new_decision(key, answers["name"]))
         (empty,) = grids.grids()
         rule = GridRule(inputs=("",), outputs=("",))
         grids.write(replace(empty, inputs=(input_column,), outputs=(output_column,), rules=(rule,)))
-        return {f"{key}{SUFFIX}": grids.written(), **given_to(files, origin_params, "decision", key)}
+        return {f"{key}{SUFFIX}": grids.written(), **assign_to_origin_step(files, origin_params, "decision", key)}
 
     try:
-        keep(draft_id, begin)
+        save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
-        return _listed(draft_id, new=bound, refused=str(conflict)), 409
+        return _render_list(draft_id, new=bound, refused=str(conflict)), 409
     flash(_("Table created. Now add its rules."), "done")
     return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin_params), code=303)
 
@@ -179,7 +179,7 @@ def begin_decision(draft_id: int) -> Answer:
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/import")
 @requires_role(ADMINISTRATOR)
 @takes_files
-def import_decisions(draft_id: int) -> Answer:
+def import_decisions(draft_id: int) -> ViewResult:
     """Import decision files into a draft. A file with the same name is replaced, which can be undone."""
     upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
     readable = read_decisions(upload.files, Limits()).files
@@ -187,8 +187,8 @@ def import_decisions(draft_id: int) -> Answer:
     if upload.errors or invalid_names:
         upload_error = upload.errors[0].message if upload.errors else ""
         message = upload_error or _("Not a decision (DMN) file: %(names)s", names=", ".join(invalid_names))
-        return _listed(draft_id, refused=message), 422
-    keep(draft_id, lambda _files: upload.files, revision=request.form.get("revision", type=int))
+        return _render_list(draft_id, refused=message), 422
+    save_file_changes(draft_id, lambda _files: upload.files, revision=request.form.get("revision", type=int))
     flash(_("Imported. This can be undone."), "done")
     return _to_list(draft_id)
 
@@ -200,28 +200,28 @@ def decision_file(draft_id: int) -> Response:
     with reading() as read:
         files = {name: data for name, data in read.drafts.files(draft_id).items() if name.lower().endswith(SUFFIX)}
         name = request.args.get("name", "") or next(iter(files), "")
-        return answer_file(files[name], name) if name in files else _to_list(draft_id)
+        return send_process_file(files[name], name) if name in files else _to_list(draft_id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/remove")
 @requires_role(ADMINISTRATOR)
-def remove_decision(draft_id: int) -> Answer:
+def remove_decision(draft_id: int) -> ViewResult:
     """Remove a decision file from a draft, unless a step uses it."""
     name = request.form.get("name", "")
     with reading() as read:
         files = read.drafts.files(draft_id)
     if name not in files or not name.lower().endswith(SUFFIX):
-        return _listed(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
+        return _render_list(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
     used = used_at(files, "decision")
     if steps := [step for key in _ids_in(files, name) for step in used.get(key, ())]:
         message = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
-        return _listed(draft_id, refused=message), 422
-    keep(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
+        return _render_list(draft_id, refused=message), 422
+    save_file_changes(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
     flash(_("Removed. This can be undone."), "done")
     return _to_list(draft_id)
 
 
-def _listed(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -> str:
+def _render_list(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
@@ -231,15 +231,15 @@ def _listed(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -
             draft=draft,
             editable=draft.state is DraftState.EDITING,
             can_undo=read.drafts.can_undo(draft_id),
-            lines=[_line(files, name, used) for name in sorted(files) if name.lower().endswith(SUFFIX)],
-            new=new or _new_table(read, _known_at(read, draft_id, origin())).open({}),
+            lines=[_describe_file(files, name, used) for name in sorted(files) if name.lower().endswith(SUFFIX)],
+            new=new or _new_table_form(read, _known_at(read, draft_id, origin())).open({}),
             refused=refused,
             assigned=assigned_to(files, origin(), "decision"),
             came=origin(),
         )
 
 
-def _line(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileLine:
+def _describe_file(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileLine:
     steps = [step for key in _ids_in(files, name) for step in used.get(key, ())]
     try:
         grids = DecisionGrids(files[name], name)
@@ -258,10 +258,10 @@ def _ids_in(files: Files, name: str) -> list[str]:
 
 def _known_at(read: Reading, draft_id: int, origin_params: Mapping[str, str]) -> Sequence[KnownValue]:
     """Return the variables available to a new table: those known at the originating step, or else at any step."""
-    return known_in(read, draft_id).at(origin_params.get("step", ""))
+    return known_values_of_draft(read, draft_id).at(origin_params.get("step", ""))
 
 
-def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
+def _new_table_form(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     """Return the form for creating a table."""
     values = choices([(value.name, value.label) for value in known])
     hint = _("You can add more later.")
@@ -273,43 +273,47 @@ def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     return page_form(read, schema("decision", *fields))
 
 
-def _merged(typed: Typed, merged: Together | None) -> Typed:
+def _merged(typed: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:
     if merged is None:
         return typed
     return MultiDict([(name, text) for name, texts in merged.inputs.items() for text in texts])
 
 
-def _not_kept(draft_id: int, key: str, merged: Together | None) -> Answer:
+def _conflict_response(draft_id: int, key: str, merged: MergedInputs | None) -> ViewResult:
     """Report a concurrent edit, showing both values of each conflicting input."""
     with reading() as read:
         if find_table(read.drafts.files(draft_id), key) is None:
-            return _gone(draft_id)
+            return _missing_table_response(draft_id)
         page = open_table_page(read, draft_id, key, typed=_merged(request.form, merged))
         context: dict[str, object] = {"stale": True}
         if merged is not None and page.editable:
             page = replace(page, clashes=merged.clashes)
             context["lines"] = both_cells(request.form, page.grid, page.known, merged.clashes)
-            context["began"] = merged.still_asking(inputs_in(page.grid, page.known))
-        return beside("grid-editor", _state(page, **context)) if by_itself() else (page.shown(**context), 409)
+            context["began"] = merged.baseline_with_conflicts(inputs_in(page.grid, page.known))
+        return (
+            autosave_response("grid-editor", _render_state(page, **context))
+            if is_background_request()
+            else (page.render(**context), 409)
+        )
 
 
-def _kept(page: TablePage, merged: Together | None) -> Response:
+def _saved_response(page: TablePage, merged: MergedInputs | None) -> Response:
     """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
     context: dict[str, object] = {}
     if merged is not None:
-        context["began"] = merged.kept(inputs_in(page.grid, page.known))
+        context["began"] = merged.baseline_after_save(inputs_in(page.grid, page.known))
         context["others"] = both_cells(request.form, page.grid, page.known, merged.taken)
-    return beside("grid-editor", _state(page, **context), version=page.mark)
+    return autosave_response("grid-editor", _render_state(page, **context), version=page.mark)
 
 
-def _state(page: TablePage, **context: object) -> str:
+def _render_state(page: TablePage, **context: object) -> str:
     return render_template("processes/_decision_state.html", page=page, came=origin(), **context)
 
 
-def _gone(draft_id: int) -> Response:
+def _missing_table_response(draft_id: int) -> Response:
     message = _("This decision no longer exists. Nothing was changed.")
-    if by_itself():
-        return beside("grid-editor", message)
+    if is_background_request():
+        return autosave_response("grid-editor", message)
     flash(message, "due")
     return _to_list(draft_id)
 

@@ -9,22 +9,22 @@ from flask_babel import gettext as _
 
 from web.core.forms.form_dates import day_names
 from web.core.forms.page_forms import choice_field, choices, folded, text_field
-from web.core.task_forms.date_limits import EARLIEST, FURTHEST, LATEST, TODAY, Limit, read_limits
-from web.processes.editor.forms.document import LIST, Component, FormDocument, Part, own_part
-from web.processes.editor.forms.field_keys import spelled
+from web.core.task_forms.date_limits import EARLIEST, LATEST, MAX_OFFSET_DAYS, TODAY, Limit, read_limits
+from web.processes.editor.forms.document import LIST, Component, FormDocument, PlacedComponent, extension_of
+from web.processes.editor.forms.field_keys import feel_name
 from web.processes.editor.forms.field_types import label_of, name_of
 
 LIMITS: Final = "limits"
-Row = Mapping[str, Any]
+LimitRow = Mapping[str, Any]
 
 
-def limits_field(document: FormDocument, part: Part) -> dict[str, object]:
+def limits_field(document: FormDocument, part: PlacedComponent) -> dict[str, object]:
     """Return the list field in which the user enters date limits."""
     sides = choices([(EARLIEST, _("not before")), (LATEST, _("not after"))])
-    distance = {"min": -FURTHEST, "max": FURTHEST}
+    distance = {"min": -MAX_OFFSET_DAYS, "max": MAX_OFFSET_DAYS}
     rows = [
         choice_field("side", _("The date is"), values=sides),
-        choice_field("day", _("Reference date"), values=choices(list(_days(document, part).items()))),
+        choice_field("day", _("Reference date"), values=choices(list(_reference_dates(document, part).items()))),
         {
             "type": "number",
             "key": "days",
@@ -53,7 +53,7 @@ def limit_rows(component: Component) -> list[dict[str, Any]]:
     ]
 
 
-def write_limits(component: Component, rows: Sequence[Row]) -> None:
+def write_limits(component: Component, rows: Sequence[LimitRow]) -> None:
     """Store the submitted rows as a field's date limits, unless they are unchanged."""
     limits = tuple(
         Limit(row["side"], row["day"], int(row.get("days") or 0), bool(row.get("ask")), row.get("say") or "")
@@ -65,7 +65,7 @@ def write_limits(component: Component, rows: Sequence[Row]) -> None:
         return
     extension = component.setdefault("saanphaen", {})
     for side in (EARLIEST, LATEST):
-        extension[side] = [_written(limit) for limit in limits if limit.side == side]
+        extension[side] = [_limit_to_json(limit) for limit in limits if limit.side == side]
         if not extension[side]:
             del extension[side]
     if not extension:
@@ -73,19 +73,19 @@ def write_limits(component: Component, rows: Sequence[Row]) -> None:
 
 
 def _limits_of(component: Component) -> tuple[Limit, ...]:
-    return read_limits(own_part(component))
+    return read_limits(extension_of(component))
 
 
-def _written(limit: Limit) -> object:
+def _limit_to_json(limit: Limit) -> object:
     options = {name: value for name, value in (("days", limit.days), ("ask", limit.asks), ("say", limit.say)) if value}
     return {"day": limit.day, **options} if options else limit.day
 
 
-def _days(document: FormDocument, part: Part) -> dict[str, str]:
+def _reference_dates(document: FormDocument, part: PlacedComponent) -> dict[str, str]:
     """Return the labels of the dates that a limit can refer to, including those that the field already uses."""
     others = (other_part.component for other_part in document.parts() if other_part.id != part.id)
     fields = {
-        f"={spelled(name_of(component))}": f"“{label_of(component)}”"
+        f"={feel_name(name_of(component))}": f"“{label_of(component)}”"
         for component in others
         if component.get("type") == "datetime" and component.get("subtype") != "time"
     }

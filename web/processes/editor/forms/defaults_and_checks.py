@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 from engine import FeelError, compile_expression
 from web.core.forms.page_forms import add_error, text_field
 from web.core.task_forms import BoundForm
-from web.processes.editor.forms.document import GROUP, LIST, Component, own_part
+from web.processes.editor.forms.document import GROUP, LIST, Component, extension_of
 from web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
 
-LONGEST: Final = 1000
+MAX_TEXT_LENGTH: Final = 1000
 CHECKS: Final = "checks"
-Row = Mapping[str, Any]
+CheckRow = Mapping[str, Any]
 
 
-def care_fields(kind: str) -> list[Mapping[str, object]]:
+def input_option_fields(kind: str) -> list[Mapping[str, object]]:
     """Return the settings group for a field's input options, or an empty list if its kind has none."""
     if kind in {"", OUTCOME, *WITHOUT_ANSWER}:
         return []
     hint = _("A value from an earlier step, such as meeting.place. This lets a returned step keep its answers.")
-    fields = [text_field("source", _("Default value"), hint=hint, longest=LONGEST, required=False)]
+    fields = [text_field("source", _("Default value"), hint=hint, longest=MAX_TEXT_LENGTH, required=False)]
     if kind == LIST:
         fields.append({"type": "checkbox", "key": "paste", "label": _("Allow pasting rows from Excel or Word")})
         fields.append({"type": "checkbox", "key": "table", "label": _("Show as a table, one line per row")})
@@ -38,8 +38,8 @@ def care_fields(kind: str) -> list[Mapping[str, object]]:
 def _checks_field() -> dict[str, object]:
     when = _("Condition, for example due < previous.due; previous is the row before")
     rows = [
-        text_field("when", when, longest=LONGEST, required=False),
-        text_field("say", _("Message to show"), longest=LONGEST, required=False),
+        text_field("when", when, longest=MAX_TEXT_LENGTH, required=False),
+        text_field("say", _("Message to show"), longest=MAX_TEXT_LENGTH, required=False),
         {"type": "checkbox", "key": "refuse", "label": _("Reject the answer instead of warning")},
     ]
     return {
@@ -53,12 +53,12 @@ def _checks_field() -> dict[str, object]:
 
 def check_rows(component: Component) -> list[dict[str, Any]]:
     """Return the checks of a field as rows."""
-    checks = own_part(component).get(CHECKS)
+    checks = extension_of(component).get(CHECKS)
     rows = [row for row in checks if isinstance(row, dict)] if isinstance(checks, list) else []
     return [{"when": row.get("when"), "say": row.get("say"), "refuse": row.get("refuse") is True} for row in rows]
 
 
-def add_unreadable(bound: BoundForm) -> None:
+def add_feel_errors(bound: BoundForm) -> None:
     """Add an error to the settings form for each invalid FEEL expression."""
     for key, text in _expressions(bound.values):
         try:
@@ -67,13 +67,13 @@ def add_unreadable(bound: BoundForm) -> None:
             add_error(bound, key, _("This is not valid FEEL: %(error)s", error=error))
 
 
-def write_checks(component: Component, rows: Sequence[Row]) -> None:
+def write_checks(component: Component, rows: Sequence[CheckRow]) -> None:
     """Store the submitted rows as a field's checks, unless they are unchanged."""
     checks = [row for row in rows if row.get("when")]
-    if checks == check_rows(component) or [*map(_written, checks)] == own_part(component).get(CHECKS):
+    if checks == check_rows(component) or [*map(_check_to_json, checks)] == extension_of(component).get(CHECKS):
         return
     extension = component.setdefault("saanphaen", {})
-    extension[CHECKS] = [_written(row) for row in checks]
+    extension[CHECKS] = [_check_to_json(row) for row in checks]
     if not checks:
         del extension[CHECKS]
     if not extension:
@@ -85,7 +85,7 @@ def as_expression(text: object) -> object:
     return f"={text}" if isinstance(text, str) and text and not text.startswith("=") else text
 
 
-def _written(row: Row) -> dict[str, Any]:
+def _check_to_json(row: CheckRow) -> dict[str, Any]:
     check = {"when": as_expression(row["when"]), "say": row.get("say") or ""}
     return {**check, "refuse": True} if row.get("refuse") else check
 

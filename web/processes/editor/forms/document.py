@@ -14,12 +14,12 @@ from web.core.task_forms import FormSchemaError
 Component = dict[str, Any]
 GROUP: Final = "group"
 LIST: Final = "dynamiclist"
-_DEEPEST: Final = 20
+_MAX_DEPTH: Final = 20
 """Pages cannot show components that are nested deeper, and validation rejects them."""
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class PlacedComponent:
     """A component and its position. `inside` is the ID of the enclosing group or list, or empty at the top level."""
 
     id: str
@@ -46,7 +46,7 @@ class FormDocument:
         if not isinstance(root, dict) or not isinstance(root.get("components"), list):
             raise FormSchemaError("Expected an object with a list `components`, but there is none.")
         self.root: Component = root
-        self._name_parts()
+        self._assign_missing_ids()
         self._before = copy.deepcopy(root)
 
     @property
@@ -58,15 +58,15 @@ class FormDocument:
         """Serialise the form as JSON."""
         return f"{json.dumps(self.root, ensure_ascii=False, indent=2)}\n".encode()
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[PlacedComponent]:
         """Return all components in order, with each group or list before its children."""
         return list(self._walk(self.root["components"], "", 0))
 
-    def part(self, part_id: str) -> Part | None:
+    def part(self, part_id: str) -> PlacedComponent | None:
         """Return a component by its id."""
         return next((part for part in self.parts() if part.id == part_id), None)
 
-    def holds(self, part: Part) -> set[str]:
+    def holds(self, part: PlacedComponent) -> set[str]:
         """Return the IDs of a component and all its descendants."""
         children = part.component.get("components")
         descendants = self._walk(children, part.id, part.depth + 1) if isinstance(children, list) else ()
@@ -75,42 +75,42 @@ class FormDocument:
     def add(self, component: Component, inside: str = "") -> str:
         """Append a new component to the form, or to a group or list, and return its ID."""
         taken = {part.id for part in self.parts()}
-        new_component = {"id": _fresh(taken), **component}
+        new_component = {"id": _unused_id(taken), **component}
         for child in new_component.get("components", ()):
-            child["id"] = _fresh(taken | {new_component["id"]})
-        self._held_by(inside).append(new_component)
+            child["id"] = _unused_id(taken | {new_component["id"]})
+        self._children_of(inside).append(new_component)
         return str(new_component["id"])
 
-    def move(self, part: Part, by: int) -> None:
+    def move(self, part: PlacedComponent, by: int) -> None:
         """Swap a component with the previous (-1) or next (1) one, if there is one."""
-        siblings = self._held_by(part.inside)
+        siblings = self._children_of(part.inside)
         indexes = [index for index, sibling in enumerate(siblings) if isinstance(sibling, dict)]
         current = next(index for index in indexes if siblings[index] is part.component)
         target = indexes.index(current) + by
         if 0 <= target < len(indexes):
             siblings[current], siblings[indexes[target]] = siblings[indexes[target]], siblings[current]
 
-    def put_into(self, part: Part, inside: str) -> None:
+    def put_into(self, part: PlacedComponent, inside: str) -> None:
         """Move a component to the end of another group or list, or of the form."""
         self.remove(part)
-        self._held_by(inside).append(part.component)
+        self._children_of(inside).append(part.component)
 
-    def remove(self, part: Part) -> None:
+    def remove(self, part: PlacedComponent) -> None:
         """Remove a component and its descendants."""
-        siblings = self._held_by(part.inside)
+        siblings = self._children_of(part.inside)
         siblings[:] = [sibling for sibling in siblings if sibling is not part.component]
 
-    def _held_by(self, inside: str) -> list[Any]:
+    def _children_of(self, inside: str) -> list[Any]:
         parent = self.part(inside) if inside else None
         component = self.root if parent is None else parent.component
         children: list[Any] = component.setdefault("components", [])
         return children
 
-    def _walk(self, components: list[Any], inside: str, depth: int) -> Iterator[Part]:
-        siblings = [entry for entry in components if isinstance(entry, dict)] if depth < _DEEPEST else []
+    def _walk(self, components: list[Any], inside: str, depth: int) -> Iterator[PlacedComponent]:
+        siblings = [entry for entry in components if isinstance(entry, dict)] if depth < _MAX_DEPTH else []
         for index, component in enumerate(siblings):
             part_id = str(component.get("id") or "")
-            yield Part(
+            yield PlacedComponent(
                 id=part_id,
                 component=component,
                 inside=inside,
@@ -121,7 +121,7 @@ class FormDocument:
             if isinstance(component.get("components"), list):
                 yield from self._walk(component["components"], part_id, depth + 1)
 
-    def _name_parts(self) -> None:
+    def _assign_missing_ids(self) -> None:
         """Give an ID to every component that has no unique one."""
         taken: set[str] = set()
         unnamed = []
@@ -132,23 +132,23 @@ class FormDocument:
             else:
                 unnamed.append(part.component)
         for component in unnamed:
-            component["id"] = _fresh(taken)
+            component["id"] = _unused_id(taken)
             taken.add(component["id"])
 
 
-def own_part(holder: Mapping[str, Any]) -> Mapping[str, Any]:
+def extension_of(component: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the `saanphaen` settings of a form or component, which other tools leave untouched."""
-    extension = holder.get("saanphaen")
+    extension = component.get("saanphaen")
     return extension if isinstance(extension, dict) else {}
 
 
-def mark_of(component: Mapping[str, Any]) -> str:
+def component_hash(component: Mapping[str, Any]) -> str:
     """Return a hash of a component without its children, with which a page detects later changes."""
     attributes = {name: value for name, value in component.items() if name != "components"}
     return hashlib.sha256(json.dumps(attributes, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def _fresh(taken: set[str]) -> str:
+def _unused_id(taken: set[str]) -> str:
     number = len(taken) + 1
     while f"field_{number}" in taken:
         number += 1

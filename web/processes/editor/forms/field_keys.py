@@ -11,8 +11,8 @@ from engine import ONE_WORD, THAI_MARKS, is_variable_path
 from web.core.task_forms.values import clean_text
 from web.processes.editor.forms.document import FormDocument
 
-LONGEST_NAME: Final = 100
-_LONGEST_MADE: Final = 40
+MAX_KEY_LENGTH: Final = 100
+_MAX_DERIVED_KEY_LENGTH: Final = 40
 _NO_NAME: Final = re.compile(rf"[^\w{THAI_MARKS}]+")
 _PLAIN: Final = re.compile(ONE_WORD)
 _EXPRESSIONS: Final = frozenset({"hide", "source", "valuesExpression", "when", "text", "say"})
@@ -24,12 +24,12 @@ _NAMES: Final = frozenset({"reason", "valuesKey"})
 """The JSON properties that hold the name of an answer or variable."""
 
 
-def made_name(label: str, taken: Collection[str]) -> str:
+def key_from_label(label: str, taken: Collection[str]) -> str:
     """Derive a key from a label that differs from all keys in `taken`."""
     stem = _NO_NAME.sub("_", clean_text(label).partition("(")[0].lower()).strip("_")
-    if len(stem) > _LONGEST_MADE:
-        cut = stem[: _LONGEST_MADE + 1]
-        stem = cut.rpartition("_")[0] or cut[:_LONGEST_MADE]
+    if len(stem) > _MAX_DERIVED_KEY_LENGTH:
+        cut = stem[: _MAX_DERIVED_KEY_LENGTH + 1]
+        stem = cut.rpartition("_")[0] or cut[:_MAX_DERIVED_KEY_LENGTH]
     if not is_usable(stem):
         stem = f"_{stem}" if stem and is_usable(f"_{stem}") else "answer"
     number = 1
@@ -45,7 +45,7 @@ def is_usable(name: str) -> bool:
     return bool(name) and "." not in name and is_variable_path(name)
 
 
-def spelled(name: str) -> str:
+def feel_name(name: str) -> str:
     """Return a name in FEEL syntax, in backticks if it contains spaces or special characters."""
     return name if _PLAIN.fullmatch(name) and is_usable(name) else f"`{name}`"
 
@@ -55,44 +55,44 @@ def literal(value: object) -> str:
     return json.dumps(value, ensure_ascii=False)
 
 
-def asks(expression: str, name: str) -> bool:
+def refers_to(expression: str, name: str) -> bool:
     """Return whether an expression refers to an answer by this name."""
-    return any(not match[0].startswith('"') for match in _asking(name).finditer(expression))
+    return any(not match[0].startswith('"') for match in _reference_pattern(name).finditer(expression))
 
 
-def _inside(name: str, value: object) -> list[dict[str, Any]]:
+def _nested_objects(name: str, value: object) -> list[dict[str, Any]]:
     """Return the objects in a component's property that may refer to answers, excluding child components."""
     candidates = value if name in {"checks", *_LIMITS} and isinstance(value, list) else [value]
     return [candidate for candidate in candidates if isinstance(candidate, dict)]
 
 
-def _asking(name: str) -> re.Pattern[str]:
+def _reference_pattern(name: str) -> re.Pattern[str]:
     """Return a pattern that matches a name in an expression, and also string literals so that callers can skip them."""
     bounds = rf"[\w{THAI_MARKS}.`]"
-    return re.compile(rf'"(?:[^"\\]|\\.)*"|(?<!{bounds}){re.escape(spelled(name))}(?![\w{THAI_MARKS}`])')
+    return re.compile(rf'"(?:[^"\\]|\\.)*"|(?<!{bounds}){re.escape(feel_name(name))}(?![\w{THAI_MARKS}`])')
 
 
 def rename(document: FormDocument, old: str, new: str) -> None:
     """Update every reference to an answer in a form to use its new name."""
-    pattern = _asking(old)
+    pattern = _reference_pattern(old)
 
     def rename_in(text: str) -> str:
-        return pattern.sub(lambda match: match[0] if match[0].startswith('"') else spelled(new), text)
+        return pattern.sub(lambda match: match[0] if match[0].startswith('"') else feel_name(new), text)
 
     def rename_in_day(day: object) -> object:
         return rename_in(day) if isinstance(day, str) and day.startswith("=") else day
 
-    def visit(holder: dict[str, Any]) -> None:
-        for name, value in list(holder.items()):
-            for child in _inside(name, value):
+    def visit(node: dict[str, Any]) -> None:
+        for name, value in list(node.items()):
+            for child in _nested_objects(name, value):
                 visit(child)
             if name in _NAMES and value == old:
-                holder[name] = new
+                node[name] = new
             elif name in {"day", *_LIMITS}:
-                holder[name] = [*map(rename_in_day, value)] if isinstance(value, list) else rename_in_day(value)
+                node[name] = [*map(rename_in_day, value)] if isinstance(value, list) else rename_in_day(value)
             elif name in _EXPRESSIONS and isinstance(value, str):
                 is_text = name in _TEXTS and not value.startswith("=")
-                holder[name] = _IN_BRACES.sub(lambda match: rename_in(match[0]), value) if is_text else rename_in(value)
+                node[name] = _IN_BRACES.sub(lambda match: rename_in(match[0]), value) if is_text else rename_in(value)
 
     for part in document.parts():
         visit(part.component)

@@ -14,35 +14,35 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, choice_field, choices, page_form, schema, text_field
 from web.core.task_forms import BoundForm
-from web.core.task_forms.numbers import plain_figures, unit_in
+from web.core.task_forms.numbers import normalize_numbers, unit_from_label
 from web.core.task_forms.schema_reader import read_option
 from web.processes.editor.forms.date_limits import LIMITS, limit_rows, limits_field, write_limits
 from web.processes.editor.forms.defaults_and_checks import (
     CHECKS,
-    add_unreadable,
+    add_feel_errors,
     as_expression,
-    care_fields,
     check_rows,
+    input_option_fields,
     write_checks,
 )
-from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, Part
-from web.processes.editor.forms.field_keys import LONGEST_NAME, is_usable, literal, made_name, rename, spelled
+from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, PlacedComponent
+from web.processes.editor.forms.field_keys import MAX_KEY_LENGTH, feel_name, is_usable, key_from_label, literal, rename
 from web.processes.editor.forms.field_types import (
     KINDS,
     OUTCOME,
     WITHOUT_ANSWER,
+    key_property,
+    keys_in_scope,
     kind_of,
     label_of,
-    label_place,
+    label_property,
     name_of,
-    name_place,
-    names_beside,
 )
 from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
-from web.processes.text.choices import Choice
+from web.processes.text.choices import PickerOption
 
 Settings = Mapping[str, object]
-_PLACES: Final[Mapping[str, tuple[str, ...]]] = {
+_SETTING_PATHS: Final[Mapping[str, tuple[str, ...]]] = {
     "text": ("text",),
     "type": ("type",),
     "hint": ("description",),
@@ -63,32 +63,36 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "said": ("saanphaen", "shown"),
 }
 """The path of each setting in a field's JSON. The label, key and options are handled separately."""
-_OFFERED: Final[Mapping[str, tuple[str, ...]]] = {
+_OFFERED_VALUES: Final[Mapping[str, tuple[str, ...]]] = {
     "text_kind": ("", "email", "phone"),
     "subtype": ("date", "time", "datetime"),
 }
-_ALIKE: Final = (("textfield", "textarea"), ("radio", "select", "checklist"))
+_CONVERTIBLE_KINDS: Final = (("textfield", "textarea"), ("radio", "select", "checklist"))
 """Groups of field kinds that can be converted into one another."""
 
 
-def open_settings(read: Reading, document: FormDocument, part: Part) -> BoundForm:
+def open_settings(read: Reading, document: FormDocument, part: PlacedComponent) -> BoundForm:
     """Return a field's settings form, filled with its current settings."""
-    return page_form(read, schema("field", *_asked(document, part))).open(_known(document, part))
+    return page_form(read, schema("field", *_settings_fields(document, part))).open(_current_settings(document, part))
 
 
-def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+def submit_settings(
+    read: Reading, document: FormDocument, part: PlacedComponent, typed: Mapping[str, Sequence[str]]
+) -> BoundForm:
     """Return a field's settings form with the submitted values and their errors."""
     unit, label = (next(iter(typed.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
-    typed = {**typed, **_without_unit(typed, unit or unit_in(label))}
-    bound = page_form(read, schema("field", *_asked(document, part))).submit(_known(document, part), typed)
+    typed = {**typed, **_without_unit(typed, unit or unit_from_label(label))}
+    bound = page_form(read, schema("field", *_settings_fields(document, part))).submit(
+        _current_settings(document, part), typed
+    )
     name = str(bound.values.get("name") or "")
     if name and not is_usable(name):
         add_error(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
-    elif name in names_beside(document, str(bound.values.get("inside") or ""), without=part.id):
+    elif name in keys_in_scope(document, str(bound.values.get("inside") or ""), without=part.id):
         add_error(bound, "name", _("Another field has this name already."))
     if "options" in bound.values and (options_error := options_problem(_rows(bound.values, "options"))):
         add_error(bound, "options", options_error)
-    add_unreadable(bound)
+    add_feel_errors(bound)
     minimum = bound.values.get("least")
     maximum = bound.values.get("most")
     if isinstance(minimum, Decimal) and isinstance(maximum, Decimal) and minimum > maximum:
@@ -98,35 +102,35 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
 
 def _without_unit(typed: Mapping[str, Sequence[str]], unit: str) -> dict[str, list[str]]:
     """Return the submitted minimum and maximum of a number field with the field's unit removed."""
-    plain = {name: plain_figures(text, unit) for name in ("v:least", "v:most") for text in typed.get(name, ())[:1]}
+    plain = {name: normalize_numbers(text, unit) for name in ("v:least", "v:most") for text in typed.get(name, ())[:1]}
     return {name: [text] for name, text in plain.items() if text.removeprefix("-").replace(".", "", 1).isdecimal()}
 
 
-def change_part(document: FormDocument, part: Part, values: Settings) -> None:
+def apply_settings(document: FormDocument, part: PlacedComponent, values: Settings) -> None:
     """Write the changed settings into a field, and leave everything else in it untouched."""
     component = part.component
-    current = _known(document, part)
-    changed = {name: value for name, value in values.items() if not _same(current.get(name), value)}
+    current = _current_settings(document, part)
+    changed = {name: value for name, value in values.items() if not _is_unchanged(current.get(name), value)}
     label = str(values.get("label") or "")
     if "subtype" in changed:
-        component.pop(label_place(component), None)
+        component.pop(label_property(component), None)
     if "source" in changed:
         changed["source"] = as_expression(changed["source"])
-    for name in changed.keys() & _PLACES.keys():
-        _write(component, _PLACES[name], changed[name])
+    for name in changed.keys() & _SETTING_PATHS.keys():
+        _write_path(component, _SETTING_PATHS[name], changed[name])
     if CHECKS in values:
         write_checks(component, _rows(values, CHECKS))
     if LIMITS in values:
         write_limits(component, _rows(values, LIMITS))
     if "label" in changed or "subtype" in changed:
-        _write(component, (label_place(component),), label)
+        _write_path(component, (label_property(component),), label)
     if "options" in values:
         write_options(component, _rows(values, "options"))
     if "name" in changed:
-        taken = names_beside(document, part.inside, without=part.id)
-        name = str(changed["name"] or made_name(label, taken))
+        taken = keys_in_scope(document, part.inside, without=part.id)
+        name = str(changed["name"] or key_from_label(label, taken))
         rename(document, name_of(component), name)
-        component[name_place(component)] = name
+        component[key_property(component)] = name
     if "inside" in changed:
         document.put_into(part, str(changed["inside"] or ""))
 
@@ -136,11 +140,11 @@ def _rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
     return rows if isinstance(rows, list) else []
 
 
-def _known(document: FormDocument, part: Part) -> dict[str, Any]:
+def _current_settings(document: FormDocument, part: PlacedComponent) -> dict[str, Any]:
     """Return a field's current settings, together with the options for the settings form's drop-down lists."""
     component = part.component
-    settings = {name: _read(component, path) for name, path in _PLACES.items()}
-    for name, offered in _OFFERED.items():  # An unsupported value is not offered, but stays in the JSON.
+    settings = {name: _read_path(component, path) for name, path in _SETTING_PATHS.items()}
+    for name, offered in _OFFERED_VALUES.items():  # An unsupported value is not offered, but stays in the JSON.
         settings[name] = settings[name] if settings[name] in offered else offered[0]
     return settings | {
         "type": kind_of(component),
@@ -150,40 +154,40 @@ def _known(document: FormDocument, part: Part) -> dict[str, Any]:
         CHECKS: [*check_rows(component), {}],
         LIMITS: [*limit_rows(component), {}],
         "inside": part.inside,
-        "places": _places(document, part),
+        "places": _parent_choices(document, part),
         "conditions": conditions_for(document, part, str(settings["shown"] or "")),
     }
 
 
-def _asked(document: FormDocument, part: Part) -> list[Mapping[str, object]]:
+def _settings_fields(document: FormDocument, part: PlacedComponent) -> list[Mapping[str, object]]:
     """Return the fields of the settings form for a component's kind."""
     component = part.component
     kind = kind_of(component)
-    fields = [*_words(kind), *_own(kind, component)]
+    fields = [*_wording_fields(kind), *_kind_specific_fields(kind, component)]
     if kind == "datetime" and component.get("subtype") != "time":
-        fields += [_tick("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
+        fields += [_checkbox("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
     placement_fields: list[Mapping[str, object]] = []
     if kind not in WITHOUT_ANSWER:
         hint = _(
             "Conditions and later steps refer to the answer by this name. If empty, it is generated from the label."
         )
         placement_fields.append(
-            text_field("name", _("Name of the answer"), hint=hint, longest=LONGEST_NAME, required=False)
+            text_field("name", _("Name of the answer"), hint=hint, longest=MAX_KEY_LENGTH, required=False)
         )
-    if _places(document, part):
+    if _parent_choices(document, part):
         placement_fields.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
-    if conditions_for(document, part, str(_read(component, _PLACES["shown"]) or "")):
+    if conditions_for(document, part, str(_read_path(component, _SETTING_PATHS["shown"]) or "")):
         hint = _("Leave empty to always show the field.")
         placement_fields.append(
             choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions")
         )
-    fields += care_fields(kind)
+    fields += input_option_fields(kind)
     if placement_fields:
         fields.append({"type": GROUP, "label": _("Name and place"), "components": placement_fields})
     return fields
 
 
-def _words(kind: str) -> list[Mapping[str, object]]:
+def _wording_fields(kind: str) -> list[Mapping[str, object]]:
     """Return the settings fields for a component's label, help text or static text."""
     if kind == "text":
         hint = _("An empty line starts a new paragraph; lines that start with “- ” make a list.")
@@ -192,15 +196,15 @@ def _words(kind: str) -> list[Mapping[str, object]]:
     return [label] if kind == GROUP else [label, text_field("hint", _("Help text"), longest=1000, required=False)]
 
 
-def _own(kind: str, component: Component) -> list[Mapping[str, object]]:
+def _kind_specific_fields(kind: str, component: Component) -> list[Mapping[str, object]]:
     """Return the fields that only some kinds have."""
     fields: list[Mapping[str, object]] = []
-    if convertible := next((kinds for kinds in _ALIKE if kind in kinds), None):
+    if convertible := next((kinds for kinds in _CONVERTIBLE_KINDS if kind in kinds), None):
         values = choices([(other_kind, str(KINDS[other_kind].label)) for other_kind in convertible])
         fields.append(choice_field("type", _("Kind"), values=values))
     if kind not in {"", OUTCOME, *WITHOUT_ANSWER}:
         required_labels = {"checkbox": _("It must be ticked to continue"), LIST: _("At least one row is needed")}
-        fields.append(_tick("required", required_labels.get(kind, _("Required field"))))
+        fields.append(_checkbox("required", required_labels.get(kind, _("Required field"))))
     if (options := options_field(kind, component)) is not None:
         fields.append(options)
     if kind == "textfield":
@@ -219,12 +223,12 @@ def _own(kind: str, component: Component) -> list[Mapping[str, object]]:
         kinds = choices([("date", _("a date")), ("time", _("a time")), ("datetime", _("a date with a time"))])
         fields += [
             choice_field("subtype", _("Input type"), values=kinds),
-            _tick("not_past", _("Not before today")),
+            _checkbox("not_past", _("Not before today")),
         ]
     return fields
 
 
-def _tick(key: str, label: str) -> Mapping[str, object]:
+def _checkbox(key: str, label: str) -> Mapping[str, object]:
     return {"type": "checkbox", "key": key, "label": label}
 
 
@@ -232,7 +236,7 @@ def _number(key: str, label: str, *, digits: int | None = None, least: int | Non
     return {"type": "number", "key": key, "label": label, "decimalDigits": digits, "validate": {"min": least}}
 
 
-def _places(document: FormDocument, part: Part) -> list[Choice]:
+def _parent_choices(document: FormDocument, part: PlacedComponent) -> list[PickerOption]:
     """Return the groups and lists into which a component can be put; lists hold plain fields only."""
     is_plain_field = kind_of(part.component) not in {GROUP, LIST, OUTCOME}
     subtree_ids = document.holds(part)
@@ -248,22 +252,22 @@ def _places(document: FormDocument, part: Part) -> list[Choice]:
     ]
 
 
-def _read(component: Component, path: tuple[str, ...]) -> object:
+def _read_path(component: Component, path: tuple[str, ...]) -> object:
     node: object = component
     for name in path:
         node = node.get(name) if isinstance(node, dict) else None
     return node
 
 
-def _write(component: Component, place: tuple[str, ...], value: object) -> None:
+def _write_path(component: Component, path: tuple[str, ...], value: object) -> None:
     """Write a value at a path. An empty value is removed instead, as is a parent object that becomes empty."""
-    *parents, name = place
+    *parents, name = path
     node = component
     for parent in parents:
         if not isinstance(node.get(parent), dict):
             node[parent] = {}
         node = node[parent]
-    if _is_nothing(value):
+    if _is_empty(value):
         node.pop(name, None)
     elif isinstance(value, Decimal):
         node[name] = int(value) if value % 1 == 0 else float(value)
@@ -274,36 +278,36 @@ def _write(component: Component, place: tuple[str, ...], value: object) -> None:
             del component[parent]
 
 
-def _same(stored: object, submitted: object) -> bool:
-    if _is_nothing(stored) or _is_nothing(submitted):
-        return _is_nothing(stored) and _is_nothing(submitted)
+def _is_unchanged(stored: object, submitted: object) -> bool:
+    if _is_empty(stored) or _is_empty(submitted):
+        return _is_empty(stored) and _is_empty(submitted)
     if isinstance(submitted, Decimal):
         return str(stored).replace(".", "", 1).lstrip("-").isdecimal() and Decimal(str(stored)) == submitted
     return stored == submitted
 
 
-def _is_nothing(value: object) -> bool:
+def _is_empty(value: object) -> bool:
     return value is None or value is False or value == ""
 
 
-def conditions_for(document: FormDocument, part: Part, present: str) -> list[Choice]:
+def conditions_for(document: FormDocument, part: PlacedComponent, present: str) -> list[PickerOption]:
     """Return the display conditions to offer for a component. Its present condition is always included as written."""
-    choices: list[Choice] = []
+    choices: list[PickerOption] = []
     labels_by_expression: dict[str, str] = {}
-    for other in _asked_beside(document, part):
-        for hide, label, is_offered in _sentences(other):
+    for other in _referable_parts(document, part):
+        for hide, label, is_offered in _display_conditions(other):
             if is_offered:
                 choices.append({"value": hide, "label": label})
-            labels_by_expression[_plain(hide)] = label
+            labels_by_expression[_without_whitespace(hide)] = label
     if present and all(choice["value"] != present for choice in choices):
-        label = labels_by_expression.get(_plain(present)) or _(
+        label = labels_by_expression.get(_without_whitespace(present)) or _(
             "hidden when %(expression)s", expression=present.removeprefix("=")
         )
         choices.append({"value": present, "label": label})
     return choices
 
 
-def _asked_beside(document: FormDocument, part: Part) -> Iterator[Part]:
+def _referable_parts(document: FormDocument, part: PlacedComponent) -> Iterator[PlacedComponent]:
     """Yield the components that a condition can refer to: those in the same list, and all outside lists."""
     subtree_ids = document.holds(part)
     lists = {candidate.id for candidate in document.parts() if candidate.component.get("type") == LIST}
@@ -318,10 +322,10 @@ def _asked_beside(document: FormDocument, part: Part) -> Iterator[Part]:
             yield other
 
 
-def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
+def _display_conditions(part: PlacedComponent) -> Iterator[tuple[str, str, bool]]:
     """Yield each hide expression based on a field, a label saying when it shows, and whether it is offered."""
     component = part.component
-    name = spelled(name_of(component))
+    name = feel_name(name_of(component))
     field = label_of(component) or name_of(component)
     kind = kind_of(component)
     values = component.get("values")
@@ -341,5 +345,5 @@ def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
         yield f"={name} = null", _("“%(field)s” is filled in", field=field), True
 
 
-def _plain(expression: str) -> str:
+def _without_whitespace(expression: str) -> str:
     return "".join(expression.split())

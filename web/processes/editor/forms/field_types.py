@@ -12,8 +12,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, own_part
-from web.processes.editor.forms.field_keys import made_name
+from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_of
+from web.processes.editor.forms.field_keys import key_from_label
 
 OUTCOME: Final = "outcome"
 COMMENT: Final = "comment"
@@ -21,28 +21,30 @@ _CHOICES: Final = frozenset({"radio", "select"})
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class ComponentKind:
     """A kind of component: its name in the editor, and its initial JSON without a label or key."""
 
     label: LazyString
-    made: Mapping[str, Any]
+    initial_json: Mapping[str, Any]
 
 
-KINDS: Final[dict[str, Kind]] = {
-    "textfield": Kind(_l("Single-line text"), {"type": "textfield"}),
-    "textarea": Kind(_l("Multi-line text"), {"type": "textarea"}),
-    "number": Kind(_l("A number"), {"type": "number"}),
-    "datetime": Kind(_l("A date"), {"type": "datetime", "subtype": "date"}),
-    "checkbox": Kind(_l("Checkbox"), {"type": "checkbox"}),
-    "radio": Kind(_l("Single choice (radio buttons)"), {"type": "radio", "values": []}),
-    "select": Kind(_l("Single choice (drop-down list)"), {"type": "select", "values": []}),
-    "checklist": Kind(_l("Multiple choice"), {"type": "checklist", "values": []}),
-    "file": Kind(_l("A file of the plan"), {"type": "textfield", "saanphaen": {"reference": "file"}}),
-    "edition": Kind(_l("An edition of the plan"), {"type": "textfield", "saanphaen": {"reference": "edition"}}),
-    OUTCOME: Kind(_l("Decision buttons"), {"type": "radio", "saanphaen": {"role": OUTCOME}}),
-    "text": Kind(_l("Static text"), {"type": "text"}),
-    GROUP: Kind(_l("Group of fields"), {"type": GROUP, "components": []}),
-    LIST: Kind(_l("Repeating list"), {"type": LIST}),
+KINDS: Final[dict[str, ComponentKind]] = {
+    "textfield": ComponentKind(_l("Single-line text"), {"type": "textfield"}),
+    "textarea": ComponentKind(_l("Multi-line text"), {"type": "textarea"}),
+    "number": ComponentKind(_l("A number"), {"type": "number"}),
+    "datetime": ComponentKind(_l("A date"), {"type": "datetime", "subtype": "date"}),
+    "checkbox": ComponentKind(_l("Checkbox"), {"type": "checkbox"}),
+    "radio": ComponentKind(_l("Single choice (radio buttons)"), {"type": "radio", "values": []}),
+    "select": ComponentKind(_l("Single choice (drop-down list)"), {"type": "select", "values": []}),
+    "checklist": ComponentKind(_l("Multiple choice"), {"type": "checklist", "values": []}),
+    "file": ComponentKind(_l("A file of the plan"), {"type": "textfield", "saanphaen": {"reference": "file"}}),
+    "edition": ComponentKind(
+        _l("An edition of the plan"), {"type": "textfield", "saanphaen": {"reference": "edition"}}
+    ),
+    OUTCOME: ComponentKind(_l("Decision buttons"), {"type": "radio", "saanphaen": {"role": OUTCOME}}),
+    "text": ComponentKind(_l("Static text"), {"type": "text"}),
+    GROUP: ComponentKind(_l("Group of fields"), {"type": GROUP, "components": []}),
+    LIST: ComponentKind(_l("Repeating list"), {"type": LIST}),
 }
 WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 
@@ -50,7 +52,7 @@ WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 def kind_of(component: Mapping[str, Any]) -> str:
     """Return a component's key in `KINDS`, or an empty string if the editor does not know its kind."""
     kind = str(component.get("type"))
-    extension = own_part(component)
+    extension = extension_of(component)
     if extension.get("reference"):
         return str(extension["reference"]) if extension["reference"] in KINDS else ""
     if extension.get("role") == OUTCOME or (
@@ -65,25 +67,25 @@ def label_of(component: Mapping[str, Any]) -> str:
     """Return a component's label. For static text, this is the beginning of the text."""
     label = next((str(component[name]) for name in _LABELS if component.get(name)), "")
     if not label and component.get("type") == "text":
-        label = " ".join(str(component.get("text") or "").split())[:_SHOWN]
+        label = " ".join(str(component.get("text") or "").split())[:_TEXT_LABEL_LENGTH]
     return label
 
 
-def label_place(component: Mapping[str, Any]) -> str:
+def label_property(component: Mapping[str, Any]) -> str:
     """Return the JSON property that holds a component's label. Date and time fields have their own."""
     if component.get("type") != "datetime":
         return "label"
     return "timeLabel" if component.get("subtype") == "time" else "dateLabel"
 
 
-def name_place(component: Mapping[str, Any]) -> str:
+def key_property(component: Mapping[str, Any]) -> str:
     """Return the JSON property that holds the name of a component's answer."""
     return "path" if component.get("type") == LIST else "key"
 
 
 def name_of(component: Mapping[str, Any]) -> str:
     """Return the name under which a component's answer is stored, or an empty string if it has no answer."""
-    return "" if component.get("type") in WITHOUT_ANSWER else str(component.get(name_place(component)) or "")
+    return "" if component.get("type") in WITHOUT_ANSWER else str(component.get(key_property(component)) or "")
 
 
 def lists_in(document: FormDocument) -> set[str]:
@@ -91,7 +93,7 @@ def lists_in(document: FormDocument) -> set[str]:
     return {part.id for part in document.parts() if part.component.get("type") == LIST}
 
 
-def names_beside(document: FormDocument, inside: str, without: str = "") -> set[str]:
+def keys_in_scope(document: FormDocument, inside: str, without: str = "") -> set[str]:
     """Return the field keys in use in the list `inside`, or in the form outside lists if it is not a list."""
     lists = lists_in(document)
     scope = inside if inside in lists else ""
@@ -107,29 +109,29 @@ def add_component(document: FormDocument, kind: str, label: str, inside: str, ta
 
     The label defaults to the name of the kind. The key avoids those that are `taken` by other forms.
     """
-    component: Component = copy.deepcopy(dict(KINDS[kind].made))
-    used_keys = names_beside(document, inside)
+    component: Component = copy.deepcopy(dict(KINDS[kind].initial_json))
+    used_keys = keys_in_scope(document, inside)
     label = label or (_("Outcome decided") if kind == OUTCOME else str(KINDS[kind].label))
     if kind == "text":
         component["text"] = label
     else:
-        component[label_place(component)] = label
+        component[label_property(component)] = label
     if kind == LIST:
         component["components"] = [{"type": "textfield", "key": "item", "label": _("Entry")}]
     if kind == OUTCOME:
-        component |= {"key": made_name(OUTCOME, used_keys), "values": _first_outcomes()}
+        component |= {"key": key_from_label(OUTCOME, used_keys), "values": _default_outcomes()}
         component["saanphaen"]["reason"] = COMMENT
         if COMMENT not in used_keys:
             document.add({"type": "textarea", "key": COMMENT, "label": _("Reason or observation")}, inside)
     elif kind not in WITHOUT_ANSWER:
-        component[name_place(component)] = made_name(label, {*used_keys, *taken})
+        component[key_property(component)] = key_from_label(label, {*used_keys, *taken})
     return document.add(component, inside)
 
 
-def _first_outcomes() -> list[Component]:
+def _default_outcomes() -> list[Component]:
     return_option = {"value": "return", "label": str(OUTCOMES["return"]), "reasonRequired": True, "quiet": True}
     return [{"value": "approve", "label": str(OUTCOMES["approve"])}, return_option]
 
 
 _LABELS: Final = ("label", "dateLabel", "timeLabel")
-_SHOWN: Final = 80
+_TEXT_LABEL_LENGTH: Final = 80

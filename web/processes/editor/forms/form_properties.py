@@ -14,10 +14,10 @@ from typing_extensions import override
 from engine import UnitOfWork, form_ids
 from web.core.composition import Reading
 from web.core.record_forms import EditForm, Form, Text
-from web.processes.editor.forms.document import FormDocument, own_part
+from web.processes.editor.forms.document import FormDocument, extension_of
 
-LONGEST: Final = 100
-_PLACES: Final = {"submit_label": "submitLabel", "confirm": "confirm"}
+MAX_NAME_LENGTH: Final = 100
+_JSON_PROPERTIES: Final = {"submit_label": "submitLabel", "confirm": "confirm"}
 _NO_FILE_NAME: Final = re.compile(r'[\\/:*?"<>|=%\x00-\x1f]|^\.')
 
 
@@ -27,7 +27,7 @@ class FormName(Form):
     name_prefix = "v:"
     taken: Collection[str] = ()
 
-    name = Text(_l("Form name"), limit=LONGEST)
+    name = Text(_l("Form name"), limit=MAX_NAME_LENGTH)
 
     @override
     def check(self, _read: Reading, /) -> None:
@@ -56,10 +56,10 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
     @override
     def values_of(self, document: FormDocument, /) -> Mapping[str, object]:
-        extension = own_part(document.root)
+        extension = extension_of(document.root)
         return {
             "name": self.present_name,
-            **{key: extension.get(json_property) for key, json_property in _PLACES.items()},
+            **{key: extension.get(json_property) for key, json_property in _JSON_PROPERTIES.items()},
         }
 
     @override
@@ -69,10 +69,10 @@ class FormProperties(FormName, EditForm[FormDocument]):
         return FormDocument(files[form_ids(files).get(self.present_name) or abort(404)])
 
 
-def write_about(document: FormDocument, values: Mapping[str, object]) -> None:
+def write_form_properties(document: FormDocument, values: Mapping[str, object]) -> None:
     """Write the submitted properties into a form."""
-    extension = dict(own_part(document.root))
-    for key, json_property in _PLACES.items():
+    extension = dict(extension_of(document.root))
+    for key, json_property in _JSON_PROPERTIES.items():
         if values.get(key):
             extension[json_property] = str(values[key])
         else:

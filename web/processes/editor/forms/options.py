@@ -10,11 +10,11 @@ from flask_babel import gettext as _
 from web.core.forms.page_forms import text_field
 from web.core.task_forms.schema_reader import read_option
 from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import LIST, Component, own_part
-from web.processes.editor.forms.field_keys import made_name
+from web.processes.editor.forms.document import LIST, Component, extension_of
+from web.processes.editor.forms.field_keys import key_from_label
 from web.processes.editor.forms.field_types import OUTCOME, kind_of
 
-Row = Mapping[str, Any]
+OptionRow = Mapping[str, Any]
 _WITH_OPTIONS: Final = frozenset({"radio", "select", "checklist", OUTCOME})
 _FROM_DATA: Final = ("valuesKey", "valuesExpression")
 
@@ -41,7 +41,7 @@ def options_field(kind: str, component: Component) -> Mapping[str, object] | Non
 
 def option_rows(component: Component) -> list[dict[str, Any]]:
     """Return the options as rows."""
-    needs_reason = own_part(component).get("reasonRequiredFor")
+    needs_reason = extension_of(component).get("reasonRequiredFor")
     rows = []
     for value in _values(component):
         option = read_option(value, needs_reason if isinstance(needs_reason, list) else [])
@@ -51,7 +51,7 @@ def option_rows(component: Component) -> list[dict[str, Any]]:
     return rows
 
 
-def options_problem(rows: Sequence[Row]) -> str:
+def options_problem(rows: Sequence[OptionRow]) -> str:
     """Return an error message for the submitted rows, or an empty string if they are valid."""
     codes = [row["code"] for row in rows if row.get("label") and row.get("code")]
     if not any(row.get("label") for row in rows):
@@ -59,11 +59,11 @@ def options_problem(rows: Sequence[Row]) -> str:
     return str(_("Two rows have the same value.")) if len(codes) > len(set(codes)) else ""
 
 
-def write_options(component: Component, rows: Sequence[Row]) -> None:
+def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
     """Store the submitted rows as options. An option keeps its other properties even if it is renamed."""
     labelled_rows = [row for row in rows if row.get("label")]
     current_rows = option_rows(component)
-    if len(labelled_rows) == len(current_rows) and all(map(_agree, labelled_rows, current_rows)):
+    if len(labelled_rows) == len(current_rows) and all(map(_is_unchanged, labelled_rows, current_rows)):
         return
     old_options = dict(zip((row["code"] for row in current_rows), _values(component), strict=True))
     codes_by_label = {row["label"]: row["code"] for row in current_rows}
@@ -71,7 +71,7 @@ def write_options(component: Component, rows: Sequence[Row]) -> None:
     codes: list[str] = []
     for row in labelled_rows:
         existing_code = codes_by_label.get(row["label"], "")
-        code = row.get("code") or existing_code or _made_code(component, str(row["label"]), codes)
+        code = row.get("code") or existing_code or _code_for_label(component, str(row["label"]), codes)
         codes.append(code)
         options.append(_option(old_options.get(code, old_options.get(existing_code)), code, row))
     component["values"] = options
@@ -79,12 +79,12 @@ def write_options(component: Component, rows: Sequence[Row]) -> None:
         component["saanphaen"].pop("reasonRequiredFor", None)  # each option says it now
 
 
-def _agree(row: Row, current: Row) -> bool:
+def _is_unchanged(row: OptionRow, current: OptionRow) -> bool:
     """Return whether a submitted row matches the current option. An empty code means the existing code."""
     return all((value or "") == (current[name] or "") or (name == "code" and not value) for name, value in row.items())
 
 
-def _option(before: object, code: str, row: Row) -> Component:
+def _option(before: object, code: str, row: OptionRow) -> Component:
     properties = dict(before) if isinstance(before, Mapping) else {"value": code if before is None else before}
     # The first operand puts the label first in the JSON, and the last one overrides the old label.
     option = {"label": row["label"]} | properties | {"label": row["label"]}
@@ -98,12 +98,12 @@ def _option(before: object, code: str, row: Row) -> Component:
     return option
 
 
-def _made_code(component: Component, option_label: str, taken: Sequence[str]) -> str:
+def _code_for_label(component: Component, option_label: str, taken: Sequence[str]) -> str:
     """Return the stored value for a new option: a standard outcome's code, or else one derived from the label."""
     standard_code = next(
         (code for code, label in OUTCOMES.items() if str(label) == option_label and code not in taken), ""
     )
-    return standard_code if standard_code and kind_of(component) == OUTCOME else made_name(option_label, taken)
+    return standard_code if standard_code and kind_of(component) == OUTCOME else key_from_label(option_label, taken)
 
 
 def _values(component: Component) -> list[Any]:

@@ -27,25 +27,25 @@ from web.core.task_forms import (
     parse_form,
     told,
 )
-from web.core.task_forms.schema import set_apart
+from web.core.task_forms.schema import with_distinct_ids
 from web.core.task_forms.translation import translated_form
 from web.core.text.formatting import bangkok_date
 from web.processes.drafts.file_pages import Files, origin
-from web.processes.editor.concurrent_edits import Together, began_with, both_values, inputs_of, put_together
-from web.processes.editor.forms.document import GROUP, LIST, FormDocument, Part, mark_of
-from web.processes.editor.forms.field_keys import asks, spelled
+from web.processes.editor.concurrent_edits import MergedInputs, baseline_for, both_values, inputs_of, merge_inputs
+from web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
+from web.processes.editor.forms.field_keys import feel_name, refers_to
 from web.processes.editor.forms.field_settings import open_settings, submit_settings
 from web.processes.editor.forms.field_types import KINDS, OUTCOME, kind_of, label_of, name_of
 from web.processes.editor.forms.form_properties import FormProperties
 from web.processes.editor.views import changed_by
 from web.processes.text.diagrams import used_at
-from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_title
 
 _EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
 """Matches the expressions in BPMN and DMN: attributes and texts that begin with `=`, and table cells."""
 
-Typed = Mapping[str, Sequence[str]]
+SubmittedInputs = Mapping[str, Sequence[str]]
 _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
 
 
@@ -53,11 +53,11 @@ _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
 class FieldLine:
     """One component as the list shows it."""
 
-    part: Part
+    part: PlacedComponent
     label: str
     kind: str
     name: str
-    problems: Sequence[ToldProblem]
+    problems: Sequence[DescribedProblem]
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,10 +69,10 @@ class FormPage:
     name: str
     document: FormDocument
     files: Files  # All files of the draft.
-    chosen: Part | None
+    chosen: PlacedComponent | None
     steps: Sequence[str]  # The steps that use the form.
     lines: Sequence[FieldLine]
-    problems: Sequence[ToldProblem]  # The problems that concern no particular field.
+    problems: Sequence[DescribedProblem]  # The problems that concern no particular field.
 
     @property
     def editable(self) -> bool:
@@ -87,7 +87,7 @@ class FormPage:
     @property
     def mark(self) -> str:
         """A hash for detecting later whether the open component has changed."""
-        return mark_of(self.chosen.component) if self.chosen is not None else ""
+        return component_hash(self.chosen.component) if self.chosen is not None else ""
 
     @property
     def holders(self) -> list[FieldLine]:
@@ -105,14 +105,14 @@ class FormPage:
         """Whether the latest change to the draft can be undone."""
         return self.editable and self.read.drafts.can_undo(self.draft.id)
 
-    def submitted(self, typed: Typed) -> BoundForm | None:
+    def submitted(self, typed: SubmittedInputs) -> BoundForm | None:
         """Return the open component's settings form with the submitted values and their errors."""
         if self.chosen is None:
             return None
         bound = submit_settings(self.read, self.document, self.chosen, typed)
         current_name = name_of(self.chosen.component)
         name = bound.values.get("name") or ""
-        if current_name and name not in ("", current_name) and is_asked_for(self.files, current_name):
+        if current_name and name not in ("", current_name) and is_answer_referenced(self.files, current_name):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
             add_error(bound, "name", message)
         return bound
@@ -122,21 +122,21 @@ class FormPage:
         part = self.document.part(part_id)
         subtree_ids = set() if part is None else self.document.holds(part)
         names = (name_of(other.component) for other in self.document.parts() if other.id in subtree_ids)
-        return [name for name in names if name and is_asked_for(self.files, name)]
+        return [name for name in names if name and is_answer_referenced(self.files, name)]
 
     @property
-    def inputs(self) -> Typed:
+    def inputs(self) -> SubmittedInputs:
         """The initial input values of the open component's settings form."""
         return {} if self.chosen is None else inputs_of(open_settings(self.read, self.document, self.chosen))
 
     @property
     def began(self) -> str:
         """The baseline for detecting later which of these inputs the user changed."""
-        return began_with(self.inputs)
+        return baseline_for(self.inputs)
 
-    def together(self, baseline: str, typed: Typed) -> Together | None:
+    def merge(self, baseline: str, typed: SubmittedInputs) -> MergedInputs | None:
         """Merge the open component's submitted settings with the changes that others have made meanwhile."""
-        return put_together(baseline, typed, self.inputs) if self.chosen is not None and self.editable else None
+        return merge_inputs(baseline, typed, self.inputs) if self.chosen is not None and self.editable else None
 
     def difference(self, bound: BoundForm | None, only: frozenset[str] | None = None) -> list[DifferentLine]:
         """Compare the submitted settings with the stored ones. If the component was removed, all of them differ."""
@@ -152,11 +152,11 @@ class FormPage:
         """The name of the person who last changed the draft."""
         return changed_by(self.read, self.draft)
 
-    def preview(self, typed: Typed | None = None) -> BoundForm | None:
+    def preview(self, typed: SubmittedInputs | None = None) -> BoundForm | None:
         """Return the form as users will see it, or None if it cannot be shown."""
         content = self.document.written()
         try:
-            schema = set_apart(translated_form(parse_form(content)))
+            schema = with_distinct_ids(translated_form(parse_form(content)))
         except FormSchemaError:
             return None
         form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example)
@@ -164,7 +164,7 @@ class FormPage:
         data = {name: f"‹{name}›" for name in _PLACEHOLDER.findall(content.decode()) if name not in field_keys}
         return form.open(data, None if typed is None else form.keep_declared(typed))
 
-    def shown(
+    def render(
         self, *, settings: BoundForm | None = None, about: FormProperties | None = None, **context: object
     ) -> str:
         """Render the page. After a failed save, `settings` or `about` has the input and `context` the reason."""
@@ -194,7 +194,7 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
         if problem.facts.get("form") == name or problem.file == names[name]:
             key = str(problem.facts.get("key") or "")
             problems_by_key.setdefault(key if key in field_keys else "", []).append(problem)
-    form_problems = told_all(problems_by_key.pop("", ()))
+    form_problems = describe_problems(problems_by_key.pop("", ()))
     return FormPage(
         read=read,
         draft=draft,
@@ -203,12 +203,12 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
         files=files,
         chosen=document.part(field) if field else None,
         steps=used_at(files, "form").get(name, ()),
-        lines=[_line(part, problems_by_key) for part in parts],
+        lines=[_field_line(part, problems_by_key) for part in parts],
         problems=form_problems,
     )
 
 
-def _line(part: Part, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldLine:
+def _field_line(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldLine:
     component = part.component
     kind = kind_of(component)
     name = name_of(component)
@@ -218,7 +218,7 @@ def _line(part: Part, problems_by_key: Mapping[str, Sequence[Problem]]) -> Field
         label_of(component) or kind_label,
         kind_label,
         name,
-        told_all(problems_by_key.get(name, ()) if name else ()),
+        describe_problems(problems_by_key.get(name, ()) if name else ()),
     )
 
 
@@ -237,16 +237,20 @@ def forms_of(files: Files) -> dict[str, FormDocument | None]:
     return forms
 
 
-def is_asked_for(files: Files, name: str) -> bool:
+def is_answer_referenced(files: Files, name: str) -> bool:
     """Return whether a diagram or table refers to an answer. An output that only passes it on does not count."""
-    answer = spelled(name)
+    answer = feel_name(name)
     pass_through = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
-    return any(asks(expression, name) for text in _texts(files) for expression in _in(pass_through.sub("", text)))
+    return any(
+        refers_to(expression, name)
+        for text in _texts(files)
+        for expression in _expressions_in(pass_through.sub("", text))
+    )
 
 
 def _texts(files: Files) -> Iterator[str]:
     return (data.decode("utf-8", "replace") for name, data in files.items() if name.lower().endswith((".bpmn", ".dmn")))
 
 
-def _in(text: str) -> Iterator[str]:
+def _expressions_in(text: str) -> Iterator[str]:
     return (html.unescape("".join(part or "" for part in groups)) for groups in _EXPRESSIONS.findall(text))

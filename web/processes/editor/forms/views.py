@@ -22,23 +22,23 @@ from web.processes.drafts.file_pages import (
     Changes,
     Files,
     StepReassigned,
+    assign_to_origin_step,
     assigned_to,
-    beside,
-    by_itself,
-    given_to,
-    keep,
+    autosave_response,
+    is_background_request,
     origin,
+    save_file_changes,
     with_steps,
 )
-from web.processes.editor.concurrent_edits import BEGAN, Inputs, Together
-from web.processes.editor.forms.actions import ACTS, changed, sent_now, typed_before
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs
+from web.processes.editor.forms.actions import FORM_ACTIONS, apply_submission, read_submission, unsaved_values
 from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.form_properties import FormName, FormProperties, write_about
+from web.processes.editor.forms.form_properties import FormName, FormProperties, write_form_properties
 from web.processes.editor.forms.page import FormPage, forms_of, open_form_page
 from web.processes.text.diagrams import used_at
 from workflows.organization.roles import ADMINISTRATOR
 
-Answer = Response | str | tuple[str, int]
+ViewResult = Response | str | tuple[str, int]
 _EMPTY: Final = {"type": "default", "schemaVersion": 17, "components": []}
 
 
@@ -46,7 +46,7 @@ _EMPTY: Final = {"type": "default", "schemaVersion": 17, "components": []}
 @requires_role(ADMINISTRATOR)
 def draft_forms(draft_id: int) -> str:
     """List the forms of a draft, with the steps that use them."""
-    return _listed(draft_id)
+    return _render_list(draft_id)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/form")
@@ -54,7 +54,7 @@ def draft_forms(draft_id: int) -> str:
 def draft_form(draft_id: int) -> str:
     """Show the form editor with a preview."""
     with reading() as read:
-        return open_form_page(read, draft_id, request.args.get("form", ""), request.args.get("field", "")).shown()
+        return open_form_page(read, draft_id, request.args.get("form", ""), request.args.get("field", "")).render()
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/preview")
@@ -63,69 +63,77 @@ def preview_form(draft_id: int) -> Response:
     """Report which fields of the preview are hidden for the entered values. Nothing is stored."""
     with reading() as read:
         preview = open_form_page(read, draft_id, request.args.get("form", "")).preview(request.form.to_dict(flat=False))
-    return beside("form-preview", hidden=[] if preview is None else preview.hidden_boxes)
+    return autosave_response("form-preview", hidden=[] if preview is None else preview.hidden_boxes)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form")
 @requires_role(ADMINISTRATOR)
-def save_form(draft_id: int) -> Answer:
+def save_form(draft_id: int) -> ViewResult:
     """Save the open field's settings, and apply any action on the list of fields."""
-    submission = sent_now()
+    submission = read_submission()
     with reading() as read:
         page = open_form_page(read, draft_id, submission.form, submission.field)
         if submission.field and page.chosen is None:
-            return _faster(page, typed_before())
+            return _conflict_response(page, unsaved_values())
         # Its submitted settings are then ignored.
-        is_removed = submission.act == "take" and submission.target == submission.field
+        is_removed = submission.action == "take" and submission.target == submission.field
         typed = request.form.to_dict(flat=False)
-        merged = page.together(request.form[BEGAN], typed) if BEGAN in request.form and not is_removed else None
+        merged = (
+            page.merge(request.form[BASELINE_INPUT], typed)
+            if BASELINE_INPUT in request.form and not is_removed
+            else None
+        )
         bound = None if is_removed else page.submitted(typed if merged is None else merged.inputs)
         if merged is not None and merged.clashes and request.form.get("over") != page.mark:
-            return _faster(page, page.difference(bound, merged.clashes), bound)
+            return _conflict_response(page, page.difference(bound, merged.clashes), bound)
         if bound is not None and bound.errors:
-            return _beside(page, wrong=bound.errors) if by_itself() else (page.shown(settings=bound), 422)
+            return (
+                _autosave_failure(page, wrong=bound.errors)
+                if is_background_request()
+                else (page.render(settings=bound), 422)
+            )
     next_field = ""
     seen_hash = submission.seen if merged is None else page.mark
     changed_by_others = frozenset[str]() if merged is None else merged.taken
 
     def change(files: Files) -> Changes:
         nonlocal next_field
-        changes, next_field = changed(
+        changes, next_field = apply_submission(
             files, replace(submission, seen=seen_hash), None if bound is None else bound.values
         )
         return changes
 
     try:
-        keep(
+        save_file_changes(
             draft_id,
             change,
-            goes_on=not submission.act and not changed_by_others and submission.seen != submission.since,
+            goes_on=not submission.action and not changed_by_others and submission.seen != submission.since,
         )
     except (ChangedMeanwhile, DraftNotEditable):
         with reading() as read:
             page = open_form_page(read, draft_id, submission.form, submission.field)
-            return _faster(page, page.difference(bound), bound)
-    if by_itself():
+            return _conflict_response(page, page.difference(bound), bound)
+    if is_background_request():
         with reading() as read:
-            return _kept(open_form_page(read, draft_id, submission.form, submission.field), merged, typed)
-    if ACTS[submission.act].done:
-        flash(str(ACTS[submission.act].done), "done")
-    if submission.act == "take":
+            return _saved_response(open_form_page(read, draft_id, submission.form, submission.field), merged, typed)
+    if FORM_ACTIONS[submission.action].done:
+        flash(str(FORM_ACTIONS[submission.action].done), "done")
+    if submission.action == "take":
         for name in page.still_asked_for(submission.target):
             flash(_("Steps or tables still refer to “%(name)s”. Change them, or undo this.", name=name), "due")
-    anchor = f"{submission.act}-{submission.target}" if submission.act in ("up", "down") else f"part-{next_field}"
+    anchor = f"{submission.action}-{submission.target}" if submission.action in ("up", "down") else f"part-{next_field}"
     return _to_form(draft_id, submission.form, field=next_field or None, _anchor=anchor if next_field else None)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/forms")
 @requires_role(ADMINISTRATOR)
-def begin_form(draft_id: int) -> Answer:
+def begin_form(draft_id: int) -> ViewResult:
     """Create a form, and assign it to the step from which the user came."""
     form = FormName()
     with reading() as read:
         form.taken = form_ids(read.drafts.files(draft_id))
     if not form.validate():
-        return _listed(draft_id, new=form), 422
+        return _render_list(draft_id, new=form), 422
     name = form.name
     origin_params = origin()
 
@@ -133,22 +141,22 @@ def begin_form(draft_id: int) -> Answer:
         if name in form_ids(files):
             raise ChangedMeanwhile
         content = f"{json.dumps({**_EMPTY, 'id': name}, ensure_ascii=False, indent=2)}\n".encode()
-        return {_free_file(files, name): content, **given_to(files, origin_params, "form", name)}
+        return {_unused_file_name(files, name): content, **assign_to_origin_step(files, origin_params, "form", name)}
 
     try:
-        keep(draft_id, begin)
+        save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
-        return _listed(draft_id, new=form, refused=str(conflict)), 409
+        return _render_list(draft_id, new=form, refused=str(conflict)), 409
     except ChangedMeanwhile:
         form.refuse_name()
-        return _listed(draft_id, new=form), 422
+        return _render_list(draft_id, new=form), 422
     flash(_("Form created. Now add its fields."), "done")
     return _to_form(draft_id, name)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/about")
 @requires_role(ADMINISTRATOR)
-def name_form(draft_id: int) -> Answer:
+def name_form(draft_id: int) -> ViewResult:
     """Save a form's name and submit texts. Renaming also updates the steps that use the form."""
     with reading() as read:
         page = open_form_page(read, draft_id, request.form.get("form", ""))
@@ -159,24 +167,24 @@ def name_form(draft_id: int) -> Answer:
         names = form_ids(files)
         file = names.get(page.name) or abort(404)  # Someone has renamed the form in the meantime.
         document = FormDocument(files[file])
-        write_about(document, form.values)
+        write_form_properties(document, form.values)
         if name == page.name:
             return {file: document.written()} if document.changed else {}
         if name in names:
             abort(409)
         changed_diagrams = with_steps(files, "form", page.name, lambda steps, step: steps.assign(step, "form", name))
-        return {file: None, _free_file(set(files) - {file}, name): document.written(), **changed_diagrams}
+        return {file: None, _unused_file_name(set(files) - {file}, name): document.written(), **changed_diagrams}
 
-    if not form.attempt(lambda: keep(draft_id, change, form=form)):
+    if not form.attempt(lambda: save_file_changes(draft_id, change, form=form)):
         with reading() as read:
-            return open_form_page(read, draft_id, page.name).shown(about=form), form.status
+            return open_form_page(read, draft_id, page.name).render(about=form), form.status
     flash(_("Saved."), "done")
     return _to_form(draft_id, form.name)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/remove")
 @requires_role(ADMINISTRATOR)
-def remove_form(draft_id: int) -> Answer:
+def remove_form(draft_id: int) -> ViewResult:
     """Remove a form from a draft, unless a step uses it."""
     name = request.form.get("form", "")
     with reading() as read:
@@ -186,19 +194,19 @@ def remove_form(draft_id: int) -> Answer:
         message = _(
             "“%(form)s” is used at: %(steps)s. Choose another form there first.", form=name, steps=", ".join(steps)
         )
-        return _listed(draft_id, refused=message), 422
-    keep(draft_id, lambda _files: {file: None}, revision=request.form.get("revision", type=int))
+        return _render_list(draft_id, refused=message), 422
+    save_file_changes(draft_id, lambda _files: {file: None}, revision=request.form.get("revision", type=int))
     flash(_("Removed. This can be undone."), "done")
     return redirect(url_for("processes.draft_forms", draft_id=draft_id, **origin()), code=303)
 
 
-def _free_file(taken: Collection[str], form: str) -> str:
+def _unused_file_name(taken: Collection[str], form: str) -> str:
     """Return an unused file name for a form. Other tools may name a file differently from its form."""
     names = (f"{form}{tail}.form" for tail in chain([""], map("_{}".format, count(2))))
     return next(name for name in names if name not in taken)
 
 
-def _listed(draft_id: int, *, new: FormName | None = None, refused: str = "") -> str:
+def _render_list(draft_id: int, *, new: FormName | None = None, refused: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
@@ -219,26 +227,30 @@ def _listed(draft_id: int, *, new: FormName | None = None, refused: str = "") ->
         )
 
 
-def _faster(page: FormPage, differences: Sequence[DifferentLine], bound: BoundForm | None = None) -> Answer:
+def _conflict_response(
+    page: FormPage, differences: Sequence[DifferentLine], bound: BoundForm | None = None
+) -> ViewResult:
     """Report that someone else has changed the same field, and how that differs from the submitted values."""
-    if by_itself():
-        return _beside(page, lines=differences)
-    return page.shown(settings=bound if page.chosen is not None else None, lines=differences), 409
+    if is_background_request():
+        return _autosave_failure(page, lines=differences)
+    return page.render(settings=bound if page.chosen is not None else None, lines=differences), 409
 
 
-def _kept(page: FormPage, merged: Together | None, typed: Inputs) -> Response:
+def _saved_response(page: FormPage, merged: MergedInputs | None, typed: Inputs) -> Response:
     """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
     context: dict[str, object] = {}
     if merged is not None:
         others = page.difference(page.submitted(typed), merged.taken) if merged.taken else []
-        context = {"began": merged.kept(page.inputs), "others": others}
+        context = {"began": merged.baseline_after_save(page.inputs), "others": others}
     html = render_template("processes/_form_state.html", page=page, came=origin(), **context)
-    return beside("form-editor", html, version=page.mark)
+    return autosave_response("form-editor", html, version=page.mark)
 
 
-def _beside(page: FormPage, **context: object) -> Response:
+def _autosave_failure(page: FormPage, **context: object) -> Response:
     """Respond to an autosave with the reason why it failed."""
-    return beside("form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **context))
+    return autosave_response(
+        "form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **context)
+    )
 
 
 def _to_form(draft_id: int, form: str, **url_params: Any) -> Response:

@@ -24,16 +24,16 @@ from engine import (
 from web.core.composition import reading, transact
 from web.core.task_forms import BoundForm
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
-from web.processes.editor.building_blocks import EVENTS, PIECES
-from web.processes.editor.steps.page import open_page, seal_of
+from web.core.text.typed_text import validate_text_length
+from web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
+from web.processes.editor.steps.page import open_page, step_hash
 from web.processes.editor.views import chosen_diagram
 from web.processes.text.lanes import lanes_by_role
-from web.processes.text.step_rows import BEFORE
+from web.processes.text.step_rows import BEFORE_PREFIX
 from workflows.processes.step_edits import remove_step
 
-Sent = Mapping[str, str]
-LONGEST_NAME: Final = 255
+FormData = Mapping[str, str]
+MAX_NAME_LENGTH: Final = 255
 REFUSALS: Final[dict[str, LazyString]] = {
     "unknown": _l("This step or path no longer exists. Nothing was changed."),
     "start": _l("This step cannot have incoming paths or be moved."),
@@ -50,46 +50,46 @@ REFUSALS: Final[dict[str, LazyString]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
+class StepAction:
     """A change to a diagram, and its confirmation message. `do` returns the step to open next, if any."""
 
-    do: Callable[[DiagramSteps, Sent], str] | None  # None removes the step, which also changes other files
+    do: Callable[[DiagramSteps, FormData], str] | None  # None removes the step, which also changes other files
     done: LazyString
     onward: str = "processes.draft_step"  # The endpoint of the page on which to open that step.
 
 
-def _add(steps: DiagramSteps, form_data: Sent) -> str:
-    block = PIECES.get(form_data.get("piece", ""))
+def _add(steps: DiagramSteps, form_data: FormData) -> str:
+    block = BUILDING_BLOCKS.get(form_data.get("piece", ""))
     if block is None:
         raise ChangeRefused(why="unknown")
     place = form_data.get("place", "")
-    name = whole(form_data.get("name", "").strip(), LONGEST_NAME)
-    if place.startswith(BEFORE):
-        return steps.insert_before(block.content, place.removeprefix(BEFORE), name=name)
+    name = validate_text_length(form_data.get("name", "").strip(), MAX_NAME_LENGTH)
+    if place.startswith(BEFORE_PREFIX):
+        return steps.insert_before(block.content, place.removeprefix(BEFORE_PREFIX), name=name)
     return steps.insert(block.content, place, name=name)
 
 
-def _move(steps: DiagramSteps, form_data: Sent) -> str:
+def _move(steps: DiagramSteps, form_data: FormData) -> str:
     steps.move(form_data.get("step", ""), form_data.get("place", ""))
     return ""
 
 
-def _connect(steps: DiagramSteps, form_data: Sent) -> str:
+def _connect(steps: DiagramSteps, form_data: FormData) -> str:
     steps.connect(form_data.get("step", ""), form_data.get("target", ""))
     return form_data.get("step", "")
 
 
-def _redirect(steps: DiagramSteps, form_data: Sent) -> str:
+def _redirect(steps: DiagramSteps, form_data: FormData) -> str:
     steps.redirect(form_data.get("ways", "").split(", "), form_data.get("target", ""))
     return form_data.get("step", "")
 
 
-def _part(steps: DiagramSteps, form_data: Sent) -> str:
+def _disconnect(steps: DiagramSteps, form_data: FormData) -> str:
     steps.disconnect(form_data.get("way", ""))
     return form_data.get("step", "")
 
 
-def _attach(steps: DiagramSteps, form_data: Sent) -> str:
+def _attach(steps: DiagramSteps, form_data: FormData) -> str:
     """Attach a timer or message boundary event to a step."""
     event = next((event for event in EVENTS if event == form_data.get("event")), None)
     if event is None:
@@ -99,17 +99,19 @@ def _attach(steps: DiagramSteps, form_data: Sent) -> str:
     return steps.attach(form_data.get("step", ""), event, interrupts=interrupts, target=target)
 
 
-def _arrange(steps: DiagramSteps, _form_data: Sent) -> str:
+def _arrange(steps: DiagramSteps, _form_data: FormData) -> str:
     steps.lay_out()
     return ""
 
 
-def _lane(steps: DiagramSteps, form_data: Sent) -> str:
-    steps.put_into_lanes({form_data.get("step", ""): whole(clean_text(form_data.get("lane", "")), LONGEST_NAME)})
+def _move_to_lane(steps: DiagramSteps, form_data: FormData) -> str:
+    steps.put_into_lanes(
+        {form_data.get("step", ""): validate_text_length(clean_text(form_data.get("lane", "")), MAX_NAME_LENGTH)}
+    )
     return ""
 
 
-def _lanes(steps: DiagramSteps, _form_data: Sent) -> str:
+def _arrange_lanes_by_role(steps: DiagramSteps, _form_data: FormData) -> str:
     lanes = lanes_by_role(steps.steps(), steps.inner_lanes())
     if not lanes:
         raise ChangeRefused(why="roles")
@@ -117,41 +119,43 @@ def _lanes(steps: DiagramSteps, _form_data: Sent) -> str:
     return ""
 
 
-ACTS: Final[dict[str, Act]] = {
-    "add": Act(_add, _l("Added. Now configure it.")),
-    "move": Act(_move, _l("Moved.")),
-    "connect": Act(_connect, _l("Path added.")),
-    "redirect": Act(_redirect, _l("Path redirected. Its name and condition are unchanged.")),
-    "part": Act(_part, _l("Path removed.")),
-    "remove": Act(None, _l("Removed. The steps before and after it are now connected.")),
-    "attach": Act(_attach, _l("Added. Now configure it.")),
-    "arrange": Act(_arrange, _l("The diagram has been rearranged.")),
-    "lane": Act(_lane, _l("Moved.")),
-    "lanes": Act(_lanes, _l("Each task appears in the lane of its role.")),
+STEP_ACTIONS: Final[dict[str, StepAction]] = {
+    "add": StepAction(_add, _l("Added. Now configure it.")),
+    "move": StepAction(_move, _l("Moved.")),
+    "connect": StepAction(_connect, _l("Path added.")),
+    "redirect": StepAction(_redirect, _l("Path redirected. Its name and condition are unchanged.")),
+    "part": StepAction(_disconnect, _l("Path removed.")),
+    "remove": StepAction(None, _l("Removed. The steps before and after it are now connected.")),
+    "attach": StepAction(_attach, _l("Added. Now configure it.")),
+    "arrange": StepAction(_arrange, _l("The diagram has been rearranged.")),
+    "lane": StepAction(_move_to_lane, _l("Moved.")),
+    "lanes": StepAction(_arrange_lanes_by_role, _l("Each task appears in the lane of its role.")),
 }
 
 
-def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None = None) -> Response | tuple[str, int]:
+def save_step_change(
+    draft_id: int, form_data: FormData, action: StepAction, *, form: BoundForm | None = None
+) -> Response | tuple[str, int]:
     """Apply an action if its step is unchanged since the page was shown.
 
     If the action fails, show the page again with the reason and the user's input.
     """
-    revision = sent.get("revision", "")
-    file = sent.get("file", "")
+    revision = form_data.get("revision", "")
+    file = form_data.get("file", "")
 
     def change(uow: UnitOfWork) -> str:
         draft = uow.drafts.get(draft_id)
         files = uow.drafts.files(draft_id)
         name = chosen_diagram(files, file)
         steps = DiagramSteps(files[name], name)
-        if str(draft.revision) != revision and sent.get("seen") not in {seal_of(step) for step in steps.steps()}:
+        if str(draft.revision) != revision and form_data.get("seen") not in {step_hash(step) for step in steps.steps()}:
             raise DraftChanged(revision=draft.revision)
-        if act.do is None:
-            changes = remove_step(files, name, sent.get("step", "")).changes
+        if action.do is None:
+            changes = remove_step(files, name, form_data.get("step", "")).changes
             uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True)
             return ""
-        next_step = act.do(steps, sent)
-        forms = PIECES[sent["piece"]].forms if act is ACTS["add"] else {}
+        next_step = action.do(steps, form_data)
+        forms = BUILDING_BLOCKS[form_data["piece"]].forms if action is STEP_ACTIONS["add"] else {}
         new_forms = {form: content for form, content in forms.items() if form not in files}
         uow.drafts.save(draft_id, {name: steps.written(), **new_forms}, revision=draft.revision, undoable=True)
         return next_step
@@ -168,13 +172,15 @@ def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None =
         error_message = str(_("This cannot be saved: the file is too large or contains no diagram."))
         status = 422
     else:
-        flash(str(act.done), "done")
+        flash(str(action.done), "done")
         if next_step:
-            condition = sent.get("condition") if act.onward == "processes.draft_condition" else None
-            url = url_for(act.onward, draft_id=draft_id, file=file, step=next_step, condition=condition)
+            condition = form_data.get("condition") if action.onward == "processes.draft_condition" else None
+            url = url_for(action.onward, draft_id=draft_id, file=file, step=next_step, condition=condition)
             return redirect(url, code=303)
-        anchor = f"step-{sent['step']}" if sent.get("step") else None
+        anchor = f"step-{form_data['step']}" if form_data.get("step") else None
         return redirect(url_for("processes.draft_steps", draft_id=draft_id, file=file, _anchor=anchor), code=303)
     with reading() as read:
         page = open_page(read, draft_id, file)
-        return page.again(sent, refused=error_message or page.faster(), form=form), status
+        return page.render_after_failure(
+            form_data, refused=error_message or page.concurrent_change_message(), form=form
+        ), status

@@ -12,7 +12,7 @@ from engine import (
 from web.core.composition import reading
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.editor.steps.actions import REFUSALS, Act, Sent, keep_change
+from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change
 from web.processes.editor.steps.page import open_page
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -27,7 +27,7 @@ def draft_condition(draft_id: int) -> Response | str:
         row = page.line(request.args.get("step", ""))
         form = page.condition(row, condition_id)
         return (
-            page.asked(row, condition_id, form.open())
+            page.render_condition(row, condition_id, form.open())
             if form is not None
             else _to_step(draft_id, page.file, row.step.id)
         )
@@ -48,10 +48,10 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
             return _to_step(draft_id, page.file, row.step.id)
         bound = form.submit(request.form.to_dict(flat=False))
         if bound.errors:
-            return page.asked(row, condition_id, bound), 422
+            return page.render_condition(row, condition_id, bound), 422
         text, otherwise = form.condition_in(bound.values)
 
-    def change(steps: DiagramSteps, _sent: Sent) -> str:
+    def change(steps: DiagramSteps, _form_data: FormData) -> str:
         if condition_id in row.step.asks:
             steps.assign(row.step.id, condition_id, text)
         else:
@@ -60,7 +60,9 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         return row.step.id
 
     onward = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
-    return keep_change(draft_id, {**form_data, "written": text}, Act(change, _l("Saved."), onward), form=bound)
+    return save_step_change(
+        draft_id, {**form_data, "written": text}, StepAction(change, _l("Saved."), onward), form=bound
+    )
 
 
 def _to_step(draft_id: int, file: str, step: str) -> Response:

@@ -8,22 +8,22 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.forms.page_forms import choice_field, text_field
-from web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, other_unit, plain_figures
-from web.processes.text.choices import Choice, Choices
+from web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, mismatched_unit, normalize_numbers
+from web.processes.text.choices import Choices, PickerOption
 from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, write_due
 from workflows.organization.roles import UnitKind
 
-MOST_DAYS: Final = 3650
+MAX_DAYS: Final = 3650
 _CALENDARS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)
 _UNITS: Final = {"working-days": WORKING_DAYS, "calendar-days": CALENDAR_DAYS}
 _BEFORE: Final = "before"
 
 
-def due_known(text: str) -> dict[str, object]:
+def due_field_values(text: str) -> dict[str, object]:
     """Convert a diagram's due date to the values of the form fields."""
     due = read_due(text)
     field_key = {CYCLE: "due_step", OTHER: "due_text"}.get(due.kind, "due_days")
-    values: dict[str, object] = {"due_kind": due.kind, "due_whose": due.whose, field_key: due.value}
+    values: dict[str, object] = {"due_kind": due.kind, "due_whose": due.calendar_unit, field_key: due.value}
     if due.distance:
         unit, _colon, days = due.distance.partition(":")
         values |= {
@@ -33,7 +33,7 @@ def due_known(text: str) -> dict[str, object]:
     return values
 
 
-def due_part(values: Mapping[str, object]) -> str:
+def required_due_field(values: Mapping[str, object]) -> str:
     """Return the field that the chosen kind of due date requires, or an empty string if it needs none."""
     kind = str(values.get("due_kind") or "")
     if kind == CYCLE and values.get("due_step") is not None and values.get("due_side"):
@@ -41,20 +41,20 @@ def due_part(values: Mapping[str, object]) -> str:
     return {"": "", CYCLE: "due_step", OTHER: "due_text"}.get(kind, "due_days")
 
 
-def due_typed(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
+def strip_due_unit(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
     """Remove a typed unit from the number of days. Also return an error message if it is not the chosen unit."""
     kind, side, days = (next(iter(typed.get(f"v:due_{name}", ())), "") for name in ("kind", "side", "days"))
     day_kind = side.partition(":")[2] if kind == CYCLE else kind
     if day_kind not in _UNITS:
         return typed, ""
     unit = _UNITS[day_kind]
-    if typed_unit := other_unit(days, unit):
+    if typed_unit := mismatched_unit(days, unit):
         chosen = _("working days") if unit == WORKING_DAYS else _("calendar days")
         message = _(
             "You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=typed_unit
         )
         return typed, message
-    number = plain_figures(days, unit)
+    number = normalize_numbers(days, unit)
     if number.removeprefix("-").isdecimal():
         return {**typed, "v:due_days": [number]}, ""
     return typed, ""
@@ -71,14 +71,14 @@ def due_from(values: Mapping[str, object]) -> str:
         return write_due(Due(kind, str(values.get("due_step") or ""), distance=distance))
     if kind == OTHER:
         return write_due(Due(kind, str(values.get("due_text") or "")))
-    return write_due(Due(kind, days, whose=str(values.get("due_whose") or "")))
+    return write_due(Due(kind, days, calendar_unit=str(values.get("due_whose") or "")))
 
 
-def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
+def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
     """Return the due date fields as a group, and add the options of their drop-down lists to `known`."""
     areas = [choice for kind in _CALENDARS for choice in choices[f"unit-{kind}"]]
-    known["due_step_choices"] = with_present(choices["steps"], str(known.get("due_step") or ""))
-    known["due_whose_choices"] = with_present(areas, str(known.get("due_whose") or ""))
+    known["due_step_choices"] = with_current_choice(choices["steps"], str(known.get("due_step") or ""))
+    known["due_whose_choices"] = with_current_choice(areas, str(known.get("due_whose") or ""))
     kinds = {
         "working-days": _("Working days after the task opens"),
         "calendar-days": _("Calendar days after the task opens"),
@@ -138,7 +138,7 @@ def only_if(condition: str) -> Mapping[str, str]:
 
 def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, object]:
     """Return a field for a whole number of days."""
-    validate = {"required": required, "min": 0, "max": MOST_DAYS}
+    validate = {"required": required, "min": 0, "max": MAX_DAYS}
     return {
         "type": "number",
         "key": key,
@@ -149,12 +149,12 @@ def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, 
     }
 
 
-def with_present(choices: Sequence[Choice], present: str) -> list[Choice]:
+def with_current_choice(choices: Sequence[PickerOption], present: str) -> list[PickerOption]:
     """Return the options of a drop-down list, adding the diagram's present value if it is not among them."""
     if not present or any(choice["value"] == present for choice in choices):
         return list(choices)
     return [*choices, {"value": present, "label": present}]
 
 
-def _options(labels: Mapping[str, str]) -> list[Choice]:
+def _options(labels: Mapping[str, str]) -> list[PickerOption]:
     return [{"value": value, "label": label} for value, label in labels.items()]

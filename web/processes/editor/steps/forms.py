@@ -17,34 +17,34 @@ from web.core.forms.page_forms import add_error, choice_field, office_field, pag
 from web.core.task_forms import BoundForm
 from web.processes.editor.steps.due_fields import (
     days_field,
+    due_field_group,
+    due_field_values,
     due_from,
-    due_known,
-    due_part,
-    due_typed,
     only_if,
-    with_due,
-    with_present,
+    required_due_field,
+    strip_due_unit,
+    with_current_choice,
 )
-from web.processes.text.choices import Choice, Choices, level_of
+from web.processes.text.choices import Choices, PickerOption, level_of
 from web.processes.text.expressions.diagram_values import (
     for_both_levels,
+    read_assignee,
     read_wait,
-    read_who,
     usual_unit,
+    write_assignee,
     write_wait,
-    write_who,
 )
 from web.processes.text.expressions.known_values import KnownValue
 from web.processes.text.expressions.result_roles import (
-    RESULT,
-    ByResult,
+    RESULT_PREFIX,
+    AssignmentByResult,
     answers_of,
-    proposed,
+    assignee_for_role,
     read_by_result,
-    who_of,
+    suggest_assignment,
     write_by_result,
 )
-from web.processes.text.step_rows import TAKES_TIME
+from web.processes.text.step_rows import ACTIVITY_KINDS
 from workflows.organization.assignees import OFFICE
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
@@ -52,7 +52,7 @@ from workflows.organization.units import get_unit
 
 _ELSE: Final = "else"
 
-_PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
+_PICKED_SETTINGS: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.USER_TASK: ("role", "form"),
     ElementKind.SERVICE_TASK: ("work",),
     ElementKind.SEND_TASK: ("work",),
@@ -68,26 +68,26 @@ AT_DUE: Final = "due"
 NO_LAW: Final = ":none"
 OTHER_LAW: Final = ":other"
 """The two extra options in the choice of a legal basis: none, or one that the user enters."""
-LONGEST_NAME: Final = 255
-LONGEST_TEXT: Final = 5000
+MAX_NAME_LENGTH: Final = 255
+MAX_TEXT_LENGTH: Final = 5000
 
 
 def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return a step's form, filled with its settings from the diagram."""
-    known, fields = _asked(step, choices, results)
-    return _with_needed(page_form(read, schema("step", *fields)).open(known))
+    known, fields = _values_and_fields(step, choices, results)
+    return _mark_needed_fields(page_form(read, schema("step", *fields)).open(known))
 
 
 def submit_form(
     read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
 ) -> BoundForm:
     """Return a step's form with the submitted values and their errors."""
-    known, fields = _asked(step, choices, results)
-    typed, wrong_unit = due_typed(typed)
-    bound = _with_needed(page_form(read, schema("step", *fields)).submit(known, typed))
+    known, fields = _values_and_fields(step, choices, results)
+    typed, wrong_unit = strip_due_unit(typed)
+    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(known, typed))
     if step.kind is not ElementKind.USER_TASK:
         return bound
-    needed = due_part(bound.values)
+    needed = required_due_field(bound.values)
     if wrong_unit:
         add_error(bound, "due_days", wrong_unit)
     elif (
@@ -119,17 +119,19 @@ def settings_from(
     step: Step, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
 ) -> dict[str, str]:
     """Return the settings that a filled form gives a step. `shared` is for a process of provinces and clusters."""
-    settings = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
+    settings = {name: str(values.get(name) or "") for name in _PICKED_SETTINGS.get(step.kind, ())}
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         settings["result"] = str(values.get("result") or "")
     if step.kind is ElementKind.USER_TASK:
         role = settings["role"]
         unit = str(values.get("unit") or "")
         if level_of(role):
-            settings["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
+            settings["role"] = write_assignee(role, str(values.get("office") or "") or usual_unit(role) or unit)
         current_role = step.settings.get("role", "")
         if shared:
-            is_unchanged = read_who(current_role) is not None and read_who(current_role) == read_who(settings["role"])
+            is_unchanged = read_assignee(current_role) is not None and read_assignee(current_role) == read_assignee(
+                settings["role"]
+            )
             settings["role"] = current_role if is_unchanged else for_both_levels(settings["role"])
         settings["role"] = by_result_from(values, current_role, results) or settings["role"]
         settings["due"] = due_from(values)
@@ -140,27 +142,27 @@ def settings_from(
         settings["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
         settings["at"] = AT_DUE if values.get("at_due") is True else ""
-    if step.kind in TAKES_TIME:
+    if step.kind in ACTIVITY_KINDS:
         settings["documentation"] = str(values.get("documentation") or "")
         law = str(values.get("law") or NO_LAW)
         settings["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
     return settings
 
 
-def _with_needed(form: BoundForm) -> BoundForm:
+def _mark_needed_fields(form: BoundForm) -> BoundForm:
     """Mark the fields that validation requires, so they are not labelled optional. A step saves without them."""
     for control in form.walk():
         control.needed = control.field.key in _NEEDED
     return form
 
 
-def _asked(
+def _values_and_fields(
     step: Step, choices: Choices, results: Sequence[KnownValue]
 ) -> tuple[dict[str, object], list[Mapping[str, object]]]:
     """Return the initial values of a step's form, including its drop-down options, and the form's fields."""
     known: dict[str, object] = {"name": step.name, **step.settings}
     fields: list[Mapping[str, object]] = [
-        text_field("name", _("Name"), longest=LONGEST_NAME, required=False),
+        text_field("name", _("Name"), longest=MAX_NAME_LENGTH, required=False),
     ]
     labels = {
         "role": _("Assigned to"),
@@ -169,11 +171,11 @@ def _asked(
         "process": _("Process to call"),
         "decision": _("Decision to evaluate"),
     }
-    if step.kind is ElementKind.USER_TASK and (assignment := _known_who(step)):
+    if step.kind is ElementKind.USER_TASK and (assignment := _role_and_unit(step)):
         role, unit = assignment
         unit_key = "office" if role in _AT_OFFICES else "unit"
         known |= {"role": role, unit_key: "" if unit == OFFICE else unit}
-    for name in _PICKED.get(step.kind, ()):
+    for name in _PICKED_SETTINGS.get(step.kind, ()):
         if name != "role":
             fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
         else:
@@ -183,8 +185,8 @@ def _asked(
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         fields.append(text_field("result", _("Name of the result"), required=False, longest=100))
     if step.kind is ElementKind.USER_TASK:
-        known |= due_known(step.settings.get("due", ""))
-        fields.append(with_due(known, choices))
+        known |= due_field_values(step.settings.get("due", ""))
+        fields.append(due_field_group(known, choices))
         hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
         fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], known, hint=hint))
     if step.event is EventKind.MESSAGE:
@@ -193,8 +195,10 @@ def _asked(
         fields.append(_picker("key", _("Relates to"), choices["keys"], known, hint=hint))
     if step.event is EventKind.TIMER:
         fields += _wait_fields(step, known)
-    if step.kind in TAKES_TIME:
-        documentation = text_field("documentation", _("Description and purpose"), longest=LONGEST_TEXT, required=False)
+    if step.kind in ACTIVITY_KINDS:
+        documentation = text_field(
+            "documentation", _("Description and purpose"), longest=MAX_TEXT_LENGTH, required=False
+        )
         fields += [{**documentation, "type": "textarea"}, *_law_fields(choices, known)]
     return known, fields
 
@@ -212,15 +216,15 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
     ]
     office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)
     at_office = f"list contains({json.dumps(_AT_OFFICES)}, role)"
-    no_area = {"hide": f'=role != null and (starts with(role, "{RESULT}") or {at_office})'}
+    no_area = {"hide": f'=role != null and (starts with(role, "{RESULT_PREFIX}") or {at_office})'}
     return [{**unit, "conditional": no_area}, {**office, "conditional": only_if(f"role != null and {at_office}")}]
 
 
 def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
     """Return radio buttons that show each legal basis in full, and a text field for a different one."""
     present = str(known.get("law") or "")
-    laws = with_present(choices["laws"], present)
-    extra_options: list[Choice] = [
+    laws = with_current_choice(choices["laws"], present)
+    extra_options: list[PickerOption] = [
         {"value": NO_LAW, "label": _("Not given")},
         {"value": OTHER_LAW, "label": _("Other (enter your own)")},
     ]
@@ -249,30 +253,30 @@ def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, obje
     return fields
 
 
-def _known_who(step: Step) -> tuple[str, str] | None:
+def _role_and_unit(step: Step) -> tuple[str, str] | None:
     """Return a step's role and unit, or None if its assignment cannot be chosen from the lists."""
-    assignment = read_who(step.settings.get("role", ""))
+    assignment = read_assignee(step.settings.get("role", ""))
     return assignment if assignment is not None and level_of(assignment[0]) else None
 
 
 def _picker(
-    name: str, label: str, choices: Sequence[Choice], known: dict[str, object], *, hint: str = ""
+    name: str, label: str, choices: Sequence[PickerOption], known: dict[str, object], *, hint: str = ""
 ) -> Mapping[str, object]:
     """Return a drop-down field, and add its options to `known`. They always include the diagram's present value."""
-    known[f"{name}_choices"] = with_present(choices, str(known.get(name) or ""))
+    known[f"{name}_choices"] = with_current_choice(choices, str(known.get(name) or ""))
     return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")
 
 
-def result_choices(results: Sequence[KnownValue]) -> list[Choice]:
+def result_choices(results: Sequence[KnownValue]) -> list[PickerOption]:
     """Return the options for assigning a step by a result, which are listed together with the roles."""
     return [
-        {"value": RESULT + variable.name, "label": _("From a result: %(value)s", value=variable.label)}
+        {"value": RESULT_PREFIX + variable.name, "label": _("From a result: %(value)s", value=variable.label)}
         for variable in results
     ]
 
 
 def result_fields(
-    present: str, results: Sequence[KnownValue], roles: Sequence[Choice], known: dict[str, object]
+    present: str, results: Sequence[KnownValue], roles: Sequence[PickerOption], known: dict[str, object]
 ) -> list[Mapping[str, object]]:
     """Return a role field for each answer of each result, and add the fields' values to `known`.
 
@@ -280,10 +284,10 @@ def result_fields(
     """
     fields: list[Mapping[str, object]] = []
     for number, variable in enumerate(results):
-        assignment = _chosen(variable, present)
-        conditional = only_if(f'role = "{RESULT}{variable.name}"')
+        assignment = _assignment_by_result(variable, present)
+        conditional = only_if(f'role = "{RESULT_PREFIX}{variable.name}"')
         if (parsed := read_by_result(present)) is not None and parsed.value == variable.name:
-            known["role"] = RESULT + variable.name
+            known["role"] = RESULT_PREFIX + variable.name
         answer_rows = {
             str(index): (
                 _("If it is “%(answer)s”", answer=answer_label),
@@ -303,31 +307,31 @@ def result_fields(
 def by_result_from(values: Mapping[str, object], present: str, results: Sequence[KnownValue]) -> str:
     """Return the expression that assigns a step by the selected result, or "" if no result is selected."""
     number = next(
-        (index for index, candidate in enumerate(results) if RESULT + candidate.name == values.get("role")), None
+        (index for index, candidate in enumerate(results) if RESULT_PREFIX + candidate.name == values.get("role")), None
     )
     if number is None:
         return ""
     variable = results[number]
-    previous = _chosen(results[number], present)
+    previous = _assignment_by_result(results[number], present)
 
     def group_for(key: object, was: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
-        previous_role, previous_unit = read_who(was) or ("", "")
+        previous_role, previous_unit = read_assignee(was) or ("", "")
         # An explicitly named unit is preserved as long as the role is unchanged.
-        return was if role == previous_role and previous_unit else who_of(role)
+        return was if role == previous_role and previous_unit else assignee_for_role(role)
 
     cases = {
         answer: group_for(index, previous.cases.get(answer, previous.otherwise))
         for index, answer in enumerate(answers_of(variable))
     }
-    return write_by_result(ByResult(variable.name, cases, group_for(_ELSE, previous.otherwise)))
+    return write_by_result(AssignmentByResult(variable.name, cases, group_for(_ELSE, previous.otherwise)))
 
 
-def _chosen(variable: KnownValue, present: str) -> ByResult:
+def _assignment_by_result(variable: KnownValue, present: str) -> AssignmentByResult:
     """Return the step's present assignment if it depends on this result, or else a suggested one."""
     parsed = read_by_result(present)
-    return parsed if parsed is not None and parsed.value == variable.name else proposed(variable, present)
+    return parsed if parsed is not None and parsed.value == variable.name else suggest_assignment(variable, present)
 
 
 def _role(group: str) -> str:
-    return (read_who(group) or ("", ""))[0]
+    return (read_assignee(group) or ("", ""))[0]

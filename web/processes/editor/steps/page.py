@@ -14,28 +14,28 @@ from web.core.composition import Reading
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm, DifferentLine
 from web.core.text.formatting import date_time
-from web.processes.editor.building_blocks import EVENTS, READY, STEPS
-from web.processes.editor.concurrent_edits import BEGAN, began_with, inputs_of
+from web.processes.editor.building_blocks import EVENTS, READY_BLOCKS, STEPS
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, inputs_of
 from web.processes.editor.steps.forms import open_form, submit_form
 from web.processes.editor.views import changed_by, chosen_diagram
 from web.processes.text.choices import Choices, choices_of
 from web.processes.text.diagrams import diagrams_in
-from web.processes.text.expressions.condition_form import ConditionForm, condition_words
-from web.processes.text.expressions.known_values import KnownValue, KnownValues, known_in
+from web.processes.text.expressions.condition_form import ConditionForm, describe_condition
+from web.processes.text.expressions.known_values import KnownValue, KnownValues, known_values_of_draft
 from web.processes.text.expressions.result_roles import results_in
-from web.processes.text.findings import ToldProblem
+from web.processes.text.findings import DescribedProblem
 from web.processes.text.fixed_steps import FixedNote, fixed_notes
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import lane_choices, lanes_of
 from web.processes.text.step_rows import (
-    CHOOSING,
-    TAKES_TIME,
-    WAITING,
-    StepLine,
+    ACTIVITY_KINDS,
+    CONDITIONAL_GATEWAYS,
+    STEP_CONDITION_LABELS,
+    StepRow,
+    build_step_rows,
     places_after,
     places_before,
     places_for,
-    step_lines,
 )
 from workflows.organization.assignees import BOTH_LEVELS, PLANNING
 
@@ -48,8 +48,8 @@ class StepsPage:
     draft: Draft
     file: str
     diagrams: Sequence[str]
-    lines: Sequence[StepLine]
-    problems: Sequence[ToldProblem]  # The problems that concern no particular step.
+    lines: Sequence[StepRow]
+    problems: Sequence[DescribedProblem]  # The problems that concern no particular step.
     choices: Choices
     known: KnownValues
     readable: bool
@@ -76,15 +76,15 @@ class StepsPage:
         process = next((process for process in processes if process.id == self.draft.process_id), None)
         return fixed_notes(self.read, process) if process else {}
 
-    def line(self, step: str) -> StepLine:
+    def line(self, step: str) -> StepRow:
         """Return the row of a step, or the first row for an empty ID. Respond with 404 if there is none."""
         return next((line for line in self.lines if step in ("", line.step.id)), None) or abort(404)
 
     def seal(self, step: str) -> str:
         """Return the hash with which a form records the state of the step that it displayed."""
-        return seal_of(self.line(step).step)
+        return step_hash(self.line(step).step)
 
-    def faster(self) -> str:
+    def concurrent_change_message(self) -> str:
         """Return the message for a submission that failed because someone changed the draft first."""
         if not self.editable:
             return str(_("This draft is not being edited any more. Nothing was changed."))
@@ -95,7 +95,7 @@ class StepsPage:
         )
         return str(text)
 
-    def clashed(self) -> str:
+    def conflict_message(self) -> str:
         """Return the message for a submission that conflicts with someone's change to the same fields."""
         text = _(
             "%(name)s changed the same field, %(at)s. Nothing is saved yet. Both values are shown below. Enter the "
@@ -105,19 +105,19 @@ class StepsPage:
         )
         return str(text)
 
-    def results(self, line: StepLine) -> list[KnownValue]:
+    def results(self, line: StepRow) -> list[KnownValue]:
         """Return the results of earlier steps that can determine who does a step."""
         return results_in(self.known.before(line.step.id))
 
-    def opened(self, line: StepLine) -> BoundForm:
+    def opened(self, line: StepRow) -> BoundForm:
         """Return a step's form, filled with its settings from the draft."""
         return open_form(self.read, line.step, self.choices, self.results(line))
 
-    def submitted(self, line: StepLine, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+    def submitted(self, line: StepRow, typed: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return a step's form with the submitted values."""
         return submit_form(self.read, line.step, self.choices, self.results(line), typed)
 
-    def listed(self, refused: str = "") -> str:
+    def render_list(self, refused: str = "") -> str:
         """Render the list of steps."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
         strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
@@ -125,9 +125,9 @@ class StepsPage:
             "processes/steps.html", page=self, fixed=self.fixed(), strays=strays, can_undo=can_undo, refused=refused
         )
 
-    def shown(
+    def render_step(
         self,
-        line: StepLine,
+        line: StepRow,
         *,
         form: BoundForm | None = None,
         refused: str = "",
@@ -142,26 +142,31 @@ class StepsPage:
             line=line,
             fixed=self.fixed().get(line.step.id, []),
             form=form or opened,
-            began=(sent or {}).get(BEGAN) or began_with(inputs_of(opened)),
+            began=(sent or {}).get(BASELINE_INPUT) or baseline_for(inputs_of(opened)),
             lines=lines,
             refused=refused,
             sent=sent or {},
             lanes=lane_choices(self.lanes, self.choices),
-            kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY},
+            kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY_BLOCKS},
             beside=[*places_after(line), *places_before(line, self.lines)],
             places=places_for(line, self.lines),
             targets=[other for other in self.lines if other.step.scope == line.step.scope and other is not line],
-            chooses=line.step.kind in CHOOSING,
-            waiting={name: label for name, label in WAITING.items() if name in line.step.asks},
-            takes_time=line.step.kind in TAKES_TIME,
+            chooses=line.step.kind in CONDITIONAL_GATEWAYS,
+            waiting={name: label for name, label in STEP_CONDITION_LABELS.items() if name in line.step.asks},
+            takes_time=line.step.kind in ACTIVITY_KINDS,
             meanwhile=EVENTS,
             events=[other for other in self.lines if other.step.attached_to == line.step.id],
         )
 
-    def condition(self, line: StepLine, place: str) -> ConditionForm | None:
+    def condition(self, line: StepRow, place: str) -> ConditionForm | None:
         """Return the form for the condition of an outgoing flow or of the step itself, or None if there is none."""
         flow = next(
-            (flow_row.way for flow_row in line.ways if flow_row.way.id == place and line.step.kind in CHOOSING), None
+            (
+                flow_row.path
+                for flow_row in line.outgoing_paths
+                if flow_row.path.id == place and line.step.kind in CONDITIONAL_GATEWAYS
+            ),
+            None,
         )
         if flow is None and place not in line.step.asks:
             return None
@@ -170,45 +175,49 @@ class StepsPage:
             self.read, text, self.known.at(line.step.id), flow, [step_row.step for step_row in self.lines]
         )
 
-    def asked(
-        self, line: StepLine, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
+    def render_condition(
+        self, line: StepRow, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
     ) -> str:
         """Render the page of one condition."""
-        flow_row = next((candidate for candidate in line.ways if candidate.way.id == place), None)
+        flow_row = next((candidate for candidate in line.outgoing_paths if candidate.path.id == place), None)
         return render_template(
             "processes/condition.html",
             page=self,
             line=line,
             place=place,
-            title=_("The path to %(step)s", step=flow_row.target) if flow_row is not None else _(WAITING[place]),
+            title=_("The path to %(step)s", step=flow_row.target)
+            if flow_row is not None
+            else _(STEP_CONDITION_LABELS[place]),
             form=form,
             refused=refused,
             lines=lines,
         )
 
-    def again(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
+    def render_after_failure(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
         """Render the page from which a failed action was submitted, with the user's input."""
         line = next((line for line in self.lines if line.step.id == sent.get("step")), None)
         if line is None:
-            return self.listed(refused)
+            return self.render_list(refused)
         if sent.get("condition") and form is not None:
-            return self.asked(line, sent["condition"], form, refused=refused, lines=self._conditions(line, sent))
-        return self.shown(line, form=form, refused=refused, sent=sent)
+            return self.render_condition(
+                line, sent["condition"], form, refused=refused, lines=self._condition_differences(line, sent)
+            )
+        return self.render_step(line, form=form, refused=refused, sent=sent)
 
-    def _conditions(self, line: StepLine, sent: Mapping[str, str]) -> list[DifferentLine]:
+    def _condition_differences(self, line: StepRow, sent: Mapping[str, str]) -> list[DifferentLine]:
         """Return the differences between a submitted condition and the one now in the draft."""
         place = sent["condition"]
         known = self.known.at(line.step.id)
-        flow = next((flow_row.way for flow_row in line.ways if flow_row.way.id == place), None)
+        flow = next((flow_row.path for flow_row in line.outgoing_paths if flow_row.path.id == place), None)
         texts = (sent.get("written", ""), flow.condition if flow is not None else line.step.settings.get(place, ""))
-        submitted, stored = (condition_words(text, known) if text else "" for text in texts)
+        submitted, stored = (describe_condition(text, known) if text else "" for text in texts)
         differences = [DifferentLine(_("the condition"), submitted, stored)]
         if flow is not None:
             differences.append(DifferentLine(_("Name"), sent.get("v:name", ""), flow.name))
         return [difference for difference in differences if difference.mine != difference.theirs]
 
 
-def seal_of(step: Step) -> str:
+def step_hash(step: Step) -> str:
     """Return a hash that changes whenever a step or its outgoing flows change."""
     return hashlib.sha256(repr(step).encode()).hexdigest()
 
@@ -229,8 +238,8 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
         readable = False
     choices = choices_of(read, files, draft.process_id)
     problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
-    known = known_in(read, draft_id)
-    lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)
+    known = known_values_of_draft(read, draft_id)
+    lines = build_step_rows(steps, [problem for problem in problems if problem.file == name], choices, known)
     step_problem_ids = {id(problem) for line in lines for problem in line.problems}
     other_problems = [problem for problem in problems if id(problem) not in step_problem_ids]
     return StepsPage(

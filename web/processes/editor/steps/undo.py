@@ -16,11 +16,11 @@ from engine import (
 from web.core.composition import reading, transact
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.changes.drafts import changes_of, in_short
+from web.processes.changes.drafts import changes_of, summarise_changes
 from web.processes.drafts.file_pages import origin
 from workflows.organization.roles import ADMINISTRATOR
 
-_UNDONE_AT: Final = {
+_RETURN_ENDPOINTS: Final = {
     "forms": "processes.draft_forms",
     "decisions": "processes.draft_decisions",
     "texts": "message_texts.index",
@@ -36,7 +36,7 @@ def undo_step(draft_id: int) -> Response:
     def undo(uow: UnitOfWork) -> str:
         changed = uow.drafts.files(draft_id)
         uow.drafts.undo(draft_id, revision=revision)
-        return in_short(changes_of(uow, draft_id, uow.drafts.files(draft_id), changed))
+        return summarise_changes(changes_of(uow, draft_id, uow.drafts.files(draft_id), changed))
 
     try:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
@@ -49,5 +49,5 @@ def undo_step(draft_id: int) -> Response:
     with reading() as read:
         if source_page == "forms" and key in form_ids(read.drafts.files(draft_id)):
             return redirect(url_for("processes.draft_form", draft_id=draft_id, form=key, **origin()), code=303)
-    endpoint = _UNDONE_AT.get(source_page, "processes.draft_steps")
+    endpoint = _RETURN_ENDPOINTS.get(source_page, "processes.draft_steps")
     return redirect(url_for(endpoint, draft_id=draft_id, file=request.form.get("file")), code=303)

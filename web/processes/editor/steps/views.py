@@ -12,9 +12,16 @@ from engine import (
 from web.core.composition import reading
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import beside, by_itself
-from web.processes.editor.concurrent_edits import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
-from web.processes.editor.steps.actions import ACTS, Act, Sent, keep_change
+from web.processes.drafts.file_pages import autosave_response, is_background_request
+from web.processes.editor.concurrent_edits import (
+    BASELINE_INPUT,
+    Inputs,
+    baseline_for,
+    both_values,
+    inputs_of,
+    merge_inputs,
+)
+from web.processes.editor.steps.actions import STEP_ACTIONS, FormData, StepAction, save_step_change
 from web.processes.editor.steps.forms import settings_from
 from web.processes.editor.steps.page import open_page
 from workflows.organization.roles import ADMINISTRATOR
@@ -25,7 +32,7 @@ from workflows.organization.roles import ADMINISTRATOR
 def draft_steps(draft_id: int) -> str:
     """List the steps of a draft in the order in which they come."""
     with reading() as read:
-        return open_page(read, draft_id, request.args.get("file", "")).listed()
+        return open_page(read, draft_id, request.args.get("file", "")).render_list()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step")
@@ -34,7 +41,7 @@ def draft_step(draft_id: int) -> str:
     """Show one step with everything that can be changed about it."""
     with reading() as read:
         page = open_page(read, draft_id, request.args.get("file", ""))
-        return page.shown(page.line(request.args.get("step", "")))
+        return page.render_step(page.line(request.args.get("step", "")))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/step")
@@ -46,38 +53,38 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     """
     form_data = request.form.to_dict()
     with reading() as read:
-        page = open_page(read, draft_id, form_data.get("file", ""), checked=not by_itself())
+        page = open_page(read, draft_id, form_data.get("file", ""), checked=not is_background_request())
         row = page.line(form_data.get("step", ""))
         typed: Inputs = request.form.to_dict(flat=False)
-        if by_itself():
-            return beside("step-form", hidden=page.submitted(row, typed).hidden_boxes)
+        if is_background_request():
+            return autosave_response("step-form", hidden=page.submitted(row, typed).hidden_boxes)
         clashes = frozenset[str]()
         message = _l("Saved.")
         stored_form = page.opened(row)
-        if BEGAN in form_data and page.editable:
-            merged = put_together(form_data[BEGAN], typed, inputs_of(stored_form))
+        if BASELINE_INPUT in form_data and page.editable:
+            merged = merge_inputs(form_data[BASELINE_INPUT], typed, inputs_of(stored_form))
             typed = merged.inputs
             clashes = merged.clashes
-            form_data |= {"seen": page.seal(row.step.id), BEGAN: began_with(inputs_of(stored_form))}
+            form_data |= {"seen": page.seal(row.step.id), BASELINE_INPUT: baseline_for(inputs_of(stored_form))}
             message = _l("Saved and merged with other people's changes") if merged.taken else message
         bound = page.submitted(row, typed)
         if clashes:
             differences = both_values(bound, stored_form, clashes)
-            return page.shown(row, form=bound, refused=page.clashed(), lines=differences), 409
+            return page.render_step(row, form=bound, refused=page.conflict_message(), lines=differences), 409
         if bound.errors:
-            return page.shown(row, form=bound), 422
+            return page.render_step(row, form=bound), 422
 
-    def change(steps: DiagramSteps, _sent: Sent) -> str:
+    def change(steps: DiagramSteps, _form_data: FormData) -> str:
         steps.rename(row.step.id, str(bound.values.get("name") or ""))
         for name, value in settings_from(row.step, bound.values, page.results(row), shared=page.is_shared).items():
             steps.assign(row.step.id, name, value)
         return ""
 
-    return keep_change(draft_id, form_data, Act(change, message), form=bound)
+    return save_step_change(draft_id, form_data, StepAction(change, message), form=bound)
 
 
-@blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(ACTS)}):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(STEP_ACTIONS)}):act>")
 @requires_role(ADMINISTRATOR)
 def change_steps(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Change which steps there are and how they follow each other."""
-    return keep_change(draft_id, {**request.form.to_dict(), "act": act}, ACTS[act])
+    return save_step_change(draft_id, {**request.form.to_dict(), "act": act}, STEP_ACTIONS[act])

@@ -38,7 +38,11 @@ class _NeedsSnapshot(Exception):
 
 
 def complete_if_confirmed(
-    task: Task, outcome: str | None, questions: Questions, act: Callable[[UnitOfWork, bool], Task], key: str | None
+    task: Task,
+    outcome: str | None,
+    questions: Questions,
+    complete_task: Callable[[UnitOfWork, bool], Task],
+    key: str | None,
 ) -> Completion:
     """Claim and complete a task in one transaction, which is rolled back if the user has to confirm first.
 
@@ -46,7 +50,7 @@ def complete_if_confirmed(
         task: The task as it was read.
         outcome: The chosen outcome.
         questions: The questions about the answers.
-        act: Completes the task. Its second argument is true if the task may be reopened later.
+        complete_task: Completes the task. Its second argument is true if the task may be reopened later.
         key: The idempotency key.
 
     Raises:
@@ -63,7 +67,7 @@ def complete_if_confirmed(
                 claim_for_work(uow, task.id)
         first_entry_index = len(uow.happened)
         with uow.reopenings.keeping(task.id) if keeps else nullcontext():
-            completed_task = act(uow, keeps)
+            completed_task = complete_task(uow, keeps)
         if not uow.happened:
             return Completion(completed_task, is_new=False, effects=Effects())
         effects = effects_of(uow, since=first_entry_index)

@@ -26,7 +26,7 @@ from engine import (
 )
 from web.core.composition import Reading, composition, present_user, reading, unit_of_work
 from web.core.error_pages.error_handlers import status_of
-from web.core.error_pages.field_errors import UNFIT
+from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
 from web.core.forms.confirm_effects import NotShown
 from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
@@ -35,30 +35,40 @@ from web.core.http.request_limits import takes_long_form
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms import BoundForm, TaskForm
-from web.core.task_forms.descriptions import told_by_row
+from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.core.text import labels
 from web.processes.tasks.completion.check_answers import FROM_PAGE, complete_if_confirmed, confirmation_page
-from web.processes.tasks.completion.confirmation import LOOKED_AT, confirmation, with_effects
+from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, completion_message, with_effects
 from web.processes.tasks.completion.error_display import mark_refusal
 from web.processes.tasks.completion.next_task import OpenWork
-from web.processes.tasks.completion.preconditions import foreseen
-from web.processes.tasks.concurrent_edits import Met, meet
+from web.processes.tasks.completion.preconditions import predict_completion_errors
+from web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
 from web.processes.tasks.form_drafts import store
-from web.processes.tasks.form_drafts.others_drafts import is_anothers, taken_over
-from web.processes.tasks.form_drafts.rows import rows_of
-from web.processes.tasks.form_drafts.unsent_answers import keep_unsent, told_end, went_with_it
+from web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, is_others_decision_draft
+from web.processes.tasks.form_drafts.rows import identify_answered_rows
+from web.processes.tasks.form_drafts.unsent_answers import describe_task_end, keep_unsent, was_submitted_with_task
 from web.processes.tasks.page import (
     TaskPageView,
     build_page,
     read_form,
 )
-from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
+from web.processes.tasks.page_sections.newer_drafts import (
+    NewerDraftUntold,
+    ensure_newer_draft_unchanged,
+    ensure_newer_draft_was_shown,
+)
 from web.processes.tasks.page_sections.required_files import chosen_edition
-from web.processes.tasks.return_url import back_sent, to_task
+from web.processes.tasks.return_url import list_from_form, to_task
 from web.processes.tasks.views import blueprint
 from workflows.core.errors import DomainError
-from workflows.plans.editions.integrity import ensure_arrival_intact
-from workflows.plans.handover.shown_content import Shown, ShownChanged, ensure_shown, read_shown, shown_by
+from workflows.plans.editions.integrity import ensure_screened_edition_intact
+from workflows.plans.handover.shown_content import (
+    ShownChanged,
+    ShownEdition,
+    editions_shown_by_task,
+    ensure_shown_editions_unchanged,
+    parse_shown_editions,
+)
 from workflows.plans.process.irreversible_steps import is_irreversible
 from workflows.processes.claiming import can_work_on, claim_for_work
 
@@ -75,7 +85,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     try:
         return _submit(task_id)
     except TaskAlreadyClaimed:
-        return _lost(task_id, request.form.to_dict(flat=False))
+        return _render_lost_race(task_id, request.form.to_dict(flat=False))
 
 
 def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
@@ -84,33 +94,39 @@ def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
     answers = submission.to_dict(flat=False)
     with reading() as read:
         task = visible_task(read, present_user(), task_id)
-        shown_editions = shown_by(read.session, task)
+        shown_editions = editions_shown_by_task(read.session, task)
         form = read_form(read, task, for_page=FROM_PAGE in submission)
         if submission.get("draft_keep") == "ask":  # The page missed the response and asks if its form arrived.
             is_mine = task.completed_by == current_user.person_id
-            has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(answers))
+            has_arrived = (
+                form is not None and is_mine and was_submitted_with_task(read, task, form, form.keep_declared(answers))
+            )
             return "", 204 if has_arrived else 409
         bound = None
         questions = Questions()
         if form:
             bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
-        merge = _meanwhile(read, task, form, answers) if form else None
+        merge = _merge_with_newer_draft(read, task, form, answers) if form else None
     version = merge.version if merge else store.sent_version(submission)
     needs_review = "draft_keep" in submission or bool(merge and (merge.lines or merge.brings_news))
     if task.ended_at and (needs_review or GO_BACK in submission or (bound and bound.errors)):
-        return _lost(task_id, answers)
+        return _render_lost_race(task_id, answers)
     if form and needs_review:
         adopts_draft = submission.get("draft_keep") == "take"
-        return _take_over(task, form) if adopts_draft else _look_first(task_id, form.keep_declared(answers), merge)
+        return (
+            _adopt_draft(task, form)
+            if adopts_draft
+            else _show_merge_for_review(task_id, form.keep_declared(answers), merge)
+        )
     if GO_BACK in submission:
-        return _not_finished(task_id, bound, version), 200
+        return _save_and_redisplay(task_id, bound, version), 200
     if bound and bound.errors:
-        return _refused(task_id, bound, version), 422
+        return _render_errors(task_id, bound, version), 422
     return _finish(task, bound, questions, shown_editions, version)
 
 
 def _finish(
-    task: Task, bound: BoundForm | None, questions: Questions, decides: Sequence[Shown], version: int
+    task: Task, bound: BoundForm | None, questions: Questions, shown_editions: Sequence[ShownEdition], version: int
 ) -> str | tuple[str, int] | AnyResponse:
     """Complete a task whose form is valid. `version` is the draft version that the page last saw."""
     task_id = task.id
@@ -120,20 +136,20 @@ def _finish(
     comment, answer_labels = (bound.reason, bound.words) if bound else (None, None)
 
     def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
-        if decides or edition_to_submit is not None:
+        if shown_editions or edition_to_submit is not None:
             with suppress(TaskNotActive):  # Completing the task below handles repeated and late submissions.
                 mark = request.form.get("shown", "")
-                ensure_shown(
+                ensure_shown_editions_unchanged(
                     uow.session,
                     uow.tasks.hold(task_id),
-                    read_shown(mark),
+                    parse_shown_editions(mark),
                     sends=edition_to_submit,
                     capacity=uow.actor.capacity,
                 )
-                ensure_arrival_intact(uow.session, task, outcome)
-                ensure_told(uow, task, decides, mark)
-                if edition_to_submit is not None and not decides:
-                    ensure_seen(uow, task, edition_to_submit, mark)
+                ensure_screened_edition_intact(uow.session, task, outcome)
+                ensure_newer_draft_was_shown(uow, task, shown_editions, mark)
+                if edition_to_submit is not None and not shown_editions:
+                    ensure_newer_draft_unchanged(uow, task, edition_to_submit, mark)
         completed_task = uow.tasks.complete(task_id, values, outcome=outcome, comment=comment, words=answer_labels)
         if can_reopen and bound:  # a reopened task starts with what was typed
             draft_options = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
@@ -143,74 +159,78 @@ def _finish(
         return completed_task
 
     try:
-        result = complete_if_confirmed(task, outcome, questions, finish, _once(task_id))
+        result = complete_if_confirmed(task, outcome, questions, finish, _idempotency_key(task_id))
     except NotShown as unconfirmed:
-        version = _keep_answers(task_id, bound, version)
+        version = _save_answers(task_id, bound, version)
         with reading() as read:
-            page = confirmation_page(read, _page(read, task_id, bound, version), unconfirmed.effects, questions)
+            page = confirmation_page(
+                read, _build_task_page(read, task_id, bound, version), unconfirmed.effects, questions
+            )
         return page, 422 if questions.are_open else 200
     except DecidedByOthers as denied:  # The user has the task, but may not make its decision.
         log.warning("access_denied", endpoint=request.endpoint, code=denied.code, task_id=task_id)
-        return _refused(task_id, bound, version, denied), 403
+        return _render_errors(task_id, bound, version, denied), 403
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
-        response = _lost(task_id, request.form.to_dict(flat=False))
+        response = _render_lost_race(task_id, request.form.to_dict(flat=False))
         if isinstance(conflict, NotAuthorized):
             log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
         return response
-    except (DomainError, *UNFIT) as refused:
+    except (DomainError, *INVALID_INPUT_ERRORS) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        return _refused(task_id, bound, version, refused), status_of(refused)
+        return _render_errors(task_id, bound, version, refused), status_of(refused)
     composition().panels.follow_up(task, is_repeated=not result.is_new)
     with reading() as read:
         work = OpenWork(read, task)
-        opened = work.in_instance(limit=LOOKED_AT)
+        opened = work.in_instance(limit=MAX_OPEN_TASKS_READ)
         ended_at = result.task.ended_at or read.now
         next_response = work.to_next_task(ended_at)
         outcome_label = labels.outcome_word({"outcome": outcome, "words": answer_labels}) if result.is_new else None
-        message = confirmation(read, task, ended_at, decides, outcome_label, opened=opened)
+        message = completion_message(read, task, ended_at, shown_editions, outcome_label, opened=opened)
         flash(with_effects(read, message, task, result.effects), "done")
         return next_response
 
 
-def _meanwhile(read: Reading, task: Task, form: TaskForm, answers: store.Typed) -> Met | None:
+def _merge_with_newer_draft(
+    read: Reading, task: Task, form: TaskForm, answers: store.DraftAnswers
+) -> DraftMerge | None:
     """Merge a submission with a draft saved since its page was shown. Return None if there is none."""
     if "draft_base" not in request.form or not can_work_on(read, task, current_user.actor):
         return None
     stored_draft = store.find_draft(read.session, task.id)
     if stored_draft is None or stored_draft.version == store.sent_version(request.form):
         return None
-    if is_anothers(read, task, form, stored_draft, current_user.person_id):
+    if is_others_decision_draft(read, task, form, stored_draft, current_user.person_id):
         return None
     keep = request.form.get("draft_keep", "")
-    return meet(
+    return merge_with_stored_draft(
         read, task, form, form.keep_declared(answers), stored_draft, keep=keep if keep in {"mine", "theirs"} else ""
     )
 
 
-def _take_over(task: Task, form: TaskForm) -> AnyResponse:
+def _adopt_draft(task: Task, form: TaskForm) -> AnyResponse:
     """Make another person's draft the user's own and show it, without completing the task."""
     with reading() as read:
         may_work = can_work_on(read, task, current_user.actor)
-        adopted_answers = taken_over(read, task, form, current_user.person_id) if may_work else None
+        adopted_answers = answers_to_adopt(read, task, form, current_user.person_id) if may_work else None
     if adopted_answers is not None:
-        _keep(task.id, adopted_answers, 0, force=True)
+        _claim_and_save_draft(task.id, adopted_answers, 0, force=True)
     return to_task(task.id, tab=TaskList.TO_DO)
 
 
-def _look_first(task_id: str, answers: store.Typed, merge: Met | None) -> tuple[str, int]:
+def _show_merge_for_review(task_id: str, answers: store.DraftAnswers, merge: DraftMerge | None) -> tuple[str, int]:
     """Show the merged draft, or the conflicts to resolve, so that the user submits nothing unseen."""
     version = store.sent_version(request.form)
     conflict = merge if merge and merge.lines else None
     if conflict is None:
         answers = merge.typed if merge else answers
-        version = _keep(task_id, answers, merge.version if merge else version)
+        version = _claim_and_save_draft(task_id, answers, merge.version if merge else version)
     was_sent = "draft_keep" not in request.form
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
         bound = form.open(composition().panels.variables(read, task), answers) if form else None
-        page = build_page(read, current_user, task, back=back_sent(), bound=bound)
+        page = build_page(read, current_user, task, back=list_from_form(), bound=bound)
         page.draft_version = version
         page.looked_at = request.form.get("shown", "")
         if conflict is not None:
@@ -218,55 +238,62 @@ def _look_first(task_id: str, answers: store.Typed, merge: Met | None) -> tuple[
             page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
         elif was_sent:
             page.in_the_way = [_("Changes made elsewhere have been merged with yours. Check them, then submit.")]
-        return _render_whole(read, page, conflict), 409 if was_sent else 200
+        return _render_task_page(read, page, conflict), 409 if was_sent else 200
 
 
-def _refused(
+def _render_errors(
     task_id: str, bound: BoundForm | None, version: int, raised: DomainError | EngineError | None = None
 ) -> str:
     """Show the form with the error that was raised and all other errors that can be predicted."""
     with reading() as read:
-        predicted = foreseen(read, visible_task(read, current_user, task_id), bound, request.form.get("shown", ""))
+        predicted = predict_completion_errors(
+            read, visible_task(read, current_user, task_id), bound, request.form.get("shown", "")
+        )
     errors: list[DomainError | EngineError] = [] if raised is None else [raised]
     errors += [error for error in predicted if type(error) is not type(raised)]
     messages = [message for error in errors for message in mark_refusal(error, bound)]
     reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
-    return _not_finished(task_id, bound, version, in_the_way=messages, tells_change=reports_change)
+    return _save_and_redisplay(task_id, bound, version, blockers=messages, reports_change=reports_change)
 
 
-def _not_finished(
+def _save_and_redisplay(
     task_id: str,
     bound: BoundForm | None,
     version: int,
     *,
-    in_the_way: Sequence[str] = (),
-    tells_change: bool = False,
+    blockers: Sequence[str] = (),
+    reports_change: bool = False,
 ) -> str:
     """Save the submitted form as the draft, and show it again with the reasons for its rejection."""
-    version = _keep_answers(task_id, bound, version)
+    version = _save_answers(task_id, bound, version)
     with reading() as read:
-        page = _page(read, task_id, bound, version)
-        page.in_the_way = in_the_way
-        if tells_change:
+        page = _build_task_page(read, task_id, bound, version)
+        page.in_the_way = blockers
+        if reports_change:
             page.slots.opened.add("documents")
-        page.looked_at = "" if tells_change else request.form.get("shown", "")
-        return _render_whole(read, page)
+        page.looked_at = "" if reports_change else request.form.get("shown", "")
+        return _render_task_page(read, page)
 
 
-def _page(read: Reading, task_id: str, bound: BoundForm | None, version: int) -> TaskPageView:
-    page = build_page(read, current_user, visible_task(read, current_user, task_id), back=back_sent(), bound=bound)
+def _build_task_page(read: Reading, task_id: str, bound: BoundForm | None, version: int) -> TaskPageView:
+    page = build_page(read, current_user, visible_task(read, current_user, task_id), back=list_from_form(), bound=bound)
     page.draft_version = version
     return page
 
 
-def _keep_answers(task_id: str, bound: BoundForm | None, version: int) -> int:
+def _save_answers(task_id: str, bound: BoundForm | None, version: int) -> int:
     if bound and bound.typed:
-        return _keep(task_id, bound.typed, version, rows_of(bound))
-    return _keep(task_id, None, version)
+        return _claim_and_save_draft(task_id, bound.typed, version, identify_answered_rows(bound))
+    return _claim_and_save_draft(task_id, None, version)
 
 
-def _keep(
-    task_id: str, answers: store.Typed | None, version: int, rows: store.Typed | None = None, *, force: bool = False
+def _claim_and_save_draft(
+    task_id: str,
+    answers: store.DraftAnswers | None,
+    version: int,
+    rows: store.DraftAnswers | None = None,
+    *,
+    force: bool = False,
 ) -> int:
     """Claim a task and save its draft in one transaction. Return the page's new draft version.
 
@@ -279,7 +306,9 @@ def _keep(
             if answers is None:
                 return version
             stored_draft = store.find_draft(uow.session, task_id)
-            overwrite = force or is_anothers(uow, task, read_form(uow, task), stored_draft, current_user.person_id)
+            overwrite = force or is_others_decision_draft(
+                uow, task, read_form(uow, task), stored_draft, current_user.person_id
+            )
             draft_options = {
                 "person_id": current_user.person_id,
                 "version": version,
@@ -295,12 +324,12 @@ def _keep(
     return version
 
 
-def _render_whole(read: Reading, page: TaskPageView, conflict: Met | None = None) -> str:
+def _render_task_page(read: Reading, page: TaskPageView, conflict: DraftMerge | None = None) -> str:
     keep_page()
     return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=conflict, now=read.now)
 
 
-def _lost(task_id: str, answers: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
+def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
     """Report who claimed or completed the task first, and keep the user's input."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
@@ -318,17 +347,19 @@ def _lost(task_id: str, answers: Mapping[str, list[str]]) -> tuple[str, int] | A
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         if task.ended_at is not None:
-            page.conflict = told_end(read, task, current_user.person_id)
+            page.conflict = describe_task_end(read, task, current_user.person_id)
         elif task.assignee and task.assignee != current_user.person_id:
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
             page.conflict = page.refused or _("This task has changed in the meantime.")
         if form and (task.ended_at is None or (declared_answers and not is_saved)):
-            page.kept = told_by_row(form.open(composition().panels.variables(read, task), declared_answers))
-        return _render_whole(read, page), 409
+            page.unrecorded_answers = describe_with_row_numbers(
+                form.open(composition().panels.variables(read, task), declared_answers)
+            )
+        return _render_task_page(read, page), 409
 
 
-def _once(task_id: str) -> str | None:
+def _idempotency_key(task_id: str) -> str | None:
     """Return the key that makes a submission take effect once, however often it arrives."""
     token = request.form.get("once", "")[:64]
     return f"complete:{task_id}:{present_user().person_id}:{token}" if token else None

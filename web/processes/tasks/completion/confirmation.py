@@ -20,35 +20,35 @@ from web.core.composition import Reading, directory, present_user
 from web.core.forms.confirm_effects import told_effects
 from web.core.text import labels
 from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import NAMED, holders_of, with_the_rest
-from workflows.organization.bodies import Outcome
+from web.processes.tasks.assignees import MAX_NAMED, holders_of, join_with_remaining_count
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import MEETING
-from workflows.plans.handover.shown_content import Shown
+from workflows.plans.handover.shown_content import ShownEdition
 from workflows.plans.models import Document
 from workflows.plans.process.action_preview import Effects
-from workflows.plans.review.agendas import going_on_from
+from workflows.plans.review.agendas import follow_up_tasks
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.plan_status import REVIEW, pending_of
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _ENTERED: Final = "element_entered"
-_NAMED: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY, ElementKind.SUB_PROCESS})
-_PASSED: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SCRIPT_TASK, ElementKind.SEND_TASK})
+_NAMED_STEP_KINDS: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY, ElementKind.SUB_PROCESS})
+_AUTOMATIC_STEP_KINDS: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SCRIPT_TASK, ElementKind.SEND_TASK})
 
-_DONE_MEANWHILE: Final = 20  # Other users may complete tasks of the same instance at the same moment.
-LOOKED_AT: Final = 100  # Further open tasks of an instance are only counted.
+_MAX_CONCURRENT_COMPLETIONS: Final = 20  # Other users may complete tasks of the same instance at the same moment.
+MAX_OPEN_TASKS_READ: Final = 100  # Further open tasks of an instance are only counted.
 # A unit corrects its plan in this stage, but answers a rejection in the review stage.
-_MENDING: Final = "draft"
+_CORRECTION_STAGE: Final = "draft"
 
 
-def confirmation(
+def completion_message(
     read: Reading,
     task: Task,
     ended_at: dt.datetime,
-    decided: Sequence[Shown],
+    decided: Sequence[ShownEdition],
     outcome: str | None,
     *,
     opened: Sequence[Task],
@@ -62,18 +62,18 @@ def confirmation(
         decided: The editions on which the task has decided.
         outcome: The label of the chosen outcome. None for a repeated submission, because the first may have had another
             outcome.
-        opened: The open tasks of its instance, oldest first and at most `LOOKED_AT`.
+        opened: The open tasks of its instance, oldest first and at most `MAX_OPEN_TASKS_READ`.
     """
     name = translated(task.name)
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     has_left_unit = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
     steps = (
-        _asked_again(read, task)
-        or (_next_body(read, task) if has_left_unit else "")
-        or _next_tasks(read, task, ended_at, opened)
+        _describe_objection_hearing(read, task)
+        or (_describe_next_body(read, task) if has_left_unit else "")
+        or _describe_next_tasks(read, task, ended_at, opened)
     )
-    steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
+    steps = ", ".join(filter(None, [*_describe_returned_plan_tasks(read, task, decided), steps]))
     outcome = _recorded_outcome(read, task) if outcome is None else translated(outcome)
     if outcome:
         message = _(
@@ -93,7 +93,7 @@ def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> s
     if not effects.can_be_taken_back:
         return message
     summary = told_effects(read, effects)
-    names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:NAMED]]
+    names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:MAX_NAMED]]
     if (remaining := summary.total - len(names)) > 0:
         names.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
     undo_hint = _("You can undo this until someone acts on the result.")
@@ -104,21 +104,21 @@ def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> s
 
 def _recorded_outcome(read: Reading, task: Task) -> str:
     """Return the label of a task's outcome from the history, or an empty string if it has none."""
-    recorded = _recorded(read, task) if task.form_id is not None else {}
+    recorded = _completion_details(read, task) if task.form_id is not None else {}
     return labels.outcome_word(recorded) if recorded else ""
 
 
-def _recorded(read: Reading, task: Task) -> Mapping[str, Any]:
-    completions = read.history.latest(task.instance_id, limit=_DONE_MEANWHILE, kinds=("task_completed",))
+def _completion_details(read: Reading, task: Task) -> Mapping[str, Any]:
+    completions = read.history.latest(task.instance_id, limit=_MAX_CONCURRENT_COMPLETIONS, kinds=("task_completed",))
     return next((entry.details for entry in completions if entry.details.get("task") == task.id), {})
 
 
-def _asked_again(read: Reading, task: Task) -> str:
+def _describe_objection_hearing(read: Reading, task: Task) -> str:
     """Name the next meeting of the body to which a unit has objected.
 
     The body is taken from the rejection, because the review may not have registered the plan yet.
     """
-    if task.element_id != ANSWERS_REJECTION or _recorded(read, task).get("outcome") != Outcome.OBJECT:
+    if task.element_id != ANSWERS_REJECTION or _completion_details(read, task).get("outcome") != DecisionOutcome.OBJECT:
         return ""
     document = find_document(read.session, task.business_key or "")
     rejection = last_rejection(read.session, document) if document is not None else None
@@ -128,24 +128,24 @@ def _asked_again(read: Reading, task: Task) -> str:
     return labels.closed_up(meeting, rejection.body)
 
 
-def _next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequence[Task]) -> str:
+def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequence[Task]) -> str:
     """Describe the tasks that follow. A task that was already open is parallel work and is left out."""
-    following = going_on_from(read, task)
+    following = follow_up_tasks(read, task)
     if following is None:
         following = [open_task for open_task in opened if open_task.created_at >= ended_at]
         if not following:
-            return about_to_begin(read, task)
-    holders = holders_of(read, following[:NAMED], reader=present_user())
-    descriptions = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:NAMED]]
-    if len(following) == LOOKED_AT:
-        return with_the_rest(read, descriptions, TaskFilter(instance_id=task.instance_id))
-    remaining = len(following) - NAMED
+            return certain_next_step_name(read, task)
+    holders = holders_of(read, following[:MAX_NAMED], reader=present_user())
+    descriptions = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:MAX_NAMED]]
+    if len(following) == MAX_OPEN_TASKS_READ:
+        return join_with_remaining_count(read, descriptions, TaskFilter(instance_id=task.instance_id))
+    remaining = len(following) - MAX_NAMED
     if remaining > 0:
         descriptions.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
     return ", ".join(descriptions)
 
 
-def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:
+def _describe_returned_plan_tasks(read: Reading, task: Task, decided: Sequence[ShownEdition]) -> list[str]:
     """Describe the units' tasks for plans that a national body has returned. They are in other instances."""
     plan_keys = [edition.plan_key for edition in decided if edition.plan_key != task.business_key]
     if not plan_keys:
@@ -156,19 +156,25 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
         return []
     pending = pending_of(read.session, plans, read.now).values()
     corrections = [
-        step for plan_steps in pending for step in plan_steps if step.task_id and step.stage in {_MENDING, REVIEW}
+        step
+        for plan_steps in pending
+        for step in plan_steps
+        if step.task_id and step.stage in {_CORRECTION_STAGE, REVIEW}
     ]
-    titles = directory().group_titles(read.session, {group for step in corrections[:NAMED] for group in step.groups})
+    titles = directory().group_titles(
+        read.session, {group for step in corrections[:MAX_NAMED] for group in step.groups}
+    )
     descriptions = [
-        f"{translated(step.name)} ({', '.join(titles[group] for group in step.groups)})" for step in corrections[:NAMED]
+        f"{translated(step.name)} ({', '.join(titles[group] for group in step.groups)})"
+        for step in corrections[:MAX_NAMED]
     ]
-    remaining = len(corrections) - NAMED
+    remaining = len(corrections) - MAX_NAMED
     if remaining > 0:
         descriptions.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
     return descriptions
 
 
-def _next_body(read: Reading, task: Task) -> str:
+def _describe_next_body(read: Reading, task: Task) -> str:
     """Describe who has a plan that has left its unit. That body's task is in another instance."""
     document = find_document(read.session, task.business_key or "")
     pending_steps = pending_of(read.session, [document], read.now)[document.id] if document is not None else []
@@ -179,7 +185,7 @@ def _next_body(read: Reading, task: Task) -> str:
     return f"{translated(review.name or CALENDAR_NAMES[review.step])} ({positions})"
 
 
-def about_to_begin(read: Reading, task: Task) -> str:
+def certain_next_step_name(read: Reading, task: Task) -> str:
     """Return the name of the next step, or an empty string if a condition or an event chooses it."""
     kinds = {element.kind for element in read.deployments.process(task.definition_id).elements.values()}
     if ElementKind.CALL_ACTIVITY not in kinds and task.process_id != MEETING.process_id:
@@ -198,10 +204,14 @@ def about_to_begin(read: Reading, task: Task) -> str:
     element = process.elements.get(element_id or "")
     # Follow the flow past automatic steps. The number of elements bounds the search.
     for _step in process.elements:
-        if element is None or not (is_leaving or element.kind in _PASSED):
+        if element is None or not (is_leaving or element.kind in _AUTOMATIC_STEP_KINDS):
             break
         if len(element.outgoing) != 1 or element.multi_instance or element.standard_loop:
             return ""
         element = process.elements[process.flows[element.outgoing[0]].target]
         is_leaving = False
-    return " ".join((translated(element.name)).split()) if element is not None and element.kind in _NAMED else ""
+    return (
+        " ".join((translated(element.name)).split())
+        if element is not None and element.kind in _NAMED_STEP_KINDS
+        else ""
+    )

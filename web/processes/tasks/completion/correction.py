@@ -16,7 +16,7 @@ from engine import RepairRefused, Task, TaskList
 from web.core.composition import Reading, reading, unit_of_work
 from web.core.forms.form_dates import days_of_task
 from web.core.forms.page_forms import (
-    Within,
+    DateRange,
     add_error,
     choice_field,
     choices,
@@ -32,28 +32,28 @@ from web.core.permissions.visibility import visible_task
 from web.core.task_forms import BoundForm, Field, TaskForm, told
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_forms.decisions import OBSERVATIONS, is_decision
-from web.core.task_forms.schema import set_apart
+from web.core.task_forms.schema import with_distinct_ids
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from web.processes.tasks.page import read_form
 from web.processes.tasks.views import blueprint
 from workflows.core.form_values import text
-from workflows.organization.authority import CORRECTS
-from workflows.organization.bodies import Outcome
+from workflows.organization.authority import CORRECT_ACTION
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.errors import NotCorrectable, ObservationRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.review.corrections import correct, goes_the_same_way
+from workflows.plans.review.corrections import correct, follows_same_path
 from workflows.plans.review.recalls import can_recall, recall
 from workflows.plans.review.recorded_decisions import recorded_in
-from workflows.plans.schedule.reference_dates import DAYS_BEFORE, ON_PAPER, PLAN_DAY, PlanDay
+from workflows.plans.schedule.reference_dates import DAYS_BEFORE, MAX_DAYS_BEFORE_EDITION, PLAN_DAY, PlanDay
 
-_LONGEST_ID: Final = 18
-_LONGEST_NUMBER: Final = 40
+_MAX_ID_LENGTH: Final = 18
+_MAX_MEETING_NUMBER_LENGTH: Final = 40
 
 
 @dataclass(frozen=True, slots=True)
-class Correction:
+class DecisionCorrectionView:
     """A task's decision with the forms that correct or withdraw it.
 
     If the decision is no longer open to correction, the forms serve only to show the user's input again.
@@ -61,7 +61,7 @@ class Correction:
 
     title: str
     # The current version of the decision.
-    standing: DecisionView
+    current_decision: DecisionView
     is_open: bool
     words: Mapping[str, str]  # The labels of the outcomes that keep the plan on the same path.
     form: TaskForm
@@ -75,7 +75,7 @@ def ask_correction(task_id: str) -> str:
     """Show the form that corrects the decision recorded for one plan."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        return _page(task, _find(read, task))
+        return _render_correction(task, _find_correction(read, task))
 
 
 @blueprint.post("/tasks/<task_id>/correction")
@@ -85,44 +85,52 @@ def make_correction(task_id: str) -> tuple[str, int] | Response:
     is_withdrawal = "recall" in request.form
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        correction = _find(read, task)
+        correction = _find_correction(read, task)
         if correction is None:
-            return _page(task, None), 409
+            return _render_correction(task, None), 409
         bound = (correction.recall if is_withdrawal else correction.form).submit({}, request.form.to_dict(flat=False))
     try:
         if correction.is_open and not bound.errors:
-            return _recall(task, correction, bound) if is_withdrawal else _correct(task, correction, bound)
+            return (
+                _withdraw_decision(task, correction, bound)
+                if is_withdrawal
+                else _save_correction(task, correction, bound)
+            )
     except ObservationRequired:
         add_error(bound, OBSERVATIONS, _("Write at least one observation, or choose another outcome."))
     except ReasonRequired:
         add_error(bound, "comment", _("This outcome requires a reason."))
     except (NotCorrectable, RepairRefused):
-        return _page(task, None, kept=told(bound)), 409
+        return _render_correction(task, None, unsaved_answers=told(bound)), 409
     if not correction.is_open:
-        return _page(task, None, kept=told(bound)), 409
-    return (_page(task, correction, recalling=bound) if is_withdrawal else _page(task, correction, form=bound)), 422
+        return _render_correction(task, None, unsaved_answers=told(bound)), 409
+    return (
+        _render_correction(task, correction, recalling=bound)
+        if is_withdrawal
+        else _render_correction(task, correction, form=bound)
+    ), 422
 
 
-def _correct(task: Task, correction: Correction, bound: BoundForm) -> Response:
+def _save_correction(task: Task, correction: DecisionCorrectionView, bound: BoundForm) -> Response:
     outcome = text(bound.values, "decision")
     answers = {**bound.values, "outcome": outcome, "word": correction.words[outcome]}
     with unit_of_work() as uow:
-        is_changed = correct(uow, task, correction.standing.id, answers, why=text(bound.values, "reason"))
+        is_changed = correct(uow, task, correction.current_decision.id, answers, why=text(bound.values, "reason"))
     flash(_("Corrected. The earlier version stays on record.") if is_changed else _("Nothing was changed."), "done")
     return redirect(url_for("tasks.show", task_id=task.id), code=303)
 
 
-def _recall(task: Task, correction: Correction, bound: BoundForm) -> Response:
+def _withdraw_decision(task: Task, correction: DecisionCorrectionView, bound: BoundForm) -> Response:
     with unit_of_work() as uow:
-        recall(uow, task, correction.standing.id, why=text(bound.values, "reason"))
+        recall(uow, task, correction.current_decision.id, why=text(bound.values, "reason"))
     flash(_("Withdrawn. The task is open for a new decision."), "done")
     return redirect(url_for("tasks.inbox", tab=TaskList.TO_DO.value), code=303)
 
 
-def _find(read: Reading, task: Task) -> Correction | None:
+def _find_correction(read: Reading, task: Task) -> DecisionCorrectionView | None:
     """Return the decision named in the URL, or None if it is not this task's or the user may not correct it."""
-    decision_id = request.args.get("decision", "")[:_LONGEST_ID]
-    if read.tasks.refusal(CORRECTS, task, current_user.actor) is not None:
+    decision_id = request.args.get("decision", "")[:_MAX_ID_LENGTH]
+    if read.tasks.refusal(CORRECT_ACTION, task, current_user.actor) is not None:
         return None
     recorded = recorded_in(read.session, task.id)
     selected = next(
@@ -130,28 +138,28 @@ def _find(read: Reading, task: Task) -> Correction | None:
     )
     if selected is None:
         return None
-    decision = selected.standing
+    decision = selected.current_version
     view = decision_views(selected.versions)[-1]
-    offered, task_fields = _offered(read, task, decision)
-    outcome_labels = {code: label for code, label in offered.items() if goes_the_same_way(decision.outcome, code)}
+    offered, task_fields = _task_outcomes_and_fields(read, task, decision)
+    outcome_labels = {code: label for code, label in offered.items() if follows_same_path(decision.outcome, code)}
     with force_locale("th"):  # The label is stored, so it must be in Thai.
         outcome_labels[decision.outcome] = labels.decision_word(view)
     is_open = selected.is_open and decision_id == str(decision.id)
     withdrawal_reason = reason_field(_("Reason for withdrawal"), hint=_("The unit and the other bodies read this."))
-    fields = _fields(outcome_labels, task_fields, are_many=len(recorded) > 1, decision=decision)
+    fields = _correction_fields(outcome_labels, task_fields, has_many_plans=len(recorded) > 1, decision=decision)
     plans = [record.document.plan_key for record in recorded if record.document]
-    return Correction(
+    return DecisionCorrectionView(
         title=translated(selected.document.title if selected.document else task.name),
-        standing=view,
+        current_decision=view,
         is_open=is_open,
         words=outcome_labels,
         form=page_form(read, schema("correction", *fields), days=days_of_task(read, task, plans=plans)),
-        recall=page_form(read, set_apart(schema("recall", withdrawal_reason))),
+        recall=page_form(read, with_distinct_ids(schema("recall", withdrawal_reason))),
         can_recall=is_open and can_recall(read, task, decision),
     )
 
 
-def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, str], dict[str, Field]]:
+def _task_outcomes_and_fields(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, str], dict[str, Field]]:
     """Return the outcome labels of the task's own form by code, and all its fields by key."""
     form = read_form(read, task)
     is_ending_body = decision.body == read.session.get_one(Cycle, decision.cycle_id).ending_body
@@ -161,22 +169,24 @@ def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, s
     return outcome_labels, {control.field.key: control.field for control in controls}
 
 
-def _fields(
-    outcome_labels: Mapping[str, str], task_fields: Mapping[str, Field], *, are_many: bool, decision: Decision
+def _correction_fields(
+    outcome_labels: Mapping[str, str], task_fields: Mapping[str, Field], *, has_many_plans: bool, decision: Decision
 ) -> list[dict[str, object]]:
     meeting_hint = (
         _("Another number or date applies to all plans of this meeting that can still be corrected.")
-        if are_many
+        if has_many_plans
         else ""
     )
     textarea = {"type": "textarea"}
     meeting_fields = {
         "meeting_no": _meeting_number(task_fields.get("meeting_no"), hint=meeting_hint),
-        "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(decision.body)),
+        "meeting_date": date_field(
+            "meeting_date", _("Day of the resolution"), within=_resolution_date_limits(decision.body)
+        ),
         OBSERVATIONS: text_field(OBSERVATIONS, _("Observations (one per line)"), longest=20_000, required=False)
         | textarea,
     }
-    if decision.outcome == Outcome.DEFER:
+    if decision.outcome == DecisionOutcome.DEFER:
         within = {"earliest": years_away(-5), "latest": years_away(1)}
         meeting_fields["fix_by"] = date_field(
             "fix_by", _("Remarks are to be answered by"), required=False, within=within
@@ -195,32 +205,32 @@ def _fields(
 
 def _meeting_number(task_field: Field | None, *, hint: str) -> dict[str, object]:
     """Return the field for the meeting number, with the same validation as in the task's own form."""
-    field = text_field("meeting_no", _("Number of the meeting"), hint=hint, longest=_LONGEST_NUMBER)
+    field = text_field("meeting_no", _("Number of the meeting"), hint=hint, longest=_MAX_MEETING_NUMBER_LENGTH)
     if task_field is None or task_field.pattern is None:
         return field
-    validate = {"required": True, "maxLength": _LONGEST_NUMBER, "pattern": task_field.pattern.text}
+    validate = {"required": True, "maxLength": _MAX_MEETING_NUMBER_LENGTH, "pattern": task_field.pattern.text}
     return field | {"validate": validate, "saanphaen": {"patternMessage": task_field.pattern_message}}
 
 
-def _limits(body: str) -> Within:
+def _resolution_date_limits(body: str) -> DateRange:
     """Return the earliest and latest dates on which a body can have passed its resolution."""
     before = [f"{PLAN_DAY}{day}" for day in DAYS_BEFORE.get(body, ())]
     edition = f"{PLAN_DAY}{PlanDay.EDITION}"
-    uploaded = [{"day": edition, "days": -ON_PAPER}, {"day": edition, "ask": True}]
+    uploaded = [{"day": edition, "days": -MAX_DAYS_BEFORE_EDITION}, {"day": edition, "ask": True}]
     return {"earliest": [*before, *uploaded, years_away(-5), years_away(-1, ask=True)], "latest": TODAY}
 
 
-def _page(
+def _render_correction(
     task: Task,
-    found: Correction | None,
+    correction: DecisionCorrectionView | None,
     *,
     form: BoundForm | None = None,
     recalling: BoundForm | None = None,
-    kept: list[tuple[str, str]] | None = None,
+    unsaved_answers: list[tuple[str, str]] | None = None,
 ) -> str:
-    if found is None or not found.is_open:
-        return render_template("tasks/correction.html", task=task, found=None, kept=kept)
-    decision = found.standing
+    if correction is None or not correction.is_open:
+        return render_template("tasks/correction.html", task=task, found=None, kept=unsaved_answers)
+    decision = correction.current_decision
     decision_values = {
         "decision": decision.outcome,
         "comment": decision.comment,
@@ -234,7 +244,7 @@ def _page(
     return render_template(
         "tasks/correction.html",
         task=task,
-        found=found,
-        form=form or found.form.open({**decision_values, **meeting_values}),
-        recalling=recalling or found.recall.open({}),
+        found=correction,
+        form=form or correction.form.open({**decision_values, **meeting_values}),
+        recalling=recalling or correction.recall.open({}),
     )

@@ -9,21 +9,26 @@ from flask_babel import ngettext
 
 from engine import EngineError, LimitExceeded
 from web.core.error_pages.error_handlers import TEXTS, status_of
-from web.core.error_pages.field_errors import fields_of, own_words
-from web.core.forms.page_forms import mark
+from web.core.error_pages.field_errors import error_field_keys, specific_error_message
+from web.core.forms.page_forms import add_control_error
 from web.core.task_forms import BoundForm, Control
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold
-from web.processes.tasks.page_sections.required_files import edition_choice, told_missing, told_reason, told_twice
+from web.processes.tasks.page_sections.required_files import (
+    describe_duplicate_files,
+    describe_missing_files,
+    edition_choice,
+    explain_reason_required,
+)
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
 from workflows.plans.content.storage import sealing
 from workflows.plans.editions.duplicate_files import NamedTwice
 from workflows.plans.editions.required_files import Demand, EnclosuresMissing
 from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
-from workflows.plans.handover.shown_content import Difference, ShownChanged
+from workflows.plans.handover.shown_content import EditionDifference, ShownChanged
 
 
 def mark_refusal(error: DomainError | EngineError, form: BoundForm | None) -> list[str]:
@@ -31,30 +36,30 @@ def mark_refusal(error: DomainError | EngineError, form: BoundForm | None) -> li
     if not isinstance(error, DomainError):
         if isinstance(error, LimitExceeded):
             return [_("The answers are too long in total. Shorten the longest and submit again.")]
-        return [own_words(error)]
+        return [specific_error_message(error)]
     if isinstance(error, NewerDraftUntold):
         advice = _(
             "It was started after this page was opened. Decide again: on this edition as it is, or send it back."
         )
         return [error.draft.words if error.draft.is_chosen else f"{error.draft.words} {advice}"]
-    messages = _told(error, form)
-    control = _field_of(error, form) if form is not None and not isinstance(error, ShownChanged) else None
+    messages = _describe_error(error, form)
+    control = _control_for_error(error, form) if form is not None and not isinstance(error, ShownChanged) else None
     if form is None or control is None or control.error:
         return messages
-    mark(form, control, " ".join(messages))
+    add_control_error(form, control, " ".join(messages))
     control.about_record = isinstance(error, EnclosuresMissing) or {"why", "edition"} <= error.facts.keys()
     return []
 
 
-def _field_of(error: DomainError, form: BoundForm) -> Control | None:
+def _control_for_error(error: DomainError, form: BoundForm) -> Control | None:
     controls = [
         control
         for control in form.walk()
         if control.field.has_value and not (control.hidden or control.row or control.field.scope)
     ]
-    keys = fields_of(error)
+    keys = error_field_keys(error)
     if isinstance(error, EnclosuresMissing) and Demand.REQUIRED not in error.missing.values():
-        keys = fields_of(ReasonRequired())
+        keys = error_field_keys(ReasonRequired())
     named_control = next((control for key in keys for control in controls if control.field.key == key), None)
     is_about_files = isinstance(
         error, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
@@ -62,12 +67,12 @@ def _field_of(error: DomainError, form: BoundForm) -> Control | None:
     return named_control or (edition_choice(form) if is_about_files else None) or form.outcome_control
 
 
-def _told(error: DomainError, form: BoundForm | None) -> list[str]:
+def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
     """Return one message for each problem, and what to do about it."""
     if isinstance(error, EnclosuresMissing):
-        return [told_missing(error.missing, form, error.level)]
+        return [describe_missing_files(error.missing, form, error.level)]
     if isinstance(error, ShownChanged):
-        messages = [message for change in error.changes for message in _told_differences(change)]
+        messages = [message for change in error.changes for message in _describe_differences(change)]
         resubmit_advice = _("Review the current files and submit again.")
         if all(change.only_content for change in error.changes):
             resubmit_advice = _("Review the current content and submit again.")
@@ -76,14 +81,14 @@ def _told(error: DomainError, form: BoundForm | None) -> list[str]:
     if error.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
     if error.code == "reason_required" and "why" in facts and "edition" in facts:
-        return [told_reason(error, form)]
-    return _told_plainly(error)
+        return [explain_reason_required(error, form)]
+    return _describe_general_error(error)
 
 
-def _told_plainly(error: DomainError) -> list[str]:
+def _describe_general_error(error: DomainError) -> list[str]:
     if isinstance(error, NamedTwice):
-        return [told_twice(error.names)]
-    if message := own_words(error):
+        return [describe_duplicate_files(error.names)]
+    if message := specific_error_message(error):
         return [message]
     if status_of(error) != HTTPStatus.CONFLICT:
         return [_("The process cannot continue with these answers. Check them, or tell the administrator.")]
@@ -91,8 +96,8 @@ def _told_plainly(error: DomainError) -> list[str]:
     return [str(text.happened), str(text.todo)]
 
 
-def _told_differences(change: Difference) -> list[str]:
-    messages = [] if change.same_edition else [_told_edition(change)]
+def _describe_differences(change: EditionDifference) -> list[str]:
+    messages = [] if change.same_edition else [_describe_edition_change(change)]
     by_kind = ((labels.label(labels.FILE_ROLES, kind), added_at) for kind, added_at in change.unread)
     for name, added_at in (*change.added, *by_kind):
         facts = {"plan": translated(change.title), "name": name, "since": date_time(added_at)}
@@ -109,7 +114,7 @@ def _told_differences(change: Difference) -> list[str]:
     return messages
 
 
-def _told_edition(change: Difference) -> str:
+def _describe_edition_change(change: EditionDifference) -> str:
     files = (str(labels.FILE_ROLES["content"]) if name == sealing.NAME else name for name in change.files)
     facts = {"plan": translated(change.title), "was": change.was, "now": change.now, "files": ", ".join(files)}
     facts["since"] = date_time(change.since) if change.since is not None else ""

@@ -11,39 +11,43 @@ from werkzeug.wrappers import Response
 
 from engine import Task, TaskList
 from web.core.composition import Reading, present_user
-from web.core.http.url_cache import address
+from web.core.http.url_cache import cached_url_for
 from web.core.permissions.visibility import task_filter
-from web.processes.tasks.return_url import back_sent
+from web.processes.tasks.return_url import list_from_form
 from workflows.plans.tracking.main_line import is_side_task
 from workflows.processes.claiming import can_work_on
 
-_LIMIT: Final = 500  # Per plan.
+_MAX_OPEN_TASKS: Final = 500  # Per plan.
 
 
 class OpenWork:
     """The tasks that are open after a completion, read in one database round trip."""
 
-    def __init__(self, read: Reading, done: Task) -> None:
+    def __init__(self, read: Reading, completed_task: Task) -> None:
         self._read = read
-        self._done = done
-        self._mine = task_filter(present_user())
-        read.inbox.prefetch_mine(self._mine, limit=1)
+        self._completed_task = completed_task
+        self._user_filter = task_filter(present_user())
+        read.inbox.prefetch_mine(self._user_filter, limit=1)
         # Called processes share the business key of their plan.
-        self._on_plan = read.tasks.open_for(done.business_key, limit=_LIMIT) if done.business_key else []
+        self._plan_tasks = (
+            read.tasks.open_for(completed_task.business_key, limit=_MAX_OPEN_TASKS)
+            if completed_task.business_key
+            else []
+        )
 
     def in_instance(self, *, limit: int) -> list[Task]:
         """Return the open tasks of the completed task's instance, oldest first."""
-        instance_id = self._done.instance_id
-        if not self._done.business_key or len(self._on_plan) == _LIMIT:
+        instance_id = self._completed_task.instance_id
+        if not self._completed_task.business_key or len(self._plan_tasks) == _MAX_OPEN_TASKS:
             return self._read.tasks.open_in(instance_id, limit=limit)
-        return [task for task in reversed(self._on_plan) if task.instance_id == instance_id][:limit]
+        return [task for task in reversed(self._plan_tasks) if task.instance_id == instance_id][:limit]
 
     def to_next_task(self, ended_at: dt.datetime) -> Response:
         """Open the person's next task on the same plan, else the most urgent one that they hold, else the inbox."""
         following = self._on_same_plan(ended_at) or self._most_urgent()
         if following is None:
-            return redirect(address("tasks.inbox"), code=303)
-        if back_sent().get("pane"):
+            return redirect(cached_url_for("tasks.inbox"), code=303)
+        if list_from_form().get("pane"):
             return redirect(url_for("tasks.inbox", task=following.id), code=303)
         return redirect(url_for("tasks.show", task_id=following.id), code=303)
 
@@ -51,13 +55,13 @@ class OpenWork:
         """Return the user's next task on the plan, preferring one that the completion has opened."""
         actor = present_user().actor
         tasks = [
-            task for task in self._on_plan if task.assignee == actor.id or task.is_offered_to(actor.id, actor.groups)
+            task for task in self._plan_tasks if task.assignee == actor.id or task.is_offered_to(actor.id, actor.groups)
         ]
         tasks.sort(key=lambda task: (task.created_at < ended_at, task.due_at is None, task.due_at or ended_at))
         return next((task for task in self._on_main_line(tasks) if can_work_on(self._read, task, actor)), None)
 
     def _most_urgent(self) -> Task | None:
-        return next(self._on_main_line(self._read.inbox.page(TaskList.MINE, self._mine, limit=1).items), None)
+        return next(self._on_main_line(self._read.inbox.page(TaskList.MINE, self._user_filter, limit=1).items), None)
 
     def _on_main_line(self, tasks: Iterable[Task]) -> Iterator[Task]:
         return (task for task in tasks if not is_side_task(self._read, task))

@@ -12,56 +12,67 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_forms import BoundForm
-from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
-from web.processes.tasks.page_sections.required_files import chosen_edition, reason_given
+from web.processes.tasks.page_sections.newer_drafts import (
+    NewerDraftUntold,
+    ensure_newer_draft_unchanged,
+    ensure_newer_draft_was_shown,
+)
+from web.processes.tasks.page_sections.required_files import chosen_edition, read_entered_reason
 from workflows.core.errors import DomainError
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING, SendingStep
-from workflows.plans.handover.seal_on_send import hindrances, stays_in_consultation
-from workflows.plans.handover.shown_content import Shown, changed_since, read_shown, shown_by
+from workflows.plans.handover.seal_on_send import stays_in_consultation, submission_errors
+from workflows.plans.handover.shown_content import (
+    ShownEdition,
+    changed_since,
+    editions_shown_by_task,
+    parse_shown_editions,
+)
 from workflows.processes.claiming import can_work_on
 
 
-def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
+def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
     """Return the errors that submitting a form would raise. `mark` identifies the editions its page showed."""
     if form is None or not can_work_on(read, task, current_user.actor):
         return []
     if any(error.searched or error.filled for error in form.errors):
         return []  # The user searched or pasted rows, and did not mean to submit.
-    shown_editions = shown_by(read.session, task)
+    shown_editions = editions_shown_by_task(read.session, task)
     edition_to_submit = chosen_edition(form)
     if not shown_editions and edition_to_submit is None:
         return []
-    unseen_changes = list(_unseen(read, task, shown_editions, edition_to_submit, mark)) if mark else []
+    unseen_changes = list(_unseen_change_errors(read, task, shown_editions, edition_to_submit, mark)) if mark else []
     if any(isinstance(error, NewerDraftUntold) and error.draft.is_chosen for error in unseen_changes):
         # The user must choose the edition again, so errors about the old one are irrelevant.
         return unseen_changes
-    return [*unseen_changes, *_of_the_edition(read, task, form, shown_editions, edition_to_submit)]
+    return [*unseen_changes, *_edition_errors(read, task, form, shown_editions, edition_to_submit)]
 
 
-def _unseen(
-    read: Reading, task: Task, shown_editions: Sequence[Shown], edition_to_submit: int | None, mark: str
+def _unseen_change_errors(
+    read: Reading, task: Task, shown_editions: Sequence[ShownEdition], edition_to_submit: int | None, mark: str
 ) -> Iterator[DomainError]:
     """Yield errors for changes and newer drafts that the user's page did not show."""
     changed = changed_since(
-        read.session, task, read_shown(mark), sends=edition_to_submit, capacity=current_user.actor.capacity
+        read.session, task, parse_shown_editions(mark), sends=edition_to_submit, capacity=current_user.actor.capacity
     )
     if changed is not None:
         yield changed
     try:
-        ensure_told(read, task, shown_editions, mark)
+        ensure_newer_draft_was_shown(read, task, shown_editions, mark)
         if edition_to_submit is not None and not shown_editions:
-            ensure_seen(read, task, edition_to_submit, mark)
+            ensure_newer_draft_unchanged(read, task, edition_to_submit, mark)
     except NewerDraftUntold as error:
         yield error
 
 
-def _of_the_edition(
-    read: Reading, task: Task, form: BoundForm, shown_editions: Sequence[Shown], edition_to_submit: int | None
+def _edition_errors(
+    read: Reading, task: Task, form: BoundForm, shown_editions: Sequence[ShownEdition], edition_to_submit: int | None
 ) -> Iterator[DomainError]:
     """Yield the errors that prevent an edition from being signed or submitted."""
-    is_signing = task.element_id == SIGNING and form.outcome is not None and form.outcome.value != Outcome.RETURN
+    is_signing = (
+        task.element_id == SIGNING and form.outcome is not None and form.outcome.value != DecisionOutcome.RETURN
+    )
     number = shown_editions[0].edition if is_signing and shown_editions else edition_to_submit
     document = find_document(read.session, task.business_key or "")
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
@@ -71,4 +82,4 @@ def _of_the_edition(
         and edition is not None
         and not stays_in_consultation(read.session, step, document, edition)
     ):
-        yield from hindrances(read.session, step, document, edition, reason=reason_given(form))
+        yield from submission_errors(read.session, step, document, edition, reason=read_entered_reason(form))

@@ -20,20 +20,20 @@ from web.core.permissions.visibility import visible_task
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import whole
-from web.processes.tasks.form_drafts.store import drafted
+from web.core.text.typed_text import validate_text_length
+from web.processes.tasks.form_drafts.store import task_ids_with_drafts
 from web.processes.tasks.views import blueprint
 from workflows.plans.editions.required_files import MINUTES
-from workflows.plans.process.action_preview import Effects, Fate, own_ended
+from workflows.plans.process.action_preview import Effects, SideEffectKind, own_cancelled_tasks
 
-LONGEST_REASON = 1_000
+MAX_REASON_LENGTH = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class Return:
+class ReopenStatus:
     """Whether a completed task can be reopened."""
 
-    in_the_way: str = ""  # Why the task cannot be reopened. Empty if it can.
+    blocking_reason: str = ""  # Why the task cannot be reopened. Empty if it can.
     instead: str = ""  # What the user can do instead.
     reason: str = ""
 
@@ -44,69 +44,71 @@ def ask_take_back(task_id: str) -> str:
     """Ask for the reason for reopening a completed task."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        return _page(read, task, return_of(read, task))
+        return _render_reopen_page(read, task, check_reopening(read, task))
 
 
 @blueprint.post("/tasks/<task_id>/take-back")
 @signed_in
 def take_back(task_id: str) -> str | tuple[str, int] | Response:
     """Show how reopening a task affects other users or, once confirmed, reopen it."""
-    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
+    reason = validate_text_length(request.form.get("reason", "").strip(), MAX_REASON_LENGTH)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         if GO_BACK in request.form:
             keep_page()
-            return _page(read, task, replace(return_of(read, task), reason=reason))
+            return _render_reopen_page(read, task, replace(check_reopening(read, task), reason=reason))
 
     def reopen_task(uow: UnitOfWork) -> None:
         uow.reopenings.reopen(task_id, reason=reason)
 
     try:
-        transact_shown(reopen_task, further=own_ended)
+        transact_shown(reopen_task, further=own_cancelled_tasks)
     except NotShown as unconfirmed:
         with reading() as read:
             return render_template(
                 "tasks/confirm_take_back.html",
                 task=task,
-                shown=told_effects(read, _typed(read, unconfirmed.effects)),
+                shown=told_effects(read, _mark_drafted_tasks(read, unconfirmed.effects)),
                 sent=sent_again(),
                 lines=[(_("Reason (others read it)"), reason)] if reason else [],
                 is_minutes=(task.process_id, task.element_id) == MINUTES,
             )
     except TaskFollowed:
         with reading() as read:
-            return _page(read, task, return_of(read, task)), 409
+            return _render_reopen_page(read, task, check_reopening(read, task)), 409
     flash(_("“%(name)s” has been reopened with your input.", name=translated(task.name)), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
-def _typed(read: Reading, effects: Effects) -> Effects:
+def _mark_drafted_tasks(read: Reading, effects: Effects) -> Effects:
     """Return the effects with a flag on each ending task that has a draft."""
-    drafted_ids = drafted(read.session, [effect.key for effect in effects.found if effect.fate is Fate.ENDS])
+    drafted_ids = task_ids_with_drafts(
+        read.session, [effect.key for effect in effects.found if effect.fate is SideEffectKind.ENDS]
+    )
     return replace(
         effects, found=tuple(replace(effect, is_typed=effect.key in drafted_ids) for effect in effects.found)
     )
 
 
-def return_of(read: Reading, task: Task) -> Return:
+def check_reopening(read: Reading, task: Task) -> ReopenStatus:
     """Return whether the current user can reopen a task and, if not, why and what to do instead."""
     if task.state is TaskState.CANCELLED:
-        return Return(str(_("This task has ended without anybody finishing it.")), instead=_instead())
+        return ReopenStatus(str(_("This task has ended without anybody finishing it.")), instead=_alternative_advice())
     if task.state is not TaskState.COMPLETED:
-        return Return(str(_("This task is still open. You can continue on its page.")))
+        return ReopenStatus(str(_("This task is still open. You can continue on its page.")))
     if task.completed_by != current_user.person_id:
         name = directory().names_of(read.session, [task.completed_by or ""]).get(task.completed_by or "", "")
-        return Return(str(_("Only the person who completed a task can reopen it. Ask %(name)s.", name=name)))
+        return ReopenStatus(str(_("Only the person who completed a task can reopen it. Ask %(name)s.", name=name)))
     refused = read.reopenings.refusal(task.id, current_user.actor)
     if refused is None:
-        return Return()
+        return ReopenStatus()
     if isinstance(refused, TaskFollowed):
-        return Return(_followed(read, task, refused), instead=_instead())
+        return ReopenStatus(_describe_follow_up(read, task, refused), instead=_alternative_advice())
     message = _("In your current position you may not do this task. Switch to the one in which you finished it.")
-    return Return(str(message), instead=_instead())
+    return ReopenStatus(str(message), instead=_alternative_advice())
 
 
-def _instead() -> str:
+def _alternative_advice() -> str:
     return str(
         _(
             "If something must be changed, ask whoever has the next step to return the work to you. If that is not "
@@ -115,7 +117,7 @@ def _instead() -> str:
     )
 
 
-def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
+def _describe_follow_up(read: Reading, task: Task, followed: TaskFollowed) -> str:
     """Explain what has happened since a task was completed that prevents reopening it."""
     facts = followed.facts
     kind = str(facts.get("kind") or "")
@@ -134,11 +136,11 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     element = process.elements.get(str(facts.get("element_id") or ""))
     step = (translated(element.name)) if element is not None else ""
     actor_name = directory().names_of(read.session, [actor_id]).get(actor_id, "")
-    action = ": ".join(filter(None, [labels.history_words(kind, actor_id), step]))
+    action = ": ".join(filter(None, [labels.history_entry_label(kind, actor_id), step]))
     description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
     return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))
 
 
-def _page(read: Reading, task: Task, found: Return) -> str:
+def _render_reopen_page(read: Reading, task: Task, status: ReopenStatus) -> str:
     subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
-    return render_template("tasks/take_back.html", task=task, found=found, subject=subject, now=read.now)
+    return render_template("tasks/take_back.html", task=task, found=status, subject=subject, now=read.now)

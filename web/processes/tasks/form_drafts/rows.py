@@ -14,14 +14,14 @@ from typing import Final
 from engine import Task, TaskFilter, TaskState
 from web.core.composition import Reading
 from web.core.task_forms import BoundForm, Control
-from web.core.task_forms.descriptions import about_row, said_in
-from web.processes.tasks.form_drafts.store import Draft, Typed, find_draft
+from web.core.task_forms.descriptions import describe_answer, describe_row
+from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft
 
-_LOOKED_AT: Final = 5  # Per step.
+_MAX_WITHDRAWN_TASKS: Final = 5  # Per step.
 
 
 @dataclass(slots=True)
-class Earlier:
+class EarlierDraft:
     """The user's draft in a withdrawn task of the same step, and how many of its rows were restored."""
 
     task_id: str
@@ -30,49 +30,51 @@ class Earlier:
     left: tuple[str, ...] = ()  # the names of answered rows that are no longer the same
 
 
-def rows_of(form: BoundForm) -> dict[str, list[str]]:
+def identify_answered_rows(form: BoundForm) -> dict[str, list[str]]:
     """Return the name and fingerprint of each fixed row that has an answer, to store with a draft."""
-    answered = (row for row in _given(form) if any(said_in(cell) for cell in row.children if cell.field.has_value))
-    return {_place(row): [about_row(row), _mark(row)] for row in answered}
+    answered = (
+        row for row in _fixed_rows(form) if any(describe_answer(cell) for cell in row.children if cell.field.has_value)
+    )
+    return {_input_prefix(row): [describe_row(row), _row_fingerprint(row)] for row in answered}
 
 
-def name_rows(form: BoundForm, rows: Typed) -> None:
+def name_rows(form: BoundForm, rows: DraftAnswers) -> None:
     """Restore the row names from a draft in a form that no longer has them."""
-    for row in _given(form):
+    for row in _fixed_rows(form):
         name_cell = next((cell for cell in row.children if cell.field.shown), None)
-        if name_cell is not None and not about_row(row) and _place(row) in rows:
-            name_cell.text = rows[_place(row)][0]
+        if name_cell is not None and not describe_row(row) and _input_prefix(row) in rows:
+            name_cell.text = rows[_input_prefix(row)][0]
 
 
-def earlier_draft(read: Reading, task: Task, person_id: str) -> Earlier | None:
+def earlier_draft(read: Reading, task: Task, person_id: str) -> EarlierDraft | None:
     """Return a person's draft from an earlier, withdrawn task of the same step."""
     same_step = TaskFilter(instance_id=task.instance_id, element_id=task.element_id, state=TaskState.CANCELLED)
-    for withdrawn in read.tasks.find(same_step, order="ended", limit=_LOOKED_AT):
+    for withdrawn in read.tasks.find(same_step, order="ended", limit=_MAX_WITHDRAWN_TASKS):
         is_before = withdrawn.ended_at is not None and withdrawn.ended_at <= task.created_at
         if is_before and (withdrawn.name, withdrawn.candidate_groups) == (task.name, task.candidate_groups):
             draft = find_draft(read.session, withdrawn.id)
             if draft is not None and draft.person_id == person_id:
-                return Earlier(withdrawn.id, draft)
+                return EarlierDraft(withdrawn.id, draft)
     return None
 
 
-def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
+def restore_row_answers(form: BoundForm, earlier: EarlierDraft) -> dict[str, list[str]]:
     """Return the earlier answers for the table rows that are unchanged, even if they have moved."""
     old_prefixes: dict[str, list[str]] = defaultdict(list)
-    for prefix, (_name, fingerprint) in _in_order(earlier):
+    for prefix, (_name, fingerprint) in _sorted_rows(earlier):
         old_prefixes[fingerprint].append(prefix)
     inputs: dict[str, list[str]] = {}
-    for row in _given(form):
+    for row in _fixed_rows(form):
         if not row.field.table:
             continue
-        fingerprint = _mark(row)
+        fingerprint = _row_fingerprint(row)
         if not old_prefixes[fingerprint]:
             continue
         old_prefix = old_prefixes[fingerprint].pop(0)
         names = (name for cell in row.children if cell.field.has_value for name in cell.field.names())
         answers: dict[str, list[str]] = {}
         for name in names:
-            if texts := earlier.draft.typed.get(name.replace(_place(row), old_prefix, 1)):
+            if texts := earlier.draft.typed.get(name.replace(_input_prefix(row), old_prefix, 1)):
                 answers[name] = texts
         if answers:
             earlier.brought += 1
@@ -80,33 +82,33 @@ def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
     return inputs
 
 
-def left_behind(form: BoundForm, earlier: Earlier) -> tuple[str, ...]:
+def unrestored_row_names(form: BoundForm, earlier: EarlierDraft) -> tuple[str, ...]:
     """Return the names of the answered table rows that have since been changed or removed."""
-    rows = [row for row in _given(form) if row.field.table]
+    rows = [row for row in _fixed_rows(form) if row.field.table]
     table_prefixes = tuple(f"{row.field.name}:" for row in rows)
-    fingerprints = Counter(map(_mark, rows))
+    fingerprints = Counter(map(_row_fingerprint, rows))
     names = []
-    for prefix, (name, fingerprint) in _in_order(earlier):
+    for prefix, (name, fingerprint) in _sorted_rows(earlier):
         fingerprints[fingerprint] -= 1
         if fingerprints[fingerprint] < 0 and prefix.startswith(table_prefixes):
             names.append(name)
     return tuple(names)
 
 
-def _in_order(earlier: Earlier) -> list[tuple[str, Sequence[str]]]:
+def _sorted_rows(earlier: EarlierDraft) -> list[tuple[str, Sequence[str]]]:
     return sorted(earlier.draft.rows.items(), key=lambda row: (len(row[0]), row[0]))
 
 
-def _given(form: BoundForm) -> Iterator[Control]:
+def _fixed_rows(form: BoundForm) -> Iterator[Control]:
     return (control for control in form.walk() if control.row and control.field.fixed_rows)
 
 
-def _place(row: Control) -> str:
+def _input_prefix(row: Control) -> str:
     """Return the prefix of the names of a row's inputs."""
     return f"{row.field.name}:{row.row}:"
 
 
-def _mark(row: Control) -> str:
+def _row_fingerprint(row: Control) -> str:
     """Return a hash of a row's read-only cells, which identifies the row at any position."""
     texts = [row.field.name, *(cell.source_text for cell in row.children if cell.field.shown)]
     return hashlib.sha256(repr(texts).encode()).hexdigest()[:16]

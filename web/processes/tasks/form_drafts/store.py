@@ -18,13 +18,13 @@ from workflows.core.database.read_cache import once_per_reading
 
 _DROP: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
 
-Typed = Mapping[str, Sequence[str]]
+DraftAnswers = Mapping[str, Sequence[str]]
 _ADD = {
     "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
-LONGEST = 6_000_000  # characters of one draft
-_ROW: Final = "row of "  # Marks the keys under which a draft identifies its rows.
+MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
+_ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,10 +55,10 @@ class DraftTooLarge(Exception):
 def find_draft(session: Session, task_id: str) -> Draft | None:
     """Return the draft of a task, or None if nothing has been typed yet."""
     row = session.get(TaskDraft, task_id)
-    return None if row is None else _draft(row)
+    return None if row is None else _draft_from_row(row)
 
 
-def drafted(session: Session, task_ids: Collection[str]) -> set[str]:
+def task_ids_with_drafts(session: Session, task_ids: Collection[str]) -> set[str]:
     """Return the IDs of the given tasks that have a draft."""
     return set(session.scalars(select(TaskDraft.task_id).where(TaskDraft.task_id.in_(task_ids))))
 
@@ -66,13 +66,13 @@ def drafted(session: Session, task_ids: Collection[str]) -> set[str]:
 def save_draft(
     session: Session,
     task_id: str,
-    typed: Typed,
+    answers: DraftAnswers,
     *,
     person_id: str,
     version: int,
     force: bool,
     now: dt.datetime,
-    rows: Typed | None = None,
+    rows: DraftAnswers | None = None,
 ) -> Draft:
     """Save a task's draft. `rows` identifies the form's rows, and is merged with those already stored.
 
@@ -81,10 +81,10 @@ def save_draft(
         DraftTooLarge: The draft exceeds the size limit.
     """
     row = session.get(TaskDraft, task_id, with_for_update=True)
-    row_identities = {**(_draft(row).rows if row is not None else {}), **(rows or {})}
-    entries = {**typed, **{f"{_ROW}{name}": identity for name, identity in row_identities.items()}}
+    row_identities = {**(_draft_from_row(row).rows if row is not None else {}), **(rows or {})}
+    entries = {**answers, **{f"{_ROW_KEY_PREFIX}{name}": identity for name, identity in row_identities.items()}}
     content = json.dumps({name: list(values) for name, values in sorted(entries.items())}, ensure_ascii=False)
-    if len(content) > LONGEST:
+    if len(content) > MAX_DRAFT_LENGTH:
         raise DraftTooLarge
     if row is None:
         values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
@@ -93,21 +93,21 @@ def save_draft(
         # Another window may have inserted the first draft concurrently. This save is then an update.
         row = session.get_one(TaskDraft, task_id, with_for_update=True)
         if added is not None:
-            return _draft(row)
-    if _inputs(row.typed) == _inputs(content):
+            return _draft_from_row(row)
+    if _parse_inputs(row.typed) == _parse_inputs(content):
         row.person_id = person_id
         row.typed = content
-        return _draft(row)
+        return _draft_from_row(row)
     if row.version != version:
         if not force:
-            raise StaleDraft(_draft(row))
+            raise StaleDraft(_draft_from_row(row))
         row.previous = row.typed
     row.person_id = person_id
     row.version += 1
     row.typed = content
     row.updated_at = now
     session.flush()
-    return _draft(row)
+    return _draft_from_row(row)
 
 
 def drop_draft(session: Session, task_id: str) -> None:
@@ -115,19 +115,21 @@ def drop_draft(session: Session, task_id: str) -> None:
     _DROP.put(session.connection(), {"task": task_id})
 
 
-def _draft(row: TaskDraft) -> Draft:
+def _draft_from_row(row: TaskDraft) -> Draft:
     rows = {
-        name.removeprefix(_ROW): identity for name, identity in json.loads(row.typed).items() if name.startswith(_ROW)
+        name.removeprefix(_ROW_KEY_PREFIX): identity
+        for name, identity in json.loads(row.typed).items()
+        if name.startswith(_ROW_KEY_PREFIX)
     }
-    previous = _inputs(row.previous) if row.previous else None
-    return Draft(row.person_id, row.version, _inputs(row.typed), row.updated_at, previous, rows)
+    previous = _parse_inputs(row.previous) if row.previous else None
+    return Draft(row.person_id, row.version, _parse_inputs(row.typed), row.updated_at, previous, rows)
 
 
-def _inputs(content: str) -> dict[str, list[str]]:
-    return {name: texts for name, texts in json.loads(content).items() if not name.startswith(_ROW)}
+def _parse_inputs(content: str) -> dict[str, list[str]]:
+    return {name: texts for name, texts in json.loads(content).items() if not name.startswith(_ROW_KEY_PREFIX)}
 
 
-def sent_version(sent: Mapping[str, str]) -> int:
+def sent_version(submission: Mapping[str, str]) -> int:
     """Return the draft version that a submitted form was based on, or 0 if it names none."""
-    text = sent.get("draft_version", "0")
+    text = submission.get("draft_version", "0")
     return int(text) if text.isdecimal() and len(text) < 10 else 0  # noqa: PLR2004  # far more saves than anyone makes

@@ -13,13 +13,13 @@ from web.core.composition import Reading
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.processes.tasks.inbox_page.lists import Inbox
-from workflows.plans.data_requests.inputs import missing_of
+from workflows.plans.data_requests.inputs import members_without_input
 from workflows.plans.editions.lifecycle import drafts_for
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, Level
+from workflows.plans.states import DocumentState, PlanLevel
 
-_MOST_PLANS: Final = 10
+_MAX_PLANS: Final = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,18 +34,18 @@ class OwedInput:
 
 def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     """Return the inputs that are missing from the plans of the user's cluster that still accept input."""
-    if user.capacity is None or not drafts_for(user.actor.groups, Level.CLUSTER, user.capacity.unit):
+    if user.capacity is None or not drafts_for(user.actor.groups, PlanLevel.CLUSTER, user.capacity.unit):
         return []
     accepts_input = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
-    plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
+    plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MAX_PLANS)
     return [
         OwedInput(translated(member.name), translated(plan.title), cycle.code, plan.unit)
         for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *accepts_input)).all()
-        for member in missing_of(read.session, cycle, plan)
+        for member in members_without_input(read.session, cycle, plan)
     ]
 
 
-def counted_with(inbox: Inbox, extra_counts: Mapping[TaskList, int]) -> Inbox:
+def add_to_tab_counts(inbox: Inbox, extra_counts: Mapping[TaskList, int]) -> Inbox:
     """Return an inbox whose tabs also count entries that are not tasks. A capped count stays as it is."""
     exact = {tab: int(count) for tab, count in inbox.counts.items() if count.isdecimal()}
     return replace(

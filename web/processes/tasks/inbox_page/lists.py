@@ -33,46 +33,49 @@ from engine import (
 from web.core.composition import Reading
 from web.core.pagination import CursorPage
 from web.core.permissions.visibility import task_filter
-from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.text.formatting import Urgency, bangkok_date, end_of_week, urgency
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.core.users.directory_port import DayCounter
-from web.processes.tasks.assignees import Holder
-from web.processes.tasks.page_sections.case_numbers import matter_numbers, subject_cited
-from web.processes.tasks.page_sections.recorded_decisions import told_decided
+from web.processes.tasks.assignees import AssigneeLabel
+from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_cited
+from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from workflows.core.calendar import BANGKOK, late_from
-from workflows.deadlines.due_dates.queries import BEGUN, when_they_came
-from workflows.organization.directory.task_search import named_by
+from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
+from workflows.organization.directory.task_search import match_people_and_positions
 from workflows.organization.roles import unit_of
-from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.plans.rules.steps import STAGES
 from workflows.processes.definitions import stages
 
-_IN_PARTS: Final = 4
-_SHORTEST: Final = 4
+_MAX_WORD_SPLITS: Final = 4
+_MIN_STAGE_WORD_LENGTH: Final = 4
 
-PAGE = 50
-SHORTEST_SEARCH = 2
-_PASSED = {Urgency.OVERDUE: CameLate(wanted=False, begun=BEGUN), Urgency.CAME_LATE: CameLate(wanted=True, begun=BEGUN)}
+PAGE_SIZE = 50
+MIN_SEARCH_LENGTH = 2
+_PAST_DUE_GROUPS = {
+    Urgency.OVERDUE: CameLate(wanted=False, begun=DEADLINE_STARTS),
+    Urgency.CAME_LATE: CameLate(wanted=True, begun=DEADLINE_STARTS),
+}
 """The groups whose due dates have passed. Their tasks are interleaved in the order of a list."""
-_AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
+_UPCOMING_GROUPS = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
 """The other groups, each with the index of its interval between the `due_bounds`."""
 # Rows show this label before a task's number, and users copy it into the search.
-_BEFORE_A_NUMBER = re.compile(r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE)
+_NUMBER_LABEL = re.compile(r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE)
 TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
 """The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
-NAMED = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
+TAB_COUNT_LIMITS = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
 """The tabs that show a count, each with its upper limit. The done list only grows, so it has no count.
 
 The user's own tasks are counted to a higher limit than other people's.
 """
 
-Holders = Callable[[Sequence[Task]], Mapping[str, Holder]]
+AssigneeLookup = Callable[[Sequence[Task]], Mapping[str, AssigneeLabel]]
 """A function that describes who has each task, by task ID."""
 
 
-class Meant(NamedTuple):
+class SearchInterpretation(NamedTuple):
     """One interpretation of a search text."""
 
     text: str
@@ -80,27 +83,29 @@ class Meant(NamedTuple):
     stages: tuple[str, ...] = ()  # The names of the stages whose tasks are searched for.
 
 
-def as_typed(session: Session, text: str) -> Meant:
+def interpret_literally(session: Session, text: str) -> SearchInterpretation:
     """Return the literal interpretation of a search text."""
-    return Meant(text, named_by(session, text) if text else ())
+    return SearchInterpretation(text, match_people_and_positions(session, text) if text else ())
 
 
-def otherwise(session: Session, typed: Meant) -> Iterator[Meant]:
+def alternative_interpretations(session: Session, search: SearchInterpretation) -> Iterator[SearchInterpretation]:
     """Yield other interpretations of a search. Each one queries the database only when it is consumed."""
-    expanded = " ".join(in_full(word) or word for word in typed.text.split())
-    if sought_words(expanded) != sought_words(typed.text):
-        typed = as_typed(session, expanded)
-        yield typed
-    stages_by_word = {term.word: _stages_called(term.word) for term in typed.named}
+    expanded = " ".join(expand_abbreviations(word) or word for word in search.text.split())
+    if sought_words(expanded) != sought_words(search.text):
+        search = interpret_literally(session, expanded)
+        yield search
+    stages_by_word = {term.word: _stages_matching(term.word) for term in search.named}
     if names := tuple(dict.fromkeys(name for word_stages in stages_by_word.values() for name in word_stages)):
-        yield Meant(typed.text, tuple(_with_steps(term, stages_by_word[term.word]) for term in typed.named), names)
-    for text in islice(in_parts(session.connection(), typed.text), _IN_PARTS):
-        yield as_typed(session, text)
+        yield SearchInterpretation(
+            search.text, tuple(_with_steps(term, stages_by_word[term.word]) for term in search.named), names
+        )
+    for text in islice(in_parts(session.connection(), search.text), _MAX_WORD_SPLITS):
+        yield interpret_literally(session, text)
 
 
-def _stages_called(word: str) -> dict[str, str]:
+def _stages_matching(word: str) -> dict[str, str]:
     """Return the codes of the stages whose names contain a word, by stage name."""
-    candidates = (stage for path in STAGES.values() for stage in path) if len(word) >= _SHORTEST else ()
+    candidates = (stage for path in STAGES.values() for stage in path) if len(word) >= _MIN_STAGE_WORD_LENGTH else ()
     return {
         translated(stage.name): stage.code
         for stage in candidates
@@ -115,7 +120,7 @@ def _with_steps(term: Named, stage_codes: dict[str, str]) -> Named:
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class InboxCriteria:
     """The list, search and filters that the inbox URL asks for."""
 
     tab: TaskList
@@ -126,7 +131,7 @@ class Wish:
     open_choice: bool = False  # The URL names no list, so a search opens the first list with a match.
 
     @classmethod
-    def from_query(cls, query: Mapping[str, str]) -> Wish:
+    def from_query(cls, query: Mapping[str, str]) -> InboxCriteria:
         """Parse the query parameters, ignoring invalid values."""
         tab = query.get("tab", "")
         due = query.get("due", "")
@@ -140,7 +145,7 @@ class Wish:
         )
 
     @property
-    def shown_tab(self) -> TaskList:
+    def active_tab(self) -> TaskList:
         """The tab under which the list appears."""
         return self.tab if self.tab in TABS else TaskList.TO_DO
 
@@ -156,35 +161,35 @@ class Wish:
         return {name: value for name, value in parts.items() if value}
 
 
-class Row(NamedTuple):
+class InboxRow(NamedTuple):
     """The data for one task's row in the inbox."""
 
     task: Task
-    subject: Subject | None
+    subject: TaskSubject | None
     working_days: int | None
-    came: dt.datetime
+    arrived_at: dt.datetime
     holder: str = ""  # Who has the task.
     is_hidden: bool = False  # The assignee is hidden from the reader.
     decided: str = ""  # The decision that a body has recorded in the task.
-    matter: str = ""  # The case number.
+    case_number: str = ""  # The case number.
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class UrgencyGroup:
     """The rows of one urgency; the count is that of the whole list, not of the page."""
 
     urgency: Urgency | None
     count: int
-    rows: list[Row]
+    rows: list[InboxRow]
 
 
 @dataclass(frozen=True, slots=True)
 class Inbox:
     """Everything that the inbox shows. During a search, the counts are those of the matches."""
 
-    wish: Wish
+    criteria: InboxCriteria
     counts: dict[TaskList, str]  # As displayed: "12", "999+".
-    groups: list[Group]
+    groups: list[UrgencyGroup]
     pagination: CursorPage
     filtered: bool
     searched: bool
@@ -193,56 +198,64 @@ class Inbox:
 
 
 def read_inbox(
-    read: Reading, user: SignedIn, criteria: Wish, *, panels: Panels, count_days: DayCounter, holders: Holders
+    read: Reading,
+    user: SignedIn,
+    criteria: InboxCriteria,
+    *,
+    panels: Panels,
+    count_days: DayCounter,
+    holders: AssigneeLookup,
 ) -> Inbox:
     """Return one page of the inbox, which has the tasks of all of a person's positions."""
     bounds = due_bounds(read.now)
-    searched = criteria.text if len(criteria.text) >= SHORTEST_SEARCH or criteria.text.isdecimal() else ""
-    search_text = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", criteria.text)) if searched else ""
-    limits = dict.fromkeys(TABS, PART_LIMIT) if searched else NAMED
+    searched = criteria.text if len(criteria.text) >= MIN_SEARCH_LENGTH or criteria.text.isdecimal() else ""
+    search_text = (subject_cited(read, searched) or _NUMBER_LABEL.sub("", criteria.text)) if searched else ""
+    limits = dict.fromkeys(TABS, PART_LIMIT) if searched else TAB_COUNT_LIMITS
     user_filter = replace(task_filter(user), groups=user.all_groups)
-    search, counts = _sought(read, user_filter, search_text, limits)
+    search, counts = _resolve_search(read, user_filter, search_text, limits)
     list_filter = replace(user_filter, text=search.text, named=search.named, process_id=criteria.process)
     if criteria.open_choice and searched:
         criteria = replace(criteria, tab=next((tab for tab in TABS if counts[tab]), criteria.tab))
-    page_filter = _within(list_filter, criteria.due, bounds)
+    page_filter = _filter_by_urgency(list_filter, criteria.due, bounds)
     # Skip the query if the count has already shown that the list is empty.
     page = TaskPage((), None)
-    if counts.get(criteria.shown_tab) != 0:
-        came_late = _PASSED[Urgency.CAME_LATE]
+    if counts.get(criteria.active_tab) != 0:
+        came_late = _PAST_DUE_GROUPS[Urgency.CAME_LATE]
         page = read.inbox.page(
-            criteria.tab, page_filter, limit=PAGE, after=criteria.after, bounds=bounds, apart=came_late
+            criteria.tab, page_filter, limit=PAGE_SIZE, after=criteria.after, bounds=bounds, apart=came_late
         )
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
     assignees = holders(page.items) if criteria.tab is TaskList.WAITING else {}
-    decided = told_decided(read, page.items) if criteria.tab is TaskList.DONE else {}
-    arrival_times = when_they_came(read.session, page.items)
-    case_numbers = matter_numbers(read, page.items)
-    rows: list[Row] = []
+    decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
+    arrival_times = task_arrival_times(read.session, page.items)
+    case_numbers = case_numbers_of(read, page.items)
+    rows: list[InboxRow] = []
     for task in page.items:
-        assignee = assignees.get(task.id, Holder())
+        assignee = assignees.get(task.id, AssigneeLabel())
         arrived_at = arrival_times[task.id]
         rows.append(
-            Row(
+            InboxRow(
                 task=task,
                 subject=subjects.get(task.business_key or ""),
                 working_days=count_days(late_from(task.due_at, arrived_at), unit_of(task.candidate_groups)),
-                came=arrived_at,
+                arrived_at=arrived_at,
                 holder=assignee.words,
                 is_hidden=assignee.is_hidden,
                 decided=decided.get(task.id, ""),
-                matter=case_numbers.get(task.id, ""),
+                case_number=case_numbers.get(task.id, ""),
             )
         )
     if criteria.tab is TaskList.DONE:
-        groups = [Group(None, len(rows), rows)] if rows else []
+        groups = [UrgencyGroup(None, len(rows), rows)] if rows else []
     else:
-        groups = _counted(read, criteria, list_filter, _grouped(rows, read.now), goes_on=bool(page.next))
+        groups = _with_total_counts(
+            read, criteria, list_filter, _group_by_urgency(rows, read.now), has_next_page=bool(page.next)
+        )
     filtered = bool(searched or criteria.process or criteria.due)
     return Inbox(
-        wish=criteria,
-        counts={tab: at_most(count, limits[tab]) for tab, count in counts.items()},
+        criteria=criteria,
+        counts={tab: format_capped_count(count, limits[tab]) for tab, count in counts.items()},
         groups=groups,
         pagination=CursorPage("after", page.next),
         filtered=filtered,
@@ -252,45 +265,47 @@ def read_inbox(
     )
 
 
-def _sought(
+def _resolve_search(
     read: Reading, user_filter: InboxFilter, search_text: str, limits: Mapping[TaskList, int]
-) -> tuple[Meant, dict[TaskList, int]]:
+) -> tuple[SearchInterpretation, dict[TaskList, int]]:
     """Return the first interpretation that has matches, else the literal one, with each list's count."""
 
-    def count_matches(search: Meant) -> dict[TaskList, int]:
+    def count_matches(search: SearchInterpretation) -> dict[TaskList, int]:
         return read.inbox.counts(limits, replace(user_filter, text=search.text, named=search.named))
 
-    literal = as_typed(read.session, search_text)
+    literal = interpret_literally(read.session, search_text)
     literal_counts = count_matches(literal)
     if not search_text or any(literal_counts.values()):
         return literal, literal_counts
-    for alternative in otherwise(read.session, literal):
+    for alternative in alternative_interpretations(read.session, literal):
         counts = count_matches(alternative)
         if any(counts.values()):
             return alternative, counts
     return literal, literal_counts
 
 
-def _counted(
-    read: Reading, criteria: Wish, list_filter: InboxFilter, groups: list[Group], *, goes_on: bool
-) -> list[Group]:
+def _with_total_counts(
+    read: Reading, criteria: InboxCriteria, list_filter: InboxFilter, groups: list[UrgencyGroup], *, has_next_page: bool
+) -> list[UrgencyGroup]:
     """Count the first and last groups of a page in the whole list, because they may extend beyond it."""
     bounds = due_bounds(read.now)
     first_group = groups[:1] if criteria.after else []
-    last_group = groups[-1:] if goes_on else []
+    last_group = groups[-1:] if has_next_page else []
     split_groups = {group.urgency for group in first_group + last_group}
     totals: dict[Urgency | None, int] = {}
-    if upcoming := [name for name in _AHEAD if name in split_groups]:
-        page_filter = _within(list_filter, criteria.due, bounds)
-        counts = read.inbox.count_by_due(criteria.tab, page_filter, bounds, [_AHEAD[name] for name in upcoming])
+    if upcoming := [name for name in _UPCOMING_GROUPS if name in split_groups]:
+        page_filter = _filter_by_urgency(list_filter, criteria.due, bounds)
+        counts = read.inbox.count_by_due(
+            criteria.tab, page_filter, bounds, [_UPCOMING_GROUPS[name] for name in upcoming]
+        )
         totals.update(zip(upcoming, counts, strict=True))
-    if not split_groups.isdisjoint(_PASSED):
-        for name in (group.urgency for group in groups if group.urgency in _PASSED):
-            totals[name] = read.inbox.count_part(criteria.tab, _within(list_filter, name, bounds))
+    if not split_groups.isdisjoint(_PAST_DUE_GROUPS):
+        for name in (group.urgency for group in groups if group.urgency in _PAST_DUE_GROUPS):
+            totals[name] = read.inbox.count_part(criteria.tab, _filter_by_urgency(list_filter, name, bounds))
     return [replace(group, count=totals.get(group.urgency, group.count)) for group in groups]
 
 
-def at_most(count: int, limit: int) -> str:
+def format_capped_count(count: int, limit: int) -> str:
     """Format a count. One above the limit is shown as the limit with a plus sign."""
     return str(count) if count <= limit else f"{limit}+"
 
@@ -298,14 +313,14 @@ def at_most(count: int, limit: int) -> str:
 def due_bounds(now: dt.datetime) -> tuple[dt.datetime, dt.datetime, dt.datetime]:
     """Return the boundaries between the groups: now, and the ends of today and this week in Bangkok."""
     today = bangkok_date(now)
-    return now, _midnight(today), _midnight(end_of_week(now))
+    return now, _end_of_day(today), _end_of_day(end_of_week(now))
 
 
-def _midnight(day: dt.date) -> dt.datetime:
+def _end_of_day(day: dt.date) -> dt.datetime:
     return dt.datetime.combine(day + dt.timedelta(days=1), dt.time(), BANGKOK)
 
 
-def _within(list_filter: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, ...]) -> InboxFilter:
+def _filter_by_urgency(list_filter: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, ...]) -> InboxFilter:
     if due is None:
         return list_filter
     now, today, week = bounds
@@ -318,24 +333,28 @@ def _within(list_filter: InboxFilter, due: Urgency | None, bounds: tuple[dt.date
     }
     begin, end = windows[due]
     return replace(
-        list_filter, due_from=begin, due_before=end, without_due=due is Urgency.LATER, came_late=_PASSED.get(due)
+        list_filter,
+        due_from=begin,
+        due_before=end,
+        without_due=due is Urgency.LATER,
+        came_late=_PAST_DUE_GROUPS.get(due),
     )
 
 
-def _grouped(rows: list[Row], now: dt.datetime) -> list[Group]:
-    rows_by_urgency: dict[Urgency, list[Row]] = {}
+def _group_by_urgency(rows: list[InboxRow], now: dt.datetime) -> list[UrgencyGroup]:
+    rows_by_urgency: dict[Urgency, list[InboxRow]] = {}
     for row in rows:
-        rows_by_urgency.setdefault(urgency(row.task.due_at, now, row.came), []).append(row)
+        rows_by_urgency.setdefault(urgency(row.task.due_at, now, row.arrived_at), []).append(row)
     return [
-        Group(name, len(rows_by_urgency[name]), _folded(rows_by_urgency[name]))
+        UrgencyGroup(name, len(rows_by_urgency[name]), _collapse_hidden_rows(rows_by_urgency[name]))
         for name in Urgency
         if name in rows_by_urgency
     ]
 
 
-def _folded(rows: list[Row]) -> list[Row]:
+def _collapse_hidden_rows(rows: list[InboxRow]) -> list[InboxRow]:
     """Collapse a plan's tasks whose offices are hidden from the reader into one row with their count."""
-    row_groups: dict[tuple[str | None, str], list[Row]] = {}
+    row_groups: dict[tuple[str | None, str], list[InboxRow]] = {}
     for row in rows:
         row_groups.setdefault((row.task.business_key, "" if row.is_hidden else row.task.id), []).append(row)
     return [

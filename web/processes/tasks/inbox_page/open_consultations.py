@@ -11,9 +11,9 @@ from web.core.users.current_user import SignedIn
 from workflows.participation.opinions.listing import progress
 from workflows.plans.editions.lifecycle import drafts_for
 from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.states import FINAL_STATES, Level
+from workflows.plans.states import FINAL_STATES, PlanLevel
 
-_MOST_ROUNDS: Final = 10
+_MAX_ROUNDS: Final = 10
 
 
 class OpenConsultation(NamedTuple):
@@ -28,7 +28,7 @@ class OpenConsultation(NamedTuple):
 def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
     """Return the rounds of a planner's unit that have unanswered opinions, but no answering task yet."""
     unit = user.capacity.unit if user.capacity else ""
-    if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in Level):
+    if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in PlanLevel):
         return []
     query = (
         select(Consultation, Document, Cycle.code)
@@ -38,9 +38,7 @@ def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
         .where(Consultation.held_on.is_not(None), Consultation.window_closes_at > read.now)
     )
     rounds = []
-    for consultation, document, cycle in read.session.execute(
-        query.order_by(Consultation.id).limit(_MOST_ROUNDS)
-    ).all():
+    for consultation, document, cycle in read.session.execute(query.order_by(Consultation.id).limit(_MAX_ROUNDS)).all():
         answered, total = progress(read.session, [consultation.id])[consultation.id]
         if answered < total:
             rounds.append(OpenConsultation(consultation, document, cycle, total - answered))

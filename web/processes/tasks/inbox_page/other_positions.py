@@ -8,7 +8,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.users.current_user import Capacity, SignedIn
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import to_confirm
+from workflows.organization.approvals.queries import requests_to_confirm
 from workflows.organization.authority import administers
 from workflows.processes.claiming import can_work_on
 
@@ -30,11 +30,11 @@ def administrator_position(user: SignedIn) -> Capacity | None:
 def confirmations_for(read: Reading, user: SignedIn) -> list[tuple[ApprovalRequest, Capacity | None]]:
     """Return the records that a person can confirm, each with the position to switch to, if any."""
     confirmations: dict[int, tuple[ApprovalRequest, Capacity | None]] = {
-        request.id: (request, None) for request in to_confirm(read.session, user.actor)
+        request.id: (request, None) for request in requests_to_confirm(read.session, user.actor)
     }
     for capacity in user.capacities:
         if capacity != user.capacity:
-            for request in to_confirm(read.session, replace(user, capacity=capacity).actor):
+            for request in requests_to_confirm(read.session, replace(user, capacity=capacity).actor):
                 confirmations.setdefault(request.id, (request, capacity))
     return list(confirmations.values())
 

@@ -15,13 +15,13 @@ from web.core.text.formatting import DueChip, ago, due_chip, waited
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
-from web.processes.tasks.inbox_page.lists import Row
+from web.processes.tasks.inbox_page.lists import InboxRow
 from web.processes.tasks.inbox_page.other_positions import offered_position
 
-_ANY: Final = "any-task"  # Replaced with the task's ID in URLs.
+_ID_PLACEHOLDER: Final = "any-task"  # Replaced with the task's ID in URLs.
 
 
-class ShownRow(NamedTuple):
+class RowContent(NamedTuple):
     """Everything that a row displays. `due` is None for a completed task."""
 
     task_id: str
@@ -39,20 +39,20 @@ class ShownRow(NamedTuple):
     is_claimed: bool = False  # by the reader
 
 
-def row_writer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
+def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[InboxRow], str]:
     """Return a function that renders the rows of a list. The URLs are built once for all rows."""
-    task_url_template = url_for("tasks.show", task_id=_ANY)
-    due_url_template = url_for("tasks.due_sum", task_id=_ANY)
+    task_url_template = url_for("tasks.show", task_id=_ID_PLACEHOLDER)
+    due_url_template = url_for("tasks.due_sum", task_id=_ID_PLACEHOLDER)
     language_code = language()
 
-    def render_row(row: Row) -> str:
+    def render_row(row: InboxRow) -> str:
         task = row.task
         subject = row.subject
         subject_text = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
-        subject_text = f"{subject_text} · {_('case %(id)s', id=row.matter)}" if row.matter else subject_text
-        task_url = task_url_template.replace(_ANY, task.id, 1)
+        subject_text = f"{subject_text} · {_('case %(id)s', id=row.case_number)}" if row.case_number else subject_text
+        task_url = task_url_template.replace(_ID_PLACEHOLDER, task.id, 1)
         if task_list is TaskList.DONE:
-            content = ShownRow(
+            content = RowContent(
                 task_id=task.id,
                 address=task_url,
                 name=translated(task.name),
@@ -61,22 +61,22 @@ def row_writer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.dateti
                 when=ago(task.ended_at, now),
                 decided=row.decided,
             )
-            return _written(language_code, content)
-        content = ShownRow(
+            return _render_cached(language_code, content)
+        content = RowContent(
             task_id=task.id,
             address=task_url,
             name=translated(task.name),
             about=subject_text,
             is_open=task.id == open_id,
-            when=waited(row.came, now),
-            due=due_chip(task.due_at, now, row.working_days, row.came),
-            why=due_url_template.replace(_ANY, task.id, 1) if task.due_at else "",
+            when=waited(row.arrived_at, now),
+            due=due_chip(task.due_at, now, row.working_days, row.arrived_at),
+            why=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
             holder=row.holder,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
         )
         position = None if task_list is TaskList.WAITING else offered_position(user, task)
         if position is None:
-            return _written(language_code, content)
+            return _render_cached(language_code, content)
         # This row has a form with the session's token, so it must not be cached.
         markup: str = get_template_attribute("tasks/_row.html", "row")(content._replace(why=""), position)
         return markup
@@ -85,6 +85,6 @@ def row_writer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.dateti
 
 
 @lru_cache(maxsize=4_096)  # about five megabytes: the last eighty pages
-def _written(_language: str, row: ShownRow) -> str:
+def _render_cached(_language: str, row: RowContent) -> str:
     markup: str = get_template_attribute("tasks/_row.html", "row")(row)
     return markup

@@ -8,22 +8,22 @@ from typing import Final, NamedTuple
 from sqlalchemy import bindparam, select
 
 from web.core.composition import Reading
-from web.core.permissions.visibility import sight_of
+from web.core.permissions.visibility import visibility_of_user
 from web.core.users.current_user import SignedIn
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState
 
-_MOST_PLANS: Final = 10
-_HANDED_IN: Final = (
+_MAX_PLANS: Final = 10
+_SUBMITTED_PLANS: Final = (
     select(Document.title, Cycle.code, Document.unit, Document.submitted_at)
     .join(Cycle, Cycle.id == Document.cycle_id)
     .where(Document.unit == bindparam("unit"), Document.state == DocumentState.SUBMITTED)
     .order_by(Document.id.desc())
-    .limit(_MOST_PLANS)
+    .limit(_MAX_PLANS)
 )
 
 
-class PlanAbove(NamedTuple):
+class SubmittedPlan(NamedTuple):
     """A plan that is with a national body."""
 
     title: str
@@ -32,12 +32,14 @@ class PlanAbove(NamedTuple):
     since: dt.datetime | None
 
 
-def plans_above(read: Reading, user: SignedIn) -> list[PlanAbove]:
+def find_submitted_plans(read: Reading, user: SignedIn) -> list[SubmittedPlan]:
     """Return the submitted plans of the user's unit.
 
     National users and invited offices have none, so no query is made for them.
     """
-    visibility = sight_of(user)
+    visibility = visibility_of_user(user)
     if not visibility.home or visibility.is_national or not visibility.upward:
         return []
-    return [PlanAbove(*row) for row in read.session.connection().execute(_HANDED_IN, {"unit": visibility.home})]
+    return [
+        SubmittedPlan(*row) for row in read.session.connection().execute(_SUBMITTED_PLANS, {"unit": visibility.home})
+    ]

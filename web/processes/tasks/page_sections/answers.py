@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from web.core.task_forms import BoundForm, told
-from web.core.task_forms.descriptions import said_in
+from web.core.task_forms.descriptions import describe_answer
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ def answers_of(form: BoundForm) -> Answers | None:
     for control in form.controls:
         if not control.field.table:
             continue
-        rows = [[said_in(cell, recorded=True) for cell in row.children] for row in control.children]
+        rows = [[describe_answer(cell, recorded=True) for cell in row.children] for row in control.children]
         answered_rows = [cells for cells in rows if any(cells)]
         if answered_rows:
             headings = [child.label for child in control.field.children]

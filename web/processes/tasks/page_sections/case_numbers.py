@@ -9,14 +9,14 @@ from typing import Final
 
 from engine import InstanceNotFound, Task
 from web.core.composition import Reading
-from workflows.organization.custom_cases import is_matter, read_key
+from workflows.organization.custom_cases import is_custom_case, parse_case_key
 
 _CITED: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|matter)\s*(\d{1,15})", re.IGNORECASE)
 
 
-def matter_numbers(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
+def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
     """Return the case number of each task that belongs to a case, by task ID."""
-    case_tasks = [task for task in tasks if is_matter(task.process_id, task.business_key)]
+    case_tasks = [task for task in tasks if is_custom_case(task.process_id, task.business_key)]
     roots = {
         instance_id: read.instances.get(instance_id).root_id
         for instance_id in {task.instance_id for task in case_tasks}
@@ -29,6 +29,6 @@ def subject_cited(read: Reading, search_text: str) -> str:
     if cited := _CITED.fullmatch(search_text):
         with suppress(InstanceNotFound):
             instance = read.instances.get(str(int(cited[1])))
-            if subject_and_unit := read_key(instance.business_key or ""):
+            if subject_and_unit := parse_case_key(instance.business_key or ""):
                 return subject_and_unit[0]
     return ""

@@ -14,16 +14,16 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.task_forms.schema import Field, FieldType, FormSchema
 from web.core.text import labels
-from web.core.text.dispatch import dispatch_words
+from web.core.text.dispatch import dispatch_instruction
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
 from workflows.plans.editions.required_files import AMENDING, COMMITTEE, SIGNINGS
 from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_REASON, files_to_explain
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 
 
 def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:
@@ -35,8 +35,8 @@ def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: boo
         # A page can show the question after a refusal, but a script that does not know the field cannot.
         can_answer = for_page or f"v:{OMISSION_REASON}" in request.form
         return _with_omission_reason(read, task, schema) if can_answer else schema
-    if task.element_id in SIGNINGS and served(read.session) != NATION:
-        return _with_dispatch(schema, dispatch_words(task.due_at))
+    if task.element_id in SIGNINGS and served_unit_code(read.session) != NATION:
+        return _with_dispatch(schema, dispatch_instruction(task.due_at))
     if step == AMENDING:
         hint = _("The committee can read the changes and your answers to the opinions. You need not repeat them here.")
         fields = (
@@ -51,7 +51,8 @@ def _with_dispatch(schema: FormSchema, explanation: str) -> FormSchema:
     if (outcome := schema.outcome) is None:
         return replace(schema, confirm=explanation)
     options = (
-        replace(option, explain=explanation) if option.value == Outcome.SIGN else option for option in outcome.options
+        replace(option, explain=explanation) if option.value == DecisionOutcome.SIGN else option
+        for option in outcome.options
     )
     reworded = replace(outcome, options=tuple(options))
     return replace(schema, fields=tuple(reworded if field is outcome else field for field in schema.fields))
@@ -63,11 +64,11 @@ def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> Form
     if document is None:
         return schema
     if task.element_id == COMMITTEE and not document.is_action_plan:
-        edition = find_edition(read.session, document, sent_last(read.session, document) or 0)
+        edition = find_edition(read.session, document, last_submitted_number(read.session, document) or 0)
     else:
         edition = last_edition(read.session, document)
     if task.element_id == COMMITTEE:
-        avoids_signer = f'outcome = "{Outcome.RETURN}" or outcome = "{Outcome.DEFER}"'
+        avoids_signer = f'outcome = "{DecisionOutcome.RETURN}" or outcome = "{DecisionOutcome.DEFER}"'
     else:
         avoids_signer = f"{SUBSTANCE} = true"
     if edition is None or not (missing := files_to_explain(read.session, document, edition)):

@@ -18,32 +18,32 @@ from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry, Task
 from web.core.composition import Reading, directory
-from web.core.display.diagrams import standing_of, steps_of
-from web.core.display.instance_history import read_lines
+from web.core.display.diagrams import find_instance_position, steps_of
+from web.core.display.instance_history import iter_history_entries
 from web.core.display.provenance import staff_provenance
-from web.core.display.skipped_tasks import skipped_lines, skipped_outcome
+from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome
 from web.core.permissions.partner_masking import is_anothers_opinion
 from web.core.task_panels.slots import Contribution
 from web.core.text import labels
 from web.core.text.translated_names import translated
-from web.core.users.former_names import NamesThen
-from web.processes.tasks.assignees import NAMED, told_positions
+from web.core.users.former_names import HistoricalNames
+from web.processes.tasks.assignees import MAX_NAMED, abbreviate_positions
 from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.access.partner_masking import Veil
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.access.partner_masking import PartnerMask
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Decision, Document
-from workflows.plans.queries.provenance import paper_ids_of
-from workflows.plans.review.agendas import UNITED, WHY_UNITED
+from workflows.plans.queries.provenance import paper_record_ids_by_task
+from workflows.plans.review.agendas import MERGE_REASON, UNITED
 from workflows.plans.states import NATIONAL
 from workflows.plans.tracking.waiting_for import REVIEW
 
-ENTRIES: Final = 300
-IN_VIEW: Final = 15  # Earlier lines are collapsed.
+MAX_ENTRIES: Final = 300
+VISIBLE_LINES: Final = 15  # Earlier lines are collapsed.
 _MESSAGE: Final = "message_received"
 _SCREENING: Final = "screen"
-_HANDED: Final = "task_assigned"
+_ASSIGNED: Final = "task_assigned"
 _COMPLETED: Final = "task_completed"
 _CREATED: Final = "task_created"
 
@@ -54,7 +54,7 @@ class HistoryLine:
 
     at: dt.datetime
     text: str
-    who: str
+    actor_name: str
     outcome: str
     comment: str
     offices: Sequence[str]  # All offices concerned, if `text` names only the first few.
@@ -62,7 +62,7 @@ class HistoryLine:
 
 
 @dataclass(frozen=True, slots=True)
-class History:
+class RecentHistory:
     """The latest lines of an instance's history, newest first. `is_cut` means that there are more."""
 
     lines: Sequence[HistoryLine]
@@ -72,27 +72,29 @@ class History:
     @property
     def recent(self) -> Sequence[HistoryLine]:
         """The lines that are always visible."""
-        return self.lines[:IN_VIEW]
+        return self.lines[:VISIBLE_LINES]
 
     @property
     def earlier(self) -> Sequence[HistoryLine]:
         """The older lines, which are collapsed."""
-        return self.lines[IN_VIEW:]
+        return self.lines[VISIBLE_LINES:]
 
 
-def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *, is_partner: bool) -> History:
+def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *, is_partner: bool) -> RecentHistory:
     """Return the latest history of a task's instance. `names` are the names of the steps.
 
     For a screening task, only the entries about its plan are included.
     """
     instance_id = current_task.instance_id
     is_review = current_task.process_id == REVIEW
-    plan_entries = _about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
-    entries = plan_entries or read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
-    shown_entries = _without_means_of_uniting(entries[:ENTRIES])
+    plan_entries = (
+        _entries_about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
+    )
+    entries = plan_entries or read.history.latest(instance_id, limit=MAX_ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
+    shown_entries = _without_agenda_repairs(entries[:MAX_ENTRIES])
     senders = _senders(read, shown_entries) if is_review else {}
     people = directory().names_then(
-        read.session, sorted({person for entry in shown_entries for person in _people(entry)})
+        read.session, sorted({person for entry in shown_entries for person in _people_in_entry(entry)})
     )
     task_ids = {str(entry.details["task"]) for entry in shown_entries if "task" in entry.details}
     mentioned_tasks = read.tasks.named(task_ids).values()
@@ -101,7 +103,8 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     # One review instance covers many plans, so the task's name is shown instead of the step's.
     review_task_names = {task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW}
     entry_groups = [
-        list(group) for _same, group in groupby(shown_entries, key=lambda entry: _alike(entry, review_task_names))
+        list(group)
+        for _same, group in groupby(shown_entries, key=lambda entry: _grouping_key(entry, review_task_names))
     ]
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
     capacities = {
@@ -109,33 +112,33 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         for capacity in {entry.capacity for entry in shown_entries}
     }
     lines = []
-    skipped = skipped_lines(read, shown_entries)
-    paper_ids = paper_ids_of(
+    skipped = label_skipped_entries(read, shown_entries)
+    paper_ids = paper_record_ids_by_task(
         read.session, {text(entry.details, "task") for entry in shown_entries if entry.kind == _COMPLETED}
     )
     for group in entry_groups:
         entry = group[0]
         group_task_ids = [str(member.details.get("task")) for member in reversed(group)]
         positions = list(dict.fromkeys(position for task_id in group_task_ids for position in offered.get(task_id, ())))
-        if split_capacity(entry.capacity)[0] in positions or entry.kind == _HANDED:
+        if split_capacity(entry.capacity)[0] in positions or entry.kind == _ASSIGNED:
             positions = []  # The position is already shown beside the actor, or the line names people.
         step = names.get(entry.element_id or "", "")
         is_hidden = group_task_ids[0] in hidden
-        message, message_comment = _message(read, entry)
+        message, message_comment = _describe_message(read, entry)
         subject_parts = [
             message or review_task_names.get(group_task_ids[0], step),
-            senders.get(_key_of(entry), ""),
-            _united(read, entry),
-            "" if is_hidden else _handed(entry, people),
-            ", ".join(told_positions(positions, titles)),
+            senders.get(_message_key(entry), ""),
+            _combined_plan_titles(read, entry),
+            "" if is_hidden else _describe_reassignment(entry, people),
+            ", ".join(abbreviate_positions(positions, titles)),
         ]
-        is_recall = _is_by_a_body(entry)
-        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_words(entry.kind, entry.actor)
+        is_recall = _is_system_repair(entry)
+        action = skipped.get((entry.instance_id, entry.seq)) or labels.history_entry_label(entry.kind, entry.actor)
         actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
         if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
             actor_parts = [staff_provenance(read, paper_ids[group_task_ids[0]])]
         outcome = labels.outcome_word(entry.details, step)
-        has_reason = entry.kind in {"task_cancelled", _HANDED} or (
+        has_reason = entry.kind in {"task_cancelled", _ASSIGNED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
         )
         comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or message_comment)
@@ -143,50 +146,54 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
             HistoryLine(
                 at=entry.at,
                 text=": ".join(filter(None, [action, " · ".join(filter(None, subject_parts))])),
-                who=" · ".join(filter(None, actor_parts)),
+                actor_name=" · ".join(filter(None, actor_parts)),
                 outcome=outcome,
                 comment=comment,
-                offices=[titles[position] for position in positions] if len(positions) > NAMED else (),
+                offices=[titles[position] for position in positions] if len(positions) > MAX_NAMED else (),
                 alike="" if outcome or comment or entry.actor == SYSTEM.id else step,
             )
         )
     if any("review" in mapping(entry.details.get("variables")) for entry in shown_entries):
         lines = sorted(
-            [*lines, *_later_versions(read, instance_id, shown_entries[-1].at)], key=lambda line: line.at, reverse=True
+            [*lines, *_corrected_decision_lines(read, instance_id, shown_entries[-1].at)],
+            key=lambda line: line.at,
+            reverse=True,
         )
-    return History(lines, len(entries) > ENTRIES, bool(plan_entries))
+    return RecentHistory(lines, len(entries) > MAX_ENTRIES, bool(plan_entries))
 
 
-def _people(entry: HistoryEntry) -> list[str]:
-    assignees = [text(entry.details, key) for key in ("previous", "assignee")] if entry.kind == _HANDED else []
+def _people_in_entry(entry: HistoryEntry) -> list[str]:
+    assignees = [text(entry.details, key) for key in ("previous", "assignee")] if entry.kind == _ASSIGNED else []
     return [entry.actor, *filter(None, assignees)]
 
 
-def _handed(entry: HistoryEntry, people: NamesThen) -> str:
+def _describe_reassignment(entry: HistoryEntry, people: HistoricalNames) -> str:
     """Describe from whom and to whom a task was reassigned."""
-    if entry.kind != _HANDED:
+    if entry.kind != _ASSIGNED:
         return ""
     giver, taker = (people.at(text(entry.details, key), entry.at) for key in ("previous", "assignee"))
     return str(_("from %(giver)s to %(taker)s", giver=giver, taker=taker) if giver else _("to %(taker)s", taker=taker))
 
 
-def _key_of(entry: HistoryEntry) -> str:
+def _message_key(entry: HistoryEntry) -> str:
     return text(entry.details, "key") if entry.kind == _MESSAGE else ""
 
 
-def _about_plan(read: Reading, task: Task) -> list[HistoryEntry]:
+def _entries_about_plan(read: Reading, task: Task) -> list[HistoryEntry]:
     """Return the entries for the arrivals and screenings of a screening task's plan, newest first.
 
     The whole history is searched, however many other plans arrived later.
     """
-    entries = list(read_lines(read, task.instance_id, tuple(labels.HISTORY_KINDS)))
-    plans = _screened(read, entries)
+    entries = list(iter_history_entries(read, task.instance_id, tuple(labels.HISTORY_KINDS)))
+    plans = _plans_by_screening(read, entries)
     if not (plan := plans.get(task.id)):
         return []
-    return [entry for entry in reversed(entries) if plan in (_key_of(entry), plans.get(text(entry.details, "task")))]
+    return [
+        entry for entry in reversed(entries) if plan in (_message_key(entry), plans.get(text(entry.details, "task")))
+    ]
 
 
-def _screened(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
+def _plans_by_screening(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     """Return the key of the plan whose arrival opened each screening task, by task ID.
 
     For a task that a repair opened, the plan is the one that the task decides on.
@@ -195,19 +202,19 @@ def _screened(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     for previous, entry in pairwise(entries):
         if entry.kind == _CREATED and entry.element_id == _SCREENING:
             task_id = text(entry.details, "task")
-            arrived_key = _key_of(previous) if previous.at == entry.at else ""
-            plans[task_id] = arrived_key or next(iter(editions_before(read.session, read.tasks.get(task_id))), "")
+            arrived_key = _message_key(previous) if previous.at == entry.at else ""
+            plans[task_id] = arrived_key or next(iter(editions_for_task(read.session, read.tasks.get(task_id))), "")
     return plans
 
 
 def _senders(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     """Return the titles of the plans that messages to the national review are about, by plan key."""
-    keys = sorted({_key_of(entry) for entry in entries} - {""})
+    keys = sorted({_message_key(entry) for entry in entries} - {""})
     plans = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
     return {plan.plan_key: translated(plan.title) for plan in plans}
 
 
-def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
+def _corrected_decision_lines(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
     """Return lines for the national decisions on a plan that were corrected or withdrawn.
 
     The plan's instance gets no message about these, so they are not in its history.
@@ -217,7 +224,7 @@ def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list
         Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL))
     )
     corrections = national.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
-    decisions = read.session.scalars(corrections.limit(ENTRIES)).all()
+    decisions = read.session.scalars(corrections.limit(MAX_ENTRIES)).all()
     people = directory().names_then(read.session, sorted({decision.actor for decision in decisions}))
     lines: list[HistoryLine] = []
     for decision in decisions:
@@ -229,8 +236,8 @@ def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list
             HistoryLine(
                 at=decision.at,
                 text=f"{body} · {outcome}",
-                who=f"{actor} · {capacity}",
-                outcome="" if decision.outcome == Outcome.RECALLED else str(_("corrected record")),
+                actor_name=f"{actor} · {capacity}",
+                outcome="" if decision.outcome == DecisionOutcome.RECALLED else str(_("corrected record")),
                 comment=decision.correction,
                 offices=(),
                 alike="",
@@ -239,7 +246,7 @@ def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list
     return lines
 
 
-def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
+def _describe_message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     """Return the summary and comment of a received review result or province's input, else empty strings."""
     values = mapping(entry.details.get("variables")) if entry.kind == _MESSAGE else {}
     review = mapping(values.get("review"))
@@ -257,17 +264,19 @@ def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     ), ""
 
 
-def _is_by_a_body(entry: HistoryEntry) -> bool:
+def _is_system_repair(entry: HistoryEntry) -> bool:
     """Return whether the system moved an instance because a body withdrew a decision or combined plans."""
     return entry.kind == "instance_repaired" and entry.actor == SYSTEM.id
 
 
-def _without_means_of_uniting(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+def _without_agenda_repairs(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
     """Omit the repairs that combined plans into one task, because a separate entry reports that."""
-    return [entry for entry in entries if not (_is_by_a_body(entry) and entry.details.get("reason") == WHY_UNITED)]
+    return [
+        entry for entry in entries if not (_is_system_repair(entry) and entry.details.get("reason") == MERGE_REASON)
+    ]
 
 
-def _united(read: Reading, entry: HistoryEntry) -> str:
+def _combined_plan_titles(read: Reading, entry: HistoryEntry) -> str:
     """Return the titles of the plans that an entry combined into one task."""
     keys = entry.details.get("plans")
     if entry.kind != UNITED or not isinstance(keys, Sequence):
@@ -277,30 +286,32 @@ def _united(read: Reading, entry: HistoryEntry) -> str:
     )
 
 
-def _alike(entry: HistoryEntry, review_task_names: Mapping[str, str]) -> tuple[object, ...]:
+def _grouping_key(entry: HistoryEntry, review_task_names: Mapping[str, str]) -> tuple[object, ...]:
     """Return the key by which entries share a line. A person's action always gets its own line."""
-    if entry.actor != SYSTEM.id or "task" not in entry.details or entry.kind == _HANDED:
+    if entry.actor != SYSTEM.id or "task" not in entry.details or entry.kind == _ASSIGNED:
         return (entry.seq,)
     task_name = review_task_names.get(str(entry.details["task"]))
     return (entry.kind, entry.element_id, task_name, entry.details.get("outcome"), entry.details.get("comment"))
 
 
-def own_slots(read: Reading, task: Task, mask: Veil | None) -> Contribution:
+def history_and_diagram_slots(read: Reading, task: Task, mask: PartnerMask | None) -> Contribution:
     """Return the history and diagram of a task's page. `mask` hides personal data from a partner."""
     context = {"history": partial(_history, read, task, mask), "diagram": partial(_diagram, read, task, mask)}
     return Contribution("tasks/slots/task.html", context)
 
 
-def _history(read: Reading, task: Task, mask: Veil | None) -> dict[str, object]:
+def _history(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
     steps = steps_of(read.deployments.xml(task.definition_id), task.process_id)
     names = {step.element_id: translated(step.name) for step in steps}
     context: dict[str, object] = {"history": read_history(read, task, names, is_partner=mask is not None)}
-    return mask.through(context) if mask is not None else context
+    return mask.mask_view(context) if mask is not None else context
 
 
-def _diagram(read: Reading, task: Task, mask: Veil | None) -> dict[str, object]:
+def _diagram(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
     is_late = task.ended_at is None and task.due_at is not None and task.due_at < read.now
-    progress = standing_of(read, task.instance_id, late={task.element_id} if is_late else (), first=task.element_id)
+    progress = find_instance_position(
+        read, task.instance_id, late={task.element_id} if is_late else (), first=task.element_id
+    )
     context: dict[str, object] = {
         "url": url_for("tasks.diagram", task_id=task.id),
         "tokens": progress.marks,
@@ -309,4 +320,4 @@ def _diagram(read: Reading, task: Task, mask: Veil | None) -> dict[str, object]:
         "steps": steps_of(read.deployments.xml(task.definition_id), task.process_id),
         "here": progress.here,
     }
-    return mask.through(context) if mask is not None else context
+    return mask.mask_view(context) if mask is not None else context

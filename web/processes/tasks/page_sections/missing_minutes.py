@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from web.core.composition import reading_at_hand
+from web.core.composition import current_or_new_reading
 from web.core.text.formatting import long_date
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, generated_minutes
 from workflows.plans.editions.lifecycle import find_document
@@ -17,7 +17,7 @@ def minutes_advice(missing: Collection[FileRole], plan_key: str, edition: int | 
     """Return a sentence about the meeting, if its minutes are among what is missing."""
     if FileRole.MINUTES not in missing:
         return ""
-    with reading_at_hand() as read:
+    with current_or_new_reading() as read:
         plan = find_document(read.session, plan_key)
         meeting = generated_minutes(read.session, plan.id).meeting_for(plan.id, edition) if plan else None
         if meeting is None:

@@ -12,11 +12,16 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.text import labels
 from workflows.core.errors import DomainError
-from workflows.plans.access.edition_access import READS, Stage, reader_of
+from workflows.plans.access.edition_access import READERS_BY_STAGE, EditionAccessStage, reader_of
 from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import missing_at, signing_of
-from workflows.plans.handover.seal_on_send import left_behind
-from workflows.plans.handover.shown_content import Shown, offered_of, read_shown, write_shown
+from workflows.plans.handover.seal_on_send import newer_draft_number
+from workflows.plans.handover.shown_content import (
+    ShownEdition,
+    parse_shown_editions,
+    selectable_editions,
+    serialise_shown_editions,
+)
 from workflows.plans.models import Document, Edition
 
 
@@ -68,10 +73,10 @@ class NewerDraftUntold(DomainError):
         self.draft = draft
 
 
-def newer_than(read: Reading, document: Document, edition: Edition) -> NewerDraft | None:
+def find_newer_draft(read: Reading, document: Document, edition: Edition) -> NewerDraft | None:
     """Return the draft that is newer than an edition, but only to users who may see working copies."""
-    sees_working_copy = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
-    newer = left_behind(read.session, edition) if sees_working_copy else None
+    sees_working_copy = reader_of(current_user.actor.capacity, document) in READERS_BY_STAGE[EditionAccessStage.WORKING]
+    newer = newer_draft_number(read.session, edition) if sees_working_copy else None
     if newer is None:
         return None
     edition_lacks, draft_lacks = (
@@ -82,7 +87,7 @@ def newer_than(read: Reading, document: Document, edition: Edition) -> NewerDraf
     return NewerDraft(newer, edition.number, holds=file_names)
 
 
-def newer_beside(read: Reading, task: Task, shown: Sequence[Shown]) -> NewerDraft | None:
+def newer_draft_for_task(read: Reading, task: Task, shown: Sequence[ShownEdition]) -> NewerDraft | None:
     """Return the draft that is newer than the edition that a task decides on, for the task's own plan."""
     shown_edition = next((candidate for candidate in shown if candidate.plan_key == task.business_key), None)
     document = find_document(read.session, shown_edition.plan_key) if shown_edition is not None else None
@@ -91,21 +96,21 @@ def newer_beside(read: Reading, task: Task, shown: Sequence[Shown]) -> NewerDraf
         if shown_edition is not None and document is not None
         else None
     )
-    return newer_than(read, document, edition) if document is not None and edition is not None else None
+    return find_newer_draft(read, document, edition) if document is not None and edition is not None else None
 
 
-def ensure_told(read: Reading, task: Task, shown: Sequence[Shown], mark: str) -> None:
+def ensure_newer_draft_was_shown(read: Reading, task: Task, shown: Sequence[ShownEdition], mark: str) -> None:
     """Reject a decision from a page that did not warn of the newest draft.
 
     Raises:
         NewerDraftUntold: The draft was created after the page was shown.
     """
-    newer = newer_beside(read, task, shown)
+    newer = newer_draft_for_task(read, task, shown)
     if newer is not None and newer.mark not in mark.split():
         raise NewerDraftUntold(newer)
 
 
-def ensure_seen(read: Reading, task: Task, edition_to_submit: int, mark: str) -> None:
+def ensure_newer_draft_unchanged(read: Reading, task: Task, edition_to_submit: int, mark: str) -> None:
     """Reject an edition's submission, whatever its reason, if the page did not show the newer draft.
 
     Raises:
@@ -113,28 +118,32 @@ def ensure_seen(read: Reading, task: Task, edition_to_submit: int, mark: str) ->
     """
     document = find_document(read.session, task.business_key or "")
     edition = find_edition(read.session, document, edition_to_submit) if document is not None else None
-    newer = newer_than(read, document, edition) if document is not None and edition is not None else None
+    newer = find_newer_draft(read, document, edition) if document is not None and edition is not None else None
     if document is None or newer is None:
         return
     current_hashes = {
-        offered.hash for offered in offered_of(read.session, document.plan_key) if offered.edition == newer.number
+        offered.hash
+        for offered in selectable_editions(read.session, document.plan_key)
+        if offered.edition == newer.number
     }
-    seen_hashes = {shown.hash for shown in read_shown(mark) if shown.edition == newer.number}
-    if current_hashes != seen_hashes or _untold(newer.number) in mark.split():
+    seen_hashes = {shown.hash for shown in parse_shown_editions(mark) if shown.edition == newer.number}
+    if current_hashes != seen_hashes or _not_warned_token(newer.number) in mark.split():
         raise NewerDraftUntold(NewerDraft(newer.number, edition_to_submit, is_chosen=True))
 
 
-def with_new_editions(mark: str, offered: Sequence[Shown]) -> str:
+def with_new_editions(mark: str, offered: Sequence[ShownEdition]) -> str:
     """Return the edition mark for a page that is rendered again.
 
     Editions created since the first rendering can be chosen, but are flagged so that the user is still warned of them.
     """
-    known_numbers = {shown.edition for shown in read_shown(mark)}
+    known_numbers = {shown.edition for shown in parse_shown_editions(mark)}
     new_editions = [shown for shown in offered if shown.edition not in known_numbers]
     if not new_editions:
         return mark
-    return " ".join([mark, write_shown(new_editions), *(_untold(shown.edition) for shown in new_editions)])
+    return " ".join(
+        [mark, serialise_shown_editions(new_editions), *(_not_warned_token(shown.edition) for shown in new_editions)]
+    )
 
 
-def _untold(number: int) -> str:
+def _not_warned_token(number: int) -> str:
     return f"untold={number}"

@@ -56,22 +56,22 @@ def _with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
 
     Limits that name a variable are left out, because an older instance may use that name for something else.
     """
-    dates = _dates(stored)
+    dates = _date_fields(stored)
     is_older = dates and all(field.limits in {(), NOT_PAST} for field in dates)
     shipped = definitions.form(form_id) if is_older else None
     if shipped is None:
         return stored
-    shipped_fields = {field.key: field for field in _dates(parse_form(shipped))}
-    return replace(stored, fields=tuple(_limited(field, shipped_fields) for field in stored.fields))
+    shipped_fields = {field.key: field for field in _date_fields(parse_form(shipped))}
+    return replace(stored, fields=tuple(_with_shipped_limits(field, shipped_fields) for field in stored.fields))
 
 
-def _dates(schema: FormSchema) -> list[Field]:
+def _date_fields(schema: FormSchema) -> list[Field]:
     """Return the date fields of a form, including those in the rows of its lists."""
     return [part for field in schema.walk() for part in (field, *field.children) if part.type is FieldType.DATETIME]
 
 
-def _limited(field: Field, shipped_fields: Mapping[str, Field]) -> Field:
+def _with_shipped_limits(field: Field, shipped_fields: Mapping[str, Field]) -> Field:
     if field.type is not FieldType.DATETIME or field.key not in shipped_fields:
-        return replace(field, children=tuple(_limited(child, shipped_fields) for child in field.children))
+        return replace(field, children=tuple(_with_shipped_limits(child, shipped_fields) for child in field.children))
     limits = field.limits + tuple(limit for limit in shipped_fields[field.key].limits if not limit.day.startswith("="))
     return replace(field, limits=limits, tells_day_off=shipped_fields[field.key].tells_day_off)

@@ -10,45 +10,48 @@ from flask_babel import ngettext
 
 from engine import Actor, Task, TaskAlreadyClaimed
 from web.core.composition import Reading, directory
-from web.core.display.acting_orders import next_rank_words
+from web.core.display.acting_orders import other_signer_hint
 from web.core.users.current_user import SignedIn
-from workflows.organization.authority import OwnWork, appointing
-from workflows.organization.delegation.absences import away
+from workflows.organization.authority import OwnWork, appointing_positions
+from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import split_group
-from workflows.organization.safeguards.barred_signers import barred_among, signs
+from workflows.organization.safeguards.barred_signers import barred_among, includes_signer
 
-_NAMED: Final = 5
+_MAX_NAMED: Final = 5
 
 
 def own_work_elsewhere(read: Reading, task: Task, user: SignedIn) -> OwnWork | None:
     """Return the error that the user would get in another position for signing their own work, if any."""
-    holds_signing_position = signs(task.candidate_groups) and any(
+    holds_signing_position = includes_signer(task.candidate_groups) and any(
         not capacity.groups.isdisjoint(task.candidate_groups) for capacity in user.capacities
     )
     refused = read.tasks.refusal("claim", task, Actor(user.person_id)) if holds_signing_position else None
     return refused if isinstance(refused, OwnWork) else None
 
 
-def before_own_work(read: Reading, task: Task, user: SignedIn) -> str:
+def own_work_warning(read: Reading, task: Task, user: SignedIn) -> str:
     """Warn the submitter of an edition in which of their positions they cannot sign it, and say who can."""
     units = {split_group(group)[1] for group in task.candidate_groups}
     position_titles = {
         f"{capacity.role}@{capacity.unit}": capacity.title for capacity in user.capacities if capacity.unit in units
     }
     sentences = []
-    for position in (code for code in position_titles if signs([code])):
+    for position in (code for code in position_titles if includes_signer([code])):
         others = dict.fromkeys(holder.person for holder in holders_of_any(read.session, [position], read.now))
         barred = {user.person_id, *barred_among(read.session, position, others)}
         warning = _(
             "Having written this plan, you cannot sign or record a resolution on it as %(position)s.",
             position=position_titles[position],
         )
-        sentences += [warning, _who_can(read, [person for person in others if person not in barred], [position])]
+        sentences += [
+            warning,
+            _describe_signers(read, [person for person in others if person not in barred], [position]),
+        ]
     return " ".join(sentences)
 
 
-def who_else_signs(read: Reading, task: Task) -> str:
+def describe_other_signers(read: Reading, task: Task) -> str:
     """Describe who may do a task now. Absent people are named only if nobody is at work."""
     holders = holders_of_any(read.session, task.candidate_groups, read.now)
     people = dict.fromkeys([*(holder.person for holder in holders), *task.candidate_users])
@@ -57,29 +60,29 @@ def who_else_signs(read: Reading, task: Task) -> str:
         for person in people
         if isinstance(read.tasks.refusal("claim", task, Actor(person)), TaskAlreadyClaimed | None)
     ]
-    return _who_can(read, signers, task.candidate_groups)
+    return _describe_signers(read, signers, task.candidate_groups)
 
 
-def _who_can(read: Reading, signers: list[str], positions: Collection[str]) -> str:
-    absent = away(read.session, signers, read.now)
+def _describe_signers(read: Reading, signers: list[str], positions: Collection[str]) -> str:
+    absent = substitutes_of_absent(read.session, signers, read.now)
     if present := [person for person in signers if person not in absent]:
-        return str(_("Who can sign now: %(names)s.", names=_names(read, present)))
+        return str(_("Who can sign now: %(names)s.", names=_join_names(read, present)))
     if signers:
         message = _(
-            "Nobody who is at work can sign. %(names)s is away, and can sign anyway.", names=_names(read, signers)
+            "Nobody who is at work can sign. %(names)s is away, and can sign anyway.", names=_join_names(read, signers)
         )
-        return f"{message} {next_rank_words()}"
+        return f"{message} {other_signer_hint()}"
     message = _("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order.")
-    superiors = dict.fromkeys(superior for position in positions for superior in appointing(position))
+    superiors = dict.fromkeys(superior for position in positions for superior in appointing_positions(position))
     titles = directory().group_titles(read.session, set(superiors))
     if not superiors:
         return str(message)
     return f"{message} " + _("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors))
 
 
-def _names(read: Reading, people: list[str]) -> str:
-    names_by_id = directory().names_of(read.session, people[:_NAMED])
-    names = [names_by_id.get(person, person) for person in people[:_NAMED]]
+def _join_names(read: Reading, people: list[str]) -> str:
+    names_by_id = directory().names_of(read.session, people[:_MAX_NAMED])
+    names = [names_by_id.get(person, person) for person in people[:_MAX_NAMED]]
     if remaining := len(people) - len(names):
         names.append(ngettext("and %(num)d more person", "and %(num)d more people", remaining))
     return ", ".join(names)

@@ -14,15 +14,15 @@ from web.core.text import labels
 from web.core.text.formatting import short_date
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
-from web.core.users.former_names import NamesThen
-from workflows.organization.authority import CORRECTS
+from web.core.users.former_names import HistoricalNames
+from workflows.organization.authority import CORRECT_ACTION
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.review.meetings import decided_in_tasks
 from workflows.plans.review.recorded_decisions import recorded_in
 
 
 @dataclass(frozen=True, slots=True)
-class RecordedLine:
+class RecordedDecisionRow:
     """The versions of a decision on one plan or on the criteria. The last version is the valid one."""
 
     title: str
@@ -34,18 +34,18 @@ class RecordedLine:
 class RecordedInTask:
     """All decisions that a task has recorded. `names` has the authors of their versions."""
 
-    lines: list[RecordedLine]
-    names: NamesThen
+    lines: list[RecordedDecisionRow]
+    names: HistoricalNames
 
 
-def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
+def decisions_recorded_by(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
     """Return the decisions of a task, or None if it is open or has recorded none."""
     records = recorded_in(read.session, task.id) if task.state is TaskState.COMPLETED else []
     if not records:
         return None
-    may_correct = read.tasks.refusal(CORRECTS, task, user.actor) is None
+    may_correct = read.tasks.refusal(CORRECT_ACTION, task, user.actor) is None
     rows = [
-        RecordedLine(
+        RecordedDecisionRow(
             translated(record.document.title) if record.document else "",
             decision_views(record.versions),
             may_correct and record.is_open,
@@ -56,13 +56,13 @@ def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | N
     return RecordedInTask(rows, directory().names_then(read.session, people))
 
 
-def told_decided(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
+def summarize_task_decisions(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
     """Summarise each task's decisions in one line: the meeting, and the number of plans per outcome."""
     decisions_by_task = decided_in_tasks(read.session, [task.id for task in tasks])
-    return {task_id: _told(decisions) for task_id, decisions in decisions_by_task.items()}
+    return {task_id: _summarize_decisions(decisions) for task_id, decisions in decisions_by_task.items()}
 
 
-def _told(decisions: Sequence[DecisionView]) -> str:
+def _summarize_decisions(decisions: Sequence[DecisionView]) -> str:
     last = decisions[-1]
     outcome_counts = Counter(map(labels.decision_word, decisions))
     meeting = [last.meeting_no and _("meeting %(number)s", number=last.meeting_no), short_date(last.meeting_date)]

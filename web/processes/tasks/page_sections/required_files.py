@@ -14,11 +14,11 @@ from web.core.task_forms.bound_form import Control
 from web.core.task_panels.briefing import Concern, Severity
 from web.core.text import labels
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from web.processes.tasks.page_sections.newer_drafts import newer_than
+from web.processes.tasks.page_sections.newer_drafts import find_newer_draft
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
 from workflows.core.errors import DomainError
-from workflows.plans.consultation.unamended_drafts import unamended_in
-from workflows.plans.editions.duplicate_files import named_twice, rival_books
+from workflows.plans.consultation.unamended_drafts import find_unamended_editions
+from workflows.plans.editions.duplicate_files import duplicate_file_names, multiple_book_names
 from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, last_edition
 from workflows.plans.editions.required_files import (
     AMENDING,
@@ -32,16 +32,16 @@ from workflows.plans.editions.required_files import (
     missing_ahead,
     missing_at,
 )
-from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
-from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
+from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.handover.omitted_files import carried_reason
-from workflows.plans.handover.seal_on_send import reason_asked, stays_in_consultation
+from workflows.plans.handover.seal_on_send import reason_required_error, stays_in_consultation
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import EditionState, FileRole
 
 
 @dataclass(frozen=True, slots=True)
-class Lacking:
+class EditionCheck:
     """The concerns about an edition, and the field that chooses it."""
 
     concerns: Sequence[Concern]
@@ -56,7 +56,7 @@ class Lacking:
     amends: bool = False  # The task amends the plan after consultation, and does not ask about the substance.
 
 
-def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
+def check_task_edition(read: Reading, task: Task, form: BoundForm | None) -> EditionCheck | None:
     """Return what the chosen edition lacks, and mark the reason field as required if necessary."""
     if form is None:
         return None
@@ -64,21 +64,23 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     reason = _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
     if (task.process_id, task.element_id) == RESOLVING:
-        chosen = str(editions_before(read.session, task).get(task.business_key or ""))
-    concerns, needs_reason = _lacks(read, task, chosen, form)
+        chosen = str(editions_for_task(read.session, task).get(task.business_key or ""))
+    concerns, needs_reason = _edition_concerns(read, task, chosen, form)
     number = int(chosen) if chosen.isdecimal() else None
     if reason is not None:
         reason.needed = needs_reason
     if choice is None:
-        return Lacking(concerns, edition=number)
+        return EditionCheck(concerns, edition=number)
     step = SendingStep(task.process_id, task.element_id)
-    unamended = unamended_in(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
+    unamended = (
+        find_unamended_editions(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
+    )
     seals = step in (*SENDING_STEPS, MEETING)
     substance = next(
         (control for control in form.controls if control.field.key == SUBSTANCE and not control.hidden), None
     )
     amends = step == AMENDING and substance is None
-    return Lacking(
+    return EditionCheck(
         concerns=concerns,
         field=choice.field.name,
         html_id=choice.first_input_id,
@@ -91,9 +93,9 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     )
 
 
-def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
+def describe_missing_files(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
     """Describe the missing files and what to do. A signer cannot add files, only return the plan."""
-    facts = {"names": labels.file_roles(missing, level), "field": reason_field(form)}
+    facts = {"names": labels.file_roles(missing, level), "field": reason_field_label(form)}
     is_author = edition_choice(form) is not None
     if Demand.REQUIRED in missing.values():
         message = _("Still missing: %(names)s. Add the files, then send.", **facts)
@@ -103,9 +105,9 @@ def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, lev
     return str(_("Still missing: %(names)s. Write in “%(field)s” why they are omitted, or return the plan.", **facts))
 
 
-def told_reason(error: DomainError, form: BoundForm | None) -> str:
+def explain_reason_required(error: DomainError, form: BoundForm | None) -> str:
     """Explain why an edition can be submitted only with a reason."""
-    facts = {"number": error.facts["edition"], "last": error.facts.get("last"), "field": reason_field(form)}
+    facts = {"number": error.facts["edition"], "last": error.facts.get("last"), "field": reason_field_label(form)}
     if error.facts["why"] == "older":
         message = _(
             "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, or write in "
@@ -131,7 +133,7 @@ def told_reason(error: DomainError, form: BoundForm | None) -> str:
     return str(message)
 
 
-def told_twice(names: Sequence[str]) -> str:
+def describe_duplicate_files(names: Sequence[str]) -> str:
     """Describe the file names that occur more than once in an edition, and what to do."""
     message = _(
         "This edition contains more than one file called: %(names)s. Leave one, then send.", names=", ".join(names)
@@ -139,13 +141,13 @@ def told_twice(names: Sequence[str]) -> str:
     return str(message)
 
 
-def reason_field(form: BoundForm | None) -> str:
+def reason_field_label(form: BoundForm | None) -> str:
     """Return the label of the field in which the user gives a reason."""
     control = _reason_control(form)
     return control.field.label if control is not None else str(_("Reason"))
 
 
-def reason_given(form: BoundForm) -> str:
+def read_entered_reason(form: BoundForm) -> str:
     """Return the text in the reason field."""
     control = _reason_control(form)
     return control.value().strip() if control is not None and not control.hidden else ""
@@ -166,7 +168,7 @@ def _reason_control(form: BoundForm | None) -> Control | None:
     return next((control for control in form.walk() if control.field.key == "comment"), None) if form else None
 
 
-def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[list[Concern], bool]:
+def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[list[Concern], bool]:
     """Return the concerns about an edition, and whether submitting it requires a reason."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None:
@@ -184,17 +186,21 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
         advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
-        message = f"{told_missing(missing, form, document.level)} {advice}"
+        message = f"{describe_missing_files(missing, form, document.level)} {advice}"
         concerns.append(Concern(severity, message, code="missing"))
     if edition is not None:
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
-            reason_error = reason_asked(read.session, document, edition)
-        message = told_reason(reason_error, form) if reason_error else _newer(read, document, edition)
-        concerns += [Concern(Severity.WARNING, message, code="edition-choice"), _doubles(read, edition)]
+            reason_error = reason_required_error(read.session, document, edition)
+        message = (
+            explain_reason_required(reason_error, form)
+            if reason_error
+            else _newer_draft_warning(read, document, edition)
+        )
+        concerns += [Concern(Severity.WARNING, message, code="edition-choice"), _duplicate_files_concern(read, edition)]
         if needed_later := [
             role for role in missing_ahead(read.session, step, document, edition) if role not in missing
         ]:
-            files_note = _ahead(step, needed_later, document.level)
+            files_note = _describe_files_needed_later(step, needed_later, document.level)
             message = f"{files_note} {minutes_advice(needed_later, document.plan_key, edition.number)}"
             concerns.append(Concern(Severity.WARNING, message, code="missing-later"))
     return [
@@ -202,7 +208,7 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
     ], reason_error is not None or Demand.REASON in missing.values()
 
 
-def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
+def _describe_files_needed_later(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     """Describe the files that signing will require, and warn if adding them later needs a new edition."""
     sentences = [
         _(
@@ -210,7 +216,7 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
             names=labels.file_roles(roles, level),
         )
     ]
-    if edition_roles := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
+    if edition_roles := [role for role in roles if role not in PLAN_LEVEL_ROLES]:
         cost = _(
             "Adding %(names)s after the committee has resolved opens a new edition, which needs a new resolution.",
             names=labels.file_roles(edition_roles, level),
@@ -222,16 +228,16 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     return " ".join(sentences)
 
 
-def _newer(read: Reading, document: Document, edition: Edition) -> str:
-    newer = newer_than(read, document, edition)
+def _newer_draft_warning(read: Reading, document: Document, edition: Edition) -> str:
+    newer = find_newer_draft(read, document, edition)
     return newer.words if newer is not None else ""
 
 
-def _doubles(read: Reading, edition: Edition) -> Concern:
-    if names := named_twice(read.session, edition):
-        return Concern(Severity.BLOCKING, told_twice(names), code="doubles")
+def _duplicate_files_concern(read: Reading, edition: Edition) -> Concern:
+    if names := duplicate_file_names(read.session, edition):
+        return Concern(Severity.BLOCKING, describe_duplicate_files(names), code="doubles")
     is_draft = edition.state == EditionState.DRAFT
-    books = ", ".join(rival_books(files_of(read.session, edition))) if is_draft else ""
+    books = ", ".join(multiple_book_names(files_of(read.session, edition))) if is_draft else ""
     message = _(
         "This edition contains several plan documents: %(names)s. All will be submitted, so remove any old ones first.",
         names=books,

@@ -9,20 +9,20 @@ from flask_babel import gettext as _
 
 from engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskState
 from web.core.composition import Reading, directory
-from web.core.display.instance_history import read_lines
+from web.core.display.instance_history import iter_history_entries
 from web.core.permissions.partner_masking import an_invited_office, is_hidden
 from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import NAMED, whom
-from workflows.plans.editions.task_edition import editions_before
-from workflows.plans.queries.skipped_decisions import left_out_under
+from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
+from workflows.plans.editions.task_edition import editions_for_task
+from workflows.plans.queries.skipped_decisions import skips_for_keys
 
 _WITHDRAWN: Final = "task_cancelled"
-_RUN_ENDED: Final = "instance_cancelled"
+_INSTANCE_CANCELLED: Final = "instance_cancelled"
 _ENTERED: Final = "element_entered"
 _REOPENED: Final = "task_reopened"
 _KINDS: Final = (
     _WITHDRAWN,
-    _RUN_ENDED,
+    _INSTANCE_CANCELLED,
     _REOPENED,
     "task_completed",
     "message_received",
@@ -35,30 +35,30 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     """Explain why a task is no longer needed. The result is empty for an open or completed task."""
     if task.state is not TaskState.CANCELLED:
         return ""
-    withdrawal, before, after = _around(read, task)
+    withdrawal, before, after = _entries_around_withdrawal(read, task)
     reason = withdrawal.details.get("reason") if withdrawal is not None else None
     reason_text = _("The reason given: “%(reason)s”", reason=reason) if reason else ""
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
-        return f"{_taken_back(read, task, after)} {reason_text}".strip()
-    if reopening := _taken_back_elsewhere(read, task, reason):
+        return f"{_describe_reopening(read, task, after)} {reason_text}".strip()
+    if reopening := _describe_reopening_elsewhere(read, task, reason):
         return f"{reopening} {reason_text}".strip()
     if reason_text:
         return f"{_withdrawn_by(read, withdrawal)} {reason_text}".strip()
-    if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
-        explanation = _ended(read, task)
-    elif end_name := _all_in(read, task, before, after):
+    if after is not None and after.kind == _INSTANCE_CANCELLED and after.at == task.ended_at:
+        explanation = _describe_cancellation(read, task)
+    elif end_name := _terminating_end_name(read, task, before, after):
         explanation = _("The event it was waiting for occurred: “%(step)s”.", step=end_name)
     else:
-        explanation = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
+        explanation = _describe_cause(read, task, before) if before is not None and before.at == task.ended_at else ""
     return explanation or _("The process has continued without it.")
 
 
-def after_a_skip(read: Reading, task: Task) -> list[str]:
+def advice_after_skip(read: Reading, task: Task) -> list[str]:
     """Return advice for a user whose task was skipped, or nothing if it ended in another way."""
     if task.state is not TaskState.CANCELLED:
         return []
-    keys = {task.business_key or "", *editions_before(read.session, task)}
-    skip = next((decision for decision in left_out_under(read.session, keys) if task.id in decision.task_ids), None)
+    keys = {task.business_key or "", *editions_for_task(read.session, task)}
+    skip = next((decision for decision in skips_for_keys(read.session, keys) if task.id in decision.task_ids), None)
     if skip is None:
         return []
     names = directory().names_then(read.session, skip.people)
@@ -71,22 +71,35 @@ def after_a_skip(read: Reading, task: Task) -> list[str]:
         )
     ]
     following = [
-        open_task for open_task in read.tasks.open_in(task.instance_id, limit=NAMED) if open_task.created_at >= skip.at
+        open_task
+        for open_task in read.tasks.open_in(task.instance_id, limit=MAX_NAMED)
+        if open_task.created_at >= skip.at
     ]
     if groups := sorted({group for next_task in following for group in next_task.candidate_groups}):
-        advice.append(_("Also tell %(whom)s, who has the next step, before it is done.", whom=whom(read, groups)))
+        advice.append(
+            _(
+                "Also tell %(whom)s, who has the next step, before it is done.",
+                whom=describe_candidate_positions(read, groups),
+            )
+        )
     return advice
 
 
 def _withdrawn_by(read: Reading, entry: HistoryEntry | None) -> str:
-    return str(_("%(name)s has withdrawn it.", name=_who(read, entry))) if entry and entry.actor != SYSTEM.id else ""
+    return (
+        str(_("%(name)s has withdrawn it.", name=_actor_name(read, entry)))
+        if entry and entry.actor != SYSTEM.id
+        else ""
+    )
 
 
-def _taken_back(read: Reading, task: Task, entry: HistoryEntry) -> str:
-    return str(_("%(name)s has reopened “%(step)s”.", name=_who(read, entry), step=_step(read, task, entry)))
+def _describe_reopening(read: Reading, task: Task, entry: HistoryEntry) -> str:
+    return str(
+        _("%(name)s has reopened “%(step)s”.", name=_actor_name(read, entry), step=_step_name(read, task, entry))
+    )
 
 
-def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
+def _describe_reopening_elsewhere(read: Reading, task: Task, reason: object) -> str:
     """Describe who reopened a task in a related instance at the moment when this task ended."""
     if task.ended_at is None:
         return ""
@@ -95,19 +108,21 @@ def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
         if entry.actor == SYSTEM.id or entry.instance_id == task.instance_id or entry.details.get("reason") != reason:
             continue
         if read.instances.get(entry.instance_id).root_id == read.instances.get(task.instance_id).root_id:
-            return _taken_back(read, read.tasks.get(str(entry.details["task"])), entry)
+            return _describe_reopening(read, read.tasks.get(str(entry.details["task"])), entry)
     return ""
 
 
-def _ended(read: Reading, task: Task) -> str:
+def _describe_cancellation(read: Reading, task: Task) -> str:
     """Explain why the root instance was ended. Called instances end with it and record no reason."""
-    for entry in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
+    for entry in read.history.latest(
+        read.instances.get(task.instance_id).root_id, limit=1, kinds=(_INSTANCE_CANCELLED,)
+    ):
         message = f"{_withdrawn_by(read, entry)} {_('The whole process was ended.')}".strip()
         return f"{message} “{reason}”" if (reason := entry.details.get("reason")) else message
     return ""
 
 
-def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: HistoryEntry | None) -> str:
+def _terminating_end_name(read: Reading, task: Task, before: HistoryEntry | None, after: HistoryEntry | None) -> str:
     """Return the name of the terminate event that a parallel multi-instance step reached, if any.
 
     That event explains the withdrawal better than the person who happened to finish last.
@@ -129,32 +144,34 @@ def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: Histo
     return ""
 
 
-def _step(read: Reading, task: Task, entry: HistoryEntry) -> str:
+def _step_name(read: Reading, task: Task, entry: HistoryEntry) -> str:
     element = read.deployments.process(task.definition_id).elements.get(entry.element_id or "")
     return " ".join((translated(element.name)).split()) if element is not None else ""
 
 
-def _who(read: Reading, entry: HistoryEntry) -> str:
+def _actor_name(read: Reading, entry: HistoryEntry) -> str:
     if is_hidden(read, entry.element_id, entry.details.get("task")):
         return an_invited_office()
     return directory().names_then(read.session, [entry.actor]).at(entry.actor, entry.at) or entry.actor
 
 
-def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
-    step = _step(read, task, before)
+def _describe_cause(read: Reading, task: Task, before: HistoryEntry) -> str:
+    step = _step_name(read, task, before)
     if not step:
         return ""
     if before.kind == "task_completed":
-        return str(_("%(name)s has finished “%(step)s”.", name=_who(read, before), step=step))
+        return str(_("%(name)s has finished “%(step)s”.", name=_actor_name(read, before), step=step))
     if before.kind == "timer_fired":
         return str(_("The timer “%(step)s” has expired.", step=step))
     return str(_("The process received: “%(step)s”.", step=step))
 
 
-def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
+def _entries_around_withdrawal(
+    read: Reading, task: Task
+) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
     """Return the entry that last withdrew a task, and the nearest other kinds of entry before and after."""
     withdrawal = before = after = last = None
-    for entry in read_lines(read, task.instance_id, _KINDS):
+    for entry in iter_history_entries(read, task.instance_id, _KINDS):
         if entry.kind != _WITHDRAWN:
             if entry.kind != _REOPENED:
                 last = entry

@@ -19,17 +19,17 @@ from web.core.task_forms import BoundForm
 from web.core.task_forms.numbers import with_commas
 from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.translated_names import translated
-from web.processes.text.choices import Choice
+from web.processes.text.choices import PickerOption
 from web.processes.text.expressions.conditions import (
     AND,
     COMPARISONS,
+    COMPARISONS_BY_KIND,
     EMPTY,
     FILLED,
-    FITTING,
     OR,
     Clause,
     Condition,
-    guessed,
+    guess_kind,
     read_condition,
     write_condition,
 )
@@ -38,11 +38,11 @@ from workflows.core.numbers import without_exponent
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"
-CLICKED: Final = "simple"
-WRITTEN: Final = "other"
+STRUCTURED: Final = "simple"
+FREE_EXPRESSION: Final = "other"
 _WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
 _YES: Final = "true"
-_CHOSEN: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is not “%(value)s”")}
+_TEXT_COMPARISONS: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is not “%(value)s”")}
 """The sentences for comparing a text or a choice. The controls' own labels suit only numbers and dates."""
 
 
@@ -50,34 +50,34 @@ class ConditionForm:
     """The form that edits the condition of a path, or a condition inside a step."""
 
     def __init__(
-        self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None, steps: Sequence[Step]
+        self, read: Reading, text: str, values: Sequence[KnownValue], path: Way | None, steps: Sequence[Step]
     ) -> None:
         self._read = read
         self._text = text
-        self._way = way
+        self._path = path
         self._steps = steps
         self._values = {value.name: value for value in values}
-        self._clicked = read_condition(text) or Condition(())
-        self._known: dict[str, object] = {}
+        self._condition = read_condition(text) or Condition(())
+        self._initial_values: dict[str, object] = {}
         self._form = page_form(read, schema("condition", *self._fields()))
 
     def open(self) -> BoundForm:
         """Return the form filled in from the diagram."""
-        return self._form.open(self._known)
+        return self._form.open(self._initial_values)
 
-    def submit(self, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+    def submit(self, inputs: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return the form with the submitted input and its errors."""
-        bound = self._form.submit(self._known, typed)
+        bound = self._form.submit(self._initial_values, inputs)
         if bound.errors:
             return bound
         kind = self._kind(bound.values)
-        if kind == WRITTEN and not bound.values.get("expression"):
+        if kind == FREE_EXPRESSION and not bound.values.get("expression"):
             add_error(bound, "expression", _("Write the expression, or choose another kind of condition."))
-        if kind != CLICKED:
+        if kind != STRUCTURED:
             return bound
-        if not self._kept(bound.values) and not bound.values.get("more"):
+        if not self._remaining_clauses(bound.values) and not bound.values.get("more"):
             add_error(bound, "more", _("Choose what is compared."))
-        for number, _clause in self._kept(bound.values):
+        for number, _clause in self._remaining_clauses(bound.values):
             empty = bound.values.get(f"value{number}") is None
             if empty and bound.values.get(f"comparison{number}") not in _WITHOUT_VALUE:
                 add_error(bound, f"value{number}", _("Say what it is compared with."))
@@ -86,44 +86,44 @@ class ConditionForm:
     def condition_in(self, values: Mapping[str, object]) -> tuple[str, bool]:
         """Return a completed form's condition as a diagram expression, and whether the path is the default."""
         kind = self._kind(values)
-        if kind == WRITTEN:
+        if kind == FREE_EXPRESSION:
             return f"={str(values.get('expression') or '').strip().removeprefix('=')}", False
-        if kind != CLICKED:
+        if kind != STRUCTURED:
             return "", kind == OTHERWISE
-        clauses = [self._clause(number, clause, values) for number, clause in self._kept(values)]
+        clauses = [self._read_clause(number, clause, values) for number, clause in self._remaining_clauses(values)]
         added = self._values.get(str(values.get("more") or ""))
         if added is not None:
-            clauses.append(self._first(added))
+            clauses.append(self._initial_clause(added))
         return write_condition(Condition(tuple(clauses), OR if values.get("joint") == OR else AND)), False
 
     def _kind(self, values: Mapping[str, object]) -> str:
-        return CLICKED if values.get("more") else str(values.get("when") or ALWAYS)
+        return STRUCTURED if values.get("more") else str(values.get("when") or ALWAYS)
 
-    def _kept(self, values: Mapping[str, object]) -> list[tuple[int, Clause]]:
-        numbered = enumerate(self._clicked.clauses, start=1)
+    def _remaining_clauses(self, values: Mapping[str, object]) -> list[tuple[int, Clause]]:
+        numbered = enumerate(self._condition.clauses, start=1)
         return [(number, clause) for number, clause in numbered if values.get(f"gone{number}") is not True]
 
     def _fields(self) -> list[Mapping[str, object]]:
         """Return the fields, and record their initial values."""
         fields: list[Mapping[str, object]] = []
-        conditional_kinds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
+        conditional_kinds = {STRUCTURED: _("When this condition is met"), FREE_EXPRESSION: _("By an expression")}
         kind_labels = {ALWAYS: _("Without a condition"), **conditional_kinds}
         current_kind = ALWAYS
-        if self._clicked.clauses:
-            current_kind = CLICKED
+        if self._condition.clauses:
+            current_kind = STRUCTURED
         elif self._text:
-            current_kind = WRITTEN
-        if self._way is not None:
+            current_kind = FREE_EXPRESSION
+        if self._path is not None:
             kind_labels = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **conditional_kinds}
-            current_kind = OTHERWISE if self._way.otherwise else current_kind
-            self._known["name"] = self._way.name
+            current_kind = OTHERWISE if self._path.otherwise else current_kind
+            self._initial_values["name"] = self._path.name
             fields.append(text_field("name", _("Path label"), required=False, longest=255))
-        self._known["when"] = current_kind
+        self._initial_values["when"] = current_kind
         fields.append(choice_field("when", _("When"), values=_options(kind_labels)))
-        for number, clause in enumerate(self._clicked.clauses, start=1):
-            fields.append(self._group(number, clause))
-        if len(self._clicked.clauses) > 1:
-            self._known["joint"] = self._clicked.joint
+        for number, clause in enumerate(self._condition.clauses, start=1):
+            fields.append(self._clause_fields(number, clause))
+        if len(self._condition.clauses) > 1:
+            self._initial_values["joint"] = self._condition.joint
             joints = {AND: _("All conditions are met"), OR: _("Any condition is met")}
             fields.append(choice_field("joint", _("Combine conditions"), values=_options(joints)))
         value_labels = {name: value.label for name, value in self._values.items()}
@@ -131,14 +131,14 @@ class ConditionForm:
         fields.append(
             choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(value_labels))
         )
-        self._known["expression"] = self._text
+        self._initial_values["expression"] = self._text
         expression = text_field("expression", _("Expression"), required=False, longest=1000)
         fields.append({"type": "group", "label": _("Advanced"), "components": [expression]})
         return fields
 
-    def _group(self, number: int, clause: Clause) -> Mapping[str, object]:
+    def _clause_fields(self, number: int, clause: Clause) -> Mapping[str, object]:
         value = self._values.get(clause.variable, KnownValue(clause.variable, clause.variable))
-        fitting = FITTING.get(value.kind, tuple(COMPARISONS))
+        fitting = COMPARISONS_BY_KIND.get(value.kind, tuple(COMPARISONS))
         operators = {
             operator: _(label)
             for operator, label in COMPARISONS.items()
@@ -146,8 +146,8 @@ class ConditionForm:
         }
         # A removed clause is not validated.
         unless_removed = {"conditional": {"hide": f"=gone{number} = true"}}
-        self._known[f"comparison{number}"] = clause.comparison
-        self._known[f"value{number}"] = _shown(value, clause)
+        self._initial_values[f"comparison{number}"] = clause.comparison
+        self._initial_values[f"value{number}"] = _field_value(value, clause)
         parts = [
             {**choice_field(f"comparison{number}", _("Comparison"), values=_options(operators)), **unless_removed},
             {**_value_field(f"value{number}", value, clause), **unless_removed},
@@ -155,7 +155,7 @@ class ConditionForm:
         ]
         return {"type": "group", "label": value.label, "components": parts}
 
-    def _clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
+    def _read_clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
         known_value = self._values.get(clause.variable)
         comparison = str(values[f"comparison{number}"])
         value = values.get(f"value{number}")
@@ -164,27 +164,29 @@ class ConditionForm:
         text = value.isoformat() if isinstance(value, dt.date) else str(without_exponent(value))
         kind = known_value.kind if known_value is not None else ANY
         if kind == ANY:
-            kind = clause.kind if text == clause.value else guessed(text)
+            kind = clause.kind if text == clause.value else guess_kind(text)
         return Clause(clause.variable, comparison, text, kind)
 
-    def _first(self, value: KnownValue) -> Clause:
+    def _initial_clause(self, value: KnownValue) -> Clause:
         """Return a default clause for a newly added value, which the user then edits."""
         defaults = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
         if value.kind == "yes-no" or (value.kind == "choice" and value.choices):
-            return Clause(value.name, "=", first_answer(value, self._way, self._steps), value.kind)
+            return Clause(value.name, "=", first_answer(value, self._path, self._steps), value.kind)
         if value.kind in defaults:
             return Clause(value.name, "=", defaults[value.kind], value.kind)
         return Clause(value.name, FILLED)
 
 
-def condition_words(text: str, values: Sequence[KnownValue]) -> str:
+def describe_condition(text: str, values: Sequence[KnownValue]) -> str:
     """Describe a condition. One that the form cannot represent is quoted as an expression."""
     condition = read_condition(text)
     if condition is None:
         return quoted_expression(text)
     values_by_name = {value.name: value for value in values}
     joint = _("and") if condition.joint == AND else _("or")
-    return f" {joint} ".join(_clause_words(clause, values_by_name.get(clause.variable)) for clause in condition.clauses)
+    return f" {joint} ".join(
+        _describe_clause(clause, values_by_name.get(clause.variable)) for clause in condition.clauses
+    )
 
 
 def quoted_expression(text: str) -> str:
@@ -192,7 +194,7 @@ def quoted_expression(text: str) -> str:
     return str(_("the expression “%(text)s”", text=text.strip().removeprefix("=").strip()))
 
 
-def _clause_words(clause: Clause, known_value: KnownValue | None) -> str:
+def _describe_clause(clause: Clause, known_value: KnownValue | None) -> str:
     label = known_value.label if known_value is not None else clause.variable
     if clause.comparison in _WITHOUT_VALUE:
         return f"{label} {_(COMPARISONS[clause.comparison])}"
@@ -203,8 +205,8 @@ def _clause_words(clause: Clause, known_value: KnownValue | None) -> str:
         value = with_commas(value)
     if clause.kind == "date":
         value = long_date(dt.date.fromisoformat(clause.value))
-    if clause.kind == "text" and clause.comparison in _CHOSEN:
-        return str(_CHOSEN[clause.comparison]) % {"what": label, "value": value}
+    if clause.kind == "text" and clause.comparison in _TEXT_COMPARISONS:
+        return str(_TEXT_COMPARISONS[clause.comparison]) % {"what": label, "value": value}
     return f"{label} {_(COMPARISONS[clause.comparison])} {value}"
 
 
@@ -224,13 +226,13 @@ def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, ob
     return text_field(key, label, required=False)
 
 
-def _shown(value: KnownValue, clause: Clause) -> object:
+def _field_value(value: KnownValue, clause: Clause) -> object:
     if value.kind == "date" and clause.kind == "date":
         return dt.date.fromisoformat(clause.value)
     return clause.value or None
 
 
-def _options(labels: Mapping[str, str]) -> list[Choice]:
+def _options(labels: Mapping[str, str]) -> list[PickerOption]:
     return [{"value": value, "label": label} for value, label in labels.items()]
 
 

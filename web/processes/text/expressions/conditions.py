@@ -23,9 +23,13 @@ COMPARISONS: Final = {
     EMPTY: "is empty",
     FILLED: "is filled in",
 }
-"""The labels of the comparisons. `editor_words` has their translations."""
-_ONLY_SAME: Final = ("=", "!=", EMPTY, FILLED)
-FITTING: Final = {"choice": _ONLY_SAME, "yes-no": ("=", EMPTY, FILLED), "text": _ONLY_SAME}
+"""The labels of the comparisons. `editor_translations` has their translations."""
+_EQUALITY_COMPARISONS: Final = ("=", "!=", EMPTY, FILLED)
+COMPARISONS_BY_KIND: Final = {
+    "choice": _EQUALITY_COMPARISONS,
+    "yes-no": ("=", EMPTY, FILLED),
+    "text": _EQUALITY_COMPARISONS,
+}
 """The comparisons allowed for each kind of value. Kinds that are not listed allow all."""
 
 _NAME: Final = rf"(?!(?:true|false|null)\b){ONE_WORD}(?:\.{ONE_WORD})*"
@@ -68,7 +72,7 @@ def read_condition(text: str) -> Condition | None:
     joints: set[str] = set()
     position = len(expression) - len(expression[1:].lstrip())
     while match := _CLAUSE.match(expression, position):
-        clause = _clause(match)
+        clause = _parse_clause(match)
         if clause is None:
             return None
         clauses.append(clause)
@@ -86,17 +90,17 @@ def read_condition(text: str) -> Condition | None:
 
 def write_condition(condition: Condition) -> str:
     """Return a condition as a diagram expression, or an empty string if it has no clauses."""
-    return "=" + f" {condition.joint} ".join(map(_written, condition.clauses)) if condition.clauses else ""
+    return "=" + f" {condition.joint} ".join(map(_write_clause, condition.clauses)) if condition.clauses else ""
 
 
-def guessed(value: str) -> str:
+def guess_kind(value: str) -> str:
     """Guess the kind of a value that was entered for a variable of unknown kind."""
     if value in {"true", "false"}:
         return "yes-no"
     return "number" if _NUMBER.fullmatch(value) else "text"
 
 
-def _clause(match: re.Match[str]) -> Clause | None:
+def _parse_clause(match: re.Match[str]) -> Clause | None:
     if match["denied"]:
         return Clause(match["denied"], "=", "false", "yes-no")
     name = match["name"]
@@ -110,10 +114,10 @@ def _clause(match: re.Match[str]) -> Clause | None:
         return Clause(name, operator, str(json.loads(value)))
     if day := _DAY.search(value):
         return Clause(name, operator, day[0], "date")
-    return Clause(name, operator, value, guessed(value))
+    return Clause(name, operator, value, guess_kind(value))
 
 
-def _written(clause: Clause) -> str:
+def _write_clause(clause: Clause) -> str:
     if clause.comparison in {EMPTY, FILLED}:
         return f"{clause.variable} {'=' if clause.comparison == EMPTY else '!='} null"
     value = clause.value

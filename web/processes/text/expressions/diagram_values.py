@@ -32,7 +32,7 @@ class Due:
 
     kind: str = ""  # working-days | calendar-days | cycle | other
     value: str = ""
-    whose: str = ""  # The unit whose holidays apply, or empty for the plan's own unit.
+    calendar_unit: str = ""  # The unit whose holidays apply, or empty for the plan's own unit.
     distance: str = ""  # The offset from the calendar step, such as `working-days:-5`.
 
 
@@ -41,7 +41,7 @@ def read_due(text: str) -> Due:
     plain = text.strip()
     expression = plain if plain.startswith("=") else f'="{plain}"'  # A file may use plain text instead.
     if match := _PERIOD_DUE.fullmatch(expression):
-        return Due(match[1], match[2], whose=match[3] or "")
+        return Due(match[1], match[2], calendar_unit=match[3] or "")
     if match := _CYCLE_DUE.fullmatch(expression):
         return Due(CYCLE, match[1], distance=match[2] or "")
     return Due(OTHER, plain) if plain else Due()
@@ -53,7 +53,7 @@ def write_due(due: Due) -> str:
         return ""
     if due.kind == OTHER:
         return f"={due.value.strip().removeprefix('=')}"
-    unit_suffix = f"@{due.whose}" if due.whose else ""
+    unit_suffix = f"@{due.calendar_unit}" if due.calendar_unit else ""
     offset_suffix = f":{due.distance}" if due.distance else ""
     return f'="{due.kind}:{due.value}{unit_suffix}{offset_suffix}"'
 
@@ -76,7 +76,7 @@ def write_wait(days: int, *, whole: bool) -> str:
     return _PERIOD.format(days - 1) if whole and days else f"P{days}D"
 
 
-def read_who(text: str) -> tuple[str, str] | None:
+def read_assignee(text: str) -> tuple[str, str] | None:
     """Parse an assignee expression into a role and a unit, or return None if it has another form.
 
     The unit is empty for the plan's own unit.
@@ -90,7 +90,7 @@ def read_who(text: str) -> tuple[str, str] | None:
     return (match[1] or match[3], match[2] or match[4]) if match else None
 
 
-def write_who(role: str, unit: str) -> str:
+def write_assignee(role: str, unit: str) -> str:
     """Return the diagram expression that assigns a task to a role in a unit."""
     if not role:
         return ""
@@ -99,7 +99,7 @@ def write_who(role: str, unit: str) -> str:
 
 def for_both_levels(text: str) -> str:
     """Rewrite a role of the case's own unit for a process that provinces and clusters share."""
-    assignee = read_who(text)
+    assignee = read_assignee(text)
     role = find_role(assignee[0]) if assignee and not assignee[1] else None
     if role is None or role.level not in {UnitKind.PROVINCE, UnitKind.CLUSTER}:
         return text

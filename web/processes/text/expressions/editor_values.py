@@ -4,24 +4,24 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from web.processes.text.choices import Choice
+from web.processes.text.choices import PickerOption
 
 
-class ToldValue(TypedDict):
+class EditorValue(TypedDict):
     """A known value in the diagram editor's format."""
 
     value: str
     label: str
     kind: str
-    choices: list[Choice]
+    choices: list[PickerOption]
     unit: str
     against: list[str]
     is_given: bool  # A step sets the value. It is not part of the start data.
 
 
-class ToldValues(TypedDict):
+class EditorValues(TypedDict):
     """All known values, and the indexes of those that are available at each element."""
 
-    values: list[ToldValue]
+    values: list[EditorValue]
     places: dict[str, list[int]]
     before: dict[str, list[int]]  # For each task, the values that earlier steps have set.

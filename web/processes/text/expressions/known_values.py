@@ -15,24 +15,24 @@ from flask_babel import gettext as _
 from engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
 from web.core.composition import Reading
 from web.core.task_forms import parse_form
-from web.core.task_forms.numbers import unit_in
+from web.core.task_forms.numbers import unit_from_label
 from web.core.task_forms.schema import Field, FieldType, FormSchemaError
 from web.core.text.labels import OUTCOMES
 from web.core.text.translated_names import translated
-from web.processes.text.choices import WORK, Choice
+from web.processes.text.choices import SERVICE_TASK_LABELS, PickerOption
 from web.processes.text.decisions import decisions_in
-from web.processes.text.expressions.editor_values import ToldValue, ToldValues
+from web.processes.text.expressions.editor_values import EditorValue, EditorValues
 from web.processes.text.expressions.service_results import RESULTS
 from web.processes.text.step_order import StepOrder, steps_before, walk_back
-from workflows.plans.states import CycleKind, Level
+from workflows.plans.states import CycleKind, PlanLevel
 from workflows.processes.decision_tables.contracts import Contract, contracts_of
 from workflows.processes.deploy_rules.outcomes import Stance, stance_of
 
 ANY: Final = "any"
-_MOST_PLACES: Final = 300
-_NEAREST: Final = 100
+_MAX_ELEMENTS: Final = 300
+_MAX_STEPS_WALKED: Final = 100
 """The number of steps to walk back, because the nearest step labels a value. Earlier ones use an index."""
-_CHOOSING: Final = frozenset(
+_CONDITIONAL_GATEWAYS: Final = frozenset(
     {ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY}
 )
 _KINDS: Final = {
@@ -43,14 +43,14 @@ _KINDS: Final = {
     FieldType.RADIO: "choice",
     FieldType.SELECT: "choice",
 }
-_MORE_KINDS: Final = {FieldType.CHECKLIST: "choices", FieldType.LIST: "rows"}
+_LIST_KINDS: Final = {FieldType.CHECKLIST: "choices", FieldType.LIST: "rows"}
 """The kinds of value that conditions cannot compare."""
-_CHOSEN: Final = frozenset({"choice", "choices"})
-_LISTED: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
+_CHOICE_KINDS: Final = frozenset({"choice", "choices"})
+_LIST_HIT_POLICIES: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 _NAME: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 _TEXT: Final = re.compile(r'"[^"\\]*"')
 _NUMBER: Final = re.compile(r"-?[0-9]+(?:\.[0-9]+)?")
-_PARTS: Final = re.compile(r'([^\W\d]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|[^,{}\[\]()]+)')
+_CONTEXT_ENTRY: Final = re.compile(r'([^\W\d]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|[^,{}\[\]()]+)')
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ class KnownValue:
         ]
 
 
-Known = Mapping[str, KnownValue]
+KnownValuesByName = Mapping[str, KnownValue]
 """Known values by name."""
 
 
@@ -98,28 +98,28 @@ class KnownValues:
         self._forms = form_ids(files)
         self._decisions = {decision.id: decision for decision in decisions_in(files)}
         self._parsed: dict[str, Sequence[Field]] = {}
-        self._gives: dict[str, tuple[KnownValue, ...]] = {}
-        self._sources: dict[str, _Sources] = {}
+        self._outputs_by_step: dict[str, tuple[KnownValue, ...]] = {}
+        self._sources: dict[str, _ValueSources] = {}
 
     def at(self, element_id: str) -> tuple[KnownValue, ...]:
         """Return the values available after a step, including its own. For a new step, return all values."""
         process = self._process_of.get(element_id)
         if process is None:
             return self.everywhere()
-        nearest_steps = list(islice(walk_back(process, element_id), _NEAREST))
-        values = [value for name in nearest_steps for value in self._given(process.elements[name])]
-        if len(nearest_steps) == _NEAREST:
+        nearest_steps = list(islice(walk_back(process, element_id), _MAX_STEPS_WALKED))
+        values = [value for name in nearest_steps for value in self._outputs_of(process.elements[name])]
+        if len(nearest_steps) == _MAX_STEPS_WALKED:
             values += self._sources_of(process).before(element_id, but=nearest_steps)
         element = process.elements[element_id]
-        return _merged([*values, *(self._results(element) if element.multi_instance else ()), *_beginning()])
+        return _merge_by_name([*values, *(self._results(element) if element.multi_instance else ()), *_start_values()])
 
     def before(self, element_id: str) -> tuple[KnownValue, ...]:
         """Return the values that earlier steps set. For a new step, return those of all steps."""
         process = self._process_of.get(element_id)
         if process is None:
-            step_outputs = (self._given(process.elements[name]) for name, process in self._process_of.items())
-            return _merged(value for values in step_outputs for value in values)
-        return _merged(self._sources_of(process).before(element_id))
+            step_outputs = (self._outputs_of(process.elements[name]) for name, process in self._process_of.items())
+            return _merge_by_name(value for values in step_outputs for value in values)
+        return _merge_by_name(self._sources_of(process).before(element_id))
 
     def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
         """Return a step's results under the names in its form, or all values if it has no results."""
@@ -127,7 +127,7 @@ class KnownValues:
         results = tuple(self._results(process.elements[element_id or ""])) if process is not None else ()
         return results or self.everywhere()
 
-    def filled_in(self, form_id: str) -> list[str]:
+    def field_labels(self, form_id: str) -> list[str]:
         """Return the labels of a form's input fields, or nothing if the form cannot be read."""
         return [translated(field.label) for field in self._fields(form_id) if field.has_value and field.label]
 
@@ -145,38 +145,42 @@ class KnownValues:
         earlier = (
             process.elements[name] for process, step in steps for name in steps_before(process, step) if name != step
         )
-        return _merged([*(value for element in earlier for value in self._given(element)), *_beginning()])
+        return _merge_by_name(
+            [*(value for element in earlier for value in self._outputs_of(element)), *_start_values()]
+        )
 
     def everywhere(self) -> tuple[KnownValue, ...]:
         """Return the values of all steps, and the start data."""
         elements = (process.elements[name] for name, process in self._process_of.items())
-        return _merged([*(value for element in elements for value in self._given(element)), *_beginning()])
+        return _merge_by_name(
+            [*(value for element in elements for value in self._outputs_of(element)), *_start_values()]
+        )
 
-    def told(self) -> ToldValues:
+    def for_editor(self) -> EditorValues:
         """Return all values for the diagram editor, indexed by the elements that can have conditions."""
         indexes = {value: index for index, value in enumerate(self.everywhere())}
         places = {"": list(indexes.values())}  # The empty key is for new steps.
         for name, process in self._process_of.items():
-            if len(places) < _MOST_PLACES and _asks(process.elements[name]):
+            if len(places) < _MAX_ELEMENTS and _may_have_condition(process.elements[name]):
                 places[name] = [indexes.setdefault(value, len(indexes)) for value in self.at(name)]
         tasks = [name for name, process in self._process_of.items() if process.elements[name].user_task is not None]
         before = {
             name: [indexes.setdefault(value, len(indexes)) for value in self.before(name)]
-            for name in ("", *tasks[:_MOST_PLACES])
+            for name in ("", *tasks[:_MAX_ELEMENTS])
         }
-        return {"values": [_told(value) for value in indexes], "places": places, "before": before}
+        return {"values": [_to_editor_value(value) for value in indexes], "places": places, "before": before}
 
-    def _sources_of(self, process: Process) -> _Sources:
+    def _sources_of(self, process: Process) -> _ValueSources:
         if process.id not in self._sources:
-            self._sources[process.id] = _Sources(process, self._given)
+            self._sources[process.id] = _ValueSources(process, self._outputs_of)
         return self._sources[process.id]
 
-    def _given(self, element: Element) -> tuple[KnownValue, ...]:
-        if element.id not in self._gives:
-            self._gives[element.id] = tuple(self._brought(element))
-        return self._gives[element.id]
+    def _outputs_of(self, element: Element) -> tuple[KnownValue, ...]:
+        if element.id not in self._outputs_by_step:
+            self._outputs_by_step[element.id] = tuple(self._compute_outputs(element))
+        return self._outputs_by_step[element.id]
 
-    def _brought(self, element: Element) -> Iterator[KnownValue]:
+    def _compute_outputs(self, element: Element) -> Iterator[KnownValue]:
         """Yield the values that a step sets: its results, or the targets of its output mappings."""
         # Each iteration has its own results. Only their list is exported.
         if element.multi_instance is not None:
@@ -187,22 +191,22 @@ class KnownValues:
         for mapping in element.outputs:
             source = mapping.source.text.strip()
             if source.startswith("{"):
-                for part, inner in _PARTS.findall(source):
-                    yield from _renamed(
-                        results.get(inner.strip()) or _fixed(inner.strip(), f"{mapping.target}.{part}"),
+                for part, inner in _CONTEXT_ENTRY.findall(source):
+                    yield from _mapped_values(
+                        results.get(inner.strip()) or _literal_value(inner.strip(), f"{mapping.target}.{part}"),
                         f"{mapping.target}.{part}",
                         element,
                     )
             else:
-                yield from _renamed(results.get(source), mapping.target, element)
+                yield from _mapped_values(results.get(source), mapping.target, element)
 
     def _results(self, element: Element) -> Iterator[KnownValue]:
         step = translated(element.name)
         form_id = element.user_task.form_id if element.user_task is not None else None
         if form_id in self._forms:
-            yield from self._of_fields(self._fields(form_id), step)
+            yield from self._field_values(self._fields(form_id), step)
         if element.decision is not None and element.decision.result_variable:
-            yield from self._of_decision(element.decision.decision_id.text, element.decision.result_variable, step)
+            yield from self._decision_values(element.decision.decision_id.text, element.decision.result_variable, step)
         if element.script is not None and element.script.result_variable:
             yield KnownValue(element.script.result_variable, element.script.result_variable, step=step)
 
@@ -214,17 +218,17 @@ class KnownValues:
                 self._parsed[form_id] = ()
         return self._parsed[form_id]
 
-    def _of_fields(self, fields: Iterable[Field], step: str) -> Iterator[KnownValue]:
+    def _field_values(self, fields: Iterable[Field], step: str) -> Iterator[KnownValue]:
         for field in fields:
-            kind = _kind_of(field) or (_MORE_KINDS.get(field.type, ANY) if self._all_asked else "")
+            kind = _kind_of(field) or (_LIST_KINDS.get(field.type, ANY) if self._all_asked else "")
             if kind and (field.has_value or (self._all_asked and field.shown)):
                 choices = (
                     tuple((option.code, translated(option.label)) for option in field.options)
-                    if kind in _CHOSEN
+                    if kind in _CHOICE_KINDS
                     else ()
                 )
-                columns = tuple(self._of_fields(field.children, "")) if kind == "rows" else ()
-                unit = (field.unit or unit_in(field.label)) if kind == "number" else ""
+                columns = tuple(self._field_values(field.children, "")) if kind == "rows" else ()
+                unit = (field.unit or unit_from_label(field.label)) if kind == "number" else ""
                 yield KnownValue(
                     name=field.key,
                     label=translated(field.label) or field.key,
@@ -238,11 +242,11 @@ class KnownValues:
                     source_choices=tuple((option.code, option.label) for option in field.options),
                 )
 
-    def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
+    def _decision_values(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
         """Yield the result of a decision, or one value for each output of a table that has several."""
         decision = self._decisions.get(decision_id)
         table = decision.table if decision is not None else None
-        if table is None or (table.hit_policy in _LISTED and not table.aggregation):
+        if table is None or (table.hit_policy in _LIST_HIT_POLICIES and not table.aggregation):
             label = decision.name if decision is not None and decision.name else name
             yield KnownValue(name, label, step=step)
             return
@@ -254,18 +258,18 @@ class KnownValues:
             yield KnownValue(path, label or name, kind, choices, step)
 
 
-class _Sources:
+class _ValueSources:
     """An index of the steps that set each value, which avoids walking back from every task."""
 
-    def __init__(self, process: Process, given: Callable[[Element], Iterable[KnownValue]]) -> None:
+    def __init__(self, process: Process, outputs_of: Callable[[Element], Iterable[KnownValue]]) -> None:
         self._order = StepOrder(process)
         self._steps: dict[KnownValue, int] = {}  # For each value, a bit set of the steps that set it.
-        self._given: dict[tuple[KnownValue, int], tuple[int, int, KnownValue]] = {}
+        self._outputs: dict[tuple[KnownValue, int], tuple[int, int, KnownValue]] = {}
         for position, name in enumerate(self._order.steps):
-            for number, value in enumerate(given(process.elements[name])):
+            for number, value in enumerate(outputs_of(process.elements[name])):
                 value_key = replace(value, step="")
                 self._steps[value_key] = self._steps.get(value_key, 0) | 1 << position
-                self._given[value_key, position] = (-position, number, value)
+                self._outputs[value_key, position] = (-position, number, value)
 
     def before(self, step: str, *, but: Iterable[str] = ()) -> list[KnownValue]:
         """Return the values that earlier steps set, latest first.
@@ -278,13 +282,13 @@ class _Sources:
             if source_steps := steps & earlier:
                 # The highest bit is the last step, and `n & -n` isolates the lowest bit, which is the first.
                 outputs += [
-                    self._given[value_key, bits.bit_length() - 1]
+                    self._outputs[value_key, bits.bit_length() - 1]
                     for bits in (source_steps, source_steps & -source_steps)
                 ]
         return [value for _position, _number, value in sorted(outputs, key=lambda output: output[:2])]
 
 
-def known_in(read: Reading, draft_id: int) -> KnownValues:
+def known_values_of_draft(read: Reading, draft_id: int) -> KnownValues:
     """Return the values of a draft as it is now."""
     return KnownValues([bundle.process for bundle in read.drafts.bundles(draft_id)], read.drafts.files(draft_id))
 
@@ -308,45 +312,45 @@ def contract_values(contract: Contract) -> Iterator[KnownValue]:
         )
 
 
-def is_of_cycles(value: KnownValue) -> bool:
+def is_cycle_value(value: KnownValue) -> bool:
     """Return whether a value comes from the plan's cycle and not from a step."""
-    return value in _beginning()
+    return value in _start_values()
 
 
-def _beginning() -> Iterator[KnownValue]:
+def _start_values() -> Iterator[KnownValue]:
     """Yield the values that every planning process starts with."""
     kinds = {CycleKind.NEW_PLAN: _("a new five-year plan"), CycleKind.REVISION: _("a revised edition")}
-    levels = {Level.PROVINCE: _("a province"), Level.CLUSTER: _("a province cluster")}
+    levels = {PlanLevel.PROVINCE: _("a province"), PlanLevel.CLUSTER: _("a province cluster")}
     yield KnownValue("kind", _("Cycle type"), "choice", tuple((str(key), label) for key, label in kinds.items()))
     yield KnownValue("level", _("Plan level"), "choice", tuple((str(key), label) for key, label in levels.items()))
     yield KnownValue("fiscal_year", _("Fiscal year of the cycle"), "number")
     yield KnownValue("cluster_key", _("The plan of the province's cluster"))
 
 
-def _asks(element: Element) -> bool:
+def _may_have_condition(element: Element) -> bool:
     """Return whether a step, or one of its outgoing paths, may have a condition."""
     waits = any(event.kind is EventKind.CONDITIONAL for event in element.events)
     repeats = (element.multi_instance, element.standard_loop, element.ad_hoc) != (None, None, None)
-    return element.kind in _CHOOSING or len(element.outgoing) > 1 or waits or repeats
+    return element.kind in _CONDITIONAL_GATEWAYS or len(element.outgoing) > 1 or waits or repeats
 
 
-def _merged(values: Iterable[KnownValue]) -> tuple[KnownValue, ...]:
+def _merge_by_name(values: Iterable[KnownValue]) -> tuple[KnownValue, ...]:
     """Return one value for each name, with the choices of all steps that set it."""
     values_by_name: dict[str, list[KnownValue]] = {}
     for value in values:
         if _NAME.fullmatch(value.name):
             values_by_name.setdefault(value.name, []).append(value)
-    return tuple(_one(variants) for variants in values_by_name.values())
+    return tuple(_merge_variants(variants) for variants in values_by_name.values())
 
 
-def _fixed(text: str, name: str) -> KnownValue | None:
+def _literal_value(text: str, name: str) -> KnownValue | None:
     """Return a mapping's string literal as a single choice, unless `RESULTS` describes that name."""
     if not _TEXT.fullmatch(text) or name in RESULTS:
         return None
     return KnownValue(name, name, "choice", ((text[1:-1], str(OUTCOMES.get(text[1:-1], text[1:-1]))),))
 
 
-def _one(variants: Sequence[KnownValue]) -> KnownValue:
+def _merge_variants(variants: Sequence[KnownValue]) -> KnownValue:
     """Merge the values that several steps set under one name, preferring those that have a label."""
     labelled = [value for value in variants if value.label != value.name] or variants
     first = labelled[0]
@@ -354,7 +358,7 @@ def _one(variants: Sequence[KnownValue]) -> KnownValue:
     label = f"{first.label} ({steps.pop()})" if len(steps) == 1 else first.label
     kind = first.kind if len({value.kind for value in variants}) == 1 else ANY
     choices: tuple[tuple[str, str], ...] = ()
-    if kind in _CHOSEN:
+    if kind in _CHOICE_KINDS:
         choices = tuple(dict(choice for value in (*variants, *labelled) for choice in value.choices).items())
     unit = first.unit if len({value.unit for value in variants}) == 1 else ""
     limits = first.limits if len({value.limits for value in variants}) == 1 else (None, None)
@@ -375,7 +379,7 @@ def _one(variants: Sequence[KnownValue]) -> KnownValue:
     )
 
 
-def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
+def _mapped_values(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
     """Yield a result under its mapped name. For a built-in service task, yield only what `RESULTS` labels."""
     if value is not None:
         yield replace(value, name=name)
@@ -388,14 +392,14 @@ def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[
             tuple((code, str(outcome_label)) for code, outcome_label in OUTCOMES.items()) if kind == "choice" else ()
         )
         yield KnownValue(path, str(label), kind, choices, translated(element.name))
-    if not service_results and (element.work is None or element.work.type.text not in WORK):
+    if not service_results and (element.work is None or element.work.type.text not in SERVICE_TASK_LABELS):
         yield KnownValue(name, name, step=translated(element.name))
 
 
-def _told(value: KnownValue) -> ToldValue:
-    choices: list[Choice] = [{"value": code, "label": label} for code, label in value.choices]
-    is_given = all(start_value.name != value.name for start_value in _beginning())
-    return ToldValue(
+def _to_editor_value(value: KnownValue) -> EditorValue:
+    choices: list[PickerOption] = [{"value": code, "label": label} for code, label in value.choices]
+    is_given = all(start_value.name != value.name for start_value in _start_values())
+    return EditorValue(
         value=value.name,
         label=value.label,
         kind=value.kind,

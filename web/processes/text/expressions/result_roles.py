@@ -13,19 +13,19 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.escalation import present_names
-from web.processes.text.expressions.diagram_values import read_who, usual_unit, write_who
+from web.core.text.escalation import current_role_names
+from web.processes.text.expressions.diagram_values import read_assignee, usual_unit, write_assignee
 from web.processes.text.expressions.known_values import KnownValue
 from workflows.organization.roles import find_role
 
-RESULT: Final = "result:"
+RESULT_PREFIX: Final = "result:"
 """The prefix that marks a value's name among the roles of a picker."""
-_WHO: Final = r'null|"\w+@" \+ (?:unit|starting_office)|"\w+@[\w-]+"'
-_CASE: Final = re.compile(rf'if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then ({_WHO}) else ')
+_ASSIGNEE: Final = r'null|"\w+@" \+ (?:unit|starting_office)|"\w+@[\w-]+"'
+_CASE: Final = re.compile(rf'if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then ({_ASSIGNEE}) else ')
 
 
 @dataclass(frozen=True, slots=True)
-class ByResult:
+class AssignmentByResult:
     """A variable and the assignee for each answer, in diagram syntax. An empty assignee is not yet chosen."""
 
     value: str
@@ -33,7 +33,7 @@ class ByResult:
     otherwise: str
 
 
-def read_by_result(text: str) -> ByResult | None:
+def read_by_result(text: str) -> AssignmentByResult | None:
     """Parse an assignment by result, or return None if the expression has another form."""
     expression = text.strip().removeprefix("=")
     position = 0
@@ -41,19 +41,20 @@ def read_by_result(text: str) -> ByResult | None:
     cases = dict[str, str]()
     while match := _CASE.match(expression, position):
         values.add(match[1])
-        cases.setdefault(match[2], _read(match[3]))
+        cases.setdefault(match[2], _as_expression(match[3]))
         position = match.end()
-    if len(values) != 1 or not re.fullmatch(_WHO, expression[position:]):
+    if len(values) != 1 or not re.fullmatch(_ASSIGNEE, expression[position:]):
         return None
-    return ByResult(values.pop(), cases, _read(expression[position:]))
+    return AssignmentByResult(values.pop(), cases, _as_expression(expression[position:]))
 
 
-def write_by_result(chosen: ByResult) -> str:
+def write_by_result(assignment: AssignmentByResult) -> str:
     """Return an assignment by result as a diagram expression."""
     cases = (
-        f"if {chosen.value} = {answer} then {assignee[1:] or 'null'} else " for answer, assignee in chosen.cases.items()
+        f"if {assignment.value} = {answer} then {assignee[1:] or 'null'} else "
+        for answer, assignee in assignment.cases.items()
     )
-    return f"={''.join(cases)}{chosen.otherwise[1:] or 'null'}"
+    return f"={''.join(cases)}{assignment.otherwise[1:] or 'null'}"
 
 
 def answers_of(value: KnownValue) -> dict[str, str]:
@@ -63,24 +64,24 @@ def answers_of(value: KnownValue) -> dict[str, str]:
     return {json.dumps(code, ensure_ascii=False): label for code, label in value.choices if value.kind == "choice"}
 
 
-def results_in(known: Iterable[KnownValue]) -> list[KnownValue]:
+def results_in(known_values: Iterable[KnownValue]) -> list[KnownValue]:
     """Return the values that can choose a role, which are those with a fixed set of answers."""
-    return [value for value in known if answers_of(value)]
+    return [value for value in known_values if answers_of(value)]
 
 
-def proposed(value: KnownValue, before: str) -> ByResult:
+def suggest_assignment(value: KnownValue, previous: str) -> AssignmentByResult:
     """Suggest an assignment. An answer that names a role gets it, and the previous assignee is the default."""
-    roles = {name: role.code for role in present_names().roles.values() for name in (role.name_th, role.name_en)}
-    cases = {answer: who_of(roles.get(label.strip(), "")) for answer, label in answers_of(value).items()}
-    assignee = read_who(before)
-    default = write_who(*assignee) if assignee else next(filter(None, cases.values()), "")
-    return ByResult(value.name, cases, default)
+    roles = {name: role.code for role in current_role_names().roles.values() for name in (role.name_th, role.name_en)}
+    cases = {answer: assignee_for_role(roles.get(label.strip(), "")) for answer, label in answers_of(value).items()}
+    assignee = read_assignee(previous)
+    default = write_assignee(*assignee) if assignee else next(filter(None, cases.values()), "")
+    return AssignmentByResult(value.name, cases, default)
 
 
-def who_of(role: str) -> str:
+def assignee_for_role(role: str) -> str:
     """Return the diagram expression for a role in its default unit."""
-    return write_who(role, usual_unit(role)) if find_role(role) is not None else ""
+    return write_assignee(role, usual_unit(role)) if find_role(role) is not None else ""
 
 
-def _read(assignee: str) -> str:
+def _as_expression(assignee: str) -> str:
     return "" if assignee == "null" else f"={assignee}"

@@ -22,29 +22,29 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import FeelError, Grid, GridColumn, compile_unary_tests
-from web.core.task_forms.numbers import BAHT, unit_in, with_commas
+from web.core.task_forms.numbers import BAHT, unit_from_label, with_commas
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.processes.text.expressions.conditions import COMPARISONS
-from web.processes.text.expressions.known_values import Known, KnownValue
-from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, heading_of, shown_cell
+from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, format_cell, heading_of
 
-_MOST_TRIES: Final = 30_000
-_MOST_GAPS: Final = 5
+_MAX_CHECKS: Final = 30_000
+_MAX_GAPS_LISTED: Final = 5
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _TEXTS: Final = re.compile(r'"(?:[^"\\]|\\["\\])*"')
 _DAYS: Final = re.compile(r'(?:date\(\s*|@)"(\d{4}-\d\d-\d\d)"(?:\s*\))?')
 _NUMBERS: Final = re.compile(r"-?\d{1,20}(?:\.\d{1,6})?")
-_SIGNS: Final = re.compile(r"(?:[\s,()\[\]<>=!]|\.\.|not|null|true|false)*")
+_OPERATORS_ONLY: Final = re.compile(r"(?:[\s,()\[\]<>=!]|\.\.|not|null|true|false)*")
 _KINDS: Final = {"number": NUMBER, "date": DATE, "yes-no": YES_NO, "choice": TEXT, "text": TEXT}
-_LISTING: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
+_LIST_HIT_POLICIES: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 
-Fits = frozenset[int]
+MatchSet = frozenset[int]
 """The indexes of the column's sample values that a cell matches."""
 
 
 @dataclass(frozen=True)
-class Axis:
+class ColumnSamples:
     """A column with one sample value from each group that its cells distinguish, in ascending order.
 
     `named` holds the constants that appear in the cells.
@@ -64,43 +64,43 @@ class Axis:
         """
         if self.kind != NUMBER:
             return frozenset(range(len(self.values)))
-        least = min([Decimal(0), *(boundary for boundary in self._marks if isinstance(boundary, Decimal))])
+        least = min([Decimal(0), *(boundary for boundary in self._boundaries if isinstance(boundary, Decimal))])
         numbers = [Decimal(str(sample)) for sample in self.values]
-        unit = (self.source.unit if self.source else "") or unit_in(self.name)
+        unit = (self.source.unit if self.source else "") or unit_from_label(self.name)
         is_count = (self.source is not None and self.source.is_whole) or (unit and BAHT not in unit and unit != "คะแนน")
 
         def can_occur(at: int) -> bool:
             if least == 0 and (numbers[at] < 0 and (at + 1 == len(numbers) or numbers[at + 1] <= 0)):
                 return False
-            between = numbers[at] not in self._marks and 0 < at < len(numbers) - 1
+            between = numbers[at] not in self._boundaries and 0 < at < len(numbers) - 1
             return not (is_count and between) or floor(numbers[at - 1]) + 1 < numbers[at + 1]
 
         return frozenset(filter(can_occur, range(len(numbers))))
 
     def inner(self, part: frozenset[int]) -> frozenset[int]:
         """Return the indexes in `part` that have other expected values on both sides."""
-        spans = self._runs(part) if self.kind in {NUMBER, DATE} and part else ()
+        spans = self._consecutive_spans(part) if self.kind in {NUMBER, DATE} and part else ()
         inside = (span for span in spans if min(self.expected) < span[0] and span[-1] < max(self.expected))
         return frozenset(index for span in inside for index in span)
 
-    def words(self, part: frozenset[int]) -> str:
+    def describe(self, part: frozenset[int]) -> str:
         """Describe the values at the given indexes."""
         if self.kind in {NUMBER, DATE}:
-            return f" {_('or')} ".join(self._span(span[0], span[-1]) for span in self._runs(part))
-        return ", ".join(self._one(self.values[index]) for index in sorted(part))
+            return f" {_('or')} ".join(self._describe_span(span[0], span[-1]) for span in self._consecutive_spans(part))
+        return ", ".join(self._format_value(self.values[index]) for index in sorted(part))
 
     @cached_property
-    def _marks(self) -> frozenset[object]:
+    def _boundaries(self) -> frozenset[object]:
         return self.named.union(self.source.limits if self.source else ()) - {None}
 
-    def _runs(self, part: frozenset[int]) -> Iterator[list[int]]:
+    def _consecutive_spans(self, part: frozenset[int]) -> Iterator[list[int]]:
         for inside, span in groupby(sorted(self.expected), key=part.__contains__):
             if inside:
                 yield list(span)
 
-    def _span(self, first: int, last: int) -> str:
+    def _describe_span(self, first: int, last: int) -> str:
         includes_first, includes_last = (
-            self.kind == DATE or self.values[index] in self._marks for index in (first, last)
+            self.kind == DATE or self.values[index] in self._boundaries for index in (first, last)
         )
         bounds = []
         if first > 0:
@@ -108,10 +108,12 @@ class Axis:
         if last < len(self.values) - 1:
             bounds.append(("<=", self.values[last]) if includes_last else ("<", self.values[last + 1]))
         if first == last and includes_first and (self.kind == NUMBER or len(bounds) > 1):
-            return self._one(self.values[first])
-        return f" {_('and')} ".join(f"{_(COMPARISONS[operator])} {self._one(value)}" for operator, value in bounds)
+            return self._format_value(self.values[first])
+        return f" {_('and')} ".join(
+            f"{_(COMPARISONS[operator])} {self._format_value(value)}" for operator, value in bounds
+        )
 
-    def _one(self, value: object) -> str:
+    def _format_value(self, value: object) -> str:
         if isinstance(value, dt.date):
             return long_date(value)
         if self.kind == NUMBER:
@@ -122,10 +124,10 @@ class Axis:
         return choices.get(str(value)) or (str(value) if value in self.named else str(_("any other text")))
 
 
-def gap_words(axes: Sequence[Axis], part: Sequence[frozenset[int]]) -> str:
+def describe_gap(axes: Sequence[ColumnSamples], part: Sequence[frozenset[int]]) -> str:
     """Describe an unmatched case by the columns that restrict it."""
     restrictions = [
-        f"“{axis.name}” {axis.words(indexes)}"
+        f"“{axis.name}” {axis.describe(indexes)}"
         for axis, indexes in zip(axes, part, strict=True)
         if indexes != axis.expected
     ]
@@ -146,40 +148,40 @@ class _TooLarge(Exception):
     """The table cannot be gone through while somebody waits."""
 
 
-def otherwise_of(grid: Grid) -> str:
+def describe_default_result(grid: Grid) -> str:
     """Describe the result of a table when no rule matches."""
     defaults = [
-        (heading_of(column), shown_cell(column.otherwise, column.type, is_test=False)) for column in grid.outputs
+        (heading_of(column), format_cell(column.otherwise, column.type, is_test=False)) for column in grid.outputs
     ]
     if any(value for _name, value in defaults):
         return " · ".join(f"{name}: {value or '–'}" if len(defaults) > 1 else value for name, value in defaults)
-    if grid.hit_policy in _LISTING and grid.aggregation in {"", "COUNT"}:
+    if grid.hit_policy in _LIST_HIT_POLICIES and grid.aggregation in {"", "COUNT"}:
         return "0" if grid.aggregation else str(_("an empty list"))
     return str(_("no result: the value stays empty"))
 
 
-def remarks_on(grid: Grid, known: Known) -> list[Remark]:
+def remarks_on(grid: Grid, known_values: KnownValuesByName) -> list[Remark]:
     """Return remarks on impossible values, rules that never decide, and cases that no rule matches."""
     remarks: list[Remark] = []
     try:
-        remarks.extend(_Table(grid, known).remarks())
+        remarks.extend(_TableAnalysis(grid, known_values).remarks())
     except _TooLarge:
         remarks.append(Remark(_("The table is too large to check whether every rule can be reached.")))
     return remarks
 
 
-class _Table:
+class _TableAnalysis:
     """The analysis of one table, with a limit on the work that it may do."""
 
-    def __init__(self, grid: Grid, known: Known) -> None:
+    def __init__(self, grid: Grid, known_values: KnownValuesByName) -> None:
         self._grid = grid
         self._rules = [rule for rule in grid.rules if len(rule.inputs) == len(grid.inputs)]
-        self._sources = [known.get(column.text) for column in grid.inputs]
+        self._sources = [known_values.get(column.text) for column in grid.inputs]
         self._tries = 0
-        self._axes: list[Axis] = []
+        self._axes: list[ColumnSamples] = []
 
     def remarks(self) -> Iterator[Remark]:
-        columns = [self._column(index, column) for index, column in enumerate(self._grid.inputs)]
+        columns = [self._analyse_column(index, column) for index, column in enumerate(self._grid.inputs)]
         numbers = {rule.id: number for number, rule in enumerate(self._grid.rules, start=1)}
         cells = [[matches[rule.inputs[index]] for index, (_all, matches) in enumerate(columns)] for rule in self._rules]
         constant_rules = {
@@ -189,7 +191,7 @@ class _Table:
         for index, (rule, row) in enumerate(zip(self._rules, cells, strict=True)):
             number = numbers[rule.id]
             for column, source, text, matches in zip(self._grid.inputs, self._sources, rule.inputs, row, strict=True):
-                if impossible := _never(text, column, source, matches):
+                if impossible := _impossible_values(text, column, source, matches):
                     facts = {
                         "number": number,
                         "name": translated(column.label) or (source.label if source else column.text),
@@ -216,10 +218,14 @@ class _Table:
                 message = _("Rule %(number)s never decides: another one always matches, too.", number=number)
                 yield Remark(message, _("Correct its cells, or remove it."), rule.id)
         input_expressions = {column.text for column in self._grid.inputs}
-        if policy not in _LISTING and len(constant_rules) == len(cells) > 0 and len(input_expressions) == len(columns):
+        if (
+            policy not in _LIST_HIT_POLICIES
+            and len(constant_rules) == len(cells) > 0
+            and len(input_expressions) == len(columns)
+        ):
             yield from self._gaps(list(constant_rules.values()))
 
-    def _gaps(self, rules: Sequence[Sequence[Fits]]) -> Iterator[Remark]:
+    def _gaps(self, rules: Sequence[Sequence[MatchSet]]) -> Iterator[Remark]:
         """Yield the cases that no rule matches. If the table has a default, yield only gaps between its rules."""
         gaps = self._uncovered([axis.expected for axis in self._axes], rules)
         if any(output.otherwise for output in self._grid.outputs):
@@ -229,16 +235,16 @@ class _Table:
                 for index, axis in enumerate(self._axes)
                 if (between := axis.inner(part[index]))
             ]
-        descriptions = list(dict.fromkeys(gap_words(self._axes, part) for part in gaps if all(part)))
+        descriptions = list(dict.fromkeys(describe_gap(self._axes, part) for part in gaps if all(part)))
         remedy = _("Add a rule for this, or widen one. Otherwise, the default result applies.")
-        for description in descriptions[:_MOST_GAPS]:
+        for description in descriptions[:_MAX_GAPS_LISTED]:
             yield Remark(_("No rule matches this case: %(case)s", case=description), remedy)
-        if len(descriptions) > _MOST_GAPS:
+        if len(descriptions) > _MAX_GAPS_LISTED:
             yield Remark(
-                _("More cases that no rule matches: %(number)s", number=len(descriptions) - _MOST_GAPS), remedy
+                _("More cases that no rule matches: %(number)s", number=len(descriptions) - _MAX_GAPS_LISTED), remedy
             )
 
-    def _column(self, index: int, column: GridColumn) -> tuple[Fits, dict[str, Fits | None]]:
+    def _analyse_column(self, index: int, column: GridColumn) -> tuple[MatchSet, dict[str, MatchSet | None]]:
         """Return the indexes of all sample values of a column, and those that each cell matches.
 
         A cell that cannot be analysed gets None.
@@ -247,9 +253,9 @@ class _Table:
         source = self._sources[index]
         kind = column.type or (_KINDS.get(source.kind, "") if source else "")
         constants = [text for text in (*texts, column.values) if _is_constant(text, kind)]
-        values = _values(constants, kind, source)
+        values = _sample_values(constants, kind, source)
         self._spend(len(values) * len(constants))
-        if column.values and column.values in constants and (allowed := _fitting(column.values, values)):
+        if column.values and column.values in constants and (allowed := _matching_indexes(column.values, values)):
             values = [value for number, value in enumerate(values) if number in allowed or value is None]
         all_values = frozenset(range(len(values)))
         numbers = (
@@ -257,29 +263,29 @@ class _Table:
         )
         name = translated(column.label) or (source.label if source else column.text)
         named = {literal for cell in constants for literal in _texts_in(cell)} if kind == TEXT else set()
-        self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*numbers, *named})))
-        matches: dict[str, Fits | None] = {}
+        self._axes.append(ColumnSamples(name, kind, values[:-1], source, frozenset({*numbers, *named})))
+        matches: dict[str, MatchSet | None] = {}
         for text in texts:
             if text in {"", "-"}:
                 matches[text] = all_values
             elif text in constants:
-                matches[text] = _fitting(text, values)
+                matches[text] = _matching_indexes(text, values)
             else:
                 matches[text] = None
         return all_values, matches
 
-    def _is_covered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> bool:
+    def _is_covered(self, rule: Sequence[MatchSet], rivals: Sequence[Sequence[MatchSet]]) -> bool:
         """Return whether other rules together match all cases of a rule."""
         return not self._uncovered(rule, rivals)
 
-    def _uncovered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> list[list[Fits]]:
+    def _uncovered(self, rule: Sequence[MatchSet], rivals: Sequence[Sequence[MatchSet]]) -> list[list[MatchSet]]:
         """Return the cases of a rule that remain after subtracting those of each rival rule."""
         remaining = [list(rule)]
         for rival in rivals:
             if any(cell.isdisjoint(other) for cell, other in zip(rule, rival, strict=True)):
                 continue
             self._spend(len(remaining))
-            remaining = [rest for part in remaining for rest in _without(part, rival)]
+            remaining = [rest for part in remaining for rest in _subtract(part, rival)]
             if not remaining:
                 break
         return remaining
@@ -287,11 +293,11 @@ class _Table:
     def _spend(self, tries: int) -> None:
         """Count work towards the limit, and stop the analysis if it would keep the user waiting."""
         self._tries += tries
-        if self._tries > _MOST_TRIES or len(self._rules) ** 2 > 10 * _MOST_TRIES:
+        if self._tries > _MAX_CHECKS or len(self._rules) ** 2 > 10 * _MAX_CHECKS:
             raise _TooLarge
 
 
-def _without(part: Sequence[Fits], rival: Sequence[Fits]) -> Iterator[list[Fits]]:
+def _subtract(part: Sequence[MatchSet], rival: Sequence[MatchSet]) -> Iterator[list[MatchSet]]:
     """Yield disjoint sets of cases that together cover `part` minus `rival`."""
     shared = [cell & other for cell, other in zip(part, rival, strict=True)]
     if not all(shared):
@@ -302,27 +308,27 @@ def _without(part: Sequence[Fits], rival: Sequence[Fits]) -> Iterator[list[Fits]
             yield [*shared[:index], rest, *part[index + 1 :]]
 
 
-def _never(text: str, column: GridColumn, source: KnownValue | None, matches: Fits | None) -> str:
+def _impossible_values(text: str, column: GridColumn, source: KnownValue | None, matches: MatchSet | None) -> str:
     """Return the values in a cell that its input can never have, or an empty string."""
     if source is not None and source.kind == "choice" and source.choices and _is_constant(text, TEXT):
         return ", ".join(f"“{literal}”" for literal in _texts_in(text) if literal not in dict(source.choices))
-    return shown_cell(text, column.type, is_test=True) if matches is not None and not matches else ""
+    return format_cell(text, column.type, is_test=True) if matches is not None and not matches else ""
 
 
 def _is_constant(text: str, kind: str) -> bool:
     """Return whether a cell only compares with constants of its column's kind, and does not order texts."""
     if kind == TEXT:
         rest = _TEXTS.sub("", text)
-        return bool(_SIGNS.fullmatch(rest)) and not re.search(r"[<>]|\.\.", rest)
+        return bool(_OPERATORS_ONLY.fullmatch(rest)) and not re.search(r"[<>]|\.\.", rest)
     constants = {NUMBER: _NUMBERS, DATE: _DAYS}.get(kind)
-    return kind in _KINDS.values() and bool(_SIGNS.fullmatch(constants.sub("", text) if constants else text))
+    return kind in _KINDS.values() and bool(_OPERATORS_ONLY.fullmatch(constants.sub("", text) if constants else text))
 
 
 def _texts_in(cell: str) -> list[str]:
     return [json.loads(literal, strict=False) for literal in _TEXTS.findall(cell)]
 
 
-def _values(cells: Sequence[str], kind: str, source: KnownValue | None) -> list[object]:
+def _sample_values(cells: Sequence[str], kind: str, source: KnownValue | None) -> list[object]:
     """Return one possible value from each group that the cells distinguish, and None for an empty input."""
     samples: list[object] = [True, False]
     if kind == TEXT:
@@ -355,7 +361,7 @@ def _values(cells: Sequence[str], kind: str, source: KnownValue | None) -> list[
     return [*samples, None]
 
 
-def _fitting(cell: str, values: Sequence[object]) -> Fits | None:
+def _matching_indexes(cell: str, values: Sequence[object]) -> MatchSet | None:
     try:
         test = compile_unary_tests(cell)
         results = (test.evaluate({"?": value}, now=_NOW, zone=dt.UTC) is True for value in values)

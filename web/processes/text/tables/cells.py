@@ -17,26 +17,26 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import GridColumn
-from web.core.task_forms.numbers import BAHT, plain_figures, unit_in, with_commas
+from web.core.task_forms.numbers import BAHT, normalize_numbers, unit_from_label, with_commas
 from web.core.task_forms.values import plain_digits
 from web.core.text.translated_names import translated
-from web.processes.text.expressions.known_values import Known
+from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.tables.ranges import bounds_in
 from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 
-Words = Mapping[str, str]
+ChoiceLabels = Mapping[str, str]
 """The labels of the values that can be chosen, by value."""
 TEXT = "string"
 NUMBER = "number"
 YES_NO = "boolean"
 DATE = "date"
-NO_WORDS: Final[Words] = MappingProxyType({})
+NO_LABELS: Final[ChoiceLabels] = MappingProxyType({})
 _ANYTHING: Final = frozenset({"", "-"})
 _LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
 _LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
-_ONE: Final = re.compile(_LITERAL)
+_SINGLE_LITERAL: Final = re.compile(_LITERAL)
 _DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
-_WRITTEN_DAY: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
+_FEEL_DATE: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
 _VALUES: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
 _SPANS: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUES.items()}
 _RANGES: Final = {
@@ -50,11 +50,11 @@ _TESTS: Final = {
     )
 }
 _OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
-_SIGNS: Final = (("≥", ">="), ("≤", "<="))
+_OPERATOR_SYMBOLS: Final = (("≥", ">="), ("≤", "<="))
 _EARLIEST_BUDDHIST: Final = 2400
 
 
-def plain_words(choices: Iterable[tuple[str, str]]) -> Words:
+def usable_choice_labels(choices: Iterable[tuple[str, str]]) -> ChoiceLabels:
     """Return the choices whose labels can be typed in a cell: those that are unique and have no cell syntax."""
     labels = {value: " ".join(label.split()) for value, label in choices}
     all_texts = [*labels, *labels.values()]
@@ -65,9 +65,9 @@ def plain_words(choices: Iterable[tuple[str, str]]) -> Words:
     }
 
 
-def words_of(column: GridColumn, known: Known) -> Words:
+def column_choice_labels(column: GridColumn, known_values: KnownValuesByName) -> ChoiceLabels:
     """Return the labels of the values that a column can have."""
-    return plain_words(known[column.text].choices) if column.text in known else NO_WORDS
+    return usable_choice_labels(known_values[column.text].choices) if column.text in known_values else NO_LABELS
 
 
 def heading_of(column: GridColumn) -> str:
@@ -77,20 +77,24 @@ def heading_of(column: GridColumn) -> str:
 
 def allowed_texts(column: GridColumn) -> list[str]:
     """Return the allowed values of a column if they are a list of texts, as a result cell shows them."""
-    literals = _ONE.findall(column.values) if _LITERALS.fullmatch(column.values) else []
+    literals = _SINGLE_LITERAL.findall(column.values) if _LITERALS.fullmatch(column.values) else []
     return [literal[1:-1] for literal in literals if "\\" not in literal]
 
 
-def unit_of(column: GridColumn, known: Known) -> str:
+def unit_of(column: GridColumn, known_values: KnownValuesByName) -> str:
     """Return the unit that may follow a column's numbers, from its variable or else from its heading."""
-    return (known[column.text].unit if column.text in known else "") or unit_in(column.label or column.text)
+    return (known_values[column.text].unit if column.text in known_values else "") or unit_from_label(
+        column.label or column.text
+    )
 
 
-def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known | None = None) -> list[str]:
+def describe_cells(
+    columns: Sequence[GridColumn], cells: Sequence[str], known_values: KnownValuesByName | None = None
+) -> list[str]:
     """Format a rule's cells for reading. They are input tests if the known values are passed, else outputs."""
-    is_test = known is not None
+    is_test = known_values is not None
     formatted = (
-        shown_cell(text, column.type, is_test=is_test, words=words_of(column, known or {}))
+        format_cell(text, column.type, is_test=is_test, labels=column_choice_labels(column, known_values or {}))
         for column, text in zip(columns, cells, strict=False)
     )
     with_separators = (
@@ -99,45 +103,45 @@ def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known
     return [text or (str(_("any")) if is_test else "–") for text in with_separators]
 
 
-def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) -> str:
+def format_cell(text: str, kind: str, *, is_test: bool, labels: ChoiceLabels = NO_LABELS) -> str:
     """Convert a FEEL cell to the user's notation. A test is an input cell, and may list several values."""
     text = " ".join(text.split())
     if text in _ANYTHING:
         return ""
     span = _RANGES[kind].fullmatch(text) if is_test and kind in _VALUES else None
     if span or (kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text)):
-        text = _shown_range(*span.groups()) if span else text
-        for symbol, operator in _SIGNS:
+        text = _format_range(*span.groups()) if span else text
+        for symbol, operator in _OPERATOR_SYMBOLS:
             text = text.replace(operator, symbol)
-        return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
+        return _FEEL_DATE.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
-    return _shown_texts(text, words, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
+    return _format_string_literals(text, labels, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
 
 
-def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORDS, unit: str = "") -> str:
+def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels = NO_LABELS, unit: str = "") -> str:
     """Convert the text typed into a cell to FEEL. `unit` may follow its numbers."""
     typed = typed.strip()
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
     if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUES}:
-        amount = written_cell(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
+        amount = cell_to_feel(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
         return typed if amount.startswith('"') else amount  # FEEL would read `เกิน 500,000` as a name and a zero
     if kind == YES_NO:
-        return _truth(typed) or _quoted(typed)
+        return _boolean_literal(typed) or _quoted(typed)
     if kind == TEXT:
-        values = {label: value for value, label in words.items()}
+        values = {label: value for value, label in labels.items()}
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
         return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
-    plain = _plain(typed, kind, unit)
+    plain = _normalize_to_feel(typed, kind, unit)
     if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
         return plain
-    tests = [_written_bounds(alternative, kind, unit) for alternative in _OR.split(typed)]
+    tests = [_bounds_to_feel(alternative, kind, unit) for alternative in _OR.split(typed)]
     return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
 
 
 def value_of(
-    typed: str, kind: str, evaluate: Callable[[str], object], words: Words = NO_WORDS, unit: str = ""
+    typed: str, kind: str, evaluate: Callable[[str], object], labels: ChoiceLabels = NO_LABELS, unit: str = ""
 ) -> object:
     """Parse a value that the user typed to try out a table. `evaluate` evaluates a FEEL expression."""
     text = typed.strip()
@@ -146,26 +150,26 @@ def value_of(
     if text.startswith("="):
         return evaluate(text[1:])
     if kind in {TEXT, YES_NO}:
-        truth = {"true": True, "false": False}.get(_truth(text)) if kind == YES_NO else None
-        return truth if truth is not None else next((value for value, label in words.items() if label == text), text)
+        truth = {"true": True, "false": False}.get(_boolean_literal(text)) if kind == YES_NO else None
+        return truth if truth is not None else next((value for value, label in labels.items() if label == text), text)
     if kind == DATE:
-        match = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
+        match = _FEEL_DATE.fullmatch(_DAY.sub(_date_to_feel, plain_digits(text)))
         return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else text
-    number = plain_figures(text, unit or BAHT)
+    number = normalize_numbers(text, unit or BAHT)
     return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
 
 
-def _shown_texts(text: str, labels: Words, *, is_test: bool) -> str:
+def _format_string_literals(text: str, labels: ChoiceLabels, *, is_test: bool) -> str:
     if not _LITERALS.fullmatch(text):
         return f"={text}"
-    items = [str(json.loads(item)) for item in _ONE.findall(text)]
+    items = [str(json.loads(item)) for item in _SINGLE_LITERAL.findall(text)]
     plain = all(item and item == item.strip() and item[0] not in '="-' for item in items)
     if not plain or (is_test and any("," in item for item in items)) or (not is_test and len(items) > 1):
         return text
     return ", ".join(labels.get(item, item) for item in items)
 
 
-def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
+def _format_range(opens: str, low: str, high: str, closes: str) -> str:
     if opens + closes == "[]":
         return f"{low}–{high}"
     lower_operator = ">=" if opens == "[" else ">"
@@ -173,10 +177,10 @@ def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
     return f"{lower_operator} {low} {_('and')} {upper_operator} {high}"
 
 
-def _written_bounds(typed: str, kind: str, unit: str) -> str:
+def _bounds_to_feel(typed: str, kind: str, unit: str) -> str:
     """Convert limits written as a phrase or with a dash to FEEL, or return "" if they cannot be parsed."""
     bounds = bounds_in(" ".join(plain_digits(typed).split()))
-    values = _plain("–".join(value for _operator, value in bounds), kind, unit)
+    values = _normalize_to_feel("–".join(value for _operator, value in bounds), kind, unit)
     if len(bounds) == 1:
         return f"{bounds[0][0]} {values}".strip() if _RESULTS[kind].fullmatch(values) else ""
     span = _SPANS[kind].fullmatch(values)
@@ -187,27 +191,27 @@ def _written_bounds(typed: str, kind: str, unit: str) -> str:
     return f"{opening}{span[1]}..{span[2]}{closing}"
 
 
-def _plain(typed: str, kind: str, unit: str) -> str:
+def _normalize_to_feel(typed: str, kind: str, unit: str) -> str:
     """Rewrite numbers, dates and comparison symbols in FEEL syntax."""
     text = plain_digits(typed)
-    for symbol, operator in _SIGNS:
+    for symbol, operator in _OPERATOR_SYMBOLS:
         text = text.replace(symbol, operator)
     if kind == DATE:
-        return _DAY.sub(_written_day, text)
-    return plain_figures(text, unit or BAHT)
+        return _DAY.sub(_date_to_feel, text)
+    return normalize_numbers(text, unit or BAHT)
 
 
 def _quoted(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)
 
 
-def _truth(typed: str) -> str:
+def _boolean_literal(typed: str) -> str:
     """Return `true` or `false`, or an empty string if the text means neither."""
     literals = {"yes": "true", "no": "false", str(_("yes")): "true", str(_("no")): "false"}
     return literals.get(typed.lower(), typed if typed in {"true", "false"} else "")
 
 
-def _written_day(match: re.Match[str]) -> str:
+def _date_to_feel(match: re.Match[str]) -> str:
     """Convert a matched date to FEEL. An impossible date is left as typed, for validation to report."""
     day, month, year = (int(part) for part in match.groups())
     year = from_either_era(year)

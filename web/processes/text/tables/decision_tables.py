@@ -9,14 +9,14 @@ from dataclasses import dataclass, field, replace
 from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
 from web.core.text.translated_names import translated
 from web.processes.text.decisions import decisions_in
-from web.processes.text.expressions.known_values import Known, KnownValues
-from web.processes.text.tables.analysis import Remark, otherwise_of, remarks_on
-from web.processes.text.tables.cells import told_cells
+from web.processes.text.expressions.known_values import KnownValues, KnownValuesByName
+from web.processes.text.tables.analysis import Remark, describe_default_result, remarks_on
+from web.processes.text.tables.cells import describe_cells
 from web.processes.text.tables.legend import Legend, legend_of
 
 
 @dataclass(frozen=True, slots=True)
-class ToldDecision(WrittenDecision):
+class DescribedDecision(WrittenDecision):
     """A decision table with its default result, the remarks of its analysis, and its legend."""
 
     otherwise: str = ""
@@ -24,12 +24,14 @@ class ToldDecision(WrittenDecision):
     legend: Legend = field(default_factory=list)
 
 
-def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
+def describe_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
     """Describe the decisions in the files. A decision that is not a table is returned unchanged."""
     grids = {grid.id: grid for grid in _grids(files)}
     values = KnownValues(processes, files)
     return [
-        _told(decision, grids[decision.id], {value.name: value for value in values.before_decision(decision.id)})
+        _describe_table(
+            decision, grids[decision.id], {value.name: value for value in values.before_decision(decision.id)}
+        )
         if decision.id in grids
         else decision
         for decision in decisions_in(files)
@@ -43,7 +45,7 @@ def _grids(files: Mapping[str, bytes]) -> Iterator[Grid]:
                 yield from DecisionGrids(content, name).grids()
 
 
-def _told(decision: WrittenDecision, grid: Grid, known_values: Known) -> WrittenDecision:
+def _describe_table(decision: WrittenDecision, grid: Grid, known_values: KnownValuesByName) -> WrittenDecision:
     if decision.table is None:
         return decision
     input_labels = [
@@ -57,11 +59,13 @@ def _told(decision: WrittenDecision, grid: Grid, known_values: Known) -> Written
     rules = tuple(
         replace(
             written,
-            inputs=tuple(told_cells(grid.inputs, rule.inputs, known_values)),
-            outputs=tuple(map(translated, told_cells(grid.outputs, rule.outputs))),
+            inputs=tuple(describe_cells(grid.inputs, rule.inputs, known_values)),
+            outputs=tuple(map(translated, describe_cells(grid.outputs, rule.outputs))),
         )
         for written, rule in zip(decision.table.rules, grid.rules, strict=True)
     )
     table = replace(decision.table, inputs=inputs, outputs=tuple(map(translated, decision.table.outputs)), rules=rules)
     remarks = remarks_on(grid, known_values)
-    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks, legend_of(grid))
+    return DescribedDecision(
+        decision.id, decision.name, table, decision.text, describe_default_result(grid), remarks, legend_of(grid)
+    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-_BEFORE: Final = {
+_PREFIX_OPERATORS: Final = {
     phrase: operator
     for operator, phrases in {
         ">": "เกิน|เกินกว่า|มากกว่า|สูงกว่า|หลัง|หลังจาก|is more than|more than|>",
@@ -16,11 +16,11 @@ _BEFORE: Final = {
     }.items()
     for phrase in phrases.split("|")
 }
-_BEHIND: Final = {"ขึ้นไป": ">=", "เป็นต้นไป": ">=", "ลงมา": "<=", "ลงไป": "<="}
-_WORD: Final = "|".join(sorted(_BEFORE, key=len, reverse=True))
+_SUFFIX_OPERATORS: Final = {"ขึ้นไป": ">=", "เป็นต้นไป": ">=", "ลงมา": "<=", "ลงไป": "<="}
+_PREFIX: Final = "|".join(sorted(_PREFIX_OPERATORS, key=len, reverse=True))
 _VALUE: Final = r"(?:วันที่ ?)?(-?\d.*?)"
-_ONE: Final = re.compile(rf"({_WORD})? ?{_VALUE} ?({'|'.join(_BEHIND)})?")
-_TWO: Final = re.compile(rf"(\D*\d.*?) ?(?:(?:แต่|และ|and|but)? ?({_WORD})|[-–]|(และ)) ?{_VALUE}")
+_ONE_BOUND: Final = re.compile(rf"({_PREFIX})? ?{_VALUE} ?({'|'.join(_SUFFIX_OPERATORS)})?")
+_TWO_BOUNDS: Final = re.compile(rf"(\D*\d.*?) ?(?:(?:แต่|และ|and|but)? ?({_PREFIX})|[-–]|(และ)) ?{_VALUE}")
 
 Bound = tuple[str, str]
 """A FEEL comparison operator, which is empty for equality, and the value as it was typed."""
@@ -28,22 +28,22 @@ Bound = tuple[str, str]
 
 def bounds_in(text: str) -> list[Bound]:
     """Return a text's single limit, or its lower and upper limits. Return nothing for any other text."""
-    match = _TWO.fullmatch(text)
+    match = _TWO_BOUNDS.fullmatch(text)
     if match is None or (first := _bound(match[1])) is None:
         return [single] if (single := _bound(text)) else []
     if match[3] and not text.startswith("ระหว่าง"):  # `5 และ 10` are two values
         return []
-    second = (_BEFORE[match[2]] if match[2] else "<=", match[4])
+    second = (_PREFIX_OPERATORS[match[2]] if match[2] else "<=", match[4])
     low, high = sorted([(first[0] or ">=", first[1]), second], key=lambda bound: bound[0].startswith("<"))
     return [low, high] if (low[0][:1], high[0][:1]) == (">", "<") else []
 
 
 def _bound(text: str) -> Bound | None:
-    match = _ONE.fullmatch(text)
+    match = _ONE_BOUND.fullmatch(text)
     if match is None:
         return None
-    prefix = _BEFORE.get(match[1], "")
-    suffix = _BEHIND.get(match[3], "")
+    prefix = _PREFIX_OPERATORS.get(match[1], "")
+    suffix = _SUFFIX_OPERATORS.get(match[3], "")
     if prefix and suffix and prefix[0] != suffix[0]:  # The two operators contradict each other.
         return None
     return prefix or suffix, match[2]

@@ -15,9 +15,9 @@ from workflows.budget.action_plans.ministries.errors import EntryMissing, Invali
 from workflows.budget.action_plans.ministries.models import MinistryAnswer
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.core.money import MAX_SATANG
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.content.annual.ranked_list import Ranked, ranked_list
+from workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document
@@ -29,8 +29,8 @@ if TYPE_CHECKING:
 ACCEPTED: Final = "accepted"
 DECLINED: Final = "declined"
 ANSWERS: Final = (ACCEPTED, "considering", DECLINED)
-_YEARS_AHEAD: Final = 10
-_MOST_LISTED: Final = 50
+_MAX_YEARS_AHEAD: Final = 10
+_MAX_HISTORY_ROWS: Final = 50
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,7 +58,7 @@ class RecordAnswer(Command):
         return [self.scan] if self.scan else []
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = uow.session.get_one(Document, self.document_id)
         ensure_position(uow, drafters_of(document))
         request = submitted_request(uow.session, document, self.project)
@@ -71,11 +71,11 @@ class RecordAnswer(Command):
             raise EntryMissing(field=missing)
         ensure_date(uow, self.dated, earliest=None, field="dated")
         year = uow.session.get_one(Cycle, document.cycle_id).fiscal_year
-        limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _YEARS_AHEAD))
+        limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _MAX_YEARS_AHEAD))
         for name, value, minimum, maximum in limits:
             if value is not None and not (self.answer == ACCEPTED and minimum <= value <= maximum):
                 raise InvalidFunding(field=name)
-        return Target(document.unit, f"ministry:{document.id}:{self.project}", request.item.body.name)
+        return ApprovalTarget(document.unit, f"ministry:{document.id}:{self.project}", request.item.body.name)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -97,7 +97,7 @@ class RecordAnswer(Command):
         session.flush()
 
 
-def submitted_request(session: Session, document: Document, uid: str) -> Ranked:
+def submitted_request(session: Session, document: Document, uid: str) -> RankedProject:
     """Return a request to a ministry from the submitted edition."""
     for row in ranked_list(get_submission(session, document).content, ministries=True).rows:
         if row.uid == uid:
@@ -105,7 +105,7 @@ def submitted_request(session: Session, document: Document, uid: str) -> Ranked:
     raise PlanNotFound("Expected a submitted request to a ministry.")
 
 
-def answers_of(session: Session, document: Document) -> dict[str, MinistryAnswer]:
+def latest_answers(session: Session, document: Document) -> dict[str, MinistryAnswer]:
     """Return the latest answer to each of the plan's requests, by project uid."""
     latest_ids = select(func.max(MinistryAnswer.id)).filter_by(document_id=document.id).group_by(MinistryAnswer.project)
     return {
@@ -117,4 +117,4 @@ def answers_of(session: Session, document: Document) -> dict[str, MinistryAnswer
 def answer_history(session: Session, document: Document, uid: str) -> Sequence[MinistryAnswer]:
     """Return the answers to one request, newest first."""
     query = select(MinistryAnswer).filter_by(document_id=document.id, project=uid)
-    return session.scalars(query.order_by(MinistryAnswer.id.desc()).limit(_MOST_LISTED)).all()
+    return session.scalars(query.order_by(MinistryAnswer.id.desc()).limit(_MAX_HISTORY_ROWS)).all()

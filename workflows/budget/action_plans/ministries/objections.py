@@ -15,32 +15,32 @@ import engine
 from workflows.budget.action_plans.ministries.errors import EntryMissing, ObjectionOpen
 from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import text
-from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.assignees import AGENCY_OBJECTION
 from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.units import get_unit, members_at
 from workflows.plans.editions.lifecycle import drafters_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
 from workflows.plans.paper_records.recording import ensure_date, ensure_position
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 REPLY: Final = Action("objection.reply", "answer_objection", outcomes=("adjusted", "explained"))
-_REPLY: Final = Reason(
+_REPLY_STEP_REASON: Final = Reason(
     Ground.RECORD,
     "The agency replies to the governor's objection at this step.",
     "หน่วยงานตอบข้อทักท้วงของผู้ว่าราชการจังหวัดที่ขั้นตอนนี้",
 )
-_AGENCY: Final = Reason(
+_AGENCY_ROLE_REASON: Final = Reason(
     Ground.SEPARATION,
     "The reply must come from the agency, not from those who raised the objection.",
     "คำตอบต้องมาจากหน่วยงานที่ถูกทักท้วง ไม่ใช่จากผู้ทักท้วง",
@@ -67,7 +67,7 @@ def offices_for(read: UnitOfWork, document: Document, groups: Collection[str]) -
 
 
 @dataclass(frozen=True, kw_only=True)
-class _WithFile(Command):
+class _CommandWithFile(Command):
     needs_second = False
 
     file: Attachment | None = None
@@ -78,7 +78,7 @@ class _WithFile(Command):
 
 
 @dataclass(frozen=True, kw_only=True)
-class AddAgencyPlan(_WithFile):
+class AddAgencyPlan(_CommandWithFile):
     """Add an agency's annual plan as a file, a reference or both."""
 
     kind = "agency_plan"
@@ -88,7 +88,7 @@ class AddAgencyPlan(_WithFile):
     reference: str = ""
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = uow.session.get_one(Document, self.document_id)
         actor_position = uow.actor.capacity.partition("#")[0]
         position = (
@@ -101,7 +101,7 @@ class AddAgencyPlan(_WithFile):
             raise EntryMissing(field="office")
         if not (self.reference or self.file):
             raise EntryMissing(field="reference")
-        return Target(document.unit, f"agency-plan:{self.office}", get_unit(uow.session, self.office).name_th)
+        return ApprovalTarget(document.unit, f"agency-plan:{self.office}", get_unit(uow.session, self.office).name_th)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -113,7 +113,7 @@ class AddAgencyPlan(_WithFile):
 
 
 @dataclass(frozen=True, kw_only=True)
-class RaiseObjection(_WithFile):
+class RaiseObjection(_CommandWithFile):
     """Raise the governor's objection to an agency's plan.
 
     If the agency has no registered staff, the planners get the task of replying.
@@ -132,7 +132,7 @@ class RaiseObjection(_WithFile):
         ensure_position(uow, governor_of(document))
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         self.authorize(uow, document)
         if open_objection(uow.session, plan):
@@ -143,13 +143,13 @@ class RaiseObjection(_WithFile):
         ensure_date(uow, dated, earliest=None, field="dated")
         if self.due_on < dated:
             raise DateOutOfOrder(field="due_on", limit=dated)
-        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+        return ApprovalTarget(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         agency = group("agency", plan.office)
-        position = agency if filled(uow.session, [agency], uow.now) else drafters_of(document)
+        position = agency if filter_filled_positions(uow.session, [agency], uow.now) else drafters_of(document)
         objection = Objection(
             agency_plan_id=plan.id,
             request_id=request.id,
@@ -180,7 +180,7 @@ class RecordObjection(RaiseObjection):
 
 
 @dataclass(frozen=True, kw_only=True)
-class RecordObjectionReply(_WithFile):
+class RecordObjectionReply(_CommandWithFile):
     """Record the agency's reply or the governor's withdrawal from a letter, which ends the agency's task."""
 
     kind = "agency_objection_reply"
@@ -192,18 +192,18 @@ class RecordObjectionReply(_WithFile):
     dated: dt.date
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         ensure_position(uow, drafters_of(document))
         for name, value in (("result", self.outcome in OUTCOMES), ("reason", self.reply), ("letter", self.letter)):
             if not value:
                 raise EntryMissing(field=name)
-        ensure_date(uow, self.dated, earliest=self._objection(uow).dated, field="dated")
-        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+        ensure_date(uow, self.dated, earliest=self._require_open_objection(uow).dated, field="dated")
+        return ApprovalTarget(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        objection = self._objection(uow)
+        objection = self._require_open_objection(uow)
         with uow.as_system():
             if self.outcome == WITHDRAWN:
                 OBJECTION.stop(uow, objection, self.letter)
@@ -218,7 +218,7 @@ class RecordObjectionReply(_WithFile):
         objection.reply_request_id = request.id
         uow.session.flush()
 
-    def _objection(self, uow: UnitOfWork) -> Objection:
+    def _require_open_objection(self, uow: UnitOfWork) -> Objection:
         objection = open_objection(uow.session, uow.session.get_one(AgencyPlan, self.agency_plan_id))
         if objection is None:
             raise PlanMovedOn
@@ -239,7 +239,7 @@ def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
     return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
 
 
-def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.TaskEvent) -> None:
+def _await_reply(_acting: ActorContext, objection: Objection, _event: engine.events.TaskEvent) -> None:
     """Clear any earlier reply when the reply task opens."""
     objection.outcome = ""
     objection.reply = ""
@@ -247,7 +247,7 @@ def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.Ta
     objection.reply_request_id = None
 
 
-def _record_reply(acting: Acting, objection: Objection, event: engine.events.TaskCompleted) -> None:
+def _record_reply(acting: ActorContext, objection: Objection, event: engine.events.TaskCompleted) -> None:
     """Copy the reply from the completed task, unless a reply on paper has been recorded."""
     if objection.reply_request_id is None:
         objection.outcome = event.outcome or "explained"
@@ -255,15 +255,15 @@ def _record_reply(acting: Acting, objection: Objection, event: engine.events.Tas
         objection.replied_on = day_of(acting.now)
 
 
-def _withdraw(acting: Acting, objection: Objection, _event: engine.events.InstanceEvent) -> None:
+def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: engine.events.InstanceEvent) -> None:
     if not objection.outcome:
         objection.outcome = WITHDRAWN
         objection.replied_on = day_of(acting.now)
 
 
 OBJECTION: Final[Binding[Objection]] = Binding(
-    single_task(AGENCY_OBJECTION, REPLY, _REPLY, FixedRole(REPLY, _AGENCY)),
+    single_task(AGENCY_OBJECTION, REPLY, _REPLY_STEP_REASON, FixedRole(REPLY, _AGENCY_ROLE_REASON)),
     Objection.instance_id,
-    {REPLY: Effects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw)},
-    ended=_withdraw,
+    {REPLY: ActionEffects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered)},
+    ended=_withdraw_if_unanswered,
 )

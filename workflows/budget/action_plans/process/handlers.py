@@ -8,29 +8,29 @@ from typing import Final
 
 from engine import HandlerContext, TaskHandler
 from workflows.budget.ledger.projects_from_plan import open_from_edition
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import number, text
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.units import members_at, units_below
 from workflows.plans.editions.lifecycle import committee_of, drafters_of, get_document, open_document, signer_of
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
-_PROPOSING: Final[Mapping[str, str]] = {
+_PROPOSER_ROLE_BY_UNIT_KIND: Final[Mapping[str, str]] = {
     UnitKind.AGENCY: "agency",
     UnitKind.DISTRICT: "district_office",
     UnitKind.LOCAL: "local_government",
 }
 
 
-def _open(context: HandlerContext) -> Mapping[str, object]:
+def _open_action_plan(context: HandlerContext) -> Mapping[str, object]:
     document = get_document(context.session, text(context.variables, "plan_key"))
     open_document(context.session, document, instance_id=context.instance_id, now=context.now)
-    return positions_in(document)
+    return position_variables(document)
 
 
-def positions_in(document: Document) -> Mapping[str, object]:
+def position_variables(document: Document) -> Mapping[str, object]:
     """Return the process variables that differ between a province and a cluster."""
     return {
         "level": str(document.level),
@@ -46,13 +46,13 @@ def _ask_agencies(context: HandlerContext) -> Mapping[str, object]:
         return {"agencies": []}
     session = context.session
     plan = get_document(session, text(context.variables, "plan_key"))
-    provinces = members_at(session, plan.unit, context.now) if plan.level == Level.CLUSTER else [plan.unit]
+    provinces = members_at(session, plan.unit, context.now) if plan.level == PlanLevel.CLUSTER else [plan.unit]
     offices = {
         group(role, office.code): {"unit": office.code, "role": role, "name": office.name_th}
         for office in units_below(session, provinces)
-        if (role := _PROPOSING.get(office.kind))
+        if (role := _PROPOSER_ROLE_BY_UNIT_KIND.get(office.kind))
     }
-    staffed = filled(session, offices, context.now)
+    staffed = filter_filled_positions(session, offices, context.now)
     return {"agencies": [office for position, office in offices.items() if position in staffed]}
 
 
@@ -64,7 +64,7 @@ def _submit(submit: TaskHandler, context: HandlerContext) -> Mapping[str, object
     result = submit(context)
     document = get_document(context.session, text(context.variables, "plan_key"))
     if document.is_action_plan:
-        acting = Acting(context.session, context.actor, context.now)
+        acting = ActorContext(context.session, context.actor, context.now)
         open_from_edition(acting, document, number(context.variables, "edition") or 0)
     return result
 
@@ -72,4 +72,4 @@ def _submit(submit: TaskHandler, context: HandlerContext) -> Mapping[str, object
 def with_action_plans(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
     """Extend the handlers of plans for action plans."""
     submit = partial(_submit, handlers["plan.submit"])
-    return {**handlers, "action.open": _open, "action.ask_agencies": _ask_agencies, "plan.submit": submit}
+    return {**handlers, "action.open": _open_action_plan, "action.ask_agencies": _ask_agencies, "plan.submit": submit}

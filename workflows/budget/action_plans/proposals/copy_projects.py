@@ -17,9 +17,9 @@ from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.project_names import names_administration
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Party, Typed
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import requested
-from workflows.plans.content.projects.batches import Batch
+from workflows.plans.content.projects.batches import ProjectBatch
 from workflows.plans.content.projects.lead_offices import leads_of
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.content.storage.cache import content_of
@@ -28,11 +28,20 @@ from workflows.plans.errors import PlanNotFound
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_FILLED_IN: Final = ("reason", "objectives", "output", "outcome", "target_group", "places", "parties", "codes")
+_FIELDS_FILLED_FROM_PLAN: Final = (
+    "reason",
+    "objectives",
+    "output",
+    "outcome",
+    "target_group",
+    "places",
+    "parties",
+    "codes",
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
+class CandidateProject:
     """A project of the development plan that has not been picked yet."""
 
     item: Item[Project]
@@ -44,11 +53,11 @@ class Candidate:
     namesake: Item[Project] | None
     unit: str  # The province or cluster that owns the plan.
 
-    def is_led_by(self, share: Share | None) -> bool:
+    def is_led_by(self, share: OfficeShare | None) -> bool:
         """Return whether the office that `share` belongs to leads the project."""
         return share is not None and any(lead.unit == share.office.unit for lead in self.leads)
 
-    def is_open_to(self, share: Share | None) -> bool:
+    def is_open_to(self, share: OfficeShare | None) -> bool:
         """Return whether the office that `share` belongs to may pick the project.
 
         An office can pick its own projects and those that no registered office leads. Planners have no share, and can
@@ -66,7 +75,7 @@ class Candidate:
         return not has_owner and not names_administration(self.item.body.name)
 
 
-def candidates(source: Content, plan: Content) -> list[Candidate]:
+def list_candidate_projects(source: Content, plan: Content) -> list[CandidateProject]:
     """Return the projects of the development plan `source` that can still be picked, in their order there."""
     keys = source.of_projects(_name_key)
     counts = Counter(keys.values())
@@ -78,11 +87,11 @@ def candidates(source: Content, plan: Content) -> list[Candidate]:
         key = keys[project.uid]
         namesake = added_by_name.get(key) if key and counts[key] == 1 else None
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
-            unpicked.append(_candidate(source, project, plan.frame.fiscal_year, namesake))
+            unpicked.append(_build_candidate(source, project, plan.frame.fiscal_year, namesake))
     return unpicked
 
 
-def pick(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
+def propose_from_plan(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
     """Propose projects of the development plan, and return how many had not been picked before.
 
     Raises:
@@ -96,13 +105,13 @@ def pick(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
     if source is None or not selected_uids <= {project.uid for project in source.every(Project)}:
         raise PlanNotFound("Expected projects of the development plan, but got others.", plan=plan_key)
     add_missing_issues(uow, document, source)
-    batch = Batch(uow, plan_key)
+    batch = ProjectBatch(uow, plan_key)
     plan = content_of(uow.session, document)
-    chosen = [candidate for candidate in candidates(source, plan) if candidate.item.uid in selected_uids]
+    chosen = [candidate for candidate in list_candidate_projects(source, plan) if candidate.item.uid in selected_uids]
     if not all(candidate.is_open_to(batch.share) for candidate in chosen):
         raise NotAuthorized("Expected this office's projects, but got another's.", act="write_content")
     batch.write(
-        item for candidate in chosen for item in _proposal(source, candidate, plan.frame.fiscal_year, batch.share)
+        item for candidate in chosen for item in _build_proposal(source, candidate, plan.frame.fiscal_year, batch.share)
     )
     return len(chosen)
 
@@ -111,7 +120,9 @@ def _name_key(_content: Content, project: Item[Project]) -> str:
     return key_of(project.body.name)
 
 
-def _candidate(source: Content, project: Item[Project], year: int, namesake: Item[Project] | None) -> Candidate:
+def _build_candidate(
+    source: Content, project: Item[Project], year: int, namesake: Item[Project] | None
+) -> CandidateProject:
     activities = source.parts(project.uid, Activity)
     amounts = [money for money in requested(activities, year) if money.satang]
     level = source.frame.level
@@ -119,8 +130,12 @@ def _candidate(source: Content, project: Item[Project], year: int, namesake: Ite
     ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
     satang = sum(money.satang for money in unit_amounts or ministry_amounts)
     ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""
-    is_due = bool(satang) or not requested(activities) or any(_is_unread(part, year) for part in (project, *activities))
-    return Candidate(
+    is_due = (
+        bool(satang)
+        or not requested(activities)
+        or any(_has_unreadable_amount(part, year) for part in (project, *activities))
+    )
+    return CandidateProject(
         item=project,
         leads=leads_of(project.body, activities),
         satang=satang,
@@ -131,7 +146,9 @@ def _candidate(source: Content, project: Item[Project], year: int, namesake: Ite
     )
 
 
-def _proposal(source: Content, candidate: Candidate, year: int, share: Share | None) -> Iterator[Item[Body]]:
+def _build_proposal(
+    source: Content, candidate: CandidateProject, year: int, share: OfficeShare | None
+) -> Iterator[Item[Body]]:
     """Yield the project and its parts for one year, or the filled-in proposal of the same name."""
     project = candidate.item
     project_set = source.above(candidate.item)
@@ -142,30 +159,30 @@ def _proposal(source: Content, candidate: Candidate, year: int, share: Share | N
         links=tuple(dict.fromkeys(link for link in links if link.kind is not Kind.NEED)),
         parties=tuple(dict.fromkeys((*candidate.leads, *project.body.parties))),
         provinces=tuple(sorted(provinces_served(source, project.uid))),
-        typed=_typed_for(project.body, year),
+        typed=_unparsed_texts_for_year(project.body, year),
         answers=tuple(answer for answer in project.body.answers if answer.likeness),
         stated_total=None,
         request=Request(from_plan=True, ministry=candidate.ministry, administration=is_administration),
     )
     if candidate.namesake:
-        yield replace(candidate.namesake, body=_completed(candidate.namesake.body, body))
+        yield replace(candidate.namesake, body=_fill_from_plan(candidate.namesake.body, body))
         return
     yield Item(uid=project.uid, body=body)
     activities = source.parts(project.uid, Activity)
     due_uids = {
         activity.uid
         for activity in activities
-        if any(money.satang for money in requested([activity], year)) or _is_unread(activity, year)
+        if any(money.satang for money in requested([activity], year)) or _has_unreadable_amount(activity, year)
     }
     other_year_uids = {
         activity.uid for activity in activities if due_uids and activity.uid not in due_uids and activity.body.money
     }
     for part in source.within(project.uid)[1:]:
         if other_year_uids.isdisjoint((part.uid, part.parent)):
-            yield Item(uid=part.uid, parent=part.parent, body=_for_year(part.body, year))
+            yield Item(uid=part.uid, parent=part.parent, body=_restrict_to_year(part.body, year))
 
 
-def _completed(proposed: Project, planned: Project) -> Project:
+def _fill_from_plan(proposed: Project, planned: Project) -> Project:
     """Fill the empty fields of a proposal from the development plan."""
     linked_kinds = {link.kind for link in proposed.links if link.uid}
     return replace(
@@ -174,24 +191,24 @@ def _completed(proposed: Project, planned: Project) -> Project:
             dict.fromkeys((*proposed.links, *(link for link in planned.links if link.kind not in linked_kinds)))
         ),
         request=replace(request_of(proposed if proposed.request else planned), from_plan=True),
-        **{name: getattr(proposed, name) or getattr(planned, name) for name in _FILLED_IN},
+        **{name: getattr(proposed, name) or getattr(planned, name) for name in _FIELDS_FILLED_FROM_PLAN},
     )
 
 
-def _for_year(body: Body, year: int) -> Body:
+def _restrict_to_year(body: Body, year: int) -> Body:
     if isinstance(body, Activity):
         body = replace(body, money=tuple(money for money in body.money if money.year == year))
     elif isinstance(body, Indicator):
         body = replace(body, values=tuple(year_value for year_value in body.values if year_value.year == year))
-    return replace(body, answers=(), typed=_typed_for(body, year))
+    return replace(body, answers=(), typed=_unparsed_texts_for_year(body, year))
 
 
-def _is_unread(item: Item[Body], year: int) -> bool:
+def _has_unreadable_amount(item: Item[Body], year: int) -> bool:
     """Return whether the year's amount was entered as text that could not be parsed."""
     return any(typed_text.field == f"money.{year}" for typed_text in item.body.typed)
 
 
-def _typed_for(body: Body, year: int) -> tuple[Typed, ...]:
+def _unparsed_texts_for_year(body: Body, year: int) -> tuple[Typed, ...]:
     """Drop the unreadable figures of other years and of the five-year total."""
     year_texts = (
         typed_text

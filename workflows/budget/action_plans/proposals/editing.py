@@ -13,7 +13,7 @@ from engine import NotAuthorized
 from workflows.budget.action_plans.proposals.initial_content import open_proposals
 from workflows.core.errors import DomainError
 from workflows.core.files.store import StoredFile
-from workflows.plans.commands import ensure_room
+from workflows.plans.commands import ensure_within_quota
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import ContentImage
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 FIELDS: Final = ("part", "flagship", "ministry", "administration")
-MAX_MINISTRY: Final = 200
-MAX_NOTE: Final = 1000
+MAX_MINISTRY_LENGTH: Final = 200
+MAX_NOTE_LENGTH: Final = 1000
 MAX_EVIDENCE: Final = 40
 
 
@@ -51,7 +51,7 @@ class TooMuchEvidence(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Edit:
+class RequestEdit:
     """The values that a user changed in a request. Other fields keep any changes that colleagues made."""
 
     fields: Mapping[str, Any] = field(default_factory=dict)  # The keys are a subset of `FIELDS`.
@@ -74,14 +74,14 @@ def record_uploads(uow: UnitOfWork, plan_key: str, files: Sequence[StoredFile], 
     """
     document = open_proposals(uow, plan_key)
     uploaded_bytes = uow.session.scalar(select(func.sum(ContentImage.size)).filter_by(document_id=document.id)) or 0
-    ensure_room(uow, plan_key, coming=uploaded_bytes + sum(file.size for file in files), quota=quota)
+    ensure_within_quota(uow, plan_key, incoming_bytes=uploaded_bytes + sum(file.size for file in files), quota=quota)
     for file in files:
         key = {"document_id": document.id, "sha256": file.sha256, "holder": uow.actor.capacity}
         uow.session.merge(ContentImage(**key, size=file.size, uploaded_at=uow.now))
         uow.session.flush()
 
 
-def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: Edit) -> None:
+def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: RequestEdit) -> None:
     """Apply one edit to some proposals.
 
     Raises:
@@ -97,30 +97,30 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: E
         if copy.share and "administration" in edit.fields:
             raise NotAuthorized("Expected a planner to mark the administration budget.", act="write_content")
         for uid in uids:
-            project = _project(copy, uid)
+            project = _require_project(copy, uid)
             if uid in edit.shown:
-                _require_as_shown(request_of(project), edit.shown[uid], edit)
-            if (request := _edited(request_of(project), edit)) != request_of(project):
+                _ensure_no_conflict(request_of(project), edit.shown[uid], edit)
+            if (request := _apply_edit(request_of(project), edit)) != request_of(project):
                 copy.change(uid, replace(project, request=request))
 
 
-def withdraw(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
+def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
     """Remove proposals with their activities. Undo restores them."""
     open_proposals(uow, plan_key)
     with writing_parts(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
-            _project(copy, uid)
+            _require_project(copy, uid)
             copy.remove(uid)
 
 
-def _project(copy: WorkingCopy, uid: str) -> Project:
+def _require_project(copy: WorkingCopy, uid: str) -> Project:
     item = copy.find(uid)
     if item is None or not isinstance(item.body, Project):
         raise PlanNotFound(f"Expected a proposal {uid!r}, but there is none.", uid=uid)
     return item.body
 
 
-def _require_as_shown(stored: Request, shown: Request, edit: Edit) -> None:
+def _ensure_no_conflict(stored: Request, shown: Request, edit: RequestEdit) -> None:
     """Raise `RequestChanged` if a colleague has saved a different value in an edited field.
 
     Only fields with more than two values are compared, because two changes to any other field always agree.
@@ -131,7 +131,7 @@ def _require_as_shown(stored: Request, shown: Request, edit: Edit) -> None:
         raise RequestChanged(field="works", stored=stored.facts.works)
 
 
-def _edited(old: Request, edit: Edit) -> Request:
+def _apply_edit(old: Request, edit: RequestEdit) -> Request:
     """Return the edited request. A request that moves to another list loses its rank."""
     remaining = (piece for piece in old.evidence if evidence_key(piece) not in edit.removed)
     evidence = tuple(

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.annual.basis import update_basis
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.linking.source_editions import Source, source_for_year
+from workflows.plans.content.linking.source_editions import SourceEdition, source_for_year
 from workflows.plans.content.objects.kinds import AnnualBasis, Issue, Need, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
@@ -22,14 +22,14 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def newest_source(session: Session, document: Document) -> Source | None:
+def newest_source(session: Session, document: Document) -> SourceEdition | None:
     """Return the newest sealed edition that covers the action plan's year. Revisions for later years come last."""
     return source_for_year(session, document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
 
 
-def source_of(session: Session, document: Document) -> Source | None:
+def source_of(session: Session, document: Document) -> SourceEdition | None:
     """Return the edition that an action plan was started from, or else the one that it would start from."""
-    return _recorded(basis_of(content_of(session, document))) or newest_source(session, document)
+    return _recorded_source(basis_of(content_of(session, document))) or newest_source(session, document)
 
 
 def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
@@ -38,14 +38,14 @@ def start_content(uow: UnitOfWork, document: Document, envelope: int | None = No
     The caller must have checked permissions.
     """
     basis = basis_of(content_of(uow.session, document))
-    source = None if _recorded(basis) else newest_source(uow.session, document)
+    source = None if _recorded_source(basis) else newest_source(uow.session, document)
     if source or basis is None:
-        _write(uow, document, source, envelope)
+        _write_basis_and_structure(uow, document, source, envelope)
 
 
 def open_proposals(uow: UnitOfWork, plan_key: str) -> Document:
     """Lock an action plan for a planner or an office that is asked for proposals, and start its content."""
-    document, _share = writable_share(uow, plan_key, holds=True)
+    document, _share = writable_share(uow, plan_key, lock=True)
     if not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
     start_content(uow, document)
@@ -56,22 +56,24 @@ def adopt_newest_source(uow: UnitOfWork, plan_key: str) -> None:
     """Let a planner move the action plan to the newest edition of the development plan. Proposals stay as they are."""
     writable(uow, plan_key)
     document = open_proposals(uow, plan_key)
-    _write(uow, document, newest_source(uow.session, document))
+    _write_basis_and_structure(uow, document, newest_source(uow.session, document))
 
 
 def add_missing_issues(uow: UnitOfWork, document: Document, source: Content) -> None:
     """Copy the source's issues into an action plan that was started while they were only typed names."""
     if source.every(Issue) and not content_of(uow.session, document).every(Issue):
-        _write(uow, document, source_of(uow.session, document))
+        _write_basis_and_structure(uow, document, source_of(uow.session, document))
 
 
-def _recorded(basis: AnnualBasis | None) -> Source | None:
+def _recorded_source(basis: AnnualBasis | None) -> SourceEdition | None:
     if basis is None or basis.source_edition is None:
         return None
-    return Source(basis.source_plan, basis.source_edition, basis.source_sha256)
+    return SourceEdition(basis.source_plan, basis.source_edition, basis.source_sha256)
 
 
-def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope: int | None = None) -> None:
+def _write_basis_and_structure(
+    uow: UnitOfWork, document: Document, source: SourceEdition | None, envelope: int | None = None
+) -> None:
     uow.session.flush()
     uow.session.refresh(document, with_for_update=True)
     with uow.as_system():  # The system is the author, so that a user's undo never removes the structure.
@@ -90,7 +92,7 @@ def _copy_structure(copy: WorkingCopy, source: Content) -> None:
 
     An object that is no longer in the source is kept while another object links to it.
     """
-    for content_object in source.beside_projects:
+    for content_object in source.non_project_objects:
         if isinstance(content_object.body, Section | Need):
             continue
         body = replace(
@@ -107,7 +109,7 @@ def _copy_structure(copy: WorkingCopy, source: Content) -> None:
     needed_uids = {
         link.uid for linking_object in content.items.values() for link in linking_object.body.links
     } | source.items.keys()
-    for content_object in reversed(content.beside_projects):
+    for content_object in reversed(content.non_project_objects):
         if not (
             content_object.uid in needed_uids
             or copy.has_parts(content_object.uid)

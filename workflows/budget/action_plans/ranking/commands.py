@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from engine import Actor, TaskFilter
 from workflows.core.errors import DomainError
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.plans.content.annual.ranked_list import Ranked, RankedList, ranked_list
+from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from workflows.plans.content.annual.requests import is_requested, request_of
 from workflows.plans.content.history import undo as history
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import AMOUNTS, Money
 from workflows.plans.content.projects.amounts import apportion, with_stated_total
-from workflows.plans.content.projects.batches import Batch, Saved
+from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
 from workflows.plans.content.storage.working_copy import writable
 from workflows.plans.editions.lifecycle import last_number
 from workflows.plans.errors import PlanNotFound
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 RANKING_STEPS: Final = frozenset({"rank", "correct", "committee_resolution"})
 # The distance between new order keys. It is large so that a move usually writes one project.
-_GAP: Final = 2**32
+_ORDER_KEY_GAP: Final = 2**32
 _MAX_TASKS: Final = 200
 
 
@@ -57,11 +57,11 @@ class RankingAmountInvalid(DomainError):
     code = "ranking_amount_invalid"
 
 
-class Moved(NamedTuple):
+class MoveResult(NamedTuple):
     """The list after a move, and the project's row before the move."""
 
     ranking: RankedList
-    before: Ranked
+    before: RankedProject
 
 
 def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = None, lock: bool = False) -> None:
@@ -70,7 +70,7 @@ def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = Non
     In addition to the errors of `writable`, this raises `RankingSealed` if the list is sealed and the plan has not been
     returned.
     """
-    document = writable(uow, plan_key, holds=lock, actor=actor)
+    document = writable(uow, plan_key, lock=lock, actor=actor)
     if not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
     last_edition, is_draft = last_number(uow.session, document)
@@ -80,30 +80,30 @@ def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = Non
             raise RankingSealed
 
 
-def move(uow: UnitOfWork, plan_key: str, uid: str, rank: int, *, version: str | None = None) -> Moved:
+def move_project(uow: UnitOfWork, plan_key: str, uid: str, rank: int, *, version: str | None = None) -> MoveResult:
     """Give a project a rank in its own list. Moving it to its former rank undoes that."""
-    batch, ranking, row = _open(uow, plan_key, uid, version)
+    batch, ranking, row = _lock_ranking(uow, plan_key, uid, version)
     if row.rank is None or not 1 <= rank <= len(ranking.rows):
         raise RankInvalid(field="rank", count=len(ranking.rows))
     if rank == row.rank:
-        return Moved(ranking, row)
+        return MoveResult(ranking, row)
     order = [other_row for other_row in ranking.rows if other_row is not row]
     order.insert(rank - 1, row)
     changed: dict[str, Item[Body]] = {
         moved_row.uid: replace(
             moved_row.item, body=replace(moved_row.item.body, request=replace(moved_row.request, order=key))
         )
-        for moved_row, key in _new_keys(order, rank - 1)
+        for moved_row, key in _new_order_keys(order, rank - 1)
     }
     batch.write(changed.values())
-    return Moved(ranked_list(batch.content.saying(changed), ministries=bool(row.request.ministry)), row)
+    return MoveResult(ranked_list(batch.content.with_replaced(changed), ministries=bool(row.request.ministry)), row)
 
 
 def set_amounts(
     uow: UnitOfWork, plan_key: str, uid: str, amounts: Mapping[str, int | None], *, version: str | None = None
-) -> Saved | None:
+) -> SavedStep | None:
     """Set the satang that a project's activities request. Other years and other funders' money stay unchanged."""
-    batch, _ranking, row = _open(uow, plan_key, uid, version)
+    batch, _ranking, row = _lock_ranking(uow, plan_key, uid, version)
     before = batch.content.parts(uid, Activity)
     after = {activity_item.uid: activity_item for activity_item in before}
     for activity, satang in amounts.items():
@@ -116,22 +116,24 @@ def set_amounts(
     return batch.write([project, *after.values()])
 
 
-def drop(uow: UnitOfWork, plan_key: str, uid: str, *, version: str | None = None) -> Saved:
+def drop_project(uow: UnitOfWork, plan_key: str, uid: str, *, version: str | None = None) -> SavedStep:
     """Remove a project from the action plan."""
-    return _open(uow, plan_key, uid, version)[0].remove(uid)
+    return _lock_ranking(uow, plan_key, uid, version)[0].remove(uid)
 
 
-def undo(uow: UnitOfWork, plan_key: str, step: Saved) -> None:
-    """Undo the actor's own `set_amounts` or `drop`, unless somebody has changed the same values since."""
+def undo(uow: UnitOfWork, plan_key: str, step: SavedStep) -> None:
+    """Undo the actor's own `set_amounts` or `drop_project`, unless somebody has changed the same values since."""
     ensure_may_rank(uow, plan_key, lock=True)
     if history.undo(uow, plan_key, step.first, step.last) is not True:
         raise RankingChanged
 
 
-def _open(uow: UnitOfWork, plan_key: str, uid: str, version: str | None) -> tuple[Batch, RankedList, Ranked]:
+def _lock_ranking(
+    uow: UnitOfWork, plan_key: str, uid: str, version: str | None
+) -> tuple[ProjectBatch, RankedList, RankedProject]:
     """Lock the plan, check the list's version, and return a write batch, the list and the project's row."""
     ensure_may_rank(uow, plan_key, lock=True)
-    batch = Batch(uow, plan_key)
+    batch = ProjectBatch(uow, plan_key)
     item = batch.content.items.get(uid)
     if item is None or not isinstance(item.body, Project):
         raise RankingChanged
@@ -141,19 +143,19 @@ def _open(uow: UnitOfWork, plan_key: str, uid: str, version: str | None) -> tupl
     return batch, ranking, next(row for row in (*ranking.administration, *ranking.rows) if row.item is item)
 
 
-def _new_keys(order: Sequence[Ranked], index: int) -> list[tuple[Ranked, int]]:
+def _new_order_keys(order: Sequence[RankedProject], index: int) -> list[tuple[RankedProject, int]]:
     """Return the order keys that put the moved project at `index`. Projects above it that lack a key get one."""
     start = next((position for position in range(index) if order[position].request.order is None), index)
     above = order[start - 1].request.order if start else None
     below = order[index + 1].request.order if index + 1 < len(order) else None
     if below is None:
-        return [(row, (above or 0) + step * _GAP) for step, row in enumerate(order[start : index + 1], 1)]
+        return [(row, (above or 0) + step * _ORDER_KEY_GAP) for step, row in enumerate(order[start : index + 1], 1)]
     if above is None:
-        return [(order[index], below - _GAP)]
+        return [(order[index], below - _ORDER_KEY_GAP)]
     if below - above > 1:
         return [(order[index], (above + below) // 2)]
     # No key is free between the neighbours, so the whole list is renumbered.
-    return [(row, step * _GAP) for step, row in enumerate(order, 1)]
+    return [(row, step * _ORDER_KEY_GAP) for step, row in enumerate(order, 1)]
 
 
 def _with_amount(content: Content, project: Item[Project], activity: Item[Activity], satang: int) -> Item[Activity]:

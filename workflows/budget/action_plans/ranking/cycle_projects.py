@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import Outcome, State
+from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
 from workflows.plans.models import CycleUnit, Document
 
 UNSCREENED: Final = "unscreened"
@@ -19,24 +19,24 @@ _SUMS: Final = [
     cast(func.coalesce(func.sum(amount), 0), BigInteger()).label(name)
     for name, amount in {
         "requested": YearActivity.requested,
-        "y1": case((YearActivity.outcome == Outcome.Y1, YearActivity.supported)),
-        "y2": case((YearActivity.outcome == Outcome.Y2, YearActivity.supported)),
+        "y1": case((YearActivity.outcome == ScreeningOutcome.Y1, YearActivity.supported)),
+        "y2": case((YearActivity.outcome == ScreeningOutcome.Y2, YearActivity.supported)),
         "unscreened": case((YearActivity.outcome.is_(None), YearActivity.requested)),
     }.items()
 ]
 
 
 @dataclass(frozen=True, slots=True)
-class Filters:
+class CycleProjectFilter:
     """The criteria for listing a cycle's projects. An empty value matches every project."""
 
     text: str = ""  # words of the project's or the office's name
     area: str = ""  # a region, a cluster with its provinces, or a province
     part: int | None = None
-    outcome: str = ""  # An `Outcome` or `UNSCREENED`, which at least one activity must have.
+    outcome: str = ""  # An `ScreeningOutcome` or `UNSCREENED`, which at least one activity must have.
 
 
-class Totals(NamedTuple):
+class CycleTotals(NamedTuple):
     """The number of matching projects, and their amounts in satang."""
 
     projects: int
@@ -54,7 +54,7 @@ class Totals(NamedTuple):
 class CycleProjects:
     """The matching projects that a person may read: those of their units, or those that their office owns."""
 
-    def __init__(self, session: Session, cycle_id: int, access: BudgetAccess, filters: Filters) -> None:
+    def __init__(self, session: Session, cycle_id: int, access: BudgetAccess, filters: CycleProjectFilter) -> None:
         self._session = session
         units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle_id)).all()
         self.units = [cycle_unit for cycle_unit in units if access.may_read(cycle_unit.unit)]
@@ -63,12 +63,12 @@ class CycleProjects:
             for cycle_unit in units
             if filters.area in {"", cycle_unit.unit, cycle_unit.cluster, cycle_unit.region}
         ]
-        submitted = (YearActivity.state != State.DROPPED) & YearActivity.requested.is_not(None)
+        submitted = (YearActivity.state != ProjectState.DROPPED) & YearActivity.requested.is_not(None)
         self._where = [
             Document.cycle_id == cycle_id,
             BudgetYear.unit.in_(in_area),
             BudgetYear.unit.in_([cycle_unit.unit for cycle_unit in self.units]) | YearProject.owner.in_(access.offices),
-            YearProject.state != State.DROPPED,
+            YearProject.state != ProjectState.DROPPED,
             submitted,
         ]
         for word in filters.text.split():
@@ -83,9 +83,9 @@ class CycleProjects:
             )
             self._where.append(matching_activities.correlate(YearProject).exists())
 
-    def totals(self) -> Totals:
+    def totals(self) -> CycleTotals:
         """Return the totals of all matching projects, regardless of paging."""
-        return Totals(*self._session.execute(self._select(func.count(YearProject.id.distinct()), *_SUMS)).one())
+        return CycleTotals(*self._session.execute(self._select(func.count(YearProject.id.distinct()), *_SUMS)).one())
 
     def rows(self, offset: int, limit: int) -> Sequence[Row[Any]]:
         """Return one page by unit and rank. `screened` counts a project's activities that have a result."""

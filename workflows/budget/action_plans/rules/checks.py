@@ -13,8 +13,8 @@ import orjson
 from sqlalchemy.orm import Session
 
 from engine import Cache
-from workflows.budget.action_plans.rules.results import Check, evaluate
-from workflows.budget.action_plans.rules.versions import Tables, pinned_version, sealed_record, tables_at
+from workflows.budget.action_plans.rules.results import ProjectCheck, evaluate_project
+from workflows.budget.action_plans.rules.versions import RuleTables, pinned_version, sealed_record, tables_at
 from workflows.core.errors import DomainError
 from workflows.plans.content.checks import blocking_rules
 from workflows.plans.content.errors import SealBroken
@@ -31,7 +31,7 @@ from workflows.plans.models import Document, Edition, PlanFile
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
 
 _BEFORE_SEALING: Final = frozenset({"call", "propose", "close_collection", "rank", "correct"})
-_entries: Final = Cache[bytes, bytes](8192)
+_encoded_check_cache: Final = Cache[bytes, bytes](8192)
 
 
 class RulesBlock(DomainError):
@@ -40,25 +40,27 @@ class RulesBlock(DomainError):
     code = "rules_block"
 
 
-def checks_of(session: Session, document: Document, content: Content, edition: int | None = None) -> dict[str, Check]:
+def edition_checks(
+    session: Session, document: Document, content: Content, edition: int | None = None
+) -> dict[str, ProjectCheck]:
     """Return the results by project uid for an edition, by default the last.
 
     A sealed edition returns the results that were stored with it.
     """
     if not (record := sealed_record(session, document, edition)):
-        return checks_by(tables_at(session, pinned_version(session, document.cycle_id)), content)
+        return check_projects(tables_at(session, pinned_version(session, document.cycle_id)), content)
     sealed = record["projects"]
     projects = (project for project in content.every(Project) if project.uid in sealed)
-    return {project.uid: read(Check, sealed[project.uid]).with_overrides(project.body) for project in projects}
+    return {project.uid: read(ProjectCheck, sealed[project.uid]).with_overrides(project.body) for project in projects}
 
 
-def checks_by(tables: Tables, content: Content) -> dict[str, Check]:
+def check_projects(tables: RuleTables, content: Content) -> dict[str, ProjectCheck]:
     """Return the results that one version of the tables gives."""
-    checks = ((project, evaluate(tables, content, project)) for project in content.every(Project))
+    checks = ((project, evaluate_project(tables, content, project)) for project in content.every(Project))
     return {project.uid: check.with_overrides(project.body) for project, check in checks if check}
 
 
-def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> dict[str, object]:
+def build_rules_record(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> dict[str, object]:
     """Return the version and results for a content file. Only projects that changed are parsed again."""
     tables = tables_at(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
     hashes = {table.key: table.sha256 for table in (tables.eligibility, tables.readiness, tables.envelope)}
@@ -68,11 +70,11 @@ def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> 
     for row in (content_row for content_row in rows if content_row.kind == Kind.PROJECT):
         project_rows = (row, *parts[row.uid])
         key = hashlib.sha256("".join((context, *(part.body for part in project_rows))).encode()).digest()
-        if (entry := _entries.get(key)) is None:
+        if (entry := _encoded_check_cache.get(key)) is None:
             content = Content(frame, map(item_of, project_rows))
-            check = evaluate(tables, content, content.every(Project)[0])
+            check = evaluate_project(tables, content, content.every(Project)[0])
             entry = encoded(plain(check)) if check else b""
-            _entries.put(key, entry)
+            _encoded_check_cache.put(key, entry)
         if entry:
             projects[row.uid] = orjson.Fragment(entry)
     return {"version": tables.version, "tables": hashes, "projects": projects}
@@ -80,13 +82,13 @@ def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> 
 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
     """Yield the reasons why a plan's content cannot pass a step, including an action plan's blocking results."""
-    general_errors = list(blocking_rules.objections(session, file, step))
+    general_errors = list(blocking_rules.find_submission_errors(session, file, step))
     yield from general_errors
     is_broken = any(isinstance(error, SealBroken) for error in general_errors)
     if step.process_id != ACTION_PLAN or step.element_id in _BEFORE_SEALING or is_broken:
         return
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
-    checks = checks_of(session, document, from_file(bytes_of(session, file)), edition.number)
+    checks = edition_checks(session, document, from_file(bytes_of(session, file)), edition.number)
     if count := sum(check.status == "blocked" for check in checks.values()):
         yield RulesBlock(count=count)

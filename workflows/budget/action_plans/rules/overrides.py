@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import Actor, NotAuthorized
-from workflows.budget.action_plans.rules.checks import checks_by
+from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import OVERRIDE
 from workflows.budget.action_plans.rules.versions import pinned_version, tables_at
 from workflows.core.calendar import BANGKOK
@@ -25,7 +25,7 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-MAX_REASON: Final = 1_000
+MAX_REASON_LENGTH: Final = 1_000
 
 
 class AnswersIncomplete(DomainError):
@@ -46,7 +46,7 @@ def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None
     return True
 
 
-def override(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int, reason: str) -> None:
+def override_rule(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int, reason: str) -> None:
     """Let a project go ahead despite a blocking result. `amount` is the request that the actor saw.
 
     Raises:
@@ -57,11 +57,11 @@ def override(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int,
         reason = reason.replace("\u200b", "").strip()
         if not reason:
             raise ReasonRequired("Expected a reason for the override, but got none.", field="reason")
-        if len(reason) > MAX_REASON:
-            raise ContentRefused(f"Expected a reason of at most {MAX_REASON} characters.", field="reason")
-        project = _project(copy, uid)
+        if len(reason) > MAX_REASON_LENGTH:
+            raise ContentRefused(f"Expected a reason of at most {MAX_REASON_LENGTH} characters.", field="reason")
+        project = _require_project(copy, uid)
         tables = tables_at(uow.session, pinned_version(uow.session, copy.document.cycle_id))
-        check = checks_by(tables, copy.part(uid)).get(uid)
+        check = check_projects(tables, copy.part(uid)).get(uid)
         result = (
             next((rule_result for rule_result in check.results if rule_result.key == key and rule_result.blocks), None)
             if check
@@ -82,14 +82,14 @@ def override(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int,
             capacity=uow.actor.capacity,
             on=uow.now.astimezone(BANGKOK).date(),
         )
-        copy.change(uid, replace(project, answers=(*_without(project, key), answer)))
+        copy.change(uid, replace(project, answers=(*_answers_without_override(project, key), answer)))
 
 
 def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, key: str) -> None:
     """Remove an override, if the project still has it."""
     with writing(uow, plan_key) as copy:
-        project = _project(copy, uid)
-        copy.change(uid, replace(project, answers=_without(project, key)))
+        project = _require_project(copy, uid)
+        copy.change(uid, replace(project, answers=_answers_without_override(project, key)))
 
 
 def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
@@ -113,12 +113,12 @@ def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: F
     return saved_count
 
 
-def _project(copy: WorkingCopy, uid: str) -> Project:
+def _require_project(copy: WorkingCopy, uid: str) -> Project:
     item = copy.find(uid)
     if item is None or not isinstance(item.body, Project):
         raise FindingGone
     return item.body
 
 
-def _without(project: Project, key: str) -> tuple[Answer, ...]:
+def _answers_without_override(project: Project, key: str) -> tuple[Answer, ...]:
     return tuple(answer for answer in project.answers if (answer.code, answer.field) != (OVERRIDE, key))

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.budget.action_plans.rules.versions import Tables
+from workflows.budget.action_plans.rules.versions import RuleTables
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.objects.codec import encoded
 from workflows.plans.content.objects.kinds import Project
@@ -16,20 +16,20 @@ from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Answer, Satang
 from workflows.processes.decision_tables.contracts import UNANSWERED
-from workflows.processes.decision_tables.evaluation import Hit, Table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, DecisionTableHit
 
 OVERRIDE: Final = "rule"
 """The code of an override among a project's answers."""
-_FAILED: Final = {
+_TABLE_FAILURE_ROW: Final = {
     "message": "ตารางหลักเกณฑ์ตรวจโครงการนี้ไม่ได้",
     "remedy": "แจ้งผู้ดูแลระบบให้แก้ตาราง หรือตรวจเองแล้วบันทึกการยกเว้น",
     "blocks": True,
 }
-_MISSING: Final = "ยังไม่มีหลักฐานนี้"
+_MISSING_EVIDENCE_REMEDY: Final = "ยังไม่มีหลักฐานนี้"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Result:
+class RuleResult:
     """A problem that one rule found in a project.
 
     `key` is a hash of the rule and the facts that it reads, so an override stops applying when either changes.
@@ -48,7 +48,7 @@ class Result:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Needed:
+class RequiredEvidence:
     """A piece of evidence that the readiness table asks for."""
 
     kind: str = ""
@@ -57,13 +57,13 @@ class Needed:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Check:
+class ProjectCheck:
     """The results of the eligibility and readiness tables for one project."""
 
     amount: Satang = 0
     is_answered: bool = False
-    results: tuple[Result, ...] = ()
-    evidence: tuple[Needed, ...] = ()
+    results: tuple[RuleResult, ...] = ()
+    evidence: tuple[RequiredEvidence, ...] = ()
 
     @property
     def status(self) -> str:
@@ -76,7 +76,7 @@ class Check:
             return "overridden"
         return "warning" if self.results else "passed"
 
-    def with_overrides(self, project: Project) -> Check:
+    def with_overrides(self, project: Project) -> ProjectCheck:
         """Return the check with the project's overrides that still apply.
 
         An override records the amount that it covers, and stays valid while the request is no higher.
@@ -93,7 +93,7 @@ class Check:
         )
 
 
-def evaluate(tables: Tables, content: Content, project: Item[Project]) -> Check | None:
+def evaluate_project(tables: RuleTables, content: Content, project: Item[Project]) -> ProjectCheck | None:
     """Check a project, ignoring overrides. Requests to ministries and the administration budget are not checked."""
     request = request_of(project.body)
     if request.ministry or request.administration:
@@ -110,35 +110,40 @@ def evaluate(tables: Tables, content: Content, project: Item[Project]) -> Check 
     amount = requested_amount(content, project)
     facts = tuple(inputs.items())
     eligibility, readiness = (
-        _results(table, facts, amount if "amount" in table.mentioned else 0)
+        _evaluate_table(table, facts, amount if "amount" in table.mentioned else 0)
         for table in (tables.eligibility, tables.readiness)
     )
     labels = {topic: result.message for topic, result in readiness if topic}
-    return Check(
+    return ProjectCheck(
         amount=amount,
         is_answered=request.facts.works is not None,
         results=tuple(result for topic, result in (*eligibility, *readiness) if topic not in supplied_topics),
         evidence=tuple(
-            Needed(kind=topic, label=label, supplied=topic in supplied_topics) for topic, label in labels.items()
+            RequiredEvidence(kind=topic, label=label, supplied=topic in supplied_topics)
+            for topic, label in labels.items()
         ),
     )
 
 
 @lru_cache(maxsize=8192)
-def _results(table: Table, facts: tuple[tuple[str, object], ...], amount: int) -> tuple[tuple[str | None, Result], ...]:
+def _evaluate_table(
+    table: CompiledDecisionTable, facts: tuple[tuple[str, object], ...], amount: int
+) -> tuple[tuple[str | None, RuleResult], ...]:
     """Return a table's results, each with the topic of the evidence that resolves it."""
     inputs = dict(facts, amount=amount)
     if (hits := table.hits(inputs)) is None:
-        return ((None, _result(table, Hit(None, _FAILED), inputs)),)
+        return ((None, _result_from_hit(table, DecisionTableHit(None, _TABLE_FAILURE_ROW), inputs)),)
     if "topic" in table.contract.outputs:
-        return tuple((hit.row["topic"], _result(table, hit, inputs, _MISSING)) for hit in hits)
-    return tuple((None, _result(table, hit, inputs)) for hit in hits)
+        return tuple((hit.row["topic"], _result_from_hit(table, hit, inputs, _MISSING_EVIDENCE_REMEDY)) for hit in hits)
+    return tuple((None, _result_from_hit(table, hit, inputs)) for hit in hits)
 
 
-def _result(table: Table, hit: Hit, inputs: Mapping[str, object], remedy: str = "") -> Result:
+def _result_from_hit(
+    table: CompiledDecisionTable, hit: DecisionTableHit, inputs: Mapping[str, object], remedy: str = ""
+) -> RuleResult:
     facts = {name: str(inputs.get(name)) for name in (table.names[hit.rule.id] if hit.rule else inputs)}
     conditions = sorted(cell for cell in hit.rule.inputs if cell not in {"", "-"}) if hit.rule else []
     message = hit.row["message"]
     blocks = hit.row["blocks"]
     key = hashlib.sha256(encoded([table.key, message, blocks, conditions, facts])).hexdigest()[:16]
-    return Result(key=key, message=message, remedy=str(hit.row.get("remedy") or remedy), blocks=blocks)
+    return RuleResult(key=key, message=message, remedy=str(hit.row.get("remedy") or remedy), blocks=blocks)

@@ -10,17 +10,17 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
-from workflows.budget.action_plans.rules.checks import checks_by
-from workflows.budget.action_plans.rules.results import Check
-from workflows.budget.action_plans.rules.versions import Tables, pinned_version, tables_at
+from workflows.budget.action_plans.rules.checks import check_projects
+from workflows.budget.action_plans.rules.results import ProjectCheck
+from workflows.budget.action_plans.rules.versions import RuleTables, pinned_version, tables_at
 from workflows.core.errors import DomainError
-from workflows.organization.authority import may
+from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.content.live.draft_hash import refresh_draft
 from workflows.plans.content.objects.rows import frame_of, item_of, rows_of
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import file_of
-from workflows.plans.editions.lifecycle import hold, last_edition
+from workflows.plans.editions.lifecycle import last_edition, lock_edition
 from workflows.plans.models import Cycle, CycleRules, Document, Edition
 from workflows.plans.schedule.cycle_permissions import is_own_cycle
 from workflows.plans.states import FINAL_STATES, EditionState
@@ -38,33 +38,33 @@ class TablesChanged(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class CheckChange:
     """A project whose results differ between two versions."""
 
     name: str
-    before: Check
-    after: Check
+    before: ProjectCheck
+    after: ProjectCheck
 
 
-def newer_tables(session: Session, cycle_id: int) -> Tables | None:
+def newer_tables(session: Session, cycle_id: int) -> RuleTables | None:
     """Return the latest tables if they differ from those of a cycle."""
     latest = tables_at(session, latest_version(session, ACTION_PLAN))
     return None if latest.files == tables_at(session, pinned_version(session, cycle_id)).files else latest
 
 
-def preview(session: Session, cycle_id: int, newer: Tables) -> dict[int, list[Change]]:
+def preview_table_upgrade(session: Session, cycle_id: int, newer: RuleTables) -> dict[int, list[CheckChange]]:
     """Return the projects whose results would change, by the document id of each draft in the cycle."""
     current = tables_at(session, pinned_version(session, cycle_id))
     changes_by_document = {}
     drafts = select(Edition.document_id).filter_by(state=EditionState.DRAFT)
     for document in session.scalars(select(Document).filter_by(cycle_id=cycle_id).where(Document.id.in_(drafts))).all():
         content = Content(frame_of(session, document), map(item_of, rows_of(session, document)))
-        before = checks_by(current, content)
-        after = checks_by(newer, content)
+        before = check_projects(current, content)
+        after = check_projects(newer, content)
         changes_by_document[document.id] = [
-            Change(content.items[uid].body.name, check, after[uid])
+            CheckChange(content.items[uid].body.name, check, after[uid])
             for uid, check in before.items()
-            if _visible(check) != _visible(after[uid])
+            if _visible_results(check) != _visible_results(after[uid])
         ]
     return changes_by_document
 
@@ -72,10 +72,10 @@ def preview(session: Session, cycle_id: int, newer: Tables) -> dict[int, list[Ch
 def may_adopt(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
     """Return whether the actor manages the cycle, and so may adopt newer tables for it."""
     groups = Directory().groups_of(uow.session, actor, uow.now)
-    return may("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
+    return may_perform("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
 
 
-def adopt(uow: UnitOfWork, cycle_id: int, version: int) -> None:
+def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> None:
     """Pin the previewed version to a cycle and check its drafts again. Sealed editions do not change.
 
     Raises:
@@ -94,11 +94,11 @@ def adopt(uow: UnitOfWork, cycle_id: int, version: int) -> None:
     session.add(CycleRules(cycle_id=cycle_id, version=version, actor=uow.actor.id, at=uow.now))
     session.flush()
     for edition in filter(None, (last_edition(session, document) for document in documents)):
-        hold(session, edition)
+        lock_edition(session, edition)
         if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
             refresh_draft(session, file, uow.now)
 
 
-def _visible(check: Check) -> Sequence[tuple[str, bool]]:
+def _visible_results(check: ProjectCheck) -> Sequence[tuple[str, bool]]:
     """Return the parts of the results that users see, so that two versions can be compared."""
     return sorted((result.message, result.is_blocking) for result in check.results)

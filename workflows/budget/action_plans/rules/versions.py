@@ -17,20 +17,20 @@ from workflows.plans.editions.lifecycle import get_edition, last_edition
 from workflows.plans.models import CycleRules, Document
 from workflows.plans.states import EditionState
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import Table, latest_version, table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, latest_version, table
 from workflows.processes.definitions import TABLES
 
-_sealed: Final = Cache[str, dict[str, Any]](16)
+_sealed_record_cache: Final = Cache[str, dict[str, Any]](16)
 
 
 @dataclass(frozen=True, slots=True)
-class Tables:
+class RuleTables:
     """The tables of one version of the action plan process."""
 
     version: int
-    eligibility: Table
-    readiness: Table
-    envelope: Table
+    eligibility: CompiledDecisionTable
+    readiness: CompiledDecisionTable
+    envelope: CompiledDecisionTable
 
     @property
     def files(self) -> dict[str, bytes]:
@@ -40,9 +40,9 @@ class Tables:
         }
 
 
-def tables_at(session: Session, version: int) -> Tables:
+def tables_at(session: Session, version: int) -> RuleTables:
     """Return the tables of a version of the process."""
-    return Tables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
+    return RuleTables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
 
 
 @once_per_reading
@@ -69,9 +69,11 @@ def sealed_record(session: Session, document: Document, number: int | None) -> d
     edition = get_edition(session, document, number) if number else last_edition(session, document)
     if edition is None or edition.state == EditionState.DRAFT or (file := file_of(session, edition)) is None:
         return {}
-    return _sealed.get_or_load(file.sha256, lambda: orjson.loads(sealed_bytes(session, file.sha256)).get("checks", {}))
+    return _sealed_record_cache.get_or_load(
+        file.sha256, lambda: orjson.loads(sealed_bytes(session, file.sha256)).get("checks", {})
+    )
 
 
-def version_of(session: Session, document: Document, edition: int | None = None) -> int:
+def tables_version(session: Session, document: Document, edition: int | None = None) -> int:
     """Return the version that applies to an edition, by default the last."""
     return int(sealed_record(session, document, edition).get("version") or pinned_version(session, document.cycle_id))

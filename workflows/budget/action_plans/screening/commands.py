@@ -7,18 +7,23 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.budget.action_plans.screening.errors import InvalidResults, Problem, SourceMissing
+from workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
 from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.results import NO_RESULT, Result, problem_of, results_in
+from workflows.budget.action_plans.screening.results import (
+    NO_RESULT,
+    ScreeningResult,
+    edition_results,
+    find_result_problem,
+)
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.budget.ledger.years import set_screening
 from workflows.core.calendar import day_of
 from workflows.core.province_table import NATION
 from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory, filled
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.positions.capacities import Directory, filter_filled_positions
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Document
 
@@ -26,22 +31,24 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 SCREENERS: Final = "central_team@TH"
-LONGEST_SOURCE: Final = 300
+MAX_SOURCE_LENGTH: Final = 300
 
 
-def recorder_of(read: UnitOfWork, document: Document) -> str:
+def recording_position(read: UnitOfWork, document: Document) -> str:
     """Return the position that enters screening results.
 
     That is the central team if it has staff in a national installation, and otherwise the unit's planners.
     """
-    has_screeners = served(read.session) == NATION and filled(read.session, [SCREENERS], read.now)
+    has_screeners = served_unit_code(read.session) == NATION and filter_filled_positions(
+        read.session, [SCREENERS], read.now
+    )
     return SCREENERS if has_screeners else drafters_of(document)
 
 
 def lock_for_screening(uow: UnitOfWork, document_id: int) -> Document:
     """Check the actor's permission and lock the plan."""
     document = uow.session.get_one(Document, document_id, with_for_update={"key_share": True}, populate_existing=True)
-    position = recorder_of(uow, document)
+    position = recording_position(uow, document)
     Authority(Directory()).check_position(uow.session, "record_screening", uow.actor, uow.now, position=position)
     return document
 
@@ -49,7 +56,7 @@ def lock_for_screening(uow: UnitOfWork, document_id: int) -> Document:
 def record_results(
     uow: UnitOfWork,
     document_id: int,
-    results: Mapping[str, Result],
+    results: Mapping[str, ScreeningResult],
     *,
     source: str,
     edition: int | None = None,
@@ -63,20 +70,20 @@ def record_results(
     session = uow.session
     document = lock_for_screening(uow, document_id)
     submission = get_submission(session, document, edition)
-    current_results = results_in(session, submission.edition)
-    seen_results = current_results if revision is None else results_in(session, submission.edition, revision)
+    current_results = edition_results(session, submission.edition)
+    seen_results = current_results if revision is None else edition_results(session, submission.edition, revision)
     changes = {uid: result for uid, result in results.items() if result != current_results.get(uid, NO_RESULT)}
     problems = {
         uid: problem
         for uid, result in changes.items()
-        if (problem := problem_of(submission.activities.get(uid), result))
+        if (problem := find_result_problem(submission.activities.get(uid), result))
     }
-    problems |= {uid: Problem.CHANGED for uid in changes if seen_results.get(uid) != current_results.get(uid)}
+    problems |= {uid: ScreeningProblem.CHANGED for uid in changes if seen_results.get(uid) != current_results.get(uid)}
     if problems:
         raise InvalidResults(problems)
     if not changes:
         return 0
-    if len(source) > LONGEST_SOURCE or not (source.strip() or recorder_of(uow, document) == SCREENERS):
+    if len(source) > MAX_SOURCE_LENGTH or not (source.strip() or recording_position(uow, document) == SCREENERS):
         raise SourceMissing(field="source")
     session.add_all(
         ScreeningEntry(
@@ -95,7 +102,8 @@ def record_results(
     session.flush()
     if year_id := session.scalar(select(BudgetYear.id).filter_by(document_id=document.id)):
         supported = {
-            uid: (Outcome(result.outcome), result.satang) if result.outcome else None for uid, result in changes.items()
+            uid: (ScreeningOutcome(result.outcome), result.satang) if result.outcome else None
+            for uid, result in changes.items()
         }
         set_screening(uow, year_id, supported, on=day_of(uow.now))
     return len(changes)

@@ -8,7 +8,7 @@ from enum import StrEnum
 from workflows.core.errors import DomainError
 
 
-class Problem(StrEnum):
+class ScreeningProblem(StrEnum):
     """The reason why a row of the entry grid or of an imported file is invalid."""
 
     UNKNOWN = "unknown"
@@ -41,6 +41,6 @@ class InvalidResults(DomainError):
 
     code = "screening_invalid"
 
-    def __init__(self, problems: Mapping[str, Problem]) -> None:
+    def __init__(self, problems: Mapping[str, ScreeningProblem]) -> None:
         super().__init__()
         self.problems = problems

@@ -8,20 +8,27 @@ from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
 
-from workflows.budget.action_plans.screening.commands import LONGEST_SOURCE, lock_for_screening, record_results
-from workflows.budget.action_plans.screening.reader import Line, read_screening, results_from
-from workflows.budget.action_plans.screening.results import NO_RESULT, UNSUPPORTED, Y1, Y2, Result, revision_of
-from workflows.budget.action_plans.screening.submission import Submission, get_submission
+from workflows.budget.action_plans.screening.commands import MAX_SOURCE_LENGTH, lock_for_screening, record_results
+from workflows.budget.action_plans.screening.reader import ScreeningLine, read_screening, results_from
+from workflows.budget.action_plans.screening.results import (
+    NO_RESULT,
+    UNSUPPORTED,
+    Y1,
+    Y2,
+    ScreeningResult,
+    screening_revision,
+)
+from workflows.budget.action_plans.screening.submission import SubmittedActionPlan, get_submission
 from workflows.core.money import to_baht
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied
+from workflows.imports.store import ParsedFile, mark_applied
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -44,8 +51,8 @@ class StoredResults:
     """The rows of a file, matched to an edition."""
 
     edition: int
-    lines: Sequence[Line]
-    findings: Sequence[Finding] = ()
+    lines: Sequence[ScreeningLine]
+    findings: Sequence[ReaderFinding] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,17 +69,17 @@ class ScreeningReader(TableReader):
 
     kinds = (ImportKind.SCREENING.value,)
 
-    def __init__(self, submission: Submission) -> None:
+    def __init__(self, submission: SubmittedActionPlan) -> None:
         self._edition = submission.edition.number
         self._projects = submission.projects
         self._unit = submission.content.frame.unit
 
     @override
-    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         source = self.mask(opened, choices)
         reading = read_screening(source, self._projects, self._unit, choices)
         content = dump(StoredResults(self._edition, reading.lines, reading.findings))
-        return Parsed(content, reading.interpretation, source, rows=len(reading.lines))
+        return ParsedFile(content, reading.interpretation, source, rows=len(reading.lines))
 
 
 def load_results(stored: StoredImport) -> StoredResults:
@@ -84,17 +91,17 @@ def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -
     """Record the valid rows, unless the results have changed since the previewed revision."""
     document = lock_for_screening(uow, int(stored.scope))
     file_results = load_results(stored)
-    before = revision_of(uow.session, get_submission(uow.session, document, file_results.edition).edition)
+    before = screening_revision(uow.session, get_submission(uow.session, document, file_results.edition).edition)
     if revision != before:
         raise PreviewOutdated(target=True)
     results = results_from(file_results.lines)
-    count = record_results(uow, document.id, results, source=stored.name[:LONGEST_SOURCE])
+    count = record_results(uow, document.id, results, source=stored.name[:MAX_SOURCE_LENGTH])
     stored.undo = dump(ScreeningRecord(file_results.edition, before, before + count))
     rejected = replace(file_results, lines=[row for row in file_results.lines if row.problem])
     mark_applied(stored, outcome={"changed": count}, rejected=dump(rejected), now=uow.now, item_keys=results)
 
 
-def results_sheet(submission: Submission, results: Mapping[str, Result]) -> Sheet:
+def results_sheet(submission: SubmittedActionPlan, results: Mapping[str, ScreeningResult]) -> ExportSheet:
     """Return the activities with their results, in a form that can be filled in and imported."""
     rows = (
         (
@@ -111,4 +118,4 @@ def results_sheet(submission: Submission, results: Mapping[str, Result]) -> Shee
         for activity in project.activities
         for result in [results.get(activity.uid, NO_RESULT)]
     )
-    return Sheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})
+    return ExportSheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})

@@ -8,11 +8,11 @@ from typing import Final
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.screening.results import history
+from workflows.budget.action_plans.screening.results import screening_history
 from workflows.budget.action_plans.screening.submission import find_submission
 from workflows.core.letter_numbers import is_same_letter_number
 from workflows.plans.models import Document
-from workflows.plans.models.paper_record import PaperKind, PaperRecord
+from workflows.plans.models.paper_record import PaperRecord, PaperRecordKind
 
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2}\.? ?\d{4}[\d.]* ?/ ?(?:ว\.? ?)?\d+")
 
@@ -26,7 +26,7 @@ def recorded_letter(session: Session, document: Document) -> str:
 def unrecorded_letter(session: Session, document: Document) -> str:
     """Return the letter number that the last screening result names, unless that letter has a paper record."""
     submission = find_submission(session, document)
-    entries = history(session, submission.edition, limit=1) if submission else ()
+    entries = screening_history(session, submission.edition, limit=1) if submission else ()
     number = _LETTER_NUMBER.search(entries[0].source) if entries else None
     if number is None:
         return ""
@@ -35,4 +35,4 @@ def unrecorded_letter(session: Session, document: Document) -> str:
 
 
 def _decision_letters(document: Document) -> Select[str]:
-    return select(PaperRecord.reference).filter_by(document_id=document.id, kind=PaperKind.EXTERNAL_DECISION)
+    return select(PaperRecord.reference).filter_by(document_id=document.id, kind=PaperRecordKind.EXTERNAL_DECISION)

@@ -15,24 +15,37 @@ from itertools import groupby
 from statistics import median_low
 from typing import Final, NamedTuple
 
-from workflows.budget.action_plans.screening.errors import Problem
-from workflows.budget.action_plans.screening.results import UNSUPPORTED, Y1, Y2, Result, as_requested, problem_of
+from workflows.budget.action_plans.screening.errors import ScreeningProblem
+from workflows.budget.action_plans.screening.results import (
+    UNSUPPORTED,
+    Y1,
+    Y2,
+    ScreeningResult,
+    as_requested,
+    find_result_problem,
+)
 from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
 from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, shown
-from workflows.imports.readers.tables import Column, Table, find_tables, plain_heading
-from workflows.imports.readers.values.amounts import declared_scale, named_scale, read_money, read_number, says_nothing
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
+from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_money, read_number
 from workflows.imports.readers.values.areas import province_code
 
 _PREFIX: Final = re.compile(
@@ -45,16 +58,18 @@ _IMPLAUSIBLE_CUT: Final = 500  # An amount that is this many times below its req
 _TICKS: Final = frozenset("✓✔√☑/xXüP\uf0fc\uf050")  # including the ticks of the Wingdings fonts
 _TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand|sub)? ?total", re.IGNORECASE)
 _GRAND_TOTAL: Final = re.compile(r"ทั้งสิ้น|ทั้งหมด|grand", re.IGNORECASE)
-_GROUP: Final = re.compile(r"[\d. ]*(?:ประเด็น|ยุทธศาสตร์|แผนงาน|แนวทาง|ส่วนที่|(?:กลุ่ม)?จังหวัด)")
+_GROUP_HEADING: Final = re.compile(r"[\d. ]*(?:ประเด็น|ยุทธศาสตร์|แผนงาน|แนวทาง|ส่วนที่|(?:กลุ่ม)?จังหวัด)")
 OUTCOME_COLUMNS: Final = {"funded": Y1, "reserve": Y2, "unsupported": UNSUPPORTED}
-_NO: Final = "ไม่(?:เห็นควร|ควร|ได้รับ|ให้)?(?:การ)?(?:สนับสนุน|ผ่าน|เห็นชอบ|อนุมัติ|จัดสรร)|เห็นควรไม่|unsupported|notsupported"
-_HEADINGS: Final = {
+_UNSUPPORTED_PATTERN: Final = (
+    "ไม่(?:เห็นควร|ควร|ได้รับ|ให้)?(?:การ)?(?:สนับสนุน|ผ่าน|เห็นชอบ|อนุมัติ|จัดสรร)|เห็นควรไม่|unsupported|notsupported"
+)
+_HEADING_PATTERNS: Final = {
     "mark": r"^(?:รหัสอ้างอิง|reference)",
     "remark": r"^(?:เหตุผล|หมายเหตุ|ความเห็น|ข้อสังเกต|reason|remark|note|comment)",
     "result": r"y1.*y2(?!.*บาท)|^(?:ผล(?:การ)?(?:พิจารณา|กลั่นกรอง)?|มติ|สถานะ|(?:screening)?result|outcome)$",
     "funded": r"^(?!.*y2).*(?:y1|ภายในกรอบ)",
     "reserve": r"^(?!.*y1).*(?:y2|เกินกรอบ)|^(?:โครงการ)?สำรอง(?:บาท)?$",
-    "unsupported": rf"^(?:วงเงิน|งบประมาณ)?(?:ที่)?(?:{_NO}|ปรับลด)",
+    "unsupported": rf"^(?:วงเงิน|งบประมาณ)?(?:ที่)?(?:{_UNSUPPORTED_PATTERN}|ปรับลด)",
     "requested": r"^(?:วงเงิน|งบ|จำนวนเงิน|คำขอ|เสนอขอ|ขอรับ)(?:(?<=ขอ)|(?<=ขอรับ)|.*(?:ขอ(?!ง)|เสนอ))|^(?:amount)?request",
     "supported": r"^(?:วงเงิน|งบ|จำนวนเงิน|เห็นควร|ได้รับ).*(?:สนับสนุน|อนุมัติ|เห็นชอบ|ได้รับ|จัดสรร|ผ่าน)"
     r"|^(?:amount)?(?:supp|approv)",
@@ -64,64 +79,70 @@ _HEADINGS: Final = {
     "number": r"^(?:ลำดับ(?:ที่|ความสำคัญ)?|ที่|no|rank)$",
     "province": r"^(?:จังหวัด(?:กลุ่มจังหวัด)?|province)$",
 }
-_OUTCOMES: Final = {
+_OUTCOME_PATTERNS: Final = {
     Y1: r"y1(?!\d)|ในกรอบ",
     Y2: r"y2(?!\d)|(?<!ไม่)เกินกรอบ|^(?:บัญชี|โครงการ|เห็นควร|สนับสนุน|เป็น)*สำรอง$|^reserve$",
-    UNSUPPORTED: rf"{_NO}|^(?:n|no|ตัด|ตัดออก)$",
+    UNSUPPORTED: rf"{_UNSUPPORTED_PATTERN}|^(?:n|no|ตัด|ตัดออก)$",
 }
-_GENERAL: Final = ("money", "supported", "result")
+_GENERIC_FIELDS: Final = ("money", "supported", "result")
 
 
 def outcome_in(text: str) -> str:
     """Return the one outcome that a text names, or an empty string."""
     plain = plain_heading(text)
-    outcomes = [outcome for outcome, pattern in _OUTCOMES.items() if re.search(pattern, plain)]
+    outcomes = [outcome for outcome, pattern in _OUTCOME_PATTERNS.items() if re.search(pattern, plain)]
     return outcomes[0] if len(outcomes) == 1 and (outcomes[0] == UNSUPPORTED or "ไม่" not in plain) else ""
 
 
-def _field_of(heading: str) -> str | None:
+def _field_for_heading(heading: str) -> str | None:
     if re.match(r"รวม.*y1.*y2", heading):
         return "money"
-    return next((field for field, pattern in _HEADINGS.items() if re.search(pattern, heading)), None)
+    return next((field for field, pattern in _HEADING_PATTERNS.items() if re.search(pattern, heading)), None)
 
 
-def _is_enough(fields: Collection[str]) -> bool:
-    return not {"name", "activity"}.isdisjoint(fields) and not {*_GENERAL, *OUTCOME_COLUMNS}.isdisjoint(fields)
+def _has_required_columns(fields: Collection[str]) -> bool:
+    return not {"name", "activity"}.isdisjoint(fields) and not {*_GENERIC_FIELDS, *OUTCOME_COLUMNS}.isdisjoint(fields)
 
 
-def _is_record(row: Row) -> bool:
+def _is_data_row(row: SheetRow) -> bool:
     """Return whether a row holds data instead of headings. The text `Y1` can occur in both."""
-    texts = [shown(value) for value in row.values if value is not None]
+    texts = [format_cell_value(value) for value in row.values if value is not None]
     if any(re.fullmatch(r"[\d,. ]+", text) for text in texts):
         return True
-    fields = [_field_of(plain_heading(text)) for text in texts]
+    fields = [_field_for_heading(plain_heading(text)) for text in texts]
     return sum(field_name in OUTCOME_COLUMNS for field_name in fields) == 1 and {"name", "activity"}.isdisjoint(fields)
 
 
-def _refined(column: Column) -> Column:
+def _refine_column(column: SheetColumn) -> SheetColumn:
     """Give a budget column below a heading such as `Y1` the meaning of that heading."""
-    parent_fields = (_field_of(plain_heading(text)) for text in column.levels[:-1])
+    parent_fields = (_field_for_heading(plain_heading(text)) for text in column.levels[:-1])
     specific = next((field_name for field_name in parent_fields if field_name in (*OUTCOME_COLUMNS, "requested")), None)
-    if specific and column.field in _GENERAL:
+    if specific and column.field in _GENERIC_FIELDS:
         return replace(column, field=specific)
     is_count = specific and re.fullmatch("(?:จำนวน)?(?:โครงการ|กิจกรรม)?", plain_heading(column.levels[-1]))
     return replace(column, field=None) if is_count else column
 
 
-def _detect(sheet: Sheet) -> list[Table]:
-    tables = find_tables(sheet, _field_of, _is_enough, _is_record)
-    return [replace(table, columns=[_refined(column) for column in table.columns]) for table in tables]
+def _detect_tables(sheet: Sheet) -> list[SheetTable]:
+    tables = find_tables(sheet, _field_for_heading, _has_required_columns, _is_data_row)
+    return [replace(table, columns=[_refine_column(column) for column in table.columns]) for table in tables]
 
 
-KIND: Final = TableKind(field_of=_field_of, is_enough=_is_enough, detect=_detect, fields=(*_HEADINGS,), required="name")
+KIND: Final = TableKind(
+    field_of=_field_for_heading,
+    is_enough=_has_required_columns,
+    detect=_detect_tables,
+    fields=(*_HEADING_PATTERNS,),
+    required="name",
+)
 
 
-class Match(NamedTuple):
+class RowMatch(NamedTuple):
     """A whole project, one of its activities, or the reason why a row names neither."""
 
     project: RequestedProject | None = None
     activity: RequestedActivity | None = None
-    problem: Problem | None = None
+    problem: ScreeningProblem | None = None
 
     @property
     def activities(self) -> Sequence[RequestedActivity]:
@@ -131,28 +152,28 @@ class Match(NamedTuple):
         return self.project.activities if self.project else []
 
 
-class Matcher:
+class RowMatcher:
     """Matches rows from top to bottom. An activity belongs to the project that was named last."""
 
     def __init__(self, projects: Sequence[RequestedProject]) -> None:
-        self._by_uid: dict[str, Match] = {}
-        self._projects: dict[str, list[Match]] = defaultdict(list)
-        self._activities: dict[tuple[str, str], list[Match]] = defaultdict(list)
-        self._current: Match | None = None
+        self._by_uid: dict[str, RowMatch] = {}
+        self._projects: dict[str, list[RowMatch]] = defaultdict(list)
+        self._activities: dict[tuple[str, str], list[RowMatch]] = defaultdict(list)
+        self._current: RowMatch | None = None
         for project in projects:
-            self._projects[_key(project.name)].append(Match(project))
+            self._projects[_name_key(project.name)].append(RowMatch(project))
             for activity in project.activities:
-                match = self._by_uid[activity.uid] = Match(project, activity)
+                match = self._by_uid[activity.uid] = RowMatch(project, activity)
                 # The empty uid finds the activity when no project has been named.
                 for project_uid in (project.uid, ""):
-                    self._activities[project_uid, _key(activity.name or project.name)].append(match)
+                    self._activities[project_uid, _name_key(activity.name or project.name)].append(match)
 
-    def match(self, uid: str, name: str, activity: str, rank: str) -> Match:
+    def match(self, uid: str, name: str, activity: str, rank: str) -> RowMatch:
         """Return the project or activity that a row names. One column may hold both kinds of name."""
         if uid in self._by_uid:
             return self._by_uid[uid]
         if name:
-            projects = self._projects.get(_key(name), [])
+            projects = self._projects.get(_name_key(name), [])
             same_rank = [
                 candidate
                 for candidate in projects
@@ -162,31 +183,31 @@ class Matcher:
             if (
                 may_be_activity
                 and self._current
-                and (activity_match := self._activity(name)).problem is not Problem.UNKNOWN
+                and (activity_match := self._match_activity(name)).problem is not ScreeningProblem.UNKNOWN
             ):
                 return activity_match
             if may_be_activity and not projects and name.lstrip("0123456789.) ").startswith(("กิจกรรม", "-")):
-                return self._activity(name)
-            self._current = _only(same_rank or projects)
+                return self._match_activity(name)
+            self._current = _single_match(same_rank or projects)
             if not activity:
                 return self._current
-        return self._activity(activity)
+        return self._match_activity(activity)
 
-    def _activity(self, name: str) -> Match:
+    def _match_activity(self, name: str) -> RowMatch:
         if self._current and self._current.problem:
             return self._current
         project = self._current.project if self._current else None
-        match = _only(self._activities.get((project.uid if project else "", _key(name)), []))
+        match = _single_match(self._activities.get((project.uid if project else "", _name_key(name)), []))
         return match._replace(project=match.project or project)
 
 
-def _only(matches: Sequence[Match]) -> Match:
+def _single_match(matches: Sequence[RowMatch]) -> RowMatch:
     if len(matches) == 1:
         return matches[0]
-    return Match(problem=Problem.AMBIGUOUS if matches else Problem.UNKNOWN)
+    return RowMatch(problem=ScreeningProblem.AMBIGUOUS if matches else ScreeningProblem.UNKNOWN)
 
 
-def _key(name: str) -> str:
+def _name_key(name: str) -> str:
     """Normalise a name for comparison by removing its numbering, prefixes, spaces and punctuation."""
     text = canonical(name)
     # A separator between digits is significant: kilometre 1.25 is not kilometre 12.5.
@@ -194,31 +215,33 @@ def _key(name: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class ScreeningLine:
     """A row with its results by activity, or with the reason why it gives none."""
 
-    at: Place
+    at: RowLocation
     text: str
-    results: Mapping[str, Result] = field(default_factory=dict)
-    problem: Problem | None = None
+    results: Mapping[str, ScreeningResult] = field(default_factory=dict)
+    problem: ScreeningProblem | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class _Record:
-    row: Row
-    match: Match
+class _MatchedRow:
+    row: SheetRow
+    match: RowMatch
     section: str  # The outcome that a heading above the row names.
 
 
 def read_screening(
-    file: bytes | Opened, projects: Sequence[RequestedProject], unit: str, choices: Choices | None = None
-) -> Reading[Line]:
+    file: bytes | OpenedFile, projects: Sequence[RequestedProject], unit: str, choices: Choices | None = None
+) -> Reading[ScreeningLine]:
     """Read the rows of a unit, or raise `FileUnreadable`."""
 
-    def read_once(opened: Opened, interpreter: Interpreter) -> Reading[Line]:
-        matcher = Matcher(projects)
+    def read_once(opened: OpenedFile, interpreter: Interpreter) -> Reading[ScreeningLine]:
+        matcher = RowMatcher(projects)
         tables = [table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, KIND)]
-        lines = _without_repeats([line for table in tables for line in _Rows(table, interpreter).lines(matcher, unit)])
+        lines = _reject_repeats(
+            [line for table in tables for line in _ScreeningTableReader(table, interpreter).lines(matcher, unit)]
+        )
         if not lines:
             raise no_table("screening", [])
         return Reading(lines, [], to_baht(sum(result.satang for result in results_from(lines).values())))
@@ -226,12 +249,12 @@ def read_screening(
     return interpret(file, choices, read_once)
 
 
-def results_from(lines: Sequence[Line]) -> dict[str, Result]:
+def results_from(lines: Sequence[ScreeningLine]) -> dict[str, ScreeningResult]:
     """Return the results of all rows by activity."""
     return {uid: result for line in lines for uid, result in line.results.items()}
 
 
-def _without_repeats(lines: Sequence[Line]) -> list[Line]:
+def _reject_repeats(lines: Sequence[ScreeningLine]) -> list[ScreeningLine]:
     """Reject rows that contradict each other, or that may be parts of one amount because they share a sheet."""
     stated = defaultdict(set)
     sheets = defaultdict(list)
@@ -241,60 +264,61 @@ def _without_repeats(lines: Sequence[Line]) -> list[Line]:
             sheets[uid].append(line.at.sheet)
     repeated = {uid for uid, names in sheets.items() if len(stated[uid]) > 1 or len(set(names)) < len(names)}
     return [
-        line if repeated.isdisjoint(line.results) else Line(line.at, line.text, {}, Problem.REPEATED) for line in lines
+        line if repeated.isdisjoint(line.results) else ScreeningLine(line.at, line.text, {}, ScreeningProblem.REPEATED)
+        for line in lines
     ]
 
 
-class _Rows:
+class _ScreeningTableReader:
     """Reads the screening results from one table of a sheet."""
 
-    def __init__(self, table: Table, interpreter: Interpreter) -> None:
+    def __init__(self, table: SheetTable, interpreter: Interpreter) -> None:
         self._table = table
         self._interpreter = interpreter
         self._columns = {column.field: column for column in table.columns if column.field and not column.is_hidden}
-        self._amount = "supported" if "supported" in self._columns else "money"
+        self._amount_field = "supported" if "supported" in self._columns else "money"
         self._merged = filled_down(table.sheet)
-        self._totals: list[Row] = []
+        self._total_rows: list[SheetRow] = []
         self._scales: dict[str, int] = {}
 
-    def lines(self, matcher: Matcher, unit: str) -> Iterator[Line]:
-        records = list(self._records(matcher, unit))
-        money_fields = [name for name in ("funded", "reserve", self._amount) if name in self._columns]
-        self._scales = {name: self._scale(name, records) for name in money_fields}
-        counted: list[_Record] = []
+    def lines(self, matcher: RowMatcher, unit: str) -> Iterator[ScreeningLine]:
+        records = list(self._match_rows(matcher, unit))
+        money_fields = [name for name in ("funded", "reserve", self._amount_field) if name in self._columns]
+        self._scales = {name: self._decide_scale(name, records) for name in money_fields}
+        counted: list[_MatchedRow] = []
         for project, group in groupby(records, lambda record: record.match.project):
             first, *rest = group
             project_records = [first, *rest]
             if (
                 project
                 and rest
-                and first.match == Match(project)
+                and first.match == RowMatch(project)
                 and all(record.match != first.match for record in rest)
             ):
-                project_records = self._within_project(first, rest)
+                project_records = self._choose_counted_rows(first, rest)
             counted += project_records
         for name in money_fields:
             self._check_total(name, counted)
-        return map(self._line, counted)
+        return map(self._read_line, counted)
 
-    def _within_project(self, project: _Record, activities: Sequence[_Record]) -> list[_Record]:
+    def _choose_counted_rows(self, project: _MatchedRow, activities: Sequence[_MatchedRow]) -> list[_MatchedRow]:
         """Choose between a project's row and its activities' rows, so that no money counts twice."""
-        fields = ("result", self._amount, *OUTCOME_COLUMNS)
+        fields = ("result", self._amount_field, *OUTCOME_COLUMNS)
         if not any(self._text(record.row, name) for record in activities for name in fields):
             return [project]
         for name in self._scales:
-            self._check(name, project.row, activities, is_partial=True)
+            self._add_sum_check(name, project.row, activities, is_partial=True)
         outcome = outcome_in(self._text(project.row, "result"))
         return [replace(record, section=outcome or record.section) for record in activities]
 
-    def _records(self, matcher: Matcher, unit: str) -> Iterator[_Record]:
+    def _match_rows(self, matcher: RowMatcher, unit: str) -> Iterator[_MatchedRow]:
         """Yield the data rows with their matches. Also record each row's role and collect the total rows."""
         has_outcomes = not {"result", *OUTCOME_COLUMNS}.isdisjoint(self._columns)
         titles = (*reversed(self._table.above), self._table.sheet.name or "")
         section = next(filter(None, map(outcome_in, titles)), "")
         province = unit
         for row in self._table.rows:
-            texts = [text for value in row.values if (text := tidy(shown(value)))] or [""]
+            texts = [text for value in row.values if (text := tidy(format_cell_value(value)))] or [""]
             uid, name, activity, rank = (
                 self._text(row, field_name) for field_name in ("mark", "name", "activity", "number")
             )
@@ -302,26 +326,28 @@ class _Rows:
             if (province_name := self._text(row, "province")) and re.fullmatch(r"TH-\d\d", unit):
                 province = province_code(province_name) or ("" if "กลุ่ม" in province_name else unit)
             should_match = province == unit and (uid or name or activity)
-            match = matcher.match(uid, name, activity, rank) if should_match else Match(problem=Problem.UNKNOWN)
+            match = (
+                matcher.match(uid, name, activity, rank) if should_match else RowMatch(problem=ScreeningProblem.UNKNOWN)
+            )
             role = self._interpreter.chosen_role(self._place(row))
             if not role:
-                role = _role(texts) if match.problem else RowRole.DATA
+                role = _classify_row(texts) if match.problem else RowRole.DATA
             self._interpreter.roles[self._place(row)] = role
             if role is RowRole.DATA:
-                yield _Record(row, match, "" if has_outcomes else section)
+                yield _MatchedRow(row, match, "" if has_outcomes else section)
             elif role is RowRole.TOTAL:
-                self._totals.append(row)
+                self._total_rows.append(row)
             elif role is RowRole.HEADING:
-                section = outcome_in(texts[0]) or (section if _GROUP.match(texts[0]) else "")
+                section = outcome_in(texts[0]) or (section if _GROUP_HEADING.match(texts[0]) else "")
 
-    def _line(self, record: _Record) -> Line:
+    def _read_line(self, record: _MatchedRow) -> ScreeningLine:
         """Return the results for the activities that a row covers, or the row's problem."""
         row = record.row
         activities = record.match.activities
         names = dict.fromkeys(filter(None, (self._text(row, "name"), self._text(row, "activity"))))
-        line = Line(self._place(row), " · ".join(names))
-        stated = record.match.problem or self._stated(record)
-        if isinstance(stated, Problem):
+        line = ScreeningLine(self._place(row), " · ".join(names))
+        stated = record.match.problem or self._read_outcome(record)
+        if isinstance(stated, ScreeningProblem):
             return replace(line, problem=stated)
         outcome, column = stated
         reason = self._text(row, "remark")
@@ -330,15 +356,19 @@ class _Rows:
             satang = self._money(row, column)
             requested = sum(activity.satang for activity in activities)
             if satang is None:
-                return replace(line, problem=Problem.AMOUNT)
-            if abs(satang - requested) > self._rounding(row, column):
+                return replace(line, problem=ScreeningProblem.AMOUNT)
+            if abs(satang - requested) > self._rounding_tolerance(row, column):
                 if len(activities) > 1:
-                    return replace(line, problem=Problem.UNDIVIDED if satang < requested else Problem.TOO_MUCH)
-                results = {activities[0].uid: Result(outcome, satang, reason)}
-        problem = next(filter(None, (problem_of(activity, results[activity.uid]) for activity in activities)), None)
+                    return replace(
+                        line, problem=ScreeningProblem.UNDIVIDED if satang < requested else ScreeningProblem.TOO_MUCH
+                    )
+                results = {activities[0].uid: ScreeningResult(outcome, satang, reason)}
+        problem = next(
+            filter(None, (find_result_problem(activity, results[activity.uid]) for activity in activities)), None
+        )
         return replace(line, problem=problem) if problem else replace(line, results=results)
 
-    def _stated(self, record: _Record) -> tuple[str, str] | Problem:
+    def _read_outcome(self, record: _MatchedRow) -> tuple[str, str] | ScreeningProblem:
         """Return a row's outcome, and the column that has its amount."""
         row = record.row
         result_text = self._text(record.row, "result")
@@ -346,17 +376,17 @@ class _Rows:
         outcome = outcome_in(result_text) if result_text else record.section
         if filled_fields:
             if len(filled_fields) > 1 or outcome_in(result_text) not in ("", OUTCOME_COLUMNS[filled_fields[0]]):
-                return Problem.BOTH
-            return OUTCOME_COLUMNS[filled_fields[0]], self._amount if self._text(
+                return ScreeningProblem.BOTH
+            return OUTCOME_COLUMNS[filled_fields[0]], self._amount_field if self._text(
                 row, filled_fields[0]
             ) in _TICKS else filled_fields[0]
         if self._is_filled(row, "unsupported") or (self._text(row, "funded") and self._text(row, "reserve")):
             outcome = outcome if result_text else UNSUPPORTED
         if outcome == UNSUPPORTED and self._is_filled(row, "supported"):
-            return Problem.UNSUPPORTED_AMOUNT
-        return (outcome, self._amount) if outcome else Problem.OUTCOME
+            return ScreeningProblem.UNSUPPORTED_AMOUNT
+        return (outcome, self._amount_field) if outcome else ScreeningProblem.OUTCOME
 
-    def _scale(self, name: str, records: Sequence[_Record]) -> int:
+    def _decide_scale(self, name: str, records: Sequence[_MatchedRow]) -> int:
         """Return a column's multiplier, such as 1,000 for thousands of baht.
 
         The preview asks the user about the unit if the amounts would be far below the requests.
@@ -366,13 +396,13 @@ class _Rows:
         notes = [*(self._text(row, name) for row in table.rows[:1]), *table.above]  # A row of units may come first.
         stated_scale = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
         scale = stated_scale or 1
-        choice = Choice(
+        choice = InterpretationChoice(
             aspect=Aspect.MONEY_UNIT,
             sheet=table.sheet.name,
             subject=table.subject(column.at) if stated_scale else "",
             value=next((word for word, multiplier in _SCALES.items() if multiplier == scale), str(scale)),
             options=(*_SCALES,),
-            origin=Origin.FILE if stated_scale else Origin.ASSUMED,
+            origin=ChoiceOrigin.FILE if stated_scale else ChoiceOrigin.ASSUMED,
             source=table.heading_cell(column.at),
         )
         ratios = []
@@ -389,20 +419,24 @@ class _Rows:
             choice = self._interpreter.decide(choice)
         return _SCALES.get(choice.value) or int(choice.value)
 
-    def _check_total(self, name: str, records: Sequence[_Record]) -> None:
+    def _check_total(self, name: str, records: Sequence[_MatchedRow]) -> None:
         """Check a column against its total row, if exactly one row can be the total of the table."""
-        grand_totals = [row for row in self._totals if any(_GRAND_TOTAL.search(shown(value)) for value in row.values)]
+        grand_totals = [
+            row
+            for row in self._total_rows
+            if any(_GRAND_TOTAL.search(format_cell_value(value)) for value in row.values)
+        ]
         if (
-            len(rows := grand_totals or self._totals) == 1
+            len(rows := grand_totals or self._total_rows) == 1
             and records
             and (grand_totals or rows[0].number > records[-1].row.number)
         ):
-            self._check(name, rows[0], records, is_partial=False)
+            self._add_sum_check(name, rows[0], records, is_partial=False)
 
-    def _check(self, name: str, total: Row, records: Sequence[_Record], *, is_partial: bool) -> None:
+    def _add_sum_check(self, name: str, total: SheetRow, records: Sequence[_MatchedRow], *, is_partial: bool) -> None:
         if (stated := self._money(total, name)) is not None:
             row_sum = sum(self._money(record.row, name) or 0 for record in records)
-            tolerance = sum(self._rounding(row, name) for row in (total, *(record.row for record in records)))
+            tolerance = sum(self._rounding_tolerance(row, name) for row in (total, *(record.row for record in records)))
             check = Check(
                 kind=CheckKind.MONEY,
                 source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
@@ -413,14 +447,14 @@ class _Rows:
             )
             self._interpreter.checks.append(check)
 
-    def _rounding(self, row: Row, name: str) -> int:
+    def _rounding_tolerance(self, row: SheetRow, name: str) -> int:
         """Return the satang that are lost when millions are printed with the usual four decimals."""
         return 50 * SATANG_PER_BAHT if self._scales[name] == _SCALES["million"] and self._is_filled(row, name) else 0
 
-    def _place(self, row: Row) -> Place:
-        return Place(self._table.sheet.name, row.number)
+    def _place(self, row: SheetRow) -> RowLocation:
+        return RowLocation(self._table.sheet.name, row.number)
 
-    def _value(self, row: Row, name: str) -> Value:
+    def _value(self, row: SheetRow, name: str) -> Value:
         if name not in self._columns:
             return None
         index = self._columns[name].at
@@ -430,23 +464,23 @@ class _Rows:
             return self._merged[row.number, index] if name in ("result", "remark") else "?"
         return value
 
-    def _text(self, row: Row, name: str) -> str:
-        text = unescape(tidy(shown(self._value(row, name))))
+    def _text(self, row: SheetRow, name: str) -> str:
+        text = unescape(tidy(format_cell_value(self._value(row, name))))
         return "" if name in ("activity", "remark") and not text.strip("-–") else text
 
-    def _money(self, row: Row, name: str) -> int | None:
+    def _money(self, row: SheetRow, name: str) -> int | None:
         return read_money(self._value(row, name), scale=self._scales[name])
 
-    def _is_filled(self, row: Row, name: str) -> bool:
+    def _is_filled(self, row: SheetRow, name: str) -> bool:
         value = self._value(row, name)
-        return not says_nothing(value) and read_money(value) != 0
+        return not is_blank_cell(value) and read_money(value) != 0
 
 
-def _role(texts: Sequence[str]) -> RowRole:
+def _classify_row(texts: Sequence[str]) -> RowRole:
     """Classify a row that names no submitted project."""
     if _TOTAL.match(texts[0]):
         return RowRole.TOTAL
     if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, is_signed=False):
         return RowRole.NOTE
     is_section = outcome_in(texts[0]) and not any(map(outcome_in, texts[1:]))
-    return RowRole.HEADING if is_section or len(texts) == 1 or _GROUP.match(texts[0]) else RowRole.DATA
+    return RowRole.HEADING if is_section or len(texts) == 1 or _GROUP_HEADING.match(texts[0]) else RowRole.DATA

@@ -9,25 +9,25 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.screening.errors import Problem
+from workflows.budget.action_plans.screening.errors import ScreeningProblem
 from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.submission import RequestedActivity, Submission, find_submission
-from workflows.budget.ledger.states import Outcome
+from workflows.budget.action_plans.screening.submission import RequestedActivity, SubmittedActionPlan, find_submission
+from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.storage.sealing import bytes_of, contents_of
 from workflows.plans.models import Document, Edition
 
-Y1: Final = Outcome.Y1.value
-Y2: Final = Outcome.Y2.value
-UNSUPPORTED: Final = Outcome.UNSUPPORTED.value
+Y1: Final = ScreeningOutcome.Y1.value
+Y2: Final = ScreeningOutcome.Y2.value
+UNSUPPORTED: Final = ScreeningOutcome.UNSUPPORTED.value
 OUTCOMES: Final = (Y1, Y2, UNSUPPORTED)
-LONGEST_REASON: Final = 1_000
+MAX_REASON_LENGTH: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class ScreeningResult:
     """The result for one activity. Without an outcome, the activity is not screened."""
 
     outcome: str = ""
@@ -35,35 +35,35 @@ class Result:
     reason: str = ""
 
 
-NO_RESULT: Final = Result()
+NO_RESULT: Final = ScreeningResult()
 
 
-def as_requested(activity: RequestedActivity, outcome: str, reason: str = "") -> Result:
+def as_requested(activity: RequestedActivity, outcome: str, reason: str = "") -> ScreeningResult:
     """Return a result that applies to the whole requested amount."""
-    return Result(outcome, activity.satang if outcome in (Y1, Y2) else 0, reason)
+    return ScreeningResult(outcome, activity.satang if outcome in (Y1, Y2) else 0, reason)
 
 
-def problem_of(activity: RequestedActivity | None, result: Result) -> Problem | None:
+def find_result_problem(activity: RequestedActivity | None, result: ScreeningResult) -> ScreeningProblem | None:
     """Return the first problem with a result, or None if the result is valid."""
     if activity is None:
-        return Problem.UNKNOWN
+        return ScreeningProblem.UNKNOWN
     rules = {
-        Problem.OUTCOME: result.outcome not in OUTCOMES and result != NO_RESULT,
-        Problem.UNSUPPORTED_AMOUNT: result.outcome == UNSUPPORTED and result.satang != 0,
-        Problem.AMOUNT: result.outcome in (Y1, Y2) and result.satang <= 0,
-        Problem.TOO_MUCH: result.satang > activity.satang,
-        Problem.REASON: len(result.reason) > LONGEST_REASON,
+        ScreeningProblem.OUTCOME: result.outcome not in OUTCOMES and result != NO_RESULT,
+        ScreeningProblem.UNSUPPORTED_AMOUNT: result.outcome == UNSUPPORTED and result.satang != 0,
+        ScreeningProblem.AMOUNT: result.outcome in (Y1, Y2) and result.satang <= 0,
+        ScreeningProblem.TOO_MUCH: result.satang > activity.satang,
+        ScreeningProblem.REASON: len(result.reason) > MAX_REASON_LENGTH,
     }
     return next((problem for problem, is_broken in rules.items() if is_broken), None)
 
 
-def results_of(session: Session, document: Document) -> dict[str, Result]:
+def submission_results(session: Session, document: Document) -> dict[str, ScreeningResult]:
     """Return the results for a plan's last submission, by activity."""
     submission = find_submission(session, document)
-    return results_in(session, submission.edition) if submission else {}
+    return edition_results(session, submission.edition) if submission else {}
 
 
-def results_in(session: Session, edition: Edition, revision: int | None = None) -> dict[str, Result]:
+def edition_results(session: Session, edition: Edition, revision: int | None = None) -> dict[str, ScreeningResult]:
     """Return the results for an edition, now or after its first `revision` entries."""
     entries = select(ScreeningEntry.id, ScreeningEntry.activity).filter_by(edition_id=edition.id)
     entries_in_revision = entries.order_by(ScreeningEntry.id).limit(revision).subquery()
@@ -71,24 +71,26 @@ def results_in(session: Session, edition: Edition, revision: int | None = None) 
     rows = session.scalars(
         select(ScreeningEntry).where(ScreeningEntry.id.in_(latest_ids), ScreeningEntry.outcome != "")
     )
-    return {row.activity: Result(row.outcome, row.satang, row.reason) for row in rows}
+    return {row.activity: ScreeningResult(row.outcome, row.satang, row.reason) for row in rows}
 
 
-def revision_of(session: Session, edition: Edition) -> int:
+def screening_revision(session: Session, edition: Edition) -> int:
     """Return the revision of an edition's results, which is the number of its screening entries."""
     return session.scalars(select(func.count()).where(ScreeningEntry.edition_id == edition.id)).one()
 
 
-def history(session: Session, edition: Edition, *, offset: int = 0, limit: int) -> Sequence[ScreeningEntry]:
+def screening_history(session: Session, edition: Edition, *, offset: int = 0, limit: int) -> Sequence[ScreeningEntry]:
     """Return an edition's entries, newest first."""
     query = select(ScreeningEntry).filter_by(edition_id=edition.id).order_by(ScreeningEntry.id.desc())
     return session.scalars(query.offset(offset).limit(limit)).all()
 
 
-def reusable_results(session: Session, document: Document, submission: Submission) -> dict[str, Result]:
+def reusable_results(
+    session: Session, document: Document, submission: SubmittedActionPlan
+) -> dict[str, ScreeningResult]:
     """Return the previous screened edition's results for the activities that still request the same amount."""
     for edition, file in reversed(contents_of(session, document)):
-        if edition.number < submission.edition.number and (results := results_in(session, edition)):
+        if edition.number < submission.edition.number and (results := edition_results(session, edition)):
             content = from_file(bytes_of(session, file))
             earlier_requests = {
                 pair for project in content.every(Project) for pair in requested_by_activity(content, project).items()
@@ -100,7 +102,7 @@ def reusable_results(session: Session, document: Document, submission: Submissio
     return {}
 
 
-def totals(submission: Submission, results: Mapping[str, Result]) -> dict[str, int]:
+def totals_by_outcome(submission: SubmittedActionPlan, results: Mapping[str, ScreeningResult]) -> dict[str, int]:
     """Divide the requested satang by outcome.
 
     Cuts count as unsupported. The empty key holds the amount that is not yet screened.

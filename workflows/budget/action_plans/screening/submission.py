@@ -10,7 +10,7 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from workflows.budget.action_plans.screening.errors import NotSubmitted
-from workflows.plans.access.edition_access import Reached, Stage
+from workflows.plans.access.edition_access import EditionAccessStage, PlanMilestones
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.rows import from_file
@@ -44,7 +44,7 @@ class RequestedProject(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Submission:
+class SubmittedActionPlan:
     """A submitted edition with its content."""
 
     edition: Edition
@@ -72,16 +72,16 @@ class Submission:
         return {activity.uid: activity for project in self.projects for activity in project.activities}
 
 
-def find_submission(session: Session, document: Document) -> Submission | None:
+def find_submission(session: Session, document: Document) -> SubmittedActionPlan | None:
     """Return the last submission of an action plan, if there is one."""
-    reached = Reached(None, document.submitted_at)
+    reached = PlanMilestones(None, document.submitted_at)
     for edition, file in reversed(contents_of(session, document) if document.is_action_plan else []):
-        if reached.stage_of(edition) is Stage.SUBMITTED:
-            return Submission(edition, from_file(bytes_of(session, file)))
+        if reached.stage_of(edition) is EditionAccessStage.SUBMITTED:
+            return SubmittedActionPlan(edition, from_file(bytes_of(session, file)))
     return None
 
 
-def get_submission(session: Session, document: Document, number: int | None = None) -> Submission:
+def get_submission(session: Session, document: Document, number: int | None = None) -> SubmittedActionPlan:
     """Return the last submission. Raise `NotSubmitted` if there is none, or if it is not the given edition."""
     submission = find_submission(session, document)
     if submission is None or number not in (None, submission.edition.number):

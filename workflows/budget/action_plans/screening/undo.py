@@ -11,13 +11,13 @@ from typing_extensions import override
 
 from workflows.budget.action_plans.screening.commands import lock_for_screening, record_results
 from workflows.budget.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRecord
-from workflows.budget.action_plans.screening.results import NO_RESULT, Result, results_in
+from workflows.budget.action_plans.screening.results import NO_RESULT, ScreeningResult, edition_results
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.core.money import format_fixed_baht
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import Difference, Value, text
-from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from workflows.organization.approvals.undo import UndoImport, load_undo_record
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.models import Document
 
@@ -25,12 +25,12 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-class _Change(NamedTuple):
+class _ResultChange(NamedTuple):
     uid: str
     name: str
-    before: Result
-    imported: Result
-    present: Result
+    before: ScreeningResult
+    imported: ScreeningResult
+    present: ScreeningResult
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,39 +51,46 @@ class UndoScreeningImport(UndoImport):
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
         return [
-            Dependency(Use.EDITED, change.name) for change in _changes(uow, stored) if change.present != change.imported
+            Dependency(Use.EDITED, change.name)
+            for change in _imported_changes(uow, stored)
+            if change.present != change.imported
         ]
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        return {change.uid: change.name for change in _changes(uow, stored)}
+        return {change.uid: change.name for change in _imported_changes(uow, stored)}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        changes = _changes(uow, self.stored(uow))
-        return [Difference((text(change.name),), _cell(change.imported), _cell(change.before)) for change in changes]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        changes = _imported_changes(uow, self.stored(uow))
+        return [
+            ApprovalDifference((text(change.name),), _preview_cell(change.imported), _preview_cell(change.before))
+            for change in changes
+        ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        earlier = {change.uid: change.before for change in _changes(uow, stored)}
+        earlier = {change.uid: change.before for change in _imported_changes(uow, stored)}
         record_results(uow, int(stored.scope), earlier, source=UNDO_REASON)
 
 
-def _changes(uow: UnitOfWork, stored: StoredImport) -> list[_Change]:
-    record = record_of(stored, ScreeningRecord)
+def _imported_changes(uow: UnitOfWork, stored: StoredImport) -> list[_ResultChange]:
+    record = load_undo_record(stored, ScreeningRecord)
     session = uow.session
     submission = get_submission(session, session.get_one(Document, int(stored.scope)))
     if record.before == record.after or record.edition != submission.edition.number:
         raise NothingToUndo
-    states = [results_in(session, submission.edition, revision) for revision in (record.before, record.after, None)]
+    states = [
+        edition_results(session, submission.edition, revision) for revision in (record.before, record.after, None)
+    ]
     changes = (
-        _Change(uid, activity.label, *(state.get(uid, NO_RESULT) for state in states))
+        _ResultChange(uid, activity.label, *(state.get(uid, NO_RESULT) for state in states))
         for uid, activity in submission.activities.items()
     )
     return [change for change in changes if change.before != change.imported]
 
 
-def _cell(result: Result) -> tuple[Value, ...]:
+def _preview_cell(result: ScreeningResult) -> tuple[CodedValue, ...]:
     if not result.outcome:
         return ()
     return text(THAI_OUTCOMES[result.outcome]), text(format_fixed_baht(result.satang))

@@ -11,26 +11,26 @@ from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.documents.annual.facts import AnnualFacts, facts_of, with_replies
-from workflows.budget.documents.annual.project_lists import ADMINISTRATION, Lists
+from workflows.budget.documents.annual.facts import AnnualFacts, load_annual_facts, with_replies
+from workflows.budget.documents.annual.project_lists import ADMINISTRATION, AnnualSections
 from workflows.core.money import to_fixed_baht
-from workflows.plans.content.annual.ranked_list import Ranked
+from workflows.plans.content.annual.ranked_list import RankedProject
 from workflows.plans.content.objects.rows import from_file
-from workflows.plans.documents.annual_editions import AnnualPaper
-from workflows.plans.documents.form_pages import brief_of
+from workflows.plans.documents.annual_editions import AnnualDocument
+from workflows.plans.documents.form_pages import build_brief_sheet
 from workflows.plans.documents.forms import footer_of
 from workflows.plans.documents.plan_book.book_digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.fields import Subject
+from workflows.plans.documents.rendering.fields import FieldSubject
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Sheet
-from workflows.plans.documents.rendering.layout import layout_of
+from workflows.plans.documents.rendering.layout import parse_layout
 from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
 from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
-from workflows.plans.documents.rendering.style import MoneyUnit, Style
+from workflows.plans.documents.rendering.style import DocumentStyle, MoneyUnit
 from workflows.plans.documents.rendering.word import as_word
-from workflows.plans.documents.rendering.wording import Wording, joined
+from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct
 from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document, Edition
 
@@ -38,66 +38,66 @@ from workflows.plans.models import Document, Edition
 class AnnualPrinter:
     """Prints one edition in one template version. Amounts are always in baht, so that they stay exact."""
 
-    def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: Style) -> None:
+    def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: DocumentStyle) -> None:
         self._file = file
         self._style = replace(style, money=MoneyUnit.BAHT)
         content = from_file(file)
-        self._lists = Lists(Wording(content, self._style, style.number(imprint.unit)), facts)
+        self._lists = AnnualSections(ContentFormatter(content, self._style, style.number(imprint.unit)), facts)
         self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
         self._level = content.frame.level
         self._year = f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
 
-    def print(self, document_kind: AnnualPaper, suffix: str, project: str = "") -> bytes:
+    def print(self, document_kind: AnnualDocument, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
         lists = self._lists
         style = self._style
         blocks: list[Block]
-        if document_kind is AnnualPaper.BOOK:
+        if document_kind is AnnualDocument.BOOK:
             if suffix != "xlsx":
-                return self._book(suffix)
+                return self._print_book(suffix)
             blocks = [
                 *lists.direction(),
                 *lists.ranking(),
-                *(Heading(self._title(AnnualPaper.MINISTRIES)), *lists.ministries()),
-                *(Heading(self._title(AnnualPaper.BRIEFS)), briefs_as_grid(briefs_of(lists))),
+                *(Heading(self._title(AnnualDocument.MINISTRIES)), *lists.ministries()),
+                *(Heading(self._title(AnnualDocument.BRIEFS)), briefs_as_grid(build_briefs(lists))),
             ]
-        elif document_kind is AnnualPaper.BRIEFS:
-            forms = replace(self._forms, briefs=briefs_of(lists, project))
+        elif document_kind is AnnualDocument.BRIEFS:
+            forms = replace(self._forms, briefs=build_briefs(lists, project))
             if forms.briefs and suffix != "xlsx":
                 return as_pdf(forms, style, self._file) if suffix == "pdf" else as_word(forms, style)
             blocks = [briefs_as_grid(forms.briefs)]
         else:
-            blocks = [*(lists.ranking() if document_kind is AnnualPaper.RANKING else lists.ministries())]
+            blocks = [*(lists.ranking() if document_kind is AnnualDocument.RANKING else lists.ministries())]
         return print_report(self._report(document_kind, blocks), suffix, style, self._forms)
 
-    def _title(self, paper: AnnualPaper) -> str:
-        return self._style.number(paper.label(self._level))
+    def _title(self, document_kind: AnnualDocument) -> str:
+        return self._style.number(document_kind.label(self._level))
 
-    def _report(self, document_kind: AnnualPaper, blocks: Sequence[Block]) -> Report:
-        subtitle = f"{self._lists.words.unit} {self._year}"
+    def _report(self, document_kind: AnnualDocument, blocks: Sequence[Block]) -> PrintableReport:
+        subtitle = f"{self._lists.wording.unit} {self._year}"
         day = self._forms.imprint.day
-        return Report(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
+        return PrintableReport(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
 
-    def _book(self, suffix: str) -> bytes:
+    def _print_book(self, suffix: str) -> bytes:
         lists = self._lists
         style = self._style
         imprint = self._forms.imprint
-        briefs = briefs_of(self._lists)
+        briefs = build_briefs(self._lists)
         chapters = {"เป้าหมายและประเด็นการพัฒนา": lists.direction(), "โครงการและงบประมาณ": lists.ranking()}
         if lists.to_ministries.rows:
-            chapters[self._title(AnnualPaper.MINISTRIES)] = lists.ministries()
+            chapters[self._title(AnnualDocument.MINISTRIES)] = lists.ministries()
         passages: list[Passage] = []
         for number, (title, blocks) in enumerate(chapters.items(), 1):
             passages.append(heading(f"บทที่ {style.number(number)} {title}", 1))
-            passages += passages_of(self._report(AnnualPaper.BOOK, [*blocks]), style)
+            passages += passages_of(self._report(AnnualDocument.BOOK, [*blocks]), style)
         code = [f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []
         book = Book(
             forms=replace(self._forms, briefs=briefs),
             title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
-            cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
+            cover=[lists.wording.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
             contents="สารบัญ",
             passages=[replace(passage, landscape="chosen") for passage in passages],
-            appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
+            appendices=[Appendix(f"ภาคผนวก {self._title(AnnualDocument.BRIEFS)}", briefs)] if briefs else [],
         )
         book = book_in_digits(book, style)
         if suffix == "pdf":
@@ -114,7 +114,7 @@ class PrintableEdition:
     file: bytes
     facts: AnnualFacts
 
-    def printer(self, imprint: Imprint, style: Style) -> AnnualPrinter:
+    def printer(self, imprint: Imprint, style: DocumentStyle) -> AnnualPrinter:
         """Return the printer for a template version."""
         return AnnualPrinter(self.file, imprint, self.facts, style)
 
@@ -129,22 +129,22 @@ class PrintableEdition:
 
 def read_edition(session: Session, document: Document, edition: Edition, file: bytes) -> PrintableEdition:
     """Read everything that the documents of an edition need, so that printing needs no transaction."""
-    return PrintableEdition(file, facts_of(session, document, edition, from_file(file)))
+    return PrintableEdition(file, load_annual_facts(session, document, edition, from_file(file)))
 
 
-def briefs_of(lists: Lists, project_uid: str = "") -> list[Sheet]:
+def build_briefs(lists: AnnualSections, project_uid: str = "") -> list[Sheet]:
     """Return the project briefs in rank order, followed by the briefs of requests to ministries.
 
     A `project_uid` limits the result to that project.
     """
-    wording = lists.words
-    layout = layout_of(lists.words.style.layout)
+    wording = lists.wording
+    layout = parse_layout(lists.wording.style.layout)
     sheets = []
     for row in (*lists.ranked.rows, *lists.ranked.administration, *lists.to_ministries.rows):
         if project_uid and row.uid != project_uid:
             continue
         number = wording.style.number(f"{wording.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
-        sheet = brief_of(layout, Subject(wording, row.item.body.name, number, [row.item], row.item))
+        sheet = build_brief_sheet(layout, FieldSubject(wording, row.item.body.name, number, [row.item], row.item))
         if row.request.ministry:
             kind = row.request.ministry
         elif row.rank:
@@ -156,8 +156,8 @@ def briefs_of(lists: Lists, project_uid: str = "") -> list[Sheet]:
         extra_cells = {
             "ประเภทคำขอ": Cell(kind),
             "วงเงินที่ขอในปีนี้ (บาท)": Cell(wording.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
-            "ความพร้อม": Cell(joined(_readiness(lists, row)) or NOTHING),
-            "ผลการตรวจหลักเกณฑ์": Cell(joined(_findings(lists, row)) or NOTHING),
+            "ความพร้อม": Cell(join_distinct(_describe_readiness(lists, row)) or NOTHING),
+            "ผลการตรวจหลักเกณฑ์": Cell(join_distinct(_describe_rule_results(lists, row)) or NOTHING),
         }
         (table,) = sheet.tables
         rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in extra_cells.items())]
@@ -166,7 +166,7 @@ def briefs_of(lists: Lists, project_uid: str = "") -> list[Sheet]:
     return sheets
 
 
-def briefs_as_grid(briefs: Sequence[Sheet]) -> Grid:
+def briefs_as_grid(briefs: Sequence[Sheet]) -> ReportTable:
     """Return all briefs as one table for Excel, with the project's number in each row."""
     rows: list[list[Value]] = []
     for brief in briefs:
@@ -176,19 +176,19 @@ def briefs_as_grid(briefs: Sequence[Sheet]) -> Grid:
             for topic, cell in brief.tables[0].rows
         ]
         rows += [[number, *line] for line in (*brief.lines, *(("หมายเหตุ", note) for note in brief.notes))]
-    return Grid([Column("ลำดับ", 6), Column("หัวข้อ", 24), Column("รายละเอียด", 80)], rows)
+    return ReportTable([ReportColumn("ลำดับ", 6), ReportColumn("หัวข้อ", 24), ReportColumn("รายละเอียด", 80)], rows)
 
 
-def _readiness(lists: Lists, row: Ranked) -> Iterator[str]:
+def _describe_readiness(lists: AnnualSections, row: RankedProject) -> Iterator[str]:
     check = lists.facts.checks.get(row.uid)
     requirements = check.evidence if check else ()
     labels = {requirement.kind: requirement.label for requirement in requirements}
     for evidence in row.request.evidence:
-        yield f"{labels.get(evidence.topic, 'หลักฐานอื่น')}: {joined((evidence.note, evidence.file_name), ', ')}"
+        yield f"{labels.get(evidence.topic, 'หลักฐานอื่น')}: {join_distinct((evidence.note, evidence.file_name), ', ')}"
     yield from (f"{requirement.label}: ยังไม่มีหลักฐาน" for requirement in requirements if not requirement.supplied)
 
 
-def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
+def _describe_rule_results(lists: AnnualSections, row: RankedProject) -> Iterator[str]:
     if (check := lists.facts.checks.get(row.uid)) is None:
         return
     if check.status == "passed":
@@ -198,7 +198,7 @@ def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
     for result in check.results:
         if override := result.override:
             name = lists.facts.names.get(override.by, override.by)
-            day = lists.words.style.day(override.on)
+            day = lists.wording.style.day(override.on)
             yield f"ยกเว้น: {result.message} เหตุผล: {override.reason} ({name}, {day})"
         else:
             yield f"{'ไม่ผ่าน' if result.blocks else 'ควรตรวจสอบ'}: {result.message}"

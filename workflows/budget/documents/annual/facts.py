@@ -8,12 +8,12 @@ from dataclasses import dataclass, field, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.ministries.answers import answers_of
+from workflows.budget.action_plans.ministries.answers import latest_answers
 from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.rules.checks import checks_of
-from workflows.budget.action_plans.rules.envelope import Envelope, envelope_of
-from workflows.budget.action_plans.rules.results import Check
-from workflows.budget.action_plans.screening.results import Result, results_in
+from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.budget.action_plans.rules.envelope import EnvelopeRange, envelope_range
+from workflows.budget.action_plans.rules.results import ProjectCheck
+from workflows.budget.action_plans.screening.results import ScreeningResult, edition_results
 from workflows.budget.action_plans.screening.submission import find_submission
 from workflows.organization.positions.capacities import names_of
 from workflows.plans.content.annual.requests import basis_of
@@ -25,20 +25,20 @@ from workflows.plans.models import Document, Edition
 class AnnualFacts:
     """The rule results of an edition, optionally with its screening results and ministries' answers."""
 
-    checks: Mapping[str, Check]
+    checks: Mapping[str, ProjectCheck]
     names: Mapping[str, str]  # The names of the people who recorded overrides.
-    allowed: Envelope | None
-    results: Mapping[str, Result] = field(default_factory=dict)
+    allowed: EnvelopeRange | None
+    results: Mapping[str, ScreeningResult] = field(default_factory=dict)
     answers: Mapping[str, MinistryAnswer] = field(default_factory=dict)
     as_of: dt.date | None = None
 
 
-def facts_of(session: Session, document: Document, edition: Edition, content: Content) -> AnnualFacts:
+def load_annual_facts(session: Session, document: Document, edition: Edition, content: Content) -> AnnualFacts:
     """Return the facts that belong to the edition itself."""
-    checks = checks_of(session, document, content, edition.number)
+    checks = edition_checks(session, document, content, edition.number)
     basis = basis_of(content)
     people = {result.override.by for check in checks.values() for result in check.results if result.override}
-    allowed = envelope_of(session, document, basis.envelope if basis else None, edition.number)
+    allowed = envelope_range(session, document, basis.envelope if basis else None, edition.number)
     return AnnualFacts(checks, names_of(session, people), allowed)
 
 
@@ -46,7 +46,7 @@ def with_replies(session: Session, facts: AnnualFacts, edition: Edition, today: 
     """Add the edition's screening results and, if it is the last one submitted, the ministries' answers."""
     document = session.get_one(Document, edition.document_id)
     submission = find_submission(session, document)
-    answers = answers_of(session, document) if submission and submission.edition.id == edition.id else {}
+    answers = latest_answers(session, document) if submission and submission.edition.id == edition.id else {}
     for answer in answers.values():
         session.expunge(answer)  # The answers are printed after the session has closed.
-    return replace(facts, results=results_in(session, edition), answers=answers, as_of=today)
+    return replace(facts, results=edition_results(session, edition), answers=answers, as_of=today)

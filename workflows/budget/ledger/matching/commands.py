@@ -10,9 +10,9 @@ from engine import UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound
 from workflows.budget.ledger.lines import AssignedLine, lines_of
-from workflows.budget.ledger.matching.division import divide
-from workflows.budget.ledger.matching.suggestions import targets_of
-from workflows.budget.ledger.models import Line, Statement, YearProject
+from workflows.budget.ledger.matching.division import divide_lines
+from workflows.budget.ledger.matching.suggestions import load_match_targets
+from workflows.budget.ledger.models import LedgerStatement, StatementLine, YearProject
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import statement_of
 from workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
@@ -20,9 +20,11 @@ from workflows.imports.readers.values.areas import DISTRICT, Areas
 from workflows.organization.geography import provinces_around
 
 
-def statement_around(session: Session, year_id: int, line_id: int) -> tuple[Statement, dict[int, AssignedLine]]:
+def statement_containing_line(
+    session: Session, year_id: int, line_id: int
+) -> tuple[LedgerStatement, dict[int, AssignedLine]]:
     """Return the statement of a line with all its lines by id, or raise `BudgetNotFound`."""
-    line = session.get(Line, line_id) if 0 < line_id < 2**63 else None
+    line = session.get(StatementLine, line_id) if 0 < line_id < 2**63 else None
     if line is None:
         raise BudgetNotFound(line_id=line_id)
     statement = statement_of(session, year_id, line.statement_id)
@@ -42,9 +44,9 @@ def confirm_matches(
     line_ids = {line_id for group in matches for line_id in group}
     if not line_ids:
         return 0
-    lines = statement_around(uow.session, year_id, min(line_ids))[1]
+    lines = statement_containing_line(uow.session, year_id, min(line_ids))[1]
     untouched = [member for line_id, member in lines.items() if line_id not in line_ids]
-    targets = {target.activity.id: target for target in targets_of(uow.session, year_id, untouched)}
+    targets = {target.activity.id: target for target in load_match_targets(uow.session, year_id, untouched)}
     if not line_ids <= lines.keys() or any(
         activity_id not in targets for activity_ids in matches.values() for activity_id in activity_ids
     ):
@@ -52,7 +54,7 @@ def confirm_matches(
     shares: dict[int, dict[int, int]] = {}
     # Lines with one activity come first, because they reduce what that activity needs from a pool.
     for group, activity_ids in sorted(matches.items(), key=lambda match: len(match[1])):
-        shares |= divide(
+        shares |= divide_lines(
             [lines[line_id].line for line_id in group], [targets[activity_id] for activity_id in activity_ids]
         )
         for activity_id in activity_ids:
@@ -66,7 +68,7 @@ def confirm_matches(
 def add_project_for(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> YearProject:
     """Add an unranked project that receives a line's remainder. It has no requested amount."""
     year = writable_year(uow, year_id)
-    assigned = statement_around(uow.session, year_id, line_id)[1][line_id]
+    assigned = statement_containing_line(uow.session, year_id, line_id)[1][line_id]
     if assigned.remainder <= 0:
         raise BudgetChanged
     uid = f"line-{line_id}-{assigned.version}"

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from workflows.budget.ledger.matching.suggestions import Target
-from workflows.budget.ledger.models import Line
+from workflows.budget.ledger.matching.suggestions import MatchTarget
+from workflows.budget.ledger.models import StatementLine
 from workflows.core.money import SATANG_PER_BAHT
 
 
-def divide(lines: Sequence[Line], targets: Sequence[Target]) -> dict[int, dict[int, int]]:
+def divide_lines(lines: Sequence[StatementLine], targets: Sequence[MatchTarget]) -> dict[int, dict[int, int]]:
     """Return the satang by line id and activity id.
 
     Every line is divided completely. If all lines are in whole baht, so are the shares.
@@ -27,7 +27,7 @@ def divide(lines: Sequence[Line], targets: Sequence[Target]) -> dict[int, dict[i
     return shares
 
 
-def _weights(targets: Sequence[Target], pool: int) -> dict[int, int]:
+def _weights(targets: Sequence[MatchTarget], pool: int) -> dict[int, int]:
     """Return the uncovered amounts as weights, or else the planned amounts, or else equal weights."""
     uncovered = {target.activity.id: target.open for target in targets}
     if sum(uncovered.values()) >= pool:

@@ -10,17 +10,23 @@ from itertools import chain, combinations, islice
 from typing import Final
 
 from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.matching.division import divide
-from workflows.budget.ledger.matching.similarity import Name
-from workflows.budget.ledger.matching.suggestions import LineKind, Matcher, Target, kind_of, price_limit
-from workflows.budget.ledger.models import Line
+from workflows.budget.ledger.matching.division import divide_lines
+from workflows.budget.ledger.matching.similarity import ComparableName
+from workflows.budget.ledger.matching.suggestions import (
+    ActivityMatcher,
+    LineKind,
+    MatchTarget,
+    classify_line,
+    price_limit,
+)
+from workflows.budget.ledger.models import StatementLine
 
 # This pattern matches text that `folded` has normalised, so its words look misspelled.
 _WORKS: Final = re.compile("กอสราง|ปรับปรุง|ขุด|ซอม|ติดตัง|ครุภัณฑ|จัดซิอ|บุรณะ|ถนน|เสริมผิว|ขยายเขต")
 _THEME_PREFIX: Final = re.compile(r"^.*?ด้าน(?:การ)?")
 _THEME_OVERLAP: Final = 0.25
-_MOST_COMBINATIONS: Final = 20_000
-_MOST_CANDIDATES: Final = 30
+_MAX_COMBINATIONS: Final = 20_000
+_MAX_CANDIDATES: Final = 30
 
 
 @dataclass(eq=False)
@@ -30,12 +36,12 @@ class LineGroup:
     kind: LineKind
     is_open: bool
     members: list[AssignedLine] = field(default_factory=list)
-    proposed: Sequence[Target] = ()
+    proposed: Sequence[MatchTarget] = ()
     is_preselected: bool = False
     reasons: Sequence[str] = ()
 
     @property
-    def lines(self) -> list[Line]:
+    def lines(self) -> list[StatementLine]:
         """The lines in the statement's order."""
         return [member.line for member in self.members]
 
@@ -57,27 +63,29 @@ class LineGroup:
             shares.update(member.shares)
         return shares
 
-    def propose(self, targets: Sequence[Target], reasons: Sequence[str], *, preselect: bool = True) -> None:
+    def propose(self, targets: Sequence[MatchTarget], reasons: Sequence[str], *, preselect: bool = True) -> None:
         """Replace the proposal."""
         self.proposed = targets
         self.reasons = reasons
         self.is_preselected = preselect and bool(targets)
 
 
-def groups_of(lines: Sequence[AssignedLine], targets: Sequence[Target], reopened: int | None = None) -> list[LineGroup]:
+def group_lines(
+    lines: Sequence[AssignedLine], targets: Sequence[MatchTarget], reopened: int | None = None
+) -> list[LineGroup]:
     """Return the groups of lines with their proposals, unmatched groups first.
 
     If `reopened` is the id of a pooled line, its group is matched again.
     """
-    matcher = Matcher(targets if any(member.remainder for member in lines) else [])
+    matcher = ActivityMatcher(targets if any(member.remainder for member in lines) else [])
     clear_matches = matcher.clear_matches(lines)
     groups: dict[object, LineGroup] = {}
     for member in lines:
         line = member.line
-        kind = LineKind.NAMED if line.id in clear_matches else kind_of(line)
+        kind = LineKind.NAMED if line.id in clear_matches else classify_line(line)
         is_pooled = kind is LineKind.POOLED and line.paid is None and line.committed is None
         is_open = bool(member.remainder) and (not member.shares or (is_pooled and not member.version))
-        key = (Name(line.umbrella).key, is_open) if is_pooled else line.id
+        key = (ComparableName(line.umbrella).key, is_open) if is_pooled else line.id
         group = groups.setdefault(key, LineGroup(kind, is_open))
         group.members.append(member)
         group.is_open |= is_pooled and line.id == reopened
@@ -87,19 +95,21 @@ def groups_of(lines: Sequence[AssignedLine], targets: Sequence[Target], reopened
     return sorted(groups.values(), key=lambda group: (not group.is_open, not group.remainder))
 
 
-def proposed_shares(member: AssignedLine, lines: Sequence[AssignedLine], targets: Sequence[Target]) -> dict[int, int]:
+def proposed_shares(
+    member: AssignedLine, lines: Sequence[AssignedLine], targets: Sequence[MatchTarget]
+) -> dict[int, int]:
     """Return a starting point for typing a line's shares: its earlier ones, or its part of the group's proposal."""
     if member.shares or member.previous or member.version:
         return dict(member.shares or member.previous)
-    group = next(group for group in groups_of(lines, targets) if member in group.members)
-    return divide(group.lines, group.proposed)[member.line.id]
+    group = next(group for group in group_lines(lines, targets) if member in group.members)
+    return divide_lines(group.lines, group.proposed)[member.line.id]
 
 
-def alternatives(group: LineGroup, targets: Sequence[Target]) -> list[Target]:
+def alternatives(group: LineGroup, targets: Sequence[MatchTarget]) -> list[MatchTarget]:
     """Return further activities to offer. Those that lack money and suit the kind of line come first."""
     others = [target for target in targets if target not in group.proposed]
-    others.sort(key=lambda target: (not target.open, not target.is_planned, not _suits(target, group)))
-    return others[:_MOST_CANDIDATES]
+    others.sort(key=lambda target: (not target.open, not target.is_planned, not _suits_line_kind(target, group)))
+    return others[:_MAX_CANDIDATES]
 
 
 class _Proposer:
@@ -108,12 +118,12 @@ class _Proposer:
     Later rules skip the activities that an earlier rule has preselected.
     """
 
-    def __init__(self, targets: Sequence[Target], matcher: Matcher) -> None:
+    def __init__(self, targets: Sequence[MatchTarget], matcher: ActivityMatcher) -> None:
         self._targets = targets
         self._matcher = matcher
-        self._taken: set[Target] = set()
-        self._projects = {target: Name(target.project.name) for target in targets}
-        self._issues = {target: Name(target.project.issue_name) for target in targets}
+        self._taken: set[MatchTarget] = set()
+        self._projects = {target: ComparableName(target.project.name) for target in targets}
+        self._issues = {target: ComparableName(target.project.issue_name) for target in targets}
 
     def propose(self, groups: Sequence[LineGroup]) -> None:
         self._taken = {target for group in groups for target in group.proposed}
@@ -137,9 +147,9 @@ class _Proposer:
 
     def _by_name(self, group: LineGroup) -> None:
         """Propose the activities of a project with the line's name, or else the best free suggestion."""
-        name = Name(group.lines[0].text).key
+        name = ComparableName(group.lines[0].text).key
         if project_targets := [
-            target for target in self._free() if self._projects[target].key == name and not target.is_alone
+            target for target in self._available_targets() if self._projects[target].key == name and not target.is_alone
         ]:
             group.propose(
                 project_targets, ["text"], preselect=sum(target.open for target in project_targets) == group.amount
@@ -154,7 +164,7 @@ class _Proposer:
         """Propose a set of activities whose uncovered amounts add up exactly to the group's amount."""
         candidates = self._candidates(group)
         for targets in (self._related(group, candidates), candidates):
-            if exact := _exact_sets(group, targets[:_MOST_CANDIDATES]):
+            if exact := _exact_sets(group, targets[:_MAX_CANDIDATES]):
                 group.propose(exact[0], ["amount"], preselect=len(exact) == 1)
                 return
 
@@ -165,38 +175,42 @@ class _Proposer:
         is_complete = group.kind is LineKind.POOLED or len(related) == group.lines[0].item_count
         group.propose(related, ["subject"], preselect=is_covered and is_complete)
 
-    def _free(self) -> list[Target]:
+    def _available_targets(self) -> list[MatchTarget]:
         return [target for target in self._targets if target.open and target.is_planned and target not in self._taken]
 
-    def _candidates(self, group: LineGroup) -> list[Target]:
+    def _candidates(self, group: LineGroup) -> list[MatchTarget]:
         if group.kind is LineKind.NAMED:
             return []
         limit = price_limit(group.lines[0])
-        return [target for target in self._free() if _suits(target, group) and (not limit or target.open < limit)]
+        return [
+            target
+            for target in self._available_targets()
+            if _suits_line_kind(target, group) and (not limit or target.open < limit)
+        ]
 
-    def _related(self, group: LineGroup, targets: Sequence[Target]) -> list[Target]:
+    def _related(self, group: LineGroup, targets: Sequence[MatchTarget]) -> list[MatchTarget]:
         umbrella = group.lines[0].umbrella
-        name = Name(umbrella).key
-        theme = Name(_THEME_PREFIX.sub("", umbrella)).triples
+        name = ComparableName(umbrella).key
+        theme = ComparableName(_THEME_PREFIX.sub("", umbrella)).trigrams
 
-        def has_theme(target: Target) -> bool:
-            subject = self._projects[target].triples | self._issues[target].triples
+        def has_theme(target: MatchTarget) -> bool:
+            subject = self._projects[target].trigrams | self._issues[target].trigrams
             return bool(umbrella) and len(theme & subject) >= _THEME_OVERLAP * len(theme)
 
         return [target for target in targets if self._projects[target].key == name] or list(filter(has_theme, targets))
 
 
-def _suits(target: Target, group: LineGroup) -> bool:
+def _suits_line_kind(target: MatchTarget, group: LineGroup) -> bool:
     """Return whether an activity suits a group. Construction and purchases suit all but pooled costs."""
     is_work = bool(_WORKS.search(target.names[0].key))
     return not target.project.administration and is_work != (group.kind is LineKind.POOLED)
 
 
-def _exact_sets(group: LineGroup, targets: Sequence[Target]) -> list[tuple[Target, ...]]:
+def _exact_sets(group: LineGroup, targets: Sequence[MatchTarget]) -> list[tuple[MatchTarget, ...]]:
     """Return up to two sets of activities whose uncovered amounts add up to the group's."""
     count = group.lines[0].item_count if group.kind is LineKind.BUNDLE else None
     sizes = [count] if count else [len(targets), *range(1, len(targets))]
-    sets = islice(chain.from_iterable(combinations(targets, size) for size in sizes), _MOST_COMBINATIONS)
+    sets = islice(chain.from_iterable(combinations(targets, size) for size in sizes), _MAX_COMBINATIONS)
     amounts = {target: target.open for target in targets}
     total = group.amount
     return list(islice((chosen for chosen in sets if sum(amounts[target] for target in chosen) == total), 2))

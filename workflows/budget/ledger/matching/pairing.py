@@ -12,17 +12,17 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from workflows.budget.ledger.matching.similarity import Index, Name
-from workflows.budget.ledger.models import Line
+from workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
+from workflows.budget.ledger.models import StatementLine
 from workflows.budget.ledger.statements import NewLine
 from workflows.imports.readers.vocabulary.budget_names import folded
 
-AnyLine = Line | NewLine
-_SAME_TEXT: Final = 95  # per cent
-_SAME_UMBRELLA: Final = 90
+AnyLine = StatementLine | NewLine
+_MIN_TEXT_SIMILARITY: Final = 95  # per cent
+_MIN_UMBRELLA_SIMILARITY: Final = 90
 
 
-class Change(StrEnum):
+class LineChange(StrEnum):
     """What happened to a line between two statements, in the order of the comparison page."""
 
     DROPPED = "dropped"
@@ -33,7 +33,7 @@ class Change(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class LineComparison:
     """A line with its amounts in two statements. None means that the statement lacks it."""
 
     line: AnyLine
@@ -47,60 +47,60 @@ class Compared:
         return (self.after or 0) - (self.before or 0)
 
     @property
-    def change(self) -> Change:
+    def change(self) -> LineChange:
         """The kind of difference."""
         if self.before is None or self.after is None:
-            return Change.NEW if self.before is None else Change.DROPPED
+            return LineChange.NEW if self.before is None else LineChange.DROPPED
         if self.difference < 0:
-            return Change.CUT
-        return Change.RAISED if self.difference else Change.UNCHANGED
+            return LineChange.CUT
+        return LineChange.RAISED if self.difference else LineChange.UNCHANGED
 
 
-def compare(before: Sequence[AnyLine], after: Sequence[AnyLine]) -> list[Compared]:
+def compare_statements(before: Sequence[AnyLine], after: Sequence[AnyLine]) -> list[LineComparison]:
     """Join two statements by their pairing keys. The largest differences of each kind come first."""
     earlier = {old_line.key: old_line for old_line in before}
     rows = []
     for line in after:
         old = earlier.pop(line.key, None)
         wording = old.text if old and folded(old.text) != folded(line.text) else ""
-        rows.append(Compared(line, old.amount if old else None, line.amount, wording))
-    rows += [Compared(old_line, old_line.amount, None) for old_line in earlier.values()]
-    return sorted(rows, key=lambda row: (list(Change).index(row.change), -abs(row.difference)))
+        rows.append(LineComparison(line, old.amount if old else None, line.amount, wording))
+    rows += [LineComparison(old_line, old_line.amount, None) for old_line in earlier.values()]
+    return sorted(rows, key=lambda row: (list(LineChange).index(row.change), -abs(row.difference)))
 
 
-def with_keys(lines: Sequence[NewLine], statements: Iterable[Sequence[AnyLine]]) -> list[NewLine]:
+def assign_pairing_keys(lines: Sequence[NewLine], statements: Iterable[Sequence[AnyLine]]) -> list[NewLine]:
     """Give each line the key of its pair in the first statement that has one."""
     result = list(lines)
     for statement in statements:
         used = {line.key for line in result}
-        old = {position: _Side(line) for position, line in enumerate(statement) if line.key not in used}
-        new = {position: _Side(line) for position, line in enumerate(result) if not line.key}
-        for old_position, new_position in _pairs(old, new):
+        old = {position: _PairingLine(line) for position, line in enumerate(statement) if line.key not in used}
+        new = {position: _PairingLine(line) for position, line in enumerate(result) if not line.key}
+        for old_position, new_position in _find_pairs(old, new):
             result[new_position] = replace(result[new_position], key=statement[old_position].key)
     return result
 
 
-class _Side:
+class _PairingLine:
     """The normalised fields by which a line is paired."""
 
     def __init__(self, line: AnyLine) -> None:
-        self.name = Name(line.text)
-        self.umbrella = Name(line.umbrella).key
+        self.name = ComparableName(line.text)
+        self.umbrella = ComparableName(line.umbrella).key
         self.code = line.code
         self.amount = line.amount
         self.identity = (self.umbrella, line.category, self.name.key)
 
 
-def _pairs(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, int]]:
+def _find_pairs(old: dict[int, _PairingLine], new: dict[int, _PairingLine]) -> Iterator[tuple[int, int]]:
     """Yield the positions of paired lines, and remove them from `old` and `new`.
 
     The most reliable rule runs first. The rules are generators, so each sees only the lines that are still unpaired.
     """
     rules = (
-        _equal(old, new, lambda line: line.code, only_unique=True),
-        _equal(old, new, lambda line: (line.identity, line.amount), only_unique=False),
-        _equal(old, new, lambda line: line.identity, only_unique=True),
-        _similar(old, new),
+        _pair_equal(old, new, lambda line: line.code, only_unique=True),
+        _pair_equal(old, new, lambda line: (line.identity, line.amount), only_unique=False),
+        _pair_equal(old, new, lambda line: line.identity, only_unique=True),
+        _pair_similar(old, new),
     )
     for rule in rules:
         for old_position, new_position in list(rule):
@@ -108,8 +108,12 @@ def _pairs(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, 
             yield old_position, new_position
 
 
-def _equal(
-    old: dict[int, _Side], new: dict[int, _Side], key: Callable[[_Side], Hashable], *, only_unique: bool
+def _pair_equal(
+    old: dict[int, _PairingLine],
+    new: dict[int, _PairingLine],
+    key: Callable[[_PairingLine], Hashable],
+    *,
+    only_unique: bool,
 ) -> Iterator[tuple[int, int]]:
     groups: defaultdict[Hashable, tuple[list[int], list[int]]] = defaultdict(lambda: ([], []))
     for side, lines in enumerate((old, new)):
@@ -120,10 +124,10 @@ def _equal(
             yield from zip(old_positions, new_positions, strict=False)
 
 
-def _similar(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int, int]]:
+def _pair_similar(old: dict[int, _PairingLine], new: dict[int, _PairingLine]) -> Iterator[tuple[int, int]]:
     """Pair nearly equal lines that fit no other. A wrong pair would move money, so doubtful lines stay unpaired."""
     positions = list(old)
-    index = Index([line.name.terms for line in old.values()])
+    index = TermIndex([line.name.terms for line in old.values()])
     pairs = []
     for new_position, line in new.items():
         fitting = [
@@ -141,12 +145,14 @@ def _similar(old: dict[int, _Side], new: dict[int, _Side]) -> Iterator[tuple[int
     yield from (pair for pair in pairs if old_counts[pair[0]] == new_counts[pair[1]] == 1)
 
 
-def _is_same(old: _Side, new: _Side) -> bool:
+def _is_same(old: _PairingLine, new: _PairingLine) -> bool:
     from rapidfuzz import fuzz
 
-    if old.name.marks != new.name.marks or fuzz.ratio(old.name.key, new.name.key) < _SAME_TEXT:
+    if old.name.marks != new.name.marks or fuzz.ratio(old.name.key, new.name.key) < _MIN_TEXT_SIMILARITY:
         return False
     if old.name.marks:  # A place or number identifies the item, even if its umbrella project or length changes.
         return True
-    umbrellas_agree = not old.umbrella or not new.umbrella or fuzz.ratio(old.umbrella, new.umbrella) >= _SAME_UMBRELLA
+    umbrellas_agree = (
+        not old.umbrella or not new.umbrella or fuzz.ratio(old.umbrella, new.umbrella) >= _MIN_UMBRELLA_SIMILARITY
+    )
     return umbrellas_agree and re.findall(r"\d+", old.name.key) == re.findall(r"\d+", new.name.key)

@@ -27,21 +27,22 @@ _PLACES: Final = {
     "district": re.compile(r"(?:อ้?[ำา]เภอ|(?<![ก-๙.])อ\.) ?(เมือง|[ก-๙]+?(?=จังหวัด|[^ก-๙]|$))"),
 }
 _PREFIX: Final = re.compile(r"^(?:โครงการ|กิจกรรม(?:หลัก|ยอย)?)")
-_SHORT: Final = re.compile(r"(?<![ก-๙.])[ตอจ]\.|(?:(?<![ก-๙.])ม\.|หมู่?ที่?)(?= ?\d)")
-_IN_FULL: Final = {"ต.": "ตำบล", "อ.": "อำเภอ", "จ.": "จังหวัด"}
-_LONGEST: Final = 600
-_MOST_VISITS: Final = 1_000
-_MOST_CANDIDATES: Final = 12
+_ABBREVIATION: Final = re.compile(r"(?<![ก-๙.])[ตอจ]\.|(?:(?<![ก-๙.])ม\.|หมู่?ที่?)(?= ?\d)")
+_FULL_WORDS: Final = {"ต.": "ตำบล", "อ.": "อำเภอ", "จ.": "จังหวัด"}
+_MAX_NAME_LENGTH: Final = 600
+_MAX_VISITS: Final = 1_000
+_MAX_CANDIDATES: Final = 12
 
 
-class Name:
+class ComparableName:
     """A name in normalised forms for comparison. `place` adds a location that the text may not mention."""
 
     def __init__(self, text: str, place: str = "") -> None:
-        self._text = canonical(f"{text[:_LONGEST]} {place}")
+        self._text = canonical(f"{text[:_MAX_NAME_LENGTH]} {place}")
         without_counts = re.sub(r"(?:รวม ?)?(?<!\d)\d{1,4} ?(?:รายการ|หน่?วย|แห่?ง|สายทาง)", "", canonical(text))
         self.key = (
-            _PREFIX.sub("", folded(_SHORT.sub(lambda match: _IN_FULL.get(match[0], "หมู่"), without_counts))) or text
+            _PREFIX.sub("", folded(_ABBREVIATION.sub(lambda match: _FULL_WORDS.get(match[0], "หมู่"), without_counts)))
+            or text
         )
         """A key that ignores the number of items, and characters that text extraction has damaged."""
 
@@ -52,31 +53,33 @@ class Name:
         return {kind: frozenset(map(folded, values)) for kind, values in matches.items() if values}
 
     @cached_property
-    def triples(self) -> frozenset[str]:
+    def trigrams(self) -> frozenset[str]:
         """All sequences of three characters in the key."""
-        return frozenset(self.key[start : start + 3] for start in range(max(1, min(len(self.key), _LONGEST) - 2)))
+        return frozenset(
+            self.key[start : start + 3] for start in range(max(1, min(len(self.key), _MAX_NAME_LENGTH) - 2))
+        )
 
     @property
     def terms(self) -> set[str]:
         """The terms under which the name is indexed."""
-        return {self.key, *self.triples, *(f"{kind}:{mark}" for kind, values in self.marks.items() for mark in values)}
+        return {self.key, *self.trigrams, *(f"{kind}:{mark}" for kind, values in self.marks.items() for mark in values)}
 
-    def likeness(self, other: Name) -> float:
+    def likeness(self, other: ComparableName) -> float:
         """Return the similarity from 0 to 1. A short name that is part of a long one scores above 0.5."""
-        shared = len(self.triples & other.triples)
-        return (shared / len(self.triples) + shared / len(other.triples)) / 2
+        shared = len(self.trigrams & other.trigrams)
+        return (shared / len(self.trigrams) + shared / len(other.trigrams)) / 2
 
-    def contradicts(self, other: Name) -> bool:
+    def contradicts(self, other: ComparableName) -> bool:
         """Return whether both names mention a road, village or place, but not the same one."""
         return any(values.isdisjoint(other.marks.get(kind, values)) for kind, values in self.marks.items())
 
-    def shared_marks(self, other: Name) -> set[str]:
+    def shared_marks(self, other: ComparableName) -> set[str]:
         """Return the kinds of mark that the names have in common: `number`, `place`, both or neither."""
         kinds = (kind for kind, values in self.marks.items() if not values.isdisjoint(other.marks.get(kind, ())))
         return {"number" if kind in _NUMBERS else "place" for kind in kinds}
 
 
-class Index:
+class TermIndex:
     """Finds candidates by their rarest terms, with a fixed amount of work for each search."""
 
     def __init__(self, items: Sequence[set[str]]) -> None:
@@ -91,9 +94,9 @@ class Index:
         votes = Counter[int]()
         visits = 0
         for positions in lists:
-            if visits and visits + len(positions) > _MOST_VISITS:
+            if visits and visits + len(positions) > _MAX_VISITS:
                 break
-            votes.update(positions[:_MOST_VISITS])
+            votes.update(positions[:_MAX_VISITS])
             visits += len(positions)
         rarest = lists[0][:2] if lists else []
-        return list(dict.fromkeys([*(position for position, _votes in votes.most_common(_MOST_CANDIDATES)), *rarest]))
+        return list(dict.fromkeys([*(position for position, _votes in votes.most_common(_MAX_CANDIDATES)), *rarest]))

@@ -14,9 +14,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.matching.similarity import Index, Name
-from workflows.budget.ledger.models import Line, YearActivity, YearProject
-from workflows.budget.ledger.states import Expense, Outcome, State
+from workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
+from workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
+from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome
 from workflows.core.money import MILLION_BAHT
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.vocabulary.budget_names import folded
@@ -26,11 +26,11 @@ _BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลา�
 _POOLED: Final = re.compile("วัสดุ|คา(?:วัสดุ|ตอบแทน|ใชสอย|จางเหมา|เบิยเลิยง|เชา|สาธารณุปโภค|โฆษณา|รับรอง|ใชจายในการสัมมนา)")
 _ADMINISTRATION: Final = re.compile("บริหารงาน(?:กลุม)?จังหวัดแบบบุรณาการ")
 _WEIGHTS: Final = {"code": 2.0, "administration": 1.0, "number": 0.2, "place": 0.15, "amount": 0.2}
-_RELATED = 0.25
-_LEAST = 0.45
-_CLEAR = 0.9
-_LEAD = 0.15
-_MOST_SUGGESTIONS: Final = 3
+_MIN_LIKENESS = 0.25
+_MIN_SUGGESTION_SCORE = 0.45
+_MIN_CLEAR_SCORE = 0.9
+_MIN_SCORE_LEAD = 0.15
+_MAX_SUGGESTIONS: Final = 3
 
 
 class LineKind(StrEnum):
@@ -41,7 +41,7 @@ class LineKind(StrEnum):
     POOLED = "pooled"  # one type of operating cost of several activities
 
 
-def kind_of(line: Line) -> LineKind:
+def classify_line(line: StatementLine) -> LineKind:
     """Classify a line by its wording."""
     text = folded(line.text)
     if _BUNDLE.search(text):
@@ -49,14 +49,14 @@ def kind_of(line: Line) -> LineKind:
     return LineKind.POOLED if _POOLED.match(text) and line.expense != Expense.CAPITAL else LineKind.NAMED
 
 
-def price_limit(line: Line) -> int | None:
+def price_limit(line: StatementLine) -> int | None:
     """Return the limit in satang on each item of a bundle, or None if the line is not a bundle."""
     limit = _BUNDLE.search(folded(line.text))
     return int(limit[1]) * MILLION_BAHT if limit else None
 
 
 @dataclass(eq=False)
-class Target:
+class MatchTarget:
     """An activity that lines can be matched with, and the satang that the statement already assigns to it."""
 
     activity: YearActivity
@@ -77,26 +77,26 @@ class Target:
     @property
     def is_planned(self) -> bool:
         """Whether the budget should fund the activity, because it is active and either Y1 or not screened."""
-        return self.activity.state == State.ACTIVE and self.activity.outcome in (None, Outcome.Y1)
+        return self.activity.state == ProjectState.ACTIVE and self.activity.outcome in (None, ScreeningOutcome.Y1)
 
     @cached_property
-    def names(self) -> list[Name]:
+    def names(self) -> list[ComparableName]:
         """The names under which a budget may list the activity."""
         place = full_name(self.project.district)
         texts = dict.fromkeys([self.activity.name, *([self.project.name] if self.is_alone else [])])
-        return [Name(text, place) for text in texts]
+        return [ComparableName(text, place) for text in texts]
 
 
 @dataclass(frozen=True, slots=True)
 class Suggestion:
     """An activity and the evidence for it: `code`, `administration`, `number`, `place`, `amount` or `text`."""
 
-    target: Target
+    target: MatchTarget
     score: float
     reasons: Sequence[str]
 
 
-def targets_of(session: Session, year_id: int, lines: Sequence[AssignedLine]) -> list[Target]:
+def load_match_targets(session: Session, year_id: int, lines: Sequence[AssignedLine]) -> list[MatchTarget]:
     """Return the activities that are in force or have a share, in rank order."""
     assigned = Counter[int]()
     for line in lines:
@@ -104,30 +104,33 @@ def targets_of(session: Session, year_id: int, lines: Sequence[AssignedLine]) ->
     query = select(YearActivity, YearProject).join(YearProject).where(YearActivity.year_id == year_id)
     rows = session.execute(query.order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position))
     activities = [
-        (activity, project) for activity, project in rows if activity.state == State.ACTIVE or activity.id in assigned
+        (activity, project)
+        for activity, project in rows
+        if activity.state == ProjectState.ACTIVE or activity.id in assigned
     ]
     sizes = Counter(project.id for _activity, project in activities)
     return [
-        Target(activity, project, assigned[activity.id], sizes[project.id] == 1) for activity, project in activities
+        MatchTarget(activity, project, assigned[activity.id], sizes[project.id] == 1)
+        for activity, project in activities
     ]
 
 
-class Matcher:
+class ActivityMatcher:
     """Compares each line with a bounded number of activities."""
 
-    def __init__(self, targets: Sequence[Target]) -> None:
-        self._targets = [target for target in targets if target.activity.state == State.ACTIVE]
-        self._index = Index([set[str]().union(*(name.terms for name in target.names)) for target in self._targets])
-        self._exact: defaultdict[tuple[str, object], list[Target]] = defaultdict(list)
-        self._found: dict[int, list[Suggestion]] = {}
+    def __init__(self, targets: Sequence[MatchTarget]) -> None:
+        self._targets = [target for target in targets if target.activity.state == ProjectState.ACTIVE]
+        self._index = TermIndex([set[str]().union(*(name.terms for name in target.names)) for target in self._targets])
+        self._exact: defaultdict[tuple[str, object], list[MatchTarget]] = defaultdict(list)
+        self._suggestion_cache: dict[int, list[Suggestion]] = {}
         for target in self._targets:
             for key in _target_keys(target):
                 self._exact[key].append(target)
 
-    def suggest(self, line: Line) -> list[Suggestion]:
+    def suggest(self, line: StatementLine) -> list[Suggestion]:
         """Return the likely activities, best first."""
-        if line.id not in self._found:
-            name = Name(line.text)
+        if line.id not in self._suggestion_cache:
+            name = ComparableName(line.text)
             keys: set[tuple[str, object]] = {("code", line.code), ("amount", line.amount)}
             keys.add(("administration", bool(_ADMINISTRATION.search(name.key))))
             candidates = [self._targets[position] for position in self._index.candidates(name.terms)]
@@ -136,17 +139,17 @@ class Matcher:
                 (_score(name, keys, target) for target in dict.fromkeys(candidates)),
                 key=lambda suggestion: -suggestion.score,
             )
-            self._found[line.id] = [suggestion for suggestion in scored if suggestion.score >= _LEAST][
-                :_MOST_SUGGESTIONS
-            ]
-        return self._found[line.id]
+            self._suggestion_cache[line.id] = [
+                suggestion for suggestion in scored if suggestion.score >= _MIN_SUGGESTION_SCORE
+            ][:_MAX_SUGGESTIONS]
+        return self._suggestion_cache[line.id]
 
-    def clear_matches(self, lines: Sequence[AssignedLine]) -> dict[int, Target]:
+    def clear_matches(self, lines: Sequence[AssignedLine]) -> dict[int, MatchTarget]:
         """Return the unambiguous matches by line id.
 
         A match is unambiguous if it scores well above the line's next activity and above the activity's next line.
         """
-        claims: defaultdict[Target, list[tuple[float, int]]] = defaultdict(list)
+        claims: defaultdict[MatchTarget, list[tuple[float, int]]] = defaultdict(list)
         leading = set()
         for assigned in lines:
             if assigned.shares or not assigned.remainder or not (suggestions := self.suggest(assigned.line)):
@@ -154,19 +157,19 @@ class Matcher:
             best = suggestions[0]
             second_score = suggestions[1].score if suggestions[1:] else 0
             claims[best.target].append((best.score, assigned.line.id))
-            is_named = kind_of(assigned.line) is LineKind.NAMED or "code" in best.reasons
+            is_named = classify_line(assigned.line) is LineKind.NAMED or "code" in best.reasons
             is_untouched = not assigned.version and not assigned.previous and not best.target.assigned
-            if is_named and is_untouched and best.score >= max(_CLEAR, second_score + _LEAD):
+            if is_named and is_untouched and best.score >= max(_MIN_CLEAR_SCORE, second_score + _MIN_SCORE_LEAD):
                 leading.add(assigned.line.id)
         clear = {}
         for target, claimed in claims.items():
             (score, line_id), (rival_score, _id) = sorted([*claimed, (0, 0)], reverse=True)[:2]
-            if line_id in leading and score >= rival_score + _LEAD:
+            if line_id in leading and score >= rival_score + _MIN_SCORE_LEAD:
                 clear[line_id] = target
         return clear
 
 
-def _target_keys(target: Target) -> set[tuple[str, object]]:
+def _target_keys(target: MatchTarget) -> set[tuple[str, object]]:
     """Return the codes, amounts and administration flag on which a line can match an activity exactly."""
     project = target.project
     activity = target.activity
@@ -175,14 +178,14 @@ def _target_keys(target: Target) -> set[tuple[str, object]]:
     return {key for key in keys if key[1]}
 
 
-def _score(name: Name, keys: set[tuple[str, object]], target: Target) -> Suggestion:
+def _score(name: ComparableName, keys: set[tuple[str, object]], target: MatchTarget) -> Suggestion:
     other = max(target.names, key=name.likeness)
     likeness = name.likeness(other)
     evidence = {kind for kind, _value in keys & _target_keys(target)}
     is_other_work = name.key != other.key and any(map(name.contradicts, target.names))
-    if evidence <= {"amount"} and (likeness < _RELATED or is_other_work):
+    if evidence <= {"amount"} and (likeness < _MIN_LIKENESS or is_other_work):
         return Suggestion(target, 0, ())
     evidence |= name.shared_marks(other)
     reasons = [reason for reason in _WEIGHTS if reason in evidence]
-    score = likeness + sum(_WEIGHTS[reason] for reason in reasons) + (_LEAD if name.key == other.key else 0)
-    return Suggestion(target, score, [*reasons, *(["text"] if likeness >= _RELATED else [])])
+    score = likeness + sum(_WEIGHTS[reason] for reason in reasons) + (_MIN_SCORE_LEAD if name.key == other.key else 0)
+    return Suggestion(target, score, [*reasons, *(["text"] if likeness >= _MIN_LIKENESS else [])])

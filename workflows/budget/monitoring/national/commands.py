@@ -17,9 +17,9 @@ from engine import NotAuthorized
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.permissions import BudgetAccess, access_of
-from workflows.budget.monitoring.national.figures import EXPENSES, MEASURES, NEWEST_FIRST, Figures, visible_to
+from workflows.budget.monitoring.national.figures import EXPENSES, MEASURES, NEWEST_FIRST, SpendingFigures, visible_to
 from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
-from workflows.budget.monitoring.national.targets import MONTHS, Slot, targets_of
+from workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, targets_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.errors import DomainError
@@ -29,7 +29,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import group
 
 NATIONAL_ROLES: Final = frozenset({"nesdc", "central_team"})
-_WHOLE: Final = 100
+_MAX_PERCENT: Final = 100
 
 
 class InvalidTarget(DomainError):
@@ -63,7 +63,7 @@ def record_report(
     scope: str,
     fiscal_year: int,
     as_of: dt.date,
-    units: Mapping[str, Figures],
+    units: Mapping[str, SpendingFigures],
     *,
     file_name: str = "",
     targets: Sequence[tuple[int, str, str, str]] = (),
@@ -103,17 +103,19 @@ def record_report(
     return report
 
 
-def set_targets(uow: Context, scope: str, fiscal_year: int, values: Mapping[Slot, Decimal | None], source: str) -> None:
+def set_targets(
+    uow: Context, scope: str, fiscal_year: int, values: Mapping[TargetSlot, Decimal | None], source: str
+) -> None:
     """Enter or revise targets. None removes one, and slots that are not given stay as they are."""
     lock_scope(uow, scope)
     before = {slot: target.percent for slot, target in targets_of(uow.session, scope, fiscal_year).slots.items()}
     changed = {slot: percent for slot, percent in values.items() if percent != before.get(slot)}
     for slot, percent in changed.items():
-        if percent is not None and not 0 <= percent <= _WHOLE:
+        if percent is not None and not 0 <= percent <= _MAX_PERCENT:
             raise InvalidTarget(field=slot.name)
     after = {**before, **changed}
     for expense, measure in product(EXPENSES, MEASURES):
-        slots = (Slot(month, expense, measure) for month in MONTHS)
+        slots = (TargetSlot(month, expense, measure) for month in MONTHS)
         series = [(slot, percent) for slot in slots if (percent := after.get(slot)) is not None]
         for (earlier, low), (later, high) in pairwise(series):
             if high < low and changed.keys() & {earlier, later}:

@@ -16,7 +16,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from engine import Cache
-from workflows.budget.ledger.breakdown import Breakdown
+from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.monitoring.national.models import SpendingReport, UnitSpending
 from workflows.organization.geography import NATION, clusters
 
@@ -26,26 +26,28 @@ NEWEST_FIRST: Final = (SpendingReport.as_of.desc(), (SpendingReport.scope == NAT
 
 
 @dataclass(frozen=True, slots=True)
-class Figures:
+class SpendingFigures:
     """A unit's money in satang. `committed` is under contract or reserved, and not yet paid."""
 
     budget: int
     committed: int
     paid: int
-    capital: Figures | None = None
+    capital: SpendingFigures | None = None
 
     @property
     def uncommitted(self) -> int:
         """The budget that is neither paid nor committed."""
         return self.budget - self.committed - self.paid
 
-    def part(self, expense: str) -> Figures | None:
+    def part(self, expense: str) -> SpendingFigures | None:
         """Return all, current or capital expenditure, or None if the report does not split them."""
         if expense == "all":
             return self
         if expense == "capital" or (capital := self.capital) is None:
             return self.capital
-        return Figures(self.budget - capital.budget, self.committed - capital.committed, self.paid - capital.paid)
+        return SpendingFigures(
+            self.budget - capital.budget, self.committed - capital.committed, self.paid - capital.paid
+        )
 
     def percent(self, measure: str = "used", expense: str = "all") -> Decimal | None:
         """Return the share of the budget that is paid or used, or None without a budget."""
@@ -55,7 +57,7 @@ class Figures:
         return Decimal(part.paid + (part.committed if measure == "used" else 0)) * 100 / part.budget
 
 
-class Comparison(NamedTuple):
+class AmountComparison(NamedTuple):
     """One amount according to the office and to the Comptroller General."""
 
     own: int | None
@@ -67,7 +69,9 @@ class Comparison(NamedTuple):
         return None if self.own is None or self.control is None else self.own - self.control
 
 
-def compare(ledger_breakdown: Breakdown, control: Figures | None) -> dict[str, Comparison]:
+def compare_with_control(
+    ledger_breakdown: BudgetBreakdown, control: SpendingFigures | None
+) -> dict[str, AmountComparison]:
     """Compare the amounts that both the unit's ledger and the Comptroller General's report state.
 
     The Comptroller General does not separate uncommitted money from returned and lapsed money, so it is compared only
@@ -76,11 +80,11 @@ def compare(ledger_breakdown: Breakdown, control: Figures | None) -> dict[str, C
     names = ["budget", "paid", "committed"]
     if not (ledger_breakdown.returned or ledger_breakdown.lapsed):
         names.append("uncommitted")
-    return {name: Comparison(getattr(ledger_breakdown, name), getattr(control, name, None)) for name in names}
+    return {name: AmountComparison(getattr(ledger_breakdown, name), getattr(control, name, None)) for name in names}
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class PeerRank:
     """The rank of a province among provinces, or a cluster among clusters. Rank 1 has the highest share."""
 
     percent: Decimal
@@ -90,14 +94,14 @@ class Standing:
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
+class NationalReport:
     """The figures of all units on one day."""
 
     id: int
     scope: str
     as_of: dt.date
     file_name: str
-    units: Mapping[str, Figures]
+    units: Mapping[str, SpendingFigures]
 
     def peers(self, unit: str, measure: str = "used", expense: str = "all") -> dict[str, Decimal]:
         """Return the shares of the units of the same kind, including the unit itself."""
@@ -111,16 +115,16 @@ class Report:
             if (share := figures.percent(measure, expense)) is not None
         }
 
-    def standing(self, unit: str, measure: str = "used", expense: str = "all") -> Standing | None:
+    def rank_among_peers(self, unit: str, measure: str = "used", expense: str = "all") -> PeerRank | None:
         """Return a unit's rank and its peers' median, or None if the unit or all of its peers are missing."""
         shares = self.peers(unit, measure, expense)
         if unit not in shares or len(shares) == 1:
             return None
         ahead = sum(share > shares[unit] for share in shares.values())
-        return Standing(shares[unit], statistics.median(shares.values()), ahead + 1, len(shares))
+        return PeerRank(shares[unit], statistics.median(shares.values()), ahead + 1, len(shares))
 
 
-_UNITS: Final = Cache[str, Mapping[str, Figures]](20_000, weigh=len)
+_UNIT_FIGURES_CACHE: Final = Cache[str, Mapping[str, SpendingFigures]](20_000, weigh=len)
 
 
 def visible_to(scopes: Collection[str], fiscal_year: int) -> ColumnElement[bool]:
@@ -131,40 +135,44 @@ def visible_to(scopes: Collection[str], fiscal_year: int) -> ColumnElement[bool]
 
 def latest_reports(
     session: Session, scopes: Collection[str], fiscal_year: int, until: dt.date = dt.date.max
-) -> dict[str, Report]:
+) -> dict[str, NationalReport]:
     """Return the newest report that each unit sees. On the same date, a national office's import counts."""
     place = func.row_number().over(partition_by=SpendingReport.scope, order_by=NEWEST_FIRST).label("place")
     ranked = select(SpendingReport.id, place).where(visible_to(scopes, fiscal_year), SpendingReport.as_of <= until)
     newest = ranked.subquery()
     query = select(SpendingReport).join(newest, newest.c.id == SpendingReport.id).where(newest.c.place == 1)
-    reports: dict[str, Report] = {}
+    reports: dict[str, NationalReport] = {}
     for row in session.scalars(query.order_by(*NEWEST_FIRST)).all():
-        report = Report(row.id, row.scope, row.as_of, row.file_name, _units(session, row))
+        report = NationalReport(row.id, row.scope, row.as_of, row.file_name, _load_unit_figures(session, row))
         if row.scope == NATION:
             return dict.fromkeys(scopes, report) | reports
         reports[row.scope] = report
     return reports
 
 
-def latest_report(session: Session, scope: str, fiscal_year: int, until: dt.date = dt.date.max) -> Report | None:
+def latest_report(
+    session: Session, scope: str, fiscal_year: int, until: dt.date = dt.date.max
+) -> NationalReport | None:
     """Return the newest report that a unit, or the nation, sees."""
     return latest_reports(session, [scope], fiscal_year, until).get(scope)
 
 
-def history_of(session: Session, unit: str, fiscal_year: int) -> dict[dt.date, Figures]:
+def history_of(session: Session, unit: str, fiscal_year: int) -> dict[dt.date, SpendingFigures]:
     """Return a unit's figures on the date of each report, the oldest first."""
     query = select(SpendingReport.as_of, UnitSpending).join(UnitSpending)
     query = query.where(visible_to([unit], fiscal_year), UnitSpending.unit == unit).order_by(*NEWEST_FIRST)
-    return {day: _figures(row) for day, row in reversed(session.execute(query).all())}
+    return {day: _figures_from_row(row) for day, row in reversed(session.execute(query).all())}
 
 
-def _units(session: Session, report: SpendingReport) -> Mapping[str, Figures]:
+def _load_unit_figures(session: Session, report: SpendingReport) -> Mapping[str, SpendingFigures]:
     query = select(UnitSpending).filter_by(report_id=report.id).order_by(UnitSpending.unit)
-    return _UNITS.get_or_load(report.sha256, lambda: {row.unit: _figures(row) for row in session.scalars(query)})
+    return _UNIT_FIGURES_CACHE.get_or_load(
+        report.sha256, lambda: {row.unit: _figures_from_row(row) for row in session.scalars(query)}
+    )
 
 
-def _figures(row: UnitSpending) -> Figures:
+def _figures_from_row(row: UnitSpending) -> SpendingFigures:
     capital = None
     if row.capital_budget is not None:
-        capital = Figures(row.capital_budget, row.capital_committed or 0, row.capital_paid or 0)
-    return Figures(row.budget, row.committed, row.paid, capital)
+        capital = SpendingFigures(row.capital_budget, row.capital_committed or 0, row.capital_paid or 0)
+    return SpendingFigures(row.budget, row.committed, row.paid, capital)

@@ -7,12 +7,12 @@ from dataclasses import dataclass
 
 from engine import UnitOfWork
 from workflows.budget.monitoring.national.commands import is_possible_date, record_report
-from workflows.budget.monitoring.national.figures import Figures, Report
-from workflows.budget.readers.spending.reader import SpendingFile, read_spending, refusal
+from workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from workflows.budget.readers.spending.reader import SpendingFile, invalid_report_error, read_spending
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
-from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.imports.store import ParsedFile, mark_applied, require_ready
 from workflows.organization.geography import NATION
 
 
@@ -23,20 +23,20 @@ class ReportRecord:
     report_id: int | None
 
 
-def read_report(content: bytes, scope: str, now: dt.datetime) -> Parsed:
+def read_report(content: bytes, scope: str, now: dt.datetime) -> ParsedFile:
     """Read an upload. Raise `FileUnreadable` unless it has a possible date and includes the importing unit."""
     file = read_spending(content)
     if file.as_of is None or file.fiscal_year is None:
-        raise refusal("no_date")
+        raise invalid_report_error("no_date")
     if not is_possible_date(file.as_of, to_buddhist_year(file.fiscal_year), now):
-        raise refusal("date")
+        raise invalid_report_error("date")
     is_incomplete = scope == NATION and "missing_units" in file.notices
     if is_incomplete or scope not in {NATION, *(line.unit for line in file.lines)}:
-        raise refusal("missing_units", file.notices.get("missing_units", "") if scope == NATION else scope)
-    return Parsed(dump(file), rows=len(file.lines))
+        raise invalid_report_error("missing_units", file.notices.get("missing_units", "") if scope == NATION else scope)
+    return ParsedFile(dump(file), rows=len(file.lines))
 
 
-def previewed(stored: StoredImport) -> tuple[SpendingFile, int, Report]:
+def load_report_preview(stored: StoredImport) -> tuple[SpendingFile, int, NationalReport]:
     """Return an import's file, its fiscal year (B.E.) and the report that it would add."""
     file = build(parse(stored.content), SpendingFile)
     assert file.as_of is not None
@@ -44,14 +44,14 @@ def previewed(stored: StoredImport) -> tuple[SpendingFile, int, Report]:
     units = {}
     for line in file.lines:
         capital = line.amounts.get("capital")
-        units[line.unit] = Figures(*line.amounts["all"], Figures(*capital) if capital else None)
-    return file, to_buddhist_year(file.fiscal_year), Report(0, stored.scope, file.as_of, stored.name, units)
+        units[line.unit] = SpendingFigures(*line.amounts["all"], SpendingFigures(*capital) if capital else None)
+    return file, to_buddhist_year(file.fiscal_year), NationalReport(0, stored.scope, file.as_of, stored.name, units)
 
 
 def apply_report(uow: UnitOfWork, stored: StoredImport) -> None:
     """Record a previewed report, unless its figures are already recorded."""
     require_ready(stored)
-    file, year, new_report = previewed(stored)
+    file, year, new_report = load_report_preview(stored)
     report = record_report(
         uow, new_report.scope, year, new_report.as_of, new_report.units, file_name=stored.name, targets=file.targets
     )

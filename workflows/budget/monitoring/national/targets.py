@@ -22,7 +22,7 @@ from workflows.organization.geography import NATION
 MONTHS: Final = range(1, 13)
 
 
-class Slot(NamedTuple):
+class TargetSlot(NamedTuple):
     """The month, kind of expenditure and measure that a target applies to. Month 1 is October."""
 
     month: int
@@ -35,7 +35,7 @@ class Slot(NamedTuple):
         return f"{self.measure}_{self.expense}_{self.month}"
 
 
-class Target(NamedTuple):
+class SpendingTarget(NamedTuple):
     """The share of the budget to reach by the last day of a month."""
 
     percent: Decimal
@@ -44,32 +44,36 @@ class Target(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Targets:
+class SpendingTargets:
     """The targets of one fiscal year."""
 
-    slots: dict[Slot, Target]
+    slots: dict[TargetSlot, SpendingTarget]
 
-    def series(self, measure: str = "used", expense: str = "all") -> list[Target]:
+    def series(self, measure: str = "used", expense: str = "all") -> list[SpendingTarget]:
         """Return the targets of one kind, the earliest first."""
-        return [target for month in MONTHS if (target := self.slots.get(Slot(month, expense, measure)))]
+        return [target for month in MONTHS if (target := self.slots.get(TargetSlot(month, expense, measure)))]
 
-    def at(self, day: dt.date, measure: str = "used", expense: str = "all") -> Target | None:
+    def at(self, day: dt.date, measure: str = "used", expense: str = "all") -> SpendingTarget | None:
         """Return the target of the day's month, or else the next one. Callers should show its due date."""
         series = self.series(measure, expense)
-        return next((target for target in series if target.due_on >= day), self.slots.get(Slot(12, expense, measure)))
+        return next(
+            (target for target in series if target.due_on >= day), self.slots.get(TargetSlot(12, expense, measure))
+        )
 
-    def last_due(self, day: dt.date, measure: str = "used", expense: str = "all") -> Target | None:
+    def last_due(self, day: dt.date, measure: str = "used", expense: str = "all") -> SpendingTarget | None:
         """Return the latest target that should have been reached by a day."""
         return next((target for target in reversed(self.series(measure, expense)) if target.due_on <= day), None)
 
 
-def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> dict[str, Targets]:
+def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> dict[str, SpendingTargets]:
     """Return each unit's targets. Entered ones replace those in imported reports, which replace the shipped ones."""
-    targets_by_scope = {scope: Targets({}) for scope in scopes}
+    targets_by_scope = {scope: SpendingTargets({}) for scope in scopes}
 
-    def set_target(scope: str, slot: Slot, percent: Decimal | str | None, source: str) -> None:
+    def set_target(scope: str, slot: TargetSlot, percent: Decimal | str | None, source: str) -> None:
         target = (
-            None if percent is None else Target(Decimal(percent), fiscal_month_end(fiscal_year, slot.month), source)
+            None
+            if percent is None
+            else SpendingTarget(Decimal(percent), fiscal_month_end(fiscal_year, slot.month), source)
         )
         for targets in targets_by_scope.values() if scope == NATION else [targets_by_scope[scope]]:
             if target:
@@ -77,27 +81,29 @@ def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> 
             else:
                 targets.slots.pop(slot, None)
 
-    for row in _shipped():
+    for row in _shipped_targets():
         for measure in MEASURES if int(row["fiscal_year"]) == fiscal_year else ():
-            set_target(NATION, Slot(int(row["month"]), row["expense"], measure), row[measure] or None, row["source"])
+            set_target(
+                NATION, TargetSlot(int(row["month"]), row["expense"], measure), row[measure] or None, row["source"]
+            )
     reports = select(SpendingReport.scope, SpendingReport.targets, SpendingReport.file_name)
     reports = reports.where(visible_to(scopes, fiscal_year))
     oldest_first = (SpendingReport.as_of, SpendingReport.scope == NATION, SpendingReport.id)
     for scope, report_targets, file_name in session.execute(reports.order_by(*oldest_first)):
         for month, expense, measure, percent in report_targets:
-            set_target(scope, Slot(month, expense, measure), percent, file_name)
+            set_target(scope, TargetSlot(month, expense, measure), percent, file_name)
     entries = select(TargetEntry).filter_by(fiscal_year=fiscal_year).where(TargetEntry.scope.in_({*scopes, NATION}))
     for entry in session.scalars(entries.order_by(TargetEntry.id)):
-        set_target(entry.scope, Slot(entry.month, entry.expense, entry.measure), entry.percent, entry.source)
+        set_target(entry.scope, TargetSlot(entry.month, entry.expense, entry.measure), entry.percent, entry.source)
     return targets_by_scope
 
 
-def targets_of(session: Session, scope: str, fiscal_year: int) -> Targets:
+def targets_of(session: Session, scope: str, fiscal_year: int) -> SpendingTargets:
     """Return the targets that a unit, or the nation, sees."""
     return targets_for(session, [scope], fiscal_year)[scope]
 
 
 @cache
-def _shipped() -> list[dict[str, str]]:
+def _shipped_targets() -> list[dict[str, str]]:
     text = files("workflows.budget.monitoring.national").joinpath("targets.csv").read_text("utf-8")
     return list(csv.DictReader(text.splitlines()))

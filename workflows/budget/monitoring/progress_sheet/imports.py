@@ -21,37 +21,37 @@ from typing_extensions import override
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.follow_up import hold_process
+from workflows.budget.ledger.follow_up import lock_year_process
 from workflows.budget.ledger.imports import mask_except_codes
 from workflows.budget.ledger.lines import AssignedLine, Portion
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import access_of
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import Expense, Outcome, StatementKind
-from workflows.budget.ledger.years import find_year, open_year, row_of, set_screening
-from workflows.budget.monitoring.progress_sheet.matching import Target, Targets
-from workflows.budget.monitoring.progress_sheet.preview import Answers, Review, budget_of
-from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
+from workflows.budget.ledger.years import find_year, load_project_row, open_year, set_screening
+from workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
+from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, budget_of
+from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.status import COMPLETE, REPORT_ORDER, in_force
+from workflows.budget.monitoring.reports.status import COMPLETE, REPORT_ORDER, reports_in_force
 from workflows.budget.readers.progress.headings import TABLE_KIND
 from workflows.budget.readers.progress.reader import read_progress, read_year_list
-from workflows.budget.readers.progress.records import ProgressLine, added
+from workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_common_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
-from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.imports.store import ParsedFile, mark_applied, require_ready
 from workflows.organization.geography import provinces_around
 from workflows.organization.models import Unit
 from workflows.plans.content.objects.name_matching import key_of
 
-_Part: TypeAlias = dict[str, Any]
+_Progress: TypeAlias = dict[str, Any]
 """Progress values with the optional keys `percent`, `end` (an ISO date), `note` and `obstacles`."""
 
 
@@ -60,7 +60,7 @@ class SheetFile:
     """The parsed content of a progress sheet, as an import stores it."""
 
     lines: Sequence[ProgressLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ class SheetRecord:
     reports: Sequence[int]
 
 
-class SheetReader(TableReader):
+class ProgressSheetReader(TableReader):
     """Reads a progress sheet, or else a project list, for one unit and fiscal year (B.E.)."""
 
     def __init__(self, unit: str, fiscal_year: int, kind: str = "") -> None:
@@ -82,7 +82,7 @@ class SheetReader(TableReader):
         self.kinds = (kind,) if kind else ("progress", "projects")
 
     @override
-    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+    def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
         unit = self._unit
         year = self._year
         if kind == "progress":
@@ -92,14 +92,14 @@ class SheetReader(TableReader):
                 opened, province=unit, members=provinces_around(unit), fiscal_year=year, choices=choices
             )
         content = dump(SheetFile(reading.lines, reading.findings))
-        return Parsed(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
+        return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
-    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+    def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
         return mask_except_codes(opened, TABLE_KIND)
 
 
-def file_of(stored: StoredImport) -> SheetFile:
+def load_sheet_file(stored: StoredImport) -> SheetFile:
     """Return the rows and findings of an import."""
     return build(parse(stored.content), SheetFile)
 
@@ -110,9 +110,9 @@ def split_scope(scope: str) -> tuple[str, int]:
     return unit, int(year)
 
 
-def review_of(session: Session, stored: StoredImport, answers: Answers) -> Review:
+def review_of(session: Session, stored: StoredImport, answers: PreviewAnswers) -> SheetPreview:
     """Return the preview of an import under the user's answers."""
-    return Review(session, *split_scope(stored.scope), file_of(stored).lines, answers)
+    return SheetPreview(session, *split_scope(stored.scope), load_sheet_file(stored).lines, answers)
 
 
 def lock_scope(uow: UnitOfWork, scope: str) -> None:
@@ -121,11 +121,11 @@ def lock_scope(uow: UnitOfWork, scope: str) -> None:
     access_of(uow).require_write(unit)
     uow.session.get(Unit, unit, with_for_update={"key_share": True})
     if year := find_year(uow.session, unit, fiscal_year):
-        hold_process(uow, year.id)
+        lock_year_process(uow, year.id)
         lock_year(uow, year.id)
 
 
-def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> SheetRecord:
+def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:
     """Import a previewed sheet. Doubtful figures must have been confirmed."""
     lock_scope(uow, stored.scope)
     require_ready(stored)
@@ -135,7 +135,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
     if not review.lines or (review.doubts and answers.confirmed != review.fingerprint):
         raise PreviewOutdated(target=True)
     year = _add_projects(uow, review)
-    targets = Targets(uow.session, year.id)
+    targets = RowTargets(uow.session, year.id)
     by_activity_uid = {
         target.activities[0].uid: target for target in targets.by_key.values() if len(target.activities) == 1
     }
@@ -151,7 +151,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
 
     statements = record_lines(StatementKind.REGISTERED, budget_lines(review, targets, matched))
     statements += record_lines(StatementKind.SPENDING, spending_lines(review, targets, matched))
-    reports = record_reports(uow, year.id, list(reports_of(uow.session, year.id, review, targets, matched)))
+    reports = record_reports(uow, year.id, list(reports_from_sheet(uow.session, year.id, review, targets, matched)))
     sheet_record = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
     outcome = {
         "as_of": answers.as_of.isoformat(),
@@ -160,49 +160,51 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: Answers) -> Shee
         "reports": len(reports),
         "unassigned": sum(line.has_spending and key not in matched for key, line in review.lines.items()),
     }
-    mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
+    mark_applied(stored, outcome=outcome, rejected=dump(replace(load_sheet_file(stored), lines=())), now=uow.now)
     stored.undo = dump(sheet_record)
     return sheet_record
 
 
-def _add_projects(uow: UnitOfWork, review: Review) -> BudgetYear:
+def _add_projects(uow: UnitOfWork, review: SheetPreview) -> BudgetYear:
     if review.year and not review.new:
         return review.year
-    existing_rows = [row_of(uow.session, project) for project in review.targets.projects]
+    existing_rows = [load_project_row(uow.session, project) for project in review.targets.projects]
     year = open_year(uow, review.unit, review.fiscal_year, [*existing_rows, *review.projects])
-    results: dict[str, tuple[Outcome, int] | None] = {}
+    results: dict[str, tuple[ScreeningOutcome, int] | None] = {}
     for key, line in review.new.items():
         if line.result:
-            supported = 0 if line.result == Outcome.UNSUPPORTED else line.allotted or 0
-            results[key] = (Outcome(line.result), supported)
+            supported = 0 if line.result == ScreeningOutcome.UNSUPPORTED else line.allotted or 0
+            results[key] = (ScreeningOutcome(line.result), supported)
         else:
             results[key] = None
     set_screening(uow, year.id, results, on=review.answers.as_of)
     return year
 
 
-def reports_of(
-    session: Session, year_id: int, review: Review, targets: Targets, matched: Mapping[str, Target]
+def reports_from_sheet(
+    session: Session, year_id: int, review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]
 ) -> Iterator[NewReport]:
     """Yield a report for each project whose progress the sheet states."""
     projects = defaultdict(list)
     history = defaultdict(list)
     for key, target in matched.items():
         projects[target.project.id].append(key)
-    for report in session.scalars(select(Report).where(in_force([year_id])).order_by(*REPORT_ORDER)):
+    for report in session.scalars(select(ProgressReport).where(reports_in_force([year_id])).order_by(*REPORT_ORDER)):
         history[report.project_id].append(report)
     for project_id, keys in projects.items():
         day = max(map(review.day, keys))
-        rows = [_weighted(review.lines[key]) for key in keys]
+        rows = [_weighted_progress(review.lines[key]) for key in keys]
         by_activity = defaultdict(list)
         for key, row in zip(keys, rows, strict=True):
             for activity in matched[key].activities:
                 by_activity[str(activity.id)].append(row)
-        parts = {key: _combined(activity_rows) for key, activity_rows in by_activity.items()}
+        parts = {key: _combine_progress(activity_rows) for key, activity_rows in by_activity.items()}
         budgets = {str(key): amount for key, amount in targets.budget(targets.by_key[f"P{project_id}"]).items()}
-        last_progress = _known([earlier for earlier in history[project_id] if earlier.as_of <= day], budgets)
+        last_progress = _last_activity_progress(
+            [earlier for earlier in history[project_id] if earlier.as_of <= day], budgets
+        )
         omitted = [(last_progress[key], amount) for key, amount in budgets.items() if amount and key not in parts]
-        if progress := _whole(
+        if progress := _project_progress(
             rows, omitted, is_repeated=all(last_progress[key] == part for key, part in parts.items())
         ):
             percent = int(progress["percent"]) if "percent" in progress else None
@@ -212,56 +214,63 @@ def reports_of(
             )
 
 
-def _whole(rows: Sequence[tuple[_Part, int]], omitted: Sequence[tuple[_Part, int]], *, is_repeated: bool) -> _Part:
+def _project_progress(
+    rows: Sequence[tuple[_Progress, int]], omitted: Sequence[tuple[_Progress, int]], *, is_repeated: bool
+) -> _Progress:
     """Combine the sheet's rows and the omitted activities into the project's new progress.
 
     The end date of finished rows is not taken as the end date of the omitted work.
     """
-    stated = _combined(rows)
+    stated = _combine_progress(rows)
     if omitted and stated.get("percent") == COMPLETE:
         if is_repeated:
             return {}
-        if "end" not in _combined(omitted):
+        if "end" not in _combine_progress(omitted):
             stated.pop("end", None)
-    return {name: value for name, value in _combined([*rows, *omitted]).items() if name in stated}
+    return {name: value for name, value in _combine_progress([*rows, *omitted]).items() if name in stated}
 
 
-def _part(percent: float | None, end: dt.date | str | None, note: str | None, obstacles: str | None = None) -> _Part:
+def _make_progress(
+    percent: float | None, end: dt.date | str | None, note: str | None, obstacles: str | None = None
+) -> _Progress:
     values = {"percent": percent, "end": str(end) if end else None, "note": note or None, "obstacles": obstacles}
     return {name: value for name, value in values.items() if value is not None}
 
 
-def _weighted(line: ProgressLine) -> tuple[_Part, int]:
+def _weighted_progress(line: ProgressLine) -> tuple[_Progress, int]:
     end = line.expected_end.last if line.expected_end else None
     note = line.note if line.remark is None else line.remark
-    return _part(line.progress, end, note, line.obstacles), line.allotted or 1
+    return _make_progress(line.progress, end, note, line.obstacles), line.allotted or 1
 
 
-def _combined(parts: Sequence[tuple[_Part, int]]) -> _Part:
+def _combine_progress(parts: Sequence[tuple[_Progress, int]]) -> _Progress:
     """Return the latest end, all notes, and the progress weighted by budget if every part states one."""
     percent = None
     if all("percent" in part for part, _ in parts):
         weighted_sum = sum(round(part["percent"] * 100) * weight for part, weight in parts)
         percent = weighted_sum // sum(weight for _, weight in parts) / 100
-    return _part(
-        percent, max(part.get("end", "") for part, _ in parts), _joined(parts, "note"), _joined(parts, "obstacles")
+    return _make_progress(
+        percent,
+        max(part.get("end", "") for part, _ in parts),
+        _join_texts(parts, "note"),
+        _join_texts(parts, "obstacles"),
     )
 
 
-def _joined(parts: Sequence[tuple[_Part, int]], name: str) -> str | None:
+def _join_texts(parts: Sequence[tuple[_Progress, int]], name: str) -> str | None:
     texts = dict.fromkeys(text for part, _ in parts if name in part for text in part[name].split("; "))
     return "; ".join(filter(None, texts))[:2000] if texts else None
 
 
-def _known(reports: Sequence[Report], activities: Collection[str]) -> dict[str, _Part]:
+def _last_activity_progress(reports: Sequence[ProgressReport], activities: Collection[str]) -> dict[str, _Progress]:
     """Return the last reported progress of each activity. A project's new end date applies to all activities."""
-    progress_by_activity: dict[str, _Part] = {key: {} for key in activities}
+    progress_by_activity: dict[str, _Progress] = {key: {} for key in activities}
     end = None
     for report in reports:
         stored = json.loads(report.parts or "{}")
         for key, part in progress_by_activity.items():
             if report.parts is None:
-                part.update(_part(None, None if report.expected_end == end else report.expected_end, None))
+                part.update(_make_progress(None, None if report.expected_end == end else report.expected_end, None))
             elif key in stored:
                 part.pop("note", None)
                 part.pop("obstacles", None)
@@ -270,24 +279,27 @@ def _known(reports: Sequence[Report], activities: Collection[str]) -> dict[str, 
     return progress_by_activity
 
 
-def budget_lines(review: Review, targets: Targets, matched: Mapping[str, Target]) -> list[NewLine]:
+def budget_lines(review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
     """Return the registered budget's lines with the sheet's additions and accepted corrections.
 
     The list is empty if the sheet neither adds nor corrects anything.
     """
     updated = review.other_budgets if review.answers.updates_budget and review.may_update_budget else {}
     lines = [
-        _line(key, line, Portion(amount), matched[key], targets)
+        _build_ledger_line(key, line, Portion(amount), matched[key], targets)
         for key, line in review.lines.items()
         if (amount := budget_of(line)) is not None and (key in review.new or matched.get(key) in updated)
     ]
     replaced = {activity_id for line in lines for activity_id in line.shares or ()}
     basis = targets.position.basis
     earlier = targets.position.lines[basis.kind] if basis and lines and not review.registers else ()
-    return [*(remaining for earlier_line in earlier if (remaining := _without(earlier_line, replaced))), *lines]
+    return [
+        *(remaining for earlier_line in earlier if (remaining := _line_without_activities(earlier_line, replaced))),
+        *lines,
+    ]
 
 
-def spending_lines(review: Review, targets: Targets, matched: Mapping[str, Target]) -> list[NewLine]:
+def spending_lines(review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
     """Return the sheet's spending, and the earlier lines that it does not replace, each with its own date."""
     position = targets.position
     earlier = {earlier_line.line.key: earlier_line for earlier_line in position.lines.get(StatementKind.SPENDING, ())}
@@ -297,7 +309,7 @@ def spending_lines(review: Review, targets: Targets, matched: Mapping[str, Targe
             line = replace(row, paid=earlier[key].line.paid) if row.paid is None and key in earlier else row
             target = matched.get(key)
             amount = line.allotted or (line.paid or 0) + (line.unpaid or 0)
-            new_line = _line(key, line, Portion(amount, line.unpaid, line.paid), target, targets)
+            new_line = _build_ledger_line(key, line, Portion(amount, line.unpaid, line.paid), target, targets)
             lines.append(replace(new_line, as_of=review.day(key)))
     keys = {line.key for line in lines}
     fresh = [line for line in lines if line.key not in earlier]  # Such a row may be an earlier one under another name.
@@ -308,17 +320,19 @@ def spending_lines(review: Review, targets: Targets, matched: Mapping[str, Targe
     for key, earlier_line in earlier.items() if lines else ():
         is_renamed = not names.isdisjoint((earlier_line.line.code, key_of(earlier_line.line.text)))
         is_gone = not earlier_line.portions and key not in review.lines and (is_complete or is_renamed)
-        if key not in keys and not is_gone and (remaining := _without(earlier_line, replaced)):
+        if key not in keys and not is_gone and (remaining := _line_without_activities(earlier_line, replaced)):
             lines.append(
                 replace(remaining, as_of=earlier_line.line.as_of or position.statements[StatementKind.SPENDING].as_of)
             )
     return lines
 
 
-def _line(key: str, line: ProgressLine, money: Portion, target: Target | None, targets: Targets) -> NewLine:
+def _build_ledger_line(
+    key: str, line: ProgressLine, money: Portion, target: RowTarget | None, targets: RowTargets
+) -> NewLine:
     """Convert a row to a ledger line, dividing its money among the target's activities by their budgets."""
     weights = targets.budget(target) if target else {}
-    parts = [_divided(satang, list(weights.values())) for satang in money]
+    parts = [_divide_amount(satang, list(weights.values())) for satang in money]
     shares = {
         activity_id: Portion(amount or 0, committed, paid)
         for activity_id, amount, committed, paid in zip(weights, *parts, strict=True)
@@ -343,7 +357,7 @@ def _line(key: str, line: ProgressLine, money: Portion, target: Target | None, t
     )
 
 
-def _divided(amount: int | None, weights: list[int]) -> list[int | None]:
+def _divide_amount(amount: int | None, weights: list[int]) -> list[int | None]:
     """Divide an amount in proportion, exactly to the satang."""
     if amount is None or not weights:
         return [None] * len(weights)
@@ -351,7 +365,7 @@ def _divided(amount: int | None, weights: list[int]) -> list[int | None]:
     return [amount * end // edges[-1] - amount * start // edges[-1] for start, end in pairwise(edges)]
 
 
-def _without(assigned: AssignedLine, activities: Collection[int]) -> NewLine | None:
+def _line_without_activities(assigned: AssignedLine, activities: Collection[int]) -> NewLine | None:
     """Return an earlier line without the shares of some activities, unless nothing remains."""
     line = assigned.line
     remaining = {key: part for key, part in assigned.portions.items() if key not in activities}
@@ -367,6 +381,6 @@ def _without(assigned: AssignedLine, activities: Collection[int]) -> NewLine | N
         expense=Expense(line.expense) if line.expense else None,
         key=line.key,
         shares=remaining or None,
-        committed=added(*(part.committed for part in remaining.values())) if removed else line.committed,
-        paid=added(*(part.paid for part in remaining.values())) if removed else line.paid,
+        committed=sum_known_amounts(*(part.committed for part in remaining.values())) if removed else line.committed,
+        paid=sum_known_amounts(*(part.paid for part in remaining.values())) if removed else line.paid,
     )

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, position_of
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.imports.readers.tables import plain_heading
@@ -20,7 +20,7 @@ from workflows.plans.content.objects.name_matching import key_of
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Target:
+class RowTarget:
     """The project or single activity that a row can refer to. `key` is `P` or `A`, followed by its id."""
 
     key: str
@@ -29,7 +29,7 @@ class Target:
     name: str
 
 
-def keyed(lines: Iterable[ProgressLine]) -> dict[str, ProgressLine]:
+def index_rows_by_key(lines: Iterable[ProgressLine]) -> dict[str, ProgressLine]:
     """Return the rows by a key that stays the same in later versions of the sheet."""
     seen = Counter[str]()
     lines_by_key = {}
@@ -45,35 +45,35 @@ def digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:16]
 
 
-class Targets:
+class RowTargets:
     """An index of a year's projects and activities, with their money. It is empty if the year is not open."""
 
     def __init__(self, session: Session, year_id: int | None) -> None:
-        self.position = position_of(session, year_id) if year_id else YearPosition({}, {})
-        self.by_key: dict[str, Target] = {}
-        self._codes: defaultdict[str, set[Target]] = defaultdict(set)
-        self._names: defaultdict[str, set[Target]] = defaultdict(set)
-        self._earlier: dict[str, Target] = {}
-        query = select(YearProject).where(YearProject.year_id == year_id, YearProject.state != State.DROPPED)
+        self.position = load_year_position(session, year_id) if year_id else YearPosition({}, {})
+        self.by_key: dict[str, RowTarget] = {}
+        self._codes: defaultdict[str, set[RowTarget]] = defaultdict(set)
+        self._names: defaultdict[str, set[RowTarget]] = defaultdict(set)
+        self._earlier_matches: dict[str, RowTarget] = {}
+        query = select(YearProject).where(YearProject.year_id == year_id, YearProject.state != ProjectState.DROPPED)
         self.projects = session.scalars(query.order_by(YearProject.id)).all()
         parts = defaultdict(list)
         for activity in activities_of(session, year_id or 0).values():
             parts[activity.project_id, activity.state].append(activity)
         for project in self.projects:
-            self._add(project, tuple(parts[project.id, project.state]))
+            self._index_project(project, tuple(parts[project.id, project.state]))
         self._add_ledger_lines()
 
-    def _add(self, project: YearProject, activities: tuple[YearActivity, ...]) -> None:
-        whole = Target(f"P{project.id}", project, activities, project.name)
+    def _index_project(self, project: YearProject, activities: tuple[YearActivity, ...]) -> None:
+        whole = RowTarget(f"P{project.id}", project, activities, project.name)
         parts = [
-            Target(f"A{activity.id}", project, (activity,), f"{project.name} / {activity.name}")
+            RowTarget(f"A{activity.id}", project, (activity,), f"{project.name} / {activity.name}")
             for activity in activities
         ]
         self.by_key |= {target.key: target for target in (whole, *(parts if parts[1:] else ()))}
         for code in filter(None, map(plain_heading, (project.code, *project.codes.values()))):
             self._codes[code].add(whole)
         self._names[key_of(project.name)].add(whole)
-        self._earlier |= {target.activities[0].uid: target if parts[1:] else whole for target in parts}
+        self._earlier_matches |= {target.activities[0].uid: target if parts[1:] else whole for target in parts}
         for part in parts:
             if (name := key_of(part.activities[0].name)) != key_of(project.name):
                 self._names[name].add(part if parts[1:] else whole)
@@ -85,23 +85,23 @@ class Targets:
         names = set(self._names)
         for assigned in (assigned for _kind, lines in sorted(self.position.lines.items()) for assigned in lines):
             if not assigned.remainder and (target := by_ids.get(frozenset(assigned.portions))):
-                self._earlier[assigned.line.key] = target
+                self._earlier_matches[assigned.line.key] = target
                 if (code := plain_heading(assigned.line.code)) and code not in codes:
                     self._codes[code].add(target)
                 if (name := key_of(assigned.line.text)) not in names:
                     self._names[name].add(target)
 
-    def budget(self, target: Target) -> Mapping[int, int]:
+    def budget(self, target: RowTarget) -> Mapping[int, int]:
         """Return the current budget of a target's activities by id."""
         return {activity.id: self.position.of(activity.id).budget or 0 for activity in target.activities}
 
-    def find(self, key: str, line: ProgressLine) -> Target | None:
+    def find(self, key: str, line: ProgressLine) -> RowTarget | None:
         """Match a row by its code and then by its name. Return None if there is no unambiguous match."""
         code_matches = self._codes.get(plain_heading(line.code), set())
         name_matches = self._names.get(key_of(line.name), set())
         projects = {candidate.project for candidate in code_matches}
         agreed = {candidate for candidate in name_matches if candidate.project in projects}
-        candidates = {self._part(candidate, line) for candidate in agreed or code_matches or name_matches}
+        candidates = {self._narrow_to_activity(candidate, line) for candidate in agreed or code_matches or name_matches}
         if (marked := self.by_key.get(line.mark)) and marked.project in {candidate.project for candidate in candidates}:
             return marked
         for fits in (
@@ -109,9 +109,9 @@ class Targets:
             lambda candidate: sum(self.budget(candidate).values()) == line.allotted,
         ):
             candidates = set(filter(fits, candidates)) or candidates
-        earlier = self._earlier.get(key)
+        earlier = self._earlier_matches.get(key)
         # Identical rows can change order between sheets.
-        has_duplicate = f"{key.partition('-')[0]}-2" in self._earlier
+        has_duplicate = f"{key.partition('-')[0]}-2" in self._earlier_matches
         if earlier and not (has_duplicate and len(candidates) == 1):
             return earlier
         if len(candidates) != 1 or (code_matches and name_matches and not agreed):
@@ -120,7 +120,7 @@ class Targets:
         is_other_code = not code_matches and line.code and len(line.code) == len(target.project.code)
         return None if is_other_code else target
 
-    def _part(self, target: Target, line: ProgressLine) -> Target:
+    def _narrow_to_activity(self, target: RowTarget, line: ProgressLine) -> RowTarget:
         parts = [
             activity
             for activity in target.activities

@@ -8,11 +8,11 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import State
-from workflows.budget.monitoring.progress_sheet.matching import Targets
-from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.ledger.states import ProjectState
+from workflows.budget.monitoring.progress_sheet.matching import RowTargets
+from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.core.money import to_baht
-from workflows.core.spreadsheets import Sheet
+from workflows.core.spreadsheets import ExportSheet
 
 _HEADINGS: Final = (
     "รหัสโครงการ",
@@ -29,17 +29,17 @@ _HEADINGS: Final = (
 )
 
 
-def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet:
+def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> ExportSheet:
     """Return a row for each activity that may have money, and for spending that is not assigned yet."""
-    targets = Targets(session, year.id)
-    statuses = statuses_of(session, [year.id], today)
+    targets = RowTargets(session, year.id)
+    statuses = reported_statuses(session, [year.id], today)
     rows = []
     for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
         project = target.project
         activity = target.activities[0]
         money = targets.position.of(activity.id)
         status = statuses.get(project.id)
-        if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
+        if project.state == ProjectState.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name
             baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
             progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
@@ -50,4 +50,4 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet
             baht = [to_baht(satang) for satang in (line.amount, remainder.committed, remainder.paid)]
             rows.append((line.code, line.text, None, None, *baht))
     padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
-    return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)
+    return ExportSheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)

@@ -12,24 +12,24 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position, summed
+from workflows.budget.ledger.balances import BudgetPosition, sum_positions
 from workflows.budget.ledger.models import Movement
 from workflows.budget.ledger.owners import is_own_office
-from workflows.budget.ledger.states import Outcome, StatementKind
+from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import ProjectRow, find_year
-from workflows.budget.monitoring.progress_sheet.matching import Target, Targets, digest, keyed
+from workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets, digest, index_rows_by_key
 from workflows.budget.monitoring.progress_sheet.projects import new_projects
-from workflows.budget.readers.progress.records import ProgressLine, added, latest
+from workflows.budget.readers.progress.records import ProgressLine, latest_lines, sum_known_amounts
 from workflows.core.fiscal_years import to_common_year
 
 NEW = "new"
 SKIP = "skip"
 UNASSIGNED = "unassigned"
-_JUMP: Final = 10
+_SUSPICIOUS_FACTOR: Final = 10
 
 
 @dataclass(frozen=True, slots=True)
-class Answers:
+class PreviewAnswers:
     """The choices that the planner makes on the preview page."""
 
     as_of: dt.date
@@ -38,7 +38,7 @@ class Answers:
     confirmed: str = ""  # The `fingerprint` of the doubtful figures that the planner has confirmed.
 
 
-class Doubt(NamedTuple):
+class DoubtfulFigure(NamedTuple):
     """A figure that needs confirmation, and the one that it conflicts with."""
 
     reason: str
@@ -49,44 +49,46 @@ class Doubt(NamedTuple):
 
 def budget_of(line: ProgressLine) -> int | None:
     """Return the money that a row has received. A Y2 project has none until it spends."""
-    is_waiting = line.result in (Outcome.Y2, Outcome.UNSUPPORTED) and not (line.paid or line.committed)
+    is_waiting = line.result in (ScreeningOutcome.Y2, ScreeningOutcome.UNSUPPORTED) and not (
+        line.paid or line.committed
+    )
     return None if is_waiting else line.allotted
 
 
-class Review:
+class SheetPreview:
     """Compares a file's rows with a unit's fiscal year (B.E.), which need not be open."""
 
     def __init__(
-        self, session: Session, unit: str, fiscal_year: int, lines: Sequence[ProgressLine], answers: Answers
+        self, session: Session, unit: str, fiscal_year: int, lines: Sequence[ProgressLine], answers: PreviewAnswers
     ) -> None:
         self._session = session
         self.unit = unit
         self.fiscal_year = fiscal_year
         self.answers = answers
         self.year = find_year(session, unit, fiscal_year)
-        self.targets = Targets(session, self.year.id if self.year else None)
+        self.targets = RowTargets(session, self.year.id if self.year else None)
         self.may_add = self.year is None or self.year.document_id is None
         self.registers = self.may_add and not self.targets.projects
         year_lines = [line for line in lines if line.year in (None, to_common_year(fiscal_year))]
-        rows = keyed(
-            line if line.result and budget_of(line) is None else line.with_zeros() for line in latest(year_lines)
+        rows = index_rows_by_key(
+            line if line.result and budget_of(line) is None else line.with_zeros() for line in latest_lines(year_lines)
         )
         self.other_years = len(lines) - len(year_lines)
         self.earlier_rows = len(year_lines) - len(rows)
         self.has_figures = any(line.has_figures for line in year_lines)
         self.lines: dict[str, ProgressLine] = {}
-        self.matched: dict[str, Target] = {}
+        self.matched: dict[str, RowTarget] = {}
         self.unmatched: dict[str, tuple[ProgressLine, str]] = {}  # Each row with the action chosen for it.
         self.new: dict[str, ProgressLine] = {}
         newest = stated_date(year_lines, fiscal_year)
         for key, line in rows.items():
             older_date = line.as_of if line.as_of and newest and line.as_of < newest else None
-            self._place(
+            self._classify_row(
                 key, replace(line, as_of=min(older_date or answers.as_of, answers.as_of)), is_old=bool(older_date)
             )
-        self.outdated = self._outdated()
+        self.outdated = self._find_outdated_rows()
 
-    def _place(self, key: str, line: ProgressLine, *, is_old: bool) -> None:
+    def _classify_row(self, key: str, line: ProgressLine, *, is_old: bool) -> None:
         """Match a row with a target, or else apply the planner's choice or the default action to it."""
         target = self.targets.find(key, line)
         if target is None:
@@ -111,7 +113,7 @@ class Review:
         """The actions that are available for an unmatched row, apart from choosing its target."""
         return (UNASSIGNED, NEW, SKIP) if self.may_add else (UNASSIGNED, SKIP)
 
-    def _outdated(self) -> set[str]:
+    def _find_outdated_rows(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
         position = self.targets.position
         days = defaultdict[object, dt.date](lambda: dt.date.min)
@@ -133,7 +135,7 @@ class Review:
         """Return the date of a row's figures."""
         return self.lines[key].as_of or self.answers.as_of
 
-    def by_target(self) -> dict[Target, list[ProgressLine]]:
+    def by_target(self) -> dict[RowTarget, list[ProgressLine]]:
         """Return the matched rows by target, without the outdated rows."""
         lines_by_target = defaultdict(list)
         for key, target in self.matched.items():
@@ -149,7 +151,7 @@ class Review:
         """
         used_uids = {project.uid for project in self.targets.projects}
         rows = new_projects(self._session, self.unit, self.fiscal_year, self.new, used_uids) if self.new else []
-        if any(row.rank for row in rows) or all(line.result != Outcome.Y2 for line in self.new.values()):
+        if any(row.rank for row in rows) or all(line.result != ScreeningOutcome.Y2 for line in self.new.values()):
             return rows
         last_rank = max([len(used_uids), *(project.rank or 0 for project in self.targets.projects)])
         return [replace(row, rank=rank) for rank, row in enumerate(rows, last_rank + 1)]
@@ -166,9 +168,9 @@ class Review:
         )
 
     @cached_property
-    def other_budgets(self) -> dict[Target, int]:
+    def other_budgets(self) -> dict[RowTarget, int]:
         """The budgets that the sheet states differently from the ledger."""
-        stated = {target: added(*map(budget_of, lines)) for target, lines in self.by_target().items()}
+        stated = {target: sum_known_amounts(*map(budget_of, lines)) for target, lines in self.by_target().items()}
         return {
             target: budget
             for target, budget in stated.items()
@@ -188,13 +190,13 @@ class Review:
         )
 
     @cached_property
-    def doubts(self) -> list[Doubt]:
+    def doubts(self) -> list[DoubtfulFigure]:
         """The figures that are probably typing errors."""
         unmatched_rows = [(None, [line]) for key, line in self.lines.items() if key not in self.matched]
         return [
             doubt
             for target, lines in (*self.by_target().items(), *unmatched_rows)
-            for doubt in self._doubts(target, lines)
+            for doubt in self._find_doubts(target, lines)
         ]
 
     @property
@@ -202,50 +204,56 @@ class Review:
         """A hash of the doubtful figures, so that a confirmation covers only the figures that were shown."""
         return digest(repr([(doubt.reason, doubt.line.at, doubt.amount, doubt.other) for doubt in self.doubts]))
 
-    def _has_newer_report(self, target: Target, day: dt.date) -> bool:
+    def _has_newer_report(self, target: RowTarget, day: dt.date) -> bool:
         reported = self.targets.position.reported
         return any(reported[activity.id][-1].as_of > day for activity in target.activities if activity.id in reported)
 
-    def _known(self, target: Target | None, day: dt.date) -> Position:
+    def _ledger_position(self, target: RowTarget | None, day: dt.date) -> BudgetPosition:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
-        known = summed(self.targets.position.of(activity.id) for activity in (target.activities if target else ()))
+        known = sum_positions(
+            self.targets.position.of(activity.id) for activity in (target.activities if target else ())
+        )
         if target and self._has_newer_report(target, day):
             imported = self.targets.position.imported
             figures = [imported[activity.id] for activity in target.activities if activity.id in imported]
-            known.paid = added(*(figure.paid for figure in figures))
-            known.committed = added(*(figure.committed for figure in figures))
+            known.paid = sum_known_amounts(*(figure.paid for figure in figures))
+            known.committed = sum_known_amounts(*(figure.committed for figure in figures))
         return known
 
-    def _doubts(self, target: Target | None, lines: Sequence[ProgressLine]) -> Iterator[Doubt]:
-        known = self._known(target, lines[0].as_of or self.answers.as_of)
-        paid = added(*(line.paid for line in lines))
-        sheet_budget = added(*map(budget_of, lines))
+    def _find_doubts(self, target: RowTarget | None, lines: Sequence[ProgressLine]) -> Iterator[DoubtfulFigure]:
+        known = self._ledger_position(target, lines[0].as_of or self.answers.as_of)
+        paid = sum_known_amounts(*(line.paid for line in lines))
+        sheet_budget = sum_known_amounts(*map(budget_of, lines))
         spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)
         budget = min((amount for amount in (sheet_budget, known.budget) if amount is not None), default=None)
-        if sheet_budget and known.budget and max(sheet_budget, known.budget) >= _JUMP * min(sheet_budget, known.budget):
-            yield Doubt("budget_jump", lines[0], sheet_budget, known.budget)
+        if (
+            sheet_budget
+            and known.budget
+            and max(sheet_budget, known.budget) >= _SUSPICIOUS_FACTOR * min(sheet_budget, known.budget)
+        ):
+            yield DoubtfulFigure("budget_jump", lines[0], sheet_budget, known.budget)
         elif budget is not None and spent > budget:
-            yield Doubt("overspent", lines[0], spent, budget)
+            yield DoubtfulFigure("overspent", lines[0], spent, budget)
         elif paid is not None and paid < (known.paid or 0):
-            yield Doubt("went_back", lines[0], paid, known.paid or 0)
-        elif paid and known.paid and 0 < _JUMP * known.paid <= paid:
-            yield Doubt("paid_jump", lines[0], paid, known.paid)
+            yield DoubtfulFigure("went_back", lines[0], paid, known.paid or 0)
+        elif paid and known.paid and 0 < _SUSPICIOUS_FACTOR * known.paid <= paid:
+            yield DoubtfulFigure("paid_jump", lines[0], paid, known.paid)
         yield from _falling_contracts(lines, known)
         if len({(line.title, line.allotted, line.paid) for line in lines}) < len(lines):
-            yield Doubt("repeated", lines[0], paid or 0, 0)
+            yield DoubtfulFigure("repeated", lines[0], paid or 0, 0)
 
 
-def _falling_contracts(lines: Sequence[ProgressLine], known: Position) -> Iterator[Doubt]:
+def _falling_contracts(lines: Sequence[ProgressLine], known: BudgetPosition) -> Iterator[DoubtfulFigure]:
     """Yield a doubt if a commitment falls by more than the new payments explain."""
     if all(line.paid is None for line in lines):  # The known payments stay in force.
         lines = [replace(lines[0], paid=known.paid), *lines[1:]]
-    unpaid = added(*(line.unpaid for line in lines))
+    unpaid = sum_known_amounts(*(line.unpaid for line in lines))
     if unpaid is None or known.committed is None or unpaid >= known.committed:
         return
     used = unpaid + sum(line.paid or 0 for line in lines)
     used_before = known.committed + (known.paid or 0)
     if used < used_before:
-        yield Doubt("contract_fell", lines[0], used, used_before)
+        yield DoubtfulFigure("contract_fell", lines[0], used, used_before)
 
 
 def stated_date(lines: Sequence[ProgressLine], fiscal_year: int) -> dt.date | None:

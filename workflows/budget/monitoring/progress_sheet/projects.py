@@ -18,7 +18,7 @@ from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.name_matching import Surroundings, key_of
 
-UNTIED = "sheet-"
+SHEET_UID_PREFIX = "sheet-"
 """The uid prefix of a project that is not known to be in the development plan."""
 
 
@@ -32,7 +32,7 @@ def new_projects(
     surroundings = Surroundings.of(session, unit)
     source = source_for_year(session, unit, fiscal_year)
     find_office = cache(surroundings.office)
-    rows = [_project(group, surroundings) for group in groups.values()]
+    rows = [_build_project_row(group, surroundings) for group in groups.values()]
     rows = [replace(row, owner=find_office(row.owner_name) or "") if row.owner_name else row for row in rows]
     if source is None:
         return rows
@@ -75,14 +75,14 @@ def new_projects(
     return [link_to_plan(row) for row in rows]
 
 
-def _project(lines: Mapping[str, ProgressLine], surroundings: Surroundings) -> ProjectRow:
+def _build_project_row(lines: Mapping[str, ProgressLine], surroundings: Surroundings) -> ProjectRow:
     key, first = next(iter(lines.items()))
     activities = [
         ActivityRow(uid, line.activity, district=_district(line, surroundings)) for uid, line in lines.items()
     ]
     districts = {activity.district for activity in activities}
     return ProjectRow(
-        UNTIED + key,
+        SHEET_UID_PREFIX + key,
         first.name or first.code,
         activities,
         code=first.code if len({line.code for line in lines.values()}) == 1 else "",

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import orjson
 
-from workflows.budget.ledger.command_support import log, stamp, writable_year
+from workflows.budget.ledger.command_support import audit_columns, log_year_event, writable_year
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.states import Action
+from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.releases.preview import preview
+from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
@@ -20,7 +20,7 @@ def release_year(uow: Context, year_id: int, previewed: str | None = None) -> No
     Raises:
         BudgetChanged: The snapshot no longer has the hash `previewed`, or has no project.
     """
-    snapshot = preview(uow.session, writable_year(uow, year_id), day_of(uow.now))
+    snapshot = build_snapshot(uow.session, writable_year(uow, year_id), day_of(uow.now))
     sha256 = snapshot.sha256
     if previewed not in (None, sha256) or not snapshot.projects:
         raise BudgetChanged
@@ -28,8 +28,10 @@ def release_year(uow: Context, year_id: int, previewed: str | None = None) -> No
         if current.sha256 == sha256:
             return
         current.ended_at = uow.now
-    uow.session.add(DeliveryRelease(**stamp(uow, year_id), sha256=sha256, content=orjson.dumps(snapshot).decode()))
-    log(uow, year_id, Action.PUBLISHED)
+    uow.session.add(
+        DeliveryRelease(**audit_columns(uow, year_id), sha256=sha256, content=orjson.dumps(snapshot).decode())
+    )
+    log_year_event(uow, year_id, LedgerAction.PUBLISHED)
 
 
 def withdraw_year(uow: Context, year_id: int) -> None:
@@ -37,4 +39,4 @@ def withdraw_year(uow: Context, year_id: int) -> None:
     writable_year(uow, year_id)
     if current := current_release(uow.session, year_id):
         current.ended_at = uow.now
-        log(uow, year_id, Action.UNPUBLISHED)
+        log_year_event(uow, year_id, LedgerAction.UNPUBLISHED)

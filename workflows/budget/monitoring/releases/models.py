@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from workflows.budget.ledger.models import Entry
+from workflows.budget.ledger.models import LedgerRecord
 from workflows.core.database.columns import Moment, Txt
 
 
-class DeliveryRelease(Entry):
+class DeliveryRelease(LedgerRecord):
     """A released snapshot. It is public until it is replaced or withdrawn, which sets `ended_at`."""
 
     __tablename__ = "delivery_release"

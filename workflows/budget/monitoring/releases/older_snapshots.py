@@ -10,12 +10,12 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.breakdown import Breakdown, total_of
+from workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
 from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity
-from workflows.budget.ledger.states import MovementKind, State
+from workflows.budget.ledger.states import MovementKind, ProjectState
 from workflows.budget.monitoring.project_status import decide_status
 from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.reports.status import Status
+from workflows.budget.monitoring.reports.status import ReportedStatus
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year_end
 
@@ -29,9 +29,9 @@ def current_content(session: Session, release: DeliveryRelease) -> str:
     year_end = fiscal_year_end(session.get_one(BudgetYear, release.year_id).fiscal_year)
     for project in snapshot["projects"]:
         for activity in project["activities"]:
-            returned[project["id"]] -= _separate(activity["money"], returned[project["id"]])
+            returned[project["id"]] -= _split_returned_and_lapsed(activity["money"], returned[project["id"]])
         _add_status(project, day_of(release.recorded_at), year_end)
-    _separate(snapshot["outside"], returned.total())
+    _split_returned_and_lapsed(snapshot["outside"], returned.total())
     return orjson.dumps(snapshot).decode()
 
 
@@ -52,7 +52,7 @@ def _returned_by_project(session: Session, release: DeliveryRelease) -> Counter[
     return returned
 
 
-def _separate(money: dict[str, Any], returned: int) -> int:
+def _split_returned_and_lapsed(money: dict[str, Any], returned: int) -> int:
     """Count up to `returned` satang as returned and the rest as lapsed, and return the returned part."""
     both = money.pop("returned_or_lapsed") or 0
     returned = min(both, returned)
@@ -61,13 +61,13 @@ def _separate(money: dict[str, Any], returned: int) -> int:
 
 
 def _add_status(project: dict[str, Any], released_on: dt.date, year_end: dt.date) -> None:
-    project["cancelled"] = project["status"] == State.CANCELLED
+    project["cancelled"] = project["status"] == ProjectState.CANCELLED
     project["milestone"] = None if project["cancelled"] else project["status"]
     progress = None
     if project["reported_on"]:
         day = dt.date.fromisoformat(project["reported_on"])
         end = dt.date.fromisoformat(project["expected_end"]) if project["expected_end"] else year_end
-        progress = Status(
+        progress = ReportedStatus(
             0,
             day,
             milestone=project["milestone"],
@@ -75,7 +75,9 @@ def _add_status(project: dict[str, Any], released_on: dt.date, year_end: dt.date
             days_late=int(project["late"]),
             stale=day <= end < released_on,
         )
-    money = total_of(Breakdown(**activity["money"]) for activity in project["activities"])
-    project["status"] = decide_status(State.CANCELLED if project["cancelled"] else State.ACTIVE, money, progress)
+    money = sum_breakdowns(BudgetBreakdown(**activity["money"]) for activity in project["activities"])
+    project["status"] = decide_status(
+        ProjectState.CANCELLED if project["cancelled"] else ProjectState.ACTIVE, money, progress
+    )
     if not project["status"].is_running:
         project.update(late=False, expected_end=None)

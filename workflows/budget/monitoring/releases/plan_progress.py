@@ -21,7 +21,7 @@ class ReleasedProgress:
     """A planned project in the released years that list it. Years are in the Buddhist era."""
 
     planned_years: list[int]
-    years: dict[int, snapshot.Project] = field(default_factory=dict)
+    years: dict[int, snapshot.ReleasedProject] = field(default_factory=dict)
 
     @property
     def is_finished(self) -> bool:

@@ -10,24 +10,30 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.ledger.balances import position_of
-from workflows.budget.ledger.breakdown import breakdown_of, total_of
+from workflows.budget.ledger.balances import load_year_position
+from workflows.budget.ledger.breakdown import breakdown_of, sum_breakdowns
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.projects_from_plan import brief_of
-from workflows.budget.ledger.states import State
+from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
-from workflows.budget.monitoring.releases.snapshot import SHARED, Activity, Project, Snapshot, holds_money
-from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.budget.monitoring.releases.snapshot import (
+    SHARED,
+    ReleasedActivity,
+    ReleasedProject,
+    ReleaseSnapshot,
+    holds_money,
+)
+from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from workflows.core.personal_data.masking import PUBLIC_ANSWER
 from workflows.imports.readers.values.areas import DISTRICT, Areas
 from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.name_matching import Surroundings
 
 
-def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
+def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> ReleaseSnapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
-    position = position_of(session, year.id)
-    statuses = statuses_of(session, [year.id], today)
+    position = load_year_position(session, year.id)
+    statuses = reported_statuses(session, [year.id], today)
     areas = Surroundings.of(session, year.unit).areas
     days = position.activity_dates()
     money = {
@@ -43,15 +49,18 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
     for row in session.scalars(query.order_by(YearProject.id)):
         project_activities = activities[row.id]
         if listed := [
-            activity for activity in project_activities if money[activity.id].has_money or row.state == State.CANCELLED
+            activity
+            for activity in project_activities
+            if money[activity.id].has_money or row.state == ProjectState.CANCELLED
         ]:
-            districts = _districts(row, project_activities, areas)
+            districts = _activity_districts(row, project_activities, areas)
             parts = tuple(
-                Activity(mask(activity.name), districts[activity.uid], money.pop(activity.id)) for activity in listed
+                ReleasedActivity(mask(activity.name), districts[activity.uid], money.pop(activity.id))
+                for activity in listed
             )
             spending_on = min((days[activity.id] for activity in listed if activity.id in days), default=None)
             status = status_of(row, position, statuses.get(row.id))
-            project = Project(
+            project = ReleasedProject(
                 id=row.id,
                 uid=row.uid,
                 name=mask(row.name),
@@ -59,19 +68,19 @@ def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
                 activities=parts,
                 spending_on=spending_on,
                 status=status,
-                cancelled=row.state == State.CANCELLED,
+                cancelled=row.state == ProjectState.CANCELLED,
             )
             projects.append(_with_progress(project, statuses.get(row.id)))
     rest = breakdown_of(position, position.outside_activities)
-    outside = total_of(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown))
+    outside = sum_breakdowns(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown))
     dates = position.dates
     leftover = max(0, min(position.leftover, rest.uncommitted or 0))
-    return Snapshot(
+    return ReleaseSnapshot(
         tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
     )
 
 
-def _with_progress(project: Project, progress: Status | None) -> Project:
+def _with_progress(project: ReleasedProject, progress: ReportedStatus | None) -> ReleasedProject:
     if progress is None or project.status == ProjectStatus.CANCELLED:
         return project
     return replace(
@@ -86,7 +95,7 @@ def _with_progress(project: Project, progress: Status | None) -> Project:
     )
 
 
-def _districts(project: YearProject, activities: Sequence[YearActivity], areas: Areas) -> dict[str, str]:
+def _activity_districts(project: YearProject, activities: Sequence[YearActivity], areas: Areas) -> dict[str, str]:
     """Return the district of each activity by uid.
 
     The district comes from a planner's correction, or else from the registered sheet, the places in the plan or the

@@ -13,20 +13,20 @@ from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.public_commitments import promises_of_group
 from workflows.budget.monitoring.releases.models import DeliveryRelease
 from workflows.budget.monitoring.releases.older_snapshots import current_content
-from workflows.budget.monitoring.releases.snapshot import Project, Snapshot, read_snapshot
+from workflows.budget.monitoring.releases.snapshot import ReleasedProject, ReleaseSnapshot, read_snapshot
 from workflows.core.calendar import day_of
 
 _CURRENT: Final = DeliveryRelease.ended_at.is_(None)
 
 
 @dataclass(frozen=True, slots=True)
-class Released:
+class ReleasedYear:
     """The public snapshot of a year."""
 
     unit: str
     fiscal_year: int
     day: dt.date
-    snapshot: Snapshot
+    snapshot: ReleaseSnapshot
 
 
 def current_release(session: Session, year_id: int) -> DeliveryRelease | None:
@@ -34,7 +34,7 @@ def current_release(session: Session, year_id: int) -> DeliveryRelease | None:
     return session.scalar(select(DeliveryRelease).filter_by(year_id=year_id).where(_CURRENT))
 
 
-def snapshot_of(session: Session, release: DeliveryRelease) -> Snapshot:
+def snapshot_of(session: Session, release: DeliveryRelease) -> ReleaseSnapshot:
     """Return the snapshot that a release published."""
     return read_snapshot(current_content(session, release))
 
@@ -45,12 +45,12 @@ def released_years(session: Session, unit: str) -> list[int]:
     return sorted(session.scalars(years), reverse=True)
 
 
-def find_released(session: Session, unit: str, fiscal_year: int) -> Released | None:
+def find_released(session: Session, unit: str, fiscal_year: int) -> ReleasedYear | None:
     """Return a year's snapshot if it is public."""
     query = select(DeliveryRelease).options(undefer(DeliveryRelease.content)).join(BudgetYear).where(_CURRENT)
     query = query.where(BudgetYear.unit == unit, BudgetYear.fiscal_year == fiscal_year)
     row = session.scalar(query) if fiscal_year <= dt.MAXYEAR else None
-    return Released(unit, fiscal_year, day_of(row.recorded_at), snapshot_of(session, row)) if row else None
+    return ReleasedYear(unit, fiscal_year, day_of(row.recorded_at), snapshot_of(session, row)) if row else None
 
 
 def released_name(session: Session, unit: str, uid: str) -> str | None:
@@ -61,7 +61,7 @@ def released_name(session: Session, unit: str, uid: str) -> str | None:
     )
 
 
-def released_promises(session: Session, group_id: int) -> list[tuple[Released, Project | None]]:
+def released_promises(session: Session, group_id: int) -> list[tuple[ReleasedYear, ReleasedProject | None]]:
     """Return the projects that an answer promised, each with its public year.
 
     The project is None if the year's release does not list it.

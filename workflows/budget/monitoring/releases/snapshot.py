@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import orjson
 
-from workflows.budget.ledger.breakdown import Breakdown, total_of
+from workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
 from workflows.budget.monitoring.project_status import ProjectStatus
 
 if TYPE_CHECKING:
@@ -21,29 +21,29 @@ SHARED: Final = "shared"  # several districts, or none that is known
 OUTSIDE: Final = "outside"  # money that belongs to no listed project
 
 
-def holds_money(money: Breakdown) -> bool:
+def holds_money(money: BudgetBreakdown) -> bool:
     """Return whether any part is non-zero, so that the row is needed to reach the year's total."""
     return any(money.parts.values())
 
 
 @dataclass(frozen=True, slots=True)
-class Activity:
+class ReleasedActivity:
     """A funded activity. It counts in exactly one district, or in `SHARED`."""
 
     name: str
     district: str
-    money: Breakdown
+    money: BudgetBreakdown
 
 
 @dataclass(frozen=True, slots=True)
-class Project:
+class ReleasedProject:
     """A funded or cancelled project. Its status is that of the day of the release."""
 
     id: int
     uid: str
     name: str
     owner: str
-    activities: tuple[Activity, ...]
+    activities: tuple[ReleasedActivity, ...]
     spending_on: dt.date | None
     status: ProjectStatus
     cancelled: bool = False
@@ -60,17 +60,17 @@ class Project:
         """The districts of the activities."""
         return sorted({activity.district for activity in self.activities})
 
-    def money(self, district: str = "") -> Breakdown:
+    def money(self, district: str = "") -> BudgetBreakdown:
         """Return the money of the whole project, or of its activities in one district."""
-        return total_of(activity.money for activity in self.activities if district in ("", activity.district))
+        return sum_breakdowns(activity.money for activity in self.activities if district in ("", activity.district))
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class ReleaseSnapshot:
     """A year's projects. Together with `outside`, they add up to the ledger's total."""
 
-    projects: tuple[Project, ...]
-    outside: Breakdown
+    projects: tuple[ReleasedProject, ...]
+    outside: BudgetBreakdown
     budget_on: dt.date | None
     spending_on: dt.date | None
     leftover: int = 0  # released by projects, and part of `outside.uncommitted`
@@ -86,34 +86,34 @@ class Snapshot:
         return unused_by_ended + (self.leftover if district in ("", OUTSIDE) else 0)
 
     @property
-    def districts(self) -> dict[str, Breakdown]:
+    def districts(self) -> dict[str, BudgetBreakdown]:
         """The money by district in the order of the codes, followed by `SHARED` and `OUTSIDE`."""
         parts = defaultdict(list)
         for project in self.projects:
             for activity in project.activities:
                 parts[activity.district].append(activity.money)
         rest = {OUTSIDE: self.outside} if holds_money(self.outside) else {}
-        return {code: total_of(parts[code]) for code in sorted(parts)} | rest
+        return {code: sum_breakdowns(parts[code]) for code in sorted(parts)} | rest
 
     @property
-    def total(self) -> Breakdown:
+    def total(self) -> BudgetBreakdown:
         """The money of the whole year."""
-        return total_of(self.districts.values())
+        return sum_breakdowns(self.districts.values())
 
     @property
     def sha256(self) -> str:
         """The hash by which a release is compared with its preview."""
         return hashlib.sha256(orjson.dumps(self)).hexdigest()
 
-    def project(self, project_id: int) -> Project | None:
+    def project(self, project_id: int) -> ReleasedProject | None:
         """Return a project by the id that it has in the ledger."""
         return next((project for project in self.projects if project.id == project_id), None)
 
 
 @lru_cache(maxsize=32)
-def read_snapshot(content: str) -> Snapshot:
+def read_snapshot(content: str) -> ReleaseSnapshot:
     """Rebuild a snapshot from JSON in the current format."""
-    return _converter().structure(orjson.loads(content), Snapshot)
+    return _converter().structure(orjson.loads(content), ReleaseSnapshot)
 
 
 @cache

@@ -13,8 +13,8 @@ from workflows.budget.monitoring.reports.money_input import input_name, money_in
 from workflows.budget.monitoring.reports.periods import next_month
 from workflows.budget.monitoring.reports.queries import ProjectProgress
 from workflows.budget.monitoring.reports.recording import NewReport
-from workflows.budget.monitoring.reports.states import Milestone, Source
-from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, Status
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, ReportedStatus
 from workflows.core.form_values import mapping, text
 from workflows.imports.readers.values.holiday_dates import read_date
 from workflows.plans.content.objects.kinds import Project
@@ -26,21 +26,21 @@ TEXTS: Final = ("outputs", "obstacles", "risks", "note")
 INPUTS: Final = ("answer", "milestone", "percent", "expected_end", *TEXTS)
 MAX_LENGTH: Final = 1000
 _MAX_YEARS: Final = 5
-_ORDER: Final[list[str]] = list(Milestone)
+_MILESTONE_ORDER: Final[list[str]] = list(Milestone)
 _PERCENT: Final = re.compile(r"(\d{1,3})(?:\.\d+)? ?%?")
 _KEYWORDS: Final = {
     Works.CONSTRUCTION: re.compile("ก่อสร้าง|ถนน|ขุด|สะพาน|ฝาย|อาคาร|เขื่อน"),
     Works.EQUIPMENT: re.compile("จัดซื้อ|ครุภัณฑ์"),
     Works.TRAINING: re.compile("อบรม|สัมมนา"),
 }
-_SKIPPED: Final[dict[Works | None, tuple[Milestone, ...]]] = {
+_SKIPPED_MILESTONES: Final[dict[Works | None, tuple[Milestone, ...]]] = {
     Works.EQUIPMENT: (Milestone.PREPARED, Milestone.STARTED, Milestone.HALF),
     Works.TRAINING: (Milestone.PROCURING, Milestone.CONTRACTED),
 }
 
 
 @dataclass(slots=True)
-class Reply:
+class ReportFormReply:
     """The reports read from a form, with problem and question codes by project id and input name."""
 
     reports: list[NewReport] = field(default_factory=list)
@@ -48,7 +48,7 @@ class Reply:
     questions: dict[tuple[int, str], str] = field(default_factory=dict)  # about amounts that may be typing errors
 
 
-def kind_of(row: ProjectProgress) -> Works | None:
+def kind_of_work(row: ProjectProgress) -> Works | None:
     """Return the kind of work that the proposal declares, or else the only kind that the name suggests."""
     brief = brief_of(row.project)
     item = brief.items.get(row.project.uid) if brief else None
@@ -58,23 +58,23 @@ def kind_of(row: ProjectProgress) -> Works | None:
     return kinds[0] if len(kinds) == 1 else None
 
 
-def milestones_for(kind: Works | None, status: Status | None) -> list[Milestone]:
+def milestones_for(kind: Works | None, status: ReportedStatus | None) -> list[Milestone]:
     """Return the milestones to offer, which always include the one reported last."""
     return [
         milestone
         for milestone in Milestone
-        if milestone not in _SKIPPED.get(kind, ()) or (status and status.milestone == milestone)
+        if milestone not in _SKIPPED_MILESTONES.get(kind, ()) or (status and status.milestone == milestone)
     ]
 
 
-def can_repeat(status: Status | None, today: dt.date) -> bool:
+def can_repeat(status: ReportedStatus | None, today: dt.date) -> bool:
     """Return whether "Same as before" is valid: the project has ended, or its expected end has not passed."""
     return status is not None and (status.closed or (status.expected_end or dt.date.min) >= today)
 
 
-def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> Reply:
+def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> ReportFormReply:
     """Read the form's answers by project id. With `complete`, every project that is waiting needs an answer."""
-    reply = Reply()
+    reply = ReportFormReply()
     for row in rows:
         project_id = row.project.id
         project_answers = mapping(mapping(answers).get(str(project_id)))
@@ -85,21 +85,21 @@ def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date,
             _read_update(reply, row, values, today)
         elif values["answer"] == SAME and can_repeat(row.status, today):
             reply.reports.append(
-                NewReport(project_id, today, source=Source.UNCHANGED, spending=repeated_spending(row.activities))
+                NewReport(project_id, today, source=ReportSource.UNCHANGED, spending=repeated_spending(row.activities))
             )
         elif values["answer"] or (complete and row.waiting):
             reply.problems[project_id, "answer"] = "unanswered" if can_repeat(row.status, today) else "needs_update"
     return reply
 
 
-def _read_update(reply: Reply, row: ProjectProgress, values: Mapping[str, str], today: dt.date) -> None:
+def _read_update(reply: ReportFormReply, row: ProjectProgress, values: Mapping[str, str], today: dt.date) -> None:
     """Validate the changed values of one project, and add its report, problems and questions to `reply`."""
     money = read_money(row.activities, values)
     typed_percent = _PERCENT.fullmatch(values["percent"])
-    report = replace(_changed(row.project.id, values, today), spending=money.spending)
+    report = replace(_build_report(row.project.id, values, today), spending=money.spending)
     if typed_percent:
         report = _with_percent(report, int(typed_percent[1]), row.status)
-    problems = problems_of(report, row.status) | money.problems
+    problems = find_report_problems(report, row.status) | money.problems
     if problems["expected_end"] and values["expected_end"] and report.expected_end is None:
         problems["expected_end"] = "invalid_date"
     if row.project.administration:  # The administration budget has payments, but no milestones or end date.
@@ -116,7 +116,7 @@ def _read_update(reply: Reply, row: ProjectProgress, values: Mapping[str, str], 
     reply.questions |= {(row.project.id, name): code for name, code in money.questions.items()}
 
 
-def _with_percent(report: NewReport, percent: int, last: Status | None) -> NewReport:
+def _with_percent(report: NewReport, percent: int, last: ReportedStatus | None) -> NewReport:
     """Add the percentage, unless it is only left over from the last report and no longer fits the milestone."""
     has_started = percent and report.milestone == Milestone.CONTRACTED
     with_percent = replace(report, percent=percent, milestone=Milestone.STARTED if has_started else report.milestone)
@@ -136,7 +136,7 @@ def _percent_problem(report: NewReport) -> str:
     return "percent_conflict" if any(conflicts) else ""
 
 
-def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewReport:
+def _build_report(project_id: int, values: Mapping[str, str], today: dt.date) -> NewReport:
     """Build a report from the form. An end date without a day means the last day of that month."""
     end_text = values["expected_end"][:100]
     milestone = values["milestone"]
@@ -154,13 +154,16 @@ def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewR
         obstacles=values["obstacles"],
         risks=values["risks"],
         note=values["note"],
-        source=Source.FORM,
+        source=ReportSource.FORM,
     )
 
 
-def problems_of(report: NewReport, last: Status | None) -> dict[str, str]:
+def find_report_problems(report: NewReport, last: ReportedStatus | None) -> dict[str, str]:
     """Return a problem code by field. An empty code means that the field is valid."""
-    problems = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
+    problems = {
+        "milestone": "" if report.milestone in _MILESTONE_ORDER else "no_milestone",
+        "expected_end": _end_problem(report),
+    }
     if not report.note and not problems["milestone"] and _needs_reason(report.milestone or "", last):
         problems["note"] = "no_reason"
     if not report.note and not problems["expected_end"] and last and _ends_too_early(report, last):
@@ -168,14 +171,14 @@ def problems_of(report: NewReport, last: Status | None) -> dict[str, str]:
     return problems | {name: "too_long" for name in TEXTS if len(getattr(report, name) or "") > MAX_LENGTH}
 
 
-def _ends_too_early(report: NewReport, last: Status) -> bool:
+def _ends_too_early(report: NewReport, last: ReportedStatus) -> bool:
     end = report.expected_end
     return end is not None and end != last.finished_on and end < (last.unfinished_on or end)
 
 
-def _needs_reason(milestone: str, last: Status | None) -> bool:
+def _needs_reason(milestone: str, last: ReportedStatus | None) -> bool:
     went_back = last is not None and (
-        _ORDER.index(milestone) < _ORDER.index(last.milestone or Milestone.NOT_STARTED)
+        _MILESTONE_ORDER.index(milestone) < _MILESTONE_ORDER.index(last.milestone or Milestone.NOT_STARTED)
         or (bool(last.percent) and milestone == Milestone.NOT_STARTED)
     )
     return went_back or milestone == Milestone.STOPPED

@@ -6,12 +6,12 @@ from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from engine import Base
-from workflows.budget.ledger.models import BudgetYear, Entry, ReportedSpending, YearProject
+from workflows.budget.ledger.models import BudgetYear, LedgerRecord, ReportedSpending, YearProject
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.organization.models import Unit
 
 
-class Report(Entry):
+class ProgressReport(LedgerRecord):
     """One progress report on a project.
 
     A field that is None keeps its value from earlier reports. A trigger makes the table append-only.

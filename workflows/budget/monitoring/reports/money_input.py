@@ -42,7 +42,7 @@ def known_spending(activity: FundedActivity) -> Spending:
     return Spending(figure.contracted or 0, max(0, figure.paid or 0)) if figure else Spending(0, 0)
 
 
-def limit_of(activity: FundedActivity) -> int:
+def spending_limit(activity: FundedActivity) -> int:
     """Return the most that an activity can contract or pay.
 
     Lapsed money is not subtracted, because the year end may have lapsed money that had in fact been spent.
@@ -56,7 +56,7 @@ def _limit_after_lapse(activity: FundedActivity, amount_name: str) -> int:
 
     A contract keeps its value when its money lapses.
     """
-    usable = limit_of(activity) - activity.money.lapsed
+    usable = spending_limit(activity) - activity.money.lapsed
     return usable + activity.money.lapsed_contract if amount_name == "contracted" else usable
 
 
@@ -84,9 +84,9 @@ def read_money(activities: Sequence[FundedActivity], values: Mapping[str, str]) 
         satang = to_satang(Decimal(values[key]))
         known = known_spending(activity)
         spending = reply.spending[activity.id] = reply.spending.get(activity.id, known)._replace(**{name: satang})
-        if satang > max(limit_of(activity), getattr(known, name)):
+        if satang > max(spending_limit(activity), getattr(known, name)):
             reply.problems[key] = "over_budget"
-        elif question := _question(name, spending, activity):
+        elif question := _confirmation_question(name, spending, activity):
             reply.questions[key] = question
     for activity in activities:
         if _repeats_sheet(activity, reply.spending.get(activity.id), values):
@@ -109,7 +109,7 @@ def _repeats_sheet(activity: FundedActivity, spending: Spending | None, values: 
     return not any(values.get(input_name(activity, name)) for name in Spending._fields if getattr(figure, name) is None)
 
 
-def _question(name: str, spending: Spending, activity: FundedActivity) -> str:
+def _confirmation_question(name: str, spending: Spending, activity: FundedActivity) -> str:
     """Return the code of the question to ask about an unlikely amount, or an empty string."""
     budget = activity.money.budget or 0
     satang = getattr(spending, name)

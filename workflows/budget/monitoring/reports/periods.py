@@ -13,7 +13,7 @@ from workflows.budget.ledger.command_support import writable_year
 from workflows.budget.ledger.follow_up import first_day
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.reports.models import ReportSchedule, ReportSetting
-from workflows.budget.monitoring.reports.queries import open_period, progress_of
+from workflows.budget.monitoring.reports.queries import funded_project_progress, open_period
 from workflows.core.calendar.local_time import day_of, moment_of
 from workflows.core.fiscal_years import fiscal_year
 
@@ -46,7 +46,9 @@ def request_reports(context: HandlerContext) -> dict[str, object]:
     if year is not None:  # The year is linked to the instance only after the process has started.
         opened = day_of(year.opened_at)
         is_history = fiscal_year(opened) > year.fiscal_year + 1
-        unfinished = not is_history and not all(progress.closed for progress in progress_of(session, year.id, today))
+        unfinished = not is_history and not all(
+            progress.closed for progress in funded_project_progress(session, year.id, today)
+        )
         if not unfinished and fiscal_year(today) > year.fiscal_year:
             return {"next_check": None}
         month = today.month if is_monthly(session, year.unit) else today.month - (today.month - 1) % 3

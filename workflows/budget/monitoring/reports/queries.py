@@ -10,11 +10,11 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.ledger.balances import Position, YearPosition, position_of
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.reconciliation import Figure
+from workflows.budget.ledger.reconciliation import SpendingFigure
 from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.budget.monitoring.reports.status import Status, is_followed, statuses_of
+from workflows.budget.monitoring.reports.status import ReportedStatus, is_followed, reported_statuses
 
 
 class FundedActivity(NamedTuple):
@@ -22,8 +22,8 @@ class FundedActivity(NamedTuple):
 
     id: int
     name: str
-    money: Position
-    figure: Figure | None
+    money: BudgetPosition
+    figure: SpendingFigure | None
     is_disputed: bool
 
 
@@ -32,9 +32,9 @@ class ProjectProgress:
     """A project with its money and progress. It is `waiting` while its report for the open period is missing."""
 
     project: YearProject
-    money: Position
+    money: BudgetPosition
     paid_on: dt.date | None
-    status: Status | None
+    status: ReportedStatus | None
     waiting: bool
     ledger: YearPosition
     activities: Sequence[FundedActivity]
@@ -63,25 +63,27 @@ def spending_dates(session: Session, year_id: int, position: YearPosition) -> di
     return paid_on
 
 
-def progress_of(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
+def funded_project_progress(
+    session: Session, year_id: int, today: dt.date, *, briefs: bool = False
+) -> list[ProjectProgress]:
     """Return a year's funded projects by rank. With `briefs`, also load the briefs, which the report form needs."""
     return [row for row in all_progress(session, year_id, today, briefs=briefs) if is_followed(row.project, row.money)]
 
 
 def all_progress(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
     """Return all of a year's projects by rank, including those that owe no reports."""
-    position = position_of(session, year_id)
-    statuses = statuses_of(session, [year_id], today)
+    position = load_year_position(session, year_id)
+    statuses = reported_statuses(session, [year_id], today)
     period_end = open_period(session, year_id)
     query = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
     projects = session.scalars(query.options(undefer(YearProject.brief)) if briefs else query)
-    return [_progress(project, position, statuses.get(project.id), period_end) for project in projects]
+    return [_build_project_progress(project, position, statuses.get(project.id), period_end) for project in projects]
 
 
-def _progress(
-    project: YearProject, position: YearPosition, status: Status | None, period_end: dt.date | None
+def _build_project_progress(
+    project: YearProject, position: YearPosition, status: ReportedStatus | None, period_end: dt.date | None
 ) -> ProjectProgress:
-    money = position.projects.get(project.id, Position())
+    money = position.projects.get(project.id, BudgetPosition())
     activity_ids = position.project_activities.get(project.id, [])
     owes_payment = any(
         activity_id in position.reported and position.of(activity_id).committed for activity_id in activity_ids
@@ -118,12 +120,12 @@ def open_requests(session: Session, year_id: int) -> dict[str, ReportRequest]:
     return {request.office: request for request in session.scalars(query)}
 
 
-def projects_of(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
+def projects_for_request(session: Session, request: ReportRequest, today: dt.date) -> list[ProjectProgress]:
     """Return the funded projects that a request covers now.
 
     The planners' request covers the projects that no office's request covers.
     """
-    rows = progress_of(session, request.year_id, today, briefs=True)
+    rows = funded_project_progress(session, request.year_id, today, briefs=True)
     if request.office:
         return [row for row in rows if row.project.owner == request.office]
     same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)

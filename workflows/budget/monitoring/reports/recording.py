@@ -12,15 +12,15 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import selectinload
 
 from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.balances import YearPosition, position_of
-from workflows.budget.ledger.command_support import check_amount, checked_text, lock_year, stamp, writable_year
+from workflows.budget.ledger.balances import YearPosition, load_year_position
+from workflows.budget.ledger.command_support import audit_columns, check_amount, checked_text, lock_year, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, access_of
-from workflows.budget.monitoring.reports.models import CheckSchedule, Report, ReportSchedule
-from workflows.budget.monitoring.reports.queries import open_requests, progress_of
-from workflows.budget.monitoring.reports.states import Milestone, Source
-from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, in_force
+from workflows.budget.monitoring.reports.models import CheckSchedule, ProgressReport, ReportSchedule
+from workflows.budget.monitoring.reports.queries import funded_project_progress, open_requests
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
 
@@ -45,7 +45,7 @@ class NewReport:
     outputs: str | None = None
     obstacles: str | None = None
     risks: str | None = None
-    source: Source = Source.SHEET
+    source: ReportSource = ReportSource.SHEET
     parts: Mapping[str, object] | None = None
     spending: Mapping[int, Spending] = field(default_factory=dict)  # by activity id
 
@@ -55,7 +55,7 @@ def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> 
     return access.may_write(year.unit) or project.owner in access.offices
 
 
-def reportable(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
+def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
     """Raise `BudgetNotFound` or `NotAuthorized` unless the actor may report on all these projects."""
     access = access_of(uow)
     projects = {
@@ -73,13 +73,13 @@ def reportable(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) 
 def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) -> list[int]:
     """Append reports and return their ids. A report that is empty or repeats that day's last one is skipped."""
     year = lock_year(uow, year_id)
-    reportable(uow, year, {report.project_id for report in reports})
+    ensure_may_report(uow, year, {report.project_id for report in reports})
     tasks = {
         office: uow.tasks.get(request.task_id or "") for office, request in open_requests(uow.session, year_id).items()
     }
     due = {
         row.project.id: task.due_at
-        for row in (progress_of(uow.session, year_id, day_of(uow.now)) if tasks else ())
+        for row in (funded_project_progress(uow.session, year_id, day_of(uow.now)) if tasks else ())
         if row.waiting and (task := tasks.get(row.project.owner) or tasks.get(""))
     }
     return append_reports(uow, year_id, reports, due)
@@ -88,7 +88,7 @@ def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) 
 def require_same_money(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport], seen: YearPosition) -> None:
     """Lock a year, and refuse amounts that were checked against money that has changed since."""
     lock_year(uow, year_id)
-    position = position_of(uow.session, year_id)
+    position = load_year_position(uow.session, year_id)
     if any(position.of(activity_id) != seen.of(activity_id) for report in reports for activity_id in report.spending):
         raise BudgetChanged
 
@@ -98,41 +98,47 @@ def append_reports(
 ) -> list[int]:
     """Append reports to a locked year and mark those after their project's deadline. This checks no permission."""
     _check_spending(uow, year_id, reports)
-    same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({report.as_of for report in reports}))
-    same_days = same_days.options(selectinload(Report.spending))
-    last_content = {_slot(row): _content(row) for row in uow.session.scalars(same_days.order_by(Report.id))}
+    same_days = select(ProgressReport).where(
+        reports_in_force([year_id]), ProgressReport.as_of.in_({report.as_of for report in reports})
+    )
+    same_days = same_days.options(selectinload(ProgressReport.spending))
+    last_content = {
+        _duplicate_key(row): _content(row) for row in uow.session.scalars(same_days.order_by(ProgressReport.id))
+    }
     added = []
     for report in reports:
-        row = _checked(uow, year_id, report)
+        row = _build_valid_report(uow, year_id, report)
         row.parts = json.dumps(dict(report.parts), ensure_ascii=False, sort_keys=True) if report.parts else None
         deadline = due.get(report.project_id)
         row.after_due = deadline is not None and report.as_of > day_of(deadline)
         empty = (
-            report.source == Source.SHEET and not report.spending and all(value in (None, "") for value in _values(row))
+            report.source == ReportSource.SHEET
+            and not report.spending
+            and all(value in (None, "") for value in _values(row))
         )
-        if not empty and last_content.get(_slot(row)) != _content(row):
-            last_content[_slot(row)] = _content(row)
+        if not empty and last_content.get(_duplicate_key(row)) != _content(row):
+            last_content[_duplicate_key(row)] = _content(row)
             added.append(row)
     uow.session.add_all(added)
-    _check_tasks(uow, year_id)
+    _schedule_task_update(uow, year_id)
     return [row.id for row in added]
 
 
 def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int]) -> None:
     """Mark reports as recorded in error, so that the others count as if these had never been made."""
     year = writable_year(uow, year_id)
-    common = {**stamp(uow, year.id), "as_of": day_of(uow.now), "source": Source.WITHDRAWAL}
+    common = {**audit_columns(uow, year.id), "as_of": day_of(uow.now), "source": ReportSource.WITHDRAWAL}
     _withdraw_spending(uow, year_id, report_ids)
-    reports = select(Report).where(in_force([year_id]), Report.id.in_(report_ids))
+    reports = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
     for row in uow.session.scalars(reports).all():
-        uow.session.add(Report(**common, project_id=row.project_id, withdraws_id=row.id))
-    _check_tasks(uow, year_id)
+        uow.session.add(ProgressReport(**common, project_id=row.project_id, withdraws_id=row.id))
+    _schedule_task_update(uow, year_id)
 
 
 def _withdraw_spending(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
     """Withdraw the amounts of reports, and of later reports that repeated both amounts of an activity."""
-    query = select(ReportedSpending).join(Report).where(in_force([year_id]))
-    figures = uow.session.scalars(query.order_by(Report.as_of, Report.id)).all()
+    query = select(ReportedSpending).join(ProgressReport).where(reports_in_force([year_id]))
+    figures = uow.session.scalars(query.order_by(ProgressReport.as_of, ProgressReport.id)).all()
     withdrawn = {(figure.report_id, figure.activity_id) for figure in figures if figure.is_withdrawal}
     is_wrong: dict[int, bool] = {}  # Whether each activity's previous figure is being withdrawn.
     previous: dict[int, Spending] = {}
@@ -147,7 +153,7 @@ def _withdraw_spending(uow: Context, year_id: int, report_ids: Collection[int]) 
             uow.session.add(figure.withdrawal())
 
 
-def _check_tasks(uow: Context, year_id: int) -> None:
+def _schedule_task_update(uow: Context, year_id: int) -> None:
     uow.session.execute(update(ReportSchedule).filter_by(year_id=year_id).values(check_at=uow.now))
     reschedule_checks(uow, year_id)
 
@@ -158,15 +164,15 @@ def reschedule_checks(uow: Context, year_id: int) -> None:
     uow.session.flush()
 
 
-def _slot(row: Report) -> tuple[int, dt.date, str]:
+def _duplicate_key(row: ProgressReport) -> tuple[int, dt.date, str]:
     return row.project_id, row.as_of, row.source
 
 
-def _values(row: Report) -> list[object]:
+def _values(row: ProgressReport) -> list[object]:
     return [getattr(row, name) for name in FIELDS]
 
 
-def _content(row: Report) -> tuple[object, ...]:
+def _content(row: ProgressReport) -> tuple[object, ...]:
     return _values(row), row.parts, {figure.activity_id: (figure.contracted, figure.paid) for figure in row.spending}
 
 
@@ -183,7 +189,7 @@ def _check_spending(uow: Context, year_id: int, reports: Sequence[NewReport]) ->
             check_amount(spending.paid, "paid")
 
 
-def _checked(uow: Context, year_id: int, report: NewReport) -> Report:
+def _build_valid_report(uow: Context, year_id: int, report: NewReport) -> ProgressReport:
     if not 0 <= (report.percent or 0) <= COMPLETE:
         raise InvalidEntry(field="percent")
     if report.milestone not in (None, *Milestone):
@@ -196,4 +202,4 @@ def _checked(uow: Context, year_id: int, report: NewReport) -> Report:
         ReportedSpending(year_id=year_id, activity_id=activity_id, as_of=report.as_of, **spending._asdict())
         for activity_id, spending in report.spending.items()
     ]
-    return Report(**stamp(uow, year_id), **values)
+    return ProgressReport(**audit_columns(uow, year_id), **values)

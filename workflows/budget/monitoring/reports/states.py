@@ -19,7 +19,7 @@ class Milestone(StrEnum):
     FINISHED = "finished"
 
 
-class Source(StrEnum):
+class ReportSource(StrEnum):
     """How a report was made."""
 
     FORM = "form"

@@ -10,29 +10,29 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position
+from workflows.budget.ledger.balances import BudgetPosition
 from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.states import State
-from workflows.budget.monitoring.reports.models import Report
-from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.budget.ledger.states import ProjectState
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.core.fiscal_years import fiscal_year_end
 
 COMPLETE: Final = 100
 HALFWAY: Final = 50
 FIELDS: Final = ("milestone", "percent", "expected_end", "outputs", "obstacles", "risks", "note")
-_OVERTAKEN: Final[dict[str | None, Milestone | None]] = {
+_MILESTONE_AFTER_PROGRESS: Final[dict[str | None, Milestone | None]] = {
     Milestone.PREPARED: None,
     Milestone.PROCURING: None,
     Milestone.CONTRACTED: Milestone.STARTED,
 }
 """The replacement for a milestone when a later sheet states that some of the work is done."""
-REPORT_ORDER: Final = (Report.as_of, Report.source != Source.SHEET, Report.id)
+REPORT_ORDER: Final = (ProgressReport.as_of, ProgressReport.source != ReportSource.SHEET, ProgressReport.id)
 """The order in which reports replace each other. An office's report replaces a sheet of the same day."""
-_COLUMNS: Final = tuple(getattr(Report, name) for name in ("project_id", "id", "as_of", *FIELDS))
+_COLUMNS: Final = tuple(getattr(ProgressReport, name) for name in ("project_id", "id", "as_of", *FIELDS))
 
 
 @dataclass(slots=True)
-class Status:
+class ReportedStatus:
     """The reported state of a project. A field is None if no report has stated it."""
 
     report_id: int
@@ -72,41 +72,45 @@ class Status:
         return self.days_late > 0
 
 
-def is_followed(project: YearProject, position: Position | None) -> bool:
+def is_followed(project: YearProject, position: BudgetPosition | None) -> bool:
     """Return whether a project is active and has money left, so that its progress is monitored."""
     funded = position is not None and (position.budget or 0) > position.lapsed + position.returned
-    return funded and project.state == State.ACTIVE and not project.administration
+    return funded and project.state == ProjectState.ACTIVE and not project.administration
 
 
-def accepts_reports(project: YearProject, position: Position) -> bool:
+def accepts_reports(project: YearProject, position: BudgetPosition) -> bool:
     """Return whether the report form offers a project.
 
     The administration budget and a project whose whole budget has lapsed may report, but are never asked to.
     """
-    return (position.budget or 0) > position.returned and (project.administration or project.state == State.ACTIVE)
+    return (position.budget or 0) > position.returned and (
+        project.administration or project.state == ProjectState.ACTIVE
+    )
 
 
-def in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
+def reports_in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
     """Return the condition for the reports of these years that are not withdrawn."""
-    in_years = Report.year_id.in_(year_ids)
-    withdrawn = select(Report.withdraws_id).where(in_years, Report.withdraws_id.is_not(None)).correlate(None)
-    return in_years & (Report.source != Source.WITHDRAWAL) & Report.id.not_in(withdrawn)
+    in_years = ProgressReport.year_id.in_(year_ids)
+    withdrawn = (
+        select(ProgressReport.withdraws_id).where(in_years, ProgressReport.withdraws_id.is_not(None)).correlate(None)
+    )
+    return in_years & (ProgressReport.source != ReportSource.WITHDRAWAL) & ProgressReport.id.not_in(withdrawn)
 
 
-def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> dict[int, Status]:
+def reported_statuses(session: Session, year_ids: Collection[int], today: dt.date) -> dict[int, ReportedStatus]:
     """Return the status on a day by project id, with one query. A project without a report is absent."""
-    query = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(Report).join(BudgetYear)
-    query = query.where(in_force(year_ids), Report.as_of <= today).order_by(*REPORT_ORDER)
-    statuses: dict[int, Status] = {}
+    query = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(ProgressReport).join(BudgetYear)
+    query = query.where(reports_in_force(year_ids), ProgressReport.as_of <= today).order_by(*REPORT_ORDER)
+    statuses: dict[int, ReportedStatus] = {}
     years = {}
     for year, project_id, report_id, as_of, milestone, percent, end, *texts in session.execute(query).all():
         if (status := statuses.get(project_id)) is None:
-            status = statuses[project_id] = Status(report_id, as_of)
+            status = statuses[project_id] = ReportedStatus(report_id, as_of)
             years[project_id] = year
         status.report_id = report_id
         status.as_of = as_of
         stage = status.milestone, status.percent
-        _advance(status, milestone, percent)
+        _apply_progress(status, milestone, percent)
         _date_outputs(status, texts[0], has_moved=stage != (status.milestone, status.percent))
         # A sheet that reaches 100% often keeps its old expected end, which is not the actual one.
         is_stale = percent == COMPLETE and not milestone and end and end < (status.unfinished_on or end)
@@ -125,7 +129,7 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
     return statuses
 
 
-def _advance(status: Status, milestone: str | None, percent: int | None) -> None:
+def _apply_progress(status: ReportedStatus, milestone: str | None, percent: int | None) -> None:
     """Apply a report's milestone and percentage, and drop an older value that may no longer be true."""
     if milestone and milestone != status.milestone:
         status.milestone = milestone
@@ -136,8 +140,8 @@ def _advance(status: Status, milestone: str | None, percent: int | None) -> None
             status.milestone = Milestone.FINISHED
         elif status.milestone == Milestone.FINISHED or (percent and status.milestone == Milestone.NOT_STARTED):
             status.milestone = None
-        elif percent and not milestone and status.milestone in _OVERTAKEN:
-            status.milestone = _OVERTAKEN[status.milestone]
+        elif percent and not milestone and status.milestone in _MILESTONE_AFTER_PROGRESS:
+            status.milestone = _MILESTONE_AFTER_PROGRESS[status.milestone]
         elif status.milestone == Milestone.HALF and percent < HALFWAY:
             status.milestone = Milestone.STARTED if percent else None
     if (milestone or percent is not None) and status.milestone != Milestone.FINISHED:
@@ -146,7 +150,7 @@ def _advance(status: Status, milestone: str | None, percent: int | None) -> None
         status.reached.setdefault(status.milestone, status.as_of)
 
 
-def _date_outputs(status: Status, outputs: str | None, *, has_moved: bool) -> None:
+def _date_outputs(status: ReportedStatus, outputs: str | None, *, has_moved: bool) -> None:
     if outputs is not None:
         status.outputs_on = status.as_of
         status.outputs_outdated = False
@@ -154,7 +158,7 @@ def _date_outputs(status: Status, outputs: str | None, *, has_moved: bool) -> No
         status.outputs_outdated = True
 
 
-def _set_end(status: Status, end: dt.date | None) -> None:
+def _set_end(status: ReportedStatus, end: dt.date | None) -> None:
     """Update the expected end, the number of postponements and the actual end from one report."""
     if end:
         if status.expected_end and end > status.expected_end:

@@ -14,24 +14,24 @@ from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.models import BudgetYear, YearEvent
 from workflows.budget.monitoring.reports.form_input import read_reply
 from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.budget.monitoring.reports.queries import ProjectProgress, progress_of, projects_of
+from workflows.budget.monitoring.reports.queries import ProjectProgress, funded_project_progress, projects_for_request
 from workflows.budget.monitoring.reports.recording import NewReport, append_reports
 from workflows.core.calendar.local_time import day_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import PROGRESS_REPORT
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task
 
 RECORD: Final = Action("report.record", "report_progress")
-_REPORTS: Final = Reason(
+_REPORT_STEP_REASON: Final = Reason(
     Ground.RECORD,
     "This step records the reports. To stop asking for them, "
     "remove the step that requests them in the budget year's process.",
@@ -41,7 +41,7 @@ VARIABLE: Final = "progress"
 """The task variable with the answers by project id. Each has the keys of `form_input.INPUTS` and the amounts."""
 _REPLACED: Final = "มีงานรายงานของรอบใหม่แทนแล้ว"
 _NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องรายงานในงานนี้แล้ว"
-_NEXT: Final[CompoundSelect[*tuple[Any, ...]]] = (
+_NEXT_DUE_YEAR: Final[CompoundSelect[*tuple[Any, ...]]] = (
     union_all(
         select(ReportSchedule.check_at.label("at"), ReportSchedule.year_id).where(ReportSchedule.check_at.is_not(None)),
         select(YearEvent.recorded_at, ReportSchedule.year_id).where(
@@ -62,11 +62,11 @@ class IncompleteReport(DomainError):
 class ReportTasks(TimedDuty):
     """Opens and closes the tasks after a new period, a report, or a change to the projects or their money."""
 
-    next_due = Prepared(_NEXT)
+    next_due = Prepared(_NEXT_DUE_YEAR)
 
     def run(self, uow: UnitOfWork) -> int:
         """Bring the tasks of one year up to date."""
-        row = uow.session.execute(_NEXT).first()
+        row = uow.session.execute(_NEXT_DUE_YEAR).first()
         if row is None:
             return 0
         with uow.as_system():
@@ -84,7 +84,7 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
     schedule = session.get_one(ReportSchedule, year.id, with_for_update=True, populate_existing=True)
     schedule.check_at = None
     schedule.last_event = session.scalar(select(func.max(YearEvent.id)).where(YearEvent.year_id == year.id))
-    to_request = _positions(uow, year)
+    to_request = _positions_owing_reports(uow, year)
     for request in _running_requests(uow, year.id):
         is_current = request.period_end == schedule.period_end
         if REPORT.has_completed(uow, request, RECORD):  # Only customised steps or a returned task remain.
@@ -95,7 +95,9 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
         else:
             REPORT.stop(uow, request, _REPLACED if request.office in to_request else _NOT_NEEDED)
     for office, position in sorted(to_request.items()):
-        _start(uow, year, ReportRequest(year_id=year.id, period_end=schedule.period_end, office=office), position)
+        _start_request(
+            uow, year, ReportRequest(year_id=year.id, period_end=schedule.period_end, office=office), position
+        )
 
 
 def _running_requests(read: UnitOfWork, year_id: int) -> list[ReportRequest]:
@@ -103,9 +105,11 @@ def _running_requests(read: UnitOfWork, year_id: int) -> list[ReportRequest]:
     return REPORT.running(read, read.session.scalars(query.execution_options(populate_existing=True)).all())
 
 
-def _positions(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
+def _positions_owing_reports(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
     """Return the positions that owe a report, by office."""
-    owners = {row.project.owner for row in progress_of(uow.session, year.id, day_of(uow.now)) if row.waiting}
+    owners = {
+        row.project.owner for row in funded_project_progress(uow.session, year.id, day_of(uow.now)) if row.waiting
+    }
     staffed = staffed_positions(uow, owners)
     return staffed | ({"": planner_of(year.unit)} if owners - staffed.keys() else {})
 
@@ -114,20 +118,20 @@ def staffed_positions(uow: UnitOfWork, owners: Collection[str]) -> dict[str, str
     """Return each office's position by office code, omitting the positions that nobody holds."""
     offices = select(Unit).where(Unit.code.in_(owners), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
     positions = {group(OWNER_ROLES[office.kind], office.code): office.code for office in uow.session.scalars(offices)}
-    return {positions[position]: position for position in filled(uow.session, positions, uow.now)}
+    return {positions[position]: position for position in filter_filled_positions(uow.session, positions, uow.now)}
 
 
-def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:
+def _start_request(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:
     end = request.period_end
     subject = f"งบประมาณ พ.ศ. {year.fiscal_year} รอบ {end.day}/{end.month}/{buddhist_year(end)}"
     REPORT.start(uow, request, year.unit, subject, {"position": position})
 
 
-def _open(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
+def _link_task(_acting: ActorContext, request: ReportRequest, event: engine.events.TaskEvent) -> None:
     request.task_id = event.task_id
 
 
-def _close(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
+def _unlink_task(_acting: ActorContext, request: ReportRequest, event: engine.events.TaskEvent) -> None:
     if request.task_id == event.task_id:
         request.task_id = None
 
@@ -142,18 +146,18 @@ def answered_reports(
     return reply.reports
 
 
-def _record(acting: Acting, request: ReportRequest, event: engine.events.TaskCompleted) -> None:
+def _record_answers(acting: ActorContext, request: ReportRequest, event: engine.events.TaskCompleted) -> None:
     """Append the reports, or raise `IncompleteReport` if the task is completed without valid answers."""
     today = day_of(acting.now)
     lock_year(acting, request.year_id)
-    projects = projects_of(acting.session, request, today)
+    projects = projects_for_request(acting.session, request, today)
     reports = answered_reports(projects, event, today, complete=True)
     append_reports(acting, request.year_id, reports, {report.project_id: event.due_at for report in reports})
-    _close(acting, request, event)
+    _unlink_task(acting, request, event)
 
 
 REPORT: Final[Binding[ReportRequest]] = Binding(
-    single_task(PROGRESS_REPORT, RECORD, _REPORTS),
+    single_task(PROGRESS_REPORT, RECORD, _REPORT_STEP_REASON),
     ReportRequest.process_instance_id,
-    {RECORD: Effects(opened=_open, completed=_record, cancelled=_close)},
+    {RECORD: ActionEffects(opened=_link_task, completed=_record_answers, cancelled=_unlink_task)},
 )

@@ -17,27 +17,27 @@ from workflows.budget.ledger.command_support import checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_year
-from workflows.budget.monitoring.reports.queries import ProjectProgress, progress_of
+from workflows.budget.monitoring.reports.queries import ProjectProgress, funded_project_progress
 from workflows.budget.monitoring.reports.recording import append_reports
 from workflows.budget.monitoring.reports.tasks import answered_reports
 from workflows.budget.monitoring.signals.models import Signal, SignalDecision, SignalItem
 from workflows.budget.monitoring.signals.queries import lock_check, signal_of
-from workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT, Rule, State
-from workflows.budget.monitoring.signals.summary import item_states, summarize
+from workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
+from workflows.budget.monitoring.signals.summary import item_states, summarize_signal
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.errors import DomainError
 from workflows.organization.assignees import WARNING_ACTION
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import filled
+from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import group, split_group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task
 
-ACT: Final = Action("warning.act", "act_on_warning")
+ACT_ON_WARNING: Final = Action("warning.act", "act_on_warning")
 _INSTRUCTION: Final = Reason(
     Ground.RECORD,
     "This step passes on the instruction about a warning, and records what was done.",
@@ -50,12 +50,12 @@ _MAX_DAYS: Final = 366
 _DECIDE_AGAIN_AFTER: Final = dt.timedelta(days=30)
 _NO_LONGER_FLAGGED: Final = "รายการในงานนี้ไม่เข้าเกณฑ์การเตือนแล้ว"
 _SUBJECTS: Final[dict[str, str]] = {
-    Rule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
-    Rule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
-    Rule.SLIPPING: "เร่งรัดงานที่เลื่อนกำหนด",
-    Rule.OFF_PACE: "ทบทวนตัวชี้วัด",
-    Rule.LEFTOVER: "ขอใช้เงินเหลือจ่าย",
-    Rule.NEEDS: "เสนอโครงการตามความต้องการ",
+    WarningRule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
+    WarningRule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
+    WarningRule.SLIPPING: "เร่งรัดงานที่เลื่อนกำหนด",
+    WarningRule.OFF_PACE: "ทบทวนตัวชี้วัด",
+    WarningRule.LEFTOVER: "ขอใช้เงินเหลือจ่าย",
+    WarningRule.NEEDS: "เสนอโครงการตามความต้องการ",
 }
 
 
@@ -70,14 +70,14 @@ def may_decide(access: BudgetAccess, unit: str) -> bool:
     return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
 
 
-def decidable(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
+def lock_signal_for_decision(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
     """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
     access = access_of(uow)
     unit = readable_year(uow.session, year_id, access).unit
     if not may_decide(access, unit):
         message = f"Only the planners and leaders of {unit} may decide on its warnings."
         raise NotAuthorized(message, act="keep_budget", unit=unit)
-    return _locked(uow, signal_of(uow.session, year_id, signal_id))
+    return _lock_and_refresh(uow, signal_of(uow.session, year_id, signal_id))
 
 
 def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime) -> dict[str, list[str]]:
@@ -86,7 +86,7 @@ def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt
     query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
     query = query.where(YearProject.id.in_([item.project_id for item in items if item.project_id]))
     owners = {project_id: group(OWNER_ROLES[kind], code) for project_id, kind, code in session.execute(query)}
-    staffed = filled(session, set(owners.values()), now)
+    staffed = filter_filled_positions(session, set(owners.values()), now)
     keys_by_position = defaultdict(list)
     subjects = [item for item in items if item.key != UNIT] or items
     for item in subjects:
@@ -99,14 +99,16 @@ def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt
     return keys_by_position
 
 
-def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date, *, instruction: str = "") -> None:
+def assign_signal_items(
+    uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date, *, instruction: str = ""
+) -> None:
     """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
-    signal = decidable(uow, year_id, signal_id)
+    signal = lock_signal_for_decision(uow, year_id, signal_id)
     check_date(uow, due_on, "due_on")
     instruction = checked_text(instruction, "instruction")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
-    if not (items := _undecided(uow, signal, State.ASSIGNED)):
+    if not (items := _items_to_decide(uow, signal, SignalState.ASSIGNED)):
         return
     year = uow.session.get_one(BudgetYear, year_id)
     tasks = {planner_of(year.unit): [item.key for item in items]}
@@ -114,45 +116,49 @@ def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.da
         tasks = recipients(uow.session, year.unit, items, uow.now)
     subject = f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}"
     for position, keys in tasks.items():
-        decision = _record(uow, signal, State.ASSIGNED, keys, position=position, instruction=instruction)
+        decision = _record_decision(uow, signal, SignalState.ASSIGNED, keys, position=position, instruction=instruction)
         variables = {"position": position, "due": due_on.isoformat(), "rule": signal.rule}
         WARNING.start(uow, decision, year.unit, subject, variables)
 
 
-def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:
+def postpone_or_dismiss(
+    uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None
+) -> None:
     """Postpone a signal until a day. Without a day, dismiss its undecided items for the rest of the budget year."""
-    signal = decidable(uow, year_id, signal_id)
+    signal = lock_signal_for_decision(uow, year_id, signal_id)
     reason = checked_text(reason, "reason", required=True)
-    state = State.POSTPONED if until else State.DISMISSED
+    state = SignalState.POSTPONED if until else SignalState.DISMISSED
     if until:
         check_date(uow, until, "until")
-    if items := _undecided(uow, signal, state):
-        _record(uow, signal, state, [item.key for item in items], comment=reason, until=until)
+    if items := _items_to_decide(uow, signal, state):
+        _record_decision(uow, signal, state, [item.key for item in items], comment=reason, until=until)
 
 
-def reopen(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = None) -> None:
+def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = None) -> None:
     """Cancel a signal's postponements and dismissals. `seen` is the number of decisions that the person saw."""
-    signal = decidable(uow, year_id, signal_id)
+    signal = lock_signal_for_decision(uow, year_id, signal_id)
     if seen not in (None, len(signal.decisions)):
         raise BudgetChanged
     for decision in signal.decisions:
-        if decision.state in (State.POSTPONED, State.DISMISSED):
+        if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED):
             decision.cancelled = True
-    summarize(signal, day_of(uow.now))
+    summarize_signal(signal, day_of(uow.now))
 
 
 def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
     """Record the project that meets a need raised in opinions. The published answer does not change."""
-    signal = decidable(uow, year_id, signal_id)
+    signal = lock_signal_for_decision(uow, year_id, signal_id)
     project = checked_text(project, "project", required=True)
-    item = next((candidate for candidate in signal.items if candidate.key == key and signal.rule == Rule.NEEDS), None)
+    item = next(
+        (candidate for candidate in signal.items if candidate.key == key and signal.rule == WarningRule.NEEDS), None
+    )
     if item is None:
         raise BudgetNotFound(signal_id=signal_id)
     comment = f"{item.name}: {project}"
     if not item.outcome:
         item.outcome = True
         item.active = False
-        _record(uow, signal, State.DONE, [key], comment=comment)
+        _record_decision(uow, signal, SignalState.DONE, [key], comment=comment)
     elif all(decision.comment != comment for decision in signal.decisions):
         raise BudgetChanged
 
@@ -167,14 +173,14 @@ def projects_to_report(session: Session, decision: SignalDecision, today: dt.dat
     flagged = {item.project_id for item in signal.items if item.active}
     return [
         replace(row, waiting=row.project.id in flagged and not row.closed)
-        for row in progress_of(session, signal.year_id, today, briefs=True)
+        for row in funded_project_progress(session, signal.year_id, today, briefs=True)
         if str(row.project.id) in decision.item_keys and (is_planner or row.project.owner == office)
     ]
 
 
-def hold_open_tasks(uow: UnitOfWork, year_ids: Collection[int]) -> Sequence[SignalDecision]:
+def lock_open_assignments(uow: UnitOfWork, year_ids: Collection[int]) -> Sequence[SignalDecision]:
     """Lock and return the unanswered assignments. Call this before locking the years, as completing a task does."""
-    query = select(SignalDecision).filter_by(state=State.ASSIGNED, cancelled=False).order_by(SignalDecision.id)
+    query = select(SignalDecision).filter_by(state=SignalState.ASSIGNED, cancelled=False).order_by(SignalDecision.id)
     decisions = uow.session.scalars(query.join(Signal).where(Signal.year_id.in_(year_ids))).all()
     with uow.as_system():
         for decision in decisions:
@@ -191,14 +197,14 @@ def close_needless_tasks(uow: UnitOfWork, decisions: Sequence[SignalDecision]) -
     flagged = {(item.signal_id, item.key) for item in uow.session.execute(query)}
     for decision in decisions:
         is_needed = any((decision.signal_id, key) in flagged for key in decision.subject_keys)
-        if not is_needed and not WARNING.has_completed(uow, decision, ACT):
+        if not is_needed and not WARNING.has_completed(uow, decision, ACT_ON_WARNING):
             WARNING.stop(uow, decision, _NO_LONGER_FLAGGED)
-            decision.state = State.CLEARED
+            decision.state = SignalState.CLEARED
             decision.cancelled = True
 
 
-def _await_action(acting: Acting, decision: SignalDecision, _event: engine.events.TaskEvent) -> None:
-    decision.state = State.ASSIGNED
+def _await_action(acting: ActorContext, decision: SignalDecision, _event: engine.events.TaskEvent) -> None:
+    decision.state = SignalState.ASSIGNED
     decision.until = None
     decision.comment = ""
     decision.replied_by = None
@@ -207,44 +213,44 @@ def _await_action(acting: Acting, decision: SignalDecision, _event: engine.event
     _summarize(acting, decision)
 
 
-def _record_action(acting: Acting, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
+def _record_action(acting: ActorContext, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
     """Record the reply and its progress reports. Only the rules decide whether the warning ends."""
     today = day_of(acting.now)
     if reports := answered_reports(projects_to_report(acting.session, decision, today), event, today, complete=False):
         append_reports(acting, acting.session.get_one(Signal, decision.signal_id).year_id, reports, {})
     decision.replied_by = acting.actor.id
     decision.replied_at = acting.now
-    decision.state = State.DONE
+    decision.state = SignalState.DONE
     decision.until = today + _DECIDE_AGAIN_AFTER
     decision.comment = str(event.variables.get("comment") or "")
     _summarize(acting, decision)
 
 
-def _cancel(acting: Acting, decision: SignalDecision, _event: engine.events.InstanceEvent) -> None:
+def _cancel(acting: ActorContext, decision: SignalDecision, _event: engine.events.InstanceEvent) -> None:
     """Open the items again if nobody has acted on them."""
-    if decision.state == State.ASSIGNED:
+    if decision.state == SignalState.ASSIGNED:
         decision.cancelled = True
         _summarize(acting, decision)
 
 
-def _lock_signal(acting: Acting, decision: SignalDecision) -> None:
-    _locked(acting, acting.session.get_one(Signal, decision.signal_id))
+def _lock_signal(acting: ActorContext, decision: SignalDecision) -> None:
+    _lock_and_refresh(acting, acting.session.get_one(Signal, decision.signal_id))
 
 
-def _summarize(acting: Acting, decision: SignalDecision) -> None:
-    summarize(acting.session.get_one(Signal, decision.signal_id), day_of(acting.now))
+def _summarize(acting: ActorContext, decision: SignalDecision) -> None:
+    summarize_signal(acting.session.get_one(Signal, decision.signal_id), day_of(acting.now))
 
 
 WARNING: Final[Binding[SignalDecision]] = Binding(
-    single_task(WARNING_ACTION, ACT, _INSTRUCTION),
+    single_task(WARNING_ACTION, ACT_ON_WARNING, _INSTRUCTION),
     SignalDecision.process_instance_id,
-    {ACT: Effects(opened=_await_action, completed=_record_action, cancelled=_cancel)},
+    {ACT_ON_WARNING: ActionEffects(opened=_await_action, completed=_record_action, cancelled=_cancel)},
     lock=_lock_signal,
     ended=_cancel,
 )
 
 
-def _locked(uow: Context, signal: Signal) -> Signal:
+def _lock_and_refresh(uow: Context, signal: Signal) -> Signal:
     lock_year(uow, signal.year_id)  # A reply appends reports, and the year is always locked before its signals.
     lock_check(uow.session, signal.year_id)
     uow.session.expire(signal)
@@ -257,14 +263,14 @@ def check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
         raise InvalidDate(field=field)
 
 
-def _undecided(uow: UnitOfWork, signal: Signal, new_state: State) -> list[SignalItem]:
+def _items_to_decide(uow: UnitOfWork, signal: Signal, new_state: SignalState) -> list[SignalItem]:
     """Return the open items, or else the items whose task has a reply.
 
     If there are none, this raises `BudgetChanged`, unless the actor is repeating a decision that they have just made.
     """
     today = day_of(uow.now)
     states = item_states(signal, today)
-    items = [item for item, state in states.items() if state == State.OPEN]
+    items = [item for item, state in states.items() if state == SignalState.OPEN]
     last = signal.decisions[-1] if signal.decisions else None
     if (
         last
@@ -272,15 +278,17 @@ def _undecided(uow: UnitOfWork, signal: Signal, new_state: State) -> list[Signal
         and uow.now - last.recorded_at < _REPEAT_WITHIN
     ):
         return items
-    items = items or [item for item, state in states.items() if state == State.DONE]
+    items = items or [item for item, state in states.items() if state == SignalState.DONE]
     if not items:
         raise BudgetChanged
     return items
 
 
-def _record(uow: UnitOfWork, signal: Signal, state: State, keys: list[str], **values: object) -> SignalDecision:
+def _record_decision(
+    uow: UnitOfWork, signal: Signal, state: SignalState, keys: list[str], **values: object
+) -> SignalDecision:
     decision = SignalDecision(state=state, item_keys=keys, recorded_by=uow.actor.id, recorded_at=uow.now, **values)
     signal.decisions.append(decision)
-    summarize(signal, day_of(uow.now))
+    summarize_signal(signal, day_of(uow.now))
     uow.session.flush()
     return decision

@@ -13,33 +13,33 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position, YearPosition, positions_of
-from workflows.budget.ledger.lines import is_valid
-from workflows.budget.ledger.models import BudgetYear, Statement, YearProject
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
+from workflows.budget.ledger.lines import statement_is_valid
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, YearProject
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
 from workflows.budget.monitoring.national import figures
 from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.budget.monitoring.national.targets import Targets, targets_for
+from workflows.budget.monitoring.national.targets import SpendingTargets, targets_for
 from workflows.budget.monitoring.project_status import ProjectStatus, status_of
-from workflows.budget.monitoring.reports.models import Report
-from workflows.budget.monitoring.reports.status import Status, is_followed, statuses_of
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.status import ReportedStatus, is_followed, reported_statuses
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import Rule
+from workflows.budget.monitoring.signals.states import WarningRule
 from workflows.budget.project_changes.queries import standby_projects
 from workflows.core.calendar.local_time import day_of, end_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.plans.content.objects.kinds import Activity, ProjectSet
 from workflows.plans.content.objects.kinds import Project as PlanProject
 from workflows.plans.content.public_editions import find_sealed
-from workflows.plans.models import IS_IN, Consultation, Document, Effect, Opinion, OpinionGroup
+from workflows.plans.models import IS_ADMITTED, Consultation, Document, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition, EffectKind
 
 MIN_OPINIONS: Final = 20
 _MAX_AGE: Final = dt.timedelta(days=730)
 
 
-class Topic(NamedTuple):
+class RequestTopic(NamedTuple):
     """A group of opinions that asks for something."""
 
     id: int
@@ -51,27 +51,27 @@ class Topic(NamedTuple):
     has_project: bool
 
 
-def topics_of(session: Session, units: Collection[str], today: dt.date) -> dict[str, list[Topic]]:
+def large_topics(session: Session, units: Collection[str], today: dt.date) -> dict[str, list[RequestTopic]]:
     """Return each unit's large topics. A unit without a recent consultation is absent."""
     recent = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
     recent = recent.where(Document.unit.in_(units), Consultation.published_at > end_of(today - _MAX_AGE))
     rounds = {consultation.id: (consultation, plan) for consultation, plan in session.execute(recent)}
-    topics: dict[str, list[Topic]] = {plan.unit: [] for _, plan in rounds.values()}
+    topics: dict[str, list[RequestTopic]] = {plan.unit: [] for _, plan in rounds.values()}
     large = (
         select(OpinionGroup, func.count())
         .join(Opinion, Opinion.group_id == OpinionGroup.id)
-        .where(OpinionGroup.consultation_id.in_(rounds), IS_IN, OpinionGroup.disposition != Disposition.NOTED)
+        .where(OpinionGroup.consultation_id.in_(rounds), IS_ADMITTED, OpinionGroup.disposition != Disposition.NOTED)
         .group_by(OpinionGroup.id)
         .having(func.count() >= MIN_OPINIONS)
     )
-    recorded = select(SignalItem.key).filter_by(outcome=True).join(Signal).filter_by(rule=Rule.NEEDS)
+    recorded = select(SignalItem.key).filter_by(outcome=True).join(Signal).filter_by(rule=WarningRule.NEEDS)
     met = set(session.scalars(recorded))
     for group, count in session.execute(large).all():
         consultation, plan = rounds[group.consultation_id]
         has_project = str(group.id) in met or _has_project(session, group, consultation, plan)
         day = day_of(consultation.published_at or consultation.opened_at)
         topics[plan.unit].append(
-            Topic(
+            RequestTopic(
                 id=group.id,
                 name=group.topic,
                 opinions=count,
@@ -103,39 +103,39 @@ def _has_project(session: Session, group: OpinionGroup, consultation: Consultati
     return False
 
 
-class Project(NamedTuple):
+class ProjectFacts(NamedTuple):
     """A project with its money and its latest report."""
 
     id: int
     name: str
-    money: Position
-    status: Status | None = None
+    money: BudgetPosition
+    status: ReportedStatus | None = None
     followed: bool = True
     spending_on: dt.date | None = None
     spending_report_id: int | None = None  # Set if the office reported the figures.
 
 
 @dataclass(slots=True)
-class Facts:
+class YearFacts:
     """The current data on a unit's budget year that the rules evaluate."""
 
     unit: str
     fiscal_year: int
     today: dt.date
-    projects: dict[int, Project] = field(default_factory=dict)
+    projects: dict[int, ProjectFacts] = field(default_factory=dict)
     spending_on: dt.date | None = None
     statement_id: int | None = None
-    national: figures.Report | None = None
-    targets: Targets = field(default_factory=lambda: Targets({}))
+    national: figures.NationalReport | None = None
+    targets: SpendingTargets = field(default_factory=lambda: SpendingTargets({}))
     indicators: Sequence[IndicatorStatus] = ()
     leftover: int = 0
     standby: dict[int, int] = field(default_factory=dict)  # what each Y2 project needs, in rank order
-    topics: Sequence[Topic] | None = None  # None without a recent consultation
+    topics: Sequence[RequestTopic] | None = None  # None without a recent consultation
     settled: bool = False
     withdrawn: set[tuple[str, int | None]] = field(default_factory=set)  # sources that were recorded in error
 
     @property
-    def running(self) -> list[Project]:
+    def running(self) -> list[ProjectFacts]:
         """The funded projects that are neither finished nor stopped."""
         return [
             project
@@ -148,17 +148,19 @@ class Facts:
         return fiscal_month_end(self.fiscal_year, month)
 
 
-def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, Facts]:
+def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, YearFacts]:
     """Return the facts by year id."""
-    facts_by_year = {year.id: Facts(year.unit, year.fiscal_year, today) for year in years}
-    positions = positions_of(session, list(facts_by_year))
-    statuses = statuses_of(session, list(facts_by_year), today)
+    facts_by_year = {year.id: YearFacts(year.unit, year.fiscal_year, today) for year in years}
+    positions = load_year_positions(session, list(facts_by_year))
+    statuses = reported_statuses(session, list(facts_by_year), today)
     for row in session.scalars(
         select(YearProject).where(YearProject.year_id.in_(facts_by_year)).order_by(YearProject.id)
     ):
-        money = positions[row.year_id].projects.get(row.id, Position())
+        money = positions[row.year_id].projects.get(row.id, BudgetPosition())
         has_lapsed = status_of(row, positions[row.year_id], statuses.get(row.id)) == ProjectStatus.LAPSED
-        project = Project(row.id, row.name, money, statuses.get(row.id), is_followed(row, money) and not has_lapsed)
+        project = ProjectFacts(
+            row.id, row.name, money, statuses.get(row.id), is_followed(row, money) and not has_lapsed
+        )
         facts_by_year[row.year_id].projects[row.id] = project
     for year_id, facts in facts_by_year.items():
         _add_money(session, facts, year_id, positions[year_id])
@@ -173,9 +175,11 @@ def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> d
             year_number,
             today,
         )
-    statements = select(Statement.year_id, Statement.id).where(Statement.year_id.in_(facts_by_year), ~is_valid())
-    reports = select(Report.year_id, Report.withdraws_id).where(
-        Report.year_id.in_(facts_by_year), Report.withdraws_id > 0
+    statements = select(LedgerStatement.year_id, LedgerStatement.id).where(
+        LedgerStatement.year_id.in_(facts_by_year), ~statement_is_valid()
+    )
+    reports = select(ProgressReport.year_id, ProgressReport.withdraws_id).where(
+        ProgressReport.year_id.in_(facts_by_year), ProgressReport.withdraws_id > 0
     )
     for sources, query in ((("statement_id",), statements), (("report_id", "spending_report_id"), reports)):
         for year_id, key in session.execute(query):
@@ -183,7 +187,7 @@ def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> d
     return facts_by_year
 
 
-def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosition) -> None:
+def _add_money(session: Session, facts: YearFacts, year_id: int, position: YearPosition) -> None:
     facts.leftover = position.leftover
     facts.settled = position.settled
     facts.spending_on = position.dates.get("paid")
@@ -201,13 +205,13 @@ def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosit
         facts.standby = {candidate.project.id: sum(candidate.needs.values()) for candidate in standby}
 
 
-def _add_context(session: Session, units: dict[str, Facts], year: int, today: dt.date) -> None:
+def _add_context(session: Session, units: dict[str, YearFacts], year: int, today: dt.date) -> None:
     """Add the national report, targets, indicators and consultation topics to each unit's facts."""
     reports = figures.latest_reports(session, units, year, today)
     targets = targets_for(session, units, year)
     plans = plans_in_force(session, units, year)
     indicators = indicators_of_plans(session, plans.values(), fiscal_year(today)) if plans else {}
-    topics = topics_of(session, units, today) if year == fiscal_year(today) else {}
+    topics = large_topics(session, units, today) if year == fiscal_year(today) else {}
     undone = select(SpendingReport.id).filter_by(fiscal_year=year).where(SpendingReport.withdrawn_at.is_not(None))
     withdrawn = {("national_id", key) for key in session.scalars(undone)}
     for unit, facts in units.items():

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from engine import Base
 from workflows.budget.ledger.models import Amount, BudgetYear, YearProject
-from workflows.budget.monitoring.signals.states import OPPORTUNITIES, UNIT, State
+from workflows.budget.monitoring.signals.states import OPPORTUNITIES, UNIT, SignalState
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 
@@ -66,7 +66,7 @@ class Signal(Base):
     @property
     def last_reply(self) -> SignalDecision | None:
         """The assignment that was answered last."""
-        replies = [decision for decision in self.assignments if decision.state == State.DONE]
+        replies = [decision for decision in self.assignments if decision.state == SignalState.DONE]
         return max(replies, key=lambda reply: (reply.replied_at or reply.recorded_at, reply.id), default=None)
 
 

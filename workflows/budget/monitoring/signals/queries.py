@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session, selectinload
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, Rule, State
+from workflows.budget.monitoring.signals.states import ACTIVE, SignalState, WarningRule
 
 
-class Score(NamedTuple):
+class RuleScore(NamedTuple):
     """The outcomes of the items that one version of a rule flagged."""
 
     rule: str
@@ -26,7 +26,11 @@ class Score(NamedTuple):
 
 
 def open_signals(
-    session: Session, year_ids: Collection[int], states: Collection[State] = ACTIVE, *, with_decisions: bool = False
+    session: Session,
+    year_ids: Collection[int],
+    states: Collection[SignalState] = ACTIVE,
+    *,
+    with_decisions: bool = False,
 ) -> dict[int, list[Signal]]:
     """Return each year's signals, the most urgent first."""
     signals: dict[int, list[Signal]] = {year_id: [] for year_id in year_ids}
@@ -34,13 +38,13 @@ def open_signals(
     if with_decisions:
         query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
     rows = session.scalars(query)
-    order: list[str] = [*State, *Rule]
+    order: list[str] = [*SignalState, *WarningRule]
     for signal in sorted(rows, key=lambda signal: (order.index(signal.state), order.index(signal.rule))):
         signals[signal.year_id].append(signal)
     return signals
 
 
-def checks_of(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:
+def last_signal_checks(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:
     """Return each year's last check. A year that was never checked is absent."""
     return {
         check.year_id: check for check in session.scalars(select(SignalCheck).where(SignalCheck.year_id.in_(year_ids)))
@@ -61,10 +65,10 @@ def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
     return signal
 
 
-def scores_of(session: Session, unit: str) -> list[Score]:
+def scores_of(session: Session, unit: str) -> list[RuleScore]:
     """Count the outcomes of all of a unit's years by rule and version."""
     counts = (func.count().filter(SignalItem.outcome.is_(value)) for value in (True, False, None))
     query = select(Signal.rule, SignalItem.version, func.count(), *counts).join_from(SignalItem, Signal)
     query = query.join(BudgetYear).where(BudgetYear.unit == unit).group_by(Signal.rule, SignalItem.version)
-    scores = map(Score._make, session.execute(query))
-    return sorted(scores, key=lambda score: (list(Rule).index(Rule(score.rule)), score.version))
+    scores = map(RuleScore._make, session.execute(query))
+    return sorted(scores, key=lambda score: (list(WarningRule).index(WarningRule(score.rule)), score.version))

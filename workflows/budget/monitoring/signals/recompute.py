@@ -20,14 +20,14 @@ from workflows.budget.ledger.models import BudgetYear, YearEvent
 from workflows.budget.ledger.owners import link_projects
 from workflows.budget.monitoring import indicators
 from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
-from workflows.budget.monitoring.reports.models import Report
-from workflows.budget.monitoring.signals.commands import close_needless_tasks, hold_open_tasks
-from workflows.budget.monitoring.signals.facts import Facts, Project, facts_of
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.signals.commands import close_needless_tasks, lock_open_assignments
+from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts, gather_year_facts
 from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
 from workflows.budget.monitoring.signals.queries import lock_check
-from workflows.budget.monitoring.signals.rules import RULES, Finding, Results, Verdict, evaluate
-from workflows.budget.monitoring.signals.states import UNIT, Rule
-from workflows.budget.monitoring.signals.summary import summarize
+from workflows.budget.monitoring.signals.rules import RULES, Results, UnflaggedReason, WarningFinding, evaluate_rules
+from workflows.budget.monitoring.signals.states import UNIT, WarningRule
+from workflows.budget.monitoring.signals.summary import summarize_signal
 from workflows.core.calendar.local_time import day_of, moment_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.core.jobs.scheduled import TimedDuty
@@ -38,32 +38,32 @@ from workflows.organization.models import Unit
 _FINAL_GAP: Final = 5  # percentage points; the units are closer together at the end of the year
 _LAST_WEEK: Final = dt.timedelta(days=7)
 
-_BATCH: Final = 10
+_YEARS_PER_TRANSACTION: Final = 10
 _DAILY_AT: Final = dt.time(5)
 _SOURCES: Final = ("statement_id", "report_id", "spending_report_id", "national_id")
 
 
-def outcome_of(rule: str, item: SignalItem, facts: Facts) -> bool | None:
+def outcome_of(rule: str, item: SignalItem, facts: YearFacts) -> bool | None:
     """Return whether an item's problem occurred or its opportunity was used, or None if that is not known yet."""
     missed = False if facts.today > facts.month_end(12) else None
-    if rule == Rule.NEEDS:
+    if rule == WarningRule.NEEDS:
         return item.outcome or missed  # A user sets this outcome by recording a project.
-    if rule == Rule.OFF_PACE:
+    if rule == WarningRule.OFF_PACE:
         return _still_behind(item, facts)
     if item.key == UNIT:
-        return _ended_behind(facts, "used" if rule == Rule.NOT_CONTRACTED else "paid")
+        return _ended_behind(facts, "used" if rule == WarningRule.NOT_CONTRACTED else "paid")
     project = facts.projects[int(item.key)]
-    if rule == Rule.LEFTOVER:
+    if rule == WarningRule.LEFTOVER:
         return True if (project.money.budget or 0) > item.first_evidence["budget"] else missed
-    if rule == Rule.SLIPPING:
+    if rule == WarningRule.SLIPPING:
         return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
     return _money_left(rule, project, item.first_evidence["budget"]) if facts.settled else None
 
 
-def _money_left(rule: str, project: Project, budget: int) -> bool | None:
+def _money_left(rule: str, project: ProjectFacts, budget: int) -> bool | None:
     """Return whether a project ended the year with the unspent money that the rule warned about."""
     money = project.money
-    if rule == Rule.CARRY_OVER:
+    if rule == WarningRule.CARRY_OVER:
         if money.carried or money.lapsed:
             return True
         return None if money.paid is None else False
@@ -74,33 +74,33 @@ def _money_left(rule: str, project: Project, budget: int) -> bool | None:
     return (budget - used) * 10 > budget
 
 
-def _ended_behind(facts: Facts, measure: str) -> bool | None:
+def _ended_behind(facts: YearFacts, measure: str) -> bool | None:
     report = facts.national
     end = facts.month_end(12)
     if report is None or facts.today <= end or report.as_of < end - _LAST_WEEK:
         return None
-    standing = report.standing(facts.unit, measure)
+    standing = report.rank_among_peers(facts.unit, measure)
     return standing.median - standing.percent >= _FINAL_GAP if standing else None
 
 
-def _unfinished(project: Project, deadline: dt.date) -> bool | None:
+def _unfinished(project: ProjectFacts, deadline: dt.date) -> bool | None:
     status = project.status
     if status and status.finished_on:
         return status.finished_on > deadline
     return True if not project.followed or (status and (status.closed or status.as_of >= deadline)) else None
 
 
-def _still_behind(item: SignalItem, facts: Facts) -> bool | None:
+def _still_behind(item: SignalItem, facts: YearFacts) -> bool | None:
     """Return whether the indicator was also behind at its first value after the warning."""
     for indicator in (indicator for indicator in facts.indicators if indicator.uid == item.key):
         for count, point in enumerate(indicator.actuals, 1):
             if point.year > item.first_evidence["year"]:
                 state = replace(indicator, year=point.year, actuals=indicator.actuals[:count]).state
-                return {indicators.State.BEHIND: True, indicators.State.ON_TRACK: False}.get(state)
+                return {indicators.IndicatorState.BEHIND: True, indicators.IndicatorState.ON_TRACK: False}.get(state)
     return None
 
 
-def _national(table: type[SpendingReport | TargetEntry]) -> ScalarSelect[int]:
+def _count_national_changes(table: type[SpendingReport | TargetEntry]) -> ScalarSelect[int]:
     count = func.count() + func.count(SpendingReport.withdrawn_at) if table is SpendingReport else func.count()
     visible = (table.scope == NATION) | (table.scope == BudgetYear.unit)
     return select(count).where(table.fiscal_year == BudgetYear.fiscal_year, visible).scalar_subquery()
@@ -109,11 +109,11 @@ def _national(table: type[SpendingReport | TargetEntry]) -> ScalarSelect[int]:
 # These counts only grow. Unlike ids and times, they also reveal a transaction that commits late.
 _REVISION: Final = (
     select(func.count()).where(YearEvent.year_id == BudgetYear.id).scalar_subquery()
-    + select(func.count()).where(Report.year_id == BudgetYear.id).scalar_subquery()
+    + select(func.count()).where(ProgressReport.year_id == BudgetYear.id).scalar_subquery()
     + select(func.count()).where(Batch.catalogue == BudgetYear.unit).scalar_subquery()
     + select(func.count()).where(Unit.parent == BudgetYear.unit).scalar_subquery()
-    + _national(SpendingReport)
-    + _national(TargetEntry)
+    + _count_national_changes(SpendingReport)
+    + _count_national_changes(TargetEntry)
 )
 _WATCHED: Final = SignalCheck.due_at.is_not(None)
 _DUE: Final = union_all(
@@ -134,26 +134,28 @@ class RecomputeSignals(TimedDuty):
 
     def run(self, uow: UnitOfWork) -> int:
         """Check one batch of years, after looking for the missing owners of their projects."""
-        year_ids = {year_id for due_at, year_id in uow.session.execute(_DUE.limit(_BATCH)) if due_at <= uow.now}
+        year_ids = {
+            year_id for due_at, year_id in uow.session.execute(_DUE.limit(_YEARS_PER_TRANSACTION)) if due_at <= uow.now
+        }
         if not year_ids:
             return 0
-        assignments = hold_open_tasks(uow, year_ids)
+        assignments = lock_open_assignments(uow, year_ids)
         for year_id in sorted(year_ids):
             if assignments:
                 lock_year(uow, year_id)
             link_projects(uow, year_id)
-        recompute(uow, year_ids)
+        recompute_signals(uow, year_ids)
         close_needless_tasks(uow, assignments)
         return len(year_ids)
 
 
-def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
+def recompute_signals(uow: UnitOfWork, year_ids: Collection[int]) -> None:
     """Bring the signals and outcomes of these years up to date. Repeating it changes nothing."""
     session = uow.session
     today = day_of(uow.now)
     checks = {year_id: lock_check(session, year_id) or _first_check(uow, year_id) for year_id in sorted(year_ids)}
     years = session.execute(select(BudgetYear, _REVISION).where(BudgetYear.id.in_(year_ids))).all()
-    all_facts = facts_of(session, [year for year, _ in years], today)
+    all_facts = gather_year_facts(session, [year for year, _ in years], today)
     query = select(Signal).where(Signal.year_id.in_(year_ids)).execution_options(populate_existing=True)
     query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
     stored = {(signal.year_id, signal.rule): signal for signal in session.scalars(query)}
@@ -161,10 +163,10 @@ def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
         facts = all_facts[year.id]
         check = checks[year.id]
         unscored = False
-        results = evaluate(facts)
+        results = evaluate_rules(facts)
         for rule in RULES:
             signal = stored.get((year.id, rule)) or Signal(year_id=year.id, rule=rule)
-            _update(signal, results.get(rule, {}), facts)
+            _update_signal(signal, results.get(rule, {}), facts)
             if signal.items:
                 session.add(signal)
             unscored |= any(item.outcome is None for item in signal.items)
@@ -172,7 +174,7 @@ def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
         check.revision = revision
         check.due_at = _next_check(facts, unscored=unscored)
         check.coverage = {
-            rule: [sum(result is not Verdict.UNKNOWN for result in rule_results.values()), len(rule_results)]
+            rule: [sum(result is not UnflaggedReason.UNKNOWN for result in rule_results.values()), len(rule_results)]
             for rule, rule_results in results.items()
         }
     session.flush()
@@ -187,7 +189,7 @@ def _first_check(uow: UnitOfWork, year_id: int) -> SignalCheck:
     return check
 
 
-def _next_check(facts: Facts, *, unscored: bool) -> dt.datetime | None:
+def _next_check(facts: YearFacts, *, unscored: bool) -> dt.datetime | None:
     """Return the time of the next daily check.
 
     Checks stop one year after the fiscal year ends, or three years after it while outcomes are missing.
@@ -197,14 +199,14 @@ def _next_check(facts: Facts, *, unscored: bool) -> dt.datetime | None:
     return moment_of(max(facts.today, facts.month_end(0)) + dt.timedelta(days=1), _DAILY_AT)
 
 
-def _is_withdrawn(evidence: dict[str, Any], facts: Facts) -> bool:
+def _is_withdrawn(evidence: dict[str, Any], facts: YearFacts) -> bool:
     return any((source, evidence.get(source)) in facts.withdrawn for source in _SOURCES)
 
 
-def _update(signal: Signal, results: Results, facts: Facts) -> None:
+def _update_signal(signal: Signal, results: Results, facts: YearFacts) -> None:
     items = {item.key: item for item in signal.items}
     for key, finding in results.items():
-        if isinstance(finding, Finding):
+        if isinstance(finding, WarningFinding):
             is_new = key not in items
             item = items[key] = SignalItem(key=key) if is_new else items[key]
             if is_new or _is_withdrawn(item.first_evidence, facts):
@@ -215,7 +217,7 @@ def _update(signal: Signal, results: Results, facts: Facts) -> None:
     signal.items = [item for item in items.values() if not _is_withdrawn(item.first_evidence, facts)]
     for item in signal.items:
         result = results.get(item.key)
-        item.stale = result is Verdict.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)
-        item.active = item.stale or isinstance(result, Finding)
+        item.stale = result is UnflaggedReason.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)
+        item.active = item.stale or isinstance(result, WarningFinding)
         item.outcome = outcome_of(signal.rule, item, facts)
-    summarize(signal, facts.today)
+    summarize_signal(signal, facts.today)

@@ -12,13 +12,13 @@ from decimal import Decimal
 from enum import Enum
 from typing import Any, Final, NamedTuple, TypeGuard
 
-from workflows.budget.ledger.balances import Position
+from workflows.budget.ledger.balances import BudgetPosition
 from workflows.budget.monitoring import indicators
-from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
-from workflows.budget.monitoring.reports.status import Status
-from workflows.budget.monitoring.signals.facts import Facts, Project
-from workflows.budget.monitoring.signals.states import UNIT, Rule
+from workflows.budget.monitoring.reports.status import ReportedStatus
+from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
+from workflows.budget.monitoring.signals.states import UNIT, WarningRule
 
 MIN_SATANG: Final = 1_000_000_00
 UNIT_GAP: Final = 15  # percentage points
@@ -30,14 +30,14 @@ OWN_DATA_DAYS: Final = 120  # a quarter, and the time to report on it
 NATIONAL_DATA_DAYS: Final = 45
 
 
-class Verdict(Enum):
+class UnflaggedReason(Enum):
     """Why a subject is not flagged. `UNKNOWN` neither raises nor clears a warning."""
 
     PASSED = "passed"
     UNKNOWN = "unknown"
 
 
-class Finding(NamedTuple):
+class WarningFinding(NamedTuple):
     """A flagged subject. `evidence` is stored as JSON, and names its sources by id."""
 
     name: str
@@ -47,7 +47,7 @@ class Finding(NamedTuple):
     project_id: int | None = None
 
 
-Results = dict[str, Finding | Verdict]
+Results = dict[str, WarningFinding | UnflaggedReason]
 
 
 class _Benchmark(NamedTuple):
@@ -55,47 +55,49 @@ class _Benchmark(NamedTuple):
     percent: Decimal
 
 
-def not_contracted(facts: Facts) -> Results:
+def not_contracted(facts: YearFacts) -> Results:
     """Flag a unit or project that has paid or committed far less than others."""
     benchmark = _benchmark(facts, "used")
-    projects = {str(project.id): _uncontracted(facts, project, benchmark) for project in facts.running}
-    return {UNIT: _unit_behind(facts, "used"), **projects}
+    projects = {str(project.id): _check_project_contracts(facts, project, benchmark) for project in facts.running}
+    return {UNIT: _check_unit_spending(facts, "used"), **projects}
 
 
-def carry_over(facts: Facts) -> Results:
+def carry_over(facts: YearFacts) -> Results:
     """Flag a unit or project whose payments are so far behind that money may be carried over or lapse."""
     benchmark = _benchmark(facts, "paid")
     return {
-        UNIT: _unit_behind(facts, "paid"),
-        **{str(project.id): _unpaid(facts, project, benchmark) for project in facts.running},
+        UNIT: _check_unit_spending(facts, "paid"),
+        **{str(project.id): _check_project_payments(facts, project, benchmark) for project in facts.running},
     }
 
 
-def slipping(facts: Facts) -> Results:
+def slipping(facts: YearFacts) -> Results:
     """Flag the fifth of the projects whose reported end has slipped most. Ties are included."""
-    results: Results = {str(project.id): Verdict.UNKNOWN for project in facts.running}
+    results: Results = {str(project.id): UnflaggedReason.UNKNOWN for project in facts.running}
     slips = []
     for project in facts.running:
-        if (status := _report(facts, project)) and status.first_end and status.expected_end:
+        if (status := _recent_status(facts, project)) and status.first_end and status.expected_end:
             slip = max(status.as_of, status.expected_end) - status.first_end
             slips.append((slip.days, project, status))
     flag_count = max(3, sum(project.followed for project in facts.projects.values()) // 5)
     worst = sorted((days for days, _, _ in slips), reverse=True)[:flag_count]
     for days, project, status in slips:
-        evidence = {"days": status.days_late, "first_end": str(status.first_end), **_reported(status)}
+        evidence = {"days": status.days_late, "first_end": str(status.first_end), **_report_evidence(status)}
         if status.due_on and status.due_on != status.first_end:
             evidence["due_on"] = str(status.due_on)
-        finding = Finding(project.name, status.as_of, evidence, project_id=project.id)
-        results[str(project.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else Verdict.PASSED
+        finding = WarningFinding(project.name, status.as_of, evidence, project_id=project.id)
+        results[str(project.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else UnflaggedReason.PASSED
     return results
 
 
-def off_pace(facts: Facts) -> Results:
+def off_pace(facts: YearFacts) -> Results:
     """Flag indicators that are behind, and that moved at less than half of the pace that they now need."""
-    return {indicator.uid: _indicator(facts, indicator) for indicator in facts.indicators} or {UNIT: Verdict.UNKNOWN}
+    return {indicator.uid: _check_indicator_pace(facts, indicator) for indicator in facts.indicators} or {
+        UNIT: UnflaggedReason.UNKNOWN
+    }
 
 
-def leftover(facts: Facts) -> Results:
+def leftover(facts: YearFacts) -> Results:
     """Flag the Y2 projects that the released money can fund in full, in rank order."""
     results: Results = {}
     free = facts.leftover
@@ -104,44 +106,44 @@ def leftover(facts: Facts) -> Results:
             free -= need
             project = facts.projects[project_id]
             evidence = {"leftover": facts.leftover, "budget": project.money.budget or 0}
-            results[str(project_id)] = Finding(project.name, facts.today, evidence, need, project_id)
+            results[str(project_id)] = WarningFinding(project.name, facts.today, evidence, need, project_id)
     return results
 
 
-def needs(facts: Facts) -> Results:
+def needs(facts: YearFacts) -> Results:
     """Flag the largest topics of recent consultations that have no project."""
     if facts.topics is None:
-        return {UNIT: Verdict.UNKNOWN}
+        return {UNIT: UnflaggedReason.UNKNOWN}
     unmet = sorted(
         (topic for topic in facts.topics if not topic.has_project), key=lambda topic: (-topic.opinions, topic.id)
     )
     results: Results = {}
     for topic in unmet[:MAX_TOPICS]:
         evidence = {"opinions": topic.opinions, "plan_key": topic.plan_key, "round": topic.round}
-        results[str(topic.id)] = Finding(topic.name, topic.published_on, evidence)
+        results[str(topic.id)] = WarningFinding(topic.name, topic.published_on, evidence)
     return results
 
 
-class Definition(NamedTuple):
+class RuleDefinition(NamedTuple):
     """A rule with the months of the fiscal year in which it applies."""
 
-    check: Callable[[Facts], Results]
+    check: Callable[[YearFacts], Results]
     version: int
     first_month: int = 1
     last_month: int = 12
 
 
-RULES: Final[Mapping[str, Definition]] = {
-    Rule.NOT_CONTRACTED: Definition(not_contracted, version=1, first_month=4),
-    Rule.CARRY_OVER: Definition(carry_over, version=1, first_month=7),
-    Rule.SLIPPING: Definition(slipping, version=1, last_month=24),  # work continues with carried-over money
-    Rule.OFF_PACE: Definition(off_pace, version=1),
-    Rule.LEFTOVER: Definition(leftover, version=1),
-    Rule.NEEDS: Definition(needs, version=1),
+RULES: Final[Mapping[str, RuleDefinition]] = {
+    WarningRule.NOT_CONTRACTED: RuleDefinition(not_contracted, version=1, first_month=4),
+    WarningRule.CARRY_OVER: RuleDefinition(carry_over, version=1, first_month=7),
+    WarningRule.SLIPPING: RuleDefinition(slipping, version=1, last_month=24),  # work continues with carried-over money
+    WarningRule.OFF_PACE: RuleDefinition(off_pace, version=1),
+    WarningRule.LEFTOVER: RuleDefinition(leftover, version=1),
+    WarningRule.NEEDS: RuleDefinition(needs, version=1),
 }
 
 
-def evaluate(facts: Facts) -> dict[str, Results]:
+def evaluate_rules(facts: YearFacts) -> dict[str, Results]:
     """Return the results of the rules that apply today."""
     return {
         rule: definition.check(facts)
@@ -150,39 +152,39 @@ def evaluate(facts: Facts) -> dict[str, Results]:
     }
 
 
-def _is_recent(day: dt.date | None, facts: Facts, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
+def _is_recent(day: dt.date | None, facts: YearFacts, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
     return day is not None and (facts.today - day).days <= days
 
 
-def _spending_day(facts: Facts, project: Project) -> dt.date | None:
+def _spending_day(facts: YearFacts, project: ProjectFacts) -> dt.date | None:
     """Return the date of a project's figures, unless they are too old to compare with the other projects' figures."""
     day = project.spending_on or facts.spending_on
     latest = facts.spending_on
     return day if day and latest and (latest - day).days <= NATIONAL_DATA_DAYS else None
 
 
-def _report(facts: Facts, project: Project) -> Status | None:
+def _recent_status(facts: YearFacts, project: ProjectFacts) -> ReportedStatus | None:
     return project.status if project.status and _is_recent(project.status.as_of, facts) else None
 
 
-def _reported(status: Status) -> dict[str, Any]:
+def _report_evidence(status: ReportedStatus) -> dict[str, Any]:
     end = status.expected_end
     return {"report_id": status.report_id, "reported_on": str(status.as_of), "expected_end": str(end) if end else None}
 
 
-def _percent(money: Position, measure: str) -> Decimal | None:
+def _percent(money: BudgetPosition, measure: str) -> Decimal | None:
     committed = money.committed if measure == "used" else 0
     if not money.budget or money.paid is None or committed is None:
         return None
     return Decimal(money.paid + committed) * 100 / money.budget
 
 
-def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
+def _check_unit_spending(facts: YearFacts, measure: str) -> WarningFinding | UnflaggedReason:
     """Flag a unit that is in the last tenth of its peers, far below their median and not on target."""
     report = facts.national
-    standing = report.standing(facts.unit, measure) if report else None
+    standing = report.rank_among_peers(facts.unit, measure) if report else None
     if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
-        return Verdict.UNKNOWN
+        return UnflaggedReason.UNKNOWN
     money = report.units[facts.unit]
     target = facts.targets.at(report.as_of, measure)
     amount = money.uncommitted if measure == "used" else money.budget - money.paid
@@ -190,15 +192,15 @@ def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
     lower = sum(percent < standing.percent for percent in report.peers(facts.unit, measure).values())
     in_last_tenth = lower * 10 < standing.count
     if on_target or not in_last_tenth or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
-        return Verdict.PASSED
-    evidence = _compared(standing.percent, _Benchmark("peers", standing.median))
-    evidence |= {"national_id": report.id, **_amounts(money)}
+        return UnflaggedReason.PASSED
+    evidence = _benchmark_evidence(standing.percent, _Benchmark("peers", standing.median))
+    evidence |= {"national_id": report.id, **_amount_evidence(money)}
     if target:
         evidence |= {"target": f"{target.percent:.1f}", "target_on": str(target.due_on)}
-    return Finding("", report.as_of, evidence, amount)
+    return WarningFinding("", report.as_of, evidence, amount)
 
 
-def _benchmark(facts: Facts, measure: str) -> _Benchmark | None:
+def _benchmark(facts: YearFacts, measure: str) -> _Benchmark | None:
     """Return the lower of the target and the peers' median. Without national figures, other projects are the peers."""
     day = facts.spending_on
     report = facts.national
@@ -218,88 +220,101 @@ def _benchmark(facts: Facts, measure: str) -> _Benchmark | None:
     return min(benchmarks, key=lambda benchmark: benchmark.percent, default=None)
 
 
-def _compared(percent: Decimal, benchmark: _Benchmark) -> dict[str, Any]:
+def _benchmark_evidence(percent: Decimal, benchmark: _Benchmark) -> dict[str, Any]:
     return {"percent": f"{percent:.1f}", "benchmark": f"{benchmark.percent:.1f}", "benchmark_kind": benchmark.kind}
 
 
-def _amounts(money: Position | Figures) -> dict[str, int | None]:
+def _amount_evidence(money: BudgetPosition | SpendingFigures) -> dict[str, int | None]:
     uncommitted = None if money.committed is None else money.uncommitted
     return {"budget": money.budget, "paid": money.paid, "committed": money.committed, "uncommitted": uncommitted}
 
 
-def _spending(facts: Facts, project: Project) -> dict[str, Any]:
+def _spending_evidence(facts: YearFacts, project: ProjectFacts) -> dict[str, Any]:
     if project.spending_report_id:
-        return {"spending_report_id": project.spending_report_id, **_amounts(project.money)}
-    return {"statement_id": facts.statement_id, **_amounts(project.money)}
+        return {"spending_report_id": project.spending_report_id, **_amount_evidence(project.money)}
+    return {"statement_id": facts.statement_id, **_amount_evidence(project.money)}
 
 
-def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+def _check_project_contracts(
+    facts: YearFacts, project: ProjectFacts, benchmark: _Benchmark | None
+) -> WarningFinding | UnflaggedReason:
     """Flag a project that has used far less than the benchmark, or nothing by the middle of the year."""
     money = project.money
     day = _spending_day(facts, project)
-    status = _report(facts, project)
+    status = _recent_status(facts, project)
     if (money.budget or 0) < MIN_SATANG:
-        return Verdict.PASSED
+        return UnflaggedReason.PASSED
     percent = _percent(money, "used")
     if percent is None or not _is_recent(day, facts):
-        return _reported_uncontracted(facts, project, status) if status else Verdict.UNKNOWN
+        return _check_reported_contracts(facts, project, status) if status else UnflaggedReason.UNKNOWN
     signed_since = status and status.as_of > day and status.milestone == Milestone.CONTRACTED
     if signed_since or (money.uncommitted or 0) < MIN_SATANG:
-        return Verdict.PASSED
-    evidence = _spending(facts, project)
+        return UnflaggedReason.PASSED
+    evidence = _spending_evidence(facts, project)
     if benchmark and benchmark.percent - percent >= PROJECT_GAP:
-        evidence |= _compared(percent, benchmark)
+        evidence |= _benchmark_evidence(percent, benchmark)
     elif percent or day < facts.month_end(6):
-        return Verdict.PASSED if benchmark else Verdict.UNKNOWN
-    return Finding(project.name, day, evidence, money.uncommitted, project.id)
+        return UnflaggedReason.PASSED if benchmark else UnflaggedReason.UNKNOWN
+    return WarningFinding(project.name, day, evidence, money.uncommitted, project.id)
 
 
-def _reported_uncontracted(facts: Facts, project: Project, status: Status) -> Finding | Verdict:
+def _check_reported_contracts(
+    facts: YearFacts, project: ProjectFacts, status: ReportedStatus
+) -> WarningFinding | UnflaggedReason:
     """Judge a project that has no spending figures by whether its owner reports that it has no contract."""
     if status.milestone and status.milestone not in BEFORE_CONTRACT:
-        return Verdict.PASSED
+        return UnflaggedReason.PASSED
     money = project.money
     waiting = not status.percent if status.milestone else status.percent == 0
     if not waiting or money.committed or money.paid or status.as_of < facts.month_end(6):
-        return Verdict.UNKNOWN
-    evidence = {"not_started": True, "budget": money.budget, **_reported(status)}
-    return Finding(project.name, status.as_of, evidence, money.budget, project.id)
+        return UnflaggedReason.UNKNOWN
+    evidence = {"not_started": True, "budget": money.budget, **_report_evidence(status)}
+    return WarningFinding(project.name, status.as_of, evidence, money.budget, project.id)
 
 
-def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+def _check_project_payments(
+    facts: YearFacts, project: ProjectFacts, benchmark: _Benchmark | None
+) -> WarningFinding | UnflaggedReason:
     """Flag a project whose payments lag and that ends after the year, or that is far behind from month 9."""
     money = project.money
     day = _spending_day(facts, project)
-    status = _report(facts, project)
+    status = _recent_status(facts, project)
     if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
-        return Verdict.PASSED
+        return UnflaggedReason.PASSED
     percent = _percent(money, "paid")
     if percent is None or not _is_recent(day, facts):
-        return Verdict.UNKNOWN
-    evidence = _spending(facts, project) | (_compared(percent, benchmark) if benchmark else {})
-    finding = Finding(
-        project.name, day, evidence | (_reported(status) if status else {}), money.outstanding, project.id
+        return UnflaggedReason.UNKNOWN
+    evidence = _spending_evidence(facts, project) | (_benchmark_evidence(percent, benchmark) if benchmark else {})
+    finding = WarningFinding(
+        project.name, day, evidence | (_report_evidence(status) if status else {}), money.outstanding, project.id
     )
     if benchmark and percent > benchmark.percent:
-        return Verdict.PASSED
+        return UnflaggedReason.PASSED
     if benchmark and day >= facts.month_end(9) and benchmark.percent - percent >= PROJECT_GAP:
         return finding
     if status is None or status.expected_end is None:
-        return Verdict.UNKNOWN
-    return finding if status.expected_end > facts.month_end(12) else Verdict.PASSED
+        return UnflaggedReason.UNKNOWN
+    return finding if status.expected_end > facts.month_end(12) else UnflaggedReason.PASSED
 
 
-def _indicator(facts: Facts, indicator: indicators.IndicatorStatus) -> Finding | Verdict:
-    if indicator.state == indicators.State.ON_TRACK:
-        return Verdict.PASSED
+def _check_indicator_pace(facts: YearFacts, indicator: indicators.IndicatorStatus) -> WarningFinding | UnflaggedReason:
+    if indicator.state == indicators.IndicatorState.ON_TRACK:
+        return UnflaggedReason.PASSED
     actual = indicator.actual
     final = indicator.final_target
     achieved = indicator.achieved_pace
     needed = indicator.needed_pace
-    if indicator.state != indicators.State.BEHIND or not (actual and final) or achieved is None or needed is None:
-        return Verdict.UNKNOWN
+    if (
+        indicator.state != indicators.IndicatorState.BEHIND
+        or not (actual and final)
+        or achieved is None
+        or needed is None
+    ):
+        return UnflaggedReason.UNKNOWN
     if not indicator.off_pace or (2 * achieved - needed) * indicator.sign >= 0:
-        return Verdict.PASSED
+        return UnflaggedReason.PASSED
     values = {"actual": actual.value, "final": final.value, "achieved": achieved, "needed": needed}
     years = {"year": actual.year, "final_year": final.year, "unit": indicator.body.unit}
-    return Finding(indicator.body.called, facts.today, {name: str(value) for name, value in values.items()} | years)
+    return WarningFinding(
+        indicator.body.called, facts.today, {name: str(value) for name, value in values.items()} | years
+    )

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 
-class Rule(StrEnum):
+class WarningRule(StrEnum):
     """The early-warning rules, the most urgent first."""
 
     NOT_CONTRACTED = "not_contracted"
@@ -17,7 +17,7 @@ class Rule(StrEnum):
     NEEDS = "needs"
 
 
-class State(StrEnum):
+class SignalState(StrEnum):
     """The state of a signal. A decision can have any of these states except `OPEN`."""
 
     OPEN = "open"
@@ -28,9 +28,9 @@ class State(StrEnum):
     CLEARED = "cleared"
 
 
-ACTIVE: Final = (State.OPEN, State.ASSIGNED, State.DONE)
+ACTIVE: Final = (SignalState.OPEN, SignalState.ASSIGNED, SignalState.DONE)
 """The states in which a rule still flags items, and the warning is neither postponed nor dismissed."""
-ANSWERED_BY_REPORT: Final = (Rule.NOT_CONTRACTED, Rule.CARRY_OVER, Rule.SLIPPING)
-OPPORTUNITIES: Final = (Rule.LEFTOVER, Rule.NEEDS)
+ANSWERED_BY_REPORT: Final = (WarningRule.NOT_CONTRACTED, WarningRule.CARRY_OVER, WarningRule.SLIPPING)
+OPPORTUNITIES: Final = (WarningRule.LEFTOVER, WarningRule.NEEDS)
 UNIT: Final = "unit"
 """The key of a finding about the whole province or cluster."""

@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Sequence
 
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, State
+from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState
 
 
 def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
@@ -16,7 +16,11 @@ def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
         for decision in signal.decisions
         if not decision.cancelled and (decision.until is None or today < decision.until)
     ]
-    default = State.POSTPONED if any(decision.state == State.POSTPONED for decision in decisions) else State.OPEN
+    default = (
+        SignalState.POSTPONED
+        if any(decision.state == SignalState.POSTPONED for decision in decisions)
+        else SignalState.OPEN
+    )
     decided = {key: decision.state for decision in decisions for key in decision.item_keys}
     return {item: decided.get(item.key, default) for item in signal.items if item.active}
 
@@ -27,10 +31,10 @@ def totals_of(items: Sequence[SignalItem]) -> tuple[int, int | None]:
     return len(parts), sum(item.amount or 0 for item in parts or items) or None
 
 
-def summarize(signal: Signal, today: dt.date) -> None:
+def summarize_signal(signal: Signal, today: dt.date) -> None:
     """Update a signal's summary columns. A task or a reply changes its state, but not its totals."""
     states = item_states(signal, today)
-    signal.state = min(states.values(), key=list[str](State).index, default=State.CLEARED)
+    signal.state = min(states.values(), key=list[str](SignalState).index, default=SignalState.CLEARED)
     counted = ACTIVE if signal.state in ACTIVE else (signal.state,)
     counted_items = [item for item, state in states.items() if state in counted]
     parts = [item for item in counted_items if item.key != UNIT]

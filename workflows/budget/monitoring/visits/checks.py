@@ -15,13 +15,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import State
-from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.budget.ledger.states import ProjectState
+from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import Verdict
+from workflows.budget.monitoring.visits.states import UsageVerdict
 
 YEARS: Final = (1, 3)
-_EARLY: Final = dt.timedelta(days=90)
+_EARLY_VISIT_WINDOW: Final = dt.timedelta(days=90)
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +53,10 @@ class CompletionCheck:
 
         The first check stops accepting visits when the second starts to accept them.
         """
-        superseded = self.years == YEARS[0] and day >= years_after(self.anniversary, YEARS[1] - YEARS[0]) - _EARLY
-        return day >= self.anniversary - _EARLY and not superseded
+        superseded = (
+            self.years == YEARS[0] and day >= years_after(self.anniversary, YEARS[1] - YEARS[0]) - _EARLY_VISIT_WINDOW
+        )
+        return day >= self.anniversary - _EARLY_VISIT_WINDOW and not superseded
 
 
 def years_after(day: dt.date, years: int) -> dt.date:
@@ -62,36 +64,40 @@ def years_after(day: dt.date, years: int) -> dt.date:
     return dt.date(day.year + years, day.month, 1) + dt.timedelta(days=day.day - 1)
 
 
-def checks_of(
-    session: Session, year_ids: Collection[int], today: dt.date, statuses: Mapping[int, Status] | None = None
+def load_completion_checks(
+    session: Session, year_ids: Collection[int], today: dt.date, statuses: Mapping[int, ReportedStatus] | None = None
 ) -> list[CompletionCheck]:
     """Return the past and future checks of these years. Pass `statuses` if they are already loaded."""
-    statuses = statuses_of(session, year_ids, today) if statuses is None else statuses
+    statuses = reported_statuses(session, year_ids, today) if statuses is None else statuses
     answers = select(Visit).where(Visit.year_id.in_(year_ids), Visit.check_years.is_not(None), ~Visit.withdrawn)
     visits = defaultdict(list)
     for visit in session.scalars(answers):
         visits[visit.project_id].append(visit)
-    projects = select(YearProject).filter_by(state=State.ACTIVE, administration=False).order_by(YearProject.id)
+    projects = select(YearProject).filter_by(state=ProjectState.ACTIVE, administration=False).order_by(YearProject.id)
     checks = []
     for project in session.scalars(projects.where(YearProject.year_id.in_(year_ids))):
         checks += checks_from_visits(project, statuses.get(project.id), visits[project.id])
     return checks
 
 
-def checks_from_visits(project: YearProject, status: Status | None, visits: Iterable[Visit]) -> list[CompletionCheck]:
+def checks_from_visits(
+    project: YearProject, status: ReportedStatus | None, visits: Iterable[Visit]
+) -> list[CompletionCheck]:
     """Return the checks of a project whose status and visits are already loaded."""
-    if status is None or status.finished_on is None or project.state != State.ACTIVE or project.administration:
+    if status is None or status.finished_on is None or project.state != ProjectState.ACTIVE or project.administration:
         return []
     answers = {visit.check_years: visit for visit in visits}
     checks = []
     for years in YEARS:
         visit = answers.get(years)
         checks.append(CompletionCheck(project, years, years_after(status.finished_on, years), visit))
-        if visit and visit.verdict == Verdict.NOTHING_LASTING:
+        if visit and visit.verdict == UsageVerdict.NOTHING_LASTING:
             break
     return checks
 
 
 def project_checks(session: Session, project: YearProject, today: dt.date) -> list[CompletionCheck]:
     """Return the checks of one project."""
-    return [check for check in checks_of(session, [project.year_id], today) if check.project.id == project.id]
+    return [
+        check for check in load_completion_checks(session, [project.year_id], today) if check.project.id == project.id
+    ]

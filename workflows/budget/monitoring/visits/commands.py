@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import NotAuthorized, TaskFilter, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, lock_year, stamp
+from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_project, readable_year
@@ -20,7 +20,7 @@ from workflows.budget.monitoring.signals.commands import check_date, may_decide
 from workflows.budget.monitoring.visits.checks import project_checks
 from workflows.budget.monitoring.visits.errors import CheckNotOpen
 from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import Verdict
+from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.budget.monitoring.visits.tasks import VISIT
 from workflows.core.calendar.local_time import day_of
 from workflows.organization.positions.capacities import split_capacity
@@ -88,12 +88,12 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
     site = site_of(uow.session, year_id, project_id, access_of(uow))
     site.require_edit()
     lock_year(uow, year_id)
-    values = {"project_id": project_id, **_checked(uow, new)}
+    values = {"project_id": project_id, **_validated_values(uow, new)}
     if existing_id := uow.session.scalar(
         select(Visit.id).filter_by(**values, recorded_by=uow.actor.id, withdrawn=False)
     ):
         return existing_id
-    visit = Visit(**stamp(uow, year_id), **values, check_years=_answered_check(uow, site, new))
+    visit = Visit(**audit_columns(uow, year_id), **values, check_years=_answered_check(uow, site, new))
     uow.session.add(visit)
     reschedule_checks(uow, year_id)
     return visit.id
@@ -102,7 +102,7 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
 def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> None:
     """Replace a visit's details, and record who changed them."""
     site, visit = editable_visit(uow, year_id, visit_id)
-    values = _checked(uow, new)
+    values = _validated_values(uow, new)
     if (new.visited_on, bool(new.verdict)) != (visit.visited_on, bool(visit.verdict)):
         visit.check_years = _answered_check(uow, site, new, visit)
     for name, value in values.items():
@@ -139,10 +139,10 @@ def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str,
     VISIT.start(uow, visit, year.unit, project.name, {"position": position, "due": due_on.isoformat()})
 
 
-def _checked(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:
+def _validated_values(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:
     if new.visited_on > day_of(uow.now):
         raise InvalidEntry(field="visited_on")
-    if new.verdict not in ("", *Verdict):
+    if new.verdict not in ("", *UsageVerdict):
         raise InvalidEntry(field="verdict")
     texts = {name: checked_text(getattr(new, name), name, required=True) for name in ("visitors", "finding")}
     return {"visited_on": new.visited_on, "verdict": new.verdict, **texts}

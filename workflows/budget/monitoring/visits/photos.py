@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, lock_year, stamp
+from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.permissions import access_of
 from workflows.budget.ledger.projects_from_plan import brief_of
@@ -57,7 +57,7 @@ def add_report_photo(uow: UnitOfWork, files: FileStore, year_id: int, project_id
     lock_year(uow, year_id)
     values = {"project_id": project_id, "visited_on": day_of(uow.now), "visitors": "", "finding": "", "verdict": ""}
     actor_visits = select(Visit).filter_by(recorded_by=uow.actor.id, capacity=uow.actor.capacity or "", withdrawn=False)
-    visit = uow.session.scalar(actor_visits.filter_by(**values)) or Visit(**stamp(uow, year_id), **values)
+    visit = uow.session.scalar(actor_visits.filter_by(**values)) or Visit(**audit_columns(uow, year_id), **values)
     uow.session.add(visit)
     uow.session.flush()
     return photo_of(visit, add_photo(uow, files, year_id, visit.id, picture))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 
 
-class Verdict(StrEnum):
+class UsageVerdict(StrEnum):
     """Whether the outputs of a finished project are in use."""
 
     IN_USE = "in_use"

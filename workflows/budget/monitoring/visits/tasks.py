@@ -13,32 +13,32 @@ from sqlalchemy.orm import Session
 import engine
 from engine import Prepared, UnitOfWork
 from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import MAX_TEXT, checked_text, lock_year, stamp
+from workflows.budget.ledger.command_support import MAX_TEXT, audit_columns, checked_text, lock_year
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.reports.models import CheckSchedule
 from workflows.budget.monitoring.reports.recording import reschedule_checks
 from workflows.budget.monitoring.reports.tasks import staffed_positions
-from workflows.budget.monitoring.visits.checks import CompletionCheck, checks_of, years_after
+from workflows.budget.monitoring.visits.checks import CompletionCheck, load_completion_checks, years_after
 from workflows.budget.monitoring.visits.errors import IncompleteCheck
 from workflows.budget.monitoring.visits.models import CheckRequest, Visit
-from workflows.budget.monitoring.visits.states import Verdict
+from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.core.calendar.local_time import day_of, moment_of
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import mapping, text
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task
 
 CHECK: Final = Action("check.record", "check_completed")
 FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")
-_VERDICTS: Final = Reason(
+_CHECK_STEP_REASON: Final = Reason(
     Ground.RECORD,
     "This step records whether finished projects are in use. Without it, they would be asked about every day.",
     "ขั้นตอนนี้ใช้บันทึกว่าโครงการที่แล้วเสร็จถูกใช้ประโยชน์หรือไม่ หากไม่มี ระบบจะขอผลการตรวจซ้ำทุกวัน",
 )
-_RESULT: Final = Reason(
+_FOLLOW_UP_STEP_REASON: Final = Reason(
     Ground.RECORD,
     "This step passes on what the visitors asked for, and records the result.",
     "ขั้นตอนนี้แจ้งสิ่งที่ผู้ตรวจขอให้ดำเนินการ และใช้บันทึกผล",
@@ -47,7 +47,7 @@ VARIABLE: Final = "checks"
 """The task variable with a `verdict` and a `finding` for the key of each check."""
 _TIME_TO_ANSWER: Final = dt.timedelta(days=60)
 _NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องตรวจในงานนี้แล้ว"
-_NEXT: Final = (
+_NEXT_DUE_YEAR: Final = (
     select(CheckSchedule.check_at, CheckSchedule.year_id)
     .where(CheckSchedule.check_at.is_not(None))
     .order_by(CheckSchedule.check_at)
@@ -58,26 +58,26 @@ _NEXT: Final = (
 class CheckTasks(TimedDuty):
     """Opens and cancels completion check tasks, independently of the year's process, which ends earlier."""
 
-    next_due = Prepared(_NEXT)
+    next_due = Prepared(_NEXT_DUE_YEAR)
 
     def run(self, uow: UnitOfWork) -> int:
         """Update one year's tasks.
 
         This runs after every report, so it also notifies the year's process of new payments.
         """
-        row = uow.session.execute(_NEXT).first()
+        row = uow.session.execute(_NEXT_DUE_YEAR).first()
         if row is None:
             return 0
         requests = select(CheckRequest).filter_by(year_id=row.year_id, is_open=True)
         with uow.as_system():
-            follow_up.hold_process(uow, row.year_id)
+            follow_up.lock_year_process(uow, row.year_id)
             for instance_id in uow.session.scalars(requests.with_only_columns(CheckRequest.process_instance_id)).all():
                 # Lock the instance before the year, as completing a task does.
                 uow.instances.hold(str(instance_id))
             year = lock_year(uow, row.year_id)
             _update_tasks(uow, year, uow.session.scalars(requests).all())
             if year.process_instance_id:
-                follow_up.synchronize(uow, year)
+                follow_up.synchronize_year_process(uow, year)
         uow.session.flush()
         return 1
 
@@ -85,7 +85,7 @@ class CheckTasks(TimedDuty):
 def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckRequest]) -> None:
     today = day_of(uow.now)
     requested_keys = {key for request in requests for key in request.checks}
-    checks = [check for check in checks_of(uow.session, [year.id], today) if check.visit is None]
+    checks = [check for check in load_completion_checks(uow.session, [year.id], today) if check.visit is None]
     due = [check for check in checks if check.is_due(today) and check.accepts(today)]
     due = [check for check in due if check.key in requested_keys or today < years_after(check.opens_on, 1)]
     positions = staffed_positions(uow, {check.project.owner for check in due})
@@ -111,7 +111,7 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckReq
 def requested_checks(session: Session, request: CheckRequest, today: dt.date) -> list[CompletionCheck]:
     """Return the checks of a request. An open request omits checks that have since been answered or moved."""
     keys = set(request.checks)
-    checks = (check for check in checks_of(session, [request.year_id], today) if check.key in keys)
+    checks = (check for check in load_completion_checks(session, [request.year_id], today) if check.key in keys)
     return [check for check in checks if check.is_due(today) or not request.is_open]
 
 
@@ -119,9 +119,9 @@ def invalid_answers(checks: Sequence[CompletionCheck], answers: object) -> Itera
     """Yield each check with the field that it lacks. Outputs that are not fully used need a finding."""
     for check in checks:
         verdict, finding = _answer(answers, check)
-        if verdict not in set(Verdict):
+        if verdict not in set(UsageVerdict):
             yield check, "verdict"
-        elif len(finding) > MAX_TEXT or (not finding and verdict in (Verdict.PARTLY_USED, Verdict.NOT_USED)):
+        elif len(finding) > MAX_TEXT or (not finding and verdict in (UsageVerdict.PARTLY_USED, UsageVerdict.NOT_USED)):
             yield check, "finding"
 
 
@@ -130,15 +130,15 @@ def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
     return text(answer, "verdict"), text(answer, "finding").strip()
 
 
-def _open_check(_acting: Acting, request: CheckRequest, _event: engine.events.TaskEvent) -> None:
+def _open_check(_acting: ActorContext, request: CheckRequest, _event: engine.events.TaskEvent) -> None:
     request.is_open = True
 
 
-def _close_check(_acting: Acting, request: CheckRequest, _event: engine.events.InstanceEvent) -> None:
+def _close_check(_acting: ActorContext, request: CheckRequest, _event: engine.events.InstanceEvent) -> None:
     request.is_open = False
 
 
-def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskCompleted) -> None:
+def _record_checks(acting: ActorContext, request: CheckRequest, event: engine.events.TaskCompleted) -> None:
     """Record each check as a visit, or raise `IncompleteCheck` if an answer is missing."""
     answers = event.variables.get(VARIABLE)
     lock_year(acting, request.year_id)
@@ -148,7 +148,9 @@ def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskComp
         raise IncompleteCheck(project_id=check.project.id, field=field)
     for check in checks:
         verdict, finding = _answer(answers, check)
-        visit = Visit(**stamp(acting, request.year_id), project_id=check.project.id, visited_on=today, visitors="")
+        visit = Visit(
+            **audit_columns(acting, request.year_id), project_id=check.project.id, visited_on=today, visitors=""
+        )
         visit.check_years = check.years
         visit.verdict = verdict
         visit.finding = checked_text(finding, "finding")
@@ -157,22 +159,22 @@ def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskComp
     request.is_open = False
 
 
-def _await_result(_acting: Acting, visit: Visit, _event: engine.events.TaskEvent) -> None:
+def _await_result(_acting: ActorContext, visit: Visit, _event: engine.events.TaskEvent) -> None:
     visit.follow_up_result = None
 
 
-def _record_result(_acting: Acting, visit: Visit, event: engine.events.TaskCompleted) -> None:
+def _record_result(_acting: ActorContext, visit: Visit, event: engine.events.TaskCompleted) -> None:
     visit.follow_up_result = text(event.variables, "comment")
 
 
 CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
-    single_task(COMPLETION_CHECK, CHECK, _VERDICTS),
+    single_task(COMPLETION_CHECK, CHECK, _CHECK_STEP_REASON),
     CheckRequest.process_instance_id,
-    {CHECK: Effects(opened=_open_check, completed=_record, cancelled=_close_check)},
+    {CHECK: ActionEffects(opened=_open_check, completed=_record_checks, cancelled=_close_check)},
     ended=_close_check,
 )
 VISIT: Final[Binding[Visit]] = Binding(
-    single_task(VISIT_FOLLOW_UP, FOLLOW_UP, _RESULT),
+    single_task(VISIT_FOLLOW_UP, FOLLOW_UP, _FOLLOW_UP_STEP_REASON),
     Visit.process_instance_id,
-    {FOLLOW_UP: Effects(opened=_await_result, completed=_record_result)},
+    {FOLLOW_UP: ActionEffects(opened=_await_result, completed=_record_result)},
 )

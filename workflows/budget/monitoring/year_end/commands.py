@@ -7,15 +7,15 @@ from collections.abc import Mapping, Sequence
 
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.balances import BudgetPosition, load_year_position
 from workflows.budget.ledger.command_support import check_amount, checked_text, lock_year, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
-from workflows.budget.ledger.funds import Move, append_moves, move
+from workflows.budget.ledger.funds import Move, append_moves, move_funds
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, access_of
 from workflows.budget.ledger.states import MovementKind
 from workflows.budget.monitoring.year_end.errors import AlreadyCompensated, NotLeftover, SpendingUnknown
-from workflows.budget.monitoring.year_end.settlement import Decision, Settlement
+from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from workflows.budget.project_changes.compensation import compensations
 from workflows.budget.project_changes.errors import ChangePending
 from workflows.budget.project_changes.queries import pending_changes
@@ -27,7 +27,7 @@ def may_release(access: BudgetAccess, year: BudgetYear, project: YearProject) ->
     return access.may_write(year.unit) or project.owner in access.offices
 
 
-def has_started(money: Position) -> bool:
+def has_started(money: BudgetPosition) -> bool:
     """Return whether an activity has a payment or a commitment, and so can have leftover money.
 
     Giving up the money of any other activity is a project change, which a committee must approve.
@@ -35,12 +35,12 @@ def has_started(money: Position) -> bool:
     return (money.paid or 0) + (money.committed or 0) > 0
 
 
-def release(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
+def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
     """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
     session = uow.session
     year = lock_year(uow, year_id)
     access = access_of(uow)
-    position = position_of(session, year_id)
+    position = load_year_position(session, year_id)
     pending = pending_changes(session, year_id)
     moves = []
     for activity_id, total in totals.items():
@@ -61,13 +61,13 @@ def release(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: st
         raise NotLeftover
     if position.leftover + sum(movement.amount for movement in moves) < 0:
         raise FundsInUse
-    move(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+    move_funds(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
 
 
-def settle(
+def settle_year(
     uow: UnitOfWork,
     year_id: int,
-    decisions: Mapping[int | None, Decision] | None = None,
+    decisions: Mapping[int | None, SettlementDecision] | None = None,
     *,
     seen: str | None = None,
     unknown_is_zero: bool = False,
@@ -76,7 +76,7 @@ def settle(
 
     `seen` is the digest of the list that the user saw.
     """
-    year, settlement = _open(uow, year_id)
+    year, settlement = _lock_settlement(uow, year_id)
     decisions = decisions or {}
     if seen not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
         raise BudgetChanged
@@ -87,26 +87,26 @@ def settle(
         if moves and row.is_unknown and not unknown_is_zero:
             raise SpendingUnknown
         entries.append((moves, checked_text(decision.reason, "reason")))
-    _keep_compensations(uow, year, settlement, [movement for moves, _reason in entries for movement in moves])
+    _ensure_compensations_covered(uow, year, settlement, [movement for moves, _reason in entries for movement in moves])
     for moves, reason in entries:
         append_moves(uow, year_id, moves, basis=reason)
-    follow_up.synchronize(uow, year)
+    follow_up.synchronize_year_process(uow, year)
 
 
-def extend(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> None:
+def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> None:
     """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement."""
-    year, settlement = _open(uow, year_id)
+    year, settlement = _lock_settlement(uow, year_id)
     reason = checked_text(reason, "reason", required=True)
     if not settlement.is_over or not settlement.limits[0] <= until <= settlement.limits[1]:
         raise InvalidEntry(field="until")
     if until != settlement.until:
         append_moves(uow, year_id, [Move(None, None, 0, MovementKind.EXTENSION, until)], basis=reason)
-    follow_up.synchronize(uow, year)
+    follow_up.synchronize_year_process(uow, year)
 
 
-def reopen(uow: UnitOfWork, year_id: int, reason: str) -> None:
+def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
     """Reverse every carry-over and lapse, so that the budget can be corrected and the list recorded again."""
-    year, settlement = _open(uow, year_id)
+    year, settlement = _lock_settlement(uow, year_id)
     moves = [
         Move(row.key, None, -amount, kind)
         for row in settlement.rows
@@ -117,17 +117,19 @@ def reopen(uow: UnitOfWork, year_id: int, reason: str) -> None:
         )
         if amount
     ]
-    _keep_compensations(uow, year, settlement, moves)
+    _ensure_compensations_covered(uow, year, settlement, moves)
     append_moves(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
 
 
-def _open(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:
-    follow_up.hold_process(uow, year_id)
+def _lock_settlement(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:
+    follow_up.lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
     return year, Settlement(uow.session, year, day_of(uow.now))
 
 
-def _keep_compensations(uow: UnitOfWork, year: BudgetYear, settlement: Settlement, moves: Sequence[Move]) -> None:
+def _ensure_compensations_covered(
+    uow: UnitOfWork, year: BudgetYear, settlement: Settlement, moves: Sequence[Move]
+) -> None:
     """Raise `AlreadyCompensated` if the moves reduce a lapsed contract below its compensation in a later year."""
     changes = {
         movement.source_id: movement.amount for movement in moves if movement.kind == MovementKind.CONTRACT_LAPSE

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.balances import BudgetPosition, load_year_position
 from workflows.budget.ledger.command_support import check_amount
 from workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
 from workflows.budget.ledger.funds import Move
@@ -21,7 +21,7 @@ from workflows.budget.ledger.states import MovementKind
 from workflows.budget.monitoring.year_end.errors import AmountTooHigh, CarryOverExpired, ReasonRequired
 
 
-class Decision(NamedTuple):
+class SettlementDecision(NamedTuple):
     """How much unpaid money stays available, and how much is returned in total. The rest lapses."""
 
     carry: int
@@ -30,11 +30,11 @@ class Decision(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class SettlementRow:
     """One activity in the year-end list. The row whose key is None holds the money outside all activities."""
 
     key: int | None
-    money: Position
+    money: BudgetPosition
     expired: bool
 
     @property
@@ -48,7 +48,7 @@ class Row:
         return min(self.unpaid, max(0, self.money.stated_committed or 0))
 
     @property
-    def kept(self) -> int:
+    def unpaid_carry_over(self) -> int:
         """The carried money that is still unpaid."""
         return max(0, min(self.money.carried, self.unpaid - self.money.returned - self.money.lapsed))
 
@@ -61,7 +61,7 @@ class Row:
     def is_outdated(self) -> bool:
         """Whether later figures show that money recorded as lapsed had in fact been paid or contracted."""
         lapsed = self.money.lapsed
-        owed_in_lapse = min(lapsed, self.owed - self.kept)
+        owed_in_lapse = min(lapsed, self.owed - self.unpaid_carry_over)
         return bool(lapsed) and (self.money.outstanding < 0 or owed_in_lapse > self.money.lapsed_contract)
 
     @property
@@ -76,13 +76,13 @@ class Row:
         return not 0 <= (self.money.paid or 0) <= (self.money.budget or 0)
 
     @property
-    def suggestion(self) -> Decision:
+    def suggestion(self) -> SettlementDecision:
         """The suggested decision: the earlier carry-over less later payments, or else the open commitments."""
         returned = min(self.money.returned, self.unpaid)
-        carry = self.kept if self.is_recorded else min(self.owed, self.unpaid - returned)
-        return Decision(0 if self.expired else carry, returned)
+        carry = self.unpaid_carry_over if self.is_recorded else min(self.owed, self.unpaid - returned)
+        return SettlementDecision(0 if self.expired else carry, returned)
 
-    def lapse(self, decision: Decision) -> int:
+    def lapse(self, decision: SettlementDecision) -> int:
         """Return the total that lapses under a decision."""
         return self.unpaid - decision.carry - decision.returned
 
@@ -91,7 +91,7 @@ class Settlement:
     """The year-end list of a budget year on one day."""
 
     def __init__(self, session: Session, year: BudgetYear, today: dt.date) -> None:
-        self.position = position = position_of(session, year.id)
+        self.position = position = load_year_position(session, year.id)
         self.last_day = last_day(year)
         self.limits = carry_over_limits(year)
         self.until = position.extended_until or self.limits[0]
@@ -100,7 +100,7 @@ class Settlement:
         self.is_closed = is_closed(year, position, today)
         self._is_first_period = today <= self.limits[0]
         self.rows = [
-            Row(key, money, self.expired)
+            SettlementRow(key, money, self.expired)
             for key, money in (*sorted(position.activities.items()), (None, position.outside_activities))
             if money.outstanding or money.carried or money.lapsed or money.returned
         ]
@@ -116,7 +116,7 @@ class Settlement:
         """A hash that changes whenever the list does."""
         return hashlib.sha256(repr((self.is_over, self.rows)).encode()).hexdigest()
 
-    def moves(self, row: Row, decision: Decision) -> list[Move]:
+    def moves(self, row: SettlementRow, decision: SettlementDecision) -> list[Move]:
         """Return the movements that a decision appends to the ledger. Until the year ends, only a return applies."""
         if not self.is_over:
             decision = decision._replace(carry=0)
@@ -129,7 +129,7 @@ class Settlement:
             amounts[MovementKind.LAPSE] = row.lapse(decision) - row.money.lapsed - contract
         return [Move(row.key, None, amount, kind) for kind, amount in amounts.items() if amount]
 
-    def _check(self, row: Row, decision: Decision) -> None:
+    def _check(self, row: SettlementRow, decision: SettlementDecision) -> None:
         check_amount(decision.carry)
         check_amount(decision.returned)
         if row.lapse(decision) < 0 or decision.returned > max(row.money.returned, row.unpaid - row.owed):
@@ -141,23 +141,23 @@ class Settlement:
         if differs and not decision.reason.strip():
             raise ReasonRequired(activity_id=row.key)
 
-    def _carry_change(self, row: Row, decision: Decision) -> int:
+    def _carry_change(self, row: SettlementRow, decision: SettlementDecision) -> int:
         """Return the change to the recorded carry-over.
 
         Money that was carried over stays on record as such, even if it is later returned or expires.
         """
         if not self._is_first_period:
             return max(0, decision.carry - row.money.carried)
-        change = decision.carry - row.kept
+        change = decision.carry - row.unpaid_carry_over
         returned = decision.returned - row.money.returned
         if change < 0:
             return min(0, change + max(0, returned))
         return max(0, change + min(0, returned), decision.carry - row.money.carried)
 
 
-def _lapsed_contract(row: Row, decision: Decision) -> int:
+def _lapsed_contract(row: SettlementRow, decision: SettlementDecision) -> int:
     """Return the part of the lapse that is still owed. Statements stop showing a commitment once it has lapsed."""
     money = row.money
     lapse = row.lapse(decision)
-    owed = row.kept if money.committed is None and row.expired else row.owed
+    owed = row.unpaid_carry_over if money.committed is None and row.expired else row.owed
     return min(lapse, max(0, owed - decision.carry, money.lapsed_contract + min(0, lapse - money.lapsed)))

@@ -11,7 +11,7 @@ from itertools import accumulate
 from typing import Final
 
 from workflows.core.money import to_baht
-from workflows.imports.readers.figures import Cells
+from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.subtotals.model import AmountRow, Divider
@@ -19,7 +19,7 @@ from workflows.imports.readers.vocabulary.budget_names import category_of, folde
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 
-class Level(IntEnum):
+class BudgetRowLevel(IntEnum):
     """The level that a row's wording suggests, from the top of the budget's structure down."""
 
     UNIT = 0
@@ -34,25 +34,25 @@ class Level(IntEnum):
 
 # The patterns match text that `folded` has normalised.
 _LEVELS: Final = (
-    (Level.PROGRAMME, re.compile("แผนงาน|ประเดน|ยุทธศาสตร")),
-    (Level.PROJECT, re.compile("โครงการ|ผลผลิต")),
-    (Level.ACTIVITY, re.compile("กิจกรรม")),
-    (Level.GROUP, re.compile("คาตอบแทนใชสอยและวัสดุ$|คาครุภัณฑทิดินและสิงกอสราง$")),
-    (Level.SUBGROUP, re.compile("คา(?:ครุภัณฑ|ทิดินและสิงกอสราง|ตอบแทน|ใชสอย|วัสดุ)$")),
+    (BudgetRowLevel.PROGRAMME, re.compile("แผนงาน|ประเดน|ยุทธศาสตร")),
+    (BudgetRowLevel.PROJECT, re.compile("โครงการ|ผลผลิต")),
+    (BudgetRowLevel.ACTIVITY, re.compile("กิจกรรม")),
+    (BudgetRowLevel.GROUP, re.compile("คาตอบแทนใชสอยและวัสดุ$|คาครุภัณฑทิดินและสิงกอสราง$")),
+    (BudgetRowLevel.SUBGROUP, re.compile("คา(?:ครุภัณฑ|ทิดินและสิงกอสราง|ตอบแทน|ใชสอย|วัสดุ)$")),
 )
-_MOST_QUESTIONS: Final = 3
-_DEEPEST: Final = 12
+_MAX_QUESTIONS: Final = 3
+_MAX_DEPTH: Final = 12
 _COLUMN_WIDTH: Final = 1_000  # The number of indents that one column counts for.
 
 
 @dataclass(slots=True, kw_only=True, eq=False)
-class Entry:
+class OutlineEntry:
     """A row while its role is being decided. Its unit, project and category can come from the rows above it."""
 
-    cells: Cells
+    cells: RowCells
     text: str
     amounts: dict[int, int]  # satang by column
-    level: Level = Level.ITEM
+    level: BudgetRowLevel = BudgetRowLevel.ITEM
     number: str = ""
     indent: tuple[int, int] = (0, 0)  # The text's column and its indentation within the cell.
     unit: str = ""
@@ -60,8 +60,8 @@ class Entry:
     category: str = ""
     year: int | None = None
     role: RowRole | None = None
-    parent: Entry | None = None
-    children: list[Entry] = field(default_factory=list)
+    parent: OutlineEntry | None = None
+    children: list[OutlineEntry] = field(default_factory=list)
     below: int = 0  # The sum of the children's amounts.
     details: frozenset[str] = frozenset()  # The filled fields that describe a single line.
     other_amounts: Sequence[int | None] = ()  # Further amounts of the row, such as payments.
@@ -81,34 +81,34 @@ class Entry:
         Numbering takes precedence over wording, except for the budget's fixed headings.
         """
         shape = re.sub(r"\d+", "0", self.number)
-        uses_numbering = shape and self.level in (Level.PROJECT, Level.ACTIVITY, Level.ITEM)
+        uses_numbering = shape and self.level in (BudgetRowLevel.PROJECT, BudgetRowLevel.ACTIVITY, BudgetRowLevel.ITEM)
         return self.indent, shape, None if uses_numbering else self.level
 
 
-def level_of(text: str) -> Level:
+def level_of(text: str) -> BudgetRowLevel:
     """Return the level that a row's text suggests."""
     if category_of(text):
-        return Level.CATEGORY
+        return BudgetRowLevel.CATEGORY
     name = folded(text[:100])
     if name.startswith(("จังหวัด", "กลุมจังหวัด")) and units_named(text):
-        return Level.UNIT
-    return next((level for level, pattern in _LEVELS if pattern.match(name)), Level.ITEM)
+        return BudgetRowLevel.UNIT
+    return next((level for level, pattern in _LEVELS if pattern.match(name)), BudgetRowLevel.ITEM)
 
 
-def assign_roles(entries: Sequence[Entry], proposals: Proposals, scale: int) -> None:
+def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: int) -> None:
     """Decide which rows are lines, and give them the unit, project and category of their headings.
 
     The rows are first nested by wording and numbering. Any remaining subtotals are then found by adding up amounts.
     """
-    rows = _nested(entries)
+    rows = _nest_entries(entries)
     if _mark_subtotals(entries, proposals, scale):
-        rows = _nested(entries)
+        rows = _nest_entries(entries)
     parents = [entry for entry in rows if entry.amounts and entry.below]
     votes = Counter((entry.style, entry.amount == entry.below) for entry in parents)
     for entry in (entry for entry in parents if entry.role is None):
         if _surely_contains(entry, entry.children[0]) or votes[entry.style, True] >= votes[entry.style, False]:
             entry.role = RowRole.HEADING
-        elif votes[entry.style, False] <= _MOST_QUESTIONS:
+        elif votes[entry.style, False] <= _MAX_QUESTIONS:
             place = entry.cells.at
             options = (RowRole.DATA.value, RowRole.HEADING.value)
             cell = CellRef(place.sheet, place.row)
@@ -119,15 +119,15 @@ def assign_roles(entries: Sequence[Entry], proposals: Proposals, scale: int) -> 
             entry.unit = entry.unit or parent.unit
             entry.project = entry.project or parent.project
             entry.category = entry.category or parent.category
-        if entry.level is Level.UNIT:
+        if entry.level is BudgetRowLevel.UNIT:
             entry.unit = entry.text
-        elif entry.level is Level.CATEGORY:
+        elif entry.level is BudgetRowLevel.CATEGORY:
             entry.category = entry.text
-        elif entry.level is Level.PROJECT and entry.role is RowRole.HEADING:
+        elif entry.level is BudgetRowLevel.PROJECT and entry.role is RowRole.HEADING:
             entry.project = entry.text
 
 
-def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) -> bool:
+def _mark_subtotals(entries: Sequence[OutlineEntry], proposals: Proposals, scale: int) -> bool:
     """Mark the subtotals that the nesting does not explain, and return whether there are any."""
     rows: list[AmountRow | Divider] = []
     bold_rows = proposals.table.sheet.bold_rows
@@ -165,14 +165,14 @@ def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) 
     return bool(subtotals)
 
 
-def _nested(entries: Sequence[Entry]) -> list[Entry]:
+def _nest_entries(entries: Sequence[OutlineEntry]) -> list[OutlineEntry]:
     """Return the rows other than totals, each linked to its parent and children."""
     for entry in entries:
         entry.parent = None
         entry.children = []
         entry.below = 0
     rows = [entry for entry in entries if entry.role is not RowRole.TOTAL]
-    path: list[Entry] = []
+    path: list[OutlineEntry] = []
     for row in rows:
         fixed_depth = 0  # A subtotal detected by arithmetic contains exactly the rows down to `last_part`.
         for depth, linked_row in enumerate(path):
@@ -182,7 +182,7 @@ def _nested(entries: Sequence[Entry]) -> list[Entry]:
                 fixed_depth = depth + 1
         style = row.style
         same_style_depths = (depth for depth in range(fixed_depth, len(path)) if path[depth].style == style)
-        del path[next(same_style_depths, max(fixed_depth, _DEEPEST)) :]
+        del path[next(same_style_depths, max(fixed_depth, _MAX_DEPTH)) :]
         while len(path) > fixed_depth and not _may_contain(path[-1], row):
             path.pop()
         if path:
@@ -195,9 +195,9 @@ def _nested(entries: Sequence[Entry]) -> list[Entry]:
     return rows
 
 
-def _may_contain(above: Entry, row: Entry) -> bool:
+def _may_contain(above: OutlineEntry, row: OutlineEntry) -> bool:
     """Return whether `row` can be a child of the earlier row `above`."""
-    if above.role is RowRole.DATA or row.level is Level.UNIT or (above.unit and above.unit != row.unit):
+    if above.role is RowRole.DATA or row.level is BudgetRowLevel.UNIT or (above.unit and above.unit != row.unit):
         return False
     if above.project and above.project != row.project and above.project.endswith(above.text):
         return False
@@ -210,18 +210,22 @@ def _may_contain(above: Entry, row: Entry) -> bool:
     return above.level < row.level or is_numbered_deeper or is_detail or above.indent < row.indent
 
 
-def _surely_contains(above: Entry, row: Entry) -> bool:
+def _surely_contains(above: OutlineEntry, row: OutlineEntry) -> bool:
     """Return whether the role, indent, numbering or level shows that `row` is a child of `above`."""
-    if above.role is RowRole.HEADING or above.level is Level.UNIT or above.indent[0] < row.indent[0]:
+    if above.role is RowRole.HEADING or above.level is BudgetRowLevel.UNIT or above.indent[0] < row.indent[0]:
         return True
     if above.number and row.number.lstrip("(").startswith(f"{above.number.strip('().')}.") and above.style != row.style:
         return True
-    if above.level in (Level.PROJECT, Level.ACTIVITY):
-        return row.level is Level.CATEGORY
-    return above.level < row.level or (above.level is Level.CATEGORY and row.level in (Level.PROJECT, Level.ACTIVITY))
+    if above.level in (BudgetRowLevel.PROJECT, BudgetRowLevel.ACTIVITY):
+        return row.level is BudgetRowLevel.CATEGORY
+    return above.level < row.level or (
+        above.level is BudgetRowLevel.CATEGORY and row.level in (BudgetRowLevel.PROJECT, BudgetRowLevel.ACTIVITY)
+    )
 
 
-def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> Iterator[tuple[Entry, Check]]:
+def subtotal_checks(
+    entries: Sequence[OutlineEntry], rounding: int, earlier: int
+) -> Iterator[tuple[OutlineEntry, Check]]:
     """Compare each stated sum with its lines.
 
     A total row can cover the lines from any heading or total above it, the lines below it, one category, or also the

@@ -5,23 +5,29 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from workflows.budget.readers.budget.outline import Entry, Level, assign_roles, subtotal_checks
+from workflows.budget.readers.budget.outline import BudgetRowLevel, OutlineEntry, assign_roles, subtotal_checks
 from workflows.budget.readers.budget.rows import TableRows
 from workflows.budget.readers.unit_codes import rows_of_other_units
 from workflows.core.money import to_baht
 from workflows.core.province_table import province_rows
 from workflows.core.thai import canonical
 from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.errors import FileUnreadable, Reason, no_table
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
 from workflows.imports.readers.figures import OF_PROVINCE, unused_row
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import sheet_tables
-from workflows.imports.readers.pipeline.repeated_sheets import OF_ALL, repeated_sheets, without_sheets
-from workflows.imports.readers.sheets import Opened, listed
+from workflows.imports.readers.pipeline.repeated_sheets import SUMMARY_SHEET_NAME, repeated_sheets, without_sheets
+from workflows.imports.readers.sheets import OpenedFile, join_truncated
 from workflows.imports.readers.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
 from workflows.imports.readers.vocabulary.budget_names import category_of, folded, units_in_title, units_named
 
@@ -30,7 +36,7 @@ from workflows.imports.readers.vocabulary.budget_names import category_of, folde
 class BudgetLine:
     """One amount of a budget."""
 
-    at: Place
+    at: RowLocation
     text: str
     amount: int  # satang
     project: str = ""  # the umbrella project
@@ -41,7 +47,7 @@ class BudgetLine:
 
 
 def read_budget(
-    content: bytes | Opened, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
+    content: bytes | OpenedFile, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
 ) -> Reading[BudgetLine]:
     """Read the budget lines of a province or cluster.
 
@@ -51,11 +57,11 @@ def read_budget(
         FileUnreadable: The file is not a budget, has no data for the unit, or names the unit ambiguously.
     """
     return interpret(
-        content, choices, lambda opened, interpreter: _Pass(interpreter, province, fiscal_year).read(opened)
+        content, choices, lambda opened, interpreter: _BudgetReader(interpreter, province, fiscal_year).read(opened)
     )
 
 
-class _Pass:
+class _BudgetReader:
     """Collects the lines and findings of one pass over a budget file."""
 
     def __init__(self, interpreter: Interpreter, unit: str, year: int | None) -> None:
@@ -63,26 +69,26 @@ class _Pass:
         self._unit = unit
         self._year = year
         self._lines: list[BudgetLine] = []
-        self._findings: list[Finding] = []
+        self._findings: list[ReaderFinding] = []
         self._other_units: dict[str, None] = {}
         self._other_years: list[str] = []
         self._satang = 0
 
-    def read(self, opened: Opened) -> Reading[BudgetLine]:
+    def read(self, opened: OpenedFile) -> Reading[BudgetLine]:
         interpreter = self._interpreter
         for sheet in opened.sheets:
             for table in sheet_tables(sheet, interpreter, TABLE_KIND):
                 self._read_table(TableRows(table, interpreter, self._findings, self._year))
         if not self._lines and (self._other_units or self._other_years):
-            other_units = listed(list(self._other_units)) or "–"
+            other_units = join_truncated(list(self._other_units)) or "–"
             message = f"Expected budget lines of {self._unit}, but the file has no data for it."
-            raise FileUnreadable(message, reason=Reason.NO_DATA, unit=self._unit, text=other_units)
+            raise FileUnreadable(message, reason=UnreadableReason.NO_DATA, unit=self._unit, text=other_units)
         if not self._lines:
             raise no_table("budget", [finding for finding in self._findings if finding.code is Code.UNREADABLE][:5])
         if self._other_units:
-            self._findings.append(Finding(code=Code.OTHER_UNITS, text=listed(list(self._other_units))))
+            self._findings.append(ReaderFinding(code=Code.OTHER_UNITS, text=join_truncated(list(self._other_units))))
         if self._other_years:
-            self._findings.append(Finding(code=Code.OTHER_YEARS, text=listed(self._other_years)))
+            self._findings.append(ReaderFinding(code=Code.OTHER_YEARS, text=join_truncated(self._other_years)))
         skipped = (
             repeated_sheets((line.at, (line.text, line.amount)) for line in self._lines) or self._ask_about_sheets()
         )
@@ -99,7 +105,11 @@ class _Pass:
         sheets: dict[str, list[BudgetLine]] = {}
         for line in self._lines:
             sheets.setdefault(line.at.sheet or "", []).append(line)
-        names = sorted(sheets, key=lambda name: (not OF_ALL.search(name), len(sheets[name]))) if len(sheets) > 1 else []
+        names = (
+            sorted(sheets, key=lambda name: (not SUMMARY_SHEET_NAME.search(name), len(sheets[name])))
+            if len(sheets) > 1
+            else []
+        )
         for name in names:
             if 2 * sum(line.amount for line in sheets[name]) == self._satang:
                 return {name} if self._ask_sheet(name, "summary_sheet", "skip") == "skip" else set()
@@ -112,11 +122,11 @@ class _Pass:
         return set()
 
     def _ask_sheet(self, name: str, reason: str, value: str) -> str:
-        choice = Choice(
+        choice = InterpretationChoice(
             aspect=Aspect.SHEET,
             sheet=name,
             value=value,
-            origin=Origin.ASSUMED,
+            origin=ChoiceOrigin.ASSUMED,
             source=CellRef(name),
             options=("read", "skip"),
         )
@@ -125,7 +135,7 @@ class _Pass:
     def _read_table(self, rows: TableRows) -> None:
         entries = rows.entries()
         assign_roles(entries, rows.proposals, rows.scale)
-        unit_names = self._own_names(rows, entries)
+        unit_names = self._names_of_unit(rows, entries)
         for entry, check in subtotal_checks(entries, rows.rounding(entries), self._satang):
             if entry.unit in unit_names or (unit_names and not units_named(entry.unit)):
                 self._interpreter.checks.append(check)
@@ -137,18 +147,18 @@ class _Pass:
             if entry.cells.at.row in other_unit_rows:
                 role = RowRole.REJECTED
                 self._findings.append(unused_row(entry.cells.at, [entry.text]))
-            elif role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in unit_names):
+            elif role is RowRole.DATA and not self._add_lines(rows, entry, is_own=entry.unit in unit_names):
                 role = RowRole.REJECTED
             self._interpreter.roles[entry.cells.at] = role
         rows.proposals.ask_about_cells(())
 
-    def _add(self, rows: TableRows, entry: Entry, *, is_own: bool) -> bool:
+    def _add_lines(self, rows: TableRows, entry: OutlineEntry, *, is_own: bool) -> bool:
         """Add the lines of a row, or record why it has none. Return whether lines were added."""
         place = entry.cells.at
         if not is_own and entry.unit:
             self._other_units[entry.unit[:80]] = None
             if folded(entry.unit).startswith(("จังหวัด", "กลุม")) and not units_named(entry.unit):
-                self._findings.append(Finding(code=Code.UNREADABLE, at=place, field="unit", text=entry.unit[:80]))
+                self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=place, field="unit", text=entry.unit[:80]))
         elif entry.year not in (None, rows.year):
             self._other_years.append(str(place.row))
         elif is_own and rows.report_unreadable(entry):
@@ -161,7 +171,7 @@ class _Pass:
             self._findings.append(unused_row(place, list(entry.cells.texts.values())))
         return False
 
-    def _own_names(self, rows: TableRows, entries: Sequence[Entry]) -> set[str]:
+    def _names_of_unit(self, rows: TableRows, entries: Sequence[OutlineEntry]) -> set[str]:
         """Return the names by which the rows refer to the requested unit.
 
         Rows that name no unit belong to the unit in the table's title.
@@ -173,13 +183,13 @@ class _Pass:
         members = {row["iso_code"] for row in province_rows() if row["cluster_code"] == self._unit}
         are_places = rows.unit_column in (None, *rows.table.of_field(OF_PROVINCE))
         is_of_cluster = are_places and row_units <= members and self._unit in title_units
-        is_chosen = rows.proposals.is_given(Aspect.AREA)
+        is_chosen = rows.proposals.is_chosen_by_user(Aspect.AREA)
         are_offices = not row_units and (
             title_units or is_chosen or any(self._unit in units_in_title(name) for name in names)
         )
         if any(names) and not is_of_cluster and not are_offices:
-            return {name for name, units in names.items() if self._is_own(name, units)}
-        if not is_chosen and title_units and not self._is_own(title, title_units):
+            return {name for name, units in names.items() if self._is_requested_unit(name, units)}
+        if not is_chosen and title_units and not self._is_requested_unit(title, title_units):
             area = min(title_units)
         else:
             area = rows.proposals.decide(Aspect.AREA, self._unit, cell)
@@ -189,20 +199,20 @@ class _Pass:
             entry.unit = title or area
         return set()
 
-    def _is_own(self, name: str, units: frozenset[str]) -> bool:
+    def _is_requested_unit(self, name: str, units: frozenset[str]) -> bool:
         """Return whether a name refers to the requested unit, and refuse a name that also fits another."""
         if self._unit in units and len(units) > 1:
             message = f"Expected the full name of {self._unit}, but {name!r} fits {' and '.join(sorted(units))}."
-            raise FileUnreadable(message, reason=Reason.AMBIGUOUS_UNIT, unit=self._unit, text=name[:200])
+            raise FileUnreadable(message, reason=UnreadableReason.AMBIGUOUS_UNIT, unit=self._unit, text=name[:200])
         return self._unit in units
 
 
-def _lines_of(rows: TableRows, entry: Entry) -> Iterator[BudgetLine]:
+def _lines_of(rows: TableRows, entry: OutlineEntry) -> Iterator[BudgetLine]:
     """Yield a budget line for each money column of a row.
 
     A row that only names a category takes its text from its parent row.
     """
-    text_entry = entry.parent if entry.level is Level.CATEGORY and entry.parent else entry
+    text_entry = entry.parent if entry.level is BudgetRowLevel.CATEGORY and entry.parent else entry
     columns = [column for column in rows.money if entry.amounts.get(column.at)] or rows.money[:1]
     for column in columns:
         yield BudgetLine(

@@ -7,19 +7,19 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.budget.readers.budget.outline import Entry, level_of
+from workflows.budget.readers.budget.outline import OutlineEntry, level_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, Cells, Rows
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, RowCells, RowReader
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.tables import Column, Table
-from workflows.imports.readers.values.amounts import declared_scale, read_money, read_number, says_nothing
+from workflows.imports.readers.sheets import format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable
+from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_money, read_number
 from workflows.imports.readers.values.years import split_years
 from workflows.imports.readers.vocabulary import budget_headings as fields
 from workflows.imports.readers.vocabulary.budget_names import folded, units_named
@@ -42,21 +42,21 @@ class TableRows:
     """Reads the rows of one table. `target_year` is the fiscal year (C.E.) of the import, if known."""
 
     def __init__(
-        self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted_year: int | None
+        self, table: SheetTable, interpreter: Interpreter, findings: list[ReaderFinding], target_year: int | None
     ) -> None:
         self.table = table
         self.proposals = Proposals([table], interpreter)
         self._interpreter = interpreter
         self._findings = findings
         self._width = max((column.at + 1 for column in table.columns), default=0)
-        self._rows = Rows(table.sheet, findings, interpreter)
+        self._rows = RowReader(table.sheet, findings, interpreter)
         self._columns = {name: table.of_field(name) for name in (*fields.TABLE_KIND.fields, OF_PROVINCE)}
         money = [column for column in table.columns if fields.is_money(column.field) and not column.is_hidden]
         money = [column for column in money if column.is_chosen or not any(map(fields.is_other_money, column.levels))]
         figures = [column.at for column in money]
-        cells = self._rows.of(table, [column.at for column in table.columns if column.field], figures)
+        cells = self._rows.read_rows(table, [column.at for column in table.columns if column.field], figures)
         self._cells = [self.proposals.corrected(row, figures) for row in cells]
-        self.year = self._decide_year(money, wanted_year)
+        self.year = self._decide_year(money, target_year)
         self.money = self._decide_money(money)
         notes = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in self._rows.notes)]
         declared = next(((scale, cell) for text, cell in notes if (scale := declared_scale(text))), None)
@@ -64,27 +64,27 @@ class TableRows:
         self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
 
-    def text(self, cells: Cells, name: str) -> str:
+    def text(self, cells: RowCells, name: str) -> str:
         """Return the last filled cell of a field, which is the most specific one."""
         columns = reversed(self._columns[name])
         if name == fields.CODE:  # A budget code can look like a phone number.
-            return next((cells.texts[column] for column in columns if not says_nothing(cells.texts.get(column))), "")
+            return next((cells.texts[column] for column in columns if not is_blank_cell(cells.texts.get(column))), "")
         return next(filter(None, (self._rows.text(cells, column, name) for column in columns)), "")
 
-    def rounding(self, entries: Sequence[Entry]) -> int:
+    def rounding(self, entries: Sequence[OutlineEntry]) -> int:
         """Return half of the last printed digit in satang, if the amounts are in thousands or millions."""
         step = self.scale * SATANG_PER_BAHT // 100 if self.scale > 1 else 1
         while step > 1 and any(entry.amount % step for entry in entries):
             step //= 10
         return step // 2
 
-    def entries(self) -> list[Entry]:
+    def entries(self) -> list[OutlineEntry]:
         """Return the rows, without the payment schedules that follow commitments of several years."""
-        entries: list[Entry] = []
-        whole_costs: list[Entry] = []
+        entries: list[OutlineEntry] = []
+        whole_costs: list[OutlineEntry] = []
         unit = project = ""
         for cells in self._cells if self.money else ():
-            entry = self._entry(cells)
+            entry = self._read_entry(cells)
             name = "" if entry.role else folded(entry.text[:60])
             if _WHOLE_COST.match(name):
                 entry.role = RowRole.TOTAL
@@ -104,22 +104,22 @@ class TableRows:
                 whole_costs.clear()
         return entries + whole_costs
 
-    def report_unreadable(self, entry: Entry) -> bool:
+    def report_unreadable(self, entry: OutlineEntry) -> bool:
         """Ask about a row's amounts that cannot be used, and return whether there are any."""
         cells = entry.cells
         columns = [
             column
             for column in self._scales
-            if column not in entry.amounts and not says_nothing(cells.values.get(column))
+            if column not in entry.amounts and not is_blank_cell(cells.values.get(column))
         ]
         for column in columns:
             self._findings.append(
-                Finding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[column][:80])
+                ReaderFinding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[column][:80])
             )
             self.proposals.doubt("budget_amount", cells, column)
         return bool(columns)
 
-    def _entry(self, cells: Cells) -> Entry:
+    def _read_entry(self, cells: RowCells) -> OutlineEntry:
         parsed_amounts = {
             column: read_money(cells.values.get(column), scale=scale) for column, scale in self._scales.items()
         }
@@ -148,7 +148,7 @@ class TableRows:
         if bullet := BULLET.match(text):
             number = number or canonical(bullet[1])
             text = text[bullet.end() :]
-        entry = Entry(
+        entry = OutlineEntry(
             cells=cells,
             text=text,
             amounts=amounts,
@@ -164,7 +164,7 @@ class TableRows:
         columns = [
             column for column in self._columns[fields.TEXT if has_items else fields.PROJECT] if column in cells.values
         ]
-        raw = shown(cells.values[columns[-1]]) if columns else ""
+        raw = format_cell_value(cells.values[columns[-1]]) if columns else ""
         is_summary = not columns and not (project and category)
         entry.indent = (-1 if is_summary else 0, (len(raw) - len(raw.lstrip())) // 2)
         if entry.role is None and (any(map(is_total, (text, first_text))) or (amounts and not text and not number)):
@@ -179,12 +179,12 @@ class TableRows:
         entry.other_amounts = [amounts.get(column) for column in self._scales] if len(self._scales) > 1 else ()
         return entry
 
-    def _year_of(self, cells: Cells) -> int | None:
+    def _year_of(self, cells: RowCells) -> int | None:
         return next(
             (year for column in self._columns[YEAR] for year in split_years(cells.texts.get(column, ""))[0]), None
         )
 
-    def _decide_year(self, money: Sequence[Column], target_year: int | None) -> int | None:
+    def _decide_year(self, money: Sequence[SheetColumn], target_year: int | None) -> int | None:
         """Return the table's fiscal year: the year in its title, or else the year with the most amounts."""
         years = Counter(filter(None, map(self._year_of, self._cells)))
         column_years = {column.at: year for column in money if (year := _column_year(column))}
@@ -225,7 +225,7 @@ class TableRows:
             answer = self.proposals.decide(Aspect.PERIOD, str(year), cell, options=options)
         return int(answer)
 
-    def _decide_money(self, money: Sequence[Column]) -> list[Column]:
+    def _decide_money(self, money: Sequence[SheetColumn]) -> list[SheetColumn]:
         """Return the money columns to read: a single column, or one for each expense category."""
         columns = (
             [column for column in money if column.is_chosen]
@@ -261,7 +261,7 @@ class TableRows:
         return None
 
 
-def _column_year(column: Column) -> int | None:
+def _column_year(column: SheetColumn) -> int | None:
     years = split_years(column.levels[-1] if column.levels else "")[0] or split_years(column.heading)[0]
     return years[0] if len(years) == 1 else None
 

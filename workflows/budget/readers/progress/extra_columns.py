@@ -8,9 +8,9 @@ from typing import Final, TypedDict
 from workflows.budget.readers.progress.headings import MARKS
 from workflows.core.thai import canonical
 from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.tables import Table, plain_heading
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.sheets import format_cell_value
+from workflows.imports.readers.tables import SheetTable, plain_heading
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 _RESULTS: Final = {
     "Y1": re.compile(r"(?<![a-z])y1|ภายในกรอบ"),
@@ -29,27 +29,31 @@ class Marks(TypedDict):
     flagship: bool
 
 
-def mark_columns(table: Table) -> dict[str, int]:
+def mark_columns(table: SheetTable) -> dict[str, int]:
     """Return the column of each mark. Y1 and Y2 are recognised under any heading."""
     columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
     result_columns = (
         column
         for row in table.rows
         for column, cell in enumerate(row.values)
-        if shown(cell).strip().upper() in _RESULTS
+        if format_cell_value(cell).strip().upper() in _RESULTS
     )
     if "result" not in columns and (column := next(result_columns, None)) is not None:
         columns["result"] = column
     return columns
 
 
-def marks_of(table: Table) -> dict[int, Marks]:
+def marks_of(table: SheetTable) -> dict[int, Marks]:
     """Return the marks by row. A title or heading can give the result of the rows below it."""
     columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
-    section_result = next(filter(None, (_result(title.text) for title in titles_of(table))), "")
+    section_result = next(filter(None, (_screening_result(title.text) for title in titles_of(table))), "")
     marks_by_row = {}
     for row in table.rows:
-        texts = {column: canonical(shown(value)) for column, value in enumerate(row.values) if not says_nothing(value)}
+        texts = {
+            column: canonical(format_cell_value(value))
+            for column, value in enumerate(row.values)
+            if not is_blank_cell(value)
+        }
         code, rank, result, flagship = (texts.get(columns.get(name, -1), "") for name in MARKS)
         worded_cells = [text for text in texts.values() if any(map(str.isalpha, text))]
         if (
@@ -57,18 +61,18 @@ def marks_of(table: Table) -> dict[int, Marks]:
             and worded_cells[0] == next(iter(texts.values()))
             and not worded_cells[0].startswith("รวม")
         ):
-            section_result = _result(worded_cells[0]) or section_result
+            section_result = _screening_result(worded_cells[0]) or section_result
         result = result or next((text for text in worded_cells if text.upper() in _RESULTS), "")
         marks_by_row[row.number] = Marks(
             code=code.lstrip("'")[:100],
             rank=int(rank) if re.fullmatch("[0-9]{1,4}", rank) else None,
-            result=_result(result) or section_result,
+            result=_screening_result(result) or section_result,
             flagship=not _NO.fullmatch(flagship),
         )
     return marks_by_row
 
 
-def _result(text: str) -> str:
+def _screening_result(text: str) -> str:
     """Return the screening result that a text names, or an empty string if it names none or several."""
     plain = plain_heading(text[:200])
     results = [result for result, pattern in _RESULTS.items() if pattern.search(plain)]

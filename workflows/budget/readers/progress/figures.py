@@ -18,15 +18,21 @@ from workflows.budget.readers.progress.headings import (
     STANDBY,
 )
 from workflows.budget.readers.progress.periods import in_time_order
-from workflows.budget.readers.progress.records import added
+from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.figures import Cells
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.figures import RowCells
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.personal_numbers import find_number
-from workflows.imports.readers.tables import Column, plain_heading
-from workflows.imports.readers.values.amounts import SMALL, declared_scale, read_money, read_number, says_nothing
+from workflows.imports.readers.tables import SheetColumn, plain_heading
+from workflows.imports.readers.values.amounts import (
+    MIN_PROJECT_SATANG,
+    declared_scale,
+    is_blank_cell,
+    read_money,
+    read_number,
+)
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
 
@@ -48,21 +54,21 @@ _PREFERRED: Final = {
 }
 _STATUS: Final = {COMPLETE: "(?:ดำเนินการ)?(?:แล้วเสร็จ|เสร็จ(?:สิ้น|แล้ว)*)", 0: "ยังไม่(?:ได้|เริ่ม|ดำเนินการ)+"}
 _DASH: Final = re.compile(r"[-–—−][-–—−\s]*")
-_CONVINCING: Final = 10  # The rows needed for one interpretation per row that supports the other.
+_MIN_EVIDENCE_RATIO: Final = 10  # The rows needed for one interpretation per row that supports the other.
 
 
 class Figures:
     """Decides which columns count, their unit, and whether commitments include payments."""
 
     def __init__(
-        self, proposals: Proposals, rows: Sequence[Cells], notes: Sequence[str], findings: list[Finding]
+        self, proposals: Proposals, rows: Sequence[RowCells], notes: Sequence[str], findings: list[ReaderFinding]
     ) -> None:
         self._proposals = proposals
         self._findings = findings
         table = proposals.table
         self._rows = rows
         self._summed: set[str] = set()
-        self.columns = {name: self._choose(name) for name in (*MONEY, PROGRESS)}
+        self.columns = {name: self._choose_columns(name) for name in (*MONEY, PROGRESS)}
         has_own_part = any(
             "เอง" in column.heading and column.field == PAID and column not in self.columns[PAID]
             for column in table.columns
@@ -79,16 +85,16 @@ class Figures:
         self._check_shares()
         self._percent = self._percent_factor(rows)
 
-    def amount(self, cells: Cells, name: str) -> int | None:
+    def amount(self, cells: RowCells, name: str) -> int | None:
         """Return a row's amount for the field `name`, in satang."""
-        if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._is_used():
+        if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._states_paid_plus_orders():
             used = self.amount(cells, COMMITTED)
             orders = self.amount(cells, ORDERS) or 0
             return used - orders if used is not None and used >= orders else None
-        amounts = [amount for column in self.columns[name] if (amount := self._money(cells, column)) is not None]
-        return added(*(amounts if name in self._summed else amounts[-1:]))
+        amounts = [amount for column in self.columns[name] if (amount := self._read_amount(cells, column)) is not None]
+        return sum_known_amounts(*(amounts if name in self._summed else amounts[-1:]))
 
-    def dashes(self, cells: Cells) -> tuple[str, ...]:
+    def dashes(self, cells: RowCells) -> tuple[str, ...]:
         """Return the spending amounts that a row writes as a dash, even in a column that has only dashes."""
         dashed_fields = []
         for name, kinds in (("committed", (ORDERS, COMMITTED)), ("paid", (PAID,))):
@@ -102,10 +108,10 @@ class Figures:
                 dashed_fields.append(name)
         return tuple(dashed_fields)
 
-    def progress(self, cells: Cells) -> float | None:
+    def progress(self, cells: RowCells) -> float | None:
         """Return the per cent of the work that is done."""
         texts = [
-            cells.texts[column.at] for column in self.columns[PROGRESS] if not says_nothing(cells.texts.get(column.at))
+            cells.texts[column.at] for column in self.columns[PROGRESS] if not is_blank_cell(cells.texts.get(column.at))
         ]
         if not texts:
             return None
@@ -116,18 +122,20 @@ class Figures:
             (percent for percent, pattern in _STATUS.items() if re.fullmatch(pattern, plain_heading(texts[-1]))), None
         )
         if status_percent is None:
-            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=PROGRESS, text=_quoted(texts[-1])))
+            self._findings.append(
+                ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=PROGRESS, text=_safe_excerpt(texts[-1]))
+            )
         return status_percent
 
-    def report_unreadable(self, cells: Cells) -> None:
+    def report_unreadable(self, cells: RowCells) -> None:
         """Ask about the amounts of a row that cannot be used."""
         for column in (column for name in MONEY for column in self.columns[name]):
-            if self._money(cells, column) is None and not says_nothing(cells.values.get(column.at)):
-                text = _quoted(cells.texts[column.at])
-                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=column.field, text=text))
+            if self._read_amount(cells, column) is None and not is_blank_cell(cells.values.get(column.at)):
+                text = _safe_excerpt(cells.texts[column.at])
+                self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=column.field, text=text))
                 self._proposals.doubt("unreadable_amount", cells, column.at)
 
-    def _money(self, cells: Cells, column: Column) -> int | None:
+    def _read_amount(self, cells: RowCells, column: SheetColumn) -> int | None:
         value = cells.values.get(column.at)
         if with_share := _WITH_SHARE.fullmatch(cells.texts.get(column.at, "")):
             value = with_share[1]
@@ -140,7 +148,7 @@ class Figures:
         minimum = 0 if column.field in (ALLOTTED, STANDBY) else -maximum
         return amount if amount is not None and minimum <= amount < maximum else None
 
-    def _choose(self, name: str) -> list[Column]:
+    def _choose_columns(self, name: str) -> list[SheetColumn]:
         """Return the columns that hold a field, and ask how to combine them if there are several."""
         proposals = self._proposals
         candidates = [column for column in proposals.table.columns if column.field == name and not column.is_hidden]
@@ -149,9 +157,13 @@ class Figures:
         columns = [column for column in columns if re.search(r"\d", "".join(proposals.sample(column.at)))] or columns
         columns = [column for column in columns if not self._holds_order_numbers(column)]
         dated_columns = in_time_order(columns) if name in (PAID, COMMITTED, ORDERS) else []
-        columns, are_parts = (dated_columns, False) if dated_columns else _preferred(name, columns)
+        columns, are_parts = (dated_columns, False) if dated_columns else _preferred_columns(name, columns)
         if columns[1:] and name != PROGRESS:
-            default = "sum" if are_parts or (name == PAID and not dated_columns and self._falls(columns)) else "last"
+            default = (
+                "sum"
+                if are_parts or (name == PAID and not dated_columns and self._often_decreases(columns))
+                else "last"
+            )
             answer = proposals.ask(
                 "several_figure_columns",
                 Aspect.MONEY_COLUMNS,
@@ -167,7 +179,7 @@ class Figures:
         proposals.refine({column.at: "ignore" for column in candidates if column not in columns})
         return columns
 
-    def _holds_order_numbers(self, column: Column) -> bool:
+    def _holds_order_numbers(self, column: SheetColumn) -> bool:
         """Return whether a column holds GFMIS purchase order numbers (ten digits) instead of amounts."""
         if column.field != ORDERS or column.is_chosen:
             return False
@@ -176,7 +188,11 @@ class Figures:
 
     def _check_orders(self) -> None:
         """Ask about orders that fit the budget only if they include the payments."""
-        if len(columns := self.columns[ORDERS]) != 1 or columns[0].is_chosen or _matching(columns, "คง|ค้าง|ยังไม่"):
+        if (
+            len(columns := self.columns[ORDERS]) != 1
+            or columns[0].is_chosen
+            or _matching_columns(columns, "คง|ค้าง|ยังไม่")
+        ):
             return
         amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, ORDERS, PAID)] for row in self._rows)
         includes_payments = [
@@ -194,36 +210,36 @@ class Figures:
         paid_rows = [row for row in self._rows if self.amount(row, PAID)]
         if paid_rows[1:] and all(
             0 < (self.amount(row, PAID) or 0) <= COMPLETE * SATANG_PER_BAHT
-            and (self.amount(row, ALLOTTED) or 0) >= 10 * SMALL
+            and (self.amount(row, ALLOTTED) or 0) >= 10 * MIN_PROJECT_SATANG
             for row in paid_rows
         ):
             self._ask_meaning("payments_or_shares", columns[0], (PAID, "ignore"))
 
-    def _falls(self, columns: Sequence[Column]) -> bool:
+    def _often_decreases(self, columns: Sequence[SheetColumn]) -> bool:
         """Return whether payments often fall from one column to the next, which cumulative ones do not."""
         rows = (
             [number for column in columns if (number := read_number(row.values.get(column.at)))] for row in self._rows
         )
         falls = [numbers != sorted(numbers) for numbers in rows if numbers[1:]]
-        return 3 * sum(falls) > len(falls) and not _matching(columns, "สะสม|วันที่")
+        return 3 * sum(falls) > len(falls) and not _matching_columns(columns, "สะสม|วันที่")
 
     def _check_payments(self) -> None:
         """Ask about a single payment column that may not hold the payments since the start of the year."""
         if len(columns := self.columns[PAID]) != 1 or columns[0].is_chosen:
             return
-        if _matching(columns, _PERIOD):
+        if _matching_columns(columns, _PERIOD):
             self._ask_meaning("period_payments", columns[0], (PAID, "ignore"))
-        elif _matching(columns, "^(?!.*เบิก).*ใช้จ่าย"):
+        elif _matching_columns(columns, "^(?!.*เบิก).*ใช้จ่าย"):
             self._ask_meaning("spending_meaning", columns[0], (PAID, COMMITTED))
 
-    def _is_used(self) -> bool:
+    def _states_paid_plus_orders(self) -> bool:
         """Return whether the commitment column's heading describes the payments plus the open orders."""
         texts = (
             column.heading if column.is_chosen else "".join(column.levels[-1:]) for column in self.columns[COMMITTED]
         )
         return any(re.search(f"ใช้จ่าย|{PAID_AND_ORDERED}", plain_heading(text)) for text in texts)
 
-    def _includes_paid(self, rows: Sequence[Cells]) -> bool:
+    def _includes_paid(self, rows: Sequence[RowCells]) -> bool:
         """Return whether the commitment column includes the payments, and ask if that is unclear.
 
         A payment above the commitment shows that the column holds only the unpaid part. If commitment and payment
@@ -233,7 +249,7 @@ class Figures:
         if (
             column is None
             or column.is_chosen
-            or self._is_used()
+            or self._states_paid_plus_orders()
             or re.search("สัญญา|รวม(?:ที่)?เบิก", column.heading.replace("ไม่รวม", ""))
         ):
             return True
@@ -246,8 +262,8 @@ class Figures:
         exact_budget_count = sum(budget == committed + paid for budget, committed, paid in samples)
         if (
             not samples
-            or included_count > separate_count * _CONVINCING
-            or (not separate_count + exact_budget_count and len(samples) >= _CONVINCING)
+            or included_count > separate_count * _MIN_EVIDENCE_RATIO
+            or (not separate_count + exact_budget_count and len(samples) >= _MIN_EVIDENCE_RATIO)
         ):
             return True
         if not included_count and 3 * separate_count >= len(samples):
@@ -256,7 +272,7 @@ class Figures:
         self._ask_meaning("commitment_meaning", column, (COMMITTED, ORDERS))
         return True
 
-    def _percent_factor(self, rows: Sequence[Cells]) -> int:
+    def _percent_factor(self, rows: Sequence[RowCells]) -> int:
         """Return the factor that converts the progress values to percentages.
 
         A column that has lost its per cent format holds fractions of 1.
@@ -271,7 +287,7 @@ class Figures:
         )
         return COMPLETE // int(answer)
 
-    def _ask_meaning(self, reason: str, column: Column, options: Sequence[str]) -> None:
+    def _ask_meaning(self, reason: str, column: SheetColumn, options: Sequence[str]) -> None:
         cell = self._proposals.heading_of(column)
         subject = self._proposals.table.subject(column.at)
         self._proposals.ask(
@@ -279,27 +295,27 @@ class Figures:
         )
 
 
-def _preferred(name: str, columns: list[Column]) -> tuple[list[Column], bool]:
+def _preferred_columns(name: str, columns: list[SheetColumn]) -> tuple[list[SheetColumn], bool]:
     """Return the columns that state an amount best, and whether they are parts of it."""
     if name == PAID:
-        columns = _matching(columns, "เบิก") or columns
-        if not (cumulative_columns := [column for column in columns if not _matching([column], _PERIOD)]):
+        columns = _matching_columns(columns, "เบิก") or columns
+        if not (cumulative_columns := [column for column in columns if not _matching_columns([column], _PERIOD)]):
             return columns, True
         columns = cumulative_columns
-    if _matching(columns, "เพิ่ม"):  # Only a total includes an additional allotment.
-        if not (totals := _matching(columns, f"{_NET}|{_TOTAL}")):
+    if _matching_columns(columns, "เพิ่ม"):  # Only a total includes an additional allotment.
+        if not (totals := _matching_columns(columns, f"{_NET}|{_TOTAL}")):
             return columns, True
         columns = totals
     for pattern in _PREFERRED.get(name, (_TOTAL,)):
-        columns = _matching(columns, pattern) or columns
-    wholes = [column for column in columns if not _matching([column], _PART)]
+        columns = _matching_columns(columns, pattern) or columns
+    wholes = [column for column in columns if not _matching_columns([column], _PART)]
     return wholes or columns, not wholes
 
 
-def _matching(columns: Sequence[Column], pattern: str | re.Pattern[str]) -> list[Column]:
+def _matching_columns(columns: Sequence[SheetColumn], pattern: str | re.Pattern[str]) -> list[SheetColumn]:
     return [column for column in columns if re.search(pattern, plain_heading(column.heading))]
 
 
-def _quoted(text: str) -> str:
+def _safe_excerpt(text: str) -> str:
     """Return the start of a cell for a finding, or an ellipsis if it contains a personal number."""
     return "…" if find_number(text) else text[:80]

@@ -9,9 +9,16 @@ from typing import Final
 
 from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, YEAR, field_finder
 from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Sheet, shown
-from workflows.imports.readers.tables import OF_YEAR, Column, Table, find_tables, plain_heading, table_below
-from workflows.imports.readers.vocabulary.budget_headings import is_line
+from workflows.imports.readers.sheets import Sheet, format_cell_value
+from workflows.imports.readers.tables import (
+    YEAR_FIELD_PREFIX,
+    SheetColumn,
+    SheetTable,
+    find_tables,
+    plain_heading,
+    table_below,
+)
+from workflows.imports.readers.vocabulary.budget_headings import is_budget_row
 from workflows.plans.content.project_reader import headings as projects
 
 ALLOTTED = "allotted"
@@ -34,7 +41,7 @@ _ORDER: Final = "(?:po|ใบสั่งซื้อ|ก่อหนี้|ผ�
 PAID_AND_ORDERED: Final = f"(?:เบิกจ่าย(?:สะสม|แล้ว)?(?:รวม|และ)?{_ORDER}|{_ORDER}(?:รวม|และ)?เบิกจ่าย)"
 _COUNTED: Final = re.compile(r"\((?:งวด|ครั้ง|คน|ราย|แห่ง|ไร่|รุ่น|ครัวเรือน|กม\.?|เมตร|โครงการ|กิจกรรม|รายการ)\)")
 _NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา|(?:สูง|ต่ำ)กว่า|ผลต่าง|เพิ่มขึ้น|ลดลง|เลขที่|^(?!.*หัก).*คืน")
-_by_words: Final = field_finder(
+_match_progress_heading: Final = field_finder(
     (
         ("mark", "รหัสอ้างอิง"),
         ("code", "(?:รหัส|เลขที่(?=โ))(?:งบประมาณ|งบ|รายการ|โครงการ|gfmis|emenscr)*|(?:project|budget)?code|projectid"),
@@ -69,13 +76,13 @@ _SHARED: Final = (*TEXTS, NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
 
 def field_of(heading: str) -> str | None:
     """Return the meaning of a plain heading."""
-    field = _by_words(heading) or projects.field_of(heading) or ""
-    if field in (projects.MONEY, projects.TOTAL) or field.startswith(OF_YEAR):
+    field = _match_progress_heading(heading) or projects.field_of(heading) or ""
+    if field in (projects.MONEY, projects.TOTAL) or field.startswith(YEAR_FIELD_PREFIX):
         return None if heading.startswith(("ปี", "fy")) else ALLOTTED
-    return field if field in _SHARED or _by_words(heading) else None
+    return field if field in _SHARED or _match_progress_heading(heading) else None
 
 
-def _refined(column: Column) -> Column:
+def _refine_column(column: SheetColumn) -> SheetColumn:
     """Correct a column's field using all levels of its heading.
 
     A general heading such as "amount" takes the field of the heading above it. Shares, counts and planned amounts get
@@ -83,7 +90,7 @@ def _refined(column: Column) -> Column:
     """
     field = column.field
     above = [field_of(plain_heading(text)) for text in column.levels[:-1]]
-    is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
+    is_general = field == ALLOTTED and not _match_progress_heading(plain_heading(column.levels[-1]))
     if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
         field = next((parent_field for parent_field in reversed(above) if parent_field in (*MONEY, _OTHER)), field)
     is_share = field in MONEY and _PERCENT.search(column.levels[-1])
@@ -92,34 +99,38 @@ def _refined(column: Column) -> Column:
     return replace(column, field=None if is_share or is_count or is_plan or field == _OTHER else field)
 
 
-def _with_satang(table: Table) -> Table:
+def _with_satang(table: SheetTable) -> SheetTable:
     """Mark the satang columns: by their heading, or as the two-digit right half below an amount's merged heading."""
-    columns = {column.at: _refined(column) for column in table.columns}
+    columns = {column.at: _refine_column(column) for column in table.columns}
     spans = {(span.last_row, span.first_column, span.last_column) for span in table.sheet.merged}
     for index, column in list(columns.items()):
         if re.fullmatch("(?!.*บาท).*(?:สต|สตางค์)", plain_heading(column.levels[-1])):
             is_beside = index - 1 in columns and columns[index - 1].field in MONEY
             columns[index] = replace(column, field=SATANG_PART if is_beside else None)
         elif column.field in MONEY and (table.header_rows[-1], index, index + 1) in spans:
-            cells = [shown(value) for row in table.rows for value in row.values[index + 1 : index + 2] if value]
+            cells = [
+                format_cell_value(value) for row in table.rows for value in row.values[index + 1 : index + 2] if value
+            ]
             if cells and all(re.fullmatch(r"\d\d?|-", cell) for cell in cells):
                 columns[index + 1] = replace(column, at=index + 1, field=SATANG_PART)
     return replace(table, columns=[columns[at] for at in sorted(columns)])
 
 
-def _is_enough(fields: Collection[str]) -> bool:
+def _has_required_fields(fields: Collection[str]) -> bool:
     is_named = not {"name", "activity", "code"}.isdisjoint(fields)
     return is_named and not {PAID, COMMITTED, ORDERS, PROGRESS, STANDBY}.isdisjoint(fields)
 
 
-def _has_subheadings(table: Table) -> bool:
+def _has_subheadings(table: SheetTable) -> bool:
     """Return whether the first row continues the figures' headings, as in a file without merged cells."""
-    filled = {index for row in table.rows[:1] if not is_line(row) for index, value in enumerate(row.values) if value}
+    filled = {
+        index for row in table.rows[:1] if not is_budget_row(row) for index, value in enumerate(row.values) if value
+    }
     return bool(filled) and filled.isdisjoint([0, *(column.at for column in table.columns if column.field in TEXTS)])
 
 
-def _detect(sheet: Sheet) -> list[Table]:
-    tables = find_tables(sheet, field_of, _is_enough, is_line)
+def _detect_tables(sheet: Sheet) -> list[SheetTable]:
+    tables = find_tables(sheet, field_of, _has_required_fields, is_budget_row)
     if len(tables) == 1 and _has_subheadings(tables[0]):
         tables = [table_below(sheet, field_of, range(tables[0].header_rows[0], tables[0].rows[0].number + 1))]
     return [_with_satang(table) for table in tables]
@@ -127,10 +138,10 @@ def _detect(sheet: Sheet) -> list[Table]:
 
 TABLE_KIND: Final = TableKind(
     field_of=field_of,
-    is_enough=_is_enough,
-    detect=_detect,
+    is_enough=_has_required_fields,
+    detect=_detect_tables,
     fields=(*MONEY, SATANG_PART, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
     required="name",
     ignored=REMARK,
-    worded=("unit",),
+    text_fields=("unit",),
 )

@@ -17,8 +17,8 @@ from workflows.core.fiscal_years import (
 from workflows.core.thai import canonical
 from workflows.imports.readers.context import Title, titles_of
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.tables import Column
-from workflows.imports.readers.values.dates import ToldDate, month_of, read_cell
+from workflows.imports.readers.tables import SheetColumn
+from workflows.imports.readers.values.dates import PartialDate, month_of, read_date_cell
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
@@ -49,7 +49,7 @@ _BARE_YEAR: Final = re.compile(
 
 def month_end(year: int, month: int) -> dt.date:
     """Return the last day of a calendar month within a fiscal year."""
-    return ToldDate.of_month(calendar_year_of_month(year, month), month).last
+    return PartialDate.of_month(calendar_year_of_month(year, month), month).last
 
 
 def plain_number(text: str) -> str:
@@ -70,20 +70,20 @@ def named_year(text: str) -> int | None:
     return read_year(f"ปี{match[1]}") if match else None
 
 
-def in_time_order(columns: Sequence[Column]) -> list[Column]:
+def in_time_order(columns: Sequence[SheetColumn]) -> list[SheetColumn]:
     """Return the columns from oldest to newest if each names its own day or year, and otherwise none."""
     days = {}
     for column in columns:
         date_match = _DATE.search(canonical(column.heading))
         year = named_year(column.heading)
-        if date_match and (date_range := read_cell(date_match[1])) and date_range.first == date_range.last:
+        if date_match and (date_range := read_date_cell(date_match[1])) and date_range.first == date_range.last:
             days[date_range.last] = column
         elif year and not date_match:
             days[month_end(year, FIRST_FISCAL_MONTH - 1)] = column
     return [days[day] for day in sorted(days)] if len(days) == len(columns) else []
 
 
-class Period(NamedTuple):
+class ReportingPeriod(NamedTuple):
     """The reporting period that a table, a title or a sheet's name states."""
 
     year: int | None = None  # fiscal, C.E.
@@ -91,14 +91,16 @@ class Period(NamedTuple):
     month: int | None = None  # calendar month, if no day is known
 
 
-def table_period(proposals: Proposals, paid: Sequence[Column], row_years: set[int], target_year: int | None) -> Period:
+def table_period(
+    proposals: Proposals, paid: Sequence[SheetColumn], row_years: set[int], target_year: int | None
+) -> ReportingPeriod:
     """Return the period from the titles and the sheet's name.
 
     `row_years` holds the years that the rows name.
     """
     table = proposals.table
-    title_period, source = _of_titles(proposals, paid)
-    sheet_period = _of_sheet_name(table.sheet.name or "")
+    title_period, source = _period_from_titles(proposals, paid)
+    sheet_period = _period_from_sheet_name(table.sheet.name or "")
     is_dated = bool(title_period.day or title_period.month)
     dated_period = title_period if is_dated else sheet_period
     is_from_name = (not is_dated and bool(sheet_period.day or sheet_period.month)) or (
@@ -119,18 +121,18 @@ def table_period(proposals: Proposals, paid: Sequence[Column], row_years: set[in
             text=str(to_buddhist_year(year)),
             other=str(to_buddhist_year(target_year)),
         )
-    elif source and not row_years and _disagree(title_period, sheet_period):
+    elif source and not row_years and _periods_conflict(title_period, sheet_period):
         answer = proposals.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
     else:
         answer = proposals.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
     return (
-        Period(year, day, None if day else dated_period.month)
+        ReportingPeriod(year, day, None if day else dated_period.month)
         if answer == proposed
-        else _typed_period(answer, dated_period.month)
+        else _parse_period(answer, dated_period.month)
     )
 
 
-def _of_titles(proposals: Proposals, paid: Sequence[Column]) -> tuple[Period, CellRef | None]:
+def _period_from_titles(proposals: Proposals, paid: Sequence[SheetColumn]) -> tuple[ReportingPeriod, CellRef | None]:
     """Return the period in the titles and headings, and the first cell that states any of it."""
     table = proposals.table
     empty_columns = [column for column in table.columns if not proposals.sample(column.at) and not column.field]
@@ -143,16 +145,16 @@ def _of_titles(proposals: Proposals, paid: Sequence[Column]) -> tuple[Period, Ce
         day = day or _day_in(text)
         month = month or quarter_month(text)
         source = source or (cell if year or day or month else None)
-    return Period(year, day, month), source
+    return ReportingPeriod(year, day, month), source
 
 
 def _day_in(text: str) -> dt.date | None:
     match = _DATE.search(text)
-    date_range = read_cell(match[1] if match else text)
+    date_range = read_date_cell(match[1] if match else text)
     return date_range.last if date_range and date_range.first.month == date_range.last.month else None
 
 
-def _of_sheet_name(name: str) -> Period:
+def _period_from_sheet_name(name: str) -> ReportingPeriod:
     """Return the period in a sheet's name. If the name gives a range, its end is used.
 
     Names are short, so a year or month is accepted without an introducing word.
@@ -161,11 +163,11 @@ def _of_sheet_name(name: str) -> Period:
     bare = _BARE_YEAR.search(text)
     year = named_year(text) or (read_year(f"ปี{bare[1] or bare[2]}") if bare else None)
     if quarter := quarter_month(text):
-        return Period(year, month=quarter)
+        return ReportingPeriod(year, month=quarter)
     if day := _day_in_name(text):
-        return Period(named_year(text), day)
+        return ReportingPeriod(named_year(text), day)
     months = (month_of(word) for word in reversed(_MONTH_WORD.findall(text)))
-    return Period(year, month=next(filter(None, months), None))
+    return ReportingPeriod(year, month=next(filter(None, months), None))
 
 
 def _day_in_name(text: str) -> dt.date | None:
@@ -173,17 +175,17 @@ def _day_in_name(text: str) -> dt.date | None:
         return _day_in("/".join(match.groups()))
     if match := _YEAR_AND_MONTH.fullmatch(text):
         year = read_year(match[1])
-        return ToldDate.of_month(year, int(match[2])).last if year else None
+        return PartialDate.of_month(year, int(match[2])).last if year else None
     if dates := _MONTH_AND_YEAR.findall(text):
         return _day_in(" ".join(dates[-1]).strip())
     return _day_in(text) if _NUMERIC_DAY.search(text) else None
 
 
-def _year_of(period: Period) -> int | None:
+def _year_of(period: ReportingPeriod) -> int | None:
     return period.year or (common_fiscal_year(period.day) if period.day else None)
 
 
-def _disagree(title_period: Period, sheet_period: Period) -> bool:
+def _periods_conflict(title_period: ReportingPeriod, sheet_period: ReportingPeriod) -> bool:
     """Return whether the title and the sheet's name state different years or quarters.
 
     A title may give the date of the report, which can be in the month after its period.
@@ -206,13 +208,13 @@ def _period_text(year: int | None, month: int | None, day: dt.date | None) -> st
     return str(year or (f"M{month:02}" if month else "none"))
 
 
-def _typed_period(value: str, stated_month: int | None) -> Period:
+def _parse_period(value: str, stated_month: int | None) -> ReportingPeriod:
     """Parse the period that the user entered. A year alone keeps the file's month or quarter."""
     year, _dash, part = value.partition("-")
     if not year.isdecimal():
-        return Period()
+        return ReportingPeriod()
     if not part:
-        return Period(int(year), month_end(int(year), stated_month) if stated_month else None)
+        return ReportingPeriod(int(year), month_end(int(year), stated_month) if stated_month else None)
     month = quarter_month(part)
-    day = month_end(int(year), month) if month else ToldDate.of_month(int(year), int(part)).last
-    return Period(common_fiscal_year(day), day)
+    day = month_end(int(year), month) if month else PartialDate.of_month(int(year), int(part)).last
+    return ReportingPeriod(common_fiscal_year(day), day)

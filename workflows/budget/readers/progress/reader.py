@@ -11,20 +11,20 @@ from typing import Final
 from workflows.budget.readers.progress.extra_columns import Marks, mark_columns, marks_of
 from workflows.budget.readers.progress.figures import COMPLETE
 from workflows.budget.readers.progress.headings import MARKS, TABLE_KIND, field_of
-from workflows.budget.readers.progress.records import ProgressLine, latest
+from workflows.budget.readers.progress.records import ProgressLine, latest_lines
 from workflows.budget.readers.progress.rows import TableRows, is_summary
 from workflows.core.money import to_baht
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.figures import unused_row
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import sheet_tables
 from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, without_sheets
-from workflows.imports.readers.sheets import Opened, letters
+from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.tables import table_below
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.vocabulary.budget_names import units_in_title
@@ -34,41 +34,41 @@ _OTHER_SOURCE: Final = re.compile("กระทรวง|กรม|อปท|อ
 
 
 def read_progress(
-    content: bytes | Opened, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
+    content: bytes | OpenedFile, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
 ) -> Reading[ProgressLine]:
     """Read the rows of all periods, or raise `FileUnreadable`.
 
     If the file is for a year other than `fiscal_year` (C.E.), the reading includes a question about it.
     """
 
-    def read(opened: Opened, interpreter: Interpreter) -> Reading[ProgressLine]:
+    def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[ProgressLine]:
         lines: list[ProgressLine] = []
-        findings: list[Finding] = []
+        findings: list[ReaderFinding] = []
         for table in (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND)):
             lines += TableRows(table, interpreter, findings, fiscal_year).lines(province)
             if (title_units := units_in_title(" ".join(table.above)[:1000])) and province not in title_units:
-                findings.append(Finding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(min(title_units))))
+                findings.append(ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(min(title_units))))
         if not lines:
             raise no_table("progress", [finding for finding in findings if finding.code is Code.OTHER_UNITS][:1])
         skipped = repeated_sheets((line.at, (line.title, line.as_of, line.allotted, line.paid)) for line in lines)
         lines = [line for line in lines if line.at.sheet not in skipped]
-        summaries = {line.at: line.name for line in _summaries(lines) if not interpreter.chosen_role(line.at)}
+        summaries = {line.at: line.name for line in _summary_lines(lines) if not interpreter.chosen_role(line.at)}
         interpreter.roles.update(dict.fromkeys(summaries, RowRole.TOTAL))
         findings += [unused_row(place, [name]) for place, name in summaries.items()]
         lines = [line for line in lines if line.at not in summaries]
-        findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_oddities(lines)]
-        return Reading(lines, findings, to_baht(sum(line.allotted or 0 for line in latest(lines))))
+        findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_find_anomalies(lines)]
+        return Reading(lines, findings, to_baht(sum(line.allotted or 0 for line in latest_lines(lines))))
 
     return interpret(content, choices, read)
 
 
 def read_year_list(
-    opened: Opened, *, province: str, members: Collection[str], fiscal_year: int, choices: Choices
+    opened: OpenedFile, *, province: str, members: Collection[str], fiscal_year: int, choices: Choices
 ) -> Reading[ProgressLine]:
     """Read a project list with its amounts for one fiscal year (C.E.), skipping projects that others fund."""
-    choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_marks` finds these columns.
+    choices = {key: value for key, value in choices.items() if value not in MARKS}  # `_read_marks` finds these columns.
     reading = read_projects(opened, province=province, members=members, choices=choices)
-    marks, used_columns, interpretation = _marks(opened, reading.interpretation)
+    marks, used_columns, interpretation = _read_marks(opened, reading.interpretation)
     findings = [
         finding
         for finding in reading.findings
@@ -96,15 +96,15 @@ def read_year_list(
     return Reading(lines, findings, interpretation=interpretation)
 
 
-def _marks(
-    opened: Opened, interpretation: Interpretation
-) -> tuple[dict[Place, Marks], set[tuple[str | None, str]], Interpretation]:
+def _read_marks(
+    opened: OpenedFile, interpretation: Interpretation
+) -> tuple[dict[RowLocation, Marks], set[tuple[str | None, str]], Interpretation]:
     """Return the marks of a project list's rows, their columns, and an interpretation that names those columns."""
-    marks: dict[Place, Marks] = {}
+    marks: dict[RowLocation, Marks] = {}
     sheets = {sheet.name: sheet for sheet in opened.sheets}
     used_columns = set()
     layouts = list(interpretation.tables)
-    mark_choices: dict[str, Choice] = {}
+    mark_choices: dict[str, InterpretationChoice] = {}
     for index, layout in enumerate(interpretation.tables):
         if not layout.header_rows:
             continue
@@ -112,28 +112,30 @@ def _marks(
         top = layout.header_rows[0]
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])
         table = table_below(sheet, field_of, range(top, layout.header_rows[-1] + 1))
-        user_columns = {column_index for column_index, choice in layout.columns.items() if choice.origin is Origin.USER}
+        user_columns = {
+            column_index for column_index, choice in layout.columns.items() if choice.origin is ChoiceOrigin.USER
+        }
         table = replace(table, columns=[column for column in table.columns if column.at not in user_columns])
-        marks |= {Place(sheet.name, row): row_marks for row, row_marks in marks_of(table).items()}
+        marks |= {RowLocation(sheet.name, row): row_marks for row, row_marks in marks_of(table).items()}
         columns = dict(layout.columns)
         for name, column_index in mark_columns(table).items():
-            used_columns.add((sheet.name, letters(column_index)))
-            old = columns.get(column_index) or Choice(
-                aspect=Aspect.COLUMN, subject=letters(column_index), sheet=sheet.name, value=IGNORE
+            used_columns.add((sheet.name, column_to_letters(column_index)))
+            old = columns.get(column_index) or InterpretationChoice(
+                aspect=Aspect.COLUMN, subject=column_to_letters(column_index), sheet=sheet.name, value=IGNORE
             )
             if old.value == IGNORE and column_index not in user_columns:
-                columns[column_index] = mark_choices[old.key] = replace(old, value=name, origin=Origin.FILE)
+                columns[column_index] = mark_choices[old.key] = replace(old, value=name, origin=ChoiceOrigin.FILE)
         layouts[index] = replace(layout, columns=columns)
     choices = [mark_choices.get(choice.key, choice) for choice in interpretation.choices]
     return marks, used_columns, replace(interpretation, tables=layouts, choices=choices)
 
 
-def _summaries(lines: Sequence[ProgressLine]) -> list[ProgressLine]:
+def _summary_lines(lines: Sequence[ProgressLine]) -> list[ProgressLine]:
     """Return the rows that repeat the projects' whole budget by category, issue or office, once or several times."""
     if not (summaries := [line for line in lines if is_summary(line)]):
         return []
-    summaries_total = sum(line.allotted or 0 for line in latest(summaries))
-    projects_total = sum(line.allotted or 0 for line in latest(lines)) - summaries_total
+    summaries_total = sum(line.allotted or 0 for line in latest_lines(summaries))
+    projects_total = sum(line.allotted or 0 for line in latest_lines(lines)) - summaries_total
     return (
         summaries
         if projects_total and summaries_total in (projects_total, 2 * projects_total, 3 * projects_total)
@@ -141,21 +143,21 @@ def _summaries(lines: Sequence[ProgressLine]) -> list[ProgressLine]:
     )
 
 
-def _oddities(lines: Sequence[ProgressLine]) -> Iterator[Finding]:
+def _find_anomalies(lines: Sequence[ProgressLine]) -> Iterator[ReaderFinding]:
     """Yield findings for overspent, late and duplicate projects, and for figures that have decreased."""
     earlier: dict[tuple[int | None, str], ProgressLine] = {}
     for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):
         if line.allotted is not None and (line.paid or 0) > line.allotted:
-            yield Finding(code=Code.OVERSPENT, at=line.at)
+            yield ReaderFinding(code=Code.OVERSPENT, at=line.at)
         if line.as_of and line.expected_end and line.expected_end.last < line.as_of and line.progress != COMPLETE:
-            yield Finding(code=Code.LATE, at=line.at)
+            yield ReaderFinding(code=Code.LATE, at=line.at)
         previous = earlier.get((line.year, line.identity))
         if previous and previous.as_of != line.as_of:
             for name in ("paid", "progress"):
                 old = getattr(previous, name)
                 new = getattr(line, name)
                 if None not in (old, new) and new < old:
-                    yield Finding(code=Code.WENT_BACK, at=line.at, field=name)
+                    yield ReaderFinding(code=Code.WENT_BACK, at=line.at, field=name)
         elif previous and (line.paid or 0) >= 0:
-            yield Finding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project")
+            yield ReaderFinding(code=Code.DUPLICATE, at=previous.at, other=line.at, kind="project")
         earlier[line.year, line.identity] = line

@@ -7,16 +7,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from workflows.core.fiscal_years import fiscal_quarter
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.dates import ToldDate
+from workflows.imports.readers.values.dates import PartialDate
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProgressLine:
     """One row of a progress sheet. Amounts are in satang, counted from the start of the year."""
 
-    at: Place
+    at: RowLocation
     name: str
     activity: str = ""
     code: str = ""
@@ -34,7 +34,7 @@ class ProgressLine:
     paid: int | None = None
     dashes: tuple[str, ...] = ()  # which of `committed` and `paid` are written as a dash
     progress: float | None = None  # per cent of the work
-    expected_end: ToldDate | None = None
+    expected_end: PartialDate | None = None
     note: str = ""
     obstacles: str | None = None  # empty if the row says that there are none
     remark: str | None = None  # `note` without the obstacles; None in a preview stored without this field
@@ -84,7 +84,7 @@ class ProgressLine:
         return replace(self, committed=committed, paid=0 if self.paid is None and "paid" in self.dashes else self.paid)
 
 
-def latest(lines: Iterable[ProgressLine]) -> list[ProgressLine]:
+def latest_lines(lines: Iterable[ProgressLine]) -> list[ProgressLine]:
     """Return each project's rows of its latest period with figures. A negative row is netted with the one before it."""
     periods: dict[str, dict[tuple[dt.date, str | None], list[ProgressLine]]] = {}
     for line in lines:
@@ -92,7 +92,11 @@ def latest(lines: Iterable[ProgressLine]) -> list[ProgressLine]:
         rows = periods.setdefault(project, {}).setdefault((line.as_of or dt.date.min, line.at.sheet), [])
         if rows and not line.allotted and min(line.paid or 0, line.committed or 0) < 0:
             last = rows[-1]
-            rows[-1] = replace(last, paid=added(last.paid, line.paid), committed=added(last.committed, line.committed))
+            rows[-1] = replace(
+                last,
+                paid=sum_known_amounts(last.paid, line.paid),
+                committed=sum_known_amounts(last.committed, line.committed),
+            )
         else:
             rows.append(line)
     return [line for project_periods in periods.values() for line in _latest_rows(list(project_periods.values()))]
@@ -110,7 +114,7 @@ def _latest_rows(groups: list[list[ProgressLine]]) -> list[ProgressLine]:
     return [line for line in lines if sheets[line.identity] == line.at.sheet]
 
 
-def added(*amounts: int | None) -> int | None:
+def sum_known_amounts(*amounts: int | None) -> int | None:
     """Return the sum of the known amounts, or None if none is known."""
     known = [amount for amount in amounts if amount is not None]
     return sum(known) if known else None

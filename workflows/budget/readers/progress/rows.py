@@ -10,26 +10,41 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.budget.readers.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
+from workflows.budget.readers.budget.outline import (
+    BudgetRowLevel,
+    OutlineEntry,
+    assign_roles,
+    level_of,
+    subtotal_checks,
+)
 from workflows.budget.readers.budget.rows import BULLET, is_total
 from workflows.budget.readers.progress import headings as fields
 from workflows.budget.readers.progress import periods, split_rows
 from workflows.budget.readers.progress.extra_columns import marks_of
 from workflows.budget.readers.progress.figures import Figures
-from workflows.budget.readers.progress.records import ProgressLine, added
+from workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
 from workflows.budget.readers.unit_codes import rows_of_other_units
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
-from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, YEAR, Cells, Rows, unused_row
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.figures import (
+    NUMBER,
+    OF_DISTRICT,
+    OF_PROVINCE,
+    PLACE,
+    YEAR,
+    RowCells,
+    RowReader,
+    unused_row,
+)
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import ToldDate, month_of, read_cell
+from workflows.imports.readers.values.dates import PartialDate, month_of, read_date_cell
 from workflows.imports.readers.values.office_headings import title_office
 from workflows.imports.readers.values.years import read_year
 from workflows.imports.readers.vocabulary.budget_names import category_of, units_named
@@ -64,11 +79,13 @@ _MAX_TEXT: Final = 1900
 class TableRows:
     """Reads the rows of one table. `target_year` is the fiscal year (C.E.) of the import, if known."""
 
-    def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding], wanted: int | None) -> None:
+    def __init__(
+        self, table: SheetTable, interpreter: Interpreter, findings: list[ReaderFinding], target_year: int | None
+    ) -> None:
         self._interpreter = interpreter
         self._findings = findings
         self._proposals = Proposals([table], interpreter)
-        self._rows = Rows(table.sheet, findings, interpreter)
+        self._rows = RowReader(table.sheet, findings, interpreter)
         self._marks = marks_of(table)
         self._columns = {name: table.of_field(name) for name in fields.TABLE_KIND.fields}
         month_columns = [
@@ -80,11 +97,11 @@ class TableRows:
         self._numeric = [column for name in _FIGURES for column in self._columns[name]]
         self._width = max((column.at + 1 for column in table.columns), default=0)
         used_columns = [column for columns in self._columns.values() for column in columns]
-        cells = self._rows.of(table, used_columns, [*self._numeric, *self._columns["code"]])
+        cells = self._rows.read_rows(table, used_columns, [*self._numeric, *self._columns["code"]])
         if satang_columns := [column for column in self._columns[fields.SATANG_PART] if column - 1 in self._numeric]:
             cells = [split_rows.with_satang(row, satang_columns) for row in cells]
         self._obstacles = {column.at for column in table.columns if fields.OBSTACLES.search(column.heading)}
-        self._cells = [self._proposals.corrected(row, self._numeric) for row in self._joined(cells)]
+        self._cells = [self._proposals.corrected(row, self._numeric) for row in self._join_split_rows(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
         self._month_first = month_first_columns(
             table, [*self._columns["expected_end"], *self._columns["month"]], interpreter
@@ -93,29 +110,29 @@ class TableRows:
         months = [date_range.last for row in self._cells if month_columns and (date_range := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {last_day.year for last_day in months if last_day.month < FIRST_FISCAL_MONTH}
-        period = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, wanted)
+        period = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, target_year)
         self._year, self._day, self._stated_month = period
         self._has_years = self._year in years
 
     def lines(self, province: str) -> list[ProgressLine]:
         """Return the rows of a province or cluster."""
-        entries = [self._entry(cells) for cells in self._cells]
+        entries = [self._read_entry(cells) for cells in self._cells]
         self._flatten(entries)
         assign_roles(entries, self._proposals, max(self._figures.scales.values(), default=1))
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         sheet = self._proposals.table.sheet.name or ""
-        groups = {"unit": _group(sheet).get("unit", "")}
+        groups = {"unit": _heading_group(sheet).get("unit", "")}
         lines = []
         for entry in entries:
             cells = entry.cells
             if entry.role is RowRole.HEADING:
-                groups.update(_group(entry.text))
+                groups.update(_heading_group(entry.text))
             elif entry.role is RowRole.DATA:
-                line = self._line(entry, groups)
+                line = self._build_line(entry, groups)
                 area = self._text(cells, OF_PROVINCE)
                 if province.startswith("TH-") and province not in (units_named(area) or {province}):
-                    self._findings.append(Finding(code=Code.OTHER_UNITS, text=area))
+                    self._findings.append(ReaderFinding(code=Code.OTHER_UNITS, text=area))
                     entry.role = RowRole.REJECTED
                 elif line.title and len(cells.texts) > 1 and not self._is_split(cells):
                     lines.append(line)
@@ -124,9 +141,9 @@ class TableRows:
                     entry.role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
         self._proposals.ask_about_cells(())
-        return self._cumulative(self._in_sections(self._with_own_codes(lines, province)))
+        return self._cumulative(self._apply_section_periods(self._without_other_units(lines, province)))
 
-    def _with_own_codes(self, lines: list[ProgressLine], province: str) -> list[ProgressLine]:
+    def _without_other_units(self, lines: list[ProgressLine], province: str) -> list[ProgressLine]:
         """Remove the lines whose budget code belongs to another unit, if the user chooses to skip them."""
         other_unit_rows = rows_of_other_units({line.at.row: line.code for line in lines}, province, self._proposals)
         for line in (line for line in lines if line.at.row in other_unit_rows):
@@ -134,7 +151,7 @@ class TableRows:
             self._interpreter.roles[line.at] = RowRole.REJECTED
         return [line for line in lines if line.at.row not in other_unit_rows]
 
-    def _joined(self, rows: Sequence[Cells]) -> Iterator[Cells]:
+    def _join_split_rows(self, rows: Sequence[RowCells]) -> Iterator[RowCells]:
         """Yield the rows, with actual figures and instalments joined to their project."""
         columns = self._columns
         paid_columns = {
@@ -148,7 +165,7 @@ class TableRows:
         payments = split_rows.payment_rows(rows, name_columns, paid_columns, other_columns)
         key_columns = [column for name in _IDENTIFYING for column in columns[name]]
 
-        def continues(above: Cells, row: Cells) -> bool:
+        def continues(above: RowCells, row: RowCells) -> bool:
             is_detail = split_rows.is_actual(above, row) or split_rows.is_instalment(
                 row, name_columns, paid_columns, other_columns
             )
@@ -158,7 +175,7 @@ class TableRows:
             return is_detail and len(above.texts) > 1 and not self._proposals.chosen_role(row.at.row)
 
         answer = ""
-        for group in split_rows.grouped(rows, continues):
+        for group in split_rows.group_rows(rows, continues):
             row, *parts = group
             if parts and split_rows.is_actual(row, parts[0]):
                 self._marks[parts[0].at.row] = self._marks[row.at.row]
@@ -182,7 +199,7 @@ class TableRows:
             self._interpreter.roles.update({part.at: RowRole.NOTE for part in group if part.at != row.at})
             yield row
 
-    def _in_sections(self, lines: list[ProgressLine]) -> list[ProgressLine]:
+    def _apply_section_periods(self, lines: list[ProgressLine]) -> list[ProgressLine]:
         """Apply the headings within a table that name another year, or a quarter for which the projects repeat."""
         by_row = {line.at: line for line in lines}
         year: int | None = None
@@ -199,28 +216,28 @@ class TableRows:
                 month = periods.quarter_month(text) or month
         return list(by_row.values())
 
-    def _is_split(self, cells: Cells) -> bool:
+    def _is_split(self, cells: RowCells) -> bool:
         """Return whether an unquoted amount was split at its commas, which shifts the cells after it."""
         is_long = self._proposals.table.sheet.delimiter == "," and max(cells.texts) >= self._width
         return is_long and any(
             re.fullmatch(r"\d{3}(?:\.\d\d)?", cells.texts.get(column + 1, "")) for column in self._numeric
         )
 
-    def _text(self, cells: Cells, name: str) -> str:
+    def _text(self, cells: RowCells, name: str) -> str:
         texts = (self._rows.text(cells, column, name) for column in self._columns[name])
         return " ".join(filter(None, texts))[:_MAX_TEXT]
 
-    def _is_filled(self, cells: Cells, name: str) -> bool:
+    def _is_filled(self, cells: RowCells, name: str) -> bool:
         return any(
-            not says_nothing(cells.values.get(column)) or self._rows.is_merged(cells, column)
+            not is_blank_cell(cells.values.get(column)) or self._rows.is_merged(cells, column)
             for column in self._columns[name]
         )
 
-    def _has_figures(self, cells: Cells) -> bool:
+    def _has_figures(self, cells: RowCells) -> bool:
         columns = (column for column in self._numeric if column not in self._columns[fields.ALLOTTED])
-        return not all(says_nothing(cells.values.get(column)) for column in columns)
+        return not all(is_blank_cell(cells.values.get(column)) for column in columns)
 
-    def _entry(self, cells: Cells) -> Entry:
+    def _read_entry(self, cells: RowCells) -> OutlineEntry:
         text_columns = (
             column
             for column, text in cells.texts.items()
@@ -237,7 +254,7 @@ class TableRows:
             number = number or canonical(bullet[1])
             text = text[bullet.end() :]
         amount_field = fields.ALLOTTED if self._figures.columns[fields.ALLOTTED] else fields.PAID
-        entry = Entry(
+        entry = OutlineEntry(
             cells=cells,
             text=text,
             amounts=self._amounts(cells, amount_field),
@@ -260,11 +277,16 @@ class TableRows:
             is_total(text) or is_total(first_text) or (entry.amounts and not (text or code or number))
         ):
             entry.role = RowRole.TOTAL
-        elif len(cells.texts) == 1 and entry.level is not Level.PROJECT and _group(text):
+        elif len(cells.texts) == 1 and entry.level is not BudgetRowLevel.PROJECT and _heading_group(text):
             entry.role = RowRole.HEADING
-            entry.level = Level.PROGRAMME
-        elif not is_listed and entry.level is Level.ITEM and _OFFICE.match(text) and not self._text(cells, "unit"):
-            entry.level = Level.PROJECT  # The row is an office's subtotal if the rows below add up to it.
+            entry.level = BudgetRowLevel.PROGRAMME
+        elif (
+            not is_listed
+            and entry.level is BudgetRowLevel.ITEM
+            and _OFFICE.match(text)
+            and not self._text(cells, "unit")
+        ):
+            entry.level = BudgetRowLevel.PROJECT  # The row is an office's subtotal if the rows below add up to it.
             entry.indent = (0, -1)
         elif activity and self._columns["name"]:
             entry.role = RowRole.DATA
@@ -273,11 +295,11 @@ class TableRows:
             entry.role = RowRole.DATA
         return entry
 
-    def _amounts(self, cells: Cells, name: str) -> dict[int, int]:
+    def _amounts(self, cells: RowCells, name: str) -> dict[int, int]:
         amount = self._figures.amount(cells, name)
         return {} if amount is None else {column.at: amount for column in self._figures.columns[name][-1:]}
 
-    def _flatten(self, entries: Sequence[Entry]) -> None:
+    def _flatten(self, entries: Sequence[OutlineEntry]) -> None:
         """Treat a row as a plain item, not a heading, if the next row has the same layout.
 
         In a flat list only some names begin with โครงการ, so that word alone does not make a row a heading.
@@ -286,14 +308,14 @@ class TableRows:
         levels = {entry: entry.level for entry in entries}
         for below, entry in pairwise(reversed(entries)):
             is_alike = any(column in entry.cells.texts and column in below.cells.texts for column in detail_columns)
-            is_flat = below.level is Level.ITEM and levels[below] in (Level.ITEM, entry.level)
-            if is_alike and is_flat and entry.level in (Level.PROJECT, Level.ACTIVITY):
-                entry.level = Level.ITEM if entry.style[:2] == below.style[:2] else entry.level
+            is_flat = below.level is BudgetRowLevel.ITEM and levels[below] in (BudgetRowLevel.ITEM, entry.level)
+            if is_alike and is_flat and entry.level in (BudgetRowLevel.PROJECT, BudgetRowLevel.ACTIVITY):
+                entry.level = BudgetRowLevel.ITEM if entry.style[:2] == below.style[:2] else entry.level
 
-    def _keep_figures_of_parents(self, entries: Sequence[Entry]) -> None:
+    def _keep_figures_of_parents(self, entries: Sequence[OutlineEntry]) -> None:
         """Read a project as one line, and skip its activities, if only the project's row states spending."""
         for entry in entries:
-            is_project = entry.role is RowRole.HEADING and entry.children and not _group(entry.text)
+            is_project = entry.role is RowRole.HEADING and entry.children and not _heading_group(entry.text)
             children_lack_figures = not any(
                 child.children or self._has_figures(child.cells) for child in entry.children
             )
@@ -303,11 +325,11 @@ class TableRows:
                     child.role = RowRole.NOTE
                     child.amounts = {}
 
-    def _check_totals(self, entries: Sequence[Entry]) -> None:
+    def _check_totals(self, entries: Sequence[OutlineEntry]) -> None:
         scale = max(self._figures.scales.values(), default=1)
         rounding = scale * SATANG_PER_BAHT // 200 if scale > 1 else 0
         counted_entries = [entry for entry in entries if entry.role is not RowRole.NOTE]
-        for rows in (counted_entries, self._payments(counted_entries)):
+        for rows in (counted_entries, self._payment_entries(counted_entries)):
             table_total = sum(entry.amount for entry in rows if entry.role is RowRole.DATA)
             for entry, check in subtotal_checks(rows, rounding, 0):
                 self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG_PER_BAHT != table_total))
@@ -315,15 +337,17 @@ class TableRows:
                     computed = int(check.read * SATANG_PER_BAHT)
                     difference = int((check.stated - check.read) * SATANG_PER_BAHT)
                     self._findings.append(
-                        Finding(code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference)
+                        ReaderFinding(
+                            code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference
+                        )
                     )
 
-    def _payments(self, entries: Sequence[Entry]) -> list[Entry]:
+    def _payment_entries(self, entries: Sequence[OutlineEntry]) -> list[OutlineEntry]:
         """Return copies of the entries with their payments as amounts.
 
         A heading keeps its payment only if the rows below it state payments too.
         """
-        below: Counter[Entry | None] = Counter()
+        below: Counter[OutlineEntry | None] = Counter()
         rows = []
         for entry in reversed(entries):
             amounts = self._amounts(entry.cells, fields.PAID)
@@ -333,11 +357,11 @@ class TableRows:
             below[entry.parent] += sum(amounts.values()) if amounts else below[entry]
         return rows[::-1]
 
-    def _line(self, entry: Entry, groups: dict[str, str]) -> ProgressLine:
+    def _build_line(self, entry: OutlineEntry, groups: dict[str, str]) -> ProgressLine:
         cells = entry.cells
         figures = self._figures
         heading = _project_of(entry)
-        is_part = heading and (heading.level is Level.PROJECT or heading.number or entry.indent[0])
+        is_part = heading and (heading.level is BudgetRowLevel.PROJECT or heading.number or entry.indent[0])
         project = heading if heading and is_part else entry
         name = project.text
         activity = "" if project is entry else entry.text
@@ -381,16 +405,16 @@ class TableRows:
             allotted=money[fields.STANDBY if is_standby else fields.ALLOTTED],
             committed=money[fields.ORDERS if figures.columns[fields.ORDERS] else fields.COMMITTED],
             includes_paid=figures.includes_paid,
-            paid=added(money[fields.PAID], money[fields.ON_BEHALF]),
+            paid=sum_known_amounts(money[fields.PAID], money[fields.ON_BEHALF]),
             progress=figures.progress(project.cells) if progress is None else progress,
-            expected_end=self._end(cells) or self._end(project.cells),
+            expected_end=self._expected_end(cells) or self._expected_end(project.cells),
             rank=project_marks["rank"],
             flagship=project_marks["flagship"],
             result="Y2" if is_standby else row_marks["result"] or project_marks["result"],
             dashes=figures.dashes(cells),
         )
 
-    def _notes(self, cells: Cells) -> tuple[str, str, str | None] | None:
+    def _notes(self, cells: RowCells) -> tuple[str, str, str | None] | None:
         """Return all of a row's notes, its remarks and its obstacles, unless it has none of them."""
         texts = {column: text for column in self._columns["note"] if (text := self._rows.text(cells, column, "note"))}
         no_obstacle_columns = {
@@ -404,17 +428,17 @@ class TableRows:
             return None
         return note, remark, obstacles or ("" if no_obstacle_columns else None)
 
-    def _year_of(self, cells: Cells) -> int | None:
+    def _year_of(self, cells: RowCells) -> int | None:
         return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", periods.plain_number(self._text(cells, YEAR))))
 
-    def _month(self, cells: Cells) -> ToldDate | None:
+    def _month(self, cells: RowCells) -> PartialDate | None:
         dates = (
-            read_cell(cells.values.get(column), month_first=column in self._month_first)
+            read_date_cell(cells.values.get(column), month_first=column in self._month_first)
             for column in self._columns["month"]
         )
         return next(dates, None)
 
-    def _as_of(self, cells: Cells, year: int | None) -> dt.date | None:
+    def _as_of(self, cells: RowCells, year: int | None) -> dt.date | None:
         """Return the date to which a row's figures refer, and report unreadable period cells."""
         date_range = self._month(cells)
         month_text = self._text(cells, "month")
@@ -429,19 +453,21 @@ class TableRows:
             (YEAR, self._text(cells, YEAR), year),
         ):
             if text and not value:
-                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text[:80]))
+                self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=text[:80]))
         if year and month:
             return periods.month_end(year, month)
         return date_range.last if date_range else self._day
 
-    def _end(self, cells: Cells) -> ToldDate | None:
+    def _expected_end(self, cells: RowCells) -> PartialDate | None:
         """Return a row's end date. An expected date takes precedence over the contract's date."""
         columns = [column for column in self._proposals.table.columns if column.at in self._columns["expected_end"]]
         for index in (column.at for column in sorted(columns, key=lambda column: "คาด" not in column.heading)):
-            if date_range := read_cell(cells.values.get(index), month_first=index in self._month_first):
+            if date_range := read_date_cell(cells.values.get(index), month_first=index in self._month_first):
                 return date_range
             if index in cells.values and (text := self._rows.text(cells, index, "expected_end")):
-                self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field="expected_end", text=text[:80]))
+                self._findings.append(
+                    ReaderFinding(code=Code.UNREADABLE, at=cells.at, field="expected_end", text=text[:80])
+                )
         return None
 
     def _cumulative(self, lines: list[ProgressLine]) -> list[ProgressLine]:
@@ -457,7 +483,7 @@ class TableRows:
         sums: dict[tuple[int | None, str], ProgressLine] = {}
         for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):
             previous = sums.get((line.year, line.identity), replace(line, paid=None))
-            paid = added(previous.paid, line.paid)
+            paid = sum_known_amounts(previous.paid, line.paid)
             allotted = line.allotted or previous.allotted
             sums[line.year, line.identity] = replace(line, paid=paid, allotted=allotted)
         return list(sums.values())
@@ -465,21 +491,26 @@ class TableRows:
 
 def is_summary(line: ProgressLine) -> bool:
     """Return whether a line is named after an expense category, an issue or an office."""
-    return not (line.code or line.mark) and bool(category_of(line.name) or _group(line.name))
+    return not (line.code or line.mark) and bool(category_of(line.name) or _heading_group(line.name))
 
 
-def _project_of(entry: Entry) -> Entry | None:
+def _project_of(entry: OutlineEntry) -> OutlineEntry | None:
     """Return the outermost heading that may be a row's project, ignoring subtotals of projects."""
-    chain = [parent for parent in _parents(entry) if parent.level >= Level.PROJECT and not _group(parent.text)]
+    chain = [
+        parent
+        for parent in _parents(entry)
+        if parent.level >= BudgetRowLevel.PROJECT and not _heading_group(parent.text)
+    ]
     for depth, heading in enumerate(chain):
         if not (
-            heading.last_part and any(descendant.level is Level.PROJECT for descendant in (*chain[depth + 1 :], entry))
+            heading.last_part
+            and any(descendant.level is BudgetRowLevel.PROJECT for descendant in (*chain[depth + 1 :], entry))
         ):
             return heading
     return None
 
 
-def _parents(entry: Entry) -> Iterator[Entry]:
+def _parents(entry: OutlineEntry) -> Iterator[OutlineEntry]:
     """Yield the headings above a row, outermost first, without expense categories."""
     if parent := entry.parent:
         yield from _parents(parent)
@@ -487,7 +518,7 @@ def _parents(entry: Entry) -> Iterator[Entry]:
             yield parent
 
 
-def _group(text: str) -> dict[str, str]:
+def _heading_group(text: str) -> dict[str, str]:
     """Return the issue or office that a heading names."""
     if group := group_of(text):
         return {group[0]: group[1]}

@@ -16,7 +16,7 @@ from typing import Final
 from workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import canonical
-from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.amounts import named_scale
 from workflows.imports.readers.values.dates import month_of, read_date
@@ -45,25 +45,25 @@ _TARGET: Final = re.compile(r"เป้าหมายการ(ใช้|เบ
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class SpendingTable:
     """The rows below the headings. `amounts` gives the column for each kind of expense and amount."""
 
     sheet: Sheet
-    rows: Sequence[Row]
+    rows: Sequence[SheetRow]
     amounts: Mapping[tuple[str, str], int]
     name: int | None
     code: int | None
     text: str  # The titles and footnotes around the table.
 
-    def label(self, row: Row) -> str:
+    def label(self, row: SheetRow) -> str:
         """Return the name in a row. A total's label can begin in an earlier column."""
-        texts = (cell_value for cell_value in (cell(row, self.name), *row.values) if isinstance(cell_value, str))
+        texts = (cell_value for cell_value in (cell_at(row, self.name), *row.values) if isinstance(cell_value, str))
         return next((canonical(text)[:100] for text in texts if any(map(str.isalpha, text))), "")
 
-    def units(self, row: Row) -> frozenset[str]:
+    def units(self, row: SheetRow) -> frozenset[str]:
         """Return the units that a row can mean. There are several if its name and code disagree."""
-        units_by_name = units_named(canonical(shown(cell(row, self.name))))
-        code = canonical(shown(cell(row, self.code))).replace(",", "")
+        units_by_name = units_named(canonical(format_cell_value(cell_at(row, self.name))))
+        code = canonical(format_cell_value(cell_at(row, self.code))).replace(",", "")
         units_by_code = frozenset(filter(None, [gfmis_codes().get(code)]))
         return units_by_name & units_by_code or units_by_name | units_by_code
 
@@ -91,7 +91,7 @@ class Table:
         return next(filter(None, map(named_scale, self.text.splitlines())), None)
 
 
-def cell(row: Row, column: int | None) -> Value:
+def cell_at(row: SheetRow, column: int | None) -> Value:
     """Return a cell, or None if the row or the table lacks the column."""
     return row.values[column] if column is not None and column < len(row.values) else None
 
@@ -101,25 +101,25 @@ def is_central(sheet: Sheet) -> bool:
     return bool(_CENTRAL.search(_text(sheet.rows[:_EDGE_ROWS])))
 
 
-def find_table(sheet: Sheet) -> Table | None:
+def find_table(sheet: Sheet) -> SpendingTable | None:
     """Return a sheet's table of the provinces' own budgets, if it has one."""
-    above = Row(0, ())
+    above = SheetRow(0, ())
     for index, row in enumerate(() if is_central(sheet) else sheet.rows[:_EDGE_ROWS]):
-        amounts, labels = _columns(above, row)
+        amounts, labels = _find_columns(above, row)
         above = row
         subheadings = (
-            _heading(cell(next_row, column))
+            _heading(cell_at(next_row, column))
             for next_row in sheet.rows[index + 1 : index + 2]
             for column in amounts.values()
         )
         is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in subheadings)
         if not is_divided and all(("all", name) in amounts for name in AMOUNTS):
             text = _text([*sheet.rows[: index + 1], *sheet.rows[-_EDGE_ROWS:]])
-            table = Table(sheet, sheet.rows[index + 1 :], amounts, labels.get("name"), labels.get("code"), text)
+            table = SpendingTable(sheet, sheet.rows[index + 1 :], amounts, labels.get("name"), labels.get("code"), text)
             sample = [
                 data_row
                 for data_row in table.rows[:_EDGE_ROWS]
-                if any(cell(data_row, column) for column in amounts.values())
+                if any(cell_at(data_row, column) for column in amounts.values())
             ]
             known = sum(bool(table.units(data_row)) for data_row in sample)
             return table if known and 2 * known >= len(sample) else None
@@ -140,7 +140,7 @@ def stated_targets(sheets: Sequence[Sheet], fiscal_year: int | None) -> Iterator
                     yield fiscal_month(month), expense, "used" if verb == "ใช้" else "paid", percent
 
 
-def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str, int]]:
+def _find_columns(above: SheetRow, row: SheetRow) -> tuple[dict[tuple[str, str], int], dict[str, int]]:
     """Return the amount and label columns under one or two rows of headings.
 
     An amount that matches several columns is ambiguous and is omitted.
@@ -148,8 +148,8 @@ def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str
     amounts: dict[tuple[str, str], list[int]] = {}
     labels: dict[str, int] = {}
     width = range(max(len(above.values), len(row.values)))
-    uppers, lowers = ([_heading(cell(heading_row, column)) for column in width] for heading_row in (above, row))
-    for column, (upper, lower) in enumerate(zip(_spread(uppers, lowers), lowers, strict=True)):
+    uppers, lowers = ([_heading(cell_at(heading_row, column)) for column in width] for heading_row in (above, row))
+    for column, (upper, lower) in enumerate(zip(_spread_group_headings(uppers, lowers), lowers, strict=True)):
         field = _first_match(_HEADINGS, upper if not lower or _ONLY_EXPENSE.fullmatch(lower) else lower)
         if field in (*AMOUNTS, _ANY_BUDGET):
             expense = _first_match(_EXPENSES, f"{upper} {lower}") or "all"
@@ -161,7 +161,7 @@ def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str
     return {key: columns[0] for key, columns in amounts.items() if len(columns) == 1}, labels
 
 
-def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
+def _spread_group_headings(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
     """Return the group heading for each column.
 
     If all groups repeat the same columns, a group's heading can be above any of its columns.
@@ -185,15 +185,15 @@ def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
 
 
 def _heading(value: Value) -> str:
-    return plain_heading(shown(value)[:200].replace("%", "ร้อยละ"))
+    return plain_heading(format_cell_value(value)[:200].replace("%", "ร้อยละ"))
 
 
 def _first_match(patterns: Mapping[str, str], text: str) -> str:
     return next((name for name, pattern in patterns.items() if re.search(pattern, text)), "")
 
 
-def _text(rows: Sequence[Row]) -> str:
-    return "\n".join(canonical(" ".join(map(shown, row.values))[:1000]) for row in rows)
+def _text(rows: Sequence[SheetRow]) -> str:
+    return "\n".join(canonical(" ".join(map(format_cell_value, row.values))[:1000]) for row in rows)
 
 
 @cache

@@ -11,20 +11,20 @@ from typing import Final
 
 from workflows.budget.readers.spending.layout import (
     AMOUNTS,
-    Table,
+    SpendingTable,
     all_units,
-    cell,
+    cell_at,
     find_table,
     is_central,
     stated_targets,
 )
 from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
 from workflows.imports.readers.cells.preparation import prepare
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Opened, Row, letters, listed, shown
+from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value, join_truncated
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.values.scales import in_unit
 
@@ -38,7 +38,7 @@ _Amounts = Mapping[tuple[str, str], int]
 class SpendingLine:
     """A unit's budget, open commitments and payments in satang, for `all`, `current` and `capital` expenditure."""
 
-    at: Place
+    at: RowLocation
     unit: str
     amounts: dict[str, tuple[int, int, int]]
 
@@ -54,10 +54,10 @@ class SpendingFile:
     targets: list[tuple[int, str, str, str]]
 
 
-def refusal(problem: str, text: str = "") -> FileUnreadable:
+def invalid_report_error(problem: str, text: str = "") -> FileUnreadable:
     """Return the error for a report that cannot be used."""
     message = f"Expected a consistent report on the provinces' spending, but found: {problem} {text}"
-    return FileUnreadable(message, reason=Reason.INVALID_SPENDING, problem=problem, text=text)
+    return FileUnreadable(message, reason=UnreadableReason.INVALID_SPENDING, problem=problem, text=text)
 
 
 def read_spending(content: bytes) -> SpendingFile:
@@ -69,25 +69,27 @@ def read_spending(content: bytes) -> SpendingFile:
     opened = open_file(content)
     # A filter only hides rows, and the total still includes them.
     sheets = [replace(sheet, hidden_rows=(), hidden_columns=()) for sheet in opened.sheets if find_table(sheet)]
-    tables = list(filter(None, map(find_table, prepare(Opened(sheets), Interpreter({}))[0].sheets)))
+    tables = list(filter(None, map(find_table, prepare(OpenedFile(sheets), Interpreter({}))[0].sheets)))
     if not tables:
-        raise refusal("central" if any(map(is_central, opened.sheets)) else "no_sheet")
+        raise invalid_report_error("central" if any(map(is_central, opened.sheets)) else "no_sheet")
     if not (tables := [table for table in tables if not table.is_partial]):
-        raise refusal("partial")
+        raise invalid_report_error("partial")
     newest = max(table.as_of or dt.date.min for table in tables)
-    readings = [_read(table) for table in tables if (table.as_of or dt.date.min) == newest]
+    readings = [_read_table(table) for table in tables if (table.as_of or dt.date.min) == newest]
     report = max(readings, key=lambda reading: len(reading.lines))
     totals = {line.unit: line.amounts["all"] for line in report.lines}
     if any(totals.get(line.unit) != line.amounts["all"] for reading in readings for line in reading.lines):
-        raise refusal("sheets_differ", listed([reading.lines[0].at.sheet or "" for reading in readings]))
+        raise invalid_report_error(
+            "sheets_differ", join_truncated([reading.lines[0].at.sheet or "" for reading in readings])
+        )
     if tables[1:]:
         report.notices["several_sheets"] = report.lines[0].at.sheet or ""
     return replace(report, targets=sorted(set(stated_targets(opened.sheets, report.fiscal_year))))
 
 
-def _read(table: Table) -> SpendingFile:
+def _read_table(table: SpendingTable) -> SpendingFile:
     rows = [row for row in table.rows if _has_figures(table, row)]
-    largest = max((read_number(cell(row, table.amounts["all", "budget"])) or 0 for row in rows), default=0)
+    largest = max((read_number(cell_at(row, table.amounts["all", "budget"])) or 0 for row in rows), default=0)
     scale = table.scale or (_MILLION if largest < _MILLION else 1)
     lines: dict[str, SpendingLine] = {}
     unit_rows: dict[int, _Amounts] = {}
@@ -102,19 +104,21 @@ def _read(table: Table) -> SpendingFile:
             continue
         unit_rows[row.number] = amounts
         if len(units) > 1 or units & lines.keys():
-            raise refusal("unit", f"{row.number} ({label})")
+            raise invalid_report_error("unit", f"{row.number} ({label})")
         if units:
-            lines[min(units)] = SpendingLine(Place(table.sheet.name, row.number), min(units), _by_expense(amounts))
+            lines[min(units)] = SpendingLine(
+                RowLocation(table.sheet.name, row.number), min(units), _by_expense(amounts)
+            )
         else:
             unknown_labels.append(label)
     if not lines:
-        raise refusal("no_sheet")
+        raise invalid_report_error("no_sheet")
     step = _precision(list(unit_rows.values()), scale)
     _check_sums(table, unit_rows, totals, step)
     missing = sorted(all_units() - lines.keys())
     notices = (
-        ("unknown_units", unknown_labels, listed(unknown_labels)),
-        ("missing_units", missing, listed(missing)),
+        ("unknown_units", unknown_labels, join_truncated(unknown_labels)),
+        ("missing_units", missing, join_truncated(missing)),
         ("rounded", step > SATANG_PER_BAHT, format_whole_baht(step)),
         ("no_split", any(not {"current", "capital"} <= line.amounts.keys() for line in lines.values()), ""),
         ("no_total", not totals, ""),
@@ -125,24 +129,24 @@ def _read(table: Table) -> SpendingFile:
     return SpendingFile(list(lines.values()), table.as_of, table.fiscal_year, active_notices, [])
 
 
-def _has_figures(table: Table, row: Row) -> bool:
+def _has_figures(table: SpendingTable, row: SheetRow) -> bool:
     if _NO_UNIT.fullmatch(table.label(row)):
         return False
-    return any(read_number(cell(row, column)) is not None for column in table.amounts.values()) or bool(
+    return any(read_number(cell_at(row, column)) is not None for column in table.amounts.values()) or bool(
         table.units(row)
     )
 
 
-def _satang(table: Table, row: Row, column: int, scale: int) -> int:
+def _satang(table: SpendingTable, row: SheetRow, column: int, scale: int) -> int:
     """Return an amount. A dash is zero, and so is an empty cell outside the columns of totals."""
-    value = cell(row, column)
-    text = shown(value).strip()
+    value = cell_at(row, column)
+    text = format_cell_value(value).strip()
     is_optional = all(table.amounts["all", name] != column for name in AMOUNTS)
     if text in {"-", "–"} or (not text and is_optional):
         return 0
     number = read_number(in_unit(value, scale))
     if number is None or abs(number) > MAX_SATANG // (scale * SATANG_PER_BAHT):
-        raise refusal("amount", f"{letters(column)}{row.number}")
+        raise invalid_report_error("amount", f"{column_to_letters(column)}{row.number}")
     return int((number * scale * SATANG_PER_BAHT).to_integral_value(ROUND_HALF_UP))
 
 
@@ -159,18 +163,18 @@ def _precision(rows: Sequence[_Amounts], scale: int) -> int:
     return step
 
 
-def _check_sums(table: Table, rows: Mapping[int, _Amounts], totals: Mapping[int, _Amounts], step: int) -> None:
+def _check_sums(table: SpendingTable, rows: Mapping[int, _Amounts], totals: Mapping[int, _Amounts], step: int) -> None:
     """Refuse a report whose expense types or rows do not add up to its totals, allowing for rounding."""
     rounding = step if step > 1 else 0
     for number, row in rows.items():
         parts = _by_expense(row)
         for name in AMOUNTS if {"current", "capital"} <= parts.keys() else ():
             if abs(row["current", name] + row["capital", name] - row["all", name]) > rounding:
-                raise refusal("parts", f"{letters(table.amounts['all', name])}{number}")
+                raise invalid_report_error("parts", f"{column_to_letters(table.amounts['all', name])}{number}")
     if totals:
         number = max(totals, key=lambda row_number: totals[row_number]["all", "budget"])  # The others are subtotals.
         for key, column in reversed(list(table.amounts.items())):
             summed = sum(row[key] for row in rows.values())
             stated = totals[number][key]
             if 2 * abs(summed - stated) > rounding * (len(rows) + 1):
-                raise refusal("total", f"{letters(column)}{number}")
+                raise invalid_report_error("total", f"{column_to_letters(column)}{number}")

@@ -9,20 +9,20 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.locations import (
-    Level,
     Location,
+    LocationLevel,
     locate,
+    locate_code,
     locate_region,
     members_of,
-    of_code,
     province_in,
 )
-from workflows.imports.readers.sheets import Value, shown
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.sheets import Value, format_cell_value
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
-_DIGITS: Final = {Level.PROVINCE: PROVINCE, Level.DISTRICT: DISTRICT, Level.TAMBON: TAMBON}
-_MOSTLY: Final = 0.9
+_DIGITS: Final = {LocationLevel.PROVINCE: PROVINCE, LocationLevel.DISTRICT: DISTRICT, LocationLevel.TAMBON: TAMBON}
+_MIN_OFFICIAL_SHARE: Final = 0.9
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,16 +44,16 @@ class CodeEvidence:
 
 
 def code_evidence(
-    rows: Sequence[Sequence[Value]], column: int, name_levels: Mapping[int, Level], provinces: tuple[str, ...]
+    rows: Sequence[Sequence[Value]], column: int, name_levels: Mapping[int, LocationLevel], provinces: tuple[str, ...]
 ) -> CodeEvidence:
     """Compare codes with the names of their own level, or else with those of the smallest area around them."""
     cells = {row[column] for row in rows if column < len(row)}
-    texts = {cell: canonical(shown(cell)) for cell in cells if not says_nothing(cell)}
-    areas = {cell: of_code(text) for cell, text in texts.items() if text.strip("0") and not text[-1].isalpha()}
+    texts = {cell: canonical(format_cell_value(cell)) for cell in cells if not is_blank_cell(cell)}
+    areas = {cell: locate_code(text) for cell, text in texts.items() if text.strip("0") and not text[-1].isalpha()}
     levels = Counter(area.level for area in areas.values() if area.level)
     if not levels:
         return CodeEvidence(is_official=not areas)
-    is_official = levels.total() >= _MOSTLY * len(areas)
+    is_official = levels.total() >= _MIN_OFFICIAL_SHARE * len(areas)
     level = max(levels, key=lambda candidate: (levels[candidate], _rank(candidate)))
     name_columns = [position for position, name_level in name_levels.items() if _rank(name_level) <= _rank(level)]
     if not name_columns:
@@ -64,28 +64,30 @@ def code_evidence(
     for cell, name in dict.fromkeys(
         (row[column], row[name_column]) for row in rows if max(column, name_column) < len(row)
     ):
-        if cell not in areas or not areas[cell].area or says_nothing(name):
+        if cell not in areas or not areas[cell].area or is_blank_cell(name):
             continue
-        named = _named(shown(name), name_levels[name_column], areas[cell], provinces)
+        named = _locate_name(format_cell_value(name), name_levels[name_column], areas[cell], provinces)
         if not named.is_certain or not named.area:
             continue
         if _contains(named.area, areas[cell]):
             agreeing += 1
-        elif named.level is not Level.REGION or not agreeing:  # Publishers divide the regions in their own ways.
-            conflicts.append((areas[cell].area or "", shown(name)))
-    if name_levels[name_column] is Level.REGION and agreeing > len(conflicts):
+        elif (
+            named.level is not LocationLevel.REGION or not agreeing
+        ):  # Publishers divide the regions in their own ways.
+            conflicts.append((areas[cell].area or "", format_cell_value(name)))
+    if name_levels[name_column] is LocationLevel.REGION and agreeing > len(conflicts):
         conflicts = []
     return CodeEvidence(is_official, name_column if name_levels[name_column] is level else None, agreeing, conflicts)
 
 
-def _named(name: str, level: Level, coded: Location, provinces: tuple[str, ...]) -> Location:
+def _locate_name(name: str, level: LocationLevel, coded: Location, provinces: tuple[str, ...]) -> Location:
     """Look a name up near its code first, because districts and tambons share names."""
-    if level is Level.REGION:
+    if level is LocationLevel.REGION:
         return locate_region(name)
     levels = tuple(dict.fromkeys(_DIGITS.get(candidate or level, PROVINCE) for candidate in (level, coded.level)))
     near = locate(name, levels, (coded.province or "",), coded.district)
     named = near if near.is_certain else locate(name, levels, provinces)
-    return province_in(name) if level is Level.PROVINCE and not named.area else named
+    return province_in(name) if level is LocationLevel.PROVINCE and not named.area else named
 
 
 def _contains(area: str, coded: Location) -> bool:
@@ -93,5 +95,5 @@ def _contains(area: str, coded: Location) -> bool:
     return area in (coded.area, coded.district, coded.province) or coded.province in members_of(area)
 
 
-def _rank(level: Level) -> int:
-    return [*Level].index(level)
+def _rank(level: LocationLevel) -> int:
+    return [*LocationLevel].index(level)

@@ -14,15 +14,15 @@ from typing import Final
 
 from workflows.core.numbers import format_trimmed
 from workflows.core.province_table import NATION
-from workflows.data.imports.reader.locations import Level, Location
+from workflows.data.imports.reader.locations import Location, LocationLevel
 from workflows.data.imports.reader.periods import Frequency
-from workflows.data.imports.reader.series import Figure, IndicatorLine
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.data.imports.reader.series import IndicatorLine, ValueCell
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind
 from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.outliers import jumps
+from workflows.imports.readers.values.outliers import find_outliers
 
 _RATE: Final = re.compile(
     r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|อันดับ|ลำดับ|percent|average|index"
@@ -32,10 +32,10 @@ _RATE: Final = re.compile(
 _SMALL_ERROR: Final = Decimal("0.01")  # a share of the total
 _ROUNDING: Final = Decimal("0.001")
 _FAR_FROM_ZERO: Final = 100
-_FEWEST_YEARS: Final = 4
+_MIN_YEARS_FOR_PATTERN: Final = 4
 _LARGE_ERROR: Final = Decimal("0.1")
 
-_Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
+_Sum = tuple[IndicatorLine, ValueCell, Sequence[ValueCell]]
 """A stated total in its series, and the figures that should add up to it."""
 
 
@@ -50,43 +50,48 @@ def _is_additive(measure: str | None, unit: str | None) -> bool:
     return not _RATE.search(f"{measure} {unit}")
 
 
-def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[Finding]:
+def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[ReaderFinding]:
     """Record the totals as checks, and return findings for jumps, suspect zeros and wrong totals."""
-    findings: list[Finding] = []
-    jumped: set[Figure] = set()
+    findings: list[ReaderFinding] = []
+    jumped: set[ValueCell] = set()
     for line in (line for line in lines if line.frequency is Frequency.YEAR and len(line.figures) > 1):
         figures = line.in_order()  # Months and quarters are seasonal, so only years are compared.
-        for index in jumps({index: figure.value for index, figure in enumerate(figures)}):
+        for index in find_outliers({index: figure.value for index, figure in enumerate(figures)}):
             jumped.add(figures[index])
             findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
         findings += _suspect_zeros(figures)
     areas = {line.area for line in lines} - {None}
-    if any(line.is_total or _parent(line.location) in areas for line in lines):
+    if any(line.is_total or _parent_area(line.location) in areas for line in lines):
         additive = list(filter(is_additive, lines))
         sums = chain(
-            _over_areas(additive), _over_dimensions(additive), _over_measures(additive), _over_months(additive)
+            _sums_over_areas(additive),
+            _sums_over_dimensions(additive),
+            _sums_over_measures(additive),
+            _sums_over_months(additive),
         )
-        findings += _compare(sums, jumped, interpreter)
+        findings += _check_totals(sums, jumped, interpreter)
     return findings
 
 
-def _suspect_zeros(figures: Sequence[Figure]) -> Iterator[Finding]:
+def _suspect_zeros(figures: Sequence[ValueCell]) -> Iterator[ReaderFinding]:
     """Report zeros before or after large values: publishers write them for years without data."""
     for ordered in (figures, figures[::-1]):
         zeros = list(takewhile(lambda figure: figure.value == 0, ordered))
         others = [abs(figure.value) for figure in ordered if figure.value] if zeros else []
-        if len(others) > 1 and len(zeros) + len(others) >= _FEWEST_YEARS and min(others) >= _FAR_FROM_ZERO:
+        if len(others) > 1 and len(zeros) + len(others) >= _MIN_YEARS_FOR_PATTERN and min(others) >= _FAR_FROM_ZERO:
             yield _finding(Code.SUSPECT_ZERO, zeros[0], Decimal(len(zeros)))
 
 
-def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Interpreter) -> Iterator[Finding]:
+def _check_totals(
+    sums: Iterator[_Sum], jumped: Collection[ValueCell], interpreter: Interpreter
+) -> Iterator[ReaderFinding]:
     """Yield a finding for each total that differs from the sum of its parts.
 
     A failed check is recorded only if most totals are wrong, or if the only row of totals is far off.
     """
     agreeing: list[Check] = []
     far_off: list[Check] = []
-    rows: list[Place] = []
+    rows: list[RowLocation] = []
     for line, total, parts in sums:
         values = [part.value for part in parts if part.value is not None and part not in jumped]
         if total.value is None or len(values) < max(len(parts), 2):
@@ -118,33 +123,37 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
     interpreter.checks += [*agreeing, *(far_off if is_misread else ())]
 
 
-def _parent(location: Location) -> str | None:
-    if location.level is Level.TAMBON:
+def _parent_area(location: Location) -> str | None:
+    if location.level is LocationLevel.TAMBON:
         return location.district
-    return {Level.DISTRICT: location.province, Level.PROVINCE: NATION}.get(location.level or Level.NATION)
+    return {LocationLevel.DISTRICT: location.province, LocationLevel.PROVINCE: NATION}.get(
+        location.level or LocationLevel.NATION
+    )
 
 
-def _with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _pair_with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     """Pair each figure of a total with its parts for that period, preferring parts on the same sheet."""
     for period, figure in total.figures.items():
         figures = [part.figures[period] for part in parts if period in part.figures]
         yield total, figure, [part for part in figures if part.at.sheet == figure.at.sheet] or figures
 
 
-def _over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     """Yield each figure of an area with the figures of the areas directly below it."""
     parts: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     unclear = set()  # measures with rows that may or may not be part of a total
     for line in lines:
-        parts[line.measure, line.unit, line.frequency, _parent(line.location)].append(line)
-        if line.location.level is Level.CLUSTER or (line.area is None and line.location.level is not Level.REGION):
+        parts[line.measure, line.unit, line.frequency, _parent_area(line.location)].append(line)
+        if line.location.level is LocationLevel.CLUSTER or (
+            line.area is None and line.location.level is not LocationLevel.REGION
+        ):
             unclear.add(line.measure)
     for line in lines:
         if line.area and line.measure not in unclear:
-            yield from _with_parts(line, parts.pop((line.measure, line.unit, line.frequency, line.area), []))
+            yield from _pair_with_parts(line, parts.pop((line.measure, line.unit, line.frequency, line.area), []))
 
 
-def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     """Yield the total of each dimension with the figures for the dimension's other values."""
     groups: defaultdict[object, tuple[list[IndicatorLine], list[IndicatorLine]]] = defaultdict(lambda: ([], []))
     for line in lines:
@@ -157,10 +166,10 @@ def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
                 parts.append(line)
     for totals, parts in groups.values():
         if len(totals) == 1:
-            yield from filter(_is_flat, _with_parts(totals[0], parts))
+            yield from filter(_is_flat, _pair_with_parts(totals[0], parts))
 
 
-def _over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     """Yield the totals in the first or last row of a table whose other rows each name a measure."""
     groups: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     for line in lines:
@@ -169,7 +178,7 @@ def _over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
         parts = [line for line in group if not line.is_total and not line.dimensions]
         if len(parts) == len(group) - 1 and len({line.at for line in group}) == len(group):
             for total in (line for line in (group[0], group[-1]) if line.is_total):
-                yield from filter(_is_flat, _with_parts(total, parts))
+                yield from filter(_is_flat, _pair_with_parts(total, parts))
 
 
 def _is_flat(stated: _Sum) -> bool:
@@ -192,9 +201,9 @@ def _is_flat(stated: _Sum) -> bool:
     )
 
 
-def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
     """Yield each yearly figure with the figures of its months, and again with those of its quarters."""
-    parts: defaultdict[object, list[Figure]] = defaultdict(list)
+    parts: defaultdict[object, list[ValueCell]] = defaultdict(list)
     for line in (line for line in lines if line.frequency is not Frequency.YEAR):
         for period, figure in line.figures.items():
             year = period.reporting_year(is_fiscal=line.is_fiscal)
@@ -205,5 +214,5 @@ def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
                 yield line, figure, parts.pop((line.measure, line.unit, line.location, frequency, period.year), [])
 
 
-def _finding(code: Code, figure: Figure, number: Decimal) -> Finding:
-    return Finding(code=code, at=figure.at, field=f"values.{figure.period.text}", text=format_trimmed(number))
+def _finding(code: Code, figure: ValueCell, number: Decimal) -> ReaderFinding:
+    return ReaderFinding(code=code, at=figure.at, field=f"values.{figure.period.text}", text=format_trimmed(number))

@@ -15,16 +15,16 @@ from workflows.core.thai import canonical
 from workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from workflows.data.imports.reader.headings import (
     AREA_CODE,
+    AREA_FIELDS,
     DIMENSION,
     FIELDS,
     GRAND_TOTAL,
     LOCAL,
     MEASURE,
     MONTH,
-    OF_AREAS,
-    OF_PERIODS,
     OTHER,
     PART,
+    PERIOD_FIELDS,
     REGION,
     REVISED,
     ROLE,
@@ -32,65 +32,72 @@ from workflows.data.imports.reader.headings import (
     STATUS,
     UNIT,
     VALUE,
-    Figures,
+    ValueHeading,
     field_of,
 )
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate, of_code, province_in
+from workflows.data.imports.reader.locations import (
+    ABOVE_PROVINCE,
+    LocationLevel,
+    area_in_title,
+    locate,
+    locate_code,
+    province_in,
+)
 from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, YEAR
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import Value, shown
-from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.sheets import Value, format_cell_value
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
-_SAMPLE: Final = 60  # different cells by which a column is recognized
-_SMALLEST_CODE: Final = 1_000
-_MOST_REGIONS: Final = 20
+_SAMPLE_SIZE: Final = 60  # different cells by which a column is recognized
+_MIN_LOCAL_GOVERNMENT_CODE: Final = 1_000
+_MAX_REGIONS: Final = 20
 _LEVELS: Final = {
-    REGION: Level.REGION,
-    OF_PROVINCE: Level.PROVINCE,
-    OF_DISTRICT: Level.DISTRICT,
-    OF_TAMBON: Level.TAMBON,
+    REGION: LocationLevel.REGION,
+    OF_PROVINCE: LocationLevel.PROVINCE,
+    OF_DISTRICT: LocationLevel.DISTRICT,
+    OF_TAMBON: LocationLevel.TAMBON,
 }
 _CODE: Final = re.compile(r"รหัส|code|id$", re.IGNORECASE)
-_EXPLAINS: Final = re.compile(r"หมายถึง|หมายเหตุ|^\(?(?:\*+|\d/)|\b(?:means|refers to|denotes)\b", re.IGNORECASE)
-_OF_NOTES: Final = re.compile(r"เชิงอรรถ|คำอธิบาย|สถานะ|attribute|status|note|comment|flag", re.IGNORECASE)
+_EXPLANATION: Final = re.compile(r"หมายถึง|หมายเหตุ|^\(?(?:\*+|\d/)|\b(?:means|refers to|denotes)\b", re.IGNORECASE)
+_NOTE_HEADING: Final = re.compile(r"เชิงอรรถ|คำอธิบาย|สถานะ|attribute|status|note|comment|flag", re.IGNORECASE)
 _ABOUT_DATA: Final = re.compile("ข้อมูล|ตัวเลข")
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
-_CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
+_CATEGORY_HEADING: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
-_OF_LAND: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
+_LAND_HEADING: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
 # A land area in the Thai units rai, ngan and square wa, such as 12-3-45.
 _RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
-_SCORED: Final = re.compile("ด้าน|หมวด|ประเด็น|หน่วยงาน")
-_FEW_MORE: Final = 1.02  # Real tables repeat a few rows.
+_SCORE_HEADING: Final = re.compile("ด้าน|หมวด|ประเด็น|หน่วยงาน")
+_REPEAT_TOLERANCE: Final = 1.02  # Real tables repeat a few rows.
 _LONG_NOTE: Final = 40  # characters
-_OF_ORDER: Final = re.compile(r"ลำดับ(?:ที่|ความสำคัญ)?|(?:เลข)?ที่|no|id")
-_KEYS: Final = (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
+_ROW_NUMBER_HEADING: Final = re.compile(r"ลำดับ(?:ที่|ความสำคัญ)?|(?:เลข)?ที่|no|id")
+_KEY_FIELDS: Final = (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *AREA_FIELDS, *PERIOD_FIELDS)
 """The fields that distinguish one row from another."""
-_OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
+_YEAR_HEADING: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
 class ColumnMeanings:
     """Holds the visible columns of a table, and proposes a field for each."""
 
-    def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
+    def __init__(self, table: SheetTable, provinces: tuple[str, ...]) -> None:
         self._provinces = provinces
         self._titles = [text for text in table.above if not is_note([text])]
         self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
-        for column in (column for column in table.columns if (column.field or "").startswith(OF_YEAR)):
-            after = headed.get(column.at + 1, Column(column.at + 1, "", None))
+        for column in (column for column in table.columns if (column.field or "").startswith(YEAR_FIELD_PREFIX)):
+            after = headed.get(column.at + 1, SheetColumn(column.at + 1, "", None))
             if not after.heading and not after.is_chosen and self._alternates(after.at):
                 headed[after.at] = replace(column, at=after.at)  # A CSV file does not keep merged headings.
         visible = (
             position for position in range(max(headed, default=-1) + 1) if position not in table.sheet.hidden_columns
         )
-        self.columns = {position: headed.get(position, Column(position, "", None)) for position in visible}
-        self.samples = {position: self.texts(position, _SAMPLE) for position in self.columns}
+        self.columns = {position: headed.get(position, SheetColumn(position, "", None)) for position in visible}
+        self.samples = {position: self.texts(position, _SAMPLE_SIZE) for position in self.columns}
         self.classes: list[int] = []
         """The columns whose labels are categories of the title's measure, and can name a series alone."""
         self.doubtful_labels: list[int] = []
@@ -101,7 +108,7 @@ class ColumnMeanings:
     def texts(self, position: int, limit: int | None = None) -> list[str]:
         """Return the different texts of a column, in the order of the rows."""
         cells = list(dict.fromkeys(row[position] for row in self._rows if position < len(row)))[:limit]
-        return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
+        return [canonical(format_cell_value(cell)) for cell in cells if not is_blank_cell(cell)]
 
     @property
     def label_headings(self) -> set[str]:
@@ -116,7 +123,7 @@ class ColumnMeanings:
     def count_totals(self, columns: Sequence[int]) -> int:
         """Count the cells of some columns that label a total."""
         return sum(
-            bool(TOTAL.fullmatch(shown(row[position])))
+            bool(TOTAL.fullmatch(format_cell_value(row[position])))
             for row in self._rows
             for position in columns
             if position < len(row)
@@ -124,19 +131,21 @@ class ColumnMeanings:
 
     def nested(self, position: int) -> set[str]:
         """Return the labels that recur below different rows, such as the same occupations below each sex."""
-        counts = Counter(canonical(shown(row[position])) for row in self._rows if position < len(row) and row[position])
+        counts = Counter(
+            canonical(format_cell_value(row[position])) for row in self._rows if position < len(row) and row[position]
+        )
         repeated = {text for text, count in counts.items() if count > 1}
         return repeated if len(repeated) > 1 and next(iter(counts)) not in repeated else set()
 
     def is_english(self, position: int) -> bool:
         """Return whether most cells of a column have no Thai text."""
-        return self._most(position, str.isascii)
+        return self._most_cells_match(position, str.isascii)
 
     def is_offset(self, position: int) -> bool:
         """Return whether a column is the one before it minus a constant, such as a target."""
         pairs = {
             (read_number(row[position - 1]), read_number(row[position]))
-            for row in self._rows[:_SAMPLE]
+            for row in self._rows[:_SAMPLE_SIZE]
             if position < len(row)
         }
         differences = [round(float(left - right), 4) for left, right in pairs if left and right]
@@ -153,12 +162,14 @@ class ColumnMeanings:
             len(row) > position and row[position] and row[position - 1] for row in self._rows
         )
 
-    def propose(self, headings: Mapping[int, Figures]) -> dict[int, str]:
+    def propose(self, headings: Mapping[int, ValueHeading]) -> dict[int, str]:
         """Return a field for each column."""
         fields: dict[int, str] = {}
         for position, column in self.columns.items():
-            fields[position] = self._by_heading(column, headings[position], fields) or self._by_cells(column, fields)
-            if fields.get(position - 1) in OF_AREAS and self.is_indented(position):
+            fields[position] = self._field_from_heading(column, headings[position], fields) or self._field_from_cells(
+                column, fields
+            )
+            if fields.get(position - 1) in AREA_FIELDS and self.is_indented(position):
                 fields[position] = PLACE
             elif fields[position] == VALUE and not any(headings[position].period) and self._is_empty(position):
                 fields[position] = IGNORE
@@ -199,22 +210,26 @@ class ColumnMeanings:
         return bool(rows) and all(row[position - 1] is None for row in rows)
 
     def _is_empty(self, position: int) -> bool:
-        return not any(position < len(row) and shown(row[position]).strip() for row in self._rows)
+        return not any(position < len(row) and format_cell_value(row[position]).strip() for row in self._rows)
 
-    def _most(self, position: int, predicate: Callable[[str], object]) -> bool:
+    def _most_cells_match(self, position: int, predicate: Callable[[str], object]) -> bool:
         """Return whether more than half of a column's sampled texts match, ignoring labels of totals."""
         texts = [text for text in self.samples[position] if not TOTAL.fullmatch(text)]
         return 2 * sum(bool(predicate(text)) for text in texts) > len(texts)
 
     def _has_numbers(self, position: int) -> bool:
         """Return whether a column is mainly numeric. An empty column counts as numeric."""
-        if _OF_LAND.search(self.columns[position].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[position])):
+        if _LAND_HEADING.search(self.columns[position].heading) and any(
+            map(_RAI_NGAN_WA.fullmatch, self.samples[position])
+        ):
             return True  # They are reported as unreadable values, and must not become labels.
         if self.samples[position] and all(map(GRAND_TOTAL.fullmatch, self.samples[position])):
             return False
-        return not self._most(position, lambda text: read_number(split_mark(text)[0]) is None)
+        return not self._most_cells_match(position, lambda text: read_number(split_mark(text)[0]) is None)
 
-    def _by_heading(self, column: Column, heading: Figures, earlier_fields: Mapping[int, str]) -> str | None:
+    def _field_from_heading(
+        self, column: SheetColumn, heading: ValueHeading, earlier_fields: Mapping[int, str]
+    ) -> str | None:
         """Return the field that a heading names, unless the cells below it contradict it."""
         position = column.at
         field = column.field
@@ -224,22 +239,24 @@ class ColumnMeanings:
             return field if field in FIELDS else fallback
         if field == OTHER and self._is_rank(column, earlier_fields):
             return VALUE
-        if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(position)):
-            is_local = self._level(position) is Level.LOCAL_GOVERNMENT
+        if field in (REMARK, OTHER) and not (
+            _SCORE_HEADING.match(column.heading) and self._is_numeric_after_area_names(position)
+        ):
+            is_local = self._level(position) is LocationLevel.LOCAL_GOVERNMENT
             otherwise = PLACE if position in self._name_levels else IGNORE
             return LOCAL if is_local else otherwise
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
             return PLACE if not self._has_numbers(position) and self._level(position) else VALUE
-        has_words = field == NUMBER and self._most(position, lambda text: text[2:3].isalpha())
+        has_words = field == NUMBER and self._most_cells_match(position, lambda text: text[2:3].isalpha())
         if field is None or field not in FIELDS or has_words:
             return None
         return (
-            self._of_numbers(column, field, earlier_fields)
+            self._field_of_numeric_column(column, field, earlier_fields)
             if self._has_values(position)
-            else self._confirmed(column, field)
+            else self._confirm_field(column, field)
         )
 
-    def _of_numbers(self, column: Column, field: str, earlier_fields: Mapping[int, str]) -> str:
+    def _field_of_numeric_column(self, column: SheetColumn, field: str, earlier_fields: Mapping[int, str]) -> str:
         """Decide whether numbers below the heading of a label are labels, or values such as a count of districts."""
         position = column.at
         is_first = all(earlier_field in (IGNORE, NUMBER) for earlier_field in earlier_fields.values())
@@ -250,30 +267,32 @@ class ColumnMeanings:
             numbers = self._numbers(position)
             is_alone = sum(other.field == NUMBER for other in self.columns.values()) == 1
             is_over_time = numbers[:1] != [Decimal(1)] and any(
-                earlier_field in OF_PERIODS for earlier_field in earlier_fields.values()
+                earlier_field in PERIOD_FIELDS for earlier_field in earlier_fields.values()
             )
             if is_first or (is_leading and is_alone and numbers == sorted(numbers) and not is_over_time):
                 return NUMBER
-            is_order = _OF_ORDER.fullmatch(plain_heading(column.heading))
+            is_order = _ROW_NUMBER_HEADING.fullmatch(plain_heading(column.heading))
             return IGNORE if is_order and not self._is_rank(column, earlier_fields) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
-            return AREA_CODE if field in OF_AREAS and _CODE.search(column.heading) else VALUE
-        if field in (*OF_AREAS, LOCAL):
-            return self._of_area_numbers(column, field, is_leading=is_leading)
+            return AREA_CODE if field in AREA_FIELDS and _CODE.search(column.heading) else VALUE
+        if field in (*AREA_FIELDS, LOCAL):
+            return self._field_of_numeric_area_column(column, field, is_leading=is_leading)
         is_label = True
         if field in (MEASURE, UNIT, SOURCE):
             is_label = is_first
         elif field == YEAR and not is_leading:
-            is_label = self._most(position, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year)
-        return self._confirmed(column, field) if is_label else VALUE
+            is_label = self._most_cells_match(
+                position, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year
+            )
+        return self._confirm_field(column, field) if is_label else VALUE
 
-    def _is_rank(self, column: Column, earlier_fields: Mapping[int, str]) -> bool:
+    def _is_rank(self, column: SheetColumn, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether a column ranks what the labels before it name, and does not just count the rows."""
         has_heading = any(RANK.fullmatch(plain_heading(level)) for level in column.levels)
         has_labels = any(field not in (IGNORE, NUMBER) for field in earlier_fields.values())
         return has_heading and has_labels and self._has_values(column.at) and not self._counts_up(column.at)
 
-    def _of_area_numbers(self, column: Column, field: str, *, is_leading: bool) -> str:
+    def _field_of_numeric_area_column(self, column: SheetColumn, field: str, *, is_leading: bool) -> str:
         """Decide whether the numbers below an area heading identify areas or are values."""
         position = column.at
         numbers = self._numbers(column.at)
@@ -281,7 +300,10 @@ class ColumnMeanings:
         if any(number != int(number) for number in numbers) or (is_compared and not _CODE.search(column.heading)):
             return VALUE
         if field in (REGION, LOCAL):
-            fits = all(number <= _MOST_REGIONS if field == REGION else number >= _SMALLEST_CODE for number in numbers)
+            fits = all(
+                number <= _MAX_REGIONS if field == REGION else number >= _MIN_LOCAL_GOVERNMENT_CODE
+                for number in numbers
+            )
             return field if is_leading and fits else VALUE
         has_names = _LEVELS.get(field) in self._name_levels.values() or (
             field == OF_PROVINCE and self.offices is not None
@@ -289,17 +311,19 @@ class ColumnMeanings:
         if _CODE.search(column.heading) or has_names:
             return AREA_CODE
         evidence = self._evidence(position)
-        has_level = field == PLACE or self._most(position, lambda text: of_code(text).level is _LEVELS[field])
+        has_level = field == PLACE or self._most_cells_match(
+            position, lambda text: locate_code(text).level is _LEVELS[field]
+        )
         if evidence.is_official and has_level and (evidence.is_confirmed or (is_leading and not evidence.conflicts)):
             return field
         return AREA_CODE if field == OF_PROVINCE and is_leading and not self._name_levels else VALUE
 
-    def _is_national(self, column: Column) -> bool:
+    def _is_national(self, column: SheetColumn) -> bool:
         """Return whether a column has the values of the whole country."""
         levels = (locate(text, (PROVINCE,), ()).level for text in column.levels)
-        return Level.NATION in levels and self._has_values(column.at)
+        return LocationLevel.NATION in levels and self._has_values(column.at)
 
-    def _is_beside_names(self, position: int) -> bool:
+    def _is_numeric_after_area_names(self, position: int) -> bool:
         """Return whether a column has numbers, and follows all columns that name areas."""
         return self._has_values(position) and position > max(self._name_levels, default=position)
 
@@ -310,22 +334,22 @@ class ColumnMeanings:
         return bool(self.samples[position]) and self._has_numbers(position)
 
     @cached_property
-    def _name_levels(self) -> dict[int, Level]:
+    def _name_levels(self) -> dict[int, LocationLevel]:
         """The level of each column that names areas. The cells decide, and the heading only where they cannot."""
-        levels: dict[int, Level] = {}
-        for column in sorted(self.columns.values(), key=lambda column: column.field not in OF_AREAS):
-            if self._has_numbers(column.at) or column.field not in (*OF_AREAS, OTHER, None):
+        levels: dict[int, LocationLevel] = {}
+        for column in sorted(self.columns.values(), key=lambda column: column.field not in AREA_FIELDS):
+            if self._has_numbers(column.at) or column.field not in (*AREA_FIELDS, OTHER, None):
                 continue
             level = self._level(column.at) if column.field != OF_TAMBON else None
             if level not in _LEVELS.values():
                 is_mixed = column.field == PLACE and level in ABOVE_PROVINCE
-                level = Level.PROVINCE if is_mixed else _LEVELS.get(column.field or "")
-            if level and (column.field in OF_AREAS or level not in levels.values()):
+                level = LocationLevel.PROVINCE if is_mixed else _LEVELS.get(column.field or "")
+            if level and (column.field in AREA_FIELDS or level not in levels.values()):
                 levels[column.at] = level
         return levels
 
     def _evidence(self, position: int) -> CodeEvidence:
-        levels = self._name_levels if self.offices is None else {self.offices: Level.PROVINCE}
+        levels = self._name_levels if self.offices is None else {self.offices: LocationLevel.PROVINCE}
         return code_evidence(self._rows, position, levels, self._provinces)
 
     @cached_property
@@ -343,12 +367,15 @@ class ColumnMeanings:
             for position, column in self.columns.items()
             if column.field != SOURCE and not self._has_numbers(position)
         )
-        return next((position for position in texts if self._most(position, lambda text: province_in(text).area)), None)
+        return next(
+            (position for position in texts if self._most_cells_match(position, lambda text: province_in(text).area)),
+            None,
+        )
 
     def _check_codes(self, fields: dict[int, str]) -> None:
         """Use a column of codes only if no name contradicts it."""
         has_names = any(
-            field in (*OF_AREAS, LOCAL) and not self._has_numbers(position) for position, field in fields.items()
+            field in (*AREA_FIELDS, LOCAL) and not self._has_numbers(position) for position, field in fields.items()
         )
         has_names = has_names or self.offices is not None
         for position, column in self.columns.items():
@@ -360,7 +387,7 @@ class ColumnMeanings:
             evidence = self._evidence(position)
             if self.offices is not None:
                 evidence = replace(evidence, names=None)
-            elif evidence.names is not None and fields[evidence.names] not in OF_AREAS:
+            elif evidence.names is not None and fields[evidence.names] not in AREA_FIELDS:
                 evidence = replace(evidence, names=None, conflicts=())
             if may_be_codes and not (evidence.is_confirmed and evidence.names is not None):
                 continue
@@ -379,28 +406,28 @@ class ColumnMeanings:
             heading = self.columns[position].heading
             if (
                 not heading
-                or _CLASSIFIES.match(heading)
+                or _CATEGORY_HEADING.match(heading)
                 or self.is_indented(position)
-                or self._most(position, PART.fullmatch)
+                or self._most_cells_match(position, PART.fullmatch)
             ):
                 continue
-            others = [other for other, field in fields.items() if field in _KEYS and other != position]
+            others = [other for other, field in fields.items() if field in _KEY_FIELDS and other != position]
             if (
                 not others
                 or not self.samples[position]
-                or self.distinct([*others, position]) > self.distinct(others) * _FEW_MORE
+                or self.distinct([*others, position]) > self.distinct(others) * _REPEAT_TOLERANCE
             ):
                 continue
             is_last = not any(field == VALUE for other, field in fields.items() if other > position)
-            is_long = is_last and self._most(position, lambda text: len(text) > _LONG_NOTE)
-            filled = [not says_nothing(cell) for cell in self._cells(position)]
+            is_long = is_last and self._most_cells_match(position, lambda text: len(text) > _LONG_NOTE)
+            filled = [not is_blank_cell(cell) for cell in self._cells(position)]
             is_sparse = not filled[0] and 2 * sum(filled) <= len(filled)
             splits = self._splits_series(position, fields)
-            is_named = _OF_NOTES.search(heading) or self._most(position, _ABOUT_DATA.match)
+            is_named = _NOTE_HEADING.search(heading) or self._most_cells_match(position, _ABOUT_DATA.match)
             if (
                 is_long
                 or is_sparse
-                or self._most(position, _EXPLAINS.search)
+                or self._most_cells_match(position, _EXPLANATION.search)
                 or (is_named and (splits or not all(filled)))
             ):
                 is_status = any(split_mark(text)[1] and not text.startswith("*") for text in self.samples[position])
@@ -410,17 +437,19 @@ class ColumnMeanings:
 
     def _splits_series(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether the text of a column changes from one period to another while all other labels stay."""
-        names = _names(fields, position)
+        names = _series_label_columns(fields, position)
         series = set(zip(self._filled_down(names), self._cells(position), strict=True))
-        return any(field in OF_PERIODS for field in fields.values()) and len(series) > len(dict(series))
+        return any(field in PERIOD_FIELDS for field in fields.values()) and len(series) > len(dict(series))
 
     def _is_like_note(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether a column has gaps that no group explains, or one text for all the rows of each period."""
         cells = self._cells(position)
-        if any(map(says_nothing, cells)):
-            is_outer = any(other > position for other in _names(fields, position))  # Further labels continue its group.
-            return not is_outer or says_nothing(cells[0])
-        periods = [other for other, field in fields.items() if field in OF_PERIODS]
+        if any(map(is_blank_cell, cells)):
+            is_outer = any(
+                other > position for other in _series_label_columns(fields, position)
+            )  # Further labels continue its group.
+            return not is_outer or is_blank_cell(cells[0])
+        periods = [other for other, field in fields.items() if field in PERIOD_FIELDS]
         return self.distinct([*periods, position]) == self.distinct(periods) and len({*cells}) < len(cells)
 
     def is_written_once(self, position: int, fields: Mapping[int, str]) -> bool:
@@ -428,14 +457,14 @@ class ColumnMeanings:
         cells = self._cells(position)
         if None not in cells or cells[0] is None or any(cell == below is not None for cell, below in pairwise(cells)):
             return False
-        keys = [other for other, field in fields.items() if field in _KEYS and other != position]
+        keys = [other for other, field in fields.items() if field in _KEY_FIELDS and other != position]
         as_typed = len(set(zip(self._filled_down(keys), cells, strict=True)))
         as_repeated = len(set(self._filled_down([*keys, position])))
         if as_repeated != as_typed:
             return as_repeated > as_typed
-        names = pairwise(self._filled_down(_names(fields, position)))
+        names = pairwise(self._filled_down(_series_label_columns(fields, position)))
         return all(
-            cell is not None or above == labels or any(TOTAL.fullmatch(shown(label)) for label in labels)
+            cell is not None or above == labels or any(TOTAL.fullmatch(format_cell_value(label)) for label in labels)
             for cell, (above, labels) in zip(cells[1:], names, strict=True)
         )
 
@@ -451,12 +480,12 @@ class ColumnMeanings:
             )
             yield tuple(last.values())
 
-    def _confirmed(self, column: Column, field: str) -> str:
+    def _confirm_field(self, column: SheetColumn, field: str) -> str:
         """Return the field that a heading names, or another field if the cells contradict the heading."""
         position = column.at
         if not self.samples[position]:
             return field
-        if field == OF_PROVINCE and self._level(position) is Level.DISTRICT:
+        if field == OF_PROVINCE and self._level(position) is LocationLevel.DISTRICT:
             return PLACE
         is_dimension = False
         if field == STATUS:
@@ -464,11 +493,13 @@ class ColumnMeanings:
             if is_dimension and self._is_translation(position):
                 return IGNORE
         elif field == MONTH:
-            is_dimension = not self._most(position, lambda text: any(period_in_column(text, column.heading)[0]))
-        elif field == REGION:  # ภาค also means an economic sector, as in ภาคเกษตร (agriculture).
-            is_dimension = self._most(position, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)) and not self._level(
-                position
+            is_dimension = not self._most_cells_match(
+                position, lambda text: any(period_in_column(text, column.heading)[0])
             )
+        elif field == REGION:  # ภาค also means an economic sector, as in ภาคเกษตร (agriculture).
+            is_dimension = self._most_cells_match(
+                position, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)
+            ) and not self._level(position)
         elif field == PLACE:  # Labels such as ในเขตเทศบาล (municipal area) are parts, not places.
             is_dimension = all(map(PART.fullmatch, self.samples[position])) and len(self.samples[position]) > 1
         elif field == MEASURE and not self._has_numbers(position) and self._is_repeated(position):
@@ -498,43 +529,49 @@ class ColumnMeanings:
         }
         return len(pairs) == len(dict(pairs))
 
-    def _by_cells(self, column: Column, earlier_fields: Mapping[int, str]) -> str:
+    def _field_from_cells(self, column: SheetColumn, earlier_fields: Mapping[int, str]) -> str:
         """Infer the field of a column from its cells, for a heading that names none."""
         position = column.at
         is_leading = VALUE not in earlier_fields.values()
         if self._has_numbers(position):
             has_years = YEAR in earlier_fields.values() or any(other.field == YEAR for other in self.columns.values())
-            may_be_years = is_leading and not has_years and (not column.heading or _OF_YEARS.search(column.heading))
+            may_be_years = is_leading and not has_years and (not column.heading or _YEAR_HEADING.search(column.heading))
             names = min(self._name_levels, default=position)
             is_grouping = position < names and any(self._has_values(other) for other in self.columns if other > names)
             # A number before the areas, such as a zone, is not a value.
             is_value = column.heading and not is_grouping
             otherwise = VALUE if is_value else IGNORE
-            return YEAR if may_be_years and self._most(position, _is_period) else otherwise
+            return YEAR if may_be_years and self._most_cells_match(position, _is_period) else otherwise
         if level := self._level(position):
-            if level is Level.LOCAL_GOVERNMENT:
+            if level is LocationLevel.LOCAL_GOVERNMENT:
                 return LOCAL
             return DIMENSION if self._is_second_area(position, earlier_fields) else PLACE
         if all(map(is_unit, self.samples[position])) and not any(
             other.field == UNIT for other in self.columns.values()
         ):
             return UNIT
-        is_undated_value = ROLE.fullmatch(column.heading) and self._most(position, lambda text: shared_unit([text]))
-        if is_undated_value or not (is_leading or _CLASSIFIES.match(column.heading)) or self._is_translation(position):
+        is_undated_value = ROLE.fullmatch(column.heading) and self._most_cells_match(
+            position, lambda text: shared_unit([text])
+        )
+        if (
+            is_undated_value
+            or not (is_leading or _CATEGORY_HEADING.match(column.heading))
+            or self._is_translation(position)
+        ):
             return IGNORE
-        return MONTH if self._most(position, _is_period) else DIMENSION
+        return MONTH if self._most_cells_match(position, _is_period) else DIMENSION
 
     def _is_second_area(self, position: int, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether the title or another column already gives the area, as with origin and destination."""
         title_provinces = {
             location.province
             for text in self._titles
-            if (location := in_title(text, self._provinces)) and location.province
+            if (location := area_in_title(text, self._provinces)) and location.province
         }
         if (
             title_provinces
             and self.columns[position].heading
-            and self._level(position) in (*ABOVE_PROVINCE, Level.PROVINCE)
+            and self._level(position) in (*ABOVE_PROVINCE, LocationLevel.PROVINCE)
         ):
             texts = self.texts(position)
             if "จังหวัด" not in texts and title_provinces.isdisjoint(
@@ -544,23 +581,23 @@ class ColumnMeanings:
         others = [
             column.at
             for column in self.columns.values()
-            if earlier_fields.get(column.at, column.field) in OF_AREAS and column.at != position
+            if earlier_fields.get(column.at, column.field) in AREA_FIELDS and column.at != position
         ]
-        if self._level(position) is Level.NATION and len(self.samples[position]) > 1:  # countries
+        if self._level(position) is LocationLevel.NATION and len(self.samples[position]) > 1:  # countries
             return bool(others)
         kind = (self._level(position), self.is_english(position))
         return any((self._level(other), self.is_english(other)) == kind for other in others)
 
-    def _level(self, position: int) -> Level | None:
+    def _level(self, position: int) -> LocationLevel | None:
         """Return the most frequent level in a column that mainly names areas."""
         texts = [text for text in self.samples[position] if not TOTAL.fullmatch(text) and not text.isdecimal()]
         locations = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
         levels = Counter(location.level for location in locations if location.is_certain)
         return levels.most_common(1)[0][0] if levels and 2 * levels.total() >= len(texts) else None
 
-    def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, Figures]) -> None:
+    def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, ValueHeading]) -> None:
         """Make a dimension of each column without which several rows would have the same labels."""
-        labels = [position for position, field in fields.items() if field in _KEYS]
+        labels = [position for position, field in fields.items() if field in _KEY_FIELDS]
         values = [position for position, field in fields.items() if field == VALUE]
         texts = [
             position
@@ -579,7 +616,9 @@ class ColumnMeanings:
             if self._is_translation(position):
                 continue
             is_number = self._has_numbers(position)
-            is_only_value = position in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
+            is_only_value = (
+                position in codes and headings[values[-1]] == ValueHeading()
+            )  # The last is headed just "value".
             is_label = is_only_value or (position in codes and self._counts_up(position))
             if is_number and not is_label and (not labels or 2 * self.distinct([position]) > len(self._rows)):
                 continue
@@ -607,19 +646,19 @@ class ColumnMeanings:
         return len(set(zip(merged, labels, strict=True)))  # A total can be merged over the labels.
 
 
-def _names(fields: Mapping[int, str], without: int) -> list[int]:
+def _series_label_columns(fields: Mapping[int, str], without: int) -> list[int]:
     """Return the columns that distinguish series, except the column `without`."""
     return [
         position
         for position, field in fields.items()
-        if field in _KEYS and field not in OF_PERIODS and position != without
+        if field in _KEY_FIELDS and field not in PERIOD_FIELDS and position != without
     ]
 
 
 def _is_record(values: Sequence[Value]) -> bool:
     """Return whether a row has enough cells to hold data rather than a title or a note."""
     filled = [value for value in values if value is not None]
-    return bool(filled[2:]) or (len(filled) > 1 and not is_note([shown(filled[0])]))
+    return bool(filled[2:]) or (len(filled) > 1 and not is_note([format_cell_value(filled[0])]))
 
 
 def _is_period(text: str) -> bool:

@@ -15,28 +15,34 @@ from workflows.data.imports.reader.headings import AREA_CODE, REGION
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
-    Level,
     Location,
-    in_title,
+    LocationLevel,
+    area_in_title,
+    combined_area,
     locate,
+    locate_code,
     locate_region,
-    made_of,
     members_of,
-    of_code,
 )
 from workflows.data.imports.reader.measures import CONTINUED, Title, multiplier, read_titles
-from workflows.data.imports.reader.periods import Period, combined, split_period
-from workflows.data.imports.reader.series import Run
+from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
+from workflows.data.imports.reader.series import ValueRow
 from workflows.data.imports.reader.subjects import subject_of_sheet
 from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, choice_key
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+    choice_key,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
 from workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
 from workflows.imports.readers.sheets import Sheet
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, Areas, full_name
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
@@ -46,7 +52,7 @@ UNSTATED: Final = Location(place="?")
 _NATIONAL: Final = re.compile(
     r"(?:ทั่ว|ทั้ง)ประเทศ|ราชอาณาจักร|(?<!แห่ง)ประเทศไทย|มวลรวมในประเทศ|\bgdp\b|whole kingdom|nationwide", re.IGNORECASE
 )
-_PUBLISHED: Final = (
+_NATIONAL_PUBLICATION_HINTS: Final = (
     re.compile(r"^(?:ตาราง(?:ที่)?|table) ?(?:\d+\.\d|$)", re.IGNORECASE),
     re.compile(r"(?:สถิติ|สังคม)แห่งชาติ|ธนาคารแห่งประเทศไทย|สศช|สภาพัฒน|\b(?:nesd[bc]|nso)\b|national stat", re.IGNORECASE),
     re.compile(r"ประมวลผลโดย|compiled by", re.IGNORECASE),
@@ -56,12 +62,12 @@ _PROVINCIAL: Final = re.compile(r"จังหวัด|provinc|\bgpp\b", re.IGN
 _RESIDENTS: Final = re.compile(
     r"(?:จำนวน)?(?:ประชากร|คน(?:ยาก)?จน|ผู้สูงอายุ|(?:กำลัง)?แรงงาน|ผู้มีงานทำ|นักเรียน|ครัวเรือน|population)", re.IGNORECASE
 )
-_MOST_RESIDENTS: Final = 3e6
-_BEYOND_A_PROVINCE: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
+_MAX_PROVINCE_RESIDENTS: Final = 3e6
+_PROVINCE_LIMITS: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
 """For each unit, a value so large that few provinces reach it."""
 
 
-class Correction(NamedTuple):
+class TitleCorrection(NamedTuple):
     """The user's correction of a title, with the measure, area and period of each affected value."""
 
     value: str
@@ -78,11 +84,11 @@ class FileContext:
         self.provinces = provinces
         self.interpreter = interpreter
         self.for_plan = for_plan
-        self.issues: dict[Place, str] = {}
+        self.issues: dict[RowLocation, str] = {}
         self.notes: list[str] = []
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []
-        self.corrections: dict[tuple[Aspect, str], Correction] = {}
+        self.corrections: dict[tuple[Aspect, str], TitleCorrection] = {}
         """The user's corrections of titles. Each also applies to later tables with the same title."""
         self.is_only_own = for_plan
         """Whether the values of other provinces are left out."""
@@ -101,16 +107,21 @@ class FileContext:
 
     def is_elsewhere(self, location: Location) -> bool:
         """Return whether an area is known to be larger than the importing unit, or outside it."""
-        location = of_code(location.within) if location.within else location
+        location = locate_code(location.within) if location.within else location
         return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
 
-    def passes_over(self, location: Location) -> bool:
+    def skips_row(self, location: Location) -> bool:
         """Return whether a row lies in another province and need not be read.
 
         The first row of each other province is still read, as evidence of what the file covers.
         """
         province = location.province
-        if not self.is_only_own or not province or province in self.provinces or location.level is Level.PROVINCE:
+        if (
+            not self.is_only_own
+            or not province
+            or province in self.provinces
+            or location.level is LocationLevel.PROVINCE
+        ):
             return False
         if province not in self._seen:
             self._seen.add(province)
@@ -120,12 +131,12 @@ class FileContext:
 
     def location(self, code: str) -> Location:
         """Return the area of a chosen code."""
-        location = of_code(code)
+        location = locate_code(code)
         if location.area is None and code != self.unit:
             raise InvalidChoice(Aspect.AREA, code, EXAMPLES[Aspect.AREA])
         return location if location.area else Location(code)
 
-    def with_default_area(self, rows: list[Run]) -> list[Run]:
+    def with_default_area(self, rows: list[ValueRow]) -> list[ValueRow]:
         """Give an area to the values without one.
 
         The default is the importing unit. The user is asked if anything in the file suggests another area.
@@ -133,12 +144,12 @@ class FileContext:
         unstated = [row for row in rows if _lacks_area(row)]
         if not unstated:
             return rows
-        code = self._doubted_area(rows, unstated)
+        code = self._area_to_confirm(rows, unstated)
         first = unstated[0].figures[0]
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=Aspect.AREA,
             value=code or self.unit,
-            origin=Origin.ASSUMED,
+            origin=ChoiceOrigin.ASSUMED,
             source=CellRef(first.at.sheet, first.at.row, first.column),
         )
         default = self.interpreter.ask(proposal, "area_unstated") if code else self.interpreter.decide(proposal)
@@ -146,25 +157,29 @@ class FileContext:
         for sheet in dict.fromkeys(figures[0].at.sheet for _subject, figures in unstated):
             sheet_proposal = replace(proposal, sheet=sheet)
             choice = (
-                self.interpreter.decide(sheet_proposal) if sheet_proposal.key in self.interpreter.given else default
+                self.interpreter.decide(sheet_proposal)
+                if sheet_proposal.key in self.interpreter.user_choices
+                else default
             )
             by_sheet[sheet] = self.location(choice.value)
-        return [_placed(row, by_sheet[row.at.sheet]) if _lacks_area(row) else row for row in rows]
+        return [_assign_area(row, by_sheet[row.at.sheet]) if _lacks_area(row) else row for row in rows]
 
-    def _doubted_area(self, rows: list[Run], unstated: list[Run]) -> str | None:
+    def _area_to_confirm(self, rows: list[ValueRow], unstated: list[ValueRow]) -> str | None:
         """Return the most likely area, or None if there is no reason to doubt the importing unit."""
         row_areas = {subject.location for subject, _ in rows}
         notes = [*self.notes, *{subject.source for subject, _ in unstated if subject.source}]
-        note_areas = [location for note in notes if (location := in_title(note, self.provinces)) and location.province]
+        note_areas = [
+            location for note in notes if (location := area_in_title(note, self.provinces)) and location.province
+        ]
         if others := [*filter(self.is_elsewhere, row_areas)] or [*filter(self.is_elsewhere, note_areas)]:
-            return (made_of(others) or of_code(NATION)).area
+            return (combined_area(others) or locate_code(NATION)).area
         texts = [*self.notes, *{subject.measure or "" for subject, _ in unstated}]
         is_provincial = any(map(_PROVINCIAL.search, (*texts, *notes, *self.titles)))
         if not note_areas and any(map(_NATIONAL.search, texts)):
             return self.unit if is_provincial else NATION
         if any(_is_too_large(row, len(self.provinces)) for row in unstated):
             return NATION
-        hint_count = sum(any(map(hint.search, (*self.titles, *self.notes))) for hint in _PUBLISHED)
+        hint_count = sum(any(map(hint.search, (*self.titles, *self.notes))) for hint in _NATIONAL_PUBLICATION_HINTS)
         if not hint_count or note_areas or any(map(self.is_own, row_areas)):
             return None
         if any(map(_PROVINCIAL.search, {*texts, *self.titles}.difference(self.notes))):
@@ -172,30 +187,30 @@ class FileContext:
         return NATION if hint_count > 1 else self.unit
 
 
-def _lacks_area(row: Run) -> bool:
+def _lacks_area(row: ValueRow) -> bool:
     """Return whether a row still needs an area.
 
     A local government needs a province too, because the same names occur all over the country.
     """
     stated = row.subject.location
-    return stated == UNSTATED or (stated.level is Level.LOCAL_GOVERNMENT and not (stated.area or stated.within))
+    return stated == UNSTATED or (stated.level is LocationLevel.LOCAL_GOVERNMENT and not (stated.area or stated.within))
 
 
-def _placed(row: Run, default: Location) -> Run:
+def _assign_area(row: ValueRow, default: Location) -> ValueRow:
     """Give a row the default area, or place its local government within that area."""
     stated = row.subject.location
     location = default if stated == UNSTATED else stated._replace(within=default.area)
-    return Run(row.subject._replace(location=location), row.figures)
+    return ValueRow(row.subject._replace(location=location), row.figures)
 
 
-def _is_too_large(row: Run, provinces: int) -> bool:
+def _is_too_large(row: ValueRow, provinces: int) -> bool:
     """Return whether a row has a value that is implausibly large for this number of provinces."""
     if _PROVINCIAL.search(row.subject.measure or ""):
         return False
     unit = (row.subject.unit or "").lower()
-    limit = next((limit for name, limit in _BEYOND_A_PROVINCE.items() if unit.endswith(name)), inf)
+    limit = next((limit for name, limit in _PROVINCE_LIMITS.items() if unit.endswith(name)), inf)
     if _RESIDENTS.match(row.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
-        limit = _MOST_RESIDENTS
+        limit = _MAX_PROVINCE_RESIDENTS
     return any(figure.value and figure.value * multiplier(unit) > limit * provinces for figure in row.figures)
 
 
@@ -206,8 +221,8 @@ class SheetContext:
         self._sheet = sheet
         self._file = file
         self._is_only_table = is_only_table
-        self._before: Location | None = None
-        self._first_page: Table | None = None
+        self._previous_area: Location | None = None
+        self._first_page: SheetTable | None = None
         self._moved: dict[Location, Location] = {}  # maps the rows' area to the one that the user chose
         self.title = Title()
         self.sheet_lines: tuple[str, ...] = ()
@@ -215,7 +230,7 @@ class SheetContext:
         self.keys: list[str] = []
         """The choices that were made for the current table."""
 
-    def first_title(self, table: Table, sheet_title: Title) -> Title:
+    def first_title(self, table: SheetTable, sheet_title: Title) -> Title:
         """Return the title that the first table inherits. A sheet marked `(ต่อ)` continues the previous one."""
         title, area = self._file.last_table
         is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
@@ -226,10 +241,10 @@ class SheetContext:
         )
         if not continues:
             return sheet_title
-        self._before = None if in_title(self._sheet.name or "", self._file.provinces) else area
-        return replace(sheet_title, measure=title.measure, lines=title.lines).over(title)
+        self._previous_area = None if area_in_title(self._sheet.name or "", self._file.provinces) else area
+        return replace(sheet_title, measure=title.measure, lines=title.lines).with_fallback(title)
 
-    def with_sheet_period(self, title: Title, sheet_period: Period, *, is_fiscal: bool) -> Title:
+    def with_sheet_period(self, title: Title, sheet_period: ParsedPeriod, *, is_fiscal: bool) -> Title:
         """Complete the period of a title from the name of its sheet. If the two disagree, the period is in doubt."""
         stated = title.period
         if title.span or sheet_period.day or not any(sheet_period):
@@ -237,48 +252,54 @@ class SheetContext:
         if stated.year and sheet_period.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
             is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(sheet_period[1:])  # Sheets have numbers too.
             return replace(title, doubt=sheet_period) if is_year and not title.is_edition else title
-        period = combined(stated, sheet_period, is_fiscal=is_fiscal)
+        period = combine_periods(stated, sheet_period, is_fiscal=is_fiscal)
         if self._is_only_table and stated.year and period != stated and (sheet_period.year or title.is_edition):
             return title if title.is_edition else replace(title, doubt=period)  # It may be the day of the export.
         return replace(title, period=period)
 
-    def stated_area(self, table: Table, layout: Layout, *, continues: bool) -> Location | None:
+    def stated_area(self, table: SheetTable, layout: Layout, *, continues: bool) -> Location | None:
         """Return the area that the titles of a table state, or that carries over from the table above it.
 
         Ask if the titles, the name of the sheet and the cells name areas that exclude each other.
         """
-        candidates = list(self._named(table))
-        if not candidates and self._before and (continues or self._file.is_own(self._before)):
+        candidates = list(self._areas_in_titles(table))
+        if not candidates and self._previous_area and (continues or self._file.is_own(self._previous_area)):
             self._moved = self._moved if continues else {}
-            return self._before
-        sheet_area = in_title(self._sheet.name or "", self._file.provinces)
-        if sheet_area and not (self._before and any(_differ(sheet_area, area) for area, _source in candidates)):
+            return self._previous_area
+        sheet_area = area_in_title(self._sheet.name or "", self._file.provinces)
+        if sheet_area and not (
+            self._previous_area and any(_areas_differ(sheet_area, area) for area, _source in candidates)
+        ):
             candidates.append((sheet_area, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
         self._moved = {}
         if not candidates:
             return None
         offices = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
         claims = [(area, source) for area, source in candidates if source not in offices]
-        location, source = max(candidates, key=lambda candidate: [*Level].index(candidate[0].level or Level.NATION))
+        location, source = max(
+            candidates, key=lambda candidate: [*LocationLevel].index(candidate[0].level or LocationLevel.NATION)
+        )
         if source in offices:  # A publisher can report on other areas than its own.
-            location, source = next((claim for claim in claims if _differ(location, claim[0])), (location, source))
+            location, source = next(
+                (claim for claim in claims if _areas_differ(location, claim[0])), (location, source)
+            )
         if code := location.area:
-            cell_area = None if source in offices else self._rival_in_cells(layout, location)
-            conflicting = cell_area or next((area for area, _source in claims if _differ(location, area)), None)
+            cell_area = None if source in offices else self._conflicting_area_in_cells(layout, location)
+            conflicting = cell_area or next((area for area, _source in claims if _areas_differ(location, area)), None)
             if conflicting and conflicting.area:
                 options = (conflicting.area, code) if cell_area else (code, conflicting.area)
-                location = self._file.location(self._settled_area(options, table, source))
-                self._moved = {cell_area: location} if cell_area and _differ(cell_area, location) else {}
+                location = self._file.location(self._ask_which_area(options, table, source))
+                self._moved = {cell_area: location} if cell_area and _areas_differ(cell_area, location) else {}
             else:
-                location = self._file.location(self._stated(Aspect.AREA, code, table, source))
-        self._before = location
+                location = self._file.location(self._resolve_stated_value(Aspect.AREA, code, table, source))
+        self._previous_area = location
         return location
 
     def moved(self, area: Location) -> Location:
         """Return the area of a value, after the user has decided between the title and the cells."""
         return self._moved.get(area, area)
 
-    def _rival_in_cells(self, layout: Layout, stated: Location) -> Location | None:
+    def _conflicting_area_in_cells(self, layout: Layout, stated: Location) -> Location | None:
         """Return the province or district that holds all values of a table, if it is not the stated one."""
         if not stated.province or _has_own_column(layout):
             return None
@@ -288,15 +309,17 @@ class SheetContext:
         code = other or (provinces.pop() if len(provinces) == 1 else None)
         if code == stated.province and len(districts) == 1:
             code = districts.pop()
-        return of_code(code) if code and _differ(of_code(code), stated) else None
+        return locate_code(code) if code and _areas_differ(locate_code(code), stated) else None
 
-    def _settled_area(self, options: tuple[str, str], table: Table, source: CellRef) -> str:
+    def _ask_which_area(self, options: tuple[str, str], table: SheetTable, source: CellRef) -> str:
         """Ask which of two areas is meant. The answer is not remembered, because the next title may be right."""
-        proposal = replace(self._choice(Aspect.AREA, options[0], table, source), options=options, basis="")
-        area, is_answered = self._decided(proposal)
+        proposal = replace(self._propose_choice(Aspect.AREA, options[0], table, source), options=options, basis="")
+        area, is_answered = self._resolve_choice(proposal)
         if not is_answered:
             facts = {"text": full_name(options[0]), "other": full_name(options[1])}
-            self._file.interpreter.add_question(Question(choice=proposal, reason="areas_differ", facts=facts))
+            self._file.interpreter.add_question(
+                InterpretationQuestion(choice=proposal, reason="areas_differ", facts=facts)
+            )
         return area
 
     def _parts(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
@@ -304,7 +327,7 @@ class SheetContext:
         provinces = (stated.province,) if stated and stated.province else self._file.provinces
         parts = {heading.location for heading in layout.figures.values() if heading.location}
         for position in layout.areas:
-            if any(location.level is Level.PROVINCE for location in parts):
+            if any(location.level is LocationLevel.PROVINCE for location in parts):
                 break
             field = layout.labels[position]
             texts = [text for text in layout.cells.texts(position) if not TOTAL.fullmatch(text)]
@@ -318,13 +341,13 @@ class SheetContext:
             parts.update(location for location in locations if location.province or location.level in ABOVE_PROVINCE)
         return parts, None
 
-    def whole(self, layout: Layout, stated: Location | None) -> Location:
+    def covered_area(self, layout: Layout, stated: Location | None) -> Location:
         """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
         if stated and self._moved:
             return stated
         parts, other = self._parts(layout, stated)
         if other:
-            return of_code(other)
+            return locate_code(other)
         row_provinces = {location.province for location in parts if location.province}
         if stated and (stated.province or len(row_provinces) > 1 or not row_provinces):
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
@@ -333,11 +356,11 @@ class SheetContext:
         if not parts or (_has_own_column(layout) and not row_provinces):
             return UNSTATED
         if len(row_provinces) == 1 and any(location.district for location in parts):
-            return of_code(row_provinces.pop())
+            return locate_code(row_provinces.pop())
         is_own = all(map(self._file.is_own, parts))
-        return made_of(parts) or (self._file.location(self._file.unit) if is_own else Location())
+        return combined_area(parts) or (self._file.location(self._file.unit) if is_own else Location())
 
-    def period(self, table: Table, title: Title) -> Period:
+    def period(self, table: SheetTable, title: Title) -> ParsedPeriod:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
         stated = title.period
         if stated.year:
@@ -348,23 +371,25 @@ class SheetContext:
             source = title_cell(titled, next(titles, ""))
             if any(title.doubt):
                 options = (stated.text, title.doubt.text)
-                proposal = replace(self._choice(Aspect.PERIOD, stated.text, table, source), options=options)
+                proposal = replace(self._propose_choice(Aspect.PERIOD, stated.text, table, source), options=options)
                 text, other = (f"{to_buddhist_year(int(option[:4]))}{option[4:]}" for option in options)
                 self._file.interpreter.ask(proposal, "period_doubtful", text=text, other=other)
-            period = split_period(self._stated(Aspect.PERIOD, stated.text, table, source))[0]
+            period = split_period(self._resolve_stated_value(Aspect.PERIOD, stated.text, table, source))[0]
             return period if period.year else stated
         source = CellRef(self._sheet.name, _header_row(table), table.columns[0].at)
-        proposal = replace(self._choice(Aspect.PERIOD, "", table, source), origin=Origin.ASSUMED, basis="")
+        proposal = replace(
+            self._propose_choice(Aspect.PERIOD, "", table, source), origin=ChoiceOrigin.ASSUMED, basis=""
+        )
         period = split_period(self._file.interpreter.decide(proposal).value)[0]
         if not period.year:
-            self._file.interpreter.add_question(Question(choice=proposal, reason="period_unstated"))
-        return combined(period, stated)
+            self._file.interpreter.add_question(InterpretationQuestion(choice=proposal, reason="period_unstated"))
+        return combine_periods(period, stated)
 
-    def _named(self, table: Table) -> Iterator[tuple[Location, CellRef]]:
+    def _areas_in_titles(self, table: SheetTable) -> Iterator[tuple[Location, CellRef]]:
         """Yield each area that a table's titles or its top left cell name, with the cell that names it."""
         provinces = self._file.provinces
         for text in reversed(table.above):
-            location = None if is_note([text]) else in_title(text, provinces)
+            location = None if is_note([text]) else area_in_title(text, provinces)
             if location and (location.province or not is_office(text)):
                 yield location, title_cell(table, text)
         corner = table.columns[0]
@@ -375,22 +400,22 @@ class SheetContext:
         ):
             yield location, CellRef(self._sheet.name, _header_row(table), corner.at)
 
-    def with_chosen_area(self, table: Table, rows: list[Run]) -> tuple[str, list[Run]]:
+    def with_chosen_area(self, table: SheetTable, rows: list[ValueRow]) -> tuple[str, list[ValueRow]]:
         """Apply the user's area for one of several tables that state none. Return the key of that choice too."""
         if self._is_only_table:
             return Aspect.AREA.value, rows
         source = CellRef(self._sheet.name, _header_row(table))
-        proposal = replace(self._choice(Aspect.AREA, "", table, source), origin=Origin.ASSUMED, basis="")
-        if proposal.key not in self._file.interpreter.given:
+        proposal = replace(self._propose_choice(Aspect.AREA, "", table, source), origin=ChoiceOrigin.ASSUMED, basis="")
+        if proposal.key not in self._file.interpreter.user_choices:
             return proposal.key, rows
         area = self._file.location(self._file.interpreter.decide(proposal).value)
-        return proposal.key, [_placed(row, area) if _lacks_area(row) else row for row in rows]
+        return proposal.key, [_assign_area(row, area) if _lacks_area(row) else row for row in rows]
 
-    def key_of(self, table: Table) -> str:
+    def key_of(self, table: SheetTable) -> str:
         """Return how choices name a table: by its first header row, unless it is the file's only one."""
         return "" if self._is_only_table else str(_header_row(table))
 
-    def begin(self, table: Table, title: Title) -> None:
+    def begin(self, table: SheetTable, title: Title) -> None:
         """Start the next table. A further printed page of the previous table shares its area and period."""
         titles = {CONTINUED.sub("", text) for text in table.above}
         first = self._first_page
@@ -399,34 +424,36 @@ class SheetContext:
         self.title = title
         self.keys = []
 
-    def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
+    def _propose_choice(self, aspect: Aspect, value: str, table: SheetTable, source: CellRef) -> InterpretationChoice:
         """Build a proposal for a table and record its key. Later pages default to the first page's key."""
         subject = self.key_of(table)
-        if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.given:
+        if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.user_choices:
             subject = self.key_of(self._first_page or table)
         basis = "|".join([*self.title.lines, value])
-        choice = Choice(aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis)
+        choice = InterpretationChoice(
+            aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis
+        )
         self.keys.append(choice.key)
         return choice
 
-    def _stated(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> str:
+    def _resolve_stated_value(self, aspect: Aspect, value: str, table: SheetTable, source: CellRef) -> str:
         """Return the value that a title states, or the user's correction of it."""
-        return self._decided(self._choice(aspect, value, table, source))[0]
+        return self._resolve_choice(self._propose_choice(aspect, value, table, source))[0]
 
-    def _decided(self, proposal: Choice) -> tuple[str, bool]:
+    def _resolve_choice(self, proposal: InterpretationChoice) -> tuple[str, bool]:
         """Return the value to use for a proposal from a title, and whether the user chose it.
 
         If a file has several tables, a choice for the whole file applies only where a title states nothing.
         """
         interpreter = self._file.interpreter
-        for_sheet = self._sheet.name is not None and replace(proposal, subject="").key in interpreter.given
-        is_overridden = self._is_only_table or for_sheet or proposal.key in interpreter.given
-        is_open = is_overridden or proposal.aspect not in interpreter.given
+        for_sheet = self._sheet.name is not None and replace(proposal, subject="").key in interpreter.user_choices
+        is_overridden = self._is_only_table or for_sheet or proposal.key in interpreter.user_choices
+        is_open = is_overridden or proposal.aspect not in interpreter.user_choices
         choice = interpreter.decide(proposal) if is_open else proposal
-        return choice.value, choice.origin is Origin.USER
+        return choice.value, choice.origin is ChoiceOrigin.USER
 
 
-def _differ(first: Location, second: Location) -> bool:
+def _areas_differ(first: Location, second: Location) -> bool:
     """Return whether two areas lie in different provinces or districts. Publishers draw regions in different ways."""
     pairs = ((first.province, second.province), (first.district, second.district))
     return any(left and right and left != right for left, right in pairs)
@@ -437,10 +464,10 @@ def _has_own_column(layout: Layout) -> bool:
     return not layout.areas and any(not (heading.location or heading.is_total) for heading in layout.figures.values())
 
 
-def title_cell(table: Table, title: str) -> CellRef:
+def title_cell(table: SheetTable, title: str) -> CellRef:
     """Return the cell of a title, or else the name of the sheet."""
     return next((cell for cell, text in table.titles if text == title), CellRef(table.sheet.name))
 
 
-def _header_row(table: Table) -> int:
+def _header_row(table: SheetTable) -> int:
     return min(table.header_rows, default=1)

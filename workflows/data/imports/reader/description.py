@@ -9,11 +9,11 @@ from functools import cache
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import Correction, FileContext, SheetContext, title_cell
+from workflows.data.imports.reader.context import FileContext, SheetContext, TitleCorrection, title_cell
 from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import Title, read_titles, split_unit
-from workflows.data.imports.reader.series import Run, Subject
+from workflows.data.imports.reader.series import ValueRow, ValueSubject
 from workflows.data.imports.reader.subjects import (
     is_quantity,
     name_with_subject,
@@ -23,21 +23,21 @@ from workflows.data.imports.reader.subjects import (
     subject_of,
     subject_of_sheet,
 )
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.tables import SheetTable
 
 _FULL_NAMES: Final = re.compile(r"ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้|ชื่อข้อมูล|indicator|measure|kpi|tablename", re.IGNORECASE)
 """The headings of a column whose cells name indicators in full."""
-_MOST_UNITS: Final = 6
-_LONGEST_KEY: Final = 60
+_MAX_CORRECTABLE_UNITS: Final = 6
+_MAX_NAME_LENGTH_IN_KEY: Final = 60
 
 
-class Description:
+class TableDescription:
     """Proposes the subject and the units of one table, and applies the user's corrections."""
 
-    def __init__(self, table: Table, layout: Layout, title: Title, file: FileContext, sheet: SheetContext) -> None:
+    def __init__(self, table: SheetTable, layout: Layout, title: Title, file: FileContext, sheet: SheetContext) -> None:
         self._table = table
         self._layout = layout
         self._title = title
@@ -49,7 +49,7 @@ class Description:
         self.subject_key = ""
         """The key of the subject, if the file adds one to names that the rows or columns give."""
 
-    def with_subject(self, rows: list[Run]) -> list[Run]:
+    def with_subject(self, rows: list[ValueRow]) -> list[ValueRow]:
         """Add the subject to the names that rows and columns give. Without such names, the subject is the name."""
         labels = {row.subject.label for row in rows} - {""}
         names = {row.subject.name or "" for row in rows}
@@ -57,7 +57,7 @@ class Description:
         if not series_names:
             return rows  # The user is asked for a name.
         name = next(iter(names)) if len(names) == 1 else None
-        is_plan = self._file.for_plan and self._layout.of(MEASURE)  # A plan matches its indicators by name.
+        is_plan = self._file.for_plan and self._layout.columns_of(MEASURE)  # A plan matches its indicators by name.
         open_labels = {label for label in series_names if is_quantity(label) or not is_plan}
         groups = {row.subject.sections[1] for row in rows}
         group = groups.pop() if len(groups) == 1 and any(map(is_quantity, labels)) else ""
@@ -75,9 +75,9 @@ class Description:
             return rows  # Heading rows give several names.
         if name and not subject and not (labels and is_quantity(name)):
             chosen = self._decide_subject(name, self._name_cell(name), rows).value
-            return rows if chosen in (name, NONE) else _renamed(rows, {name: chosen})
+            return rows if chosen in (name, NONE) else _rename_measures(rows, {name: chosen})
         choice = self._decide_subject(subject, self._subject_cell(subject, series_names), rows)
-        if choice.origin is not Origin.USER:
+        if choice.origin is not ChoiceOrigin.USER:
             self.subject_key = choice.key if subject else ""
         elif not subject:
             open_labels = series_names
@@ -87,7 +87,7 @@ class Description:
         titled = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
         if titled and titled in names - series_names and (added := new_words(choice.value, [titled])):
             renamed[titled] = name_with_subject(titled, added)
-        return _renamed(rows, renamed)
+        return _rename_measures(rows, renamed)
 
     def _title_lines(self, series_names: Collection[str], *, are_labels: bool) -> list[str]:
         """Return the lines of the title that are not themselves the names of the series."""
@@ -117,15 +117,15 @@ class Description:
         ]
         return f"{subject} {new_words(sheet_subject, shared)}".strip()
 
-    def with_units(self, rows: list[Run]) -> list[Run]:
+    def with_units(self, rows: list[ValueRow]) -> list[ValueRow]:
         """Replace the units that the user has corrected. Values are not converted."""
-        first_row_by_unit: dict[str | None, Run] = {}
+        first_row_by_unit: dict[str | None, ValueRow] = {}
         for row in rows:
             first_row_by_unit.setdefault(row.subject.unit, row)
         corrected: dict[str | None, str | None] = {}
-        for unit, row in list(first_row_by_unit.items())[:_MOST_UNITS]:
+        for unit, row in list(first_row_by_unit.items())[:_MAX_CORRECTABLE_UNITS]:
             choice = self._decide_unit(unit or NONE, unit or "", self._unit_cell(row) if unit else None)
-            if choice.origin is Origin.USER:
+            if choice.origin is ChoiceOrigin.USER:
                 corrected[unit] = None if choice.value == NONE else choice.value
         units_by_name = (
             self._units_by_name([row.subject for row in rows if not row.subject.unit])
@@ -135,33 +135,33 @@ class Description:
         if not corrected and not units_by_name:
             return rows
 
-        def unit_of(subject: Subject) -> str | None:
+        def unit_of(subject: ValueSubject) -> str | None:
             unit = corrected.get(subject.unit, subject.unit)
             return unit if subject.unit else units_by_name.get(subject.label or subject.name, unit)
 
-        return [Run(subject._replace(unit=unit_of(subject)), figures) for subject, figures in rows]
+        return [ValueRow(subject._replace(unit=unit_of(subject)), figures) for subject, figures in rows]
 
-    def _units_by_name(self, unitless: Iterable[Subject]) -> dict[str | None, str | None]:
+    def _units_by_name(self, unitless: Iterable[ValueSubject]) -> dict[str | None, str | None]:
         """Let the user give each of a few measures its own unit, as for people beside households."""
         names = [name for name in dict.fromkeys(subject.label or subject.name for subject in unitless) if name]
-        if not 1 < len(names) <= _MOST_UNITS:
+        if not 1 < len(names) <= _MAX_CORRECTABLE_UNITS:
             return {}
-        choices = {name: self._decide_unit(f"{NONE}/{name[:_LONGEST_KEY]}", "", None) for name in names}
-        chosen = {name: choice.value for name, choice in choices.items() if choice.origin is Origin.USER}
+        choices = {name: self._decide_unit(f"{NONE}/{name[:_MAX_NAME_LENGTH_IN_KEY]}", "", None) for name in names}
+        chosen = {name: choice.value for name, choice in choices.items() if choice.origin is ChoiceOrigin.USER}
         return {name: None if unit == NONE else unit for name, unit in chosen.items()}
 
-    def _decide_unit(self, stated: str, value: str, source: CellRef | None) -> Choice:
+    def _decide_unit(self, stated: str, value: str, source: CellRef | None) -> InterpretationChoice:
         """Decide a unit. Headings that name their measures identify a table without a title."""
         key = re.sub("[@=]", "", canonical(stated))
         headings = sorted({figures.measure for figures in self._layout.figures.values()})
-        is_named = not self._layout.of(MEASURE) and all(map(names_subject, headings))
+        is_named = not self._layout.columns_of(MEASURE) and all(map(names_subject, headings))
         lines = self._title.lines or (headings if is_named else ())
         basis = self._basis(lines, key)
         return self._decide(Aspect.UNIT, "/".join(filter(None, (self._table_key, key))), value, source, basis)
 
-    def _decide_subject(self, value: str, source: CellRef | None, rows: Sequence[Run]) -> Choice:
+    def _decide_subject(self, value: str, source: CellRef | None, rows: Sequence[ValueRow]) -> InterpretationChoice:
         basis = self._basis(self._title.lines, value)
-        return self._decide(Aspect.SUBJECT, self._table_key, value, source, basis, runs=rows)
+        return self._decide(Aspect.SUBJECT, self._table_key, value, source, basis, rows=rows)
 
     def _basis(self, lines: Sequence[str], value: str) -> str:
         """Return the text by which a correction is matched to other tables with the same title."""
@@ -171,31 +171,38 @@ class Description:
     @property
     def _has_full_names(self) -> bool:
         """Whether the rows name indicators, to which the name of their collection adds nothing."""
-        return any(_FULL_NAMES.search(self._layout.names[position]) for position in self._layout.of(MEASURE))
+        return any(_FULL_NAMES.search(self._layout.names[position]) for position in self._layout.columns_of(MEASURE))
 
     def _decide(
-        self, aspect: Aspect, subject: str, value: str, source: CellRef | None, basis: str, *, runs: Sequence[Run] = ()
-    ) -> Choice:
+        self,
+        aspect: Aspect,
+        subject: str,
+        value: str,
+        source: CellRef | None,
+        basis: str,
+        *,
+        rows: Sequence[ValueRow] = (),
+    ) -> InterpretationChoice:
         """Resolve a choice. An earlier table's correction applies too, unless its values overlap `rows`."""
         is_stated = names_subject(value) if aspect is Aspect.SUBJECT else bool(value)
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=aspect,
             subject=subject,
             sheet=self._table.sheet.name,
             value=value or NONE,
-            origin=Origin.FILE if is_stated else Origin.ASSUMED,
+            origin=ChoiceOrigin.FILE if is_stated else ChoiceOrigin.ASSUMED,
             source=source,
             basis=basis,
         )
         self.keys.append(proposal.key)
         earlier = self._file.corrections.get((aspect, proposal.basis))
-        if earlier and earlier.cells.isdisjoint(_cells(runs)):
-            proposal = replace(proposal, value=earlier.value, origin=Origin.USER)
+        if earlier and earlier.cells.isdisjoint(_value_keys(rows)):
+            proposal = replace(proposal, value=earlier.value, origin=ChoiceOrigin.USER)
         choice = self._file.interpreter.decide(proposal)
-        if choice.origin is Origin.USER and choice.basis:
+        if choice.origin is ChoiceOrigin.USER and choice.basis:
             if not earlier or earlier.value != choice.value:
-                earlier = self._file.corrections[aspect, choice.basis] = Correction(choice.value, set())
-            earlier.cells.update(_cells(runs))
+                earlier = self._file.corrections[aspect, choice.basis] = TitleCorrection(choice.value, set())
+            earlier.cells.update(_value_keys(rows))
         return choice
 
     def _subject_cell(self, subject: str, labels: set[str]) -> CellRef | None:
@@ -213,15 +220,15 @@ class Description:
             return title_cell(self._table, title)
         if name == self._title.measure:
             return CellRef(self._table.sheet.name)
-        return self._table.heading_cell(next(iter([*self._layout.of(MEASURE), *self._layout.figures])))
+        return self._table.heading_cell(next(iter([*self._layout.columns_of(MEASURE), *self._layout.figures])))
 
-    def _unit_cell(self, row: Run) -> CellRef:
+    def _unit_cell(self, row: ValueRow) -> CellRef:
         """Return the cell from which a row's unit was read."""
         figure = row.figures[0]
         unit = row.subject.unit
         if self._layout.figures.get(figure.column) and self._layout.figures[figure.column].unit:
             return self._table.heading_cell(figure.column)
-        if columns := self._layout.of(UNIT):
+        if columns := self._layout.columns_of(UNIT):
             return CellRef(figure.at.sheet, figure.at.row, columns[0])
         titles = (text for text in self._table.above if unit in (split_unit(canonical(text))[1], text))
         if title := next(titles, ""):
@@ -229,20 +236,20 @@ class Description:
         return CellRef(figure.at.sheet) if unit == self._title.unit else CellRef(figure.at.sheet, figure.at.row)
 
 
-def _cells(rows: Iterable[Run]) -> Iterable[object]:
+def _value_keys(rows: Iterable[ValueRow]) -> Iterable[object]:
     """Yield the measure, area and period of each value. Tables that share such a key differ in subject."""
     return ((subject.measure, subject.location, figure.period) for subject, figures in rows for figure in figures)
 
 
-def _renamed(rows: Sequence[Run], names: dict[str, str]) -> list[Run]:
+def _rename_measures(rows: Sequence[ValueRow], names: dict[str, str]) -> list[ValueRow]:
     @cache
     def measure_of(measure: str, name: str) -> str:
         return measure.replace(name, names[name], 1) if name in measure else f"{names[name]} {measure}"
 
-    def renamed(subject: Subject) -> Subject:
+    def renamed(subject: ValueSubject) -> ValueSubject:
         name = subject.name
         if name is None or name not in names:
             return subject
         return subject._replace(name=names[name], measure=measure_of(subject.measure or name, name), label=name)
 
-    return [Run(renamed(subject), figures) for subject, figures in rows]
+    return [ValueRow(renamed(subject), figures) for subject, figures in rows]

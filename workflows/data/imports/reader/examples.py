@@ -10,15 +10,15 @@ from itertools import islice
 from typing import Final
 
 from workflows.data.imports.reader.headings import MEASURE
-from workflows.data.imports.reader.series import Figure, IndicatorLine
+from workflows.data.imports.reader.series import IndicatorLine, ValueCell
 from workflows.data.imports.table import Example, TableExamples
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, split_key
 
-_MOST_TABLES: Final = 12
-_IN_ONE_TABLE = 3
-_IN_EACH_TABLE = 2
-_MOST_COMPARED: Final = 500
+_MAX_TABLES: Final = 12
+_EXAMPLES_FOR_SINGLE_TABLE = 3
+_EXAMPLES_PER_TABLE = 2
+_MAX_SERIES_COMPARED: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,10 +52,10 @@ def examples_of(
     """Return examples from the first tables, preferring the user's provinces and dissimilar series."""
     by_table = zip(tables, lines_by_table(lines, tables), strict=True)
     filled = [(table, table_lines) for table, table_lines in by_table if any(map(_has_number, table_lines))]
-    count = _IN_EACH_TABLE if filled[1:] else _IN_ONE_TABLE
+    count = _EXAMPLES_PER_TABLE if filled[1:] else _EXAMPLES_FOR_SINGLE_TABLE
     return [
-        TableExamples(_keys(table), _examples(table, table_lines, provinces, count))
-        for table, table_lines in filled[:_MOST_TABLES]
+        TableExamples(_choice_keys(table), _pick_examples(table, table_lines, provinces, count))
+        for table, table_lines in filled[:_MAX_TABLES]
     ]
 
 
@@ -63,27 +63,27 @@ def _has_number(line: IndicatorLine) -> bool:
     return any(figure.value is not None for figure in line.figures.values())
 
 
-def _keys(table: TableFacts) -> list[str]:
+def _choice_keys(table: TableFacts) -> list[str]:
     """Return a table's choice keys. A table without a subject also gets the key for the sheet's measure."""
     has_subject = any(split_key(key)[0] is Aspect.SUBJECT for key in table.keys)
     return [*table.keys] if has_subject else [*table.keys, choice_key(Aspect.CONTEXT, MEASURE, table.sheet)]
 
 
-def _table_at(starts: Sequence[tuple[int, int]], place: Place) -> int:
+def _table_at(starts: Sequence[tuple[int, int]], place: RowLocation) -> int:
     """Return the index of the table that contains a row. `starts` has each table's first row and index."""
     return starts[max(0, bisect_right(starts, place.row, key=lambda start: start[0]) - 1)][1]
 
 
-def _examples(
+def _pick_examples(
     table: TableFacts, lines: Sequence[IndicatorLine], provinces: Collection[str], count: int
 ) -> list[Example]:
-    def is_inside(figure: Figure) -> bool:
+    def is_inside(figure: ValueCell) -> bool:
         is_on_sheet = figure.at.sheet == table.sheet
         return figure.value is not None and is_on_sheet and table.first_row <= figure.at.row <= table.last_row
 
     own_first = sorted(lines, key=lambda line: line.location.province not in provinces)
     candidates = list(
-        islice((line for line in own_first if any(map(is_inside, line.figures.values()))), _MOST_COMPARED)
+        islice((line for line in own_first if any(map(is_inside, line.figures.values()))), _MAX_SERIES_COMPARED)
     )
     picked: list[IndicatorLine] = []
     while candidates and len(picked) < count:
@@ -96,7 +96,7 @@ def _examples(
     return list(map(_example, picked, figures))
 
 
-def _example(line: IndicatorLine, figure: Figure) -> Example:
+def _example(line: IndicatorLine, figure: ValueCell) -> Example:
     return Example(
         cell=CellRef(figure.at.sheet, figure.at.row, figure.column),
         measure=line.measure or "",

@@ -8,9 +8,16 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.locations import Level, Location, locate
+from workflows.data.imports.reader.locations import Location, LocationLevel, locate
 from workflows.data.imports.reader.measures import is_unit, split_mark, split_unit
-from workflows.data.imports.reader.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
+from workflows.data.imports.reader.periods import (
+    FISCAL,
+    NO_PERIOD,
+    ParsedPeriod,
+    combine_periods,
+    split_period,
+    split_span,
+)
 from workflows.imports.readers.figures import (
     COMMON_WORDS,
     NUMBER,
@@ -22,7 +29,7 @@ from workflows.imports.readers.figures import (
     field_finder,
 )
 from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 
 MEASURE = "measure"
@@ -40,11 +47,23 @@ OF_PROJECTS = "projects"
 ISSUE: Final = "issue"
 """The development issue, which only a plan reads."""
 ISSUE_HEADING: Final = re.compile(r"ประเด็น(?:การพัฒนา)?")
-OF_AREAS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
+AREA_FIELDS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
 """The fields that name an area, from the largest to the smallest."""
-OF_PERIODS: Final = (YEAR, MONTH)
-LABELS: Final = (MEASURE, UNIT, *OF_AREAS)
-FIELDS: Final = (MEASURE, DIMENSION, VALUE, UNIT, *OF_AREAS, LOCAL, AREA_CODE, *OF_PERIODS, STATUS, SOURCE, NUMBER)
+PERIOD_FIELDS: Final = (YEAR, MONTH)
+LABELS: Final = (MEASURE, UNIT, *AREA_FIELDS)
+FIELDS: Final = (
+    MEASURE,
+    DIMENSION,
+    VALUE,
+    UNIT,
+    *AREA_FIELDS,
+    LOCAL,
+    AREA_CODE,
+    *PERIOD_FIELDS,
+    STATUS,
+    SOURCE,
+    NUMBER,
+)
 """The fields that a column can hold, besides the values of one year."""
 PART: Final = re.compile(
     r"(?:- ?)?(?:(?:(?:เพศ)?(?:ชาย|หญิง)|รวม)(?: [a-z]+)?|(?:fe)?male|total|(?:ค่า)?เป้าหมาย|ผล(?:การดำเนินงาน)?"
@@ -55,7 +74,7 @@ PART: Final = re.compile(
 GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
 
 _NAME: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
-_field_of_words: Final = field_finder(
+_field_for_heading_text: Final = field_finder(
     (
         *COMMON_WORDS,
         (NUMBER, r"id"),
@@ -83,7 +102,7 @@ _field_of_words: Final = field_finder(
     )
 )
 
-_SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
+_GENERIC_HEADING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
 ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
 _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
 """A remark in brackets or a single letter. Beside a year, it does not name a measure."""
@@ -94,19 +113,19 @@ REVISED: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$"
 
 
 @dataclass(frozen=True, slots=True)
-class Figures:
+class ValueHeading:
     """The measure, unit, period and area that the heading of a value column states."""
 
     measure: str = ""
     part: str = ""
     """The end of the measure, where it names a part such as `ชาย`."""
     unit: str | None = None
-    period: Period = NO_PERIOD
+    period: ParsedPeriod = NO_PERIOD
     location: Location | None = None
     is_total: bool = False
     """Whether the column adds up the areas or months of the other columns."""
     mark: str | None = None
-    beside: str = ""
+    text_beside_year: str = ""
     """The words of the measure that share a cell with the year."""
     span: str = ""
     """The part of the year that the values cover."""
@@ -114,20 +133,22 @@ class Figures:
 
 def field_of(heading: str) -> str | None:
     """Return the field that a plain heading names."""
-    return _field_of_words(REVISED.sub("", heading))
+    return _field_for_heading_text(REVISED.sub("", heading))
 
 
 def is_enough(fields: Collection[str]) -> bool:
     """Return whether the recognized fields identify an indicator table by its measures, areas or periods."""
-    years = sum(field.startswith(OF_YEAR) for field in fields)
-    return years > 1 or any(field in (MEASURE, VALUE, LOCAL, AREA_CODE, *OF_PERIODS, *OF_AREAS) for field in fields)
+    years = sum(field.startswith(YEAR_FIELD_PREFIX) for field in fields)
+    return years > 1 or any(
+        field in (MEASURE, VALUE, LOCAL, AREA_CODE, *PERIOD_FIELDS, *AREA_FIELDS) for field in fields
+    )
 
 
 def read_heading(
-    column: Column, provinces: tuple[str, ...], label_headings: Collection[str], *, is_fiscal: bool
-) -> Figures:
+    column: SheetColumn, provinces: tuple[str, ...], label_headings: Collection[str], *, is_fiscal: bool
+) -> ValueHeading:
     """Parse the header cells of a value column. `label_headings` are the headings of the text columns."""
-    heading = Figures()
+    heading = ValueHeading()
     words = []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
@@ -145,20 +166,20 @@ def read_heading(
         elif period.year and not mark:  # The mark can precede the year, as in (p) 2566.
             rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
         heading = replace(
-            heading, period=combined(period, heading.period, is_fiscal=is_fiscal), mark=mark or heading.mark
+            heading, period=combine_periods(period, heading.period, is_fiscal=is_fiscal), mark=mark or heading.mark
         )
         plain = plain_heading(rest)
-        is_label_word = not unit and field_of(plain) in (*OF_PERIODS, *LABELS, DIMENSION)
+        is_label_word = not unit and field_of(plain) in (*PERIOD_FIELDS, *LABELS, DIMENSION)
         if is_label_word and (level in label_headings or not _is_counted(level, column, provinces)):
             continue
         location = _area_of(rest, provinces)
         if is_unit(rest):
             unit = rest
-        elif location.level not in (None, Level.LOCAL_GOVERNMENT):
+        elif location.level not in (None, LocationLevel.LOCAL_GOVERNMENT):
             heading = replace(heading, location=location, is_total=bool(TOTAL.match(rest)))
-        elif not _SAYS_NOTHING.fullmatch(plain):
+        elif not _GENERIC_HEADING.fullmatch(plain):
             words.append(rest)
-            heading = replace(heading, beside=rest) if period.year else heading
+            heading = replace(heading, text_beside_year=rest) if period.year else heading
         heading = replace(heading, unit=unit or heading.unit)
     endings = (" ".join(words[start:]) for start in range(len(words)))
     return replace(heading, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
@@ -174,21 +195,21 @@ def _area_of(text: str, provinces: tuple[str, ...]) -> Location:
     return summed if summed.is_certain else location
 
 
-def _is_counted(level: str, column: Column, provinces: tuple[str, ...]) -> bool:
+def _is_counted(level: str, column: SheetColumn, provinces: tuple[str, ...]) -> bool:
     """Return whether a word such as `อำเภอ` says what its column counts, and does not just announce other headings."""
     others = [canonical(other) for other in column.levels if other != level]
     field = field_of(plain_heading(level))
-    if field not in OF_AREAS:
+    if field not in AREA_FIELDS:
         return field in (MEASURE, UNIT) and not others
     return not any(TOTAL.fullmatch(text) or _area_of(text, provinces).level for text in others)
 
 
-def split_role(heading: Figures) -> tuple[str, str]:
+def split_role(heading: ValueHeading) -> tuple[str, str]:
     """Split a heading into the name of the measure and the remaining words.
 
     The remaining words are a role such as `เป้าหมาย` (target), or a remark such as `(r)` beside the year.
     """
-    remark = heading.beside if _REMARK.fullmatch(heading.beside) else ""
+    remark = heading.text_beside_year if _REMARK.fullmatch(heading.text_beside_year) else ""
     words = "".join(heading.measure.rsplit(remark, 1) if remark else heading.measure).split()
     roles = [word for word in words if ROLE.fullmatch(word)]
     return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

@@ -14,59 +14,65 @@ from typing import Final
 from workflows.data.imports.reader.column_meanings import ColumnMeanings
 from workflows.data.imports.reader.headings import (
     AREA_CODE,
+    AREA_FIELDS,
     DIMENSION,
     FIELDS,
     ISSUE,
     ISSUE_HEADING,
     LOCAL,
     MEASURE,
-    OF_AREAS,
-    OF_PERIODS,
+    PERIOD_FIELDS,
     REVISED,
     VALUE,
-    Figures,
+    ValueHeading,
     read_heading,
     split_role,
 )
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, OF_ALL, Location, compared_areas, subtotal_area
+from workflows.data.imports.reader.locations import (
+    ABOVE_PROVINCE,
+    GRAND_TOTAL_WORDS,
+    Location,
+    compared_areas,
+    subtotal_area,
+)
 from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
 from workflows.data.imports.reader.periods import (
     FISCAL,
-    Period,
+    ParsedPeriod,
+    is_in_fiscal_month_order,
     period_in_column,
     periods_of_dates,
-    runs_from_october,
     split_span,
 )
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_TAMBON, YEAR
-from workflows.imports.readers.findings import Code, Finding
-from workflows.imports.readers.interpretation.choices import Aspect, Choice, Origin
+from workflows.imports.readers.findings import Code, ReaderFinding
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.pipeline.layouts import refine_columns
-from workflows.imports.readers.sheets import letters
-from workflows.imports.readers.tables import OF_YEAR, Table, plain_heading
+from workflows.imports.readers.sheets import column_to_letters
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.values.areas import full_name
-from workflows.imports.readers.values.date_order import Pattern, month_first_columns
+from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 
-_OF_PERSONS: Final = 10_000_000  # Numbers this large may be telephone numbers.
+_MIN_PHONE_NUMBER: Final = 10_000_000  # Numbers this large may be telephone numbers.
 
 
 class Layout:
     """Decides the meaning of each column."""
 
     def __init__(
-        self, table: Table, provinces: tuple[str, ...], interpreter: Interpreter, *, for_plan: bool = False
+        self, table: SheetTable, provinces: tuple[str, ...], interpreter: Interpreter, *, for_plan: bool = False
     ) -> None:
         self._for_plan = for_plan
         self._sheet = table.sheet.name
         self._interpreter = interpreter
         self.cells = ColumnMeanings(table, provinces)
-        self.findings: list[Finding] = []
+        self.findings: list[ReaderFinding] = []
         columns = self.cells.columns
-        self.names = _unique({position: column.heading for position, column in columns.items()})
+        self.names = _unique_column_names({position: column.heading for position, column in columns.items()})
         self.is_fiscal = any(map(FISCAL.search, (*table.above, self._sheet or "", *self.names.values())))
         above_labels = self.cells.label_headings
         headings = {
@@ -76,14 +82,14 @@ class Layout:
         # 70 beside 60-69 is not a year.
         if any(heading.measure[:1].isdigit() and not any(heading.period) for heading in headings.values()):
             headings |= {
-                position: Figures(column.heading)
+                position: ValueHeading(column.heading)
                 for position, column in columns.items()
                 if re.fullmatch(r"\d\d", column.heading)
             }
         self.labels: dict[int, str] = {}
         """The field of each column that describes its row."""
-        self.figures: dict[int, Figures] = {}
-        self._decide(table, headings)
+        self.figures: dict[int, ValueHeading] = {}
+        self._assign_fields(table, headings)
         self.classes = {self.names[position] for position in self.cells.classes}
         self.counts = {
             position for position, heading in self.figures.items() if heading.period.year or self._is_small(position)
@@ -104,14 +110,14 @@ class Layout:
             if self.cells.is_indented(position)
             for indented in (position - 1, position)
         }
-        pairs = (*pairwise(self.of(MEASURE, DIMENSION)), *pairwise(self.of(YEAR)))
+        pairs = (*pairwise(self.columns_of(MEASURE, DIMENSION)), *pairwise(self.columns_of(YEAR)))
         self.sublabels = {
             position for before, position in pairs if columns[position].heading in ("", columns[before].heading)
         }
         """The columns whose labels are indented below those of the column before them."""
         keys = [
             position
-            for position in (*self.areas, *self.of(MEASURE, DIMENSION, *OF_PERIODS))
+            for position in (*self.areas, *self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS))
             if position not in self.translations
         ]
         self.nested = self.cells.nested(keys[0]) if len(keys) == 1 else set()
@@ -119,19 +125,21 @@ class Layout:
         self.has_tambons = any(
             self.labels[position] == OF_TAMBON or "ตำบล" in self.names[position] for position in self.areas
         )
-        self.periods = {position: self._periods_of(table, position) for position in self.of(*OF_PERIODS)}
+        self.periods = {position: self._periods_of(table, position) for position in self.columns_of(*PERIOD_FIELDS)}
         """For each text of a period column: the period, its other words and its footnote mark."""
         self.has_dated_rows = any(parsed[0].year for by_text in self.periods.values() for parsed in by_text.values())
         self.has_years = self.has_dated_rows or any(heading.period.year for heading in self.figures.values())
         years = {
-            position: column.field for position, column in columns.items() if (column.field or "").startswith(OF_YEAR)
+            position: column.field
+            for position, column in columns.items()
+            if (column.field or "").startswith(YEAR_FIELD_PREFIX)
         }
         self.year_columns = set(years) if len(set(years.values())) > 1 else set()
         """The columns that keep their year in a row that states another, such as the year of its baseline."""
-        self.comparisons = self._settle_comparisons()
+        self.comparisons = self._resolve_comparison_columns()
         """The columns that repeat a figure of a larger area beside each of the rows' areas."""
-        self._settle()
-        self._settle_words()
+        self._complete_headings()
+        self._drop_stray_words()
         self.has_area_headings = any(heading.location for heading in self.figures.values())
         self.groups: list[list[int]] = []
         """The columns of values. Those below one merged heading form a group."""
@@ -141,7 +149,7 @@ class Layout:
             else:
                 self.groups.append([position])
 
-    def of(self, *fields: str) -> list[int]:
+    def columns_of(self, *fields: str) -> list[int]:
         """Return the columns of some fields, from left to right."""
         return [position for position, field in self.labels.items() if field in fields]
 
@@ -151,7 +159,7 @@ class Layout:
         areas = [position for position in self.areas if position not in self.indented] if self.periods else []
         columns = (
             position
-            for position in (*areas, *self.of(DIMENSION))
+            for position in (*areas, *self.columns_of(DIMENSION))
             if self.sublabels.isdisjoint((position, position + 1))
         )
         return {position for position in columns if self.cells.is_written_once(position, self.labels)}
@@ -159,17 +167,19 @@ class Layout:
     @cached_property
     def compared(self) -> dict[str, Location]:
         """The measures that repeat another for a larger area, as `รายได้ของประเทศ` does beside `รายได้`."""
-        names = {text: split_unit(text)[0] for position in self.of(MEASURE) for text in self.cells.texts(position)}
+        names = {
+            text: split_unit(text)[0] for position in self.columns_of(MEASURE) for text in self.cells.texts(position)
+        }
         compared = compared_areas({*names.values()})
         areas = {text: compared[name][1] for text, name in names.items() if name in compared}
         return {text: area for text, area in areas.items() if area}
 
-    def _decide(self, table: Table, headings: Mapping[int, Figures]) -> None:
+    def _assign_fields(self, table: SheetTable, headings: Mapping[int, ValueHeading]) -> None:
         """Assign each column to `figures` or `labels`. The user's choices override the proposals."""
         proposed = self.cells.propose(headings)
         for position, field in proposed.items():
             if field == VALUE and headings[position].period.year:
-                proposed[position] = f"{OF_YEAR}{headings[position].period.year}"
+                proposed[position] = f"{YEAR_FIELD_PREFIX}{headings[position].period.year}"
             elif self._for_plan and field == IGNORE and ISSUE_HEADING.fullmatch(plain_heading(self.names[position])):
                 proposed[position] = ISSUE
         proposed |= {
@@ -184,23 +194,23 @@ class Layout:
         self._ask_about_codes(table)
         self._ask_about_notes(table)
         for position, field in proposed.items():
-            if field.startswith(OF_YEAR):
-                period = headings[position].period._replace(year=int(field.removeprefix(OF_YEAR)))
+            if field.startswith(YEAR_FIELD_PREFIX):
+                period = headings[position].period._replace(year=int(field.removeprefix(YEAR_FIELD_PREFIX)))
                 self.figures[position] = replace(headings[position], period=period)
             elif field == VALUE:
                 self.figures[position] = headings[position]
             elif field in FIELDS:
                 self.labels[position] = field
 
-    def _ask_about_codes(self, table: Table) -> None:
+    def _ask_about_codes(self, table: SheetTable) -> None:
         """Ask about codes that contradict the names, or that are neither official nor explained by names."""
         for position, evidence in self.cells.codes.items():
-            proposal = Choice(
+            proposal = InterpretationChoice(
                 aspect=Aspect.COLUMN,
                 subject=table.subject(position),
                 sheet=self._sheet,
                 value=IGNORE,
-                origin=Origin.ASSUMED,
+                origin=ChoiceOrigin.ASSUMED,
                 source=table.heading_cell(position),
                 options=(IGNORE, AREA_CODE),
             )
@@ -211,15 +221,15 @@ class Layout:
                 proposal = replace(proposal, value=AREA_CODE, options=(AREA_CODE, DIMENSION))
                 self._interpreter.ask(proposal, "codes_unknown")
 
-    def _ask_about_notes(self, table: Table) -> None:
+    def _ask_about_notes(self, table: SheetTable) -> None:
         """Ask about each column that may hold either labels or footnotes."""
         for position in self.cells.doubtful_labels:
-            proposal = Choice(
+            proposal = InterpretationChoice(
                 aspect=Aspect.COLUMN,
                 subject=table.subject(position),
                 sheet=self._sheet,
                 value=DIMENSION,
-                origin=Origin.ASSUMED,
+                origin=ChoiceOrigin.ASSUMED,
                 source=table.heading_cell(position),
                 options=(DIMENSION, IGNORE),
             )
@@ -228,44 +238,44 @@ class Layout:
     def _is_small(self, position: int) -> bool:
         """Return whether a column's numbers are too small or too punctuated to be telephone or ID numbers."""
         return all(
-            abs(read_number(text) or Decimal(0)) < _OF_PERSONS or "," in text or "." in text
+            abs(read_number(text) or Decimal(0)) < _MIN_PHONE_NUMBER or "," in text or "." in text
             for text in self.cells.samples[position]
         )
 
     def _translations(self) -> set[int]:
         """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
         last = max(self.figures, default=0)
-        areas = self.of(*OF_AREAS)
+        areas = self.columns_of(*AREA_FIELDS)
         has_thai = any(position < last and not self.cells.is_english(position) for position in areas)
         return {position for position in areas if has_thai and position > last and self.cells.is_english(position)}
 
     def _area_columns(self) -> list[int]:
         """Return the columns that give the area, largest first. Codes replace names only if the user says so."""
         named = sorted(
-            self.of(*OF_AREAS),
-            key=lambda position: (position in self.translations, OF_AREAS.index(self.labels[position])),
+            self.columns_of(*AREA_FIELDS),
+            key=lambda position: (position in self.translations, AREA_FIELDS.index(self.labels[position])),
         )
         chosen = {names: position for names, position in self.codes.items() if self.cells.codes[position].conflicts}
-        further = [position for position in self.of(AREA_CODE) if position not in self.codes.values()]
-        return [*(chosen.get(position, position) for position in named), *further] or self.of(LOCAL)
+        further = [position for position in self.columns_of(AREA_CODE) if position not in self.codes.values()]
+        return [*(chosen.get(position, position) for position in named), *further] or self.columns_of(LOCAL)
 
-    def _periods_of(self, table: Table, position: int) -> dict[str, tuple[Period, str, str | None]]:
+    def _periods_of(self, table: SheetTable, position: int) -> dict[str, tuple[ParsedPeriod, str, str | None]]:
         """Parse each text of a period column into its period, its other words and its footnote mark."""
         texts = {text: split_mark(REVISED.sub("", text)) for text in self.cells.texts(position)}
-        month_first = bool(month_first_columns(table, [position], self._interpreter, Pattern.MONTHLY))
+        month_first = bool(month_first_columns(table, [position], self._interpreter, DatePattern.MONTHLY))
         parsed = {
             text: period_in_column(split_span(bare)[0], self.names[position], month_first=month_first)
             for text, (bare, _) in texts.items()
         }
         periods = [period for period, _rest in parsed.values()]
-        if not self.of(YEAR) and not any(period.year for period in periods):
-            self.is_fiscal |= runs_from_october(periods)
+        if not self.columns_of(YEAR) and not any(period.year for period in periods):
+            self.is_fiscal |= is_in_fiscal_month_order(periods)
         periods_by_date = periods_of_dates(periods)
         return {
             text: (periods_by_date.get(period, period), rest, texts[text][1]) for text, (period, rest) in parsed.items()
         }
 
-    def _settle_comparisons(self) -> set[int]:
+    def _resolve_comparison_columns(self) -> set[int]:
         """Set the area of columns that give a larger area's values, such as `ค่าเฉลี่ยประเทศ` (national mean).
 
         Return the columns that repeat such a value beside the area of each row.
@@ -274,7 +284,7 @@ class Layout:
         has_areas = any(column.location for column in self.figures.values()) or any(
             area for _, area in compared.values()
         )
-        keys = self.of(MEASURE, DIMENSION, *OF_PERIODS)
+        keys = self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS)
         repeated: set[int] = set()
         for position, column in self.figures.items():
             if column.location or column.measure not in compared or not has_areas:
@@ -282,16 +292,18 @@ class Layout:
             measure, area = compared[column.measure]
             if self.areas and (area is None or self.cells.distinct([*keys, position]) > self.cells.distinct(keys)):
                 continue  # The values differ between the rows' areas, so they belong to those areas.
-            self.figures[position] = replace(column, measure=measure, location=area, beside=column.beside and measure)
+            self.figures[position] = replace(
+                column, measure=measure, location=area, text_beside_year=column.text_beside_year and measure
+            )
             if self.areas:
                 repeated.add(position)
         return repeated
 
-    def _settle(self) -> None:
+    def _complete_headings(self) -> None:
         """Complete each column from the others: dates, totals, and a unit that is stated above one year only."""
         columns = list(self.figures.values())
         periods_by_date = periods_of_dates(column.period for column in columns)
-        self.is_fiscal |= runs_from_october([column.period for column in columns if not column.period.year])
+        self.is_fiscal |= is_in_fiscal_month_order([column.period for column in columns if not column.period.year])
         has_parts = any(column.location or column.period.month or column.period.quarter for column in columns)
         has_parts = has_parts and all(TOTAL.fullmatch(column.part) for column in columns if column.part)
         has_provinces = any(column.location and column.location.province for column in columns)
@@ -311,12 +323,12 @@ class Layout:
             is_part = column.location and not (has_provinces and column.location.level in ABOVE_PROVINCE)
             if has_parts and TOTAL.fullmatch(total) and not (is_part or any(column.period[1:])):
                 measure = column.measure.removesuffix(total).strip()
-                settled = replace(settled, measure=measure, part="", beside="", is_total=True)
+                settled = replace(settled, measure=measure, part="", text_beside_year="", is_total=True)
             self.figures[position] = settled
         if any(column.location for column in columns):
-            self._settle_areas()
+            self._resolve_subtotal_areas()
 
-    def _settle_areas(self) -> None:
+    def _resolve_subtotal_areas(self) -> None:
         """Give a subtotal among columns of areas the area of the columns before it, and not that of the table."""
         totals = Counter((column.measure, column.period) for column in self.figures.values() if column.is_total)
         parts: defaultdict[object, list[Location]] = defaultdict(list)
@@ -328,13 +340,15 @@ class Layout:
                 parts[key].append(column.location)
             elif column.is_total:
                 summed = parts.pop(key, [])
-                is_subtotal = totals[key] > 1 and summed and not begins_with_total and not OF_ALL.search(heading)
+                is_subtotal = (
+                    totals[key] > 1 and summed and not begins_with_total and not GRAND_TOTAL_WORDS.search(heading)
+                )
                 if not column.location and (is_subtotal or re.search("ภาค|กลุ่ม|เขต", heading)):
                     self.figures[position] = replace(column, location=subtotal_area(heading, summed))
             elif column.measure == "จังหวัด":  # "province", compared with the region and the country
                 self.figures[position] = replace(column, measure="")
 
-    def _settle_words(self) -> None:
+    def _drop_stray_words(self) -> None:
         """Drop and report roles and remarks that do not distinguish columns. Report doubtful words beside years."""
         figures = self.figures
         split_headings = {position: split_role(column) for position, column in figures.items()}
@@ -344,27 +358,30 @@ class Layout:
         }
         counts = Counter(keys.values())
         needed = {split_headings[position][1] for position, key in keys.items() if counts[key] > 1}
-        has_others = bool(self.of(MEASURE)) or any(not column.beside for column in figures.values())
+        has_others = bool(self.columns_of(MEASURE)) or any(not column.text_beside_year for column in figures.values())
         periods = {column.period for column in figures.values()}
         for position, column in figures.items():
             measure, stray = split_headings[position]
-            finding = Finding(code=Code.BESIDE_YEAR, sheet=self._sheet, column=letters(position))
-            is_once = len(periods) > 1 and sum(other.beside == column.beside for other in figures.values()) == 1
+            finding = ReaderFinding(code=Code.BESIDE_YEAR, sheet=self._sheet, column=column_to_letters(position))
+            is_once = (
+                len(periods) > 1
+                and sum(other.text_beside_year == column.text_beside_year for other in figures.values()) == 1
+            )
             if stray and stray not in needed:
                 figures[position] = replace(
                     column, measure=measure, part=column.part if measure.endswith(column.part) else ""
                 )
                 self.findings.append(replace(finding, text=stray))
-            elif column.beside and (stray or has_others or is_once):
-                self.findings.append(replace(finding, text=column.beside, kind=MEASURE))
+            elif column.text_beside_year and (stray or has_others or is_once):
+                self.findings.append(replace(finding, text=column.text_beside_year, kind=MEASURE))
             if column.span and not any(column.period[1:]):
                 self.findings.append(replace(finding, text=column.span, kind=MEASURE))
 
 
-def _unique(headings: Mapping[int, str]) -> dict[int, str]:
+def _unique_column_names(headings: Mapping[int, str]) -> dict[int, str]:
     """Return a name for each column: its heading, with its letters where that is empty or repeated."""
     counts = Counter(headings.values())
     return {
-        position: text if text and counts[text] == 1 else f"{text} {letters(position)}".strip()
+        position: text if text and counts[text] == 1 else f"{text} {column_to_letters(position)}".strip()
         for position, text in headings.items()
     }

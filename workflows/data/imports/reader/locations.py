@@ -13,7 +13,15 @@ from workflows.core.province_table import NATION, province_rows, region_code
 from workflows.core.thai import canonical
 from workflows.imports.readers.findings import Code
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import CALLED, DISTRICT, PROVINCE, TAMBON, Areas, full_name, province_code
+from workflows.imports.readers.values.areas import (
+    AREA_PREFIX,
+    DISTRICT,
+    PROVINCE,
+    TAMBON,
+    Areas,
+    full_name,
+    province_code,
+)
 
 _NATION: Final = (
     r"(?:ทั่ว|ทั้ง|ระดับ|ภาพรวม|รวม)(?:ราชอาณาจักร|ประเทศ)(?:ไทย)?|(?<!แห่ง)ประเทศไทย|whole ?(?:kingdom|country)"
@@ -29,11 +37,11 @@ _OTHER_REGION: Final = re.compile(
 _LOCAL: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
-_AROUND: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
+_UNNAMED_LARGER_AREA: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
 """A word such as "region", for a larger area that a table uses for comparison without naming it."""
-_AT_END: Final = re.compile(
+_TRAILING_AREA: Final = re.compile(
     r"(?:(?:^| |(?<=เฉลี่ย))ระดับ| ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ))"
-    rf"(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|(?:กลุ่ม)?จังหวัด)[ก-๙]*(?: \d)?|{_AROUND.pattern})\)?$"
+    rf"(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|(?:กลุ่ม)?จังหวัด)[ก-๙]*(?: \d)?|{_UNNAMED_LARGER_AREA.pattern})\)?$"
 )
 _MEAN: Final = re.compile(r"(?:(?:ค่า|คะแนน)?เฉลี่ย|ภาพรวม)?")
 _RELATIVE: Final = re.compile(r"อันดับ|ลำดับ|เทียบ|(?:ต่อ|จาก|กว่า|ใน|นอก)$|^(?:สัดส่วน|ร้อยละ)$")
@@ -42,15 +50,15 @@ _LEVEL_OF_EVENT: Final = re.compile(r"(?:รางวัล|แข่งขั�
 """A name such as "awards at national level", which grades what the table's own area has won or held."""
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
-OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
+GRAND_TOTAL_WORDS: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
 """Marks the total of a whole table."""
-_LONGEST: Final = 120
-_LONGEST_NAME: Final = 4
-_NEARLY_ALL: Final = 70  # Older tables have fewer than 77 provinces.
-_FEWEST_REGIONS: Final = 4
+_MAX_TEXT_LENGTH: Final = 120
+_MAX_NAME_WORDS: Final = 4
+_MIN_PROVINCES_FOR_NATION: Final = 70  # Older tables have fewer than 77 provinces.
+_MIN_REGIONS_FOR_NATION: Final = 4
 
 
-class Level(StrEnum):
+class LocationLevel(StrEnum):
     """The kind of an area, from the largest to the smallest."""
 
     NATION = "nation"
@@ -62,14 +70,14 @@ class Level(StrEnum):
     LOCAL_GOVERNMENT = "local_government"
 
 
-ABOVE_PROVINCE: Final = (Level.NATION, Level.REGION, Level.CLUSTER)
+ABOVE_PROVINCE: Final = (LocationLevel.NATION, LocationLevel.REGION, LocationLevel.CLUSTER)
 
 
 class Location(NamedTuple):
     """An area with its code, or with its name where it has no code."""
 
     area: str | None = None
-    level: Level | None = None
+    level: LocationLevel | None = None
     place: str | None = None
     within: str | None = None
     """The code of the area that contains a place without a code."""
@@ -94,15 +102,17 @@ class Location(NamedTuple):
 
 
 @lru_cache(maxsize=4_096)
-def of_code(code: str) -> Location:
+def locate_code(code: str) -> Location:
     """Return the area of a code such as `TH`, `NORTH`, `TH-52`, `52`, `5205` or `52050000`."""
     if code in _groups():
         return Location(code, _groups()[code][0])
     digits = re.sub(r"^TH-?|(?:00)+$", "", code)
-    level = {PROVINCE: Level.PROVINCE, DISTRICT: Level.DISTRICT, TAMBON: Level.TAMBON}.get(len(digits))
+    level = {PROVINCE: LocationLevel.PROVINCE, DISTRICT: LocationLevel.DISTRICT, TAMBON: LocationLevel.TAMBON}.get(
+        len(digits)
+    )
     if level is None or full_name(digits) in (digits, full_name(digits[:-2])):
         return Location(place=code)
-    return Location(f"TH-{digits}" if level is Level.PROVINCE else digits, level)
+    return Location(f"TH-{digits}" if level is LocationLevel.PROVINCE else digits, level)
 
 
 def members_of(code: str) -> Collection[str]:
@@ -117,22 +127,22 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
     The `levels` are tried in order. Districts are looked up in `provinces`, and tambons in `district`.
     """
     text = canonical(text)
-    name = re.sub("^ท้องถิ่น(?=เขต)", "", _NUMBERING.sub("", text[:_LONGEST]))
+    name = re.sub("^ท้องถิ่น(?=เขต)", "", _NUMBERING.sub("", text[:_MAX_TEXT_LENGTH]))
     if _LOCAL.match(name):
         within = _areas(provinces).in_text(name).area if "จังหวัด" in name else None
-        return Location(level=Level.LOCAL_GOVERNMENT, place=text, within=within)
+        return Location(level=LocationLevel.LOCAL_GOVERNMENT, place=text, within=within)
     best = Location(place=text)
     bilingual = _BILINGUAL.fullmatch(name)
     for spelling in bilingual.groups() if bilingual else (name,):
-        if larger_area := _above_province(spelling):
+        if larger_area := _locate_above_province(spelling):
             return larger_area
         if re.fullmatch(r"TH-?\d\d|\d{4}|\d{6}", spelling) or (levels[0] == PROVINCE and spelling.isdecimal()):
-            return of_code(spelling)
+            return locate_code(spelling)
         lookup = _areas(provinces).by_name(spelling, levels, district)
         if lookup.area and not lookup.doubt:
-            return of_code(lookup.area)
+            return locate_code(lookup.area)
         if lookup.area and lookup.doubt is Code.AREA_GUESSED:
-            best = of_code(lookup.area)._replace(guessed_from=text)
+            best = locate_code(lookup.area)._replace(guessed_from=text)
         elif lookup.area and not best.area:  # an unknown tambon in a known district
             best = Location(place=text, within=lookup.area)
     return best
@@ -141,7 +151,7 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
 def locate_region(text: str) -> Location:
     """Return the area that a cell below the heading "region" names, where `เหนือ` is short for `ภาคเหนือ`."""
     if text.isdecimal():
-        return Location(level=Level.REGION, place=text)
+        return Location(level=LocationLevel.REGION, place=text)
     region = locate(f"ภาค{text}", (PROVINCE,), ())
     return region if region.is_certain else locate(text, (PROVINCE,), ())
 
@@ -170,84 +180,88 @@ def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | No
 
 def _split_area(text: str) -> tuple[str, Location | None]:
     """Split a name into its measure and the area at its end, if it has one."""
-    match = _AT_END.search(text[:_LONGEST])
+    match = _TRAILING_AREA.search(text[:_MAX_TEXT_LENGTH])
     if match is None:
         return text, None
     measure = text[: match.start()]
     name = match["name"]
     if name == "จังหวัด":
         return measure, None
-    location = Location(level=Level.REGION, place=name) if _AROUND.fullmatch(name) else locate(name, (PROVINCE,), ())
+    location = (
+        Location(level=LocationLevel.REGION, place=name)
+        if _UNNAMED_LARGER_AREA.fullmatch(name)
+        else locate(name, (PROVINCE,), ())
+    )
     return (measure, location) if location.is_certain else (text, None)
 
 
-def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
+def area_in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     """Return the smallest area that a title or the name of a sheet mentions."""
     alone = locate(text, (DISTRICT, PROVINCE), provinces)
-    if alone.is_certain and alone.level is not Level.LOCAL_GOVERNMENT and any(map(str.isalpha, text)):
+    if alone.is_certain and alone.level is not LocationLevel.LOCAL_GOVERNMENT and any(map(str.isalpha, text)):
         return alone
     text = canonical(text)
     plain = plain_heading(text)
     group = max((name for name in _group_names() if not name.isascii() and name in plain), key=len, default="")
     if "กลุ่มจังหวัด" in text:
-        return of_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
+        return locate_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
     lookup = _areas(provinces).in_text(text, may_be_bare=False)
     if not lookup.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
         lookup = _areas((other,)).in_text(text, may_be_bare=False)
     if lookup.area and (lookup.doubt is not Code.AREA_GUESSED or full_name(lookup.area).split(".")[-1] in text):
-        return of_code(lookup.area)
-    words = re.findall(r"[ก-๙]+|[a-z]+", CALLED.sub(" ", text[: 2 * _LONGEST]), re.IGNORECASE)
+        return locate_code(lookup.area)
+    words = re.findall(r"[ก-๙]+|[a-z]+", AREA_PREFIX.sub(" ", text[: 2 * _MAX_TEXT_LENGTH]), re.IGNORECASE)
     phrases = {
         " ".join(words[start : start + 1 + extra_words])
         for start in range(len(words))
-        for extra_words in range(_LONGEST_NAME)
+        for extra_words in range(_MAX_NAME_WORDS)
     }
     codes = {code for phrase in phrases if (code := province_code(phrase))}
     if len(codes) == 1 and not re.search("ไม่รวม|ยกเว้น|ปริมณฑล|exclud", text):
-        return of_code(codes.pop())
+        return locate_code(codes.pop())
     regions = [
         phrase for phrase in phrases if phrase.lower().endswith(" region") and plain_heading(phrase) in _group_names()
     ]
     if group := group or plain_heading(max(regions, key=len, default="")):
-        return of_code(_group_names()[group])
-    return of_code(NATION) if _NATION_IN_TITLE.search(text) else None
+        return locate_code(_group_names()[group])
+    return locate_code(NATION) if _NATION_IN_TITLE.search(text) else None
 
 
 @lru_cache(maxsize=4_096)
 def province_in(text: str) -> Location:
     """Return the one province that the name of an office mentions, as in `สพป.ลำปาง เขต 1`."""
     codes = {code for code in members_of(NATION) if full_name(code).removeprefix("จ.") in text}
-    return of_code(codes.pop()) if len(codes) == 1 else Location(place=text)
+    return locate_code(codes.pop()) if len(codes) == 1 else Location(place=text)
 
 
-def made_of(parts: Collection[Location]) -> Location | None:
+def combined_area(parts: Collection[Location]) -> Location | None:
     """Return the area that a total of these areas represents, if there is one."""
     provinces = {part.province for part in parts if part.province}
-    regions = {part for part in parts if part.level is Level.REGION}
-    if len(provinces) >= _NEARLY_ALL or len(regions) >= _FEWEST_REGIONS:
-        return of_code(NATION)
+    regions = {part for part in parts if part.level is LocationLevel.REGION}
+    if len(provinces) >= _MIN_PROVINCES_FOR_NATION or len(regions) >= _MIN_REGIONS_FOR_NATION:
+        return locate_code(NATION)
     if len(provinces) == 1 and not regions:
-        return of_code(provinces.pop())
-    return next((of_code(code) for code, (_level, members) in _groups().items() if members == provinces), None)
+        return locate_code(provinces.pop())
+    return next((locate_code(code) for code, (_level, members) in _groups().items() if members == provinces), None)
 
 
 def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
     """Return the area that some provinces make up. If there is none, the first and last of them name a place."""
-    are_provinces = len(parts) > 1 and all(part.level is Level.PROVINCE for part in parts)
-    if are_provinces and (area := made_of(parts)):
+    are_provinces = len(parts) > 1 and all(part.level is LocationLevel.PROVINCE for part in parts)
+    if are_provinces and (area := combined_area(parts)):
         return area
     ends = dict.fromkeys(part.place or full_name(part.area or "") for part in (*parts[:1], *parts[-1:]))
-    return Location(level=Level.REGION, place=f"{label} {' – '.join(ends)}".strip())
+    return Location(level=LocationLevel.REGION, place=f"{label} {' – '.join(ends)}".strip())
 
 
-def _above_province(name: str) -> Location | None:
+def _locate_above_province(name: str) -> Location | None:
     """Return the nation, region or cluster with this name, or None."""
     plain = plain_heading(name)
     if _NATION_ALONE.fullmatch(plain):
-        return of_code(NATION)
+        return locate_code(NATION)
     if code := _group_names().get(plain):
-        return of_code(code)
-    return Location(level=Level.REGION, place=name) if _OTHER_REGION.fullmatch(plain) else None
+        return locate_code(code)
+    return Location(level=LocationLevel.REGION, place=name) if _OTHER_REGION.fullmatch(plain) else None
 
 
 @lru_cache(maxsize=128)
@@ -256,9 +270,9 @@ def _areas(provinces: tuple[str, ...]) -> Areas:
 
 
 @cache
-def _groups() -> dict[str, tuple[Level, set[str]]]:
+def _groups() -> dict[str, tuple[LocationLevel, set[str]]]:
     """Return the level and the member provinces of the nation and of each region and cluster, by code."""
-    groups: dict[str, tuple[Level, set[str]]] = {}
+    groups: dict[str, tuple[LocationLevel, set[str]]] = {}
     for row in province_rows():
         codes = (NATION, region_code(row["region_en"]), row["cluster_code"])
         for code, level in zip(codes, ABOVE_PROVINCE, strict=True):

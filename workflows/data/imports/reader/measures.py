@@ -14,16 +14,16 @@ from workflows.data.imports.reader.locations import locate
 from workflows.data.imports.reader.periods import (
     FISCAL,
     NO_PERIOD,
-    Period,
+    ParsedPeriod,
     begins_with_period,
-    combined,
+    combine_periods,
     split_period,
     split_span,
     without_months,
 )
 from workflows.imports.readers.non_data_rows import is_note
-from workflows.imports.readers.sheets import narrow
-from workflows.imports.readers.values.amounts import says_nothing, scale_of
+from workflows.imports.readers.sheets import normalize_full_width
+from workflows.imports.readers.values.amounts import is_blank_cell, scale_of
 from workflows.imports.readers.values.areas import PROVINCE, is_province
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
@@ -52,7 +52,7 @@ _MARK: Final = re.compile(
     rf"|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
     re.IGNORECASE,
 )
-_IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
+_MARK_IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
 _AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
 _EDITION: Final = re.compile(
@@ -65,20 +65,20 @@ _EDITION: Final = re.compile(
 _FORECAST: Final = re.compile("พยากรณ์|คาดการณ์|ประมาณการ|forecast", re.IGNORECASE)
 _AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
 _FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")
-_ASIDE: Final = re.compile(r"\(([^()]*)\)")
+_PARENTHESES: Final = re.compile(r"\(([^()]*)\)")
 _BASE_YEAR: Final = re.compile(
     r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
     re.IGNORECASE,
 )
-_OF_AREA: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
+_AREA_MENTION: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
 _UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
-_TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
+_MULTIPLIER: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
 _PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
 _RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
 RANK: Final = re.compile(r"(?:อันดับ|ลำดับ)(?:ที่)?|rank(?:ing)?", re.IGNORECASE)
-_LONGEST: Final = 500
+_MAX_TEXT_LENGTH: Final = 500
 PERCENT: Final = "ร้อยละ"
-ALWAYS: Final = "p"
+PROVISIONAL_MARK: Final = "p"
 """The mark that needs no note to mean provisional."""
 ESTIMATE: Final = "e"
 _ESTIMATED: Final = frozenset({ESTIMATE, "estimate", "ประมาณการ", "คาดการณ์"})
@@ -90,19 +90,19 @@ class Title:
 
     measure: str | None = None
     unit: str | None = None
-    period: Period = NO_PERIOD
+    period: ParsedPeriod = NO_PERIOD
     span: str = ""
     """The part of the year that the values cover."""
     lines: tuple[str, ...] = ()
     """The text of each line without areas, periods and units. `measure` is one of these lines."""
-    doubt: Period = NO_PERIOD
+    doubt: ParsedPeriod = NO_PERIOD
     """Another period that may be meant."""
     is_edition: bool = False
     """Whether the title says when the table was made."""
     is_forecast: bool = False
     """Whether the title calls the values of its year a forecast or an estimate."""
 
-    def over(self, other: Title) -> Title:
+    def with_fallback(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
         dated = self if any(self.period) else other
         named = self if self.measure else other
@@ -111,7 +111,7 @@ class Title:
 
 def split_unit(text: str) -> tuple[str, str | None]:
     """Split a text into its other words and the unit that it names, such as `(บาท)` or `หน่วย: ไร่`."""
-    match = _UNIT.search(narrow(text[:_LONGEST]))
+    match = _UNIT.search(normalize_full_width(text[:_MAX_TEXT_LENGTH]))
     if match is None:
         return text, None
     return " ".join(f"{text[: match.start()]} {text[match.end() :]}".split()), match["called"] or match["known"]
@@ -123,7 +123,7 @@ def shared_unit(values: Iterable[str]) -> str | None:
     for text in values:
         if match := _WITH_UNIT.fullmatch(text):
             units.add(match[1] or match[2])
-        elif not says_nothing(text):
+        elif not is_blank_cell(text):
             return None
     return units.pop() if len(units) == 1 else None
 
@@ -131,7 +131,7 @@ def shared_unit(values: Iterable[str]) -> str | None:
 @lru_cache(maxsize=256)
 def multiplier(unit: str | None) -> int:
     """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
-    match = _TIMES.match(unit or "")
+    match = _MULTIPLIER.match(unit or "")
     return scale_of(f"({match[0]} baht)") if match else 1
 
 
@@ -161,19 +161,19 @@ def is_unit(text: str) -> bool:
 
 def split_mark(text: str) -> tuple[str, str | None]:
     """Split a year or value into its text and its trailing footnote mark, if it has one."""
-    match = _MARK.search(text) if len(text) <= _LONGEST else None
+    match = _MARK.search(text) if len(text) <= _MAX_TEXT_LENGTH else None
     if match is None:
         return text, None
     if (match["word"] or match["sign"]).lower() in _ESTIMATED:
         return text[: match.start()], ESTIMATE
-    return text[: match.start()], ALWAYS if match["word"] or match["sign"].isalpha() else match["sign"]
+    return text[: match.start()], PROVISIONAL_MARK if match["word"] or match["sign"].isalpha() else match["sign"]
 
 
-def provisional(notes: Iterable[str]) -> set[str | int]:
+def provisional_marks(notes: Iterable[str]) -> set[str | int]:
     """Return the marks and the years that notes call provisional."""
-    marks: set[str | int] = {ALWAYS, ESTIMATE}
+    marks: set[str | int] = {PROVISIONAL_MARK, ESTIMATE}
     for note in notes:
-        first, *marked = _IN_NOTE.split(canonical(note))
+        first, *marked = _MARK_IN_NOTE.split(canonical(note))
         if re.search(_PROVISIONAL, first, re.IGNORECASE):
             marks.update(split_years(re.split("ณ |ที่มา", first)[0])[0])
         for mark, explanation in zip(marked[::2], marked[1::2], strict=True):
@@ -194,48 +194,48 @@ def read_titles(texts: Sequence[str]) -> Title:
     as_of = NO_PERIOD
     span = ""
     additions: list[str] = []
-    dated = _without_editions([canonical(text)[:_LONGEST] for text in texts])
+    dated = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
     for number, text in enumerate(dated.texts):
         rest, named_unit = split_unit(CONTINUED.sub("", text))
         unit = named_unit or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
-            as_of = Period(split_period(date[0])[0].year)
+            as_of = ParsedPeriod(split_period(date[0])[0].year)
         if not text or is_note([text]) or is_unit(text):
             continue
         table_prefix = _TABLE.match(rest)
         rest = rest[table_prefix.end() :] if table_prefix else rest
         base = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
-        period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
+        period = combine_periods(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
             span = months
             period = period if period.year else split_period(undated)[0]
-        rest, after = split_division(_closed(rest))
-        rest = _OF_AREA.sub(_without_area, rest).strip(" :,-")
+        rest, after = split_division(_repair_brackets(rest))
+        rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")
         is_publisher = is_office(rest) and not (table_prefix or named_unit or after is not None)
         if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
             after = " ".join(filter(None, (after, *split_division(ending[1]))))
-        additions += filter(None, [_addition(after or "")])
+        additions += filter(None, [_extra_title_words(after or "")])
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append(
                 (not rest.isascii(), bool(table_prefix or named_unit), number, " ".join([*rest.split(), *base]))
             )
-    period = period if period.year else combined(period, as_of)
+    period = period if period.year else combine_periods(period, as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
     measure = measure or next(iter(additions), None)
     lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
     return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of), dated.is_forecast)
 
 
-def _closed(text: str) -> str:
+def _repair_brackets(text: str) -> str:
     """Repair the brackets of a title from which a date was removed."""
     return re.sub(r"\( ?\)", "", text.rstrip() + ")" * (text.count("(") - text.count(")")))
 
 
-def _addition(text: str) -> str:
+def _extra_title_words(text: str) -> str:
     """Return what a title says after its division or date, besides areas, periods and the status of its values."""
-    text = _OF_AREA.sub(_without_area, split_span(text)[0])
+    text = _AREA_MENTION.sub(_without_area, split_span(text)[0])
     parts = ((word, _FILLER.sub("", word)) for word in re.split(r"[\s:,()]+", text))
     words = " ".join(word for word, core in parts if core.isdecimal() or (core and not _is_area(core)))
     words = re.sub(r"^(?:ของ|และ|[\s./-])+|[\s/-]+$", "", words)
@@ -243,16 +243,16 @@ def _addition(text: str) -> str:
     return " ".join(words.split()) if (is_thai or words.isupper()) and not _is_area(words) else ""
 
 
-class _Dated(NamedTuple):
+class _CleanedTitles(NamedTuple):
     """Title lines without the dates of their edition. The other fields are those of `Title`."""
 
     texts: list[str]
-    doubt: Period
+    doubt: ParsedPeriod
     is_edition: bool
     is_forecast: bool
 
 
-def _without_editions(texts: Sequence[str]) -> _Dated:
+def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
     """Remove the dates that are not the period of the values, such as the round of a forecast.
 
     A date belongs to the edition if words such as `ปรับปรุง` (revised) introduce it. A date is doubtful if it is
@@ -265,7 +265,7 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
     for number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
-        bracketed = [match.span() for match in _ASIDE.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
+        bracketed = [match.span() for match in _PARENTHESES.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
         editions = [match for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
         separate = [*bracketed, *_second_date(text)]
         for start, end in [
@@ -295,11 +295,11 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
                 doubt = period
             elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate)):
                 cleaned[number] = rest if (start, end) in separate else without_months(text)
-                doubt = combined(period, Period(min(years)))
+                doubt = combine_periods(period, ParsedPeriod(min(years)))
             else:
                 continue
             break
-    return _Dated(cleaned, doubt, is_edition, is_forecast)
+    return _CleanedTitles(cleaned, doubt, is_edition, is_forecast)
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:

@@ -7,7 +7,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.data.states import Missing
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 _REASONS: Final = {
     Missing.PENDING: r"(?:รอ(?![บง])|อยู่(?:ใน)?ระหว่าง|กำลัง|ยังไม่(?:ได้)?(?:ประกาศ|เผยแพร่|ประมวล|ออก|สรุป))\D*|pending",
@@ -18,7 +18,7 @@ _REASONS: Final = {
 
 def missing_reason(text: str) -> Missing | None:
     """Return why a cell has no number, or None if its text is unreadable."""
-    if says_nothing(text):
+    if is_blank_cell(text):
         return Missing.NO_DATA
     plain = canonical(text).lower().strip("()")
     return next((reason for reason, pattern in _REASONS.items() if re.fullmatch(pattern, plain)), None)

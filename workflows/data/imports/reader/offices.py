@@ -11,9 +11,9 @@ from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Final
 
-from workflows.data.imports.reader.locations import Level, Location
-from workflows.data.imports.reader.series import OF_AREA, Run
-from workflows.imports.readers.findings import Code, Finding
+from workflows.data.imports.reader.locations import Location, LocationLevel
+from workflows.data.imports.reader.series import AREA_PART_DIMENSION, ValueRow
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.values.areas import full_name
 
 WITHOUT_LOCAL: Final = "ไม่รวมท้องถิ่น"
@@ -23,14 +23,16 @@ _OWN_REGISTER: Final = "ท้องถิ่น"
 
 
 def with_office_parts(
-    rows: list[Run], findings: list[Finding], incomplete: Collection[str | None], *, lists_offices: bool
-) -> list[Run]:
+    rows: list[ValueRow], findings: list[ReaderFinding], incomplete: Collection[str | None], *, lists_offices: bool
+) -> list[ValueRow]:
     """Mark the districts and tambons whose figures leave out a local government, except in `incomplete` provinces."""
     locations = {row.subject.location for row in rows}
-    local = {location for location in locations if location.level is Level.LOCAL_GOVERNMENT and not location.area}
+    local = {
+        location for location in locations if location.level is LocationLevel.LOCAL_GOVERNMENT and not location.area
+    }
     if not local and not lists_offices:
         return rows
-    by_province: defaultdict[str | None, list[Run]] = defaultdict(list)
+    by_province: defaultdict[str | None, list[ValueRow]] = defaultdict(list)
     for row in rows:
         by_province[row.subject.location.province].append(row)
     with_register = {location.province for location in local if (location.place or "").startswith(_OWN_REGISTER)}
@@ -44,31 +46,33 @@ def with_office_parts(
             and (are_whole is False or (are_whole is None and has_register_labels))
         ):
             partial.add(province)
-    shared = {_tambon_of(location) for location in locations if location.level is Level.TAMBON and not location.area}
+    shared = {
+        _tambon_of(location) for location in locations if location.level is LocationLevel.TAMBON and not location.area
+    }
     parts = {
         location
         for location in locations
         if location.area
         and location.province in partial
-        and (location.level is Level.DISTRICT or _tambon_of(location) in shared)
+        and (location.level is LocationLevel.DISTRICT or _tambon_of(location) in shared)
     }
     if first := next((row for row in rows if row.subject.location in parts), None):
-        findings.append(Finding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
+        findings.append(ReaderFinding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
     return [_as_part(row) if row.subject.location in parts else row for row in rows]
 
 
-def _are_districts_whole(rows: Sequence[Run], *, lists_offices: bool) -> bool | None:
+def _are_districts_whole(rows: Sequence[ValueRow], *, lists_offices: bool) -> bool | None:
     """Return whether a province's districts add up to it without its local governments. None means no evidence."""
-    sums: defaultdict[object, defaultdict[Level | None, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
+    sums: defaultdict[object, defaultdict[LocationLevel | None, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
     for subject, figures in rows:
         level = subject.location.level
-        for figure in figures if level is not Level.TAMBON else ():
+        for figure in figures if level is not LocationLevel.TAMBON else ():
             sums[subject.measure, subject.unit, figure.period][level] += figure.value or 0
     votes_for_whole = votes_for_partial = 0
     for levels in sums.values():
-        whole = levels[Level.PROVINCE]
-        districts = levels[Level.DISTRICT]
-        local = levels[Level.LOCAL_GOVERNMENT]
+        whole = levels[LocationLevel.PROVINCE]
+        districts = levels[LocationLevel.DISTRICT]
+        local = levels[LocationLevel.LOCAL_GOVERNMENT]
         if not whole or not districts:
             continue
         if whole == districts or (abs(whole - districts) <= _ROUNDING * whole < local):
@@ -85,10 +89,10 @@ def _tambon_of(location: Location) -> tuple[str | None, str]:
     return location.province, name.removeprefix("ตำบล").removeprefix("ต.")
 
 
-def _as_part(row: Run) -> Run:
+def _as_part(row: ValueRow) -> ValueRow:
     """Add `WITHOUT_LOCAL` to the measure and the dimensions of a row."""
     subject = row.subject
     measure = subject.measure and f"{subject.measure} {WITHOUT_LOCAL}"
     dimensions = dict(subject.dimensions)
-    dimensions[OF_AREA] = f"{dimensions.get(OF_AREA, '')} {WITHOUT_LOCAL}".strip()
-    return Run(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), row.figures)
+    dimensions[AREA_PART_DIMENSION] = f"{dimensions.get(AREA_PART_DIMENSION, '')} {WITHOUT_LOCAL}".strip()
+    return ValueRow(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), row.figures)

@@ -8,12 +8,12 @@ from itertools import pairwise, zip_longest
 from typing import Final
 
 from workflows.data.imports.reader.measures import split_mark
-from workflows.data.imports.reader.periods import Period, split_period
+from workflows.data.imports.reader.periods import ParsedPeriod, split_period
 from workflows.imports.readers.page_headers import heading_cells
-from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.values.amounts import read_number
 
-_LONGEST_STEP: Final = 10  # the gap between two censuses
+_MAX_YEAR_GAP: Final = 10  # the gap between two censuses
 
 
 def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet, list[int]]:
@@ -26,10 +26,10 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
         return sheet, []
     headings = [_texts(row) for row in header]
     known = {value for row in header for value in row.values if value is not None}
-    known |= {shown(value) for value in known}
+    known |= {format_cell_value(value) for value in known}
     start = min((position for row in header for position in _periods(row)), default=0)
     top = header[-1].number
-    rows: list[Row] = []
+    rows: list[SheetRow] = []
     left_out: list[int] = []
     index = 0
     while index < len(sheet.rows):
@@ -47,7 +47,8 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
         elif _repeats(block, headings):
             below = sheet.rows[index + len(header) : index + len(header) + 1]
             rows += [
-                _completed(repeated, first, [*block, *below]) for repeated, first in zip(block, header, strict=True)
+                _fill_blank_headings(repeated, first, [*block, *below])
+                for repeated, first in zip(block, header, strict=True)
             ]
             index += len(header) - 1
         elif not _is_in_other_header(sheet, index) and any(_repeats([row], [texts]) for texts in headings):
@@ -58,26 +59,26 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
     return (sheet if rows == sheet.rows else replace(sheet, rows=rows)), left_out
 
 
-def _texts(row: Row) -> dict[int, str]:
+def _texts(row: SheetRow) -> dict[int, str]:
     return dict(heading_cells(row))
 
 
-def _periods(row: Row) -> dict[int, Period]:
+def _periods(row: SheetRow) -> dict[int, ParsedPeriod]:
     """Return the cells that are nothing but a period."""
     cells = {
-        position: split_period(split_mark(shown(value))[0])
+        position: split_period(split_mark(format_cell_value(value))[0])
         for position, value in enumerate(row.values)
         if value is not None
     }
     return {position: period for position, (period, rest) in cells.items() if any(period) and not rest}
 
 
-def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
+def _continues(rows: Sequence[SheetRow], header: Sequence[SheetRow]) -> bool:
     """Return whether rows repeat a header with different periods."""
     if len(rows) != len(header):
         return False
-    before: list[Period] = []
-    after: list[Period] = []
+    before: list[ParsedPeriod] = []
+    after: list[ParsedPeriod] = []
     has_words = False
     for row, first in zip(rows, header, strict=True):
         old = _periods(first)
@@ -95,7 +96,7 @@ def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
     return not {*after} <= {*before} and (has_words or _are_next_years(after, before))
 
 
-def _are_next_years(periods: Sequence[Period], before: Sequence[Period]) -> bool:
+def _are_next_years(periods: Sequence[ParsedPeriod], before: Sequence[ParsedPeriod]) -> bool:
     """Return whether numbers are years, and not values that look like years.
 
     Years are close to those of the previous header and advance in the same direction.
@@ -105,17 +106,17 @@ def _are_next_years(periods: Sequence[Period], before: Sequence[Period]) -> bool
     if len(new) == 1:
         return new[0] - old[-1] in steps
     is_regular = all(later - year in steps or later - year == 1 for year, later in pairwise(new))
-    return is_regular and min(abs(year - other) for year in new for other in old) <= _LONGEST_STEP
+    return is_regular and min(abs(year - other) for year in new for other in old) <= _MAX_YEAR_GAP
 
 
-def _with_labels(row: Row, first: Row, start: int) -> Row:
+def _with_labels(row: SheetRow, first: SheetRow, start: int) -> SheetRow:
     """Fill the blank cells to the left of the periods."""
     cells = zip_longest(row.values, first.values[:start])
     values: list[Value] = [heading if cell is None else cell for cell, heading in cells]
-    return row if values == list(row.values) else Row(row.number, values)
+    return row if values == list(row.values) else SheetRow(row.number, values)
 
 
-def _repeats(rows: Sequence[Row], headings: Sequence[Mapping[int, str]]) -> bool:
+def _repeats(rows: Sequence[SheetRow], headings: Sequence[Mapping[int, str]]) -> bool:
     """Return whether rows have several filled cells, all of which equal the header in the same column."""
     texts = [_texts(row) for row in rows]
     is_same = all(cells.items() <= first.items() for cells, first in zip(texts, headings, strict=False))
@@ -128,13 +129,13 @@ def _is_in_other_header(sheet: Sheet, index: int) -> bool:
     return not all(_has_values(row) for row in near)
 
 
-def _has_values(row: Row) -> bool:
+def _has_values(row: SheetRow) -> bool:
     """Return whether a row has numbers. A lone cell, such as a page number, counts too, as a separator."""
     filled = [value for value in row.values if value is not None]
     return len(filled) == 1 or any(read_number(value) is not None for value in filled[1:])
 
 
-def _completed(row: Row, first: Row, nearby_rows: Sequence[Row]) -> Row:
+def _fill_blank_headings(row: SheetRow, first: SheetRow, nearby_rows: Sequence[SheetRow]) -> SheetRow:
     """Fill the blank cells of the columns that the page uses."""
     width = max(
         position
@@ -145,4 +146,4 @@ def _completed(row: Row, first: Row, nearby_rows: Sequence[Row]) -> Row:
     values: list[Value] = [
         heading if cell is None else cell for cell, heading in zip_longest(row.values, first.values[:width])
     ]
-    return row if values == list(row.values) else Row(row.number, values)
+    return row if values == list(row.values) else SheetRow(row.number, values)

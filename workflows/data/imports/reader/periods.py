@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from workflows.core.thai import MONTHS, canonical
 from workflows.imports.readers.values.dates import month_of, read_date
-from workflows.imports.readers.values.years import CALLED, read_typed_year, split_years
+from workflows.imports.readers.values.years import YEAR_PREFIX, read_typed_year, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
@@ -34,7 +34,7 @@ _YYYY: Final = r"(?P<year>(?:19|20|25)\d\d)"
 _NUMERIC: Final = (re.compile(rf"{_YYYY}(?:[-/mM]|(?=\d\d$)){_MM}"), re.compile(rf"{_MM}[-/]{_YYYY}"))
 _REGISTRY: Final = re.compile(rf"(?P<year>[3-9]\d)(?=\d\d$){_MM}")
 _DATE: Final = re.compile(r"\d{1,4}[-/.]\d\d?[-/.]\d\d|\d\d? ?[^\d(]{3,18}\d{2,4}$|\d{8}$")
-_FILLER: Final = re.compile(rf"(?:{CALLED}|[\s/_()-])*", re.IGNORECASE)
+_FILLER: Final = re.compile(rf"(?:{YEAR_PREFIX}|[\s/_()-])*", re.IGNORECASE)
 _SHORT_BUDDHIST_FROM: Final = 40
 _SPAN: Final = re.compile(
     rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{_MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
@@ -57,7 +57,7 @@ class Frequency(StrEnum):
     DAY = "day"
 
 
-class Period(NamedTuple):
+class ParsedPeriod(NamedTuple):
     """A period in the common era. A part that is not stated is 0."""
 
     year: int = 0
@@ -83,11 +83,11 @@ class Period(NamedTuple):
         return fiscal_year_of_month(self.year, self.month) if is_fiscal and self.year > 0 else self.year
 
 
-NO_PERIOD: Final = Period()
+NO_PERIOD: Final = ParsedPeriod()
 
 
 @lru_cache(maxsize=4_096)
-def combined(*parts: Period, is_fiscal: bool = False) -> Period:
+def combine_periods(*parts: ParsedPeriod, is_fiscal: bool = False) -> ParsedPeriod:
     """Join a year and a month or quarter from different cells. Earlier parts take precedence."""
     finest = next((part for part in parts if part.month), None) or next(
         (part for part in parts if part.quarter), NO_PERIOD
@@ -99,24 +99,25 @@ def combined(*parts: Period, is_fiscal: bool = False) -> Period:
 
 
 @lru_cache(maxsize=4_096)
-def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
+def split_period(text: str, *, month_first: bool = False) -> tuple[ParsedPeriod, str]:
     """Return the one period that a text names, and its other words. A range of months stays among the words."""
     text = canonical(text)
     if _DATE.match(text) and (day := read_date(text, month_first=month_first)):
-        return Period(day.year, 0, day.month, day.day), ""
+        return ParsedPeriod(day.year, 0, day.month, day.day), ""
     if date := _AS_OF.search(text):
         years_before, words_before = split_years(text[: date.start()])
         if years_before:
             year = years_before[0] if len(years_before) == 1 else 0
-            return Period(year), f"{words_before} {date[0]}".strip()
+            return ParsedPeriod(year), f"{words_before} {date[0]}".strip()
     for pattern in _NUMERIC:
         if match := pattern.fullmatch(text):
-            return Period(_year(match["year"]), month=int(match["month"])), ""
+            return ParsedPeriod(_parse_year(match["year"]), month=int(match["month"])), ""
     quarters = {
-        Period(_year(period_match["year"]), int(period_match["number"])) for period_match in _QUARTER.finditer(text)
+        ParsedPeriod(_parse_year(period_match["year"]), int(period_match["number"]))
+        for period_match in _QUARTER.finditer(text)
     }
     parts = quarters or {
-        Period(_year(period_match["year"]), month=month_of(period_match["name"].replace("ฏ", "ฎ")) or 0)
+        ParsedPeriod(_parse_year(period_match["year"]), month=month_of(period_match["name"].replace("ฏ", "ฎ")) or 0)
         for period_match in _MONTH.finditer(text)
     }
     part = NO_PERIOD
@@ -124,7 +125,9 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
         part = min(parts)
         text = (_QUARTER if quarters else _MONTH).sub(" ", text)
     years, rest = split_years(text)
-    period = combined(part, Period(years[0] if len(years) == 1 else 0), is_fiscal=bool(FISCAL.search(text)))
+    period = combine_periods(
+        part, ParsedPeriod(years[0] if len(years) == 1 else 0), is_fiscal=bool(FISCAL.search(text))
+    )
     return period, "" if any(period) and _FILLER.fullmatch(rest) else rest
 
 
@@ -140,7 +143,7 @@ def split_span(text: str) -> tuple[str, str]:
     rest = f"{text[: match.start()].strip()} {text[match.end() :].strip()}".strip()
     span = match[0]
     if match["year"] and not split_years(rest)[0]:
-        rest = f"{rest} {_year(match['year'])}".strip()
+        rest = f"{rest} {_parse_year(match['year'])}".strip()
     if match["first"]:
         is_whole = (month_of(match["last"]) or 0) % len(MONTHS) + 1 == month_of(match["first"])
         span = "" if is_whole else re.sub(r" ?\d+ ?", "", span)  # All years share the name.
@@ -157,34 +160,34 @@ def without_months(text: str) -> str:
     return " ".join(_MONTH.sub(" ", _QUARTER.sub(" ", text)).split())
 
 
-def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[Period, str]:
+def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[ParsedPeriod, str]:
     """Read a cell of a period column, where `3` is a month or quarter and `6512` is December 2565."""
     if match := _REGISTRY.fullmatch(text):
-        return Period(_year(f"25{match['year']}"), month=int(match["month"])), ""
+        return ParsedPeriod(_parse_year(f"25{match['year']}"), month=int(match["month"])), ""
     if QUARTERS.search(heading) and re.fullmatch(r"[1-4](?:/\d+)?", text):
         return split_period(f"Q{text}")
     if re.fullmatch(_MM, text) and not QUARTERS.search(heading):
-        return Period(month=int(text)), ""
+        return ParsedPeriod(month=int(text)), ""
     return split_period(text, month_first=month_first)
 
 
-def periods_of_dates(periods: Iterable[Period]) -> dict[Period, Period]:
+def periods_of_dates(periods: Iterable[ParsedPeriod]) -> dict[ParsedPeriod, ParsedPeriod]:
     """Map dates to the years or months that they represent, unless a month has several dates."""
     days = {period for period in periods if period.day}
     in_year = {(period.month, period.day) for period in days}
     if len(in_year) == 1 and (len(days) > 1 or in_year <= {(1, 1), (12, 31)}):
-        return {period: Period(period.year) for period in days}
+        return {period: ParsedPeriod(period.year) for period in days}
     months = {period: period._replace(day=0) for period in days}
     return months if len(set(months.values())) == len(days) else {}
 
 
-def runs_from_october(periods: Collection[Period]) -> bool:
+def is_in_fiscal_month_order(periods: Collection[ParsedPeriod]) -> bool:
     """Return whether the months of one year are listed from October into January, as in a fiscal year."""
     months = list(dict.fromkeys(period.month for period in periods if period.month))
     return months[:4] == [FIRST_FISCAL_MONTH, 11, 12, 1]
 
 
-def _year(digits: str | None) -> int:
+def _parse_year(digits: str | None) -> int:
     if digits and int(digits) < _SHORT_BUDDHIST_FROM:  # a short Common Era year, as in Jan-22
         return 2000 + int(digits)
     return read_typed_year(digits or "") or 0

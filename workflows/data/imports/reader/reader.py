@@ -21,48 +21,55 @@ from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import FIELDS, ISSUE, LABELS, MEASURE, PART, field_of, is_enough
-from workflows.data.imports.reader.locations import Level, compared_areas, locate
+from workflows.data.imports.reader.locations import LocationLevel, compared_areas, locate
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.page_headers import with_whole_headers
-from workflows.data.imports.reader.periods import Frequency, Period, split_period
-from workflows.data.imports.reader.rows import SheetReader
-from workflows.data.imports.reader.series import Figure, IndicatorLine, Run, build_series, group_duplicates
-from workflows.imports.readers.columns import Said
+from workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
+from workflows.data.imports.reader.rows import DataSheetReader
+from workflows.data.imports.reader.series import IndicatorLine, ValueCell, ValueRow, build_series, group_duplicates
+from workflows.imports.readers.columns import ColumnFields
 from workflows.imports.readers.figures import TABLE_TITLE, figures_kind, read_figures
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    get_chosen_value,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import with_said
-from workflows.imports.readers.pipeline.validation import NONE, VALUES
-from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, shown
-from workflows.imports.readers.tables import OF_YEAR, Table, guessed_tables, table_below
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.pipeline.layouts import with_heading_meanings
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 
 SUM = "sum"
 MEAN = "mean"
 LAST = "last"
 SKIP = "skip"
-_IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
+_PERIODS_PER_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
 _MEAN_DIGITS: Final = 4
 
 _BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
-_MOST_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
+_MAX_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
 _TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)
-_MOST_TITLES: Final = 5
-_SAMPLE: Final = 20
-_MAIN: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
-_ALL: Final = _MAIN | {"ตะวันออก", "ตะวันตก"}
+_MAX_TITLE_ROWS: Final = 5
+_SAMPLE_ROWS: Final = 20
+_MAIN_REGIONS: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
+_ALL_REGIONS: Final = _MAIN_REGIONS | {"ตะวันออก", "ตะวันตก"}
 _REGION_SAMPLE: Final = 100  # rows
 
 
-def own_lines(
-    lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding], kind: str | None = None
+def drop_other_areas(
+    lines: Sequence[IndicatorLine], file: FileContext, findings: list[ReaderFinding], kind: str | None = None
 ) -> list[IndicatorLine]:
     """Remove the series of other areas, and replace the findings for their rows with a single one."""
     others = [line for line in lines if file.is_elsewhere(line.location)]
@@ -75,15 +82,15 @@ def own_lines(
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
     findings[:] = [finding for finding in findings if finding.at not in rows]
     names = {location.area or location.place for location in (*file.left_out, *(line.location for line in others))}
-    findings.append(Finding(code=Code.OTHER_AREAS, kind=kind, text=str(len(names))))
+    findings.append(ReaderFinding(code=Code.OTHER_AREAS, kind=kind, text=str(len(names))))
     provinces = {line.location.province for line in others}
     if not local_lines and len(provinces) == 1 and (province := provinces.pop()):
-        findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
+        findings.append(ReaderFinding(code=Code.OTHER_PROVINCE, text=full_name(province)))
     return local_lines
 
 
 def yearly_lines(
-    lines: Sequence[IndicatorLine], interpreter: Interpreter, findings: list[Finding]
+    lines: Sequence[IndicatorLine], interpreter: Interpreter, findings: list[ReaderFinding]
 ) -> list[IndicatorLine]:
     """Turn shorter periods into years as the user chooses. A yearly value that the file states takes precedence."""
     result = [line for line in lines if line.frequency is Frequency.YEAR]
@@ -92,37 +99,37 @@ def yearly_lines(
     for line in (line for line in lines if line.frequency is not Frequency.YEAR):
         key = (line.measure, line.unit, line.location)
         stated = yearly[key].values if key in yearly else {}
-        years: defaultdict[int, list[Figure]] = defaultdict(list)
+        years: defaultdict[int, list[ValueCell]] = defaultdict(list)
         for figure in (figure for figure in line.in_order() if figure.value is not None):
             year = figure.period.reporting_year(is_fiscal=line.is_fiscal)
             if stated.get(year) is None:
                 years[year].append(figure)
             else:
-                findings.append(Finding(code=Code.YEARLY_TOTAL_USED))
-        if not years or (method := _method(line, interpreter)) == SKIP:
+                findings.append(ReaderFinding(code=Code.YEARLY_TOTAL_USED))
+        if not years or (method := _ask_aggregation_method(line, interpreter)) == SKIP:
             continue
         for year, figures in years.items():
-            if method != LAST and len(figures) < _IN_A_YEAR[line.frequency]:
+            if method != LAST and len(figures) < _PERIODS_PER_YEAR[line.frequency]:
                 incomplete.add(year)
                 continue
             if key not in yearly:
                 yearly[key] = replace(line, frequency=Frequency.YEAR, figures={})
                 result.append(yearly[key])
-            yearly[key].figures[Period(year)] = _of_year(year, figures, method)
+            yearly[key].figures[ParsedPeriod(year)] = _aggregate_year(year, figures, method)
     if years_text := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
-        findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=years_text))
+        findings.append(ReaderFinding(code=Code.INCOMPLETE_YEAR, text=years_text))
     return result
 
 
-def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
+def _ask_aggregation_method(line: IndicatorLine, interpreter: Interpreter) -> str:
     """Ask how to get a yearly value, once for amounts and once for rates, which must not be added."""
     subject, method = ("amounts", SUM) if is_additive(line) else ("rates", MEAN)
     is_once_a_year = len({period[1:] for period in line.figures}) == 1
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.YEARLY_VALUE,
         subject=subject,
         value=LAST if is_once_a_year else method,
-        origin=Origin.ASSUMED,
+        origin=ChoiceOrigin.ASSUMED,
         source=CellRef(line.at.sheet, line.at.row),
         options=(SUM, MEAN, LAST, SKIP),
     )
@@ -130,12 +137,12 @@ def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
     return interpreter.ask(proposal, "yearly_value" if name else "yearly_value_unnamed", measure=name or "").value
 
 
-def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
+def _aggregate_year(year: int, figures: Sequence[ValueCell], method: str) -> ValueCell:
     used = figures[-1:] if method == LAST else figures
     value = sum((figure.value for figure in used if figure.value), Decimal(0))
     value = Decimal(f"{value / len(used):.{_MEAN_DIGITS}f}") if method == MEAN else value
     return used[0]._replace(
-        period=Period(year), value=value, is_provisional=any(figure.is_provisional for figure in used)
+        period=ParsedPeriod(year), value=value, is_provisional=any(figure.is_provisional for figure in used)
     )
 
 
@@ -144,18 +151,18 @@ class IndicatorList:
     """The series of a file, the findings about them, and how the file was read."""
 
     lines: Sequence[IndicatorLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
     interpretation: Interpretation
     tables: Sequence[TableFacts] = ()
 
 
 @collector_paused()
 def read_indicators(
-    content: bytes | Opened,
+    content: bytes | OpenedFile,
     *,
     province: str,
     members: Collection[str] = (),
-    said: Said | None = None,
+    said: ColumnFields | None = None,
     choices: Choices | None = None,
     for_plan: bool = False,
     without_subject: Collection[str] = (),
@@ -173,17 +180,17 @@ def read_indicators(
     table_kind = replace(TABLES, fields=(*FIELDS, ISSUE)) if for_plan else TABLES
     passes: list[tuple[Sequence[IndicatorLine], Sequence[TableFacts]]] = []
 
-    def read(opened: Opened, interpreter: Interpreter) -> Reading[IndicatorLine]:
+    def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[IndicatorLine]:
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
         file.without_subject = without_subject
-        other_provinces_choice = chosen(interpreter.given, Aspect.OTHER_PROVINCES) or other_provinces
+        other_provinces_choice = get_chosen_value(interpreter.user_choices, Aspect.OTHER_PROVINCES) or other_provinces
         file.is_only_own = for_plan or other_provinces_choice == "skip"
 
-        def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[Run]:
+        def read_sheet(sheet: Sheet, tables: list[SheetTable], findings: list[ReaderFinding]) -> list[ValueRow]:
             is_only_table = len(tables) == sum(bool(other_sheet.rows) for other_sheet in opened.sheets) == 1
-            sheet_findings: list[Finding] = []
-            rows = list(SheetReader(sheet, file, sheet_findings, is_only_table=is_only_table).runs(tables))
+            sheet_findings: list[ReaderFinding] = []
+            rows = list(DataSheetReader(sheet, file, sheet_findings, is_only_table=is_only_table).read_values(tables))
             if _is_understood(rows, for_plan=for_plan):
                 findings += sheet_findings
                 return rows
@@ -194,25 +201,27 @@ def read_indicators(
         lines = build_series(file.with_default_area(rows), findings)
         partly_read = {location.province for location in file.left_out}  # The parts of their totals were not all read.
         checkable = [
-            line for line in lines if line.location.level is Level.PROVINCE or line.location.province not in partly_read
+            line
+            for line in lines
+            if line.location.level is LocationLevel.PROVINCE or line.location.province not in partly_read
         ]
         findings += check_values(checkable, interpreter)
         if for_plan:
-            lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
+            lines = yearly_lines(drop_other_areas(lines, file, findings), interpreter, findings)
             lines = [replace(line, issue=file.issues.get(line.at, "")) for line in lines]
         elif _skips_other_provinces(lines, file, other_provinces):
-            lines = own_lines(lines, file, findings, kind="chosen")
-        lines = _named(lines, interpreter, findings, is_required=for_plan)
+            lines = drop_other_areas(lines, file, findings, kind="chosen")
+        lines = _name_unnamed_series(lines, interpreter, findings, is_required=for_plan)
         passes.append((lines, file.tables))
         return Reading(lines, group_duplicates(findings))
 
     source = open_file(content) if isinstance(content, bytes) else content
-    reading = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
+    reading = interpret(source, with_heading_meanings(source, TABLES, said, choices), read, keeps_status=True)
     tables = next(tables for lines, tables in passes if lines is reading.lines)
     return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)
 
 
-def _is_understood(rows: Sequence[Run], *, for_plan: bool) -> bool:
+def _is_understood(rows: Sequence[ValueRow], *, for_plan: bool) -> bool:
     """Return False if many cells that were taken for values hold text or nothing, and few hold numbers.
 
     A plan may list its indicators before it has any values.
@@ -221,9 +230,9 @@ def _is_understood(rows: Sequence[Run], *, for_plan: bool) -> bool:
     numbers = sum(figure.value is not None for figure in figures)
     texts = Counter(figure.text for figure in figures if figure.value is None)
     unreadable = sum(count for text, count in texts.items() if missing_reason(text) is None)
-    if unreadable > _MOST_UNREADABLE:
+    if unreadable > _MAX_UNREADABLE:
         return numbers >= unreadable
-    return bool(numbers) or for_plan or len(rows) <= _MOST_UNREADABLE
+    return bool(numbers) or for_plan or len(rows) <= _MAX_UNREADABLE
 
 
 def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, proposal: str) -> bool:
@@ -233,32 +242,34 @@ def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, pr
     if not is_mixed and not file.left_out:
         return False
     aspect = Aspect.OTHER_PROVINCES
-    choice = Choice(aspect=aspect, value=proposal, origin=Origin.ASSUMED, options=VALUES[aspect])
+    choice = InterpretationChoice(
+        aspect=aspect, value=proposal, origin=ChoiceOrigin.ASSUMED, options=ALLOWED_VALUES[aspect]
+    )
     return file.interpreter.decide(choice).value == "skip"
 
 
-def _named(
-    lines: list[IndicatorLine], interpreter: Interpreter, findings: list[Finding], *, is_required: bool
+def _name_unnamed_series(
+    lines: list[IndicatorLine], interpreter: Interpreter, findings: list[ReaderFinding], *, is_required: bool
 ) -> list[IndicatorLine]:
     """Let the user name the measure of each sheet that does not name it."""
     names = {}
     for sheet, place in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
         source = CellRef(sheet, place.row, 0)
-        proposal = Choice(
-            aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=Origin.ASSUMED, source=source
+        proposal = InterpretationChoice(
+            aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=ChoiceOrigin.ASSUMED, source=source
         )
         name = (interpreter.ask(proposal, "measure_unstated") if is_required else interpreter.decide(proposal)).value
         if name and name != NONE:
             names[sheet] = name
         else:
-            findings.append(Finding(code=Code.MISSING, at=place, field=MEASURE))
+            findings.append(ReaderFinding(code=Code.MISSING, at=place, field=MEASURE))
     return [
         line if line.measure else replace(line, measure=names.get(line.at.sheet), name=names.get(line.at.sheet))
         for line in lines
     ]
 
 
-def _detect(sheet: Sheet) -> list[Table]:
+def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     """Find the tables of a sheet, after joining split titles and completing repeated page headers."""
     sheet = _with_joined_titles(sheet)
     tables = _find_tables(sheet)
@@ -274,17 +285,17 @@ def _detect(sheet: Sheet) -> list[Table]:
 def _with_joined_titles(sheet: Sheet) -> Sheet:
     """Join a title whose number, subject and year have their own cells, so that it is not taken for headings."""
 
-    def joined(row: Row) -> Row:
+    def joined(row: SheetRow) -> SheetRow:
         first = row.values[0]
         if not isinstance(first, str) or not _TABLE_NUMBER.fullmatch(first.strip()):
             return row
-        return Row(row.number, [" ".join(shown(value) for value in row.values if value is not None)])
+        return SheetRow(row.number, [" ".join(format_cell_value(value) for value in row.values if value is not None)])
 
     rows = list(map(joined, sheet.rows))
     return sheet if rows == sheet.rows else replace(sheet, rows=rows)
 
 
-def _find_tables(sheet: Sheet) -> list[Table]:
+def _find_tables(sheet: Sheet) -> list[SheetTable]:
     """Find tables by their headings, or else by guessing. Tables that are side by side are separated."""
     tables = _BY_HEADINGS.detect(sheet)
     if not tables:
@@ -295,7 +306,7 @@ def _find_tables(sheet: Sheet) -> list[Table]:
         return _with_titles(sheet, tables)
     side_tables = []
     for start, stop in pairwise([0, *starts, max(len(row.values) for row in sheet.rows)]):
-        rows = (Row(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
+        rows = (SheetRow(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
         side = replace(sheet, rows=[row for row in rows if any(value is not None for value in row.values)])
         side_tables += [
             replace(table, sheet=sheet, span=range(start, stop))
@@ -304,7 +315,7 @@ def _find_tables(sheet: Sheet) -> list[Table]:
     return side_tables
 
 
-def _with_whole_header(table: Table) -> Table:
+def _with_whole_header(table: SheetTable) -> SheetTable:
     """Extend a guessed header row to the rows above and below it that share its heading of the labels."""
     rows = {row.number: row.values for row in table.sheet.rows}
     first = table.header_rows[0]
@@ -312,7 +323,7 @@ def _with_whole_header(table: Table) -> Table:
 
     def is_header(number: int) -> bool:
         cells = [value for value in rows.get(number, ()) if value is not None]
-        return len(cells) > 1 and all(map(_is_text, cells)) and not TABLE_TITLE.match(shown(cells[0]))
+        return len(cells) > 1 and all(map(_is_text, cells)) and not TABLE_TITLE.match(format_cell_value(cells[0]))
 
     while rows[first][0] is None and is_header(first - 1):
         first -= 1
@@ -321,15 +332,15 @@ def _with_whole_header(table: Table) -> Table:
     return table_below(table.sheet, field_of, range(first, last + 1))
 
 
-def _further_label_columns(tables: Sequence[Table]) -> list[int]:
+def _further_label_columns(tables: Sequence[SheetTable]) -> list[int]:
     """Return where further tables begin beside the first: at labels after which the years start again."""
     years = {
         column.at: column.field
         for table in tables
         for column in table.columns
-        if (column.field or "").startswith(OF_YEAR)
+        if (column.field or "").startswith(YEAR_FIELD_PREFIX)
     }
-    rows = tables[0].rows[:_SAMPLE]
+    rows = tables[0].rows[:_SAMPLE_ROWS]
     starts = []
     for before, after in pairwise(sorted(years)):
         if years[after] == years[min(years)]:
@@ -342,7 +353,7 @@ def _further_label_columns(tables: Sequence[Table]) -> list[int]:
     return starts
 
 
-def _repeated_headings(table: Table) -> list[int]:
+def _repeated_headings(table: SheetTable) -> list[int]:
     """Return where the headings start again, as they do when a long list is printed in two halves."""
     columns = [column for column in table.columns if column.heading]
     pairs = [(column.heading, after.heading) for column, after in pairwise(columns)]
@@ -352,10 +363,10 @@ def _repeated_headings(table: Table) -> list[int]:
 
 
 def _is_text(value: Value) -> bool:
-    return isinstance(value, str) and sum(map(str.isalpha, value)) > 1 and not says_nothing(value)
+    return isinstance(value, str) and sum(map(str.isalpha, value)) > 1 and not is_blank_cell(value)
 
 
-def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
+def _with_titles(sheet: Sheet, tables: list[SheetTable]) -> list[SheetTable]:
     """Recognize titles of several cells above later tables, such as a province and a unit in one row."""
     indexes = {row.number: index for index, row in enumerate(sheet.rows)}
     for number in range(1, len(tables)):
@@ -363,9 +374,9 @@ def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
         table = tables[number]
         first = indexes[before.header_rows[-1]] + 1
         end = indexes[table.header_rows[0]]
-        rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MOST_TITLES) : end]))][::-1]
+        rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MAX_TITLE_ROWS) : end]))][::-1]
         titles = [
-            (CellRef(sheet.name, row.number, position), tidy(shown(value)))
+            (CellRef(sheet.name, row.number, position), tidy(format_cell_value(value)))
             for row in rows
             for position, value in enumerate(row.values)
             if value is not None
@@ -379,12 +390,12 @@ def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
     return tables
 
 
-def _is_title(row: Row) -> bool:
-    first, *others = texts = [tidy(shown(value)) for value in row.values if value is not None]
+def _is_title(row: SheetRow) -> bool:
+    first, *others = texts = [tidy(format_cell_value(value)) for value in row.values if value is not None]
     return not is_note(texts) and bool(TABLE_TITLE.match(first) or all(split_unit(text)[1] for text in others))
 
 
-def _is_statistical(table: Table) -> bool:
+def _is_statistical(table: SheetTable) -> bool:
     """Return whether a table with unknown headings has periods, areas or sexes across it, or areas down it."""
     texts = [column.heading for column in table.columns]
     if any(text[:1].isdigit() and not any(split_period(text)[0]) for text in texts):
@@ -394,8 +405,8 @@ def _is_statistical(table: Table) -> bool:
     compared = compared_areas(texts)
     if sum(bool(PART.fullmatch(text)) or text in compared or _is_area(text) for text in texts) > 1:
         return True
-    rows = table.rows[:_SAMPLE]
-    names = {text for row in rows for value in row.values if (text := shown(value))[:1].isalpha()}
+    rows = table.rows[:_SAMPLE_ROWS]
+    names = {text for row in rows for value in row.values if (text := format_cell_value(value))[:1].isalpha()}
     return 2 * sum(map(_is_area, names)) > max(len(rows), 2)
 
 
@@ -403,7 +414,7 @@ def _is_area(text: str) -> bool:
     return locate(text, (PROVINCE,), ()).is_certain
 
 
-TABLES: Final = replace(_BY_HEADINGS, detect=_detect)
+TABLES: Final = replace(_BY_HEADINGS, detect=_detect_tables)
 
 
 def with_full_regions(sheet: Sheet) -> Sheet:
@@ -419,18 +430,22 @@ def with_full_regions(sheet: Sheet) -> Sheet:
     if not rows and not columns:
         return sheet
 
-    def completed(row: Row) -> Row:
+    def completed(row: SheetRow) -> SheetRow:
         cells = enumerate(row.values)
-        return Row(
-            row.number, [_full(cell) if row.number in rows or position in columns else cell for position, cell in cells]
+        return SheetRow(
+            row.number,
+            [
+                _full_region_name(cell) if row.number in rows or position in columns else cell
+                for position, cell in cells
+            ],
         )
 
     return replace(sheet, rows=list(map(completed, sheet.rows)))
 
 
 def _lists_regions(values: Iterable[Value]) -> bool:
-    return _MAIN.issubset(value.strip() for value in values if isinstance(value, str))
+    return _MAIN_REGIONS.issubset(value.strip() for value in values if isinstance(value, str))
 
 
-def _full(value: Value) -> Value:
-    return f"ภาค{value.strip()}" if isinstance(value, str) and value.strip() in _ALL else value
+def _full_region_name(value: Value) -> Value:
+    return f"ภาค{value.strip()}" if isinstance(value, str) and value.strip() in _ALL_REGIONS else value

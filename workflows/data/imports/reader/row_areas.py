@@ -12,22 +12,24 @@ from workflows.data.imports.reader.headings import AREA_CODE, LOCAL, PART, REGIO
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
-    OF_ALL,
-    Level,
+    GRAND_TOTAL_WORDS,
     Location,
+    LocationLevel,
     locate,
+    locate_code,
     locate_region,
-    of_code,
     subtotal_area,
 )
 from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
-_WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)")
-_ELSEWHERE: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
-_MOST_IN_SUBTOTAL: Final = 0.8  # the share of a table's provinces that a subtotal can cover
-_RANK: Final = {level: rank for rank, level in enumerate((*Level, None))}
+_WHOLE_AREA_LABEL: Final = re.compile(
+    r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)"
+)
+_LARGER_AREA_LABEL: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
+_MAX_SUBTOTAL_SHARE: Final = 0.8  # the share of a table's provinces that a subtotal can cover
+_RANK: Final = {level: rank for rank, level in enumerate((*LocationLevel, None))}
 
 
 class RowArea(NamedTuple):
@@ -72,7 +74,7 @@ class RowAreas:
     def begin_block(self, location: Location) -> None:
         """Apply a heading row to the rows below it."""
         self._enter(location)
-        if location.level is Level.DISTRICT:
+        if location.level is LocationLevel.DISTRICT:
             self._district = location.area
         else:
             self._block = location
@@ -87,7 +89,9 @@ class RowAreas:
         for position in (position for position in self.layout.areas if position in labels):
             text = canonical(labels[position])
             field = self.layout.labels[position]
-            named = _with_code(self.find(text, field), labels.get(self.layout.codes.get(position, -1)), beside=location)
+            named = _with_code(
+                self.find(text, field), labels.get(self.layout.codes.get(position, -1)), adjacent_area=location
+            )
             is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
             is_repeat = position in self.layout.translations and (
                 part or (location and (location.is_certain or not named.area))
@@ -96,7 +100,7 @@ class RowAreas:
                 continue
             # Check the name first, because the tambon รวมไทยพัฒนา begins with "total".
             if not named.is_certain:
-                if TOTAL.fullmatch(text) or _WHOLE.fullmatch(text):
+                if TOTAL.fullmatch(text) or _WHOLE_AREA_LABEL.fullmatch(text):
                     return self.of_total(text, field, location)._replace(part=part)
                 if (PART.fullmatch(text) and "อื่น" not in text) or (not named.level and text in self.layout.nested):
                     part = f"{part} {text}".strip()
@@ -108,22 +112,22 @@ class RowAreas:
                     or field not in (OF_DISTRICT, OF_TAMBON)
                 ):
                     continue  # a translation, or the region that follows from the province
-                level = Level.TAMBON if field == OF_TAMBON else location.level
+                level = LocationLevel.TAMBON if field == OF_TAMBON else location.level
                 named = (
                     Location(None, level, f"{location.place} {text}", location.within)
                     if location.place
                     else Location(place=text)
                 )
-            location = self._placed(named, field, location)
+            location = self._complete_location(named, field, location)
             before = (text, field)
         if part and not location:
-            location = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
+            location = locate_code(self._last.within) if "เขต" in part and self._last.within else self._last
         return RowArea(location, part=part) if location else None
 
     def of_total(self, text: str, field: str = PLACE, adjacent_area: Location | None = None) -> RowArea:
         """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
         total = TOTAL.fullmatch(text)
-        match = total or _WHOLE.fullmatch(text)
+        match = total or _WHOLE_AREA_LABEL.fullmatch(text)
         name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
         district = self._district
@@ -135,20 +139,22 @@ class RowAreas:
             self._are_totals_below = bool(summed)
         if named.is_certain:
             location = named
-        elif adjacent_area and not (OF_ALL.search(text) and adjacent_area.level in ABOVE_PROVINCE):
-            location = of_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
-        elif _ELSEWHERE.search(text):
+        elif adjacent_area and not (GRAND_TOTAL_WORDS.search(text) and adjacent_area.level in ABOVE_PROVINCE):
+            location = (
+                locate_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
+            )
+        elif _LARGER_AREA_LABEL.search(text):
             around = (block, self._subtotal(text, summed), self.whole)
             location = next(
                 (candidate for candidate in around if candidate and candidate.level in ABOVE_PROVINCE), Location()
             )
         elif "จังหวัด" in text and (province := (block or self.whole).province):
-            location = of_code(province)
+            location = locate_code(province)
         elif text == "จังหวัด" and len(self._provinces) == 1:  # "province", compared with the country
-            location = of_code(self._provinces[0])
-        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not OF_ALL.search(text):
-            location = of_code(district)
-        elif block and (block.province or (self._has_subtotals and not OF_ALL.search(text))):
+            location = locate_code(self._provinces[0])
+        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not GRAND_TOTAL_WORDS.search(text):
+            location = locate_code(district)
+        elif block and (block.province or (self._has_subtotals and not GRAND_TOTAL_WORDS.search(text))):
             location = block
         else:
             subtotal = self._subtotal(text, summed) if total else None
@@ -158,9 +164,13 @@ class RowAreas:
 
     def _subtotal(self, text: str, summed: list[Location]) -> Location | None:
         """Return the area of a total that closes only some of the table's provinces."""
-        if not (summed and self._are_totals_below and self._has_subtotals) or OF_ALL.search(text) or "ประเทศ" in text:
+        if (
+            not (summed and self._are_totals_below and self._has_subtotals)
+            or GRAND_TOTAL_WORDS.search(text)
+            or "ประเทศ" in text
+        ):
             return None
-        return subtotal_area(text, summed) if len(summed) <= _MOST_IN_SUBTOTAL * self._province_count else None
+        return subtotal_area(text, summed) if len(summed) <= _MAX_SUBTOTAL_SHARE * self._province_count else None
 
     @cached_property
     def _province_count(self) -> int:
@@ -169,17 +179,17 @@ class RowAreas:
             for position in self.layout.areas
             for text in self.layout.cells.texts(position)
         )
-        return len({location.area for location in named if location.level is Level.PROVINCE})
+        return len({location.area for location in named if location.level is LocationLevel.PROVINCE})
 
     @cached_property
     def _has_subtotals(self) -> bool:
         return self.layout.cells.count_totals(self.layout.areas) > 1
 
-    def _placed(self, named: Location, field: str, adjacent_area: Location | None) -> Location:
+    def _complete_location(self, named: Location, field: str, adjacent_area: Location | None) -> Location:
         """Give an area without a code its level and the area around it, and apply it to the rows below."""
         if named.level is None and field in (REGION, LOCAL):
-            named = named._replace(level=Level.REGION if field == REGION else Level.LOCAL_GOVERNMENT)
-        if named.area is None and named.within is None and named.level is not Level.REGION:
+            named = named._replace(level=LocationLevel.REGION if field == REGION else LocationLevel.LOCAL_GOVERNMENT)
+        if named.area is None and named.within is None and named.level is not LocationLevel.REGION:
             around = self._parent if named.level else (self._block or self.whole).area
             within = adjacent_area.area if adjacent_area else around
             named = named._replace(within=None if field == OF_PROVINCE else within)
@@ -194,23 +204,27 @@ class RowAreas:
         """Make an area the current one, so that the names in the following rows are looked up within it."""
         self._last = location
         self._parent = location.area or self._parent
-        if location.level is Level.PROVINCE and location.area:
+        if location.level is LocationLevel.PROVINCE and location.area:
             self._provinces = (location.area,)
             self._district = None
             self._summed[location] = None
         elif location.level in ABOVE_PROVINCE:
             self._provinces = self._all_provinces
             self._district = None
-        elif location.level is Level.DISTRICT and self.layout.has_tambons:
+        elif location.level is LocationLevel.DISTRICT and self.layout.has_tambons:
             self._district = location.area
 
 
-def _with_code(named: Location, code: str | None, *, beside: Location | None) -> Location:
+def _with_code(named: Location, code: str | None, *, adjacent_area: Location | None) -> Location:
     """Use the code in place of an unknown or misspelt name, if its area lies in `adjacent_area`."""
     if code is None or named.is_certain or TOTAL.fullmatch(named.place or ""):
         return named
-    area = of_code(canonical(code))
-    is_inside = beside is None or beside.level in ABOVE_PROVINCE or beside.area in (area.province, area.district)
+    area = locate_code(canonical(code))
+    is_inside = (
+        adjacent_area is None
+        or adjacent_area.level in ABOVE_PROVINCE
+        or adjacent_area.area in (area.province, area.district)
+    )
     return area if area.area and is_inside else named
 
 

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.context import UNSTATED, FileContext, SheetContext
-from workflows.data.imports.reader.description import Description
+from workflows.data.imports.reader.description import TableDescription
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
     DIMENSION,
@@ -28,49 +28,58 @@ from workflows.data.imports.reader.headings import (
     SOURCE,
     STATUS,
     UNIT,
-    Figures,
+    ValueHeading,
 )
 from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import Level, Location, in_title, locate, province_in
+from workflows.data.imports.reader.locations import Location, LocationLevel, area_in_title, locate, province_in
 from workflows.data.imports.reader.measures import (
     CONTINUED,
     ESTIMATE,
     Title,
     multiplier,
     own_unit,
-    provisional,
+    provisional_marks,
     read_titles,
     shared_unit,
     split_mark,
     split_unit,
 )
 from workflows.data.imports.reader.offices import with_office_parts
-from workflows.data.imports.reader.periods import NO_PERIOD, Period, combined, split_period, split_span
+from workflows.data.imports.reader.periods import NO_PERIOD, ParsedPeriod, combine_periods, split_period, split_span
 from workflows.data.imports.reader.row_areas import RowArea, RowAreas
-from workflows.data.imports.reader.series import OF_AREA, OF_COLUMN, OF_YEAR_PART, Figure, Run, Subject
-from workflows.imports.readers.figures import NUMBER, YEAR, Cells, Rows, unused_row
-from workflows.imports.readers.findings import Code, Finding
+from workflows.data.imports.reader.series import (
+    AREA_PART_DIMENSION,
+    COLUMN_DIMENSION,
+    YEAR_PART_DIMENSION,
+    ValueCell,
+    ValueRow,
+    ValueSubject,
+)
+from workflows.imports.readers.figures import NUMBER, YEAR, RowCells, RowReader, unused_row
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import Sheet, letters
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.sheets import Sheet, column_to_letters
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 from workflows.imports.readers.values.scales import in_unit
 
-_AS_SHOWN: Final = Context(prec=15)
+_EXCEL_PRECISION: Final = Context(prec=15)
 """Excel keeps 15 significant digits. Any further digits are floating-point noise."""
 _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
 _BARE_MARK: Final = re.compile(r"\d/|\**")
-_Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and grouping key
+_DatedColumns = tuple[
+    Sequence[int], ValueHeading, ParsedPeriod, str, object
+]  # columns, heading, period, span and grouping key
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
 
 class Labels:
     """Remembers the last label of each column."""
 
-    def __init__(self, rows: Rows) -> None:
+    def __init__(self, rows: RowReader) -> None:
         self._rows = rows
         self._last: dict[int, str] = {}
 
@@ -78,7 +87,7 @@ class Labels:
         """Apply the label of a row without values to the rows below it."""
         self._last |= {position: text} | {other: "" for other in layout.sublabels if other > position}
 
-    def of_row(self, cells: Cells, layout: Layout) -> dict[int, str]:
+    def of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
         """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
         labels: dict[int, str] = {}
         is_new = is_typed = False
@@ -111,10 +120,10 @@ class Labels:
         return labels
 
 
-def join_wrapped(rows: Sequence[Cells], layout: Layout, interpreter: Interpreter) -> list[Cells]:
+def join_wrapped(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
     """Join a label that begins with a conjunction to the one above it, if only one of the two rows has values."""
-    columns = layout.of(MEASURE, DIMENSION)
-    joined: list[Cells] = []
+    columns = layout.columns_of(MEASURE, DIMENSION)
+    joined: list[RowCells] = []
     for row in rows:
         joined.append(row)
         position, rest = next(iter(row.texts.items()))
@@ -135,7 +144,7 @@ def join_wrapped(rows: Sequence[Cells], layout: Layout, interpreter: Interpreter
     return joined
 
 
-class _Row(NamedTuple):
+class _RowLabels(NamedTuple):
     """The parsed labels of a row."""
 
     words: tuple[tuple[str | None, str], ...]
@@ -150,82 +159,84 @@ class _Row(NamedTuple):
 class _Page(NamedTuple):
     """A table, or one printed page of it, with its values and the keys of its choices."""
 
-    table: Table
+    table: SheetTable
     layout: Layout
     title: Title
-    runs: list[Run]
+    row_segments: list[ValueRow]
     keys: list[str]
 
 
-class SheetReader:
+class DataSheetReader:
     """Reads the tables of one sheet from top to bottom."""
 
-    def __init__(self, sheet: Sheet, file: FileContext, findings: list[Finding], *, is_only_table: bool) -> None:
+    def __init__(self, sheet: Sheet, file: FileContext, findings: list[ReaderFinding], *, is_only_table: bool) -> None:
         self._sheet = sheet
         self._file = file
         self._findings = findings
         self._context = SheetContext(sheet, file, is_only_table=is_only_table)
         self._roles = file.interpreter.roles
-        self._rows = Rows(sheet, findings, file.interpreter)
-        self._of_sheet = self._title = self._group = read_titles([sheet.name or ""])
+        self._rows = RowReader(sheet, findings, file.interpreter)
+        self._sheet_title = self._title = self._group = read_titles([sheet.name or ""])
         self._labels = Labels(self._rows)
         self._parent = ""  # the last measure, of which rows such as ชาย are parts
         self._outer = ""  # the last label that is not nested
         self._year = 0  # the year of the last row, which applies to the months below it
         self._row_area: Location | None = None  # an area that is named in the column of the measures
-        self._period: Period | None = None
+        self._period: ParsedPeriod | None = None
         self._season = NO_PERIOD
         self._span = ""
-        self._dated: dict[object, list[_Dated]] = {}  # cached for the last row's period, which most rows share
-        self._subjects: dict[object, Subject] = {}
+        self._dated: dict[object, list[_DatedColumns]] = {}  # cached for the last row's period, which most rows share
+        self._subjects: dict[object, ValueSubject] = {}
         self._comparisons: set[object] = set()
         self._marks: set[str | int] = set()
 
-    def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
+    def read_values(self, tables: Sequence[SheetTable]) -> Iterator[ValueRow]:
         """Yield the values of each row."""
         parsed_tables = []
         for table in (table for table in tables if not _lists_projects(table)):
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
             if layout.figures:
                 used_columns = {*layout.figures, *layout.labels, *layout.issue_columns}
-                table_rows = self._rows.of(table, used_columns, layout.counts, self._names_area)
+                table_rows = self._rows.read_rows(table, used_columns, layout.counts, self._names_area)
                 parsed_tables.append((table, layout, table_rows))
         notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
         self._file.notes += notes
-        self._marks = provisional(notes)
-        self._title = self._of_sheet = self._of_sheet.over(Title(unit=read_titles(notes).unit))
+        self._marks = provisional_marks(notes)
+        self._title = self._sheet_title = self._sheet_title.with_fallback(Title(unit=read_titles(notes).unit))
         self._group = Title()
         titles = {text for table in tables for text in table.above}
         self._file.titles += titles
         areas = None
         pages: list[_Page] = []
         for table, layout, rows in parsed_tables:
-            areas = self._begin(table, layout, areas)
+            areas = self._begin_table(table, layout, areas)
             self._findings += layout.findings
             self._note_issues(rows, layout)
-            value_rows = list(self._of_table(table, rows, areas, titles))
+            value_rows = list(self._read_table(table, rows, areas, titles))
             pages.append(_Page(table, layout, self._title, value_rows, self._context.keys))
         for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit)):
-            yield from self._described(list(group))
+            yield from self._apply_description(list(group))
 
-    def _of_table(self, table: Table, rows: Sequence[Cells], areas: RowAreas, titles: Collection[str]) -> Iterator[Run]:
+    def _read_table(
+        self, table: SheetTable, rows: Sequence[RowCells], areas: RowAreas, titles: Collection[str]
+    ) -> Iterator[ValueRow]:
         """Yield the values of a table, and apply its heading rows to the rows below them."""
         for cells in join_wrapped(rows, areas.layout, self._file.interpreter):
             role = self._file.interpreter.chosen_role(cells.at)
             if role is RowRole.HEADING:
-                self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
-            if role is RowRole.HEADING or (role is None and self._is_heading(cells, areas, titles)):
+                self._apply_if_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
+            if role is RowRole.HEADING or (role is None and self._apply_if_heading(cells, areas, titles)):
                 self._roles[cells.at] = RowRole.HEADING
             else:
-                yield from self._of_row(cells, table, areas, role)
+                yield from self._read_row(cells, table, areas, role)
 
-    def _described(self, pages: Sequence[_Page]) -> list[Run]:
+    def _apply_description(self, pages: Sequence[_Page]) -> list[ValueRow]:
         """Decide the subject and the units once for the printed pages that share a title."""
         table, layout, title, _runs, _keys = pages[0]
-        value_rows = [value_row for page in pages for value_row in page.runs]
+        value_rows = [value_row for page in pages for value_row in page.row_segments]
         if not value_rows:
             return []
-        description = Description(table, layout, title, self._file, self._context)
+        description = TableDescription(table, layout, title, self._file, self._context)
         value_rows = description.with_units(description.with_subject(value_rows))
         keys = dict.fromkeys([*description.keys, *(key for page in pages for key in page.keys)])
         if any(value_row.subject.location == UNSTATED for value_row in value_rows):
@@ -239,20 +250,20 @@ class SheetReader:
     def _names_area(self, text: str) -> bool:
         return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
 
-    def _begin(self, table: Table, layout: Layout, previous_areas: RowAreas | None) -> RowAreas:
+    def _begin_table(self, table: SheetTable, layout: Layout, previous_areas: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
         title = read_titles(table.above)
-        inherited = self._title if previous_areas else self._context.first_title(table, self._of_sheet)
+        inherited = self._title if previous_areas else self._context.first_title(table, self._sheet_title)
         continues = title.measure in (None, inherited.measure)
         if not continues:
-            inherited = self._of_sheet
+            inherited = self._sheet_title
             self._group = Title()
             self._labels = Labels(self._rows)
             self._parent = ""
         elif self._group.measure == inherited.measure or any(title.period):
             self._group = Title()
         title = self._context.with_sheet_period(
-            title.over(inherited), self._of_sheet.period, is_fiscal=layout.is_fiscal
+            title.with_fallback(inherited), self._sheet_title.period, is_fiscal=layout.is_fiscal
         )
         self._title = title
         self._period = None
@@ -264,13 +275,13 @@ class SheetReader:
         self._span = _span(title, layout)
         stated = self._context.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
-        whole = self._context.whole(layout, stated)
+        whole = self._context.covered_area(layout, stated)
         if previous_areas and continues and previous_areas.whole == whole:
             previous_areas.layout = layout
             return previous_areas
         return RowAreas(layout, whole, self._file.provinces)
 
-    def _is_heading(self, cells: Cells, areas: RowAreas, titles: Collection[str]) -> bool:
+    def _apply_if_heading(self, cells: RowCells, areas: RowAreas, titles: Collection[str]) -> bool:
         """Apply a row that only names the area, period, measure or unit of those below. Return whether it is one."""
         layout = areas.layout
         texts = {
@@ -297,21 +308,23 @@ class SheetReader:
         if position in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
             return False
         if is_area:
-            is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and position in layout.areas
-            if is_district_row or named.level in (Level.TAMBON, Level.LOCAL_GOVERNMENT):
+            is_district_row = (
+                named.level is LocationLevel.DISTRICT and not layout.has_tambons and position in layout.areas
+            )
+            if is_district_row or named.level in (LocationLevel.TAMBON, LocationLevel.LOCAL_GOVERNMENT):
                 return name != text
             areas.begin_block(named)
             return True
         if (
-            (mentioned := in_title(text, self._file.provinces))
-            and mentioned.level is Level.PROVINCE
+            (mentioned := area_in_title(text, self._file.provinces))
+            and mentioned.level is LocationLevel.PROVINCE
             and text not in titles
         ):
             areas.begin_block(mentioned)
         self._begin_group(title, cells, position, layout, is_title=text in titles)
         return True
 
-    def _begin_group(self, title: Title, cells: Cells, position: int, layout: Layout, *, is_title: bool) -> None:
+    def _begin_group(self, title: Title, cells: RowCells, position: int, layout: Layout, *, is_title: bool) -> None:
         """Apply the measure, unit or period of a heading row to the rows below it."""
         text = CONTINUED.sub("", cells.texts[position])
         title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
@@ -326,22 +339,25 @@ class SheetReader:
         if title.period.year and layout.labels.get(position) == YEAR and position + 1 in layout.sublabels:
             self._labels.begin_group(position, text, layout)
         self._year = 0 if title.period.year else self._year
-        self._group = title.over(Title(period=self._group.period) if title.measure else self._group)
+        self._group = title.with_fallback(Title(period=self._group.period) if title.measure else self._group)
         if title.measure and not is_title:
-            if layout.of(MEASURE):
+            if layout.columns_of(MEASURE):
                 self._findings.append(unused_row(cells.at, [text]))
             elif not title.unit and position in layout.areas:
                 self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
 
-    def _of_row(self, cells: Cells, table: Table, areas: RowAreas, role: RowRole | None) -> Iterator[Run]:
+    def _read_row(
+        self, cells: RowCells, table: SheetTable, areas: RowAreas, role: RowRole | None
+    ) -> Iterator[ValueRow]:
         """Yield the values of one row, and record its role and any findings."""
         layout = areas.layout
         labels = self._labels.of_row(cells, layout)
         total = next(
-            (text for position in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(position, ""))), ""
+            (text for position in layout.columns_of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(position, ""))),
+            "",
         )
         if total and not layout.areas:  # The cell that says "total" is merged across the label columns.
-            label_columns = layout.of(MEASURE, DIMENSION)
+            label_columns = layout.columns_of(MEASURE, DIMENSION)
             labels |= dict.fromkeys(label_columns, "") | dict.fromkeys(label_columns[:1], total)
         area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
         if not layout.areas and layout.cells.offices is not None and layout.cells.offices in cells.texts:
@@ -349,7 +365,7 @@ class SheetReader:
         if role is RowRole.TOTAL and (area is None or area.location.level is None):
             area = areas.of_total("รวม")
         dating = self._row_period(cells, labels, layout)
-        if area and not layout.has_area_headings and self._file.passes_over(area.location):
+        if area and not layout.has_area_headings and self._file.skips_row(area.location):
             self._roles[cells.at] = RowRole.REJECTED
             return
         if area is None or dating is None or not (labels or total or not layout.labels):
@@ -358,7 +374,7 @@ class SheetReader:
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
         row_period, is_year_total, row_mark = dating
-        row = self._row(labels, layout, area._replace(is_total=area.is_total or is_year_total))
+        row = self._parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
         location = row.location
         if (
@@ -369,26 +385,33 @@ class SheetReader:
         ):
             code = Code.AREA_GUESSED if location.area else Code.UNKNOWN_AREA
             self._findings.append(
-                Finding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
+                ReaderFinding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
             )
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
-        yield from self._runs(cells, table, layout, row, (row_period, row_mark))
+        yield from self._read_figures(cells, table, layout, row, (row_period, row_mark))
 
-    def _runs(
-        self, cells: Cells, table: Table, layout: Layout, row: _Row, dating: tuple[Period, str | None]
-    ) -> Iterator[Run]:
+    def _read_figures(
+        self,
+        cells: RowCells,
+        table: SheetTable,
+        layout: Layout,
+        row: _RowLabels,
+        dating: tuple[ParsedPeriod, str | None],
+    ) -> Iterator[ValueRow]:
         """Yield the figures of a row, grouped by subject. `dating` is the row's period and footnote mark."""
         row_period, row_mark = dating
         typed = (cells.texts[position] for position in layout.figures if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
-        value_rows: dict[object, Run] = {}
+        value_rows: dict[object, ValueRow] = {}
         period_key = (row_period, self._group.period, row.span)
         if period_key not in self._dated:
             self._dated = {period_key: list(self._dated_columns(table, layout, row_period, row.span))}
         for group, column, period, span, key in self._dated[period_key]:
             if key not in value_rows:
-                subject = self._known_subject(row, column, layout, span)
-                value_rows[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
+                subject = self._cached_subject(row, column, layout, span)
+                value_rows[key] = ValueRow(
+                    subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, []
+                )
             subject, figures = value_rows[key]
             filled = (
                 [position for position in group if not _BARE_MARK.fullmatch(cells.texts.get(position, ""))]
@@ -396,7 +419,7 @@ class SheetReader:
                 else group
             )
             for position in filled or group[:1]:
-                value, mark = self._value(cells, position, period, subject.unit)
+                value, mark = self._read_value(cells, position, period, subject.unit)
                 if position in layout.comparisons and self._is_repeated((position, period, subject, value)):
                     continue
                 is_forecast = self._title.is_forecast and period.year == self._title.period.year
@@ -404,7 +427,7 @@ class SheetReader:
                 is_provisional = not self._marks.isdisjoint(marks)
                 text = cells.texts.get(position, "") if value is None else ""
                 figures.append(
-                    Figure(cells.at, position, period, value, is_provisional, ESTIMATE in marks, row.source, text)
+                    ValueCell(cells.at, position, period, value, is_provisional, ESTIMATE in marks, row.source, text)
                 )
         yield from (value_row for value_row in value_rows.values() if value_row.figures)
 
@@ -414,21 +437,23 @@ class SheetReader:
         self._comparisons.add(comparison)
         return is_repeated
 
-    def _dated_columns(self, table: Table, layout: Layout, row_period: Period, row_span: str) -> Iterator[_Dated]:
+    def _dated_columns(
+        self, table: SheetTable, layout: Layout, row_period: ParsedPeriod, row_span: str
+    ) -> Iterator[_DatedColumns]:
         """Yield each group of value columns with the period that it has in the current row."""
         for group in layout.groups:
             column = layout.figures[group[0]]
             by_precedence = (
                 (column.period, row_period) if group[0] in layout.year_columns else (row_period, column.period)
             )
-            period = combined(*by_precedence, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            period = combine_periods(*by_precedence, self._group.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
                 self._period = self._period or self._context.period(table, self._title)
-                period = combined(period, self._period, is_fiscal=layout.is_fiscal)
+                period = combine_periods(period, self._period, is_fiscal=layout.is_fiscal)
             span = "" if period.month or period.quarter else column.span or row_span or self._span
             yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
 
-    def _note_issues(self, rows: Sequence[Cells], layout: Layout) -> None:
+    def _note_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
         """Record the development issue of each row. An empty cell repeats the one above it."""
         for position in layout.issue_columns[:1]:
             issue = ""
@@ -438,12 +463,14 @@ class SheetReader:
                 self._file.issues[cells.at] = issue
 
     def _row_period(
-        self, cells: Cells, labels: Mapping[int, str], layout: Layout
-    ) -> tuple[Period, bool, str | None] | None:
+        self, cells: RowCells, labels: Mapping[int, str], layout: Layout
+    ) -> tuple[ParsedPeriod, bool, str | None] | None:
         """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
         parts = []
         is_total = False
-        mark = next((split_mark(labels[position])[1] for position in layout.of(STATUS) if position in labels), None)
+        mark = next(
+            (split_mark(labels[position])[1] for position in layout.columns_of(STATUS) if position in labels), None
+        )
         for position, parsed_periods in layout.periods.items():
             text = canonical(labels.get(position, ""))
             period, rest, own_mark = parsed_periods.get(text) or (*split_period(text), None)
@@ -452,21 +479,25 @@ class SheetReader:
             if not any(period) and (needs_year or (text and not is_whole)):
                 return None
             if any(map(str.isalpha, rest)) and not is_whole:
-                self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(position)))
+                self._findings.append(
+                    replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=column_to_letters(position))
+                )
             parts.append(period)
             is_total = is_total or is_whole
             mark = mark or own_mark
         if not parts:
             return NO_PERIOD, False, mark
         self._year = next((part.year for part in parts if part.year and not any(part[1:])), self._year)
-        period = combined(*parts, Period(self._year), is_fiscal=layout.is_fiscal)
+        period = combine_periods(*parts, ParsedPeriod(self._year), is_fiscal=layout.is_fiscal)
         return None if layout.has_dated_rows and not period.year else (period, is_total, mark)
 
-    def _row(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _Row:
+    def _parse_labels(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _RowLabels:
         """Read the name, dimensions, unit, area and source from the labels of a row."""
         words: list[tuple[str | None, str]] = []
         location = area.location
-        unit = stated_unit = next((labels[position] for position in layout.of(UNIT) if position in labels), None)
+        unit = stated_unit = next(
+            (labels[position] for position in layout.columns_of(UNIT) if position in labels), None
+        )
         for position, text in labels.items():
             field = layout.labels[position]
             if field not in (MEASURE, DIMENSION, LOCAL) or position in layout.areas or not text:
@@ -479,59 +510,59 @@ class SheetReader:
                 location = self._row_area or location
             if field == MEASURE and not _is_part(name):
                 self._parent = name
-            if field == LOCAL and locate(text, (PROVINCE,), ()).level is Level.LOCAL_GOVERNMENT:
-                location = location._replace(level=Level.LOCAL_GOVERNMENT) if location.area else location
+            if field == LOCAL and locate(text, (PROVINCE,), ()).level is LocationLevel.LOCAL_GOVERNMENT:
+                location = location._replace(level=LocationLevel.LOCAL_GOVERNMENT) if location.area else location
             name, named_unit = (name, None) if stated_unit else split_unit(name)
             unit = named_unit or unit
             if name:
                 words.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
         if area.part:
-            words.append((OF_AREA, area.part))
+            words.append((AREA_PART_DIMENSION, area.part))
         is_total = area.is_total or any(
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
         )
-        source = next((labels[position] for position in layout.of(SOURCE) if position in labels), None)
+        source = next((labels[position] for position in layout.columns_of(SOURCE) if position in labels), None)
         span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods)
-        return _Row(tuple(words), unit, location, is_total, source, span)
+        return _RowLabels(tuple(words), unit, location, is_total, source, span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
         """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
         named = locate(text, (PROVINCE,), self._file.provinces)
-        if named.is_certain and named.level is not Level.LOCAL_GOVERNMENT and not text.isdecimal():
+        if named.is_certain and named.level is not LocationLevel.LOCAL_GOVERNMENT and not text.isdecimal():
             self._row_area = named
             return "" if text == self._outer else self._parent
         if not _is_part(text) and canonical(text) not in layout.nested:
-            mentioned = in_title(text, self._file.provinces) if "จังหวัด" in text else None
+            mentioned = area_in_title(text, self._file.provinces) if "จังหวัด" in text else None
             is_elsewhere = mentioned and self._file.is_elsewhere(mentioned)
             self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
         return text
 
-    def _known_subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
+    def _cached_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Build the subject once for all rows that differ only in their area."""
         headings = (self._group.measure, self._group.unit, self._parent, self._outer)
         key = (row.words, row.unit, row.is_total, row.source, id(column), span, headings)
         if (subject := self._subjects.get(key)) is None:
-            subject = self._subjects[key] = self._subject(row, column, layout, span)
+            subject = self._subjects[key] = self._build_subject(row, column, layout, span)
         return subject._replace(location=self._context.moved(column.location or row.location))
 
-    def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
+    def _build_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Combine a row's labels, a column's heading and the titles above them into a subject."""
-        column_words = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))
+        column_words = ((None, column.measure.removesuffix(column.part).strip()), (COLUMN_DIMENSION, column.part))
         words = [*row.words, *((dimension, text) for dimension, text in column_words if text)]
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
         if span:
-            words.append((OF_YEAR_PART, span))
+            words.append((YEAR_PART_DIMENSION, span))
         # Plans match indicators by name, so a label names its series with or without a classifying title.
         is_named = self._file.for_plan and any(
             dimension in layout.classes and not _is_part(text) for dimension, text in row.words
         )
         start = "" if is_named else above
-        texts = (text for dimension, text in words if dimension != OF_YEAR_PART or text not in start)
+        texts = (text for dimension, text in words if dimension != YEAR_PART_DIMENSION or text not in start)
         measure = " ".join([start, *texts]).strip()
-        headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
+        headings = (self._group.measure, self._title.measure, self._sheet_title.measure, self._outer)
         label = _without_repeat(name, column_words[0][1], layout)
-        return Subject(
+        return ValueSubject(
             measure=measure or None,
             name=label or above or None,
             dimensions=tuple((dimension, text) for dimension, text in words if dimension),
@@ -545,8 +576,8 @@ class SheetReader:
             label=label,
         )
 
-    def _value(
-        self, cells: Cells, position: int, period: Period, unit: str | None
+    def _read_value(
+        self, cells: RowCells, position: int, period: ParsedPeriod, unit: str | None
     ) -> tuple[Decimal | None, str | None]:
         """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
         value = in_unit(cells.values.get(position), multiplier(unit))
@@ -557,13 +588,15 @@ class SheetReader:
         if number is None and isinstance(value, str):
             value, mark = split_mark(value.strip())
             number = read_number(value.removesuffix(unit or "").removeprefix("ร้อยละ"))
-        if number is None and not says_nothing(cells.values.get(position)):
+        if number is None and not is_blank_cell(cells.values.get(position)):
             field = f"values.{period.text}"
-            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[position]))
-        return number and _AS_SHOWN.plus(number), mark
+            self._findings.append(
+                ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[position])
+            )
+        return number and _EXCEL_PRECISION.plus(number), mark
 
 
-def _lists_projects(table: Table) -> bool:
+def _lists_projects(table: SheetTable) -> bool:
     """Return whether a table names projects. A column that counts them does not."""
     cells = [
         row.values[position]
@@ -571,7 +604,7 @@ def _lists_projects(table: Table) -> bool:
         for row in table.rows
         if position < len(row.values)
     ]
-    filled = [cell for cell in cells if not says_nothing(cell)]
+    filled = [cell for cell in cells if not is_blank_cell(cell)]
     numeric_count = sum(read_number(cell) is not None for cell in filled)
     return bool(table.of_field(OF_PROJECTS)) and 2 * numeric_count <= len(filled)
 
@@ -584,11 +617,11 @@ def _without_repeat(name: str, heading: str, layout: Layout) -> str:
     return name.removesuffix(f" {heading}") if is_repeat else name
 
 
-def _season(stated: Period, layout: Layout) -> Period:
+def _season(stated: ParsedPeriod, layout: Layout) -> ParsedPeriod:
     """Return the month or quarter of a title if the table compares it across years, and is not just dated by it."""
     years = {column.period.year for column in layout.figures.values()}
     is_compared = not stated.year or years == {stated.year - 1, stated.year}
-    return stated._replace(year=0) if is_compared and not stated.day and not layout.of(MONTH) else NO_PERIOD
+    return stated._replace(year=0) if is_compared and not stated.day and not layout.columns_of(MONTH) else NO_PERIOD
 
 
 def _span(title: Title, layout: Layout) -> str:

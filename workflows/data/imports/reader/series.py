@@ -10,19 +10,19 @@ from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.locations import Location
-from workflows.data.imports.reader.periods import Frequency, Period
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.data.imports.reader.periods import Frequency, ParsedPeriod
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
-OF_COLUMN = "column"
-OF_AREA = "area_part"
-OF_YEAR_PART = "year_part"
+COLUMN_DIMENSION = "column"
+AREA_PART_DIMENSION = "area_part"
+YEAR_PART_DIMENSION = "year_part"
 """The other dimensions that have no heading."""
-_MOST_DUPLICATES: Final = 10  # More duplicates than this are reported as one finding.
+_MAX_LISTED_DUPLICATES: Final = 10  # More duplicates than this are reported as one finding.
 
 
-class Subject(NamedTuple):
+class ValueSubject(NamedTuple):
     """The measure, dimensions, unit and area to which a value belongs."""
 
     measure: str | None
@@ -40,12 +40,12 @@ class Subject(NamedTuple):
     """The name as the row and the column give it. It is empty if only a title names the measure."""
 
 
-class Figure(NamedTuple):
+class ValueCell(NamedTuple):
     """One cell with a value."""
 
-    at: Place
+    at: RowLocation
     column: int
-    period: Period
+    period: ParsedPeriod
     value: Decimal | None
     is_provisional: bool
     is_estimate: bool = False
@@ -54,14 +54,14 @@ class Figure(NamedTuple):
     """The text of a cell that has no number."""
 
 
-class Run(NamedTuple):
+class ValueRow(NamedTuple):
     """The cells of one row that have the same subject."""
 
-    subject: Subject
-    figures: list[Figure]
+    subject: ValueSubject
+    figures: list[ValueCell]
 
     @property
-    def at(self) -> Place:
+    def at(self) -> RowLocation:
         """The sheet and row that contain the cells."""
         return self.figures[0].at
 
@@ -70,7 +70,7 @@ class Run(NamedTuple):
 class IndicatorLine:
     """A series: one measure in one area, with one value of each dimension and periods of one length."""
 
-    at: Place
+    at: RowLocation
     """The row of its first value."""
     measure: str | None
     """The full name, which includes the values of the dimensions."""
@@ -87,7 +87,7 @@ class IndicatorLine:
     label: str = ""
     """The name without the subject of the table."""
     issue: str = ""
-    figures: dict[Period, Figure] = field(default_factory=dict)
+    figures: dict[ParsedPeriod, ValueCell] = field(default_factory=dict)
 
     @property
     def area(self) -> str | None:
@@ -114,21 +114,21 @@ class IndicatorLine:
         """The whole years whose values are provisional."""
         return [figure.period.year for figure in self._years() if figure.is_provisional]
 
-    def in_order(self) -> list[Figure]:
+    def in_order(self) -> list[ValueCell]:
         """Return the figures from the earliest to the latest."""
         return [self.figures[period] for period in sorted(self.figures)]
 
-    def _years(self) -> list[Figure]:
+    def _years(self) -> list[ValueCell]:
         return [figure for figure in self.in_order() if figure.period.year] if self.frequency is Frequency.YEAR else []
 
 
-def build_series(rows: Sequence[Run], findings: list[Finding]) -> list[IndicatorLine]:
+def build_series(rows: Sequence[ValueRow], findings: list[ReaderFinding]) -> list[IndicatorLine]:
     """Group the figures. A period that occurs again goes into a further series, and is reported."""
     lines: list[IndicatorLine] = []
     lines_by_key: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     repeats: defaultdict[object, int] = defaultdict(int)
     for subject, figures in _separate_sections(rows):
-        key = _key(subject)
+        key = _series_key(subject)
         for figure in figures:
             period = figure.period
             matching = lines_by_key[key, period.frequency]
@@ -136,35 +136,35 @@ def build_series(rows: Sequence[Run], findings: list[Finding]) -> list[Indicator
             if matching and (first := matching[0].figures.get(period)):
                 if subject.is_total != matching[0].is_total and first.value == figure.value:
                     continue  # the total of a group with one member
-                findings.append(Finding(code=Code.DUPLICATE, at=first.at, other=figure.at, kind="indicator"))
+                findings.append(ReaderFinding(code=Code.DUPLICATE, at=first.at, other=figure.at, kind="indicator"))
                 index = repeats[key, period] = repeats[key, period] + 1
             if index == len(matching):
-                matching.append(_line(subject, figure))
+                matching.append(_new_series(subject, figure))
                 lines.append(matching[-1])
             matching[index].figures[period] = figure
     return lines
 
 
-def group_duplicates(findings: Iterable[Finding]) -> list[Finding]:
+def group_duplicates(findings: Iterable[ReaderFinding]) -> list[ReaderFinding]:
     """Report many duplicates once for each cause: repeated columns, repeated rows or repeated sheets."""
-    groups: defaultdict[object, list[Finding]] = defaultdict(list)
+    groups: defaultdict[object, list[ReaderFinding]] = defaultdict(list)
     for finding in dict.fromkeys(findings):
         if finding.code is Code.DUPLICATE and finding.at and finding.other:
             groups[finding.at == finding.other, finding.at.sheet == finding.other.sheet].append(finding)
         else:
             groups[finding].append(finding)
     for group in groups.values():
-        if len(group) > _MOST_DUPLICATES:
+        if len(group) > _MAX_LISTED_DUPLICATES:
             group[:] = [replace(group[0], kind="indicators", text=f"{len(group):,}")]
     return [finding for group in groups.values() for finding in group]
 
 
-def _key(subject: Subject) -> tuple[str | None, ...]:
+def _series_key(subject: ValueSubject) -> tuple[str | None, ...]:
     location = subject.location
     return canonical(subject.measure or ""), subject.unit, location.area, location.place, location.within
 
 
-def _separate_sections(rows: Sequence[Run]) -> Iterable[Run]:
+def _separate_sections(rows: Sequence[ValueRow]) -> Iterable[ValueRow]:
     """Add section headings as a dimension where they are needed to distinguish series.
 
     They are needed if the same label has different values, or belongs to different measures, under different headings.
@@ -172,10 +172,10 @@ def _separate_sections(rows: Sequence[Run]) -> Iterable[Run]:
     if len({subject.sections for subject, _figures in rows}) <= 1:
         return rows
     seen: dict[object, tuple[tuple[str, ...], Decimal]] = {}
-    first: dict[object, Subject] = {}
+    first: dict[object, ValueSubject] = {}
     needed: defaultdict[str | None, set[int]] = defaultdict(set)
     for subject, figures in rows:
-        key = _key(subject)
+        key = _series_key(subject)
         first_subject = first.setdefault(key, subject)
         others = {first_subject.sections} if first_subject.dimensions and first_subject.name != subject.name else set()
         for figure in figures:
@@ -188,10 +188,10 @@ def _separate_sections(rows: Sequence[Run]) -> Iterable[Run]:
             needed[subject.measure].add(
                 next(level for level, text in enumerate(sections) if text != subject.sections[level])
             )
-    return (Run(_in_section(subject, needed[subject.measure]), figures) for subject, figures in rows)
+    return (ValueRow(_in_section(subject, needed[subject.measure]), figures) for subject, figures in rows)
 
 
-def _in_section(subject: Subject, levels: set[int]) -> Subject:
+def _in_section(subject: ValueSubject, levels: set[int]) -> ValueSubject:
     """Add the headings at these levels to a subject's measure and dimensions."""
     section = " ".join(dict.fromkeys(subject.sections[level] for level in sorted(levels, reverse=True))).strip()
     if not section:
@@ -200,7 +200,7 @@ def _in_section(subject: Subject, levels: set[int]) -> Subject:
     return subject._replace(measure=measure, dimensions=((SECTION, section), *subject.dimensions))
 
 
-def _line(subject: Subject, first: Figure) -> IndicatorLine:
+def _new_series(subject: ValueSubject, first: ValueCell) -> IndicatorLine:
     return IndicatorLine(
         at=first.at,
         measure=subject.measure,

@@ -38,7 +38,7 @@ _SECTORS: Final = re.compile(
 _DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
 _LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
-_SHORTEST: Final = 2
+_MIN_SUBJECT_LETTERS: Final = 2
 
 
 def is_quantity(label: str) -> bool:
@@ -58,7 +58,7 @@ def subject_of(lines: Iterable[str], labels: Collection[str]) -> str:
         )
         text = _GENERIC.sub("", _DANGLING.sub(" ", _GENERIC.sub("", marked))).strip(" :,-")
         if (
-            sum(map(str.isalpha, text)) >= _SHORTEST
+            sum(map(str.isalpha, text)) >= _MIN_SUBJECT_LETTERS
             and not _NO_SUBJECT.fullmatch(text)
             and not locate_region(text).is_certain
         ):

@@ -13,11 +13,11 @@ from workflows.core.fiscal_years import calendar_year_of_month
 from workflows.core.thai import MONTHS, canonical
 from workflows.deadlines.holidays.reader.lines import AreaOf
 from workflows.imports.readers.context import Title, titles_of
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.dates import month_of, read_cell
+from workflows.imports.readers.sheets import format_cell_value
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.values.dates import month_of, read_date_cell
 from workflows.imports.readers.values.holiday_dates import (
     has_days,
     is_day_only,
@@ -32,7 +32,7 @@ _ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
 # The area is qualified, so it is inexact.
 _LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")
-_WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
+_FILLER_PATTERN: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
 _MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
 _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
 
@@ -53,18 +53,18 @@ def is_period(text: str) -> bool:
 
 
 def _months(text: str) -> list[int]:
-    return [month for word in _WORDS.split(text) if word and (month := month_of(word))]
+    return [month for word in _FILLER_PATTERN.split(text) if word and (month := month_of(word))]
 
 
 def _years(text: str) -> list[int]:
-    date_range = read_cell(text) if _months(text) else None  # For example, เม.ย. 70 (April 2570).
+    date_range = read_date_cell(text) if _months(text) else None  # For example, เม.ย. 70 (April 2570).
     return [date_range.first.year] if date_range else split_years(text)[0]
 
 
-class Context:
+class HolidayTableContext:
     """The context of one table. A choice is only made, and a question only asked, when a row needs it."""
 
-    def __init__(self, table: Table, interpreter: Interpreter, area_of: AreaOf, area: str | None) -> None:
+    def __init__(self, table: SheetTable, interpreter: Interpreter, area_of: AreaOf, area: str | None) -> None:
         self._table = table
         self._interpreter = interpreter
         self._area_of = area_of
@@ -123,12 +123,12 @@ class Context:
         elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.
             sheet = self._table.sheet.name
             options = (str(year + 1), str(year))
-            proposal = Choice(
+            proposal = InterpretationChoice(
                 aspect=Aspect.PERIOD,
                 subject=str(row),
                 sheet=sheet,
                 value=options[0],
-                origin=Origin.ASSUMED,
+                origin=ChoiceOrigin.ASSUMED,
                 source=CellRef(sheet, row),
                 options=options,
             )
@@ -142,15 +142,15 @@ class Context:
         years = {year: source for text, source in self._titles for year in _years(text)}
         months = {month for text, _source in self._titles for month in _months(text)}
         suffix = f"-{min(months):02}" if len(months) == 1 else ""
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=Aspect.PERIOD,
             sheet=self._table.sheet.name,
             value=f"{next(iter(years))}{suffix}" if years else "",
-            origin=Origin.FILE if years else Origin.ASSUMED,
+            origin=ChoiceOrigin.FILE if years else ChoiceOrigin.ASSUMED,
             source=next(iter(years.values()), None),
         )
         # Among complete dates, one without a year is a typing error that its own row reports.
-        texts = [_ISSUED.sub("", " ".join(map(shown, row.values))) for row in self._table.rows]
+        texts = [_ISSUED.sub("", " ".join(map(format_cell_value, row.values))) for row in self._table.rows]
         has_dates = any(
             has_days(f"{text} {below}" if is_period(below) else text) for text, below in pairwise([*texts, ""])
         )
@@ -168,12 +168,12 @@ class Context:
         areas = list(dict.fromkeys([*selected, *stated]))
         is_limited = not selected and any(_LIMITED.search(text) for text, _source in self._titles)
         if stated:
-            origin = Origin.FILE
+            origin = ChoiceOrigin.FILE
         elif selected:
-            origin = Origin.USER
+            origin = ChoiceOrigin.USER
         else:
-            origin = Origin.ASSUMED
-        proposal = Choice(
+            origin = ChoiceOrigin.ASSUMED
+        proposal = InterpretationChoice(
             aspect=Aspect.AREA,
             sheet=self._table.sheet.name,
             value=next(iter(areas), NATION),

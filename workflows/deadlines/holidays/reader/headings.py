@@ -14,8 +14,8 @@ from workflows.deadlines.holidays.reader.context import is_title
 from workflows.deadlines.holidays.reader.lines import days_of, kind_named
 from workflows.imports.readers.cells.ticks import are_marks
 from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.sheets import Row, Sheet, shown
-from workflows.imports.readers.tables import Column, Table, find_tables, plain_heading
+from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
 from workflows.imports.readers.values.holiday_dates import (
     is_day_only,
     read_date,
@@ -29,7 +29,7 @@ from workflows.imports.readers.values.years import read_typed_year
 _LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
 _NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
 _LEAP_YEAR: Final = 2028
-_HEADS: Final[Mapping[str, tuple[str, ...]]] = {
+_HEADINGS_BY_FIELD: Final[Mapping[str, tuple[str, ...]]] = {
     "date": (
         "date",
         "วันที่",
@@ -80,21 +80,21 @@ _HEADS: Final[Mapping[str, tuple[str, ...]]] = {
     "entry": ("icalendarentry",),
 }
 _WEEKDAYS: Final = re.compile(rf"\(?{WEEKDAY}(?: ?(?:[-–,]|ถึง|และ|to|and)? ?{WEEKDAY}){{0,6}}\)?")
-_KNOWN: Final = {word: name for name, words in _HEADS.items() for word in words}
-FIELDS: Final = (*_HEADS, "kind_tick", "sentence")
+_FIELD_BY_HEADING: Final = {word: name for name, words in _HEADINGS_BY_FIELD.items() for word in words}
+FIELDS: Final = (*_HEADINGS_BY_FIELD, "kind_tick", "sentence")
 
 
 def field_of(heading: str) -> str | None:
     """Return the field that a column holds, given its normalised heading."""
-    return _KNOWN.get(heading)
+    return _FIELD_BY_HEADING.get(heading)
 
 
-def headed_tables(sheet: Sheet) -> list[Table]:
+def headed_tables(sheet: Sheet) -> list[SheetTable]:
     """Return the tables whose headings name a date and a holiday."""
     return find_tables(sheet, field_of, lambda fields: "name" in fields and not {"date", "weekday"}.isdisjoint(fields))
 
 
-def tables_of(sheet: Sheet) -> list[Table]:
+def tables_of(sheet: Sheet) -> list[SheetTable]:
     """Return the holiday tables of a sheet."""
     tables = headed_tables(sheet)
     if tables or not sheet.rows:
@@ -102,19 +102,23 @@ def tables_of(sheet: Sheet) -> list[Table]:
     rows = [texts_of(sheet, row) for row in sheet.rows]
     first = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
     titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:first])]
-    sentences = (split_sentence(_dated(sentence_of(texts))) for texts in rows[first:])
+    sentences = (split_sentence(_with_placeholder_year(sentence_of(texts))) for texts in rows[first:])
     is_text = not any(map(_has_date_cell, rows)) and any(sentences)
-    columns = [Column(0, "", "sentence")] if is_text else _guessed(replace(sheet, rows=sheet.rows[first:]))
-    return [Table(sheet=sheet, columns=columns, rows=sheet.rows[first:], titles=titles)]
+    columns = [SheetColumn(0, "", "sentence")] if is_text else _guess_columns(replace(sheet, rows=sheet.rows[first:]))
+    return [SheetTable(sheet=sheet, columns=columns, rows=sheet.rows[first:], titles=titles)]
 
 
-def with_inferred_columns(table: Table) -> Table:
+def with_inferred_columns(table: SheetTable) -> SheetTable:
     """Find the tick columns. Of several columns for one field, keep the one whose heading fits best."""
-    rank = {word: index for index, word in enumerate(_KNOWN)}
+    rank = {word: index for index, word in enumerate(_FIELD_BY_HEADING)}
     columns = []
     used_fields = set[str | None]()
     for column in sorted(table.columns, key=lambda column: rank.get(plain_heading(column.heading), len(rank))):
-        texts = [text for row in table.rows if column.at < len(row.values) and (text := shown(row.values[column.at]))]
+        texts = [
+            text
+            for row in table.rows
+            if column.at < len(row.values) and (text := format_cell_value(row.values[column.at]))
+        ]
         field = column.field
         if field == "weekday" and "date" not in used_fields:
             field = "date"
@@ -127,12 +131,12 @@ def with_inferred_columns(table: Table) -> Table:
     return replace(table, columns=sorted(columns, key=lambda column: column.at))
 
 
-def texts_of(sheet: Sheet, row: Row) -> list[str]:
+def texts_of(sheet: Sheet, row: SheetRow) -> list[str]:
     """Return the visible texts of a row."""
     return [
         text
         for index, cell in enumerate(row.values)
-        if index not in sheet.hidden_columns and (text := tidy(shown(cell)))
+        if index not in sheet.hidden_columns and (text := tidy(format_cell_value(cell)))
     ]
 
 
@@ -145,7 +149,7 @@ def sentence_of(texts: Sequence[str]) -> str:
     )
 
 
-def _dated(text: str) -> str:
+def _with_placeholder_year(text: str) -> str:
     """Supply any year, so that a date without one is recognised."""
     return with_year(text, lambda _month: _LEAP_YEAR)
 
@@ -159,14 +163,16 @@ def _has_date_cell(cells: Sequence[str]) -> bool:
         return True
     if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
         return False
-    return any(days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_dated, cells))
+    return any(
+        days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_with_placeholder_year, cells)
+    )
 
 
 def _is_day_and_month(day: str, month: str) -> bool:
     return month in MONTHS and is_day_only(day)
 
 
-def _guessed(sheet: Sheet) -> list[Column]:
+def _guess_columns(sheet: Sheet) -> list[SheetColumn]:
     """Guess the columns of a table without headings, from where most dates and most names appear."""
     dates = Counter[int]()
     names = Counter[int]()
@@ -174,15 +180,17 @@ def _guessed(sheet: Sheet) -> list[Column]:
     months = Counter[int]()
     years = Counter[int]()
     for row in sheet.rows:
-        for index, (left, text) in enumerate(pairwise(["", *(tidy(shown(cell)) for cell in row.values)])):
+        for index, (left, text) in enumerate(pairwise(["", *(tidy(format_cell_value(cell)) for cell in row.values)])):
             if index in sheet.hidden_columns:
                 continue
-            if _is_day_and_month(left, text) and not any(read_days(_dated(shown(cell))) for cell in row.values):
+            if _is_day_and_month(left, text) and not any(
+                read_days(_with_placeholder_year(format_cell_value(cell))) for cell in row.values
+            ):
                 dates[index - 1] += 1
                 months[index] += 1
             elif left in MONTHS and read_typed_year(text):
                 years[index] += 1
-            elif read_days(_dated(text)) or read_date(text, month_first=True):
+            elif read_days(_with_placeholder_year(text)) or read_date(text, month_first=True):
                 dates[index] += 1
             elif any(map(str.isalpha, text)):
                 (weekdays if _WEEKDAYS.fullmatch(text) else names)[index] += 1
@@ -190,4 +198,4 @@ def _guessed(sheet: Sheet) -> list[Column]:
     for field, counts in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
         if free := sorted(counts.keys() - fields.keys()):
             fields[max(free, key=counts.__getitem__)] = field
-    return [Column(index, "", field) for index, field in sorted(fields.items())]
+    return [SheetColumn(index, "", field) for index, field in sorted(fields.items())]

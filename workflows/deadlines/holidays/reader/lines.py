@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.calendar.shipped_holidays import NATION, Kind, SeedHoliday
+from workflows.core.calendar.shipped_holidays import NATION, HolidayKind, SeedHoliday
 from workflows.core.thai import tidy
-from workflows.deadlines.holidays.icalendar import SHORTEST_DAY
+from workflows.deadlines.holidays.icalendar import MIN_HOLIDAY_DURATION
 from workflows.imports.readers.cells.ditto import without_stray_quote
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.values.dates import read_cell
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.holiday_dates import (
     Span,
     names_another_weekday,
@@ -28,21 +28,21 @@ _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?�
 _TIME: Final = re.compile(r"(\d{1,2})[:.](\d{2})(?:[:.]\d{2})? ?([AP]M)?", re.IGNORECASE)
 _CANCELLED: Final = re.compile(r"ยกเลิก|งดหยุด|ไม่หยุด|ไม่(?:ถือ)?เป็นวันหยุด|เลื่อน(?:ออก)?ไป|\bcancell?ed\b", re.IGNORECASE)
 _ONLY: Final = re.compile(r"เฉพาะ|ยกเว้น|\b(?:only|except)\b", re.IGNORECASE)
-LONGEST_STAY: Final = 31  # A longer calendar entry is not a holiday.
+MAX_HOLIDAY_DAYS: Final = 31  # A longer calendar entry is not a holiday.
 
 AreaOf = Callable[[str], str | None]
 """Finds the area that a word names: a code, a province or region in Thai or English."""
 
-_KINDS: Final[Mapping[str, Kind]] = {
-    "ประจำปี": Kind.ANNUAL,
-    "ชดเชย": Kind.SUBSTITUTION,
-    "พิเศษ": Kind.SPECIAL,
-    "ประจำภาค": Kind.REGIONAL,
-    **{str(kind): kind for kind in Kind if kind is not Kind.AWAITED},
+_KINDS: Final[Mapping[str, HolidayKind]] = {
+    "ประจำปี": HolidayKind.ANNUAL,
+    "ชดเชย": HolidayKind.SUBSTITUTION,
+    "พิเศษ": HolidayKind.SPECIAL,
+    "ประจำภาค": HolidayKind.REGIONAL,
+    **{str(kind): kind for kind in HolidayKind if kind is not HolidayKind.AWAITED},
 }
 
 
-class Trouble(StrEnum):
+class HolidayProblem(StrEnum):
     """The reason why a user has to check a line."""
 
     NO_DATE = "no_date"
@@ -61,7 +61,7 @@ class Trouble(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class ReadLine:
+class HolidayLine:
     """One holiday read from a file, or the reason why a row gives none.
 
     `number` is that of the row or of the iCalendar event, counted from 1.
@@ -70,28 +70,28 @@ class ReadLine:
     number: int
     text: str
     holiday: SeedHoliday | None = None
-    trouble: Trouble | None = None
+    trouble: HolidayProblem | None = None
     remark: str = ""
     sheet: str = ""
     """The sheet's name, if the workbook has holidays on several sheets."""
-    at: Place = Place(None, 0)  # noqa: RUF009 (it is immutable)
+    at: RowLocation = RowLocation(None, 0)  # noqa: RUF009 (it is immutable)
     """The location of the row in the opened file."""
 
 
-def kind_named(text: str) -> Kind | None:
+def kind_named(text: str) -> HolidayKind | None:
     """Return the kind of holiday that a cell or a heading names."""
     return _KINDS.get(text.lower().removeprefix("วันหยุด").removeprefix("ราชการ"))
 
 
 def lines_of_row(
     number: int, text: str, cells: Mapping[str, str], area: str | None, month_first: Collection[str]
-) -> Iterator[ReadLine]:
+) -> Iterator[HolidayLine]:
     """Yield a line for each day of a row in an area. The fields in `month_first` put the month first."""
     name = without_stray_quote(tidy(cells.get("name", "")))
     is_stated = cells.get("kind", "").removeprefix("วันหยุด").removeprefix("ราชการ")
-    kind = kind_named(cells["kind"]) if is_stated else _kind_of(name, area or NATION)
+    kind = kind_named(cells["kind"]) if is_stated else _infer_kind(name, area or NATION)
     if area is None or kind is None:
-        yield ReadLine(number, text, trouble=Trouble.NO_AREA if area is None else Trouble.NO_KIND)
+        yield HolidayLine(number, text, trouble=HolidayProblem.NO_AREA if area is None else HolidayProblem.NO_KIND)
         return
     spans = days_of(cells.get("date", ""), month_first="date" in month_first)
     if spans and cells.get("end"):
@@ -101,28 +101,28 @@ def lines_of_row(
             last -= dt.timedelta(days=1)  # Outlook ends an all-day event at the start of the next day.
         spans = [(first, last)] if last else []
     if not spans and any(map(names_no_such_day, (cells.get("date", text), cells.get("end", "")))):
-        yield ReadLine(number, text, trouble=Trouble.NO_SUCH_DAY)
+        yield HolidayLine(number, text, trouble=HolidayProblem.NO_SUCH_DAY)
         return
     announced = read_date(cells.get("announced_on", ""), month_first="announced_on" in month_first)
     template = SeedHoliday(dt.date.min, name, kind, area, cells.get("source") or None, announced)
-    for line in _days(number, text, spans, template, _doubt(text, cells, spans) if spans else None):
+    for line in _lines_for_spans(number, text, spans, template, _find_problem(text, cells, spans) if spans else None):
         yield replace(line, remark=tidy(cells.get("remark", "")))
 
 
-def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Trouble | None:
+def _find_problem(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> HolidayProblem | None:
     """Return why a row that has dates and a name may not be a holiday."""
     if "entry" in cells:
-        return next((trouble for trouble in Trouble if trouble == cells.get("status")), None)
+        return next((trouble for trouble in HolidayProblem if trouble == cells.get("status")), None)
     if _CANCELLED.search(text.replace(cells.get("source", ""), "")):
-        return Trouble.CANCELLED
+        return HolidayProblem.CANCELLED
     if any(names_another_weekday(cells.get(field, ""), spans[0][0]) for field in ("date", "weekday")):
-        return Trouble.OTHER_WEEKDAY
+        return HolidayProblem.OTHER_WEEKDAY
     if not cells.get("area") and _ONLY.search(cells.get("remark", "")):
-        return Trouble.LIMITED
+        return HolidayProblem.LIMITED
     begins, ends = (_time_of(cells.get(name, "")) for name in ("start_time", "end_time"))
-    if begins and ends and spans[0][0] == spans[-1][1] and dt.timedelta() < ends - begins < SHORTEST_DAY:
-        return Trouble.SOME_HOURS
-    return Trouble.A_PERSON if split_title(cells.get("name", ""))[0] else None
+    if begins and ends and spans[0][0] == spans[-1][1] and dt.timedelta() < ends - begins < MIN_HOLIDAY_DURATION:
+        return HolidayProblem.SOME_HOURS
+    return HolidayProblem.A_PERSON if split_title(cells.get("name", ""))[0] else None
 
 
 def _time_of(text: str) -> dt.timedelta | None:
@@ -140,32 +140,32 @@ def days_of(text: str, *, month_first: bool = False) -> list[Span]:
     """Return the days that a date cell names."""
     if days := read_days(text, month_first=month_first):
         return days
-    date_range = read_cell(text) if text.isdecimal() else None  # An Excel serial date, such as 46447.
+    date_range = read_date_cell(text) if text.isdecimal() else None  # An Excel serial date, such as 46447.
     return (
         [(date_range.first, date_range.last)] if date_range is not None and date_range.first == date_range.last else []
     )
 
 
-def _days(
-    number: int, text: str, spans: Sequence[Span], template: SeedHoliday, problem: Trouble | None
-) -> Iterator[ReadLine]:
+def _lines_for_spans(
+    number: int, text: str, spans: Sequence[Span], template: SeedHoliday, problem: HolidayProblem | None
+) -> Iterator[HolidayLine]:
     """Yield a line for each day of an entry."""
     if not spans:
-        yield ReadLine(number, text, trouble=Trouble.NO_DATE)
+        yield HolidayLine(number, text, trouble=HolidayProblem.NO_DATE)
     elif not template.name or template.name.isdecimal():
-        yield ReadLine(number, text, trouble=Trouble.NO_NAME)
-    elif not all(0 <= (last - first).days < LONGEST_STAY for first, last in spans):
-        yield ReadLine(number, text, trouble=Trouble.TOO_LONG)
+        yield HolidayLine(number, text, trouble=HolidayProblem.NO_NAME)
+    elif not all(0 <= (last - first).days < MAX_HOLIDAY_DAYS for first, last in spans):
+        yield HolidayLine(number, text, trouble=HolidayProblem.TOO_LONG)
     else:
         for first, last in spans:
             for offset in range((last - first).days + 1):
-                yield ReadLine(number, text, replace(template, date=first + dt.timedelta(days=offset)), problem)
+                yield HolidayLine(number, text, replace(template, date=first + dt.timedelta(days=offset)), problem)
 
 
-def _kind_of(name: str, area: str) -> Kind:
+def _infer_kind(name: str, area: str) -> HolidayKind:
     """Infer a holiday's kind from its area and from the Thai words for "substitute" and "special"."""
     if "ชดเชย" in name:
-        return Kind.SUBSTITUTION
+        return HolidayKind.SUBSTITUTION
     if area != NATION:
-        return Kind.REGIONAL
-    return Kind.SPECIAL if "พิเศษ" in name else Kind.ANNUAL
+        return HolidayKind.REGIONAL
+    return HolidayKind.SPECIAL if "พิเศษ" in name else HolidayKind.ANNUAL

@@ -9,22 +9,22 @@ from typing import Final
 
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import tidy
-from workflows.deadlines.holidays.reader.context import Context
+from workflows.deadlines.holidays.reader.context import HolidayTableContext
 from workflows.deadlines.holidays.reader.headings import sentence_of, texts_of
-from workflows.deadlines.holidays.reader.lines import ReadLine, Trouble, lines_of_row
+from workflows.deadlines.holidays.reader.lines import HolidayLine, HolidayProblem, lines_of_row
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
 from workflows.imports.readers.cells.ticks import several_answers, ticked
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.hidden_data import columns_left_out, row_findings
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.pasted import counts
+from workflows.imports.readers.pasted import is_running_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import Row, shown
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.sheets import SheetRow, format_cell_value
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.converted_dates import with_restored_dates
-from workflows.imports.readers.values.date_order import Pattern, month_first_columns
+from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 from workflows.imports.readers.values.holiday_dates import (
     names_day,
     split_sentence,
@@ -37,7 +37,7 @@ _REST_OF_NAME: Final = re.compile(r"และ|\(|พระบาท|สมเด
 
 @dataclass(slots=True)
 class _Record:
-    row: Row
+    row: SheetRow
     text: str
     cells: dict[str, str]
     area: str | None
@@ -46,10 +46,10 @@ class _Record:
 class HolidayReader:
     """Reads one table. `findings` is complete once `lines` has returned."""
 
-    def __init__(self, table: Table, tally: RowTally, context: Context) -> None:
+    def __init__(self, table: SheetTable, tally: RowTally, context: HolidayTableContext) -> None:
         if not table.of_field("entry"):
             dates = [index for field in _DATES for index in table.of_field(field)]
-            table = with_restored_dates(table, dates, tally.interpreter, Pattern.SORTED)
+            table = with_restored_dates(table, dates, tally.interpreter, DatePattern.SORTED)
         self._table = table
         self._sheet = table.sheet
         self._tally = tally
@@ -62,9 +62,9 @@ class HolidayReader:
         self._merged = filled_down(table.sheet)
         self._dittos = Dittos()
         self._records: list[_Record] = []
-        self.findings = [*columns_left_out(table)[1], *row_findings(table)]
+        self.findings = [*find_skipped_columns(table)[1], *row_findings(table)]
 
-    def lines(self) -> Iterator[ReadLine]:
+    def lines(self) -> Iterator[HolidayLine]:
         """Yield a line for each day, and one for each row that gives none."""
         add = self._add_sentence if "sentence" in self._columns else self._add_row
         for row, texts in self._data_rows():
@@ -74,11 +74,11 @@ class HolidayReader:
             entry = record.cells.get("entry", "")
             number = int(entry[:9]) if entry.isdecimal() else record.row.number
             lines = list(lines_of_row(number, record.text, record.cells, record.area, month_first))
-            if lines[0].holiday and lines[0].trouble is not Trouble.CANCELLED:
+            if lines[0].holiday and lines[0].trouble is not HolidayProblem.CANCELLED:
                 self._tally.count(record.row, len(lines))
             else:
                 self._tally.reject(record.row, len(lines))
-            yield from (replace(line, at=Place(self._sheet.name, record.row.number)) for line in lines)
+            yield from (replace(line, at=RowLocation(self._sheet.name, record.row.number)) for line in lines)
 
     def _month_first(self) -> set[str]:
         """Return the date fields that are written with the month first."""
@@ -86,11 +86,11 @@ class HolidayReader:
         weekdays = {record.row.number: record.cells.get("weekday", "") for record in self._records}
         rows = replace(self._table, rows=[record.row for record in self._records])
         indexes = month_first_columns(
-            rows, sorted(dates), self._tally.interpreter, Pattern.SORTED, {self._columns.get("date"): weekdays}
+            rows, sorted(dates), self._tally.interpreter, DatePattern.SORTED, {self._columns.get("date"): weekdays}
         )
         return {dates[index] for index in indexes}
 
-    def _data_rows(self) -> Iterator[tuple[Row, list[str]]]:
+    def _data_rows(self) -> Iterator[tuple[SheetRow, list[str]]]:
         """Yield the data rows with their texts, skipping notes and totals and applying group headings."""
         is_signed = False
         for row in self._table.rows:
@@ -103,7 +103,7 @@ class HolidayReader:
                 not texts
                 or is_signed
                 or self._is_note(texts)
-                or (texts == [self._cell(row, "number")] and counts(texts[0]))
+                or (texts == [self._cell(row, "number")] and is_running_number(texts[0]))
             ):
                 role = RowRole.NOTE
             elif not is_dated and _TOTAL.match(texts[0]):
@@ -123,23 +123,27 @@ class HolidayReader:
         sentence = sentence_of(texts)
         return is_note([sentence]) and not (split_sentence(sentence) or ("", ""))[1]
 
-    def _cell(self, row: Row, field: str) -> str:
-        return self._own(row, self._columns[field]) if field in self._columns else ""
+    def _cell(self, row: SheetRow, field: str) -> str:
+        return self._cell_text(row, self._columns[field]) if field in self._columns else ""
 
     @staticmethod
-    def _own(row: Row, index: int) -> str:
-        return tidy(shown(row.values[index])) if index < len(row.values) else ""
+    def _cell_text(row: SheetRow, index: int) -> str:
+        return tidy(format_cell_value(row.values[index])) if index < len(row.values) else ""
 
-    def _value(self, row: Row, index: int) -> str:
+    def _resolved_cell_text(self, row: SheetRow, index: int) -> str:
         """Return a cell's text, resolving merged cells and ditto marks."""
-        value = self._dittos.resolve(index, self._own(row, index) or tidy(shown(self._merged.get((row.number, index)))))
-        return "" if is_ditto(value) else shown(value)
+        value = self._dittos.resolve(
+            index, self._cell_text(row, index) or tidy(format_cell_value(self._merged.get((row.number, index))))
+        )
+        return "" if is_ditto(value) else format_cell_value(value)
 
-    def _add_row(self, row: Row, texts: Sequence[str]) -> None:
+    def _add_row(self, row: SheetRow, texts: Sequence[str]) -> None:
         """Add a record for a row, or join the row to the previous record if it continues it."""
         last = self._records[-1] if self._records else None
         is_unnumbered = bool(last and last.cells.get("number") and not self._cell(row, "number"))
-        values = {index: self._value(row, index) for index in (*self._columns.values(), *self._ticks.values())}
+        values = {
+            index: self._resolved_cell_text(row, index) for index in (*self._columns.values(), *self._ticks.values())
+        }
         cells = {field: unescape(values[index]) for field, index in self._columns.items()}
         continues_name = texts == [cells.get("name")] and (
             _REST_OF_NAME.match(texts[0]) or (is_unnumbered and not cells.get("date"))
@@ -151,26 +155,26 @@ class HolidayReader:
         if last and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, last):
             cells = {**last.cells, "end": "", "weekday": "", **{field: text for field, text in cells.items() if text}}
         for field in ("date", "end"):
-            date = _with_words_above(cells.get(field, ""), last.cells.get(field, "") if last else "")
+            date = _resolve_date_dittos(cells.get(field, ""), last.cells.get(field, "") if last else "")
             cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
         if kinds := ticked({heading: values[index] for heading, index in self._ticks.items()}):
             cells["kind"] = ", ".join(kinds)
         if len(kinds) > 1:
-            self.findings.append(several_answers(Place(self._sheet.name, row.number), "kind", kinds))
+            self.findings.append(several_answers(RowLocation(self._sheet.name, row.number), "kind", kinds))
         visible = sorted({*range(len(row.values)), *filter(values.get, values)}.difference(self._sheet.hidden_columns))
         text = (
             cells.get("name", "")
             if "entry" in cells
-            else ",".join(values.get(index) or self._value(row, index) for index in visible)
+            else ",".join(values.get(index) or self._resolved_cell_text(row, index) for index in visible)
         )
         self._records.append(_Record(row, text, cells, self._context.area(cells.get("area", ""))))
 
-    def _join(self, row: Row, last: _Record) -> bool:
+    def _join(self, row: SheetRow, last: _Record) -> bool:
         """Return whether a row may be joined to the previous record, and record a finding if so."""
         if not self._tally.may_join(row, self._columns.get("number")):
             return False
-        place, previous_place = (Place(self._sheet.name, joined_row.number) for joined_row in (row, last.row))
-        self.findings.append(Finding(code=Code.JOINED, at=place, other=previous_place, kind="record"))
+        place, previous_place = (RowLocation(self._sheet.name, joined_row.number) for joined_row in (row, last.row))
+        self.findings.append(ReaderFinding(code=Code.JOINED, at=place, other=previous_place, kind="record"))
         return True
 
     def _ends_sentence(self, text: str) -> bool:
@@ -181,7 +185,7 @@ class HolidayReader:
         joined = split_sentence(f"{self._records[-1].text} {text}")
         return bool(joined and joined[1]) and not (alone and alone[1])
 
-    def _add_sentence(self, row: Row, texts: Sequence[str]) -> None:
+    def _add_sentence(self, row: SheetRow, texts: Sequence[str]) -> None:
         text = sentence_of(texts)
         if self._ends_sentence(text):
             last = self._records.pop()
@@ -192,7 +196,7 @@ class HolidayReader:
         self._records.append(_Record(row, text, cells, self._context.area("")))
 
 
-def _with_words_above(date: str, above: str) -> str:
+def _resolve_date_dittos(date: str, above: str) -> str:
     """Resolve the ditto marks for the month and year in a date such as `13 " "`."""
     words = date.split()
     earlier = above.split()

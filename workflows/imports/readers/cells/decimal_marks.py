@@ -10,15 +10,15 @@ from enum import Enum, auto
 from typing import Final
 
 from workflows.imports.readers.formats.formatting import STATUS_MARK
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Sheet, Value, letters, shown
+from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
 
 POINT: Final = "point"
 COMMA: Final = "comma"
 
 
-class _Form(Enum):
+class _Notation(Enum):
     """The evidence that a number's notation gives about the decimal mark."""
 
     PROVES_COMMA = auto()  # 0,525 and 1.250,50
@@ -49,7 +49,7 @@ _FIGURE_HEADING: Final = re.compile(
 )
 _SMALL_FIGURES: Final = re.compile(r"(?:งบ|วงเงิน).{0,60}ล้าน|ร้อยละ|%", re.DOTALL)
 _SWAPPED: Final = str.maketrans(",.", ".,")
-_ENOUGH: Final = 2  # A single cell can be a typing error.
+_MIN_EVIDENCE: Final = 2  # A single cell can be a typing error.
 _UNCLEAR_PER_CLEAR: Final = 3
 
 
@@ -58,8 +58,8 @@ class _Column:
     """The numbers in one column."""
 
     headings: list[str] = field(default_factory=list)
-    written: list[tuple[int, _Form, re.Match[str]]] = field(default_factory=list)
-    forms: Counter[_Form] = field(default_factory=Counter)
+    written: list[tuple[int, _Notation, re.Match[str]]] = field(default_factory=list)
+    forms: Counter[_Notation] = field(default_factory=Counter)
     has_figures: bool = False
     """Whether the column holds more than references, such as item 1.2 or villages 3,4."""
 
@@ -68,15 +68,15 @@ class _Column:
         return " ".join(self.headings[-3:])
 
     def add(self, row: int, value: Value) -> None:
-        text = shown(value)
+        text = format_cell_value(value)
         number = _NUMBER.fullmatch(text)
         if number is None or _YEARS.fullmatch(text):
             if not self.forms:
                 self.headings.append(text)
         elif not isinstance(value, str):
-            self.forms[_Form.SUGGESTS_POINT] += 1
+            self.forms[_Notation.SUGGESTS_POINT] += 1
         elif match := _FORMS.fullmatch(number["digits"]):
-            form = _Form[str(match.lastgroup)]
+            form = _Notation[str(match.lastgroup)]
             self.forms[form] += 1
             self.written.append((row, form, number))
             self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
@@ -84,16 +84,16 @@ class _Column:
 
 def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -> dict[tuple[int, int], Value]:
     """Return the cells that use a decimal comma, rewritten with a decimal point, by row and column."""
-    is_chosen = any(key.startswith(Aspect.DECIMAL_MARK) for key in interpreter.given)
+    is_chosen = any(key.startswith(Aspect.DECIMAL_MARK) for key in interpreter.user_choices)
     if not (is_chosen or sheet.delimiter == ";" or _POSSIBLE_COMMA.search(all_text)):
         return {}
     columns = _figure_columns(sheet)
     return {
-        (row, position): _swapped(number)
-        for position, mark in _marks(sheet, columns, interpreter).items()
+        (row, position): _swap_separators(number)
+        for position, mark in _decide_marks(sheet, columns, interpreter).items()
         if mark == COMMA
         for row, form, number in columns[position].written
-        if form is not _Form.POINT
+        if form is not _Notation.POINT
     }
 
 
@@ -110,84 +110,90 @@ def _figure_columns(sheet: Sheet) -> dict[int, _Column]:
     }
 
 
-def _marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interpreter) -> dict[int, str]:
+def _decide_marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interpreter) -> dict[int, str]:
     """Return each column's decimal mark. One mark applies to the whole sheet unless columns conflict."""
     column_marks = {position: _own_mark(column.forms) for position, column in columns.items()}
     is_mixed = {POINT, COMMA} <= set(column_marks.values())
-    if is_mixed or any(key.startswith(f"{Aspect.DECIMAL_MARK}:") for key in interpreter.given):
+    if is_mixed or any(key.startswith(f"{Aspect.DECIMAL_MARK}:") for key in interpreter.user_choices):
         marks = {}
         for position, column in columns.items():
             mark, is_sure = _verdict(column.forms if is_mixed else _total(columns.values()))
             is_sure = is_sure and not (is_mixed and column_marks[position] is None and _unclear(column.forms))
-            marks[position] = _decide(sheet, {position: column}, letters(position), (mark, is_sure), interpreter)
+            marks[position] = _resolve_mark(
+                sheet, {position: column}, column_to_letters(position), (mark, is_sure), interpreter
+            )
         return marks
     if not columns:
         return {}
     forms = _total(columns.values())
     verdict = _verdict(forms)
     # Programs separate by semicolons where the comma is the decimal mark.
-    has_no_evidence = forms[_Form.UNCLEAR_COMMA] and not (_commas(forms) or forms[_Form.POINT])
+    has_no_evidence = forms[_Notation.UNCLEAR_COMMA] and not (_commas(forms) or forms[_Notation.POINT])
     if (
         has_no_evidence
         and sheet.delimiter == ";"
         and any(_SMALL_FIGURES.search(column.heading) for column in columns.values())
     ):
         verdict = COMMA, False
-    return dict.fromkeys(columns, _decide(sheet, columns, "", verdict, interpreter))
+    return dict.fromkeys(columns, _resolve_mark(sheet, columns, "", verdict, interpreter))
 
 
-def _total(columns: Iterable[_Column]) -> Counter[_Form]:
+def _total(columns: Iterable[_Column]) -> Counter[_Notation]:
     return sum((column.forms for column in columns), Counter())
 
 
-def _commas(forms: Counter[_Form]) -> int:
-    return forms[_Form.PROVES_COMMA] + forms[_Form.SUGGESTS_COMMA]
+def _commas(forms: Counter[_Notation]) -> int:
+    return forms[_Notation.PROVES_COMMA] + forms[_Notation.SUGGESTS_COMMA]
 
 
-def _unclear(forms: Counter[_Form]) -> int:
-    return forms[_Form.UNCLEAR_COMMA] + forms[_Form.UNCLEAR_POINT]
+def _unclear(forms: Counter[_Notation]) -> int:
+    return forms[_Notation.UNCLEAR_COMMA] + forms[_Notation.UNCLEAR_POINT]
 
 
-def _own_mark(forms: Counter[_Form]) -> str | None:
+def _own_mark(forms: Counter[_Notation]) -> str | None:
     """Return the mark that a column shows without help from other columns."""
     mark, is_sure = _verdict(forms)
-    evidence = forms[_Form.POINT] if mark == POINT else forms[_Form.PROVES_COMMA] or _commas(forms) >= _ENOUGH
+    evidence = (
+        forms[_Notation.POINT] if mark == POINT else forms[_Notation.PROVES_COMMA] or _commas(forms) >= _MIN_EVIDENCE
+    )
     return mark if is_sure and evidence else None
 
 
-def _verdict(forms: Counter[_Form]) -> tuple[str, bool]:
+def _verdict(forms: Counter[_Notation]) -> tuple[str, bool]:
     """Return the more likely mark, and whether it is certain enough not to ask."""
     commas = _commas(forms)
-    points = forms[_Form.POINT] + forms[_Form.SUGGESTS_POINT]
-    if forms[_Form.PROVES_COMMA] and not forms[_Form.POINT]:
-        return COMMA, points <= _ENOUGH * commas
-    if points >= _ENOUGH * commas:  # The few cells with a comma are reported as unreadable.
+    points = forms[_Notation.POINT] + forms[_Notation.SUGGESTS_POINT]
+    if forms[_Notation.PROVES_COMMA] and not forms[_Notation.POINT]:
+        return COMMA, points <= _MIN_EVIDENCE * commas
+    if points >= _MIN_EVIDENCE * commas:  # The few cells with a comma are reported as unreadable.
         return POINT, True
-    if commas <= points or commas * _UNCLEAR_PER_CLEAR < forms[_Form.UNCLEAR_COMMA]:
+    if commas <= points or commas * _UNCLEAR_PER_CLEAR < forms[_Notation.UNCLEAR_COMMA]:
         return POINT, not _unclear(forms)
     if points:
-        return COMMA, not (_unclear(forms) or forms[_Form.SUGGESTS_POINT])
-    return COMMA, commas >= _ENOUGH or not _unclear(forms)
+        return COMMA, not (_unclear(forms) or forms[_Notation.SUGGESTS_POINT])
+    return COMMA, commas >= _MIN_EVIDENCE or not _unclear(forms)
 
 
-def _decide(
+def _resolve_mark(
     sheet: Sheet, columns: Mapping[int, _Column], subject: str, verdict: tuple[str, bool], interpreter: Interpreter
 ) -> str:
     """Propose a decimal mark with an example cell, ask if it is uncertain, and return the mark to use."""
     mark, is_sure = verdict
-    evidence = (_Form.POINT,) if mark == POINT else (_Form.PROVES_COMMA, _Form.SUGGESTS_COMMA)
-    example_forms = evidence if is_sure else (_Form.UNCLEAR_COMMA, _Form.UNCLEAR_POINT, _Form.SUGGESTS_POINT)
+    evidence = (_Notation.POINT,) if mark == POINT else (_Notation.PROVES_COMMA, _Notation.SUGGESTS_COMMA)
+    example_forms = (
+        evidence if is_sure else (_Notation.UNCLEAR_COMMA, _Notation.UNCLEAR_POINT, _Notation.SUGGESTS_POINT)
+    )
     _, row, position, text = min(
         (form not in example_forms, row, position, number.string)
         for position, column in columns.items()
         for row, form, number in column.written
     )
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.DECIMAL_MARK,
         value=mark,
         sheet=sheet.name,
         subject=subject,
-        origin=Origin.FILE if is_sure else Origin.ASSUMED,
+        origin=ChoiceOrigin.FILE if is_sure else ChoiceOrigin.ASSUMED,
         source=CellRef(sheet.name, row, position),
         options=(POINT, COMMA),
     )
@@ -195,7 +201,7 @@ def _decide(
     return choice.value
 
 
-def _swapped(number: re.Match[str]) -> str:
+def _swap_separators(number: re.Match[str]) -> str:
     text = number.string
     end = max(number.end("digits"), number.end("dash"))
     return text[: number.start("digits")] + number["digits"].translate(_SWAPPED) + text[end:]

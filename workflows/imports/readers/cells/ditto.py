@@ -6,11 +6,13 @@ import re
 from typing import Final
 
 from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 
-_SIGN: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
-_MARK: Final = re.compile(rf"[-–—_.\s]*+(?:{_SIGN}[-–—_.\s]*+){{1,4}}|\s*(?:- ?do ?-|do\.|ditto)\s*", re.IGNORECASE)
-_WORDS: Final = re.compile(
+_DITTO_CHARACTER: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
+_MARK: Final = re.compile(
+    rf"[-–—_.\s]*+(?:{_DITTO_CHARACTER}[-–—_.\s]*+){{1,4}}|\s*(?:- ?do ?-|do\.|ditto)\s*", re.IGNORECASE
+)
+_DITTO_PHRASE: Final = re.compile(
     r"[-–(\s]*+(?:เช่นเดียวกัน|(?:เช่นเดียวกับ|เหมือน(?:กับ)?|ตาม)(?:ข้าง|ด้าน)(?:บน|ต้น)|(?:same )?as above)[-–).\s]*",
     re.IGNORECASE,
 )
@@ -21,7 +23,7 @@ def is_ditto(value: Value, *, words: bool = True) -> bool:
 
     Pass `words=False` for free text, in which "as above" is part of the content.
     """
-    return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _WORDS.fullmatch(value)))
+    return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _DITTO_PHRASE.fullmatch(value)))
 
 
 def has_dittos(sheet: Sheet) -> bool:
@@ -35,12 +37,12 @@ class Dittos:
     def __init__(self) -> None:
         self._above: dict[int, Value] = {}
 
-    def resolve_row(self, row: Row) -> Row:
+    def resolve_row(self, row: SheetRow) -> SheetRow:
         """Resolve the marks of any row. Totals and one-cell headings are left alone, so that no mark repeats them."""
-        texts = [text for value in row.values if (text := shown(value).strip())]
+        texts = [text for value in row.values if (text := format_cell_value(value).strip())]
         if not any(map(is_ditto, texts)) and (len(texts) <= 1 or TOTAL.match(texts[0])):
             return row
-        return Row(row.number, [self.resolve(column, value) for column, value in enumerate(row.values)])
+        return SheetRow(row.number, [self.resolve(column, value) for column, value in enumerate(row.values)])
 
     def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
         """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""

@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 
 Cell = tuple[int, int]
 """A row's number and a column."""
@@ -38,8 +38,8 @@ def with_values(sheet: Sheet, changes: Mapping[Cell, Value]) -> Sheet:
             rows.append(row)
             continue
         values = dict(enumerate(row.values)) | by_row[row.number]
-        if any(shown(value).strip() for value in values.values()):
-            rows.append(Row(row.number, [values.get(column) for column in range(max(values) + 1)]))
+        if any(format_cell_value(value).strip() for value in values.values()):
+            rows.append(SheetRow(row.number, [values.get(column) for column in range(max(values) + 1)]))
     return replace(sheet, rows=rows)
 
 

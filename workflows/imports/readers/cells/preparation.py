@@ -15,14 +15,23 @@ from typing import Final
 
 from workflows.imports.readers.cells.decimal_marks import with_decimal_points
 from workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.formatting import CONTEXT, STATUS_MARK, is_exponent
 from workflows.imports.readers.formats.quoting import without_text_prefix
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, chosen
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice, get_chosen_value
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import covered
-from workflows.imports.readers.sheets import MarkKind, Opened, Row, Sheet, Value, letters, listed, shown
+from workflows.imports.readers.merged_cells import find_covered_cells
+from workflows.imports.readers.sheets import (
+    MarkKind,
+    OpenedFile,
+    Sheet,
+    SheetRow,
+    Value,
+    column_to_letters,
+    format_cell_value,
+    join_truncated,
+)
 from workflows.imports.readers.values.scales import with_scale
 
 SKIP: Final = "skip"
@@ -41,12 +50,14 @@ _STATUS: Final = re.compile(rf"\d *+{STATUS_MARK}\s*$")
 _AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?=\s*+(?:$|\())")
 
 
-def prepare(opened: Opened, interpreter: Interpreter, *, keeps_status: bool = False) -> tuple[Opened, list[Finding]]:
+def prepare(
+    opened: OpenedFile, interpreter: Interpreter, *, keeps_status: bool = False
+) -> tuple[OpenedFile, list[ReaderFinding]]:
     """Return the sheets as readers should see them, and findings about what was skipped.
 
     With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of 7.5*.
     """
-    findings: list[Finding] = []
+    findings: list[ReaderFinding] = []
     sheets = []
     for original in opened.sheets:
         sheet = _with_formatting(original, interpreter, findings)
@@ -59,18 +70,18 @@ def prepare(opened: Opened, interpreter: Interpreter, *, keeps_status: bool = Fa
             removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
             marked_rows = {mark.row for mark in sheet.marks}
             for number in sorted(removed):
-                interpreter.roles[Place(sheet.name, number)] = (
+                interpreter.roles[RowLocation(sheet.name, number)] = (
                     RowRole.REJECTED if number in marked_rows else RowRole.NOTE
                 )
     return replace(opened, sheets=sheets), findings
 
 
-def prepare_exported(sheet: Sheet, findings: list[Finding]) -> Sheet:
+def prepare_exported(sheet: Sheet, findings: list[ReaderFinding]) -> Sheet:
     """Prepare a sheet that Saanphaen exported. No cell is skipped, because an empty cell would erase a stored value."""
     return _with_formatting(sheet, Interpreter({Aspect.STRUCK_OUT: READ, Aspect.HIDDEN_TEXT: READ}), findings)
 
 
-def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[ReaderFinding]) -> Sheet:
     """Apply the scales of number formats, and the choices about invisible and struck-out text."""
     sheet = _without_invisible(with_values(sheet, _scaled(sheet)), interpreter, findings)
     return without_struck(sheet, interpreter, findings)
@@ -82,15 +93,15 @@ def _scaled(sheet: Sheet) -> dict[Cell, Value]:
     return {cell: with_scale(value, scales[cell]) for cell, value in values.items() if isinstance(value, int | float)}
 
 
-def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[ReaderFinding]) -> Sheet:
     """Empty the cells that nobody sees. A copy of a merged cell's own value underneath it is not worth a finding."""
-    copies, leftovers = covered(sheet)
-    cells = sorted({*marked(sheet, MarkKind.INVISIBLE), *leftovers}.difference(copies))
+    copies, leftovers = find_covered_cells(sheet)
+    cells = sorted({*marked_cells(sheet, MarkKind.INVISIBLE), *leftovers}.difference(copies))
     if cells and interpreter.decide(skip_proposal(Aspect.HIDDEN_TEXT, sheet, cells[0])).value == READ:
         cells = []
-    if skipped := sorted({*cells, *marked(sheet, MarkKind.INVISIBLE_PART)}):
-        names = listed([f"{letters(column)}{row}" for row, column in skipped])
-        findings.append(Finding(code=Code.HIDDEN_TEXT, at=Place(sheet.name, skipped[0][0]), text=names))
+    if skipped := sorted({*cells, *marked_cells(sheet, MarkKind.INVISIBLE_PART)}):
+        names = join_truncated([f"{column_to_letters(column)}{row}" for row, column in skipped])
+        findings.append(ReaderFinding(code=Code.HIDDEN_TEXT, at=RowLocation(sheet.name, skipped[0][0]), text=names))
     return with_values(sheet, dict.fromkeys([*copies, *cells]))
 
 
@@ -109,12 +120,12 @@ def without_footnotes(text: str, *, keeps_status: bool = False) -> str:
     if not POSSIBLE_MARK.search(text):
         return text
 
-    def replace(found: re.Match[str]) -> str:
-        before = text[max(found.start() - CONTEXT, 0) : found.start()]
-        digits = unicodedata.normalize("NFKC", found[1]).replace("−", "-")
-        if not before.strip() or is_exponent(before, digits) or text.startswith("⁄", found.end()):
-            return found[0]
-        return ")" if found[0].endswith(")") and has_bracket else ""
+    def replace(match: re.Match[str]) -> str:
+        before = text[max(match.start() - CONTEXT, 0) : match.start()]
+        digits = unicodedata.normalize("NFKC", match[1]).replace("−", "-")
+        if not before.strip() or is_exponent(before, digits) or text.startswith("⁄", match.end()):
+            return match[0]
+        return ")" if match[0].endswith(")") and has_bracket else ""
 
     has_bracket = "(" in text
     bare = _RAISED.sub(replace, text)
@@ -124,7 +135,7 @@ def without_footnotes(text: str, *, keeps_status: bool = False) -> str:
     return number[1] if number else _AFTER_WORD.sub("", bare)
 
 
-def marked(sheet: Sheet, kind: MarkKind) -> list[Cell]:
+def marked_cells(sheet: Sheet, kind: MarkKind) -> list[Cell]:
     """Return the non-empty cells with a kind of mark, except in hidden columns."""
     cells = [
         (mark.row, mark.column) for mark in sheet.marks if mark.kind == kind and mark.column not in sheet.hidden_columns
@@ -132,27 +143,27 @@ def marked(sheet: Sheet, kind: MarkKind) -> list[Cell]:
     return sorted(values_at(sheet, cells))
 
 
-def skip_proposal(aspect: Aspect, sheet: Sheet, source: Cell) -> Choice:
+def skip_proposal(aspect: Aspect, sheet: Sheet, source: Cell) -> InterpretationChoice:
     """Return the proposal to skip a kind of cell."""
-    return Choice(
+    return InterpretationChoice(
         aspect=aspect, value=SKIP, sheet=sheet.name, source=CellRef(sheet.name, *source), options=(SKIP, READ)
     )
 
 
-def without_struck(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+def without_struck(sheet: Sheet, interpreter: Interpreter, findings: list[ReaderFinding]) -> Sheet:
     """Apply the choice about struck-out text, and add one finding for each row that has any."""
 
     def report(row: int, columns: Collection[int], kind: str) -> None:
-        cells = ", ".join(f"{letters(column)}{row}" for column in columns)
-        findings.append(Finding(code=Code.STRUCK_OUT, at=Place(sheet.name, row), kind=kind, text=cells))
+        cells = ", ".join(f"{column_to_letters(column)}{row}" for column in columns)
+        findings.append(ReaderFinding(code=Code.STRUCK_OUT, at=RowLocation(sheet.name, row), kind=kind, text=cells))
 
-    for number, columns in _by_row(marked(sheet, MarkKind.STRUCK_PART)).items():
+    for number, columns in _by_row(marked_cells(sheet, MarkKind.STRUCK_PART)).items():
         report(number, columns, "part")
-    cells = marked(sheet, MarkKind.STRUCK)
+    cells = marked_cells(sheet, MarkKind.STRUCK)
     if not cells:
         return sheet
     struck = _by_row(cells)
-    actions = _actions(
+    actions = _struck_row_actions(
         sheet, struck, interpreter, interpreter.decide(skip_proposal(Aspect.STRUCK_OUT, sheet, cells[0]))
     )
     for number, action in actions.items():
@@ -168,7 +179,9 @@ def _by_row(cells: Collection[Cell]) -> dict[int, list[int]]:
     return columns_by_row
 
 
-def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpreter, choice: Choice) -> dict[int, str]:
+def _struck_row_actions(
+    sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpreter, choice: InterpretationChoice
+) -> dict[int, str]:
     """Return for each row whether to skip all of it, to skip its struck-out cells, or to read it."""
     intact = Counter(
         column
@@ -180,11 +193,16 @@ def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpr
     for row in (row for row in sheet.rows if row.number in struck):
         # A column that is struck out as a whole does not cancel any row.
         columns = {column for column in struck[row.number] if intact[column]}
-        filled = {column for column, value in enumerate(row.values) if shown(value).strip(" -") and intact[column]}
+        filled = {
+            column for column, value in enumerate(row.values) if format_cell_value(value).strip(" -") and intact[column]
+        }
         filled.difference_update(sheet.hidden_columns)
-        names = _names(row, filled)
+        names = _name_columns(row, filled)
         struck_names = [column for column in names if column in columns]
-        if chosen(interpreter.given, Aspect.ROW, str(row.number), sheet.name) not in (None, RowRole.REJECTED):
+        if get_chosen_value(interpreter.user_choices, Aspect.ROW, str(row.number), sheet.name) not in (
+            None,
+            RowRole.REJECTED,
+        ):
             actions[row.number] = READ if struck_names or filled <= columns else choice.value
         elif filled <= columns or (struck_names and 2 * len(columns & filled) > len(filled)):
             actions[row.number] = READ if choice.value == READ else SKIP_ROW
@@ -192,7 +210,7 @@ def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpr
             column = struck_names[0]
             proposal = replace(
                 skip_proposal(Aspect.STRUCK_OUT, sheet, (row.number, column)),
-                subject=letters(column),
+                subject=column_to_letters(column),
                 value=SKIP_ROW if column == names[0] else SKIP,
                 options=(SKIP_ROW, SKIP, READ),
             )
@@ -202,10 +220,12 @@ def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpr
     return actions
 
 
-def _names(row: Row, filled: Collection[int]) -> list[int]:
+def _name_columns(row: SheetRow, filled: Collection[int]) -> list[int]:
     """Return the columns that may hold a row's name: the first substantial text and the longest text."""
     lengths = {
-        column: len(text) for column in sorted(filled) if any(map(str.isalpha, text := shown(row.values[column])))
+        column: len(text)
+        for column in sorted(filled)
+        if any(map(str.isalpha, text := format_cell_value(row.values[column])))
     }
     if not lengths:
         return []

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Final
 
 from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 
 _PADDING: Final = " ()[]\ufe0f"
 _EMPTY: Final = re.compile(r"[-–—_.0๐☐□○◯◻⬜¨\uf0a8\uf06f\uf0a3]*|false|no?|ไม่(?:ใช่)?|เท็จ", re.IGNORECASE)
@@ -34,6 +34,6 @@ def ticked(cells: Mapping[str, str]) -> list[str]:
     return [heading for heading, mark in marks.items() if not _CROSS.fullmatch(mark)] or list(marks)
 
 
-def several_answers(at: Place, field: str, answers: Iterable[str]) -> Finding:
+def several_answers(at: RowLocation, field: str, answers: Iterable[str]) -> ReaderFinding:
     """Return the finding for a row that gives several answers where one is expected."""
-    return Finding(code=Code.SEVERAL_ANSWERS, at=at, field=field, text=", ".join(answers))
+    return ReaderFinding(code=Code.SEVERAL_ANSWERS, at=at, field=field, text=", ".join(answers))

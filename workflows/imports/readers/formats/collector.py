@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from workflows.imports.readers.errors import too_large
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Row, Value, narrow
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, SheetRow, Value, normalize_full_width
 
 
 class Collector:
@@ -14,7 +14,7 @@ class Collector:
     def __init__(self) -> None:
         self._count = 0
 
-    def row(self, number: int, values: Sequence[Value], into: list[Row]) -> None:
+    def row(self, number: int, values: Sequence[Value], into: list[SheetRow]) -> None:
         """Append a row unless it is empty. Full-width digits and symbols become ordinary characters.
 
         Raises:
@@ -24,9 +24,11 @@ class Collector:
         if not width:
             return
         self._count += 1
-        if self._count > MOST_ROWS or width > MOST_COLUMNS:
+        if self._count > MAX_ROWS or width > MAX_COLUMNS:
             raise too_large()
-        into.append(Row(number, [narrow(value) if isinstance(value, str) else value for value in values]))
+        into.append(
+            SheetRow(number, [normalize_full_width(value) if isinstance(value, str) else value for value in values])
+        )
 
 
 def _is_blank(value: Value) -> bool:

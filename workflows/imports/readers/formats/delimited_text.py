@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.imports.readers.errors import FileUnreadable, Reason, too_large
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, too_large
 from workflows.imports.readers.formats.collector import Collector
 from workflows.imports.readers.formats.quoting import Splitter, find_delimiter
-from workflows.imports.readers.sheets import MOST_ROWS, Row, Sheet
+from workflows.imports.readers.sheets import MAX_ROWS, Sheet, SheetRow
 
-_SAID: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
-_ONE_CELL: Final = 131_072
+_SEPARATOR_LINE: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
+_MAX_CELL_LENGTH: Final = 131_072
 # Excel also saves empty cells that are only formatted, so a short list can be as large as a whole sheet.
 _EXCEL_ROWS: Final = 1_048_576
 _EXCEL_COLUMNS: Final = 16_384
@@ -24,19 +24,20 @@ def read_text(text: str) -> tuple[Sheet, str]:
     Raises:
         FileUnreadable: The text is not a table, or is too large.
     """
-    declared = _SAID.match(text)  # A first line such as `sep=;` names the delimiter, and Excel hides it.
+    declared = _SEPARATOR_LINE.match(text)  # A first line such as `sep=;` names the delimiter, and Excel hides it.
     text = text[declared.end() :] if declared else text
     delimiter = declared[1] if declared else find_delimiter(text)
     if _exceeds_a_sheet(text, delimiter):
         raise too_large()
-    rows: list[Row] = []
+    rows: list[SheetRow] = []
     collector = Collector()
     for number, record in enumerate(Splitter(text, delimiter).records(), 1):
         if not any(record):
             continue
-        if max(map(len, record)) > _ONE_CELL:
+        if max(map(len, record)) > _MAX_CELL_LENGTH:
             raise FileUnreadable(
-                f"Expected lines of a table, but a cell has more than {_ONE_CELL} characters.", reason=Reason.BROKEN
+                f"Expected lines of a table, but a cell has more than {_MAX_CELL_LENGTH} characters.",
+                reason=UnreadableReason.BROKEN,
             )
         collector.row(number, [cell or None for cell in record], rows)
     return Sheet(name=None, rows=rows, delimiter=delimiter), delimiter
@@ -44,7 +45,7 @@ def read_text(text: str) -> tuple[Sheet, str]:
 
 def _exceeds_a_sheet(text: str, delimiter: str) -> bool:
     """Detect far too many lines or cells in a line before the text is split, which takes much more memory."""
-    if max(text.count("\n"), text.count("\r")) > _EXCEL_ROWS + MOST_ROWS:
+    if max(text.count("\n"), text.count("\r")) > _EXCEL_ROWS + MAX_ROWS:
         return True
     blocks = (text[start : start + _BLOCK] for start in range(0, len(text) - _BLOCK, _BLOCK))
     return any("\n" not in block and "\r" not in block and block.count(delimiter) > _EXCEL_COLUMNS for block in blocks)

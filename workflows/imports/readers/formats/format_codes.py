@@ -10,13 +10,13 @@ from functools import lru_cache
 from math import prod
 from typing import Final
 
-from workflows.imports.readers.formats.number_formats import Shows
+from workflows.imports.readers.formats.number_formats import DisplayKind
 
 # Built into Excel by number (ECMA-376, 18.8.30); 27 to 36 and 50 to 58 are East Asian dates, 59 to 81 Thai formats.
 _BUILT_IN: Final = {
-    **dict.fromkeys((*range(14, 18), 22, *range(27, 37), *range(50, 59), *range(71, 75), 77, 81), Shows.DATE),
-    **dict.fromkeys((*range(18, 22), 45, 46, 47, 75, 76, 78, 79, 80), Shows.TIME),
-    **dict.fromkeys((9, 10, 67, 68), Shows.PERCENT),
+    **dict.fromkeys((*range(14, 18), 22, *range(27, 37), *range(50, 59), *range(71, 75), 77, 81), DisplayKind.DATE),
+    **dict.fromkeys((*range(18, 22), 45, 46, 47, 75, 76, 78, 79, 80), DisplayKind.TIME),
+    **dict.fromkeys((9, 10, 67, 68), DisplayKind.PERCENT),
 }
 _MAX_LENGTH: Final = 255  # Excel's limit
 _TEXT_SECTION: Final = 3
@@ -55,10 +55,10 @@ Condition = tuple[str, float]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Section:
+class FormatSection:
     """How a format shows the numbers that meet one condition."""
 
-    shows: Shows = Shows.NUMBER
+    shows: DisplayKind = DisplayKind.NUMBER
     condition: Condition | None = None
     divisor: int = 1
     unit: int = 1
@@ -73,7 +73,7 @@ class Section:
 class NumberFormat:
     """The sections of a format, in the order in which their conditions are tested."""
 
-    sections: Sequence[Section] = ()
+    sections: Sequence[FormatSection] = ()
     hides_text: bool = False
 
     @property
@@ -81,7 +81,7 @@ class NumberFormat:
         """Whether the format only rounds and decorates numbers."""
         return all(replace(section, condition=None) == _PLAIN for section in self.sections)
 
-    def section_for(self, number: float) -> Section:
+    def section_for(self, number: float) -> FormatSection:
         """Return the section that shows a number."""
         for section in self.sections:
             if section.condition is None or _COMPARE[section.condition[0]](number, section.condition[1]):
@@ -89,7 +89,7 @@ class NumberFormat:
         return _PLAIN
 
 
-_PLAIN: Final = Section()
+_PLAIN: Final = FormatSection()
 GENERAL: Final = NumberFormat()
 
 
@@ -97,7 +97,7 @@ GENERAL: Final = NumberFormat()
 def number_format(number: int, code: str | None) -> NumberFormat:
     """Return the format with a code, or the built-in format with this number if the code is None."""
     if not code:
-        return NumberFormat((Section(shows=_BUILT_IN[number]),)) if number in _BUILT_IN else GENERAL
+        return NumberFormat((FormatSection(shows=_BUILT_IN[number]),)) if number in _BUILT_IN else GENERAL
     parts: list[list[str]] = [[]]
     for token in _TOKEN.findall(code[:_MAX_LENGTH]):
         if token == ";":  # noqa: S105 (not a password)
@@ -106,7 +106,7 @@ def number_format(number: int, code: str | None) -> NumberFormat:
             parts[-1].append(token)
     numeric = [part for part in parts[:_TEXT_SECTION] if "@" not in part]
     by_sign: list[list[Condition | None]] = [[], [None], [(">=", 0), None], [(">", 0), ("<", 0), None]]
-    sections = tuple(map(_section, numeric, by_sign[len(numeric)]))
+    sections = tuple(map(_parse_section, numeric, by_sign[len(numeric)]))
     return NumberFormat(sections, hides_text=len(parts) > _TEXT_SECTION and parts[_TEXT_SECTION] in ([], ['""']))
 
 
@@ -122,7 +122,7 @@ def printed_unit(text: str, divisor: int) -> int:
     return divisor if unit == 1 and _ABBREVIATION.search(text) else unit
 
 
-def _section(parts: Sequence[str], by_sign: Condition | None) -> Section:
+def _parse_section(parts: Sequence[str], by_sign: Condition | None) -> FormatSection:
     """Parse one section of a format code. `by_sign` is its condition unless it states another."""
     parts = ["#" if part.lower() == "general" else part for part in parts]
     brackets = "".join(part for part in parts if part[0] == "[")
@@ -130,20 +130,20 @@ def _section(parts: Sequence[str], by_sign: Condition | None) -> Section:
     text = "".join(part.strip('"').removeprefix("\\") for part in parts if part[0] not in "[_*").strip()
     condition = parse_condition(brackets) or by_sign
     if _ELAPSED.search(brackets):
-        return Section(shows=Shows.TIME, condition=condition)
+        return FormatSection(shows=DisplayKind.TIME, condition=condition)
     if _PLACEHOLDER.search(symbols) and "yy" not in symbols.lower():
         has_fixed_digits = any(len(part) > 1 and "0" in part for part in parts[1:])
         divisor = min(1000 ** len("".join(_SCALING.findall(symbols))), MAX_FACTOR)
-        return Section(
-            shows=Shows.PERCENT if "%" in symbols else Shows.NUMBER,
+        return FormatSection(
+            shows=DisplayKind.PERCENT if "%" in symbols else DisplayKind.NUMBER,
             condition=condition,
             divisor=divisor,
             unit=printed_unit(_PLACEHOLDER.sub(" ", text), divisor),
             mask=text if _DIGIT_MASK.fullmatch(text) and not has_fixed_digits else "",
         )
     if _TIME.search(symbols) and not _DATE.search(symbols):
-        return Section(shows=Shows.TIME, condition=condition)
+        return FormatSection(shows=DisplayKind.TIME, condition=condition)
     if _DATE.search(symbols) or "m" in symbols.lower():
-        return Section(shows=Shows.DATE, condition=condition)
+        return FormatSection(shows=DisplayKind.DATE, condition=condition)
     is_colour_only = brackets and not text and not parse_condition(brackets)
-    return Section(condition=condition, literal=None if is_colour_only else text)
+    return FormatSection(condition=condition, literal=None if is_colour_only else text)

@@ -11,22 +11,33 @@ import re
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.imports.readers.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format, too_large
+from workflows.imports.readers.errors import (
+    FileUnreadable,
+    UnreadableReason,
+    encrypted,
+    not_a_list,
+    old_format,
+    too_large,
+)
 from workflows.imports.readers.formats.delimited_text import read_text
 from workflows.imports.readers.formats.docx.table_sheets import read_docx_tables
 from workflows.imports.readers.formats.html_tables import is_web_page, read_web_page
 from workflows.imports.readers.formats.ods import read_document
 from workflows.imports.readers.formats.xls import read_xls
 from workflows.imports.readers.formats.xlsx import read_workbook, related_parts
-from workflows.imports.readers.formats.zip_archives import Package
-from workflows.imports.readers.sheets import LARGEST, Opened
+from workflows.imports.readers.formats.zip_archives import ZipPackage
+from workflows.imports.readers.sheets import MAX_FILE_BYTES, OpenedFile
 
-_MARKS: Final = ((codecs.BOM_UTF8, "utf-8-sig"), (codecs.BOM_UTF16_LE, "utf-16"), (codecs.BOM_UTF16_BE, "utf-16"))
+_BYTE_ORDER_MARKS: Final = (
+    (codecs.BOM_UTF8, "utf-8-sig"),
+    (codecs.BOM_UTF16_LE, "utf-16"),
+    (codecs.BOM_UTF16_BE, "utf-16"),
+)
 _BINARY: Final = re.compile(r"[\x00-\x08\x0e-\x1f]")
-_STRAY: Final = 0.01
+_MAX_CONTROL_SHARE: Final = 0.01
 """The share of control characters that a text may have. Some databases pad their columns with them."""
-_LOOKED_AT: Final = 4_096  # used to recognise UTF-16 without a byte order mark by its high bytes
-_MOSTLY: Final = 0.6
+_SAMPLE_BYTES: Final = 4_096  # used to recognise UTF-16 without a byte order mark by its high bytes
+_MIN_UTF16_SHARE: Final = 0.6
 _WINDOWS: Final = bytes(range(256)).decode("cp874", "surrogateescape")
 _TO_BYTES: Final = {
     **{ord(char): number for number, char in enumerate(_WINDOWS)},
@@ -35,13 +46,13 @@ _TO_BYTES: Final = {
 }
 _UTF8_AS_THAI: Final = re.compile("เ[ธน][\u20ac\x80-\x9f\u2018-\u2026\xa0ก-ฟ]")
 """Matches a Thai letter whose UTF-8 bytes were decoded as Windows-874."""
-_A_FEW: Final = 10
-_GARBLED: Final = 0.3  # In correct Thai, only about 1% of the text matches, such as เธอ.
+_MIN_GARBLED_LETTERS: Final = 10
+_MIN_GARBLED_SHARE: Final = 0.3  # In correct Thai, only about 1% of the text matches, such as เธอ.
 
 _ARCHIVE: Final = b"PK\x03\x04"
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 _OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
-_OTHERS: Final = (
+_OTHER_SIGNATURES: Final = (
     (b"%PDF", "pdf"),
     (b"{\\rtf", "document"),
     *((signature, "picture") for signature in (b"\x89PNG", b"\xff\xd8\xff", b"GIF87a", b"GIF89a")),
@@ -62,16 +73,16 @@ def load_file(source: Path | IO[bytes]) -> bytes:
         with source.open("rb") as stream:
             return load_file(stream)
     if source.seekable():
-        if source.seek(0, os.SEEK_END) > LARGEST:
+        if source.seek(0, os.SEEK_END) > MAX_FILE_BYTES:
             raise too_large()
         source.seek(0)
-    content = source.read(LARGEST + 1)
-    if len(content) > LARGEST:
+    content = source.read(MAX_FILE_BYTES + 1)
+    if len(content) > MAX_FILE_BYTES:
         raise too_large()
     return content
 
 
-def open_file(content: bytes) -> Opened:
+def open_file(content: bytes) -> OpenedFile:
     """Return the sheets of a file.
 
     Raises:
@@ -79,8 +90,8 @@ def open_file(content: bytes) -> Opened:
     """
     text = text_of(content)
     if text is None:
-        return read_xls(content) if is_xls(content) else _of_package(Package(content))
-    return Opened(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
+        return read_xls(content) if is_xls(content) else _open_package(ZipPackage(content))
+    return OpenedFile(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
 
 
 def text_of(content: bytes) -> str | None:
@@ -90,12 +101,12 @@ def text_of(content: bytes) -> str | None:
         FileUnreadable: The file is neither text nor a workbook.
     """
     if not content.strip():
-        raise FileUnreadable("Expected a list, but the file is empty.", reason=Reason.EMPTY)
-    if len(content) > LARGEST:
+        raise FileUnreadable("Expected a list, but the file is empty.", reason=UnreadableReason.EMPTY)
+    if len(content) > MAX_FILE_BYTES:
         raise too_large()
     if content.startswith(_ARCHIVE):
         return None
-    _refuse_others(content)
+    _reject_unsupported(content)
     return None if is_xls(content) else decode(content)
 
 
@@ -104,14 +115,14 @@ def is_xls(content: bytes) -> bool:
     return content.startswith((_OLD_OFFICE, *_OLDEST_SHEETS))
 
 
-def _of_package(package: Package) -> Opened:
+def _open_package(package: ZipPackage) -> OpenedFile:
     if "content.xml" in package:
         return read_document(package)
     main = dict(related_parts(package, "").values()).get("officeDocument", "")
     return read_docx_tables(package, main) if main.startswith("word/") else read_workbook(package)
 
 
-def _refuse_others(content: bytes) -> None:
+def _reject_unsupported(content: bytes) -> None:
     """Raise `FileUnreadable` if the first bytes of a file identify an unsupported format."""
     if content.startswith(_OLD_OFFICE):
         if "EncryptedPackage".encode("utf-16-le") in content:
@@ -123,7 +134,7 @@ def _refuse_others(content: bytes) -> None:
     if start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
         raise old_format("spreadsheet")
     kind = next(
-        (kind for signature, kind in _OTHERS if start.startswith(signature)),
+        (kind for signature, kind in _OTHER_SIGNATURES if start.startswith(signature)),
         "picture" if _BITMAP.match(content) else None,
     )
     if kind is not None:
@@ -136,44 +147,45 @@ def decode(content: bytes) -> str:
     Raises:
         FileUnreadable: The file is not text, or its letters are garbled.
     """
-    for encoding in _candidates(content):
+    for encoding in _candidate_encodings(content):
         try:
             text = content.decode(encoding)
         except UnicodeDecodeError:
             continue
-        allowed = int(_STRAY * len(text))
+        allowed = int(_MAX_CONTROL_SHARE * len(text))
         text, removed = _BINARY.subn("", text, count=allowed + 1)
         if removed <= allowed:
-            return _ungarbled(text)
+            return _fix_garbled_thai(text)
     raise FileUnreadable(
-        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is none of them.", reason=Reason.NOT_A_LIST
+        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is none of them.",
+        reason=UnreadableReason.NOT_A_LIST,
     )
 
 
-def _candidates(content: bytes) -> tuple[str, ...]:
-    for mark, encoding in _MARKS:
+def _candidate_encodings(content: bytes) -> tuple[str, ...]:
+    for mark, encoding in _BYTE_ORDER_MARKS:
         if content.startswith(mark):
             return (encoding,)
-    start = content[:_LOOKED_AT]
+    start = content[:_SAMPLE_BYTES]
     # In UTF-16, the high byte is 0 for Latin characters and 0x0E for Thai ones.
     for high_bytes, encoding in ((start[1::2], "utf-16-le"), (start[::2], "utf-16-be")):
-        if high_bytes and (high_bytes.count(0) + high_bytes.count(0x0E)) > _MOSTLY * len(high_bytes):
+        if high_bytes and (high_bytes.count(0) + high_bytes.count(0x0E)) > _MIN_UTF16_SHARE * len(high_bytes):
             return (encoding,)
     return ("utf-8", "cp874")
 
 
-def _ungarbled(text: str) -> str:
+def _fix_garbled_thai(text: str) -> str:
     """Repair UTF-8 text that was read as Windows-874 and then saved, as Excel does without asking.
 
     Raises:
         FileUnreadable: Letters were lost in that conversion.
     """
     garbled_count = len(_UTF8_AS_THAI.findall(text))
-    if garbled_count < _A_FEW or garbled_count * 3 < _GARBLED * len(text):
+    if garbled_count < _MIN_GARBLED_LETTERS or garbled_count * 3 < _MIN_GARBLED_SHARE * len(text):
         return text
     try:
         return text.translate(_TO_BYTES).encode("latin-1").decode("utf-8")
     except UnicodeError as error:
         raise FileUnreadable(
-            "Expected Thai text, but its letters were garbled when the file was saved.", reason=Reason.GARBLED
+            "Expected Thai text, but its letters were garbled when the file was saved.", reason=UnreadableReason.GARBLED
         ) from error

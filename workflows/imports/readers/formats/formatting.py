@@ -10,8 +10,17 @@ from typing import Final
 
 from workflows.imports.readers.errors import too_large
 from workflows.imports.readers.formats.format_codes import NumberFormat
-from workflows.imports.readers.formats.number_formats import as_shown
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Row, Scale, Value, rescaled
+from workflows.imports.readers.formats.number_formats import to_displayed_value
+from workflows.imports.readers.sheets import (
+    MAX_COLUMNS,
+    MAX_ROWS,
+    MarkedCell,
+    MarkKind,
+    ScaledCell,
+    SheetRow,
+    Value,
+    rescaled,
+)
 
 _SUPERSCRIPT: Final = str.maketrans("0123456789-", "⁰¹²³⁴⁵⁶⁷⁸⁹⁻")
 _FOOTNOTE: Final = re.compile(r"(?:[(\[/]?(?:\d{1,2}+|[a-zก-ฮ](?![a-zก-๙])|[*†‡]++)[)\]/.]?[, ]*+){1,4}", re.IGNORECASE)
@@ -22,7 +31,7 @@ _EXPONENT: Final = re.compile(r"-?\d{1,2}")
 _LENGTH_UNIT: Final = re.compile(r"(?:(?<![a-z])(?:[kcm]?m|ft)|(?<![ก-๏])[กซม]?ม\.?|เมตร)$", re.IGNORECASE)
 _POWER_OF_TEN: Final = re.compile(r"[x×*(] ?10$")
 CONTEXT: Final = 8  # the number of characters before a superscript that decide its meaning
-_MAX_RECORDS: Final = MOST_ROWS * MOST_COLUMNS // 4
+_MAX_RECORDS: Final = MAX_ROWS * MAX_COLUMNS // 4
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -37,7 +46,7 @@ class Font:
 PLAIN: Final = Font()
 WHITE: Final = "#ffffff"
 """The background of a cell without a fill."""
-Run = tuple[str, Font]
+FontRun = tuple[str, Font]
 
 
 def is_exponent(before: str, raised: str) -> bool:
@@ -48,7 +57,7 @@ def is_exponent(before: str, raised: str) -> bool:
     return bool(_EXPONENT.fullmatch(raised) and (raised[0] == "-" or _POWER_OF_TEN.search(before)))
 
 
-def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
+def visible_text(runs: Iterable[FontRun]) -> tuple[str, list[MarkKind]]:
     """Return a cell's text without invisible, struck-out and footnote parts, and the kinds of mark found.
 
     A cell that is invisible or struck out as a whole keeps its text, because the user can choose to read it.
@@ -104,8 +113,8 @@ class Formatting:
     """Converts one sheet's cells to values, and collects `Sheet.marks` and `Sheet.scales` while doing so."""
 
     def __init__(self, *, since_1904: bool = False) -> None:
-        self.marks: list[Mark] = []
-        self.scales: list[Scale] = []
+        self.marks: list[MarkedCell] = []
+        self.scales: list[ScaledCell] = []
         self._since_1904 = since_1904
         self._bold: dict[int, int] = {}  # the length of the longest bold text, by row
 
@@ -114,7 +123,7 @@ class Formatting:
         if isinstance(value, str):
             self._bold[row] = max(len(value), self._bold.get(row, 0))
 
-    def bold_rows(self, rows: Iterable[Row]) -> frozenset[int]:
+    def bold_rows(self, rows: Iterable[SheetRow]) -> frozenset[int]:
         """Return `Sheet.bold_rows`."""
         return frozenset(
             row.number
@@ -123,7 +132,7 @@ class Formatting:
             and all(len(value) <= longest for value in row.values if isinstance(value, str))
         )
 
-    def text(self, row: int, column: int, runs: Iterable[Run]) -> str:
+    def text(self, row: int, column: int, runs: Iterable[FontRun]) -> str:
         """Return the value of a text cell."""
         text, kinds = visible_text(runs)
         for kind in kinds:
@@ -143,9 +152,9 @@ class Formatting:
             return masked
         if section.divisor > 1 or section.unit > 1:
             is_printed = section.unit > 1
-            self.scales.append(Scale(row, column, section.unit if is_printed else section.divisor, is_printed))
+            self.scales.append(ScaledCell(row, column, section.unit if is_printed else section.divisor, is_printed))
             number = rescaled(number, 1, section.divisor)
-        return as_shown(number, section.shows, since_1904=self._since_1904)
+        return to_displayed_value(number, section.shows, since_1904=self._since_1904)
 
     def font(self, row: int, column: int, font: Font) -> None:
         """Record the font of a non-empty cell that is neither text nor a number."""
@@ -157,7 +166,7 @@ class Formatting:
     def _mark(self, row: int, column: int, kind: MarkKind) -> None:
         if len(self.marks) >= _MAX_RECORDS:
             raise too_large()
-        self.marks.append(Mark(row, column, kind))
+        self.marks.append(MarkedCell(row, column, kind))
 
 
 def _masked(number: float, mask: str) -> str | None:

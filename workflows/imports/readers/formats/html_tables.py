@@ -12,8 +12,8 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.imports.readers.formats.collector import Collector
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Formatting, Run
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Row, Sheet, Value
+from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, Sheet, SheetRow, Value
 
 _COMMENT: Final = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->|@(?:charset|import)[^;]*;?", re.DOTALL)
 _BRACE: Final = re.compile(r"([{}])")
@@ -43,17 +43,17 @@ _USED: Final = frozenset(
     | {"display", "visibility", "mso-hide", "opacity", "font-size", "vertical-align", "text-line-through"}
 )
 
-_SIGNS: Final = re.compile(r"<(?:html|body|table)\b", re.IGNORECASE)
-_LOOKED_AT: Final = 10_000
+_HTML_TAG: Final = re.compile(r"<(?:html|body|table)\b", re.IGNORECASE)
+_SAMPLE_LENGTH: Final = 10_000
 _CHUNK: Final = 1_000_000
 _SHEET_NAME: Final = re.compile(r"<x:Name>([^<]{1,31})</x:Name>", re.IGNORECASE)
 _BLOCKS: Final = frozenset({"p", "div", "h1", "h2", "h3", "h4", "h5", "h6", "li", "caption", "br", "center"})
-_UNSEEN: Final = frozenset({"script", "style", "title", "head", "template", "rt", "rp"})
+_INVISIBLE_TAGS: Final = frozenset({"script", "style", "title", "head", "template", "rt", "rp"})
 _CELLS: Final = ("td", "th")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
-class Look:
+class ComputedStyle:
     """The effective style of an element, including what it inherits."""
 
     font: Font = PLAIN
@@ -73,11 +73,11 @@ class StyleSheet:
         self.knows_backgrounds = True
         """Whether all backgrounds are known. An unsupported rule might put white text on a dark background."""
         self._rules = {selector: dict(rule) for selector, rule in _DEFAULTS.items()}
-        self._cached_look = lru_cache(maxsize=1024)(self._look)
+        self._cached_style = lru_cache(maxsize=1024)(self._compute_style)
 
     def add(self, css: str) -> None:
         """Add the content of a `<style>` element. Rules within `@media` are ignored."""
-        self._cached_look.cache_clear()
+        self._cached_style.cache_clear()
         pieces = _BRACE.split(_COMMENT.sub("", css).lower())
         selectors: list[str] = []
         for text, brace in zip(pieces[::2], pieces[1::2], strict=False):
@@ -91,11 +91,11 @@ class StyleSheet:
                     elif "background" in rule and ":hover" not in selector:
                         self.knows_backgrounds = False
 
-    def look(self, tag: str, attributes: Mapping[str, str], parent: Look) -> Look:
+    def style_of(self, tag: str, attributes: Mapping[str, str], parent: ComputedStyle) -> ComputedStyle:
         """Return the computed style of an element."""
-        return self._cached_look(tag, tuple(attributes.items()) if attributes else (), parent)
+        return self._cached_style(tag, tuple(attributes.items()) if attributes else (), parent)
 
-    def _look(self, tag: str, attributes: tuple[tuple[str, str], ...], parent: Look) -> Look:
+    def _compute_style(self, tag: str, attributes: tuple[tuple[str, str], ...], parent: ComputedStyle) -> ComputedStyle:
         rule = self._rule(tag, dict(attributes))
         if not rule and not parent.is_collapsed:
             return parent
@@ -119,7 +119,7 @@ class StyleSheet:
             is_superscript=parent.font.is_superscript or rule.get("vertical-align") == "super",
             is_invisible=is_in_hidden or is_blanked or has_no_size or blends_in,
         )
-        return Look(
+        return ComputedStyle(
             font=PLAIN if font == PLAIN else font,
             is_collapsed=is_collapsed,
             is_in_hidden=is_in_hidden,
@@ -131,7 +131,7 @@ class StyleSheet:
 
     def _rule(self, tag: str, attributes: Mapping[str, str]) -> dict[str, str]:
         """Return the CSS declarations for an element, from its attributes, the style sheet and inline style."""
-        rule = {name: _value(attributes[key]) for key, name in _ATTRIBUTES.items() if key in attributes}
+        rule = {name: _normalise_css_value(attributes[key]) for key, name in _ATTRIBUTES.items() if key in attributes}
         if "hidden" in attributes:
             rule["display"] = "none"
         classes = [f".{name}" for name in attributes.get("class", "").lower().split()]
@@ -146,10 +146,10 @@ def _declarations(text: str) -> dict[str, str]:
         (name.strip(), value)
         for name, _, value in (declaration.partition(":") for declaration in text.lower().split(";"))
     )
-    return {_ALIASES.get(name, name): _value(value) for name, value in pairs if name in _USED}
+    return {_ALIASES.get(name, name): _normalise_css_value(value) for name, value in pairs if name in _USED}
 
 
-def _value(text: str) -> str:
+def _normalise_css_value(text: str) -> str:
     value = "".join(text.lower().split()).removesuffix("!important")
     return WHITE if value in _WHITES else value
 
@@ -160,7 +160,7 @@ def _is_zero(value: str | None) -> bool:
 
 def is_web_page(text: str) -> bool:
     """Return whether a text is an HTML page."""
-    return text.lstrip().startswith("<") and _SIGNS.search(text[:_LOOKED_AT]) is not None
+    return text.lstrip().startswith("<") and _HTML_TAG.search(text[:_SAMPLE_LENGTH]) is not None
 
 
 def read_web_page(text: str) -> list[Sheet]:
@@ -171,13 +171,13 @@ def read_web_page(text: str) -> list[Sheet]:
     """
     from lxml import etree
 
-    page = _Page()
+    page = _PageParser()
     parser = etree.HTMLParser(target=page, encoding="utf-8")  # type: ignore[call-overload]  # wants positional names
     # lxml raises our size error only after parsing all that it was fed.
     for start in range(0, len(text), _CHUNK):
         parser.feed(text[start : start + _CHUNK].encode("utf-8", "replace"))
     parser.close()
-    name = _SHEET_NAME.search(text[:_LOOKED_AT])
+    name = _SHEET_NAME.search(text[:_SAMPLE_LENGTH])
     return [
         Sheet(
             name=name[1] if name else None,
@@ -194,51 +194,51 @@ def read_web_page(text: str) -> list[Sheet]:
 class _Table:
     """A table that is being read, perhaps within a cell of another one."""
 
-    taken: dict[int, int] = field(default_factory=dict)  # by column, the rows that a cell above still covers
-    cells: dict[int, list[Run]] = field(default_factory=dict)  # the cells of the current row
-    row_spans: list[Area] = field(default_factory=list)
-    spans: list[Area] = field(default_factory=list)  # the merged cells of the current row group
-    pieces: list[Run] | None = None  # the text of the current cell
+    spanned_rows: dict[int, int] = field(default_factory=dict)  # by column, the rows that a cell above still covers
+    cells: dict[int, list[FontRun]] = field(default_factory=dict)  # the cells of the current row
+    row_spans: list[CellRange] = field(default_factory=list)
+    spans: list[CellRange] = field(default_factory=list)  # the merged cells of the current row group
+    cell_runs: list[FontRun] | None = None  # the text of the current cell
     column: int = 0
     columns: int = 0  # the number of columns that <col> elements have declared
-    wide: int = 1
-    high: int = 1
+    colspan: int = 1
+    rowspan: int = 1
     is_merged: bool = True
     is_hidden: bool = False
     holds_tables: bool = False
 
     def read_span(self, attributes: Mapping[str, str]) -> None:
         """Read the size of the current cell. A `rowspan` of 0 extends to the end of the row group."""
-        self.wide = _span(attributes.get("colspan"), MOST_COLUMNS)
-        self.high = MOST_ROWS if attributes.get("rowspan") == "0" else _span(attributes.get("rowspan"), MOST_ROWS)
+        self.colspan = _span(attributes.get("colspan"), MAX_COLUMNS)
+        self.rowspan = MAX_ROWS if attributes.get("rowspan") == "0" else _span(attributes.get("rowspan"), MAX_ROWS)
         self.is_merged = "mso-ignore" not in attributes.get("style", "")  # Excel's way to let long text overflow
 
 
-class _Page:
+class _PageParser:
     """An lxml parser target that collects rows from the elements of a page."""
 
     def __init__(self) -> None:
-        self.rows: list[Row] = []
-        self.merged: list[Area] = []
+        self.rows: list[SheetRow] = []
+        self.merged: list[CellRange] = []
         self.hidden_columns: set[int] = set()
         self.hidden_rows: set[int] = set()
         self._collector = Collector()
         self._tables: list[_Table] = []
-        self._number = 1
-        self._between: list[Run] = []
+        self._row_number = 1
+        self._text_outside_tables: list[FontRun] = []
         self.formatting = Formatting()
         self._styles = StyleSheet()
         self._css: list[str] | None = None
-        self._looks = [Look()]  # the styles of the open elements
-        self._unseen = 0
+        self._style_stack = [ComputedStyle()]  # the styles of the open elements
+        self._invisible_depth = 0
 
-    def start(self, tag: str, said: Mapping[str, str]) -> None:
+    def start(self, tag: str, attributes: Mapping[str, str]) -> None:
         """Begin an element."""
-        self._looks.append(self._styles.look(tag, said, self._looks[-1]))
-        if tag in _UNSEEN:
-            self._unseen += 1
-            self._css = [] if tag == "style" and said.get("media") != "print" else None
-        elif tag == "link" and said.get("rel", "").lower() == "stylesheet":
+        self._style_stack.append(self._styles.style_of(tag, attributes, self._style_stack[-1]))
+        if tag in _INVISIBLE_TAGS:
+            self._invisible_depth += 1
+            self._css = [] if tag == "style" and attributes.get("media") != "print" else None
+        elif tag == "link" and attributes.get("rel", "").lower() == "stylesheet":
             self._styles.knows_backgrounds = False
         elif tag == "table":
             self._end_of_text()
@@ -247,7 +247,7 @@ class _Page:
                 self._tables[-1].holds_tables = True
             self._tables.append(_Table())
         elif self._tables:
-            self._start_within(self._tables[-1], tag, said)
+            self._start_within(self._tables[-1], tag, attributes)
         elif tag in _BLOCKS:
             self._end_of_text()
 
@@ -257,35 +257,35 @@ class _Page:
             table.row_spans = []
             table.column = 0
             table.holds_tables = False
-            table.is_hidden = self._looks[-1].is_collapsed
+            table.is_hidden = self._style_stack[-1].is_collapsed
         elif tag in _CELLS:
-            table.pieces = []
-            table.wide = table.high = 1
+            table.cell_runs = []
+            table.colspan = table.rowspan = 1
             if attributes:
                 table.read_span(attributes)
         elif tag == "col":
-            span = _span(attributes.get("span"), MOST_COLUMNS)
-            if self._looks[-1].is_collapsed:
+            span = _span(attributes.get("span"), MAX_COLUMNS)
+            if self._style_stack[-1].is_collapsed:
                 self.hidden_columns.update(range(table.columns, table.columns + span))
             table.columns += span
-        elif tag in _BLOCKS and table.pieces:
-            table.pieces.append(("\n", PLAIN))
+        elif tag in _BLOCKS and table.cell_runs:
+            table.cell_runs.append(("\n", PLAIN))
 
     def end(self, tag: str) -> None:
         """End an element."""
         table = self._tables[-1] if self._tables else None
-        style = self._looks.pop() if len(self._looks) > 1 else self._looks[0]
-        if tag in _UNSEEN:
-            self._unseen -= 1
+        style = self._style_stack.pop() if len(self._style_stack) > 1 else self._style_stack[0]
+        if tag in _INVISIBLE_TAGS:
+            self._invisible_depth -= 1
             self._styles.add("".join(self._css or ()))
             self._css = None
         elif table is None:
             if tag in _BLOCKS:
                 self._end_of_text()
-        elif tag in _CELLS and table.pieces is not None:
+        elif tag in _CELLS and table.cell_runs is not None:
             if not style.is_collapsed or table.column in self.hidden_columns:  # Otherwise the next cell moves left.
-                self._end_of_cell(table, table.pieces)
-            table.pieces = None
+                self._end_of_cell(table, table.cell_runs)
+            table.cell_runs = None
         elif tag == "tr":
             self._end_of_row(table)
         elif tag in ("thead", "tbody", "tfoot", "table"):
@@ -297,13 +297,13 @@ class _Page:
         """Add character data. Line breaks in the source become spaces."""
         if self._css is not None:
             self._css.append(piece)
-        if self._unseen:
+        if self._invisible_depth:
             return
-        run = piece.replace("\n", " "), self._looks[-1].font
+        run = piece.replace("\n", " "), self._style_stack[-1].font
         if not self._tables:
-            self._between.append(run)
-        elif self._tables[-1].pieces is not None:
-            self._tables[-1].pieces.append(run)
+            self._text_outside_tables.append(run)
+        elif self._tables[-1].cell_runs is not None:
+            self._tables[-1].cell_runs.append(run)
 
     def close(self) -> None:
         """End the page."""
@@ -311,45 +311,47 @@ class _Page:
 
     def _end_of_text(self) -> None:
         """Add the text that was collected outside tables as a row of its own."""
-        text = " ".join(self.formatting.text(self._number, 0, self._between).split())
-        self._between.clear()
+        text = " ".join(self.formatting.text(self._row_number, 0, self._text_outside_tables).split())
+        self._text_outside_tables.clear()
         if text:
-            self._collector.row(self._number, [text], self.rows)
-            self._number += 1
+            self._collector.row(self._row_number, [text], self.rows)
+            self._row_number += 1
 
-    def _end_of_cell(self, table: _Table, runs: list[Run]) -> None:
-        while table.taken.get(table.column, 0) > 0:
+    def _end_of_cell(self, table: _Table, runs: list[FontRun]) -> None:
+        while table.spanned_rows.get(table.column, 0) > 0:
             table.column += 1
         position = table.column
         table.cells[position] = runs
-        if table.is_merged and (table.wide > 1 or table.high > 1):
+        if table.is_merged and (table.colspan > 1 or table.rowspan > 1):
             table.row_spans.append(
-                Area(self._number, position, self._number + table.high - 1, position + table.wide - 1)
+                CellRange(
+                    self._row_number, position, self._row_number + table.rowspan - 1, position + table.colspan - 1
+                )
             )
-        for column in range(position, position + table.wide):
-            table.taken[column] = table.high  # The current row is subtracted when it ends.
-        table.column = position + table.wide
+        for column in range(position, position + table.colspan):
+            table.spanned_rows[column] = table.rowspan  # The current row is subtracted when it ends.
+        table.column = position + table.colspan
 
     def _end_of_row(self, table: _Table) -> None:
-        table.taken = {column: rows - 1 for column, rows in table.taken.items() if rows > 1}
+        table.spanned_rows = {column: rows - 1 for column, rows in table.spanned_rows.items() if rows > 1}
         if table.holds_tables:  # The spans of a layout table must not cover the rows of the tables within it.
             return
         table.spans += table.row_spans
         values: list[Value] = []
         for position, runs in table.cells.items():
-            if text := self.formatting.text(self._number, position, runs).strip():
+            if text := self.formatting.text(self._row_number, position, runs).strip():
                 values.extend([None] * (position - len(values)))
                 values.append("\n".join(" ".join(line.split()) for line in text.split("\n")))
         if values and table.is_hidden:
-            self.hidden_rows.add(self._number)
-        self._collector.row(self._number, values, self.rows)
-        self._number += 1
+            self.hidden_rows.add(self._row_number)
+        self._collector.row(self._row_number, values, self.rows)
+        self._row_number += 1
 
     def _end_of_group(self, table: _Table) -> None:
         """Cut off the cells that span more rows than their group has, as browsers do."""
-        self.merged += [replace(area, last_row=min(area.last_row, self._number - 1)) for area in table.spans]
+        self.merged += [replace(area, last_row=min(area.last_row, self._row_number - 1)) for area in table.spans]
         table.spans = []
-        table.taken = {}
+        table.spanned_rows = {}
 
 
 def _span(text: str | None, limit: int) -> int:

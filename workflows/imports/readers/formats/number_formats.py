@@ -9,7 +9,7 @@ from typing import Final
 from workflows.imports.readers.sheets import Value
 
 
-class Shows(Enum):
+class DisplayKind(Enum):
     """How a number is shown."""
 
     NUMBER = "number"
@@ -18,31 +18,31 @@ class Shows(Enum):
     PERCENT = "percent"
 
 
-_BEGINS: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (spreadsheets have no time zones)
-_BEGINS_1904: Final = dt.datetime(1904, 1, 1)  # noqa: DTZ001
-_NO_LEAP_DAY: Final = 60  # Excel's serial number for 29 February 1900, a day that did not exist
-_A_DAY: Final = 86_400
+_EPOCH: Final = dt.datetime(1899, 12, 30)  # noqa: DTZ001 (spreadsheets have no time zones)
+_EPOCH_1904: Final = dt.datetime(1904, 1, 1)  # noqa: DTZ001
+_FALSE_LEAP_DAY: Final = 60  # Excel's serial number for 29 February 1900, a day that did not exist
+_SECONDS_PER_DAY: Final = 86_400
 
 
-def as_shown(number: float, display: Shows, *, since_1904: bool = False) -> Value:
+def to_displayed_value(number: float, display: DisplayKind, *, since_1904: bool = False) -> Value:
     """Return a number as its cell shows it."""
-    if display is Shows.PERCENT:
-        return _whole(round(float(number) * 100, 10))
-    if display is Shows.NUMBER:
-        return _whole(number)
-    if display is Shows.TIME and 0 <= number < 1:
-        return (_BEGINS + dt.timedelta(days=number)).strftime("%H:%M")
-    return date_of(number, since_1904=since_1904) or _whole(number)
+    if display is DisplayKind.PERCENT:
+        return _int_if_whole(round(float(number) * 100, 10))
+    if display is DisplayKind.NUMBER:
+        return _int_if_whole(number)
+    if display is DisplayKind.TIME and 0 <= number < 1:
+        return (_EPOCH + dt.timedelta(days=number)).strftime("%H:%M")
+    return date_of(number, since_1904=since_1904) or _int_if_whole(number)
 
 
 def date_of(number: float, *, since_1904: bool = False) -> dt.date | None:
     """Return the date or datetime of an Excel serial number, or None if it is out of range."""
     if not 0 < number < 3_000_000:  # noqa: PLR2004 (the year 9999)
         return None
-    epoch = _BEGINS_1904 if since_1904 else _BEGINS
-    if not since_1904 and number < _NO_LEAP_DAY:
+    epoch = _EPOCH_1904 if since_1904 else _EPOCH
+    if not since_1904 and number < _FALSE_LEAP_DAY:
         epoch += dt.timedelta(days=1)
-    seconds = round((number % 1) * _A_DAY)
+    seconds = round((number % 1) * _SECONDS_PER_DAY)
     try:
         moment = epoch + dt.timedelta(days=int(number), seconds=seconds)
     except OverflowError:
@@ -50,7 +50,7 @@ def date_of(number: float, *, since_1904: bool = False) -> dt.date | None:
     return moment if seconds else moment.date()
 
 
-def written_moment(text: str) -> dt.date | None:
+def parse_iso_moment(text: str) -> dt.date | None:
     """Parse a timestamp such as 2027-04-13T00:00:00. Midnight gives a date, and invalid text gives None."""
     try:
         moment = dt.datetime.fromisoformat(text)
@@ -59,5 +59,5 @@ def written_moment(text: str) -> dt.date | None:
     return moment if moment.time() != dt.time() else moment.date()
 
 
-def _whole(number: float) -> int | float:
+def _int_if_whole(number: float) -> int | float:
     return int(number) if float(number).is_integer() else number

@@ -6,21 +6,21 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.errors import FileUnreadable, Reason, not_a_list, too_large
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, not_a_list, too_large
 from workflows.imports.readers.formats.collector import Collector
 from workflows.imports.readers.formats.format_codes import (
     GENERAL,
     MAX_FACTOR,
     Condition,
+    FormatSection,
     NumberFormat,
-    Section,
     parse_condition,
     printed_unit,
 )
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Formatting, Run
-from workflows.imports.readers.formats.number_formats import Shows, written_moment
-from workflows.imports.readers.formats.zip_archives import LocalNames, Package
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
+from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
+from workflows.imports.readers.formats.number_formats import DisplayKind, parse_iso_moment
+from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, OpenedFile, Sheet, SheetRow, Value
 
 _NUMBER_STYLES: Final = frozenset({"number-style", "currency-style", "percentage-style", "text-style"})
 _PROPERTIES: Final = frozenset(
@@ -30,14 +30,14 @@ _MAX_PARENTS: Final = 20
 _MAX_CONDITIONS: Final = 3
 _MAX_DIGITS: Final = 20
 _MAX_TEXT: Final = 255
-PERCENT: Final = NumberFormat((Section(shows=Shows.PERCENT),))
+PERCENT: Final = NumberFormat((FormatSection(shows=DisplayKind.PERCENT),))
 
 _CONTENT: Final = "content.xml"
 _STYLES: Final = "styles.xml"
 _MANIFEST: Final = "META-INF/manifest.xml"
-_OTHERS: Final = {"text": "document", "presentation": "slides", "graphics": "picture"}
+_OTHER_DOCUMENT_KINDS: Final = {"text": "document", "presentation": "slides", "graphics": "picture"}
 _HIDDEN: Final = ("collapse", "filter")
-_LONGEST_NUMBER: Final = 9
+_MAX_COUNT_DIGITS: Final = 9
 _MAX_NESTING: Final = 8  # text styles within each other
 _FLOATING: Final = ("annotation", "frame", "custom-shape", "ruby-text")
 """Comments, text boxes and phonetic guides are stored in a cell but are not its text."""
@@ -56,17 +56,17 @@ class _NumberStyle:
     def read(self, element: str, attributes: Attributes) -> None:
         if element in ("number", "scientific-number", "fraction", "text-content"):
             self.shows_value = True
-            self.divisor = _whole(attributes.get("display-factor", ""), MAX_FACTOR)
+            self.divisor = _clamped_int(attributes.get("display-factor", ""), MAX_FACTOR)
             if attributes.get("decimal-places", "0") == "0" and attributes.get("grouping") != "true":
-                self.digits = _whole(attributes.get("min-integer-digits", ""), _MAX_DIGITS)
+                self.digits = _clamped_int(attributes.get("min-integer-digits", ""), _MAX_DIGITS)
         elif element == "map" and len(self.conditions) < _MAX_CONDITIONS:
             comparison = attributes.get("condition", "").removeprefix("value()").replace("!=", "<>")
             self.conditions.append((parse_condition(f"[{comparison}]"), attributes.get("apply-style-name", "")))
 
-    def section(self, condition: Condition | None) -> Section:
+    def section(self, condition: Condition | None) -> FormatSection:
         text = self.text.strip()
-        return Section(
-            shows=Shows.PERCENT if self.kind == "percentage-style" else Shows.NUMBER,
+        return FormatSection(
+            shows=DisplayKind.PERCENT if self.kind == "percentage-style" else DisplayKind.NUMBER,
             condition=condition,
             divisor=self.divisor,
             unit=printed_unit(text, self.divisor),
@@ -166,37 +166,41 @@ class Styles:
         return ""
 
 
-def _whole(text: str, limit: int) -> int:
+def _clamped_int(text: str, limit: int) -> int:
     try:
         return min(max(int(float(text)), 1), limit)
     except (ValueError, OverflowError):
         return 1
 
 
-def read_document(package: Package) -> Opened:
+def read_document(package: ZipPackage) -> OpenedFile:
     """Return the sheets of an .ods workbook.
 
     Raises:
         FileUnreadable: The workbook is password-protected, damaged or too large.
     """
-    _refuse_others(package)
+    _reject_unsupported(package)
     styles = Styles()
     if _STYLES in package:
         package.parse(_STYLES, styles.start, styles.end, styles.text)
     parser = _Parser(styles)
     package.parse(_CONTENT, parser.start, parser.end, parser.text)
-    return Opened(parser.sheets, list(parser.hidden))
+    return OpenedFile(parser.sheets, list(parser.hidden))
 
 
-def _refuse_others(package: Package) -> None:
+def _reject_unsupported(package: ZipPackage) -> None:
     """Raise `FileUnreadable` if the manifest shows that the file is encrypted or is not a spreadsheet."""
     names = LocalNames()
 
     def start(name: str, attributes: Attributes) -> None:
         if names[name] == "encryption-data":
-            raise FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
+            raise FileUnreadable(
+                "Expected a workbook without a password, but it has one.", reason=UnreadableReason.ENCRYPTED
+            )
         entry = {names[key]: value for key, value in attributes.items()}
-        if entry.get("full-path") == "/" and (kind := _OTHERS.get(entry.get("media-type", "").rpartition(".")[2])):
+        if entry.get("full-path") == "/" and (
+            kind := _OTHER_DOCUMENT_KINDS.get(entry.get("media-type", "").rpartition(".")[2])
+        ):
             raise not_a_list(kind)
 
     if _MANIFEST in package:
@@ -212,8 +216,8 @@ class _Parser:
         self._names = LocalNames()
         self._collector = Collector()
         self._styles = styles
-        self._begin("")
-        self._begins = {
+        self._reset_sheet("")
+        self._start_handlers = {
             "table": self._begin_table,
             "table-column": self._begin_column,
             "table-row": self._begin_row,
@@ -225,10 +229,10 @@ class _Parser:
             **dict.fromkeys(_FLOATING, self._begin_note),
         }
 
-    def _begin(self, name: str) -> None:
+    def _reset_sheet(self, name: str) -> None:
         self._name = name
-        self._rows: list[Row] = []
-        self._merged: list[Area] = []
+        self._rows: list[SheetRow] = []
+        self._merged: list[CellRange] = []
         self._hidden_columns: set[int] = set()
         self._hidden_rows: set[int] = set()
         self._uncomputed: list[tuple[int, int]] = []
@@ -236,19 +240,19 @@ class _Parser:
         self._column = 0
         self._formatting = Formatting()
         self._column_styles: dict[int, str] = {}
-        self._filled: list[tuple[range, Attributes, list[Run]]] = []  # the non-empty cells of the row
+        self._filled: list[tuple[range, Attributes, list[FontRun]]] = []  # the non-empty cells of the row
         self._row: Attributes = {}
         self._cell: Attributes = {}
         self._style = ""
         self._spans: list[str] = []
-        self._runs: list[Run] = []
+        self._runs: list[FontRun] = []
         self._paragraphs = 0
         self._notes = self._depth = 0  # the nesting depths of floating elements and of paragraphs
         self._is_visible = True
 
     def start(self, name: str, attributes: Attributes) -> None:
         kind = self._names[name]
-        begin = self._begins.get(kind)
+        begin = self._start_handlers.get(kind)
         if begin is not None:
             begin({self._names[key]: value for key, value in attributes.items()})
         elif kind in _BREAKS:
@@ -283,7 +287,7 @@ class _Parser:
             self._paragraphs += 1
 
     def _begin_spaces(self, attributes: Attributes) -> None:
-        self.text(" " * min(_count(attributes.get("c")), MOST_COLUMNS))
+        self.text(" " * min(_parse_count(attributes.get("c")), MAX_COLUMNS))
 
     def _begin_row(self, attributes: Attributes) -> None:
         self._filled = []
@@ -291,15 +295,15 @@ class _Parser:
         self._row = attributes
 
     def _begin_column(self, attributes: Attributes) -> None:
-        count = _count(attributes.get("number-columns-repeated"))
-        columns = range(self._column, min(self._column + count, MOST_COLUMNS))
+        count = _parse_count(attributes.get("number-columns-repeated"))
+        columns = range(self._column, min(self._column + count, MAX_COLUMNS))
         self._column_styles.update(dict.fromkeys(columns, attributes.get("default-cell-style-name", "")))
         if self._is_hidden(attributes):
             self._hidden_columns.update(columns)
         self._column += count
 
     def _begin_table(self, attributes: Attributes) -> None:
-        self._begin(attributes.get("name", ""))
+        self._reset_sheet(attributes.get("name", ""))
         self._is_visible = not self._is_hidden(attributes)
 
     def _is_hidden(self, attributes: Attributes) -> bool:
@@ -342,7 +346,7 @@ class _Parser:
 
     def _end_of_cell(self) -> None:
         attributes = self._cell
-        repeats = _count(attributes.get("number-columns-repeated"))
+        repeats = _parse_count(attributes.get("number-columns-repeated"))
         has_value = attributes.get("value") or attributes.get("date-value")
         if has_value or any(text.strip() for text, _font in self._runs):
             self._filled.append((range(self._column, self._column + repeats), attributes, self._runs))
@@ -350,18 +354,18 @@ class _Parser:
             self._uncomputed.append((self._number, self._column))
         if not self._is_visible and (self._filled or self._uncomputed):
             self.hidden[self._name] = None
-        colspan = _count(attributes.get("number-columns-spanned"))
-        rowspan = _count(attributes.get("number-rows-spanned"))
+        colspan = _parse_count(attributes.get("number-columns-spanned"))
+        rowspan = _parse_count(attributes.get("number-rows-spanned"))
         if colspan > 1 or rowspan > 1:
             self._merged.append(
-                Area(self._number, self._column, self._number + rowspan - 1, self._column + colspan - 1)
+                CellRange(self._number, self._column, self._number + rowspan - 1, self._column + colspan - 1)
             )
         self._column += repeats
 
     def _end_of_row(self) -> None:
-        repeats = _count(self._row.get("number-rows-repeated"))
+        repeats = _parse_count(self._row.get("number-rows-repeated"))
         if self._is_visible and self._filled:
-            numbers = range(self._number, self._number + min(repeats, MOST_ROWS + 1))
+            numbers = range(self._number, self._number + min(repeats, MAX_ROWS + 1))
             for number in numbers:
                 self._collector.row(number, self._values(number), self._rows)
             if self._is_hidden(self._row):
@@ -370,7 +374,7 @@ class _Parser:
 
     def _values(self, row: int) -> list[Value]:
         width = max(columns.stop for columns, _attributes, _runs in self._filled)
-        if width > MOST_COLUMNS:
+        if width > MAX_COLUMNS:
             raise too_large()
         values = {
             column: self._value(row, column, attributes, runs)
@@ -379,15 +383,18 @@ class _Parser:
         }
         return [values.get(column) for column in range(width)]
 
-    def _value(self, row: int, column: int, attributes: Attributes, runs: list[Run]) -> Value:
+    def _value(self, row: int, column: int, attributes: Attributes, runs: list[FontRun]) -> Value:
         style = self._style_of(attributes, column)
         kind = attributes.get("value-type")
         code = self._styles.number_format(style)
         font = self._styles.font(style)
-        if kind == "date" and (moment := written_moment(attributes.get("date-value", ""))):
+        if kind == "date" and (moment := parse_iso_moment(attributes.get("date-value", ""))):
             self._formatting.font(row, column, font)
             return moment
-        if kind in ("float", "currency", "percentage") and (number := _number(attributes.get("value", ""))) is not None:
+        if (
+            kind in ("float", "currency", "percentage")
+            and (number := _parse_float(attributes.get("value", ""))) is not None
+        ):
             code = PERCENT if kind == "percentage" and code is GENERAL else code
             return self._formatting.number(row, column, number, code, font)
         if self._styles.is_bold(style):
@@ -397,12 +404,12 @@ class _Parser:
         return self._formatting.text(row, column, runs) or None
 
 
-def _number(text: str) -> float | None:
+def _parse_float(text: str) -> float | None:
     try:
         return float(text)
     except ValueError:
         return None
 
 
-def _count(text: str | None) -> int:
-    return max(int(text), 1) if text and text.isdecimal() and len(text) <= _LONGEST_NUMBER else 1
+def _parse_count(text: str | None) -> int:
+    return max(int(text), 1) if text and text.isdecimal() and len(text) <= _MAX_COUNT_DIGITS else 1

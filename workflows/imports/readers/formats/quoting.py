@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Final
 
-_SAMPLE: Final = 200  # The number of records from which the table's width is determined.
+_SAMPLE_RECORDS: Final = 200  # The number of records from which the table's width is determined.
 _SAMPLE_LENGTH: Final = 500_000
 _DELIMITERS: Final = ",;\t|"
 _QUOTED: Final = re.compile(rf'(?<![^{_DELIMITERS}\r\n=])"(?>(?:[^"]++|"")*)"(?![^{_DELIMITERS}\r\n])')
@@ -27,8 +27,8 @@ def without_text_prefix(text: str) -> str:
 
 def find_delimiter(text: str) -> str:
     """Return the delimiter that splits the most records into equally many cells."""
-    lines = re.split("[\r\n]+", _QUOTED.sub("", text[:_SAMPLE_LENGTH]), maxsplit=_SAMPLE)[:_SAMPLE]
-    return max(_DELIMITERS, key=lambda delimiter: _most_common(line.count(delimiter) + 1 for line in lines))
+    lines = re.split("[\r\n]+", _QUOTED.sub("", text[:_SAMPLE_LENGTH]), maxsplit=_SAMPLE_RECORDS)[:_SAMPLE_RECORDS]
+    return max(_DELIMITERS, key=lambda delimiter: _most_common_width(line.count(delimiter) + 1 for line in lines))
 
 
 class Splitter:
@@ -45,17 +45,19 @@ class Splitter:
         self._unescaped = re.compile(
             rf'(?: *+"((?>(?:[^"\n]++|(?<!{separator})(?<!{separator} )"(?![{separator}\n]|\Z))*))"{bare_cell_and_end}'
         )
-        sample = [cells for cells in islice(self._first_records(), _SAMPLE) if len(cells) > 1]
+        sample = [cells for cells in islice(self._first_records(), _SAMPLE_RECORDS) if len(cells) > 1]
         unambiguous = [cells for cells in sample if not any(map(self._is_doubtful, cells))]
-        self._width = _most_common(map(len, unambiguous or sample))[1]
+        self._width = _most_common_width(map(len, unambiguous or sample))[1]
 
     def records(self) -> Iterator[list[str]]:
         """Yield the cells of each record."""
         offset = 0
         while offset < len(self._text):
-            line = self._line(offset)
+            line = self._line_at(offset)
             cells, offset = (
-                self._record(offset, line) if '"' in line else (line.split(self._delimiter), offset + len(line) + 1)
+                self._split_quoted_record(offset, line)
+                if '"' in line
+                else (line.split(self._delimiter), offset + len(line) + 1)
             )
             yield cells
 
@@ -69,7 +71,7 @@ class Splitter:
         """Return whether a cell looks like the result of a stray quotation mark."""
         return '"' in cell or cell.startswith((self._delimiter, "\n")) or ("\n" in cell and self._delimiter in cell)
 
-    def _line(self, offset: int) -> str:
+    def _line_at(self, offset: int) -> str:
         end = self._text.find("\n", offset)
         return self._text[offset : end if end >= 0 else None]
 
@@ -83,7 +85,7 @@ class Splitter:
                 return cells, match.end()
         return cells, len(text)
 
-    def _record(self, offset: int, line: str) -> tuple[list[str], int]:
+    def _split_quoted_record(self, offset: int, line: str) -> tuple[list[str], int]:
         """Return the cells of a record that has quotation marks, and where the next record starts."""
         next_line = offset + len(line) + 1
         cells, end = self._split(self._standard, self._text, offset)
@@ -123,23 +125,27 @@ class Splitter:
         is_ragged = self._delimiter == "\t" and 1 < len(first_row) < self._width and len(cells) != self._width
         if len(first_row) != self._width and not is_ragged:
             return False
-        rows = [self._split(self._with_dittos, line)[0] for line in rest.split("\n", _SAMPLE)[:_SAMPLE] if line]
+        rows = [
+            self._split(self._with_dittos, line)[0]
+            for line in rest.split("\n", _SAMPLE_RECORDS)[:_SAMPLE_RECORDS]
+            if line
+        ]
         return 2 * sum(self._is_like(first_row, row) for row in rows) > len(rows)
 
     def _is_like(self, first_row: Sequence[str], row: Sequence[str]) -> bool:
         """Return whether `row` looks like another row of the same table as `first_row`."""
-        starts_alike = _kind(first_row[0]) == _kind(row[0])
+        starts_alike = _cell_shape(first_row[0]) == _cell_shape(row[0])
         if self._delimiter == "\t":
             return (starts_alike and 1 < len(row) <= self._width) or len(row) == self._width >= _WIDE
         is_prose = all(cell.startswith(" ") or cell[:3] == "000" for cell in row[1:])
         return len(row) == self._width and not is_prose and (starts_alike or (not row[0] and self._width >= _WIDE))
 
 
-def _most_common(widths: Iterable[int]) -> tuple[int, int]:
+def _most_common_width(widths: Iterable[int]) -> tuple[int, int]:
     """Return how many records have the most common width, and that width. A title with one cell does not count."""
     return max(((count, width) for width, count in Counter(widths).items() if width > 1), default=(0, 1))
 
 
-def _kind(cell: str) -> tuple[bool, bool, bool]:
+def _cell_shape(cell: str) -> tuple[bool, bool, bool]:
     """Return whether a cell starts with a digit, has letters, and ends like the number of a paragraph."""
     return cell.lstrip('"')[:1].isdigit(), any(map(str.isalpha, cell)), cell.endswith((".", ")"))

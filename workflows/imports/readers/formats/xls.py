@@ -12,12 +12,12 @@ from typing import Any, Final
 
 import orjson
 
-from workflows.imports.readers.errors import FileUnreadable, Reason, encrypted, too_large
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, encrypted, too_large
 from workflows.imports.readers.formats.collector import Collector
 from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
-from workflows.imports.readers.formats.formatting import PLAIN, Font, Formatting, Run
-from workflows.imports.readers.formats.zip_archives import broken
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
+from workflows.imports.readers.formats.formatting import PLAIN, Font, FontRun, Formatting
+from workflows.imports.readers.formats.zip_archives import broken_workbook
+from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, OpenedFile, Sheet, SheetRow, Value
 
 _CPU_SECONDS: Final = 5
 _BYTES_PER_FURTHER_SECOND: Final = 500_000
@@ -25,7 +25,7 @@ _MEMORY: Final = 256 * 1024**2
 _MEMORY_PER_BYTE: Final = 40
 
 
-def read_xls(content: bytes) -> Opened:
+def read_xls(content: bytes) -> OpenedFile:
     """Return the sheets of a workbook.
 
     Raises:
@@ -35,8 +35,8 @@ def read_xls(content: bytes) -> Opened:
     styles = _Styles(book)
     collector = Collector()
     visible = (sheet for sheet in book["sheets"] if "rows" in sheet)
-    return Opened(
-        [_sheet(sheet, styles, Formatting(since_1904=book["since_1904"]), collector) for sheet in visible],
+    return OpenedFile(
+        [_build_sheet(sheet, styles, Formatting(since_1904=book["since_1904"]), collector) for sheet in visible],
         [sheet["name"] for sheet in book["sheets"] if sheet.get("has_content")],
     )
 
@@ -46,7 +46,7 @@ def _parse(content: bytes) -> Mapping[str, Any]:
     spec = find_spec("xlrd")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     seconds = _CPU_SECONDS + len(content) // _BYTES_PER_FURTHER_SECOND
-    limits = map(str, (seconds, _MEMORY + _MEMORY_PER_BYTE * len(content), MOST_ROWS))
+    limits = map(str, (seconds, _MEMORY + _MEMORY_PER_BYTE * len(content), MAX_ROWS))
     process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
         [sys.executable, "-IS", Path(__file__).with_name("xls_process.py"), *limits, packages],
         input=content,
@@ -54,10 +54,13 @@ def _parse(content: bytes) -> Mapping[str, Any]:
         capture_output=True,
         check=False,
     )
-    book: dict[str, Any] = {"refused": Reason.BROKEN} if process.returncode else orjson.loads(process.stdout)
-    refusals: dict[str, FileUnreadable] = {Reason.TOO_LARGE: too_large(), Reason.ENCRYPTED: encrypted()}
+    book: dict[str, Any] = {"refused": UnreadableReason.BROKEN} if process.returncode else orjson.loads(process.stdout)
+    refusals: dict[str, FileUnreadable] = {
+        UnreadableReason.TOO_LARGE: too_large(),
+        UnreadableReason.ENCRYPTED: encrypted(),
+    }
     if "refused" in book:
-        raise refusals.get(book["refused"], broken("its records are damaged"))
+        raise refusals.get(book["refused"], broken_workbook("its records are damaged"))
     return book
 
 
@@ -77,7 +80,7 @@ class _Styles:
     def __getitem__(self, style: int) -> tuple[NumberFormat, Font]:
         return self._styles.get(style, (GENERAL, PLAIN))
 
-    def runs(self, text: str, style: int, changes: Sequence[Sequence[int]]) -> Iterator[Run]:
+    def runs(self, text: str, style: int, changes: Sequence[Sequence[int]]) -> Iterator[FontRun]:
         """Split a text where its font changes. The offsets count UTF-16 code units."""
         code, cell_font = self[style]
         if code.hides_text:
@@ -99,8 +102,8 @@ class _Styles:
         return PLAIN if font == PLAIN else font
 
 
-def _sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, collector: Collector) -> Sheet:
-    rows: list[Row] = []
+def _build_sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, collector: Collector) -> Sheet:
+    rows: list[SheetRow] = []
     for number, cells in parsed["rows"]:
         values: list[Value] = [None] * (cells[-1][0] + 1)
         for column, value, style, changes in cells:
@@ -118,9 +121,9 @@ def _sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, c
         name=parsed["name"],
         rows=rows,
         merged=[
-            Area(top + 1, left, bottom, min(right, MOST_COLUMNS) - 1)
+            CellRange(top + 1, left, bottom, min(right, MAX_COLUMNS) - 1)
             for top, bottom, left, right in parsed["merged"]
-            if top < bottom and left < min(right, MOST_COLUMNS)
+            if top < bottom and left < min(right, MAX_COLUMNS)
         ],
         hidden_columns=frozenset(parsed["hidden_columns"]),
         hidden_rows=frozenset(parsed["hidden_rows"]),

@@ -38,17 +38,17 @@ def parse(content: bytes, max_rows: int) -> dict[str, Any]:
             book = xlrd.open_workbook(**options, encoding_override="cp874")
         sheets = []
         for index in range(book.nsheets):
-            sheets.append(_sheet(book.sheet_by_index(index)))
+            sheets.append(_read_sheet(book.sheet_by_index(index)))
             book.unload_sheet(index)
             max_rows -= len(sheets[-1].get("rows", ()))
             if max_rows < 0:
                 return {"refused": "too_large"}
     except xlrd.biffh.XLRDError as error:
         return {"refused": "encrypted" if "encrypted" in str(error) else "broken"}
-    return {"sheets": sheets, "since_1904": bool(book.datemode), **_styles(book)}
+    return {"sheets": sheets, "since_1904": bool(book.datemode), **_read_styles(book)}
 
 
-def _styles(book: Any) -> dict[str, Any]:
+def _read_styles(book: Any) -> dict[str, Any]:
     colour = book.colour_map.get
     fonts = [(font.struck_out, font.escapement == _SUPERSCRIPT, colour(font.colour_index)) for font in book.font_list]
     styles = [
@@ -63,8 +63,8 @@ def _styles(book: Any) -> dict[str, Any]:
     return {"fonts": fonts, "bold_fonts": bold, "styles": styles}
 
 
-def _sheet(sheet: Any) -> dict[str, Any]:
-    rows = ((row + 1, cells) for row in range(sheet.nrows) if (cells := list(_cells(sheet, row))))
+def _read_sheet(sheet: Any) -> dict[str, Any]:
+    rows = ((row + 1, cells) for row in range(sheet.nrows) if (cells := list(_read_cells(sheet, row))))
     if sheet.visibility:
         return {"name": sheet.name, "has_content": any(rows)}
     return {
@@ -76,7 +76,7 @@ def _sheet(sheet: Any) -> dict[str, Any]:
     }
 
 
-def _cells(sheet: Any, row: int) -> Iterator[tuple[int, object, int, object]]:
+def _read_cells(sheet: Any, row: int) -> Iterator[tuple[int, object, int, object]]:
     """Yield the column, value, style and font changes of each non-empty cell."""
     from xlrd import error_text_from_code
 

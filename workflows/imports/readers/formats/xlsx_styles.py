@@ -9,8 +9,8 @@ from typing import Final
 
 from workflows.core.files.active_content import Attributes
 from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Run
-from workflows.imports.readers.formats.zip_archives import LocalNames, Package
+from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun
+from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
 
 TRUE: Final = ("1", "true", "on")
 _MAX_DIGITS: Final = 9  # Applies to row numbers, column numbers and references.
@@ -43,7 +43,7 @@ StoredText = str | Sequence[tuple[str, StoredFont | None]]
 """Plain text, or runs of text. A run without a font has the cell's font."""
 
 
-class Style:
+class XlsxCellStyle:
     """The number format, font and fill of a cell."""
 
     def __init__(self, code: NumberFormat, font: StoredFont, fill: str | None, palette: Mapping[str, str]) -> None:
@@ -56,7 +56,7 @@ class Style:
         self.affects_text = self.font is not PLAIN or code.hides_text
         self.affects_numbers = self.font is not PLAIN or not code.is_plain
 
-    def runs(self, text: StoredText) -> list[Run]:
+    def runs(self, text: StoredText) -> list[FontRun]:
         """Return a text as it looks in a cell of this style."""
         stored = [(text, None)] if isinstance(text, str) else text
         return [(piece, self._font(font or self._stored, is_hidden=self.code.hides_text)) for piece, font in stored]
@@ -68,7 +68,7 @@ class Style:
         return Font(is_struck=font.is_struck, is_superscript=font.is_superscript, is_invisible=is_invisible)
 
 
-DEFAULT_STYLE: Final = Style(GENERAL, StoredFont(), WHITE, _WHITES)
+DEFAULT_STYLE: Final = XlsxCellStyle(GENERAL, StoredFont(), WHITE, _WHITES)
 
 
 class TextParser:
@@ -111,7 +111,7 @@ class TextParser:
         ]
 
 
-def read_shared_strings(package: Package, part: str) -> list[StoredText]:
+def read_shared_strings(package: ZipPackage, part: str) -> list[StoredText]:
     """Return the texts that cells refer to by number."""
     names = LocalNames()
     texts = list[StoredText]()
@@ -130,7 +130,7 @@ def read_shared_strings(package: Package, part: str) -> list[StoredText]:
     return texts
 
 
-def read_styles(package: Package, part: str) -> dict[str, Style]:
+def read_styles(package: ZipPackage, part: str) -> dict[str, XlsxCellStyle]:
     """Return the cell styles by the value of a cell's `s` attribute."""
     parser = _StyleParser()
     package.parse(part, parser.start, parser.end)
@@ -138,7 +138,7 @@ def read_styles(package: Package, part: str) -> dict[str, Style]:
     fonts = dict(enumerate(parser.fonts))
     fills = dict(enumerate(parser.fills))
     return {
-        str(index): Style(
+        str(index): XlsxCellStyle(
             number_format(code, parser.codes.get(code)), fonts.get(font, StoredFont()), fills.get(fill, WHITE), palette
         )
         for index, (code, font, fill) in enumerate(parser.styles)

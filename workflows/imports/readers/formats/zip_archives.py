@@ -6,17 +6,17 @@ import io
 from collections.abc import Callable
 from typing import Final
 
-from workflows.core.files.active_content import Attributes, XmlWatcher
+from workflows.core.files.active_content import Attributes, XmlScanner
 from workflows.core.files.archives import Archive
 from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import Budget, Limits
-from workflows.imports.readers.errors import FileUnreadable, Reason, too_large
-from workflows.imports.readers.sheets import LARGEST
+from workflows.core.files.limits import Limits, UnpackBudget
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, too_large
+from workflows.imports.readers.sheets import MAX_FILE_BYTES
 
-_REASONS: Final = {"encrypted": Reason.ENCRYPTED, "unpacks_too_large": Reason.TOO_LARGE}
+_REASONS: Final = {"encrypted": UnreadableReason.ENCRYPTED, "unpacks_too_large": UnreadableReason.TOO_LARGE}
 
 
-class Package:
+class ZipPackage:
     """The parts of a workbook by name."""
 
     def __init__(self, content: bytes) -> None:
@@ -26,7 +26,9 @@ class Package:
             FileUnreadable: The archive is damaged, encrypted or too large.
         """
         try:
-            self._archive = Archive(io.BytesIO(content), Budget(Limits(unpacked_bytes=LARGEST), len(content)))
+            self._archive = Archive(
+                io.BytesIO(content), UnpackBudget(Limits(unpacked_bytes=MAX_FILE_BYTES), len(content))
+            )
         except FileRefused as error:
             raise _unreadable(error) from error
         self._entries = {entry.filename.lower(): entry for entry in self._archive.entries}
@@ -70,8 +72,8 @@ class Package:
         """
         entry = self._entries.get(name.lower())
         if entry is None:
-            raise broken(f"its part {name!r} is missing")
-        watcher = XmlWatcher(start, end=end, text=text)
+            raise broken_workbook(f"its part {name!r} is missing")
+        watcher = XmlScanner(start, end=end, text=text)
         try:
             for chunk in self._archive.content(entry):
                 watcher.feed(chunk)
@@ -88,18 +90,18 @@ class LocalNames(dict[str, str]):
         return local_name
 
 
-def local(attributes: Attributes, name: str) -> str | None:
+def local_attribute(attributes: Attributes, name: str) -> str | None:
     """Return the value of an attribute, regardless of its namespace."""
     if name in attributes:
         return attributes[name]
     return next((value for key, value in attributes.items() if key.endswith(f" {name}")), None)
 
 
-def broken(problem: str) -> FileUnreadable:
+def broken_workbook(problem: str) -> FileUnreadable:
     """Return the error for a damaged workbook."""
-    return FileUnreadable(f"Expected a workbook, but {problem}.", reason=Reason.BROKEN)
+    return FileUnreadable(f"Expected a workbook, but {problem}.", reason=UnreadableReason.BROKEN)
 
 
 def _unreadable(error: FileRefused) -> FileUnreadable:
-    reason = _REASONS.get(str(error.facts.get("reason")), Reason.BROKEN)
-    return too_large() if reason is Reason.TOO_LARGE else FileUnreadable(error.message, reason=reason)
+    reason = _REASONS.get(str(error.facts.get("reason")), UnreadableReason.BROKEN)
+    return too_large() if reason is UnreadableReason.TOO_LARGE else FileUnreadable(error.message, reason=reason)

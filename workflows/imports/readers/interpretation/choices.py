@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from workflows.imports.readers.sheets import letters
+from workflows.imports.readers.sheets import column_to_letters
 
 Choices = Mapping[str, str]
 """The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""
@@ -46,7 +46,7 @@ class Aspect(StrEnum):
     MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs
 
 
-class Origin(StrEnum):
+class ChoiceOrigin(StrEnum):
     """Why a choice has its value."""
 
     FILE = "file"  # A cell or the sheet's name states it.
@@ -66,18 +66,18 @@ class CellRef:
     @property
     def address(self) -> str:
         """The address within the sheet, such as `C4`."""
-        return f"{'' if self.column is None else letters(self.column)}{self.row or ''}"
+        return f"{'' if self.column is None else column_to_letters(self.column)}{self.row or ''}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Choice:
+class InterpretationChoice:
     """One decision about a sheet, with the cell that it came from."""
 
     aspect: Aspect
     value: str
     sheet: str | None = None
     subject: str = ""
-    origin: Origin = Origin.FILE
+    origin: ChoiceOrigin = ChoiceOrigin.FILE
     source: CellRef | None = None
     options: Sequence[str] = ()
     """The values that a user can pick from. Without options, the user types the value."""
@@ -107,7 +107,7 @@ def split_key(key: str) -> tuple[Aspect, str, str | None]:
     return Aspect(aspect), subject, sheet if has_sheet else None
 
 
-def chosen(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
+def get_chosen_value(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
     """Return the user's value; the most specific key wins."""
     keys = (choice_key(aspect, key_subject, key_sheet) for key_subject in (subject, "") for key_sheet in (sheet, None))
     return next((choices[key] for key in keys if key in choices), None)

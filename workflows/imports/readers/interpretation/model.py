@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import StrEnum
 
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import CellRef, Choice
-from workflows.imports.readers.sheets import Area
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import CellRef, InterpretationChoice
+from workflows.imports.readers.sheets import CellRange
 
 
 class RowRole(StrEnum):
@@ -51,7 +51,7 @@ class Check:
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class InterpretationOutcome:
     """The number of records that an interpretation gives, and their money in baht."""
 
     count: int
@@ -59,18 +59,18 @@ class Outcome:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Question:
+class InterpretationQuestion:
     """A choice that the user must confirm or change before the import. Any value for its key answers it."""
 
-    choice: Choice
+    choice: InterpretationChoice
     reason: str
     """A stable code that selects the wording."""
     facts: Mapping[str, str] = field(default_factory=dict)
-    outcomes: Mapping[str, Outcome] = field(default_factory=dict)
+    outcomes: Mapping[str, InterpretationOutcome] = field(default_factory=dict)
     """The outcome of each option, if it was computed."""
 
     @property
-    def differing_outcomes(self) -> Mapping[str, Outcome]:
+    def differing_outcomes(self) -> Mapping[str, InterpretationOutcome]:
         """The outcomes, unless all options give the same one."""
         return {} if len(self.outcomes) > 1 and len(set(self.outcomes.values())) == 1 else self.outcomes
 
@@ -80,9 +80,9 @@ class TableLayout:
     """The position and columns of a table, including its header rows."""
 
     sheet: str | None
-    range: Area
+    range: CellRange
     header_rows: Sequence[int]
-    columns: Mapping[int, Choice]
+    columns: Mapping[int, InterpretationChoice]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,10 +90,10 @@ class Interpretation:
     """Everything that was decided between the cells of a file and its records."""
 
     tables: Sequence[TableLayout] = ()
-    choices: Sequence[Choice] = ()
-    roles: Mapping[Place, RowRole] = field(default_factory=dict)
-    continued_rows: Collection[Place] = ()
+    choices: Sequence[InterpretationChoice] = ()
+    roles: Mapping[RowLocation, RowRole] = field(default_factory=dict)
+    continued_rows: Collection[RowLocation] = ()
     """The data rows in which no record begins."""
     checks: Sequence[Check] = ()
-    questions: Sequence[Question] = ()
-    outcome: Outcome = field(default_factory=lambda: Outcome(0))
+    questions: Sequence[InterpretationQuestion] = ()
+    outcome: InterpretationOutcome = field(default_factory=lambda: InterpretationOutcome(0))

@@ -8,19 +8,19 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.sheets import format_cell_value
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _NUMBER: Final = "number"
 _PLACES: Final = ("province", "district", "tambon")
-_SAMPLE: Final = 60
-_FEWEST: Final = 2
+_SAMPLE_CELLS: Final = 60
+_MIN_CELLS: Final = 2
 _WORD: Final = re.compile(r"[ก-๎a-zA-Z]{4}")
 _DIGIT: Final = re.compile(r"\d")
 
 
-def without_contradictions(table: Table, name_field: str, text_fields: Collection[str]) -> Table:
+def without_contradictions(table: SheetTable, name_field: str, text_fields: Collection[str]) -> SheetTable:
     """Remove the field from each column whose cells contradict its heading.
 
     Running numbers cannot be words, and `text_fields`, such as offices, cannot be numbers. A column of numbers under
@@ -32,7 +32,7 @@ def without_contradictions(table: Table, name_field: str, text_fields: Collectio
         if column.is_chosen or column.field not in (_NUMBER, name_field, *_PLACES, *text_fields):
             continue
         cells = _sample(table, column.at)
-        if len(cells) < _FEWEST:
+        if len(cells) < _MIN_CELLS:
             continue
         if column.field == _NUMBER:
             if all(_WORD.search(cell) and not _DIGIT.search(cell) for cell in cells):
@@ -48,11 +48,14 @@ def without_contradictions(table: Table, name_field: str, text_fields: Collectio
     return replace(table, columns=columns)
 
 
-def _sample(table: Table, column: int) -> list[str]:
+def _sample(table: SheetTable, column: int) -> list[str]:
     """Return the first cells of a column, without the rows that are only a heading or a note."""
     rows = (row for row in table.rows if column < len(row.values) and len(row.values) - row.values.count(None) > 1)
     return list(
-        islice((shown(row.values[column]).strip() for row in rows if not says_nothing(row.values[column])), _SAMPLE)
+        islice(
+            (format_cell_value(row.values[column]).strip() for row in rows if not is_blank_cell(row.values[column])),
+            _SAMPLE_CELLS,
+        )
     )
 
 

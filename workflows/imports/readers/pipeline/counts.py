@@ -9,12 +9,12 @@ from itertools import pairwise
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.sheets import format_cell_value
+from workflows.imports.readers.tables import SheetTable
 
 _NUMBER: Final = re.compile(r"\s*\(?(\d{1,6})((?:\.\d+)+)?[.)]?\s*")
 
@@ -27,7 +27,7 @@ def stated_count(text: str, nouns: str | Collection[str]) -> int | None:
     return int(match[1].replace(",", "")) if match else None
 
 
-def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: Collection[int]) -> None:
+def check_numbers(interpreter: Interpreter, table: SheetTable, column: int, starts: Collection[int]) -> None:
     """Record how many records the running numbers imply. `starts` are the rows where the records begin.
 
     Call this after the row roles are set. Numbered headings and rejected rows are not expected to be records.
@@ -37,18 +37,18 @@ def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: C
     numbers: list[tuple[int, int]] = []
     numbered_records = 0
     for row in table.rows:
-        if column < len(row.values) and (match := _NUMBER.fullmatch(shown(row.values[column]))):
+        if column < len(row.values) and (match := _NUMBER.fullmatch(format_cell_value(row.values[column]))):
             if row.number in start_rows:
                 numbered_records += 1
             if not match[2]:
                 numbers.append((int(match[1]), row.number))
-    gaps = _gaps(numbers)
+    gaps = _find_gaps(numbers)
     missing = sum(size for size, _row in gaps)
     if not numbers or 2 * numbered_records <= len(start_rows) or missing > len(numbers):
         return  # The column holds identifiers, or it numbers groups.
     if gaps:
         unnumbered = set(range(numbers[0][1], numbers[-1][1])).difference(row for _number, row in numbers)
-        places = (Place(sheet, row) for row in unnumbered)
+        places = (RowLocation(sheet, row) for row in unnumbered)
         missing -= sum(
             interpreter.roles.get(place) is RowRole.REJECTED
             or interpreter.chosen_role(place) in (RowRole.REJECTED, RowRole.NOTE)
@@ -65,14 +65,14 @@ def check_numbers(interpreter: Interpreter, table: Table, column: int, starts: C
     )
 
 
-def _is_selection(table: Table, column: int, numbers: Sequence[int], gaps: int) -> bool:
+def _is_selection(table: SheetTable, column: int, numbers: Sequence[int], gaps: int) -> bool:
     """Return whether the numbers are ranks or come from a longer list, so that gaps are expected."""
     is_rank = any("สำคัญ" in table_column.heading for table_column in table.columns if table_column.at == column)
     is_shuffled = any(1 < after < before for before, after in pairwise(numbers))
     return is_rank or is_shuffled or numbers[0] > 1 or (gaps > 1 and 4 * gaps > len(numbers))
 
 
-def _gaps(numbers: Sequence[tuple[int, int]]) -> list[tuple[int, int]]:
+def _find_gaps(numbers: Sequence[tuple[int, int]]) -> list[tuple[int, int]]:
     """Return the size and row of each gap. Restarts, typos and other sort orders do not count as gaps."""
     values = [number for number, _row in numbers]
     if values and len(set(values)) == max(values) - min(values) + 1 == len(values):

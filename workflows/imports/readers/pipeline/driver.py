@@ -13,23 +13,35 @@ from functools import lru_cache
 from typing import Final, Generic, Protocol, TypeVar
 
 from workflows.imports.readers.cells.preparation import prepare
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.hidden_data import file_findings
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, Origin, choice_key, chosen, split_key
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    ChoiceOrigin,
+    Choices,
+    choice_key,
+    get_chosen_value,
+    split_key,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation, Outcome, Question, RowRole
+from workflows.imports.readers.interpretation.model import (
+    Interpretation,
+    InterpretationOutcome,
+    InterpretationQuestion,
+    RowRole,
+)
 from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.pipeline.search import Search
+from workflows.imports.readers.pipeline.search import InterpretationSearch
 from workflows.imports.readers.pipeline.unused_columns import unused_columns
-from workflows.imports.readers.pipeline.validation import VALUES, parse_range, validated
-from workflows.imports.readers.sheets import Opened, Row, Sheet, listed, shown
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, parse_range, validate_choices
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value, join_truncated
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
-_MARKS: Final = ("รหัสกรมจังหวัด", "ของจังหวัดที่ได้รับจัดสรรเงินงบประมาณ", "งบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")
+_SPENDING_REPORT_PHRASES: Final = ("รหัสกรมจังหวัด", "ของจังหวัดที่ได้รับจัดสรรเงินงบประมาณ", "งบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")
 
-_IMPLIED: Final = {
+_ROLE_BY_FINDING: Final = {
     Code.JOINED: RowRole.DATA,
     Code.HEADING_GUESSED: RowRole.HEADING,
     Code.ROW_UNUSED: RowRole.REJECTED,
@@ -41,7 +53,7 @@ _MAX_TRIALS: Final = 16
 _MAX_TRIAL_ROWS: Final = 40_000  # in all trials together
 
 
-def refuse_spending_report(opened: Opened) -> None:
+def refuse_spending_report(opened: OpenedFile) -> None:
     """Raise `FileUnreadable` if the file is the Comptroller General's spending report.
 
     An office's workbook that only includes one sheet of the report is accepted.
@@ -51,52 +63,54 @@ def refuse_spending_report(opened: Opened) -> None:
     for sheet in opened.sheets:
         cells = ["".join(cell.split()) for row in sheet.rows[:8] for cell in row.values if isinstance(cell, str)]
         text = " ".join(cells)
-        lists_provinces = "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(phrase in text for phrase in _MARKS)
+        lists_provinces = (
+            "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(phrase in text for phrase in _SPENDING_REPORT_PHRASES)
+        )
         has_provinces |= lists_provinces
         if lists_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text:
             report_sheets += 1
     if has_provinces and 2 * report_sheets > len(opened.sheets):
         message = "Expected an office's list, but the file is the Comptroller General's spending report."
-        raise FileUnreadable(message, reason=Reason.SPENDING_REPORT)
+        raise FileUnreadable(message, reason=UnreadableReason.SPENDING_REPORT)
 
 
 def account_for_rows(
-    opened: Opened, interpreter: Interpreter, starts: Collection[Place], findings: Sequence[Finding]
-) -> list[Finding]:
+    opened: OpenedFile, interpreter: Interpreter, starts: Collection[RowLocation], findings: Sequence[ReaderFinding]
+) -> list[ReaderFinding]:
     """Complete the roles that a reader has set. Return findings for the rows and sheets that nothing explains."""
     roles = interpreter.roles
     for place in starts:
         roles.setdefault(place, RowRole.DATA)
     for finding in findings:
-        if finding.at and finding.code in _IMPLIED:
-            roles.setdefault(finding.at, _IMPLIED[finding.code])
+        if finding.at and finding.code in _ROLE_BY_FINDING:
+            roles.setdefault(finding.at, _ROLE_BY_FINDING[finding.code])
     reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
     used = {place.sheet for place, role in roles.items() if role is RowRole.DATA}.union(
         place.sheet for place in starts
     ) - reported
     if any(finding.code is Code.OTHER_AREAS for finding in findings):  # These tables were read, then left out.
         used |= {table.sheet for table in interpreter.tables} - reported
-    added: list[Finding] = []
+    added: list[ReaderFinding] = []
     for sheet in opened.sheets:
         if sheet.name in used:
-            added += _account(sheet, interpreter)
+            added += _account_for_sheet(sheet, interpreter)
             continue
-        for place in (Place(sheet.name, row.number) for row in sheet.rows):
+        for place in (RowLocation(sheet.name, row.number) for row in sheet.rows):
             if roles.get(place, RowRole.DATA) is RowRole.DATA:
                 roles[place] = RowRole.REJECTED
         if sheet.rows and sheet.name not in reported:
-            added.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+            added.append(ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name))
     return added
 
 
-def _account(sheet: Sheet, interpreter: Interpreter) -> Iterable[Finding]:
+def _account_for_sheet(sheet: Sheet, interpreter: Interpreter) -> Iterable[ReaderFinding]:
     """Give each remaining row of a sheet a role, and yield findings for unused and excluded rows."""
     roles = interpreter.roles
     top = min((table.range.first_row for table in interpreter.tables if table.sheet == sheet.name), default=0)
-    area = parse_range(chosen(interpreter.given, Aspect.RANGE, sheet=sheet.name) or "")
+    area = parse_range(get_chosen_value(interpreter.user_choices, Aspect.RANGE, sheet=sheet.name) or "")
     excluded = []
     for row in sheet.rows:
-        place = Place(sheet.name, row.number)
+        place = RowLocation(sheet.name, row.number)
         chosen_role = interpreter.chosen_role(place)
         if chosen_role and chosen_role is not RowRole.DATA:
             roles.setdefault(place, chosen_role)
@@ -107,14 +121,14 @@ def _account(sheet: Sheet, interpreter: Interpreter) -> Iterable[Finding]:
             if roles[place] is RowRole.REJECTED and area and not area.first_row <= row.number <= area.last_row:
                 excluded.append(str(row.number))
             elif roles[place] is RowRole.REJECTED:
-                yield Finding(code=Code.ROW_UNUSED, at=place, text="…")  # Its cells may hold personal data.
+                yield ReaderFinding(code=Code.ROW_UNUSED, at=place, text="…")  # Its cells may hold personal data.
     if excluded:
-        yield Finding(code=Code.ROWS_EXCLUDED, sheet=sheet.name, text=listed(excluded))
+        yield ReaderFinding(code=Code.ROWS_EXCLUDED, sheet=sheet.name, text=join_truncated(excluded))
 
 
-def _unclaimed_role(row: Row, *, is_above: bool) -> RowRole:
+def _unclaimed_role(row: SheetRow, *, is_above: bool) -> RowRole:
     """Guess the role of a row that the reader did not use. `is_above` means above the first table."""
-    texts = [shown(value).strip() for value in row.values if not says_nothing(value)]
+    texts = [format_cell_value(value).strip() for value in row.values if not is_blank_cell(value)]
     has_number = any(read_number(text) is not None for text in texts)
     if is_above and (len(texts) <= _MAX_TITLE_CELLS or not has_number):
         return RowRole.HEADING
@@ -127,30 +141,30 @@ class Located(Protocol):
     """A record of a list."""
 
     @property
-    def at(self) -> Place:
+    def at(self) -> RowLocation:
         """The row where the record begins."""
 
 
-Line = TypeVar("Line", bound=Located)
+RecordT = TypeVar("RecordT", bound=Located)
 
 
 @dataclass(frozen=True)
-class Reading(Generic[Line]):
+class Reading(Generic[RecordT]):
     """The result of a pass over a file. The driver adds the interpretation."""
 
-    lines: Sequence[Line]
-    findings: Sequence[Finding]
+    lines: Sequence[RecordT]
+    findings: Sequence[ReaderFinding]
     baht: Decimal | None = None
     interpretation: Interpretation = field(default_factory=Interpretation)
 
 
 def interpret(
-    content: bytes | Opened,
+    content: bytes | OpenedFile,
     choices: Choices | None,
-    read: Callable[[Opened, Interpreter], Reading[Line]],
+    read: Callable[[OpenedFile, Interpreter], Reading[RecordT]],
     *,
     keeps_status: bool = False,
-) -> Reading[Line]:
+) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
 
     Raises:
@@ -159,11 +173,11 @@ def interpret(
     """
     opened = open_file(content) if isinstance(content, bytes) else content
     refuse_spending_report(opened)
-    user_choices = validated(choices or {}, opened)
+    user_choices = validate_choices(choices or {}, opened)
 
     @lru_cache(maxsize=2)
-    def read_with(*changes: tuple[str, str]) -> Reading[Line]:
-        return _one_pass(opened, Interpreter(user_choices | dict(changes)), read, keeps_status=keeps_status)
+    def read_with(*changes: tuple[str, str]) -> Reading[RecordT]:
+        return _read_once(opened, Interpreter(user_choices | dict(changes)), read, keeps_status=keeps_status)
 
     def attempt(changes: Choices) -> Interpretation:
         try:
@@ -173,7 +187,7 @@ def interpret(
 
     first_reading = read_with()
     passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first_reading.interpretation.roles)))
-    search = Search(first_reading.interpretation, user_choices, attempt, passes)
+    search = InterpretationSearch(first_reading.interpretation, user_choices, attempt, passes)
     result = search.run()
     best = read_with(*search.settled.items()) if search.settled else first_reading
     starts = {line.at for line in best.lines}
@@ -181,44 +195,44 @@ def interpret(
     result = replace(result, continued_rows=continued)
     findings = [
         *best.findings,
-        *_assumptions(result),
-        *_unused(user_choices, result),
+        *_assumption_findings(result),
+        *_unused_choice_findings(user_choices, result),
         *map(question_finding, result.questions),
     ]
     return replace(best, findings=findings, interpretation=result)
 
 
-def question_finding(question: Question) -> Finding:
+def question_finding(question: InterpretationQuestion) -> ReaderFinding:
     """Return the finding of a question. Its `field` is the key that answers it."""
     choice = question.choice
     source = question.choice.source
-    place = Place(source.sheet, source.row) if source and source.row else None
-    return Finding(code=Code.QUESTION, at=place, sheet=choice.sheet, field=choice.key, kind=question.reason)
+    place = RowLocation(source.sheet, source.row) if source and source.row else None
+    return ReaderFinding(code=Code.QUESTION, at=place, sheet=choice.sheet, field=choice.key, kind=question.reason)
 
 
-def _one_pass(
-    opened: Opened,
+def _read_once(
+    opened: OpenedFile,
     interpreter: Interpreter,
-    read: Callable[[Opened, Interpreter], Reading[Line]],
+    read: Callable[[OpenedFile, Interpreter], Reading[RecordT]],
     *,
     keeps_status: bool,
-) -> Reading[Line]:
+) -> Reading[RecordT]:
     """Read the file once, then add the findings and filter the questions in the way all readers share."""
     prepared, skipped = prepare(opened, interpreter, keeps_status=keeps_status)
     unread = [*file_findings(opened), *skipped]
     try:
         reading = read(prepared, interpreter)
     except FileUnreadable as error:
-        if error.reason is Reason.NO_TABLE:
+        if error.reason is UnreadableReason.NO_TABLE:
             account_for_rows(prepared, interpreter, (), ())
             for question in interpreter.unrecognised[:1]:
                 interpreter.add_question(question)
             error.causes = list(dict.fromkeys([*unread, *error.causes]))
-            error.interpretation = interpreter.result(Outcome(0))
+            error.interpretation = interpreter.result(InterpretationOutcome(0))
         raise
     findings = [*unread, *reading.findings]
     findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
-    result = interpreter.result(Outcome(len(reading.lines), reading.baht))
+    result = interpreter.result(InterpretationOutcome(len(reading.lines), reading.baht))
     findings += list(unused_columns(prepared, result, findings))
     unused_sheets = {
         finding.sheet
@@ -249,7 +263,7 @@ def _one_pass(
     return replace(reading, findings=findings, interpretation=replace(result, questions=questions, checks=checks))
 
 
-def _can_add_rows(question: Question) -> bool:
+def _can_add_rows(question: InterpretationQuestion) -> bool:
     return question.choice.aspect in (
         Aspect.SHEET,
         Aspect.COLUMN,
@@ -260,20 +274,22 @@ def _can_add_rows(question: Question) -> bool:
 
 
 def _sheet_choice(interpreter: Interpreter, sheet: str | None) -> str | None:
-    return chosen(interpreter.given, Aspect.SHEET, sheet=sheet)
+    return get_chosen_value(interpreter.user_choices, Aspect.SHEET, sheet=sheet)
 
 
-def _assumptions(result: Interpretation) -> list[Finding]:
+def _assumption_findings(result: Interpretation) -> list[ReaderFinding]:
     """Report once each area and unit of money that the file does not state."""
     asked_keys = {question.choice.key for question in result.questions}
-    assumed = (choice for choice in result.choices if choice.origin is Origin.ASSUMED and choice.key not in asked_keys)
+    assumed = (
+        choice for choice in result.choices if choice.origin is ChoiceOrigin.ASSUMED and choice.key not in asked_keys
+    )
     values = dict.fromkeys(
         (choice.aspect, choice.value) for choice in assumed if choice.aspect in (Aspect.AREA, Aspect.MONEY_UNIT)
     )
-    return [Finding(code=Code.ASSUMED, kind=aspect, text=value) for aspect, value in values]
+    return [ReaderFinding(code=Code.ASSUMED, kind=aspect, text=value) for aspect, value in values]
 
 
-def _unused(user_choices: Choices, result: Interpretation) -> Iterator[Finding]:
+def _unused_choice_findings(user_choices: Choices, result: Interpretation) -> Iterator[ReaderFinding]:
     """Report the choices that had no effect.
 
     They are not errors, because one correction can make another obsolete.
@@ -283,7 +299,7 @@ def _unused(user_choices: Choices, result: Interpretation) -> Iterator[Finding]:
     applied = {
         choice_key(choice.aspect, subject, sheet)
         for choice in result.choices
-        if choice.aspect not in VALUES or not choice.options or choice.value in choice.options
+        if choice.aspect not in ALLOWED_VALUES or not choice.options or choice.value in choice.options
         for subject in (choice.subject, "")
         for sheet in (choice.sheet, None)
     }
@@ -292,10 +308,10 @@ def _unused(user_choices: Choices, result: Interpretation) -> Iterator[Finding]:
         aspect, subject, sheet = split_key(key)
         if aspect is Aspect.ROW:
             is_used = any(
-                result.roles.get(Place(sheet_name, int(subject))) == value
+                result.roles.get(RowLocation(sheet_name, int(subject))) == value
                 for sheet_name in ([sheet] if sheet else sheets)
             )
         else:
             is_used = key in applied
         if not is_used:
-            yield Finding(code=Code.CHOICE_UNUSED, sheet=sheet, text=f"{key}={value}")
+            yield ReaderFinding(code=Code.CHOICE_UNUSED, sheet=sheet, text=f"{key}={value}")

@@ -9,28 +9,42 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.imports.readers.columns import IGNORE, Said, keyed, with_meanings
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.columns import IGNORE, ColumnFields, columns_by_key, with_meanings
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
-    Choice,
+    ChoiceOrigin,
     Choices,
-    Origin,
+    InterpretationChoice,
     choice_key,
-    chosen,
+    get_chosen_value,
 )
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Question, RowRole, TableLayout
+from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole, TableLayout
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.pipeline.contradicted_headings import without_contradictions
-from workflows.imports.readers.pipeline.validation import NONE, VALUES, parse_range, parse_rows
-from workflows.imports.readers.sheets import Area, Opened, Row, Sheet, letters, shown
-from workflows.imports.readers.tables import OF_YEAR, FieldOf, Table, guessed_tables, plain_heading, table_below
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE, parse_range, parse_rows
+from workflows.imports.readers.sheets import (
+    CellRange,
+    OpenedFile,
+    Sheet,
+    SheetRow,
+    column_to_letters,
+    format_cell_value,
+)
+from workflows.imports.readers.tables import (
+    YEAR_FIELD_PREFIX,
+    FieldOf,
+    SheetTable,
+    guessed_tables,
+    plain_heading,
+    table_below,
+)
 from workflows.imports.readers.values.amounts import read_number
 
 _MAX_HEADING: Final = 60  # characters
-_MIN_KNOWN: Final = 2
+_MIN_KNOWN_HEADINGS: Final = 2
 
 _REMOVED: Final = (RowRole.NOTE, RowRole.REJECTED)
 
@@ -41,44 +55,48 @@ class TableKind:
 
     field_of: FieldOf
     is_enough: Callable[[Collection[str]], bool]
-    detect: Callable[[Sheet], list[Table]]
+    detect: Callable[[Sheet], list[SheetTable]]
     fields: Sequence[str]
     """The meanings that a user can give a column."""
     required: str
     """The field to ask for if the headings are unknown."""
     ignored: str | None = None
     """The field that the reader gets for a column that the user ignores."""
-    worded: Collection[str] = ()
+    text_fields: Collection[str] = ()
     """The fields besides `required` that hold text. If there are any, the headings are checked against their cells."""
 
 
-def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> list[Table]:
+def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> list[SheetTable]:
     """Return the tables to read, without the rows that the user has excluded."""
     if not sheet.rows:
         return []
-    sheet_choice = Choice(aspect=Aspect.SHEET, sheet=sheet.name, value="read", options=VALUES[Aspect.SHEET])
+    sheet_choice = InterpretationChoice(
+        aspect=Aspect.SHEET, sheet=sheet.name, value="read", options=ALLOWED_VALUES[Aspect.SHEET]
+    )
     if interpreter.decide(sheet_choice).value == "skip":
         return []
-    tables, is_detected = _find(sheet, interpreter, kind)
+    tables, is_detected = _find_tables(sheet, interpreter, kind)
     tables = [_with_choices(table, interpreter, kind) for table in _with_suffixes(tables)]
-    if kind.worded and is_detected:
+    if kind.text_fields and is_detected:
         tables = [_with_fitting_cells(table, interpreter, kind) for table in tables]
     tables = [_without_other_table(table, interpreter, kind) for table in tables]
-    _record(tables, interpreter, kind)
+    _record_layouts(tables, interpreter, kind)
     if is_detected or any(_is_readable(table, kind) for table in tables):
         return tables
-    interpreter.decide(replace(sheet_choice, value="skip", origin=Origin.ASSUMED))
-    interpreter.unrecognised += [question for table in tables if (question := _missing_column(table, kind))]
+    interpreter.decide(replace(sheet_choice, value="skip", origin=ChoiceOrigin.ASSUMED))
+    interpreter.unrecognised += [question for table in tables if (question := _missing_column_question(table, kind))]
     return []
 
 
-def refine_columns(interpreter: Interpreter, table: Table, meanings: Mapping[int, str]) -> None:
+def refine_columns(interpreter: Interpreter, table: SheetTable, meanings: Mapping[int, str]) -> None:
     """Record the meanings that a reader has derived from the cells of columns."""
     for position, meaning in meanings.items():
         interpreter.decide(_column_choice(table, position, meaning, ()))
 
 
-def with_said(opened: Opened, kind: TableKind, meanings: Said | None, choices: Choices | None) -> Choices:
+def with_heading_meanings(
+    opened: OpenedFile, kind: TableKind, meanings: ColumnFields | None, choices: Choices | None
+) -> Choices:
     """Add to the choices the column meanings that are given by heading. Existing choices win."""
     if not meanings:
         return choices or {}
@@ -86,18 +104,20 @@ def with_said(opened: Opened, kind: TableKind, meanings: Said | None, choices: C
         choice_key(Aspect.COLUMN, table.subject(column.at), sheet.name): meanings[key]
         for sheet in opened.sheets
         for table in _with_suffixes(kind.detect(sheet) or guessed_tables(sheet, kind.field_of))
-        for key, column in keyed(table).items()
-        if key in meanings and not chosen(choices or {}, Aspect.COLUMN, table.subject(column.at), sheet.name)
+        for key, column in columns_by_key(table).items()
+        if key in meanings and not get_chosen_value(choices or {}, Aspect.COLUMN, table.subject(column.at), sheet.name)
     } | dict(choices or {})
 
 
-def _find(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> tuple[list[Table], bool]:
+def _find_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> tuple[list[SheetTable], bool]:
     """Return the tables, and whether their headings were recognised."""
-    area = parse_range(chosen(interpreter.given, Aspect.RANGE, sheet=sheet.name) or "")
-    header = chosen(interpreter.given, Aspect.HEADER_ROWS, sheet=sheet.name)
+    area = parse_range(get_chosen_value(interpreter.user_choices, Aspect.RANGE, sheet=sheet.name) or "")
+    header = get_chosen_value(interpreter.user_choices, Aspect.HEADER_ROWS, sheet=sheet.name)
     header_rows = parse_rows(header or "")
-    roles = {row.number: role for row in sheet.rows if (role := interpreter.chosen_role(Place(sheet.name, row.number)))}
-    visible = _visible(sheet, area, header_rows, roles) if area or roles else sheet
+    roles = {
+        row.number: role for row in sheet.rows if (role := interpreter.chosen_role(RowLocation(sheet.name, row.number)))
+    }
+    visible = _crop_sheet(sheet, area, header_rows, roles) if area or roles else sheet
     tables = kind.detect(visible) if visible.rows else []
     if header and not (tables and list(tables[0].header_rows) == list(header_rows)):
         tables = []
@@ -113,18 +133,18 @@ def _find(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> tuple[list
     return tables, is_detected
 
 
-def _visible(sheet: Sheet, area: Area | None, header: range, roles: Mapping[int, RowRole]) -> Sheet:
+def _crop_sheet(sheet: Sheet, area: CellRange | None, header: range, roles: Mapping[int, RowRole]) -> Sheet:
     """Crop a sheet. The titles directly above the range stay, because they can state its unit, area or year."""
     rows = [row for row in sheet.rows if roles.get(row.number) not in _REMOVED]
     if area is None:
         return replace(sheet, rows=rows)
-    cropped_rows: list[Row] = []
+    cropped_rows: list[SheetRow] = []
     top = min([area.first_row, *header])
     for row in rows:
         if area.first_row <= row.number <= area.last_row or row.number in header:
             values = [*[None] * area.first_column, *row.values[area.first_column : area.last_column + 1]]
             if any(value not in (None, "") for value in values):
-                cropped_rows.append(Row(row.number, values))
+                cropped_rows.append(SheetRow(row.number, values))
         elif row.number < top and sum(value not in (None, "") for value in row.values) == 1:
             cropped_rows.append(row)
         elif row.number < top:
@@ -132,7 +152,7 @@ def _visible(sheet: Sheet, area: Area | None, header: range, roles: Mapping[int,
     return replace(sheet, rows=cropped_rows)
 
 
-def _with_rows(tables: Sequence[Table], rows: Sequence[Row]) -> list[Table]:
+def _with_rows(tables: Sequence[SheetTable], rows: Sequence[SheetRow]) -> list[SheetTable]:
     """Add rows that detection left out to the nearest table above them."""
     result = list(tables)
     present = {row.number for table in tables for row in table.rows}
@@ -147,7 +167,7 @@ def _with_rows(tables: Sequence[Table], rows: Sequence[Row]) -> list[Table]:
     return result
 
 
-def _with_suffixes(tables: Sequence[Table]) -> list[Table]:
+def _with_suffixes(tables: Sequence[SheetTable]) -> list[SheetTable]:
     """Give each further table with different headings its own column keys.
 
     Tables with the same headings, such as printed pages, share their keys.
@@ -161,82 +181,84 @@ def _with_suffixes(tables: Sequence[Table]) -> list[Table]:
     return result
 
 
-def _with_choices(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+def _with_choices(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """Apply the column meanings that the user chose, and ask about those that the reader does not know."""
-    if not interpreter.given:
+    if not interpreter.user_choices:
         return table
     meanings = {}
     for position in table.positions():
-        value = chosen(interpreter.given, Aspect.COLUMN, table.subject(position), table.sheet.name)
+        value = get_chosen_value(interpreter.user_choices, Aspect.COLUMN, table.subject(position), table.sheet.name)
         if value is None:
             continue
         if (
             value in (*kind.fields, IGNORE, kind.ignored)
-            or value.startswith(OF_YEAR)
+            or value.startswith(YEAR_FIELD_PREFIX)
             or position in table.of_field(value)
         ):
             meanings[position] = value
         else:
             choice = _column_choice(table, position, IGNORE, kind.fields)
-            interpreter.add_question(Question(choice=choice, reason="unknown_meaning", facts={"text": value}))
+            interpreter.add_question(
+                InterpretationQuestion(choice=choice, reason="unknown_meaning", facts={"text": value})
+            )
     return with_meanings(table, meanings, kind.ignored)
 
 
-def _with_fitting_cells(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+def _with_fitting_cells(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """If the column of names holds only running numbers, ask whether another column has the names."""
-    fitting = without_contradictions(table, kind.required, kind.worded)
+    fitting = without_contradictions(table, kind.required, kind.text_fields)
     if fitting.of_field(kind.required) or not table.of_field(kind.required):
         return fitting
-    question = _missing_column(fitting, kind)
+    question = _missing_column_question(fitting, kind)
     if question is None or question.choice.source is None or question.choice.source.column is None:
         return fitting
     interpreter.add_question(replace(question, reason="names_elsewhere"))
     return with_meanings(fitting, {question.choice.source.column: kind.required}, kind.ignored)
 
 
-def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """End a table at the header of another, and ask, because the rows below it could also continue the list."""
-    index = other_header(table, kind.field_of, kind.required)
+    index = find_other_header(table, kind.field_of, kind.required)
     if index is None:
         return table
     sheet = table.sheet.name
     header = table.rows[index].number
-    if interpreter.chosen_role(Place(sheet, header)):
+    if interpreter.chosen_role(RowLocation(sheet, header)):
         return table
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.OTHER_TABLE,
         subject=str(header),
         sheet=sheet,
         value="skip",
         source=CellRef(sheet, header),
-        options=VALUES[Aspect.OTHER_TABLE],
+        options=ALLOWED_VALUES[Aspect.OTHER_TABLE],
     )
     below = table.rows[index + 1 :]
     if interpreter.ask(proposal, "other_table").value == "skip":
-        below = [row for row in below if interpreter.chosen_role(Place(sheet, row.number))]
+        below = [row for row in below if interpreter.chosen_role(RowLocation(sheet, row.number))]
     return replace(table, rows=[*table.rows[:index], *below], repeated_rows=[*table.repeated_rows, header])
 
 
-def _is_readable(table: Table, kind: TableKind) -> bool:
+def _is_readable(table: SheetTable, kind: TableKind) -> bool:
     is_confirmed = any(column.is_chosen and column.field == kind.required for column in table.columns)
     return is_confirmed or kind.is_enough(
         {column.field for column in table.columns if column.field and not column.is_hidden}
     )
 
 
-def _column_choice(table: Table, position: int, value: str, fields: Sequence[str]) -> Choice:
-    return Choice(
+def _column_choice(table: SheetTable, position: int, value: str, fields: Sequence[str]) -> InterpretationChoice:
+    return InterpretationChoice(
         aspect=Aspect.COLUMN,
         subject=table.subject(position),
         sheet=table.sheet.name,
         value=value,
-        origin=Origin.FILE if table.header_rows and value != IGNORE else Origin.ASSUMED,
+        origin=ChoiceOrigin.FILE if table.header_rows and value != IGNORE else ChoiceOrigin.ASSUMED,
         source=table.heading_cell(position),
         options=tuple(dict.fromkeys([*fields, value, IGNORE])) if fields else (),
     )
 
 
-def _record(tables: Sequence[Table], interpreter: Interpreter, kind: TableKind) -> None:
+def _record_layouts(tables: Sequence[SheetTable], interpreter: Interpreter, kind: TableKind) -> None:
     layouts = []
     for table in tables:
         name = table.sheet.name
@@ -249,22 +271,24 @@ def _record(tables: Sequence[Table], interpreter: Interpreter, kind: TableKind) 
             position: interpreter.decide(_column_choice(table, position, fields.get(position) or IGNORE, kind.fields))
             for position in positions
         }
-        area = Area(min(numbers), positions[0], max(numbers), positions[-1])
+        area = CellRange(min(numbers), positions[0], max(numbers), positions[-1])
         layouts.append(TableLayout(sheet=name, range=area, header_rows=table.header_rows, columns=columns))
-        interpreter.roles |= {Place(name, row): RowRole.HEADING for row in (*table.header_rows, *table.repeated_rows)}
+        interpreter.roles |= {
+            RowLocation(name, row): RowRole.HEADING for row in (*table.header_rows, *table.repeated_rows)
+        }
     if not layouts:
         return
     interpreter.tables += layouts
     first = layouts[0]
     areas = [layout.range for layout in layouts]
     start = CellRef(first.sheet, first.range.first_row, min(area.first_column for area in areas))
-    end = f"{letters(max(area.last_column for area in areas))}{max(area.last_row for area in areas)}"
+    end = f"{column_to_letters(max(area.last_column for area in areas))}{max(area.last_row for area in areas)}"
     header = "-".join(map(str, dict.fromkeys([*first.header_rows[:1], *first.header_rows[-1:]]))) or NONE
     for aspect, value in ((Aspect.RANGE, f"{start.address}:{end}"), (Aspect.HEADER_ROWS, header)):
-        interpreter.decide(Choice(aspect=aspect, sheet=first.sheet, value=value, source=start))
+        interpreter.decide(InterpretationChoice(aspect=aspect, sheet=first.sheet, value=value, source=start))
 
 
-def _missing_column(table: Table, kind: TableKind) -> Question | None:
+def _missing_column_question(table: SheetTable, kind: TableKind) -> InterpretationQuestion | None:
     """Propose the unknown column with the most varied text as the required one."""
     known = {column.at for column in table.columns if column.field or column.is_chosen}
 
@@ -277,10 +301,10 @@ def _missing_column(table: Table, kind: TableKind) -> Question | None:
     if best is None or not count_letters(best):
         return None
     choice = _column_choice(table, best, kind.required, kind.fields)
-    return Question(choice=replace(choice, origin=Origin.ASSUMED), reason="missing_column")
+    return InterpretationQuestion(choice=replace(choice, origin=ChoiceOrigin.ASSUMED), reason="missing_column")
 
 
-def other_header(table: Table, field_of: FieldOf, required: str) -> int | None:
+def find_other_header(table: SheetTable, field_of: FieldOf, required: str) -> int | None:
     """Return the index of the first row that heads another table.
 
     Such a row follows an empty row, a title or a total. It has no number, and its texts are headings that differ from
@@ -292,12 +316,14 @@ def other_header(table: Table, field_of: FieldOf, required: str) -> int | None:
         row = table.rows[index]
         if not _follows_break(above, row):
             continue
-        texts = {position: text for position, value in enumerate(row.values) if (text := shown(value).strip())}
+        texts = {
+            position: text for position, value in enumerate(row.values) if (text := format_cell_value(value).strip())
+        }
         cells = list(texts.values())
         if any(len(text) > _MAX_HEADING or read_number(text) is not None for text in cells):
             continue
         known = {position: field for position, text in texts.items() if (field := field_of(plain_heading(text)))}
-        if len(set(known.values())) < _MIN_KNOWN or is_note(cells) or is_signature(cells, is_signed=False):
+        if len(set(known.values())) < _MIN_KNOWN_HEADINGS or is_note(cells) or is_signature(cells, is_signed=False):
             continue
         if any(position in texts and known.get(position) != required for position in table.of_field(required)) and (
             2 * len(known) > len(texts) or any(fields.get(position) == field for position, field in known.items())
@@ -306,7 +332,7 @@ def other_header(table: Table, field_of: FieldOf, required: str) -> int | None:
     return None
 
 
-def _follows_break(above: Row, row: Row) -> bool:
+def _follows_break(above: SheetRow, row: SheetRow) -> bool:
     """Return whether a row follows an empty row, a title or a total."""
     filled = list(filter(None, above.values))
     return above.number + 1 < row.number or len(filled) <= 1 or TOTAL.match(str(filled[0])) is not None

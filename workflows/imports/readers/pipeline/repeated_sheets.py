@@ -7,14 +7,14 @@ from collections import Counter
 from collections.abc import Collection, Hashable, Iterable
 from typing import Final
 
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 
-OF_ALL: Final = re.compile("รวม|สรุป|ทั้งหมด|(?<![a-z])(?:over)?all(?![a-z])|summary", re.IGNORECASE)
+SUMMARY_SHEET_NAME: Final = re.compile("รวม|สรุป|ทั้งหมด|(?<![a-z])(?:over)?all(?![a-z])|summary", re.IGNORECASE)
 """Matches the name of a sheet that combines other sheets."""
-_FEWEST: Final = 3  # A sheet with fewer records is never treated as a repetition.
+_MIN_RECORDS: Final = 3  # A sheet with fewer records is never treated as a repetition.
 
 
-def repeated_sheets(records: Iterable[tuple[Place, Hashable]]) -> set[str]:
+def repeated_sheets(records: Iterable[tuple[RowLocation, Hashable]]) -> set[str]:
     """Return the sheets whose records all appear on other sheets too.
 
     `records` gives the place and the identifying key of each record.
@@ -26,15 +26,15 @@ def repeated_sheets(records: Iterable[tuple[Place, Hashable]]) -> set[str]:
     occurrences = Counter(record_key for record_keys in sheets.values() for record_key in record_keys)
     repeated: set[str] = set()
     reversed_names = list(sheets)[::-1]
-    for name in sorted(reversed_names, key=lambda name: OF_ALL.search(name) is None):
+    for name in sorted(reversed_names, key=lambda name: SUMMARY_SHEET_NAME.search(name) is None):
         record_keys = sheets[name]
-        if len(record_keys) >= _FEWEST and all(occurrences[record_key] > 1 for record_key in record_keys):
+        if len(record_keys) >= _MIN_RECORDS and all(occurrences[record_key] > 1 for record_key in record_keys):
             occurrences.subtract(record_keys)
             repeated.add(name)
     return repeated
 
 
-def without_sheets(findings: Iterable[Finding], repeated: Collection[str]) -> list[Finding]:
+def without_sheets(findings: Iterable[ReaderFinding], repeated: Collection[str]) -> list[ReaderFinding]:
     """Replace the findings of each repeated sheet with one finding that the sheet was skipped."""
     remaining = [finding for finding in findings if (finding.at.sheet if finding.at else finding.sheet) not in repeated]
-    return remaining + [Finding(code=Code.REPEATED_SHEET, sheet=sheet) for sheet in sorted(repeated)]
+    return remaining + [ReaderFinding(code=Code.REPEATED_SHEET, sheet=sheet) for sheet in sorted(repeated)]

@@ -10,18 +10,18 @@ from decimal import Decimal
 from itertools import accumulate
 from typing import Final
 
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
-from workflows.imports.readers.sheets import Row, Sheet, shown
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import SheetTable
 
 _NUMBER: Final = re.compile(r"\d{1,5}")
-_RUNNING: Final = re.compile(r"\s*\(?\d[\d.]*\)?\s*")
-_FULL: Final = 2
+_RUNNING_NUMBER: Final = re.compile(r"\s*\(?\d[\d.]*\)?\s*")
+_FULL_ROW_CELLS: Final = 2
 _IN_BRACKETS: Final = re.compile(r"\((?=\s*\d)")
 
 
@@ -40,58 +40,58 @@ class RowTally:
         self._decided: set[int] = set()
         self._boundaries: dict[int, RowRole] = {}
 
-    def chosen_role(self, row: Row) -> RowRole | None:
+    def chosen_role(self, row: SheetRow) -> RowRole | None:
         """Return the role that the user gave a row."""
-        return self.interpreter.chosen_role(Place(self._sheet.name, row.number))
+        return self.interpreter.chosen_role(RowLocation(self._sheet.name, row.number))
 
-    def assign(self, row: Row, proposed: RowRole) -> RowRole:
+    def assign(self, row: SheetRow, proposed: RowRole) -> RowRole:
         """Record the role of a row and return it; the user's choice wins."""
-        role = self.interpreter.roles[Place(self._sheet.name, row.number)] = self.chosen_role(row) or proposed
+        role = self.interpreter.roles[RowLocation(self._sheet.name, row.number)] = self.chosen_role(row) or proposed
         if role in {RowRole.HEADING, RowRole.TOTAL}:
             self._boundaries[row.number] = role
         return role
 
-    def count(self, row: Row, lines: int, *, distinct: int = 1) -> None:
+    def count(self, row: SheetRow, lines: int, *, distinct: int = 1) -> None:
         """Count the lines that begin in a row."""
         self._lines[row.number] += lines
         self._distinct[row.number] += distinct
 
-    def reject(self, row: Row, lines: int = 1) -> None:
+    def reject(self, row: SheetRow, lines: int = 1) -> None:
         """Record that nothing is imported from a row. The caller reports why."""
-        self.interpreter.roles[Place(self._sheet.name, row.number)] = RowRole.REJECTED
+        self.interpreter.roles[RowLocation(self._sheet.name, row.number)] = RowRole.REJECTED
         self._rejected[row.number] += lines
 
-    def may_join(self, row: Row, number_column: int | None) -> bool:
+    def may_join(self, row: SheetRow, number_column: int | None) -> bool:
         """Propose that a row continues the record above it, and return the decision."""
         self._decided.add(row.number)
         name = self._sheet.name
         source = CellRef(name, row.number, number_column)
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=Aspect.RECORD_START, value="number", sheet=name, source=source, options=("number", "row")
         )
         return self.chosen_role(row) is None and self.interpreter.decide(proposal).value != "row"
 
-    def check(self, tables: Sequence[Table], nouns: str, total_nouns: str = "") -> None:
+    def check(self, tables: Sequence[SheetTable], nouns: str, total_nouns: str = "") -> None:
         """Check running numbers and counts. `nouns` follow a count anywhere, `total_nouns` only in a total row."""
         for table in tables:
             for column in table.of_field("number")[:1]:
-                check_numbers(self.interpreter, table, column, self._starts(table, column))
+                check_numbers(self.interpreter, table, column, self._record_starts(table, column))
             self._boundaries |= {cell.row: RowRole.HEADING for cell, _text in table.titles if cell.row}
         rows = [row for row in self._sheet.rows if row.number in self._boundaries]
         figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
         stated = {
             row.number: count_and_column
             for row in rows
-            if (count_and_column := self._stated(row, nouns, total_nouns or nouns, figures))
+            if (count_and_column := self._stated_count(row, nouns, total_nouns or nouns, figures))
         }
         if stated and self._lines:
             self._check_counts(stated)
 
     def totals(self) -> tuple[int, ...]:
         """Return each number that a count of the whole sheet can mean, beginning with its lines."""
-        return tuple(counter.total() for counter in self._measures())
+        return tuple(counter.total() for counter in self._counters())
 
-    def _measures(self) -> tuple[Counter[int], ...]:
+    def _counters(self) -> tuple[Counter[int], ...]:
         """Return the counts by row: lines, distinct records, and both again with the rejected rows."""
         roles = self.interpreter.roles
         name = self._sheet.name
@@ -100,37 +100,42 @@ class RowTally:
         )
         return self._lines, self._distinct, self._lines + rejected, self._distinct + rejected
 
-    def _starts(self, table: Table, column: int) -> list[int]:
+    def _record_starts(self, table: SheetTable, column: int) -> list[int]:
         """Return the rows that need a running number. A full row that only lacks its number is accepted."""
         rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
         widths = {row.number: len(row.values) - row.values.count(None) for row in rows}
         numbered = {
-            row.number for row in rows if column < len(row.values) and _RUNNING.fullmatch(shown(row.values[column]))
+            row.number
+            for row in rows
+            if column < len(row.values) and _RUNNING_NUMBER.fullmatch(format_cell_value(row.values[column]))
         }
         full_width = min((widths[number] for number in numbered), default=0) - 1
         merged = filled_down(self._sheet)
         return [
             number
             for number in widths
-            if number in numbered or (widths[number] < min(full_width, _FULL) and (number, column) not in merged)
+            if number in numbered
+            or (widths[number] < min(full_width, _FULL_ROW_CELLS) and (number, column) not in merged)
         ]
 
-    def _figure_columns(self, tables: Sequence[Table]) -> set[int]:
+    def _figure_columns(self, tables: Sequence[SheetTable]) -> set[int]:
         """Return the columns whose total is a sum of figures or ticks, not a count of rows."""
         return {
             column
             for table in tables
             for row in table.rows
             if row.number in self._lines
-            for column, text in enumerate(map(shown, row.values))
+            for column, text in enumerate(map(format_cell_value, row.values))
             if (len(text) == 1 or text.replace(",", "").replace(".", "").isdecimal())
             and column not in table.of_field("number")
         }
 
-    def _stated(self, row: Row, nouns: str, total_nouns: str, figures: Collection[int]) -> tuple[int, int] | None:
+    def _stated_count(
+        self, row: SheetRow, nouns: str, total_nouns: str, figures: Collection[int]
+    ) -> tuple[int, int] | None:
         """Return the count that a heading or total states, and its column."""
         visible = (column for column in range(len(row.values)) if column not in self._sheet.hidden_columns)
-        texts = {column: text for column in visible if (text := shown(row.values[column]).strip())}
+        texts = {column: text for column in visible if (text := format_cell_value(row.values[column]).strip())}
         texts = {column: text for column, text in texts.items() if column not in figures or not text[0].isdigit()}
         row_text = " ".join(texts.values())
         if self._boundaries[row.number] is RowRole.HEADING:
@@ -146,7 +151,7 @@ class RowTally:
 
         A total covers the rows back to any earlier heading or total. A heading covers the rows down to any later one.
         """
-        counters = self._measures()
+        counters = self._counters()
         numbers = [0, *sorted(set(self._boundaries).union(*counters))]
         edges = [0, *sorted(self._boundaries), numbers[-1]]
         running_sums = [

@@ -8,8 +8,22 @@ from math import inf
 from typing import Final
 
 from workflows.core.numbers import format_trimmed
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen, split_key
-from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation, Question, RowRole
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    get_chosen_value,
+    split_key,
+)
+from workflows.imports.readers.interpretation.model import (
+    Check,
+    CheckKind,
+    Interpretation,
+    InterpretationQuestion,
+    RowRole,
+)
 
 _CHECKABLE: Final = (
     Aspect.RECORD_START,
@@ -28,17 +42,17 @@ _SEARCHED: Final = (*_CHECKABLE, *_SKIPPING)
 Trials = Mapping[str, Interpretation]
 
 
-class Search:
+class InterpretationSearch:
     """Searches for the best interpretation by changing one choice at a time, in a limited number of passes."""
 
     def __init__(
-        self, first: Interpretation, given: Choices, attempt: Callable[[Choices], Interpretation], passes: int
+        self, initial: Interpretation, user_choices: Choices, attempt: Callable[[Choices], Interpretation], passes: int
     ) -> None:
-        self._best = first
-        self._given = given
+        self._best = initial
+        self._user_choices = user_choices
         self._attempt = attempt
         self._passes = passes
-        self._asked: dict[str, Question] = {}
+        self._asked: dict[str, InterpretationQuestion] = {}
         self._evidence: dict[str, CellRef] = {}
         self._explained: set[tuple[CheckKind, CellRef]] = set()
         self.settled: dict[str, str] = {}
@@ -54,25 +68,25 @@ class Search:
         for choice in [
             candidate for aspect in _SEARCHED for candidate in self._best.choices if candidate.aspect is aspect
         ]:
-            if choice.key not in asked_keys and (choice.origin is not Origin.USER or choice.aspect in _SKIPPING):
+            if choice.key not in asked_keys and (choice.origin is not ChoiceOrigin.USER or choice.aspect in _SKIPPING):
                 self._explain(choice)
         questions = [self._asked.pop(question.choice.key, question) for question in self._best.questions]
         questions += [question for question in self._asked.values() if question.reason == "check_differs"]
         choices = [
-            replace(choice, origin=Origin.CHECKED, source=self._evidence[choice.key])
+            replace(choice, origin=ChoiceOrigin.CHECKED, source=self._evidence[choice.key])
             if choice.key in self.settled
             else choice
             for choice in self._best.choices
         ]
         sheets_with_questions = {question.choice.sheet for question in questions if question.choice.aspect in _SEARCHED}
         for question in self._mismatches():
-            if chosen(self._given, Aspect.MISMATCH, sheet=question.choice.sheet):
-                choices.append(replace(question.choice, origin=Origin.USER))
+            if get_chosen_value(self._user_choices, Aspect.MISMATCH, sheet=question.choice.sheet):
+                choices.append(replace(question.choice, origin=ChoiceOrigin.USER))
             elif question.choice.sheet not in sheets_with_questions:
                 questions.append(question)
         return replace(self._best, choices=choices, questions=questions)
 
-    def _trials(self, choice: Choice) -> Trials:
+    def _try_options(self, choice: InterpretationChoice) -> Trials:
         """Read the file with every option, or with none if the remaining passes do not suffice."""
         others = [option for option in choice.options if option != choice.value]
         if not others or len(others) > self._passes:
@@ -81,14 +95,14 @@ class Search:
         tried = {option: self._attempt({**self.settled, choice.key: option}) for option in others}
         return {option: tried.get(option, self._best) for option in choice.options}
 
-    def _answer(self, question: Question) -> None:
+    def _answer(self, question: InterpretationQuestion) -> None:
         """Settle a reader's question if the file confirms one option and contradicts each that gives another result."""
         choice = question.choice
-        trials = self._trials(choice)
+        trials = self._try_options(choice)
         failed = {option: _failures(trial, choice.sheet) for option, trial in trials.items()}
         failed_checks = [check for checks in failed.values() for check in checks]
         fitting = [option for option, checks in failed.items() if not checks]
-        if choice.aspect in _CHECKABLE and _is_one_result(choice, fitting, trials):
+        if choice.aspect in _CHECKABLE and _options_give_same_result(choice, fitting, trials):
             option = choice.value if choice.value in fitting else fitting[0]
             if proof := next((check for check in failed_checks if _resolves(choice, trials[option], [check])), None):
                 self._settle(choice, option, proof)
@@ -98,19 +112,21 @@ class Search:
     def _explain_by_rejected_rows(self) -> None:
         """A difference needs no question if the rows that the user has rejected account for it exactly."""
         rows = [
-            key for key, role in self._given.items() if role == RowRole.REJECTED and split_key(key)[0] is Aspect.ROW
+            key
+            for key, role in self._user_choices.items()
+            if role == RowRole.REJECTED and split_key(key)[0] is Aspect.ROW
         ]
-        if rows and (failed := set(map(_identity, _failures(self._best, None)))):
+        if rows and (failed := set(map(_check_id, _failures(self._best, None)))):
             complete = self._attempt(self.settled | dict.fromkeys(rows, RowRole.DATA.value))
-            self._explained |= (failed & _agreeing(complete)) - set(map(_identity, _failures(complete, None)))
+            self._explained |= (failed & _agreeing(complete)) - set(map(_check_id, _failures(complete, None)))
 
-    def _explain(self, choice: Choice) -> None:
+    def _explain(self, choice: InterpretationChoice) -> None:
         """Find out whether another option of a choice removes the differences on its sheet."""
-        failed = [check for check in _failures(self._best, choice.sheet) if _identity(check) not in self._explained]
+        failed = [check for check in _failures(self._best, choice.sheet) if _check_id(check) not in self._explained]
         if not failed:
             return
-        trials = self._trials(choice)
-        failed_ids = set(map(_identity, failed))
+        trials = self._try_options(choice)
+        failed_ids = set(map(_check_id, failed))
         fitting = [
             name
             for name, trial in trials.items()
@@ -120,41 +136,41 @@ class Search:
             return
         # Running numbers prove nothing here, because the record start rule `number` always fits them.
         is_circular = all(check.kind is CheckKind.RUNNING_NUMBERS for check in failed)
-        is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.FILE
+        is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is ChoiceOrigin.FILE
         if (
             choice.aspect in _CHECKABLE
             and not is_stated
             and not is_circular
-            and _is_one_result(choice, fitting, trials)
+            and _options_give_same_result(choice, fitting, trials)
         ):
             self._settle(choice, fitting[0], failed[0])
             return
         self._explained |= failed_ids
-        if choice.origin is not Origin.USER:
+        if choice.origin is not ChoiceOrigin.USER:
             outcomes = {name: trial.outcome for name, trial in trials.items()}
-            self._asked[choice.key] = Question(
+            self._asked[choice.key] = InterpretationQuestion(
                 choice=choice, reason="check_differs", facts=_facts(failed[0]), outcomes=outcomes
             )
 
-    def _settle(self, choice: Choice, option: str, proof: Check) -> None:
+    def _settle(self, choice: InterpretationChoice, option: str, proof: Check) -> None:
         self.settled[choice.key] = option
         self._evidence[choice.key] = proof.source
         self._best = self._attempt(self.settled)
 
-    def _mismatches(self) -> Iterator[Question]:
+    def _mismatches(self) -> Iterator[InterpretationQuestion]:
         """Yield one question for each sheet whose counts or totals differ for no known reason."""
         checks = self._best.checks
         confirmed = {(check.kind, check.source.sheet) for check in checks if check.agrees and not check.is_partial}
         first_failures: dict[str | None, Check] = {}
         for check in _failures(self._best, None):
-            if check.kind is CheckKind.RUNNING_NUMBERS and chosen(
-                self._given, Aspect.RECORD_START, sheet=check.source.sheet
+            if check.kind is CheckKind.RUNNING_NUMBERS and get_chosen_value(
+                self._user_choices, Aspect.RECORD_START, sheet=check.source.sheet
             ):
                 continue
             is_minor = check.is_partial and (
                 check.kind is CheckKind.SUM or (check.kind, check.source.sheet) in confirmed
             )
-            if not is_minor and _identity(check) not in self._explained:
+            if not is_minor and _check_id(check) not in self._explained:
                 first_failures.setdefault(check.source.sheet, check)
         last_total: dict[str | None, float] = {}  # The last row of each sheet that a matching total confirms.
         for check in (
@@ -168,15 +184,15 @@ class Search:
             if _is_gap(check) and (check.source.row or 0) > last_total.get(check.source.sheet, 0):
                 first_failures.setdefault(check.source.sheet, check)
         for sheet, check in first_failures.items():
-            choice = Choice(
+            choice = InterpretationChoice(
                 aspect=Aspect.MISMATCH,
                 value="accept",
                 sheet=sheet,
-                origin=Origin.ASSUMED,
+                origin=ChoiceOrigin.ASSUMED,
                 source=check.source,
                 options=("accept",),
             )
-            yield Question(
+            yield InterpretationQuestion(
                 choice=choice, reason="missing_numbers" if _is_gap(check) else "mismatch", facts=_facts(check)
             )
 
@@ -185,7 +201,7 @@ def _is_gap(check: Check) -> bool:
     return check.kind is CheckKind.RUNNING_NUMBERS and check.read < check.stated
 
 
-def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
+def _options_give_same_result(choice: InterpretationChoice, options: list[str], trials: Trials) -> bool:
     """Return whether the options amount to a single result.
 
     Two rules for where records begin often give the same records.
@@ -217,7 +233,7 @@ def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
     return sorted(failed, key=lambda check: check.is_partial)
 
 
-def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> bool:
+def _resolves(choice: InterpretationChoice, trial: Interpretation, failed: list[Check]) -> bool:
     """Return whether the failed checks agree in a trial.
 
     Another money column that matches its own total proves nothing.
@@ -227,14 +243,14 @@ def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> boo
         return False
     if choice.aspect is Aspect.MONEY_UNIT and not any(matched):
         return False  # A total of 0 agrees in every unit.
-    return set(map(_identity, failed)) <= _agreeing(trial)
+    return set(map(_check_id, failed)) <= _agreeing(trial)
 
 
 def _agreeing(interpretation: Interpretation) -> set[tuple[CheckKind, CellRef]]:
-    return {_identity(check) for check in interpretation.checks if check.agrees}
+    return {_check_id(check) for check in interpretation.checks if check.agrees}
 
 
-def _identity(check: Check) -> tuple[CheckKind, CellRef]:
+def _check_id(check: Check) -> tuple[CheckKind, CellRef]:
     """Return the key that identifies a check across passes.
 
     A row of money totals is one check, although the check cites whichever cell differs.

@@ -11,13 +11,13 @@ from workflows.core.province_table import NATION, province_rows, region_code
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.interpretation.choices import Aspect, Choices, choice_key, split_key
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.sheets import MOST_COLUMNS, Area, Opened, letters
-from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from workflows.imports.readers.values.areas import full_name, province_code
 from workflows.imports.readers.values.years import read_year
 
 NONE: Final = "none"
-VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
+ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.SHEET: ("read", "skip"),
     Aspect.ROW: tuple(RowRole),
     Aspect.OTHER_TABLE: ("skip", "read"),
@@ -45,7 +45,7 @@ EXAMPLES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.AREA: ("TH", "TH-52", "5205"),
     Aspect.PERIOD: ("2569", "2569-12", "2569-Q4"),
 }
-COLUMNS: Final = {letters(index): index for index in range(MOST_COLUMNS)}
+COLUMNS: Final = {column_to_letters(index): index for index in range(MAX_COLUMNS)}
 _SUBJECTS: Final = {Aspect.COLUMN: r"[A-Z]{1,2}[0-9]{0,7}", Aspect.ROW: r"[1-9][0-9]{0,6}"}
 _MAX_HEADER_ROWS: Final = 10
 _MAX_LENGTH: Final = 300
@@ -61,7 +61,7 @@ class InvalidChoice(DomainError):
         super().__init__(f"'{given}' is not valid in the choice '{key}'. {remedy} [{self.code}]", key=key, given=given)
 
 
-def validated(choices: Choices, opened: Opened) -> dict[str, str]:
+def validate_choices(choices: Choices, opened: OpenedFile) -> dict[str, str]:
     """Return the normalized choices for a file, or raise `InvalidChoice`."""
     names = [sheet.name for sheet in opened.sheets if sheet.name is not None]
     valid = dict(normalize(key, value) for key, value in choices.items())
@@ -84,18 +84,18 @@ def normalize(key: str, value: str) -> tuple[str, str]:
         raise InvalidChoice(key, subject, ("column:C", "row:12"))
     if aspect is Aspect.CELL and not subject and value != "keep":
         raise InvalidChoice(key, value[:_MAX_LENGTH], ("cell=keep", "cell:D7=125000"))
-    normalized = _value(aspect, value) if len(value) <= _MAX_LENGTH else None
+    normalized = _normalize_value(aspect, value) if len(value) <= _MAX_LENGTH else None
     if not normalized:
-        raise InvalidChoice(key, value[:_MAX_LENGTH], VALUES.get(aspect) or EXAMPLES.get(aspect, ()))
+        raise InvalidChoice(key, value[:_MAX_LENGTH], ALLOWED_VALUES.get(aspect) or EXAMPLES.get(aspect, ()))
     return choice_key(aspect, subject, sheet), normalized
 
 
-def parse_range(text: str) -> Area | None:
+def parse_range(text: str) -> CellRange | None:
     """Return the cells of a range such as `A3:K120`."""
     match = re.fullmatch(r"([A-Z]+)([0-9]{1,7}):([A-Z]+)([0-9]{1,7})", text)
     if not match or match[1] not in COLUMNS or match[3] not in COLUMNS:
         return None
-    area = Area(
+    area = CellRange(
         first_row=int(match[2]), first_column=COLUMNS[match[1]], last_row=int(match[4]), last_column=COLUMNS[match[3]]
     )
     return area if 0 < area.first_row <= area.last_row and area.first_column <= area.last_column else None
@@ -107,7 +107,7 @@ def parse_rows(text: str) -> range:
     return range(int(match[1]), int(match[2] or match[1]) + 1) if match else range(0)
 
 
-def _value(aspect: Aspect, typed: str) -> str | None:
+def _normalize_value(aspect: Aspect, typed: str) -> str | None:
     """Return the stored form of a typed value, or None if it is not valid for the aspect."""
     text = canonical(typed).replace(" ", "").replace("–", "-").lower()
     value: str | None
@@ -119,36 +119,36 @@ def _value(aspect: Aspect, typed: str) -> str | None:
         case Aspect.RANGE:
             value = text.upper() if parse_range(text.upper()) else None
         case Aspect.PERIOD:
-            value = _period(text.upper())
+            value = _normalize_period(text.upper())
         case Aspect.COLUMN:
-            value = _meaning(text)
+            value = _normalize_column_meaning(text)
         case Aspect.NAME_COLUMN:
             value = text.upper() if text.upper() in COLUMNS else None
         case Aspect.AREA:
-            value = _area(text)
-        case _ if aspect in VALUES:
+            value = _normalize_area(text)
+        case _ if aspect in ALLOWED_VALUES:
             is_multiplier = aspect is Aspect.MONEY_UNIT and re.fullmatch(r"10{2,12}", text)
-            value = text if text in VALUES[aspect] or is_multiplier else None
+            value = text if text in ALLOWED_VALUES[aspect] or is_multiplier else None
         case _:
             value = tidy(typed)
     return value
 
 
-def _period(text: str) -> str | None:
+def _normalize_period(text: str) -> str | None:
     match = re.fullmatch(r"([^-]+)(?:-(0?[1-9]|1[0-2]|Q[1-4]))?", text)
     if not match or not (year := read_year(match[1])):
         return None
     return f"{year}-{match[2]:0>2}" if match[2] else str(year)
 
 
-def _meaning(text: str) -> str | None:
+def _normalize_column_meaning(text: str) -> str | None:
     if re.fullmatch(r"[a-z_]+", text):
         return text
-    year = read_year(text.removeprefix(OF_YEAR))
-    return f"{OF_YEAR}{year}" if year else None
+    year = read_year(text.removeprefix(YEAR_FIELD_PREFIX))
+    return f"{YEAR_FIELD_PREFIX}{year}" if year else None
 
 
-def _area(text: str) -> str | None:
+def _normalize_area(text: str) -> str | None:
     """Return the code of a known area. A province can also be given by its name."""
     code = text.upper()
     if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):

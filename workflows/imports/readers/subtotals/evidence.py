@@ -8,11 +8,11 @@ from itertools import pairwise
 from math import gcd
 
 from workflows.imports.readers.subtotals.matching import is_sum
-from workflows.imports.readers.subtotals.model import Node
+from workflows.imports.readers.subtotals.model import SubtotalNode
 from workflows.imports.readers.subtotals.wording import are_variants, rank_of
 
 
-def numbering_agrees(node: Node) -> bool:
+def numbering_agrees(node: SubtotalNode) -> bool:
     """Return whether the parts are numbered within the row, as 2.1 and 2.2 are within 2.
 
     Numbers that restart from 1 may belong to the next office, so in that case the row must also look different.
@@ -25,23 +25,23 @@ def numbering_agrees(node: Node) -> bool:
     return len(node.parts) > 1 and numbering_restarts(node) and (is_emphasised(node) or is_bare(node))
 
 
-def numbering_restarts(node: Node) -> bool:
+def numbering_restarts(node: SubtotalNode) -> bool:
     """Return whether the row has a number and the numbers of the parts below it restart from 1."""
     if not node.head.number or node.is_below or node.section != node.far_section:
         return False
     return all(part.head.number.strip("().") == str(count) for count, part in enumerate(node.parts, 1))
 
 
-def numbering_may_resume(node: Node) -> bool:
+def numbering_may_resume(node: SubtotalNode) -> bool:
     """Return whether the parts' numbers restart, and the row's sequence continues or ends after them."""
     return numbering_restarts(node) and (not node.next_number or _follows(node.next_number, node.head.number))
 
 
-def resumed_rows(nodes: Sequence[Node]) -> set[int]:
+def resumed_rows(nodes: Sequence[SubtotalNode]) -> set[int]:
     """Return the rows whose parts restart the numbering inside a sequence that continues: 1, 1, 2, 2."""
     rows: set[int] = set()
     for siblings in (nodes, *(subtotal.parts for node in nodes for subtotal in node.subtotals())):
-        sequences: list[list[Node]] = []
+        sequences: list[list[SubtotalNode]] = []
         for node in siblings:
             if not (node.parts and numbering_restarts(node)):
                 sequences.append([])
@@ -53,7 +53,7 @@ def resumed_rows(nodes: Sequence[Node]) -> set[int]:
     return rows
 
 
-def _resumes(node: Node) -> bool:
+def _resumes(node: SubtotalNode) -> bool:
     """Return whether the number after the parts continues the row's sequence and not that of the parts."""
     return _follows(node.next_number, node.head.number) and not _follows(node.next_number, node.parts[-1].head.number)
 
@@ -66,42 +66,42 @@ def _follows(number: str, earlier: str) -> bool:
     return prefix == earlier_prefix and are_counts and int(last) == int(earlier_last) + 1
 
 
-def numbering_continues(node: Node) -> bool:
+def numbering_continues(node: SubtotalNode) -> bool:
     """Return whether the row and its nearest part are neighbours in one sequence of running numbers."""
     row_number = node.head.number
     part_number = node.parts[0].head.number
     return _follows(row_number, part_number) if node.is_below else _follows(part_number, row_number)
 
 
-def wording_agrees(node: Node) -> bool:
+def wording_agrees(node: SubtotalNode) -> bool:
     """Return whether the names rank the row above all its parts, as a project ranks above activities."""
     rank = rank_of(node.head.name)
     return all(rank < rank_of(part.head.name) for part in node.parts)
 
 
-def rank_changes(nodes: Sequence[Node], *, below: bool) -> int:
+def rank_changes(nodes: Sequence[SubtotalNode], *, below: bool) -> int:
     """Count the rows whose names put them above the neighbour that would be their nearest part."""
     ranks = [rank_of(node.head.name) for node in nodes]
     return sum(rank < following for rank, following in pairwise(ranks[::-1] if below else ranks))
 
 
-def is_emphasised(node: Node) -> bool:
+def is_emphasised(node: SubtotalNode) -> bool:
     """Return whether the row is bold or less indented, unlike all of its parts."""
     row = node.head
     return all(row.is_bold > part.head.is_bold or row.indent < part.head.indent for part in node.parts)
 
 
-def is_bare(node: Node) -> bool:
+def is_bare(node: SubtotalNode) -> bool:
     """Return whether the row is above its parts and lacks the office, code or place that they all have."""
     return lacks_details(node) and not node.is_below and not numbering_continues(node)
 
 
-def lacks_details(node: Node) -> bool:
+def lacks_details(node: SubtotalNode) -> bool:
     """Return whether all parts have an office, code or place that the row lacks."""
     return all(node.head.details < part.head.details for part in node.parts)
 
 
-def stands_out(node: Node) -> bool:
+def stands_out(node: SubtotalNode) -> bool:
     """Return whether the row looks different from all of its parts, without looking subordinate to them."""
     row = node.head
     parts = [part.head for part in node.parts]
@@ -116,13 +116,13 @@ def stands_out(node: Node) -> bool:
     return lacks_details(node) or (not node.is_below and all(row.details > part.details for part in parts))
 
 
-def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashable]:
+def subtotal_styles(rows: Sequence[SubtotalNode], matched: Sequence[SubtotalNode]) -> set[Hashable]:
     """Return the row styles that mark subtotals in a list. At least half of such rows must be sums."""
-    counts = Counter(node.head.look for node in rows if not node.parts)
+    counts = Counter(node.head.style for node in rows if not node.parts)
     sums: Counter[Hashable] = Counter()
     proofs: Counter[Hashable] = Counter()
     for node in matched:
-        style = node.head.look
+        style = node.head.style
         sums[style] += 1
         if len(node.parts) > 1 or is_emphasised(node):
             proofs[style] += 2 if node.is_closed else 1
@@ -131,12 +131,12 @@ def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashabl
     return {style for style in sums if proofs[style] > 1 and 2 * sums[style] >= counts[style]}
 
 
-def other_columns_agree(node: Node, step: int) -> bool:
+def other_columns_agree(node: SubtotalNode, step: int) -> bool:
     """Return whether the row's other amounts are also sums, in each column that it and its parts fill."""
     return all(is_sum(total, sum(parts), len(parts), step) for total, parts in _other_columns(node))
 
 
-def years_contradict(node: Node, step: int) -> bool:
+def years_contradict(node: SubtotalNode, step: int) -> bool:
     """Return whether the row's amount is split into years that are not the sums of its parts.
 
     A single outdated cell cannot explain such a difference.
@@ -145,14 +145,14 @@ def years_contradict(node: Node, step: int) -> bool:
     return len(years) > 1 and sum(years) == node.head.amount and not other_columns_agree(node, step)
 
 
-def chance(node: Node) -> float:
+def chance(node: SubtotalNode) -> float:
     """Estimate how probable it is that an item equals such a sum by accident. Round amounts often do."""
     amounts = [part.head.amount for part in node.parts]
     if len(amounts) == 1:
         return _chance_of_pair(node)
-    result = _chance(node.head.amount, amounts)
+    result = _chance_of_sum(node.head.amount, amounts)
     independent = (
-        _chance(total, parts)
+        _chance_of_sum(total, parts)
         for total, parts in _other_columns(node)
         if total > 0
         and any(part * node.head.amount != amount * total for part, amount in zip(parts, amounts, strict=True))
@@ -160,7 +160,7 @@ def chance(node: Node) -> float:
     return result * min(independent, default=1)
 
 
-def _chance_of_pair(node: Node) -> float:
+def _chance_of_pair(node: SubtotalNode) -> float:
     """Estimate the probability that two rows have the same amount by accident.
 
     For a precise amount, this is likely only if both rows are the same work at a standard price.
@@ -178,12 +178,12 @@ def _chance_of_pair(node: Node) -> float:
     return min((1 / int(str(amount).rstrip("0")) for amount in shared), default=1)
 
 
-def _chance(total: int, parts: Sequence[int]) -> float:
+def _chance_of_sum(total: int, parts: Sequence[int]) -> float:
     width = max(gcd(*parts), 4 * abs(total - sum(parts)))
     return min(1, width * len(parts) / total)
 
 
-def _other_columns(node: Node) -> list[tuple[int, list[int]]]:
+def _other_columns(node: SubtotalNode) -> list[tuple[int, list[int]]]:
     """Return the row's amount and its parts' amounts for each further column that both fill."""
     columns = zip(node.head.others, *(part.head.others for part in node.parts), strict=True)
     return [(total, [part or 0 for part in parts]) for total, *parts in columns if total is not None and any(parts)]

@@ -15,32 +15,34 @@ from math import gcd
 from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import VALUES
-from workflows.imports.readers.sheets import listed
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from workflows.imports.readers.sheets import join_truncated
 from workflows.imports.readers.subtotals import evidence
 from workflows.imports.readers.subtotals.matching import collapse, has_match, is_sum
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
+from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 
 _SHORT_LIST: Final = 20  # rows
-_RARE: Final = 0.5  # Limits on the number of accidental matches that are expected in a list of this length.
-_NO_ACCIDENT: Final = 0.02
+_MAX_ACCIDENTS_IF_POSSIBLE: Final = (
+    0.5  # Limits on the number of accidental matches that are expected in a list of this length.
+)
+_MAX_ACCIDENTS_IF_PRECISE: Final = 0.02
 _MOSTLY: Final = 2 / 3  # A share of the rows.
 _NEARLY_ALL: Final = 0.9
 _SMALLEST_WHOLE_LIST: Final = 4  # rows
-_MOST_ALIKE: Final = 3  # An amount that occurs in more rows than this is a standard price.
-_OFTEN: Final = 0.25  # A share of the rows whose names rank above their neighbour's name.
+_MAX_EQUAL_AMOUNTS: Final = 3  # An amount that occurs in more rows than this is a standard price.
+_MIN_WORDING_SHARE: Final = 0.25  # A share of the rows whose names rank above their neighbour's name.
 _THOUSAND: Final = 1_000
 
 
 def find_subtotals(
     rows: Sequence[AmountRow | Divider], interpreter: Interpreter, sheet: str | None, scale: int = 1
-) -> list[Node]:
+) -> list[SubtotalNode]:
     """Return the subtotals of a table, outermost first. `scale` is the table's money unit in baht."""
     if not may_have_subtotals([row.amount for row in rows if isinstance(row, AmountRow)], scale):
         return []
-    finder = _Finder(rows, interpreter, sheet, scale)
+    finder = _SubtotalFinder(rows, interpreter, sheet, scale)
     return [subtotal for root in finder.roots() for subtotal in root.subtotals()]
 
 
@@ -55,7 +57,7 @@ def _begins_with_near_total(amounts: Sequence[int]) -> bool:
     return bool(amounts[2:]) and 0 < abs(amounts[0] - sum(amounts[1:])) <= (1 - _NEARLY_ALL) * amounts[0]
 
 
-class _Finder:
+class _SubtotalFinder:
     """Builds the subtotal trees of one table, first from numbering and formatting and then from amounts.
 
     In its methods, `below` selects subtotals that are below their parts, and `settled_sections` are the sections whose
@@ -67,13 +69,13 @@ class _Finder:
     ) -> None:
         self._interpreter = interpreter
         self._sheet = sheet
-        self._items: list[Node] = []
+        self._items: list[SubtotalNode] = []
         # The amounts stated directly above each section.
         self._stated: defaultdict[int, set[int]] = defaultdict(set)
         section = 0
         for row in rows:
             if isinstance(row, AmountRow):
-                self._items.append(Node(row, section))
+                self._items.append(SubtotalNode(row, section))
                 continue
             if self._items and self._items[-1].section == section:
                 section += 1
@@ -84,39 +86,41 @@ class _Finder:
         self._prices = Counter(node.head.amount for node in self._items)
         self._step = _rounding_step(gcd(*(node.head.amount for node in self._items)), scale)
 
-    def roots(self) -> list[Node]:
+    def roots(self) -> list[SubtotalNode]:
         """Return the rows that no subtotal covers, and the outermost subtotals."""
         settled_sections = self._confirmed_sections(self._items)
-        if self._is_total(self._items):
-            roots, _styles = self._by_form(self._items, ())
-            if len(_new(roots, ())) > 1 and self._is_pattern([node for node in roots if node.parts]):
+        if self._matches_total(self._items):
+            roots, _styles = self._collapse_by_format(self._items, ())
+            if len(_added_subtotals(roots, ())) > 1 and self._is_pattern([node for node in roots if node.parts]):
                 return roots  # The total also adds up the subtotals. Its check fails and becomes a question.
             settled_sections = {node.section for node in self._items}
-        roots, styles = self._by_form(self._items, settled_sections)
+        roots, styles = self._collapse_by_format(self._items, settled_sections)
         with_differing = roots
         for below in (False, True):
-            with_differing = self._with_differing(with_differing, styles[below], settled_sections, below=below)
+            with_differing = self._with_differing_subtotals(
+                with_differing, styles[below], settled_sections, below=below
+            )
         if len(with_differing) < len(roots):
-            roots, styles = self._by_form(with_differing, settled_sections)
-        if self._is_total(roots):
+            roots, styles = self._collapse_by_format(with_differing, settled_sections)
+        if self._matches_total(roots):
             return roots
         settled_sections |= self._confirmed_sections(roots)
-        roots = self._by_amounts(roots, settled_sections)
+        roots = self._collapse_by_amounts(roots, settled_sections)
         for below in (False, True):
-            if not self._is_total(roots):
+            if not self._matches_total(roots):
                 roots = self._with_outdated_subtotals(roots, settled_sections, below=below)
                 roots = self._with_outdated_total(roots, below=below)
         return roots
 
     def _with_outdated_subtotals(
-        self, roots: list[Node], settled_sections: Collection[int], *, below: bool
-    ) -> list[Node]:
+        self, roots: list[SubtotalNode], settled_sections: Collection[int], *, below: bool
+    ) -> list[SubtotalNode]:
         """In a list that is mostly groups, ask about a row that is nearly the sum of the rows left between them."""
         groups = [node for node in roots if node.parts and node.is_below is below]
         if 2 * sum(node.size for node in groups) < len(self._items):
             return roots
-        styles = {subtotal.head.look for node in groups for subtotal in node.subtotals()}
-        result: list[Node] = []
+        styles = {subtotal.head.style for node in groups for subtotal in node.subtotals()}
+        result: list[SubtotalNode] = []
         for (is_group, section), members in groupby(roots, lambda node: (bool(node.parts), node.section)):
             neighbours = list(members)
             first, *others = neighbours[::-1] if below else neighbours
@@ -126,108 +130,112 @@ class _Finder:
                 and not is_group
                 and section not in settled_sections
                 and _is_free(first)
-                and first.head.look in styles
+                and first.head.style in styles
             ):
-                result.append(Node(first.head, section, others, adds_up=False))
+                result.append(SubtotalNode(first.head, section, others, adds_up=False))
             else:
                 result += neighbours
-        differing = _new(result, roots)
+        differing = _added_subtotals(result, roots)
         return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
 
-    def _with_outdated_total(self, roots: list[Node], *, below: bool) -> list[Node]:
+    def _with_outdated_total(self, roots: list[SubtotalNode], *, below: bool) -> list[SubtotalNode]:
         """Ask about a first or last row that looks like a total and is nearly the sum of all others."""
         first, *others = roots[::-1] if below else roots
         if not (_is_free(first) and _begins_with_near_total([node.head.amount for node in (first, *others)])):
             return roots
-        items = [Node(item, first.section) for node in others for item in node.items()]
-        compared = Node(first.head, first.section, items)
+        items = [SubtotalNode(item, first.section) for node in others for item in node.items()]
+        compared = SubtotalNode(first.head, first.section, items)
         is_bare = evidence.lacks_details(compared) and not evidence.numbering_continues(compared)
         if not (is_bare or evidence.is_emphasised(compared)):
             return roots
-        total = Node(first.head, first.section, others, adds_up=False)
+        total = SubtotalNode(first.head, first.section, others, adds_up=False)
         return [total] if self._ask("subtotals_differ", [total], proposes=True) else roots
 
-    def _collapse(self, nodes: Sequence[Node], accepts: Callable[[Node], bool], *, below: bool) -> list[Node]:
+    def _collapse(
+        self, nodes: Sequence[SubtotalNode], accepts: Callable[[SubtotalNode], bool], *, below: bool
+    ) -> list[SubtotalNode]:
         return collapse(nodes, accepts, step=self._step, below=below)
 
-    def _is_total(self, nodes: Collection[Node], totals: Iterable[int] | None = None) -> bool:
+    def _matches_total(self, nodes: Collection[SubtotalNode], totals: Iterable[int] | None = None) -> bool:
         """Return whether the nodes add up to one of `totals`, which default to all totals in the table."""
         summed = sum(node.head.amount for node in nodes)
         stated = self._totals if totals is None else totals
         return any(is_sum(total, summed, len(nodes), self._step) for total in stated)
 
-    def _confirmed_sections(self, nodes: Sequence[Node]) -> set[int]:
+    def _confirmed_sections(self, nodes: Sequence[SubtotalNode]) -> set[int]:
         """Return the sections whose rows add up to the heading above them or the total below them."""
-        sections: defaultdict[int, list[Node]] = defaultdict(list)
+        sections: defaultdict[int, list[SubtotalNode]] = defaultdict(list)
         for node in nodes:
             sections[node.section].append(node)
         return {
             section
             for section, members in sections.items()
-            if self._is_total(members, self._stated[section] | self._stated[section + 1])
+            if self._matches_total(members, self._stated[section] | self._stated[section + 1])
             and all(node.far_section == section for node in members)
         }
 
-    def _by_form(
-        self, nodes: Sequence[Node], settled_sections: Collection[int]
-    ) -> tuple[list[Node], dict[bool, set[Hashable]]]:
+    def _collapse_by_format(
+        self, nodes: Sequence[SubtotalNode], settled_sections: Collection[int]
+    ) -> tuple[list[SubtotalNode], dict[bool, set[Hashable]]]:
         """Collapse the subtotals that numbering or formatting shows. Also return their styles, by `is_below`."""
-        above, upper_styles = self._one_side_by_form(nodes, settled_sections, below=False)
-        below, lower_styles = self._one_side_by_form(nodes, settled_sections, below=True)
+        above, upper_styles = self._collapse_side_by_format(nodes, settled_sections, below=False)
+        below, lower_styles = self._collapse_side_by_format(nodes, settled_sections, below=True)
         roots = above
         if len(below) < len(above):
-            roots, upper_styles = self._one_side_by_form(below, settled_sections, below=False)
+            roots, upper_styles = self._collapse_side_by_format(below, settled_sections, below=False)
         elif len(above) < len(nodes):
-            roots, lower_styles = self._one_side_by_form(above, settled_sections, below=True)
+            roots, lower_styles = self._collapse_side_by_format(above, settled_sections, below=True)
         return roots, {False: upper_styles, True: lower_styles}
 
-    def _one_side_by_form(
-        self, nodes: Sequence[Node], settled_sections: Collection[int], *, below: bool
-    ) -> tuple[list[Node], set[Hashable]]:
-        def differs(node: Node) -> bool:
+    def _collapse_side_by_format(
+        self, nodes: Sequence[SubtotalNode], settled_sections: Collection[int], *, below: bool
+    ) -> tuple[list[SubtotalNode], set[Hashable]]:
+        def differs(node: SubtotalNode) -> bool:
             if node.section in settled_sections:
                 return evidence.is_emphasised(node)
             is_whole = node.section == node.far_section or node.is_closed
             return is_whole and evidence.stands_out(node)
 
-        def is_numbered(node: Node) -> bool:
+        def is_numbered(node: SubtotalNode) -> bool:
             return node.section not in settled_sections and evidence.numbering_agrees(node)
 
         candidates = self._collapse(nodes, lambda node: is_numbered(node) or differs(node), below=below)
         resumed = set() if below else self._resumed_rows(nodes, settled_sections)
         if len(candidates) == len(nodes) and not resumed:
             return candidates, set()
-        styles = evidence.subtotal_looks(nodes, [node for node in _new(candidates, nodes) if differs(node)])
+        styles = evidence.subtotal_styles(
+            nodes, [node for node in _added_subtotals(candidates, nodes) if differs(node)]
+        )
 
-        def accepts(node: Node) -> bool:
+        def accepts(node: SubtotalNode) -> bool:
             is_resumed = node.head.row in resumed and evidence.numbering_restarts(node)
-            return is_resumed or is_numbered(node) or (node.head.look in styles and differs(node))
+            return is_resumed or is_numbered(node) or (node.head.style in styles and differs(node))
 
         return self._collapse(nodes, accepts, below=below), styles
 
-    def _resumed_rows(self, nodes: Sequence[Node], settled_sections: Collection[int]) -> set[int]:
-        def restarts(node: Node) -> bool:
+    def _resumed_rows(self, nodes: Sequence[SubtotalNode], settled_sections: Collection[int]) -> set[int]:
+        def restarts(node: SubtotalNode) -> bool:
             is_numbered = evidence.numbering_restarts(node) or evidence.numbering_agrees(node)
             return is_numbered and node.section not in settled_sections
 
         return evidence.resumed_rows(self._collapse(nodes, restarts, below=False)) if self._has_restarts else set()
 
-    def _with_differing(
-        self, roots: list[Node], styles: Collection[Hashable], settled_sections: Collection[int], *, below: bool
-    ) -> list[Node]:
+    def _with_differing_subtotals(
+        self, roots: list[SubtotalNode], styles: Collection[Hashable], settled_sections: Collection[int], *, below: bool
+    ) -> list[SubtotalNode]:
         """Ask about the rows that are written like the list's subtotals, but are not the sum of their neighbours."""
-        result: list[Node] = []
+        result: list[SubtotalNode] = []
         for node in roots if below else reversed(roots):
-            parts: list[Node] = []
-            is_alike = _is_free(node) and node.section not in settled_sections and node.head.look in styles
+            parts: list[SubtotalNode] = []
+            is_alike = _is_free(node) and node.section not in settled_sections and node.head.style in styles
             while is_alike and result and _may_be_part(result[-1], node):
                 parts.append(result.pop())
-            result.append(Node(node.head, node.section, parts, adds_up=False) if parts else node)
+            result.append(SubtotalNode(node.head, node.section, parts, adds_up=False) if parts else node)
         result = result if below else result[::-1]
-        differing = _new(result, roots)
+        differing = _added_subtotals(result, roots)
         return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
 
-    def _by_amounts(self, roots: list[Node], settled_sections: Collection[int]) -> list[Node]:
+    def _collapse_by_amounts(self, roots: list[SubtotalNode], settled_sections: Collection[int]) -> list[SubtotalNode]:
         """Collapse the subtotals that look like ordinary rows, and ask about the doubtful ones."""
         known = set(roots)
         sides = [self._readings(roots, settled_sections, below=below, is_strict=False) for below in (False, True)]
@@ -235,10 +243,10 @@ class _Finder:
             self._readings(roots, settled_sections, below=below, is_strict=True) for below in self._total_sides(roots)
         )
         for reading in (reading for side in strict for reading in side):
-            if self._is_total(reading) or _has_own_total(reading):
+            if self._matches_total(reading) or _has_own_total(reading):
                 return reading
         for reading in (reading for side in sides for reading in side):
-            if self._is_total(reading):
+            if self._matches_total(reading):
                 return reading
         if not any(sides):
             return roots
@@ -246,54 +254,54 @@ class _Finder:
         reading = with_singles if self._is_regular(with_singles, roots) else plain
         matches = [node for node in reading if node not in known]
         confirmed = self._confirmed_sections(reading)
-        accepted = {node for node in matches if node.section in confirmed or self._is_shown_by_head(node, known)}
+        accepted = {node for node in matches if node.section in confirmed or self._is_confirmed_by_head(node, known)}
         is_pattern = self._is_pattern(matches) and 2 * sum(map(self._columns_agree, matches)) >= len(matches)
-        supported_by_names = self._worded(reading, roots)
+        supported_by_names = self._matches_supported_by_names(reading, roots)
 
-        def is_likely(node: Node) -> bool:
+        def is_likely(node: SubtotalNode) -> bool:
             return is_pattern or node in supported_by_names or self._is_likely(node)
 
-        def is_kept(node: Node) -> bool:
+        def is_kept(node: SubtotalNode) -> bool:
             return node in known or node in accepted or is_likely(node) or self._is_possible(node)
 
-        reading = [remaining for node in reading for remaining in _undone(node, is_kept)]
+        reading = [remaining for node in reading for remaining in _expand_match(node, is_kept)]
         doubtful = [node for node in reading if node.parts and node not in known and node not in accepted]
         for proposes in (True, False):
             group = [node for node in doubtful if is_likely(node) is proposes]
-            if group and self._ask("subtotals", _new(group, roots), proposes=proposes):
+            if group and self._ask("subtotals", _added_subtotals(group, roots), proposes=proposes):
                 accepted.update(group)
         known |= accepted
-        return [remaining for node in reading for remaining in _undone(node, known.__contains__)]
+        return [remaining for node in reading for remaining in _expand_match(node, known.__contains__)]
 
-    def _total_sides(self, roots: Sequence[Node]) -> list[bool]:
+    def _total_sides(self, roots: Sequence[SubtotalNode]) -> list[bool]:
         """Return the values of `is_below` for which a stated total, or the largest row, can confirm a reading."""
         largest = max(node.head.amount for node in roots)
         ends = ((False, roots[0]), (True, roots[-1]))
         return [below for below, end in ends if self._totals or end.head.amount == largest]
 
     def _readings(
-        self, roots: list[Node], settled_sections: Collection[int], *, below: bool, is_strict: bool
-    ) -> list[list[Node]]:
+        self, roots: list[SubtotalNode], settled_sections: Collection[int], *, below: bool, is_strict: bool
+    ) -> list[list[SubtotalNode]]:
         """Return the list with its sums collapsed, first without and then with equal neighbours that nothing explains.
 
         A strict reading lacks the pairs of equal rows that names or chance suggest, and the sums that a further column
         contradicts. A stated total may agree only without them.
         """
 
-        def fits(node: Node) -> bool:
+        def fits(node: SubtotalNode) -> bool:
             is_whole = node.section == node.far_section or node.is_closed
             return node.section not in settled_sections and is_whole and (not is_strict or self._columns_agree(node))
 
-        def is_group(node: Node) -> bool:
+        def is_group(node: SubtotalNode) -> bool:
             if len(node.parts) > 1:
                 return fits(node)
-            has_evidence = evidence.is_bare(node) or (not is_strict and self._is_telling_pair(node))
+            has_evidence = evidence.is_bare(node) or (not is_strict and self._pair_has_evidence(node))
             return has_evidence and node.section == node.far_section and fits(node)
 
-        def is_single(node: Node) -> bool:
+        def is_single(node: SubtotalNode) -> bool:
             return len(node.parts) == 1 and not node.parts[0].parts and fits(node)
 
-        def is_evident(node: Node) -> bool:
+        def is_evident(node: SubtotalNode) -> bool:
             return (evidence.wording_agrees(node) or self._is_likely(node)) and is_group(node)
 
         # Evident sums go first, so that a match by chance cannot take their rows.
@@ -304,10 +312,10 @@ class _Finder:
         with_singles = self._collapse(plain, is_single, below=below)
         return [plain, self._collapse(with_singles, is_group, below=below)]
 
-    def _columns_agree(self, node: Node) -> bool:
+    def _columns_agree(self, node: SubtotalNode) -> bool:
         return evidence.other_columns_agree(node, self._step)
 
-    def _is_telling_pair(self, node: Node) -> bool:
+    def _pair_has_evidence(self, node: SubtotalNode) -> bool:
         """Return whether a row with a single part has evidence besides its amount.
 
         Such evidence is needed because neighbouring rows often have the same amount.
@@ -316,34 +324,38 @@ class _Finder:
             return True
         return evidence.numbering_may_resume(node) or self._is_precise(node)
 
-    def _weakness(self, reading: Sequence[Node], roots: Sequence[Node]) -> tuple[int, int]:
+    def _weakness(self, reading: Sequence[SubtotalNode], roots: Sequence[SubtotalNode]) -> tuple[int, int]:
         """Return a sort key that prefers the reading with more evident matches, then with more matches."""
-        evident = self._worded(reading, roots).union(filter(self._is_likely, _new(reading, roots)))
+        evident = self._matches_supported_by_names(reading, roots).union(
+            filter(self._is_likely, _added_subtotals(reading, roots))
+        )
         return -sum(len(node.parts) for node in evident), len(reading)
 
-    def _worded(self, reading: Sequence[Node], roots: Sequence[Node]) -> set[Node]:
+    def _matches_supported_by_names(
+        self, reading: Sequence[SubtotalNode], roots: Sequence[SubtotalNode]
+    ) -> set[SubtotalNode]:
         """Return the matches that the names support, unless the list mixes such names freely."""
-        supported = [node for node in _new(reading, roots) if evidence.wording_agrees(node)]
-        is_consistent = supported and len(supported) >= _OFTEN * evidence.rank_changes(
+        supported = [node for node in _added_subtotals(reading, roots) if evidence.wording_agrees(node)]
+        is_consistent = supported and len(supported) >= _MIN_WORDING_SHARE * evidence.rank_changes(
             roots, below=supported[0].is_below
         )
         return set(supported) if is_consistent else set()
 
-    def _is_shown_by_head(self, node: Node, known: Collection[Node]) -> bool:
+    def _is_confirmed_by_head(self, node: SubtotalNode, known: Collection[SubtotalNode]) -> bool:
         """Return whether a distinctive row confirms the matches among its parts, which it needs to add up."""
         has_matches = len(node.parts) > 1 and any(part not in known for part in node.parts)
         is_distinctive = evidence.numbering_agrees(node) or evidence.stands_out(node)
         return has_matches and node.is_closed and is_distinctive and self._columns_agree(node)
 
-    def _is_regular(self, reading: Sequence[Node], roots: Sequence[Node]) -> bool:
+    def _is_regular(self, reading: Sequence[SubtotalNode], roots: Sequence[SubtotalNode]) -> bool:
         """Return whether groups, some of which have a single row, make up nearly the whole list."""
-        subtotals = _new(reading, roots)
+        subtotals = _added_subtotals(reading, roots)
         single_part_count = sum(len(node.parts) == 1 for node in subtotals)
         multi_part_count = len(subtotals) - single_part_count
         covered = sum(node.size for node in reading if node.parts)
         return single_part_count <= 2 * multi_part_count and covered >= _NEARLY_ALL * len(self._items)
 
-    def _is_pattern(self, matches: Sequence[Node]) -> bool:
+    def _is_pattern(self, matches: Sequence[SubtotalNode]) -> bool:
         """Return whether the matches cover more of the list than accidental matches would."""
         covered = sum(node.size for node in matches) / len(self._items) if matches else 0
         if any(map(evidence.numbering_continues, matches)):
@@ -352,15 +364,15 @@ class _Finder:
             return covered == 1 and matches[0].size >= _SMALLEST_WHOLE_LIST
         return covered >= _MOSTLY
 
-    def _is_precise(self, node: Node) -> bool:
+    def _is_precise(self, node: SubtotalNode) -> bool:
         """Return whether the amounts are so precise that the match is hardly an accident."""
-        is_standard_price = len(node.parts) == 1 and self._prices[node.head.amount] > _MOST_ALIKE
-        return not is_standard_price and evidence.chance(node) * len(self._items) < _NO_ACCIDENT
+        is_standard_price = len(node.parts) == 1 and self._prices[node.head.amount] > _MAX_EQUAL_AMOUNTS
+        return not is_standard_price and evidence.chance(node) * len(self._items) < _MAX_ACCIDENTS_IF_PRECISE
 
-    def _is_likely(self, node: Node) -> bool:
+    def _is_likely(self, node: SubtotalNode) -> bool:
         return evidence.is_emphasised(node) or (len(node.parts) > 1 and self._is_precise(node))
 
-    def _is_possible(self, node: Node) -> bool:
+    def _is_possible(self, node: SubtotalNode) -> bool:
         """Return whether a match is plausible enough to ask the user about it."""
         if evidence.numbering_may_resume(node) or self._is_precise(node):
             return True
@@ -369,9 +381,9 @@ class _Finder:
         is_contradicted = node.section != node.far_section or evidence.years_contradict(node, self._step)
         if is_contradicted and not evidence.stands_out(node):
             return False
-        return len(self._items) <= _SHORT_LIST or evidence.chance(node) * len(self._items) < _RARE
+        return len(self._items) <= _SHORT_LIST or evidence.chance(node) * len(self._items) < _MAX_ACCIDENTS_IF_POSSIBLE
 
-    def _ask(self, reason: str, subtotals: Sequence[Node], *, proposes: bool) -> bool:
+    def _ask(self, reason: str, subtotals: Sequence[SubtotalNode], *, proposes: bool) -> bool:
         rows = [node.head.row for node in subtotals]
         return ask_about_subtotals(self._interpreter, self._sheet, rows, reason, proposes=proposes)
 
@@ -381,16 +393,16 @@ def ask_about_subtotals(
 ) -> bool:
     """Ask one question for several rows, and return whether they count as subtotals."""
     ordered = sorted(rows)
-    proposal = Choice(
+    proposal = InterpretationChoice(
         aspect=Aspect.SUBTOTALS,
         subject=str(ordered[0]),
         sheet=sheet,
         value="skip" if proposes else "read",
-        origin=Origin.ASSUMED,
+        origin=ChoiceOrigin.ASSUMED,
         source=CellRef(sheet, ordered[0]),
-        options=VALUES[Aspect.SUBTOTALS],
+        options=ALLOWED_VALUES[Aspect.SUBTOTALS],
     )
-    return interpreter.ask(proposal, reason, text=listed([str(row) for row in ordered])).value == "skip"
+    return interpreter.ask(proposal, reason, text=join_truncated([str(row) for row in ordered])).value == "skip"
 
 
 def _rounding_step(divisor: int, scale: int) -> int:
@@ -401,29 +413,29 @@ def _rounding_step(divisor: int, scale: int) -> int:
     return 0 if scale == 1 and divisor % (10 * step) == 0 else step
 
 
-def _new(nodes: Iterable[Node], earlier: Iterable[Node]) -> list[Node]:
+def _added_subtotals(nodes: Iterable[SubtotalNode], earlier: Iterable[SubtotalNode]) -> list[SubtotalNode]:
     """Return the subtotals that a pass has added."""
     known = {subtotal for node in earlier for subtotal in node.subtotals()}
     return [subtotal for node in nodes for subtotal in node.subtotals() if subtotal not in known]
 
 
-def _undone(node: Node, is_kept: Callable[[Node], bool]) -> list[Node]:
+def _expand_match(node: SubtotalNode, is_kept: Callable[[SubtotalNode], bool]) -> list[SubtotalNode]:
     """Return a match as the rows that it was made of, except for the matches to keep."""
     if not node.parts or is_kept(node):
         return [node]
-    rows = [replace(node, parts=()), *(row for part in node.parts for row in _undone(part, is_kept))]
+    rows = [replace(node, parts=()), *(row for part in node.parts for row in _expand_match(part, is_kept))]
     return sorted(rows, key=lambda row: row.head.row)
 
 
-def _is_free(node: Node) -> bool:
+def _is_free(node: SubtotalNode) -> bool:
     """Return whether a row is still an item and may become a subtotal."""
     return node.head.may_be_subtotal and not (node.parts or node.head.is_heading)
 
 
-def _may_be_part(part: Node, node: Node) -> bool:
-    return part.section == node.section and evidence.stands_out(Node(node.head, node.section, [part]))
+def _may_be_part(part: SubtotalNode, node: SubtotalNode) -> bool:
+    return part.section == node.section and evidence.stands_out(SubtotalNode(node.head, node.section, [part]))
 
 
-def _has_own_total(reading: Sequence[Node]) -> bool:
+def _has_own_total(reading: Sequence[SubtotalNode]) -> bool:
     """Return whether one row adds up all others, including several subtotals, and so is the grand total."""
     return len(reading) == 1 and sum(bool(part.parts) for part in reading[0].parts) > 1

@@ -12,10 +12,10 @@ from itertools import accumulate
 from math import isqrt
 from typing import Final
 
-from workflows.imports.readers.subtotals.model import Node
+from workflows.imports.readers.subtotals.model import SubtotalNode
 
 _MAX_DEPTH: Final = 12
-_MIN_ROUNDED: Final = 50
+_MIN_AMOUNT_TO_ERROR_RATIO: Final = 50
 """An amount must be this many times its possible rounding error, or else any sum would be near enough."""
 
 
@@ -23,7 +23,7 @@ def is_sum(total: int, summed: int, count: int, step: int) -> bool:
     """Return whether an amount is the sum of `count` amounts that were rounded to multiples of `step`."""
     error = abs(total - summed)
     steps = min((count + 1) // 2, 1 + isqrt(count))  # The errors of many amounts mostly cancel out.
-    return not error or (count > 1 and error <= step * steps and error * _MIN_ROUNDED <= total)
+    return not error or (count > 1 and error <= step * steps and error * _MIN_AMOUNT_TO_ERROR_RATIO <= total)
 
 
 def has_match(amounts: Sequence[int], step: int) -> bool:
@@ -38,7 +38,9 @@ def has_match(amounts: Sequence[int], step: int) -> bool:
     return False
 
 
-def collapse(nodes: Sequence[Node], accepts: Callable[[Node], bool], *, step: int, below: bool) -> list[Node]:
+def collapse(
+    nodes: Sequence[SubtotalNode], accepts: Callable[[SubtotalNode], bool], *, step: int, below: bool
+) -> list[SubtotalNode]:
     """Replace the parts of each accepted subtotal with that subtotal.
 
     `below` is true if subtotals are below their parts.
@@ -51,27 +53,27 @@ def collapse(nodes: Sequence[Node], accepts: Callable[[Node], bool], *, step: in
 class _Stack:
     """Collapses rows into subtotals. The input must be ordered so that parts precede their subtotal."""
 
-    def __init__(self, given: Sequence[Node], step: int) -> None:
-        self._given = given
+    def __init__(self, inputs: Sequence[SubtotalNode], step: int) -> None:
+        self._inputs = inputs
         self._step = step
-        self._given_sums = [0, *accumulate(node.head.amount for node in given)]
-        self.nodes: list[Node] = []
+        self._input_sums = [0, *accumulate(node.head.amount for node in inputs)]
+        self.nodes: list[SubtotalNode] = []
         self._sums = [0]
         self._starts: list[int] = []  # The index in the input at which each node begins.
-        self._depths: dict[Node, int] = {}
+        self._depths: dict[SubtotalNode, int] = {}
 
-    def fill(self, accepts: Callable[[Node], bool]) -> None:
-        for index, node in enumerate(self._given):
+    def fill(self, accepts: Callable[[SubtotalNode], bool]) -> None:
+        for index, node in enumerate(self._inputs):
             is_free = node.head.may_be_subtotal and not node.parts
-            if not (is_free and (self._sum_stack(node, accepts) or self._sum_given(index, accepts))):
+            if not (is_free and (self._match_stack(node, accepts) or self._match_inputs(index, accepts))):
                 self._push(node, index)
 
-    def _sum_stack(self, node: Node, accepts: Callable[[Node], bool]) -> bool:
+    def _match_stack(self, node: SubtotalNode, accepts: Callable[[SubtotalNode], bool]) -> bool:
         """Collapse the top nodes of the stack if they add up to `node`, and return whether that happened."""
         first = _first_part(self._sums, len(self.nodes), node.head.amount, self._step)
         if first is None:
             return False
-        subtotal = _subtotal(node, self.nodes, first, len(self.nodes))
+        subtotal = _make_subtotal(node, self.nodes, first, len(self.nodes))
         depth = 1 + max(self._depths.get(part, 0) for part in subtotal.parts)
         if depth > _MAX_DEPTH or not accepts(subtotal):
             return False
@@ -81,19 +83,19 @@ class _Stack:
         self._push(subtotal, start)
         return True
 
-    def _sum_given(self, index: int, accepts: Callable[[Node], bool]) -> bool:
+    def _match_inputs(self, index: int, accepts: Callable[[SubtotalNode], bool]) -> bool:
         """Match a row with the original rows before it, and return whether that succeeded.
 
         Earlier matches among these rows are undone, because the sum shows that they were accidental.
         """
-        node = self._given[index]
-        first = _first_part(self._given_sums, index, node.head.amount, self._step)
+        node = self._inputs[index]
+        first = _first_part(self._input_sums, index, node.head.amount, self._step)
         if first is None:
             return False
         retained_count = bisect_left(self._starts, first)
         if index - first in (1, len(self.nodes) - retained_count):
             return False
-        subtotal = _subtotal(node, self._given, first, index)
+        subtotal = _make_subtotal(node, self._inputs, first, index)
         if not accepts(subtotal):
             return False
         if (
@@ -102,13 +104,13 @@ class _Stack:
             start = self._starts[retained_count - 1]
             self._truncate(retained_count - 1)
             for input_index in range(start, first):
-                self._push(self._given[input_index], input_index)
+                self._push(self._inputs[input_index], input_index)
         else:
             self._truncate(retained_count)
         self._push(subtotal, first)
         return True
 
-    def _push(self, node: Node, start: int) -> None:
+    def _push(self, node: SubtotalNode, start: int) -> None:
         self.nodes.append(node)
         self._starts.append(start)
         self._sums.append(self._sums[-1] + node.head.amount)
@@ -130,11 +132,11 @@ def _first_part(sums: Sequence[int], end: int, amount: int, step: int) -> int | 
     return None
 
 
-def _subtotal(node: Node, nodes: Sequence[Node], first: int, end: int) -> Node:
+def _make_subtotal(node: SubtotalNode, nodes: Sequence[SubtotalNode], first: int, end: int) -> SubtotalNode:
     last = nodes[first]
     beyond = nodes[first - 1] if first else None
     parts = nodes[first:end][::-1]
     if beyond is None or beyond.section != last.far_section:
-        return Node(node.head, node.section, parts, is_closed=True)
-    is_closed = beyond.head.look != last.head.look
-    return Node(node.head, node.section, parts, is_closed=is_closed, next_number=beyond.head.number)
+        return SubtotalNode(node.head, node.section, parts, is_closed=True)
+    is_closed = beyond.head.style != last.head.style
+    return SubtotalNode(node.head, node.section, parts, is_closed=is_closed, next_number=beyond.head.number)

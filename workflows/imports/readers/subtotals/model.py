@@ -36,7 +36,7 @@ class AmountRow:
         return _DIGITS.sub("0", self.number)
 
     @property
-    def look(self) -> Hashable:
+    def style(self) -> Hashable:
         """The formatting and other traits that rows at the same depth share."""
         return self.is_bold, self.indent, self.number_shape, self.level, self.details
 
@@ -49,12 +49,12 @@ class Divider:
 
 
 @dataclass(slots=True, eq=False)
-class Node:
+class SubtotalNode:
     """A row with the rows that it adds up, nearest first. A row without parts is an item of the list."""
 
     head: AmountRow
     section: int
-    parts: Sequence[Node] = ()
+    parts: Sequence[SubtotalNode] = ()
     is_closed: bool = False
     """Whether the group clearly ends, because no row of the same kind follows the last part."""
     adds_up: bool = True
@@ -88,7 +88,7 @@ class Node:
         difference = abs(self.head.amount - sum(part.head.amount for part in self.parts))
         return difference + sum(part.rounding for part in self.parts)
 
-    def subtotals(self) -> Iterator[Node]:
+    def subtotals(self) -> Iterator[SubtotalNode]:
         """Yield the subtotals in this tree, outermost first."""
         if self.parts:
             yield self

@@ -37,7 +37,7 @@ _KINDS: Final = {
 }
 _KIND: Final = re.compile(rf"[-•\d.() ]*({'|'.join(_KINDS)})?\s*")
 _WHOLE: Final = re.compile(r"(?:งบ|วงเงิน|ยอด|ภาพรวม|ทุก|ทั้ง|รวม|สรุป).{0,30}(?:ทั้ง(?:สิ้น|หมด|จังหวัด|อำเภอ|แผน|ปี)|รวม)|ภาพรวม")
-_SHARED_START: Final = 6  # characters
+_MIN_SHARED_PREFIX: Final = 6  # characters
 
 
 @lru_cache(maxsize=256)  # The search asks about the same few neighbours repeatedly.
@@ -54,7 +54,7 @@ def are_variants(name: str, other: str) -> bool:
     _kind, first = _split(name)
     _other_kind, second = _split(other)
     shared = sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(first, second, strict=False)))
-    return _SHARED_START <= shared < min(len(first), len(second))
+    return _MIN_SHARED_PREFIX <= shared < min(len(first), len(second))
 
 
 def _split(name: str) -> tuple[str | None, str]:

@@ -7,7 +7,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 
-LONGEST_CODE: Final = 100
+MAX_CODE_LENGTH: Final = 100
 LEVELS: Final = (
     "(?:ประเด็น)?ยุทธศาสตร์(?:ชาติ)?(?:ด้าน)?|แผนแม่บท(?:ประเด็น)?|แผนย่อย|หมุดหมาย|เป้าหมาย|เป้าประสงค์|กลยุทธ์|ประเด็น"
     "|แนวทาง|ทิศทาง|มิติ|ด้าน|หมวด|goal|target|milestone|strategy|pillar"
@@ -24,7 +24,7 @@ _UNUSABLE: Final = re.compile(
 )
 
 
-def plain_code(text: str) -> str:
+def normalize_code(text: str) -> str:
     """Return a code with Arabic digits, regular spacing and no punctuation around it."""
     code = re.sub(r"(?<=\d) ?[.,] ?(?=\d)", ".", canonical(text)).rstrip(". ")
     code = re.sub(r"^(\d+)\.0+$", r"\1", code)
@@ -34,7 +34,7 @@ def plain_code(text: str) -> str:
 def split_code(text: str) -> tuple[str, str]:
     """Return the code with which a text begins, if any, and the rest."""
     match = _LEADING.fullmatch(text)
-    return (plain_code(match["code"]), match["name"]) if match else ("", text)
+    return (normalize_code(match["code"]), match["name"]) if match else ("", text)
 
 
 def number_of(code: str) -> str:
@@ -45,27 +45,27 @@ def number_of(code: str) -> str:
 
 def is_usable(code: str) -> bool:
     """Return whether a code is intact. Excel turns some codes into dates, rounded numbers or errors."""
-    return len(code) <= LONGEST_CODE and not _UNUSABLE.fullmatch(code)
+    return len(code) <= MAX_CODE_LENGTH and not _UNUSABLE.fullmatch(code)
 
 
-class LostZeros:
+class TrailingZeroRestorer:
     """Restores 1.10 where Excel has stored 1.1. It must see the codes of one column from top to bottom."""
 
     def __init__(self) -> None:
-        self._last: dict[str, int] = {}
-        self._read: dict[str, dict[str, str]] = {}
+        self._last_by_prefix: dict[str, int] = {}
+        self._restored_codes: dict[str, dict[str, str]] = {}
 
     def restore(self, code: str, name: str) -> str:
         """Return 1.10 for a second 1.1 that has another name and follows 1.9."""
         match = _DECIMAL.fullmatch(code)
         if not match:
             return code
-        by_name = self._read.setdefault(code, {})
+        by_name = self._restored_codes.setdefault(code, {})
         number = match[2]
         if name not in by_name:
-            following = str(self._last.get(match[1], 0) + 1)
+            following = str(self._last_by_prefix.get(match[1], 0) + 1)
             if by_name and following.rstrip("0") == number:
                 number = following
             by_name[name] = f"{match[1]}.{number}"
-            self._last[match[1]] = int(number)
+            self._last_by_prefix[match[1]] = int(number)
         return by_name[name]

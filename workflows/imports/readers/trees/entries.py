@@ -6,24 +6,24 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.core.thai import shortened
-from workflows.imports.readers.findings import Finding, Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice
+from workflows.imports.readers.findings import ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Question, RowRole
+from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 
-_MOST_QUESTIONS: Final = 20
+_MAX_QUESTIONS: Final = 20
 
 
 @dataclass(eq=False, slots=True)
-class Entry:
+class GoalEntry:
     """One goal. `cell` holds its code."""
 
-    at: Place
+    at: RowLocation
     cell: CellRef
     code: str
     name: str
-    parent: Entry | None = None
-    above: Entry | None = None  # the parent according to a column of level numbers
+    parent: GoalEntry | None = None
+    above: GoalEntry | None = None  # the parent according to a column of level numbers
     parent_code: str = ""
     parent_cell: CellRef | None = None
     kpis: list[str] = field(default_factory=list)
@@ -31,30 +31,30 @@ class Entry:
     is_restored: bool = False
 
 
-class Report:
+class TreeReport:
     """Collects notices and questions. A faulty row blocks the import, because a partial tree would drop codes."""
 
     def __init__(self, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
-        self.findings: list[Finding] = []
+        self.findings: list[ReaderFinding] = []
         self.corrected: set[CellRef] = set()
-        self._asked = 0
+        self._question_count = 0
 
     def ask_cell(self, cell: CellRef, reason: str, text: str, **facts: str) -> None:
         """Ask for the right content of a cell. The question remains until the content is usable."""
-        choice = Choice(aspect=Aspect.CELL, subject=cell.address, sheet=cell.sheet, value="", source=cell)
-        self._ask(Question(choice=choice, reason=reason, facts={"text": shortened(text, 80), **facts}))
+        choice = InterpretationChoice(aspect=Aspect.CELL, subject=cell.address, sheet=cell.sheet, value="", source=cell)
+        self._ask(InterpretationQuestion(choice=choice, reason=reason, facts={"text": shortened(text, 80), **facts}))
 
-    def ask_row(self, place: Place, reason: str, text: str) -> None:
+    def ask_row(self, place: RowLocation, reason: str, text: str) -> None:
         """Ask whether a row can be left out."""
         role = RowRole.REJECTED.value
         source = CellRef(place.sheet, place.row)
-        choice = Choice(
+        choice = InterpretationChoice(
             aspect=Aspect.ROW, subject=str(place.row), sheet=place.sheet, value=role, source=source, options=(role,)
         )
-        self._ask(Question(choice=choice, reason=reason, facts={"text": shortened(text, 80)}))
+        self._ask(InterpretationQuestion(choice=choice, reason=reason, facts={"text": shortened(text, 80)}))
 
-    def _ask(self, question: Question) -> None:
-        self._asked += 1
-        if self._asked <= _MOST_QUESTIONS:
+    def _ask(self, question: InterpretationQuestion) -> None:
+        self._question_count += 1
+        if self._question_count <= _MAX_QUESTIONS:
             self.interpreter.add_question(question)

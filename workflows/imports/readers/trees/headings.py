@@ -10,8 +10,8 @@ from typing import Final
 
 from workflows.core.thai import tidy
 from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Row, Sheet, shown
-from workflows.imports.readers.tables import Column, Table, find_tables, plain_heading
+from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
 from workflows.imports.readers.trees.codes import LEVELS, split_code
 
 CODE = "tree_code"
@@ -39,18 +39,18 @@ _HEADINGS: Final = {
 _PATTERNS: Final = {field: re.compile(rf"(?:{pattern})(?:ถ้ามี|{pattern})?") for field, pattern in _HEADINGS.items()}
 
 
-def cell_text(row: Row, position: int | None) -> str:
+def cell_text(row: SheetRow, position: int | None) -> str:
     """Return the text of a cell in one line. A dash counts as empty."""
-    text = tidy(shown(row.values[position])) if position is not None and position < len(row.values) else ""
+    text = tidy(format_cell_value(row.values[position])) if position is not None and position < len(row.values) else ""
     return "".join(filter(str.isprintable, text)) if text.strip("-–— ") else ""
 
 
-def row_texts(row: Row) -> dict[int, str]:
+def row_texts(row: SheetRow) -> dict[int, str]:
     """Return the filled cells of a row by column."""
     return {position: text for position in range(len(row.values)) if (text := cell_text(row, position))}
 
 
-def has_codes(table: Table, position: int, *, named: bool) -> bool:
+def has_codes(table: SheetTable, position: int, *, named: bool) -> bool:
     """Return whether most cells of a column hold a code. `named` selects codes with or without a name."""
     parts = [split_code(text) for text in {cell_text(row, position) for row in table.rows} if text]
     return 2 * sum(bool(code) and bool(name) is named for code, name in parts) > len(parts)
@@ -64,22 +64,24 @@ def _is_enough(fields: Collection[str]) -> bool:
     return any(field in fields for field in (NAME, LEVEL, _DETAIL))
 
 
-def _is_line(row: Row) -> bool:
+def _is_data_row(row: SheetRow) -> bool:
     texts = row_texts(row).values()
     return sum(bool(_field_of(plain_heading(text))) for text in texts) <= 1 or any(text[0].isdigit() for text in texts)
 
 
-def _detect(sheet: Sheet) -> list[Table]:
+def _detect(sheet: Sheet) -> list[SheetTable]:
     tables = []
-    for _rows, group in groupby(find_tables(sheet, _field_of, _is_enough, _is_line), lambda table: table.header_rows):
+    for _rows, group in groupby(
+        find_tables(sheet, _field_of, _is_enough, _is_data_row), lambda table: table.header_rows
+    ):
         parts = list(group)  # Headings that repeat side by side are levels, not separate lists.
         tables.append(
-            _refined(replace(parts[0], columns=[column for part in parts for column in part.columns], span=None))
+            _refine_columns(replace(parts[0], columns=[column for part in parts for column in part.columns], span=None))
         )
-    return tables or _outline(sheet)
+    return tables or _detect_outline(sheet)
 
 
-def _refined(table: Table) -> Table:
+def _refine_columns(table: SheetTable) -> SheetTable:
     """Resolve the headings whose meaning depends on the cells or on the other columns."""
     fields = {column.at: column.field for column in table.columns if not column.is_hidden}
     for position, field in fields.items():
@@ -99,7 +101,7 @@ def _refined(table: Table) -> Table:
     return replace(table, columns=[replace(column, field=fields.get(column.at)) for column in table.columns])
 
 
-def _outline(sheet: Sheet) -> list[Table]:
+def _detect_outline(sheet: Sheet) -> list[SheetTable]:
     """Recognise a table without headings, in which most rows are a code and a name."""
     cells = {row.number: row_texts(row) for row in sheet.rows}
     coded_rows = {
@@ -111,8 +113,8 @@ def _outline(sheet: Sheet) -> list[Table]:
         return []
     positions = sorted({position for texts in coded_rows.values() for position in texts})
     first_row = min(coded_rows)
-    columns = [Column(position, "", LEVEL if len(positions) > 1 else NAME) for position in positions]
-    return [Table(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first_row])]
+    columns = [SheetColumn(position, "", LEVEL if len(positions) > 1 else NAME) for position in positions]
+    return [SheetTable(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first_row])]
 
 
 TREES: Final = TableKind(

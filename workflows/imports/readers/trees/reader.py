@@ -12,29 +12,29 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.hidden_data import row_findings
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import sheet_tables
 from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import Opened, letters
+from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.trees.codes import is_usable, number_of, split_code
-from workflows.imports.readers.trees.entries import Entry, Report
+from workflows.imports.readers.trees.entries import GoalEntry, TreeReport
 from workflows.imports.readers.trees.headings import TREES
 from workflows.imports.readers.trees.rows import TreeRows
 
 _NO_PARENT: Final = ("", "0", "null", "none", "n/a", "na", "nan", "root", "ไม่มี")
 
 
-def read_tree(content: bytes | Opened, choices: Choices | None = None) -> Reading[Entry]:
+def read_tree(content: bytes | OpenedFile, choices: Choices | None = None) -> Reading[GoalEntry]:
     """Return the goals of a file, parents before their children, or raise `FileUnreadable`."""
     return interpret(content, choices, _read)
 
 
-def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
-    report = Report(interpreter)
+def _read(opened: OpenedFile, interpreter: Interpreter) -> Reading[GoalEntry]:
+    report = TreeReport(interpreter)
     entries = []
     for sheet in opened.sheets:
         tally = RowTally(sheet, interpreter)
@@ -45,7 +45,9 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
             for column in table.columns:
                 if not (column.field or column.is_chosen):
                     code = Code.HIDDEN if column.is_hidden else Code.COLUMN_UNUSED
-                    finding = Finding(code=code, sheet=sheet.name, column=letters(column.at), text=column.heading)
+                    finding = ReaderFinding(
+                        code=code, sheet=sheet.name, column=column_to_letters(column.at), text=column.heading
+                    )
                     report.findings.append(finding)
         tally.check(tables, "รายการ|รหัส|items|codes")
     if not entries:
@@ -53,16 +55,16 @@ def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
     return Reading(as_tree(entries, report), report.findings)
 
 
-def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
+def as_tree(entries: Sequence[GoalEntry], report: TreeReport) -> list[GoalEntry]:
     """Link each goal to its parent, and return the goals in depth-first order."""
     _complete_codes(entries, report)
-    by_code = _unique(entries, report)
+    by_code = _index_by_code(entries, report)
     by_name = defaultdict(list)
-    by_number = dict[str, Entry]()
+    by_number = dict[str, GoalEntry]()
     for entry in by_code.values():
         by_name[canonical(entry.name)].append(entry)
     by_truncated_code = {entry.code.rstrip("0"): entry for entry in entries if entry.is_restored}
-    children = defaultdict[Entry | None, list[Entry]](list)
+    children = defaultdict[GoalEntry | None, list[GoalEntry]](list)
     for entry in by_code.values():
         if entry.parent:
             entry.parent = by_code[entry.parent.code]
@@ -88,7 +90,7 @@ def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
     return ordered + [entry for group in children.values() for entry in group]
 
 
-def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
+def _complete_codes(entries: Sequence[GoalEntry], report: TreeReport) -> None:
     """Number the goals without a code, and qualify numbers that start again below each parent."""
     uses = Counter((entry.at.sheet, entry.code) for entry in entries)
     restarting = {
@@ -96,7 +98,7 @@ def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
         for entry in entries
         if entry.parent and entry.code and uses[entry.at.sheet, entry.code] > 1 and _is_local(entry, entry.parent)
     }
-    positions = Counter[Entry | None]()
+    positions = Counter[GoalEntry | None]()
     numbered = []
     for entry in entries:
         parent = entry.parent
@@ -109,10 +111,10 @@ def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
             entry.code = f"{entry.code.removesuffix(number)}{number_of(parent.code)}.{number.rpartition('.')[2]}"
             numbered.append(entry)
     if numbered:
-        report.findings.append(Finding(code=Code.CODES_NUMBERED, at=numbered[0].at, text=numbered[0].code))
+        report.findings.append(ReaderFinding(code=Code.CODES_NUMBERED, at=numbered[0].at, text=numbered[0].code))
 
 
-def _is_local(entry: Entry, parent: Entry) -> bool:
+def _is_local(entry: GoalEntry, parent: GoalEntry) -> bool:
     """Return whether a number is unique only within its parent, such as 2, or 2.1 below such a 2."""
     head, _dot, last = number_of(entry.code).rpartition(".")
     if head:
@@ -120,9 +122,9 @@ def _is_local(entry: Entry, parent: Entry) -> bool:
     return bool(re.fullmatch(r"\d\d?", last))
 
 
-def _unique(entries: Sequence[Entry], report: Report) -> dict[str, Entry]:
+def _index_by_code(entries: Sequence[GoalEntry], report: TreeReport) -> dict[str, GoalEntry]:
     """Return the goals by code. Merge identical goals, and ask about unusable or conflicting codes."""
-    by_code: dict[str, Entry] = {}
+    by_code: dict[str, GoalEntry] = {}
     for entry in entries:
         first = by_code.setdefault(entry.code, entry)
         if not is_usable(entry.code):
@@ -135,17 +137,17 @@ def _unique(entries: Sequence[Entry], report: Report) -> dict[str, Entry]:
     return by_code
 
 
-def _identity(entry: Entry) -> tuple[str, str]:
+def _identity(entry: GoalEntry) -> tuple[str, str]:
     return canonical(entry.name), entry.parent.code if entry.parent else entry.parent_code
 
 
 def _stated_parent(
-    entry: Entry,
-    by_code: Mapping[str, Entry],
-    by_name: Mapping[str, Sequence[Entry]],
-    by_truncated_code: Mapping[str, Entry],
-    report: Report,
-) -> Entry | None:
+    entry: GoalEntry,
+    by_code: Mapping[str, GoalEntry],
+    by_name: Mapping[str, Sequence[GoalEntry]],
+    by_truncated_code: Mapping[str, GoalEntry],
+    report: TreeReport,
+) -> GoalEntry | None:
     """Return the goal that the parent column names by code or name. Ask if it is ambiguous or unknown."""
     stated = entry.parent_code
     cell = entry.parent_cell or entry.cell
@@ -161,8 +163,8 @@ def _stated_parent(
 
 
 def _implied_parent(
-    entry: Entry, by_code: Mapping[str, Entry], by_number: Mapping[str, Entry], report: Report
-) -> Entry | None:
+    entry: GoalEntry, by_code: Mapping[str, GoalEntry], by_number: Mapping[str, GoalEntry], report: TreeReport
+) -> GoalEntry | None:
     """Return the parent that a code implies: 1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
     code = entry.code
     above = by_code[entry.above.code] if entry.above else None
@@ -172,5 +174,5 @@ def _implied_parent(
     head = re.sub(r"[.\-_/]?[^.\-_/]*$", "", code, count=1) if is_usable(code) else ""
     parent = by_code.get(head) or by_number.get(number_of(head), above)
     if parent is None and head[-1:].isdecimal():
-        report.findings.append(Finding(code=Code.PARENT_MISSING, at=entry.at, text=head))
+        report.findings.append(ReaderFinding(code=Code.PARENT_MISSING, at=entry.at, text=head))
     return parent

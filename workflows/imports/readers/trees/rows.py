@@ -12,16 +12,16 @@ from itertools import pairwise
 from typing import Final
 
 from workflows.imports.readers.cells.ditto import Dittos
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, chosen
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice, get_chosen_value
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import ERRORS, Row
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.trees.codes import LostZeros, number_of, plain_code, split_code
-from workflows.imports.readers.trees.entries import Entry, Report
+from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.trees.codes import TrailingZeroRestorer, normalize_code, number_of, split_code
+from workflows.imports.readers.trees.entries import GoalEntry, TreeReport
 from workflows.imports.readers.trees.headings import (
     CODE,
     DEPTH,
@@ -44,12 +44,14 @@ _NO: Final = frozenset({"false", "no", "n", "0", "ไม่", "ไม่ใช�
 class CellLines:
     """Remembers the lines of cells by their text, so that merged cells and ditto marks are split alike."""
 
-    def __init__(self, table: Table, names: Sequence[int], codes: Mapping[int, int]) -> None:
-        self._names = names
-        self._codes = codes
-        self._kpis = table.of_field(KPI)
+    def __init__(self, table: SheetTable, names: Sequence[int], codes: Mapping[int, int]) -> None:
+        self._name_columns = names
+        self._code_columns = codes
+        self._kpi_columns = table.of_field(KPI)
         self._lines = {
-            cell_text(row, position): [text for line in value.splitlines() if (text := cell_text(Row(0, [line]), 0))]
+            cell_text(row, position): [
+                text for line in value.splitlines() if (text := cell_text(SheetRow(0, [line]), 0))
+            ]
             for row in table.rows
             for position, value in enumerate(row.values)
             if isinstance(value, str) and "\n" in value
@@ -63,11 +65,11 @@ class CellLines:
             {
                 position: text
                 for position, text in cells.items()
-                if position not in self._names and position not in self._codes.values()
+                if position not in self._name_columns and position not in self._code_columns.values()
             }
         ]
         numbers = [""]
-        for position in self._names:
+        for position in self._name_columns:
             positions = {number: index for index, number in enumerate(numbers)}
             children: list[list[tuple[str, dict[int, str]]]] = [[] for _row in rows]
             for goal in self._goals(cells, position):
@@ -81,7 +83,7 @@ class CellLines:
             ]
             numbers = [number for number, _row in pairs]
             rows = [row for _code, row in pairs]
-        for position in self._kpis:
+        for position in self._kpi_columns:
             if len(lines := self._lines.get(cells.get(position, ""), [])) == len(rows):
                 rows = [row | {position: line} for row, line in zip(rows, lines, strict=True)]
         return rows
@@ -89,16 +91,20 @@ class CellLines:
     def _goals(self, cells: dict[int, str], position: int) -> list[dict[int, str]]:
         """Return the cells of each goal of one level, with the code first."""
         lines = self._lines.get(cells.get(position, ""), [])
-        code_column = self._codes.get(position, -1)
+        code_column = self._code_columns.get(position, -1)
         if code_column not in cells:
-            return [{position: text} for text in _items(lines or [cells[position]])] if position in cells else []
-        codes = _items(self._lines.get(cells[code_column], []))
+            return (
+                [{position: text} for text in _split_numbered_items(lines or [cells[position]])]
+                if position in cells
+                else []
+            )
+        codes = _split_numbered_items(self._lines.get(cells[code_column], []))
         if len(codes) == len(lines) > 1:
             return [{code_column: code, position: name} for code, name in zip(codes, lines, strict=True)]
         return [{column: cells[column] for column in (code_column, position) if column in cells}]
 
 
-def _items(lines: Sequence[str]) -> list[str]:
+def _split_numbered_items(lines: Sequence[str]) -> list[str]:
     """Group the lines of a cell into numbered items.
 
     An item starts only where the numbering continues, because a wrapped name can also begin with a digit.
@@ -127,27 +133,27 @@ def _successors(number: str) -> list[str]:
 class TreeRows:
     """The goals of one table, in the order of its rows."""
 
-    def __init__(self, table: Table, tally: RowTally, report: Report) -> None:
+    def __init__(self, table: SheetTable, tally: RowTally, report: TreeReport) -> None:
         self._table = table
         self._tally = tally
         self._report = report
         self._sheet = table.sheet.name
-        self._names = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
+        self._name_columns = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
         self._merged = filled_down(table.sheet)
         self._dittos = Dittos()
-        self._zeros = defaultdict[int, LostZeros](LostZeros)
-        self._coded = {position for position in self._names if has_codes(table, position, named=True)}
-        if len(self._coded) == len(self._names) and not table.of_field(CODE):
-            self._names = _by_level(table, self._names)
-        self._by_depth: dict[int, Entry] = {}
+        self._zeros = defaultdict[int, TrailingZeroRestorer](TrailingZeroRestorer)
+        self._names_with_codes = {position for position in self._name_columns if has_codes(table, position, named=True)}
+        if len(self._names_with_codes) == len(self._name_columns) and not table.of_field(CODE):
+            self._name_columns = _sort_columns_by_level(table, self._name_columns)
+        self._by_depth: dict[int, GoalEntry] = {}
         # The current goal of each level, by name column.
-        self._path: dict[int, Entry] = {}
-        self._seen: dict[tuple[Entry | None, str, str], Entry] = {}
-        self._entries: list[Entry] = []
+        self._path: dict[int, GoalEntry] = {}
+        self._seen: dict[tuple[GoalEntry | None, str, str], GoalEntry] = {}
+        self._entries: list[GoalEntry] = []
 
-    def entries(self) -> list[Entry]:
+    def entries(self) -> list[GoalEntry]:
         """Read the table."""
-        if not self._names:
+        if not self._name_columns:
             return []
         columns = [column.at for column in self._table.columns if column.field and not column.is_hidden]
         rows = []
@@ -159,39 +165,49 @@ class TreeRows:
             if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
                 rows.append((row, {position: text for position in columns if (text := self._text(row, position))}))
         codes, shared = self._code_columns([cells for _row, cells in rows])
-        lines = CellLines(self._table, self._names, codes)
+        lines = CellLines(self._table, self._name_columns, codes)
         for row, cells in rows:
             previous_count = len(self._entries)
-            deepest = max((position for position in self._names if position in cells), default=self._names[0])
+            deepest = max(
+                (position for position in self._name_columns if position in cells), default=self._name_columns[0]
+            )
             if shared is not None:
-                self._read(row, cells, {deepest: shared})
+                self._read_row(row, cells, {deepest: shared})
             else:
                 for part in lines.split(cells):
-                    self._read(row, part, codes)
+                    self._read_row(row, part, codes)
             self._tally.count(row, len(self._entries) - previous_count)
         return self._entries
 
-    def _text(self, row: Row, position: int) -> str:
+    def _text(self, row: SheetRow, position: int) -> str:
         """Return a cell's text after resolving merged cells, the user's correction and ditto marks."""
-        text = cell_text(row, position) or cell_text(Row(row.number, [self._merged.get((row.number, position))]), 0)
+        text = cell_text(row, position) or cell_text(
+            SheetRow(row.number, [self._merged.get((row.number, position))]), 0
+        )
         cell = CellRef(self._sheet, row.number, position)
         interpreter = self._report.interpreter
-        typed = chosen(interpreter.given, Aspect.CELL, cell.address, self._sheet) if interpreter.given else None
+        typed = (
+            get_chosen_value(interpreter.user_choices, Aspect.CELL, cell.address, self._sheet)
+            if interpreter.user_choices
+            else None
+        )
         if typed not in (None, "keep"):
             self._report.corrected.add(cell)
-            proposal = Choice(aspect=Aspect.CELL, subject=cell.address, sheet=self._sheet, value=text, source=cell)
-            typed = cell_text(Row(row.number, [interpreter.decide(proposal).value]), 0)
-            is_code_only = position in self._names and all(split_code(text)) and not split_code(typed)[1]
+            proposal = InterpretationChoice(
+                aspect=Aspect.CELL, subject=cell.address, sheet=self._sheet, value=text, source=cell
+            )
+            typed = cell_text(SheetRow(row.number, [interpreter.decide(proposal).value]), 0)
+            is_code_only = position in self._name_columns and all(split_code(text)) and not split_code(typed)[1]
             text = f"{typed} {split_code(text)[1]}" if is_code_only else typed
         text = str(self._dittos.resolve(position, text))
-        if text in ERRORS:
+        if text in FORMULA_ERRORS:
             self._report.ask_cell(cell, "tree_unusable", text)
         return text
 
     def _code_columns(self, rows: list[dict[int, str]]) -> tuple[dict[int, int], int | None]:
         """Return the code column of each name column, or the one column that has the code of each row's last goal."""
         codes = self._table.of_field(CODE)
-        names = self._names
+        names = self._name_columns
         if len(codes) == len(names):
             return dict(zip(names, codes, strict=True)), None
         if len(codes) == 1 and codes[0] < names[0]:
@@ -202,9 +218,9 @@ class TreeRows:
                 return {}, codes[0]
         return {next((name for name in names if name > position), names[-1]): position for position in codes}, None
 
-    def _read(self, row: Row, cells: dict[int, str], codes: dict[int, int]) -> None:
-        place = Place(self._sheet, row.number)
-        levels = [position for position in self._names if position in cells or codes.get(position) in cells]
+    def _read_row(self, row: SheetRow, cells: dict[int, str], codes: dict[int, int]) -> None:
+        place = RowLocation(self._sheet, row.number)
+        levels = [position for position in self._name_columns if position in cells or codes.get(position) in cells]
         kpis = [cells[position] for position in self._table.of_field(KPI) if position in cells]
         is_read = all(self._enter(place, cells, position, codes.get(position)) for position in levels)
         if not (is_read and self._path and (levels or kpis)):
@@ -214,16 +230,16 @@ class TreeRows:
         deepest = next(reversed(self._path.values()))  # A blank cell continues the goal above.
         deepest.kpis += kpis
         entry = self._path[levels[-1]] if levels else deepest
-        if levels and len(self._names) == 1:
+        if levels and len(self._name_columns) == 1:
             for position in self._table.of_field(DEPTH)[:1]:
-                self._indent(entry, CellRef(self._sheet, row.number, position), plain_code(cells.get(position, "")))
+                self._indent(entry, CellRef(self._sheet, row.number, position), normalize_code(cells.get(position, "")))
         for position in self._table.of_field(SELECTABLE):
-            answer = plain_code(cells.get(position, "")).lower()
+            answer = normalize_code(cells.get(position, "")).lower()
             entry.selectable &= answer not in _NO
             if answer not in _YES | _NO:
                 self._report.ask_cell(CellRef(self._sheet, row.number, position), "tree_yes_no", cells[position])
 
-    def _indent(self, entry: Entry, cell: CellRef, depth: str) -> None:
+    def _indent(self, entry: GoalEntry, cell: CellRef, depth: str) -> None:
         """Place a goal below the last one with a lower level number, unless its code or row names a parent."""
         if not re.fullmatch(r"[0-9]{1,2}", depth):
             self._report.ask_cell(cell, "tree_depth", depth)
@@ -232,14 +248,14 @@ class TreeRows:
         entry.above = ancestors.get(max(ancestors, default=-1))
         self._by_depth = ancestors | {int(depth): entry}
 
-    def _enter(self, place: Place, cells: dict[int, str], position: int, code_column: int | None) -> bool:
+    def _enter(self, place: RowLocation, cells: dict[int, str], position: int, code_column: int | None) -> bool:
         """Make a cell the current goal of its level. Return false if it lacks its code or name."""
         code, name = split_code(cells.get(position, ""))
         column = position
         current = self._path.get(position)
         if code_column is not None and code_column in cells:
             column = code_column
-            stated = plain_code(cells[code_column])
+            stated = normalize_code(cells[code_column])
             if position not in cells and current and current.code == stated:
                 return True
             if position not in cells:
@@ -247,7 +263,7 @@ class TreeRows:
             elif code != stated or not name:
                 code = stated
                 name = cells[position]
-        elif position not in self._coded and not _PUNCTUATED.match(cells[position]) and code.isdecimal():
+        elif position not in self._names_with_codes and not _PUNCTUATED.match(cells[position]) and code.isdecimal():
             # a name that begins with a figure
             code = ""
             name = cells[position]
@@ -260,32 +276,34 @@ class TreeRows:
         self._add(place, cells, position, column, (code, name))
         return True
 
-    def _add(self, place: Place, cells: dict[int, str], position: int, column: int, goal: tuple[str, str]) -> None:
+    def _add(
+        self, place: RowLocation, cells: dict[int, str], position: int, column: int, goal: tuple[str, str]
+    ) -> None:
         code, name = goal
         restored = self._zeros[column].restore(code, name)
         ancestors = {
             level: ancestor
             for level, ancestor in self._path.items()
-            if level in self._names[: self._names.index(position)]
+            if level in self._name_columns[: self._name_columns.index(position)]
         }
-        entry = Entry(place, CellRef(self._sheet, place.row, column), restored, name)
+        entry = GoalEntry(place, CellRef(self._sheet, place.row, column), restored, name)
         entry.parent = next(reversed(ancestors.values()), None)
         for parent_column in self._table.of_field(PARENT)[:1]:
-            entry.parent_code = plain_code(cells.get(parent_column, ""))
+            entry.parent_code = normalize_code(cells.get(parent_column, ""))
             entry.parent_cell = CellRef(self._sheet, place.row, parent_column)
         first_occurrence = (
-            self._seen.setdefault((entry.parent, restored, name), entry) if len(self._names) > 1 else entry
+            self._seen.setdefault((entry.parent, restored, name), entry) if len(self._name_columns) > 1 else entry
         )
         if first_occurrence is entry:
             self._entries.append(entry)
             entry.is_restored = restored != code
             if entry.is_restored:
-                self._report.findings.append(Finding(code=Code.CODE_RESTORED, at=place, text=restored))
+                self._report.findings.append(ReaderFinding(code=Code.CODE_RESTORED, at=place, text=restored))
         if first_occurrence is not self._path.get(position):
             self._path = ancestors | {position: first_occurrence}
 
 
-def _by_level(table: Table, columns: list[int]) -> list[int]:
+def _sort_columns_by_level(table: SheetTable, columns: list[int]) -> list[int]:
     """Put the column with 1 before the column with 1.1, if the codes of every row confirm that order."""
     rows = [
         {position: number_of(split_code(cell_text(row, position))[0]) for position in columns} for row in table.rows

@@ -12,11 +12,11 @@ from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
-from workflows.imports.readers.sheets import Value, shown
+from workflows.imports.readers.sheets import Value, format_cell_value
 from workflows.imports.readers.values.number_words import SPELLED_AMOUNT, spelled_baht
 from workflows.imports.readers.values.scales import in_unit
 
-SMALL: Final = 1_000 * SATANG_PER_BAHT
+MIN_PROJECT_SATANG: Final = 1_000 * SATANG_PER_BAHT
 """A smaller amount is implausible for a project, and probably means millions."""
 
 CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
@@ -31,34 +31,34 @@ _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """Matches a number whose point may be a thousands separator."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
-_TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
+_MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _SCALE: Final = re.compile(
-    rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
+    rf"(?P<times>(?:{'|'.join(_MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
 )
 _IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
-    rf"(?:(?P<times>(?:{'|'.join(_TIMES)})*)\s*(?:บาท|baht|thb)"
-    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_TIMES)})+)\s*(?:\)|$))",
+    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"
+    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+)\s*(?:\)|$))",
     re.IGNORECASE,
 )
 _DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
-    rf"(?:(?P<times>(?:{'|'.join(_TIMES)})*) ?(?:บาท|baht|thb)(?![ก-๙])|(?P<alone>(?:{'|'.join(_TIMES)})+) ?(?:\)|$))",
+    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])|(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+) ?(?:\)|$))",
     re.IGNORECASE,
 )
-_OTHERWISE: Final = (
+_UNIT_SYNONYMS: Final = (
     (re.compile(r"(?<![ก-๙])ลบ\.|millions?(?: of)? (?:baht|thb)", re.IGNORECASE), "ล้านบาท"),
     (re.compile(r"(?:(?<=[(:])|(?<=: ))1,?000 ?บาท|thousands?(?: of)? (?:baht|thb)", re.IGNORECASE), "พันบาท"),
 )
 _ON_TWO_LINES: Final = re.compile(r"\d\s*[\r\n]\s*\d")
-_NOTHING: Final = re.compile(
+_NO_DATA: Final = re.compile(
     r"[-–—−_.…\s]*|n\.?/?a\.?|null|none|not found|ไม่(?:มี|พบ|ระบุ|ปรากฏ)(?:ข้อมูล)?|ยังไม่มีข้อมูล", re.IGNORECASE
 )
 _YEAR: Final = re.compile(r"2[05]\d\d\s*")
 _NOISE: Final = Decimal("1e-8")
 """The floating-point error that a spreadsheet's sums can have, in satang."""
-_LONGEST: Final = 60
-_LONGEST_TITLE: Final = 500
+_MAX_NUMBER_LENGTH: Final = 60
+_MAX_TITLE_LENGTH: Final = 500
 
 
 def read_number(value: Value) -> Decimal | None:
@@ -68,15 +68,15 @@ def read_number(value: Value) -> Decimal | None:
     if isinstance(value, int | float):
         number = Decimal(repr(value))
         return number if number.is_finite() else None
-    text = _in_one_line(value)
-    match = _NUMBER.fullmatch(text) if len(text) <= _LONGEST else None
+    text = _flatten_cell_text(value)
+    match = _NUMBER.fullmatch(text) if len(text) <= _MAX_NUMBER_LENGTH else None
     if match is None:
         return Decimal(text) if _SCIENTIFIC.fullmatch(text) else None
-    return _of(match)
+    return _number_from_match(match)
 
 
 def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> int | None:
-    """Return a cell's amount in satang, or None if it has no amount or `would_be_cut` is true.
+    """Return a cell's amount in satang, or None if it has no amount or `would_lose_digits` is true.
 
     Args:
         value: The cell, such as `1,250,000`, `2.5 ล้านบาท` or `500 บาท`.
@@ -85,8 +85,8 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
     """
     if scale and isinstance(value, int):
         return value * scale * SATANG_PER_BAHT
-    satang = _satang(value, scale or scale_of(heading))
-    return None if satang is None or _is_cut(satang) else round(satang)
+    satang = _parse_satang(value, scale or scale_of(heading))
+    return None if satang is None or _loses_digits(satang) else round(satang)
 
 
 def typed_money(text: str) -> int | None:
@@ -96,33 +96,35 @@ def typed_money(text: str) -> int | None:
     return None if "%" in text or (number is not None and number * SATANG_PER_BAHT != satang) else satang
 
 
-def would_be_cut(value: Value) -> bool:
+def would_lose_digits(value: Value) -> bool:
     """Return whether an amount is small enough to mean millions and has fractions of a satang: `1.2345`."""
-    satang = _satang(value, 1)
-    return satang is not None and _is_cut(satang)
+    satang = _parse_satang(value, 1)
+    return satang is not None and _loses_digits(satang)
 
 
-def _is_cut(satang: Decimal) -> bool:
-    return 0 < satang < SMALL and abs(satang - round(satang)) > _NOISE
+def _loses_digits(satang: Decimal) -> bool:
+    return 0 < satang < MIN_PROJECT_SATANG and abs(satang - round(satang)) > _NOISE
 
 
-def _satang(value: Value, scale: int) -> Decimal | None:
+def _parse_satang(value: Value, scale: int) -> Decimal | None:
     value = in_unit(value, scale)
-    if isinstance(value, int | float) or _SCIENTIFIC.fullmatch(shown(value).strip()):
+    if isinstance(value, int | float) or _SCIENTIFIC.fullmatch(format_cell_value(value).strip()):
         number = read_number(value)
         return None if number is None else number * scale * SATANG_PER_BAHT
-    text = _in_baht(_in_one_line(value))
+    text = _normalize_units(_flatten_cell_text(value))
     if "บาท" in text and (spelled := spelled_baht(text)) is not None:
         figures = SPELLED_AMOUNT.sub("", text).strip("()- ")
-        return spelled * SATANG_PER_BAHT if not figures or _satang(figures, 1) == spelled * SATANG_PER_BAHT else None
+        return (
+            spelled * SATANG_PER_BAHT if not figures or _parse_satang(figures, 1) == spelled * SATANG_PER_BAHT else None
+        )
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
-    match = _NUMBER.match(text) if len(text) <= _LONGEST else None
-    number = _of(match) if match else None
+    match = _NUMBER.match(text) if len(text) <= _MAX_NUMBER_LENGTH else None
+    number = _number_from_match(match) if match else None
     unit = _SCALE.fullmatch(text[match.end() :].strip()) if match else None
     if number is None or unit is None:
         return None
     if unit["times"]:
-        scale = _times(unit["times"])
+        scale = _multiplier_of(unit["times"])
     elif unit[0].strip(".-"):  # The cell itself says baht, which overrides the column's unit.
         scale = 1
     return number * scale * SATANG_PER_BAHT
@@ -130,13 +132,13 @@ def _satang(value: Value, scale: int) -> Decimal | None:
 
 def split_multiplier(unit: str) -> tuple[int, str]:
     """Return the multiplier with which a unit begins, and the rest: 1,000,000 and `คน` for `ล้านคน`."""
-    match = re.match(rf"(?:(?:{'|'.join(_TIMES)})(?!ละ|ธ) ?)+", unit)
-    return (_times(match[0]), unit[match.end() :]) if match else (1, unit)
+    match = re.match(rf"(?:(?:{'|'.join(_MULTIPLIERS)})(?!ละ|ธ) ?)+", unit)
+    return (_multiplier_of(match[0]), unit[match.end() :]) if match else (1, unit)
 
 
-def says_times(text: str) -> bool:
+def contains_multiplier(text: str) -> bool:
     """Return whether a text contains a multiplier word, as in `1.5 แสน` or `ล้านคน`."""
-    return _times(text) > 1
+    return _multiplier_of(text) > 1
 
 
 def scale_of(heading: str) -> int:
@@ -152,43 +154,43 @@ def named_scale(text: str) -> int | None:
     """
     for match in _IN_HEADING.finditer(_without_spelled_amounts(text)):
         if match["alone"] or not match["amount"] or _YEAR.fullmatch(match["amount"]):
-            return _times(match["times"] or match["alone"] or "")
+            return _multiplier_of(match["times"] or match["alone"] or "")
     return None
 
 
 def declared_scale(text: str) -> int | None:
     """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Mentioning money is not enough."""
     match = _DECLARATION.search(_without_spelled_amounts(text))
-    return _times(match["times"] or match["alone"] or "") if match else None
+    return _multiplier_of(match["times"] or match["alone"] or "") if match else None
 
 
 def _without_spelled_amounts(text: str) -> str:
-    return SPELLED_AMOUNT.sub("…", _in_baht(canonical(text)[:_LONGEST_TITLE]))
+    return SPELLED_AMOUNT.sub("…", _normalize_units(canonical(text)[:_MAX_TITLE_LENGTH]))
 
 
-def says_nothing(value: Value) -> bool:
+def is_blank_cell(value: Value) -> bool:
     """Return whether a cell is empty or holds a placeholder such as `-`, `n/a` or `ไม่มีข้อมูล`."""
-    return value is None or (isinstance(value, str) and _NOTHING.fullmatch(canonical(value)) is not None)
+    return value is None or (isinstance(value, str) and _NO_DATA.fullmatch(canonical(value)) is not None)
 
 
-def _in_one_line(value: Value) -> str:
+def _flatten_cell_text(value: Value) -> str:
     """Return a cell's text on one line.
 
     Numbers on separate lines give an empty string, because they would look like the digit groups of one number.
     """
-    text = shown(value)
+    text = format_cell_value(value)
     text = "" if _ON_TWO_LINES.search(text) else canonical(text)
     # Several points are thousands separators.
     return text.replace(".", ",") if _BY_POINTS.fullmatch(text) else text
 
 
-def _in_baht(text: str) -> str:
-    for pattern, thai_unit in _OTHERWISE:
+def _normalize_units(text: str) -> str:
+    for pattern, thai_unit in _UNIT_SYNONYMS:
         text = pattern.sub(thai_unit, text)
     return text
 
 
-def _of(match: re.Match[str]) -> Decimal | None:
+def _number_from_match(match: re.Match[str]) -> Decimal | None:
     whole, _, fraction = match["digits"].strip().partition(".")
     if whole and not _GROUPS.fullmatch(whole.strip()):
         return None
@@ -196,8 +198,8 @@ def _of(match: re.Match[str]) -> Decimal | None:
     return -number if match["minus"] else number
 
 
-def _times(text: str) -> int:
+def _multiplier_of(text: str) -> int:
     multiplier = 1
-    for word in re.findall("|".join(_TIMES), text):
-        multiplier *= _TIMES[word]
+    for word in re.findall("|".join(_MULTIPLIERS), text):
+        multiplier *= _MULTIPLIERS[word]
     return multiplier

@@ -22,7 +22,7 @@ PROVINCE = 2
 DISTRICT = 4
 TAMBON = 6
 """The levels of areas. Each value is the number of digits in a code of that level."""
-CALLED: Final = re.compile(
+AREA_PREFIX: Final = re.compile(
     r"(ตำบล(?! ?(?:อำเภอ|อ\.))|(?<![ก-ฮ]\.)(?<![ก-๙])ต\.)"
     r"|((?:กิ่ง)?อำเภอ(?! ?(?:ใน|ของ)จังหวัด)|(?<![ก-ฮ]\.)(?<![ก-๙])อ\.)|(จังหวัด|(?<![ก-๙.])จ\.)"
 )
@@ -31,13 +31,13 @@ _LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
 _EVERYWHERE: Final = re.compile(
     r"(?:ทั้ง|ทั่ว|ทุก|ระดับ|ภาพรวม|\d ?)(?:จังหวัด|อำเภอ|พื้นที่)|^(?:ใน|พื้นที่)*(?:กลุ่ม)?จังหวัด$|^กลุ่มจังหวัด"
 )
-_BETWEEN: Final = re.compile(r"[\s,;/()]+(?:และ)?|และ")
+_SEPARATORS: Final = re.compile(r"[\s,;/()]+(?:และ)?|และ")
 _NUMBERED: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)\s*(?=\D)")
 _TAMBON_GOVERNMENT: Final = re.compile(
     r"(?:เทศบาล|องค์การบริหารส่วน)ตำบล ?(?P<name>[ก-๙]+)(?P<address>(?: (?:อำเภอ|จังหวัด) ?[ก-๙]+)*)"
 )
-_LONGEST: Final = 1_000
-_ALIKE: Final = 0.84
+_MAX_TEXT_LENGTH: Final = 1_000
+_MIN_SIMILARITY: Final = 0.84
 _VARIANTS: Final = {
     "10": ("กรุงเทพ", "กรุงเทพฯ", "กทม", "Bangkok Metropolis", "Krung Thep Maha Nakhon", "BKK"),
     "11": ("Samut Prakarn",),
@@ -55,11 +55,11 @@ _VARIANTS: Final = {
 """Common short names and spellings of provinces."""
 _ENGLISH_LEVEL: Final = re.compile(r"^(?:amphoe|changwat|tambon)|(?:(?:sub)?district|province)$")
 
-Names = Mapping[str, Sequence[str]]
+CodesByName = Mapping[str, Sequence[str]]
 
 
 @dataclass(frozen=True, slots=True)
-class Named:
+class AreaMatch:
     """The area that a text names, with the code of a finding if the match is doubtful."""
 
     area: str | None
@@ -98,7 +98,7 @@ class Areas:
             return area[:DISTRICT] if area.isdecimal() else None
         name = plain_heading(match["name"])
         # A municipality can also be named after its district.
-        codes = (code for level in (TAMBON, DISTRICT) for code in _names(level, self._provinces).get(name, ()))
+        codes = (code for level in (TAMBON, DISTRICT) for code in _codes_by_name(level, self._provinces).get(name, ()))
         districts = {code[:DISTRICT] for code in codes}
         return districts.pop() if len(districts) == 1 else None
 
@@ -116,24 +116,24 @@ class Areas:
             area_match.doubt is None or not self.is_own(area_match.area.removeprefix("TH-")[:PROVINCE])
         ):
             return [area_match.area.removeprefix("TH-")[:PROVINCE]]
-        text = canonical(text)[:_LONGEST]
-        prefixes = list(CALLED.finditer(text))
-        words = [_BETWEEN.split(text[match.end() :].strip())[0] for match in prefixes if match[2]]
-        words = _BETWEEN.split(text) if may_be_bare and not prefixes else words
-        all_districts = _names(
-            DISTRICT, tuple(sorted({code for codes in _names(PROVINCE, ()).values() for code in codes}))
+        text = canonical(text)[:_MAX_TEXT_LENGTH]
+        prefixes = list(AREA_PREFIX.finditer(text))
+        words = [_SEPARATORS.split(text[match.end() :].strip())[0] for match in prefixes if match[2]]
+        words = _SEPARATORS.split(text) if may_be_bare and not prefixes else words
+        all_districts = _codes_by_name(
+            DISTRICT, tuple(sorted({code for codes in _codes_by_name(PROVINCE, ()).values() for code in codes}))
         )
         return {codes[0][:PROVINCE] for word in words if len(codes := all_districts.get(plain_heading(word), ())) == 1}
 
-    def _in_text(self, text: str, *, may_be_bare: bool = True, smallest: int = TAMBON) -> Named:
+    def _in_text(self, text: str, *, may_be_bare: bool = True, smallest: int = TAMBON) -> AreaMatch:
         """Return the area of an address such as `หมู่ 4 ต.ปงแสนทอง อ.เมือง`.
 
         Names without a level prefix are accepted only if `may_be_bare` is true.
         """
-        text = canonical(text)[:_LONGEST]
-        prefixes = list(CALLED.finditer(text))
+        text = canonical(text)[:_MAX_TEXT_LENGTH]
+        prefixes = list(AREA_PREFIX.finditer(text))
         if not prefixes and not may_be_bare:
-            return Named(self._holding([]), Code.UNKNOWN_AREA)
+            return AreaMatch(self._enclosing_area([]), Code.UNKNOWN_AREA)
         ends = [*(match.start() for match in prefixes[1:]), len(text)]
         segments = [
             (_LEVELS[(match.lastindex or 1) - 1], text[match.end() : end].strip())
@@ -146,7 +146,7 @@ class Areas:
             level_codes: list[str] = []
             for segment_level, segment in segments:
                 if segment_level == level <= smallest and segment[:1].isalpha():
-                    segment_codes, doubt = _listed(segment, _names(level, within))
+                    segment_codes, doubt = _parse_name_list(segment, _codes_by_name(level, within))
                     level_codes += segment_codes
                     if doubt:
                         doubts.append(doubt)
@@ -154,47 +154,51 @@ class Areas:
             within = tuple(level_codes) or within
         if not codes and may_be_bare:
             if _EVERYWHERE.search(text):
-                return Named(self.whole)
-            codes = self._bare(text)
-        return Named(self._holding(codes), max(doubts, default=None) if codes else Code.UNKNOWN_AREA)
+                return AreaMatch(self.whole)
+            codes = self._find_without_prefixes(text)
+        return AreaMatch(self._enclosing_area(codes), max(doubts, default=None) if codes else Code.UNKNOWN_AREA)
 
-    def _by_name(self, text: str, levels: Sequence[int], within: str | None = None) -> Named:
+    def _by_name(self, text: str, levels: Sequence[int], within: str | None = None) -> AreaMatch:
         """Return the area for a cell that holds only a name, trying `levels` in order.
 
         `within` limits the search for tambons to one area.
         """
         text = _NUMBERED.sub("", canonical(text)).rstrip("* ")
-        if CALLED.match(text) and (len(CALLED.findall(text)) > 1 or within is None or not text.startswith("ต")):
+        if AREA_PREFIX.match(text) and (
+            len(AREA_PREFIX.findall(text)) > 1 or within is None or not text.startswith("ต")
+        ):
             return self.in_text(text)
-        if prefix := CALLED.match(text):
+        if prefix := AREA_PREFIX.match(text):
             text = text[prefix.end() :]
             levels = (TAMBON,)
-        plain = _ENGLISH_LEVEL.sub("", plain_heading(text)[:_LONGEST])
+        plain = _ENGLISH_LEVEL.sub("", plain_heading(text)[:_MAX_TEXT_LENGTH])
         names_by_level = [
-            _names(level, (within,) if within and level == TAMBON else self._provinces) for level in levels
+            _codes_by_name(level, (within,) if within and level == TAMBON else self._provinces) for level in levels
         ]
         for names in names_by_level:
             if len(names.get(plain, ())) == 1:
-                return Named(self._holding(names[plain]))
+                return AreaMatch(self._enclosing_area(names[plain]))
         for names in names_by_level:
-            if not any(plain in level_names for level_names in names_by_level) and (code := _nearly(plain, names)):
-                return Named(self._holding([code]), Code.AREA_GUESSED)
-        return Named(None, Code.UNKNOWN_AREA)
+            if not any(plain in level_names for level_names in names_by_level) and (
+                code := _find_similar(plain, names)
+            ):
+                return AreaMatch(self._enclosing_area([code]), Code.AREA_GUESSED)
+        return AreaMatch(None, Code.UNKNOWN_AREA)
 
-    def _bare(self, text: str) -> list[str]:
+    def _find_without_prefixes(self, text: str) -> list[str]:
         """Return the codes for names that have no level prefix, as in `ปงแสนทอง เมืองลำปาง`."""
-        words = [plain_heading(word) for word in (text, *_BETWEEN.split(text))]
+        words = [plain_heading(word) for word in (text, *_SEPARATORS.split(text))]
         codes: list[str] = []
         within = self._provinces
         for level in reversed(_LEVELS):
-            names = _names(level, within)
+            names = _codes_by_name(level, within)
             level_codes = [names[word][0] for word in words if len(names.get(word, ())) == 1]
             words = [word for word in words if word not in names]
             codes += level_codes
             within = tuple(level_codes) or within
         return codes
 
-    def _holding(self, codes: Iterable[str]) -> str | None:
+    def _enclosing_area(self, codes: Iterable[str]) -> str | None:
         """Return the smallest area that contains the most specific of the given areas."""
         distinct_codes = set(codes)
         smallest = list(
@@ -214,7 +218,7 @@ def is_province(name: str) -> bool:
 
 def province_code(name: str) -> str | None:
     """Return the code of the province with exactly this name."""
-    return next((f"TH-{code}" for code in _names(PROVINCE, ()).get(plain_heading(name), ())), None)
+    return next((f"TH-{code}" for code in _codes_by_name(PROVINCE, ()).get(plain_heading(name), ())), None)
 
 
 @lru_cache(maxsize=10_000)
@@ -247,9 +251,9 @@ def names_within(provinces: Collection[str]) -> list[str]:
     return names
 
 
-def _listed(text: str, names: Names) -> tuple[list[str], Code | None]:
+def _parse_name_list(text: str, names: CodesByName) -> tuple[list[str], Code | None]:
     """Return the codes for a list of names such as `งาว เถิน และแม่ทะ`, and any doubt about the first."""
-    first, *others = (plain_heading(word) for word in _BETWEEN.split(text))
+    first, *others = (plain_heading(word) for word in _SEPARATORS.split(text))
     other_codes = [names[word][0] for word in others if len(names.get(word, ())) == 1]
     # One tambon is named และ, which is also the separator "and".
     spellings = (first + "".join(others[:1]), plain_heading(text.split(maxsplit=1)[0]), first)
@@ -261,19 +265,19 @@ def _listed(text: str, names: Names) -> tuple[list[str], Code | None]:
     ):
         code = names[leading_name][0] if len(names[leading_name]) == 1 else None
     else:
-        code = _nearly(first, names)
+        code = _find_similar(first, names)
     return ([code, *other_codes], Code.AREA_GUESSED) if code else (other_codes, Code.UNKNOWN_AREA)
 
 
-def _nearly(name: str, names: Names) -> str | None:
+def _find_similar(name: str, names: CodesByName) -> str | None:
     """Return the code of the only area with a similarly spelled name, or None."""
-    close = get_close_matches(name, [other for other in names if other[0] == name[:1]], 2, _ALIKE)
+    close = get_close_matches(name, [other for other in names if other[0] == name[:1]], 2, _MIN_SIMILARITY)
     codes = {code for other in close for code in names[other]}
     return codes.pop() if len(codes) == 1 and not name.isdecimal() else None
 
 
 @lru_cache(maxsize=2_048)
-def _names(level: int, within: Sequence[str]) -> Names:
+def _codes_by_name(level: int, within: Sequence[str]) -> CodesByName:
     """Return the area codes of one level by normalised Thai and English name.
 
     `within` limits districts and tambons, but not provinces.

@@ -9,29 +9,29 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Row, Value, shown
-from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.date_order import Pattern
-from workflows.imports.readers.values.dates import common_era, read_cell, read_date
+from workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
+from workflows.imports.readers.tables import SheetTable
+from workflows.imports.readers.values.date_order import DatePattern
+from workflows.imports.readers.values.dates import common_era, read_date, read_date_cell
 
 _YEAR: Final = re.compile(r"(?<!\d)19[4-9]\d(?!\d)")
 _NUMERIC: Final = re.compile(r"\s*\d\d?[-/]\d\d?[-/]\d\d")
 _PLAUSIBLE_FROM: Final = 1980  # Somebody may have held a position since then.
 _SHIFT: Final = 57  # from 1970 to 2027, which is B.E. 2570
 _MONTHS: Final = 12
-_FEWEST_DAYS: Final = 3
+_MIN_DAYS: Final = 3
 
 
 def with_restored_dates(
-    table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern = Pattern.ANY
-) -> Table:
+    table: SheetTable, columns: Sequence[int], interpreter: Interpreter, pattern: DatePattern = DatePattern.ANY
+) -> SheetTable:
     """Return the table with the dates in `columns` restored to what was originally typed."""
-    return _with_order(_with_years(table, columns, interpreter), columns, interpreter, pattern)
+    return _restore_order(_restore_years(table, columns, interpreter), columns, interpreter, pattern)
 
 
-def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) -> Table:
+def _restore_years(table: SheetTable, columns: Sequence[int], interpreter: Interpreter) -> SheetTable:
     """Restore two-digit Buddhist years. Excel stores a typed 70, which means B.E. 2570, as 1970."""
     years = {
         column: {int(match[0]): row for row, value in _cells(table, column) if (match := _YEAR.search(_text(value)))}
@@ -42,7 +42,7 @@ def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) 
     for column in filter(years.get, columns):
         latest = max(years[column])
         sheet = table.sheet.name
-        choice = Choice(
+        choice = InterpretationChoice(
             aspect=Aspect.SHORT_YEARS,
             subject=table.subject(column),
             sheet=sheet,
@@ -53,23 +53,25 @@ def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) 
         if latest >= _PLAUSIBLE_FROM:
             interpreter.ask(choice, "short_years", text=str(latest))
         if interpreter.decide(choice).value == "buddhist":
-            table = _changed(table, [column], _shifted)
+            table = _map_cells(table, [column], _shift_year)
     return table
 
 
 def _text(value: Value) -> str:
-    text = shown(value)
-    return str(read_cell(text) or text) if text.isdecimal() else text
+    text = format_cell_value(value)
+    return str(read_date_cell(text) or text) if text.isdecimal() else text
 
 
-def _shifted(value: Value) -> Value:
+def _shift_year(value: Value) -> Value:
     text, count = _YEAR.subn(lambda match: str(int(match[0]) + _SHIFT), _text(value))
     if not count:
         return value
     return (read_date(text) or text) if isinstance(value, dt.date) else text
 
 
-def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern) -> Table:
+def _restore_order(
+    table: SheetTable, columns: Sequence[int], interpreter: Interpreter, pattern: DatePattern
+) -> SheetTable:
     """Restore dates whose day and month were swapped.
 
     If Excel is set to the other date order, it swaps them up to the 12th and leaves later dates as text.
@@ -86,13 +88,13 @@ def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, 
     orders = {bool(read_date(text)) + bool(read_date(text, month_first=True)) for text in texts} - {0}
     values = [value for _row, value in cells[example[1]]]
     unchanged = _days(values)
-    swapped = _days([*map(_swapped, values)])
+    swapped = _days([*map(_swap_day_and_month, values)])
     if orders:
         is_suspect = orders == {1} and _irregularity(swapped, pattern) <= _irregularity(unchanged, pattern)
     else:
         is_one_month = len({day.replace(day=1) for day in swapped}) == 1
-        is_suspect = pattern is Pattern.CLUSTERED and is_one_month and len(set(unchanged)) >= _FEWEST_DAYS
-    choice = Choice(
+        is_suspect = pattern is DatePattern.CLUSTERED and is_one_month and len(set(unchanged)) >= _MIN_DAYS
+    choice = InterpretationChoice(
         aspect=Aspect.SWAPPED_DATES,
         subject=table.subject(example[1]),
         sheet=table.sheet.name,
@@ -101,10 +103,10 @@ def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, 
         options=("swap", "keep"),
     )
     choice = interpreter.ask(choice, "swapped_dates") if is_suspect else interpreter.decide(choice)
-    return _changed(table, columns, _swapped) if choice.value == "swap" else table
+    return _map_cells(table, columns, _swap_day_and_month) if choice.value == "swap" else table
 
 
-def _swapped(value: Value) -> Value:
+def _swap_day_and_month(value: Value) -> Value:
     return value.replace(month=value.day, day=value.month) if isinstance(value, dt.date) else value
 
 
@@ -118,23 +120,23 @@ def _days(values: Sequence[Value]) -> list[dt.date]:
     return [*filter(None, days)]
 
 
-def _irregularity(days: Sequence[dt.date], pattern: Pattern) -> int:
+def _irregularity(days: Sequence[dt.date], pattern: DatePattern) -> int:
     """Measure how badly dates fit their pattern. Appointments usually begin on the first of a month."""
-    if pattern is Pattern.CLUSTERED:
+    if pattern is DatePattern.CLUSTERED:
         return (max(days) - min(days)).days
-    if pattern is Pattern.SORTED:
+    if pattern is DatePattern.SORTED:
         return sum(after < before for before, after in pairwise(days))
     return sum(day.day != 1 for day in days)
 
 
-def _cells(table: Table, column: int) -> Iterator[tuple[int, Value]]:
+def _cells(table: SheetTable, column: int) -> Iterator[tuple[int, Value]]:
     return ((row.number, row.values[column]) for row in table.rows if column < len(row.values) and row.values[column])
 
 
-def _changed(table: Table, columns: Collection[int], change: Callable[[Value], Value]) -> Table:
+def _map_cells(table: SheetTable, columns: Collection[int], change: Callable[[Value], Value]) -> SheetTable:
     """Apply a change to some columns of a table, and of its sheet, from which merged cells are read."""
     rows = {
-        row.number: Row(
+        row.number: SheetRow(
             row.number, [change(cell) if column in columns else cell for column, cell in enumerate(row.values)]
         )
         for row in table.rows

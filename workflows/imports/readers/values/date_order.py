@@ -10,10 +10,10 @@ from enum import Enum, IntEnum, auto
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import letters, shown
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.sheets import column_to_letters, format_cell_value
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.dates import is_buddhist, read_date
 from workflows.imports.readers.values.weekdays import weekday_in
 
@@ -22,11 +22,11 @@ _AM_PM: Final = re.compile(r"\d ?[AP]M\b", re.IGNORECASE)
 _TIMESTAMP: Final = re.compile(r"\d \d\d?:\d\d(?!.*น\.)")  # Thai forms put a comma before the time
 _THAI: Final = re.compile("[ก-๙]")
 _MONTHS: Final = 12
-_FEWEST_DAYS: Final = 3  # The sequence of fewer dates is no evidence.
-_SHORTER_BY: Final = 4
+_MIN_DAYS: Final = 3  # The sequence of fewer dates is no evidence.
+_MIN_SPAN_RATIO: Final = 4
 
 
-class Pattern(Enum):
+class DatePattern(Enum):
     """The pattern that the dates in a kind of list are expected to follow."""
 
     ANY = auto()
@@ -67,10 +67,10 @@ class _Guess:
 
 
 def month_first_columns(
-    table: Table,
+    table: SheetTable,
     columns: Iterable[int],
     interpreter: Interpreter,
-    pattern: Pattern = Pattern.ANY,
+    pattern: DatePattern = DatePattern.ANY,
     weekdays: Mapping[int | None, Mapping[int, str]] | None = None,
 ) -> set[int]:
     """Decide the date order of some columns, and return those that put the month first.
@@ -82,17 +82,17 @@ def month_first_columns(
     guesses = {}
     for position in columns:
         if dates := _dates(
-            (row.number, shown(row.values[position])) for row in table.rows if position < len(row.values)
+            (row.number, format_cell_value(row.values[position])) for row in table.rows if position < len(row.values)
         ):
             guesses[position] = _guess(dates, headings.get(position, ""), pattern, (weekdays or {}).get(position, {}))
-    decided: dict[int, Choice] = {}
+    decided: dict[int, InterpretationChoice] = {}
     for position, guess in sorted(guesses.items(), key=lambda item: -item[1].strength):
-        choice = Choice(
+        choice = InterpretationChoice(
             aspect=Aspect.DATE_ORDER,
             value="mdy" if guess.month_first else "dmy",
             sheet=table.sheet.name,
             subject=table.subject(position),
-            origin=Origin.FILE if guess.strength > _Strength.DOUBTFUL else Origin.ASSUMED,
+            origin=ChoiceOrigin.FILE if guess.strength > _Strength.DOUBTFUL else ChoiceOrigin.ASSUMED,
             source=CellRef(table.sheet.name, guess.date.row, position),
             options=("dmy", "mdy"),
         )
@@ -101,7 +101,7 @@ def month_first_columns(
             decided[position] = interpreter.decide(replace(choice, value=best.value, source=best.source))
         elif guess.strength in {_Strength.DOUBTFUL, _Strength.CONFLICTING}:
             decided[position] = interpreter.ask(
-                choice, "date_order", column=letters(position), text=guess.date.parts[0]
+                choice, "date_order", column=column_to_letters(position), text=guess.date.parts[0]
             )
         else:
             decided[position] = interpreter.decide(choice)
@@ -111,7 +111,7 @@ def month_first_columns(
 def writes_month_first(texts: Iterable[str]) -> bool:
     """Return whether pasted dates put the month first. Without good evidence, the day comes first."""
     dates = _dates(enumerate(texts))
-    guess = _guess(dates, "", Pattern.ANY, {}) if dates else None
+    guess = _guess(dates, "", DatePattern.ANY, {}) if dates else None
     return guess is not None and guess.month_first and guess.strength >= _Strength.LIKELY
 
 
@@ -122,7 +122,7 @@ def _dates(cells: Iterable[tuple[int, str]]) -> list[_Date]:
     return [_Date(row, text, match) for text, row in first_rows.items() for match in _NUMERIC.finditer(canonical(text))]
 
 
-def _guess(dates: Sequence[_Date], heading: str, pattern: Pattern, weekdays: Mapping[int, str]) -> _Guess:
+def _guess(dates: Sequence[_Date], heading: str, pattern: DatePattern, weekdays: Mapping[int, str]) -> _Guess:
     """Guess the date order of one column, and rate the strength of the evidence."""
     example = next((date for date in dates if date.is_ambiguous), None)
     is_thai = all(is_buddhist(int(date.parts[4])) or not date.cell[:1].isascii() for date in dates)
@@ -171,23 +171,23 @@ def _by_style(example: _Date, heading: str, sequence: bool | None) -> _Guess:  #
     return _Guess(_Strength.DOUBTFUL if is_export else _Strength.DEFAULT, example, is_english and is_timestamp)
 
 
-def _by_sequence(dates: Sequence[_Date], pattern: Pattern) -> bool | None:
+def _by_sequence(dates: Sequence[_Date], pattern: DatePattern) -> bool | None:
     """Return whether the month comes first, if only one order makes the dates clustered or chronological."""
     distinct = {date.parts[0]: date for date in dates}.values()
     readings = [[day for date in distinct if (day := date.read(month_first=order))] for order in (False, True)]
-    if pattern is Pattern.ANY or not all(readings):
+    if pattern is DatePattern.ANY or not all(readings):
         return None
-    is_enough = len(distinct) >= _FEWEST_DAYS
-    if pattern is Pattern.MONTHLY:
+    is_enough = len(distinct) >= _MIN_DAYS
+    if pattern is DatePattern.MONTHLY:
         for is_month_first, days in zip((False, True), readings, strict=True):
             if all(day.day == 1 for day in days):
                 return is_month_first
         return None
-    if pattern is Pattern.CLUSTERED:
+    if pattern is DatePattern.CLUSTERED:
         day_first, month_first = (max(days) - min(days) for days in readings)
-        if _SHORTER_BY * day_first < month_first:
+        if _MIN_SPAN_RATIO * day_first < month_first:
             return False
-        if _SHORTER_BY * month_first < day_first and is_enough:
+        if _MIN_SPAN_RATIO * month_first < day_first and is_enough:
             return True
     is_sorted = [days == sorted(days) for days in readings]
     return is_sorted[1] if is_enough and is_sorted[0] != is_sorted[1] else None

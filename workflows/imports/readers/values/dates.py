@@ -17,7 +17,7 @@ from workflows.imports.readers.sheets import Value
 from workflows.imports.readers.values.time_zones import thai_day
 from workflows.imports.readers.values.weekdays import WEEKDAY
 
-_SHORT: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
+_THAI_ABBREVIATIONS: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 _TIME: Final = r"(?P<time>(?:T|,? (?:at |@ |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
 _ISO: Final = re.compile(rf"(\d{{4}})(?:([-/.])(\d{{1,2}})\2(\d{{1,2}})|(\d{{2}})(\d{{2}})){_TIME}")
@@ -26,7 +26,7 @@ _NUMBERS: Final = re.compile(
 )
 _ERA: Final = r"(?:พุทธศักราช|คริสต์ศักราช|[พค]\.?\s*ศ\.?)?\s*"
 _NAME: Final = r"([ก-๙a-z][ก-๙a-z. ]*?)"
-_WORDS: Final = re.compile(
+_DATE_WITH_MONTH_NAME: Final = re.compile(
     rf"\D*?(\d{{1,2}})(?:st|nd|rd|th)?[\s\-/]*{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}}){_TIME}", re.IGNORECASE
 )
 _AMERICAN: Final = re.compile(
@@ -37,9 +37,9 @@ _YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
 _SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # Excel's serial number of a day, such as 46447.
 _SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
 _SAME_SOUND: Final = str.maketrans("ฏดณ", "ฎฎน")  # common misspellings, such as กรกฏาคม
-_SHORTEST_NAME: Final = 4  # The length of a spoken form such as "เมษา".
+_MIN_MONTH_NAME_LENGTH: Final = 4  # The length of a spoken form such as "เมษา".
 _REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
-_LONGEST: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
+_MAX_LENGTH: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
 BUDDHIST_FROM: Final = 2400  # Years from this one onwards are in the Buddhist era.
 _CENTURY: Final = 100
 # "69" means B.E. 2569 and "26" means 2026. This rule is unambiguous until B.E. 2583.
@@ -47,14 +47,14 @@ _SHORT_BUDDHIST_FROM: Final = 40
 
 
 @dataclass(frozen=True, slots=True)
-class ToldDate:
+class PartialDate:
     """A date that is known to the day, the month or only the year, as its first and last possible day."""
 
     first: dt.date
     last: dt.date
 
     @classmethod
-    def of_month(cls, year: int, month: int) -> ToldDate:
+    def of_month(cls, year: int, month: int) -> PartialDate:
         """Return all days of a month."""
         return cls(dt.date(year, month, 1), dt.date(year, month, monthrange(year, month)[1]))
 
@@ -72,11 +72,11 @@ def read_date(text: str, *, month_first: bool = False) -> dt.date | None:
         text: `2026-04-13`, `13/4/2569`, `๑๓ เม.ย. ๖๙`, `วันจันทร์ที่ 13 เมษายน พ.ศ. 2569`, `13-Apr-26`, `20260413`.
         month_first: Whether numeric dates are written as `4/13/2026` instead of `13/4/2026`.
     """
-    return _read(canonical(text), month_first=month_first)
+    return _parse_date(canonical(text), month_first=month_first)
 
 
-def _read(text: str, *, month_first: bool) -> dt.date | None:
-    if len(text) > _LONGEST:
+def _parse_date(text: str, *, month_first: bool) -> dt.date | None:
+    if len(text) > _MAX_LENGTH:
         return None
     month: int | None
     if match := _ISO.fullmatch(text):
@@ -87,7 +87,7 @@ def _read(text: str, *, month_first: bool) -> dt.date | None:
         year = match[3]
         month = int(match[1 if month_first else 2])
         day = match[2 if month_first else 1]
-    elif match := _WORDS.fullmatch(text):
+    elif match := _DATE_WITH_MONTH_NAME.fullmatch(text):
         year = match[3]
         month = month_of(match[2])
         day = match[1]
@@ -101,7 +101,7 @@ def _read(text: str, *, month_first: bool) -> dt.date | None:
     return thai_day(date, match["time"]) if date and match["time"] else date
 
 
-def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
+def read_date_cell(value: Value, *, month_first: bool = False) -> PartialDate | None:
     """Parse a cell of a date column, which may also hold a serial number or only a month or year."""
     text = _REMARK.sub("", canonical(str(value or "")))
     if isinstance(value, dt.date):
@@ -113,18 +113,18 @@ def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
             else None
         )
     else:
-        day = _read(text, month_first=month_first)
-    return ToldDate(day, day) if day is not None else _without_day(text)
+        day = _parse_date(text, month_first=month_first)
+    return PartialDate(day, day) if day is not None else _parse_month_or_year(text)
 
 
-def _without_day(text: str) -> ToldDate | None:
-    if len(text) > _LONGEST:
+def _parse_month_or_year(text: str) -> PartialDate | None:
+    if len(text) > _MAX_LENGTH:
         return None
     if (match := _MONTH_ONLY.fullmatch(text)) and (month := month_of(match[1])):
         first = _date(int(match[2]), month, 1)
-        return ToldDate.of_month(first.year, month) if first else None
+        return PartialDate.of_month(first.year, month) if first else None
     if (match := _YEAR_ONLY.fullmatch(text)) and (first := _date(int(match[1]), 1, 1)):
-        return ToldDate(first, dt.date(first.year, 12, 31))
+        return PartialDate(first, dt.date(first.year, 12, 31))
     return None
 
 
@@ -136,11 +136,13 @@ def common_era(day: dt.date) -> dt.date | None:
 def month_of(word: str) -> int | None:
     """Return the number of a month by its name: มกราคม, ม.ค., เมษา, Jan."""
     plain = word.replace(".", "").replace(" ", "").lower().translate(_SAME_SOUND)
-    for names in (MONTHS, _SHORT):
+    for names in (MONTHS, _THAI_ABBREVIATIONS):
         if plain in names:
             return names.index(plain) + 1
     prefix_matches = [
-        number for number, name in enumerate(MONTHS, 1) if len(plain) >= _SHORTEST_NAME and name.startswith(plain)
+        number
+        for number, name in enumerate(MONTHS, 1)
+        if len(plain) >= _MIN_MONTH_NAME_LENGTH and name.startswith(plain)
     ]
     if prefix_matches:
         return prefix_matches[0]

@@ -10,7 +10,7 @@ from workflows.core.thai import canonical
 _ADDRESS: Final = re.compile(
     r"[a-z0-9.!#$%&'*+/=?^_`{|}~-]+@(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*[a-z0-9]"
 )
-_BROKEN: Final = re.compile(r"\s*([@.])\s*")
+_SPACED_PUNCTUATION: Final = re.compile(r"\s*([@.])\s*")
 _MISTYPED: Final = re.compile(
     r"@[a-z0-9.-]+(?:[,;][a-z][a-z0-9.-]*|[,;]? (?:[a-z]+\.)*(?:th|com|net|org))(?![^\s,;]*@)(?![a-z0-9])"
     r"|(?:^|\s)[a-z0-9._-]+[,;][a-z0-9._-]+@"
@@ -21,18 +21,18 @@ _MISTYPED: Final = re.compile(
 The valid part of such a text could be somebody else's address.
 """
 _CUT_OFF: Final = re.compile(r"(?:\.\s+|\s+\.)(?=(?:[a-z]+\.)*(?:th|com|net|org)(?![\w@.]))")  # "moi.go. th"
-_WIDE: Final = str.maketrans("＠．", "@.")
-_LONGEST: Final = 1_000  # The rest of a longer cell is ignored.
-_BEFORE: Final = ("mailto:", "e-mail:", "email:")
+_FULL_WIDTH: Final = str.maketrans("＠．", "@.")
+_MAX_LENGTH: Final = 1_000  # The rest of a longer cell is ignored.
+_PREFIXES: Final = ("mailto:", "e-mail:", "email:")
 
 
 def find_addresses(text: str) -> list[str]:
     """Return the distinct addresses in a text in lower case, or an empty list if any is mistyped."""
-    if "@" not in (text := canonical(text).translate(_WIDE)[:_LONGEST].lower()):
+    if "@" not in (text := canonical(text).translate(_FULL_WIDTH)[:_MAX_LENGTH].lower()):
         return []
-    for prefix in _BEFORE:
+    for prefix in _PREFIXES:
         text = text.replace(prefix, " ")
     if _MISTYPED.search(text := _CUT_OFF.sub(".", text)):
         return []
-    addresses = _ADDRESS.findall(text) or _ADDRESS.findall(_BROKEN.sub(r"\1", text))
+    addresses = _ADDRESS.findall(text) or _ADDRESS.findall(_SPACED_PUNCTUATION.sub(r"\1", text))
     return list(dict.fromkeys(address.strip(".'") for address in addresses))

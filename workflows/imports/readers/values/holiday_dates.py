@@ -29,9 +29,9 @@ __all__ = [
 
 Span = tuple[dt.date, dt.date]
 
-_LONGEST: Final = 120
-_LONGEST_SENTENCE: Final = 400
-_LISTED: Final = re.compile(
+_MAX_LENGTH: Final = 120
+_MAX_SENTENCE_LENGTH: Final = 400
+_DAY_LIST: Final = re.compile(
     r"(\D*?)((?:\d{1,2}\s*(?:,|และ(?:วันที่)?)\s*)+)(?=(\d{1,2})\D)"
 )  # "13, 14 และ" before "15 เมษายน"
 _DAY_ONLY: Final = re.compile(rf"(?:{WEEKDAY}|วันที่)? ?\d\d?(?: ?(?:[-–,]|และ|ถึง) ?\d\d?)*")
@@ -39,19 +39,19 @@ _DAY_AND_WORD: Final = re.compile(r"(?<!\d)\d\d?[ -]?([ก-๎a-z][ก-๎a-z.]*
 _DAY_AND_NUMBER: Final = re.compile(r"(\d\d?(?: ?[-–] ?\d\d?)?)/(0?[1-9]|1[0-2])")
 _YEAR_FOLLOWS: Final = re.compile(r"[\s/-]*(?:\d\d|[พค]\.? ?ศ|พุทธ|คริสต์)")
 _NUMBERED: Final = re.compile(r"^(?:\(?\d{1,2}[.)]|[-–•])\s+")
-_BEGINS: Final = re.compile(rf"(?:(?=วัน){WEEKDAY}\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
-_ENDS: Final = re.compile(r"(?<!\d)(?:\d{4}|\d{2})(?!\d)")
+_DATE_START: Final = re.compile(rf"(?:(?=วัน){WEEKDAY}\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
+_DATE_END: Final = re.compile(r"(?<!\d)(?:\d{4}|\d{2})(?!\d)")
 _LATE_DAY: Final = re.compile(r"(?<!\d)(?:29|3\d)(?!\d)")
 _FIRST_WORD: Final = re.compile(r"\D*\d{1,2}\s*([^\d\s,–-]*)")
-_BETWEEN: Final = re.compile(r"^[\s:,–—-]+|(?:[\s:,–—-]|ตรงกับ|ตั้งแต่|ระหว่าง)+$")
-_OF_A_PAPER: Final = re.compile(r"(?:\sณ|เมื่อ|ลง)$")  # "ประกาศ ณ วันที่ …", "มติคณะรัฐมนตรีเมื่อวันที่ …"
+_CONNECTORS: Final = re.compile(r"^[\s:,–—-]+|(?:[\s:,–—-]|ตรงกับ|ตั้งแต่|ระหว่าง)+$")
+_DOCUMENT_DATE_PREFIX: Final = re.compile(r"(?:\sณ|เมื่อ|ลง)$")  # "ประกาศ ณ วันที่ …", "มติคณะรัฐมนตรีเมื่อวันที่ …"
 
 
 def read_days(text: str, *, month_first: bool = False) -> list[Span]:
     """Return the first and last day of each span of consecutive days in a text like `13-15 เมษายน 2570`."""
     text = canonical(text)
-    if len(text) <= _LONGEST and (day_list := _LISTED.match(text)) is not None:
-        return _runs(day_list, read_date(text[day_list.end() :], month_first=month_first))
+    if len(text) <= _MAX_LENGTH and (day_list := _DAY_LIST.match(text)) is not None:
+        return _consecutive_spans(day_list, read_date(text[day_list.end() :], month_first=month_first))
     span = read_days_between(text, month_first=month_first)
     return [span] if span is not None else []
 
@@ -63,15 +63,15 @@ def split_sentence(text: str) -> tuple[str, str] | None:
     such as the announcement itself.
     """
     line = _NUMBERED.sub("", tidy(text))
-    if len(line) > _LONGEST_SENTENCE:
+    if len(line) > _MAX_SENTENCE_LENGTH:
         return None
-    ends = [match.end() for match in _ENDS.finditer(line)][::-1]
-    for start_match in _BEGINS.finditer(line):
+    ends = [match.end() for match in _DATE_END.finditer(line)][::-1]
+    for start_match in _DATE_START.finditer(line):
         for end in ends:
             days = line[start_match.start() : end]
-            if _is_whole(days):
-                before, after = (_BETWEEN.sub("", part) for part in (line[: start_match.start()], line[end:]))
-                return days, "" if _OF_A_PAPER.search(before) else f"{before} {after}".strip()
+            if _is_only_dates(days):
+                before, after = (_CONNECTORS.sub("", part) for part in (line[: start_match.start()], line[end:]))
+                return days, "" if _DOCUMENT_DATE_PREFIX.search(before) else f"{before} {after}".strip()
     return None
 
 
@@ -118,7 +118,7 @@ def names_another_weekday(text: str, day: dt.date) -> bool:
     return weekday_in(canonical(text)) not in {None, day.weekday()}
 
 
-def _is_whole(text: str) -> bool:
+def _is_only_dates(text: str) -> bool:
     """Return whether a text consists only of dates. A number in a name, such as a king's, is not a day."""
     word = _FIRST_WORD.match(text)
     if word is None or not read_days(text):
@@ -126,7 +126,7 @@ def _is_whole(text: str) -> bool:
     return not any(map(str.isalpha, word[1])) or word[1].startswith(("และ", "ถึง")) or month_of(word[1]) is not None
 
 
-def _runs(day_list: re.Match[str], last: dt.date | None) -> list[Span]:
+def _consecutive_spans(day_list: re.Match[str], last: dt.date | None) -> list[Span]:
     """Group individually listed days into spans. Return no spans if the days are not in ascending order."""
     numbers = [*map(int, re.findall(r"\d+", day_list[2])), int(day_list[3])]
     if last is None or numbers != sorted(set(numbers)) or not numbers[0]:

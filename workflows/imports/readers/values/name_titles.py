@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Final
 
-_PLAIN: Final[Mapping[str, tuple[str, ...]]] = {
+_TITLES: Final[Mapping[str, tuple[str, ...]]] = {
     "นาย": (),
     "นาง": (),
     "นางสาว": ("น.ส.", "นส."),
@@ -58,13 +58,13 @@ _RANKS: Final = {  # Each rank has the three levels of `_LEVELS`.
     "นายหมู่": "ม.",
 }
 _LEVELS: Final = {"เอก": "อ.", "โท": "ท.", "ตรี": "ต."}
-_ALONE: Final = {"ดาบตำรวจ": "ด.ต.", "พลตำรวจจัตวา": "พล.ต.จ.", "พลจัตวา": "พล.จ."}
-ADDRESSED: Final = (
+_RANKS_WITHOUT_LEVELS: Final = {"ดาบตำรวจ": "ด.ต.", "พลตำรวจจัตวา": "พล.ต.จ.", "พลจัตวา": "พล.จ."}
+FORMS_OF_ADDRESS: Final = (
     r"นางสาว|นาง|นาย|น\.ส\.|คุณ|ลุง|ป้า|พี่|น้า|ปู่|ย่า|ยาย|พ่อหลวง|แม่หลวง|พ่อใหญ่|แม่ใหญ่|พ่อ|แม่|"
     r"ผู้ช่วยผู้ใหญ่บ้าน|ผู้ใหญ่บ้าน|ผู้ใหญ่|ผญบ?\.|กำนัน|ครู|อาจารย์|หมอ|หลวงพ่อ|หลวงพี่|หลวงตา|พระครู|พระมหา|พระ"
 )
 """A pattern for the words that precede a first name. A word comes before any shorter prefix of it."""
-_NO_NAME: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"
+_NAME_START: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"
 """Rejects a title before a character that cannot start a name, as in นายิกา and นางสาวิตรี."""
 
 
@@ -77,7 +77,7 @@ def split_title(text: str) -> tuple[str | None, str]:
     rest = text.strip()
     while (match := _pattern(is_first=not titles).match(rest)) and match.end() < len(rest):
         form = match["rank"] or match["other"]
-        titles.append("".join((match["acting"] or "", _full()[_key(form)], match["woman"] or "")))
+        titles.append("".join((match["acting"] or "", _full_titles()[_key(form)], match["woman"] or "")))
         rest = rest[match.end() :]
     return " ".join(titles) or None, rest
 
@@ -94,7 +94,7 @@ def full_title(text: str) -> str | None:
 
 def is_title(text: str) -> bool:
     """Return whether a text is only a title."""
-    return _key(text) in _full()
+    return _key(text) in _full_titles()
 
 
 def _key(form: str) -> str:
@@ -102,14 +102,14 @@ def _key(form: str) -> str:
 
 
 @cache
-def _full() -> Mapping[str, str]:
-    return {_key(form): full for full, forms in (*_PLAIN.items(), *_ranks().items()) for form in (full, *forms)}
+def _full_titles() -> Mapping[str, str]:
+    return {_key(form): full for full, forms in (*_TITLES.items(), *_ranks().items()) for form in (full, *forms)}
 
 
 @cache
 def _ranks() -> Mapping[str, tuple[str, ...]]:
     levels = {f"{rank}{level}": (f"{short}{end}",) for rank, short in _RANKS.items() for level, end in _LEVELS.items()}
-    return {**levels, **{full: (short,) for full, short in _ALONE.items()}}
+    return {**levels, **{full: (short,) for full, short in _RANKS_WITHOUT_LEVELS.items()}}
 
 
 @cache
@@ -118,13 +118,13 @@ def _pattern(*, is_first: bool) -> re.Pattern[str]:
 
     def any_of(titles: Mapping[str, tuple[str, ...]]) -> str:
         forms = {form for full, short in titles.items() for form in (full, *short) if is_first or "." in form}
-        return "|".join(map(_spelled, sorted(forms, key=len, reverse=True)))
+        return "|".join(map(_form_pattern, sorted(forms, key=len, reverse=True)))
 
     rank = rf"(?:(?P<acting>ว่าที่)\s*)?(?P<rank>{any_of(_ranks())})\s*(?P<woman>หญิง)?"
-    return re.compile(rf"(?:{rank}|(?P<other>{any_of(_PLAIN)})){_NO_NAME}\s*", re.IGNORECASE)
+    return re.compile(rf"(?:{rank}|(?P<other>{any_of(_TITLES)})){_NAME_START}\s*", re.IGNORECASE)
 
 
-def _spelled(form: str) -> str:
+def _form_pattern(form: str) -> str:
     """Return a title's pattern, which allows spaces after its full stops or instead of the last one."""
     if not form.endswith("."):
         return re.escape(form)

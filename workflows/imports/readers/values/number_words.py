@@ -35,12 +35,12 @@ def spelled_baht(text: str) -> Decimal | None:
     match = SPELLED_AMOUNT.search(text)
     if match is None:
         return None
-    baht = _number(match["baht"])
-    satang = _number(match["satang"] or "")
+    baht = _parse_number_words(match["baht"])
+    satang = _parse_number_words(match["satang"] or "")
     return None if baht is None or satang is None else baht + to_baht(satang)
 
 
-def _number(text: str) -> int | None:
+def _parse_number_words(text: str) -> int | None:
     total = 0
     place = _MILLION
     digit: int | None = None

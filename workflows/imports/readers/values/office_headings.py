@@ -13,14 +13,16 @@ _OFFICE: Final = re.compile(
     r"|มหาวิทยาลัย|โรงเรียน|กรม|กระทรวง|หน่วย|ส่วน|แขวง|เรือนจำ|ตำรวจ|สถานี|ด่าน|ศาล|ธนาคาร|การไฟฟ้า|การประปา|งาน|คณะ|สภา|มูลนิธิ|สมาคม|หอการค้า)"
 )
 _NUMBERED: Final = re.compile(r"^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]?\s+|^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]\s*")
-_CALLED: Final = re.compile(r"^(?:หน่วยงาน|ส่วนราชการ|สังกัด|ชื่อหน่วยงาน)\s*[:：]?\s+|^(?:หน่วยงาน|ส่วนราชการ|สังกัด)\s*[:：]\s*")
-_COUNTED: Final = re.compile(r"\s*(?:\(\s*)?(?:จำนวน|รวม)?\s*[\d๐-๙]+\s*(?:คน|ราย|อัตรา)\s*\)?$")
+_OFFICE_LABEL: Final = re.compile(
+    r"^(?:หน่วยงาน|ส่วนราชการ|สังกัด|ชื่อหน่วยงาน)\s*[:：]?\s+|^(?:หน่วยงาน|ส่วนราชการ|สังกัด)\s*[:：]\s*"
+)
+_HEADCOUNT: Final = re.compile(r"\s*(?:\(\s*)?(?:จำนวน|รวม)?\s*[\d๐-๙]+\s*(?:คน|ราย|อัตรา)\s*\)?$")
 _AFTER_OFFICE: Final = re.compile(r"\s*\(?(?:ประจำปี|ประจำเดือน|ปีงบ|ปี (?=พ\.|\d)|พ\.ศ\.|(?:ข้อมูล )?ณ (?:วันที่|\d)).*")
 _WITHIN_TITLE: Final = re.compile(
     r"(?:สำนักงาน|สนง\.|ที่ทำการ|ที่ว่าการ|เทศบาล|องค์การบริหาร|อบ[จต]\.|โรงพยาบาล|โรงเรียน|(?:มหา)?วิทยาลัย|แขวงทางหลวง)\S.*"
 )
 _OTHER_ROLE: Final = re.compile("โดย|ณ |ที่มา|คำสั่ง|หนังสือ|ประชุม|อบรม|ส่ง|เรียน|หัวหน้า")  # the author, venue or addressee
-_OF_STAFF: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
+_NON_OFFICE_HEADING: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
 _GENERAL_SHEET: Final = re.compile(
     r"แผ่น|ชี[ตท]|ตาราง|ข้อมูล|บุคลากร|เจ้าหน้าที่|ผู้|หัวหน้า|รวม|ทั้งหมด|สรุป|สำเนา|แบบ|การตอบ|จังหวัด|[^ก-๙]*$|.*\d\d"
 )
@@ -33,8 +35,8 @@ def is_office(text: str) -> bool:
 
 def title_office(title: str) -> str | None:
     """Return the office that a title or a sheet name states: `บัญชีรายชื่อข้าราชการ สำนักงานจังหวัดน่าน ปี 2570`."""
-    text = _COUNTED.sub("", _AFTER_OFFICE.sub("", _NUMBERED.sub("", tidy(title))))
-    name = _CALLED.sub("", text)
+    text = _HEADCOUNT.sub("", _AFTER_OFFICE.sub("", _NUMBERED.sub("", tidy(title))))
+    name = _OFFICE_LABEL.sub("", text)
     if name != text or is_office(name):
         return None if name.startswith("จังหวัด") else name.strip(" .:…") or None
     match = _WITHIN_TITLE.search(text)
@@ -59,5 +61,5 @@ def split_office(text: str) -> tuple[str, str]:
 
 def heading_office(text: str) -> str | None:
     """Return the office in a group heading, without numbering or headcount, or None for other headings."""
-    name = _COUNTED.sub("", _CALLED.sub("", _NUMBERED.sub("", tidy(text)))).rstrip(" :")
-    return None if not name or _OF_STAFF.match(name) else name
+    name = _HEADCOUNT.sub("", _OFFICE_LABEL.sub("", _NUMBERED.sub("", tidy(text)))).rstrip(" :")
+    return None if not name or _NON_OFFICE_HEADING.match(name) else name

@@ -8,7 +8,7 @@ import unicodedata
 from engine import fold
 
 
-def compared(text: str) -> str:
+def comparable_text(text: str) -> str:
     """Reduce a text to its letters, marks, digits, and inner dots and slashes.
 
     A text of which nothing would remain is only folded.
@@ -24,4 +24,4 @@ def compared(text: str) -> str:
 
 def digest_of(text: str) -> str:
     """Return a hash that is equal for the same wording, however it was typed."""
-    return hashlib.sha256(compared(text).encode()).hexdigest()[:24]
+    return hashlib.sha256(comparable_text(text).encode()).hexdigest()[:24]

@@ -11,7 +11,7 @@ _STEADY: Final = 3  # The two neighbours differ from each other by at most this 
 _Key = TypeVar("_Key")
 
 
-def jumps(values: Mapping[_Key, Decimal | int | None]) -> Iterator[_Key]:
+def find_outliers(values: Mapping[_Key, Decimal | int | None]) -> Iterator[_Key]:
     """Yield the keys of the values that are far from two similar neighbours. The order must be by year."""
     positive_values = [(key, value) for key, value in values.items() if value is not None and value > 0]
     figures = [value for _key, value in positive_values]

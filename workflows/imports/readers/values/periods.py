@@ -9,19 +9,19 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.dates import ToldDate, month_of, read_cell, read_date
+from workflows.imports.readers.values.dates import PartialDate, month_of, read_date, read_date_cell
 
-_LONGEST: Final = 120
+_MAX_LENGTH: Final = 120
 _TO: Final = re.compile(r"\s*(?:[-–—~]|(?:จน)?ถึง(?:วันที่)?|\bto\b)\s*", re.IGNORECASE)
 _FROM: Final = re.compile(r"^(?:ตั้งแต่|เริ่ม|นับแต่|from|since)\s*(?:วันที่)?\s*", re.IGNORECASE)
 _ONWARDS: Final = re.compile(r"\s*(?:เป็นต้นไป|เป็นต้นมา|onwards?)$", re.IGNORECASE)
 _OPEN: Final = re.compile(
     r"(?:(?:จน)?(?:ถึง)?\s*ปัจจุบัน|ไม่มี(?:กำหนด)?|ยัง(?:คง)?(?:ดำรงตำแหน่ง|ปฏิบัติ).*|now|present|[-–—. ]+)?", re.IGNORECASE
 )
-_BEGINS: Final = re.compile(r"\D*?(\d{1,2})(\s*[ก-๙a-z][ก-๙a-z. ]*)?", re.IGNORECASE)
+_DAY_AND_MONTH: Final = re.compile(r"\D*?(\d{1,2})(\s*[ก-๙a-z][ก-๙a-z. ]*)?", re.IGNORECASE)
 
 
-def is_open(value: Value) -> bool:
+def is_open_ended(value: Value) -> bool:
     """Return whether a cell names no end date, because it is empty, `-` or `ปัจจุบัน` (present)."""
     return value is None or (isinstance(value, str) and _OPEN.fullmatch(canonical(value)) is not None)
 
@@ -40,41 +40,43 @@ def read_days(text: str, *, month_first: bool = False) -> tuple[dt.date, dt.date
         return day, day
     for before, after in _halves(text):
         last = read_date(after, month_first=month_first)
-        first = _first(before, last, month_first=month_first) if last is not None else None
+        first = _range_start(before, last, month_first=month_first) if last is not None else None
         if last is not None and first is not None:
             return first, last
     return None
 
 
-def read_period(value: Value, *, month_first: bool = False) -> tuple[ToldDate, ToldDate | None] | None:
+def read_period(value: Value, *, month_first: bool = False) -> tuple[PartialDate, PartialDate | None] | None:
     """Return the start and end of a period, which may be open-ended or have only months or years."""
     text = _ONWARDS.sub("", _FROM.sub("", canonical(str(value or ""))))
     if days := read_days(text, month_first=month_first):
-        first, last = (ToldDate(day, day) for day in days)
+        first, last = (PartialDate(day, day) for day in days)
         return first, last if days[0] != days[1] else None
-    if (single_date := read_cell(value if isinstance(value, dt.date) else text, month_first=month_first)) is not None:
+    if (
+        single_date := read_date_cell(value if isinstance(value, dt.date) else text, month_first=month_first)
+    ) is not None:
         return single_date, None
     for before, after in _halves(text):
-        begin = read_cell(before, month_first=month_first)
-        end = read_cell(after, month_first=month_first)
-        if begin is not None and (end is not None or is_open(after)):
+        begin = read_date_cell(before, month_first=month_first)
+        end = read_date_cell(after, month_first=month_first)
+        if begin is not None and (end is not None or is_open_ended(after)):
             return begin, end
     return None
 
 
 def _halves(text: str) -> Iterator[tuple[str, str]]:
     """Yield the text before and after each possible range separator."""
-    if len(text) <= _LONGEST:
+    if len(text) <= _MAX_LENGTH:
         text = canonical(text)
         for separator in _TO.finditer(text):
             yield text[: separator.start()], text[separator.end() :]
 
 
-def _first(text: str, last: dt.date, *, month_first: bool) -> dt.date | None:
+def _range_start(text: str, last: dt.date, *, month_first: bool) -> dt.date | None:
     """Return the start of a range, taking a missing month or year from its last day."""
     if (day := read_date(text, month_first=month_first)) is not None:
         return day
-    match = _BEGINS.fullmatch(text)
+    match = _DAY_AND_MONTH.fullmatch(text)
     month = month_of(match[2]) if match and match[2] else last.month
     if match is None or month is None:
         return None

@@ -7,25 +7,27 @@ from typing import Final
 
 from workflows.core.thai import tidy
 
-_OF_WORK: Final = "ปฏิบัติการ|ปฏิบัติงาน|ชำนาญการพิเศษ|ชำนาญการ|ชำนาญงาน|เชี่ยวชาญพิเศษ|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|ทักษะพิเศษ"
+_PROFESSIONAL_LEVELS: Final = (
+    "ปฏิบัติการ|ปฏิบัติงาน|ชำนาญการพิเศษ|ชำนาญการ|ชำนาญงาน|เชี่ยวชาญพิเศษ|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|ทักษะพิเศษ"
+)
 _GRADE: Final = "ต้น|กลาง|สูง"
 _SHORT: Final = "ปก|ชก|ชพ|ชช|ทว|ปง|ชง|อว|ทพ|อต|อส|บต|บส"
 _KIND: Final = r"(?:ประเภท\s*)?(?:(?:นัก)?(?:บริหาร|ปกครอง)|(?:ผู้)?อำนวยการ)(?:งาน\S+)?"
-_LEADS: Final = re.compile("(?:รอง)?ผู้ว่า|หัวหน้า|ผู้อำนวยการ|นายอำเภอ|ปลัดจังหวัด")
+_LEADING_POST: Final = re.compile("(?:รอง)?ผู้ว่า|หัวหน้า|ผู้อำนวยการ|นายอำเภอ|ปลัดจังหวัด")
 _ENDINGS: Final = tuple(
     re.compile(pattern)
     for pattern in (
         rf"\s*\(?\s*{_KIND}\s*(?:ระดับ)?\s*(?:{_GRADE})\s*\)?$",
-        rf"\s*\(?\s*ระดับ\s*(?:{_GRADE}|{_OF_WORK}|\d+)\s*\)?$",
-        rf"(?:\s+|\s*\()(?:{_GRADE}|{_OF_WORK}|(?:{_SHORT})\.?)\s*\)?$",
-        rf"(?<=จังหวัด)(?:{_GRADE})$|(?<!ผู้)(?<!ศูนย์)(?<!ห้อง)(?<!ชุด)(?:{_OF_WORK})$",
+        rf"\s*\(?\s*ระดับ\s*(?:{_GRADE}|{_PROFESSIONAL_LEVELS}|\d+)\s*\)?$",
+        rf"(?:\s+|\s*\()(?:{_GRADE}|{_PROFESSIONAL_LEVELS}|(?:{_SHORT})\.?)\s*\)?$",
+        rf"(?<=จังหวัด)(?:{_GRADE})$|(?<!ผู้)(?<!ศูนย์)(?<!ห้อง)(?<!ชุด)(?:{_PROFESSIONAL_LEVELS})$",
     )
 )
 """The patterns of a level at the end of a job title.
 
 Place names also end in ต้น, กลาง and สูง. Attached without a space, these words are levels only after จังหวัด….
 """
-_OF_PROVINCE: Final = re.compile(rf"(จังหวัด[ก-๙]+?)(?:{_GRADE})$")
+_GRADE_AFTER_PROVINCE: Final = re.compile(rf"(จังหวัด[ก-๙]+?)(?:{_GRADE})$")
 
 
 def with_level(position: str, level: str) -> str:
@@ -36,7 +38,7 @@ def with_level(position: str, level: str) -> str:
     level = tidy(level)
     if not position or not level or position.endswith(level):
         return position or level
-    is_one_word = re.fullmatch(_OF_WORK, level) and not _LEADS.match(position)
+    is_one_word = re.fullmatch(_PROFESSIONAL_LEVELS, level) and not _LEADING_POST.match(position)
     return f"{position}{'' if is_one_word else ' '}{level}"
 
 
@@ -46,4 +48,4 @@ def without_level(position: str) -> str:
         bare = ending.sub("", position)
         if bare and bare != position:
             return bare
-    return _OF_PROVINCE.sub(r"\1", position)
+    return _GRADE_AFTER_PROVINCE.sub(r"\1", position)

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from workflows.imports.readers.sheets import Scale, Value, rescaled
+from workflows.imports.readers.sheets import ScaledCell, Value, rescaled
 
 
 class ScaledNumber(float):
     """The number that a cell shows. It keeps its scale when a merged cell or a ditto mark repeats it."""
 
     __slots__ = ("scale",)
-    scale: Scale
+    scale: ScaledCell
 
 
-def with_scale(number: float, scale: Scale) -> ScaledNumber:
+def with_scale(number: float, scale: ScaledCell) -> ScaledNumber:
     """Return a shown number together with its scale."""
     scaled = ScaledNumber(number)
     scaled.scale = scale

@@ -7,22 +7,22 @@ from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
 from workflows.core.thai import canonical, whole_year
-from workflows.imports.readers.sheets import Value, narrow, shown
+from workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
 from workflows.imports.readers.values.dates import BUDDHIST_FROM
 
 _YEAR: Final = re.compile(
     r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE
 )
-CALLED: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
+YEAR_PREFIX: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
 """A pattern for the words that precede a year."""
-_WITHIN: Final = re.compile(
-    rf"(?:(?<!ข้าวนา)(?:{CALLED}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
-    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{CALLED}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
+_YEARS_IN_TEXT: Final = re.compile(
+    rf"(?:(?<!ข้าวนา)(?:{YEAR_PREFIX}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
+    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
     re.IGNORECASE,
 )
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
-_LONGEST: Final = 60
+_MAX_LENGTH: Final = 60
 _FIRST = 1900
 _LAST = 2199
 
@@ -32,8 +32,8 @@ def read_year(value: Value) -> int | None:
 
     A fiscal year is the year in which it ends. A two-digit year is in the Buddhist era.
     """
-    text = "".join(canonical(shown(value)).split())
-    match = _YEAR.fullmatch(text) if len(text) <= _LONGEST else None
+    text = "".join(canonical(format_cell_value(value)).split())
+    match = _YEAR.fullmatch(text) if len(text) <= _MAX_LENGTH else None
     if match is None:
         return None
     year = whole_year(int(match["year"]))
@@ -60,6 +60,6 @@ def split_years(text: str) -> tuple[list[int], str]:
         years.extend(range(first, max(first, last or first) + 1))
         return " "
 
-    text = _GROUPED.sub("", canonical(narrow(text)))
-    rest = _WITHIN.sub(collect_years, f"ปี{text}" if _SHORT.fullmatch(text) else text)
+    text = _GROUPED.sub("", canonical(normalize_full_width(text)))
+    rest = _YEARS_IN_TEXT.sub(collect_years, f"ปี{text}" if _SHORT.fullmatch(text) else text)
     return list(dict.fromkeys(years)), " ".join(rest.replace("( )", " ").split())

@@ -7,8 +7,8 @@ from typing import Final
 
 from workflows.imports.readers.figures import COMMON_WORDS, NUMBER, OF_PROVINCE, REMARK, YEAR, field_finder
 from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
-from workflows.imports.readers.tables import OF_YEAR, Table, find_tables, plain_heading
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, find_tables, plain_heading
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.vocabulary.budget_names import category_of
 
@@ -24,12 +24,12 @@ _OTHER_MONEY: Final = "other_money"
 _MONEY: Final = (
     "งบประมาณ|งบ|วงเงิน|จำนวนเงิน|ยอดเงิน|ยอด|เป็นเงิน|เงิน|จัดสรร|ร่าง|พรบ|พระราชบัญญัติ|รวม|amount|budget|total|allotment"
 )
-_BESIDE_MONEY: Final = (
+_MONEY_QUALIFIERS: Final = (
     r"ที่|ได้รับ|การ|ตาม|ตั้ง|อนุมัติ|รายจ่าย|ประจำ|ปี|พศ|fy|\d|ทั้งสิ้น|สุทธิ|หลังโอน|เปลี่ยนแปลง"
     r"|หน่วย|ล้าน|พัน|บาท|ลบ|ฯ|million|thousand|baht|thb"
 )
-_MONEY_WORDS: Final = rf"(?:{_MONEY}|{_BESIDE_MONEY})*+"
-_WORDS: Final = (
+_MONEY_WORDS: Final = rf"(?:{_MONEY}|{_MONEY_QUALIFIERS})*+"
+_HEADING_PATTERNS: Final = (
     *(
         field_and_pattern
         for field_and_pattern in COMMON_WORDS
@@ -50,31 +50,31 @@ _WORDS: Final = (
     (_OTHER_MONEY, r".{0,20}(?:คำขอ|เสนอขอ|ที่ขอ|เบิกจ่าย|การใช้จ่าย|คงเหลือ|ผูกพัน|ปรับลด|ปรับเพิ่ม).{0,24}"),
     (MONEY, rf"(?=.*(?:{_MONEY})){_MONEY_WORDS}|จำนวน(?:ล้าน|พัน)?บาท"),
 )
-_by_words: Final = field_finder(_WORDS)
+_match_heading: Final = field_finder(_HEADING_PATTERNS)
 _YEARS: Final = (range(2_000, 2_100), range(2_540, 2_640))
 _TOP_ROWS: Final = 10
 
 
 def field_of(heading: str) -> str | None:
     """Return the meaning of a plain heading. Requests, payments and commitments are not the budget."""
-    field = CATEGORY_MONEY if category_of(heading) else _by_words(heading)
+    field = CATEGORY_MONEY if category_of(heading) else _match_heading(heading)
     return None if field == _OTHER_MONEY else field
 
 
 def is_other_money(heading: str) -> bool:
     """Return whether a heading refers to requests, payments or commitments."""
-    return _by_words(plain_heading(heading)) == _OTHER_MONEY
+    return _match_heading(plain_heading(heading)) == _OTHER_MONEY
 
 
 def is_money(field: str | None) -> bool:
     """Return whether a column holds amounts."""
-    return field in (MONEY, CATEGORY_MONEY) or (field or "").startswith(OF_YEAR)
+    return field in (MONEY, CATEGORY_MONEY) or (field or "").startswith(YEAR_FIELD_PREFIX)
 
 
-def is_budget_extract(opened: Opened) -> bool:
+def is_budget_extract(opened: OpenedFile) -> bool:
     """Return whether a file lists lines by budget unit and expense category, which no project list does."""
     rows = (row for sheet in opened.sheets for row in sheet.rows[:_TOP_ROWS])
-    fields = ({field_of(plain_heading(shown(value)[:60])) for value in row.values} for row in rows)
+    fields = ({field_of(plain_heading(format_cell_value(value)[:60])) for value in row.values} for row in rows)
     return any({UNIT, CATEGORY, TEXT, MONEY} <= row_fields for row_fields in fields)
 
 
@@ -82,16 +82,16 @@ def _is_enough(fields: Collection[str]) -> bool:
     return (TEXT in fields or PROJECT in fields) and any(map(is_money, fields))
 
 
-def is_line(row: Row) -> bool:
+def is_budget_row(row: SheetRow) -> bool:
     """Return whether a row is data, because it has a figure other than a year or only a category name."""
     values = [value for value in row.values if value is not None]
     numbers = (int(number) for value in values if (number := read_number(value)) is not None)
-    is_category = len(values) == 1 and category_of(shown(values[0])) is not None
+    is_category = len(values) == 1 and category_of(format_cell_value(values[0])) is not None
     return is_category or any(all(number not in years for years in _YEARS) for number in numbers)
 
 
-def _detect(sheet: Sheet) -> list[Table]:
-    return find_tables(sheet, field_of, _is_enough, is_line)
+def _detect(sheet: Sheet) -> list[SheetTable]:
+    return find_tables(sheet, field_of, _is_enough, is_budget_row)
 
 
 TABLE_KIND: Final = TableKind(
@@ -101,5 +101,5 @@ TABLE_KIND: Final = TableKind(
     fields=(TEXT, MONEY, PROJECT, CATEGORY, CODE, UNIT, OFFICE, YEAR, NUMBER),
     required=TEXT,
     ignored=REMARK,
-    worded=(PROJECT,),
+    text_fields=(PROJECT,),
 )

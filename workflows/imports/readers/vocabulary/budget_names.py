@@ -15,7 +15,7 @@ CATEGORIES: Final = (CAPITAL, "งบดำเนินงาน", "งบรา
 _FOLDED: Final = str.maketrans("ำีึืู", "าิิิุ", "\u0e47\u0e48\u0e49\u0e4a\u0e4b\u0e4c\u0e4d")
 _PROVINCE = "จังหวัด"
 _CLUSTER = "กลุมจังหวัด"
-_LEAST_SIMILARITY: Final = 84
+_MIN_SIMILARITY: Final = 84
 
 
 def folded(text: str) -> str:
@@ -69,7 +69,7 @@ def units_named(text: str) -> frozenset[str]:
         list(units),
         scorer=fuzz.ratio,
         processor=lambda unit_name: unit_name[len(_PROVINCE) :],
-        score_cutoff=_LEAST_SIMILARITY,
+        score_cutoff=_MIN_SIMILARITY,
     )
     return frozenset(code for other, _score, _index in close for code in units[other])
 

@@ -9,13 +9,13 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.sheets import Row, Sheet, Value, shown
-from workflows.imports.readers.tables import Column, Table, plain_heading
-from workflows.imports.readers.values.dates import read_cell
+from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable, plain_heading
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.imports.readers.values.office_headings import is_office
-from workflows.imports.readers.values.periods import is_open
+from workflows.imports.readers.values.periods import is_open_ended
 
 NAME = "name"
 FIRST = "first"
@@ -32,7 +32,7 @@ START = "from"
 END = "to"
 PERIOD = "period"
 NUMBER = "number"
-TOLD_AS: Final = {
+REPORTED_AS: Final = {
     **dict.fromkeys((FIRST, LAST, NAME_POSITION), NAME),
     **dict.fromkeys((LEVEL, POSITION_UNIT), POSITION),
     GROUP: UNIT,
@@ -62,13 +62,13 @@ HEADINGS: Final = {
 TICKED: Final = {"position_tick": POSITION, "unit_tick": UNIT}
 """Tick columns, each with the field for which its heading is a value."""
 FIELDS: Final = (*HEADINGS, *TICKED)
-POST: Final = re.compile(
+JOB_TITLE_START: Final = re.compile(
     "นัก|หัวหน้า|ผู้|รอง|รักษา|ปฏิบัติหน้าที่|เจ้า|นาย|ปลัด|(?:อนุ)?กรรมการ|เลขา|ประธาน|ที่ปรึกษา|พนักงาน|นิติกร|วิศวกร|คณะทำงาน|สมาชิก"
 )
 """Matches the start of a job title."""
 _OTHER: Final = "other"
 
-_WORDS: Final = (  # The first match wins. Headings are compared without spaces and punctuation.
+_HEADING_RULES: Final = (  # The first match wins. Headings are compared without spaces and punctuation.
     (_OTHER, r"เลขที่ตำแหน่ง|ตำแหน่งเลขที่|ประเภท|เกิด|เงินเดือน|วุฒิ|หมายเหตุ|เกษียณ|อายุ|โทรสาร|ชื่อเล่น|ชื่อผู้ใช้"),
     (_OTHER, r"birth|salary|remark|note|username"),
     (NUMBER, r"^(?:ลำดับ(?:ที่)?|ที่|เลขที่|no|n)$"),
@@ -89,15 +89,15 @@ _WORDS: Final = (  # The first match wins. Headings are compared without spaces 
     (GROUP, r"^กลุ่ม|^ฝ่าย|^งาน$"),
     (UNIT, r"^(?:unit|office|department|agency|organi[sz]ation|division)"),
 )
-_KNOWN: Final = tuple((field, re.compile(pattern)) for field, pattern in _WORDS)
+_HEADING_PATTERNS: Final = tuple((field, re.compile(pattern)) for field, pattern in _HEADING_RULES)
 _TWO_NAMES: Final = re.compile(r"[ก-๙a-z]+\s+[ก-๙a-z]", re.IGNORECASE)
-_TRIED: Final = 200  # rows that are examined to infer a column's field
-_MOST_OF: Final = 0.5
+_SAMPLE_ROWS: Final = 200  # rows that are examined to infer a column's field
+_MAJORITY: Final = 0.5
 
 
 def field_of(heading: str) -> str | None:
     """Return the field that a normalised heading names, or None."""
-    field = next((field for field, pattern in _KNOWN if pattern.search(heading)), None)
+    field = next((field for field, pattern in _HEADING_PATTERNS if pattern.search(heading)), None)
     return None if field == _OTHER else field
 
 
@@ -106,16 +106,16 @@ def is_enough(fields: Collection[str]) -> bool:
     return bool({NAME, NAME_POSITION, FIRST} & set(fields)) and len(set(fields)) > 1
 
 
-def is_person(row: Row) -> bool:
+def is_person(row: SheetRow) -> bool:
     """Return whether a row describes a person, even if `ผู้ประสานงาน` or `สำนักงาน…` in it look like headings."""
-    texts = [text for value in row.values if (text := shown(value).strip())]
+    texts = [text for value in row.values if (text := format_cell_value(value).strip())]
     names = (name for title, name in map(split_title, texts) if title)
     if any(_TWO_NAMES.match(name) for name in names) or any(map(find_addresses, texts)):
         return True
     return len(texts) > 1 and texts[0].rstrip(".").isdecimal() and any(map(str.isalpha, texts[1]))
 
 
-def with_inferred_columns(table: Table) -> Table:
+def with_inferred_columns(table: SheetTable) -> SheetTable:
     """Refine the meaning of a table's columns by their neighbours and their cells."""
     table = _with_ticks(table)
     columns = {column.at: column for column in table.columns}
@@ -126,15 +126,15 @@ def with_inferred_columns(table: Table) -> Table:
         fields = {**dict.fromkeys(name_columns), name_columns[0]: FIRST, name_columns[1]: LAST}
     if not table.of_field(EMAIL):  # such as "ช่องทางติดต่อ"
         unavailable = {column.at for column in table.columns if column.field} | set(table.sheet.hidden_columns)
-        inferred = _fields_of(table.rows[:_TRIED])
+        inferred = _infer_fields(table.rows[:_SAMPLE_ROWS])
         fields |= {index: EMAIL for index, field in inferred.items() if field == EMAIL and index not in unavailable}
     columns |= {
-        index: replace(columns.get(index, Column(index, "", None)), field=field) for index, field in fields.items()
+        index: replace(columns.get(index, SheetColumn(index, "", None)), field=field) for index, field in fields.items()
     }
     return replace(table, columns=[columns[index] for index in sorted(columns)])
 
 
-def _with_ticks(table: Table) -> Table:
+def _with_ticks(table: SheetTable) -> SheetTable:
     """Find the tick columns of positions and offices. Their headings can be in a row below the others."""
     if not table.rows or not table.header_rows:
         return table
@@ -142,22 +142,26 @@ def _with_ticks(table: Table) -> Table:
     labels_below = (
         {}
         if is_person(first_row)
-        else {index: text for index, cell in enumerate(first_row.values) if (text := shown(cell).strip())}
+        else {index: text for index, cell in enumerate(first_row.values) if (text := format_cell_value(cell).strip())}
     )
     heading_labels = {column.at: column.levels[-1] for column in table.columns if column.levels}
     for options, skipped in ((labels_below, 1), (heading_labels, 0)):
-        rows = table.rows[skipped:_TRIED]
+        rows = table.rows[skipped:_SAMPLE_ROWS]
         ticks = {}
         has_marks = False
         for index, option in options.items():
             field: str | None = None
-            if POST.match(option):
+            if JOB_TITLE_START.match(option):
                 field = "position_tick"
             elif is_office(option):
                 field = "unit_tick"
-            texts = [shown(row.values[index]).strip() for row in rows if index < len(row.values)] if field else []
+            texts = (
+                [format_cell_value(row.values[index]).strip() for row in rows if index < len(row.values)]
+                if field
+                else []
+            )
             if field and option not in HEADINGS.values() and are_marks(texts):
-                ticks[index] = Column(
+                ticks[index] = SheetColumn(
                     index, option, field, is_hidden=index in table.sheet.hidden_columns, levels=(option,)
                 )
                 has_marks |= any(texts)
@@ -168,31 +172,36 @@ def _with_ticks(table: Table) -> Table:
     return table
 
 
-def by_content(sheet: Sheet) -> Table | None:
+def table_from_content(sheet: Sheet) -> SheetTable | None:
     """Return the table of a list without headings. Personal titles identify the names, and content the rest."""
     fields: dict[int, str] = {}
-    for index, field in _fields_of(sheet.rows[:_TRIED]).items():
+    for index, field in _infer_fields(sheet.rows[:_SAMPLE_ROWS]).items():
         if index not in sheet.hidden_columns and (field not in fields.values() or field == START):
             fields[index] = END if field == START and START in fields.values() else field
     if NAME not in fields.values() or len(fields) < len((NAME, POSITION)):
         return None
-    return Table(sheet=sheet, columns=[Column(index, "", field) for index, field in fields.items()], rows=sheet.rows)
+    return SheetTable(
+        sheet=sheet, columns=[SheetColumn(index, "", field) for index, field in fields.items()], rows=sheet.rows
+    )
 
 
-def _fields_of(rows: Sequence[Row]) -> dict[int, str]:
+def _infer_fields(rows: Sequence[SheetRow]) -> dict[int, str]:
     """Return the field of each column, inferred from its cells."""
     width = max((len(row.values) for row in rows), default=0)
     columns = ((index, [row.values[index] for row in rows if index < len(row.values)]) for index in range(width))
-    return {index: field for index, values in columns if (field := _field_of(values)) is not None}
+    return {index: field for index, values in columns if (field := _infer_field(values)) is not None}
 
 
-def _field_of(values: Sequence[Value]) -> str | None:
-    values = [value for value in values if not is_open(value)]
+def _infer_field(values: Sequence[Value]) -> str | None:
+    values = [value for value in values if not is_open_ended(value)]
     tests = (
-        (EMAIL, lambda value: bool(find_addresses(shown(value)))),
-        (NAME, lambda value: split_title(shown(value))[0] is not None),
-        (START, lambda value: isinstance(value, dt.date) or (isinstance(value, str) and read_cell(value) is not None)),
-        (UNIT, lambda value: is_office(shown(value))),
+        (EMAIL, lambda value: bool(find_addresses(format_cell_value(value)))),
+        (NAME, lambda value: split_title(format_cell_value(value))[0] is not None),
+        (
+            START,
+            lambda value: isinstance(value, dt.date) or (isinstance(value, str) and read_date_cell(value) is not None),
+        ),
+        (UNIT, lambda value: is_office(format_cell_value(value))),
         (POSITION, lambda value: isinstance(value, str) and any(char.isalpha() for char in value)),
     )
-    return next((field for field, fits in tests if values and sum(map(fits, values)) > _MOST_OF * len(values)), None)
+    return next((field for field, fits in tests if values and sum(map(fits, values)) > _MAJORITY * len(values)), None)

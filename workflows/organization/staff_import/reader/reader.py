@@ -14,7 +14,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Interpretation
@@ -23,16 +23,16 @@ from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, without_sheets
 from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
-from workflows.imports.readers.sheets import Opened, Sheet
-from workflows.imports.readers.tables import Table, find_tables
+from workflows.imports.readers.sheets import OpenedFile, Sheet
+from workflows.imports.readers.tables import SheetTable, find_tables
 from workflows.organization.staff_import.reader.headings import (
     FIELDS,
     NAME,
     REASON_HEADINGS,
-    by_content,
     field_of,
     is_enough,
     is_person,
+    table_from_content,
     with_inferred_columns,
 )
 from workflows.organization.staff_import.reader.records import StaffLine
@@ -40,31 +40,31 @@ from workflows.organization.staff_import.reader.rows import PeopleReader
 
 __all__ = ["StaffLine", "StaffList", "mask_staff", "read_staff"]
 
-_MOST_NAMESAKES: Final = 50  # the most lines with the same name that a line is compared with
-_COUNTED: Final = "คน|ราย|ท่าน|อัตรา|ตำแหน่ง|people|persons"
+_MAX_NAMESAKES: Final = 50  # the most lines with the same name that a line is compared with
+_HEADCOUNT_WORDS: Final = "คน|ราย|ท่าน|อัตรา|ตำแหน่ง|people|persons"
 
 
-def pairs(lines: Sequence[StaffLine]) -> Iterator[Finding]:
+def find_duplicate_lines(lines: Sequence[StaffLine]) -> Iterator[ReaderFinding]:
     """Yield a finding for each line that repeats an earlier one, or has another person's email address."""
     by_name: dict[str, list[StaffLine]] = {}
     by_email: dict[str, StaffLine] = {}
     for line in lines:
         name = canonical(line.name)
         namesakes = by_name.setdefault(name, [])
-        first = next((other for other in namesakes if _is_same(line, other)), None) if name else None
+        first = next((other for other in namesakes if _is_duplicate(line, other)), None) if name else None
         if first is not None:
-            yield Finding(code=Code.DUPLICATE, at=first.at, other=line.at)
-        if len(namesakes) < _MOST_NAMESAKES:
+            yield ReaderFinding(code=Code.DUPLICATE, at=first.at, other=line.at)
+        if len(namesakes) < _MAX_NAMESAKES:
             namesakes.append(line)
         if line.email is None:
             continue
         holder = by_email.setdefault(line.email, line)
         if canonical(holder.name) != name and name and holder.name:
-            code = Code.DUPLICATE if _is_slip(canonical(holder.name), name) else Code.SHARED_EMAIL
-            yield Finding(code=code, at=holder.at, other=line.at)
+            code = Code.DUPLICATE if _is_typo(canonical(holder.name), name) else Code.SHARED_EMAIL
+            yield ReaderFinding(code=code, at=holder.at, other=line.at)
 
 
-def _is_slip(name: str, other_name: str) -> bool:
+def _is_typo(name: str, other_name: str) -> bool:
     """Return whether two names with the same email address differ by only one character."""
     matching_length = sum(
         block.size for block in SequenceMatcher(None, name, other_name, autojunk=False).get_matching_blocks()
@@ -72,7 +72,7 @@ def _is_slip(name: str, other_name: str) -> bool:
     return max(len(name), len(other_name)) - matching_length <= 1
 
 
-def _is_same(line: StaffLine, other: StaffLine) -> bool:
+def _is_duplicate(line: StaffLine, other: StaffLine) -> bool:
     """Return whether two lines with the same name describe one person in one position at the same time."""
     field_pairs = ((line.email, other.email), (line.position, other.position), (line.unit, other.unit))
     if any(first and second and canonical(first) != canonical(second) for first, second in field_pairs):
@@ -87,11 +87,13 @@ class StaffList:
     """The lines that were read from a staff file, with the findings about them."""
 
     lines: Sequence[StaffLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
     interpretation: Interpretation = field(default_factory=Interpretation)
 
 
-def read_staff(content: bytes | Opened, *, province: str, name: str = "", choices: Choices | None = None) -> StaffList:
+def read_staff(
+    content: bytes | OpenedFile, *, province: str, name: str = "", choices: Choices | None = None
+) -> StaffList:
     """Read a list of staff.
 
     Args:
@@ -107,27 +109,27 @@ def read_staff(content: bytes | Opened, *, province: str, name: str = "", choice
     return StaffList(reading.lines, reading.findings, reading.interpretation)
 
 
-def mask_staff(opened: Opened) -> Opened:
+def mask_staff(opened: OpenedFile) -> OpenedFile:
     """Mask phone numbers, ID numbers and hidden columns. No choice changes what is masked."""
     return replace(opened, sheets=[mask_sheet(sheet, _tables_of(sheet)) for sheet in opened.sheets])
 
 
-def _holds_rejected_rows(table: Table) -> bool:
+def _holds_rejected_rows(table: SheetTable) -> bool:
     """Return whether a table holds rejected rows. These keep their original numbers, so gaps are expected."""
     return any(column.heading in REASON_HEADINGS.values() for column in table.columns)
 
 
-def _tables_of(sheet: Sheet) -> list[Table]:
-    tables = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [by_content(sheet)])
+def _tables_of(sheet: Sheet) -> list[SheetTable]:
+    tables = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [table_from_content(sheet)])
     return [*map(with_inferred_columns, tables)]
 
 
 _KIND: Final = TableKind(field_of=field_of, is_enough=is_enough, detect=_tables_of, fields=FIELDS, required=NAME)
 
 
-def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str) -> Reading[StaffLine]:
+def _read(opened: OpenedFile, interpreter: Interpreter, *, province: str, name: str) -> Reading[StaffLine]:
     lines: list[StaffLine] = []
-    findings: list[Finding] = []
+    findings: list[ReaderFinding] = []
     tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
     for sheet, tally in zip(opened.sheets, tallies, strict=True):
         tables = [without_chosen_numbers(table) for table in sheet_tables(sheet, interpreter, _KIND)]
@@ -135,10 +137,10 @@ def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str)
             reader = PeopleReader(table, tally)
             lines += reader.lines()
             findings += reader.findings
-        tally.check([table for table in tables if not _holds_rejected_rows(table)], _COUNTED)
+        tally.check([table for table in tables if not _holds_rejected_rows(table)], _HEADCOUNT_WORDS)
     check_grand_totals(interpreter, tallies)
     if not lines:
         raise no_table("people", [], name=name, province=province)
     repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)
     lines = [line for line in lines if line.at.sheet not in repeated]
-    return Reading(lines, [*without_sheets(findings, repeated), *pairs(lines)])
+    return Reading(lines, [*without_sheets(findings, repeated), *find_duplicate_lines(lines)])

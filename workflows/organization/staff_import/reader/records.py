@@ -6,14 +6,14 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StaffLine:
     """One person in one position."""
 
-    at: Place
+    at: RowLocation
     title: str | None
     """The personal title in full, such as นาย, นางสาว, ว่าที่ร้อยตรี or ดร. None if the list gives none."""
     name: str

@@ -17,19 +17,19 @@ from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
 from workflows.imports.readers.cells.ticks import several_answers, ticked
 from workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.hidden_data import columns_left_out, row_findings
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.pasted import counts
+from workflows.imports.readers.pasted import is_running_number
 from workflows.imports.readers.personal_numbers import find_number, mask_numbers, without_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import ERRORS, Row, Value, letters, shown
-from workflows.imports.readers.tables import Table, plain_heading
+from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow, Value, column_to_letters, format_cell_value
+from workflows.imports.readers.tables import SheetTable, plain_heading
 from workflows.imports.readers.values.converted_dates import with_restored_dates
 from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import ToldDate, read_cell
+from workflows.imports.readers.values.dates import PartialDate, read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import full_title, is_title, split_title
 from workflows.imports.readers.values.office_headings import (
@@ -39,33 +39,33 @@ from workflows.imports.readers.values.office_headings import (
     split_office,
     title_office,
 )
-from workflows.imports.readers.values.periods import is_dash, is_open, read_period
+from workflows.imports.readers.values.periods import is_dash, is_open_ended, read_period
 from workflows.imports.readers.values.person_names import is_vacant, people_in, split_name, split_position
 from workflows.imports.readers.values.position_levels import with_level
 from workflows.organization.staff_import.reader import headings as heads
 from workflows.organization.staff_import.reader.records import StaffLine
 
-_REST: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
+_CONTINUATION: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
 _HEAD_OF_AREA: Final = re.compile("(?<!พัฒนา)(?<!สำนักงาน)(?<!ราชการ)(?<!ประจำ)(?:จังหวัด|อำเภอ)")
 _UNFINISHED: Final = ("และ", "หรือ", "-", "–", "ถึง", "@")
 
-_QUOTED: Final = 80
-_OFTEN: Final = 0.25
+_MAX_QUOTE_LENGTH: Final = 80
+_FILL_DOWN_SHARE: Final = 0.25
 """If at least this share of rows has no office, each office is assumed to be typed once, above its staff."""
 
-Said = Mapping[str, Value]
+RowValues = Mapping[str, Value]
 """The cells of a row by field."""
-_ALL: Final = re.compile(r"(?:$|[\s\d:(]|ทั้ง|ทุก|จำนวน)")
+_TOTAL_OF_ALL: Final = re.compile(r"(?:$|[\s\d:(]|ทั้ง|ทุก|จำนวน)")
 _COUNT: Final = re.compile(r"[\d,.\s()%-]*(?:คน|ราย|อัตรา|ตำแหน่ง)?")
 
 
 class PeopleReader:
     """Reads the lines of one table, and collects the findings about them."""
 
-    def __init__(self, table: Table, tally: RowTally) -> None:
+    def __init__(self, table: SheetTable, tally: RowTally) -> None:
         date_columns = [index for field in (heads.START, heads.END, heads.PERIOD) for index in table.of_field(field)]
         table = with_restored_dates(table, date_columns, tally.interpreter)
-        left_out, findings = columns_left_out(table)
+        left_out, findings = find_skipped_columns(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
         self._table = table
@@ -78,21 +78,23 @@ class PeopleReader:
         self._ticks = {
             field: tick_columns for tick, field in heads.TICKED.items() if (tick_columns := table.of_field(tick))
         }
-        self._names = {index for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for index in self._at(field)}
+        self._name_columns = {
+            index for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for index in self._columns_of(field)
+        }
         self._headings = {column.at: column.heading for column in table.columns}
         for field, columns in self._fields.items():
             unclear_columns = (
                 index for index in columns if heads.field_of(plain_heading(self._headings.get(index, ""))) != field
             )
             self._headings |= dict.fromkeys(unclear_columns, heads.HEADINGS[field])
-        self._filled = filled_down(table.sheet)
+        self._merged_values = filled_down(table.sheet)
         self._dittos = Dittos()
         # Positions, offices and dates repeat in most rows.
         self._tidy = cache(tidy)
-        self._read_date = cache(read_cell)
+        self._read_date = cache(read_date_cell)
         self._with_level = cache(with_level)
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
-        self._office = self._office_of_all()
+        self._office = self._office_from_title()
         self._month_first = {
             self._field_at[index] for index in month_first_columns(table, date_columns, tally.interpreter)
         }
@@ -103,13 +105,13 @@ class PeopleReader:
         for record in self._records():
             if isinstance(record, str):
                 self._office = record
-            elif record_lines := list(self._lines_of(record, self._said(record), lines)):
+            elif record_lines := list(self._lines_of(record, self._values_by_field(record), lines)):
                 is_same_person = bool(lines) and lines[-1].name == record_lines[0].name
                 self._tally.count(record, len(record_lines), distinct=len(record_lines) - is_same_person)
                 lines += record_lines
             else:
                 self._tally.reject(record)
-        return [self._standing_alone(line) for line in self._with_sheet_office(self._with_offices(lines))]
+        return [self._with_inherited_cells(line) for line in self._with_sheet_office(self._with_offices(lines))]
 
     def _with_sheet_office(self, lines: list[StaffLine]) -> list[StaffLine]:
         """Propose the sheet's name as the office if nothing else names one."""
@@ -120,11 +122,11 @@ class PeopleReader:
         return [replace(line, unit=office or None) for line in lines]
 
     def _has_office_column(self) -> bool:
-        return bool(self._at(heads.UNIT) or self._at(heads.POSITION_UNIT)) or heads.UNIT in self._ticks
+        return bool(self._columns_of(heads.UNIT) or self._columns_of(heads.POSITION_UNIT)) or heads.UNIT in self._ticks
 
-    def _records(self) -> list[Row | str]:
+    def _records(self) -> list[SheetRow | str]:
         """Return one row for each record, and between them the offices that group headings name."""
-        records: list[Row | str] = []
+        records: list[SheetRow | str] = []
         is_signed = False
         next_number = 0
         hidden = self._sheet.hidden_columns
@@ -132,22 +134,22 @@ class PeopleReader:
             texts = {
                 index: text
                 for index, cell in enumerate(row.values)
-                if index not in hidden and (text := self._tidy(shown(cell)))
+                if index not in hidden and (text := self._tidy(format_cell_value(cell)))
             }
             cell_texts = list(texts.values())
             heading = None
             is_signed = is_signature(cell_texts, is_signed=is_signed) or (
-                is_signer(cell_texts) and self._names.isdisjoint(texts)
+                is_signer(cell_texts) and self._name_columns.isdisjoint(texts)
             )
             if cell_texts and is_total(cell_texts):
                 role = RowRole.TOTAL
             elif (
                 is_signed
                 or is_note(cell_texts)
-                or all(index in self._at(heads.NUMBER) and counts(texts[index]) for index in texts)
+                or all(index in self._columns_of(heads.NUMBER) and is_running_number(texts[index]) for index in texts)
             ):
                 role = RowRole.NOTE
-            elif row.number == next_number and (joined_row := self._joined(records[-1], row, texts)):
+            elif row.number == next_number and (joined_row := self._join_to_previous(records[-1], row, texts)):
                 records[-1] = joined_row
                 next_number += 1
                 continue
@@ -160,97 +162,105 @@ class PeopleReader:
                 next_number = row.number + 1
             elif role is RowRole.HEADING:
                 heading = heading or " ".join(cell_texts)
-                if (is_office(heading) or not self._at(heads.UNIT)) and (office := heading_office(heading)):
-                    records.append(self._without_numbers(Place(self._sheet.name, row.number), "unit", office))
+                if (is_office(heading) or not self._columns_of(heads.UNIT)) and (office := heading_office(heading)):
+                    records.append(self._without_numbers(RowLocation(self._sheet.name, row.number), "unit", office))
         return records
 
-    def _heading(self, row: Row, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
+    def _heading(self, row: SheetRow, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
         """Return a row's text if the row is a group heading, rather than another position of the person above."""
-        heading = group_heading(texts, self._names, self._at(heads.NUMBER))
-        if heading is None or any((row.number, index) in self._filled for index in self._names):
+        heading = group_heading(texts, self._name_columns, self._columns_of(heads.NUMBER))
+        if heading is None or any((row.number, index) in self._merged_values for index in self._name_columns):
             return None
-        is_position = follows_person and any(index and index in texts for index in self._at(heads.POSITION))
+        is_position = follows_person and any(index and index in texts for index in self._columns_of(heads.POSITION))
         return None if is_position and not (is_office(heading) or names_staff_category(heading)) else heading
 
-    def _joined(self, above: Row | str, row: Row, texts: Mapping[int, str]) -> Row | None:
+    def _join_to_previous(self, above: SheetRow | str, row: SheetRow, texts: Mapping[int, str]) -> SheetRow | None:
         """Return the previous record extended by this row, or None if the row does not continue it."""
-        number_column = next(iter(self._at(heads.NUMBER)), None)
+        number_column = next(iter(self._columns_of(heads.NUMBER)), None)
         if isinstance(above, str) or number_column in texts:
             return None
-        joined_row = joined(above, row, texts, self._field_at)
+        joined_row = join_rows(above, row, texts, self._field_at)
         if joined_row is None or not self._tally.may_join(row, number_column):
             return None
         self._tally.assign(row, RowRole.DATA)
-        at = Place(self._sheet.name, row.number)
-        other = Place(self._sheet.name, above.number)
-        self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
+        at = RowLocation(self._sheet.name, row.number)
+        other = RowLocation(self._sheet.name, above.number)
+        self.findings.append(ReaderFinding(code=Code.JOINED, at=at, other=other, kind="record"))
         return joined_row
 
-    def _at(self, field: str) -> Sequence[int]:
+    def _columns_of(self, field: str) -> Sequence[int]:
         return self._fields.get(field, ())
 
-    def _office_of_all(self) -> str | None:
+    def _office_from_title(self) -> str | None:
         """Return the office of a list that names it only in its title or sheet name."""
         if self._has_office_column():
             return None
         named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
         return decide_context(self._tally.interpreter, self._table, heads.UNIT, next(named, None)) or None
 
-    def _said(self, row: Row) -> Said:
+    def _values_by_field(self, row: SheetRow) -> RowValues:
         """Return a row's values by field, resolving merged cells and ditto marks."""
         row_values: dict[str, Value] = {}
         for field, columns in self._fields.items():
             for index in columns:
-                value = self._resolved[index] = self._meant(row, index)
-                if isinstance(value, str) and value in ERRORS:
+                value = self._resolved[index] = self._resolved_value(row, index)
+                if isinstance(value, str) and value in FORMULA_ERRORS:
                     if field == heads.NUMBER:
                         continue  # The running number is not needed.
-                    place = Place(self._sheet.name, row.number)
+                    place = RowLocation(self._sheet.name, row.number)
                     self.findings.append(
-                        Finding(code=Code.UNREADABLE, at=place, field=heads.TOLD_AS.get(field, field), text=value)
+                        ReaderFinding(
+                            code=Code.UNREADABLE, at=place, field=heads.REPORTED_AS.get(field, field), text=value
+                        )
                     )
-                elif value is not None and (index in self._names or not is_dash(value)):
+                elif value is not None and (index in self._name_columns or not is_dash(value)):
                     row_values.setdefault(field, value)
         for field, columns in self._ticks.items():
-            answers = ticked({self._headings[index]: shown(self._meant(row, index)) for index in columns})
+            answers = ticked(
+                {self._headings[index]: format_cell_value(self._resolved_value(row, index)) for index in columns}
+            )
             if len(answers) > 1:
-                self.findings.append(several_answers(Place(self._sheet.name, row.number), field, answers))
+                self.findings.append(several_answers(RowLocation(self._sheet.name, row.number), field, answers))
             elif answers:
                 row_values.setdefault(field, answers[0])
         return row_values
 
-    def _meant(self, row: Row, index: int) -> Value:
-        typed_value = self._own(row, index)
+    def _resolved_value(self, row: SheetRow, index: int) -> Value:
+        typed_value = self._typed_value(row, index)
         value = self._dittos.resolve(
-            index, self._filled.get((row.number, index)) if typed_value is None else typed_value
+            index, self._merged_values.get((row.number, index)) if typed_value is None else typed_value
         )
         return None if is_ditto(value) else value
 
-    def _lines_of(self, row: Row, row_values: Said, earlier_lines: Sequence[StaffLine]) -> Iterator[StaffLine]:
+    def _lines_of(
+        self, row: SheetRow, row_values: RowValues, earlier_lines: Sequence[StaffLine]
+    ) -> Iterator[StaffLine]:
         """Yield the people in a row. There is usually one, and none if the position is vacant."""
-        at = Place(self._sheet.name, row.number)
+        at = RowLocation(self._sheet.name, row.number)
         name = " ".join(
-            shown(row_values[field]) for field in (heads.NAME, heads.FIRST, heads.LAST) if row_values.get(field)
+            format_cell_value(row_values[field])
+            for field in (heads.NAME, heads.FIRST, heads.LAST)
+            if row_values.get(field)
         )
-        name = name or shown(row_values.get(heads.NAME_POSITION))
+        name = name or format_cell_value(row_values.get(heads.NAME_POSITION))
         if is_title(name):
-            self.findings.append(Finding(code=Code.MISSING, at=at, field="name"))
-            yield self._line(row, at, "", row_values)
+            self.findings.append(ReaderFinding(code=Code.MISSING, at=at, field="name"))
+            yield self._build_line(row, at, "", row_values)
         elif name and not is_vacant(name):
             people = people_in(name)
             for number, person in enumerate(people):
-                yield self._line(row, at, person, _of_person(row_values, number, len(people)))
-        elif row_values.get(heads.EMAIL) and find_addresses(shown(row_values[heads.EMAIL])):
-            self.findings.append(Finding(code=Code.MISSING, at=at, field="name"))
-            yield self._line(row, at, "", row_values)
+                yield self._build_line(row, at, person, _values_for_person(row_values, number, len(people)))
+        elif row_values.get(heads.EMAIL) and find_addresses(format_cell_value(row_values[heads.EMAIL])):
+            self.findings.append(ReaderFinding(code=Code.MISSING, at=at, field="name"))
+            yield self._build_line(row, at, "", row_values)
         elif (
             not name
             and earlier_lines
-            and self._at(heads.NUMBER)
+            and self._columns_of(heads.NUMBER)
             and not row_values.get(heads.NUMBER)
             and row_values.get(heads.POSITION)
         ):
-            further_position = self._line(row, at, "", row_values)  # the next position of the same person
+            further_position = self._build_line(row, at, "", row_values)  # the next position of the same person
             yield replace(
                 further_position,
                 title=earlier_lines[-1].title,
@@ -258,27 +268,29 @@ class PeopleReader:
                 email=earlier_lines[-1].email,
             )
         elif row_values.get(heads.POSITION):
-            self.findings.append(Finding(code=Code.VACANT, at=at, text=tidy(shown(row_values[heads.POSITION]))))
+            self.findings.append(
+                ReaderFinding(code=Code.VACANT, at=at, text=tidy(format_cell_value(row_values[heads.POSITION])))
+            )
         else:
-            text = shortened(" ".join(filter(None, self._cells(row).values())), _QUOTED)
-            self.findings.append(Finding(code=Code.ROW_UNUSED, at=at, text=text))
+            text = shortened(" ".join(filter(None, self._cells(row).values())), _MAX_QUOTE_LENGTH)
+            self.findings.append(ReaderFinding(code=Code.ROW_UNUSED, at=at, text=text))
 
-    def _line(self, row: Row, at: Place, name: str, row_values: Said) -> StaffLine:
+    def _build_line(self, row: SheetRow, at: RowLocation, name: str, row_values: RowValues) -> StaffLine:
         position = row_values.get(heads.POSITION)
         unit = row_values.get(heads.UNIT) or row_values.get(heads.GROUP)
-        if heads.NAME_POSITION in row_values or (position is None and not self._at(heads.POSITION)):
+        if heads.NAME_POSITION in row_values or (position is None and not self._columns_of(heads.POSITION)):
             name, trailing_position = split_position(name)
             position = position or trailing_position
         if heads.POSITION_UNIT in row_values:
-            position, unit = split_office(shown(row_values[heads.POSITION_UNIT]))
+            position, unit = split_office(format_cell_value(row_values[heads.POSITION_UNIT]))
         title, untitled_name = split_name(self._without_numbers(at, "name", without_stray_quote(name)))
         start, end = self._period(at, row_values)
         return StaffLine(
             at=at,
-            title=full_title(shown(row_values[heads.TITLE])) if row_values.get(heads.TITLE) else title,
+            title=full_title(format_cell_value(row_values[heads.TITLE])) if row_values.get(heads.TITLE) else title,
             name=untitled_name,
-            position=self._position(at, shown(position), shown(row_values.get(heads.LEVEL))),
-            unit=self._without_numbers(at, "unit", shown(unit)) or self._office,
+            position=self._position(at, format_cell_value(position), format_cell_value(row_values.get(heads.LEVEL))),
+            unit=self._without_numbers(at, "unit", format_cell_value(unit)) or self._office,
             email=self._email(at, row_values.get(heads.EMAIL)),
             start=start.first if start else None,
             end=end.last if end else None,
@@ -286,53 +298,59 @@ class PeopleReader:
             told={field: str(date) for field, date in (("from", start), ("to", end)) if date},
         )
 
-    def _position(self, at: Place, text: str, level: str) -> str | None:
+    def _position(self, at: RowLocation, text: str, level: str) -> str | None:
         return self._with_level(self._without_numbers(at, "position", text), level) or None
 
-    def _without_numbers(self, at: Place, field: str, text: str) -> str:
+    def _without_numbers(self, at: RowLocation, field: str, text: str) -> str:
         """Return a text on one line. A personal number in it, such as a phone number, is reported and removed."""
         personal_number = find_number(text)
         if personal_number is None:
             return self._tidy(text)
-        self.findings.append(Finding(code=Code.PERSONAL_DATA, at=at, field=field, kind=personal_number[0]))
+        self.findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=at, field=field, kind=personal_number[0]))
         return without_number(text, personal_number[1])
 
-    def _email(self, at: Place, value: Value) -> str | None:
-        addresses = find_addresses(shown(value))
-        if not addresses and not is_open(value):
-            self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="email", text=mask_numbers(shown(value))))
+    def _email(self, at: RowLocation, value: Value) -> str | None:
+        addresses = find_addresses(format_cell_value(value))
+        if not addresses and not is_open_ended(value):
+            self.findings.append(
+                ReaderFinding(code=Code.UNREADABLE, at=at, field="email", text=mask_numbers(format_cell_value(value)))
+            )
         return addresses[0] if addresses else None
 
-    def _period(self, at: Place, row_values: Said) -> tuple[ToldDate | None, ToldDate | None]:
+    def _period(self, at: RowLocation, row_values: RowValues) -> tuple[PartialDate | None, PartialDate | None]:
         start = self._date(at, "from", row_values.get(heads.START))
         end = self._date(at, "to", row_values.get(heads.END))
         period = row_values.get(heads.PERIOD)
-        if start is None and end is None and not is_open(period):
+        if start is None and end is None and not is_open_ended(period):
             dates = read_period(period, month_first=heads.PERIOD in self._month_first)
             if dates is None:
-                self.findings.append(Finding(code=Code.UNREADABLE, at=at, field="from", text=shown(period)))
+                self.findings.append(
+                    ReaderFinding(code=Code.UNREADABLE, at=at, field="from", text=format_cell_value(period))
+                )
             start, end = dates or (None, None)
         if start and end and end.last < start.first:
-            self.findings.append(Finding(code=Code.PERIOD_REVERSED, at=at))
+            self.findings.append(ReaderFinding(code=Code.PERIOD_REVERSED, at=at))
         return start, end
 
-    def _date(self, at: Place, field: str, value: Value) -> ToldDate | None:
+    def _date(self, at: RowLocation, field: str, value: Value) -> PartialDate | None:
         date = self._read_date(value, month_first=field in self._month_first) if value is not None else None
-        if date is None and not is_open(value):
-            self.findings.append(Finding(code=Code.UNREADABLE, at=at, field=field, text=shown(value)))
+        if date is None and not is_open_ended(value):
+            self.findings.append(ReaderFinding(code=Code.UNREADABLE, at=at, field=field, text=format_cell_value(value)))
         return date
 
-    def _cells(self, row: Row) -> Mapping[str, str]:
+    def _cells(self, row: SheetRow) -> Mapping[str, str]:
         """Return a row's cells by heading, with personal numbers masked and excluded columns omitted."""
         cells: dict[str, str] = {}
         for index in range(max(len(row.values), *(index + 1 for index in self._headings))):
             value = self._resolved.get(index, row.values[index] if index < len(row.values) else None)
             if index not in self._left_out and (index in self._headings or value is not None):
-                heading = self._headings.get(index) or letters(index)
-                cells[f"{heading} ({letters(index)})" if heading in cells else heading] = mask_numbers(shown(value))
+                heading = self._headings.get(index) or column_to_letters(index)
+                cells[f"{heading} ({column_to_letters(index)})" if heading in cells else heading] = mask_numbers(
+                    format_cell_value(value)
+                )
         return cells
 
-    def _standing_alone(self, line: StaffLine) -> StaffLine:
+    def _with_inherited_cells(self, line: StaffLine) -> StaffLine:
         """Copy the values that a line inherits from rows above into its cells, so that it is complete if rejected."""
         cells = dict(line.cells)
         name = f"{line.title or ''}{line.name}" if line.name else ""
@@ -341,7 +359,7 @@ class PeopleReader:
             ((heads.NAME, heads.FIRST, heads.NAME_POSITION), name),
             ((heads.EMAIL,), line.email),
         ):
-            headings = [self._headings[index] for field in fields for index in self._at(field)]
+            headings = [self._headings[index] for field in fields for index in self._columns_of(field)]
             if text and not any(cells.get(heading) for heading in headings):
                 cells[next(iter(headings), heads.HEADINGS[fields[0]])] = text
         return replace(line, cells=cells) if cells != line.cells else line
@@ -351,11 +369,18 @@ class PeopleReader:
         if heads.UNIT in self._ticks:
             return list(lines)
         typed = [
-            next((shown(self._own(row, index)) for index in self._at(heads.UNIT) if self._own(row, index)), None)
+            next(
+                (
+                    format_cell_value(self._typed_value(row, index))
+                    for index in self._columns_of(heads.UNIT)
+                    if self._typed_value(row, index)
+                ),
+                None,
+            )
             for row in self._table.rows
         ]
         repeats_office = any(office is not None and office == next_office for office, next_office in pairwise(typed))
-        if repeats_office or not lines or lines[0].unit is None or typed.count(None) < _OFTEN * len(typed):
+        if repeats_office or not lines or lines[0].unit is None or typed.count(None) < _FILL_DOWN_SHARE * len(typed):
             return list(lines)
         filled: list[StaffLine] = []
         for line in lines:
@@ -363,20 +388,23 @@ class PeopleReader:
         return filled
 
     @staticmethod
-    def _own(row: Row, index: int) -> Value:
+    def _typed_value(row: SheetRow, index: int) -> Value:
         value = row.values[index] if index < len(row.values) else None
         return None if isinstance(value, str) and not value.strip() else value
 
 
-def _of_person(row_values: Said, number: int, count: int) -> Said:
+def _values_for_person(row_values: RowValues, number: int, count: int) -> RowValues:
     """Return one person's values from a row of several people. A cell with one text line per person is split."""
     if count == 1:
         return row_values
-    lines = {field: [line for line in shown(value).splitlines() if line.strip()] for field, value in row_values.items()}
+    lines = {
+        field: [line for line in format_cell_value(value).splitlines() if line.strip()]
+        for field, value in row_values.items()
+    }
     return {field: lines[field][number] if len(lines[field]) == count else value for field, value in row_values.items()}
 
 
-def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, str]) -> Row | None:
+def join_rows(above: SheetRow, row: SheetRow, texts: Mapping[int, str], fields: Mapping[int, str]) -> SheetRow | None:
     """Return the row `above` completed by the next row, or None unless each of that row's `texts` continues it."""
     values = [*above.values, *[None] * (len(row.values) - len(above.values))]
     if any(names_staff_category(text) for text in texts.values()):
@@ -385,7 +413,7 @@ def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, 
         field == heads.NUMBER and index < len(values) and values[index] for index, field in fields.items()
     )
     for index, text in texts.items():
-        before = shown(values[index]).strip()
+        before = format_cell_value(values[index]).strip()
         field = fields.get(index)
         if is_ditto(text) or is_ditto(before) or field in {heads.NUMBER, heads.TITLE, heads.FIRST}:
             return None
@@ -399,7 +427,7 @@ def joined(above: Row, row: Row, texts: Mapping[int, str], fields: Mapping[int, 
         if separator is None:
             return None
         values[index] = f"{before}{separator}{text}" if before else row.values[index]
-    return Row(above.number, values)
+    return SheetRow(above.number, values)
 
 
 def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: bool) -> str | None:
@@ -415,17 +443,17 @@ def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: 
     if not has_position:
         return None
     if split_position(before)[1]:
-        return "" if _REST.match(text) else None
-    return "\n" if heads.POST.match(text) or text.startswith("ตำแหน่ง") or "จังหวัด" in text else None
+        return "" if _CONTINUATION.match(text) else None
+    return "\n" if heads.JOB_TITLE_START.match(text) or text.startswith("ตำแหน่ง") or "จังหวัด" in text else None
 
 
 def _separator(field: str | None, before: str, text: str, *, is_numbered: bool) -> str | None:
     """Return the separator with which `text` continues the cell above, or None if it does not."""
-    is_continuation = before.endswith(_UNFINISHED) or _REST.match(text) is not None
+    is_continuation = before.endswith(_UNFINISHED) or _CONTINUATION.match(text) is not None
     if field == heads.POSITION_UNIT and not is_continuation and is_office(text):
         return None if "\n" in before else "\n"
     if field in {heads.POSITION, heads.POSITION_UNIT, heads.LEVEL}:
-        is_another = heads.POST.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
+        is_another = heads.JOB_TITLE_START.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
         return "" if is_continuation or (is_numbered and not is_another) else None
     if field in {heads.UNIT, heads.GROUP}:
         return "" if is_continuation or (is_numbered and not is_office(text)) else None
@@ -440,7 +468,7 @@ def is_total(texts: Sequence[str]) -> bool:
     if match is None or any(_COUNT.fullmatch(canonical(text)) is None for text in texts[1:]):
         return False
     subject = match["of"]
-    return subject is None or _ALL.match(subject) is not None or is_office(subject)
+    return subject is None or _TOTAL_OF_ALL.match(subject) is not None or is_office(subject)
 
 
 def names_staff_category(text: str) -> bool:

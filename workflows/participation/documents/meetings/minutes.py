@@ -12,13 +12,13 @@ from workflows.core.calendar import day_of
 from workflows.organization.positions.capacities import names_of
 from workflows.organization.units import get_unit
 from workflows.participation.committees.minutes_format import MinutesFormat
-from workflows.participation.committees.models import AgendaSection, Item, Meeting, Member
+from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Member
 from workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
 from workflows.participation.committees.seats import committee_name
-from workflows.plans.documents.print_orders import CODE
-from workflows.plans.documents.rendering.style import Digits, Style
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.documents.print_orders import CODE_LENGTH
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
+from workflows.plans.handover.shown_content import parse_shown_editions
 
 HEADINGS: Final = {
     AgendaSection.ANNOUNCEMENTS: "เรื่องที่ประธานแจ้งให้ที่ประชุมทราบ",
@@ -30,53 +30,57 @@ HEADINGS: Final = {
 _BLANK: Final = "." * 50
 
 
-def minutes(session: Session, meeting: Meeting, today: dt.date, minutes_format: MinutesFormat) -> Report:
+def build_minutes(session: Session, meeting: Meeting, today: dt.date, minutes_format: MinutesFormat) -> PrintableReport:
     """Return the minutes, which are marked as a draft until they are signed."""
-    blocks = [*_attendance(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
-    blocks += _agenda(meeting, minutes_format)
+    blocks = [*_attendance_blocks(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
+    blocks += _agenda_blocks(meeting, minutes_format)
     ends = f"{meeting.ends:%H.%M}" if meeting.ends else "." * 15
     names = names_of(session, [meeting.recorded_by, meeting.signed_by])
     blocks += [Heading(f"เลิกประชุมเวลา {ends} น."), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
     blocks.append(f"ผู้ตรวจรายงานการประชุม: {names.get(meeting.signed_by, _BLANK)}")
     if meeting.signed_at:
-        blocks.append(f"ลงนามในระบบเมื่อวันที่ {_day(day_of(meeting.signed_at))} รหัส {meeting.sha256[:CODE]}")
+        blocks.append(f"ลงนามในระบบเมื่อวันที่ {_format_day(day_of(meeting.signed_at))} รหัส {meeting.sha256[:CODE_LENGTH]}")
     title = f"รายงานการประชุม {committee_name(meeting.unit)} ครั้งที่ {meeting.number}"
-    when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
+    when = f"วันที่ {_format_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
     subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
-    return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.sha256, provisional=True)
+    return PrintableReport(
+        title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.sha256, provisional=True
+    )
 
 
-def introduction(item: Item, minutes_format: MinutesFormat) -> Iterator[str]:
+def introduce_item(item: AgendaItem, minutes_format: MinutesFormat) -> Iterator[str]:
     """Yield an item's summary and the edition that was presented to the committee."""
     yield from filter(None, item.summary.splitlines())
-    for shown in read_shown(item.shown):
-        yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {minutes_format.codes.get(shown.hash, shown.hash[:CODE])}"
+    for shown in parse_shown_editions(item.shown):
+        yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {minutes_format.codes.get(shown.hash, shown.hash[:CODE_LENGTH])}"
     if item.revised:
         yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
 
 
-def _agenda(meeting: Meeting, minutes_format: MinutesFormat) -> Iterator[Block]:
+def _agenda_blocks(meeting: Meeting, minutes_format: MinutesFormat) -> Iterator[Block]:
     for section, heading in HEADINGS.items():
         yield Heading(f"ระเบียบวาระที่ {section} {heading}")
         if not (items := meeting.items_in(section)):
             yield "ไม่มี"
         for item in items:
             yield Heading(f"{meeting.number_of(item)} {item.title}")
-            yield from (*introduction(item, minutes_format), *_proceedings(meeting, item))
+            yield from (*introduce_item(item, minutes_format), *_describe_proceedings(meeting, item))
 
 
-def _attendance(meeting: Meeting) -> Iterator[Block]:
-    columns = [Column("ที่", 6), Column("ตำแหน่ง", 40), Column("ชื่อ", 30), Column("หมายเหตุ", 24)]
+def _attendance_blocks(meeting: Meeting) -> Iterator[Block]:
+    columns = [ReportColumn("ที่", 6), ReportColumn("ตำแหน่ง", 40), ReportColumn("ชื่อ", 30), ReportColumn("หมายเหตุ", 24)]
     for heading, absent in (("ผู้มาประชุม", False), ("ผู้ไม่มาประชุม", True)):
         if members := [member for member in meeting.members if (member.presence == Presence.ABSENT) == absent]:
             yield Heading(heading)
-            yield Grid(columns, [[number, *_member(meeting, member)] for number, member in enumerate(members, 1)])
+            yield ReportTable(
+                columns, [[number, *_member_cells(meeting, member)] for number, member in enumerate(members, 1)]
+            )
     if meeting.guests:
         yield Heading("ผู้เข้าร่วมประชุม")
         yield from filter(None, meeting.guests.splitlines())
 
 
-def _member(meeting: Meeting, member: Member) -> list[str]:
+def _member_cells(meeting: Meeting, member: Member) -> list[str]:
     remarks = {
         "ประธานในที่ประชุม": member.seat == meeting.chair,
         "ผู้แทน": bool(member.representative),
@@ -85,30 +89,30 @@ def _member(meeting: Meeting, member: Member) -> list[str]:
     return [member.title, member.representative or member.holder, " ".join(filter(remarks.get, remarks))]
 
 
-def _proceedings(meeting: Meeting, item: Item) -> Iterator[str]:
+def _describe_proceedings(meeting: Meeting, item: AgendaItem) -> Iterator[str]:
     labels = {member.seat: member.label for member in meeting.members}
     if item.recused:
         yield f"กรรมการที่มีส่วนได้เสียและไม่ร่วมพิจารณา: {', '.join(labels[seat] for seat in item.recused)}"
     if item.chair not in {0, meeting.chair}:
         yield f"ประธานในวาระนี้: {labels[item.chair]}"
-    yield _quorum(meeting.quorum(item))
+    yield _describe_quorum(meeting.quorum(item))
     if item.discussion:
         yield from filter(None, f"สรุปการอภิปราย: {item.discussion}".splitlines())
     if resolution := item.resolution:
         label, *remarks = resolution.wording.splitlines()
-        yield from (f"มติที่ประชุม: {label} {_votes(resolution.votes)}", *filter(None, remarks))
+        yield from (f"มติที่ประชุม: {label} {_describe_votes(resolution.votes)}", *filter(None, remarks))
     else:
         yield "ที่ประชุมไม่ได้ลงมติในวาระนี้"
     if item.dissent:
         yield from filter(None, f"ความเห็นแย้ง: {item.dissent}".splitlines())
 
 
-def _quorum(quorum: Quorum) -> str:
+def _describe_quorum(quorum: Quorum) -> str:
     counted = f"กรรมการร่วมพิจารณา {len(quorum.voters)} คน จาก {quorum.members} คน (ต้องมีอย่างน้อย {quorum.needed} คน)"
     return f"{counted} {'ครบองค์ประชุม' if quorum.is_met else 'ไม่ครบองค์ประชุม'}"
 
 
-def _votes(votes: Votes | None) -> str:
+def _describe_votes(votes: Votes | None) -> str:
     if votes is None:
         return "โดยไม่มีผู้คัดค้าน"
     totals = f"ด้วยคะแนน {votes.in_favour} ต่อ {votes.against} เสียง งดออกเสียง {votes.abstained} เสียง"
@@ -117,5 +121,5 @@ def _votes(votes: Votes | None) -> str:
     return totals
 
 
-def _day(day: dt.date) -> str:
-    return Style(digits=Digits.ARABIC).day(day)
+def _format_day(day: dt.date) -> str:
+    return DocumentStyle(digits=Digits.ARABIC).day(day)

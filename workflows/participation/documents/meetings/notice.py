@@ -9,17 +9,22 @@ from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
-from workflows.participation.committees.models import Meeting, Stage
+from workflows.participation.committees.models import Meeting, MeetingStage
 from workflows.participation.committees.permissions import head_of, secretary_of
 from workflows.participation.documents.meetings.minutes import HEADINGS
 from workflows.plans.documents.form_versions import style_in_force
-from workflows.plans.documents.official_letters.context import BODIES, day_words, time_words, when_words
-from workflows.plans.documents.official_letters.facts import number_of, signatory
+from workflows.plans.documents.official_letters.context import (
+    BODIES,
+    format_date_or_blank,
+    format_meeting_time,
+    format_time_or_blank,
+)
+from workflows.plans.documents.official_letters.facts import format_letter_number, signatory
 from workflows.plans.documents.official_letters.letterheads import unit_letterhead
 from workflows.plans.documents.official_letters.printing import LetterOrder
-from workflows.plans.documents.rendering.letter_kinds import LetterKind, Said
-from workflows.plans.documents.rendering.letter_layout import Facts
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
+from workflows.plans.documents.rendering.letter_layout import LetterFacts
+from workflows.plans.documents.rendering.style import DocumentStyle
 
 
 def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
@@ -29,44 +34,44 @@ def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
     """
     session = read.session
     unit = meeting.unit
-    is_cancelled = meeting.stage == Stage.CANCELLED
+    is_cancelled = meeting.stage == MeetingStage.CANCELLED
     ended_at = read.instances.get(meeting.instance_id).ended_at
     as_of = ended_at or read.now
     year = fiscal_year(meeting.day)
     dated = day_of(as_of) if is_cancelled else meeting.called_on
     letterhead = unit_letterhead(session, unit, as_of)
     signer, post = signatory(read, head_of(unit), letterhead, as_of)
-    placeholders: Said = {
+    placeholders: FieldValues = {
         "เจ้าของแผน": get_unit(session, unit).name_th,
         "ปีงบประมาณ": str(year),
         "คณะกรรมการ": BODIES[split_group(secretary_of(unit))[0]],
-        "เลขที่": number_of("", letterhead.prefix, is_circular=True),
-        "วันที่": day_words(dated),
+        "เลขที่": format_letter_number("", letterhead.prefix, is_circular=True),
+        "วันที่": format_date_or_blank(dated),
         "ส่วนราชการ": letterhead.address,
         "เจ้าของเรื่อง": letterhead.owner,
         "ติดต่อ": letterhead.contact,
         "ผู้ลงนาม": signer,
         "ตำแหน่ง": post,
         "ครั้งที่": meeting.number,
-        "วันประชุม": day_words(meeting.day),
-        "เวลาประชุม": time_words(meeting.starts),
-        "วันและเวลา": when_words(meeting.day, meeting.starts),
-        "วันประชุมเดิม": day_words(meeting.postponed_from) if meeting.postponed_from else "",
+        "วันประชุม": format_date_or_blank(meeting.day),
+        "เวลาประชุม": format_time_or_blank(meeting.starts),
+        "วันและเวลา": format_meeting_time(meeting.day, meeting.starts),
+        "วันประชุมเดิม": format_date_or_blank(meeting.postponed_from) if meeting.postponed_from else "",
         "สถานที่": meeting.place,
         "เหตุผล": meeting.reason.removeprefix("เนื่องจาก").strip(),
     }
-    facts = Facts(
+    facts = LetterFacts(
         kind=LetterKind.COMMITTEE_CANCELLATION if is_cancelled else LetterKind.COMMITTEE_NOTICE,
         said=placeholders,
-        rows=[{"ลำดับ": number, "เรื่อง": title} for number, title in _agenda(meeting)],
+        rows=[{"ลำดับ": number, "เรื่อง": title} for number, title in _agenda_rows(meeting)],
         day=dated or day_of(as_of),
-        is_draft=meeting.stage == Stage.DRAFT,
+        is_draft=meeting.stage == MeetingStage.DRAFT,
         emblem=letterhead.emblem,
     )
-    return LetterOrder(facts, [style_in_force(session, unit, year), Style()], letterhead.id)
+    return LetterOrder(facts, [style_in_force(session, unit, year), DocumentStyle()], letterhead.id)
 
 
-def _agenda(meeting: Meeting) -> Iterator[tuple[str, str]]:
+def _agenda_rows(meeting: Meeting) -> Iterator[tuple[str, str]]:
     for section, heading in HEADINGS.items():
         yield str(section), heading
         yield from ((meeting.number_of(item), item.title) for item in meeting.items_in(section))

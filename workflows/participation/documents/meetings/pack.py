@@ -15,18 +15,18 @@ from workflows.core.files.integrity import is_intact
 from workflows.core.files.limits import MEGABYTE
 from workflows.core.files.store import FileStore
 from workflows.core.jobs.queue import Progress
-from workflows.participation.committees.models import Item
-from workflows.plans.documents.book_jobs import book_manuscript, kept_book
+from workflows.participation.committees.models import AgendaItem
+from workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
 from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.queries import paper_or_manuscript
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.queries import stored_document_or_manuscript
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.digits import report_in_digits
-from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition
-from workflows.plans.editions.printed_documents import stand_ins
-from workflows.plans.editions.submission_package import kept_with
-from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.editions.printed_documents import find_substituted_roles
+from workflows.plans.editions.submission_package import plan_level_files
+from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import PlanFile
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole
 
@@ -38,7 +38,7 @@ MAX_PAGES: Final = 5000
 
 
 @dataclass(frozen=True, slots=True)
-class Enclosure:
+class PackDocument:
     """A document in a pack, whose PDF is loaded after the database session has closed.
 
     `load` returns empty bytes if the document has no PDF.
@@ -49,33 +49,35 @@ class Enclosure:
 
 
 @dataclass(frozen=True, slots=True)
-class Section:
+class PackSection:
     """A cover page and the documents behind it."""
 
     bookmark: str
-    cover: Report
-    enclosures: Sequence[Enclosure] = ()
-    style: Style = field(default_factory=Style)
+    cover: PrintableReport
+    attachments: Sequence[PackDocument] = ()
+    style: DocumentStyle = field(default_factory=DocumentStyle)
 
 
 def edition_documents(
-    session: Session, item: Item, store: FileStore, *, site: str, now: dt.datetime
-) -> Iterator[Enclosure]:
+    session: Session, item: AgendaItem, store: FileStore, *, site: str, now: dt.datetime
+) -> Iterator[PackDocument]:
     """Yield the documents of an item's edition, without withheld files and lists of people."""
-    for shown in read_shown(item.shown):
+    for shown in parse_shown_editions(item.shown):
         document = get_document(session, shown.plan_key)
         edition = get_edition(session, document, shown.edition)
-        for file in (*files_of(session, edition), *kept_with(session, document)):
+        for file in (*files_of(session, edition), *plan_level_files(session, document)):
             if file.role == FileRole.CONTENT:
-                stored_book = kept_book(session, file, BookFormat.PDF) if edition.state != EditionState.DRAFT else None
-                load = partial(bytes, stored_book) if stored_book else _printer(session, file, store, site, now)
-                yield Enclosure(document.title, load)
+                stored_book = (
+                    read_stored_book(session, file, BookFormat.PDF) if edition.state != EditionState.DRAFT else None
+                )
+                load = partial(bytes, stored_book) if stored_book else _content_printer(session, file, store, site, now)
+                yield PackDocument(document.title, load)
             elif file.role not in NAMING_PEOPLE and not file.withheld:
                 fits = file.media_type == "application/pdf" and file.size <= MAX_BYTES
-                yield Enclosure(file.name, partial(_stored, store, file.sha256) if fits else bytes)
+                yield PackDocument(file.name, partial(_read_stored_file, store, file.sha256) if fits else bytes)
 
 
-def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
+def build_pack(notice: bytes, sections: Sequence[PackSection], progress: Progress) -> tuple[bytes, list[str]]:
     """Return the pack, and the names of the documents that were omitted as unreadable or too large."""
     from pypdf import PdfWriter
 
@@ -89,9 +91,9 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
         progress.report(done, len(sections))
         start = len(writer.pages)
         lines = []
-        for document in section.enclosures:
+        for document in section.attachments:
             body = document.load()
-            if size + len(body) <= MAX_BYTES and (pages := _append(writer, body)):
+            if size + len(body) <= MAX_BYTES and (pages := _append_pdf(writer, body)):
                 size += len(body)
                 lines.append(f"เอกสารแนบ: {document.name} ({pages} หน้า)")
             else:
@@ -107,7 +109,7 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
     return output.getvalue(), omitted
 
 
-def _append(writer: PdfWriter, body: bytes) -> int:
+def _append_pdf(writer: PdfWriter, body: bytes) -> int:
     """Append a whole document or none of it, and return the number of pages added."""
     from pypdf import PdfReader
 
@@ -144,17 +146,19 @@ def _drop_signatures(reader: PdfReader) -> None:
                 annotations.remove(reference)
 
 
-def _stored(store: FileStore, sha256: str) -> bytes:
+def _read_stored_file(store: FileStore, sha256: str) -> bytes:
     if not is_intact(store, sha256):
         return b""
     with store.open(sha256) as source:
         return source.read()
 
 
-def _printer(session: Session, file: PlanFile, store: FileStore, site: str, now: dt.datetime) -> Callable[[], bytes]:
+def _content_printer(
+    session: Session, file: PlanFile, store: FileStore, site: str, now: dt.datetime
+) -> Callable[[], bytes]:
     """Return a function that prints the content as a plan book, or as official forms if it has no chapters."""
-    if FileRole.PLAN in stand_ins(session, [file]).get(file.id, ()):
+    if FileRole.PLAN in find_substituted_roles(session, [file]).get(file.id, ()):
         book = book_manuscript(session, file, site=site, now=now)
         return lambda: book.print_book(lambda _version, _error: None, files=store)[0][BookFormat.PDF]
-    forms = paper_or_manuscript(session, file, Format.PDF, site=site, now=now)
+    forms = stored_document_or_manuscript(session, file, Format.PDF, site=site, now=now)
     return lambda: forms if isinstance(forms, bytes) else forms.print(Format.PDF)[0]

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import InstanceState, Prepared, Task
-from workflows.core.database.handler_context import Acting
+from workflows.core.database.handler_context import ActorContext
 from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.core.jobs.scheduled import TimedDuty
@@ -21,25 +21,25 @@ from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.errors import GroupChanged
-from workflows.participation.opinions.listing import WAITS
+from workflows.participation.opinions.listing import AWAITS_ANSWER
 from workflows.participation.opinions.models import OpinionAssignment
-from workflows.participation.opinions.rounds import Round, begin_work, note, round_of
-from workflows.plans.content.assignments.assign_parts import offices_to_ask
-from workflows.plans.content.assignments.submit_parts import tell_of_part
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action, round_of
+from workflows.plans.content.assignments.assign_parts import assignable_offices
+from workflows.plans.content.assignments.submit_parts import notify_about_part
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Consultation, OpinionGroup
-from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_BATCH: Final = 20
+_BATCH_SIZE: Final = 20
 _SUBJECT: Final = "ความเห็นต่อร่างแผน"
-_TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกเรื่องที่มอบหมายคืน"
-_GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
-_OVER: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
-_OVER_SINCE: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
+_WITHDRAWN_REASON: Final = "ผู้จัดทำแผนเรียกเรื่องที่มอบหมายคืน"
+_REASSIGNED_REASON: Final = "ผู้จัดทำแผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
+_ROUND_ENDED_REASON: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
+_ROUND_ENDED_AT: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
 ANSWER: Final = Action("opinions.answer", "answer_groups")
 _ANSWERS: Final = Reason(
     Ground.RECORD,
@@ -66,7 +66,7 @@ class GroupsUnanswered(DomainError):
 
 
 @dataclass(frozen=True, slots=True)
-class Owner:
+class AssignedOffice:
     """An office to which groups of a round are assigned."""
 
     name: str
@@ -75,37 +75,41 @@ class Owner:
     unanswered: int
 
 
-def owners_of(read: UnitOfWork, round_: Round) -> dict[str, Owner]:
+def assigned_offices(read: UnitOfWork, round_: Round) -> dict[str, AssignedOffice]:
     """Return the offices to which groups are assigned, by position."""
     conditions = (OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
-    counts = select(OpinionGroup.owner, func.count(), func.count().filter(WAITS)).where(*conditions)
+    counts = select(OpinionGroup.owner, func.count(), func.count().filter(AWAITS_ANSWER)).where(*conditions)
     return {
-        position: Owner(_name_of(read.session, position), _task_of(read, round_.id, position), groups, unanswered)
+        position: AssignedOffice(
+            _office_name(read.session, position), _open_answer_task(read, round_.id, position), groups, unanswered
+        )
         for position, groups, unanswered in read.session.execute(counts.group_by(OpinionGroup.owner)).all()
     }
 
 
-def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: dt.date, request: str = "") -> None:
+def assign_group(
+    uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: dt.date, request: str = ""
+) -> None:
     """Assign a group to an office. The due date applies to all of that office's groups.
 
-    The errors of `begin_work` can also be raised.
+    The errors of `lock_round_for_editing` can also be raised.
 
     Raises:
-        GivingRefused: The position is not in `offices_to_ask`, the due date has passed, or the answers are closed.
+        GivingRefused: The position is not in `assignable_offices`, the due date has passed, or the answers are closed.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     session = uow.session
     document = round_.document
     group = get_group(session, round_, group_id)
-    if not round_.takes_opinions or position not in offices_to_ask(session, document.unit, uow.now):
+    if not round_.takes_opinions or position not in assignable_offices(session, document.unit, uow.now):
         raise GivingRefused(field="position")
     if due < as_day(uow.now):
         raise GivingRefused(field="due")
     if group.owner != position:
         group.owner = position
-        note(uow, round_, "given", count=0, text=_name_of(session, position), group_id=group.id)
+        record_action(uow, round_, "given", count=0, text=_office_name(session, position), group_id=group.id)
         end_idle_tasks(uow, round_)
-    task = _task_of(uow, round_.id, position)
+    task = _open_answer_task(uow, round_.id, position)
     current_variables = uow.tasks.get(task.id).variables if task else {}
     earlier_notes = str(current_variables.get("request", ""))
     new_note = f"{STAFF.mask(group.topic)}: {request}" if request else ""
@@ -114,26 +118,28 @@ def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: d
     if request_variables.items() <= current_variables.items():
         return
     if old_assignment := session.get(OpinionAssignment, (round_.id, position)):
-        _end(uow, old_assignment, _GIVEN_ANEW)
+        _end_assignment(uow, old_assignment, _REASSIGNED_REASON)
     assignment = OpinionAssignment(consultation_id=round_.id, position=position)
     variables = {"plan": document.plan_key, "round": round_.key, **request_variables}
     OFFICE_ANSWERS.start(uow, assignment, document.unit, _SUBJECT, variables)
 
 
-def take_back(uow: UnitOfWork, round_: Round, group_id: int, *, position: str | None = None) -> None:
+def unassign_group(uow: UnitOfWork, round_: Round, group_id: int, *, position: str | None = None) -> None:
     """Return a group to the drafters, with any answer that the office has written.
 
-    The errors of `begin_work` can also be raised.
+    The errors of `lock_round_for_editing` can also be raised.
 
     Raises:
         GroupChanged: The group is assigned to an office other than `position`.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)
     if group.owner:
         if position and position != group.owner:
             raise GroupChanged
-        note(uow, round_, "taken_back", count=0, text=_name_of(uow.session, group.owner), group_id=group.id)
+        record_action(
+            uow, round_, "taken_back", count=0, text=_office_name(uow.session, group.owner), group_id=group.id
+        )
         group.owner = ""
         end_idle_tasks(uow, round_)
 
@@ -144,7 +150,7 @@ def end_idle_tasks(uow: UnitOfWork, round_: Round) -> None:
     owners = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
     assignments = select(OpinionAssignment).filter_by(consultation_id=round_.id)
     for assignment in uow.session.scalars(assignments.where(OpinionAssignment.position.not_in(owners))).all():
-        _end(uow, assignment, _TAKEN_BACK)
+        _end_assignment(uow, assignment, _WITHDRAWN_REASON)
 
 
 def mark_stopped_rounds(session: Session, event: object, now: dt.datetime) -> None:
@@ -156,7 +162,7 @@ def mark_stopped_rounds(session: Session, event: object, now: dt.datetime) -> No
         )
 
 
-def _take_answers(acting: Acting, assignment: OpinionAssignment, event: engine.events.TaskCompleted) -> None:
+def _accept_answers(acting: ActorContext, assignment: OpinionAssignment, event: engine.events.TaskCompleted) -> None:
     """Accept an office's answers, unassign its unanswered groups and notify the drafters.
 
     Raises:
@@ -166,19 +172,25 @@ def _take_answers(acting: Acting, assignment: OpinionAssignment, event: engine.e
     round_ = round_of(session, assignment.consultation_id)
     reason = str(event.variables.get("comment") or "").strip()
     office_groups = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=assignment.position)
-    unanswered = len(session.scalars(office_groups.where(WAITS).values(owner="").returning(OpinionGroup.id)).all())
+    unanswered = len(
+        session.scalars(office_groups.where(AWAITS_ANSWER).values(owner="").returning(OpinionGroup.id)).all()
+    )
     if unanswered and not (reason and event.variables.get("gives_back")):
         raise GroupsUnanswered(count=unanswered)
     facts = {
-        "office": _name_of(session, assignment.position),
+        "office": _office_name(session, assignment.position),
         "reason": reason,
         "round": round_.key,
         "left": str(unanswered),
     }
-    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=assignment.run, now=acting.now)
+    notify_about_part(
+        session, round_.document, drafters_of(round_.document), facts, instance_id=assignment.run, now=acting.now
+    )
 
 
-def _forget(acting: Acting, assignment: OpinionAssignment, event: engine.events.InstanceEnded) -> None:
+def _delete_completed_assignment(
+    acting: ActorContext, assignment: OpinionAssignment, event: engine.events.InstanceEnded
+) -> None:
     if event.state == InstanceState.COMPLETED:  # The code that cancels an instance deletes the row itself.
         acting.session.delete(assignment)
 
@@ -186,8 +198,8 @@ def _forget(acting: Acting, assignment: OpinionAssignment, event: engine.events.
 OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
     single_task(ANSWERS_OF_AN_OFFICE, ANSWER, _ANSWERS, FixedRole(ANSWER, _OFFICE)),
     OpinionAssignment.run,
-    {ANSWER: Effects(completed=_take_answers)},
-    ended=_forget,
+    {ANSWER: ActionEffects(completed=_accept_answers)},
+    ended=_delete_completed_assignment,
 )
 
 
@@ -197,27 +209,27 @@ class TasksOfEndedRounds(TimedDuty):
     A job is needed because the step that closes the answers cannot end other process instances.
     """
 
-    next_due = Prepared(select(func.min(_OVER_SINCE).label("due")).join_from(OpinionAssignment, Consultation))
+    next_due = Prepared(select(func.min(_ROUND_ENDED_AT).label("due")).join_from(OpinionAssignment, Consultation))
 
     def run(self, uow: UnitOfWork) -> int:
         """End one batch of assignments, and return their number."""
-        query = select(OpinionAssignment).join(Consultation).where(_OVER_SINCE.is_not(None)).limit(_BATCH)
+        query = select(OpinionAssignment).join(Consultation).where(_ROUND_ENDED_AT.is_not(None)).limit(_BATCH_SIZE)
         assignments = uow.session.scalars(query.with_for_update(of=OpinionAssignment, skip_locked=True)).all()
         for assignment in assignments:
-            _end(uow, assignment, _OVER)
+            _end_assignment(uow, assignment, _ROUND_ENDED_REASON)
         return len(assignments)
 
 
-def _name_of(session: Session, position: str) -> str:
+def _office_name(session: Session, position: str) -> str:
     return get_unit(session, split_group(position)[1]).name_th
 
 
-def _task_of(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
+def _open_answer_task(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
     assignment = read.session.get(OpinionAssignment, (consultation_id, position))
     return OFFICE_ANSWERS.open_task(read, assignment, ANSWER) if assignment else None
 
 
-def _end(uow: UnitOfWork, assignment: OpinionAssignment, reason: str) -> None:
+def _end_assignment(uow: UnitOfWork, assignment: OpinionAssignment, reason: str) -> None:
     OFFICE_ANSWERS.stop(uow, assignment, reason)
     uow.session.delete(assignment)
     uow.session.flush()

@@ -11,18 +11,18 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_thai_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import canonical, tidy
-from workflows.participation.opinions.public_queries import passages_of, places_in_words
+from workflows.participation.opinions.public_queries import format_places, passages_of
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project
 from workflows.plans.content.objects.tree import Content
 
 BASELINE: Final = "ค่าฐาน"
 _PARAGRAPH: Final = "ข้อความ"
-_SIMILAR: Final = 0.8  # A new line that is this similar to a removed line counts as restoring it.
+_MIN_SIMILARITY: Final = 0.8  # A new line that is this similar to a removed line counts as restoring it.
 
-Lines = Mapping[str, Sequence[str]]
+LinesByLabel = Mapping[str, Sequence[str]]
 
 
-class Line(NamedTuple):
+class ChangedLine(NamedTuple):
     """The old and the new text of a line. `was` is empty for an added line, and `now` for a removed line."""
 
     label: str
@@ -30,15 +30,15 @@ class Line(NamedTuple):
     now: str
 
 
-def changed_lines(old: Content | None, new: Content | None, uid: str) -> list[Line]:
+def changed_lines(old: Content | None, new: Content | None, uid: str) -> list[ChangedLine]:
     """Return the changed lines of an object, including the parts of a project.
 
     Differences in spacing, or between Thai and Arabic digits, are ignored.
     """
-    return differences(lines_of(old, uid), lines_of(new, uid))
+    return diff_lines(lines_of(old, uid), lines_of(new, uid))
 
 
-def differences(old: Lines, new: Lines) -> list[Line]:
+def diff_lines(old: LinesByLabel, new: LinesByLabel) -> list[ChangedLine]:
     """Return the lines that differ between two versions of an object."""
     changes = []
     for label in {**new, **old}:
@@ -49,14 +49,15 @@ def differences(old: Lines, new: Lines) -> list[Line]:
         for tag, start, end, to_start, to_end in SequenceMatcher(None, old_texts, new_texts).get_opcodes():
             if tag != "equal":
                 changes += [
-                    Line(label, *pair) for pair in zip_longest(before[start:end], after[to_start:to_end], fillvalue="")
+                    ChangedLine(label, *pair)
+                    for pair in zip_longest(before[start:end], after[to_start:to_end], fillvalue="")
                 ]
     return changes
 
 
-def lost_lines(consulted: Lines, promised: Lines, later: Lines) -> list[Line]:
+def lost_lines(consulted: LinesByLabel, promised: LinesByLabel, later: LinesByLabel) -> list[ChangedLine]:
     """Return the changes from `promised` to `later` that undo or alter a change from `consulted` to `promised`."""
-    promises = differences(consulted, promised)
+    promises = diff_lines(consulted, promised)
 
     def added_occurrences(label: str, text: str) -> int:
         promised_count, later_count = (
@@ -64,7 +65,7 @@ def lost_lines(consulted: Lines, promised: Lines, later: Lines) -> list[Line]:
         )
         return later_count - promised_count
 
-    def undoes(change: Line, promise: Line) -> bool:
+    def undoes(change: ChangedLine, promise: ChangedLine) -> bool:
         if (
             promise.now
             and _normalised(change.was) == _normalised(promise.now)
@@ -75,9 +76,9 @@ def lost_lines(consulted: Lines, promised: Lines, later: Lines) -> list[Line]:
             return False
         if promise.now or change.was:
             return _normalised(change.now) == _normalised(promise.was)
-        return change.label not in promised or SequenceMatcher(None, promise.was, change.now).ratio() >= _SIMILAR
+        return change.label not in promised or SequenceMatcher(None, promise.was, change.now).ratio() >= _MIN_SIMILARITY
 
-    changes = differences(promised, later)
+    changes = diff_lines(promised, later)
     return [
         change
         for change in changes
@@ -85,22 +86,22 @@ def lost_lines(consulted: Lines, promised: Lines, later: Lines) -> list[Line]:
     ]
 
 
-def money_line(year: int, satang: int) -> Line:
+def money_line(year: int, satang: int) -> ChangedLine:
     """Return the line for a project's budget in one year."""
-    return Line(f"งบประมาณปี {to_buddhist_year(year)}", "", format_thai_baht(satang) if satang else "")
+    return ChangedLine(f"งบประมาณปี {to_buddhist_year(year)}", "", format_thai_baht(satang) if satang else "")
 
 
-def lines_of(content: Content | None, uid: str) -> Lines:
+def lines_of(content: Content | None, uid: str) -> LinesByLabel:
     """Return the public lines of an object by label. An object that is absent has none."""
     if content is None or uid not in content.items:
         return {}
     body = content.items[uid].body
-    labelled_texts = [("ชื่อ", body.called), *_facts(body), *((_PARAGRAPH, text) for text in passages_of(body))]
+    labelled_texts = [("ชื่อ", body.called), *_labelled_fields(body), *((_PARAGRAPH, text) for text in passages_of(body))]
     if isinstance(body, Project | Activity):
         years = (money_line(year, satang) for year, satang in content.money(uid).items())
         labelled_texts += [(line.label, line.now) for line in years if line.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
         for part in content.within(uid)[1:]:
-            facts = (f"{label} {text}" for label, text in _facts(part.body) if text)
+            facts = (f"{label} {text}" for label, text in _labelled_fields(part.body) if text)
             satang = sum(content.money(part.uid).values())
             description = " · ".join(
                 filter(None, [part.body.called, *facts, format_thai_baht(satang) if satang else ""])
@@ -117,7 +118,7 @@ def _normalised(text: str) -> str:
     return canonical(text).replace(" ", "")
 
 
-def _facts(body: Body) -> Iterator[tuple[str, str]]:
+def _labelled_fields(body: Body) -> Iterator[tuple[str, str]]:
     if isinstance(body, Issue | Project):
         yield "วัตถุประสงค์", body.objectives
     if isinstance(body, Project):
@@ -128,10 +129,10 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
             "–".join(str(to_buddhist_year(year)) for year in dict.fromkeys((body.first_year, body.last_year)) if year),
         )
     if isinstance(body, Project | Activity):
-        yield "พื้นที่", places_in_words(body.places)
+        yield "พื้นที่", format_places(body.places)
         yield "หน่วยงาน", ", ".join(party.name for party in body.parties if party.name)
     elif isinstance(body, Need):
-        yield "พื้นที่", places_in_words([body.place] if body.place else [])
+        yield "พื้นที่", format_places([body.place] if body.place else [])
         yield "ลำดับความเร่งด่วน", str(body.urgency or "")
     elif isinstance(body, Indicator):
         yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))

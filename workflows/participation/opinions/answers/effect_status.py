@@ -18,20 +18,26 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.thai import canonical
-from workflows.participation.opinions.answers.changed_lines import Line, differences, lines_of, lost_lines, money_line
-from workflows.participation.opinions.answers.effects import Drafts
+from workflows.participation.opinions.answers.changed_lines import (
+    ChangedLine,
+    diff_lines,
+    lines_of,
+    lost_lines,
+    money_line,
+)
+from workflows.participation.opinions.answers.effects import ConsultationDiff
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.public_queries import approved_edition, sealed_hash
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.live.withdrawals import measures_in
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document, Effect, Observation, OpinionGroup
 from workflows.plans.states import EffectKind, ObservationState
 
 
-class Standing(StrEnum):
+class EffectState(StrEnum):
     """The state of a promised change in a particular edition."""
 
     STANDS = "stands"
@@ -47,10 +53,10 @@ class Standing(StrEnum):
     ANSWERED = "answered"
 
 
-_LOST: Final = frozenset({Standing.REVERTED, Standing.ALTERED, Standing.GONE, Standing.REINSTATED})
-_Finding = tuple[Standing, Sequence[Line]]
+_LOST: Final = frozenset({EffectState.REVERTED, EffectState.ALTERED, EffectState.GONE, EffectState.REINSTATED})
+_Comparison = tuple[EffectState, Sequence[ChangedLine]]
 # Sealed editions never change, and three large ones do not fit in the content cache. The weight is roughly in bytes.
-_findings: Final = Cache[tuple[object, ...], _Finding](
+_comparison_cache: Final = Cache[tuple[object, ...], _Comparison](
     4_000_000, weigh=lambda comparison: 500 + 2 * len(str(comparison[1]))
 )
 
@@ -59,10 +65,10 @@ _findings: Final = Cache[tuple[object, ...], _Finding](
 class EffectStatus:
     """The status of an effect in one edition."""
 
-    standing: Standing
+    state: EffectState
     edition: int
     is_approved: bool
-    lines: Sequence[Line] = ()  # `was` is what the answer promised, `now` what the edition says.
+    lines: Sequence[ChangedLine] = ()  # `was` is what the answer promised, `now` what the edition says.
     loss: str = ""  # A hash that identifies how the effect was lost. It is empty unless the effect is lost.
     reason: str = ""
 
@@ -74,7 +80,7 @@ class EffectStatus:
 
 def current_edition(session: Session, document: Document) -> int | None:
     """Return the edition that public pages report on: the approved one, or else the one submitted last."""
-    return approved_edition(session, document) or sent_last(session, document)
+    return approved_edition(session, document) or last_submitted_number(session, document)
 
 
 class EffectCheck:
@@ -85,8 +91,8 @@ class EffectCheck:
         self._round = round_
         self.edition = edition or current_edition(session, round_.document) or 0
         self._is_approved = self.edition == approved_edition(session, round_.document)
-        self._published = Drafts(session, round_)
-        self._checked = Drafts(session, round_, self.edition)
+        self._published = ConsultationDiff(session, round_)
+        self._checked = ConsultationDiff(session, round_, self.edition)
 
     def status_of(self, effect: Effect) -> EffectStatus | None:
         """Return the status of a published effect, or None while there is nothing to add to the published answer."""
@@ -96,7 +102,9 @@ class EffectCheck:
             loss = hashlib.sha256(orjson.dumps([state, [line.now for line in lines]])).hexdigest()
             return replace(status, loss=loss, reason=self._reasons.get((effect.id, loss), ""))
         is_newer = self.edition != self._published.edition and effect.kind != EffectKind.OBSERVATION
-        return status if self._is_approved or is_newer or state in {Standing.UNCHANGED, Standing.PRESENT} else None
+        return (
+            status if self._is_approved or is_newer or state in {EffectState.UNCHANGED, EffectState.PRESENT} else None
+        )
 
     @cached_property
     def _reasons(self) -> dict[tuple[int, str], str]:
@@ -104,7 +112,7 @@ class EffectCheck:
         return {(reason.effect_id, reason.loss): reason.text for reason in self._session.scalars(query)}
 
     @cached_property
-    def _answered(self) -> set[int]:
+    def _answered_effect_ids(self) -> set[int]:
         query = select(Effect.id).join(OpinionGroup).filter_by(consultation_id=self._round.id)
         query = query.join(Observation, Observation.id == Effect.observation_id)
         return set(self._session.scalars(query.where(Observation.state == ObservationState.CLOSED)))
@@ -127,65 +135,65 @@ class EffectCheck:
             return None
         return None if promised is None or checked is None else (consulted, promised, checked)
 
-    def _compare(self, effect: Effect) -> _Finding:
+    def _compare(self, effect: Effect) -> _Comparison:
         if effect.kind == EffectKind.OBSERVATION:
-            return Standing.ANSWERED if effect.id in self._answered else Standing.AWAITED, ()
+            return EffectState.ANSWERED if effect.id in self._answered_effect_ids else EffectState.AWAITED, ()
         if effect.kind == EffectKind.BOOK:
             return self._compare_books(), ()
         state, lines = self._compare_contents(effect)
-        return Standing.PRESENT if state is Standing.STANDS and self._hashes[0] is None else state, lines
+        return EffectState.PRESENT if state is EffectState.STANDS and self._hashes[0] is None else state, lines
 
-    def _compare_contents(self, effect: Effect) -> _Finding:
+    def _compare_contents(self, effect: Effect) -> _Comparison:
         if effect.kind == EffectKind.CHANGED and self.edition == self._published.edition:
-            return Standing.STANDS, ()
+            return EffectState.STANDS, ()
         key = (self._hashes, effect.kind, effect.uid, effect.year)
-        if cached := _findings.get(key):
+        if cached := _comparison_cache.get(key):
             return cached
         if self._contents is None:
             is_consulted_edition = self.edition == self._round.consultation.edition_number != self._published.edition
-            return Standing.REVERTED if is_consulted_edition else Standing.OTHER_BOOK, ()
+            return EffectState.REVERTED if is_consulted_edition else EffectState.OTHER_BOOK, ()
         comparison = _compare_object(effect, *self._contents)
         uid = effect.uid or ""
         may_be_withdrawn = measures_in(
             content.items[uid] for content in self._contents if content and uid in content.items
         )
         if not self._checked.is_unsent and not may_be_withdrawn:
-            _findings.put(key, comparison)
+            _comparison_cache.put(key, comparison)
         return comparison
 
-    def _compare_books(self) -> Standing:
+    def _compare_books(self) -> EffectState:
         consulted, promised = self._published.books
         checked = self._checked.books[1]
         if promised - consulted <= checked:
-            return Standing.SAME_BOOK
+            return EffectState.SAME_BOOK
         replaced = consulted - promised
         is_reverted = checked == consulted or (bool(replaced) and replaced <= checked)
-        return Standing.REVERTED if is_reverted else Standing.OTHER_BOOK
+        return EffectState.REVERTED if is_reverted else EffectState.OTHER_BOOK
 
 
-def _compare_object(effect: Effect, consulted: Content | None, promised: Content, checked: Content) -> _Finding:
+def _compare_object(effect: Effect, consulted: Content | None, promised: Content, checked: Content) -> _Comparison:
     uid = effect.uid or ""
-    checked_uid = _counterpart(uid, consulted, promised, checked)
+    checked_uid = _find_counterpart(uid, consulted, promised, checked)
     if uid not in promised.items:
-        return Standing.REINSTATED if checked_uid else Standing.STANDS, ()
+        return EffectState.REINSTATED if checked_uid else EffectState.STANDS, ()
     if checked_uid is None:
-        return Standing.GONE, ()
+        return EffectState.GONE, ()
     before = lines_of(consulted, uid)
     after = lines_of(promised, uid)
     current = lines_of(checked, checked_uid)
     if effect.kind == EffectKind.PROJECT:
         label = money_line(effect.year or 0, 0).label
         before, after, current = ({label: lines.get(label, [])} for lines in (before, after, current))
-        lost = differences(after, current)
+        lost = diff_lines(after, current)
     else:
         lost = lost_lines(before, after, current)
-    if not differences(before, current):
-        undone = differences(after, current)
-        return Standing.REVERTED if undone else Standing.UNCHANGED, undone
-    return Standing.ALTERED if lost else Standing.STANDS, lost
+    if not diff_lines(before, current):
+        undone = diff_lines(after, current)
+        return EffectState.REVERTED if undone else EffectState.UNCHANGED, undone
+    return EffectState.ALTERED if lost else EffectState.STANDS, lost
 
 
-def _counterpart(uid: str, consulted: Content | None, promised: Content, checked: Content) -> str | None:
+def _find_counterpart(uid: str, consulted: Content | None, promised: Content, checked: Content) -> str | None:
     """Find an object in the checked edition, also if it was deleted and entered again under the same name."""
     if uid in checked.items:
         return uid

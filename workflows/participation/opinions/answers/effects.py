@@ -15,11 +15,11 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
-from workflows.participation.opinions.answers.changed_lines import Line, changed_lines, money_line
+from workflows.participation.opinions.answers.changed_lines import ChangedLine, changed_lines, money_line
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.errors import AnswersFinal, EffectsMissing
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
-from workflows.plans.consultation.consultations import NEEDS_EFFECT, TAKEN
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, NEEDS_EFFECT
 from workflows.plans.content.diff.comparison import changes_between
 from workflows.plans.content.live.resolving import resolve_content
 from workflows.plans.content.objects.kinds import Project
@@ -33,8 +33,8 @@ from workflows.plans.states import EditionState, EffectKind, FileRole
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_TEXT: Final = 1000
-_MOST: Final = 20
+MAX_EFFECT_LENGTH: Final = 1000
+_MAX_EFFECTS_PER_GROUP: Final = 20
 
 
 class EffectRefused(DomainError):
@@ -50,15 +50,15 @@ class EffectOutdated(EffectRefused):
 
 
 @dataclass(frozen=True, slots=True)
-class Proof:
+class EffectProof:
     """A confirmed effect, with the changed lines that show it."""
 
     kind: str
     name: str  # the name of the changed object, or the drafters' description
-    lines: Sequence[Line] = ()
+    lines: Sequence[ChangedLine] = ()
 
 
-class Drafts:
+class ConsultationDiff:
     """A comparison of the edition under consultation with a later edition. Both are loaded lazily."""
 
     def __init__(self, session: Session, round_: Round, edition: int | None = None) -> None:
@@ -72,15 +72,15 @@ class Drafts:
         newest = last.number if last else None
         self._session = session
         self._document = round_.document
-        self._heard = consultation.edition_number
-        default_edition = (consultation.amended_number or self._heard) if round_.is_final else newest
+        self._consulted_edition = consultation.edition_number
+        default_edition = (consultation.amended_number or self._consulted_edition) if round_.is_final else newest
         self.edition = edition or default_edition
         self.is_unsent = last is not None and last.number == self.edition and last.state == EditionState.DRAFT
 
     @cached_property
     def old(self) -> Content | None:
         """The content of the consulted edition, if it was written in the application."""
-        return find_sealed(self._session, self._document, self._heard)
+        return find_sealed(self._session, self._document, self._consulted_edition)
 
     @cached_property
     def new(self) -> Content | None:
@@ -97,7 +97,8 @@ class Drafts:
             Edition.document_id == self._document.id, PlanFile.role.in_((FileRole.PLAN, FileRole.FORMS))
         )
         old_hashes, new_hashes = (
-            set(self._session.scalars(files.where(Edition.number == number))) for number in (self._heard, self.edition)
+            set(self._session.scalars(files.where(Edition.number == number)))
+            for number in (self._consulted_edition, self.edition)
         )
         return old_hashes, new_hashes
 
@@ -107,14 +108,14 @@ class Drafts:
         old_hashes, new_hashes = self.books
         return bool(new_hashes - old_hashes)
 
-    def changed(self) -> dict[str, Proof]:
+    def changed(self) -> dict[str, EffectProof]:
         """Return the objects in which a line differs, by uid."""
-        if self.new is None or self.edition == self._heard:
+        if self.new is None or self.edition == self._consulted_edition:
             return {}
         uids = (change.item.uid for change in changes_between(self.old or Content(self.new.frame, ()), self.new))
-        return {uid: proof for uid in uids if (proof := self._of_change(uid))}
+        return {uid: proof for uid in uids if (proof := self._proof_of_change(uid))}
 
-    def changed_budgets(self, uid: str) -> dict[int, Line]:
+    def changed_budgets(self, uid: str) -> dict[int, ChangedLine]:
         """Return a project's budgets that differ from the consulted edition, by year."""
         old_budgets, new_budgets = (
             content.money(uid) if content and uid in content.items else {} for content in (self.old, self.new)
@@ -125,25 +126,25 @@ class Drafts:
             if satang and satang != old_budgets.get(year)
         }
 
-    def proof_of(self, effect: Effect) -> Proof | None:
+    def proof_of(self, effect: Effect) -> EffectProof | None:
         """Return the proof of an effect, or None if the editions do not confirm it."""
         if effect.kind == EffectKind.CHANGED:
-            return self._of_change(effect.uid or "")
+            return self._proof_of_change(effect.uid or "")
         if effect.kind == EffectKind.PROJECT:
-            return self._of_project(effect.uid or "", effect.year or 0)
+            return self._proof_of_project(effect.uid or "", effect.year or 0)
         is_confirmed = effect.kind == EffectKind.OBSERVATION or (effect.kind == EffectKind.BOOK and self.has_other_book)
-        return Proof(effect.kind, effect.text) if is_confirmed and any(map(str.isalpha, effect.text)) else None
+        return EffectProof(effect.kind, effect.text) if is_confirmed and any(map(str.isalpha, effect.text)) else None
 
-    def _of_change(self, uid: str) -> Proof | None:
+    def _proof_of_change(self, uid: str) -> EffectProof | None:
         names = [content.items[uid].body.called for content in (self.new, self.old) if content and uid in content.items]
         lines = changed_lines(self.old, self.new, uid) if self.new else []
-        return Proof(EffectKind.CHANGED, names[0], lines) if lines else None
+        return EffectProof(EffectKind.CHANGED, names[0], lines) if lines else None
 
-    def _of_project(self, uid: str, year: int) -> Proof | None:
+    def _proof_of_project(self, uid: str, year: int) -> EffectProof | None:
         if self.new is None or uid not in self.new.items or not isinstance(body := self.new.items[uid].body, Project):
             return None
         line = self.changed_budgets(uid).get(year)
-        return Proof(EffectKind.PROJECT, body.name, [line]) if line else None
+        return EffectProof(EffectKind.PROJECT, body.name, [line]) if line else None
 
 
 def effects_of(session: Session, round_: Round, *conditions: ColumnElement[bool]) -> Sequence[Effect]:
@@ -152,7 +153,7 @@ def effects_of(session: Session, round_: Round, *conditions: ColumnElement[bool]
     return session.scalars(query.order_by(Effect.id)).all()
 
 
-def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
+def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
     """Add an effect to its group. A duplicate is ignored.
 
     Raises:
@@ -160,11 +161,11 @@ def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
         AnswersFinal: The round is published.
         EffectRefused: The group is not accepted or has too many effects, or the draft does not confirm the effect.
     """
-    _begin(uow, round_)
+    _lock_unpublished_round(uow, round_)
     session = uow.session
     effect.text = tidy(effect.text or "")
     group = get_group(session, round_, effect.group_id)
-    diff = Drafts(session, round_)
+    diff = ConsultationDiff(session, round_)
     proof = diff.proof_of(effect)
     existing_keys = {
         (existing.kind, existing.uid, existing.year, existing.text)
@@ -176,27 +177,27 @@ def name_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
         raise EffectOutdated
     if (
         proof is None
-        or group.disposition not in TAKEN
-        or len(effect.text) > LONGEST_TEXT
-        or len(existing_keys) >= _MOST
+        or group.disposition not in ACCEPTING_DISPOSITIONS
+        or len(effect.text) > MAX_EFFECT_LENGTH
+        or len(existing_keys) >= _MAX_EFFECTS_PER_GROUP
     ):
         raise EffectRefused(field=effect.kind)
     session.add(effect)
-    note(uow, round_, "effect_named", count=0, text=proof.name, group_id=group.id)
+    record_action(uow, round_, "effect_named", count=0, text=proof.name, group_id=group.id)
     session.flush()
 
 
 def drop_effect(uow: UnitOfWork, round_: Round, group_id: int, effect_id: int) -> None:
     """Remove an effect from its group, if it still exists. Only drafters may do so, until the round is published."""
-    _begin(uow, round_)
+    _lock_unpublished_round(uow, round_)
     deletion = delete(Effect).filter_by(id=effect_id, group_id=get_group(uow.session, round_, group_id).id)
     for text in uow.session.scalars(deletion.returning(Effect.text)).all():
-        note(uow, round_, "effect_dropped", count=0, text=text, group_id=group_id)
+        record_action(uow, round_, "effect_dropped", count=0, text=text, group_id=group_id)
 
 
-def without_effect(session: Session, round_: Round, edition: int | None = None) -> list[int]:
+def groups_without_effect(session: Session, round_: Round, edition: int | None = None) -> list[int]:
     """Return the IDs of the accepted groups that have no confirmed effect in an edition, by default the newest."""
-    diff = Drafts(session, round_, edition)
+    diff = ConsultationDiff(session, round_, edition)
     confirmed_ids = {effect.group_id for effect in effects_of(session, round_, NEEDS_EFFECT) if diff.proof_of(effect)}
     query = select(OpinionGroup.id).where(OpinionGroup.consultation_id == round_.id, NEEDS_EFFECT)
     return sorted(set(session.scalars(query)) - confirmed_ids)
@@ -208,12 +209,12 @@ def ensure_effects(session: Session, round_: Round, edition: int | None) -> None
     Raises:
         EffectsMissing: An accepted group has no confirmed effect.
     """
-    if group_ids := without_effect(session, round_, edition):
+    if group_ids := groups_without_effect(session, round_, edition):
         raise EffectsMissing(round=round_.key, edition=edition, groups=len(group_ids))
 
 
-def _begin(uow: UnitOfWork, round_: Round) -> None:
+def _lock_unpublished_round(uow: UnitOfWork, round_: Round) -> None:
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     if round_.consultation.published_at:
         raise AnswersFinal

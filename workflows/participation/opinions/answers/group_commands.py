@@ -9,43 +9,49 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete, select, update
 
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.opinion_hashes import compared
+from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
 from workflows.participation.opinions.answers.groups import (
-    LONGEST_NAME,
-    as_topic,
+    MAX_NAME_LENGTH,
     get_group,
     make_group,
     regroup,
     sort_into,
+    validate_topic,
 )
 from workflows.participation.opinions.errors import AnswerRefused, GroupChanged
 from workflows.participation.opinions.listing import SUBJECT
-from workflows.participation.opinions.register import LONGEST
-from workflows.participation.opinions.rounds import Round, begin_work, check_drafter, lock, note
-from workflows.plans.models import IS_IN, Effect, Opinion, OpinionGroup
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.rounds import (
+    Round,
+    check_drafter,
+    lock_round,
+    lock_round_for_editing,
+    record_action,
+)
+from workflows.plans.models import IS_ADMITTED, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-BY_OBJECT = (IS_IN, Opinion.group_id.is_(None), SUBJECT != "")
+UNGROUPED_WITH_SUBJECT = (IS_ADMITTED, Opinion.group_id.is_(None), SUBJECT != "")
 """The conditions that select admitted opinions that have a subject but no group yet."""
 
 
 def proposed_topic(subject: str) -> str:
     """Return an opinion's subject as the name of a group. A long subject is shortened with an ellipsis."""
     name = tidy(subject)
-    return name if len(name) <= LONGEST_NAME else f"{name[: LONGEST_NAME - 1]}…"
+    return name if len(name) <= MAX_NAME_LENGTH else f"{name[: MAX_NAME_LENGTH - 1]}…"
 
 
-def group_named(uow: UnitOfWork, round_: Round, topic: str) -> OpinionGroup:
+def get_or_create_named_group(uow: UnitOfWork, round_: Round, topic: str) -> OpinionGroup:
     """Return the newest group with this name, regardless of its content object, or create one.
 
     The errors of `make_group` can be raised.
     """
-    begin_work(uow, round_)
-    named = select(OpinionGroup).filter_by(consultation_id=round_.id, topic=as_topic(topic))
+    lock_round_for_editing(uow, round_)
+    named = select(OpinionGroup).filter_by(consultation_id=round_.id, topic=validate_topic(topic))
     return uow.session.scalar(named.order_by(OpinionGroup.id.desc()).limit(1)) or make_group(uow, round_, topic)
 
 
@@ -53,17 +59,19 @@ def group_by_object(uow: UnitOfWork, round_: Round) -> tuple[int, int]:
     """Group the unsorted opinions by their content object, or else by their typed subject.
 
     Return the number of opinions and the number of groups. No opinion joins an answered group, because nobody has
-    checked that the answer fits it. The errors of `begin_work` can be raised.
+    checked that the answer fits it. The errors of `lock_round_for_editing` can be raised.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     session = uow.session
     unanswered = session.scalars(select(OpinionGroup).filter_by(consultation_id=round_.id, disposition=None))
-    groups = {group.about or compared(group.topic): group for group in unanswered}
+    groups = {group.about or comparable_text(group.topic): group for group in unanswered}
     opinion_ids_by_key: defaultdict[str, list[int]] = defaultdict(list)
     unsorted = select(Opinion.id, Opinion.about, Opinion.on_what).filter_by(consultation_id=round_.id)
-    for opinion_id, about, subject in session.execute(unsorted.where(*BY_OBJECT).order_by(Opinion.id)).all():
+    for opinion_id, about, subject in session.execute(
+        unsorted.where(*UNGROUPED_WITH_SUBJECT).order_by(Opinion.id)
+    ).all():
         topic = proposed_topic(subject)
-        if (key := about or compared(topic)) not in groups:
+        if (key := about or comparable_text(topic)) not in groups:
             groups[key] = OpinionGroup(consultation_id=round_.id, topic=topic, about=about, revision=0)
         opinion_ids_by_key[key].append(opinion_id)
     for key in opinion_ids_by_key:
@@ -75,11 +83,11 @@ def group_by_object(uow: UnitOfWork, round_: Round) -> tuple[int, int]:
     ]:
         session.execute(update(Opinion), moves)
     for key, ids in opinion_ids_by_key.items():
-        note(uow, round_, "sorted", count=len(ids), group_id=groups[key].id)
+        record_action(uow, round_, "sorted", count=len(ids), group_id=groups[key].id)
     return len(moves), len(opinion_ids_by_key)
 
 
-def group_of_one(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) -> OpinionGroup:
+def create_group_for_opinion(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) -> OpinionGroup:
     """Put an unsorted opinion into a new group, even if another group has the same name.
 
     The errors of `make_group` can also be raised.
@@ -87,9 +95,9 @@ def group_of_one(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) ->
     Raises:
         GroupChanged: The opinion has been grouped in the meantime, or is no longer admitted.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     about = uow.session.scalar(select(Opinion.about).filter_by(id=opinion_id))
-    group = OpinionGroup(consultation_id=round_.id, topic=as_topic(topic), about=about)
+    group = OpinionGroup(consultation_id=round_.id, topic=validate_topic(topic), about=about)
     uow.session.add(group)
     uow.session.flush()
     if not sort_into(uow, round_, group.id, Opinion.id == opinion_id, Opinion.group_id.is_(None)):
@@ -110,36 +118,38 @@ def name_version(group: OpinionGroup) -> str:
     return hashlib.sha256(group.topic.encode()).hexdigest()[:12]
 
 
-def rename(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
+def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
     """Rename a group.
 
     Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `make_group` can also be raised.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)
-    if (name := as_topic(topic)) != group.topic:
+    if (name := validate_topic(topic)) != group.topic:
         if seen not in {None, name_version(group)}:
             raise TopicRenamed(group.topic)
         group.topic = name
-        note(uow, round_, "renamed", count=0, text=name, group_id=group.id)
+        record_action(uow, round_, "renamed", count=0, text=name, group_id=group.id)
 
 
-def dissolve(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None, revision: int) -> int:
+def dissolve_group(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None, revision: int) -> int:
     """Delete a group with its answer and effects, and return how many opinions it had.
 
-    The opinions move to the group `into`, or become unsorted. The errors of `begin_work` can also be raised.
+    The opinions move to the group `into`, or become unsorted. The errors of `lock_round_for_editing` can also be raised.
 
     Raises:
         GroupChanged: The group has changed since `revision`, or `into` is the group itself.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     session = uow.session
     group = get_group(session, round_, group_id)
     if group.revision != revision or into == group.id:
         raise GroupChanged
     target = None if into is None else get_group(session, round_, into)
     moved = regroup(session, round_, target, Opinion.group_id == group.id)
-    note(uow, round_, "merged" if target else "removed", count=moved, text=group.topic, group_id=into or group.id)
+    record_action(
+        uow, round_, "merged" if target else "removed", count=moved, text=group.topic, group_id=into or group.id
+    )
     session.execute(delete(Effect).filter_by(group_id=group.id))
     session.delete(group)
     end_idle_tasks(uow, round_)
@@ -155,9 +165,9 @@ def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, r
         GroupChanged: The group was not forwarded, or has changed since `revision`.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
-    if len(reply := reply.strip()) > LONGEST:
+    if len(reply := reply.strip()) > MAX_OPINION_LENGTH:
         raise AnswerRefused(field="reply")
     if reply == group.reply:
         return
@@ -165,4 +175,4 @@ def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, r
         raise GroupChanged
     group.reply = reply
     group.revision = revision + 1
-    note(uow, round_, "replied", count=0, text=reply, group_id=group.id)
+    record_action(uow, round_, "replied", count=0, text=reply, group_id=group.id)

@@ -10,25 +10,31 @@ from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
 from workflows.core.thai import tidy
-from workflows.participation.opinions.answers.reason_templates import ensure_own_words
+from workflows.participation.opinions.answers.reason_templates import ensure_specific_reason
 from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
-from workflows.participation.opinions.register import LONGEST
-from workflows.participation.opinions.rounds import Round, begin_work, check_drafter, lock, note
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.rounds import (
+    Round,
+    check_drafter,
+    lock_round,
+    lock_round_for_editing,
+    record_action,
+)
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 from workflows.plans.states import Disposition
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_NAME: Final = 300
+MAX_NAME_LENGTH: Final = 300
 _NO_ANSWER: Final[Mapping[str, object]] = {"disposition": None, "reason": "", "answered_at": None, "answered_by": None}
-_LARGEST_ID: Final = 2**63 - 1
+_MAX_ID: Final = 2**63 - 1
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class GroupAnswer:
     """The answer to a group of opinions. `passed_to` names the office to which the group is forwarded."""
 
     disposition: Disposition
@@ -42,19 +48,19 @@ def get_group(session: Session, round_: Round, group_id: int) -> OpinionGroup:
     Raises:
         PlanNotFound: The round has no such group.
     """
-    group = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _LARGEST_ID else None
+    group = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _MAX_ID else None
     if group is None or group.consultation_id != round_.id:
         raise PlanNotFound(f"Expected a group {group_id} in {round_.key}, but there is none.")
     return group
 
 
-def as_topic(topic: str) -> str:
+def validate_topic(topic: str) -> str:
     """Return the name of a group, cleaned for storage.
 
     Raises:
         GroupRefused: The name is empty or too long.
     """
-    if not 0 < len(name := tidy(topic)) <= LONGEST_NAME:
+    if not 0 < len(name := tidy(topic)) <= MAX_NAME_LENGTH:
         raise GroupRefused(field="topic")
     return name
 
@@ -62,10 +68,10 @@ def as_topic(topic: str) -> str:
 def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
     """Return the group with this name and content object, and create it if necessary.
 
-    The errors of `begin_work` and `as_topic` can be raised.
+    The errors of `lock_round_for_editing` and `validate_topic` can be raised.
     """
-    begin_work(uow, round_)
-    fields = {"consultation_id": round_.id, "topic": as_topic(topic), "about": about}
+    lock_round_for_editing(uow, round_)
+    fields = {"consultation_id": round_.id, "topic": validate_topic(topic), "about": about}
     group = uow.session.scalar(select(OpinionGroup).filter_by(**fields).limit(1)) or OpinionGroup(**fields)
     uow.session.add(group)
     uow.session.flush()
@@ -75,12 +81,12 @@ def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None 
 def sort_into(uow: UnitOfWork, round_: Round, group_id: int | None, *conditions: ColumnElement[bool]) -> int:
     """Move admitted opinions into a group, or out of their groups, and return how many moved.
 
-    The errors of `begin_work` can be raised.
+    The errors of `lock_round_for_editing` can be raised.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     group = None if group_id is None else get_group(uow.session, round_, group_id)
-    if moved := regroup(uow.session, round_, group, IS_IN, *conditions):
-        note(uow, round_, "sorted" if group else "taken_out", count=moved, group_id=group_id)
+    if moved := regroup(uow.session, round_, group, IS_ADMITTED, *conditions):
+        record_action(uow, round_, "sorted" if group else "taken_out", count=moved, group_id=group_id)
     return moved
 
 
@@ -91,14 +97,18 @@ def regroup(session: Session, round_: Round, group: OpinionGroup | None, *condit
     """
     group_id = group.id if group else None
     moving = (Opinion.consultation_id == round_.id, Opinion.group_id.is_distinct_from(group_id), *conditions)
-    moved = _write(session, {"group_id": group_id, **(_answer_of(group) if group else _NO_ANSWER)}, *moving)
+    moved = _update_opinions(
+        session, {"group_id": group_id, **(_answer_columns(group) if group else _NO_ANSWER)}, *moving
+    )
     if moved and group:
         group.revision += 1
         session.flush()
     return moved
 
 
-def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revision: int | None = None) -> int:
+def answer_group(
+    uow: UnitOfWork, round_: Round, group_id: int, said: GroupAnswer, *, revision: int | None = None
+) -> int:
     """Answer a group, and return the number of opinions that received the answer.
 
     Raises:
@@ -107,7 +117,7 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
         AnswerRefused: The reason, or the office to which the group is forwarded, is missing or too long.
         GroupChanged: The group has received another answer or more opinions since `revision`.
     """
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
     if not round_.takes_opinions or group.owner not in POLICY.positions(uow.session, uow.actor, uow.now):
         check_drafter(uow, round_)
@@ -116,15 +126,15 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
     is_passed_on = said.disposition == Disposition.PASSED_ON
     reason = said.reason.strip()
     passed_to = tidy(said.passed_to) if is_passed_on else ""
-    if not any(map(str.isalpha, reason)) or len(reason) > LONGEST:
+    if not any(map(str.isalpha, reason)) or len(reason) > MAX_OPINION_LENGTH:
         raise AnswerRefused(field="reason")
-    if is_passed_on and not 0 < len(passed_to) <= LONGEST_NAME:
+    if is_passed_on and not 0 < len(passed_to) <= MAX_NAME_LENGTH:
         raise AnswerRefused(field="passed_to")
     is_new = (group.disposition, group.reason, group.passed_to) != (said.disposition, reason, passed_to)
     if is_new:
         if revision not in {None, group.revision}:
             raise GroupChanged
-        ensure_own_words(uow.session, round_, reason)
+        ensure_specific_reason(uow.session, round_, reason)
         if passed_to != group.passed_to:
             group.reply = ""  # The reply came from another office. It remains in the history.
         group.disposition = said.disposition
@@ -133,17 +143,17 @@ def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revis
         group.answered_at = uow.now
         group.answered_by = uow.actor.id
         group.revision += 1
-    opinion_count = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)
+    opinion_count = _update_opinions(uow.session, _answer_columns(group), Opinion.group_id == group.id)
     if is_new:
-        note(uow, round_, said.disposition, count=opinion_count, text=reason, group_id=group.id)
+        record_action(uow, round_, said.disposition, count=opinion_count, text=reason, group_id=group.id)
     uow.session.flush()
     return opinion_count
 
 
-def _answer_of(group: OpinionGroup) -> dict[str, object]:
+def _answer_columns(group: OpinionGroup) -> dict[str, object]:
     return {name: getattr(group, name) for name in _NO_ANSWER}
 
 
-def _write(session: Session, values: dict[str, object], *conditions: ColumnElement[bool]) -> int:
+def _update_opinions(session: Session, values: dict[str, object], *conditions: ColumnElement[bool]) -> int:
     statement = update(Opinion).where(*conditions).values(values).returning(Opinion.id)
     return len(session.execute(statement, execution_options={"synchronize_session": "fetch"}).all())

@@ -16,10 +16,10 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import tidy
 from workflows.participation.opinions import contacts
 from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus, current_edition
-from workflows.participation.opinions.answers.effects import LONGEST_TEXT, effects_of
+from workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH, effects_of
 from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
 from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from workflows.plans.editions.lifecycle import get_edition
 from workflows.plans.models import Consultation, Document, Effect, OpinionGroup
 from workflows.plans.states import FINAL_STATES, EffectKind
@@ -28,11 +28,11 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
-_NOT_KNOWN_KEPT: Final = Effect.reported_loss.is_distinct_from("")
-_IN_DOUBT: Final = _NOT_KNOWN_KEPT | (Effect.kind == EffectKind.BOOK)
+_UNCHECKED_OR_LOST: Final = Effect.reported_loss.is_distinct_from("")
+_POSSIBLY_LOST: Final = _UNCHECKED_OR_LOST | (Effect.kind == EffectKind.BOOK)
 
 
-class Loss(NamedTuple):
+class LostEffect(NamedTuple):
     """A published effect that an edition no longer contains."""
 
     effect: Effect
@@ -56,10 +56,10 @@ def statuses_in(
 
 def losses_in(
     session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
-) -> list[Loss]:
+) -> list[LostEffect]:
     """Return the effects of a round that an edition has lost, by default the current edition."""
     return [
-        Loss(effect, status)
+        LostEffect(effect, status)
         for effect, status in statuses_in(session, round_, *conditions, edition=edition)
         if status.loss
     ]
@@ -67,11 +67,11 @@ def losses_in(
 
 def rounds_with_effects(session: Session, plan_keys: Iterable[str], *conditions: ColumnElement[bool]) -> list[Round]:
     """Return the rounds of these plans that have published an effect, the oldest first."""
-    return [Round(*row) for row in session.execute(_rounds(*conditions), {"keys": list(plan_keys)})]
+    return [Round(*row) for row in session.execute(_rounds_query(*conditions), {"keys": list(plan_keys)})]
 
 
 @lru_cache(maxsize=8)
-def _rounds(*conditions: ColumnElement[bool]) -> Select[Consultation, Document]:
+def _rounds_query(*conditions: ColumnElement[bool]) -> Select[Consultation, Document]:
     has_effect = exists().where(
         Effect.group_id == OpinionGroup.id, OpinionGroup.consultation_id == Consultation.id, _CAN_BE_LOST, *conditions
     )
@@ -79,9 +79,9 @@ def _rounds(*conditions: ColumnElement[bool]) -> Select[Consultation, Document]:
     return query.where(Document.plan_key.in_(bindparam("keys")), has_effect).order_by(Consultation.id)
 
 
-def rounds_in_doubt(session: Session, editions: Mapping[str, int]) -> list[Round]:
+def rounds_with_possible_losses(session: Session, editions: Mapping[str, int]) -> list[Round]:
     """Return the rounds in which these submitted editions may have lost an effect, without reading any content."""
-    rounds = rounds_with_effects(session, editions, _IN_DOUBT)
+    rounds = rounds_with_effects(session, editions, _POSSIBLY_LOST)
     return [round_ for round_ in rounds if editions[round_.document.plan_key] != round_.consultation.amended_number]
 
 
@@ -91,7 +91,7 @@ def unexplained_rounds(session: Session) -> Iterator[tuple[Round, int]]:
     This happens if the edition was submitted before an upgrade, or before the answers were published.
     """
     running = session.scalars(select(Document.plan_key).where(Document.state.not_in(FINAL_STATES)))
-    for round_ in rounds_with_effects(session, running, _NOT_KNOWN_KEPT):
+    for round_ in rounds_with_effects(session, running, _UNCHECKED_OR_LOST):
         if current_edition(session, round_.document) == round_.consultation.amended_number:
             continue
         if topics := {loss.effect.group_id for loss in losses_in(session, round_) if loss.status.needs_reason}:
@@ -105,13 +105,13 @@ def recheck_effects(session: Session, plan_key: str, *, now: dt.datetime, editio
         EffectsLost: The edition has lost an effect, and no reason is recorded for that loss.
     """
     for round_ in rounds_with_effects(session, [plan_key]):
-        lock(session, round_)
+        lock_round(session, round_)
         if unexplained := [loss for loss in losses_in(session, round_, edition=edition) if loss.status.needs_reason]:
             raise EffectsLost(round=round_.key, edition=unexplained[0].status.edition, effects=len(unexplained))
         _report_changes(session, round_, now)
 
 
-def revision_of(losses: Iterable[Loss]) -> str:
+def revision_of(losses: Iterable[LostEffect]) -> str:
     """Return a string that changes whenever the editable losses change."""
     return " ".join(loss.status.loss for loss in losses if loss.is_editable)
 
@@ -129,19 +129,19 @@ def explain_losses(
     session = uow.session
     reason = tidy(reason)
     check_drafter(uow, round_)
-    lock(session, round_)
+    lock_round(session, round_)
     number = get_edition(session, round_.document, edition).number
     losses = [
         loss for loss in losses_in(session, round_, OpinionGroup.id == group_id, edition=number) if loss.is_editable
     ]
     if not losses or revision not in {None, revision_of(losses)}:
         raise LossChanged
-    if not any(map(str.isalpha, reason)) or len(reason) > LONGEST_TEXT:
+    if not any(map(str.isalpha, reason)) or len(reason) > MAX_EFFECT_LENGTH:
         raise LossReasonRefused(field="reason")
     for effect, status in losses:
         session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=status.loss))
         session.add(LossReason(effect_id=effect.id, loss=status.loss, text=reason))
-    note(uow, round_, "loss_explained", count=0, text=reason, group_id=group_id)
+    record_action(uow, round_, "loss_explained", count=0, text=reason, group_id=group_id)
     session.flush()
     _report_changes(session, round_, uow.now)
 

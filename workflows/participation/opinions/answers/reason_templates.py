@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.opinion_hashes import compared
+from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.participation.opinions.models import ReasonTemplate
 from workflows.participation.opinions.rounds import Round, check_drafter
 from workflows.plans.states import Disposition
@@ -18,7 +18,7 @@ from workflows.plans.states import Disposition
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-SHIPPED: Final = {
+BUILT_IN_TEMPLATES: Final = {
     "เห็นด้วย และแก้ร่างแผนตามที่เสนอ โดย": Disposition.ACCEPTED,
     "รับไว้บางส่วน ส่วนที่ทำได้ในแผนนี้คือ": Disposition.PARTLY,
     "เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งเรื่องไปเพื่อให้": Disposition.PASSED_ON,
@@ -26,10 +26,12 @@ SHIPPED: Final = {
     "เรื่องนี้มีโครงการรองรับอยู่แล้ว คือ": Disposition.DECLINED,
     "ขอบคุณสำหรับความเห็น จะนำไปใช้ประกอบ": Disposition.NOTED,
 }
-MOST: Final = 30
-LONGEST_TEMPLATE: Final = 500
-_OWN_LETTERS: Final = 4
-_ONLY_A_RESULT: Final = re.compile("(?:ไม่|รับ|ทราบ|บางส่วน|เห็นด้วย|เห็นชอบ|ส่งต่อ|หน่วยงาน|ขอบคุณ|ไว้|พิจารณา|แล้ว|ครับ|ค่ะ|ok)+")
+MAX_TEMPLATES: Final = 30
+MAX_TEMPLATE_LENGTH: Final = 500
+_MIN_ADDED_LETTERS: Final = 4
+_ONLY_A_DISPOSITION: Final = re.compile(
+    "(?:ไม่|รับ|ทราบ|บางส่วน|เห็นด้วย|เห็นชอบ|ส่งต่อ|หน่วยงาน|ขอบคุณ|ไว้|พิจารณา|แล้ว|ครับ|ค่ะ|ok)+"
+)
 
 
 class TemplateRefused(DomainError):
@@ -44,7 +46,7 @@ class OnlyATemplate(DomainError):
     code = "only_a_template"
 
 
-def own_templates(session: Session, round_: Round) -> list[str]:
+def unit_templates(session: Session, round_: Round) -> list[str]:
     """Return the templates of the round's unit, which apply to all of that unit's rounds."""
     query = select(ReasonTemplate.text).filter_by(unit=round_.document.unit)
     return list(session.scalars(query.order_by(ReasonTemplate.id)))
@@ -58,10 +60,10 @@ def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
     """
     check_drafter(uow, round_)
     text = tidy(text)
-    templates = own_templates(uow.session, round_)
-    if text in templates or text in SHIPPED:
+    templates = unit_templates(uow.session, round_)
+    if text in templates or text in BUILT_IN_TEMPLATES:
         return
-    if not any(map(str.isalpha, text)) or len(text) > LONGEST_TEMPLATE or len(templates) >= MOST:
+    if not any(map(str.isalpha, text)) or len(text) > MAX_TEMPLATE_LENGTH or len(templates) >= MAX_TEMPLATES:
         raise TemplateRefused(field="text")
     uow.session.add(ReasonTemplate(unit=round_.document.unit, text=text))
 
@@ -72,16 +74,18 @@ def remove_template(uow: UnitOfWork, round_: Round, text: str) -> None:
     uow.session.execute(delete(ReasonTemplate).filter_by(unit=round_.document.unit, text=text))
 
 
-def ensure_own_words(session: Session, round_: Round, reason: str) -> None:
+def ensure_specific_reason(session: Session, round_: Round, reason: str) -> None:
     """Check that a reason contains more than templates and the name of a disposition.
 
     Raises:
         OnlyATemplate: The reason adds nothing to them.
     """
-    remainder = normalised = compared(reason)
-    for template in sorted(map(compared, [*SHIPPED, *own_templates(session, round_)]), key=len, reverse=True):
+    remainder = normalised = comparable_text(reason)
+    for template in sorted(
+        map(comparable_text, [*BUILT_IN_TEMPLATES, *unit_templates(session, round_)]), key=len, reverse=True
+    ):
         remainder = remainder.replace(template, "")
-    if _ONLY_A_RESULT.fullmatch(remainder) or (
-        remainder != normalised and sum(map(str.isalpha, remainder)) < _OWN_LETTERS
+    if _ONLY_A_DISPOSITION.fullmatch(remainder) or (
+        remainder != normalised and sum(map(str.isalpha, remainder)) < _MIN_ADDED_LETTERS
     ):
         raise OnlyATemplate(field="reason")

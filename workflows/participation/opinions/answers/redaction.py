@@ -10,20 +10,20 @@ from sqlalchemy import select
 
 from engine import mended
 from workflows.core.errors import DomainError
-from workflows.participation.opinions.answers.changed_lines import Line
+from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effects import effects_of
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.answers.lost_effects import losses_in
-from workflows.participation.opinions.answers.report import STRUCK, kept_proof, written
+from workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
 from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from workflows.plans.documents.public_book_recall import recall_public_books
 from workflows.plans.models import Observation, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LENGTHS: Final = range(2, 101)
+_ALLOWED_LENGTHS: Final = range(2, 101)
 
 
 class NothingStruck(DomainError):
@@ -32,7 +32,7 @@ class NothingStruck(DomainError):
     code = "nothing_struck"
 
 
-def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
+def redact_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
     """Replace a phrase with a placeholder in a group's topic, answer, effects and released opinion texts.
 
     The group's history keeps the phrase.
@@ -42,22 +42,22 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
         NothingStruck: The phrase is too short or too long, does not occur, or is a whole reason.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
     target = mended(phrase).strip()
     matching_texts = []
 
     def redact(text: str) -> str:
-        if len(target) not in _LENGTHS or target not in mended(text).replace(STRUCK, ""):
+        if len(target) not in _ALLOWED_LENGTHS or target not in mended(text).replace(REDACTED, ""):
             return text
         matching_texts.append(text)
-        return mended(text).replace(target, STRUCK)
+        return mended(text).replace(target, REDACTED)
 
     if target == mended(group.reason).strip():
         raise NothingStruck("Expected a name within the reason, but got all of it; choose fewer words.", field="words")
     for name in ("topic", "reason", "passed_to", "reply"):
         setattr(group, name, redact(getattr(group, name)))
-    _from_effects(uow, round_, group, redact)
+    _redact_effects(uow, round_, group, redact)
     for opinion in uow.session.scalars(select(Opinion).filter_by(group_id=group.id)):
         opinion.reason = group.reason
         opinion.on_what = redact(opinion.on_what)
@@ -69,10 +69,10 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
         raise NothingStruck(field="words")
     group.revision += 1
     recall_public_books(uow.session, round_.document.id)
-    note(uow, round_, "struck", count=0, text=target, group_id=group.id)
+    record_action(uow, round_, "struck", count=0, text=target, group_id=group.id)
 
 
-def _from_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, redact: Callable[[str], str]) -> None:
+def _redact_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, redact: Callable[[str], str]) -> None:
     for loss in losses_in(uow.session, round_, OpinionGroup.id == group.id):
         for line in loss.status.lines:
             # This only records a match. The report redacts the phrase when it reads the edition.
@@ -81,11 +81,11 @@ def _from_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, redact: C
         effect.text = redact(effect.text)
         for reason in uow.session.scalars(select(LossReason).filter_by(effect_id=effect.id)):
             reason.text = redact(reason.text)
-            if reason.text == STRUCK:
+            if reason.text == REDACTED:
                 raise NothingStruck(field="words")
         if effect.observation_id:
             remark = uow.session.get_one(Observation, effect.observation_id)
             remark.text = redact(remark.text)
-        if proof := kept_proof(effect):
-            lines = [Line(line.label, redact(line.was), redact(line.now)) for line in proof.lines]
-            effect.proof = written(replace(proof, name=redact(proof.name), lines=lines))
+        if proof := stored_proof(effect):
+            lines = [ChangedLine(line.label, redact(line.was), redact(line.now)) for line in proof.lines]
+            effect.proof = serialise_proof(replace(proof, name=redact(proof.name), lines=lines))

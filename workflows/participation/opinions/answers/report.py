@@ -18,23 +18,23 @@ from sqlalchemy.orm import Session
 
 from engine import mended
 from workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
-from workflows.participation.opinions.answers.changed_lines import Line
+from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus
-from workflows.participation.opinions.answers.effects import Drafts, Proof, effects_of
+from workflows.participation.opinions.answers.effects import ConsultationDiff, EffectProof, effects_of
 from workflows.participation.opinions.answers.unreleased_baselines import UnreleasedBaselines
-from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import veil_of
-from workflows.plans.consultation.consultations import TAKEN
-from workflows.plans.models import HAS_OPINIONS, IS_IN, Effect, Opinion, OpinionGroup
+from workflows.plans.access.partner_masking import load_partner_mask
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from workflows.plans.models import HAS_OPINIONS, IS_ADMITTED, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
-STRUCK: Final = "[ปิดข้อมูลส่วนบุคคล]"
+REDACTED: Final = "[ปิดข้อมูลส่วนบุคคล]"
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class AnswerRow:
     """One topic with its answer."""
 
     id: int
@@ -44,14 +44,14 @@ class Row:
     reason: str
     passed_to: str
     reply: str
-    effects: Sequence[tuple[Proof, EffectStatus | None]]
+    effects: Sequence[tuple[EffectProof, EffectStatus | None]]
     has_skipped_review: bool = False  # whether a review step of the plan was skipped
 
     @property
-    def losses(self) -> list[tuple[Proof, EffectStatus]]:
+    def losses(self) -> list[tuple[EffectProof, EffectStatus]]:
         """The lost effects. A change that was recorded as two kinds of effect appears once."""
         lost = [(proof, status) for proof, status in self.effects if status and status.loss]
-        distinct: list[tuple[Proof, EffectStatus]] = []
+        distinct: list[tuple[EffectProof, EffectStatus]] = []
         for proof, status in sorted(lost, key=lambda loss: -len(loss[1].lines)):
             similar_statuses = (
                 other
@@ -63,43 +63,45 @@ class Row:
         return distinct
 
 
-def index_of(session: Session, round_: Round) -> list[tuple[int, str, int]]:
+def answer_row_index(session: Session, round_: Round) -> list[tuple[int, str, int]]:
     """Return the ID, disposition and text length of each row in report order, for pagination."""
     length = func.length(OpinionGroup.topic) + func.length(OpinionGroup.reason) + func.length(OpinionGroup.reply)
-    rows = session.execute(select(OpinionGroup.id, OpinionGroup.disposition, length).where(*_reported(round_)))
-    return sorted(((row[0], str(row[1]), row[2]) for row in rows), key=lambda row: _place(row[0], row[1]))
+    rows = session.execute(select(OpinionGroup.id, OpinionGroup.disposition, length).where(*_report_conditions(round_)))
+    return sorted(((row[0], str(row[1]), row[2]) for row in rows), key=lambda row: _sort_key(row[0], row[1]))
 
 
-def rows_of(session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None) -> list[Row]:
+def answer_rows(
+    session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
+) -> list[AnswerRow]:
     """Return the rows of the selected groups, with personal data masked.
 
     For an unpublished round, the rows are a preview. Published effects get their status in `edition`, by default the
     current one.
     """
-    mask_partners = veil_of(session, round_.document.id).over
+    mask_partners = load_partner_mask(session, round_.document.id).mask_text
     check = cache(lambda: EffectCheck(session, round_, edition))
     redactor = cache(lambda: _redactor(session, round_))
-    diff = None if round_.consultation.published_at else Drafts(session, round_)
+    diff = None if round_.consultation.published_at else ConsultationDiff(session, round_)
     effects = defaultdict(list)
     mask_answer = cache(lambda text: PUBLIC_ANSWER.mask(mask_partners(text)) if text else text)
     unreleased = UnreleasedBaselines(session, round_, edition)
-    for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *conditions):
-        proof = diff.proof_of(effect) if diff else kept_proof(effect)
+    for effect in effects_of(session, round_, OpinionGroup.disposition.in_(ACCEPTING_DISPOSITIONS), *conditions):
+        proof = diff.proof_of(effect) if diff else stored_proof(effect)
         if proof:
             status = None if diff else check().status_of(effect)
             if status and status.loss:
                 status = replace(
                     status,
-                    lines=_masked(_masked(unreleased.hide_in(status.lines), redactor()), mask_partners),
+                    lines=_mask_lines(_mask_lines(unreleased.hide_in(status.lines), redactor()), mask_partners),
                     reason=mask_answer(status.reason),
                 )
             name = mask_partners(proof.name) if effect.uid else mask_answer(proof.name)
-            lines = _masked(unreleased.hide_in(proof.lines), mask_partners)
+            lines = _mask_lines(unreleased.hide_in(proof.lines), mask_partners)
             effects[effect.group_id].append((replace(proof, name=name, lines=lines), status))
     skipped = bool(finished_with_skips(session, [round_.document]))
     opinion_count = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (
-        Row(
+        AnswerRow(
             id=group.id,
             count=count,
             disposition=str(group.disposition),
@@ -110,33 +112,35 @@ def rows_of(session: Session, round_: Round, *conditions: ColumnElement[bool], e
             effects=effects[group.id],
             has_skipped_review=skipped,
         )
-        for group, count in session.execute(select(OpinionGroup, opinion_count).where(*_reported(round_), *conditions))
+        for group, count in session.execute(
+            select(OpinionGroup, opinion_count).where(*_report_conditions(round_), *conditions)
+        )
     )
-    return sorted(rows, key=lambda row: _place(row.id, row.disposition))
+    return sorted(rows, key=lambda row: _sort_key(row.id, row.disposition))
 
 
-def released_in(session: Session, group_id: int) -> dict[int, int]:
+def released_text_lengths(session: Session, group_id: int) -> dict[int, int]:
     """Return the length of each distinct released text in a group, by the ID of the first opinion that has it."""
     first = func.min(Opinion.id)
     query = select(first, func.length(Opinion.public_text)).group_by(Opinion.public_text).order_by(first.desc())
-    rows = session.execute(query.where(Opinion.group_id == group_id, IS_IN, Opinion.public_text != ""))
+    rows = session.execute(query.where(Opinion.group_id == group_id, IS_ADMITTED, Opinion.public_text != ""))
     return {row[0]: row[1] for row in rows}
 
 
-def written(proof: Proof) -> str:
+def serialise_proof(proof: EffectProof) -> str:
     """Return a proof as the JSON that a published effect stores."""
     return orjson.dumps([proof.name, [*map(tuple, proof.lines)]]).decode()
 
 
-def kept_proof(effect: Effect) -> Proof | None:
+def stored_proof(effect: Effect) -> EffectProof | None:
     """Return the proof with which an effect was published, or None if it was not published."""
     if not effect.proof:
         return None
     name, lines = orjson.loads(effect.proof)
-    return Proof(effect.kind, name, [*map(Line._make, lines)])
+    return EffectProof(effect.kind, name, [*map(ChangedLine._make, lines)])
 
 
-def _reported(round_: Round) -> list[ColumnElement[bool]]:
+def _report_conditions(round_: Round) -> list[ColumnElement[bool]]:
     answered: list[ColumnElement[bool]] = [
         OpinionGroup.consultation_id == round_.id,
         OpinionGroup.disposition.is_not(None),
@@ -144,16 +148,16 @@ def _reported(round_: Round) -> list[ColumnElement[bool]]:
     return answered if round_.consultation.published_at else [*answered, HAS_OPINIONS]
 
 
-def _place(group_id: int, disposition: str) -> tuple[int, int]:
+def _sort_key(group_id: int, disposition: str) -> tuple[int, int]:
     return list(Disposition).index(Disposition(disposition)), group_id
 
 
-def _masked(lines: Sequence[Line], mask: Callable[[str], str]) -> list[Line]:
-    return [Line(line.label, mask(line.was), mask(line.now)) for line in lines]
+def _mask_lines(lines: Sequence[ChangedLine], mask: Callable[[str], str]) -> list[ChangedLine]:
+    return [ChangedLine(line.label, mask(line.was), mask(line.now)) for line in lines]
 
 
 def _redactor(session: Session, round_: Round) -> Callable[[str], str]:
     """Return a function that removes a round's redacted phrases, which sealed editions still contain."""
-    phrases = select(OpinionAct.text).filter_by(consultation_id=round_.id, act="struck")
+    phrases = select(OpinionHistoryEntry.text).filter_by(consultation_id=round_.id, act="struck")
     pattern = "|".join(map(re.escape, session.scalars(phrases)))
-    return lambda text: re.sub(pattern, STRUCK, mended(text)) if pattern else text
+    return lambda text: re.sub(pattern, REDACTED, mended(text)) if pattern else text

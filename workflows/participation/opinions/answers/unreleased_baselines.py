@@ -10,9 +10,9 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.numbers import format_trimmed
-from workflows.participation.opinions.answers.changed_lines import BASELINE, Line
+from workflows.participation.opinions.answers.changed_lines import BASELINE, ChangedLine
 from workflows.participation.opinions.answers.effect_status import current_edition
-from workflows.participation.opinions.answers.effects import Drafts
+from workflows.participation.opinions.answers.effects import ConsultationDiff
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.baselines.public import without_unreleased_baselines
 from workflows.plans.content.errors import SealBroken
@@ -30,22 +30,31 @@ class UnreleasedBaselines:
         self._round = round_
         self._edition = edition
 
-    def hide_in(self, lines: Sequence[Line]) -> list[Line]:
+    def hide_in(self, lines: Sequence[ChangedLine]) -> list[ChangedLine]:
         """Return the lines with a placeholder instead of each unreleased baseline."""
-        return [Line(label, self._text(label, was), self._text(label, now)) for label, was, now in lines]
+        return [
+            ChangedLine(label, self._hide_in_text(label, was), self._hide_in_text(label, now))
+            for label, was, now in lines
+        ]
 
-    def _text(self, label: str, text: str) -> str:
-        return self._number(text) if label == BASELINE else _IN_PROJECT.sub(lambda match: self._number(match[0]), text)
+    def _hide_in_text(self, label: str, text: str) -> str:
+        return (
+            self._hide_number(text)
+            if label == BASELINE
+            else _IN_PROJECT.sub(lambda match: self._hide_number(match[0]), text)
+        )
 
-    def _number(self, text: str) -> str:
-        return UNRELEASED if text and (self._numbers is None or text in self._numbers) else text
+    def _hide_number(self, text: str) -> str:
+        return UNRELEASED if text and (self._hidden_numbers is None or text in self._hidden_numbers) else text
 
     @cached_property
-    def _numbers(self) -> set[str] | None:
+    def _hidden_numbers(self) -> set[str] | None:
         """The numbers to hide, or None to hide all because an edition is damaged."""
         session = self._session
-        published = Drafts(session, self._round)
-        checked = Drafts(session, self._round, self._edition or current_edition(session, self._round.document))
+        published = ConsultationDiff(session, self._round)
+        checked = ConsultationDiff(
+            session, self._round, self._edition or current_edition(session, self._round.document)
+        )
         try:
             contents = (published.old, published.new, checked.new)
         except SealBroken:

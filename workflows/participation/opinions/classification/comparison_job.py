@@ -15,24 +15,24 @@ from typing_extensions import override
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions.classification.similarity import Sets
-from workflows.participation.opinions.rounds import lock, round_of
-from workflows.plans.models import IS_IN, Consultation, Opinion
+from workflows.participation.opinions.classification.similarity import DuplicateIndex
+from workflows.participation.opinions.rounds import lock_round, round_of
+from workflows.plans.models import IS_ADMITTED, Consultation, Opinion
 
-APART: Final = "-"
-UNCOMPARED: Final = IS_IN & (Opinion.alike == "")
-IN_A_SET: Final = IS_IN & Opinion.alike.not_in(["", APART])
+NOT_A_DUPLICATE: Final = "-"
+UNCOMPARED: Final = IS_ADMITTED & (Opinion.alike == "")
+IN_A_CLUSTER: Final = IS_ADMITTED & Opinion.alike.not_in(["", NOT_A_DUPLICATE])
 
-_BATCH: Final = 250
+_BATCH_SIZE: Final = 250
 # the pause between jobs, so that a stream of opinions is compared in batches
 _INTERVAL: Final = dt.timedelta(seconds=20)
 _AFTER_FAILURE: Final = dt.timedelta(hours=1)
-_DUE: Final = select(Consultation.id).where(
+_ROUNDS_TO_COMPARE: Final = select(Consultation.id).where(
     Consultation.published_at.is_(None),
     Consultation.closed_at.is_(None),
     exists().where(Opinion.consultation_id == Consultation.id, UNCOMPARED),
 )
-_KEEP: Final = (
+_STORE_LABEL: Final = (
     update(Opinion)
     .where(Opinion.id == bindparam("one"), Opinion.digest == bindparam("seen"), Opinion.alike == "")
     .values(alike=bindparam("label"))
@@ -61,7 +61,7 @@ class Comparer(QueueRunner[CompareOpinions]):
     def __call__(self, now: dt.datetime, /) -> None:
         """Queue a job for each round with new opinions, which keeps that write out of citizens' requests."""
         with self._engine.reading() as read:
-            rounds = read.session.scalars(_DUE).all()
+            rounds = read.session.scalars(_ROUNDS_TO_COMPARE).all()
             rounds = [round_id for round_id in rounds if _may_repeat(self.find(read.session, str(round_id)), now)]
         for round_id in rounds:
             with self._engine.unit_of_work() as uow:
@@ -72,30 +72,30 @@ class Comparer(QueueRunner[CompareOpinions]):
     def run(self, payload: CompareOpinions, _progress: Progress, /) -> None:
         self.compare(payload.round_id)
 
-    def compare(self, round_id: int, *, most: int | None = None) -> int:
+    def compare(self, round_id: int, *, limit: int | None = None) -> int:
         """Compare the new opinions of a round, stopping after about `limit`, and return how many were compared."""
         in_round = Opinion.consultation_id == round_id
-        clusters = Sets()
+        clusters = DuplicateIndex()
         done = 0
-        first_ids = select(func.min(Opinion.id)).where(in_round, IN_A_SET).group_by(Opinion.alike).correlate(None)
+        first_ids = select(func.min(Opinion.id)).where(in_round, IN_A_CLUSTER).group_by(Opinion.alike).correlate(None)
         cluster_texts = select(Opinion.text, Opinion.alike).where(Opinion.id.in_(first_ids)).order_by(Opinion.id)
         with self._engine.reading() as read:
-            for text, label in read.session.execute(cluster_texts.execution_options(yield_per=_BATCH)):
+            for text, label in read.session.execute(cluster_texts.execution_options(yield_per=_BATCH_SIZE)):
                 clusters.add(text, label)
         uncompared = select(Opinion.id, Opinion.digest, Opinion.text).where(in_round, UNCOMPARED).order_by(Opinion.id)
-        while not self._stopping.is_set() and (most is None or done < most):
+        while not self._stopping.is_set() and (limit is None or done < limit):
             with self._engine.reading() as read:
-                rows = read.session.execute(uncompared.limit(_BATCH)).all()
+                rows = read.session.execute(uncompared.limit(_BATCH_SIZE)).all()
             updates = [
                 {"one": opinion_id, "seen": digest, "label": clusters.place(text, digest_of(f"{opinion_id}/{digest}"))}
                 for opinion_id, digest, text in rows
             ]
             if updates:
                 with self._engine.unit_of_work() as uow:
-                    lock(uow.session, round_of(uow.session, round_id), shared=True)
-                    uow.session.connection().execute(_KEEP, updates)
+                    lock_round(uow.session, round_of(uow.session, round_id), shared=True)
+                    uow.session.connection().execute(_STORE_LABEL, updates)
             done += len(updates)
-            if len(updates) < _BATCH:
+            if len(updates) < _BATCH_SIZE:
                 break
         return done
 

@@ -13,52 +13,52 @@ from typing import Final
 from engine import fold, mended
 from workflows.core.personal_data.patterns import WORD_ENDS
 from workflows.imports.readers.values.areas import names_within
-from workflows.imports.readers.values.opinion_hashes import compared
+from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.organization.geography import provinces_around
 
 FACT: Final = "fact"
-WORDS: Final = "words"
+SIMILAR_WORDS: Final = "words"
 
-_ALIKE: Final = 75  # out of 100
-_RUN: Final = 10  # five characters in UTF-16
-_SKETCH: Final = 32
-_COMMON: Final = 60  # a more common n-gram does not help to find candidates
-_CANDIDATES: Final = 12
-_CHANCE: Final = 3  # a shorter sequence of equal letters is a coincidence
+_MIN_SIMILARITY: Final = 75  # out of 100
+_NGRAM_BYTES: Final = 10  # five characters in UTF-16
+_SKETCH_SIZE: Final = 32
+_MAX_CLUSTERS_PER_NGRAM: Final = 60  # a more common n-gram does not help to find candidates
+_MAX_CANDIDATES: Final = 12
+_MIN_MATCH_LENGTH: Final = 3  # a shorter sequence of equal letters is a coincidence
 _LETTER: Final = re.compile(r"[เ-ไ]?.[\u0e30-\u0e3a\u0e47-\u0e4e]*", re.DOTALL)
-_BEFORE_A_PLACE: Final = ("ตำบล", "อำเภอ", "ต.", "อ.", "บ้าน", "ซอย", "ถนน", "วัด", "โรงเรียน", "ชุมชน", "ห้วย", "คลอง")
+_PLACE_PREFIXES: Final = ("ตำบล", "อำเภอ", "ต.", "อ.", "บ้าน", "ซอย", "ถนน", "วัด", "โรงเรียน", "ชุมชน", "ห้วย", "คลอง")
 
 
-class Sets:
+class DuplicateIndex:
     """An index of clusters of near-duplicate texts, each represented by one text.
 
-    A new text is compared with at most `_CANDIDATES` clusters, however many there are.
+    A new text is compared with at most `_MAX_CANDIDATES` clusters, however many there are.
     """
 
     def __init__(self) -> None:
         self._texts: dict[str, str] = {}
         self._labels: dict[str, str] = {}
-        self._by_run: defaultdict[int, list[str]] = defaultdict(list)
+        self._labels_by_ngram: defaultdict[int, list[str]] = defaultdict(list)
 
     def add(self, text: str, label: str) -> None:
         """Start a cluster with this text and label."""
-        normalised = compared(text)
+        normalised = comparable_text(text)
         self._add(normalised, _sketch(normalised), label)
 
     def place(self, text: str, label: str) -> str:
         """Return the label of the cluster to which a text belongs. If there is none, start one with `label`."""
         from rapidfuzz import fuzz  # most processes never compare
 
-        if (normalised := compared(text)) in self._labels:
+        if (normalised := comparable_text(text)) in self._labels:
             return self._labels[normalised]
         ngrams = _sketch(normalised)
-        shared = Counter(chain.from_iterable(self._by_run.get(ngram, ()) for ngram in ngrams))
+        shared = Counter(chain.from_iterable(self._labels_by_ngram.get(ngram, ()) for ngram in ngrams))
         scores = (
             (fuzz.ratio(normalised, self._texts[candidate]), candidate)
-            for candidate, _count in shared.most_common(_CANDIDATES)
+            for candidate, _count in shared.most_common(_MAX_CANDIDATES)
         )
         score, nearest = max(scores, default=(0, ""))
-        if score < _ALIKE:
+        if score < _MIN_SIMILARITY:
             self._add(normalised, ngrams, label)
         return self._labels.setdefault(normalised, nearest)
 
@@ -66,18 +66,18 @@ class Sets:
         self._texts[label] = normalised
         self._labels[normalised] = label
         for ngram in ngrams:
-            if len(self._by_run[ngram]) < _COMMON:
-                self._by_run[ngram].append(label)
+            if len(self._labels_by_ngram[ngram]) < _MAX_CLUSTERS_PER_NGRAM:
+                self._labels_by_ngram[ngram].append(label)
 
 
-def differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
+def mark_differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     """Split each text into segments, and mark how each segment differs from the other texts.
 
-    `FACT` marks a number, place or negation that some of the texts lack. `WORDS` marks any other difference from the
+    `FACT` marks a number, place or negation that some of the texts lack. `SIMILAR_WORDS` marks any other difference from the
     first text.
     """
     clean_texts = [mended(text) for text in texts]
-    facts = [list(_facts(unit).finditer(text)) for text in clean_texts]
+    facts = [list(_fact_pattern(unit).finditer(text)) for text in clean_texts]
     facts_per_text = [[fold(match[0]) for match in matches] for matches in facts]
     differing_facts = {
         fact
@@ -86,7 +86,7 @@ def differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     }
     segmented = []
     for text, matches in zip(clean_texts, facts, strict=True):
-        codes = _against(clean_texts[0], text)
+        codes = _difference_codes(clean_texts[0], text)
         for match in matches:
             if fold(match[0]) in differing_facts:
                 codes[match.start() : match.end()] = [FACT] * len(match[0])
@@ -95,7 +95,7 @@ def differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     return segmented
 
 
-def _against(first: str, text: str) -> list[str]:
+def _difference_codes(first: str, text: str) -> list[str]:
     """Return a code for each character of a text that says how it differs from `first`.
 
     Vowels and tone marks always get the same code as their consonant.
@@ -107,8 +107,8 @@ def _against(first: str, text: str) -> list[str]:
     codes = [""] * len(text)
     done = 0
     for block in Levenshtein.editops(_LETTER.findall(first), letters).as_matching_blocks():
-        if block.size >= _CHANCE or block.b == 0 or block.b + block.size == len(letters):
-            code = FACT if text.endswith(_BEFORE_A_PLACE, 0, done) and not text.startswith(" ", done) else WORDS
+        if block.size >= _MIN_MATCH_LENGTH or block.b == 0 or block.b + block.size == len(letters):
+            code = FACT if text.endswith(_PLACE_PREFIXES, 0, done) and not text.startswith(" ", done) else SIMILAR_WORDS
             codes[done : starts[block.b]] = [code] * (starts[block.b] - done)
             done = starts[block.b + block.size]
     return codes
@@ -117,14 +117,14 @@ def _against(first: str, text: str) -> list[str]:
 def _sketch(normalised: str) -> list[int]:
     """Return the smallest hashes of a text's n-grams. Near-duplicates share most of them."""
     raw = normalised.encode("utf-16-le")
-    return sorted({zlib.crc32(raw[offset : offset + _RUN]) for offset in range(0, max(len(raw) - _RUN, 0) + 1, 2)})[
-        :_SKETCH
-    ]
+    return sorted(
+        {zlib.crc32(raw[offset : offset + _NGRAM_BYTES]) for offset in range(0, max(len(raw) - _NGRAM_BYTES, 0) + 1, 2)}
+    )[:_SKETCH_SIZE]
 
 
 @lru_cache(maxsize=8)
-def _facts(unit: str) -> re.Pattern[str]:
+def _fact_pattern(unit: str) -> re.Pattern[str]:
     """Return a pattern that matches numbers, the place names around a unit, and negations."""
     names = {address.split()[0].partition(".")[2] for address in names_within(provinces_around(unit))}
-    places = [re.escape(name) for name in sorted(names, key=len, reverse=True) if len(name) > _CHANCE]
+    places = [re.escape(name) for name in sorted(names, key=len, reverse=True) if len(name) > _MIN_MATCH_LENGTH]
     return re.compile(rf"\d+(?:[.,/]\d+)*|(?:{'|'.join([*places, 'ไม่', 'คัดค้าน', 'ยกเลิก'])}){WORD_ENDS}")

@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.answers.group_commands import dissolve
+from workflows.participation.opinions.answers.group_commands import dissolve_group
 from workflows.participation.opinions.answers.groups import get_group, regroup, sort_into
-from workflows.participation.opinions.intake.moderation import in_parts, numbered
-from workflows.participation.opinions.listing import count_members, firsts
-from workflows.participation.opinions.models import OpinionAct
-from workflows.participation.opinions.rounds import Round, begin_work, note
-from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.participation.opinions.intake.moderation import batch_ids, format_id_ranges
+from workflows.participation.opinions.listing import count_members, list_distinct_texts
+from workflows.participation.opinions.models import OpinionHistoryEntry
+from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action
+from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-UNSORTED: Final = IS_IN & Opinion.group_id.is_(None)
+UNSORTED: Final = IS_ADMITTED & Opinion.group_id.is_(None)
 
 
 def count_wordings(session: Session, round_: Round) -> int:
@@ -29,48 +29,54 @@ def count_wordings(session: Session, round_: Round) -> int:
     return session.scalars(query).one()
 
 
-def unsorted(
+def list_unsorted(
     session: Session, round_: Round, *conditions: ColumnElement[bool], skip: int = 0, limit: int
 ) -> list[tuple[Opinion, int]]:
-    """Return a page of the distinct texts of unsorted opinions, in the format of `firsts`."""
-    return firsts(session, round_, UNSORTED, *conditions, skip=skip, limit=limit)
+    """Return a page of the distinct texts of unsorted opinions, in the format of `list_distinct_texts`."""
+    return list_distinct_texts(session, round_, UNSORTED, *conditions, skip=skip, limit=limit)
 
 
-def put(uow: UnitOfWork, round_: Round, chosen: Mapping[int, ColumnElement[bool]]) -> list[OpinionAct]:
+def assign_topics(
+    uow: UnitOfWork, round_: Round, conditions_by_group: Mapping[int, ColumnElement[bool]]
+) -> list[OpinionHistoryEntry]:
     """Put unsorted opinions into groups, and return the history entries with which this can be undone.
 
     The errors of `sort_into` can be raised.
     """
-    begin_work(uow, round_)
+    lock_round_for_editing(uow, round_)
     actions = []
-    for group_id, condition in chosen.items():
+    for group_id, condition in conditions_by_group.items():
         group = get_group(uow.session, round_, group_id)
         query = select(Opinion.id).where(Opinion.consultation_id == round_.id, UNSORTED, condition)
         if ids := uow.session.scalars(query).all():
             regroup(uow.session, round_, group, UNSORTED, condition)
-            actions.append(note(uow, round_, "sorted", count=len(ids), text=numbered(ids), group_id=group_id))
+            actions.append(
+                record_action(uow, round_, "sorted", count=len(ids), text=format_id_ranges(ids), group_id=group_id)
+            )
     uow.session.flush()
     return actions
 
 
-def undo(uow: UnitOfWork, round_: Round, act_ids: Collection[int]) -> int:
-    """Remove opinions from the groups to which `put` assigned them, and return how many were still there.
+def undo_topic_assignment(uow: UnitOfWork, round_: Round, action_ids: Collection[int]) -> int:
+    """Remove opinions from the groups to which `assign_topics` assigned them, and return how many were still there.
 
     A group that is left without opinions, an answer and an assigned office is deleted.
     """
-    begin_work(uow, round_)
-    query = select(OpinionAct.text, OpinionGroup).join(OpinionGroup, OpinionGroup.id == OpinionAct.group_id)
-    query = query.where(OpinionAct.consultation_id == round_.id, OpinionAct.act == "sorted")
+    lock_round_for_editing(uow, round_)
+    query = select(OpinionHistoryEntry.text, OpinionGroup).join(
+        OpinionGroup, OpinionGroup.id == OpinionHistoryEntry.group_id
+    )
+    query = query.where(OpinionHistoryEntry.consultation_id == round_.id, OpinionHistoryEntry.act == "sorted")
     moved = 0
     affected_groups = set()
-    for text, group in uow.session.execute(query.where(OpinionAct.id.in_(act_ids))).all():
+    for text, group in uow.session.execute(query.where(OpinionHistoryEntry.id.in_(action_ids))).all():
         id_ranges = re.findall(r"#(\d+)(?:–(\d+))?", text)
-        for ids in in_parts(
+        for ids in batch_ids(
             [opinion_id for first, last in id_ranges for opinion_id in range(int(first), int(last or first) + 1)]
         ):
             moved += sort_into(uow, round_, None, Opinion.group_id == group.id, Opinion.id.in_(ids))
             affected_groups.add(group)
     for group in affected_groups:
         if not (group.disposition or group.owner or count_members(uow.session, group.id).opinions):
-            dissolve(uow, round_, group.id, into=None, revision=group.revision)
+            dissolve_group(uow, round_, group.id, into=None, revision=group.revision)
     return moved

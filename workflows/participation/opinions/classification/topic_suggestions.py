@@ -11,30 +11,32 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.text_matching import Means
+from workflows.core.text_matching import TopicMatcher
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.models import Opinion, OpinionGroup
 
-_TOPICS: Final = 300
-_SAMPLE: Final = 480
-_OF_A_SAMPLE: Final = 250  # characters
-_OF_ALL_SAMPLES: Final = 40_000
+_MAX_TOPICS: Final = 300
+_MAX_SAMPLES: Final = 480
+_MAX_SAMPLE_LENGTH: Final = 250  # characters
+_MAX_TOTAL_LENGTH: Final = 40_000
 
 
-def means_of(session: Session, round_: Round) -> Means:
+def build_topic_model(session: Session, round_: Round) -> TopicMatcher:
     """Return the means of a round's newest topics, each from its name and an equal share of its newest texts."""
     topics = select(OpinionGroup.id, OpinionGroup.topic).filter_by(consultation_id=round_.id)
-    topics = topics.where(OpinionGroup.topic != "").order_by(OpinionGroup.id.desc()).limit(_TOPICS)
+    topics = topics.where(OpinionGroup.topic != "").order_by(OpinionGroup.id.desc()).limit(_MAX_TOPICS)
     samples = {group_id: [topic] for group_id, topic in session.execute(topics)}
     newest = func.max(Opinion.id)
     rank = func.row_number().over(partition_by=Opinion.group_id, order_by=newest.desc())
     ranked = select(newest.label("id"), rank.label("turn")).where(Opinion.group_id.in_(samples))
-    chosen = ranked.group_by(Opinion.group_id, Opinion.digest).order_by("turn", newest).limit(_SAMPLE).subquery()
-    texts = select(Opinion.group_id, func.substr(Opinion.text, 1, _OF_A_SAMPLE)).join(chosen, chosen.c.id == Opinion.id)
-    remaining_length = _OF_ALL_SAMPLES
+    chosen = ranked.group_by(Opinion.group_id, Opinion.digest).order_by("turn", newest).limit(_MAX_SAMPLES).subquery()
+    texts = select(Opinion.group_id, func.substr(Opinion.text, 1, _MAX_SAMPLE_LENGTH)).join(
+        chosen, chosen.c.id == Opinion.id
+    )
+    remaining_length = _MAX_TOTAL_LENGTH
     for group_id, text in session.execute(texts.order_by(chosen.c.turn, chosen.c.id.desc())).all():
         remaining_length -= len(text)
         if remaining_length < 0:
             break
         samples[group_id].append(text)
-    return Means(samples)
+    return TopicMatcher(samples)

@@ -12,15 +12,15 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
-from workflows.participation.opinions.intake.importing import mark_of
+from workflows.participation.opinions.intake.importing import export_reference
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import veil_of
+from workflows.plans.access.partner_masking import load_partner_mask
 from workflows.plans.models import Opinion, OpinionGroup
 from workflows.plans.states import OpinionState
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Exported:
+class ExportedOpinion:
     """One opinion with its answer."""
 
     id: str
@@ -37,10 +37,10 @@ class Exported:
     reply: str = ""
 
 
-def exported(session: Session, round_: Round) -> Iterator[Exported]:
+def export_opinions(session: Session, round_: Round) -> Iterator[ExportedOpinion]:
     """Yield all opinions in order of entry. A released opinion has the text that was released."""
-    partner_mask = veil_of(session, round_.document.id)
-    mask_partners = cache(partner_mask.over)
+    partner_mask = load_partner_mask(session, round_.document.id)
+    mask_partners = cache(partner_mask.mask_text)
     mask_text = cache(PUBLIC.mask)
     mask_answer = cache(PUBLIC_ANSWER.mask)
     query = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
@@ -60,8 +60,8 @@ def exported(session: Session, round_: Round) -> Iterator[Exported]:
                 "passed_to": mask_answer(group.passed_to),
                 "reply": mask_answer(group.reply),
             }
-        yield Exported(
-            id=mark_of(round_, opinion.id),
+        yield ExportedOpinion(
+            id=export_reference(round_, opinion.id),
             received=day_of(opinion.given_at),
             sector=opinion.sector,
             way=opinion.way,

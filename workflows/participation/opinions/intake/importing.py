@@ -22,31 +22,37 @@ from workflows.core.thai import tidy
 from workflows.imports.codec import dump
 from workflows.imports.errors import require_answered
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.values.opinion_hashes import compared, digest_of
+from workflows.imports.readers.values.opinion_hashes import comparable_text, digest_of
 from workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
-from workflows.participation.opinions.intake.manual_entry import LISTED, Heard, as_new, begin_bringing, ensure_open
+from workflows.participation.opinions.intake.manual_entry import (
+    LISTED,
+    EnteredOpinion,
+    build_new_opinion,
+    ensure_open,
+    lock_round_for_entry,
+)
 from workflows.participation.opinions.intake.moderation import MISTAKE, withhold
-from workflows.participation.opinions.intake.subjects import Subjects
-from workflows.participation.opinions.models import OpinionAct
-from workflows.participation.opinions.register import LONGEST, enter
-from workflows.participation.opinions.rounds import Round, note
-from workflows.plans.models import IS_IN, Opinion
-from workflows.plans.states import Way
+from workflows.participation.opinions.intake.subjects import SubjectMatcher
+from workflows.participation.opinions.models import OpinionHistoryEntry
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH, add_opinions
+from workflows.participation.opinions.rounds import Round, record_action
+from workflows.plans.models import IS_ADMITTED, Opinion
+from workflows.plans.states import OpinionChannel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
     from workflows.participation.readers.opinions import OpinionList
 
-LONGEST_SUBJECT: Final = 1_000
-_AT_ONCE: Final = 500
-_LATEST: Final = 10
-_EXCERPT: Final = 60
+MAX_SUBJECT_LENGTH: Final = 1_000
+_BATCH_SIZE: Final = 500
+_MAX_RECENT_IMPORTS: Final = 10
+_EXCERPT_LENGTH: Final = 60
 _IMPORTED: Final = "imported"
 
 
-class Fate(StrEnum):
+class RowOutcome(StrEnum):
     """The outcome of importing one row."""
 
     NEW = "new"
@@ -55,45 +61,45 @@ class Fate(StrEnum):
     TOO_LONG = "too_long"
 
 
-NOT_TAKEN: Final = frozenset({Fate.NO_TEXT, Fate.TOO_LONG})
+REJECTED_OUTCOMES: Final = frozenset({RowOutcome.NO_TEXT, RowOutcome.TOO_LONG})
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class OpinionImportRow:
     """A row of an imported list. Names have been removed from it, so it can be stored."""
 
-    at: Place
-    heard: Heard
+    at: RowLocation
+    heard: EnteredOpinion
     known_by: str  # space-separated hashes of the text and of each other cell, with "-" for an empty cell
-    # The opinion's `mark_of`, if the row comes from an export.
+    # The opinion's `export_reference`, if the row comes from an export.
     mark: str
 
 
 @dataclass(frozen=True, slots=True)
-class Proposed:
+class PreviewRow:
     """A row with its import outcome and the UID of the content object that it is about."""
 
-    line: Line
-    fate: Fate
+    line: OpinionImportRow
+    import_outcome: RowOutcome
     about: str | None
     is_repeated: bool  # the register already has an opinion with this text
 
 
-class FileLines(list[Line]):
-    """The rows of a file with its interpretation, so that `take` can refuse them while a question is open."""
+class OpinionFileRows(list[OpinionImportRow]):
+    """The rows of a file with its interpretation, so that `import_opinions` can refuse them while a question is open."""
 
     def __init__(self, interpretation: Interpretation) -> None:
         super().__init__()
         self.interpretation = interpretation
 
 
-def lines_of(opinion_list: OpinionList, default_way: Way) -> FileLines:
+def import_rows_of(opinion_list: OpinionList, default_way: OpinionChannel) -> OpinionFileRows:
     """Return the rows of a file. `default_way` is the channel for rows that do not name one."""
-    rows = FileLines(opinion_list.interpretation)
-    normalise_subject = cache(compared)
+    rows = OpinionFileRows(opinion_list.interpretation)
+    normalise_subject = cache(comparable_text)
     for source_row in opinion_list.lines:
         day: dt.date | None = source_row.received.first if source_row.received else None
-        entry = Heard(
+        entry = EnteredOpinion(
             text=source_row.nameless,
             way=source_row.way or default_way.value,
             day=day,
@@ -103,29 +109,31 @@ def lines_of(opinion_list: OpinionList, default_way: Way) -> FileLines:
         text_hash = source_row.digest or digest_of(source_row.text)
         cells = (day, source_row.sector, normalise_subject(source_row.about), source_row.way)
         cell_hashes = (hashlib.sha256(f"{text_hash}{cell}".encode()).hexdigest()[:8] if cell else "-" for cell in cells)
-        rows.append(Line(source_row.at, entry, " ".join([text_hash, *cell_hashes]), source_row.mark))
+        rows.append(OpinionImportRow(source_row.at, entry, " ".join([text_hash, *cell_hashes]), source_row.mark))
     return rows
 
 
-def mark_of(round_: Round, opinion_id: int) -> str:
+def export_reference(round_: Round, opinion_id: int) -> str:
     """Return the reference by which an exported opinion is recognised when its file is imported again."""
     return f"{round_.key}#{opinion_id}"
 
 
-def preview(session: Session, round_: Round, rows: Sequence[Line]) -> list[Proposed]:
+def preview(session: Session, round_: Round, rows: Sequence[OpinionImportRow]) -> list[PreviewRow]:
     """Return the outcome that importing each row would have.
 
     Raises:
         RoundNotOpen: The answers are closed.
     """
     ensure_open(round_)
-    known_indexes = _known(session, round_, rows)
-    find_subject = cache(Subjects(session, round_).find)
-    existing_digests = set(session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_IN)))
+    known_indexes = _find_known_rows(session, round_, rows)
+    find_subject = cache(SubjectMatcher(session, round_).find)
+    existing_digests = set(
+        session.scalars(select(Opinion.digest).filter_by(consultation_id=round_.id).where(IS_ADMITTED))
+    )
     return [
-        Proposed(
+        PreviewRow(
             line=row,
-            fate=Fate.KNOWN if index in known_indexes else _fate(row.heard),
+            import_outcome=RowOutcome.KNOWN if index in known_indexes else _outcome_of(row.heard),
             about=find_subject(row.heard.on_what),
             is_repeated=row.known_by.partition(" ")[0] in existing_digests,
         )
@@ -133,48 +141,55 @@ def preview(session: Session, round_: Round, rows: Sequence[Line]) -> list[Propo
     ]
 
 
-def take(
-    uow: UnitOfWork, round_: Round, lines: Sequence[Line], tell: Callable[[int, int], None] = lambda _done, _total: None
-) -> list[Proposed]:
+def import_opinions(
+    uow: UnitOfWork,
+    round_: Round,
+    rows: Sequence[OpinionImportRow],
+    report_progress: Callable[[int, int], None] = lambda _done, _total: None,
+) -> list[PreviewRow]:
     """Add the new rows to the register, and return the outcome of every row.
 
-    The errors of `begin_bringing` can be raised.
+    The errors of `lock_round_for_entry` can be raised.
     """
-    begin_bringing(uow, round_)
-    if isinstance(lines, FileLines):
-        require_answered(lines.interpretation)
-    preview_rows = preview(uow.session, round_, lines)
-    new_rows = [row for row in preview_rows if row.fate is Fate.NEW]
+    lock_round_for_entry(uow, round_)
+    if isinstance(rows, OpinionFileRows):
+        require_answered(rows.interpretation)
+    preview_rows = preview(uow.session, round_, rows)
+    new_rows = [row for row in preview_rows if row.import_outcome is RowOutcome.NEW]
     if not new_rows:
         return preview_rows
-    action = note(uow, round_, _IMPORTED, count=len(new_rows))
+    action = record_action(uow, round_, _IMPORTED, count=len(new_rows))
     uow.session.flush()
-    for start in range(0, len(new_rows), _AT_ONCE):
+    for start in range(0, len(new_rows), _BATCH_SIZE):
         batch = [
-            as_new(
+            build_new_opinion(
                 uow,
                 row.line.heard,
                 channel=LISTED,
                 about=row.about,
                 once=f"{row.line.known_by}:{action.id}:{secrets.token_hex(8)}",
             )
-            for row in new_rows[start : start + _AT_ONCE]
+            for row in new_rows[start : start + _BATCH_SIZE]
         ]
-        tell(start + len(enter(uow.session, round_, batch)), len(new_rows))
+        report_progress(start + len(add_opinions(uow.session, round_, batch)), len(new_rows))
     return preview_rows
 
 
-def imports_of(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
+def imports_of(session: Session, round_: Round) -> list[tuple[OpinionHistoryEntry, Opinion]]:
     """Return the latest imports that have not been undone, each with its first opinion."""
-    actions = select(OpinionAct).filter_by(consultation_id=round_.id, act=_IMPORTED).order_by(OpinionAct.id.desc())
+    actions = (
+        select(OpinionHistoryEntry)
+        .filter_by(consultation_id=round_.id, act=_IMPORTED)
+        .order_by(OpinionHistoryEntry.id.desc())
+    )
     imports = (
         (action, session.scalar(imported_by(round_, action.id).limit(1)))
-        for action in session.scalars(actions.limit(_LATEST)).all()
+        for action in session.scalars(actions.limit(_MAX_RECENT_IMPORTS)).all()
     )
     return [(action, first) for action, first in imports if first]
 
 
-def imports_without_file(session: Session, round_: Round) -> list[tuple[OpinionAct, Opinion]]:
+def imports_without_file(session: Session, round_: Round) -> list[tuple[OpinionHistoryEntry, Opinion]]:
     """Return the latest imports that have no stored file, because they were made before files were stored."""
     latest = {dump(OpinionRecord(action.id)): (action, first) for action, first in imports_of(session, round_)}
     records = select(StoredImport.undo).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
@@ -190,17 +205,17 @@ def first_entered_at(session: Session, round_: Round, condition: ColumnElement[b
     if idempotency_key := session.scalar(
         select(Opinion.once).where(*conditions, is_imported).order_by(Opinion.id).limit(1)
     ):
-        times.append(session.scalar(select(OpinionAct.at).filter_by(id=int(idempotency_key.split(":")[-2]))))
+        times.append(session.scalar(select(OpinionHistoryEntry.at).filter_by(id=int(idempotency_key.split(":")[-2]))))
     return min(filter(None, times), default=None)
 
 
-def take_back(uow: UnitOfWork, round_: Round, action_id: int) -> int:
+def withhold_imported_opinions(uow: UnitOfWork, round_: Round, action_id: int) -> int:
     """Withhold an import's opinions as entered by mistake, so that the same rows count as new again.
 
-    Raise `ImportInUse` if an opinion has been grouped, answered or published. The errors of `begin_bringing` can also
+    Raise `ImportInUse` if an opinion has been grouped, answered or published. The errors of `lock_round_for_entry` can also
     be raised.
     """
-    begin_bringing(uow, round_)
+    lock_round_for_entry(uow, round_)
     require_unused(dependencies_of(uow.session, round_, action_id))
     imports = select(StoredImport).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
     if stored := uow.session.scalar(imports.filter_by(undo=dump(OpinionRecord(action_id)))):
@@ -212,16 +227,16 @@ def take_back(uow: UnitOfWork, round_: Round, action_id: int) -> int:
     return withhold(uow, round_, ids, MISTAKE, UNDO_REASON)
 
 
-def undo_record(session: Session, round_: Round, rows: Sequence[Proposed]) -> OpinionRecord:
-    """Return the record of the import that `take` has just made in this transaction."""
-    newest = select(func.max(OpinionAct.id)).filter_by(consultation_id=round_.id, act=_IMPORTED)
-    return OpinionRecord(session.scalar(newest) if any(row.fate is Fate.NEW for row in rows) else None)
+def undo_record(session: Session, round_: Round, rows: Sequence[PreviewRow]) -> OpinionRecord:
+    """Return the record of the import that `import_opinions` has just made in this transaction."""
+    newest = select(func.max(OpinionHistoryEntry.id)).filter_by(consultation_id=round_.id, act=_IMPORTED)
+    return OpinionRecord(session.scalar(newest) if any(row.import_outcome is RowOutcome.NEW for row in rows) else None)
 
 
 def dependencies_of(session: Session, round_: Round, action_id: int) -> Iterator[Dependency]:
     """Yield the opinions of an import that have been grouped, answered or published."""
     used = Opinion.group_id.is_not(None) | Opinion.disposition.is_not(None) | (Opinion.public_text != "")
-    for opinion in session.scalars(imported_by(round_, action_id).where(IS_IN, used)):
+    for opinion in session.scalars(imported_by(round_, action_id).where(IS_ADMITTED, used)):
         if opinion.public_text:
             use = Use.PUBLISHED
         elif opinion.disposition:
@@ -234,7 +249,7 @@ def dependencies_of(session: Session, round_: Round, action_id: int) -> Iterator
 def excerpt(round_: Round, opinion: Opinion) -> str:
     """Return the number of an opinion and the start of its masked text."""
     text = tidy(round_.mask(opinion.text))
-    return f"#{opinion.id} {text[:_EXCERPT]}{'…' if len(text) > _EXCERPT else ''}"
+    return f"#{opinion.id} {text[:_EXCERPT_LENGTH]}{'…' if len(text) > _EXCERPT_LENGTH else ''}"
 
 
 def imported_by(round_: Round, action_id: int) -> Select[Opinion]:
@@ -243,13 +258,13 @@ def imported_by(round_: Round, action_id: int) -> Select[Opinion]:
     return query.where(Opinion.once.contains(f":{action_id}:"))
 
 
-def _fate(entry: Heard) -> Fate:
-    if len(entry.text) > LONGEST or len(entry.on_what) > LONGEST_SUBJECT:
-        return Fate.TOO_LONG
-    return Fate.NEW if entry.text.strip() else Fate.NO_TEXT
+def _outcome_of(entry: EnteredOpinion) -> RowOutcome:
+    if len(entry.text) > MAX_OPINION_LENGTH or len(entry.on_what) > MAX_SUBJECT_LENGTH:
+        return RowOutcome.TOO_LONG
+    return RowOutcome.NEW if entry.text.strip() else RowOutcome.NO_TEXT
 
 
-def _known(session: Session, round_: Round, rows: Sequence[Line]) -> set[int]:
+def _find_known_rows(session: Session, round_: Round, rows: Sequence[OpinionImportRow]) -> set[int]:
     """Return the indexes of the rows that the register already has.
 
     Each opinion matches at most one row: first by its export reference, then by all cells, and then by the cells that
@@ -257,7 +272,8 @@ def _known(session: Session, round_: Round, rows: Sequence[Line]) -> set[int]:
     """
     opinions = session.execute(select(Opinion.id, Opinion.channel, Opinion.once).filter_by(consultation_id=round_.id))
     keys_by_reference = {
-        mark_of(round_, opinion.id): (opinion.once or "") if opinion.channel == LISTED else "" for opinion in opinions
+        export_reference(round_, opinion.id): (opinion.once or "") if opinion.channel == LISTED else ""
+        for opinion in opinions
     }
     known_indexes = {index for index, row in enumerate(rows) if keys_by_reference.pop(row.mark, None) is not None}
     unmatched: defaultdict[str, Counter[str]] = defaultdict(Counter)
@@ -269,7 +285,9 @@ def _known(session: Session, round_: Round, rows: Sequence[Line]) -> set[int]:
             text_hash, _blank, cells = rows[index].known_by.partition(" ")
             counts = unmatched[text_hash]
             match = (
-                cells if is_exact else next((other for other in counts if counts[other] and _agree(other, cells)), "")
+                cells
+                if is_exact
+                else next((other for other in counts if counts[other] and _cells_agree(other, cells)), "")
             )
             if counts[match]:
                 counts[match] -= 1
@@ -277,5 +295,5 @@ def _known(session: Session, round_: Round, rows: Sequence[Line]) -> set[int]:
     return known_indexes
 
 
-def _agree(cells: str, others: str) -> bool:
+def _cells_agree(cells: str, others: str) -> bool:
     return all(cell == other or "-" in (cell, other) for cell, other in zip(cells.split(), others.split(), strict=True))

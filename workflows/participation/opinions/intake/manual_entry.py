@@ -18,12 +18,12 @@ from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.answers.groups import regroup
 from workflows.participation.opinions.errors import KeyingRefused, OpinionChanged, OpinionRefused, RoundNotOpen
 from workflows.participation.opinions.intake import receipts
-from workflows.participation.opinions.intake.subjects import Subjects
-from workflows.participation.opinions.register import LONGEST, NewOpinion, enter
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.participation.opinions.intake.subjects import SubjectMatcher
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState, Sector, Way
+from workflows.plans.states import OpinionChannel, OpinionState, Sector
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -31,12 +31,18 @@ if TYPE_CHECKING:
 # The values of `Opinion.channel` for opinions that were typed in and that were imported from a list.
 KEYED = "keyed"
 LISTED = "list"
-KEYED_WAYS: Final = (Way.PAPER, Way.MEETING, Way.LINE, Way.AGENCY, Way.INVITED)
-_OLDEST: Final = dt.timedelta(days=731)
+MANUAL_ENTRY_CHANNELS: Final = (
+    OpinionChannel.PAPER,
+    OpinionChannel.MEETING,
+    OpinionChannel.LINE,
+    OpinionChannel.AGENCY,
+    OpinionChannel.INVITED,
+)
+_MAX_AGE: Final = dt.timedelta(days=731)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Heard:
+class EnteredOpinion:
     """An opinion as an official enters it.
 
     `day` is the day on which it was received, `way` the channel through which it came, and `on_what` its subject.
@@ -50,7 +56,7 @@ class Heard:
     office: str = ""
 
     @classmethod
-    def of(cls, opinion: Opinion) -> Heard:
+    def of(cls, opinion: Opinion) -> EnteredOpinion:
         """Return the entry for a stored opinion."""
         day = day_of(opinion.given_at)
         return cls(
@@ -68,7 +74,7 @@ class Heard:
         return hmac.digest(b"", ascii(self).encode(), "sha256").hex()[:24]
 
 
-def begin_bringing(uow: UnitOfWork, round_: Round) -> None:
+def lock_round_for_entry(uow: UnitOfWork, round_: Round) -> None:
     """Lock a round for one of its drafters, so that no opinion is entered twice.
 
     Raises:
@@ -76,7 +82,7 @@ def begin_bringing(uow: UnitOfWork, round_: Round) -> None:
         RoundNotOpen: The round's answers are closed.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     ensure_open(round_)
 
 
@@ -86,21 +92,23 @@ def ensure_open(round_: Round) -> None:
         raise RoundNotOpen(round=round_.key)
 
 
-def _doubts(text: str) -> list[str]:
+def _screening_flags(text: str) -> list[str]:
     """Return the kinds of sensitive content that a moderator must check before a text is released."""
     return list(dict.fromkeys([*SCREENING.kinds_in(text), *([NAME] if NO_NAME in text else [])]))
 
 
-def as_new(uow: UnitOfWork, entry: Heard, *, channel: str, about: str | None, once: str | None) -> NewOpinion:
+def build_new_opinion(
+    uow: UnitOfWork, entry: EnteredOpinion, *, channel: str, about: str | None, once: str | None
+) -> NewOpinion:
     """Convert an entry into a new opinion.
 
     An official vouches for the entry, so screening flags are only recorded. A threat is still held for moderation.
     """
-    flags = _doubts(entry.text)
+    flags = _screening_flags(entry.text)
     received_at = moment_of(entry.day, OFFICE_OPENS) if entry.day and entry.day != day_of(uow.now) else uow.now
     return NewOpinion(
         text=entry.text,
-        way=Way(entry.way),
+        way=OpinionChannel(entry.way),
         channel=channel,
         given_at=received_at,
         sector=entry.sector,
@@ -114,53 +122,53 @@ def as_new(uow: UnitOfWork, entry: Heard, *, channel: str, about: str | None, on
     )
 
 
-def key_in(uow: UnitOfWork, round_: Round, entry: Heard, *, form: str) -> Opinion:
+def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, form: str) -> Opinion:
     """Store an opinion. If the same `form` submits the same entry again, return the existing opinion.
 
-    The errors of `begin_bringing` can also be raised.
+    The errors of `lock_round_for_entry` can also be raised.
 
     Raises:
         OpinionRefused: The text is empty or too long.
         KeyingRefused: The channel, sector or day is invalid.
     """
-    begin_bringing(uow, round_)
+    lock_round_for_entry(uow, round_)
     idempotency_key = f"{KEYED}:{digest_of(form)}:{entry.stamp}"
     if existing := uow.session.scalar(select(Opinion).filter_by(consultation_id=round_.id, once=idempotency_key)):
         return existing
-    return enter(uow.session, round_, [replace(_checked(uow, round_, entry), once=idempotency_key)])[0]
+    return add_opinions(uow.session, round_, [replace(_validate_entry(uow, round_, entry), once=idempotency_key)])[0]
 
 
-def brought(round_: Round) -> Select[Opinion]:
+def staff_entered_query(round_: Round) -> Select[Opinion]:
     """Return the query for the opinions that officials typed in or imported, except withheld and withdrawn ones."""
     is_active = Opinion.state.in_([OpinionState.IN, OpinionState.HELD])
     return select(Opinion).where(Opinion.consultation_id == round_.id, is_active, Opinion.channel.in_([KEYED, LISTED]))
 
 
-def get_brought(session: Session, round_: Round, opinion_id: int) -> Opinion:
+def get_staff_entered(session: Session, round_: Round, opinion_id: int) -> Opinion:
     """Return an opinion that an official typed in or imported.
 
     Raises:
         PlanNotFound: There is no such opinion. Officials cannot edit opinions that senders wrote themselves.
     """
-    opinion = session.scalar(brought(round_).where(Opinion.id == opinion_id))
+    opinion = session.scalar(staff_entered_query(round_).where(Opinion.id == opinion_id))
     if opinion is None:
         raise PlanNotFound(f"Expected a keyed or imported opinion {opinion_id} in {round_.key}, but there is none.")
     return opinion
 
 
-def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, seen: str | None) -> None:
+def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpinion, *, seen: str | None) -> None:
     """Correct an entry. If the text changes, the opinion loses its group, its answer and its public text.
 
-    The errors of `key_in` can also be raised.
+    The errors of `enter_manually` can also be raised.
 
     Raises:
         OpinionChanged: The stored entry's `stamp` is no longer `seen`.
     """
-    begin_bringing(uow, round_)
-    opinion = get_brought(uow.session, round_, opinion_id)
-    if heard == (before := Heard.of(opinion)):
+    lock_round_for_entry(uow, round_)
+    opinion = get_staff_entered(uow.session, round_, opinion_id)
+    if entry == (before := EnteredOpinion.of(opinion)):
         return
-    corrected = _checked(uow, round_, heard, before)
+    corrected = _validate_entry(uow, round_, entry, before)
     if seen not in {None, before.stamp}:
         raise OpinionChanged
     if corrected.text != opinion.text:
@@ -177,20 +185,20 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, heard: Heard, *, se
     opinion.given_at = corrected.given_at
     opinion.on_what = corrected.on_what
     opinion.about = corrected.about
-    note(uow, round_, "corrected", count=1, text=str(opinion.id))
+    record_action(uow, round_, "corrected", count=1, text=str(opinion.id))
 
 
-def give_slips(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> None:
+def issue_paper_receipts(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> None:
     """Issue receipts for the opinions that have none. The actor must be a drafter.
 
     The action is recorded in the history, because anyone with a receipt can withdraw its opinion.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
-    if without_receipt := [opinion for opinion in opinions if slip_of(uow.session, opinion, secret) is None]:
+    lock_round(uow.session, round_)
+    if without_receipt := [opinion for opinion in opinions if paper_receipt_of(uow.session, opinion, secret) is None]:
         for opinion in without_receipt:
-            receipts.issue(uow.session, opinion, _code(opinion, secret))
-        note(
+            receipts.issue(uow.session, opinion, _receipt_code(opinion, secret))
+        record_action(
             uow,
             round_,
             "receipts",
@@ -199,26 +207,30 @@ def give_slips(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secr
         )
 
 
-def slip_of(session: Session, opinion: Opinion, secret: str) -> str | None:
+def paper_receipt_of(session: Session, opinion: Opinion, secret: str) -> str | None:
     """Return the code of an opinion's paper receipt, if one was issued with this secret key."""
-    code = _code(opinion, secret)
+    code = _receipt_code(opinion, secret)
     return code if receipts.find_opinion(session, code) else None
 
 
-def _code(opinion: Opinion, secret: str) -> str:
+def _receipt_code(opinion: Opinion, secret: str) -> str:
     return receipts.code_from(hmac.digest(secret.encode(), f"slip {opinion.id} {opinion.once}".encode(), "sha256"))
 
 
-def _checked(uow: UnitOfWork, round_: Round, entry: Heard, before: Heard | None = None) -> NewOpinion:
-    if not entry.text.strip() or len(entry.text) > LONGEST:
+def _validate_entry(
+    uow: UnitOfWork, round_: Round, entry: EnteredOpinion, before: EnteredOpinion | None = None
+) -> NewOpinion:
+    if not entry.text.strip() or len(entry.text) > MAX_OPINION_LENGTH:
         raise OpinionRefused(field="text")
     today = day_of(uow.now)
     validity = {
-        "way": entry.way in KEYED_WAYS,
+        "way": entry.way in MANUAL_ENTRY_CHANNELS,
         "sector": entry.sector in {"", *Sector},
-        "day": entry.day is not None and today - _OLDEST <= entry.day <= today,
+        "day": entry.day is not None and today - _MAX_AGE <= entry.day <= today,
     }
     for field, is_valid in validity.items():
         if not is_valid and (before is None or getattr(before, field) != getattr(entry, field)):
             raise KeyingRefused(field=field)
-    return as_new(uow, entry, channel=KEYED, about=Subjects(uow.session, round_).find(entry.on_what), once=None)
+    return build_new_opinion(
+        uow, entry, channel=KEYED, about=SubjectMatcher(uow.session, round_).find(entry.on_what), once=None
+    )

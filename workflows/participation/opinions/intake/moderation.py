@@ -11,8 +11,8 @@ from workflows.core.personal_data.patterns import THREAT
 from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
 from workflows.participation.opinions.answers.groups import regroup
 from workflows.participation.opinions.errors import WithholdingRefused
-from workflows.participation.opinions.intake.manual_entry import begin_bringing
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionState
 
@@ -21,24 +21,30 @@ if TYPE_CHECKING:
 
 MISTAKE: Final = "mistake"
 GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam", MISTAKE)
-LONGEST_REASON: Final = 1000
-_AT_ONCE: Final = 5000
+MAX_REASON_LENGTH: Final = 1000
+_BATCH_SIZE: Final = 5000
 
 
-def let_in(uow: UnitOfWork, round_: Round, ids: Sequence[int]) -> int:
+def admit_opinions(uow: UnitOfWork, round_: Round, ids: Sequence[int]) -> int:
     """Admit held or withheld opinions for answering, and return their number.
 
-    The errors of `begin_bringing` can be raised.
+    The errors of `lock_round_for_entry` can be raised.
     """
-    begin_bringing(uow, round_)
+    lock_round_for_entry(uow, round_)
     is_excluded = Opinion.state.in_([OpinionState.HELD, OpinionState.WITHHELD])
-    if changed_ids := _change(uow, round_, ids, is_excluded, state=OpinionState.IN, ground="", ground_note=""):
-        note(uow, round_, "let_in", count=len(changed_ids), text=numbered(changed_ids))
+    if changed_ids := _update_opinions(uow, round_, ids, is_excluded, state=OpinionState.IN, ground="", ground_note=""):
+        record_action(uow, round_, "let_in", count=len(changed_ids), text=format_id_ranges(changed_ids))
     return len(changed_ids)
 
 
 def withhold(
-    uow: UnitOfWork, round_: Round, ids: Sequence[int], ground: str, reason: str, *, singly: Sequence[int] = ()
+    uow: UnitOfWork,
+    round_: Round,
+    ids: Sequence[int],
+    ground: str,
+    reason: str,
+    *,
+    read_individually: Sequence[int] = (),
 ) -> int:
     """Exclude opinions from answering and from the public site, and return their number.
 
@@ -52,41 +58,47 @@ def withhold(
     check_drafter(uow, round_)
     if ground not in GROUNDS:
         raise WithholdingRefused(field="ground")
-    if not any(map(str.isalpha, reason)) or len(reason) > LONGEST_REASON:
+    if not any(map(str.isalpha, reason)) or len(reason) > MAX_REASON_LENGTH:
         raise WithholdingRefused(field="reason")
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     is_active = Opinion.state.in_([OpinionState.HELD, OpinionState.IN])
-    _change(uow, round_, singly, is_active, burst="")
+    _update_opinions(uow, round_, read_individually, is_active, burst="")
     columns = {"state": OpinionState.WITHHELD, "ground": ground, "ground_note": reason, "public_text": None}
-    if changed_ids := _change(uow, round_, ids, is_active, **columns):
+    if changed_ids := _update_opinions(uow, round_, ids, is_active, **columns):
         if regroup(uow.session, round_, None, Opinion.state == OpinionState.WITHHELD):
             end_idle_tasks(uow, round_)
-        note(uow, round_, f"withheld_{ground}", count=len(changed_ids), text=f"{reason}\n{numbered(changed_ids)}")
+        record_action(
+            uow, round_, f"withheld_{ground}", count=len(changed_ids), text=f"{reason}\n{format_id_ranges(changed_ids)}"
+        )
     return len(changed_ids)
 
 
-def numbered(ids: Sequence[int]) -> str:
+def format_id_ranges(ids: Sequence[int]) -> str:
     """Format opinion IDs for a history entry, such as #3–7 #9."""
-    return " ".join(f"#{first}–{last}" if last > first else f"#{first}" for first, last in _runs(set(ids)))
+    return " ".join(
+        f"#{first}–{last}" if last > first else f"#{first}" for first, last in _consecutive_ranges(set(ids))
+    )
 
 
-def in_parts(ids: Sequence[int]) -> Iterator[Sequence[int]]:
+def batch_ids(ids: Sequence[int]) -> Iterator[Sequence[int]]:
     """Split IDs into batches that fit into one SQL statement."""
-    return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
+    return (ids[start : start + _BATCH_SIZE] for start in range(0, len(ids), _BATCH_SIZE))
 
 
-def _runs(ids: set[int]) -> Iterator[tuple[int, int]]:
+def _consecutive_ranges(ids: set[int]) -> Iterator[tuple[int, int]]:
     firsts = sorted(number for number in ids if number - 1 not in ids)
     lasts = sorted(number for number in ids if number + 1 not in ids)
     return zip(firsts, lasts, strict=True)
 
 
-def _change(
-    uow: UnitOfWork, round_: Round, ids: Sequence[int], only: ColumnElement[bool], **columns: object
+def _update_opinions(
+    uow: UnitOfWork, round_: Round, ids: Sequence[int], condition: ColumnElement[bool], **columns: object
 ) -> list[int]:
-    statement = update(Opinion).where(Opinion.consultation_id == round_.id, only).values(columns).returning(Opinion.id)
+    statement = (
+        update(Opinion).where(Opinion.consultation_id == round_.id, condition).values(columns).returning(Opinion.id)
+    )
     return [
         opinion_id
-        for batch in in_parts(ids)
+        for batch in batch_ids(ids)
         for opinion_id in uow.session.scalars(statement.where(Opinion.id.in_(batch)))
     ]

@@ -21,10 +21,10 @@ from workflows.organization.geography import areas_or_nation
 from workflows.participation.opinions.intake.rate_limits import Doubt
 from workflows.participation.opinions.masking import masked_row
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import IS_IN, Opinion
+from workflows.plans.models import IS_ADMITTED, Opinion
 
-_FEW: Final = 5  # up to this many opinions from one source are listed individually
-_BEGINNING: Final = 8  # characters
+_FLOOD_THRESHOLD: Final = 5  # up to this many opinions from one source are listed individually
+_PREFIX_LENGTH: Final = 8  # characters
 _SAMPLES: Final = 3
 _FLOOD: Final = "flood-"
 
@@ -34,13 +34,13 @@ def held_for(code: str) -> ColumnElement[bool]:
     return Opinion.held_for.contains(code, autoescape=True)
 
 
-UNREAD_THREAT: Final = held_for(THREAT) & ~IS_IN & (Opinion.ground == "")
+UNREAD_THREAT: Final = held_for(THREAT) & ~IS_ADMITTED & (Opinion.ground == "")
 THREATS: Final = (UNREAD_THREAT | (Opinion.ground == THREAT)) & (Opinion.text != "")
 """The condition that an opinion is kept as evidence of a threat, even if its sender has withdrawn it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class ModerationRow:
     """A set of opinions that are moderated together."""
 
     tick: str  # the checkbox value, which consists of the row's key and its number of opinions
@@ -51,21 +51,21 @@ class Line:
     unlike: list[str]  # the texts of a flood with the rarest beginnings, which may come from genuine senders
 
 
-class Queue:
+class ModerationQueue:
     """The opinions of a round that meet some conditions. With `apart`, floods are split by text."""
 
     def __init__(self, session: Session, round_: Round, *conditions: ColumnElement[bool], apart: bool = False) -> None:
         self._session = session
         self._round = round_
         self._apart = apart
-        self._which = and_(Opinion.consultation_id == round_.id, *conditions)
-        self._rows = self._keyed()
+        self._condition = and_(Opinion.consultation_id == round_.id, *conditions)
+        self._rows = self._rows_subquery()
 
     def count_lines(self) -> int:
         """Return the number of rows."""
         return self._session.scalars(select(func.count(self._rows.c.key.distinct()))).one()
 
-    def lines(self, *, skip: int, limit: int) -> list[Line]:
+    def lines(self, *, skip: int, limit: int) -> list[ModerationRow]:
         """Return a page of rows: threats first, then floods, then the oldest.
 
         With `apart`, the texts with the rarest beginnings come directly after the threats.
@@ -76,20 +76,20 @@ class Queue:
         query = select(columns.key, first, func.count(), func.count(columns.digest.distinct()), since).group_by(
             columns.key
         )
-        order = func.min(columns.alike) if self._apart else func.count() <= _FEW
+        order = func.min(columns.alike) if self._apart else func.count() <= _FLOOD_THRESHOLD
         query = query.order_by(columns.key.startswith(THREAT).desc(), order, since, first)
         rows = self._session.execute(query.offset(skip).limit(limit)).all()
         firsts = select(Opinion).where(Opinion.id.in_([row[1] for row in rows]))
         by_id = {opinion.id: opinion for opinion in self._session.scalars(firsts)}
         masked_by_id = {opinion.id: masked_row(self._round, opinion) for opinion in by_id.values()}
         return [
-            Line(
+            ModerationRow(
                 tick=f"{key}:{count}",
                 first=masked_by_id[first_id],
                 count=count,
                 wordings=wordings,
                 since=first_received_at,
-                unlike=self._unlike(by_id[first_id]) if wordings > 1 else [],
+                unlike=self._unusual_texts(by_id[first_id]) if wordings > 1 else [],
             )
             for key, first_id, count, wordings, first_received_at in rows
         ]
@@ -105,26 +105,28 @@ class Queue:
 
     def ids(self, *conditions: ColumnElement[bool]) -> list[int]:
         """Return the IDs of the queue's opinions that meet further conditions."""
-        return list(self._session.scalars(select(Opinion.id).where(self._which, *conditions)))
+        return list(self._session.scalars(select(Opinion.id).where(self._condition, *conditions)))
 
-    def _keyed(self) -> Subquery:
+    def _rows_subquery(self) -> Subquery:
         """Return a subquery that gives each opinion the key of its row."""
         key: ColumnElement[str] = Opinion.state + Opinion.ground + Opinion.digest
         if not self._apart:
-            floods = select(Opinion.burst).where(self._which, Opinion.burst != "").group_by(Opinion.burst)
-            floods = floods.having(func.count() > _FEW).correlate(None)
-            is_flood = Opinion.burst.in_(floods) & ~IS_IN & ~held_for(Doubt.CORRECTED)
+            floods = select(Opinion.burst).where(self._condition, Opinion.burst != "").group_by(Opinion.burst)
+            floods = floods.having(func.count() > _FLOOD_THRESHOLD).correlate(None)
+            is_flood = Opinion.burst.in_(floods) & ~IS_ADMITTED & ~held_for(Doubt.CORRECTED)
             key = case((is_flood, literal(_FLOOD) + Opinion.ground + Opinion.burst), else_=key)
         key = case((UNREAD_THREAT, THREAT), else_="") + key
-        alike = func.count().over(partition_by=func.substr(Opinion.text, 1, _BEGINNING)) if self._apart else literal(0)
+        alike = (
+            func.count().over(partition_by=func.substr(Opinion.text, 1, _PREFIX_LENGTH)) if self._apart else literal(0)
+        )
         query = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, alike.label("alike"))
-        return query.where(self._which).subquery()
+        return query.where(self._condition).subquery()
 
-    def _unlike(self, first: Opinion) -> list[str]:
+    def _unusual_texts(self, first: Opinion) -> list[str]:
         is_threat = held_for(THREAT) if THREAT in first.held_for.split() else ~held_for(THREAT)
         others = (Opinion.burst == first.burst, Opinion.digest != first.digest, is_threat, ~held_for(Doubt.CORRECTED))
-        rare = select(func.max(Opinion.text)).where(self._which, *others)
-        rare = rare.group_by(func.substr(Opinion.text, 1, _BEGINNING)).order_by(func.count(), func.min(Opinion.id))
+        rare = select(func.max(Opinion.text)).where(self._condition, *others)
+        rare = rare.group_by(func.substr(Opinion.text, 1, _PREFIX_LENGTH)).order_by(func.count(), func.min(Opinion.id))
         return [self._round.mask(text) for text in self._session.scalars(rare.limit(_SAMPLES))]
 
 

@@ -17,16 +17,16 @@ from workflows.participation.opinions import contacts
 from workflows.participation.opinions.answers.groups import regroup
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import rate_limits, receipts
-from workflows.participation.opinions.intake.rate_limits import Doubt, Source
+from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
 from workflows.participation.opinions.models import Receipt
 from workflows.participation.opinions.public_queries import find_plan, public_unit
-from workflows.participation.opinions.register import NewOpinion, carry_in, enter
-from workflows.participation.opinions.rounds import Round, lock, round_of
+from workflows.participation.opinions.register import NewOpinion, add_opinions, carry_over_late_opinions
+from workflows.participation.opinions.rounds import Round, lock_round, round_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Opinion
 from workflows.plans.states import FINAL_STATES, OpinionState
 
-_KNOWN: Final = Prepared(
+_DUPLICATE_CHECK: Final = Prepared(
     select(
         exists().where(Receipt.code_hash == bindparam("code")).label("was_sent"),
         exists().where(Opinion.consultation_id == bindparam("round"), Opinion.once == bindparam("form")).label("used"),
@@ -35,18 +35,18 @@ _KNOWN: Final = Prepared(
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Envelope:
+class SubmissionContext:
     """The details of a submission other than the opinion itself."""
 
     code: str  # the receipt's code, which is the same for a repeated submission
-    source: Source
+    source: SubmissionSource
     doubt: Doubt | None
     grace: dt.timedelta
     may_wait: bool  # the sender agrees that a late opinion goes to the next round
-    contact: contacts.Sealed | None
+    contact: contacts.EncryptedContact | None
 
 
-def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -> None:
+def submit_opinion(session: Session, round_: Round, new_opinion: NewOpinion, context: SubmissionContext) -> None:
     """Store an opinion with its receipt, unless it is already stored.
 
     `new_opinion.once` identifies the form's proof of work, so that a replayed form is detected.
@@ -55,19 +55,19 @@ def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -
         RoundNotOpen: The opinion is late, and its sender has not agreed to the next round.
         IntegrityError: The same form was sent concurrently. A retry finds the other submission.
     """
-    parameters = {"code": receipts.hashed(envelope.code), "round": round_.id, "form": new.once}
-    now = new.given_at
-    duplicate = _KNOWN.row(session.connection(), parameters)
+    parameters = {"code": receipts.hash_code(context.code), "round": round_.id, "form": new_opinion.once}
+    now = new_opinion.given_at
+    duplicate = _DUPLICATE_CHECK.row(session.connection(), parameters)
     assert duplicate is not None
     if duplicate["was_sent"]:
         return
-    is_late = not is_in_time(round_, now - envelope.grace)
-    if is_late and not envelope.may_wait:
+    is_late = not is_in_time(round_, now - context.grace)
+    if is_late and not context.may_wait:
         raise RoundNotOpen(round=round_.key)
-    text_key = f"{round_.id}/{new.about}/{new.passage}/{digest_of(new.text)}"
-    doubt = Doubt.REPLAYED if duplicate["used"] else envelope.doubt
-    verdict = rate_limits.count(session, envelope.source, words=text_key, doubt=doubt, now=now)
-    held_for = " ".join(filter(None, [verdict.doubt, *SCREENING.kinds_in(new.text)]))
+    text_key = f"{round_.id}/{new_opinion.about}/{new_opinion.passage}/{digest_of(new_opinion.text)}"
+    doubt = Doubt.REPLAYED if duplicate["used"] else context.doubt
+    verdict = rate_limits.count_submission(session, context.source, text_key=text_key, doubt=doubt, now=now)
+    held_for = " ".join(filter(None, [verdict.doubt, *SCREENING.kinds_in(new_opinion.text)]))
     if is_late:
         state = OpinionState.NEXT
     elif held_for:
@@ -75,15 +75,17 @@ def send(session: Session, round_: Round, new: NewOpinion, envelope: Envelope) -
     else:
         state = OpinionState.IN
     burst = verdict.label if verdict.doubt else ""
-    once = None if doubt else new.once
-    (opinion,) = enter(session, round_, [replace(new, state=state, held_for=held_for, burst=burst, once=once)])
-    receipts.issue(session, opinion, envelope.code, counter=None if held_for else verdict.label)
-    if envelope.contact:
-        contacts.keep(session, opinion, envelope.contact, now=now)
+    once = None if doubt else new_opinion.once
+    (opinion,) = add_opinions(
+        session, round_, [replace(new_opinion, state=state, held_for=held_for, burst=burst, once=once)]
+    )
+    receipts.issue(session, opinion, context.code, counter=None if held_for else verdict.label)
+    if context.contact:
+        contacts.store_contact(session, opinion, context.contact, now=now)
     if verdict.shows_flood:
-        rate_limits.hold_beginning(session, verdict.label)
+        rate_limits.hold_start_of_flood(session, verdict.label)
     if is_late:
-        _hand_to_open_round(session, round_, now)
+        _carry_to_open_round(session, round_, now)
 
 
 def is_in_time(round_: Round, moment: dt.datetime) -> bool:
@@ -92,7 +94,7 @@ def is_in_time(round_: Round, moment: dt.datetime) -> bool:
     return bool(closes and moment < closes and round_.takes_opinions and round_.document.state not in FINAL_STATES)
 
 
-def get_own(session: Session, code: str, *, locked: bool = False) -> tuple[Round, Opinion]:
+def get_by_receipt(session: Session, code: str, *, locked: bool = False) -> tuple[Round, Opinion]:
     """Return the round and the opinion of a receipt. A caller that changes the opinion must pass `locked`.
 
     Raises:
@@ -103,10 +105,10 @@ def get_own(session: Session, code: str, *, locked: bool = False) -> tuple[Round
         raise PlanNotFound("Expected the code of a receipt, but there is none such.")
     round_ = round_of(session, opinion.consultation_id)
     if locked:
-        lock(session, round_)
+        lock_round(session, round_)
         session.refresh(opinion, with_for_update=True)
     has_changed_round = opinion.consultation_id != round_.id
-    return get_own(session, code, locked=locked) if has_changed_round else (round_, opinion)
+    return get_by_receipt(session, code, locked=locked) if has_changed_round else (round_, opinion)
 
 
 def may_correct(round_: Round, opinion: Opinion, moment: dt.datetime) -> bool:
@@ -150,7 +152,7 @@ def withdraw(session: Session, round_: Round, opinion: Opinion) -> None:
     if opinion.state == OpinionState.WITHDRAWN:
         return
     regroup(session, round_, None, Opinion.id == opinion.id)
-    contacts.forget(session, opinion)
+    contacts.delete_contact(session, opinion)
     if not _is_evidence(opinion):
         opinion.text = opinion.digest = opinion.alike = opinion.speaker = opinion.sector = opinion.area = ""
     opinion.state = OpinionState.WITHDRAWN
@@ -163,10 +165,10 @@ def _is_evidence(opinion: Opinion) -> bool:
     return opinion.ground == THREAT or (is_unread and THREAT in opinion.held_for.split())
 
 
-def _hand_to_open_round(session: Session, round_: Round, now: dt.datetime) -> None:
+def _carry_to_open_round(session: Session, round_: Round, now: dt.datetime) -> None:
     """Move late opinions into the next round if it has already begun, as can happen with an old link."""
     plan = find_plan(session, public_unit(session, round_.document.unit), None, now=now)
     if plan and (next_round := plan.open_round):
-        lock(session, next_round, shared=True)
+        lock_round(session, next_round, shared=True)
         if next_round.takes_opinions:
-            carry_in(session, next_round)
+            carry_over_late_opinions(session, next_round)

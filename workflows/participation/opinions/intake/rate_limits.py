@@ -20,17 +20,17 @@ from sqlalchemy.orm import Session
 from engine import Prepared
 from workflows.core.calendar import day_of, end_of
 from workflows.participation.opinions.models import Counter, Receipt
-from workflows.plans.models import IS_IN, Opinion
+from workflows.plans.models import IS_ADMITTED, Opinion
 from workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # These three factors multiply the limit for one sender.
-_OF_NETWORK: Final = 10
-_DOUBTFUL_OF_NETWORK: Final = 2
-_PLAINLY_A_FLOOD: Final = 3
-_AT_ONCE: Final = 1_000
+_NETWORK_FACTOR: Final = 10
+_DOUBTFUL_NETWORK_FACTOR: Final = 2
+_FLOOD_FACTOR: Final = 3
+_BATCH_SIZE: Final = 1_000
 
 
 class Doubt(StrEnum):
@@ -46,16 +46,16 @@ class Doubt(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class SubmissionSource:
     """The keys that identify an opinion's origin for one round and day, with the limits for that day."""
 
     sender: str  # one kind of browser in one network
     network: str
-    most: int
-    most_alike: int  # the same text on the same subject, from any source
+    max_per_sender: int
+    max_same_text: int  # the same text on the same subject, from any source
 
 
-class Counted(NamedTuple):
+class RateLimitVerdict(NamedTuple):
     """The reason for holding an opinion, if any, and the label of the counter that decided."""
 
     doubt: Doubt | None
@@ -63,7 +63,9 @@ class Counted(NamedTuple):
     shows_flood: bool = False  # if true, the sender's earlier opinions are also held
 
 
-def count(session: Session, source: Source, *, words: str, doubt: Doubt | None, now: dt.datetime) -> Counted:
+def count_submission(
+    session: Session, source: SubmissionSource, *, text_key: str, doubt: Doubt | None, now: dt.datetime
+) -> RateLimitVerdict:
     """Count an opinion towards the limits for its sender, its text and its network."""
     connection = session.connection()
     day = day_of(now)
@@ -75,28 +77,30 @@ def count(session: Session, source: Source, *, words: str, doubt: Doubt | None, 
             "sent": 1,
             "ends_at": end_of(day),
         }
-        row = _ADD[connection.dialect.name].row(connection, counter)
+        row = _INCREMENT[connection.dialect.name].row(connection, counter)
         assert row is not None
         return row["sent"], row["label"]
 
     sent, sender_label = increment(source.sender)
-    if sent > source.most:
-        return Counted(doubt or Doubt.NETWORK, sender_label, not doubt and sent == source.most * _PLAINLY_A_FLOOD)
+    if sent > source.max_per_sender:
+        return RateLimitVerdict(
+            doubt or Doubt.NETWORK, sender_label, not doubt and sent == source.max_per_sender * _FLOOD_FACTOR
+        )
     if not doubt:
-        sent, label = increment(words)
-        if sent > source.most_alike:
-            return Counted(Doubt.SAME_TEXT, label)
+        sent, label = increment(text_key)
+        if sent > source.max_same_text:
+            return RateLimitVerdict(Doubt.SAME_TEXT, label)
     sent, label = increment(source.network)
-    if sent > source.most * (_DOUBTFUL_OF_NETWORK if doubt else _OF_NETWORK):
-        return Counted(doubt or Doubt.NETWORK, label)
-    return Counted(doubt, sender_label)
+    if sent > source.max_per_sender * (_DOUBTFUL_NETWORK_FACTOR if doubt else _NETWORK_FACTOR):
+        return RateLimitVerdict(doubt or Doubt.NETWORK, label)
+    return RateLimitVerdict(doubt, sender_label)
 
 
-def hold_beginning(session: Session, label: str) -> None:
+def hold_start_of_flood(session: Session, label: str) -> None:
     """Hold the opinions that arrived before a flood was detected, unless a moderator has worked on them."""
     is_in_flood = Opinion.id.in_(select(Receipt.opinion_id).where(Receipt.counter == label))
     untouched = (Opinion.group_id.is_(None), Opinion.public_text.is_(None), Opinion.held_for == "")
-    state = case((IS_IN, OpinionState.HELD.value), else_=Opinion.state)
+    state = case((IS_ADMITTED, OpinionState.HELD.value), else_=Opinion.state)
     session.execute(
         update(Opinion).where(is_in_flood, *untouched).values(state=state, held_for=Doubt.NETWORK, burst=label)
     )
@@ -112,11 +116,11 @@ class Forgetting:
 
     def run(self, uow: UnitOfWork) -> int:
         """Delete a batch of expired counters, and return their number."""
-        ended = select(Counter.label).where(Counter.ends_at <= uow.now).limit(_AT_ONCE)
+        ended = select(Counter.label).where(Counter.ends_at <= uow.now).limit(_BATCH_SIZE)
         return len(uow.session.scalars(delete(Counter).where(Counter.label.in_(ended)).returning(Counter.label)).all())
 
 
-def _adding(insert: Callable[..., Any]) -> Prepared:
+def _prepare_increment(insert: Callable[..., Any]) -> Prepared:
     statement = insert(Counter)
     upsert = statement.on_conflict_do_update(
         index_elements=["key"], set_={"sent": Counter.sent + statement.excluded.sent}
@@ -124,4 +128,4 @@ def _adding(insert: Callable[..., Any]) -> Prepared:
     return Prepared(upsert.returning(Counter.sent, Counter.label))
 
 
-_ADD: Final = {"sqlite": _adding(sqlite.insert), "postgresql": _adding(postgresql.insert)}
+_INCREMENT: Final = {"sqlite": _prepare_increment(sqlite.insert), "postgresql": _prepare_increment(postgresql.insert)}

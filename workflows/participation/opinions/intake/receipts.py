@@ -14,7 +14,7 @@ from workflows.core.thai import arabic
 from workflows.participation.opinions.models import Receipt
 from workflows.plans.models import Opinion
 
-_SIGNS: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
+_ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _MISREAD: Final = str.maketrans("OIL", "011")
 _LENGTH = 12
 _PART = 4
@@ -24,16 +24,16 @@ _ISSUE: Final = Prepared(insert(Receipt))
 def issue(session: Session, opinion: Opinion, code: str | None = None, *, counter: str | None = None) -> str:
     """Issue a receipt for an opinion and return its code, which cannot be retrieved later."""
     code = code or code_from(secrets.token_bytes(_LENGTH))
-    _ISSUE.run(session.connection(), {"opinion_id": opinion.id, "code_hash": hashed(code), "counter": counter})
+    _ISSUE.run(session.connection(), {"opinion_id": opinion.id, "code_hash": hash_code(code), "counter": counter})
     return code
 
 
 def code_from(secret: bytes) -> str:
     """Derive a code from the first twelve bytes of an unguessable secret."""
-    return as_printed("".join(_SIGNS[byte % len(_SIGNS)] for byte in secret[:_LENGTH]))
+    return format_code("".join(_ALPHABET[byte % len(_ALPHABET)] for byte in secret[:_LENGTH]))
 
 
-def as_printed(code: str) -> str:
+def format_code(code: str) -> str:
     """Return a code as a receipt shows it, however it was typed."""
     characters = "".join(char for char in arabic(code).upper().translate(_MISREAD) if char.isascii() and char.isalnum())
     return "-".join(characters[start : start + _PART] for start in range(0, len(characters), _PART))
@@ -41,9 +41,9 @@ def as_printed(code: str) -> str:
 
 def find_opinion(session: Session, code: str) -> Opinion | None:
     """Return the opinion for a receipt code, regardless of how the code was typed."""
-    return session.scalar(select(Opinion).join(Receipt).where(Receipt.code_hash == hashed(code)))
+    return session.scalar(select(Opinion).join(Receipt).where(Receipt.code_hash == hash_code(code)))
 
 
-def hashed(code: str) -> str:
+def hash_code(code: str) -> str:
     """Return the hash under which a code is stored."""
-    return hashlib.sha256(as_printed(code).encode()).hexdigest()
+    return hashlib.sha256(format_code(code).encode()).hexdigest()

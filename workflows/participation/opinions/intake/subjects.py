@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.values.opinion_hashes import compared
+from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
@@ -17,11 +17,13 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.public_editions import find_sealed
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
-_CALLED: Final = re.compile(r"(?:(ประเด็น|ตัวชี้วัด|โครงการ|บท(?=ที่))(?:การพัฒนา)? ?)?(?:(?:ที่ ?)?(\d[\d.]{0,8}))?(.*)")
-_BEGINNING: Final = 15  # the characters needed to recognise a truncated name
+_SUBJECT_PATTERN: Final = re.compile(
+    r"(?:(ประเด็น|ตัวชี้วัด|โครงการ|บท(?=ที่))(?:การพัฒนา)? ?)?(?:(?:ที่ ?)?(\d[\d.]{0,8}))?(.*)"
+)
+_MIN_PREFIX_LENGTH: Final = 15  # the characters needed to recognise a truncated name
 
 
-class Subjects:
+class SubjectMatcher:
     """An index of the named objects in a round's edition. It is empty if the plan consists only of files."""
 
     def __init__(self, session: Session, round_: Round) -> None:
@@ -35,21 +37,23 @@ class Subjects:
         self._labels = {item.uid: issues[item.uid].label if item.uid in issues else item.body.name for item in items}
         self.names = list(dict.fromkeys(filter(None, self._labels.values())))
         self._issues = {str(issue.number): uid for uid, issue in issues.items()}
-        self._named: defaultdict[str, list[Item[Body]]] = defaultdict(list)
+        self._objects_by_name: defaultdict[str, list[Item[Body]]] = defaultdict(list)
         for content_object in items:
-            for name in {_split(text)[2] for text in (content_object.body.name, self._labels[content_object.uid])}:
-                self._named[name].append(content_object)
+            for name in {
+                _parse_subject(text)[2] for text in (content_object.body.name, self._labels[content_object.uid])
+            }:
+                self._objects_by_name[name].append(content_object)
 
     def find(self, subject: str) -> str | None:
         """Return the UID of the only object with this name, or of an issue that is given by its number alone."""
-        kind, number, name = _split(subject)
+        kind, number, name = _parse_subject(subject)
         if not name:
             return self._issues.get(number) if kind is Issue else None
-        candidates = self._named.get(name, [])
-        if not candidates and len(name) >= _BEGINNING and not name[-1].isdigit():
+        candidates = self._objects_by_name.get(name, [])
+        if not candidates and len(name) >= _MIN_PREFIX_LENGTH and not name[-1].isdigit():
             candidates = [
                 candidate
-                for full_name, items in self._named.items()
+                for full_name, items in self._objects_by_name.items()
                 if full_name.startswith(name)
                 for candidate in items
             ]
@@ -62,8 +66,8 @@ class Subjects:
         return matches[0].uid if len(matches) == 1 else None
 
 
-def _split(subject: str) -> tuple[type[Body], str, str]:
+def _parse_subject(subject: str) -> tuple[type[Body], str, str]:
     """Split a subject into the kind of object, its number and its normalised name."""
-    match = _CALLED.match(canonical(subject))
+    match = _SUBJECT_PATTERN.match(canonical(subject))
     assert match is not None
-    return _KINDS.get(match[1], Body), (match[2] or "").rstrip("."), compared(match[3])
+    return _KINDS.get(match[1], Body), (match[2] or "").rstrip("."), comparable_text(match[3])

@@ -15,11 +15,16 @@ from workflows.imports.undo import (
     NothingToUndo,
     OpinionRecord,
 )
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
-from workflows.participation.opinions.intake.importing import dependencies_of, excerpt, imported_by, take_back
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.participation.opinions.intake.importing import (
+    dependencies_of,
+    excerpt,
+    imported_by,
+    withhold_imported_opinions,
+)
 from workflows.participation.opinions.intake.manual_entry import ensure_open
-from workflows.participation.opinions.rounds import Round, check_drafter, lock, round_of
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, round_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -40,11 +45,11 @@ class UndoOpinionImport(UndoImport):
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         round_ = round_of(uow.session, int(stored.scope))
         check_drafter(uow, round_)
-        lock(uow.session, round_)
+        lock_round(uow.session, round_)
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
-        round_, action_id = _target(uow, stored)
+        round_, action_id = _round_and_action(uow, stored)
         dependencies = list(dependencies_of(uow.session, round_, action_id))
         if not dependencies:
             ensure_open(round_)
@@ -52,7 +57,7 @@ class UndoOpinionImport(UndoImport):
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        round_, action_id = _target(uow, stored)
+        round_, action_id = _round_and_action(uow, stored)
         return {
             opinion.digest: excerpt(round_, opinion)
             for opinion in uow.session.scalars(imported_by(round_, action_id))
@@ -60,20 +65,21 @@ class UndoOpinionImport(UndoImport):
         }
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        round_, action_id = _target(uow, self.stored(uow))
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        round_, action_id = _round_and_action(uow, self.stored(uow))
         opinions = uow.session.scalars(imported_by(round_, action_id))
         return [
-            Difference((text(excerpt(round_, opinion)),), label("added"), label("withheld")) for opinion in opinions
+            ApprovalDifference((text(excerpt(round_, opinion)),), label("added"), label("withheld"))
+            for opinion in opinions
         ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        take_back(uow, *_target(uow, stored))
+        withhold_imported_opinions(uow, *_round_and_action(uow, stored))
 
 
-def _target(uow: UnitOfWork, stored: StoredImport) -> tuple[Round, int]:
-    action_id = record_of(stored, OpinionRecord).act
+def _round_and_action(uow: UnitOfWork, stored: StoredImport) -> tuple[Round, int]:
+    action_id = load_undo_record(stored, OpinionRecord).act
     if action_id is None:
         raise NothingToUndo
     return round_of(uow.session, int(stored.scope)), action_id

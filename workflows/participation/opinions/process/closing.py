@@ -15,18 +15,18 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from engine import Actor, attest
-from workflows.participation.opinions.answers.effects import Drafts, effects_of, ensure_effects
-from workflows.participation.opinions.answers.report import rows_of, written
+from workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
+from workflows.participation.opinions.answers.report import answer_rows, serialise_proof
 from workflows.participation.opinions.comment_period import ensure_closed
 from workflows.participation.opinions.errors import RoundAtWork
-from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.process.unanswered_check import ensure_answered
-from workflows.participation.opinions.process.waivers import goes_unpublished, waiver_of
-from workflows.participation.opinions.rounds import Round, check_drafter, lock
-from workflows.plans.consultation.answer_notifications import tell_answered
+from workflows.participation.opinions.process.waivers import is_publication_waived, waiver_of
+from workflows.participation.opinions.rounds import Round, check_drafter, lock_round
+from workflows.plans.consultation.answer_notifications import notify_opinions_answered
 from workflows.plans.consultation.consultations import NEEDS_EFFECT
 from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import HAS_OPINIONS, Consultation, Cycle, Document, Effect, Observation, OpinionGroup
 from workflows.plans.states import EffectKind, ObservationState
 from workflows.plans.tracking.carried_remarks import PROMISED_IN, due_year
@@ -44,7 +44,7 @@ def close_answers(session: Session, round_: Round, now: dt.datetime) -> None:
         WindowOpen: The comment period has not ended.
         OpinionsUnanswered: An opinion is held, or has no disposition or reason.
     """
-    lock(session, round_)
+    lock_round(session, round_)
     consultation = round_.consultation
     ensure_closed(round_, now)
     if waiver_of(session, round_) is None:
@@ -69,7 +69,7 @@ def publish_answers(session: Session, round_: Round, edition: int | None, *, act
     if round_.consultation.published_at is None:
         ensure_publishable(session, round_, edition, now)
         publish(session, round_, edition=edition, actor=actor, now=now)
-        tell_answered(session, round_.consultation, round_.document, now=now)
+        notify_opinions_answered(session, round_.consultation, round_.document, now=now)
 
 
 def publish_later(uow: UnitOfWork, round_: Round) -> None:
@@ -82,7 +82,7 @@ def publish_later(uow: UnitOfWork, round_: Round) -> None:
         RoundAtWork: The round has not ended, so it must be published through its task.
     """
     check_drafter(uow, round_)
-    lock(uow.session, round_)
+    lock_round(uow.session, round_)
     consultation = round_.consultation
     if not round_.is_final:
         raise RoundAtWork
@@ -101,7 +101,7 @@ def open_rounds(session: Session, plan_key: str) -> list[Round]:
     return [Round(*row) for row in rows]
 
 
-def settle_plan(session: Session, plan_key: str, *, announces: bool, actor: Actor, now: dt.datetime) -> None:
+def settle_open_rounds(session: Session, plan_key: str, *, announces: bool, actor: Actor, now: dt.datetime) -> None:
     """Close the answers of a plan's rounds that were interrupted, or whose diagram lacks the closing steps.
 
     The checks and errors are the same as in those steps. If the plan is being announced, any answers that the public is
@@ -109,8 +109,8 @@ def settle_plan(session: Session, plan_key: str, *, announces: bool, actor: Acto
     """
     for round_ in open_rounds(session, plan_key):
         close_answers(session, round_, now)
-        if announces and not goes_unpublished(session, round_):
-            edition = sent_last(session, round_.document)
+        if announces and not is_publication_waived(session, round_):
+            edition = last_submitted_number(session, round_.document)
             if round_.consultation.window_opens_at is None:
                 ensure_effects(session, round_, edition)
             else:
@@ -123,12 +123,12 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     The caller must have checked the preconditions.
     """
     consultation = round_.consultation
-    diff = Drafts(session, round_, edition)
+    diff = ConsultationDiff(session, round_, edition)
     for effect in effects_of(session, round_, NEEDS_EFFECT):
         if proof := diff.proof_of(effect):
-            effect.proof = written(proof)
+            effect.proof = serialise_proof(proof)
             if effect.kind == EffectKind.OBSERVATION:
-                effect.observation_id = _observe(session, round_, effect, now)
+                effect.observation_id = _add_remark(session, round_, effect, now)
     # A published answer remains even if its last opinion is withdrawn. The answer of an already empty group is not
     # published.
     session.execute(
@@ -137,17 +137,17 @@ def publish(session: Session, round_: Round, *, edition: int | None, actor: Acto
     consultation.published_at = now
     consultation.amended_number = edition if edition != consultation.edition_number else None
     session.flush()
-    rows = rows_of(session, round_)
+    rows = answer_rows(session, round_)
     count = sum(row.count for row in rows)
     sha256 = hashlib.sha256(orjson.dumps(sorted((row.id, row.disposition, row.reason) for row in rows))).hexdigest()
     author = {"actor": actor.id, "capacity": actor.capacity, "at": now}
-    session.add(OpinionAct(consultation_id=round_.id, act="published", count=count, text=sha256, **author))
+    session.add(OpinionHistoryEntry(consultation_id=round_.id, act="published", count=count, text=sha256, **author))
     if rows:
         attest(session, PUBLISHED, {"round": consultation.round, "opinions": count, "sha256": sha256}, by=actor)
     session.flush()
 
 
-def _observe(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
+def _add_remark(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
     """Record an effect that is promised for a later plan as an open remark, and return the remark's ID."""
     document = round_.document
     group = session.get_one(OpinionGroup, effect.group_id)

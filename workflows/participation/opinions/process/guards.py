@@ -16,14 +16,19 @@ from sqlalchemy.orm import Session
 import engine
 from engine import Actor, HandlerContext, TaskHandler
 from workflows.core.form_values import mapping, number, rows, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.participation.opinions.answers.lost_effects import recheck_effects
 from workflows.participation.opinions.comment_period import ensure_closed
 from workflows.participation.opinions.errors import OpinionRefused
-from workflows.participation.opinions.process.closing import close_answers, ensure_publishable, open_rounds, settle_plan
-from workflows.participation.opinions.process.legacy_answers_form import keep_rows
-from workflows.participation.opinions.register import LONGEST
-from workflows.participation.opinions.rounds import find_round_of_run
+from workflows.participation.opinions.process.closing import (
+    close_answers,
+    ensure_publishable,
+    open_rounds,
+    settle_open_rounds,
+)
+from workflows.participation.opinions.process.legacy_answers_form import store_form_answers
+from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.rounds import find_round_of_instance
 from workflows.plans.editions.required_files import (
     ANNOUNCING,
     ANSWERING,
@@ -34,23 +39,23 @@ from workflows.plans.editions.required_files import (
     SENDING_STEPS,
     SIGNING,
 )
-from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.states import Subject
+from workflows.plans.handover.seal_on_send import last_submitted_number
+from workflows.plans.states import DecisionSubject
 
-GATED: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
+GUARDED_TASKS: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
 """The tasks in a plan's own process at which its rounds are checked."""
 # Maps each guarded handler to whether it announces the plan.
 _ANNOUNCES: Final = {"plan.record_decision": False, "plan.submit": False, "plan.announce": True}
 _ENDS_PLAN: Final = ("plan.keep_unchanged", "plan.end")
 _SIGNING_UNCHANGED: Final = "sign_unchanged"
-_STAYS: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
+_NON_ADVANCING_OUTCOMES: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.DEFER})
 _AMEND_AGAIN: Final = "amend"
 
 
-def guarded(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
+def guard_handlers(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
     """Add the precondition checks to the handlers that record a decision, or submit, announce or end a plan."""
     advancing = {
-        task_type: partial(_pass, handlers[task_type], announces=announces)
+        task_type: partial(_check_and_advance, handlers[task_type], announces=announces)
         for task_type, announces in _ANNOUNCES.items()
     }
     endings = {task_type: partial(_end_plan, handlers[task_type]) for task_type in _ENDS_PLAN}
@@ -63,29 +68,33 @@ def guard_rounds(session: Session, event: object, now: dt.datetime) -> None:
     Also reopen a round's answers when its instance returns to the minutes or the answering step.
     """
     if isinstance(event, engine.events.TaskCompleted):
-        _check(session, event, now)
-        if _hands_over(event):
+        _check_completed_task(session, event, now)
+        if _submits_edition(event):
             recheck_effects(session, event.business_key or "", now=now)
     elif isinstance(event, engine.events.TaskCreated | engine.events.TaskReopened):
         is_back = (event.process_id, event.element_id) in {MINUTES, ANSWERING}
-        if is_back and (round_ := find_round_of_run(session, event.instance_id)) and not round_.is_final:
+        if is_back and (round_ := find_round_of_instance(session, event.instance_id)) and not round_.is_final:
             round_.consultation.answered_at = None
 
 
-def _pass(handler: TaskHandler, context: HandlerContext, *, announces: bool) -> Mapping[str, object] | None:
+def _check_and_advance(
+    handler: TaskHandler, context: HandlerContext, *, announces: bool
+) -> Mapping[str, object] | None:
     outcome = text(mapping(context.variables.get("decision")), "outcome")
-    if context.headers.get("subject", Subject.PLAN) == Subject.PLAN and (announces or outcome not in _STAYS):
+    if context.headers.get("subject", DecisionSubject.PLAN) == DecisionSubject.PLAN and (
+        announces or outcome not in _NON_ADVANCING_OUTCOMES
+    ):
         plan_key = text(context.variables, "plan_key")
-        settle_plan(context.session, plan_key, announces=announces, actor=context.actor, now=context.now)
+        settle_open_rounds(context.session, plan_key, announces=announces, actor=context.actor, now=context.now)
         recheck_effects(context.session, plan_key, edition=number(context.variables, "edition"), now=context.now)
     return handler(context)
 
 
-def _hands_over(event: engine.events.TaskCompleted) -> bool:
+def _submits_edition(event: engine.events.TaskCompleted) -> bool:
     """Return whether a task submits an edition. `check_submission` has already sealed that edition."""
-    if (text(event.variables, "outcome") or event.outcome) in _STAYS:
+    if (text(event.variables, "outcome") or event.outcome) in _NON_ADVANCING_OUTCOMES:
         return (event.process_id, event.element_id) in SENDING_STEPS
-    return event.element_id in GATED or event.variables.get("edition") is not None
+    return event.element_id in GUARDED_TASKS or event.variables.get("edition") is not None
 
 
 def _end_plan(handler: TaskHandler, context: HandlerContext) -> Mapping[str, object] | None:
@@ -99,25 +108,25 @@ def _ensure_periods_over(session: Session, plan_key: str, now: dt.datetime) -> N
         ensure_closed(round_, now)
 
 
-def _check(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+def _check_completed_task(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     step = (event.process_id, event.element_id)
     outcome = text(event.variables, "outcome") or event.outcome
-    if event.element_id in GATED and outcome not in _STAYS:
+    if event.element_id in GUARDED_TASKS and outcome not in _NON_ADVANCING_OUTCOMES:
         actor = Actor(event.actor, event.capacity)
         announces = event.element_id == ANNOUNCING
-        settle_plan(session, event.business_key or "", announces=announces, actor=actor, now=now)
-    elif event.element_id == _SIGNING_UNCHANGED and outcome not in _STAYS:
+        settle_open_rounds(session, event.business_key or "", announces=announces, actor=actor, now=now)
+    elif event.element_id == _SIGNING_UNCHANGED and outcome not in _NON_ADVANCING_OUTCOMES:
         _ensure_periods_over(session, event.business_key or "", now)
     elif step in {MINUTES, OPINING}:
-        if any(len(text(row, "text")) > LONGEST for row in rows(event.variables.get("opinions"))):
+        if any(len(text(row, "text")) > MAX_OPINION_LENGTH for row in rows(event.variables.get("opinions"))):
             raise OpinionRefused(field="opinions")
-    elif step in {ANSWERING, PUBLISHING} and (round_ := find_round_of_run(session, event.instance_id)):
+    elif step in {ANSWERING, PUBLISHING} and (round_ := find_round_of_instance(session, event.instance_id)):
         if round_.is_final:
             return
         if step == PUBLISHING and outcome != _AMEND_AGAIN:
-            ensure_publishable(session, round_, sent_last(session, round_.document), now)
+            ensure_publishable(session, round_, last_submitted_number(session, round_.document), now)
         elif step == ANSWERING:
             # Store the form's answers before counting the missing ones.
             if round_.consultation.window_opens_at is None:
-                keep_rows(session, round_, event.variables.get("answers"), by=event.actor, now=now)
+                store_form_answers(session, round_, event.variables.get("answers"), by=event.actor, now=now)
             close_answers(session, round_, now)

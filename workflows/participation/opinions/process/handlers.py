@@ -23,24 +23,24 @@ from workflows.participation.opinions.early_closing import restore_advertised_da
 from workflows.participation.opinions.errors import OpinionsUnanswered, WindowOpen
 from workflows.participation.opinions.process import legacy_answers_form
 from workflows.participation.opinions.process.closing import close_answers, publish_answers
-from workflows.participation.opinions.process.unanswered_check import tally
-from workflows.participation.opinions.process.waivers import goes_unpublished
-from workflows.participation.opinions.register import NewOpinion, enter
-from workflows.participation.opinions.rounds import Round, lock, round_of
+from workflows.participation.opinions.process.unanswered_check import tally_opinions
+from workflows.participation.opinions.process.waivers import is_publication_waived
+from workflows.participation.opinions.register import NewOpinion, add_opinions
+from workflows.participation.opinions.rounds import Round, lock_round, round_of
 from workflows.plans.consultation import consultations
-from workflows.plans.consultation.answer_notifications import tell_answered, withdraw_answered
+from workflows.plans.consultation.answer_notifications import notify_opinions_answered, withdraw_answer_notifications
 from workflows.plans.consultation.consultations import BEFORE, MEETING
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.editions import lifecycle
 from workflows.plans.handover.seal_on_send import has_newer_draft
 from workflows.plans.models import Opinion
-from workflows.plans.process.handlers import Answer
+from workflows.plans.process.handlers import HandlerResult
 from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.review.decision_sources import ensure_once, has_invited
-from workflows.plans.states import EditionState, OpinionState, Sector, Way
+from workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
 
-_IN_ONE_FORM: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
-_TAKEN_BACK: Final = "minutes taken back:"
+_LEGACY_ANSWERS_HANDLER: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
+_UNDONE_MINUTES_PREFIX: Final = "minutes taken back:"
 
 
 class ConsultationHandlers:
@@ -55,16 +55,16 @@ class ConsultationHandlers:
         return {
             "consultation.open": self.open_consultation,
             "consultation.invite": self.invite,
-            "consultation.keep_opinions": _keep_opinions,
-            "consultation.keep_minutes": _keep_minutes,
+            "consultation.keep_opinions": _store_opinions,
+            "consultation.keep_minutes": _store_minutes,
             "consultation.count_opinions": _count_opinions,
-            _IN_ONE_FORM: _keep_answers,
+            _LEGACY_ANSWERS_HANDLER: _store_legacy_answers,
             "consultation.close_answers": _close_answers,
             "consultation.publish": _publish,
-            "consultation.close": _close,
+            "consultation.close": _close_round,
         }
 
-    def open_consultation(self, context: HandlerContext) -> Answer:
+    def open_consultation(self, context: HandlerContext) -> HandlerResult:
         """Seal an edition, open a round on it, and suggest whom to invite."""
         document = lifecycle.get_document(context.session, text(context.variables, "plan_key"))
         edition_number = number(context.variables, "edition")
@@ -80,9 +80,9 @@ class ConsultationHandlers:
             "suggested": [{"sector": party.sector, "name": party.name} for party in parties],
         }
 
-    def invite(self, context: HandlerContext) -> Answer:
+    def invite(self, context: HandlerContext) -> HandlerResult:
         """Issue the invitations. Invitees with an inbox in the application can give opinions before the meeting."""
-        round_ = _locked(context)
+        round_ = _locked_round(context)
         consultation = round_.consultation
         document = round_.document
         ensure_once(context, document, partial(has_invited, context.session))
@@ -92,7 +92,7 @@ class ConsultationHandlers:
             consultation,
             context.variables.get("meeting"),
             context.variables.get("invitation"),
-            known=parties,
+            known_parties=parties,
             now=context.now,
         )
         if context.headers.get("public") == "window" and consultation.paper_id is None:
@@ -109,28 +109,28 @@ class ConsultationHandlers:
         }
 
 
-def _keep_opinions(context: HandlerContext) -> Answer:
+def _store_opinions(context: HandlerContext) -> HandlerResult:
     form_answers = mapping(context.variables.get("given"))
     party = mapping(context.variables.get("participant"))
-    keep_written(context.session, _locked(context), form_answers.get("opinions"), party, context.now)
+    store_written_opinions(context.session, _locked_round(context), form_answers.get("opinions"), party, context.now)
     return None
 
 
-def _keep_minutes(context: HandlerContext) -> Answer:
+def _store_minutes(context: HandlerContext) -> HandlerResult:
     """Store the minutes, and return them to the process without their opinions."""
-    round_ = _locked(context)
+    round_ = _locked_round(context)
     minutes = dict(mapping(context.variables.get("minutes")))
-    consultations.keep_minutes(context.session, round_.consultation, minutes)
-    keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
+    consultations.store_minutes(context.session, round_.consultation, minutes)
+    store_meeting_opinions(context.session, round_, minutes.pop("opinions", None), context.now)
     variables = {"minutes": minutes}
     if context.headers.get("opinions") == "register":
         return variables
     return {**variables, "unanswered": legacy_answers_form.rows_to_answer(context.session, round_)}
 
 
-def _count_opinions(context: HandlerContext) -> Answer:
-    round_ = _locked(context)
-    counts = tally(context.session, round_)
+def _count_opinions(context: HandlerContext) -> HandlerResult:
+    round_ = _locked_round(context)
+    counts = tally_opinions(context.session, round_)
     return {
         "open_until": open_until(round_, context.now),
         "opinion_count": counts.to_account_for,
@@ -138,48 +138,48 @@ def _count_opinions(context: HandlerContext) -> Answer:
     }
 
 
-def _keep_answers(context: HandlerContext) -> Answer:
-    round_ = _locked(context)
+def _store_legacy_answers(context: HandlerContext) -> HandlerResult:
+    round_ = _locked_round(context)
     session = context.session
-    legacy_answers_form.keep_rows(
+    legacy_answers_form.store_form_answers(
         session, round_, context.variables.get("answers"), by=context.actor.id, now=context.now
     )
     variables = _close_answers(context)
-    tell_answered(session, round_.consultation, round_.document, now=context.now)
+    notify_opinions_answered(session, round_.consultation, round_.document, now=context.now)
     return variables
 
 
-def _close_answers(context: HandlerContext) -> Answer:
+def _close_answers(context: HandlerContext) -> HandlerResult:
     """Close the answers, and decide whether the draft must be submitted again.
 
     It must be if an opinion was accepted, the round was held on paper, or a newer draft exists.
     """
-    round_ = _locked(context)
+    round_ = _locked_round(context)
     session = context.session
-    with _or_back_to_the_task(context):
+    with _as_boundary_error(context):
         close_answers(session, round_, context.now)
-    counts = tally(session, round_)
+    counts = tally_opinions(session, round_)
     consulted_edition = round_.consultation.edition_number
     was_on_paper = round_.consultation.paper_id is not None  # its opinions are in the minutes, not in the register
     must_amend = bool(counts.taken) or was_on_paper or has_newer_draft(session, round_.document, consulted_edition)
     return {"must_amend": must_amend, "opinion_count": counts.to_account_for}
 
 
-def _publish(context: HandlerContext) -> Answer:
-    round_ = _locked(context)
+def _publish(context: HandlerContext) -> HandlerResult:
+    round_ = _locked_round(context)
     edition = number(context.variables, "edition")
-    if not goes_unpublished(context.session, round_):
-        with _or_back_to_the_task(context):
+    if not is_publication_waived(context.session, round_):
+        with _as_boundary_error(context):
             publish_answers(context.session, round_, edition, actor=context.actor, now=context.now)
     return None
 
 
-def _close(context: HandlerContext) -> Answer:
+def _close_round(context: HandlerContext) -> HandlerResult:
     """Close a round. An empty public round is also published.
 
     A round with unanswered opinions or unpublished answers stays open and blocks its plan.
     """
-    round_ = _locked(context)
+    round_ = _locked_round(context)
     session = context.session
     edition = number(context.variables, "edition")
     consultation = round_.consultation
@@ -190,9 +190,9 @@ def _close(context: HandlerContext) -> Answer:
     except (OpinionsUnanswered, WindowOpen):
         return None
     is_public = consultation.window_opens_at is not None
-    needs_publishing = not consultation.published_at and (is_public or not _has_one_form(context))
-    needs_publishing = needs_publishing and not goes_unpublished(session, round_)
-    if needs_publishing and tally(session, round_).to_account_for:
+    needs_publishing = not consultation.published_at and (is_public or not _uses_legacy_form(context))
+    needs_publishing = needs_publishing and not is_publication_waived(session, round_)
+    if needs_publishing and tally_opinions(session, round_).to_account_for:
         return None
     if needs_publishing and is_public:
         publish_answers(session, round_, edition, actor=context.actor, now=context.now)
@@ -200,46 +200,46 @@ def _close(context: HandlerContext) -> Answer:
     return None
 
 
-def _drop_minutes(context: HandlerContext) -> None:
-    round_ = _locked(context)
+def _undo_minutes(context: HandlerContext) -> None:
+    round_ = _locked_round(context)
     consultations.drop_minutes(context.session, round_.consultation)
-    drop_spoken(context.session, round_)
+    discard_meeting_opinions(context.session, round_)
     restore_advertised_date(context.session, round_, context.now)
 
 
-def _drop_answers(context: HandlerContext) -> None:
-    round_ = _locked(context)
-    withdraw_answered(context.session, round_.consultation, now=context.now)
-    legacy_answers_form.drop_rows(context.session, round_, context.variables.get("answers"))
-    _answer_again(context)
+def _undo_legacy_answers(context: HandlerContext) -> None:
+    round_ = _locked_round(context)
+    withdraw_answer_notifications(context.session, round_.consultation, now=context.now)
+    legacy_answers_form.discard_form_answers(context.session, round_, context.variables.get("answers"))
+    _reopen_answers(context)
 
 
-def _answer_again(context: HandlerContext) -> None:
-    _locked(context).consultation.answered_at = None
+def _reopen_answers(context: HandlerContext) -> None:
+    _locked_round(context).consultation.answered_at = None
 
 
-def _consult_again(context: HandlerContext) -> None:
-    round_ = _locked(context)
+def _reopen_round(context: HandlerContext) -> None:
+    round_ = _locked_round(context)
     round_.consultation.closed_at = None
-    if not tally(context.session, round_).to_account_for:  # An empty report can safely be unpublished.
+    if not tally_opinions(context.session, round_).to_account_for:  # An empty report can safely be unpublished.
         round_.consultation.published_at = None
     if not round_.consultation.published_at:
         round_.consultation.amended_number = None
 
 
-def _locked(context: HandlerContext) -> Round:
+def _locked_round(context: HandlerContext) -> Round:
     round_ = round_of(context.session, number(context.variables, "consultation") or 0)
-    lock(context.session, round_)
+    lock_round(context.session, round_)
     return round_
 
 
-def _has_one_form(context: HandlerContext) -> bool:
+def _uses_legacy_form(context: HandlerContext) -> bool:
     steps = context.process.elements.values() if context.process is not None else ()
-    return any(step.work is not None and step.work.type.text == _IN_ONE_FORM for step in steps)
+    return any(step.work is not None and step.work.type.text == _LEGACY_ANSWERS_HANDLER for step in steps)
 
 
 @contextmanager
-def _or_back_to_the_task(context: HandlerContext) -> Iterator[None]:
+def _as_boundary_error(context: HandlerContext) -> Iterator[None]:
     """Convert a domain error into a BPMN error if the step has a boundary event."""
     try:
         yield
@@ -250,35 +250,41 @@ def _or_back_to_the_task(context: HandlerContext) -> Iterator[None]:
 
 
 CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
-    "consultation.keep_minutes": _drop_minutes,
+    "consultation.keep_minutes": _undo_minutes,
     "consultation.count_opinions": only_reads,
-    _IN_ONE_FORM: _drop_answers,
-    "consultation.close_answers": _answer_again,
-    "consultation.close": _consult_again,
+    _LEGACY_ANSWERS_HANDLER: _undo_legacy_answers,
+    "consultation.close_answers": _reopen_answers,
+    "consultation.close": _reopen_round,
 }
 """The handlers that undo the service tasks. Publishing cannot be undone, because people have been notified."""
 
 
-def keep_written(
+def store_written_opinions(
     session: Session, round_: Round, opinions: object, party: Mapping[str, object], now: dt.datetime
 ) -> None:
     """Store the opinions that an invited office has written."""
     sender = {"speaker": party.get("name"), "sector": party.get("sector")}
-    new_opinions = [_read({**row, **sender}, Way.INVITED, BEFORE, now) for row in rows(opinions) if text(row, "text")]
-    enter(session, round_, new_opinions)
+    new_opinions = [
+        _opinion_from_row({**row, **sender}, OpinionChannel.INVITED, BEFORE, now)
+        for row in rows(opinions)
+        if text(row, "text")
+    ]
+    add_opinions(session, round_, new_opinions)
 
 
-def keep_spoken(session: Session, round_: Round, opinions: object, now: dt.datetime) -> None:
+def store_meeting_opinions(session: Session, round_: Round, opinions: object, now: dt.datetime) -> None:
     """Store the opinions that were given in the meeting.
 
     An opinion with the same text as one in previously undone minutes keeps that opinion's group and answer.
     """
     earlier: dict[str, list[Opinion]] = {}
-    for opinion in _spoken(session, round_):
-        if (opinion.once or "").startswith(_TAKEN_BACK):
+    for opinion in _meeting_opinions(session, round_):
+        if (opinion.once or "").startswith(_UNDONE_MINUTES_PREFIX):
             earlier.setdefault(opinion.text, []).append(opinion)
     new_opinions = []
-    for spoken in (_read(row, Way.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")):
+    for spoken in (
+        _opinion_from_row(row, OpinionChannel.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")
+    ):
         if same_text := earlier.get(spoken.text):
             existing = same_text.pop(0)
             existing.sector = spoken.sector
@@ -287,26 +293,26 @@ def keep_spoken(session: Session, round_: Round, opinions: object, now: dt.datet
             existing.once = None
         else:
             new_opinions.append(spoken)
-    enter(session, round_, new_opinions)
+    add_opinions(session, round_, new_opinions)
     for obsolete in (opinion for same_text in earlier.values() for opinion in same_text):
         session.delete(obsolete)
 
 
-def drop_spoken(session: Session, round_: Round) -> None:
+def discard_meeting_opinions(session: Session, round_: Round) -> None:
     """Delete the opinions of undone minutes. Opinions that staff have worked on are kept for the next minutes."""
-    for opinion in _spoken(session, round_):
+    for opinion in _meeting_opinions(session, round_):
         if opinion.group_id is None and opinion.public_text is None and opinion.state == OpinionState.IN:
             session.delete(opinion)
         else:
-            opinion.once = f"{_TAKEN_BACK}{opinion.id}"
+            opinion.once = f"{_UNDONE_MINUTES_PREFIX}{opinion.id}"
 
 
-def _spoken(session: Session, round_: Round) -> Collection[Opinion]:
+def _meeting_opinions(session: Session, round_: Round) -> Collection[Opinion]:
     query = select(Opinion).where(Opinion.consultation_id == round_.id, Opinion.channel == MEETING)
     return session.scalars(query.order_by(Opinion.id)).all()
 
 
-def _read(row: Mapping[str, object], way: Way, channel: str, now: dt.datetime) -> NewOpinion:
+def _opinion_from_row(row: Mapping[str, object], way: OpinionChannel, channel: str, now: dt.datetime) -> NewOpinion:
     return NewOpinion(
         text=text(row, "text"),
         way=way,

@@ -21,14 +21,14 @@ from workflows.participation.opinions.intake.moderation_queue import THREATS, UN
 from workflows.participation.opinions.intake.public_text import UNREAD
 from workflows.participation.opinions.rounds import Round, round_of
 from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.models import IS_IN, Consultation, Document, Opinion
+from workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
 from workflows.plans.states import FINAL_STATES, OpinionState
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_EVERY: Final = dt.timedelta(minutes=10)
-_LATELY: Final = dt.timedelta(days=7)
+_CHECK_INTERVAL: Final = dt.timedelta(minutes=10)
+_RECENT_PERIOD: Final = dt.timedelta(days=7)
 
 
 class Reminder:
@@ -38,23 +38,23 @@ class Reminder:
         self._engine = engine
         self._days = days
         self._is_public = is_public
-        self._next: dt.datetime | None = None
+        self._next_check: dt.datetime | None = None
 
     def __call__(self, now: dt.datetime) -> None:
         """Send the reminders that are due, unless the last check was too recent."""
-        if self._next and now < self._next:
+        if self._next_check and now < self._next_check:
             return
-        self._next = now + _EVERY
+        self._next_check = now + _CHECK_INTERVAL
         with self._engine.reading() as read:
-            notices = [*_of_threats(read.session, now), *self._of_waiting(read.session, now)]
-            notices += _of_lost_effects(read.session, now)
+            notices = [*_threat_notices(read.session, now), *self._unread_notices(read.session, now)]
+            notices += _lost_effect_notices(read.session, now)
         if notices:
             with self._engine.unit_of_work() as uow:
                 notify(uow.session, notices, now=now)
 
-    def _of_waiting(self, session: Session, now: dt.datetime) -> Iterator[Notice]:
+    def _unread_notices(self, session: Session, now: dt.datetime) -> Iterator[Notice]:
         ended = func.coalesce(Consultation.published_at, Consultation.closed_at)
-        active_conditions = (ended.is_(None) | (ended > now - _LATELY), Document.state.not_in(FINAL_STATES))
+        active_conditions = (ended.is_(None) | (ended > now - _RECENT_PERIOD), Document.state.not_in(FINAL_STATES))
         is_held = Opinion.state == OpinionState.HELD
         today = day_of(now)
         for round_id in session.scalars(select(Consultation.id).join(Document).where(*active_conditions)).all():
@@ -62,7 +62,7 @@ class Reminder:
             if not _office_has_opened(session, round_, now):
                 continue
             is_unread = (
-                is_held | (IS_IN & UNREAD) if self._is_public and round_.consultation.window_opens_at else is_held
+                is_held | (IS_ADMITTED & UNREAD) if self._is_public and round_.consultation.window_opens_at else is_held
             )
             query = select(func.count(), func.count().filter(is_held))
             count, held_count = session.execute(query.where(Opinion.consultation_id == round_id, is_unread)).one()
@@ -70,35 +70,35 @@ class Reminder:
                 since = first_entered_at(session, round_, is_unread) or now
                 due = due_on(session, round_, since, self._days).isoformat()
                 facts = {"count": count, "held": held_count, "read_by": due}
-                yield from _to_drafters(session, round_, f"opinions:{round_id}:{today}", facts, now)
+                yield from _notices_for_drafters(session, round_, f"opinions:{round_id}:{today}", facts, now)
 
 
 def _office_has_opened(session: Session, round_: Round, now: dt.datetime) -> bool:
-    days_off = read_calendar(session, areas_or_nation(round_.document.unit)).days_off
+    days_off = read_calendar(session, areas_or_nation(round_.document.unit)).non_working_days
     today = day_of(now)
     return days_off.is_working(today) and now >= days_off.opening(today)
 
 
-def _of_lost_effects(session: Session, now: dt.datetime) -> Iterator[Notice]:
+def _lost_effect_notices(session: Session, now: dt.datetime) -> Iterator[Notice]:
     for round_, topics in unexplained_rounds(session):
         if _office_has_opened(session, round_, now):
-            yield from _to_drafters(session, round_, f"lost:{round_.id}:{day_of(now)}", {"lost": topics}, now)
+            yield from _notices_for_drafters(session, round_, f"lost:{round_.id}:{day_of(now)}", {"lost": topics}, now)
 
 
-def _of_threats(session: Session, now: dt.datetime) -> Iterator[Notice]:
+def _threat_notices(session: Session, now: dt.datetime) -> Iterator[Notice]:
     unread = Opinion.state.in_([OpinionState.HELD, OpinionState.NEXT, OpinionState.WITHDRAWN])
     indexed_conditions = (Opinion.consultation_id.in_(select(Consultation.id)), unread)
-    is_held_or_recent = (Opinion.state == OpinionState.HELD) | (Opinion.given_at > now - _LATELY)
+    is_held_or_recent = (Opinion.state == OpinionState.HELD) | (Opinion.given_at > now - _RECENT_PERIOD)
     query = select(Opinion.consultation_id, func.count(), func.max(Opinion.given_at))
     query = query.where(*indexed_conditions, UNREAD_THREAT, THREATS, is_held_or_recent).group_by(
         Opinion.consultation_id
     )
     for round_id, count, newest in session.execute(query).all():
         key = f"threats:{round_id}:{day_of(newest)}"
-        yield from _to_drafters(session, round_of(session, round_id), key, {"threats": count}, now)
+        yield from _notices_for_drafters(session, round_of(session, round_id), key, {"threats": count}, now)
 
 
-def _to_drafters(
+def _notices_for_drafters(
     session: Session, round_: Round, key: str, details: dict[str, object], now: dt.datetime
 ) -> list[Notice]:
     position = drafters_of(round_.document)

@@ -10,14 +10,14 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.rounds import Round, lock
-from workflows.plans.consultation.consultations import TAKEN
-from workflows.plans.models import IS_IN, Opinion
+from workflows.participation.opinions.rounds import Round, lock_round
+from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from workflows.plans.models import IS_ADMITTED, Opinion
 from workflows.plans.states import Disposition, OpinionState
 
 
 @dataclass(frozen=True, slots=True)
-class Tally:
+class OpinionCounts:
     """The number of a round's opinions in each state. Staff pages, public pages and reports all use it."""
 
     held: int
@@ -55,17 +55,17 @@ class Tally:
         return self.held + self.admitted + self.withheld
 
 
-def tally(session: Session, round_: Round) -> Tally:
+def tally_opinions(session: Session, round_: Round) -> OpinionCounts:
     """Count the opinions of a round, in one statement."""
     admitted_conditions = {
         "unsorted": Opinion.group_id.is_(None),
         "unanswered": Opinion.disposition.is_(None) | (Opinion.reason == ""),
-        "taken": Opinion.disposition.in_(TAKEN),
+        "taken": Opinion.disposition.in_(ACCEPTING_DISPOSITIONS),
         "unreleased": Opinion.public_text.is_(None),
         "shown": Opinion.public_text != "",
     }
     grouping = (Opinion.way, Opinion.state, Opinion.disposition, Opinion.ground)
-    parts = (func.count().filter(IS_IN, condition).label(name) for name, condition in admitted_conditions.items())
+    parts = (func.count().filter(IS_ADMITTED, condition).label(name) for name, condition in admitted_conditions.items())
     query = select(*grouping, func.count().label("total"), *parts).where(Opinion.consultation_id == round_.id)
     rows = session.execute(query.group_by(*grouping).order_by(*grouping)).all()
     states = Counter[str]()
@@ -79,7 +79,7 @@ def tally(session: Session, round_: Round) -> Tally:
             ways[row.way] += row.total
         elif row.state == OpinionState.WITHHELD:
             grounds[row.ground] += row.total
-    return Tally(
+    return OpinionCounts(
         held=states[OpinionState.HELD],
         admitted=states[OpinionState.IN],
         withheld=states[OpinionState.WITHHELD],
@@ -92,7 +92,7 @@ def tally(session: Session, round_: Round) -> Tally:
     )
 
 
-def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> Tally:
+def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> OpinionCounts:
     """Check that all of a round's opinions are answered, and lock it so that none is added before the commit.
 
     With `accepts_bare`, a fully accepted opinion needs no reason, as in diagrams that predate the register.
@@ -100,10 +100,10 @@ def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = Fal
     Raises:
         OpinionsUnanswered: An opinion is held, or has no disposition or reason.
     """
-    lock(session, round_)
-    counts = tally(session, round_)
+    lock_round(session, round_)
+    counts = tally_opinions(session, round_)
     if accepts_bare and counts.unanswered:
-        bare = (IS_IN, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
+        bare = (IS_ADMITTED, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
         excused = session.scalars(select(func.count()).where(Opinion.consultation_id == round_.id, *bare)).one()
         counts = replace(counts, unanswered=counts.unanswered - excused)
     if counts.held or counts.unanswered:

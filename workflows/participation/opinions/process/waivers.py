@@ -10,24 +10,24 @@ from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.editions.required_files import ANSWERING, PUBLISHING
-from workflows.plans.models import LeftOutStep
-from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, view_of
+from workflows.plans.models import SkippedPlanStep
+from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, build_skip_view
 
 
 def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
     """Return the latest repair that let a round continue without all its answers, or without publishing them."""
-    query = select(LeftOutStep).where(
-        LeftOutStep.business_key == round_.document.plan_key,
-        LeftOutStep.instance_id == round_.consultation.process_instance_id,
-        LeftOutStep.at >= round_.consultation.opened_at,
-        LeftOutStep.element_id.in_((ANSWERING[1], PUBLISHING[1], CONSULTING)),
-        LeftOutStep.legal_basis != "",
+    query = select(SkippedPlanStep).where(
+        SkippedPlanStep.business_key == round_.document.plan_key,
+        SkippedPlanStep.instance_id == round_.consultation.process_instance_id,
+        SkippedPlanStep.at >= round_.consultation.opened_at,
+        SkippedPlanStep.element_id.in_((ANSWERING[1], PUBLISHING[1], CONSULTING)),
+        SkippedPlanStep.legal_basis != "",
     )
-    skipped_step = session.scalar(query.order_by(LeftOutStep.id.desc()).limit(1))
-    return view_of(skipped_step) if skipped_step is not None else None
+    skipped_step = session.scalar(query.order_by(SkippedPlanStep.id.desc()).limit(1))
+    return build_skip_view(skipped_step) if skipped_step is not None else None
 
 
-def goes_unpublished(session: Session, round_: Round) -> bool:
+def is_publication_waived(session: Session, round_: Round) -> bool:
     """Return whether the publication of a round was skipped, alone or with the whole consultation."""
     waiver = waiver_of(session, round_)
     return waiver is not None and waiver.element_id != ANSWERING[1]

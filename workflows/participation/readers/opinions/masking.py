@@ -12,12 +12,12 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, chosen
+from workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
 from workflows.imports.readers.masking import hidden_text, mask_sheet
 from workflows.imports.readers.personal_numbers import mask_numbers
-from workflows.imports.readers.pipeline.validation import validated
-from workflows.imports.readers.sheets import Opened, Row, Sheet, letters, shown
-from workflows.imports.readers.tables import Column, Table
+from workflows.imports.readers.pipeline.validation import validate_choices
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, column_to_letters, format_cell_value
+from workflows.imports.readers.tables import SheetColumn, SheetTable
 from workflows.imports.readers.values.dates import read_date
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.imports.readers.values.person_names import split_name
@@ -35,43 +35,50 @@ from workflows.participation.readers.opinions.headings import (
 from workflows.participation.readers.opinions.ratings import is_no_comment
 from workflows.participation.readers.opinions.reader import digest_key, read_opinions
 from workflows.participation.readers.opinions.rows import is_label, sender_in
-from workflows.participation.readers.opinions.sender_names import Names, without_full_names
+from workflows.participation.readers.opinions.sender_names import SenderNames, without_full_names
 
 _ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที่)?\s*\d[\d/]*\s*(?:ม\.|หมู่|ถ\.|ถนน|ซ\.|ซอย|ต\.|moo)", re.IGNORECASE)
 _NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")
 _REMARK: Final = re.compile(r"^\d+[.)]\s*|\s*[(,\n].*", re.DOTALL)
 _BORN_BEFORE: Final = 2015
 # A column is suspect if one in this many of its distinct cells looks personal.
-_ONE_IN: Final = 3
+_SUSPECT_RATIO: Final = 3
 
 _SUSPECT: Final = "suspect"
 _EMAIL: Final = re.compile(r"[\w.+-]{1,64}@[\w-]+\.[\w.-]+", re.ASCII)
 
 
-def mask_opinions(opened: Opened, choices: Choices | None = None) -> Opened:
+def mask_opinions(opened: OpenedFile, choices: Choices | None = None) -> OpenedFile:
     """Mask names, contact details, phone and ID numbers and hidden columns. No choice prevents that.
 
     A number inside an opinion's text stays, because the opinion is imported with it and held for moderation.
     """
-    choices = validated(choices or {}, opened)
-    tables = [[_with_chosen(table, choices) for table in sender_tables(sheet)] for sheet in opened.sheets]
-    names = Names(sender_in(table, row) for sheet_tables in tables for table in sheet_tables for row in table.rows)
+    choices = validate_choices(choices or {}, opened)
+    tables = [[_apply_column_choices(table, choices) for table in sender_tables(sheet)] for sheet in opened.sheets]
+    names = SenderNames(
+        sender_in(table, row) for sheet_tables in tables for table in sheet_tables for row in table.rows
+    )
     digests = dict(opened.digests)
     if any(column.field == NAME for sheet_tables in tables for table in sheet_tables for column in table.columns):
         with suppress(FileUnreadable):
             for line in read_opinions(opened, choices=choices).lines:
-                if (masked := names.struck(line.nameless)) != line.text:
+                if (masked := names.mask_names(line.nameless)) != line.text:
                     digests[digest_key(line.at, masked)] = line.digest or digest_of(line.text)
     has_text = any(table.of_field(TEXT) for sheet_tables in tables for table in sheet_tables)
     tables = [[_with_suspects(table, has_text=has_text) for table in sheet_tables] for sheet_tables in tables]
-    sheets = [_masked(sheet, sheet_tables, names) for sheet, sheet_tables in zip(opened.sheets, tables, strict=True)]
+    sheets = [
+        _mask_opinion_sheet(sheet, sheet_tables, names)
+        for sheet, sheet_tables in zip(opened.sheets, tables, strict=True)
+    ]
     return replace(opened, sheets=sheets, digests=digests)
 
 
-def _with_chosen(table: Table, choices: Choices) -> Table:
-    def apply_choice(one: Column) -> Column:
-        subjects = (f"{letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
-        field = next(filter(None, (chosen(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None)
+def _apply_column_choices(table: SheetTable, choices: Choices) -> SheetTable:
+    def apply_choice(one: SheetColumn) -> SheetColumn:
+        subjects = (f"{column_to_letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
+        field = next(
+            filter(None, (get_chosen_value(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None
+        )
         if field in IMPORTED:
             return replace(one, is_chosen=True)
         return replace(one, field=field) if field in PLACEHOLDERS and one.field != NAME else one
@@ -79,13 +86,13 @@ def _with_chosen(table: Table, choices: Choices) -> Table:
     return replace(table, columns=[*map(apply_choice, table.columns)])
 
 
-def _with_suspects(table: Table, *, has_text: bool) -> Table:
+def _with_suspects(table: SheetTable, *, has_text: bool) -> SheetTable:
     """Mark the unused columns that may identify senders. `has_text` is true if the file has an opinion column."""
 
-    def is_suspect(column: Column) -> bool:
+    def is_suspect(column: SheetColumn) -> bool:
         if column.field not in {None, OTHER} or column.is_chosen or column.is_hidden:
             return False
-        texts = [shown(row.values[column.at]).strip() for row in table.rows if column.at < len(row.values)]
+        texts = [format_cell_value(row.values[column.at]).strip() for row in table.rows if column.at < len(row.values)]
         return may_identify(texts, may_be_opinions=not has_text)
 
     return replace(
@@ -93,7 +100,7 @@ def _with_suspects(table: Table, *, has_text: bool) -> Table:
     )
 
 
-def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
+def _mask_opinion_sheet(sheet: Sheet, tables: Sequence[SheetTable], names: SenderNames) -> Sheet:
     fields: dict[int, dict[int, str]] = {}
     senders: dict[int, str] = {}
     for table in tables:
@@ -106,17 +113,17 @@ def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
                 fields[row.number] = ({} if is_heading else suspects) | imported | fields.get(row.number, {}) | personal
                 senders[row.number] = senders.get(row.number) or sender_in(table, row)
 
-    def mask_cell(row: Row, column_index: int, text: str) -> str | None:
+    def mask_cell(row: SheetRow, column_index: int, text: str) -> str | None:
         field = fields.get(row.number, {}).get(column_index)
         if field in PLACEHOLDERS:
             return PLACEHOLDERS[field]
         if field == _SUSPECT:
             return hidden_text(text)
         if field is not None:
-            return names.struck(text, senders[row.number])
+            return names.mask_names(text, senders[row.number])
         if column_index in sheet.hidden_columns:
             return None
-        nameless = without_full_names(names.struck(text))
+        nameless = without_full_names(names.mask_names(text))
         if "@" in nameless:
             nameless = _EMAIL.sub(PLACEHOLDERS[CONTACT], nameless)
         return None if nameless == text else mask_numbers(nameless)
@@ -134,7 +141,7 @@ def may_identify(texts: Sequence[str], *, may_be_opinions: bool) -> bool:
     personal = [text for text in distinct if _looks_personal(text)]
     if may_be_opinions or 2 * len(distinct) <= len(answers):
         personal = [text for text in personal if " " in text or split_name(text)[0]]
-    return _ONE_IN * len(personal) >= len(distinct) > 0
+    return _SUSPECT_RATIO * len(personal) >= len(distinct) > 0
 
 
 def _looks_personal(text: str) -> bool:

@@ -20,21 +20,21 @@ _NO_COMMENT: Final = re.compile(
 )
 _LETTER: Final = re.compile(r"^[ก-จa-e][.)]\s*", re.IGNORECASE)
 _SCORE: Final = re.compile(r"(?:10|\d) ?(?:/|out of) ?(?:5|10)|[★☆⭐👍👎😀-🙄 \ufe0f]+")
-_LONGEST: Final = 40
-_OPTIONS: Final = 7
-_MOST: Final = 0.8
+_MAX_RATING_LENGTH: Final = 40
+_MAX_GRID_OPTIONS: Final = 7
+_MIN_RATING_SHARE: Final = 0.8
 
 
 def is_rating(text: str) -> bool:
     """Return whether a text is only a point on a scale."""
-    return 0 < len(text) <= _LONGEST and bool(
+    return 0 < len(text) <= _MAX_RATING_LENGTH and bool(
         _SCALE.fullmatch(plain_heading(_LETTER.sub("", text))) or _SCORE.fullmatch(text)
     )
 
 
 def is_no_comment(text: str) -> bool:
     """Return whether an answer only says that the sender has nothing to add."""
-    return len(text) <= _LONGEST and _NO_COMMENT.fullmatch(plain_heading(text)) is not None
+    return len(text) <= _MAX_RATING_LENGTH and _NO_COMMENT.fullmatch(plain_heading(text)) is not None
 
 
 def is_closed_question(heading: str, texts: Sequence[str]) -> bool:
@@ -44,7 +44,7 @@ def is_closed_question(heading: str, texts: Sequence[str]) -> bool:
     """
     answers = [text for text in texts if text.strip("-–— ") and not is_no_comment(text)]
     distinct = set(answers)
-    if not answers or max(map(len, distinct)) > _LONGEST:
+    if not answers or max(map(len, distinct)) > _MAX_RATING_LENGTH:
         return False
-    is_grid = heading.endswith("]") and len(distinct) <= min(_OPTIONS, len(answers) - 1)
-    return is_grid or sum(map(is_rating, distinct)) > _MOST * len(distinct)
+    is_grid = heading.endswith("]") and len(distinct) <= min(_MAX_GRID_OPTIONS, len(answers) - 1)
+    return is_grid or sum(map(is_rating, distinct)) > _MIN_RATING_SHARE * len(distinct)

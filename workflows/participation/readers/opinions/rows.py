@@ -17,42 +17,48 @@ from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
 from workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked
 from workflows.imports.readers.context import Title, decide_context, titles_of
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.hidden_data import columns_left_out, row_findings
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import across, filled_down
+from workflows.imports.readers.merged_cells import filled_down, horizontal_merges
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.personal_numbers import find_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import ERRORS, Row, letters, listed, shown
-from workflows.imports.readers.tables import Table
+from workflows.imports.readers.sheets import (
+    FORMULA_ERRORS,
+    SheetRow,
+    column_to_letters,
+    format_cell_value,
+    join_truncated,
+)
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.converted_dates import with_restored_dates
-from workflows.imports.readers.values.date_order import Pattern, month_first_columns
-from workflows.imports.readers.values.dates import ToldDate, read_cell, read_date
+from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
+from workflows.imports.readers.values.dates import PartialDate, read_date, read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.time_zones import with_zone_of
 from workflows.participation.readers.opinions.headings import (
     ABOUT,
+    CHANNEL,
     CONTACT,
     MARK,
     NAME,
     NUMBER,
-    PART,
+    PLAN_PART,
     RATING,
     RECEIVED,
     SECTOR,
     TEXT,
     TICKED,
-    WAY,
     partly_closed_questions,
 )
 from workflows.participation.readers.opinions.ratings import is_no_comment, is_rating
-from workflows.participation.readers.opinions.sender_names import Names, names_somebody
-from workflows.participation.readers.opinions.vocabulary import SECTORS, WAYS
+from workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
+from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 
-_BESIDE: Final = (RECEIVED, SECTOR, ABOUT, WAY)
-_NOTHING: Final = re.compile(r"[-–—_.…\s]*|n/?a|ไม่(?:ได้)?ระบุ|ไม่มีข้อมูล", re.IGNORECASE)
-_COUNTED: Final = re.compile(r"\(?(?:จำนวน|รวม)? ?\d[\d,]* ?(?:ข้อ|เรื่อง|คน|ราย(?:การ)?|ความ(?:คิด)?เห็น)\)?$")
+_METADATA_FIELDS: Final = (RECEIVED, SECTOR, ABOUT, CHANNEL)
+_EMPTY_ANSWER: Final = re.compile(r"[-–—_.…\s]*|n/?a|ไม่(?:ได้)?ระบุ|ไม่มีข้อมูล", re.IGNORECASE)
+_COUNT_SUFFIX: Final = re.compile(r"\(?(?:จำนวน|รวม)? ?\d[\d,]* ?(?:ข้อ|เรื่อง|คน|ราย(?:การ)?|ความ(?:คิด)?เห็น)\)?$")
 _LABELLED: Final = re.compile(r"^(?:เรื่อง|หัวข้อ|ประเด็น)\s*:\s*")
 _TOPIC: Final = re.compile(
     r"(?:(ประเด็น(?:การพัฒนา)?\s*ที่\s*\d.*?|^ด้าน.+?)|(?:เรื่อง|หัวข้อ|ประเด็น)\s*:\s*(.+?))(?: (?:เมื่อ)?วัน\S*ที่.*| ณ .*)?$"
@@ -61,18 +67,18 @@ _DAY: Final = re.compile(r"(?<![\d/-])\d{1,2}(?:[/.-]\d{1,2}[/.-]| ?[ก-๎.]{3
 # A title that matches gives a period or a printing date, not the date of the opinions.
 _NO_DAY: Final = re.compile(r"ณ วันที่|ระหว่าง|ตั้งแต่|ถึง|พิมพ์|ออกรายงาน|(?<![\d-])\d{1,2} ?[-–] ?\d{1,2} ")
 _YEARS: Final = range(1997, 2200)
-_QUOTED: Final = 80
+_MAX_QUOTE_LENGTH: Final = 80
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OpinionLine:
     """One opinion in a file. `text` is as it was typed, and is empty if the row has none."""
 
-    at: Place
+    at: RowLocation
     text: str
     nameless: str
     """The text with the names from the list's name columns masked."""
-    received: ToldDate | None = None
+    received: PartialDate | None = None
     sector: str | None = None
     about: str = ""
     way: str | None = None
@@ -86,22 +92,22 @@ def _personal_kind(text: str) -> str | None:
     """Return the kind of personal data that a text seems to contain, if any."""
     if number := find_number(text):
         return number[0]
-    if names_somebody(text):
+    if contains_full_name(text):
         return NAME
     return CONTACT if find_addresses(text) else None
 
 
-def is_label(row: Row) -> bool:
+def is_label(row: SheetRow) -> bool:
     """Return whether a row is a total, a note or a group heading, which can begin in the column of names."""
     texts = [text for column in range(len(row.values)) if (text := _cell(row, column))]
     if len(texts) != 1:
         return bool(texts) and _is_total(texts)
-    is_heading = any(_told_by(_COUNTED.sub("", tidy(texts[0])).strip()))
+    is_heading = any(_fields_in_heading(_COUNT_SUFFIX.sub("", tidy(texts[0])).strip()))
     is_other = _is_total(texts) or is_note(texts) or is_signature(texts, is_signed=False)
-    return is_other or (is_heading and not names_somebody(texts[0]))
+    return is_other or (is_heading and not contains_full_name(texts[0]))
 
 
-def sender_in(table: Table, row: Row) -> str:
+def sender_in(table: SheetTable, row: SheetRow) -> str:
     """Return the sender's name from a row's name columns, including hidden ones.
 
     The first and the last name may be in separate columns.
@@ -115,39 +121,43 @@ def sender_in(table: Table, row: Row) -> str:
 class OpinionReader:
     """A reader for one table. `findings` is complete after `lines` has been called."""
 
-    def __init__(self, table: Table, names: Names, tally: RowTally) -> None:
+    def __init__(self, table: SheetTable, names: SenderNames, tally: RowTally) -> None:
         dates = table.of_field(RECEIVED)[:1]
-        table = with_restored_dates(table, dates, tally.interpreter, Pattern.CLUSTERED)
+        table = with_restored_dates(table, dates, tally.interpreter, DatePattern.CLUSTERED)
         self._table = table
         self._names = names
         self._tally = tally
-        self._texts = table.of_field(TEXT)
-        self._ratings = table.of_field(RATING)
-        self._columns = {field: indexes[0] for field in (*_BESIDE, MARK, NUMBER) if (indexes := table.of_field(field))}
+        self._text_columns = table.of_field(TEXT)
+        self._rating_columns = table.of_field(RATING)
+        self._columns = {
+            field: indexes[0] for field in (*_METADATA_FIELDS, MARK, NUMBER) if (indexes := table.of_field(field))
+        }
         self._ticks: dict[str, dict[int, str]] = {}
         for column in table.columns:
             if column.field in TICKED and not column.is_hidden:
                 self._ticks.setdefault(TICKED[column.field], {})[column.at] = column.heading
         self._merged = filled_down(table.sheet)
-        self._across = across(table.sheet)
-        month_first = month_first_columns(table, dates, tally.interpreter, Pattern.CLUSTERED)
+        self._across = horizontal_merges(table.sheet)
+        month_first = month_first_columns(table, dates, tally.interpreter, DatePattern.CLUSTERED)
         heading = next((column.heading for column in table.columns if column.at in dates), "")
-        self._day = cache(lambda text: _received(with_zone_of(heading, text), month_first=bool(month_first)))
-        self._sector = cache(SECTORS.meant)
-        self._way = cache(WAYS.meant)
-        self._about = cache(names.struck)
-        parts = {column.at: part[0] for column in table.columns if (part := PART.search(column.heading))}
+        self._parse_day = cache(
+            lambda text: _parse_received_date(with_zone_of(heading, text), month_first=bool(month_first))
+        )
+        self._parse_sector = cache(SECTORS.meant)
+        self._parse_channel = cache(CHANNEL_VOCABULARY.meant)
+        self._mask_names = cache(names.mask_names)
+        parts = {column.at: part[0] for column in table.columns if (part := PLAN_PART.search(column.heading))}
         self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
-        stated = dict(_of_titles(table))
-        self._for_all = {
+        stated = dict(_fields_in_titles(table))
+        self._defaults = {
             field: decide_context(tally.interpreter, table, field, stated.get(field))
-            for field in _BESIDE
+            for field in _METADATA_FIELDS
             if field not in self._columns and field not in self._ticks
         }
         self._dittos = Dittos()
         self._partly_closed = partly_closed_questions(table)
         self._is_signed = False
-        self.findings = [*self._of_columns(), *row_findings(table)]
+        self.findings = [*self._column_findings(), *row_findings(table)]
 
     def lines(self) -> list[OpinionLine]:
         """Return the opinions from top to bottom."""
@@ -158,15 +168,15 @@ class OpinionReader:
         first = None
         next_number = 0
         for row in self._table.rows:
-            place = Place(sheet.name, row.number)
+            place = RowLocation(sheet.name, row.number)
             visible = (column for column in range(len(row.values)) if column not in sheet.hidden_columns)
             cells = {column: text for column in visible if (text := _cell(row, column))}
-            if self._tally.assign(row, self._role(place, row, cells)) is not RowRole.DATA:
+            if self._tally.assign(row, self._classify_row(place, row, cells)) is not RowRole.DATA:
                 continue
-            if first and row.number == next_number and self._is_rest(row, cells, first):
-                lines[-1] = self._joined(lines[-1], row)
-                self.findings.append(Finding(code=Code.JOINED, at=place, other=lines[-1].at, field=TEXT))
-            elif opinions := list(self._read(place, row)):
+            if first and row.number == next_number and self._is_continuation(row, cells, first):
+                lines[-1] = self._append_continuation(lines[-1], row)
+                self.findings.append(ReaderFinding(code=Code.JOINED, at=place, other=lines[-1].at, field=TEXT))
+            elif opinions := list(self._read_row(place, row)):
                 lines += opinions
                 first = row
                 self._tally.count(row, len(opinions))
@@ -177,139 +187,151 @@ class OpinionReader:
             self._is_signed = False
             next_number = row.number + 1
         if rating_only_rows:
-            numbers = listed([str(number) for number in rating_only_rows])
-            self.findings.append(Finding(code=Code.RATINGS_ONLY, sheet=sheet.name, text=numbers))
+            numbers = join_truncated([str(number) for number in rating_only_rows])
+            self.findings.append(ReaderFinding(code=Code.RATINGS_ONLY, sheet=sheet.name, text=numbers))
         for line in lines:
             has_name = line.nameless != line.text or (NO_NAME in line.text and not line.mark)
             if kind := _personal_kind(line.nameless) or (NAME if has_name else None):
-                self.findings.append(Finding(code=Code.PERSONAL_DATA, at=line.at, field=TEXT, kind=kind))
+                self.findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=line.at, field=TEXT, kind=kind))
         return lines
 
-    def _role(self, place: Place, row: Row, cells: Mapping[int, str]) -> RowRole:
+    def _classify_row(self, place: RowLocation, row: SheetRow, cells: Mapping[int, str]) -> RowRole:
         texts = list(cells.values())
         chosen = self._tally.chosen_role(row)
         if chosen is not None:
             if chosen is RowRole.HEADING:
                 self._heading_role(place, cells)
             return chosen
-        has_text = any(column in cells or (row.number, column) in self._merged for column in self._texts)
+        has_text = any(column in cells or (row.number, column) in self._merged for column in self._text_columns)
         if not texts or (not has_text and len(texts) == 1 and texts[0].isdecimal()):
             return RowRole.NOTE
         if _is_total(texts):
             return RowRole.TOTAL
-        if has_text and not (len(texts) == 1 and self._stands_apart(row, texts[0], is_signed=self._is_signed)):
+        if has_text and not (len(texts) == 1 and self._is_heading_or_note(row, texts[0], is_signed=self._is_signed)):
             return RowRole.DATA
         self._is_signed = is_signature(texts, is_signed=self._is_signed)
         if self._is_signed or is_note(texts):
             return RowRole.NOTE
         return RowRole.DATA if self._is_rated(row) else self._heading_role(place, cells)
 
-    def _is_rated(self, row: Row) -> bool:
-        return any(_cell(row, column) for column in (*self._ratings, *self._ticks.get(RATING, ())))
+    def _is_rated(self, row: SheetRow) -> bool:
+        return any(_cell(row, column) for column in (*self._rating_columns, *self._ticks.get(RATING, ())))
 
-    def _is_rest(self, row: Row, cells: Mapping[int, str], first: Row) -> bool:
+    def _is_continuation(self, row: SheetRow, cells: Mapping[int, str], first: SheetRow) -> bool:
         """Return whether a row without a number continues the numbered opinion that begins in the row `first`."""
-        if not self._of(first, NUMBER) or self._of(row, NUMBER):
+        if not self._field_text(first, NUMBER) or self._field_text(row, NUMBER):
             return False
-        if cells.keys().isdisjoint(self._texts):
+        if cells.keys().isdisjoint(self._text_columns):
             is_continuation = any(
-                (row.number, column) in self._merged for column in self._texts
-            ) and not self._continues(row)
+                (row.number, column) in self._merged for column in self._text_columns
+            ) and not self._has_no_merged_metadata(row)
         else:
-            metadata_columns = [self._columns[field] for field in (RECEIVED, SECTOR, WAY) if self._of(first, field)]
+            metadata_columns = [
+                self._columns[field] for field in (RECEIVED, SECTOR, CHANNEL) if self._field_text(first, field)
+            ]
             lacks_metadata = (
                 bool(metadata_columns)
                 and cells.keys().isdisjoint(metadata_columns)
-                and not PART.match(self._of(row, ABOUT))
+                and not PLAN_PART.match(self._field_text(row, ABOUT))
             )
-            is_continuation = self._continues(row) and (cells.keys() <= set(self._texts) or lacks_metadata)
+            is_continuation = self._has_no_merged_metadata(row) and (
+                cells.keys() <= set(self._text_columns) or lacks_metadata
+            )
         return is_continuation and self._tally.may_join(row, self._columns[NUMBER])
 
-    def _joined(self, line: OpinionLine, row: Row) -> OpinionLine:
-        rest = [text for column in self._texts if (text := _cell(row, column))]
-        about = self._about(self._of(row, ABOUT))
+    def _append_continuation(self, line: OpinionLine, row: SheetRow) -> OpinionLine:
+        rest = [text for column in self._text_columns if (text := _cell(row, column))]
+        about = self._mask_names(self._field_text(row, ABOUT))
         return replace(
             line,
             text="\n".join([line.text, *rest]),
-            nameless=self._names.struck("\n".join([line.nameless, *rest])),
+            nameless=self._names.mask_names("\n".join([line.nameless, *rest])),
             about=line.about if is_ditto(about) or about in line.about else f"{line.about} {about}".strip(),
         )
 
-    def _of(self, row: Row, field: str) -> str:
+    def _field_text(self, row: SheetRow, field: str) -> str:
         return _cell(row, self._columns[field]) if field in self._columns else ""
 
-    def _continues(self, row: Row) -> bool:
+    def _has_no_merged_metadata(self, row: SheetRow) -> bool:
         """Return whether none of a row's metadata cells is merged with the row above.
 
         Next to merged cells, a lone text is another opinion of the same sender, not a continuation.
         """
         return not any((row.number, column) in self._merged for column in self._columns.values())
 
-    def _stands_apart(self, row: Row, text: str, *, is_signed: bool) -> bool:
+    def _is_heading_or_note(self, row: SheetRow, text: str, *, is_signed: bool) -> bool:
         """Return whether a lone text in the opinion column is a heading, note or signature."""
         spans = self._across.get(row.number, ())
         is_across = any(first <= column <= last for first, last in spans for column in self._columns.values())
-        is_other = is_note([text]) or is_signature([text], is_signed=is_signed) or PART.match(text)
-        return is_across or bool(self._columns and self._continues(row) and (is_other or SECTORS.named(text)))
+        is_other = is_note([text]) or is_signature([text], is_signed=is_signed) or PLAN_PART.match(text)
+        return is_across or bool(
+            self._columns and self._has_no_merged_metadata(row) and (is_other or SECTORS.named(text))
+        )
 
-    def _heading_role(self, place: Place, cells: Mapping[int, str]) -> RowRole:
+    def _heading_role(self, place: RowLocation, cells: Mapping[int, str]) -> RowRole:
         """Classify a row that may be a group heading. A heading's values become the defaults for the rows below."""
         texts = [text for text in cells.values() if not text.rstrip(".").isdecimal()]
         sender_columns = (*self._table.of_field(NAME), *self._table.of_field(CONTACT), self._columns.get(MARK))
         if len(texts) != 1:
             return RowRole.DATA
-        heading = _COUNTED.sub("", tidy(texts[0])).strip()
-        heading_fields = dict(_told_by(heading))
+        heading = _COUNT_SUFFIX.sub("", tidy(texts[0])).strip()
+        heading_fields = dict(_fields_in_heading(heading))
         is_in_field_column = any(self._columns.get(field) in cells for field in heading_fields) and len(cells) > 1
         if is_in_field_column or (
             not heading_fields and (find_number(heading) or any(column in cells for column in sender_columns))
         ):
             return RowRole.DATA
-        quoted = shortened(self._about(heading), _QUOTED)
+        quoted = shortened(self._mask_names(heading), _MAX_QUOTE_LENGTH)
         if not heading_fields and ABOUT in self._columns:
-            self.findings.append(Finding(code=Code.ROW_UNUSED, at=place, text=quoted))
+            self.findings.append(ReaderFinding(code=Code.ROW_UNUSED, at=place, text=quoted))
             return RowRole.REJECTED
         if not heading_fields:
             heading_fields = {ABOUT: heading}
-            self.findings.append(Finding(code=Code.HEADING_GUESSED, at=place, text=quoted))
-        self._for_all |= heading_fields
+            self.findings.append(ReaderFinding(code=Code.HEADING_GUESSED, at=place, text=quoted))
+        self._defaults |= heading_fields
         return RowRole.HEADING
 
-    def _value(self, row: Row, column: int | None) -> str:
+    def _resolved_text(self, row: SheetRow, column: int | None) -> str:
         """Return a cell's text with merged cells and ditto marks resolved, or "" if it holds no answer."""
         if column is None:
             return ""
-        text = _cell(row, column) or shown(self._merged.get((row.number, column))).strip()
-        text = shown(self._dittos.resolve(column, text, words=column not in self._texts))
-        return "" if _NOTHING.fullmatch(text) or text in ERRORS or is_ditto(text, words=False) else unescape(text)
+        text = _cell(row, column) or format_cell_value(self._merged.get((row.number, column))).strip()
+        text = format_cell_value(self._dittos.resolve(column, text, words=column not in self._text_columns))
+        return (
+            ""
+            if _EMPTY_ANSWER.fullmatch(text) or text in FORMULA_ERRORS or is_ditto(text, words=False)
+            else unescape(text)
+        )
 
-    def _answers(self, row: Row, field: str) -> list[str]:
+    def _answers(self, row: SheetRow, field: str) -> list[str]:
         """Return all the answers that a row gives for a field that should have only one."""
         if field in self._ticks:
             options = self._ticks[field]
-            if ticked_options := ticked({heading: self._value(row, column) for column, heading in options.items()}):
+            if ticked_options := ticked(
+                {heading: self._resolved_text(row, column) for column, heading in options.items()}
+            ):
                 return ticked_options
-        text = self._value(row, self._columns.get(field)) or self._for_all.get(field, "")
+        text = self._resolved_text(row, self._columns.get(field)) or self._defaults.get(field, "")
         if boxes := boxes_in(text):
             return ticked(boxes) or [""]
         parts = re.split(r"\s*[,;/\n]\s*", text)
-        vocabulary = {SECTOR: SECTORS, WAY: WAYS}.get(field)
+        vocabulary = {SECTOR: SECTORS, CHANNEL: CHANNEL_VOCABULARY}.get(field)
         return (
             parts if vocabulary and parts[1:] and len(set(filter(None, map(vocabulary.named, parts)))) > 1 else [text]
         )
 
-    def _read(self, place: Place, row: Row) -> Iterator[OpinionLine]:
+    def _read_row(self, place: RowLocation, row: SheetRow) -> Iterator[OpinionLine]:
         """Yield the opinions of a row. A row that answers only closed questions has none."""
-        answers = {field: self._answers(row, field) for field in (*_BESIDE, RATING)}
+        answers = {field: self._answers(row, field) for field in (*_METADATA_FIELDS, RATING)}
         single_answers = {
             field: "" if field_answers[1:] else field_answers[0] for field, field_answers in answers.items()
         }
-        written = {column: text for column in self._texts if (text := self._value(row, column))}
+        written = {column: text for column in self._text_columns if (text := self._resolved_text(row, column))}
         comments = {column: text for column, text in written.items() if not is_no_comment(text)}
         ratings = {
             column: heading for column, heading in self._partly_closed.items() if is_rating(comments.get(column, ""))
         }
-        if (ratings or self._is_rated(row)) and len(comments) == len(ratings) and not self._of(row, MARK):
+        if (ratings or self._is_rated(row)) and len(comments) == len(ratings) and not self._field_text(row, MARK):
             return
         comments |= {column: f"{heading}: {comments[column]}" for column, heading in ratings.items()}
         self.findings += [
@@ -317,41 +339,43 @@ class OpinionReader:
             for field, field_answers in answers.items()
             if field_answers[1:]
         ]
-        received = self._day(single_answers[RECEIVED])
-        sector = self._sector(single_answers[SECTOR])
-        way = self._way(single_answers[WAY])
-        for field, parsed in ((RECEIVED, received), (SECTOR, sector), (WAY, way)):
+        received = self._parse_day(single_answers[RECEIVED])
+        sector = self._parse_sector(single_answers[SECTOR])
+        way = self._parse_channel(single_answers[CHANNEL])
+        for field, parsed in ((RECEIVED, received), (SECTOR, sector), (CHANNEL, way)):
             if single_answers[field] and parsed is None:
-                quoted = shortened(self._about(single_answers[field]), _QUOTED)
-                self.findings.append(Finding(code=Code.UNREADABLE, at=place, field=field, text=quoted))
+                quoted = shortened(self._mask_names(single_answers[field]), _MAX_QUOTE_LENGTH)
+                self.findings.append(ReaderFinding(code=Code.UNREADABLE, at=place, field=field, text=quoted))
         texts: dict[str, list[str]] = {}
         for column, text in (comments or written).items():
             texts.setdefault(self._parts.get(column, single_answers[ABOUT]), []).append(text)
-        is_missing = {TEXT: not texts, SECTOR: SECTOR not in self._for_all and not any(answers[SECTOR])}
+        is_missing = {TEXT: not texts, SECTOR: SECTOR not in self._defaults and not any(answers[SECTOR])}
         self.findings += [
-            Finding(code=Code.MISSING, at=place, field=field) for field in is_missing if is_missing[field]
+            ReaderFinding(code=Code.MISSING, at=place, field=field) for field in is_missing if is_missing[field]
         ]
         for about, parts in (texts or {single_answers[ABOUT]: []}).items():
             text = "\n".join(parts)
             yield OpinionLine(
                 at=place,
                 text=text,
-                nameless=self._names.struck(text, sender_in(self._table, row)),
+                nameless=self._names.mask_names(text, sender_in(self._table, row)),
                 received=received,
                 sector=sector,
-                about=self._about(about),
+                about=self._mask_names(about),
                 way=way,
-                mark=self._of(row, MARK),
+                mark=self._field_text(row, MARK),
             )
 
-    def _of_columns(self) -> Iterator[Finding]:
+    def _column_findings(self) -> Iterator[ReaderFinding]:
         ticks = (index for field, columns in self._ticks.items() if field != RATING for index in columns)
         table = self._table
-        used = {*self._texts, *ticks, *self._columns.values()}
-        omitted, findings = columns_left_out(table, used)
+        used = {*self._text_columns, *ticks, *self._columns.values()}
+        omitted, findings = find_skipped_columns(table, used)
         reported = {finding.column for finding in findings if finding.code is Code.PERSONAL_DATA}
         for column in table.columns:
-            unused_finding = Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet.name, column=letters(column.at))
+            unused_finding = ReaderFinding(
+                code=Code.COLUMN_UNUSED, sheet=table.sheet.name, column=column_to_letters(column.at)
+            )
             if (
                 column.at in used
                 or unused_finding.column in reported
@@ -365,8 +389,8 @@ class OpinionReader:
         yield from findings
 
 
-def _cell(row: Row, column: int) -> str:
-    return shown(row.values[column]).replace("\0", "").strip() if column < len(row.values) else ""
+def _cell(row: SheetRow, column: int) -> str:
+    return format_cell_value(row.values[column]).replace("\0", "").strip() if column < len(row.values) else ""
 
 
 def _is_total(texts: Sequence[str]) -> bool:
@@ -376,39 +400,39 @@ def _is_total(texts: Sequence[str]) -> bool:
     first, *rest = map(canonical, texts)
     if rest:
         return all(
-            re.fullmatch(r"[\d,.%]+", text) or _COUNTED.fullmatch(text) or _COUNTED.fullmatch(f"1{text}")
+            re.fullmatch(r"[\d,.%]+", text) or _COUNT_SUFFIX.fullmatch(text) or _COUNT_SUFFIX.fullmatch(f"1{text}")
             for text in rest
         )
-    return first in {"รวม", "รวมทั้งสิ้น", "รวมทั้งหมด"} or _COUNTED.search(first) is not None
+    return first in {"รวม", "รวมทั้งสิ้น", "รวมทั้งหมด"} or _COUNT_SUFFIX.search(first) is not None
 
 
-def _received(text: str, *, month_first: bool) -> ToldDate | None:
-    date = read_cell(re.sub(r"\s+เวลา(?!.*(?:GMT|UTC)).*", "", text[:_QUOTED]), month_first=month_first)
+def _parse_received_date(text: str, *, month_first: bool) -> PartialDate | None:
+    date = read_date_cell(re.sub(r"\s+เวลา(?!.*(?:GMT|UTC)).*", "", text[:_MAX_QUOTE_LENGTH]), month_first=month_first)
     return date if date is not None and date.first.year in _YEARS else None
 
 
-def _of_titles(table: Table) -> Iterator[tuple[str, Title]]:
+def _fields_in_titles(table: SheetTable) -> Iterator[tuple[str, Title]]:
     """Yield the field values that the sheet's name and the titles give for all rows.
 
     “Opinions of the people” can head any list, so it does not give a sector.
     """
     for title, source in reversed(titles_of(table)):
-        for field, text in _told_by(title):
+        for field, text in _fields_in_heading(title):
             if field != SECTOR or not re.search("เห็น(?:ของ|จาก)?ประชาชน", text):
                 yield field, Title(text, source)
         if topic := _TOPIC.search(title):
             yield ABOUT, Title(topic[1] or topic[2], source)
 
 
-def _told_by(text: str) -> Iterator[tuple[str, str]]:
+def _fields_in_heading(text: str) -> Iterator[tuple[str, str]]:
     """Yield each field that a title or group heading gives, with the text that a cell of that field would have."""
-    if PART.match(text) or _LABELLED.match(text) or text.startswith(("ตัวชี้วัด", "โครงการ")):
+    if PLAN_PART.match(text) or _LABELLED.match(text) or text.startswith(("ตัวชี้วัด", "โครงการ")):
         yield ABOUT, _LABELLED.sub("", text)
         return
     if sector := next(filter(SECTORS.named, (text, *re.findall(r"ภาคส่วน\s*:?\s*\S+|ภาค\S+", text))), None):
         yield SECTOR, sector
-    if WAYS.named(text) or len(WAYS.within(text)) == 1:
-        yield WAY, text
+    if CHANNEL_VOCABULARY.named(text) or len(CHANNEL_VOCABULARY.within(text)) == 1:
+        yield CHANNEL, text
     days = [candidate for candidate in _DAY.findall(canonical(text)) or [text] if read_date(candidate)]
     if len(days) == 1 and not _NO_DAY.search(canonical(text)):
         yield RECEIVED, days[0]

@@ -8,19 +8,19 @@ from typing import Final
 
 from workflows.imports.readers.tables import plain_heading
 
-_LONGEST: Final = 150
+_MAX_TEXT_LENGTH: Final = 150
 
 
 class Vocabulary:
     """A set of codes, each with one pattern for its names and one for its keywords. The first match decides."""
 
-    def __init__(self, before: str, words: Mapping[str, tuple[str, str]]) -> None:
-        self._names = {code: re.compile(f"(?:{before})*(?:{code}|{names})") for code, (names, _) in words.items()}
-        self._signs = {code: re.compile(keywords) for code, (_, keywords) in words.items()}
+    def __init__(self, prefixes: str, patterns: Mapping[str, tuple[str, str]]) -> None:
+        self._names = {code: re.compile(f"(?:{prefixes})*(?:{code}|{names})") for code, (names, _) in patterns.items()}
+        self._keywords = {code: re.compile(keywords) for code, (_, keywords) in patterns.items()}
 
     def named(self, text: str) -> str | None:
         """Return a code if the whole text is one of its names."""
-        plain = plain_heading(text).lstrip("0123456789") if len(text) <= _LONGEST else ""
+        plain = plain_heading(text).lstrip("0123456789") if len(text) <= _MAX_TEXT_LENGTH else ""
         return next((code for code, names in self._names.items() if names.fullmatch(plain)), None)
 
     def meant(self, text: str) -> str | None:
@@ -30,8 +30,8 @@ class Vocabulary:
 
     def within(self, text: str) -> list[str]:
         """Return all codes whose keywords occur in a text."""
-        plain = plain_heading(text[:_LONGEST])
-        return [code for code, keywords in self._signs.items() if keywords.search(plain)]
+        plain = plain_heading(text[:_MAX_TEXT_LENGTH])
+        return [code for code, keywords in self._keywords.items() if keywords.search(plain)]
 
 
 SECTORS: Final = Vocabulary(
@@ -64,7 +64,7 @@ SECTORS: Final = Vocabulary(
         ),
     },
 )
-WAYS: Final = Vocabulary(
+CHANNEL_VOCABULARY: Final = Vocabulary(
     "ช่องทาง|ทาง|ผ่าน|ความ(?:คิด)?เห็น|รับ|จาก",
     {
         "invited": ("(?:แบบตอบ(?:ของ)?)?ผู้ได้รับเชิญ|แบบตอบ(?:รับ|กลับ)?|replyofaninvitedparty", "เชิญ"),

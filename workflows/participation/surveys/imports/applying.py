@@ -14,7 +14,7 @@ from engine import UnitOfWork
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.drafts import draft_of, update_draft
 from workflows.imports.models import StoredImport
-from workflows.imports.store import Parsed, mark_applied, options_of
+from workflows.imports.store import ParsedFile, mark_applied, options_of
 from workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
 from workflows.participation.surveys.imports.mapping import (
     DISTRICT,
@@ -25,7 +25,7 @@ from workflows.participation.surveys.imports.mapping import (
     suggest_uses,
 )
 from workflows.participation.surveys.imports.reading import ReplyFile, read_replies
-from workflows.participation.surveys.models import Reply, Survey
+from workflows.participation.surveys.models import Survey, SurveyReply
 from workflows.participation.surveys.queries import get_survey, surveys_of
 from workflows.participation.surveys.replies import NewReply, store_replies
 
@@ -41,7 +41,7 @@ class ReplyRecord:
     added: int
 
 
-class Preview:
+class ReplyImportPreview:
     """The replies in a stored file, divided into new, edited and already imported ones."""
 
     def __init__(self, session: Session, stored: StoredImport) -> None:
@@ -52,7 +52,7 @@ class Preview:
         questions = self.survey.questions if self.survey else []
         first_key = self.survey.next_key if self.survey else 1
         self.converted = convert(self.file, stored.scope, questions, self.uses, first_key=first_key)
-        known_keys = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
+        known_keys = set(session.scalars(select(SurveyReply.key).filter_by(survey_id=survey_id)))
         missing = Counter(key.rpartition(":")[0] for key in known_keys.difference(self.file.keys))
         self.new: list[NewReply] = []
         # These share a timestamp with an imported row that the file now lacks.
@@ -65,7 +65,7 @@ class Preview:
         self.known = len(self.converted.replies) - len(self.new)
 
 
-def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> Parsed:
+def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> ParsedFile:
     """Read an upload.
 
     If no survey is given, the import goes to the survey that already has some of its timestamped rows, or else to a new
@@ -74,13 +74,13 @@ def read_file(session: Session, content: bytes, unit: str, survey: Survey | None
     file = read_replies(content)
     if survey is None and file.has_timestamps:
         sample = file.keys[:_SAMPLE] + file.keys[-_SAMPLE:]
-        survey = session.scalar(surveys_of(unit).join(Reply).where(Reply.key.in_(sample)).limit(1))
-    earlier = select(Reply.invited).where(Reply.key.in_(file.keys[:_SAMPLE])).limit(1)
+        survey = session.scalar(surveys_of(unit).join(SurveyReply).where(SurveyReply.key.in_(sample)).limit(1))
+    earlier = select(SurveyReply.invited).where(SurveyReply.key.in_(file.keys[:_SAMPLE])).limit(1)
     draft = {
         "uses": _repeated_uses(session, file, survey) if survey else suggest_uses(file, unit, []),
         "invited": bool(survey and session.scalar(earlier.filter_by(survey_id=survey.id))),
     }
-    return Parsed(dump(file), options={"survey": survey and survey.id, "draft": draft}, rows=len(file.keys))
+    return ParsedFile(dump(file), options={"survey": survey and survey.id, "draft": draft}, rows=len(file.keys))
 
 
 def save_choices(stored: StoredImport, uses: Sequence[ColumnUse], *, title: str, invited: bool) -> None:
@@ -95,7 +95,7 @@ def apply_replies(
     """Import the new replies. `with_known` also adds rows that only look like earlier ones."""
     if survey_id := options_of(stored)["survey"]:
         lock_survey(uow, survey_id, revision)
-    preview = Preview(uow.session, stored)
+    preview = ReplyImportPreview(uow.session, stored)
     draft = draft_of(stored)
     questions = preview.converted.questions
     replies = preview.new
@@ -126,7 +126,7 @@ def apply_replies(
 def _repeated_uses(session: Session, file: ReplyFile, survey: Survey) -> list[ColumnUse]:
     """Suggest uses, keeping the skipped, district and sector columns of the survey's stored imports."""
     query = select(StoredImport.options).where(
-        StoredImport.id.in_(select(Reply.import_id).filter_by(survey_id=survey.id))
+        StoredImport.id.in_(select(SurveyReply.import_id).filter_by(survey_id=survey.id))
     )
     targets: dict[str, str] = {}
     for options in session.scalars(query.order_by(StoredImport.id)):

@@ -13,7 +13,7 @@ from workflows.core.spreadsheets import unescape
 from workflows.core.thai import arabic, tidy
 from workflows.imports.readers.cells.ditto import is_ditto
 from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.sheets import Sheet, Value, letters, shown
+from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
 from workflows.imports.readers.tables import plain_heading
 
 TIME_COLUMN: Final = re.compile(
@@ -35,7 +35,7 @@ _HEADER_WITHIN: Final = 10
 
 
 @dataclass(frozen=True, slots=True)
-class Column:
+class ReplyColumn:
     """A heading with one cell for each reply."""
 
     heading: str
@@ -46,19 +46,19 @@ def marked_header(sheet: Sheet) -> int | None:
     """Return the index of the fullest row that has the heading of timestamps or form numbers."""
     widths = {}
     for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
-        plain = [plain_heading(shown(cell)) for cell in row.values if cell]
+        plain = [plain_heading(format_cell_value(cell)) for cell in row.values if cell]
         if plain[1:] and (any(map(TIME_COLUMN.fullmatch, plain)) or NUMBER_COLUMN.fullmatch(plain[0])):
             widths[index] = (bool(NUMBER_COLUMN.fullmatch(plain[0])), len(plain))
     return max(widths, key=widths.__getitem__, default=None)
 
 
-def columns_of(sheet: Sheet) -> list[Column]:
+def columns_of(sheet: Sheet) -> list[ReplyColumn]:
     """Return the replies without titles, repeated headings and totals."""
     width = max(len(row.values) for row in sheet.rows)
-    text = cache(_text)
+    text = cache(_cell_text)
     rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
-    start, end = _header(sheet, rows)
-    names = _names(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
+    start, end = _header_range(sheet, rows)
+    names = _column_headings(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
     merged = filled_down(sheet)
     repeats = cache(lambda cell: is_ditto(cell, words=False))
@@ -79,12 +79,12 @@ def columns_of(sheet: Sheet) -> list[Column]:
             districts.append(district)
     if is_numbered and _ends_with_sums(replies):
         del replies[-1], districts[-1]
-    columns = [Column("อำเภอ", districts)] if district else []
+    columns = [ReplyColumn("อำเภอ", districts)] if district else []
     first_answer = 1 if is_numbered else 0
     has_answers = [any(row[first_answer:]) for row in replies]
     for heading, indexes in groupby(range(width), lambda index: names[index][0]):
-        parts = [Column(names[index][1], [row[index] for row in replies]) for index in indexes]
-        columns += _below(heading, parts, has_answers)
+        parts = [ReplyColumn(names[index][1], [row[index] for row in replies]) for index in indexes]
+        columns += _columns_under_heading(heading, parts, has_answers)
     return columns
 
 
@@ -100,7 +100,7 @@ def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]
     return answers
 
 
-def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
+def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
     """Return the range of the one or two heading rows."""
     marked = marked_header(sheet)
     filled = [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
@@ -118,34 +118,36 @@ def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
     return start, start + (2 if fills_gaps and (has_spans or starts_later) else 1)
 
 
-def _names(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
+def _column_headings(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
     """Return each column's heading and subheading. A heading extends over the subheadings to its right."""
     names = []
     heading = ""
     for index, (above, below) in enumerate(zip(upper, lower, strict=True)):
         heading = above or (heading if below else "")
-        names.append((heading, below) if heading else (below or letters(index), ""))
+        names.append((heading, below) if heading else (below or column_to_letters(index), ""))
     return names
 
 
-def _below(heading: str, parts: Sequence[Column], has_answers: Sequence[bool]) -> Iterator[Column]:
+def _columns_under_heading(
+    heading: str, parts: Sequence[ReplyColumn], has_answers: Sequence[bool]
+) -> Iterator[ReplyColumn]:
     """Yield the columns below one heading. Options that each have a column of ticks become one question."""
     marks = {cell for column in parts for cell in column.cells if cell} - _CROSSES
     if marks and marks <= _MARKS:  # Next to ticks, a cross means "no".
         parts = [
-            Column(column.heading, ["" if cell in _CROSSES else cell for cell in column.cells]) for column in parts
+            ReplyColumn(column.heading, ["" if cell in _CROSSES else cell for cell in column.cells]) for column in parts
         ]
     options = [column for column in parts if column.heading and set(column.cells) <= TICKED | _UNTICKED]
     rest = [column for column in parts if column not in options]
     if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", column.heading) for column in rest):
         ticked = ([column.heading if cell in TICKED else "" for cell in column.cells] for column in options)
-        yield Column(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
+        yield ReplyColumn(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
         parts = rest
     for column in parts:
         cells = column.cells
         if any(cells) and set(filter(None, cells)) <= _MARKS:
             cells = tick_answers(cells, has_answers)
-        yield Column(f"{heading} [{column.heading}]" if column.heading else heading, cells)
+        yield ReplyColumn(f"{heading} [{column.heading}]" if column.heading else heading, cells)
 
 
 def _ends_with_sums(rows: Sequence[Sequence[str]]) -> bool:
@@ -159,8 +161,8 @@ def _ends_with_sums(rows: Sequence[Sequence[str]]) -> bool:
     )
 
 
-def _text(value: Value) -> str:
-    text = tidy(unescape(shown(value)))
+def _cell_text(value: Value) -> str:
+    text = tidy(unescape(format_cell_value(value)))
     if re.fullmatch(r"\d\d?(?:\.0+)?(?:[eE]\+?0+)?", text):
         return str(int(float(text)))
     return text if text.strip("-–—. ") else ""

@@ -22,7 +22,7 @@ from workflows.imports.readers.values.areas import Areas
 from workflows.participation.readers.opinions.ratings import is_no_comment
 from workflows.participation.readers.opinions.vocabulary import SECTORS
 from workflows.participation.surveys.errors import ColumnRepeated
-from workflows.participation.surveys.imports.layout import SUMMARY, TICK_OPTIONS, TICKED, Column, tick_answers
+from workflows.participation.surveys.imports.layout import SUMMARY, TICK_OPTIONS, TICKED, ReplyColumn, tick_answers
 from workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
 from workflows.participation.surveys.queries import districts_of, provinces_in
 from workflows.participation.surveys.questions import (
@@ -31,8 +31,8 @@ from workflows.participation.surveys.questions import (
     MAX_OPTIONS,
     OTHER,
     Answer,
-    Question,
     QuestionKind,
+    SurveyQuestion,
 )
 from workflows.participation.surveys.replies import NewReply
 from workflows.plans.states import Sector
@@ -55,7 +55,7 @@ _OTHER: Final = re.compile(r"^(?:อื่น ?ๆ|others?(?=:|$))(?: ?\(?(?:โ
 _FREE_TEXT: Final = re.compile(r"เสนอแนะ|เพิ่มเติม|อธิบาย|comment|suggest", re.IGNORECASE)
 _NO_SCALE: Final = re.compile(r"จำนวน|กี่(?!ย|คะแนน)|หมู่ที่|^เพศ|^อายุ|^อาชีพ|how many", re.IGNORECASE)
 _SMALL_FILE: Final = 30
-_SHORT: Final = 40
+_SHORT_OPTION_LENGTH: Final = 40
 _MAX_WRAPS: Final = 3  # line breaks within one option
 
 DISTRICT: Final = "district"
@@ -73,18 +73,20 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     is_small = answers.total() < _SMALL_FILE
     stray = {answer for answer, count in answers.items() if count == 1 and answer not in _SCALES[-1]}
     on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
-    levels = {_plain(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
+    levels = {_normalise(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
     if set("345") <= levels - _MISSING_CODES <= set("12345"):
         levels -= _MISSING_CODES
     if levels - {"0", "1"} and not asks_for_number(heading):
         for scale in _SCALES:
-            if levels <= set(map(_plain, scale)):
+            if levels <= set(map(_normalise, scale)):
                 return QuestionKind.RATING, scale
     counts = _count_options(answers)
     options = tuple(
         option
         for option, count in counts.most_common(MAX_OPTIONS)
-        if len(option) <= MAX_LABEL and not _OTHER.match(option) and (count > 1 or (is_small and len(option) <= _SHORT))
+        if len(option) <= MAX_LABEL
+        and not _OTHER.match(option)
+        and (count > 1 or (is_small and len(option) <= _SHORT_OPTION_LENGTH))
     )
     repeated = sum(counts[option] for option in options if counts[option] > 1 and not is_no_comment(option))
     unique = sum(count for option, count in counts.items() if count == 1 or option not in options)
@@ -101,10 +103,10 @@ def asks_for_number(heading: str) -> bool:
 class AnswerReader:
     """Reads cells that hold the texts of options, or their numbers on the paper form."""
 
-    def __init__(self, question: Question) -> None:
+    def __init__(self, question: SurveyQuestion) -> None:
         self._kind = question.kind
         numbered = list(enumerate(question.options, 1))
-        self._numbers = {_plain(text): number for number, text in numbered}
+        self._numbers = {_normalise(text): number for number, text in numbered}
         self._uses_codes = question.has_codes
         if self._uses_codes:
             self._numbers |= {str(number): number for number, _text in numbered}
@@ -116,7 +118,9 @@ class AnswerReader:
             cell = cell.replace("\n", " ")
         if self._kind is QuestionKind.TEXT or not cell:
             return Answer(text=cell) if cell and not is_no_comment(cell) else None
-        if number := self._find(cell) or (self._kind is QuestionKind.RATING and self._find(_SCORE.sub("", cell))):
+        if number := self._option_number(cell) or (
+            self._kind is QuestionKind.RATING and self._option_number(_SCORE.sub("", cell))
+        ):
             return Answer((number,))
         if self._kind is not QuestionKind.MULTIPLE:
             return Answer((OTHER,), _OTHER.sub("", cell))
@@ -129,21 +133,21 @@ class AnswerReader:
         longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
         while start < len(parts):  # The odd parts are separators. The longest matching option wins.
             ends = range(min(len(parts), start + longest), start, -2)
-            end = next((stop for stop in ends if self._find("".join(parts[start:stop]))), start + 1)
+            end = next((stop for stop in ends if self._option_number("".join(parts[start:stop]))), start + 1)
             if text := "".join(parts[start:end]).strip():
-                number = self._find(text)
+                number = self._option_number(text)
                 chosen.add(number)
                 if number == OTHER:
                     rest.append(text)
             start = end + 1
         return Answer(tuple(sorted(chosen)), _OTHER.sub("", ", ".join(rest))) if chosen else None
 
-    def _find(self, text: str) -> int:
-        return self._numbers.get(_plain(text)) or self._numbers.get(_plain(unnumbered(text.strip())), OTHER)
+    def _option_number(self, text: str) -> int:
+        return self._numbers.get(_normalise(text)) or self._numbers.get(_normalise(unnumbered(text.strip())), OTHER)
 
 
 @lru_cache(maxsize=1_024)
-def _plain(text: str) -> str:
+def _normalise(text: str) -> str:
     return canonical(text).casefold().replace(" ", "")
 
 
@@ -152,8 +156,8 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
     has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?!\s)", cell)) > answers.total()
     separator = r"[;,]?\n|" + (";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])")
     split = {cell: [part.strip() for part in re.split(separator, cell) if part.strip()] for cell in answers}
-    joined = _inseparable(list(split.values()))
-    unwrapped = {_plain(part) for parts in split.values() for part in parts}
+    joined = _inseparable_pairs(list(split.values()))
+    unwrapped = {_normalise(part) for parts in split.values() for part in parts}
     counts = Counter[str]()
     spellings = dict[str, str]()
     for cell, parts in split.items():
@@ -162,7 +166,7 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
         breaks = {(above[-1].strip(), below[0].strip()) for above, below in pairwise(lines)}
         for pair in pairwise(parts):
             if is_break := pair in breaks:
-                continues = pair in joined or _plain("".join(pair)) in unwrapped
+                continues = pair in joined or _normalise("".join(pair)) in unwrapped
             else:
                 continues = pair in joined and not has_semicolons
             if len(options[-1]) <= MAX_LABEL and (continues or options[-1].count("(") > options[-1].count(")")):
@@ -170,11 +174,11 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
             else:
                 options.append(pair[1])
         for option in options:
-            counts[spellings.setdefault(_plain(option), option)] += answers[cell]
+            counts[spellings.setdefault(_normalise(option), option)] += answers[cell]
     return counts
 
 
-def _inseparable(rows: Sequence[Sequence[str]]) -> set[tuple[str, str]]:
+def _inseparable_pairs(rows: Sequence[Sequence[str]]) -> set[tuple[str, str]]:
     """Return the neighbouring fragments that never occur apart, and so belong to one option."""
     after: dict[str, set[str]] = defaultdict(set)
     before: dict[str, set[str]] = defaultdict(set)
@@ -196,37 +200,38 @@ class ColumnUse:
 
 
 @dataclass(slots=True)
-class Converted:
+class ConvertedReplies:
     """The questionnaire after an import, the file's replies, and each column's values that matched nothing."""
 
-    questions: list[Question]
+    questions: list[SurveyQuestion]
     replies: list[NewReply] = field(default_factory=list)
     unmatched: list[Counter[str]] = field(default_factory=list)
 
 
-def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> list[ColumnUse]:
+def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]) -> list[ColumnUse]:
     """Return the likely use of each column."""
     uses: list[ColumnUse] = []
     has_ticks = any(_holds_ticks(column.cells) and not all(column.cells) for column in file.columns)
     has_answers = _has_answers(file)
     for column in file.columns:
         used_targets = {use.target for use in uses}
-        name = _name(column.heading)
+        name = _heading_key(column.heading)
         matching = [
             question
             for question in questions
-            if str(question.key) not in used_targets and name in (_name(question.text), _name(question.heading))
+            if str(question.key) not in used_targets
+            and name in (_heading_key(question.text), _heading_key(question.heading))
         ]
         if matching:
             exact = next(
                 (question for question in matching if column.heading in (question.heading, question.text)), matching[0]
             )
-            uses.append(ColumnUse(str(exact.key), _new_options(exact, _for_question(exact, column, has_answers))))
+            uses.append(ColumnUse(str(exact.key), _new_options(exact, _with_tick_answers(exact, column, has_answers))))
         elif group := next(
             (
                 group_name
                 for group_name in _HEADINGS
-                if group_name not in used_targets and _holds(column, group_name, unit)
+                if group_name not in used_targets and _is_group_column(column, group_name, unit)
             ),
             None,
         ):
@@ -257,21 +262,21 @@ def require_distinct(uses: Sequence[ColumnUse]) -> None:
 
 
 def convert(
-    file: ReplyFile, unit: str, questions: Sequence[Question], uses: Sequence[ColumnUse], *, first_key: int = 1
-) -> Converted:
+    file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion], uses: Sequence[ColumnUse], *, first_key: int = 1
+) -> ConvertedReplies:
     """Read all rows. A row without any answer is not a reply."""
-    result = Converted(list(questions))
+    result = ConvertedReplies(list(questions))
     answers: list[dict[int, Answer]] = [{} for _key in file.keys]
     groups = {name: [""] * len(file.keys) for name in _HEADINGS}
     has_answers = _has_answers(file)
     for column, use in zip(file.columns, uses, strict=True):
         unmatched = Counter[str]()
         if use.target in groups:
-            groups[use.target] = codes = _codes(column, use.target, unit, by_number=bool(questions))
+            groups[use.target] = codes = _group_codes(column, use.target, unit, by_number=bool(questions))
             unmatched.update(cell for cell, code in zip(column.cells, codes, strict=True) if cell and not code)
         elif question := _merge_question(result.questions, column, use, first_key):
             reader = AnswerReader(question)
-            cells = _for_question(question, column, has_answers).cells
+            cells = _with_tick_answers(question, column, has_answers).cells
             by_cell = {cell: reader.read(cell) for cell in set(cells)}
             for row, cell in zip(answers, cells, strict=True):
                 if answer := by_cell[cell]:
@@ -292,13 +297,15 @@ def _holds_ticks(cells: Sequence[str]) -> bool:
     return set(filter(None, cells)) <= TICKED
 
 
-def _for_question(question: Question, column: Column, has_answers: Sequence[bool]) -> Column:
+def _with_tick_answers(question: SurveyQuestion, column: ReplyColumn, has_answers: Sequence[bool]) -> ReplyColumn:
     """Read 1 as a tick if the question expects ticks. Elsewhere it is a score or the number of an option."""
     is_ticked = TICK_OPTIONS[0] in question.options and _holds_ticks(column.cells)
-    return Column(column.heading, tick_answers(column.cells, has_answers)) if is_ticked else column
+    return ReplyColumn(column.heading, tick_answers(column.cells, has_answers)) if is_ticked else column
 
 
-def _merge_question(questions: list[Question], column: Column, use: ColumnUse, first_key: int) -> Question | None:
+def _merge_question(
+    questions: list[SurveyQuestion], column: ReplyColumn, use: ColumnUse, first_key: int
+) -> SurveyQuestion | None:
     """Add or extend the column's question in the list, and return it. A new key is at least `first_key`."""
     if use.target in _KINDS:
         kind = QuestionKind(use.target)
@@ -307,7 +314,7 @@ def _merge_question(questions: list[Question], column: Column, use: ColumnUse, f
         if any(question.text == text for question in questions):
             text += f" ({key})"
         questions.append(
-            Question(key, text, kind, FIVE_LEVELS if kind is QuestionKind.RATING and not use.options else ())
+            SurveyQuestion(key, text, kind, FIVE_LEVELS if kind is QuestionKind.RATING and not use.options else ())
         )
         use = replace(use, target=str(key))
     for index, question in enumerate(questions):
@@ -318,7 +325,7 @@ def _merge_question(questions: list[Question], column: Column, use: ColumnUse, f
     return None
 
 
-def _new_options(question: Question, column: Column) -> tuple[str, ...]:
+def _new_options(question: SurveyQuestion, column: ReplyColumn) -> tuple[str, ...]:
     """Return the options that a longer export shows for the first time."""
     if question.has_other or question.kind in (QuestionKind.TEXT, QuestionKind.RATING):
         return ()
@@ -329,22 +336,22 @@ def _new_options(question: Question, column: Column) -> tuple[str, ...]:
     ]
 
 
-def _name(heading: str) -> str:
+def _heading_key(heading: str) -> str:
     return plain_heading(re.sub(r"\((?:เลือก|ตอบ)ได้[^()]*\)", "", unnumbered(heading))) or heading
 
 
-def _holds(column: Column, group: str, unit: str) -> bool:
+def _is_group_column(column: ReplyColumn, group: str, unit: str) -> bool:
     """Return whether a column holds the district or the sector, as named by `group`."""
-    name = _name(column.heading)
+    name = _heading_key(column.heading)
     if re.fullmatch(_HEADINGS[group], name):
         return True
     if not re.search(f"{_HEADINGS[group]}|{_HINTS[group]}", name):
         return False
     sample = [cell for cell in column.cells if cell][:200]
-    return 3 * sum(map(bool, _codes(Column("", sample), group, unit))) > 2 * len(sample)
+    return 3 * sum(map(bool, _group_codes(ReplyColumn("", sample), group, unit))) > 2 * len(sample)
 
 
-def _codes(column: Column, group: str, unit: str, *, by_number: bool = False) -> list[str]:
+def _group_codes(column: ReplyColumn, group: str, unit: str, *, by_number: bool = False) -> list[str]:
     """Return each row's district or sector. Numbers have a meaning only on an existing survey's paper form."""
     areas = Areas(unit, provinces_in(unit))
 

@@ -14,11 +14,17 @@ from workflows.core.personal_data.masking import PUBLIC
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.dates import read_date
 from workflows.participation.readers.opinions.ratings import is_closed_question
-from workflows.participation.surveys.imports.layout import NUMBER_COLUMN, TIME_COLUMN, Column, columns_of, marked_header
+from workflows.participation.surveys.imports.layout import (
+    NUMBER_COLUMN,
+    TIME_COLUMN,
+    ReplyColumn,
+    columns_of,
+    marked_header,
+)
 
 NUMBER_HEADING: Final = "ลำดับ"
 _PERSONAL_WORDS: Final = (
@@ -39,7 +45,7 @@ _TIME: Final = re.compile(r"(?:,? |T)(\d{1,2})[:.](\d\d)(?:[:.]\d\d)? ?([AP]M|�
 class ReplyFile:
     """The parts of a file that are stored until it is imported."""
 
-    columns: list[Column] = field(default_factory=list)
+    columns: list[ReplyColumn] = field(default_factory=list)
     keys: list[str] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)  # the headings of personal columns
     other_sheets: list[str] = field(default_factory=list)
@@ -53,7 +59,7 @@ def unnumbered(label: str) -> str:
 
 def read_replies(content: bytes) -> ReplyFile:
     """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
-    opened = open_file(_unzipped(content))
+    opened = open_file(_unzip_csv(content))
     sheet = max(
         opened.sheets, key=lambda candidate: (marked_header(candidate) is not None, len(candidate.rows)), default=None
     )
@@ -65,22 +71,24 @@ def read_replies(content: bytes) -> ReplyFile:
     file = ReplyFile(other_sheets=[*unread, *opened.hidden])
     times = [""] * count
     numbers = [""] * count
-    mask = cache(_masked)
+    mask = cache(_mask_cell)
     for index, column in enumerate(columns):
         heading = column.heading
         cells = column.cells
         plain = plain_heading(unnumbered(column.heading))
         if not any(cells):
             continue
-        if TIME_COLUMN.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
-            times = [_minute(cell) for cell in cells]
+        if TIME_COLUMN.fullmatch(plain) or (
+            index == 0 and _TIME.search(cells[0]) and _normalise_timestamp(cells[0]) != cells[0]
+        ):
+            times = [_normalise_timestamp(cell) for cell in cells]
             file.has_timestamps = any(map(_TIME.search, cells))
         elif NUMBER_COLUMN.fullmatch(plain):
             numbers = [plain_heading(cell) for cell in cells]
         elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(cell) for cell in cells]):
             file.dropped.append(heading)
         else:
-            file.columns.append(Column(mask(heading), masked))
+            file.columns.append(ReplyColumn(mask(heading), masked))
     if not file.columns:
         raise no_table("replies", ())
     seen = Counter[str]()
@@ -98,20 +106,20 @@ def read_replies(content: bytes) -> ReplyFile:
     return file
 
 
-def _unzipped(content: bytes) -> bytes:
+def _unzip_csv(content: bytes) -> bytes:
     """Unpack a ZIP archive with a single CSV file, which is how Google Forms exports replies."""
     if content.startswith(b"PK\x03\x04"):
-        package = Package(content)
+        package = ZipPackage(content)
         if len(package.names) == 1 and package.names[0].endswith(".csv"):
             return package.read(package.names[0])
     return content
 
 
-def _masked(cell: str) -> str:
+def _mask_cell(cell: str) -> str:
     """Mask a cell, unless it lists option numbers in rising order. Many of those look like an ID number."""
     if "\n" in cell:  # The line breaks stay unless a name or a number runs across one.
-        whole = _masked(tidy(cell))
-        by_line = "\n".join(map(_masked, cell.splitlines()))
+        whole = _mask_cell(tidy(cell))
+        by_line = "\n".join(map(_mask_cell, cell.splitlines()))
         return by_line if tidy(by_line) == whole else whole
     numbers = [int(number) for number in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
     return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
@@ -121,7 +129,7 @@ def _letters_only(cell: str) -> str:
     return plain_heading(cell.replace(";", "").replace(",", ""))
 
 
-def _minute(timestamp: str) -> str:
+def _normalise_timestamp(timestamp: str) -> str:
     """Normalise a timestamp to the minute, regardless of its era, date order and 12- or 24-hour format.
 
     The seconds are ignored because Excel drops them from a CSV file.

@@ -13,7 +13,7 @@ from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 
 
-class Ranked(NamedTuple):
+class RankedProject(NamedTuple):
     """A project in the list. `running` adds up the administration budget and all projects down to this one."""
 
     rank: int | None  # None for the administration budget
@@ -36,8 +36,8 @@ class Ranked(NamedTuple):
 class RankedList:
     """The projects in rank order, and the administration budget, which has no rank."""
 
-    rows: Sequence[Ranked]
-    administration: Sequence[Ranked]
+    rows: Sequence[RankedProject]
+    administration: Sequence[RankedProject]
     total: int  # the projects plus the administration budget
 
     @property
@@ -60,15 +60,15 @@ def ranked_list(content: Content, *, ministries: bool = False) -> RankedList:
     """Return the requests for the unit's own budget, or those to ministries. Projects not yet placed come last."""
     amounts = content.of_projects(requested_amount)
     projects = [project for project in content.every(Project) if bool(request_of(project.body).ministry) == ministries]
-    rows: list[Ranked] = []
-    administration: list[Ranked] = []
+    rows: list[RankedProject] = []
+    administration: list[RankedProject] = []
     total = 0
     for project in sorted(projects, key=_sort_key):
         total += amounts[project.uid]
         if _has_rank(request_of(project.body)):
-            rows.append(Ranked(len(rows) + 1, project, amounts[project.uid], total))
+            rows.append(RankedProject(len(rows) + 1, project, amounts[project.uid], total))
         else:
-            administration.append(Ranked(None, project, amounts[project.uid], total))
+            administration.append(RankedProject(None, project, amounts[project.uid], total))
     return RankedList(rows, administration, total)
 
 

@@ -8,26 +8,26 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.thai import shortened
-from workflows.organization.custom_cases import LONGEST_SUBJECT
+from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
 from workflows.organization.roles import group
 from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.content.assignments.submit_parts import PART, tell_of_part
+from workflows.plans.content.assignments.submit_parts import PART, notify_about_part
 from workflows.plans.content.commands import StaleRevision
 from workflows.plans.content.errors import ContentRefused, ContentTooLarge
 from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import MOST_ASSIGNED, Assigned, assigned_parts, take_back_parts
+from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, AssignedPart, assigned_parts, withdraw_parts
 from workflows.plans.content.storage.working_copy import WorkingCopy, writing
 from workflows.plans.errors import PlanClosed, PlanNotFound
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
-_GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
-_GIVEN_TO_ANOTHER: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
+_WITHDRAWN_REASON: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
+_REASSIGNED_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
+_OTHER_OFFICE_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
 
 
-def offices_to_ask(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
+def assignable_offices(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
     """Return the names of the staffed offices in a province or cluster, keyed by position."""
     return {
         group(party.role, party.unit): party.name
@@ -45,7 +45,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         NotAuthorized: The actor is not one of the plan's writers.
         PlanNotFound: The plan has no such object.
         PlanClosed: The plan's process instance was stopped.
-        ContentRefused: The position is not in `offices_to_ask`.
+        ContentRefused: The position is not in `assignable_offices`.
         ContentTooLarge: The maximum number of parts is already assigned.
     """
     with writing(uow, plan_key) as copy:
@@ -56,24 +56,24 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         with uow.as_system():
             if document.process_instance_id and uow.instances.get(str(document.process_instance_id)).ended_at:
                 raise PlanClosed(f"Expected a plan at work, but the run of {plan_key} is over.", state=document.state)
-        if position not in offices_to_ask(uow.session, document.unit, uow.now):
+        if position not in assignable_offices(uow.session, document.unit, uow.now):
             raise ContentRefused(f"Expected an office of {document.unit}, but got {position!r}.", field="position")
         assignments = assigned_parts(uow, document)
         previous = assignments.pop(uid, None)
         task_variables = {"position": position, "due": due.isoformat(), "request": note}
         if previous and previous.task and task_variables.items() <= uow.tasks.get(previous.task.id).variables.items():
             return
-        if len(assignments) >= MOST_ASSIGNED:
-            raise ContentTooLarge(f"Expected at most {MOST_ASSIGNED} parts at offices, but there would be more.")
+        if len(assignments) >= MAX_ASSIGNED:
+            raise ContentTooLarge(f"Expected at most {MAX_ASSIGNED} parts at offices, but there would be more.")
         if previous and previous.position != position:
-            _tell_loss(uow, copy, previous, _GIVEN_TO_ANOTHER)
-        take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
-        subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
+            _notify_withdrawal(uow, copy, previous, _OTHER_OFFICE_REASON)
+        withdraw_parts(uow, document, {uid}, reason=_REASSIGNED_REASON)
+        subject = shortened(item.body.name, MAX_SUBJECT_LENGTH) or plan_key
         assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
         PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables})
 
 
-def take_back(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None) -> None:
+def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None) -> None:
     """Withdraw a part from its office. The office's edits are kept.
 
     Raises:
@@ -84,11 +84,11 @@ def take_back(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None 
         if assignment := assigned_parts(uow, copy.document).get(uid):
             if position and position != assignment.position:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
-            _tell_loss(uow, copy, assignment, _TAKEN_BACK)
-        take_back_parts(uow, copy.document, {uid}, reason=_TAKEN_BACK)
+            _notify_withdrawal(uow, copy, assignment, _WITHDRAWN_REASON)
+        withdraw_parts(uow, copy.document, {uid}, reason=_WITHDRAWN_REASON)
 
 
-def _tell_loss(uow: UnitOfWork, copy: WorkingCopy, assignment: Assigned, reason: str) -> None:
+def _notify_withdrawal(uow: UnitOfWork, copy: WorkingCopy, assignment: AssignedPart, reason: str) -> None:
     item = copy.find(assignment.uid)
     facts = {"name": item.body.name if item else "", "reason": reason}
-    tell_of_part(uow.session, copy.document, assignment.position, facts, run=assignment.run, now=uow.now)
+    notify_about_part(uow.session, copy.document, assignment.position, facts, instance_id=assignment.run, now=uow.now)

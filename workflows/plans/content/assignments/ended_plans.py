@@ -12,25 +12,25 @@ import engine
 from engine import InstanceState, Prepared
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import MOST_ASSIGNED, NOBODY, take_back_parts
+from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, withdraw_parts
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_BATCH: Final = 5
-_ENDED: Final = "แผนนี้สิ้นสุดการจัดทำแล้ว"
-_HAS_LEFT_PARTS: Final = (
+_BATCH_SIZE: Final = 5
+_PLAN_ENDED_REASON: Final = "แผนนี้สิ้นสุดการจัดทำแล้ว"
+_HAS_LEFTOVER_PARTS: Final = (
     Document.id.in_(select(ContentAssignment.document_id)),  # few rows, as only open plans keep assignments
     or_(
         *(Document.state == str(state) for state in sorted(FINAL_STATES)),
-        Document.id.in_(select(ContentAssignment.document_id).where(ContentAssignment.position == NOBODY)),
+        Document.id.in_(select(ContentAssignment.document_id).where(ContentAssignment.position == NO_POSITION)),
     ),
 )
 
 
-def leave_parts_of_stopped(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
+def unassign_parts_on_stop(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
     """Unassign parts when the instance of their plan, or their own instance, is stopped.
 
     This function is an engine event listener.
@@ -38,7 +38,7 @@ def leave_parts_of_stopped(session: Session, event: object, now: dt.datetime) ->
     if isinstance(event, engine.events.InstanceEnded) and event.state != InstanceState.COMPLETED:
         plan_ids = select(Document.id).where(Document.process_instance_id == int(event.instance_id))
         is_affected = ContentAssignment.document_id.in_(plan_ids) | (ContentAssignment.run == event.instance_id)
-        session.execute(update(ContentAssignment).where(is_affected).values(position=NOBODY))
+        session.execute(update(ContentAssignment).where(is_affected).values(position=NO_POSITION))
 
 
 class PartsOfEndedPlans(TimedDuty):
@@ -47,18 +47,18 @@ class PartsOfEndedPlans(TimedDuty):
     A separate job is needed because the work that ends a plan cannot end other process instances.
     """
 
-    next_due = Prepared(select(func.min(Document.opened_at).label("due")).where(*_HAS_LEFT_PARTS))
+    next_due = Prepared(select(func.min(Document.opened_at).label("due")).where(*_HAS_LEFTOVER_PARTS))
 
     def run(self, uow: UnitOfWork) -> int:
         """End the offices' tasks for a batch of plans, and return the number of plans."""
-        query = select(Document).where(*_HAS_LEFT_PARTS).order_by(Document.id).limit(_BATCH)
+        query = select(Document).where(*_HAS_LEFTOVER_PARTS).order_by(Document.id).limit(_BATCH_SIZE)
         documents = uow.session.scalars(query.with_for_update(skip_locked=True)).all()
         for document in documents:
-            unassigned_uids = select(ContentAssignment.uid).filter_by(document_id=document.id, position=NOBODY)
+            unassigned_uids = select(ContentAssignment.uid).filter_by(document_id=document.id, position=NO_POSITION)
             uids = (
                 None
                 if document.state in FINAL_STATES
-                else set(uow.session.scalars(unassigned_uids.limit(MOST_ASSIGNED)))
+                else set(uow.session.scalars(unassigned_uids.limit(MAX_ASSIGNED)))
             )
-            take_back_parts(uow, document, uids, reason=_ENDED)
+            withdraw_parts(uow, document, uids, reason=_PLAN_ENDED_REASON)
         return len(documents)

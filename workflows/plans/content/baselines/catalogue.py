@@ -15,7 +15,7 @@ from workflows.data.calculations.arithmetic import YearFigure
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import figures_of
 from workflows.data.calculations.release_history import figures_ever_released
-from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import YEARLY
 from workflows.data.states import Aggregation, Status
 from workflows.organization.geography import cluster_of
@@ -71,32 +71,32 @@ def catalogues_for(unit: str) -> list[str]:
 
 def current_values(session: Session, *where: ColumnElement[bool]) -> list[CatalogueValue]:
     """Return the current numbers that meet some conditions, the latest period first."""
-    return _values(session, _current().where(*where))
+    return _load_values(session, _current_values_query().where(*where))
 
 
 def values_of_series(session: Session, series_ids: Collection[int]) -> list[CatalogueValue]:
     """Return all current numbers of some series, the latest period first."""
-    return _values(session, _of_series(), series=list(series_ids)) if series_ids else []
+    return _load_values(session, _series_values_query(), series=list(series_ids)) if series_ids else []
 
 
 @cache
-def _current() -> Select[*tuple[Any, ...]]:
+def _current_values_query() -> Select[*tuple[Any, ...]]:
     return (
-        select(Measure, Series, Value, Batch.source, Batch.file_name)
+        select(Measure, Series, SeriesValue, Batch.source, Batch.file_name)
         .join(Series, Series.measure_id == Measure.id)
-        .join(Value, Value.series_id == Series.id)
-        .join(Batch, Batch.id == Value.batch_id)
-        .where(is_current(), Value.number.is_not(None))
-        .order_by(Value.period.desc(), Series.id)
+        .join(SeriesValue, SeriesValue.series_id == Series.id)
+        .join(Batch, Batch.id == SeriesValue.batch_id)
+        .where(is_current(), SeriesValue.number.is_not(None))
+        .order_by(SeriesValue.period.desc(), Series.id)
     )
 
 
 @cache
-def _of_series() -> Select[*tuple[Any, ...]]:
-    return _current().where(Series.id.in_(bindparam("series")))
+def _series_values_query() -> Select[*tuple[Any, ...]]:
+    return _current_values_query().where(Series.id.in_(bindparam("series")))
 
 
-def _values(session: Session, query: Select[*tuple[Any, ...]], **parameters: object) -> list[CatalogueValue]:
+def _load_values(session: Session, query: Select[*tuple[Any, ...]], **parameters: object) -> list[CatalogueValue]:
     return [
         CatalogueValue(measure, series, _citation(series, value, source or file_name))
         for measure, series, value, source, file_name in session.execute(query, parameters)
@@ -105,7 +105,7 @@ def _values(session: Session, query: Select[*tuple[Any, ...]], **parameters: obj
 
 def latest_values(session: Session, series_ids: Collection[int]) -> dict[int, CatalogueValue]:
     """Return the latest number of each series that has one."""
-    values = current_values(session, Series.id.in_(series_ids), Value.period == Series.latest_period)
+    values = current_values(session, Series.id.in_(series_ids), SeriesValue.period == Series.latest_period)
     return {value.series.id: value for value in values}
 
 
@@ -114,7 +114,7 @@ def cited_values(session: Session, citations: Iterable[Citation]) -> dict[tuple[
     keys = {(citation.series, citation.period) for citation in citations}
     series = {key[0] for key in keys}
     periods = {key[1] for key in keys}
-    values = current_values(session, Series.id.in_(series), Value.period.in_(periods))
+    values = current_values(session, Series.id.in_(series), SeriesValue.period.in_(periods))
     return {(value.series.id, value.citation.period): value for value in values}
 
 
@@ -174,7 +174,7 @@ def _calculated_citation(formula: Formula, figure: YearFigure) -> Citation:
     )
 
 
-def _citation(series: Series, value: Value, source: str) -> Citation:
+def _citation(series: Series, value: SeriesValue, source: str) -> Citation:
     assert value.number is not None
     return Citation(
         series=series.id,

@@ -13,9 +13,9 @@ from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.formulas import Formula, Result
 from workflows.data.calculations.queries import formulas_for, offered_formulas, populations_for
 from workflows.data.measures import name_key
-from workflows.data.models import Measure, MeasureName, Series, Value
+from workflows.data.models import Measure, MeasureName, Series, SeriesValue
 from workflows.data.periods import YEARLY, PeriodKind
-from workflows.data.queries.series import leading_series, parts_named, series_order
+from workflows.data.queries.series import count_partial_dimensions, leading_series, series_order
 from workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
@@ -23,11 +23,11 @@ from workflows.plans.content.baselines.catalogue import (
     formula_of,
     latest_values,
 )
-from workflows.plans.content.baselines.names import likeness, wanted_result
+from workflows.plans.content.baselines.names import likeness, required_result
 from workflows.plans.content.objects.kinds import Indicator
 
-_SIMILAR: Final = 0.6
-_SUGGESTED: Final = 3
+_MIN_SIMILARITY: Final = 0.6
+_MAX_SUGGESTIONS: Final = 3
 
 
 def ranked_measures(session: Session, catalogues: Collection[str], body: Indicator, search: str = "") -> list[int]:
@@ -35,12 +35,14 @@ def ranked_measures(session: Session, catalogues: Collection[str], body: Indicat
     words = fold(search).split()
     return [
         measure_id
-        for _score, name, measure_id in _scored(session, catalogues, body)
+        for _score, name, measure_id in _score_measures(session, catalogues, body)
         if all(word in fold(name) for word in words)
     ]
 
 
-def suggestions(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> list[CatalogueValue]:
+def suggest_baselines(
+    session: Session, catalogues: Collection[str], body: Indicator, area: str
+) -> list[CatalogueValue]:
     """Return a yearly value from the linked series, or else from each of the measures most like an indicator."""
     if body.measure and body.measure.catalogue in catalogues:
         if formula := formula_of(body.measure):
@@ -50,12 +52,22 @@ def suggestions(session: Session, catalogues: Collection[str], body: Indicator, 
         series_ids = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
         if series_ids and (exact := latest_of(session, sorted(series_ids))):
             return exact[:1]
-        best = [key for score, _name, key in _scored(session, catalogues, body)[:_SUGGESTED] if score >= _SIMILAR]
+        best = [
+            key
+            for score, _name, key in _score_measures(session, catalogues, body)[:_MAX_SUGGESTIONS]
+            if score >= _MIN_SIMILARITY
+        ]
         latest = [value for value in first_choices(session, best, area) if value.series.area == area]
-    return [value for value in fitted(session, [(body, value) for value in latest]) if not value.is_part_year]
+    return [
+        value
+        for value in fit_values_to_indicators(session, [(body, value) for value in latest])
+        if not value.is_part_year
+    ]
 
 
-def fitted(session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]) -> list[CatalogueValue]:
+def fit_values_to_indicators(
+    session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]
+) -> list[CatalogueValue]:
     """Replace each published value with the calculated figure that its indicator needs, if there is one.
 
     The figure is that of the last complete year.
@@ -94,7 +106,7 @@ def values_by_formula(session: Session, measure: Measure, series_id: int) -> dic
 
 
 def _fitting_formulas(body: Indicator, value: CatalogueValue, population_id: int) -> list[Formula]:
-    results = {Result.VALUE, wanted_result(body, value.measure)}
+    results = {Result.VALUE, required_result(body, value.measure)}
     aggregations = {"", aggregation_of(value.measure)}
     formulas = formulas_for(value.measure, value.series, population_id)
     return [formula for formula in formulas if formula.result in results and formula.aggregation in aggregations]
@@ -131,7 +143,7 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
     for row in session.execute(query):
         if row.label:
             series_ids.setdefault(name_key(row.label, row.unit), set()).add(row.id)
-        if not parts_named(row.dimensions):
+        if not count_partial_dimensions(row.dimensions):
             series_ids.setdefault(row.key, set()).add(row.id)
     return series_ids
 
@@ -142,11 +154,11 @@ def equal_value(session: Session, series_ids_by_name: Mapping[str, set[int]], bo
     series = series_ids_by_name.get(name_key(body.name, body.unit))
     if base is None or not series:
         return None
-    candidates = current_values(session, Series.id.in_(series), Value.period == str(base.year))
+    candidates = current_values(session, Series.id.in_(series), SeriesValue.period == str(base.year))
     return next((candidate for candidate in candidates if candidate.citation.value == base.value), None)
 
 
-def _scored(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:
+def _score_measures(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:
     """Return each measure's similarity to an indicator with its name and ID, the most similar first."""
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)

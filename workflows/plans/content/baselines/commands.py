@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import formulas_for
 from workflows.data.errors import DataChanged, MeasureNotFound
-from workflows.data.models import Measure, Series, Value
+from workflows.data.models import Measure, Series, SeriesValue
 from workflows.data.permissions import access_of, readable_measure
-from workflows.data.queries.series import parts_named
-from workflows.data.states import Level
+from workflows.data.queries.series import count_partial_dimensions
+from workflows.data.states import AreaLevel
 from workflows.organization.geography import NATION, clusters, regions
 from workflows.organization.models import Unit
 from workflows.plans.content.baselines.catalogue import (
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)
-_PLACES: Final = frozenset({Level.PROVINCE, Level.DISTRICT, Level.TAMBON})
+_PLACES: Final = frozenset({AreaLevel.PROVINCE, AreaLevel.DISTRICT, AreaLevel.TAMBON})
 
 
 class LatestValue(NamedTuple):
@@ -68,7 +68,7 @@ def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, s
     """
     with writing_parts(uow, plan_key) as copy:
         present = _indicator(copy, uid)
-        linked = _linked(uow, copy, present, value_key)
+        linked = _link_to_key(uow, copy, present, value_key)
         if seen and baseline_version(present) not in {seen, baseline_version(linked)}:
             raise StaleRevision(uid, theirs=copy.find(uid), yours=linked)
         copy.change(uid, linked)
@@ -78,7 +78,7 @@ def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, p
     """Add an indicator that starts from a catalogue value, unless `uid` exists. Raises as `take_baseline` does."""
     with writing_parts(uow, plan_key) as copy:
         if copy.find(uid) is None:
-            copy.add(Item(uid=uid, body=_linked(uow, copy, Indicator(), value_key), parent=parent))
+            copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))
 
 
 def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> None:
@@ -107,14 +107,14 @@ def with_latest_baselines(session: Session, content: Content, latest: Mapping[st
             (figure for figure in yearly_figures if figure.citation.period == str(baseline.year)), None
         )
         if value := citable.get((series_id or 0, str(baseline.year)), calculated_value):
-            cited = _citing(session, content.frame.unit, body, value)
+            cited = _cite_value(session, content.frame.unit, body, value)
             measure = replace(cited.measure, area=body.area) if cited.measure else None
             body = replace(cited, place=body.place, measure=measure)
         else:
             body = without_source(body, body.citation) if body.citation else body
-            body = replace(body.keeping("baseline", "").keeping("baseline_year", ""), baseline=baseline)
+            body = replace(body.with_typed_text("baseline", "").with_typed_text("baseline_year", ""), baseline=baseline)
         changed[item.uid] = replace(item, body=body)
-    return content.saying(changed)
+    return content.with_replaced(changed)
 
 
 def _indicator(copy: WorkingCopy, uid: str) -> Indicator:
@@ -124,7 +124,7 @@ def _indicator(copy: WorkingCopy, uid: str) -> Indicator:
     return item.body
 
 
-def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
+def _resolve_value_key(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
     """Return the catalogue value for a key, checking that it is accessible and still current."""
     parts = _KEY.fullmatch(key)
     if parts is None or (series := uow.session.get(Series, int(parts[1]))) is None:
@@ -141,23 +141,23 @@ def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
             raise DataChanged
         matches = [value for value in calculated_values(uow.session, [formula])[formula] if value.key == key]
     else:
-        matches = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
+        matches = current_values(uow.session, Series.id == series.id, SeriesValue.period == parts[2])
     if not matches or matches[0].key != key:
         raise DataChanged
     return matches[0]
 
 
-def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> Indicator:
-    return _citing(uow.session, copy.frame.unit, body, _chosen(uow, copy.frame.unit, key))
+def _link_to_key(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> Indicator:
+    return _cite_value(uow.session, copy.frame.unit, body, _resolve_value_key(uow, copy.frame.unit, key))
 
 
-def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue) -> Indicator:
+def _cite_value(session: Session, unit: str, body: Indicator, value: CatalogueValue) -> Indicator:
     """Return the indicator linked to a catalogue value, with that value as its baseline."""
     measure = value.measure
     series = value.series
     is_elsewhere = series.area != unit
     area = series.area if is_elsewhere and series.level in _PLACES else ""
-    details = series.dimensions.values() if parts_named(series.dimensions) else ()
+    details = series.dimensions.values() if count_partial_dimensions(series.dimensions) else ()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
     if value.formula:
         name = value.formula.name_from(name)
@@ -177,7 +177,7 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
     if body.area != area:
         place = Place(area=area) if area else None
     return replace(
-        body.keeping("baseline", "").keeping("baseline_year", ""),
+        body.with_typed_text("baseline", "").with_typed_text("baseline_year", ""),
         name=body.name if keeps_name else name,
         measure=link,
         baseline=baseline_from(value.citation),

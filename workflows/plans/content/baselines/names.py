@@ -44,18 +44,20 @@ def likeness(indicator: Indicator, name: str, unit: str) -> float:
         else 0
     )
     score = max(_overlap(indicator.name, name), 0.95 * by_subject)
-    is_level = _result(indicator.name, indicator.unit) == Result.VALUE
+    is_level = _infer_result(indicator.name, indicator.unit) == Result.VALUE
     return score * (0.8 if is_level and indicator.unit and unit and fold(indicator.unit) != fold(unit) else 1)
 
 
-def wanted_result(indicator: Indicator, measure: Measure) -> Result:
+def required_result(indicator: Indicator, measure: Measure) -> Result:
     """Return the calculation, such as growth, that an indicator needs from a measure."""
-    required = _result(indicator.name, indicator.unit)
-    is_published = required == _result(measure.name, measure.unit) or PERCENT.search(f"{measure.name} {measure.unit}")
+    required = _infer_result(indicator.name, indicator.unit)
+    is_published = required == _infer_result(measure.name, measure.unit) or PERCENT.search(
+        f"{measure.name} {measure.unit}"
+    )
     return Result.VALUE if is_published else required
 
 
-def _result(name: str, unit: str) -> Result:
+def _infer_result(name: str, unit: str) -> Result:
     text = f"{name} {unit}".lower()
     names_growth = _GROWTH.search(text) or (_CHANGE.search(text) and PERCENT.search(text))
     if names_growth and (not unit or PERCENT.search(unit)):

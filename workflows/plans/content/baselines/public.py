@@ -15,7 +15,7 @@ from workflows.plans.content.baselines.catalogue import released_calculations
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content
 
-_public: Final = Cache[tuple[Content, frozenset[str]], Content](8)
+_public_content_cache: Final = Cache[tuple[Content, frozenset[str]], Content](8)
 
 
 def without_unreleased_baselines(session: Session, content: Content) -> Content:
@@ -36,9 +36,15 @@ def without_unreleased_baselines(session: Session, content: Content) -> Content:
     released = {tuple(row) for row in session.execute(values)}
     released |= {(value.series, value.period, value.value) for value in released_calculations(session, cited.values())}
     hidden = frozenset(uid for uid, value in cited.items() if (value.series, value.period, value.value) not in released)
-    return _public.get_or_load((content, hidden), lambda: _without_baselines(content, hidden)) if hidden else content
+    return (
+        _public_content_cache.get_or_load((content, hidden), lambda: _without_baselines(content, hidden))
+        if hidden
+        else content
+    )
 
 
 def _without_baselines(content: Content, uids: frozenset[str]) -> Content:
     indicators = (item for item in content.every(Indicator) if item.uid in uids)
-    return content.saying({item.uid: replace(item, body=replace(item.body, baseline=None)) for item in indicators})
+    return content.with_replaced(
+        {item.uid: replace(item, body=replace(item.body, baseline=None)) for item in indicators}
+    )

@@ -19,7 +19,7 @@ from workflows.organization.geography import provinces_around
 from workflows.plans.content.baselines.catalogue import formula_of
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import STORED, Stored, cut_up, item_in, item_of
+from workflows.plans.content.objects.rows import STORED, StoredRow, item_from_entry, item_of, split_entries
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Citation, Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
@@ -27,7 +27,7 @@ from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-_MOST_PLANS: Final = 6
+_MAX_PLANS_PER_UNIT: Final = 6
 _Index = Mapping[int | str, Sequence[Item[Indicator]]]
 """Indicators by the id of their measure, or by the key of their name and unit if they have no link."""
 _INDEXES: Final = Cache[tuple[str, bool], _Index](20_000, weigh=lambda index: 1 + sum(map(len, index.values())))
@@ -50,7 +50,7 @@ def _recent_contents(catalogue: str) -> Select[Document, Edition, PlanFile]:
         .where(Document.unit.in_(units), Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
         .where(DEVELOPMENT_CYCLE)
         .order_by(Cycle.fiscal_year.desc(), Document.id.desc())
-        .limit(_MOST_PLANS * len(units))
+        .limit(_MAX_PLANS_PER_UNIT * len(units))
         .subquery()
     )
     return (
@@ -75,11 +75,11 @@ def indicators_using(
     The index is cached under the hash of the content. Raises `SealBroken` if the sealed file is damaged.
     """
     is_draft = edition.state == EditionState.DRAFT
-    index = _INDEXES.get_or_load((file.sha256, is_draft), lambda: _index(session, file, is_draft=is_draft))
+    index = _INDEXES.get_or_load((file.sha256, is_draft), lambda: _build_index(session, file, is_draft=is_draft))
     return [*index.get(measure_id, ()), *(item for name in names for item in index.get(name, ()))]
 
 
-def rests_on(session: Session, citation: Citation, values: Collection[tuple[int, str, Decimal | None]]) -> bool:
+def is_based_on(session: Session, citation: Citation, values: Collection[tuple[int, str, Decimal | None]]) -> bool:
     """Return whether a cited number is, or was calculated from, one of the (series, period, number) tuples."""
     formula = formula_of(citation)
     if formula is None:
@@ -88,13 +88,13 @@ def rests_on(session: Session, citation: Citation, values: Collection[tuple[int,
     return any((citation.series, value.period, value.number) in values for figure in figures for value in figure.inputs)
 
 
-def _index(session: Session, file: PlanFile, *, is_draft: bool) -> _Index:
+def _build_index(session: Session, file: PlanFile, *, is_draft: bool) -> _Index:
     if is_draft:
         rows = session.execute(STORED.where(ContentObject.kind == Kind.INDICATOR), {"plan": file.document_id})
-        items = [item_of(Stored._make(row)) for row in rows]
+        items = [item_of(StoredRow._make(row)) for row in rows]
     else:
-        segments = cut_up(sealed_bytes(session, file.sha256))[1].values()
-        items = [item_in(segment.entry()) for segment in segments if segment.kind == Kind.INDICATOR]
+        segments = split_entries(sealed_bytes(session, file.sha256))[1].values()
+        items = [item_from_entry(segment.entry()) for segment in segments if segment.kind == Kind.INDICATOR]
     index: defaultdict[int | str, list[Item[Indicator]]] = defaultdict(list)
     for item in cast("list[Item[Indicator]]", items):
         body = item.body

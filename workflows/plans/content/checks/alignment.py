@@ -13,7 +13,7 @@ from workflows.plans.content.objects.kinds import Body, Issue, Project
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.references.models import TreeNode, TreeVersion
 from workflows.plans.references.suggestions import similar_nodes
-from workflows.plans.references.trees import Trees, choices, trees_for
+from workflows.plans.references.trees import Trees, search_nodes, trees_for
 
 _MAX_COMPARED: Final = 1_000  # nodes of one tree
 
@@ -24,11 +24,17 @@ def judgements_for(frame: Frame) -> list[str]:
 
 
 def trees_of(
-    session: Session, content: Content, *, sealed_at: dt.datetime | None = None, also: Iterable[tuple[str, str]] = ()
+    session: Session,
+    content: Content,
+    *,
+    sealed_at: dt.datetime | None = None,
+    extra_nodes: Iterable[tuple[str, str]] = (),
 ) -> Trees:
     """Return the reference trees for a plan's fiscal year, as they were at `sealed_at` if it is given."""
     linked_nodes = {(alignment.tree, alignment.node) for item in content.aligned for alignment in item.body.alignments}
-    return trees_for(session, content.frame.unit, content.frame.fiscal_year, {*linked_nodes, *also}, known_at=sealed_at)
+    return trees_for(
+        session, content.frame.unit, content.frame.fiscal_year, {*linked_nodes, *extra_nodes}, known_at=sealed_at
+    )
 
 
 def suggested_nodes(
@@ -44,6 +50,6 @@ def suggested_nodes(
     return [
         (version, node)
         for version in versions
-        for node in similar_nodes(version, choices(session, version, limit=_MAX_COMPARED), body.name, descriptions)
+        for node in similar_nodes(version, search_nodes(session, version, limit=_MAX_COMPARED), body.name, descriptions)
         if (version.code, node.code) not in linked
     ]

@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session
 from engine import Actor, Prepared, UnitOfWork
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
-from workflows.organization.safeguards.last_administrator import take_turns
-from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.safeguards.last_administrator import lock_administration
+from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import Finding, Gap, all_findings
+from workflows.plans.content.checks.findings import ContentFinding, Gap, all_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
 from workflows.plans.content.editing.comments import CommentsOpen, open_comments
@@ -34,14 +34,14 @@ from workflows.plans.editions.required_files import (
     RESOLVING,
     SENDING_STEPS,
     Demand,
-    Rule,
+    FileRequirement,
     RuleChanged,
     SendingStep,
     signing_of,
 )
 from workflows.plans.models import Document, Edition, PlanFile
 
-HANDING_OVER: Final = (*SENDING_STEPS, MEETING, RESOLVING)
+SUBMISSION_STEPS: Final = (*SENDING_STEPS, MEETING, RESOLVING)
 MISPRINTS: Final = (
     Gap.NO_NAME,
     Gap.UNREADABLE,
@@ -52,12 +52,14 @@ MISPRINTS: Final = (
 )
 """Findings that would print wrongly. Gaps in the plan's logic only warn, unless an administrator changes that."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
-_FREE: Final = Rule(Demand.FREE)
-_SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED, Gap.BASELINE_PART_YEAR), Rule(Demand.REASON)) | {
-    Gap.OPEN_COMMENT: Rule(Demand.REQUIRED),
-    Gap.LIVE_UNRELEASED: Rule(Demand.REQUIRED),
-    Gap.LIVE_BROKEN: Rule(Demand.REQUIRED),
-    Gap.LIVE_BEHIND: Rule(Demand.REASON),
+_FREE: Final = FileRequirement(Demand.FREE)
+_DEFAULT_RULES: Final = dict.fromkeys(
+    (*MISPRINTS, Gap.BASELINE_EXPIRED, Gap.BASELINE_PART_YEAR), FileRequirement(Demand.REASON)
+) | {
+    Gap.OPEN_COMMENT: FileRequirement(Demand.REQUIRED),
+    Gap.LIVE_UNRELEASED: FileRequirement(Demand.REQUIRED),
+    Gap.LIVE_BROKEN: FileRequirement(Demand.REQUIRED),
+    Gap.LIVE_BEHIND: FileRequirement(Demand.REASON),
 }
 _LATEST: Final = select(func.max(FindingRule.id)).group_by(
     FindingRule.process_id, FindingRule.element_id, FindingRule.code
@@ -71,35 +73,37 @@ class FindingsBlock(DomainError):
     code = "findings_block"
 
 
-def rules_at(session: Session, step: SendingStep) -> dict[Gap, Rule]:
+def rules_at(session: Session, step: SendingStep) -> dict[Gap, FileRequirement]:
     """Return a step's rule for each kind of finding: it must be fixed, be fixed or dismissed, or is ignored."""
-    return _rules(step, _changed(session))
+    return _effective_rules(step, _load_overrides(session))
 
 
 @once_per_reading
-def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
+def _load_overrides(session: Session) -> dict[tuple[str, str, str], FileRequirement]:
     """Return the rules that administrators have set, by process, element and kind of finding."""
     session.flush()
     return {
-        (row["process_id"], row["element_id"], row["code"]): Rule(
+        (row["process_id"], row["element_id"], row["code"]): FileRequirement(
             Demand(row["demand"]), row["actor"], row["at"], row["request_id"]
         )
         for row in _IN_FORCE.rows(session.connection(), {})
     }
 
 
-def _rules(step: SendingStep, overrides: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
+def _effective_rules(
+    step: SendingStep, overrides: Mapping[tuple[str, str, str], FileRequirement]
+) -> dict[Gap, FileRequirement]:
     step = RESOLVING if step == RANKING else step  # the planner learns before the meeting what would block it
-    defaults = _SHIPPED if step in HANDING_OVER else {}
+    defaults = _DEFAULT_RULES if step in SUBMISSION_STEPS else {}
     return {gap: overrides.get((step.process_id, step.element_id, gap)) or defaults.get(gap, _FREE) for gap in Gap}
 
 
-def rules_on_the_way(session: Session, document: Document) -> dict[Gap, Rule]:
+def strictest_rules(session: Session, document: Document) -> dict[Gap, FileRequirement]:
     """Return the strictest rule for each kind of finding among the steps that a plan passes through."""
     signing = signing_of(document)
-    steps = [step for step in HANDING_OVER if step.process_id in {signing.process_id, "consultation"}]
-    overrides = _changed(session)
-    rules_by_step = [_rules(step, overrides) for step in (*steps, signing)]
+    steps = [step for step in SUBMISSION_STEPS if step.process_id in {signing.process_id, "consultation"}]
+    overrides = _load_overrides(session)
+    rules_by_step = [_effective_rules(step, overrides) for step in (*steps, signing)]
     return {
         gap: min((rules[gap] for rules in rules_by_step), key=lambda rule: _STRICTEST_FIRST.index(rule.demand))
         for gap in Gap
@@ -121,8 +125,8 @@ def change_rule(
     Raises:
         RuleChanged: Somebody else has changed the rule to a value other than `seen` and `demand`.
     """
-    take_turns(session)
-    guard(session, actor, "findings")
+    lock_administration(session)
+    enforce_two_person_rule(session, actor, "findings")
     present = rules_at(session, step)[gap].demand
     if present is demand:
         return False
@@ -136,22 +140,24 @@ def change_rule(
     return True
 
 
-def blocking(findings: Iterable[Finding], rules: Mapping[Gap, Rule]) -> list[Finding]:
+def filter_blocking(findings: Iterable[ContentFinding], rules: Mapping[Gap, FileRequirement]) -> list[ContentFinding]:
     """Return the findings that block an edition. Projects confirmed as distinct never block."""
     return [
         finding
         for finding in findings
         if (rules[finding.code].demand is Demand.REASON and finding.is_open)
-        or (rules[finding.code].demand is Demand.REQUIRED and not finding.is_told_apart)
+        or (rules[finding.code].demand is Demand.REQUIRED and not finding.is_confirmed_distinct)
     ]
 
 
-def comments_block(rules: Mapping[Gap, Rule]) -> bool:
+def comments_block(rules: Mapping[Gap, FileRequirement]) -> bool:
     """Return whether open comments block an edition. Resolving a comment counts as dismissing it."""
     return rules[Gap.OPEN_COMMENT].demand is not Demand.FREE
 
 
-def examined(session: Session, file: PlanFile, file_bytes: bytes | None = None) -> tuple[Content, list[Finding]]:
+def check_content_file(
+    session: Session, file: PlanFile, file_bytes: bytes | None = None
+) -> tuple[Content, list[ContentFinding]]:
     """Return a file's content and all its findings, including answered ones.
 
     Callers that already have the result of `bytes_of` can pass it as `file_bytes`.
@@ -170,13 +176,13 @@ def examined(session: Session, file: PlanFile, file_bytes: bytes | None = None) 
     return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
 
 
-def open_findings(read: UnitOfWork, edition_content: EditionContent) -> list[Finding]:
+def open_findings(read: UnitOfWork, edition_content: EditionContent) -> list[ContentFinding]:
     """Return an edition's open findings, checked against the reference trees that apply to it."""
     _edition, file = content_file(read, edition_content.content.frame.plan, edition_content.edition)
-    return [finding for finding in examined(read.session, file, edition_content.file)[1] if finding.is_open]
+    return [finding for finding in check_content_file(read.session, file, edition_content.file)[1] if finding.is_open]
 
 
-def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
+def find_submission_errors(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
     """Yield an error for each reason why a content file may not pass a step."""
     rules = rules_at(session, step)
     if comments_block(rules) and (comments := open_comments(session, file.document_id)):
@@ -185,7 +191,7 @@ def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[
         file_bytes = bytes_of(session, file)
         ensure_images_intact(session, file, file_bytes)
         may_block = any(rule.demand is not Demand.FREE for rule in rules.values())
-        if may_block and (findings := blocking(examined(session, file, file_bytes)[1], rules)):
+        if may_block and (findings := filter_blocking(check_content_file(session, file, file_bytes)[1], rules)):
             codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
             yield FindingsBlock(
                 f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(findings)

@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.checks.finding_types import OF_THE_PLAN, ON_THE_TOTAL, Finding, Gap
+from workflows.plans.content.checks.finding_types import GAPS_AFFECTING_TOTAL, PLAN_LEVEL_GAPS, ContentFinding, Gap
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import MEANT
+from workflows.plans.content.objects.unmatched_names import TARGET_KINDS
 
 _UNRESOLVED: Final = (Gap.UNMATCHED, Gap.LINK_BROKEN)
 _NO_ISSUES: Final = (Gap.PLAN_ONLY_PROJECTS, Gap.PLAN_WITHOUT_ISSUE)
@@ -30,16 +30,16 @@ _CAUSED_IN_PLAN: Final[Mapping[Gap, tuple[Gap, ...]]] = {
     Gap.PROJECT_WITHOUT_GUIDELINE: _NO_ISSUES,
     Gap.PROJECT_WITHOUT_INDICATOR: (Gap.PLAN_ONLY_PROJECTS,),
 }
-_ORDER: Final = (*ON_THE_TOTAL, Gap.UNREADABLE, *OF_THE_PLAN, Gap.TARGET_SURPASSED, *Gap)
+_ORDER: Final = (*GAPS_AFFECTING_TOTAL, Gap.UNREADABLE, *PLAN_LEVEL_GAPS, Gap.TARGET_SURPASSED, *Gap)
 
 
-def mark_consequences(content: Content, findings: Sequence[Finding]) -> list[Finding]:
+def mark_consequences(content: Content, findings: Sequence[ContentFinding]) -> list[ContentFinding]:
     """Flag the open findings that another open finding explains. They remain listed, because rules may block them."""
     in_field = {(finding.code, *_location(content, finding)) for finding in findings if finding.is_open}
     in_item = {(code, uid) for code, uid, _field in in_field}
     in_plan = {code for code, _uid in in_item}
 
-    def is_explained(finding: Finding) -> bool:
+    def is_explained(finding: ContentFinding) -> bool:
         return (
             any((code, finding.uid, finding.field) in in_field for code in _CAUSED_IN_FIELD.get(finding.code, ()))
             or any((code, finding.uid) in in_item for code in _CAUSED_IN_ITEM.get(finding.code, ()))
@@ -52,13 +52,17 @@ def mark_consequences(content: Content, findings: Sequence[Finding]) -> list[Fin
     ]
 
 
-def by_seriousness(finding: Finding) -> tuple[bool, int, int]:
+def by_seriousness(finding: ContentFinding) -> tuple[bool, int, int]:
     """Return a sort key: the total, the whole plan, other findings that affect decisions, then clerical gaps."""
-    is_name = finding.code is Gap.UNMATCHED and finding.field in MEANT
-    return not finding.bears_on_decision, _ORDER.index(finding.code), [*MEANT].index(finding.field) if is_name else 0
+    is_name = finding.code is Gap.UNMATCHED and finding.field in TARGET_KINDS
+    return (
+        not finding.bears_on_decision,
+        _ORDER.index(finding.code),
+        [*TARGET_KINDS].index(finding.field) if is_name else 0,
+    )
 
 
-def _location(content: Content, finding: Finding) -> tuple[str, str]:
+def _location(content: Content, finding: ContentFinding) -> tuple[str, str]:
     """Return the item and field of a finding, attributing any yearly amount to its project's total."""
     if not finding.field.startswith("money."):
         return finding.uid, finding.field

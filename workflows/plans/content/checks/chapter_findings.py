@@ -20,59 +20,59 @@ from workflows.core.richtext.numbering import CAPTION_LABELS, number_book
 from workflows.core.richtext.walk import cell_text, once_per_row, run_text, texts
 from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_number
-from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.document_reader.captions import is_unit_line
-from workflows.plans.content.document_reader.mentions import Label, Mention, doubtful, mentions_in
+from workflows.plans.content.document_reader.mentions import Label, Mention, doubtful_mentions, mentions_in
 from workflows.plans.content.document_reader.totals import wrong_totals
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content, Frame
 
-_LONGEST_NAME: Final = 60
+_MAX_NAME_LENGTH: Final = 60
 _DIGITS: Final = re.compile(r"\d(?:[ .-]?\d){8,}")  # a mistyped number is not detected, and must not be quoted either
 _excerpts: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda entry: entry[0] + 1)
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
 _mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda entry: entry[0] + 1)
-_findings: Final = WeakKeyDictionary[Content, list[Finding]]()
-_latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[Finding]]](4)
+_findings: Final = WeakKeyDictionary[Content, list[ContentFinding]]()
+_latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[ContentFinding]]](4)
 
 
-def chapter_findings(content: Content) -> list[Finding]:
+def chapter_findings(content: Content) -> list[ContentFinding]:
     """Return the findings in the text of all chapters. An edit outside the chapters reuses the previous result."""
     if content not in _findings:
         chapters = [(section.uid, section.body.blocks) for section in content.every(Section)]
         latest = _latest.get(content.frame)
-        _findings[content] = latest[1] if latest and latest[0] == chapters else _examine(dict(chapters))
+        _findings[content] = latest[1] if latest and latest[0] == chapters else _check_chapters(dict(chapters))
         _latest.put(content.frame, (chapters, _findings[content]))
     return list(_findings[content])
 
 
-def _examine(chapters: Mapping[str, Sequence[Block]]) -> list[Finding]:
+def _check_chapters(chapters: Mapping[str, Sequence[Block]]) -> list[ContentFinding]:
     totals = (
-        Finding(Gap.TABLE_TOTAL, uid, "blocks", text)
+        ContentFinding(Gap.TABLE_TOTAL, uid, "blocks", text)
         for uid, blocks in chapters.items()
         for block in blocks
-        for text in _totals_of(block)
+        for text in _wrong_totals_in_block(block)
     )
     personal = (
-        Finding(Gap.PERSONAL_DATA, uid, "blocks", place)
+        ContentFinding(Gap.PERSONAL_DATA, uid, "blocks", place)
         for uid, blocks in chapters.items()
         for block in blocks
-        for place in personal_places(block)
+        for place in locate_personal_data(block)
     )
     return list(dict.fromkeys((*personal, *totals, *_stale_mentions(chapters))))
 
 
 @once_per_row
-def _texts(row: Row) -> _RowTexts:
+def _row_texts(row: Row) -> _RowTexts:
     return tuple((cell.column, cell_text(cell).strip(), cell.colspan) for cell in row.cells)
 
 
-def _totals_of(block: Block) -> Sequence[str]:
+def _wrong_totals_in_block(block: Block) -> Sequence[str]:
     if block.live or not (table := block.table):
         return ()
     columns = tuple(column.id for column in table.columns)
-    return _wrong_totals(block.caption, columns, tuple(map(_texts, table.rows)), table.header_rows or 1)
+    return _wrong_totals(block.caption, columns, tuple(map(_row_texts, table.rows)), table.header_rows or 1)
 
 
 @lru_cache(maxsize=256)
@@ -90,17 +90,22 @@ def _wrong_totals(
             for offset in range(span if row_index < header_rows else 1):
                 cells[row_index][column_indexes[column] + offset] = text
     return [
-        ", ".join(filter(None, (_name(caption), _name(*cells[total.row - 1]), _name(total.heading))))
+        ", ".join(
+            filter(
+                None,
+                (_first_safe_name(caption), _first_safe_name(*cells[total.row - 1]), _first_safe_name(total.heading)),
+            )
+        )
         + f": {format_trimmed(total.stated)} ≠ {format_trimmed(total.stated - total.difference)}"
         for total in wrong_totals(cells, header_rows, caption)
     ]
 
 
-def _name(*texts: str) -> str:
+def _first_safe_name(*texts: str) -> str:
     return safe_name(next(filter(None, texts), ""))
 
 
-def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding]:
+def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[ContentFinding]:
     numbers = number_book(
         (uid, [_outline(block) for block in blocks if block.caption or block.live]) for uid, blocks in chapters.items()
     )
@@ -116,8 +121,8 @@ def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Finding
             if mentions := _mentions_in(text := run_text(block)):
                 below = [next_block for next_block in blocks[index + 1 : index + 3] if not is_unit_line(next_block)][:1]
                 following = [labels[uid, next_block.id] for next_block in below if (uid, next_block.id) in labels]
-                for mention in doubtful(mentions, known_labels, following):
-                    yield Finding(Gap.STALE_MENTION, uid, "blocks", text[mention.start : mention.end])
+                for mention in doubtful_mentions(mentions, known_labels, following):
+                    yield ContentFinding(Gap.STALE_MENTION, uid, "blocks", text[mention.start : mention.end])
 
 
 def _outline(block: Block) -> Block:
@@ -131,14 +136,14 @@ def _mentions_in(text: str) -> list[Mention]:
     return _mentions.get_or_load(text, lambda: (len(text), [*mentions_in(text)]))[1]
 
 
-def personal_places(block: Block) -> Iterator[str]:
+def locate_personal_data(block: Block) -> Iterator[str]:
     """Yield where a block has personal data: the name of a table column, or an excerpt of other text."""
-    loose_texts = (block.caption, block.source) if block.table else _written(block)
+    loose_texts = (block.caption, block.source) if block.table else _texts_except_links(block)
     yield from filter(None, map(_excerpt, loose_texts))
     table = block.table
     if not table:
         return
-    affected_columns = {column_id for row in table.rows for column_id in _columns(row)}
+    affected_columns = {column_id for row in table.rows for column_id in _columns_with_personal_data(row)}
     for index, column in enumerate(table.columns):
         if column.id in affected_columns:
             names = filter(None, map(safe_name, (block.caption, _heading(table, column.id))))
@@ -147,7 +152,7 @@ def personal_places(block: Block) -> Iterator[str]:
 
 def safe_name(text: str) -> str:
     """Return a short form of a text that a finding may quote."""
-    return _excerpt(text) or shortened(_DIGITS.sub("…", tidy(text)), _LONGEST_NAME)
+    return _excerpt(text) or shortened(_DIGITS.sub("…", tidy(text)), _MAX_NAME_LENGTH)
 
 
 def _heading(table: Table, column: str) -> str:
@@ -155,13 +160,13 @@ def _heading(table: Table, column: str) -> str:
     return "\n".join(cell_text(cell) for cell in cells if cell.column == column)
 
 
-def _written(*blocks: Block) -> list[str]:
+def _texts_except_links(*blocks: Block) -> list[str]:
     return [fragment.text for block in blocks for fragment in texts(block) if fragment.role != "link"]
 
 
 @once_per_row
-def _columns(row: Row) -> list[str]:
-    return [cell.column for cell in row.cells if any(map(_excerpt, _written(*cell.blocks)))]
+def _columns_with_personal_data(row: Row) -> list[str]:
+    return [cell.column for cell in row.cells if any(map(_excerpt, _texts_except_links(*cell.blocks)))]
 
 
 def _excerpt(text: str) -> str:
@@ -173,5 +178,5 @@ def _up_to_number(text: str) -> str:
     for line in text.split("\n"):
         if (match := find_number(line)) and match[1] not in PLACEHOLDERS.values():
             prefix = _DIGITS.sub("…", canonical(line).partition(match[1])[0])
-            return tidy(f"{shortened(prefix, _LONGEST_NAME)} {PLACEHOLDERS[match[0]]}")
+            return tidy(f"{shortened(prefix, _MAX_NAME_LENGTH)} {PLACEHOLDERS[match[0]]}")
     return ""

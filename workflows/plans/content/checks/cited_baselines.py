@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
 from workflows.data.expiry import DEFAULT_DELAY_DAYS
-from workflows.data.periods import last_day, shifted
+from workflows.data.periods import last_day, shift_period
 from workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
@@ -20,18 +20,18 @@ from workflows.plans.content.baselines.catalogue import (
     latest_values,
     part_year_citations,
 )
-from workflows.plans.content.baselines.choices import fitted
-from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.baselines.choices import fit_values_to_indicators
+from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.objects.citations import FIELD
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Citation
 
-Updates = dict[Finding, CatalogueValue | None]
+BaselineUpdates = dict[ContentFinding, CatalogueValue | None]
 """Findings, each with the value that would replace its baseline."""
 
 
-def baseline_findings(session: Session, content: Content, *, sealed: bool = False) -> list[Finding]:
+def baseline_findings(session: Session, content: Content, *, sealed: bool = False) -> list[ContentFinding]:
     """Return the findings about cited baselines.
 
     Later data never changes or blocks a sealed edition, which has only the findings that its writers explained.
@@ -39,7 +39,7 @@ def baseline_findings(session: Session, content: Content, *, sealed: bool = Fals
     if not sealed:
         return list(baseline_updates(session, content))
     return [
-        Finding(Gap(answer.code), item.uid, FIELD, answer.about)
+        ContentFinding(Gap(answer.code), item.uid, FIELD, answer.about)
         for item in content.every(Indicator)
         for answer in item.body.answers
         if answer.field == FIELD
@@ -57,7 +57,7 @@ def part_year_indicators(session: Session, content: Content) -> list[Item[Indica
     return [item for item in planned if item.body.citation in citations]
 
 
-def baseline_updates(session: Session, content: Content) -> Updates:
+def baseline_updates(session: Session, content: Content) -> BaselineUpdates:
     """Check a working copy. A citation copied from a catalogue that the unit cannot read is not checked."""
     readable = catalogues_for(content.frame.unit)
     cited = {
@@ -76,8 +76,8 @@ def baseline_updates(session: Session, content: Content) -> Updates:
         if item.uid in cited and (value := current.get((cited[item.uid].series, cited[item.uid].period)))
     }
     today = day_of(session.info["now"])
-    updates = Updates()
-    for uid, yearly in zip(part_years, fitted(session, list(part_years.values())), strict=True):
+    updates = BaselineUpdates()
+    for uid, yearly in zip(part_years, fit_values_to_indicators(session, list(part_years.values())), strict=True):
         updates[_finding(Gap.BASELINE_PART_YEAR, uid, cited[uid])] = None if yearly.is_part_year else yearly
     for uid, old_citation in cited.items():
         same_period = current.get((old_citation.series, old_citation.period))
@@ -97,8 +97,8 @@ def baseline_updates(session: Session, content: Content) -> Updates:
     return updates
 
 
-def _finding(code: Gap, uid: str, about: Citation) -> Finding:
-    return Finding(code, uid, FIELD, f"{about.period} v{about.version}")
+def _finding(code: Gap, uid: str, about: Citation) -> ContentFinding:
+    return ContentFinding(code, uid, FIELD, f"{about.period} v{about.version}")
 
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:
@@ -109,7 +109,7 @@ def has_expired(value: CatalogueValue, today: dt.date) -> bool:
         return False
     if (year_kind := value.citation.period_kind) != kind:  # The next year is due with its last month or quarter.
         delay = DEFAULT_DELAY_DAYS[kind] if measure.delay_days is None else measure.delay_days
-        next_year_end = last_day(shifted(value.citation.period, year_kind), year_kind)
+        next_year_end = last_day(shift_period(value.citation.period, year_kind), year_kind)
         return next_year_end + dt.timedelta(days=delay + measure.grace_days) < today
     if measure.latest_period is None or kind != measure.period_kind:
         return measure.expires_on < today

@@ -14,7 +14,7 @@ from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
 from workflows.plans.content.checks.alignment import judgements_for, trees_of
 from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import Finding, all_findings
+from workflows.plans.content.checks.findings import ContentFinding, all_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
 from workflows.plans.content.commands import StaleRevision, version_of
@@ -40,7 +40,7 @@ class NodeRefused(DomainError):
     code = "node_refused"
 
 
-def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> None:
+def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> None:
     """Dismiss a finding, or classify its two projects. The answer applies until the finding changes.
 
     Raises:
@@ -48,7 +48,7 @@ def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: L
         ReasonRequired: The finding is dismissed without a reason.
     """
     with writing(uow, plan_key) as copy:
-        finding = _finding(uow, copy, key)
+        finding = _get_finding(uow, copy, key)
         likeness = likeness if finding.other else None
         reason = reason.strip()
         if likeness is None and not reason:
@@ -61,7 +61,7 @@ def answer(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: L
 
 
 def record_answer(
-    uow: UnitOfWork, copy: WorkingCopy, finding: Finding, *, reason: str, likeness: Likeness | None = None
+    uow: UnitOfWork, copy: WorkingCopy, finding: ContentFinding, *, reason: str, likeness: Likeness | None = None
 ) -> None:
     """Store the actor's answer in the item that a finding is about."""
     new_answer = Answer(
@@ -78,14 +78,14 @@ def record_answer(
     copy.change(finding.uid, replace(body, answers=(*body.answers, new_answer)))
 
 
-def reopen(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None) -> None:
+def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None) -> None:
     """Withdraw the answer to a finding.
 
     Raises:
         FindingGone: The finding no longer exists, or its answer's version differs from `seen`.
     """
     with writing(uow, plan_key) as copy:
-        finding = _finding(uow, copy, key)
+        finding = _get_finding(uow, copy, key)
         if seen and finding.answer is not None and version_of(finding.answer) != seen:
             raise FindingGone
         for uid in filter(None, (finding.uid, finding.other)):
@@ -118,7 +118,7 @@ def align(
     """
     with writing(uow, plan_key) as copy:
         alignments_by_key = {(alignment.tree, alignment.node): alignment for alignment in alignments}
-        nodes = trees_of(uow.session, copy.content(), also=alignments_by_key).nodes
+        nodes = trees_of(uow.session, copy.content(), extra_nodes=alignments_by_key).nodes
         if serves and not all(
             key in nodes and nodes[key].selectable and not nodes[key].dropped for key in alignments_by_key
         ):
@@ -140,7 +140,7 @@ def align(
         copy.change(uid, replace(body, alignments=(*others, *added)))
 
 
-def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
+def _get_finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> ContentFinding:
     content = copy.content()
     strays = strays_in(uow.session, content)
     baselines = baseline_findings(uow.session, content)

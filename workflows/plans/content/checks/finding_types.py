@@ -14,7 +14,7 @@ NO_YEARS: Final = "sum_mismatch.no_years"
 
 
 class Gap(StrEnum):
-    """The kind of a finding. The comments say how each kind uses the fields of `Finding`."""
+    """The kind of a finding. The comments say how each kind uses the fields of `ContentFinding`."""
 
     NO_NAME = "no_name"
     UNREADABLE = "unreadable"  # `text` was typed into a field that cannot store it
@@ -75,13 +75,13 @@ class Gap(StrEnum):
     OPEN_COMMENT = "open_comment"  # not part of the content, but has a rule at each step like the others
 
 
-OF_THE_PLAN: Final = {
+PLAN_LEVEL_GAPS: Final = {
     Gap.PLAN_WITHOUT_TARGET: Kind.TARGET,
     Gap.PLAN_WITHOUT_ISSUE: Kind.ISSUE,
     Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
 }
 """Findings about the plan as a whole, each with the kind of object that writers must add to fix it."""
-OF_CITATIONS: Final = (
+CITATION_GAPS: Final = (
     Gap.BASELINE_NEWER,
     Gap.BASELINE_REVISED,
     Gap.BASELINE_WITHDRAWN,
@@ -92,10 +92,17 @@ OF_CITATIONS: Final = (
 
 Their `text` is a period and version. It never holds the value, because the text is sealed with a dismissal.
 """
-ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
-_ON_THE_DECISION: Final = frozenset(
+GAPS_AFFECTING_TOTAL: Final = (
+    Gap.DUPLICATE,
+    Gap.ALIKE,
+    Gap.LEFT_OF_OFFER,
+    Gap.SUM_MISMATCH,
+    Gap.SMALL_AMOUNT,
+    Gap.NO_MONEY,
+)
+_GAPS_AFFECTING_DECISION: Final = frozenset(
     {
-        *OF_THE_PLAN,
+        *PLAN_LEVEL_GAPS,
         Gap.TARGET_GOES_BACK,
         Gap.NEED_WITHOUT_ISSUE,
         Gap.ISSUE_WITHOUT_INDICATOR,
@@ -106,13 +113,13 @@ _ON_THE_DECISION: Final = frozenset(
         Gap.ONE_PROVINCE,
         Gap.TARGET_SURPASSED,
         Gap.GUIDELINE_OF_OTHER_ISSUE,
-        *OF_CITATIONS,
+        *CITATION_GAPS,
     }
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class ContentFinding:
     """One problem in a plan's content, with the object and field in which to fix it."""
 
     code: Gap
@@ -151,14 +158,14 @@ class Finding:
     @property
     def bears_on_total(self) -> bool:
         """Whether fixing the finding can change the plan's requested budget."""
-        return self.code in ON_THE_TOTAL or (self.code is Gap.UNREADABLE and self.field.startswith("money"))
+        return self.code in GAPS_AFFECTING_TOTAL or (self.code is Gap.UNREADABLE and self.field.startswith("money"))
 
     @property
     def bears_on_decision(self) -> bool:
         """Whether a committee or signer should consider the finding. The others are clerical work for the writers."""
         is_money_outside = self.code is Gap.YEAR_OUTSIDE and self.field.startswith("money")
         lacks_issue = self.code in {Gap.UNMATCHED, Gap.LINK_BROKEN} and self.field == Kind.ISSUE
-        is_significant = self.bears_on_total or is_money_outside or lacks_issue or self.code in _ON_THE_DECISION
+        is_significant = self.bears_on_total or is_money_outside or lacks_issue or self.code in _GAPS_AFFECTING_DECISION
         return is_significant and not self.is_consequence
 
     @property
@@ -172,6 +179,6 @@ class Finding:
         return self.answer is not None and self.answer.likeness is Likeness.SAME
 
     @property
-    def is_told_apart(self) -> bool:
+    def is_confirmed_distinct(self) -> bool:
         """Whether a writer has confirmed that the two projects are distinct."""
         return self.answer is not None and self.answer.likeness not in {None, Likeness.SAME}

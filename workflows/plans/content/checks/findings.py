@@ -12,11 +12,11 @@ from itertools import chain, pairwise
 from typing import Final, cast
 
 from workflows.core.money import format_fixed_baht
-from workflows.imports.readers.values.amounts import SMALL, would_be_cut
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.checks.causes import mark_consequences
 from workflows.plans.content.checks.chapter_findings import chapter_findings
-from workflows.plans.content.checks.finding_types import OF_THE_PLAN, ON_THE_TOTAL, Finding, Gap
+from workflows.plans.content.checks.finding_types import GAPS_AFFECTING_TOTAL, PLAN_LEVEL_GAPS, ContentFinding, Gap
 from workflows.plans.content.checks.indicator_targets import latest_measurement, surpassed_targets
 from workflows.plans.content.objects.kinds import (
     Activity,
@@ -33,18 +33,18 @@ from workflows.plans.content.objects.kinds import (
 from workflows.plans.content.objects.linked_goals import links_chapter
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
-from workflows.plans.content.projects.coordinates import is_swapped, point_words
+from workflows.plans.content.projects.coordinates import format_coordinates, is_swapped
 from workflows.plans.content.projects.served_provinces import provinces_served
-from workflows.plans.content.similarity.across_plans import like_taken
-from workflows.plans.content.similarity.similar_pairs import pairs_in
+from workflows.plans.content.similarity.across_plans import find_similar_offered_projects
+from workflows.plans.content.similarity.similar_pairs import find_similar_pairs
 from workflows.plans.references.trees import Trees
 from workflows.plans.states import is_action_key
 
 __all__ = [
-    "OF_A_BRIEF",
-    "OF_THE_PLAN",
-    "ON_THE_TOTAL",
-    "Finding",
+    "GAPS_AFFECTING_TOTAL",
+    "PLAN_LEVEL_GAPS",
+    "REQUIRED_BRIEF_FIELDS",
+    "ContentFinding",
     "Gap",
     "all_findings",
     "by_weight",
@@ -54,16 +54,16 @@ __all__ = [
     "served_by",
 ]
 
-OF_A_BRIEF: Final = ("reason", "objectives", "output", "outcome")
+REQUIRED_BRIEF_FIELDS: Final = ("reason", "objectives", "output", "outcome")
 
 
-def by_weight(finding: Finding) -> tuple[bool, bool]:
+def by_weight(finding: ContentFinding) -> tuple[bool, bool]:
     """Return a sort key that puts open duplicates first, then other findings that can change the total."""
     affects_total = finding.is_open and finding.bears_on_total
     return not affects_total, affects_total and finding.other is None
 
 
-def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
+def findings_of(content: Content, trees: Trees | None = None) -> list[ContentFinding]:
     """Return the open findings."""
     return [finding for finding in all_findings(content, trees or Trees()) if finding.is_open]
 
@@ -75,9 +75,9 @@ def all_findings(
     of_projects: Collection[Gap] = frozenset(Gap),
     among: Collection[str] | None = None,
     strays: Collection[str] = (),
-    baselines: Collection[Finding] = (),
-    live: Collection[Finding] = (),
-) -> list[Finding]:
+    baselines: Collection[ContentFinding] = (),
+    live: Collection[ContentFinding] = (),
+) -> list[ContentFinding]:
     """Return all findings with their answers, in the order of their objects. Duplicates come last.
 
     For sets, projects and their parts, only the kinds in `of_projects` are returned. If `among` is given, the findings
@@ -85,48 +85,48 @@ def all_findings(
     """
     served = set[str]().union(*content.of_projects(served_by).values())
     project_sets = content.every(ProjectSet)
-    non_project_uids = {item.uid for item in content.beside_projects}
+    non_project_uids = {item.uid for item in content.non_project_objects}
     findings = [
-        *_beside_projects(content, served),
-        *(finding for item in project_sets for finding in _of_any(content, item)),
+        *_check_non_project_objects(content, served),
+        *(finding for item in project_sets for finding in _check_common_fields(content, item)),
     ]
     findings += [
-        Finding(Gap.SET_WITHOUT_PROJECT, project_set.uid)
+        ContentFinding(Gap.SET_WITHOUT_PROJECT, project_set.uid)
         for project_set in project_sets
         if not content.parts(project_set.uid, Project)
     ]
-    findings_by_project = content.of_projects(_in_project)
+    findings_by_project = content.of_projects(_check_project_and_parts)
     findings += chain.from_iterable(
         findings_by_project.values() if among is None else (findings_by_project[uid] for uid in among)
     )
     findings += [
-        Finding(Gap.GUIDELINE_OF_OTHER_ISSUE, uid, Kind.GUIDELINE, content.items[guideline].body.name)
+        ContentFinding(Gap.GUIDELINE_OF_OTHER_ISSUE, uid, Kind.GUIDELINE, content.items[guideline].body.name)
         for uid, guidelines in content.of_projects(misplaced_guidelines).items()
         for guideline in guidelines
     ]
-    findings += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
+    findings += [ContentFinding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
     findings += [*baselines, *live, *chapter_findings(content)]
-    findings += [finding for item in content.aligned for finding in _above(item, trees)]
+    findings += [finding for item in content.aligned for finding in _check_alignments(item, trees)]
     for indicator in content.every(Indicator):
-        findings += _of_indicator(content, indicator, is_served=indicator.uid in served)
+        findings += _check_indicator(content, indicator, is_served=indicator.uid in served)
     findings = [
         finding
         for finding in findings
-        if finding.code in of_projects or finding.uid in non_project_uids or finding.code in OF_THE_PLAN
+        if finding.code in of_projects or finding.uid in non_project_uids or finding.code in PLAN_LEVEL_GAPS
     ]
     if is_action_key(content.frame.plan):
         findings = [
             finding
             for finding in findings
-            if finding.uid not in non_project_uids and _concerns_one_year(content, finding)
+            if finding.uid not in non_project_uids and _applies_to_action_plan(content, finding)
         ]
     findings.sort(key=lambda finding: content.places[finding.uid])
     if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
-        findings += [finding for finding in _doubles(content, among) if finding.code in of_projects]
-    return mark_consequences(content, [_answered(content, finding) for finding in findings])
+        findings += [finding for finding in _check_duplicates(content, among) if finding.code in of_projects]
+    return mark_consequences(content, [_with_answer(content, finding) for finding in findings])
 
 
-def _concerns_one_year(content: Content, finding: Finding) -> bool:
+def _applies_to_action_plan(content: Content, finding: ContentFinding) -> bool:
     """Return whether a finding applies to an annual action plan.
 
     Its projects may run for several years, and cannot link to objects that the development plan lacks.
@@ -134,65 +134,73 @@ def _concerns_one_year(content: Content, finding: Finding) -> bool:
     if finding.code is Gap.YEAR_OUTSIDE:
         return finding.field.startswith("money.")
     if finding.code is Gap.UNMATCHED and finding.field in (Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME):
-        return any(item.body.kind == finding.field for item in content.beside_projects)
+        return any(item.body.kind == finding.field for item in content.non_project_objects)
     if finding.code is Gap.PROJECT_WITHOUT_GUIDELINE:
         return bool(content.every(Guideline))
     if finding.code is Gap.PROJECT_WITHOUT_INDICATOR:
-        return any(isinstance(item.body, Indicator) for item in content.beside_projects)
-    return finding.code not in OF_THE_PLAN
+        return any(isinstance(item.body, Indicator) for item in content.non_project_objects)
+    return finding.code not in PLAN_LEVEL_GAPS
 
 
-def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Finding]:
-    items = content.beside_projects
+def _check_non_project_objects(content: Content, served: Collection[str]) -> Iterator[ContentFinding]:
+    items = content.non_project_objects
     linked_uids = {link.uid for item in items if isinstance(item.body, Need | Issue) for link in item.body.links}
     if not content.every(Target):
-        yield from (Finding(Gap.PLAN_WITHOUT_TARGET, issue.uid) for issue in content.every(Issue)[:1])
+        yield from (ContentFinding(Gap.PLAN_WITHOUT_TARGET, issue.uid) for issue in content.every(Issue)[:1])
     if not content.every(Issue):
-        yield from (Finding(Gap.PLAN_WITHOUT_ISSUE, target.uid) for target in content.every(Target)[:1])
+        yield from (ContentFinding(Gap.PLAN_WITHOUT_ISSUE, target.uid) for target in content.every(Target)[:1])
     if not content.every(Target) and not content.every(Issue):
-        yield from (Finding(Gap.PLAN_ONLY_PROJECTS, project.uid) for project in content.every(Project)[:1])
+        yield from (ContentFinding(Gap.PLAN_ONLY_PROJECTS, project.uid) for project in content.every(Project)[:1])
     for item in items:
-        yield from _of_any(content, item)
-        if isinstance(item.body, Need) and item.uid not in linked_uids and not _links(content, item, Kind.ISSUE):
-            yield Finding(Gap.NEED_WITHOUT_ISSUE, item.uid, "links")
+        yield from _check_common_fields(content, item)
+        if isinstance(item.body, Need) and item.uid not in linked_uids and not _has_link_to(content, item, Kind.ISSUE):
+            yield ContentFinding(Gap.NEED_WITHOUT_ISSUE, item.uid, "links")
         elif isinstance(item.body, Issue):
-            yield from _of_issue(content, cast("Item[Issue]", item), is_wanted=item.uid in linked_uids)
+            yield from _check_issue(content, cast("Item[Issue]", item), has_incoming_link=item.uid in linked_uids)
         elif isinstance(item.body, Guideline) and item.uid not in served:
-            yield Finding(Gap.GUIDELINE_WITHOUT_PROJECT, item.uid)
+            yield ContentFinding(Gap.GUIDELINE_WITHOUT_PROJECT, item.uid)
         elif isinstance(item.body, Section) and not (
             item.body.is_written or content.parts(item.uid, Section) or item.uid == links_chapter(content)
         ):
-            yield Finding(Gap.EMPTY_CHAPTER, item.uid, "blocks")
+            yield ContentFinding(Gap.EMPTY_CHAPTER, item.uid, "blocks")
 
 
-def _in_project(content: Content, project: Item[Project]) -> list[Finding]:
-    common_findings = [finding for item in content.within(project.uid) for finding in _of_any(content, item)]
-    return [*common_findings, *_of_project(content, project), *_of_money(content, project)]
+def _check_project_and_parts(content: Content, project: Item[Project]) -> list[ContentFinding]:
+    common_findings = [
+        finding for item in content.within(project.uid) for finding in _check_common_fields(content, item)
+    ]
+    return [*common_findings, *_check_project(content, project), *_check_budget(content, project)]
 
 
-def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
+def _check_common_fields(content: Content, item: Item[Body]) -> Iterator[ContentFinding]:
     body = item.body
     if not body.name.strip():
-        yield Finding(Gap.NO_NAME, item.uid, "name")
-    yield from (Finding(gap_of(typed), item.uid, typed.field, typed.text) for typed in body.typed if not _waits(typed))
+        yield ContentFinding(Gap.NO_NAME, item.uid, "name")
+    yield from (
+        ContentFinding(gap_of(typed), item.uid, typed.field, typed.text)
+        for typed in body.typed
+        if not _awaits_figure(typed)
+    )
     for link in body.links:
         # A project may state an indicator of its own as free text, such as "… 250 ราย".
         is_project_indicator = link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)
         if link.uid not in content.items and not is_project_indicator:
-            yield Finding(Gap.LINK_BROKEN if link.uid else Gap.UNMATCHED, item.uid, link.kind, link.typed)
+            yield ContentFinding(Gap.LINK_BROKEN if link.uid else Gap.UNMATCHED, item.uid, link.kind, link.typed)
     if isinstance(body, Project | Activity):
         yield from (
-            Finding(Gap.UNMATCHED, item.uid, "unit", party.name) for party in body.parties if party.unit is None
+            ContentFinding(Gap.UNMATCHED, item.uid, "unit", party.name) for party in body.parties if party.unit is None
         )
-    yield from (Finding(Gap.UNMATCHED, item.uid, "place", place.text) for place in _places(body) if place.area is None)
     yield from (
-        Finding(Gap.POINT_SWAPPED, item.uid, "place", point_words(place))
+        ContentFinding(Gap.UNMATCHED, item.uid, "place", place.text) for place in _places(body) if place.area is None
+    )
+    yield from (
+        ContentFinding(Gap.POINT_SWAPPED, item.uid, "place", format_coordinates(place))
         for place in _places(body)
         if is_swapped(place)
     )
     for amount in body.money if isinstance(body, Activity) else ():
-        if amount.stage is Stage.ASKED and 0 < amount.satang < SMALL:
-            yield Finding(
+        if amount.stage is Stage.ASKED and 0 < amount.satang < MIN_PROJECT_SATANG:
+            yield ContentFinding(
                 Gap.SMALL_AMOUNT, item.uid, f"money.{amount.year}", format_fixed_baht(amount.satang, grouped=False)
             )
 
@@ -200,27 +208,27 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
 def gap_of(typed: Typed) -> Gap:
     """Return the kind of finding for a text that could not be stored as a value."""
     is_money = typed.field.partition(".")[0] in {"money", "total"}
-    return Gap.SMALL_AMOUNT if is_money and would_be_cut(typed.text) else Gap.UNREADABLE
+    return Gap.SMALL_AMOUNT if is_money and would_lose_digits(typed.text) else Gap.UNREADABLE
 
 
-def _waits(typed: Typed) -> bool:
+def _awaits_figure(typed: Typed) -> bool:
     """Return whether a text is valid, and is stored as typed only until its figure is entered."""
     is_year = typed.field == "baseline_year" and read_year(typed.text) is not None
     return is_year or typed.field in {"source", "expense"}
 
 
-def _of_issue(content: Content, issue: Item[Issue], *, is_wanted: bool) -> Iterator[Finding]:
-    if not is_wanted and not _links(content, issue, Kind.NEED):
-        yield Finding(Gap.ISSUE_WITHOUT_NEED, issue.uid, "links")
+def _check_issue(content: Content, issue: Item[Issue], *, has_incoming_link: bool) -> Iterator[ContentFinding]:
+    if not has_incoming_link and not _has_link_to(content, issue, Kind.NEED):
+        yield ContentFinding(Gap.ISSUE_WITHOUT_NEED, issue.uid, "links")
     if not content.parts(issue.uid, Guideline):
-        yield Finding(Gap.ISSUE_WITHOUT_GUIDELINE, issue.uid)
+        yield ContentFinding(Gap.ISSUE_WITHOUT_GUIDELINE, issue.uid)
     if not any(isinstance(part.body, Indicator) for part in content.within(issue.uid)):
-        yield Finding(Gap.ISSUE_WITHOUT_INDICATOR, issue.uid)
+        yield ContentFinding(Gap.ISSUE_WITHOUT_INDICATOR, issue.uid)
     if not issue.body.alignments:
-        yield Finding(Gap.ISSUE_NOT_ALIGNED, issue.uid, "alignments")
+        yield ContentFinding(Gap.ISSUE_NOT_ALIGNED, issue.uid, "alignments")
 
 
-def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[Finding]:
+def _check_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[ContentFinding]:
     """Yield an indicator's findings. A top-level indicator is checked only if a project serves it."""
     body = indicator.body
     parent = content.above(indicator)
@@ -228,29 +236,29 @@ def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bo
     if parent is None and not is_served:
         return
     yield from (
-        Finding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{year}")
+        ContentFinding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{year}")
         for year in sorted(target_years - {*content.frame.years})
     )
-    yield from _going_back(indicator)
+    yield from _check_target_direction(indicator)
     if (surpassed := surpassed_targets(body)) and (measured := latest_measurement(body)):
         year, target = min(surpassed.items())
-        yield Finding(Gap.TARGET_SURPASSED, indicator.uid, f"targets.{year}", f"{measured[1]:,f} → {target:,f}")
+        yield ContentFinding(Gap.TARGET_SURPASSED, indicator.uid, f"targets.{year}", f"{measured[1]:,f} → {target:,f}")
     if parent is not None and isinstance(parent.body, Project | Activity):
         return
     if not is_served and parent is not None and isinstance(parent.body, Issue | Guideline):
-        yield Finding(Gap.INDICATOR_WITHOUT_PROJECT, indicator.uid)
+        yield ContentFinding(Gap.INDICATOR_WITHOUT_PROJECT, indicator.uid)
     if body.baseline is None:
-        yield Finding(Gap.NO_BASELINE, indicator.uid, "baseline")
+        yield ContentFinding(Gap.NO_BASELINE, indicator.uid, "baseline")
     if not body.source.strip():
-        yield Finding(Gap.NO_SOURCE, indicator.uid, "source")
+        yield ContentFinding(Gap.NO_SOURCE, indicator.uid, "source")
     yield from (
-        Finding(Gap.NO_TARGET, indicator.uid, f"targets.{year}")
+        ContentFinding(Gap.NO_TARGET, indicator.uid, f"targets.{year}")
         for year in content.frame.years
         if year not in target_years
     )
 
 
-def _going_back(indicator: Item[Indicator]) -> Iterator[Finding]:
+def _check_target_direction(indicator: Item[Indicator]) -> Iterator[ContentFinding]:
     body = indicator.body
     targets = (
         sorted((yearly.year, yearly.target) for yearly in body.values if yearly.target is not None)
@@ -260,83 +268,85 @@ def _going_back(indicator: Item[Indicator]) -> Iterator[Finding]:
     for (_before, old), (year, new) in pairwise(targets):
         is_worse = new < old if body.direction is Direction.UP else new > old
         if is_worse:
-            yield Finding(Gap.TARGET_GOES_BACK, indicator.uid, f"targets.{year}", f"{old:,f} → {new:,f}")
+            yield ContentFinding(Gap.TARGET_GOES_BACK, indicator.uid, f"targets.{year}", f"{old:,f} → {new:,f}")
 
 
-def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
+def _check_project(content: Content, project: Item[Project]) -> Iterator[ContentFinding]:
     body = project.body
     uid = project.uid
     parts = [part.body for part in content.within(project.uid)]
-    yield from _of_serving(content, uid)
+    yield from _check_project_links(content, uid)
     if not content.parts(uid, Activity):
-        yield Finding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
-    if empty_fields := [name for name in OF_A_BRIEF if not getattr(body, name).strip()]:
-        yield Finding(Gap.BRIEF_INCOMPLETE, uid, empty_fields[0], " ".join(empty_fields))
+        yield ContentFinding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
+    if empty_fields := [name for name in REQUIRED_BRIEF_FIELDS if not getattr(body, name).strip()]:
+        yield ContentFinding(Gap.BRIEF_INCOMPLETE, uid, empty_fields[0], " ".join(empty_fields))
     project_and_activities = [part for part in parts if isinstance(part, Project | Activity)]
     if not any(part.parties for part in project_and_activities):
-        yield Finding(Gap.NO_OFFICE, uid, "unit")
+        yield ContentFinding(Gap.NO_OFFICE, uid, "unit")
     areas = [place.area for part in project_and_activities for place in part.places]
     if not areas:
-        yield Finding(Gap.NO_PLACE, uid, "place")
+        yield ContentFinding(Gap.NO_PLACE, uid, "place")
     if None not in areas and len(provinces_served(content, uid)) == 1:
-        yield Finding(Gap.ONE_PROVINCE, uid, "place")
+        yield ContentFinding(Gap.ONE_PROVINCE, uid, "place")
     if body.first_year and body.last_year and body.first_year > body.last_year:
-        yield Finding(Gap.PERIOD_REVERSED, uid, "last_year")
+        yield ContentFinding(Gap.PERIOD_REVERSED, uid, "last_year")
     elif body.last_year and body.last_year not in content.frame.years:  # it may have begun in the previous plan
-        yield Finding(Gap.YEAR_OUTSIDE, uid, "last_year")
+        yield ContentFinding(Gap.YEAR_OUTSIDE, uid, "last_year")
 
 
-def _of_serving(content: Content, uid: str) -> Iterator[Finding]:
+def _check_project_links(content: Content, uid: str) -> Iterator[ContentFinding]:
     kinds = {content.items[served_uid].body.kind for served_uid in content.of_projects(served_by)[uid]}
     if kinds.isdisjoint((Kind.ISSUE, Kind.GUIDELINE)) and content.every(Issue):
-        yield Finding(Gap.PROJECT_WITHOUT_ISSUE, uid, Kind.ISSUE)
+        yield ContentFinding(Gap.PROJECT_WITHOUT_ISSUE, uid, Kind.ISSUE)
     if Kind.GUIDELINE not in kinds:
-        yield Finding(Gap.PROJECT_WITHOUT_GUIDELINE, uid, Kind.GUIDELINE)
+        yield ContentFinding(Gap.PROJECT_WITHOUT_GUIDELINE, uid, Kind.GUIDELINE)
     if Kind.INDICATOR not in kinds:
-        yield Finding(Gap.PROJECT_WITHOUT_INDICATOR, uid, Kind.INDICATOR)
+        yield ContentFinding(Gap.PROJECT_WITHOUT_INDICATOR, uid, Kind.INDICATOR)
 
 
-def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
+def _check_budget(content: Content, project: Item[Project]) -> Iterator[ContentFinding]:
     money = content.money(project.uid)
     stated = project.body.stated_total
     total = sum(money.values())
     if not total:
-        yield Finding(Gap.NO_MONEY, project.uid, "total")
+        yield ContentFinding(Gap.NO_MONEY, project.uid, "total")
     if stated is not None and stated != total:
-        yield Finding(Gap.SUM_MISMATCH, project.uid, "total", difference=stated - total, computed=total)
+        yield ContentFinding(Gap.SUM_MISMATCH, project.uid, "total", difference=stated - total, computed=total)
     for year, amount in money.items():
         if amount and year not in content.frame.years:
-            yield Finding(Gap.YEAR_OUTSIDE, project.uid, f"money.{year}")
+            yield ContentFinding(Gap.YEAR_OUTSIDE, project.uid, f"money.{year}")
 
 
-def _above(item: Item[Body], trees: Trees) -> Iterator[Finding]:
+def _check_alignments(item: Item[Body], trees: Trees) -> Iterator[ContentFinding]:
     """Yield the findings about links to higher-level plans. Only applicable trees require a link."""
     for alignment in item.body.alignments:
         node = trees.nodes.get((alignment.tree, alignment.node))
         if node is not None and (node.dropped or node.is_reused(alignment.name)):
-            yield Finding(
+            yield ContentFinding(
                 Gap.NODE_DROPPED, item.uid, "alignments", f"{alignment.node} {node.linked_name(alignment.name)}"
             )
         elif alignment.tree in trees.versions and (node is None or not node.selectable):
-            yield Finding(Gap.NODE_UNKNOWN, item.uid, "alignments", alignment.node)
+            yield ContentFinding(Gap.NODE_UNKNOWN, item.uid, "alignments", alignment.node)
     if isinstance(item.body, Issue) and (linked_trees := {alignment.tree for alignment in item.body.alignments}):
         for gap, national in ((Gap.ISSUE_NOT_REGIONAL, False), (Gap.ISSUE_NOT_NATIONAL, True)):
             if (applicable_trees := trees.of_level(national=national)) and linked_trees.isdisjoint(applicable_trees):
-                yield Finding(gap, item.uid, "alignments")
+                yield ContentFinding(gap, item.uid, "alignments")
 
 
-def _doubles(content: Content, among: Collection[str] | None) -> Iterator[Finding]:
+def _check_duplicates(content: Content, among: Collection[str] | None) -> Iterator[ContentFinding]:
     paired = set()
-    for pair in pairs_in(content, among):
+    for pair in find_similar_pairs(content, among):
         paired.add(pair.again.uid)
         code = Gap.DUPLICATE if pair.likely is Likeness.SAME else Gap.ALIKE
-        yield Finding(code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely)
-    for duplicate, first in like_taken(content, among):
+        yield ContentFinding(
+            code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely
+        )
+    for duplicate, first in find_similar_offered_projects(content, among):
         if duplicate.uid not in paired:
-            yield Finding(Gap.ALIKE, duplicate.uid, "name", first.body.name, other=first.uid)
+            yield ContentFinding(Gap.ALIKE, duplicate.uid, "name", first.body.name, other=first.uid)
 
 
-def _answered(content: Content, finding: Finding) -> Finding:
+def _with_answer(content: Content, finding: ContentFinding) -> ContentFinding:
     """Return a finding with its latest answer. For a pair, either project may hold the answer."""
     stored_answers = content.items[finding.uid].body.answers
     if finding.other is None:
@@ -374,7 +384,7 @@ def misplaced_guidelines(content: Content, project: Item[Body]) -> list[str]:
     ]
 
 
-def _links(content: Content, item: Item[Body], kind: Kind) -> bool:
+def _has_link_to(content: Content, item: Item[Body], kind: Kind) -> bool:
     return any(link.kind is kind and link.uid in content.items for link in item.body.links)
 
 

@@ -6,34 +6,36 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
 from workflows.core.richtext.blocks import Live
-from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.live.building import UNAVAILABLE, period_text
-from workflows.plans.content.live.datasets import Cited, cited_measures
+from workflows.plans.content.live.datasets import CitedMeasure, cited_measures
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, has_lost_issue
 from workflows.plans.content.live.resolving import measure_of, released_result
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content
 
 
-def live_findings(session: Session, content: Content, *, sealed: bool = False) -> list[Finding]:
+def live_findings(session: Session, content: Content, *, sealed: bool = False) -> list[ContentFinding]:
     """Return one finding for each chapter and measure. A sealed edition has only those that its writers explained."""
     chapters = content.every(Section)
     if sealed:
         answers = (
             (item.uid, answer) for item in chapters for answer in item.body.answers if answer.code == Gap.LIVE_BEHIND
         )
-        return [Finding(Gap.LIVE_BEHIND, uid, answer.field, answer.about) for uid, answer in answers]
+        return [ContentFinding(Gap.LIVE_BEHIND, uid, answer.field, answer.about) for uid, answer in answers]
     queries = [(item.uid, block.live) for item in chapters for block in item.body.blocks if block.live]
     cited = cited_measures(session, content.frame.unit, {measure_of(live) for _uid, live in queries})
     findings = []
     for uid, live in queries:
         cited_measure = cited.get(measure_of(live))
         if gap := live_gap(session, content, live, cited_measure):
-            findings.append(Finding(gap, uid, "blocks", _about(gap, cited_measure) if cited_measure else ""))
+            findings.append(
+                ContentFinding(gap, uid, "blocks", _describe_measure(gap, cited_measure) if cited_measure else "")
+            )
     return list(dict.fromkeys(findings))
 
 
-def live_gap(session: Session, content: Content, live: Live, cited: Cited | None) -> Gap | None:
+def live_gap(session: Session, content: Content, live: Live, cited: CitedMeasure | None) -> Gap | None:
     """Return the kind of finding for one live query, or None if the query has no problem."""
     if live.query in PLAN_QUERIES:
         return Gap.LIVE_BROKEN if has_lost_issue(content, live) else None
@@ -44,7 +46,7 @@ def live_gap(session: Session, content: Content, live: Live, cited: Cited | None
     return None if cited.is_current else Gap.LIVE_BEHIND
 
 
-def _about(gap: Gap, cited: Cited) -> str:
+def _describe_measure(gap: Gap, cited: CitedMeasure) -> str:
     """Name the measure. The time of its last change makes a dismissed finding return after the next change."""
     if gap is not Gap.LIVE_BEHIND or cited.release is None:
         return cited.measure.name

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.checks.finding_types import OF_CITATIONS, OF_THE_PLAN, Finding, Gap
+from workflows.plans.content.checks.finding_types import CITATION_GAPS, PLAN_LEVEL_GAPS, ContentFinding, Gap
 
-_ON_THE_PROMISE: Final = frozenset({*OF_THE_PLAN, *OF_CITATIONS, Gap.TARGET_GOES_BACK, Gap.TARGET_SURPASSED})
+_GAPS_AFFECTING_TARGETS: Final = frozenset(
+    {*PLAN_LEVEL_GAPS, *CITATION_GAPS, Gap.TARGET_GOES_BACK, Gap.TARGET_SURPASSED}
+)
 
 
-def concerns_signer(finding: Finding) -> bool:
+def concerns_signer(finding: ContentFinding) -> bool:
     """Return whether a finding puts the plan's money or targets in doubt. Similar names alone do not."""
     is_about_money = finding.bears_on_total or finding.field.startswith("money")
-    return finding.code in _ON_THE_PROMISE or (is_about_money and finding.code is not Gap.ALIKE)
+    return finding.code in _GAPS_AFFECTING_TARGETS or (is_about_money and finding.code is not Gap.ALIKE)

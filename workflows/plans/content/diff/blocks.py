@@ -9,29 +9,29 @@ from itertools import zip_longest
 from typing import NamedTuple
 
 from workflows.core.richtext.blocks import TEXT_KINDS, Block, Cell, Image, Table
-from workflows.core.richtext.grid import grid, placed
+from workflows.core.richtext.grid import grid, iter_placed_cells
 from workflows.core.richtext.walk import cell_text, run_text
 from workflows.plans.content.diff.block_text import row_text, table_in
 
 _Pair = tuple[int | None, int | None]
 
 
-class Axis(NamedTuple):
+class TableAxis(NamedTuple):
     """A row or column, with its number (from 1) and the text that identifies it to a reader."""
 
     number: int
     name: str
 
 
-class Difference(NamedTuple):
+class BlockDifference(NamedTuple):
     """One difference in a block, row or cell."""
 
     aspect: str  # text, caption, source, footnote, link, alt, image, view or span
     old: str
     new: str
     images: tuple[Sequence[Image], Sequence[Image]] = ((), ())
-    row: Axis | None = None
-    column: Axis | None = None
+    row: TableAxis | None = None
+    column: TableAxis | None = None
 
 
 class BlockChange(NamedTuple):
@@ -40,7 +40,7 @@ class BlockChange(NamedTuple):
     block: Block
     position: int
     is_removed: bool
-    differences: Sequence[Difference]
+    differences: Sequence[BlockDifference]
 
 
 class TableIndex:
@@ -48,13 +48,15 @@ class TableIndex:
 
     def __init__(self, table: Table | None) -> None:
         self.table = table = table or Table(columns=(), rows=())
-        self.cells = {(placement.row, placement.column): placement.cell for placement in placed(table)}
+        self.cells = {(placement.row, placement.column): placement.cell for placement in iter_placed_cells(table)}
         cell_texts = {position: " ".join(cell_text(cell).split()) for position, cell in self.cells.items()}
         self._texts = [tuple(cell_texts[placement.row, placement.column] for placement in row) for row in grid(table)]
         names = (next((text for text in row if any(map(str.isalpha, text))), row[0]) for row in self._texts)
-        self.rows = [Axis(number, name) for number, name in enumerate(names, 1)]
+        self.rows = [TableAxis(number, name) for number, name in enumerate(names, 1)]
         self.columns = [
-            Axis(index + 1, " ".join(dict.fromkeys(row[index] for row in self._texts[: table.header_rows])).strip())
+            TableAxis(
+                index + 1, " ".join(dict.fromkeys(row[index] for row in self._texts[: table.header_rows])).strip()
+            )
             for index in range(len(table.columns))
         ]
 
@@ -76,12 +78,15 @@ class TableIndex:
 
 def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockChange]:
     """Yield the blocks that differ, in reading order."""
-    for old_index, new_index in _paired(old, new):
+    for old_index, new_index in _pair_blocks(old, new):
         old_block = Block() if old_index is None else old[old_index]
         new_block = Block() if new_index is None else new[new_index]
         if old_block == new_block:
             continue
-        differences = [*_differences([old_block], [new_block]), *_in_tables(table_in(old_block), table_in(new_block))]
+        differences = [
+            *_block_differences([old_block], [new_block]),
+            *_table_differences(table_in(old_block), table_in(new_block)),
+        ]
         if not differences:
             continue
         if new_index is None:
@@ -90,9 +95,9 @@ def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockC
             yield BlockChange(new_block, new_index + 1, is_removed=False, differences=differences)
 
 
-def _paired(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_Pair]:
+def _pair_blocks(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_Pair]:
     """Pair blocks by id, else by text, else by order. A table or figure is recognised wherever it has moved."""
-    figures = _matched([_figure_keys(block) for block in old], [_figure_keys(block) for block in new])
+    figures = _match_by_keys([_figure_keys(block) for block in old], [_figure_keys(block) for block in new])
     moved = {
         new_index: old_index for old_index, new_index in figures if old_index is not None and new_index is not None
     }
@@ -122,7 +127,7 @@ def _figure_keys(block: Block) -> Sequence[Hashable]:
     return (block.kind, block.id), block.image and block.image.sha256, block.caption and (block.kind, block.caption)
 
 
-def _matched(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]]) -> list[_Pair]:
+def _match_by_keys(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]]) -> list[_Pair]:
     """Pair items by their first key, the rest by their second, and so on. An empty key matches nothing."""
     matches: dict[int, int] = {}
     unmatched = dict.fromkeys(range(len(old)))
@@ -140,53 +145,55 @@ def _matched(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]
     ]
 
 
-def _in_tables(old: Table | None, new: Table | None) -> Iterator[Difference]:
+def _table_differences(old: Table | None, new: Table | None) -> Iterator[BlockDifference]:
     if old == new:
         return
     old_table = TableIndex(old)
     new_table = TableIndex(new)
-    columns = _matched(old_table.column_keys(), new_table.column_keys())
-    for old_row, new_row in _matched(old_table.row_keys(), new_table.row_keys()):
+    columns = _match_by_keys(old_table.column_keys(), new_table.column_keys())
+    for old_row, new_row in _match_by_keys(old_table.row_keys(), new_table.row_keys()):
         row = old_table.rows[old_row or 0] if new_row is None else new_table.rows[new_row]
         if old_row is None or new_row is None:
             old_cells = () if old_row is None else old_table.table.rows[old_row].cells
             new_cells = () if new_row is None else new_table.table.rows[new_row].cells
-            yield from (difference._replace(row=row) for difference in _in_rows(old_cells, new_cells))
+            yield from (difference._replace(row=row) for difference in _row_differences(old_cells, new_cells))
             continue
         for old_column, new_column in columns:
             column = old_table.columns[old_column or 0] if new_column is None else new_table.columns[new_column]
             before = None if old_column is None else old_table.cells.get((old_row, old_column))
             after = None if new_column is None else new_table.cells.get((new_row, new_column))
             if before != after:
-                yield from (difference._replace(row=row, column=column) for difference in _in_cells(before, after))
+                yield from (
+                    difference._replace(row=row, column=column) for difference in _cell_differences(before, after)
+                )
 
 
-def _in_rows(old: Sequence[Cell], new: Sequence[Cell]) -> Iterator[Difference]:
+def _row_differences(old: Sequence[Cell], new: Sequence[Cell]) -> Iterator[BlockDifference]:
     old_blocks = [block for cell in old for block in cell.blocks]
     new_blocks = [block for cell in new for block in cell.blocks]
-    for difference in _differences(old_blocks, new_blocks):
+    for difference in _block_differences(old_blocks, new_blocks):
         if difference.aspect == "text":
             yield difference._replace(old=row_text(old), new=row_text(new))
         else:
             yield difference
 
 
-def _in_cells(old: Cell | None, new: Cell | None) -> Iterator[Difference]:
-    yield from _differences(old.blocks if old else (), new.blocks if new else ())
+def _cell_differences(old: Cell | None, new: Cell | None) -> Iterator[BlockDifference]:
+    yield from _block_differences(old.blocks if old else (), new.blocks if new else ())
     if old and new and (old.rowspan, old.colspan) != (new.rowspan, new.colspan):
-        yield Difference("span", f"{old.rowspan} × {old.colspan}", f"{new.rowspan} × {new.colspan}")
+        yield BlockDifference("span", f"{old.rowspan} × {old.colspan}", f"{new.rowspan} × {new.colspan}")
 
 
-def _differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[Difference]:
+def _block_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockDifference]:
     old_aspects = _aspects(old)
     new_aspects = _aspects(new)
     old_images, new_images = ([block.image for block in side if block.image] for side in (old, new))
     before_view, after_view = ("".join(block.live.view for block in side if block.live) for side in (old, new))
     if before_view and after_view and before_view != after_view:
-        yield Difference("view", before_view, after_view)
+        yield BlockDifference("view", before_view, after_view)
     for aspect, text in new_aspects.items():
         if text != old_aspects[aspect]:
-            yield Difference(
+            yield BlockDifference(
                 aspect, old_aspects[aspect], text, (old_images, new_images) if aspect == "image" else ((), ())
             )
 

@@ -7,53 +7,53 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 
-from workflows.plans.content.new_plan.copying import moved
+from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Item, Node
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.objects.tree import Content, ContentNode, Item
+from workflows.plans.content.storage.working_copy import ChangeAction
 
-_Whole = list[tuple[str | None, Body]]
+_Snapshot = list[tuple[str | None, Body]]
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class ObjectChange:
     """A change to one object. Changes to a project's parts are reported on the project."""
 
-    act: Act  # MOVED only if the object is otherwise unchanged
+    act: ChangeAction  # MOVED only if the object is otherwise unchanged
     item: Item[Body]
     satang: int  # the increase in a project's budget
     is_moved: bool = False
 
 
-def changes_between(old: Content, new: Content) -> list[Change]:
+def changes_between(old: Content, new: Content) -> list[ObjectChange]:
     """Return the changes, the largest budget change first.
 
     Answers to findings, and years that shifted with the plan's period, do not count as changes.
     """
-    before = _wholes(old)
-    after = _wholes(new)
+    before = _snapshots_by_uid(old)
+    after = _snapshots_by_uid(new)
     year_shift = years_later(old, new)
     moved_uids = moved_between(old.items.values(), new.items.values())
-    changes: list[Change] = []
+    changes: list[ObjectChange] = []
     for uid in {**after, **before}:
         is_moved = uid in moved_uids
-        if action := _act(before.get(uid), after.get(uid), year_shift, is_moved=is_moved):
+        if action := _classify_change(before.get(uid), after.get(uid), year_shift, is_moved=is_moved):
             content = new if uid in after else old
-            increase = _of_project(new, uid) - _of_project(old, uid)
-            changes.append(Change(action, content.items[uid], increase, is_moved=is_moved))
+            increase = _project_budget(new, uid) - _project_budget(old, uid)
+            changes.append(ObjectChange(action, content.items[uid], increase, is_moved=is_moved))
     return sorted(changes, key=lambda change: -abs(change.satang))
 
 
-def done_to(old: Content, new: Content, uid: str) -> Act | None:
+def find_action_on(old: Content, new: Content, uid: str) -> ChangeAction | None:
     """Return how an object and its descendants changed, or None if they did not."""
-    before, after = (_whole(content.within(uid)) if uid in content.items else None for content in (old, new))
+    before, after = (_take_snapshot(content.within(uid)) if uid in content.items else None for content in (old, new))
     siblings = (
         content.parts(content.items[uid].parent, Body) if uid in content.items else () for content in (old, new)
     )
-    return _act(before, after, years_later(old, new), is_moved=uid in moved_between(*siblings))
+    return _classify_change(before, after, years_later(old, new), is_moved=uid in moved_between(*siblings))
 
 
-def moved_between(old: Iterable[Node], new: Iterable[Node]) -> set[str]:
+def moved_between(old: Iterable[ContentNode], new: Iterable[ContentNode]) -> set[str]:
     """Return the IDs of objects that changed parent or order. Shifting to make room is not a move."""
     old_parents, new_parents = ({node.uid: node.parent for node in side} for side in (old, new))
     old_order = [(uid, parent) for uid, parent in old_parents.items() if uid in new_parents]
@@ -78,37 +78,39 @@ def years_later(old: Content, new: Content) -> int:
     return new.frame.first_year - old.frame.first_year
 
 
-def asked_for(content: Content, uid: str) -> int | None:
+def requested_satang(content: Content, uid: str) -> int | None:
     """Return the satang that a set, project or activity requests, or None for other or missing objects."""
     has_money = uid in content.items and isinstance(content.items[uid].body, ProjectSet | Project | Activity)
     return sum(content.money(uid).values()) if has_money else None
 
 
-def has_other_years(old: Content, new: Content, uid: str) -> bool:
+def has_changed_yearly_amounts(old: Content, new: Content, uid: str) -> bool:
     """Return whether an object's yearly amounts differ, other than by shifting with the plan's period."""
-    if asked_for(new, uid) is None:
+    if requested_satang(new, uid) is None:
         return False
     before, after = ({year: satang for year, satang in content.money(uid).items() if satang} for content in (old, new))
     return after not in (before, {year + years_later(old, new): satang for year, satang in before.items()})
 
 
-def _act(before: _Whole | None, after: _Whole | None, year_shift: int, *, is_moved: bool) -> Act | None:
+def _classify_change(
+    before: _Snapshot | None, after: _Snapshot | None, year_shift: int, *, is_moved: bool
+) -> ChangeAction | None:
     if before == after or (
-        year_shift and before and [(parent, moved(body, year_shift)) for parent, body in before] == after
+        year_shift and before and [(parent, shift_years(body, year_shift)) for parent, body in before] == after
     ):
-        return Act.MOVED if is_moved else None
+        return ChangeAction.MOVED if is_moved else None
     if before is None:
-        return Act.ADDED
-    return Act.REMOVED if after is None else Act.CHANGED
+        return ChangeAction.ADDED
+    return ChangeAction.REMOVED if after is None else ChangeAction.CHANGED
 
 
-def _wholes(content: Content) -> dict[str, _Whole]:
+def _snapshots_by_uid(content: Content) -> dict[str, _Snapshot]:
     projects = {project.uid: content.within(project.uid) for project in content.every(Project)}
     parts = {part.uid for subtree in projects.values() for part in subtree[1:]}
-    return {uid: _whole(projects.get(uid, [item])) for uid, item in content.items.items() if uid not in parts}
+    return {uid: _take_snapshot(projects.get(uid, [item])) for uid, item in content.items.items() if uid not in parts}
 
 
-def _whole(items: Sequence[Item[Body]]) -> _Whole:
+def _take_snapshot(items: Sequence[Item[Body]]) -> _Snapshot:
     """Return the fields of an object and its parts, without answers, and the parent of each part."""
     root = items[0]
     return [
@@ -117,6 +119,6 @@ def _whole(items: Sequence[Item[Body]]) -> _Whole:
     ]
 
 
-def _of_project(content: Content, uid: str) -> int:
+def _project_budget(content: Content, uid: str) -> int:
     is_project = uid in content.items and isinstance(content.items[uid].body, Project)
     return sum(content.money(uid).values()) if is_project else 0

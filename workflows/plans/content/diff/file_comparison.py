@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from workflows.plans.content.diff.comparison import Change, changes_between, moved_between
+from workflows.plans.content.diff.comparison import ObjectChange, changes_between, moved_between
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body
-from workflows.plans.content.objects.rows import Cut, cut_up, item_in
+from workflows.plans.content.objects.rows import RawEntry, item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import asked_in, may_have_unread
+from workflows.plans.content.projects.budget_totals import may_have_unread, requested_in_entries
 
 _EMPTY: Final = {str(kind): body() for kind, body in BODIES.items()}
 
 
-class Compared(NamedTuple):
+class ContentComparison(NamedTuple):
     """The changes between two versions of a plan's content.
 
     In `old` and `new`, objects that the changes do not involve are missing or are empty placeholders.
@@ -23,7 +23,7 @@ class Compared(NamedTuple):
 
     old: Content
     new: Content
-    changes: Sequence[Change]
+    changes: Sequence[ObjectChange]
     years: tuple[Mapping[int, int], Mapping[int, int]]  # satang of the whole plan, before and after
 
     @property
@@ -37,28 +37,31 @@ class Compared(NamedTuple):
         return sum(self.years[1].values())
 
 
-def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Compared:
+def compare_content_files(old: bytes, new: bytes, *, known: Content | None = None) -> ContentComparison:
     """Compare two canonical files. `known` is the new file's content, if the caller has parsed it."""
-    old_frame, old_segments = cut_up(old)
-    new_frame, new_segments = cut_up(new)
+    old_frame, old_segments = split_entries(old)
+    new_frame, new_segments = split_entries(new)
     identical = {uid for uid, segment in new_segments.items() if old_segments.get(uid) == segment}
     with_unreadable_amounts = {
         uid for uid in identical if new_segments[uid].kind != Kind.SECTION and may_have_unread(new_segments[uid].rest)
     }
     moved_uids = moved_between(old_segments.values(), new_segments.values())
     # Objects with unreadable amounts are parsed too, so that both sides can count the amounts missing from their sums.
-    to_parse = _concerned(old_segments, new_segments, identical - with_unreadable_amounts - moved_uids)
+    to_parse = _affected_uids(old_segments, new_segments, identical - with_unreadable_amounts - moved_uids)
     new_items = {
-        uid: known.items[uid] if known else item_in(new_segments[uid].entry()) for uid in to_parse & new_segments.keys()
+        uid: known.items[uid] if known else item_from_entry(new_segments[uid].entry())
+        for uid in to_parse & new_segments.keys()
     }
-    old_items = {uid: item_in(old_segments[uid].entry()) for uid in (to_parse & old_segments.keys()) - identical}
+    old_items = {
+        uid: item_from_entry(old_segments[uid].entry()) for uid in (to_parse & old_segments.keys()) - identical
+    }
     linked = {link.uid for item in (*new_items.values(), *old_items.values()) for link in item.body.links}
     linked |= {segments[uid].parent for uid in moved_uids for segments in (old_segments, new_segments)}
-    new_items |= {uid: item_in(new_segments[uid].entry()) for uid in identical - to_parse if uid in linked}
+    new_items |= {uid: item_from_entry(new_segments[uid].entry()) for uid in identical - to_parse if uid in linked}
     parent_uids = {segment.parent for segment in new_segments.values()}
     unparsed = [new_segments[uid] for uid in identical - new_items.keys()]
     new_items |= {
-        segment.uid: _placed(segment)
+        segment.uid: _placeholder(segment)
         for segment in unparsed
         if segment.kind != Kind.ACTIVITY or segment.uid in parent_uids
     }
@@ -66,34 +69,34 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
         Content(old_frame, filter(None, map((new_items | old_items).get, old_segments))),
         Content(new_frame, filter(None, map(new_items.get, new_segments))),
     )
-    unparsed_budget = asked_in(segment.entry() for segment in unparsed if segment.kind == Kind.ACTIVITY)
+    unparsed_budget = requested_in_entries(segment.entry() for segment in unparsed if segment.kind == Kind.ACTIVITY)
     before, after = (unparsed_budget.copy() for _side in sides)
     for years, side in zip((before, after), sides, strict=True):
         for activity in side.every(Activity):
             years.update(side.money(activity.uid))
-    return Compared(*sides, changes_between(*sides), (before, after))
+    return ContentComparison(*sides, changes_between(*sides), (before, after))
 
 
-def one_of_both(old: bytes, new: bytes, uid: str) -> tuple[Content, Content]:
+def read_object_versions(old: bytes, new: bytes, uid: str) -> tuple[Content, Content]:
     """Read one object from two canonical files, with its ancestors, descendants and linked objects."""
-    return _around(old, uid), _around(new, uid)
+    return _read_with_context(old, uid), _read_with_context(new, uid)
 
 
-def _around(file: bytes, uid: str) -> Content:
-    frame, segments = cut_up(file)
+def _read_with_context(file: bytes, uid: str) -> Content:
+    frame, segments = split_entries(file)
     subtree = [segments[uid], *walk(by_parent(segments.values()), uid)] if uid in segments else []
-    items = {part.uid: item_in(part.entry()) for part in subtree}
+    items = {part.uid: item_from_entry(part.entry()) for part in subtree}
     pending_uids = [link.uid for item in items.values() for link in item.body.links] + [
         root.parent for root in subtree[:1]
     ]
     while pending_uids:
         if (segment := segments.get(pending_uids.pop() or "")) is not None and segment.uid not in items:
-            items[segment.uid] = item_in(segment.entry())
+            items[segment.uid] = item_from_entry(segment.entry())
             pending_uids.append(segment.parent)
     return Content(frame, filter(None, map(items.get, segments)))
 
 
-def _concerned(old: Mapping[str, Cut], new: Mapping[str, Cut], same: Collection[str]) -> set[str]:
+def _affected_uids(old: Mapping[str, RawEntry], new: Mapping[str, RawEntry], same: Collection[str]) -> set[str]:
     """Return the IDs of changed objects, of the projects that contain them, and of all their descendants."""
     before = by_parent(old.values())
     after = by_parent(new.values())
@@ -105,12 +108,12 @@ def _concerned(old: Mapping[str, Cut], new: Mapping[str, Cut], same: Collection[
     return roots | {descendant.uid for uid in roots for parts in (before, after) for descendant in walk(parts, uid)}
 
 
-def _project_of(segments: Mapping[str, Cut], uid: str) -> str | None:
+def _project_of(segments: Mapping[str, RawEntry], uid: str) -> str | None:
     segment = segments.get(uid)
     while segment is not None and segment.kind != Kind.PROJECT:
         segment = segments.get(segment.parent or "")
     return segment.uid if segment else None
 
 
-def _placed(segment: Cut) -> Item[Body]:
+def _placeholder(segment: RawEntry) -> Item[Body]:
     return Item(uid=segment.uid, parent=segment.parent, body=_EMPTY[segment.kind])

@@ -10,23 +10,23 @@ from sqlalchemy.orm import Session
 
 from engine import fold
 from workflows.core.richtext.walk import cell_text
-from workflows.organization.bodies import Body as DecidingBody
-from workflows.organization.bodies import Outcome
-from workflows.plans.content.diff.comparison import Change, years_later
-from workflows.plans.content.diff.file_comparison import Compared
-from workflows.plans.content.new_plan.copying import moved
+from workflows.organization.bodies import DecisionBody as DecidingBody
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.content.diff.comparison import ObjectChange, years_later
+from workflows.plans.content.diff.file_comparison import ContentComparison
+from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, YearValue
 from workflows.plans.content.storage.sealing import file_of
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.editions.lifecycle import find_edition, get_edition
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import Document, Edition
 from workflows.plans.records import EDITIONS, consultations, standing_decisions
-from workflows.plans.states import CONSENTING, EditionState, Subject
+from workflows.plans.states import CONSENTING, DecisionSubject, EditionState
 
-MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
+PLAN_INDICATOR_PARENTS: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """The parents of plan-level indicators. Other indicators are background data or belong to a project."""
 
 
@@ -43,7 +43,7 @@ class Thresholds:
 
 
 @dataclass(frozen=True, slots=True)
-class Share:
+class ChangedShare:
     """The changed part of an earlier total (`of`), with the threshold in per cent."""
 
     changed: int
@@ -60,9 +60,9 @@ class Share:
 class Substance:
     """The evidence for a substantive change."""
 
-    changes: Sequence[Change]  # of the kinds that count
-    money: Share  # the larger of the satang gained and lost by projects
-    projects: Share  # projects that were added or removed
+    changes: Sequence[ObjectChange]  # of the kinds that count
+    money: ChangedShare  # the larger of the satang gained and lost by projects
+    projects: ChangedShare  # projects that were added or removed
     gained: int  # satang added by new projects and by budget increases
     lost: int
 
@@ -73,33 +73,37 @@ class Substance:
 
 
 @dataclass(frozen=True, slots=True)
-class Baseline:
+class BaselineEdition:
     """An edition against which a change of substance is judged."""
 
     edition: Edition
     is_approved: bool = False  # It counts because the unit's committee approved it.
 
 
-def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
+def substance_of(compared: ContentComparison, thresholds: Thresholds) -> Substance:
     """Assess changes against the thresholds, ignoring results, sources, links, spacing and order."""
     changes = compared.changes
     gained = sum(max(change.satang, 0) for change in changes)
     lost = sum(max(-change.satang, 0) for change in changes)
     added_or_removed = [
-        change for change in changes if isinstance(change.item.body, Project) and change.act in {Act.ADDED, Act.REMOVED}
+        change
+        for change in changes
+        if isinstance(change.item.body, Project) and change.act in {ChangeAction.ADDED, ChangeAction.REMOVED}
     ]
     return Substance(
         changes=[
-            change for change in changes if change.item.body.kind in thresholds.kinds and _counts(compared, change)
+            change
+            for change in changes
+            if change.item.body.kind in thresholds.kinds and _is_substantive(compared, change)
         ],
-        money=Share(max(gained, lost), compared.before, thresholds.money),
-        projects=Share(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
+        money=ChangedShare(max(gained, lost), compared.before, thresholds.money),
+        projects=ChangedShare(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
         gained=gained,
         lost=lost,
     )
 
 
-def has_changed_tables(compared: Compared) -> bool:
+def has_changed_tables(compared: ContentComparison) -> bool:
     """Return whether the text of a table in a chapter differs. No total or threshold counts its amounts."""
     uids = (change.item.uid for change in compared.changes if isinstance(change.item.body, Section))
     return any(_table_rows(compared.old, uid) != _table_rows(compared.new, uid) for uid in uids)
@@ -113,19 +117,19 @@ def _table_rows(content: Content, uid: str) -> list[list[str]]:
     return [[*map(cell_text, row.cells)] for table in tables for row in table.rows]
 
 
-def consulted_on(session: Session, document: Document) -> list[int]:
+def consulted_edition_numbers(session: Session, document: Document) -> list[int]:
     """Return the numbers of the editions on which a meeting was held, round by round."""
     held_rounds = (round_ for round_ in consultations(session, document.id) if round_.held_on is not None)
     return [round_.edition_number for round_ in held_rounds if round_.edition_number]
 
 
-def heard_last(session: Session, document: Document, number: int) -> Edition | None:
+def find_reference_edition(session: Session, document: Document, number: int) -> Edition | None:
     """Return the edition against which the substance of another is judged, so that small changes add up.
 
     This is the last edition that was consulted on, without later amendments. Failing that, it is the plan in force, or
     else the first edition that was submitted.
     """
-    if consulted_numbers := consulted_on(session, document):
+    if consulted_numbers := consulted_edition_numbers(session, document):
         return find_edition(session, document, consulted_numbers[-1])
     if (in_force := edition_in_force(session, document)) is not None and file_of(session, in_force) is not None:
         return in_force
@@ -138,52 +142,55 @@ def approved_by_committee(session: Session, document: Document) -> int | None:
     approvals = [
         decision
         for decision in standing_decisions(session, document.id)
-        if decision.subject == Subject.PLAN
+        if decision.subject == DecisionSubject.PLAN
         and decision.body in (DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)
-        and decision.outcome in CONSENTING - {Outcome.SKIPPED}
+        and decision.outcome in CONSENTING - {DecisionOutcome.SKIPPED}
     ]
     last = max(approvals, key=lambda decision: decision.corrects or decision.id, default=None)
     return last.edition_number if last else None
 
 
-def baselines_of(session: Session, document: Document, edition: Edition) -> list[Baseline]:
+def baselines_of(session: Session, document: Document, edition: Edition) -> list[BaselineEdition]:
     """Return the editions against which a change of substance is judged.
 
     The committee's edition counts too, unless a later one was consulted on. A draft that undoes what the committee
     approved can be identical to the consulted edition.
     """
-    reference = heard_last(session, document, edition.number)
+    reference = find_reference_edition(session, document, edition.number)
     number = approved_by_committee(session, document)
-    baselines = [Baseline(reference)] if reference else []
-    if number and number != edition.number and number > max(consulted_on(session, document), default=0):
+    baselines = [BaselineEdition(reference)] if reference else []
+    if number and number != edition.number and number > max(consulted_edition_numbers(session, document), default=0):
         approved = get_edition(session, document, number)
         if approved is not reference:
-            baselines.append(Baseline(approved, is_approved=True))
+            baselines.append(BaselineEdition(approved, is_approved=True))
     return [baseline for baseline in baselines if baseline.edition.id != edition.id]
 
 
-def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
+def is_plan_level(content: Content, item: Item[Body]) -> bool:
     """Return whether an object is a plan-level indicator, or is not an indicator at all."""
     if not isinstance(item.body, Indicator):
         return True
     parent = content.above(item)
-    return parent is not None and parent.body.kind in MEASURED
+    return parent is not None and parent.body.kind in PLAN_INDICATOR_PARENTS
 
 
-def _counts(compared: Compared, change: Change) -> bool:
+def _is_substantive(compared: ContentComparison, change: ObjectChange) -> bool:
     old = compared.old
     new = compared.new
     uid = change.item.uid
     before, after = (
-        content.items[uid].body if uid in content.items and is_of_the_plan(content, content.items[uid]) else None
+        content.items[uid].body if uid in content.items and is_plan_level(content, content.items[uid]) else None
         for content in (old, new)
     )
     if before is None or after is None:
         return before is not after
-    return _gist(after) not in (_gist(before), _gist(moved(before, years_later(old, new))))
+    return _substantive_fields(after) not in (
+        _substantive_fields(before),
+        _substantive_fields(shift_years(before, years_later(old, new))),
+    )
 
 
-def _gist(body: Body) -> Body:
+def _substantive_fields(body: Body) -> Body:
     """Return an object's fields without those whose change is never substantive."""
     if isinstance(body, Indicator):
         targets = tuple(

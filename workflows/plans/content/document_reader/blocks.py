@@ -8,7 +8,7 @@ from dataclasses import replace
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.imports.readers.formats.docx.body import is_too_large
 from workflows.imports.readers.formats.docx.grid import as_paragraphs
-from workflows.imports.readers.formats.docx.list_items import counted
+from workflows.imports.readers.formats.docx.list_items import with_automatic_numbering
 from workflows.imports.readers.formats.docx.passages import Passage
 from workflows.plans.content.document_reader.captions import with_captions
 
@@ -20,15 +20,15 @@ def chapter_blocks(passages: Sequence[Passage], *, top_level: int = 0, paragraph
     """
     top_level = top_level or min((passage.level for passage in passages if passage.level), default=1)
     blocks: list[Block] = []
-    for block in counted([labelled for passage in passages for labelled in passage.blocks()]):
+    for block in with_automatic_numbering([labelled for passage in passages for labelled in passage.blocks()]):
         if block.kind is BlockKind.HEADING:
             blocks.append(replace(block, level=max(0, block.level + 1 - top_level)))
         else:
             blocks += as_paragraphs(block) if is_too_large(block) else [block]
-    return with_captions(_without_idle_breaks(blocks), paragraphs)
+    return with_captions(_without_redundant_breaks(blocks), paragraphs)
 
 
-def _without_idle_breaks(blocks: Iterable[Block]) -> Iterator[Block]:
+def _without_redundant_breaks(blocks: Iterable[Block]) -> Iterator[Block]:
     """Drop section breaks that change no block's page orientation.
 
     A chapter begins in portrait, and its end also ends a landscape section.

@@ -24,7 +24,7 @@ CAPTION: Final = re.compile(
 )
 _SOURCE: Final = re.compile(r"(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล|ข้อมูล)?|แหล่งข้อมูล|source)(?: ?: ?| )(?=[^\s:])", re.IGNORECASE)
 _UNIT: Final = re.compile(r"\(?หน่วย(?: ?:| ).{1,40}")
-_LONGEST: Final = 300
+_MAX_CAPTION_LENGTH: Final = 300
 
 
 def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> list[Block]:
@@ -32,7 +32,7 @@ def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> 
 
     The provisional ID of a block with a caption is its typed label, such as "ตารางที่ 2.1".
     """
-    return _Captions(blocks, paragraphs).attach()
+    return _CaptionAttacher(blocks, paragraphs).attach()
 
 
 def is_unit_line(block: Block) -> bool:
@@ -40,29 +40,29 @@ def is_unit_line(block: Block) -> bool:
     return block.kind is BlockKind.PARAGRAPH and _UNIT.fullmatch(tidy(run_text(block))) is not None
 
 
-class _Captions:
+class _CaptionAttacher:
     """Walks through blocks, moving neighbouring captions and source lines into their table or figure."""
 
     def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
-        self._coming = deque(blocks)
+        self._remaining = deque(blocks)
         self._done = list[Block]()
         self._paragraphs = paragraphs
         self._free_from = 0  # earlier paragraphs belong to another figure
 
     def attach(self) -> list[Block]:
-        while self._coming:
-            block = self._coming.popleft()
+        while self._remaining:
+            block = self._remaining.popleft()
             if block.kind not in {BlockKind.TABLE, BlockKind.IMAGE}:
                 self._done.append(block)
                 continue
             if block.table and images([block]):
-                block = replace(block, table=map_cells(block.table, self._in_cell))
+                block = replace(block, table=map_cells(block.table, self._attach_in_cell))
             unit = [self._done.pop()] if len(self._done) > self._free_from and is_unit_line(self._done[-1]) else []
-            caption = self._above(block)
-            source = self._source()
-            caption = caption or self._below(block)
-            source = source or self._source()
-            title = " ".join(map(self._text, caption))
+            caption = self._pop_caption_above(block)
+            source = self._pop_source_line()
+            caption = caption or self._pop_caption_below(block)
+            source = source or self._pop_source_line()
+            title = " ".join(map(self._candidate_text, caption))
             match = CAPTION.match(title)
             if match:
                 title = title[match.end() :]
@@ -78,27 +78,27 @@ class _Captions:
             self._free_from = len(self._done)
         return self._done
 
-    def _in_cell(self, cell: Cell) -> Cell:
+    def _attach_in_cell(self, cell: Cell) -> Cell:
         return replace(
             cell, blocks=tuple(replace(block, id="") for block in with_captions(cell.blocks, self._paragraphs))
         )
 
-    def _text(self, block: Block) -> str:
+    def _candidate_text(self, block: Block) -> str:
         """Return a block's text if it could be a caption or source line, or else an empty string."""
         is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._paragraphs
         return tidy(flat_text(block.runs)) if is_free and block.kind is BlockKind.PARAGRAPH else ""
 
     def _is_caption(self, line: Block, figure: Block, *, is_above: bool) -> bool:
-        text = self._text(line)
+        text = self._candidate_text(line)
         match = CAPTION.match(text)
         is_styled = line.id == CAPTION_STYLE
         if not match:
             return is_styled and bool(text) and not _SOURCE.match(text)
         is_figure = not figure.table or figure.id == FROM_CHART or bool(images([figure]))
         fits = (is_above or figure.table is not None) if match["table"] else is_figure
-        return fits and (is_styled or len(text) <= _LONGEST)
+        return fits and (is_styled or len(text) <= _MAX_CAPTION_LENGTH)
 
-    def _above(self, block: Block) -> list[Block]:
+    def _pop_caption_above(self, block: Block) -> list[Block]:
         """Remove and return the caption above a block. It may have up to three lines."""
         for start in reversed(range(max(self._free_from, len(self._done) - 3), len(self._done))):
             first, *rest = lines = self._done[start:]
@@ -110,24 +110,26 @@ class _Captions:
     def _continues(self, first: Block, line: Block) -> bool:
         if is_unit_line(line):
             return True
-        text = self._text(line)
-        if not 0 < len(text) <= _LONGEST or CAPTION.match(text) or _SOURCE.match(text):
+        text = self._candidate_text(line)
+        if not 0 < len(text) <= _MAX_CAPTION_LENGTH or CAPTION.match(text) or _SOURCE.match(text):
             return False
         is_alike = first.align is line.align is Align.CENTER or all(run.bold for run in (*first.runs, *line.runs))
-        return is_alike or bool(CAPTION.fullmatch(self._text(first)))
+        return is_alike or bool(CAPTION.fullmatch(self._candidate_text(first)))
 
-    def _below(self, block: Block) -> list[Block]:
+    def _pop_caption_below(self, block: Block) -> list[Block]:
         """Remove and return the caption below a block, unless it belongs to the next table."""
-        if not self._coming or not self._is_caption(self._coming[0], block, is_above=False):
+        if not self._remaining or not self._is_caption(self._remaining[0], block, is_above=False):
             return []
-        match = CAPTION.match(self._text(self._coming[0]))
-        ahead = (self._coming[index] for index in range(1, min(3, len(self._coming))))
-        following = next((next_block for next_block in ahead if not self._continues(self._coming[0], next_block)), None)
-        return [] if match and match["table"] and following and following.table else [self._coming.popleft()]
+        match = CAPTION.match(self._candidate_text(self._remaining[0]))
+        ahead = (self._remaining[index] for index in range(1, min(3, len(self._remaining))))
+        following = next(
+            (next_block for next_block in ahead if not self._continues(self._remaining[0], next_block)), None
+        )
+        return [] if match and match["table"] and following and following.table else [self._remaining.popleft()]
 
-    def _source(self) -> list[Block]:
-        text = self._text(self._coming[0]) if self._coming else ""
-        return [self._coming.popleft()] if _SOURCE.match(text) else []
+    def _pop_source_line(self) -> list[Block]:
+        text = self._candidate_text(self._remaining[0]) if self._remaining else ""
+        return [self._remaining.popleft()] if _SOURCE.match(text) else []
 
 
 def _source_text(source: Collection[Block], caption: Collection[Block] = ()) -> str:

@@ -10,8 +10,8 @@ from typing import Final
 
 from workflows.core.richtext.blocks import Block
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.passages import Passage, Piece, Seen, Shape
-from workflows.imports.readers.formats.docx.runs import joined
+from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, RawPassage, TextFragment
+from workflows.imports.readers.formats.docx.runs import merge_pieces
 from workflows.imports.readers.formats.docx.styles import LEVELS
 from workflows.plans.content.document_reader.captions import CAPTION
 
@@ -28,16 +28,16 @@ _UNNUMBERED: Final = re.compile(
 )
 _LETTER: Final = re.compile(r"(?:\(?[ก-ฮ]\) ?|[ก-ฮ]\. )")
 _JOINING: Final = ("และ", "หรือ", "เพื่อ", " ของ", " and", " of")
-_MOST_TITLE_LINES: Final = 4
-_LONGEST: Final = 150
-_LONGEST_PLAIN: Final = 80
-_LONGEST_BY_STYLE: Final = 300
+_MAX_TITLE_LINES: Final = 4
+_MAX_HEADING_LENGTH: Final = 150
+_MAX_PLAIN_HEADING_LENGTH: Final = 80
+_MAX_STYLED_HEADING_LENGTH: Final = 300
 """A longer paragraph is assumed to use a heading style only for its appearance."""
-_MOSTLY: Final = 0.8
+_MIN_BOLD_SHARE: Final = 0.8
 
 
 @dataclass(frozen=True, slots=True)
-class _Open:
+class _HeadingNumber:
     """A heading's level and numbering. `number` is (2, 1) for "2.1", and `word` is บท for "บทที่ 2"."""
 
     level: int
@@ -55,35 +55,39 @@ def title_of(heading: str) -> str:
     return text[match.end() :] or text
 
 
-def with_headings(passages: Sequence[Seen]) -> list[Seen]:
+def with_headings(passages: Sequence[RawPassage]) -> list[RawPassage]:
     """Mark the headings among non-empty passages. Weaker clues are used only if stronger ones find none."""
     sizes: Counter[int] = Counter()
     for paragraph in passages:
         sizes[paragraph.size] += len(paragraph.passage.text)
     body_size = max(sizes, key=sizes.__getitem__, default=0)
 
-    def stands_out(paragraph: Seen) -> bool:
+    def stands_out(paragraph: RawPassage) -> bool:
         return (
             _is_bold(paragraph.passage)
             or paragraph.size > body_size > 0
-            or (paragraph.is_centred and bool(_number_of(_line(paragraph)).word))
+            or (paragraph.is_centred and bool(_parse_numbering(_line_text(paragraph)).word))
         )
 
-    has_chapters = any(_number_of(_line(paragraph)).word for paragraph in passages)
+    has_chapters = any(_parse_numbering(_line_text(paragraph)).word for paragraph in passages)
 
-    def is_short(paragraph: Seen) -> bool:
-        numbering = _number_of(_line(paragraph))
-        is_section = len(numbering.number) > 1 and (has_chapters or paragraph.passage.shape is not Shape.ITEM)
-        return len(_line(paragraph)) <= _LONGEST_PLAIN and (bool(numbering.word) or is_section)
+    def is_short(paragraph: RawPassage) -> bool:
+        numbering = _parse_numbering(_line_text(paragraph))
+        is_section = len(numbering.number) > 1 and (has_chapters or paragraph.passage.shape is not PassageKind.ITEM)
+        return len(_line_text(paragraph)) <= _MAX_PLAIN_HEADING_LENGTH and (bool(numbering.word) or is_section)
 
     for may_be_heading in (stands_out, is_short):
-        marked = list(_numbered(passages, may_be_heading))
+        marked = list(_mark_numbered_headings(passages, may_be_heading))
         if any(paragraph.passage.level for paragraph in marked):
-            return list(_with_titles(marked, stands_out))
-    return list(_with_titles(_by_size(list(_numbered(passages, stands_out)), body_size), stands_out))
+            return list(_join_title_lines(marked, stands_out))
+    return list(
+        _join_title_lines(
+            _mark_headings_by_size(list(_mark_numbered_headings(passages, stands_out)), body_size), stands_out
+        )
+    )
 
 
-def with_styled_headings(passages: Sequence[Seen]) -> list[Seen]:
+def with_styled_headings(passages: Sequence[RawPassage]) -> list[RawPassage]:
     """Return passages in which only styles make headings."""
     return [
         _as_heading(paragraph, paragraph.passage.level) if paragraph.passage.level else paragraph
@@ -91,25 +95,27 @@ def with_styled_headings(passages: Sequence[Seen]) -> list[Seen]:
     ]
 
 
-def _numbered(passages: Sequence[Seen], may_be_heading: Callable[[Seen], bool]) -> Iterator[Seen]:
-    ancestors: list[_Open] = []
+def _mark_numbered_headings(
+    passages: Sequence[RawPassage], may_be_heading: Callable[[RawPassage], bool]
+) -> Iterator[RawPassage]:
+    ancestors: list[_HeadingNumber] = []
     for paragraph in passages:
-        line = _line(paragraph)
+        line = _line_text(paragraph)
         level = paragraph.passage.level
-        numbering = _number_of(line)
-        if level and (len(line) > _LONGEST_BY_STYLE or CAPTION.match(line)):
+        numbering = _parse_numbering(line)
+        if level and (len(line) > _MAX_STYLED_HEADING_LENGTH or CAPTION.match(line)):
             yield replace(paragraph, passage=_reshaped(paragraph.passage, 0))
             continue
-        if numbering.brackets and not level and (paragraph.passage.shape is Shape.ITEM or not ancestors):
+        if numbering.brackets and not level and (paragraph.passage.shape is PassageKind.ITEM or not ancestors):
             yield paragraph
             continue
         if (
             not level
-            and len(line) <= _LONGEST
+            and len(line) <= _MAX_HEADING_LENGTH
             and (numbering.number or _UNNUMBERED.fullmatch(line))
             and may_be_heading(paragraph)
         ):
-            level = min(_level(numbering, ancestors), LEVELS) if numbering.number else 1
+            level = min(_infer_level(numbering, ancestors), LEVELS) if numbering.number else 1
         if level:
             ancestors = [
                 *(ancestor for ancestor in ancestors if ancestor.level < level),
@@ -118,7 +124,7 @@ def _numbered(passages: Sequence[Seen], may_be_heading: Callable[[Seen], bool]) 
         yield _as_heading(paragraph, level) if level else paragraph
 
 
-def _level(numbering: _Open, ancestors: Sequence[_Open]) -> int:
+def _infer_level(numbering: _HeadingNumber, ancestors: Sequence[_HeadingNumber]) -> int:
     """Return a numbered heading's level.
 
     It is a sibling of the heading whose number it follows, or else a descendant of the one whose number it extends.
@@ -154,54 +160,58 @@ def _level(numbering: _Open, ancestors: Sequence[_Open]) -> int:
     )
 
 
-def _with_titles(passages: Sequence[Seen], stands_out: Callable[[Seen], bool]) -> Iterator[Seen]:
+def _join_title_lines(passages: Sequence[RawPassage], stands_out: Callable[[RawPassage], bool]) -> Iterator[RawPassage]:
     """Join the lines of each title."""
     index = 0
     while index < len(passages):
         paragraph = last = passages[index]
         index += 1
-        next_lines = passages[index : index + _MOST_TITLE_LINES - 1] if paragraph.passage.level else ()
+        next_lines = passages[index : index + _MAX_TITLE_LINES - 1] if paragraph.passage.level else ()
         for following in next_lines:
-            line = _line(following)
+            line = _line_text(following)
             level = following.passage.level
-            is_other = _number_of(line).number or CAPTION.match(line) or level not in {0, paragraph.passage.level}
-            if is_other or len(line) > _LONGEST or not any(map(str.isalnum, line)):
+            is_other = _parse_numbering(line).number or CAPTION.match(line) or level not in {0, paragraph.passage.level}
+            if is_other or len(line) > _MAX_HEADING_LENGTH or not any(map(str.isalnum, line)):
                 break
-            if _NUMBER.fullmatch(_line(paragraph)):
+            if _NUMBER.fullmatch(_line_text(paragraph)):
                 if not (level or stands_out(following) or following.is_centred):
                     break
-            elif not _goes_on(last, following):
+            elif not _continues_title(last, following):
                 break
-            pieces = [*paragraph.passage.pieces, Piece(f" {following.passage.label} "), *following.passage.pieces]
+            pieces = [
+                *paragraph.passage.pieces,
+                TextFragment(f" {following.passage.label} "),
+                *following.passage.pieces,
+            ]
             merged = replace(
                 paragraph.passage, pieces=pieces, attached=(*paragraph.passage.attached, *following.passage.attached)
             )
             paragraph = replace(
-                paragraph, passage=_reshaped(merged, merged.level), odd=[*paragraph.odd, *following.odd]
+                paragraph, passage=_reshaped(merged, merged.level), notes=[*paragraph.notes, *following.notes]
             )
             last = following
             index = index + 1
         yield paragraph
 
 
-def _goes_on(line: Seen, following: Seen) -> bool:
+def _continues_title(line: RawPassage, following: RawPassage) -> bool:
     """Return whether a title continues on the very next line.
 
     It does if both lines are centred and look the same, or if a word such as "and" or "of" joins them.
     """
-    is_next = not (following.follows_gap or following.has_page_break or _UNNUMBERED.fullmatch(_line(following)))
+    is_next = not (following.follows_gap or following.has_page_break or _UNNUMBERED.fullmatch(_line_text(following)))
     is_alike = line.is_centred and following.is_centred and line.size == following.size
-    is_open = _line(line).endswith(_JOINING) or _line(following).startswith("และ")
+    is_open = _line_text(line).endswith(_JOINING) or _line_text(following).startswith("และ")
     return is_next and (is_alike or is_open) and bool(following.passage.level or _is_bold(following.passage))
 
 
-def _by_size(passages: Sequence[Seen], body_size: int) -> list[Seen]:
-    def is_heading(paragraph: Seen) -> bool:
-        line = _line(paragraph)
+def _mark_headings_by_size(passages: Sequence[RawPassage], body_size: int) -> list[RawPassage]:
+    def is_heading(paragraph: RawPassage) -> bool:
+        line = _line_text(paragraph)
         return (
             paragraph.size > body_size
             and _is_bold(paragraph.passage)
-            and len(line) <= _LONGEST_PLAIN
+            and len(line) <= _MAX_PLAIN_HEADING_LENGTH
             and not CAPTION.match(line)
         )
 
@@ -214,36 +224,36 @@ def _by_size(passages: Sequence[Seen], body_size: int) -> list[Seen]:
     ]
 
 
-def _as_heading(paragraph: Seen, level: int) -> Seen:
+def _as_heading(paragraph: RawPassage, level: int) -> RawPassage:
     return replace(paragraph, passage=_reshaped(paragraph.passage, level))
 
 
 def _reshaped(passage: Passage, level: int) -> Passage:
     """Return a heading, or a paragraph for level 0, on one line with its number and without the style's emphasis."""
-    pieces = (Piece(f"{passage.label} "), *passage.pieces)
+    pieces = (TextFragment(f"{passage.label} "), *passage.pieces)
     plain = [
         piece._replace(text=piece.text.replace("\n", " "), bold=False, italic=False, underline=False)
         for piece in pieces
     ]
-    shape = Shape.HEADING if level else Shape.PARAGRAPH
+    shape = PassageKind.HEADING if level else PassageKind.PARAGRAPH
     form = Block(align=passage.form.align)
-    return replace(passage, shape=shape, pieces=joined(plain), level=level, label="", form=form)
+    return replace(passage, shape=shape, pieces=merge_pieces(plain), level=level, label="", form=form)
 
 
-def _line(paragraph: Seen) -> str:
+def _line_text(paragraph: RawPassage) -> str:
     return " ".join(f"{paragraph.passage.label} {paragraph.passage.text}".split())
 
 
-def _number_of(line: str) -> _Open:
+def _parse_numbering(line: str) -> _HeadingNumber:
     match = _NUMBER.match(line)
     if match is None or (not match["count"] and (_MEASURE.match(line, match.end()) or match.end() == len(line))):
-        return _Open(0)
+        return _HeadingNumber(0)
     if match["bracketed"]:
-        return _Open(0, (int(match["bracketed"]),), brackets=2 if match["opening"] else 1)
+        return _HeadingNumber(0, (int(match["bracketed"]),), brackets=2 if match["opening"] else 1)
     digits = match["count"] or match["dotted"] or match["single"]
-    return _Open(0, tuple(map(int, digits.split("."))), (match["word"] or match["english"] or "").lower())
+    return _HeadingNumber(0, tuple(map(int, digits.split("."))), (match["word"] or match["english"] or "").lower())
 
 
 def _is_bold(passage: Passage) -> bool:
     letters = [(sum(map(str.isalpha, piece.text)), piece.bold) for piece in passage.pieces]
-    return sum(count for count, bold in letters if bold) > _MOSTLY * sum(count for count, _bold in letters)
+    return sum(count for count, bold in letters if bold) > _MIN_BOLD_SHARE * sum(count for count, _bold in letters)

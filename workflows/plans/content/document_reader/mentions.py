@@ -46,7 +46,9 @@ def mentions_in(text: str) -> Iterator[Mention]:
             match = _NEXT.match(text, match.end())
 
 
-def doubtful(mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]) -> list[Mention]:
+def doubtful_mentions(
+    mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]
+) -> list[Mention]:
     """Return a paragraph's mentions that match no caption, or that introduce a caption with another number."""
     mismatched_words = {word for word, _number in {*following} - {mention.label for mention in mentions}}
     return [mention for mention in mentions if mention.label not in known or mention.label[0] in mismatched_words]

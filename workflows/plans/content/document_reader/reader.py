@@ -20,44 +20,44 @@ from workflows.core.numbers import format_trimmed
 from workflows.core.richtext.blocks import Align, Block, BlockKind
 from workflows.core.richtext.walk import images, texts
 from workflows.core.thai import canonical, shortened, tidy
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.formats.docx.body import Body, open_body
-from workflows.imports.readers.formats.docx.bookmarks import PART, of_line, printed_as
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.formats.docx.body import DocumentBodyReader, open_body
+from workflows.imports.readers.formats.docx.bookmarks import PART, line_mark, printed_as
 from workflows.imports.readers.formats.docx.drawings import Drawings
 from workflows.imports.readers.formats.docx.linked_parts import asides_of, links_of, page_headers
 from workflows.imports.readers.formats.docx.passages import (
+    EMPTY_PASSAGE,
     LOST_PICTURES,
-    MOST_HEADINGS,
-    NOTHING,
-    Note,
-    Odd,
+    MAX_HEADINGS,
+    NoteCode,
     Passage,
-    Piece,
-    Seen,
-    Shape,
+    PassageKind,
+    PassageNote,
+    RawPassage,
     Text,
+    TextFragment,
     flat_text,
     too_long,
 )
-from workflows.imports.readers.formats.docx.runs import Runs, joined
+from workflows.imports.readers.formats.docx.runs import RunReader, merge_pieces
 from workflows.imports.readers.formats.format_detection import is_xls, text_of
 from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.personal_numbers import find_number
 from workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
 from workflows.plans.content.document_reader.totals import wrong_totals
 from workflows.plans.content.document_reader.typed_contents import with_typed_contents
 
-_DASHED: Final = re.compile(r"[-–—](?:(?:หน้า)?\d{1,3}|[ก-ฮ])[-–—]")
-_BARE: Final = re.compile(r"(?:หน้า(?:ที่)?)?\(?\d{1,3}\)?(?:(?:/|จาก)\d{1,3})?")
-_LONGEST: Final = 60
+_DASHED_PAGE_NUMBER: Final = re.compile(r"[-–—](?:(?:หน้า)?\d{1,3}|[ก-ฮ])[-–—]")
+_BARE_PAGE_NUMBER: Final = re.compile(r"(?:หน้า(?:ที่)?)?\(?\d{1,3}\)?(?:(?:/|จาก)\d{1,3})?")
+_MAX_PAGE_MARK_LENGTH: Final = 60
 
 _MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
 
-_TOLD_ONCE: Final = (Odd.TRACKED, Odd.PAGE_MARK)
-_OTHERS: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
-_IN_PIECES: Final = (Odd.HIDDEN_TEXT, Odd.STRUCK)
-_LONGEST_QUOTE: Final = 300
+_REPORTED_ONCE: Final = (NoteCode.TRACKED, NoteCode.PAGE_MARK)
+_OTHER_KINDS_BY_FOLDER: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
+_JOINED_NOTE_CODES: Final = (NoteCode.HIDDEN_TEXT, NoteCode.STRUCK)
+_MAX_QUOTE_LENGTH: Final = 300
 
 
 def read_text(content: bytes) -> Text:
@@ -66,28 +66,32 @@ def read_text(content: bytes) -> Text:
     Raises:
         FileUnreadable: The file is not a readable document. `reason` says why, and the fact `kind` gives its type.
     """
-    package = _opened(content)
+    package = _open_package(content)
     main = _main_part(package)
     element, styles, numbering = open_body(package, main)
-    new_runs = partial(Runs, styles, dict(asides_of(package, main, styles)), links_of(package, main))
+    new_runs = partial(RunReader, styles, dict(asides_of(package, main, styles)), links_of(package, main))
     drawings = Drawings(package, main)
-    body = Body(element, styles, numbering, drawings, new_runs)
+    body = DocumentBodyReader(element, styles, numbering, drawings, new_runs)
     all_paragraphs = list(body.read()) if body.is_book else without_page_marks(body.read())
-    leading, paragraphs, trailing_notes = _with_text(without_printed(with_typed_contents(all_paragraphs)))
+    leading, paragraphs, trailing_notes = _collect_text_passages(
+        without_generated_text(with_typed_contents(all_paragraphs))
+    )
     if not paragraphs:
         is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in trailing_notes)
-        raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" if is_scan else "")
+        raise FileUnreadable(
+            "Expected a text, but there is none.", reason=UnreadableReason.EMPTY, kind="scan" if is_scan else ""
+        )
     is_book = any(paragraph.passage.mark for paragraph in paragraphs)
     paragraphs = with_styled_headings(list(with_lists(paragraphs))) if is_book else with_headings(paragraphs)
-    if sum(paragraph.passage.shape is Shape.HEADING for paragraph in paragraphs) > MOST_HEADINGS:
+    if sum(paragraph.passage.shape is PassageKind.HEADING for paragraph in paragraphs) > MAX_HEADINGS:
         raise too_long()
     notes = [
-        *_left_out([*(paragraph.odd for paragraph in paragraphs), trailing_notes]),
-        *_checked(paragraphs, is_book=is_book),
-        *_tabbed(paragraphs),
+        *_notes_on_skipped_content([*(paragraph.notes for paragraph in paragraphs), trailing_notes]),
+        *_check_passages(paragraphs, is_book=is_book),
+        *_notes_on_tabs(paragraphs),
     ]
     if not body.is_book and (headers := page_headers(package, main)):
-        notes.append(Note(code=Odd.PAGE_HEADER, block=1, text=shortened(tidy(headers), _LONGEST_QUOTE)))
+        notes.append(PassageNote(code=NoteCode.PAGE_HEADER, block=1, text=shortened(tidy(headers), _MAX_QUOTE_LENGTH)))
     used_images = images(
         [
             *leading,
@@ -103,53 +107,57 @@ def read_text(content: bytes) -> Text:
 def is_document(content: bytes, name: str) -> bool:
     """Return whether a file is a text document, judging by its name only if it cannot be opened."""
     try:
-        return bool(_main_part(_opened(content)))
+        return bool(_main_part(_open_package(content)))
     except FileUnreadable as error:
         is_named = name.lower().endswith((".docx", ".docm", ".doc", ".odt", ".rtf"))
         return error.facts.get("kind") == "document" or (is_named and error.facts.get("kind") != "spreadsheet")
 
 
-def _opened(content: bytes) -> Package:
+def _open_package(content: bytes) -> ZipPackage:
     try:
         if text_of(content) is None and not is_xls(content):
-            return Package(content)
+            return ZipPackage(content)
     except FileUnreadable as error:
         kind = str(error.facts.get("kind", "text"))
         if kind == "document":  # .doc and .rtf
-            raise _another(kind, Reason.OLD_FORMAT) from error
-        if error.reason in {Reason.NOT_A_LIST, Reason.OLD_FORMAT, Reason.GARBLED}:
-            raise _another("text" if b"MIME-Version:" in content[:100] else kind) from error
-        raise too_long() if error.reason is Reason.TOO_LARGE else error from None
-    raise _another("spreadsheet" if is_xls(content) else "text")
+            raise _wrong_kind_error(kind, UnreadableReason.OLD_FORMAT) from error
+        if error.reason in {UnreadableReason.NOT_A_LIST, UnreadableReason.OLD_FORMAT, UnreadableReason.GARBLED}:
+            raise _wrong_kind_error("text" if b"MIME-Version:" in content[:100] else kind) from error
+        raise too_long() if error.reason is UnreadableReason.TOO_LARGE else error from None
+    raise _wrong_kind_error("spreadsheet" if is_xls(content) else "text")
 
 
-def _main_part(package: Package) -> str:
+def _main_part(package: ZipPackage) -> str:
     if "content.xml" in package:
-        raise _another("open_document")
+        raise _wrong_kind_error("open_document")
     main = dict(related_parts(package, "").values()).get("officeDocument") if "_rels/.rels" in package else None
     if main is None:
-        raise _another("archive")
-    if kind := _OTHERS.get(main.partition("/")[0]):
-        raise _another(kind)
+        raise _wrong_kind_error("archive")
+    if kind := _OTHER_KINDS_BY_FOLDER.get(main.partition("/")[0]):
+        raise _wrong_kind_error(kind)
     return main
 
 
-def _another(kind: str, reason: Reason = Reason.NOT_A_DOCUMENT) -> FileUnreadable:
+def _wrong_kind_error(kind: str, reason: UnreadableReason = UnreadableReason.NOT_A_DOCUMENT) -> FileUnreadable:
     return FileUnreadable(f"Expected a document as .docx, but got another kind: {kind}.", reason=reason, kind=kind)
 
 
-def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], list[tuple[Odd, str]]]:
+def _collect_text_passages(
+    paragraphs: Iterable[RawPassage],
+) -> tuple[list[Block], list[RawPassage], list[tuple[NoteCode, str]]]:
     """Return the figures before all text, the passages with text, and the notes after the last of them.
 
     Each passage gets the notes since the one before it, and the figures up to the next.
     """
-    with_text: list[Seen] = []
+    with_text: list[RawPassage] = []
     leading: list[Block] = []
     attached = leading
     follows_gap = False
-    pending_notes: list[tuple[Odd, str]] = []
+    pending_notes: list[tuple[NoteCode, str]] = []
     for paragraph in paragraphs:
-        pending_notes += [note for note in paragraph.odd if not paragraph.is_contents or note[0] is not Odd.HIDDEN_TEXT]
+        pending_notes += [
+            note for note in paragraph.notes if not paragraph.is_contents or note[0] is not NoteCode.HIDDEN_TEXT
+        ]
         is_chapter = paragraph.passage.level and paragraph.passage.label  # Word writes บทที่ 1, and the title follows
         if not (paragraph.passage.pieces or paragraph.passage.cells or is_chapter):
             attached += paragraph.passage.attached
@@ -157,7 +165,7 @@ def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], lis
             continue
         if paragraph.is_contents:
             pending_notes.append(
-                (Odd.CONTENTS, paragraph.passage.lines[-1] if paragraph.passage.lines else paragraph.passage.text)
+                (NoteCode.CONTENTS, paragraph.passage.lines[-1] if paragraph.passage.lines else paragraph.passage.text)
             )
         else:
             attached = []
@@ -165,7 +173,7 @@ def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], lis
                 replace(
                     paragraph,
                     passage=replace(paragraph.passage, attached=attached),
-                    odd=pending_notes,
+                    notes=pending_notes,
                     follows_gap=follows_gap,
                 )
             )
@@ -174,24 +182,24 @@ def _with_text(paragraphs: Iterable[Seen]) -> tuple[list[Block], list[Seen], lis
     return leading, with_text, pending_notes
 
 
-def _left_out(notes_by_block: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
-    reported_codes: set[Odd] = set()
+def _notes_on_skipped_content(notes_by_block: Sequence[Sequence[tuple[NoteCode, str]]]) -> Iterator[PassageNote]:
+    reported_codes: set[NoteCode] = set()
     for block, raw_notes in enumerate(notes_by_block, 1):
-        merged: list[tuple[Odd, str]] = []
+        merged: list[tuple[NoteCode, str]] = []
         for code, group in groupby(raw_notes, lambda note: note[0]):
             texts = [text for _code, text in group]
-            if code in _IN_PIECES:
+            if code in _JOINED_NOTE_CODES:
                 texts = ["".join(texts)]
-            elif code is Odd.CONTENTS:
+            elif code is NoteCode.CONTENTS:
                 texts = texts[-1:]
             merged += [(code, text) for text in texts]
         for code, text in dict.fromkeys(merged):
-            if code not in _TOLD_ONCE or code not in reported_codes:
+            if code not in _REPORTED_ONCE or code not in reported_codes:
                 reported_codes.add(code)
-                yield Note(code=code, block=block, text=shortened(tidy(text), _LONGEST_QUOTE))
+                yield PassageNote(code=code, block=block, text=shortened(tidy(text), _MAX_QUOTE_LENGTH))
 
 
-def _tabbed(passages: Sequence[Seen]) -> Iterator[Note]:
+def _notes_on_tabs(passages: Sequence[RawPassage]) -> Iterator[PassageNote]:
     """Report adjacent lines with tabs once. A single tab aligns nothing."""
     for has_tabs, group in groupby(
         enumerate(passages, 1), lambda pair: pair[1].inner_tabs > 0 and not pair[1].passage.level
@@ -199,10 +207,12 @@ def _tabbed(passages: Sequence[Seen]) -> Iterator[Note]:
         lines = list(group)
         if has_tabs and sum(paragraph.inner_tabs for _block, paragraph in lines) > 1:
             block, first = lines[0]
-            yield Note(code=Odd.TABS, block=block, text=shortened(tidy(first.passage.text), _LONGEST_QUOTE))
+            yield PassageNote(
+                code=NoteCode.TABS, block=block, text=shortened(tidy(first.passage.text), _MAX_QUOTE_LENGTH)
+            )
 
 
-def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
+def _check_passages(passages: Sequence[RawPassage], *, is_book: bool) -> Iterator[PassageNote]:
     """Yield notes on personal data, skipped heading levels and wrong totals.
 
     A plan book may skip levels, because it gives all headings within a chapter the lowest level.
@@ -213,19 +223,21 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
     for block, passage in enumerate((paragraph.passage for paragraph in passages), 1):
         yield from personal_data(passage, block)
         if 0 < level < passage.level - 1 and not is_book:
-            yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
-        if passage.shape is Shape.TABLE:
+            yield PassageNote(code=NoteCode.LEVEL_SKIPPED, block=block, text=passage.text)
+        if passage.shape is PassageKind.TABLE:
             tables += 1
             for row, _heading, _stated, difference, satang in wrong_totals(
                 passage.cells, passage.header_rows, previous_text
             ):
                 text = format_trimmed(difference)
-                yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
+                yield PassageNote(
+                    code=NoteCode.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang
+                )
         level = passage.level or level
         previous_text = passage.text
 
 
-def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
+def without_generated_text(passages: Iterable[RawPassage]) -> Iterator[RawPassage]:
     """Yield all passages, emptying those that the book's layout added or generated from plan data.
 
     Only chapter headings keep their bookmark.
@@ -241,15 +253,15 @@ def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:
             skipped_level = 0
         if passage.mark == PART and passage.level and not skipped_level:
             skipped_level = passage.level
-            yield Seen(passage=NOTHING, odd=[*paragraph.odd, (Odd.PRINTED, passage.text)])
-        elif skipped_level or (passage.mark and passage.mark == of_line(passage.text)):
+            yield RawPassage(passage=EMPTY_PASSAGE, notes=[*paragraph.notes, (NoteCode.PRINTED, passage.text)])
+        elif skipped_level or (passage.mark and passage.mark == line_mark(passage.text)):
             breaks = [block for block in passage.attached if block.kind is BlockKind.SECTION_BREAK]
-            yield Seen(passage=replace(NOTHING, attached=breaks), odd=paragraph.odd)
+            yield RawPassage(passage=replace(EMPTY_PASSAGE, attached=breaks), notes=paragraph.notes)
         else:
             yield replace(paragraph, passage=replace(passage, mark="")) if passage.mark else paragraph
 
 
-def with_lists(passages: Iterable[Seen]) -> Iterator[Seen]:
+def with_lists(passages: Iterable[RawPassage]) -> Iterator[RawPassage]:
     """Yield all passages, turning typed list markers into list items with fresh numbers.
 
     Books from earlier releases have list markers as text, which users do not renumber after a change.
@@ -257,17 +269,17 @@ def with_lists(passages: Iterable[Seen]) -> Iterator[Seen]:
     count = 0
     for paragraph in passages:
         passage = paragraph.passage
-        marker = _MARKER.match(passage.text) if paragraph.is_listed and passage.shape is Shape.PARAGRAPH else None
+        marker = _MARKER.match(passage.text) if paragraph.is_listed and passage.shape is PassageKind.PARAGRAPH else None
         count = count + 1 if marker and marker[1] else 0
         if marker:
             form = Block(kind=BlockKind.NUMBERED, start=count) if count else Block(kind=BlockKind.BULLET)
-            pieces = _after(passage.pieces, marker.end())
+            pieces = _drop_leading_characters(passage.pieces, marker.end())
             label = f"{count}." if count else ""
-            passage = replace(passage, shape=Shape.ITEM, pieces=pieces, label=label, form=form)
+            passage = replace(passage, shape=PassageKind.ITEM, pieces=pieces, label=label, form=form)
         yield replace(paragraph, passage=passage)
 
 
-def _after(pieces: Sequence[Piece], count: int) -> list[Piece]:
+def _drop_leading_characters(pieces: Sequence[TextFragment], count: int) -> list[TextFragment]:
     remaining = []
     for piece in pieces:
         if count < len(piece.text) or piece.footnote:
@@ -276,7 +288,7 @@ def _after(pieces: Sequence[Piece], count: int) -> list[Piece]:
     return remaining
 
 
-def without_page_marks(passages: Iterable[Seen]) -> list[Seen]:
+def without_page_marks(passages: Iterable[RawPassage]) -> list[RawPassage]:
     """Return all passages, with a note in place of each page number and catchword."""
     paragraphs = list(passages)
     non_empty = [
@@ -289,25 +301,29 @@ def without_page_marks(passages: Iterable[Seen]) -> list[Seen]:
         paragraph = paragraphs[index] = _without_marked_lines(paragraphs[index], following)
         passage = paragraph.passage
         text = _start_of(paragraph)
-        if len(text) <= _LONGEST and not (passage.cells or passage.label):
+        if len(text) <= _MAX_PAGE_MARK_LENGTH and not (passage.cells or passage.label):
             at_break = any(neighbour.has_page_break for neighbour in paragraphs[before : after + 1])
-            at_top = _is_catchword(_start_of(paragraphs[before]), following, is_placed=_is_right(paragraphs[before]))
-            is_aside = (paragraph.is_centred or _is_right(paragraph)) and not passage.level
-            is_number = _DASHED.fullmatch(text) or ((at_break or at_top) and is_aside and _BARE.fullmatch(text))
-            if is_number or _is_catchword(text, following, is_placed=at_break or _is_right(paragraph)):
+            at_top = _is_catchword(
+                _start_of(paragraphs[before]), following, is_placed=_is_right_aligned(paragraphs[before])
+            )
+            is_aside = (paragraph.is_centred or _is_right_aligned(paragraph)) and not passage.level
+            is_number = _DASHED_PAGE_NUMBER.fullmatch(text) or (
+                (at_break or at_top) and is_aside and _BARE_PAGE_NUMBER.fullmatch(text)
+            )
+            if is_number or _is_catchword(text, following, is_placed=at_break or _is_right_aligned(paragraph)):
                 paragraphs[index] = replace(
-                    paragraph, passage=NOTHING, odd=[*paragraph.odd, (Odd.PAGE_MARK, passage.text)]
+                    paragraph, passage=EMPTY_PASSAGE, notes=[*paragraph.notes, (NoteCode.PAGE_MARK, passage.text)]
                 )
                 continue
         following = text
     return paragraphs
 
 
-def _without_marked_lines(paragraph: Seen, following: str) -> Seen:
+def _without_marked_lines(paragraph: RawPassage, following: str) -> RawPassage:
     """Remove the marks that only a line break separates from the rest of their paragraph."""
     if not any("\n" in piece.text for piece in paragraph.passage.pieces):
         return paragraph
-    lines: list[list[Piece]] = [[]]
+    lines: list[list[TextFragment]] = [[]]
     for piece in paragraph.passage.pieces:
         first, *others = piece.text.split("\n")
         lines[-1].append(piece._replace(text=first))
@@ -315,20 +331,22 @@ def _without_marked_lines(paragraph: Seen, following: str) -> Seen:
     marks = []
     for line in reversed(lines):
         text = _compact(flat_text(line))
-        if len(text) <= _LONGEST and (_DASHED.fullmatch(text) or _is_catchword(text, following, is_placed=False)):
-            marks.append((Odd.PAGE_MARK, flat_text(line)))
+        if len(text) <= _MAX_PAGE_MARK_LENGTH and (
+            _DASHED_PAGE_NUMBER.fullmatch(text) or _is_catchword(text, following, is_placed=False)
+        ):
+            marks.append((NoteCode.PAGE_MARK, flat_text(line)))
             line.clear()
         else:
             following = text or following
-    passage = replace(paragraph.passage, pieces=joined([piece for line in lines for piece in line]))
-    return replace(paragraph, passage=passage, odd=[*paragraph.odd, *reversed(marks)]) if marks else paragraph
+    passage = replace(paragraph.passage, pieces=merge_pieces([piece for line in lines for piece in line]))
+    return replace(paragraph, passage=passage, notes=[*paragraph.notes, *reversed(marks)]) if marks else paragraph
 
 
-def _is_right(paragraph: Seen) -> bool:
+def _is_right_aligned(paragraph: RawPassage) -> bool:
     return paragraph.is_pushed_right or paragraph.passage.form.align is Align.RIGHT
 
 
-def _start_of(paragraph: Seen) -> str:
+def _start_of(paragraph: RawPassage) -> str:
     passage = paragraph.passage
     return _compact(passage.label + "".join(passage.cells[0] if passage.cells else [passage.text]))
 
@@ -349,13 +367,13 @@ def _is_catchword(text: str, following: str, *, is_placed: bool) -> bool:
     return text.startswith("/") and has_dots and is_placed
 
 
-def personal_data(passage: Passage, block: int) -> Iterator[Note]:
+def personal_data(passage: Passage, block: int) -> Iterator[PassageNote]:
     """Yield one note for each affected column of a table, and one for the other text of a passage."""
     for index, column in enumerate(zip(*passage.cells, strict=True), 1):
-        if numbers := _numbers(column):
+        if numbers := _personal_numbers_in(column):
             heading = tidy(" ".join(cell for cell in column[: passage.header_rows] if not find_number(cell)))
-            yield Note(
-                code=Odd.PERSONAL_DATA,
+            yield PassageNote(
+                code=NoteCode.PERSONAL_DATA,
                 block=block,
                 text=numbers[0],
                 column=index,
@@ -365,9 +383,12 @@ def personal_data(passage: Passage, block: int) -> Iterator[Note]:
     others = [passage.text, *(piece.footnote for piece in passage.pieces)]
     others += [fragment.text for fragment in texts(passage.form) if fragment.role in {"footnote", "alt"}]
     others += [fragment.text for attached in passage.attached for fragment in texts(attached)]
-    yield from (Note(code=Odd.PERSONAL_DATA, block=block, text=number) for number in _numbers(others)[:1])
+    yield from (
+        PassageNote(code=NoteCode.PERSONAL_DATA, block=block, text=number)
+        for number in _personal_numbers_in(others)[:1]
+    )
 
 
-def _numbers(cells: Sequence[str]) -> list[str]:
+def _personal_numbers_in(cells: Sequence[str]) -> list[str]:
     matches = (next(filter(None, map(find_number, cell.split("\n"))), None) for cell in cells if cell)
     return [match[1] for match in matches if match]

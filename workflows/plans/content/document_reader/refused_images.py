@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from workflows.core.richtext.blocks import Block, Cell
 from workflows.core.richtext.walk import images, map_cells
-from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Note, Odd, Text
+from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, NoteCode, PassageNote, Text
 
 
 def without_images(text: Text, hashes: Collection[str]) -> Text:
@@ -24,7 +24,7 @@ def without_images(text: Text, hashes: Collection[str]) -> Text:
         updated = list(blocks)
         for index, block in enumerate(updated):
             if is_refused(block):
-                notes.append(Note(code=Odd.IMAGE_QUOTA, block=place))
+                notes.append(PassageNote(code=NoteCode.IMAGE_QUOTA, block=place))
                 updated[index] = (
                     replace(block, table=map_cells(block.table, in_cell)) if block.table else MISSING_FIGURE
                 )

@@ -11,13 +11,13 @@ from typing import Final, NamedTuple
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.grid import one_line
+from workflows.imports.readers.formats.docx.grid import flatten_cell_text
 from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.amounts import named_scale, read_number, says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell, named_scale, read_number
 
-_NOT_ADDED: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
-_FEWEST_ROWS: Final = 2
-_LARGEST: Final = 10**18
+_NOT_SUMMABLE: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
+_MIN_ROWS: Final = 2
+_MAX_MAGNITUDE: Final = 10**18
 """The limit for a figure, and for a difference in satang. A larger number is a code or a typing error."""
 
 
@@ -57,8 +57,8 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
     if not any(map(_is_total, cells[header_rows:])):
         return
     headers = cells[:header_rows]
-    columns = [" ".join(one_line(row[column]) for row in headers) for column in range(len(cells[0]))]
-    summable = [column for column, heading in enumerate(columns) if column and not _NOT_ADDED.search(heading)]
+    columns = [" ".join(flatten_cell_text(row[column]) for row in headers) for column in range(len(cells[0]))]
+    summable = [column for column, heading in enumerate(columns) if column and not _NOT_SUMMABLE.search(heading)]
     since_last_total, all_rows, totals = ({column: _Sum() for column in summable} for _kind in range(3))
     for number, row in enumerate(cells[header_rows:], header_rows + 1):
         if headers and row[0] and row[0] == headers[0][0]:  # a continued or repeated header row
@@ -74,7 +74,7 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
         ]
         for column, difference in [pair for pair in differences if pair[1]][:1]:
             satang = round(difference * (named_scale(columns[column]) or named_scale(caption) or 1) * SATANG_PER_BAHT)
-            if abs(satang) < _LARGEST:
+            if abs(satang) < _MAX_MAGNITUDE:
                 yield WrongTotal(number, columns[column], _figure(row[column]) or Decimal(0), difference, satang)
         for column in summable:
             totals[column].add(row[column])
@@ -84,14 +84,14 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
 @lru_cache(maxsize=20_000)  # a table is checked again after each edit
 def _cell_sum(text: str) -> tuple[Decimal, int, bool]:
     """Return the sum and count of a cell's numbers, and whether it holds nothing else."""
-    lines = [(line, _figure(line)) for line in one_line(text).split("; ")]
+    lines = [(line, _figure(line)) for line in flatten_cell_text(text).split("; ")]
     numbers = [number for _line, number in lines if number is not None]
-    return sum(numbers, Decimal(0)), len(numbers), all(says_nothing(line) for line, number in lines if number is None)
+    return sum(numbers, Decimal(0)), len(numbers), all(is_blank_cell(line) for line, number in lines if number is None)
 
 
 def _figure(text: str) -> Decimal | None:
-    number = read_number(one_line(text))
-    return number if number is not None and number.copy_abs() < _LARGEST else None
+    number = read_number(flatten_cell_text(text))
+    return number if number is not None and number.copy_abs() < _MAX_MAGNITUDE else None
 
 
 def _is_total(row: Sequence[str]) -> bool:
@@ -107,7 +107,7 @@ def _difference(text: str, *sums: _Sum) -> Decimal:
     candidates = [column_sum for column_sum in sums if column_sum.rows]
     if stated is None or "%" in text or not all(column_sum.is_known for column_sum in sums):
         return Decimal(0)
-    if all(column_sum.rows < _FEWEST_ROWS for column_sum in candidates) or any(
+    if all(column_sum.rows < _MIN_ROWS for column_sum in candidates) or any(
         column_sum.is_near(stated) for column_sum in candidates
     ):
         return Decimal(0)

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.passages import Seen, Shape
+from workflows.imports.readers.formats.docx.passages import PassageKind, RawPassage
 
 _TITLE: Final = re.compile(
     r"ส[าำ]รบั[ญน](?:ตาราง|(?:รูป|แผน)?ภาพ|รูป|แผนภูมิ|แผนที่|เรื่อง|เนื้อหา)?(?:\(?ต่อ\)?)?(?:หน้า(?:ที่)?)?|(?:tableof)?contents"
@@ -28,32 +28,32 @@ _CHAPTER_NUMBER: Final = re.compile(rf"(?:{_CHAPTER.pattern}) ?\d+(?:\.\d+)*|ภ
 _LAST_NUMBERS: Final = re.compile(r"(?<!\d)\d{1,3}(?:\D{1,5}\d{1,3}){0,3}\W{0,2}$")
 _FIRST_LETTERS: Final = re.compile(r"[\d()]*[^\d()]{4,10}")
 _IGNORED: Final = re.compile(r"[\s.…_:-]")
-_TAIL: Final = 24
-_LONGEST_LINE: Final = 200
-_MOST_WITHOUT_PAGE: Final = 2
+_TAIL_LENGTH: Final = 24
+_MAX_LINE_LENGTH: Final = 200
+_MAX_LINES_WITHOUT_PAGE: Final = 2
 """The limit on consecutive unnumbered lines, such as a wrapped title or a chapter whose sections have the pages."""
-_MOST_WAITING: Final = 30
-_FEWEST_UNTITLED: Final = 3
+_MAX_PENDING_LINES: Final = 30
+_MIN_UNTITLED_ENTRIES: Final = 3
 _FRONT_MATTER: Final = 100  # paragraphs
-_LONGEST_LABEL: Final = len("ส่วนที่")  # The number after such a word is not a page number.
+_MAX_LABEL_LENGTH: Final = len("ส่วนที่")  # The number after such a word is not a page number.
 
 
-def with_typed_contents(passages: Sequence[Seen]) -> list[Seen]:
+def with_typed_contents(passages: Sequence[RawPassage]) -> list[RawPassage]:
     """Return all passages, marking the titles and entries of tables of contents."""
-    marked = set(_Contents(passages).find())
+    marked = set(_ContentsFinder(passages).find())
     return [
         replace(paragraph, is_contents=True) if index in marked else paragraph
         for index, paragraph in enumerate(passages)
     ]
 
 
-class _Contents:
+class _ContentsFinder:
     """Finds the passages that belong to a typed table of contents.
 
     An `index` counts all passages, and a `position` counts only those that are not empty.
     """
 
-    def __init__(self, passages: Sequence[Seen]) -> None:
+    def __init__(self, passages: Sequence[RawPassage]) -> None:
         self._passages = passages
         self._texts = [canonical(paragraph.passage.text).lower() for paragraph in passages]
         self._filled = [
@@ -73,7 +73,7 @@ class _Contents:
         while position < len(self._filled):
             is_titled = self._is_title(self._filled[position])
             if is_titled or self._begins_untitled(position):
-                end = self._end(position)
+                end = self._find_end(position)
                 yield from self._filled[position:end]
                 position = end
             else:
@@ -86,7 +86,7 @@ class _Contents:
         number may come between them.
         """
         pages: list[tuple[int, ...]] = []
-        candidates = self._filled[position : position + _MOST_WAITING] if position < _FRONT_MATTER else ()
+        candidates = self._filled[position : position + _MAX_PENDING_LINES] if position < _FRONT_MATTER else ()
         for index in candidates:
             if not self._is_numbered(index):
                 break
@@ -98,9 +98,9 @@ class _Contents:
                 pages.append(numbers)
             elif not pages:
                 break
-        return len(set(pages)) >= _FEWEST_UNTITLED and pages == sorted(pages)
+        return len(set(pages)) >= _MIN_UNTITLED_ENTRIES and pages == sorted(pages)
 
-    def _end(self, start: int) -> int:
+    def _find_end(self, start: int) -> int:
         """Return the position after the last line of the contents that begin at a position."""
         end = start + 1
         listed = {self._stem(self._filled[start])}
@@ -163,30 +163,36 @@ class _Contents:
         return any(paragraph.has_page_break for paragraph in between)
 
     def _is_title(self, index: int) -> bool:
-        return len(self._texts[index]) < _LONGEST_LINE and bool(_TITLE.fullmatch(self._texts[index].replace(" ", "")))
+        return len(self._texts[index]) < _MAX_LINE_LENGTH and bool(
+            _TITLE.fullmatch(self._texts[index].replace(" ", ""))
+        )
 
     def _is_entry(self, index: int, *, is_first: bool) -> bool:
         paragraph = self._passages[index]
-        if paragraph.passage.shape is Shape.TABLE:
+        if paragraph.passage.shape is PassageKind.TABLE:
             cells = [canonical(row[-1]) for row in paragraph.passage.cells if row[-1].strip()]
-            pages = [cell for cell in cells if all(re.fullmatch(_PAGE, word) for word in _words(cell))]
+            pages = [cell for cell in cells if all(re.fullmatch(_PAGE, word) for word in _split_pages(cell))]
             return is_first and 2 * len(pages) > len(cells)
         text = self._texts[index]
-        has_page = self._has_page(index) or (_LAST_WORD.search(text[-_TAIL:]) and self._recurs_without_page(index))
+        has_page = self._has_page(index) or (
+            _LAST_WORD.search(text[-_TAIL_LENGTH:]) and self._recurs_without_page(index)
+        )
         return paragraph.is_contents or bool(has_page or _COLUMNS.fullmatch(text))
 
     def _has_page(self, index: int) -> bool:
         text = self._texts[index]
-        is_apart = _AFTER_DOTS.search(text[-_TAIL:]) or (
-            self._passages[index].ends_in_tab and _LAST_WORD.search(text[-_TAIL:])
+        is_apart = _AFTER_DOTS.search(text[-_TAIL_LENGTH:]) or (
+            self._passages[index].ends_in_tab and _LAST_WORD.search(text[-_TAIL_LENGTH:])
         )
-        return bool(is_apart) and len(text.replace(".", "")) <= _LONGEST_LINE
+        return bool(is_apart) and len(text.replace(".", "")) <= _MAX_LINE_LENGTH
 
     def _may_wait(self, index: int, pending: Sequence[int]) -> bool:
         """Return whether an unrecognised line could still belong to the contents if an entry follows."""
-        if self._passages[index].passage.shape not in {Shape.PARAGRAPH, Shape.ITEM} or not self._stem(index):
+        if self._passages[index].passage.shape not in {PassageKind.PARAGRAPH, PassageKind.ITEM} or not self._stem(
+            index
+        ):
             return False
-        return len(pending) < (_MOST_WAITING if self._is_numbered(index) else _MOST_WITHOUT_PAGE)
+        return len(pending) < (_MAX_PENDING_LINES if self._is_numbered(index) else _MAX_LINES_WITHOUT_PAGE)
 
     def _is_numbered(self, index: int) -> bool:
         return bool(self._stem(index) and (self._passages[index].passage.label or _NUMBERED.match(self._texts[index])))
@@ -231,12 +237,12 @@ class _Contents:
         """Return the small numbers at the end of a line, which may be its pages in any notation."""
         text = self._texts[index]
         chapter = _CHAPTER_NUMBER.match(text)
-        match = _LAST_NUMBERS.search(text, max(chapter.end() if chapter else 1, len(text) - _TAIL))
+        match = _LAST_NUMBERS.search(text, max(chapter.end() if chapter else 1, len(text) - _TAIL_LENGTH))
         return tuple(map(int, re.findall(r"\d+", match[0]))) if match else ()
 
     def _recurs_without_page(self, index: int) -> bool:
-        stem = self._key(index, _LAST_WORD.sub("", self._texts[index][: 2 * _LONGEST_LINE]))
-        return len(stem) > _LONGEST_LABEL and self._last.get(stem, 0) > index
+        stem = self._key(index, _LAST_WORD.sub("", self._texts[index][: 2 * _MAX_LINE_LENGTH]))
+        return len(stem) > _MAX_LABEL_LENGTH and self._last.get(stem, 0) > index
 
     def _stem(self, index: int) -> str:
         """Return the words of a short line without its page."""
@@ -246,12 +252,12 @@ class _Contents:
 
     def _key(self, index: int, text: str) -> str:
         """Return a line's text without spaces and separators, or an empty string if the line is long."""
-        if len(text) > 2 * _LONGEST_LINE:
+        if len(text) > 2 * _MAX_LINE_LENGTH:
             return ""
         key = _IGNORED.sub("", canonical(self._passages[index].passage.label) + text)
-        return key if len(key) <= _LONGEST_LINE else ""
+        return key if len(key) <= _MAX_LINE_LENGTH else ""
 
 
-def _words(cell: str) -> list[str]:
+def _split_pages(cell: str) -> list[str]:
     """Return the page numbers in a cell, which may cover several entries."""
     return re.sub(r" ?([-–—]) ?", r"\1", cell).split()

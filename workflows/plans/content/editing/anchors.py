@@ -7,7 +7,7 @@ from typing import NamedTuple
 from workflows.core.errors import DomainError
 from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.grid import cell_key, grid
-from workflows.plans.content.diff.blocks import Axis, TableIndex
+from workflows.plans.content.diff.blocks import TableAxis, TableIndex
 from workflows.plans.content.objects.kinds import Body, Section
 
 
@@ -17,12 +17,12 @@ class AnchorRefused(DomainError):
     code = "anchor_refused"
 
 
-class Anchored(NamedTuple):
+class AnchorTarget(NamedTuple):
     """A table or figure, and the row and column of a cell in it."""
 
     block: Block
-    row: Axis | None = None
-    column: Axis | None = None
+    row: TableAxis | None = None
+    column: TableAxis | None = None
 
 
 def figures_in(body: Body) -> dict[str, Block]:
@@ -31,12 +31,12 @@ def figures_in(body: Body) -> dict[str, Block]:
     return {block.id: block for block in blocks if block.table or block.image or block.live}
 
 
-def find_anchor(body: Body, anchor: str) -> Anchored | None:
+def find_anchor(body: Body, anchor: str) -> AnchorTarget | None:
     """Return the target of a block ID or cell key, or None if it is not in the chapter."""
     block_id, _slash, cell = anchor.partition("/")
     block = figures_in(body).get(block_id)
     if block is None or not cell:
-        return Anchored(block) if block else None
+        return AnchorTarget(block) if block else None
     index = TableIndex(block.table)
     row_id, _slash, column_id = cell.partition("/")
     row = next(
@@ -50,7 +50,7 @@ def find_anchor(body: Body, anchor: str) -> Anchored | None:
         ),
         None,
     )
-    return Anchored(block, row, column) if row and column else None
+    return AnchorTarget(block, row, column) if row and column else None
 
 
 def cell_anchor(body: Body, block_id: str, row: int, column: int) -> str:

@@ -69,16 +69,16 @@ def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
     """Return a version in pieces, each with whether its words differ from the other."""
     text = as_text(version)
     other_text = as_text(other)
-    return _compared(text, other_text)[0] if text <= other_text else _compared(other_text, text)[1]
+    return _cached_redline(text, other_text)[0] if text <= other_text else _cached_redline(other_text, text)[1]
 
 
-_compared: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of one comparison in turn
+_cached_redline: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of one comparison in turn
 
 
 def _tidy_block(block: Block) -> Block:
     if block.table:
         return replace(block, table=replace(block.table, rows=tuple(map(_tidy_row, block.table.rows))))
-    runs = tuple(_joined(block.runs))
+    runs = tuple(_merge_runs(block.runs))
     return block if runs == block.runs else replace(block, runs=runs)
 
 
@@ -95,7 +95,7 @@ def _tidy_cell(cell: Cell) -> Cell:
     return cell if blocks == cell.blocks else replace(cell, blocks=blocks)
 
 
-def _joined(runs: Iterable[Run]) -> Iterator[Run]:
+def _merge_runs(runs: Iterable[Run]) -> Iterator[Run]:
     """Merge adjacent runs with the same formatting, dropping empty runs and unsafe links."""
     safe = (replace(run, link="") if run.link and not is_safe_link(run.link) else run for run in runs)
     for _format, group in groupby((run for run in safe if run.text or run.footnote), _FORMAT):

@@ -26,20 +26,20 @@ from workflows.plans.content.editing.anchors import AnchorRefused, find_anchor
 from workflows.plans.content.models import ContentComment, ContentObject
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import drafters_of, ensure_at_work, get_document
+from workflows.plans.editions.lifecycle import drafters_of, ensure_plan_in_progress, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST: Final = 2_000
-LONGEST_QUOTE: Final = 300
-MOST_OPEN: Final = 500
-_NAMED: Final = 120
+MAX_COMMENT_LENGTH: Final = 2_000
+MAX_QUOTE_LENGTH: Final = 300
+MAX_OPEN_COMMENTS: Final = 500
+_MAX_NAME_LENGTH: Final = 120
 IS_OPEN: Final = ContentComment.settled_at.is_(None) & (
     select(ContentObject.uid)
     .where(ContentObject.document_id == ContentComment.document_id, ContentObject.uid == ContentComment.uid)
@@ -78,7 +78,7 @@ class CommentsOpen(DomainError):
     code = "comments_open"
 
 
-def share_read(read: UnitOfWork, document: Document, content: Content, actor: Actor) -> Share | None:
+def readable_share(read: UnitOfWork, document: Document, content: Content, actor: Actor) -> OfficeShare | None:
     """Return the share of a working copy that an office may read, or None for the plan's own unit.
 
     Raises:
@@ -88,30 +88,32 @@ def share_read(read: UnitOfWork, document: Document, content: Content, actor: Ac
         POLICY.check_unit(read.session, "read_working_copy", actor, read.now, unit=document.unit)
     except NotAuthorized:
         if assignments := assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now)):
-            return Share.of(read.session, content, assignments)
+            return OfficeShare.of(read.session, content, assignments)
         raise
     return None
 
 
-def owners_for(read: UnitOfWork, document: Document, content: Content, uid: str, *, of: Actor | None) -> list[Holder]:
+def owners_for(
+    read: UnitOfWork, document: Document, content: Content, uid: str, *, office_actor: Actor | None
+) -> list[Holder]:
     """Return the possible owners of a comment: the plan's writers, then the object's assigned offices.
 
     If `office_actor` is given, offices other than that actor's are excluded.
     """
-    office_positions = POLICY.positions(read.session, of, read.now) if of else None
+    office_positions = POLICY.positions(read.session, office_actor, read.now) if office_actor else None
     assignments = sorted(
         assigned_parts(read, document, to=office_positions).values(), key=lambda assignment: assignment.position
     )
     positions = [drafters_of(document)] + [
         position
         for position, parts in groupby(assignments, lambda assignment: assignment.position)
-        if Share.of(read.session, content, {assignment.uid: assignment for assignment in parts}).has(content, uid)
+        if OfficeShare.of(read.session, content, {assignment.uid: assignment for assignment in parts}).has(content, uid)
     ]
     holders = {(holder.position, holder.person): holder for holder in holders_of_any(read.session, positions, read.now)}
     return sorted(holders.values(), key=lambda holder: positions.index(holder.position))
 
 
-def comment(
+def add_comment(
     uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, position: str, quote: str = "", anchor: str = ""
 ) -> None:
     """Comment on an object and notify the owner. An identical open comment is not added again.
@@ -129,23 +131,23 @@ def comment(
     document = get_document(uow.session, plan_key)
     session.refresh(document, with_for_update=True)
     content = content_of(session, document)
-    share = share_read(uow, document, content, uow.actor)
+    share = readable_share(uow, document, content, uow.actor)
     if uid not in content.items or (share and not share.has(content, uid)):
         raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
-    ensure_at_work(document)
-    if not 0 < len(text) <= LONGEST:
+    ensure_plan_in_progress(document)
+    if not 0 < len(text) <= MAX_COMMENT_LENGTH:
         raise CommentRefused(field="text")
     if anchor and find_anchor(content.items[uid].body, anchor) is None:
         raise AnchorRefused(field="anchor")
-    owners = owners_for(uow, document, content, uid, of=uow.actor if share else None)
+    owners = owners_for(uow, document, content, uid, office_actor=uow.actor if share else None)
     if not any((holder.person, holder.position) == (owner, position) for holder in owners):
         raise OwnerRefused(field="owner")
     unresolved = open_comments(session, document.id)
-    quote = shortened(quote, LONGEST_QUOTE)
+    quote = shortened(quote, MAX_QUOTE_LENGTH)
     identity = (uid, anchor, text, owner, uow.actor.id)
     if any((other.uid, other.anchor, other.text, other.owner, other.asked_by) == identity for other in unresolved):
         return
-    if len(unresolved) >= MOST_OPEN:
+    if len(unresolved) >= MAX_OPEN_COMMENTS:
         raise TooManyComments
     row = ContentComment(
         document_id=document.id,
@@ -162,10 +164,10 @@ def comment(
     )
     session.add(row)
     session.flush()
-    _tell(uow, content, row, owner, position)
+    _notify_about_comment(uow, content, row, owner, position)
 
 
-def settle(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> None:
+def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> None:
     """Resolve a comment and notify its author. Repeating the same answer has no effect.
 
     Raises:
@@ -179,23 +181,23 @@ def settle(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> Non
     document = get_document(uow.session, plan_key)
     content = content_of(session, document)
     positions = POLICY.positions(session, uow.actor, uow.now)
-    is_visible = seen_by(positions if share_read(uow, document, content, uow.actor) else None)
+    is_visible = comment_visibility(positions if readable_share(uow, document, content, uow.actor) else None)
     row = session.scalar(select(ContentComment).filter_by(document_id=document.id, id=number).where(is_visible))
     if row is None:
         raise PlanNotFound(f"Expected a comment {number} in {plan_key}, but there is none.", comment=number)
-    ensure_at_work(document)
+    ensure_plan_in_progress(document)
     if not may_settle(row, document, uow.actor.id, positions):
         raise NotAuthorized("Expected its owner, its author or a writer of the plan.", act="write_content")
-    if len(answer) > LONGEST:
+    if len(answer) > MAX_COMMENT_LENGTH:
         raise CommentRefused(field="answer")
     if (row.settled_by, row.answer) == (uow.actor.id, answer):
         return
     update_if_open = update(ContentComment).filter_by(id=number, settled_at=None).returning(ContentComment.id)
     if session.scalar(update_if_open.values(answer=answer, settled_by=uow.actor.id, settled_at=uow.now)) is None:
         raise CommentSettled
-    settle_proposal(session, [row.owner], about=_key(row), now=uow.now, kind=MessageKind.PLAN_COMMENT)
+    settle_proposal(session, [row.owner], key_prefix=_notification_key(row), now=uow.now, kind=MessageKind.PLAN_COMMENT)
     if may_act_in(session, row.asked_by, [row.asked_as], uow.now):
-        _tell(uow, content, row, row.asked_by, row.asked_as, answer=answer)
+        _notify_about_comment(uow, content, row, row.asked_by, row.asked_as, answer=answer)
 
 
 def may_settle(row: ContentComment, document: Document, person: str, positions: Collection[str]) -> bool:
@@ -203,7 +205,7 @@ def may_settle(row: ContentComment, document: Document, person: str, positions: 
     return person == row.asked_by or row.owner_position in positions or drafters_of(document) in positions
 
 
-def seen_by(office: Collection[str] | None) -> ColumnElement[bool]:
+def comment_visibility(office: Collection[str] | None) -> ColumnElement[bool]:
     """Return the condition for comments that an office's positions may read. None means the plan's unit."""
     return true() if office is None else ContentComment.owner_position.in_(office) | ContentComment.asked_as.in_(office)
 
@@ -211,23 +213,23 @@ def seen_by(office: Collection[str] | None) -> ColumnElement[bool]:
 def open_comments(session: Session, document_id: int) -> Sequence[ContentComment]:
     """Return a plan's open comments, the oldest first."""
     query = select(ContentComment).filter_by(document_id=document_id).where(IS_OPEN)
-    return session.scalars(query.order_by(ContentComment.id).limit(2 * MOST_OPEN)).all()
+    return session.scalars(query.order_by(ContentComment.id).limit(2 * MAX_OPEN_COMMENTS)).all()
 
 
-def _tell(
-    uow: UnitOfWork, whole: Content, row: ContentComment, person: str, position: str, *, answer: str | None = None
+def _notify_about_comment(
+    uow: UnitOfWork, content: Content, row: ContentComment, person: str, position: str, *, answer: str | None = None
 ) -> None:
     if person == uow.actor.id:
         return
-    name = shortened(whole.items[row.uid].body.name, _NAMED) if row.uid in whole.items else ""
-    facts = {"business_key": whole.frame.plan, "group": position, "as": "concerned", "name": name, "about": row.uid}
+    name = shortened(content.items[row.uid].body.name, _MAX_NAME_LENGTH) if row.uid in content.items else ""
+    facts = {"business_key": content.frame.plan, "group": position, "as": "concerned", "name": name, "about": row.uid}
     if answer is None:
         facts |= {"note": row.text}
     else:
         facts |= {"note": answer or row.text, "result": "answered" if answer else "settled"}
-    key = _key(row) + facts.get("result", "asked")
+    key = _notification_key(row) + facts.get("result", "asked")
     notify(uow.session, [Notice(person_id=person, kind=MessageKind.PLAN_COMMENT, key=key, facts=facts)], now=uow.now)
 
 
-def _key(row: ContentComment) -> str:
+def _notification_key(row: ContentComment) -> str:
     return f"content-comment:{row.id}:"

@@ -14,7 +14,7 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import to_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import read_money, read_number, says_nothing, says_times
+from workflows.imports.readers.values.amounts import contains_multiplier, is_blank_cell, read_money, read_number
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.imports.lines import TARGETS, VALUES
@@ -27,7 +27,7 @@ from workflows.plans.content.objects.values import YEARS, Baseline, Kind, Link, 
 
 BLOCKS: Final = "blocks"
 BASELINE: Final = ("baseline", "baseline_year", "baseline_provisional")
-OWN: Final[Mapping[Kind, tuple[str, ...]]] = {
+FIELDS_BY_KIND: Final[Mapping[Kind, tuple[str, ...]]] = {
     Kind.SECTION: ("name", BLOCKS),
     Kind.NEED: ("name", "place", "urgency", "who_can_act", "source"),
     Kind.TARGET: ("name", "horizon"),
@@ -38,10 +38,10 @@ OWN: Final[Mapping[Kind, tuple[str, ...]]] = {
 }
 """The kinds of object that these forms edit, with their fields other than yearly values and links."""
 LINKS_TO: Final = {Kind.NEED: Kind.ISSUE, Kind.ISSUE: Kind.NEED}
-LONG: Final = frozenset({"objectives", "formula"})
+MULTILINE_FIELDS: Final = frozenset({"objectives", "formula"})
 TICKED: Final = "1"
 
-_OF_YEAR: Final = re.compile(rf"({TARGETS}|{VALUES})\.(19|20|21)[0-9][0-9]")
+_YEARLY_FIELD: Final = re.compile(rf"({TARGETS}|{VALUES})\.(19|20|21)[0-9][0-9]")
 _LINK: Final = "link."
 _RANKS: Final = range(1, 10_000)
 
@@ -50,7 +50,9 @@ def is_field(body: Body, key: str) -> bool:
     """Return whether an object's form has a field with this key."""
     if key.startswith(_LINK):
         return body.kind in LINKS_TO
-    return key in OWN.get(body.kind, ()) or (isinstance(body, Indicator) and _OF_YEAR.fullmatch(key) is not None)
+    return key in FIELDS_BY_KIND.get(body.kind, ()) or (
+        isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key) is not None
+    )
 
 
 def link_key(link: Link) -> str:
@@ -58,31 +60,36 @@ def link_key(link: Link) -> str:
     return _LINK + (link.uid or hashlib.sha256(link.typed.encode()).hexdigest()[:16])
 
 
-def normal(key: str, text: str) -> str:
+def normalize_input(key: str, text: str) -> str:
     """Normalise typed text for display: `๒,๕๐๐` becomes `2,500`, and `-` in a number field becomes empty."""
-    if key in LONG:
+    if key in MULTILINE_FIELDS:
         return mended(clean(text)).strip()
     text = tidy(clean(text))
     if key.startswith(_LINK) or key == "baseline_provisional":
         return TICKED if text else ""
-    if key not in {"urgency", *BASELINE} and not _OF_YEAR.fullmatch(key):
+    if key not in {"urgency", *BASELINE} and not _YEARLY_FIELD.fullmatch(key):
         return text
-    if says_nothing(text):
+    if is_blank_cell(text):
         return ""
-    return (_year_text(_year(text)) if key == "baseline_year" else figure_text(_figure(text))) or text
+    return (_year_text(_parse_year(text)) if key == "baseline_year" else figure_text(_parse_figure(text))) or text
 
 
 def without_unit(key: str, text: str, unit: str) -> str:
     """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
-    if not unit or not (key == "baseline" or _OF_YEAR.fullmatch(key)):
+    if not unit or not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
         return text
     bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
-    if says_times(bare) and not says_times(unit) and "บาท" not in bare and (satang := read_money(bare)):
+    if (
+        contains_multiplier(bare)
+        and not contains_multiplier(unit)
+        and "บาท" not in bare
+        and (satang := read_money(bare))
+    ):
         bare = figure_text(to_baht(satang))
-    return bare if _figure(bare) is not None else text
+    return bare if _parse_figure(bare) is not None else text
 
 
-def shown(body: Body, key: str) -> str:
+def format_field(body: Body, key: str) -> str:
     """Return the text that a form shows for a field."""
     typed = next((entry.text for entry in body.typed if entry.field == key and key != "source"), None)
     if typed is not None:
@@ -94,8 +101,8 @@ def shown(body: Body, key: str) -> str:
         if baseline := body.baseline:
             texts = (figure_text(baseline.value), _year_text(baseline.year), TICKED if baseline.provisional else "")
         return texts[BASELINE.index(key)]
-    if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
-        row, value = _of_year(body, key)
+    if isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key):
+        row, value = _find_year_value(body, key)
         return figure_text(value.target if row == TARGETS else value.actual)
     field_value: Any = without_number(body.name) if (body.kind, key) == (Kind.ISSUE, "name") else getattr(body, key)
     if field_value is not None and key == "place":
@@ -103,7 +110,7 @@ def shown(body: Body, key: str) -> str:
     return str(field_value.name or field_value.unit or "") if isinstance(field_value, Party) else str(field_value or "")
 
 
-def taken(body: Body, key: str, text: str, load_surroundings: Callable[[], Surroundings]) -> Body:
+def apply_field(body: Body, key: str, text: str, load_surroundings: Callable[[], Surroundings]) -> Body:
     """Return a copy of an object with one field set from normalised text.
 
     Raises:
@@ -113,13 +120,13 @@ def taken(body: Body, key: str, text: str, load_surroundings: Callable[[], Surro
         added = (Link(kind=LINKS_TO[body.kind], uid=key.removeprefix(_LINK)),) if text else ()
         return replace(body, links=(*(link for link in body.links if link_key(link) != key), *added))
     if isinstance(body, Indicator) and key in BASELINE:
-        return _with_baseline(body, {name: shown(body, name) for name in BASELINE} | {key: text})
-    if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
+        return _with_baseline(body, {name: format_field(body, name) for name in BASELINE} | {key: text})
+    if isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key):
         return _with_figure(body, key, text)
     if isinstance(body, Need) and key == "urgency":
-        figure = _figure(text)
+        figure = _parse_figure(text)
         rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _RANKS else None
-        return replace(body, urgency=rank).keeping(key, text if rank is None else "")
+        return replace(body, urgency=rank).with_typed_text(key, text if rank is None else "")
     value: object = text
     if text and key == "place":
         value = load_surroundings().sure_place(text)
@@ -136,34 +143,34 @@ def figure_text(figure: Decimal | None) -> str:
 
 def _with_baseline(body: Indicator, texts: Mapping[str, str]) -> Indicator:
     value, year, provisional = (texts[name] for name in BASELINE)
-    figure = _figure(value)
+    figure = _parse_figure(value)
     if body.citation:
         body = without_source(body, body.citation)
-    baseline = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
-    body = replace(body, baseline=baseline).keeping("baseline", "" if baseline else value)
-    return body.keeping("baseline_year", "" if baseline and baseline.year else year)
+    baseline = None if figure is None else Baseline(value=figure, year=_parse_year(year), provisional=bool(provisional))
+    body = replace(body, baseline=baseline).with_typed_text("baseline", "" if baseline else value)
+    return body.with_typed_text("baseline_year", "" if baseline and baseline.year else year)
 
 
 def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
-    row, value = _of_year(body, key)
-    figure = _figure(text)
+    row, value = _find_year_value(body, key)
+    figure = _parse_figure(text)
     value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
     updated = () if value.target is None and value.actual is None else (value,)
     values = (*(yearly for yearly in body.values if yearly.year != value.year), *updated)
-    return replace(body, values=values).keeping(key, text if figure is None else "")
+    return replace(body, values=values).with_typed_text(key, text if figure is None else "")
 
 
-def _of_year(body: Indicator, key: str) -> tuple[str, YearValue]:
+def _find_year_value(body: Indicator, key: str) -> tuple[str, YearValue]:
     row, _, year = key.partition(".")
     return row, next((yearly for yearly in body.values if yearly.year == int(year)), YearValue(year=int(year)))
 
 
-def _figure(text: str) -> Decimal | None:
+def _parse_figure(text: str) -> Decimal | None:
     number = read_number(text)
     return number if number is not None and is_figure(number) else None
 
 
-def _year(text: str) -> int | None:
+def _parse_year(text: str) -> int | None:
     year = read_typed_year(text)
     return year if year is not None and year in YEARS else None
 

@@ -12,7 +12,7 @@ import orjson
 from workflows.plans.content.editing import chapter_text, form_fields
 from workflows.plans.content.editing.form_fields import BLOCKS
 from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.citations import reconciled
+from workflows.plans.content.objects.citations import without_stale_citation
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Section
 from workflows.plans.content.objects.merging import Clash, merge
@@ -30,7 +30,7 @@ LINES: Final = "lines"
 
 
 @dataclass(frozen=True, slots=True)
-class Sent:
+class SubmittedForm:
     """A form's submitted values, its initial values (`base`), and the versions chosen in conflicts."""
 
     values: Mapping[str, str]
@@ -38,7 +38,7 @@ class Sent:
     chosen: Collection[str]
 
     @classmethod
-    def of(cls, form: Mapping[str, str]) -> Sent:
+    def of(cls, form: Mapping[str, str]) -> SubmittedForm:
         """Read a form. Only the fields listed in its `base` are read.
 
         Raises:
@@ -60,7 +60,7 @@ class Sent:
 
 
 @dataclass(slots=True)
-class Outcome:
+class SaveOutcome:
     """The state with which a form continues after a save.
 
     A field in conflict keeps the user's text and its old base until the user chooses a version.
@@ -76,7 +76,7 @@ class Outcome:
     clashes: list[Clash[Any]] = field(default_factory=list)
 
 
-def save(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None:
+def save(uow: UnitOfWork, plan_key: str, uid: str, form: SubmittedForm) -> SaveOutcome | None:
     """Save all changes that do not conflict with another user's. Return None if the object was removed.
 
     Raises:
@@ -86,24 +86,28 @@ def save(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None
         item = copy.find(uid)
         if item is None:
             return None
-        for key in sent.base:
+        for key in form.base:
             if not form_fields.is_field(item.body, key):
                 raise ContentRefused(f"Expected a field of a {item.body.kind}, but got {key[:60]!r}.", field="base")
-        outcome = Outcome(uid, item.body.kind)
-        body = _with_fields(uow, copy, item.body, sent, outcome)
-        if isinstance(body, Section) and BLOCKS in sent.base:
-            body = _with_text(body, sent, outcome)
+        outcome = SaveOutcome(uid, item.body.kind)
+        body = _merge_fields(uow, copy, item.body, form, outcome)
+        if isinstance(body, Section) and BLOCKS in form.base:
+            body = _merge_chapter_text(body, form, outcome)
         copy.change(uid, body)
         outcome.revision = copy.revision(uid)
     return outcome
 
 
-def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Sent, outcome: Outcome) -> Body:
+def _merge_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: SubmittedForm, outcome: SaveOutcome) -> Body:
     keys = [key for key in form.base if key != BLOCKS]
-    unit = form_fields.normal("unit", form.values.get("unit", body.unit)) if isinstance(body, Indicator) else ""
-    base = {key: form_fields.normal(key, form.base[key]) for key in keys}
-    yours = {key: form_fields.normal(key, form_fields.without_unit(key, form.values[key], unit)) for key in keys}
-    theirs = {key: form_fields.normal(key, form_fields.shown(body, key)) for key in keys}
+    unit = (
+        form_fields.normalize_input("unit", form.values.get("unit", body.unit)) if isinstance(body, Indicator) else ""
+    )
+    base = {key: form_fields.normalize_input(key, form.base[key]) for key in keys}
+    yours = {
+        key: form_fields.normalize_input(key, form_fields.without_unit(key, form.values[key], unit)) for key in keys
+    }
+    theirs = {key: form_fields.normalize_input(key, form_fields.format_field(body, key)) for key in keys}
     if body.kind is Kind.ISSUE and "name" in keys:  # an issue's number comes from its position
         base["name"] = without_number(base["name"])
         yours["name"] = without_number(yours["name"])
@@ -111,17 +115,17 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Sent, out
     load_surroundings = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
     for key, text in merged.kept.items():
         if text != theirs[key]:
-            body = form_fields.taken(body, key, text, load_surroundings)
+            body = form_fields.apply_field(body, key, text, load_surroundings)
     if isinstance(body, Indicator) and "source" in keys:  # the form must show that a cited source was removed
-        merged.kept["source"] = form_fields.normal("source", reconciled(body).source)
-    outcome.values |= but(merged.kept, yours, merged.clashes)
-    outcome.base |= but(merged.kept, base, merged.clashes)
-    outcome.behind |= but(yours, base, merged.clashes)
+        merged.kept["source"] = form_fields.normalize_input("source", without_stale_citation(body).source)
+    outcome.values |= override_conflicts(merged.kept, yours, merged.clashes)
+    outcome.base |= override_conflicts(merged.kept, base, merged.clashes)
+    outcome.behind |= override_conflicts(yours, base, merged.clashes)
     outcome.clashes += merged.clashes
     return body
 
 
-def _with_text(body: Section, form: Sent, outcome: Outcome) -> Section:
+def _merge_chapter_text(body: Section, form: SubmittedForm, outcome: SaveOutcome) -> Section:
     base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (form.base, form.values))
     theirs = tuple(chapter_text.tidied(body.blocks))
     merged = merge_text(base, yours, theirs, form.chosen)
@@ -132,7 +136,9 @@ def _with_text(body: Section, form: Sent, outcome: Outcome) -> Section:
     return body if merged.kept == theirs else replace(body, blocks=merged.kept)
 
 
-def but(values: Mapping[str, T], overrides: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
+def override_conflicts(
+    values: Mapping[str, T], overrides: Mapping[str, T], clashes: Sequence[Clash[T]]
+) -> dict[str, T]:
     """Return `values` with the conflicting fields taken from `overrides`."""
     conflicting = {clash.key for clash in clashes}
     unaffected = {key: value for key, value in values.items() if key not in conflicting}

@@ -13,16 +13,16 @@ from workflows.organization.geography import provinces_around
 from workflows.organization.structure.offices import offices_by_name
 from workflows.plans.content.objects.issue_numbers import label_of, stored_name
 from workflows.plans.content.objects.kinds import BODIES, Issue
-from workflows.plans.content.objects.name_matching import Names, Surroundings
+from workflows.plans.content.objects.name_matching import NameIndex, Surroundings
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.unmatched_names import (
-    MEANT,
     OFFICE,
     PLACE,
+    TARGET_KINDS,
     TypedName,
-    as_named,
     issue_number,
     objects_for,
+    typed_names_in_plan_order,
     with_area,
     with_object,
     with_office,
@@ -38,7 +38,7 @@ NEW: Final = "new:"
 """The prefix of a choice that creates an object. The ID of the parent issue follows, if there is one."""
 
 
-def meanings(session: Session, content: Content, field: str) -> dict[str, str]:
+def match_candidates(session: Session, content: Content, field: str) -> dict[str, str]:
     """Return the labels of everything that a name in this field could refer to, by ID or code."""
     from geothai import districts
 
@@ -60,11 +60,11 @@ def meanings(session: Session, content: Content, field: str) -> dict[str, str]:
     return {item.uid: label_of(content, item) for item in objects_for(content, field) if item.body.name.strip()}
 
 
-def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
+def find_certain_matches(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
     """Return the unambiguous match of each typed name by its key, allowing for spelling and abbreviation."""
     fields = {typed_name.field for typed_name in typed}
     surroundings = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
-    objects = {name: Names(objects_for(content, name)) for name in fields}
+    objects = {name: NameIndex(objects_for(content, name)) for name in fields}
     matches = {}
     for typed_name in typed:
         target, is_guessed = objects[typed_name.field].find(typed_name.text)
@@ -77,42 +77,42 @@ def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -
     return matches
 
 
-def makings(content: Content, field: str) -> dict[str, str]:
+def creation_choices(content: Content, field: str) -> dict[str, str]:
     """Return the choices that create an object from a name, each with the label of its parent issue."""
     if field in (Kind.GUIDELINE, Kind.INDICATOR):
         return {f"{NEW}{issue.uid}": label_of(content, issue) for issue in content.every(Issue)}
-    return {NEW: ""} if MEANT[field] else {}
+    return {NEW: ""} if TARGET_KINDS[field] else {}
 
 
 def default_addition(content: Content, typed: TypedName) -> str | None:
     """Return the choice that adds a name to the plan; a guideline or indicator goes under its projects' main issue."""
     if typed.field not in (Kind.GUIDELINE, Kind.INDICATOR):
-        return NEW if MEANT[typed.field] else None
+        return NEW if TARGET_KINDS[typed.field] else None
     issues = Counter(issue for uid in typed.uids for issue in issue_ids_of(content, content.items[uid]))
     return f"{NEW}{issues.most_common(1)[0][0]}" if issues else None
 
 
-def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[int, int]:
+def resolve_names(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[int, int]:
     """Apply the choice for each name's key, and return how many choices were applied and how many were invalid.
 
     A name that is already matched counts as neither. Raises the same errors as `writable`.
     """
     with writing(uow, plan_key) as copy:
         content = copy.content()
-        requested = [typed_name for typed_name in as_named(content) if chosen.get(typed_name.key)]
+        requested = [typed_name for typed_name in typed_names_in_plan_order(content) if chosen.get(typed_name.key)]
         offered = {
-            name: meanings(uow.session, content, name) | makings(content, name)
+            name: match_candidates(uow.session, content, name) | creation_choices(content, name)
             for name in {typed_name.field for typed_name in requested}
         }
         valid = [typed_name for typed_name in requested if chosen[typed_name.key] in offered[typed_name.field]]
         for typed in sorted(
             valid, key=lambda typed_name: issue_number(typed_name.text) if typed_name.field == Kind.ISSUE else 0
         ):
-            _give(copy, typed, chosen[typed.key], offered[typed.field][chosen[typed.key]])
+            _apply_choice(copy, typed, chosen[typed.key], offered[typed.field][chosen[typed.key]])
     return len(valid), len(requested) - len(valid)
 
 
-def _give(copy: WorkingCopy, typed: TypedName, choice: str, label: str) -> None:
+def _apply_choice(copy: WorkingCopy, typed: TypedName, choice: str, label: str) -> None:
     if choice.startswith(NEW):
         parent = choice.removeprefix(NEW) or None
         choice = new_uid()

@@ -15,7 +15,7 @@ from workflows.organization.roles import UnitKind
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.office_names import province_named, read_office
 from workflows.organization.structure.similar_offices import similar_offices
-from workflows.plans.content.editing.name_resolution import match, meanings, same_names
+from workflows.plans.content.editing.name_resolution import find_certain_matches, match_candidates, resolve_names
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import OFFICE, typed_names
 from workflows.plans.content.storage.cache import content_of
@@ -51,8 +51,8 @@ def missing_offices(session: Session, content: Content) -> dict[str, MissingOffi
     if not names:
         return {}
     provinces = provinces_around(content.frame.unit)
-    registered = meanings(session, content, OFFICE)
-    known = same_names(session, content, names)
+    registered = match_candidates(session, content, OFFICE)
+    known = find_certain_matches(session, content, names)
     missing: dict[str, MissingOffice] = {}
     for typed in names:
         province = content.frame.unit if content.frame.unit in provinces else province_named([typed.text]) or ""
@@ -69,9 +69,9 @@ def missing_offices(session: Session, content: Content) -> dict[str, MissingOffi
 
 
 def register_and_match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[int, int]:
-    """Register the offices for which `REGISTER` was chosen, then match all names as `match` does."""
+    """Register the offices for which `REGISTER` was chosen, then match all names as `resolve_names` does."""
     if REGISTER not in chosen.values():
-        return match(uow, plan_key, chosen)
+        return resolve_names(uow, plan_key, chosen)
     document = writable(uow, plan_key)
     missing = missing_offices(uow.session, content_of(uow.session, document))
     to_register = {key: office for key, office in missing.items() if chosen.get(key) == REGISTER}
@@ -81,7 +81,7 @@ def register_and_match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]
         names = {key: office.name for key, office in to_register.items() if office.province == province}
         codes = OFFICE_REGISTRAR.get()(uow, document.unit, province, list(names.values()))
         choices |= {key: codes[name] for key, name in names.items() if name in codes}
-    counts = match(uow, plan_key, choices)
+    counts = resolve_names(uow, plan_key, choices)
     for province in provinces:
         announce_offices(uow, province)
     return counts

@@ -15,18 +15,18 @@ from engine import Prepared
 from workflows.organization.models import Person
 from workflows.plans.content.editing.comments import IS_OPEN
 from workflows.plans.content.models import ContentChange, ContentComment, ContentPresence
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-STAYS: Final = dt.timedelta(seconds=60)
+PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their page's last heartbeat, which it sends every 20 seconds."""
-LATELY: Final = dt.timedelta(minutes=5)
+RECENT_SAVE_WINDOW: Final = dt.timedelta(minutes=5)
 """How long a user counts as present after a save, if their page has no script to send heartbeats."""
-_LAST_LINES = 30
-_SHOWN = 160
-_LONGEST_SPOT = 120
+_RECENT_CHANGES = 30
+_COMMENT_PREVIEW_LENGTH = 160
+_MAX_SPOT_LENGTH = 120
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ class Writer:
 
 
 @dataclass(frozen=True, slots=True)
-class Waiting:
+class CommentPreview:
     """An open comment with its text truncated."""
 
     id: int
@@ -53,11 +53,11 @@ class Waiting:
 
 
 @dataclass(frozen=True, slots=True)
-class Together:
+class Collaboration:
     """The other users who are editing a working copy, and its open comments."""
 
     writers: Sequence[Writer]
-    comments: Sequence[Waiting]
+    comments: Sequence[CommentPreview]
 
     @property
     def stamp(self) -> str:
@@ -67,7 +67,7 @@ class Together:
         return hashlib.sha256(ascii((writers, comment_ids)).encode()).hexdigest()[:16]
 
 
-def _question() -> Prepared:
+def _build_query() -> Prepared:
     """Build the union of open comments, heartbeats and recent saves. The column `sort` gives a row's type."""
     plan = bindparam("plan", type_=ContentChange.document_id.type)
     since = bindparam("since", type_=ContentChange.at.type)
@@ -84,7 +84,7 @@ def _question() -> Prepared:
             Person.name,
             comment.asked_at.label("at"),
             comment.quote.label("spot"),
-            func.substr(comment.text, 1, _SHOWN).label("text"),
+            func.substr(comment.text, 1, _COMMENT_PREVIEW_LENGTH).label("text"),
             owner.name.label("owner"),
             comment.owner_position,
             comment.asked_as,
@@ -104,7 +104,7 @@ def _question() -> Prepared:
     ).join_from(presence, Person, Person.id == presence.person_id)
     log = select(ContentChange.id, ContentChange.uid, ContentChange.actor, ContentChange.at, ContentChange.act)
     recent_changes = (
-        log.where(ContentChange.document_id == plan).order_by(ContentChange.id.desc()).limit(_LAST_LINES).subquery()
+        log.where(ContentChange.document_id == plan).order_by(ContentChange.id.desc()).limit(_RECENT_CHANGES).subquery()
     )
     saved = select(
         literal_column("'saved'", Text()),
@@ -119,27 +119,29 @@ def _question() -> Prepared:
         union_all(
             comments.where(comment.document_id == plan, IS_OPEN),
             present.where(presence.document_id == plan, presence.seen_at >= since),
-            saved.where(recent_changes.c.at >= since, recent_changes.c.act == str(Act.CHANGED)),
+            saved.where(recent_changes.c.at >= since, recent_changes.c.act == str(ChangeAction.CHANGED)),
         )
     )
 
 
-_TOGETHER: Final = _question()
+_COLLABORATION_QUERY: Final = _build_query()
 
 
-def together(
+def load_collaboration(
     session: Session, document_id: int, person: str, now: dt.datetime, *, office: Collection[str] | None
-) -> Together:
+) -> Collaboration:
     """Return the other current writers and the open comments.
 
     If `office` gives an office's positions, only the comments that those positions wrote or own are returned.
     """
-    rows = _TOGETHER.rows(session.connection(), {"plan": document_id, "since": now - LATELY})
+    rows = _COLLABORATION_QUERY.rows(session.connection(), {"plan": document_id, "since": now - RECENT_SAVE_WINDOW})
     rows_by_type: dict[str, list[dict[str, Any]]] = {"comment": [], "present": [], "saved": []}
     for row in sorted(rows, key=lambda row: row["id"]):
         rows_by_type[row["sort"]].append(row)
     with_heartbeat = {row["person"] for row in rows_by_type["present"]}
-    present = {(row["person"], row["uid"]): row for row in rows_by_type["present"] if row["at"] > now - STAYS}
+    present = {
+        (row["person"], row["uid"]): row for row in rows_by_type["present"] if row["at"] > now - PRESENCE_TIMEOUT
+    }
     saved = {row["person"]: row for row in rows_by_type["saved"] if row["person"] not in with_heartbeat}
     writers = [
         Writer(row["name"], row["uid"], row["spot"])
@@ -147,7 +149,7 @@ def together(
         if row["person"] != person
     ]
     comments = [
-        Waiting(
+        CommentPreview(
             id=row["id"],
             uid=row["uid"],
             text=row["text"],
@@ -160,7 +162,7 @@ def together(
         for row in rows_by_type["comment"]
         if office is None or row["owner_position"] in office or row["asked_as"] in office
     ]
-    return Together(writers, comments)
+    return Collaboration(writers, comments)
 
 
 def note_presence(uow: UnitOfWork, document_id: int, uid: str, spot: str | None) -> None:
@@ -169,7 +171,10 @@ def note_presence(uow: UnitOfWork, document_id: int, uid: str, spot: str | None)
     The caller checks the permission.
     """
     key = {"document_id": document_id, "person_id": uow.actor.id, "uid": uid}
-    columns = {"spot": (spot or "")[:_LONGEST_SPOT], "seen_at": uow.now - STAYS if spot is None else uow.now}
+    columns = {
+        "spot": (spot or "")[:_MAX_SPOT_LENGTH],
+        "seen_at": uow.now - PRESENCE_TIMEOUT if spot is None else uow.now,
+    }
     if (
         uow.session.scalar(update(ContentPresence).filter_by(**key).values(columns).returning(ContentPresence.id))
         is None

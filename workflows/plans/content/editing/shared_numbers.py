@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from engine import UnitOfWork
-from workflows.plans.content.editing.name_resolution import NEW, match
+from workflows.plans.content.editing.name_resolution import NEW, resolve_names
 from workflows.plans.content.editing.office_registration import register_and_match
 from workflows.plans.content.objects.issue_numbers import (
     at_position,
@@ -20,7 +20,12 @@ from workflows.plans.content.objects.issue_numbers import (
 )
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import TypedName, as_named, is_only_issue_number, issue_number
+from workflows.plans.content.objects.unmatched_names import (
+    TypedName,
+    is_only_issue_number,
+    issue_number,
+    typed_names_in_plan_order,
+)
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import working_copy
 from workflows.plans.content.storage.working_copy import writing
@@ -60,7 +65,7 @@ def labels_if_separate(content: Content, chosen: Mapping[str, str]) -> list[str]
 def match_with_answers(
     uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str], answers: Mapping[str, str]
 ) -> tuple[int, int]:
-    """Match names as `match` does. `answers` holds `NEW` or one of the `others` for the name of each question."""
+    """Match names as `resolve_names` does. `answers` holds `NEW` or one of the `others` for the name of each question."""
     merged = {key: answer for key, answer in answers.items() if answer != NEW}
     if not merged:
         return register_and_match(uow, plan_key, chosen)
@@ -73,7 +78,9 @@ def match_with_answers(
     for name in additions:
         other = merged.get(name.key)
         uids[name.key] = uids.get(other, other) if other else by_name.get(stored_name(name.text), name.key)
-    merged_matched, merged_invalid = match(uow, plan_key, {key: uid for key, uid in uids.items() if key in merged})
+    merged_matched, merged_invalid = resolve_names(
+        uow, plan_key, {key: uid for key, uid in uids.items() if key in merged}
+    )
     for uid in (uid for key, uid in uids.items() if key not in merged):
         _drop_suffix(uow, plan_key, uid, [name.text for name in additions if uids[name.key] == uid])
     return matched + merged_matched, invalid + merged_invalid
@@ -89,5 +96,7 @@ def _drop_suffix(uow: UnitOfWork, plan_key: str, uid: str, names: list[str]) -> 
 
 
 def _additions(content: Content, chosen: Mapping[str, str]) -> list[TypedName]:
-    names = (name for name in as_named(content) if name.field == Kind.ISSUE and chosen.get(name.key) == NEW)
+    names = (
+        name for name in typed_names_in_plan_order(content) if name.field == Kind.ISSUE and chosen.get(name.key) == NEW
+    )
     return sorted(names, key=lambda name: issue_number(name.text))

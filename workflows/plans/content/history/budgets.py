@@ -6,43 +6,45 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from workflows.plans.content.history.change_units import Pieces, body_of, pieces_of
+from workflows.plans.content.history.change_units import ChangeUnits, body_of, split_into_change_units
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Stage
 from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
 _AMOUNTS: Final = ("money", "typed")
 _DEPENDENT: Final = ("stated_total", "first_year", "last_year")
 
 
-def budget_of(fields: Mapping[str, Any]) -> Pieces:
+def budget_of(fields: Mapping[str, Any]) -> ChangeUnits:
     """Return the requested amounts, including unreadable ones, with the stated total and the period."""
     return {
         key: value
-        for key, value in pieces_of(fields).items()
+        for key, value in split_into_change_units(fields).items()
         if key in _DEPENDENT
         or key.startswith("typed/money.")
         or (key.startswith("money/") and value.get("stage", Stage.ASKED) == Stage.ASKED)
     }
 
 
-def with_budget(body: Body, budget: Pieces) -> Body:
+def with_budget(body: Body, budget: ChangeUnits) -> Body:
     """Return a project or an activity with another budget."""
     fields = plain(body)
     if (old := budget_of(fields)) == budget:
         return body
-    return body_of(body.kind, budget | {key: piece for key, piece in pieces_of(fields).items() if key not in old})
+    return body_of(
+        body.kind, budget | {key: piece for key, piece in split_into_change_units(fields).items() if key not in old}
+    )
 
 
 def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str, str]:
     """Return the projects in which a step's amounts were changed again, each with one of the affected objects."""
-    changes: defaultdict[tuple[str, str], list[list[Pieces]]] = defaultdict(list)
+    changes: defaultdict[tuple[str, str], list[list[ChangeUnits]]] = defaultdict(list)
     for entry in entries:
-        if entry.act is Act.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
+        if entry.act is ChangeAction.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
             changes[entry.uid, entry.field].append([budget_of(side) for side in entry.said])
     conflicts = {}
     for (uid, field), field_changes in changes.items():
@@ -55,13 +57,13 @@ def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str
     return conflicts
 
 
-def budgets_before(log: Log, entry_id: int, bodies: Mapping[str, Body]) -> dict[str, Pieces]:
+def budgets_before(log: Log, entry_id: int, bodies: Mapping[str, Body]) -> dict[str, ChangeUnits]:
     """Return the budgets that some objects had before an entry of the change log."""
     fields = {uid: dict(plain(body)) for uid, body in bodies.items()}
     is_relevant = ContentChange.uid.in_(fields) & ContentChange.field.in_(("", *_AMOUNTS, *_DEPENDENT))
     for entry in log.latest(ContentChange.id >= entry_id, is_relevant):
-        if entry.act is Act.CHANGED:
+        if entry.act is ChangeAction.CHANGED:
             fields[entry.uid][entry.field] = entry.old
-        elif entry.act is not Act.MOVED:
+        elif entry.act is not ChangeAction.MOVED:
             fields[entry.uid] = dict(entry.said[0])
     return {uid: budget_of(object_fields) for uid, object_fields in fields.items()}

@@ -10,13 +10,13 @@ from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.codec import plain, read
 from workflows.plans.content.objects.kinds import BODIES, Body
 from workflows.plans.content.objects.merging import Clash, merge, merged_order
-from workflows.plans.content.objects.text_merge import candidates
+from workflows.plans.content.objects.text_merge import merge_candidates
 from workflows.plans.content.objects.values import Block, Kind
 
-Pieces = dict[str, Any]
+ChangeUnits = dict[str, Any]
 """JSON values keyed by `field`, or by `field/identity/occurrence` for the elements of a list."""
 
-_TOLD_APART_BY: Final = {
+_IDENTITY_FIELDS: Final = {
     "blocks": ("id",),
     "values": ("year",),
     "money": ("year", "stage"),
@@ -34,19 +34,19 @@ They are separate pieces, so that undoing an office's answer keeps a planner's r
 """
 
 
-def pieces_of(fields: Mapping[str, Any]) -> Pieces:
+def split_into_change_units(fields: Mapping[str, Any]) -> ChangeUnits:
     """Split an object's fields into pieces. Empty fields have no piece."""
-    pieces: Pieces = {}
+    pieces: ChangeUnits = {}
     request = (fields.get("request") or {}).items()
     nested = {_REQUEST + name: value for name, value in request if (name, value) != ("part", Request().part)}
     for field, value in {**fields, "request": None, **nested}.items():
-        if field not in _TOLD_APART_BY:
+        if field not in _IDENTITY_FIELDS:
             if value is not None:
                 pieces[field] = value
             continue
         occurrences: Counter[str] = Counter()
         for element in value or ():
-            identity = "/".join(str(element.get(name, "")) for name in _TOLD_APART_BY[field])
+            identity = "/".join(str(element.get(name, "")) for name in _IDENTITY_FIELDS[field])
             occurrences[identity] += 1
             pieces[f"{field}/{identity}/{occurrences[identity]}"] = element
     return pieces
@@ -79,7 +79,9 @@ def changed_cells(old: Any, new: Any) -> set[str]:
     }
 
 
-def taken_back(old: Pieces, new: Pieces, present: Pieces) -> tuple[Pieces, Pieces, list[Clash[Any]]]:
+def revert_pieces(
+    old: ChangeUnits, new: ChangeUnits, present: ChangeUnits
+) -> tuple[ChangeUnits, ChangeUnits, list[Clash[Any]]]:
     """Revert the change from `old` to `new` in the `present` pieces.
 
     Return the result that keeps later changes, the result that overwrites them, and the conflicts.
@@ -90,7 +92,7 @@ def taken_back(old: Pieces, new: Pieces, present: Pieces) -> tuple[Pieces, Piece
     for clash in keeping.clashes:
         versions = new.get(clash.key), clash.yours, clash.theirs
         if clash.key.startswith("blocks/") and all(versions):
-            merged_blocks = candidates(*(read(Block, version) for version in versions))
+            merged_blocks = merge_candidates(*(read(Block, version) for version in versions))
             overwriting.kept[clash.key] = plain(merged_blocks.yours)
             keeping.kept[clash.key] = plain(merged_blocks.theirs)
             if merged_blocks.yours == merged_blocks.theirs:

@@ -18,16 +18,16 @@ from workflows.plans.content.objects.kinds import Indicator, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.budget_cuts import asked_by_year
-from workflows.plans.content.ownership.office_shares import Share
-from workflows.plans.content.storage.change_log import Entry, Log, does
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.ownership.office_shares import OfficeShare
+from workflows.plans.content.storage.change_log import Entry, Log, has_action
+from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.models import Document
 
-_MOST_READ: Final = 2_000
+_MAX_ENTRIES: Final = 2_000
 
 
 @dataclass(slots=True)
-class Done:
+class ChangesByOthers:
     """Others' changes to one project or indicator that the office has not overwritten since."""
 
     uid: str
@@ -48,7 +48,9 @@ class Done:
         return sum(after - before for before, after in self.amounts.values())
 
 
-def done_by_others(session: Session, document: Document, content: Content, share: Share) -> list[Done]:
+def find_changes_by_others(
+    session: Session, document: Document, content: Content, share: OfficeShare
+) -> list[ChangesByOthers]:
     """Return the office's objects that others have changed or removed, the latest first."""
     log = ContentChange
     unit = share.office.unit
@@ -63,9 +65,9 @@ def done_by_others(session: Session, document: Document, content: Content, share
     was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
     change_log = Log(session, document.id)
     by_others = (log.id > first_edit_id) & ~by_office & (log.field != "answers")
-    concerns = log.uid.in_(project_of) | does(Act.REMOVED) | was_named
-    rows = change_log.latest(by_others, ~does(Act.MOVED), concerns, most=_MOST_READ)
-    removed = {row.uid: row.old for row in rows if row.act is Act.REMOVED}
+    concerns = log.uid.in_(project_of) | has_action(ChangeAction.REMOVED) | was_named
+    rows = change_log.latest(by_others, ~has_action(ChangeAction.MOVED), concerns, most=_MAX_ENTRIES)
+    removed = {row.uid: row.old for row in rows if row.act is ChangeAction.REMOVED}
     touched = {*share.projects, *(row.uid for row in rows)}
     names = {item.uid: item.body.name for item in content.every(Project) if item.uid in touched} | indicator_names
     for uid, entry in removed.items():
@@ -77,22 +79,24 @@ def done_by_others(session: Session, document: Document, content: Content, share
             names[uid] = entry["body"].get("name", "")
         else:
             project_of[uid] = entry["parent"]
-    office_edits = by_office & log.uid.in_({row.uid for row in rows}) & ~does(Act.MOVED)
-    office_entries = change_log.latest(office_edits, most=_MOST_READ) if rows else ()
-    summaries: dict[str, Done] = {}
-    for row, cells in _standing(rows, office_entries):
+    office_edits = by_office & log.uid.in_({row.uid for row in rows}) & ~has_action(ChangeAction.MOVED)
+    office_entries = change_log.latest(office_edits, most=_MAX_ENTRIES) if rows else ()
+    summaries: dict[str, ChangesByOthers] = {}
+    for row, cells in _not_overwritten(rows, office_entries):
         if (uid := project_of.get(row.uid, row.uid)) in names:
-            summary = summaries.setdefault(uid, Done(uid, names[uid], row.at, is_removed=uid not in content.items))
+            summary = summaries.setdefault(
+                uid, ChangesByOthers(uid, names[uid], row.at, is_removed=uid not in content.items)
+            )
             summary.is_indicator = uid in indicator_names
             summary.is_anothers = not summary.is_removed and not share.has(content, uid)
             summary.fields.add(row.field if row.uid == uid else "activities")
             if row.by and row.by not in summary.by:
                 summary.by.append(row.by)
-            _note(summary, row, cells)
+            _add_to_summary(summary, row, cells)
     return list(summaries.values())
 
 
-def _standing(
+def _not_overwritten(
     other_entries: Sequence[Entry], office_entries: Sequence[Entry]
 ) -> Iterator[tuple[Entry, set[int | str]]]:
     """Yield others' log entries, the latest first, each with the cells that the office has not changed since."""
@@ -109,7 +113,7 @@ def _standing(
             yield row, {cell for cell in cells if (row.uid, cell) not in overwritten}
 
 
-def _note(summary: Done, row: Entry, cells: Collection[int | str]) -> None:
+def _add_to_summary(summary: ChangesByOthers, row: Entry, cells: Collection[int | str]) -> None:
     """Add some cells of a log entry to a summary. Entries must be added from the latest to the oldest."""
     old, new = row.said
     old_amounts = asked_by_year(old.get(MONEY))

@@ -11,44 +11,46 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.plans.content.history.change_units import Pieces, changed_cells, pieces_of
+from workflows.plans.content.history.change_units import ChangeUnits, changed_cells, split_into_change_units
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.models import Document
 
-_ACTS_AT_ONCE: Final = 60
-_LINES_TOLD: Final = 12
-_A_WHILE: Final = dt.timedelta(minutes=10)
+_PAGE_SIZE: Final = 60
+_MAX_ENTRIES_PER_STEP: Final = 12
+_MERGE_WINDOW: Final = dt.timedelta(minutes=10)
 
 
 @dataclass(slots=True)
-class Touched:
+class TouchedObject:
     """The effect of a step on one object."""
 
     uid: str
-    act: Act
+    action: ChangeAction
     whole: Any = None  # the logged form of an object that was added or removed
-    old: Pieces = field(default_factory=dict)  # only the pieces that differ
-    new: Pieces = field(default_factory=dict)
+    old: ChangeUnits = field(default_factory=dict)  # only the pieces that differ
+    new: ChangeUnits = field(default_factory=dict)
     cells: set[str] = field(default_factory=set)  # the changed table cells
 
 
 @dataclass(slots=True)
-class Step:
+class EditStep:
     """One user's change log entries, with IDs from `first` to `last`."""
 
     first: int
     last: int
     at: dt.datetime
     objects: int
-    touched: list[Touched]  # only the first few if there are many
+    touched: list[TouchedObject]  # only the first few if there are many
     label: dict[str, Any] | None = None  # set for a bulk change
 
     @property
-    def pieces(self) -> set[tuple[str, str]]:
+    def changed_units(self) -> set[tuple[str, str]]:
         """The changed pieces. The set is empty unless the step only changed fields and lists all its objects."""
-        is_plain = len(self.touched) == self.objects and all(change.act is Act.CHANGED for change in self.touched)
+        is_plain = len(self.touched) == self.objects and all(
+            change.action is ChangeAction.CHANGED for change in self.touched
+        )
         return (
             {(change.uid, key) for change in self.touched for key in (*change.old, *change.new, *change.cells)}
             if is_plain
@@ -56,7 +58,7 @@ class Step:
         )
 
 
-def is_own(document: Document, actor: Actor) -> ColumnElement[bool]:
+def written_by_actor(document: Document, actor: Actor) -> ColumnElement[bool]:
     """Return the condition for the log entries that an actor wrote in their current position."""
     log = ContentChange
     position = actor.capacity.partition("#")[0]
@@ -71,13 +73,13 @@ def own_steps(
     *,
     about: Collection[str] | None = None,
     before: int | None = None,
-) -> tuple[list[Step], int | None]:
+) -> tuple[list[EditStep], int | None]:
     """Return a page of an actor's latest steps, and the `before` value for the next page.
 
     If `about` is given, only the steps that touch those objects are returned.
     """
     log = ContentChange
-    by_actor = is_own(document, actor)
+    by_actor = written_by_actor(document, actor)
     first = func.min(log.id)
     objects = func.count(log.uid.distinct()).filter(log.uid != "")
     query = select(first, func.max(log.id), log.at, objects).where(by_actor).group_by(log.at)
@@ -85,35 +87,39 @@ def own_steps(
         query = query.having(func.count().filter(log.uid.in_(about)) > 0)
     if before is not None:
         query = query.where(log.id < before)
-    rows = session.execute(query.order_by(first.desc()).limit(_ACTS_AT_ONCE + 1)).all()
-    steps = [Step(*row, []) for row in rows[:_ACTS_AT_ONCE]]
+    rows = session.execute(query.order_by(first.desc()).limit(_PAGE_SIZE + 1)).all()
+    steps = [EditStep(*row, []) for row in rows[:_PAGE_SIZE]]
     entry_ids = [
-        entry_id for step in steps for entry_id in range(step.first, min(step.last + 1, step.first + _LINES_TOLD))
+        entry_id
+        for step in steps
+        for entry_id in range(step.first, min(step.last + 1, step.first + _MAX_ENTRIES_PER_STEP))
     ]
     entries = Log(session, document.id).latest(by_actor, log.id.in_(entry_ids))[::-1]
     labels = Log(session, document.id).labels([step.last for step in steps])
     for step in steps:
         step.label = labels.get(step.last)
-        step.touched = _touched([entry for entry in entries if step.first <= entry.id <= step.last])
-    return list(_joined(steps, only_next=about is not None)), steps[-1].first if rows[_ACTS_AT_ONCE:] else None
+        step.touched = _summarize_entries([entry for entry in entries if step.first <= entry.id <= step.last])
+    return list(_merge_autosaves(steps, only_adjacent=about is not None)), steps[-1].first if rows[
+        _PAGE_SIZE:
+    ] else None
 
 
-def _touched(entries: Sequence[Entry]) -> list[Touched]:
-    changes: dict[tuple[str, Act], Touched] = {}
+def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
+    changes: dict[tuple[str, ChangeAction], TouchedObject] = {}
     for entry in entries:
-        change = changes.setdefault((entry.uid, entry.act), Touched(entry.uid, entry.act))
-        if entry.act is Act.CHANGED:
-            old, new = map(pieces_of, entry.said)
+        change = changes.setdefault((entry.uid, entry.act), TouchedObject(entry.uid, entry.act))
+        if entry.act is ChangeAction.CHANGED:
+            old, new = map(split_into_change_units, entry.said)
             differing = [key for key in old | new if old.get(key) != new.get(key)]
             change.old = {key: old.get(key) for key in differing} | change.old
             change.new |= {key: new.get(key) for key in differing}
             change.cells.update(*(changed_cells(old.get(key), new.get(key)) for key in differing))
-        elif entry.act is not Act.MOVED:
+        elif entry.act is not ChangeAction.MOVED:
             change.whole = entry.old or entry.new
     return list(changes.values())
 
 
-def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
+def _merge_autosaves(steps: Sequence[EditStep], *, only_adjacent: bool) -> Iterator[EditStep]:
     """Merge successive steps that change the same pieces, because typing saves every few seconds.
 
     A filtered list sets `only_adjacent`, which merges only steps whose log entries are consecutive.
@@ -121,14 +127,16 @@ def _joined(steps: Sequence[Step], *, only_next: bool) -> Iterator[Step]:
     later = None
     for step in steps:
         is_near = (
-            later is not None and later.at - step.at <= _A_WHILE and not (only_next and step.last + 1 < later.first)
+            later is not None
+            and later.at - step.at <= _MERGE_WINDOW
+            and not (only_adjacent and step.last + 1 < later.first)
         )
         if (
             later is not None
             and is_near
             and not (step.label or later.label)
-            and step.pieces
-            and step.pieces == later.pieces
+            and step.changed_units
+            and step.changed_units == later.changed_units
         ):
             old_pieces = {change.uid: change.old for change in step.touched}
             later.first = step.first

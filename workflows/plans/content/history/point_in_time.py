@@ -11,46 +11,46 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.rows import STORED, Stored, frame_of, in_order
+from workflows.plans.content.objects.rows import STORED, StoredRow, frame_of, in_order
 from workflows.plans.content.storage.change_log import Log
 from workflows.plans.content.storage.sealing import draft_file
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.models import Document
 
 
-def as_it_stood(session: Session, document: Document, moment: dt.datetime) -> bytes:
+def content_file_at(session: Session, document: Document, moment: dt.datetime) -> bytes:
     """Return the working copy at a given time as a canonical file. Answers to findings are not rewound."""
     frame = frame_of(session, document)
     connection = session.connection()
-    copy = _Rewound(in_order(map(Stored._make, connection.execute(STORED, {"plan": document.id}))))
+    copy = _RewindableCopy(in_order(map(StoredRow._make, connection.execute(STORED, {"plan": document.id}))))
     for entry in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
-        copy.take_back(entry.uid, entry.act, entry.field, entry.old)
+        copy.undo_entry(entry.uid, entry.act, entry.field, entry.old)
     return draft_file(session, frame, cast("list[ContentObject]", copy.rows()), moment)
 
 
-class _Rewound:
+class _RewindableCopy:
     """The rows of a working copy in memory, on which log entries are undone one by one."""
 
-    def __init__(self, rows: list[Stored]) -> None:
+    def __init__(self, rows: list[StoredRow]) -> None:
         self._rows = {row.uid: row for row in rows}
         self._orders: defaultdict[str | None, list[str]] = defaultdict(list)
         for row in rows:
             self._orders[row.parent].append(row.uid)
 
-    def take_back(self, uid: str, action: Act, field: str, old: Any) -> None:
+    def undo_entry(self, uid: str, action: ChangeAction, field: str, old: Any) -> None:
         row = self._rows.get(uid)
-        if action is Act.REMOVED:
+        if action is ChangeAction.REMOVED:
             origin = dumps(old["derived_from"]) if old["derived_from"] else None
-            self._rows[uid] = Stored(uid, old["kind"], old["parent"], 0, dumps(old["body"]), origin, 0, unseen=False)
+            self._rows[uid] = StoredRow(uid, old["kind"], old["parent"], 0, dumps(old["body"]), origin, 0, unseen=False)
             self._place(uid, old)
-        elif row is not None and action is Act.ADDED:
+        elif row is not None and action is ChangeAction.ADDED:
             self._orders[self._rows.pop(uid).parent].remove(uid)
-        elif row is not None and action is Act.CHANGED:
+        elif row is not None and action is ChangeAction.CHANGED:
             fields = orjson.loads(row.body) | {field: old}
             self._rows[uid] = row._replace(
                 body=dumps({name: value for name, value in fields.items() if value is not None})
             )
-        elif row is not None and action is Act.MOVED:
+        elif row is not None and action is ChangeAction.MOVED:
             self._orders[row.parent].remove(uid)
             self._place(uid, old)
             self._rows[uid] = row._replace(parent=old["parent"])
@@ -62,7 +62,7 @@ class _Rewound:
         else:
             siblings.insert(siblings.index(old["before"]) if old["before"] in siblings else len(siblings), uid)
 
-    def rows(self) -> list[Stored]:
+    def rows(self) -> list[StoredRow]:
         positions = {
             (parent, uid): position for parent, uids in self._orders.items() for position, uid in enumerate(uids)
         }

@@ -12,28 +12,28 @@ from sqlalchemy import select
 
 from engine import Actor
 from workflows.plans.content.history.budgets import budget_of, budgets_before, conflicting_projects, with_budget
-from workflows.plans.content.history.change_units import Pieces, body_of, pieces_of, taken_back
-from workflows.plans.content.history.own_changes import is_own
+from workflows.plans.content.history.change_units import ChangeUnits, body_of, revert_pieces, split_into_change_units
+from workflows.plans.content.history.own_changes import written_by_actor
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import item_in
+from workflows.plans.content.objects.rows import item_from_entry
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.queries import answered_otherwise, offers_to
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.change_log import Entry, Log, act_of
-from workflows.plans.content.storage.working_copy import Act, WorkingCopy, writing_parts
+from workflows.plans.content.storage.change_log import Entry, Log, parse_action
+from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, writing_parts
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-SPARING = "sparing"
-OVER = "over"
-_MOST_LINES: Final = 200_000
+KEEP_LATER = "sparing"
+OVERWRITE_LATER = "over"
+_MAX_ENTRIES: Final = 200_000
 
 
-class Since(StrEnum):
+class ConflictKind(StrEnum):
     """The way in which an object has changed since a step. GONE and ANSWERED cannot be overruled."""
 
     CHANGED = "changed"  # the same pieces were changed again
@@ -44,14 +44,14 @@ class Since(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Obstacle:
+class UndoConflict:
     """A part of a step that cannot be undone without asking the user."""
 
-    since: Since
+    since: ConflictKind
     uid: str
     item: Item[Body] | None = None  # None if the user may not see the object
-    present: Pieces = field(default_factory=dict)
-    undone: Pieces = field(default_factory=dict)
+    present: ChangeUnits = field(default_factory=dict)
+    undone: ChangeUnits = field(default_factory=dict)
     parts: Sequence[Item[Body]] = ()  # descendants that would be removed with the object
     by: Sequence[str] = ()  # the people who have edited these objects since
     is_linked: bool = False
@@ -59,22 +59,22 @@ class Obstacle:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class UndoQuestion:
     """The conflicts that the user must decide on before anything is undone.
 
     An answer is valid only for exactly these conflicts.
     """
 
-    obstacles: Sequence[Obstacle]
+    obstacles: Sequence[UndoConflict]
     has_rest: bool
 
     @property
     def may_overrule(self) -> bool:
         """Whether any of the conflicts can be overruled."""
-        return any(conflict.since not in (Since.GONE, Since.ANSWERED) for conflict in self.obstacles)
+        return any(conflict.since not in (ConflictKind.GONE, ConflictKind.ANSWERED) for conflict in self.obstacles)
 
-    def answer(self, way: str) -> str:
-        """Return the token that undoes only the rest of the step (`SPARING`), or as much as possible (`OVER`)."""
+    def answer(self, mode: str) -> str:
+        """Return the token that undoes only the rest of the step (`KEEP_LATER`), or as much as possible (`OVERWRITE_LATER`)."""
         state = [
             (
                 conflict.since,
@@ -86,32 +86,34 @@ class Question:
             )
             for conflict in self.obstacles
         ]
-        return f"{way}.{hashlib.sha256(ascii(state).encode()).hexdigest()[:16]}"
+        return f"{mode}.{hashlib.sha256(ascii(state).encode()).hexdigest()[:16]}"
 
 
 @dataclass(frozen=True, slots=True)
 class PartlyUndone:
     """A step was undone except in some objects."""
 
-    kept: Sequence[Obstacle]
+    obstacles: Sequence[UndoConflict]
 
 
-def undo(uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = "") -> Question | PartlyUndone | bool:
+def undo(
+    uow: UnitOfWork, plan_key: str, first: int, last: int, *, answer: str = ""
+) -> UndoQuestion | PartlyUndone | bool:
     """Undo the actor's log entries from `first` to `last`, as a new change.
 
-    Return a `Question` if conflicts need an answer, `PartlyUndone` if some objects were skipped, or else whether
+    Return a `UndoQuestion` if conflicts need an answer, `PartlyUndone` if some objects were skipped, or else whether
     anything was left to undo. Raises the same errors as `writing_parts`.
     """
     with writing_parts(uow, plan_key) as copy:
-        in_step = is_own(copy.document, uow.actor) & ContentChange.id.between(first, last)
-        entries = Log(uow.session, copy.document.id).latest(in_step, most=_MOST_LINES)[::-1]
+        in_step = written_by_actor(copy.document, uow.actor) & ContentChange.id.between(first, last)
+        entries = Log(uow.session, copy.document.id).latest(in_step, most=_MAX_ENTRIES)[::-1]
         reversal = Reversal(uow, copy, entries)
-        question = Question(reversal.obstacles, reversal.does_anything)
+        question = UndoQuestion(reversal.obstacles, reversal.does_anything)
         skipped = question.obstacles
-        if reversal.obstacles and answer == question.answer(OVER):
-            skipped = [conflict for conflict in skipped if conflict.since in (Since.GONE, Since.ANSWERED)]
+        if reversal.obstacles and answer == question.answer(OVERWRITE_LATER):
+            skipped = [conflict for conflict in skipped if conflict.since in (ConflictKind.GONE, ConflictKind.ANSWERED)]
             reversal = Reversal(uow, copy, entries, overrules=True)
-        elif reversal.obstacles and answer != question.answer(SPARING):
+        elif reversal.obstacles and answer != question.answer(KEEP_LATER):
             return question
         reversal.carry_out()
     return PartlyUndone(skipped) if skipped and reversal.does_anything else reversal.does_anything
@@ -125,89 +127,97 @@ class Reversal:
     ) -> None:
         self._copy = copy
         self._overrules = overrules
-        self._whole = copy.content()
-        self.obstacles: list[Obstacle] = []
-        self._later = _later(uow, copy, entries)
-        self._given = assigned_parts(uow, copy.document) if any(entry.act is Act.ADDED for entry in entries) else {}
-        has_copies = any(entry.act is Act.REMOVED and entry.old.get("derived_from") for entry in entries)
+        self._content = copy.content()
+        self.obstacles: list[UndoConflict] = []
+        self._later = _load_later_actions(uow, copy, entries)
+        self._assignments = (
+            assigned_parts(uow, copy.document) if any(entry.act is ChangeAction.ADDED for entry in entries) else {}
+        )
+        has_copies = any(entry.act is ChangeAction.REMOVED and entry.old.get("derived_from") for entry in entries)
         self._offers = offers_to(uow.session, copy.document) if has_copies else []
         self._barred: set[str] = set()
-        self._back: dict[str, tuple[Item[Body], str | None]] = {}
+        self._to_restore: dict[str, tuple[Item[Body], str | None]] = {}
         self._bodies: dict[str, Body] = {}
         self._moves: dict[str, tuple[str | None, str | None]] = {}
         for entry in entries:
-            if entry.act is Act.REMOVED and entry.uid not in self._whole.items:
-                self._bring_back(entry)
+            if entry.act is ChangeAction.REMOVED and entry.uid not in self._content.items:
+                self._plan_restore(entry)
         added = {
-            entry.uid: item_in(entry.new)
+            entry.uid: item_from_entry(entry.new)
             for entry in entries
-            if entry.act is Act.ADDED and entry.uid in self._whole.items
+            if entry.act is ChangeAction.ADDED and entry.uid in self._content.items
         }
         changes: dict[str, list[Entry]] = {}
         for entry in reversed(entries):
-            if entry.act in (Act.CHANGED, Act.MOVED) and entry.uid not in added and entry.uid not in self._back:
+            if (
+                entry.act in (ChangeAction.CHANGED, ChangeAction.MOVED)
+                and entry.uid not in added
+                and entry.uid not in self._to_restore
+            ):
                 changes.setdefault(entry.uid, []).append(entry)
         conflicts = {
             uid: affected_uid
-            for uid, affected_uid in conflicting_projects(self._whole, entries).items()
-            if copy.reaches(uid) and uid not in added
+            for uid, affected_uid in conflicting_projects(self._content, entries).items()
+            if copy.can_edit(uid) and uid not in added
         }
         self._in_conflict = {item.uid: item.body for uid in conflicts for item in self._with_activities(uid)}
         for uid, object_entries in changes.items():
-            self._change_back(uid, object_entries)
+            self._plan_revert(uid, object_entries)
         if conflicts:
             earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._in_conflict)
             for project, uid in conflicts.items():
                 self._restore_budget(project, uid, earlier)
             added = {uid: item for uid, item in added.items() if overrules or uid not in self._in_conflict}
-        self._going = list(self._unused(added))
+        self._to_remove = list(self._find_removable(added))
 
     @property
     def does_anything(self) -> bool:
         """Whether anything is left to undo."""
-        return bool(self._back or self._bodies or self._moves or self._going)
+        return bool(self._to_restore or self._bodies or self._moves or self._to_remove)
 
     def carry_out(self) -> None:
         """Write the earlier state to the working copy."""
         copy = self._copy
-        for item, before in self._back.values():
+        for item, before in self._to_restore.values():
             copy.add(item, before=self._neighbour(item, item.parent, before))
         for uid, body in self._bodies.items():
             copy.change(uid, body)
         for uid, (parent, before) in self._moves.items():
-            copy.move(uid, parent, before=self._neighbour(self._whole.items[uid], parent, before))
-        for uid in filter(copy.find, self._going):
+            copy.move(uid, parent, before=self._neighbour(self._content.items[uid], parent, before))
+        for uid in filter(copy.find, self._to_remove):
             copy.remove(uid)
 
-    def _bring_back(self, entry: Entry) -> None:
-        item = item_in(entry.old)
-        if item.parent in self._barred or answered_otherwise(self._offers, self._whole, item, since=entry.at):
+    def _plan_restore(self, entry: Entry) -> None:
+        item = item_from_entry(entry.old)
+        if item.parent in self._barred or answered_otherwise(self._offers, self._content, item, since=entry.at):
             if item.parent not in self._barred:
-                self.obstacles.append(Obstacle(Since.ANSWERED, item.uid, item))
+                self.obstacles.append(UndoConflict(ConflictKind.ANSWERED, item.uid, item))
             self._barred.add(item.uid)
             return
-        is_orphan = item.parent is not None and item.parent not in self._back and not self._copy.reaches(item.parent)
+        is_orphan = (
+            item.parent is not None and item.parent not in self._to_restore and not self._copy.can_edit(item.parent)
+        )
         item = replace(item, parent=None) if is_orphan else item
-        if item.parent is None and not self._stands_alone(item):
-            self.obstacles.append(Obstacle(Since.GONE, item.uid, item))
+        if item.parent is None and not self._may_be_top_level(item):
+            self.obstacles.append(UndoConflict(ConflictKind.GONE, item.uid, item))
         else:
-            self._back[item.uid] = item, entry.old.get("before")
+            self._to_restore[item.uid] = item, entry.old.get("before")
 
-    def _change_back(self, uid: str, entries: Sequence[Entry]) -> None:
-        if not self._copy.reaches(uid):
-            self.obstacles.append(Obstacle(Since.GONE, uid))
+    def _plan_revert(self, uid: str, entries: Sequence[Entry]) -> None:
+        if not self._copy.can_edit(uid):
+            self.obstacles.append(UndoConflict(ConflictKind.GONE, uid))
             return
-        item = self._whole.items[uid]
-        current = keeping_later = pieces_of(plain(item.body))
+        item = self._content.items[uid]
+        current = keeping_later = split_into_change_units(plain(item.body))
         overwriting_later = current
         clashing = set[str]()
-        for entry in (logged for logged in entries if logged.act is Act.CHANGED):
-            old, new = map(pieces_of, entry.said)
+        for entry in (logged for logged in entries if logged.act is ChangeAction.CHANGED):
+            old, new = map(split_into_change_units, entry.said)
             if uid in self._in_conflict:  # `_restore_budget` handles the budget
                 budget = {key for side in entry.said for key in budget_of(side)}
                 old, new = ({key: side[key] for key in side if key not in budget} for side in (old, new))
-            keeping_later, _over, clashes = taken_back(old, new, keeping_later)
-            overwriting_later = taken_back(old, new, overwriting_later)[1]
+            keeping_later, _over, clashes = revert_pieces(old, new, keeping_later)
+            overwriting_later = revert_pieces(old, new, overwriting_later)[1]
             clashing |= {clash.key for clash in clashes}
         if differing := [
             key
@@ -215,62 +225,64 @@ class Reversal:
             if key in clashing and current.get(key) != overwriting_later.get(key)
         ]:
             present, undone = ({key: side.get(key) for key in differing} for side in (current, overwriting_later))
-            self.obstacles.append(Obstacle(Since.CHANGED, uid, item, present, undone, by=self._writers([uid])))
+            self.obstacles.append(
+                UndoConflict(ConflictKind.CHANGED, uid, item, present, undone, by=self._writers([uid]))
+            )
         if (body := body_of(item.body.kind, overwriting_later if self._overrules else keeping_later)) != item.body:
             self._bodies[uid] = body
-        if moves := [logged for logged in entries if logged.act is Act.MOVED]:
-            self._move_back(item, moves[-1].old["parent"], moves[-1].old["before"])
+        if moves := [logged for logged in entries if logged.act is ChangeAction.MOVED]:
+            self._plan_move_back(item, moves[-1].old["parent"], moves[-1].old["before"])
 
     def _with_activities(self, project: str) -> list[Item[Body]]:
-        return [self._whole.items[project], *self._whole.parts(project, Activity)]
+        return [self._content.items[project], *self._content.parts(project, Activity)]
 
-    def _restore_budget(self, project: str, uid: str, earlier: dict[str, Pieces]) -> None:
+    def _restore_budget(self, project: str, uid: str, earlier: dict[str, ChangeUnits]) -> None:
         """Restore all years and activities of a project if later changes are overruled, and otherwise none."""
         items = self._with_activities(project)
         removed = [
-            item for item, _ in self._back.values() if item.parent == project and item.body.kind is Kind.ACTIVITY
+            item for item, _ in self._to_restore.values() if item.parent == project and item.body.kind is Kind.ACTIVITY
         ]
         present = [item.body for item in items]
         undone = [*(with_budget(item.body, earlier[item.uid]) for item in items), *(item.body for item in removed)]
         writers = self._writers([item.uid for item in items])
-        self.obstacles.append(Obstacle(Since.CHANGED, uid, items[0], by=writers, budgets=(present, undone)))
+        self.obstacles.append(UndoConflict(ConflictKind.CHANGED, uid, items[0], by=writers, budgets=(present, undone)))
         if self._overrules:
             for item in items:
                 self._bodies[item.uid] = with_budget(self._bodies.get(item.uid, item.body), earlier[item.uid])
         else:
             staying_out = {activity.uid for activity in removed}
-            self._back = {
-                key: restore for key, restore in self._back.items() if not staying_out & {key, restore[0].parent}
+            self._to_restore = {
+                key: restore for key, restore in self._to_restore.items() if not staying_out & {key, restore[0].parent}
             }
 
-    def _move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
-        siblings = [sibling.uid for sibling in self._whole.parts(item.parent, type(item.body))]
+    def _plan_move_back(self, item: Item[Body], parent: str | None, before: str | None) -> None:
+        siblings = [sibling.uid for sibling in self._content.parts(item.parent, type(item.body))]
         next_sibling = [*siblings, None][siblings.index(item.uid) + 1]
         if (item.parent, next_sibling) == (parent, self._neighbour(item, parent, before)):
             return
-        is_inside = parent in {part.uid for part in self._whole.within(item.uid)}
-        has_place = self._copy.reaches(parent) if parent is not None else self._copy.share is None
-        if is_inside or not has_place or self._is_given_to_actor(item.uid):
-            self.obstacles.append(Obstacle(Since.GONE, item.uid, item))
+        is_inside = parent in {part.uid for part in self._content.within(item.uid)}
+        has_place = self._copy.can_edit(parent) if parent is not None else self._copy.share is None
+        if is_inside or not has_place or self._is_assigned_to_actor(item.uid):
+            self.obstacles.append(UndoConflict(ConflictKind.GONE, item.uid, item))
             return
-        if moved_by := [person for person, action in self._later.get(item.uid, ()) if action is Act.MOVED]:
-            self.obstacles.append(Obstacle(Since.MOVED, item.uid, item, by=sorted(set(moved_by))))
+        if moved_by := [person for person, action in self._later.get(item.uid, ()) if action is ChangeAction.MOVED]:
+            self.obstacles.append(UndoConflict(ConflictKind.MOVED, item.uid, item, by=sorted(set(moved_by))))
         if self._overrules or not moved_by:
             self._moves[item.uid] = parent, before
 
-    def _unused(self, added: dict[str, Item[Body]]) -> Iterator[str]:
+    def _find_removable(self, added: dict[str, Item[Body]]) -> Iterator[str]:
         """Yield the added objects that can be removed.
 
         An object that stays also keeps its parent and the objects that it links to. A project keeps its parts too.
         """
-        content = self._whole
+        content = self._content
         retained = set[str]()
         others = (self._bodies.get(uid, other.body) for uid, other in content.items.items() if uid not in added)
         linked = {link.uid for body in others for link in body.links}
         for uid, original in added.items():
             item = content.items[uid]
-            if not self._copy.reaches(uid) or self._is_given_to_actor(uid):
-                self.obstacles.append(Obstacle(Since.GONE, uid))
+            if not self._copy.can_edit(uid) or self._is_assigned_to_actor(uid):
+                self.obstacles.append(UndoConflict(ConflictKind.GONE, uid))
                 retained.add(uid)
                 continue
             later_children = (
@@ -278,9 +290,11 @@ class Reversal:
             )
             parts = [part for child in later_children for part in content.within(child.uid)]
             is_modified = (item.body, item.parent) != (original.body, original.parent) and uid in self._later
-            if parts or is_modified or uid in linked or uid in self._given:
+            if parts or is_modified or uid in linked or uid in self._assignments:
                 writers = self._writers([uid, *(part.uid for part in parts)])
-                self.obstacles.append(Obstacle(Since.USED, uid, item, parts=parts, by=writers, is_linked=uid in linked))
+                self.obstacles.append(
+                    UndoConflict(ConflictKind.USED, uid, item, parts=parts, by=writers, is_linked=uid in linked)
+                )
                 if not self._overrules:
                     retained.add(uid)
         pending = list(retained)
@@ -294,30 +308,32 @@ class Reversal:
             pending += fresh
         yield from (uid for uid in added if uid not in retained)
 
-    def _stands_alone(self, item: Item[Body]) -> bool:
+    def _may_be_top_level(self, item: Item[Body]) -> bool:
         return None in item.body.below and (self._copy.share is None or item.body.kind is Kind.PROJECT)
 
-    def _is_given_to_actor(self, uid: str) -> bool:
+    def _is_assigned_to_actor(self, uid: str) -> bool:
         return self._copy.share is not None and uid in self._copy.share.parts
 
     def _neighbour(self, item: Item[Body], parent: str | None, uid: str | None) -> str | None:
         """Return `uid`, the object's former next sibling, if it is still below the same parent."""
-        other = self._copy.find(uid) if uid is not None and self._copy.reaches(uid) else None
+        other = self._copy.find(uid) if uid is not None and self._copy.can_edit(uid) else None
         return uid if other and (other.parent, other.body.kind) == (parent, item.body.kind) else None
 
     def _writers(self, uids: Sequence[str]) -> list[str]:
         return sorted({person for uid in uids for person, _act in self._later.get(uid, ())})
 
 
-def _later(uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry]) -> dict[str, list[tuple[str, Act]]]:
+def _load_later_actions(
+    uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry]
+) -> dict[str, list[tuple[str, ChangeAction]]]:
     """Return each object's editors and actions since a step began, excluding the step itself."""
     if not entries:
         return {}
     log = ContentChange
     first = uow.session.get_one(log, entries[0].id)
-    in_step = is_own(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
+    in_step = written_by_actor(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
     query = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
-    actions: dict[str, list[tuple[str, Act]]] = {}
-    for uid, person, action in uow.session.execute(query.where(~in_step, log.uid != "").distinct().limit(_MOST_LINES)):
-        actions.setdefault(uid, []).append((person, act_of(action)))
+    actions: dict[str, list[tuple[str, ChangeAction]]] = {}
+    for uid, person, action in uow.session.execute(query.where(~in_step, log.uid != "").distinct().limit(_MAX_ENTRIES)):
+        actions.setdefault(uid, []).append((person, parse_action(action)))
     return actions

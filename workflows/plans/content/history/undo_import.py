@@ -21,30 +21,30 @@ from workflows.imports.undo import (
     NothingToUndo,
     Use,
 )
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
-from workflows.plans.content.history.undo import Obstacle, Reversal, Since
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
 from workflows.plans.content.models import ContentChange, ContentComment, Offer
-from workflows.plans.content.objects.rows import frame_of, item_in
+from workflows.plans.content.objects.rows import frame_of, item_from_entry
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import State as OfferState
+from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.change_log import Entry, Log, does
-from workflows.plans.content.storage.working_copy import Act, WorkingCopy, writable_share, writing_parts
+from workflows.plans.content.storage.change_log import Entry, Log, has_action
+from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, writable_share, writing_parts
 from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_LABELS: Final = {Act.ADDED: ("added", "removed"), Act.REMOVED: ("deleted", "restored")}
+_LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED: ("deleted", "restored")}
 
 
 @contextmanager
 def recording_content(uow: UnitOfWork, stored: StoredImport, plan_key: str) -> Iterator[None]:
     """Lock a plan, and store in an import the range of log entries that the `with` block writes."""
-    document = writable_share(uow, plan_key, holds=True)[0]
+    document = writable_share(uow, plan_key, lock=True)[0]
     newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == document.id)
     after = uow.session.scalar(newest) or 0
     yield
@@ -64,13 +64,13 @@ class UndoContentImport(UndoImport):
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        share = writable_share(uow, self.target_key(uow.session, stored), holds=True)[1]
+        share = writable_share(uow, self.target_key(uow.session, stored), lock=True)[1]
         if share is not None and stored.person_id != uow.actor.id:
             raise NotAuthorized("Expected the person who imported the file, or a drafter.", act="write_content")
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
-        entries = _entries(uow, stored)
+        entries = _import_entries(uow, stored)
         document, share = writable_share(uow, self.target_key(uow.session, stored))
         number = uow.session.get_one(ContentChange, entries[0].id).edition
         if (
@@ -87,13 +87,13 @@ class UndoContentImport(UndoImport):
         for conflict in reversal.obstacles:
             is_assigned = (
                 conflict.uid in assigned
-                if conflict.since is Since.USED
-                else conflict.since is Since.GONE and conflict.uid in present
+                if conflict.since is ConflictKind.USED
+                else conflict.since is ConflictKind.GONE and conflict.uid in present
             )
             yield Dependency(Use.ASSIGNED if is_assigned else _use_of(conflict), names[conflict.uid])
         if not reversal.obstacles and not reversal.does_anything:
             raise NothingToUndo
-        added = {entry.uid for entry in entries if entry.act is Act.ADDED}
+        added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
         parents = {present[uid].parent for uid in names if uid in present}
         for use, uid, referenced_at in _references(uow.session, document):
             is_affected = uid in names or (use is Use.OFFERED and uid in parents)  # an offer includes the activities
@@ -107,24 +107,24 @@ class UndoContentImport(UndoImport):
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
         items = content_of(uow.session, uow.session.get_one(Document, int(stored.scope))).items
-        written = (items[entry.uid] for entry in _entries(uow, stored) if entry.uid in items)
+        written = (items[entry.uid] for entry in _import_entries(uow, stored) if entry.uid in items)
         listed = (items[item.parent] if item.parent and item.body.kind is Kind.ACTIVITY else item for item in written)
         return {item.uid: item.body.called for item in listed}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         stored = self.stored(uow)
-        entries = _entries(uow, stored)
+        entries = _import_entries(uow, stored)
         actions = {entry.uid: entry.act for entry in reversed(entries)}
         added_or_removed = (entry for entry in entries if entry.act in _LABELS)
         parts = {
             entry.uid
             for entry in added_or_removed
             if actions.get((entry.new or entry.old).get("parent")) is entry.act
-            and item_in(entry.new or entry.old).body.kind is Kind.ACTIVITY
+            and item_from_entry(entry.new or entry.old).body.kind is Kind.ACTIVITY
         }
         return [
-            Difference((text(name),), *map(label, _LABELS.get(actions[uid], ("changed", "restored"))))
+            ApprovalDifference((text(name),), *map(label, _LABELS.get(actions[uid], ("changed", "restored"))))
             for uid, name in _names(uow, uow.session.get_one(Document, int(stored.scope)), entries).items()
             if uid not in parts
         ]
@@ -132,11 +132,15 @@ class UndoContentImport(UndoImport):
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         """Log restored values as imported, unless a person had typed them. The next import protects only those."""
-        entries = _entries(uow, stored)
-        earlier = (ContentChange.document_id == int(stored.scope), ContentChange.id < entries[0].id, does(Act.CHANGED))
+        entries = _import_entries(uow, stored)
+        earlier = (
+            ContentChange.document_id == int(stored.scope),
+            ContentChange.id < entries[0].id,
+            has_action(ChangeAction.CHANGED),
+        )
         last = select(func.max(ContentChange.id)).where(*earlier).group_by(ContentChange.uid, ContentChange.field)
-        by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == Act.CHANGED)
-        added = {entry.uid for entry in entries if entry.act is Act.ADDED}
+        by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == ChangeAction.CHANGED)
+        added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
         typed = {
             (uid, field)
             for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
@@ -149,8 +153,8 @@ class UndoContentImport(UndoImport):
                 Reversal(uow, copy, batch, overrules=True).carry_out()
 
 
-def _entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
-    record = record_of(stored, ContentRecord)
+def _import_entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
+    record = load_undo_record(stored, ContentRecord)
     if record.after == record.last:
         raise NothingToUndo
     return Log(uow.session, int(stored.scope)).latest(ContentChange.id.between(record.after + 1, record.last))[::-1]
@@ -158,16 +162,16 @@ def _entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
 
 def _names(uow: UnitOfWork, document: Document, entries: Sequence[Entry]) -> dict[str, str]:
     """Return the names of the imported items, including removed ones. An unnamed item has its parent's name."""
-    removed = Log(uow.session, document.id).latest(does(Act.REMOVED), ContentChange.id >= entries[0].id)
-    items = {**{entry.uid: item_in(entry.old) for entry in removed}, **content_of(uow.session, document).items}
+    removed = Log(uow.session, document.id).latest(has_action(ChangeAction.REMOVED), ContentChange.id >= entries[0].id)
+    items = {**{entry.uid: item_from_entry(entry.old) for entry in removed}, **content_of(uow.session, document).items}
     touched = (items[entry.uid] for entry in entries)
     return {item.uid: item.body.called or items.get(item.parent or "", item).body.called for item in touched}
 
 
-def _use_of(obstacle: Obstacle) -> Use:
-    if obstacle.since is Since.USED and (obstacle.parts or obstacle.is_linked):
+def _use_of(obstacle: UndoConflict) -> Use:
+    if obstacle.since is ConflictKind.USED and (obstacle.parts or obstacle.is_linked):
         return Use.LINKED
-    return {Since.GONE: Use.REMOVED, Since.ANSWERED: Use.OFFERED}.get(obstacle.since, Use.EDITED)
+    return {ConflictKind.GONE: Use.REMOVED, ConflictKind.ANSWERED: Use.OFFERED}.get(obstacle.since, Use.EDITED)
 
 
 def _references(session: Session, document: Document) -> Iterator[tuple[Use, str, dt.datetime | None]]:

@@ -13,8 +13,8 @@ from typing_extensions import override
 
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo, TreeRecord, Use
-from workflows.organization.approvals.differences import Difference, text
-from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.approvals.differences import ApprovalDifference, text
+from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.models import Document
@@ -67,8 +67,8 @@ class UndoTreeImport(UndoImport):
         return {tree_key(heading): heading.title}
 
     @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
-        return [Difference((text(_version(uow, self.stored(uow)).title),), label("added"), label("restored"))]
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(_version(uow, self.stored(uow)).title),), label("added"), label("restored"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -76,7 +76,7 @@ class UndoTreeImport(UndoImport):
 
 
 def _version(uow: UnitOfWork, stored: StoredImport) -> TreeVersion:
-    version = record_of(stored, TreeRecord).version
+    version = load_undo_record(stored, TreeRecord).version
     if version is None:
         raise NothingToUndo
     return uow.session.get_one(TreeVersion, version)

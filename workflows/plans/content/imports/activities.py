@@ -7,7 +7,16 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, Line, ListKind, Outcome, Value, compared
+from workflows.plans.content.imports.lines import (
+    MONEY,
+    TOTAL,
+    Doubt,
+    ListKind,
+    ListRow,
+    RowOutcome,
+    Value,
+    comparable_text,
+)
 from workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
 from workflows.plans.content.imports.projects import ProjectLines, place_name
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -42,7 +51,9 @@ def activity_cells(content: Content, activity: Item[Activity]) -> dict[str, Valu
 class ActivityLines:
     """Compares rows with the activities of a plan."""
 
-    def __init__(self, content: Content, projects: ProjectLines, lines: Sequence[Line], owners: Sequence[Line]) -> None:
+    def __init__(
+        self, content: Content, projects: ProjectLines, lines: Sequence[ListRow], owners: Sequence[ListRow]
+    ) -> None:
         """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
         self._content = content
         self._projects = projects
@@ -65,26 +76,32 @@ class ActivityLines:
         }
         self._repeated = self._new & {key_of(line.text("name")) for line in existing_project_lines.values()}
 
-    def is_of_new_project(self, line: Line) -> bool:
+    def is_of_new_project(self, line: ListRow) -> bool:
         """Return whether a row names a project that the same file adds."""
         key = key_of(line.text(PROJECT))
         return key in self._new and not self._named[key]
 
-    def meant(self, line: Line) -> list[Item[Activity]]:
+    def matching_projects(self, line: ListRow) -> list[Item[Activity]]:
         """Return the activities that have the row's project and name."""
         siblings = self._content.parts(self._project_of(line) or "", Activity)
-        return [activity for activity in siblings if compared(activity.body.name) == compared(line.text("name"))]
+        return [
+            activity
+            for activity in siblings
+            if comparable_text(activity.body.name) == comparable_text(line.text("name"))
+        ]
 
-    def outcome(self, line: Line, known: Item[Activity] | None) -> Outcome:
+    def outcome(self, line: ListRow, existing: Item[Activity] | None) -> RowOutcome:
         """Return a row's changes to an existing activity, or the new activity that it adds."""
-        item = known or Item(uid=new_uid(), body=Activity())
-        outcome = Outcome(item.uid, activity_cells(self._content, known) if known else {})
+        item = existing or Item(uid=new_uid(), body=Activity())
+        outcome = RowOutcome(item.uid, activity_cells(self._content, existing) if existing else {})
         if (parent := self._project_of(line)) is None:
-            return Outcome(known.uid if known else "", outcome.before, doubts={PROJECT: (Doubt.NO_PROJECT, "")})
+            return RowOutcome(
+                existing.uid if existing else "", outcome.before, doubts={PROJECT: (Doubt.NO_PROJECT, "")}
+            )
         if parent != item.parent:
             outcome.changed.add(PROJECT)
         body = self._projects.with_office_and_place(line, item.body, outcome)
-        if line.text("name") and compared(line.text("name")) != compared(body.name):
+        if line.text("name") and comparable_text(line.text("name")) != comparable_text(body.name):
             body = replace(body, name=line.text("name"))
             outcome.changed.add("name")
         unread, body = with_money(line, Project(typed=body.typed), [replace(item, body=body)], outcome)
@@ -92,7 +109,7 @@ class ActivityLines:
         outcome.items.append(replace(item, body=body, parent=parent))
         return outcome
 
-    def _project_of(self, line: Line) -> str | None:
+    def _project_of(self, line: ListRow) -> str | None:
         key = key_of(line.text(PROJECT))
         original_parent = self._copied_from.get(line.at)
         named = self._named[key]
@@ -101,7 +118,7 @@ class ActivityLines:
         return next(iter(named)) if key and len(named) == 1 and key not in self._repeated else None
 
 
-def other_lines(lines: Sequence[Line]) -> Iterator[Line]:
+def other_lines(lines: Sequence[ListRow]) -> Iterator[ListRow]:
     """Yield all rows except activity rows. A new project's amounts may come from its activity rows."""
     detailed = {key_of(line.text(PROJECT)) for line in lines if line.kind is ListKind.ACTIVITIES}
     for line in lines:
@@ -121,11 +138,11 @@ def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterato
             yield replace(budget, body=replace(budget.body, money=money))
 
 
-def _with_expense(line: Line, body: Activity, outcome: Outcome) -> Activity:
+def _with_expense(line: ListRow, body: Activity, outcome: RowOutcome) -> Activity:
     before = str(outcome.before.get(EXPENSE) or "")
     text = line.text(EXPENSE) or before
     kinds = {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
-    differs = compared(text) != compared(before)
+    differs = comparable_text(text) != comparable_text(before)
     if len(kinds) > 1:
         if differs:
             outcome.doubts[EXPENSE] = (Doubt.DIVIDED, "")

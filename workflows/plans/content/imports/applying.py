@@ -10,13 +10,13 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from workflows.imports.errors import require_answered
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.docx.passages import Text
-from workflows.plans.content.imports.chapters import Choices, TextProposal, propose_text
+from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from workflows.plans.content.imports.edited_book import text_as_printed
-from workflows.plans.content.imports.edits import Edits
-from workflows.plans.content.imports.lines import Listed
-from workflows.plans.content.imports.preview import Proposal, propose
+from workflows.plans.content.imports.edits import ManualEdits
+from workflows.plans.content.imports.lines import ParsedList
+from workflows.plans.content.imports.preview import ListImportProposal, propose
 from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.content.objects.tree import Frame
@@ -32,9 +32,14 @@ def frame_for_list(read: UnitOfWork, plan_key: str) -> Frame:
     return frame_of(read.session, writable(read, plan_key))
 
 
-def preview(
-    read: UnitOfWork, plan_key: str, listed: Listed, *, actor: Actor | None = None, overriding: Collection[Place] = ()
-) -> Proposal:
+def preview_list_import(
+    read: UnitOfWork,
+    plan_key: str,
+    listed: ParsedList,
+    *,
+    actor: Actor | None = None,
+    overriding: Collection[RowLocation] = (),
+) -> ListImportProposal:
     """Return the changes that a list would make if `actor`, by default the current user, imported it.
 
     Raises the same errors as `writable`.
@@ -42,18 +47,18 @@ def preview(
     document, share = writable_share(read, plan_key, actor=actor)
     content = content_of(read.session, document)
     surroundings = Surroundings.of(read.session, document.unit)
-    edits = Edits(read.session, document.id, content)
+    edits = ManualEdits(read.session, document.id, content)
     return propose(content, listed, surroundings, share=share, edits=edits, overriding=overriding)
 
 
-def take(
+def apply_list_import(
     uow: UnitOfWork,
     plan_key: str,
-    listed: Listed,
+    listed: ParsedList,
     *,
-    without: Collection[Place] = (),
-    overriding: Collection[Place] = (),
-) -> Proposal:
+    without: Collection[RowLocation] = (),
+    overriding: Collection[RowLocation] = (),
+) -> ListImportProposal:
     """Import a list, except for the rows in `without`, and return the changes.
 
     The errors of `writable` are raised too.
@@ -66,7 +71,7 @@ def take(
     with writing_parts(uow, plan_key) as copy:
         before = copy.content()
         surroundings = Surroundings.of(uow.session, copy.frame.unit)
-        edits = Edits(uow.session, copy.document.id, before)
+        edits = ManualEdits(uow.session, copy.document.id, before)
         proposal = propose(
             before, listed, surroundings, without=without, share=copy.share, edits=edits, overriding=overriding
         )
@@ -85,7 +90,7 @@ def take(
 
 
 def preview_text(
-    read: UnitOfWork, plan_key: str, text: Text, choices: Choices, *, actor: Actor | None = None
+    read: UnitOfWork, plan_key: str, text: Text, choices: TextImportChoices, *, actor: Actor | None = None
 ) -> TextProposal:
     """Return the changes that a document would make if `actor`, by default the current user, imported it.
 
@@ -96,8 +101,8 @@ def preview_text(
     return propose_text(content_of(read.session, document), text, choices, share=share, as_printed=as_printed)
 
 
-def take_text(uow: UnitOfWork, plan_key: str, text: Text, choices: Choices) -> TextProposal:
-    """Import a document and return the changes. Raises the same errors as `take`."""
+def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextImportChoices) -> TextProposal:
+    """Import a document and return the changes. Raises the same errors as `apply_list_import`."""
     with writing_parts(uow, plan_key) as copy:
         as_printed = partial(text_as_printed, uow.session, copy.document.id)
         proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)

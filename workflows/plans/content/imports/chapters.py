@@ -17,37 +17,37 @@ from typing import Final
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.numbering import Caption, number_book
 from workflows.core.richtext.walk import has_content
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, Printed, digest, printed_as
-from workflows.imports.readers.formats.docx.passages import LOSSES, NOTHING, Passage, Piece, Text
+from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, printed_as
+from workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
 from workflows.plans.content.document_reader.blocks import chapter_blocks
 from workflows.plans.content.document_reader.headings import title_of
 from workflows.plans.content.document_reader.mentions import Label, mentions_in
 from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.imports.edited_book import blocks_of_book, printed, revised
-from workflows.plans.content.imports.lines import State
+from workflows.plans.content.imports.edited_book import blocks_of_book, make_chapter_bookmark, merge_book_edits
+from workflows.plans.content.imports.lines import ImportOutcomeState
 from workflows.plans.content.imports.near_headings import NearHeadings, heading_key
-from workflows.plans.content.imports.paragraphs import Rewritten, blocks_of, rewritten
-from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered
-from workflows.plans.content.objects.codec import checked, clean
+from workflows.plans.content.imports.paragraphs import RewrittenText, blocks_of, merge_paragraphs
+from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
+from workflows.plans.content.objects.codec import clean, validated_body
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.working_copy import uid_of
 
 NEW_CHAPTER: Final = "new"
-_DEEPEST_NEW: Final = 2
+_MAX_NEW_CHAPTER_DEPTH: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""
-_SHORTEST_BEGINNING: Final = 8
-_COUNTED: Final = re.compile(r"\(?(?:\d+(?:\.\d+)*|[ก-ฮ])[.)]|(?:บท|ส่วน|ตอน)ที่(?:หนึ่ง|สอง|สาม|สี่|ห้า)")
+_MIN_PREFIX_LENGTH: Final = 8
+_NUMBERING_PREFIX: Final = re.compile(r"\(?(?:\d+(?:\.\d+)*|[ก-ฮ])[.)]|(?:บท|ส่วน|ตอน)ที่(?:หนึ่ง|สอง|สาม|สี่|ห้า)")
 """Numbering styles that do not by themselves mark a heading, and so remain in its title."""
 
-AsPrinted = Callable[[Item[Section], Printed], Sequence[Block] | None]
+AsPrinted = Callable[[Item[Section], PrintedChapter], Sequence[Block] | None]
 """Finds the text that a chapter had when a book was printed."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Choices:
-    """The user's choices for importing a document. Its chapters are identified by `Chapter.at`."""
+class TextImportChoices:
+    """The user's choices for importing a document. Its chapters are identified by `ImportedChapter.at`."""
 
     into: str | None = None  # the chapter that receives the whole document
     without: Collection[int] = ()
@@ -56,7 +56,7 @@ class Choices:
 
 
 @dataclass(slots=True, kw_only=True)
-class Chapter:
+class ImportedChapter:
     """A heading of a document with the text below it, and the chapter that it becomes."""
 
     at: int  # the heading's position among the passages, from 1; 0 for the chapter that receives everything
@@ -64,10 +64,10 @@ class Chapter:
     mark: str = ""
     item: Item[Section] | None  # the chapter after the import; None if it is outside the office's share
     passages: list[Passage] = field(default_factory=list)
-    state: State = State.LEFT
+    state: ImportOutcomeState = ImportOutcomeState.LEFT
     number: str = ""  # in the plan
     before: str | None = None  # for a new chapter, the chapter before which it is inserted
-    text: Rewritten = field(default_factory=lambda: Rewritten(()))
+    text: RewrittenText = field(default_factory=lambda: RewrittenText(()))
     old_name: str | None = None  # set if the chapter was renamed in the plan book
     is_too_long: bool = False
     captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
@@ -88,16 +88,20 @@ class TextProposal:
     """The changes that importing a document would make, in document order."""
 
     text: Text
-    chapters: Sequence[Chapter]
+    chapters: Sequence[ImportedChapter]
     opening: Sequence[Passage]  # passages before the first heading, which belong to no chapter
     # the chapters that could receive the whole document, with their numbers
     homes: Sequence[tuple[str, Item[Section]]]
     into: str | None
 
     @property
-    def changes(self) -> list[Chapter]:
+    def changes(self) -> list[ImportedChapter]:
         """The chapters that are added or changed."""
-        return [chapter for chapter in self.chapters if chapter.state in {State.NEW, State.CHANGED}]
+        return [
+            chapter
+            for chapter in self.chapters
+            if chapter.state in {ImportOutcomeState.NEW, ImportOutcomeState.CHANGED}
+        ]
 
     @property
     def needs_home(self) -> bool:
@@ -109,7 +113,7 @@ class TextProposal:
     @property
     def is_whole(self) -> bool:
         """Whether all of the document's content is imported."""
-        has_skipped_chapter = any(chapter.state is State.LEFT for chapter in self.chapters)
+        has_skipped_chapter = any(chapter.state is ImportOutcomeState.LEFT for chapter in self.chapters)
         return not (self.opening or has_skipped_chapter or any(note.code in LOSSES for note in self.text.notes))
 
     @property
@@ -120,60 +124,66 @@ class TextProposal:
 
 
 def propose_text(
-    content: Content, text: Text, choices: Choices, *, share: Share | None, as_printed: AsPrinted
+    content: Content, text: Text, choices: TextImportChoices, *, share: OfficeShare | None, as_printed: AsPrinted
 ) -> TextProposal:
     """Return the changes that importing a document would make."""
-    writable_sections = _within(content, share.parts if share else None)
+    writable_sections = _sections_within(content, share.parts if share else None)
     homes = (
         []
         if text.is_book
-        else [(number, section) for number, section in numbered(content) if section.uid in writable_sections]
+        else [(number, section) for number, section in numbered_chapters(content) if section.uid in writable_sections]
     )
     into = writable_sections.get(choices.into or "") if homes else None
-    matcher = _Places(
-        content, text, _within(content, [into.uid]) if into else writable_sections, is_office=share is not None
+    matcher = _ChapterMatcher(
+        content, text, _sections_within(content, [into.uid]) if into else writable_sections, is_office=share is not None
     )
     matcher.reserve(choices.targets if homes and not into else {})
-    chapters = list(_chapters(text, matcher, into))
+    chapters = list(_split_into_chapters(text, matcher, into))
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
     for chapter, item in placed:
-        _write(chapter, item, choices, as_printed)
+        _fill_chapter(chapter, item, choices, as_printed)
     sections = _arrange(content, chapters)
     if not text.is_book and (mentioning := [(chapter, item) for chapter, item in placed if chapter.mentions()]):
         captions = caption_numbers(sections, {item.uid: chapter.passages for chapter, item in mentioning})
         for chapter, item in mentioning:  # the numbers are known only now that every chapter has its place
             chapter.captions = captions[item.uid]
-            _write(chapter, item, choices, as_printed)
-    opening = [] if into else list(takewhile(lambda passage: not matcher.heads(passage), text.passages))
+            _fill_chapter(chapter, item, choices, as_printed)
+    opening = [] if into else list(takewhile(lambda passage: not matcher.may_start_chapter(passage), text.passages))
     if not into and any(map(has_content, text.leading)):
-        opening.insert(0, replace(NOTHING, attached=text.leading))
+        opening.insert(0, replace(EMPTY_PASSAGE, attached=text.leading))
     return TextProposal(text, chapters, opening, homes, into.uid if into else None)
 
 
-def _within(content: Content, uids: Collection[str] | None) -> dict[str, Item[Section]]:
+def _sections_within(content: Content, uids: Collection[str] | None) -> dict[str, Item[Section]]:
     """Return the chapters among the given objects and their descendants, or all chapters for None."""
     included_uids = {item.uid for uid in uids or () if uid in content.items for item in content.within(uid)}
     return {section.uid: section for section in content.every(Section) if uids is None or section.uid in included_uids}
 
 
-class _Places:
+class _ChapterMatcher:
     """Matches each heading to a different chapter. Importing the same document again gives the same matches."""
 
-    def __init__(self, content: Content, text: Text, own: dict[str, Item[Section]], *, is_office: bool) -> None:
-        self._had = content.items
-        self._own = own
+    def __init__(
+        self, content: Content, text: Text, writable_sections: dict[str, Item[Section]], *, is_office: bool
+    ) -> None:
+        self._existing = content.items
+        self._writable = writable_sections
         self._is_office = is_office
         self._is_book = text.is_book
-        self._depths = {section.uid: number.count(".") + 1 for number, section in numbered(content)}
+        self._depths = {section.uid: number.count(".") + 1 for number, section in numbered_chapters(content)}
         bookmarked = {bookmark.uid for passage in text.passages if (bookmark := printed_as(passage.mark))}
-        self._printed = {digest(uid): section for uid, section in own.items() if digest(uid) in bookmarked}
+        self._printed = {
+            digest(uid): section for uid, section in writable_sections.items() if digest(uid) in bookmarked
+        }
         self._named: defaultdict[str, list[Item[Section]]] = defaultdict(list)
-        for section in self._own.values():
+        for section in self._writable.values():
             self._named[heading_key(section.body.name)].append(section)
         self._standard = set(map(heading_key, chapters_for(content.frame).values()))
-        self._headings = Counter(heading_key(passage.text) for passage in text.passages if self.heads(passage))
-        self._times: Counter[tuple[str | None, str]] = Counter()
-        self._taken = {section.uid for section in self._printed.values()}
+        self._headings = Counter(
+            heading_key(passage.text) for passage in text.passages if self.may_start_chapter(passage)
+        )
+        self._occurrences: Counter[tuple[str | None, str]] = Counter()
+        self._claimed = {section.uid for section in self._printed.values()}
         self._uid = cache(partial(uid_of, content.frame.plan))
         self._near = NearHeadings(content.frame, self._headings)
         self._targets: dict[int, str] = {}
@@ -181,58 +191,64 @@ class _Places:
     def reserve(self, targets: Mapping[int, str]) -> None:
         """Reserve the chapters that the user chose for headings. If several have the same one, the first wins."""
         for position, target in sorted(targets.items()):
-            if target == NEW_CHAPTER or (target in self._own and target not in self._taken):
+            if target == NEW_CHAPTER or (target in self._writable and target not in self._claimed):
                 self._targets[position] = target
-                self._taken.add(target)
+                self._claimed.add(target)
 
-    def heads(self, passage: Passage) -> bool:
+    def may_start_chapter(self, passage: Passage) -> bool:
         """Return whether a passage may begin a chapter."""
         return bool(passage.mark or passage.level) and not (
             self._is_book and not passage.mark and passage.level > DEEPEST_CHAPTER
         )
 
-    def of(self, position: int, heading: Passage, parent: str | None) -> Item[Section] | None:
+    def claim_chapter(self, position: int, heading: Passage, parent: str | None) -> Item[Section] | None:
         """Return the chapter for a heading, or None if it does not become one. A new chapter has revision 0."""
         if (bookmark := printed_as(heading.mark)) and bookmark.uid in self._printed:
             return self._printed.pop(bookmark.uid)
         key = heading_key(heading.text)
-        self._times[parent, key] += 1
-        if chosen := self._own.get(self._targets.get(position, "")):
+        self._occurrences[parent, key] += 1
+        if chosen := self._writable.get(self._targets.get(position, "")):
             return chosen
-        uids = (self._uid(parent, key, occurrence) for occurrence in count(self._times[parent, key]))
+        uids = (self._uid(parent, key, occurrence) for occurrence in count(self._occurrences[parent, key]))
         uid = next(
             new_uid
             for new_uid in uids
-            if new_uid not in self._taken and (new_uid in self._own or new_uid not in self._had)
+            if new_uid not in self._claimed and (new_uid in self._writable or new_uid not in self._existing)
         )
-        candidates = (section for section in self._meant(key, parent) if section.uid not in self._taken)
-        match = self._own.get(uid) or (None if self._targets.get(position) == NEW_CHAPTER else next(candidates, None))
-        self._taken.add(match.uid if match else uid)
+        candidates = (section for section in self._candidates(key, parent) if section.uid not in self._claimed)
+        match = self._writable.get(uid) or (
+            None if self._targets.get(position) == NEW_CHAPTER else next(candidates, None)
+        )
+        self._claimed.add(match.uid if match else uid)
         if match is not None:
             return match
         depth = self._depths.get(parent or "", 0) + 1
-        if depth > (DEEPEST_CHAPTER if self._is_book else _DEEPEST_NEW) or (self._is_office and parent is None):
+        if depth > (DEEPEST_CHAPTER if self._is_book else _MAX_NEW_CHAPTER_DEPTH) or (
+            self._is_office and parent is None
+        ):
             return None
         self._depths[uid] = depth
         return Item(uid=uid, parent=parent, body=Section(name=clean(title_of(heading.text))))
 
-    def _meant(self, key: str, parent: str | None) -> Iterator[Item[Section]]:
+    def _candidates(self, key: str, parent: str | None) -> Iterator[Item[Section]]:
         """Yield the chapters that a heading may refer to, the best first.
 
         These are chapters with the same name and parent, then the only chapter with that name, then standard chapters
         with a similar name.
         """
         if siblings := [section for section in self._named[key] if section.parent == parent]:
-            occurrence = self._times[parent, key]
+            occurrence = self._occurrences[parent, key]
             later_uids = {self._uid(parent, key, later) for later in range(occurrence + 1, self._headings[key] + 1)}
             yield from (section for section in siblings if section.uid not in later_uids)
         if self._headings[key] > 1:
             return
         if len(self._named[key]) == 1 and (parent is None or key in self._standard):
             yield from self._named[key]
-        if (numbering := _COUNTED.match(key)) and key[numbering.end() :] in self._standard - self._headings.keys():
+        if (numbering := _NUMBERING_PREFIX.match(key)) and key[
+            numbering.end() :
+        ] in self._standard - self._headings.keys():
             yield from self._named[key[numbering.end() :]]
-        for name in sorted(self._standard - self._headings.keys() if len(key) >= _SHORTEST_BEGINNING else ()):
+        for name in sorted(self._standard - self._headings.keys() if len(key) >= _MIN_PREFIX_LENGTH else ()):
             if name.startswith(key) or (key.startswith(name) and not any(map(str.isdecimal, key[len(name) :]))):
                 yield from (
                     section
@@ -243,27 +259,27 @@ class _Places:
             yield from (chapter for chapter in self._named[name] if parent in {None, chapter.parent})
 
 
-def _chapters(text: Text, matcher: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
-    open_headings: list[tuple[int, Chapter]] = []  # the level of each open heading, and where its text goes
+def _split_into_chapters(text: Text, matcher: _ChapterMatcher, into: Item[Section] | None) -> Iterator[ImportedChapter]:
+    open_headings: list[tuple[int, ImportedChapter]] = []  # the level of each open heading, and where its text goes
     if into is not None:
-        leading = replace(NOTHING, attached=text.leading)
-        open_headings.append((0, Chapter(at=0, heading=into.body.name, item=into, passages=[leading])))
+        leading = replace(EMPTY_PASSAGE, attached=text.leading)
+        open_headings.append((0, ImportedChapter(at=0, heading=into.body.name, item=into, passages=[leading])))
         yield open_headings[0][1]
     last_break: list[Block] = []  # a landscape section may span several chapters
     for position, passage in enumerate(text.passages, 1):
         before = text.passages[position - 2].attached if position > 1 else text.leading
         last_break = [block for block in (*last_break, *before) if block.kind is BlockKind.SECTION_BREAK][-1:]
-        if matcher.heads(passage):
+        if matcher.may_start_chapter(passage):
             open_headings = [heading for heading in open_headings if heading[0] < passage.level]
             outer = open_headings[-1][1] if open_headings else None
             if into and outer and outer.at == 0 and heading_key(passage.text) == heading_key(into.body.name):
                 open_headings.append((passage.level, outer))
                 outer.passages += _after_title(passage, last_break)
                 continue
-            item = matcher.of(position, passage, outer.item.uid if outer and outer.item else None)
+            item = matcher.claim_chapter(position, passage, outer.item.uid if outer and outer.item else None)
             if item is not None or outer is None or outer.item is None:
                 open_headings.append(
-                    (passage.level, Chapter(at=position, heading=passage.text, mark=passage.mark, item=item))
+                    (passage.level, ImportedChapter(at=position, heading=passage.text, mark=passage.mark, item=item))
                 )
                 open_headings[-1][1].passages += _after_title(passage, last_break)
                 yield open_headings[-1][1]
@@ -279,22 +295,31 @@ def _after_title(heading: Passage, last_break: Sequence[Block]) -> list[Passage]
     A chapter's name is plain text, so the footnotes and links of its heading become its first paragraph.
     """
     extras = dict.fromkeys(filter(None, (piece.footnote or piece.link for piece in heading.pieces)))
-    pieces = [Piece("\n".join(extras))] if extras else []
-    return [replace(NOTHING, attached=last_break), replace(NOTHING, pieces=pieces, attached=heading.attached)]
+    pieces = [TextFragment("\n".join(extras))] if extras else []
+    return [
+        replace(EMPTY_PASSAGE, attached=last_break),
+        replace(EMPTY_PASSAGE, pieces=pieces, attached=heading.attached),
+    ]
 
 
-def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: AsPrinted) -> None:
+def _fill_chapter(
+    chapter: ImportedChapter, item: Item[Section], choices: TextImportChoices, as_printed: AsPrinted
+) -> None:
     """Set an imported chapter's resulting name, text and state, unless the user excluded it."""
     if chapter.at in choices.without:
         return
     bookmark = printed_as(chapter.mark)
     name = item.body.name
-    if bookmark and bookmark.uid == digest(item.uid) and bookmark.title != printed(item, chapter.heading).title:
+    if (
+        bookmark
+        and bookmark.uid == digest(item.uid)
+        and bookmark.title != make_chapter_bookmark(item, chapter.heading).title
+    ):
         name = clean(title_of(chapter.heading))
     before = as_printed(item, bookmark) if bookmark and item.revision else None
-    text = _text(chapter, item.body.blocks, before, overrides=chapter.at in choices.overriding)
+    text = _merge_imported_text(chapter, item.body.blocks, before, overrides=chapter.at in choices.overriding)
     try:
-        body = checked(replace(item.body, name=name, blocks=text.blocks))
+        body = validated_body(replace(item.body, name=name, blocks=text.blocks))
     except ContentRefused:
         chapter.is_too_long = True
         return
@@ -302,24 +327,24 @@ def _write(chapter: Chapter, item: Item[Section], choices: Choices, as_printed: 
     chapter.text = text
     chapter.old_name = None if name == item.body.name else item.body.name
     if not item.revision:
-        chapter.state = State.NEW
+        chapter.state = ImportOutcomeState.NEW
     elif body == item.body:
-        chapter.state = State.UNCHANGED
+        chapter.state = ImportOutcomeState.UNCHANGED
     else:
-        chapter.state = State.CHANGED
+        chapter.state = ImportOutcomeState.CHANGED
 
 
-def _text(
-    chapter: Chapter, present: tuple[Block, ...], before: Sequence[Block] | None, *, overrides: bool
-) -> Rewritten:
+def _merge_imported_text(
+    chapter: ImportedChapter, present: tuple[Block, ...], before: Sequence[Block] | None, *, overrides: bool
+) -> RewrittenText:
     """Return a chapter's text after the import. A heading without text empties it only in a plan book."""
     if before is not None:
-        return revised(before, present, chapter.passages, overrides=overrides)
+        return merge_book_edits(before, present, chapter.passages, overrides=overrides)
     new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages, chapter.captions)
-    return rewritten(present, new, overrides=overrides) if new else Rewritten(present)
+    return merge_paragraphs(present, new, overrides=overrides) if new else RewrittenText(present)
 
 
-def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section]]:
+def _arrange(content: Content, chapters: Sequence[ImportedChapter]) -> list[Item[Section]]:
     """Position and number the new chapters, and return all chapters as they would be after the import.
 
     A new chapter goes before the document's next chapter that the plan already has, or else last. Within a parent, it
@@ -338,15 +363,15 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section
     for chapter in reversed(chapters):
         if chapter.item is not None and chapter.item.revision:
             following[chapter.item.parent] = chapter.item.uid
-        elif chapter.item is not None and (chapter.state is State.NEW or chapter.item.uid in needed):
-            chapter.state = State.NEW
+        elif chapter.item is not None and (chapter.state is ImportOutcomeState.NEW or chapter.item.uid in needed):
+            chapter.state = ImportOutcomeState.NEW
             chapter.before = following.get(chapter.item.parent)
             needed.add(chapter.item.parent)
     for chapter in chapters:
-        if chapter.item is not None and chapter.state is State.NEW:
+        if chapter.item is not None and chapter.state is ImportOutcomeState.NEW:
             siblings = parts[chapter.item.parent]
             siblings.insert([*(sibling.uid for sibling in siblings), None].index(chapter.before), chapter.item)
-    numbers = {section.uid: number for number, section in numbered(Content(content.frame, walk(parts, None)))}
+    numbers = {section.uid: number for number, section in numbered_chapters(Content(content.frame, walk(parts, None)))}
     for chapter in chapters:
         chapter.number = numbers.get(chapter.item.uid, "") if chapter.item else ""
     imported = {chapter.item.uid: chapter.item for chapter in chapters if chapter.item}

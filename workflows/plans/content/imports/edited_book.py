@@ -17,34 +17,34 @@ from sqlalchemy.orm import Session
 
 from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Cell, Column, NumberFormat, Table
 from workflows.core.richtext.digits import block_in_digits, text_in_digits
-from workflows.core.richtext.grid import fitted, placed
+from workflows.core.richtext.grid import fit_table, iter_placed_cells
 from workflows.core.richtext.walk import all_blocks, full_text, has_content, run_text
 from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, Printed, digest, of_live
+from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, live_block_mark
 from workflows.imports.readers.formats.docx.grid import line_of
-from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, Piece
-from workflows.imports.readers.formats.docx.runs import joined
+from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
+from workflows.imports.readers.formats.docx.runs import merge_pieces
 from workflows.plans.content.document_reader.blocks import chapter_blocks
 from workflows.plans.content.document_reader.headings import title_of
-from workflows.plans.content.imports.paragraphs import Rewritten, said_in, with_blocks, with_ids
+from workflows.plans.content.imports.paragraphs import RewrittenText, non_empty_blocks, with_blocks, with_ids
 from workflows.plans.content.objects.codec import dumps, plain, read
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.merging import by_id, merge, merged_order
-from workflows.plans.content.objects.text_merge import candidates
+from workflows.plans.content.objects.text_merge import merge_candidates
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.storage.chapter_log import text_changes
 
-_DEEPEST_HEADING: Final = 2
+_MAX_HEADING_LEVEL: Final = 2
 _LOOK_AHEAD: Final = 20
 
 
-def printed(item: Item[Section], heading: str) -> Printed:
+def make_chapter_bookmark(item: Item[Section], heading: str) -> PrintedChapter:
     """Return the digests that a book stores in the bookmark of a chapter's heading."""
-    return Printed(digest(item.uid), digest(title_of(heading)), _digest(item.body.blocks))
+    return PrintedChapter(digest(item.uid), digest(title_of(heading)), _digest(item.body.blocks))
 
 
 def text_as_printed(
-    session: Session, document_id: int, item: Item[Section], bookmark: Printed
+    session: Session, document_id: int, item: Item[Section], bookmark: PrintedChapter
 ) -> Sequence[Block] | None:
     """Return the text that a chapter had when its book was printed, or None if this plan never had it."""
     for blocks in (item.body.blocks, ()):
@@ -55,16 +55,16 @@ def text_as_printed(
     return None if match is None else read(Section, {"blocks": match}).blocks
 
 
-def revised(
+def merge_book_edits(
     before: Sequence[Block], present: Sequence[Block], passages: Sequence[Passage], *, overrides: bool
-) -> Rewritten:
+) -> RewrittenText:
     """Merge into a chapter's text the edits made in a book that was printed from `before`.
 
     Tables merge by cell. If the plan and the book changed the same text, both versions are kept, unless `overrides`
     gives the book priority.
     """
-    base = said_in(before)
-    theirs = said_in(present)
+    base = non_empty_blocks(before)
+    theirs = non_empty_blocks(present)
     changed_in_plan = {key: block for key, block in theirs.items() if base.get(key) != block}
     yours = _with_unprinted(base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages)
     typed = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
@@ -76,7 +76,7 @@ def revised(
     for clash in merged.clashes:
         original = base.get(clash.key)
         versions = (
-            candidates(original, clash.yours, clash.theirs) if original and clash.yours and clash.theirs else None
+            merge_candidates(original, clash.yours, clash.theirs) if original and clash.yours and clash.theirs else None
         )
         if versions and versions.yours == versions.theirs:
             blocks[clash.key] = versions.yours
@@ -93,7 +93,7 @@ def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list
     """Convert a book's passages to chapter blocks, restoring the chapter's own live blocks."""
     paragraphs = {tidy(block.caption or run_text(block)) for block in all_blocks(before)}
     paragraphs |= {text_in_digits(text, thai=thai) for text in paragraphs for thai in (True, False)}
-    live = {of_live(block.id): block for block in before if block.live}
+    live = {live_block_mark(block.id): block for block in before if block.live}
     blocks = chapter_blocks(_with_text_rows(passages, before), top_level=DEEPEST_CHAPTER + 1, paragraphs=paragraphs)
     if any(block.kind is BlockKind.SECTION_BREAK for block in before):
         blocks = [block for block in blocks if block.kind is not BlockKind.SECTION_BREAK]
@@ -152,9 +152,9 @@ def _as_edited(
 
     An unchanged block is taken from the plan. A changed block gets the ID of the block that it replaces.
     """
-    unchanged = _same(list(base.values()), list(changed_in_plan.values()), new)
+    unchanged = _match_unchanged(list(base.values()), list(changed_in_plan.values()), new)
     used = {block.id for block in unchanged.values()}
-    missing = _gone_after(base, used)
+    missing = _group_missing_blocks(base, used)
     previous_id = None
     salt = _digest(tuple(base.values()))
     for block in new:
@@ -162,7 +162,7 @@ def _as_edited(
             previous_id = unchanged[block.id].id if unchanged[block.id].id in base else previous_id
             yield unchanged[block.id]
         elif replaced := missing[previous_id, _family(block)]:
-            yield edited(replaced.popleft(), block)
+            yield apply_block_edit(replaced.popleft(), block)
         else:
             key = digest(salt + block.id)
             while key in used:
@@ -170,7 +170,7 @@ def _as_edited(
             yield replace(block, id=key)
 
 
-def _same(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence[Block]) -> dict[str, Block]:
+def _match_unchanged(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence[Block]) -> dict[str, Block]:
     """Map the IDs of a book's unchanged blocks to the plan's blocks.
 
     Blocks are first matched in order, because lines can repeat. Moved blocks are matched afterwards.
@@ -195,7 +195,7 @@ def _same(base: Sequence[Block], changed_in_plan: Sequence[Block], new: Sequence
     return matches
 
 
-def _gone_after(base: Mapping[str, Block], used: Collection[str]) -> defaultdict[Hashable, deque[Block]]:
+def _group_missing_blocks(base: Mapping[str, Block], used: Collection[str]) -> defaultdict[Hashable, deque[Block]]:
     """Group the blocks that the book lacks by the preceding unchanged block and by their family."""
     missing: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     previous_id = None
@@ -233,7 +233,7 @@ def printed_form(block: Block) -> Hashable:
     if block.table:
         cells = (
             (placement.row, placement.column, _cell_form(placement.cell), placement.cell.colspan)
-            for placement in placed(block.table)
+            for placement in iter_placed_cells(block.table)
         )
         return block.kind, titles, tuple(cells)
     if block.image:
@@ -241,14 +241,14 @@ def printed_form(block: Block) -> Hashable:
     text = run_text(block)
     if block.kind is BlockKind.PARAGRAPH and " | " in text:
         return row_form(text)
-    pieces = [Piece(**asdict(run)) for run in block.runs]
+    pieces = [TextFragment(**asdict(run)) for run in block.runs]
     level = block.level
     if block.kind is BlockKind.HEADING:
         pieces = [piece._replace(bold=False, italic=False, underline=False) for piece in pieces]
-        level = min(level, _DEEPEST_HEADING)
-    runs = joined([_comparable(piece) for piece in pieces])
+        level = min(level, _MAX_HEADING_LEVEL)
+    runs = merge_pieces([_comparable(piece) for piece in pieces])
     formatting = ((canonical(piece.text), *piece[1:]) for piece in runs if any(piece[1:]))
-    return block.kind, level, _alignment(block), _counting(block), canonical(text), *formatting
+    return block.kind, level, _alignment(block), _comparable_numbering(block), canonical(text), *formatting
 
 
 def row_form(line: str) -> Hashable:
@@ -256,7 +256,7 @@ def row_form(line: str) -> Hashable:
     return "|".join(canonical(cell) or "-" for cell in line.split("|"))
 
 
-def edited(old: Block, new: Block) -> Block:
+def apply_block_edit(old: Block, new: Block) -> Block:
     """Return `new` in the place of `old`, with the IDs, widths, numbering and digits that Word loses."""
     digits = {character for character in full_text(old) if character.isdecimal()}
     if len({digit.isascii() for digit in digits}) == 1:
@@ -265,14 +265,18 @@ def edited(old: Block, new: Block) -> Block:
         return replace(new, id=old.id, table=_edited_table(old.table, new.table))
     if old.image and new.image and old.image.sha256 == new.image.sha256:
         return replace(old, caption=new.caption, source=new.source, image=replace(old.image, alt=new.image.alt))
-    if new.runs and (old.kind, old.level, _counting(old)) == (new.kind, new.level, _counting(new)):
+    if new.runs and (old.kind, old.level, _comparable_numbering(old)) == (
+        new.kind,
+        new.level,
+        _comparable_numbering(new),
+    ):
         return replace(old, runs=new.runs, align=old.align if _alignment(old) is _alignment(new) else new.align)
     return replace(new, id=old.id)
 
 
-def _comparable(piece: Piece) -> Piece:
+def _comparable(piece: TextFragment) -> TextFragment:
     if piece.footnote:
-        return Piece("", footnote=canonical(piece.footnote))
+        return TextFragment("", footnote=canonical(piece.footnote))
     return piece._replace(link=unquote(piece.link).rstrip("/"), underline=piece.underline and not piece.link)
 
 
@@ -281,7 +285,7 @@ def _alignment(block: Block) -> Align:
     return Align.LEFT if block.align is Align.JUSTIFY else block.align
 
 
-def _counting(block: Block) -> NumberFormat | None:
+def _comparable_numbering(block: Block) -> NumberFormat | None:
     """Return a list's number format, or None for digits, as the book's style chooses Thai or Arabic ones."""
     is_digits = block.number_format in {NumberFormat.DECIMAL, NumberFormat.THAI_DIGITS}
     return None if is_digits or block.kind is not BlockKind.NUMBERED else block.number_format
@@ -294,14 +298,14 @@ def _cell_form(cell: Cell) -> Hashable:
 def _edited_table(old: Table, new: Table) -> Table:
     old_forms = _forms(old)
     new_forms = _forms(new)
-    columns = _matches(list(zip(*old_forms, strict=True)), list(zip(*new_forms, strict=True)))
-    rows = _matches(
+    columns = _match_indexes(list(zip(*old_forms, strict=True)), list(zip(*new_forms, strict=True)))
+    rows = _match_indexes(
         [tuple(row[index] for index in columns.values()) for row in old_forms],
         [tuple(row[index] for index in columns) for row in new_forms],
     )
-    old_cells = {(placement.row, placement.column): placement.cell for placement in placed(old)}
+    old_cells = {(placement.row, placement.column): placement.cell for placement in iter_placed_cells(old)}
     cells = {}
-    for placement in placed(new):
+    for placement in iter_placed_cells(new):
         row = rows.get(placement.row, -1)
         column = columns.get(placement.column, -1)
         is_same = (row, column) in old_cells and old_forms[row][column] == new_forms[placement.row][placement.column]
@@ -310,7 +314,7 @@ def _edited_table(old: Table, new: Table) -> Table:
         )
     salt = digest(repr(old))  # importing the same file again gives new rows the same IDs
     width = sum(old_column.width for old_column in old.columns) // len(old.columns)
-    return fitted(
+    return fit_table(
         [
             old.rows[rows[index]].id if index in rows else f"{salt}-{new_row.id}"
             for index, new_row in enumerate(new.rows)
@@ -329,7 +333,7 @@ def _forms(table: Table) -> list[tuple[Hashable, ...]]:
     return [tuple(row.get(column.id, ()) for column in table.columns) for row in cells]
 
 
-def _matches(old: Sequence[tuple[Hashable, ...]], new: Sequence[tuple[Hashable, ...]]) -> dict[int, int]:
+def _match_indexes(old: Sequence[tuple[Hashable, ...]], new: Sequence[tuple[Hashable, ...]]) -> dict[int, int]:
     """Map the new index of each row or column to its old index.
 
     Where some were also added or removed, a changed one is matched with the most similar candidate.

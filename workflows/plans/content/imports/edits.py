@@ -10,22 +10,31 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Doubt, Line, Outcome, compared
+from workflows.plans.content.imports.lines import (
+    MONEY,
+    TARGETS,
+    TOTAL,
+    VALUES,
+    Doubt,
+    ListRow,
+    RowOutcome,
+    comparable_text,
+)
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import read
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.name_matching import is_of_the_plan
+from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Part, Place, Stage
 from workflows.plans.content.project_reader.headings import POINT
 from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import Act
+from workflows.plans.content.storage.working_copy import ChangeAction
 
-_MOST_READ: Final = 5_000
-_CELLS: Final = {"name": ("name", "measure"), "places": ("place", POINT), "stated_total": (TOTAL,)}
+_MAX_ENTRIES: Final = 5_000
+_CELLS_BY_FIELD: Final = {"name": ("name", "measure"), "places": ("place", POINT), "stated_total": (TOTAL,)}
 
 
-class Edits:
+class ManualEdits:
     """Looks up manual edits in a plan's change log, only for the objects that a list would change."""
 
     def __init__(self, session: Session, document_id: int, content: Content) -> None:
@@ -36,7 +45,7 @@ class Edits:
         """Return the cells of a project or indicator that were last edited by hand, with each editor's name."""
         return {cell: entry.by for cell, entry in self._last_writes(uid).items() if not entry.by_list}
 
-    def shifted_years(self, line: Line, outcome: Outcome) -> list[str]:
+    def shifted_years(self, line: ListRow, outcome: RowOutcome) -> list[str]:
         """Return the years that a line lacks and whose money may count twice if the whole line is imported."""
         old_amounts = {
             name: amount
@@ -62,10 +71,10 @@ class Edits:
         first_import_id = min((entry.id for entry in entries if entry.by_list), default=None)
         last: dict[str, Entry] = {}
         for entry in entries:
-            is_added = entry.act is Act.ADDED and not entry.by_list
+            is_added = entry.act is ChangeAction.ADDED and not entry.by_list
             # skip additions from before the first import
             if not is_added or (first_import_id is not None and entry.id > first_import_id):
-                last = dict.fromkeys(_cells(entry, is_part=entry.uid != uid), entry) | last
+                last = dict.fromkeys(_changed_cells(entry, is_part=entry.uid != uid), entry) | last
         return last
 
     def remover(self, uid: str) -> str | None:
@@ -80,12 +89,14 @@ class Edits:
             for entry in self._removed
             if entry.old["kind"] == Kind.PROJECT and entry.uid not in self._content.items
         }
-        for entry in self._entries(ContentChange.act == Act.CHANGED, ContentChange.field.in_(("name", "places"))):
+        for entry in self._entries(
+            ContentChange.act == ChangeAction.CHANGED, ContentChange.field.in_(("name", "places"))
+        ):
             item = items.get(entry.uid) or self._content.items.get(entry.uid)
             if item is None or not entry.old:
                 continue
             if isinstance(item.body, Project) or (
-                isinstance(item.body, Indicator) and (item.parent is None or is_of_the_plan(self._content, item))
+                isinstance(item.body, Indicator) and (item.parent is None or is_link_target(self._content, item))
             ):
                 old_value: Any = (
                     entry.old if entry.field == "name" else tuple(read(Place, place) for place in entry.old)
@@ -95,13 +106,15 @@ class Edits:
 
     @cached_property
     def _removed(self) -> Sequence[Entry]:
-        return self._entries(ContentChange.act == Act.REMOVED)
+        return self._entries(ContentChange.act == ChangeAction.REMOVED)
 
     def _entries(self, *conditions: ColumnElement[bool]) -> list[Entry]:
-        return self._log.latest(*conditions, most=_MOST_READ)
+        return self._log.latest(*conditions, most=_MAX_ENTRIES)
 
 
-def sparing(line: Line, outcome: Outcome, edited: Mapping[str, str], recalculate: Callable[[Line], Outcome]) -> Outcome:
+def keep_manual_edits(
+    line: ListRow, outcome: RowOutcome, edited: Mapping[str, str], recalculate: Callable[[ListRow], RowOutcome]
+) -> RowOutcome:
     """Return a row's outcome without the manually edited cells, flagging each one that differs."""
     protected = outcome.changed & edited.keys()
     if not protected:
@@ -117,28 +130,29 @@ def sparing(line: Line, outcome: Outcome, edited: Mapping[str, str], recalculate
     differing = (
         name
         for name in protected & line.cells.keys()
-        if compared(line.cells[name]) != compared(outcome.before.get(name))
+        if comparable_text(line.cells[name]) != comparable_text(outcome.before.get(name))
     )
     new_outcome.doubts |= {name: (Doubt.EDITED, edited[name]) for name in sorted(differing)}
     return new_outcome
 
 
-def _cells(entry: Entry, *, is_part: bool) -> Collection[str]:
+def _changed_cells(entry: Entry, *, is_part: bool) -> Collection[str]:
     """Return the list cells that a log entry changed. For an activity, a list holds only the amounts."""
-    if entry.act is Act.MOVED:
+    if entry.act is ChangeAction.MOVED:
         return ["set"] if not is_part and entry.old["parent"] != entry.new["parent"] else []
     old, new = entry.said
     fields = (old.keys() | new.keys()) & {MONEY, "typed"} if is_part else old.keys() | new.keys()
     sides = [
-        {cell_and_value for field in fields for cell_and_value in _said(field, side.get(field))} for side in (old, new)
+        {cell_and_value for field in fields for cell_and_value in _cell_values(field, side.get(field))}
+        for side in (old, new)
     ]
     return {cell for cell, _value in sides[0] ^ sides[1]}
 
 
-def _said(field: str, value: Any) -> Iterator[tuple[str, str]]:
+def _cell_values(field: str, value: Any) -> Iterator[tuple[str, str]]:
     """Yield the name and value of each list cell that an object's field fills."""
     if field not in {"links", "parties", "typed", MONEY, VALUES}:
-        yield from ((cell, str(value)) for cell in _CELLS.get(field, (field,)) if value is not None)
+        yield from ((cell, str(value)) for cell in _CELLS_BY_FIELD.get(field, (field,)) if value is not None)
         return
     for element in value or ():
         if field == "links":

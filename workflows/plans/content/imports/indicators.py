@@ -10,7 +10,16 @@ from decimal import Decimal
 from typing import Final
 
 from workflows.imports.readers.findings import Code
-from workflows.plans.content.imports.lines import TARGETS, VALUES, Doubt, Guess, Line, Outcome, Value, compared
+from workflows.plans.content.imports.lines import (
+    TARGETS,
+    VALUES,
+    Doubt,
+    Guess,
+    ListRow,
+    RowOutcome,
+    Value,
+    comparable_text,
+)
 from workflows.plans.content.imports.projects import place_name
 from workflows.plans.content.linking.issues import find_issue, placed_under_issue
 from workflows.plans.content.objects.codec import is_figure
@@ -37,25 +46,25 @@ def indicator_cells(indicator: Item[Indicator]) -> dict[str, Value]:
 class IndicatorLines:
     """Compares rows with a plan's indicators. An unknown indicator is added as background data."""
 
-    def __init__(self, content: Content, around: Surroundings, confirmed: Collection[str] = ()) -> None:
+    def __init__(self, content: Content, surroundings: Surroundings, confirmed: Collection[str] = ()) -> None:
         self._confirmed = confirmed
         self._frame = content.frame
-        self._around = around
+        self._surroundings = surroundings
         self._content = content
         self._named: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
         for indicator in content.every(Indicator):
             parent = content.above(indicator)
             if parent is None or not isinstance(parent.body, Project | Activity):
-                self._named[key_of(indicator.body.name), self._where(indicator.body.place)].append(indicator)
+                self._named[key_of(indicator.body.name), self._place_key(indicator.body.place)].append(indicator)
 
-    def meant(self, line: Line) -> list[Item[Indicator]]:
+    def matching_projects(self, line: ListRow) -> list[Item[Indicator]]:
         """Return the indicators that have a row's name and area, unless their unit of measure differs."""
         unit = key_of(line.text("unit"))
         place, guess = self._place(line)
         confirmed_areas = [guess.meant] if guess and guess.key in self._confirmed else []
         named = (
             indicator
-            for area in (*confirmed_areas, self._where(place))
+            for area in (*confirmed_areas, self._place_key(place))
             for indicator in self._named[key_of(line.text("measure")), area]
         )
         return [
@@ -64,17 +73,17 @@ class IndicatorLines:
             if not (unit and indicator.body.unit) or key_of(indicator.body.unit) == unit
         ]
 
-    def outcome(self, line: Line, known: Item[Indicator] | None) -> Outcome:
+    def outcome(self, line: ListRow, existing: Item[Indicator] | None) -> RowOutcome:
         """Return a row's changes to an existing indicator, or the new indicator that it adds."""
-        indicator = known or Item(uid=new_uid(), body=Indicator())
-        outcome = Outcome(indicator.uid, indicator_cells(known) if known else {})
+        indicator = existing or Item(uid=new_uid(), body=Indicator())
+        outcome = RowOutcome(indicator.uid, indicator_cells(existing) if existing else {})
         body = indicator.body
         for name in ("measure", "unit"):
-            if (text := line.text(name)) and compared(text) != compared(outcome.before.get(name)):
+            if (text := line.text(name)) and comparable_text(text) != comparable_text(outcome.before.get(name)):
                 body = replace(body, name=text) if name == "measure" else replace(body, unit=text)
                 outcome.changed.add(name)
         if line.text("place"):
-            body = self._placed(line, body, outcome)
+            body = self._with_place(line, body, outcome)
         if body.place is not None and body.place.area is None:
             outcome.doubts.setdefault("place", (Doubt.KEPT_AS_TYPED, ""))
         body = _with_values(line, body, outcome)
@@ -83,7 +92,7 @@ class IndicatorLines:
         outcome.items.append(self._with_issue(line, replace(indicator, body=body), outcome))
         return outcome
 
-    def _with_issue(self, line: Line, indicator: Item[Indicator], outcome: Outcome) -> Item[Body]:
+    def _with_issue(self, line: ListRow, indicator: Item[Indicator], outcome: RowOutcome) -> Item[Body]:
         """Link an indicator that has no issue yet to the issue that its row names."""
         name = line.text("issue")
         body = indicator.body
@@ -94,32 +103,34 @@ class IndicatorLines:
         outcome.changed.add("issue")
         return placed_under_issue(replace(indicator, body=replace(body, links=(*body.links, link))))
 
-    def _placed(self, line: Line, body: Indicator, outcome: Outcome) -> Indicator:
+    def _with_place(self, line: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
         place, guess = self._place(line)
-        is_same = compared(line.text("place")) == compared(outcome.before.get("place"))
+        is_same = comparable_text(line.text("place")) == comparable_text(outcome.before.get("place"))
         if is_same and (guess is None or body.place is None or body.place.area):
             return body
         if guess and outcome.accepts(guess, self._confirmed):
             place = None if guess.meant == self._frame.unit else Place(area=guess.meant)
-        if self._where(place) == self._where(body.place):
+        if self._place_key(place) == self._place_key(body.place):
             return body
         outcome.changed.add("place")
         return replace(body, place=place)
 
-    def _place(self, line: Line) -> tuple[Place | None, Guess | None]:
+    def _place(self, line: ListRow) -> tuple[Place | None, Guess | None]:
         """Return a row's place as far as it is certain, and a guess at the area if it is not."""
         text = line.text("place")
         if not text or text == self._frame.unit:
             return None, None
-        if _AREA.fullmatch(text) and self._around.areas.is_own(text if text.startswith("TH") else text[:2]):
+        if _AREA.fullmatch(text) and self._surroundings.areas.is_own(text if text.startswith("TH") else text[:2]):
             return Place(area=text), None
         is_read = line.provisional is not None  # the list reader leaves a place as text only if it is unsure
-        place, doubt = (Place(text=text, area=line.area), Code.AREA_GUESSED) if is_read else self._around.place(text)
+        place, doubt = (
+            (Place(text=text, area=line.area), Code.AREA_GUESSED) if is_read else self._surroundings.place(text)
+        )
         if doubt is Code.AREA_GUESSED and place.area:
             return Place(text=text), Guess("place", text, place.area, place.area)
         return place, None
 
-    def _where(self, place: Place | None) -> str:
+    def _place_key(self, place: Place | None) -> str:
         return self._frame.unit if place is None else place.area or key_of(place.text)
 
     def _with_baseline(self, body: Indicator, before: Indicator) -> Indicator:
@@ -135,7 +146,7 @@ class IndicatorLines:
         return None
 
 
-def _with_values(line: Line, body: Indicator, outcome: Outcome) -> Indicator:
+def _with_values(line: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
     years = {yearly.year: yearly for yearly in body.values}
     typed = body.typed
     for row in (VALUES, TARGETS):

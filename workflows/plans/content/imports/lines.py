@@ -10,9 +10,9 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Finding, Place
+from workflows.imports.readers.findings import ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import narrow
+from workflows.imports.readers.sheets import normalize_full_width
 from workflows.plans.content.objects.codec import clean, plain
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.name_matching import key_of
@@ -28,8 +28,8 @@ TARGETS = "targets"
 TOTAL = "total"
 """The first three fields have one cell for each year, such as `money.2028`."""
 REMOVE: Final = "remove"
-"""The cell of an exported workbook in which a word from `REMOVING` removes the row's object."""
-REMOVING: Final = ("ลบ", "delete", "remove")
+"""The cell of an exported workbook in which a word from `REMOVAL_WORDS` removes the row's object."""
+REMOVAL_WORDS: Final = ("ลบ", "delete", "remove")
 
 
 class ListKind(StrEnum):
@@ -44,7 +44,7 @@ FILE_KINDS: Final = (ListKind.PROJECTS, ListKind.INDICATORS)
 """The kinds of list that a file can be read as."""
 
 
-class State(StrEnum):
+class ImportOutcomeState(StrEnum):
     """The effect of an import on a row or a cell."""
 
     NEW = "new"
@@ -81,11 +81,11 @@ class Doubt(StrEnum):
     OTHER_SET = "other_set"  # the project's set is outside that share, so the project is imported without it
 
 
-OF_PEOPLE: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
+MANUAL_EDIT_DOUBTS: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
 """Cells with these doubts are imported only if the user chooses to override the manual edit."""
-NOT_TO_MEND: Final = OF_PEOPLE | {Doubt.OTHER_SET}
+DOUBTS_NEEDING_NO_FIX: Final = MANUAL_EDIT_DOUBTS | {Doubt.OTHER_SET}
 """These doubts are not errors in the list, so their rows are not returned for correction."""
-NOT_TAKEN: Final = NOT_TO_MEND | {
+SKIPPING_DOUBTS: Final = DOUBTS_NEEDING_NO_FIX | {
     Doubt.NO_POINT,
     Doubt.DIVIDED,
     Doubt.CONFLICT,
@@ -99,11 +99,11 @@ NOT_TAKEN: Final = NOT_TO_MEND | {
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Line:
+class ListRow:
     """One row of a list. An empty text cell changes nothing, but an empty yearly cell clears that year."""
 
     kind: ListKind
-    at: Place
+    at: RowLocation
     cells: Mapping[str, Value]
     area: str | None = None  # as the list reader found or guessed it
     # the years with provisional values; None if the list does not say
@@ -120,7 +120,7 @@ class Line:
     @property
     def is_struck(self) -> bool:
         """Whether the row asks for its object to be removed."""
-        return self.text(REMOVE).casefold() in REMOVING
+        return self.text(REMOVE).casefold() in REMOVAL_WORDS
 
     def of_years(self, name: str) -> dict[int, Value]:
         """Return the cells of a yearly field, by year."""
@@ -128,11 +128,11 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Listed:
+class ParsedList:
     """The rows of a file, and the problems that its reader found."""
 
-    lines: Sequence[Line]
-    findings: Sequence[Finding] = ()
+    lines: Sequence[ListRow]
+    findings: Sequence[ReaderFinding] = ()
     confirmed: Collection[str] = frozenset()  # the keys of the guesses that the user confirmed
     interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
@@ -153,7 +153,7 @@ class Guess:
 
 
 @dataclass(slots=True)
-class Outcome:
+class RowOutcome:
     """A row's effect on the plan: the resulting objects, parents first, and the changed and doubtful fields."""
 
     uid: str
@@ -181,6 +181,6 @@ class Outcome:
         return (*(entry for entry in typed if entry.field != name), *replacement)
 
 
-def compared(value: Value) -> str:
+def comparable_text(value: Value) -> str:
     """Normalise a cell's value so that a round trip through a spreadsheet does not change it."""
-    return "" if value is None else canonical(narrow(clean(str(plain(value)))))
+    return "" if value is None else canonical(normalize_full_width(clean(str(plain(value)))))

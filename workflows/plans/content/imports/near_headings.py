@@ -12,12 +12,12 @@ from workflows.plans.content.document_reader.headings import title_of
 from workflows.plans.content.new_plan.dated_tables import rows_for
 from workflows.plans.content.objects.tree import Frame
 
-_SIMILAR: Final = 0.85
-_GENERAL: Final = re.compile(
+_MIN_SIMILARITY: Final = 0.85
+_GENERIC_SUFFIX: Final = re.compile(
     r"$|\(|(?:ของ|ใน)?(?:กลุ่ม|จังหวัด|พื้นที่|ประชาชน|ช่วง)|และ|ที่(?:ผ่านมา|สำคัญ)|(?:กับ|ตาม|ของ)(?:แผน|ยุทธ|นโยบาย)"
 )
 """Text that may follow a known wording. Anything else, such as ด้านการเกษตร, indicates a narrower subject."""
-_COUNTED: Final = re.compile(r"ที่\d|\D\d\d?$")
+_SERIES_NUMBER: Final = re.compile(r"ที่\d|\D\d\d?$")
 
 
 def heading_key(heading: str) -> str:
@@ -35,12 +35,12 @@ class NearHeadings:
         self._wordings: dict[str, list[str]] = {}
         for row in rows_for("chapters.csv", frame, level=frame.level):
             title = heading_key(row["title"])
-            if not any(heading.startswith(title) and not _COUNTED.search(heading) for heading in headings):
+            if not any(heading.startswith(title) and not _SERIES_NUMBER.search(heading) for heading in headings):
                 self._wordings[title] = [title, *map(heading_key, filter(None, row["also"].split("|")))]
 
     def titles(self, heading: str) -> list[str]:
         """Return the standard titles that a heading may mean. A heading in a numbered series matches none."""
-        if _COUNTED.search(heading):
+        if _SERIES_NUMBER.search(heading):
             return []
         heading = heading.removeprefix("สรุป")
         return [
@@ -51,9 +51,9 @@ class NearHeadings:
 
 
 def _begins_with(heading: str, wording: str) -> bool:
-    return heading.startswith(wording) and _GENERAL.match(heading, len(wording)) is not None
+    return heading.startswith(wording) and _GENERIC_SUFFIX.match(heading, len(wording)) is not None
 
 
 def _is_similar(heading: str, title: str) -> bool:
     matcher = SequenceMatcher(None, heading, title, autojunk=False)
-    return matcher.real_quick_ratio() >= _SIMILAR and matcher.ratio() >= _SIMILAR
+    return matcher.real_quick_ratio() >= _MIN_SIMILARITY and matcher.ratio() >= _MIN_SIMILARITY

@@ -22,7 +22,7 @@ from workflows.plans.content.objects.merging import by_id, merged_order
 
 
 @dataclass(frozen=True, slots=True)
-class Rewritten:
+class RewrittenText:
     """A chapter's text after a document has been imported."""
 
     blocks: tuple[Block, ...]
@@ -44,17 +44,17 @@ def with_ids(blocks: Iterable[Block]) -> list[Block]:
     identified: list[Block] = []
     occurrences: Counter[str] = Counter()
     for block in (read(Block, plain(original)) for original in blocks):
-        content_hash = _mark(block)
+        content_hash = _content_hash(block)
         occurrences[content_hash] += 1
         identified.append(block if block.live else replace(block, id=f"{content_hash}-{occurrences[content_hash]}"))
     return identified
 
 
-def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool) -> Rewritten:
+def merge_paragraphs(present: Sequence[Block], new: Sequence[Block], *, overrides: bool) -> RewrittenText:
     """Merge a document's paragraphs into a text. Manual edits keep their place unless `overrides` is set."""
-    existing = said_in(present)
+    existing = non_empty_blocks(present)
     incoming = by_id(new)
-    typed = {key: block for key, block in existing.items() if not key.startswith(_mark(block))}
+    typed = {key: block for key, block in existing.items() if not key.startswith(_content_hash(block))}
     typed_by_wording: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
     for block in typed.values():
         if block.id not in incoming or _wording(block) == _wording(incoming[block.id]):
@@ -72,11 +72,11 @@ def rewritten(present: Sequence[Block], new: Sequence[Block], *, overrides: bool
     return with_blocks(present, tuple(merged[key] for key in order), list(typed.values()))
 
 
-def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequence[Block]) -> Rewritten:
+def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequence[Block]) -> RewrittenText:
     """Describe the change from `present` to `blocks`. If nothing else differs, empty paragraphs are kept."""
-    old_blocks = said_in(present)
+    old_blocks = non_empty_blocks(present)
     new_blocks = by_id(blocks)
-    return Rewritten(
+    return RewrittenText(
         tuple(present) if blocks == tuple(old_blocks.values()) else blocks,
         added=[block for block in blocks if old_blocks.get(block.id) != block],
         replaced=[block for key, block in old_blocks.items() if new_blocks.get(key) != block],
@@ -84,7 +84,7 @@ def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequ
     )
 
 
-def said_in(blocks: Sequence[Block]) -> dict[str, Block]:
+def non_empty_blocks(blocks: Sequence[Block]) -> dict[str, Block]:
     """Return all blocks except empty paragraphs, by their ids."""
     return by_id(block for block in blocks if block.kind not in TEXT_KINDS or has_content(block))
 
@@ -101,7 +101,7 @@ def _wording(block: Block) -> Hashable:
     return kind, block.landscape, block.live, canonical(full_text(block)), *(image.sha256 for image in images([block]))
 
 
-def _mark(block: Block) -> str:
+def _content_hash(block: Block) -> str:
     """Hash a block's content. A block of content schema 1 keeps the hash that earlier imports gave it."""
     runs = tuple(Run(text=run.text, bold=run.bold, italic=run.italic) for run in block.runs)
     if block == Block(id=block.id, kind=block.kind, runs=runs):

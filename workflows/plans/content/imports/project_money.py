@@ -8,8 +8,8 @@ from typing import Final
 
 from workflows.core.money import format_fixed_baht
 from workflows.core.numbers import without_exponent
-from workflows.imports.readers.values.amounts import SMALL, would_be_cut
-from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, Line, Outcome, Value, compared
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
+from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, ListRow, RowOutcome, Value, comparable_text
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import AMOUNTS, Money, Stage
@@ -23,12 +23,12 @@ def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[
 
     A value that could not be read is returned as it was typed.
     """
-    requests = _asked(*(activity.body for activity in activities))
+    requests = _requested_amounts(*(activity.body for activity in activities))
     cells: dict[str, Value] = {
         SOURCE: "\n".join(dict.fromkeys(request.source for request in requests if request.source))
     }
-    cells |= {f"{MONEY}.{year}": _sum(requests, year) for year in sorted({request.year for request in requests})}
-    cells[TOTAL] = _sum(requests) if project.stated_total is None else project.stated_total
+    cells |= {f"{MONEY}.{year}": _sum_satang(requests, year) for year in sorted({request.year for request in requests})}
+    cells[TOTAL] = _sum_satang(requests) if project.stated_total is None else project.stated_total
     return cells | {
         typed_value.field: typed_value.text
         for typed_value in project.typed
@@ -37,7 +37,7 @@ def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[
 
 
 def with_money(
-    line: Line, project: Project, activities: Sequence[Item[Activity]], outcome: Outcome
+    line: ListRow, project: Project, activities: Sequence[Item[Activity]], outcome: RowOutcome
 ) -> tuple[Project, Activity]:
     """Return a project and its only activity after applying a row's budget cells.
 
@@ -45,16 +45,16 @@ def with_money(
     """
     activity = activities[0].body if len(activities) == 1 else Activity(name=project.name)
     is_divided = len(activities) > 1
-    requests = _asked(*(activity_item.body for activity_item in activities))
+    requests = _requested_amounts(*(activity_item.body for activity_item in activities))
     source = line.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
     expense = next((request.expense for request in requests), "")
     for year, value in line.of_years(MONEY).items():
         cell_name = f"{MONEY}.{year}"
         year_requests = [request for request in requests if request.year == year]
         project = replace(
-            project, typed=outcome.keep_typed(project.typed, cell_name, _unreadable(value, cell_name, outcome))
+            project, typed=outcome.keep_typed(project.typed, cell_name, _flag_invalid_amount(value, cell_name, outcome))
         )
-        if cell_name in outcome.doubts or value == _sum(requests, year):
+        if cell_name in outcome.doubts or value == _sum_satang(requests, year):
             continue
         if is_divided or len(year_requests) > 1:
             outcome.doubts[cell_name] = (Doubt.DIVIDED, "")
@@ -63,11 +63,11 @@ def with_money(
         if isinstance(value, int):
             new_request = Money(year=year, satang=value, source=source, expense=expense)
             amounts.append(replace(year_requests[0], satang=value) if year_requests else new_request)
-            if 0 < value < SMALL:
+            if 0 < value < MIN_PROJECT_SATANG:
                 outcome.doubts[cell_name] = (Doubt.SMALL_AMOUNT, "")
         activity = replace(activity, money=tuple(sorted(amounts, key=lambda request: request.year)))
         outcome.changed.add(cell_name)
-    if compared(source) != compared(outcome.before.get(SOURCE)):
+    if comparable_text(source) != comparable_text(outcome.before.get(SOURCE)):
         if is_divided or len({request.source for request in requests}) > 1:
             outcome.doubts[SOURCE] = (Doubt.DIVIDED, "")
         else:
@@ -77,12 +77,12 @@ def with_money(
             )
             activity = replace(activity, money=tuple(money))
             outcome.changed.add(SOURCE)
-    requests = requests if is_divided else _asked(activity)
+    requests = requests if is_divided else _requested_amounts(activity)
     project = replace(project, typed=outcome.keep_typed(project.typed, SOURCE, None if requests else source))
     return _with_total(line, project, requests, outcome), activity
 
 
-def _with_total(line: Line, project: Project, requests: Sequence[Money], outcome: Outcome) -> Project:
+def _with_total(line: ListRow, project: Project, requests: Sequence[Money], outcome: RowOutcome) -> Project:
     """Return the project with the row's total as its stated total, where one is needed.
 
     The total is stored if the project already states it, or if it equals neither the sum of the row's years nor the sum
@@ -91,22 +91,22 @@ def _with_total(line: Line, project: Project, requests: Sequence[Money], outcome
     if TOTAL not in line.cells:
         return project
     total = line.cells[TOTAL]
-    typed = outcome.keep_typed(project.typed, TOTAL, _unreadable(total, TOTAL, outcome))
+    typed = outcome.keep_typed(project.typed, TOTAL, _flag_invalid_amount(total, TOTAL, outcome))
     if not isinstance(total, int) or TOTAL in outcome.doubts:
         return replace(project, typed=typed)
     row_sum = sum(value for value in line.of_years(MONEY).values() if isinstance(value, int))
-    stated = None if total != project.stated_total and total in (row_sum, _sum(requests)) else total
+    stated = None if total != project.stated_total and total in (row_sum, _sum_satang(requests)) else total
     if stated != project.stated_total or (outcome.changed and total != outcome.before.get(TOTAL)):
         outcome.changed.add(TOTAL)
     return replace(project, typed=typed, stated_total=stated)
 
 
-def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
+def _flag_invalid_amount(value: Value, name: str, outcome: RowOutcome) -> str | None:
     """Mark an invalid amount as doubtful and return it as text. Return None for a valid or empty cell."""
     if value is None or (isinstance(value, int) and value in AMOUNTS):
         return None
     outcome.doubts[name] = (
-        Doubt.SMALL_AMOUNT if isinstance(value, str) and would_be_cut(value) else Doubt.UNREADABLE,
+        Doubt.SMALL_AMOUNT if isinstance(value, str) and would_lose_digits(value) else Doubt.UNREADABLE,
         "",
     )
     if isinstance(value, int):
@@ -114,10 +114,10 @@ def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
     return str(without_exponent(value))
 
 
-def _asked(*activities: Activity) -> list[Money]:
+def _requested_amounts(*activities: Activity) -> list[Money]:
     return [amount for activity in activities for amount in activity.money if amount.stage is Stage.ASKED]
 
 
-def _sum(requests: Sequence[Money], year: int | None = None) -> int | None:
+def _sum_satang(requests: Sequence[Money], year: int | None = None) -> int | None:
     amounts = [request.satang for request in requests if year in (None, request.year)]
     return sum(amounts) if amounts else None

@@ -12,17 +12,22 @@ from operator import itemgetter
 from typing import Any, Final, TypeVar
 
 from workflows.imports.readers.findings import Code
-from workflows.plans.content.imports.lines import MONEY, Doubt, Guess, Line, Outcome, Value, compared
+from workflows.plans.content.imports.lines import MONEY, Doubt, Guess, ListRow, RowOutcome, Value, comparable_text
 from workflows.plans.content.imports.project_money import money_cells, with_money
 from workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
-from workflows.plans.content.objects.name_matching import Names, Surroundings, is_of_the_plan, key_of
+from workflows.plans.content.objects.name_matching import NameIndex, Surroundings, is_link_target, key_of
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.unmatched_names import objects_for
 from workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
 from workflows.plans.content.project_reader.duplicates import asked_by_year
 from workflows.plans.content.project_reader.headings import BRIEF, POINT
-from workflows.plans.content.projects.coordinates import point_words, read_point
-from workflows.plans.content.similarity.similar_names import bits_of, may_be_renamed, name_other_villages, triples_of
+from workflows.plans.content.projects.coordinates import format_coordinates, read_point
+from workflows.plans.content.similarity.similar_names import (
+    extract_trigrams,
+    may_be_renamed,
+    mention_different_villages,
+    trigram_bitmap,
+)
 from workflows.plans.content.storage.working_copy import new_uid
 
 T = TypeVar("T")
@@ -30,10 +35,10 @@ B = TypeVar("B", Project, Activity)
 _Traits = tuple[Item[Project], str | None, frozenset[tuple[int, object]], int]
 """A project with its area, its yearly amounts and the bit set of its name's trigrams."""
 
-_LINKED: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
-_MOST_RANKED: Final = 300
-_MOST_COMPARED: Final = 10
-_LONGEST_CELL: Final = 32_000
+_LINK_KINDS: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
+_MAX_RANKED: Final = 300
+_MAX_COMPARED: Final = 10
+_MAX_CELL_LENGTH: Final = 32_000
 """A spreadsheet would cut a longer text."""
 
 
@@ -42,7 +47,8 @@ def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
     body = project.body
     parent = content.above(project)
     links = {
-        str(kind): "\n".join(_link_name(content, link) for link in body.links if link.kind is kind) for kind in _LINKED
+        str(kind): "\n".join(_link_name(content, link) for link in body.links if link.kind is kind)
+        for kind in _LINK_KINDS
     }
     return {
         "set": parent.body.name if parent is not None else None,
@@ -50,7 +56,7 @@ def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
         **links,
         "unit": "\n".join(_party_name(party) for party in body.parties if party.part is Part.LEADS),
         "place": "\n".join(map(place_name, body.places)),
-        **{name: text for name in BRIEF if len(text := getattr(body, name)) <= _LONGEST_CELL},
+        **{name: text for name in BRIEF if len(text := getattr(body, name)) <= _MAX_CELL_LENGTH},
         **money_cells(body, content.parts(project.uid, Activity)),
     }
 
@@ -63,30 +69,30 @@ def place_name(place: Place) -> str:
 class ProjectLines:
     """Matches imported rows to the projects of a plan and calculates what each row changes."""
 
-    def __init__(self, content: Content, around: Surroundings, confirmed: Collection[str] = ()) -> None:
+    def __init__(self, content: Content, surroundings: Surroundings, confirmed: Collection[str] = ()) -> None:
         self._content = content
         self._confirmed = confirmed
-        self._around = around
+        self._surroundings = surroundings
         self._sets = {key_of(project_set.body.name): project_set for project_set in reversed(content.every(ProjectSet))}
-        self._named: defaultdict[str, list[Item[Project]]] = defaultdict(list)
+        self._projects_by_name: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
-            self._named[key_of(project.body.name)].append(project)
+            self._projects_by_name[key_of(project.body.name)].append(project)
         self._names = {
-            kind: Names(
+            kind: NameIndex(
                 [
                     content_object
                     for content_object in content.every(BODIES[kind])
-                    if is_of_the_plan(content, content_object)
+                    if is_link_target(content, content_object)
                 ]
             )
-            for kind in _LINKED
+            for kind in _LINK_KINDS
         }
-        self.lacking = [kind for kind in _LINKED if kind is not Kind.INDICATOR and not objects_for(content, kind)]
+        self.lacking = [kind for kind in _LINK_KINDS if kind is not Kind.INDICATOR and not objects_for(content, kind)]
         """The kinds of object that the plan lacks. No name of such a kind can match, so rows are not flagged for it."""
         links = (link for project in content.every(Project) for link in project.body.links)
         self._guidelines = {key_of(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
 
-    def sorted(self, line: Line) -> Line:
+    def reclassify_programme(self, line: ListRow) -> ListRow:
         """Return the row with its programme cell moved to the guideline cell if it names a guideline.
 
         Offices write either a programme or a guideline in the programme column.
@@ -100,7 +106,7 @@ class ProjectLines:
         cells = {str(Kind.GUIDELINE) if name == Kind.PROGRAMME else name: value for name, value in line.cells.items()}
         return replace(line, cells=cells)
 
-    def meant(self, line: Line) -> list[Item[Project]]:
+    def matching_projects(self, line: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name and place.
 
         The same name in another place is a different project. If no place matches, a project matches when it or the row
@@ -108,14 +114,14 @@ class ProjectLines:
         """
         place = line.text("place")
         spellings = self._spellings(line)
-        candidates = [(project, _place_key(project)) for project in self._named[key_of(line.text("name"))]]
+        candidates = [(project, _place_key(project)) for project in self._projects_by_name[key_of(line.text("name"))]]
         in_same_place = [project for project, place_key in candidates if place_key in spellings]
         return in_same_place or [project for project, place_key in candidates if not (place_key and place)]
 
-    def namesakes(self, line: Line) -> list[Item[Project]]:
+    def namesakes(self, line: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name in any place, unless a different office leads them."""
-        projects = self._named[key_of(line.text("name"))]
-        office = self._around.office(line.text("unit")) if projects and line.text("unit") else None
+        projects = self._projects_by_name[key_of(line.text("name"))]
+        office = self._surroundings.office(line.text("unit")) if projects and line.text("unit") else None
         leads = (
             {party.unit for party in project.body.parties if party.part is Part.LEADS and party.unit}
             for project in projects
@@ -126,7 +132,7 @@ class ProjectLines:
             if not (office and lead_offices) or office in lead_offices
         ]
 
-    def renamed(self, line: Line, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
+    def renamed(self, line: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
         """Yield the projects that a row may have renamed.
 
         These have the row's place and office, and either a similar name or the same amounts in several years.
@@ -135,21 +141,21 @@ class ProjectLines:
         """
         money = asked_by_year(line.of_years(MONEY))
         name = line.text("name")
-        for place in sorted(spelling for spelling in self._spellings(line) if spelling in self._alike):
-            name_bits = bits_of(triples_of(name))
-            nearby = chain(self._alike.get((place, money), ()), self._alike[place])
-            candidates = islice((traits for traits in nearby if traits[0].uid not in excluded_uids), _MOST_RANKED)
+        for place in sorted(spelling for spelling in self._spellings(line) if spelling in self._traits_by_place):
+            name_bits = trigram_bitmap(extract_trigrams(name))
+            nearby = chain(self._traits_by_place.get((place, money), ()), self._traits_by_place[place])
+            candidates = islice((traits for traits in nearby if traits[0].uid not in excluded_uids), _MAX_RANKED)
             scores: dict[str, tuple[bool, int, bool, Item[Project]]] = {}
             for project, area, project_money, project_bits in candidates:
                 if place or area == line.area:
                     shares_years = len(money & project_money) > 1
                     similarity = (name_bits & project_bits).bit_count()
                     scores[project.uid] = (shares_years, similarity, project_money == money, project)
-            best_scores = nlargest(_MOST_COMPARED, scores.values(), key=itemgetter(0, 1, 2))
+            best_scores = nlargest(_MAX_COMPARED, scores.values(), key=itemgetter(0, 1, 2))
             for shares_years, _similarity, has_same_money, project in best_scores:
                 old_name = project.body.name
                 if place or line.area:
-                    is_supported = has_same_money or not name_other_villages(old_name, name)
+                    is_supported = has_same_money or not mention_different_villages(old_name, name)
                 else:
                     is_supported = has_same_money and bool(money)
                 is_plausible = shares_years or (is_supported and may_be_renamed(old_name, name))
@@ -157,26 +163,26 @@ class ProjectLines:
                     yield project
 
     @cached_property
-    def _alike(self) -> dict[Hashable, list[_Traits]]:
+    def _traits_by_place(self) -> dict[Hashable, list[_Traits]]:
         """The traits of the plan's projects, indexed both by place and by the pair of place and yearly amounts."""
         index: dict[Hashable, list[_Traits]] = {}
         for project in self._content.every(Project):
             area = next((location.area for location in project.body.places), None)
             money = asked_by_year(self._content.money(project.uid))
             place = _place_key(project)
-            traits = (project, area, money, bits_of(triples_of(project.body.name)))
+            traits = (project, area, money, trigram_bitmap(extract_trigrams(project.body.name)))
             for key in (place, (place, money)):
                 index.setdefault(key, []).append(traits)
         return index
 
-    def _spellings(self, line: Line) -> set[str]:
+    def _spellings(self, line: ListRow) -> set[str]:
         """Return the matching keys of a row's place, as typed and as the register spells it."""
-        return {key_of(line.text("place")), key_of(self._around.spelt(line.text("place")))}
+        return {key_of(line.text("place")), key_of(self._surroundings.spelt(line.text("place")))}
 
-    def outcome(self, line: Line, known: Item[Project] | None) -> Outcome:
+    def outcome(self, line: ListRow, existing: Item[Project] | None) -> RowOutcome:
         """Return the changes that a row makes to an existing project, or the new project that it creates."""
-        project = known or Item(uid=new_uid(), body=Project())
-        outcome = Outcome(project.uid, project_cells(self._content, known) if known else {})
+        project = existing or Item(uid=new_uid(), body=Project())
+        outcome = RowOutcome(project.uid, project_cells(self._content, existing) if existing else {})
         body = project.body
         parent = project.parent
         if (set_name := line.text("set")) and key_of(set_name) != key_of(str(outcome.before.get("set") or "")):
@@ -185,12 +191,14 @@ class ProjectLines:
             outcome.items.append(project_set)
             outcome.changed.add("set")
         for field_name in ("name", *BRIEF):
-            if line.text(field_name) and compared(line.text(field_name)) != compared(getattr(body, field_name)):
+            if line.text(field_name) and comparable_text(line.text(field_name)) != comparable_text(
+                getattr(body, field_name)
+            ):
                 changes: dict[str, Any] = {field_name: line.text(field_name)}
                 body = replace(body, **changes)
                 outcome.changed.add(field_name)
-        for kind in _LINKED:
-            body = self._linked(line, kind, body, outcome)
+        for kind in _LINK_KINDS:
+            body = self._with_links(line, kind, body, outcome)
         body = _with_point(line, self.with_office_and_place(line, body, outcome), outcome)
         activities = self._content.parts(project.uid, Activity)
         body, activity = with_money(line, body, activities, outcome)
@@ -201,11 +209,11 @@ class ProjectLines:
             outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
         return outcome
 
-    def with_office_and_place(self, line: Line, body: B, outcome: Outcome) -> B:
+    def with_office_and_place(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
         """Return a project or an activity with the offices and places that a row names."""
-        return self._placed(line, self._led(line, body, outcome), outcome)
+        return self._with_places(line, self._with_lead_offices(line, body, outcome), outcome)
 
-    def _linked(self, line: Line, kind: Kind, body: Project, outcome: Outcome) -> Project:
+    def _with_links(self, line: ListRow, kind: Kind, body: Project, outcome: RowOutcome) -> Project:
         """Return the project with the links of one kind that a row names."""
         old_links = [link for link in body.links if link.kind is kind]
 
@@ -228,7 +236,7 @@ class ProjectLines:
                 kind=target.body.kind, uid=target.uid, typed=typed, reason=existing.reason if existing else ""
             )
 
-        links = _listed(
+        links = _resolve_cell_names(
             line,
             kind,
             old_links,
@@ -242,29 +250,31 @@ class ProjectLines:
             return body
         return replace(body, links=(*other_links, *(link for link in links if link.uid not in linked_uids)))
 
-    def _led(self, line: Line, body: B, outcome: Outcome) -> B:
+    def _with_lead_offices(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
         old_leads: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
 
         def resolve_party(typed: str, existing: Party | None) -> Party:
-            resolved = existing if existing and existing.unit else Party(name=typed, unit=self._around.office(typed))
+            resolved = (
+                existing if existing and existing.unit else Party(name=typed, unit=self._surroundings.office(typed))
+            )
             if resolved.unit is None:
                 outcome.doubts["unit"] = (Doubt.KEPT_AS_TYPED, "")
                 return existing or resolved
             return next((lead for lead in old_leads if lead.unit == resolved.unit), resolved)
 
-        leads: list[Party] = _listed(
+        leads: list[Party] = _resolve_cell_names(
             line, "unit", old_leads, lambda lead: (_party_name(lead),), resolve_party, outcome=outcome
         )
         if leads == old_leads:
             return body
         return replace(body, parties=(*leads, *(party for party in body.parties if party not in old_leads)))
 
-    def _placed(self, line: Line, body: B, outcome: Outcome) -> B:
+    def _with_places(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
         def resolve_place(typed: str, existing: Place | None) -> Place:
             if existing is not None and existing.area:
                 return existing
-            resolved, doubt = self._around.place(typed)
-            resolved = replace(resolved, text=self._around.spelt(typed))
+            resolved, doubt = self._surroundings.place(typed)
+            resolved = replace(resolved, text=self._surroundings.spelt(typed))
             same_place = next(
                 (
                     old_place
@@ -281,14 +291,14 @@ class ProjectLines:
             if doubt is Code.UNKNOWN_AREA:
                 outcome.doubts["place"] = (Doubt.KEPT_AS_TYPED, "")
             elif guess and not outcome.accepts(guess, self._confirmed):
-                return existing or self._around.sure_place(typed)
+                return existing or self._surroundings.sure_place(typed)
             return (
                 replace(existing, text=resolved.text, area=resolved.area)
                 if existing is not None
                 else same_place or resolved
             )
 
-        places = _listed(
+        places = _resolve_cell_names(
             line, "place", body.places, lambda old_place: (place_name(old_place),), resolve_place, outcome=outcome
         )
         if not places and line.area:  # the area comes from the project's name
@@ -301,13 +311,13 @@ def _place_key(project: Item[Project]) -> str:
     return key_of(" ".join(place.text for place in project.body.places))
 
 
-def _with_point(line: Line, body: Project, outcome: Outcome) -> Project:
+def _with_point(line: ListRow, body: Project, outcome: RowOutcome) -> Project:
     """Return the project with the row's coordinates set on its first place."""
     if not line.text(POINT):
         return body
     first_place = next(iter(body.places), Place())
     point = read_point(line.text(POINT))
-    outcome.before = {**outcome.before, POINT: point_words(first_place)}
+    outcome.before = {**outcome.before, POINT: format_coordinates(first_place)}
     if point is None:
         outcome.doubts[POINT] = (Doubt.NO_POINT, "")
     if point is None or point == (first_place.latitude, first_place.longitude):
@@ -316,14 +326,14 @@ def _with_point(line: Line, body: Project, outcome: Outcome) -> Project:
     return replace(body, places=(replace(first_place, latitude=point[0], longitude=point[1]), *body.places[1:]))
 
 
-def _listed(
-    line: Line,
+def _resolve_cell_names(
+    line: ListRow,
     name: str,
     old_entries: Sequence[T],
     names_of: Callable[[T], Sequence[str]],
     resolve: Callable[[str, T | None], T],
     *,
-    outcome: Outcome,
+    outcome: RowOutcome,
 ) -> list[T]:
     """Return the links, offices or places that a cell lists, one name on each line.
 
@@ -336,7 +346,7 @@ def _listed(
         return list(old_entries)
     entries_by_name = {key_of(typed): entry for entry in old_entries for typed in names_of(entry) if typed}
     has_no_new_name = line.uid is None and all(key_of(typed) in entries_by_name for typed in text.split("\n"))
-    if has_no_new_name or compared(text) == compared(outcome.before.get(name)):
+    if has_no_new_name or comparable_text(text) == comparable_text(outcome.before.get(name)):
         entries = [resolve(names_of(entry)[0], entry) if names_of(entry)[0] else entry for entry in old_entries]
     else:
         entries = [

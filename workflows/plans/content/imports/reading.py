@@ -10,14 +10,14 @@ from itertools import takewhile
 
 from workflows.core.money import to_baht
 from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.columns import Said
-from workflows.imports.readers.errors import FileUnreadable, Reason, no_table
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.columns import ColumnFields
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import Opened, shown
-from workflows.imports.readers.sheets import listed as enumerated
-from workflows.imports.readers.values.amounts import SMALL, would_be_cut
+from workflows.imports.readers.sheets import OpenedFile, format_cell_value
+from workflows.imports.readers.sheets import join_truncated as enumerated
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from workflows.imports.readers.values.areas import Areas, full_name
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
 from workflows.organization.geography import provinces_around
@@ -28,36 +28,36 @@ from workflows.plans.content.imports.lines import (
     TARGETS,
     TOTAL,
     VALUES,
-    Line,
-    Listed,
     ListKind,
+    ListRow,
+    ParsedList,
     Value,
 )
-from workflows.plans.content.imports.workbook import is_ours, read_workbook
+from workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
 from workflows.plans.content.objects.tree import Frame
 from workflows.plans.content.project_reader import read_projects
 from workflows.plans.states import is_action_key
 
-_TEXTS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
-_OF_CHOICES = (Code.QUESTION, Code.ASSUMED)
-_OF_PLACES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
+_TEXT_FIELDS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
+_CHOICE_CODES = (Code.QUESTION, Code.ASSUMED)
+_PLACE_CODES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
 
 
 def read_list(
-    file: bytes | Opened,
+    file: bytes | OpenedFile,
     frame: Frame,
     kind: ListKind | None = None,
-    column_fields: Mapping[ListKind, Said] | None = None,
+    column_fields: Mapping[ListKind, ColumnFields] | None = None,
     *,
     choices: Choices | None = None,
-) -> Listed:
+) -> ParsedList:
     """Read a file for a plan. Without a `kind`, try it as a list of projects and then of indicators.
 
     Raises:
         FileUnreadable: The file cannot be read as such a list. The error's `reason` says why.
     """
     opened = open_file(file) if isinstance(file, bytes) else file
-    if is_ours(opened):
+    if is_exported_workbook(opened):
         workbook = read_workbook(opened)
         kinds = {kind, ListKind.ACTIVITIES} if kind is ListKind.PROJECTS else {kind}
         lines = [line for line in workbook.lines if kind is None or line.kind in kinds]
@@ -67,52 +67,58 @@ def read_list(
         try:
             return read_as(opened, frame, list_kind, choices or {}, (column_fields or {}).get(list_kind))
         except FileUnreadable as error:
-            if error.reason is not Reason.NO_TABLE:
+            if error.reason is not UnreadableReason.NO_TABLE:
                 raise
             errors.append(error)
-    raise no_list(opened, frame, kind, errors)
+    raise unreadable_list_error(opened, frame, kind, errors)
 
 
 def read_as(
-    opened: Opened, frame: Frame, kind: ListKind, choices: Choices, column_fields: Said | None = None
-) -> Listed:
+    opened: OpenedFile, frame: Frame, kind: ListKind, choices: Choices, column_fields: ColumnFields | None = None
+) -> ParsedList:
     """Read an office's file as one kind of list, or raise `FileUnreadable`."""
     if not choices and not column_fields and is_budget_extract(opened):
         raise no_table(kind, (), looks_like="budget")
-    reader = _projects if kind is ListKind.PROJECTS else _indicators
+    reader = _read_project_list if kind is ListKind.PROJECTS else _read_indicator_list
     return _check_province(
         opened, reader(opened, frame, provinces_around(frame.unit), column_fields or {}, choices), frame
     )
 
 
-def no_list(opened: Opened, frame: Frame, kind: ListKind | None, errors: Sequence[FileUnreadable]) -> FileUnreadable:
+def unreadable_list_error(
+    opened: OpenedFile, frame: Frame, kind: ListKind | None, errors: Sequence[FileUnreadable]
+) -> FileUnreadable:
     """Combine the errors of the readers that were tried, and name the kind of list that the file may be."""
     causes = list(dict.fromkeys(cause for error in errors for cause in error.causes))
-    likely_kind = looks_like(opened, frame, instead_of=kind)
+    likely_kind = detect_other_list_kind(opened, frame, instead_of=kind)
     combined_error = no_table(str(kind or "projects or indicators"), causes, looks_like=likely_kind)
     combined_error.interpretation = errors[0].interpretation
     return combined_error
 
 
-def _check_province(opened: Opened, listed: Listed, frame: Frame) -> Listed:
-    return replace(listed, findings=[*_of_another_province(opened, listed.lines, frame), *listed.findings])
+def _check_province(opened: OpenedFile, listed: ParsedList, frame: Frame) -> ParsedList:
+    return replace(listed, findings=[*_other_province_findings(opened, listed.lines, frame), *listed.findings])
 
 
-def _of_another_province(opened: Opened, lines: Sequence[Line], frame: Frame) -> list[Finding]:
+def _other_province_findings(opened: OpenedFile, lines: Sequence[ListRow], frame: Frame) -> list[ReaderFinding]:
     """Return the finding that most places of a list, or else its title, belong to another province."""
     areas = Areas(frame.unit, provinces_around(frame.unit))
     if other_province := areas.other_province([place for line in lines if (place := line.text("place"))]):
-        return [Finding(code=Code.OTHER_PROVINCE, text=full_name(other_province))]
+        return [ReaderFinding(code=Code.OTHER_PROVINCE, text=full_name(other_province))]
     sheet_names = {line.at.sheet for line in lines}
     titles = []
     for sheet in (candidate for candidate in opened.sheets if candidate.name in sheet_names):
-        rows = ({shown(value) for value in row.values if value is not None} for row in sheet.rows)
+        rows = ({format_cell_value(value) for value in row.values if value is not None} for row in sheet.rows)
         titles += [text for texts in takewhile(lambda texts: len(texts) <= 1, rows) for text in texts]
     other_province = areas.other_province([" ".join(titles)], may_be_bare=False) if titles else None
-    return [Finding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(other_province))] if other_province else []
+    return (
+        [ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(other_province))]
+        if other_province
+        else []
+    )
 
 
-def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> str | None:
+def detect_other_list_kind(opened: OpenedFile, frame: Frame, *, instead_of: ListKind | None) -> str | None:
     """Return which other kind of list a file plainly is: `budget`, `staff`, `projects` or `indicators`."""
     if is_budget_extract(opened):
         return "budget"
@@ -130,7 +136,9 @@ def looks_like(opened: Opened, frame: Frame, *, instead_of: ListKind | None) -> 
     return None
 
 
-def _projects(file: Opened, frame: Frame, members: Collection[str], column_fields: Said, choices: Choices) -> Listed:
+def _read_project_list(
+    file: OpenedFile, frame: Frame, members: Collection[str], column_fields: ColumnFields, choices: Choices
+) -> ParsedList:
     project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
     undated_columns = [
         finding.field for finding in project_list.findings if finding.kind == "no_budget_year" and finding.field
@@ -138,22 +146,22 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], column_field
     if undated_columns and is_action_key(frame.plan):  # an action plan has only one year, so nobody needs to be asked
         choices = {**dict.fromkeys(undated_columns, str(frame.fiscal_year)), **choices}
         project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
-    unreadable_cells = _unreadable(project_list.findings)
-    continuation_cells: defaultdict[Place | None, list[tuple[str, Value]]] = defaultdict(list)
+    unreadable_cells = _unreadable_number_cells(project_list.findings)
+    continuation_cells: defaultdict[RowLocation | None, list[tuple[str, Value]]] = defaultdict(list)
     for finding in (finding for finding in project_list.findings if finding.code is Code.JOINED):
         continuation_cells[finding.other] += unreadable_cells[finding.at].items()
     lines = []
     has_year = any(frame.fiscal_year in line.money for line in project_list.lines)
     year_cell = f"{MONEY}.{frame.fiscal_year}"
-    skipped_rows = list[Place]()
-    dated_rows = set[Place]()
+    skipped_rows = list[RowLocation]()
+    dated_rows = set[RowLocation]()
     for line in project_list.lines:
-        cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXTS}
+        cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXT_FIELDS}
         cells |= line.more
         cells |= {f"{MONEY}.{year}": amount for year, amount in line.money.items()} | {TOTAL: line.total}
         cells |= unreadable_cells.pop(line.at, {})
         for name, text in continuation_cells[line.at]:
-            cells[name] = _with_further(cells.get(name), str(text))
+            cells[name] = _with_continuation_amount(cells.get(name), str(text))
         if is_action_key(frame.plan):
             cells = _for_one_year(cells, frame.fiscal_year, has_column=has_year)
             if cells.get(year_cell):
@@ -161,27 +169,29 @@ def _projects(file: Opened, frame: Frame, members: Collection[str], column_field
             elif has_year and any(line.money.values()):
                 skipped_rows.append(line.at)
                 continue
-        lines.append(Line(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
+        lines.append(ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
     imported_rows = {line.at for line in lines}
-    findings = [finding for finding in project_list.findings if not _is_told_at_its_cell(finding, imported_rows)]
+    findings = [finding for finding in project_list.findings if not _is_reported_at_cell(finding, imported_rows)]
     findings = [finding for finding in findings if finding.code is not Code.NO_YEAR or finding.at not in dated_rows]
     if skipped_rows:
         findings = _with_other_years(
             findings, skipped_rows, name_sheets=len({line.at.sheet for line in project_list.lines}) > 1
         )
-    return Listed(lines, findings, interpretation=project_list.interpretation)
+    return ParsedList(lines, findings, interpretation=project_list.interpretation)
 
 
-def _with_other_years(findings: Sequence[Finding], rows: Sequence[Place], *, name_sheets: bool) -> list[Finding]:
+def _with_other_years(
+    findings: Sequence[ReaderFinding], rows: Sequence[RowLocation], *, name_sheets: bool
+) -> list[ReaderFinding]:
     """Replace the warnings about rows that were left out with one finding that names those rows."""
     skipped = set(rows)
     remaining = (
         finding
         for finding in findings
-        if finding.code in _OF_CHOICES or skipped.isdisjoint((finding.at, finding.other))
+        if finding.code in _CHOICE_CODES or skipped.isdisjoint((finding.at, finding.other))
     )
     names = [f"{position.sheet}!{position.row}" if name_sheets else str(position.row) for position in rows]
-    return [*remaining, Finding(code=Code.OTHER_YEARS, text=enumerated(names))]
+    return [*remaining, ReaderFinding(code=Code.OTHER_YEARS, text=enumerated(names))]
 
 
 def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> dict[str, Value]:
@@ -196,21 +206,23 @@ def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> di
     return cells if yearly_cells or cells[TOTAL] is None else cells | {year_cell: cells[TOTAL], TOTAL: None}
 
 
-def _with_further(amount: Value, text: str) -> Value:
+def _with_continuation_amount(amount: Value, text: str) -> Value:
     """Return a project's cell with a continuation row's amount appended as text, if rounding would lose digits."""
-    if not would_be_cut(text) or (isinstance(amount, int) and amount >= SMALL):
+    if not would_lose_digits(text) or (isinstance(amount, int) and amount >= MIN_PROJECT_SATANG):
         return amount
     if not amount:
         return text
     return f"{to_baht(amount) if isinstance(amount, int) else amount} + {text}"
 
 
-def _indicators(file: Opened, frame: Frame, members: Collection[str], column_fields: Said, choices: Choices) -> Listed:
+def _read_indicator_list(
+    file: OpenedFile, frame: Frame, members: Collection[str], column_fields: ColumnFields, choices: Choices
+) -> ParsedList:
     """Read a list of indicators. Values for the cycle's fiscal year and later years become targets."""
     indicator_list = read_indicators(
         file, province=frame.unit, members=members, said=column_fields, choices=choices, for_plan=True
     )
-    unreadable_cells = _unreadable(indicator_list.findings)
+    unreadable_cells = _unreadable_number_cells(indicator_list.findings)
     lines = []
     for line in indicator_list.lines:
         place = line.guessed_from or line.place or line.area
@@ -221,27 +233,27 @@ def _indicators(file: Opened, frame: Frame, members: Collection[str], column_fie
             figure = unreadable_cells[line.at].pop(f"{VALUES}.{year}", None) if value is None else value
             cells[f"{TARGETS if year >= frame.fiscal_year else VALUES}.{year}"] = figure
         lines.append(
-            Line(kind=ListKind.INDICATORS, at=line.at, cells=cells, area=line.area, provisional=line.provisional)
+            ListRow(kind=ListKind.INDICATORS, at=line.at, cells=cells, area=line.area, provisional=line.provisional)
         )
     # A guessed area is reported at its cell instead.
     findings = [finding for finding in indicator_list.findings if finding.code is not Code.AREA_GUESSED]
-    return Listed(lines, findings, interpretation=indicator_list.interpretation)
+    return ParsedList(lines, findings, interpretation=indicator_list.interpretation)
 
 
-def _unreadable(findings: Sequence[Finding]) -> defaultdict[Place | None, dict[str, Value]]:
+def _unreadable_number_cells(findings: Sequence[ReaderFinding]) -> defaultdict[RowLocation | None, dict[str, Value]]:
     """Return the text of the numeric cells that could not be read, by row and field."""
-    texts: defaultdict[Place | None, dict[str, Value]] = defaultdict(dict)
-    for finding in filter(_is_of_a_number, findings):
+    texts: defaultdict[RowLocation | None, dict[str, Value]] = defaultdict(dict)
+    for finding in filter(_is_unreadable_number, findings):
         texts[finding.at][finding.field or ""] = finding.text
     return texts
 
 
-def _is_of_a_number(finding: Finding) -> bool:
+def _is_unreadable_number(finding: ReaderFinding) -> bool:
     name, _point, year = (finding.field or "").partition(".")
     return finding.code is Code.UNREADABLE and (name == TOTAL or (name in (MONEY, VALUES) and year.isdecimal()))
 
 
-def _is_told_at_its_cell(finding: Finding, lines: Collection[Place]) -> bool:
+def _is_reported_at_cell(finding: ReaderFinding, lines: Collection[RowLocation]) -> bool:
     return finding.at in lines and (
-        finding.code in (*_OF_PLACES, Code.MISSING, Code.TINY_AMOUNT) or _is_of_a_number(finding)
+        finding.code in (*_PLACE_CODES, Code.MISSING, Code.TINY_AMOUNT) or _is_unreadable_number(finding)
     )

@@ -10,21 +10,23 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.imports.lines import MONEY, TOTAL, Line, Value, compared
+from workflows.plans.content.imports.lines import MONEY, TOTAL, ListRow, Value, comparable_text
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.objects.merging import years_conflict
 
-_ROW = 12
-_NAME = 4
-_VALUE = 6
-_CELL: Final = _NAME + _VALUE
+_ROW_HASH_LENGTH = 12
+_NAME_HASH_LENGTH = 4
+_VALUE_HASH_LENGTH = 6
+_CELL_HASH_LENGTH: Final = _NAME_HASH_LENGTH + _VALUE_HASH_LENGTH
 
 
 def stamp_of(cells: Mapping[str, Value]) -> str:
     """Return a row's stamp, which is the hash of the whole row, a full stop and the hashes of its cells."""
-    texts = {name: text for name, value in cells.items() if (text := compared(value))}
-    cell_hashes = sorted(_mark(name, _NAME) + _mark(text, _VALUE) for name, text in texts.items())
-    return f"v{_mark(dumps(texts), _ROW)}.{''.join(cell_hashes)}"
+    texts = {name: text for name, value in cells.items() if (text := comparable_text(value))}
+    cell_hashes = sorted(
+        _short_hash(name, _NAME_HASH_LENGTH) + _short_hash(text, _VALUE_HASH_LENGTH) for name, text in texts.items()
+    )
+    return f"v{_short_hash(dumps(texts), _ROW_HASH_LENGTH)}.{''.join(cell_hashes)}"
 
 
 def is_as_stamped(cells: Mapping[str, Value], stamp: str) -> bool:
@@ -39,53 +41,57 @@ def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, ob
     """
     if "." not in stamp:
         return set() if is_as_stamped(cells, stamp) else set(names)
-    exported_hashes = _cell_marks(stamp)
-    texts = {name: compared(cells.get(name)) for name in names}
+    exported_hashes = _parse_cell_hashes(stamp)
+    texts = {name: comparable_text(cells.get(name)) for name in names}
     return {
         name
         for name, text in texts.items()
-        if exported_hashes.get(_mark(name, _NAME), "") != (text and _mark(text, _VALUE))
+        if exported_hashes.get(_short_hash(name, _NAME_HASH_LENGTH), "")
+        != (text and _short_hash(text, _VALUE_HASH_LENGTH))
     }
 
 
-def caught_up(line: Line, plan_cells: Mapping[str, Value]) -> Line:
+def refresh_unedited_cells(line: ListRow, plan_cells: Mapping[str, Value]) -> ListRow:
     """Return the row with the plan's current values in the cells that were not edited in the file.
 
     A total that is only the sum of the years is cleared, so that it follows the yearly amounts.
     """
     edited = changed_since(line.cells, line.stamp, line.cells)
     cells = {name: value if name in edited else plan_cells.get(name) for name, value in line.cells.items()}
-    if TOTAL in cells and _is_sum(plan_cells) and (TOTAL not in edited or _is_sum(line.cells)):
+    if TOTAL in cells and _total_equals_sum(plan_cells) and (TOTAL not in edited or _total_equals_sum(line.cells)):
         cells[TOTAL] = None
     return replace(line, cells=cells)
 
 
-def conflicting_years(line: Line, plan_cells: Mapping[str, Value]) -> dict[str, Value]:
+def conflicting_years(line: ListRow, plan_cells: Mapping[str, Value]) -> dict[str, Value]:
     """Return the row's amounts for all years if they cannot be merged with the plan's year by year."""
-    exported_hashes = _cell_marks(line.stamp)
+    exported_hashes = _parse_cell_hashes(line.stamp)
     years = (name for name in (*line.cells, *plan_cells) if name.startswith(f"{MONEY}."))
     # Ignore the years whose columns were deleted from the workbook.
-    names = [name for name in years if name in line.cells or _mark(name, _NAME) not in exported_hashes]
-    base = {name: exported_hashes.get(_mark(name, _NAME)) for name in names}
+    names = [
+        name for name in years if name in line.cells or _short_hash(name, _NAME_HASH_LENGTH) not in exported_hashes
+    ]
+    base = {name: exported_hashes.get(_short_hash(name, _NAME_HASH_LENGTH)) for name in names}
     file_hashes, plan_hashes = (
-        {name: _mark(text, _VALUE) for name in names if (text := compared(side.get(name)))}
+        {name: _short_hash(text, _VALUE_HASH_LENGTH) for name in names if (text := comparable_text(side.get(name)))}
         for side in (line.cells, plan_cells)
     )
     return {name: line.cells.get(name) for name in names} if years_conflict(base, file_hashes, plan_hashes) else {}
 
 
-def _cell_marks(stamp: str) -> dict[str, str]:
+def _parse_cell_hashes(stamp: str) -> dict[str, str]:
     """Return the hashes of the cell values in a stamp, keyed by the hash of the cell name."""
     hashes = stamp.partition(".")[2]
     return {
-        hashes[start : start + _NAME]: hashes[start + _NAME : start + _CELL] for start in range(0, len(hashes), _CELL)
+        hashes[start : start + _NAME_HASH_LENGTH]: hashes[start + _NAME_HASH_LENGTH : start + _CELL_HASH_LENGTH]
+        for start in range(0, len(hashes), _CELL_HASH_LENGTH)
     }
 
 
-def _is_sum(cells: Mapping[str, Value]) -> bool:
+def _total_equals_sum(cells: Mapping[str, Value]) -> bool:
     amounts = (amount for name, amount in cells.items() if name.startswith(f"{MONEY}.") and isinstance(amount, int))
     return (cells.get(TOTAL) or 0) == sum(amounts)
 
 
-def _mark(text: str, length: int) -> str:
+def _short_hash(text: str, length: int) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:length]

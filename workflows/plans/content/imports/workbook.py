@@ -16,23 +16,23 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import to_baht
 from workflows.core.thai import canonical
 from workflows.imports.readers.cells.preparation import prepare_exported
-from workflows.imports.readers.findings import Code, Finding, Place
-from workflows.imports.readers.sheets import Opened, Sheet, letters, shown
-from workflows.imports.readers.values.amounts import read_money, read_number, says_nothing
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
+from workflows.imports.readers.values.amounts import is_blank_cell, read_money, read_number
 from workflows.imports.readers.values.scales import in_unit
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.imports.activities import PROJECT, activity_cells
 from workflows.plans.content.imports.indicators import indicator_cells
 from workflows.plans.content.imports.lines import (
     MONEY,
+    REMOVAL_WORDS,
     REMOVE,
-    REMOVING,
     TARGETS,
     TOTAL,
     VALUES,
-    Line,
-    Listed,
     ListKind,
+    ListRow,
+    ParsedList,
     Value,
 )
 from workflows.plans.content.imports.projects import project_cells
@@ -47,16 +47,16 @@ from workflows.plans.content.objects.kinds import (
     Project,
     ProjectSet,
 )
-from workflows.plans.content.objects.name_matching import is_of_the_plan
+from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.project_reader.headings import POINT
 
 _UID = "uid"
 _STAMP = "stamp"
-_OURS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
+_SYSTEM_HEADINGS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
 _SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด", ListKind.ACTIVITIES: "กิจกรรม"}
-_CHOICES: Final = "รายการให้เลือก"
-_CHOSEN: Final[Mapping[str, type[Body]]] = {
+_CHOICES_SHEET: Final = "รายการให้เลือก"
+_CHOICE_KINDS: Final[Mapping[str, type[Body]]] = {
     "set": ProjectSet,
     "issue": Issue,
     "programme": Programme,
@@ -82,7 +82,7 @@ _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
         "outcome": "ผลลัพธ์",
         "target_group": "กลุ่มเป้าหมาย",
         POINT: "พิกัด",
-        **_OURS,
+        **_SYSTEM_HEADINGS,
     },
     ListKind.INDICATORS: {
         "measure": "ชื่อตัวชี้วัด",
@@ -90,7 +90,7 @@ _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
         "place": "พื้นที่",
         VALUES: "ค่าจริง พ.ศ.",
         TARGETS: "ค่าเป้าหมาย พ.ศ.",
-        **_OURS,
+        **_SYSTEM_HEADINGS,
     },
     ListKind.ACTIVITIES: {
         PROJECT: "โครงการ",
@@ -100,16 +100,16 @@ _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
         "source": "แหล่งงบประมาณ",
         "expense": "งบรายจ่าย",
         MONEY: "งบประมาณ (บาท) พ.ศ.",
-        **_OURS,
+        **_SYSTEM_HEADINGS,
     },
 }
-_YEARLY: Final = (MONEY, VALUES, TARGETS)
-_MOST_DIGITS: Final = 15
+_YEARLY_FIELDS: Final = (MONEY, VALUES, TARGETS)
+_MAX_DIGITS: Final = 15
 """The number of significant digits that a spreadsheet keeps."""
 
 
 @dataclass(frozen=True, slots=True)
-class Table:
+class WorkbookSheet:
     """A sheet to export. Amounts are in baht."""
 
     name: str
@@ -119,7 +119,9 @@ class Table:
     offered: Mapping[int, str] = field(default_factory=dict)  # the formula of each column's drop-down list
 
 
-def tables_of(content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()) -> list[Table]:
+def tables_of(
+    content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()
+) -> list[WorkbookSheet]:
     """Return the sheets for a plan's projects, indicators, activities and drop-down choices.
 
     `only` limits the export to the projects and indicators with those uids.
@@ -140,25 +142,25 @@ def tables_of(content: Content, *, only: Collection[str] | None = None, offices:
         name: [
             content_object.body.name
             for content_object in content.every(kind)
-            if content_object.body.name and is_of_the_plan(content, content_object)
+            if content_object.body.name and is_link_target(content, content_object)
         ]
-        for name, kind in _CHOSEN.items()
+        for name, kind in _CHOICE_KINDS.items()
     } | {"unit": list(offices)}
     dropdowns = {
-        name: f"'{_CHOICES}'!${letters(column)}$2:${letters(column)}${len(options) + 1}"
+        name: f"'{_CHOICES_SHEET}'!${column_to_letters(column)}$2:${column_to_letters(column)}${len(options) + 1}"
         for column, (name, options) in enumerate(names.items())
         if options
     }
     headings = [_HEADINGS[ListKind.PROJECTS][name] for name in names]
     return [
-        _table(ListKind.PROJECTS, projects, content, dropdowns),
-        _table(ListKind.INDICATORS, indicators, content, {}),
-        Table(_CHOICES, headings, list(zip_longest(*names.values())), locked=range(len(names))),
-        _table(ListKind.ACTIVITIES, activities, content, dropdowns),
+        _build_sheet(ListKind.PROJECTS, projects, content, dropdowns),
+        _build_sheet(ListKind.INDICATORS, indicators, content, {}),
+        WorkbookSheet(_CHOICES_SHEET, headings, list(zip_longest(*names.values())), locked=range(len(names))),
+        _build_sheet(ListKind.ACTIVITIES, activities, content, dropdowns),
     ]
 
 
-def returned_tables(rejected_rows: Sequence[tuple[Line, str]], *, heading: str) -> list[Table]:
+def returned_tables(rejected_rows: Sequence[tuple[ListRow, str]], *, heading: str) -> list[WorkbookSheet]:
     """Return sheets with the rejected rows as they were submitted, and the reasons under `heading`.
 
     The sender can fix the rows and import the workbook again.
@@ -166,47 +168,47 @@ def returned_tables(rejected_rows: Sequence[tuple[Line, str]], *, heading: str) 
     tables = []
     for kind in ListKind:
         rows_of_kind = [(line, reasons) for line, reasons in rejected_rows if line.kind is kind]
-        columns = _columns(kind, {name for line, _reasons in rows_of_kind for name in line.cells})
+        columns = _column_headings(kind, {name for line, _reasons in rows_of_kind for name in line.cells})
         stamped_rows = (({**line.cells, _UID: line.uid, _STAMP: line.stamp}, reasons) for line, reasons in rows_of_kind)
-        rows = [[reasons, *(_written(cells.get(name)) for name in columns)] for cells, reasons in stamped_rows]
+        rows = [[reasons, *(_export_value(cells.get(name)) for name in columns)] for cells, reasons in stamped_rows]
         if rows:
-            tables.append(Table(_SHEETS[kind], [heading, *columns.values()], rows))
+            tables.append(WorkbookSheet(_SHEETS[kind], [heading, *columns.values()], rows))
     return tables
 
 
-def is_ours(opened: Opened) -> bool:
+def is_exported_workbook(opened: OpenedFile) -> bool:
     """Return whether a file is a workbook that this application exported."""
     return any(_kind_of(sheet) for sheet in opened.sheets if sheet.rows)
 
 
-def read_workbook(opened: Opened) -> Listed:
+def read_workbook(opened: OpenedFile) -> ParsedList:
     """Return the rows of an exported workbook, without the activities that nobody has edited or copied."""
-    kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows and sheet.name != _CHOICES]
-    findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
-    findings += [Finding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
-    lines = [line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)]
+    kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows and sheet.name != _CHOICES_SHEET]
+    findings = [ReaderFinding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
+    findings += [ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
+    lines = [line for sheet, kind in kinds if kind for line in _read_sheet_rows(sheet, kind, findings)]
     activity_counts = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
-    return Listed(
+    return ParsedList(
         [line for line in lines if activity_counts[line.uid or ""] != 1 or not is_as_stamped(line.cells, line.stamp)],
         findings,
     )
 
 
-def _table(
+def _build_sheet(
     kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content, dropdowns: Mapping[str, str]
-) -> Table:
+) -> WorkbookSheet:
     used_fields = {name for cells in lines.values() for name in cells}
     used_fields |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
-    columns = _columns(kind, used_fields)
+    columns = _column_headings(kind, used_fields)
     stamped_rows = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
-    rows = [[_written(cells.get(name)) for name in columns] for cells in stamped_rows]
-    dropdowns = {**dropdowns, REMOVE: f'"{REMOVING[0]}"'}
+    rows = [[_export_value(cells.get(name)) for name in columns] for cells in stamped_rows]
+    dropdowns = {**dropdowns, REMOVE: f'"{REMOVAL_WORDS[0]}"'}
     locked = [column for column, name in enumerate(columns) if name in (_UID, _STAMP)]
     column_dropdowns = {column: dropdowns[name] for column, name in enumerate(columns) if name in dropdowns}
-    return Table(_SHEETS[kind], list(columns.values()), rows, locked, column_dropdowns)
+    return WorkbookSheet(_SHEETS[kind], list(columns.values()), rows, locked, column_dropdowns)
 
 
-def _columns(kind: ListKind, used_fields: Collection[str]) -> dict[str, str]:
+def _column_headings(kind: ListKind, used_fields: Collection[str]) -> dict[str, str]:
     """Return a sheet's headings by field name, with a column for each year in use."""
     columns: dict[str, str] = {}
     for name, heading in _HEADINGS[kind].items():
@@ -216,30 +218,33 @@ def _columns(kind: ListKind, used_fields: Collection[str]) -> dict[str, str]:
             int(year) for field_name in used_fields if (year := field_name.removeprefix(f"{name}.")).isdecimal()
         )
         year_columns = {f"{name}.{year}": f"{heading} {to_buddhist_year(year)}" for year in years}
-        columns |= year_columns if name in _YEARLY else {name: heading}
+        columns |= year_columns if name in _YEARLY_FIELDS else {name: heading}
     return columns
 
 
-def _written(value: Value) -> Value:
+def _export_value(value: Value) -> Value:
     """Convert a value for a spreadsheet. Satang become baht, and a number with too many digits becomes text."""
     number = to_baht(value) if isinstance(value, int) else value
-    if isinstance(number, Decimal) and len(number.normalize().as_tuple().digits) > _MOST_DIGITS:
+    if isinstance(number, Decimal) and len(number.normalize().as_tuple().digits) > _MAX_DIGITS:
         return f"{number:f}"
     return None if number == "" else number
 
 
 def _kind_of(sheet: Sheet) -> ListKind | None:
-    headings = {canonical(shown(value)) for value in sheet.rows[0].values}
+    headings = {canonical(format_cell_value(value)) for value in sheet.rows[0].values}
     name_fields = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
-    return next((kind for kind, name in name_fields.items() if {_OURS[_UID], _HEADINGS[kind][name]} <= headings), None)
+    return next(
+        (kind for kind, name in name_fields.items() if {_SYSTEM_HEADINGS[_UID], _HEADINGS[kind][name]} <= headings),
+        None,
+    )
 
 
 def _field_of(kind: ListKind, heading: str) -> str | None:
     for name, expected_heading in _HEADINGS[kind].items():
-        if name not in _YEARLY and heading == expected_heading:
+        if name not in _YEARLY_FIELDS and heading == expected_heading:
             return name
         if (
-            name in _YEARLY
+            name in _YEARLY_FIELDS
             and heading.startswith(expected_heading)
             and (year := read_year(heading.removeprefix(expected_heading)))
         ):
@@ -247,16 +252,22 @@ def _field_of(kind: ListKind, heading: str) -> str | None:
     return None
 
 
-def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Line]:
+def _read_sheet_rows(sheet: Sheet, kind: ListKind, findings: list[ReaderFinding]) -> Iterator[ListRow]:
     sheet = prepare_exported(sheet, findings)
     columns: dict[str, int] = {}
-    for index, heading in enumerate(canonical(shown(value)) for value in sheet.rows[0].values):
+    for index, heading in enumerate(canonical(format_cell_value(value)) for value in sheet.rows[0].values):
         if (name := _field_of(kind, heading)) and name not in columns:
             columns[name] = index
         elif heading:
-            findings.append(Finding(code=Code.COLUMN_UNUSED, sheet=sheet.name, column=letters(index), text=heading))
+            findings.append(
+                ReaderFinding(code=Code.COLUMN_UNUSED, sheet=sheet.name, column=column_to_letters(index), text=heading)
+            )
     for row, column in sheet.uncomputed:
-        findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, row), text=f"{letters(column)}{row}"))
+        findings.append(
+            ReaderFinding(
+                code=Code.UNCOMPUTED, at=RowLocation(sheet.name, row), text=f"{column_to_letters(column)}{row}"
+            )
+        )
     uncomputed_cells = set(sheet.uncomputed)
     for sheet_row in sheet.rows[1:]:
         cells: dict[str, Value] = {}
@@ -265,16 +276,16 @@ def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Li
             value = in_unit(sheet_row.values[index], 1) if index < len(sheet_row.values) else None
             if (sheet_row.number, index) in uncomputed_cells:
                 continue
-            if name.partition(".")[0] not in (*_YEARLY, TOTAL):
-                cells[name] = shown(value).strip()
+            if name.partition(".")[0] not in (*_YEARLY_FIELDS, TOTAL):
+                cells[name] = format_cell_value(value).strip()
             else:
                 number = read_number(value) if kind is ListKind.INDICATORS else read_money(value)
-                raw_numbers[name] = shown(value)
-                cells[name] = number if number is not None or says_nothing(value) else shown(value)
+                raw_numbers[name] = format_cell_value(value)
+                cells[name] = number if number is not None or is_blank_cell(value) else format_cell_value(value)
         uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))
-        yield Line(
+        yield ListRow(
             kind=kind,
-            at=Place(sheet.name, sheet_row.number),
+            at=RowLocation(sheet.name, sheet_row.number),
             cells=cells,
             uid=uid or None,
             stamp=stamp,

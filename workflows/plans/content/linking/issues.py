@@ -44,7 +44,7 @@ def with_issues(content: Content) -> Content:
 
 def unlinked_issue_names(items: Iterable[Item[Body]]) -> list[str]:
     """Return the typed names that lead to no issue, each once."""
-    return list(dict.fromkeys(link.typed for item in items for link in item.body.links if _is_typed(link)))
+    return list(dict.fromkeys(link.typed for item in items for link in item.body.links if _is_unlinked_issue(link)))
 
 
 def placed_under_issue(item: Item[Body]) -> Item[Body]:
@@ -61,7 +61,7 @@ def placed_under_issue(item: Item[Body]) -> Item[Body]:
 
 @lru_cache(maxsize=2)
 def _with_named_issues(content: Content) -> Content:
-    names = _unambiguous(unlinked_issue_names(content.items.values()))
+    names = _unambiguous_names(unlinked_issue_names(content.items.values()))
     if not names:
         return content
     issues: dict[str, Item[Issue]] = {}
@@ -73,13 +73,13 @@ def _with_named_issues(content: Content) -> Content:
         uid = same_number[0] if is_reference else listed_uid(content.frame.unit, name)
         issues.setdefault(uid, Item(uid=uid, body=Issue(name=name)))
         uids[name] = uid
-    items = [*issues.values(), *(_linked(item, uids) for item in content.items.values())]
+    items = [*issues.values(), *(_with_issue_links(item, uids) for item in content.items.values())]
     kinds = list(Kind)
     items.sort(key=lambda item: kinds.index(item.body.kind))
     return Content(content.frame, walk(by_parent(items), None))
 
 
-def _unambiguous(names: Iterable[str]) -> list[str]:
+def _unambiguous_names(names: Iterable[str]) -> list[str]:
     """Leave out the names that list several issues, and a bare number that several titles share."""
     titles: defaultdict[int | None, set[str]] = defaultdict(set)
     single_issue_names = []
@@ -92,12 +92,14 @@ def _unambiguous(names: Iterable[str]) -> list[str]:
     return [name for name, number, rest in single_issue_names if rest or len(titles[number]) <= 1]
 
 
-def _is_typed(link: Link) -> bool:
+def _is_unlinked_issue(link: Link) -> bool:
     return link.kind is Kind.ISSUE and link.uid is None and bool(link.typed.strip())
 
 
-def _linked(item: Item[Body], uids: Mapping[str, str]) -> Item[Body]:
-    if not any(map(_is_typed, item.body.links)):
+def _with_issue_links(item: Item[Body], uids: Mapping[str, str]) -> Item[Body]:
+    if not any(map(_is_unlinked_issue, item.body.links)):
         return item
-    links = tuple(replace(link, uid=uids.get(link.typed)) if _is_typed(link) else link for link in item.body.links)
+    links = tuple(
+        replace(link, uid=uids.get(link.typed)) if _is_unlinked_issue(link) else link for link in item.body.links
+    )
     return placed_under_issue(replace(item, body=replace(item.body, links=links)))

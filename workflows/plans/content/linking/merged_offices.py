@@ -27,7 +27,7 @@ def with_merged_offices(session: Session, content: Content) -> Content:
     """Return the content with the name and code of the remaining office wherever it names a duplicate."""
     for duplicate, remaining_office in merges_around(session, content.frame.unit):
         if changed := {item.uid: item for item in merged_items(content, duplicate, remaining_office)}:
-            content = content.saying(changed)
+            content = content.with_replaced(changed)
     return content
 
 

@@ -9,8 +9,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.organization.geography import province_of, provinces
-from workflows.organization.models import Correction, Unit
-from workflows.organization.structure.office_names import same_name
+from workflows.organization.models import RegisterCorrection, Unit
+from workflows.organization.structure.office_names import unique_office_key
 from workflows.organization.structure.undone_imports import is_undone_office
 from workflows.plans.content.objects.name_matching import Surroundings
 
@@ -39,7 +39,7 @@ def _corrections(session: Session, codes: Collection[str]) -> tuple[set[str], di
     """Return the offices of undone imports, each renamed office's names in order, and where duplicates were merged."""
     if not codes:
         return set(), {}, {}
-    rename = aliased(Correction)
+    rename = aliased(RegisterCorrection)
     rows = session.execute(
         select(Unit.code, Unit.name_th, rename.before, is_undone_office(), Unit.merged_into)
         .outerjoin(rename, (rename.unit == Unit.code) & (rename.what == "name_th"))
@@ -63,7 +63,7 @@ def _has_lost_name(code: str, history: Sequence[str], name: str, *, is_taken: bo
     """Return whether `name` is a former name that no longer refers to the office."""
     if (province := province_of(code)) is None:
         return False
-    keys = [same_name(former, province=provinces()[province].name_th) for former in history]
+    keys = [unique_office_key(former, province=provinces()[province].name_th) for former in history]
     lost = keys if is_taken else keys[keys.index(keys[-1]) :]
     former_names = {key: code for key in lost if key != keys[-1]}
     return Surroundings(province, {province: former_names}).office(name) == code

@@ -35,7 +35,7 @@ LEDGER_LINKER: Final = Hook[Callable[[Context, Collection[str], Collection[int]]
 def with_offices(session: Session, content: Content) -> Content:
     """Return the content with the codes of the offices that the register has today. Nothing is stored."""
     changed = _linked_items(session, content)
-    return content.saying(changed) if changed else content
+    return content.with_replaced(changed) if changed else content
 
 
 def link_offices(uow: UnitOfWork, province: str) -> None:
@@ -47,7 +47,7 @@ def link_offices(uow: UnitOfWork, province: str) -> None:
                 session.flush()
                 session.refresh(document, with_for_update=True)
                 _link_draft(uow, document)
-        LEDGER_LINKER.get()(uow, _units(province), ())
+        LEDGER_LINKER.get()(uow, _province_and_cluster(province), ())
 
 
 def apply_merges(uow: UnitOfWork, document: Document) -> None:
@@ -59,11 +59,13 @@ def apply_merges(uow: UnitOfWork, document: Document) -> None:
 
 def drafts_of(session: Session, province: str) -> list[Document]:
     """Return the plans of a province and its cluster whose latest edition is a draft."""
-    plans = select(Document).where(Document.unit.in_(_units(province)), Document.state.not_in(FINAL_STATES))
+    plans = select(Document).where(
+        Document.unit.in_(_province_and_cluster(province)), Document.state.not_in(FINAL_STATES)
+    )
     return [plan for plan in session.scalars(plans.order_by(Document.id)).all() if _is_draft(session, plan)]
 
 
-def _units(province: str) -> list[str]:
+def _province_and_cluster(province: str) -> list[str]:
     return [unit for unit in (province, cluster_of(province)) if unit]
 
 
@@ -91,17 +93,19 @@ def _draft_changes(session: Session, content: Content) -> list[Item[Body]]:
 
 def _linked_items(session: Session, content: Content) -> dict[str, Item[Body]]:
     items: list[Item[Project | Activity]] = [*content.every(Project), *content.every(Activity)]
-    codes = changed_codes(session, content.frame.unit, {_link(party) for item in items for party in item.body.parties})
+    codes = changed_codes(
+        session, content.frame.unit, {_name_and_code(party) for item in items for party in item.body.parties}
+    )
     changed: dict[str, Item[Body]] = {}
     for item in items:
-        if any(_link(party) in codes for party in item.body.parties):
+        if any(_name_and_code(party) in codes for party in item.body.parties):
             parties: dict[tuple[str, Part], Party] = {}
             for party in item.body.parties:
-                code = codes.get(_link(party), party.unit) or None
+                code = codes.get(_name_and_code(party), party.unit) or None
                 parties.setdefault((code or party.name, party.part), replace(party, unit=code))
             changed[item.uid] = replace(item, body=replace(item.body, parties=tuple(parties.values())))
     return changed
 
 
-def _link(party: Party) -> tuple[str, str]:
+def _name_and_code(party: Party) -> tuple[str, str]:
     return party.name, party.unit or ""

@@ -21,7 +21,7 @@ _NOT_IN_FORCE: Final = (DocumentState.REJECTED, DocumentState.SUPERSEDED, Docume
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class SourceEdition:
     """A sealed edition of a development plan."""
 
     plan: str
@@ -33,7 +33,7 @@ class Source:
         return with_offices(session, with_issues(from_file(sealed_bytes(session, self.sha256))))
 
 
-def source_for_year(session: Session, unit: str, year: int) -> Source | None:
+def source_for_year(session: Session, unit: str, year: int) -> SourceEdition | None:
     """Return a unit's newest sealed edition that covers a fiscal year (B.E.). Later years' revisions come last."""
     row = session.execute(
         select(Document.plan_key, Edition.number, PlanFile.sha256)
@@ -46,4 +46,4 @@ def source_for_year(session: Session, unit: str, year: int) -> Source | None:
         .order_by(Cycle.fiscal_year > year, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(1)
     ).first()
-    return Source(*row) if row else None
+    return SourceEdition(*row) if row else None

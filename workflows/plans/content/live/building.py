@@ -26,7 +26,7 @@ class View(StrEnum):
     TABLE = "table"
 
 
-class Result(NamedTuple):
+class LiveResult(NamedTuple):
     """The table or chart that a query produces, with its automatic caption and source."""
 
     caption: str
@@ -35,10 +35,10 @@ class Result(NamedTuple):
     chart: str = ""
 
 
-UNAVAILABLE: Final = Result("ข้อมูลที่ยังแสดงไม่ได้", table=table_of([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
+UNAVAILABLE: Final = LiveResult("ข้อมูลที่ยังแสดงไม่ได้", table=table_of([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
 
 
-def live_of(query: str, view: str, **parameters: object) -> Live:
+def build_live_query(query: str, view: str, **parameters: object) -> Live:
     """Return the query of a live block, omitting empty parameters."""
     filled_parameters = (Parameter(name=name, value=str(value)) for name, value in sorted(parameters.items()) if value)
     return Live(query=str(query), view=str(view), parameters=tuple(filled_parameters))

@@ -20,7 +20,7 @@ from workflows.data.states import Missing, Status
 from workflows.plans.content.live.building import (
     MAX_ROWS,
     UNAVAILABLE,
-    Result,
+    LiveResult,
     View,
     id_parameter,
     number_row,
@@ -30,10 +30,10 @@ from workflows.plans.content.live.building import (
     span_text,
 )
 from workflows.plans.content.live.datasets import Dataset
-from workflows.plans.content.live.series import compared, main_series, views_for
-from workflows.plans.content.live.yearly_figures import calculated
+from workflows.plans.content.live.series import main_series, series_to_compare, views_for
+from workflows.plans.content.live.yearly_figures import calculated_dataset
 
-_PERIODS: Final[Mapping[str, int]] = {View.LINE: 36, View.TABLE: 5}
+_MAX_PERIODS_BY_VIEW: Final[Mapping[str, int]] = {View.LINE: 36, View.TABLE: 5}
 _SCOPES: Final = {"districts": "รายอำเภอ", "nearby": "เปรียบเทียบกับพื้นที่อื่น", "provinces": "รายจังหวัด"}
 _HEADINGS: Final = {"districts": "อำเภอ", "nearby": "พื้นที่", "provinces": "จังหวัด"}
 _NOTES: Final[Mapping[str, str]] = {
@@ -46,20 +46,22 @@ _NOTES: Final[Mapping[str, str]] = {
 _BREAKS: Final = {"method": "เปลี่ยนวิธีวัด", "area": "เปลี่ยนเขตพื้นที่"}
 
 
-def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
+def data_result(dataset: Dataset, unit: str, live: Live) -> LiveResult:
     """Run a query up to its `period`, or else the latest one. A chart with too many series becomes a table."""
     main = main_series(dataset, unit, id_parameter(live, "series"))
     calculation = parameter(live, "calculation")
     if main and calculation:
-        dataset = calculated(dataset, main, calculation)
+        dataset = calculated_dataset(dataset, main, calculation)
         main = main_series(dataset, unit, main.series_id)
-    if main is None or not (all_series := compared(dataset, unit, main, live.query)):
+    if main is None or not (all_series := series_to_compare(dataset, unit, main, live.query)):
         return UNAVAILABLE
     view = live.view if live.view in views_for(live.query, unit, len(all_series)) else View.TABLE
     series = all_series[:MAX_ROWS]
     values = list(dataset.values(series))
-    last_period = parameter(live, "period") or _latest(values, main)
-    periods = sorted({value.period for value in values if value.period <= last_period})[-_PERIODS.get(view, 1) :]
+    last_period = parameter(live, "period") or _latest_period(values, main)
+    periods = sorted({value.period for value in values if value.period <= last_period})[
+        -_MAX_PERIODS_BY_VIEW.get(view, 1) :
+    ]
     if last_period not in periods:
         return UNAVAILABLE
     visible_values = {(value.series, value.period): value for value in values if value.period in periods}
@@ -80,11 +82,11 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
     if len(all_series) > len(series):
         notes.append(f"แสดง {len(series)} จาก {len(all_series):,} รายการ")
     if view == View.TABLE:
-        return Result(caption, "; ".join(notes), table=selection.table())
-    return Result(caption, "; ".join(notes), chart=to_json(selection.chart(view, caption)))
+        return LiveResult(caption, "; ".join(notes), table=selection.table())
+    return LiveResult(caption, "; ".join(notes), chart=to_json(selection.chart(view, caption)))
 
 
-def _latest(values: Sequence[PublicValue], main: ReleasedSeries) -> str:
+def _latest_period(values: Sequence[PublicValue], main: ReleasedSeries) -> str:
     """Prefer the latest period in which the main series and another one can be compared."""
     reported = [value for value in values if value.number is not None or value.status == HIDDEN]
     main_periods = {value.period for value in reported if value.series is main}
@@ -124,7 +126,7 @@ class _Selection:
             number_row(
                 [self._label(series)],
                 [self._text(series, period) for period in self.periods],
-                bold=self._stands_out(series),
+                bold=self._is_highlighted(series),
             )
             for series in self.series
         ]
@@ -137,8 +139,8 @@ class _Selection:
             return LineChart(title, tuple(lines), self.unit, self._breaks())
         areas: list[Area] = []
         for series in self.series:
-            number, note = self._value(series, self.periods[-1])
-            areas.append(Area(series.area, self._label(series), number, self._stands_out(series), note))
+            number, note = self._number_and_note(series, self.periods[-1])
+            areas.append(Area(series.area, self._label(series), number, self._is_highlighted(series), note))
         if view == View.MAP:
             return AreaMap(title, tuple(areas), self.unit, self.home if self.query == "districts" else "")
         if self.query == "districts":
@@ -148,7 +150,7 @@ class _Selection:
 
     def _points(self, series: ReleasedSeries) -> Iterator[Point]:
         for period in self.periods:
-            number, note = self._value(series, period)
+            number, note = self._number_and_note(series, period)
             is_provisional = number is not None and bool(note)
             yield Point(first_day(period, series.period_kind), period_text(period), number, is_provisional, note)
 
@@ -164,17 +166,17 @@ class _Selection:
             return " · ".join(series.dimensions.values()) or "รวม"
         return series.label if self.query == "trend" else series.area_name
 
-    def _stands_out(self, series: ReleasedSeries) -> bool:
+    def _is_highlighted(self, series: ReleasedSeries) -> bool:
         if self.query == "groups":
             return series.is_total or not series.dimensions
         return self.query != "trend" and series.area == self.home
 
-    def _value(self, series: ReleasedSeries, period: str) -> tuple[Decimal | None, str]:
+    def _number_and_note(self, series: ReleasedSeries, period: str) -> tuple[Decimal | None, str]:
         value = self.values.get((series, period))
         return (value.number, _NOTES.get(value.status, "ไม่มีข้อมูล")) if value else (None, "ไม่มีข้อมูล")
 
     def _text(self, series: ReleasedSeries, period: str) -> str:
-        number, note = self._value(series, period)
+        number, note = self._number_and_note(series, period)
         if number is None:
             return note
         return format_trimmed(number) + (f" ({note})" if note else "")

@@ -12,10 +12,10 @@ from sqlalchemy.orm import Session
 
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
-from workflows.data.releases.description import Description
+from workflows.data.releases.description import ReleaseDescription
 from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.preview import MOST_VALUES, default_terms, preview_release
+from workflows.data.releases.preview import MAX_VALUES, default_terms, preview_release
 from workflows.data.releases.queries import PublicValue, list_series, released_values
 from workflows.organization.geography import cluster_of
 
@@ -23,12 +23,12 @@ from workflows.organization.geography import cluster_of
 class Dataset(NamedTuple):
     """A measure with its series, the main one first."""
 
-    description: Description
+    description: ReleaseDescription
     series: Sequence[ReleasedSeries]
     values: Callable[[Sequence[ReleasedSeries]], Iterable[PublicValue]]
 
 
-class Cited(NamedTuple):
+class CitedMeasure(NamedTuple):
     """A measure that a plan may use, with its public release."""
 
     measure: Measure
@@ -47,7 +47,7 @@ def usable_by(unit: str) -> ColumnElement[bool]:
 
 def cited_measures(
     session: Session, unit: str, ids: Collection[int], at: dt.datetime | None = None
-) -> dict[int, Cited]:
+) -> dict[int, CitedMeasure]:
     """Return the measures among `ids` that a unit may use, each with its public release now or at the time `at`."""
     if not any(ids):
         return {}
@@ -57,7 +57,7 @@ def cited_measures(
         Release, (Release.id == latest_release.scalar_subquery()) & ~Release.withdrawn
     )
     rows = session.execute(query.where(Measure.id.in_(ids), usable_by(unit)))
-    return {measure.id: Cited(measure, release) for measure, release in rows}
+    return {measure.id: CitedMeasure(measure, release) for measure, release in rows}
 
 
 def list_measures(session: Session, *where: ColumnElement[bool], limit: int) -> Sequence[Measure]:
@@ -69,11 +69,11 @@ def list_measures(session: Session, *where: ColumnElement[bool], limit: int) -> 
 
 def released_dataset(session: Session, release: Release) -> Dataset:
     """Return the data of a release. Sealed editions use only released data."""
-    series = list_series(session, release, limit=MOST_VALUES)
+    series = list_series(session, release, limit=MAX_VALUES)
     return Dataset(release.description, series, lambda selected: released_values(session, release, series=selected))
 
 
-def current_dataset(session: Session, cited: Cited) -> Dataset | None:
+def current_dataset(session: Session, cited: CitedMeasure) -> Dataset | None:
     """Return what a release would contain today. The caller checks that the user may read the catalogue."""
     if not cited.is_current:
         terms = default_terms(session, cited.measure)
@@ -84,11 +84,11 @@ def current_dataset(session: Session, cited: Cited) -> Dataset | None:
                 preview = preview_release(session, cited.measure, replace(terms, provisional=provisional))
             except (InvalidField, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals):
                 continue
-            return _in_memory(preview.description, preview.values)
+            return _in_memory_dataset(preview.description, preview.values)
     return released_dataset(session, cited.release) if cited.release else None
 
 
-def _in_memory(description: Description, values: Iterable[PublicValue]) -> Dataset:
+def _in_memory_dataset(description: ReleaseDescription, values: Iterable[PublicValue]) -> Dataset:
     by_series: dict[ReleasedSeries, list[PublicValue]] = {}
     for value in values:
         by_series.setdefault(value.series, []).append(value)

@@ -12,7 +12,7 @@ from workflows.organization.geography import provinces_around
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import LIVE_MARK, bytes_of, file_of
-from workflows.plans.editions.lifecycle import files_changed, hold, last_edition
+from workflows.plans.editions.lifecycle import files_changed, last_edition, lock_edition
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import FINAL_STATES, EditionState
 
@@ -23,7 +23,7 @@ def follow_release(session: Session, catalogue: str, now: dt.datetime) -> None:
     plans = select(Document).where(Document.unit.in_(units), Document.state.not_in(FINAL_STATES))
     for document in session.scalars(plans.order_by(Document.id).with_for_update(key_share=True)).all():
         if (edition := last_edition(session, document)) is not None:
-            hold(session, edition)
+            lock_edition(session, edition)
             if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
                 refresh_draft(session, file, now)
 

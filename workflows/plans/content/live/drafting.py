@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, func, select
 
 from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.data.models import Measure, Series, Value, is_current
+from workflows.data.models import Measure, Series, SeriesValue, is_current
 from workflows.imports.readers.values.areas import PROVINCE
 from workflows.organization.geography import provinces_around
-from workflows.plans.content.live.building import View, live_of
+from workflows.plans.content.live.building import View, build_live_query
 from workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
 from workflows.plans.content.live.resolving import measure_of
-from workflows.plans.content.live.series import main_series, offered
+from workflows.plans.content.live.series import available_queries, main_series
 from workflows.plans.content.live.task_answers import waiting_answers
 from workflows.plans.content.new_plan.dated_tables import rows_for
 from workflows.plans.content.objects.kinds import Section
@@ -29,35 +29,35 @@ MAX_MEASURES: Final = 40
 _TREND_POINTS: Final = 3
 
 
-class Drafted(NamedTuple):
+class DraftedChapters(NamedTuple):
     """The chapters that a draft changed, with their titles by id, and whether further measures remain."""
 
     chapters: dict[str, str]
     has_more: bool
 
 
-def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> Drafted:
+def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> DraftedChapters:
     """Add live blocks for up to `MAX_MEASURES` measures that the plan does not show yet, released ones first."""
     with writing(uow, plan_key) as copy:
         session = uow.session
         unit = copy.frame.unit
-        measures = list_measures(session, not_shown(copy.content()), limit=MAX_MEASURES + 1)
+        measures = list_measures(session, unused_measure_condition(copy.content()), limit=MAX_MEASURES + 1)
         cited = cited_measures(session, unit, [measure.id for measure in measures])
         blocks: dict[str, list[Block]] = {"profile": [], "comparison": []}
         for measure in measures[:MAX_MEASURES]:
             if dataset := current_dataset(session, cited[measure.id]):
-                for purpose, block in _blocks(measure.id, dataset, unit):
+                for purpose, block in _blocks_for_measure(measure.id, dataset, unit):
                     blocks[purpose].append(block)
-        return Drafted(_append(copy, blocks), len(measures) > MAX_MEASURES)
+        return DraftedChapters(_append_blocks(copy, blocks), len(measures) > MAX_MEASURES)
 
 
 def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
     """Copy the analysis and the survey into their chapters as ordinary text. Return the changed chapters."""
     with writing(uow, plan_key) as copy:
-        return _append(copy, waiting_answers(uow, copy.document, copy.content()))
+        return _append_blocks(copy, waiting_answers(uow, copy.document, copy.content()))
 
 
-def not_shown(content: Content) -> ColumnElement[bool]:
+def unused_measure_condition(content: Content) -> ColumnElement[bool]:
     """Return the condition that a measure of the unit describes its area, has several numbers and is in no block."""
     shown_measure_ids = {measure_of(block.live) for chapter in content.every(Section) for block in chapter.body.blocks}
     unit = content.frame.unit
@@ -65,7 +65,9 @@ def not_shown(content: Content) -> ColumnElement[bool]:
     in_district = func.substr(Series.within, 1, PROVINCE).in_([area.removeprefix("TH-") for area in areas])
     series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
     local_series = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)
-    numbers = series.join(Value, Value.series_id == Series.id).where(Value.number.is_not(None), is_current())
+    numbers = series.join(SeriesValue, SeriesValue.series_id == Series.id).where(
+        SeriesValue.number.is_not(None), is_current()
+    )
     second_number = numbers.offset(1).limit(1).scalar_subquery()
     return (
         (Measure.catalogue == unit)
@@ -81,11 +83,11 @@ def purpose_of(frame: Frame, chapter: Section) -> str:
     return next((row["holds"] for row in rows if row["holds"] and row["title"] in chapter.name), "")
 
 
-def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str, Block]]:
+def _blocks_for_measure(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str, Block]]:
     """Yield the live blocks that suit a measure, each with the purpose of the chapter in which it belongs."""
     main = main_series(dataset, unit)
     assert main is not None
-    views = {query: views[0] for query, views in offered(dataset, unit, main).items() if query != "provinces"}
+    views = {query: views[0] for query, views in available_queries(dataset, unit, main).items() if query != "provinces"}
     if (points := sum(value.number is not None for value in dataset.values([main]))) < _TREND_POINTS:
         views["trend"] = View.TABLE
     if main.area != unit and views.keys() & {"districts", "nearby"}:
@@ -93,16 +95,16 @@ def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str,
     elif "groups" in views or (points <= 1 and len(views) > 1):
         del views["trend"]
     for query, view in views.items():
-        live = live_of(query, view, measure=measure_id, series=main.series_id)
+        live = build_live_query(query, view, measure=measure_id, series=main.series_id)
         yield "comparison" if query == "nearby" else "profile", Block(kind=BlockKind.LIVE, live=live)
 
 
-def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
+def _append_blocks(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
     """Append blocks to the standard chapter for each purpose. Return the changed chapters' titles by uid."""
     changed = {}
     for purpose in filter(blocks.get, blocks):
         number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=purpose)[0]["number"]
-        chapter = _chapter(copy, copy.content(), number)
+        chapter = _find_or_add_chapter(copy, copy.content(), number)
         key = uid_of(chapter.uid, *(block.id for block in chapter.body.blocks))
         added = (replace(block, id=block.id or uid_of(key, index)) for index, block in enumerate(blocks[purpose]))
         copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *added)))
@@ -110,7 +112,7 @@ def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[st
     return changed
 
 
-def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
+def _find_or_add_chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
     """Find a standard chapter by its title or its original id, or else add it."""
     title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
     uid = uid_of(copy.frame.plan, number)
@@ -118,7 +120,9 @@ def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
     if matches := [chapter for chapter in content.every(Section) if title in chapter.body.name or chapter.uid == uid]:
         return min(matches, key=lambda chapter: (title not in chapter.body.name, len(chapter.body.name)))
     new_chapter = Item(
-        uid=uid, body=Section(name=title), parent=_chapter(copy, content, parent_number).uid if parent_number else None
+        uid=uid,
+        body=Section(name=title),
+        parent=_find_or_add_chapter(copy, content, parent_number).uid if parent_number else None,
     )
     copy.add(new_chapter)
     return new_chapter

@@ -19,7 +19,7 @@ from workflows.plans.content.live.building import (
     MAX_BARS,
     MAX_ROWS,
     UNAVAILABLE,
-    Result,
+    LiveResult,
     View,
     number_row,
     number_table,
@@ -54,7 +54,7 @@ _NO_YEAR: Final = "ไม่ระบุปี"
 
 
 @dataclass(slots=True)
-class _Group:
+class _BudgetGroup:
     """The projects and money of one table row, bar or map area."""
 
     label: str = ""
@@ -77,35 +77,39 @@ def has_lost_issue(content: Content, live: Live) -> bool:
     return parameter(live, "issue") not in {"", *(issue.uid for issue in content.every(Issue))}
 
 
-def plan_result(content: Content, live: Live) -> Result:
+def plan_result(content: Content, live: Live) -> LiveResult:
     """Run a query on all projects, or on those of its `issue`."""
     if has_lost_issue(content, live):
         return UNAVAILABLE
     issue = parameter(live, "issue")
     frame = content.frame
     projects = [project for project in content.every(Project) if not issue or issue in issue_ids_of(content, project)]
-    groups = _groups(content, projects, live.query)
+    groups = _group_projects(content, projects, live.query)
     heading = _HEADINGS.get(live.query, "")
-    total = _sum(_TOTAL, groups)
+    total = _merge_groups(_TOTAL, groups)
     years = sorted({*frame.years, *total.money})
     subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
     scope = f" ({label_of(content, content.items[issue])})" if issue else ""
     caption = f"{subject}{scope} {span_text([str(year) for year in years if year != _UNDATED], 'year')}"
     source = "; ".join((_SOURCE, *_notes(content, projects, total.money)))
     if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
-        rows = [*_at_most(groups, MAX_ROWS), total]
-        return Result(
-            caption, source, _by_year(rows) if live.query == "money_by_year" else _table(heading, rows, years)
+        rows = [*_limit_groups(groups, MAX_ROWS), total]
+        return LiveResult(
+            caption,
+            source,
+            _yearly_table(rows) if live.query == "money_by_year" else _budget_table(heading, rows, years),
         )
     if live.view == View.BARS:
-        bars = tuple(Bar(group.label, group.baht) for group in _at_most(groups, MAX_BARS))
-        return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
+        bars = tuple(Bar(group.label, group.baht) for group in _limit_groups(groups, MAX_BARS))
+        return LiveResult(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
     if unmapped_satang := sum(group.money.total() for group in groups if not group.area):
         source += f"; แผนที่ไม่รวม {_amount_cell(unmapped_satang)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
-    return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
+    return LiveResult(
+        caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit))
+    )
 
 
-def _money(content: Content, project: Item[Project]) -> Counter[int]:
+def _project_money(content: Content, project: Item[Project]) -> Counter[int]:
     """Return a project's satang by year, or its stated total if it has no yearly amounts."""
     money = content.money(project.uid)
     stated = project.body.stated_total
@@ -118,7 +122,7 @@ def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[i
         yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_amount_cell(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
     if outside := sum(total[year] for year in total.keys() - {_UNDATED, *content.frame.years}):
         yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_amount_cell(outside)} บาท"
-    money = {project.uid: _money(content, project) for project in projects}
+    money = {project.uid: _project_money(content, project) for project in projects}
     if excess := sum(
         max(project.body.stated_total - money[project.uid].total(), 0)
         for project in projects
@@ -129,15 +133,15 @@ def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[i
         yield f"ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ"
 
 
-def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_Group]:
+def _group_projects(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_BudgetGroup]:
     if query == "projects":
         return [
-            _Group(label=project.body.name, money=_money(content, project), projects={project.uid})
+            _BudgetGroup(label=project.body.name, money=_project_money(content, project), projects={project.uid})
             for project in projects
         ]
     if query == "money_by_year":
-        return _years(content, projects)
-    groups: defaultdict[str, _Group] = defaultdict(_Group)
+        return _group_by_year(content, projects)
+    groups: defaultdict[str, _BudgetGroup] = defaultdict(_BudgetGroup)
     for project in projects:
         for names, money in _shares(content, project, query):
             fallback_label = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
@@ -154,9 +158,13 @@ def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> 
 def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tuple[dict[str, str], Counter[int]]]:
     """Yield the names and money of each activity. A total without a year belongs to all activities together."""
     activities = [part.body for part in content.parts(project.uid, Activity)] or [Activity()]
-    if _UNDATED in (project_money := _money(content, project)):
+    if _UNDATED in (project_money := _project_money(content, project)):
         yield (
-            {key: name for activity in activities for key, name in _names(content, project, activity, query).items()},
+            {
+                key: name
+                for activity in activities
+                for key, name in _group_labels(content, project, activity, query).items()
+            },
             project_money,
         )
         return
@@ -165,20 +173,20 @@ def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tu
         for amount in activity.money:
             if amount.stage is Stage.ASKED:
                 money[amount.year] += amount.satang
-        yield _names(content, project, activity, query), money
+        yield _group_labels(content, project, activity, query), money
 
 
-def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
-    groups = defaultdict(_Group, {year: _Group() for year in content.frame.years})
+def _group_by_year(content: Content, projects: Sequence[Item[Project]]) -> list[_BudgetGroup]:
+    groups = defaultdict(_BudgetGroup, {year: _BudgetGroup() for year in content.frame.years})
     for project in projects:
-        for year, satang in _money(content, project).items():
+        for year, satang in _project_money(content, project).items():
             groups[year].money[year] += satang
             if satang:
                 groups[year].projects.add(project.uid)
-    return [_sum(_year_text(year, "พ.ศ. "), [groups[year]]) for year in sorted(groups)]
+    return [_merge_groups(_year_text(year, "พ.ศ. "), [groups[year]]) for year in sorted(groups)]
 
 
-def _names(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
+def _group_labels(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
     """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
     if query == "money_by_issue":
         issues = dict(
@@ -195,7 +203,7 @@ def _names(content: Content, project: Item[Project], activity: Activity, query: 
     return {code: full_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
 
 
-def _districts(unit: str, groups: Iterable[_Group]) -> tuple[Area, ...]:
+def _districts(unit: str, groups: Iterable[_BudgetGroup]) -> tuple[Area, ...]:
     from geothai import districts
 
     money = {group.area: group.baht for group in groups}
@@ -203,21 +211,21 @@ def _districts(unit: str, groups: Iterable[_Group]) -> tuple[Area, ...]:
     return tuple(Area(code, full_name(code), money.get(code, Decimal(0))) for code in codes)
 
 
-def _sum(label: str, groups: Iterable[_Group]) -> _Group:
-    total = _Group(label)
+def _merge_groups(label: str, groups: Iterable[_BudgetGroup]) -> _BudgetGroup:
+    total = _BudgetGroup(label)
     for group in groups:
         total.money.update(group.money)
         total.projects |= group.projects
     return total
 
 
-def _at_most(groups: list[_Group], limit: int) -> list[_Group]:
+def _limit_groups(groups: list[_BudgetGroup], limit: int) -> list[_BudgetGroup]:
     """Return at most `limit` groups, merging the excess into the last one."""
     rest = groups[limit - 1 :]
-    return [*groups[: limit - 1], _sum(f"อื่น ๆ อีก {len(rest):,} รายการ", rest)] if len(rest) > 1 else groups
+    return [*groups[: limit - 1], _merge_groups(f"อื่น ๆ อีก {len(rest):,} รายการ", rest)] if len(rest) > 1 else groups
 
 
-def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Table:
+def _budget_table(heading: str, groups: Sequence[_BudgetGroup], years: Sequence[int]) -> Table:
     rows = []
     for position, group in enumerate(groups, 1):
         is_total = position == len(groups)
@@ -230,7 +238,7 @@ def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Tabl
     return number_table([heading, "จำนวนโครงการ"] if heading else ["ที่", "โครงการ"], "งบประมาณ (บาท)", columns, rows)
 
 
-def _by_year(groups: Sequence[_Group]) -> Table:
+def _yearly_table(groups: Sequence[_BudgetGroup]) -> Table:
     header = [text_cell(heading, Align.CENTER) for heading in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
     rows = (
         number_row(

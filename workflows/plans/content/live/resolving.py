@@ -14,25 +14,25 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.richtext.blocks import Block, Live
-from workflows.plans.content.live.building import UNAVAILABLE, Result, View, id_parameter
+from workflows.plans.content.live.building import UNAVAILABLE, LiveResult, View, id_parameter
 from workflows.plans.content.live.data_blocks import data_result
-from workflows.plans.content.live.datasets import Cited, cited_measures, released_dataset
+from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, released_dataset
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_result
 from workflows.plans.content.live.series import DATA_QUERIES
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.codec import dumps, plain, read
 from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.rows import Stored, item_of
+from workflows.plans.content.objects.rows import StoredRow, item_of
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import has_live_blocks
 
 # Every save hashes the resolved file. The keys contain the hash of the data, so no entry can become stale.
-_results: Final = Cache[tuple[str, str, Live], Result](
+_result_cache: Final = Cache[tuple[str, str, Live], LiveResult](
     5_000, weigh=lambda result: len(result.table.rows) if result.table else 10
 )
-_frozen: Final = Cache[tuple[str, Frame, Block], str](4_000_000, weigh=len)
-_items: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda entry: entry[0])
+_block_json_cache: Final = Cache[tuple[str, Frame, Block], str](4_000_000, weigh=len)
+_item_cache: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda entry: entry[0])
 
 
 def measure_of(live: Live | None) -> int:
@@ -46,7 +46,7 @@ def resolve(session: Session, content: Content, blocks: Iterable[Block]) -> tupl
     unit = content.frame.unit
     cited = cited_measures(session, unit, {measure_of(block.live) for block in blocks})
     return tuple(
-        _resolved(session, unit, block, cited.get(measure_of(block.live)), lambda: content) for block in blocks
+        _resolve_block(session, unit, block, cited.get(measure_of(block.live)), lambda: content) for block in blocks
     )
 
 
@@ -57,7 +57,7 @@ def resolve_content(session: Session, content: Content) -> Content:
         for chapter in content.every(Section)
         if any(block.live for block in chapter.body.blocks)
     }
-    return content.saying(chapters) if chapters else content
+    return content.with_replaced(chapters) if chapters else content
 
 
 def resolve_rows(
@@ -73,7 +73,7 @@ def resolve_rows(
     ]
     cited = cited_measures(session, frame.unit, {measure_of(block.live) for *_, block in live_blocks}, at)
     non_chapter_rows = [row for row in rows if row.kind != Kind.SECTION]
-    content = cache(lambda: Content(frame, map(_item, non_chapter_rows)))
+    content = cache(lambda: Content(frame, map(_cached_item, non_chapter_rows)))
     plan_hash = cache(
         lambda: hashlib.sha256(orjson.dumps([(row.uid, row.parent, row.body) for row in non_chapter_rows])).hexdigest()
     )
@@ -81,8 +81,8 @@ def resolve_rows(
     def resolved_json(block: Block) -> str:
         cited_measure = cited.get(measure_of(block.live))
         key = (cited_measure.release.sha256 if cited_measure and cited_measure.release else plan_hash(), frame, block)
-        return _frozen.get_or_load(
-            key, lambda: dumps(plain(_resolved(session, frame.unit, block, cited_measure, content)))
+        return _block_json_cache.get_or_load(
+            key, lambda: dumps(plain(_resolve_block(session, frame.unit, block, cited_measure, content)))
         )
 
     for blocks, index, block in live_blocks:
@@ -90,15 +90,15 @@ def resolve_rows(
     return [_with_body(row, dumps(bodies[row.uid])) if row.uid in bodies else row for row in rows]
 
 
-def released_result(session: Session, unit: str, live: Live, cited: Cited | None) -> Result:
+def released_result(session: Session, unit: str, live: Live, cited: CitedMeasure | None) -> LiveResult:
     """Run a catalogue query on the measure's public release."""
     if cited is None or (release := cited.release) is None:
         return UNAVAILABLE
     key = (release.sha256, unit, live)
-    return _results.get_or_load(key, lambda: data_result(released_dataset(session, release), unit, live))
+    return _result_cache.get_or_load(key, lambda: data_result(released_dataset(session, release), unit, live))
 
 
-def filled(block: Block, result: Result) -> Block:
+def fill_block(block: Block, result: LiveResult) -> Block:
     """Return a live block with a result. Only a typed caption is kept; the source is always automatic."""
     assert block.live is not None
     live = replace(block.live, automatic_caption=not block.caption)
@@ -108,17 +108,19 @@ def filled(block: Block, result: Result) -> Block:
     return replace(block, live=live, caption=caption, source=result.source, table=result.table, chart=result.chart)
 
 
-def _resolved(session: Session, unit: str, block: Block, cited: Cited | None, content: Callable[[], Content]) -> Block:
+def _resolve_block(
+    session: Session, unit: str, block: Block, cited: CitedMeasure | None, content: Callable[[], Content]
+) -> Block:
     if block.live is None:
         return block
     if block.live.query in PLAN_QUERIES:
-        return filled(block, plan_result(content(), block.live))
-    return filled(block, released_result(session, unit, block.live, cited))
+        return fill_block(block, plan_result(content(), block.live))
+    return fill_block(block, released_result(session, unit, block.live, cited))
 
 
-def _item(row: ContentObject) -> Item[Body]:
-    return _items.get_or_load((row.uid, row.parent, row.kind + row.body), lambda: (len(row.body), item_of(row)))[1]
+def _cached_item(row: ContentObject) -> Item[Body]:
+    return _item_cache.get_or_load((row.uid, row.parent, row.kind + row.body), lambda: (len(row.body), item_of(row)))[1]
 
 
 def _with_body(row: ContentObject, body: str) -> ContentObject:
-    return cast("ContentObject", Stored._make(getattr(row, name) for name in Stored._fields)._replace(body=body))
+    return cast("ContentObject", StoredRow._make(getattr(row, name) for name in StoredRow._fields)._replace(body=body))

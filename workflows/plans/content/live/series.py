@@ -23,7 +23,7 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 }
 
 
-def own_first(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
+def series_by_relevance(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
     inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
     series = sorted(dataset.series, key=lambda candidate: REPEAT in candidate.dimensions)
@@ -35,10 +35,10 @@ def own_first(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
 
 def main_series(dataset: Dataset, unit: str, series_id: int = 0) -> ReleasedSeries | None:
     """Return the series with this id, or without an id the one that best describes the unit."""
-    return next((series for series in own_first(dataset, unit) if series_id in {0, series.series_id}), None)
+    return next((series for series in series_by_relevance(dataset, unit) if series_id in {0, series.series_id}), None)
 
 
-def compared(dataset: Dataset, unit: str, main: ReleasedSeries, query: str) -> list[ReleasedSeries]:
+def series_to_compare(dataset: Dataset, unit: str, main: ReleasedSeries, query: str) -> list[ReleasedSeries]:
     """Return the series that a query shows, in the order of a table."""
     comparable = [series for series in dataset.series if series.period_kind == main.period_kind]
     if query == "groups":
@@ -67,7 +67,7 @@ def views_for(query: str, unit: str, count: int) -> list[View]:
     return [view for view in DATA_QUERIES[query] if fits.get(view, True)]
 
 
-def offered(dataset: Dataset, unit: str, main: ReleasedSeries) -> dict[str, list[View]]:
+def available_queries(dataset: Dataset, unit: str, main: ReleasedSeries) -> dict[str, list[View]]:
     """Return the queries that have something to compare, each with its views."""
-    counts = {query: len(compared(dataset, unit, main, query)) for query in DATA_QUERIES}
+    counts = {query: len(series_to_compare(dataset, unit, main, query)) for query in DATA_QUERIES}
     return {query: views_for(query, unit, count) for query, count in counts.items() if count > 1 or query == "trend"}

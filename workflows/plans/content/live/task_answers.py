@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 SWOT: Final = {"strengths": "จุดแข็ง", "weaknesses": "จุดอ่อน", "opportunities": "โอกาส", "threats": "อุปสรรค"}
-_HISTORY: Final = 1_000
+_MAX_AUDIT_ENTRIES: Final = 1_000
 _BULLET: Final = re.compile(r"[-•*]\s+")
 
 
@@ -27,10 +27,12 @@ def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> d
     """Return by task the blocks of answers that no chapter has yet. Edited blocks are recognised by their ids."""
     if document.process_instance_id is None:
         return {}
-    completions = read.history.latest(str(document.process_instance_id), limit=_HISTORY, kinds=("task_completed",))
+    completions = read.history.latest(
+        str(document.process_instance_id), limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",)
+    )
     existing_ids = {block.id for chapter in content.every(Section) for block in chapter.body.blocks}
     blocks_by_task = {}
-    for task, build in (("analysis", _analysis), ("survey", _survey)):
+    for task, build in (("analysis", _analysis_blocks), ("survey", _survey_blocks)):
         answers = mapping(
             next((entry.details.get("variables") for entry in completions if entry.element_id == task), None)
         )
@@ -41,7 +43,7 @@ def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> d
     return blocks_by_task
 
 
-def _analysis(answers: Mapping[str, object]) -> Iterator[Block]:
+def _analysis_blocks(answers: Mapping[str, object]) -> Iterator[Block]:
     yield from _paragraphs(text(answers, "summary"))
     points = [[without_marker(line) for line in lines(text(answers, name))] for name in SWOT]
     if any(points):
@@ -57,7 +59,7 @@ def _swot_cell(title: Run, points: list[str]) -> Cell:
     return cell_of([Block(runs=(title,), align=Align.CENTER), *items])
 
 
-def _survey(answers: Mapping[str, object]) -> Iterator[Block]:
+def _survey_blocks(answers: Mapping[str, object]) -> Iterator[Block]:
     if summary := text(answers, "summary"):
         yield _block("ผลการสำรวจความคิดเห็นของประชาชน", BlockKind.HEADING)
         if respondents := number(answers, "respondents"):

@@ -13,12 +13,12 @@ from engine import Cache
 from workflows.core.richtext.blocks import Block
 from workflows.data.releases.models import Release
 from workflows.plans.content.live.building import UNAVAILABLE
-from workflows.plans.content.live.resolving import filled, measure_of
+from workflows.plans.content.live.resolving import fill_block, measure_of
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.models import Edition, PlanFile
 
-_masked: Final = Cache[tuple[str, frozenset[int]], Content](8)
+_masked_content_cache: Final = Cache[tuple[str, frozenset[int]], Content](8)
 
 
 def measures_in(items: Iterable[Item[Body]]) -> set[int]:
@@ -37,7 +37,7 @@ def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Con
     sealed_at = select(Edition.sealed_at).filter_by(id=file.edition_id).scalar_subquery()
     query = select(Release.measure_id).where(Release.measure_id.in_(cited), Release.withdrawn)
     if withdrawn := frozenset(session.scalars(query.where(Release.recorded_at >= sealed_at))):
-        return _masked.get_or_load((file.sha256, withdrawn), lambda: _mask(content, withdrawn))
+        return _masked_content_cache.get_or_load((file.sha256, withdrawn), lambda: _mask(content, withdrawn))
     return content
 
 
@@ -45,10 +45,10 @@ def _mask(content: Content, measures: frozenset[int]) -> Content:
     def mask_block(block: Block) -> Block:
         if block.live is None or measure_of(block.live) not in measures:
             return block
-        return filled(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
+        return fill_block(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
 
     chapters = content.every(Section)
-    return content.saying(
+    return content.with_replaced(
         {
             chapter.uid: replace(
                 chapter, body=replace(chapter.body, blocks=tuple(map(mask_block, chapter.body.blocks)))

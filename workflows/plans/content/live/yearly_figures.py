@@ -26,7 +26,7 @@ def yearly_formulas(dataset: Dataset, measure: Measure, main: ReleasedSeries) ->
     return [formula for formula in formulas if any(_figures(formula, main, values))]
 
 
-def calculated(dataset: Dataset, main: ReleasedSeries, code: str) -> Dataset:
+def calculated_dataset(dataset: Dataset, main: ReleasedSeries, code: str) -> Dataset:
     """Return the figures of a formula as a dataset. It has no series if the formula does not suit `main`."""
     try:
         formula = Formula.parse(main.series_id, code)
@@ -39,11 +39,11 @@ def calculated(dataset: Dataset, main: ReleasedSeries, code: str) -> Dataset:
         if suits and series.period_kind == main.period_kind
     }
 
-    def values(wanted: Sequence[ReleasedSeries]) -> Iterator[PublicValue]:
+    def values(selected: Sequence[ReleasedSeries]) -> Iterator[PublicValue]:
         inputs = defaultdict(list)
-        for value in dataset.values([originals[series] for series in wanted]):
+        for value in dataset.values([originals[series] for series in selected]):
             inputs[value.series.series_id].append(value)
-        for series in wanted:
+        for series in selected:
             for figure in _figures(formula, originals[series], inputs[series.series_id]):
                 yield figure._replace(series=series)
 

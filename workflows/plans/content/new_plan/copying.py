@@ -25,7 +25,7 @@ from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.plans.content.objects.rows import frame_of
-from workflows.plans.content.objects.tree import Content, Item, Origin
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
 from workflows.plans.content.objects.values import Link, Stage, YearValue
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.image_uses import inherit_uses
@@ -84,7 +84,7 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
         projects = {project.uid for project in source.every(Project)}
         if copy.frame.first_year != source.frame.first_year:
             projects -= RESULT_SOURCE.get().funded_one_offs(uow.session, copy.document, day_of(uow.now))
-        return _begin(uow, copy, source, projects)
+        return _fill_empty_plan(uow, copy, source, projects)
 
 
 def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
@@ -92,12 +92,12 @@ def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> Non
     with writing(uow, plan_key) as copy:
         source = previous_content(uow, copy.document)
         if not copy.has_parts(None):
-            _begin(uow, copy, source, set(uids))
+            _fill_empty_plan(uow, copy, source, set(uids))
             return
         missing = _with_parts_and_sets(source, {uid for uid in uids if copy.find(uid) is None})
         for item in source.items.values():
             if item.uid in missing and copy.find(item.uid) is None:
-                links = tuple(_kept_link(link, source, copy, missing) for link in item.body.links)
+                links = tuple(_carried_link(link, source, copy, missing) for link in item.body.links)
                 _add_carried(copy, source, replace(item, body=replace(item.body, links=links)))
 
 
@@ -108,7 +108,7 @@ def _previous_edition(session: Session, document: Document) -> tuple[Document, i
     return session.get_one(Document, last_edition.document_id), last_edition.number
 
 
-def _begin(uow: UnitOfWork, copy: WorkingCopy, source: Content, projects: Collection[str]) -> int:
+def _fill_empty_plan(uow: UnitOfWork, copy: WorkingCopy, source: Content, projects: Collection[str]) -> int:
     """Copy the previous plan with only the chosen projects, and return the number of objects added."""
     session = uow.session
     is_new_period = copy.frame.first_year != source.frame.first_year
@@ -132,10 +132,10 @@ def _with_parts_and_sets(source: Content, uids: Collection[str]) -> set[str]:
     return {item.uid for project in source.every(Project) if project.uid in uids for item in source.around(project)}
 
 
-def _kept_link(link: Link, source: Content, copy: WorkingCopy, copied_uids: Collection[str]) -> Link:
+def _carried_link(link: Link, source: Content, copy: WorkingCopy, copied_uids: Collection[str]) -> Link:
     """Keep only the name of a linked object that the new plan does not have."""
     target = source.linked(link)
-    if target is None or target.uid in copied_uids or copy.reaches(target.uid):
+    if target is None or target.uid in copied_uids or copy.can_edit(target.uid):
         return link
     return replace(link, uid=None, typed=target.body.name)
 
@@ -145,10 +145,10 @@ def _add_carried(copy: WorkingCopy, source: Content, item: Item[Body]) -> None:
     body = replace(item.body, answers=tuple(answer for answer in item.body.answers if answer.likeness))
     if year_offset and isinstance(body, Issue):
         body = replace(body, name=without_number(body.name))
-    copy.add(replace(item, body=moved(body, year_offset) if year_offset else body, unseen=True))
+    copy.add(replace(item, body=shift_years(body, year_offset) if year_offset else body, unseen=True))
 
 
-def detached(source: Content, uid: str) -> list[Item[Body]]:
+def detach_with_parts(source: Content, uid: str) -> list[Item[Body]]:
     """Return an object and its parts, prepared for copying into another plan.
 
     Links to other objects of the source plan keep only the name. Codes, answers to findings and all amounts except
@@ -165,12 +165,14 @@ def detached(source: Content, uid: str) -> list[Item[Body]]:
             for link in item.body.links
         )
         body = replace(item.body, links=links, answers=(), codes=())
-        body = moved(body, 0) if isinstance(body, Activity) else body
+        body = shift_years(body, 0) if isinstance(body, Activity) else body
         copies.append(Item(uid=item.uid, body=body, parent=item.parent if item.parent in copied_uids else None))
     return copies
 
 
-def bring(copy: WorkingCopy, items: Sequence[Item[Body]], origin: Origin, *, into: str | None = None) -> str:
+def add_detached(
+    copy: WorkingCopy, items: Sequence[Item[Body]], origin: ObjectOrigin, *, into: str | None = None
+) -> str:
     """Add a detached object and its parts under new uids, and return the object's new uid.
 
     With `into`, only the parts are added, below that object. Parts that were copied there before are overwritten with
@@ -198,7 +200,7 @@ def copies_in(content: Content) -> dict[tuple[str, str], Item[Body]]:
     return {(origin.unit, origin.uid): item for origin, item in copies}
 
 
-def moved(body: Body, year_offset: int) -> Body:
+def shift_years(body: Body, year_offset: int) -> Body:
     """Return an object shifted to later years.
 
     Measured values stay in their year. Of an activity's money, only the requests are kept.

@@ -21,7 +21,7 @@ def chapters_for(frame: Frame) -> dict[str, str]:
     return {row["number"]: row["title"] for row in rows_for("chapters.csv", frame, level=frame.level)}
 
 
-def numbered(content: Content) -> Iterator[tuple[str, Item[Section]]]:
+def numbered_chapters(content: Content) -> Iterator[tuple[str, Item[Section]]]:
     """Yield the chapters of a plan in their order, each with its number."""
     numbers: dict[str | None, str] = {None: ""}
     counts: dict[str | None, int] = {}

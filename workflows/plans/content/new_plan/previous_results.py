@@ -22,13 +22,15 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-Line: TypeAlias = tuple[BlockKind, str]
+ResultParagraph: TypeAlias = tuple[BlockKind, str]
 
 
 class ResultSource(NamedTuple):
     """The functions that read evaluations."""
 
-    lines: Callable[[Session, Document, dt.date], Sequence[Line]]  # the first is a heading that names the period
+    lines: Callable[
+        [Session, Document, dt.date], Sequence[ResultParagraph]
+    ]  # the first is a heading that names the period
     open_lessons: Callable[[Session, str], int]
     funded_one_offs: Callable[[Session, Document, dt.date], set[str]]  # reads the plan before the given one
     latest_actuals: Callable[[Session, Document], dict[str, LatestValue]]  # reads the given plan itself

@@ -19,7 +19,7 @@ def baseline_from(citation: Citation) -> Baseline:
     return Baseline(value=citation.value, year=year, provisional=citation.provisional, citation=citation)
 
 
-def reconciled(body: Indicator) -> Indicator:
+def without_stale_citation(body: Indicator) -> Indicator:
     """Return an edited indicator without the links that the edit made untrue.
 
     Another unit or area ends the link to the measure. Another number, year or status ends only the citation. The source

@@ -22,29 +22,29 @@ from workflows.core.richtext.blocks import Block, Cell, Row
 from workflows.core.richtext.validation import InvalidBlocks, TooManyCells, validate
 from workflows.core.richtext.walk import once_per_row
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.citations import reconciled
+from workflows.plans.content.objects.citations import without_stale_citation
 from workflows.plans.content.objects.kinds import Body, Indicator, Section
 
 T = TypeVar("T")
 B = TypeVar("B", bound=Body)
 _Reader = Callable[[Any], Any]
 
-_NO_TEXT: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
+_INVALID_CHARACTERS: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _LINE_END: Final = re.compile("\r\n?|[\x0b\x0c]")
-_MOST_DIGITS: Final = 28
-_WHOLE: Final = range(-(2**31), 2**31)
+_MAX_DIGITS: Final = 28
+_INTEGER_RANGE: Final = range(-(2**31), 2**31)
 MAX_BYTES: Final = 2_000_000
 """The maximum size of one object's JSON."""
-_rows: Final = Cache[bytes, tuple[Row, int]](2 * MAX_BYTES, weigh=lambda entry: max(entry[1], 200))
+_row_cache: Final = Cache[bytes, tuple[Row, int]](2 * MAX_BYTES, weigh=lambda entry: max(entry[1], 200))
 """Table rows by their JSON, with its length. A save reads three versions of a table that share most rows."""
 
 
 class _Unfit(Exception):
     """A value does not fit its field's type. The field's path is collected as the exception propagates."""
 
-    def __init__(self, wanted: str, got: str, *path: str) -> None:
-        super().__init__(wanted, got)
-        self.way = list(path)
+    def __init__(self, expected: str, actual: str, *path: str) -> None:
+        super().__init__(expected, actual)
+        self.path = list(path)
 
 
 def dumps(value: object) -> str:
@@ -81,7 +81,7 @@ def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
     kind: Any = type(value)
     return {
         name: _plain(field_value, convert_row)
-        for name, default in _usual(kind)
+        for name, default in _omitted_defaults(kind)
         if (field_value := getattr(value, name)) != default
     }
 
@@ -105,12 +105,12 @@ def read(kind: type[T], value: object) -> T:
         ContentRefused: A field is unknown, missing or of another type.
     """
     try:
-        return cast("T", _reader(cast("Any", kind))(value))
+        return cast("T", _reader_for(cast("Any", kind))(value))
     except _Unfit as error:
-        raise _refused(".".join(reversed(error.way)), *error.args) from error.__cause__
+        raise _field_error(".".join(reversed(error.path)), *error.args) from error.__cause__
 
 
-def checked(body: B) -> B:
+def validated_body(body: B) -> B:
     """Validate an object's body and return it as it is stored.
 
     Control characters and outdated citations are removed, and an indicator's years are sorted.
@@ -124,13 +124,13 @@ def checked(body: B) -> B:
         data["values"].sort(key=lambda year_value: year_value["year"])
     cleaned = read(type(body), data)
     if isinstance(cleaned, Indicator) and len({year_value.year for year_value in cleaned.values}) < len(cleaned.values):
-        raise _refused("values", "each year once", "one twice")
+        raise _field_error("values", "each year once", "one twice")
     if isinstance(cleaned, Section):
         cleaned = cast("B", replace(cleaned, blocks=checked_blocks(cleaned.blocks)))
     if len(to_json(cleaned)) > MAX_BYTES:
         error = ChapterTooLarge if isinstance(cleaned, Section) else ContentRefused
         raise error(f"Expected at most {MAX_BYTES} bytes in an object, but got more.", field="")
-    return cast("B", reconciled(cleaned)) if isinstance(cleaned, Indicator) else cleaned
+    return cast("B", without_stale_citation(cleaned)) if isinstance(cleaned, Indicator) else cleaned
 
 
 def _without_result(block: Block) -> Block:
@@ -159,16 +159,16 @@ def checked_blocks(blocks: Iterable[Block]) -> tuple[Block, ...]:
 
 def is_figure(number: Decimal) -> bool:
     """Return whether a number is finite and of a magnitude that a plan can store."""
-    return number.is_finite() and abs(number.adjusted()) < _MOST_DIGITS
+    return number.is_finite() and abs(number.adjusted()) < _MAX_DIGITS
 
 
 def clean(text: str) -> str:
     """Return a text with normalised line ends, and without the characters that files cannot hold."""
-    return _NO_TEXT.sub("", _LINE_END.sub("\n", text))
+    return _INVALID_CHARACTERS.sub("", _LINE_END.sub("\n", text))
 
 
 @cache
-def _usual(kind: Any) -> list[tuple[str, object]]:
+def _omitted_defaults(kind: Any) -> list[tuple[str, object]]:
     """Return the value of each field that is left out: an empty default, or any default that schema 2 added."""
     is_rich = kind.__module__ == Block.__module__
     return [
@@ -178,40 +178,40 @@ def _usual(kind: Any) -> list[tuple[str, object]]:
 
 
 @cache
-def _reader(hint: Any) -> _Reader:
+def _reader_for(hint: Any) -> _Reader:
     """Return the function that converts parsed JSON to the type of a type hint."""
     origin = get_origin(hint)
     inner = get_args(hint)
     if origin in (Union, UnionType):
-        read_value = _reader(inner[0])
+        read_value = _reader_for(inner[0])
         return lambda value: None if value is None else read_value(value)
     if origin is tuple:
-        return partial(_several, _reader(inner[0]))
+        return partial(_read_tuple, _reader_for(inner[0]))
     if origin is Annotated or hint is int:
-        return partial(_whole, inner[1] if inner else _WHOLE)
+        return partial(_read_integer, inner[1] if inner else _INTEGER_RANGE)
     if is_dataclass(hint):
-        return partial(_row, _record(hint)) if hint is Row else _record(hint)
+        return partial(_read_cached_row, _dataclass_reader(hint)) if hint is Row else _dataclass_reader(hint)
     if issubclass(hint, StrEnum):
         members = {str(member): member for member in hint}
         return partial(_read_enum, hint, members)
-    scalar_readers: dict[type, _Reader] = {str: _text, bool: partial(_of, bool)}
-    return scalar_readers.get(hint) or partial(_from_text, hint)
+    scalar_readers: dict[type, _Reader] = {str: _read_text, bool: partial(_require_type, bool)}
+    return scalar_readers.get(hint) or partial(_parse_text, hint)
 
 
 def _read_enum(kind: Any, members: Mapping[str, object], value: object) -> object:
     member = members.get(value) if isinstance(value, str) else None
-    return member or _from_text(kind, value)
+    return member or _parse_text(kind, value)
 
 
-def _record(kind: Any) -> _Reader:
+def _dataclass_reader(kind: Any) -> _Reader:
     hints = get_type_hints(kind, include_extras=True)
-    nested = {"blocks": partial(_several, _cell_block)} if kind is Cell else {}
-    readers = {field.name: nested.get(field.name) or _reader(hints[field.name]) for field in fields(kind)}
+    nested = {"blocks": partial(_read_tuple, _read_cell_block)} if kind is Cell else {}
+    readers = {field.name: nested.get(field.name) or _reader_for(hints[field.name]) for field in fields(kind)}
     required_fields = {field.name for field in fields(kind) if field.default is MISSING}
     known_fields = frozenset(readers)
 
     def read_dataclass(value: object) -> object:
-        data: Mapping[str, object] = value if isinstance(value, dict) else _of(dict, value)
+        data: Mapping[str, object] = value if isinstance(value, dict) else _require_type(dict, value)
         if not required_fields <= data.keys() <= known_fields:
             name = min(map(str, (data.keys() - known_fields) | (required_fields - data.keys())))
             if name in required_fields:
@@ -223,68 +223,68 @@ def _record(kind: Any) -> _Reader:
             for name, field_value in data.items():
                 arguments[name] = readers[name](field_value)
         except _Unfit as error:
-            error.way.append(name)
+            error.path.append(name)
             raise
         return kind(**arguments)
 
     return read_dataclass
 
 
-def _row(reader: _Reader, value: object) -> object:
+def _read_cached_row(reader: _Reader, value: object) -> object:
     key = _row_json(value) if isinstance(value, Row) else _encoded_or_empty(value)
-    if cached := _rows.get(key):
+    if cached := _row_cache.get(key):
         return cached[0]
     row = reader(plain(value))
     if key:
-        _rows.put(key, (row, len(key)))
+        _row_cache.put(key, (row, len(key)))
     return row
 
 
-def _cell_block(value: object) -> object:
+def _read_cell_block(value: object) -> object:
     if isinstance(value, dict) and value.get("table") is not None:
         raise _Unfit("text or an image", "a table in a table")
-    return _reader(Block)(value)
+    return _reader_for(Block)(value)
 
 
-def _several(read_element: _Reader, value: object) -> tuple[object, ...]:
-    raw_elements = _of(list, value)
+def _read_tuple(read_element: _Reader, value: object) -> tuple[object, ...]:
+    raw_elements = _require_type(list, value)
     elements = []
     try:
         for raw_element in raw_elements:
             elements.append(read_element(raw_element))  # noqa: PERF401 - the length so far locates an invalid element
     except _Unfit as error:
-        error.way.append(str(len(elements)))
+        error.path.append(str(len(elements)))
         raise
     return tuple(elements)
 
 
-def _whole(allowed: range, value: object) -> int:
+def _read_integer(allowed: range, value: object) -> int:
     if not isinstance(value, int) or isinstance(value, bool) or value not in allowed:
         raise _Unfit(f"a whole number from {allowed[0]} to {allowed[-1]}", "another value")
     return value
 
 
-def _text(value: object) -> str:
-    return value if type(value) is str and value.isprintable() else clean(_of(str, value))
+def _read_text(value: object) -> str:
+    return value if type(value) is str and value.isprintable() else clean(_require_type(str, value))
 
 
-def _from_text(kind: Any, raw_value: object) -> object:
-    text = _of(str, raw_value)
+def _parse_text(kind: Any, raw_value: object) -> object:
+    text = _require_type(str, raw_value)
     try:
         value = dt.date.fromisoformat(text) if kind is dt.date else kind(text)
     except (ValueError, ArithmeticError) as error:
         expected = f"one of {', '.join(kind)}" if issubclass(kind, StrEnum) else f"a {kind.__name__.lower()}"
         raise _Unfit(expected, repr(text[:60])) from error
     if isinstance(value, Decimal) and not is_figure(value):
-        raise _Unfit(f"a number of at most {_MOST_DIGITS} digits", repr(text[:60]))
+        raise _Unfit(f"a number of at most {_MAX_DIGITS} digits", repr(text[:60]))
     return value
 
 
-def _of(kind: type, value: object) -> Any:
+def _require_type(kind: type, value: object) -> Any:
     if not isinstance(value, kind):
         raise _Unfit(f"a {kind.__name__}", f"a {type(value).__name__}")
     return value
 
 
-def _refused(field: str, expected: str, actual: str) -> ContentRefused:
+def _field_error(field: str, expected: str, actual: str) -> ContentRefused:
     return ContentRefused(f"Expected {expected} in {field or 'an object'}, but got {actual}.", field=field)

@@ -34,7 +34,7 @@ class NumberedIssue:
     label: str  # both together, in a form that suits Thai and English pages
 
 
-_numbered: Final = WeakKeyDictionary[Content, Mapping[str, NumberedIssue]]()
+_numbered_issue_cache: Final = WeakKeyDictionary[Content, Mapping[str, NumberedIssue]]()
 
 
 def numbered_issues(content: Content) -> Mapping[str, NumberedIssue]:
@@ -43,14 +43,14 @@ def numbered_issues(content: Content) -> Mapping[str, NumberedIssue]:
     They are numbered in their order. A plan that is known only from its lists keeps the numbers in those lists,
     because its book was printed elsewhere.
     """
-    if content not in _numbered:
+    if content not in _numbered_issue_cache:
         issues = content.every(Issue)
         is_listed = _keeps_listed_numbers(content.frame, issues)
-        _numbered[content] = {
+        _numbered_issue_cache[content] = {
             issue.uid: _as_listed(issue.body.name) if is_listed else at_position(position, issue.body.name)
             for position, issue in enumerate(issues, 1)
         }
-    return _numbered[content]
+    return _numbered_issue_cache[content]
 
 
 def at_position(position: int, typed: str) -> NumberedIssue:

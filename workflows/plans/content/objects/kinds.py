@@ -54,7 +54,7 @@ class Body:
         """The name that readers see."""
         return self.name
 
-    def keeping(self, field: str, text: str) -> Self:
+    def with_typed_text(self, field: str, text: str) -> Self:
         """Return a copy that keeps a typed text that `field` cannot hold. An empty text clears the kept one."""
         new_entries = (Typed(field=field, text=text),) if text else ()
         return replace(self, typed=(*(entry for entry in self.typed if entry.field != field), *new_entries))

@@ -34,7 +34,7 @@ class Clash(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class Merged(Generic[T]):
+class MergeResult(Generic[T]):
     """The values to store and the open conflicts. For an open conflict, `kept` has their version."""
 
     kept: dict[str, T]
@@ -43,7 +43,7 @@ class Merged(Generic[T]):
 
 def merge(
     base: Mapping[str, T], yours: Mapping[str, T], theirs: Mapping[str, T], chosen: Collection[str] = ()
-) -> Merged[T]:
+) -> MergeResult[T]:
     """Apply your changes since `base` to their version, and return the result with its conflicts."""
     merged: dict[str, T] = {}
     clashes: list[Clash[T]] = []
@@ -59,7 +59,7 @@ def merge(
                 clashes.append(clash)
         if value is not None:
             merged[key] = value
-    return Merged(merged, clashes)
+    return MergeResult(merged, clashes)
 
 
 def years_conflict(base: Mapping[str, object], yours: Mapping[str, object], theirs: Mapping[str, object]) -> bool:

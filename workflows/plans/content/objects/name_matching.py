@@ -12,31 +12,31 @@ from sqlalchemy.orm import Session
 
 from engine import fold
 from workflows.imports.readers.findings import Code
-from workflows.imports.readers.values.areas import CALLED, Areas, full_name
+from workflows.imports.readers.values.areas import AREA_PREFIX, Areas, full_name
 from workflows.organization.geography import provinces, provinces_around
-from workflows.organization.structure.office_names import read_office, same_name
+from workflows.organization.structure.office_names import read_office, unique_office_key
 from workflows.organization.structure.offices import offices_by_name
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Place
 
-_CALLED: Final = re.compile(
+_NAME_PREFIX: Final = re.compile(
     r"^(?:\d+(?:\.\d+)+\.? |\d+[.)] )?"
     r"(?:(?:ประเด็น|แนวทาง)(?:การพัฒนา)?|แผนงาน|ตัวชี้วัด|ชุดโครงการ|โครงการ)? ?(?:ที่ ?\d[\d.]*)? ?:?"
 )
 _NUMBER: Final = re.compile(r"\d+(?:\.\d+)?")
-_ALIKE: Final = 0.88
-_AHEAD: Final = 0.05
+_MIN_SIMILARITY: Final = 0.88
+_MIN_LEAD: Final = 0.05
 """The margin by which the best match must beat the second best."""
 
 
 def key_of(name: str) -> str:
     """Return a name's matching key, without spaces, commas, its leading number and the word for its kind."""
     text = fold(name)
-    return (_CALLED.sub("", text) or text).replace(" ", "").replace(",", "")
+    return (_NAME_PREFIX.sub("", text) or text).replace(" ", "").replace(",", "")
 
 
-def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
+def is_link_target(content: Content, item: Item[Body]) -> bool:
     """Return whether projects can link to an object. Indicators of one district or project are excluded."""
     parent = content.above(item)
     if not isinstance(item.body, Indicator):
@@ -44,11 +44,11 @@ def is_of_the_plan(content: Content, item: Item[Body]) -> bool:
     return item.body.place is None if parent is None else not isinstance(parent.body, Project | Activity)
 
 
-class Names:
+class NameIndex:
     """Looks up objects of a plan by exact or similar name."""
 
     def __init__(self, items: Sequence[Item[Body]]) -> None:
-        self._named = [(key, _NUMBER.findall(key), item) for item in items if (key := key_of(item.body.name))]
+        self._entries = [(key, _NUMBER.findall(key), item) for item in items if (key := key_of(item.body.name))]
         self.find = cache(self._find)
 
     def _find(self, typed: str) -> tuple[Item[Body] | None, bool]:
@@ -57,14 +57,16 @@ class Names:
         Names that contain different numbers never match.
         """
         typed_key = key_of(typed)
-        exact_matches = [item for key, _numbers, item in self._named if key == typed_key]
+        exact_matches = [item for key, _numbers, item in self._entries if key == typed_key]
         if exact_matches:
             return (exact_matches[0] if len(exact_matches) == 1 else None), False
         numbers = _NUMBER.findall(typed_key)
-        scored = [(_likeness(typed_key, key), item) for key, key_numbers, item in self._named if key_numbers == numbers]
+        scored = [
+            (_similarity(typed_key, key), item) for key, key_numbers, item in self._entries if key_numbers == numbers
+        ]
         scored.sort(key=lambda pair: -pair[0])
         best, second = ([score for score, _item in scored] + [0.0, 0.0])[:2]
-        return (scored[0][1], True) if best >= _ALIKE and best - second >= _AHEAD else (None, False)
+        return (scored[0][1], True) if best >= _MIN_SIMILARITY and best - second >= _MIN_LEAD else (None, False)
 
 
 class Surroundings:
@@ -92,8 +94,8 @@ class Surroundings:
         for code, offices in self._offices.items():
             province_name = provinces()[code].name_th
             parsed = read_office(typed, code)
-            parent_office = offices.get(same_name(parsed.name, province=province_name)) if parsed.part else None
-            office_codes.add(offices.get(same_name(typed, province=province_name), parent_office))
+            parent_office = offices.get(unique_office_key(parsed.name, province=province_name)) if parsed.part else None
+            office_codes.add(offices.get(unique_office_key(typed, province=province_name), parent_office))
         office_codes.discard(None)
         return office_codes.pop() if len(office_codes) == 1 else None
 
@@ -111,19 +113,19 @@ class Surroundings:
         area_match = self.areas.in_text(typed)
         if area_match.doubt is not Code.AREA_GUESSED or area_match.area is None:
             return typed
-        official_names = {prefix.lastindex: name for prefix, name in _called(full_name(area_match.area))}
-        for prefix, name in reversed(_called(typed)):
+        official_names = {prefix.lastindex: name for prefix, name in _prefixed_area_names(full_name(area_match.area))}
+        for prefix, name in reversed(_prefixed_area_names(typed)):
             official_name = official_names.get(prefix.lastindex, name)
-            if official_name not in name and _likeness(name, official_name) >= _ALIKE - _AHEAD:
+            if official_name not in name and _similarity(name, official_name) >= _MIN_SIMILARITY - _MIN_LEAD:
                 typed = typed[: prefix.end()] + typed[prefix.end() :].replace(name, official_name, 1)
         return typed
 
 
-def _called(address: str) -> list[tuple[re.Match[str], str]]:
+def _prefixed_area_names(address: str) -> list[tuple[re.Match[str], str]]:
     """Return each prefix in an address, such as the word for district, with the name that follows it."""
-    return [(prefix, name) for prefix in CALLED.finditer(address) for name in address[prefix.end() :].split()[:1]]
+    return [(prefix, name) for prefix in AREA_PREFIX.finditer(address) for name in address[prefix.end() :].split()[:1]]
 
 
-def _likeness(first: str, second: str) -> float:
+def _similarity(first: str, second: str) -> float:
     matcher = SequenceMatcher(None, first, second, autojunk=False)
-    return matcher.ratio() if matcher.quick_ratio() >= _ALIKE - _AHEAD else 0.0
+    return matcher.ratio() if matcher.quick_ratio() >= _MIN_SIMILARITY - _MIN_LEAD else 0.0

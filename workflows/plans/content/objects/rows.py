@@ -19,7 +19,7 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.codec import dumps, encoded, plain, read
 from workflows.plans.content.objects.kinds import BODIES, Body
-from workflows.plans.content.objects.tree import Content, Frame, Item, Node, Origin, by_parent, walk
+from workflows.plans.content.objects.tree import Content, ContentNode, Frame, Item, ObjectOrigin, by_parent, walk
 from workflows.plans.content.objects.values import Block, Kind, Run
 from workflows.plans.models import Cycle, Document
 
@@ -37,9 +37,9 @@ _ADDED_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run))} 
     "italic",
 }
 _NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_ADDED_FIELDS))})":|kind":"section_break")')
-MOST_OBJECTS: Final = 20_000
-_LARGEST_KEPT: Final = 3_000_000
-_ENTRY: Final = b'{"body":'
+MAX_OBJECTS: Final = 20_000
+_MAX_CACHED_BYTES: Final = 3_000_000
+_ENTRY_START: Final = b'{"body":'
 """The bytes that begin each object in a file.
 
 They occur nowhere else, because keys are sorted, no value has a `body` field, and quotes in texts are escaped.
@@ -52,7 +52,7 @@ _previous: Final = Cache[Frame, tuple[Content, dict[bytes, Item[Body]]]](2)
 """The file that was read last for a plan, and its objects by the hash of their JSON."""
 
 
-class Stored(NamedTuple):
+class StoredRow(NamedTuple):
     """A read-only row with the attributes of a `ContentObject`, which is much cheaper to load."""
 
     uid: str
@@ -65,12 +65,12 @@ class Stored(NamedTuple):
     unseen: bool
 
 
-STORED: Final = select(*(ContentObject.__table__.c[name] for name in Stored._fields)).where(
+STORED: Final = select(*(ContentObject.__table__.c[name] for name in StoredRow._fields)).where(
     ContentObject.document_id == bindparam("plan")
 )
 
 
-class Placed(Node, Protocol):
+class PositionedRow(ContentNode, Protocol):
     """The attributes of a row that determine its object's position in the plan."""
 
     @property
@@ -84,7 +84,7 @@ class Placed(Node, Protocol):
         ...
 
 
-P = TypeVar("P", bound=Placed)
+P = TypeVar("P", bound=PositionedRow)
 
 
 @once_per_reading
@@ -104,7 +104,7 @@ def frame_of(session: Session, document: Document) -> Frame:
 
 
 def rows_of(session: Session, document: Document, *conditions: ColumnElement[bool]) -> list[ContentObject]:
-    """Return the matching rows of a working copy, parents first. A plan has at most `MOST_OBJECTS` rows."""
+    """Return the matching rows of a working copy, parents first. A plan has at most `MAX_OBJECTS` rows."""
     query = select(ContentObject).where(ContentObject.document_id == document.id, *conditions)
     return in_order(session.scalars(query.execution_options(populate_existing=True)))
 
@@ -113,7 +113,7 @@ def stored_rows(session: Session, document: Document) -> list[ContentObject]:
     """Return the whole working copy like `rows_of`, but faster, as plain rows that cannot be changed."""
     session.flush()
     rows = session.connection().execute(STORED, {"plan": document.id}).all()
-    return cast("list[ContentObject]", in_order(map(Stored._make, rows)))
+    return cast("list[ContentObject]", in_order(map(StoredRow._make, rows)))
 
 
 def in_order(rows: Iterable[P]) -> list[P]:
@@ -121,13 +121,13 @@ def in_order(rows: Iterable[P]) -> list[P]:
     return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
 
 
-def item_of(row: ContentObject | Stored) -> Item[Body]:
+def item_of(row: ContentObject | StoredRow) -> Item[Body]:
     """Return the object of a row."""
     return Item(
         uid=row.uid,
         parent=row.parent,
         body=read(BODIES[Kind(row.kind)], orjson.loads(row.body)),
-        derived_from=read(Origin, orjson.loads(row.derived_from)) if row.derived_from else None,
+        derived_from=read(ObjectOrigin, orjson.loads(row.derived_from)) if row.derived_from else None,
         revision=row.revision,
         unseen=row.unseen,
     )
@@ -168,29 +168,29 @@ def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
     return encoded({"schema": schema, "frame": plain(frame), "objects": entries})
 
 
-class Cut(NamedTuple):
+class RawEntry(NamedTuple):
     """An object in a canonical file whose body has not been parsed."""
 
     uid: str
     kind: str
     parent: str | None
-    rest: bytes  # the bytes after `_ENTRY`, with a trailing comma
+    rest: bytes  # the bytes after `_ENTRY_START`, with a trailing comma
 
     def entry(self) -> Mapping[str, Any]:
         """Parse the whole entry."""
-        return cast("Mapping[str, Any]", orjson.loads(_ENTRY + self.rest[:-1]))
+        return cast("Mapping[str, Any]", orjson.loads(_ENTRY_START + self.rest[:-1]))
 
 
-def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
+def split_entries(file: bytes) -> tuple[Frame, dict[str, RawEntry]]:
     """Return a canonical file's frame and its entries by uid, parsing only their uid, kind and parent."""
-    head, *chunks = file.split(_ENTRY)
+    head, *chunks = file.split(_ENTRY_START)
     if chunks:
         chunks[-1] = chunks[-1].rpartition(b"]")[0] + b","
     # Keys are sorted, so each chunk ends with the kind, parent and uid.
     tails = (chunk[chunk.rindex(b'"kind":') : -1] for chunk in chunks)
     nodes = orjson.loads(b"[{%b]" % b",{".join(tails)) if chunks else ()
     entries = {
-        node["uid"]: Cut(node["uid"], node["kind"], node["parent"], chunk)
+        node["uid"]: RawEntry(node["uid"], node["kind"], node["parent"], chunk)
         for node, chunk in zip(nodes, chunks, strict=True)
     }
     return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), entries
@@ -198,27 +198,27 @@ def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
 
 def from_file(file: bytes) -> Content:
     """Return the content of a canonical file. The last few files of ordinary size are cached."""
-    return _read_lately(file) if len(file) <= _LARGEST_KEPT else read_file(file)
+    return _read_file_cached(file) if len(file) <= _MAX_CACHED_BYTES else read_file(file)
 
 
 def read_file(file: bytes) -> Content:
     """Return the content of a canonical file without caching it, so that no edition is evicted."""
     data = orjson.loads(file)
-    return Content(read(Frame, data["frame"]), map(item_in, data["objects"]))
+    return Content(read(Frame, data["frame"]), map(item_from_entry, data["objects"]))
 
 
-def item_in(entry: Mapping[str, Any]) -> Item[Body]:
+def item_from_entry(entry: Mapping[str, Any]) -> Item[Body]:
     """Return the object for an entry of a canonical file."""
     return Item(
         uid=entry["uid"],
         parent=entry["parent"],
         body=read(BODIES[Kind(entry["kind"])], entry["body"]),
-        derived_from=read(Origin, entry["derived_from"]) if entry["derived_from"] else None,
+        derived_from=read(ObjectOrigin, entry["derived_from"]) if entry["derived_from"] else None,
     )
 
 
 @lru_cache(maxsize=4)
-def _read_lately(file: bytes) -> Content:
+def _read_file_cached(file: bytes) -> Content:
     """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
     data = orjson.loads(file)
     frame = read(Frame, data["frame"])
@@ -227,7 +227,7 @@ def _read_lately(file: bytes) -> Content:
     items = {}
     for entry in entries:
         digest = hashlib.sha256(orjson.dumps(entry)).digest()
-        items[digest] = previous_items.get(digest) or item_in(entry)
+        items[digest] = previous_items.get(digest) or item_from_entry(entry)
     same_order = previous is not None and list(previous.items) == [entry["uid"] for entry in entries]
     content = Content(frame, items.values(), after=previous if same_order else None)
     _previous.put(frame, (content, items))

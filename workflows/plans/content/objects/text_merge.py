@@ -53,7 +53,7 @@ def merge_text(
 
     def assemble(attribute: str, uncontested: dict[str, Block], ids: Sequence[str]) -> Blocks:
         parts = (
-            getattr(contested[block_id], attribute) if block_id in contested else _some(uncontested.get(block_id))
+            getattr(contested[block_id], attribute) if block_id in contested else _as_blocks(uncontested.get(block_id))
             for block_id in ids
         )
         return tuple(block for part in parts for block in part)
@@ -67,12 +67,12 @@ def merge_text(
     )
 
 
-def candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
+def merge_candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     """Merge a block that both people changed. Tables and figures merge by field, and paragraphs do not merge."""
     if base.kind in TEXT_KINDS or not base.kind == yours.kind == theirs.kind:
         return Candidates(yours, theirs)
-    your_block = _by_field(base, yours, theirs)
-    their_block = _by_field(base, theirs, yours)
+    your_block = _merge_by_field(base, yours, theirs)
+    their_block = _merge_by_field(base, theirs, yours)
     if not (base.table and yours.table and theirs.table):
         return Candidates(your_block, their_block)
     if table := merged_by_row(base.table, yours.table, theirs.table):
@@ -99,9 +99,9 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
     yours = clash.yours
     theirs = clash.theirs
     if base and yours and theirs:
-        versions = candidates(base, yours, theirs)
+        versions = merge_candidates(base, yours, theirs)
         if versions.cells:
-            return _by_cell(versions.theirs, yours, versions.cells, chosen)
+            return _merge_by_cell(versions.theirs, yours, versions.cells, chosen)
         if base.table and versions.yours != versions.theirs:
             your_lines = describe(versions.yours)
             their_lines = describe(versions.theirs)
@@ -114,10 +114,16 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
         for name, block in (("yours", versions.yours), ("theirs", versions.theirs)):
             if versions.yours == versions.theirs or clash.choice(name) in chosen:
                 return MergedText(kept=(block,), shown=(block,), base=(block,), behind=(yours,), clashes=[])
-    return MergedText(kept=_some(theirs), shown=_some(yours), base=_some(base), behind=_some(base), clashes=[clash])
+    return MergedText(
+        kept=_as_blocks(theirs),
+        shown=_as_blocks(yours),
+        base=_as_blocks(base),
+        behind=_as_blocks(base),
+        clashes=[clash],
+    )
 
 
-def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection[str]) -> MergedText:
+def _merge_by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection[str]) -> MergedText:
     assert merged.table
     assert yours.table
     rows = {row.id: number for number, row in enumerate(merged.table.rows, 1)}
@@ -141,7 +147,7 @@ def _by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Collection
     )
 
 
-def _by_field(*versions: Block) -> Block:
+def _merge_by_field(*versions: Block) -> Block:
     return Block(**{field.name: prefer(*(getattr(block, field.name) for block in versions)) for field in fields(Block)})
 
 
@@ -150,5 +156,5 @@ def _lines_only_in(lines: Sequence[str], others: Sequence[str]) -> Blocks:
     return tuple(Block(runs=(Run(text=line),)) for line in lines if line not in shared)
 
 
-def _some(block: Block | None) -> Blocks:
+def _as_blocks(block: Block | None) -> Blocks:
     return (block,) if block else ()

@@ -18,7 +18,7 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Origin:
+class ObjectOrigin:
     """The source of a copied object, either in another plan's sealed edition or in an offer from its draft."""
 
     plan: str
@@ -39,7 +39,7 @@ class Item(Generic[B_co]):
     uid: str
     body: B_co
     parent: str | None = None
-    derived_from: Origin | None = None
+    derived_from: ObjectOrigin | None = None
     revision: int = 0  # counts from 1 in the working copy, and is 0 in sealed content
     unseen: bool = False  # in the working copy, marks a carried-over object that nobody has reviewed yet
 
@@ -61,10 +61,10 @@ class Frame:
         return range(self.first_year, self.last_year + 1)
 
 
-class _Begun(NamedTuple):
+class _InheritedResults(NamedTuple):
     """Per-project results from an earlier state of the plan, with the uids whose results are stale."""
 
-    said: dict[str, Any]
+    results: dict[str, Any]
     stale: frozenset[str] = frozenset()
     is_in_order: bool = True  # whether the plan still has the same projects in the same order
 
@@ -79,10 +79,12 @@ class Content:
         self.items: Mapping[str, Item[Body]] = self._items
         self._parts = by_parent(self.items.values())
         self._kinds: dict[type[Body], list[Any]] = {}
-        self._reckoned: dict[object, dict[str, Any]] = {}
-        self._begun = self._untouched(after, _differing(after, self)) if after and after.frame == frame else {}
+        self._project_results: dict[object, dict[str, Any]] = {}
+        self._inherited_results = (
+            self._inherit_results(after, _changed_uids(after, self)) if after and after.frame == frame else {}
+        )
 
-    def saying(self, changed: Mapping[str, Item[Body]]) -> Content:
+    def with_replaced(self, changed: Mapping[str, Item[Body]]) -> Content:
         """Return a copy with some objects replaced. They must keep their parent and position.
 
         The other objects and the cached results that are still valid are reused.
@@ -101,7 +103,7 @@ class Content:
             updated.aligned = self.aligned
         if not any(item.body.typed or self.items[uid].body.typed for uid, item in changed.items()):
             updated.with_typed = self.with_typed
-        updated._begun = updated._untouched(self, changed, is_in_order=True)
+        updated._inherited_results = updated._inherit_results(self, changed, is_in_order=True)
         return updated
 
     def every(self, kind: type[B]) -> list[Item[B]]:
@@ -111,7 +113,7 @@ class Content:
         return list(self._kinds[kind])
 
     @cached_property
-    def beside_projects(self) -> Sequence[Item[Body]]:
+    def non_project_objects(self) -> Sequence[Item[Body]]:
         """The objects that are neither projects nor project sets, nor part of one."""
         roots = (item for item in self._parts.get(None, ()) if not isinstance(item.body, (Project, ProjectSet)))
         return [item for root in roots for item in self.within(root.uid)]
@@ -137,8 +139,10 @@ class Content:
         The function may depend on the project, its parts, its set and the positions of the objects outside projects. It
         must not depend on the fields of those other objects.
         """
-        if calculate not in self._reckoned:
-            inherited, stale, is_in_order = self._begun.get(calculate) or _Begun({}, is_in_order=False)
+        if calculate not in self._project_results:
+            inherited, stale, is_in_order = self._inherited_results.get(calculate) or _InheritedResults(
+                {}, is_in_order=False
+            )
             if is_in_order:
                 results = inherited | {uid: calculate(self, cast("Item[Project]", self.items[uid])) for uid in stale}
             else:
@@ -146,8 +150,8 @@ class Content:
                 for project in self.every(Project):
                     is_reusable = project.uid in inherited and project.uid not in stale
                     results[project.uid] = inherited[project.uid] if is_reusable else calculate(self, project)
-            self._reckoned[calculate] = results
-        return self._reckoned[calculate]
+            self._project_results[calculate] = results
+        return self._project_results[calculate]
 
     def parts(self, parent: str | None, kind: type[B]) -> list[Item[B]]:
         """Return an object's children of one kind, or the top-level objects of that kind if `parent` is None."""
@@ -169,7 +173,7 @@ class Content:
     def around_project(self, uid: str) -> Content:
         """Return the content without chapters, and with only the project that is or contains the object `uid`."""
         projects = _projects_at(self, uid)[:1] if uid in self.items else ()
-        other_objects = (item for item in self.beside_projects if not isinstance(item.body, Section))
+        other_objects = (item for item in self.non_project_objects if not isinstance(item.body, Section))
         selected = [
             *other_objects,
             *self.every(ProjectSet),
@@ -185,7 +189,7 @@ class Content:
         """Return the satang of an activity, a project, a set or the whole plan, by year."""
         sums: defaultdict[int, int] = defaultdict(int)
         if uid is None and stage is Stage.ASKED:
-            for money in self.of_projects(_asked).values():
+            for money in self.of_projects(_requested_by_year).values():
                 for year, satang in money.items():
                     sums[year] += satang
         else:
@@ -195,7 +199,9 @@ class Content:
                         sums[amount.year] += amount.satang
         return dict(sorted(sums.items()))
 
-    def _untouched(self, old: Content, changed: Iterable[str], *, is_in_order: bool = False) -> dict[object, _Begun]:
+    def _inherit_results(
+        self, old: Content, changed: Iterable[str], *, is_in_order: bool = False
+    ) -> dict[object, _InheritedResults]:
         """Return an earlier state's per-project results, marking those that the changed objects affect as stale."""
         old_items = old.items
         affected_uids = set()
@@ -205,14 +211,18 @@ class Content:
             if not projects and (len(sides) == 1 or old_items[uid].parent != self.items[uid].parent):
                 return {}
             affected_uids.update(projects)
-        reusable = old._begun | {calculate: _Begun(results) for calculate, results in old._reckoned.copy().items()}
+        reusable = old._inherited_results | {
+            calculate: _InheritedResults(results) for calculate, results in old._project_results.copy().items()
+        }
         return {
-            calculate: _Begun(inherited.said, inherited.stale | affected_uids, inherited.is_in_order and is_in_order)
+            calculate: _InheritedResults(
+                inherited.results, inherited.stale | affected_uids, inherited.is_in_order and is_in_order
+            )
             for calculate, inherited in reusable.items()
         }
 
 
-def _differing(old: Content, new: Content) -> list[str]:
+def _changed_uids(old: Content, new: Content) -> list[str]:
     old_items = old.items
     return [
         *(uid for uid, item in new.items.items() if old_items.get(uid) is not item),
@@ -228,11 +238,11 @@ def _projects_at(content: Content, uid: str) -> Sequence[Item[Body]]:
     return [item] if item is not None else content.parts(uid, Project)
 
 
-def _asked(content: Content, project: Item[Project]) -> dict[int, int]:
+def _requested_by_year(content: Content, project: Item[Project]) -> dict[int, int]:
     return content.money(project.uid)
 
 
-class Node(Protocol):
+class ContentNode(Protocol):
     """A node of the tree, which is either an object or its database row."""
 
     @property
@@ -246,7 +256,7 @@ class Node(Protocol):
         ...
 
 
-N = TypeVar("N", bound=Node)
+N = TypeVar("N", bound=ContentNode)
 
 
 def by_parent(nodes: Iterable[N]) -> defaultdict[str | None, list[N]]:

@@ -12,13 +12,13 @@ from difflib import SequenceMatcher
 from typing import Any, Final
 
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Need, Project
-from workflows.plans.content.objects.name_matching import Names, is_of_the_plan, key_of
+from workflows.plans.content.objects.name_matching import NameIndex, is_link_target, key_of
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Place
 
 OFFICE = "unit"
 PLACE = "place"
-MEANT: Final[Mapping[str, tuple[Kind, ...]]] = {
+TARGET_KINDS: Final[Mapping[str, tuple[Kind, ...]]] = {
     Kind.ISSUE: (Kind.ISSUE,),
     Kind.PROGRAMME: (Kind.PROGRAMME, Kind.GUIDELINE),  # offices write either in this column
     Kind.GUIDELINE: (Kind.GUIDELINE,),
@@ -31,7 +31,7 @@ _FIGURE: Final = re.compile(r"(?: ?(?:ไม่น้อยกว่า|ไม�
 _UNFINISHED: Final = re.compile(r"\([^)]*$|ร้อยละ ?\d|(?:ในปี| ปี|พ\.ศ\.)$")
 """After an open bracket, a percentage or the word for a year, the last number is not the indicator's figure."""
 _NUMBER: Final = re.compile(r"\s*(?:(?:ประเด็น|ยุทธศาสตร์)\D{0,30})?\(?(\d{1,2})(?!\d)")
-_LIKELY: Final = 0.75
+_MIN_SIMILARITY: Final = 0.75
 
 
 @dataclass(slots=True)
@@ -50,10 +50,13 @@ class TypedName:
 
 def typed_names(content: Content) -> list[TypedName]:
     """Return a plan's unmatched names, sorted by field and then with the most used first."""
-    return sorted(as_named(content), key=lambda typed_name: ([*MEANT].index(typed_name.field), -len(typed_name.uids)))
+    return sorted(
+        typed_names_in_plan_order(content),
+        key=lambda typed_name: ([*TARGET_KINDS].index(typed_name.field), -len(typed_name.uids)),
+    )
 
 
-def as_named(content: Content) -> list[TypedName]:
+def typed_names_in_plan_order(content: Content) -> list[TypedName]:
     """Return a plan's unmatched names in the order of their first use.
 
     An indicator has the full wording that most of its projects use. Without a majority, it has their common stem.
@@ -61,9 +64,9 @@ def as_named(content: Content) -> list[TypedName]:
     wordings: defaultdict[str, list[str]] = defaultdict(list)
     names_by_key: dict[str, TypedName] = {}
     for item in content.items.values():
-        for field_name, text in _typed_in(item.body):
+        for field_name, text in _unmatched_texts(item.body):
             key = _key(field_name, text)
-            typed_name = names_by_key.setdefault(key, TypedName(key, field_name, text, _bare(field_name, text), []))
+            typed_name = names_by_key.setdefault(key, TypedName(key, field_name, text, _stem(field_name, text), []))
             wordings[key].append(text)
             if typed_name.uids[-1:] != [item.uid]:
                 typed_name.uids.append(item.uid)
@@ -88,23 +91,28 @@ def is_only_issue_number(name: str) -> bool:
     return _NUMBER.fullmatch(name.rstrip(" .)")) is not None
 
 
-def without_issue(names: Sequence[TypedName]) -> int:
+def count_without_issue(names: Sequence[TypedName]) -> int:
     """Return how many objects name an issue that the plan does not have."""
     return len({uid for typed_name in names if typed_name.field == Kind.ISSUE for uid in typed_name.uids})
 
 
 def objects_for(content: Content, field_name: str) -> list[Item[Body]]:
     """Return the objects of a plan that a name in a field may mean."""
-    return [item for kind in MEANT[field_name] for item in content.every(BODIES[kind]) if is_of_the_plan(content, item)]
+    return [
+        item
+        for kind in TARGET_KINDS[field_name]
+        for item in content.every(BODIES[kind])
+        if is_link_target(content, item)
+    ]
 
 
 def best_guess(typed: TypedName, names: Mapping[str, str]) -> str | None:
     """Return the key of the name that is most similar to a typed one, or None if none is similar enough."""
     matcher = SequenceMatcher(None, b=key_of(typed.stem), autojunk=False)
-    best_similarity = _LIKELY
+    best_similarity = _MIN_SIMILARITY
     best_key = None
     for key, name in names.items():
-        matcher.set_seq1(key_of(_bare(typed.field, name)))
+        matcher.set_seq1(key_of(_stem(typed.field, name)))
         if matcher.quick_ratio() > best_similarity and (similarity := matcher.ratio()) > best_similarity:
             best_similarity = similarity
             best_key = key
@@ -118,7 +126,7 @@ def with_object(body: Body, typed: TypedName, target: Item[Body]) -> Body:
     """
     links: list[Link] = []
     for link in body.links:
-        if link.uid is not None or not _is(typed, link.kind, link.typed):
+        if link.uid is not None or not _matches(typed, link.kind, link.typed):
             links.append(link)
             continue
         has_figure = link.kind is Kind.INDICATOR and _FIGURE.search(link.typed) is not None
@@ -137,7 +145,7 @@ def with_office(body: Body, typed: TypedName, code: str, name: str) -> Body:
     if not isinstance(body, Project | Activity):
         return body
     parties = (
-        replace(party, unit=code, name=name) if party.unit is None and _is(typed, OFFICE, party.name) else party
+        replace(party, unit=code, name=name) if party.unit is None and _matches(typed, OFFICE, party.name) else party
         for party in body.parties
     )
     return replace(body, parties=tuple(dict.fromkeys(parties)))
@@ -147,14 +155,14 @@ def with_area(body: Body, typed: TypedName, area: str) -> Body:
     """Return the body with an area set on a typed place. The text of the place is kept."""
 
     def set_area(place: Place) -> Place:
-        return replace(place, area=area) if place.area is None and _is(typed, PLACE, place.text) else place
+        return replace(place, area=area) if place.area is None and _matches(typed, PLACE, place.text) else place
 
     if isinstance(body, Project | Activity):
         return replace(body, places=tuple(map(set_area, body.places)))
     return replace(body, place=set_area(body.place)) if isinstance(body, Need | Indicator) and body.place else body
 
 
-def waits_for(body_json: Mapping[str, Any], keys: set[str]) -> bool:
+def has_unmatched_link(body_json: Mapping[str, Any], keys: set[str]) -> bool:
     """Return whether an object's stored JSON has an unmatched link whose matching key is in `keys`."""
     return any("uid" not in link and key_of(link.get("typed", "")) in keys for link in body_json.get("links", ()))
 
@@ -164,7 +172,7 @@ def matched_exactly(content: Content, uids: Sequence[str], target_uids: set[str]
 
     Only exact and unambiguous matches count.
     """
-    names = {name: Names(objects_for(content, name)) for name, kinds in MEANT.items() if kinds}
+    names = {name: NameIndex(objects_for(content, name)) for name, kinds in TARGET_KINDS.items() if kinds}
     for uid in uids:
         body = content.items[uid].body
         for link in (existing for existing in body.links if existing.uid is None and existing.kind in names):
@@ -181,7 +189,7 @@ def matched_exactly(content: Content, uids: Sequence[str], target_uids: set[str]
         yield uid, body
 
 
-def _typed_in(body: Body) -> Iterator[tuple[str, str]]:
+def _unmatched_texts(body: Body) -> Iterator[tuple[str, str]]:
     """Yield the field and text of each unmatched name in a body.
 
     A project's own indicators are omitted once the project links to an indicator of the plan.
@@ -191,7 +199,7 @@ def _typed_in(body: Body) -> Iterator[tuple[str, str]]:
         if (
             link.uid is None
             and link.typed
-            and link.kind in MEANT
+            and link.kind in TARGET_KINDS
             and not (has_plan_indicator and link.kind is Kind.INDICATOR)
         ):
             yield link.kind, link.typed
@@ -202,15 +210,15 @@ def _typed_in(body: Body) -> Iterator[tuple[str, str]]:
         yield PLACE, body.place.text
 
 
-def _bare(field_name: str, text: str) -> str:
+def _stem(field_name: str, text: str) -> str:
     """Return an indicator's text without its trailing figure. Other texts are returned unchanged."""
     stem = _FIGURE.sub("", text) if field_name == Kind.INDICATOR else ""
     return stem if stem and not _UNFINISHED.search(stem) else text
 
 
 def _key(field_name: str, text: str) -> str:
-    return hashlib.sha256(f"{field_name} {key_of(_bare(field_name, text))}".encode()).hexdigest()[:20]
+    return hashlib.sha256(f"{field_name} {key_of(_stem(field_name, text))}".encode()).hexdigest()[:20]
 
 
-def _is(typed: TypedName, field_name: str, text: str) -> bool:
+def _matches(typed: TypedName, field_name: str, text: str) -> bool:
     return _key(field_name, text) == typed.key

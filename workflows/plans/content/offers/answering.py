@@ -9,11 +9,11 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from workflows.plans.access.edition_access import Reader, readable
+from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer
-from workflows.plans.content.new_plan.copying import bring, copies_in
+from workflows.plans.content.new_plan.copying import add_detached, copies_in
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Origin
+from workflows.plans.content.objects.tree import Content, ObjectOrigin
 from workflows.plans.content.offers.errors import (
     NoAnswerChosen,
     NothingToMergeInto,
@@ -22,43 +22,43 @@ from workflows.plans.content.offers.errors import (
     OfferNotAdmitted,
 )
 from workflows.plans.content.offers.merged import (
-    left_in,
     parts_from,
-    province_behind,
-    speaking_for,
+    remnants_of_offer,
+    source_province,
     strays_of,
-    take_out,
+    undo_merge,
+    with_project_defaults,
 )
 from workflows.plans.content.offers.queries import (
     ANSWERS,
     IN_THE_PLAN,
     VOID,
     Offered,
-    State,
-    counting,
-    homes_in,
+    OfferState,
+    cluster_project_uids,
+    filter_current_offers,
+    get_offer_with_history,
+    offered_content,
     offers_of,
     offers_to,
-    sealed_with,
-    with_its_others,
 )
 from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.offers.sending import said_in, sealed_offer
+from workflows.plans.content.offers.sending import clean_offer_text, sealed_offer
 from workflows.plans.content.queries import edition_content
-from workflows.plans.content.storage.offer_notifications import province_of, source_key, tell_of_offers
+from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_key
 from workflows.plans.content.storage.working_copy import WorkingCopy, writing
 from workflows.plans.data_requests.inputs import find_cluster, is_signed
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Reply:
+class OfferReply:
     """A cluster's answer to an offer."""
 
     outcome: str  # one of `ANSWERS`
@@ -68,7 +68,7 @@ class Reply:
     with_parts: bool = True  # whether the offer's activities and their money are merged too
 
 
-def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
+def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: OfferReply) -> str:
     """Answer an offer or change the answer, and notify the province.
 
     Whatever an earlier merge added and the new answer does not is removed, unless it was edited or the plan is signed.
@@ -87,27 +87,31 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
         NothingToMergeInto: The plan has no such project.
     """
     with writing(uow, plan_key) as copy:
-        offered, project_offers = with_its_others(uow.session, copy.document, offer_id)
+        offered, project_offers = get_offer_with_history(uow.session, copy.document, offer_id)
         row = offered.row
         content = copy.content()
-        if offered.state in VOID or counting(project_offers)[offered.key] is not offered or row.turn != reply.turn:
+        if (
+            offered.state in VOID
+            or filter_current_offers(project_offers)[offered.key] is not offered
+            or row.turn != reply.turn
+        ):
             raise OfferChanged(state=row.state)
         if reply.outcome not in ANSWERS:
             raise NoAnswerChosen(field="outcome")
-        if not (reason := said_in(reply.reason, field="reason")):
+        if not (reason := clean_offer_text(reply.reason, field="reason")):
             raise ReasonRequired
         copied_project = copies_in(content).get(offered.key)
-        into = {State.TAKEN: copied_project.uid if copied_project else None, State.MERGED: reply.into}.get(
-            State(reply.outcome)
+        into = {OfferState.TAKEN: copied_project.uid if copied_project else None, OfferState.MERGED: reply.into}.get(
+            OfferState(reply.outcome)
         )
         if (
             copied_project
-            and reply.outcome != State.TAKEN
-            and (reply.outcome == State.MERGED or offered.state is State.TAKEN)
+            and reply.outcome != OfferState.TAKEN
+            and (reply.outcome == OfferState.MERGED or offered.state is OfferState.TAKEN)
         ):
             raise OfferInThePlan(uid=copied_project.uid)
         accepted_row = next((offer.row for offer in reversed(project_offers) if offer.state in IN_THE_PLAN), None)
-        with_parts = reply.with_parts or reply.outcome == State.TAKEN
+        with_parts = reply.with_parts or reply.outcome == OfferState.TAKEN
         is_repeat = False
         former_project = (
             accepted_row.into if accepted_row is not None and (accepted_row.into != into or not with_parts) else ""
@@ -117,32 +121,40 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
             if accepted_row
             else project_offers
         )
-        if reply.outcome != State.DECLINED:
+        if reply.outcome != OfferState.DECLINED:
             if is_signed(copy.document):
                 raise InputTooLate
             if not offered.is_admitted:
                 raise OfferNotAdmitted
-            is_repeat = _repeats(uow, content, offered, project_offers, replace(reply, into=into or ""))
+            is_repeat = _repeats_answer(uow, content, offered, project_offers, replace(reply, into=into or ""))
         # Declining a later offer leaves the earlier one untouched. If the target project stays the same, the earlier
         # offer's parts are replaced in place.
-        is_undone = not is_repeat and (accepted_row is row or bool(former_project and reply.outcome != State.DECLINED))
-        if accepted_row and accepted_row.state == State.MERGED and is_undone and not is_signed(copy.document):
-            take_out(uow.session, copy, accepted_row, related_offers)
-        if reply.outcome != State.DECLINED and not is_repeat:
-            origin = Origin(plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
-            into = _work_in(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
+        is_undone = not is_repeat and (
+            accepted_row is row or bool(former_project and reply.outcome != OfferState.DECLINED)
+        )
+        if accepted_row and accepted_row.state == OfferState.MERGED and is_undone and not is_signed(copy.document):
+            undo_merge(uow.session, copy, accepted_row, related_offers)
+        if reply.outcome != OfferState.DECLINED and not is_repeat:
+            origin = ObjectOrigin(
+                plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256
+            )
+            into = _add_offer_to_plan(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
         is_bare = (
             into is not None
-            and reply.outcome == State.MERGED
+            and reply.outcome == OfferState.MERGED
             and not parts_from(copy.part(into), into, row, project_offers)
         )
-        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=is_repeat)
-        has_remnants = former_project and any(left_in(copy.part(former_project), former_project, row, related_offers))
+        _record_answer(
+            uow, copy, row, OfferState(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=is_repeat
+        )
+        has_remnants = former_project and any(
+            remnants_of_offer(copy.part(former_project), former_project, row, related_offers)
+        )
         return former_project if has_remnants else ""
 
 
-def _repeats(
-    uow: UnitOfWork, content: Content, offered: Offered, project_offers: Sequence[Offered], reply: Reply
+def _repeats_answer(
+    uow: UnitOfWork, content: Content, offered: Offered, project_offers: Sequence[Offered], reply: OfferReply
 ) -> bool:
     """Return whether the plan already contains an offer as the reply would add it, ignoring later edits."""
     row = offered.row
@@ -151,11 +163,11 @@ def _repeats(
     strays = strays_of(uow.session, content, project_offers).get(row.into, [])
     parts = (part for part in parts_from(content, row.into, row, project_offers) if part not in strays)
     present_uids = {part.derived_from.uid for part in parts if part.derived_from}
-    expected_uids = {part.uid for part in sealed_with(uow.session, row).within(row.uid)[1:] if reply.with_parts}
-    return offered.state is State.TAKEN or present_uids == expected_uids
+    expected_uids = {part.uid for part in offered_content(uow.session, row).within(row.uid)[1:] if reply.with_parts}
+    return offered.state is OfferState.TAKEN or present_uids == expected_uids
 
 
-def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
+def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> str:
     """Copy a project from a province's sealed edition, without an offer from the province.
 
     A project is copied only once. Return the uid of its copy, or of the project into which it was merged.
@@ -165,25 +177,25 @@ def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
             edition has no such project.
     """
     with writing(uow, plan_key) as copy:
-        source = _read_by(uow, copy.document, origin)
+        source = _source_content(uow, copy.document, origin)
         key = source.frame.unit, origin.uid
         earlier_offers = offers_of(uow.session, copy.document, key)
-        if (existing_uid := homes_in(copy.content(), earlier_offers).get(key)) is not None:
+        if (existing_uid := cluster_project_uids(copy.content(), earlier_offers).get(key)) is not None:
             return existing_uid
-        previous_offer = counting(earlier_offers).get(key)
+        previous_offer = filter_current_offers(earlier_offers).get(key)
         row = sealed_offer(uow, copy.document, source, origin.uid, before=previous_offer, edition=origin.edition)
         row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
-        into = _work_in(uow, copy, row, origin, earlier_offers, into=None, with_parts=True)
-        _keep(uow, copy, row, State.TAKEN, reason="", into=into)
+        into = _add_offer_to_plan(uow, copy, row, origin, earlier_offers, into=None, with_parts=True)
+        _record_answer(uow, copy, row, OfferState.TAKEN, reason="", into=into)
     return into
 
 
-def _work_in(
+def _add_offer_to_plan(
     uow: UnitOfWork,
     copy: WorkingCopy,
     row: Offer,
-    origin: Origin,
+    origin: ObjectOrigin,
     project_offers: Sequence[Offered],
     *,
     into: str | None,
@@ -195,12 +207,12 @@ def _work_in(
     """
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
-    project, *parts = sealed_with(uow.session, row).within(row.uid)
+    project, *parts = offered_content(uow.session, row).within(row.uid)
     if into is None:
-        into = bring(copy, [project, *parts], origin)
+        into = add_detached(copy, [project, *parts], origin)
     elif with_parts:
-        bring(copy, [project, *(speaking_for(project.body, part) for part in parts)], origin, into=into)
-        _drop_outdated(copy, row, project_offers, into, kept={part.uid for part in parts})
+        add_detached(copy, [project, *(with_project_defaults(project.body, part) for part in parts)], origin, into=into)
+        _drop_outdated(copy, row, project_offers, into, current_uids={part.uid for part in parts})
     body = copy.part(into).items[into].body
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
@@ -208,7 +220,7 @@ def _work_in(
 
 
 def _drop_outdated(
-    copy: WorkingCopy, row: Offer, project_offers: Sequence[Offered], into: str, *, kept: Collection[str]
+    copy: WorkingCopy, row: Offer, project_offers: Sequence[Offered], into: str, *, current_uids: Collection[str]
 ) -> None:
     """Remove the parts of earlier offers that the offered project no longer has, because they would count twice."""
     hashes = {offer.row.sha256 for offer in project_offers}
@@ -218,15 +230,15 @@ def _drop_outdated(
         is_from_same_project = origin is not None and (
             origin.offer in hashes or replace(origin, uid=row.uid) == project.derived_from
         )
-        if origin is not None and is_from_same_project and origin.uid not in kept:
+        if origin is not None and is_from_same_project and origin.uid not in current_uids:
             copy.remove(part.uid)
 
 
-def _keep(
+def _record_answer(
     uow: UnitOfWork,
     copy: WorkingCopy,
     row: Offer,
-    outcome: State,
+    outcome: OfferState,
     *,
     reason: str,
     into: str | None,
@@ -244,14 +256,14 @@ def _keep(
         row.answered_at = uow.now
         row.answered_by = uow.actor.id
     uow.session.flush()
-    copy.leaving.forget()
-    if (readers := province_of(uow.session, copy.document, row)) is None:
+    copy.offer_removals.forget()
+    if (readers := find_source_plan(uow.session, copy.document, row)) is None:
         return
-    into_from = province_behind(project, copy.document) if project and outcome is State.MERGED else ""
-    tell_of_offers(uow.session, readers, [row], now=uow.now, is_bare=is_bare, into_from=into_from)
+    into_from = source_province(project, copy.document) if project and outcome is OfferState.MERGED else ""
+    notify_of_offers(uow.session, readers, [row], now=uow.now, is_bare=is_bare, into_from=into_from)
 
 
-def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:
+def _source_content(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) -> Content:
     """Return the content of the edition that has the project `origin`, if the cluster may read it."""
     source = _readable_edition(uow, cluster, origin)
     if source is not None and origin.uid in source.items and isinstance(source.items[origin.uid].body, Project):
@@ -259,13 +271,16 @@ def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:
     raise PlanNotFound(f"Expected {origin.uid} in an edition that {cluster.unit} reads, but it is in none.")
 
 
-def _readable_edition(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content | None:
+def _readable_edition(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) -> Content | None:
     province = find_document(uow.session, origin.plan)
     if province is None:
         file, content = received_edition(uow.session, cluster, origin.unit)
         is_named = (content.frame.plan, file.edition) == (origin.plan, origin.edition)
-        return content if is_named and cluster.level == Level.CLUSTER and not cluster.is_action_plan else None
+        return content if is_named and cluster.level == PlanLevel.CLUSTER and not cluster.is_action_plan else None
     is_member = find_cluster(uow.session, province) is cluster
-    if is_member and origin.edition in readable(uow.session, province, Reader.PARTNER, tuple).editions.values():
+    if (
+        is_member
+        and origin.edition in find_readable_editions(uow.session, province, Reader.PARTNER, tuple).editions.values()
+    ):
         return edition_content(uow, origin.plan, origin.edition).content
     return None

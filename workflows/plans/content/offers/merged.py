@@ -13,14 +13,14 @@ from sqlalchemy.orm import Session
 from workflows.plans.content.models import ContentChange, Offer
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.offers.queries import ANSWERS, IN_THE_PLAN, Offered, State, offers_to, sealed_with
-from workflows.plans.content.storage.working_copy import Act, WorkingCopy
+from workflows.plans.content.offers.queries import ANSWERS, IN_THE_PLAN, Offered, OfferState, offered_content, offers_to
+from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
-def speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
+def with_project_defaults(project: Body, part: Item[Body]) -> Item[Body]:
     """Return an activity with its project's places and offices where it has none, for use in another project."""
     if not (isinstance(project, Project) and isinstance(body := part.body, Activity)):
         return part
@@ -35,13 +35,15 @@ def parts_from(content: Content, into: str, row: Offer, offers: Sequence[Offered
     return [part for part in content.within(into)[1:] if part.derived_from and part.derived_from.offer in hashes]
 
 
-def province_behind(project: Item[Body], cluster: Document) -> str:
+def source_province(project: Item[Body], cluster: Document) -> str:
     """Return the province from which a cluster's project was taken, or an empty string for its own project."""
     origin = project.derived_from
     return origin.unit if origin is not None and origin.unit != cluster.unit else ""
 
 
-def left_in(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> tuple[list[Item[Body]], set[str]]:
+def remnants_of_offer(
+    content: Content, into: str, row: Offer, offers: Sequence[Offered]
+) -> tuple[list[Item[Body]], set[str]]:
     """Return the parts and provinces that a project still has from an offer.
 
     For the project that currently holds the offer, only the parts are returned.
@@ -55,7 +57,7 @@ def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | No
 
     A project whose offer was answered after `sealed_at` is ignored, because the answer does not apply to that edition.
     """
-    items = content.items.values() if content.frame.level == Level.CLUSTER else ()
+    items = content.items.values() if content.frame.level == PlanLevel.CLUSTER else ()
     if not any(item.derived_from and item.derived_from.offer for item in items):
         return set()
     by_project: dict[tuple[str, str], list[Offered]] = {}
@@ -68,23 +70,25 @@ def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | No
             sealed_at and any(offer.row.answered_at and offer.row.answered_at > sealed_at for offer in project_offers)
         )
     ]
-    return {part.uid for strays in _strays(session, content, applicable) for parts in strays.values() for part in parts}
+    return {
+        part.uid for strays in _find_strays(session, content, applicable) for parts in strays.values() for part in parts
+    }
 
 
 def strays_of(session: Session, content: Content, project_offers: Sequence[Offered]) -> dict[str, list[Item[Body]]]:
     """Return the stray parts from the offers of one project, by the uid of the cluster's project that has them."""
-    return next(_strays(session, content, [project_offers]))
+    return next(_find_strays(session, content, [project_offers]))
 
 
-def _strays(
+def _find_strays(
     session: Session, content: Content, offers_by_project: Sequence[Sequence[Offered]]
 ) -> Iterator[dict[str, list[Item[Body]]]]:
     """Yield the stray parts for each offered project, by the uid of the cluster's project that has them."""
     holders: dict[str, list[str]] = {}
-    for uid, hashes in content.of_projects(_offers_within).items():
+    for uid, hashes in content.of_projects(_offer_hashes_within).items():
         for sha256 in hashes:
             holders.setdefault(sha256, []).append(uid)
-    change_times = _written(
+    change_times = _load_change_times(
         session, content, [offer for project_offers in offers_by_project for offer in project_offers]
     )
     for project_offers in offers_by_project:
@@ -93,30 +97,30 @@ def _strays(
         uids = (uid for offer in project_offers if answered for uid in holders.get(offer.row.sha256, ()))
         strays = {uid: parts_from(content, uid, answered[0], project_offers) for uid in uids}
         if row is not None and row.into in strays:
-            parts = strays[row.into] if row.state == State.MERGED else []
-            strays[row.into] = _not_brought(session, row, parts, answered, change_times)
+            parts = strays[row.into] if row.state == OfferState.MERGED else []
+            strays[row.into] = _parts_left_by_merge(session, row, parts, answered, change_times)
         yield {uid: parts for uid, parts in strays.items() if parts}
 
 
-def _offers_within(content: Content, project: Item[Project]) -> set[str]:
+def _offer_hashes_within(content: Content, project: Item[Project]) -> set[str]:
     return {part.derived_from.offer for part in content.within(project.uid)[1:] if part.derived_from}
 
 
-def _written(session: Session, content: Content, offers: Sequence[Offered]) -> dict[str, list[dt.datetime]]:
+def _load_change_times(session: Session, content: Content, offers: Sequence[Offered]) -> dict[str, list[dt.datetime]]:
     """Return when the parts of merged offers were changed, up to the latest merge, using one query."""
-    merged = [offer for offer in offers if offer.row.state == State.MERGED and offer.row.into in content.items]
+    merged = [offer for offer in offers if offer.row.state == OfferState.MERGED and offer.row.into in content.items]
     if not (last_merge := max((offer.row.answered_at for offer in merged if offer.row.answered_at), default=None)):
         return {}
     uids = {part.uid for into in {offer.row.into for offer in merged} for part in content.within(into)[1:]}
     conditions = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
     query = select(ContentChange.uid, ContentChange.at).where(*conditions, ContentChange.at <= last_merge)
     change_times: dict[str, list[dt.datetime]] = {}
-    for uid, changed_at in session.execute(query.where(ContentChange.act != Act.MOVED)):
+    for uid, changed_at in session.execute(query.where(ContentChange.act != ChangeAction.MOVED)):
         change_times.setdefault(uid, []).append(changed_at)
     return change_times
 
 
-def _not_brought(
+def _parts_left_by_merge(
     session: Session,
     row: Offer,
     parts: list[Item[Body]],
@@ -134,14 +138,14 @@ def _not_brought(
         ]
         if earlier_changes and max(earlier_changes) not in answer_times:
             edited_parts.append(part)
-    offered_parts = _brought(session, row) if edited_parts else {}
+    offered_parts = _offered_parts(session, row) if edited_parts else {}
     return [part for part in edited_parts if not _is_unchanged(part, offered_parts)]
 
 
-def _brought(session: Session, row: Offer) -> dict[str, Body]:
+def _offered_parts(session: Session, row: Offer) -> dict[str, Body]:
     """Return the bodies of an offer's parts as a merge adds them, by uid and without link targets."""
-    project, *parts = sealed_with(session, row).within(row.uid)
-    return {part.uid: _unlinked(speaking_for(project.body, part).body) for part in parts}
+    project, *parts = offered_content(session, row).within(row.uid)
+    return {part.uid: _unlinked(with_project_defaults(project.body, part).body) for part in parts}
 
 
 def _is_unchanged(part: Item[Body], offered_parts: Mapping[str, Body]) -> bool:
@@ -158,18 +162,18 @@ def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[Of
     return set(body.provinces if isinstance(body, Project) else ()) & set(row.provinces.split()) - other_provinces
 
 
-def take_out(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[Offered]) -> None:
+def undo_merge(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[Offered]) -> None:
     """Remove what a merged offer added to a cluster's project, except what has been edited since.
 
     `offers` must contain the offers of the same provincial project, and those that went into the same cluster project.
     """
     content = copy.part(row.into)
-    offered_parts = _brought(session, row)
+    offered_parts = _offered_parts(session, row)
     for part in reversed(parts_from(content, row.into, row, offers)):
         if _is_unchanged(part, offered_parts) and not copy.has_parts(part.uid):
             copy.remove(part.uid)
     offer_rows = [offer.row for offer in offers if offer.key == (row.province, row.uid)]
-    added_provinces = _ticked_at(session, copy, row.into, {offer_row.answered_at for offer_row in offer_rows})
+    added_provinces = _provinces_added_at(session, copy, row.into, {offer_row.answered_at for offer_row in offer_rows})
     removed_provinces = added_provinces & {
         code for offer_row in offer_rows for code in _provinces_from(content, row.into, offer_row, offers)
     }
@@ -180,7 +184,9 @@ def take_out(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[O
     )
 
 
-def _ticked_at(session: Session, copy: WorkingCopy, uid: str, moments: Collection[dt.datetime | None]) -> set[str]:
+def _provinces_added_at(
+    session: Session, copy: WorkingCopy, uid: str, moments: Collection[dt.datetime | None]
+) -> set[str]:
     """Return the provinces that were last added to a project at one of these times, and thus not manually."""
     query = select(ContentChange).filter_by(document_id=copy.document.id, uid=uid, field="provinces")
     added_at: dict[str, dt.datetime] = {}

@@ -21,10 +21,10 @@ from workflows.plans.data_requests.inputs import external_cluster, find_cluster
 from workflows.plans.editions.lifecycle import find_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Document, Edition
-from workflows.plans.states import FINAL_STATES, EditionState, InputState, Level
+from workflows.plans.states import FINAL_STATES, EditionState, InputState, PlanLevel
 
 
-class State(StrEnum):
+class OfferState(StrEnum):
     """The state of an offer."""
 
     OPEN = "open"
@@ -38,9 +38,9 @@ class State(StrEnum):
     GONE = "gone"  # stored only on import; the offer was taken or merged, but the cluster removed that project
 
 
-IN_THE_PLAN: Final = frozenset({State.TAKEN, State.MERGED})
-ANSWERS: Final = (State.TAKEN, State.MERGED, State.DECLINED)
-VOID: Final = frozenset({State.WITHDRAWN, State.REPLACED})
+IN_THE_PLAN: Final = frozenset({OfferState.TAKEN, OfferState.MERGED})
+ANSWERS: Final = (OfferState.TAKEN, OfferState.MERGED, OfferState.DECLINED)
+VOID: Final = frozenset({OfferState.WITHDRAWN, OfferState.REPLACED})
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Offered:
     """An offer with its current state and, if it was late, its addendum."""
 
     row: Offer
-    state: State
+    state: OfferState
     addendum: ClusterInput | None
 
     @property
@@ -59,17 +59,17 @@ class Offered:
     @property
     def reason(self) -> str:
         """The cluster's reason for its answer to the offer or to the addendum."""
-        if self.state is State.GONE:  # The stored reason explained the acceptance, not the removal.
+        if self.state is OfferState.GONE:  # The stored reason explained the acceptance, not the removal.
             return ""
-        return self.addendum.comment if self.addendum and self.state is State.KEPT else self.row.reason
+        return self.addendum.comment if self.addendum and self.state is OfferState.KEPT else self.row.reason
 
     @property
     def waits(self) -> bool:
         """Whether the cluster still has to answer, which includes an offer whose project it has removed."""
-        return self.state in {State.OPEN, State.LATE, State.GONE}
+        return self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
 
     @property
-    def is_kept(self) -> bool:
+    def is_deferred(self) -> bool:
         """Whether the addendum was deferred to a later edition. That decision is final."""
         return self.addendum is not None and self.addendum.state == InputState.CARRIED_OVER
 
@@ -100,12 +100,12 @@ def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bo
     query = select(Offer, ClusterInput, project_exists).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
     rows = session.execute(query.where(Offer.document_id == cluster.id, *conditions).order_by(Offer.id))
     return [
-        Offered(row, _state(cluster, row, addendum, stands=has_project), addendum)
+        Offered(row, _current_state(cluster, row, addendum, has_project=has_project), addendum)
         for row, addendum, has_project in rows
     ]
 
 
-def counting(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
+def filter_current_offers(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
     """Return each project's current offer, which is the latest one that is not void, or else the latest one."""
     by_project: dict[tuple[str, str], Offered] = {}
     for offer in offers:
@@ -117,10 +117,10 @@ def counting(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
 def sent_by(session: Session, cluster: Document, province: str, *conditions: ColumnElement[bool]) -> list[Offer]:
     """Return the current offers that a province has sent itself, without void ones."""
     offers = offers_to(session, cluster, Offer.province == province, Offer.sent_by.is_not(None), *conditions)
-    return [offer.row for offer in counting(offers).values() if offer.state not in VOID]
+    return [offer.row for offer in filter_current_offers(offers).values() if offer.state not in VOID]
 
 
-def listed(offers: Sequence[Offer]) -> dict[str, str]:
+def input_texts(offers: Sequence[Offer]) -> dict[str, str]:
     """Return the `projects` and `summary` texts of the province's input for some offers."""
     notes = dict.fromkeys(offer.note for offer in offers)
     return {"projects": "\n".join(offer.name for offer in offers), "summary": "\n".join(notes)}
@@ -131,7 +131,7 @@ def offers_of(session: Session, cluster: Document, key: tuple[str, str]) -> list
     return offers_to(session, cluster, Offer.province == key[0], Offer.uid == key[1])
 
 
-def with_its_others(
+def get_offer_with_history(
     session: Session, cluster: Document, offer_id: int, *conditions: ColumnElement[bool]
 ) -> tuple[Offered, list[Offered]]:
     """Return an offer, and all offers of its project.
@@ -146,7 +146,7 @@ def with_its_others(
     return next(offer for offer in project_offers if offer.row is row), project_offers
 
 
-def homes_in(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str], str]:
+def cluster_project_uids(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str], str]:
     """Map each provincial project to the uid of the cluster's project that copies it or has it merged in."""
     copies = {key: item.uid for key, item in copies_in(content).items() if isinstance(item.body, Project)}
     accepted = (offer for offer in offers if offer.state in IN_THE_PLAN and offer.row.into in content.items)
@@ -165,7 +165,7 @@ def answered_otherwise(offers: Sequence[Offered], content: Content, item: Item[B
     return holder_uid not in (item.uid, item.parent) or (origin.unit, origin.uid) in copies_in(content)
 
 
-def sealed_last(session: Session, cluster: Document) -> Edition | None:
+def last_sealed_edition(session: Session, cluster: Document) -> Edition | None:
     """Return the cluster's newest sealed edition, which answers can no longer change."""
     last = last_edition(session, cluster)
     if last is None or last.state != EditionState.DRAFT:
@@ -173,29 +173,33 @@ def sealed_last(session: Session, cluster: Document) -> Edition | None:
     return find_edition(session, cluster, last.number - 1) if last.number > 1 else None
 
 
-def held_in(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
+def offers_in_projects(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
     """Return the current offers that were taken as, or merged into, the projects among `items`."""
-    uids = [item.uid for item in items if isinstance(item.body, Project)] if cluster.level == Level.CLUSTER else []
-    return list(counting(offers_to(session, cluster, Offer.into.in_(uids))).values()) if uids else []
+    uids = [item.uid for item in items if isinstance(item.body, Project)] if cluster.level == PlanLevel.CLUSTER else []
+    return list(filter_current_offers(offers_to(session, cluster, Offer.into.in_(uids))).values()) if uids else []
 
 
-def lines_of(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
+def indexed_projects(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
     """Return the search index entries of offered projects, by hash."""
     query = select(SealedProject).where(SealedProject.sha256.in_({offer.row.sha256 for offer in offers}))
     return {project.sha256: project for project in session.scalars(query)} if offers else {}
 
 
-def sealed_with(session: Session, offer: Offer) -> Content:
+def offered_content(session: Session, offer: Offer) -> Content:
     """Return the project as it was offered. Raise `SealBroken` if the sealed file is missing or altered."""
     return read_file(sealed_bytes(session, offer.sha256))
 
 
-def _state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, stands: bool) -> State:
-    if cluster.level != Level.CLUSTER:  # An external cluster states in its file what has become of the offer.
-        return State(row.state)
-    if row.state in IN_THE_PLAN and not stands:
-        return State.GONE
+def _current_state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, has_project: bool) -> OfferState:
+    if cluster.level != PlanLevel.CLUSTER:  # An external cluster states in its file what has become of the offer.
+        return OfferState(row.state)
+    if row.state in IN_THE_PLAN and not has_project:
+        return OfferState.GONE
     addendum_state = addendum.state if addendum is not None else None
-    if row.state == State.OPEN and (addendum_state == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
-        return State.KEPT
-    return State.LATE if row.state == State.OPEN and addendum_state == InputState.ADDENDUM else State(row.state)
+    if row.state == OfferState.OPEN and (addendum_state == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
+        return OfferState.KEPT
+    return (
+        OfferState.LATE
+        if row.state == OfferState.OPEN and addendum_state == InputState.ADDENDUM
+        else OfferState(row.state)
+    )

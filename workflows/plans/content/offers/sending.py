@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from workflows.organization.geography import cluster_of, provinces_around
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import Offer
-from workflows.plans.content.new_plan.copying import detached
+from workflows.plans.content.new_plan.copying import detach_with_parts
 from workflows.plans.content.objects.codec import clean
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items
@@ -21,23 +21,23 @@ from workflows.plans.content.offers.errors import GainUntold, NothingOffered, Of
 from workflows.plans.content.offers.queries import (
     IN_THE_PLAN,
     Offered,
-    State,
-    counting,
+    OfferState,
+    filter_current_offers,
     get_offer_holder,
-    listed,
+    get_offer_with_history,
+    input_texts,
     offers_to,
     sent_by,
-    with_its_others,
 )
 from workflows.plans.content.projects.project_index import index_once
 from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.offer_notifications import tell_of_offers
-from workflows.plans.content.storage.sealing import keep_sealed
+from workflows.plans.content.storage.offer_notifications import notify_of_offers
+from workflows.plans.content.storage.sealing import store_sealed
 from workflows.plans.content.storage.working_copy import writable
 from workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
     add_addendum,
-    keep_offered,
+    save_offers_as_input,
     takes_only_addenda,
 )
 from workflows.plans.editions.lifecycle import last_number
@@ -47,12 +47,12 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST_TEXT: Final = 5_000
-MOST_OFFERS: Final = 500
+MAX_TEXT_LENGTH: Final = 5_000
+MAX_OFFERS: Final = 500
 """The limit for one province and one plan, including offers that were sent again."""
 
 
-def offer(
+def offer_projects(
     uow: UnitOfWork, plan_key: str, uids: Sequence[str], *, note: str, provinces: Collection[str] = ()
 ) -> list[Offer]:
     """Offer projects in their current state, and return the new offers.
@@ -66,40 +66,42 @@ def offer(
         NothingOffered: No project is named.
         OfferNameless: A project has no name.
         GainUntold: The note is empty.
-        TooManyOffers: The province would exceed `MOST_OFFERS`.
+        TooManyOffers: The province would exceed `MAX_OFFERS`.
     """
     session = uow.session
     province = writable(uow, plan_key)
     cluster = _locked_holder(uow, province)
     content = content_of(session, province)
     _ensure_projects(content, uids)
-    if not (note := said_in(note, field="note")):
+    if not (note := clean_offer_text(note, field="note")):
         raise GainUntold(field="note")
     served_provinces = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
     earlier_offers = offers_to(session, cluster, Offer.province == province.unit)
-    offers_by_project = counting(earlier_offers)
+    offers_by_project = filter_current_offers(earlier_offers)
     latest_number, is_draft = last_number(session, province)
     edition = latest_number if is_draft else latest_number + 1
     new_offers = []
     for uid in dict.fromkeys(uids):
         previous_offer = offers_by_project.get((province.unit, uid))
-        if previous_offer is None or not _stands(previous_offer, hash_of(content, uid), note, served_provinces):
+        if previous_offer is None or not _is_already_offered(
+            previous_offer, hash_of(content, uid), note, served_provinces
+        ):
             row = sealed_offer(uow, cluster, content, uid, before=previous_offer, edition=edition)
             row.note = note
             row.provinces = served_provinces
             row.sent_by = uow.actor.id
             new_offers.append(row)
-    if len(earlier_offers) + len(new_offers) > MOST_OFFERS:
-        raise TooManyOffers(most=MOST_OFFERS)
+    if len(earlier_offers) + len(new_offers) > MAX_OFFERS:
+        raise TooManyOffers(most=MAX_OFFERS)
     session.add_all(new_offers)
     session.flush()
     if not new_offers or cluster is province:  # An external cluster learns of them from a file.
         return new_offers
     if not takes_only_addenda(cluster):
-        _as_input(uow, province, cluster)
-    elif _as_addendum(uow, province, cluster, new_offers):
+        _update_cluster_input(uow, province, cluster)
+    elif _send_as_addendum(uow, province, cluster, new_offers):
         return new_offers
-    tell_of_offers(session, cluster, new_offers, now=uow.now)
+    notify_of_offers(session, cluster, new_offers, now=uow.now)
     return new_offers
 
 
@@ -113,32 +115,32 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     """
     province = writable(uow, plan_key)
     cluster = _locked_holder(uow, province)
-    offered, _project_offers = with_its_others(uow.session, cluster, offer_id, Offer.province == province.unit)
+    offered, _project_offers = get_offer_with_history(uow.session, cluster, offer_id, Offer.province == province.unit)
     row = offered.row
-    if row.state == State.WITHDRAWN:
+    if row.state == OfferState.WITHDRAWN:
         return
-    if row.state != State.OPEN:
+    if row.state != OfferState.OPEN:
         raise OfferChanged(state=row.state)
-    row.state = State.WITHDRAWN
+    row.state = OfferState.WITHDRAWN
     row.turn += 1
     if cluster is province:
         return
     if offered.addendum is not None:
         remaining_offers = sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
-        offered.addendum.projects = listed(remaining_offers)["projects"]
+        offered.addendum.projects = input_texts(remaining_offers)["projects"]
     else:
-        _as_input(uow, province, cluster)
-    tell_of_offers(uow.session, cluster, [row], now=uow.now)
+        _update_cluster_input(uow, province, cluster)
+    notify_of_offers(uow.session, cluster, [row], now=uow.now)
 
 
 def sealed_offer(
     uow: UnitOfWork, cluster: Document, source: Content, uid: str, *, before: Offered | None, edition: int
 ) -> Offer:
     """Seal a province's project and return a new open offer. The offer `before` is replaced if it is still open."""
-    sha256 = keep_sealed(uow.session, _file(source, uid))
+    sha256 = store_sealed(uow.session, _offer_file(source, uid))
     index_once(uow.session, sha256)
-    if before is not None and before.row.state == State.OPEN:
-        before.row.state = State.REPLACED
+    if before is not None and before.row.state == OfferState.OPEN:
+        before.row.state = OfferState.REPLACED
     return Offer(
         document_id=cluster.id,
         province=source.frame.unit,
@@ -149,7 +151,7 @@ def sealed_offer(
         note="",
         provinces=source.frame.unit,
         sent_at=uow.now,
-        state=State.OPEN,
+        state=OfferState.OPEN,
         turn=0,
         reason="",
         into="",
@@ -159,13 +161,13 @@ def sealed_offer(
 
 def hash_of(content: Content, uid: str) -> str:
     """Return the hash with which a project would be offered now."""
-    return hashlib.sha256(_file(content, uid)).hexdigest()
+    return hashlib.sha256(_offer_file(content, uid)).hexdigest()
 
 
-def said_in(typed: str, *, field: str) -> str:
+def clean_offer_text(typed: str, *, field: str) -> str:
     """Return a cleaned note or reason. Raise `ContentRefused` if it is too long."""
-    if len(text := clean(typed).strip()) > LONGEST_TEXT:
-        raise ContentRefused(f"Expected at most {LONGEST_TEXT} letters, but got {len(text)}.", field=field)
+    if len(text := clean(typed).strip()) > MAX_TEXT_LENGTH:
+        raise ContentRefused(f"Expected at most {MAX_TEXT_LENGTH} letters, but got {len(text)}.", field=field)
     return text
 
 
@@ -191,23 +193,23 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
             raise OfferNameless(uid=uid)
 
 
-def _stands(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
+def _is_already_offered(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
     row = previous_offer.row
-    is_pending = previous_offer.state in {State.OPEN, State.LATE} and (row.note, row.provinces) == (
+    is_pending = previous_offer.state in {OfferState.OPEN, OfferState.LATE} and (row.note, row.provinces) == (
         note,
         served_provinces,
     )
     return row.sha256 == sha256 and (is_pending or row.state in IN_THE_PLAN)
 
 
-def _as_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
+def _update_cluster_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
     offers = sent_by(uow.session, cluster, province.unit)
-    keep_offered(uow.session, province, **listed(offers), actor=uow.actor, now=uow.now)
+    save_offers_as_input(uow.session, province, **input_texts(offers), actor=uow.actor, now=uow.now)
 
 
-def _as_addendum(uow: UnitOfWork, province: Document, cluster: Document, new_offers: Sequence[Offer]) -> bool:
+def _send_as_addendum(uow: UnitOfWork, province: Document, cluster: Document, new_offers: Sequence[Offer]) -> bool:
     """Record offers as their province's addendum, and return whether the cluster gets a task for it."""
-    addendum, message = add_addendum(uow.session, province, **listed(new_offers), actor=uow.actor, now=uow.now)
+    addendum, message = add_addendum(uow.session, province, **input_texts(new_offers), actor=uow.actor, now=uow.now)
     for row in new_offers:
         row.input_id = addendum.id
     uow.session.flush()
@@ -217,5 +219,5 @@ def _as_addendum(uow: UnitOfWork, province: Document, cluster: Document, new_off
     return message is not None
 
 
-def _file(content: Content, uid: str) -> bytes:
-    return file_of_items(content.frame, detached(content, uid))
+def _offer_file(content: Content, uid: str) -> bytes:
+    return file_of_items(content.frame, detach_with_parts(content, uid))

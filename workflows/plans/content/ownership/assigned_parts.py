@@ -13,23 +13,23 @@ from sqlalchemy import select
 
 from engine import Task, TaskFilter
 from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.contract import CONTRACT, HAND_IN
-from workflows.plans.models import Document, Step
+from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
+from workflows.plans.models import Document, PlanStep
 from workflows.processes.bindings.binding import MAX_TASKS, action_of, stop_instance
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-MOST_ASSIGNED: Final = 200
+MAX_ASSIGNED: Final = 200
 PROPOSE: Final = "propose"
 """The step of an action plan in which an office may write the projects that it leads."""
 _MAX_ASKED: Final = 1000
-NOBODY: Final = ""
+NO_POSITION: Final = ""
 """The position of a part whose process instance, or whose plan's, was stopped. The worker later withdraws the part."""
 
 
 @dataclass(frozen=True, slots=True)
-class Assigned:
+class AssignedPart:
     """An object, including its descendants, that a position is assigned to write."""
 
     uid: str
@@ -38,18 +38,20 @@ class Assigned:
     task: Task | None  # None once the office has submitted the part
 
 
-def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] | None = None) -> dict[str, Assigned]:
+def assigned_parts(
+    read: UnitOfWork, document: Document, *, to: Collection[str] | None = None
+) -> dict[str, AssignedPart]:
     """Return the assigned parts by uid, optionally only those assigned to the positions in `to`."""
-    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
-    position_condition = ContentAssignment.position != NOBODY if to is None else ContentAssignment.position.in_(to)
+    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MAX_ASSIGNED)
+    position_condition = ContentAssignment.position != NO_POSITION if to is None else ContentAssignment.position.in_(to)
     rows = read.session.scalars(query.where(position_condition)).all()
-    parts = {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
+    parts = {row.uid: AssignedPart(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
     return parts | _asked_for_proposals(read, document, to) if document.is_action_plan else parts
 
 
-def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, Assigned]:
+def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, AssignedPart]:
     """Return an entry without an object for each position that was asked. An open task replaces an ended one."""
-    steps = select(Step.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
+    steps = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
     tasks_by_position: dict[str, Task | None] = {
         position: None for groups in read.session.scalars(steps) for position in groups.split(",")
     }
@@ -58,18 +60,18 @@ def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[st
         position: task for task in read.tasks.find(task_filter, limit=_MAX_ASKED) for position in task.candidate_groups
     }
     parts = (
-        Assigned(f"{PROPOSE}:{position}", position, task.instance_id if task else "", task)
+        AssignedPart(f"{PROPOSE}:{position}", position, task.instance_id if task else "", task)
         for position, task in tasks_by_position.items()
     )
     return {part.uid: part for part in parts if part.position and (to is None or part.position in to)}
 
 
-def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:
+def withdraw_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:
     """Withdraw the assignments of some objects, or of all if `uids` is None, and end their tasks.
 
     The caller must have checked the actor's permission.
     """
-    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
+    query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MAX_ASSIGNED)
     for row in [row for row in uow.session.scalars(query) if uids is None or row.uid in uids]:
         stop_instance(uow, row.run, reason)
         uow.session.delete(row)
@@ -79,4 +81,4 @@ def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] |
 def _open_task(read: UnitOfWork, row: ContentAssignment) -> Task | None:
     """Return the office's own task. While a step that was added to the diagram is open, the office cannot write."""
     tasks = read.tasks.find(TaskFilter(instance_id=row.run), limit=MAX_TASKS)
-    return next((task for task in tasks if action_of(read, CONTRACT, task) == HAND_IN), None)
+    return next((task for task in tasks if action_of(read, CONTRACT, task) == SUBMIT_PART), None)

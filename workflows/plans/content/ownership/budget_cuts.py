@@ -19,14 +19,14 @@ from workflows.plans.content.models import ContentAssignment, ContentObject
 from workflows.plans.content.objects.rows import item_of
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import Kind, Stage
-from workflows.plans.content.ownership.assigned_parts import MOST_ASSIGNED, NOBODY, Assigned
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, AssignedPart
+from workflows.plans.content.ownership.office_shares import OfficeShare
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
     from workflows.plans.content.objects.kinds import Project
 
-_NAMED: Final = 120
+_MAX_NAME_LENGTH: Final = 120
 _NOT_SERVED: Final = frozenset({Kind.SECTION, Kind.NEED, Kind.PROJECT, Kind.ACTIVITY})
 
 
@@ -39,37 +39,41 @@ def asked_by_year(money: Iterable[Mapping[str, Any]] | None) -> Counter[int]:
     return requested
 
 
-class Cuts:
+class BudgetCuts:
     """Collects the reductions that one command makes to the money of projects."""
 
     def __init__(self) -> None:
-        self._lost: Counter[str | None] = Counter()  # satang, by project
-        self._gone: dict[str, ContentObject] = {}
+        self._reductions: Counter[str | None] = Counter()  # satang, by project
+        self._removed_projects: dict[str, ContentObject] = {}
 
     def note(self, row: ContentObject, field: str, old: Any, new: Any) -> None:
         """Record how one entry of the change log affects a project's money."""
         if row.kind == Kind.ACTIVITY and field == "money":
-            self._lost[row.parent] += asked_by_year(old).total() - asked_by_year(new).total()
+            self._reductions[row.parent] += asked_by_year(old).total() - asked_by_year(new).total()
         elif row.kind == Kind.ACTIVITY and not field and None in (old, new):
             satang = asked_by_year(orjson.loads(row.body).get("money")).total()
-            self._lost[row.parent] += satang if new is None else -satang
+            self._reductions[row.parent] += satang if new is None else -satang
         elif row.kind == Kind.PROJECT and not field and new is None:
-            self._gone[row.uid] = row
+            self._removed_projects[row.uid] = row
 
-    def tell(self, uow: UnitOfWork, document_id: int, frame: Frame, rows: Mapping[str, ContentObject]) -> None:
+    def notify_offices(
+        self, uow: UnitOfWork, document_id: int, frame: Frame, rows: Mapping[str, ContentObject]
+    ) -> None:
         """Notify each affected office, once a day for a project.
 
         The message names no amount, because typing saves too often.
         """
         # The unary plus keeps only the positive counts.
-        reduced_rows = [row for uid in +self._lost if uid and (row := rows.get(uid) or self._gone.get(uid))]
+        reduced_rows = [
+            row for uid in +self._reductions if uid and (row := rows.get(uid) or self._removed_projects.get(uid))
+        ]
         if not reduced_rows or not (offices := _other_offices(uow, document_id)):
             return
         projects = [cast("Item[Project]", item_of(row)) for row in reduced_rows]
         link_targets = [item_of(row) for row in rows.values() if row.kind not in _NOT_SERVED]
         plan = Content(frame, (*link_targets, *(project for project in projects if project.uid in rows)))
         for position, parts in offices.items():
-            share = Share.of(uow.session, plan, parts)
+            share = OfficeShare.of(uow.session, plan, parts)
             if office_projects := [project for project in projects if share.owns(project)]:
                 facts = {
                     "business_key": frame.plan,
@@ -77,7 +81,7 @@ class Cuts:
                     "as": "concerned",
                     "count": len(office_projects),
                 }
-                facts["name"] = shortened(office_projects[0].body.name, _NAMED)
+                facts["name"] = shortened(office_projects[0].body.name, _MAX_NAME_LENGTH)
                 today = uow.now.astimezone(BANGKOK).date()
                 key = f"cut:{document_id}:{office_projects[0].uid}:{len(office_projects)}:{today}"
                 people = sorted({holder.person for holder in holders_of_any(uow.session, [position], uow.now)})
@@ -87,12 +91,14 @@ class Cuts:
                 notify(uow.session, [notice for notice in notices if notice.person_id != uow.actor.id], now=uow.now)
 
 
-def _other_offices(uow: UnitOfWork, document_id: int) -> dict[str, dict[str, Assigned]]:
+def _other_offices(uow: UnitOfWork, document_id: int) -> dict[str, dict[str, AssignedPart]]:
     """Return by position the parts of the offices for which the actor does not write."""
     actor_unit = uow.actor.capacity.partition("#")[0].partition("@")[2]
-    query = select(ContentAssignment).filter_by(document_id=document_id).where(ContentAssignment.position != NOBODY)
-    parts_by_position: dict[str, dict[str, Assigned]] = {}
-    for row in uow.session.scalars(query.limit(MOST_ASSIGNED)):
+    query = (
+        select(ContentAssignment).filter_by(document_id=document_id).where(ContentAssignment.position != NO_POSITION)
+    )
+    parts_by_position: dict[str, dict[str, AssignedPart]] = {}
+    for row in uow.session.scalars(query.limit(MAX_ASSIGNED)):
         if split_group(row.position)[1] != actor_unit:
-            parts_by_position.setdefault(row.position, {})[row.uid] = Assigned(row.uid, row.position, row.run, None)
+            parts_by_position.setdefault(row.position, {})[row.uid] = AssignedPart(row.uid, row.position, row.run, None)
     return parts_by_position

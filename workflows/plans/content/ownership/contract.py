@@ -7,7 +7,7 @@ from typing import Final
 from workflows.organization.assignees import PART_OF_A_PLAN
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
 
-HAND_IN: Final = Action("part.hand_in", "write_part")
+SUBMIT_PART: Final = Action("part.hand_in", "write_part")
 _WRITING: Final = Reason(
     Ground.RECORD,
     "An office can write its part only while this step is open, and hands it in there.",
@@ -18,4 +18,4 @@ _OFFICE: Final = Reason(
     "Only the office that was given the part may read and write it in the unpublished draft.",
     "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและเขียนส่วนนั้นในร่างที่ยังไม่เผยแพร่ได้",
 )
-CONTRACT: Final = single_task(PART_OF_A_PLAN, HAND_IN, _WRITING, FixedRole(HAND_IN, _OFFICE))
+CONTRACT: Final = single_task(PART_OF_A_PLAN, SUBMIT_PART, _WRITING, FixedRole(SUBMIT_PART, _OFFICE))

@@ -14,18 +14,18 @@ from workflows.organization.units import get_unit
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Part, Party
-from workflows.plans.content.ownership.assigned_parts import Assigned
+from workflows.plans.content.ownership.assigned_parts import AssignedPart
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
 
-_SERVED: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
-_HOMES: Final = (Kind.ISSUE, Kind.GUIDELINE)
+_LINK_TARGET_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
+_HOME_KINDS: Final = (Kind.ISSUE, Kind.GUIDELINE)
 
 
 @dataclass(frozen=True, slots=True)
-class Share:
+class OfficeShare:
     """The parts and projects of a plan that belong to one office.
 
     The office owns the projects inside its parts, the projects that it leads, and the projects that link to its parts
@@ -38,22 +38,22 @@ class Share:
     projects: frozenset[str] = frozenset()
     # the office's only issue or guideline, to which its new indicators and projects go
     home: Link | None = None
-    handed_in: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
+    submitted_uids: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
 
     @classmethod
     def of(
-        cls, session: Session, plan: Content, assigned: Mapping[str, Assigned], handed_in: Collection[str] = ()
-    ) -> Share:
+        cls, session: Session, plan: Content, assigned: Mapping[str, AssignedPart], handed_in: Collection[str] = ()
+    ) -> OfficeShare:
         """Return the share for one or more assigned parts. `plan` need not include chapters and activities."""
         unit = get_unit(session, split_group(min(part.position for part in assigned.values()))[1])
-        within = _within(plan, assigned)
+        within = _with_descendants(plan, assigned)
         roots = (plan.items[uid] for uid in assigned if uid in plan.items and plan.items[uid].parent not in within)
-        homes = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOMES]
+        homes = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOME_KINDS]
         office = Party(name=unit.name_th, unit=unit.code)
         share = cls(office, frozenset(assigned), within, home=homes[0] if len(homes) == 1 else None)
         if handed_in:
-            submitted_share = replace(share, within=_within(plan, handed_in))
-            share = replace(share, handed_in=submitted_share.projects_in(plan) | {*handed_in})
+            submitted_share = replace(share, within=_with_descendants(plan, handed_in))
+            share = replace(share, submitted_uids=submitted_share.projects_in(plan) | {*handed_in})
         return replace(share, projects=share.projects_in(plan))
 
     def projects_in(self, plan: Content) -> frozenset[str]:
@@ -62,15 +62,15 @@ class Share:
 
     def owns(self, project: Item[Project]) -> bool:
         """Return whether the office owns a project, which may be stored or only proposed."""
-        if not self.within.isdisjoint((project.uid, project.parent)) or self.office.unit in _leads(project.body):
+        if not self.within.isdisjoint((project.uid, project.parent)) or self.office.unit in _lead_offices(project.body):
             return True
-        return not _leads(project.body) and any(link.uid in self.within for link in project.body.links)
+        return not _lead_offices(project.body) and any(link.uid in self.within for link in project.body.links)
 
     def is_of_another(self, project: Item[Project]) -> bool:
         """Return whether a project has another lead office and is not owned by this one."""
-        return bool(_leads(project.body)) and not self.owns(project)
+        return bool(_lead_offices(project.body)) and not self.owns(project)
 
-    def keeping(self, item: Item[Body], *, is_new: bool = False) -> Body:
+    def with_ownership(self, item: Item[Body], *, is_new: bool = False) -> Body:
         """Return an object's body, changed so that a project belongs to the office.
 
         The office becomes a lead of a new project that has none, and of any project that it would otherwise not own.
@@ -99,15 +99,17 @@ class Share:
         visible: dict[str | None, Item[Body]] = {}
         for item in plan.items.values():
             parent = plan.above(item)
-            is_offered = item.body.kind in _SERVED and not (parent and isinstance(parent.body, Project | Activity))
+            is_offered = item.body.kind in _LINK_TARGET_KINDS and not (
+                parent and isinstance(parent.body, Project | Activity)
+            )
             if is_offered or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
                 visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
         return Content(plan.frame, visible.values())
 
 
-def _within(plan: Content, uids: Collection[str]) -> frozenset[str]:
+def _with_descendants(plan: Content, uids: Collection[str]) -> frozenset[str]:
     return frozenset(item.uid for uid in uids if uid in plan.items for item in plan.within(uid))
 
 
-def _leads(project: Project) -> set[str]:
+def _lead_offices(project: Project) -> set[str]:
     return {party.unit for party in project.parties if party.part is Part.LEADS and party.unit}

@@ -10,21 +10,21 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.sheets import Value
 from workflows.imports.readers.values.amounts import CLOSING_MARK, GROUPED_BY_POINT, read_money
-from workflows.imports.readers.values.years import CALLED, split_years
+from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
-_PIECE: Final = re.compile(
-    rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{CALLED} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
-    rf"(?: ?(?:[-–]|ถึง) ?(?:{CALLED} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
+_TOKEN: Final = re.compile(
+    rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{YEAR_PREFIX} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
+    rf"(?: ?(?:[-–]|ถึง) ?(?:{YEAR_PREFIX} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
     rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:(?:พัน|หมื่น|แสน|ล้าน)*บาท|(?:พัน|หมื่น|แสน|ล้าน)+|ลบ\.)?)"
     r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
 )
 _WITH_REMARK: Final = re.compile(r"(?P<amount>[^(\n]+)(?:\n\(?|\()(?:งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน|ข้อบัญญัติ)[^\d๐-๙]*")
 _NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")
-_LONGEST: Final = 600
+_MAX_TEXT_LENGTH: Final = 600
 
 
 @dataclass(slots=True)
-class Money:
+class RowMoney:
     """The amounts in a row, in satang."""
 
     years: dict[int, int | None] = field(default_factory=dict)
@@ -33,37 +33,37 @@ class Money:
     """The text of unreadable cells, by field name such as `money.2028` or `total`."""
 
     @property
-    def is_told(self) -> bool:
+    def has_amount(self) -> bool:
         """Whether there is any amount."""
         return self.total is not None or any(amount is not None for amount in self.years.values())
 
     @property
-    def of_years(self) -> int:
+    def sum_of_years(self) -> int:
         """The sum of the years."""
         return sum(filter(None, self.years.values()))
 
     @property
     def amount(self) -> int:
         """The written total, or else the sum of the years."""
-        return self.of_years if self.total is None else self.total
+        return self.sum_of_years if self.total is None else self.total
 
-    def add(self, other: Money) -> None:
+    def add(self, other: RowMoney) -> None:
         """Add the money of a further row."""
         for year, amount in other.years.items():
-            self.years[year] = _plus(self.years.get(year), amount)
-        self.total = _plus(self.total, other.total)
+            self.years[year] = _add_optional(self.years.get(year), amount)
+        self.total = _add_optional(self.total, other.total)
         self.unreadable |= other.unreadable
 
 
-def sum_of(parts: Iterable[Money]) -> Money:
+def sum_of(parts: Iterable[RowMoney]) -> RowMoney:
     """Return the money of several rows together."""
-    money = Money()
+    money = RowMoney()
     for part in parts:
         money.add(part)
     return money
 
 
-def one_amount(value: Value, scale: int) -> int | None:
+def read_single_amount(value: Value, scale: int) -> int | None:
     """Return a cell's amount in satang, or None if it is negative or unreadable.
 
     `2.500` baht counts as unreadable, because the point may be a thousands separator.
@@ -72,24 +72,24 @@ def one_amount(value: Value, scale: int) -> int | None:
         return None
     amount = read_money(value, scale=scale)
     if amount is None and isinstance(value, str) and (match := _WITH_REMARK.fullmatch(value)):
-        return one_amount(match["amount"], scale)  # The funding source follows the amount.
+        return read_single_amount(match["amount"], scale)  # The funding source follows the amount.
     return amount if amount is not None and amount >= 0 else None
 
 
-def several_amounts(text: str, scale: int) -> Money | None:
+def read_several_amounts(text: str, scale: int) -> RowMoney | None:
     """Return the amounts in a text that lists several, or None if any part is unclear.
 
     An example is `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`.
     """
     text = canonical(text)
-    if len(text) > _LONGEST or _PIECE.sub("", text) or _NEGATIVE.fullmatch(text):
+    if len(text) > _MAX_TEXT_LENGTH or _TOKEN.sub("", text) or _NEGATIVE.fullmatch(text):
         return None
-    tokens = [(match.lastgroup, match[0]) for match in _PIECE.finditer(text) if match.lastgroup]
+    tokens = [(match.lastgroup, match[0]) for match in _TOKEN.finditer(text) if match.lastgroup]
     value_tokens = [(kind, token) for kind, token in tokens if kind in ("years", "amount")]
     if value_tokens and value_tokens[-1][0] == "years":  # each year follows its amount
         value_tokens.reverse()
     is_rate = any(kind == "each" for kind, _token in tokens)
-    money = Money()
+    money = RowMoney()
     years = list[int]()
     for kind, token in value_tokens:
         if kind == "years":
@@ -97,7 +97,7 @@ def several_amounts(text: str, scale: int) -> Money | None:
                 return None
             years = split_years(token)[0]
             continue
-        amount = one_amount(token.strip(), scale)
+        amount = read_single_amount(token.strip(), scale)
         if amount is None or money.years.keys() & years:
             return None
         if len(years) == 1 or (years and is_rate):
@@ -107,14 +107,14 @@ def several_amounts(text: str, scale: int) -> Money | None:
         else:
             return None
         years = []
-    return Money(dict(sorted(money.years.items())), money.total) if money.is_told else None
+    return RowMoney(dict(sorted(money.years.items())), money.total) if money.has_amount else None
 
 
-def _plus(first: int | None, second: int | None) -> int | None:
+def _add_optional(first: int | None, second: int | None) -> int | None:
     return second if first is None else first + (second or 0)
 
 
-def sums_of(money: Money) -> Mapping[int | str, int]:
+def sums_of(money: RowMoney) -> Mapping[int | str, int]:
     """Return a row's contribution to totals, keyed by each year, `total` and `years` (the sum of the years)."""
     years: dict[int | str, int] = {year: amount or 0 for year, amount in money.years.items()}
-    return {**years, "total": money.amount, "years": money.of_years}
+    return {**years, "total": money.amount, "years": money.sum_of_years}

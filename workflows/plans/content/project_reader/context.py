@@ -12,7 +12,7 @@ from workflows.imports.readers.values.years import split_years
 
 _DATED: Final = re.compile(r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d")
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
-_CALLS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
+_MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
 _OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
 _NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
@@ -22,7 +22,7 @@ _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวั
 def year_in(title: str) -> int | None:
     """Return the one fiscal year that a title names. The date of a report or a regulation is not one."""
     text = _SHORT_YEAR.sub("ปี ", _DATED.sub("", canonical(title)))
-    if not _CALLS_YEAR.search(text):
+    if not _MENTIONS_YEAR.search(text):
         return None
     candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
     return next((years[0] for years in candidates if len(years) == 1), None)

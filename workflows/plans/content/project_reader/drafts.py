@@ -7,37 +7,37 @@ from dataclasses import dataclass, field
 
 from workflows.core.money import format_whole_baht
 from workflows.imports.readers.figures import PLACE
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check
-from workflows.imports.readers.values.areas import CALLED, Areas, full_name
-from workflows.imports.readers.values.outliers import jumps
-from workflows.organization.structure.abbreviations import in_full
+from workflows.imports.readers.values.areas import AREA_PREFIX, Areas, full_name
+from workflows.imports.readers.values.outliers import find_outliers
+from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.budgets import Money, sum_of
+from workflows.plans.content.project_reader.budgets import RowMoney, sum_of
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
 from workflows.plans.content.project_reader.records import ProjectLine
-from workflows.plans.content.project_reader.row_kinds import Entry
-from workflows.plans.content.project_reader.totals import Ledger, Total
+from workflows.plans.content.project_reader.row_kinds import ClassifiedRow
+from workflows.plans.content.project_reader.totals import RunningSums, Total
 
-Stated = tuple[str, CellRef]
+TitleValue = tuple[str, CellRef]
 """A value from a title or from the name of a sheet, with its source."""
 
 
 @dataclass(slots=True)
-class Draft:
+class ProjectDraft:
     """A project while its rows are being collected."""
 
-    entries: list[Entry]
+    entries: list[ClassifiedRow]
     groups: Mapping[str, str]
-    context: Mapping[str, Stated]
+    context: Mapping[str, TitleValue]
     texts: dict[str, str] = field(default_factory=dict)
-    money: Money = field(default_factory=Money)
+    money: RowMoney = field(default_factory=RowMoney)
     district: str | None = None
     """The area to use if the project names none."""
 
     @property
-    def at(self) -> Place:
+    def at(self) -> RowLocation:
         """The position of the project's first row."""
         return self.entries[0].cells.at
 
@@ -46,22 +46,22 @@ class Draft:
         """The years that the project's rows name or tick."""
         return sorted({year for entry in self.entries for year in entry.years})
 
-    def combine(self) -> tuple[list[Check], list[Finding]]:
+    def combine(self) -> tuple[list[Check], list[ReaderFinding]]:
         """Join texts and money. If the project has its own amount, its activities only break that amount down."""
         head, *rest = self.entries
         if not rest:
             self.texts = {**self.groups, **head.texts}
             self.money = head.money
             return [], []
-        rows_with_money = [entry for entry in rest if entry.money.is_told]
+        rows_with_money = [entry for entry in rest if entry.money.has_amount]
         first_part = next(
             (index for index, entry in enumerate(rest) if _is_part(entry, head, rows_with_money)), len(rest)
         )
         lines = [head, *rest[:first_part]]
         parts = rest[first_part:]
-        self.texts = {**self.groups, **_joined(lines, parts)}
+        self.texts = {**self.groups, **_join_texts(lines, parts)}
         self.money = sum_of(entry.money for entry in lines)
-        amounts = _without_breakdowns([entry for entry in parts if entry.money.is_told or entry.money.unreadable])
+        amounts = _without_breakdowns([entry for entry in parts if entry.money.has_amount or entry.money.unreadable])
         parts_money = sum_of(amounts)
         is_marked = bool(parts) and is_sub_item(parts[0], head)
         is_sum = self.money.amount == parts_money.amount and (
@@ -70,22 +70,22 @@ class Draft:
         if not self.money.amount or not (is_marked or (is_sum and not head.activity)):
             self.money.add(parts_money)
             return [], []
-        if is_sum and not self.money.of_years:
+        if is_sum and not self.money.sum_of_years:
             self.money.years = parts_money.years
         source = CellRef(self.at.sheet, self.at.row)
         name = self.texts.get(heads.NAME, "")
         project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
-        return Ledger(amounts, is_partial=True).verify([project_total])
+        return RunningSums(amounts, is_partial=True).verify([project_total])
 
-    def line(self, areas: Areas, findings: list[Finding]) -> ProjectLine:
+    def line(self, areas: Areas, findings: list[ReaderFinding]) -> ProjectLine:
         """Return the finished project, and append its problems to `findings`."""
         position = self.at
         texts = self.texts
         if heads.NAME not in texts:
-            findings.append(Finding(code=Code.MISSING, at=position, field=heads.NAME))
+            findings.append(ReaderFinding(code=Code.MISSING, at=position, field=heads.NAME))
         if not self.money.unreadable:
             findings += _money_findings(position, self.money)
-        place = _place(texts)
+        place = _place_text(texts)
         area_match = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
         if self.district and (area_match.area is None or area_match.doubt):
             completed = f"{place or ''} {full_name(self.district)}".strip()
@@ -94,7 +94,7 @@ class Draft:
                 place = completed
                 area_match = district_match
         if place and area_match.doubt:
-            findings.append(Finding(code=area_match.doubt, at=position, field=PLACE, text=place))
+            findings.append(ReaderFinding(code=area_match.doubt, at=position, field=PLACE, text=place))
         return ProjectLine(
             at=position,
             set=texts.get(heads.SET),
@@ -114,18 +114,18 @@ class Draft:
         )
 
 
-def _is_part(entry: Entry, head: Entry, rows_with_money: Sequence[Entry]) -> bool:
+def _is_part(entry: ClassifiedRow, head: ClassifiedRow, rows_with_money: Sequence[ClassifiedRow]) -> bool:
     """Return whether a row is an activity, rather than a continuation that may carry the project's only amount."""
     if is_sub_item(entry, head):
         return not (entry.is_wrapped and entry.name.startswith("-"))  # A name can wrap within "from - to".
     is_described = bool(entry.name or entry.activity) and not entry.years
-    return is_described and entry.money.is_told and (head.money.is_told or len(rows_with_money) > 1)
+    return is_described and entry.money.has_amount and (head.money.has_amount or len(rows_with_money) > 1)
 
 
-def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
+def _without_breakdowns(parts: Sequence[ClassifiedRow]) -> list[RowMoney]:
     """Return the money of activities, without the sub-activities of one that has its own amount."""
-    amounts: list[Money] = []
-    parent: Entry | None = None
+    amounts: list[RowMoney] = []
+    parent: ClassifiedRow | None = None
     for part in parts:
         if parent is None or (_depth(part) <= _depth(parent) and not part.is_breakdown):
             parent = part
@@ -133,12 +133,12 @@ def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
     return amounts
 
 
-def _depth(part: Entry) -> tuple[bool, bool, int]:
+def _depth(part: ClassifiedRow) -> tuple[bool, bool, int]:
     """Return a key that is greater for a more deeply nested activity."""
     return part.name.startswith(("-", "•", "งบ")), "กิจกรรมย่อย" in part.name, (part.number or "").count(".")
 
 
-def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
+def _join_texts(lines: Sequence[ClassifiedRow], parts: Sequence[ClassifiedRow]) -> dict[str, str]:
     """Return the texts of a project. Its activities only supply the fields that it lacks."""
     pieces = {name: [text] for name, text in lines[0].texts.items()}
     for entry in lines[1:]:
@@ -159,22 +159,26 @@ def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
     return {name: ("\n" if name in heads.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
 
 
-def _money_findings(at: Place, money: Money) -> Iterator[Finding]:
-    if not money.of_years:
+def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]:
+    if not money.sum_of_years:
         if money.total:
-            yield Finding(code=Code.NO_YEAR, at=at, text=format_whole_baht(money.total))
+            yield ReaderFinding(code=Code.NO_YEAR, at=at, text=format_whole_baht(money.total))
         if money.years or not money.total:
-            yield Finding(code=Code.NO_MONEY, at=at)
-    elif money.amount != money.of_years:
-        yield Finding(code=Code.SUM_MISMATCH, at=at, difference=money.amount - money.of_years, computed=money.of_years)
-    for year in jumps(dict(sorted(money.years.items()))):
-        yield Finding(code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0))
+            yield ReaderFinding(code=Code.NO_MONEY, at=at)
+    elif money.amount != money.sum_of_years:
+        yield ReaderFinding(
+            code=Code.SUM_MISMATCH, at=at, difference=money.amount - money.sum_of_years, computed=money.sum_of_years
+        )
+    for year in find_outliers(dict(sorted(money.years.items()))):
+        yield ReaderFinding(
+            code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0)
+        )
 
 
-def _place(texts: Mapping[str, str]) -> str | None:
+def _place_text(texts: Mapping[str, str]) -> str | None:
     """Join the place columns into one text, adding prefixes such as the word for district where they are missing."""
     parts = [
-        text if CALLED.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{prefix}{text}"
+        text if AREA_PREFIX.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{prefix}{text}"
         for field, prefix in heads.PARTS_OF_PLACE.items()
         if (text := texts.get(field))
     ]
@@ -184,6 +188,6 @@ def _place(texts: Mapping[str, str]) -> str | None:
 def _implied_area(name: str, office: str, areas: Areas) -> str | None:
     """Return the area that a project's name states, or else the district of the local government that runs it."""
     area = areas.certain_area(name, may_be_bare=False)
-    if area not in {None, areas.whole} or any(level[2] for level in CALLED.finditer(name)):
+    if area not in {None, areas.whole} or any(level[2] for level in AREA_PREFIX.finditer(name)):
         return area
-    return areas.district_of_local_government(in_full(office)) or area
+    return areas.district_of_local_government(expand_abbreviations(office)) or area

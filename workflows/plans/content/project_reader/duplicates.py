@@ -10,19 +10,19 @@ from os.path import commonprefix
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import CALLED, Areas
+from workflows.imports.readers.values.areas import AREA_PREFIX, Areas
 from workflows.plans.content.project_reader.records import ProjectLine
 
 _VILLAGE: Final = re.compile(r"(?:หมู่(?:ที่)?|(?<![ก-๙.])ม\.) ?(\d+(?: ?, ?\d+)*)")
-_AREA: Final = re.compile(rf"(?:{CALLED.pattern}) ?[ก-๙]+")
-_BEGINNING: Final = re.compile(r"^(?:\d[\d.]*[.)] ?|\d+\.\d+ )?(?:โครงการ)?(?:การ)?")
+_AREA: Final = re.compile(rf"(?:{AREA_PREFIX.pattern}) ?[ก-๙]+")
+_NAME_PREFIX: Final = re.compile(r"^(?:\d[\d.]*[.)] ?|\d+\.\d+ )?(?:โครงการ)?(?:การ)?")
 _SPELT_OUT: Final = {"คสล": "คอนกรีตเสริมเหล็ก", "รพสต": "โรงพยาบาลส่งเสริมสุขภาพตำบล", "และ": "", "ฯ": ""}
 STRETCH: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+")
 """Matches a numbered phase or section in a project's name."""
-_MOST_COMPARED: Final = 30  # the number of projects in one place that are checked for typos
-_SHORTEST: Final = 15  # shorter names must match exactly
+_MAX_COMPARED: Final = 30  # the number of projects in one place that are checked for typos
+_MIN_TYPO_LENGTH: Final = 15  # shorter names must match exactly
 _INSTITUTIONS: Final = {
     "school": re.compile(r"(?:โรงเรียน|ร\.?ร\.|(?:มหา)?วิทยาลัย|ศูนย์พัฒนาเด็กเล็ก)(.+)"),
     "hospital": re.compile(r"(?:โรงพยาบาล(?:ส่งเสริมสุขภาพตำบล)?|รพ\.(?:สต\.)?)(.+)"),
@@ -35,7 +35,7 @@ _IN_PROPER_NAME: Final = re.compile(r"(?:(?<!หมู่)บ้าน|โรง
 _MoneyAt = Callable[[int], Mapping[int, int | None]]
 
 
-class Identity(NamedTuple):
+class ProjectIdentity(NamedTuple):
     """The normalised attributes that distinguish a project from others."""
 
     where: tuple[Hashable, ...]  # area, villages, then the numbers in its works
@@ -43,40 +43,42 @@ class Identity(NamedTuple):
     site: str
     institution: tuple[str, str] | None = None  # the kind and name of a school, village or the like that is in charge
 
-    def is_at_other_institution(self, other: Identity) -> bool:
+    def is_at_other_institution(self, other: ProjectIdentity) -> bool:
         """Return whether two institutions of one kind each do the works for themselves, without a common site."""
         if self.institution is None or other.institution is None or (self.site and self.site == other.site):
             return False
         return self.institution[0] == other.institution[0] and self.institution != other.institution
 
 
-def pairs(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[Finding]:
+def duplicate_findings(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[ReaderFinding]:
     """Yield a finding for each project that repeats an earlier one. The same works in another village do not count."""
     identities = [identity_of(line.name, line.place or "", line.area, areas, line.unit or "") for line in lines]
-    for first, repeat in repeats(identities, lambda index: lines[index].money):
-        yield Finding(code=Code.DUPLICATE, at=lines[first].at, other=lines[repeat].at, kind="project")
+    for first, repeat in find_duplicates(identities, lambda index: lines[index].money):
+        yield ReaderFinding(code=Code.DUPLICATE, at=lines[first].at, other=lines[repeat].at, kind="project")
 
 
-def identity_of(name: str, place: str, project_area: str | None, areas: Areas, office: str = "") -> Identity:
+def identity_of(name: str, place: str, project_area: str | None, areas: Areas, office: str = "") -> ProjectIdentity:
     """Return a project's identity, which does not depend on spelling."""
-    name = _BEGINNING.sub("", canonical(name))
+    name = _NAME_PREFIX.sub("", canonical(name))
     place = canonical(place)
     area_match = areas.in_text(name, may_be_bare=False)
-    works = _bare(name, keeps_areas=area_match.doubt is not None)
-    site = _bare(place, keeps_areas=False)
+    works = _normalise_text(name, keeps_areas=area_match.doubt is not None)
+    site = _normalise_text(place, keeps_areas=False)
     if project_area is None or areas.in_text(place).doubt is Code.UNKNOWN_AREA:
-        site = _bare(place, keeps_areas=True)
+        site = _normalise_text(place, keeps_areas=True)
     villages = frozenset(re.findall(r"\d+", " ".join(_VILLAGE.findall(f"{name} {place}"))))
     area = area_match.area if area_match.area and area_match.area.isdecimal() else project_area
     area_key = project_area if area and (project_area or "").startswith(area) else (area, project_area)
-    return Identity(
+    return ProjectIdentity(
         (area_key if area else None, villages, *re.findall(r"\d+", works)), works, site, _institution(office)
     )
 
 
-def repeats(projects: Sequence[Identity], money_at: _MoneyAt = lambda _index: {}) -> Iterator[tuple[int, int]]:
+def find_duplicates(
+    projects: Sequence[ProjectIdentity], money_at: _MoneyAt = lambda _index: {}
+) -> Iterator[tuple[int, int]]:
     """Yield the zero-based indexes of the original and the repeat for each duplicate."""
-    phase_duplicates = dict(_but_for_a_stretch(projects, money_at))
+    phase_duplicates = dict(_duplicates_except_for_phase(projects, money_at))
     exact_matches: dict[Hashable, list[int]] = {}
     by_location: dict[Hashable, list[tuple[str, str, int]]] = {}
     for position, project in enumerate(projects):
@@ -87,7 +89,7 @@ def repeats(projects: Sequence[Identity], money_at: _MoneyAt = lambda _index: {}
         typo_matches = (
             index
             for name, other_site, index in neighbours
-            if (other_site == site or not (other_site and site)) and _is_slip(name, works)
+            if (other_site == site or not (other_site and site)) and _is_typo(name, works)
         )
         earlier = chain(
             exact_matches.get((location, works, site), ()),
@@ -99,11 +101,11 @@ def repeats(projects: Sequence[Identity], money_at: _MoneyAt = lambda _index: {}
             yield first, position
             continue
         exact_matches.setdefault((location, works, site), []).append(position)
-        if len(neighbours) < _MOST_COMPARED:
+        if len(neighbours) < _MAX_COMPARED:
             neighbours.append((works, site, position))
 
 
-def _but_for_a_stretch(projects: Sequence[Identity], money_at: _MoneyAt) -> Iterator[tuple[int, int]]:
+def _duplicates_except_for_phase(projects: Sequence[ProjectIdentity], money_at: _MoneyAt) -> Iterator[tuple[int, int]]:
     """Yield the indexes of the repeat and the original where the sole difference is that one names a phase."""
     numbered = {
         index: base_name
@@ -128,7 +130,7 @@ def asked_by_year(money: Mapping[int, object]) -> frozenset[tuple[int, object]]:
 
 def works_of(name: str) -> str:
     """Return a project's normalised name without its village and areas."""
-    return _bare(_BEGINNING.sub("", canonical(name)), keeps_areas=False)
+    return _normalise_text(_NAME_PREFIX.sub("", canonical(name)), keeps_areas=False)
 
 
 @lru_cache(maxsize=512)  # A long list names few offices.
@@ -136,26 +138,26 @@ def _institution(office: str) -> tuple[str, str] | None:
     office = canonical(office)
     for kind, pattern in _INSTITUTIONS.items():
         if match := pattern.match(office):
-            return kind, _bare(match[1], keeps_areas=False) or plain_heading(match[1])
+            return kind, _normalise_text(match[1], keeps_areas=False) or plain_heading(match[1])
     return None
 
 
 @lru_cache(maxsize=512)  # Many projects share a place.
-def _bare(text: str, *, keeps_areas: bool) -> str:
+def _normalise_text(text: str, *, keeps_areas: bool) -> str:
     """Return a normalised text without village numbers and, unless `keeps_areas`, without area names."""
     text = _VILLAGE.sub(" ", text)
-    plain = plain_heading(CALLED.sub("", text) if keeps_areas else _AREA.sub(" ", text))
+    plain = plain_heading(AREA_PREFIX.sub("", text) if keeps_areas else _AREA.sub(" ", text))
     for short, full in _SPELT_OUT.items():
         plain = plain.replace(short, full)
     return plain
 
 
-def _is_slip(name: str, other: str) -> bool:
+def _is_typo(name: str, other: str) -> bool:
     """Return whether two names differ in at most one letter.
 
     A difference at the very end is not a typo, because it may identify another road or weir.
     """
-    if name == other or min(len(name), len(other)) < _SHORTEST or abs(len(name) - len(other)) > 1:
+    if name == other or min(len(name), len(other)) < _MIN_TYPO_LENGTH or abs(len(name) - len(other)) > 1:
         return name == other
     prefix_length = len(commonprefix([name, other]))  # noqa: RUF071 (names, no paths)
     suffix_length = max(len(name), len(other)) - prefix_length - 1

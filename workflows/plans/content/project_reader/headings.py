@@ -16,7 +16,7 @@ from workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
-from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 NAME = "name"
 SET = "set"
@@ -39,16 +39,16 @@ PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON
 TEXTS: Final = (NAME, *GROUPS, INDICATOR, UNIT, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF)
 LABELS: Final = (*TEXTS, ACTIVITY)
 
-_IN: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
+_CURRENCY_UNIT: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
 _MONEY: Final = r"(?:งบประมาณ|งบฯ?|งปม|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|คำขอ|ยอดเงิน|ประมาณการ|budget|amount|cost)"
 _STAGE: Final = (
     r"(?:ที่|ตาม|จะ|เสนอ|ขอ|ได้|รับ|การ|สนับสนุน|จัดสรร|อนุมัติ|ตั้ง|ไว้|ใช้|ใน|แผน|พัฒนา|ท้องถิ่น|พรบ|(?:ข้อ|เทศ)บัญญัติ|จัดซื้อ|จัดจ้าง"
     r"|จัดหา|หรือ|โดยประมาณ|ราคา|รายจ่าย|รายปี|จำแนก|โครงการ|ดำเนินการ|และ|ผ่านมา|มา"
     r"|ดำเนินงาน|ลงทุน|บุคลากร|อุดหนุน|อื่น|กลุ่ม|จังหวัด|อปท|สมทบ|requested|planned|approved)"
 )
-_SPAN: Final = r"(?:ปี|พศ|งบประมาณ)*\d{4}(?:ถึง|พศ)*(?:25[4-9]\d|20[2-9]\d|[4-9]\d)"
-_ITS: Final = r"(?:(?:ของ)?โครงการ)?"
-_FITS: Final = r"(?:ที่|ความ)?(?:สอดคล้อง|เกี่ยวข้อง)?(?:กับ)?"
+_YEAR_RANGE: Final = r"(?:ปี|พศ|งบประมาณ)*\d{4}(?:ถึง|พศ)*(?:25[4-9]\d|20[2-9]\d|[4-9]\d)"
+_OF_THE_PROJECT: Final = r"(?:(?:ของ)?โครงการ)?"
+_RELATED_TO: Final = r"(?:ที่|ความ)?(?:สอดคล้อง|เกี่ยวข้อง)?(?:กับ)?"
 
 field_of: Final = field_finder(
     (
@@ -71,19 +71,19 @@ field_of: Final = field_finder(
             ACTIVITY,
             r"(?:ชื่อ)?กิจกรรม(?:หลัก|ย่อย|สำคัญ)?|(?:ชื่อ)?รายการ|ชื่องาน|รายการจำนวนหน่วย|name|activity|(?:item)?description",
         ),
-        (PROGRAMME, rf"(?:ชื่อ|ภายใต้)?แผนงาน(?:หลัก)?{_FITS}|program(?:me)?"),
+        (PROGRAMME, rf"(?:ชื่อ|ภายใต้)?แผนงาน(?:หลัก)?{_RELATED_TO}|program(?:me)?"),
         (PROGRAMME, r"แผนงาน(?:และ|หรือ)?แนวทาง(?:การ)?(?:พัฒนา)?|แนวทาง(?:การ)?(?:พัฒนา)?(?:และ|หรือ)?แผนงาน"),
-        (GUIDELINE, rf"(?:ชื่อ|ภายใต้)?{_FITS}(?:แนวทาง(?:(?:การ)?พัฒนา)?|กลยุทธ์){_FITS}|guideline"),
+        (GUIDELINE, rf"(?:ชื่อ|ภายใต้)?{_RELATED_TO}(?:แนวทาง(?:(?:การ)?พัฒนา)?|กลยุทธ์){_RELATED_TO}|guideline"),
         ("reason", r"หลักการ(?:และ)?เหตุผล|เหตุผล(?:และ)?ความจำเป็น|ความเป็นมา|rationale"),
-        ("objectives", rf"วัตถุประสงค์{_ITS}|objectives?"),
-        ("output", rf"(?:เป้าหมาย)?ผลผลิต{_ITS}|outputs?"),
+        ("objectives", rf"วัตถุประสงค์{_OF_THE_PROJECT}|objectives?"),
+        ("output", rf"(?:เป้าหมาย)?ผลผลิต{_OF_THE_PROJECT}|outputs?"),
         ("output", r"รายละเอียด(?:ของ)?กิจกรรม(?:ที่เกิดขึ้น)?(?:จากโครงการ)?"),
         (ACTIVITY, r"(?:เป้าหมาย)?ผลผลิตของครุภัณฑ์|(?:ชื่อ|รายการ|รายละเอียด(?:ของ)?)?ครุภัณฑ์"),
-        ("outcome", rf"ผลลัพธ์(?:จากการดำเนิน(?:งาน)?)?{_ITS}|(?:ผล|ประโยชน์)ที่คาดว่าจะได้รับ|outcomes?"),
-        ("target_group", rf"กลุ่มเป้าหมาย{_ITS}(?:(?:และ)?ผู้(?:ได้)?รับประโยชน์)?|targetgroups?"),
+        ("outcome", rf"ผลลัพธ์(?:จากการดำเนิน(?:งาน)?)?{_OF_THE_PROJECT}|(?:ผล|ประโยชน์)ที่คาดว่าจะได้รับ|outcomes?"),
+        ("target_group", rf"กลุ่มเป้าหมาย{_OF_THE_PROJECT}(?:(?:และ)?ผู้(?:ได้)?รับประโยชน์)?|targetgroups?"),
         (
             ISSUE,
-            rf"{_FITS}(?:ประเด็น(?:การ)?(?:พัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:ของ)?(?:(?:กลุ่ม)?จังหวัด)?{_FITS}|(?:development)?issue",
+            rf"{_RELATED_TO}(?:ประเด็น(?:การ)?(?:พัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:ของ)?(?:(?:กลุ่ม)?จังหวัด)?{_RELATED_TO}|(?:development)?issue",
         ),
         (
             INDICATOR,
@@ -100,15 +100,21 @@ field_of: Final = field_finder(
         ),
         (POINT, r"(?:ค่า|จุด)?พิกัด(?:ทาง|ภูมิศาสตร์|ที่ตั้ง|โครงการ|gps|ละติจูด|ลองจิจูด)*|ละติจูดลองจิจูด|coordinates|latlong?"),
         (VILLAGE, r"หมู่(?:ที่|บ้าน)?"),
-        (TOTAL, rf"{_MONEY}*(?:(?:ยอด)?รวม|ทั้งสิ้น|ทั้งหมด|ตลอดโครงการ|total)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_SPAN})?{_IN}"),
-        (TOTAL, rf"{_MONEY}*(?:{_SPAN}|\dปี){_IN}"),
-        (MONEY, rf"(?:กรอบ|(?:เสนอ)?ขอ(?:รับ|ตั้ง)?)?{_MONEY}(?:{_MONEY}|{_STAGE})*{_IN}|(?:เสนอขอ|ขอตั้ง){_IN}"),
-        (MONEY, rf"(?:ยอด|มูลค่า){_STAGE}+{_IN}"),
-        (MONEY, rf"(?:งบประมาณ|วงเงิน)?(?:คำขอ|ที่(?:เสนอ)?ขอ)(?:ตั้ง|งบประมาณ|ปี|พศ)*\d{{4}}{_IN}"),
+        (
+            TOTAL,
+            rf"{_MONEY}*(?:(?:ยอด)?รวม|ทั้งสิ้น|ทั้งหมด|ตลอดโครงการ|total)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_YEAR_RANGE})?{_CURRENCY_UNIT}",
+        ),
+        (TOTAL, rf"{_MONEY}*(?:{_YEAR_RANGE}|\dปี){_CURRENCY_UNIT}"),
+        (
+            MONEY,
+            rf"(?:กรอบ|(?:เสนอ)?ขอ(?:รับ|ตั้ง)?)?{_MONEY}(?:{_MONEY}|{_STAGE})*{_CURRENCY_UNIT}|(?:เสนอขอ|ขอตั้ง){_CURRENCY_UNIT}",
+        ),
+        (MONEY, rf"(?:ยอด|มูลค่า){_STAGE}+{_CURRENCY_UNIT}"),
+        (MONEY, rf"(?:งบประมาณ|วงเงิน)?(?:คำขอ|ที่(?:เสนอ)?ขอ)(?:ตั้ง|งบประมาณ|ปี|พศ)*\d{{4}}{_CURRENCY_UNIT}"),
     )
 )
 
-_OF_GROUP: Final = re.compile(
+_GROUP_HEADING: Final = re.compile(
     r"(?:\d[\d.]*\)?\s*|[ก-จ]\. ?)?(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))"
     r"|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"
     r"|(?P<programme>แผนงาน(?!\s*(?:/|และ)?\s*โครงการ))|(?P<unit>หน่วย(?:ดำเนิน)?งาน(?=\s*:))|(?P<other>แนวทาง|กลยุทธ์|เป้าประสงค์))"
@@ -116,9 +122,9 @@ _OF_GROUP: Final = re.compile(
 )
 
 
-def is_enough(fields: Collection[str]) -> bool:
+def is_project_header(fields: Collection[str]) -> bool:
     """Return whether columns form a list of projects, which needs names and either money or two other fields."""
-    has_money = any(field in (MONEY, TOTAL) or field.startswith(OF_YEAR) for field in fields)
+    has_money = any(field in (MONEY, TOTAL) or field.startswith(YEAR_FIELD_PREFIX) for field in fields)
     if NAME in fields:
         return has_money or len({*fields} & {*TEXTS, YEAR} - {*BRIEF}) > 2  # noqa: PLR2004
     return ACTIVITY in fields and has_money and not {UNIT, PLACE, SOURCE}.isdisjoint(fields)
@@ -129,7 +135,7 @@ def group_of(text: str) -> tuple[str, str] | None:
 
     The level is `set`, `programme`, `issue`, `unit` or `other`.
     """
-    match = _OF_GROUP.match(canonical(text))
+    match = _GROUP_HEADING.match(canonical(text))
     if match is None:
         return None
     field = next(field for field in (*GROUPS, UNIT, "other") if match[field])

@@ -10,16 +10,16 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.cells.ticks import are_marks, several_answers, ticked
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, Cells, Rows
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, RowCells, RowReader
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.sheets import letters, shown
-from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
-from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.sheets import column_to_letters, format_cell_value
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
+from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.budgets import Money, one_amount, several_amounts
+from workflows.plans.content.project_reader.budgets import RowMoney, read_several_amounts, read_single_amount
 from workflows.plans.content.project_reader.money_columns import select_money_columns
 from workflows.plans.content.project_reader.suggested_choices import KEEP, Proposals
 
@@ -32,7 +32,7 @@ _TICKED: Final = (heads.SOURCE, heads.ISSUE, heads.PROGRAMME, heads.UNIT)
 class Layout:
     """The meaning of the columns, from their headings and their cells."""
 
-    def __init__(self, proposals: Proposals, rows: Rows) -> None:
+    def __init__(self, proposals: Proposals, rows: RowReader) -> None:
         self.proposals = proposals
         self._rows = rows
         self.money = select_money_columns(proposals)
@@ -66,12 +66,12 @@ class Layout:
         for column in self.money_columns:
             year = self.year_at[column.at]
             undated = heads.TOTAL if column.field == heads.TOTAL else heads.MONEY
-            meanings[column.at] = f"{OF_YEAR}{year}" if year else undated
+            meanings[column.at] = f"{YEAR_FIELD_PREFIX}{year}" if year else undated
         self.proposals.refine(meanings)
 
-    def _tick_columns(self) -> dict[str, list[Column]]:
+    def _tick_columns(self) -> dict[str, list[SheetColumn]]:
         """Return the columns whose own heading is the answer, such as each funder below แหล่งงบประมาณ."""
-        by_field: defaultdict[str, list[Column]] = defaultdict(list)
+        by_field: defaultdict[str, list[SheetColumn]] = defaultdict(list)
         for column in self.proposals.table.columns:
             field = heads.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
             if field and field in _TICKED and not column.is_hidden and not column.is_chosen:
@@ -85,7 +85,7 @@ class Layout:
             )
         }
 
-    def _find_name(self, visible: Sequence[Column]) -> None:
+    def _find_name(self, visible: Sequence[SheetColumn]) -> None:
         names = [column for column in visible if column.field == heads.NAME]
         detail = next((column for column in visible if column.field == heads.ACTIVITY), None)
         if len(names) > 1 and "สำคัญ" in names[0].heading:  # A flagship project is a set of those beside it.
@@ -93,11 +93,11 @@ class Layout:
         elif detail and not names:
             self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
         elif detail and self._is_umbrella(names[0], detail):
-            options = {letters(column.at): column for column in (detail, names[0])}
+            options = {column_to_letters(column.at): column for column in (detail, names[0])}
             answer = self.proposals.ask(
                 "repeated_project_names",
                 Aspect.NAME_COLUMN,
-                letters(detail.at),
+                column_to_letters(detail.at),
                 self.proposals.heading_of(names[0]),
                 options=options,
                 text=names[0].heading,
@@ -107,20 +107,20 @@ class Layout:
                 self.columns.setdefault(heads.SET, names[0].at)
                 self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
 
-    def _is_umbrella(self, name: Column, detail: Column) -> bool:
+    def _is_umbrella(self, name: SheetColumn, detail: SheetColumn) -> bool:
         """Return whether a few names repeat, while another column distinguishes the rows."""
         names = self.proposals.sample(name.at)
         details = self.proposals.sample(detail.at)
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
-    def _column_of_provinces(self, visible: Sequence[Column]) -> int:
+    def _column_of_provinces(self, visible: Sequence[SheetColumn]) -> int:
         for column in (candidate for candidate in visible if candidate.field in (None, heads.UNIT)):
             cells = self.proposals.sample(column.at)
             if 2 * sum(is_province(cell.removeprefix("จังหวัด")) for cell in cells) > len(cells):
                 return column.at
         return -1
 
-    def number(self, cells: Cells) -> str | None:
+    def number(self, cells: RowCells) -> str | None:
         """Return a row's running number, such as `2` or `2.1`. Without a column for it, it may begin the name."""
         if NUMBER not in self.columns:
             return self.number_in_name(cells)
@@ -128,12 +128,12 @@ class Layout:
         match = _NUMBER.fullmatch(canonical(text)) if text else None
         return match[1].removesuffix(".00").removesuffix(".0") if match else None
 
-    def number_in_name(self, cells: Cells) -> str | None:
+    def number_in_name(self, cells: RowCells) -> str | None:
         """Return the running number that begins a row's name."""
         match = _NUMBER_IN_NAME.match(canonical(cells.texts.get(self.name, "")[:30]))
         return match[1].removesuffix(".0") if match else None
 
-    def read_texts(self, cells: Cells, findings: list[Finding]) -> dict[str, str]:
+    def read_texts(self, cells: RowCells, findings: list[ReaderFinding]) -> dict[str, str]:
         """Return the texts of a data row by field, including those of merged cells and tick columns."""
         texts = {
             name: self._rows.text(cells, index, name, in_lines=name in heads.BRIEF)
@@ -151,30 +151,32 @@ class Layout:
                 texts[field] = answers[0]
         return {field: text for field, text in texts.items() if text}
 
-    def read_money(self, cells: Cells, scales: Mapping[int, int]) -> Money:
+    def read_money(self, cells: RowCells, scales: Mapping[int, int]) -> RowMoney:
         """Return the amounts in a row's own cells, so that a merged amount counts once."""
-        money = Money(dict.fromkeys(year for year in self.money.amounts if year is not None))
+        money = RowMoney(dict.fromkeys(year for year in self.money.amounts if year is not None))
         for index, year in self.year_at.items():
             value = cells.values.get(index)
-            if says_nothing(value):
+            if is_blank_cell(value):
                 continue
-            if (amount := one_amount(value, scales[index])) is not None:
+            if (amount := read_single_amount(value, scales[index])) is not None:
                 if year is None:
                     money.total = (money.total or 0) + amount
                 else:
                     money.years[year] = (money.years[year] or 0) + amount
-            elif year is None and (several := several_amounts(shown(value), scales[index])) is not None:
+            elif (
+                year is None and (several := read_several_amounts(format_cell_value(value), scales[index])) is not None
+            ):
                 money.years |= {
                     listed_year: satang
                     for listed_year, satang in several.years.items()
                     if money.years.get(listed_year) is None
                 }
-                money.add(Money(total=several.total))
+                money.add(RowMoney(total=several.total))
             elif not _WITHOUT_BUDGET.fullmatch(cells.texts[index]):
                 money.unreadable["total" if year is None else f"money.{year}"] = cells.texts[index]
         return money
 
-    def read_years(self, cells: Cells, money: Money) -> list[int]:
+    def read_years(self, cells: RowCells, money: RowMoney) -> list[int]:
         """Return the years that a data row names or ticks. An unreadable year is added to `money`."""
         if YEAR in self.columns and (text := self._rows.text(cells, self.columns[YEAR], YEAR)):
             if not (years := split_years(text)[0]):

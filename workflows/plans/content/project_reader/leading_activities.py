@@ -8,17 +8,17 @@ from itertools import groupby
 
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.subtotals.wording import Rank, rank_of
-from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, Entry
+from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 
 @dataclass(frozen=True, slots=True)
-class _Run:
+class _ActivityGroup:
     """Consecutive activity rows, with the projects directly above and below them."""
 
-    activities: Sequence[Entry]
-    above: Entry | None
-    below: Entry | None
+    activities: Sequence[ClassifiedRow]
+    above: ClassifiedRow | None
+    below: ClassifiedRow | None
 
     def ends_in_project(self, *, may_be_unmarked: bool) -> bool:
         """Return whether the row below can be a project, and not a detail of the last activity."""
@@ -28,18 +28,18 @@ class _Run:
             return self.below.number.isdecimal()
         return bool(CALLED_PROJECT.match(self.below.name)) or (may_be_unmarked and not self.activities[-1].number)
 
-    def adds_up_to(self, project: Entry | None) -> bool:
+    def adds_up_to(self, project: ClassifiedRow | None) -> bool:
         """Return whether the activities of the highest rank add up to a project's amount."""
         top = min(rank_of(entry.name) for entry in self.activities)
         amount = sum(entry.money.amount for entry in self.activities if rank_of(entry.name) is top)
         return project is not None and 0 < amount == project.money.amount
 
 
-def with_projects_first(entries: Sequence[Entry], proposals: Proposals) -> Sequence[Entry]:
+def with_projects_first(entries: Sequence[ClassifiedRow], proposals: Proposals) -> Sequence[ClassifiedRow]:
     """Return the rows with each project before its activities, if more activities add up downwards than upwards."""
     if not any("กิจกรรม" in entry.cells.texts.get(entry.layout.name, "") for entry in entries):
         return entries
-    groups = list(_runs(entries))
+    groups = list(_activity_groups(entries))
     upwards = sum(
         group.adds_up_to(group.above) or bool(group.above and not group.above.money.amount) for group in groups
     )
@@ -62,7 +62,7 @@ def with_projects_first(entries: Sequence[Entry], proposals: Proposals) -> Seque
     return _reordered(entries, list(projects.values()))
 
 
-def _runs(entries: Sequence[Entry]) -> Iterator[_Run]:
+def _activity_groups(entries: Sequence[ClassifiedRow]) -> Iterator[_ActivityGroup]:
     """Yield the groups of consecutive activities. A group heading or a total separates them from a project."""
     rows = [entry for entry in entries if entry.group or entry.role is RowRole.TOTAL or _begins_item(entry)]
     start = 0
@@ -70,23 +70,25 @@ def _runs(entries: Sequence[Entry]) -> Iterator[_Run]:
         members = list(group)
         end = start + len(members)
         if is_activity:
-            yield _Run(members, _project_at(rows, start - 1), _project_at(rows, end))
+            yield _ActivityGroup(members, _project_at(rows, start - 1), _project_at(rows, end))
         start = end
 
 
-def _begins_item(entry: Entry) -> bool:
+def _begins_item(entry: ClassifiedRow) -> bool:
     return entry.role is RowRole.DATA and bool(entry.name) and not entry.is_wrapped
 
 
-def _is_activity(entry: Entry) -> bool:
+def _is_activity(entry: ClassifiedRow) -> bool:
     return entry.role is RowRole.DATA and rank_of(entry.name) >= Rank.MAIN_ACTIVITY
 
 
-def _project_at(rows: Sequence[Entry], index: int) -> Entry | None:
+def _project_at(rows: Sequence[ClassifiedRow], index: int) -> ClassifiedRow | None:
     return rows[index] if 0 <= index < len(rows) and rows[index].role is RowRole.DATA else None
 
 
-def _reordered(entries: Sequence[Entry], projects: Sequence[tuple[Entry, Sequence[Entry]]]) -> list[Entry]:
+def _reordered(
+    entries: Sequence[ClassifiedRow], projects: Sequence[tuple[ClassifiedRow, Sequence[ClassifiedRow]]]
+) -> list[ClassifiedRow]:
     """Move each project, with the further lines of its texts, before its first activity."""
     positions = {id(entry): index for index, entry in enumerate(entries)}
     reordered = list(entries)

@@ -10,8 +10,8 @@ from typing import Final
 
 from workflows.imports.readers.cells.ticks import are_marks
 from workflows.imports.readers.figures import REMARK
-from workflows.imports.readers.interpretation.choices import Aspect, Origin
-from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
+from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
 from workflows.imports.readers.values.amounts import named_scale, read_money
 from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings as heads
@@ -33,7 +33,7 @@ _SCHEDULE: Final = re.compile(
 _CATEGORY: Final = re.compile(r"ดำเนินงาน|ลงทุน|บุคลากร|อุดหนุน|รายจ่ายอื่น|รายจ่ายประจำ|งบประจำ")
 _FUNDER: Final = re.compile(r"จังหวัด|กระทรวง|กรม|อปท|อบ[จต]|ท้องถิ่น|เอกชน|สมทบ|อื่น|นอกงบ|รายได้")
 
-ByYear = Mapping[int | None, Sequence[Column]]
+ByYear = Mapping[int | None, Sequence[SheetColumn]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,9 +44,9 @@ class MoneyColumns:
     """The columns of one year are added up. The key None has the total, or the amount without a year."""
     ticks: Mapping[int, int]
     """The year of each column that is ticked instead of holding an amount."""
-    schedule: Sequence[Column]
+    schedule: Sequence[SheetColumn]
     """The months or quarters of an action plan."""
-    ignored: Sequence[Column]
+    ignored: Sequence[SheetColumn]
 
 
 def select_money_columns(proposals: Proposals) -> MoneyColumns:
@@ -64,7 +64,7 @@ def select_money_columns(proposals: Proposals) -> MoneyColumns:
     planned = [column for column in columns if column.is_chosen or not _is_enacted(column)]
     if any(proposals.sample(column.at) for column in planned):
         columns = planned
-    by_year: defaultdict[int | None, list[Column]] = defaultdict(list)
+    by_year: defaultdict[int | None, list[SheetColumn]] = defaultdict(list)
     for column in columns:
         by_year[year_of(column)].append(column)
     amounts = _combine(
@@ -76,14 +76,14 @@ def select_money_columns(proposals: Proposals) -> MoneyColumns:
     return MoneyColumns(amounts, ticks, schedule, [column for column in candidates if column.at not in used])
 
 
-def year_of(column: Column) -> int | None:
+def year_of(column: SheetColumn) -> int | None:
     """Return the one year that a column's headings name; the lowest heading takes precedence."""
     years = next((named for level in reversed(column.levels) if (named := split_years(level)[0])), [])
     return years[0] if len(years) == 1 else None
 
 
-def _may_be_money(column: Column, proposals: Proposals) -> bool:
-    if column.field in (heads.MONEY, heads.TOTAL) or (column.field or "").startswith(OF_YEAR):
+def _may_be_money(column: SheetColumn, proposals: Proposals) -> bool:
+    if column.field in (heads.MONEY, heads.TOTAL) or (column.field or "").startswith(YEAR_FIELD_PREFIX):
         return True
     if column.field == REMARK or column.is_chosen:
         return False
@@ -99,7 +99,7 @@ def _may_be_money(column: Column, proposals: Proposals) -> bool:
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
 
 
-def is_schedule(column: Column) -> bool:
+def is_schedule(column: SheetColumn) -> bool:
     """Return whether a column is a month or a quarter."""
     return any(
         _SCHEDULE.fullmatch(plain := plain_heading(split_years(level)[1])) and not plain.isdecimal()
@@ -107,7 +107,7 @@ def is_schedule(column: Column) -> bool:
     )
 
 
-def _is_budget(column: Column) -> bool:
+def _is_budget(column: SheetColumn) -> bool:
     """Return whether a column holds a budget, and not a quantity, payment or balance."""
     lowest_heading = column.levels[-1] if column.levels else ""
     is_called_money = named_scale(lowest_heading) or heads.field_of(plain_heading(lowest_heading)) == heads.MONEY
@@ -117,12 +117,12 @@ def _is_budget(column: Column) -> bool:
     return not _NO_BUDGET.search(plain_heading(lowest_heading if is_named_stage else column.heading))
 
 
-def _is_enacted(column: Column) -> bool:
+def _is_enacted(column: SheetColumn) -> bool:
     heading = plain_heading(column.heading)
     return bool(_ENACTED.search(heading)) and not _REQUESTED.search(heading)
 
 
-def _year_ticks(columns: Sequence[Column], proposals: Proposals) -> dict[int, int]:
+def _year_ticks(columns: Sequence[SheetColumn], proposals: Proposals) -> dict[int, int]:
     """Return the year of each tick column. Such columns hold only marks, while another column has the amount."""
     years = {column.at: year for column in columns if (year := year_of(column))}
     cells = [cell for index in years for cell in proposals.sample(index)]
@@ -132,7 +132,7 @@ def _year_ticks(columns: Sequence[Column], proposals: Proposals) -> dict[int, in
     return years if has_amount and is_ticked else {}
 
 
-def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[Column]:
+def _alternatives(columns: Sequence[SheetColumn], proposals: Proposals) -> Sequence[SheetColumn]:
     """Return the columns of one year that remain after the user's choice and the year's own total are considered."""
     if len(columns) == 1:
         return columns
@@ -149,7 +149,7 @@ def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[C
     return whole_amounts if is_broken_down and whole_amounts else filled
 
 
-def _is_share(column: Column) -> bool:
+def _is_share(column: SheetColumn) -> bool:
     """Return whether a column holds the share of one funding source or expense category."""
     heading = plain_heading(column.heading)
     return bool(heading.startswith("แหล่ง") or _CATEGORY.search(heading))
@@ -177,13 +177,15 @@ def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
     )
     source = proposals.heading_of(competing[0][1])
     if confirmed:
-        choice = proposals.decide(Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=Origin.CHECKED)
-    elif not overlap or all(_are_named(_CATEGORY, year_columns) for year_columns in competing):
+        choice = proposals.decide(
+            Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=ChoiceOrigin.CHECKED
+        )
+    elif not overlap or all(_have_distinct_names(_CATEGORY, year_columns) for year_columns in competing):
         choice = proposals.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
-    elif are_copies and not _are_named(_FUNDER, competing[0]):
+    elif are_copies and not _have_distinct_names(_FUNDER, competing[0]):
         choice = proposals.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
     else:
-        guess = SUM if _are_named(_FUNDER, competing[0]) else FIRST
+        guess = SUM if _have_distinct_names(_FUNDER, competing[0]) else FIRST
         headings = ", ".join(column.heading for column in competing[0])
         choice = proposals.ask(
             "several_money_columns", Aspect.MONEY_COLUMNS, guess, source, options=options, text=headings
@@ -191,7 +193,7 @@ def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
     return options[choice]
 
 
-def _are_named(pattern: re.Pattern[str], columns: Sequence[Column]) -> bool:
+def _have_distinct_names(pattern: re.Pattern[str], columns: Sequence[SheetColumn]) -> bool:
     """Return whether each column's heading names a different expense category, or a different funder."""
     names = {tuple(pattern.findall(plain_heading(column.heading))) for column in columns}
     return len(names - {()}) == len(columns)

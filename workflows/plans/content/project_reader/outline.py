@@ -9,13 +9,13 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.values.amounts import SMALL, read_number
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from workflows.imports.readers.values.areas import Areas
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.context import district_in, office_in, year_in
-from workflows.plans.content.project_reader.drafts import Draft, Stated
+from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.record_starts import CONTINUED
-from workflows.plans.content.project_reader.row_kinds import CARRIED, Entry
+from workflows.plans.content.project_reader.row_kinds import CARRIED, ClassifiedRow
 from workflows.plans.content.project_reader.scope import AREA, SHEET_YEAR
 from workflows.plans.content.project_reader.stated_totals import statement_in
 from workflows.plans.content.project_reader.totals import Span, Total
@@ -27,25 +27,25 @@ _COUNTED: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
 _TRAILING_FIGURES: Final = re.compile(r"(?: ?\((?:จำนวน|รวม)?| จำนวน| รวม) ?\d+ ?โครงการ.*")
 
 
-class Outline:
+class ProjectSheetOutline:
     """The state of one sheet. Projects and totals are appended to the lists of the whole file."""
 
-    def __init__(self, sheet: str | None, areas: Areas, drafts: list[Draft], totals: list[Total]) -> None:
+    def __init__(self, sheet: str | None, areas: Areas, drafts: list[ProjectDraft], totals: list[Total]) -> None:
         self._areas = areas
         self._drafts = drafts
         self._totals = totals
         self._groups: dict[str, str] = {}
-        self._since = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
+        self._group_starts = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
         self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
-        self._running = {len(drafts): 0}  # the sum of the projects before each index
+        self._running_sums = {len(drafts): 0}  # the sum of the projects before each index
         self._seen: set[str] = set()
-        self._context: dict[str, Stated] = {}
+        self._context: dict[str, TitleValue] = {}
         if sheet:
-            self._learn(sheet, CellRef(sheet), SHEET_YEAR)
+            self._update_context(sheet, CellRef(sheet), SHEET_YEAR)
             if (group := heads.group_of(sheet)) and group[0] == heads.ISSUE:
                 self._context[heads.ISSUE] = (group[1], CellRef(sheet))
 
-    def _learn(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
+    def _update_context(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
         """Record the year, office and district that a title gives for the projects below it."""
         detected = {year_key: year_in(text), heads.UNIT: office_in(text), AREA: district_in(text, self._areas)}
         current = {key: value for key, (value, _source) in self._context.items()}
@@ -54,31 +54,31 @@ class Outline:
         }
         if changed:
             self._context = self._context | changed
-            self._since["title"] = len(self._drafts)
+            self._group_starts["title"] = len(self._drafts)
 
     def new_page(self) -> None:
         """Note that the header rows were repeated."""
-        self._since["page"] = len(self._drafts)
+        self._group_starts["page"] = len(self._drafts)
 
-    def heading(self, entry: Entry) -> None:
+    def heading(self, entry: ClassifiedRow) -> None:
         """Apply a title or the heading of a group. Its figures describe the rows below it."""
         if entry.is_subtotal:  # Arithmetic has already found and checked its rows.
-            self._since["subtotal"] = len(self._drafts)
+            self._group_starts["subtotal"] = len(self._drafts)
             return
         position = entry.cells.at
         level = _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
             if not heads.group_of(text):
-                self._learn(text, CellRef(position.sheet, position.row, column))
+                self._update_context(text, CellRef(position.sheet, position.row, column))
         for level, name in filter(None, (entry.group, *map(heads.group_of, texts.values()))):
-            self._begin(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
-        total = self._figures(entry)
-        if total.money.is_told or (total.statement and total.text not in self._seen):
+            self._begin_group(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
+        total = self._read_total(entry)
+        if total.money.has_amount or (total.statement and total.text not in self._seen):
             self._seen.add(total.text)
-            self._above(level, total)
+            self._add_pending_total(level, total)
 
-    def _above(self, level: str, total: Total) -> None:
+    def _add_pending_total(self, level: str, total: Total) -> None:
         """Record a total that precedes its rows, so that its range can be set when its group ends."""
         count = len(self._drafts)
         for pending_level, earlier, first in self._pending[-len(_LEVELS) :]:
@@ -87,23 +87,23 @@ class Outline:
         total.may_cover_file = level == _ALL
         self._pending.append((level, total, count))
 
-    def _begin(self, level: str, name: str) -> None:
+    def _begin_group(self, level: str, name: str) -> None:
         if self._groups.get(level) == name:
             return
         self.close(level)
         count = len(self._drafts)
-        previous_start = self._since.get(level)
+        previous_start = self._group_starts.get(level)
         for inner_level in _LEVELS[_LEVELS.index(level) + 1 :]:
-            inner_start = self._since.get(inner_level, 0)
+            inner_start = self._group_starts.get(inner_level, 0)
             # Offices and districts are listed within the other groups as often as around them.
             is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(inner_level, level)
             if previous_start is not None and inner_start < count and is_within:
                 self._groups.pop(inner_level, None)
         self._groups[level] = name
-        self._since[level] = count
+        self._group_starts[level] = count
 
     def _is_inside(self, inner: str, outer: str) -> bool:
-        order = list(self._since)
+        order = list(self._group_starts)
         return inner in order and outer in order and order.index(inner) >= order.index(outer)
 
     def close(self, level: str = _ALL) -> None:
@@ -119,67 +119,70 @@ class Outline:
 
     def spans(self) -> list[Span]:
         """Return the ranges of projects that a total in the current row can cover."""
-        return [(first, len(self._drafts)) for first in {*self._since.values()}]
+        return [(first, len(self._drafts)) for first in {*self._group_starts.values()}]
 
-    def total(self, entry: Entry) -> Total:
+    def total(self, entry: ClassifiedRow) -> Total:
         """Record a total row."""
-        total = self._figures(entry)
+        total = self._read_total(entry)
         count = len(self._drafts)
-        level = next((candidate for candidate in reversed(_LEVELS) if self._since.get(candidate) == count), None)
+        level = next((candidate for candidate in reversed(_LEVELS) if self._group_starts.get(candidate) == count), None)
         if level and not CARRIED.match(total.text):
-            self._above(level, total)
-            total.may_cover_file = count == self._since[_ALL]
+            self._add_pending_total(level, total)
+            total.may_cover_file = count == self._group_starts[_ALL]
         else:
             total.spans = self.spans()
-            if count > self._since[_ALL] and total.money.amount == self._running[count] - self._running[count - 1] > 0:
+            if (
+                count > self._group_starts[_ALL]
+                and total.money.amount == self._running_sums[count] - self._running_sums[count - 1] > 0
+            ):
                 total.spans.append((count - 1, count))
             self._totals.append(total)
-        if self._since.get("total") != count:  # Consecutive total rows cover the same projects.
-            self._since["previous total"] = self._since.get("total", 0)
-            self._since["total"] = count
+        if self._group_starts.get("total") != count:  # Consecutive total rows cover the same projects.
+            self._group_starts["previous total"] = self._group_starts.get("total", 0)
+            self._group_starts["total"] = count
         return total
 
-    def note(self, entry: Entry) -> None:
+    def note(self, entry: ClassifiedRow) -> None:
         """Record the figures of a note."""
-        total = self._figures(entry, is_note=True)
+        total = self._read_total(entry, is_note=True)
         if total.statement:
             total.spans = self.spans()
             total.may_cover_file = True
             self._totals.append(total)
 
-    def project(self, entry: Entry, written_once: Sequence[str]) -> Draft:
+    def project(self, entry: ClassifiedRow, written_once: Sequence[str]) -> ProjectDraft:
         """Begin a project. A group in `written_once` also applies to the projects below it."""
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
-        draft = Draft([entry], self._groups | entry.subtotal_groups, self._context)
+        draft = ProjectDraft([entry], self._groups | entry.subtotal_groups, self._context)
         previous = self._drafts[-1] if self._drafts else None
         texts = entry.texts
         previous_texts = previous.entries[0].texts if previous else {}
         for group in _LEVELS[1:]:
             name = texts.get(group) or draft.groups.get(group)
             if previous is None or name != (previous_texts.get(group) or previous.groups.get(group)):
-                self._since[f"same {group}"] = len(self._drafts)
-        self._since.pop("previous total", None)
+                self._group_starts[f"same {group}"] = len(self._drafts)
+        self._group_starts.pop("previous total", None)
         if entry.number == "1":
-            self._since["numbering"] = len(self._drafts)
-        self._running[len(self._drafts) + 1] = self._running[len(self._drafts)] + entry.money.amount
+            self._group_starts["numbering"] = len(self._drafts)
+        self._running_sums[len(self._drafts) + 1] = self._running_sums[len(self._drafts)] + entry.money.amount
         self._drafts.append(draft)
         return draft
 
-    def extend(self, draft: Draft, entry: Entry) -> None:
+    def extend(self, draft: ProjectDraft, entry: ClassifiedRow) -> None:
         """Add a further row to the last project."""
         draft.entries.append(entry)
         count = len(self._drafts)
         if not draft.entries[0].money.amount:
-            self._running[count] += entry.money.amount
+            self._running_sums[count] += entry.money.amount
 
     def is_sum(self, amount: int) -> bool:
         """Return whether an amount is the sum of a range of projects that ends here, at a project with money."""
-        sums = self._running
+        sums = self._running_sums
         end = len(self._drafts)
-        firsts = (first for first in self._since.values() if first in sums and first < end - 1)
+        firsts = (first for first in self._group_starts.values() if first in sums and first < end - 1)
         return sums[end] > sums[end - 1] and any(sums[end] - sums[first] == amount for first in firsts)
 
-    def _figures(self, entry: Entry, *, is_note: bool = False) -> Total:
+    def _read_total(self, entry: ClassifiedRow, *, is_note: bool = False) -> Total:
         """Return the amounts, counts and sentences of a row that is not a project."""
         cells = entry.cells
         year_at = entry.layout.year_at
@@ -190,7 +193,7 @@ class Outline:
             if column in year_at and (number := read_number(_COUNTED.sub("", text))) is not None
         }
         sentence = " ".join(
-            text for column, text in cells.texts.items() if column not in numbers or not entry.money.is_told
+            text for column, text in cells.texts.items() if column not in numbers or not entry.money.has_amount
         )
         source = CellRef(cells.at.sheet, cells.at.row, max(numbers, default=next(iter(cells.texts))))
         total = Total(source=source, text=label, scale=entry.scale, statement=statement_in(sentence, is_note=is_note))
@@ -201,7 +204,7 @@ class Outline:
         is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(
             _COUNTED.search(cells.texts[column]) for column in numbers
         )
-        is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10
+        is_tiny = 0 < entry.money.amount < MIN_PROJECT_SATANG <= self._running_sums[len(self._drafts)] // 10
         is_count = is_count or (is_tiny and not label)
         if numbers and is_count and all(count == int(count) and count <= max_count for count in numbers.values()):
             total.counts = {year_at[column]: int(count) for column, count in numbers.items()}

@@ -21,7 +21,7 @@ from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import (
     ACTIVITY,
     CARRIED,
-    Entry,
+    ClassifiedRow,
     is_page_title,
     is_total_label,
     unit_declared_by,
@@ -34,18 +34,18 @@ _LABEL: Final = re.compile(
     r"|(?:รวม|จำนวน)\D*\d+ ?โครงการ|รวม(?:ทั้งสิ้น|เป็นเงิน|งบ).*บาท|ข้อมูล ?ณ"
 )
 _ORDINAL: Final = re.compile(r"\d+[.)]|[ก-จ]\.|\D{,30}(?:ที่ ?\d|:)")
-_SHORTEST_PAGE: Final = 10
-_FEWEST_LINES: Final = 4
+_MIN_ROWS_PER_PAGE: Final = 10
+_MIN_WRAPPED_LINES: Final = 4
 
 Merges = Mapping[int, Sequence[tuple[int, int]]]
 
 
-def mark_printed_lines(entries: Sequence[Entry], merges: Merges) -> None:
+def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None:
     """Mark page numbers as notes, and set `is_wrapped` if wrapped lines are common in the table."""
     pages = _page_numbers(entries)
     wrapped_rows = set(_wrapped_lines(entries, pages, merges))
     names = (entry.cells.texts.get(entry.layout.name, "") for entry in entries if entry.cells.at.row in wrapped_rows)
-    if sum(not ACTIVITY.match(name) for name in names) < max(_FEWEST_LINES, len(entries) // 10):
+    if sum(not ACTIVITY.match(name) for name in names) < max(_MIN_WRAPPED_LINES, len(entries) // 10):
         wrapped_rows = set()
     follows_false_note = False
     for entry in entries:
@@ -73,7 +73,7 @@ def _begins_note(texts: Sequence[str]) -> bool:
     return is_note(texts) or is_signature(texts, is_signed=False)
 
 
-def _page_numbers(entries: Sequence[Entry]) -> set[int]:
+def _page_numbers(entries: Sequence[ClassifiedRow]) -> set[int]:
     """Return the rows of page numbers. A bare number must be part of a sequence in its column."""
     pages: set[int] = set()
     seen: dict[tuple[int, int], int] = {}
@@ -87,15 +87,15 @@ def _page_numbers(entries: Sequence[Entry]) -> set[int]:
         number = int(match[1])
         if text.startswith("หน้า") or not (text[0].isdigit() or text[-1].isdigit()):
             pages.add(row)
-        elif row - (previous_row := seen.get((column, number - 1), row)) >= _SHORTEST_PAGE or previous_row in pages:
+        elif row - (previous_row := seen.get((column, number - 1), row)) >= _MIN_ROWS_PER_PAGE or previous_row in pages:
             pages |= {previous_row, row}
         seen[column, number] = row
     return pages
 
 
-def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) -> Iterator[int]:
+def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Merges) -> Iterator[int]:
     """Yield the numbers of the rows that continue the texts of the row above."""
-    above: Entry | None = None
+    above: ClassifiedRow | None = None
     next_row: int | None = None  # None after a page break
     headings: set[str] = set()
     plain_levels: set[str] = set()  # the levels whose headings have no ordinal in this table
@@ -134,7 +134,7 @@ def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) ->
                 plain_levels.add(group[0])
 
 
-def _is_below(entry: Entry, above: Entry, merges: Merges) -> bool:
+def _is_below(entry: ClassifiedRow, above: ClassifiedRow, merges: Merges) -> bool:
     """Return whether a row has no running number, and uses only the columns and merged cells of the row above."""
     cells = entry.cells
     cells_above = above.cells
@@ -145,7 +145,7 @@ def _is_below(entry: Entry, above: Entry, merges: Merges) -> bool:
     )
 
 
-def _is_label(entry: Entry, following: Entry | None, plain_levels: set[str]) -> bool:
+def _is_label(entry: ClassifiedRow, following: ClassifiedRow | None, plain_levels: set[str]) -> bool:
     """Return whether a row is a note, a total or a heading even in the position of a wrapped line."""
     (column, text), *others = entry.cells.texts.items()
     if len(others) <= 1 and _LABEL.match(canonical(text)) and not (others and text == "หมายเหตุ"):

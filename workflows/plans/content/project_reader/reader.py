@@ -15,42 +15,49 @@ from typing import Final
 from workflows.core.money import to_baht
 from workflows.core.thai import tidy
 from workflows.data.imports.garbage_collection import collector_paused
-from workflows.imports.readers.columns import Said
+from workflows.imports.readers.columns import ColumnFields
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.figures import NUMBER, YEAR, figures_kind, read_figures
-from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+    get_chosen_value,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import CheckKind, Interpretation
 from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import with_said
-from workflows.imports.readers.pipeline.repeated_sheets import OF_ALL, repeated_sheets, without_sheets
-from workflows.imports.readers.pipeline.validation import VALUES
-from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
-from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
-from workflows.imports.readers.values.amounts import declared_scale, named_scale, read_number, says_nothing
+from workflows.imports.readers.pipeline.layouts import with_heading_meanings
+from workflows.imports.readers.pipeline.repeated_sheets import SUMMARY_SHEET_NAME, repeated_sheets, without_sheets
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
 from workflows.imports.readers.values.areas import Areas
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.drafts import Draft
-from workflows.plans.content.project_reader.duplicates import pairs
+from workflows.plans.content.project_reader.drafts import ProjectDraft
+from workflows.plans.content.project_reader.duplicates import duplicate_findings
 from workflows.plans.content.project_reader.money_columns import is_schedule
-from workflows.plans.content.project_reader.outline import Outline
+from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.records import ProjectLine
-from workflows.plans.content.project_reader.rows import SheetReader
-from workflows.plans.content.project_reader.totals import Ledger, Total
+from workflows.plans.content.project_reader.rows import ProjectSheetReader
+from workflows.plans.content.project_reader.totals import RunningSums, Total
 from workflows.plans.content.project_reader.units import confirm_units
 
 __all__ = ["ProjectLine", "ProjectList", "read_projects"]
 
-_FEWEST_SHARED: Final = 3
+_MIN_SHARED_PROJECTS: Final = 3
 
 BySheet = Mapping[str, Sequence[ProjectLine]]
 
 _YEAR: Final = re.compile(r"\d{4}|ปี")
 _FIELDS: Final = (*heads.LABELS, NUMBER, YEAR, heads.MONEY, heads.TOTAL)
-_FIGURES: Final = figures_kind(heads.field_of, heads.is_enough, heads.LABELS, _FIELDS, heads.NAME)
+_FIGURES: Final = figures_kind(heads.field_of, heads.is_project_header, heads.LABELS, _FIELDS, heads.NAME)
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
@@ -62,19 +69,21 @@ def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> se
         return set()
     skipped = _named_summaries(lines) or repeated_sheets((line.at, _identity(line)) for line in lines)
     others = {name: sheet_lines for name, sheet_lines in sheets.items() if name not in skipped}
-    doubts = [(name, "read", "similar_sheets") for name in _versions(others)]
-    for name, default, reason in doubts or [(name, "skip", "summary_sheet") for name in _sums(others)]:
-        proposal = Choice(
+    doubts = [(name, "read", "similar_sheets") for name in _similar_sheets(others)]
+    for name, default, reason in doubts or [
+        (name, "skip", "summary_sheet") for name in _summary_sheets_by_amount(others)
+    ]:
+        proposal = InterpretationChoice(
             aspect=Aspect.SHEET,
             sheet=name,
             value=default,
-            origin=Origin.ASSUMED,
+            origin=ChoiceOrigin.ASSUMED,
             source=CellRef(name, sheets[name][0].at.row),
-            options=VALUES[Aspect.SHEET],
+            options=ALLOWED_VALUES[Aspect.SHEET],
         )
         if interpreter.ask(proposal, reason, text=name).value == "skip":
             skipped.add(name)
-    return {name for name in skipped if chosen(interpreter.given, Aspect.SHEET, sheet=name) != "read"}
+    return {name for name in skipped if get_chosen_value(interpreter.user_choices, Aspect.SHEET, sheet=name) != "read"}
 
 
 def _identity(line: ProjectLine) -> Hashable:
@@ -83,23 +92,23 @@ def _identity(line: ProjectLine) -> Hashable:
 
 def _named_summaries(lines: Sequence[ProjectLine]) -> set[str]:
     """Return the sheets that are named as summaries and list only projects and groups from other sheets."""
-    summaries = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
+    summaries = {sheet for sheet in {line.at.sheet for line in lines} if sheet and SUMMARY_SHEET_NAME.search(sheet)}
     others = [line for line in lines if line.at.sheet not in summaries]
     known_names = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
     return summaries - {line.at.sheet for line in lines if line.name not in known_names}
 
 
-def _versions(sheets: BySheet) -> Iterator[str]:
+def _similar_sheets(sheets: BySheet) -> Iterator[str]:
     """Yield the sheets that share most of their projects with others."""
     keys = {name: {(_identity(line), line.unit) for line in lines} for name, lines in sheets.items()}
     seen = Counter(key for sheet_keys in keys.values() for key in sheet_keys)
     for name, sheet_keys in keys.items():
         shared = sum(seen[key] > 1 for key in sheet_keys)
-        if shared >= _FEWEST_SHARED and 2 * shared > len(sheet_keys):
+        if shared >= _MIN_SHARED_PROJECTS and 2 * shared > len(sheet_keys):
             yield name
 
 
-def _sums(sheets: BySheet) -> Iterator[str]:
+def _summary_sheets_by_amount(sheets: BySheet) -> Iterator[str]:
     """Yield the sheet whose few rows have as much money as all other sheets together, in the same years."""
     sums = {name: sum(line.satang for line in lines) for name, lines in sheets.items()}
     years = {name: {year for line in lines for year in line.money} for name, lines in sheets.items()}
@@ -120,16 +129,16 @@ class ProjectList:
     """The projects that were read from a file, with the reader's findings."""
 
     lines: Sequence[ProjectLine]
-    findings: Sequence[Finding]
+    findings: Sequence[ReaderFinding]
     interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
 
 
 def read_projects(
-    content: bytes | Opened,
+    content: bytes | OpenedFile,
     *,
     province: str,
     members: Collection[str] = (),
-    said: Said | None = None,
+    said: ColumnFields | None = None,
     choices: Choices | None = None,
 ) -> ProjectList:
     """Read a list of projects.
@@ -149,24 +158,28 @@ def read_projects(
         opened = open_file(content) if isinstance(content, bytes) else content
         if not choices and not said and is_budget_extract(opened):
             raise no_table("projects", (), looks_like="budget")
-        reading = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
-        return ProjectList(reading.lines, [*reading.findings, *pairs(reading.lines, areas)], reading.interpretation)
+        reading = interpret(
+            opened, with_heading_meanings(opened, TABLE_KIND, said, choices), partial(_read, areas=areas)
+        )
+        return ProjectList(
+            reading.lines, [*reading.findings, *duplicate_findings(reading.lines, areas)], reading.interpretation
+        )
 
 
-def _are_numbered_across_sheets(drafts: Sequence[Draft]) -> bool:
+def _are_numbered_across_sheets(drafts: Sequence[ProjectDraft]) -> bool:
     """Return whether the other sheets fill every gap in the running numbers of a sheet."""
     numbers = {draft.entries[0].number for draft in drafts}
     return len({draft.at.sheet for draft in drafts}) > 1 and numbers == {str(index + 1) for index in range(len(drafts))}
 
 
-def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
+def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
     """Read all sheets once. Totals are checked last, because a total can cover several sheets."""
-    drafts: list[Draft] = []
+    drafts: list[ProjectDraft] = []
     totals: list[Total] = []
 
-    def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[ProjectLine]:
-        outline = Outline(sheet.name, areas, drafts, totals)
-        return SheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
+    def read_sheet(sheet: Sheet, tables: list[SheetTable], findings: list[ReaderFinding]) -> list[ProjectLine]:
+        outline = ProjectSheetOutline(sheet.name, areas, drafts, totals)
+        return ProjectSheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
 
     lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
     if _are_numbered_across_sheets(drafts):
@@ -176,9 +189,9 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
         ]
     repeated = sheets_to_skip(lines, interpreter)
     if totals := [total for total in totals if total.source.sheet not in repeated]:
-        checks, mismatches = Ledger([None if draft.at.sheet in repeated else draft.money for draft in drafts]).verify(
-            totals
-        )
+        checks, mismatches = RunningSums(
+            [None if draft.at.sheet in repeated else draft.money for draft in drafts]
+        ).verify(totals)
         interpreter.checks += checks
         findings += mismatches
         confirm_units(totals, interpreter)
@@ -187,10 +200,10 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
     return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], to_baht(satang))
 
 
-def _detect(sheet: Sheet) -> list[Table]:
+def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     """Return the tables. Wrapped lines that resemble headings stay rows of their table."""
     rows = {row.number: row for row in sheet.rows}
-    pages: list[Table] = []
+    pages: list[SheetTable] = []
     for table in map(_with_whole_headings, _without_false_headers(_FIGURES.detect(sheet), rows)):
         previous_table = pages[-1] if pages else table
         pages.append(table)
@@ -208,12 +221,12 @@ def _detect(sheet: Sheet) -> list[Table]:
     return pages
 
 
-TABLE_KIND: Final = replace(_FIGURES, detect=_detect, worded=(heads.UNIT,))
+TABLE_KIND: Final = replace(_FIGURES, detect=_detect_tables, text_fields=(heads.UNIT,))
 
 
-def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> list[Table]:
+def _without_false_headers(tables: Sequence[SheetTable], rows: Mapping[int, SheetRow]) -> list[SheetTable]:
     """Join each table whose header is really data to the table before it."""
-    pages: list[tuple[Table, list[Row], list[int]]] = []
+    pages: list[tuple[SheetTable, list[SheetRow], list[int]]] = []
     for table in tables:
         if pages and not table.span and _has_false_header(table, pages[-1][0]):
             pages[-1][1].extend([*(rows[number] for number in table.header_rows), *table.rows])
@@ -224,7 +237,10 @@ def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> 
 
 
 def _repeated_header(
-    header: Sequence[Row], below: Sequence[Row], previous_header: Sequence[Row], previous_table: Table
+    header: Sequence[SheetRow],
+    below: Sequence[SheetRow],
+    previous_header: Sequence[SheetRow],
+    previous_table: SheetTable,
 ) -> tuple[int, ...]:
     """Return the rows that repeat an earlier header, unless the other rows add a unit or a year to its money."""
     header_values = [row.values for row in previous_header]
@@ -232,12 +248,12 @@ def _repeated_header(
         row.number for row in (*header, *below[: len(header_values) - 1]) if row.values in header_values
     )
     others = [row for row in header if row.number not in repeated_rows]
-    added = (text for column in _money_columns(previous_table) for text in _texts(others, column.at))
+    added = (text for column in _money_columns(previous_table) for text in _column_texts(others, column.at))
     is_changed = any(declared_scale(text) or _YEAR.search(text) for text in added)
     return repeated_rows if len(repeated_rows) == len(header_values) and not is_changed else ()
 
 
-def _has_false_header(table: Table, previous_table: Table) -> bool:
+def _has_false_header(table: SheetTable, previous_table: SheetTable) -> bool:
     """Return whether a table's header is really data of the numbered list before it.
 
     A real header also covers the column of running numbers, or has its own amounts below it.
@@ -247,34 +263,44 @@ def _has_false_header(table: Table, previous_table: Table) -> bool:
         return False
     if {column.field for column in previous_table.columns} - {NUMBER} <= {column.field for column in table.columns}:
         return False
-    shared = {column.at for column in _money_columns(previous_table)} if _texts(table.rows, numbers[0]) else set()
+    shared = (
+        {column.at for column in _money_columns(previous_table)} if _column_texts(table.rows, numbers[0]) else set()
+    )
     for column in _money_columns(table):
         if column.at in shared and column.field == heads.MONEY and named_scale(column.heading) in (None, 1):
             continue  # It is a note on the funding of the amount above.
-        texts = _texts(table.rows, column.at)
+        texts = _column_texts(table.rows, column.at)
         if 2 * sum(read_number(text) is not None for text in texts) > len(texts):
             return False
     return True
 
 
-def _money_columns(table: Table) -> list[Column]:
-    return [column for column in table.columns if (column.field or "").startswith((heads.MONEY, heads.TOTAL, OF_YEAR))]
+def _money_columns(table: SheetTable) -> list[SheetColumn]:
+    return [
+        column
+        for column in table.columns
+        if (column.field or "").startswith((heads.MONEY, heads.TOTAL, YEAR_FIELD_PREFIX))
+    ]
 
 
-def _texts(rows: Sequence[Row], index: int) -> list[str]:
-    return [shown(row.values[index]) for row in rows if index < len(row.values) and not says_nothing(row.values[index])]
+def _column_texts(rows: Sequence[SheetRow], index: int) -> list[str]:
+    return [
+        format_cell_value(row.values[index])
+        for row in rows
+        if index < len(row.values) and not is_blank_cell(row.values[index])
+    ]
 
 
-def _with_whole_headings(table: Table) -> Table:
+def _with_whole_headings(table: SheetTable) -> SheetTable:
     """Move the first rows of a table into its header while they only complete headings, as `(บาท)` or หลัก does."""
     while len(table.rows) > 1:
         row = table.rows[0]
-        texts = {index: text for index, value in enumerate(row.values) if (text := tidy(shown(value)))}
+        texts = {index: text for index, value in enumerate(row.values) if (text := tidy(format_cell_value(value)))}
         columns = {column.at: column for column in table.columns}
-        months = [index for index, text in texts.items() if is_schedule(Column(index, text, None, levels=(text,)))]
+        months = [index for index, text in texts.items() if is_schedule(SheetColumn(index, text, None, levels=(text,)))]
         for index in (index for index in months if index - 1 in columns):  # A year is typed above its first month only.
             columns.setdefault(index, replace(columns[index - 1], at=index))
-        extended = {index: _extended(column, texts[index]) for index, column in columns.items() if index in texts}
+        extended = {index: _extend_heading(column, texts[index]) for index, column in columns.items() if index in texts}
         fitting = sum(
             bool(index in months or declared_scale(texts[index]) or _field(column.heading))
             for index, column in extended.items()
@@ -291,7 +317,7 @@ def _with_whole_headings(table: Table) -> Table:
     return table
 
 
-def _extended(column: Column, text: str) -> Column:
+def _extend_heading(column: SheetColumn, text: str) -> SheetColumn:
     heading = f"{column.heading} {text}"
     return replace(column, heading=heading, levels=(*column.levels, text), field=column.field or _field(heading))
 

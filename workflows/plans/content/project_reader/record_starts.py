@@ -10,7 +10,7 @@ from workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, Entry
+from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 ROW = "row"
@@ -21,7 +21,7 @@ _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
 _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOURCE})
 
 
-def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
+def mark_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
     data_rows = [entry for entry in entries if entry.role is RowRole.DATA]
     candidates = list(_candidates(entries))
@@ -53,7 +53,7 @@ def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
     return is_numbered and not doubtful
 
 
-def is_sub_item(entry: Entry, project: Entry) -> bool:
+def is_sub_item(entry: ClassifiedRow, project: ClassifiedRow) -> bool:
     """Return whether a row is marked as an activity of a project, by its number, its first word or its amount."""
     if entry.is_activity:
         return True
@@ -63,16 +63,16 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
     is_marked = ACTIVITY.match(name) is not None
     if project.number and not entry.number and is_marked:
         return True
-    if name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
+    if name.startswith("กิจกรรม") and not entry.number and entry.money.has_amount:
         return not project.name.startswith("กิจกรรม") and bool(
             project.number or CALLED_PROJECT.match(project.name) or is_marked
         )
     return is_marked and ACTIVITY.match(project.name) is None
 
 
-def mark_breakdowns(data_rows: Sequence[Entry]) -> None:
+def mark_breakdowns(data_rows: Sequence[ClassifiedRow]) -> None:
     """Mark the unnumbered rows that add up to the activity above them, within a numbered project."""
-    groups: list[list[Entry]] = []
+    groups: list[list[ClassifiedRow]] = []
     for entry in data_rows:
         if entry.number or (groups and entry.money.amount and entry.name.startswith("กิจกรรม")):
             groups.append([entry])
@@ -84,10 +84,10 @@ def mark_breakdowns(data_rows: Sequence[Entry]) -> None:
                 item.is_breakdown = len(items) > 1 or not item.name.startswith("โครงการ")
 
 
-def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
+def _candidates(entries: Sequence[ClassifiedRow]) -> Iterator[ClassifiedRow]:
     """Yield the rows that can begin a project. The first complete one in a group always does."""
-    head: Entry | None = None
-    numbered: Entry | None = None
+    head: ClassifiedRow | None = None
+    numbered: ClassifiedRow | None = None
     groups: dict[str, str] = {}
     years: set[int] = set()
     has_numbers = any(entry.number for entry in entries)
@@ -99,43 +99,43 @@ def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
             continue
         if head and (_continues(entry, numbered or head) or _is_next_year(entry, head, years)):
             years.update(entry.years)
-        elif entry.name or _lacks_name(entry, is_numbered=numbered is not None):
-            entry.starts_project = head is None and (entry.money.is_told or not has_numbers)
+        elif entry.name or _is_nameless_project(entry, is_numbered=numbered is not None):
+            entry.starts_project = head is None and (entry.money.has_amount or not has_numbers)
             head = entry
             numbered = entry if entry.number else numbered
             years = {*entry.years}
             yield entry
 
 
-def _lacks_name(entry: Entry, *, is_numbered: bool) -> bool:
+def _is_nameless_project(entry: ClassifiedRow, *, is_numbered: bool) -> bool:
     """Return whether a row without a name is nevertheless a project."""
     if entry.number:
         return bool(entry.own_texts or entry.money.amount or entry.money.unreadable)
-    return entry.money.is_told and bool(entry.own_texts) and not (is_numbered or entry.activity)
+    return entry.money.has_amount and bool(entry.own_texts) and not (is_numbered or entry.activity)
 
 
-def _continues(entry: Entry, head: Entry) -> bool:
+def _continues(entry: ClassifiedRow, head: ClassifiedRow) -> bool:
     if not entry.name:
         return (
             heads.NAME in entry.texts or is_sub_item(entry, head) or bool(entry.number and entry.number == head.number)
         )
     if entry.number in (None, head.number):
-        is_repeated = entry.name == head.name and bool(entry.activity or (entry.number and not entry.money.is_told))
-        if is_repeated or (entry.name.endswith(CONTINUED) and not entry.money.is_told):
+        is_repeated = entry.name == head.name and bool(entry.activity or (entry.number and not entry.money.has_amount))
+        if is_repeated or (entry.name.endswith(CONTINUED) and not entry.money.has_amount):
             return True
     return is_sub_item(entry, head)
 
 
-def _is_next_year(entry: Entry, head: Entry, years: set[int]) -> bool:
+def _is_next_year(entry: ClassifiedRow, head: ClassifiedRow, years: set[int]) -> bool:
     """Return whether a row repeats the project `head` with an amount for a new year."""
-    if YEAR not in entry.layout.columns or not entry.money.is_told or not entry.years or years & {*entry.years}:
+    if YEAR not in entry.layout.columns or not entry.money.has_amount or not entry.years or years & {*entry.years}:
         return False
     return all(head.texts.get(field) == text for field, text in entry.texts.items())
 
 
-def _numbered_blocks(candidates: Sequence[Entry]) -> list[list[Entry]]:
+def _numbered_blocks(candidates: Sequence[ClassifiedRow]) -> list[list[ClassifiedRow]]:
     """Return each numbered row with the unnumbered rows below it."""
-    blocks: list[list[Entry]] = []
+    blocks: list[list[ClassifiedRow]] = []
     for entry in candidates:
         if entry.number or entry.starts_project or not blocks:
             blocks.append([])
@@ -143,7 +143,7 @@ def _numbered_blocks(candidates: Sequence[Entry]) -> list[list[Entry]]:
     return blocks
 
 
-def _first_amounts(data_rows: Sequence[Entry]) -> dict[int, int]:
+def _first_amounts(data_rows: Sequence[ClassifiedRow]) -> dict[int, int]:
     """Return the first amount at or below each numbered row, by the number of that row."""
     amounts: dict[int, int] = {}
     row = 0
@@ -154,7 +154,7 @@ def _first_amounts(data_rows: Sequence[Entry]) -> dict[int, int]:
     return amounts
 
 
-def _unexplained(block: Sequence[Entry], amounts: dict[int, int]) -> list[Entry]:
+def _unexplained(block: Sequence[ClassifiedRow], amounts: dict[int, int]) -> list[ClassifiedRow]:
     """Return the unnumbered rows that look like projects, unless the amounts show that they belong to the first."""
     head, *rest = block
     rows_with_money = [entry for entry in rest if entry.money.amount]
@@ -172,7 +172,7 @@ def _unexplained(block: Sequence[Entry], amounts: dict[int, int]) -> list[Entry]
     ]
 
 
-def _in_gaps(blocks: Sequence[Sequence[Entry]]) -> Iterator[Entry]:
+def _in_gaps(blocks: Sequence[Sequence[ClassifiedRow]]) -> Iterator[ClassifiedRow]:
     """Yield the unnumbered rows for which the running numbers leave exactly enough room."""
     for (head, *rest), (next_head, *_others) in pairwise(blocks):
         if rest and head.number and next_head.number and f"{head.number}{next_head.number}".isdecimal():
@@ -183,11 +183,11 @@ def _in_gaps(blocks: Sequence[Sequence[Entry]]) -> Iterator[Entry]:
                 yield from rows
 
 
-def _has_money_cell(entry: Entry) -> bool:
+def _has_money_cell(entry: ClassifiedRow) -> bool:
     return not entry.layout.year_at.keys().isdisjoint(entry.cells.values) or entry.shares_amount
 
 
-def _starts_by_amount(candidates: Sequence[Entry]) -> Iterator[Entry]:
+def _starts_by_amount(candidates: Sequence[ClassifiedRow]) -> Iterator[ClassifiedRow]:
     """Yield the rows with an amount. A name that begins with โครงการ starts a project whose amount may follow later."""
     awaits_amount = False
     for entry in candidates:
@@ -200,7 +200,9 @@ def _starts_by_amount(candidates: Sequence[Entry]) -> Iterator[Entry]:
             awaits_amount = False
 
 
-def _guess_without_numbers(candidates: Sequence[Entry], by_amount: set[int]) -> tuple[str, Entry | None]:
+def _guess_without_numbers(
+    candidates: Sequence[ClassifiedRow], by_amount: set[int]
+) -> tuple[str, ClassifiedRow | None]:
     """Return the likely rule for where projects start, and a doubtful row to ask about, if any.
 
     A name without an amount may be either a project without money or a wrapped line.

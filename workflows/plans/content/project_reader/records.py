@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from workflows.imports.readers.findings import Place
+from workflows.imports.readers.findings import RowLocation
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProjectLine:
     """One project from a list. Its texts are as typed, joined into one line."""
 
-    at: Place
+    at: RowLocation
     set: str | None
     name: str
     """Empty if the list gives no name, which a finding reports."""

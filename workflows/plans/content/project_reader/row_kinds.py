@@ -9,14 +9,14 @@ from itertools import pairwise, zip_longest
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, Cells, Rows, unused_row
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, RowCells, RowReader, unused_row
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.amounts import declared_scale
 from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.budgets import Money
+from workflows.plans.content.project_reader.budgets import RowMoney
 from workflows.plans.content.project_reader.context import office_in, year_in
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.stated_totals import statement_in
@@ -24,7 +24,7 @@ from workflows.plans.content.project_reader.stated_totals import statement_in
 CARRIED: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
 ACTIVITY: Final = re.compile(r"(?:\d[\d.]*\)? ?)?กิจกรรม(?:(?:ที่)? ?[\d๐-๙:]|หลัก|ย่อย)|[-•] ?[^\d]|งบ(?:ลงทุน|ดำเนินงาน)$")
 CALLED_PROJECT: Final = re.compile(r"[\d๐-๙.) ]*โครงการ.")
-_OF_ALL: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เงิน|เป็นเงิน|วงเงิน|ย่อย|หน้า|ชุด|ประเด็น|ยุทธ|แผนงาน|โครงการ|จำนวน|ยอด")
+_TOTAL_SCOPE: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เงิน|เป็นเงิน|วงเงิน|ย่อย|หน้า|ชุด|ประเด็น|ยุทธ|แผนงาน|โครงการ|จำนวน|ยอด")
 _TOTAL_LABEL: Final = re.compile(
     r"(?:งบประมาณ|วงเงิน|จำนวนเงิน|เป็นเงิน|ยอดเงิน) ?(?:รวม|ทั้งสิ้น|ทั้งหมด)|จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร"
 )
@@ -35,16 +35,16 @@ _PAGE_NUMBER: Final = re.compile(r"\d{1,3}")
 _OWNER: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
 _COUNTED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
 _OWNER_PREFIX: Final = 3  # letters that offices of one kind share
-_LONGEST_DECLARATION: Final = 40
+_MAX_DECLARATION_LENGTH: Final = 40
 
 
 @dataclass(slots=True)
-class Entry:
+class ClassifiedRow:
     """One row with its role."""
 
-    cells: Cells
+    cells: RowCells
     layout: Layout
-    money: Money = field(default_factory=Money)
+    money: RowMoney = field(default_factory=RowMoney)
     scale: int = 1
     role: RowRole = RowRole.DATA
     number: str | None = None
@@ -84,11 +84,11 @@ class Entry:
         return {key: text for key, text in self.texts.items() if key not in columns or columns[key] in self.cells.texts}
 
 
-def unit_declared_by(cells: Cells) -> int | None:
+def unit_declared_by(cells: RowCells) -> int | None:
     """Return the scale of a row that only declares a currency unit, such as `หน่วย : ล้านบาท`."""
     texts = {*cells.texts.values()}
     text = texts.pop() if len(texts) == 1 else ""
-    is_short = 0 < len(text) <= _LONGEST_DECLARATION and not CALLED_PROJECT.match(text) and text != "บาท"
+    is_short = 0 < len(text) <= _MAX_DECLARATION_LENGTH and not CALLED_PROJECT.match(text) and text != "บาท"
     return declared_scale(text) if is_short else None
 
 
@@ -106,25 +106,29 @@ class RowClassifier:
     """Gives the rows of one table their roles."""
 
     def __init__(
-        self, layout: Layout, rows: Rows, across: Mapping[int, Sequence[tuple[int, int]]], findings: list[Finding]
+        self,
+        layout: Layout,
+        rows: RowReader,
+        merged_spans: Mapping[int, Sequence[tuple[int, int]]],
+        findings: list[ReaderFinding],
     ) -> None:
         self._layout = layout
         self._rows = rows
-        self._across = across
+        self._merged_spans = merged_spans
         self._findings = findings
         self._is_numbered = self._has_umbrellas = False
-        self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
-        self._next: Entry | None = None  # the row below the current one, on the same page
+        self._first_child: dict[RowLocation, str] = {}  # the name of row 2.1, by the place of row 2
+        self._next: ClassifiedRow | None = None  # the row below the current one, on the same page
         self._project: str | None = None  # the number of the last project
         self._owners: set[str] = set()  # the first letters of the office headings seen so far
         self._open_row = -1  # the last row that a project's text can continue from
 
-    def classify(self, entries: Sequence[Entry]) -> None:
+    def classify(self, entries: Sequence[ClassifiedRow]) -> None:
         """Set the role of each entry that is not yet a title, and read the data rows."""
         body = [entry for entry in entries if entry.role is RowRole.DATA]
         self._read_numbers(body)
         numbered = [entry for entry in body if entry.number]
-        self._is_numbered = 4 * len(numbered) > sum(entry.money.is_told for entry in body)
+        self._is_numbered = 4 * len(numbered) > sum(entry.money.has_amount for entry in body)
         self._first_child = {
             entry.cells.at: next_entry.cells.texts.get(self._layout.name, "")
             for entry, next_entry in pairwise(numbered)
@@ -143,26 +147,26 @@ class RowClassifier:
                 self._open_row = row - 1
             entry.role = self._layout.proposals.chosen_role(row) or self._role(entry)
             if entry.role is RowRole.DATA:
-                self._read(entry)
+                self._read_data_row(entry)
             if entry.group or (entry.number and not self._is_activity(entry)):
                 self._project = entry.number if entry.role is RowRole.DATA else None
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
 
-    def _read_numbers(self, body: Sequence[Entry]) -> None:
+    def _read_numbers(self, body: Sequence[ClassifiedRow]) -> None:
         """Set each row's running number. An activity's number may begin its name, even if there is a number column."""
         last_number = None
         for entry in body:
             entry.number = self._layout.number(entry.cells)
             last_number = entry.number or last_number
-            if last_number and not entry.number and entry.money.is_told:
+            if last_number and not entry.number and entry.money.has_amount:
                 number = self._layout.number_in_name(entry.cells)
                 entry.number = number if number and number.startswith(f"{last_number}.") else None
 
-    def _is_activity(self, entry: Entry) -> bool:
+    def _is_activity(self, entry: ClassifiedRow) -> bool:
         return bool(self._project and entry.number and entry.number.startswith(f"{self._project}."))
 
-    def _begins_group(self, entry: Entry) -> bool:
+    def _begins_group(self, entry: ClassifiedRow) -> bool:
         """Recognise a heading that is directly above a numbered project, even if it looks like data."""
         name = entry.cells.texts.get(self._layout.name)
         if entry.number or not name or self._next is None or not self._next.number:
@@ -175,25 +179,25 @@ class RowClassifier:
             entry.group = heads.UNIT, name
         return entry.group is not None
 
-    def _read(self, entry: Entry) -> None:
+    def _read_data_row(self, entry: ClassifiedRow) -> None:
         cells = entry.cells
         money = entry.money
         layout = self._layout
         entry.texts = layout.read_texts(cells, self._findings)
-        entry.shares_amount = not money.is_told and any(
+        entry.shares_amount = not money.has_amount and any(
             self._rows.is_merged(cells, column) for column in layout.year_at
         )
         entry.years = layout.read_years(cells, money)
         if len(entry.years) == 1 and not money.years:
             money.years[entry.years[0]] = money.total
-        for first, last in self._across.get(cells.at.row, ()):
+        for first, last in self._merged_spans.get(cells.at.row, ()):
             years = [*dict.fromkeys(year for column in range(first, last + 1) if (year := layout.year_at.get(column)))]
             if len(years) > 1 and money.years[years[0]] == money.amount > 0:  # one amount, merged over several years
                 money.total = money.amount
                 money.years[years[0]] = None
                 entry.years = years
 
-    def _words(self, cells: Cells) -> Iterator[tuple[int, str]]:
+    def _labels(self, cells: RowCells) -> Iterator[tuple[int, str]]:
         """Yield the column and text of each cell with letters.
 
         A money cell counts only if it is the row's sole text.
@@ -203,16 +207,16 @@ class RowClassifier:
             if (is_alone or column not in self._layout.year_at) and any(map(str.isalpha, text)):
                 yield column, text
 
-    def _role(self, entry: Entry) -> RowRole:
+    def _role(self, entry: ClassifiedRow) -> RowRole:
         if self._begins_group(entry):
             return RowRole.HEADING
-        if entry.is_wrapped or (self._is_activity(entry) and entry.money.is_told):
+        if entry.is_wrapped or (self._is_activity(entry) and entry.money.has_amount):
             return RowRole.DATA
-        return self._role_by_words(entry)
+        return self._role_from_text(entry)
 
-    def _role_by_words(self, entry: Entry) -> RowRole:
+    def _role_from_text(self, entry: ClassifiedRow) -> RowRole:
         cells = entry.cells
-        labels = dict(self._words(entry.cells))
+        labels = dict(self._labels(entry.cells))
         if not labels:
             is_page = _PAGE_NUMBER.fullmatch(" ".join(cells.texts.values())) and entry.scale == 1 and not self._next
             return RowRole.NOTE if is_page else RowRole.DATA
@@ -220,8 +224,8 @@ class RowClassifier:
         is_alone = len({*labels.values()}) == 1
         if (entry.number is None or (is_alone and text in ("รวม", "รวมทั้งสิ้น"))) and self._is_total(entry, labels):
             return RowRole.TOTAL
-        if entry.number is None and is_alone and entry.money.is_told and _DERIVED.match(text):
-            return self._unused(cells)
+        if entry.number is None and is_alone and entry.money.has_amount and _DERIVED.match(text):
+            return self._report_unused(cells)
         name = cells.texts.get(self._layout.name, "")
         child = self._first_child.get(cells.at, "")
         if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
@@ -232,12 +236,14 @@ class RowClassifier:
             return RowRole.DATA
         return self._role_of_lone_text(entry, column, text)
 
-    def _is_wide(self, cells: Cells, column: int) -> bool:
+    def _is_wide(self, cells: RowCells, column: int) -> bool:
         """Return whether a cell is merged across another column that is in use."""
-        spans = (range(first + 1, last + 1) for first, last in self._across.get(cells.at.row, ()) if first == column)
+        spans = (
+            range(first + 1, last + 1) for first, last in self._merged_spans.get(cells.at.row, ()) if first == column
+        )
         return any(not self._layout.taken.isdisjoint(span) for span in spans)
 
-    def _is_total(self, entry: Entry, labels: Mapping[int, str]) -> bool:
+    def _is_total(self, entry: ClassifiedRow, labels: Mapping[int, str]) -> bool:
         """Return whether a row is a total.
 
         A project may also begin with รวม, so a total needs a figure or bare label.
@@ -250,17 +256,17 @@ class RowClassifier:
         total = TOTAL.fullmatch(text)
         if not total and not _TOTAL_LABEL.match(text):
             return False
-        if not entry.money.is_told and not entry.money.unreadable:
+        if not entry.money.has_amount and not entry.money.unreadable:
             is_label = re.fullmatch(r"(?:ยอด|รวม|ทั้งสิ้น|ทั้งหมด|งบประมาณ|จำนวน|โครงการ| )+", text)
             if is_label or column < name_column:
                 return True
             statement = statement_in(" ".join(entry.cells.texts.values()))
             return statement is not None and (column == name_column or column not in self._layout.texts.values())
-        if total is None or total["of"] is None or _OF_ALL.match(total["of"]):
+        if total is None or total["of"] is None or _TOTAL_SCOPE.match(total["of"]):
             return True
         return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
 
-    def _role_of_lone_text(self, entry: Entry, column: int, text: str) -> RowRole:
+    def _role_of_lone_text(self, entry: ClassifiedRow, column: int, text: str) -> RowRole:
         cells = entry.cells
         layout = self._layout
         is_wide = self._is_wide(cells, column)
@@ -268,26 +274,26 @@ class RowClassifier:
         follows_data = self._open_row == cells.at.row - 1
         is_in_margin = is_wide or (column < layout.name and not (follows_data and column in layout.texts.values()))
         if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
-            is_project = entry.money.is_told and not _YEAR_HEADING.match(text)
+            is_project = entry.money.has_amount and not _YEAR_HEADING.match(text)
             if is_page_title(text) and not is_project:
                 return RowRole.HEADING
         restarts = self._next is not None and self._next.number == "1" and column == layout.name
         may_continue = follows_data and not (is_in_margin or restarts or entry.number)
         group = self._group(entry, column, text, may_continue=may_continue)
         if group is None and not (is_in_margin or is_parent):
-            stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or may_continue)
+            stands_apart = self._is_numbered and not (entry.number or entry.money.has_amount or may_continue)
             if column != layout.name or not stands_apart:
                 return RowRole.DATA
         group = group or office_or_district(text)
         if group is None and (heads.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
-            return self._unused(cells)
+            return self._report_unused(cells)
         is_counted = column == layout.name and entry.number and NUMBER in layout.columns
         if (group is None or is_counted) and not is_parent:
             self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         entry.group = group or (heads.SET, text)
         return RowRole.HEADING
 
-    def _group(self, entry: Entry, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
+    def _group(self, entry: ClassifiedRow, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
         """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
         layout = self._layout
         group = heads.group_of(text)
@@ -297,17 +303,17 @@ class RowClassifier:
         )
         if level and (column < layout.name or not may_continue or group):
             return level, text
-        if may_continue and group and not entry.money.is_told:
+        if may_continue and group and not entry.money.has_amount:
             is_vague = group[0] == "other" and not re.search(r"\d|:|การพัฒนา", text)
             return None if column > layout.name or is_vague else group
         is_above_projects = (
-            following is not None and following.money.is_told and not (entry.number and following.number)
+            following is not None and following.money.has_amount and not (entry.number and following.number)
         )
-        if not group and column == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
+        if not group and column == layout.name and is_above_projects and (entry.money.has_amount or not may_continue):
             return office_or_district(text) if _OWNER.fullmatch(text) else None
         return group
 
-    def _unused(self, cells: Cells) -> RowRole:
+    def _report_unused(self, cells: RowCells) -> RowRole:
         self._findings.append(unused_row(cells.at, cells.texts.values()))
         return RowRole.NOTE
 

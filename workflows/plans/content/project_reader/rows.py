@@ -13,28 +13,28 @@ from typing import Final
 from workflows.core.money import SATANG_PER_BAHT, format_whole_baht
 from workflows.core.thai import tidy
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, Cells, Rows, unused_row
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.figures import NUMBER, RowCells, RowReader, unused_row
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import across
+from workflows.imports.readers.merged_cells import horizontal_merges
 from workflows.imports.readers.pipeline.counts import check_numbers
-from workflows.imports.readers.sheets import Row, Sheet, shown
-from workflows.imports.readers.tables import Table, plain_heading
-from workflows.imports.readers.values.amounts import SMALL, declared_scale, named_scale, read_money
+from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from workflows.imports.readers.tables import SheetTable, plain_heading
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_money
 from workflows.imports.readers.values.areas import Areas
 from workflows.plans.content.project_reader import headings as heads
-from workflows.plans.content.project_reader.drafts import Draft
+from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
-from workflows.plans.content.project_reader.outline import Outline
+from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
 from workflows.plans.content.project_reader.record_starts import mark_starts
 from workflows.plans.content.project_reader.records import ProjectLine
 from workflows.plans.content.project_reader.row_kinds import (
     CALLED_PROJECT,
-    Entry,
+    ClassifiedRow,
     RowClassifier,
     is_page_title,
     unit_declared_by,
@@ -42,40 +42,45 @@ from workflows.plans.content.project_reader.row_kinds import (
 from workflows.plans.content.project_reader.scope import assign_context, assign_years, other_provinces, title_year
 from workflows.plans.content.project_reader.subtotals import mark_subtotals
 from workflows.plans.content.project_reader.suggested_choices import Proposals, section_subjects
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, Declared, decide_scales
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
 
 _CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
-_OFTEN: Final = 0.25
+_MIN_BLANK_SHARE: Final = 0.25
 """The share of blank cells from which a group column is read as naming each group only at its first project."""
 
 
-class SheetReader:
+class ProjectSheetReader:
     """Classifies the rows of one sheet, collects them into projects and completes each project."""
 
     def __init__(
-        self, sheet: Sheet, outline: Outline, areas: Areas, interpreter: Interpreter, findings: list[Finding]
+        self,
+        sheet: Sheet,
+        outline: ProjectSheetOutline,
+        areas: Areas,
+        interpreter: Interpreter,
+        findings: list[ReaderFinding],
     ) -> None:
         self._sheet = sheet
         self._outline = outline
         self._areas = areas
         self._interpreter = interpreter
         self._findings = findings
-        self._rows = Rows(sheet, findings, interpreter)
-        self._across = across(sheet)
+        self._rows = RowReader(sheet, findings, interpreter)
+        self._merged_spans = horizontal_merges(sheet)
         scale = declared_scale(sheet.name or "")
-        self._unit: Declared | None = (scale, CellRef(sheet.name)) if scale else None
+        self._unit: DeclaredUnit | None = (scale, CellRef(sheet.name)) if scale else None
         self._title_texts: set[str] = set()
-        self._titles: list[Row] = []  # the title rows that are still to be read, from the bottom up
+        self._titles: list[SheetRow] = []  # the title rows that are still to be read, from the bottom up
 
-    def lines(self, tables: Sequence[Table]) -> list[ProjectLine]:
+    def lines(self, tables: Sequence[SheetTable]) -> list[ProjectLine]:
         """Return the projects in the sheet's tables."""
         titles = self._title_texts = {text for table in tables for text in table.above}
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
         self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
-        parts: list[tuple[Layout, list[Entry]]] = []
+        parts: list[tuple[Layout, list[ClassifiedRow]]] = []
         for _columns, matching_tables in groupby(
             tables, lambda table: [(column.at, plain_heading(column.heading)) for column in table.columns]
         ):
@@ -90,49 +95,55 @@ class SheetReader:
                 ]
         self._read_money(parts)
         for layout, entries in parts:
-            RowClassifier(layout, self._rows, self._across, self._findings).classify(entries)
+            RowClassifier(layout, self._rows, self._merged_spans, self._findings).classify(entries)
         self._findings += skip_summary([entry for _layout, entries in parts for entry in entries])
-        drafted = [(layout, self._drafts(entries, layout)) for layout, entries in parts]
+        drafted = [(layout, self._build_drafts(entries, layout)) for layout, entries in parts]
         self._outline.close()
         sections = section_subjects(
             (title_year(draft), draft.at.row) for _layout, drafts in drafted for draft in drafts
         )
         return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
 
-    def _cells(self, row: Row, span: range | None = None) -> Cells:
+    def _cells(self, row: SheetRow, span: range | None = None) -> RowCells:
         hidden = self._sheet.hidden_columns
         values = ((column, value) for column, value in enumerate(row.values) if span is None or column in span)
-        texts = {column: text for column, value in values if column not in hidden and (text := tidy(shown(value)))}
-        return Cells(Place(self._sheet.name, row.number), {column: row.values[column] for column in texts}, texts)
+        texts = {
+            column: text
+            for column, value in values
+            if column not in hidden and (text := tidy(format_cell_value(value)))
+        }
+        return RowCells(
+            RowLocation(self._sheet.name, row.number), {column: row.values[column] for column in texts}, texts
+        )
 
-    def _entries(self, pages: Sequence[Table], layout: Layout) -> list[Entry]:
+    def _entries(self, pages: Sequence[SheetTable], layout: Layout) -> list[ClassifiedRow]:
         """Return the rows of a table in order, with its titles and notes."""
         entries = []
         for page in pages:
-            cells_by_row = {cells.at.row: cells for cells in self._rows.of(page, layout.taken, layout.year_at)}
+            cells_by_row = {cells.at.row: cells for cells in self._rows.read_rows(page, layout.taken, layout.year_at)}
             for row in page.rows:
                 while self._titles and self._titles[-1].number < row.number:
-                    entries.append(Entry(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
+                    entries.append(ClassifiedRow(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
                 if cells := cells_by_row.get(row.number):
                     cells = layout.proposals.corrected(cells, (layout.name, *layout.year_at))
                     entries.append(
-                        Entry(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
+                        ClassifiedRow(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
                 else:
                     entries.append(self._note_or_title(self._cells(row, page.span), layout))
         entries = [entry for entry in entries if entry.cells.texts]
-        mark_printed_lines(entries, self._across)
+        mark_printed_lines(entries, self._merged_spans)
         return entries
 
-    def _note_or_title(self, cells: Cells, layout: Layout) -> Entry:
+    def _note_or_title(self, cells: RowCells, layout: Layout) -> ClassifiedRow:
         """Classify a non-data row. The titles of the next page can follow a note or a signature directly."""
         text = " ".join(cells.texts.values())
         is_title = text in self._title_texts and (
             heads.group_of(text) or unit_declared_by(cells) or is_page_title(text)
         )
-        return Entry(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
+        return ClassifiedRow(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
-    def _read_money(self, parts: Sequence[tuple[Layout, Sequence[Entry]]]) -> None:
+    def _read_money(self, parts: Sequence[tuple[Layout, Sequence[ClassifiedRow]]]) -> None:
         """Read the amounts of all data rows.
 
         Tables share the choice of a currency unit only if they have the same declaration and money headings.
@@ -155,10 +166,10 @@ class SheetReader:
                 entry.money = layout.read_money(entry.cells, scales)
                 entry.scale = max(scales.values(), default=1)
             is_stated = unit or any(named_scale(column.heading) for column in layout.money_columns)
-            if 0 < max(entry.money.amount for entry in body) < SMALL and not is_stated:
-                self._findings.append(Finding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
+            if 0 < max(entry.money.amount for entry in body) < MIN_PROJECT_SATANG and not is_stated:
+                self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
 
-    def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
+    def _build_drafts(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         ask_for_money_column(layout)
         ask_about_rows(entries)
         entries = with_projects_first(entries, layout.proposals)
@@ -177,7 +188,7 @@ class SheetReader:
         return drafts
 
     def _complete(
-        self, drafts: Sequence[Draft], layout: Layout, sections: Mapping[Hashable, str]
+        self, drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]
     ) -> Iterator[ProjectLine]:
         assign_years(drafts, layout, sections)
         assign_context(drafts, layout)
@@ -190,12 +201,12 @@ class SheetReader:
             else:
                 yield draft.line(self._areas, self._findings)
 
-    def _by_unit(self, entries: Sequence[Entry]) -> Iterator[tuple[Declared | None, list[Entry]]]:
+    def _by_unit(self, entries: Sequence[ClassifiedRow]) -> Iterator[tuple[DeclaredUnit | None, list[ClassifiedRow]]]:
         """Yield the groups of rows that share a currency unit.
 
         A unit in a title applies to the rows below it, and one in a note to the rows above.
         """
-        body: list[Entry] = []
+        body: list[ClassifiedRow] = []
         for entry in entries:
             if entry.role is RowRole.DATA:
                 body.append(entry)
@@ -207,10 +218,10 @@ class SheetReader:
         if body:
             yield self._unit, body
 
-    def _collect(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
+    def _collect(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         """Give each row to its project, or to the outline."""
         outline = self._outline
-        drafts = list[Draft]()
+        drafts = list[ProjectDraft]()
         written_once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
         self._mark_closing_lines(entries, layout)
         for entry, following in zip_longest(entries, entries[1:]):
@@ -233,10 +244,11 @@ class SheetReader:
                 drafts.append(outline.project(entry, written_once))
             else:
                 outline.extend(drafts[-1], entry)
-                if entry.own_texts or entry.money.is_told or unreadable:
-                    self._findings.append(Finding(code=Code.JOINED, at=position, other=drafts[-1].at))
+                if entry.own_texts or entry.money.has_amount or unreadable:
+                    self._findings.append(ReaderFinding(code=Code.JOINED, at=position, other=drafts[-1].at))
             self._findings += [
-                Finding(code=Code.UNREADABLE, at=position, field=field, text=text) for field, text in unreadable.items()
+                ReaderFinding(code=Code.UNREADABLE, at=position, field=field, text=text)
+                for field, text in unreadable.items()
             ]
             if self._interpreter.roles.get(position) not in (
                 RowRole.DATA,
@@ -245,7 +257,7 @@ class SheetReader:
                 self._interpreter.roles[position] = entry.role
         return drafts
 
-    def _mark_closing_lines(self, entries: Sequence[Entry], layout: Layout) -> None:
+    def _mark_closing_lines(self, entries: Sequence[ClassifiedRow], layout: Layout) -> None:
         """Mark text below a total or a signer's name as notes, so that it does not continue the last project."""
         is_closed = False
         for entry in entries:
@@ -255,13 +267,15 @@ class SheetReader:
                 is_closed = False
             elif entry.role is RowRole.TOTAL:
                 is_closed = True
-            elif entry.role is RowRole.DATA and not entry.money.is_told:
+            elif entry.role is RowRole.DATA and not entry.money.has_amount:
                 is_closed = is_closed or (len(cells.texts) == 1 and first.startswith(("(นาย", "(นาง")))
                 if is_closed and not layout.proposals.chosen_role(cells.at.row):
                     entry.role = RowRole.NOTE
                     self._findings.append(unused_row(cells.at, cells.texts.values()))
 
-    def _role_without_text(self, entry: Entry, following: Entry | None, drafts: Sequence[Draft]) -> RowRole:
+    def _role_without_text(
+        self, entry: ClassifiedRow, following: ClassifiedRow | None, drafts: Sequence[ProjectDraft]
+    ) -> RowRole:
         """Classify a row that has only amounts as a total, more money for the project above, or a nameless project."""
         if entry.own_texts or entry.activity or entry.years or heads.NAME in entry.texts:
             return RowRole.DATA
@@ -275,28 +289,28 @@ class SheetReader:
         if not (has_money and is_bare and is_last):
             return RowRole.DATA
         # An amount below that of the last project is too small to be a total.
-        entry.starts_project = SMALL <= entry.money.amount < drafts[-1].entries[0].money.amount
+        entry.starts_project = MIN_PROJECT_SATANG <= entry.money.amount < drafts[-1].entries[0].money.amount
         return RowRole.DATA if entry.starts_project else RowRole.TOTAL
 
-    def _is_written_once(self, entries: Sequence[Entry], column: int | None) -> bool:
+    def _is_written_once(self, entries: Sequence[ClassifiedRow], column: int | None) -> bool:
         """Return whether a group column names each group only once, beside its first project."""
         if column is None:
             return False
         starts = (entry.cells for entry in entries if entry.starts_project)
         texts = [cells.texts.get(column) for cells in starts if not self._rows.is_merged(cells, column)]
-        return texts.count(None) >= _OFTEN * len(texts) and not any(
+        return texts.count(None) >= _MIN_BLANK_SHARE * len(texts) and not any(
             text and text == next_text for text, next_text in pairwise(texts)
         )
 
 
-def _declared_in(cells: Cells) -> Declared | None:
+def _declared_in(cells: RowCells) -> DeclaredUnit | None:
     scales = ((declared_scale(text), column) for column, text in cells.texts.items())
     return next(((scale, CellRef(cells.at.sheet, cells.at.row, column)) for scale, column in scales if scale), None)
 
 
-def skip_summary(entries: Sequence[Entry]) -> list[Finding]:
+def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
     """Ask about a short numbered block of bare labels, above or below a list, that has as much money as the list."""
-    blocks: list[list[Entry]] = [[]]
+    blocks: list[list[ClassifiedRow]] = [[]]
     for entry in entries:
         if entry.number and entry.number.isdecimal() and entry.money.amount and entry.role is RowRole.DATA:
             if entry.number == "1" and blocks[-1]:
@@ -337,10 +351,10 @@ def ask_for_money_column(layout: Layout) -> None:
         cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
         numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
         amounts = [amount for amount in numbers if 0 < amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
-        if 2 * sum(amount >= 10 * SMALL for amount in amounts) > len(cells):
+        if 2 * sum(amount >= 10 * MIN_PROJECT_SATANG for amount in amounts) > len(cells):
             large.append(column)
         elif 2 * len(amounts) > len(cells) and any(
-            amount % SATANG_PER_BAHT or amount >= SMALL // 10 for amount in amounts
+            amount % SATANG_PER_BAHT or amount >= MIN_PROJECT_SATANG // 10 for amount in amounts
         ):
             small.append(column)  # These may be thousands or millions.
     for column in (large if layout.year_at else large or small)[:1]:
@@ -355,7 +369,7 @@ def ask_for_money_column(layout: Layout) -> None:
         )
 
 
-def ask_about_rows(entries: Sequence[Entry]) -> None:
+def ask_about_rows(entries: Sequence[ClassifiedRow]) -> None:
     """Ask about a few huge amounts, and about rows that are numbered like a project but were not read as one."""
     rows_with_money = [entry for entry in entries if entry.role is RowRole.DATA and entry.money.amount]
     huge = [entry for entry in rows_with_money if entry.money.amount >= IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
@@ -371,7 +385,7 @@ def ask_about_rows(entries: Sequence[Entry]) -> None:
                 _ask_role(entry, "numbered_row_unused", entry.role)
 
 
-def _ask_role(entry: Entry, reason: str, alternative: RowRole) -> None:
+def _ask_role(entry: ClassifiedRow, reason: str, alternative: RowRole) -> None:
     position = entry.cells.at
     entry.layout.proposals.ask(
         reason,
@@ -384,10 +398,10 @@ def _ask_role(entry: Entry, reason: str, alternative: RowRole) -> None:
     )
 
 
-def doubt_cells(drafts: Sequence[Draft], layout: Layout) -> list[Finding]:
+def doubt_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFinding]:
     """Record missing names and tiny or unreadable amounts. If most are tiny, the unit is in doubt instead."""
     proposals = layout.proposals
-    tiny = [draft for draft in drafts if 0 < draft.money.amount < SMALL // 10]
+    tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG // 10]
     if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
     for entry in (entry for draft in tiny for entry in draft.entries if entry.money.amount):
@@ -403,4 +417,4 @@ def doubt_cells(drafts: Sequence[Draft], layout: Layout) -> list[Finding]:
                 is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, column)
                 if is_amount and text in entry.money.unreadable.values():
                     proposals.offer_correction(entry.cells, column)
-    return [Finding(code=Code.TINY_AMOUNT, at=draft.at) for draft in tiny]
+    return [ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at) for draft in tiny]

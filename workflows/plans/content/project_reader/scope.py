@@ -8,14 +8,14 @@ from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.figures import OF_PROVINCE, YEAR
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Origin
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.values.areas import PROVINCE, Areas
 from workflows.imports.readers.values.years import read_typed_year, split_years
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.context import year_in
-from workflows.plans.content.project_reader.drafts import Draft, Stated
+from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.layout import Layout
 
 AREA = "area"
@@ -26,31 +26,33 @@ REPEATED = "repeated"
 _SKIP: Final = "skip"
 
 
-def title_year(draft: Draft) -> str | None:
+def title_year(draft: ProjectDraft) -> str | None:
     """Return the year of the nearest title above a project."""
     return draft.context[YEAR][0] if YEAR in draft.context else None
 
 
-def assign_years(drafts: Sequence[Draft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
+def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
     """Give each amount without a year the year of its ticks, its title or the user's answer."""
-    undated = [draft for draft in drafts if not draft.money.of_years and draft.money.unreadable.keys() <= {"total"}]
-    has_years = any(draft.money.of_years or draft.years for draft in drafts)
+    undated = [draft for draft in drafts if not draft.money.sum_of_years and draft.money.unreadable.keys() <= {"total"}]
+    has_years = any(draft.money.sum_of_years or draft.years for draft in drafts)
     for draft in (draft for draft in undated if len(draft.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
-    _divide([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
-    by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
+    _divide_among_years([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
+    by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
     scheduled = _year_in_headings(layout)
     for draft in (draft for draft in undated if not draft.years and (draft.money.total or not draft.money.years)):
         stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
         by_title[None if has_years and draft.money.years else stated].append(draft)
     for stated, title_drafts in by_title.items():
         section = sections[title_year(title_drafts[0])]
-        if year := read_typed_year(_period(stated, title_drafts, layout, section, has_years=has_years)[:4]):
+        if year := read_typed_year(_choose_year(stated, title_drafts, layout, section, has_years=has_years)[:4]):
             for draft in title_drafts:
                 draft.money.years[year] = draft.money.total
 
 
-def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, section: str, *, has_years: bool) -> str:
+def _choose_year(
+    stated: TitleValue | None, drafts: Sequence[ProjectDraft], layout: Layout, section: str, *, has_years: bool
+) -> str:
     """Return the year to use for projects without one, asking the user if it is in doubt.
 
     If other projects have their own years, one answer is unlikely to fit the rest. The user is then not asked, and
@@ -61,7 +63,9 @@ def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, sect
     if stated is not None:
         sheet_year = drafts[0].context.get(SHEET_YEAR, stated)
         if first_with_money and sheet_year[0] != stated[0]:
-            return proposals.ask("two_budget_years", Aspect.PERIOD, *sheet_year, subject=section, origin=Origin.FILE)
+            return proposals.ask(
+                "two_budget_years", Aspect.PERIOD, *sheet_year, subject=section, origin=ChoiceOrigin.FILE
+            )
         return proposals.decide(Aspect.PERIOD, *stated, subject=section)
     if first_with_money is None:
         return NONE
@@ -71,7 +75,7 @@ def _period(stated: Stated | None, drafts: Sequence[Draft], layout: Layout, sect
     return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 
-def _year_in_headings(layout: Layout) -> Stated | None:
+def _year_in_headings(layout: Layout) -> TitleValue | None:
     """Return the fiscal year that the column headings name, with its cell.
 
     The months of an action plan run from October to September, so the later year is the fiscal year.
@@ -90,7 +94,7 @@ def _year_in_headings(layout: Layout) -> Stated | None:
     return str(max(years)), proposals.heading_of(years[max(years)])
 
 
-def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
+def _divide_among_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
     """Ask how a single amount applies to several years, and divide it. The first year gets any remainder."""
     if not drafts:
         return
@@ -108,20 +112,20 @@ def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
         money.years |= dict.fromkeys(years, share) | {years[0]: money.total - share * (len(years) - 1)}
 
 
-def _money_cell(draft: Draft, layout: Layout) -> CellRef:
+def _money_cell(draft: ProjectDraft, layout: Layout) -> CellRef:
     filled = (column for column in layout.year_at if column in draft.entries[0].cells.texts)
     return CellRef(draft.at.sheet, draft.at.row, next(filled, None))
 
 
-def assign_context(drafts: Sequence[Draft], layout: Layout) -> None:
+def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
     """Apply the office, issue and district that only a title or the sheet's name states."""
     for field in (heads.UNIT, heads.ISSUE, AREA):
-        by_title: defaultdict[Stated | None, list[Draft]] = defaultdict(list)
+        by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
         for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
             by_title[draft.context.get(field)].append(draft)
         aspect, subject = (Aspect.AREA, "") if field == AREA else (Aspect.CONTEXT, field)
         for stated, title_drafts in by_title.items():
-            if stated is None and not layout.proposals.is_given(aspect, subject):
+            if stated is None and not layout.proposals.is_chosen_by_user(aspect, subject):
                 continue
             value = layout.proposals.decide(aspect, *(stated or (NONE, None)), subject=subject)
             for draft in title_drafts:
@@ -131,7 +135,7 @@ def assign_context(drafts: Sequence[Draft], layout: Layout) -> None:
                     draft.texts[field] = value
 
 
-def other_provinces(drafts: Sequence[Draft], layout: Layout, areas: Areas) -> Mapping[Place, str]:
+def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: Areas) -> Mapping[RowLocation, str]:
     """Return the projects to skip because a column assigns them to another province or cluster, with its name."""
     if layout.province < 0:
         return {}

@@ -22,11 +22,11 @@ _SUMS_UP: Final = re.compile(r"(?<!ไม่)รวม(?!ภาษี|ถึง|
 _ANOTHER_FIGURE: Final = re.compile(
     r"เกิน|กว่า|ขึ้นไป|(?<!แ)ละ ?\d|กรอบ|คงเหลือ|เบิกจ่าย|สมทบ|ไม่รวม|ยกเลิก|ที่แล้ว|ที่ผ่านมา|(?:ลำดับ|โครงการ|รายการ)ที่ ?\d"
 )
-_LONGEST: Final = 500
+_MAX_TEXT_LENGTH: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Statement:
+class StatedFigures:
     """The figures of one sentence."""
 
     count: int | None
@@ -36,9 +36,9 @@ class Statement:
     """Whether the sentence clearly describes the list. Others, such as a budget ceiling, can only confirm a result."""
 
 
-def statement_in(text: str, *, is_note: bool = False) -> Statement | None:
+def statement_in(text: str, *, is_note: bool = False) -> StatedFigures | None:
     """Return the count and the total that a text states, in figures and in words."""
-    text = canonical(text)[:_LONGEST]
+    text = canonical(text)[:_MAX_TEXT_LENGTH]
     count_match = _COUNT.search(text)
     figures = list(_AMOUNT.finditer(text))
     spelled = SPELLED_AMOUNT.search(text)
@@ -54,6 +54,6 @@ def statement_in(text: str, *, is_note: bool = False) -> Statement | None:
         return None
     sums_up = bool(_SUMS_UP.search(text) or (spelled and spelled[0] == text.strip("()- ")))
     is_binding = (sums_up or not is_note) and not _ANOTHER_FIGURE.search(text)
-    return Statement(
+    return StatedFigures(
         int(count_match[count_match.lastindex or 1].replace(",", "")) if count_match else None, amounts, is_binding
     )

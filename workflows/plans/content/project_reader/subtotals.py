@@ -10,25 +10,25 @@ from typing import Final
 
 from workflows.core.money import to_baht
 from workflows.imports.readers.figures import OF_DISTRICT, OF_TAMBON, PLACE, unused_row
-from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.subtotals.finder import may_have_subtotals
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
+from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 from workflows.imports.readers.subtotals.wording import Rank, rank_of
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
-from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, Entry, office_or_district
+from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, ClassifiedRow, office_or_district
 
 _DETAILS: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, OF_TAMBON, heads.SOURCE, heads.INDICATOR, *heads.BRIEF})
 
-Lines = Mapping[int, Sequence[Entry]]
+RecordsByRow = Mapping[int, Sequence[ClassifiedRow]]
 """The rows of each record, by its first row."""
 
 
-def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]) -> list[Finding]:
+def mark_subtotals(entries: Sequence[ClassifiedRow], layout: Layout, checks: list[Check]) -> list[ReaderFinding]:
     """Change the roles of the rows that add up others, record their checks, and return what to report."""
     mark_breakdowns([entry for entry in entries if entry.role is RowRole.DATA])
     records = list(_records(entries))
@@ -36,7 +36,7 @@ def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]
     if not may_have_subtotals([amount for amount in map(_amount, records) if amount > 0], scale):
         return []
     records_by_row = {record[0].cells.at.row: record for record in records}
-    rows = [row for record in records if (row := _row(record, layout))]
+    rows = [row for record in records if (row := _to_search_row(record, layout))]
     count = sum(isinstance(row, AmountRow) for row in rows)
     findings = []
     for subtotal in layout.proposals.subtotals(rows, scale):
@@ -50,14 +50,14 @@ def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]
                 records_by_row[part.head.row][0].is_activity = True
         else:
             is_total = subtotal.is_below or (subtotal.size == count and subtotal.has_groups)
-            findings += _set_aside(subtotal, records_by_row, is_total=is_total)
+            findings += _mark_total_or_heading(subtotal, records_by_row, is_total=is_total)
             checks.append(_check(subtotal, head, is_partial=subtotal.size < count))
     return findings
 
 
-def _records(entries: Sequence[Entry]) -> Iterator[list[Entry]]:
+def _records(entries: Sequence[ClassifiedRow]) -> Iterator[list[ClassifiedRow]]:
     """Yield each heading, each total, and each row that may be a project with its further lines and activities."""
-    record: list[Entry] = []
+    record: list[ClassifiedRow] = []
     has_amount = False
     for entry in entries:
         if entry.role is RowRole.DATA:
@@ -77,7 +77,7 @@ def _records(entries: Sequence[Entry]) -> Iterator[list[Entry]]:
         yield record
 
 
-def _continues(entry: Entry, head: Entry, *, has_amount: bool) -> bool:
+def _continues(entry: ClassifiedRow, head: ClassifiedRow, *, has_amount: bool) -> bool:
     if entry.is_breakdown or is_sub_item(entry, head):
         return True
     if entry.number:
@@ -87,7 +87,7 @@ def _continues(entry: Entry, head: Entry, *, has_amount: bool) -> bool:
     return not has_amount and not CALLED_PROJECT.match(entry.name) and bool(head.number or not entry.name)
 
 
-def _paid_rows(record: Sequence[Entry]) -> Sequence[Entry]:
+def _money_rows(record: Sequence[ClassifiedRow]) -> Sequence[ClassifiedRow]:
     """Return the rows that make up a project's money. Bare amounts are a total, or more money for the project above."""
     head = record[0]
     if head.role is not RowRole.DATA or not (head.number or head.name or head.own_texts):
@@ -95,20 +95,20 @@ def _paid_rows(record: Sequence[Entry]) -> Sequence[Entry]:
     return [head] if head.money.amount else [entry for entry in record if entry.money.amount and not entry.is_breakdown]
 
 
-def _amount(record: Sequence[Entry]) -> int:
-    return sum(entry.money.amount for entry in _paid_rows(record))
+def _amount(record: Sequence[ClassifiedRow]) -> int:
+    return sum(entry.money.amount for entry in _money_rows(record))
 
 
-def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
+def _to_search_row(record: Sequence[ClassifiedRow], layout: Layout) -> AmountRow | Divider | None:
     """Convert a record to a row for the subtotal search, or return None if it plays no part."""
     head = record[0]
-    rows_with_money = _paid_rows(record)
+    rows_with_money = _money_rows(record)
     if not rows_with_money:
         return Divider(head.money.amount) if head.money.amount or head.role is not RowRole.DATA else None
     if _amount(record) <= 0:
         return None
     row_number = head.cells.at.row
-    name = shown(head.cells.values.get(layout.name))
+    name = format_cell_value(head.cells.values.get(layout.name))
     return AmountRow(
         row=row_number,
         amount=_amount(record),
@@ -128,7 +128,7 @@ def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
     )
 
 
-def _is_project(subtotal: Node, records_by_row: Lines) -> bool:
+def _is_project(subtotal: SubtotalNode, records_by_row: RecordsByRow) -> bool:
     """Return whether a subtotal row is itself a project.
 
     It is one if its parts are named as activities, or if they lack its number or details.
@@ -146,7 +146,9 @@ def _is_project(subtotal: Node, records_by_row: Lines) -> bool:
     return bool(row.number) or all(row.details > part.details for part in parts)
 
 
-def _set_aside(subtotal: Node, records_by_row: Lines, *, is_total: bool) -> list[Finding]:
+def _mark_total_or_heading(
+    subtotal: SubtotalNode, records_by_row: RecordsByRow, *, is_total: bool
+) -> list[ReaderFinding]:
     """Mark a row, with the continuation lines of its name, as a total or as the heading of its parts."""
     head, *rest = records_by_row[subtotal.head.row]
     subtotal_rows = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
@@ -162,7 +164,7 @@ def _set_aside(subtotal: Node, records_by_row: Lines, *, is_total: bool) -> list
     return [unused_row(head.cells.at, [name], Code.HEADING_GUESSED)]
 
 
-def _check(subtotal: Node, head: Entry, *, is_partial: bool) -> Check:
+def _check(subtotal: SubtotalNode, head: ClassifiedRow, *, is_partial: bool) -> Check:
     position = head.cells.at
     return Check(
         kind=CheckKind.MONEY,

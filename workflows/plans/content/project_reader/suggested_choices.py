@@ -8,17 +8,24 @@ from itertools import islice
 from typing import Final
 
 from workflows.core.thai import tidy
-from workflows.imports.readers.figures import Cells
-from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, choice_key, chosen
+from workflows.imports.readers.figures import RowCells
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+    choice_key,
+    get_chosen_value,
+)
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Question, RowRole
+from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 from workflows.imports.readers.pipeline.layouts import refine_columns
-from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
-from workflows.imports.readers.tables import Column, Table
-from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
+from workflows.imports.readers.tables import SheetColumn, SheetTable
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 SAMPLE_SIZE: Final = 60
 KEEP: Final = "keep"
@@ -29,13 +36,13 @@ _MAX_CELL_TEXT: Final = 200
 class Proposals:
     """Proposes how to interpret a table. Its printed pages count as one table, so that each choice is made once."""
 
-    def __init__(self, pages: Sequence[Table], interpreter: Interpreter) -> None:
+    def __init__(self, pages: Sequence[SheetTable], interpreter: Interpreter) -> None:
         self._interpreter = interpreter
         self.table = replace(pages[0], rows=[row for page in pages for row in page.rows])
         self.page_starts = {page.rows[0].number for page in pages[1:] if page.rows}
         self.last_row = self.table.sheet.rows[-1].number
         self._sheet = self.table.sheet.name
-        self._has_corrections = any(key.startswith(f"{Aspect.CELL}:") for key in interpreter.given)
+        self._has_corrections = any(key.startswith(f"{Aspect.CELL}:") for key in interpreter.user_choices)
         self._is_unit_open = False
         self._offers = 0
         self._corrected: set[CellRef] = set()
@@ -46,32 +53,32 @@ class Proposals:
         """Return the first texts of a column, without empty cells and dashes."""
         if column not in self._samples:
             values = (row.values[column] for row in self.table.rows if 0 <= column < len(row.values))
-            filled = (tidy(shown(value)) for value in values if not says_nothing(value))
+            filled = (tidy(format_cell_value(value)) for value in values if not is_blank_cell(value))
             self._samples[column] = list(islice(filled, SAMPLE_SIZE))
         return self._samples[column]
 
-    def heading_of(self, column: Column) -> CellRef:
+    def heading_of(self, column: SheetColumn) -> CellRef:
         """Return the cell of a column's heading."""
         return self.table.heading_cell(column.at)
 
-    def is_given(self, aspect: Aspect, subject: str = "") -> bool:
+    def is_chosen_by_user(self, aspect: Aspect, subject: str = "") -> bool:
         """Return whether the user has made a choice."""
-        return chosen(self._interpreter.given, aspect, subject, self._sheet) is not None
+        return get_chosen_value(self._interpreter.user_choices, aspect, subject, self._sheet) is not None
 
     def chosen_role(self, row: int) -> RowRole | None:
         """Return the role that the user has given a row."""
-        return self._interpreter.chosen_role(Place(self._sheet, row))
+        return self._interpreter.chosen_role(RowLocation(self._sheet, row))
 
     def correction(self, row: int, column: int, options: Sequence[str] = ()) -> str | None:
         """Return the text that the user has given for exactly this cell."""
         cell = CellRef(self._sheet, row, column)
         keys = (choice_key(Aspect.CELL, cell.address, sheet) for sheet in (self._sheet, None))
-        if not any(key in self._interpreter.given for key in keys):
+        if not any(key in self._interpreter.user_choices for key in keys):
             return None
         text = self.decide(Aspect.CELL, KEEP, cell, subject=cell.address, options=options)
         return None if text == KEEP else text
 
-    def corrected(self, cells: Cells, columns: Iterable[int]) -> Cells:
+    def corrected(self, cells: RowCells, columns: Iterable[int]) -> RowCells:
         """Return a row with the user's corrections to some columns."""
         if not self._has_corrections:
             return cells
@@ -81,20 +88,22 @@ class Proposals:
             if (text := self.correction(cells.at.row, column)) and text != _proposed_text(cells, column)
         }
         self._corrected.update(CellRef(self._sheet, cells.at.row, column) for column in corrections)
-        return Cells(cells.at, {**cells.values, **corrections}, dict(sorted({**cells.texts, **corrections}.items())))
+        return RowCells(cells.at, {**cells.values, **corrections}, dict(sorted({**cells.texts, **corrections}.items())))
 
-    def doubt(self, reason: str, cells: Cells, column: int, options: Sequence[str] = ()) -> None:
+    def doubt(self, reason: str, cells: RowCells, column: int, options: Sequence[str] = ()) -> None:
         """Record a cell that the user should confirm or correct."""
         value = KEEP if options else _proposed_text(cells, column)
         self._doubts.append((reason, CellRef(self._sheet, cells.at.row, column), value, options))
 
-    def offer_correction(self, cells: Cells, column: int) -> None:
+    def offer_correction(self, cells: RowCells, column: int) -> None:
         """Let the user correct an unusable cell. A finding reports it, so it does not stop the other rows."""
         cell = CellRef(self._sheet, cells.at.row, column)
         text = _proposed_text(cells, column)
         if cell in self._corrected:  # The correction is unreadable, too.
-            choice = Choice(aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell)
-            self._interpreter.add_question(Question(choice=choice, reason="unreadable_amount"))
+            choice = InterpretationChoice(
+                aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell
+            )
+            self._interpreter.add_question(InterpretationQuestion(choice=choice, reason="unreadable_amount"))
         elif self._offers < _MAX_CELL_QUESTIONS:
             self._offers += 1
             self.decide(Aspect.CELL, text, cell, subject=cell.address)
@@ -110,7 +119,7 @@ class Proposals:
         for reason, cell, value, options in doubts:
             self.ask(reason, Aspect.CELL, value, cell, subject=cell.address, options=options)
 
-    def subtotals(self, rows: Sequence[AmountRow | Divider], scale: int) -> list[Node]:
+    def subtotals(self, rows: Sequence[AmountRow | Divider], scale: int) -> list[SubtotalNode]:
         """Return the rows that add up others. Doubtful ones become a question."""
         return find_subtotals(rows, self._interpreter, self._sheet, scale)
 
@@ -130,19 +139,19 @@ class Proposals:
         *,
         subject: str = "",
         options: Collection[str] = (),
-        origin: Origin = Origin.FILE,
+        origin: ChoiceOrigin = ChoiceOrigin.FILE,
     ) -> str:
         """Propose a value and return the one to use. Without a source, the value is an assumption."""
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=aspect,
             value=value,
             sheet=self._sheet,
             subject=subject,
             source=source,
             options=tuple(options),
-            origin=origin if source else Origin.ASSUMED,
+            origin=origin if source else ChoiceOrigin.ASSUMED,
         )
-        return _usable(self._interpreter.decide(proposal), value)
+        return _usable_value(self._interpreter.decide(proposal), value)
 
     def ask(
         self,
@@ -153,11 +162,11 @@ class Proposals:
         *,
         subject: str = "",
         options: Collection[str] = (),
-        origin: Origin = Origin.ASSUMED,
+        origin: ChoiceOrigin = ChoiceOrigin.ASSUMED,
         **facts: str,
     ) -> str:
         """Propose a doubtful value and return the one to use."""
-        proposal = Choice(
+        proposal = InterpretationChoice(
             aspect=aspect,
             value=value,
             sheet=self._sheet,
@@ -166,8 +175,8 @@ class Proposals:
             options=tuple(options),
             origin=origin,
         )
-        self._is_unit_open |= aspect is Aspect.MONEY_UNIT and not self.is_given(aspect, subject)
-        return _usable(self._interpreter.ask(proposal, reason, **facts), value)
+        self._is_unit_open |= aspect is Aspect.MONEY_UNIT and not self.is_chosen_by_user(aspect, subject)
+        return _usable_value(self._interpreter.ask(proposal, reason, **facts), value)
 
 
 def section_subjects(starts: Iterable[tuple[Hashable, int]]) -> dict[Hashable, str]:
@@ -178,10 +187,10 @@ def section_subjects(starts: Iterable[tuple[Hashable, int]]) -> dict[Hashable, s
     return {key: str(row) if len(first_rows) > 1 else "" for key, row in first_rows.items()}
 
 
-def _proposed_text(cells: Cells, column: int) -> str:
+def _proposed_text(cells: RowCells, column: int) -> str:
     return cells.texts.get(column, "-")[:_MAX_CELL_TEXT].strip()
 
 
-def _usable(choice: Choice, proposed: str) -> str:
+def _usable_value(choice: InterpretationChoice, proposed: str) -> str:
     """Return the chosen value, or the proposed one if a file-wide choice is not among this table's options."""
     return choice.value if not choice.options or choice.value in choice.options else proposed

@@ -10,11 +10,11 @@ from math import isqrt
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.figures import YEAR
-from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind
-from workflows.plans.content.project_reader.budgets import Money, sums_of
-from workflows.plans.content.project_reader.stated_totals import Statement
+from workflows.plans.content.project_reader.budgets import RowMoney, sums_of
+from workflows.plans.content.project_reader.stated_totals import StatedFigures
 
 Span = tuple[int, int]
 """A slice of the projects of a file."""
@@ -26,12 +26,12 @@ class Total:
 
     source: CellRef
     text: str
-    money: Money = field(default_factory=Money)
+    money: RowMoney = field(default_factory=RowMoney)
     counts: dict[int | None, int] = field(default_factory=dict)
     """The number of projects that have money in each year. The key None counts all projects."""
     year_columns: dict[int | None, int] = field(default_factory=dict)
     """The column of each year's amount. The key None is the total of all years."""
-    statement: Statement | None = None
+    statement: StatedFigures | None = None
     scale: int = 1
     spans: list[Span] = field(default_factory=list)
     may_cover_file: bool = False
@@ -53,10 +53,10 @@ class _Comparison:
         return max(0, abs(self.stated - self.read) - self.tolerance)
 
 
-class Ledger:
+class RunningSums:
     """Running sums of projects, which give the sum of any span in constant time. A None row is skipped."""
 
-    def __init__(self, rows: Sequence[Money | None], *, is_partial: bool = False) -> None:
+    def __init__(self, rows: Sequence[RowMoney | None], *, is_partial: bool = False) -> None:
         self._all = (0, len(rows))
         self._is_partial = is_partial
         self._sums: list[Counter[int | str]] = [Counter()]
@@ -71,7 +71,7 @@ class Ledger:
             sums["unreadable"] += any(name != YEAR for name in money.unreadable)
             self._sums.append(sums)
 
-    def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[Finding]]:
+    def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[ReaderFinding]]:
         """Check each total against the span that matches it best. A wrong amount is also a finding."""
         checks = []
         findings = []
@@ -90,14 +90,16 @@ class Ledger:
         return checks, findings
 
     def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
-        if total.money.is_told:
-            yield CheckKind.MONEY, _nearest([self._money(total, span) for span in spans])
+        if total.money.has_amount:
+            yield CheckKind.MONEY, _nearest([self._compare_row_money(total, span) for span in spans])
         for year, count in total.counts.items():
-            yield CheckKind.COUNT, self._count(count, year, spans)
+            yield CheckKind.COUNT, self._compare_count(count, year, spans)
         if statement := total.statement:
-            comparisons = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
+            comparisons = (
+                [(CheckKind.COUNT, self._compare_count(statement.count, None, spans))] if statement.count else []
+            )
             comparisons += [
-                (CheckKind.MONEY, self._amount(*stated, spans))
+                (CheckKind.MONEY, self._compare_stated_amount(*stated, spans))
                 for stated in statement.amounts.items()
                 if stated[0] != total.money.amount
             ]
@@ -111,7 +113,7 @@ class Ledger:
     def _years(self) -> list[int]:
         return [key for key in self._sums[-1] if isinstance(key, int)]
 
-    def _count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
+    def _compare_count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
         """Compare a stated number of projects. Local plans count a project once for each year in which it has money."""
         keys = [f"count {counted_year}" for counted_year in ([year] if year else self._years())]
         plain = [_Comparison(stated, self._sum("count", span), span) for span in spans]
@@ -121,7 +123,7 @@ class Ledger:
         preferred, fallbacks = (yearly, plain) if year else (plain, yearly)
         return _nearest([*preferred, *(comparison for comparison in fallbacks if not comparison.error)])
 
-    def _amount(self, stated: int, tolerance: int, spans: Sequence[Span]) -> _Comparison:
+    def _compare_stated_amount(self, stated: int, tolerance: int, spans: Sequence[Span]) -> _Comparison:
         """Compare an amount from a sentence, which may be the total of all years or of a single year."""
         overall = [_Comparison(stated, self._sum("total", span), span, tolerance) for span in spans]
         yearly = (
@@ -131,10 +133,10 @@ class Ledger:
         )
         return _nearest([*overall, *(comparison for comparison in yearly if not comparison.error)])
 
-    def _money(self, total: Total, span: Span) -> _Comparison:
+    def _compare_row_money(self, total: Total, span: Span) -> _Comparison:
         """Compare a row's total, or the first of its years that differs."""
         money = total.money
-        tolerance = _rounding(total, span)
+        tolerance = _rounding_tolerance(total, span)
         years = [
             _Comparison(
                 stated=amount,
@@ -147,12 +149,14 @@ class Ledger:
             for year, amount in money.years.items()
             if amount is not None
         ]
-        if money.total is None and len(years) == 1 and money.of_years == self._sum("total", span):
-            return _Comparison(money.of_years, money.of_years, span)  # The sum of all years is in one year's column.
+        if money.total is None and len(years) == 1 and money.sum_of_years == self._sum("total", span):
+            return _Comparison(
+                money.sum_of_years, money.sum_of_years, span
+            )  # The sum of all years is in one year's column.
         if money.total is None:
             read = sum(comparison.read for comparison in years)
             overall = _Comparison(
-                stated=money.of_years,
+                stated=money.sum_of_years,
                 read=read,
                 span=span,
                 tolerance=tolerance * len(years),
@@ -181,10 +185,10 @@ class Ledger:
             or self._sum("count", comparison.span) < self._sums[-1]["count"],
         )
 
-    def _mismatch(self, total: Total, comparison: _Comparison) -> Finding:
-        return Finding(
+    def _mismatch(self, total: Total, comparison: _Comparison) -> ReaderFinding:
+        return ReaderFinding(
             code=Code.TOTAL_MISMATCH,
-            at=Place(total.source.sheet, total.source.row or 1),
+            at=RowLocation(total.source.sheet, total.source.row or 1),
             kind=Code.UNREADABLE if self._sum("unreadable", comparison.span) else None,
             text=total.text,
             difference=comparison.stated - comparison.read,
@@ -196,7 +200,7 @@ def _nearest(candidates: Sequence[_Comparison]) -> _Comparison:
     return min(candidates, key=lambda comparison: comparison.error)
 
 
-def _rounding(total: Total, span: Span) -> int:
+def _rounding_tolerance(total: Total, span: Span) -> int:
     """Return the error of summing amounts rounded to two or more decimals of a million. Baht must add up exactly."""
     if total.scale == 1:
         return 0

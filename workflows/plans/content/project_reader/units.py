@@ -10,41 +10,46 @@ from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.numbers import format_trimmed
-from workflows.imports.readers.figures import Cells
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Origin
+from workflows.imports.readers.figures import RowCells
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import CheckKind, Outcome
-from workflows.imports.readers.sheets import letters
-from workflows.imports.readers.tables import Column
-from workflows.imports.readers.values.amounts import SMALL, named_scale, read_number
+from workflows.imports.readers.interpretation.model import CheckKind, InterpretationOutcome
+from workflows.imports.readers.sheets import column_to_letters
+from workflows.imports.readers.tables import SheetColumn
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_number
 from workflows.imports.readers.values.scales import in_unit
 from workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, Proposals
 from workflows.plans.content.project_reader.totals import Total
 
-Declared = tuple[int, CellRef]
+DeclaredUnit = tuple[int, CellRef]
 """A unit in baht, with the cell that declares it."""
 
 IMPOSSIBLE_BAHT: Final = 10_000_000_000
 """A province's own yearly budget is a few hundred million baht, so no project of its plan is likely to cost this."""
 _UNUSUAL_BAHT: Final = 200_000_000  # for the median project
-_LEAST_UNDECLARED: Final = 10_000  # Smaller figures are as likely to be thousands.
+_MIN_UNDECLARED_BAHT: Final = 10_000  # Smaller figures are as likely to be thousands.
 _SCALES: Final = {"baht": 1, "thousand": 1_000, "million": 1_000_000}
 
 
 def decide_scales(
-    columns: Sequence[Column], rows: Sequence[Cells], declared: Declared | None, section: str, proposals: Proposals
+    columns: Sequence[SheetColumn],
+    rows: Sequence[RowCells],
+    declared: DeclaredUnit | None,
+    section: str,
+    proposals: Proposals,
 ) -> dict[int, int]:
     """Return each column's unit in baht. A heading takes precedence over a title or note."""
     heading_units = {
-        column.at: (scale, proposals.heading_of(column)) for column in columns if (scale := _own_scale(column))
+        column.at: (scale, proposals.heading_of(column)) for column in columns if (scale := _heading_scale(column))
     }
     common = next(iter(heading_units.values()), None)
     common = declared if declared and len(heading_units) < len(columns) else common
     differing = {index: unit for index, unit in heading_units.items() if common and unit[0] != common[0]}
     shared = [column.at for column in columns if column.at not in differing]
-    scales = dict.fromkeys(shared, _decide(shared, rows, common, section, proposals)) if shared else {}
+    scales = dict.fromkeys(shared, _decide_scale(shared, rows, common, section, proposals)) if shared else {}
     return scales | {
-        index: _decide([index], rows, unit, letters(index) + section, proposals) for index, unit in differing.items()
+        index: _decide_scale([index], rows, unit, column_to_letters(index) + section, proposals)
+        for index, unit in differing.items()
     }
 
 
@@ -56,17 +61,17 @@ def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
     proofs = {check.source.sheet: check.source for check in checks if check.source.sheet not in failed}
     if not proofs:
         return
-    for choice in interpreter.result(Outcome(0)).choices:
-        if choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.ASSUMED and choice.sheet in proofs:
-            interpreter.decide(replace(choice, origin=Origin.CHECKED, source=proofs[choice.sheet]))
+    for choice in interpreter.result(InterpretationOutcome(0)).choices:
+        if choice.aspect is Aspect.MONEY_UNIT and choice.origin is ChoiceOrigin.ASSUMED and choice.sheet in proofs:
+            interpreter.decide(replace(choice, origin=ChoiceOrigin.CHECKED, source=proofs[choice.sheet]))
 
 
-def _own_scale(column: Column) -> int | None:
+def _heading_scale(column: SheetColumn) -> int | None:
     return next(filter(None, map(named_scale, [*reversed(column.levels), column.heading])), None)
 
 
-def _decide(
-    columns: Sequence[int], rows: Sequence[Cells], declared: Declared | None, subject: str, proposals: Proposals
+def _decide_scale(
+    columns: Sequence[int], rows: Sequence[RowCells], declared: DeclaredUnit | None, subject: str, proposals: Proposals
 ) -> int:
     """Return the unit of some columns in baht, asking the user if it makes the median amount implausible.
 
@@ -87,8 +92,10 @@ def _decide(
     typical = median_high(number for number, _cell in numbers)
     baht = typical * scale
     # A small number below a heading in millions is what a list of large projects looks like.
-    is_large = baht >= IMPOSSIBLE_BAHT or (scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG_PER_BAHT >= SMALL)
-    if not is_large and baht >= (SMALL // SATANG_PER_BAHT if declared else _LEAST_UNDECLARED):
+    is_large = baht >= IMPOSSIBLE_BAHT or (
+        scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG_PER_BAHT >= MIN_PROJECT_SATANG
+    )
+    if not is_large and baht >= (MIN_PROJECT_SATANG // SATANG_PER_BAHT if declared else _MIN_UNDECLARED_BAHT):
         return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
     answer = proposals.ask(
         "amounts_too_large" if is_large else "amounts_too_small",
@@ -97,7 +104,7 @@ def _decide(
         source or next(cell for number, cell in numbers if number == typical),
         subject=subject,
         options=options,
-        origin=Origin.FILE if declared else Origin.ASSUMED,
+        origin=ChoiceOrigin.FILE if declared else ChoiceOrigin.ASSUMED,
         text=format_trimmed(baht),
     )
     return options[answer]

@@ -18,23 +18,23 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-class Saved(NamedTuple):
+class SavedStep(NamedTuple):
     """The range of change log entries that one step wrote, in the form that `history.undo` expects."""
 
     first: int
     last: int
 
 
-class Batch:
+class ProjectBatch:
     """Edits a plan, which is locked until the transaction ends. An office sees only the projects that it may change."""
 
     def __init__(self, uow: UnitOfWork, plan_key: str) -> None:
         self._uow = uow
-        self._document, self.share = writable_share(uow, plan_key, holds=True)
+        self._document, self.share = writable_share(uow, plan_key, lock=True)
         full_content = content_of(uow.session, self._document)
         self.content = self.share.to_choose_from(full_content) if self.share else full_content
 
-    def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> Saved | None:
+    def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> SavedStep | None:
         """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""
         copy = WorkingCopy(self._uow, self._document, share=self.share)
         previous_entry = self._last_entry()
@@ -50,15 +50,15 @@ class Batch:
         last = self._last_entry()
         if label and last > previous_entry:
             Log(self._uow.session, self._document.id).label(last, label)
-        return Saved(previous_entry + 1, last) if last > previous_entry else None
+        return SavedStep(previous_entry + 1, last) if last > previous_entry else None
 
-    def remove(self, uid: str) -> Saved:
+    def remove(self, uid: str) -> SavedStep:
         """Remove an object with its parts."""
         copy = WorkingCopy(self._uow, self._document, share=self.share)
         previous_entry = self._last_entry()
         copy.remove(uid)
         copy.save()
-        return Saved(previous_entry + 1, self._last_entry())
+        return SavedStep(previous_entry + 1, self._last_entry())
 
     def _last_entry(self) -> int:
         newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)

@@ -25,11 +25,11 @@ from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.models import PlanFile
 
-_MOST_KNOWN: Final = 2_000
-_OF_A_YEAR: Final = "money."
-_STATED: Final = "total"
-_OWN_TOTAL: Final = '"stated_total":'
-SIGNS_OF_UNREAD: Final = (f'"field":"{_OF_A_YEAR}', f'"field":"{_STATED}"', _OWN_TOTAL)
+_MAX_CACHED_TOTALS: Final = 2_000
+_YEAR_FIELD_PREFIX: Final = "money."
+_TOTAL_FIELD: Final = "total"
+_STATED_TOTAL_KEY: Final = '"stated_total":'
+UNREAD_MARKERS: Final = (f'"field":"{_YEAR_FIELD_PREFIX}', f'"field":"{_TOTAL_FIELD}"', _STATED_TOTAL_KEY)
 """If a canonical file contains none of these strings, its sums include every amount."""
 
 
@@ -43,7 +43,7 @@ class Totals:
     unread: int  # the number of amounts that `satang` omits
 
 
-_known: Final = Cache[str, Totals](_MOST_KNOWN)
+_totals_cache: Final = Cache[str, Totals](_MAX_CACHED_TOTALS)
 
 
 def _is_written(chapter: Mapping[str, Any]) -> bool:
@@ -52,7 +52,7 @@ def _is_written(chapter: Mapping[str, Any]) -> bool:
 
 def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     """Return the totals of a content file, cached by its hash, or None if the file cannot be read."""
-    if (totals := _known.get(sha256)) is not None:
+    if (totals := _totals_cache.get(sha256)) is not None:
         return totals
     file = session.get(PlanFile, file_id)
     if file is None:
@@ -65,15 +65,15 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     objects = orjson.loads(file_bytes)["objects"]
     totals = Totals(
         projects=sum(entry["kind"] == Kind.PROJECT for entry in objects),
-        satang=asked_in(objects).total(),
+        satang=requested_in_entries(objects).total(),
         chapters=sum(_is_written(entry["body"]) for entry in objects if entry["kind"] == Kind.SECTION),
         unread=unread_in_file(file_bytes).total(),
     )
-    _known.put(hashlib.sha256(file_bytes).hexdigest(), totals)  # a draft may have changed since it was listed
+    _totals_cache.put(hashlib.sha256(file_bytes).hexdigest(), totals)  # a draft may have changed since it was listed
     return totals
 
 
-def asked_in(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
+def requested_in_entries(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
     """Return the requested satang by year in the entries of a canonical file."""
     years: Counter[int] = Counter()
     requested_stage = str(Stage.ASKED)
@@ -108,8 +108,10 @@ def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
     stated = {item.uid for item in items if isinstance(item.body, Project) and item.body.stated_total}
     for item in [part for part in content.within(uid) if part.body.typed] if uid else content.with_typed:
         project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
-        yearly_counts.update(project for typed_value in item.body.typed if typed_value.field.startswith(_OF_A_YEAR))
-        stated.update(project for typed_value in item.body.typed if typed_value.field == _STATED)
+        yearly_counts.update(
+            project for typed_value in item.body.typed if typed_value.field.startswith(_YEAR_FIELD_PREFIX)
+        )
+        stated.update(project for typed_value in item.body.typed if typed_value.field == _TOTAL_FIELD)
     return yearly_counts | Counter(
         project_uid for project_uid in stated if not any(content.money(project_uid).values())
     )
@@ -122,9 +124,9 @@ def unread_in_file(file_bytes: bytes) -> Counter[str]:
 
 def may_have_unread(file_bytes: bytes) -> bool:
     """Return whether a canonical file, or a part of one, may have an amount that no sum includes."""
-    if _OWN_TOTAL.encode() in file_bytes:
+    if _STATED_TOTAL_KEY.encode() in file_bytes:
         return True
-    return b'"typed":[' in file_bytes and any(marker.encode() in file_bytes for marker in SIGNS_OF_UNREAD)
+    return b'"typed":[' in file_bytes and any(marker.encode() in file_bytes for marker in UNREAD_MARKERS)
 
 
 def money_by_set(content: Content) -> list[tuple[str | None, int]]:

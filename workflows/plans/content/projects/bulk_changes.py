@@ -16,7 +16,7 @@ from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.objects.kinds import Activity, Body, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Party, Stage
-from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import (
     Activities,
     requested,
@@ -25,7 +25,7 @@ from workflows.plans.content.projects.amounts import (
     with_stated_total,
     with_totals,
 )
-from workflows.plans.content.projects.batches import Batch, Saved
+from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
 from workflows.plans.content.projects.lead_offices import reassigned
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ B = TypeVar("B", Project, Activity)
 
 
 @dataclass(frozen=True, slots=True)
-class Scale:
+class ScaleAmounts:
     """Raise the requested money, or cut it by a negative percentage. Each project's yearly total is rounded once."""
 
     percent: Decimal
@@ -71,7 +71,7 @@ class Reassign:
     office: Party
 
 
-Change = Scale | Shift | MoveToIssue | MoveToSet | Reassign
+Change = ScaleAmounts | Shift | MoveToIssue | MoveToSet | Reassign
 
 
 class NotApplied(Enum):
@@ -82,7 +82,7 @@ class NotApplied(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Preview:
+class BulkChangePreview:
     """The calculated effect of a change that has not been saved yet."""
 
     before: Content
@@ -92,7 +92,7 @@ class Preview:
     token: str  # identifies the change, its starting point and its result
 
 
-def preview(content: Content, share: Share | None, uids: Collection[str], change: Change) -> Preview:
+def preview(content: Content, share: OfficeShare | None, uids: Collection[str], change: Change) -> BulkChangePreview:
     """Calculate the effect of a change on the selected projects.
 
     Projects that do not exist are ignored. An office can change only its own projects.
@@ -101,15 +101,15 @@ def preview(content: Content, share: Share | None, uids: Collection[str], change
         NotAuthorized: An office tries to reassign projects or to move them between sets.
         ContentRefused: The plan has no such issue or set.
     """
-    _check(content, share, change)
+    _validate_change(content, share, change)
     allowed_uids = set(uids) & share.projects if share else set(uids)
     projects = [project for project in content.every(Project) if project.uid in allowed_uids]
     items = dict(content.items)
     changed = []
     for old_project in projects:
-        project, activities = _changed(old_project, content.parts(old_project.uid, Activity), change)
+        project, activities = _apply_to_project(old_project, content.parts(old_project.uid, Activity), change)
         new_objects: list[Item[Body]] = [
-            replace(project, body=cast("Project", share.keeping(project))) if share else project
+            replace(project, body=cast("Project", share.with_ownership(project))) if share else project
         ]
         new_objects += activities
         if any(new_object != items[new_object.uid] for new_object in new_objects):
@@ -120,34 +120,34 @@ def preview(content: Content, share: Share | None, uids: Collection[str], change
     start_hash = _hash(
         change, [(part.uid, part.parent, part.revision) for uid in selected for part in content.within(uid)]
     )
-    return Preview(content, after, selected, changed, f"{start_hash}.{_state(after, selected)}")
+    return BulkChangePreview(content, after, selected, changed, f"{start_hash}.{_hash_projects(after, selected)}")
 
 
-def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change, token: str) -> Saved | NotApplied:
+def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change, token: str) -> SavedStep | NotApplied:
     """Apply a change if its projects are unchanged since the preview that produced `token`."""
-    batch = Batch(uow, plan_key)
+    batch = ProjectBatch(uow, plan_key)
     current = preview(batch.content, batch.share, uids, change)
     if current.token == token:
         changed_objects = (part for uid in current.changed for part in current.after.within(uid))
         return (
-            batch.write(changed_objects, {**_label(change), "projects": len(current.changed)})
+            batch.write(changed_objects, {**_describe_change(change), "projects": len(current.changed)})
             or NotApplied.ALREADY_DONE
         )
-    is_done = token.partition(".")[2] == _state(current.before, current.selected)
+    is_done = token.partition(".")[2] == _hash_projects(current.before, current.selected)
     return NotApplied.ALREADY_DONE if is_done else NotApplied.STALE
 
 
-def _label(change: Change) -> dict[str, object]:
+def _describe_change(change: Change) -> dict[str, object]:
     """Return the details that identify the change in the change log."""
     match change:
-        case Scale(percent, _, year):
+        case ScaleAmounts(percent, _, year):
             return {"change": "cut" if percent < 0 else "raise", "percent": format_plain(abs(percent)), "year": year}
         case Shift(years):
             return {"change": "later" if years > 0 else "earlier"}
     return {"change": {MoveToIssue: "to_issue", MoveToSet: "to_set", Reassign: "to_office"}[type(change)]}
 
 
-def _check(content: Content, share: Share | None, change: Change) -> None:
+def _validate_change(content: Content, share: OfficeShare | None, change: Change) -> None:
     if share is not None and isinstance(change, Reassign | MoveToSet):
         raise NotAuthorized("Expected one of the plan's writers, but got an office.", act="write_content")
     if isinstance(change, MoveToIssue | MoveToSet) and change.uid is not None:
@@ -156,17 +156,19 @@ def _check(content: Content, share: Share | None, change: Change) -> None:
             raise ContentRefused(f"Expected a {kind} of this plan, but got {change.uid!r}.", field=kind)
 
 
-def _changed(project: Item[Project], activities: Activities, change: Change) -> tuple[Item[Project], Activities]:
+def _apply_to_project(
+    project: Item[Project], activities: Activities, change: Change
+) -> tuple[Item[Project], Activities]:
     body = project.body
     match change:
-        case Scale():
-            scaled = _scaled(activities, change)
+        case ScaleAmounts():
+            scaled = _scale_activities(activities, change)
             body = with_stated_total(body, activities, scaled)
             activities = scaled
         case Shift(years):
             first, last = (year and year + years for year in (body.first_year, body.last_year))
-            body = replace(_shift_typed(body, years), first_year=first, last_year=last)
-            activities = [replace(activity, body=_shifted(activity.body, years)) for activity in activities]
+            body = replace(_shift_unreadable_amounts(body, years), first_year=first, last_year=last)
+            activities = [replace(activity, body=_shift_activity(activity.body, years)) for activity in activities]
         case MoveToIssue(uid) if [link.uid for link in body.links if link.kind is Kind.ISSUE] != [uid]:
             other_links = (link for link in body.links if link.kind is not Kind.ISSUE)
             issue_link = next((link for link in body.links if link.uid == uid), Link(kind=Kind.ISSUE, uid=uid))
@@ -178,22 +180,22 @@ def _changed(project: Item[Project], activities: Activities, change: Change) -> 
     return replace(project, body=body), activities
 
 
-def _scaled(activities: Activities, change: Scale) -> Activities:
+def _scale_activities(activities: Activities, change: ScaleAmounts) -> Activities:
     factor = 1 + Fraction(change.percent) / 100
     years = {amount.year for amount in requested(activities, change.year)}
     totals = {year: rounded(total_of(activities, year) * factor, change.step) for year in years}
     return with_totals(activities, totals, change.step)
 
 
-def _shifted(activity: Activity, years: int) -> Activity:
+def _shift_activity(activity: Activity, years: int) -> Activity:
     money = (
         replace(amount, year=amount.year + years) if amount.stage is Stage.ASKED else amount
         for amount in activity.money
     )
-    return replace(_shift_typed(activity, years), money=tuple(money))
+    return replace(_shift_unreadable_amounts(activity, years), money=tuple(money))
 
 
-def _shift_typed(body: B, years: int) -> B:
+def _shift_unreadable_amounts(body: B, years: int) -> B:
     """Shift the years of the amounts that are stored as text because they could not be parsed."""
     fields = ((entry, entry.field.removeprefix("money.")) for entry in body.typed)
     typed = (
@@ -202,7 +204,7 @@ def _shift_typed(body: B, years: int) -> B:
     return replace(body, typed=tuple(typed))
 
 
-def _state(content: Content, uids: Sequence[str]) -> str:
+def _hash_projects(content: Content, uids: Sequence[str]) -> str:
     return _hash([(part.uid, part.parent, part.body) for uid in sorted(uids) for part in content.within(uid)])
 
 

@@ -10,7 +10,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, cast
 
 from workflows.core.money import SATANG_PER_BAHT, is_implausible
-from workflows.imports.readers.values.amounts import read_money, says_nothing
+from workflows.imports.readers.values.amounts import is_blank_cell, read_money
 from workflows.plans.content.objects.codec import clean
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.merging import years_conflict
@@ -18,7 +18,7 @@ from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import AMOUNTS, YEARS, Money, Party
 from workflows.plans.content.projects.amounts import Activities, requested, total_of, with_stated_total, with_totals
-from workflows.plans.content.projects.batches import Batch, Saved
+from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
 from workflows.plans.content.projects.lead_offices import leads_of, office_name, reassigned
 from workflows.plans.content.storage.working_copy import new_uid
 
@@ -29,7 +29,7 @@ OFFICE: Final = "office"
 _YEARS: Final = {str(year): year for year in YEARS}
 
 
-class Problem(Enum):
+class CellProblem(Enum):
     """Why a cell cannot be saved."""
 
     NOT_AN_AMOUNT = auto()
@@ -41,7 +41,7 @@ class Problem(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Edit:
+class CellEdit:
     """One edited cell of a project or an activity."""
 
     uid: str
@@ -66,67 +66,69 @@ def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
     return cells
 
 
-def implausible_amount(edit: Edit) -> tuple[int, int | None] | None:
+def implausible_amount(edit: CellEdit) -> tuple[int, int | None] | None:
     """Return the typed and the earlier amount of a cell, if the typed one is implausible."""
     if edit.column not in _YEARS:
         return None
-    typed = _read(edit.column, edit.text)
-    base = _read(edit.column, edit.base)
+    typed = _parse_cell(edit.column, edit.text)
+    base = _parse_cell(edit.column, edit.base)
     earlier = base if isinstance(base, int) else None
     return (typed, earlier) if isinstance(typed, int) and is_implausible(typed, earlier) else None
 
 
-def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved | dict[Edit, Problem] | None:
+def save_cells(
+    uow: UnitOfWork, plan_key: str, edits: Sequence[CellEdit]
+) -> SavedStep | dict[CellEdit, CellProblem] | None:
     """Save all edits, or save none and return the problems. Return None if nothing differs.
 
     The edits include the unchanged cells of edited rows, which show whether a colleague has moved money between years.
     """
-    batch = Batch(uow, plan_key)
+    batch = ProjectBatch(uow, plan_key)
     content = batch.content
-    problems: dict[Edit, Problem] = {}
-    by_project: defaultdict[str, list[Edit]] = defaultdict(list)
+    problems: dict[CellEdit, CellProblem] = {}
+    by_project: defaultdict[str, list[CellEdit]] = defaultdict(list)
     for edit in edits:
-        base = _read(edit.column, edit.base)
-        edited = _read(edit.column, edit.text)
+        base = _parse_cell(edit.column, edit.base)
+        edited = _parse_cell(edit.column, edit.text)
         if base == edited:
             continue
-        if (project := _project_of(batch, edit)) is None:
-            problems[edit] = Problem.UNAVAILABLE
+        if (project := _find_editable_project(batch, edit)) is None:
+            problems[edit] = CellProblem.UNAVAILABLE
             continue
-        stored = _read(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
+        stored = _parse_cell(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
         if stored == base:
             by_project[project].append(edit)
         elif stored != edited:
-            problems[edit] = Problem.CONFLICT
+            problems[edit] = CellProblem.CONFLICT
     get_surroundings = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
     items: list[Item[Body]] = []
     for uid, project_edits in by_project.items():
-        draft = _Draft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
+        draft = _ProjectDraft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
         for edit in sorted(project_edits, key=lambda cell_edit: cell_edit.uid in by_project):  # activities first
             problem = draft.set_office(edit, get_surroundings) if edit.column == OFFICE else draft.set_amount(edit)
             if problem:
                 problems[edit] = problem
         items += draft.items()
-    problems |= dict.fromkeys(_moved(batch, edits), Problem.CONFLICT)
+    problems |= dict.fromkeys(_find_year_conflicts(batch, edits), CellProblem.CONFLICT)
     return problems or batch.write(items)
 
 
-def _moved(batch: Batch, edits: Sequence[Edit]) -> Iterator[Edit]:
+def _find_year_conflicts(batch: ProjectBatch, edits: Sequence[CellEdit]) -> Iterator[CellEdit]:
     """Yield the cells that differ from the stored plan, for each row that cannot be merged by year."""
-    rows: defaultdict[str, dict[str, Edit]] = defaultdict(dict)
+    rows: defaultdict[str, dict[str, CellEdit]] = defaultdict(dict)
     for edit in edits:
-        if edit.column in _YEARS and _project_of(batch, edit):
+        if edit.column in _YEARS and _find_editable_project(batch, edit):
             rows[edit.uid][edit.column] = edit
     for uid, row in rows.items():
         stored = cells_of(batch.content, batch.content.items[uid])
-        theirs = {year: _read(year, cell) for year, cell in stored.items() if year in _YEARS}
-        yours = {year: _read(year, edit.text) for year, edit in row.items()}
-        if years_conflict({year: _read(year, edit.base) for year, edit in row.items()}, yours, theirs):
+        theirs = {year: _parse_cell(year, cell) for year, cell in stored.items() if year in _YEARS}
+        yours = {year: _parse_cell(year, edit.text) for year, edit in row.items()}
+        if years_conflict({year: _parse_cell(year, edit.base) for year, edit in row.items()}, yours, theirs):
             differing = (year for year in sorted(yours | theirs) if yours.get(year) != theirs.get(year))
-            yield from (row.get(year, Edit(uid, year, "", "")) for year in differing)
+            yield from (row.get(year, CellEdit(uid, year, "", "")) for year in differing)
 
 
-def _project_of(batch: Batch, edit: Edit) -> str | None:
+def _find_editable_project(batch: ProjectBatch, edit: CellEdit) -> str | None:
     """Return the uid of the cell's project, or None if the actor may not edit the cell."""
     item = batch.content.items.get(edit.uid)
     if item is None:
@@ -136,18 +138,18 @@ def _project_of(batch: Batch, edit: Edit) -> str | None:
     return item.parent if isinstance(item.body, Activity) and edit.column in _YEARS else None
 
 
-def _read(column: str, cell: int | str) -> int | str | None:
+def _parse_cell(column: str, cell: int | str) -> int | str | None:
     """Return a cell's amount in satang, its cleaned text if it is no amount, or None if it is empty."""
     if isinstance(cell, int):
         return cell
     text = "\n".join(" ".join(line.split()) for line in clean(cell).splitlines() if line.strip())
-    if not text or says_nothing(text):
+    if not text or is_blank_cell(text):
         return None
     satang = None if column == OFFICE else read_money(text)
     return satang if satang is not None and satang in AMOUNTS else text
 
 
-class _Draft:
+class _ProjectDraft:
     """A project with its activities while edits are applied to it."""
 
     def __init__(self, project: Item[Project], activities: Activities) -> None:
@@ -161,31 +163,31 @@ class _Draft:
         activities = list(self._activities.values())
         return [replace(self._project, body=with_stated_total(self._body, self._before, activities)), *activities]
 
-    def set_office(self, edit: Edit, get_surroundings: Callable[[], Surroundings]) -> Problem | None:
-        names = dict.fromkeys(str(_read(OFFICE, edit.text) or "").splitlines())
+    def set_office(self, edit: CellEdit, get_surroundings: Callable[[], Surroundings]) -> CellProblem | None:
+        names = dict.fromkeys(str(_parse_cell(OFFICE, edit.text) or "").splitlines())
         if any(read_money(name) is not None for name in names):
-            return Problem.NOT_AN_OFFICE
+            return CellProblem.NOT_AN_OFFICE
         leads_by_name = {office_name(lead): lead for lead in leads_of(self._body, self._before)}
         leads = [leads_by_name.get(name) or Party(name=name, unit=get_surroundings().office(name)) for name in names]
         self._body, activities = reassigned(self._body, list(self._activities.values()), leads)
         self._activities = {activity.uid: activity for activity in activities}
         return None
 
-    def set_amount(self, edit: Edit) -> Problem | None:
+    def set_amount(self, edit: CellEdit) -> CellProblem | None:
         year = _YEARS[edit.column]
-        total = _read(edit.column, edit.text)
+        total = _parse_cell(edit.column, edit.text)
         if isinstance(total, str):
-            return Problem.NOT_AN_AMOUNT
+            return CellProblem.NOT_AN_AMOUNT
         is_project = edit.uid == self._project.uid
         targets = list(self._activities.values()) if is_project else [self._activities[edit.uid]]
         if is_project and year in self._edited_years:
-            return None if total_of(targets, year) == (total or 0) else Problem.SUM_DIFFERS
+            return None if total_of(targets, year) == (total or 0) else CellProblem.SUM_DIFFERS
         if total and len(targets) > 1 and not total_of(targets, year):
-            return Problem.WHICH_ACTIVITY
+            return CellProblem.WHICH_ACTIVITY
         amounts = requested(targets, year)
         field = f"money.{year}"
         if not amounts or len(targets) == 1:  # the new amount replaces any unreadable text
-            targets = [replace(activity, body=activity.body.keeping(field, "")) for activity in targets]
+            targets = [replace(activity, body=activity.body.with_typed_text(field, "")) for activity in targets]
         if not amounts and total is not None:
             targets[:1] = [self._with_year(targets[0] if targets else None, year)]
         is_whole_baht = not any(
@@ -195,7 +197,7 @@ class _Draft:
             (activity.uid, activity)
             for activity in with_totals(targets, {year: total}, SATANG_PER_BAHT if is_whole_baht else 1)
         )
-        self._body = self._body.keeping(field, "")
+        self._body = self._body.with_typed_text(field, "")
         self._edited_years.add(year)
         return None
 
@@ -210,8 +212,8 @@ class _Draft:
             new_amount = replace(other_amounts[0], year=year, satang=0)
         else:
             new_amount = Money(year=year, satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
-            self._body = self._body.keeping("source", "")
-            body = body.keeping("source", "").keeping("expense", "")
+            self._body = self._body.with_typed_text("source", "")
+            body = body.with_typed_text("source", "").with_typed_text("expense", "")
         return replace(
             activity, body=replace(body, money=tuple(sorted((*body.money, new_amount), key=lambda amount: amount.year)))
         )

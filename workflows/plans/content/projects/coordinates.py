@@ -25,7 +25,7 @@ def read_point(text: str) -> tuple[Decimal, Decimal] | None:
     return (Decimal(match[1]), Decimal(match[2])) if match else None
 
 
-def point_words(place: Place) -> str:
+def format_coordinates(place: Place) -> str:
     """Return the coordinates of a place as text, or an empty string if it has none."""
     if place.latitude is None or place.longitude is None:
         return ""

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, SealedProject
-from workflows.plans.content.projects.summaries import summaries
+from workflows.plans.content.projects.summaries import summarise_projects
 from workflows.plans.content.storage.sealing import seal_content, sealed_bytes
 from workflows.plans.models import PlanFile
 
@@ -27,7 +27,7 @@ def seal_and_index(session: Session, file: PlanFile) -> None:
 def index_once(session: Session, sha256: str) -> None:
     """Index the projects of a sealed file, unless the file is already indexed."""
     if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
-        _index(session, sha256)
+        _index_file(session, sha256)
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:
@@ -37,13 +37,13 @@ def rebuild(session: Session) -> tuple[int, list[str]]:
     broken = []
     for sha256 in session.scalars(select(ContentFile.sha256)).all():
         try:
-            count += _index(session, sha256)
+            count += _index_file(session, sha256)
         except SealBroken:
             broken.append(sha256)
     return count, broken
 
 
-def _index(session: Session, sha256: str) -> int:
+def _index_file(session: Session, sha256: str) -> int:
     """Insert an index row for each project of a sealed file, and return the number of rows."""
     rows = [
         {
@@ -55,18 +55,18 @@ def _index(session: Session, sha256: str) -> int:
             "places": summary.places,
             "satang": min(summary.satang, 2**63 - 1),
             "words": summary.words,
-            "offices": _listed(summary.offices),
-            "areas": _listed(area.removeprefix("TH-") for area in summary.areas),
+            "offices": _join_codes(summary.offices),
+            "areas": _join_codes(area.removeprefix("TH-") for area in summary.areas),
             "points": " ".join(map(",".join, summary.points)),
             "ministries": summary.ministries,
         }
-        for summary in summaries(orjson.loads(sealed_bytes(session, sha256))["objects"])
+        for summary in summarise_projects(orjson.loads(sealed_bytes(session, sha256))["objects"])
     ]
     if rows:
         session.connection().execute(insert(SealedProject), rows)
     return len(rows)
 
 
-def _listed(codes: Iterable[str]) -> str:
+def _join_codes(codes: Iterable[str]) -> str:
     """Join codes with a space on both sides of each, so that a substring search can match a whole code."""
     return f" {' '.join(sorted(codes))} "

@@ -19,7 +19,7 @@ def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
         (link for link in links if link.kind is Kind.GUIDELINE),
         links,
     ):
-        if issues := [issue for link in candidates if (issue := _issue_behind(content, link))]:
+        if issues := [issue for link in candidates if (issue := _resolve_issue(content, link))]:
             return list(
                 {candidate if isinstance(candidate, str) else candidate.uid: candidate for candidate in issues}.values()
             )
@@ -31,7 +31,7 @@ def issue_ids_of(content: Content, project: Item[Body]) -> list[str]:
     return [issue.uid for issue in issues_of(content, project) if not isinstance(issue, str)]
 
 
-def _issue_behind(content: Content, link: Link) -> Item[Body] | str | None:
+def _resolve_issue(content: Content, link: Link) -> Item[Body] | str | None:
     """Return the issue that is or contains the link's target, or the typed name of an unmatched issue."""
     item = content.linked(link)
     if item is None and link.kind is Kind.ISSUE:

@@ -18,27 +18,27 @@ from sqlalchemy.orm import Session, aliased
 from engine import Cache, sought_words
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 from workflows.organization.geography import province_of, provinces_around
-from workflows.plans.access.edition_access import READS, Reached, reader_of
+from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, reader_of
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, SealedProject
 from workflows.plans.content.objects.name_matching import Surroundings
-from workflows.plans.content.projects.budget_totals import SIGNS_OF_UNREAD, totals_of, unread_in_file
+from workflows.plans.content.projects.budget_totals import UNREAD_MARKERS, totals_of, unread_in_file
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-MOST_POINTS: Final = 2_000
-_MOST_WORDS: Final = 8
-_MOST_EDITIONS: Final = 2_000
+MAX_POINTS: Final = 2_000
+_MAX_WORDS: Final = 8
+_MAX_EDITIONS: Final = 2_000
 """Enough for two editions of every plan in the country over ten cycles."""
-_OF_ITS_UNIT: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
-_unread: Final = Cache[str, Counter[str]](_MOST_EDITIONS)
+_CYCLE_UNIT_JOIN: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
+_unreadable_cache: Final = Cache[str, Counter[str]](_MAX_EDITIONS)
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class SearchSource:
     """An edition whose projects are searched."""
 
     document: Document
@@ -47,7 +47,7 @@ class Source:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Wish:
+class ProjectFilter:
     """The criteria of a project search. An empty field does not restrict the results."""
 
     text: str = ""
@@ -56,11 +56,11 @@ class Wish:
     # The minimum requested amount, in satang.
     least: int | None = None
     # The maximum requested amount, in satang.
-    most: int | None = None
+    max_amount: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class Tally:
+class ProjectTally:
     """A number of projects and the total amount that they request."""
 
     projects: int
@@ -69,16 +69,16 @@ class Tally:
 
 
 @dataclass(frozen=True, slots=True)
-class Searched:
+class SearchScope:
     """The editions and cycles that a user may search."""
 
     # One edition per unit, so that no project counts twice. The key is the content hash.
-    sources: dict[str, Source]
+    sources: dict[str, SearchSource]
     # The code and name of each cycle with content that the user may read: the selected cycle first, then the newest.
     cycles: list[tuple[str, str]]
 
 
-def searched_by(session: Session, visibility: Sight, capacity: str, *, cycle: str = "") -> Searched:
+def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycle: str = "") -> SearchScope:
     """Return each unit's newest edition that the user may read.
 
     The editions come from `cycle`, or from all development plans if no cycle is given.
@@ -102,26 +102,29 @@ def searched_by(session: Session, visibility: Sight, capacity: str, *, cycle: st
         select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
         .add_columns(DEVELOPMENT_CYCLE.label("is_development"))
         .select_from(Document)
-        .join(CycleUnit, _OF_ITS_UNIT)
+        .join(CycleUnit, _CYCLE_UNIT_JOIN)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
         .where(PlanFile.role == FileRole.CONTENT, Edition.number.in_(candidates), visibility.of_units())
         .where(Document.state != DocumentState.SUPERSEDED)
         .order_by(Cycle.code != cycle, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
-        .limit(_MOST_EDITIONS)
+        .limit(_MAX_EDITIONS)
     )
-    sources_by_unit: dict[str, tuple[str, Source]] = {}
+    sources_by_unit: dict[str, tuple[str, SearchSource]] = {}
     cycles: dict[str, str] = {}
     for document, edition, file_id, sha256, first_consulted, code, name, is_development in session.execute(query):
-        if reader_of(capacity, document) in READS[Reached(first_consulted, document.submitted_at).stage_of(edition)]:
+        if (
+            reader_of(capacity, document)
+            in READERS_BY_STAGE[PlanMilestones(first_consulted, document.submitted_at).stage_of(edition)]
+        ):
             cycles[code] = name
             if cycle == code or (not cycle and is_development):
-                sources_by_unit.setdefault(document.unit, (sha256, Source(document, edition.number, file_id)))
-    return Searched(dict(sources_by_unit.values()), list(cycles.items()))
+                sources_by_unit.setdefault(document.unit, (sha256, SearchSource(document, edition.number, file_id)))
+    return SearchScope(dict(sources_by_unit.values()), list(cycles.items()))
 
 
-def not_indexed(session: Session, sources: Mapping[str, Source]) -> list[Source]:
+def find_unindexed_editions(session: Session, sources: Mapping[str, SearchSource]) -> list[SearchSource]:
     """Return the editions whose projects are missing from the index until it is rebuilt."""
     indexed_hashes = set(
         session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(sources)).distinct())
@@ -130,45 +133,45 @@ def not_indexed(session: Session, sources: Mapping[str, Source]) -> list[Source]
     return [sources[sha256] for sha256, file_totals in totals.items() if file_totals is None or file_totals.projects]
 
 
-class Search:
+class ProjectSearch:
     """The projects in the given editions that match a filter."""
 
-    def __init__(self, session: Session, among: Mapping[str, Source], wish: Wish) -> None:
+    def __init__(self, session: Session, sources: Mapping[str, SearchSource], criteria: ProjectFilter) -> None:
         self._session = session
-        self._among = among
-        self._fits = [SealedProject.sha256.in_(among), *_conditions(wish)]
-        if wish.office:
-            self._fits.append(_of_office(session, among, wish.office))
+        self._sources = sources
+        self._where_clauses = [SealedProject.sha256.in_(sources), *_filter_conditions(criteria)]
+        if criteria.office:
+            self._where_clauses.append(_office_condition(session, sources, criteria.office))
         group_query = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
         self._groups = session.execute(
-            group_query.where(*self._fits).group_by(SealedProject.sha256, SealedProject.areas)
+            group_query.where(*self._where_clauses).group_by(SealedProject.sha256, SealedProject.areas)
         ).all()
-        self._unread = _unread_of(session, among)
-        self._left_out: Counter[tuple[str, str]] = Counter()
-        if affected_hashes := [sha256 for sha256, counts in self._unread.items() if counts]:
+        self._unreadable_by_file = _count_unreadable_amounts(session, sources)
+        self._unreadable_by_group: Counter[tuple[str, str]] = Counter()
+        if affected_hashes := [sha256 for sha256, counts in self._unreadable_by_file.items() if counts]:
             project_query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
             for sha256, areas, uid in session.execute(
-                project_query.where(*self._fits, SealedProject.sha256.in_(affected_hashes))
+                project_query.where(*self._where_clauses, SealedProject.sha256.in_(affected_hashes))
             ):
-                self._left_out[sha256, areas] += self._unread[sha256][uid]
+                self._unreadable_by_group[sha256, areas] += self._unreadable_by_file[sha256][uid]
 
     def unread(self, project: SealedProject) -> int:
         """Count the amounts of a project that could not be parsed as numbers."""
-        return self._unread[project.sha256][project.uid]
+        return self._unreadable_by_file[project.sha256][project.uid]
 
-    def total(self) -> Tally:
+    def total(self) -> ProjectTally:
         """Return the number of matching projects and their total amount."""
         count = sum(group[2] for group in self._groups)
         satang = sum(int(group[3]) for group in self._groups)
-        return Tally(count, satang, self._left_out.total())
+        return ProjectTally(count, satang, self._unreadable_by_group.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
         """Return one page of matching projects, with the largest requests first."""
         order = (SealedProject.satang.desc(), SealedProject.sha256, SealedProject.position)
-        query = select(SealedProject).where(*self._fits).order_by(*order)
+        query = select(SealedProject).where(*self._where_clauses).order_by(*order)
         return self._session.scalars(query.offset(skip).limit(limit)).all()
 
-    def by_area(self, province: str = "") -> dict[str, Tally]:
+    def by_area(self, province: str = "") -> dict[str, ProjectTally]:
         """Return the totals by province, or by district if a province is given.
 
         A project counts in each of its areas. Projects without such an area are under the key "".
@@ -178,46 +181,48 @@ class Search:
         sums: Counter[str] = Counter()
         unread: Counter[str] = Counter()
         for sha256, areas, count, satang in self._groups:
-            area_codes = areas.split() or [self._among[sha256].document.unit.removeprefix("TH-")]
+            area_codes = areas.split() or [self._sources[sha256].document.unit.removeprefix("TH-")]
             within = (
                 code for code in area_codes if code.isdecimal() and len(code) >= digits and code.startswith(province)
             )
             for area in {code[:digits] for code in within} or {""}:
                 counts[area] += count
                 sums[area] += int(satang)
-                unread[area] += self._left_out[sha256, areas]
-        return {area: Tally(count, sums[area], unread[area]) for area, count in counts.most_common()}
+                unread[area] += self._unreadable_by_group[sha256, areas]
+        return {area: ProjectTally(count, sums[area], unread[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return the name, latitude and longitude for each place of the matching projects.
 
-        If the result is truncated, it has more than `MOST_POINTS` entries.
+        If the result is truncated, it has more than `MAX_POINTS` entries.
         """
-        query = select(SealedProject.name, SealedProject.points).where(*self._fits, SealedProject.points != "")
-        rows = self._session.execute(query.order_by(SealedProject.satang.desc()).limit(MOST_POINTS + 1))
+        query = select(SealedProject.name, SealedProject.points).where(*self._where_clauses, SealedProject.points != "")
+        rows = self._session.execute(query.order_by(SealedProject.satang.desc()).limit(MAX_POINTS + 1))
         pairs = ((name, point.split(",")) for name, points in rows for point in points.split())
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
 
 
-def _unread_of(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
+def _count_unreadable_amounts(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
     """Count the unreadable amounts of sealed files, by file and project.
 
     The database selects the files that may contain any. Results are cached, so each file is scanned once.
     """
-    cached = {sha256: cached_counts for sha256 in hashes if (cached_counts := _unread.get(sha256)) is not None}
+    cached = {
+        sha256: cached_counts for sha256 in hashes if (cached_counts := _unreadable_cache.get(sha256)) is not None
+    }
     if uncached := {sha256: Counter[str]() for sha256 in hashes if sha256 not in cached}:
-        has_marker = or_(*(ContentFile.body.contains(marker) for marker in SIGNS_OF_UNREAD))
+        has_marker = or_(*(ContentFile.body.contains(marker) for marker in UNREAD_MARKERS))
         for sha256 in session.scalars(
             select(ContentFile.sha256).where(ContentFile.sha256.in_(uncached), has_marker)
         ).all():
             with suppress(SealBroken):
                 uncached[sha256] = unread_in_file(sealed_bytes(session, sha256))
         for sha256, counts in uncached.items():
-            _unread.put(sha256, counts)
+            _unreadable_cache.put(sha256, counts)
     return cached | uncached
 
 
-def _of_office(session: Session, sources: Mapping[str, Source], office: str) -> ColumnElement[bool]:
+def _office_condition(session: Session, sources: Mapping[str, SearchSource], office: str) -> ColumnElement[bool]:
     """Match an office's code, or its name in an edition that was sealed before the register had the office."""
     matches: list[ColumnElement[bool]] = [SealedProject.offices.contains(f" {office} ", autoescape=True)]
     for sha256, source in sources.items():
@@ -229,9 +234,9 @@ def _of_office(session: Session, sources: Mapping[str, Source], office: str) -> 
     return or_(*matches)
 
 
-def _conditions(criteria: Wish) -> list[ColumnElement[bool]]:
+def _filter_conditions(criteria: ProjectFilter) -> list[ColumnElement[bool]]:
     conditions = [
-        SealedProject.words.contains(word, autoescape=True) for word in sought_words(criteria.text)[:_MOST_WORDS]
+        SealedProject.words.contains(word, autoescape=True) for word in sought_words(criteria.text)[:_MAX_WORDS]
     ]
     if criteria.area:
         in_area = SealedProject.areas.contains(f" {criteria.area}", autoescape=True)
@@ -241,6 +246,6 @@ def _conditions(criteria: Wish) -> list[ColumnElement[bool]]:
         conditions.append(in_area | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(province_files)))
     if criteria.least is not None:
         conditions.append(SealedProject.satang >= criteria.least)
-    if criteria.most is not None:
-        conditions.append(SealedProject.satang <= criteria.most)
+    if criteria.max_amount is not None:
+        conditions.append(SealedProject.satang <= criteria.max_amount)
     return conditions

@@ -9,12 +9,12 @@ from workflows.imports.readers.values.areas import PROVINCE
 from workflows.organization.geography import provinces_around
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
 def provinces_served(content: Content, uid: str) -> list[str]:
     """Return the codes of the provinces that a project serves. The list is empty in a province's plan."""
-    if content.frame.level != Level.CLUSTER:
+    if content.frame.level != PlanLevel.CLUSTER:
         return []
     bodies = [part.body for part in content.within(uid)]
     named = (code for body in bodies if isinstance(body, Project) for code in body.provinces)
@@ -33,9 +33,15 @@ def offered_by(content: Content, uid: str) -> dict[str, str]:
 
 def provinces_in(areas: Iterable[str]) -> list[str]:
     """Return the codes of the provinces that contain the given areas or are part of them."""
-    return sorted({code for area in areas for code in _around(f"TH-{area[:PROVINCE]}" if area.isdecimal() else area)})
+    return sorted(
+        {
+            code
+            for area in areas
+            for code in _cached_provinces_around(f"TH-{area[:PROVINCE]}" if area.isdecimal() else area)
+        }
+    )
 
 
 @lru_cache(maxsize=128)
-def _around(code: str) -> list[str]:
+def _cached_provinces_around(code: str) -> list[str]:
     return provinces_around(code)

@@ -15,14 +15,14 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Part, Stage
 
-_Said = Mapping[str, Any]
-_LISTED: Final = (Kind.PROJECT_SET, Kind.PROJECT)
-_OF_A_MINISTRY: Final = re.compile("กระทรวง|กรม|สำนักนายก|function", re.IGNORECASE)
+_JsonObject = Mapping[str, Any]
+_LISTED_KINDS: Final = (Kind.PROJECT_SET, Kind.PROJECT)
+_MINISTRY_SOURCE: Final = re.compile("กระทรวง|กรม|สำนักนายก|function", re.IGNORECASE)
 """Matches funding from a ministry or its departments, such as "งบกระทรวง/กรม", "กรมชลประทาน" or "งบ Function"."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Summary:
+class ProjectSummary:
     """The combined data of a project and its activities."""
 
     uid: str
@@ -44,27 +44,27 @@ class Summary:
         return sum(self.money.values())
 
 
-def summaries(objects: Sequence[_Said]) -> list[Summary]:
+def summarise_projects(objects: Sequence[_JsonObject]) -> list[ProjectSummary]:
     """Summarise the projects among the objects of a canonical file, in file order."""
-    activities: defaultdict[str, list[_Said]] = defaultdict(list)
+    activities: defaultdict[str, list[_JsonObject]] = defaultdict(list)
     for record in objects:
         if record["kind"] == Kind.ACTIVITY:
             activities[record["parent"]].append(record["body"])
-    listed = enumerate(record for record in objects if record["kind"] in _LISTED)
+    listed = enumerate(record for record in objects if record["kind"] in _LISTED_KINDS)
     return [
-        _summary(record, position, activities[record["uid"]])
+        _build_summary(record, position, activities[record["uid"]])
         for position, record in listed
         if record["kind"] == Kind.PROJECT
     ]
 
 
-def summary_of(content: Content, project: Item[Project]) -> Summary:
+def summary_of(content: Content, project: Item[Project]) -> ProjectSummary:
     """Summarise a project of a working copy. The position is 0, because only a file provides it."""
     activities = [plain(activity.body) for activity in content.parts(project.uid, Activity)]
-    return _summary({"uid": project.uid, "parent": project.parent, "body": plain(project.body)}, 0, activities)
+    return _build_summary({"uid": project.uid, "parent": project.parent, "body": plain(project.body)}, 0, activities)
 
 
-def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summary:
+def _build_summary(project: _JsonObject, position: int, activities: Sequence[_JsonObject]) -> ProjectSummary:
     bodies = (project["body"], *activities)
     places = [place for body in bodies for place in body.get("places", ())]
     parties = [party for body in bodies for party in body.get("parties", ())]
@@ -77,17 +77,19 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
     name = project["body"].get("name", "")
     areas = frozenset(place["area"] for place in places if place.get("area"))
     areas = areas.union(project["body"].get("provinces", ()))
-    place_names = _joined(place.get("text") or full_name(place.get("area") or "") for place in places)
-    return Summary(
+    place_names = _join_unique(place.get("text") or full_name(place.get("area") or "") for place in places)
+    return ProjectSummary(
         uid=project["uid"],
         position=position,
         parent=project["parent"],
         name=name,
-        leads=_joined(party.get("name") or party.get("unit", "") for party in parties if party["part"] == Part.LEADS),
+        leads=_join_unique(
+            party.get("name") or party.get("unit", "") for party in parties if party["part"] == Part.LEADS
+        ),
         places=place_names,
         money=money,
-        ministries=_joined(
-            filter(_OF_A_MINISTRY.search, dict.fromkeys(amount.get("source", "") for amount in requested_amounts))
+        ministries=_join_unique(
+            filter(_MINISTRY_SOURCE.search, dict.fromkeys(amount.get("source", "") for amount in requested_amounts))
         ),
         offices=frozenset(party["unit"] for party in parties if party.get("unit")),
         areas=areas,
@@ -100,5 +102,5 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
     )
 
 
-def _joined(names: Iterable[str]) -> str:
+def _join_unique(names: Iterable[str]) -> str:
     return " · ".join(dict.fromkeys(filter(None, names)))

@@ -16,20 +16,20 @@ from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Place
-from workflows.plans.content.project_reader.duplicates import Identity, identity_of, repeats
-from workflows.plans.content.projects.summaries import Summary
-from workflows.plans.content.similarity.similar_names import bits_of, triples_of
-from workflows.plans.content.similarity.similar_pairs import areas_of, bare_works, nearness
-from workflows.plans.states import Level
+from workflows.plans.content.project_reader.duplicates import ProjectIdentity, find_duplicates, identity_of
+from workflows.plans.content.projects.summaries import ProjectSummary
+from workflows.plans.content.similarity.similar_names import extract_trigrams, trigram_bitmap
+from workflows.plans.content.similarity.similar_pairs import areas_of, classify_by_location, work_description
+from workflows.plans.states import PlanLevel
 
-MOST: Final = 5
-_LOOKED_AT: Final = 12
-_MOST_PLACES: Final = 6
-_ALIKE: Final = 0.55
+MAX_DUPLICATES: Final = 5
+_MAX_CANDIDATES: Final = 12
+_MAX_PLACES: Final = 6
+_MIN_SIMILARITY: Final = 0.55
 """The share of character trigrams that two descriptions of work must have in common."""
 
 
-class Near(IntEnum):
+class Proximity(IntEnum):
     """How close to each other two similar projects are."""
 
     SAME = 0  # The same work in the same place, by the duplicate rule for project lists.
@@ -38,7 +38,7 @@ class Near(IntEnum):
 
 
 @dataclass(frozen=True)
-class Sited:
+class LocatedProject:
     """The fields by which projects are compared. The area of `unit` contains all compared projects."""
 
     unit: str
@@ -49,26 +49,26 @@ class Sited:
     points: Sequence[Sequence[str]]
 
     @classmethod
-    def of(cls, unit: str, project: Summary | SealedProject) -> Sited:
+    def of(cls, unit: str, project: ProjectSummary | SealedProject) -> LocatedProject:
         """Extract the compared fields from a project of a working copy or of a sealed file."""
         areas: Iterable[str]
         points: Sequence[Sequence[str]]
-        if isinstance(project, Summary):
+        if isinstance(project, ProjectSummary):
             areas = project.areas
             points = project.points
         else:
             areas = project.areas.split()
             points = [point.split(",") for point in project.points.split()]
         local_areas = sorted(area for area in areas if area.isdecimal() and len(area) >= DISTRICT)
-        return cls(unit, project.uid, project.name, project.places, local_areas[:_MOST_PLACES], points[:_MOST_PLACES])
+        return cls(unit, project.uid, project.name, project.places, local_areas[:_MAX_PLACES], points[:_MAX_PLACES])
 
     @cached_property
-    def triples(self) -> set[bytes]:
+    def trigrams(self) -> set[bytes]:
         """The trigrams of the project's name, without its village and road section."""
-        return _triples(self.name)
+        return _name_trigrams(self.name)
 
     @cached_property
-    def identity(self) -> Identity:
+    def identity(self) -> ProjectIdentity:
         """The features that distinguish this project from others."""
         return identity_of(self.name, self.places, next(iter(self.areas), None), areas_of(self.unit))
 
@@ -81,17 +81,19 @@ class Sited:
         return [*(Place(area=area) for area in self.areas), *points]
 
 
-def likely_duplicates(projects: Sequence[Sited], others: Sequence[Sited]) -> list[list[tuple[int, Near]]]:
+def likely_duplicates(
+    projects: Sequence[LocatedProject], others: Sequence[LocatedProject]
+) -> list[list[tuple[int, Proximity]]]:
     """Return each project's likely duplicates, as indexes into `others` with their proximity.
 
     A project is never its own duplicate.
     """
-    bitmaps = [bits_of(other.triples) for other in others]
+    bitmaps = [trigram_bitmap(other.trigrams) for other in others]
     sizes = [bitmap.bit_count() for bitmap in bitmaps]
     districts = [_districts(other) for other in others]
     duplicates_by_project = []
     for project in projects:
-        project_bitmap = bits_of(project.triples)
+        project_bitmap = trigram_bitmap(project.trigrams)
         project_districts = _districts(project)
         size = project_bitmap.bit_count()
         shared_counts = map(int.bit_count, map(project_bitmap.__and__, bitmaps))
@@ -99,39 +101,43 @@ def likely_duplicates(projects: Sequence[Sited], others: Sequence[Sited]) -> lis
         candidates = [
             (project_districts.isdisjoint(districts[index]), -count / (size + sizes[index]), index)
             for index, count in enumerate(shared_counts)
-            if count and 2 * count >= _ALIKE * (size + sizes[index]) and others[index].uid != project.uid
+            if count and 2 * count >= _MIN_SIMILARITY * (size + sizes[index]) and others[index].uid != project.uid
         ]
-        duplicates: list[tuple[int, Near]] = []
-        for _is_far, _score, index in heapq.nsmallest(_LOOKED_AT, candidates):
-            proximity = _near(project, others[index])
+        duplicates: list[tuple[int, Proximity]] = []
+        for _is_far, _score, index in heapq.nsmallest(_MAX_CANDIDATES, candidates):
+            proximity = _classify_proximity(project, others[index])
             if proximity is not None:
                 duplicates.append((index, proximity))
-        duplicates_by_project.append(sorted(duplicates, key=lambda duplicate: duplicate[1])[:MOST])
+        duplicates_by_project.append(sorted(duplicates, key=lambda duplicate: duplicate[1])[:MAX_DUPLICATES])
     return duplicates_by_project
 
 
-def like_taken(content: Content, among: Collection[str] | None) -> Iterator[tuple[Item[Project], Item[Project]]]:
+def find_similar_offered_projects(
+    content: Content, among: Collection[str] | None
+) -> Iterator[tuple[Item[Project], Item[Project]]]:
     """Pair a cluster's projects with the most similar earlier project, if either came from a province.
 
     As for offers, similarity does not depend on location. Projects of the same set are never paired.
     """
-    if content.frame.level != Level.CLUSTER:
+    if content.frame.level != PlanLevel.CLUSTER:
         return
     projects = content.every(Project)
     if not any(project.derived_from for project in projects):
         return
     project_keys = tuple((project.body.name, project.parent, project.derived_from is not None) for project in projects)
     indexes = tuple(index for index, project in enumerate(projects) if among is None or project.uid in among)
-    yield from ((projects[later], projects[earlier]) for later, earlier in _most_alike(project_keys, indexes))
+    yield from ((projects[later], projects[earlier]) for later, earlier in _find_most_similar(project_keys, indexes))
 
 
 @lru_cache(maxsize=8)
-def _most_alike(project_keys: Sequence[tuple[str, str | None, bool]], indexes: Sequence[int]) -> list[tuple[int, int]]:
+def _find_most_similar(
+    project_keys: Sequence[tuple[str, str | None, bool]], indexes: Sequence[int]
+) -> list[tuple[int, int]]:
     """Return pairs of indexes: a project, and the most similar earlier project.
 
     The result is cached until the name, set or origin of a project changes.
     """
-    bitmaps = [_bits(name) for name, _parent, _is_offered in project_keys]
+    bitmaps = [_name_bitmap(name) for name, _parent, _is_offered in project_keys]
     sizes = [bitmap.bit_count() for bitmap in bitmaps]
     offered_indexes = [index for index, (_name, _parent, is_offered) in enumerate(project_keys) if is_offered]
     pairs = []
@@ -144,38 +150,38 @@ def _most_alike(project_keys: Sequence[tuple[str, str | None, bool]], indexes: S
             (-count / (size + sizes[index]), index)
             for index in earlier_indexes
             if (count := (bitmap & bitmaps[index]).bit_count())
-            and 2 * count >= _ALIKE * (size + sizes[index])
+            and 2 * count >= _MIN_SIMILARITY * (size + sizes[index])
             and (parent is None or parent != project_keys[index][1])
         ]
-        for _score, earlier in heapq.nsmallest(_LOOKED_AT, candidates):
-            if _are_alike(_triples(name), _triples(project_keys[earlier][0])):
+        for _score, earlier in heapq.nsmallest(_MAX_CANDIDATES, candidates):
+            if _are_alike(_name_trigrams(name), _name_trigrams(project_keys[earlier][0])):
                 pairs.append((later, earlier))
                 break
     return pairs
 
 
 @lru_cache(maxsize=512)
-def _triples(name: str) -> set[bytes]:
-    return triples_of(bare_works(name))
+def _name_trigrams(name: str) -> set[bytes]:
+    return extract_trigrams(work_description(name))
 
 
 @lru_cache(maxsize=8192)
-def _bits(name: str) -> int:
-    return bits_of(_triples(name))
+def _name_bitmap(name: str) -> int:
+    return trigram_bitmap(_name_trigrams(name))
 
 
 def _are_alike(trigrams: set[bytes], other_trigrams: set[bytes]) -> bool:
-    return 2 * len(trigrams & other_trigrams) >= _ALIKE * (len(trigrams) + len(other_trigrams))
+    return 2 * len(trigrams & other_trigrams) >= _MIN_SIMILARITY * (len(trigrams) + len(other_trigrams))
 
 
-def _districts(project: Sited) -> set[str]:
+def _districts(project: LocatedProject) -> set[str]:
     return {area[:DISTRICT] for area in project.areas}
 
 
-def _near(project: Sited, other: Sited) -> Near | None:
+def _classify_proximity(project: LocatedProject, other: LocatedProject) -> Proximity | None:
     """Return how close two projects are, or None if their bitmaps are similar but their trigrams are not."""
-    if not _are_alike(project.triples, other.triples):
+    if not _are_alike(project.trigrams, other.trigrams):
         return None
-    if not any(nearness(site, other_site) for site in project.sites for other_site in other.sites):
-        return Near.ELSEWHERE
-    return Near.SAME if any(repeats((project.identity, other.identity))) else Near.CLOSE
+    if not any(classify_by_location(site, other_site) for site in project.sites for other_site in other.sites):
+        return Proximity.ELSEWHERE
+    return Proximity.SAME if any(find_duplicates((project.identity, other.identity))) else Proximity.CLOSE

@@ -19,17 +19,17 @@ from typing_extensions import override
 
 from workflows.core.jobs.leases import Lease, LeasedRunner
 from workflows.plans.content.models import DuplicateSearch
-from workflows.plans.content.similarity.across_plans import Near, Sited, likely_duplicates
+from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_KEPT: Final = 3
+_OLD_RESULTS_KEPT: Final = 3
 """Several results are kept for a plan because its readers may see different editions of other plans."""
 
 
-class Progress(StrEnum):
+class SearchProgress(StrEnum):
     """The state of a duplicate search."""
 
     NEW = "new"  # Nobody has requested the search.
@@ -39,7 +39,7 @@ class Progress(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class DuplicateQuery:
     """A plan's projects and the projects to compare them with, serialised as JSON in `asked`."""
 
     document_id: int
@@ -47,7 +47,9 @@ class Question:
     sha256: str
 
     @classmethod
-    def of(cls, document_id: int, projects: Sequence[Sited], others: Sequence[Sited]) -> Question:
+    def of(
+        cls, document_id: int, projects: Sequence[LocatedProject], others: Sequence[LocatedProject]
+    ) -> DuplicateQuery:
         """Build the query. Its hash changes only when the compared data changes."""
         sides = [
             [
@@ -60,19 +62,19 @@ class Question:
         return cls(document_id, payload.decode(), hashlib.sha256(payload).hexdigest())
 
 
-def progress_of(session: Session, document_id: int, sha256: str) -> Progress:
+def progress_of(session: Session, document_id: int, sha256: str) -> SearchProgress:
     """Return the state of the plan's search that has this hash."""
     query = select(DuplicateSearch.due_at, DuplicateSearch.found.is_not(None).label("is_found"))
     conditions = DuplicateSearch.document_id == document_id, DuplicateSearch.sha256 == sha256
     row = session.execute(query.where(*conditions)).first()
     if row is None:
-        return Progress.NEW
+        return SearchProgress.NEW
     if row.due_at:
-        return Progress.WAITING
-    return Progress.READY if row.is_found else Progress.FAILED
+        return SearchProgress.WAITING
+    return SearchProgress.READY if row.is_found else SearchProgress.FAILED
 
 
-def found_for(session: Session, query: Question) -> Mapping[str, Sequence[tuple[str, Near]]]:
+def get_duplicates(session: Session, query: DuplicateQuery) -> Mapping[str, Sequence[tuple[str, Proximity]]]:
     """Return the uids of each project's likely duplicates, with their proximity.
 
     Until this search has finished, the result of the plan's last search is returned.
@@ -81,19 +83,19 @@ def found_for(session: Session, query: Question) -> Mapping[str, Sequence[tuple[
     order = (DuplicateSearch.sha256 != query.sha256, DuplicateSearch.changed_at.desc())
     result_json = session.scalar(statement.where(DuplicateSearch.found.is_not(None)).order_by(*order).limit(1))
     return {
-        uid: [(other_uid, Near(proximity)) for other_uid, proximity in duplicates]
+        uid: [(other_uid, Proximity(proximity)) for other_uid, proximity in duplicates]
         for uid, duplicates in orjson.loads(result_json or "{}").items()
     }
 
 
-def order_search(uow: UnitOfWork, query: Question) -> None:
+def request_search(uow: UnitOfWork, query: DuplicateQuery) -> None:
     """Queue a search, unless it is already waiting or has a result.
 
     The caller must ensure that the actor may read all the compared projects.
     """
     # The lock serialises concurrent requests.
     uow.session.get(Document, query.document_id, with_for_update=True)
-    if progress_of(uow.session, query.document_id, query.sha256) in {Progress.NEW, Progress.FAILED}:
+    if progress_of(uow.session, query.document_id, query.sha256) in {SearchProgress.NEW, SearchProgress.FAILED}:
         search_key = {"document_id": query.document_id, "sha256": query.sha256}
         search = uow.session.scalar(select(DuplicateSearch).filter_by(**search_key)) or DuplicateSearch(**search_key)
         search.asked = query.asked
@@ -103,7 +105,7 @@ def order_search(uow: UnitOfWork, query: Question) -> None:
         uow.session.add(search)
 
 
-class Seeker(LeasedRunner):
+class DuplicateSearchRunner(LeasedRunner):
     """Runs the requested searches."""
 
     table = DuplicateSearch
@@ -118,7 +120,7 @@ class Seeker(LeasedRunner):
     def _execute(self, lease: Lease) -> None:
         with self._engine.reading() as read:
             payload = read.session.get_one(DuplicateSearch, lease.job_id).asked
-        self._finish(lease, partial(_delete_older, lease.job_id), asked="", found=_answer(payload))
+        self._finish(lease, partial(_delete_older, lease.job_id), asked="", found=_run_search(payload))
 
     @override
     def _fail(self, lease: Lease, error: Exception) -> None:
@@ -133,14 +135,16 @@ def _delete_older(search_id: int, uow: UnitOfWork) -> None:
         DuplicateSearch.due_at.is_(None),
         DuplicateSearch.id != search_id,
     )
-    newest = select(DuplicateSearch.id).where(*ended).order_by(DuplicateSearch.changed_at.desc()).limit(_KEPT)
+    newest = (
+        select(DuplicateSearch.id).where(*ended).order_by(DuplicateSearch.changed_at.desc()).limit(_OLD_RESULTS_KEPT)
+    )
     newest_ids = uow.session.scalars(newest).all()
     uow.session.execute(delete(DuplicateSearch).where(*ended, DuplicateSearch.id.not_in(newest_ids)))
 
 
-def _answer(payload: str) -> str:
+def _run_search(payload: str) -> str:
     """Compare the projects of a serialised query, and return each project's duplicates as JSON."""
-    projects, others = ([Sited(*fields) for fields in side] for side in orjson.loads(payload))
+    projects, others = ([LocatedProject(*fields) for fields in side] for side in orjson.loads(payload))
     duplicates_by_uid = {
         project.uid: [(others[index].uid, proximity) for index, proximity in duplicates]
         for project, duplicates in zip(projects, likely_duplicates(projects, others), strict=True)

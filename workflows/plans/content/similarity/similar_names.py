@@ -24,43 +24,43 @@ from workflows.plans.content.project_reader.duplicates import works_of
 
 T = TypeVar("T")
 
-MOST: Final = 5
-_LOOKED_AT: Final = 15
-_BITS: Final = 1024
-_LONGEST: Final = 300
-_FEWEST: Final = 4  # A shorter typed name is not searched for.
-_ALIKE: Final = 0.6
+MAX_MATCHES: Final = 5
+_MAX_CANDIDATES: Final = 15
+_BITMAP_SIZE: Final = 1024
+_MAX_NAME_LENGTH: Final = 300
+_MIN_TRIGRAMS: Final = 4  # A shorter typed name is not searched for.
+_MIN_SIMILARITY: Final = 0.6
 """The share of the typed name's trigrams that a matching name must contain."""
-_MOST_FILES: Final = 200
+_MAX_CACHED_FILES: Final = 200
 _VILLAGE: Final = re.compile(r"(?<![ก-๙])(?:บ้าน|ตำบล|ต\.) ?([ก-๙]+)")
 
-_sealed: Final = Cache[str, tuple[list[str], list[int]]](_MOST_FILES)
+_bitmap_cache: Final = Cache[str, tuple[list[str], list[int]]](_MAX_CACHED_FILES)
 
 
-def in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
+def find_similar_in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
     """Return the plan's projects with the most similar names, except the project whose uid is `but`."""
-    if len(trigrams := triples_of(typed)) < _FEWEST:
+    if len(trigrams := extract_trigrams(typed)) < _MIN_TRIGRAMS:
         return []
     projects = content.every(Project)
-    candidates = _nearest(trigrams, list(content.of_projects(_bits_of_project).values()))
-    return _best(
+    candidates = _find_candidates(trigrams, list(content.of_projects(_project_bitmap).values()))
+    return _best_matches(
         trigrams, ((projects[index].body.name, projects[index]) for index in candidates if projects[index].uid != but)
     )
 
 
-def in_sealed(session: Session, hashes: Collection[str], typed: str) -> list[SealedProject]:
+def find_similar_in_sealed(session: Session, hashes: Collection[str], typed: str) -> list[SealedProject]:
     """Return the projects with the most similar names in the sealed files that have the given hashes."""
-    if len(trigrams := triples_of(typed)) < _FEWEST:
+    if len(trigrams := extract_trigrams(typed)) < _MIN_TRIGRAMS:
         return []
     files: list[str] = []
     uids: list[str] = []
     bitmaps: list[int] = []
     for sha256 in hashes:
-        file_uids, file_bitmaps = _of_file(session, sha256)
+        file_uids, file_bitmaps = _load_file_bitmaps(session, sha256)
         files += [sha256] * len(file_uids)
         uids += file_uids
         bitmaps += file_bitmaps
-    candidates = [(files[index], uids[index]) for index in _nearest(trigrams, bitmaps)]
+    candidates = [(files[index], uids[index]) for index in _find_candidates(trigrams, bitmaps)]
     if not candidates:
         return []
     candidate_hashes = {file_hash for file_hash, _uid in candidates}
@@ -69,7 +69,7 @@ def in_sealed(session: Session, hashes: Collection[str], typed: str) -> list[Sea
         select(SealedProject).where(SealedProject.sha256.in_(candidate_hashes), SealedProject.uid.in_(candidate_uids))
     )
     projects = {(row.sha256, row.uid): row for row in rows}
-    return _best(trigrams, ((projects[key].name, projects[key]) for key in candidates if key in projects))
+    return _best_matches(trigrams, ((projects[key].name, projects[key]) for key in candidates if key in projects))
 
 
 def may_be_renamed(old: str, new: str) -> bool:
@@ -77,60 +77,62 @@ def may_be_renamed(old: str, new: str) -> bool:
 
     A different number indicates a different village or road section.
     """
-    old_numbers, new_numbers = (Counter(map(int, re.findall(r"\d+", name[:_LONGEST]))) for name in (old, new))
-    short, long = sorted((triples_of(old), triples_of(new)), key=len)
+    old_numbers, new_numbers = (Counter(map(int, re.findall(r"\d+", name[:_MAX_NAME_LENGTH]))) for name in (old, new))
+    short, long = sorted((extract_trigrams(old), extract_trigrams(new)), key=len)
     return (
         (old_numbers <= new_numbers or new_numbers <= old_numbers)
         and bool(short)
-        and len(short & long) >= _ALIKE * len(short)
+        and len(short & long) >= _MIN_SIMILARITY * len(short)
     )
 
 
-def name_other_villages(old: str, new: str) -> bool:
+def mention_different_villages(old: str, new: str) -> bool:
     """Return whether each of two names has a village or subdistrict that the other lacks."""
-    old_villages, new_villages = (set(_VILLAGE.findall(name[:_LONGEST])) for name in (old, new))
+    old_villages, new_villages = (set(_VILLAGE.findall(name[:_MAX_NAME_LENGTH])) for name in (old, new))
     return bool(old_villages - new_villages and new_villages - old_villages)
 
 
-def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:
+def _load_file_bitmaps(session: Session, sha256: str) -> tuple[list[str], list[int]]:
     """Return the uids and name bitmaps of a sealed file's projects.
 
     They never change, so they are cached. A file without index rows is queried again next time.
     """
-    if (entry := _sealed.get(sha256)) is None:
+    if (entry := _bitmap_cache.get(sha256)) is None:
         query = select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256).order_by(SealedProject.position)
         rows = session.execute(query).all()
-        entry = [row.uid for row in rows], [bits_of(triples_of(row.name)) for row in rows]
+        entry = [row.uid for row in rows], [trigram_bitmap(extract_trigrams(row.name)) for row in rows]
         if rows:
-            _sealed.put(sha256, entry)
+            _bitmap_cache.put(sha256, entry)
     return entry
 
 
-def _nearest(trigrams: set[bytes], bitmaps: Sequence[int]) -> list[int]:
+def _find_candidates(trigrams: set[bytes], bitmaps: Sequence[int]) -> list[int]:
     """Return the indexes of the bitmaps that share the most bits with the trigrams. Shorter names win ties."""
-    typed_bitmap = bits_of(trigrams)
-    min_shared = _ALIKE * typed_bitmap.bit_count()
+    typed_bitmap = trigram_bitmap(trigrams)
+    min_shared = _MIN_SIMILARITY * typed_bitmap.bit_count()
     shared = enumerate(map(int.bit_count, map(typed_bitmap.__and__, bitmaps)))
     candidates = [(-count, bitmaps[index].bit_count(), index) for index, count in shared if count >= min_shared]
-    return [index for _count, _length, index in heapq.nsmallest(_LOOKED_AT, candidates)]
+    return [index for _count, _length, index in heapq.nsmallest(_MAX_CANDIDATES, candidates)]
 
 
-def _best(trigrams: set[bytes], candidates: Iterable[tuple[str, T]]) -> list[T]:
+def _best_matches(trigrams: set[bytes], candidates: Iterable[tuple[str, T]]) -> list[T]:
     """Return the candidates whose names contain enough of the trigrams, the most similar first."""
-    shares = [(len(trigrams & triples_of(name)) / len(trigrams), project) for name, project in candidates]
-    return [project for share, project in sorted(shares, key=lambda pair: -pair[0]) if share >= _ALIKE][:MOST]
+    shares = [(len(trigrams & extract_trigrams(name)) / len(trigrams), project) for name, project in candidates]
+    return [project for share, project in sorted(shares, key=lambda pair: -pair[0]) if share >= _MIN_SIMILARITY][
+        :MAX_MATCHES
+    ]
 
 
-def _bits_of_project(_content: Content, project: Item[Project]) -> int:
-    return bits_of(triples_of(project.body.name))
+def _project_bitmap(_content: Content, project: Item[Project]) -> int:
+    return trigram_bitmap(extract_trigrams(project.body.name))
 
 
-def triples_of(name: str) -> set[bytes]:
+def extract_trigrams(name: str) -> set[bytes]:
     """Return the character trigrams of the part of a project name that describes the work."""
-    works = works_of(name[:_LONGEST]).encode("cp874", "replace")  # This encoding has one byte per character.
+    works = works_of(name[:_MAX_NAME_LENGTH]).encode("cp874", "replace")  # This encoding has one byte per character.
     return {works[start : start + 3] for start in range(len(works) - 2)}
 
 
-def bits_of(trigrams: set[bytes]) -> int:
+def trigram_bitmap(trigrams: set[bytes]) -> int:
     """Return a bitmap in which the hash of each trigram sets one bit."""
-    return sum(1 << bit for bit in {zlib.crc32(trigram) % _BITS for trigram in trigrams})
+    return sum(1 << bit for bit in {zlib.crc32(trigram) % _BITMAP_SIZE for trigram in trigrams})

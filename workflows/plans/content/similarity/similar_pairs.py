@@ -16,16 +16,22 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Likeness, Part, Place
-from workflows.plans.content.project_reader.duplicates import STRETCH, Identity, identity_of, repeats, works_of
+from workflows.plans.content.project_reader.duplicates import (
+    STRETCH,
+    ProjectIdentity,
+    find_duplicates,
+    identity_of,
+    works_of,
+)
 
-_NEAR: Final = 0.01  # degrees, about a kilometre
-_MOST_COMPARED: Final = 30
-_PARTICULAR: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
+_MAX_NEIGHBOUR_DISTANCE: Final = 0.01  # degrees, about a kilometre
+_MAX_COMPARED: Final = 30
+_SECTION_DETAILS: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
 """Matches what distinguishes sections of the same work: a road section, a number or a village name."""
 
 
 @dataclass(frozen=True, slots=True)
-class Pair:
+class SimilarPair:
     """A project (`again`), an earlier project that it resembles (`first`), and their likely relation."""
 
     again: Item[Project]
@@ -33,25 +39,25 @@ class Pair:
     likely: Likeness
 
 
-def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator[Pair]:
+def find_similar_pairs(content: Content, among: Collection[str] | None = None) -> Iterator[SimilarPair]:
     """Yield one pair for each project that resembles an earlier one. Repeated projects come first.
 
     If `among` is given, the search is limited to the kinds of work that those projects describe.
     """
     projects = content.every(Project)
-    works_by_uid = content.of_projects(_works)
-    identities = content.of_projects(_identity)
+    works_by_uid = content.of_projects(_project_work)
+    identities = content.of_projects(_project_identity)
     if among is not None:
         selected_works = {works_by_uid[uid] for uid in among}
         projects = list(compress(projects, map(selected_works.__contains__, works_by_uid.values())))
         locations = {identities[project.uid].where for project in projects}
         identities = {uid: identity for uid, identity in identities.items() if identity.where in locations}
     repeated = set()
-    for pair in _repeated(content, identities):
+    for pair in _find_repeated(content, identities):
         repeated.add(pair.again.uid)
         yield pair
-    places = content.of_projects(_place)
-    names = content.of_projects(_name)
+    places = content.of_projects(_first_place)
+    names = content.of_projects(_project_name_key)
     projects_by_works: dict[str, list[tuple[Item[Project], Place]]] = {}
     first_by_name: dict[str, Item[Project]] = {}
     for project in projects:
@@ -60,49 +66,49 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
         if works and project.uid not in repeated:
             earlier = projects_by_works.setdefault(works, [])
             nearby_pairs = [
-                Pair(project, other, likeness)
-                for other, other_place in earlier[-_MOST_COMPARED:]
-                if (likeness := nearness(place, other_place))
+                SimilarPair(project, other, likeness)
+                for other, other_place in earlier[-_MAX_COMPARED:]
+                if (likeness := classify_by_location(place, other_place))
             ]
             closest = min(nearby_pairs, key=lambda candidate: candidate.likely is not Likeness.SERIES, default=None)
             first = first_by_name.setdefault(names[project.uid], project)
             is_apart = identities[project.uid].is_at_other_institution(identities[first.uid])
             # An identical name matches at any distance.
             if closest is None and first is not project and not is_apart:
-                closest = Pair(project, first, Likeness.SERIES)
+                closest = SimilarPair(project, first, Likeness.SERIES)
             if closest is not None and (project.parent is None or project.parent != closest.first.parent):
                 yield closest  # Projects that one set already groups are not reported.
             earlier.append((project, place))
 
 
-def bare_works(name: str) -> str:
+def work_description(name: str) -> str:
     """Return the work that a project name describes, without road sections, numbers and village names."""
-    return _PARTICULAR.sub("", works_of(name))
+    return _SECTION_DETAILS.sub("", works_of(name))
 
 
-def _name(_content: Content, project: Item[Project]) -> str:
+def _project_name_key(_content: Content, project: Item[Project]) -> str:
     return key_of(project.body.name)
 
 
-def _works(_content: Content, project: Item[Project]) -> str:
-    return bare_works(project.body.name)
+def _project_work(_content: Content, project: Item[Project]) -> str:
+    return work_description(project.body.name)
 
 
-def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[Pair]:
+def _find_repeated(content: Content, identities: Mapping[str, ProjectIdentity]) -> Iterator[SimilarPair]:
     """Yield the projects with the same work in the same place, by the duplicate rule for project lists.
 
     Two such projects form a series if they request money in different years.
     """
     uids = list(identities)
-    for indexes in repeats(list(identities.values()), lambda index: content.money(uids[index])):
+    for indexes in find_duplicates(list(identities.values()), lambda index: content.money(uids[index])):
         first, again = (cast("Item[Project]", content.items[uids[index]]) for index in indexes)
         first_years = {year for year, satang in content.money(first.uid).items() if satang}
         later_years = {year for year, satang in content.money(again.uid).items() if satang}
         is_series = first_years and later_years and first_years.isdisjoint(later_years)
-        yield Pair(again, first, Likeness.SERIES if is_series else Likeness.SAME)
+        yield SimilarPair(again, first, Likeness.SERIES if is_series else Likeness.SAME)
 
 
-def _identity(content: Content, project: Item[Project]) -> Identity:
+def _project_identity(content: Content, project: Item[Project]) -> ProjectIdentity:
     places = project.body.places
     area = next((place.area for place in places), None)
     bodies = (part.body for part in content.within(project.uid))
@@ -119,12 +125,12 @@ def areas_of(unit: str) -> Areas:
     return Areas(unit, provinces_around(unit))
 
 
-def _place(content: Content, project: Item[Project]) -> Place:
+def _first_place(content: Content, project: Item[Project]) -> Place:
     bodies = (part.body for part in content.within(project.uid))
     return next((place for body in bodies if isinstance(body, Project | Activity) for place in body.places), Place())
 
 
-def nearness(first: Place, second: Place) -> Likeness | None:
+def classify_by_location(first: Place, second: Place) -> Likeness | None:
     """Classify two projects with the same work by their places.
 
     They are a series in the same area, and neighbours in the same district or close to each other. Otherwise the result
@@ -138,5 +144,5 @@ def nearness(first: Place, second: Place) -> Likeness | None:
         for place in (first, second)
         if place.latitude is not None and place.longitude is not None
     ]
-    is_near = bool(points[1:]) and math.dist(points[0], points[1]) <= _NEAR
+    is_near = bool(points[1:]) and math.dist(points[0], points[1]) <= _MAX_NEIGHBOUR_DISTANCE
     return Likeness.NEIGHBOURS if is_near or (first_area and first_area[:DISTRICT] == second_area[:DISTRICT]) else None

@@ -14,55 +14,55 @@ from sqlalchemy.orm import Session
 from engine import Cache, Prepared, PreparedOfSome
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import STORED, Stored, frame_of, in_order, item_of
+from workflows.plans.content.objects.rows import STORED, StoredRow, frame_of, in_order, item_of
 from workflows.plans.content.objects.tree import Content, Frame, Item
-from workflows.plans.content.storage.working_copy import WRITES, Act
+from workflows.plans.content.storage.working_copy import WRITES, ChangeAction
 from workflows.plans.models import Document
 
-_MOST_SIGNS: Final = 6_000_000
+_MAX_CHARACTERS: Final = 6_000_000
 """The size of the cache in characters, which is about 30 MB."""
-_MOST_CHANGES: Final = 500
-_OWN: Final = ContentObject.document_id == bindparam("plan")
-_LOGGED: Final = ContentChange.document_id == bindparam("plan")
-_STANDING: Final = Prepared(
+_MAX_CHANGES: Final = 500
+_OBJECTS_OF_PLAN: Final = ContentObject.document_id == bindparam("plan")
+_CHANGES_OF_PLAN: Final = ContentChange.document_id == bindparam("plan")
+_STATE_QUERY: Final = Prepared(
     select(
-        select(func.coalesce(func.max(ContentChange.id), 0)).where(_LOGGED).scalar_subquery().label("logged"),
+        select(func.coalesce(func.max(ContentChange.id), 0)).where(_CHANGES_OF_PLAN).scalar_subquery().label("logged"),
         func.count().label("objects"),
         func.coalesce(func.sum(ContentObject.revision), 0).label("revisions"),
         func.count().filter(ContentObject.unseen).label("unseen"),
-    ).where(_OWN)
+    ).where(_OBJECTS_OF_PLAN)
 )
-_SINCE: Final = Prepared(
+_CHANGES_SINCE_QUERY: Final = Prepared(
     select(ContentChange.uid, ContentChange.act)
-    .where(_LOGGED, ContentChange.id > bindparam("after"))
-    .limit(_MOST_CHANGES)
+    .where(_CHANGES_OF_PLAN, ContentChange.id > bindparam("after"))
+    .limit(_MAX_CHANGES)
 )
-_SOME: Final = PreparedOfSome(lambda uids: STORED.where(ContentObject.uid.in_(uids)))
+_OBJECTS_BY_UID_QUERY: Final = PreparedOfSome(lambda uids: STORED.where(ContentObject.uid.in_(uids)))
 
 
-class _Row(NamedTuple):
+class _CachedRow(NamedTuple):
     uid: str
     kind: str
     parent: str | None
     position: int
-    signs: int
-    mark: int  # The hash of all the columns from which `item` is built.
+    characters: int
+    fingerprint: int  # The hash of all the columns from which `item` is built.
     item: Item[Body]
 
 
 @dataclass(frozen=True, slots=True)
-class _Copy:
-    logged: int  # The last change log entry that this copy is known to include.
-    rows: dict[str, _Row]
+class _CachedCopy:
+    last_change_id: int  # The last change log entry that this copy is known to include.
+    rows: dict[str, _CachedRow]
     content: Content
     # The object count, the sum of revisions and the count of unseen objects. They reveal the changes that are not
     # logged: viewing a part and erasing a name.
     sums: tuple[int, ...]
-    signs: int
+    characters: int
 
 
-_copies: WeakKeyDictionary[Engine, Cache[int, _Copy]] = WeakKeyDictionary()
-_turn: Final = threading.Lock()
+_copies: WeakKeyDictionary[Engine, Cache[int, _CachedCopy]] = WeakKeyDictionary()
+_lock: Final = threading.Lock()
 
 
 def content_of(session: Session, document: Document) -> Content:
@@ -70,71 +70,93 @@ def content_of(session: Session, document: Document) -> Content:
     session.flush()
     connection = session.connection()
     frame = frame_of(session, document)
-    last_change_id, *sums = _STANDING.rows(connection, {"plan": document.id})[0].values()
-    with _turn:
+    last_change_id, *sums = _STATE_QUERY.rows(connection, {"plan": document.id})[0].values()
+    with _lock:
         if (copies := _copies.get(connection.engine)) is None:
-            copies = _copies[connection.engine] = Cache[int, _Copy](_MOST_SIGNS, weigh=lambda entry: entry.signs)
+            copies = _copies[connection.engine] = Cache[int, _CachedCopy](
+                _MAX_CHARACTERS, weigh=lambda entry: entry.characters
+            )
     cached = copies.get(document.id)
-    copy = cached if cached is not None and cached.content.frame == frame and cached.logged <= last_change_id else None
-    if copy is not None and copy.logged < last_change_id:
-        copy = _brought_up(session, document, copy, last_change_id)
+    copy = (
+        cached
+        if cached is not None and cached.content.frame == frame and cached.last_change_id <= last_change_id
+        else None
+    )
+    if copy is not None and copy.last_change_id < last_change_id:
+        copy = _apply_logged_changes(session, document, copy, last_change_id)
     if copy is None or copy.sums != tuple(sums):
-        stored = map(Stored._make, connection.execute(STORED, {"plan": document.id}))
-        copy = _copy(frame, last_change_id, _read(stored, cached.rows if cached is not None else {}), cached)
+        stored = map(StoredRow._make, connection.execute(STORED, {"plan": document.id}))
+        copy = _build_copy(
+            frame, last_change_id, _parse_rows(stored, cached.rows if cached is not None else {}), cached
+        )
     if not session.info.get(WRITES):  # A writing transaction may roll back, so its copy is not cached.
         copies.put(document.id, copy)
     return copy.content
 
 
-def _brought_up(session: Session, document: Document, cached: _Copy, last_change_id: int) -> _Copy | None:
+def _apply_logged_changes(
+    session: Session, document: Document, cached: _CachedCopy, last_change_id: int
+) -> _CachedCopy | None:
     """Return the cached copy updated with the changes logged since, or None if it needs a full reload."""
-    changes = _SINCE.rows(session.connection(), {"plan": document.id, "after": cached.logged})
-    if not 0 < len(changes) < _MOST_CHANGES:
+    changes = _CHANGES_SINCE_QUERY.rows(session.connection(), {"plan": document.id, "after": cached.last_change_id})
+    if not 0 < len(changes) < _MAX_CHANGES:
         return None
     uids = {change["uid"] for change in changes}
-    reloaded = _read(
-        (Stored(**columns) for columns in _SOME.rows(session.connection(), uids, {"plan": document.id})), cached.rows
+    reloaded = _parse_rows(
+        (
+            StoredRow(**columns)
+            for columns in _OBJECTS_BY_UID_QUERY.rows(session.connection(), uids, {"plan": document.id})
+        ),
+        cached.rows,
     )
     rows = cached.rows | reloaded
     pairs = [(cached.rows[uid], row) for uid, row in reloaded.items() if uid in cached.rows]
-    if len(pairs) == len(uids) and all(change["act"] == Act.CHANGED for change in changes):
+    if len(pairs) == len(uids) and all(change["act"] == ChangeAction.CHANGED for change in changes):
         if any(old.parent != new.parent for old, new in pairs):  # An object was moved during this read.
             return None
-        old_sums, new_sums = (_sums(side) for side in zip(*pairs, strict=True))
+        old_sums, new_sums = (_calculate_sums(side) for side in zip(*pairs, strict=True))
         sums = tuple(
             total - old_sum + new_sum for total, old_sum, new_sum in zip(cached.sums, old_sums, new_sums, strict=True)
         )
-        content = cached.content.saying({new.uid: new.item for _old, new in pairs})
-        return _Copy(
-            last_change_id, rows, content, sums, cached.signs + sum(new.signs - old.signs for old, new in pairs)
+        content = cached.content.with_replaced({new.uid: new.item for _old, new in pairs})
+        return _CachedCopy(
+            last_change_id,
+            rows,
+            content,
+            sums,
+            cached.characters + sum(new.characters - old.characters for old, new in pairs),
         )
     for uid in uids - reloaded.keys():
         rows.pop(uid, None)
     parents = func.coalesce(ContentObject.parent, "").in_({row.parent or "" for row in reloaded.values()})
     # Siblings shift to make room for an added or moved object, which is not logged.
-    siblings = select(ContentObject.uid, ContentObject.position).where(_OWN, parents)
+    siblings = select(ContentObject.uid, ContentObject.position).where(_OBJECTS_OF_PLAN, parents)
     for uid, position in session.connection().execute(siblings, {"plan": document.id}):
         if uid in rows and rows[uid].position != position:
             rows[uid] = rows[uid]._replace(position=position)
-    return _copy(cached.content.frame, last_change_id, rows, cached)
+    return _build_copy(cached.content.frame, last_change_id, rows, cached)
 
 
-def _read(stored: Iterable[Stored], cached_rows: Mapping[str, _Row]) -> dict[str, _Row]:
+def _parse_rows(stored: Iterable[StoredRow], cached_rows: Mapping[str, _CachedRow]) -> dict[str, _CachedRow]:
     """Parse stored rows, reusing the cached object of each row that is unchanged."""
     rows = {}
     for row in stored:
         fingerprint = hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen))
         cached = cached_rows.get(row.uid)
-        item = cached.item if cached is not None and cached.mark == fingerprint else item_of(row)
-        rows[row.uid] = _Row(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
+        item = cached.item if cached is not None and cached.fingerprint == fingerprint else item_of(row)
+        rows[row.uid] = _CachedRow(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
     return rows
 
 
-def _copy(frame: Frame, last_change_id: int, rows: dict[str, _Row], previous: _Copy | None) -> _Copy:
+def _build_copy(
+    frame: Frame, last_change_id: int, rows: dict[str, _CachedRow], previous: _CachedCopy | None
+) -> _CachedCopy:
     items = (row.item for row in in_order(rows.values()))
     content = Content(frame, items, after=previous.content if previous is not None else None)
-    return _Copy(last_change_id, rows, content, _sums(rows.values()), sum(row.signs for row in rows.values()))
+    return _CachedCopy(
+        last_change_id, rows, content, _calculate_sums(rows.values()), sum(row.characters for row in rows.values())
+    )
 
 
-def _sums(rows: Collection[_Row]) -> tuple[int, ...]:
+def _calculate_sums(rows: Collection[_CachedRow]) -> tuple[int, ...]:
     return len(rows), sum(row.item.revision for row in rows), sum(row.item.unseen for row in rows)

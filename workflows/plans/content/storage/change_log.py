@@ -17,13 +17,13 @@ from workflows.organization.models import Person
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.storage.chapter_log import is_shortened, text_changes
-from workflows.plans.content.storage.working_copy import BY_LIST, Act
+from workflows.plans.content.storage.working_copy import BY_LIST, ChangeAction
 
 _ERASED: Final = "erased"
 """The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""
 _LABEL: Final = "label"
 """The action of an entry without an object. Its `new` describes the bulk change that precedes it."""
-_C: Final = ContentChange
+_Change: Final = ContentChange
 
 
 class Entry(NamedTuple):
@@ -31,7 +31,7 @@ class Entry(NamedTuple):
 
     id: int
     uid: str
-    act: Act
+    act: ChangeAction
     by_list: bool
     field: str  # Empty if the entry concerns the whole object.
     old: Any
@@ -47,14 +47,14 @@ class Entry(NamedTuple):
         return (self.old or {}).get("body", {}), (self.new or {}).get("body", {})
 
 
-def does(action: Act) -> ColumnElement[bool]:
+def has_action(action: ChangeAction) -> ColumnElement[bool]:
     """Return an SQL condition for the entries of an action, whether manual or from a list import."""
-    return _C.act.in_((str(action), f"{action}{BY_LIST}"))
+    return _Change.act.in_((str(action), f"{action}{BY_LIST}"))
 
 
-def act_of(logged: str) -> Act:
+def parse_action(logged: str) -> ChangeAction:
     """Return the action that a value of the `act` column records."""
-    return Act(logged.removesuffix(BY_LIST))
+    return ChangeAction(logged.removesuffix(BY_LIST))
 
 
 class Log:
@@ -62,75 +62,79 @@ class Log:
 
     def __init__(self, session: Session, document_id: int) -> None:
         self._session = session
-        self._own = _C.document_id == document_id
+        self._in_plan = _Change.document_id == document_id
         self._document_id = document_id
 
     def latest(self, *only: ColumnElement[bool], most: int | None = None) -> list[Entry]:
         """Return up to `most` entries that match the conditions, the latest first."""
-        query = select(_C.id, _C.uid, _C.act, _C.field, _C.old, _C.new, _C.at, Person.name)
-        query = query.outerjoin(Person, Person.id == _C.actor).where(self._own, _C.uid != "", *only)
-        rows = self._session.execute(query.order_by(_C.id.desc()).limit(most)).all()
+        query = select(
+            _Change.id, _Change.uid, _Change.act, _Change.field, _Change.old, _Change.new, _Change.at, Person.name
+        )
+        query = query.outerjoin(Person, Person.id == _Change.actor).where(self._in_plan, _Change.uid != "", *only)
+        rows = self._session.execute(query.order_by(_Change.id.desc()).limit(most)).all()
         entries = [
             Entry(
                 id=entry_id,
                 uid=uid,
-                act=act_of(action),
+                act=parse_action(action),
                 by_list=action.endswith(BY_LIST),
                 field=field,
-                old=self._read(entry_id, old),
-                new=self._read(entry_id, new),
+                old=self._parse_value(entry_id, old),
+                new=self._parse_value(entry_id, new),
                 at=changed_at,
                 by=author or "",
             )
             for entry_id, uid, action, field, old, new, changed_at, author in rows
         ]
-        return self._restored(entries)
+        return self._restore_blocks(entries)
 
     def label(self, line: int, label: Mapping[str, object]) -> None:
         """Append a description of the bulk change that has just ended. `line` is the id of its last entry."""
-        last_entry = self._session.get_one(_C, line)
+        last_entry = self._session.get_one(_Change, line)
         shared_columns = {
             name: getattr(last_entry, name) for name in ("document_id", "edition", "actor", "capacity", "at")
         }
         self._session.execute(
-            insert(_C).values(**shared_columns, uid="", revision=0, act=_LABEL, field="", new=dumps(label))
+            insert(_Change).values(**shared_columns, uid="", revision=0, act=_LABEL, field="", new=dumps(label))
         )
 
     def labels(self, lines: Collection[int]) -> dict[int, Any]:
         """Return the descriptions of bulk changes among the entries whose ids are in `lines`, by entry id."""
-        query = select(_C.id, _C.new).where(self._own, _C.id.in_(lines), _C.act == _LABEL)
-        return {entry_id: self._read(entry_id, label) for entry_id, label in self._session.execute(query)}
+        query = select(_Change.id, _Change.new).where(self._in_plan, _Change.id.in_(lines), _Change.act == _LABEL)
+        return {entry_id: self._parse_value(entry_id, label) for entry_id, label in self._session.execute(query)}
 
-    def _restored(self, entries: list[Entry]) -> list[Entry]:
+    def _restore_blocks(self, entries: list[Entry]) -> list[Entry]:
         """Fill in the unchanged blocks and rows that the log leaves out."""
         entries_by_id = {entry.id: entry for entry in entries}
         earliest = {entry.uid: entry.id for entry in entries if entry.field == "blocks" and is_shortened(entry.old)}
         for uid, earliest_id in earliest.items():
-            for entry_id, old, new in text_changes(self._session, self._document_id, uid, self._read):
+            for entry_id, old, new in text_changes(self._session, self._document_id, uid, self._parse_value):
                 if entry_id in entries_by_id:
                     entries_by_id[entry_id] = entries_by_id[entry_id]._replace(old=old, new=new)
                 if entry_id == earliest_id:
                     break
         return list(entries_by_id.values())
 
-    def _read(self, entry_id: int, logged: str | None) -> Any:
+    def _parse_value(self, entry_id: int, logged: str | None) -> Any:
         """Parse a logged JSON value, replacing the names that were erased after the entry was written."""
         if logged is None:
             return None
-        for erasure_id, name, replacement in self._erased:
+        for erasure_id, name, replacement in self._erasures:
             logged = logged.replace(name, replacement) if entry_id < erasure_id else logged
         return orjson.loads(logged)
 
     @cached_property
-    def _erased(self) -> list[tuple[int, str, str]]:
+    def _erasures(self) -> list[tuple[int, str, str]]:
         """The entry id, name and replacement of each erasure. The texts are JSON-escaped, without quotes."""
-        query = select(_C.id, _C.old, _C.new).where(self._own, _C.uid == "", _C.act == _ERASED)
+        query = select(_Change.id, _Change.old, _Change.new).where(
+            self._in_plan, _Change.uid == "", _Change.act == _ERASED
+        )
         return sorted((entry_id, str(old)[1:-1], str(new)[1:-1]) for entry_id, old, new in self._session.execute(query))
 
 
 def erased_names(session: Session, document_id: int) -> list[str]:
     """Return the names that were anonymised in a plan's content."""
-    erased = select(_C.old).where(_C.document_id == document_id, _C.uid == "", _C.act == _ERASED)
+    erased = select(_Change.old).where(_Change.document_id == document_id, _Change.uid == "", _Change.act == _ERASED)
     return [orjson.loads(name) for name in session.scalars(erased) if name]
 
 
@@ -140,29 +144,38 @@ def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetim
     Existing entries are not modified, and the name has already been removed from the working copies. A log gets the
     reference only if its working copy contains it and so reveals it anyway.
     """
-    query = select(_C.document_id, func.max(_C.edition)).where(_read_with(name))
-    logs = session.execute(query.group_by(_C.document_id)).all()
-    replaced = _saying(session, reference, [document_id for document_id, _edition in logs])
+    query = select(_Change.document_id, func.max(_Change.edition)).where(_shows_name(name))
+    logs = session.execute(query.group_by(_Change.document_id)).all()
+    replaced = _plans_containing(session, reference, [document_id for document_id, _edition in logs])
     for document_id, edition in logs:
         entry = {"document_id": document_id, "edition": edition, "uid": "", "revision": 0, "act": _ERASED, "field": ""}
         replacement = {"old": dumps(name), "new": dumps(reference if document_id in replaced else NO_NAME)}
-        session.execute(insert(_C).values(**entry, **replacement, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now))
+        session.execute(
+            insert(_Change).values(**entry, **replacement, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now)
+        )
 
 
-def lines_read_with(session: Session, names: Collection[str]) -> int:
+def count_entries_showing(session: Session, names: Collection[str]) -> int:
     """Count the entries of all change logs that still show one of the names."""
-    return session.scalar(select(func.count(_C.id)).where(or_(false(), *map(_read_with, names)))) or 0
+    return session.scalar(select(func.count(_Change.id)).where(or_(false(), *map(_shows_name, names)))) or 0
 
 
-def _read_with(name: str) -> ColumnElement[bool]:
+def _shows_name(name: str) -> ColumnElement[bool]:
     """Return an SQL condition for the entries that contain a name which no later entry erases."""
     escaped_name = dumps(name)[1:-1]
-    later = aliased(_C)
-    erased = (later.document_id == _C.document_id, later.uid == "", later.id > _C.id, later.old == dumps(name))
-    contains_name = _C.old.contains(escaped_name, autoescape=True) | _C.new.contains(escaped_name, autoescape=True)
-    return contains_name & (_C.act != _ERASED) & ~exists().where(*erased)
+    later = aliased(_Change)
+    erased = (
+        later.document_id == _Change.document_id,
+        later.uid == "",
+        later.id > _Change.id,
+        later.old == dumps(name),
+    )
+    contains_name = _Change.old.contains(escaped_name, autoescape=True) | _Change.new.contains(
+        escaped_name, autoescape=True
+    )
+    return contains_name & (_Change.act != _ERASED) & ~exists().where(*erased)
 
 
-def _saying(session: Session, text: str, document_ids: Collection[int]) -> set[int]:
+def _plans_containing(session: Session, text: str, document_ids: Collection[int]) -> set[int]:
     contains_text = ContentObject.document_id.in_(document_ids) & ContentObject.body.contains(text, autoescape=True)
     return set(session.scalars(select(ContentObject.document_id).where(contains_text).distinct()))

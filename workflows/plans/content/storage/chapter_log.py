@@ -14,10 +14,10 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentChange, ContentObject
 
-_PAGE: Final = 100
+_PAGE_SIZE: Final = 100
 
 
-def shortened(old: Any, new: Any) -> tuple[Any, Any]:
+def shorten_blocks(old: Any, new: Any) -> tuple[Any, Any]:
     """Return the JSON values of a chapter's blocks before and after a change, as the log stores them."""
     if not old or not any("table" in block for block in new or ()):
         return old, new
@@ -26,7 +26,7 @@ def shortened(old: Any, new: Any) -> tuple[Any, Any]:
 
 def is_shortened(parts: Any) -> bool:
     """Return whether logged blocks or rows leave anything out."""
-    return any(isinstance(part, str) or is_shortened(_rows(part)) for part in parts or ())
+    return any(isinstance(part, str) or is_shortened(_table_rows(part)) for part in parts or ())
 
 
 def text_changes(
@@ -41,7 +41,7 @@ def text_changes(
     blocks = orjson.loads(body or "{}").get("blocks")
     log = ContentChange
     query = select(log.id, log.field, log.old, log.new).filter_by(document_id=document_id, uid=uid)
-    page = query = query.where(log.field.in_(("", "blocks"))).order_by(log.id.desc()).limit(_PAGE)
+    page = query = query.where(log.field.in_(("", "blocks"))).order_by(log.id.desc()).limit(_PAGE_SIZE)
     while rows := session.execute(page).all():
         for entry_id, field, stored_old, stored_new in rows:
             old = parse(entry_id, stored_old)
@@ -59,7 +59,8 @@ def _shorten(parts: Any, others: Any) -> list[Any]:
     """Replace each block or row that is identical in `others` with its id."""
     others_by_id = {other["id"]: other for other in others}
     return [
-        part["id"] if part == others_by_id.get(part["id"]) else _in_rows(_shorten, part, others_by_id) for part in parts
+        part["id"] if part == others_by_id.get(part["id"]) else _convert_table_rows(_shorten, part, others_by_id)
+        for part in parts
     ]
 
 
@@ -69,16 +70,19 @@ def _restore(parts: Any, later: Any) -> list[Any] | None:
         return None
     later_by_id = {part["id"]: part for part in later or ()}
     restored = (
-        later_by_id.get(part) if isinstance(part, str) else _in_rows(_restore, part, later_by_id) for part in parts
+        later_by_id.get(part) if isinstance(part, str) else _convert_table_rows(_restore, part, later_by_id)
+        for part in parts
     )
     return [part for part in restored if part]  # a change saved during this read can name a part that is not known yet
 
 
-def _in_rows(convert: Callable[[Any, Any], Any], part: Any, counterparts: dict[str, Any]) -> Any:
+def _convert_table_rows(convert: Callable[[Any, Any], Any], part: Any, counterparts: dict[str, Any]) -> Any:
     if "table" not in part:
         return part
-    return part | {"table": part["table"] | {"rows": convert(_rows(part), _rows(counterparts.get(part["id"], {})))}}
+    return part | {
+        "table": part["table"] | {"rows": convert(_table_rows(part), _table_rows(counterparts.get(part["id"], {})))}
+    }
 
 
-def _rows(part: Any) -> Any:
+def _table_rows(part: Any) -> Any:
     return part.get("table", {}).get("rows", ())

@@ -30,9 +30,9 @@ from workflows.plans.states import EditionState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-UPLOADS_KEPT: Final = dt.timedelta(days=30)
+UPLOAD_RETENTION: Final = dt.timedelta(days=30)
 MAX_UPLOADED_BYTES: Final = 1024 * MEGABYTE  # to one plan within UPLOADS_KEPT
-_sealed: Final = Cache[str, frozenset[str]](20_000, weigh=lambda hashes: len(hashes) + 1)
+_sealed_images_cache: Final = Cache[str, frozenset[str]](20_000, weigh=lambda hashes: len(hashes) + 1)
 _store_finders: Final[set[Callable[[], FileStore | None]]] = set()
 
 
@@ -44,7 +44,7 @@ def add_image(uow: UnitOfWork, store: FileStore, plan_key: str, encoded: Encoded
         ImageRefused: The plan has reached its upload limit.
         FileRefused: The file store does not accept the image.
     """
-    document, _share = writable_share(uow, plan_key, holds=True)
+    document, _share = writable_share(uow, plan_key, lock=True)
     key = {"document_id": document.id, "sha256": encoded.sha256, "holder": uow.actor.capacity}
     size_query = select(func.sum(ContentImage.size)).filter_by(document_id=document.id)
     uploaded = uow.session.scalar(size_query.where(ContentImage.sha256 != encoded.sha256)) or 0
@@ -74,7 +74,9 @@ def image_bytes(store: FileStore, sha256: str) -> bytes:
 
 def sealed_images(session: Session, content_hash: str) -> frozenset[str]:
     """Return the hashes of the images in sealed content; raises SealBroken if that content is damaged."""
-    return _sealed.get_or_load(content_hash, lambda: hashes_in(sealed_bytes(session, content_hash).decode()))
+    return _sealed_images_cache.get_or_load(
+        content_hash, lambda: hashes_in(sealed_bytes(session, content_hash).decode())
+    )
 
 
 def is_in_working_copy(
@@ -106,7 +108,7 @@ def damaged_among(session: Session, store: FileStore, content_hashes: Collection
     return set(content_hashes) - intact
 
 
-def verify_images_in(find_store: Callable[[], FileStore | None]) -> None:
+def register_store_finder(find_store: Callable[[], FileStore | None]) -> None:
     """Register how `ensure_images_intact` finds the file store, which the engine's listeners do not have."""
     _store_finders.add(find_store)
 

@@ -20,12 +20,12 @@ def source_key(cluster: Document, offer: Offer) -> str:
     return f"{cluster.plan_key.partition('/')[0]}/{offer.province}"
 
 
-def province_of(session: Session, cluster: Document, offer: Offer) -> Document | None:
+def find_source_plan(session: Session, cluster: Document, offer: Offer) -> Document | None:
     """Return the plan from which an offer came, or None if that plan is in another installation."""
     return find_document(session, source_key(cluster, offer))
 
 
-def tell_of_offers(
+def notify_of_offers(
     session: Session,
     document: Document,
     offers: Sequence[Offer],

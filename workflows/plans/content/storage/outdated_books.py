@@ -9,7 +9,7 @@ from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import FileRole
 
 
-def old_books(session: Session, content: PlanFile) -> list[str]:
+def find_outdated_books(session: Session, content: PlanFile) -> list[str]:
     """Return the names of the books in a content file's edition, if all of them are outdated.
 
     A book is outdated if the edition in which it first appeared had different content or none.

@@ -14,15 +14,15 @@ from sqlalchemy import select
 
 from workflows.plans.content.models import ContentObject, Offer
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.offer_notifications import province_of, tell_of_offers
+from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-class Fate(StrEnum):
+class OfferFate(StrEnum):
     """What happened to an offer after it was included in the plan."""
 
     REMOVED = "removed"
@@ -30,7 +30,7 @@ class Fate(StrEnum):
     RESTORED = "restored"
 
 
-class Leaving:
+class OfferRemovalTracker:
     """The projects and the copied activities that one command adds and removes."""
 
     def __init__(self) -> None:
@@ -45,9 +45,9 @@ class Leaving:
         """Discard the recorded changes, because an answer to the offer already reports them."""
         self._rows.clear()
 
-    def tell(self, uow: UnitOfWork, cluster: Document, rows: Mapping[str, ContentObject]) -> None:
+    def notify_provinces(self, uow: UnitOfWork, cluster: Document, rows: Mapping[str, ContentObject]) -> None:
         """Notify each province whose offers were affected. `rows` is the current content of the plan."""
-        if not self._rows or cluster.level != Level.CLUSTER:
+        if not self._rows or cluster.level != PlanLevel.CLUSTER:
             return
         offers = uow.session.scalars(select(Offer).filter_by(document_id=cluster.id).order_by(Offer.id)).all()
         touched = {row.uid if row.kind == Kind.PROJECT else row.parent for row in self._rows}
@@ -60,20 +60,22 @@ class Leaving:
                     for version in offers
                     if (version.province, version.uid) == (offer.province, offer.uid)
                 }
-                fate = self._fate(offer, hashes, rows)
-                if fate and (province := province_of(uow.session, cluster, offer)):
-                    tell_of_offers(uow.session, province, [offer], now=uow.now, fate=fate)
+                fate = self._determine_fate(offer, hashes, rows)
+                if fate and (province := find_source_plan(uow.session, cluster, offer)):
+                    notify_of_offers(uow.session, province, [offer], now=uow.now, fate=fate)
 
-    def _fate(self, offer: Offer, hashes: Collection[str], rows: Mapping[str, ContentObject]) -> Fate | None:
+    def _determine_fate(
+        self, offer: Offer, hashes: Collection[str], rows: Mapping[str, ContentObject]
+    ) -> OfferFate | None:
         if any(row.uid == offer.into for row in self._rows):
-            return Fate.RESTORED if offer.into in rows else Fate.REMOVED
-        parts = [row.uid for row in self._rows if row.parent == offer.into and _came_with(row) in hashes]
+            return OfferFate.RESTORED if offer.into in rows else OfferFate.REMOVED
+        parts = [row.uid for row in self._rows if row.parent == offer.into and _source_offer_hash(row) in hashes]
         # The cluster may freely edit a project that it accepted as a whole.
-        if not parts or _came_with(rows[offer.into]) in hashes:
+        if not parts or _source_offer_hash(rows[offer.into]) in hashes:
             return None
-        return Fate.RESTORED if all(uid in rows for uid in parts) else Fate.PARTS_REMOVED
+        return OfferFate.RESTORED if all(uid in rows for uid in parts) else OfferFate.PARTS_REMOVED
 
 
-def _came_with(row: ContentObject) -> str:
+def _source_offer_hash(row: ContentObject) -> str:
     """Return the hash of the offer from which an object was copied."""
     return str(orjson.loads(row.derived_from or "{}").get("offer", ""))

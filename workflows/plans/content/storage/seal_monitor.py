@@ -22,11 +22,11 @@ if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
 log = logging.getLogger("workflows.content.seal_watch")
-EVERY: Final = dt.timedelta(days=1)
-_BATCH: Final = 20
+CHECK_INTERVAL: Final = dt.timedelta(days=1)
+_BATCH_SIZE: Final = 20
 
 
-def tell_administrators(uow: UnitOfWork, file_id: int) -> None:
+def notify_broken_seal(uow: UnitOfWork, file_id: int) -> None:
     """Notify the administrators of a damaged content file, at most once a day."""
     file = uow.session.get_one(PlanFile, file_id)
     plan = uow.session.get_one(Document, file.document_id)
@@ -46,18 +46,18 @@ class SealWatch:
     def __init__(self, engine: ProcessEngine, store: FileStore | None = None) -> None:
         self._store = store
         self._engine = engine
-        self._ended: dt.datetime | None = None
-        self._after = 0
+        self._round_ended_at: dt.datetime | None = None
+        self._last_file_id = 0
 
     def __call__(self, now: dt.datetime) -> None:
         """Continue the current round, or start one if a day has passed or the clock was set back."""
-        if self._ended is not None and self._ended <= now < self._ended + EVERY:
+        if self._round_ended_at is not None and self._round_ended_at <= now < self._round_ended_at + CHECK_INTERVAL:
             return
         try:
-            self._after = self._check_batch()
+            self._last_file_id = self._check_batch()
         except DatabaseUnavailable:  # The worker reports the outage. The next poll resumes here.
             return
-        self._ended = None if self._after else now
+        self._round_ended_at = None if self._last_file_id else now
 
     def _check_batch(self) -> int:
         """Check the next batch, and return the id of its last file, or 0 if the round is complete."""
@@ -65,14 +65,14 @@ class SealWatch:
             select(PlanFile.id, PlanFile.sha256)
             .join(Edition, Edition.id == PlanFile.edition_id)
             .join(Document, Document.id == PlanFile.document_id)
-            .where(PlanFile.id > self._after, PlanFile.role == FileRole.CONTENT)
+            .where(PlanFile.id > self._last_file_id, PlanFile.role == FileRole.CONTENT)
             .where(Edition.state != EditionState.DRAFT, Document.state.not_in(sorted(FINAL_STATES)))
         )
         with self._engine.reading() as read:
-            files = read.session.execute(query.order_by(PlanFile.id).limit(_BATCH)).all()
+            files = read.session.execute(query.order_by(PlanFile.id).limit(_BATCH_SIZE)).all()
             broken = [file for file in files if damage_with_images(read.session, self._store, file.sha256) is not None]
         for file in broken:
             log.error("seal_broken", extra={"sha256": file.sha256})
             with self._engine.unit_of_work() as uow:
-                tell_administrators(uow, file.id)
-        return files[-1].id if len(files) == _BATCH else 0
+                notify_broken_seal(uow, file.id)
+        return files[-1].id if len(files) == _BATCH_SIZE else 0

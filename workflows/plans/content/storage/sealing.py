@@ -87,7 +87,7 @@ def _with_content(editions: Sequence[Edition], files: Sequence[PlanFile]) -> lis
     return [(edition, contents[edition.id]) for edition in editions if edition.id in contents]
 
 
-def name_in_draft(
+def update_draft_content_file(
     session: Session, draft: Edition, content_bytes: bytes | None, *, actor: Actor, now: dt.datetime
 ) -> None:
     """Record the hash of the current content in a draft, so that the draft's own hash changes too.
@@ -116,12 +116,12 @@ def seal_content(session: Session, file: PlanFile) -> None:
     """Store the working copy as the content file of a draft that is being sealed."""
     content_bytes = _working_file(session, file)
     # The hash is calculated again because a name may have been erased since the last change.
-    file.sha256 = keep_sealed(session, content_bytes)
+    file.sha256 = store_sealed(session, content_bytes)
     file.size = len(content_bytes)
     session.flush()
 
 
-def keep_sealed(session: Session, content_bytes: bytes) -> str:
+def store_sealed(session: Session, content_bytes: bytes) -> str:
     """Store a canonical file permanently, unless it is already stored, and return its hash."""
     sha256 = hashlib.sha256(content_bytes).hexdigest()
     if session.scalar(select(ContentFile.sha256).where(ContentFile.sha256 == sha256)) is None:

@@ -25,14 +25,14 @@ from workflows.plans.content.errors import (
 )
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.annual_values import BASIS_UID, Request
-from workflows.plans.content.objects.codec import checked, dumps, plain, to_json
+from workflows.plans.content.objects.codec import dumps, plain, to_json, validated_body
 from workflows.plans.content.objects.kinds import BODIES, Body, Project
 from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.project_names import names_administration
 from workflows.plans.content.objects.rows import (
-    MOST_OBJECTS,
+    MAX_OBJECTS,
     STORED,
-    Stored,
+    StoredRow,
     entry_of,
     frame_of,
     in_order,
@@ -40,16 +40,16 @@ from workflows.plans.content.objects.rows import (
     rows_of,
 )
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.objects.unmatched_names import MEANT, matched_exactly, waits_for
+from workflows.plans.content.objects.unmatched_names import TARGET_KINDS, has_unmatched_link, matched_exactly
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import assigned_parts, take_back_parts
-from workflows.plans.content.ownership.budget_cuts import Cuts
-from workflows.plans.content.ownership.office_shares import Share
-from workflows.plans.content.storage.chapter_log import shortened
+from workflows.plans.content.ownership.assigned_parts import assigned_parts, withdraw_parts
+from workflows.plans.content.ownership.budget_cuts import BudgetCuts
+from workflows.plans.content.ownership.office_shares import OfficeShare
+from workflows.plans.content.storage.chapter_log import shorten_blocks
 from workflows.plans.content.storage.image_uses import hashes_in, record_uses
-from workflows.plans.content.storage.removed_offers import Leaving
-from workflows.plans.content.storage.sealing import draft_file, name_in_draft
-from workflows.plans.editions.lifecycle import committee_of, drafters_of, ensure_at_work, get_document
+from workflows.plans.content.storage.removed_offers import OfferRemovalTracker
+from workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
+from workflows.plans.editions.lifecycle import committee_of, drafters_of, ensure_plan_in_progress, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, working_edition
 from workflows.plans.handover.ranked_list_sealing import is_in_meeting
@@ -64,10 +64,10 @@ WRITES: Final = "writes_content"
 BY_LIST: Final = " by list"
 """The suffix of a logged action that came from importing an office's project list."""
 _STRUCTURE: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
-_REMOVED: Final = "ส่วนนี้ถูกลบออกจากแผน"
+_REMOVAL_REASON: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
 
-class Act(StrEnum):
+class ChangeAction(StrEnum):
     """The kind of change that was made to an object."""
 
     ADDED = "added"
@@ -86,7 +86,7 @@ def uid_of(*facts: object) -> str:
     return str(uuid.uuid5(uuid.NAMESPACE_OID, repr(facts)))
 
 
-def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None) -> Document:
+def writable(uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor | None = None) -> Document:
     """Return a plan after checking that `actor`, by default the current actor, may write it.
 
     With `lock`, other writers wait until the transaction ends.
@@ -99,36 +99,36 @@ def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Acto
     document = get_document(uow.session, plan_key)
     actor = actor or uow.actor
     secretary = f"{committee_of(document)}@{document.unit}"
-    if holds:
+    if lock:
         uow.session.refresh(document, with_for_update=True)
     if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
         POLICY.check_position(uow.session, "write_content", actor, uow.now, position=drafters_of(document))
-    ensure_at_work(document)
+    ensure_plan_in_progress(document)
     return document
 
 
 def writable_share(
-    uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None
-) -> tuple[Document, Share | None]:
+    uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor | None = None
+) -> tuple[Document, OfficeShare | None]:
     """Return a plan as `writable` does, but also admit an office that has unsubmitted parts.
 
     The share describes what that office may change. It is None for the plan's own writers.
     """
     try:
-        return writable(uow, plan_key, holds=holds, actor=actor), None
+        return writable(uow, plan_key, lock=lock, actor=actor), None
     except NotAuthorized:
         document = get_document(uow.session, plan_key)
-        if holds:
+        if lock:
             uow.session.refresh(document, with_for_update=True)
         assigned = assigned_parts(uow, document, to=POLICY.positions(uow.session, actor or uow.actor, uow.now))
         if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
             if assigned:
                 raise PartHandedIn("Expected a part to write, but all are handed in.", act="write_content") from None
             raise
-    ensure_at_work(document)
+    ensure_plan_in_progress(document)
     rows = rows_of(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
     plan = Content(frame_of(uow.session, document), map(item_of, rows))
-    return document, Share.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
+    return document, OfficeShare.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
 
 
 @contextmanager
@@ -137,7 +137,7 @@ def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
 
     On exit, the changes are saved to the draft. If the last edition is sealed, that starts a new edition.
     """
-    copy = WorkingCopy(uow, writable(uow, plan_key, holds=True))
+    copy = WorkingCopy(uow, writable(uow, plan_key, lock=True))
     yield copy
     copy.save()
 
@@ -145,7 +145,7 @@ def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
 @contextmanager
 def writing_parts(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
     """Open the working copy as `writing` does. An office may edit its projects and unsubmitted parts."""
-    document, share = writable_share(uow, plan_key, holds=True)
+    document, share = writable_share(uow, plan_key, lock=True)
     copy = WorkingCopy(uow, document, share=share)
     yield copy
     copy.save()
@@ -154,23 +154,23 @@ def writing_parts(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
 class WorkingCopy:
     """The rows of one plan, which nobody else writes until the transaction ends."""
 
-    def __init__(self, uow: UnitOfWork, document: Document, *, share: Share | None = None) -> None:
+    def __init__(self, uow: UnitOfWork, document: Document, *, share: OfficeShare | None = None) -> None:
         """Load the plan's rows. With an office's `share`, access to anything outside it raises `NotAuthorized`."""
         self.document = document
         self.share = share
-        self._only = {*share.parts, *share.projects} if share else None
+        self._allowed_uids = {*share.parts, *share.projects} if share else None
         self.frame = frame_of(uow.session, document)
         self._uow = uow
         uow.session.info[WRITES] = True
         uow.session.flush()
-        stored_rows = map(Stored._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
+        stored_rows = map(StoredRow._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
         self._rows = {row.uid: row for row in in_order(cast("Iterator[ContentObject]", stored_rows))}
-        self._parts = by_parent(self._rows.values())
+        self._children = by_parent(self._rows.values())
         self._log: list[dict[str, object]] = []
         # Objects that were just added or renamed, and to which typed links may refer.
-        self._named: set[str] = set()
-        self._cuts = Cuts()
-        self.leaving = Leaving()
+        self._newly_named: set[str] = set()
+        self._cuts = BudgetCuts()
+        self.offer_removals = OfferRemovalTracker()
         self.by_list = False
         self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
 
@@ -180,35 +180,35 @@ class WorkingCopy:
 
     def part(self, uid: str) -> Content:
         """Return one object with all its descendants."""
-        return Content(self.frame, map(item_of, (self._row(uid), *walk(self._parts, uid))))
+        return Content(self.frame, map(item_of, (self._get_editable_row(uid), *walk(self._children, uid))))
 
     def find(self, uid: str) -> Item[Body] | None:
         """Return an object, or None if the plan has no object with this id."""
-        return item_of(self._row(uid)) if uid in self._rows else None
+        return item_of(self._get_editable_row(uid)) if uid in self._rows else None
 
     def revision(self, uid: str) -> int:
         """Return an object's revision without reading the object."""
-        return self._row(uid).revision
+        return self._get_editable_row(uid).revision
 
-    def reaches(self, uid: str) -> bool:
+    def can_edit(self, uid: str) -> bool:
         """Return whether the plan has an object and the actor may change it."""
         try:
-            self._row(uid)
+            self._get_editable_row(uid)
         except (PlanNotFound, NotAuthorized):
             return False
         return True
 
     def has_parts(self, uid: str | None) -> bool:
         """Return whether an object has children or, for None, whether the plan has any objects."""
-        return bool(self._parts[uid])
+        return bool(self._children[uid])
 
     def add(self, item: Item[Body], *, before: str | None = None) -> None:
         """Add an object to its parent, either before a sibling of the same kind or at the end."""
-        if len(self._rows) >= MOST_OBJECTS:
-            raise ContentTooLarge(f"Expected at most {MOST_OBJECTS} objects in a plan, but there would be more.")
-        if self.share is not None and self._only is not None and item.body.kind is Kind.PROJECT:
-            item = replace(item, body=self.share.keeping(item, is_new=True))
-            self._only.add(item.uid)
+        if len(self._rows) >= MAX_OBJECTS:
+            raise ContentTooLarge(f"Expected at most {MAX_OBJECTS} objects in a plan, but there would be more.")
+        if self.share is not None and self._allowed_uids is not None and item.body.kind is Kind.PROJECT:
+            item = replace(item, body=self.share.with_ownership(item, is_new=True))
+            self._allowed_uids.add(item.uid)
         if (
             isinstance(item.body, Project)
             and item.body.request is None
@@ -223,77 +223,79 @@ class WorkingCopy:
             kind=str(item.body.kind),
             revision=1,
             unseen=item.unseen,
-            body=to_json(checked(item.body)).decode(),
+            body=to_json(validated_body(item.body)).decode(),
             derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
         )
-        self._ensure_place(row, item.parent, before)
+        self._validate_placement(row, item.parent, before)
         self._record_images(row, hashes_in(row.body))
         self._place(row, item.parent, before)
         self._rows[row.uid] = row
         self._uow.session.add(row)
-        self._note(row, Act.ADDED, new=entry_of(row))
+        self._record_change(row, ChangeAction.ADDED, new=entry_of(row))
 
     def change(self, uid: str, body: Body, *, seen: bool = True) -> None:
         """Replace the body of an object. An identical body changes nothing."""
-        row = self._row(uid)
+        row = self._get_editable_row(uid)
         if body.kind != row.kind:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
         if self.share is not None:
-            body = self.share.keeping(Item(uid=uid, parent=row.parent, body=body))
-        body_json = to_json(checked(body)).decode()
+            body = self.share.with_ownership(Item(uid=uid, parent=row.parent, body=body))
+        body_json = to_json(validated_body(body)).decode()
         if body_json == row.body:
             return
         self._record_images(row, hashes_in(body_json) - hashes_in(row.body))
         old = orjson.loads(row.body)
         new = orjson.loads(body_json)
-        row = self._to_write(row)
+        row = self._attach_to_session(row)
         row.body = body_json
         row.revision += 1
         row.unseen = not seen
         for field in sorted(old.keys() | new.keys()):
             if old.get(field) != new.get(field):
-                self._note(row, Act.CHANGED, field=field, old=old.get(field), new=new.get(field))
+                self._record_change(row, ChangeAction.CHANGED, field=field, old=old.get(field), new=new.get(field))
 
     def move(self, uid: str, parent: str | None, *, before: str | None = None) -> None:
         """Move an object with its descendants. Its revision is kept, so that open edits remain valid."""
-        row = self._row(uid)
-        self._ensure_may_leave(row)
-        self._ensure_place(row, parent, before)
-        old = {"parent": row.parent, "before": self._next(row)}
+        row = self._get_editable_row(uid)
+        self._ensure_may_detach(row)
+        self._validate_placement(row, parent, before)
+        old = {"parent": row.parent, "before": self._next_sibling_uid(row)}
         new = {"parent": parent, "before": before}
         if old != new and before != uid:
-            row = self._to_write(row)
-            self._parts[row.parent].remove(row)
+            row = self._attach_to_session(row)
+            self._children[row.parent].remove(row)
             self._place(row, parent, before)
-            self._note(row, Act.MOVED, old=old, new=new)
+            self._record_change(row, ChangeAction.MOVED, old=old, new=new)
 
-    def leaving_with(self, uid: str) -> list[Item[Body]]:
+    def descendants_to_remove(self, uid: str) -> list[Item[Body]]:
         """Return the descendants that would be removed with an object. Access is checked as in `remove`."""
-        self._ensure_may_leave(self._row(uid))
-        return [item_of(row) for row in walk(self._parts, uid)]
+        self._ensure_may_detach(self._get_editable_row(uid))
+        return [item_of(row) for row in walk(self._children, uid)]
 
     def remove(self, uid: str) -> None:
         """Remove an object with its descendants. The log keeps their content and the object's position."""
-        row = self._row(uid)
-        self._ensure_may_leave(row)
-        removed_rows = [self._to_write(part) for part in (row, *walk(self._parts, uid))]
-        place = {uid: {"before": self._next(row)}}
-        self._parts[row.parent].remove(removed_rows[0])
-        take_back_parts(self._uow, self.document, {part.uid for part in removed_rows}, reason=_REMOVED)
+        row = self._get_editable_row(uid)
+        self._ensure_may_detach(row)
+        removed_rows = [self._attach_to_session(part) for part in (row, *walk(self._children, uid))]
+        place = {uid: {"before": self._next_sibling_uid(row)}}
+        self._children[row.parent].remove(removed_rows[0])
+        withdraw_parts(self._uow, self.document, {part.uid for part in removed_rows}, reason=_REMOVAL_REASON)
         for removed_row in removed_rows:
-            self._note(removed_row, Act.REMOVED, old={**entry_of(removed_row), **place.get(removed_row.uid, {})})
+            self._record_change(
+                removed_row, ChangeAction.REMOVED, old={**entry_of(removed_row), **place.get(removed_row.uid, {})}
+            )
             self._uow.session.delete(self._rows.pop(removed_row.uid))
 
     def mark_seen(self, uid: str) -> None:
         """Record that somebody has viewed an object. This does not count as a change to the content."""
-        self._to_write(self._row(uid)).unseen = False
+        self._attach_to_session(self._get_editable_row(uid)).unseen = False
 
     def save(self) -> None:
         """Write the rows and the log, and update the draft. No edition is started if nothing has changed."""
         session = self._uow.session
         actor = self._uow.actor
         now = self._uow.now
-        self._match_named()
+        self._resolve_typed_links()
         session.flush()
         if not self._log:
             return
@@ -305,61 +307,61 @@ class WorkingCopy:
             insert(ContentChange), [{**entry, **edition_columns, **author_columns} for entry in self._log]
         )
         content_bytes = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
-        name_in_draft(session, draft, content_bytes, actor=actor, now=now)
-        self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
-        self.leaving.tell(self._uow, self.document, self._rows)
+        update_draft_content_file(session, draft, content_bytes, actor=actor, now=now)
+        self._cuts.notify_offices(self._uow, self.document.id, self.frame, self._rows)
+        self.offer_removals.notify_provinces(self._uow, self.document, self._rows)
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
 
     def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
         def may_use(holder: str) -> bool:
-            return self.share is None or holder == self._uow.actor.capacity or self.reaches(holder)
+            return self.share is None or holder == self._uow.actor.capacity or self.can_edit(holder)
 
         if hashes:
             record_uses(self._uow.session, self.document.id, row.uid, hashes, may_use)
 
-    def _match_named(self) -> None:
+    def _resolve_typed_links(self) -> None:
         """Resolve the typed links that exactly match the name of a newly added or renamed object.
 
         For an office, only the links of its own projects are resolved.
         """
-        named = self._named & self._rows.keys()
+        named = self._newly_named & self._rows.keys()
         if not (keys := {key_of(orjson.loads(self._rows[uid].body).get("name", "")) for uid in named} - {""}):
             return
         rows = (row for row in self._rows.values() if '"typed":"' in row.body)
-        editable_rows = (row for row in rows if self._only is None or row.uid in self._only)
-        if waiting := [row.uid for row in editable_rows if waits_for(orjson.loads(row.body), keys)]:
+        editable_rows = (row for row in rows if self._allowed_uids is None or row.uid in self._allowed_uids)
+        if waiting := [row.uid for row in editable_rows if has_unmatched_link(orjson.loads(row.body), keys)]:
             for uid, body in matched_exactly(self.content(), waiting, named):
                 self.change(uid, body, seen=not self._rows[uid].unseen)
 
-    def _row(self, uid: str) -> ContentObject:
+    def _get_editable_row(self, uid: str) -> ContentObject:
         if uid not in self._rows:
             raise PlanNotFound(f"Expected an object {uid!r} in {self.frame.plan}, but there is none.", uid=uid)
-        self._ensure_reach(uid)
+        self._ensure_within_share(uid)
         return self._rows[uid]
 
-    def _next(self, row: ContentObject) -> str | None:
-        sibling_uids = [sibling.uid for sibling in self._parts[row.parent] if sibling.kind == row.kind]
+    def _next_sibling_uid(self, row: ContentObject) -> str | None:
+        sibling_uids = [sibling.uid for sibling in self._children[row.parent] if sibling.kind == row.kind]
         return [*sibling_uids, None][sibling_uids.index(row.uid) + 1]
 
-    def _to_write(self, row: ContentObject) -> ContentObject:
+    def _attach_to_session(self, row: ContentObject) -> ContentObject:
         """Return a row as a writable ORM object, which replaces the read-only tuple in this working copy."""
         stored: object = row
-        if not isinstance(stored, Stored):
+        if not isinstance(stored, StoredRow):
             return row
         detached = ContentObject(document_id=self.document.id, **stored._asdict())
         make_transient_to_detached(detached)
         attached = self._uow.session.merge(detached, load=False)
-        siblings = self._parts[row.parent]
+        siblings = self._children[row.parent]
         self._rows[row.uid] = siblings[siblings.index(row)] = attached
         return attached
 
-    def _ensure_reach(self, uid: str | None) -> None:
+    def _ensure_within_share(self, uid: str | None) -> None:
         """Raise unless the object or one of its ancestors is in the office's share, if there is a share."""
         visited: set[str] = set()
-        while self._only is not None and uid not in self._only:
+        while self._allowed_uids is not None and uid not in self._allowed_uids:
             if uid is None or uid not in self._rows:
-                if self.share is not None and visited & self.share.handed_in:
+                if self.share is not None and visited & self.share.submitted_uids:
                     raise PartHandedIn("Expected a part to write, but this one is handed in.", act="write_content")
                 raise NotAuthorized(
                     "Expected a part that is given to this office, but got another.", act="write_content"
@@ -367,35 +369,38 @@ class WorkingCopy:
             visited.add(uid)
             uid = self._rows[uid].parent
 
-    def _ensure_unlocked(self, row: ContentObject, action: Act) -> None:
+    def _ensure_unlocked(self, row: ContentObject, action: ChangeAction) -> None:
         """Refuse to remove an action plan's basis or to change the structure copied from the development plan."""
         owner = self._rows.get(row.parent or "") if row.kind == Kind.INDICATOR and row.parent else row
         is_locked = self.is_structure_locked and owner is not None and owner.kind in _STRUCTURE
-        if is_locked or (row.uid == BASIS_UID and action is Act.REMOVED):
+        if is_locked or (row.uid == BASIS_UID and action is ChangeAction.REMOVED):
             raise StructureReadOnly(uid=row.uid)
 
-    def _ensure_may_leave(self, row: ContentObject) -> None:
+    def _ensure_may_detach(self, row: ContentObject) -> None:
         """Let an office move or remove its own project, but not a part that was assigned to it."""
         if self.share is None or row.uid not in self.share.projects - self.share.parts:
-            self._ensure_reach(row.parent)
+            self._ensure_within_share(row.parent)
 
-    def _ensure_place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
+    def _validate_placement(self, row: ContentObject, parent: str | None, before: str | None) -> None:
         if parent is not None or row.kind != Kind.PROJECT or row.uid in self._rows:  # any office may begin a project
-            self._ensure_reach(parent)
-        parent_kind = Kind(self._row(parent).kind) if parent is not None else None
+            self._ensure_within_share(parent)
+        parent_kind = Kind(self._get_editable_row(parent).kind) if parent is not None else None
         allowed = BODIES[Kind(row.kind)].below
         if parent_kind not in allowed:
             places = " or ".join(kind or "plan" for kind in allowed)
             raise ContentMisplaced(
                 f"Expected a {row.kind} in a {places}, but got a {parent_kind or 'plan'}.", field="parent"
             )
-        if parent in {row.uid, *(descendant.uid for descendant in walk(self._parts, row.uid))}:
+        if parent in {row.uid, *(descendant.uid for descendant in walk(self._children, row.uid))}:
             raise ContentMisplaced(f"Expected a place outside of {row.uid}, but got one in it.", field="parent")
-        if before is not None and (self._row(before).parent, self._row(before).kind) != (parent, row.kind):
+        if before is not None and (self._get_editable_row(before).parent, self._get_editable_row(before).kind) != (
+            parent,
+            row.kind,
+        ):
             raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is none.", field="before")
 
     def _place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
-        siblings = self._parts[parent]
+        siblings = self._children[parent]
         row.parent = parent
         if before is None:
             last = next((sibling.position for sibling in reversed(siblings) if sibling.kind == row.kind), 0)
@@ -406,19 +411,19 @@ class WorkingCopy:
         same_kind = (sibling for sibling in siblings if sibling.kind == row.kind)
         for position, sibling in enumerate(same_kind, 1):
             if sibling.position != position:
-                self._to_write(sibling).position = position
+                self._attach_to_session(sibling).position = position
 
-    def _note(
-        self, row: ContentObject, action: Act, *, field: str = "", old: object = None, new: object = None
+    def _record_change(
+        self, row: ContentObject, action: ChangeAction, *, field: str = "", old: object = None, new: object = None
     ) -> None:
         self._ensure_unlocked(row, action)
         if field == "blocks":
-            old, new = shortened(old, new)
+            old, new = shorten_blocks(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}
-        if row.kind in MEANT and (action is Act.ADDED or field == "name"):
-            self._named.add(row.uid)
-        if action in (Act.ADDED, Act.REMOVED):
-            self.leaving.note(row)
+        if row.kind in TARGET_KINDS and (action is ChangeAction.ADDED or field == "name"):
+            self._newly_named.add(row.uid)
+        if action in (ChangeAction.ADDED, ChangeAction.REMOVED):
+            self.offer_removals.note(row)
         self._cuts.note(row, field, old, new)
         logged_action = f"{action}{BY_LIST}" if self.by_list else str(action)
         self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

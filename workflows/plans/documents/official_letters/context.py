@@ -9,44 +9,44 @@ from typing import TYPE_CHECKING, Final
 
 from engine import Actor, Task
 from workflows.core.form_values import number, text
-from workflows.organization.bodies import Body, Outcome
-from workflows.organization.positions.corrections import called
-from workflows.organization.positions.signature_blocks import posts_of
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.organization.positions.corrections import name_histories
+from workflows.organization.positions.signature_blocks import signature_block_lines
 from workflows.plans.consultation import consultations
-from workflows.plans.documents.rendering.letter_kinds import ENCLOSURES, LetterKind, Said
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.letter_kinds import INVITATION_ATTACHMENTS, FieldValues, LetterKind
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
-from workflows.plans.editions.task_edition import editions_before, sent_until
+from workflows.plans.editions.task_edition import editions_for_task, last_submitted_edition_at
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.states import NATIONAL, Level
+from workflows.plans.states import NATIONAL, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 BLANK: Final = "." * 20
 """The placeholder for a value that is not known yet or is filled in by hand."""
-PLAIN: Final = Style(digits=Digits.ARABIC)
+PLAIN: Final = DocumentStyle(digits=Digits.ARABIC)
 BODIES: Final[Mapping[str, str]] = {
-    Body.PROVINCE_COMMITTEE: "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
-    Body.CLUSTER_COMMITTEE: "คณะกรรมการบริหารงานกลุ่มจังหวัดแบบบูรณาการ",
-    Body.CENTRAL_TEAM: "ทีมบูรณาการกลาง",
-    Body.REGIONAL_SUBCOMMITTEE: "คณะอนุกรรมการประจำภาค",
-    Body.POLICY_COMMITTEE: "คณะกรรมการนโยบายการบริหารงานเชิงพื้นที่แบบบูรณาการ",
-    Body.CABINET: "คณะรัฐมนตรี",
+    DecisionBody.PROVINCE_COMMITTEE: "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
+    DecisionBody.CLUSTER_COMMITTEE: "คณะกรรมการบริหารงานกลุ่มจังหวัดแบบบูรณาการ",
+    DecisionBody.CENTRAL_TEAM: "ทีมบูรณาการกลาง",
+    DecisionBody.REGIONAL_SUBCOMMITTEE: "คณะอนุกรรมการประจำภาค",
+    DecisionBody.POLICY_COMMITTEE: "คณะกรรมการนโยบายการบริหารงานเชิงพื้นที่แบบบูรณาการ",
+    DecisionBody.CABINET: "คณะรัฐมนตรี",
 }
-WORDS: Final[Mapping[str, str]] = {
-    Outcome.APPROVE: "เห็นชอบ",
-    Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
-    Outcome.AGREE: "เห็นชอบ",
-    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
-    Outcome.NOTE: "รับทราบ",
-    Outcome.RETURN: "ส่งกลับแก้ไข",
-    Outcome.DEFER: "เลื่อนการพิจารณา",
-    Outcome.REVISE: "ทบทวนแผน",
-    Outcome.NO_CHANGE: "ไม่ทบทวนแผน",
-    Outcome.DISAGREE: "ไม่เห็นชอบ",
-    Outcome.REJECT: "ไม่เห็นชอบ",
+OUTCOME_LABELS: Final[Mapping[str, str]] = {
+    DecisionOutcome.APPROVE: "เห็นชอบ",
+    DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    DecisionOutcome.AGREE: "เห็นชอบ",
+    DecisionOutcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ",
+    DecisionOutcome.NOTE: "รับทราบ",
+    DecisionOutcome.RETURN: "ส่งกลับแก้ไข",
+    DecisionOutcome.DEFER: "เลื่อนการพิจารณา",
+    DecisionOutcome.REVISE: "ทบทวนแผน",
+    DecisionOutcome.NO_CHANGE: "ไม่ทบทวนแผน",
+    DecisionOutcome.DISAGREE: "ไม่เห็นชอบ",
+    DecisionOutcome.REJECT: "ไม่เห็นชอบ",
     "accepted": "รับ",
     "partly": "รับบางส่วน",
     "declined": "ไม่รับ",
@@ -59,13 +59,13 @@ _WEEKDAYS: Final = ("จันทร์", "อังคาร", "พุธ", "�
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Occasion:
+class LetterContext:
     """A task and one of its letters. For an open task, the letter is a draft of the values typed so far."""
 
     kind: LetterKind
     document: Document
     task: Task
-    given: Mapping[str, object]
+    form_values: Mapping[str, object]
     by: Actor | None  # The user who completed the task or, for a draft, would complete it.
     at: dt.datetime
     # Identifies the completion of the task and the correction of its decision. Empty for a draft.
@@ -76,7 +76,7 @@ class Occasion:
     @property
     def number(self) -> str:
         """The letter's number as it was typed."""
-        return text(self.given, "document_number")
+        return text(self.form_values, "document_number")
 
     @property
     def is_signed_online(self) -> bool:
@@ -86,7 +86,7 @@ class Occasion:
     @property
     def takes_seal(self) -> bool:
         """Whether the letter's PDF gets the office seal."""
-        return self.is_signed_online and self.kind not in ENCLOSURES
+        return self.is_signed_online and self.kind not in INVITATION_ATTACHMENTS
 
     @property
     def takes_number(self) -> bool:
@@ -105,50 +105,50 @@ class Occasion:
         return self.decision is not None and self.decision.body in NATIONAL
 
 
-Found = tuple[Said, Sequence[Said]]
+FieldsAndRows = tuple[FieldValues, Sequence[FieldValues]]
 
 
 def signature_lines(read: UnitOfWork, signer: Actor | None, at: dt.datetime) -> tuple[str, str]:
     """Return the signer's name and the titles that are printed below it."""
     if signer is None:
         return BLANK, ""
-    person = called(read.session, [signer.id]).get(signer.id)
-    return person.at(at) if person else BLANK, "\n".join(posts_of(read.session, signer.capacity, at))
+    person = name_histories(read.session, [signer.id]).get(signer.id)
+    return person.at(at) if person else BLANK, "\n".join(signature_block_lines(read.session, signer.capacity, at))
 
 
-def committee_of(document: Document) -> Body:
+def committee_of(document: Document) -> DecisionBody:
     """Return the committee of the unit that makes a plan."""
-    return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
+    return DecisionBody.PROVINCE_COMMITTEE if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_COMMITTEE
 
 
-def edition_of(read: UnitOfWork, context: Occasion) -> int | None:
+def edition_of(read: UnitOfWork, context: LetterContext) -> int | None:
     """Return the number of the edition that a letter is about."""
     if context.decision is not None and context.is_national:
         return context.decision.edition_number
     if context.kind in {LetterKind.MINUTES, LetterKind.OPINIONS}:
-        return consultations.consulted_in(read.session, context.task.instance_id)
-    chosen = number(context.given, "edition")
+        return consultations.find_consulted_edition(read.session, context.task.instance_id)
+    chosen = number(context.form_values, "edition")
     if chosen or (context.kind is LetterKind.ANSWERS and context.task.element_id != ANSWERS_POSTPONEMENT):
         return chosen
-    task_edition = editions_before(read.session, context.task).get(context.document.plan_key)
-    return task_edition or sent_until(read.session, context.document, context.at)
+    task_edition = editions_for_task(read.session, context.task).get(context.document.plan_key)
+    return task_edition or last_submitted_edition_at(read.session, context.document, context.at)
 
 
-def day_words(day: dt.date | None) -> str:
+def format_date_or_blank(day: dt.date | None) -> str:
     """Return a formatted date, or a blank to fill in by hand."""
     return PLAIN.day(day) if day else BLANK
 
 
-def time_words(time_of_day: dt.time | None) -> str:
+def format_time_or_blank(time_of_day: dt.time | None) -> str:
     """Return a formatted time, or a blank to fill in by hand."""
     return BLANK if time_of_day is None else f"{time_of_day:%H.%M}"
 
 
-def weekday_words(day: dt.date | None) -> str:
+def format_date_with_weekday(day: dt.date | None) -> str:
     """Return a date with its day of the week."""
-    return f"วัน{_WEEKDAYS[day.weekday()] if day else ''}ที่ {day_words(day)}"
+    return f"วัน{_WEEKDAYS[day.weekday()] if day else ''}ที่ {format_date_or_blank(day)}"
 
 
-def when_words(day: dt.date | None, start_time: dt.time | None) -> str:
+def format_meeting_time(day: dt.date | None, start_time: dt.time | None) -> str:
     """Return the date and time of a meeting. A missing time is a blank to fill in by hand."""
-    return f"{weekday_words(day)} เวลา {time_words(start_time)} น."
+    return f"{format_date_with_weekday(day)} เวลา {format_time_or_blank(start_time)} น."

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.core.form_values import day, lines, text
 from workflows.core.thai import canonical
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import holders_of
@@ -29,40 +29,44 @@ from workflows.plans.documents.official_letters.context import (
     BLANK,
     BODIES,
     PLAIN,
-    Found,
-    Occasion,
+    FieldsAndRows,
+    LetterContext,
     committee_of,
-    day_words,
     edition_of,
+    format_date_or_blank,
     signature_lines,
 )
 from workflows.plans.documents.official_letters.decision_facts import (
-    after_decision,
-    of_answers,
-    of_resolution,
-    of_submission,
+    follow_up_facts,
+    remark_answer_facts,
+    resolution_facts,
+    submission_facts,
 )
 from workflows.plans.documents.official_letters.letterheads import letterhead_of
-from workflows.plans.documents.official_letters.meeting_facts import of_invitation, of_minutes, of_opinions
-from workflows.plans.documents.print_orders import CODE
-from workflows.plans.documents.rendering.letter_kinds import LetterKind, Said
-from workflows.plans.documents.rendering.letter_layout import Facts
+from workflows.plans.documents.official_letters.meeting_facts import (
+    invitation_facts,
+    minutes_facts,
+    opinion_answer_facts,
+)
+from workflows.plans.documents.print_orders import CODE_LENGTH
+from workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
+from workflows.plans.documents.rendering.letter_layout import LetterFacts
 from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
-from workflows.plans.models import Cycle, Document, Edition, Step
+from workflows.plans.models import Cycle, Document, Edition, PlanStep
 from workflows.plans.schedule.cycles import due_row
-from workflows.plans.states import EditionState, Level
+from workflows.plans.states import EditionState, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST: Final = 5_000
+_MAX_ROWS: Final = 5_000
 _NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
 _MINISTRY: Final = "กระทรวงมหาดไทย"  # This ministry forwards circulars to the provinces under its own numbers.
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
-def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: str) -> Facts:
+def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, site: str) -> LetterFacts:
     """Return all the facts that a letter's layout may use.
 
     The number keeps the prefix that was valid on the letter's date, whichever saved letterhead is passed.
@@ -70,15 +74,15 @@ def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: 
     session = read.session
     document = context.document
     cycle = session.get_one(Cycle, document.cycle_id)
-    typed_day = day(context.given, "document_date")
+    typed_day = day(context.form_values, "document_date")
     dated = typed_day or day_of(context.at)
     is_open = context.is_draft and context.task.ended_at is None
     writer = signature_lines(read, context.by, context.at)
     is_signed_in_task = context.by is not None and context.task.element_id in {INVITING, *SIGNINGS}
-    head_position = f"{Body.GOVERNOR if document.level == Level.PROVINCE else Body.CLUSTER_HEAD}@{document.unit}"
+    head_position = f"{DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD}@{document.unit}"
     signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
     prefix = letterhead.prefix if letterhead.id == 0 else letterhead_of(session, document, context.at).prefix
-    circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
+    circular_date = f" ลงวันที่ {format_date_or_blank(cycle.circular_date)}" if cycle.circular_date else ""
     circular_issuer = ""
     if cycle.circular_number:
         circular_issuer = _MINISTRY if cycle.circular_number.startswith("มท") else _NESDC
@@ -87,8 +91,10 @@ def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: 
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
         "คณะกรรมการ": BODIES[committee_of(document)],
-        "เลขที่": number_of(text(context.given, "document_number"), prefix, is_circular=context.kind in _CIRCULARS),
-        "วันที่": day_words(typed_day if is_open else dated),
+        "เลขที่": format_letter_number(
+            text(context.form_values, "document_number"), prefix, is_circular=context.kind in _CIRCULARS
+        ),
+        "วันที่": format_date_or_blank(typed_day if is_open else dated),
         "ส่วนราชการ": letterhead.address,
         "เจ้าของเรื่อง": letterhead.owner,
         "ติดต่อ": letterhead.contact,
@@ -99,15 +105,17 @@ def facts_of(read: UnitOfWork, context: Occasion, letterhead: Letterhead, site: 
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
         "ผู้ออกหนังสือเวียน": circular_issuer,
         "ที่อยู่ระบบ": site,
-        **_of_edition(read, context),
+        **_edition_fields(read, context),
     }
-    kind_fields, rows = _FINDERS[context.kind](read, context)
+    kind_fields, rows = _FACT_COLLECTORS[context.kind](read, context)
     numbered_rows = [{"ลำดับ": str(position), **row} for position, row in enumerate(rows, 1)]
     emblem = b"" if context.is_national else letterhead.emblem
-    is_scheduled_agenda = context.kind is LetterKind.COMMITTEE_AGENDA and day(context.given, "meeting_date") is not None
+    is_scheduled_agenda = (
+        context.kind is LetterKind.COMMITTEE_AGENDA and day(context.form_values, "meeting_date") is not None
+    )
     # An agenda is sent before its meeting, while the task is still open.
     is_draft = context.is_draft and not is_scheduled_agenda
-    return Facts(
+    return LetterFacts(
         kind=context.kind,
         said={**fields, **kind_fields},
         rows=numbered_rows,
@@ -124,10 +132,10 @@ def printed_number(session: Session, document: Document, kind: LetterKind, typed
 
 
 def _number_at(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
-    return number_of(typed, letterhead_of(session, document, at).prefix, is_circular=kind in _CIRCULARS)
+    return format_letter_number(typed, letterhead_of(session, document, at).prefix, is_circular=kind in _CIRCULARS)
 
 
-def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
+def format_letter_number(typed: str, prefix: str, *, is_circular: bool) -> str:
     """Return the full number of a letter.
 
     A bare running number gets the office's prefix, and a circular's number gets the mark ว exactly once.
@@ -155,10 +163,10 @@ def code_on_letters(session: Session, edition: Edition) -> str:
     """Return the verification code that letters print: that of the edition's forms, or else of the edition itself."""
     file = file_of(session, edition)
     totals = totals_of(session, file.id, file.sha256) if file is not None else None
-    return (file.sha256 if file is not None and totals is not None and totals.projects else edition.hash)[:CODE]
+    return (file.sha256 if file is not None and totals is not None and totals.projects else edition.hash)[:CODE_LENGTH]
 
 
-def _of_edition(read: UnitOfWork, context: Occasion) -> Said:
+def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
     """Return the edition's number and, once it is sealed, its verification code and project totals."""
     edition_number = edition_of(read, context)
     edition = find_edition(read.session, context.document, edition_number) if edition_number else None
@@ -177,26 +185,26 @@ def _of_edition(read: UnitOfWork, context: Occasion) -> Said:
     return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
 
 
-def _data_request(read: UnitOfWork, context: Occasion) -> Found:
+def _data_request_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     session = read.session
     unit = context.document.unit
     conditions = (
-        Step.document_id == context.document.id,
-        Step.element_id == "return_data",
-        Step.opened_at >= context.at,
+        PlanStep.document_id == context.document.id,
+        PlanStep.element_id == "return_data",
+        PlanStep.opened_at >= context.at,
     )
     steps_by_task = (
         {}
         if context.is_draft
-        else {step.task_id: step for step in session.scalars(select(Step).where(*conditions).limit(_MOST))}
+        else {step.task_id: step for step in session.scalars(select(PlanStep).where(*conditions).limit(_MAX_ROWS))}
     )
     if steps_by_task:
         names = {*position_titles(session, {step.groups for step in steps_by_task.values()}).values()}
-        creation_entries = read.history.latest(context.task.instance_id, limit=_MOST, kinds=("task_created",))
+        creation_entries = read.history.latest(context.task.instance_id, limit=_MAX_ROWS, kinds=("task_created",))
         due_dates = [
             entry.details.get("due_at") for entry in creation_entries if entry.details.get("task") in steps_by_task
         ]
-        due = day({"due": _moment(due_dates[-1])}, "due") if due_dates else None
+        due = day({"due": _parse_timestamp(due_dates[-1])}, "due") if due_dates else None
     else:
         names = (
             {party.name for party in KnownParties().owing_data(session, unit, context.at)}
@@ -206,26 +214,26 @@ def _data_request(read: UnitOfWork, context: Occasion) -> Found:
         row = due_row(session, session.get_one(Cycle, context.document.cycle_id), "data_returns", unit)
         due = day_of(row.due) if row is not None else None
     return {
-        "วันครบกำหนด": day_words(due),
+        "วันครบกำหนด": format_date_or_blank(due),
         "ข้อมูลที่ขอ": (
-            *lines(context.given.get("questions")),
-            *requested_names(session, unit, context.given.get(VARIABLE)),
+            *lines(context.form_values.get("questions")),
+            *requested_names(session, unit, context.form_values.get(VARIABLE)),
         ),
         "หน่วยงานที่ขอข้อมูล": tuple(sorted(names, key=name_order)),
     }, ()
 
 
-def _moment(stored: object) -> object:
+def _parse_timestamp(stored: object) -> object:
     return dt.datetime.fromisoformat(stored) if isinstance(stored, str) else stored
 
 
-_FINDERS: Final[Mapping[LetterKind, Callable[[UnitOfWork, Occasion], Found]]] = {
-    LetterKind.DATA_REQUEST: _data_request,
-    **dict.fromkeys((LetterKind.INVITATION, LetterKind.INVITED, LetterKind.AGENDA), of_invitation),
-    LetterKind.MINUTES: of_minutes,
-    LetterKind.OPINIONS: of_opinions,
-    **dict.fromkeys((LetterKind.COMMITTEE_AGENDA, LetterKind.RESOLUTION), of_resolution),
-    LetterKind.SUBMISSION: of_submission,
-    **dict.fromkeys((LetterKind.UNCHANGED, LetterKind.ANNOUNCEMENT), after_decision),
-    LetterKind.ANSWERS: of_answers,
+_FACT_COLLECTORS: Final[Mapping[LetterKind, Callable[[UnitOfWork, LetterContext], FieldsAndRows]]] = {
+    LetterKind.DATA_REQUEST: _data_request_facts,
+    **dict.fromkeys((LetterKind.INVITATION, LetterKind.INVITED, LetterKind.AGENDA), invitation_facts),
+    LetterKind.MINUTES: minutes_facts,
+    LetterKind.OPINIONS: opinion_answer_facts,
+    **dict.fromkeys((LetterKind.COMMITTEE_AGENDA, LetterKind.RESOLUTION), resolution_facts),
+    LetterKind.SUBMISSION: submission_facts,
+    **dict.fromkeys((LetterKind.UNCHANGED, LetterKind.ANNOUNCEMENT), follow_up_facts),
+    LetterKind.ANSWERS: remark_answer_facts,
 }

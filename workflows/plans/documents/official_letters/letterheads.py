@@ -19,19 +19,19 @@ from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import EmblemRefused, NotPrinted
 from workflows.plans.documents.models import Letterhead
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import letter_of, sample_facts
+from workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
 from workflows.plans.documents.rendering.pdf import as_pdf_letter
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Document
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-TEXTS: Final = ("address", "prefix", "owner", "contact", "signer", "post")
-LARGEST_EMBLEM: Final = 500 * 1024
-_PIXELS: Final = range(1, 4_001)
+TEXT_FIELDS: Final = ("address", "prefix", "owner", "contact", "signer", "post")
+MAX_EMBLEM_BYTES: Final = 500 * 1024
+_ALLOWED_PIXELS: Final = range(1, 4_001)
 
 
 def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Letterhead:
@@ -54,10 +54,10 @@ def default_letterhead(session: Session, unit: str) -> Letterhead:
     """Return the letterhead of a unit that has saved none."""
     owner = shared_row(session, Unit, unit)
     defaults = {
-        "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,
+        "address": f"ศาลากลาง{owner.name_th}" if owner.kind == PlanLevel.PROVINCE else owner.name_th,
         "owner": position_title(session, planner_of(unit)),
     }
-    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | defaults)
+    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXT_FIELDS, "") | defaults)
 
 
 def check_emblem(picture: bytes, day: dt.date) -> None:
@@ -67,11 +67,11 @@ def check_emblem(picture: bytes, day: dt.date) -> None:
         EmblemRefused: The picture is not a printable PNG or JPEG, or is too large.
     """
     pixels = size_of(picture)
-    if len(picture) > LARGEST_EMBLEM or pixels is None or any(side not in _PIXELS for side in pixels):
+    if len(picture) > MAX_EMBLEM_BYTES or pixels is None or any(side not in _ALLOWED_PIXELS for side in pixels):
         raise EmblemRefused
     facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
     try:
-        as_pdf_letter(letter_of(facts, Style()), Style())
+        as_pdf_letter(build_letter(facts, DocumentStyle()), DocumentStyle())
     except NotPrinted as error:
         raise EmblemRefused from error
 

@@ -16,25 +16,25 @@ from workflows.plans.consultation import consultations
 from workflows.plans.documents.form_versions import styles_for
 from workflows.plans.documents.official_letters.context import (
     BLANK,
-    WORDS,
-    Found,
-    Occasion,
-    day_words,
-    time_words,
-    when_words,
+    OUTCOME_LABELS,
+    FieldsAndRows,
+    LetterContext,
+    format_date_or_blank,
+    format_meeting_time,
+    format_time_or_blank,
 )
-from workflows.plans.documents.rendering.letter_kinds import Said
+from workflows.plans.documents.rendering.letter_kinds import FieldValues
 from workflows.plans.editions.required_files import MEETING
-from workflows.plans.models import IS_COUNTED, IS_IN, Consultation, Opinion, OpinionGroup
+from workflows.plans.models import IS_ADMITTED, IS_COUNTED, Consultation, Opinion, OpinionGroup
 from workflows.plans.queries.consultation_opinions import FROM_TASKS
-from workflows.plans.queries.letters import called_in
+from workflows.plans.queries.letters import read_invitation_details
 from workflows.plans.states import Presence, Sector
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _SECTORS: Final = {str(code): name for code, name in consultations.SECTOR_NAMES.items()}
-_ADDRESSED: Final[Mapping[str, str]] = {
+_ADDRESSEES: Final[Mapping[str, str]] = {
     Sector.CENTRAL: "หัวหน้าส่วนราชการส่วนกลางในพื้นที่",
     Sector.REGIONAL: "หัวหน้าส่วนราชการส่วนภูมิภาค",
     Sector.LOCAL: "ผู้บริหารองค์กรปกครองส่วนท้องถิ่น",
@@ -46,11 +46,11 @@ _ADDRESSED: Final[Mapping[str, str]] = {
 _CHANNELS: Final = {"online": "โดยประชุมผ่านสื่ออิเล็กทรอนิกส์", "hybrid": "และผ่านสื่ออิเล็กทรอนิกส์"}
 
 
-def of_invitation(read: UnitOfWork, context: Occasion) -> Found:
+def invitation_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     """Return the fields for a meeting's time and place, and a row for each invitee."""
-    planned = context.given
+    planned = context.form_values
     if context.task.element_id != MEETING.element_id:
-        planned = called_in(
+        planned = read_invitation_details(
             read, context.task.instance_id, until=context.task.id if context.task.completed_by else None
         ).planned
     invited: dict[str, str] = {}
@@ -59,13 +59,13 @@ def of_invitation(read: UnitOfWork, context: Occasion) -> Found:
     meeting_date = day(planned, "meeting_date")
     meeting_time = time_of_day(planned, "meeting_time")
     is_remote = text(planned, "channel") in _CHANNELS
-    addressees = [title for sector, title in _ADDRESSED.items() if sector in invited.values()] or ["ผู้รับเชิญ"]
+    addressees = [title for sector, title in _ADDRESSEES.items() if sector in invited.values()] or ["ผู้รับเชิญ"]
     if len(addressees) > 1:
         addressees[-1] = "และ" + addressees[-1]
     return {
-        "วันประชุม": day_words(meeting_date),
-        "เวลาประชุม": time_words(meeting_time),
-        "วันและเวลา": when_words(meeting_date, meeting_time),
+        "วันประชุม": format_date_or_blank(meeting_date),
+        "เวลาประชุม": format_time_or_blank(meeting_time),
+        "วันและเวลา": format_meeting_time(meeting_date, meeting_time),
         "ผู้รับ": " ".join(addressees),
         "วิธีเข้าร่วม": (text(planned, "joining") or BLANK * 2) if is_remote else "",
         "สถานที่": text(planned, "place") or BLANK,
@@ -74,33 +74,33 @@ def of_invitation(read: UnitOfWork, context: Occasion) -> Found:
     }, [{"ชื่อ": name, "ภาคส่วน": _SECTORS.get(sector, "")} for name, sector in invited.items() if name]
 
 
-def _round(read: UnitOfWork, context: Occasion) -> tuple[Consultation, dict[str, str]]:
+def _load_consultation(read: UnitOfWork, context: LetterContext) -> tuple[Consultation, dict[str, str]]:
     """Return the task's consultation and the fields that describe its meeting."""
     query = select(Consultation).where(Consultation.process_instance_id == int(context.task.instance_id))
     consultation = read.session.scalars(query.order_by(Consultation.id.desc()).limit(1)).one()
-    held_on = day(context.given, "held_on") or consultation.held_on
+    held_on = day(context.form_values, "held_on") or consultation.held_on
     as_planned = (
-        held_on == consultation.meeting_date and "began_at" not in context.given
+        held_on == consultation.meeting_date and "began_at" not in context.form_values
     )  # a start time left empty stays empty
-    planned_time = called_in(read, context.task.instance_id).time if as_planned else None
+    planned_time = read_invitation_details(read, context.task.instance_id).time if as_planned else None
     return consultation, {
         "ครั้งที่": f"{consultation.round}/{to_buddhist_year(held_on.year)}" if held_on else BLANK,
-        "วันประชุม": day_words(held_on),
-        "เวลาประชุม": time_words(time_of_day(context.given, "began_at") or planned_time),
+        "วันประชุม": format_date_or_blank(held_on),
+        "เวลาประชุม": format_time_or_blank(time_of_day(context.form_values, "began_at") or planned_time),
         "สถานที่": consultation.place or BLANK,
         "วิธีประชุม": _CHANNELS.get(consultation.channel, ""),
     }
 
 
-def of_minutes(read: UnitOfWork, context: Occasion) -> Found:
+def minutes_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     """Return the fields of the minutes: the attendance, the opinions and the resolution."""
-    consultation, meeting_fields = _round(read, context)
+    consultation, meeting_fields = _load_consultation(read, context)
     invited = {
         invitation.id: invitation.name for invitation in consultations.invitations_of(read.session, consultation)
     }
     attendance = [
         (_attendee(name, row), text(row, "status"))
-        for row in rows(context.given.get("attendance"))
+        for row in rows(context.form_values.get("attendance"))
         if (name := invited.get(number(row, "id") or 0))
     ]
     written = (
@@ -109,8 +109,8 @@ def of_minutes(read: UnitOfWork, context: Occasion) -> Found:
         if opinion.channel == consultations.BEFORE
     )
     spoken = (
-        (_who(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
-        for row in rows(context.given.get("opinions"))
+        (_speaker_name(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
+        for row in rows(context.form_values.get("opinions"))
     )
     return {
         **meeting_fields,
@@ -118,27 +118,32 @@ def of_minutes(read: UnitOfWork, context: Occasion) -> Found:
             name for name, presence in attendance if presence in {Presence.ATTENDED, Presence.REPRESENTED}
         ),
         "ผู้ไม่มาประชุม": tuple(name for name, presence in attendance if presence == Presence.ABSENT),
-        "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(context.given.get("uninvited"))))),
+        "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(context.form_values.get("uninvited"))))),
         "ความเห็นก่อนประชุม": (
-            *(_opinion(_who(opinion.speaker, opinion.sector), opinion.on_what, opinion.text) for opinion in written),
-            *_registered_before(read, context, consultation),
+            *(
+                _format_opinion(_speaker_name(opinion.speaker, opinion.sector), opinion.on_what, opinion.text)
+                for opinion in written
+            ),
+            *_summarise_other_opinions(read, context, consultation),
         ),
-        "ความเห็นในที่ประชุม": tuple(_opinion(speaker, topic, comment) for speaker, topic, comment in spoken if comment),
-        "สรุปผล": STAFF.mask(text(context.given, "summary")) or BLANK * 3,
-        "ประธาน": text(context.given, "chair") or BLANK * 3,
-        "มติ": STAFF.mask(text(context.given, "resolution")) or BLANK * 3,
-        "เวลาเลิกประชุม": time_words(time_of_day(context.given, "ended_at")),
+        "ความเห็นในที่ประชุม": tuple(
+            _format_opinion(speaker, topic, comment) for speaker, topic, comment in spoken if comment
+        ),
+        "สรุปผล": STAFF.mask(text(context.form_values, "summary")) or BLANK * 3,
+        "ประธาน": text(context.form_values, "chair") or BLANK * 3,
+        "มติ": STAFF.mask(text(context.form_values, "resolution")) or BLANK * 3,
+        "เวลาเลิกประชุม": format_time_or_blank(time_of_day(context.form_values, "ended_at")),
     }, ()
 
 
-def _registered_before(read: UnitOfWork, context: Occasion, consultation: Consultation) -> Iterator[str]:
+def _summarise_other_opinions(read: UnitOfWork, context: LetterContext, consultation: Consultation) -> Iterator[str]:
     """Yield a line with the number of opinions that arrived through other channels before the meeting.
 
     A generated file never quotes these opinions, because their senders may withdraw them.
     """
     count_query = select(func.count()).where(Opinion.consultation_id == consultation.id, IS_COUNTED, ~FROM_TASKS)
-    if held_on := day(context.given, "held_on") or consultation.held_on or consultation.meeting_date:
-        began_at = moment_of(held_on, time_of_day(context.given, "began_at") or dt.time.max)
+    if held_on := day(context.form_values, "held_on") or consultation.held_on or consultation.meeting_date:
+        began_at = moment_of(held_on, time_of_day(context.form_values, "began_at") or dt.time.max)
         count_query = count_query.where(Opinion.given_at <= began_at)
     if count := read.session.scalar(count_query):
         style = styles_for(read.session, context.document)[0]
@@ -152,43 +157,52 @@ def _attendee(name: str, row: Mapping[str, object]) -> str:
     return f"{representative} แทน {name}" if representative else f"{name} (ผู้แทน)"
 
 
-def _who(speaker: str, sector: str) -> str:
+def _speaker_name(speaker: str, sector: str) -> str:
     """Return the speaker's name, or the name of the sector if no speaker is named."""
     return unless_dash(speaker) or _SECTORS.get(sector, "")
 
 
-def _opinion(speaker: str, topic: str, opinion_text: str) -> str:
+def _format_opinion(speaker: str, topic: str, opinion_text: str) -> str:
     attribution = " ".join(filter(None, (speaker, topic and f"({topic})")))
     return STAFF.mask(f"{attribution}: {opinion_text}" if attribution else opinion_text)
 
 
-def of_opinions(read: UnitOfWork, context: Occasion) -> Found:
+def opinion_answer_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     """Return the meeting's fields and a row for each opinion with its answer.
 
     Opinions that were not entered through a task are grouped by topic.
     """
-    consultation, meeting_fields = _round(read, context)
-    answers = {number(row, "id"): row for row in rows(context.given.get("answers"))}
+    consultation, meeting_fields = _load_consultation(read, context)
+    answers = {number(row, "id"): row for row in rows(context.form_values.get("answers"))}
 
-    def opinion_row(one: Opinion) -> Said:
+    def opinion_row(one: Opinion) -> FieldValues:
         answer = answers.get(one.id) or {"disposition": one.disposition, "reason": one.reason}
-        answer_fields = {"ผล": WORDS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
-        return {"ชื่อ": _who(one.speaker, one.sector), "ความเห็น": _opinion("", one.on_what, one.text), **answer_fields}
+        answer_fields = {"ผล": OUTCOME_LABELS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
+        return {
+            "ชื่อ": _speaker_name(one.speaker, one.sector),
+            "ความเห็น": _format_opinion("", one.on_what, one.text),
+            **answer_fields,
+        }
 
     return meeting_fields, STAFF.mask_all(
-        [*map(opinion_row, consultations.opinions_of(read.session, consultation)), *_by_topic(read, consultation)]
+        [
+            *map(opinion_row, consultations.opinions_of(read.session, consultation)),
+            *_other_opinions_by_topic(read, consultation),
+        ]
     )
 
 
-def _by_topic(read: UnitOfWork, consultation: Consultation) -> list[Said]:
+def _other_opinions_by_topic(read: UnitOfWork, consultation: Consultation) -> list[FieldValues]:
     group_columns = (OpinionGroup.topic, Opinion.disposition, Opinion.reason)
     query = select(*group_columns, func.count()).select_from(Opinion).outerjoin(OpinionGroup).group_by(*group_columns)
-    query = query.where(Opinion.consultation_id == consultation.id, IS_IN, ~FROM_TASKS).order_by(func.min(Opinion.id))
+    query = query.where(Opinion.consultation_id == consultation.id, IS_ADMITTED, ~FROM_TASKS).order_by(
+        func.min(Opinion.id)
+    )
     return [
         {
             "ชื่อ": f"ช่องทางอื่น {count:,} ข้อ",
             "ความเห็น": topic or "",
-            "ผล": WORDS.get(disposition or "", ""),
+            "ผล": OUTCOME_LABELS.get(disposition or "", ""),
             "คำชี้แจง": reason,
         }
         for topic, disposition, reason, count in read.session.execute(query)

@@ -6,19 +6,19 @@ from sqlalchemy import select, update
 
 from engine import UnitOfWork, find_task_by
 from workflows.core.search.indexing import queue_record
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.printing import letters_in
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.models import Consultation, Document, Step
+from workflows.plans.models import Consultation, Document, PlanStep
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from workflows.plans.states import StepState
 
 
-def number_letter(uow: UnitOfWork, letter: Occasion, number: str, *, previous: str) -> None:
+def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previous: str) -> None:
     """Give a letter its number, or correct the `previous` one. The signature's own audit entry stays as it is.
 
     Raises:
@@ -51,10 +51,15 @@ def number_letter(uow: UnitOfWork, letter: Occasion, number: str, *, previous: s
 
 def _last_signature(uow: UnitOfWork, document: Document, element_id: str) -> str | None:
     """Return the task by which the plan was last sent, which may have been signed on paper or skipped."""
-    steps = select(Step).where(Step.document_id == document.id, Step.element_id == element_id).order_by(Step.id.desc())
+    steps = (
+        select(PlanStep)
+        .where(PlanStep.document_id == document.id, PlanStep.element_id == element_id)
+        .order_by(PlanStep.id.desc())
+    )
     sent = (
         step.task_id
         for step in uow.session.scalars(steps).all()
-        if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
+        if step.outcome == DecisionOutcome.SKIPPED
+        or (step.state == StepState.DONE and step.outcome != DecisionOutcome.RETURN)
     )
     return next(sent, None)

@@ -18,39 +18,39 @@ from sqlalchemy.orm import Session
 from engine import Actor, HistoryEntry, Task, TaskState
 from workflows.core.files.integrity import Damage
 from workflows.core.form_values import mapping, rows, text
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.form_versions import style_of, styles_for
-from workflows.plans.documents.forms import printed_letter
-from workflows.plans.documents.models import KeptLetter, Letterhead, Template
-from workflows.plans.documents.official_letters.context import Occasion, edition_of
+from workflows.plans.documents.forms import render_letter
+from workflows.plans.documents.models import Letterhead, StoredLetter, Template
+from workflows.plans.documents.official_letters.context import LetterContext, edition_of
 from workflows.plans.documents.official_letters.facts import facts_of
 from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
-from workflows.plans.documents.print_data import in_first_of
+from workflows.plans.documents.print_data import render_with_fallback
 from workflows.plans.documents.rendering.letter_kinds import (
-    ENCLOSURES,
-    SORTS,
+    INVITATION_ATTACHMENTS,
+    LETTER_DEFINITIONS,
     STEPS,
     Audience,
+    FieldValues,
     LetterKind,
-    Said,
     kinds_at,
 )
-from workflows.plans.documents.rendering.letter_layout import Block, Facts, letter_of
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.letter_layout import LetterBlock, LetterFacts, build_letter
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.signatures import statement_of
 from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
-from workflows.plans.models import Decision, Document, PaperKind, Step
-from workflows.plans.models.decision import STANDS
+from workflows.plans.models import Decision, Document, PaperRecordKind, PlanStep
+from workflows.plans.models.decision import IS_CURRENT_DECISION
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.statement import Statement
-from workflows.plans.signing.document_evidence import LETTER_KEPT, PRINTED
+from workflows.plans.seals.statement import SealStatement
+from workflows.plans.signing.document_evidence import LETTER_STORED, PRINTED
 from workflows.plans.states import NATIONAL, StepState
 from workflows.plans.tracking.waiting_for import REVIEW
 
@@ -58,20 +58,25 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 SUFFIXES: Final = ("pdf", "docx")
-_MOST: Final = 1_000
-_NO_RESOLUTIONS: Final = (Outcome.RECALLED, Outcome.SKIPPED, Outcome.OBJECT, Outcome.END)
+_MAX_ROWS: Final = 1_000
+_NO_RESOLUTIONS: Final = (
+    DecisionOutcome.RECALLED,
+    DecisionOutcome.SKIPPED,
+    DecisionOutcome.OBJECT,
+    DecisionOutcome.END,
+)
 
 
 @dataclass(frozen=True, slots=True)
 class LetterOrder:
     """The data for rendering a letter, loaded in advance so that no transaction is open during rendering."""
 
-    facts: Facts
-    styles: Sequence[Style]
+    facts: LetterFacts
+    styles: Sequence[DocumentStyle]
     letterhead: int
-    statement: Statement | None = None  # only if it was signed online
+    statement: SealStatement | None = None  # only if it was signed online
 
-    def print(self, *suffixes: str, sealer: Sealer | None = None) -> tuple[dict[str, bytes], Style]:
+    def print(self, *suffixes: str, sealer: Sealer | None = None) -> tuple[dict[str, bytes], DocumentStyle]:
         """Render the letter with the first version that works, and return the files and that version.
 
         With a `sealer`, the PDF of a letter that was signed online gets the office seal.
@@ -80,62 +85,66 @@ class LetterOrder:
             NotPrinted: Every version fails.
         """
 
-        def render(suffix: str, style: Style) -> bytes:
+        def render(suffix: str, style: DocumentStyle) -> bytes:
             if suffix != "pdf" or sealer is None or self.statement is None:
-                return printed_letter(suffix, self.facts, style)
-            pdf = printed_letter(suffix, replace(self.facts, is_sealed=True), style)
+                return render_letter(suffix, self.facts, style)
+            pdf = render_letter(suffix, replace(self.facts, is_sealed=True), style)
             return sealer.seal(pdf, self.statement)
 
-        return in_first_of(self.styles, lambda style: {suffix: render(suffix, style) for suffix in suffixes})
+        return render_with_fallback(self.styles, lambda style: {suffix: render(suffix, style) for suffix in suffixes})
 
 
-def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
+def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[LetterContext]:
     """Return the letters of a plan, optionally of one kind, the oldest first. Open tasks give drafts."""
-    steps = STEPS if kind is None else SORTS[kind].steps
-    query = select(Step.task_id).where(
-        Step.document_id == document.id, Step.element_id.in_(steps), Step.state != StepState.CANCELLED
+    steps = STEPS if kind is None else LETTER_DEFINITIONS[kind].steps
+    query = select(PlanStep.task_id).where(
+        PlanStep.document_id == document.id, PlanStep.element_id.in_(steps), PlanStep.state != StepState.CANCELLED
     )
-    task_ids = read.session.scalars(query.order_by(Step.id).limit(_MOST)).all()
+    task_ids = read.session.scalars(query.order_by(PlanStep.id).limit(_MAX_ROWS)).all()
     tasks = read.tasks.named(task_ids)
     completions: dict[str, Sequence[HistoryEntry]] = {}
-    letters: list[Occasion] = []
+    letters: list[LetterContext] = []
     for task_id in task_ids:
         if task_id in tasks:
             task_letters = letters_of_task(read, document, tasks[task_id], completions)
             letters.extend(letter for letter in task_letters if kind in {None, letter.kind})
-    slips = _slips(read, Decision.document_id == document.id) if kind in {None, LetterKind.RESOLUTION} else []
+    slips = (
+        _find_resolution_slips(read, Decision.document_id == document.id)
+        if kind in {None, LetterKind.RESOLUTION}
+        else []
+    )
     for slip in slips:
         later_indexes = (index for index, letter in enumerate(letters) if letter.at > slip.at or letter.is_draft)
         letters.insert(next(later_indexes, len(letters)), slip)
     return letters
 
 
-def slips_of(read: UnitOfWork, task: Task) -> list[Occasion]:
+def slips_of(read: UnitOfWork, task: Task) -> list[LetterContext]:
     """Return the resolution slips of a completed national review task, one for each plan."""
     is_finished = task.process_id == REVIEW and task.state is TaskState.COMPLETED
-    return _slips(read, Decision.task_id == task.id) if is_finished else []
+    return _find_resolution_slips(read, Decision.task_id == task.id) if is_finished else []
 
 
-def _slips(read: UnitOfWork, condition: ColumnElement[bool]) -> list[Occasion]:
+def _find_resolution_slips(read: UnitOfWork, condition: ColumnElement[bool]) -> list[LetterContext]:
     resolved = (
         Decision.body.in_(NATIONAL),
         Decision.outcome.not_in(_NO_RESOLUTIONS),
         Decision.paper_id.is_(None),
-        STANDS,
+        IS_CURRENT_DECISION,
     )
     query = select(Decision, Document).join(Document, Document.id == Decision.document_id).where(condition, *resolved)
-    decisions = read.session.execute(query.order_by(Decision.id).limit(_MOST)).all()
+    decisions = read.session.execute(query.order_by(Decision.id).limit(_MAX_ROWS)).all()
     tasks = (
         read.tasks.named([decision.task_id for decision, _document in decisions if decision.task_id])
         if decisions
         else {}
     )
     return [
-        Occasion(
+        LetterContext(
             kind=LetterKind.RESOLUTION,
             document=document,
             task=tasks[decision.task_id],
-            given={},
+            form_values={},
             by=Actor(decision.actor, decision.capacity),
             at=decision.at,
             mark=f".{decision.id}",
@@ -148,16 +157,17 @@ def _slips(read: UnitOfWork, condition: ColumnElement[bool]) -> list[Occasion]:
 
 def letters_of_task(
     read: UnitOfWork, document: Document, task: Task, completions: dict[str, Sequence[HistoryEntry]] | None = None
-) -> Iterator[Occasion]:
+) -> Iterator[LetterContext]:
     """Yield the letters of a completed task, or the drafts of an open one.
 
     `completions` caches the audit entries of completed tasks by process instance.
     """
     kinds = kinds_at(task.process_id, task.element_id)
     if task.ended_at is None:
-        if kinds != [LetterKind.ANSWERS] or _is_to_answer(read.session, document, task):
+        if kinds != [LetterKind.ANSWERS] or _needs_answer_letter(read.session, document, task):
             yield from (
-                Occasion(kind=kind, document=document, task=task, given={}, by=None, at=read.now) for kind in kinds
+                LetterContext(kind=kind, document=document, task=task, form_values={}, by=None, at=read.now)
+                for kind in kinds
             )
         return
     if not kinds or task.state is not TaskState.COMPLETED or task.element_id == MEETING.element_id:
@@ -168,16 +178,16 @@ def letters_of_task(
     task_entries = (entry for entry in completions[task.instance_id] if entry.details.get("task") == task.id)
     completion = next(task_entries, None)
     previous_entry = next(task_entries, None)
-    if completion is None or not _ends_in_letter(task, kinds[0], completion.details):
+    if completion is None or not _produces_letter(task, kinds[0], completion.details):
         return
     form_values = mapping(completion.details.get("variables"))
     actor = Actor(completion.actor, completion.capacity)
     mark = str(completion.details.get(NUMBERED_IN, completion.seq))  # A new number replaces the stored copy.
-    letter = Occasion(
+    letter = LetterContext(
         kind=kinds[0],
         document=document,
         task=task,
-        given=form_values,
+        form_values=form_values,
         by=actor,
         at=completion.at,
         mark=mark,
@@ -185,13 +195,13 @@ def letters_of_task(
     )
     # The uploaded scan is the letter.
     if previous_entry is not None and previous_entry.kind == RECORDED_FROM_PAPER:
-        is_wet_signature = mapping(previous_entry.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
+        is_wet_signature = mapping(previous_entry.details.get("paper")).get("kind") == PaperRecordKind.WET_SIGNATURE
         letter = replace(letter, by=None)
-        kinds = [kind for kind in kinds if is_wet_signature and kind in ENCLOSURES]
+        kinds = [kind for kind in kinds if is_wet_signature and kind in INVITATION_ATTACHMENTS]
     if LetterKind.RESOLUTION in kinds:
         decision_query = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
         if (decision := read.session.scalar(decision_query)) is not None:
-            if decision.outcome == Outcome.RECALLED:
+            if decision.outcome == DecisionOutcome.RECALLED:
                 return
             letter = replace(
                 letter,
@@ -203,24 +213,24 @@ def letters_of_task(
     yield from (replace(letter, kind=kind) for kind in kinds)
 
 
-def _is_to_answer(session: Session, document: Document, task: Task) -> bool:
+def _needs_answer_letter(session: Session, document: Document, task: Task) -> bool:
     return task.element_id == ANSWERS_POSTPONEMENT or bool(remarks_to_answer(session, document.plan_key))
 
 
-def _ends_in_letter(task: Task, kind: LetterKind, details: Mapping[str, object]) -> bool:
+def _produces_letter(task: Task, kind: LetterKind, details: Mapping[str, object]) -> bool:
     """Return whether a completed task has a letter. A returned plan or an empty answer has none."""
     form_values = mapping(details.get("variables"))
     if task.element_id in {INVITING, SIGNING}:
-        return Outcome.RETURN not in {details.get("outcome"), form_values.get("outcome")}
+        return DecisionOutcome.RETURN not in {details.get("outcome"), form_values.get("outcome")}
     is_answered = any(text(row, "how") for row in rows(form_values.get("remark_answers")))
     return kind is not LetterKind.ANSWERS or is_answered or task.element_id == ANSWERS_POSTPONEMENT
 
 
-def reads_letter(reader: Reader, context: Occasion) -> bool:
+def may_read_letter(reader: Reader, context: LetterContext) -> bool:
     """Return whether a reader of a plan may read one of its letters. Only the plan's unit may read drafts."""
     if reader is Reader.OWN or context.is_draft:
         return reader is Reader.OWN
-    audience = SORTS[context.kind].audience
+    audience = LETTER_DEFINITIONS[context.kind].audience
     submitted_at = context.document.submitted_at
     if reader is Reader.WATCHER or audience is Audience.ALL:
         return True
@@ -230,7 +240,7 @@ def reads_letter(reader: Reader, context: Occasion) -> bool:
     return reader is Reader.REVIEWER and (is_for_reviewers or (submitted_at is not None and context.at <= submitted_at))
 
 
-def order_of(read: UnitOfWork, context: Occasion, *, anew: bool = False, site: str = "") -> LetterOrder:
+def build_letter_order(read: UnitOfWork, context: LetterContext, *, anew: bool = False, site: str = "") -> LetterOrder:
     """Return the data for rendering a letter, with the version and letterhead of the letter's date.
 
     With `anew`, the current version and letterhead are used instead.
@@ -241,42 +251,46 @@ def order_of(read: UnitOfWork, context: Occasion, *, anew: bool = False, site: s
     return LetterOrder(facts_of(read, context, letterhead, site), styles, letterhead.id, _statement(read, context))
 
 
-def resealing_order(read: UnitOfWork, letter: Occasion, *, site: str) -> LetterOrder:
+def resealing_order(read: UnitOfWork, letter: LetterContext, *, site: str) -> LetterOrder:
     """Return an order with the wording and the letterhead of the letter's stored copy."""
     session = read.session
-    if (stored := standing(prints_of(session, letter.document), letter)) is None:
-        return order_of(read, letter, site=site)
+    if (stored := find_current_print(list_stored_letters(session, letter.document), letter)) is None:
+        return build_letter_order(read, letter, site=site)
     letterhead = session.get(Letterhead, stored.letterhead) or default_letterhead(session, letter.document.unit)
-    style = style_of(session, session.get_one(Template, int(stored.version))) if stored.version.isdigit() else Style()
+    style = (
+        style_of(session, session.get_one(Template, int(stored.version)))
+        if stored.version.isdigit()
+        else DocumentStyle()
+    )
     return LetterOrder(facts_of(read, letter, letterhead, site), [style], letterhead.id, _statement(read, letter))
 
 
-def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:
+def _statement(read: UnitOfWork, letter: LetterContext) -> SealStatement | None:
     """Return the statement for the office seal, or None if the letter gets no seal."""
     if letter.by is None or not letter.takes_seal:
         return None
     number = edition_of(read, letter)
     edition = find_edition(read.session, letter.document, number) if number else None
     statement = statement_of(read.session, letter.document, edition, letter.by, letter.at)
-    return replace(statement, title=f"{SORTS[letter.kind].name} {statement.title}")
+    return replace(statement, title=f"{LETTER_DEFINITIONS[letter.kind].name} {statement.title}")
 
 
-def wording_of(read: UnitOfWork, context: Occasion) -> tuple[Said, list[Block]]:
+def wording_of(read: UnitOfWork, context: LetterContext) -> tuple[FieldValues, list[LetterBlock]]:
     """Return the facts of a letter and its lines as a page shows them, in Arabic digits."""
-    order = order_of(read, context)
-    letter, _style = in_first_of(
-        order.styles, lambda style: letter_of(order.facts, replace(style, digits=Digits.ARABIC))
+    order = build_letter_order(read, context)
+    letter, _style = render_with_fallback(
+        order.styles, lambda style: build_letter(order.facts, replace(style, digits=Digits.ARABIC))
     )
-    return order.facts.said, [block for block in letter.blocks if isinstance(block, Block)]
+    return order.facts.said, [block for block in letter.blocks if isinstance(block, LetterBlock)]
 
 
-def prints_of(session: Session, document: Document) -> Sequence[KeptLetter]:
+def list_stored_letters(session: Session, document: Document) -> Sequence[StoredLetter]:
     """Return the stored prints of a plan's letters, the newest first."""
-    query = select(KeptLetter).where(KeptLetter.document_id == document.id)
-    return session.scalars(query.order_by(KeptLetter.id.desc()).limit(_MOST)).all()
+    query = select(StoredLetter).where(StoredLetter.document_id == document.id)
+    return session.scalars(query.order_by(StoredLetter.id.desc()).limit(_MAX_ROWS)).all()
 
 
-def standing(prints: Sequence[KeptLetter], context: Occasion) -> KeptLetter | None:
+def find_current_print(prints: Sequence[StoredLetter], context: LetterContext) -> StoredLetter | None:
     """Return the current print of a letter, or None if nobody has requested the letter yet."""
     return next(
         (
@@ -288,9 +302,9 @@ def standing(prints: Sequence[KeptLetter], context: Occasion) -> KeptLetter | No
     )
 
 
-def keep_letter(
+def store_letter(
     uow: UnitOfWork,
-    context: Occasion,
+    context: LetterContext,
     files: Mapping[str, bytes],
     version_and_letterhead: tuple[str, int],
     *,
@@ -304,9 +318,11 @@ def keep_letter(
     instance_id = str(context.document.process_instance_id or context.task.instance_id)
     uow.instances.hold(instance_id)
     document = session.get_one(Document, context.document.id, with_for_update=True)
-    if (existing := standing(prints_of(session, document), context)) is not None and existing.id != replaces:
+    if (
+        existing := find_current_print(list_stored_letters(session, document), context)
+    ) is not None and existing.id != replaces:
         return existing.id
-    stored = KeptLetter(
+    stored = StoredLetter(
         document_id=document.id,
         task_id=context.task.id,
         kind=context.kind,
@@ -330,17 +346,17 @@ def keep_letter(
         PRINTED: printed,
     }
     uow.history.attest(
-        instance_id, LETTER_KEPT, details | ({"replaces": existing.id} if existing else {}), element_id=None
+        instance_id, LETTER_STORED, details | ({"replaces": existing.id} if existing else {}), element_id=None
     )
     return stored.id
 
 
 def file_name(kind: LetterKind, suffix: str) -> str:
     """Return the file name of a letter."""
-    return f"{SORTS[kind].name}.{suffix}"
+    return f"{LETTER_DEFINITIONS[kind].name}.{suffix}"
 
 
-def bytes_kept(stored: KeptLetter, suffix: str) -> bytes:
+def read_stored_letter(stored: StoredLetter, suffix: str) -> bytes:
     """Return the PDF or Word file of a stored letter.
 
     Raises:
@@ -352,6 +368,6 @@ def bytes_kept(stored: KeptLetter, suffix: str) -> bytes:
     return body
 
 
-def made_of_today(session: Session, document: Document, now: dt.datetime) -> tuple[str, int]:
+def current_version_and_letterhead(session: Session, document: Document, now: dt.datetime) -> tuple[str, int]:
     """Return the version and the letterhead id that a new print of a letter would use."""
     return styles_for(session, document)[0].version, letterhead_of(session, document, now).id

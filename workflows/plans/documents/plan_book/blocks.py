@@ -16,25 +16,25 @@ from typing import Final, NamedTuple, cast
 from workflows.core.richtext import blocks
 from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
 from workflows.core.richtext.digits import block_in_digits
-from workflows.core.richtext.grid import Placed, placed, table_of
-from workflows.core.richtext.numbering import Caption, Numbers, number_book
+from workflows.core.richtext.grid import PlacedCell, iter_placed_cells, table_of
+from workflows.core.richtext.numbering import BookNumbering, Caption, number_book
 from workflows.core.richtext.walk import cell_text, run_text
-from workflows.imports.readers.formats.docx.bookmarks import of_live
+from workflows.imports.readers.formats.docx.bookmarks import live_block_mark
 from workflows.plans.content.document_reader.captions import is_unit_line
 from workflows.plans.documents.plan_book.text import is_blank, paragraphs_of, picture_of, source_of
-from workflows.plans.documents.rendering.filled_forms import ROOM, SMALL, Cell, Table
+from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Table
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import LISTED, Passage
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Passage
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.rendering.text_widths import INSETS, column_widths, fitting_scale, text_width, word_width
 
 _NUMBER: Final = re.compile(r"[-+\u2212(]?\d[\d,.]{0,24}[%)]?|[-–]")
-_LARGEST: Final = 0.9  # Relative to the usual text size.
+_MAX_SCALE: Final = 0.9  # Relative to the usual text size.
 # Width factors for amounts, because Word may replace an office's own font with a wider one.
 _HEADROOM: Final = (1.55, 1.4, 1.2, 1)
 # The other lengths are points at the usual text size.
-_NARROWEST: Final = 12
-_READABLE: Final = 85  # The width that a column of sentences needs.
+_MIN_WIDTH: Final = 12
+_READABLE_WIDTH: Final = 85  # The width that a column of sentences needs.
 _LONG_LINE: Final = 260
 _LINE_HEIGHT: Final = 17.3
 _UNBROKEN_HEIGHT: Final = 140  # a taller row may break over pages
@@ -46,42 +46,46 @@ _THAI_SCALE: Final = 0.88  # Thai digits are wider than those for which a chart'
 _SVG_TEXT: Final = re.compile(r"(?<=>)[^<>]+(?=</(?:text|tspan)>)")
 
 _SEPARATOR: Final = " | "  # between the cells of a table in content schema 1
-_SHORT: Final = 200  # A paragraph of up to this many characters stays with the table below it.
-_FEW: Final = 4  # Up to this many short paragraphs do not get a portrait page of their own.
-_NOTE: Final = ("หมายเหตุ", "ที่มา", "*")  # A paragraph that starts like this stays with the table above it.
+_MAX_SHORT_LENGTH: Final = 200  # A paragraph of up to this many characters stays with the table below it.
+_MAX_STRANDED_PARAGRAPHS: Final = 4  # Up to this many short paragraphs do not get a portrait page of their own.
+_NOTE_PREFIXES: Final = ("หมายเหตุ", "ที่มา", "*")  # A paragraph that starts like this stays with the table above it.
 _NO_DATA: Final = "(ยังไม่มีข้อมูล)"
 
 
-class _Measured(NamedTuple):
+class _MeasuredCell(NamedTuple):
     """A table cell with the widths of its longest word and its longest line."""
 
-    place: Placed
+    place: PlacedCell
     paragraphs: Sequence[Paragraph]
     word: float
     line: float
 
 
-def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
+def lay_out_table(table: blocks.Table, *, wide: bool) -> Table:
     """Return a table for a portrait or `wide` page. It turns to landscape if portrait would be hard to read."""
-    cells = [*map(_measured, placed(table))]
+    cells = [*map(_measure_cell, iter_placed_cells(table))]
     column_count = len(table.columns)
     header_count = table.header_rows
     body = [measured for measured in cells if measured.place.row >= header_count]
-    word_widths = _needs([_NARROWEST] * column_count, ((measured.place, measured.word) for measured in cells))
-    readable_widths = _needs(word_widths, ((measured.place, min(measured.line, _READABLE)) for measured in body))
-    turns_landscape = not wide and fitting_scale(readable_widths, ROOM[False]) < SMALL
-    page_width = ROOM[wide or turns_landscape]
+    word_widths = _required_widths([_MIN_WIDTH] * column_count, ((measured.place, measured.word) for measured in cells))
+    readable_widths = _required_widths(
+        word_widths, ((measured.place, min(measured.line, _READABLE_WIDTH)) for measured in body)
+    )
+    turns_landscape = not wide and fitting_scale(readable_widths, TEXT_WIDTH[False]) < SMALL_TEXT_SCALE
+    page_width = TEXT_WIDTH[wide or turns_landscape]
     scale = min(
-        _LARGEST if fitting_scale(readable_widths, page_width) >= _LARGEST else SMALL,
+        _MAX_SCALE if fitting_scale(readable_widths, page_width) >= _MAX_SCALE else SMALL_TEXT_SCALE,
         fitting_scale(word_widths, page_width),
     )
     if explicit_widths := [column.width for column in table.columns if column.width]:
         shares = [column.width or fmean(explicit_widths) for column in table.columns]
     else:
-        shares = _needs(readable_widths, ((measured.place, min(measured.line, _LONG_LINE)) for measured in cells))
+        shares = _required_widths(
+            readable_widths, ((measured.place, min(measured.line, _LONG_LINE)) for measured in cells)
+        )
     amounts = [measured for measured in body if _NUMBER.fullmatch(cell_text(measured.place.cell).strip())]
     choices = (
-        _needs(readable_widths, ((measured.place, measured.word * factor) for measured in amounts))
+        _required_widths(readable_widths, ((measured.place, measured.word * factor) for measured in amounts))
         for factor in _HEADROOM
     )
     minimum_widths = next((choice for choice in choices if fitting_scale(choice, page_width) >= scale), word_widths)
@@ -92,9 +96,9 @@ def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
     for measured in cells:
         row, column, _id, cell = measured.place
         inner_width = max(sum(widths[column : column + cell.colspan]) - INSETS, 1)
-        parts = [*_parts(measured, inner_width, scale, wide=wide or turns_landscape)]
+        parts = [*_cell_paragraphs(measured, inner_width, scale, wide=wide or turns_landscape)]
         text = cell_text(cell)
-        height = sum(_height(part, inner_width / scale) for part in parts)
+        height = sum(_estimate_height(part, inner_width / scale) for part in parts)
         heights[row] = max(heights[row], height / cell.rowspan)
         printed_cell = Cell(text, across=cell.colspan, down=cell.rowspan, long=height > _UNBROKEN_HEIGHT, parts=parts)
         is_number = _NUMBER.fullmatch(text.strip()) and column and parts[0].align is Align.LEFT
@@ -108,20 +112,20 @@ def laid_out_table(table: blocks.Table, *, wide: bool) -> Table:
     )
 
 
-def _measured(place: Placed) -> _Measured:
+def _measure_cell(place: PlacedCell) -> _MeasuredCell:
     paragraphs = [*paragraphs_of(place.cell.blocks, in_cell=True)]
     has_image = any(block.image for block in place.cell.blocks)
-    longest_word = longest_line = float(_READABLE) if has_image else 0.0
+    longest_word = longest_line = float(_READABLE_WIDTH) if has_image else 0.0
     for paragraph in paragraphs:
         extra = paragraph.indent
         if any(run.footnote for run in paragraph.runs):
-            extra += _NARROWEST
+            extra += _MIN_WIDTH
         longest_word = max(longest_word, extra + word_width(paragraph.text))
         longest_line = max(longest_line, extra + text_width(paragraph.text))
-    return _Measured(place, paragraphs, longest_word, longest_line)
+    return _MeasuredCell(place, paragraphs, longest_word, longest_line)
 
 
-def _needs(minimums: Sequence[float], cells: Iterable[tuple[Placed, float]]) -> list[float]:
+def _required_widths(minimums: Sequence[float], cells: Iterable[tuple[PlacedCell, float]]) -> list[float]:
     """Widen columns until each cell has its width. A merged cell spreads its shortfall over its columns."""
     widths = list(minimums)
     for place, width in sorted(cells, key=lambda requirement: requirement[0].cell.colspan):
@@ -132,7 +136,7 @@ def _needs(minimums: Sequence[float], cells: Iterable[tuple[Placed, float]]) -> 
     return widths
 
 
-def _parts(cell: _Measured, width: float, scale: float, *, wide: bool) -> Iterator[Paragraph]:
+def _cell_paragraphs(cell: _MeasuredCell, width: float, scale: float, *, wide: bool) -> Iterator[Paragraph]:
     for block, paragraph in zip(cell.place.cell.blocks, cell.paragraphs, strict=True):
         if block.image:
             yield replace(picture_of(block, width, wide=wide), stays=False)
@@ -147,14 +151,16 @@ def _parts(cell: _Measured, width: float, scale: float, *, wide: bool) -> Iterat
             )
 
 
-def _height(part: Paragraph, width: float) -> float:
+def _estimate_height(part: Paragraph, width: float) -> float:
     if part.picture:
         return part.picture.height
-    width = max(width - part.indent, _NARROWEST)
+    width = max(width - part.indent, _MIN_WIDTH)
     return _LINE_HEIGHT * sum(math.ceil(text_width(line) / width) or 1 for line in part.text.split("\n"))
 
 
-def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None = None, uid: str = "") -> list[Passage]:
+def passages_of(
+    blocks: Sequence[Block], style: DocumentStyle, numbers: BookNumbering | None = None, uid: str = ""
+) -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
     captions = (numbers or number_book([(uid, blocks)])).captions
     blocks = [block_in_digits(block, thai=style.digits is Digits.THAI) for block in _with_typed_tables(blocks)]
@@ -165,7 +171,7 @@ def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None =
         if block.kind is BlockKind.SECTION_BREAK:
             wide = block.landscape
         elif block.kind not in TEXT_KINDS:
-            block_passages = _captioned(
+            block_passages = _with_caption_and_source(
                 block, _caption(captions.get((uid, block.id)), block.caption, style), style, wide=wide
             )
             if block.table and block.caption.strip() and not block.live and index and is_unit_line(blocks[index - 1]):
@@ -184,7 +190,7 @@ def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None =
             index
             and blocks[index - 1].table
             and block.kind is BlockKind.PARAGRAPH
-            and paragraph.text.lstrip().startswith(_NOTE)
+            and paragraph.text.lstrip().startswith(_NOTE_PREFIXES)
         ):
             block_passages = [replace(paragraph, role="note", landscape=passages[-1].landscape)]
         elif not is_blank(paragraph):
@@ -209,12 +215,14 @@ def without_stranded_lines(passages: Iterable[Passage]) -> list[Passage]:
     for passage in passages:
         if passage.landscape:
             preceding = arranged[page_start:]
-            are_few = len(preceding) <= _FEW and all(map(_is_short, preceding))
+            are_few = len(preceding) <= _MAX_STRANDED_PARAGRAPHS and all(map(_is_short, preceding))
             for index in reversed(range(page_start, len(arranged))):
                 above = arranged[index]
                 if not (isinstance(above, Paragraph) and (are_few or above.level or above.stays)):
                     break
-                if passage.landscape == "chosen" and not 0 < above.level <= LISTED:  # the author placed this break
+                if (
+                    passage.landscape == "chosen" and not 0 < above.level <= MAX_TOC_LEVEL
+                ):  # the author placed this break
                     break
                 arranged[index] = replace(above, landscape="automatic")
             page_start = len(arranged) + 1
@@ -225,25 +233,27 @@ def without_stranded_lines(passages: Iterable[Passage]) -> list[Passage]:
 
 
 def _is_short(passage: Passage) -> bool:
-    return isinstance(passage, Paragraph) and not passage.picture and len(passage.text) <= _SHORT
+    return isinstance(passage, Paragraph) and not passage.picture and len(passage.text) <= _MAX_SHORT_LENGTH
 
 
-def _caption(caption: Caption | None, title: str, style: Style) -> list[Paragraph]:
+def _caption(caption: Caption | None, title: str, style: DocumentStyle) -> list[Paragraph]:
     if caption is None:
         return []
     texts = (f"{CAPTION_LABELS[caption.kind]} ", style.number(caption.number), " " + " ".join(title.split()))
     return [Paragraph([Run(text=text) for text in texts], role=caption.kind)]
 
 
-def _captioned(block: Block, caption: Sequence[Paragraph], style: Style, *, wide: bool) -> list[Passage]:
+def _with_caption_and_source(
+    block: Block, caption: Sequence[Paragraph], style: DocumentStyle, *, wide: bool
+) -> list[Passage]:
     """Return a table below its caption or a figure above it, and then the source."""
     body: Passage
     if block.image or block.chart:
-        body = picture_of(block, ROOM[wide], wide=wide)
+        body = picture_of(block, TEXT_WIDTH[wide], wide=wide)
         if body.picture and block.chart:
             body = replace(body, picture=replace(body.picture, svg=svg_in_digits(body.picture.svg, style)))
     elif block.table:
-        body = laid_out_table(block.table, wide=wide)
+        body = lay_out_table(block.table, wide=wide)
     else:
         body = Paragraph([Run(text=_NO_DATA)], align=Align.CENTER)
     source = source_of(block)
@@ -253,7 +263,9 @@ def _captioned(block: Block, caption: Sequence[Paragraph], style: Style, *, wide
         *(replace(paragraph, stays=bool(source)) for paragraph in caption if paragraph.role == "figure"),
         *(paragraph if isinstance(body, Table) else replace(paragraph, align=Align.CENTER) for paragraph in source),
     ]
-    return [replace(part, landscape=body.landscape, live=of_live(block.id) if block.live else "") for part in parts]
+    return [
+        replace(part, landscape=body.landscape, live=live_block_mark(block.id) if block.live else "") for part in parts
+    ]
 
 
 def _with_typed_tables(blocks: Sequence[Block]) -> Iterator[Block]:
@@ -273,13 +285,13 @@ def _typed_cells(block: Block) -> list[str]:
     return [cell.strip() for cell in text.split(_SEPARATOR)] if is_row else []
 
 
-def svg_in_digits(svg: str, style: Style) -> str:
+def svg_in_digits(svg: str, style: DocumentStyle) -> str:
     """Return a chart whose labels have the template's digits."""
     if style.digits is Digits.THAI:
         svg = _FONT_SIZE.sub(lambda match: f"{float(match[0]) * _THAI_SCALE:g}", svg)
-    return _SVG_TEXT.sub(lambda match: _numbers(match[0], style), svg)
+    return _SVG_TEXT.sub(lambda match: _convert_svg_text(match[0], style), svg)
 
 
-def _numbers(text: str, style: Style) -> str:
+def _convert_svg_text(text: str, style: DocumentStyle) -> str:
     """Convert the digits of an SVG text, except for those inside character entities."""
     return _ENTITY_OR_TEXT.sub(lambda match: style.text(match[0]) if match[1] else match[0], text)

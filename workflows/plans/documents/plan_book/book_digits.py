@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.core.richtext.digits import runs_in_digits
+from workflows.core.richtext.digits import convert_run_digits
 from workflows.plans.documents.rendering.filled_forms import Cell, Row, Sheet, Table
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.passages import Appendix, Book
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
 
-def book_in_digits(book: Book, style: Style) -> Book:
+def book_in_digits(book: Book, style: DocumentStyle) -> Book:
     """Return the book with one kind of digits. The verification code is unchanged, because readers type it."""
     code = book.forms.imprint.code
     return replace(
@@ -20,42 +20,42 @@ def book_in_digits(book: Book, style: Style) -> Book:
         title=style.text(book.title),
         cover=[line if code and line.endswith(code) else style.text(line) for line in book.cover],
         passages=[
-            _table(passage, style) if isinstance(passage, Table) else _paragraph(passage, style)
+            _convert_table(passage, style) if isinstance(passage, Table) else _convert_paragraph(passage, style)
             for passage in book.passages
         ],
         appendices=[
-            Appendix(style.text(appendix.title), [_sheet(sheet, style) for sheet in appendix.sheets])
+            Appendix(style.text(appendix.title), [_convert_sheet(sheet, style) for sheet in appendix.sheets])
             for appendix in book.appendices
         ],
     )
 
 
-def _paragraph(paragraph: Paragraph, style: Style) -> Paragraph:
-    return replace(paragraph, runs=runs_in_digits(paragraph.runs, thai=style.digits is Digits.THAI))
+def _convert_paragraph(paragraph: Paragraph, style: DocumentStyle) -> Paragraph:
+    return replace(paragraph, runs=convert_run_digits(paragraph.runs, thai=style.digits is Digits.THAI))
 
 
-def _table(table: Table, style: Style) -> Table:
-    return replace(table, head=_rows(table.head, style), rows=_rows(table.rows, style))
+def _convert_table(table: Table, style: DocumentStyle) -> Table:
+    return replace(table, head=_convert_rows(table.head, style), rows=_convert_rows(table.rows, style))
 
 
-def _rows(rows: Sequence[Row], style: Style) -> list[Row]:
-    return [[_cell(cell, style) for cell in row] for row in rows]
+def _convert_rows(rows: Sequence[Row], style: DocumentStyle) -> list[Row]:
+    return [[_convert_cell(cell, style) for cell in row] for row in rows]
 
 
-def _cell(cell: Cell, style: Style) -> Cell:
+def _convert_cell(cell: Cell, style: DocumentStyle) -> Cell:
     text = style.text(cell.text)
     if text == cell.text:
         return cell
-    return replace(cell, text=text, parts=[_paragraph(part, style) for part in cell.parts])
+    return replace(cell, text=text, parts=[_convert_paragraph(part, style) for part in cell.parts])
 
 
-def _sheet(sheet: Sheet, style: Style) -> Sheet:
+def _convert_sheet(sheet: Sheet, style: DocumentStyle) -> Sheet:
     return replace(
         sheet,
         form=style.text(sheet.form),
         name=style.text(sheet.name),
         title=[style.text(line) for line in sheet.title],
         lines=[(style.text(label), style.text(text)) for label, text in sheet.lines],
-        tables=[_table(table, style) for table in sheet.tables],
+        tables=[_convert_table(table, style) for table in sheet.tables],
         notes=[style.text(note) for note in sheet.notes],
     )

@@ -6,25 +6,25 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Final
 
-from workflows.plans.content.document_reader.mentions import Label, doubtful, mentions_in
-from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.content.document_reader.mentions import Label, doubtful_mentions, mentions_in
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.rendering.filled_forms import Table
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import LISTED, Book, Passage
+from workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Book, Passage
 
-_SMALLEST: Final = 8 / 10.5  # 8 pt, as a share of the usual size
-_MOST_REPORTED: Final = 20
+_MIN_SCALE: Final = 8 / 10.5  # 8 pt, as a share of the usual size
+_MAX_REPORTED: Final = 20
 
 
 def warnings_of(book: Book) -> Iterator[NotPrinted]:
     """Yield one warning for each kind of problem, with its places."""
     for problem, occurrences in (
-        (Trouble.SMALL_TABLE, _small_tables(book)),
-        (Trouble.MENTION, _doubtful_mentions(book)),
+        (PrintProblem.SMALL_TABLE, _small_tables(book)),
+        (PrintProblem.MENTION, _doubtful_mentions(book)),
     ):
         if places := list(dict.fromkeys(occurrences)):
-            detail = "; ".join(places[:_MOST_REPORTED])
-            if len(places) > _MOST_REPORTED:
+            detail = "; ".join(places[:_MAX_REPORTED])
+            if len(places) > _MAX_REPORTED:
                 detail += " …"
             yield NotPrinted(problem, detail)
 
@@ -33,7 +33,7 @@ def _chapters(book: Book) -> Iterator[tuple[str, Sequence[Passage]]]:
     titles = {
         index: passage.text
         for index, passage in enumerate(book.passages)
-        if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED
+        if isinstance(passage, Paragraph) and 0 < passage.level <= MAX_TOC_LEVEL
     }
     for start, end in pairwise([*titles, len(book.passages)]):
         yield titles[start], book.passages[start:end]
@@ -44,7 +44,7 @@ def _small_tables(book: Book) -> Iterator[str]:
     for title, passages in _chapters(book):
         without_notes = (passage for passage in passages if isinstance(passage, Table) or passage.role != "note")
         for above, passage in pairwise(without_notes):
-            if isinstance(passage, Table) and passage.scale < _SMALLEST:
+            if isinstance(passage, Table) and passage.scale < _MIN_SCALE:
                 yield above.text if isinstance(above, Paragraph) and above.role in {"table", "summary"} else title
 
 
@@ -65,5 +65,5 @@ def _doubtful_mentions(book: Book) -> Iterator[str]:
                 and passage.role in {"", "note"}
                 and (mentions := list(mentions_in(passage.text)))
             ):
-                for mention in doubtful(mentions, book_labels, _labels(passages[index + 1 : index + 3])):
+                for mention in doubtful_mentions(mentions, book_labels, _labels(passages[index + 1 : index + 3])):
                     yield f"{title}: {passage.text[mention.start : mention.end]}"

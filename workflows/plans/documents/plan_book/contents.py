@@ -8,34 +8,34 @@ from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Final
 
-from workflows.core.richtext.numbering import Numbers, number_book
+from workflows.core.richtext.numbering import BookNumbering, number_book
 from workflows.imports.readers.formats.docx import bookmarks
-from workflows.plans.content.imports.edited_book import printed
+from workflows.plans.content.imports.edited_book import make_chapter_bookmark
 from workflows.plans.content.objects.issue_numbers import label_of, without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need, ProjectSet, Section, Target
 from workflows.plans.content.objects.linked_goals import linked_items, links_chapter
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Run
-from workflows.plans.documents.form_pages import by_issue, left_out, subjects
-from workflows.plans.documents.form_tables import table_of
+from workflows.plans.documents.form_pages import group_projects_by_issue, numbered_subjects, unreadable_amount_notes
+from workflows.plans.documents.form_tables import build_table
 from workflows.plans.documents.plan_book.blocks import is_plain, passages_of, without_stranded_lines
-from workflows.plans.documents.plan_book.text import numbered
+from workflows.plans.documents.plan_book.text import numbered_list
 from workflows.plans.documents.rendering import layout as keys
-from workflows.plans.documents.rendering.fields import Subject, is_yearly, told, worded
-from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL, Forms, Sheet, Table
-from workflows.plans.documents.rendering.layout import Layout, layout_of
+from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, is_yearly
+from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, Forms, Sheet, Table
+from workflows.plans.documents.rendering.layout import Layout, parse_layout
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
 from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
-from workflows.plans.documents.rendering.style import Style, shipped_layout
-from workflows.plans.documents.rendering.wording import Wording, target_of
+from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout
+from workflows.plans.documents.rendering.wording import ContentFormatter, target_of
 
 # The layout adds its own chapter number.
 _TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")
-_LETTERS: Final = "กข"
-_YEARS_AT_ONCE: Final = (5, 3)
-_ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
+_APPENDIX_LETTERS: Final = "กข"
+_YEARS_PER_TABLE: Final = (5, 3)
+_ISSUE_PROJECTS_TEXT: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 _WITHOUT_ISSUE: Final = "โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น"
-_OTHER_PROJECTS: Final = "มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
+_OTHER_PROJECTS_TEXT: Final = "มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 
 
 @dataclass(slots=True)
@@ -48,19 +48,19 @@ class _Chapter:
     written: Item[Section] | None = None
 
 
-def book_of(wording: Wording, layout: Layout, forms: Forms) -> Book:
+def build_book(wording: ContentFormatter, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
     page = layout[keys.BOOK]
-    plan = Subject(wording)
+    plan = FieldSubject(wording)
     imprint = forms.imprint
-    sections = [(section.uid, section.body.blocks) for section in _sections(wording, None)]
-    chapters = _written(wording, None, number_book(sections))
+    sections = [(section.uid, section.body.blocks) for section in _walk_sections(wording, None)]
+    chapters = _build_written_chapters(wording, None, number_book(sections))
     written_chapters = list(_walk(chapters))
-    for part, name, host_name in _parts_of(wording, page):
-        generated = _PARTS[part](wording, layout)
+    for part, name, host_name in _generated_parts(wording, page):
+        generated = _CHAPTER_BUILDERS[part](wording, layout)
         if generated.passages or generated.parts:
-            generated.name = worded(name, plan)
-            host_prefix = worded(host_name, plan)
+            generated.name = fill_text(name, plan)
+            host_prefix = fill_text(host_name, plan)
             host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
             (host.parts if host else chapters).append(generated)
     if wording.style.sets_rich_books or not wording.style.sets_books:  # an older template cannot list captions
@@ -74,17 +74,17 @@ def book_of(wording: Wording, layout: Layout, forms: Forms) -> Book:
         forms=forms,
         title=wording.style.number(imprint.title),
         cover=[
-            *(line for (text,) in page[keys.COVER] for line in worded(text, plan).split("\n")),
+            *(line for (text,) in page[keys.COVER] for line in fill_text(text, plan).split("\n")),
             wording.style.number(f"ฉบับที่ {imprint.edition}"),
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
             *imprint.signature,
         ],
-        contents=worded(page[keys.CONTENTS][0][0], plan),
-        passages=without_stranded_lines(_passages(chapters, page, plan, ())),
+        contents=fill_text(page[keys.CONTENTS][0][0], plan),
+        passages=without_stranded_lines(_flatten_chapters(chapters, page, plan, ())),
         is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
-            Appendix(worded(title, Subject(wording, number=letter)), appendix_sheets)
-            for letter, (title, appendix_sheets) in zip(_LETTERS, appendices, strict=False)
+            Appendix(fill_text(title, FieldSubject(wording, number=letter)), appendix_sheets)
+            for letter, (title, appendix_sheets) in zip(_APPENDIX_LETTERS, appendices, strict=False)
         ],
     )
 
@@ -96,30 +96,30 @@ def is_host(chapter_name: str, prefix: str) -> bool:
 
 def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     """Return a book with the answers of its consultations as the last appendix, whatever its layout."""
-    annex = Appendix(f"ภาคผนวก {(_LETTERS + 'ค')[len(book.appendices)]} ผลการรับฟังความคิดเห็น", answers)
+    annex = Appendix(f"ภาคผนวก {(_APPENDIX_LETTERS + 'ค')[len(book.appendices)]} ผลการรับฟังความคิดเห็น", answers)
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _parts_of(wording: Wording, page: keys.Section) -> list[Sequence[str]]:
+def _generated_parts(wording: ContentFormatter, page: keys.Section) -> list[Sequence[str]]:
     """Return the layout's generated parts, plus the table of links if the plan has a chapter for it."""
     parts = list(page[keys.PART])
     if links_chapter(wording.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
-        parts += [part for part in layout_of(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
+        parts += [part for part in parse_layout(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
     return parts
 
 
-def _sections(wording: Wording, parent: str | None) -> Iterator[Item[Section]]:
+def _walk_sections(wording: ContentFormatter, parent: str | None) -> Iterator[Item[Section]]:
     for section in wording.content.parts(parent, Section):
         yield section
-        yield from _sections(wording, section.uid)
+        yield from _walk_sections(wording, section.uid)
 
 
-def _written(wording: Wording, parent: str | None, numbers: Numbers) -> list[_Chapter]:
+def _build_written_chapters(wording: ContentFormatter, parent: str | None, numbers: BookNumbering) -> list[_Chapter]:
     return [
         _Chapter(
             _TYPED_NUMBER.sub("", section.body.name),
             passages_of(section.body.blocks, wording.style, numbers, section.uid),
-            _written(wording, section.uid, numbers),
+            _build_written_chapters(wording, section.uid, numbers),
             written=section,
         )
         for section in wording.content.parts(parent, Section)
@@ -132,7 +132,7 @@ def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
         yield from _walk(chapter.parts)
 
 
-def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: Style) -> list[Passage]:
+def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: DocumentStyle) -> list[Passage]:
     """Caption the tables of a generated chapter. A heading directly above a table becomes part of its caption."""
     passages: list[Passage] = []
     title = chapter.name
@@ -147,97 +147,111 @@ def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: Style) -> l
     return passages
 
 
-def _passages(
-    chapters: Sequence[_Chapter], page: keys.Section, plan: Subject, parent_path: Sequence[int]
+def _flatten_chapters(
+    chapters: Sequence[_Chapter], page: keys.Section, plan: FieldSubject, parent_path: Sequence[int]
 ) -> Iterator[Passage]:
     """Yield the numbered heading and the passages of each chapter and its subchapters."""
     for position, chapter in enumerate(chapters, 1):
         path = (*parent_path, position)
         number = plan.words.style.number(".".join(map(str, path))) if chapter.has_number else ""
-        subject = Subject(plan.words, chapter.name, number)
+        subject = FieldSubject(plan.words, chapter.name, number)
         # The bookmarks identify the title as it is printed, so its digits are converted here.
         title = plan.words.style.text(
-            f"{subject.number} {subject.name}" if parent_path else worded(page[keys.CHAPTER][0][0], subject)
+            f"{subject.number} {subject.name}" if parent_path else fill_text(page[keys.CHAPTER][0][0], subject)
         )
         yield replace(
-            heading(title, len(path)), mark=printed(chapter.written, title).mark if chapter.written else bookmarks.PART
+            heading(title, len(path)),
+            mark=make_chapter_bookmark(chapter.written, title).mark if chapter.written else bookmarks.PART,
         )
         yield from chapter.passages
-        yield from _passages(chapter.parts, page, plan, path)
+        yield from _flatten_chapters(chapter.parts, page, plan, path)
         if not chapter.passages and not chapter.parts:
-            notes = (plan.words.style.text(worded(text, plan)) for (text,) in page[keys.EMPTY])
-            yield from (Paragraph([Run(text=note)], mark=bookmarks.of_line(note)) for note in notes if note.strip())
+            notes = (plan.words.style.text(fill_text(text, plan)) for (text,) in page[keys.EMPTY])
+            yield from (Paragraph([Run(text=note)], mark=bookmarks.line_mark(note)) for note in notes if note.strip())
 
 
-def _plain(texts: Iterable[str]) -> list[Passage]:
+def _plain_paragraphs(texts: Iterable[str]) -> list[Passage]:
     return [Paragraph([Run(text=text)]) for text in texts if text.strip()]
 
 
-def _needs(wording: Wording, layout: Layout) -> _Chapter:
-    rows = subjects(wording, wording.content.every(Need))
-    table = table_of(layout[keys.BOOK_NEEDS], Subject(wording), rows).fitted(wide=False)
+def _needs_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+    rows = numbered_subjects(wording, wording.content.every(Need))
+    table = build_table(layout[keys.BOOK_NEEDS], FieldSubject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _links(wording: Wording, layout: Layout) -> _Chapter:
+def _links_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     links = [(item, link) for item in linked_items(wording.content) for link in item.body.alignments]
     rows = [
-        Subject(
+        FieldSubject(
             wording, " ".join(label_of(wording.content, item).split()), wording.style.number(row), item=item, link=link
         )
         for row, (item, link) in enumerate(links, 1)
     ]
-    table = table_of(layout[keys.BOOK_LINKS], Subject(wording), rows).fitted(wide=False)
+    table = build_table(layout[keys.BOOK_LINKS], FieldSubject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _targets(wording: Wording, layout: Layout) -> _Chapter:
-    return _each(layout, layout[keys.BOOK_TARGETS], subjects(wording, wording.content.every(Target)))
+def _targets_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+    return _chapter_with_subchapters(
+        layout, layout[keys.BOOK_TARGETS], numbered_subjects(wording, wording.content.every(Target))
+    )
 
 
-def _issues(wording: Wording, layout: Layout) -> _Chapter:
+def _issues_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     """Return the chapter of issues. It also lists the projects without an issue, so that the totals add up."""
-    issues = by_issue(wording, layout)
-    chapter = _each(layout, layout[keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid])
+    issues = group_projects_by_issue(wording, layout)
+    chapter = _chapter_with_subchapters(
+        layout, layout[keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid]
+    )
     others = [project for issue, projects in issues if not issue.item.uid for project in projects]
     if chapter.parts and others:
-        rest = Subject(wording, projects=[project.item for project in others])
-        names = numbered([[Run(text=project.name)] for project in others], wording.style)
-        total = _plain([told(_OTHER_PROJECTS, rest).replace("\n", " "), *left_out(rest)])
+        rest = FieldSubject(wording, projects=[project.item for project in others])
+        names = numbered_list([[Run(text=project.name)] for project in others], wording.style)
+        total = _plain_paragraphs(
+            [fill_text_or_dash(_OTHER_PROJECTS_TEXT, rest).replace("\n", " "), *unreadable_amount_notes(rest)]
+        )
         chapter.parts.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
     return chapter
 
 
-def _each(layout: Layout, section: keys.Section, subchapter_subjects: Sequence[Subject]) -> _Chapter:
+def _chapter_with_subchapters(
+    layout: Layout, section: keys.Section, subchapter_subjects: Sequence[FieldSubject]
+) -> _Chapter:
     """Return a chapter in which each subject has a subchapter of texts, indicators and project totals."""
     parts = []
     for subject in subchapter_subjects:
         passages: list[Passage] = []
         for key in (keys.LINE, keys.LIST):
             for label, text in section[key]:
-                if (filled_text := told(text, subject)) != NOTHING:
+                if (filled_text := fill_text_or_dash(text, subject)) != NOTHING:
                     lines = filled_text.split("\n")
                     if label:
-                        passages.append(heading(worded(label, subject)))
-                    list_paragraphs = numbered(
+                        passages.append(heading(fill_text(label, subject)))
+                    list_paragraphs = numbered_list(
                         [[Run(text=without_number(line))] for line in lines], subject.words.style
                     )
-                    passages += list_paragraphs if key == keys.LIST else _plain(lines)
-        passages += _measured(subject.words, layout, subject.words.content.within(subject.item.uid))
+                    passages += list_paragraphs if key == keys.LIST else _plain_paragraphs(lines)
+        passages += _indicator_passages(subject.words, layout, subject.words.content.within(subject.item.uid))
         if subject.projects:
             passages += [
                 heading(keys.PROJECTS),
-                *_plain([told(_ITS_PROJECTS, subject).replace("\n", " "), *left_out(subject)]),
+                *_plain_paragraphs(
+                    [
+                        fill_text_or_dash(_ISSUE_PROJECTS_TEXT, subject).replace("\n", " "),
+                        *unreadable_amount_notes(subject),
+                    ]
+                ),
             ]
-        parts.append(_Chapter(worded(section[keys.TITLE][0][0], subject), passages, has_number=False))
+        parts.append(_Chapter(fill_text(section[keys.TITLE][0][0], subject), passages, has_number=False))
     return _Chapter("", [], parts)
 
 
-def _data(wording: Wording, layout: Layout) -> _Chapter:
-    return _Chapter("", list(_measured(wording, layout, wording.content.parts(None, Indicator))))
+def _data_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+    return _Chapter("", list(_indicator_passages(wording, layout, wording.content.parts(None, Indicator))))
 
 
-def _measured(wording: Wording, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
+def _indicator_passages(wording: ContentFormatter, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
     """Yield the tables of the indicators' targets, followed by the tables of their actual values.
 
     An indicator that has only actual values appears only in the latter. Development data needs no targets. Such
@@ -264,14 +278,16 @@ def _measured(wording: Wording, layout: Layout, items: Sequence[Item[Body]]) -> 
     if without_targets:
         first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
         columns = {keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
-        yield table_of(columns, Subject(wording), subjects(wording, without_targets)).fitted(wide=False)
+        yield build_table(columns, FieldSubject(wording), numbered_subjects(wording, without_targets)).fitted(
+            wide=False
+        )
     for name, indicators, table_years in (
         (keys.BOOK_INDICATORS, with_targets, years),
         (keys.BOOK_RESULTS, with_actuals, sorted(all_actual_years)),
     ):
         if indicators:
-            yield from (heading(worded(title, Subject(wording))) for (title,) in layout[name][keys.TITLE])
-            yield from _by_years(layout[name], subjects(wording, indicators), table_years)
+            yield from (heading(fill_text(title, FieldSubject(wording))) for (title,) in layout[name][keys.TITLE])
+            yield from _tables_by_years(layout[name], numbered_subjects(wording, indicators), table_years)
     yield from (
         Paragraph([Run(text=text)], role="source") for indicator in items if (text := _baseline_source(indicator.body))
     )
@@ -292,43 +308,46 @@ def _has_measured_baseline(body: Indicator) -> bool:
     )
 
 
-def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[int]) -> list[Table]:
+def _tables_by_years(section: keys.Section, rows: Sequence[FieldSubject], years: Sequence[int]) -> list[Table]:
     """Return a table for each group of years, with smaller groups if the text would be too small."""
     tables: list[Table] = []
-    for max_years in _YEARS_AT_ONCE:
+    for max_years in _YEARS_PER_TABLE:
         year_groups = (years[first : first + max_years] for first in range(0, len(years), max_years))
         tables = [
-            table_of(section, Subject(rows[0].words), rows, year_group).fitted(wide=False) for year_group in year_groups
+            build_table(section, FieldSubject(rows[0].words), rows, year_group).fitted(wide=False)
+            for year_group in year_groups
         ]
-        if all(table.scale >= SMALL for table in tables):
+        if all(table.scale >= SMALL_TEXT_SCALE for table in tables):
             break
     return tables
 
 
-def _projects(wording: Wording, layout: Layout) -> _Chapter:
+def _projects_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     """Return the chapter that lists the projects by set, with the numbers of their briefs.
 
     Sets without projects are named at the end.
     """
-    rows = [project for _issue, projects in by_issue(wording, layout) for project in projects]
+    rows = [project for _issue, projects in group_projects_by_issue(wording, layout) for project in projects]
     rows.sort(key=lambda project: wording.content.places.get(project.item.parent or "", 0))
-    whole = Subject(wording, projects=[project.item for project in rows])
-    table = table_of(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
+    whole = FieldSubject(wording, projects=[project.item for project in rows])
+    table = build_table(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
     used_set_uids = {project.item.parent for project in rows}
-    notes = [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
+    notes = [fill_text(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
     empty_set_lines = (
         " ".join([project_set.body.name, *notes])
         for project_set in wording.content.every(ProjectSet)
         if project_set.uid not in used_set_uids
     )
-    return _Chapter("", [*([table] if rows else []), *_plain((*left_out(whole), *empty_set_lines))])
+    return _Chapter(
+        "", [*([table] if rows else []), *_plain_paragraphs((*unreadable_amount_notes(whole), *empty_set_lines))]
+    )
 
 
-_PARTS: Final[Mapping[str, Callable[[Wording, Layout], _Chapter]]] = {
-    keys.BOOK_INDICATORS: _data,
-    keys.BOOK_NEEDS: _needs,
-    keys.BOOK_TARGETS: _targets,
-    keys.BOOK_ISSUES: _issues,
-    keys.BOOK_PROJECTS: _projects,
-    keys.BOOK_LINKS: _links,
+_CHAPTER_BUILDERS: Final[Mapping[str, Callable[[ContentFormatter, Layout], _Chapter]]] = {
+    keys.BOOK_INDICATORS: _data_chapter,
+    keys.BOOK_NEEDS: _needs_chapter,
+    keys.BOOK_TARGETS: _targets_chapter,
+    keys.BOOK_ISSUES: _issues_chapter,
+    keys.BOOK_PROJECTS: _projects_chapter,
+    keys.BOOK_LINKS: _links_chapter,
 }

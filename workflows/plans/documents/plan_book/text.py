@@ -11,40 +11,40 @@ from workflows.core.charts import from_json, standalone_svg
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
 from workflows.core.richtext.numbering import list_items, pattern_of
 from workflows.plans.documents.rendering.paragraphs import ListPosition, Paragraph, Picture
-from workflows.plans.documents.rendering.passages import DEEPEST_HEADING, LISTED
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.passages import DEEPEST_HEADING, MAX_TOC_LEVEL
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.rendering.text_widths import text_width
 
-_FIRST_LINE: Final = 28.35  # a centimetre, in points
+_FIRST_LINE_INDENT: Final = 28.35  # a centimetre, in points
 _LABEL_GAP: Final = 4
-_DEEPEST_INDENT: Final = 280
+_MAX_INDENT: Final = 280
 # By whether the page is landscape. These heights leave space for a heading, a caption and a source.
-_TALLEST: Final = {True: 350, False: 580}
+_MAX_PICTURE_HEIGHT: Final = {True: 350, False: 580}
 _POINTS_PER_PIXEL: Final = 0.62  # gives the labels of a chart about the size of table text
 _VIEW_BOX: Final = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
 
 
 def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator[Paragraph]:
     """Yield one paragraph for each block. A nested item's label starts below the text of its parent."""
-    margin, step = (0.0, 12) if in_cell else (_FIRST_LINE, 24)
+    margin, step = (0.0, 12) if in_cell else (_FIRST_LINE_INDENT, 24)
     formats: tuple[NumberFormat, ...] = ()
     indents: dict[int, float] = {}
     for block, item in zip(blocks, list_items(blocks), strict=True):
         paragraph = Paragraph(block.runs, align=block.align)
         depth = block.level
         if block.kind is BlockKind.HEADING:
-            paragraph = replace(paragraph, level=min(LISTED + 1 + depth, DEEPEST_HEADING))
+            paragraph = replace(paragraph, level=min(MAX_TOC_LEVEL + 1 + depth, DEEPEST_HEADING))
         elif item.label:
             if item.numbers:
                 formats = (*formats[:depth], *[block.number_format] * (depth + 1))[: depth + 1]
             hanging = max(step, round(text_width(re.sub(r"\d", "๓", item.label))) + _LABEL_GAP)
-            indents[depth] = min(indents.get(depth - 1, margin + step * depth), _DEEPEST_INDENT) + hanging
+            indents[depth] = min(indents.get(depth - 1, margin + step * depth), _MAX_INDENT) + hanging
             position = ListPosition(depth, pattern_of(block), item.numbers, formats if item.numbers else ())
             paragraph = replace(paragraph, marker=item.label, position=position, indent=indents[depth], hanging=hanging)
         yield paragraph
 
 
-def numbered(items: Sequence[Sequence[Run]], style: Style) -> list[Paragraph]:
+def numbered_list(items: Sequence[Sequence[Run]], style: DocumentStyle) -> list[Paragraph]:
     """Return a generated list, which counts from 1 in the template's digits."""
     digits = NumberFormat.THAI_DIGITS if style.digits is Digits.THAI else NumberFormat.DECIMAL
     return [*paragraphs_of([Block(kind=BlockKind.NUMBERED, runs=tuple(runs), number_format=digits) for runs in items])]
@@ -66,7 +66,7 @@ def picture_of(block: Block, available_width: float, *, wide: bool) -> Paragraph
         svg_width, svg_height = map(float, _VIEW_BOX.findall(svg)[0])
         picture = Picture(svg_width, svg_height, chart.title, svg=svg)
         width = min(available_width, svg_width * _POINTS_PER_PIXEL)
-    scale = min(width / picture.width, _TALLEST[wide] / picture.height)
+    scale = min(width / picture.width, _MAX_PICTURE_HEIGHT[wide] / picture.height)
     picture = replace(picture, width=picture.width * scale, height=picture.height * scale)
     return Paragraph((), picture=picture, stays=bool(block.caption or block.source))
 

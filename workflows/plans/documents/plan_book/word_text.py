@@ -15,7 +15,7 @@ from workflows.core.richtext.blocks import LEVELS, NumberFormat, Run
 from workflows.plans.documents.rendering import word
 from workflows.plans.documents.rendering.filled_forms import Cell
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, ListPosition, Paragraph, Picture, encoded_url
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.rendering.word import NAMESPACES, escaped
 
 _FORMATS: Final = {
@@ -27,16 +27,16 @@ _FORMATS: Final = {
     NumberFormat.LOWER_ROMAN: "lowerRoman",
     NumberFormat.UPPER_ROMAN: "upperRoman",
 }
-_STEP: Final = 480
+_INDENT_STEP: Final = 480
 
 FIELD_END: Final = '<w:r><w:fldChar w:fldCharType="end"/></w:r>'
-_TWIPS: Final = 20
+_TWIPS_PER_POINT: Final = 20
 _ROLE_STYLES: Final = dict.fromkeys((*CAPTION_LABELS, "caption"), "Caption") | {"source": "Source"}
 _NOTE_MARK: Final = '<w:r><w:rPr><w:rStyle w:val="FootnoteReference"/></w:rPr>{}</w:r>'
 
 
 @dataclass(slots=True)
-class _List:
+class _ListDefinition:
     id: int
     bullet: str = ""
     numbers: tuple[int, ...] = ()  # The numbers of the latest item, one for each level.
@@ -70,7 +70,7 @@ class _List:
         return (
             f'<w:lvl w:ilvl="{depth}"><w:start w:val="{self.starts.get(depth, 1)}"/><w:numFmt w:val="{kind}"/>'
             f'<w:lvlText w:val="{escaped(label)}"/><w:lvlJc w:val="left"/>'
-            f'<w:pPr><w:ind w:left="{_STEP * (depth + 2)}" w:hanging="{_STEP}"/></w:pPr></w:lvl>'
+            f'<w:pPr><w:ind w:left="{_INDENT_STEP * (depth + 2)}" w:hanging="{_INDENT_STEP}"/></w:pPr></w:lvl>'
         )
 
 
@@ -78,19 +78,21 @@ class WordLists:
     """Collects the lists of one document, whose items must be added in reading order."""
 
     def __init__(self) -> None:
-        self._lists: list[_List] = []
-        self._bullets: dict[str, _List] = {}
-        self._latest: dict[bool, _List] = {}
+        self._lists: list[_ListDefinition] = []
+        self._bullets: dict[str, _ListDefinition] = {}
+        self._latest: dict[bool, _ListDefinition] = {}
 
     def add(self, item: ListPosition, *, in_cell: bool) -> str:
         """Return the numbering properties of an item's paragraph."""
         if item.numbers:
             definition = self._latest.get(in_cell)
             if definition is None or not definition.continues_with(item):
-                definition = self._latest[in_cell] = self._new()
+                definition = self._latest[in_cell] = self._add_definition()
             definition.add(item)
         else:
-            definition = self._bullets[item.pattern] = self._bullets.get(item.pattern) or self._new(item.pattern)
+            definition = self._bullets[item.pattern] = self._bullets.get(item.pattern) or self._add_definition(
+                item.pattern
+            )
         return f'<w:numPr><w:ilvl w:val="{item.depth}"/><w:numId w:val="{definition.id}"/></w:numPr>'
 
     def xml(self) -> str:
@@ -106,8 +108,8 @@ class WordLists:
         )
         return f"<w:numbering {NAMESPACES}>{definitions}{uses}</w:numbering>"
 
-    def _new(self, bullet: str = "") -> _List:
-        self._lists.append(_List(len(self._lists) + 1, bullet))
+    def _add_definition(self, bullet: str = "") -> _ListDefinition:
+        self._lists.append(_ListDefinition(len(self._lists) + 1, bullet))
         return self._lists[-1]
 
 
@@ -122,7 +124,7 @@ def field_start(instruction: str) -> str:
 class WordText:
     """Writes the paragraphs of one document in reading order. `pictures` are keyed by hash or by SVG source."""
 
-    def __init__(self, style: Style, pictures: Mapping[str, bytes]) -> None:
+    def __init__(self, style: DocumentStyle, pictures: Mapping[str, bytes]) -> None:
         self._digits = "THAIARABIC" if style.digits is Digits.THAI else "ARABIC"
         self._pictures = pictures
         self._drawings = count(1)
@@ -131,12 +133,12 @@ class WordText:
         self._picture_ids: dict[str, str] = {}
         self._link_ids: dict[str, str] = {}
 
-    def runs(self, paragraph: Paragraph, size: int = 0) -> str:
+    def paragraph_content_xml(self, paragraph: Paragraph, size: int = 0) -> str:
         """Return the content of a paragraph."""
         if paragraph.picture:
             return self._drawing(paragraph.picture)
         if paragraph.role in CAPTION_LABELS:
-            label, number, text = (word.run(run.text, size) for run in paragraph.runs)
+            label, number, text = (word.text_run_xml(run.text, size) for run in paragraph.runs)
             return (
                 label
                 + field_start(rf"SEQ {CAPTION_LABELS[paragraph.role]} \* {self._digits}")
@@ -144,7 +146,7 @@ class WordText:
                 + FIELD_END
                 + text
             )
-        return "".join(self._run(run, size) for run in paragraph.runs)
+        return "".join(self._text_run_xml(run, size) for run in paragraph.runs)
 
     def properties(self, paragraph: Paragraph, cell_style: str = "", spacing: str = "") -> str:
         """Return the properties of a paragraph, in the order that the schema requires."""
@@ -157,9 +159,7 @@ class WordText:
         numbering = indent = ""
         if paragraph.position:
             numbering = self._lists.add(paragraph.position, in_cell=bool(cell_style))
-            indent = (
-                f'<w:ind w:left="{round(paragraph.indent * _TWIPS)}" w:hanging="{round(paragraph.hanging * _TWIPS)}"/>'
-            )
+            indent = f'<w:ind w:left="{round(paragraph.indent * _TWIPS_PER_POINT)}" w:hanging="{round(paragraph.hanging * _TWIPS_PER_POINT)}"/>'
         elif name == "BodyText" and paragraph.align in {"center", "right"}:
             indent = '<w:ind w:firstLine="0"/>'
         align = word.ALIGNED["center" if paragraph.role in {"figure", "caption"} else paragraph.align]
@@ -174,9 +174,10 @@ class WordText:
             name = "TableNumber"
         else:
             name = "TableText"
-        label = f"<w:rPr>{word.letters(size)}</w:rPr>"
+        label = f"<w:rPr>{word.character_properties(size)}</w:rPr>"
         return "".join(
-            word.paragraph(self.runs(part, size), self.properties(part, name, spacing) + label) for part in cell.parts
+            word.paragraph(self.paragraph_content_xml(part, size), self.properties(part, name, spacing) + label)
+            for part in cell.parts
         )
 
     def parts(self, styles: str) -> word.BookParts:
@@ -193,21 +194,21 @@ class WordText:
             links={name: url for url, name in self._link_ids.items()},
         )
 
-    def _run(self, run: Run, size: int) -> str:
+    def _text_run_xml(self, run: Run, size: int) -> str:
         if run.footnote:
             number = len(self._footnotes) + 1
-            runs = _NOTE_MARK.format("<w:footnoteRef/>") + word.run(f" {run.footnote}", 0)
+            runs = _NOTE_MARK.format("<w:footnoteRef/>") + word.text_run_xml(f" {run.footnote}", 0)
             note = word.paragraph(runs, '<w:pStyle w:val="FootnoteText"/>')
             self._footnotes.append(f'<w:footnote w:id="{number}">{note}</w:footnote>')
             return _NOTE_MARK.format(f'<w:footnoteReference w:id="{number}"/>')
         properties = '<w:rStyle w:val="Hyperlink"/>' if run.link else ""
-        properties += word.letters(size, bold=run.bold, italic=run.italic)
+        properties += word.character_properties(size, bold=run.bold, italic=run.italic)
         if run.underline:
             properties += '<w:u w:val="single"/>'
         if run.superscript or run.subscript:
             shift = "superscript" if run.superscript else "subscript"
             properties += f'<w:vertAlign w:val="{shift}"/>'
-        run_xml = word.formatted_run(run.text, properties)
+        run_xml = word.formatted_run_xml(run.text, properties)
         if not run.link:
             return run_xml
         name = self._link_ids.setdefault(encoded_url(run.link), f"hyperlink{len(self._link_ids) + 1}")
@@ -215,4 +216,6 @@ class WordText:
 
     def _drawing(self, picture: Picture) -> str:
         name = self._picture_ids.setdefault(picture.sha256 or picture.svg, f"image{len(self._picture_ids) + 1}")
-        return word.drawing(name, next(self._drawings), picture.width * _TWIPS, picture.height * _TWIPS, picture.alt)
+        return word.drawing(
+            name, next(self._drawings), picture.width * _TWIPS_PER_POINT, picture.height * _TWIPS_PER_POINT, picture.alt
+        )

@@ -15,24 +15,24 @@ from typing import TYPE_CHECKING, Any, Final
 from workflows.core.spreadsheets import set_value, workbook_bytes
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
-from workflows.plans.documents.rendering.style import Digits, Style, points_of
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, font_size_in_points
 from workflows.plans.documents.rendering.word import named_font
 
 if TYPE_CHECKING:
     from openpyxl.worksheet.worksheet import Worksheet
 
 _THAI_DIGITS: Final = "[$-D00041E]"
-_ACROSS: Final = {True: 165, False: 103}  # In characters, by whether the page is landscape.
-_LINE: Final = 19  # points
+_PAGE_WIDTH: Final = {True: 165, False: 103}  # In characters, by whether the page is landscape.
+_LINE_HEIGHT: Final = 19  # points
 # Thai marks above and below the line have no width.
 _MARKS: Final = re.compile("[\u0e31\u0e34-\u0e3a\u0e47-\u0e4e]")
-_LONGEST_FOOT: Final = 200  # Excel rejects a file whose footer has more than 255 characters.
-_QR: Final = 68  # pixels
-_LOOSE: Final = 1.2  # Lines break between words, so they are not completely full.
-_HIGHEST: Final = 409
+_MAX_FOOTER_LENGTH: Final = 200  # Excel rejects a file whose footer has more than 255 characters.
+_QR_SIZE: Final = 68  # pixels
+_WRAP_ALLOWANCE: Final = 1.2  # Lines break between words, so they are not completely full.
+_MAX_ROW_HEIGHT: Final = 409
 
 
-def as_excel(forms: Forms, style: Style) -> bytes:
+def as_excel(forms: Forms, style: DocumentStyle) -> bytes:
     """Return the summary as one file."""
     from openpyxl import Workbook
 
@@ -40,45 +40,45 @@ def as_excel(forms: Forms, style: Style) -> bytes:
     book.remove(book.active)
     format_cache: dict[object, Any] = {}
     for sheet in forms.summary:
-        _Page(book.create_sheet(sheet.name), style, format_cache).fill(sheet, forms)
+        _SheetWriter(book.create_sheet(sheet.name), style, format_cache).fill(sheet, forms)
     return workbook_bytes(book)
 
 
-class _Page:
+class _SheetWriter:
     """Writes one worksheet from top to bottom. All its tables share one grid of columns."""
 
-    def __init__(self, page: Worksheet, style: Style, looks: dict[object, Any]) -> None:
+    def __init__(self, page: Worksheet, style: DocumentStyle, format_cache: dict[object, Any]) -> None:
         self._page = page
         self._style = style
         self._row = 1
         self._grid: list[float] = []
         self._widths: list[float] = []
-        self._looks = looks
+        self._format_cache = format_cache
 
     def fill(self, sheet: Sheet, forms: Forms) -> None:
         from openpyxl.utils import get_column_letter
 
         page = self._page
-        self._grid = _grid(sheet.tables)
-        self._widths = [_ACROSS[sheet.wide] * (right - left) for left, right in pairwise(self._grid)]
+        self._grid = _build_column_grid(sheet.tables)
+        self._widths = [_PAGE_WIDTH[sheet.wide] * (right - left) for left, right in pairwise(self._grid)]
         for column, width in enumerate(self._widths, 1):
             page.column_dimensions[get_column_letter(column)].width = width
-        self._set_up(sheet, forms)
-        self._line(Cell(f"({DRAFT}) {sheet.form}" if forms.is_draft else sheet.form, bold=True, align="right"))
+        self._set_up_printing(sheet, forms)
+        self._write_line(Cell(f"({DRAFT}) {sheet.form}" if forms.is_draft else sheet.form, bold=True, align="right"))
         for title in sheet.title:
-            self._line(Cell(title, bold=True, align="center"))
+            self._write_line(Cell(title, bold=True, align="center"))
         for label, text in sheet.lines:
-            self._line(Cell(": ".join(filter(None, (label, text))), bold=not text))
+            self._write_line(Cell(": ".join(filter(None, (label, text))), bold=not text))
         for table in sheet.tables:
-            self._table(table)
+            self._write_table(table)
         self._row += 1
         for line in (*sheet.notes, *forms.foot):
-            self._line(Cell(line))
+            self._write_line(Cell(line))
         if forms.has_qr:
-            page.row_dimensions[1].height = max(page.row_dimensions[1].height, _QR * 0.75)
+            page.row_dimensions[1].height = max(page.row_dimensions[1].height, _QR_SIZE * 0.75)
             page.add_image(_picture(qr_code(forms.imprint.address)), "A1")
 
-    def _set_up(self, sheet: Sheet, forms: Forms) -> None:
+    def _set_up_printing(self, sheet: Sheet, forms: Forms) -> None:
         """Fit the sheet to the width of A4, with the page number in the header and the imprint in the footer."""
         page = self._page
         font = f"{named_font(self._style)},Regular"
@@ -93,25 +93,25 @@ class _Page:
         margins.header = 0.3
         margins.footer = 0.3
         page.oddHeader.center.text = f"{DRAFT} - &P" if forms.is_draft else "&P"
-        page.oddFooter.left.text = forms.foot[0].replace("&", "+")[: _LONGEST_FOOT - len(font)]
+        page.oddFooter.left.text = forms.foot[0].replace("&", "+")[: _MAX_FOOTER_LENGTH - len(font)]
         for part in (page.oddHeader.center, page.oddFooter.left):
             part.font = font
 
-    def _line(self, cell: Cell) -> None:
-        self._write(self._row, 1, len(self._widths), cell, framed=False, head=False)
+    def _write_line(self, cell: Cell) -> None:
+        self._write_cell(self._row, 1, len(self._widths), cell, framed=False, head=False)
         self._row += 1
 
-    def _table(self, table: Table) -> None:
-        edge_indexes = _nearest(self._grid, table)
+    def _write_table(self, table: Table) -> None:
+        edge_indexes = _nearest_grid_indexes(self._grid, table)
         for row, column, cell in table.placed():
             first = edge_indexes[column]
             end = edge_indexes[column + cell.across]
-            self._write(self._row + 1 + row, first + 1, end - first, cell, framed=True, head=row < len(table.head))
+            self._write_cell(self._row + 1 + row, first + 1, end - first, cell, framed=True, head=row < len(table.head))
         # Only the last table's header repeats on each page.
         self._page.print_title_rows = f"{self._row + 1}:{self._row + len(table.head)}"
         self._row += 1 + len(table.head) + len(table.rows)
 
-    def _write(self, row: int, column: int, across: int, cell: Cell, *, framed: bool, head: bool) -> None:
+    def _write_cell(self, row: int, column: int, across: int, cell: Cell, *, framed: bool, head: bool) -> None:
         page = self._page
         excel_cell = page.cell(row, column)
         number_format = "General"
@@ -120,41 +120,47 @@ class _Page:
             number_format = (
                 _THAI_DIGITS if self._style.digits is Digits.THAI else ""
             ) + f"#,##0.{'0' * decimals}".rstrip(".")
-        self._dress(excel_cell, (number_format, "center" if head else cell.align, head or cell.bold, framed, head))
+        self._apply_format(
+            excel_cell, (number_format, "center" if head else cell.align, head or cell.bold, framed, head)
+        )
         set_value(excel_cell, cell.text if cell.value is None else cell.value)
         if across > 1 or cell.down > 1:
             page.merge_cells(None, row, column, row + cell.down - 1, column + across - 1)
         width = sum(self._widths[column - 1 : column - 1 + across])
-        line_count = sum(ceil(len(_MARKS.sub("", line)) * _LOOSE / width) or 1 for line in cell.text.split("\n"))
+        line_count = sum(
+            ceil(len(_MARKS.sub("", line)) * _WRAP_ALLOWANCE / width) or 1 for line in cell.text.split("\n")
+        )
         line_count = line_count if cell.value is None else 1
         dimensions = page.row_dimensions[row]
-        dimensions.height = min(max(dimensions.height or 0, _LINE * ceil(line_count / cell.down) + 2), _HIGHEST)
+        dimensions.height = min(
+            max(dimensions.height or 0, _LINE_HEIGHT * ceil(line_count / cell.down) + 2), _MAX_ROW_HEIGHT
+        )
 
-    def _dress(self, excel_cell: Any, cell_format: tuple[str, str, bool, bool, bool]) -> None:
+    def _apply_format(self, excel_cell: Any, cell_format: tuple[str, str, bool, bool, bool]) -> None:
         """Format a cell. A format that was used before is copied, which is ten times as fast."""
         from openpyxl.styles import Alignment, Border, Font, PatternFill, Side
 
-        if cell_format in self._looks:
-            excel_cell._style = copy(self._looks[cell_format])  # noqa: SLF001
+        if cell_format in self._format_cache:
+            excel_cell._style = copy(self._format_cache[cell_format])  # noqa: SLF001
             return
         excel_cell.number_format, align, bold, framed, head = cell_format
         font = named_font(self._style)
         thin = Side(style="thin")
-        excel_cell.font = Font(name=font, size=round(points_of(font) * 0.875), bold=bold)
+        excel_cell.font = Font(name=font, size=round(font_size_in_points(font) * 0.875), bold=bold)
         overflow = {"wrap_text" if cell_format[0] == "General" else "shrink_to_fit": True}
         excel_cell.alignment = Alignment(horizontal=align, vertical="center" if head else "top", **overflow)
         if framed:
             excel_cell.border = Border(left=thin, right=thin, top=thin, bottom=thin)
         if head:
             excel_cell.fill = PatternFill("solid", fgColor="EBEBEB")
-        self._looks[cell_format] = copy(excel_cell._style)  # noqa: SLF001
+        self._format_cache[cell_format] = copy(excel_cell._style)  # noqa: SLF001
 
 
-def _grid(tables: Sequence[Table]) -> list[float]:
+def _build_column_grid(tables: Sequence[Table]) -> list[float]:
     """Return a sheet's column edges, from 0 to 1: the last table's, plus any that other tables need."""
     grid = [0.0, 1.0]
     for table in reversed(tables):
-        if table is tables[-1] or len(set(_nearest(grid, table))) <= len(table.widths):
+        if table is tables[-1] or len(set(_nearest_grid_indexes(grid, table))) <= len(table.widths):
             grid = sorted({*grid, *_edges(table)})
     return grid
 
@@ -163,7 +169,7 @@ def _edges(table: Table) -> list[float]:
     return [edge / sum(table.widths) for edge in accumulate(table.widths, initial=0)]
 
 
-def _nearest(grid: Sequence[float], table: Table) -> list[int]:
+def _nearest_grid_indexes(grid: Sequence[float], table: Table) -> list[int]:
     """Return the index of the nearest grid line for each column edge of a table."""
     return [min((abs(line - edge), index) for index, line in enumerate(grid))[1] for edge in _edges(table)]
 
@@ -176,5 +182,5 @@ def _picture(png: bytes) -> Any:
     from openpyxl.drawing.image import Image
 
     picture: Any = Image.__new__(Image)
-    vars(picture).update(width=_QR, height=_QR, format="png", _data=lambda: png)
+    vars(picture).update(width=_QR_SIZE, height=_QR_SIZE, format="png", _data=lambda: png)
     return picture

@@ -16,7 +16,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Alignment, Horizon, Kind, Part
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell
-from workflows.plans.documents.rendering.wording import Wording, joined, name_of, place_of, target_of
+from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, place_of, target_of
 
 FIELD: Final = re.compile(r"\{([^{}\n]*)\}")
 _NO_ITEM: Final = Item(uid="", body=Body())
@@ -24,13 +24,13 @@ _NO_LINK: Final = Alignment(tree="", node="")
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class FieldSubject:
     """The source of field values: the plan, an issue, a group, a project or an indicator.
 
     A subject can be limited to one year. `words` supplies the plan's content and its formatting.
     """
 
-    words: Wording
+    words: ContentFormatter
     name: str = ""
     number: str = ""
     projects: Sequence[Item[Project]] = ()  # The projects whose amounts are summed.
@@ -39,10 +39,10 @@ class Subject:
     link: Alignment = _NO_LINK
 
 
-Fields = dict[str, Callable[[Subject], str | Decimal | None]]
+Fields = dict[str, Callable[[FieldSubject], str | Decimal | None]]
 
 
-def _money(subject: Subject, includes_year: Callable[[int], bool]) -> Decimal | None:
+def _sum_requested(subject: FieldSubject, includes_year: Callable[[int], bool]) -> Decimal | None:
     amounts = [
         satang
         for project in subject.projects
@@ -52,24 +52,26 @@ def _money(subject: Subject, includes_year: Callable[[int], bool]) -> Decimal | 
     return subject.words.style.amount(sum(amounts)) if amounts else None
 
 
-def _served(kind: Kind) -> Callable[[Subject], str]:
+def _linked_names_field(kind: Kind) -> Callable[[FieldSubject], str]:
     """Return a field that lists the objects of a kind that a project serves."""
-    return lambda subject: joined(map(name_of, subject.words.served(subject.item, kind)))
+    return lambda subject: join_distinct(map(name_of, subject.words.served(subject.item, kind)))
 
 
-def _issues(subject: Subject) -> str:
+def _issue_labels(subject: FieldSubject) -> str:
     wording = subject.words
     labels = (label_of(wording.content, issue) for issue in wording.served(subject.item, Kind.ISSUE))
-    return joined(re.sub(r"^\d+(?=\. )", lambda match: wording.style.number(match[0]), label) for label in labels)
+    return join_distinct(
+        re.sub(r"^\d+(?=\. )", lambda match: wording.style.number(match[0]), label) for label in labels
+    )
 
 
-def _linked_goal(subject: Subject) -> str:
+def _linked_goal(subject: FieldSubject) -> str:
     link = subject.link
-    return joined((link.node, link.name or subject.words.references.name(link.tree, link.node)), " ")
+    return join_distinct((link.node, link.name or subject.words.references.name(link.tree, link.node)), " ")
 
 
-def _below(kind: type[Body]) -> Callable[[Subject], str]:
-    return lambda subject: joined(
+def _child_names_field(kind: type[Body]) -> Callable[[FieldSubject], str]:
+    return lambda subject: join_distinct(
         " ".join(child.body.name.split()) for child in subject.words.content.parts(subject.item.uid, kind)
     )
 
@@ -82,16 +84,16 @@ PLAN: Final[Fields] = {
     "ปีงบประมาณ": lambda subject: subject.words.style.year(subject.words.content.frame.fiscal_year),
     "ฉบับแผนชาติ": lambda subject: subject.words.national_plan,
     "บาท": lambda subject: subject.words.style.money_word,
-    "เป้าหมาย": lambda subject: joined(map(name_of, subject.words.targets)),
+    "เป้าหมาย": lambda subject: join_distinct(map(name_of, subject.words.targets)),
 }
 HEADING: Final[Fields] = PLAN | {"ปี": lambda subject: subject.words.style.year(subject.year)}
 OUTSIDE: Final = "งบนอกช่วงแผน"
 SUMS: Final[Fields] = {
     "จำนวนโครงการ": lambda subject: Decimal(len(subject.projects)),
-    "งบรวม": lambda subject: _money(subject, lambda _year: True),
-    OUTSIDE: lambda subject: _money(subject, lambda year: year not in subject.words.content.frame.years),
+    "งบรวม": lambda subject: _sum_requested(subject, lambda _year: True),
+    OUTSIDE: lambda subject: _sum_requested(subject, lambda year: year not in subject.words.content.frame.years),
 }
-MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda subject: _money(subject, lambda year: year == subject.year)}
+MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda subject: _sum_requested(subject, lambda year: year == subject.year)}
 FIGURES_OF_YEAR: Final[Fields] = {
     "ค่าเป้าหมายรายปี": lambda subject: target_of(subject.item.body, subject.year),
     "ผลรายปี": lambda subject: next(
@@ -110,12 +112,12 @@ INDICATOR: Final[Fields] = NAMED | {
     "ผู้รับผิดชอบ": lambda subject: subject.item.body.owner and subject.item.body.owner.name,
 }
 PROJECT: Final[Fields] = GROUP | {
-    "ประเด็น": _issues,
-    "แนวทาง": _served(Kind.GUIDELINE),
-    "แผนงาน": _served(Kind.PROGRAMME),
-    "แผนงานหลัก": lambda subject: joined(main for main, _sub in subject.words.programmes(subject.item)),
-    "แผนงานย่อย": lambda subject: joined(sub for _main, sub in subject.words.programmes(subject.item)),
-    "เป้าหมายระยะยาว": lambda subject: joined(subject.words.long_targets(subject.item), ", "),
+    "ประเด็น": _issue_labels,
+    "แนวทาง": _linked_names_field(Kind.GUIDELINE),
+    "แผนงาน": _linked_names_field(Kind.PROGRAMME),
+    "แผนงานหลัก": lambda subject: join_distinct(main for main, _sub in subject.words.programmes(subject.item)),
+    "แผนงานย่อย": lambda subject: join_distinct(sub for _main, sub in subject.words.programmes(subject.item)),
+    "เป้าหมายระยะยาว": lambda subject: join_distinct(subject.words.long_targets(subject.item), ", "),
     "ชุดโครงการ": lambda subject: name_of(subject.words.content.above(subject.item) or ""),
     "ตัวชี้วัดของประเด็น": lambda subject: subject.words.measures_of_issues(subject.item),
     "ตัวชี้วัด": lambda subject: subject.words.measures(subject.item),
@@ -127,18 +129,18 @@ PROJECT: Final[Fields] = GROUP | {
     "กลุ่มเป้าหมาย": lambda subject: subject.item.body.target_group,
     "ผลผลิต": lambda subject: subject.item.body.output,
     "ผลลัพธ์": lambda subject: subject.item.body.outcome,
-    "พื้นที่": lambda subject: joined(subject.words.places(subject.item)),
-    "จังหวัดที่ได้รับประโยชน์": lambda subject: joined(
+    "พื้นที่": lambda subject: join_distinct(subject.words.places(subject.item)),
+    "จังหวัดที่ได้รับประโยชน์": lambda subject: join_distinct(
         map(full_name, provinces_served(subject.words.content, subject.item.uid)), " "
     ),
     "กิจกรรม": lambda subject: "\n".join(subject.words.activities(subject.item)),
-    "หน่วยงานหลัก": lambda subject: joined(subject.words.offices(subject.item, Part.LEADS), ", "),
-    "หน่วยงานที่เกี่ยวข้อง": lambda subject: joined(subject.words.offices(subject.item, Part.TAKES_PART), ", "),
+    "หน่วยงานหลัก": lambda subject: join_distinct(subject.words.offices(subject.item, Part.LEADS), ", "),
+    "หน่วยงานที่เกี่ยวข้อง": lambda subject: join_distinct(subject.words.offices(subject.item, Part.TAKES_PART), ", "),
     "ระยะเวลา": lambda subject: subject.words.period(subject.item),
-    "แหล่งงบ": lambda subject: joined(subject.words.sources(subject.item), ", "),
+    "แหล่งงบ": lambda subject: join_distinct(subject.words.sources(subject.item), ", "),
     "งบประมาณของ": lambda subject: subject.words.budgets(subject.item),
     "งบแยกปี": lambda subject: subject.words.by_year(subject.item.uid),
-    "รหัส": lambda subject: joined(f"{code.scheme} {code.value}" for code in subject.item.body.codes),
+    "รหัส": lambda subject: join_distinct(f"{code.scheme} {code.value}" for code in subject.item.body.codes),
 }
 NEED: Final[Fields] = NAMED | {
     "พื้นที่ของปัญหา": lambda subject: subject.item.body.place and place_of(subject.item.body.place),
@@ -152,12 +154,12 @@ TARGET: Final[Fields] = NAMED | {
         if subject.item.body.horizon is Horizon.TWENTY_YEARS
         else f"พ.ศ. {subject.words.span}"
     ),
-    "แผนงานของเป้าหมาย": _below(Programme),
+    "แผนงานของเป้าหมาย": _child_names_field(Programme),
 }
 ISSUE_IN_BOOK: Final[Fields] = NAMED | {
     "ที่": ISSUE["ที่"],
     "วัตถุประสงค์": PROJECT["วัตถุประสงค์"],
-    "แนวทางของประเด็น": _below(Guideline),
+    "แนวทางของประเด็น": _child_names_field(Guideline),
 }
 LINK: Final[Fields] = NAMED | {
     "แผนที่เชื่อมโยง": lambda subject: subject.words.references.title(subject.link.tree),
@@ -165,61 +167,65 @@ LINK: Final[Fields] = NAMED | {
     "ความสอดคล้อง": lambda subject: subject.link.judgement,
     "เหตุผลที่เชื่อมโยง": lambda subject: subject.link.reason,
 }
-_EVERY: Final[Fields] = (
+_ALL_FIELDS: Final[Fields] = (
     HEADING | LINK | NEED | TARGET | ISSUE_IN_BOOK | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | FIGURES_OF_YEAR
 )
-_ADDED_UP: Final = frozenset(f"{{{name}}}" for name in SUMS | MONEY_OF_YEAR)
-_FIGURES: Final = _ADDED_UP | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
+_SUMMED_FIELDS: Final = frozenset(f"{{{name}}}" for name in SUMS | MONEY_OF_YEAR)
+_FIGURES: Final = _SUMMED_FIELDS | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
 _CENTRED: Final = frozenset({"{ลำดับ}", "{ความเร่งด่วน}", "{หน่วยวัด}", "{ยุทธศาสตร์}", "{แผนชาติ}", "{เป้าหมายภาค}"})
 
 
 @lru_cache(maxsize=1_000)
-def names(text: str) -> frozenset[str]:
+def extract_field_names(text: str) -> frozenset[str]:
     """Return the fields that a text names."""
     return frozenset(FIELD.findall(text))
 
 
 def is_sum(text: str) -> bool:
     """Return whether a column with this text is summed in group and total rows."""
-    return text in _ADDED_UP
+    return text in _SUMMED_FIELDS
 
 
 def is_yearly(heading: str) -> bool:
     """Return whether a column is repeated for each year of the plan."""
-    return "ปี" in names(heading)
+    return "ปี" in extract_field_names(heading)
 
 
-def worded(text: str, subject: Subject) -> str:
+def fill_text(text: str, subject: FieldSubject) -> str:
     """Fill in the fields of a text.
 
     The layout's own numbers are converted to the form's digits. Numbers that users typed are unchanged.
     """
-    return _filled(text, subject)[0]
+    return _fill_fields(text, subject)[0]
 
 
-def told(text: str, it: Subject) -> str:
+def fill_text_or_dash(text: str, subject: FieldSubject) -> str:
     """Fill in a text, omitting the lines whose fields are all empty. Return a dash if no line remains."""
-    lines = (_filled(line, it) for line in text.split("\n"))
+    lines = (_fill_fields(line, subject) for line in text.split("\n"))
     filled = "\n".join(line for line, has_content in lines if has_content)
     if text and not filled:
         return NOTHING
     return filled
 
 
-def cell_of(text: str, subject: Subject) -> Cell:
+def cell_of(text: str, subject: FieldSubject) -> Cell:
     """Return a subject's cell in a column. A cell that consists of one figure keeps its numeric value."""
     if text in _FIGURES:
-        value = _EVERY[text[1:-1]](subject)
-        return Cell(_shown(value, subject) or NOTHING, value if isinstance(value, Decimal) else None, align="right")
-    return Cell(told(text, subject), align="center" if text in _CENTRED else "left", places=names_places(text))
+        value = _ALL_FIELDS[text[1:-1]](subject)
+        return Cell(
+            _format_value(value, subject) or NOTHING, value if isinstance(value, Decimal) else None, align="right"
+        )
+    return Cell(
+        fill_text_or_dash(text, subject), align="center" if text in _CENTRED else "left", places=has_place_fields(text)
+    )
 
 
-def names_places(text: str) -> bool:
+def has_place_fields(text: str) -> bool:
     """Return whether a text has fields that may contain place names."""
-    return not names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา", "จังหวัดที่ได้รับประโยชน์"})
+    return not extract_field_names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา", "จังหวัดที่ได้รับประโยชน์"})
 
 
-def _filled(text: str, subject: Subject) -> tuple[str, bool]:
+def _fill_fields(text: str, subject: FieldSubject) -> tuple[str, bool]:
     """Return the filled text and whether it has content.
 
     If the text has fields other than the plan-wide ones, at least one of those must have a value.
@@ -228,12 +234,14 @@ def _filled(text: str, subject: Subject) -> tuple[str, bool]:
     subject_values = []
     # Splitting puts the field names at the odd indexes.
     for index, part in enumerate(parts):
-        parts[index] = _shown(_EVERY[part](subject), subject) if index % 2 else subject.words.style.number(part)
+        parts[index] = (
+            _format_value(_ALL_FIELDS[part](subject), subject) if index % 2 else subject.words.style.number(part)
+        )
         if index % 2 and part not in PLAN:
             subject_values.append(parts[index])
     filled = "".join(parts)
     return filled, any(subject_values) if subject_values else bool(filled)
 
 
-def _shown(value: str | Decimal | None, subject: Subject) -> str:
+def _format_value(value: str | Decimal | None, subject: FieldSubject) -> str:
     return subject.words.style.number(value) if isinstance(value, Decimal) else (value or "").strip()

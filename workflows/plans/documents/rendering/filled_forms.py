@@ -13,9 +13,9 @@ from workflows.plans.documents.rendering.text_widths import INSETS, column_width
 
 DRAFT: Final = "ร่าง"
 NOTHING: Final = "-"
-SMALL: Final = 0.8
+SMALL_TEXT_SCALE: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
-ROOM: Final = {True: 774, False: 482}  # The points between the margins, by whether the page is landscape.
+TEXT_WIDTH: Final = {True: 774, False: 482}  # The points between the margins, by whether the page is landscape.
 _NARROWED: Final = 0.65  # the share of its width that a column of text keeps when amounts need more
 
 
@@ -58,8 +58,8 @@ class Table:
 
         `slack` multiplies the width that numbers need.
         """
-        scale = SMALL if self.widths[2:] else 1
-        page_width = ROOM[wide]
+        scale = SMALL_TEXT_SCALE if self.widths[2:] else 1
+        page_width = TEXT_WIDTH[wide]
         available = [(page_width * width / sum(self.widths) - INSETS) / scale for width in self.widths]
         numbers = [0.0] * len(available)
         headings = []

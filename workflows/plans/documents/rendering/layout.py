@@ -13,7 +13,7 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import Final
 
-from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.rendering import fields
 from workflows.plans.documents.rendering.style import shipped_book
 
@@ -61,12 +61,12 @@ Section = Mapping[str, Sequence[Sequence[str]]]
 Layout = Mapping[str, Section]
 
 CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
-_MOST_FIELDS: Final = 400
-_OFFERED: Final = 3  # How many alternatives an error suggests for an unknown word.
+_MAX_FIELDS: Final = 400
+_MAX_SUGGESTIONS: Final = 3  # How many alternatives an error suggests for an unknown word.
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class KeyRule:
     """The syntax of a layout key, and how often the key may occur.
 
     In `parts`, a mapping allows a text with those fields, a tuple allows one of its words, and a range allows a width.
@@ -74,77 +74,80 @@ class Rule:
 
     example: str
     parts: Sequence[Mapping[str, object] | tuple[str, ...] | range]
-    least: int = 0
-    most: int = 1
+    min_count: int = 0
+    max_count: int = 1
 
 
-def _page(known: fields.Fields, *tables: str) -> dict[str, Rule]:
+def _page_rules(allowed_fields: fields.Fields, *tables: str) -> dict[str, KeyRule]:
     return {
-        FORM: Rule("แบบ จ.1", [known], 1),
-        PAPER: Rule(WIDE, [(WIDE, "แนวตั้ง")], 1),
-        TITLE: Rule("ข้อความ", [known]),
-        LINE: Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20),
-        NOTE: Rule("ข้อความ", [known], 0, 20),
-        **({TABLE: Rule(tables[0], [tables], 1, len(tables))} if tables else {}),
+        FORM: KeyRule("แบบ จ.1", [allowed_fields], 1),
+        PAPER: KeyRule(WIDE, [(WIDE, "แนวตั้ง")], 1),
+        TITLE: KeyRule("ข้อความ", [allowed_fields]),
+        LINE: KeyRule("หัวข้อ | ข้อมูล", [allowed_fields, allowed_fields], 0, 20),
+        NOTE: KeyRule("ข้อความ", [allowed_fields], 0, 20),
+        **({TABLE: KeyRule(tables[0], [tables], 1, len(tables))} if tables else {}),
     }
 
 
-def _columns(allowed_fields: fields.Fields) -> dict[str, Rule]:
-    return {COLUMN: Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), allowed_fields], 1, 16)}
+def _column_rules(allowed_fields: fields.Fields) -> dict[str, KeyRule]:
+    return {COLUMN: KeyRule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), allowed_fields], 1, 16)}
 
 
-def _in_book(allowed_fields: fields.Fields) -> dict[str, Rule]:
-    lines = Rule("หัวข้อ | ข้อมูล", [allowed_fields, allowed_fields], 0, 20)
-    return {TITLE: Rule("{ชื่อ}", [allowed_fields], 1), LINE: lines, LIST: lines}
+def _book_chapter_rules(allowed_fields: fields.Fields) -> dict[str, KeyRule]:
+    lines = KeyRule("หัวข้อ | ข้อมูล", [allowed_fields, allowed_fields], 0, 20)
+    return {TITLE: KeyRule("{ชื่อ}", [allowed_fields], 1), LINE: lines, LIST: lines}
 
 
-_TOTAL: Final = Rule("รวมทั้งสิ้น", [fields.PLAN])
-_INDICATORS: Final = _columns(fields.INDICATOR | fields.FIGURES_OF_YEAR)
+_TOTAL: Final = KeyRule("รวมทั้งสิ้น", [fields.PLAN])
+_INDICATORS: Final = _column_rules(fields.INDICATOR | fields.FIGURES_OF_YEAR)
 _PROJECTS: Final = {
-    **_columns(fields.PROJECT | fields.MONEY_OF_YEAR),
-    GROUP: Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
+    **_column_rules(fields.PROJECT | fields.MONEY_OF_YEAR),
+    GROUP: KeyRule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
     TOTAL: _TOTAL,
 }
 _PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS, BOOK_LINKS)
-_RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
-    OVERVIEW: _page(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
-    ISSUE: _page(fields.ISSUE, INDICATORS, PROJECTS),
+_RULES: Final[Mapping[str, Mapping[str, KeyRule]]] = {
+    OVERVIEW: _page_rules(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
+    ISSUE: _page_rules(fields.ISSUE, INDICATORS, PROJECTS),
     INDICATORS: _INDICATORS,
-    ISSUES: {**_columns(fields.ISSUE | fields.MONEY_OF_YEAR), TOTAL: _TOTAL},
+    ISSUES: {**_column_rules(fields.ISSUE | fields.MONEY_OF_YEAR), TOTAL: _TOTAL},
     PROJECTS: _PROJECTS,
     BRIEF: {
-        **_page(fields.PROJECT),
-        HEAD: Rule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
-        ROW: Rule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
+        **_page_rules(fields.PROJECT),
+        HEAD: KeyRule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
+        ROW: KeyRule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
     },
     BOOK: {
-        COVER: Rule("ข้อความ", [fields.PLAN], 0, 8),
-        CONTENTS: Rule(CONTENTS, [fields.PLAN], 1),
-        CHAPTER: Rule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
-        EMPTY: Rule("ข้อความ", [fields.PLAN]),
-        PART: Rule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
-        APPENDIX: Rule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
+        COVER: KeyRule("ข้อความ", [fields.PLAN], 0, 8),
+        CONTENTS: KeyRule(CONTENTS, [fields.PLAN], 1),
+        CHAPTER: KeyRule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
+        EMPTY: KeyRule("ข้อความ", [fields.PLAN]),
+        PART: KeyRule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
+        APPENDIX: KeyRule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
     },
-    BOOK_NEEDS: _columns(fields.NEED),
-    BOOK_TARGETS: _in_book(fields.TARGET),
-    BOOK_ISSUES: _in_book(fields.ISSUE_IN_BOOK),
-    **{name: {TITLE: Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
+    BOOK_NEEDS: _column_rules(fields.NEED),
+    BOOK_TARGETS: _book_chapter_rules(fields.TARGET),
+    BOOK_ISSUES: _book_chapter_rules(fields.ISSUE_IN_BOOK),
+    **{name: {TITLE: KeyRule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
     BOOK_PROJECTS: _PROJECTS,
-    BOOK_LINKS: {**_columns(fields.LINK), GROUP: Rule("{ชื่อ} | {ชื่อ} | อื่น ๆ", [fields.LINK, fields.NAMED, fields.PLAN])},
+    BOOK_LINKS: {
+        **_column_rules(fields.LINK),
+        GROUP: KeyRule("{ชื่อ} | {ชื่อ} | อื่น ๆ", [fields.LINK, fields.NAMED, fields.PLAN]),
+    },
 }
 
 
 @lru_cache(maxsize=8)
-def layout_of(source: str) -> Layout:
+def parse_layout(source: str) -> Layout:
     """Parse a layout of the forms. Any plan can be printed with a layout that passes.
 
     Raises:
         NotPrinted: The layout is invalid. The error names the line.
     """
-    return {**sections_of(shipped_book(), _RULES), **sections_of(source, _RULES, (ISSUE, BRIEF))}
+    return {**parse_sections(shipped_book(), _RULES), **parse_sections(source, _RULES, (ISSUE, BRIEF))}
 
 
-def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Sequence[str] = ()) -> Layout:
+def parse_sections(source: str, rules: Mapping[str, Mapping[str, KeyRule]], needed: Sequence[str] = ()) -> Layout:
     """Parse a text into sections, and validate each section against its rules.
 
     Raises:
@@ -158,21 +161,21 @@ def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Se
     for line_number, line in enumerate(map(str.strip, source.split("\n")), 1):
         if not line or line.startswith("#"):
             continue
-        if (field_count := field_count + line.count("{")) > _MOST_FIELDS:
-            raise NotPrinted(Trouble.TOO_OFTEN, f"{{…}} × {_MOST_FIELDS}", line_number)
+        if (field_count := field_count + line.count("{")) > _MAX_FIELDS:
+            raise NotPrinted(PrintProblem.TOO_OFTEN, f"{{…}} × {_MAX_FIELDS}", line_number)
         if line.startswith("[") or not name:
-            name = _one_of(line, [f"[{section_name}]" for section_name in rules], line_number)[1:-1]
+            name = _require_one_of(line, [f"[{section_name}]" for section_name in rules], line_number)[1:-1]
             layout.setdefault(name, {key: [] for key in (*rules[name], IN_ORDER)})
             start_lines.setdefault(name, line_number)
         else:
-            _add(layout[name], rules[name], line, line_number)
+            _parse_line(layout[name], rules[name], line, line_number)
     for name in (*needed, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
         if name not in layout:
-            raise NotPrinted(Trouble.LACKS, f"[{name}]", line_number)
+            raise NotPrinted(PrintProblem.LACKS, f"[{name}]", line_number)
     for name, section in layout.items():
         for key, rule in rules[name].items():
-            if len(section[key]) < rule.least:
-                raise NotPrinted(Trouble.LACKS, f"{key} = {rule.example}", start_lines[name])
+            if len(section[key]) < rule.min_count:
+                raise NotPrinted(PrintProblem.LACKS, f"{key} = {rule.example}", start_lines[name])
     return layout
 
 
@@ -186,19 +189,21 @@ def fields_by_section() -> dict[str, list[str]]:
     return by_section
 
 
-def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, line_number: int) -> None:
+def _parse_line(
+    section: dict[str, list[Sequence[str]]], rules: Mapping[str, KeyRule], line: str, line_number: int
+) -> None:
     """Validate a `key = part | part` line and add it to its section."""
     key, _equals, text = map(str.strip, line.partition("="))
-    rule = rules[_one_of(key, rules, line_number)]
+    rule = rules[_require_one_of(key, rules, line_number)]
     parts = [part.strip().replace("\\n", "\n") for part in text.split("|")]
-    syntax_error = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", line_number)
+    syntax_error = NotPrinted(PrintProblem.SHAPE, f"{key} = {rule.example}", line_number)
     if len(parts) != len(rule.parts) or not text or CONTROL.search(text):
         raise syntax_error
-    if len(section[key]) == rule.most:
-        raise NotPrinted(Trouble.TOO_OFTEN, f"{key} × {rule.most}", line_number)
+    if len(section[key]) == rule.max_count:
+        raise NotPrinted(PrintProblem.TOO_OFTEN, f"{key} × {rule.max_count}", line_number)
     for part, allowed in zip(parts, rule.parts, strict=True):
         if isinstance(allowed, tuple):
-            _one_of(part, allowed, line_number)
+            _require_one_of(part, allowed, line_number)
         elif isinstance(allowed, range):
             if not (re.fullmatch(r"\d{1,4}", part) and int(part) in allowed):
                 raise syntax_error
@@ -206,7 +211,7 @@ def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], lin
             raise syntax_error
         else:
             for field in fields.FIELD.findall(part):
-                _one_of(f"{{{field}}}", [f"{{{name}}}" for name in allowed], line_number)
+                _require_one_of(f"{{{field}}}", [f"{{{name}}}" for name in allowed], line_number)
     if key == COLUMN:
         _check_column(parts, line_number, is_first=not section[key])
     section[key].append(parts)
@@ -219,15 +224,17 @@ def _check_column(parts: Sequence[str], line_number: int, *, is_first: bool) -> 
     The first column holds the labels of total and group rows.
     """
     heading, _width, text = parts
-    if fields.names(text) & (fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR).keys() and not fields.is_yearly(heading):
-        raise NotPrinted(Trouble.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {text}", line_number)
+    if fields.extract_field_names(text) & (
+        fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR
+    ).keys() and not fields.is_yearly(heading):
+        raise NotPrinted(PrintProblem.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {text}", line_number)
     if is_first and fields.is_sum(text):
-        raise NotPrinted(Trouble.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", line_number)
+        raise NotPrinted(PrintProblem.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", line_number)
 
 
-def _one_of(word: str, allowed: Collection[str], line_number: int) -> str:
+def _require_one_of(word: str, allowed: Collection[str], line_number: int) -> str:
     if word not in allowed:
         raise NotPrinted(
-            Trouble.WORD, ", ".join(get_close_matches(word[:100], list(allowed), _OFFERED, 0)), line_number
+            PrintProblem.WORD, ", ".join(get_close_matches(word[:100], list(allowed), _MAX_SUGGESTIONS, 0)), line_number
         )
     return word

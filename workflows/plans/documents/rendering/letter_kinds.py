@@ -10,7 +10,7 @@ from typing import Final
 from workflows.plans.editions.required_files import COMMITTEE, INVITING, MEETING, MINUTES, SIGNING
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 
-Said = Mapping[str, str | tuple[str, ...]]
+FieldValues = Mapping[str, str | tuple[str, ...]]
 """The value of each field, which is a text or the items of a list."""
 
 PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", MEETING.process_id)
@@ -36,7 +36,7 @@ class LetterKind(StrEnum):
     COMMITTEE_CANCELLATION = "committee-cancellation"
 
 
-ENCLOSURES: Final = (LetterKind.INVITED, LetterKind.AGENDA)
+INVITATION_ATTACHMENTS: Final = (LetterKind.INVITED, LetterKind.AGENDA)
 """The documents that go with a signed invitation, and are not signed themselves."""
 
 
@@ -49,25 +49,25 @@ class Audience(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Sort:
+class LetterDefinition:
     """The definition of one kind of letter. Its fields hold the values that a sample shows."""
 
     name: str  # The name of the letter's layout section and of its file.
     steps: tuple[str, ...]
     audience: Audience
-    fields: Said
-    columns: Said | None = None  # the fields of the rows of its table
+    fields: FieldValues
+    columns: FieldValues | None = None  # the fields of the rows of its table
 
 
-ALWAYS: Final[Said] = {
+PLAN_FIELDS: Final[FieldValues] = {
     "เจ้าของแผน": "จังหวัดตัวอย่าง",
     "แผน": "แผนพัฒนาจังหวัดตัวอย่าง พ.ศ. 2571–2575",
     "ปีงบประมาณ": "2571",
     "คณะกรรมการ": "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
 }
 """These fields always have a value, so they do not count when deciding whether a line is empty."""
-EVERY: Final[Said] = {
-    **ALWAYS,
+COMMON_FIELDS: Final[FieldValues] = {
+    **PLAN_FIELDS,
     "เลขที่": "ตย 0017.2/123",
     "วันที่": "2 มีนาคม 2569",
     "ส่วนราชการ": "ศาลากลางจังหวัดตัวอย่าง\nถนนตัวอย่าง ตย ๑๐๐๐๐",
@@ -85,7 +85,7 @@ EVERY: Final[Said] = {
     "งบรวม": "36,000,000 บาท",
     "ที่อยู่ระบบ": "https://example.go.th",
 }
-NUMBERED: Final = frozenset(
+DIGIT_CONVERTED_FIELDS: Final = frozenset(
     {
         "เจ้าของแผน",
         "แผน",
@@ -127,20 +127,29 @@ NUMBERED: Final = frozenset(
 Codes and other typed texts are unchanged.
 """
 
-_MET: Final[Said] = {"วันประชุม": "16 มีนาคม 2569", "เวลาประชุม": "09.30", "สถานที่": "ห้องประชุมศาลากลางจังหวัด"}
-_HOW: Final[Said] = {"วิธีประชุม": "และผ่านสื่ออิเล็กทรอนิกส์"}
-_WHEN: Final[Said] = {**_MET, "วันและเวลา": "วันจันทร์ที่ 16 มีนาคม 2569 เวลา 09.30 น."}
-_CALLED: Final[Said] = {
-    **_WHEN,
+_MEETING_FIELDS: Final[FieldValues] = {
+    "วันประชุม": "16 มีนาคม 2569",
+    "เวลาประชุม": "09.30",
+    "สถานที่": "ห้องประชุมศาลากลางจังหวัด",
+}
+_CHANNEL_FIELDS: Final[FieldValues] = {"วิธีประชุม": "และผ่านสื่ออิเล็กทรอนิกส์"}
+_SCHEDULE_FIELDS: Final[FieldValues] = {**_MEETING_FIELDS, "วันและเวลา": "วันจันทร์ที่ 16 มีนาคม 2569 เวลา 09.30 น."}
+_INVITATION_FIELDS: Final[FieldValues] = {
+    **_SCHEDULE_FIELDS,
     "ผู้รับ": "หัวหน้าส่วนราชการส่วนภูมิภาค และผู้แทนภาคประชาสังคม",
     "วิธีเข้าร่วม": "https://example.go.th/meeting",
-    **_HOW,
+    **_CHANNEL_FIELDS,
     "ผู้ประสานงาน": "ชื่อผู้ประสานงาน",
 }
-_DECIDED: Final[Said] = {"ครั้งที่": "2/2569", "วันประชุม": "20 เมษายน 2569", "มติ": "เห็นชอบ", "เหตุผล": "เหตุผลตัวอย่าง"}
-_PUT: Final[Said] = {
-    **_WHEN,
-    **_DECIDED,
+_DECISION_FIELDS: Final[FieldValues] = {
+    "ครั้งที่": "2/2569",
+    "วันประชุม": "20 เมษายน 2569",
+    "มติ": "เห็นชอบ",
+    "เหตุผล": "เหตุผลตัวอย่าง",
+}
+_RESOLUTION_FIELDS: Final[FieldValues] = {
+    **_SCHEDULE_FIELDS,
+    **_DECISION_FIELDS,
     "สังกัด": "จังหวัดตัวอย่าง",
     "กำหนดแก้ไข": "",
     "เรื่อง": "ร่างแผนพัฒนาจังหวัดตัวอย่าง ฉบับที่ 1",
@@ -148,14 +157,14 @@ _PUT: Final[Said] = {
     "ข้อสังเกต": ("ข้อสังเกตตัวอย่าง",),
     "เหตุที่แก้ไข": "",
 }
-_PUT_AGAIN: Final[Said] = {
-    **_PUT,
+_COMMITTEE_AGENDA_FIELDS: Final[FieldValues] = {
+    **_RESOLUTION_FIELDS,
     **dict.fromkeys(("การประชุมครั้งก่อน", "การประชุมที่ส่งกลับ"), "ครั้งที่ 1/2569 เมื่อวันที่ 30 มีนาคม 2569"),
     "จำนวนข้อสังเกต": "3",
 }
-_MINUTED: Final[Said] = {
-    **_MET,
-    **_HOW,
+_MINUTES_FIELDS: Final[FieldValues] = {
+    **_MEETING_FIELDS,
+    **_CHANNEL_FIELDS,
     "ครั้งที่": "1/2569",
     **dict.fromkeys(("ผู้มาประชุม", "ผู้ไม่มาประชุม", "ผู้เข้าร่วมประชุม"), ("หน่วยงานตัวอย่าง",)),
     **dict.fromkeys(("ความเห็นก่อนประชุม", "ความเห็นในที่ประชุม"), ("หน่วยงานตัวอย่าง: ความเห็นตัวอย่าง",)),
@@ -164,60 +173,90 @@ _MINUTED: Final[Said] = {
     "มติ": "มติตัวอย่าง",
     "เวลาเลิกประชุม": "12.00",
 }
-_ASKED: Final[Said] = {
+_DATA_REQUEST_FIELDS: Final[FieldValues] = {
     "วันครบกำหนด": "31 มีนาคม 2569",
     "ข้อมูลที่ขอ": ("ข้อมูลตัวอย่าง",),
     "หน่วยงานที่ขอข้อมูล": ("หน่วยงานตัวอย่าง",),
 }
-_NAMED: Final[Said] = {"ลำดับ": "1", "ชื่อ": "หน่วยงานตัวอย่าง"}
-_ANSWERED: Final[Said] = {**_NAMED, "ความเห็น": "ข้อความตัวอย่าง", "ผล": "ผลตัวอย่าง", "คำชี้แจง": "คำชี้แจงตัวอย่าง"}
-_NOTICE: Final[Said] = {**_WHEN, "ครั้งที่": "2/2569", "วันประชุมเดิม": "9 มีนาคม 2569", "เหตุผล": "เหตุผลตัวอย่าง"}
-_INVITING: Final = (MEETING.element_id, INVITING)
-_DECIDING: Final = (REVIEWING, COMMITTEE)
+_NAME_COLUMNS: Final[FieldValues] = {"ลำดับ": "1", "ชื่อ": "หน่วยงานตัวอย่าง"}
+_ANSWER_COLUMNS: Final[FieldValues] = {
+    **_NAME_COLUMNS,
+    "ความเห็น": "ข้อความตัวอย่าง",
+    "ผล": "ผลตัวอย่าง",
+    "คำชี้แจง": "คำชี้แจงตัวอย่าง",
+}
+_NOTICE_FIELDS: Final[FieldValues] = {
+    **_SCHEDULE_FIELDS,
+    "ครั้งที่": "2/2569",
+    "วันประชุมเดิม": "9 มีนาคม 2569",
+    "เหตุผล": "เหตุผลตัวอย่าง",
+}
+_INVITATION_STEPS: Final = (MEETING.element_id, INVITING)
+_DECISION_STEPS: Final = (REVIEWING, COMMITTEE)
 
-SORTS: Final[Mapping[LetterKind, Sort]] = {
-    LetterKind.DATA_REQUEST: Sort("หนังสือขอข้อมูล", ("work_plan",), Audience.ALL, _ASKED),
-    LetterKind.INVITATION: Sort("หนังสือเชิญประชุม", _INVITING, Audience.ALL, _CALLED),
-    LetterKind.INVITED: Sort(
-        "บัญชีรายชื่อผู้รับเชิญ", _INVITING, Audience.WITH_THE_PLAN, _CALLED, {**_NAMED, "ภาคส่วน": "ราชการส่วนภูมิภาค"}
+LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
+    LetterKind.DATA_REQUEST: LetterDefinition("หนังสือขอข้อมูล", ("work_plan",), Audience.ALL, _DATA_REQUEST_FIELDS),
+    LetterKind.INVITATION: LetterDefinition("หนังสือเชิญประชุม", _INVITATION_STEPS, Audience.ALL, _INVITATION_FIELDS),
+    LetterKind.INVITED: LetterDefinition(
+        "บัญชีรายชื่อผู้รับเชิญ",
+        _INVITATION_STEPS,
+        Audience.WITH_THE_PLAN,
+        _INVITATION_FIELDS,
+        {**_NAME_COLUMNS, "ภาคส่วน": "ราชการส่วนภูมิภาค"},
     ),
-    LetterKind.AGENDA: Sort("ระเบียบวาระการประชุมปรึกษาหารือ", _INVITING, Audience.ALL, _CALLED),
-    LetterKind.MINUTES: Sort("รายงานการประชุม", (MINUTES[1],), Audience.WITH_THE_PLAN, _MINUTED),
-    LetterKind.OPINIONS: Sort("คำตอบต่อความเห็น", ("answer",), Audience.WITH_THE_PLAN, _MET, _ANSWERED),
-    LetterKind.COMMITTEE_AGENDA: Sort("ระเบียบวาระการประชุมคณะกรรมการ", _DECIDING, Audience.WITH_THE_PLAN, _PUT_AGAIN),
-    LetterKind.RESOLUTION: Sort("ใบแจ้งมติ", _DECIDING, Audience.WITH_THE_PLAN, _PUT),
-    LetterKind.SUBMISSION: Sort(
+    LetterKind.AGENDA: LetterDefinition(
+        "ระเบียบวาระการประชุมปรึกษาหารือ", _INVITATION_STEPS, Audience.ALL, _INVITATION_FIELDS
+    ),
+    LetterKind.MINUTES: LetterDefinition("รายงานการประชุม", (MINUTES[1],), Audience.WITH_THE_PLAN, _MINUTES_FIELDS),
+    LetterKind.OPINIONS: LetterDefinition(
+        "คำตอบต่อความเห็น", ("answer",), Audience.WITH_THE_PLAN, _MEETING_FIELDS, _ANSWER_COLUMNS
+    ),
+    LetterKind.COMMITTEE_AGENDA: LetterDefinition(
+        "ระเบียบวาระการประชุมคณะกรรมการ", _DECISION_STEPS, Audience.WITH_THE_PLAN, _COMMITTEE_AGENDA_FIELDS
+    ),
+    LetterKind.RESOLUTION: LetterDefinition("ใบแจ้งมติ", _DECISION_STEPS, Audience.WITH_THE_PLAN, _RESOLUTION_FIELDS),
+    LetterKind.SUBMISSION: LetterDefinition(
         "หนังสือนำส่งแผน",
         (SIGNING,),
         Audience.ABOVE,
-        {**_DECIDED, "วันรับฟัง": "16 มีนาคม 2569", "สิ่งที่ส่งมาด้วย": ("1. เล่มแผน จำนวน 1 ชุด", "2. ใบแจ้งมติ จำนวน 1 ชุด")},
+        {
+            **_DECISION_FIELDS,
+            "วันรับฟัง": "16 มีนาคม 2569",
+            "สิ่งที่ส่งมาด้วย": ("1. เล่มแผน จำนวน 1 ชุด", "2. ใบแจ้งมติ จำนวน 1 ชุด"),
+        },
     ),
-    LetterKind.UNCHANGED: Sort(
-        "หนังสือแจ้งไม่ทบทวนแผน", ("sign_unchanged",), Audience.ABOVE, {**_DECIDED, "มติ": "ไม่ทบทวนแผน"}
+    LetterKind.UNCHANGED: LetterDefinition(
+        "หนังสือแจ้งไม่ทบทวนแผน", ("sign_unchanged",), Audience.ABOVE, {**_DECISION_FIELDS, "มติ": "ไม่ทบทวนแผน"}
     ),
-    LetterKind.ANSWERS: Sort(
+    LetterKind.ANSWERS: LetterDefinition(
         "หนังสือชี้แจงข้อสังเกต",
         ("draft", "amend", "correct", ANSWERS_POSTPONEMENT),
         Audience.WITH_THE_PLAN,
         {"ผู้รับ": "เลขาธิการสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ", "เหตุผล": "", "มติที่อ้างถึง": ("มติตัวอย่าง",)},
-        _ANSWERED,
+        _ANSWER_COLUMNS,
     ),
-    LetterKind.ANNOUNCEMENT: Sort(
+    LetterKind.ANNOUNCEMENT: LetterDefinition(
         "ประกาศใช้แผน",
         ("announce",),
         Audience.ALL,
-        {**_DECIDED, "วันประกาศ": "1 ตุลาคม พ.ศ. 2569", "ลิงก์": "https://example.go.th/plan"},
+        {**_DECISION_FIELDS, "วันประกาศ": "1 ตุลาคม พ.ศ. 2569", "ลิงก์": "https://example.go.th/plan"},
     ),
-    LetterKind.COMMITTEE_NOTICE: Sort(
-        "หนังสือนัดประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE, {"ลำดับ": "1", "เรื่อง": "เรื่องตัวอย่าง"}
+    LetterKind.COMMITTEE_NOTICE: LetterDefinition(
+        "หนังสือนัดประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE_FIELDS, {"ลำดับ": "1", "เรื่อง": "เรื่องตัวอย่าง"}
     ),
-    LetterKind.COMMITTEE_CANCELLATION: Sort("หนังสือแจ้งยกเลิกการประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE),
+    LetterKind.COMMITTEE_CANCELLATION: LetterDefinition(
+        "หนังสือแจ้งยกเลิกการประชุมคณะกรรมการ", (), Audience.ABOVE, _NOTICE_FIELDS
+    ),
 }
-STEPS: Final = frozenset(step for definition in SORTS.values() for step in definition.steps)
+STEPS: Final = frozenset(step for definition in LETTER_DEFINITIONS.values() for step in definition.steps)
 
 
 def kinds_at(process_id: str, element_id: str) -> list[LetterKind]:
     """Return the kinds of letters that a step can produce, in any version of its diagram."""
     if (process_id, element_id) == ("action-plan", "correct"):  # its form has no answers to print
         return []
-    return [kind for kind, definition in SORTS.items() if process_id in PROCESSES and element_id in definition.steps]
+    return [
+        kind
+        for kind, definition in LETTER_DEFINITIONS.items()
+        if process_id in PROCESSES and element_id in definition.steps
+    ]

@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.core.form_values import has_marker
 from workflows.core.thai import arabic
-from workflows.plans.documents.rendering.fields import FIELD, names
+from workflows.plans.documents.rendering.fields import FIELD, extract_field_names
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Table
 from workflows.plans.documents.rendering.layout import (
     COLUMN,
@@ -22,21 +22,21 @@ from workflows.plans.documents.rendering.layout import (
     LIST,
     NOTE,
     TITLE,
+    KeyRule,
     Layout,
-    Rule,
-    sections_of,
+    parse_sections,
 )
 from workflows.plans.documents.rendering.letter_kinds import (
-    ALWAYS,
-    ENCLOSURES,
-    EVERY,
-    NUMBERED,
-    SORTS,
+    COMMON_FIELDS,
+    DIGIT_CONVERTED_FIELDS,
+    INVITATION_ATTACHMENTS,
+    LETTER_DEFINITIONS,
+    PLAN_FIELDS,
+    FieldValues,
+    LetterDefinition,
     LetterKind,
-    Said,
-    Sort,
 )
-from workflows.plans.documents.rendering.style import Style, shipped_letters
+from workflows.plans.documents.rendering.style import DocumentStyle, shipped_letters
 from workflows.plans.seals.statement import seal_note
 
 _SHAPES: Final = {
@@ -55,22 +55,22 @@ _SHAPES: Final = {
 }
 """Maps each layout key to its name in the PDF template."""
 _LABELLED: Final = frozenset({"head", "line", "item", "sign"})
-_GOES_ON: Final = "+"
+_CONTINUATION: Final = "+"
 """Starts a line that continues the previous one, so that a sentence can be omitted on its own."""
 _ADDRESS: Final = re.compile(
     r"((?:https?://|www\.|[a-z0-9._%+-]{0,64}@)\S+|[a-z0-9.-]{1,64}\.[a-z]{2,}(?:[/:?]\S*)?)", re.IGNORECASE
 )
-_MOST_LINES: Final = 40
-_MOST_COLUMNS: Final = 8
+_MAX_LINES: Final = 40
+_MAX_COLUMNS: Final = 8
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Facts:
+class LetterFacts:
     """The data from which one letter is rendered."""
 
     kind: LetterKind
-    said: Said
-    rows: Sequence[Said]
+    said: FieldValues
+    rows: Sequence[FieldValues]
     day: dt.date
     is_draft: bool
     emblem: bytes = b""
@@ -79,7 +79,7 @@ class Facts:
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class LetterBlock:
     """A filled-in line of the layout. The `label` is printed before or above the text."""
 
     shape: str
@@ -93,128 +93,139 @@ class Letter:
     """A letter, an announcement, an agenda or minutes."""
 
     forms: Forms  # Carries only the imprint, and has no sheets.
-    blocks: Sequence[Block | Table]
+    blocks: Sequence[LetterBlock | Table]
     emblem: bytes
 
 
-def _rules(definition: Sort) -> dict[str, Rule]:
-    allowed_fields = {**EVERY, **definition.fields}
+def _rules(definition: LetterDefinition) -> dict[str, KeyRule]:
+    allowed_fields = {**COMMON_FIELDS, **definition.fields}
     rules = {
-        key: Rule("หัวข้อ | ข้อความ", [allowed_fields, allowed_fields], 0, _MOST_LINES)
+        key: KeyRule("หัวข้อ | ข้อความ", [allowed_fields, allowed_fields], 0, _MAX_LINES)
         if shape in _LABELLED
-        else Rule("ข้อความ", [allowed_fields], 0, _MOST_LINES)
+        else KeyRule("ข้อความ", [allowed_fields], 0, _MAX_LINES)
         for key, shape in _SHAPES.items()
     }
     if definition.columns is not None:
-        rules[COLUMN] = Rule(
-            "หัวคอลัมน์ | 20 | {ชื่อ}", [allowed_fields, range(1, 1000), definition.columns], 0, _MOST_COLUMNS
+        rules[COLUMN] = KeyRule(
+            "หัวคอลัมน์ | 20 | {ชื่อ}", [allowed_fields, range(1, 1000), definition.columns], 0, _MAX_COLUMNS
         )
     return rules
 
 
-_RULES: Final = {definition.name: _rules(definition) for definition in SORTS.values()}
+_RULES: Final = {definition.name: _rules(definition) for definition in LETTER_DEFINITIONS.values()}
 
 
 @lru_cache(maxsize=8)
-def letters_of(source: str) -> Layout:
+def parse_letter_layout(source: str) -> Layout:
     """Parse a layout of letters. The built-in layout supplies the letters that it does not define.
 
     Raises:
         NotPrinted: The layout is invalid. The error names the line.
     """
-    custom_sections = {name: section for name, section in sections_of(source, _RULES).items() if section[IN_ORDER]}
-    return {**sections_of(shipped_letters(), _RULES), **custom_sections}
+    custom_sections = {name: section for name, section in parse_sections(source, _RULES).items() if section[IN_ORDER]}
+    return {**parse_sections(shipped_letters(), _RULES), **custom_sections}
 
 
 def fields_by_letter() -> dict[str, list[str]]:
     """Return the common fields under the key "", followed by the additional fields of each letter."""
     return {
-        "": list(EVERY),
-        **{f"[{definition.name}]": [*definition.fields, *(definition.columns or ())] for definition in SORTS.values()},
+        "": list(COMMON_FIELDS),
+        **{
+            f"[{definition.name}]": [*definition.fields, *(definition.columns or ())]
+            for definition in LETTER_DEFINITIONS.values()
+        },
     }
 
 
-def sample_facts(kind: LetterKind, day: dt.date) -> Facts:
+def sample_facts(kind: LetterKind, day: dt.date) -> LetterFacts:
     """Return invented facts for a sample letter."""
-    definition = SORTS[kind]
-    return Facts(
-        kind=kind, said={**EVERY, **definition.fields}, rows=[definition.columns or {}], day=day, is_draft=True
+    definition = LETTER_DEFINITIONS[kind]
+    return LetterFacts(
+        kind=kind, said={**COMMON_FIELDS, **definition.fields}, rows=[definition.columns or {}], day=day, is_draft=True
     )
 
 
-def letter_of(facts: Facts, style: Style) -> Letter:
+def build_letter(facts: LetterFacts, style: DocumentStyle) -> Letter:
     """Build a letter from its facts, in the wording of a template version.
 
     Raises:
         NotPrinted: The layout is invalid.
     """
-    name = SORTS[facts.kind].name
-    blocks = list[Block | Table]()
-    for key, lines in groupby(letters_of(style.letters)[name][IN_ORDER], lambda line: line[0]):
+    name = LETTER_DEFINITIONS[facts.kind].name
+    blocks = list[LetterBlock | Table]()
+    for key, lines in groupby(parse_letter_layout(style.letters)[name][IN_ORDER], lambda line: line[0]):
         parts = [line[1:] for line in lines]
         if key != COLUMN:
-            blocks += [block for line_parts in parts for block in _blocks(_SHAPES[key], line_parts, facts.said, style)]
+            blocks += [
+                block for line_parts in parts for block in _build_blocks(_SHAPES[key], line_parts, facts.said, style)
+            ]
         elif facts.rows:
             blocks.append(_table(parts, facts, style))
     if facts.signed_on is not None:
         _add_signature_note(blocks, facts, style.day(facts.signed_on), style)
     for index, (current, following) in enumerate(pairwise(blocks)):
-        if isinstance(current, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
+        if (
+            isinstance(current, LetterBlock)
+            and isinstance(following, LetterBlock)
+            and following.shape in {"sign", "foot"}
+        ):
             blocks[index] = replace(current, stays=True)  # A signature or footer must not be alone on a page.
     imprint = Imprint(title=name, unit="", edition=0, day=facts.day, code="" if facts.is_draft else facts.kind)
     return Letter(Forms(imprint=imprint, foot=[""], summary=[], briefs=[]), blocks, facts.emblem)
 
 
-def _add_signature_note(blocks: list[Block | Table], facts: Facts, day: str, style: Style) -> None:
+def _add_signature_note(blocks: list[LetterBlock | Table], facts: LetterFacts, day: str, style: DocumentStyle) -> None:
     """State the signature and the seal. This is not part of the layout, so an office's own wording has it too."""
-    signer = [_filled(field, facts.said, style) for field in ("{ผู้ลงนาม}", "{ตำแหน่ง}")]
+    signer = [_fill_fields(field, facts.said, style) for field in ("{ผู้ลงนาม}", "{ตำแหน่ง}")]
     note = [f"ลงนามทางอิเล็กทรอนิกส์เมื่อวันที่ {day}", seal_note(is_sealed=facts.is_sealed)]
-    has_signature = any(isinstance(block, Block) and block.shape == "sign" for block in blocks)
-    if not has_signature and facts.kind not in ENCLOSURES:
-        blocks.append(Block("sign", ""))
+    has_signature = any(isinstance(block, LetterBlock) and block.shape == "sign" for block in blocks)
+    if not has_signature and facts.kind not in INVITATION_ATTACHMENTS:
+        blocks.append(LetterBlock("sign", ""))
     for index, block in enumerate(blocks):
-        if isinstance(block, Block) and block.shape == "sign":
+        if isinstance(block, LetterBlock) and block.shape == "sign":
             omitted = [line for line in signer if line not in block.text]
             blocks[index] = replace(block, text="\n".join([block.text, *omitted, *note]))
 
 
-def _blocks(shape: str, parts: Sequence[str], field_values: Said, style: Style) -> Iterator[Block]:
+def _build_blocks(
+    shape: str, parts: Sequence[str], field_values: FieldValues, style: DocumentStyle
+) -> Iterator[LetterBlock]:
     """Yield the blocks that one line of the layout produces."""
-    label = _filled(parts[0], field_values, style) if parts[1:] else ""
-    text = _filled(parts[-1], field_values, style)
+    label = _fill_fields(parts[0], field_values, style) if parts[1:] else ""
+    text = _fill_fields(parts[-1], field_values, style)
     lines = [line for line in text.split("\n") if line.strip()]
     if shape == "item":
         listed = field_values.get(parts[-1][1:-1])
-        points = [*map(_plain, listed)] if isinstance(listed, tuple) else lines
+        points = [*map(_strip_control_characters, listed)] if isinstance(listed, tuple) else lines
         if points and label:
-            yield Block("heading", label)
+            yield LetterBlock("heading", label)
         has_markers = any(map(has_marker, points))
         yield from (
-            Block(shape, point, "" if has_markers else style.number(f"{position}."))
+            LetterBlock(shape, point, "" if has_markers else style.number(f"{position}."))
             for position, point in enumerate(points, 1)
         )
     elif shape == "paragraph":
-        yield from (Block(shape, line.strip()) for line in lines)
+        yield from (LetterBlock(shape, line.strip()) for line in lines)
     elif lines or shape in {"head", "emblem", "sign"}:
-        yield Block(shape, text, label)
+        yield LetterBlock(shape, text, label)
 
 
-def _table(columns: Sequence[Sequence[str]], facts: Facts, style: Style) -> Table:
-    def cell(text: str, row: Said) -> Cell:
-        return Cell(_filled(text, row, style) or NOTHING, align="center" if text == "{ลำดับ}" else "left")
+def _table(columns: Sequence[Sequence[str]], facts: LetterFacts, style: DocumentStyle) -> Table:
+    def cell(text: str, row: FieldValues) -> Cell:
+        return Cell(_fill_fields(text, row, style) or NOTHING, align="center" if text == "{ลำดับ}" else "left")
 
-    head = [Cell(_filled(heading, facts.said, style)) for heading, _width, _text in columns]
+    head = [Cell(_fill_fields(heading, facts.said, style)) for heading, _width, _text in columns]
     rows = [[cell(text, row) for _heading, _width, text in columns] for row in facts.rows]
     return Table([int(width) for _heading, width, _text in columns], [head], rows).fitted(wide=False)
 
 
-def _filled(text: str, field_values: Mapping[str, object], style: Style) -> str:
+def _fill_fields(text: str, field_values: Mapping[str, object], style: DocumentStyle) -> str:
     """Fill in the fields of a text, omitting the lines whose fields are all empty."""
 
     def field_text(name: str) -> str:
         field_value = field_values.get(name, "")
         joined = "\n".join(field_value) if isinstance(field_value, tuple) else str(field_value)
-        return _plain(_in_digits(joined, style) if name in NUMBERED else joined)
+        return _strip_control_characters(_in_digits(joined, style) if name in DIGIT_CONVERTED_FIELDS else joined)
 
     def fill_line(line: str) -> str:
         # Splitting puts the field names at the odd indexes.
@@ -229,18 +240,18 @@ def _filled(text: str, field_values: Mapping[str, object], style: Style) -> str:
 
     filled_lines: list[str] = []
     for line in text.split("\n"):
-        optional_fields = names(line) - ALWAYS.keys()
+        optional_fields = extract_field_names(line) - PLAN_FIELDS.keys()
         if not optional_fields or any(map(field_text, optional_fields)):
-            separator = " " if line.startswith(_GOES_ON) else "\n"
-            filled_lines.append(separator + fill_line(line.removeprefix(_GOES_ON)).strip())
+            separator = " " if line.startswith(_CONTINUATION) else "\n"
+            filled_lines.append(separator + fill_line(line.removeprefix(_CONTINUATION)).strip())
     return "".join(filled_lines)[1:]  # The first line needs no separator.
 
 
-def _in_digits(text: str, style: Style) -> str:
+def _in_digits(text: str, style: DocumentStyle) -> str:
     """Convert all digits to those of the template, except in email addresses and URLs."""
     parts = enumerate(_ADDRESS.split(text))
     return "".join(part if index % 2 else style.number(arabic(part)) for index, part in parts)
 
 
-def _plain(typed: str) -> str:
+def _strip_control_characters(typed: str) -> str:
     return CONTROL.sub("", typed).replace("\t", " ")

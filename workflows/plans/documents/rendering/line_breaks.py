@@ -8,46 +8,54 @@ from typing import Final
 
 from workflows.core.thai import MONTHS
 from workflows.organization.geography import provinces
-from workflows.plans.content.diff.word_diff import words_of
+from workflows.plans.content.diff.word_diff import split_into_tokens
 
 EDGE: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
-_STRETCH: Final = re.compile(f"{_THAI}+")
+_THAI_TEXT: Final = re.compile(f"{_THAI}+")
 _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
 _PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|รายละเอียด|เวลา \d+\.\d+ น\."
-_COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{'|'.join(MONTHS)})(?!{_THAI})"
+_AMOUNT_OR_DATE: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{'|'.join(MONTHS)})(?!{_THAI})"
 _INITIALS: Final = rf"(?<!{_THAI})(?:{_THAI}{{1,2}}\.){{2,4}}"  # such as ส.ค.
-_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?|{_INITIALS}"
-_WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
+_UNBREAKABLE: Final = (
+    rf"{_PLACE}|{_PHRASE}|{_AMOUNT_OR_DATE}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?|{_INITIALS}"
+)
+_WITH_PLACES: Final = re.compile(rf"({_UNBREAKABLE})|(?:(?!{_UNBREAKABLE}){_THAI})+")
 _PROVINCE: Final = re.compile("|".join(province.name_th for province in provinces().values()))
-_ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line
-_ABBREVIATION: Final = 3  # letters, as in งปม.
-_FOLLOWS: Final = frozenset("ๆฯ")
+_OVERLONG_TOKEN: Final = re.compile(
+    r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])"
+)  # such as a hash or a dotted line
+_MAX_ABBREVIATION_LENGTH: Final = 3  # letters, as in งปม.
+_TRAILING_MARKS: Final = frozenset("ๆฯ")
 
 
-def marked(text: str, *, places: bool = False) -> str:
+def mark_word_boundaries(text: str, *, places: bool = False) -> str:
     """Return the text with `EDGE` before and after each Thai word.
 
     With `places`, each place name and each year counts as one word.
     """
-    text = _ENDLESS.sub(lambda match: match[0] + 2 * EDGE, text.replace(EDGE, ""))
-    return (_WITH_PLACES if places else _STRETCH).sub(_mark, text)
+    text = _OVERLONG_TOKEN.sub(lambda match: match[0] + 2 * EDGE, text.replace(EDGE, ""))
+    return (_WITH_PLACES if places else _THAI_TEXT).sub(_mark, text)
 
 
 def _mark(match: re.Match[str]) -> str:
-    return f"{EDGE}{match[0]}{EDGE}" if match.lastindex or len(match[0]) <= _ABBREVIATION else _in_words(match[0])
+    return (
+        f"{EDGE}{match[0]}{EDGE}"
+        if match.lastindex or len(match[0]) <= _MAX_ABBREVIATION_LENGTH
+        else _mark_words(match[0])
+    )
 
 
 @lru_cache(maxsize=10_000)
-def _in_words(thai_text: str) -> str:
+def _mark_words(thai_text: str) -> str:
     """Mark each word of a Thai text, keeping province names whole and trailing marks with their word."""
     words: list[str] = []
     inside_province = {
         offset for name in _PROVINCE.finditer(thai_text) for offset in range(name.start() + 1, name.end())
     }
     offset = 0
-    for word in words_of(thai_text):
-        if words and (word in _FOLLOWS or offset in inside_province):
+    for word in split_into_tokens(thai_text):
+        if words and (word in _TRAILING_MARKS or offset in inside_province):
             words[-1] += word
         else:
             words.append(word)

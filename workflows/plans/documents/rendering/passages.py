@@ -11,7 +11,7 @@ from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER
 from workflows.plans.documents.rendering.filled_forms import Forms, Sheet, Table
 from workflows.plans.documents.rendering.paragraphs import Paragraph, Picture
 
-LISTED: Final = DEEPEST_CHAPTER
+MAX_TOC_LEVEL: Final = DEEPEST_CHAPTER
 """The deepest heading level that the table of contents lists."""
 DEEPEST_HEADING: Final = 9
 CAPTION_LISTS: Final = {"table": "สารบัญตาราง", "summary": "สารบัญตารางสรุป", "figure": "สารบัญภาพ"}
@@ -64,7 +64,7 @@ class Book:
         place = self.title
         yield place, " ".join((self.title, *self.cover))
         for passage in self.passages:
-            if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED:
+            if isinstance(passage, Paragraph) and 0 < passage.level <= MAX_TOC_LEVEL:
                 place = passage.text
             yield from ((place, text) for text in _texts(passage))
         for sheet in (sheet for appendix in self.appendices for sheet in appendix.sheets):
@@ -76,14 +76,16 @@ class Book:
     def headings(self) -> list[Paragraph]:
         """The headings that the table of contents lists."""
         chapter_headings = (
-            passage for passage in self.passages if isinstance(passage, Paragraph) and 0 < passage.level <= LISTED
+            passage
+            for passage in self.passages
+            if isinstance(passage, Paragraph) and 0 < passage.level <= MAX_TOC_LEVEL
         )
         return [*chapter_headings, *(heading(appendix.title, 1) for appendix in self.appendices)]
 
 
-def heading(text: str, level: int = LISTED + 1) -> Paragraph:
+def heading(text: str, level: int = MAX_TOC_LEVEL + 1) -> Paragraph:
     """Return a heading, in one line."""
-    return Paragraph([Run(text=" ".join(text.split()))], min(level, LISTED + 1))
+    return Paragraph([Run(text=" ".join(text.split()))], min(level, MAX_TOC_LEVEL + 1))
 
 
 def _texts(passage: Passage) -> Iterator[str]:

@@ -28,31 +28,31 @@ from typing import Any, Final, NamedTuple
 import orjson
 
 from workflows.core.richtext.blocks import Run
-from workflows.plans.documents.errors import FontRefused, NotPrinted, Trouble
+from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
-from workflows.plans.documents.rendering.letter_layout import Block, Letter
-from workflows.plans.documents.rendering.line_breaks import marked
+from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
+from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
 from workflows.plans.documents.rendering.passages import CAPTION_LISTS, Appendix, Book, Passage
-from workflows.plans.documents.rendering.style import BUNDLED_FONT, Style, points_of, shipped_source
+from workflows.plans.documents.rendering.style import BUNDLED_FONT, DocumentStyle, font_size_in_points, shipped_source
 
 _PIXELS_PER_POINT: Final = 250 / 72
 _OVERSIZED: Final = 1.5  # a smaller excess is not worth encoding the image again
 
-SECONDS: Final = 30
+CPU_SECONDS: Final = 30
 """The CPU time allowed for every 500 projects and for a book's chapters.
 
 The wall-clock limit is four times as long.
 """
-MEMORY: Final = 2 * 1024**3
-_PROJECTS_AT_ONCE: Final = 500
-_PATIENCE: Final = 4
+MAX_MEMORY: Final = 2 * 1024**3
+_PROJECTS_PER_ALLOWANCE: Final = 500
+_WALL_CLOCK_FACTOR: Final = 4
 _POLL_SECONDS: Final = 0.1
 _HERE: Final = Path(__file__).parent
 _IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
-_LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
-_LONGEST_SAID: Final = 300
-_PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
+_ERROR_LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
+_MAX_MESSAGE_LENGTH: Final = 300
+_TOC_PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
 """The book template reports the page numbers of its contents in the PDF keywords.
 
 Querying Typst afterwards would typeset all pages again.
@@ -60,7 +60,7 @@ Querying Typst afterwards would typeset all pages again.
 _CHARTS: Final = """#set page(width: auto, height: auto, margin: 0pt)
 #for svg in json(bytes(sys.inputs.charts)) { page(image(bytes(svg), format: "svg", width: 17cm)) }"""
 _CHART_PPI: Final = 220
-_MOST_REPORTED: Final = 20
+_MAX_REPORTED: Final = 20
 
 Warn = Callable[[NotPrinted], None]
 """Receives a warning about a book that is printed nevertheless."""
@@ -72,18 +72,18 @@ class _Output(NamedTuple):
     not_archival: str  # why the file is not PDF/A
 
 
-def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
+def as_pdf(forms: Forms, style: DocumentStyle, content: bytes) -> bytes:
     """Return both forms as one PDF.
 
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
-    sheets = [_with_words(sheet) for sheet in (*forms.summary, *forms.briefs)]
-    return _set(forms, style, content, {"sheets": sheets}, SECONDS).files[0]
+    sheets = [_mark_sheet(sheet) for sheet in (*forms.summary, *forms.briefs)]
+    return _render_template(forms, style, content, {"sheets": sheets}, CPU_SECONDS).files[0]
 
 
 def as_pdf_book(
-    book: Book, style: Style, content: bytes, warn: Warn = lambda _warning: None
+    book: Book, style: DocumentStyle, content: bytes, warn: Warn = lambda _warning: None
 ) -> tuple[bytes, list[int]]:
     """Return a plan book, and the page of each entry of its contents.
 
@@ -91,47 +91,50 @@ def as_pdf_book(
         NotPrinted: The template fails, or needs too much time or memory.
     """
     book_data = {
-        "title": marked(book.title),
-        "cover": [*map(marked, book.cover)],
+        "title": mark_word_boundaries(book.title),
+        "cover": [*map(mark_word_boundaries, book.cover)],
         "contents": book.contents,
         "lists": [(role, title) for role, title in CAPTION_LISTS.items() if book.captions(role)],
-        "passages": [*map(_passage, book.passages)],
+        "passages": [*map(_mark_passage, book.passages)],
         "appendices": [
-            Appendix(marked(appendix.title), [*map(_with_words, appendix.sheets)]) for appendix in book.appendices
+            Appendix(mark_word_boundaries(appendix.title), [*map(_mark_sheet, appendix.sheets)])
+            for appendix in book.appendices
         ],
     }
     is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
     if not (style.sets_books if is_plain else style.sets_rich_books):
         if style.sets_books:
-            warn(NotPrinted(Trouble.OLD_TEMPLATE, style.version))
+            warn(NotPrinted(PrintProblem.OLD_TEMPLATE, style.version))
         style = replace(style, source=shipped_source())
     images = svg_images(book)
-    seconds = 2 * SECONDS + len(images)
-    (pdf,), missing, not_archival = _set(book.forms, style, content, {"book": book_data}, seconds, images=images)
-    pages = [int(page) for keywords in _PAGES.findall(pdf)[-1:] for page in keywords.split()]
+    seconds = 2 * CPU_SECONDS + len(images)
+    (pdf,), missing, not_archival = _render_template(
+        book.forms, style, content, {"book": book_data}, seconds, images=images
+    )
+    pages = [int(page) for keywords in _TOC_PAGES.findall(pdf)[-1:] for page in keywords.split()]
     if len(pages) != len(book.entries):
-        raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
-    if missing and (places := _places_of(missing, book)):
-        warn(NotPrinted(Trouble.CHARACTER, places))
+        raise NotPrinted(PrintProblem.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
+    if missing and (places := _describe_missing_characters(missing, book)):
+        warn(NotPrinted(PrintProblem.CHARACTER, places))
     if not_archival:
-        warn(NotPrinted(Trouble.NOT_ARCHIVAL, not_archival[:_LONGEST_SAID]))
+        warn(NotPrinted(PrintProblem.NOT_ARCHIVAL, not_archival[:_MAX_MESSAGE_LENGTH]))
     return pdf, pages
 
 
-def _places_of(characters: frozenset[str], book: Book) -> str:
+def _describe_missing_characters(characters: frozenset[str], book: Book) -> str:
     occurrences = dict.fromkeys(
         f"{character} [U+{ord(character):04X}] {place}"
         for place, text in book.texts()
         for character in sorted(characters.intersection(text))
         if not character.isspace()
     )
-    description = "; ".join(islice(occurrences, _MOST_REPORTED))
-    if len(occurrences) > _MOST_REPORTED:
+    description = "; ".join(islice(occurrences, _MAX_REPORTED))
+    if len(occurrences) > _MAX_REPORTED:
         description += " …"
     return description
 
 
-def as_pdf_letter(letter: Letter, style: Style) -> bytes:
+def as_pdf_letter(letter: Letter, style: DocumentStyle) -> bytes:
     """Return a letter.
 
     Raises:
@@ -139,38 +142,38 @@ def as_pdf_letter(letter: Letter, style: Style) -> bytes:
     """
     blocks = letter_blocks(letter)
     style = style if style.sets_letters else replace(style, source=shipped_source())
-    return _set(
-        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS
+    return _render_template(
+        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, CPU_SECONDS
     ).files[0]
 
 
-def letter_blocks(letter: Letter) -> list[Block | Table]:
+def letter_blocks(letter: Letter) -> list[LetterBlock | Table]:
     """Return a letter's blocks with the word boundaries that the template needs."""
     return [
-        _table_with_words(block)
+        _mark_table(block)
         if isinstance(block, Table)
-        else replace(block, text=marked(block.text, places=True), label=marked(block.label))
+        else replace(block, text=mark_word_boundaries(block.text, places=True), label=mark_word_boundaries(block.label))
         for block in letter.blocks
     ]
 
 
-def as_pdf_copies(letter: Letter, copies: Sequence[Mapping[str, object]], style: Style) -> bytes:
+def as_pdf_copies(letter: Letter, copies: Sequence[Mapping[str, object]], style: DocumentStyle) -> bytes:
     """Return the `copies` of a letter that `personal_letters.typ` reads, or raise `NotPrinted`."""
     source = shipped_source() + (_HERE / "personal_letters.typ").read_text("utf-8")
     data = {"personal": {"copies": copies, "emblem": list(letter.emblem)}}
-    return _set(letter.forms, replace(style, source=source), b"{}", data, SECONDS).files[0]
+    return _render_template(letter.forms, replace(style, source=source), b"{}", data, CPU_SECONDS).files[0]
 
 
-def as_pdf_report(page: Mapping[str, object], passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
+def as_pdf_report(page: Mapping[str, object], passages: Sequence[Passage], forms: Forms, style: DocumentStyle) -> bytes:
     """Return a report with the `page` settings that `report.typ` reads, or raise `NotPrinted`."""
-    data = {**page, "passages": [*map(_passage, passages)]}
+    data = {**page, "passages": [*map(_mark_passage, passages)]}
     source = shipped_source() + (_HERE / "report.typ").read_text("utf-8")
-    return _set(forms, replace(style, source=source), b"{}", {"report": data}, 2 * SECONDS).files[0]
+    return _render_template(forms, replace(style, source=source), b"{}", {"report": data}, 2 * CPU_SECONDS).files[0]
 
 
-def _set(
+def _render_template(
     forms: Forms,
-    style: Style,
+    style: DocumentStyle,
     content: bytes,
     pages: Mapping[str, object],
     seconds: int,
@@ -180,14 +183,14 @@ def _set(
     """Render the style's template with the imprint and the given pages. A template may not import files."""
     if match := _IMPORTS.search(style.source):
         line = style.source.count("\n", 0, match.start()) + 1
-        raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
+        raise NotPrinted(PrintProblem.IMPORTS, "a template imports nothing", line)
     data = {
         "title": forms.imprint.title,
         "foot": forms.foot,
         "mark": DRAFT if forms.is_draft else None,
         "qr": list(qr_code(forms.imprint.address)) if forms.has_qr else None,
         "fonts": [style.font, BUNDLED_FONT],
-        "points": points_of(style.font),
+        "points": font_size_in_points(style.font),
         "digits": list(style.number("0123456789")),
         "sheets": [],
         "book": None,
@@ -199,10 +202,12 @@ def _set(
         "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
         "at": calendar.timegm(forms.imprint.day.timetuple()),
     }
-    return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE), images)
+    return _render_files(
+        order, style.font_files, seconds + CPU_SECONDS * (len(forms.briefs) // _PROJECTS_PER_ALLOWANCE), images
+    )
 
 
-def as_own_page(source: str, template_data: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
+def render_builtin_template(source: str, template_data: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
     """Render a built-in template as `pdf` or `png`. The same data and day give the same bytes.
 
     Raises:
@@ -214,25 +219,27 @@ def as_own_page(source: str, template_data: Mapping[str, object], suffix: str, d
         "at": calendar.timegm(day.timetuple()),
         "format": suffix,
     }
-    return _made(order, (), SECONDS).files[0]
+    return _render_files(order, (), CPU_SECONDS).files[0]
 
 
 def as_pngs(charts: Sequence[str]) -> list[bytes]:
     """Return SVG drawings as PNG files, or raise `NotPrinted`."""
     inputs = {"charts": orjson.dumps(charts).decode()}
     order = {"source": _CHARTS, "inputs": inputs, "at": 0, "format": "png", "ppi": _CHART_PPI}
-    return _made(order, (), SECONDS + len(charts)).files if charts else []
+    return _render_files(order, (), CPU_SECONDS + len(charts)).files if charts else []
 
 
-def _made(
+def _render_files(
     order: Mapping[str, object], custom_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
 ) -> _Output:
     """Typeset an order with the given and the bundled fonts, and make the text of any PDFs searchable."""
     fonts = [*custom_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
     report, output = _typeset(order, fonts, seconds, images)
     if "error" in report:
-        line_match = _LINE.search(report["where"])
-        raise NotPrinted(Trouble.TEMPLATE, report["error"][:_LONGEST_SAID], int(line_match[1]) if line_match else None)
+        line_match = _ERROR_LINE.search(report["where"])
+        raise NotPrinted(
+            PrintProblem.TEMPLATE, report["error"][:_MAX_MESSAGE_LENGTH], int(line_match[1]) if line_match else None
+        )
     files = [*map(io.BytesIO(output).read, report["sizes"])]
     if order.get("format", "pdf") == "pdf":
         from workflows.plans.documents.rendering.searchable_text import with_searchable_text
@@ -248,7 +255,7 @@ def family_of(font: bytes) -> str:
         FontRefused: The file contains no font.
     """
     try:
-        families: list[str] = _typeset({}, [font], SECONDS)[0]["families"]
+        families: list[str] = _typeset({}, [font], CPU_SECONDS)[0]["families"]
     except NotPrinted as error:
         raise FontRefused from error
     if not families or not families[0].isprintable():
@@ -266,16 +273,16 @@ def qr_code(address: str) -> bytes:
     return file.getvalue()
 
 
-def _passage(passage: Passage) -> Passage:
-    return _table_with_words(passage) if isinstance(passage, Table) else _paragraph_with_words(passage, places=True)
+def _mark_passage(passage: Passage) -> Passage:
+    return _mark_table(passage) if isinstance(passage, Table) else _mark_paragraph(passage, places=True)
 
 
-def _paragraph_with_words(paragraph: Paragraph, *, places: bool = False) -> Paragraph:
+def _mark_paragraph(paragraph: Paragraph, *, places: bool = False) -> Paragraph:
     runs = [
         replace(
             run,
-            text=marked(run.text.replace("\t", " "), places=places),
-            footnote=marked(run.footnote),
+            text=mark_word_boundaries(run.text.replace("\t", " "), places=places),
+            footnote=mark_word_boundaries(run.footnote),
             link=encoded_url(run.link),
         )
         for run in paragraph.runs
@@ -283,25 +290,29 @@ def _paragraph_with_words(paragraph: Paragraph, *, places: bool = False) -> Para
     return replace(paragraph, runs=runs)
 
 
-def _cell_with_words(cell: Cell) -> Cell:
+def _mark_cell(cell: Cell) -> Cell:
     if cell.parts:
         # Plain text is faster to typeset.
         is_plain = cell.parts == [Paragraph((Run(text=cell.text),))] and "\t" not in cell.text
-        cell = replace(cell, parts=() if is_plain else [*map(_paragraph_with_words, cell.parts)])
-    marked_text = marked(cell.text, places=cell.places)
+        cell = replace(cell, parts=() if is_plain else [*map(_mark_paragraph, cell.parts)])
+    marked_text = mark_word_boundaries(cell.text, places=cell.places)
     return replace(cell, words=marked_text) if marked_text != cell.text else cell
 
 
-def _table_with_words(table: Table) -> Table:
+def _mark_table(table: Table) -> Table:
     def mark_rows(rows: Sequence[Row]) -> list[Row]:
-        return [[*map(_cell_with_words, row)] for row in rows]
+        return [[*map(_mark_cell, row)] for row in rows]
 
     return replace(table, head=mark_rows(table.head), rows=mark_rows(table.rows))
 
 
-def _with_words(sheet: Sheet) -> Sheet:
-    tables = [*map(_table_with_words, sheet.tables)]
-    return replace(sheet, tables=tables, words=[*map(marked, (*(text for _label, text in sheet.lines), *sheet.notes))])
+def _mark_sheet(sheet: Sheet) -> Sheet:
+    tables = [*map(_mark_table, sheet.tables)]
+    return replace(
+        sheet,
+        tables=tables,
+        words=[*map(mark_word_boundaries, (*(text for _label, text in sheet.lines), *sheet.notes))],
+    )
 
 
 def _packages() -> str:
@@ -326,13 +337,13 @@ def _typeset(
             (folder / "order.json").write_bytes(orjson.dumps(order))
             process = _run_typesetter(folder, seconds)
     except OSError as error:
-        raise NotPrinted(Trouble.MACHINE, error.strerror or type(error).__name__) from error
+        raise NotPrinted(PrintProblem.MACHINE, error.strerror or type(error).__name__) from error
     if b"memory allocation" in process.stderr or b"MemoryError" in process.stderr:
         raise _out_of_memory()
     if -process.returncode in {signal.SIGKILL, signal.SIGXCPU}:
-        raise NotPrinted(Trouble.TIME, f"not done after {seconds} s")
+        raise NotPrinted(PrintProblem.TIME, f"not done after {seconds} s")
     if process.returncode:
-        raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {process.returncode}")
+        raise NotPrinted(PrintProblem.MACHINE, f"the typesetter ended with {process.returncode}")
     report, _newline, output = process.stdout.partition(b"\n")
     return orjson.loads(report), output
 
@@ -341,9 +352,9 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
     """Run the typesetter and watch its time and memory, because macOS does not enforce a memory limit."""
     import psutil
 
-    deadline = time.monotonic() + seconds * _PATIENCE
+    deadline = time.monotonic() + seconds * _WALL_CLOCK_FACTOR
     with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
-        [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MEMORY), _packages()],
+        [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MAX_MEMORY), _packages()],
         # The typesetter must not inherit the installation's secrets.
         env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},
         cwd=folder,
@@ -358,15 +369,15 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
                     return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
                 # The process may have just ended, or the service may not be allowed to inspect processes.
                 with suppress(psutil.Error, OSError):
-                    if psutil.Process(process.pid).memory_info().rss > MEMORY:
+                    if psutil.Process(process.pid).memory_info().rss > MAX_MEMORY:
                         raise _out_of_memory()
         finally:
             process.kill()
-    raise NotPrinted(Trouble.TIME, f"not done after {seconds * _PATIENCE} s")
+    raise NotPrinted(PrintProblem.TIME, f"not done after {seconds * _WALL_CLOCK_FACTOR} s")
 
 
 def _out_of_memory() -> NotPrinted:
-    return NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")
+    return NotPrinted(PrintProblem.MEMORY, f"more than {MAX_MEMORY // 1024**2} MB of memory")
 
 
 def svg_images(book: Book) -> dict[str, bytes]:

@@ -29,7 +29,7 @@ _PER_EM: Final = 1000
 # A literal string may hold balanced parentheses without escapes.
 _LITERAL: Final = rb"\((?:[^\\()]++|\\.|" * 4 + rb"\(\)" + rb")*+\)" * 4
 _STRING: Final = rb"(?:%b|<[0-9A-F]*>)" % _LITERAL
-_RUN: Final = re.compile(
+_GLYPH_RUN: Final = re.compile(
     rb"/(?:Span<</ActualText(?P<text>%b)>>BDC(?P<mode> \d Tr)/)?" % _STRING
     + rb"(?P<position>(?P<font>f\d+) (?P<size>\S+) Tf 1 0 0 -1 (?P<x>\S+) (?P<y>\S+) Tm)"
     + rb"(?P<glyphs>%b|\[(?:%b|[-\d. ]++)*+\])T[jJ](?(text)\s*EMC)" % (_STRING, _STRING)
@@ -106,7 +106,7 @@ def _repair_stream(content: bytes, fonts: Mapping[bytes, _FontRepair]) -> bytes:
     lacks_vowel = False
     unplaced_marks = ""
     last_cluster: tuple[int, re.Match[bytes], float] | None = None  # its place in `parts`, its run and where it ends
-    runs = [(fonts[run["font"]], run) for run in _RUN.finditer(content) if run["font"] in fonts]
+    runs = [(fonts[run["font"]], run) for run in _GLYPH_RUN.finditer(content) if run["font"] in fonts]
     label_texts = _label_texts(runs)
     for font, run in runs:
         repaired = font.repair(run, label_texts.get(run, ""), open_text, lacks_vowel=lacks_vowel)

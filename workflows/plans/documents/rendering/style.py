@@ -18,7 +18,7 @@ from workflows.core.thai import MONTHS
 SHIPPED: Final = "2571.12"
 """The built-in version. It must change whenever the layouts, `forms.typ` or the forms' wording change."""
 BUNDLED_FONT: Final = "Sarabun"
-_THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+_TO_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
 
 class Digits(StrEnum):
@@ -56,7 +56,7 @@ def shipped_letters() -> str:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Style:
+class DocumentStyle:
     """The layouts, template and formatting options of one version of the forms."""
 
     version: str = SHIPPED
@@ -91,7 +91,7 @@ class Style:
     def number(self, value: object) -> str:
         """Format a number, or a generated text that contains numbers, in the style's digits."""
         text = format_number(value) if isinstance(value, Decimal) else str(value)
-        return text.translate(_THAI) if self.digits is Digits.THAI else text
+        return text.translate(_TO_THAI_DIGITS) if self.digits is Digits.THAI else text
 
     def text(self, typed: str) -> str:
         """Convert text that a user typed to the style's digits, except in URLs, hashes and codes."""
@@ -115,7 +115,7 @@ class Style:
         return to_fixed_baht(satang) if satang % SATANG_PER_BAHT else to_baht(satang)
 
 
-def points_of(font: str) -> float:
+def font_size_in_points(font: str) -> float:
     """Return the body text size for a font.
 
     The Thai national fonts, whose names begin with TH, look as large at 16 points as other fonts at 10.5.

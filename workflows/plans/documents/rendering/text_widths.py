@@ -8,16 +8,16 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.documents.rendering.line_breaks import EDGE, marked
+from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
 
 if TYPE_CHECKING:
     from PIL.ImageFont import FreeTypeFont
 
 INSETS: Final = 7
 """The padding on both sides of a cell, with one point for rounding."""
-_POINTS: Final = 10.5
-_UNITS: Final = 1000
-_UNBROKEN: Final = re.compile(rf"[^\s/{EDGE}]+/?")
+_FONT_SIZE: Final = 10.5
+_MEASURING_SIZE: Final = 1000
+_UNBREAKABLE_TEXT: Final = re.compile(rf"[^\s/{EDGE}]+/?")
 
 
 def text_width(text: str) -> float:
@@ -27,7 +27,7 @@ def text_width(text: str) -> float:
 
 def word_width(text: str) -> float:
     """Return the width of the longest word or number, which is never broken."""
-    return max(map(text_width, _UNBROKEN.findall(marked(text))), default=0)
+    return max(map(text_width, _UNBREAKABLE_TEXT.findall(mark_word_boundaries(text))), default=0)
 
 
 def fitting_scale(needed_widths: Sequence[float], available_width: float) -> float:
@@ -52,7 +52,7 @@ def column_widths(
 
 @lru_cache(maxsize=2_000)
 def _character_width(character: str) -> float:
-    return _font().getlength(character) * _POINTS / _UNITS
+    return _font().getlength(character) * _FONT_SIZE / _MEASURING_SIZE
 
 
 @cache
@@ -60,4 +60,4 @@ def _font() -> FreeTypeFont:
     from PIL import ImageFont
 
     path = Path(__file__).parent / "fonts" / "Sarabun-Bold.ttf"
-    return ImageFont.truetype(path, _UNITS, layout_engine=ImageFont.Layout.BASIC)
+    return ImageFont.truetype(path, _MEASURING_SIZE, layout_engine=ImageFont.Layout.BASIC)

@@ -47,9 +47,9 @@ def main(folder: Path, seconds: int, memory: int) -> None:
         # loads the font files while that is still allowed
         compiler.compile(_EVERY_FONT, sys_inputs={"fonts": json.dumps(folder_fonts)})
         images = {path.name: path.read_bytes().decode() for path in folder.glob("images/*")}
-        shut()
+        forbid_opening_files()
         try:
-            outputs = _compiled(compiler, order, images, report)
+            outputs = _compile_document(compiler, order, images, report)
         except typst.TypstError as error:
             report |= {"error": error.message, "where": error.diagnostic}
     report["sizes"] = [*map(len, outputs)]
@@ -58,7 +58,9 @@ def main(folder: Path, seconds: int, memory: int) -> None:
     os._exit(0)  # a normal exit would spend time freeing Typst's memory
 
 
-def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], report: dict[str, Any]) -> list[bytes]:
+def _compile_document(
+    compiler: Any, order: dict[str, Any], images: dict[str, str], report: dict[str, Any]
+) -> list[bytes]:
     """Return a PDF/A file or PNG pages.
 
     Characters that no font has, and any reason why PDF/A is impossible, are added to `report`.
@@ -71,7 +73,7 @@ def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], repo
             order["source"].encode(),
             format=order.get("format", "pdf"),
             ppi=order.get("ppi"),
-            sys_inputs=images | {name: _with_codes(text, missing) for name, text in order["inputs"].items()},
+            sys_inputs=images | {name: _replace_unprintable(text, missing) for name, text in order["inputs"].items()},
             timestamp=order["at"],
             pdf_standards=standards,
             pdf_tags=False,
@@ -85,26 +87,28 @@ def _compiled(compiler: Any, order: dict[str, Any], images: dict[str, str], repo
     try:  # this is much quicker than failing at the end of a long book
         compiler.compile(_EVERY_CHARACTER, sys_inputs={"text": unusual}, timestamp=0, pdf_standards=_STANDARD)
     except typst.TypstError as error:
-        missing |= _without_glyph(error.diagnostic)
+        missing |= _characters_without_glyph(error.diagnostic)
     while True:
         try:
             return attempt(_STANDARD)
         except typst.TypstError as error:
             if "PDF/A" not in error.message:
                 raise
-            if not (newly_missing := _without_glyph(error.diagnostic) - missing):  # a custom template or font
+            if not (
+                newly_missing := _characters_without_glyph(error.diagnostic) - missing
+            ):  # a custom template or font
                 report["not_archival"] = error.message
                 return attempt([])
             missing |= newly_missing  # a combination of characters that no single font has
 
 
-def _without_glyph(diagnostic: str) -> set[str]:
+def _characters_without_glyph(diagnostic: str) -> set[str]:
     """Return the characters that a Typst diagnostic reports as impossible to display."""
     text = re.sub(r"\\u\{(\w+)\}", lambda match: chr(int(match[1], 16)), "".join(_NO_GLYPH.findall(diagnostic)))
     return {"\t" if character == r"\t" else character for character in _UNUSUAL.findall(text)}
 
 
-def _with_codes(source: str, missing: set[str]) -> str:
+def _replace_unprintable(source: str, missing: set[str]) -> str:
     """Replace control characters in JSON by spaces, and missing characters by codes such as [U+4E2D]."""
 
     def printable(match: re.Match[str]) -> str:
@@ -116,7 +120,7 @@ def _with_codes(source: str, missing: set[str]) -> str:
     return _UNUSUAL.sub(printable, source)
 
 
-def shut() -> None:
+def forbid_opening_files() -> None:
     """Prevent this process from opening any further file or connection, whatever a template requests."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (0, 0))
 

@@ -14,31 +14,29 @@ from typing import Final
 from workflows.core.files.image_size import PNG_START
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
-from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, Style, points_of
+from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
 from workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
 
 USUAL_FONT: Final = "TH SarabunPSK"
 """The font of official letters, which is installed on government computers."""
 
-_OPEN: Final = "http://schemas.openxmlformats.org"
-_RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
-NAMESPACES: Final = (
-    f'xmlns:w="{_OPEN}/wordprocessingml/2006/main" xmlns:r="{_RELATED}" xmlns:v="urn:schemas-microsoft-com:vml"'
-)
-_KINDS: Final = {"cover": "header"}  # the types of the parts whose name is not their type
+_OPEN_XML: Final = "http://schemas.openxmlformats.org"
+_RELATIONSHIPS: Final = f"{_OPEN_XML}/officeDocument/2006/relationships"
+NAMESPACES: Final = f'xmlns:w="{_OPEN_XML}/wordprocessingml/2006/main" xmlns:r="{_RELATIONSHIPS}" xmlns:v="urn:schemas-microsoft-com:vml"'
+_PART_TYPES: Final = {"cover": "header"}  # the types of the parts whose name is not their type
 _SETTINGS: Final = (
     f'<w:settings {NAMESPACES}>{{}}<w:compat><w:compatSetting w:name="compatibilityMode" '
     'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat></w:settings>'
 )
 _SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/></w:footnotePr>'
-_DRAWING: Final = f"{_OPEN}/drawingml/2006"
+_DRAWING: Final = f"{_OPEN_XML}/drawingml/2006"
 _DRAWING_UNITS: Final = 635  # drawing units (EMU) per twentieth of a point
 _NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 # The sides of an A4 page, in twentieths of a point.
-_SHORT = 11906
-_LONG = 16838
-LINE: Final = 426  # 21.3 points, regardless of the font
-_UNBROKEN: Final = 300  # a row stays on one page if no cell has more characters
+_A4_SHORT_SIDE = 11906
+_A4_LONG_SIDE = 16838
+LINE_HEIGHT: Final = 426  # 21.3 points, regardless of the font
+_MAX_UNSPLIT_CELL_LENGTH: Final = 300  # a row stays on one page if no cell has more characters
 # The left and right margin, by whether the page is landscape.
 _MARGINS: Final = {True: 680, False: 1134}
 ALIGNED: Final = {
@@ -71,31 +69,33 @@ def escaped(text: str) -> str:
     return escape(_NOT_XML.sub(" ", text))
 
 
-def named_font(style: Style) -> str:
+def named_font(style: DocumentStyle) -> str:
     """Return the font for letters and Excel files, which name a font without embedding it."""
     return USUAL_FONT if style.font == BUNDLED_FONT else style.font
 
 
-def size_of(style: Style) -> int:
+def body_text_size(style: DocumentStyle) -> int:
     """Return the usual size of text, in half points."""
-    return round(2 * points_of(style.font))
+    return round(2 * font_size_in_points(style.font))
 
 
-def room_of(*, wide: bool) -> int:
+def usable_width(*, wide: bool) -> int:
     """Return the width between the margins."""
-    return (_LONG if wide else _SHORT) - 2 * _MARGINS[wide]
+    return (_A4_LONG_SIDE if wide else _A4_SHORT_SIDE) - 2 * _MARGINS[wide]
 
 
-def as_word(forms: Forms, style: Style) -> bytes:
+def as_word(forms: Forms, style: DocumentStyle) -> bytes:
     """Return both forms as one file."""
     all_sheets = [*forms.summary, *forms.briefs]
-    return packed(
-        "".join(sheets(all_sheets, style)) + section_end(style, wide=all_sheets[-1].wide, is_last=True), forms, style
+    return build_docx(
+        "".join(render_sheets(all_sheets, style)) + section_end(style, wide=all_sheets[-1].wide, is_last=True),
+        forms,
+        style,
     )
 
 
-def packed(
-    body: str, forms: Forms, style: Style, *, book: BookParts | None = None, emblem: bytes | None = None
+def build_docx(
+    body: str, forms: Forms, style: DocumentStyle, *, book: BookParts | None = None, emblem: bytes | None = None
 ) -> bytes:
     """Package the XML of a document body as a Word file.
 
@@ -103,11 +103,11 @@ def packed(
     have no page number on the first page.
     """
     font = escape(style.font)
-    size = size_of(style)
-    page_number = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
+    size = body_text_size(style)
+    page_number = f'<w:fldSimple w:instr="PAGE">{text_run_xml(style.number(1), size)}</w:fldSimple>'
     is_letter = emblem is not None
     fonts = FONT_TARGETS if style.font == BUNDLED_FONT else {}
-    header_runs = run("- ", size) + page_number + run(" -\n", size) if is_letter else page_number
+    header_runs = text_run_xml("- ", size) + page_number + text_run_xml(" -\n", size) if is_letter else page_number
     embed_fonts = "<w:embedTrueTypeFonts/>" if fonts else ""
     word_parts = {
         "styles": _styles(font, size, book.styles if book else ""),
@@ -133,7 +133,7 @@ def packed(
         targets[name] = f"{stem}.{extension}"
         pictures[targets[name]] = picture
     parts = {
-        "[Content_Types].xml": _types(word_parts),
+        "[Content_Types].xml": _content_types(word_parts),
         "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
         "word/_rels/document.xml.rels": _relations(targets),
         "word/document.xml": f"<w:document {NAMESPACES}><w:body>{body}</w:body></w:document>",
@@ -161,7 +161,7 @@ def _zip_parts(parts: Mapping[str, str], pictures: Mapping[str, bytes], fonts: M
     return file.getvalue()
 
 
-def sheets(form_sheets: Sequence[Sheet], style: Style) -> Iterator[str]:
+def render_sheets(form_sheets: Sequence[Sheet], style: DocumentStyle) -> Iterator[str]:
     """Yield the XML of the sheets.
 
     Consecutive sheets with the same orientation form a section. The caller must end the last section.
@@ -170,16 +170,26 @@ def sheets(form_sheets: Sequence[Sheet], style: Style) -> Iterator[str]:
         if section_index:
             yield section_end(style, wide=not wide)
         for number, sheet in enumerate(section_sheets):
-            yield from _sheet(sheet, size_of(style), breaks=number > 0)
+            yield from _render_sheet(sheet, body_text_size(style), starts_page=number > 0)
 
 
 def section_end(
-    style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "", looks: str = ""
+    style: DocumentStyle,
+    *,
+    wide: bool,
+    has_cover: bool = False,
+    is_last: bool = False,
+    margins: str = "",
+    properties: str = "",
 ) -> str:
     """Return the XML that ends a section and sets up its pages."""
     margins = margins or f'w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}"'
     digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
-    page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
+    page = (
+        f'w:w="{_A4_LONG_SIDE}" w:h="{_A4_SHORT_SIDE}" w:orient="landscape"'
+        if wide
+        else f'w:w="{_A4_SHORT_SIDE}" w:h="{_A4_LONG_SIDE}"'
+    )
     cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
     cover_references = cover if has_cover else ""
     title_page = "<w:titlePg/>" if has_cover else ""
@@ -190,24 +200,29 @@ def section_end(
         f'<w:pgMar {margins} w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
         f"{title_page}</w:sectPr>"
     )
-    looks += spacing(0.05)
-    return paragraph("", looks) + section if is_last else paragraph("", looks + section)
+    properties += spacing(0.05)
+    return paragraph("", properties) + section if is_last else paragraph("", properties + section)
 
 
-def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
-    yield paragraph(run(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if breaks else "") + ALIGNED["right"])
+def _render_sheet(sheet: Sheet, size: int, *, starts_page: bool) -> Iterator[str]:
+    yield paragraph(
+        text_run_xml(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if starts_page else "") + ALIGNED["right"]
+    )
     for title in sheet.title:
-        yield paragraph(run(title, round(size * 1.125), bold=True), ALIGNED["center"])
+        yield paragraph(text_run_xml(title, round(size * 1.125), bold=True), ALIGNED["center"])
     for label, text in sheet.lines:
-        yield paragraph(run(f"{label}: ", size, bold=True) + run(text, size), '<w:ind w:left="400" w:hanging="400"/>')
+        yield paragraph(
+            text_run_xml(f"{label}: ", size, bold=True) + text_run_xml(text, size),
+            '<w:ind w:left="400" w:hanging="400"/>',
+        )
     for table in sheet.tables:
         yield paragraph("", spacing(0.4))
-        yield from tabled(table, room_of(wide=sheet.wide), int(size * table.scale))
+        yield from render_table(table, usable_width(wide=sheet.wide), int(size * table.scale))
     for note in sheet.notes:
-        yield paragraph(run(note, size), '<w:spacing w:before="160"/>')
+        yield paragraph(text_run_xml(note, size), '<w:spacing w:before="160"/>')
 
 
-def tabled(table: Table, table_width: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
+def render_table(table: Table, table_width: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
     """Yield the XML of a table that is `table_width` wide."""
     widths = [table_width * share // sum(table.widths) for share in table.widths]
     yield (
@@ -228,7 +243,7 @@ def tabled(table: Table, table_width: int, size: int, write: CellWriter | None =
         content = (
             write(cell, size, line_spacing, is_header)
             if write and cell.parts
-            else _lines(cell, size, keep_with_next + line_spacing, head=is_header)
+            else _cell_paragraphs(cell, size, keep_with_next + line_spacing, head=is_header)
         )
         merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
         shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if is_header else ""
@@ -238,7 +253,7 @@ def tabled(table: Table, table_width: int, size: int, write: CellWriter | None =
     for number, cells in enumerate(rows):
         keep_on_one_page = (
             "<w:cantSplit/>"
-            if all(len(cell.text) <= _UNBROKEN and not cell.long for cell in source_rows[number])
+            if all(len(cell.text) <= _MAX_UNSPLIT_CELL_LENGTH and not cell.long for cell in source_rows[number])
             else ""
         )
         repeats = "<w:tblHeader/>" if number < len(table.head) else ""
@@ -247,12 +262,14 @@ def tabled(table: Table, table_width: int, size: int, write: CellWriter | None =
     yield "</w:tbl>"
 
 
-def _lines(cell: Cell, size: int, properties: str, *, head: bool) -> str:
+def _cell_paragraphs(cell: Cell, size: int, properties: str, *, head: bool) -> str:
     """Return one paragraph for each line of a cell's text. Lines that begin with a tab are indented."""
     indent = 200 * max(cell.leads - 1, 0)
     return "".join(
         paragraph(
-            run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
+            text_run_xml(
+                line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))
+            ),
             properties + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
         )
         for line in cell.text.split("\n")
@@ -265,15 +282,15 @@ def _indent(width: int) -> str:
 
 def spacing(share: float) -> str:
     """Return the XML that sets the line height to a share of the usual height."""
-    return f'<w:spacing w:line="{round(LINE * share)}" w:lineRule="exact"/>'
+    return f'<w:spacing w:line="{round(LINE_HEIGHT * share)}" w:lineRule="exact"/>'
 
 
-def paragraph(runs: str, looks: str = "") -> str:
+def paragraph(runs: str, properties: str = "") -> str:
     """Return the XML of a paragraph. Both arguments are XML."""
-    return f"<w:p><w:pPr>{looks}</w:pPr>{runs}</w:p>"
+    return f"<w:p><w:pPr>{properties}</w:pPr>{runs}</w:p>"
 
 
-def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
+def character_properties(size: int, *, bold: bool = False, italic: bool = False) -> str:
     """Return the XML for character formatting. With size 0, the paragraph's style sets the size."""
     properties = ""
     if bold:
@@ -285,12 +302,12 @@ def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
     return properties
 
 
-def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
+def text_run_xml(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
     """Return the XML of a run, which is Word's term for text in one size and weight."""
-    return formatted_run(text, letters(size, bold=bold, italic=italic))
+    return formatted_run_xml(text, character_properties(size, bold=bold, italic=italic))
 
 
-def formatted_run(text: str, properties: str) -> str:
+def formatted_run_xml(text: str, properties: str) -> str:
     """Return the XML of a run with the given properties.
 
     The run is marked as complex script, because Word otherwise does not break Thai text into words.
@@ -333,7 +350,7 @@ def _footer(forms: Forms, size: int) -> str:
         'mso-position-horizontal:right;mso-position-horizontal-relative:margin"><v:imagedata r:id="image"/>'
         "</v:rect></w:pict></w:r>"
     )
-    runs = run("\n".join(forms.foot), round(size * 0.75))
+    runs = text_run_xml("\n".join(forms.foot), round(size * 0.75))
     properties = spacing(0.7)
     if forms.has_qr:
         runs = qr_picture + runs
@@ -353,22 +370,22 @@ def _styles(font: str, size: int, extra_styles: str) -> str:
 def _relations(targets: dict[str, str]) -> str:
     """Return a relationships part. Each relationship's type is derived from its ID."""
     relationships = (
-        f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name.rstrip("0123456789"))}" '
+        f'<Relationship Id="{name}" Type="{_RELATIONSHIPS}/{_PART_TYPES.get(name, name.rstrip("0123456789"))}" '
         f'Target="{escaped(target)}"' + (' TargetMode="External"/>' if name.startswith("hyperlink") else "/>")
         for name, target in targets.items()
     )
-    return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(relationships)}</Relationships>'
+    return f'<Relationships xmlns="{_OPEN_XML}/package/2006/relationships">{"".join(relationships)}</Relationships>'
 
 
-def _types(parts: Iterable[str]) -> str:
+def _content_types(parts: Iterable[str]) -> str:
     prefix = "application/vnd.openxmlformats-"
-    kinds = {"document": "document.main", **{name: _KINDS.get(name, name) for name in parts}}
+    kinds = {"document": "document.main", **{name: _PART_TYPES.get(name, name) for name in parts}}
     overrides = (
         f'<Override PartName="/word/{name}.xml" ContentType="{prefix}officedocument.wordprocessingml.{kind}+xml"/>'
         for name, kind in kinds.items()
     )
     return (
-        f'<Types xmlns="{_OPEN}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
+        f'<Types xmlns="{_OPEN_XML}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
         '<Default Extension="jpeg" ContentType="image/jpeg"/>'
         f'<Default Extension="odttf" ContentType="{prefix}officedocument.obfuscatedFont"/>'
         f'<Default Extension="rels" ContentType="{prefix}package.relationships+xml"/>'

@@ -20,30 +20,30 @@ from workflows.plans.content.objects.values import Alignment, Baseline, Horizon,
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.served_provinces import offered_by
 from workflows.plans.documents.rendering.filled_forms import NOTHING
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.references.names import ReferenceNames
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 _SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
-_TREES: Final = ("nesd", "region")
-_CALLED: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
+_TREES_WITH_OWN_COLUMN: Final = ("nesd", "region")
+_TREE_LABELS: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
 """Labels of the reference trees that share a column, so that their "issue 3" is not mistaken for the plan's."""
-_COUNTED: Final = re.compile(r"[ก-๎]+ที่ \d+")
-_THIRTEENTH_BEGINS: Final = 2023
+_NUMBERED_NODE: Final = re.compile(r"[ก-๎]+ที่ \d+")
+_THIRTEENTH_PLAN_FIRST_YEAR: Final = 2023
 """The first fiscal year of the 13th national plan. Each national plan lasts five years."""
 
 
-def joined(texts: Iterable[str], separator: str = "\n") -> str:
+def join_distinct(texts: Iterable[str], separator: str = "\n") -> str:
     """Join the texts, skipping blanks and duplicates."""
     return separator.join(dict.fromkeys(filter(None, map(str.strip, texts))))
 
 
 @dataclass(frozen=True)
-class Wording:
+class ContentFormatter:
     """Formats the content of a plan as text, in the style of one version of the forms."""
 
     content: Content
-    style: Style
+    style: DocumentStyle
     unit: str
     references: ReferenceNames = field(default_factory=ReferenceNames)
     _asked: dict[str, Mapping[int, int]] = field(default_factory=dict)
@@ -52,12 +52,12 @@ class Wording:
     @property
     def area(self) -> str:
         """The Thai word for the plan's kind of area: cluster or province."""
-        return "กลุ่มจังหวัด" if self.content.frame.level == Level.CLUSTER else "จังหวัด"
+        return "กลุ่มจังหวัด" if self.content.frame.level == PlanLevel.CLUSTER else "จังหวัด"
 
     @property
     def letter(self) -> str:
         """The abbreviation with which the names of the plan's forms begin."""
-        return "กจ" if self.content.frame.level == Level.CLUSTER else "จ"
+        return "กจ" if self.content.frame.level == PlanLevel.CLUSTER else "จ"
 
     @property
     def span(self) -> str:
@@ -67,7 +67,7 @@ class Wording:
     @property
     def national_plan(self) -> str:
         """The number of the national economic and social development plan that covers the plan's first year."""
-        return self.style.number(13 + (self.content.frame.first_year - _THIRTEENTH_BEGINS) // 5)
+        return self.style.number(13 + (self.content.frame.first_year - _THIRTEENTH_PLAN_FIRST_YEAR) // 5)
 
     @cached_property
     def targets(self) -> list[Item[Target]]:
@@ -131,15 +131,15 @@ class Wording:
         """Return the nodes of higher-level plans with which a project is aligned.
 
         Only reference trees whose code contains `tree_keyword` count. An empty keyword selects the trees that match
-        none of `_TREES`.
+        none of `_TREES_WITH_OWN_COLUMN`.
         """
         nodes: list[str] = []
         for source in (*self.content.around(project), *self._issues(project)):
             for alignment in source.body.alignments:
-                matched_keyword = next((keyword for keyword in _TREES if keyword in alignment.tree), "")
+                matched_keyword = next((keyword for keyword in _TREES_WITH_OWN_COLUMN if keyword in alignment.tree), "")
                 if matched_keyword == tree_keyword:
-                    nodes.append(self._node(alignment))
-        return joined(nodes)
+                    nodes.append(self._describe_alignment(alignment))
+        return join_distinct(nodes)
 
     def offices(self, item: Item[Body], part: Part) -> Iterator[str]:
         """Yield the offices that lead or take part in an activity, or in a project and its activities."""
@@ -172,7 +172,7 @@ class Wording:
                 budget_names.append(source)
             elif source:
                 budget_names.append(f"งบประมาณจาก {source}")
-        return joined(budget_names, " และ") or unit_budget
+        return join_distinct(budget_names, " และ") or unit_budget
 
     def activities(self, project: Item[Project]) -> Iterator[str]:
         """Yield the lines that describe a project's activities. An activity without offices shows the project's."""
@@ -182,12 +182,12 @@ class Wording:
             yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {without_number(activity.body.name).strip() or NOTHING}"
             if activity.uid in offering_provinces:
                 yield f"\tเสนอโดย: {full_name(offering_provinces[activity.uid])}"
-            yield f"\tงบประมาณ: {self._amount(sum(amounts.values())) if amounts else NOTHING}"
+            yield f"\tงบประมาณ: {self._format_amount(sum(amounts.values())) if amounts else NOTHING}"
             for title, part in (("หน่วยงานผู้รับผิดชอบ", Part.LEADS), ("หน่วยงานที่เกี่ยวข้อง", Part.TAKES_PART)):
                 offices = [*self.offices(activity, part)] or [
                     party.name for party in project.body.parties if party.part is part
                 ]
-                yield f"\t{title}: {joined(offices, ', ') or NOTHING}"
+                yield f"\t{title}: {join_distinct(offices, ', ') or NOTHING}"
 
     def period(self, project: Item[Project]) -> str:
         """Return a project's period. If a year is missing, it is taken from the years of the requested money."""
@@ -199,31 +199,33 @@ class Wording:
         if not years:
             return ""
         duration = f" (รวม {style.number(years[-1] - years[0] + 1)} ปี)" if years[-1] > years[0] else ""
-        return f"ปีงบประมาณ พ.ศ. {joined(map(style.year, years), '–')}{duration}"
+        return f"ปีงบประมาณ พ.ศ. {join_distinct(map(style.year, years), '–')}{duration}"
 
     def by_year(self, uid: str) -> str:
         """Return the amounts that an object requests, one line for each year."""
         return "\n".join(
-            f"พ.ศ. {self.style.year(year)}: {self._amount(satang)}" for year, satang in self.asked(uid).items()
+            f"พ.ศ. {self.style.year(year)}: {self._format_amount(satang)}" for year, satang in self.asked(uid).items()
         )
 
     def measures(self, project: Item[Project]) -> str:
         """Return a project's own indicators and the indicators that it serves, with their targets."""
         project_indicators = (part for part in self.content.within(project.uid) if isinstance(part.body, Indicator))
-        return joined(map(self._measure, (*project_indicators, *self.served(project, Kind.INDICATOR))))
+        return join_distinct(
+            map(self._describe_indicator, (*project_indicators, *self.served(project, Kind.INDICATOR)))
+        )
 
     def measures_of_issues(self, project: Item[Project]) -> str:
         """Return the indicators of the development issues that a project serves, with their targets."""
         indicators = (
             indicator for issue in self._issues(project) for indicator in self.content.parts(issue.uid, Indicator)
         )
-        return joined(map(self._measure, indicators))
+        return join_distinct(map(self._describe_indicator, indicators))
 
     def baseline(self, indicator: Indicator) -> str | Decimal | None:
         """Return an indicator's baseline as a number, or as text if it has a year or is provisional."""
         if (base := indicator.baseline) is None:
-            return _unread(indicator, "baseline")
-        note = joined((self.baseline_period(base), "เบื้องต้น" if base.provisional else ""), " ")
+            return _describe_unparsed(indicator, "baseline")
+        note = join_distinct((self.baseline_period(base), "เบื้องต้น" if base.provisional else ""), " ")
         return f"{self.style.number(base.value)}\n({note})" if note else base.value
 
     def baseline_period(self, base: Baseline) -> str:
@@ -235,23 +237,23 @@ class Wording:
         month_or_quarter = citation.period[5:7] if citation else ""
         day = citation.period[8:].lstrip("0") if citation else ""
         if month_or_quarter.isdecimal():
-            return joined((self.style.number(day), MONTHS[int(month_or_quarter) - 1], year), " ")
+            return join_distinct((self.style.number(day), MONTHS[int(month_or_quarter) - 1], year), " ")
         quarter = f"ไตรมาส {self.style.number(month_or_quarter[1])} " if month_or_quarter else ""
         return f"{quarter}{'ปีงบประมาณ' if citation and is_fiscal(citation.period_kind) else 'ปี'} {year}"
 
-    def _node(self, alignment: Alignment) -> str:
+    def _describe_alignment(self, alignment: Alignment) -> str:
         """Return a node with its tree's label. A numbered node gets the style's digits, but a code is unchanged."""
         node = (
             self.style.number(alignment.node).replace(" ", "\u00a0")
-            if _COUNTED.fullmatch(alignment.node)
+            if _NUMBERED_NODE.fullmatch(alignment.node)
             else alignment.node
         )
-        return f"{_CALLED.get(alignment.tree, '')} {node}"
+        return f"{_TREE_LABELS.get(alignment.tree, '')} {node}"
 
     def _issues(self, project: Item[Project]) -> list[Item[Body]]:
         return [issue for issue in self.served(project, Kind.ISSUE) if not isinstance(issue, str)]
 
-    def _measure(self, indicator: Item[Body] | str) -> str:
+    def _describe_indicator(self, indicator: Item[Body] | str) -> str:
         if isinstance(indicator, str) or not isinstance(body := indicator.body, Indicator):
             return name_of(indicator)
         style = self.style
@@ -264,7 +266,7 @@ class Wording:
         unit = f"({body.unit})" if body.unit else ""
         return " ".join(filter(None, (body.called, unit, targets_text)))
 
-    def _amount(self, satang: int) -> str:
+    def _format_amount(self, satang: int) -> str:
         return f"{self.style.number(self.style.amount(satang))} {self.style.money_word}"
 
 
@@ -276,15 +278,15 @@ def name_of(content_object: Item[Body] | str) -> str:
 def target_of(indicator: Indicator, year: int) -> Decimal | str | None:
     """Return an indicator's target for a year. An unparsed target is returned as typed, with a note."""
     target = next((yearly_value.target for yearly_value in indicator.values if yearly_value.year == year), None)
-    return _unread(indicator, f"targets.{year}") if target is None else target
+    return _describe_unparsed(indicator, f"targets.{year}") if target is None else target
 
 
-def _unread(body: Body, name: str) -> str | None:
+def _describe_unparsed(body: Body, name: str) -> str | None:
     """Return the typed text of a field that could not be parsed, with the reason, or None."""
-    return next((f"“{typed.text}” ({_why_unread(typed)})" for typed in body.typed if typed.field == name), None)
+    return next((f"“{typed.text}” ({_unparsed_reason(typed)})" for typed in body.typed if typed.field == name), None)
 
 
-def _why_unread(typed: Typed) -> str:
+def _unparsed_reason(typed: Typed) -> str:
     return "ไม่ระบุหน่วยนับ" if gap_of(typed) is Gap.SMALL_AMOUNT else "อ่านเป็นตัวเลขไม่ได้"
 
 

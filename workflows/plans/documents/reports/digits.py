@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.plans.documents.rendering.style import Style
-from workflows.plans.documents.reports.model import Block, Grid, Heading, Report, Value
+from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportTable, Value
 
 
-def report_in_digits(report: Report, style: Style) -> Report:
+def report_in_digits(report: PrintableReport, style: DocumentStyle) -> PrintableReport:
     """Return the report with one kind of digits. Print it in the same style, which converts its numbers and dates."""
-    blocks = [_block(block, style) for block in report.blocks]
+    blocks = [_convert_block(block, style) for block in report.blocks]
     return replace(report, title=style.text(report.title), subtitle=style.text(report.subtitle), blocks=blocks)
 
 
-def _block(block: Block, style: Style) -> Block:
+def _convert_block(block: Block, style: DocumentStyle) -> Block:
     if isinstance(block, Heading):
         return Heading(style.text(block.text))
-    if isinstance(block, Grid):
+    if isinstance(block, ReportTable):
         columns = [replace(column, heading=style.text(column.heading)) for column in block.columns]
-        return Grid(columns, [_row(row, style) for row in block.rows], _row(block.total, style))
+        return ReportTable(columns, [_convert_row(row, style) for row in block.rows], _convert_row(block.total, style))
     return style.text(block) if isinstance(block, str) else block
 
 
-def _row(values: Sequence[Value], style: Style) -> list[Value]:
+def _convert_row(values: Sequence[Value], style: DocumentStyle) -> list[Value]:
     return [style.text(value) if isinstance(value, str) else value for value in values]

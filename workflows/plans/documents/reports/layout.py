@@ -12,43 +12,45 @@ from typing import Final
 from workflows.core.charts.specs import to_json
 from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.plans.documents.plan_book.text import picture_of
-from workflows.plans.documents.rendering.filled_forms import NOTHING, ROOM, SMALL, Cell, Sheet, Table
+from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Sheet, Table
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.passages import Passage, heading
-from workflows.plans.documents.rendering.style import Style
-from workflows.plans.documents.reports.model import Grid, Heading, Report, Value
+from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.reports.model import Heading, PrintableReport, ReportTable, Value
 
 PROVISIONAL: Final = "รูปแบบชั่วคราว ยังไม่ได้เทียบกับแบบของทางราชการ"
 _NO_ROWS: Final = "ไม่มีรายการ"
 _NOT_IN_TAB: Final = re.compile(r"[\\/*?:\[\]'\x00-\x20]+")
-_LONGEST_TAB: Final = 27  # Excel allows 31 characters, and a repeated name gets a number
+_MAX_TAB_NAME_LENGTH: Final = 27  # Excel allows 31 characters, and a repeated name gets a number
 
 
-def passages_of(report: Report, style: Style) -> Iterator[Passage]:
+def passages_of(report: PrintableReport, style: DocumentStyle) -> Iterator[Passage]:
     """Yield the body of a report."""
     for block in report.blocks:
         if isinstance(block, Heading):
             yield heading(block.text, 2)
         elif isinstance(block, str):
             yield from (Paragraph([Run(text=line)]) for line in block.splitlines() if line.strip())
-        elif isinstance(block, Grid):
+        elif isinstance(block, ReportTable):
             yield _table(block, style, wide=report.wide)
         else:
-            yield picture_of(Block(kind=BlockKind.LIVE, chart=to_json(block)), ROOM[report.wide], wide=report.wide)
+            yield picture_of(
+                Block(kind=BlockKind.LIVE, chart=to_json(block)), TEXT_WIDTH[report.wide], wide=report.wide
+            )
 
 
-def worksheets_of(report: Report, style: Style) -> list[Sheet]:
+def worksheets_of(report: PrintableReport, style: DocumentStyle) -> list[Sheet]:
     """Return one worksheet for each table, with the text of its section."""
     title = [report.title, *report.subtitle.splitlines()]
-    empty = Sheet(form="", name=_tab(report.title), title=title, lines=[], tables=[], notes=[], wide=report.wide)
+    empty = Sheet(form="", name=_tab_name(report.title), title=title, lines=[], tables=[], notes=[], wide=report.wide)
     sheets = [empty]
     for block in report.blocks:
-        if isinstance(block, Heading | Grid) and sheets[-1].tables:
+        if isinstance(block, Heading | ReportTable) and sheets[-1].tables:
             sheets.append(replace(empty, name=sheets[-1].name))
         last = sheets[-1]
         if isinstance(block, Heading):
-            sheets[-1] = replace(last, name=_tab(block.text), lines=[*last.lines, (block.text, "")])
-        elif isinstance(block, Grid):
+            sheets[-1] = replace(last, name=_tab_name(block.text), lines=[*last.lines, (block.text, "")])
+        elif isinstance(block, ReportTable):
             sheets[-1] = replace(last, tables=[_table(block, style, wide=report.wide)])
         elif isinstance(block, str) and last.tables:
             sheets[-1] = replace(last, notes=[*last.notes, *block.splitlines()])
@@ -57,12 +59,12 @@ def worksheets_of(report: Report, style: Style) -> list[Sheet]:
     return sheets
 
 
-def _tab(name: str) -> str:
+def _tab_name(name: str) -> str:
     """Return a name that Excel accepts for a worksheet."""
-    return _NOT_IN_TAB.sub(" ", name).strip()[:_LONGEST_TAB] or NOTHING
+    return _NOT_IN_TAB.sub(" ", name).strip()[:_MAX_TAB_NAME_LENGTH] or NOTHING
 
 
-def _table(grid: Grid, style: Style, *, wide: bool) -> Table:
+def _table(grid: ReportTable, style: DocumentStyle, *, wide: bool) -> Table:
     rows = [[_cell(value, style) for value in row] for row in grid.rows]
     if not rows:
         rows.append([Cell(_NO_ROWS, across=len(grid.columns), align="center")])
@@ -70,10 +72,10 @@ def _table(grid: Grid, style: Style, *, wide: bool) -> Table:
         rows.append([replace(_cell(value, style), bold=True, align="right") for value in grid.total])
     head = [Cell(column.heading) for column in grid.columns]
     table = Table([column.width for column in grid.columns], [head], rows).fitted(wide=wide)
-    return replace(table, scale=min(table.scale, SMALL))
+    return replace(table, scale=min(table.scale, SMALL_TEXT_SCALE))
 
 
-def _cell(value: Value, style: Style) -> Cell:
+def _cell(value: Value, style: DocumentStyle) -> Cell:
     if value is None:
         return Cell(NOTHING, align="center")
     if isinstance(value, str):

@@ -22,7 +22,7 @@ class Heading:
 
 
 @dataclass(frozen=True, slots=True)
-class Column:
+class ReportColumn:
     """A table column. Its width is relative to the other columns, and grows if a number needs more."""
 
     heading: str
@@ -30,20 +30,20 @@ class Column:
 
 
 @dataclass(frozen=True, slots=True)
-class Grid:
+class ReportTable:
     """A table whose headings repeat on every page, with an optional bold last row."""
 
-    columns: Sequence[Column]
+    columns: Sequence[ReportColumn]
     rows: Sequence[Sequence[Value]]
     total: Sequence[Value] = ()
 
 
-Block: TypeAlias = Heading | str | Grid | Chart
+Block: TypeAlias = Heading | str | ReportTable | Chart
 """A string is a paragraph. Excel leaves charts out, so give their figures in a table too."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Report:
+class PrintableReport:
     """A report on A4 pages. Its title also names the file."""
 
     title: str

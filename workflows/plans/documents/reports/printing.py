@@ -11,26 +11,28 @@ from workflows.plans.documents.plan_book.word import book_styles
 from workflows.plans.documents.plan_book.word_text import WordText
 from workflows.plans.documents.rendering import word
 from workflows.plans.documents.rendering.excel import as_excel
-from workflows.plans.documents.rendering.filled_forms import DRAFT, NOTHING, SMALL, Forms, Imprint, Table
-from workflows.plans.documents.rendering.line_breaks import marked
+from workflows.plans.documents.rendering.filled_forms import DRAFT, NOTHING, SMALL_TEXT_SCALE, Forms, Imprint, Table
+from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.passages import Passage
 from workflows.plans.documents.rendering.pdf import as_pdf_report, as_pngs
-from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of, worksheets_of
-from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.model import PrintableReport
 
 SUFFIXES: Final = ("pdf", "docx", "xlsx")
-_SLACKS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about 1.5 times as wide as TH Sarabun.
+_WIDTH_FACTORS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about 1.5 times as wide as TH Sarabun.
 
 
-def print_report(report: Report, suffix: str, style: Style | None = None, forms: Forms | None = None) -> bytes:
+def print_report(
+    report: PrintableReport, suffix: str, style: DocumentStyle | None = None, forms: Forms | None = None
+) -> bytes:
     """Return a report as a file, by default with Arabic digits. An edition's `forms` supply its footer and QR code.
 
     Raises:
         NotPrinted: Printing needs too much time or memory.
     """
-    style = style or Style(digits=Digits.ARABIC)
+    style = style or DocumentStyle(digits=Digits.ARABIC)
     if forms is None:
         imprint = Imprint(title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else NOTHING)
         draft_mark = DRAFT if report.draft else ""
@@ -43,40 +45,50 @@ def print_report(report: Report, suffix: str, style: Style | None = None, forms:
     passages = list(passages_of(report, style))
     if suffix == "docx":
         return _as_word(report, passages, forms, style)
-    page = {"title": marked(report.title), "subtitle": marked(report.subtitle), "wide": report.wide}
+    page = {
+        "title": mark_word_boundaries(report.title),
+        "subtitle": mark_word_boundaries(report.subtitle),
+        "wide": report.wide,
+    }
     return as_pdf_report(
-        page | {"scale": SMALL if report.compact else 1, "numbered": report.numbered}, passages, forms, style
+        page | {"scale": SMALL_TEXT_SCALE if report.compact else 1, "numbered": report.numbered}, passages, forms, style
     )
 
 
-def _widened(table: Table, *, wide: bool) -> Table:
+def _widen_columns(table: Table, *, wide: bool) -> Table:
     """Leave space for numbers in a substituted font, as far as the page allows without smaller text."""
-    candidates = (table.fitted(wide=wide, slack=slack) for slack in _SLACKS)
+    candidates = (table.fitted(wide=wide, slack=slack) for slack in _WIDTH_FACTORS)
     return next(
         (replace(table, widths=candidate.widths) for candidate in candidates if candidate.scale >= table.scale), table
     )
 
 
-def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
+def _as_word(report: PrintableReport, passages: Sequence[Passage], forms: Forms, style: DocumentStyle) -> bytes:
     charts = [passage.picture.svg for passage in passages if isinstance(passage, Paragraph) and passage.picture]
     text = WordText(style, dict(zip(charts, as_pngs(charts), strict=True)))
-    size = word.size_of(style)
-    scale = SMALL if report.compact else 1
+    size = word.body_text_size(style)
+    scale = SMALL_TEXT_SCALE if report.compact else 1
     body = [
-        word.paragraph(word.run(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"])
+        word.paragraph(
+            word.text_run_xml(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"]
+        )
         for index, line in enumerate(chain([report.title], report.subtitle.splitlines()))
     ]
     for passage in passages:
         if isinstance(passage, Table):
             body.append(word.paragraph("", "<w:keepNext/>" + word.spacing(0.2)))
-            body += word.tabled(
-                _widened(passage, wide=report.wide), word.room_of(wide=report.wide), int(size * passage.scale)
+            body += word.render_table(
+                _widen_columns(passage, wide=report.wide),
+                word.usable_width(wide=report.wide),
+                int(size * passage.scale),
             )
             body.append(word.paragraph("", word.spacing(0.2)))
         elif passage.level or passage.picture:
             paragraph = replace(passage, level=3) if passage.level and report.compact else passage
-            body.append(word.paragraph(text.runs(paragraph), text.properties(paragraph)))
+            body.append(word.paragraph(text.paragraph_content_xml(paragraph), text.properties(paragraph)))
         else:
-            body.append(word.paragraph(text.runs(passage, int(size * scale)), word.spacing(scale * 0.9)))
+            body.append(
+                word.paragraph(text.paragraph_content_xml(passage, int(size * scale)), word.spacing(scale * 0.9))
+            )
     body.append(word.section_end(style, wide=report.wide, is_last=True))
-    return word.packed("".join(body), forms, style, book=text.parts(book_styles(size)))
+    return word.build_docx("".join(body), forms, style, book=text.parts(book_styles(size)))

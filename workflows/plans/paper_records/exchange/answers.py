@@ -10,14 +10,14 @@ from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.masking import masked
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.queries import IN_THE_PLAN, VOID, State, offers_to
+from workflows.plans.content.offers.queries import IN_THE_PLAN, VOID, OfferState, offers_to
 from workflows.plans.content.offers.sending import sealed_offer
 from workflows.plans.content.public_editions import find_sealed
-from workflows.plans.content.storage.offer_notifications import tell_of_offers
-from workflows.plans.content.storage.removed_offers import Fate
+from workflows.plans.content.storage.offer_notifications import notify_of_offers
+from workflows.plans.content.storage.removed_offers import OfferFate
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange.offers import reference_of
-from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, Package
+from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, ExchangePackage
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -36,7 +36,7 @@ def answer_entries(session: Session, cluster: Document, province: str) -> tuple[
             uid=offer.uid,
             edition=offer.edition,
             name=offer.name,
-            outcome=AnswerOutcome.OPEN if offered.state is State.LATE else AnswerOutcome(offered.state),
+            outcome=AnswerOutcome.OPEN if offered.state is OfferState.LATE else AnswerOutcome(offered.state),
             reason=masked(offered.reason),
             into_uid=offer.into if is_in_plan else "",
             into_name=masked(offer.into_name) if is_in_plan else "",
@@ -44,7 +44,7 @@ def answer_entries(session: Session, cluster: Document, province: str) -> tuple[
     return tuple(entries.values())
 
 
-def import_answers(uow: UnitOfWork, province: Document, package: Package) -> None:
+def import_answers(uow: UnitOfWork, province: Document, package: ExchangePackage) -> None:
     """Record the answers that have changed, and notify the planners. Answers to unknown offers are skipped."""
     offers = _offers_by_key(uow.session, province)
     for answer in package.answers:
@@ -56,10 +56,10 @@ def import_answers(uow: UnitOfWork, province: Document, package: Package) -> Non
             uow.session.add(offers[key])
             uow.session.flush()
         if answer.outcome is not AnswerOutcome.OPEN:
-            _record(uow, province, offers[key], answer)
+            _record_answer(uow, province, offers[key], answer)
 
 
-def unknown_answers(session: Session, province: Document, package: Package) -> list[AnswerEntry]:
+def unknown_answers(session: Session, province: Document, package: ExchangePackage) -> list[AnswerEntry]:
     """Return the answers to offers that the province does not have, for example after it restored a backup."""
     offers = _offers_by_key(session, province)
     unmatched = (answer for answer in package.answers if (answer.reference, answer.uid, answer.edition) not in offers)
@@ -79,12 +79,12 @@ def _copied_from(session: Session, province: Document, answer: AnswerEntry) -> C
     return content
 
 
-def _record(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEntry) -> None:
+def _record_answer(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEntry) -> None:
     """Record an answer, even for an offer whose withdrawal reached the cluster too late."""
-    state = State(answer.outcome)
+    state = OfferState(answer.outcome)
     if (offer.state, offer.reason, offer.into) == (state, answer.reason, answer.into_uid):
         return
-    if state is State.KEPT and offer.state in VOID:
+    if state is OfferState.KEPT and offer.state in VOID:
         return
     offer.state = state
     offer.reason = answer.reason
@@ -93,5 +93,7 @@ def _record(uow: UnitOfWork, province: Document, offer: Offer, answer: AnswerEnt
     offer.answered_at = uow.now
     offer.answered_by = uow.actor.id
     offer.turn += 1
-    if state is not State.KEPT:
-        tell_of_offers(uow.session, province, [offer], now=uow.now, fate=Fate.REMOVED if state is State.GONE else "")
+    if state is not OfferState.KEPT:
+        notify_of_offers(
+            uow.session, province, [offer], now=uow.now, fate=OfferFate.REMOVED if state is OfferState.GONE else ""
+        )

@@ -12,35 +12,35 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from workflows.core.letter_numbers import is_blank_letter_number
-from workflows.organization.approvals.commands import Attachment, Command, Target, command_of
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import waiting_for
+from workflows.organization.approvals.queries import waiting_request_about
 from workflows.organization.approvals.requests import AlreadyRequested
-from workflows.plans.content.offers.queries import listed, offers_to
-from workflows.plans.content.storage.sealing import keep_sealed
-from workflows.plans.data_requests.inputs import keep_external_input
+from workflows.plans.content.offers.queries import input_texts, offers_to
+from workflows.plans.content.storage.sealing import store_sealed
+from workflows.plans.data_requests.inputs import save_external_input
 from workflows.plans.editions.lifecycle import drafters_of, get_document
-from workflows.plans.models import ClusterInput, Document, PackageKind, PaperKind, PaperRecord, ReceivedFile
+from workflows.plans.models import ClusterInput, Document, PackageKind, PaperRecord, PaperRecordKind, ReceivedFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.exchange import errors
 from workflows.plans.paper_records.exchange.answers import import_answers
 from workflows.plans.paper_records.exchange.offers import import_offers, offer_changes
-from workflows.plans.paper_records.exchange.package import Package
+from workflows.plans.paper_records.exchange.package import ExchangePackage
 from workflows.plans.paper_records.exchange.parsing import read_package
 from workflows.plans.paper_records.exchange.queries import is_newest, partners_of
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.seals.later_changes import LaterChanges
 from workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
-from workflows.plans.states import InputState, Level
+from workflows.plans.states import InputState, PlanLevel
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
 _CLOCK_TOLERANCE: Final = dt.timedelta(hours=1)
-_PAPER_KINDS: Final = {
-    PackageKind.OFFERS: PaperKind.FROM_MEMBER,
-    PackageKind.ANSWERS: PaperKind.FROM_CLUSTER,
-    PackageKind.EDITION: PaperKind.RECEIVED_EDITION,
+_PAPER_RECORD_KINDS: Final = {
+    PackageKind.OFFERS: PaperRecordKind.FROM_MEMBER,
+    PackageKind.ANSWERS: PaperRecordKind.FROM_CLUSTER,
+    PackageKind.EDITION: PaperRecordKind.RECEIVED_EDITION,
 }
 
 
@@ -83,7 +83,7 @@ class ImportSealedFile(Command):
     fingerprint: str
 
     @property
-    def package(self) -> Package:
+    def package(self) -> ExchangePackage:
         """The parsed data that is embedded in the file."""
         return read_package(self.data.encode())
 
@@ -106,7 +106,7 @@ class ImportSealedFile(Command):
         return [f"{offer.id}:{offer.state}" for offer in offers if offer.province in units]
 
     @override
-    def check(self, uow: UnitOfWork) -> Target:
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = get_document(uow.session, self.plan_key)
         package = self.package
         recording.ensure_position(uow, drafters_of(document))
@@ -115,7 +115,7 @@ class ImportSealedFile(Command):
         recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.DATE)
         if is_blank_letter_number(package.letter_number):
             raise errors.PackageMalformed(part="letter_number")
-        return Target(document.unit, subject_of(document, package.kind, package.sender), document.title)
+        return ApprovalTarget(document.unit, subject_of(document, package.kind, package.sender), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -123,7 +123,7 @@ class ImportSealedFile(Command):
         package = self.package
         task = self.waiting_task(uow)
         paper = self._store_letter(uow, request, document, task)
-        content_sha256 = keep_sealed(uow.session, package.edition.content.encode()) if package.edition else ""
+        content_sha256 = store_sealed(uow.session, package.edition.content.encode()) if package.edition else ""
         uow.session.add(
             ReceivedFile(
                 document_id=document.id,
@@ -141,7 +141,7 @@ class ImportSealedFile(Command):
             import_answers(uow, document, package)
         elif package.kind is PackageKind.OFFERS:
             if offers := import_offers(uow, document, package):
-                cluster_input = _record_input(uow, document, paper, task, listed(offers))
+                cluster_input = _record_input(uow, document, paper, task, input_texts(offers))
                 for offer in offers:
                     offer.input_id = None if cluster_input.state == InputState.RECEIVED else cluster_input.id
         elif task is not None:
@@ -156,7 +156,7 @@ class ImportSealedFile(Command):
         """
         package = self.package
         document = get_document(read.session, self.plan_key)
-        request = waiting_for(read.session, subject_of(document, package.kind, package.sender))
+        request = waiting_request_about(read.session, subject_of(document, package.kind, package.sender))
         if request is None:
             return None
         command = command_of(request)
@@ -168,7 +168,7 @@ class ImportSealedFile(Command):
         """Return the cluster's task that this file completes."""
         document = get_document(read.session, self.plan_key)
         package = self.package
-        is_input = document.level == Level.CLUSTER and (
+        is_input = document.level == PlanLevel.CLUSTER and (
             package.edition or offer_changes(read.session, document, package).new
         )
         return waiting_letter_task(read, document, package.sender) if is_input else None
@@ -181,7 +181,7 @@ class ImportSealedFile(Command):
         self, uow: UnitOfWork, request: ApprovalRequest, document: Document, task: Task | None
     ) -> PaperRecord:
         package = self.package
-        kind = _PAPER_KINDS[package.kind]
+        kind = _PAPER_RECORD_KINDS[package.kind]
         if task is not None:
             return recording.store_letter(uow, request, task, self._letter, kind=kind, sender=package.sender)
         return recording.store(
@@ -211,7 +211,7 @@ def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> Non
         raise errors.WrongCycle(cycle=package.cycle)
     if package.sender not in partners_of(read.session, document, read.now):
         raise errors.WrongSender
-    expected = PackageKind.OFFERS if document.level == Level.CLUSTER else PackageKind.ANSWERS
+    expected = PackageKind.OFFERS if document.level == PlanLevel.CLUSTER else PackageKind.ANSWERS
     if package.kind is not PackageKind.EDITION and (package.kind is not expected or document.is_action_plan):
         raise errors.PackageMalformed(part="kind")
     if package.issuer.time > read.now + _CLOCK_TOLERANCE:  # Such a file would block all later files.
@@ -231,7 +231,7 @@ def _record_input(
         recording.complete(
             uow, task, paper, {**answers, recording.NUMBER: paper.reference, recording.DATE: paper.dated}
         )
-    if message := keep_external_input(uow.session, cluster, paper, answers):
+    if message := save_external_input(uow.session, cluster, paper, answers):
         with uow.as_system():
             uow.messages.correlate(*message)
     return uow.session.scalars(select(ClusterInput).filter_by(document_id=cluster.id, paper_id=paper.id)).one()

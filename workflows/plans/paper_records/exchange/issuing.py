@@ -17,8 +17,8 @@ from workflows.core.letter_numbers import is_blank_letter_number
 from workflows.core.thai import tidy
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
-from workflows.plans.access.edition_access import Reader, readable
+from workflows.organization.structure.installation_scope import served_unit_code
+from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.storage.sealing import contents_of
@@ -34,8 +34,8 @@ from workflows.plans.paper_records.exchange.offers import offer_entries
 from workflows.plans.paper_records.exchange.package import (
     MAX_LETTER_NUMBER,
     EditionEntry,
+    ExchangePackage,
     Official,
-    Package,
     write_package,
 )
 from workflows.plans.paper_records.exchange.parsing import decode_package
@@ -43,7 +43,7 @@ from workflows.plans.paper_records.exchange.print_job import ExchangePrinter, Pr
 from workflows.plans.paper_records.exchange.queries import partners_of
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.register import own_certificate
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -62,15 +62,18 @@ def possible_dispatches(session: Session, document: Document, now: dt.datetime) 
     """Return the offers, the answers, and for each recipient the newest edition that it could read online."""
     partners = partners_of(session, document, now)
     offers = select(Offer.province).where(Offer.document_id == document.id).distinct()
-    if document.level == Level.CLUSTER:
+    if document.level == PlanLevel.CLUSTER:
         offering_provinces = set(session.scalars(offers))
         dispatches = [Dispatch(PackageKind.ANSWERS, member) for member in partners if member in offering_provinces]
     else:
         has_offered = session.scalar(offers.where(Offer.sent_by.is_not(None))) is not None
         dispatches = [Dispatch(PackageKind.OFFERS, cluster) for cluster in partners if has_offered]
-    reviewers = [] if served(session) == NATION or document.is_registered else [NATION]
+    reviewers = [] if served_unit_code(session) == NATION or document.is_registered else [NATION]
     for reader, recipients in ((Reader.PARTNER, partners), (Reader.REVIEWER, reviewers)):
-        numbers = _contents(session, document).keys() & readable(session, document, reader, tuple).editions.values()
+        numbers = (
+            _content_files_by_edition(session, document).keys()
+            & find_readable_editions(session, document, reader, tuple).editions.values()
+        )
         dispatches += [Dispatch(PackageKind.EDITION, unit, max(numbers)) for unit in recipients if numbers]
     return dispatches
 
@@ -110,7 +113,7 @@ def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: st
     )
     uow.session.add(issued)
     uow.session.flush()
-    issued.data = write_package(_package(uow, document, issued)).decode()
+    issued.data = write_package(_build_package(uow, document, issued)).decode()
     ExchangePrinter.enqueue(uow, PrintOrder(issued.id), key=str(issued.id))
     return issued.id
 
@@ -137,8 +140,8 @@ def sent_letter(read: UnitOfWork, files: FileStore, document: Document, issued: 
     return RecordClusterLetter(task.id, letter, {"projects": "\n".join(names), "summary": "\n".join(notes)})
 
 
-def _package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> Package:
-    package = Package(
+def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> ExchangePackage:
+    package = ExchangePackage(
         kind=PackageKind(issued.kind),
         cycle=document.plan_key.partition("/")[0],
         sender=document.unit,
@@ -155,14 +158,14 @@ def _package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> Package
         if not (answers := answer_entries(uow.session, document, issued.recipient)):
             raise NothingToIssue
         return replace(package, answers=answers)
-    edition, file = _contents(uow.session, document)[issued.edition]
+    edition, file = _content_files_by_edition(uow.session, document)[issued.edition]
     signature = online_signature(uow.session, edition)
     signer = _official(uow, Actor(signature.actor, signature.capacity), signature.at) if signature else None
     entry = EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
     return replace(package, edition=entry)
 
 
-def _contents(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
+def _content_files_by_edition(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
     """Return each edition with its content file, by edition number. Withheld content is skipped."""
     return {edition.number: (edition, file) for edition, file in contents_of(session, document) if not file.withheld}
 

@@ -13,11 +13,17 @@ from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.masking import masked
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.offers.errors import TooManyOffers
-from workflows.plans.content.offers.queries import State, counting, offers_to, sealed_with, sent_by
-from workflows.plans.content.offers.sending import MOST_OFFERS, sealed_offer
-from workflows.plans.content.storage.offer_notifications import tell_of_offers
+from workflows.plans.content.offers.queries import (
+    OfferState,
+    filter_current_offers,
+    offered_content,
+    offers_to,
+    sent_by,
+)
+from workflows.plans.content.offers.sending import MAX_OFFERS, sealed_offer
+from workflows.plans.content.storage.offer_notifications import notify_of_offers
 from workflows.plans.models import ClusterInput, Document, PackageKind, ReceivedFile
-from workflows.plans.paper_records.exchange.package import OfferEntry, Package
+from workflows.plans.paper_records.exchange.package import ExchangePackage, OfferEntry
 from workflows.plans.paper_records.exchange.reduction import reduced_file
 
 if TYPE_CHECKING:
@@ -49,33 +55,35 @@ def offer_entries(session: Session, province: Document) -> tuple[OfferEntry, ...
             edition=offer.edition,
             note=masked(offer.note),
             provinces=tuple(offer.provinces.split()),
-            content=reduced_file(session, sealed_with(session, offer)),
+            content=reduced_file(session, offered_content(session, offer)),
         )
         for offer in sent_by(session, province, province.unit)
     )
 
 
-def offer_changes(session: Session, cluster: Document, package: Package) -> OfferChanges:
+def offer_changes(session: Session, cluster: Document, package: ExchangePackage) -> OfferChanges:
     """Return the offers that are new, and the unanswered ones that the province no longer lists."""
     earlier_offers = [offered.row for offered in offers_to(session, cluster, Offer.province == package.sender)]
     known_references = {offer.reference for offer in earlier_offers}
     listed_references = {entry.reference for entry in package.offers}
     new_entries = [entry for entry in package.offers if entry.reference not in known_references]
     replaced_uids = {entry.uid for entry in new_entries}
-    unanswered = (offer for offer in earlier_offers if offer.state == State.OPEN and offer.uid not in replaced_uids)
+    unanswered = (
+        offer for offer in earlier_offers if offer.state == OfferState.OPEN and offer.uid not in replaced_uids
+    )
     return OfferChanges(new_entries, [offer for offer in unanswered if offer.reference not in listed_references])
 
 
-def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[Offer]:
+def import_offers(uow: UnitOfWork, cluster: Document, package: ExchangePackage) -> list[Offer]:
     """Apply a province's file and return the new offers. Raises `TooManyOffers`."""
     changes = offer_changes(uow.session, cluster, package)
     earlier_offers = offers_to(uow.session, cluster, Offer.province == package.sender)
-    if len(earlier_offers) + len(changes.new) > MOST_OFFERS:
-        raise TooManyOffers(most=MOST_OFFERS)
+    if len(earlier_offers) + len(changes.new) > MAX_OFFERS:
+        raise TooManyOffers(most=MAX_OFFERS)
     for offer in changes.withdrawn:
-        offer.state = State.WITHDRAWN
+        offer.state = OfferState.WITHDRAWN
         offer.turn += 1
-    current_offers = counting(earlier_offers)
+    current_offers = filter_current_offers(earlier_offers)
     offers = []
     for entry in changes.new:
         content = read_file(entry.content.encode())
@@ -91,7 +99,7 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: Package) -> list[
     if changes.withdrawn:
         _remove_from_inputs(uow.session, cluster, package.sender)
     if offers:
-        tell_of_offers(uow.session, cluster, offers, now=uow.now)
+        notify_of_offers(uow.session, cluster, offers, now=uow.now)
     return offers
 
 

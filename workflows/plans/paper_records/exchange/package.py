@@ -84,7 +84,7 @@ class EditionEntry:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Package:
+class ExchangePackage:
     """All the data in one exchange file."""
 
     kind: PackageKind
@@ -106,7 +106,7 @@ class Package:
         return self.edition.number if self.edition else 0
 
 
-def write_package(package: Package) -> bytes:
+def write_package(package: ExchangePackage) -> bytes:
     """Return the JSON that a file embeds, or raise `PackageTooLarge`."""
     fields = plain(package)
     for entry in (*fields.get("offers", ()), fields.get("edition", {})):

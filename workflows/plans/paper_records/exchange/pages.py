@@ -11,17 +11,17 @@ from workflows.organization.geography import clusters, provinces
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.documents.form_pages import brief_of
-from workflows.plans.documents.rendering.fields import Subject
-from workflows.plans.documents.rendering.layout import layout_of
-from workflows.plans.documents.rendering.style import Digits, MoneyUnit, Style
-from workflows.plans.documents.rendering.wording import Wording
-from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.plans.documents.form_pages import build_brief_sheet
+from workflows.plans.documents.rendering.fields import FieldSubject
+from workflows.plans.documents.rendering.layout import parse_layout
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit
+from workflows.plans.documents.rendering.wording import ContentFormatter
+from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.package import AnswerOutcome, Official, Package
+from workflows.plans.paper_records.exchange.package import AnswerOutcome, ExchangePackage, Official
 from workflows.plans.seals.statement import seal_note
 
-_STYLE: Final = Style(digits=Digits.ARABIC, money=MoneyUnit.BAHT)
+_STYLE: Final = DocumentStyle(digits=Digits.ARABIC, money=MoneyUnit.BAHT)
 _TITLES: Final = {
     PackageKind.OFFERS: "ข้อเสนอโครงการต่อกลุ่มจังหวัด",
     PackageKind.ANSWERS: "ผลการพิจารณาข้อเสนอโครงการของจังหวัด",
@@ -39,18 +39,21 @@ _HOW_TO_IMPORT: Final = (
     "ไฟล์นี้มีข้อมูลแนบสำหรับนำเข้าระบบ โดยตัดข้อมูลส่วนบุคคล บันทึกภายใน และตัวเลขที่ยังไม่เผยแพร่ออกแล้ว "
     "โปรดใช้ไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
 )
-_DETAILS: Final = (Column("หัวข้อ", 28), Column("รายละเอียด", 72))
-_NUMBER: Final = Column("ที่", 6)
+_DETAILS: Final = (ReportColumn("หัวข้อ", 28), ReportColumn("รายละเอียด", 72))
+_NUMBER: Final = ReportColumn("ที่", 6)
 
 
-def report_of(package: Package) -> Report:
+def report_of(package: ExchangePackage) -> PrintableReport:
     """Return the pages of offers or answers, or the covering page of an edition."""
-    blocks: list[Block] = [Grid(_DETAILS, list(_facts(package))), f"{seal_note(is_sealed=True)} {_HOW_TO_IMPORT}"]
+    blocks: list[Block] = [
+        ReportTable(_DETAILS, list(_cover_rows(package))),
+        f"{seal_note(is_sealed=True)} {_HOW_TO_IMPORT}",
+    ]
     if package.kind is PackageKind.OFFERS:
-        blocks += _offers(package)
+        blocks += _offer_blocks(package)
     elif package.kind is PackageKind.ANSWERS:
-        blocks += _answers(package)
-    return Report(
+        blocks += _answer_blocks(package)
+    return PrintableReport(
         title=_TITLES[package.kind],
         subtitle=package.title,
         day=day_of(package.issuer.time),
@@ -59,23 +62,23 @@ def report_of(package: Package) -> Report:
     )
 
 
-def _facts(package: Package) -> Iterator[list[Value]]:
+def _cover_rows(package: ExchangePackage) -> Iterator[list[Value]]:
     yield ["จาก", _unit_name(package.sender)]
     yield ["ถึง", _unit_name(package.recipient)]
     yield ["ส่งพร้อมหนังสือ", f"ที่ {package.letter_number} ลงวันที่ {_STYLE.day(package.letter_date)}"]
     if package.edition:
         signer = package.edition.signer
         yield ["แผน", f"ฉบับที่ {package.edition.number}"]
-        yield ["ผู้ลงนามเสนอแผน", _official(signer) if signer else "ฉบับนี้ไม่มีการลงนามเสนอแผนในระบบ"]
-    yield ["ผู้ออกไฟล์", _official(package.issuer)]
+        yield ["ผู้ลงนามเสนอแผน", _describe_official(signer) if signer else "ฉบับนี้ไม่มีการลงนามเสนอแผนในระบบ"]
+    yield ["ผู้ออกไฟล์", _describe_official(package.issuer)]
 
 
-def _offers(package: Package) -> Iterator[Block]:
+def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
     yield Heading("บัญชีโครงการที่เสนอ")
     if not package.offers:
         yield "จังหวัดขอถอนข้อเสนอทั้งหมดที่กลุ่มจังหวัดยังไม่ได้พิจารณา"
         return
-    layout = layout_of(_STYLE.layout)
+    layout = parse_layout(_STYLE.layout)
     summary: list[list[Value]] = []
     briefs: list[Block] = []
     for number, offer in enumerate(package.offers, 1):
@@ -83,26 +86,33 @@ def _offers(package: Package) -> Iterator[Block]:
         (project,) = content.every(Project)
         served_provinces = " ".join(provinces()[code].name_th for code in offer.provinces)
         summary.append([number, project.body.name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
-        wording = Wording(content, _STYLE, _unit_name(package.sender))
-        brief = brief_of(layout, Subject(wording, project.body.name, str(number), [project], project))
+        wording = ContentFormatter(content, _STYLE, _unit_name(package.sender))
+        brief = build_brief_sheet(layout, FieldSubject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]
         briefs.append(Heading(f"{number}. {project.body.name}"))
-        briefs.append(Grid(_DETAILS, [["ประโยชน์ร่วมของจังหวัด", offer.note], *rows]))
-    columns = [_NUMBER, Column("โครงการ", 48), Column("จังหวัดที่ได้รับประโยชน์", 24), Column("งบประมาณ (บาท)", 22)]
-    yield Grid(columns, summary)
+        briefs.append(ReportTable(_DETAILS, [["ประโยชน์ร่วมของจังหวัด", offer.note], *rows]))
+    columns = [
+        _NUMBER,
+        ReportColumn("โครงการ", 48),
+        ReportColumn("จังหวัดที่ได้รับประโยชน์", 24),
+        ReportColumn("งบประมาณ (บาท)", 22),
+    ]
+    yield ReportTable(columns, summary)
     yield from briefs
 
 
-def _answers(package: Package) -> Iterator[Block]:
+def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
     rows: list[list[Value]] = [
         [number, answer.name, f"{_OUTCOMES[answer.outcome]}\n{answer.into_name}".strip(), answer.reason or None]
         for number, answer in enumerate(package.answers, 1)
     ]
     yield Heading("ผลการพิจารณา")
-    yield Grid([_NUMBER, Column("โครงการ", 32), Column("ผลการพิจารณา", 32), Column("เหตุผล", 30)], rows)
+    yield ReportTable(
+        [_NUMBER, ReportColumn("โครงการ", 32), ReportColumn("ผลการพิจารณา", 32), ReportColumn("เหตุผล", 30)], rows
+    )
 
 
-def _official(official: Official) -> str:
+def _describe_official(official: Official) -> str:
     return f"{official.name}\n{official.capacity}\nเมื่อวันที่ {_STYLE.day(day_of(official.time))}"
 
 

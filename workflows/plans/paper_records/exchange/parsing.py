@@ -15,12 +15,12 @@ from engine import Cache
 from workflows.core.letter_numbers import is_blank_letter_number
 from workflows.organization.geography import NATION, clusters, provinces
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import checked, dumps, read
+from workflows.plans.content.objects.codec import dumps, read, validated_body
 from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
-from workflows.plans.content.objects.rows import MOST_OBJECTS, SCHEMA, file_of_items, item_in
+from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
 from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.offers.sending import LONGEST_TEXT, MOST_OFFERS
+from workflows.plans.content.offers.sending import MAX_OFFERS, MAX_TEXT_LENGTH
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
 from workflows.plans.paper_records.exchange.package import (
@@ -28,9 +28,9 @@ from workflows.plans.paper_records.exchange.package import (
     MAX_LETTER_NUMBER,
     VERSION,
     EditionEntry,
+    ExchangePackage,
     OfferEntry,
     Official,
-    Package,
     ensure_size,
 )
 from workflows.plans.paper_records.exchange.reduction import without_local_fields
@@ -38,12 +38,12 @@ from workflows.plans.schedule.cycles import plan_key
 
 _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")
-_MAX_TEXT: Final = 2 * LONGEST_TEXT  # The placeholders for personal data can lengthen a text.
+_MAX_TEXT: Final = 2 * MAX_TEXT_LENGTH  # The placeholders for personal data can lengthen a text.
 _MAX_PLAN_YEARS: Final = 20
-_packages: Final = Cache[bytes, Package](2)
+_packages: Final = Cache[bytes, ExchangePackage](2)
 
 
-def read_package(data: bytes) -> Package:
+def read_package(data: bytes) -> ExchangePackage:
     """Return a valid package, whose content is in the form in which this installation stores it.
 
     Raises:
@@ -55,19 +55,19 @@ def read_package(data: bytes) -> Package:
     return _packages.get_or_load(hashlib.sha256(data).digest(), lambda: _validated(decode_package(data)))
 
 
-def decode_package(data: bytes) -> Package:
+def decode_package(data: bytes) -> ExchangePackage:
     """Decode a package, checking only its format and types. Use `read_package` for data from other installations."""
-    with _reading("JSON"):
+    with _report_as_malformed("JSON"):
         fields = orjson.loads(data)
         _require(isinstance(fields, dict) and fields.pop("format", None) == FORMAT, "format")
-        _ensure_known(fields.pop("version", None), VERSION)
+        _ensure_known_version(fields.pop("version", None), VERSION)
         for entry in (*fields.get("offers", ()), fields.get("edition") or {}):
             if "content" in entry:
                 entry["content"] = dumps(entry["content"])
-        return read(Package, fields)
+        return read(ExchangePackage, fields)
 
 
-def _validated(package: Package) -> Package:
+def _validated(package: ExchangePackage) -> ExchangePackage:
     units = {*provinces(), *clusters()}
     _require(package.sender in units, "sender")
     _require(package.recipient in {*units, NATION}, "recipient")
@@ -80,9 +80,9 @@ def _validated(package: Package) -> Package:
     _require(package.kind is PackageKind.OFFERS or not package.offers, "offers")
     _require(bool(package.answers) == (package.kind is PackageKind.ANSWERS), "answers")
     _require(bool(package.edition) == (package.kind is PackageKind.EDITION), "edition")
-    _require(len({offer.uid for offer in package.offers}) == len(package.offers) <= MOST_OFFERS, "offers")
+    _require(len({offer.uid for offer in package.offers}) == len(package.offers) <= MAX_OFFERS, "offers")
     _require(len({offer.reference for offer in package.offers}) == len(package.offers), "offers.reference")
-    _require(len(package.answers) <= MOST_OBJECTS, "answers")
+    _require(len(package.answers) <= MAX_OBJECTS, "answers")
     for answer in package.answers:
         _require(len(answer.reason) <= _MAX_TEXT, "answers.reason")
         _require(not answer.into_uid or _IDENTIFIER.fullmatch(answer.into_uid), "answers.into_uid")
@@ -92,39 +92,39 @@ def _validated(package: Package) -> Package:
 
 
 def _check_official(official: Official, part: str) -> None:
-    with _reading(part):
+    with _report_as_malformed(part):
         _require(official.time.tzinfo and official.time.year in YEARS, part)
     _require(len(official.name + official.capacity) <= _MAX_TEXT, part)
 
 
-def _validated_offer(package: Package, offer: OfferEntry) -> OfferEntry:
+def _validated_offer(package: ExchangePackage, offer: OfferEntry) -> OfferEntry:
     _require(_IDENTIFIER.fullmatch(offer.reference), "offers.reference")
     _require(0 < len(offer.note.strip()) <= _MAX_TEXT, "offers.note")
     _require(set(offer.provinces) <= provinces().keys(), "offers.provinces")
-    content = _content(package, offer.content)
+    content = _parse_content(package, offer.content)
     _require([item.uid for item in content.parts(None, Body)] == [offer.uid], "offers.uid")
     project = content.items[offer.uid].body
     _require(isinstance(project, Project) and project.name.strip() and not project.request, "offers.content")
     return replace(offer, content=_as_file(content))
 
 
-def _validated_edition(package: Package, edition: EditionEntry) -> EditionEntry:
+def _validated_edition(package: ExchangePackage, edition: EditionEntry) -> EditionEntry:
     _require(_SHA256.fullmatch(edition.hash) and _SHA256.fullmatch(edition.source_sha256), "edition.hash")
     if edition.signer:
         _check_official(edition.signer, "edition.signer")
-    return replace(edition, content=_as_file(_content(package, edition.content)))
+    return replace(edition, content=_as_file(_parse_content(package, edition.content)))
 
 
-def _content(package: Package, file: str) -> Content:
-    with _reading("content"):
+def _parse_content(package: ExchangePackage, file: str) -> Content:
+    with _report_as_malformed("content"):
         fields = orjson.loads(file)
-        _ensure_known(fields["schema"], SCHEMA)
+        _ensure_known_version(fields["schema"], SCHEMA)
         frame = read(Frame, fields["frame"])
         _require((frame.plan, frame.unit) == (plan_key(package.cycle, package.sender), package.sender), "frame")
         _require(frame.first_year in YEARS and 0 < len(frame.years) <= _MAX_PLAN_YEARS, "frame")
-        _require(len(fields["objects"]) <= MOST_OBJECTS, "objects")
+        _require(len(fields["objects"]) <= MAX_OBJECTS, "objects")
         items: dict[str, Item[Body]] = {}
-        for item in map(item_in, fields["objects"]):
+        for item in map(item_from_entry, fields["objects"]):
             _require(_IDENTIFIER.fullmatch(item.uid) and item.uid not in items, "objects.uid")
             parent_kind = None if item.parent is None else items[item.parent].body.kind
             _require(parent_kind in item.body.below, "objects.parent")
@@ -138,7 +138,7 @@ def _validated_body(body: Body) -> Body:
         _require(set(body.provinces) <= provinces().keys(), "objects.provinces")
     if isinstance(body, Indicator) and body.baseline:
         body = replace(body, baseline=replace(body.baseline, citation=None))  # It cites the sender's catalogue.
-    valid = checked(body)
+    valid = validated_body(body)
     return body if isinstance(body, Section) else valid  # Checking removes the results of live blocks.
 
 
@@ -146,7 +146,7 @@ def _as_file(content: Content) -> str:
     return file_of_items(content.frame, content.within(None)).decode()
 
 
-def _ensure_known(version: Any, newest: int) -> None:
+def _ensure_known_version(version: Any, newest: int) -> None:
     _require(type(version) is int and version > 0, "version")
     if version > newest:
         raise PackageTooNew
@@ -158,7 +158,7 @@ def _require(condition: object, part: str) -> None:
 
 
 @contextmanager
-def _reading(part: str) -> Iterator[None]:
+def _report_as_malformed(part: str) -> Iterator[None]:
     """Convert parsing and validation errors in the block to `PackageMalformed`."""
     try:
         yield

@@ -18,28 +18,28 @@ from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.public_editions import find_sealed, sealed_files
 from workflows.plans.content.storage.images import image_bytes
-from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.book_jobs import book_manuscript
-from workflows.plans.documents.forms import laid_out
-from workflows.plans.documents.print_data import Manuscript, in_first_of
+from workflows.plans.documents.forms import lay_out_book
+from workflows.plans.documents.print_data import Manuscript, render_with_fallback
 from workflows.plans.documents.rendering.pdf import as_pdf_book
-from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document, IssuedFile
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.paper_records.exchange.package import Package, write_package
+from workflows.plans.paper_records.exchange.package import ExchangePackage, write_package
 from workflows.plans.paper_records.exchange.pages import report_of
 from workflows.plans.paper_records.exchange.parsing import decode_package
 from workflows.plans.paper_records.exchange.reduction import reduced_file
 from workflows.plans.seals.sealing import OfficeSeal
-from workflows.plans.seals.statement import EmbeddedData, Statement
+from workflows.plans.seals.statement import EmbeddedData, SealStatement
 from workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
 
 DATA_NAME: Final = "saanphaen-exchange.json"
-_STEPS: Final = 4
+_PROGRESS_STEPS: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,16 +73,16 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
                 manuscript = self._reduced_manuscript(read, issued)
                 package = replace(package, edition=replace(package.edition, content=manuscript.file.decode()))
         data = EmbeddedData(DATA_NAME, write_package(package), description=package.title)
-        progress.report(1, _STEPS)
+        progress.report(1, _PROGRESS_STEPS)
         report = report_of(package)
         pdf = print_report(report, "pdf")
-        progress.report(2, _STEPS)
+        progress.report(2, _PROGRESS_STEPS)
         if manuscript is not None:
-            book, _style = in_first_of(manuscript.styles, partial(self._print_book, manuscript))
+            book, _style = render_with_fallback(manuscript.styles, partial(self._print_book, manuscript))
             pdf = _with_covering_page(book, pdf)
-        progress.report(3, _STEPS)
+        progress.report(3, _PROGRESS_STEPS)
         sealed = sealer.seal(pdf, _statement(package, f"{report.title} {package.title}"), data)
-        progress.report(_STEPS, _STEPS)
+        progress.report(_PROGRESS_STEPS, _PROGRESS_STEPS)
 
         def save(uow: UnitOfWork) -> None:
             uow.session.execute(update(IssuedFile).filter_by(id=payload.serial).values(pdf=sealed, size=len(sealed)))
@@ -100,13 +100,13 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
         annual = manuscript.annual.reduced_to(file) if manuscript.annual else None
         return replace(manuscript, file=file, annex=(), annual=annual)
 
-    def _print_book(self, manuscript: Manuscript, style: Style) -> bytes:
+    def _print_book(self, manuscript: Manuscript, style: DocumentStyle) -> bytes:
         if manuscript.annual:
-            return manuscript.annual.printer(manuscript.imprint, style).print(AnnualPaper.BOOK, "pdf")
+            return manuscript.annual.printer(manuscript.imprint, style).print(AnnualDocument.BOOK, "pdf")
         chapters = from_file(manuscript.file).every(Section)
         hashes = {image.sha256 for chapter in chapters for image in images(chapter.body.blocks)}
         pictures = {sha256: image_bytes(self._files, sha256) for sha256 in hashes}
-        book = laid_out(manuscript.file, manuscript.imprint, style, pictures, references=manuscript.references)
+        book = lay_out_book(manuscript.file, manuscript.imprint, style, pictures, references=manuscript.references)
         return as_pdf_book(book, style, manuscript.file)[0]
 
 
@@ -122,10 +122,10 @@ def _with_covering_page(book: bytes, covering_page: bytes) -> bytes:
     return output.getvalue()
 
 
-def _statement(package: Package, title: str) -> Statement:
+def _statement(package: ExchangePackage, title: str) -> SealStatement:
     edition = package.edition
     official = edition.signer if edition and edition.signer else package.issuer
-    return Statement(
+    return SealStatement(
         unit=package.sender,
         title=title,
         signer=official.name,

@@ -11,15 +11,15 @@ from sqlalchemy.orm import Session
 from workflows.plans.data_requests.inputs import external_cluster, external_members
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, IssuedFile, ReceivedFile
-from workflows.plans.paper_records.exchange.package import POSITIVE, Package
-from workflows.plans.states import Level
+from workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
+from workflows.plans.states import PlanLevel
 
 
 def partners_of(session: Session, document: Document, now: dt.datetime) -> list[str]:
     """Return a province's external cluster, or a cluster's external members."""
     if document.is_registered:
         return []
-    if document.level == Level.CLUSTER:
+    if document.level == PlanLevel.CLUSTER:
         cycle = session.get_one(Cycle, document.cycle_id)
         return [member.unit for member in external_members(session, cycle, document)]
     cluster = external_cluster(session, document, now)
@@ -59,7 +59,7 @@ def latest_received(session: Session, document: Document) -> dict[tuple[str, str
     return {(file.kind, file.sender): file for file in files}
 
 
-def is_newest(session: Session, document: Document, package: Package) -> bool:
+def is_newest(session: Session, document: Document, package: ExchangePackage) -> bool:
     """Return whether a package is newer than every package of its kind already imported from its sender."""
     latest = latest_received(session, document).get((package.kind, package.sender))
     order = (package.edition_number, package.issuer.time, package.serial)

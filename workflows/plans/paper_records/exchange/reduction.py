@@ -33,7 +33,7 @@ def without_local_fields(body: Body) -> Body:
     if isinstance(body, Project) and body.request:
         body = replace(body, request=replace(body.request, evidence=()))
     if isinstance(body, Project | Activity):
-        return replace(body, parties=tuple(map(_by_name, body.parties)))
+        return replace(body, parties=tuple(map(_without_office_code, body.parties)))
     return body
 
 
@@ -45,10 +45,10 @@ def _without_catalogue(indicator: Indicator) -> Indicator:
     baseline = indicator.baseline
     if baseline and baseline.citation:
         baseline = replace(baseline, citation=replace(baseline.citation, series=0, version=0))
-    owner = _by_name(indicator.owner) if indicator.owner else None
+    owner = _without_office_code(indicator.owner) if indicator.owner else None
     return replace(indicator, measure=None, baseline=baseline, owner=owner)
 
 
-def _by_name(party: Party) -> Party:
+def _without_office_code(party: Party) -> Party:
     """Drop an office's code, because each installation numbers its offices itself."""
     return replace(party, name=party.name or party.unit or "", unit=None)

@@ -9,16 +9,16 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.queries import State, offers_to, sent_by
+from workflows.plans.content.offers.queries import OfferState, offers_to, sent_by
 from workflows.plans.models import Document, IssuedFile, PackageKind
 from workflows.plans.paper_records.exchange.answers import answer_entries
 from workflows.plans.paper_records.exchange.offers import reference_of
-from workflows.plans.paper_records.exchange.package import AnswerOutcome, Package
+from workflows.plans.paper_records.exchange.package import AnswerOutcome, ExchangePackage
 from workflows.plans.paper_records.exchange.parsing import decode_package
 from workflows.plans.paper_records.exchange.queries import partners_of
-from workflows.plans.states import Level
+from workflows.plans.states import PlanLevel
 
 
 def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:
@@ -31,7 +31,7 @@ def is_outdated(session: Session, document: Document, issued: IssuedFile) -> boo
 @once_per_reading
 def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
     """Return the ids of the offers that were made, withdrawn or answered after the last file for their recipient."""
-    if served(session) == NATION:
+    if served_unit_code(session) == NATION:
         return set()
     document = session.get_one(Document, document_id)
     files = select(IssuedFile).where(IssuedFile.document_id == document_id, IssuedFile.kind != PackageKind.EDITION)
@@ -44,20 +44,20 @@ def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[i
 
 def _changed_since(session: Session, document: Document, recipient: str, issued: IssuedFile | None) -> set[int]:
     package = decode_package(issued.data.encode()) if issued else None
-    if document.level == Level.CLUSTER:
+    if document.level == PlanLevel.CLUSTER:
         return _changed_answers(session, document, recipient, package)
     return _changed_offers(session, document, package)
 
 
-def _changed_offers(session: Session, province: Document, package: Package | None) -> set[int]:
+def _changed_offers(session: Session, province: Document, package: ExchangePackage | None) -> set[int]:
     listed_references = {entry.reference for entry in package.offers} if package else set()
-    unanswered = (offer for offer in sent_by(session, province, province.unit) if offer.state == State.OPEN)
-    void_offers = offers_to(session, province, Offer.state.in_([State.WITHDRAWN, State.REPLACED]))
+    unanswered = (offer for offer in sent_by(session, province, province.unit) if offer.state == OfferState.OPEN)
+    void_offers = offers_to(session, province, Offer.state.in_([OfferState.WITHDRAWN, OfferState.REPLACED]))
     added = {offer.id for offer in unanswered if reference_of(offer) not in listed_references}
     return added | {offered.row.id for offered in void_offers if reference_of(offered.row) in listed_references}
 
 
-def _changed_answers(session: Session, cluster: Document, province: str, package: Package | None) -> set[int]:
+def _changed_answers(session: Session, cluster: Document, province: str, package: ExchangePackage | None) -> set[int]:
     answers = set(answer_entries(session, cluster, province)).difference(package.answers if package else ())
     keys = {(entry.reference, entry.uid, entry.edition) for entry in answers if entry.outcome != AnswerOutcome.OPEN}
     offers = (offered.row for offered in offers_to(session, cluster, Offer.province == province))

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from workflows.organization.bodies import Outcome
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.files import Upload, upload_of
 from workflows.plans.models import Decision, PlanFile, Sending
 from workflows.plans.queries.registers import DecisionView
@@ -24,7 +24,7 @@ class LaterFile:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class SubmissionNote:
     """The note that a unit wrote when it submitted an edition.
 
     In the first note after a return, `to` is the decision that returned the plan.
@@ -49,9 +49,9 @@ def later_files(
     decisions_by_id = {row.id: row for row in versions}
     superseded = {file.supersedes for file in plan_files}
     reviewed_at_by_body = {
-        decision.body: _taken_at(decisions_by_id[decision.id], decisions_by_id)
+        decision.body: _original_decision_time(decisions_by_id[decision.id], decisions_by_id)
         for decision in valid_decisions
-        if _has_looked(decision)
+        if _has_reviewed_edition(decision)
     }
     unseen_files: list[LaterFile] = []
     for file in plan_files:
@@ -73,12 +73,17 @@ def later_files(
     return tuple(unseen_files)
 
 
-def answers_since(
+def submission_notes_since(
     sendings: Sequence[Sending], valid_decisions: Sequence[DecisionView], edition: int, body: str
-) -> tuple[Answer, ...]:
+) -> tuple[SubmissionNote, ...]:
     """Return the notes submitted with this edition, and all others since the body's latest decision."""
     last_decision = next(
-        (decision for decision in reversed(valid_decisions) if decision.body == body and _has_looked(decision)), None
+        (
+            decision
+            for decision in reversed(valid_decisions)
+            if decision.body == body and _has_reviewed_edition(decision)
+        ),
+        None,
     )
     returns = {decision.id: decision for decision in valid_decisions}
     # A signer's note is already shown as the decision's comment.
@@ -94,7 +99,7 @@ def answers_since(
         ) not in shown_texts:
             shown_texts.add((submission.edition_number, submission.reason))
             notes.append(
-                Answer(
+                SubmissionNote(
                     submission.edition_number,
                     submission.reason,
                     returns.pop(submission.answers or 0, None),
@@ -104,11 +109,11 @@ def answers_since(
     return tuple(notes)
 
 
-def _has_looked(decision: DecisionView) -> bool:
-    return decision.edition is not None and decision.outcome != Outcome.SKIPPED
+def _has_reviewed_edition(decision: DecisionView) -> bool:
+    return decision.edition is not None and decision.outcome != DecisionOutcome.SKIPPED
 
 
-def _taken_at(decision: Decision, versions: dict[int, Decision]) -> dt.datetime:
+def _original_decision_time(decision: Decision, versions: dict[int, Decision]) -> dt.datetime:
     while decision.corrects is not None and decision.corrects in versions:
         decision = versions[decision.corrects]
     return decision.at

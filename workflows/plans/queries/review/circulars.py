@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import Body
+from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import FORWARD
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST_MESSAGES: Final = 200
+_MAX_MESSAGES: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +31,7 @@ class Circular:
 
 def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, ...]:
     """Return the circulars that a plan's instance has received, oldest first."""
-    entries = read.history.latest(instance_id, limit=_MOST_MESSAGES, kinds=("message_received",)) if instance_id else ()
+    entries = read.history.latest(instance_id, limit=_MAX_MESSAGES, kinds=("message_received",)) if instance_id else ()
     circulars: list[Circular] = []
     for entry in reversed(entries):
         review = mapping(mapping(entry.details.get("variables")).get("review"))
@@ -46,7 +46,7 @@ def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
     A resolution that holds a plan back has no circular, except in earlier versions of the review process.
     """
     next_circular = next((circular for circular in circulars if circular.at >= decision.at), None)
-    if next_circular is None or decision.body != Body.CABINET or not decision.stands:
+    if next_circular is None or decision.body != DecisionBody.CABINET or not decision.stands:
         return ""
     # A correction may have swapped one favourable outcome for another.
     outcomes = {next_circular.outcome, decision.outcome}

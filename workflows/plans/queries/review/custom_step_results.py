@@ -15,25 +15,25 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, select
 
 from workflows.plans.editions.lifecycle import find_documents
-from workflows.plans.handover.custom_steps import has_returned, is_added
-from workflows.plans.models import Document, Sending, Step
+from workflows.plans.handover.custom_steps import has_returned, is_custom_step
+from workflows.plans.models import Document, PlanStep, Sending
 from workflows.plans.records import SENDINGS, STEPS
 from workflows.plans.states import StepState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST: Final = 1000  # per instance
+_MAX_AUDIT_ENTRIES: Final = 1000  # per instance
 _DONE_STEPS: Final = (
-    select(Document.id, Step.process_id, Step.element_id)
-    .join(Step, Step.document_id == Document.id)
-    .where(Document.plan_key.in_(bindparam("keys")), Step.state == StepState.DONE)
+    select(Document.id, PlanStep.process_id, PlanStep.element_id)
+    .join(PlanStep, PlanStep.document_id == Document.id)
+    .where(Document.plan_key.in_(bindparam("keys")), PlanStep.state == StepState.DONE)
     .distinct()
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Check:
+class CustomStepResult:
     """A custom step completed with an outcome or a comment, and the edition last submitted before it."""
 
     task_id: str
@@ -48,7 +48,7 @@ class Check:
     answered_at: dt.datetime | None  # for a return, the time of the next submission
 
 
-def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
+def custom_step_results_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[CustomStepResult]]:
     """Return the results of custom steps by plan key, oldest first."""
     documents = {document.id: document for document in find_documents(read.session, plan_keys).values()}
     if len(documents) == 1:  # The page of one plan has read its steps anyway. An agenda would read thousands.
@@ -57,27 +57,29 @@ def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list
         steps = [(plan_id, step.process_id, step.element_id) for step in done]
     else:
         steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}))
-    plan_ids = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
+    plan_ids = sorted({plan_id for plan_id, process, element in steps if is_custom_step(process, element)})
     steps_by_plan = STEPS.of_each(read.session, plan_ids)
     sendings = SENDINGS.of_each(read.session, plan_ids)
     custom_task_ids = [
         step.task_id
         for plan_steps in steps_by_plan.values()
         for step in plan_steps
-        if is_added(step.process_id, step.element_id)
+        if is_custom_step(step.process_id, step.element_id)
     ]
-    details_by_task = _said_in(read, custom_task_ids)
+    details_by_task = _completion_details(read, custom_task_ids)
     results = {
-        documents[plan_id].plan_key: _of_plan(steps_by_plan[plan_id], sendings[plan_id], details_by_task)
+        documents[plan_id].plan_key: _results_of_plan(steps_by_plan[plan_id], sendings[plan_id], details_by_task)
         for plan_id in plan_ids
     }
     return defaultdict(list, results)
 
 
-def _of_plan(
-    steps: Sequence[Step], sendings: Sequence[Sending], details_by_task: Mapping[str, Mapping[str, object]]
-) -> list[Check]:
-    custom_steps = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
+def _results_of_plan(
+    steps: Sequence[PlanStep], sendings: Sequence[Sending], details_by_task: Mapping[str, Mapping[str, object]]
+) -> list[CustomStepResult]:
+    custom_steps = [
+        pair for pair in zip_longest(steps, steps[1:]) if is_custom_step(pair[0].process_id, pair[0].element_id)
+    ]
     results = []
     for step, next_step in custom_steps:
         details = details_by_task.get(step.task_id, {})
@@ -87,7 +89,7 @@ def _of_plan(
         is_return = has_returned(step, next_step, was_sent=last_submission is not None)
         labels = details.get("words")
         results.append(
-            Check(
+            CustomStepResult(
                 task_id=step.task_id,
                 name=step.name,
                 at=step.done_at,
@@ -105,12 +107,12 @@ def _of_plan(
     return sorted(results, key=lambda result: result.at)
 
 
-def _said_in(read: UnitOfWork, task_ids: Collection[str]) -> dict[str, Mapping[str, object]]:
+def _completion_details(read: UnitOfWork, task_ids: Collection[str]) -> dict[str, Mapping[str, object]]:
     """Return the completion details by task id. If a completion was undone, the latest one counts."""
     instance_ids = {task.instance_id for task in read.tasks.named(task_ids).values()}
     entries = (
         entry
         for instance_id in instance_ids
-        for entry in reversed(read.history.latest(instance_id, limit=_MOST, kinds=("task_completed",)))
+        for entry in reversed(read.history.latest(instance_id, limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",)))
     )
     return {str(entry.details.get("task")): entry.details for entry in entries}

@@ -16,16 +16,16 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.personal_data.masking import STAFF
-from workflows.organization.bodies import Body, Outcome
-from workflows.plans.access.edition_access import KNOWS_SPEAKERS, read_by, reader_of
-from workflows.plans.access.partner_masking import veil_of
-from workflows.plans.editions.duplicate_files import rival_books
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, filter_readable_files, reader_of
+from workflows.plans.access.partner_masking import load_partner_mask
+from workflows.plans.editions.duplicate_files import multiple_book_names
 from workflows.plans.editions.files import Upload, upload_of, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_documents, signer_of
-from workflows.plans.editions.printed_documents import stand_ins
+from workflows.plans.editions.printed_documents import find_substituted_roles
 from workflows.plans.editions.required_files import COMMITTEE, INVITING
-from workflows.plans.editions.submission_package import asked_in_package, missing_of
+from workflows.plans.editions.submission_package import find_missing_roles, required_package_roles
 from workflows.plans.models import (
     Cycle,
     Decision,
@@ -35,24 +35,24 @@ from workflows.plans.models import (
 )
 from workflows.plans.queries.notice_period import MeetingNotice, notices_of
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
-from workflows.plans.queries.registers import DecisionView, decision_views, last_word
-from workflows.plans.queries.review.changes_since import Answer, LaterFile, answers_since, later_files
-from workflows.plans.queries.review.custom_step_results import Check
+from workflows.plans.queries.registers import DecisionView, decision_views, latest_valid_decision
+from workflows.plans.queries.review.changes_since import LaterFile, SubmissionNote, later_files, submission_notes_since
+from workflows.plans.queries.review.custom_step_results import CustomStepResult
 from workflows.plans.queries.rounds import ANSWER_COUNTS
 from workflows.plans.queries.skipped_decisions import (
     LeftOutView,
-    RoundLeftOut,
-    consultations_left_out,
-    left_out_by_key,
-    left_out_of_rounds,
+    RoundSkips,
+    find_skipped_consultations,
+    group_skips_by_key,
+    skips_of_rounds,
 )
 from workflows.plans.records import DECISIONS, EDITIONS, FILES, ROUNDS, SENDINGS
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, FileRole, Subject
+from workflows.plans.states import DecisionSubject, DocumentState, FileRole
 
-MOST_OF_A_PLAN: Final = 500
+MAX_CRITERIA_DECISIONS: Final = 500
 """At most this many decisions on the criteria of a cycle are read."""
-_ONE_OF_A_KIND: Final = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
+_SINGLE_FILE_ROLES: Final = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
 """If one file of such a role was removed and one added, that is a replacement even if the names differ."""
 
 
@@ -70,7 +70,7 @@ class NamedFile:
 
 
 @dataclass(frozen=True, slots=True)
-class Changes:
+class EditionFileChanges:
     """The names of the files that differ between an edition and one that was reviewed earlier."""
 
     body: str
@@ -84,7 +84,7 @@ class Changes:
     skipped: DecisionView | None = None  # the skipped decision, if nobody reviewed the earlier edition
 
 
-class _Look(NamedTuple):
+class _EditionReview(NamedTuple):
     """An occasion on which an edition was presented to a body or a custom step."""
 
     at: dt.datetime
@@ -96,16 +96,16 @@ class _Look(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Heard:
+class ConsultationResult:
     """The result of one consultation round. `answers` counts the round's opinions by disposition."""
 
     round: int
     held_on: dt.date | None
     summary: str
-    came: int
+    attended: int
     answers: Mapping[str | None, int]
     notice: MeetingNotice | None
-    left_out: RoundLeftOut
+    left_out: RoundSkips
     opened_at: dt.datetime
     paper_id: int | None = None
 
@@ -121,11 +121,11 @@ class Dossier:
     edition: int
     files: tuple[NamedFile, ...]
     decisions: tuple[DecisionView, ...]  # neither corrected nor withdrawn, oldest first
-    checks: tuple[Check, ...]  # results of custom steps, oldest first
-    changes: Changes | None  # None if all earlier decisions were on this edition
+    checks: tuple[CustomStepResult, ...]  # results of custom steps, oldest first
+    changes: EditionFileChanges | None  # None if all earlier decisions were on this edition
     later: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
-    said: tuple[Answer, ...]  # notes on this edition and on others since the body last decided
-    heard: tuple[Heard, ...]
+    edition_notes: tuple[SubmissionNote, ...]  # notes on this edition and on others since the body last decided
+    consultation_results: tuple[ConsultationResult, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # names of plan books of which one may have been meant to replace another
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
@@ -137,10 +137,10 @@ class Dossier:
         return self.find_missing()
 
     @property
-    def course(self) -> list[DecisionView | Check]:
+    def course(self) -> list[DecisionView | CustomStepResult]:
         """The decisions and the results of custom steps in chronological order."""
         checks = list(self.checks)
-        timeline: list[DecisionView | Check] = []
+        timeline: list[DecisionView | CustomStepResult] = []
         for decision in self.decisions:
             while checks and checks[0].at <= decision.at:
                 timeline.append(checks.pop(0))
@@ -154,19 +154,20 @@ class Dossier:
         return tuple(
             decision
             for decision in self.decisions
-            if decision.outcome == Outcome.SKIPPED and latest_by_body[decision.body] is decision
+            if decision.outcome == DecisionOutcome.SKIPPED and latest_by_body[decision.body] is decision
         )
 
     @property
     def is_objected(self) -> bool:
         """Whether this edition was rejected and has been submitted again."""
         return any(
-            decision.outcome == Outcome.REJECT and decision.edition == self.edition for decision in self.decisions
+            decision.outcome == DecisionOutcome.REJECT and decision.edition == self.edition
+            for decision in self.decisions
         )
 
 
 @dataclass(frozen=True, slots=True)
-class Resolved:
+class CabinetResolution:
     """A plan with the Cabinet's latest decision on it."""
 
     plan_key: str
@@ -174,12 +175,16 @@ class Resolved:
     decision: DecisionView | None
 
 
-def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Resolved]:
+def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[CabinetResolution]:
     """Return the plans with the Cabinet's latest decision on each."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(plan_keys)).order_by(Document.unit)).all()
-    decisions = _decisions(session, [document.id for document in documents])
+    decisions = _decisions_by_plan(session, [document.id for document in documents])
     return [
-        Resolved(document.plan_key, document.title, last_word(_standing(decisions[document.id]), {Body.CABINET}))
+        CabinetResolution(
+            document.plan_key,
+            document.title,
+            latest_valid_decision(_valid_decision_views(decisions[document.id]), {DecisionBody.CABINET}),
+        )
         for document in documents
     ]
 
@@ -188,7 +193,7 @@ def dossiers_of(
     session: Session,
     editions: Mapping[str, int],
     body: str,
-    checks: Mapping[str, Sequence[Check]],
+    checks: Mapping[str, Sequence[CustomStepResult]],
     capacity: str | None = None,
 ) -> list[Dossier]:
     """Return a body's dossiers for the editions, with only the files that `capacity` may read.
@@ -197,29 +202,29 @@ def dossiers_of(
     """
     documents = sorted(find_documents(session, editions).values(), key=lambda document: document.id)
     ids = [document.id for document in documents]
-    files = _files(session, ids)
-    versions = _decisions(session, ids)
-    consultations = _heard(session, ids)
+    files = _files_by_plan(session, ids)
+    versions = _decisions_by_plan(session, ids)
+    consultations = _consultation_results(session, ids)
     sendings = SENDINGS.of_each(session, ids)
-    skipped_consultations = consultations_left_out(
+    skipped_consultations = find_skipped_consultations(
         session, [document.plan_key for document in documents if not consultations[document.id]]
     )
     without_rounds = [document for document in documents if not consultations[document.id]]
     unconsulted = why_unconsulted(session, without_rounds) if without_rounds else {}
-    skips = _left_out(session, documents, versions)
+    skips = _skips_by_plan(session, documents, versions)
     from_invitation = [
-        document for document in documents if _begins_at_invitation(document, body, versions[document.id])
+        document for document in documents if _compares_with_consulted_edition(document, body, versions[document.id])
     ]
-    invitation_reviews = _invited(session, from_invitation, body) if from_invitation else {}
+    invitation_reviews = _invitation_reviews(session, from_invitation, body) if from_invitation else {}
     decided_files = [file for document in documents for file in files[document.id][editions[document.plan_key]]]
-    find_substitutes = cache(partial(stand_ins, session, decided_files))
+    find_substitutes = cache(partial(find_substituted_roles, session, decided_files))
     minutes = generated_minutes(session, *ids)
 
     def missing_in(document: Document) -> tuple[FileRole, ...]:
         number = editions[document.plan_key]
         files_by_edition = files[document.id]
-        absent = missing_of(
-            asked_in_package(session, document),
+        absent = find_missing_roles(
+            required_package_roles(session, document),
             [*files_by_edition[number], *files_by_edition[None]],
             find_substitutes(),
         )
@@ -232,14 +237,14 @@ def dossiers_of(
         readable_files = defaultdict(
             list,
             {
-                edition_number: read_by(capacity, document, edition_files)
+                edition_number: filter_readable_files(capacity, document, edition_files)
                 for edition_number, edition_files in files_by_edition.items()
             },
         )
-        decisions = _standing(versions[document.id], skips.get(document.id, ()))
+        decisions = _valid_decision_views(versions[document.id], skips.get(document.id, ()))
         step_results = tuple(checks.get(document.plan_key, ()))
         step_reviews = [
-            _Look(result.at, "", result.edition, by_invitation=False, step=result.name)
+            _EditionReview(result.at, "", result.edition, by_invitation=False, step=result.name)
             for result in step_results
             if result.edition
         ]
@@ -251,32 +256,34 @@ def dossiers_of(
                 instance_id=document.process_instance_id,
                 edition=number,
                 files=tuple(
-                    _named(file, document, successors)
+                    _describe_file(file, document, successors)
                     for file, successors in with_successors([*readable_files[number], *readable_files[None]])
                 ),
                 decisions=decisions,
                 checks=step_results,
-                changes=_changes(
+                changes=_compare_with_reviewed_edition(
                     readable_files, number, decisions, [*invitation_reviews.get(document.id, ()), *step_reviews], body
                 ),
                 later=later_files(readable_files[None], decisions, versions[document.id], body),
-                said=answers_since(list(filter(_has_note, sendings[document.id])), decisions, number, body),
-                heard=tuple(consultations[document.id]),
+                edition_notes=submission_notes_since(
+                    list(filter(_has_note, sendings[document.id])), decisions, number, body
+                ),
+                consultation_results=tuple(consultations[document.id]),
                 unheard=skipped_consultations.get(document.plan_key, ()),
-                rival_books=rival_books(files_by_edition[number]),
+                rival_books=multiple_book_names(files_by_edition[number]),
                 find_missing=cache(partial(missing_in, document)),
                 unconsulted=unconsulted.get(document.id, Unconsulted.NOT_YET),
             )
         )
-        if capacity is not None and reader_of(capacity, document) not in KNOWS_SPEAKERS:
-            dossiers[-1] = veil_of(session, document.id).through(dossiers[-1])
+        if capacity is not None and reader_of(capacity, document) not in SPEAKER_NAME_READERS:
+            dossiers[-1] = load_partner_mask(session, document.id).mask_view(dossiers[-1])
     return dossiers
 
 
 def criteria_decisions(session: Session, cycle_id: int) -> tuple[DecisionView, ...]:
     """Return the valid decisions on a cycle's criteria, oldest first."""
-    query = select(Decision).where(Decision.cycle_id == cycle_id, Decision.subject == Subject.CRITERIA)
-    return _standing(session.scalars(query.order_by(Decision.id).limit(MOST_OF_A_PLAN)).all())
+    query = select(Decision).where(Decision.cycle_id == cycle_id, Decision.subject == DecisionSubject.CRITERIA)
+    return _valid_decision_views(session.scalars(query.order_by(Decision.id).limit(MAX_CRITERIA_DECISIONS)).all())
 
 
 def plan_in_force(session: Session, document: Document) -> Document | None:
@@ -286,7 +293,7 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
     return session.scalar(query.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
 
 
-def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
+def _describe_file(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
     late = file.edition_id is None and upload_of(file).came_after(document.submitted_at)
     return NamedFile(
         id=file.id,
@@ -307,7 +314,7 @@ def _has_note(sending: Sending) -> bool:
     return bool(sending.reason) and not (sending.element_id == COMMITTEE and sending.missing)
 
 
-def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
+def _files_by_plan(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
     """Return files by plan id and edition number. Plan-level files have the number None."""
     files_by_plan: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
     editions = EDITIONS.of_each(session, ids)
@@ -318,45 +325,49 @@ def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, l
     return files_by_plan
 
 
-def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
+def _decisions_by_plan(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
     return {
-        plan_id: [decision for decision in decisions if decision.subject == Subject.PLAN]
+        plan_id: [decision for decision in decisions if decision.subject == DecisionSubject.PLAN]
         for plan_id, decisions in DECISIONS.of_each(session, ids).items()
     }
 
 
-def _standing(decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+def _valid_decision_views(
+    decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()
+) -> tuple[DecisionView, ...]:
     return tuple(decision for decision in decision_views(decisions, left_out) if decision.stands)
 
 
-def _left_out(
+def _skips_by_plan(
     session: Session, documents: Sequence[Document], decisions: Mapping[int | None, Sequence[Decision]]
 ) -> dict[int, tuple[LeftOutView, ...]]:
     """Return the skipped steps of the plan and of its cycle, for each plan with a skipped decision."""
-    plans_with_skips = [plan for plan in documents if any(row.outcome == Outcome.SKIPPED for row in decisions[plan.id])]
+    plans_with_skips = [
+        plan for plan in documents if any(row.outcome == DecisionOutcome.SKIPPED for row in decisions[plan.id])
+    ]
     cycle_codes = {
         cycle_id: session.get_one(Cycle, cycle_id).code for cycle_id in {plan.cycle_id for plan in plans_with_skips}
     }
-    skips = left_out_by_key(session, [*cycle_codes.values(), *(plan.plan_key for plan in plans_with_skips)])
+    skips = group_skips_by_key(session, [*cycle_codes.values(), *(plan.plan_key for plan in plans_with_skips)])
     return {
         plan.id: (*skips.get(plan.plan_key, ()), *skips.get(cycle_codes[plan.cycle_id], ()))
         for plan in plans_with_skips
     }
 
 
-def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
+def _consultation_results(session: Session, ids: Sequence[int]) -> dict[int, list[ConsultationResult]]:
     records = [record for records in ROUNDS.of_each(session, ids).values() for record in records]
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
     notices = notices_of(session, ids)
-    results: dict[int, list[Heard]] = defaultdict(list)
-    left_out = left_out_of_rounds(session, [record.consultation for record in records])
+    results: dict[int, list[ConsultationResult]] = defaultdict(list)
+    left_out = skips_of_rounds(session, [record.consultation for record in records])
     for record in records:
         row = record.consultation
-        result = Heard(
+        result = ConsultationResult(
             round=row.round,
             held_on=row.held_on,
             summary=STAFF.mask(row.summary),
-            came=record.came,
+            attended=record.came,
             answers={count.disposition: count.opinions for count in counts.get(row.id, ())},
             notice=notices.get(row.id),
             left_out=left_out[row.id],
@@ -367,49 +378,49 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     return results
 
 
-def _begins_at_invitation(document: Document, body: str, decisions: Sequence[Decision]) -> bool:
+def _compares_with_consulted_edition(document: Document, body: str, decisions: Sequence[Decision]) -> bool:
     """Return whether the body compares the plan with the edition that went to consultation.
 
     This applies to the plan's signer, and to a committee that has not yet seen any edition.
     """
-    if body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
-        return all(decision.body != body or decision.outcome == Outcome.SKIPPED for decision in decisions)
+    if body in {DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE}:
+        return all(decision.body != body or decision.outcome == DecisionOutcome.SKIPPED for decision in decisions)
     return body == signer_of(document)
 
 
-def _invited(session: Session, documents: Sequence[Document], body: str) -> dict[int, list[_Look]]:
+def _invitation_reviews(session: Session, documents: Sequence[Document], body: str) -> dict[int, list[_EditionReview]]:
     """Return by plan id the editions for which consultation invitations were signed.
 
     Signing an invitation is not a decision, but the edition counts as seen.
     """
-    reviews: dict[int, list[_Look]] = defaultdict(list)
+    reviews: dict[int, list[_EditionReview]] = defaultdict(list)
     for plan_id, records in ROUNDS.of_each(session, [document.id for document in documents]).items():
-        left_out = left_out_of_rounds(session, [record.consultation for record in records])
+        left_out = skips_of_rounds(session, [record.consultation for record in records])
         for round_, invited_at, *_figures in records:
             is_signed = all(skip.element_id != INVITING for skip in left_out[round_.id].steps)
             if is_signed and invited_at is not None and round_.edition_number is not None:
-                reviews[plan_id].append(_Look(invited_at, body, round_.edition_number, by_invitation=True))
+                reviews[plan_id].append(_EditionReview(invited_at, body, round_.edition_number, by_invitation=True))
     return reviews
 
 
-def _changes(
+def _compare_with_reviewed_edition(
     files: Mapping[int | None, Sequence[PlanFile]],
     number: int,
     decisions: Sequence[DecisionView],
-    reviews: Sequence[_Look],
+    reviews: Sequence[_EditionReview],
     body: str,
-) -> Changes | None:
+) -> EditionFileChanges | None:
     """Compare an edition's files with those of the last other edition that this body saw.
 
     If the body saw none, use the last one that anyone reviewed, or else the last one whose review was skipped.
     """
     decision_reviews = [
-        _Look(
+        _EditionReview(
             decision.at,
             decision.body,
             decision.edition,
             by_invitation=False,
-            skipped=decision if decision.outcome == Outcome.SKIPPED else None,
+            skipped=decision if decision.outcome == DecisionOutcome.SKIPPED else None,
         )
         for decision in decisions
         if decision.edition is not None
@@ -426,12 +437,12 @@ def _changes(
     added_keys = [key for key in new_hashes if key not in old_hashes]
     removed_keys = [key for key in old_hashes if key not in new_hashes]
     replaced: dict[tuple[str, str], tuple[str, str]] = {}
-    for role in _ONE_OF_A_KIND:
+    for role in _SINGLE_FILE_ROLES:
         removed_in_role = [key for key in removed_keys if key[0] == role]
         added_in_role = [key for key in added_keys if key[0] == role]
         if len(removed_in_role) == 1 and len(added_in_role) == 1:
             replaced[removed_in_role[0]] = added_in_role[0]
-    return Changes(
+    return EditionFileChanges(
         baseline.body,
         baseline.edition,
         added=tuple(key[1] for key in added_keys if key not in replaced.values()),

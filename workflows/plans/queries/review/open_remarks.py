@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
-from workflows.plans.queries.remarks import RemarkStanding
+from workflows.plans.queries.remarks import RemarkStatus
 from workflows.plans.rules.plan_types import remarks_in_family
 from workflows.plans.states import CarriedBy, ObservationState
 
@@ -36,16 +36,16 @@ def with_open_remarks(session: Session, cycle: Cycle, visibility: Sight, *, afte
     return list(session.scalars(query.order_by(Document.unit).limit(limit)))
 
 
-def standings_by_decision(
+def remark_statuses_by_decision(
     session: Session, units: Collection[str], decisions: Collection[int]
-) -> dict[int | None, dict[str, RemarkStanding]]:
+) -> dict[int | None, dict[str, RemarkStatus]]:
     """Return the current status of the decisions' remarks, by decision id and remark text."""
     carried = exists().where(Carrying.observation_id == Observation.id, Carrying.why != CarriedBy.ANNOUNCEMENT)
     query = select(Observation.decision_id, Observation.text, Observation.state, carried)
-    statuses: dict[int | None, dict[str, RemarkStanding]] = defaultdict(dict)
+    statuses: dict[int | None, dict[str, RemarkStatus]] = defaultdict(dict)
     for decision, text, state, is_carried in session.execute(
         query.where(Observation.unit.in_(units), Observation.decision_id.in_(decisions))
     ):
-        unanswered = RemarkStanding.CARRIED if is_carried else RemarkStanding.OPEN
-        statuses[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStanding.ANSWERED
+        unanswered = RemarkStatus.CARRIED if is_carried else RemarkStatus.OPEN
+        statuses[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStatus.ANSWERED
     return statuses

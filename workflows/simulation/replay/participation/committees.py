@@ -12,7 +12,7 @@ from workflows.organization.geography import areas_or_nation
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.errors import NotWaiting
 from workflows.participation.committees.models import Committee, Meeting
-from workflows.participation.committees.pending_items import matters_of, waiting
+from workflows.participation.committees.pending_items import list_pending_items, pending_items_of
 from workflows.participation.committees.permissions import head_of, secretary_of
 from workflows.participation.committees.process import MEETING, SIGN
 from workflows.participation.committees.quorum_and_votes import Rules
@@ -34,10 +34,10 @@ SEATS: Final = (
 
 def plan_today(uow: UnitOfWork, unit: str) -> Meeting:
     """Plan an urgent meeting for today."""
-    return _plan(uow, unit, day_of(uow.now), "มีเรื่องเร่งด่วน (สมมติ)")
+    return _plan_meeting(uow, unit, day_of(uow.now), "มีเรื่องเร่งด่วน (สมมติ)")
 
 
-def _plan(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
+def _plan_meeting(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
     """Plan a meeting with one free-text agenda item, and set up the committee if the unit has none."""
     if uow.session.get(Committee, unit) is None:
         save_committee(uow, unit, [(title, "") for title in SEATS], Rules())
@@ -66,15 +66,15 @@ def hold_meeting(
         meeting_id = meeting.id
         keys = [
             pending_item.key
-            for pending_item in waiting(uow, unit)
+            for pending_item in list_pending_items(uow, unit)
             if pending_item.task and pending_item.task.id in answers
         ]
         if len(keys) != len(answers):
             raise NotWaiting
-        agenda.add_waiting(uow, meeting_id, keys)
+        agenda.add_pending_items(uow, meeting_id, keys)
         meetings.call(uow, meeting_id)
         record_attendance(uow, meeting_id, Attendance([member.seat for member in meeting.members], {3: "ผู้แทน (สมมติ)"}))
-        agenda_items = matters_of(uow, meeting)
+        agenda_items = pending_items_of(uow, meeting)
     for item_id, agenda_item in agenda_items.items():
         pause()
         with engine.unit_of_work(secretary) as uow:
@@ -100,5 +100,7 @@ def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
 def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
     """Give the demo a meeting in three weeks on everything that waits for a unit's committee."""
     with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
-        day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 15)
-        agenda.add_waiting(uow, _plan(uow, unit, day).id, [pending_item.key for pending_item in waiting(uow, unit)])
+        day = read_calendar(uow.session, areas_or_nation(unit)).non_working_days.shift(day_of(now), 15)
+        agenda.add_pending_items(
+            uow, _plan_meeting(uow, unit, day).id, [pending_item.key for pending_item in list_pending_items(uow, unit)]
+        )

@@ -6,8 +6,8 @@ from itertools import cycle
 from typing import TYPE_CHECKING, Final
 
 from workflows.participation.invitations.issuing import add_invitee
-from workflows.participation.invitations.models import Reply
-from workflows.participation.invitations.queries import invitees
+from workflows.participation.invitations.models import InvitationReply
+from workflows.participation.invitations.queries import list_invitees
 from workflows.participation.invitations.replies import record_reply
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.states import Sector
@@ -20,7 +20,14 @@ _INVITEES: Final = {
     Sector.CIVIL: ("เครือข่ายเยาวชนรักบ้านเกิด", "ชมรมผู้สูงอายุริมน้ำ", "กลุ่มสตรีทอผ้า"),
     Sector.BUSINESS: ("ชมรมผู้ประกอบการที่พัก",),
 }
-_REPLIES: Final = (Reply.COMING, Reply.REPRESENTED, None, Reply.COMING, Reply.DECLINED, None)
+_REPLIES: Final = (
+    InvitationReply.COMING,
+    InvitationReply.REPRESENTED,
+    None,
+    InvitationReply.COMING,
+    InvitationReply.DECLINED,
+    None,
+)
 
 
 def add_replies(uow: UnitOfWork, plan_key: str) -> None:
@@ -29,6 +36,6 @@ def add_replies(uow: UnitOfWork, plan_key: str) -> None:
     for sector, names in _INVITEES.items():
         for name in names:
             add_invitee(uow, round_, f"{name} (สมมติ)", sector)
-    for invitee, answer in zip(invitees(uow.session, round_.id), cycle(_REPLIES)):
+    for invitee, answer in zip(list_invitees(uow.session, round_.id), cycle(_REPLIES)):
         if answer:
             record_reply(uow, round_, invitee.invitation.id, answer, "รองประธาน (สมมติ)")

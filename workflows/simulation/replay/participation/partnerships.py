@@ -13,8 +13,8 @@ from workflows.participation.partnerships.choices import targets_of
 from workflows.participation.partnerships.command_support import Proof
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.process import AGREEMENT
-from workflows.participation.partnerships.states import Kind
-from workflows.participation.partnerships.terms import Pledge, Terms
+from workflows.participation.partnerships.states import AgreementKind
+from workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -55,12 +55,16 @@ def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor
         commands.close(uow, partnership_id, f"ภาคีส่งมอบครบตามข้อตกลง ({_SOURCE})")
 
 
-def _terms(uow: UnitOfWork, unit: str, about: str) -> Terms:
+def _terms(uow: UnitOfWork, unit: str, about: str) -> AgreementTerms:
     """Return invented terms for the project with the uid `about`, by default the unit's first project."""
     about = about or next((uid for uid, target in targets_of(uow.session, unit).items() if not target.is_issue), "")
-    due = read_calendar(uow.session, areas_or_nation(unit)).days_off.next_working(day_of(uow.now) + dt.timedelta(60))
+    due = read_calendar(uow.session, areas_or_nation(unit)).non_working_days.next_working(
+        day_of(uow.now) + dt.timedelta(60)
+    )
     pledges = [
         Pledge("บริษัท ร่วมพัฒนาสมมติ จำกัด", "สมทบค่าวัสดุและอุปกรณ์", 500_000_00, due, about=about, sector="business"),
         Pledge("มูลนิธิชุมชนสมมติ", "อาสาสมัคร 40 คน", 80_000_00, due, in_kind=True, about=about, sector="civil"),
     ]
-    return Terms(f"ความร่วมมือกับภาคเอกชนและชุมชน ({_SOURCE})", Kind.CO_INVESTMENT, pledges, is_public=True)
+    return AgreementTerms(
+        f"ความร่วมมือกับภาคเอกชนและชุมชน ({_SOURCE})", AgreementKind.CO_INVESTMENT, pledges, is_public=True
+    )

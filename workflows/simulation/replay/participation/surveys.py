@@ -12,11 +12,11 @@ from workflows.core.calendar import day_of
 from workflows.participation.surveys.commands import create_survey, open_until
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import districts_of
-from workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, Question, QuestionKind
+from workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, QuestionKind, SurveyQuestion
 from workflows.participation.surveys.replies import NewReply, store_replies
 from workflows.plans.states import Sector
 
-_WISHES: Final = ("ขุดลอกลำห้วยก่อนฤดูฝน", "เพิ่มรถโดยสารไปโรงพยาบาล", "หาตลาดรับซื้อผลผลิต", "ติดไฟถนนเข้าหมู่บ้าน")
+_TEXT_ANSWERS: Final = ("ขุดลอกลำห้วยก่อนฤดูฝน", "เพิ่มรถโดยสารไปโรงพยาบาล", "หาตลาดรับซื้อผลผลิต", "ติดไฟถนนเข้าหมู่บ้าน")
 
 
 def add_survey(engine: ProcessEngine, unit: str, replies: int = 240) -> int:
@@ -35,12 +35,12 @@ def invented_replies(survey: Survey, count: int, seed: str) -> Iterator[NewReply
     questions = survey.questions
     districts = list(districts_of(survey.unit))
     for number in range(count):
-        answers = {question.key: _answer(question, rng) for question in questions}
+        answers = {question.key: _random_answer(question, rng) for question in questions}
         yield NewReply(f"{seed}-{number}", answers, rng.choice(districts), rng.choice(list(Sector)).value)
 
 
-def _answer(question: Question, rng: random.Random) -> Answer:
+def _random_answer(question: SurveyQuestion, rng: random.Random) -> Answer:
     if question.kind is QuestionKind.TEXT:
-        return Answer(text=rng.choice(_WISHES))
+        return Answer(text=rng.choice(_TEXT_ANSWERS))
     draws = range(4 if question.kind is QuestionKind.MULTIPLE else 1)
     return Answer(tuple({int(rng.triangular(1, len(question.options) + 1, 3.5)) for _draw in draws}))

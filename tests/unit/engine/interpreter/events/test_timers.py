@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from engine.bpmn.model import Expression, Timer, TimerKind
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve
+from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
 from engine.validation.timers import is_span
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import NOW, Driver
@@ -22,7 +22,7 @@ SPAN = Timer(TimerKind.DURATION, Expression("", is_feel=False))
 
 def firings(text: str, *, until: object = None, most: int = 5, late: dt.timedelta = dt.timedelta()) -> list[str]:
     """Return when a repetition fires, each time that much late; at most so many."""
-    cycle = resolve(TIMER, text, NOW, BANGKOK, until)
+    cycle = resolve_timer(TIMER, text, NOW, BANGKOK, until)
     found = []
     while isinstance(cycle, Cycle) and len(found) < most:
         found.append(cycle.due(BANGKOK).strftime("%m-%d %H:%M"))
@@ -82,7 +82,7 @@ def test_when_a_repetition_fires(text: str, due: list[str]) -> None:
 )
 def test_an_interval_is_over_at_its_end_which_leaves_out_what_its_start_says(text: str, end: str) -> None:
     expected = dt.datetime.fromisoformat(end)
-    assert resolve(SPAN, text, NOW, BANGKOK) == expected.replace(tzinfo=expected.tzinfo or BANGKOK)
+    assert resolve_timer(SPAN, text, NOW, BANGKOK) == expected.replace(tzinfo=expected.tzinfo or BANGKOK)
     assert is_span(text)
 
 
@@ -106,7 +106,7 @@ def test_an_interval_is_over_at_its_end_which_leaves_out_what_its_start_says(tex
 def test_an_interval_whose_end_is_none_or_could_be_several(text: str) -> None:
     assert not is_span(text)
     with pytest.raises(UnreadableTimer):
-        resolve(SPAN, text, NOW, BANGKOK)
+        resolve_timer(SPAN, text, NOW, BANGKOK)
 
 
 def test_an_end_that_is_said_beside_it_ends_any_repetition() -> None:
@@ -138,7 +138,7 @@ def test_what_was_missed_before_an_end_comes_once_unless_it_is_counted() -> None
 )
 def test_what_is_no_repetition(text: str) -> None:
     with pytest.raises(UnreadableTimer):
-        resolve(TIMER, text, NOW, BANGKOK)
+        resolve_timer(TIMER, text, NOW, BANGKOK)
 
 
 @pytest.mark.parametrize(
@@ -176,7 +176,7 @@ def test_earlier_versions_read_a_timer_with_a_zone_as_one_without() -> None:
 
 def test_a_zone_that_there_is_not_is_told() -> None:
     with pytest.raises(UnreadableTimer, match="Nowhere"):
-        resolve(TIMER, "R3/2027-03-27T09:00:00+01:00[Nowhere]/P1D", NOW, BANGKOK)
+        resolve_timer(TIMER, "R3/2027-03-27T09:00:00+01:00[Nowhere]/P1D", NOW, BANGKOK)
 
 
 def test_a_reminder_goes_on_until_its_end_however_it_is_stored() -> None:

@@ -19,7 +19,7 @@ from engine.interpreter.contract import (
     WaitOpened,
 )
 from engine.interpreter.process import LoadedProcess, ProcessModel
-from engine.migration.state import Migrated
+from engine.migration.state import MigratedState
 from tests.unit.engine.interpreter.driver import NOW, ZONE
 from tests.unit.engine.interpreter.random_models.random_blocks import Model
 
@@ -67,7 +67,7 @@ class Run:
         act(process)
         self._go(process)
 
-    def go_over(self, model: ProcessModel, moved: Migrated) -> None:
+    def go_over(self, model: ProcessModel, moved: MigratedState) -> None:
         assert moved.change is not None
         self.model = model
         self._note(moved.effects)

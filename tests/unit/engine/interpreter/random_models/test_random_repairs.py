@@ -11,7 +11,7 @@ from engine.bpmn.reader import read
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.process import LoadedProcess, build
 from engine.repair.plan import RepairAct, RepairStep
-from engine.repair.process import Refused, RepairedProcess, Times
+from engine.repair.process import Refused, RepairedProcess, RepairTimings
 from tests.support.speedups.turns import rounds
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model
@@ -36,7 +36,10 @@ def test_after_an_accepted_repair_a_run_comes_to_its_end(random: Random, size: i
             return
         step = _some_step(random, run)
         try:
-            run.do(lambda process, step=step: process.repair([step], Times(), frozenset(run.entered)), RepairedProcess)
+            run.do(
+                lambda process, step=step: process.repair([step], RepairTimings(), frozenset(run.entered)),
+                RepairedProcess,
+            )
         except (Refused, StepFailed) as refused:
             event(f"{step.act}: {refused}" if isinstance(refused, StepFailed) else f"{step.act}: refused")
             continue

@@ -8,7 +8,7 @@ import pytest
 
 from engine.bpmn.model import Expression
 from engine.interpreter.contract import StepContext, StepFailed
-from engine.interpreter.expressions import condition, whole_number
+from engine.interpreter.expressions import evaluate_condition, whole_number
 from engine.interpreter.scopes import Scope
 from tests.unit.engine.interpreter.driver import NOW, ZONE
 
@@ -18,7 +18,7 @@ CONTEXT = StepContext(now=NOW, has_handler=lambda _: False, call_handler=lambda 
 def told(text: str, variables: dict[str, Any]) -> str:
     scope = Scope("p", "p", variables, None)
     with pytest.raises(StepFailed) as failed:
-        condition(Expression(text, is_feel=True), scope, CONTEXT, "flow")
+        evaluate_condition(Expression(text, is_feel=True), scope, CONTEXT, "flow")
     return failed.value.message
 
 

@@ -11,8 +11,8 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
 from engine import codec
 from engine.interpreter.contract import ProcessState
-from engine.interpreter.process_variables import LARGE, ProcessVariables
-from engine.interpreter.state_parts import Parts
+from engine.interpreter.process_variables import MAX_INLINE_SIZE, ProcessVariables
+from engine.interpreter.state_parts import StateParts
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import Driver
 
@@ -29,7 +29,7 @@ class Store:
     def state(self) -> ProcessState:
         return ProcessState({}, lambda name: self._read([name])[name], self._read)
 
-    def save(self, parts: Parts) -> dict[str, bytes]:
+    def save(self, parts: StateParts) -> dict[str, bytes]:
         change = parts.change()
         for name in change.removed:
             self.parts.pop(name, None)
@@ -52,7 +52,7 @@ def test_a_step_that_does_not_use_a_large_variable_neither_reads_nor_writes_it()
 
     assert run.ways[1].loaded == []
     assert run.ways[1].written == [""]
-    assert len(run.ways[1].parts[""]) < LARGE
+    assert len(run.ways[1].parts[""]) < MAX_INLINE_SIZE
     assert run.variables == {"units": UNITS, "small": 2}
 
 
@@ -68,7 +68,7 @@ def test_an_expression_reads_it_and_the_end_hands_it_on() -> None:
     assert run.variables == {"units": UNITS[:1]}
 
 
-@pytest.mark.parametrize("value", ["ก" * (LARGE + 1), ["x" * 10] * 200, {"a": "b" * 2_000}])
+@pytest.mark.parametrize("value", ["ก" * (MAX_INLINE_SIZE + 1), ["x" * 10] * 200, {"a": "b" * 2_000}])
 def test_every_kind_of_large_value_comes_back_as_it_was(value: object) -> None:
     run = Driver(process("p").start().user_task("a").end("e"), {"value": value})
     assert "v:value" in run.ways[1].parts
@@ -80,7 +80,7 @@ class AgainstATable(RuleBasedStateMachine):
 
     names = st.sampled_from(["a", "b", "$odd", "ยอด รวม"])
     values = st.one_of(
-        st.integers(), st.text(max_size=5), st.sampled_from(["x" * (LARGE + 5), ["y"] * 600, {"k": "z" * 1_500}, [1], {}])
+        st.integers(), st.text(max_size=5), st.sampled_from(["x" * (MAX_INLINE_SIZE + 5), ["y"] * 600, {"k": "z" * 1_500}, [1], {}])
     )  # fmt: skip
 
     def __init__(self) -> None:
@@ -90,7 +90,7 @@ class AgainstATable(RuleBasedStateMachine):
         self._begin()
 
     def _begin(self) -> None:
-        self.parts = Parts(self.store.state())
+        self.parts = StateParts(self.store.state())
         self.variables = ProcessVariables(self.parts)
 
     @rule(name=names, value=values)
@@ -118,7 +118,7 @@ class AgainstATable(RuleBasedStateMachine):
         self.variables.load(head["d"], head["a"])
         assert self.store.read == []
         assert set(self.store.parts) == {f"v:{name}" for name in apart}
-        assert len(codec.dumps(small)) < 4 * LARGE
+        assert len(codec.dumps(small)) < 4 * MAX_INLINE_SIZE
 
     @rule()
     def everything(self) -> None:

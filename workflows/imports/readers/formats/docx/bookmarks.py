@@ -22,7 +22,7 @@ _DIGITS: Final = 10  # Three digests fit into the 40 characters of a bookmark na
 _NAME: Final = re.compile(rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
 
 
-class Printed(NamedTuple):
+class PrintedChapter(NamedTuple):
     """The digests of a chapter's id, title and text at the time when it was printed."""
 
     uid: str
@@ -40,12 +40,12 @@ def digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:_DIGITS]
 
 
-def of_line(text: str) -> str:
+def line_mark(text: str) -> str:
     """Return the mark of a line that the layout adds. It matches only while the text is unchanged."""
     return _LINE + digest(tidy(text))
 
 
-def of_live(block_id: str) -> str:
+def live_block_mark(block_id: str) -> str:
     """Return the mark of the bookmark that spans everything printed for a live block."""
     return _LIVE + digest(block_id)
 
@@ -55,11 +55,11 @@ def is_live(mark: str) -> bool:
     return mark.startswith(_LIVE)
 
 
-def printed_as(mark: str) -> Printed | None:
+def printed_as(mark: str) -> PrintedChapter | None:
     """Return the digests in a chapter's mark, or None for any other mark."""
     if not mark.startswith(_CHAPTER):
         return None
-    return Printed(*(mark[start : start + _DIGITS] for start in range(1, len(mark), _DIGITS)))
+    return PrintedChapter(*(mark[start : start + _DIGITS] for start in range(1, len(mark), _DIGITS)))
 
 
 def bookmark_name(mark: str, number: int) -> str:

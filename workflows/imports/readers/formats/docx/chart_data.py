@@ -11,7 +11,7 @@ from workflows.core.numbers import format_trimmed
 from workflows.core.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
 from workflows.core.richtext.grid import table_of
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import NONE, Element
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
 
 FROM_CHART: Final = "chart"
 """The provisional ID of a table made from a chart. Such a table may have the caption of a figure."""
@@ -19,7 +19,7 @@ _NUMBER: Final = re.compile(r"-?\d{1,20}(?:\.\d+)?(?:[Ee][-+]?\d{1,2})?")
 _DAY_ZERO: Final = dt.date(1899, 12, 30)
 
 
-def chart_table(chart: Element) -> Block | None:
+def chart_table(chart: XmlElement) -> Block | None:
     """Return a table with a row for each category and a column for each series.
 
     Return None if the chart has no data or exceeds the limits of a table.
@@ -37,7 +37,7 @@ def chart_table(chart: Element) -> Block | None:
         return None
     header = ["", *(tidy(" ".join(name.text for name in series["tx"].within(("v",)))) for series in all_series)]
     body = ([key[1], *(rows[key].get(column, "") for column in range(len(all_series)))] for key in sorted(rows))
-    caption = tidy(" ".join(title.words() for title in chart.within(("title",))))  # axis titles hold the units
+    caption = tidy(" ".join(title.plain_text() for title in chart.within(("title",))))  # axis titles hold the units
     return Block(id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=table_of([header, *body], header_rows=1))
 
 
@@ -48,7 +48,7 @@ def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
     return format_trimmed(Decimal(f"{value:.15g}"), grouped=grouped)
 
 
-def _points(data: Element, separator: str = "") -> dict[int, str]:
+def _points(data: XmlElement, separator: str = "") -> dict[int, str]:
     """Return the cached points of a series as text, by index."""
     code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
     points: dict[int, str] = {}

@@ -14,12 +14,12 @@ from workflows.core.files.errors import ImageRefused
 from workflows.core.files.reencoding import MAX_BYTES, EncodedImage, reencode
 from workflows.core.richtext.blocks import Block, BlockKind, Image, Run
 from workflows.core.thai import tidy
-from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.docx.chart_data import chart_table
-from workflows.imports.readers.formats.docx.elements import NONE, Element, tree_of
-from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, MOST_IMAGES, Odd
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement, tree_of
+from workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_IMAGES, MISSING_FIGURE, NoteCode
 from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.formats.zip_archives import ZipPackage
 
 if TYPE_CHECKING:
     from PIL.Image import Image as PillowImage
@@ -29,10 +29,10 @@ _EMU_PER_TWIP: Final = 635
 _CSS_WIDTH: Final = re.compile(rf"(?:^|;) *width: *(\d{{1,5}}(?:\.\d+)?)({'|'.join(_TWIPS)})")
 _FILE_PATH: Final = re.compile(r"[A-Za-z]:\\|\\\\|.*\.(?:png|jpe?g|gif|bmp)$", re.IGNORECASE)
 """Word fills the alternative text with the path of the file, which may name its owner."""
-_REFUSALS: Final[dict[object, Odd]] = {
-    "too_large": Odd.LARGE_IMAGE,
-    "too_many_pixels": Odd.LARGE_IMAGE,
-    "other_type": Odd.IMAGE_FORMAT,
+_REFUSALS: Final[dict[object, NoteCode]] = {
+    "too_large": NoteCode.LARGE_IMAGE,
+    "too_many_pixels": NoteCode.LARGE_IMAGE,
+    "other_type": NoteCode.IMAGE_FORMAT,
 }
 _CONTENT: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
 _SIDES: Final = ("left", "top", "right", "bottom")
@@ -49,12 +49,14 @@ class View(NamedTuple):
     quarter_turns: int = 0
 
     @classmethod
-    def of(cls, picture: Element) -> View:
+    def of(cls, picture: XmlElement) -> View:
         """Return the view of a DrawingML picture or of VML image data."""
         area, frame = (next(picture.within((name,)), NONE) for name in ("srcRect", "xfrm"))
-        crop = (_share(area.said(side[0]), 100_000) or _share(picture.said(f"crop{side}"), 1) for side in _SIDES)
-        mirrored, flipped = (frame.said(name) in {"1", "true"} for name in ("flipH", "flipV"))
-        turns = round(_share(frame.said("rot"), _QUARTER_TURN)) % 4
+        crop = (
+            _share(area.attribute(side[0]), 100_000) or _share(picture.attribute(f"crop{side}"), 1) for side in _SIDES
+        )
+        mirrored, flipped = (frame.attribute(name) in {"1", "true"} for name in ("flipH", "flipV"))
+        turns = round(_share(frame.attribute("rot"), _QUARTER_TURN)) % 4
         return cls(tuple(max(0, min(1, share)) for share in crop), mirrored, flipped, turns)
 
     def apply(self, image: PillowImage) -> PillowImage:
@@ -76,48 +78,48 @@ def _share(text: str, whole: int) -> float:
 
 
 @dataclass(slots=True)
-class Drawn:
+class DrawingContent:
     """The blocks and text boxes of one drawing, and notes on what could not be kept."""
 
     blocks: list[Block] = field(default_factory=list)
-    boxes: list[Element] = field(default_factory=list)
-    odd: list[tuple[Odd, str]] = field(default_factory=list)
+    boxes: list[XmlElement] = field(default_factory=list)
+    notes: list[tuple[NoteCode, str]] = field(default_factory=list)
 
-    def miss(self, code: Odd, text: str = "") -> None:
+    def add_missing_figure(self, code: NoteCode, text: str = "") -> None:
         """Record a figure that is left out."""
         self.blocks.append(MISSING_FIGURE)
-        self.odd.append((code, text))
+        self.notes.append((code, text))
 
 
 class Drawings:
     """Reads the drawings of one document and collects their images by hash."""
 
-    def __init__(self, package: Package, main: str) -> None:
+    def __init__(self, package: ZipPackage, main: str) -> None:
         self._package = package
         self._parts = {key: name for key, (_kind, name) in related_parts(package, main, optional=True).items()}
-        self._encoded: dict[tuple[str, View], tuple[str, EncodedImage] | Odd] = {}
+        self._encoded: dict[tuple[str, View], tuple[str, EncodedImage] | NoteCode] = {}
         self.images: dict[str, EncodedImage] = {}
 
-    def read(self, drawing: Element, available: int) -> Drawn:
+    def read(self, drawing: XmlElement, available: int) -> DrawingContent:
         """Read a drawing in a column of text that is `available` twips wide."""
-        drawn = Drawn()
+        drawn = DrawingContent()
         content = list(drawing.within(_CONTENT))
-        alt = tidy(_first(drawing, "docPr").said("descr") or _first(drawing, "shape").said("alt"))
+        alt = tidy(_first(drawing, "docPr").attribute("descr") or _first(drawing, "shape").attribute("alt"))
         alt = "" if _FILE_PATH.match(alt) else alt
         for element in content:
             if element.name == "txbxContent":
                 drawn.boxes.append(element)
             elif element.name == "textpath":
-                if text := tidy(element.said("string")):
+                if text := tidy(element.attribute("string")):
                     drawn.blocks.append(Block(runs=(Run(text=text),)))
-            elif element.name == "chart" and (table := chart_table(self._tree(element.said("id")))):
+            elif element.name == "chart" and (table := chart_table(self._tree(element.attribute("id")))):
                 drawn.blocks.append(table)
-                drawn.odd.append((Odd.CHART, table.caption))
+                drawn.notes.append((NoteCode.CHART, table.caption))
             elif element.name == "relIds":
-                drawn.blocks += _diagram_text(self._tree(element.said("dm")))
-                drawn.miss(Odd.DIAGRAM)
-            elif isinstance(encoded := self._image(element), Odd):
-                drawn.miss(encoded, alt)
+                drawn.blocks += _diagram_text(self._tree(element.attribute("dm")))
+                drawn.add_missing_figure(NoteCode.DIAGRAM)
+            elif isinstance(encoded := self._image(element), NoteCode):
+                drawn.add_missing_figure(encoded, alt)
             else:
                 sha256, file = encoded
                 width = max(1, min(100, round(100 * (_width(drawing) or available) / available)))
@@ -125,52 +127,52 @@ class Drawings:
                 drawn.blocks.append(Block(kind=BlockKind.IMAGE, image=image))
         shapes = drawing.within(("wsp", "line", "oval"))
         if not content or any(not any(shape.within(_CONTENT)) for shape in shapes):
-            drawn.odd.append((Odd.PICTURE, alt))
+            drawn.notes.append((NoteCode.PICTURE, alt))
         return drawn
 
-    def _tree(self, key: str) -> Element:
+    def _tree(self, key: str) -> XmlElement:
         try:
             return tree_of(self._package, self._parts.get(key))
         except FileUnreadable:
             return NONE
 
-    def _image(self, picture: Element) -> tuple[str, EncodedImage] | Odd:
+    def _image(self, picture: XmlElement) -> tuple[str, EncodedImage] | NoteCode:
         """Return a picture's hash and encoded image, or the reason why it cannot be imported."""
         source = _first(picture, "blip") or picture
-        name = self._parts.get(source.said("embed") or source.said("id"), "")
+        name = self._parts.get(source.attribute("embed") or source.attribute("id"), "")
         if picture.name == "chart" or name not in self._package:
-            return Odd.PICTURE
+            return NoteCode.PICTURE
         key = name, View.of(picture)
         if key not in self._encoded:
             self._encoded[key] = self._encode(*key)
         return self._encoded[key]
 
-    def _encode(self, name: str, view: View) -> tuple[str, EncodedImage] | Odd:
-        if len(self._encoded) >= MOST_IMAGES or self._package.size_of(name) > MAX_BYTES:
-            return Odd.LARGE_IMAGE
+    def _encode(self, name: str, view: View) -> tuple[str, EncodedImage] | NoteCode:
+        if len(self._encoded) >= MAX_DOCUMENT_IMAGES or self._package.size_of(name) > MAX_BYTES:
+            return NoteCode.LARGE_IMAGE
         try:
             image = reencode(self._package.read(name), edit=None if view == View() else view.apply)
         except ImageRefused as error:
-            return _REFUSALS.get(error.facts["reason"], Odd.PICTURE)
+            return _REFUSALS.get(error.facts["reason"], NoteCode.PICTURE)
         except FileUnreadable as error:
-            return Odd.LARGE_IMAGE if error.reason is Reason.TOO_LARGE else Odd.PICTURE
+            return NoteCode.LARGE_IMAGE if error.reason is UnreadableReason.TOO_LARGE else NoteCode.PICTURE
         self.images[image.sha256] = image
         return image.sha256, image
 
 
-def _first(element: Element, name: str) -> Element:
+def _first(element: XmlElement, name: str) -> XmlElement:
     return next(element.within((name,)), NONE)
 
 
-def _width(drawing: Element) -> float:
+def _width(drawing: XmlElement) -> float:
     """Return the width of a drawing in twips, or 0 if it states none."""
-    if re.fullmatch(r"\d{1,12}", extent := _first(drawing, "extent").said("cx")):
+    if re.fullmatch(r"\d{1,12}", extent := _first(drawing, "extent").attribute("cx")):
         return int(extent) / _EMU_PER_TWIP
-    match = _CSS_WIDTH.search(_first(drawing, "shape").said("style"))
+    match = _CSS_WIDTH.search(_first(drawing, "shape").attribute("style"))
     return float(match[1]) * _TWIPS[match[2]] if match else 0
 
 
-def _diagram_text(data: Element) -> Iterator[Block]:
+def _diagram_text(data: XmlElement) -> Iterator[Block]:
     for point in data.within(("pt",)):
-        if text := tidy(" ".join(paragraph.words() for paragraph in point.within(("p",)))):
+        if text := tidy(" ".join(paragraph.plain_text() for paragraph in point.within(("p",)))):
             yield Block(kind=BlockKind.BULLET, runs=(Run(text=text),))

@@ -6,17 +6,17 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.formats.docx.passages import MOST_CELLS, MOST_PARAGRAPHS, too_long
-from workflows.imports.readers.formats.zip_archives import LocalNames, Package, local
+from workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_CELLS, MAX_PARAGRAPHS, too_long
+from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage, local_attribute
 
-_MOST_ELEMENTS: Final = 1_500_000
-_MOST_WITH_EMPTY: Final = 250_000
+_MAX_ELEMENTS: Final = 1_500_000
+_MAX_ALL_PARAGRAPHS: Final = 250_000
 """The limit on paragraphs, including empty ones and those in table cells."""
-_DEEPEST: Final = 120
-_LONGEST_NUMBER: Final = 6
+_MAX_DEPTH: Final = 120
+_MAX_DIGITS: Final = 6
 _OFF: Final = frozenset({"0", "false", "off"})
 _WITH_TEXT: Final = frozenset({"t", "instrText", "v", "formatCode"})
-_LOOKS: Final = frozenset(
+_IGNORED_ELEMENTS: Final = frozenset(
     {
         "lang",
         "color",
@@ -38,62 +38,62 @@ _SHARED: Final = frozenset({"rFonts", "ind", "cs"})
 """Elements that repeat throughout a document. Equal ones share one object."""
 
 
-class Element:
+class XmlElement:
     """An XML element, named without its namespace. `parts` holds its children."""
 
     __slots__ = ("_attributes", "name", "parts", "text")
 
-    def __init__(self, name: str, said: Attributes) -> None:
+    def __init__(self, name: str, attributes: Attributes) -> None:
         self.name = name
-        self._attributes = said
+        self._attributes = attributes
         self.text = ""
-        self.parts: list[Element] = []
+        self.parts: list[XmlElement] = []
 
     def __bool__(self) -> bool:
         return self is not NONE
 
-    def __getitem__(self, name: str) -> Element:
+    def __getitem__(self, name: str) -> XmlElement:
         """Return the first child with this name, or else `NONE`, which is empty and false."""
         for part in self.parts:
             if part.name == name:
                 return part
         return NONE
 
-    def said(self, name: str = "val") -> str:
+    def attribute(self, name: str = "val") -> str:
         """Return an attribute, or an empty string if it is missing."""
-        return local(self._attributes, name) or ""
+        return local_attribute(self._attributes, name) or ""
 
     def number(self, name: str = "val") -> int | None:
         """Return an attribute that is a whole number."""
-        digits = self.said(name)
-        return int(digits) if digits.isdecimal() and len(digits) <= _LONGEST_NUMBER else None
+        digits = self.attribute(name)
+        return int(digits) if digits.isdecimal() and len(digits) <= _MAX_DIGITS else None
 
     @property
     def is_on(self) -> bool:
         """Whether this on/off property is present and not turned off."""
-        return bool(self) and self.said() not in _OFF
+        return bool(self) and self.attribute() not in _OFF
 
-    def within(self, names: Collection[str]) -> Iterator[Element]:
+    def within(self, names: Collection[str]) -> Iterator[XmlElement]:
         """Yield the outermost descendants with these names, skipping fallback copies for older programs."""
-        for part in self.shown():
+        for part in self.visible_children():
             if part.name in names:
                 yield part
             elif part.parts:
                 yield from part.within(names)
 
-    def shown(self) -> list[Element]:
+    def visible_children(self) -> list[XmlElement]:
         """Return the children. For `AlternateContent`, return only the first alternative."""
         return self.parts[:1] if self.name == "AlternateContent" else self.parts
 
-    def words(self) -> str:
+    def plain_text(self) -> str:
         """Return all text inside the element, without formatting."""
         return "".join(element.text for element in self.within(("t",)))
 
 
-NONE: Final = Element("", {})
+NONE: Final = XmlElement("", {})
 
 
-def cells_of(row: Element) -> Iterator[Element]:
+def cells_of(row: XmlElement) -> Iterator[XmlElement]:
     """Yield the cells of a row. A cell that only shows the prompt of a content control is empty."""
     for part in row.within(("tc", "sdt")):
         for cell in [part] if part.name == "tc" else cells_of(part):
@@ -102,7 +102,7 @@ def cells_of(row: Element) -> Iterator[Element]:
             yield cell
 
 
-def tree_of(package: Package, part: str | None) -> Element:
+def tree_of(package: ZipPackage, part: str | None) -> XmlElement:
     """Return the root element of a part, or `NONE` if the package has no such part.
 
     Raises:
@@ -119,27 +119,27 @@ class _Builder:
     """Builds the element tree from the parser's events, and counts the elements against the limits."""
 
     def __init__(self) -> None:
-        self.open = [Element("", {})]
+        self.open = [XmlElement("", {})]
         self._names = LocalNames()
-        self._shared: dict[object, Element] = {}
+        self._shared: dict[object, XmlElement] = {}
         self._texts: list[str] = []
-        self._elements = self._with_empty = self._paragraphs = self._cells = self._tables = 0
+        self._elements = self._all_paragraphs = self._paragraphs = self._cells = self._tables = 0
         self._has_text = False
 
-    def start(self, full_name: str, said: Attributes) -> None:
-        element = Element(self._names[full_name], said)
+    def start(self, full_name: str, attributes: Attributes) -> None:
+        element = XmlElement(self._names[full_name], attributes)
         if element.name in _SHARED:
-            key = (element.name, *said.items())
+            key = (element.name, *attributes.items())
             if key not in self._shared:
                 self._elements += 1
-            self.open[-1].parts.append(self._shared.setdefault(key, Element(element.name, said)))
-        elif element.name not in _LOOKS:
+            self.open[-1].parts.append(self._shared.setdefault(key, XmlElement(element.name, attributes)))
+        elif element.name not in _IGNORED_ELEMENTS:
             self.open[-1].parts.append(element)
             self._elements += 1
         if element.name == "tbl":
             self._tables += 1
         self.open.append(element)
-        if self._elements > _MOST_ELEMENTS or len(self.open) > _DEEPEST:
+        if self._elements > _MAX_ELEMENTS or len(self.open) > _MAX_DEPTH:
             raise too_long()
 
     def text(self, text: str) -> None:
@@ -159,11 +159,15 @@ class _Builder:
         if name == "tr" or (name == "p" and self._has_text and not self._tables):
             self._paragraphs += 1
         if name == "p":
-            self._with_empty += 1
+            self._all_paragraphs += 1
         elif name == "tc":
             self._cells += 1
         elif name == "tbl":
             self._tables -= 1
         self._has_text = False
-        if self._paragraphs > MOST_PARAGRAPHS or self._cells > MOST_CELLS or self._with_empty > _MOST_WITH_EMPTY:
+        if (
+            self._paragraphs > MAX_PARAGRAPHS
+            or self._cells > MAX_DOCUMENT_CELLS
+            or self._all_paragraphs > _MAX_ALL_PARAGRAPHS
+        ):
             raise too_long()

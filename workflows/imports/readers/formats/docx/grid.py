@@ -9,14 +9,20 @@ from itertools import accumulate
 from typing import Final
 
 from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column, Run, Table
-from workflows.core.richtext.grid import cell_of, fitted
+from workflows.core.richtext.grid import cell_of, fit_table
 from workflows.core.richtext.numbering import list_labels
-from workflows.imports.readers.formats.docx.passages import MOST_CELLS, NOTHING, Passage, Shape, too_long
-from workflows.imports.readers.sheets import MOST_COLUMNS
+from workflows.imports.readers.formats.docx.passages import (
+    EMPTY_PASSAGE,
+    MAX_DOCUMENT_CELLS,
+    Passage,
+    PassageKind,
+    too_long,
+)
+from workflows.imports.readers.sheets import MAX_COLUMNS
 
 NARROWEST_COLUMN: Final = 170
 """In twentieths of a point (3 mm). Word adds a narrower column wherever the borders of two rows do not line up."""
-_MOST_HEADER_ROWS: Final = 4
+_MAX_HEADER_ROWS: Final = 4
 _TWIPS_PER_PIXEL: Final = 15
 _BETWEEN_NUMBERS: Final = re.compile(r"(?<=\d)\n(?=\d)")
 
@@ -28,8 +34,8 @@ class WordCell:
     text: str
     blocks: Sequence[Block]
     span: int
-    goes_on_down: bool  # The cell is merged with the one above it.
-    goes_on_across: bool
+    continues_above: bool  # The cell is merged with the one above it.
+    continues_left: bool
 
 
 @dataclass(slots=True)
@@ -44,7 +50,7 @@ class _Area:
     height: int = 1
 
 
-class Grid:
+class TableGridBuilder:
     """Builds a table from Word's cells, one row at a time."""
 
     def __init__(self, widths: Sequence[int]) -> None:
@@ -59,7 +65,7 @@ class Grid:
 
     def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
         """Add a row whose first `before` columns are empty."""
-        if before + sum(cell.span for cell in cells) > MOST_COLUMNS:
+        if before + sum(cell.span for cell in cells) > MAX_COLUMNS:
             raise too_long()
         row = [""] * before
         index = len(self._rows)
@@ -68,8 +74,8 @@ class Grid:
         for cell in cells:
             column = len(row)
             text = cell.text
-            above = self._above.get(column) if cell.goes_on_down else None
-            area = left if cell.goes_on_across else above
+            above = self._above.get(column) if cell.continues_above else None
+            area = left if cell.continues_left else above
             if area is None:
                 self._areas.append(area := _Area(index, column, column, text, list(cell.blocks)))
             elif text and text == area.text:
@@ -86,24 +92,26 @@ class Grid:
         if any(row):
             if is_header and self._marked == len(self._filled):
                 self._marked += 1
-            if self._merged == len(self._filled) and any(cell.goes_on_down for cell in cells):
+            if self._merged == len(self._filled) and any(cell.continues_above for cell in cells):
                 self._merged += 1
             self._filled.append(index)
 
     def passage(self, *, is_exact: bool) -> Passage:
         """Return the table. With `is_exact`, its columns are not tidied and its header rows are not guessed."""
-        if self.width * len(self._rows) > MOST_CELLS:
+        if self.width * len(self._rows) > MAX_DOCUMENT_CELLS:
             raise too_long()
         if not any(is_exact or area.blocks for area in self._areas):
-            return NOTHING
+            return EMPTY_PASSAGE
         rows = [[*self._rows[index], *[""] * (self.width - len(self._rows[index]))] for index in self._filled]
-        guessed = self._merged if self._merged <= _MOST_HEADER_ROWS else 1
+        guessed = self._merged if self._merged <= _MAX_HEADER_ROWS else 1
         headers = self._marked if 0 < self._marked < len(rows) else max(0, min(guessed, len(rows) - 1))
         top = (block for area in self._areas if not area.row for block in area.blocks)
         has_header = self._marked or (not is_exact and all(block.kind is BlockKind.PARAGRAPH for block in top))
         table = self._table(self._filled[headers - 1] + 1 if headers and has_header else 0, is_exact=is_exact)
         form = Block(kind=BlockKind.TABLE, table=table)
-        return Passage(shape=Shape.TABLE, cells=rows, lines=list(map(line_of, rows)), header_rows=headers, form=form)
+        return Passage(
+            shape=PassageKind.TABLE, cells=rows, lines=list(map(line_of, rows)), header_rows=headers, form=form
+        )
 
     def _table(self, header_rows: int, *, is_exact: bool) -> Table:
         """Build the table. Unless `is_exact`, drop very narrow columns and those in which no cell begins."""
@@ -125,17 +133,17 @@ class Grid:
             )
             for area in self._areas
         }
-        return fitted([f"r{index + 1}" for index in range(len(self._rows))], columns, cells, header_rows)
+        return fit_table([f"r{index + 1}" for index in range(len(self._rows))], columns, cells, header_rows)
 
 
-def one_line(cell: str) -> str:
+def flatten_cell_text(cell: str) -> str:
     """Return the text of a cell on one line, in which two numbers do not look like one."""
     return _BETWEEN_NUMBERS.sub("; ", cell).replace("\n", " ")
 
 
 def line_of(row: Sequence[str]) -> str:
     """Return a row as a line of text."""
-    return " | ".join(one_line(text).replace(" |", "|").replace("| ", "|") or "-" for text in row)
+    return " | ".join(flatten_cell_text(text).replace(" |", "|").replace("| ", "|") or "-" for text in row)
 
 
 def as_paragraphs(block: Block) -> Iterator[Block]:
@@ -144,11 +152,11 @@ def as_paragraphs(block: Block) -> Iterator[Block]:
         yield Block(runs=(Run(text=block.caption),))
     for row in block.table.rows if block.table else ():
         if any(inner.runs for cell in row.cells for inner in cell.blocks):
-            yield Block(runs=tuple(run for cell in row.cells for run in (Run(text=" | "), *_runs(cell)))[1:])
+            yield Block(runs=tuple(run for cell in row.cells for run in (Run(text=" | "), *_cell_text_runs(cell)))[1:])
         yield from (inner for cell in row.cells for inner in cell.blocks if inner.image)
 
 
-def _runs(cell: Cell) -> list[Run]:
+def _cell_text_runs(cell: Cell) -> list[Run]:
     runs: list[Run] = []
     for block, label in zip(cell.blocks, list_labels(cell.blocks), strict=True):
         if not block.runs:

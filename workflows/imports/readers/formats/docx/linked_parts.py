@@ -8,50 +8,52 @@ from collections.abc import Iterator
 from typing import Final
 
 from workflows.imports.readers.formats.docx.elements import tree_of
-from workflows.imports.readers.formats.docx.passages import Odd, Piece, flat_text
-from workflows.imports.readers.formats.docx.runs import Aside, Gathered, Runs, joined
+from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, flat_text
+from workflows.imports.readers.formats.docx.runs import Aside, ParagraphContent, RunReader, merge_pieces
 from workflows.imports.readers.formats.docx.styles import Styles
 from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.formats.zip_archives import ZipPackage
 
 _PAGE_WORDS: Final = re.compile(r"หน้า(?:ที่)?|จาก|page|\b(?:of|[ivx]+|[ก-ฮ])\b", re.IGNORECASE)
 
 
-def links_of(package: Package, part: str) -> dict[str, str]:
+def links_of(package: ZipPackage, part: str) -> dict[str, str]:
     """Return the link targets of a part by their IDs."""
     folder, file = posixpath.split(part)
     related = tree_of(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
     return {
-        relation.said("Id"): relation.said("Target")
+        relation.attribute("Id"): relation.attribute("Target")
         for relation in related
-        if relation.said("Type").endswith("/hyperlink")
+        if relation.attribute("Type").endswith("/hyperlink")
     }
 
 
-def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
+def asides_of(package: ZipPackage, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
     """Yield notes and comments as plain text, by the name and ID of the element that refers to them."""
     parts = dict(related_parts(package, main, optional=True).values())
     for name in ("footnote", "endnote", "comment"):
         part = parts.get(f"{name}s")
         links = links_of(package, part) if part else {}
         for aside in tree_of(package, part).parts:
-            runs = Runs(styles, {}, links)
-            gathered = Gathered()
+            runs = RunReader(styles, {}, links)
+            gathered = ParagraphContent()
             for paragraph in aside.within(("p",)):
                 runs.gather(paragraph, {}, gathered)
-                gathered.pieces.append(Piece(" "))
-            text = flat_text(joined(gathered.pieces))
-            targets = dict.fromkeys(piece.link for piece in gathered.pieces)
+                gathered.fragments.append(TextFragment(" "))
+            text = flat_text(merge_pieces(gathered.fragments))
+            targets = dict.fromkeys(piece.link for piece in gathered.fragments)
             text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
-            notes = list(gathered.odd)
+            notes = list(gathered.notes)
             if gathered.drawings:
-                notes.append((Odd.PICTURE, ""))
-            yield (f"{name}Reference", aside.said("id")), (text, notes)
+                notes.append((NoteCode.PICTURE, ""))
+            yield (f"{name}Reference", aside.attribute("id")), (text, notes)
 
 
-def page_headers(package: Package, main: str) -> str:
+def page_headers(package: ZipPackage, main: str) -> str:
     """Return the texts of the headers and footers that have more than a page number."""
     related = related_parts(package, main, optional=True).values()
     parts = sorted({name for kind, name in related if kind in {"header", "footer"}}, reverse=True)
-    texts = dict.fromkeys(paragraph.words() for part in parts for paragraph in tree_of(package, part).within(("p",)))
+    texts = dict.fromkeys(
+        paragraph.plain_text() for part in parts for paragraph in tree_of(package, part).within(("p",))
+    )
     return " · ".join(text for text in texts if any(map(str.isalpha, _PAGE_WORDS.sub("", text))))

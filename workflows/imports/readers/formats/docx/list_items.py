@@ -12,7 +12,7 @@ Labelled = tuple[Block, str]
 """A block with its label in Word. Each numbered item still has its number in `start`."""
 
 
-def counted(labelled: Sequence[Labelled]) -> list[Block]:
+def with_automatic_numbering(labelled: Sequence[Labelled]) -> list[Block]:
     """Return the blocks of a chapter or cell, with a start value only where counting would give another number."""
     blocks = [block for block, _label in labelled]
     if all(block.kind is not BlockKind.NUMBERED for block in blocks):

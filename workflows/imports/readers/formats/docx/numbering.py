@@ -10,7 +10,7 @@ from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
 from workflows.core.richtext.numbering import BULLETS, format_number
 from workflows.core.richtext.validation import MAX_PATTERN
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import NONE, Element
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
 from workflows.imports.readers.formats.docx.styles import LEVELS, Styles
 from workflows.imports.readers.formats.docx.symbols import in_font
 
@@ -23,20 +23,20 @@ _FORMATS: Final = {
     "lowerRoman": NumberFormat.LOWER_ROMAN,
     "upperRoman": NumberFormat.UPPER_ROMAN,
 }
-_KEPT_FORMATS: Final = {*_FORMATS, "", "none", "decimal", "decimalZero"} - {"thaiCounting"}
-_KEPT_BULLETS: Final = frozenset("•-–*✓✗☐☑☒")
+_PRESERVED_FORMATS: Final = {*_FORMATS, "", "none", "decimal", "decimalZero"} - {"thaiCounting"}
+_PRESERVED_BULLETS: Final = frozenset("•-–*✓✗☐☑☒")
 """Other bullets are ornaments that the book's font may lack."""
-_LARGEST_NUMBER: Final = 99_999
+_MAX_NUMBER: Final = 99_999
 _INDENT_STEP: Final = 150
 
 
-class Item(NamedTuple):
+class WordListItem(NamedTuple):
     """A list item. A bullet has no label."""
 
     label: str
     form: Block
     list_id: str
-    indent: Element
+    indent: XmlElement
     has_lost_format: bool = False
 
 
@@ -47,7 +47,7 @@ class Nesting:
         self._by_indent = by_indent
         self._open: list[tuple[str, int, int]] = []  # the list, indent and level of each item above
 
-    def form_of(self, item: Item | None, indent: Element) -> Block:
+    def form_of(self, item: WordListItem | None, indent: XmlElement) -> Block:
         """Return the block of the next paragraph, without its text."""
         if item is None:
             self._open.clear()
@@ -69,24 +69,24 @@ class Nesting:
 class Numbering:
     """Tracks the counters of a document's lists. The paragraphs must be passed in document order."""
 
-    def __init__(self, part: Element, styles: Styles) -> None:
+    def __init__(self, part: XmlElement, styles: Styles) -> None:
         self._styles = styles
-        self._kinds = {
-            element.said("abstractNumId"): element for element in part.parts if element.name == "abstractNum"
+        self._definitions = {
+            element.attribute("abstractNumId"): element for element in part.parts if element.name == "abstractNum"
         }
-        self._lists = {element.said("numId"): element for element in part.parts if element.name == "num"}
-        self._levels: dict[str, tuple[str, dict[int | None, Element]]] = {}
+        self._lists = {element.attribute("numId"): element for element in part.parts if element.name == "num"}
+        self._levels: dict[str, tuple[str, dict[int | None, XmlElement]]] = {}
         self._counts: dict[str, dict[int, int]] = {}  # Lists with the same definition share their counters.
         self._restarts: dict[tuple[str, int | None], int] = {}
 
-    def next_item(self, properties: Element, style: str) -> Item | None:
+    def next_item(self, properties: XmlElement, style: str) -> WordListItem | None:
         """Count a paragraph by its `numPr` and its style. Return its list item, or None if it is in no list."""
         inherited = self._styles[style].paragraph.get("numPr", NONE)
-        list_id = (properties["numId"] or inherited["numId"]).said()
+        list_id = (properties["numId"] or inherited["numId"]).attribute()
         if list_id not in self._lists:
             return None
         definition_id, levels = self._levels_of(list_id)
-        style_depths = (index for index, element in levels.items() if style and element["pStyle"].said() == style)
+        style_depths = (index for index, element in levels.items() if style and element["pStyle"].attribute() == style)
         depth = (
             properties["ilvl"].number() if properties["ilvl"] else next(style_depths, inherited["ilvl"].number() or 0)
         )
@@ -101,21 +101,23 @@ class Numbering:
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
         counts[depth] = self._restarts.pop((list_id, depth), following)
         level = levels[depth]
-        pattern = tidy(level["lvlText"].said()[:MAX_PATTERN])
+        pattern = tidy(level["lvlText"].attribute()[:MAX_PATTERN])
         indent = level["pPr"]["ind"]
-        if level["numFmt"].said() == "bullet":
-            bullet = in_font(level["lvlText"].said()[:1], level["rPr"]["rFonts"])
-            bullet_form = Block(kind=BlockKind.BULLET, level=depth, pattern=bullet if bullet in _KEPT_BULLETS else "")
-            return Item(label="", form=bullet_form, list_id=list_id, indent=indent)
+        if level["numFmt"].attribute() == "bullet":
+            bullet = in_font(level["lvlText"].attribute()[:1], level["rPr"]["rFonts"])
+            bullet_form = Block(
+                kind=BlockKind.BULLET, level=depth, pattern=bullet if bullet in _PRESERVED_BULLETS else ""
+            )
+            return WordListItem(label="", form=bullet_form, list_id=list_id, indent=indent)
 
         def format_at(at: int) -> str:
-            name = next((element.said() for element in levels.get(at, NONE).within(("numFmt",))), "")
+            name = next((element.attribute() for element in levels.get(at, NONE).within(("numFmt",))), "")
             return "decimal" if level["isLgl"].is_on and name != "thaiNumbers" else name
 
         label = tidy(
             re.sub(
                 "%([1-9])",
-                lambda match: _spelt(counts.get(int(match[1]) - 1, 1), format_at(int(match[1]) - 1)),
+                lambda match: _format_counter(counts.get(int(match[1]) - 1, 1), format_at(int(match[1]) - 1)),
                 pattern,
             )
         )
@@ -126,27 +128,27 @@ class Numbering:
             start=counts[depth],
             number_format=_FORMATS.get(format_at(depth), NumberFormat.DECIMAL),
         )
-        fits = counts[depth] <= _LARGEST_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
+        fits = counts[depth] <= _MAX_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
         if not label:
             return None
-        return Item(
+        return WordListItem(
             label=label,
             form=form if fits else Block(),
             list_id=list_id,
             indent=indent,
-            has_lost_format=format_at(depth) not in _KEPT_FORMATS,
+            has_lost_format=format_at(depth) not in _PRESERVED_FORMATS,
         )
 
-    def _levels_of(self, list_id: str) -> tuple[str, dict[int | None, Element]]:
+    def _levels_of(self, list_id: str) -> tuple[str, dict[int | None, XmlElement]]:
         """Return the id of a list's definition, and its levels by depth with the list's overrides applied."""
         if list_id not in self._levels:
-            definition_id = self._lists[list_id]["abstractNumId"].said()
-            if linked := self._kinds.get(definition_id, NONE)["numStyleLink"].said():
-                other = self._styles[linked].paragraph.get("numPr", NONE)["numId"].said()
-                definition_id = self._lists.get(other, NONE)["abstractNumId"].said()
+            definition_id = self._lists[list_id]["abstractNumId"].attribute()
+            if linked := self._definitions.get(definition_id, NONE)["numStyleLink"].attribute():
+                other = self._styles[linked].paragraph.get("numPr", NONE)["numId"].attribute()
+                definition_id = self._lists.get(other, NONE)["abstractNumId"].attribute()
             levels = {
                 level.number("ilvl"): level
-                for level in self._kinds.get(definition_id, NONE).parts
+                for level in self._definitions.get(definition_id, NONE).parts
                 if level.name == "lvl"
             }
             for override in self._lists[list_id].within(("lvlOverride",)):
@@ -161,18 +163,18 @@ class Numbering:
         return self._levels[list_id]
 
 
-def _restarting_levels(level: Element, depth: int) -> int:
+def _restarting_levels(level: XmlElement, depth: int) -> int:
     """Return how many of the top levels restart a level. By default, all levels above it do."""
     chosen = level["lvlRestart"].number()
     return depth if chosen is None else min(chosen, depth)
 
 
-def _start(level: Element) -> int:
+def _start(level: XmlElement) -> int:
     start = level["start"].number()
     return 1 if start is None else start
 
 
-def _spelt(number: int, format_name: str) -> str:
+def _format_counter(number: int, format_name: str) -> str:
     if format_name in {"none", "decimalZero"}:
         return "" if format_name == "none" else f"{number:02}"
     return format_number(number, _FORMATS.get(format_name, NumberFormat.DECIMAL))

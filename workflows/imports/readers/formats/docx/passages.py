@@ -9,17 +9,17 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.sheets import LARGEST
+from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from workflows.imports.readers.sheets import MAX_FILE_BYTES
 
 if TYPE_CHECKING:
     from workflows.core.files.reencoding import EncodedImage
 
-MOST_PARAGRAPHS: Final = 20_000
+MAX_PARAGRAPHS: Final = 20_000
 """Each table row counts as a paragraph."""
-MOST_CELLS: Final = 200_000
-MOST_HEADINGS: Final = 2_000
-MOST_IMAGES: Final = 200
+MAX_DOCUMENT_CELLS: Final = 200_000
+MAX_HEADINGS: Final = 2_000
+MAX_DOCUMENT_IMAGES: Final = 200
 MISSING_FIGURE: Final = Block(kind=BlockKind.IMAGE)
 """Holds the place of a figure that is left out, so that no other figure gets its caption."""
 CAPTION_STYLE: Final = "caption"
@@ -30,7 +30,7 @@ _RAISED: Final = str.maketrans(_PLAIN, "⁰¹²³⁴⁵⁶⁷⁸⁹⁰¹²³⁴�
 _LOWERED: Final = str.maketrans(_PLAIN, "₀₁₂₃₄₅₆₇₈₉₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ.,")
 
 
-class Shape(StrEnum):
+class PassageKind(StrEnum):
     """The kind of a passage."""
 
     HEADING = "heading"
@@ -39,7 +39,7 @@ class Shape(StrEnum):
     TABLE = "table"
 
 
-class Odd(StrEnum):
+class NoteCode(StrEnum):
     """The kind of problem or omission that a note reports."""
 
     CHART = "chart"  # kept as a table of its data
@@ -70,23 +70,23 @@ class Odd(StrEnum):
     TRACKED = "tracked"  # changes that nobody has accepted yet were read as accepted
 
 
-LOST_PICTURES: Final = frozenset({Odd.PICTURE, Odd.IMAGE_FORMAT, Odd.IMAGE_QUOTA, Odd.LARGE_IMAGE})
+LOST_PICTURES: Final = frozenset({NoteCode.PICTURE, NoteCode.IMAGE_FORMAT, NoteCode.IMAGE_QUOTA, NoteCode.LARGE_IMAGE})
 LOSSES: Final = LOST_PICTURES | {
-    Odd.CHART,
-    Odd.COMMENT,
-    Odd.DIAGRAM,
-    Odd.EMBEDDED,
-    Odd.FOOTNOTE,
-    Odd.FORMULA,
-    Odd.HIDDEN_TEXT,
-    Odd.LINK,
-    Odd.STRUCK,
-    Odd.SYMBOL,
+    NoteCode.CHART,
+    NoteCode.COMMENT,
+    NoteCode.DIAGRAM,
+    NoteCode.EMBEDDED,
+    NoteCode.FOOTNOTE,
+    NoteCode.FORMULA,
+    NoteCode.HIDDEN_TEXT,
+    NoteCode.LINK,
+    NoteCode.STRUCK,
+    NoteCode.SYMBOL,
 }
 """The codes that report content of the document which is missing from its passages."""
 
 
-class Piece(NamedTuple):
+class TextFragment(NamedTuple):
     """A piece of text with uniform formatting, or a footnote."""
 
     text: str
@@ -99,12 +99,12 @@ class Piece(NamedTuple):
     footnote: str = ""
 
 
-def flat_text(pieces: Iterable[Piece | Run]) -> str:
+def flat_text(pieces: Iterable[TextFragment | Run]) -> str:
     """Return plain text in which superscripts and subscripts remain recognisable, as in m² and x^(a)."""
-    return "".join([_shifted(piece) if piece.superscript or piece.subscript else piece.text for piece in pieces])
+    return "".join([_script_text(piece) if piece.superscript or piece.subscript else piece.text for piece in pieces])
 
 
-def _shifted(piece: Piece | Run) -> str:
+def _script_text(piece: TextFragment | Run) -> str:
     translation, mark = (_RAISED, "^") if piece.superscript else (_LOWERED, "_")
     return re.sub(
         r"\S+",
@@ -117,8 +117,8 @@ def _shifted(piece: Piece | Run) -> str:
 class Passage:
     """A paragraph or a table. Its text is as typed, except that Thai characters are normalised."""
 
-    shape: Shape
-    pieces: Sequence[Piece] = ()
+    shape: PassageKind
+    pieces: Sequence[TextFragment] = ()
     level: int = 0  # the level of a heading, from 1
     label: str = ""  # the number that Word puts before an item; a heading has it in its text
     cells: Sequence[Sequence[str]] = ()  # Only the first of several merged cells has the text.
@@ -138,7 +138,7 @@ class Passage:
         runs = tuple(Run(**piece._asdict()) for piece in self.pieces)
         if self.form.table:
             yield self.form, ""
-        elif runs and self.shape is Shape.HEADING:
+        elif runs and self.shape is PassageKind.HEADING:
             yield Block(kind=BlockKind.HEADING, runs=runs, level=self.level - 1, align=self.form.align), ""
         elif runs:
             label = (Run(text=f"{self.label} "),) if self.label and self.form.kind is not BlockKind.NUMBERED else ()
@@ -149,14 +149,14 @@ class Passage:
         yield from ((block, "") for block in self.attached)
 
 
-NOTHING: Final = Passage(shape=Shape.PARAGRAPH)
+EMPTY_PASSAGE: Final = Passage(shape=PassageKind.PARAGRAPH)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Note:
+class PassageNote:
     """A problem or omission in or before the passage number `block`, counted from 1."""
 
-    code: Odd
+    code: NoteCode
     block: int
     text: str = ""
     table: int | None = None  # `table` and `row` locate a wrong total, and both count from 1
@@ -174,7 +174,7 @@ class Text:
     """The passages, notes and images that were read from a document."""
 
     passages: Sequence[Passage]
-    notes: Sequence[Note]
+    notes: Sequence[PassageNote]
     leading: Sequence[Block] = ()  # the figures and section breaks before the first passage
     images: Mapping[str, EncodedImage] = field(default_factory=dict, repr=False)  # by hash, until they are stored
 
@@ -185,7 +185,7 @@ class Text:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Seen:
+class RawPassage:
     """A passage with its layout in Word, before headings and tables of contents are identified."""
 
     passage: Passage
@@ -198,13 +198,13 @@ class Seen:
     is_pushed_right: bool = False  # moved right by tabs, spaces or a deep indent
     has_page_break: bool = False
     follows_gap: bool = False  # an empty paragraph or a figure is before it
-    odd: Sequence[tuple[Odd, str]] = ()
+    notes: Sequence[tuple[NoteCode, str]] = ()
 
 
 def too_long() -> FileUnreadable:
     """Return the error for a document that exceeds the size limits."""
     return FileUnreadable(
-        f"Expected a document of at most {MOST_PARAGRAPHS} paragraphs and rows, {MOST_CELLS} cells,"
-        f" {MOST_HEADINGS} headings and {LARGEST // 1_000_000} MB, but it is larger.",
-        reason=Reason.TOO_LARGE,
+        f"Expected a document of at most {MAX_PARAGRAPHS} paragraphs and rows, {MAX_DOCUMENT_CELLS} cells,"
+        f" {MAX_HEADINGS} headings and {MAX_FILE_BYTES // 1_000_000} MB, but it is larger.",
+        reason=UnreadableReason.TOO_LARGE,
     )

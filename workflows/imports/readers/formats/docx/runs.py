@@ -15,41 +15,41 @@ from typing import Final
 from engine import mended
 from workflows.core.richtext.validation import is_safe_link
 from workflows.imports.readers.formats.docx.bookmarks import mark_in
-from workflows.imports.readers.formats.docx.elements import NONE, Element
-from workflows.imports.readers.formats.docx.passages import Odd, Piece, too_long
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
+from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, too_long
 from workflows.imports.readers.formats.docx.styles import Settings, Styles, settings
 from workflows.imports.readers.formats.docx.symbols import UNKNOWN, equation, field_text, form_value, in_font, symbol
 from workflows.imports.readers.formats.formatting import Font
 
-GONE: Final = ("del", "moveFrom")
-COME: Final = ("ins", "moveTo")
-_SIGNS: Final = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+DELETION_TAGS: Final = ("del", "moveFrom")
+INSERTION_TAGS: Final = ("ins", "moveTo")
+_SPECIAL_CHARACTERS: Final = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
 # Thai vowels and tone marks that belong to the preceding letter.
-_OF_THE_LETTER_BEFORE: Final = re.compile("[\u0e30-\u0e3a\u0e47-\u0e4e]*")
+_THAI_TRAILING_MARKS: Final = re.compile("[\u0e30-\u0e3a\u0e47-\u0e4e]*")
 _GAP: Final = re.compile(r"[^\S\n]+")
 _HYPERLINK: Final = re.compile(r'HYPERLINK +(?:"([^"]+)"|([^\\" ]+))(?: +\\l +"([^"]+)")?', re.IGNORECASE)
-_LONGEST_INSTRUCTION: Final = 4_000
-_MOST_IN_NOTES: Final = 2_000_000
+_MAX_INSTRUCTION_LENGTH: Final = 4_000
+_MAX_FOOTNOTE_CHARACTERS: Final = 2_000_000
 
-Aside = tuple[str, Sequence[tuple[Odd, str]]]
+Aside = tuple[str, Sequence[tuple[NoteCode, str]]]
 """The text of a footnote or comment, and notes on what could not be read in it."""
 
 
 @dataclass(slots=True)
-class Gathered:
+class ParagraphContent:
     """The text, drawings and notes that were collected from the runs of a paragraph."""
 
-    pieces: list[Piece] = field(default_factory=list)
+    fragments: list[TextFragment] = field(default_factory=list)
     runs: list[tuple[str, Settings]] = field(default_factory=list)  # including hidden and struck-out ones
     sizes: Counter[int] = field(default_factory=Counter)  # the number of characters in each font size
-    odd: list[tuple[Odd, str]] = field(default_factory=list)
-    drawings: list[tuple[Element, bool]] = field(default_factory=list)  # each with whether it precedes all text
+    notes: list[tuple[NoteCode, str]] = field(default_factory=list)
+    drawings: list[tuple[XmlElement, bool]] = field(default_factory=list)  # each with whether it precedes all text
     has_page_break: bool = False
     is_contents: bool = False
     mark: str = ""
 
 
-class Runs:
+class RunReader:
     """Reads the paragraphs of one text flow in order, because a field can span many paragraphs."""
 
     def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
@@ -57,88 +57,88 @@ class Runs:
         self._styles = styles
         self._asides = asides
         self._links = links
-        self._note_signs = 0
+        self._footnote_characters = 0
         self._field_link = (0, "")  # the nesting depth and the target of the open hyperlink field
         self._form_field: int | None = None  # the index of the field whose value comes from its form data
         self._fields: list[str] = []  # the instructions of the open fields
-        self._unsaid: list[int] = []  # the indexes of the open fields whose result has not begun
+        self._awaiting_result: list[int] = []  # the indexes of the open fields whose result has not begun
         self._contents: int | None = None  # the index of the field that is a table of contents
         self._marks: dict[str, str] = {}  # the marks of the open bookmarks, by id
 
-    def gather(self, element: Element, looks: Settings, into: Gathered, link: str = "") -> None:
+    def gather(self, element: XmlElement, formatting: Settings, content: ParagraphContent, link: str = "") -> None:
         """Add the content of a paragraph, or of an element inside it, to `content`."""
-        for part in element.shown():
-            if part.name in GONE or part.name in COME:
-                into.odd.append((Odd.TRACKED, ""))
+        for part in element.visible_children():
+            if part.name in DELETION_TAGS or part.name in INSERTION_TAGS:
+                content.notes.append((NoteCode.TRACKED, ""))
             if part.name == "r":
-                self._run(part, looks, into, link)
+                self._read_run(part, formatting, content, link)
             elif part.name == "bookmarkStart":
-                self._marks[part.said("id")] = mark_in(part.said("name"))
+                self._marks[part.attribute("id")] = mark_in(part.attribute("name"))
             # Use the end, because text typed before a heading moves the start.
             elif part.name == "bookmarkEnd":
-                mark = self._marks.pop(part.said("id"), "")
-                into.mark = mark if mark and into.pieces else into.mark
+                mark = self._marks.pop(part.attribute("id"), "")
+                content.mark = mark if mark and content.fragments else content.mark
             elif part.name in {"oMath", "oMathPara"}:
-                into.pieces.append(Piece(equation(part)))
-                into.odd.append((Odd.FORMULA, into.pieces[-1].text))
+                content.fragments.append(TextFragment(equation(part)))
+                content.notes.append((NoteCode.FORMULA, content.fragments[-1].text))
             elif part.name == "fldSimple" and not part.parts:
-                self._add(_without_result(part.said("instr"), into), looks, into, link)
-            elif part.name not in {*GONE, "pPr"} and not part["sdtPr"]["showingPlcHdr"].is_on:
-                into.is_contents |= part.name == "fldSimple" and _is_contents(part.said("instr"))
-                self.gather(part, looks, into, self._target(part) or link)
+                self._add_text(_without_result(part.attribute("instr"), content), formatting, content, link)
+            elif part.name not in {*DELETION_TAGS, "pPr"} and not part["sdtPr"]["showingPlcHdr"].is_on:
+                content.is_contents |= part.name == "fldSimple" and _is_contents(part.attribute("instr"))
+                self.gather(part, formatting, content, self._link_target(part) or link)
 
-    def _count(self, length: int) -> None:
+    def _count_footnote_text(self, length: int) -> None:
         """Enforce the limit on footnote text, because many references to one long note would multiply it."""
-        self._note_signs += length
-        if self._note_signs > _MOST_IN_NOTES:
+        self._footnote_characters += length
+        if self._footnote_characters > _MAX_FOOTNOTE_CHARACTERS:
             raise too_long()
 
-    def _target(self, part: Element) -> str:
-        if part.name == "hyperlink" and (target := self._links.get(part.said("id"))):
-            return "#".join(filter(None, (target, part.said("anchor"))))
-        return _link_in(part.said("instr").lstrip())
+    def _link_target(self, part: XmlElement) -> str:
+        if part.name == "hyperlink" and (target := self._links.get(part.attribute("id"))):
+            return "#".join(filter(None, (target, part.attribute("anchor"))))
+        return _link_in(part.attribute("instr").lstrip())
 
-    def _run(self, run: Element, formatting: Settings, content: Gathered, link: str) -> None:
+    def _read_run(self, run: XmlElement, formatting: Settings, content: ParagraphContent, link: str) -> None:
         if properties := run["rPr"]:
             formatting = (
                 formatting
-                | (self._styles[properties["rStyle"].said()].run if properties["rStyle"] else {})
+                | (self._styles[properties["rStyle"].attribute()].run if properties["rStyle"] else {})
                 | settings(properties)
             )
         for part in run.parts:
-            if part.name in {"fldChar", "instrText"} or (part.name == "sym" and self._unsaid):
-                text = self._field(part, content)
-            elif self._unsaid or self._form_field is not None or part.name == "rPr":
+            if part.name in {"fldChar", "instrText"} or (part.name == "sym" and self._awaiting_result):
+                text = self._track_field(part, content)
+            elif self._awaiting_result or self._form_field is not None or part.name == "rPr":
                 continue
             elif part.text:
-                text = in_font(part.text, formatting.get("rFonts", NONE), is_thai=_is(formatting, "cs"))
+                text = in_font(part.text, formatting.get("rFonts", NONE), is_thai=_is_any_on(formatting, "cs"))
             else:
-                content.has_page_break |= part.name == "lastRenderedPageBreak" or part.said("type") == "page"
-                text = _SIGNS.get(part.name) or self._other(part, formatting, content)
-            self._add(text, formatting, content, link or self._field_link[1])
-            if part.name.endswith("noteReference") and part.said("customMarkFollows") in {"1", "true"}:
+                content.has_page_break |= part.name == "lastRenderedPageBreak" or part.attribute("type") == "page"
+                text = _SPECIAL_CHARACTERS.get(part.name) or self._read_non_text(part, formatting, content)
+            self._add_text(text, formatting, content, link or self._field_link[1])
+            if part.name.endswith("noteReference") and part.attribute("customMarkFollows") in {"1", "true"}:
                 break
 
-    def _add(self, text: str, formatting: Settings, content: Gathered, link: str) -> None:
+    def _add_text(self, text: str, formatting: Settings, content: ParagraphContent, link: str) -> None:
         """Add formatted text to `content`. Hidden or struck-out text becomes a note instead of a piece."""
         if UNKNOWN in text:
-            content.odd.append((Odd.SYMBOL, ""))
+            content.notes.append((NoteCode.SYMBOL, ""))
         if not (text := text.replace(UNKNOWN, "")):
             return
         content.runs.append((text, formatting))
         content.is_contents |= self._contents is not None
-        if code := _removed(formatting):
+        if code := _removal_reason(formatting):
             if text.strip():
-                content.odd.append((code, text))
+                content.notes.append((code, text))
             return
-        is_underlined = not link and "u" in formatting and formatting["u"].said() not in {"none", ""}
+        is_underlined = not link and "u" in formatting and formatting["u"].attribute() not in {"none", ""}
         if link and not is_safe_link(link := link.strip().replace(" ", "%20")):
-            content.odd.append((Odd.LINK, link))
+            content.notes.append((NoteCode.LINK, link))
             link = ""
-        shift = formatting["vertAlign"].said() if "vertAlign" in formatting else ""
-        bold = _is(formatting, "b", "bCs")
-        italic = _is(formatting, "i", "iCs")
-        piece = Piece(
+        shift = formatting["vertAlign"].attribute() if "vertAlign" in formatting else ""
+        bold = _is_any_on(formatting, "b", "bCs")
+        italic = _is_any_on(formatting, "i", "iCs")
+        piece = TextFragment(
             text,
             bold=bold,
             italic=italic,
@@ -147,29 +147,29 @@ class Runs:
             subscript=shift == "subscript",
             link=link,
         )
-        content.pieces.append(piece)
+        content.fragments.append(piece)
         content.sizes[max(formatting.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
 
-    def _field(self, part: Element, content: Gathered) -> str:
+    def _track_field(self, part: XmlElement, content: ParagraphContent) -> str:
         """Track the start, instruction and end of a field.
 
         Return the value of a form field or of a field that stores no result, and otherwise an empty string.
         """
-        step = part.said("fldCharType")
+        step = part.attribute("fldCharType")
         last = len(self._fields) - 1
-        text = _without_result(self._fields[last], content) if step == "end" and self._unsaid == [last] else ""
+        text = _without_result(self._fields[last], content) if step == "end" and self._awaiting_result == [last] else ""
         if step == "begin":
             self._fields.append("")
-            self._unsaid.append(last + 1)
+            self._awaiting_result.append(last + 1)
             if value := form_value(part["ffData"]):
                 self._form_field = last + 1
                 return value
         elif self._fields and part.name != "fldChar":
             more = symbol(part) if part.name == "sym" else part.text
-            self._fields[last] = (self._fields[last] + more).lstrip()[:_LONGEST_INSTRUCTION]
+            self._fields[last] = (self._fields[last] + more).lstrip()[:_MAX_INSTRUCTION_LENGTH]
         elif self._fields:
-            if self._unsaid[-1:] == [last]:
-                self._unsaid.pop()
+            if self._awaiting_result[-1:] == [last]:
+                self._awaiting_result.pop()
             if step == "end":
                 self._fields.pop()
                 self._contents = None if self._contents == last else self._contents
@@ -181,34 +181,34 @@ class Runs:
                 self._field_link = last + 1, link
         return text
 
-    def _other(self, part: Element, formatting: Settings, content: Gathered) -> str:
+    def _read_non_text(self, part: XmlElement, formatting: Settings, content: ParagraphContent) -> str:
         """Collect a symbol, note reference or drawing, and return the text that represents it, if any."""
         if symbol_element := part if part.name == "sym" else part["Choice"]["symEx"]:
             return symbol(symbol_element)
         if part.name.endswith("Reference"):
-            text, notes = self._asides.get((part.name, part.said("id")), ("", ()))
-            if part.name == "commentReference" or not text or _removed(formatting):
-                content.odd.append((Odd.COMMENT if part.name == "commentReference" else Odd.FOOTNOTE, text))
+            text, notes = self._asides.get((part.name, part.attribute("id")), ("", ()))
+            if part.name == "commentReference" or not text or _removal_reason(formatting):
+                content.notes.append((NoteCode.COMMENT if part.name == "commentReference" else NoteCode.FOOTNOTE, text))
             else:
-                content.pieces.append(Piece("", footnote=text))
-                content.odd += notes
-                self._count(len(text) + len(notes))
+                content.fragments.append(TextFragment("", footnote=text))
+                content.notes += notes
+                self._count_footnote_text(len(text) + len(notes))
         elif part.name in {"drawing", "pict", "object", "AlternateContent"}:
-            if _is(formatting, "vanish"):
-                content.odd.append((Odd.PICTURE, ""))
+            if _is_any_on(formatting, "vanish"):
+                content.notes.append((NoteCode.PICTURE, ""))
             else:
                 content.drawings.append((part, not content.sizes.total()))
-        return part["rubyBase"].words()
+        return part["rubyBase"].plain_text()
 
 
-def joined(pieces: Sequence[Piece]) -> list[Piece]:
+def merge_pieces(pieces: Sequence[TextFragment]) -> list[TextFragment]:
     """Merge adjacent pieces with the same formatting, normalise their text and collapse their spaces.
 
     Word can split a run anywhere, even between a Thai letter and its marks.
     """
-    regrouped: list[Piece] = []
+    regrouped: list[TextFragment] = []
     for piece in pieces:
-        marks = _OF_THE_LETTER_BEFORE.match(piece.text) if regrouped and regrouped[-1].text else None
+        marks = _THAI_TRAILING_MARKS.match(piece.text) if regrouped and regrouped[-1].text else None
         # A space shows no bold or italics.
         is_gap = marks and piece.text.isspace() and regrouped[-1][3:] == piece[3:]
         mark_count = marks.end() if marks else 0
@@ -217,7 +217,7 @@ def joined(pieces: Sequence[Piece]) -> list[Piece]:
             regrouped.append(regrouped[-1]._replace(text=piece.text[:cut]))
         if piece.text[cut:] or piece.footnote:
             regrouped.append(piece._replace(text=piece.text[cut:]))
-    merged: list[Piece] = []
+    merged: list[TextFragment] = []
     for style, group in groupby(regrouped, lambda piece: piece._replace(text="")):
         text = _GAP.sub(" ", mended("".join(piece.text for piece in group)))
         if not merged:
@@ -234,24 +234,24 @@ def joined(pieces: Sequence[Piece]) -> list[Piece]:
 def font_of(formatting: Settings) -> Font:
     """Return the formatting of a run that affects how a table cell is read."""
     return Font(
-        is_struck=_is(formatting, "strike", "dstrike"),
-        is_superscript=formatting.get("vertAlign", NONE).said() == "superscript",
-        is_invisible=_is(formatting, "vanish"),
+        is_struck=_is_any_on(formatting, "strike", "dstrike"),
+        is_superscript=formatting.get("vertAlign", NONE).attribute() == "superscript",
+        is_invisible=_is_any_on(formatting, "vanish"),
     )
 
 
-def _without_result(instruction: str, content: Gathered) -> str:
+def _without_result(instruction: str, content: ParagraphContent) -> str:
     """Return the text of a field that stores no result, and add a note if the field is an equation."""
-    text = field_text(instruction[:_LONGEST_INSTRUCTION])
+    text = field_text(instruction[:_MAX_INSTRUCTION_LENGTH])
     if instruction.upper().split()[:1] == ["EQ"]:
-        content.odd.append((Odd.FORMULA, text))
+        content.notes.append((NoteCode.FORMULA, text))
     return text
 
 
-def _removed(formatting: Settings) -> Odd | None:
-    if _is(formatting, "vanish"):
-        return Odd.HIDDEN_TEXT
-    return Odd.STRUCK if _is(formatting, "strike", "dstrike") else None
+def _removal_reason(formatting: Settings) -> NoteCode | None:
+    if _is_any_on(formatting, "vanish"):
+        return NoteCode.HIDDEN_TEXT
+    return NoteCode.STRUCK if _is_any_on(formatting, "strike", "dstrike") else None
 
 
 def _link_in(instruction: str) -> str:
@@ -259,7 +259,7 @@ def _link_in(instruction: str) -> str:
     return "#".join(filter(None, match.groups())) if match else ""
 
 
-def _is(formatting: Settings, *names: str) -> bool:
+def _is_any_on(formatting: Settings, *names: str) -> bool:
     return any(name in formatting and formatting[name].is_on for name in names)
 
 

@@ -8,20 +8,20 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.elements import NONE, Element
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
 
 LEVELS: Final = 9
-_LONGEST_CHAIN: Final = 20
+_MAX_INHERITANCE_DEPTH: Final = 20
 _LATIN_FONTS: Final = ("ascii", "hAnsi", "asciiTheme")
 _HEADING: Final = re.compile(r"(?:heading|หัวเรื่อง|หัวข้อ) ?([1-9])")
 _CONTENTS: Final = re.compile(r"(?:toc|contents|สารบัญ) ?(?:\d|heading)|table ?of ?figures|หัวเรื่องสารบัญ")
 
-Settings = dict[str, Element]
+Settings = dict[str, XmlElement]
 """The property elements of a paragraph or a run, by name."""
 
 
 @dataclass(frozen=True, slots=True)
-class Style:
+class ResolvedWordStyle:
     """A style with all that it inherits."""
 
     paragraph: Settings
@@ -34,34 +34,36 @@ class Style:
 class Styles:
     """A document's styles by id. The ids depend on Word's language, but the names are English."""
 
-    def __init__(self, part: Element) -> None:
-        self._styles = {style.said("styleId"): style for style in part.parts if style.name == "style"}
-        self._known: dict[str, Style] = {}
-        self.usual_run = settings(part["docDefaults"]["rPrDefault"]["rPr"])
+    def __init__(self, part: XmlElement) -> None:
+        self._styles = {style.attribute("styleId"): style for style in part.parts if style.name == "style"}
+        self._cache: dict[str, ResolvedWordStyle] = {}
+        self.default_run = settings(part["docDefaults"]["rPrDefault"]["rPr"])
         default_ids = (
-            key for key, style in self._styles.items() if style.said("type") == "paragraph" and style.said("default")
+            key
+            for key, style in self._styles.items()
+            if style.attribute("type") == "paragraph" and style.attribute("default")
         )
-        self.usual = next(default_ids, "")
+        self.default_id = next(default_ids, "")
 
-    def __getitem__(self, key: str) -> Style:
-        if key not in self._known:
-            self._known[key] = self._made(key)
-        return self._known[key]
+    def __getitem__(self, key: str) -> ResolvedWordStyle:
+        if key not in self._cache:
+            self._cache[key] = self._resolve_style(key)
+        return self._cache[key]
 
-    def _made(self, key: str) -> Style:
+    def _resolve_style(self, key: str) -> ResolvedWordStyle:
         chain = [self._styles.get(key, NONE)]
-        while len(chain) < _LONGEST_CHAIN and (parent := self._styles.get(chain[-1]["basedOn"].said())):
+        while len(chain) < _MAX_INHERITANCE_DEPTH and (parent := self._styles.get(chain[-1]["basedOn"].attribute())):
             chain.append(parent)
-        names = [canonical(style["name"].said() or key).lower() for style in chain]
+        names = [canonical(style["name"].attribute() or key).lower() for style in chain]
         level = next((int(match[1]) for name in names if (match := _HEADING.fullmatch(name))), 0)
         is_contents = _CONTENTS.fullmatch(names[0]) is not None
-        numbering = Element("numPr", {})  # a style may name only its level and inherit the list
+        numbering = XmlElement("numPr", {})  # a style may name only its level and inherit the list
         numbering.parts = [part for style in chain for part in style["pPr"]["numPr"].parts]
         paragraph = _inherited(chain, "pPr") | {"numPr": numbering}
-        return Style(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
+        return ResolvedWordStyle(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
 
 
-def settings(element: Element) -> Settings:
+def settings(element: XmlElement) -> Settings:
     """Return the properties of a paragraph or a run by name.
 
     A font that is set only for Thai text is left out, so that it does not override the Latin font.
@@ -69,9 +71,9 @@ def settings(element: Element) -> Settings:
     return {
         setting.name: setting
         for setting in element.parts
-        if setting.name != "rFonts" or any(map(setting.said, _LATIN_FONTS))
+        if setting.name != "rFonts" or any(map(setting.attribute, _LATIN_FONTS))
     }
 
 
-def _inherited(chain: Sequence[Element], name: str) -> Settings:
+def _inherited(chain: Sequence[XmlElement], name: str) -> Settings:
     return {key: setting for style in reversed(chain) for key, setting in settings(style[name]).items()}

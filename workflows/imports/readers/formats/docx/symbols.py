@@ -6,7 +6,7 @@ import re
 from string import ascii_letters
 from typing import Final
 
-from workflows.imports.readers.formats.docx.elements import Element
+from workflows.imports.readers.formats.docx.elements import XmlElement
 
 UNKNOWN: Final = "\uf000"
 _PRIVATE: Final = re.compile("[\uf000-\uf0ff]")
@@ -16,7 +16,7 @@ _WINDOWS_CODES: Final = {
 _ONE_BYTE: Final = re.compile(f"[{''.join(_WINDOWS_CODES)}!-\xff\uf000-\uf0ff]")
 
 
-def _table(*ranges: tuple[int, str]) -> dict[int, str]:
+def _code_table(*ranges: tuple[int, str]) -> dict[int, str]:
     """Map codes to characters. Each range gives its first code and the characters from there on."""
     return {
         code: character
@@ -26,7 +26,7 @@ def _table(*ranges: tuple[int, str]) -> dict[int, str]:
 
 
 _FONTS: Final = {
-    "symbol": _table(
+    "symbol": _code_table(
         (0x21, "!∀#∃%&∋()*+,−./0123456789:;<=>?≅"),
         (0x5B, "[∴]⊥_"),
         (0x7B, "{|}∼"),
@@ -35,7 +35,7 @@ _FONTS: Final = {
         (0xF1, "⟩∫"),
         *zip(map(ord, ascii_letters), "αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ", strict=True),
     ),
-    "wingdings": _table(
+    "wingdings": _code_table(
         (0x28, "☎✆✉"),
         (0x45, "☜☞"),
         (0x4A, "☺"),
@@ -48,33 +48,35 @@ _FONTS: Final = {
         (0xEF, "⇦⇨⇧⇩"),
         (0xFB, "✗✓☒☑"),
     ),
-    "wingdings 2": _table((0x2A, "☐"), (0x4F, "✗✓☒☑☒☒"), (0x69, "⓪①②③④⑤⑥⑦⑧⑨⑩"), (0x97, "•●○"), (0xA2, "■☐")),
-    "wingdings 3": _table((0x21, "←→↑↓"), (0x70, "▲▼△▽◀▶")),
-    "webdings": _table((0x33, "◀▶▲▼"), (0x61, "✓"), (0x63, "☐"), (0x72, "✗")),
+    "wingdings 2": _code_table((0x2A, "☐"), (0x4F, "✗✓☒☑☒☒"), (0x69, "⓪①②③④⑤⑥⑦⑧⑨⑩"), (0x97, "•●○"), (0xA2, "■☐")),
+    "wingdings 3": _code_table((0x21, "←→↑↓"), (0x70, "▲▼△▽◀▶")),
+    "webdings": _code_table((0x33, "◀▶▲▼"), (0x61, "✓"), (0x63, "☐"), (0x72, "✗")),
 }
 _FONTS.update(dict.fromkeys(("symbolmt", "symbol mt"), _FONTS["symbol"]))
-_FONTS.update({name: _table((0x33, "✓✔✕✖✗✘"), (0x6C, "●○■☐☐☐☐▲▼◆")) for name in ("monotype sorts", "zapfdingbats")})
-_FONTS.update({name: _table() for name in ("marlett", "mt extra", "ms outlook", "bookshelf symbol 7")})
+_FONTS.update(
+    {name: _code_table((0x33, "✓✔✕✖✗✘"), (0x6C, "●○■☐☐☐☐▲▼◆")) for name in ("monotype sorts", "zapfdingbats")}
+)
+_FONTS.update({name: _code_table() for name in ("marlett", "mt extra", "ms outlook", "bookshelf symbol 7")})
 _SYMBOL_FIELD: Final = re.compile(r'(?:0x([0-9a-f]{1,4})|([0-9]{1,5}))(?:.*\\f *"([^"]*)")?', re.IGNORECASE)
 _OPERATORS: Final = {"den": "/", "sup": "^", "sub": "_", "lim": "_"}
 
 
-def in_font(text: str, fonts: Element, *, is_thai: bool = False) -> str:
+def in_font(text: str, fonts: XmlElement, *, is_thai: bool = False) -> str:
     """Return text as its font shows it, with `UNKNOWN` for each symbol that has no counterpart."""
-    characters = _FONTS.get((fonts.said("ascii") or fonts.said("hAnsi")).lower()) if fonts else None
+    characters = _FONTS.get((fonts.attribute("ascii") or fonts.attribute("hAnsi")).lower()) if fonts else None
     if characters is None:
         return _PRIVATE.sub(UNKNOWN, text)
-    has_thai_font = is_thai and fonts.said("cs").lower() not in _FONTS  # That font also shows the run's digits.
+    has_thai_font = is_thai and fonts.attribute("cs").lower() not in _FONTS  # That font also shows the run's digits.
     return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(
         lambda match: characters.get(_WINDOWS_CODES.get(match[0], ord(match[0]) % 256), UNKNOWN), text
     )
 
 
-def symbol(element: Element) -> str:
+def symbol(element: XmlElement) -> str:
     """Return an inserted symbol or emoji, or `UNKNOWN`."""
-    if not re.fullmatch("0*[0-9A-Fa-f]{2,5}", element.said("char")):
+    if not re.fullmatch("0*[0-9A-Fa-f]{2,5}", element.attribute("char")):
         return UNKNOWN
-    return _character(int(element.said("char"), 16), element.said("font"))
+    return _character(int(element.attribute("char"), 16), element.attribute("font"))
 
 
 def field_text(instruction: str) -> str:
@@ -97,16 +99,16 @@ def _character(code: int, font: str) -> str:
     return chr(code) if chr(code).isprintable() else UNKNOWN
 
 
-def form_value(data: Element) -> str:
+def form_value(data: XmlElement) -> str:
     """Return the state of a check box, or the chosen entry of a drop-down list."""
     if box := data["checkBox"]:
         return "☑" if (box["checked"] or box["default"]).is_on else "☐"
     choice = data["ddList"]
-    entries = [entry.said() for entry in choice.within(("listEntry",))]
+    entries = [entry.attribute() for entry in choice.within(("listEntry",))]
     return next(iter(entries[(choice["result"] or choice["default"]).number() or 0 :]), "")
 
 
-def equation(element: Element) -> str:
+def equation(element: XmlElement) -> str:
     """Return an equation on one line, such as `(a+b)/2`."""
     name = element.name
     properties = element[f"{element.name}Pr"]
@@ -115,11 +117,11 @@ def equation(element: Element) -> str:
     if name == "d":
         opening = properties["begChr"]
         closing = properties["endChr"]
-        return f"{opening.said() if opening else '('}{text}{closing.said() if closing else ')'}"
+        return f"{opening.attribute() if opening else '('}{text}{closing.attribute() if closing else ')'}"
     if name == "rad":
         return f"{''.join(parts[:-1])}√({''.join(parts[-1:])})"
     if name == "nary":
-        return f"{properties['chr'].said() or '∫'}{''.join(parts[:-1])} {''.join(parts[-1:])}"
+        return f"{properties['chr'].attribute() or '∫'}{''.join(parts[:-1])} {''.join(parts[-1:])}"
     if text and (name in _OPERATORS or name == "num"):
         return _OPERATORS.get(name, "") + (text if len(text) == 1 or text.isdecimal() else f"({text})")
     return text

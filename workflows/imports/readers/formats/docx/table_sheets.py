@@ -14,19 +14,19 @@ from typing import Final
 from workflows.imports.readers.errors import not_a_list, too_large
 from workflows.imports.readers.formats.collector import Collector
 from workflows.imports.readers.formats.docx.body import open_body
-from workflows.imports.readers.formats.docx.elements import NONE, Element, cells_of
+from workflows.imports.readers.formats.docx.elements import NONE, XmlElement, cells_of
 from workflows.imports.readers.formats.docx.grid import NARROWEST_COLUMN
 from workflows.imports.readers.formats.docx.numbering import Numbering
-from workflows.imports.readers.formats.docx.runs import GONE, Gathered, Runs, font_of
+from workflows.imports.readers.formats.docx.runs import DELETION_TAGS, ParagraphContent, RunReader, font_of
 from workflows.imports.readers.formats.docx.styles import Styles
-from workflows.imports.readers.formats.formatting import PLAIN, Formatting, Run
-from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.formats.formatting import PLAIN, FontRun, Formatting
+from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import MOST_COLUMNS, Area, Opened, Row, Sheet, Value
+from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, Sheet, SheetRow, Value
 
 _MAX_TITLES: Final = 8
 _RECENT_ROWS: Final = 10
-_LONGEST_TITLE: Final = 250
+_MAX_TITLE_LENGTH: Final = 250
 """A longer paragraph is prose, which ends the titles above a table."""
 _PAGE_NUMBER: Final = re.compile(r"[-–— ]*\d{1,4}[-–— ]*")
 _RUNNING_NUMBER: Final = re.compile(r"\(?\d{1,3}(?:\.\d{1,2})*[.)]?")
@@ -37,7 +37,7 @@ _AMOUNT: Final = re.compile(r"(?!\d{4}$)\d[\d,.-]*(?:บาท)?")  # but not a 
 class TableCell:
     """A cell that covers the columns from `first` up to, but not including, `end`."""
 
-    runs: Sequence[Run]
+    runs: Sequence[FontRun]
     first: int = 0
     end: int = 1
     continues_above: bool = False
@@ -51,17 +51,17 @@ class TableCell:
 WordTable = list[list[TableCell]]
 
 
-class Blocks:
+class BlockReader:
     """Reads one document from its start, because automatic numbers depend on the paragraphs before them."""
 
     def __init__(self, styles: Styles, numbering: Numbering) -> None:
         self._styles = styles
         self._numbering = numbering
-        self._runs = Runs(styles, {}, {})
+        self._runs = RunReader(styles, {}, {})
 
-    def read(self, element: Element) -> Iterator[TableCell | WordTable]:
+    def read(self, element: XmlElement) -> Iterator[TableCell | WordTable]:
         """Yield the tables, and each non-empty paragraph as a single cell. Tracked changes count as accepted."""
-        for block in element.within(("p", "tbl", "sdt", *GONE)):
+        for block in element.within(("p", "tbl", "sdt", *DELETION_TAGS)):
             if block.name == "p":
                 yield from self._paragraph(block)
             elif block.name == "tbl":
@@ -69,13 +69,13 @@ class Blocks:
             elif block.name == "sdt" and not block["sdtPr"]["showingPlcHdr"].is_on:
                 yield from self.read(block["sdtContent"])
 
-    def _paragraph(self, paragraph: Element) -> Iterator[TableCell | WordTable]:
+    def _paragraph(self, paragraph: XmlElement) -> Iterator[TableCell | WordTable]:
         properties = paragraph["pPr"]
-        gathered = Gathered()
-        style = properties["pStyle"].said() or self._styles.usual
-        self._runs.gather(paragraph, self._styles.usual_run | self._styles[style].run, gathered)
+        gathered = ParagraphContent()
+        style = properties["pStyle"].attribute() or self._styles.default_id
+        self._runs.gather(paragraph, self._styles.default_run | self._styles[style].run, gathered)
         runs = [(text, font_of(settings)) for text, settings in gathered.runs]
-        is_deleted = any(properties["rPr"][name] for name in GONE)
+        is_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)
         if not is_deleted and (item := self._numbering.next_item(properties["numPr"], style)) and item.label:
             runs.insert(0, (f"{item.label} ", runs[0][1] if runs else PLAIN))
         if (cell := TableCell(runs)).text:
@@ -84,23 +84,23 @@ class Blocks:
             for box in drawing.within(("txbxContent",)):
                 yield from self.read(box)
 
-    def _table(self, table: Element) -> Iterator[TableCell | WordTable]:
+    def _table(self, table: XmlElement) -> Iterator[TableCell | WordTable]:
         rows = [row for row in table.within(("tr",)) if not row["trPr"]["del"]]
         if len(rows) == 1 and len(frame := list(rows[0].within(("tc",)))) == 1:
             yield from self.read(frame[0])
         elif filled := [cells for cells in map(self._row, rows) if any(cell.text for cell in cells)]:
-            yield _aligned(
+            yield _renumber_columns(
                 filled, [column.number("w") for column in table["tblGrid"].parts if column.name == "gridCol"]
             )
 
-    def _row(self, row: Element) -> list[TableCell]:
+    def _row(self, row: XmlElement) -> list[TableCell]:
         cells: list[TableCell] = []
         end = row["trPr"]["gridBefore"].number() or 0
         for cell in cells_of(row):
             properties = cell["tcPr"]
             first = end
             end = end + (properties["gridSpan"].number() or 1)
-            if end > MOST_COLUMNS:
+            if end > MAX_COLUMNS:
                 raise too_large()
             runs = list(self._lines(NONE if properties["cellDel"] else cell))[1:]
             if cells and _continues_merged_cell(properties["hMerge"]):
@@ -109,7 +109,7 @@ class Blocks:
                 cells.append(TableCell(runs, first, end, _continues_merged_cell(properties["vMerge"])))
         return cells
 
-    def _lines(self, cell: Element) -> Iterator[Run]:
+    def _lines(self, cell: XmlElement) -> Iterator[FontRun]:
         """Yield each paragraph, and each cell of a nested table, after a line break."""
         for block in self.read(cell):
             for line in (
@@ -119,36 +119,36 @@ class Blocks:
                 yield from line.runs
 
 
-def _continues_merged_cell(merge: Element) -> bool:
-    return bool(merge) and merge.said() != "restart"
+def _continues_merged_cell(merge: XmlElement) -> bool:
+    return bool(merge) and merge.attribute() != "restart"
 
 
-def _aligned(rows: WordTable, widths: Sequence[int | None]) -> WordTable:
+def _renumber_columns(rows: WordTable, widths: Sequence[int | None]) -> WordTable:
     """Renumber the columns as a person counts them: without slivers, and without those in which no cell begins."""
     cells = [cell for row in rows for cell in row]
     slivers = {column for column, width in enumerate(widths) if width and width < NARROWEST_COLUMN}
     starts = {
         next((column for column in range(cell.first, cell.end) if column not in slivers), cell.first) for cell in cells
     }
-    number = [0, *accumulate(int(column in starts) for column in range(MOST_COLUMNS))]
+    number = [0, *accumulate(int(column in starts) for column in range(MAX_COLUMNS))]
     return [[replace(cell, first=number[cell.first], end=number[cell.end]) for cell in row] for row in rows]
 
 
-def read_docx_tables(package: Package, main: str) -> Opened:
+def read_docx_tables(package: ZipPackage, main: str) -> OpenedFile:
     """Return the tables of a document. A table that continues the one before it is on the same sheet.
 
     Raises:
         FileUnreadable: The document has no table, or is damaged or too large.
     """
     body, styles, numbering = open_body(package, main)
-    tables = _with_context(Blocks(styles, numbering).read(body))
+    tables = _group_into_sheets(BlockReader(styles, numbering).read(body))
     collector = Collector()
     if not tables:
         raise not_a_list("document")
-    return Opened([_sheet(f"Table {number}", rows, collector) for number, rows in enumerate(tables, 1)])
+    return OpenedFile([_build_sheet(f"Table {number}", rows, collector) for number, rows in enumerate(tables, 1)])
 
 
-def _with_context(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
+def _group_into_sheets(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
     """Return the rows of each sheet, which are a table and its continuations with their titles and notes."""
     sheets: list[WordTable] = []
     between: WordTable = []
@@ -162,7 +162,7 @@ def _with_context(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
             notes = list(takewhile(_is_footer, between))
             sheets[-1] += notes
             between = between[len(notes) :]
-        titles = list(takewhile(lambda row: len(row[0].text) <= _LONGEST_TITLE, reversed(between[-_MAX_TITLES:])))
+        titles = list(takewhile(lambda row: len(row[0].text) <= _MAX_TITLE_LENGTH, reversed(between[-_MAX_TITLES:])))
         if not (sheets and len(titles) == len(between) and _continues(previous, block, has_titles=bool(titles))):
             sheets.append([])
             previous = []
@@ -214,11 +214,11 @@ def _amount_columns(row: Mapping[int, str]) -> set[int]:
     return {column for column, text in row.items() if column and _AMOUNT.fullmatch(text)}
 
 
-def _sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
+def _build_sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
     formatting = Formatting()
-    rows: list[Row] = []
-    merged: dict[tuple[int, int], Area] = {}
-    above: dict[int, Area] = {}
+    rows: list[SheetRow] = []
+    merged: dict[tuple[int, int], CellRange] = {}
+    above: dict[int, CellRange] = {}
     for number, cells in enumerate(table, 1):
         values: list[Value] = [None] * cells[-1].end
         areas = {}
@@ -226,7 +226,7 @@ def _sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
             if cell.continues_above and cell.first in above:
                 area = replace(above[cell.first], last_row=number)
             else:
-                area = Area(number, cell.first, number, cell.end - 1)
+                area = CellRange(number, cell.first, number, cell.end - 1)
                 values[cell.first] = formatting.text(number, cell.first, cell.runs).strip() or None
             areas[cell.first] = area
             if (area.first_row, area.first_column) != (area.last_row, area.last_column):

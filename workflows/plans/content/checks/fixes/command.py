@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
-from workflows.plans.content.checks.blocking_rules import blocking, rules_on_the_way
+from workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
 from workflows.plans.content.checks.finding_responses import FindingGone
-from workflows.plans.content.checks.findings import OF_A_BRIEF, Gap, all_findings
-from workflows.plans.content.checks.fixes.edits import Editor, InvalidValue, Problem
-from workflows.plans.content.checks.fixes.table import Cell, Row, Tables
+from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
+from workflows.plans.content.checks.fixes.edits import Editor, FixInputProblem, InvalidValue
+from workflows.plans.content.checks.fixes.table import FixCell, FixRow, FixTableBuilder
 from workflows.plans.content.objects.codec import clean
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.merged import strays_in
@@ -23,7 +23,7 @@ from workflows.plans.references.trees import Trees
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-LONGEST: Final = 10_000
+MAX_VALUE_LENGTH: Final = 10_000
 _PAIRS: Final = frozenset({Gap.DUPLICATE, Gap.ALIKE})
 
 
@@ -32,13 +32,13 @@ class FixRefused(DomainError):
 
     code = "fix_refused"
 
-    def __init__(self, problems: Mapping[tuple[str, str], Problem]) -> None:
+    def __init__(self, problems: Mapping[tuple[str, str], FixInputProblem]) -> None:
         super().__init__(count=len(problems))
         self.problems = problems
         """The problems by row key and column."""
 
 
-def rows_to_fix(session: Session, document: Document, content: Content, cause: str) -> list[Row]:
+def rows_to_fix(session: Session, document: Document, content: Content, cause: str) -> list[FixRow]:
     """Return the table for a cause. Links to regional and national targets have their own page and no table."""
     checks = frozenset(Gap) if cause in _PAIRS else frozenset(Gap) - _PAIRS  # the search for pairs is slow
     strays = strays_in(session, content) if cause == Gap.LEFT_OF_OFFER else ()
@@ -47,11 +47,13 @@ def rows_to_fix(session: Session, document: Document, content: Content, cause: s
         for finding in all_findings(content, Trees(), of_projects=checks, strays=strays)
         if finding.cause == cause
     ]
-    blocked = set(blocking(findings, rules_on_the_way(session, document)))
-    return Tables(session, content).rows(finding for finding in findings if finding.is_reported or finding in blocked)
+    blocked = set(filter_blocking(findings, strictest_rules(session, document)))
+    return FixTableBuilder(session, content).rows(
+        finding for finding in findings if finding.is_reported or finding in blocked
+    )
 
 
-def fix(
+def apply_bulk_fix(
     uow: UnitOfWork, plan_key: str, cause: str, values: Mapping[str, Mapping[str, str]], *, seen: Collection[str]
 ) -> int:
     """Apply values, given by row key and column, and return the number of rows saved.
@@ -85,9 +87,9 @@ def fix(
     return len(saved)
 
 
-def _validated(cell: Cell, text: str) -> str:
+def _validated(cell: FixCell, text: str) -> str:
     if cell.choices is not None and text not in cell.choices:
-        raise InvalidValue(Problem.CHOICE)
-    if len(text) > LONGEST:
-        raise InvalidValue(Problem.LENGTH)
-    return text if cell.column in OF_A_BRIEF else " ".join(text.split())
+        raise InvalidValue(FixInputProblem.CHOICE)
+    if len(text) > MAX_VALUE_LENGTH:
+        raise InvalidValue(FixInputProblem.LENGTH)
+    return text if cell.column in REQUIRED_BRIEF_FIELDS else " ".join(text.split())

@@ -9,11 +9,11 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.values.amounts import SMALL, read_money, read_number
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_money, read_number
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.checks.finding_responses import record_answer
-from workflows.plans.content.checks.findings import Finding
+from workflows.plans.content.checks.findings import ContentFinding
 from workflows.plans.content.objects.codec import is_figure
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Project
 from workflows.plans.content.objects.tree import Item
@@ -37,10 +37,10 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 B = TypeVar("B", bound=Body)
-_LONGEST_REASON: Final = 1_000
+_MAX_REASON_LENGTH: Final = 1_000
 
 
-class Action(StrEnum):
+class FixAction(StrEnum):
     """A choice that is neither a year nor the id of an item, office or area."""
 
     REMOVE = "remove"
@@ -50,7 +50,7 @@ class Action(StrEnum):
     FOLLOW_GUIDELINE = "follow_guideline"
 
 
-class Problem(StrEnum):
+class FixInputProblem(StrEnum):
     """The reason why an entered value is invalid."""
 
     AMOUNT = "invalid_amount"
@@ -64,7 +64,7 @@ class Problem(StrEnum):
 class InvalidValue(ValueError):
     """An edit cannot use the entered text."""
 
-    def __init__(self, problem: Problem) -> None:
+    def __init__(self, problem: FixInputProblem) -> None:
         super().__init__(problem)
         self.problem = problem
 
@@ -114,7 +114,7 @@ def add_part(kind: Kind, editor: Editor, name: str) -> None:
 def set_link(replaced: frozenset[str | None], editor: Editor, choice: str) -> None:
     """Link to the chosen item, and remove the links to the `replaced` ones."""
     links = [link for link in editor.item.body.links if link.uid not in replaced]
-    if choice != Action.REMOVE and all(link.uid != choice for link in links):
+    if choice != FixAction.REMOVE and all(link.uid != choice for link in links):
         links.append(Link(kind=editor.at(choice).item.body.kind, uid=choice))
     editor.change(links=tuple(links))
 
@@ -124,7 +124,7 @@ def assign_project(editor: Editor, project: str) -> None:
     if editor.item.body.kind is Kind.PROJECT_SET:
         parent = editor.at(project).item.parent
         if parent and editor.at(parent).item.body.kind is Kind.PROJECT_SET:  # an earlier row has chosen it
-            raise InvalidValue(Problem.CHOICE)
+            raise InvalidValue(FixInputProblem.CHOICE)
         editor.copy.move(project, editor.uid)
     else:
         set_link(frozenset(), editor.at(project), editor.uid)
@@ -132,7 +132,7 @@ def assign_project(editor: Editor, project: str) -> None:
 
 def reconcile_issue(misplaced: frozenset[str], editor: Editor, choice: str) -> None:
     """Replace the misplaced guidelines, or put the project under the issues of its guidelines."""
-    if choice != Action.FOLLOW_GUIDELINE:
+    if choice != FixAction.FOLLOW_GUIDELINE:
         set_link(misplaced, editor, choice)
         return
     links = editor.item.body.links
@@ -177,7 +177,7 @@ def set_year(field: str, editor: Editor, text: str) -> None:
     year = read_typed_year(text)
     body = editor.item.body
     if year is None or year not in YEARS:
-        raise InvalidValue(Problem.YEAR)
+        raise InvalidValue(FixInputProblem.YEAR)
     if isinstance(body, Indicator) and body.baseline:
         editor.change(field, baseline=replace(body.baseline, year=year))
     else:
@@ -187,7 +187,7 @@ def set_year(field: str, editor: Editor, text: str) -> None:
 def set_baseline(editor: Editor, text: str) -> None:
     """Set a baseline, with the year that was entered for it earlier."""
     body = editor.body(Indicator)
-    value = _number(text)
+    value = _parse_number(text)
     editor.change("baseline", baseline=replace(body.baseline, value=value) if body.baseline else Baseline(value=value))
     for typed in body.typed:
         if typed.field == "baseline_year" and read_typed_year(typed.text) in YEARS:
@@ -196,7 +196,7 @@ def set_baseline(editor: Editor, text: str) -> None:
 
 def set_figure(field: str, editor: Editor, text: str) -> None:
     """Set an indicator's target (`targets.YEAR`) or actual value (`values.YEAR`)."""
-    _write_figure(field, editor, _number(text))
+    _write_figure(field, editor, _parse_number(text))
 
 
 def remove_target(field: str, editor: Editor, _choice: str) -> None:
@@ -206,18 +206,18 @@ def remove_target(field: str, editor: Editor, _choice: str) -> None:
 
 def set_total(editor: Editor, text: str) -> None:
     """Set a project's stated total."""
-    editor.change("total", stated_total=_amount(text))
+    editor.change("total", stated_total=_parse_amount(text))
 
 
 def set_amount(year: int, editor: Editor, text: str) -> None:
     """Set one year's amount of an activity, or of a project that has at most one activity."""
-    _write_amounts(editor, {year: _amount(text)})
+    _write_amounts(editor, {year: _parse_amount(text)})
 
 
 def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
     """Make a total equal its years: drop it, or put the difference into one year or evenly into all."""
-    if choice != Action.USE_SUM:
-        years = list(editor.copy.frame.years) if choice == Action.SPREAD else [int(choice)]
+    if choice != FixAction.USE_SUM:
+        years = list(editor.copy.frame.years) if choice == FixAction.SPREAD else [int(choice)]
         present = editor.copy.part(editor.uid).money(editor.uid)
         share = difference // SATANG_PER_BAHT // len(years) * SATANG_PER_BAHT
         amounts = {year: present.get(year, 0) + share for year in years}
@@ -231,19 +231,19 @@ def move_amounts(year: int, editor: Editor, choice: str) -> None:
     for activity in editor.copy.part(editor.uid).every(Activity):
         moving = [amount for amount in activity.body.money if (amount.year, amount.stage) == (year, Stage.ASKED)]
         other_amounts = [amount for amount in activity.body.money if amount not in moving]
-        moved = [] if choice == Action.REMOVE else [replace(amount, year=int(choice)) for amount in moving]
+        moved = [] if choice == FixAction.REMOVE else [replace(amount, year=int(choice)) for amount in moving]
         editor.at(activity.uid).change(money=(*other_amounts, *moved))
 
 
-def classify_pair(finding: Finding, editor: Editor, choice: str) -> None:
+def classify_pair(finding: ContentFinding, editor: Editor, choice: str) -> None:
     """Record how two similar projects are related."""
     record_answer(editor.uow, editor.copy, finding, reason="", likeness=Likeness(choice))
 
 
-def dismiss(finding: Finding, editor: Editor, reason: str) -> None:
+def dismiss(finding: ContentFinding, editor: Editor, reason: str) -> None:
     """Dismiss a finding that the writers cannot repair."""
-    if len(reason) > _LONGEST_REASON or not any(map(str.isalnum, reason)):
-        raise InvalidValue(Problem.REASON)
+    if len(reason) > _MAX_REASON_LENGTH or not any(map(str.isalnum, reason)):
+        raise InvalidValue(FixInputProblem.REASON)
     record_answer(editor.uow, editor.copy, finding, reason=reason)
 
 
@@ -275,15 +275,15 @@ def _write_amounts(editor: Editor, amounts: Mapping[int, int]) -> None:
     editor.change(*corrected)
 
 
-def _amount(text: str) -> int:
+def _parse_amount(text: str) -> int:
     satang = read_money(text)
-    if satang is None or satang not in AMOUNTS or 0 < satang < SMALL:
-        raise InvalidValue(Problem.AMOUNT)
+    if satang is None or satang not in AMOUNTS or 0 < satang < MIN_PROJECT_SATANG:
+        raise InvalidValue(FixInputProblem.AMOUNT)
     return satang
 
 
-def _number(text: str) -> Decimal:
+def _parse_number(text: str) -> Decimal:
     number = read_number(text)
     if number is None or not is_figure(number):
-        raise InvalidValue(Problem.NUMBER)
+        raise InvalidValue(FixInputProblem.NUMBER)
     return number

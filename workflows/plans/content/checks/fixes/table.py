@@ -13,14 +13,14 @@ from sqlalchemy.orm import Session
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import to_baht
 from workflows.core.numbers import format_number
-from workflows.plans.content.checks.findings import Finding, Gap, misplaced_guidelines
+from workflows.plans.content.checks.findings import ContentFinding, Gap, misplaced_guidelines
 from workflows.plans.content.checks.fixes import edits
-from workflows.plans.content.checks.fixes.edits import Action, Editor
+from workflows.plans.content.checks.fixes.edits import Editor, FixAction
 from workflows.plans.content.checks.indicator_targets import surpassed_targets
-from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.editing.name_resolution import match_candidates
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
-from workflows.plans.content.objects.name_matching import is_of_the_plan
+from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import OFFICE, PLACE
 from workflows.plans.content.objects.values import Kind, Likeness, Stage
@@ -46,7 +46,7 @@ _NUMBERS: Final = (Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.NO_BASELINE, Gap.NO_TAR
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class FixCell:
     """One value to enter, and the edit that applies it."""
 
     column: str
@@ -56,12 +56,12 @@ class Cell:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class FixRow:
     """One item with its findings. Without cells, it can be fixed only on its own page."""
 
     key: str
-    findings: list[Finding]
-    cells: dict[str, Cell]
+    findings: list[ContentFinding]
+    cells: dict[str, FixCell]
 
     @property
     def version(self) -> str:
@@ -72,142 +72,157 @@ class Row:
         return hashlib.sha256(ascii(state).encode()).hexdigest()[:12]
 
 
-class Tables:
+class FixTableBuilder:
     """Builds the tables for one state of a plan's content."""
 
     def __init__(self, session: Session, content: Content) -> None:
         self._content = content
-        self._register = cache(partial(meanings, session, content))
-        self._items = cache(self._names_of)
+        self._register_choices = cache(partial(match_candidates, session, content))
+        self._item_choices = cache(self._names_of)
 
-    def rows(self, findings: Iterable[Finding]) -> list[Row]:
+    def rows(self, findings: Iterable[ContentFinding]) -> list[FixRow]:
         """Return the rows for the findings of one cause."""
-        rows: dict[str, Row] = {}
+        rows: dict[str, FixRow] = {}
         for finding in findings:
             key = finding.key if finding.other or finding.code is Gap.UNMATCHED else finding.uid
-            row = rows.setdefault(key, Row(key, [], {}))
+            row = rows.setdefault(key, FixRow(key, [], {}))
             row.findings.append(finding)
             row.cells.update((str(cell.column), cell) for cell in self.cells(finding))
         return list(rows.values())
 
-    def cells(self, finding: Finding) -> list[Cell]:
+    def cells(self, finding: ContentFinding) -> list[FixCell]:
         """Return the values that repair a finding, except choices without any option."""
-        groups = (self._texts, self._links, self._locations, self._figures, self._years, self._answers)
+        groups = (
+            self._text_cells,
+            self._link_cells,
+            self._location_cells,
+            self._figure_cells,
+            self._year_cells,
+            self._answer_cells,
+        )
         return [cell for group in groups for cell in group(finding) if cell.choices is None or cell.choices]
 
-    def _texts(self, finding: Finding) -> Iterator[Cell]:
+    def _text_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         if finding.code in {Gap.NO_NAME, Gap.NO_SOURCE, Gap.BRIEF_INCOMPLETE}:
             for field in finding.text.split() or [finding.field]:
-                yield Cell(field, partial(edits.set_text, field))
+                yield FixCell(field, partial(edits.set_text, field))
         elif kind := _MISSING_PARTS.get(finding.code):
-            yield Cell(kind, partial(edits.add_part, kind))
+            yield FixCell(kind, partial(edits.add_part, kind))
 
-    def _links(self, finding: Finding) -> Iterator[Cell]:
+    def _link_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         content = self._content
         item = self._content.items[finding.uid]
         if kind := _MISSING_LINKS.get(finding.code):
-            yield Cell(kind, partial(edits.set_link, frozenset()), self._items(kind))
+            yield FixCell(kind, partial(edits.set_link, frozenset()), self._item_choices(kind))
         elif finding.code is Gap.SET_WITHOUT_PROJECT:
             sets = {project_set.uid for project_set in content.every(BODIES[Kind.PROJECT_SET])}
             ungrouped_projects = {
-                uid: name for uid, name in self._items(Kind.PROJECT).items() if content.items[uid].parent not in sets
+                uid: name
+                for uid, name in self._item_choices(Kind.PROJECT).items()
+                if content.items[uid].parent not in sets
             }
-            yield Cell(Kind.PROJECT, edits.assign_project, ungrouped_projects)
+            yield FixCell(Kind.PROJECT, edits.assign_project, ungrouped_projects)
         elif finding.code in _UNSERVED:
-            yield Cell(Kind.PROJECT, edits.assign_project, self._items(Kind.PROJECT))
+            yield FixCell(Kind.PROJECT, edits.assign_project, self._item_choices(Kind.PROJECT))
         elif finding.code is Gap.LINK_BROKEN:
             kind = Kind(finding.field)
             linked = (link.uid for link in item.body.links if link.kind is kind and link.uid)
             broken = frozenset(uid for uid in linked if uid not in content.items)
-            yield Cell(kind, partial(edits.set_link, broken), _options(Action.REMOVE) | self._items(kind))
+            yield FixCell(kind, partial(edits.set_link, broken), _options(FixAction.REMOVE) | self._item_choices(kind))
         elif finding.code is Gap.GUIDELINE_OF_OTHER_ISSUE:
             issues = {link.uid for part in content.around(item) for link in part.body.links if link.kind is Kind.ISSUE}
             guidelines = {
-                uid: name for uid, name in self._items(Kind.GUIDELINE).items() if content.items[uid].parent in issues
+                uid: name
+                for uid, name in self._item_choices(Kind.GUIDELINE).items()
+                if content.items[uid].parent in issues
             }
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
-            present = ", ".join(name for uid, name in self._items(Kind.ISSUE).items() if uid in issues)
+            present = ", ".join(name for uid, name in self._item_choices(Kind.ISSUE).items() if uid in issues)
             related_links = (link for part in content.around(item) if part.uid != item.uid for link in part.body.links)
             is_inherited = any(
                 link.kind is Kind.ISSUE for link in related_links
             )  # the project's own links cannot change that
-            yield Cell(
+            yield FixCell(
                 CORRECTION,
                 edit,
-                guidelines if is_inherited else _options(Action.FOLLOW_GUIDELINE) | guidelines,
+                guidelines if is_inherited else _options(FixAction.FOLLOW_GUIDELINE) | guidelines,
                 present,
             )
 
-    def _locations(self, finding: Finding) -> Iterator[Cell]:
+    def _location_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         if finding.code in {Gap.NO_PLACE, Gap.ONE_PROVINCE}:
-            yield Cell(PLACE, edits.add_place, self._register(PLACE))
+            yield FixCell(PLACE, edits.add_place, self._register_choices(PLACE))
         elif finding.code is Gap.NO_OFFICE:
-            yield Cell(OFFICE, partial(edits.set_office, self._register(OFFICE)), self._register(OFFICE))
+            yield FixCell(
+                OFFICE, partial(edits.set_office, self._register_choices(OFFICE)), self._register_choices(OFFICE)
+            )
         elif finding.code is Gap.POINT_SWAPPED and isinstance(
             self._content.items[finding.uid].body, Project | Activity
         ):
-            yield Cell(CORRECTION, edits.swap_coordinates, _options(Action.SWAP))
+            yield FixCell(CORRECTION, edits.swap_coordinates, _options(FixAction.SWAP))
 
-    def _figures(self, finding: Finding) -> Iterator[Cell]:
+    def _figure_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         content = self._content
         uid = finding.uid
         if finding.code in _NUMBERS:
-            yield from self._number(uid, finding.field)
+            yield from self._number_cells(uid, finding.field)
         elif finding.code is Gap.NO_MONEY:
-            yield from (cell for year in content.frame.years for cell in self._number(uid, f"money.{year}"))
+            yield from (cell for year in content.frame.years for cell in self._number_cells(uid, f"money.{year}"))
         elif finding.code is Gap.TARGET_SURPASSED and isinstance(body := content.items[uid].body, Indicator):
             for year, target in surpassed_targets(body).items():
-                yield Cell(f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), present=f"{target:,f}")
+                yield FixCell(f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), present=f"{target:,f}")
         elif finding.difference is not None:
             money = content.money(uid)
-            years = [year for year in content.frame.years if self._is_single(uid, year)]
+            years = [year for year in content.frame.years if self._has_single_budget_line(uid, year)]
             choices = _options(*(year for year in years if money.get(year, 0) + finding.difference >= 0))
             if finding.computed:
-                choices = _options(Action.USE_SUM) | choices
+                choices = _options(FixAction.USE_SUM) | choices
             elif len(years) == len(content.frame.years):
-                choices |= _options(Action.SPREAD)
-            yield Cell(CORRECTION, partial(edits.reconcile_total, finding.difference), choices)
+                choices |= _options(FixAction.SPREAD)
+            yield FixCell(CORRECTION, partial(edits.reconcile_total, finding.difference), choices)
 
-    def _number(self, uid: str, field: str) -> Iterator[Cell]:
+    def _number_cells(self, uid: str, field: str) -> Iterator[FixCell]:
         body = self._content.items[uid].body
         name, _, year = field.partition(".")
         if isinstance(body, Indicator):
             if name in {"targets", "values"}:
-                yield Cell(field, partial(edits.set_figure, field))
+                yield FixCell(field, partial(edits.set_figure, field))
             elif name == "baseline":
-                yield Cell(field, edits.set_baseline)
+                yield FixCell(field, edits.set_baseline)
             elif name == "baseline_year" and body.baseline:
-                yield Cell(field, partial(edits.set_year, field))
-        elif name == "money" and self._is_single(uid, int(year)):
-            yield Cell(field, partial(edits.set_amount, int(year)))
+                yield FixCell(field, partial(edits.set_year, field))
+        elif name == "money" and self._has_single_budget_line(uid, int(year)):
+            yield FixCell(field, partial(edits.set_amount, int(year)))
         elif isinstance(body, Project) and name in {"total", "first_year", "last_year"}:
-            yield Cell(field, edits.set_total if name == "total" else partial(edits.set_year, field))
+            yield FixCell(field, edits.set_total if name == "total" else partial(edits.set_year, field))
 
-    def _years(self, finding: Finding) -> Iterator[Cell]:
+    def _year_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         body = self._content.items[finding.uid].body
         name, _, year = finding.field.partition(".")
         if finding.code is Gap.PERIOD_REVERSED:
-            yield Cell(CORRECTION, edits.swap_period, _options(Action.SWAP))
+            yield FixCell(CORRECTION, edits.swap_period, _options(FixAction.SWAP))
         elif finding.code is Gap.YEAR_OUTSIDE and name == "money":
-            choices = _options(*self._content.frame.years, Action.REMOVE)
+            choices = _options(*self._content.frame.years, FixAction.REMOVE)
             baht = to_baht(self._content.money(finding.uid)[int(year)])
-            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
+            yield FixCell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
             present = "".join(f"{yearly.target or 0:,f}" for yearly in body.values if yearly.year == int(year))
-            yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE), present)
+            yield FixCell(
+                finding.field, partial(edits.remove_target, finding.field), _options(FixAction.REMOVE), present
+            )
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
-            yield Cell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
+            yield FixCell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
 
-    def _answers(self, finding: Finding) -> Iterator[Cell]:
+    def _answer_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         """Offer dismissal only for what writers cannot edit: the registers of offices and areas, and an offer."""
         if finding.answer is not None:
             return
         if finding.other:
-            yield Cell(LIKENESS, partial(edits.classify_pair, finding), _options(*Likeness))
+            yield FixCell(LIKENESS, partial(edits.classify_pair, finding), _options(*Likeness))
         elif finding.code is Gap.LEFT_OF_OFFER or (finding.code is Gap.UNMATCHED and finding.field in {OFFICE, PLACE}):
-            yield Cell(DISMISSAL, partial(edits.dismiss, finding))
+            yield FixCell(DISMISSAL, partial(edits.dismiss, finding))
 
-    def _is_single(self, uid: str, year: int) -> bool:
+    def _has_single_budget_line(self, uid: str, year: int) -> bool:
         """Return whether a year's amount has one place to go, rather than several activities or funding sources."""
         activities = [part.body for part in self._content.within(uid) if isinstance(part.body, Activity)]
         amounts = sum(
@@ -216,7 +231,7 @@ class Tables:
         return len(activities) <= 1 and amounts <= 1
 
     def _names_of(self, kind: Kind) -> dict[str, str]:
-        items = (item for item in self._content.every(BODIES[kind]) if is_of_the_plan(self._content, item))
+        items = (item for item in self._content.every(BODIES[kind]) if is_link_target(self._content, item))
         return {item.uid: label_of(self._content, item) for item in items if item.body.name.strip()}
 
 
